@@ -41,8 +41,8 @@ func init() {
 			if t.Delay != 0 && (t.Delay < time.Millisecond || t.Delay > time.Hour) {
 				return fmt.Errorf("--disk-delay %v: must be 0, or from 1ms to 1h", t.Delay)
 			}
-			if t.Delay == 0 && t.Spread > 0 && t.Spread < time.Millisecond {
-				return fmt.Errorf("--disk-spread %v: without --disk-delay it must be 0, or at least 1ms", t.Spread)
+			if t.Delay == 0 && t.Spread > 0 { // the fault and its heal are verified by the delay
+				return errors.New("--disk-spread: needs a --disk-delay of at least 1ms")
 			}
 			if t.Spread < 0 || t.Spread > time.Hour {
 				return fmt.Errorf("--disk-spread %v: must be from 0 to 1h", t.Spread)

@@ -97,7 +97,7 @@ func TestUntargetedFaultsRefuseATarget(t *testing.T) {
 func TestExtremeSizesAreNotDrawn(t *testing.T) {
 	for flag, fault := range map[string]string{
 		"fault-loss=0": "lossy", "fault-loss=100": "lossy", "disk-delay=0": "slow-disk", "disk-share=0": "failing-disk",
-		"disk-delay=0 --disk-spread=5ms": "slow-disk", "power-cuts=0": "power-cut",
+		"power-cuts=0": "power-cut",
 	} {
 		for line, want := range map[string]bool{"": true, " --" + flag: false} {
 			f, s, err := parseLine(t, "churn --duration=1h --disk=block"+line)

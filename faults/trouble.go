@@ -70,7 +70,7 @@ func (f *diskFault) hasExtremeSize() bool {
 }
 
 func (f *diskFault) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.Strike {
-	if f.hasExtremeSize() && f.Spread == 0 {
+	if f.hasExtremeSize() {
 		return controlStrikes(middleThird(s))
 	}
 	h := nodeFault{

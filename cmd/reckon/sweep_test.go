@@ -38,11 +38,13 @@ func TestFiguresAgreeWithTheTable(t *testing.T) {
 		},
 		"gaps": {
 			flags: "link-latency: 5ms, failure-timeout: [100ms, 300ms]",
-			keys:  "fault: leader, repeats: 2, figures: [{name: f, panel: cdf, measure: outage, color: failure-timeout}]",
+			keys: "fault: leader, repeats: 2, " +
+				"figures: [{name: f, panel: cdf, measure: outage, color: failure-timeout}]",
 		},
 		"names": {
 			flags: "link-latency: 5ms", leftOut: "none", want: "\nfollower dies,",
-			keys: "fault: none, figures: [{name: f, x: name, panel: ttr}], include: [{name: cut off, fault: isolate}, " +
+			keys: "fault: none, figures: [{name: f, x: name, panel: ttr}], " +
+				"include: [{name: cut off, fault: isolate}, " +
 				"{name: follower dies, fault: kill-n, flags: {fault-target: follower}}]",
 		},
 	} {
@@ -80,7 +82,7 @@ func figureValues(t *testing.T, table string) (values []float64) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	column := slices.IndexFunc(rows[0], func(head string) bool { return head == "numbers" || head == "longest_outage_ms" })
+	column := slices.IndexFunc(rows[0], func(h string) bool { return h == "numbers" || h == "longest_outage_ms" })
 	for _, row := range rows[1:] {
 		for text := range strings.FieldsSeq(row[column]) {
 			v, err := strconv.ParseFloat(text, 64)

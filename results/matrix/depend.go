@@ -46,7 +46,7 @@ func (c *Cell) depend() {
 func (c *Cell) checkComputedZeros() error {
 	for _, name := range c.computedZeros {
 		if c.Flags[name] != nil {
-			return fmt.Errorf("--%s minority: that is 0 of so few nodes; want at least 3 nodes, or 0 for a control", name)
+			return fmt.Errorf("--%s minority: that is 0 of so few nodes; want 3 or more, or 0 for a control", name)
 		}
 	}
 	return nil

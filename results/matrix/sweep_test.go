@@ -35,7 +35,7 @@ func isControl(p *plan.Plan) bool {
 var sweptSizes = map[string]string{
 	"fault-latency": "10ms]", "fault-loss": "10, 100]", "fault-duplicate": "10]", "fault-corrupt": "10]",
 	"fault-jitter": "1ms], fault-latency: 10ms", "fault-reorder": "10], fault-latency: 10ms",
-	"disk-delay": "10ms]", "disk-spread": "10ms], disk-delay: 0", "disk-share": "10, 100]",
+	"disk-delay": "10ms]", "disk-spread": "10ms], disk-delay: 10ms", "disk-share": "10, 100]",
 	"kill-n": "1, 3]", "power-cuts": "2]", "random-count": "2]", "clock-by": "1s]",
 }
 
@@ -55,8 +55,9 @@ func TestEveryNumericFlagSweepsFromZero(t *testing.T) {
 			sizes, isSwept := sweptSizes[f.Name]
 			if !isSwept {
 				kind := f.Value.Type()
-				if withoutControl[f.Name] == "" && !slices.Contains(textTypes, kind) && !strings.ContainsAny(kind, "|,") {
-					t.Errorf("--%s of %s has the type %s, and neither a sweep nor a reason against one", f.Name, w.Name, kind)
+				isText := slices.Contains(textTypes, kind) || strings.ContainsAny(kind, "|,")
+				if withoutControl[f.Name] == "" && !isText {
+					t.Errorf("--%s %s of %s has neither a sweep nor a reason against one", f.Name, kind, w.Name)
 				}
 				return
 			}
@@ -64,15 +65,15 @@ func TestEveryNumericFlagSweepsFromZero(t *testing.T) {
 				sizes += ", fault-between: nodes"
 			}
 			confined, _ := w.New(pflag.NewFlagSet("", pflag.ContinueOnError)).(reckon.Confined)
-			cells, err := planFile(fmt.Sprintf("workload: uniform, fault: [none, %s], flags: {%s: [0, %s}", w.Name, f.Name, sizes),
-				confined != nil && confined.Only() == reckon.SimulatedOnly)
+			keys := fmt.Sprintf("workload: uniform, fault: [none, %s], flags: {%s: [0, %s}", w.Name, f.Name, sizes)
+			cells, err := planFile(keys, confined != nil && confined.Only() == reckon.SimulatedOnly)
 			if err != nil {
 				t.Errorf("--%s of %s: %v", f.Name, w.Name, err)
 				return
 			}
-			// These still inject something at 0: other faults, a latency, or a clock that is set to the right time.
+			// These still inject something at 0: other faults, a delay, or a clock that is set to the right time.
 			drawsOthers := (w.Name == "churn" || w.Name == "random") && f.Name != "random-count"
-			if drawsOthers || strings.Contains(sizes, "fault-latency") || f.Name == "clock-by" {
+			if drawsOthers || strings.Contains(sizes, ": 10ms") || f.Name == "clock-by" {
 				return
 			}
 			checkControl(t, cells[1].Plan(), cells[2].Plan())
@@ -104,6 +105,7 @@ func TestSweepsThatAreRefused(t *testing.T) {
 		"fault: lossy, flags: {fault-rate: 0}":                               "rate",
 		"fault: slow-link, flags: {link-latency: 0}":                         "no latency to multiply",
 		"fault: slow-disk, flags: {disk-delay: 1us}":                         "0, or from 1ms",
+		"fault: slow-disk, flags: {disk-delay: 0, disk-spread: 5ms}":         "needs a --disk-delay",
 		"fault: none, flags: {link-loss: 100}":                               "nothing would ever arrive",
 		"fault: [none, rolling], flags: {fault-target: follower}":            "takes no target",
 		"fault: [none, \"leader,rolling\"], flags: {fault-target: follower}": "takes no target",

@@ -154,8 +154,8 @@ func (m Measure) median(runs []*index.Cell) Entry {
 	return e
 }
 
-// Marks returns the marks for a latency that leaves out many operations of any of the runs, and for the value of a whole
-// run in place of a phase.
+// Marks returns the marks for a latency that leaves out many operations of any of the runs, and for the value of a
+// whole run in place of a phase.
 func (m Measure) Marks(runs ...*index.Cell) string {
 	var omits, wholeRun string
 	for _, c := range runs {

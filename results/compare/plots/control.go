@@ -98,7 +98,9 @@ func (l *layout) isControlOf(r compare.Run, g *group) bool {
 		return axis == "fault" || (valueOf(r, axis) == "" && (!takes || axis == "fault-target"))
 	}
 	differs := func(axis string) bool { return !isOfFault(axis) && valueOf(r, axis) != valueOf(g.runs[0], axis) }
-	tellsApart := func(axis string) bool { return isOfFault(axis) && len(runsWith(g.runs, axis, valueOf(r, axis))) == 0 }
+	tellsApart := func(axis string) bool {
+		return isOfFault(axis) && len(runsWith(g.runs, axis, valueOf(r, axis))) == 0
+	}
 	return !slices.ContainsFunc(l.groupAxes, differs) &&
 		slices.ContainsFunc([]string{l.X, l.Color, l.Columns}, tellsApart)
 }

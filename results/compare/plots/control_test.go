@@ -79,7 +79,8 @@ func TestNoRunVanishes(t *testing.T) {
 	}{
 		{"no place on x", "fault-loss", "", "", "p99", []string{low, high, "none"}, "f: 3 1 2"},
 		{"no phase", "fault", "", "", "p99 during", []string{"pause", "none"}, "f: 2 10" + whole},
-		{"no value", "fault", "", "", "ttr", []string{"pause", "none", "none"}, "f: 100 Left out: 2 runs of none (no ttr)."},
+		{"no value", "fault", "", "", "ttr", []string{"pause", "none", "none"},
+			"f: 100 Left out: 2 runs of none (no ttr)."},
 		{"no value beside a sweep", "fault-loss", "system", "", "ttr", []string{low, high, "none system=b"},
 			"f-lossy: 100 200 Left out: 1 run of b none (no ttr)."},
 		{"no colour", "fault", "fault-loss", "", "p99", []string{low, high, "none"}, "f: 1 2 3"},
@@ -112,7 +113,8 @@ func TestCellsWithoutARunAreNamed(t *testing.T) {
 		{Dir: "1", Name: "drawn"}, {Dir: "b", Name: "not selected", Values: map[string]string{"fault": "b"}},
 	}
 	for _, name := range strings.Split("c c d e f g", " ") {
-		spec.Cells = append(spec.Cells, plotspec.Cell{Dir: fmt.Sprint("x", len(spec.Cells)), Name: name, Why: "not run"})
+		dir := fmt.Sprint("x", len(spec.Cells))
+		spec.Cells = append(spec.Cells, plotspec.Cell{Dir: dir, Name: name, Why: "not run"})
 	}
 	const want = "f: 1 2 Left out: 6 runs of c; d; e; f; and 1 more (not run)."
 	if got := describeSheets(t, runs, spec); got != want {
@@ -123,7 +125,9 @@ func TestCellsWithoutARunAreNamed(t *testing.T) {
 func TestNamedCellsGetOneFigure(t *testing.T) {
 	runs := sweepRuns("none", "pause --fault-for=1s", "isolate --fault-target=n1")
 	spec := specOf(t, plotspec.Spec{}, "p99")
-	spec.Cells = []plotspec.Cell{{Dir: "1", Name: "none"}, {Dir: "2", Name: "z", Named: true}, {Dir: "3", Name: "a", Named: true}}
+	spec.Cells = []plotspec.Cell{
+		{Dir: "1", Name: "none"}, {Dir: "2", Name: "z", Named: true}, {Dir: "3", Name: "a", Named: true},
+	}
 	drawn, err := DrawFigures(runs, []plotspec.Spec{spec}, t.TempDir())
 	shown := slices.DeleteFunc(drawn.Paths, func(p string) bool { return slices.Contains(drawn.Hidden, p) })
 	if err != nil || len(drawn.Hidden) == 0 || len(shown) != 1 || filepath.Base(shown[0]) != "p99-by-name.svg" {
@@ -154,7 +158,8 @@ func strokesOf(s *sheet) (all [][2]vg.Point) {
 }
 
 func TestControlIsAHorizontalLine(t *testing.T) {
-	s := sheetWith(t, sweepRuns("lossy --fault-loss=10", "lossy --fault-loss=50", "none"), "--x=fault-loss", "--panel=p99")
+	runs := sweepRuns("lossy --fault-loss=10", "lossy --fault-loss=50", "none")
+	s := sheetWith(t, runs, "--x=fault-loss", "--panel=p99")
 	isLevel := func(l [2]vg.Point) bool { return l[0].Y == l[1].Y && l[1].X-l[0].X > 100 }
 	if !slices.ContainsFunc(strokesOf(s), isLevel) {
 		t.Errorf("got the lines %v, want one across the panel", strokesOf(s))
@@ -183,7 +188,8 @@ func TestGapsHaveTheirNumbers(t *testing.T) {
 		runs[i].Values["longest outage"], runs[i].Findings.Gap = 173, &results.LongestGap{}
 	}
 	table := sheetOf(t, runs, "outage").tables[""]
-	if got := table[1][slices.Index(table[0], "values")] + " " + table[1][slices.Index(table[0], "numbers")]; got != "none 173" {
+	got := table[1][slices.Index(table[0], "values")] + " " + table[1][slices.Index(table[0], "numbers")]
+	if got != "none 173" {
 		t.Errorf("values and numbers: got %q, want none and 173", got)
 	}
 	spec := specOf(t, plotspec.Spec{}, "outage")

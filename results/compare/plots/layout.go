@@ -67,7 +67,9 @@ func newLayout(runs []compare.Run, s plotspec.Spec) (*layout, error) {
 				*given, flags.DidYouMean(*given, names), cmp.Or(strings.Join(names, ", "), "nothing"))
 		}
 	}
-	names = slices.DeleteFunc(names, func(axis string) bool { return l.labelsExplain(runs, axis) || l.namesExplain(axis) })
+	names = slices.DeleteFunc(names, func(axis string) bool {
+		return l.labelsExplain(runs, axis) || l.namesExplain(axis)
+	})
 	l.chooseAxes(names)
 	if l.X == "" && l.Has(plotspec.CDF) { // its colours stand for the values of X
 		l.X, l.Color = l.Color, ""

@@ -37,3 +37,18 @@ func TestElectionsAreMarkedWhereTheTermChanges(t *testing.T) {
 		}
 	}
 }
+
+func TestLeadersHaveAPanelOnlyAfterAnElection(t *testing.T) {
+	runs := sweepRuns("none")
+	for elected, want := range map[bool]int{false: 0, true: 1} {
+		s := &sheet{
+			layout: &layout{}, group: &group{runs: runs}, columns: []*group{{runs: runs}},
+			tables: map[string][][]string{},
+			traces: map[string]trace{runs[0].Dir: {leaders: []leaderSpan{{node: "n1", elected: elected}}}},
+		}
+		s.addLeaders()
+		if got := len(s.chart.Panels); got != want || s.tables["-leaders"] == nil {
+			t.Errorf("elected %v: got %d panels and %v, want %d and a table", elected, got, s.tables, want)
+		}
+	}
+}

@@ -46,7 +46,8 @@ func (s *sheet) noteOmissions() {
 			}
 		}
 		note := func(list string) string {
-			return fmt.Sprintf("Left out: %s of %s (%s).", noun.Count(len(o.names), "run"), list, strings.Join(o.reasons, ", "))
+			runs := noun.Count(len(o.names), "run")
+			return fmt.Sprintf("Left out: %s of %s (%s).", runs, list, strings.Join(o.reasons, ", "))
 		}
 		list := strings.Join(names, "; ")
 		if more := len(names) - maxNamed; more > 0 {
