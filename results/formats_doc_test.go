@@ -7,6 +7,20 @@ import (
 	"testing"
 )
 
+func TestWarningsAreDocumented(t *testing.T) {
+	var want strings.Builder
+	for _, w := range warningTexts {
+		fmt.Fprintf(&want, "| `%s` | %s |\n", w.Doubt, w.words)
+	}
+	page, err := os.ReadFile("../docs/results.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	if !strings.Contains(string(page), "| --- |\n"+want.String()+"\n") {
+		t.Errorf("the table of warnings in docs/results.md is stale; want the rows:\n%s", want.String())
+	}
+}
+
 // The manual names the versions that this reckon writes.
 func TestVersionsAreDocumented(t *testing.T) {
 	for page, want := range map[string][]string{
