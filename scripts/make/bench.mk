@@ -8,6 +8,10 @@ bench: ## run all Go benchmarks
 bench-links: ## compare the emulated links with a plain bridge
 	$(GO) test -run '^$$' -bench '^BenchmarkLinks$$' -benchtime 1x -timeout 15m ./reckon/link/userspace
 
+.PHONY: bench-netem
+bench-netem: build ## count a put's instructions under netem and under the switch, in the lab
+	scripts/ci/netem-cost bin/reckon
+
 .PHONY: bench-switch
 bench-switch: build ## compare the switch's CPU time with that of BASELINE, another reckon
 	$(if $(BASELINE),,$(error set BASELINE to the path of another reckon))
