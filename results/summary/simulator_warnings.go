@@ -38,9 +38,7 @@ func simulatorWarnings(s *results.Summary, r reading) (all []results.Doubt) {
 	if rate*float64(len(r.Info.Nodes)) >= maxSimulatedWork || peakTraffic(traffic.Read(r.H)) >= maxSimulatedTraffic {
 		all = append(all, results.DoubtSimulatedCPU)
 	}
-	// Where most operations time out, they do in real runs too.
-	isTipping := s.Ops.OK < s.Ops.Offered && 2*s.Ops.OK > s.Ops.Offered
-	if b := s.Bottlenecks.Backlog; b != nil && b.Full && isTipping {
+	if b := s.Bottlenecks.Backlog; b != nil && b.Full && s.Ops.OK < s.Ops.Offered {
 		all = append(all, results.DoubtSimulatedBacklog)
 	}
 	if l := s.Latency.All; l != nil && l.P50 < minSimulatedLatency {

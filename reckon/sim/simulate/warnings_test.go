@@ -28,7 +28,7 @@ func TestSimulatorWarnings(t *testing.T) {
 		{"none", []string{"link-loss=2", "payload-size=8000", "write-ratio=1"}, results.DoubtSimulatedBacklog},
 		{"none", []string{"link-rate=1mbit", "payload-size=2000", "write-ratio=1"}, ""}, // all are answered
 		{"none", []string{"link-rate=1mbit", "payload-size=3000", "write-ratio=1"}, results.DoubtSimulatedBacklog},
-		{"none", []string{"link-rate=1mbit", "payload-size=20000", "write-ratio=1"}, ""}, // most time out
+		{"none", []string{"link-rate=1mbit", "payload-size=20000", "write-ratio=1"}, results.DoubtSimulatedBacklog},
 		{"pause", []string{"duration=9s"}, results.DoubtSimulatedPause},
 		{"pause", []string{"fault-for=200ms"}, ""},
 		{"pause", []string{"duration=9s", "fault-target=follower"}, ""},
