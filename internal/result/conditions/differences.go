@@ -100,7 +100,7 @@ var all = []condition{
 		restarts: func(then, now Conditions) bool { return now.PlansLeader && !then.PlansLeader },
 	},
 	{
-		name: "the region of the fault's target", remedy: "--fault-target", isDrawn: true,
+		name: "the region of the fault's target", remedy: "--fault-target to a node", isDrawn: true,
 		refuses: func(c Conditions) bool { return trait.Has(c.fault, trait.Untargeted) },
 		value:   Conditions.targetRegions,
 		asked:   func(c Conditions) string { return c.layout() + c.Asked.Target },

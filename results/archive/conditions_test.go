@@ -1,0 +1,29 @@
+package archive
+
+import (
+	"os"
+	"path/filepath"
+	"testing"
+
+	"github.com/reckon-bench/reckon/results"
+)
+
+// A baseline needs the first leader of an older run, of which only the summary may be left.
+func TestOlderSummaryHasItsFirstLeader(t *testing.T) {
+	const leaders = `"leaders": {"changes": 1, "list": [{"at_s": -1, "node": "n2"}, {"at_s": 4, "node": "n3"}]}`
+	for summary, want := range map[string]string{
+		`{"definitions": 8, "setup": {}, ` + leaders + `}`: "n2",
+		`{"definitions": 9, "setup": {}, ` + leaders + `}`: "", // its system has no leader
+		`{"definitions": 2, ` + leaders + `}`:              "",
+	} {
+		path := filepath.Join(t.TempDir(), results.SummaryFile)
+		if err := os.WriteFile(path, []byte(summary), 0o666); err != nil {
+			t.Fatal(err)
+		}
+		var r Record
+		err := r.Summary.read(path)
+		if got := r.Conditions().FirstLeader; err != nil || got != want || r.Summary.Leaders.Changes != 1 {
+			t.Errorf("%s: got %q, %d changes and %v, want %q and 1", summary, got, r.Summary.Leaders.Changes, err, want)
+		}
+	}
+}
