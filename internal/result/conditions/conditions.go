@@ -26,9 +26,9 @@ type Conditions struct {
 	Fabric            string
 	CongestionControl string
 	SendBuffer        uint64 // in bytes
-	Keepalive         string // of reckon's own client
+	Keepalive         string // of reckon's own client; only OfPlan sets it
 	ClosedLoop        bool
-	HasLocks          bool
+	HasLocks          bool // only OfPlan sets it
 	PlansLeader       bool // the plan names the first leader
 	// Asked has what the user's flags say about a condition. Runs that differ in it differ on purpose.
 	Asked struct{ CongestionControl, Fabric, Disk, Leader, Target string }
@@ -54,8 +54,7 @@ func IsClosedLoop(flags plan.Flags) bool { return slices.Contains(flags["arrival
 // the injections are those of its summary, and may be nil.
 func OfRecord(f results.PlanFile, setup *results.Setup, strikes []results.Strike) Conditions {
 	c := Conditions{
-		Strikes: strikes, ClosedLoop: IsClosedLoop(f.Flags), HasLocks: f.Flags["locks"] != nil,
-		PlansLeader: f.FirstLeader != "", fault: f.Words.Fault,
+		Strikes: strikes, ClosedLoop: IsClosedLoop(f.Flags), PlansLeader: f.FirstLeader != "", fault: f.Words.Fault,
 	}
 	if setup != nil {
 		c.Setup = *setup
@@ -64,9 +63,6 @@ func OfRecord(f results.PlanFile, setup *results.Setup, strikes []results.Strike
 	c.Asked.Leader, c.Asked.Target = valueOf(f.Flags, "leader"), c.fault
 	for _, name := range targetFlags {
 		c.Asked.Target += " " + valueOf(f.Flags, name)
-	}
-	if valueOf(f.Flags, "client-cmd") == "" {
-		c.Keepalive = valueOf(f.Flags, "client-keepalive")
 	}
 	name, isDefault := congestion.Recorded(f.Flags, f.Given, f.Machine)
 	if c.CongestionControl = name; !isDefault {
@@ -95,7 +91,7 @@ const defaultPayload = 10
 // OfPlan returns the conditions that a plan decides. A plan that was never recorded has a file without flags.
 func OfPlan(p *plan.Plan, f results.PlanFile) Conditions {
 	if f.Flags == nil {
-		f.Flags = p.Flags
+		f.Flags, f.Given = p.Flags, p.Given
 	}
 	s := results.Setup{Auth: valueOf(p.Flags, "auth") == "true", NodesDiffer: nodesDiffer(p)}
 	if p.Options.Pinned() || p.Options.Sticky() {
@@ -113,7 +109,12 @@ func OfPlan(p *plan.Plan, f results.PlanFile) Conditions {
 	if !p.Simulated && !p.Observed {
 		s.Disk = string(p.Disk())
 	}
-	return OfRecord(f, &s, nil)
+	c := OfRecord(f, &s, nil)
+	c.HasLocks = p.Flags["locks"] != nil
+	if p.Options.ClientCmd == "" {
+		c.Keepalive = valueOf(p.Flags, "client-keepalive")
+	}
+	return c
 }
 
 func valueOf(flags plan.Flags, name string) string { return strings.Join(flags[name], ",") }
