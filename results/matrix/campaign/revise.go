@@ -190,7 +190,7 @@ func configuration(c *matrix.Cell) string {
 	return fmt.Sprintf("%q %q %v #%d", p.Words.List(), flags, p.Links, c.Repeat)
 }
 
-// withOneSimulator leaves out the runs of other versions of the simulator than today's, if the former runs mix versions.
+// withOneSimulator leaves out the runs of older simulators, if the former runs mix versions.
 func withOneSimulator(former []*formerCell) []*formerCell {
 	versionOf := func(c *formerCell) int { return simversion.Recorded(c.run.Versions, c.run.Flags) }
 	versions := map[int]bool{}
