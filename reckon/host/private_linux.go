@@ -245,8 +245,8 @@ func explain(err error) error {
 		"the kernel or a seccomp profile forbids namespaces", err)
 }
 
-// isContainerProfile reports whether the label of a process names an enforced AppArmor profile. Ubuntu's profile for the
-// user namespaces of ordinary programs does not count, because it has another remedy.
+// isContainerProfile reports whether the label of a process names an enforced AppArmor profile. Ubuntu's profile for
+// the user namespaces of ordinary programs does not count, because it has another remedy.
 func isContainerProfile(label string) bool {
 	return strings.HasSuffix(label, " (enforce)") && !strings.HasPrefix(label, "unprivileged_userns")
 }

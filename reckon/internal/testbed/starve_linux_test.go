@@ -61,7 +61,8 @@ func starved(t *testing.T) (n reckon.Node, starve func() (end func(context.Conte
 		System: sleeper{}, Clock: sinceStart{time.Now()}, ElectionTimeout: 100 * time.Millisecond, Bound: 10 * time.Second,
 		Log:   func(string) (io.WriteCloser, error) { return discard{io.Discard}, nil },
 		Event: func(history.Event) {}, Fatal: func(_ history.Event, err error) { t.Error(err) },
-		Harm: (&Testbed{Config: Config{Event: func(history.Event) {}}}).Harm, Monitor: clusterstate.NewMonitor(reckon.Serving{}, 100*time.Millisecond),
+		Harm:    (&Testbed{Config: Config{Event: func(history.Event) {}}}).Harm,
+		Monitor: clusterstate.NewMonitor(reckon.Serving{}, 100*time.Millisecond),
 	})
 	if err := c.Start(reckon.Member{Name: "n1", Dir: t.TempDir()}, n1); err != nil {
 		t.Fatal(err)
