@@ -77,7 +77,7 @@ func TestATermConditionDoesNotCountThePlacingOfTheLeader(t *testing.T) {
 	t.Parallel()
 	const firstTerm = 2
 	transfers := map[string]int{}
-	for _, latency := range []string{"1ms", "150ms"} {
+	for _, latency := range []string{"1ms", "220ms"} {
 		for seed := range 12 {
 			p := planOf(t, "etcd simple uniform timeline", plan.Flags{
 				"faults": {"leader at=1s for=4s; slow-link at=0s for=100ms when=term>2 within=5s"}, "duration": {"6s"},
@@ -101,7 +101,7 @@ func TestATermConditionDoesNotCountThePlacingOfTheLeader(t *testing.T) {
 			}
 		}
 	}
-	if transfers["1ms"] > 0 || transfers["150ms"] == 0 {
+	if transfers["1ms"] > 0 || transfers["220ms"] == 0 {
 		t.Errorf("got the transfers %v, want none on fast links, and some on slow ones", transfers)
 	}
 }

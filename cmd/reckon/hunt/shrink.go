@@ -15,6 +15,7 @@ import (
 
 	"github.com/reckon-bench/reckon/internal/command/exit"
 	"github.com/reckon-bench/reckon/internal/command/launch"
+	"github.com/reckon-bench/reckon/internal/run/firstleader"
 	"github.com/reckon-bench/reckon/internal/syntax/noun"
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/flags"
@@ -138,9 +139,11 @@ func shrink(path, location, name string, budget time.Duration) error {
 	h.Location = launch.Place(location, "shrink")
 	found, _ := summary.Violated(s, name)
 	h.evidence, h.deadline = found.Detail, time.Now().Add(budget)
-	return launch.Series(h.Series, func(ctx context.Context) error {
-		return h.reduce(ctx, simplify.Given(p.Words, file.Flags, file.Given))
-	})
+	original := simplify.Given(p.Words, file.Flags, file.Given)
+	if file.PreferLeader != "" {
+		original.Flags[firstleader.Flag] = []string{file.PreferLeader}
+	}
+	return launch.Series(h.Series, func(ctx context.Context) error { return h.reduce(ctx, original) })
 }
 
 // violatedCheck returns name if the run violates that check. If name is "", it returns the first violated check.

@@ -28,15 +28,16 @@ func RoundTrip(s reckon.Setting, a, b string) time.Duration {
 
 // QuorumTrip returns the round-trip time from the node to its nearest majority, and the farthest node of that majority.
 func QuorumTrip(s reckon.Setting, node string) (trip time.Duration, farthest string) {
-	others := slices.DeleteFunc(slices.Clone(s.Nodes), func(n string) bool { return n == node })
-	if len(others) == 0 {
-		return 0, node
+	type peer struct {
+		name string
+		trip time.Duration
 	}
-	slices.SortStableFunc(others, func(a, b string) int {
-		return cmp.Compare(RoundTrip(s, node, a), RoundTrip(s, node, b))
-	})
-	farthest = others[len(s.Nodes)/2-1]
-	return RoundTrip(s, node, farthest), farthest
+	var peers []peer // the node itself is one, without any delay
+	for _, name := range s.Nodes {
+		peers = append(peers, peer{name, RoundTrip(s, node, name)})
+	}
+	slices.SortStableFunc(peers, func(a, b peer) int { return cmp.Compare(a.trip, b.trip) })
+	return peers[len(peers)/2].trip, peers[len(peers)/2].name
 }
 
 // Candidates returns the nodes that can remain leader: a majority answers them within the election timeout.
