@@ -71,18 +71,18 @@ func firstLeads(s *sim.Simulation) (leads history.Event) {
 	return leads
 }
 
-// On slow links, the plan's leader sometimes loses the first election, and needs a transfer. Either way, the first
+// Far from the others, the plan's leader can lose the first election, and then needs a transfer. Either way, the first
 // failover is the one that leaves term 2.
 func TestATermConditionDoesNotCountThePlacingOfTheLeader(t *testing.T) {
 	t.Parallel()
 	const firstTerm = 2
 	transfers := map[string]int{}
-	for _, latency := range []string{"1ms", "220ms"} {
+	for _, latency := range []string{"1ms", "200ms"} {
 		for seed := range 12 {
-			p := planOf(t, "etcd simple uniform timeline", plan.Flags{
-				"faults": {"leader at=1s for=4s; slow-link at=0s for=100ms when=term>2 within=5s"}, "duration": {"6s"},
+			p := planOf(t, "etcd wan uniform timeline", plan.Flags{
+				"faults": {"leader at=1s for=4s; isolate-follower at=0s for=100ms when=term>2 within=5s"},
 				"link-latency": {latency}, "failure-timeout": {"500ms"}, "rate": {"2"}, "max-key": {"1"},
-				"seed": {fmt.Sprint(seed + 1)},
+				"duration": {"6s"}, "wan-regions": {"b,a,a"}, "seed": {fmt.Sprint(seed + 1)},
 			})
 			s, err := carry(t, p)
 			if err != nil {
@@ -101,7 +101,7 @@ func TestATermConditionDoesNotCountThePlacingOfTheLeader(t *testing.T) {
 			}
 		}
 	}
-	if transfers["1ms"] > 0 || transfers["220ms"] == 0 {
+	if transfers["1ms"] > 0 || transfers["200ms"] == 0 {
 		t.Errorf("got the transfers %v, want none on fast links, and some on slow ones", transfers)
 	}
 }

@@ -29,11 +29,11 @@ func placeboStudy(number int) string {
 		`simple, flags: {balance: pinned`,
 		`wan, flags: {wan-regions: "a,a,b,b,c", link-latency: 80ms, balance: pinned`,
 	}
-	faults := []string{"none", "leader", "isolate", "pause", "partial-partition", "kill-n", "slow-link"}
+	faults := []string{"none", "leader", "isolate", "pause", "partial-partition", "kill-n", "isolate-follower"}
 	axes := []string{"payload-size: [10, 11]", "op-timeout: [5s, 6s]", "slo: [1s, 2s]"}
 	repeats := 1 + number%6
 	const secondsBeforeFault = 2
-	rate := minPlaceboWrites * 4 / 3 / secondsBeforeFault / repeats // some writes are in flight at the fault
+	rate := minPlaceboWrites * 3 / 2 / secondsBeforeFault / repeats // some writes are in flight at the fault
 	timing := fmt.Sprintf("duration: %ds", secondsBeforeFault)
 	fault := faults[number%len(faults)]
 	if fault != "none" {
