@@ -14,7 +14,9 @@ func TestFsyncsAreSampledEvenlyUntilTheLoadEnds(t *testing.T) {
 		samples int
 		every   time.Duration
 	}{"3s": {4, time.Second}, "3500ms": {4, time.Second}, "20m": {601, 2 * time.Second}} {
-		s, err := carry(t, planOf(t, "memory simple uniform none", plan.Flags{"duration": {duration}, "rate": {"5"}}))
+		s, err := carry(t, planOf(t, "memory simple uniform none", plan.Flags{
+			"duration": {duration}, "rate": {"2.3"}, "failure-timeout": {"2900ms"}, // few events fall on a full second
+		}))
 		if err != nil {
 			t.Fatal(err)
 		}

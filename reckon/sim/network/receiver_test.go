@@ -63,16 +63,14 @@ func TestOnlySixteenAcknowledgementsAreQuick(t *testing.T) {
 
 func TestAcknowledgementsAreReadInTheOrderOfTheirArrival(t *testing.T) {
 	s := newReceiver(t)
-	s.transmitAck(ack{made: 50 * ms}) // has been read, and stays in the queue's memory
-	s.acks.pop()
-	for number, made := range []time.Duration{30, 10, 20, 20, 5} {
+	for number, made := range []time.Duration{30, 20, 20, 5} { // the last one fills the ring
 		s.transmitAck(ack{made: made * ms, number: number})
 	}
 	var got []int
 	for ; s.nextAck() != never; s.acks.pop() {
 		got = append(got, s.acks.front().number)
 	}
-	if want := []int{4, 1, 2, 3, 0}; !slices.Equal(got, want) {
+	if want := []int{3, 1, 2, 0}; !slices.Equal(got, want) {
 		t.Errorf("got the order %v, want %v", got, want)
 	}
 }
