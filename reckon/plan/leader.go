@@ -48,7 +48,9 @@ func (p *Plan) checkElectionTimeout() error {
 		trip, _ := firstleader.QuorumTrip(p.Setting, node)
 		return trip
 	}
-	leader := slices.MinFunc(p.Setting.Nodes, func(a, b string) int { return cmp.Compare(quorumTrip(a), quorumTrip(b)) })
+	leader := slices.MinFunc(p.Setting.Nodes, func(a, b string) int {
+		return cmp.Compare(quorumTrip(a), quorumTrip(b))
+	})
 	timeout, consequence := p.Options.FailureTimeout, "no leader could remain leader"
 	if p.Leader() != "" && quorumTrip(leader) < timeout {
 		leader, consequence = p.Leader(), "--leader "+p.Options.Leader+" could not remain leader"
@@ -58,7 +60,8 @@ func (p *Plan) checkElectionTimeout() error {
 		return nil
 	}
 	return ability.SlowLinksError{For: ability.ForLeader, Err: fmt.Errorf(
-		"--failure-timeout %v: a round trip from %s to %s takes %v, so %s; must be above %v, and ten times that is usual",
+		"--failure-timeout %v: a round trip from %s to %s takes %v, so %s; "+
+			"must be above %v, and ten times that is usual",
 		timeout, leader, farthest, trip, consequence, trip)}
 }
 

@@ -109,7 +109,9 @@ func TestATermConditionDoesNotCountThePlacingOfTheLeader(t *testing.T) {
 func TestTheScenarioOfARunHasItsFirstLeader(t *testing.T) {
 	t.Parallel()
 	for _, leader := range []string{"n1", "n2", "n3"} {
-		s := scenarioOf(t, "etcd simple uniform none", plan.Flags{"leader": {leader}, "duration": {"1s"}, "rate": {"2"}})
+		s := scenarioOf(t, "etcd simple uniform none", plan.Flags{
+			"leader": {leader}, "duration": {"1s"}, "rate": {"2"},
+		})
 		s.Timeline = []scenario.Entry{{Want: leader + " leads"}}
 		w, err := s.World()
 		if err == nil {
