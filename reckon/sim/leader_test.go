@@ -6,11 +6,11 @@ import (
 	"testing"
 	"time"
 
-	"github.com/reckon-bench/reckon/reckon/sim/internal/scenario"
-	"github.com/reckon-bench/reckon/reckon/sim"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/link"
 	"github.com/reckon-bench/reckon/reckon/plan"
+	"github.com/reckon-bench/reckon/reckon/sim"
+	"github.com/reckon-bench/reckon/reckon/sim/internal/scenario"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/judge"
 )
@@ -80,7 +80,7 @@ func TestATermConditionDoesNotCountThePlacingOfTheLeader(t *testing.T) {
 	for _, latency := range []string{"1ms", "200ms"} {
 		for seed := range 12 {
 			p := planOf(t, "etcd wan uniform timeline", plan.Flags{
-				"faults": {"leader at=1s for=4s; isolate-follower at=0s for=100ms when=term>2 within=5s"},
+				"faults":       {"leader at=1s for=4s; isolate-follower at=0s for=100ms when=term>2 within=5s"},
 				"link-latency": {latency}, "failure-timeout": {"500ms"}, "rate": {"2"}, "max-key": {"1"},
 				"duration": {"6s"}, "wan-regions": {"b,a,a"}, "seed": {fmt.Sprint(seed + 1)},
 			})
