@@ -89,7 +89,7 @@ var (
 		}
 		return ""
 	}}
-	// reclaims: a compaction removed no more revisions than the load can have overwritten. A defragmentation has a size.
+	// reclaims: a compaction removed no more revisions than the load wrote. A defragmentation has a size.
 	reclaims = effect{"says what it reclaimed", func(s results.Summary) string {
 		for _, k := range s.Strikes {
 			r := k.Reclaimed

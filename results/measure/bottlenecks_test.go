@@ -73,7 +73,7 @@ func TestExcess(t *testing.T) {
 		"etcd simple uniform none link-jitter=5ms":                 {"": {0, 10}},
 		"etcd simple uniform slow-link":                            {" before": {0, 5}, " after": {0, 5}},
 		"etcd simple uniform slow-disk fault-target=all":           {" before": {0, 5}, " during": {100, 400}},
-		"etcd simple uniform kill-n kill-n=2 fault-at=2s rate=400": {" during": {0, 5}}, // answers that were on their way
+		"etcd simple uniform kill-n kill-n=2 fault-at=2s rate=400": {" during": {0, 5}},
 		"etcd simple uniform none write-ratio=0":                   {"": none},
 		"etcd simple lock none":                                    {"": none},
 		"gossip simple uniform none":                               {"": none},
@@ -90,7 +90,8 @@ func TestExcess(t *testing.T) {
 
 // With one node, every route is one round trip of 40 ms.
 func TestExcessFollowsFromTheRecord(t *testing.T) {
-	s := simulated("etcd simple uniform slow-disk number-nodes=1 duration=3s rate=40 fault-at=0s fault-for=3s").summarise(t)
+	const run = "etcd simple uniform slow-disk number-nodes=1 duration=3s rate=40 fault-at=0s fault-for=3s"
+	s := simulated(run).summarise(t)
 	if got, want := *s.Excess.All, s.Latency.Writes.P50-40; math.Abs(got-want) > 0.001 || got < 100 {
 		t.Errorf("got %v ms, want %v", got, want)
 	}

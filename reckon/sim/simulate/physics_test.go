@@ -35,7 +35,8 @@ func checkTraffic(t *testing.T, h *history.History, info summary.Info) {
 		seconds, byHost := line.To[i]-line.From[i], map[string]float64{}
 		expect := func(name string, kBPerSecond float64, limit uint64) {
 			if bytes := 1000 * kBPerSecond * seconds; limit > 0 && bytes > float64(limit)/8*seconds+1501 {
-				t.Errorf("%s carried %.0f bit/s until %v s, but its rate is %d", name, 8*bytes/seconds, line.To[i], limit)
+				t.Errorf("%s carried %.0f bit/s until %v s, but its rate is %d",
+					name, 8*bytes/seconds, line.To[i], limit)
 			}
 		}
 		for _, path := range line.Paths() {
