@@ -32,38 +32,49 @@ func TestSecondSeriesIsRefused(t *testing.T) {
 	}
 }
 
-// observedLeases calls before ahead of each request for a lease's TTL.
+// observedLeases calls onTTL with each TTL that etcd reports.
 type observedLeases struct {
 	clientv3.Lease
-	before func()
+	onTTL func(seconds int64)
 }
 
 func (l observedLeases) TimeToLive(
 	ctx context.Context, id clientv3.LeaseID, options ...clientv3.LeaseOption,
 ) (*clientv3.LeaseTimeToLiveResponse, error) {
-	l.before()
-	return l.Lease.TimeToLive(ctx, id, options...)
+	left, err := l.Lease.TimeToLive(ctx, id, options...)
+	if err == nil {
+		l.onTTL(left.TTL)
+	}
+	return left, err
 }
 
 // A new leader extends the lease of a caller that was killed, which is no sign of life.
 func TestSeriesLockOutwaitsAnElection(t *testing.T) {
 	c := newCluster(t, 1)
 	lock := seriesLock{store: c.caller().store}
-	lease, err := c.client().Grant(t.Context(), 3)
+	const ttl, restartAt = 30, 27
+	lease, err := c.client().Grant(t.Context(), ttl)
 	c.must(err)
 	_, err = c.client().Put(t.Context(), seriesLockKey, "", clientv3.WithLease(lease.ID))
 	c.must(err)
-	requests := 0
-	lock.store.client.Lease = observedLeases{lock.store.client.Lease, func() {
-		if requests++; requests == 4 {
+	last, extended := int64(ttl), false
+	lock.store.client.Lease = observedLeases{lock.store.client.Lease, func(left int64) {
+		switch {
+		case left < 0:
+		case extended: // the lock has seen the extension, and need not wait for the rest
+			_, err := c.client().Revoke(t.Context(), lease.ID)
+			c.must(err)
+		case left > last:
+			extended = true
+		case left <= restartAt:
 			c.members[0].kill()
 			c.members[0].start()
-			c.serves(0)
 		}
+		last = left
 	}}
 	defer lock.release()
-	if err := lock.hold(t.Context()); err != nil {
-		t.Errorf("after %d requests for the TTL: got %v, want the lock", requests, err)
+	if err := lock.hold(t.Context()); err != nil || !extended {
+		t.Errorf("got error %v and an extension %v, want nil and true", err, extended)
 	}
 }
 
