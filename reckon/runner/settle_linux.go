@@ -24,6 +24,9 @@ func (r *run) recordEvent(e history.Event) {
 // awaitSettled waits until the cluster has settled.
 func (r *run) awaitSettled(ctx context.Context) (history.Event, error) {
 	since, leader, err := r.cluster.Settle(ctx)
+	if err != nil {
+		r.bed.RecordBacklog() // it shows whether a node waits for its links
+	}
 	if !errors.Is(err, context.Canceled) { // an interrupt does not wait for the last heals to be observed
 		r.cluster.Verified()
 		r.verifier.Wait()

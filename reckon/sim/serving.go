@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/reckon-bench/reckon/internal/run/traffic"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/internal/clusterstate"
@@ -131,6 +132,7 @@ func (s *Simulation) settle() error {
 		if len(missing) > 0 {
 			why = clusterstate.NotReady{Node: missing[0], Missing: "a read through it alone is not answered"}.Error()
 		}
+		s.Event(traffic.NewBacklog(s.Loop.Now(), s.socketsSince(s.Network.Sockets(), nil)))
 		unsettled := history.NewUnsettled(timeout, why).Without(missing...)
 		s.checked = slices.DeleteFunc(slices.Clone(s.Nodes), func(n *node.Node) bool {
 			return slices.Contains(missing, n.Name)

@@ -20,8 +20,8 @@ func TestRejoin(t *testing.T) {
 		return fault(strike, from, to, history.NewHeld(strike, node, state), history.NewReleased(strike, node, state))
 	}
 	impair := func(strike int, cut bool, from, to float64) events {
-		overlay := []history.Layer{{From: "n2", To: "n1", Cut: cut}}
-		return fault(strike, from, to, history.NewDegraded(strike, overlay, ""), history.NewRestored(strike, overlay, ""))
+		path := []history.Layer{{From: "n2", To: "n1", Cut: cut}}
+		return fault(strike, from, to, history.NewDegraded(strike, path, ""), history.NewRestored(strike, path, ""))
 	}
 	served := func(strike int, node string, healed, at float64) events {
 		return events{eventAt(at, history.NewServed(strike, node, seconds(at-healed)))}

@@ -47,7 +47,8 @@ func Violation(s results.Summary, c check.Result) string {
 		if nodes := s.Unsettled.NotServing; len(nodes) > 0 {
 			what = enumerate(nodes[:min(len(nodes), maxNodes)], len(nodes)) + " did not serve"
 		}
-		return "Recovery violated: " + what + " within " + amount.Length(1e3*s.Unsettled.Timeout) + " (--settle-timeout)."
+		wait := amount.Length(1e3 * s.Unsettled.Timeout)
+		return "Recovery violated: " + what + " within " + wait + " (--settle-timeout)."
 	case guarantees[name] != "":
 		return guarantees[name] + " violated."
 	case c.Detail != "":

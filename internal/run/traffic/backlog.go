@@ -10,8 +10,9 @@ import (
 	"github.com/reckon-bench/reckon/reckon/link"
 )
 
-// BacklogKind is the event of one sample of TCP's state. It has the same At as a sample of the traffic. For each path
-// with unsent bytes, Data has the fields of Sockets, under keys such as "n1>n2 unsent".
+// BacklogKind is the event of one sample of TCP's state. It has the same At as a sample of the traffic, or is from
+// when a cluster failed to settle. For each path with unsent bytes,
+// Data has the fields of Sockets, under keys such as "n1>n2 unsent".
 const BacklogKind history.EventKind = "backlog"
 
 const (

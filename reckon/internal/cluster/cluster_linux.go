@@ -70,6 +70,7 @@ type Cluster struct {
 
 	ledger       clusterstate.Ledger
 	lastActivity atomic.Int64   // when something last happened or was waited for, by the clock
+	gaveUp       atomic.Int64   // when Settle last stopped waiting in vain, by the clock
 	verifying    sync.WaitGroup // heals that have not been observed yet
 
 	mu    sync.Mutex
@@ -182,6 +183,9 @@ func (c *Cluster) Ready(ctx context.Context) error {
 func (c *Cluster) Settle(ctx context.Context) (since time.Duration, leader string, err error) {
 	begun := c.Clock.Now()
 	err = c.withLogTail(c.await(ctx, func(v clusterstate.View) error { return v.Settled(c.Clock.Now(), begun) }))
+	if err != nil {
+		c.gaveUp.Store(int64(c.Clock.Now()))
+	}
 	if !reckon.ServingOf(c.System).Leaderless {
 		leader = c.Monitor.Leading().Node
 	}

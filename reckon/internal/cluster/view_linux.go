@@ -262,14 +262,14 @@ func (v nodeView) awaitAnswer(released time.Duration, moves int) string {
 	c := v.view.cluster
 	ctx, cancel := context.WithTimeout(context.Background(), c.Bound)
 	defer cancel()
-	moved, over := false, false
+	moved, over, gaveUp := false, false, false
 	err := c.await(ctx, func(s clusterstate.View) error {
 		n := s.Node(v.Name())
 		moved = n.Moves != moves
 		if moved || (n.Up && n.Seen >= released) {
 			return nil
 		}
-		if over = s.Over(); over {
+		if over, gaveUp = s.Over(), time.Duration(c.gaveUp.Load()) > released; over || gaveUp {
 			return nil
 		}
 		return fmt.Errorf("it does not answer within %v", c.Bound)
@@ -279,6 +279,8 @@ func (v nodeView) awaitAnswer(released time.Duration, moves int) string {
 		return ""
 	case err != nil:
 		return ", but " + err.Error()
+	case gaveUp:
+		return ", but it does not answer while the cluster is to settle"
 	case moved:
 		return ", and was affected again before it was asked"
 	}

@@ -48,3 +48,15 @@ func (t *Testbed) SampleTraffic(start, end time.Duration) {
 		}
 	})
 }
+
+// RecordBacklog records what waits in the paths' TCP sockets now, if the kernel tells.
+func (t *Testbed) RecordBacklog() {
+	sockets, err := t.newSocketSampler()
+	if err != nil {
+		return
+	}
+	defer sockets.close()
+	if paths, err := sockets.sample(); err == nil {
+		t.Event(traffic.NewBacklog(t.Clock.Now(), paths))
+	}
+}

@@ -92,12 +92,17 @@ func expectFlood(t *testing.T, p *plan.Plan, h *history.History, s results.Summa
 	if s.Unsettled == nil || len(s.Unsettled.NotServing) == 0 || s.Verdict != results.StatusInvalid {
 		t.Fatalf("got %s, want a node that does not return", s.Answer)
 	}
-	samples := traffic.Read(h).Sockets
+	// The last two samples are from the end of the load and of the wait. etcd drops its backlog now and then.
+	samples := slices.DeleteFunc(slices.Clone(h.Events), func(e history.Event) bool {
+		return e.Kind != traffic.BacklogKind
+	})
+	samples = samples[len(samples)-2:]
 	for _, node := range s.Unsettled.NotServing {
 		path := link.Path{From: s.Leaders.Leading(s.LoadEnd), To: node}
-		shape, unsent := p.Links[path], samples[len(samples)-1][path].Unsent
+		key := path.String() + " unsent"
+		shape, unsent := p.Links[path], max(samples[0].Data[key], samples[1].Data[key])
 		if (shape.Loss == 0 && shape.Rate == 0) || unsent == 0 {
-			t.Errorf("%s does not return, although %s (%v) has %d unsent bytes", node, path, shape, unsent)
+			t.Errorf("%s does not return, although %s (%v) has %.0f unsent bytes", node, path, shape, unsent)
 		}
 	}
 	for _, c := range s.Checks {
