@@ -197,7 +197,7 @@ func varying(runs []compare.Run) map[string][]string {
 	out := map[string][]string{}
 	for name, values := range all {
 		if len(values) > 1 {
-			out[name] = slices.SortedFunc(maps.Keys(values), compare.Natural)
+			out[name] = slices.SortedFunc(maps.Keys(values), compareValues)
 		}
 	}
 	if i := slices.Index(out["fault"], "none"); i > 0 { // the baseline comes first
