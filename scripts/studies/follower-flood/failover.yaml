@@ -5,5 +5,5 @@ workload: uniform
 fault: leader
 flags: {link-latency: 50ms, write-ratio: 1, fault-at: 3s, fault-for: 3s, fault-every: 7s, duration: 45s}
 pair: system
-repeats: 2
+repeats: 1
 reports: on-demand

@@ -15,8 +15,7 @@ reports: on-demand
 figures:
   - name: follower-flood
     x: link-rate
-    log-x: true
     color: system
     panel: rejoin
     log-y: true
-    label: {etcd: etcd, etcd@bin/etcd-empty-probes: with empty probes}
+    label: {etcd@etcd-empty-probes: with empty probes}

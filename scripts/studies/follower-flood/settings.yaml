@@ -9,5 +9,5 @@ flags:
   duration: 30s
   settle-timeout: 15m
   etcd-flag: [snapshot-catchup-entries=100, heartbeat-interval=200]
-repeats: 2
+repeats: 1
 reports: on-demand
