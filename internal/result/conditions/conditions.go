@@ -13,6 +13,7 @@ import (
 	"github.com/reckon-bench/reckon/internal/machine/inherited"
 	"github.com/reckon-bench/reckon/internal/run/congestion"
 	"github.com/reckon-bench/reckon/internal/run/simversion"
+	"github.com/reckon-bench/reckon/internal/run/trait"
 	"github.com/reckon-bench/reckon/reckon/link"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/results"
@@ -44,7 +45,8 @@ const stockSendBuffer = 128 << 10
 
 // targetFlags decide which nodes a fault hits.
 var targetFlags = []string{
-	"fault-target", "fault-region", "fault-between", "fault-from", "fault-to", "kill-n", TimelineFlag, "leader",
+	"fault-target", "fault-region", "fault-between", "fault-from", "fault-to", trait.KillCountFlag, TimelineFlag,
+	"leader",
 }
 
 // IsClosedLoop reports whether the flags make callers wait for each answer before they send again.

@@ -11,8 +11,8 @@ import (
 // A record is what a test says about a run. It begins as root's run of today's release, on a star.
 type record struct {
 	results.PlanFile
-	results.Setup
-	target string
+	results.Setup `json:"-"` // both have some keys
+	target        string
 }
 
 // edits change a record. A run is written as their names, and as NAME=VALUE for a given flag.

@@ -36,6 +36,9 @@ var (
 // Groups lists the groups in the order of the manual.
 var Groups = []Group{Crash, Network, Disk, Overload, Admin, Other}
 
+// KillCountFlag is the flag that says how many nodes to kill. It has the name of its fault.
+const KillCountFlag = "kill-n"
+
 // A Trait is a property of a fault. Several are combined with |.
 type Trait uint
 

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/reckon-bench/reckon/internal/run/trait"
 	"github.com/reckon-bench/reckon/results/canvas"
 	"github.com/reckon-bench/reckon/results/compare"
 	"github.com/reckon-bench/reckon/results/measure"
@@ -20,18 +21,18 @@ type quantity struct {
 }
 
 var quantities = map[string]quantity{
-	"link-loss":       {"packet loss", "%", "%s%% loss"},
-	"fault-loss":      {"packet loss of the fault", "%", "fault with %s%% loss"},
-	"kill-n":          {name: "nodes killed", series: "%s killed"},
-	"link-latency":    {name: "one-way delay"},
-	"link-jitter":     {name: "jitter"},
-	"number-nodes":    {name: "nodes", series: "%s nodes"},
-	"number-clients":  {name: "clients", series: "%s clients"},
-	"failure-timeout": {name: "election timeout"},
-	"region":          {name: "region of the clients", series: "from %s"},
-	"client":          {name: "client", series: "%s"},
-	"node":            {name: "node", series: "through %s"},
-	"rate":            {"load", "ops/s", "%s ops/s"},
+	"link-loss":         {"packet loss", "%", "%s%% loss"},
+	"fault-loss":        {"packet loss of the fault", "%", "fault with %s%% loss"},
+	trait.KillCountFlag: {name: "nodes killed", series: "%s killed"},
+	"link-latency":      {name: "one-way delay"},
+	"link-jitter":       {name: "jitter"},
+	"number-nodes":      {name: "nodes", series: "%s nodes"},
+	"number-clients":    {name: "clients", series: "%s clients"},
+	"failure-timeout":   {name: "election timeout"},
+	"region":            {name: "region of the clients", series: "from %s"},
+	"client":            {name: "client", series: "%s"},
+	"node":              {name: "node", series: "through %s"},
+	"rate":              {"load", "ops/s", "%s ops/s"},
 }
 
 // percentFlags are the other flags whose numbers are percentages.
