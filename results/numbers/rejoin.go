@@ -26,7 +26,7 @@ func (r *Reading) rejoin() (slowest *results.Rejoin) {
 	for _, e := range r.H.Events {
 		switch strike, _ := e.Strike(); e.Kind {
 		case history.Served:
-			consider(e.Subject, strike, e.At-e.After(), e.At, false)
+			consider(e.Subject, strike, e.At-e.After(), r.confirmedReturn(e), false)
 		case history.Released, history.Restored:
 			lastHeals[e.Subject] = e
 			for _, l := range e.Overlay {
@@ -48,16 +48,36 @@ func (r *Reading) rejoin() (slowest *results.Rejoin) {
 	return slowest
 }
 
+// confirmedReturn returns when the node of a Served event served again. A flooded node may answer one probe and then
+// fall silent. So if it leaves the next request unanswered although no fault came between, its next answer counts.
+func (r *Reading) confirmedReturn(served history.Event) time.Duration {
+	asked := r.sentTo(served.Subject, r.Since(served.At), forever)
+	if len(asked) == 0 || gotAnswer(asked[0]) {
+		return served.At
+	}
+	cameBetween := func(k results.Strike) bool {
+		return k.Acted != nil && r.Since(served.At) <= *k.Acted && *k.Acted <= r.Since(asked[0].Return)
+	}
+	if i := slices.IndexFunc(asked, gotAnswer); i >= 0 && !slices.ContainsFunc(r.strikes, cameBetween) {
+		return asked[i].Return
+	}
+	return served.At
+}
+
 // keptOutSpans returns when faults kept each node from serving: it was stopped, or cut off from a majority, from all
 // clients or from the leader.
 func (r *Reading) keptOutSpans() memberSpans {
-	all := memberSpans{}
+	all, restarting := memberSpans{}, map[string]bool{}
 	for _, s := range r.timeline.Changes() {
 		at := s.Event.At
 		for _, node := range r.state.members {
 			path := link.Path{From: s.LastLeader, To: node}
 			cutFromLeader := !r.Info.Leaderless && (s.Shape(path).Cut || s.Shape(path.Back()).Cut)
-			all.update(node, cutFromLeader || r.state.unable.totalWithin(node, at, at+1) > 0, at)
+			isUnable := r.state.unable.totalWithin(node, at, at+1) > 0
+			// A node that has exited under a fault is restarted by the heal, which is a part of its return.
+			isHealed := s.Event.Kind == history.Released && s.Event.Subject == node
+			restarting[node] = s.Exited(node) && (restarting[node] || isHealed)
+			all.update(node, cutFromLeader || (isUnable && !restarting[node]), at)
 		}
 	}
 	return all

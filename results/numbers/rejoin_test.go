@@ -1,6 +1,7 @@
 package numbers
 
 import (
+	"errors"
 	"slices"
 	"testing"
 
@@ -57,6 +58,18 @@ func TestRejoin(t *testing.T) {
 			results.Rejoin{}},
 		{"a slow link, and no answer", []events{impair(0, false, 5, 10), served(0, "n1", 10, 11)}, okRead(7, 11),
 			results.Rejoin{Node: "n1", Took: 1000}},
+		{"one answer, and then none for long", []events{killed, served(0, "n1", 10, 10.5)},
+			slices.Concat(lostWrite(11, 16), okRead(18, 19)), results.Rejoin{Node: "n1", Took: 9000}},
+		{"one answer, and then the next fault", []events{
+			killed, served(0, "n1", 10, 10.5), stop(1, "n2", history.Dead, 14, 17),
+		}, slices.Concat(lostWrite(13, 16), okRead(18, 19)), results.Rejoin{Node: "n1", Took: 500}},
+		{"a later loss", []events{killed, served(0, "n1", 10, 10.5)},
+			slices.Concat(okRead(11, 11.5), lostWrite(12, 16), okRead(18, 19)), results.Rejoin{Node: "n1", Took: 500}},
+		{"a restart after an exit", []events{
+			stop(0, "n1", "starved", 5, 10), served(0, "n1", 10, 11),
+			{eventAt(6, history.NewExited("n1", errors.New("out of memory")))},
+			{eventAt(10.8, history.NewUp("n1"))},
+		}, nil, results.Rejoin{Node: "n1", Took: 1000}},
 		{"no return", []events{killed, gaveUp("n1")}, nil, results.Rejoin{Node: "n1", Took: 18000, Censored: true}},
 		{"no return is worse than a slow one", []events{
 			stop(0, "n3", history.Dead, 1, 2), served(0, "n3", 2, 18), stop(1, "n1", history.Dead, 19, 20), gaveUp("n1"),

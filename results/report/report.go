@@ -105,11 +105,11 @@ func renderPage(
 
 // verdictMeanings explains what a reader may conclude from each verdict.
 var verdictMeanings = map[results.Status]string{
-	results.StatusValid: "The verdict is about consistency and correctness, not about how long service was down. " +
+	results.StatusValid: "The data stayed correct and every node recovered, even if service was down meanwhile. " +
 		"One run is one sample; repeat it before drawing conclusions about timing.",
 	results.StatusInvalid: "The system violated a guarantee. " +
 		"The checks below say which, and show the operations that prove it. " +
-		"The verdict is about consistency and correctness, not about how long service was down.",
+		"The verdict is about data and recovery, not about outages during a fault.",
 	results.StatusHarness: "reckon, its machine or a limit set for this run got in the way, " +
 		"so the run says nothing about the system. " +
 		"What follows may help to find out why.",
