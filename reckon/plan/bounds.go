@@ -23,7 +23,7 @@ type Bounds struct {
 	Settle time.Duration
 	// Ready bounds how long it takes to be ready after its start.
 	Ready time.Duration
-	// Preload bounds how long the preload goes on without progress. Final bounds the time to read every key through
+	// Preload is the preload's usual time; see Plan.PreloadLimit. Final bounds the time to read every key through
 	// every member at the end, and to collect the store's change history.
 	Preload, Final time.Duration
 }

@@ -150,6 +150,18 @@ func TestBounds(t *testing.T) {
 	}
 }
 
+func TestPreloadStallDoesNotGrowWithTheKeys(t *testing.T) {
+	for keys, want := range map[int]time.Duration{128: 75 * time.Second, 10_000: 100 * time.Second} {
+		p := planPreloads(t, keys)
+		p.Options.ClientReady = 14 * time.Second
+		p.Links = link.Matrix{{From: "c1", To: "n1"}: {Rate: 1 << 20}} // two clients' writes in flight take 4 s
+		p.setBounds()
+		if got := p.PreloadStall().Round(time.Second); got != want {
+			t.Errorf("%d keys: got %v, want %v", keys, got, want)
+		}
+	}
+}
+
 func TestPreloadSize(t *testing.T) {
 	for _, tc := range []struct {
 		keys []int

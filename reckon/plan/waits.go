@@ -25,5 +25,12 @@ func (p *Plan) checkSettleTimeout() error {
 	return nil
 }
 
+// PreloadStall returns how long a preload may go on without an acknowledged write.
+func (p *Plan) PreloadStall() time.Duration {
+	const inFlight = 256 << 10 // bytes of each client
+	backlog := p.transferTime(inFlight * int64(len(p.Setting.Clients)))
+	return min(p.Bounds.Preload, p.Bounds.Ready+p.Options.ClientReady+backlog)
+}
+
 // PreloadLimit returns how long a preload may take while it makes progress.
 func (p *Plan) PreloadLimit() time.Duration { return p.Bounds.Preload + WorkBound }

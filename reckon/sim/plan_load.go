@@ -53,7 +53,7 @@ func (s *Simulation) preload() error {
 		var ended []history.Op
 		p := load.Preload{
 			Parts: s.plan.Parts, Setting: s.plan.Setting, Client: i, Clock: s,
-			Stall: s.plan.Bounds.Preload, Limit: s.plan.PreloadLimit(),
+			Stall: s.plan.PreloadStall(), Limit: s.plan.PreloadLimit(),
 			Send: func(op history.Op) { s.Insist(i, -1, op, 1, func(done history.Op) { ended = append(ended, done) }) },
 			Next: func() (op history.Op, err error) {
 				if !s.Until(s.Loop.Now()+2*s.OpTimeout, func() bool { return len(ended) > 0 }) {

@@ -221,7 +221,7 @@ func (f *Fleet) start(i int, client string) (*driverConn, error) {
 	job, err := json.Marshal(driver.Job{
 		Words: f.Plan.Words, Flags: f.Plan.Flags, Setting: f.Plan.Setting, Members: f.Plan.Members,
 		Client: i, Epoch: f.Epoch, Certificates: f.Certificates, Prepared: f.Plan.Prepared,
-		PreloadStall: f.Plan.Bounds.Preload, PreloadLimit: f.Plan.PreloadLimit(),
+		PreloadStall: f.Plan.PreloadStall(), PreloadLimit: f.Plan.PreloadLimit(),
 	})
 	if err != nil {
 		return nil, err
