@@ -168,17 +168,37 @@ func (c Conditions) placeOf(host string) string {
 // layout identifies the nodes and their regions. Only rows with the same layout can have the same leaders.
 func (c Conditions) layout() string { return fmt.Sprint(c.Nodes, c.NodesDiffer, c.Regions) }
 
-// targetRegions returns the regions of the hosts that the first injection hit, or "" if there are no regions.
-func (c Conditions) targetRegions() string {
+// firstTargets returns the first injection, and the hosts that it hit.
+func (c Conditions) firstTargets() (k results.Strike, hosts []string) {
 	i := slices.IndexFunc(c.Strikes, results.Strike.TookEffect)
-	if i < 0 || c.Regions == nil {
-		return ""
+	if i < 0 {
+		return k, nil
 	}
-	k := c.Strikes[i]
-	hosts := slices.Concat(k.Troubled, k.LinksOf)
+	k = c.Strikes[i]
+	hosts = slices.Concat(k.Troubled, k.LinksOf)
 	if k.Did != nil {
 		hosts = append(hosts, k.Did.Hosts...)
 	}
+	return k, hosts
+}
+
+// targetRole says whether the first injection hit the leader. It returns "" if it hit no host, or if none led.
+func (c Conditions) targetRole() string {
+	switch k, hosts := c.firstTargets(); {
+	case len(hosts) == 0 || c.FirstLeader == "":
+		return ""
+	case k.TookLeader || k.HarmedLeader || slices.Contains(k.LinksOf, c.FirstLeader):
+		return "leader"
+	}
+	return "follower"
+}
+
+// targetRegions returns the regions of the hosts that the first injection hit, or "" if there are no regions.
+func (c Conditions) targetRegions() string {
+	if c.Regions == nil {
+		return ""
+	}
+	_, hosts := c.firstTargets()
 	for i, host := range hosts {
 		hosts[i] = c.placeOf(host)
 	}

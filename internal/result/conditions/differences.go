@@ -100,6 +100,13 @@ var all = []condition{
 		restarts: func(then, now Conditions) bool { return now.PlansLeader && !then.PlansLeader },
 	},
 	{
+		name: "the role of the fault's target", remedy: "--fault-target to a node", isDrawn: true,
+		refuses: func(c Conditions) bool { return trait.Has(c.fault, trait.Untargeted) },
+		value:   Conditions.targetRole,
+		asked:   func(c Conditions) string { return c.layout() + c.Asked.Target },
+		matters: func([]Conditions) bool { return true },
+	},
+	{
 		name: "the region of the fault's target", remedy: "--fault-target to a node", isDrawn: true,
 		refuses: func(c Conditions) bool { return trait.Has(c.fault, trait.Untargeted) },
 		value:   Conditions.targetRegions,

@@ -13,6 +13,7 @@ type record struct {
 	results.PlanFile
 	results.Setup `json:"-"` // both have some keys
 	target        string
+	tookLeader    bool
 }
 
 // edits change a record. A run is written as their names, and as NAME=VALUE for a given flag.
@@ -35,6 +36,7 @@ var edits = map[string]func(*record){
 	"n2":       func(r *record) { r.Setup.FirstLeader = "n2" },
 	"n3":       func(r *record) { r.Setup.FirstLeader = "n3" },
 	"n4":       func(r *record) { r.Setup.FirstLeader = "n4" },
+	"took":     func(r *record) { r.tookLeader = true },
 	"hit-n3":   func(r *record) { r.target = "n3" },
 	"external": func(r *record) { r.Backend, r.Disk = "", "" },
 	"simulated": func(r *record) {
@@ -65,7 +67,7 @@ func rowOf(text string) (row []Conditions) {
 		}
 		strikes := []results.Strike{
 			{Prepares: true, Struck: new(1.0), Troubled: []string{"n4"}},
-			{Struck: new(2.0), Did: &results.Deed{Hosts: []string{r.target}}},
+			{Struck: new(2.0), TookLeader: r.tookLeader, Did: &results.Deed{Hosts: []string{r.target}}},
 		}
 		row = append(row, OfRecord(r.PlanFile, &r.Setup, strikes))
 	}
@@ -117,6 +119,12 @@ func TestWarning(t *testing.T) {
 		{"wan leader=n1 | wan n2 leader=n2", "", false},
 		{"wan | wan five n2", "", false},
 		{"wan equal | wan equal n2 hit-n3", "", false},
+
+		{", , took | , took, took", "(follower, leader), which can change the result; set --fault-target", false},
+		{"wan | wan took hit-n3", "(ohio, tokyo), which can change the result; set --fault-target to a node$", false},
+		{", took | took, ", "", false},
+		{" | took pause", "", false},
+		{"fault-target=follower | took fault-target=leader", "", false},
 
 		{"wan | wan hit-n3", "fault's target (ohio, tokyo), which can change the result; set --fault-target", false},
 		{"wan ring | wan ring hit-n3", "the region of the fault's target (ohio, tokyo), which can change the result$", false},
