@@ -13,6 +13,7 @@ import (
 	"github.com/reckon-bench/reckon/internal/command/exit"
 	"github.com/reckon-bench/reckon/internal/command/figures"
 	"github.com/reckon-bench/reckon/internal/plotspec"
+	"github.com/reckon-bench/reckon/internal/result/conditions"
 	"github.com/reckon-bench/reckon/internal/result/matrixtable"
 	"github.com/reckon-bench/reckon/reckon/flags"
 	"github.com/reckon-bench/reckon/reckon/history"
@@ -78,6 +79,7 @@ Each figure is written as SVG, PDF, PNG and CSV, with a caption. x can also be t
 			if err := owner.Give(out, filepath.Dir(out)); err != nil {
 				return exit.Harness(err)
 			}
+			warnOfRuns(side.Runs, drawn)
 			if err := checkDrawn(drawn, spec); err != nil {
 				return err
 			}
@@ -147,6 +149,16 @@ func drawSeparately(runs []compare.Run, cdf plotspec.Spec, measures []measure.Me
 	// Where they cannot be drawn, as when nothing varies, no script relies on them.
 	drawn, _ := plots.DrawFigures(runs, append([]plotspec.Spec{cdf}, plots.EachMeasure(plain, measures)...), out)
 	return drawn.Paths
+}
+
+// warnOfRuns says what sets the runs apart from each other, and what may explain a measure that none of them has.
+func warnOfRuns(runs []compare.Run, drawn plots.Drawn) {
+	if warning := conditions.Warning(false, slices.Collect(slices.Chunk(runs, 1))); warning != "" {
+		fmt.Fprintln(os.Stderr, "warning:", history.Printable(warning))
+	}
+	if notes := compare.FigureNotes(runs); len(drawn.Missing) > 0 && len(notes) > 0 {
+		fmt.Fprintln(os.Stderr, "note:", strings.Join(notes, " "))
+	}
 }
 
 // checkDrawn returns an error if --panel or the limits of an axis left nothing to draw. Measures that no run has are

@@ -112,7 +112,7 @@ func (s *sheet) faultsText() string {
 	details := map[string]string{}
 	for _, r := range s.group.runs {
 		for _, k := range r.Conditions().Strikes {
-			if k.TookEffect() && details[k.Fault] == "" {
+			if k.TookEffect() && !k.Control && details[k.Fault] == "" {
 				details[k.Fault] = k.Detail
 			}
 		}
