@@ -79,7 +79,6 @@ Each figure is written as SVG, PDF, PNG and CSV, with a caption. x can also be t
 			if err := owner.Give(out, filepath.Dir(out)); err != nil {
 				return exit.Harness(err)
 			}
-			warnOfRuns(side.Runs, drawn)
 			if err := checkDrawn(drawn, spec); err != nil {
 				return err
 			}
@@ -87,6 +86,7 @@ Each figure is written as SVG, PDF, PNG and CSV, with a caption. x can also be t
 				fmt.Println(p)
 			}
 			drawn.Report(os.Stderr)
+			warnOfRuns(side.Runs, drawn)
 			if len(drawn.Paths) == 0 {
 				fmt.Fprintln(os.Stderr, "warning: no figure was drawn; choose other measures with --measure")
 			}
