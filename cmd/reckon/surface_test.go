@@ -395,6 +395,9 @@ var named = []string{
 	"summary.json: errors[].via", "index.json: cells[].flags",
 }
 
+// hostName matches a host in a key. Which hosts appear there depends on who leads.
+var hostName = regexp.MustCompile(`\b[nc]\d+\b`)
+
 func (s surface) addJSON(t *testing.T, name, path string) {
 	f, err := os.Open(path)
 	if os.IsNotExist(err) {
@@ -436,6 +439,7 @@ func (s surface) addValue(name string, v any) {
 			if slices.Contains(named, name) {
 				key = "NAME"
 			}
+			key = hostName.ReplaceAllString(key, "HOST")
 			if !strings.HasSuffix(name, ": ") {
 				key = "." + key
 			}

@@ -126,7 +126,7 @@ func (s *Simulation) settle() error {
 	}
 	if s.settled {
 		s.checked = s.Nodes
-		s.Agree(serving, s.steadySince(serving))
+		world.AgreeSince(s.World, serving, s.steadySince(serving))
 	} else {
 		missing, why := s.notServing(begun), "no leader stayed"
 		if len(missing) > 0 {

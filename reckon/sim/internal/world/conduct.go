@@ -73,9 +73,11 @@ func (w *World) Offer(
 // Drain waits for the last operations of the load.
 func (w *World) Drain() { w.Until(w.Loop.Now()+w.OpTimeout+time.Second, w.Idle) }
 
-// Agree gives the members of a settled cluster the time that they may take to agree, and records since when it has
-// been settled; 0 is now.
-func (w *World) Agree(s reckon.Serving, since time.Duration) {
+// Agree gives the members of a settled cluster the time that they may take to agree, and records that it has settled.
+func (w *World) Agree(s reckon.Serving) { AgreeSince(w, s, 0) }
+
+// AgreeSince is World.Agree for a cluster that has been settled since an earlier time; 0 is now.
+func AgreeSince(w *World, s reckon.Serving, since time.Duration) {
 	if s.Agree > 0 {
 		_ = w.Run(loop.Stop{Time: w.Loop.Now() + s.Agree}) // a failure is the loop's
 	}
