@@ -45,7 +45,7 @@ func (i Info) Setup() results.Setup {
 var flagsWithFields = []string{
 	"number-nodes", "failure-timeout", "balance", "tls", "auth", "payload-size", "rate", "in-flight", "host-rate",
 	"link-latency", "link-jitter", "link-loss", "link-burst", "link-rate", "link-mtu", "link-corrupt", "link-duplicate",
-	"link-reorder", "disk",
+	"link-reorder",
 }
 
 // setup adds to Info.Setup the other changed flags, and the defaults that decided this run's result.

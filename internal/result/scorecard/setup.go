@@ -94,7 +94,8 @@ func changedSettings(s results.Setup) []string {
 	if s.Payload > 0 {
 		payload = "payload " + amount.Size(float64(s.Payload))
 	}
-	if s.Disk != "" && s.Disk != string(disk.Dir) {
+	isFlag := s.Flags != nil && (*s.Flags)["disk"] != "" // otherwise a fault needed that kind
+	if s.Disk != "" && s.Disk != string(disk.Dir) && !isFlag {
 		disks = "disk " + s.Disk
 	}
 	links := strings.Split(s.Impairments, ", ")

@@ -17,3 +17,11 @@ func TestSetupNamesAnEmulatedDiskButNoTimeline(t *testing.T) {
 		}
 	}
 }
+
+func TestSetupNamesAGivenDiskOnce(t *testing.T) {
+	s := results.Summary{Words: []string{"etcd"}}
+	s.Setup = &results.Setup{Nodes: 3, Disk: "fs", Flags: &map[string]string{"disk": "fs"}}
+	if got, want := setupRows(run{Summary: &s})[0].Detail, "etcd, 3 nodes, disk fs"; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
