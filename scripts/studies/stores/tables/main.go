@@ -21,7 +21,6 @@ import (
 	"github.com/reckon-bench/reckon/internal/syntax/markdown"
 	"github.com/reckon-bench/reckon/internal/syntax/noun"
 	"github.com/reckon-bench/reckon/reckon/amount"
-	"github.com/reckon-bench/reckon/reckon/stats"
 	"github.com/reckon-bench/reckon/results/compare"
 	"github.com/reckon-bench/reckon/results/compare/plots"
 	"github.com/reckon-bench/reckon/results/measure"
@@ -33,7 +32,6 @@ type trial struct {
 	setting     string  // such as "sync_interval=always"; "" for the defaults
 	fault       string  // one of trialFaults
 	outage      float64 // the longest, in ms; +Inf if it lasted until the load ended
-	downAgain   bool    // the longest outage ended, but a later one lasted until the load ended
 	unrecovered bool    // some nodes did not serve again after the fault
 	lost, stale int     // lost writes and stale reads; -1 if unknown
 }
@@ -82,10 +80,9 @@ func writeTables(doc string, matrices []string) error {
 		return err
 	}
 	return fillPage(doc, map[string]string{
-		"runs":    fmt.Sprintf("The study has %d runs.%s\n", len(trials), inconclusiveNote(inconclusive)),
-		"outages": trialTable(trials, outageCell),
-		"lost":    trialTable(trials, lostCell),
-		"stale":   trialTable(trials, staleCell),
+		"runs":  fmt.Sprintf("The study has %d runs.%s\n", len(trials), inconclusiveNote(inconclusive)),
+		"lost":  trialTable(trials, lostCell),
+		"stale": trialTable(trials, staleCell),
 	})
 }
 
@@ -224,7 +221,7 @@ func parseTrials(rows [][]string) (all []trial, inconclusive int, err error) {
 			ended := func(part string) bool {
 				return number(part+"_gap_ms") == t.outage && col(part+"_lasted") == "false"
 			}
-			if t.downAgain = ended("in_fault") || ended("at_heal"); !t.downAgain {
+			if !ended("in_fault") && !ended("at_heal") { // otherwise only a later, shorter outage lasted
 				t.outage = math.Inf(1)
 			}
 		}
@@ -289,37 +286,6 @@ func trialTable(trials []trial, cell func([]trial) string) string {
 		}
 	}
 	return table.String()
-}
-
-// outageCell returns the median outage in seconds, with its 95 % interval if there are enough runs. It adds how often
-// the store was down again when the load ended.
-func outageCell(runs []trial) string {
-	var all []float64
-	again := 0
-	for _, t := range runs {
-		all = append(all, t.outage/1000)
-		if t.downAgain {
-			again++
-		}
-	}
-	slices.Sort(all)
-	text := func(x float64) string {
-		if math.IsInf(x, 1) {
-			return "to the end"
-		}
-		return amount.Number(x)
-	}
-	median := text(stats.Median(all))
-	if n := len(all); n%2 == 0 && math.IsInf(all[n/2], 1) && !math.IsInf(all[n/2-1], 1) {
-		median = text(all[n/2-1]) + " or to the end" // half of them came back
-	}
-	if k := stats.MedianRank(len(all)); k > 0 && all[k-1] < all[len(all)-k] {
-		median += fmt.Sprintf(" (%s–%s)", text(all[k-1]), text(all[len(all)-k]))
-	}
-	if again > 0 {
-		median += fmt.Sprintf("; in %d of %d down again at the end", again, len(all))
-	}
-	return median
 }
 
 // lostCell returns the most writes that a run lost. It adds how many runs did not recover, whose loss is unknown.

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"math"
 	"os"
 	"path/filepath"
 	"slices"
@@ -37,12 +38,17 @@ f waiting - redis - - leader - - - - - - - - - -`
 	if err != nil || len(trials) != 7 || left != 1 {
 		t.Fatalf("%d trials, %d inconclusive, %v", len(trials), left, err)
 	}
+	var outages []float64
+	for _, trial := range trials[:4] {
+		outages = append(outages, trial.outage)
+	}
+	if want := []float64{1500, 2500, math.Inf(1), 8000}; !slices.Equal(outages, want) {
+		t.Errorf("got the outages %v, want %v", outages, want)
+	}
 	for _, c := range []struct {
 		cell func([]trial) string
 		want string
 	}{
-		{outageCell, "| etcd | 2; in 1 of 2 down again at the end |  |  |  |  |  |\n| NATS |  |  |  |  |  | 8 or to the end |\n| Redis, `appendfsync=everysec` |  |  |  |  |  | to the end |\n" +
-			"| PostgreSQL, `synchronous=true` | 9 |  |  |  |  |  |\n| PostgreSQL 15, Patroni 3.0.2 | 9 |  |  |  |  |  |\n"},
 		{lostCell, "| etcd | 0 |  |  |  |  |  |\n| NATS |  |  |  |  |  | up to 200 in 2 of 2 runs |\n| Redis, `appendfsync=everysec` |  |  |  |  |  | ?; 1 of 1 did not come back |\n" +
 			"| PostgreSQL, `synchronous=true` | 0 |  |  |  |  |  |\n| PostgreSQL 15, Patroni 3.0.2 | 7 in 1 of 1 run |  |  |  |  |  |\n"},
 	} {
