@@ -100,14 +100,9 @@ func revisionAfterBump(rebuilds []history.Event, revision int64) int64 {
 }
 
 // checkMaxRevision checks that no response has a revision beyond the end of the change log. A shared store advances
-// without the run, so there only changes to the run's keys count. If the final reads confirm the end of the log,
-// it was the store that lost what is beyond, which the consistency checks report.
+// without the run, so there only changes to the run's keys count.
 func (r *validator) checkMaxRevision(end int64) {
-	var final int64
-	for _, o := range r.history.In(history.Final) {
-		final = max(final, o.Store)
-	}
-	if final > 0 && final <= end {
+	if r.storeLostTail(end) { // the consistency checks report that
 		return
 	}
 	shared := r.plan.Setting.Shared
@@ -132,6 +127,21 @@ func (r *validator) checkMaxRevision(end int64) {
 				n, end)
 		}
 	}
+}
+
+// storeLostTail reports whether a client saw a change beyond the end of the change log, although the final reads
+// confirm that end.
+func (r *validator) storeLostTail(end int64) bool {
+	var final, newest int64
+	for _, o := range r.history.Each() {
+		if o.Stage == history.Final {
+			final = max(final, o.Store)
+		}
+		if o.Outcome == history.OK && !r.beforeSalvage(o.Return) {
+			newest = max(newest, o.Revision)
+		}
+	}
+	return 0 < final && final <= end && end < newest
 }
 
 // beforeSalvage reports whether the cluster was rebuilt from older data at or after the given time.
