@@ -76,7 +76,8 @@ var (
 	// healed.
 	downUntilHealed = effect{"is down until the heal", func(s results.Summary) string {
 		struck, healed := window(s)
-		if g := s.Unavailability.Gap; g[0] > (struck+healed)/2 || g[1] < healed {
+		endedEarly := s.Unavailability.Gap[1] < healed && !s.Unavailability.Lasted // a slow heal may outlast the load
+		if g := s.Unavailability.Gap; g[0] > (struck+healed)/2 || endedEarly {
 			return fmt.Sprintf("struck from %.2f to %.2f s, and nothing acknowledged only from %.2f to %.2f s", struck, healed, g[0], g[1])
 		}
 		return ""
