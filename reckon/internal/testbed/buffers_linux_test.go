@@ -25,8 +25,8 @@ func TestHostsGetTheLargestBuffersOnlyUnderNetem(t *testing.T) {
 	bed := twoNodes(t, "userspace", congestion.Host)
 	n1 := bed.Hosts["n1"]
 	for fabric, want := range map[string]int{"userspace": smallBuffer, "netem": inherited.MaxBuffer} {
-		bed.Fabric.Name = fabric
-		if err := errors.Join(n1.Do(setSmallBuffers), bed.setTCPBuffers()); err != nil {
+		named := &Testbed{Hosts: bed.Hosts, Fabric: Fabric{Name: fabric}} // bed's own fabric is in use
+		if err := errors.Join(n1.Do(setSmallBuffers), named.setTCPBuffers()); err != nil {
 			t.Fatal(err)
 		}
 		for _, name := range []string{"tcp_rmem", "tcp_wmem"} {
