@@ -13,15 +13,23 @@ import (
 // load and those with the labels. Repeats share their Axes and Where, so the caller must not change these.
 func LoadLean(paths []string, labels []results.SliceLabel) (Side, error) {
 	isUnused := func(s results.Slice) bool { return s.Label != "" && !slices.Contains(labels, s.Label) }
+	hasLabel := func(s results.Slice) bool { return s.Label != "" }
+	trim := func(r *Run) {
+		r.outcome.Slices = append([]results.Slice(nil), slices.DeleteFunc(r.outcome.Slices, isUnused)...)
+		if r.redefined == nil && !slices.ContainsFunc(r.outcome.Slices, hasLabel) {
+			r.outcome.Outages.Members = nil // no value that needs them is computed again
+		}
+	}
 	var firstRuns sync.Map // by a hash of what repeats share
 	return loadAndShrink(paths, func(r *Run) {
-		r.outcome.Slices = append([]results.Slice(nil), slices.DeleteFunc(r.outcome.Slices, isUnused)...)
+		r.trim = trim
+		trim(r)
+		r.plan.Given, r.plan.Versions, r.plan.Machine = nil, nil, nil // the run has what it needs of them
 		delete(r.plan.Flags, "seed")
-		key := sha256.Sum256(fmt.Appendf(nil, "%q %q %q", r.Axes, r.Where, r.plan.Flags))
-		stored, isRepeat := firstRuns.LoadOrStore(key, *r)
-		if isRepeat {
+		key := sha256.Sum256(fmt.Appendf(nil, "%q %q %q %v", r.Axes, r.Where, r.plan.Flags, r.given))
+		if stored, isRepeat := firstRuns.LoadOrStore(key, *r); isRepeat {
 			first := stored.(Run)
-			r.Axes, r.Where, r.plan.Flags = first.Axes, first.Where, first.plan.Flags
+			r.Axes, r.Where, r.plan.Flags, r.given = first.Axes, first.Where, first.plan.Flags, first.given
 		}
 	})
 }

@@ -1,13 +1,18 @@
 package compare
 
 import (
+	"encoding/json"
 	"fmt"
 	"maps"
+	"os"
+	"path/filepath"
 	"reflect"
+	"slices"
 	"testing"
 
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/compare/comparetest"
+	"github.com/reckon-bench/reckon/results/measure"
 )
 
 func TestLoadLeanKeepsWhatIsAskedFor(t *testing.T) {
@@ -37,5 +42,71 @@ func TestLoadLeanKeepsWhatIsAskedFor(t *testing.T) {
 	}
 	if reflect.ValueOf(lean.Runs[0].Axes).Pointer() != reflect.ValueOf(lean.Runs[1].Axes).Pointer() {
 		t.Error("two repeats do not share their axes")
+	}
+}
+
+// Whatever a figure may ask for, a lean run has the values of a whole one, also after it was judged by another SLO.
+func TestLoadLeanChangesNoValue(t *testing.T) {
+	var dirs []string
+	for _, name := range []string{"isolate", "timeline"} {
+		dir := t.TempDir()
+		if err := os.CopyFS(dir, os.DirFS("../judge/testdata/recorded/"+name)); err != nil {
+			t.Fatal(err)
+		}
+		b, err := json.Marshal(results.Summary{Definitions: 2, Verdict: results.StatusValid}) // it is computed again
+		if err != nil {
+			t.Fatal(err)
+		}
+		if err := os.WriteFile(filepath.Join(dir, results.SummaryFile), b, 0o666); err != nil {
+			t.Fatal(err)
+		}
+		dirs = append(dirs, dir)
+	}
+	var ofReads []measure.Measure
+	for _, m := range measures {
+		if m, err := m.Select(measure.Selector{Kind: "read"}); err == nil {
+			ofReads = append(ofReads, m)
+		}
+	}
+	whole, err := Load(dirs)
+	if err != nil || len(whole.Runs) != 2 || whole.Runs[0].limit == whole.Runs[1].limit {
+		t.Fatalf("got %d runs and %v, want 2 with different SLOs", len(whole.Runs), err)
+	}
+	for _, label := range []results.SliceLabel{"", results.ByClient, results.ByNode} {
+		lean, err := LoadLean(dirs, []results.SliceLabel{label})
+		if err != nil {
+			t.Fatal(err)
+		}
+		drawn := func(runs []Run) []Run {
+			runs, _, _ = WithCommonSLO(WithSlices(runs, ofReads...))
+			return append(runs, SplitBy(runs, label)...)
+		}
+		got, want := drawn(lean.Runs), drawn(whole.Runs)
+		if !slices.EqualFunc(got, want, func(a, b Run) bool { return maps.Equal(a.Values, b.Values) }) {
+			t.Errorf("label %q: the values differ from those of Load", label)
+		}
+		for _, r := range got {
+			if slices.ContainsFunc(r.Slices(), func(s results.Slice) bool { return s.Label != "" && s.Label != label }) {
+				t.Errorf("label %q: a run has slices of another label", label)
+			}
+			if got, want := len(r.outcome.Outages.Members) > 0, label != ""; got != want {
+				t.Errorf("label %q: has the outages of nodes: got %t, want %t", label, got, want)
+			}
+		}
+	}
+}
+
+func TestLoadLeanKeepsTheNodesOfOutdatedRuns(t *testing.T) {
+	dir := comparetest.Side(t, t.TempDir(), "a", 1, func(int) comparetest.Run {
+		return comparetest.Run{P50: 4, Edit: func(s *results.Summary) {
+			s.Definitions, s.Outages.Members = results.DefinitionsVersion-1, []results.Part{{Name: "n1"}}
+		}}
+	})
+	lean, err := LoadLean([]string{dir}, nil)
+	if err != nil || len(lean.Runs) != 1 {
+		t.Fatalf("got %d runs and %v, want 1", len(lean.Runs), err)
+	}
+	if len(lean.Runs[0].outcome.Outages.Members) != 1 {
+		t.Error("the run has lost its nodes, which decide what was redefined")
 	}
 }

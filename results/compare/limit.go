@@ -40,6 +40,9 @@ func (r *Run) applySLO(ms float64) error {
 	if r.limit = ms; err == nil {
 		r.outcome = &o
 		r.setValues(bySLO...)
+		if r.trim != nil {
+			r.trim(r)
+		}
 		return nil
 	}
 	r.Values = maps.Clone(r.Values)
