@@ -39,3 +39,29 @@ func TestRecordedRunsBelongToTheLines(t *testing.T) {
 		t.Errorf("real.csv changes when it is written again (error: %v)", err)
 	}
 }
+
+func TestSummaryCountsLinesAndHoldsTheLimits(t *testing.T) {
+	lineWith := func(simulatedP50 float64, warnings ...string) result {
+		of := func(p50 float64) *sample {
+			return &sample{p50: []float64{p50}, unanswered: []float64{0}, elections: []float64{0}}
+		}
+		return result{line{name: tuningSet + "-1"}, of(100), of(simulatedP50), warnings}
+	}
+	agreeing, needless, warned, unwarned := lineWith(100), lineWith(100, "loss"), lineWith(500, "loss"), lineWith(500)
+	limit := limits[tuningSet]
+	table, err := summaryTable([]result{agreeing, agreeing, needless, warned, warned, warned, unwarned})
+	if want := "| " + tuningSet + " | 7 | 3 | 3 | 1 | 1 |"; !strings.Contains(table, want) || err == nil {
+		t.Errorf("got %v and\n%s\nwant an error for the line without a warning, and the row %s", err, table, want)
+	}
+	for name, c := range map[string]struct {
+		line result
+		most int
+	}{"differing": {warned, limit.differing}, "needless": {needless, limit.needless}} {
+		if _, err := summaryTable(slices.Repeat([]result{c.line}, c.most)); err != nil {
+			t.Errorf("%s lines at the limit: got %v, want no error", name, err)
+		}
+		if _, err := summaryTable(slices.Repeat([]result{c.line}, c.most+1)); err == nil {
+			t.Errorf("%s lines beyond the limit: got no error", name)
+		}
+	}
+}
