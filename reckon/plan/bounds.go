@@ -73,6 +73,10 @@ const WorkBound = 15 * time.Minute
 // AtOnce is the number of concurrent operations per client before and after the load.
 const AtOnce = 64
 
+// PreloadBytes limits the bytes of values that one client has in flight during the preload. Many large values would
+// saturate slow links, delay heartbeats and unseat the leader.
+const PreloadBytes = 256 << 10
+
 // MaxInFlight is the value of Bounds.InFlight. Reaching it takes 100,000 operations a second that all hang for five
 // seconds. Each costs about 10 KiB.
 const MaxInFlight = 500_000

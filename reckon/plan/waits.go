@@ -27,8 +27,7 @@ func (p *Plan) checkSettleTimeout() error {
 
 // PreloadStall returns how long a preload may go on without an acknowledged write.
 func (p *Plan) PreloadStall() time.Duration {
-	const inFlight = 256 << 10 // bytes of each client
-	backlog := p.transferTime(inFlight * int64(len(p.Setting.Clients)))
+	backlog := p.transferTime(PreloadBytes * int64(len(p.Setting.Clients)))
 	return min(p.Bounds.Preload, p.Bounds.Ready+p.Options.ClientReady+backlog)
 }
 

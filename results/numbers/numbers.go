@@ -31,7 +31,7 @@ func (r *Reading) Numbers() results.Summary {
 		Phases:      r.phases(),
 		LoadEnd:     r.Since(r.LoadEnd),
 		Settle:      r.settleTime(),
-		Unsettled:   r.unsettled(),
+		Unsettled:   r.unsettledCluster(),
 		Rejoin:      r.rejoin(),
 
 		Ops:    r.loadOps(),

@@ -111,8 +111,8 @@ func (t memberSpans) longestGap(member string, from, to time.Duration) (longest 
 	return max(longest, to-from)
 }
 
-// unsettled describes a cluster that did not settle. It returns nil if it did, or if the run ended earlier.
-func (r *Reading) unsettled() *results.Unsettled {
+// unsettledCluster describes a cluster that did not settle. It returns nil if it did, or if the run ended earlier.
+func (r *Reading) unsettledCluster() *results.Unsettled {
 	i := slices.IndexFunc(r.H.Events, func(e history.Event) bool { return e.Kind == history.Unsettled })
 	if i < 0 {
 		return nil

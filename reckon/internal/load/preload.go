@@ -13,9 +13,6 @@ import (
 )
 
 const (
-	// preloadBytes limits the bytes of values that one client has in flight during the preload. Many large values would
-	// saturate slow links, delay heartbeats and unseat the leader.
-	preloadBytes = 256 << 10
 	// A client that is still connecting may fail at once, so attempts back off exponentially, about ten seconds in all.
 	preloadPause    = 50 * time.Millisecond
 	maxPreloadPause = 2 * time.Second
@@ -79,7 +76,7 @@ func (p *Preload) writeKeys(w reckon.Preloader) error {
 
 // write sends the operation as soon as there is room for it, unless the time is up.
 func (p *Preload) write(op reckon.Op) error {
-	if err := p.awaitWrites(plan.AtOnce, preloadBytes-len(op.Value)); err != nil {
+	if err := p.awaitWrites(plan.AtOnce, plan.PreloadBytes-len(op.Value)); err != nil {
 		return err
 	}
 	switch now := p.Clock.Now(); {

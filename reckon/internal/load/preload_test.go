@@ -79,7 +79,7 @@ func (l *serialLink) preload(keys, size int) error {
 // A hundred values of 1 MB at once would keep a link of 100 Mbit/s busy for longer than followers wait for their
 // leader.
 func TestPreloadLimitsWhatIsInFlight(t *testing.T) {
-	for size, want := range map[int]int{10: plan.AtOnce, 100_000: 2, preloadBytes: 1, 1_000_000: 1} {
+	for size, want := range map[int]int{10: plan.AtOnce, 100_000: 2, plan.PreloadBytes: 1, 1_000_000: 1} {
 		l := serialLink{perWrite: time.Millisecond}
 		if err := l.preload(100, size); err != nil || len(l.written) != 100 || l.sent != 100 || l.mostInFlight != want {
 			t.Errorf("%d bytes: got %d keys in %d writes, %d at once, and %v; want 100 keys, %d at once",
@@ -110,7 +110,7 @@ func TestFailedPreloadSaysHowFarItCame(t *testing.T) {
 		{serialLink{refuses: func(op reckon.Op) bool { return op.Key == "7" }},
 			"after 999 of the 1,000 keys of c1, because a key was not acknowledged in 10 attempts"},
 	} {
-		err := c.link.preload(1000, preloadBytes)
+		err := c.link.preload(1000, plan.PreloadBytes)
 		if err == nil || !strings.Contains(err.Error(), c.want) || len(c.link.inFlight) > 0 {
 			t.Errorf("got %v with %d writes in flight, want %q", err, len(c.link.inFlight), c.want)
 		}

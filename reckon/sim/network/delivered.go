@@ -8,7 +8,9 @@ import (
 
 // Delivered returns the packets and bytes that have crossed each path, with acknowledgements and retransmissions.
 // Counters also includes what was lost, and what is under way.
-func (n *Network) Delivered() map[link.Path]link.Counters { return n.byPath((*route).delivered) }
+func (n *Network) Delivered() map[link.Path]link.Counters {
+	return n.byPath((*route).deliveredCounters)
+}
 
 // A crossing is a packet on the wire. Its fate is drawn when it is sent, so no event marks its arrival.
 type crossing struct {
@@ -29,7 +31,7 @@ func (r *route) noteCrossing(arrives time.Duration, size int) {
 	*r.crossing.push() = crossing{arrives, size}
 }
 
-func (r *route) delivered() link.Counters {
+func (r *route) deliveredCounters() link.Counters {
 	sum := r.arrived
 	for i := r.crossing.first; i < r.crossing.end; i++ {
 		if c := r.crossing.at(i); c.arrives <= r.loop.Now() {

@@ -369,7 +369,7 @@ func (n *Network) Apply(_ context.Context, m link.Matrix) error {
 func (n *Network) cut(r *route) {
 	now := n.loop.Now()
 	r.queue = rateQueue{}
-	r.arrived, r.crossing = r.delivered(), fifo[crossing]{}
+	r.arrived, r.crossing = r.deliveredCounters(), fifo[crossing]{}
 	for _, f := range n.all {
 		if f.up && f.route == r && f.reachesHost > now {
 			f.cut = true
