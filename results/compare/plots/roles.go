@@ -78,9 +78,12 @@ func roleOf(r compare.Run) string {
 // medianNodes returns the runs of one point. Of a run's nodes that share a role, it keeps the one with the median
 // value, because they are no independent repeats.
 func medianNodes(runs []compare.Run, m measure.Measure) (kept []compare.Run) {
+	if len(runs) == 0 || runs[0].Slice.Label != results.ByNode {
+		return runs
+	}
 	byDir := map[string][]compare.Run{}
 	for _, r := range runs {
-		if _, ok := r.Values[m.Name]; ok && r.Slice.Label == results.ByNode {
+		if _, ok := r.Values[m.Name]; ok {
 			byDir[r.Dir] = append(byDir[r.Dir], r)
 		} else {
 			kept = append(kept, r)
