@@ -17,8 +17,10 @@ import (
 	"github.com/reckon-bench/reckon/examples"
 	"github.com/reckon-bench/reckon/internal/command/launch"
 	"github.com/reckon-bench/reckon/internal/command/screen"
+	"github.com/reckon-bench/reckon/reckon/heap"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/manual"
+	"github.com/reckon-bench/reckon/results/judge"
 	"github.com/reckon-bench/reckon/results/matrix"
 	"github.com/reckon-bench/reckon/results/matrix/campaign"
 	"github.com/reckon-bench/reckon/results/matrix/index"
@@ -196,6 +198,7 @@ func (m *matrixCall) run(args []string) error {
 	if err := m.validateFlags(); err != nil {
 		return err
 	}
+	heap.Pace(judge.Garbage) // otherwise a large index would take twice its size
 	switch {
 	case m.isResuming(args):
 		return m.resumeMatrix(args)

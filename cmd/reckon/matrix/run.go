@@ -14,12 +14,10 @@ import (
 	"github.com/reckon-bench/reckon/internal/result/drilldir"
 	"github.com/reckon-bench/reckon/internal/result/matrixtable"
 	"github.com/reckon-bench/reckon/internal/result/userdata"
-	"github.com/reckon-bench/reckon/reckon/heap"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/compare"
 	"github.com/reckon-bench/reckon/results/compare/plots"
-	"github.com/reckon-bench/reckon/results/judge"
 	"github.com/reckon-bench/reckon/results/matrix/campaign"
 	"github.com/reckon-bench/reckon/results/matrix/index"
 	"github.com/reckon-bench/reckon/results/series"
@@ -117,7 +115,6 @@ func Run(dir *campaign.Dir, o campaign.Options, runner Runner) error {
 			return exit.Harness(err)
 		}
 	}
-	heap.Pace(judge.Garbage) // otherwise a large index would take twice its size
 	ctx, stop := series.Interruptible()
 	defer stop()
 	watch := NewScreen(os.Stderr, dir, o.Jobs)
