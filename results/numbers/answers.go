@@ -52,9 +52,9 @@ func (r *Reading) heldUpAtEnd(i int, o *history.Row) bool {
 	}
 	isDown := func(p outage.Part) bool {
 		if r.kindOf(i, o) == "writes" {
-			return endsInOutage(p.Writes) || endsInOutage(p.Service)
+			return r.endsInOutage(p.Writes) || r.endsInOutage(p.Service)
 		}
-		return endsInOutage(p.Reads) || (!r.Info.LocalReads && endsInOutage(p.Service))
+		return r.endsInOutage(p.Reads) || (!r.Info.LocalReads && r.endsInOutage(p.Service))
 	}
 	hostIsDown := func(parts []outage.Part, host string) bool {
 		return slices.ContainsFunc(parts, func(p outage.Part) bool { return p.Name == host && isDown(p) })
@@ -64,6 +64,8 @@ func (r *Reading) heldUpAtEnd(i int, o *history.Row) bool {
 	return isDown(service.All) || hostIsDown(service.Clients, client) || hostIsDown(service.Members, via)
 }
 
-func endsInOutage(s outage.Service) bool {
-	return len(s.Outages) > 0 && s.Outages[len(s.Outages)-1].Open
+// endsInOutage reports whether the last outage lasted to the end of the load, as results.Gap.DownAtEnd does.
+func (r *Reading) endsInOutage(s outage.Service) bool {
+	last := len(s.Outages) - 1
+	return last >= 0 && (s.Outages[last].Open || s.Outages[last].To >= r.LoadEnd)
 }

@@ -17,6 +17,7 @@ import (
 func TestOperationsHeldUpAtTheEnd(t *testing.T) {
 	open := outage.Service{Outages: []outage.Stretch{{}, {Open: true}}}
 	over := outage.Service{Outages: []outage.Stretch{{}}}
+	justOver := outage.Service{Outages: []outage.Stretch{{To: instant(20)}}}
 	down := func(name string) []outage.Part { return []outage.Part{{Name: name, Service: open}} }
 	local, leaderless := Info{LocalReads: true}, Info{LocalReads: true, Leaderless: true}
 	for _, tc := range []struct {
@@ -31,6 +32,7 @@ func TestOperationsHeldUpAtTheEnd(t *testing.T) {
 		{"no majority, with local reads", local, 20, outage.Parts{}, false, true},
 		{"a store that needs no majority", leaderless, 20, outage.Parts{}, false, false},
 		{"an outage that is over", Info{}, 19.9, outage.Parts{All: outage.Part{Service: over}}, false, false},
+		{"an outage that ends with the load", Info{}, 19, outage.Parts{All: outage.Part{Service: justOver}}, true, true},
 		{"all clients", Info{}, 19, outage.Parts{All: outage.Part{Service: open}}, true, true},
 		{"all clients, with local reads", local, 19, outage.Parts{All: outage.Part{Service: open}}, false, true},
 		{"reads", Info{}, 19, outage.Parts{All: outage.Part{Reads: open}}, true, false},
