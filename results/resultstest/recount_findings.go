@@ -302,7 +302,7 @@ func (c *recount) failing(d results.Downtime) float64 {
 	for i := range c.h.Ops {
 		o := &c.h.Ops[i]
 		if at := c.seconds(turn(o)); inVain(o) && o.Via == d.Of && !o.Serializable && at >= from {
-			first = min(first, at+0.5, c.seconds(o.Return))
+			first = min(first, at+o.Queued.Seconds()+0.5, c.seconds(o.Return)) // it was served before it waited
 		}
 	}
 	for _, s := range c.sick(d.Of) {

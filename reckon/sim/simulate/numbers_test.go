@@ -290,7 +290,12 @@ func checkLostMajority(t *testing.T, s results.Summary, spans [][2]float64) (che
 		return 0
 	}
 	for _, at := range spans {
-		if at[1]-at[0] < 5 {
+		// A fault kills only nodes that run, so those that an earlier one has killed return on time.
+		restartsWithin := func(k results.Strike) bool {
+			isKill := k.Did != nil && k.Did.Did == results.Killed
+			return isKill && k.Planned[0] <= at[0] && at[0] < k.Planned[1] && k.Planned[1] < at[1]-0.5
+		}
+		if at[1]-at[0] < 5 || slices.ContainsFunc(s.Strikes, restartsWithin) {
 			continue
 		}
 		checked++

@@ -2,6 +2,7 @@ package simulate
 
 import (
 	"math"
+	"slices"
 	"testing"
 	"time"
 
@@ -20,6 +21,10 @@ import (
 func checkCapacity(t *testing.T, info summary.Info, s results.Summary, writesPerLink float64) {
 	t.Helper()
 	if len(info.Nodes) == 1 {
+		isUnlimited := func(c string) bool { return info.Links[link.Path{From: c, To: info.Nodes[0]}].Rate == 0 }
+		if slices.ContainsFunc(info.Clients, isUnlimited) { // as in the node's own data centre
+			return
+		}
 		writesPerLink *= float64(len(info.Clients))
 	}
 	if s.Throughput.OK > writesPerLink {
