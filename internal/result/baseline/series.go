@@ -9,6 +9,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon/stats"
 	"github.com/reckon-bench/reckon/results/compare"
 	"github.com/reckon-bench/reckon/results/matrix/index"
+	"github.com/reckon-bench/reckon/results/measure"
 )
 
 // maxResults is how many of a series' latest good results are its baseline.
@@ -39,7 +40,7 @@ type series struct {
 
 func (c *comparer) newSeries(t test, now *result, earlier []*result) *series {
 	c.load(now)
-	now.runs = compare.WithSlices(now.runs, t.measure)
+	now.addValuesOf(t.measure)
 	s := &series{test: t, now: t.view(now), isNew: len(earlier) == 0}
 	c.selectRecent(s, earlier)
 	for _, r := range s.recent {
@@ -50,6 +51,13 @@ func (c *comparer) newSeries(t test, now *result, earlier []*result) *series {
 		c.note("Identical simulated runs count once, so give each night its own --seed", now.Name)
 	}
 	return s
+}
+
+// addValuesOf gives the runs their values of a measure with a selector. They have those of all other measures.
+func (r *result) addValuesOf(m measure.Measure) {
+	if m.Selector() != (measure.Selector{}) {
+		r.runs = compare.WithSlices(r.runs, m)
+	}
 }
 
 // selectRecent sets s.recent to the latest results that have the measure, as far back as a full baseline needs.
@@ -67,7 +75,7 @@ func (c *comparer) selectRecent(s *series, earlier []*result) {
 			s.restarted = true
 			continue
 		}
-		r.runs = compare.WithSlices(r.runs, s.measure)
+		r.addValuesOf(s.measure)
 		if r.dropStarved() {
 			c.note("Left out, as other work starved them", "earlier runs of "+s.now.Name)
 		}

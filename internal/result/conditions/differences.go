@@ -124,7 +124,6 @@ func mayFillSendBuffer(runs []Conditions) bool {
 
 // differing returns the condition's values if the rows differ in it and that matters. Otherwise it returns nil.
 func (d condition) differing(rows [][]Conditions) []string {
-	var known []Conditions
 	var values []string
 	var first map[string]int
 	differs := false
@@ -132,17 +131,18 @@ func (d condition) differing(rows [][]Conditions) []string {
 		counts := map[string]int{}
 		for _, c := range row {
 			if v := d.value(c); v != "" {
-				known, values = append(known, c), append(values, v)
 				counts[v]++
 			}
 		}
+		values = slices.AppendSeq(values, maps.Keys(counts))
 		if len(first) == 0 {
 			first = counts
 		}
 		differs = differs || (len(counts) > 0 && !sameMix(first, counts))
 	}
 	values = distinct(values)
-	if len(values) < 2 || (d.isDrawn && !differs) || !d.matters(known) {
+	isUnknown := func(c Conditions) bool { return d.value(c) == "" }
+	if len(values) < 2 || (d.isDrawn && !differs) || !d.matters(slices.DeleteFunc(slices.Concat(rows...), isUnknown)) {
 		return nil
 	}
 	return values
@@ -233,8 +233,9 @@ func Changed[R Run](earlier, current []R) string {
 func conditionsOf[R Run](rows ...[]R) [][]Conditions {
 	converted := make([][]Conditions, len(rows))
 	for i, row := range rows {
-		for _, r := range row {
-			converted[i] = append(converted[i], r.Conditions())
+		converted[i] = make([]Conditions, len(row))
+		for j := range row {
+			converted[i][j] = row[j].Conditions()
 		}
 	}
 	return converted
