@@ -14,18 +14,22 @@ import (
 func TestRecordsThatMemoryDoesNotHold(t *testing.T) {
 	t.Parallel()
 	dir, _ := recordingsOf(t, "50e335c")
-	for _, c := range []struct {
+	cases := []struct {
 		status  int
 		command string
 	}{
+		{1, "check partition --threshold p50<1us"},
 		{0, "check leader"},
 		{0, "check leader --stream"},
 		{0, "check memory"}, // it is short enough, but the process that checks it holds more than it may
 		{1, "check kibishii"},
 		{0, "check partition --threshold p50<1m"},
-		{1, "check partition --threshold p50<1us"},
 		{0, "report partition"},
-	} {
+	}
+	if testing.Short() { // under this limit, the collector takes seconds for each
+		cases = cases[:2]
+	}
+	for _, c := range cases {
 		args := strings.Fields(c.command)
 		cmd := exec.Command("reckon", args...)
 		cmd.Dir, cmd.Env = dir, append(cmd.Environ(), "GOMEMLIMIT=16KiB")

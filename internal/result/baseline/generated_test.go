@@ -133,11 +133,15 @@ func noisyNights(rng *rand.Rand, s *settings) { s.speed = 1 + 0.05*(2*rng.Float6
 
 func TestErrorRates(t *testing.T) {
 	t.Parallel()
-	good, doubled := errorRates(t, 200, noisyNights)
+	seeds := 200
+	if testing.Short() {
+		seeds = 50
+	}
+	good, doubled := errorRates(t, seeds, noisyNights)
 	t.Logf("%.1f %% of %d good nights fail, and %.1f %% of %d with a doubling",
 		good.percent(), good.of, doubled.percent(), doubled.of)
-	if good.percent() > 3 || doubled.percent() < 95 || doubled.of < 500 {
-		t.Error("want at most 3 %, and at least 95 % of at least 500")
+	if good.percent() > 3 || doubled.percent() < 95 || 2*doubled.of < 5*seeds {
+		t.Errorf("want at most 3 %%, and at least 95 %% of at least %d", 5*seeds/2)
 	}
 }
 

@@ -110,8 +110,12 @@ func TestMainFaultsTellOneStoryForEverySeed(t *testing.T) {
 			})
 		}
 	}
-	run(mainFaults, "simple", 20)
-	run(mainFaults, "wan", 20)
+	seeds := 20
+	if testing.Short() {
+		seeds = 6 // each node leads twice
+	}
+	run(mainFaults, "simple", seeds)
+	run(mainFaults, "wan", seeds)
 	run(variedFaults, "wan", 5)
 }
 
