@@ -18,8 +18,9 @@ import (
 const (
 	// reopenDelay is the pause before a stream that was lost is opened again.
 	reopenDelay = 100 * time.Millisecond
-	// catchUpTimeout bounds how long a stream may take at the end to report that it has all events.
-	catchUpTimeout = 5 * time.Second
+	// catchUpTimeout is how long a stream is opened again at the end, until it reports that it has all events. A stream
+	// that is behind gets longer attempts, up to maxCatchUpAttempt.
+	catchUpTimeout, maxCatchUpAttempt = 5 * time.Second, 20 * time.Second
 	// progressInterval is how often it is asked for that. etcd leaves a request unanswered while the
 	// stream is behind.
 	progressInterval = 100 * time.Millisecond
@@ -40,13 +41,23 @@ func (c *etcdClient) Watch(ctx context.Context, w reckon.Watch, record func(hist
 		case <-time.After(reopenDelay):
 		}
 	}
-	catchUpCtx, cancel := context.WithTimeout(context.WithoutCancel(ctx), catchUpTimeout)
-	defer cancel()
-	for !s.done && catchUpCtx.Err() == nil { // on a stream of its own, so that it ends with an answer
-		s.finish(catchUpCtx)
-		s.member++
-	}
+	catchUp(context.WithoutCancel(ctx), s.finish)
 	record(history.Notice{Kind: history.WatchClosed})
+}
+
+// catchUp repeats the attempt until it is done or the time is over. A member sends what a stream lacks in one
+// message, which an attempt that times out discards. If the stream is behind, the next one therefore gets twice the
+// time. A stream that is not may wait for a report that never comes, as through a proxy.
+func catchUp(ctx context.Context, attempt func(context.Context) (done, behind bool)) {
+	limit, end := catchUpTimeout/2, time.Now().Add(catchUpTimeout)
+	for done, behind := false, false; !done && time.Now().Before(end); {
+		attemptCtx, cancel := context.WithTimeout(ctx, limit)
+		if done, behind = attempt(attemptCtx); behind && attemptCtx.Err() != nil && limit < maxCatchUpAttempt {
+			limit *= 2
+			end = time.Now().Add(limit)
+		}
+		cancel()
+	}
 }
 
 // etcdWatch is one logical watch that continues across reconnections.
@@ -78,16 +89,17 @@ func (s *etcdWatch) run(ctx context.Context) {
 	s.record(history.Notice{Kind: history.WatchLost, Member: s.name(), Error: err.Error()})
 }
 
-// finish opens the stream once more, and asks whether it has everything.
-func (s *etcdWatch) finish(ctx context.Context) {
-	ctx, cancel := context.WithTimeout(ctx, catchUpTimeout/2)
-	defer cancel()
+// finish opens a new stream, so that it ends with an answer, and asks whether that has everything. It is behind if
+// its client has seen a newer revision.
+func (s *etcdWatch) finish(ctx context.Context) (done, behind bool) {
 	err := s.connect(ctx, true, func(stream pb.Watch_WatchClient) {
 		go pollProgress(ctx, stream, progressInterval)
 	})
 	if !s.done {
 		s.record(history.Notice{Kind: history.WatchLost, Member: s.name(), Error: err.Error()})
 	}
+	s.member++
+	return s.done, s.next <= s.client.seen.newest.Load()
 }
 
 // pollProgress asks the stream for its progress, until it ends.
