@@ -50,7 +50,7 @@ func excess() (all []Measure) {
 		all = append(all, Measure{
 			Name: "excess" + p.name, Label: "excess of writes" + p.label, Unit: "ms", Quantity: "latency",
 			Doc:     "median excess of writes over their routes" + p.label,
-			Control: p.index == 0, anyRun: !p.needsFault(),
+			Control: p.index == 0, anyRun: !p.needsFault(), ofAnswered: &opSet{phase: p},
 			of: func(o Outcome) (float64, int) { return orNaN(in(p, o.Excess)), 0 },
 		})
 	}

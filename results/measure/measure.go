@@ -55,6 +55,8 @@ type Measure struct {
 	selector Selector
 	// OmitsUnanswered is true for a latency of acknowledged operations only. It can improve as the store fails.
 	OmitsUnanswered bool
+	// ofAnswered is set for another measure of acknowledged operations only, which a dead store must not meet either.
+	ofAnswered *opSet
 	// tail is statistic.tail, for a latency. isQuantile is false for the mean.
 	tail       float64
 	isQuantile bool

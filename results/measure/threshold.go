@@ -104,6 +104,8 @@ func (t Threshold) Hold(o Outcome, election time.Duration) (check.Verdict, strin
 		return check.Invalid, t.Measure.Title() + ": still down when the load ended"
 	case t.Below && t.Measure.OmitsUnanswered && t.Measure.ops.staysDown(o):
 		return check.Invalid, "the store did not recover; " + t.Measure.ops.unansweredText(o)
+	case t.Below && t.Measure.ofAnswered != nil && t.Measure.ofAnswered.staysDown(o):
+		return check.Invalid, "the store did not recover; " + t.Measure.ofAnswered.unansweredText(o)
 	case minSamples > 0 && t.Measure.OfWatches:
 		return check.Unknown, fmt.Sprintf("%s needs at least %d events", t.Measure.Title(), minSamples)
 	case minSamples > 0:
