@@ -162,14 +162,21 @@ type target struct {
 	setting reckon.Setting
 	role    string   // a role, a node's name, or a comma list of nodes
 	order   []string // all nodes, in order of preference
+	// followerOrder replaces order where a follower is chosen.
+	followerOrder []string
 }
 
 // drawTarget returns a target with a random order of preference. Its role is the one given, unless the setting names
 // another.
 func drawTarget(s reckon.Setting, role string, rng *rand.Rand) target {
+	role = cmp.Or(s.Target, role)
+	if s.DrawOrder != nil {
+		order, followerOrder := s.DrawOrder(role)
+		return target{s, role, order, followerOrder}
+	}
 	order := slices.Clone(s.Nodes)
 	rng.Shuffle(len(order), func(i, j int) { order[i], order[j] = order[j], order[i] })
-	return target{s, cmp.Or(s.Target, role), order}
+	return target{s, role, order, order}
 }
 
 // describe returns the text with the target in place of WHO. If the target is a follower, "one follower" becomes
@@ -219,18 +226,17 @@ func (r *resolver) liveLeader(ctx context.Context) (reckon.Node, error) {
 	return r.leader, nil
 }
 
-// preferredNodes returns every node, in order of preference.
-func (r *resolver) preferredNodes() []reckon.Node {
-	nodes := r.Nodes()
+// inOrder sorts the nodes by the places of their names in order, and returns them.
+func inOrder(nodes []reckon.Node, order []string) []reckon.Node {
 	slices.SortStableFunc(nodes, func(a, b reckon.Node) int {
-		return cmp.Compare(slices.Index(r.order, a.Name()), slices.Index(r.order, b.Name()))
+		return cmp.Compare(slices.Index(order, a.Name()), slices.Index(order, b.Name()))
 	})
 	return nodes
 }
 
 // liveNodes returns every live node, in order of preference.
 func (r *resolver) liveNodes() []reckon.Node {
-	return slices.DeleteFunc(r.preferredNodes(), func(n reckon.Node) bool { return n.State() == reckon.Dead })
+	return slices.DeleteFunc(inOrder(r.Nodes(), r.order), func(n reckon.Node) bool { return n.State() == reckon.Dead })
 }
 
 // followers returns the live nodes other than the leader and those in except. It returns an error if there are fewer
@@ -245,7 +251,7 @@ func (r *resolver) followers(ctx context.Context, minCount int, except ...reckon
 	if len(found) < minCount {
 		return nil, fmt.Errorf("%d live followers, want at least %d", len(found), minCount)
 	}
-	return found, nil
+	return inOrder(found, r.followerOrder), nil
 }
 
 // targetNodes returns the nodes that the target stands for.

@@ -154,6 +154,9 @@ type Setting struct {
 	Rate float64
 	// Spikes are in order of time, and do not overlap. They follow from the faults, which must ignore them.
 	Spikes []Spike
+	// DrawOrder returns the nodes in the order in which a fault picks random ones, and followers, for a target of that
+	// role. Each call is a new choice. It is nil unless a matrix balances the choices over its repeats.
+	DrawOrder func(role string) (random, followers []string)
 }
 
 // A Spike is a time in which each workload with the flag --rate sends Rate operations per second instead. From and To

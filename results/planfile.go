@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/reckon-bench/reckon/internal/run/ability"
+	"github.com/reckon-bench/reckon/internal/run/block"
 	"github.com/reckon-bench/reckon/internal/run/firstleader"
 	"github.com/reckon-bench/reckon/internal/run/simversion"
 	"github.com/reckon-bench/reckon/reckon"
@@ -45,6 +46,8 @@ type PlanFile struct {
 	// PreferLeader is the value of --prefer-leader. It is kept out of Flags and Given: like the seed, it tells repeats
 	// apart, and not experiments.
 	PreferLeader string `json:"prefer_leader,omitempty"`
+	// Block is the value of --block, and is kept out of them too.
+	Block string `json:"block,omitempty"`
 	// Prepared is the system's program, where it does not come with reckon.
 	Prepared *reckon.Prepared `json:"prepared,omitempty"`
 	// Observed is where the cluster ran that was observed; nil of a run with one of its own.
@@ -116,9 +119,10 @@ func NewPlanFile(p *plan.Plan, dir string) PlanFile {
 		Versions: provenance.Versions(), Machine: describeMachine(p, dir), Import: p.Import, Derived: derive(p),
 		LoadVersion: ability.LoadVersion, Origin: p.Origin,
 	}
-	f.FirstLeader, f.PreferLeader = p.FirstLeader, p.Options.PreferLeader
-	f.Given = slices.DeleteFunc(slices.Clone(p.Given), func(name string) bool { return name == firstleader.Flag })
-	delete(f.Flags, firstleader.Flag)
+	f.FirstLeader, f.PreferLeader, f.Block = p.FirstLeader, p.Options.PreferLeader, p.Options.Block
+	ofRepeat := func(name string) bool { return name == firstleader.Flag || name == block.Flag }
+	f.Given = slices.DeleteFunc(slices.Clone(p.Given), ofRepeat)
+	maps.DeleteFunc(f.Flags, func(name string, _ []string) bool { return ofRepeat(name) })
 	switch system, err := p.SystemVersion(); {
 	case err != nil:
 		f.Versions["system"] = err.Error() // if it does not run either, its last lines say why

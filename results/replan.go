@@ -3,6 +3,7 @@ package results
 import (
 	"encoding/json"
 	"fmt"
+	"maps"
 	"math"
 	"reflect"
 	"slices"
@@ -11,6 +12,7 @@ import (
 	"time"
 
 	"github.com/reckon-bench/reckon/internal/run/ability"
+	"github.com/reckon-bench/reckon/internal/run/block"
 	"github.com/reckon-bench/reckon/internal/run/congestion"
 	"github.com/reckon-bench/reckon/internal/run/firstleader"
 	"github.com/reckon-bench/reckon/reckon"
@@ -127,6 +129,12 @@ func (d *Dir) rebuild() (*plan.Plan, PlanFile, error) {
 func (f PlanFile) rebuildPlan() (*plan.Plan, error) {
 	if f.Backend == Elsewhere {
 		return plan.Observed(f.Words, f.Flags, f.Given, true)
+	}
+	if f.Block != "" {
+		flags := plan.Flags{block.Flag: {f.Block}}
+		maps.Copy(flags, f.Flags)
+		f.Flags, f.Given = flags, append(slices.Clone(f.Given), block.Flag)
+		slices.Sort(f.Given)
 	}
 	return plan.Again(f.Words, f.Flags, f.Given, f.Backend == Simulated)
 }

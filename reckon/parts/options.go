@@ -10,6 +10,7 @@ import (
 
 	"github.com/spf13/pflag"
 
+	"github.com/reckon-bench/reckon/internal/run/block"
 	"github.com/reckon-bench/reckon/internal/run/congestion"
 	"github.com/reckon-bench/reckon/internal/run/firstleader"
 	"github.com/reckon-bench/reckon/reckon"
@@ -38,6 +39,7 @@ type Options struct {
 	PcapLimit      uint64         // bytes
 	Leader         string         // the node that must lead as the load begins, or its region; "": any may
 	PreferLeader   string         // replaces the seed's choice of the first leader; "": it does not
+	Block          string         // the repeat of a matrix that makes the faults' random choices; "": the seed does
 	FaultAt        *time.Duration // nil: at each fault's own time
 	FaultFor       *time.Duration // nil: each fault's own length
 	FaultEvery     *time.Duration // nil: faults are not repeated
@@ -99,6 +101,8 @@ func (o *Options) Bind(fs *pflag.FlagSet) {
 	fs.StringVar(&o.PreferLeader, firstleader.Flag, "",
 		"a node that replaces the seed's choice, or any for whoever is elected. Unlike with --leader, the run "+
 			"goes on if that fails")
+	fs.StringVar(&o.Block, block.Flag, "",
+		"take the first leader and the faults' random choices from a matrix's seed and repeat, such as 7.2")
 	flags.MaybeSecondsVar(fs, &o.FaultAt, "fault-at",
 		"when the faults are injected, from the start of the load (default: each fault's own time)")
 	flags.MaybeSecondsVar(fs, &o.FaultFor, "fault-for", "how long the faults last (default: each fault's own length)")

@@ -28,7 +28,11 @@ func (p *Plan) Leader() string {
 // chooseFirstLeader returns the value of FirstLeader.
 func (p *Plan) chooseFirstLeader() string {
 	candidates := firstleader.Candidates(p.Setting)
-	switch preferred := p.Options.PreferLeader; {
+	preferred := p.Options.PreferLeader
+	if preferred == "" && p.block != nil {
+		preferred = p.block.Leader()
+	}
+	switch {
 	case !p.Setting.MovesLeader || p.Observed:
 		return ""
 	case p.Options.Leader != "":

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/reckon-bench/reckon/internal/run/ability"
+	"github.com/reckon-bench/reckon/internal/run/block"
 	"github.com/reckon-bench/reckon/internal/run/congestion"
 	"github.com/reckon-bench/reckon/internal/run/firstleader"
 	"github.com/reckon-bench/reckon/reckon"
@@ -44,6 +45,8 @@ type Plan struct {
 	// FirstLeader is the node that should lead when the load begins, or "" if an election decides. It is only a
 	// preference, unless it is the node that Leader returns.
 	FirstLeader string
+
+	block *block.Block // nil without --block
 }
 
 // A Host is one network namespace of the run.
@@ -113,6 +116,9 @@ func Of(assembled Parts) (*Plan, error) {
 	}
 	p.applyLayout(layout)
 	p.extendOpTimeout()
+	if err := p.applyBlock(); err != nil {
+		return nil, err
+	}
 	if err := cmp.Or(p.checkElectionTimeout(), p.checkOpTimeout(), p.checkClientCmd(), p.checkNodeDirs()); err != nil {
 		return nil, err
 	}

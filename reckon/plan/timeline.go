@@ -27,10 +27,14 @@ func (p *Plan) StrikesAnew() []Strike {
 	return all
 }
 
-// afterWarmup returns the setting as faults see it: for them the load begins when the warm-up ends.
+// afterWarmup returns the setting as faults see it: for them the load begins when the warm-up ends. In a block,
+// they have its seed.
 func (p *Plan) afterWarmup() reckon.Setting {
 	s := p.Setting
 	s.Duration -= p.Options.Warmup
+	if p.block != nil {
+		s.Seed = p.block.FaultSeed()
+	}
 	return s
 }
 
@@ -56,9 +60,12 @@ func (p *Plan) countedInjections() (n int) {
 // planInjections returns the injections of all faults, shifted past the warm-up and made to wait for --fault-when.
 func (p *Plan) planInjections() (all []Strike, err error) {
 	wait := repeat.Wait{When: p.Options.FaultWhen, Within: p.Options.FaultWithin}
+	setting, draws := p.afterWarmup(), map[string]int{}
 	for _, f := range p.Faults {
-		rng := seed.Stream(p.Options.Seed, "fault "+f.Name)
-		strikes, err := repeat.Strikes(f.Name, f.Value, p.afterWarmup(), wait, rng)
+		if p.block != nil {
+			setting.DrawOrder = p.blockOrder(draws)
+		}
+		strikes, err := repeat.Strikes(f.Name, f.Value, setting, wait, seed.Stream(setting.Seed, "fault "+f.Name))
 		if err != nil {
 			return nil, fmt.Errorf("fault %s: %w", f.Name, err)
 		}

@@ -28,6 +28,8 @@ type Basis struct {
 	// RotatesLeaders means that the repeats take the nodes in turn as their first leaders. It is false for a matrix of
 	// an earlier release, whose cells keep the leaders that their own seeds give.
 	RotatesLeaders bool `json:"rotates_leaders,omitempty"`
+	// Blocks means that a repeat's faults make the same random choices in all rows.
+	Blocks bool `json:"blocks,omitempty"`
 }
 
 // formerDefaults has the value that a flag had, in effect, for matrices whose Basis lacks it. A new flag needs a row
@@ -57,7 +59,11 @@ func (f *File) Basis() *Basis { return new(f.basis) }
 // Continue makes the file part of a matrix of total cells that has this basis and the stored ones. b is nil if the
 // matrix recorded none. Call it before Cells.
 func (f *File) Continue(b *Basis, stored []*Cell, total int) {
-	f.basis.RotatesLeaders = b != nil && b.RotatesLeaders
+	f.basis.RotatesLeaders, f.basis.Blocks = b != nil && b.RotatesLeaders, b != nil && b.Blocks
+	kept := fmt.Sprintf("The matrix began with blocks: %t. Begin a new one to change that.", f.basis.Blocks)
+	if f.wantsBlocks != nil && *f.wantsBlocks != f.basis.Blocks && !slices.Contains(f.warnings, kept) {
+		f.warnings = append(f.warnings, kept)
+	}
 	if b != nil {
 		f.basis.Faults, f.basis.Defaults = b.Faults, maps.Clone(b.Defaults)
 		return
@@ -126,7 +132,7 @@ func (f *File) checkStored(stored []*Cell, total int) error {
 
 // hasFaultSet reports whether the file has `all` or `others`.
 func (f *File) hasFaultSet() bool {
-	return slices.ContainsFunc(f.blocks, func(b block) bool { a, _ := b.axis("fault"); return a.set != "" })
+	return slices.ContainsFunc(f.products, func(b product) bool { a, _ := b.axis("fault"); return a.set != "" })
 }
 
 // faultsOfRelease returns the registered faults that a release of earlierFaults had, or that one of the cells has.

@@ -10,6 +10,7 @@ import (
 
 	"github.com/spf13/pflag"
 
+	"github.com/reckon-bench/reckon/internal/run/block"
 	"github.com/reckon-bench/reckon/internal/run/firstleader"
 	"github.com/reckon-bench/reckon/reckon/flags"
 	"github.com/reckon-bench/reckon/reckon/plan"
@@ -38,6 +39,8 @@ type Cell struct {
 	// FirstLeader is the node that the matrix prefers as the first leader, or "any". It is absent if the file names the
 	// leader, if the store cannot transfer leadership, and if an earlier release left it to the cell's seed.
 	FirstLeader string `json:"first_leader,omitempty"`
+	// Block is the value of --block. It is absent if the matrix has no blocks.
+	Block string `json:"block,omitempty"`
 
 	// NotRun says in a few words why the cell is left out, and Refusal is the planner's error. Such a cell has no plan.
 	NotRun  string `json:"not_run,omitempty"`
@@ -116,6 +119,9 @@ func (c *Cell) Arguments() []string {
 			args = append(args, "--"+name+"="+v)
 		}
 	}
+	if c.Block != "" {
+		args = append(args, "--"+block.Flag+"="+c.Block)
+	}
 	if c.FirstLeader != "" {
 		args = append(args, "--"+firstleader.Flag+"="+c.FirstLeader)
 	}
@@ -172,13 +178,13 @@ const maxCells = 100_000
 // more than 100,000 cells.
 func (f *File) Cells() ([]*Cell, error) {
 	used := make([]bool, len(f.exclude))
-	blocks, err := f.expand(used)
+	products, err := f.expand(used)
 	if err != nil {
 		return nil, err
 	}
 	var all []*Cell
 	seen, filter := map[string]bool{}, newFlagFilter()
-	for _, b := range blocks {
+	for _, b := range products {
 		if b.size() > maxCells-len(all) {
 			return nil, f.tooMany(b)
 		}
@@ -217,7 +223,7 @@ func (f *File) Cells() ([]*Cell, error) {
 	return all, nil
 }
 
-func (f *File) tooMany(b block) error {
+func (f *File) tooMany(b product) error {
 	return fmt.Errorf("%s:%d: more than %d cells", f.Name, b.line, maxCells)
 }
 
@@ -231,9 +237,9 @@ func (f *File) excluded(c *Cell, used []bool) (hit bool) {
 	return hit
 }
 
-// size returns how many cells the block has; above maxCells it may return less than that, but more
+// size returns how many cells the product has; above maxCells it may return less than that, but more
 // than maxCells.
-func (b block) size() int {
+func (b product) size() int {
 	n := b.repeats
 	for _, a := range b.axes {
 		if n *= len(a.values); n > maxCells {
@@ -244,7 +250,7 @@ func (b block) size() int {
 }
 
 // cells yields the product; the repeats vary fastest, then the last axis.
-func (b block) cells() func(yield func(*Cell) bool) {
+func (b product) cells() func(yield func(*Cell) bool) {
 	return func(yield func(*Cell) bool) {
 		for i := range b.size() {
 			c := &Cell{Flags: plan.Flags{}, Repeat: i%b.repeats + 1, MustFail: b.invalid, Simulated: b.simulated}

@@ -28,7 +28,7 @@ func registeredFaults() (names []string) {
 // namedFaults returns the fault words that the file's products name, under their registered names.
 func (f *File) namedFaults() map[string]bool {
 	named := map[string]bool{}
-	for _, b := range f.blocks {
+	for _, b := range f.products {
 		a, _ := b.axis("fault")
 		for _, v := range a.values {
 			if w, err := reckon.Faults.Lookup(v.String()); err == nil {
@@ -43,16 +43,16 @@ func (f *File) namedFaults() map[string]bool {
 // by the trials of words that cannot be in it. A word with which no cell can be planned
 // (corrupt-data where no workload writes files) is left out and noted. used marks the exclusions
 // that match a cell of such a word.
-func (f *File) expand(used []bool) (blocks []block, err error) {
+func (f *File) expand(used []bool) (products []product, err error) {
 	f.notes = nil
 	if f.basis.Faults == nil && f.hasFaultSet() {
 		f.basis.Faults = registeredFaults()
 	}
-	for _, b := range f.blocks {
+	for _, b := range f.products {
 		b.simulated = f.Simulated
 		a, _ := b.axis("fault")
 		if a.set == "" {
-			blocks = append(blocks, b)
+			products = append(products, b)
 			continue
 		}
 		if b.with(axis{name: "fault", values: []value{{"none"}}}).size() > maxCells {
@@ -68,22 +68,22 @@ func (f *File) expand(used []bool) (blocks []block, err error) {
 			return nil, fmt.Errorf("%s:%d: fault: %s: no fault is left: %s", f.Name, a.line, a.set, why)
 		}
 		if len(values) > 0 {
-			blocks = append(blocks, b.with(axis{name: a.name, values: values, line: a.line}))
+			products = append(products, b.with(axis{name: a.name, values: values, line: a.line}))
 		}
-		blocks = append(blocks, words.trials...)
+		products = append(products, words.trials...)
 	}
-	return blocks, nil
+	return products, nil
 }
 
 // brought are the words that `all` or `others` bring to a product.
 type brought struct {
-	fit     []value  // those that it suits
-	trials  []block  // those that run with their own trial, or in some cells only
-	refused []string // those that are left out, and why
+	fit     []value   // those that it suits
+	trials  []product // those that run with their own trial, or in some cells only
+	refused []string  // those that are left out, and why
 }
 
 // words returns the words that the axis adds to its values.
-func (f *File) words(b block, a axis, exclude func(*Cell) bool) (all brought) {
+func (f *File) words(b product, a axis, exclude func(*Cell) bool) (all brought) {
 	named := f.namedFaults()
 	for _, name := range registeredFaults() {
 		v := value{name}
@@ -120,14 +120,14 @@ func (f *File) words(b block, a axis, exclude func(*Cell) bool) (all brought) {
 	return all
 }
 
-// plannable returns a block for each combination of values that can be planned, and the first error of the others.
-func (b block) plannable(exclude func(*Cell) bool) (fit []block, first error) {
+// plannable returns a product for each combination of values that can be planned, and the first error of the others.
+func (b product) plannable(exclude func(*Cell) bool) (fit []product, first error) {
 	i := slices.IndexFunc(b.axes, func(a axis) bool { return len(a.values) > 1 })
 	if i < 0 {
 		if err := b.refuse(exclude); err != nil {
 			return nil, err
 		}
-		return []block{b}, nil
+		return []product{b}, nil
 	}
 	a := b.axes[i]
 	for _, v := range b.axes[i].values {
@@ -140,7 +140,7 @@ func (b block) plannable(exclude func(*Cell) bool) (fit []block, first error) {
 
 // trial returns the product with what the fault's own trial sets in place of what the file does; ok
 // is false for a fault that states none.
-func (b block) trial(fault string) (tried block, ok bool) {
+func (b product) trial(fault string) (tried product, ok bool) {
 	w, err := reckon.Faults.Lookup(fault)
 	if err != nil {
 		return b, false
@@ -163,16 +163,16 @@ func (b block) trial(fault string) (tried block, ok bool) {
 	return b, true
 }
 
-// with returns a copy of the block with the axis in place of the one of its name.
-func (b block) with(a axis) block {
+// with returns a copy of the product with the axis in place of the one of its name.
+func (b product) with(a axis) product {
 	b.axes = slices.Clone(b.axes)
 	b.set(a)
 	return b
 }
 
-// refuse returns nil where some cell of the block can be planned, or where all are excluded; else
+// refuse returns nil where some cell of the product can be planned, or where all are excluded; else
 // the planner's first error.
-func (b block) refuse(exclude func(*Cell) bool) (first error) {
+func (b product) refuse(exclude func(*Cell) bool) (first error) {
 	b.repeats = 1
 	for c := range b.cells() {
 		if exclude(c) {

@@ -33,9 +33,9 @@ func (p *parser) figures(f *File, n *yaml.Node) {
 			axes = append(axes, s.X)
 		}
 		for _, name := range axes {
-			has := func(b block) bool { _, ok := b.axis(flagalias.Find(name).Flag); return ok }
+			has := func(b product) bool { _, ok := b.axis(flagalias.Find(name).Flag); return ok }
 			isBuiltIn := name == plotspec.NameAxis || plotspec.IsSliceAxis(name)
-			if name != "" && !isBuiltIn && !slices.ContainsFunc(f.blocks, has) {
+			if name != "" && !isBuiltIn && !slices.ContainsFunc(f.products, has) {
 				p.fail(item, "figures: %q is not an axis; want %s, name or a key of flags",
 					name, strings.Join(slices.Concat(kinds, measure.SliceLabels()), ", "))
 			}

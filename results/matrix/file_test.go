@@ -159,7 +159,7 @@ include:
 `)
 	var got []string
 	for _, c := range cells {
-		ofRepeat := fmt.Sprintf(" --prefer-leader=n%d --seed=%d", c.Repeat, c.Seed)
+		ofRepeat := fmt.Sprintf(" --block=1.%d --prefer-leader=n%[1]d --seed=%d", c.Repeat, c.Seed)
 		got = append(got, strings.TrimSuffix(strings.Join(c.Arguments(), " "), ofRepeat))
 	}
 	want := []string{

@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/pflag"
 	"go.yaml.in/yaml/v3"
 
+	"github.com/reckon-bench/reckon/internal/run/block"
 	"github.com/reckon-bench/reckon/internal/run/firstleader"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/flags"
@@ -24,6 +25,7 @@ func knownFlags() []string {
 	}
 	delete(set, "seed")
 	delete(set, firstleader.Flag)
+	delete(set, block.Flag)
 	return sortedKeys(set)
 }
 

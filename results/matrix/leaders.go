@@ -1,30 +1,74 @@
 package matrix
 
 import (
+	"slices"
+	"strings"
+
+	"github.com/reckon-bench/reckon/internal/result/conditions"
+	"github.com/reckon-bench/reckon/internal/run/block"
 	"github.com/reckon-bench/reckon/internal/run/firstleader"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/plan"
 )
 
-// assignLeaders gives a first leader to the planned cells that have none, and whose file names none. A repeat has the
-// same one in all rows with the same nodes.
-func (f *File) assignLeaders(cells []*Cell) {
-	var rows []reckon.Setting
-	rowOf := map[*plan.Plan]int{} // repeats share their plan
+// assignRepeats gives a block and a first leader to the planned cells that have none. A repeat has the same ones in all
+// rows with the same nodes.
+func (f *File) assignRepeats(cells []*Cell) {
+	leaders := f.leadersOfRows(cells)
 	for _, c := range cells {
-		p := c.plan
-		if _, seen := rowOf[p]; !seen && p != nil && p.Setting.MovesLeader && p.Options.Leader == "" {
-			rowOf[p], rows = len(rows), append(rows, p.Setting)
+		if c.plan == nil || c.FirstLeader != "" || c.Block != "" {
+			continue
 		}
-	}
-	candidates := firstleader.SharedCandidates(rows)
-	for _, c := range cells {
-		switch row, ok := rowOf[c.plan]; {
-		case !ok || c.FirstLeader != "":
+		b := block.Block{Seed: f.Seed, Repeat: c.Repeat, Nodes: c.plan.Setting.Nodes, Leaders: leaders[c.plan]}
+		if len(b.Leaders) == 0 {
+			b.Leaders = b.Nodes
+		}
+		if f.basis.Blocks {
+			c.Block = b.String()
+		}
+		switch {
+		case !c.plan.Setting.MovesLeader || c.plan.Options.Leader != "":
+		case f.basis.Blocks:
+			c.FirstLeader = b.Leader()
 		case f.basis.RotatesLeaders:
-			c.FirstLeader = firstleader.InTurn(candidates[row], f.Seed+uint64(c.Repeat-1))
+			c.FirstLeader = firstleader.InTurn(b.Leaders, f.Seed+uint64(c.Repeat-1))
 		case c.Simulated: // the seed had no say in the simulator of that release
 			c.FirstLeader = firstleader.Any
 		}
+	}
+}
+
+// leadersOfRows returns the nodes that lead in turn, by the plan that a row's repeats share. In blocks, a store whose
+// leader cannot be placed has them too, because the faults' targets follow from them.
+func (f *File) leadersOfRows(cells []*Cell) map[*plan.Plan][]string {
+	var plans []*plan.Plan
+	var rows []reckon.Setting
+	leaders := map[*plan.Plan][]string{}
+	for _, c := range cells {
+		p := c.plan
+		if _, seen := leaders[p]; seen || p == nil || p.Options.Leader != "" {
+			continue
+		}
+		if p.Setting.MovesLeader || (f.basis.Blocks && len(p.Members) > 1) {
+			leaders[p], plans, rows = nil, append(plans, p), append(rows, p.Setting)
+		}
+	}
+	bySize := firstleader.SharedCandidates(rows)
+	shared := bySize
+	if f.basis.Blocks {
+		shared = firstleader.AcrossSizes(bySize)
+	}
+	for i, p := range plans {
+		if leaders[p] = shared[i]; len(shared[i]) < len(bySize[i]) && conditions.NodesDiffer(p) {
+			f.addNote("Rows of different sizes take their first leaders from the nodes that they share: " +
+				strings.Join(shared[i], ", ") + ".")
+		}
+	}
+	return leaders
+}
+
+func (f *File) addNote(note string) {
+	if !slices.Contains(f.notes, note) {
+		f.notes = append(f.notes, note)
 	}
 }

@@ -33,7 +33,9 @@ func TestRepeatsTakeTheLeadersInTurn(t *testing.T) {
 	for text, want := range map[string]string{
 		"flags: {rate: [1, 2]}\nrepeats: 4":                  "n1,n2,n3,n1,n1,n2,n3,n1",
 		"flags: {rate: [1, 2]}\nrepeats: 2\nseed: 3":         "n3,n1,n3,n1",
-		"flags: {number-nodes: [3, 5]}\nrepeats: 2\nseed: 3": "n3,n1,n3,n4",
+		"flags: {number-nodes: [3, 5]}\nrepeats: 2\nseed: 3": "n3,n1,n3,n1",
+		"flags: {number-nodes: [3, 5]}\nseed: 4\nblocks: no": "n1,n4",
+		"repeats: 3\nseed: 0":                                "n3,n1,n2",
 		"flags: {leader: [n1, n2]}":                          ",",
 		"include: [{system: gossip}]":                        "n1,",
 		farFirst + "[10ms, 160ms]}\nrepeats: 3":              "n2,n3,n2,n2,n3,n2",
@@ -94,7 +96,7 @@ func TestOnlySlowLinksLeaveACellOut(t *testing.T) {
 		sweep + "expect: {invalid: [{link-latency: 600ms}]}":                      refused,
 		"flags: {link-latency: [500ms, 600ms]}":                                   refused,
 		sweep + "include: [{flags: {link-latency: 1ms, duration: 1ms}}]":          "must be at least 1s",
-		"flags: {prefer-leader: n1}":                                              `unknown key "prefer-leader"`,
+		"flags: {prefer-leader: n1}":                                              "the matrix sets prefer-leader",
 	} {
 		f, cells, err := planText(t, wanHead+text)
 		var reasons []string

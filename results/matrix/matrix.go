@@ -37,7 +37,7 @@ type File struct {
 	Simulated bool
 
 	basis      Basis
-	blocks     []block // the file's own product first, then those that it includes
+	products   []product // the file's own product first, then those that it includes
 	exclude    []where
 	thresholds []Threshold
 	figures    []plotspec.Spec
@@ -47,6 +47,8 @@ type File struct {
 	warnings   []string // about the file's text
 	onDemand   bool     // runs that pass are not drawn
 	pair       string   // the word or flag in which cells may differ that have the same seed; "" for none
+
+	wantsBlocks *bool // the key blocks; nil if the file lacks it
 }
 
 // Sum returns the SHA-256 of the file's text, which identifies the file wherever it is stored.
@@ -60,8 +62,8 @@ func (f *File) Sum() string {
 // file's text come first.
 func (f *File) Notes() []string { return slices.Concat(f.warnings, f.notes) }
 
-// A block is one product of axes.
-type block struct {
+// A product is all combinations of some axes.
+type product struct {
 	axes      []axis // the four words, then flags in the order of the file
 	repeats   int
 	label     string // the name that the file gives to its one combination; "" for none
@@ -88,8 +90,8 @@ func (v value) String() string { return strings.Join(v, " ") }
 // isWord reports whether the axis is one of the four words.
 func isWord(name string) bool { return slices.Contains(kinds, name) }
 
-// axis returns the block's axis of that name.
-func (b block) axis(name string) (axis, bool) {
+// axis returns the product's axis of that name.
+func (b product) axis(name string) (axis, bool) {
 	i := slices.IndexFunc(b.axes, func(a axis) bool { return a.name == name })
 	if i < 0 {
 		return axis{}, false
@@ -100,7 +102,7 @@ func (b block) axis(name string) (axis, bool) {
 // names returns all words and flags that the file sets, in order.
 func (f *File) names() []string {
 	names := slices.Clone(kinds)
-	for _, b := range f.blocks {
+	for _, b := range f.products {
 		for _, a := range b.axes {
 			if !slices.Contains(names, a.name) {
 				names = append(names, a.name)
@@ -117,7 +119,7 @@ func (f *File) values(name string) (all []string) {
 			all = append(all, v)
 		}
 	}
-	for _, b := range f.blocks {
+	for _, b := range f.products {
 		a, _ := b.axis(name)
 		for _, v := range a.values {
 			for _, one := range f.dependentValues(name, v.String()) {

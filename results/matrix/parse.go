@@ -11,6 +11,8 @@ import (
 	"strings"
 
 	"github.com/reckon-bench/reckon/examples"
+	"github.com/reckon-bench/reckon/internal/run/block"
+	"github.com/reckon-bench/reckon/internal/run/firstleader"
 	"github.com/reckon-bench/reckon/internal/syntax/flagalias"
 	"github.com/reckon-bench/reckon/internal/syntax/yamlerr"
 	"github.com/reckon-bench/reckon/reckon/flags"
@@ -35,7 +37,7 @@ const maxFile = 16 << 20
 var (
 	fileKeys = []string{
 		"system", "topology", "workload", "fault", "flags", "repeats", "name",
-		"seed", "trials", "pair", "exclude", "include", "thresholds", "expect", "figures", "reports",
+		"seed", "trials", "pair", "blocks", "exclude", "include", "thresholds", "expect", "figures", "reports",
 	}
 	includeKeys = fileKeys[:7]
 )
@@ -60,6 +62,11 @@ func Parse(name string, content []byte) (*File, error) {
 	}
 	f.warnings = commaWarnings(name, n)
 	f.basis = Basis{Defaults: map[string]plan.Flags{}, FileSeed: f.Seed, RotatesLeaders: true}
+	// A file that gates or pairs its runs keeps the draws that it was written for.
+	f.basis.Blocks = f.pair == "" && len(f.thresholds) == 0 && len(f.invalid) == 0
+	if f.wantsBlocks != nil {
+		f.basis.Blocks = *f.wantsBlocks
+	}
 	return f, nil
 }
 
@@ -223,7 +230,7 @@ func (p *parser) file(f *File, n *yaml.Node) {
 	if p.err != nil {
 		return
 	}
-	top := p.block(entries, block{repeats: 1, line: n.Line})
+	top := p.product(entries, product{repeats: 1, line: n.Line})
 	for _, k := range kinds {
 		if _, ok := top.axis(k); !ok {
 			p.fail(n, "matrix: %s is missing; a matrix needs %s", k, strings.Join(kinds, ", "))
@@ -234,10 +241,11 @@ func (p *parser) file(f *File, n *yaml.Node) {
 			top.trials = p.truth(e.value, e.key)
 		}
 	}
-	f.blocks = []block{top}
+	f.products = []product{top}
 	known := map[string]func(*yaml.Node){
 		"seed":       func(n *yaml.Node) { f.Seed = p.seed(n) },
 		"pair":       func(n *yaml.Node) { f.pair = p.pair(f, n) },
+		"blocks":     func(n *yaml.Node) { f.wantsBlocks = new(p.truth(n, "blocks")) },
 		"include":    func(n *yaml.Node) { p.include(f, n, top) },
 		"exclude":    func(n *yaml.Node) { f.exclude = p.wheres(n, "exclude") },
 		"thresholds": func(n *yaml.Node) { f.thresholds = p.thresholds(n) },
@@ -260,9 +268,9 @@ func (p *parser) file(f *File, n *yaml.Node) {
 	}
 }
 
-// block reads one product. What the entries leave out is as in from.
-func (p *parser) block(entries []entry, from block) block {
-	b := block{axes: slices.Clone(from.axes), repeats: from.repeats, trials: from.trials, line: from.line}
+// product reads one product. What the entries leave out is as in from.
+func (p *parser) product(entries []entry, from product) product {
+	b := product{axes: slices.Clone(from.axes), repeats: from.repeats, trials: from.trials, line: from.line}
 	for _, e := range entries {
 		switch {
 		case isWord(e.key):
@@ -290,7 +298,7 @@ func place(name string) int {
 }
 
 // set adds the axis, or replaces the one of its name.
-func (b *block) set(a axis) {
+func (b *product) set(a axis) {
 	if i := slices.IndexFunc(b.axes, func(o axis) bool { return o.name == a.name }); i >= 0 {
 		b.axes[i] = a
 		return
@@ -304,6 +312,10 @@ func (p *parser) flags(n *yaml.Node) (all []axis) {
 		switch k := n.Content[i]; {
 		case k.Value == "seed":
 			p.fail(k, "flags: each cell's seed is derived from the file's own key, seed")
+		case k.Value == firstleader.Flag || k.Value == block.Flag:
+			p.fail(k, "flags: the matrix sets %s for each repeat; use leader or fault-target to choose a node", k.Value)
+		case k.Value == "threshold":
+			p.fail(k, "flags: list thresholds under the file's own key, thresholds")
 		case strings.HasPrefix(k.Value, "-"):
 			p.fail(k, "flags: write %q without the dashes", strings.TrimLeft(k.Value, "-"))
 		case slices.Contains([]string{"result-location", "debug", "keep-data"}, k.Value):
@@ -389,11 +401,11 @@ func (p *parser) seed(n *yaml.Node) uint64 {
 }
 
 // include reads further products. What one leaves out is as at the top, flag by flag.
-func (p *parser) include(f *File, n *yaml.Node, top block) {
+func (p *parser) include(f *File, n *yaml.Node, top product) {
 	for _, c := range p.list(n, "include") {
-		b := p.block(p.mapping(c, "include", includeKeys), top)
+		b := p.product(p.mapping(c, "include", includeKeys), top)
 		b.line, b.include = c.Line, true
-		f.blocks = append(f.blocks, b)
+		f.products = append(f.products, b)
 	}
 }
 

@@ -92,12 +92,10 @@ func (f *File) Plan(cells []*Cell) error {
 	if lines := f.describeRefusals(cells, errs); len(lines) > 0 {
 		return errors.New(strings.Join(lines, "\n"))
 	}
-	f.assignLeaders(cells)
+	f.assignRepeats(cells)
 	f.noteInputs(cells)
 	for _, line := range f.describeRefusals(cells, skipped) {
-		if !slices.Contains(f.notes, line) {
-			f.notes = append(f.notes, line)
-		}
+		f.addNote(line)
 	}
 	return f.checkFigureSlices(cells)
 }

@@ -63,7 +63,7 @@ func ParseSpace(name string, content []byte) (*Space, error) {
 	}
 	p, s := &parser{name: name}, &Space{}
 	entries := p.mapping(n, "search", spaceKeys)
-	top := p.block(entries, block{})
+	top := p.product(entries, product{})
 	for _, e := range entries {
 		switch e.key {
 		case "areas":
@@ -90,7 +90,7 @@ func ParseSpace(name string, content []byte) (*Space, error) {
 }
 
 // area reads an area. What it leaves out is as at the top, flag by flag.
-func (p *parser) area(n *yaml.Node, top block) Area {
+func (p *parser) area(n *yaml.Node, top product) Area {
 	a := Area{Most: usualFaults, Share: 1}
 	entries := p.mapping(n, "areas", areaKeys)
 	for _, e := range entries {
@@ -110,13 +110,13 @@ func (p *parser) area(n *yaml.Node, top block) Area {
 	if !areaName.MatchString(a.Name) {
 		p.fail(n, "areas: name %q: want one of letters, digits, dots and dashes", a.Name)
 	}
-	return p.areaOf(n, p.block(entries, top), a)
+	return p.areaOf(n, p.product(entries, top), a)
 }
 
 var areaName = regexp.MustCompile(`^\w[-\w.]*$`)
 
-// areaOf gives the area the block's words and flags.
-func (p *parser) areaOf(n *yaml.Node, b block, a Area) Area {
+// areaOf gives the area the product's words and flags.
+func (p *parser) areaOf(n *yaml.Node, b product, a Area) Area {
 	for i, into := range []*[]string{&a.Systems, &a.Topologies, &a.Workloads, &a.Faults} {
 		x, ok := b.axis(kinds[i])
 		switch {

@@ -82,7 +82,7 @@ func (c *Cell) Configuration(dims []Dimension) string {
 // checkLabels returns an error unless each name in the file stands for one combination.
 func (f *File) checkLabels() error {
 	seen := map[string]bool{}
-	for _, b := range f.blocks {
+	for _, b := range f.products {
 		varies := slices.ContainsFunc(b.axes, func(a axis) bool { return len(a.values) > 1 || a.set != "" })
 		if b.label != "" && (varies || seen[b.label]) {
 			return fmt.Errorf("%s:%d: name %q covers several combinations; give each its own entry and name",

@@ -15,6 +15,7 @@ import (
 
 	"github.com/reckon-bench/reckon/internal/command/exit"
 	"github.com/reckon-bench/reckon/internal/command/launch"
+	"github.com/reckon-bench/reckon/internal/run/block"
 	"github.com/reckon-bench/reckon/internal/run/firstleader"
 	"github.com/reckon-bench/reckon/internal/syntax/noun"
 	"github.com/reckon-bench/reckon/reckon/check"
@@ -142,6 +143,9 @@ func shrink(path, location, name string, budget time.Duration) error {
 	original := simplify.Given(p.Words, file.Flags, file.Given)
 	if file.PreferLeader != "" {
 		original.Flags[firstleader.Flag] = []string{file.PreferLeader}
+	}
+	if file.Block != "" {
+		original.Flags[block.Flag] = []string{file.Block}
 	}
 	return launch.Series(h.Series, func(ctx context.Context) error { return h.reduce(ctx, original) })
 }

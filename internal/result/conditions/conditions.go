@@ -95,7 +95,7 @@ func OfPlan(p *plan.Plan, f results.PlanFile) Conditions {
 	if f.Flags == nil {
 		f.Flags, f.Given = p.Flags, p.Given
 	}
-	s := results.Setup{Auth: valueOf(p.Flags, "auth") == "true", NodesDiffer: nodesDiffer(p)}
+	s := results.Setup{Auth: valueOf(p.Flags, "auth") == "true", NodesDiffer: NodesDiffer(p)}
 	if p.Options.Pinned() || p.Options.Sticky() {
 		s.Balance = p.Options.Balance
 	}
@@ -123,8 +123,8 @@ func valueOf(flags plan.Flags, name string) string { return strings.Join(flags[n
 
 var nodeName = regexp.MustCompile(`\bn\d+\b`)
 
-// nodesDiffer reports whether some node has other links or clients than the first, or is singled out by a flag.
-func nodesDiffer(p *plan.Plan) bool {
+// NodesDiffer reports whether some node has other links or clients than the first, or is singled out by a flag.
+func NodesDiffer(p *plan.Plan) bool {
 	if p.Setting.Leaderless {
 		return false
 	}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/spf13/pflag"
 
+	"github.com/reckon-bench/reckon/internal/run/block"
 	"github.com/reckon-bench/reckon/internal/run/firstleader"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/parts"
@@ -18,7 +19,7 @@ import (
 // incidental are the flags that do not change what the store and its clients do. They say what is recorded or judged,
 // or how long reckon waits for the cluster. Results name the seed elsewhere.
 var incidental = []string{
-	"seed", firstleader.Flag, "pcap", "pcap-limit", "record-disks", "client-ready", "settle-timeout",
+	"seed", firstleader.Flag, block.Flag, "pcap", "pcap-limit", "record-disks", "client-ready", "settle-timeout",
 	"app-ready-timeout", "app-drill", "app-ignore", "app-rules",
 }
 

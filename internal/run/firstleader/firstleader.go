@@ -53,6 +53,28 @@ func InTurn(candidates []string, seed uint64) string {
 	return candidates[(seed-1)%uint64(len(candidates))]
 }
 
+// Turn returns the place of a seed in a cycle that seed 1 begins. Unlike in InTurn, seed 0 has the last place.
+func Turn(seed uint64, cycle int) int { return (int(seed%uint64(cycle)) + cycle - 1) % cycle }
+
+// OfRepeat returns the leader of a repeat, counted from 0, in a study with that seed.
+func OfRepeat(candidates []string, seed uint64, repeat int) string {
+	return candidates[(Turn(seed, len(candidates))+repeat)%len(candidates)]
+}
+
+// AcrossSizes narrows the result of SharedCandidates to the nodes that all rows have, if there are any.
+func AcrossSizes(rows [][]string) [][]string {
+	if len(rows) == 0 {
+		return nil
+	}
+	common := slices.DeleteFunc(slices.Clone(rows[0]), func(node string) bool {
+		return slices.ContainsFunc(rows, func(row []string) bool { return !slices.Contains(row, node) })
+	})
+	if len(common) == 0 {
+		return rows
+	}
+	return slices.Repeat([][]string{common}, len(rows))
+}
+
 // SharedCandidates returns the candidates of each row of a study. Rows with the same nodes get those that can lead in
 // all of them. If there is no such node, each row keeps its own.
 func SharedCandidates(rows []reckon.Setting) [][]string {
