@@ -85,12 +85,19 @@ type Findings struct {
 // Away returns the longest outage that clients had, or nil if they had none.
 func (f Findings) Away() *Downtime {
 	for i := range f.Outages {
-		if f.Outages[i].Scope != OfMember && !f.Outages[i].Possibly {
+		if f.Outages[i].isOfClients() {
 			return &f.Outages[i]
 		}
 	}
 	return nil
 }
+
+// ClientOutages returns the certain outages that clients had, the longest first.
+func (f Findings) ClientOutages() []Downtime {
+	return slices.DeleteFunc(slices.Clone(f.Outages), func(d Downtime) bool { return !d.isOfClients() })
+}
+
+func (d Downtime) isOfClients() bool { return d.Scope != OfMember && !d.Possibly }
 
 // NoOutage returns what is said in place of a longest outage where clients had none: "none", or "not clear" where there
 // may have been one.

@@ -264,6 +264,23 @@ type Leaders struct {
 	List    []Leadership `json:"list"` // the first may have begun before the load
 }
 
+// ChangesBetween counts the leader changes in [from, to), in seconds since the start of the load.
+func (l Leaders) ChangesBetween(from, to float64) (n int) {
+	var last Leadership
+	for _, next := range l.List {
+		if next.Node == "" {
+			continue
+		}
+		differs := next.Node != last.Node || next.Term != last.Term || next.Anew
+		within := next.At >= from && next.At < to
+		if last.Node != "" && differs && within {
+			n++
+		}
+		last = next
+	}
+	return n
+}
+
 // At returns the last leader observed up to second s of the load, or "" if there was none.
 func (l Leaders) At(s float64) (leader string) {
 	for _, x := range l.List {

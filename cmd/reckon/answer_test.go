@@ -53,11 +53,9 @@ func TestOneAnswer(t *testing.T) {
 	outage, shown := amount.Length(s.Findings.Away().Length), placesOf(t, root, dir, s)
 	headline := scorecard.Of(s).Headline
 	whole, listed := []string{headline, "225 of 951", "113 of 700", outage, doubt}, []string{found, outage, doubt}
-	// A matrix's table has the measure of its figures and gates: the longest outage of any part, here of the writes.
-	tabled := []string{found, amount.Length(s.Outages.Writes.Length), doubt}
 	for place, want := range map[string][]string{
 		"terminal": whole, "report": whole, "junit.xml of a run": {s.Answer}, index.JUnitFile: {s.Answer},
-		"runs": listed, "serve": listed, "site": listed, index.PageFile: tabled, index.SummaryFile: tabled,
+		"runs": listed, "serve": listed, "site": listed, index.PageFile: listed, index.SummaryFile: listed,
 		"runs --json": {found, string(results.DoubtBusy)}, "compare": listed,
 	} {
 		for _, w := range want {

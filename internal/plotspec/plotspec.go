@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"math"
+	"path"
 	"regexp"
 	"strconv"
 	"strings"
@@ -84,6 +85,39 @@ func (s Spec) Check() error {
 		return errors.New("a cdf has its own x axis, so it must be the figure's only panel")
 	}
 	return cmp.Or(s.checkY(), s.checkSliceAxis(), s.checkOverTime())
+}
+
+// Overview is the name of the figure that every matrix draws. Its further parts add "_2" and so on, which the files of
+// no other figure have.
+const Overview = "overview"
+
+// IsOverview reports whether the SVG file is a part of the overview.
+func IsOverview(file string) bool {
+	name, _, _ := strings.Cut(strings.TrimSuffix(path.Base(file), ".svg"), "_")
+	return name == Overview
+}
+
+// FullWidth spans both columns of a paper.
+const FullWidth = 7 * 72
+
+// WithPanels returns a figure with the panels, which must be valid.
+func WithPanels(panels ...string) (s Spec) {
+	for _, text := range panels {
+		if err := s.Panels.Set(text); err != nil {
+			panic(err)
+		}
+	}
+	return s
+}
+
+// FindMeasure is measure.Find for the figure. A CDF also takes "ttr each", which is ttr with that short name.
+func (s Spec) FindMeasure(name string) (measure.Measure, error) {
+	if !s.Has(CDF) || !strings.EqualFold(strings.Join(strings.Fields(name), " "), measure.EachRecovery) {
+		return measure.Find(name)
+	}
+	m, err := measure.Find(measure.TimeToRecover)
+	m.Short = measure.EachRecovery
+	return m, err
 }
 
 // CDFOf returns the figure with one panel: the distribution of the measure over runs.

@@ -103,6 +103,7 @@ func (s *Summary) read(path string) error {
 	}{Summary: s}
 	err := readJSON(path, &file)
 	s.Links.Backend, s.Leases = file.Links.Backend, s.Findings.Leases
+	s.Downtimes, s.Leaderships = s.Findings.Outages, file.Leaders.List
 	if s.Leaders.Changes = file.Leaders.Changes; s.Setup != nil && s.Definitions < firstLeaderSince {
 		s.Setup.FirstLeader = file.Leaders.At(0)
 	}

@@ -88,7 +88,7 @@ func (p *parser) figure(f *File, n *yaml.Node) (s plotspec.Spec) {
 
 // cdfOf returns the figure as the distribution of the measure that n names.
 func (p *parser) cdfOf(s plotspec.Spec, n *yaml.Node) plotspec.Spec {
-	m, err := measure.Find(p.text(n, "measure"))
+	m, err := s.FindMeasure(p.text(n, "measure"))
 	if err != nil {
 		p.fail(n, "measure: %v", err)
 	} else if len(s.Panels) != 1 || !s.Has(plotspec.CDF) {

@@ -9,7 +9,11 @@ import (
 
 // redefined reports, for each version of the definitions, whether it may have changed a measure of a run that was
 // summarised with the version before. A version that is not listed may have changed everything.
-var redefined = map[int]func(Measure, Outcome) bool{6: redefinedIn6, 7: redefinedIn7, 8: redefinedIn8, 9: redefinedIn9}
+var redefined = map[int]func(Measure, Outcome) bool{
+	6: redefinedIn6, 7: redefinedIn7, 8: redefinedIn8, 9: redefinedIn9, 10: redefinedIn10,
+}
+
+func redefinedIn10(m Measure, o Outcome) bool { return m.Name == rejoin && len(o.Strikes) > 0 }
 
 func redefinedIn9(m Measure, o Outcome) bool {
 	switch m.Whole().Name {
@@ -25,7 +29,7 @@ func redefinedIn9(m Measure, o Outcome) bool {
 
 func redefinedIn8(m Measure, o Outcome) bool {
 	switch {
-	case mayHaveSimulatedHandover(o) && (m.Name == "leader changes" || len(o.Strikes) > 0):
+	case mayHaveSimulatedHandover(o) && (m.Quantity == LeaderChanges || len(o.Strikes) > 0):
 		return true
 	case m.Name == "throughput":
 		return mayHaveHadBacklog(o)
@@ -153,7 +157,7 @@ func redefinedIn6(m Measure, o Outcome) bool {
 	switch {
 	case m.Group == "outages" && m.Name != NodeOutage:
 		return slices.ContainsFunc(o.Outages.Members, mayHaveFailed) && !onlyKilledLeader(o)
-	case m.Name == "incomplete passes", m.Quantity == "pass time":
+	case m.Name == "incomplete passes", m.Name == PassedPasses, m.Quantity == "pass time":
 		return o.FaultFrom != nil && !o.healed()
 	case m.Name == "damaged files":
 		return o.Kibishii != nil && len(o.Kibishii.Damaged) > 0

@@ -45,7 +45,15 @@ func fill(s *results.Summary) map[string]float64 {
 		"app peak requests": 21, "queue drops": 22, "rejoin": 2800,
 		"links alone": 31, "links alone before": 32, "links alone during": 33, "links alone after": 34,
 		"links alone reads": 35, "links alone writes": 36, "busiest link": 37.5, "tcp backlog": 3.25, "slowest disk": 39,
+		"downtime": 2375, "downtime before": 625, "downtime during": 1000, "downtime after": 750, "passed passes": 23,
+		"leader changes before": 24, "leader changes during": 25, "leader changes after": 26,
 		"excess": 41, "excess before": 42, "excess during": 43, "excess after": 44,
+	}
+	s.FaultFrom, s.FaultTo, s.LoadEnd = new(24.5), new(49.5), 80
+	s.Findings.Outages = []results.Downtime{{From: 30, Length: 1000}, {From: 60, Length: 750}, {From: 1, Length: 625}}
+	s.Leaders.List = nil
+	for term := range uint64(76) {
+		s.Leaders.List = append(s.Leaders.List, results.Leadership{At: float64(term), Node: "n1", Term: term})
 	}
 	s.Rejoin = &results.Rejoin{Node: "n1", Took: 2800}
 	s.App = &results.App{Exits: make([]results.AppExit, 6), Services: []results.AppService{{
@@ -109,7 +117,7 @@ func fill(s *results.Summary) map[string]float64 {
 	s.Kibishii = &results.Kibishii{
 		Generate: results.PassCount{OK: 9, Failed: 1}, Verify: results.PassCount{OK: 6, Failed: 4},
 		Corrupted: 8, Damaged: make([]results.DamagedPath, 2), DamagedMore: 6,
-		Outcomes:   results.PassOutcomes{Passed: 5, Incomplete: 9, Failed: 5, Damaged: 1},
+		Outcomes:   results.PassOutcomes{Passed: 23, Incomplete: 9, Failed: 5, Damaged: 1},
 		Longest:    results.ByPhase[*float64]{All: new(460.0)},
 		Standstill: results.ByPhase[*float64]{All: new(450.0)},
 		Time: results.PassTimes{

@@ -50,6 +50,8 @@ type Measure struct {
 	ops *opSet
 	// selects is the set of operations that a selector restricts; nil if the measure takes no selector.
 	selects *opSet
+	// within is the phase of a total, such as the downtime; nil for other measures.
+	within *phase
 	// whole is the measure without its selector; nil if it has none.
 	whole    *Measure
 	selector Selector
@@ -74,6 +76,9 @@ const (
 	Unavailability = "longest outage"
 	PartOutage     = "longest outage of any part"
 	NodeOutage     = "longest outage of a member"
+	Downtime       = "downtime"
+	LeaderChanges  = "leader changes"
+	PassedPasses   = "passed passes"
 	Errors         = "errors"
 	SLO            = "slo"
 	GoodDuring     = "good operations during"
@@ -82,6 +87,9 @@ const (
 	formerUnavailability = "longest unavailability"
 	outageOfAll          = "outage of all clients"
 )
+
+// EachRecovery names the time to recover from each injection. It is no measure, as a run may have many.
+const EachRecovery = "ttr each"
 
 // All returns every measure, in the order in which they are shown.
 func All() []Measure { return slices.Clone(all) }
@@ -96,6 +104,9 @@ func Compared() []Measure {
 func Find(name string) (Measure, error) {
 	name = strings.ToLower(strings.Join(strings.Fields(name), " "))
 	name = strings.Replace(name, formerUnavailability, Unavailability, 1)
+	if name == EachRecovery {
+		return Measure{}, fmt.Errorf("%q only works as the measure of a cdf; use ttr, the slowest of a run", name)
+	}
 	if strings.ContainsAny(name, "{}") {
 		return findSliced(name)
 	}
@@ -196,6 +207,8 @@ type Outcome struct {
 	FaultTo     *float64             `json:"fault_to_s"`
 	LoadEnd     float64              `json:"load_end_s"`
 	Leases      *results.EndedLeases `json:"-"` // of the findings
+	Downtimes   []results.Downtime   `json:"-"` // the outages of the findings
+	Leaderships []results.Leadership `json:"-"`
 	QueueDrops  *float64             `json:"-"` // of the links; nil if they carried nothing
 
 	Strikes    []results.Strike    `json:"strikes,omitempty"`
@@ -224,6 +237,7 @@ func From(s results.Summary) Outcome {
 		Rejoin: s.Rejoin, Slices: s.Slices, LinksAlone: s.LinksAlone, Excess: s.Excess, Bottlenecks: s.Bottlenecks,
 	}
 	o.Leaders.Changes, o.Leases, o.Strikes, o.Setup = s.Leaders.Changes, s.Findings.Leases, s.Strikes, s.Setup
+	o.Downtimes, o.Leaderships = s.Findings.Outages, s.Leaders.List
 	if s.Links.Packets > 0 {
 		o.QueueDrops = new(s.Links.Overflow)
 	}
@@ -259,7 +273,10 @@ func (o Outcome) cutOff() Outcome {
 			u.TTR[i] = u.Recoveries[i].Took
 		}
 	}
-	u.Censored = nil
+	u.Censored, o.Downtimes = nil, slices.Clone(o.Downtimes)
+	for i := range o.Downtimes {
+		o.Downtimes[i].Lasted = false
+	}
 	if o.Rejoin != nil {
 		o.Rejoin = &results.Rejoin{Took: o.Rejoin.Took}
 	}

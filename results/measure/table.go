@@ -11,8 +11,9 @@ import (
 
 // all are the measures in the order in which they are shown.
 var all = slices.Concat(
-	group("outages", outages), group("SLO", withinSLO()), group("latency", latencies()),
-	group("latency of all operations", latenciesOfAll()), group("operations", append(rates(), operations...)),
+	group("outages", append(outages, downtimes()...)), group("SLO", withinSLO()), group("latency", latencies()),
+	group("latency of all operations", latenciesOfAll()),
+	group("operations", slices.Concat(rates(), operations, leaderChanges())),
 	group("watches", watching), group("workers", workers()), group("nodes", nodes), group("Kubernetes", kubernetes),
 	group("application", application), group("network", needing("emulated links", network)),
 	group("bottlenecks", slices.Concat(linksAlone(), excess(), bottlenecks)),
@@ -52,7 +53,7 @@ var outages = []Measure{
 	},
 	{
 		Name: PartOutage, Short: "part outage", Unit: "ms", Quantity: "time", of: partOutage, ofLoadPart: true,
-		Doc: "longest outage of any client, region or kind of operation, as in the headline; else the longest gap",
+		Doc: "longest outage of any client, region or kind of operation; else the longest gap",
 	},
 	{
 		Name: "longest outage of a client", Short: "client outage", Unit: "ms", Quantity: "time", Compared: true,
@@ -144,7 +145,6 @@ var operations = []Measure{
 			return float64(*o.Leases.Lapsed), 0
 		},
 	},
-	{Name: "leader changes", Compared: true, of: func(o Outcome) (float64, int) { return float64(o.Leaders.Changes), 0 }},
 }
 
 // network is what the emulated links did.

@@ -29,6 +29,8 @@ func (m Measure) bestPossible(o Outcome, kind string, evenLoad bool) float64 {
 	ops := opSet{phase: wholeLoad}
 	if m.selects != nil {
 		ops = *m.selects
+	} else if m.within != nil {
+		ops.phase = *m.within
 	}
 	isOutage := (m.Group == "outages" && m.Short != "after heal" && m.Name != rejoin) || m.Name == "degraded"
 	needsMajority := !o.Outages.LocalReads || kind == "write" || (isOutage && m.Short != "reads outage")

@@ -14,7 +14,7 @@ func (r *Reading) Leaders() results.Leaders {
 	l := results.Leaders{List: []results.Leadership{}}
 	if !r.Info.Leaderless {
 		l.List = nonNil(r.leaderships())
-		l.Changes = changesBetween(l, 0, forever)
+		l.Changes = l.ChangesBetween(0, forever)
 	}
 	return l
 }
@@ -65,20 +65,3 @@ func ledUntil(all []results.Leadership, i int, end float64) float64 {
 
 // forever is later than any instant of a run, in seconds.
 const forever = math.MaxFloat64
-
-// changesBetween counts the leader changes in [from, to), in seconds since the start of the load.
-func changesBetween(l results.Leaders, from, to float64) (n int) {
-	var last results.Leadership
-	for _, next := range l.List {
-		if next.Node == "" {
-			continue
-		}
-		differs := next.Node != last.Node || next.Term != last.Term || next.Anew
-		within := next.At >= from && next.At < to
-		if last.Node != "" && differs && within {
-			n++
-		}
-		last = next
-	}
-	return n
-}

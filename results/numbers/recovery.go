@@ -165,9 +165,9 @@ func (r *Reading) serviceAroundHeal(parts outage.Parts, l results.Leaders) (inFa
 			Unasked: s.Length() == 0 && !r.anyOpDue(from, to),
 		}
 	}
-	inFault = stretch(during, r.FaultFrom, to, changesBetween(l, r.Since(r.FaultFrom), r.Since(r.faultTo)))
+	inFault = stretch(during, r.FaultFrom, to, l.ChangesBetween(r.Since(r.FaultFrom), r.Since(r.faultTo)))
 	if r.faultTo < r.LoadEnd {
-		atHeal = stretch(after, r.faultTo, r.LoadEnd, changesBetween(l, r.Since(r.faultTo), forever))
+		atHeal = stretch(after, r.faultTo, r.LoadEnd, l.ChangesBetween(r.Since(r.faultTo), forever))
 	}
 	return inFault, atHeal
 }

@@ -36,7 +36,7 @@ func TestLeadersOverTime(t *testing.T) {
 		expect(t, fmt.Sprint("last leader at ", at), lastLeader(s.Leaders, at), want)
 	}
 	for at, want := range map[[2]float64]int{{0, 20}: 4, {4, 6}: 1, {6, 8}: 2, {9, 20}: 0} {
-		expect(t, fmt.Sprint("changes in ", at), changesBetween(s.Leaders, at[0], at[1]), want)
+		expect(t, fmt.Sprint("changes in ", at), s.Leaders.ChangesBetween(at[0], at[1]), want)
 	}
 }
 

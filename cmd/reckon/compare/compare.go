@@ -206,13 +206,13 @@ func (c *compareOptions) labels() (map[string]string, error) {
 
 // primaryMeasures returns the measures that --measure names.
 func (c *compareOptions) primaryMeasures() (all []measure.Measure, err error) {
-	return findMeasures(c.measures)
+	return findMeasures(c.measures, measure.Find)
 }
 
 // findMeasures returns the measures given by --measure.
-func findMeasures(names []string) (all []measure.Measure, err error) {
+func findMeasures(names []string, find func(string) (measure.Measure, error)) (all []measure.Measure, err error) {
 	for _, name := range measure.JoinSelectors(names) {
-		m, err := measure.Find(name)
+		m, err := find(name)
 		if err != nil {
 			return nil, fmt.Errorf("--measure: %w", err)
 		}

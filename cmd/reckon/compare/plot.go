@@ -44,7 +44,7 @@ Each figure is written as SVG, PDF, PNG and CSV, with a caption. x can also be t
 			if len(args) == 0 {
 				return errors.New("plot wants directories of runs, for example: reckon plot runs/matrix-20261231-120000")
 			}
-			all, err := findMeasures(names)
+			all, err := findMeasures(names, spec.FindMeasure)
 			if err != nil {
 				return err
 			}
@@ -146,6 +146,10 @@ func figureSpecs(spec plotspec.Spec, measures []measure.Measure, named bool) ([]
 func drawSeparately(runs []compare.Run, cdf plotspec.Spec, measures []measure.Measure, out string) []string {
 	plain := cdf
 	plain.Panels = nil
+	measures = slices.DeleteFunc(measures, func(m measure.Measure) bool { return m.Short == measure.EachRecovery })
+	if len(measures) == 0 {
+		return nil
+	}
 	// Where they cannot be drawn, as when nothing varies, no script relies on them.
 	drawn, _ := plots.DrawFigures(runs, append([]plotspec.Spec{cdf}, plots.EachMeasure(plain, measures)...), out)
 	return drawn.Paths

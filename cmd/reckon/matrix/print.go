@@ -5,6 +5,7 @@ import (
 	"io"
 	"os"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/reckon-bench/reckon/internal/command/exit"
@@ -43,11 +44,9 @@ func Print(out io.Writer, dir *campaign.Dir) error {
 		fmt.Fprintf(out, "\nto repeat what is inconclusive: %s --retry-harness %d\n", resume, retries)
 	}
 	fmt.Fprintf(out, "\nreport: %s\n", screen.ReportPath(dir.Report()))
-	if len(dir.File().Figures()) > 0 {
-		for _, name := range x.Figures {
-			if !slices.Contains(x.Hidden, name) {
-				fmt.Fprintf(out, "figure: %s\n", dir.Path(name))
-			}
+	for _, name := range x.Figures {
+		if !slices.Contains(x.Hidden, name) {
+			fmt.Fprintf(out, "figure: %s\n", dir.Path(name))
 		}
 	}
 	return exit.Of(status)
@@ -80,6 +79,10 @@ func printTable(out io.Writer, t *matrixtable.Table) {
 		screen.Line(out, "", screen.OneLine(line))
 	}
 	fmt.Fprintln(out)
+	var removed []string
+	if width := screen.Columns(out); width > 0 {
+		removed = t.Narrow(width)
+	}
 	w := screen.Table(out, t.Headings()...)
 	for i := range min(len(t.Groups), tableRows) {
 		row := t.Row(i, false)
@@ -91,6 +94,9 @@ func printTable(out io.Writer, t *matrixtable.Table) {
 	w.Flush()
 	if more := len(t.Groups) - tableRows; more > 0 {
 		fmt.Fprintf(out, "and %d more, in the report\n", more)
+	}
+	if len(removed) > 0 {
+		screen.Line(out, "", "The report also has: "+strings.Join(removed, ", ")+".")
 	}
 	if legend := t.Legend(tableRows, false); legend != "" {
 		screen.Line(out, "", legend)

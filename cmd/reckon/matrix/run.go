@@ -2,22 +2,14 @@ package matrix
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"os"
-	"path/filepath"
 	"runtime"
 
 	"github.com/reckon-bench/reckon/internal/command/exit"
 	"github.com/reckon-bench/reckon/internal/machine/batch"
-	"github.com/reckon-bench/reckon/internal/plotspec"
 	"github.com/reckon-bench/reckon/internal/result/drilldir"
-	"github.com/reckon-bench/reckon/internal/result/matrixtable"
 	"github.com/reckon-bench/reckon/internal/result/userdata"
-	"github.com/reckon-bench/reckon/reckon/history"
-	"github.com/reckon-bench/reckon/results"
-	"github.com/reckon-bench/reckon/results/compare"
-	"github.com/reckon-bench/reckon/results/compare/plots"
 	"github.com/reckon-bench/reckon/results/matrix/campaign"
 	"github.com/reckon-bench/reckon/results/matrix/index"
 	"github.com/reckon-bench/reckon/results/series"
@@ -57,49 +49,6 @@ func enterDirectory(x *index.Index) {
 // coresPerCell is the number of cores that a cell keeps busy. The system under test uses one. The load generator and
 // the links use the other, and must never wait for the system.
 const coresPerCell = 2
-
-// drawFigures draws the figures that the file lists, or else those that suit the finished runs. A matrix in which nothing
-// varies, or whose runs are inconclusive, has none.
-func drawFigures(dir *campaign.Dir) []string {
-	dir.Index.Undrawn, dir.Index.Hidden = 0, nil
-	if len(dir.File().Figures()) == 0 && drilldir.IsDrill(dir.Index) { // they would show reckon's own light load
-		return nil
-	}
-	listed := dir.File().Figures()
-	side, err := compare.LoadLean([]string{dir.Path(index.CellsDir)}, plotspec.SliceLabels(listed...))
-	if err != nil {
-		return nil
-	}
-	specs := listed
-	if len(listed) == 0 {
-		specs = plots.Defaults(side.Runs)
-	}
-	cells := matrixtable.FigureCells(dir.Index, dir.Path())
-	for i := range specs {
-		specs[i].Cells = cells
-	}
-	draw := plots.DrawFigures
-	if dir.Index.SafeCells {
-		draw = plots.DrawSafeFigures
-	}
-	drawn, err := draw(side.Runs, specs, dir.Path(results.PlotsDir))
-	if err != nil && (len(listed) > 0 || !errors.Is(err, plots.ErrNothing)) {
-		fmt.Fprintln(os.Stderr, "note:", history.Printable(err.Error()))
-	}
-	if len(listed) > 0 {
-		drawn.Report(os.Stderr)
-	}
-	dir.Index.Undrawn, dir.Index.Hidden = drawn.Undrawn, figureNames(drawn.Hidden)
-	return figureNames(drawn.Paths)
-}
-
-// figureNames returns the paths of figures below the matrix's directory.
-func figureNames(paths []string) (names []string) {
-	for _, p := range paths {
-		names = append(names, results.PlotsDir+"/"+filepath.Base(p))
-	}
-	return names
-}
 
 // Run runs the unfinished cells with the runner, and prints the result. The caller must hold the directory's Lock.
 func Run(dir *campaign.Dir, o campaign.Options, runner Runner) error {

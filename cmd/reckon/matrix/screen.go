@@ -18,6 +18,7 @@ import (
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/matrix/campaign"
 	"github.com/reckon-bench/reckon/results/matrix/index"
+	"github.com/reckon-bench/reckon/results/measure"
 )
 
 // A Screen shows the progress of a matrix: a line for each finished cell and below these, on a
@@ -132,7 +133,7 @@ func (s *Screen) cellLine(c *index.Cell) string {
 		}
 		alone := &index.Index{Cells: []*index.Cell{c}, Baseline: s.dir.Index.Baseline}
 		for _, m := range matrixtable.New(alone, s.dir.File().Figures(), s.dir.Path()).Measures {
-			if m.Value(c) != 0 || m.Higher {
+			if (m.Value(c) != 0 || m.Higher) && (!m.Optional || m.Name == measure.Errors) {
 				parts = append(parts, m.Heading+" "+m.Describe(c))
 			}
 		}

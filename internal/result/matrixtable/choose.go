@@ -26,6 +26,14 @@ var (
 
 const appExits = "app exits"
 
+// HeadlineOutage names the longest outage of a run's headline. Only tables have it.
+const HeadlineOutage = "headline outage"
+
+// optional has the measures that a narrow terminal leaves out, in that order.
+var optional = []string{
+	plotspec.Throughput, measure.LeaderChanges, measure.Downtime, measure.PassedPasses, measure.Errors,
+}
+
 // A chooser collects the measures of a table.
 type chooser struct {
 	cells  []*index.Cell // those with metrics
@@ -35,8 +43,8 @@ type chooser struct {
 	outcomes map[*index.Cell]*measure.Outcome
 }
 
-// chooseMeasures returns the measures that the figures, the thresholds and the gate name, or else those that suit the
-// runs. Violations follow, and errors if there are enough to qualify the other numbers.
+// chooseMeasures returns the measures that the figures, the thresholds and the gate name, and then those of every
+// table. Those of an application and the violations follow.
 func chooseMeasures(x *index.Index, figures []plotspec.Spec, dir string) []Measure {
 	ch := &chooser{dir: dir, cells: slices.DeleteFunc(slices.Clone(x.Cells), lacksMetrics)}
 	for _, f := range figures {
@@ -50,15 +58,18 @@ func chooseMeasures(x *index.Index, figures []plotspec.Spec, dir string) []Measu
 	if x.Baseline != nil {
 		ch.addNamed(x.Baseline.Measures...)
 	}
-	if len(ch.chosen) == 0 {
-		ch.addDefaults()
-	}
-	if ch.anyAbove(measure.Errors, 100*measure.NotableShare) {
-		ch.addNamed(measure.Errors)
+	named := len(ch.chosen)
+	ch.add(measure.Measure{Name: HeadlineOutage, Unit: "ms"}, "longest outage")
+	ch.addNamed(
+		measure.Downtime, measure.LeaderChanges, measure.Errors, "p50", "p99", plotspec.Throughput, measure.PassedPasses)
+	closedLoop := slices.ContainsFunc(x.Cells, isClosedLoop)
+	for i := named; i < len(ch.chosen); i++ {
+		m := &ch.chosen[i]
+		m.Optional = slices.Contains(optional, m.Name) && !(closedLoop && m.Name == plotspec.Throughput)
 	}
 	ch.addNamed(ofApplication...)
 	for _, name := range violations {
-		if ch.anyAbove(name, 0) {
+		if ch.anyRunHas(name) {
 			ch.addNamed(name)
 		}
 	}
@@ -69,29 +80,10 @@ func lacksMetrics(c *index.Cell) bool {
 	return c.State != index.Finished || c.Outcome == nil || c.Outcome.Metrics == nil
 }
 
-func (ch *chooser) anyAbove(name string, limit float64) bool {
-	return slices.ContainsFunc(ch.cells, func(c *index.Cell) bool { return c.Outcome.Metrics.Value(name) > limit })
-}
+func isClosedLoop(c *index.Cell) bool { return conditions.IsClosedLoop(c.Flags) }
 
-// addDefaults adds throughput for a closed loop, and outage and errors for a fault. It adds latency without a fault,
-// and if no fault caused an outage.
-func (ch *chooser) addDefaults() {
-	var closedLoop, fault, noFault, outage bool
-	for _, c := range ch.cells {
-		closedLoop = closedLoop || conditions.IsClosedLoop(c.Flags)
-		noFault, fault = noFault || c.Words.Fault == "none", fault || c.Words.Fault != "none"
-		outage = outage || c.Findings().Away() != nil
-	}
-	if closedLoop {
-		ch.addNamed("throughput")
-	}
-	if fault || outage {
-		ch.addNamed(measure.PartOutage, measure.Errors)
-	}
-	if noFault || !outage {
-		ch.addNamed("p50", "p99")
-	}
-	ch.addNamed("longest pass")
+func (ch *chooser) anyRunHas(violation string) bool {
+	return slices.ContainsFunc(ch.cells, func(c *index.Cell) bool { return c.Outcome.Metrics.Value(violation) > 0 })
 }
 
 func (ch *chooser) addFigure(f plotspec.Spec) {
@@ -164,7 +156,7 @@ func (ch *chooser) add(m measure.Measure, heading string) {
 		return
 	}
 	added := Measure{Measure: m, Heading: cmp.Or(heading, headingOf(m))}
-	added.isViolation = slices.Contains(violations, m.Name) && ch.anyAbove(m.Name, 0)
+	added.isViolation = slices.Contains(violations, m.Name) && ch.anyRunHas(m.Name)
 	if strings.Contains(m.Name, "{") {
 		added.outcomes = ch.readOutcomes()
 	}
@@ -173,9 +165,7 @@ func (ch *chooser) add(m measure.Measure, heading string) {
 
 func headingOf(m measure.Measure) string {
 	switch {
-	case m.Name == measure.PartOutage: // it is the outage of a run's headline
-		return "longest outage"
-	case m.Quantity == "latency", m.Group == "application":
+	case m.Name == measure.PartOutage, m.Quantity == "latency", m.Group == "application":
 		return m.Called()
 	}
 	return m.Label

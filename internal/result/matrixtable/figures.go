@@ -10,6 +10,7 @@ import (
 
 	"github.com/reckon-bench/reckon/internal/plotspec"
 	"github.com/reckon-bench/reckon/results"
+	"github.com/reckon-bench/reckon/results/compare"
 	"github.com/reckon-bench/reckon/results/matrix"
 	"github.com/reckon-bench/reckon/results/matrix/index"
 )
@@ -58,4 +59,29 @@ func ReadFigureCells(dir string) []plotspec.Cell {
 		return nil
 	}
 	return FigureCells(&x, dir)
+}
+
+// SweptFlag returns the numeric flag along which most configurations form curves, or "" if the matrix is no sweep. Of
+// several, it returns the one with the most values.
+func SweptFlag(x *index.Index) (flag string) {
+	groups, mostValues := x.Groups(), 1
+	isText := func(value string) bool { _, isNumber := compare.Size(value); return !isNumber }
+	for i, d := range x.Dimensions {
+		if len(d.Values) <= mostValues || slices.ContainsFunc(d.Values, isText) {
+			continue
+		}
+		others, curves, joined := slices.Delete(slices.Clone(x.Dimensions), i, i+1), map[string]int{}, 0
+		for _, g := range groups {
+			curves[variedValues(g.Cells[0], others)]++
+		}
+		for _, points := range curves {
+			if points > 1 {
+				joined += points
+			}
+		}
+		if 2*joined > len(groups) {
+			flag, mostValues = d.Name, len(d.Values)
+		}
+	}
+	return flag
 }

@@ -17,6 +17,7 @@ import (
 type Measure struct {
 	measure.Measure
 	Heading     string
+	Optional    bool // a terminal may leave it out
 	isViolation bool
 	faulted     bool                             // some run of the matrix had a fault
 	outcomes    map[*index.Cell]*measure.Outcome // nil if the index has the measure
@@ -54,6 +55,8 @@ func (m Measure) ownValue(c *index.Cell) float64 {
 	switch {
 	case lacksMetrics(c):
 		return math.NaN()
+	case m.Name == HeadlineOutage:
+		return headlineOutage(c).number
 	case m.outcomes == nil:
 		return c.Outcome.Metrics.Value(m.Name)
 	}
@@ -61,16 +64,29 @@ func (m Measure) ownValue(c *index.Cell) float64 {
 	return number
 }
 
+func headlineOutage(c *index.Cell) value {
+	switch f := c.Findings(); {
+	case f.Away() != nil:
+		return value{run: c, number: f.Away().Length, atLeast: f.Away().Lasted}
+	case f.Gap != nil && !lacksMetrics(c):
+		return value{run: c, number: f.Gap.Length, isGap: true}
+	}
+	return value{run: c, number: math.NaN()}
+}
+
 func (m Measure) valueOf(c *index.Cell) value {
+	if m.Name == HeadlineOutage {
+		return headlineOutage(c)
+	}
 	v := value{run: c, number: m.Value(c)}
 	if math.IsNaN(v.number) || (m.Name != measure.PartOutage && m.Name != measure.Unavailability) {
 		return v
 	}
 	ofAll := *cmp.Or(c.Outcome.Metrics.Unavailability, &v.number)
-	for _, d := range c.Findings().Outages {
+	for _, d := range c.Findings().ClientOutages() {
 		// For a store with local reads, the outage of all clients is that of their writes.
 		isOfAll := d.Scope == results.OfAll && (d.Kind == "" || d.Length == ofAll)
-		if d.Scope != results.OfMember && !d.Possibly && (isOfAll || m.Name == measure.PartOutage) {
+		if isOfAll || m.Name == measure.PartOutage {
 			if v.atLeast = math.IsInf(v.number, 1); v.atLeast {
 				v.number = d.Length
 			}
@@ -113,6 +129,10 @@ func (m Measure) Describe(c *index.Cell) string {
 
 // summarize returns the entry of a configuration.
 func (m Measure) summarize(g *index.Group) Entry {
+	if m.Name == measure.PassedPasses && !math.IsNaN(g.Total(m.Name)) {
+		n := Passes(g)
+		return Entry{Text: amount.Count(n.Passed) + " of " + amount.Count(n.Passed+n.Failed+n.Damaged+n.Incomplete)}
+	}
 	if !m.isViolation && m.Name != appExits {
 		return m.median(slices.DeleteFunc(slices.Clone(g.Cells), func(c *index.Cell) bool { return !c.Conclusive() }))
 	}
@@ -126,26 +146,55 @@ func (m Measure) summarize(g *index.Group) Entry {
 	}
 }
 
-func (m Measure) median(runs []*index.Cell) Entry {
+// Passes adds up the workers' passes in all runs of a configuration.
+func Passes(g *index.Group) results.PassOutcomes {
+	total := func(outcome string) int {
+		if n := g.Total(outcome + " passes"); n > 0 { // it may be NaN
+			return int(n)
+		}
+		return 0
+	}
+	return results.PassOutcomes{
+		Passed: total("passed"), Failed: total("failed"), Damaged: total("damaged"), Incomplete: total("incomplete"),
+	}
+}
+
+// lacksOutage reports whether the value stands for a run without an outage.
+func (m Measure) lacksOutage(v value) bool {
+	return v.isGap || (v.number == 0 && strings.HasPrefix(m.Name, measure.Downtime))
+}
+
+// median returns the median of those runs that have a value. If only some had an outage, it is the median of those,
+// because that of all would hide them.
+func (m Measure) median(runs []*index.Cell) (e Entry) {
 	var values []value
 	for _, c := range runs {
-		if v := m.valueOf(c); !math.IsNaN(v.number) {
-			values = append(values, v)
+		switch v := m.valueOf(c); {
+		case v.isUneventful():
+			values, e.Values = append(values, v), append(e.Values, 0)
+		case !math.IsNaN(v.number):
+			values, e.Values = append(values, v), append(e.Values, v.number)
 		}
 	}
 	if len(values) == 0 {
-		return Entry{}
+		return e
+	}
+	if outages := slices.DeleteFunc(slices.Clone(values), m.lacksOutage); len(outages) > 0 {
+		values = outages
 	}
 	slices.SortStableFunc(values, func(a, b value) int { return cmp.Compare(a.number, b.number) })
 	n := len(values)
 	low, below, middle, high := values[0], values[(n-1)/2], values[n/2], values[n-1]
-	middle.number = (below.number + middle.number) / 2
-	middle.atLeast, middle.isGap = below.atLeast || middle.atLeast, below.isGap && middle.isGap
-	e := Entry{Text: results.NoOutageText, MedianRun: middle.run, WorstRun: high.run}
+	middle.number, middle.atLeast = (below.number+middle.number)/2, below.atLeast || middle.atLeast
+	e.Text, e.MedianRun, e.WorstRun = results.NoOutageText, middle.run, high.run
 	if !slices.ContainsFunc(values, func(v value) bool { return !v.isUneventful() }) {
 		return e
 	}
-	if e.Text = m.format(middle) + m.Marks(runs...); m.format(low) != m.format(high) {
+	e.Median, e.Text = middle.number, m.format(middle)+m.marks(runs)
+	if n < len(runs) {
+		e.Text += " in " + amount.Count(n) + " of " + amount.Count(len(runs))
+	}
+	if m.format(low) != m.format(high) {
 		e.Range = m.format(low) + " to " + m.format(high)
 	}
 	if m.Higher {
@@ -154,9 +203,9 @@ func (m Measure) median(runs []*index.Cell) Entry {
 	return e
 }
 
-// Marks returns the marks for a latency that leaves out many operations of any of the runs, and for the value of a
+// marks returns the marks for a latency that leaves out many operations of any of the runs, and for the value of a
 // whole run in place of a phase.
-func (m Measure) Marks(runs ...*index.Cell) string {
+func (m Measure) marks(runs []*index.Cell) string {
 	var omits, wholeRun string
 	for _, c := range runs {
 		shown, errors := m.shownFor(c), measure.Errors

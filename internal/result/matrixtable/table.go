@@ -1,5 +1,5 @@
 // Package matrixtable builds the table that answers a matrix's question. It has a row for each configuration, and a
-// column for each setting that varies and each measure that matters. The page, summary.md and the terminal show it.
+// column for each setting that varies and each measure. The page, summary.md and the terminal show it.
 package matrixtable
 
 import (
@@ -7,6 +7,8 @@ import (
 	"maps"
 	"slices"
 	"strings"
+
+	"github.com/mattn/go-runewidth"
 
 	"github.com/reckon-bench/reckon/internal/plotspec"
 	"github.com/reckon-bench/reckon/results"
@@ -23,6 +25,8 @@ type Table struct {
 	Settings, Shared []string
 	// Measures are those that any run has, including the shared ones.
 	Measures []Measure
+	// Labels name the rows by what tells them apart.
+	Labels []string
 }
 
 // A Column has an entry for each row.
@@ -38,6 +42,9 @@ type Entry struct {
 	Range string // "1.0 s to 1.5 s"; empty if the repeats agree
 	// MedianRun and WorstRun are nil unless Text is a median.
 	MedianRun, WorstRun *index.Cell
+	// Median is the number in Text, and Values are those of the runs. Both have 0 for "none".
+	Median float64
+	Values []float64
 }
 
 func (e Entry) String() string {
@@ -67,7 +74,7 @@ func New(x *index.Index, figures []plotspec.Spec, dir string) *Table {
 	hasOwnValues := len(t.Groups) > 1 && slices.ContainsFunc(outcomes, func(c Column) bool { return !c.isConstant() })
 	verdicts := t.newColumn("runs", func(g *index.Group) Entry { return Entry{Text: g.Verdicts()} })
 	if verdicts.isConstant() {
-		t.Shared = append(t.Shared, verdicts.Entries[0].Text)
+		t.Shared = slices.Insert(t.Shared, 0, verdicts.Entries[0].Text)
 	}
 	for _, c := range outcomes {
 		if hasOwnValues && c.isConstant() && !c.Measure.isViolation {
@@ -93,6 +100,13 @@ func (c Column) isEmpty() bool { return c.isConstant() && c.Entries[0].Text == "
 
 func (c Column) isConstant() bool {
 	return !slices.ContainsFunc(c.Entries, func(e Entry) bool { return e.Text != c.Entries[0].Text || e.Range != "" })
+}
+
+func (c Column) texts() (all []string) {
+	for _, e := range c.Entries {
+		all = append(all, e.Text)
+	}
+	return all
 }
 
 // exceptions counts the entries that differ from the most frequent one.
@@ -127,13 +141,20 @@ func (t *Table) addSettings(dims []matrix.Dimension) {
 			t.Settings = append(t.Settings, name+"="+c.Entries[0].Text)
 		case c.isConstant():
 			t.Settings = append(t.Settings, c.Entries[0].Text)
+		case flags[name] && t.scopeOf(c) != "":
+			value := slices.Max(c.texts()) // the other entries are empty
+			t.Shared = append(t.Shared, name+"="+value+" (only "+t.scopeOf(c)+")")
+			dims = slices.DeleteFunc(slices.Clone(dims), func(d matrix.Dimension) bool { return d.Name == name })
 		case flags[name]:
 			varying = append(varying, c)
 		default:
 			words = append(words, c)
 		}
 	}
-	if !slices.Contains(names.Entries, Entry{}) { // names stand for what varies
+	for _, g := range t.Groups {
+		t.Labels = append(t.Labels, cmp.Or(g.Cells[0].Label, variedValues(g.Cells[0], dims)))
+	}
+	if !slices.Contains(names.texts(), "") { // names stand for what varies
 		return
 	}
 	if len(varying) > maxFlagColumns {
@@ -141,6 +162,28 @@ func (t *Table) addSettings(dims []matrix.Dimension) {
 		varying = append(varying[:maxFlagColumns-1], t.otherFlags(varying[maxFlagColumns-1:], dims))
 	}
 	t.Columns = slices.Concat(t.Columns, words, varying)
+}
+
+// scopeOf returns the arguments that a flag with one value goes with, such as the faults that take it. It returns ""
+// if the flag has several values, or if no argument tells which rows have it.
+func (t *Table) scopeOf(flag Column) string {
+	if values := slices.Compact(slices.Sorted(slices.Values(flag.texts()))); len(values) != 2 || values[0] != "" {
+		return ""
+	}
+	for _, kind := range slices.Backward(matrix.Kinds()) {
+		var with, without []string
+		for i, g := range t.Groups {
+			if word, _ := g.Cells[0].Value(kind); flag.Entries[i].Text == "" {
+				without = append(without, word)
+			} else if !slices.Contains(with, word) {
+				with = append(with, word)
+			}
+		}
+		if !slices.ContainsFunc(with, func(word string) bool { return slices.Contains(without, word) }) {
+			return strings.Join(with, ", ")
+		}
+	}
+	return ""
 }
 
 // otherFlags returns one column for several flags. It leaves out the value that nearly all rows have.
@@ -188,6 +231,36 @@ func (t *Table) Intro() []string {
 	return lines
 }
 
+// ColumnOf returns the column of one of the table's measures, even if all rows share its value. It has no Measure if
+// no run has that one.
+func (t *Table) ColumnOf(name string) (c Column) {
+	if i := slices.IndexFunc(t.Measures, func(m Measure) bool { return m.Called() == name }); i >= 0 {
+		c = t.newColumn(t.Measures[i].Heading, t.Measures[i].summarize)
+		c.Measure = &t.Measures[i]
+	}
+	return c
+}
+
+// Narrow removes optional columns until the table fits the width, and returns their headings.
+func (t *Table) Narrow(width int) (removed []string) {
+	for _, name := range optional {
+		needed := -columnGap
+		for _, c := range t.Columns {
+			byWidth := func(a, b string) int { return runewidth.StringWidth(a) - runewidth.StringWidth(b) }
+			needed += columnGap + runewidth.StringWidth(slices.MaxFunc(append(c.texts(), c.Heading), byWidth))
+		}
+		canGo := func(c Column) bool { return c.Measure != nil && c.Measure.Name == name && c.Measure.Optional }
+		if i := slices.IndexFunc(t.Columns, canGo); i >= 0 && needed > width {
+			removed = append(removed, t.Columns[i].Heading)
+			t.Columns = slices.Delete(t.Columns, i, i+1)
+		}
+	}
+	return removed
+}
+
+// columnGap is the space between two columns on a terminal.
+const columnGap = 2
+
 // Headings returns those of the columns.
 func (t *Table) Headings() (all []string) {
 	for _, c := range t.Columns {
@@ -212,7 +285,7 @@ func (t *Table) Row(i int, withRanges bool) (all []string) {
 func (t *Table) Legend(rows int, withRanges bool) string {
 	var sentences []string
 	if len(t.Measures) > 0 && slices.ContainsFunc(t.Groups, func(g *index.Group) bool { return len(g.Cells) > 1 }) {
-		sentences = append(sentences, "Numbers are medians of the conclusive runs.")
+		sentences = append(sentences, "Numbers are medians of the conclusive runs, or of as many as they name.")
 		if withRanges {
 			sentences = append(sentences, "Their ranges are in parentheses.")
 		}
@@ -225,6 +298,11 @@ func (t *Table) Legend(rows int, withRanges bool) string {
 			}
 		}
 	}
+	return strings.Join(append(sentences, MarkLegends(shown)...), " ")
+}
+
+// MarkLegends explains the marks that the entries have.
+func MarkLegends(shown []string) (sentences []string) {
 	for _, legend := range []string{
 		atLeastMark + " marks an outage that had not ended when the load did.",
 		gapMark + " marks the longest gap of a run without a certain outage.", measure.OmissionLegend,
@@ -234,5 +312,5 @@ func (t *Table) Legend(rows int, withRanges bool) string {
 			sentences = append(sentences, legend)
 		}
 	}
-	return strings.Join(sentences, " ")
+	return sentences
 }

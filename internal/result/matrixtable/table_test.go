@@ -31,15 +31,20 @@ func must(t *testing.T, err error) {
 	}
 }
 
-// tableOf returns the table of a matrix file with these further keys. The runs are healthy, and each is slower than the
-// one before.
-func tableOf(t *testing.T, keys string, change edit, gated ...string) *Table {
+func planMatrix(t *testing.T, keys string) (*matrix.File, *index.Index) {
 	t.Helper()
 	f, err := matrix.Parse("m.yaml", []byte("{system: etcd, topology: wan, workload: uniform, "+keys+"}"))
 	must(t, err)
 	cells, err := f.Cells()
 	must(t, err)
-	x := &index.Index{Dimensions: matrix.Dimensions(cells), Cells: index.Cells(cells)}
+	return f, &index.Index{Dimensions: matrix.Dimensions(cells), Cells: index.Cells(cells)}
+}
+
+// tableOf returns the table of a matrix file with these further keys. The runs are healthy, and each is slower than the
+// one before.
+func tableOf(t *testing.T, keys string, change edit, gated ...string) *Table {
+	t.Helper()
+	f, x := planMatrix(t, keys)
 	x.Baseline = &index.Baseline{Measures: gated}
 	root := t.TempDir()
 	for i, c := range x.Cells {
@@ -66,6 +71,7 @@ func healthyRun(slowness float64) results.Summary {
 	s.Latency.All = &results.Quantiles{N: 1000, P50: 10 * slowness, P99: 100 * slowness}
 	s.Answers.All = &results.AnswerStats{Sent: 1000}
 	s.Unavailability.LongestGap, s.Findings.Gap = 210, &results.LongestGap{Length: 210}
+	s.Findings.Outages = []results.Downtime{}
 	return s
 }
 
@@ -100,61 +106,125 @@ func (t *Table) text() string {
 }
 
 func TestColumnsAnswerTheQuestion(t *testing.T) {
-	const rates, plain = "flags: {rate: [10, 20], duration: 5s}", "In every row: 1 valid.\n"
+	const (
+		rates                = "flags: {rate: [10, 20], duration: 5s}"
+		calm                 = "longest outage none; downtime 0 ms; leader changes 0"
+		plain                = "In every row: 1 valid; " + calm + "; errors 0 %.\n"
+		speed, first, second = "p50 | p99 | throughput", "10.0 ms | 100 ms | 120/s", "20.0 ms | 200 ms | 60/s"
+		all                  = "longest outage | downtime | leader changes | errors | " + speed
+	)
+	// before and after return the table with further columns beside those of speed.
+	before := func(heading, a, b string) string {
+		return heading + " | " + speed + "\n" + a + " | " + first + "\n" + b + " | " + second
+	}
+	after := func(heading, a, b string) string {
+		return "rate | " + speed + " | " + heading + "\n10 | " + first + " | " + a + "\n20 | " + second + " | " + b
+	}
 	for _, tc := range []struct {
 		name, keys string
 		change     edit
 		gated      []string
 		want       string
 	}{
-		{"no fault", "fault: none, " + rates, nil, nil,
-			plain + "rate | p50 | p99\n10 | 10.0 ms | 100 ms\n20 | 20.0 ms | 200 ms"},
-		{"a fault", "fault: leader, " + rates, withOutages, nil,
-			plain + "rate | longest outage | errors\n10 | 1.00 s | 0.5 %\n20 | 2.00 s | 1 %"},
+		{"no fault", "fault: none, " + rates, nil, nil, plain + before("rate", "10", "20")},
+		{"a fault", "fault: leader, " + rates, withOutages, nil, "In every row: 1 valid; leader changes 0.\n" +
+			before("rate | longest outage | downtime | errors", "10 | 1.00 s | 1.00 s | 0.5 %", "20 | 2.00 s | 2.00 s | 1 %")},
 		{"a closed loop", "fault: slow-disk, flags: {arrival-process: closed, in-flight: [1, 2]}", nil, nil,
-			"In every row: 1 valid; longest outage none; errors 0 %.\n" +
-				"in-flight | throughput | p50 | p99\n1 | 120/s | 10.0 ms | 100 ms\n2 | 60/s | 20.0 ms | 200 ms"},
-		{"one configuration", "fault: none, repeats: 3", nil, nil,
-			"Runs: 3 valid.\np50 | p99\n20.0 ms (10.0 ms to 30.0 ms) | 200 ms (100 ms to 300 ms)"},
+			plain + before("in-flight", "1", "2")},
+		{"one configuration", "fault: none, repeats: 3", nil, nil, "Runs: 3 valid.\n" + all +
+			"\nnone | 0 ms | 0 | 0 % | 20.0 ms (10.0 ms to 30.0 ms) | 200 ms (100 ms to 300 ms) | 60/s (40/s to 120/s)"},
 		{"a figure, a threshold and a gate",
 			"fault: leader, figures: [{name: f, panel: p99}], thresholds: [throughput > 100], " + rates, nil, []string{"p50"},
-			"rate | p99 | throughput | p50 | runs\n10 | 100 ms | 120/s | 10.0 ms | 1 valid\n" +
+			"In every row: " + calm + "; errors 0 %.\n" +
+				"rate | p99 | throughput | p50 | runs\n10 | 100 ms | 120/s | 10.0 ms | 1 valid\n" +
 				"20 | 200 ms | 60/s | 20.0 ms | 1 failed"},
 		{"no outage, but many errors", "fault: leader, figures: [{name: f, panel: [outage, p50]}], " + rates,
 			func(n int, s *results.Summary) { s.Answers.All.Unanswered = 250 * n }, nil,
-			"In every row: 1 valid; outage of all clients none.\n" +
-				"rate | p50 | errors\n10 | 10.0 ms | 0 %\n20 | 20.0 ms† | 25 %"},
+			"In every row: 1 valid; outage of all clients none; " + calm + ".\nrate | p50 | errors | p99 | throughput\n" +
+				"10 | 10.0 ms | 0 % | 100 ms | 120/s\n20 | 20.0 ms† | 25 % | 200 ms† | 60/s"},
 		{"a measure that no run has", `fault: none, figures: [{name: f, panel: "p50,p50 during"}], ` + rates, nil, nil,
-			plain + "rate | p50\n10 | 10.0 ms\n20 | 20.0 ms"},
-		{"lost writes in every row", "fault: none, thresholds: [p50 < 1s], " + rates,
-			func(_ int, s *results.Summary) { s.Writes.Lost = 7 }, nil,
-			plain + "rate | p50 | lost writes\n10 | 10.0 ms | 7\n20 | 20.0 ms | 7"},
-		{"damage in an inconclusive repeat", "fault: none, thresholds: [p50 < 1s], repeats: 3",
+			plain + before("rate", "10", "20")},
+		{"lost writes in every row", "fault: none, " + rates,
+			func(_ int, s *results.Summary) { s.Writes.Lost = 7 }, nil, plain + after("lost writes", "7", "7")},
+		{"workers", "fault: none, " + rates, func(n int, s *results.Summary) {
+			s.Kibishii = &results.Kibishii{Outcomes: results.PassOutcomes{Passed: 9, Failed: n, Incomplete: 2 * n}}
+		}, nil, plain + after("passed passes", "9 of 9", "9 of 12")},
+		{"damage in an inconclusive repeat", "fault: none, repeats: 2",
 			func(n int, s *results.Summary) {
-				if n == 2 {
+				if n == 1 {
 					s.Verdict = results.StatusHarness
 					s.Kibishii = &results.Kibishii{Corrupted: 2, Damaged: make([]results.DamagedPath, 2)}
+					s.Kibishii.Outcomes.Damaged = 1
 				}
-			}, nil,
-			"Runs: 1 inconclusive, 2 valid.\np50 | damaged files\n15.0 ms (10.0 ms to 20.0 ms) | 2 in total"},
-		{"a warning", "fault: none, thresholds: [p50 < 1s], " + rates,
+			}, nil, "Runs: 1 inconclusive, 1 valid.\n" + all + " | passed passes | damaged files\n" +
+				"none | 0 ms | 0 | 0 % | " + first + " | 0 of 1 | 2 in total"},
+		{"a warning", "fault: none, " + rates,
 			func(n int, s *results.Summary) { s.Findings.Doubts = []results.Doubt{results.DoubtBusy}[:n] }, nil,
-			plain + "rate | p50 | warnings\n10 | 10.0 ms | -\n20 | 20.0 ms | busy machine"},
+			plain + after("warnings", "-", "busy machine")},
 		{"regions", "fault: none, figures: [{name: f, color: region, panel: p50}], " + rates, withSlices, nil,
-			plain + "rate | p50, frankfurt | p50, tokyo\n10 | 100 ms | 200 ms\n20 | 101 ms | 201 ms"},
+			plain + before("rate | p50, frankfurt | p50, tokyo", "10 | 100 ms | 200 ms", "20 | 101 ms | 201 ms")},
 		{"nodes", "fault: none, figures: [{name: f, x: node, panel: p50}], " + rates, withSlices, nil,
-			plain + "rate | p50, worst node\n10 | 200 ms\n20 | 201 ms"},
+			plain + before("rate | p50, worst node", "10 | 200 ms", "20 | 201 ms")},
 		{"a gated region", "fault: none, " + rates, withSlices, []string{"p50{region=tokyo}"},
-			plain + "rate | p50{region=tokyo}\n10 | 200 ms\n20 | 201 ms"},
-		{"names", "fault: none, name: a, include: [{name: b, flags: {rate: 5}}]", nil, []string{"p50"},
-			plain + "name | p50\na | 10.0 ms\nb | 20.0 ms"},
-		{"many flags", "fault: none, include: [{flags: {rate: 5, slo: 1s, warmup: 1s, leader: n1, duration: 5s}}]",
-			nil, []string{"p50"},
-			plain + "duration | leader | rate | other flags | p50\n- | - | - | - | 10.0 ms\n" +
-				"5s | n1 | 5 | slo=1s warmup=1s | 20.0 ms"},
+			plain + before("rate | p50{region=tokyo}", "10 | 200 ms", "20 | 201 ms")},
+		{"names", "fault: none, name: a, include: [{name: b, flags: {rate: 5}}]", nil, nil, plain + before("name", "a", "b")},
+		{"a flag of one fault", "fault: [none, intermittent-full], flags: {mtbf: 3s}", nil, nil,
+			strings.Replace(plain, "valid;", "valid; mtbf=3s (only intermittent-full);", 1) +
+				before("fault", "none", "intermittent-full")},
+		{"many flags", "fault: none, include: [{flags: {rate: 5, slo: 1s, warmup: 1s, leader: n1, duration: 5s}}]", nil, nil,
+			plain + before("duration | leader | rate | other flags", "- | - | - | -", "5s | n1 | 5 | slo=1s warmup=1s")},
 	} {
 		if got := tableOf(t, tc.keys, tc.change, tc.gated...).text(); got != tc.want {
 			t.Errorf("%s: got\n%s\nwant\n%s", tc.name, got, tc.want)
+		}
+	}
+}
+
+func TestNarrowTerminalKeepsLatency(t *testing.T) {
+	for _, tc := range []struct {
+		keys  string
+		width int
+		want  string
+	}{
+		{"flags: {rate: [10, 20]}", 67, "rate,longest outage,downtime,errors,p50,p99,throughput"},
+		{"flags: {rate: [10, 20]}", 66, "rate,longest outage,downtime,errors,p50,p99"},
+		{"flags: {rate: [10, 20]}", 10, "rate,longest outage,p50,p99"},
+		{"flags: {rate: [10, 20]}, thresholds: [downtime < 9s]", 10, "rate,downtime,longest outage,p50,p99"},
+		{"flags: {arrival-process: closed, in-flight: [1, 2]}", 10, "in-flight,longest outage,p50,p99,throughput"},
+	} {
+		table := tableOf(t, "fault: leader, "+tc.keys, withOutages)
+		table.Narrow(tc.width)
+		if got := strings.Join(table.Headings(), ","); got != tc.want {
+			t.Errorf("%s in %d columns: got %s, want %s", tc.keys, tc.width, got, tc.want)
+		}
+	}
+}
+
+func TestRareValuesShow(t *testing.T) {
+	table := tableOf(t, "fault: leader, repeats: 3", func(n int, s *results.Summary) {
+		if n == 1 {
+			addOutage(s, 1500)
+			s.Rejoin = &results.Rejoin{Took: 1500}
+		}
+	}, "rejoin")
+	for _, name := range []string{HeadlineOutage, "downtime", "rejoin"} {
+		if got := table.ColumnOf(name).Entries[0].String(); got != "1.50 s in 1 of 3" {
+			t.Errorf("%s: got %q, want 1.50 s in 1 of 3", name, got)
+		}
+	}
+}
+
+func TestSweptFlag(t *testing.T) {
+	for keys, want := range map[string]string{
+		"fault: [none, leader]":                                                      "",
+		"fault: [none, lossy], flags: {fault-loss: [1, 5]}":                          "fault-loss",
+		"fault: none, flags: {link-latency: [1ms, 2ms, 5ms], rate: [5, 9]}":          "link-latency",
+		"fault: none, flags: {balance: [pinned, sticky]}":                            "",
+		"fault: none, flags: {rate: 5}, include: [{fault: pause, flags: {rate: 9}}]": "",
+	} {
+		_, x := planMatrix(t, keys)
+		if got := SweptFlag(x); got != want {
+			t.Errorf("%s: got %q, want %q", keys, got, want)
 		}
 	}
 }
@@ -174,19 +244,20 @@ func TestOutagesOfRepeats(t *testing.T) {
 	failover := func(s *results.Summary) { s.Leaders.Changes = 1 }
 	unended := func(s *results.Summary) {
 		addOutage(s, 6000)
+		s.Findings.Outages[0].Lasted = true
 		s.Unavailability.Lasted, s.Unavailability.Usual = true, new(500.0)
 	}
 	type runs = []func(*results.Summary)
 	for want, all := range map[string]runs{
 		"none":                          {none, none, none},
 		"210 ms*":                       {none, unclear},
-		"210 ms* (210 ms* to 1.20 s)":   {outage(1200), none, failover},
+		"1.20 s in 1 of 3":              {outage(1200), none, failover},
 		"1.10 s (1.00 s to 1.20 s)":     {outage(1200), outage(1000)},
-		"705 ms (210 ms* to 1.20 s)":    {outage(1200), none},
+		"1.20 s in 1 of 2":              {outage(1200), none},
 		"1.20 s (900 ms to ≥ 6.00 s)":   {unended, outage(900), outage(1200)},
 		"≥ 3.60 s (1.20 s to ≥ 6.00 s)": {unended, outage(1200)},
 	} {
-		for _, name := range []string{"outage", "part outage"} {
+		for _, name := range []string{"outage", "part outage", HeadlineOutage} {
 			keys := fmt.Sprint("fault: leader, repeats: ", len(all))
 			table := tableOf(t, keys, func(n int, s *results.Summary) { all[n](s) }, name)
 			if got := table.Row(0, true)[0]; got != want {
@@ -206,7 +277,7 @@ func TestOutagesOfRepeats(t *testing.T) {
 }
 
 func TestApplicationAlwaysShows(t *testing.T) {
-	got := tableOf(t, "fault: leader, repeats: 3", func(n int, s *results.Summary) {
+	table := tableOf(t, "fault: leader, repeats: 3", func(n int, s *results.Summary) {
 		gap := results.AppGap{Length: 1000 * float64(n+2), Outage: true}
 		s.App = &results.App{
 			Services: []results.AppService{{Longest: gap, Instances: []results.AppInstance{{Longest: gap}}}},
@@ -215,16 +286,17 @@ func TestApplicationAlwaysShows(t *testing.T) {
 				Registrations: []results.AppHolding{{TTL: 10}}, Unregistered: 5000, StillUnregistered: true,
 			},
 		}
-	}, "ttr").text()
+	}, "ttr")
+	table.Columns = table.Columns[7:] // after those of every table
 	const want = "Runs: 3 valid.\napp outage | instance outage | app unregistered | app exits\n" +
 		"3.00 s (2.00 s to 4.00 s) | 3.00 s (2.00 s to 4.00 s) | not recovered | 3 in total"
-	if got != want {
+	if got := table.text(); got != want {
 		t.Errorf("got\n%s\nwant\n%s", got, want)
 	}
 }
 
 func TestRangeLeadsToTheWorstRun(t *testing.T) {
-	for _, c := range tableOf(t, "fault: none, repeats: 3", nil, "p50", "throughput").Columns {
+	for _, c := range tableOf(t, "fault: none, repeats: 3", nil, "p50", "throughput").Columns[:2] {
 		if e := c.Entries[0]; e.MedianRun.Repeat != 2 || e.WorstRun.Repeat != 3 {
 			t.Errorf("%s: got repeats %d and %d, want 2 and 3", c.Heading, e.MedianRun.Repeat, e.WorstRun.Repeat)
 		}
@@ -237,6 +309,7 @@ func TestControlShowsItsWholeRun(t *testing.T) {
 			s.FaultFrom, s.FaultTo, s.Latency.During = new(3.0), new(6.0), &results.Quantiles{N: 300, P99: 700}
 		}
 	})
+	table.Columns = table.Columns[:2]
 	if got, want := table.text(), "none | 100 ms‡\npause | 700 ms"; !strings.HasSuffix(got, want) {
 		t.Errorf("got\n%s\nwant the rows\n%s", got, want)
 	}

@@ -8,6 +8,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/reckon/text"
 	"github.com/reckon-bench/reckon/results"
+	"github.com/reckon-bench/reckon/results/measure"
 )
 
 // outageRows shows the outages that clients had, the longest first. Without a certain one it shows the longest gap.
@@ -24,6 +25,17 @@ func outageRows(r run) (rows []Row) {
 	}
 	ofClients := slices.DeleteFunc(slices.Clone(r.Findings.Outages), isOfNode)
 	return append(rows, listRows(r, "outages", ofClients, func(d results.Downtime) Row { return outageRow(r, d) })...)
+}
+
+// downtimeRows adds up several outages.
+func downtimeRows(r run) []Row {
+	outages := len(r.Findings.ClientOutages())
+	if outages < 2 {
+		return nil
+	}
+	ms, unfinished := measure.From(*r.Summary).LeastDowntime()
+	detail := "in " + amount.Count(outages) + " outages"
+	return []Row{{Label: measure.Downtime, Value: markedLength(ms, unfinished, false), Detail: detail}}
 }
 
 func nodeOutageRows(r run) (rows []Row) {

@@ -60,6 +60,7 @@ var sections = []section{
 	{rows: faultRows},
 	{rows: recoveryRows, onlyVerbose: true},
 	{rows: outageRows},
+	{rows: downtimeRows},
 	{rows: electionRows},
 	{rows: nodeOutageRows, onlyVerbose: true},
 	{rows: slowGapRows, onlyVerbose: true},

@@ -21,9 +21,9 @@ import (
 // captionSuffix ends the name of the file with a figure's caption.
 const captionSuffix = ".caption.txt"
 
-// caption returns what a paper must say about the figure, one sentence in each line.
-func (s *sheet) caption() string {
-	lines := []string{s.axesText(), s.setupText(), s.argumentsText(), s.faultsText(), s.runsText(), s.sloText()}
+// caption returns what a paper must say about the figure, one sentence in each line. The first is its title.
+func (s *sheet) caption(title string, details ...string) string {
+	lines := append([]string{title, s.setupText(), s.argumentsText(), s.faultsText()}, details...)
 	lines = slices.DeleteFunc(lines, func(line string) bool { return line == "" })
 	if s.OverTime() && len(s.measures()) > 0 {
 		lines = append(lines, "Each value covers "+amount.Length(s.window.Seconds()*1e3)+".")
@@ -46,6 +46,9 @@ func (s *sheet) axesText() string {
 			label = "traffic of " + label
 		}
 		labels, x = append(labels, label), p.Plot.X.Label.Text
+	}
+	if s.group.name != "" {
+		x += ", for " + s.group.name
 	}
 	return "The figure shows " + strings.Join(labels, ", ") + " against " + x + "."
 }
@@ -103,6 +106,9 @@ func (s *sheet) argumentsText() string {
 		if delete(values, ""); len(values) > 0 {
 			parts = append(parts, axis+" "+strings.Join(slices.SortedFunc(maps.Keys(values), compare.Natural), ", "))
 		}
+	}
+	if len(parts) == 0 {
+		return ""
 	}
 	return "Arguments: " + strings.Join(parts, "; ") + "."
 }

@@ -47,10 +47,23 @@ func (s *sheet) distributionOf(p plotspec.Panel) distribution {
 	if slices.ContainsFunc(s.group.runs, func(r compare.Run) bool { return m.None(r.Findings) }) {
 		s.chart.Notes = append(s.chart.Notes, "A run without an outage counts with its longest gap.")
 	}
-	return distribution{
+	d := distribution{
 		population: "runs", label: s.yLabel(p.Measures), column: m.Column(), missing: m.Called(),
 		values: func(runs []compare.Run) ([]float64, int, error) { return measuredValues(runs, m), 0, nil },
 	}
+	if m.Short == measure.EachRecovery {
+		d.population, d.values = "injections", eachRecovery
+	}
+	return d
+}
+
+func eachRecovery(runs []compare.Run) (ms []float64, _ int, _ error) {
+	for _, r := range runs {
+		if _, isCurrent := r.Values[measure.TimeToRecover]; isCurrent {
+			ms = append(ms, r.Recoveries...)
+		}
+	}
+	return ms, 0, nil
 }
 
 // addCDF adds a panel with the distribution of each configuration, over all its runs. Colours stand for the values of
@@ -90,7 +103,7 @@ func (s *sheet) addCDF(d distribution) error {
 	}
 	s.setCDFAxes(plots, all, d.label)
 	if slices.ContainsFunc(all, func(p plotter.XY) bool { return math.IsInf(p.X, 1) }) {
-		s.explain("A curve that ends below 100% has unbounded runs.")
+		s.explain("A curve that ends below 100% has unbounded " + d.population + ".")
 	}
 	s.addPanel(plots, d.population+" (%)", keys)
 	return nil

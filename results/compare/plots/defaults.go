@@ -11,15 +11,7 @@ import (
 // Defaults returns the figures that suit the runs, the most telling first: throughput for a closed loop, latency unless
 // a fault caused an outage, recovery from faults, and the outcomes of verification passes.
 func Defaults(runs []compare.Run) (all []plotspec.Spec) {
-	add := func(panels ...string) {
-		var s plotspec.Spec
-		for _, text := range panels {
-			if err := s.Panels.Set(text); err != nil {
-				panic(err) // the names below are constants
-			}
-		}
-		all = append(all, s)
-	}
+	add := func(panels ...string) { all = append(all, plotspec.WithPanels(panels...)) }
 	outage := hasFaults(runs) && slices.ContainsFunc(runs, func(r compare.Run) bool { return r.Findings.Away() != nil })
 	if slices.ContainsFunc(runs, isClosedLoop) {
 		add("throughput")

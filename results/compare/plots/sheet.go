@@ -15,6 +15,7 @@ import (
 
 	"github.com/reckon-bench/reckon/internal/plotspec"
 	"github.com/reckon-bench/reckon/internal/result/conditions"
+	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/reckon/text"
 	"github.com/reckon-bench/reckon/results/canvas"
 	"github.com/reckon-bench/reckon/results/compare"
@@ -95,6 +96,18 @@ func (s *sheet) explain(sentence string) {
 func (s *sheet) explainRuns() {
 	if slices.ContainsFunc(s.group.runs, isClosedLoop) {
 		s.explain("A closed loop hides latency, because it sends next to nothing while the store is stalled.")
+	}
+	var injections []int
+	for _, r := range s.group.runs {
+		if n := len(r.Recoveries); n > 0 {
+			injections = append(injections, n)
+		}
+	}
+	isSlowest := func(m measure.Measure) bool {
+		return m.Name == measure.TimeToRecover && m.Short != measure.EachRecovery
+	}
+	if len(injections) > 0 && slices.Max(injections) > 1 && slices.ContainsFunc(s.measures(), isSlowest) {
+		s.explain("A run's time to recover is the slowest of " + rangeText(injections, amount.Count) + " injections.")
 	}
 	if s.byRole() {
 		s.explain("Nodes are named by their role, because the leader or the fault's target differs between repeats.")
@@ -246,7 +259,7 @@ func (s *sheet) addRows(suffix string, column *group, n int, head []string, rows
 }
 
 // write writes the chart as SVG, PDF and PNG, its tables as CSV, and its caption. It returns the path of the SVG file.
-func (s *sheet) write(dir string, safeCells bool) (string, error) {
+func (s *sheet) write(dir, caption string, safeCells bool) (string, error) {
 	path := filepath.Join(dir, s.chart.Name)
 	for _, kind := range []string{"svg", "pdf", "png"} {
 		b, err := s.chart.Draw(kind)
@@ -254,7 +267,7 @@ func (s *sheet) write(dir string, safeCells bool) (string, error) {
 			return "", fmt.Errorf("plot: %w", err)
 		}
 	}
-	if err := os.WriteFile(path+captionSuffix, []byte(s.caption()), 0o666); err != nil {
+	if err := os.WriteFile(path+captionSuffix, []byte(caption), 0o666); err != nil {
 		return "", fmt.Errorf("plot: %w", err)
 	}
 	for suffix, table := range s.tables {

@@ -266,40 +266,10 @@ func (s *sheet) addOverTime(measures []measure.Measure) {
 		s.missing = append(s.missing, "operations")
 		return
 	}
+	for c, column := range s.columns {
+		s.markOutages(plots[c], column)
+	}
 	s.addTimePanel(plots, all, math.Inf(1), s.yLabel(measures), s.seriesKeys(measures))
-}
-
-// newTimePlots returns a plot for each column, shaded wherever one of its runs had a fault.
-func (s *sheet) newTimePlots() (all []*plot.Plot) {
-	for _, column := range s.columns {
-		var spans []canvas.Span
-		for _, r := range column.runs {
-			spans = append(spans, s.traces[r.Dir].faults...)
-		}
-		p := canvas.NewPlot()
-		p.Add(faultShade(spans), canvas.Grid())
-		all = append(all, p)
-		if len(spans) > 0 {
-			s.addKey("fault", func(c draw.Canvas, at vg.Point) {
-				canvas.FillRect(c, faultColor, at.X-5, at.Y-3.5, at.X+5, at.Y+3.5)
-			})
-		}
-	}
-	return all
-}
-
-var faultColor = canvas.Mix(canvas.Black, 0.09)
-
-// faultShade draws spans without the edges of canvas.Bands, which would hide the data where runs overlap.
-type faultShade []canvas.Span
-
-func (spans faultShade) Plot(c draw.Canvas, p *plot.Plot) {
-	x, _ := p.Transforms(&c)
-	for _, span := range spans {
-		if from, to := x(max(span.From, p.X.Min)), x(min(span.To, p.X.Max)); from <= to {
-			canvas.FillRect(c, faultColor, from, c.Min.Y, max(to, from+0.8), c.Max.Y)
-		}
-	}
 }
 
 // addTimePanel adds the plots as a panel whose y axis covers the points within the limits of x, up to top.

@@ -11,18 +11,49 @@ import (
 	"gonum.org/v1/plot/vg/draw"
 
 	"github.com/reckon-bench/reckon/internal/syntax/noun"
+	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/canvas"
 	"github.com/reckon-bench/reckon/results/compare"
 )
 
-// passOutcomes are the parts of a bar, from the bottom up.
+// passOutcomes are the parts of a bar, from the bottom up. They have the colours of a run's figures.
 var passOutcomes = [...]struct {
 	name  string
 	color color.Color
-}{{"passed", canvas.Sky}, {"failed", canvas.Orange}, {"damaged", canvas.Red}, {"incomplete", canvas.Grey}}
+}{{"passed", canvas.Green}, {"failed", canvas.Orange}, {"damaged", canvas.Red}, {"incomplete", canvas.White}}
+
+// drawOutcome draws a part of a bar.
+func drawOutcome(c draw.Canvas, outcome int, left, bottom, right, top vg.Length) {
+	fill := passOutcomes[outcome].color
+	canvas.FillRect(c, fill, left, bottom, right, top)
+	if fill == canvas.White {
+		c.SetLineStyle(draw.LineStyle{Color: canvas.Dark, Width: 0.5})
+		c.Stroke(vg.Rectangle{Min: vg.Point{X: left, Y: bottom}, Max: vg.Point{X: right, Y: top}}.Path())
+	}
+}
+
+func outcomeKey(outcome int, text string) canvas.Key {
+	return canvas.Key{Text: text, Swatch: swatch(func(c draw.Canvas, at vg.Point) {
+		drawOutcome(c, outcome, at.X-4, at.Y-2.5, at.X+4, at.Y+2.5)
+	})}
+}
 
 // passCounts counts passes in the order of passOutcomes.
 type passCounts [len(passOutcomes)]int
+
+// The places in passOutcomes.
+const (
+	passed = iota
+	failed
+	damaged
+	incomplete
+)
+
+func newPassCounts(o results.PassOutcomes) passCounts {
+	return passCounts{o.Passed, o.Failed, o.Damaged, o.Incomplete}
+}
+
+func (n passCounts) total() int { return n[passed] + n[failed] + n[damaged] + n[incomplete] }
 
 // countPasses adds up the generate and verify passes of the runs.
 func countPasses(runs []compare.Run) (n passCounts) {
@@ -31,8 +62,7 @@ func countPasses(runs []compare.Run) (n passCounts) {
 		if k == nil {
 			continue
 		}
-		o := k.ByOutcome()
-		for i, count := range (passCounts{o.Passed, o.Failed, o.Damaged, o.Incomplete}) {
+		for i, count := range newPassCounts(k.ByOutcome()) {
 			n[i] += count
 		}
 	}
@@ -64,19 +94,19 @@ func (s *sheet) addVerification() {
 	for i, o := range passOutcomes {
 		head = append(head, o.name)
 		text := o.name + " (" + strconv.Itoa(total[i]) + ")"
-		keys = append(keys, canvas.Key{Text: text, Color: o.color, Block: true})
+		keys = append(keys, outcomeKey(i, text))
 	}
 	head = slices.Insert(head, unfinishedColumn, "unfinished")
 	for i, column := range s.columns {
 		all := make(bars, len(x.values))
 		for _, v := range present(s.group.runs, s.X, s.varying[s.X]) {
 			runs := runsWith(column.runs, s.X, v)
-			counts, row, sum := countPasses(runs), []string{v}, 0
+			counts, row := countPasses(runs), []string{v}
 			for _, n := range counts {
-				row, sum = append(row, strconv.Itoa(n)), sum+n
+				row = append(row, strconv.Itoa(n))
 			}
 			row = slices.Insert(row, unfinishedColumn, strconv.Itoa(countUnfinished(runs)))
-			all[slices.Index(x.values, v)], most = bar{counts, damageLabel(runs)}, max(most, sum)
+			all[slices.Index(x.values, v)], most = bar{counts, damageLabel(runs)}, max(most, counts.total())
 			s.addRows("-passes", column, len(head), slices.Concat(head, []string{"runs", "damaged_runs"}),
 				append(row, strconv.Itoa(len(runs)), strconv.Itoa(countDamaged(runs))))
 		}
@@ -129,7 +159,7 @@ func (b bars) Plot(c draw.Canvas, p *plot.Plot) {
 		for k, n := range one.counts {
 			if n > 0 {
 				top := bottom + max(y(float64(n))-y(0), 0.8) // one pass among thousands stays visible
-				canvas.FillRect(c, passOutcomes[k].color, x(float64(i)-0.33), bottom, x(float64(i)+0.33), top)
+				drawOutcome(c, k, x(float64(i)-0.33), bottom, x(float64(i)+0.33), top)
 				bottom = top
 			}
 		}

@@ -21,6 +21,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/reckon-bench/reckon/internal/plotspec"
 	"github.com/reckon-bench/reckon/internal/result/drilldir"
 	"github.com/reckon-bench/reckon/internal/result/matrixtable"
 	"github.com/reckon-bench/reckon/results"
@@ -192,19 +193,22 @@ func (d *Dir) Write() error {
 	return owner.Give(d.made, filepath.Dir(d.made))
 }
 
-// maxDrawingBytes bounds the figures that the page embeds. It links to all of them.
+// maxDrawingBytes bounds the figures that the page embeds beside the overview. It links to all of them.
 const maxDrawingBytes = 2 << 20
 
-// readFigures reads the figures that the page shows, and their captions.
+// readFigures reads the figures that the page shows, and the captions of all.
 func (d *Dir) readFigures() {
 	x, size := d.Index, 0
 	x.Drawings, x.Captions = map[string][]byte{}, map[string]string{}
 	for _, name := range x.Figures {
 		path := d.Path(results.PlotsDir, filepath.Base(name))
+		caption, _ := results.ReadRegular(strings.TrimSuffix(path, ".svg") + ".caption.txt") // old figures have none
+		if x.Captions[name] = string(caption); slices.Contains(x.Hidden, name) {
+			continue
+		}
 		svg, err := results.ReadRegular(path)
-		if size += len(svg); err == nil && size <= maxDrawingBytes {
-			caption, _ := results.ReadRegular(strings.TrimSuffix(path, ".svg") + ".caption.txt") // old figures have none
-			x.Drawings[name], x.Captions[name] = svg, string(caption)
+		if size += len(svg); err == nil && (size <= maxDrawingBytes || plotspec.IsOverview(name)) {
+			x.Drawings[name] = svg
 		}
 	}
 }

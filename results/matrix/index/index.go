@@ -139,7 +139,7 @@ type Index struct {
 	Basis *matrix.Basis `json:"basis,omitempty"`
 	// Baseline is absent without --baseline.
 	Baseline *Baseline `json:"baseline,omitempty"`
-	// Drawings has the SVG of those Figures that the page shows, and Captions their captions.
+	// Drawings has the SVG of those Figures that the page shows, and Captions the captions of all.
 	Drawings map[string][]byte `json:"-"`
 	Captions map[string]string `json:"-"`
 

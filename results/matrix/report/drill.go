@@ -115,7 +115,9 @@ func (s drillSheet) ShowsFigure(i int) bool {
 
 func (d drillFiles) page(x *index.Index) ([]byte, error) {
 	var b bytes.Buffer
-	s := drillSheet{d.Report, x, "reckon drill", took(x.Took).String(), listedImages(x)}
+	figures := sheet{X: x}
+	figures.addImages()
+	s := drillSheet{d.Report, x, "reckon drill", took(x.Took).String(), append(figures.Images, figures.Overview...)}
 	err := pageTemplate().ExecuteTemplate(&b, "drill", s)
 	return []byte(history.Printable(b.String())), err
 }

@@ -2,6 +2,7 @@ package report
 
 import (
 	"bytes"
+	"cmp"
 	_ "embed"
 	"encoding/base64"
 	"fmt"
@@ -11,6 +12,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/reckon-bench/reckon/internal/plotspec"
 	"github.com/reckon-bench/reckon/internal/result/matrixtable"
 	"github.com/reckon-bench/reckon/internal/result/scorecard"
 	"github.com/reckon-bench/reckon/results"
@@ -35,33 +37,40 @@ type sheet struct {
 	Status         scorecard.Status
 	Usual          string // the flags that titles leave out
 	Tiles          []tile
-	Troubles, More []line // the cells that are not valid: the first, and the rest
-	Unlisted       int    // how many more there are
-	Images, Folded []image
+	Troubles, More []line  // the cells that are not valid: the first, and the rest
+	Unlisted       int     // how many more there are
+	Images, Folded []image // the file's own figures
+	Overview       []image
+	Linked         []image // all figures, without their data
 	Table          *matrixtable.Table
 	TableRows      []*index.Group
 	Rows           string // the dimension whose values are the rows of panels
 	Walls          []wall
-	Figures        []multiples
 	Runs           []line
 	Facts          [][2]string
 }
 
 // An image is a figure of the matrix.
 type image struct {
-	Path    string
-	Data    template.URL
-	Caption []string
+	Path, Title, Caption string
+	Data                 template.URL
 }
 
-func listedImages(x *index.Index) (all []image) {
-	for _, name := range x.Figures {
-		if svg := x.Drawings[name]; svg != nil && !slices.Contains(x.Hidden, name) {
-			caption := strings.FieldsFunc(x.Captions[name], func(r rune) bool { return r == '\n' })
-			all = append(all, image{name, imageURL(svg), caption})
+// addImages sorts the figures into those that the page shows, and those that it only links.
+func (s *sheet) addImages() {
+	for _, name := range s.X.Figures {
+		title, caption, _ := strings.Cut(s.X.Captions[name], "\n")
+		figure := image{Path: name, Title: cmp.Or(title, name), Caption: caption}
+		s.Linked = append(s.Linked, figure)
+		if s.X.Drawings[name] == nil || slices.Contains(s.X.Hidden, name) {
+			continue
+		}
+		if figure.Data = imageURL(s.X.Drawings[name]); plotspec.IsOverview(name) {
+			s.Overview = append(s.Overview, figure)
+		} else {
+			s.Images = append(s.Images, figure)
 		}
 	}
-	return all
 }
 
 // imageURL returns the drawing as the source of an image, in which a browser runs no script.
@@ -90,17 +99,6 @@ type wallRow struct {
 
 type square struct{ Class, Link, Title, Sign string }
 
-// multiples are the panels of one metric.
-type multiples struct {
-	Title  string
-	Panels []drawn
-}
-
-type drawn struct {
-	Title []string
-	SVG   template.HTML
-}
-
 // How much the page shows unfolded.
 const (
 	troublesShown = 20
@@ -121,7 +119,8 @@ func pageWith(x *index.Index, t *matrixtable.Table) ([]byte, error) {
 	if s.Status == scorecard.Failed {
 		s.Meaning = "No guarantee was violated, but a measure missed its threshold or got worse."
 	}
-	s.Images, s.Folded = splitAt(listedImages(x), imagesShown)
+	s.addImages()
+	s.Images, s.Folded = splitAt(s.Images, imagesShown)
 	s.TableRows, _ = splitAt(t.Groups, maxListed)
 	troubles, unlisted := splitAt(x.Troubles(), maxListed)
 	s.Troubles, s.More = splitAt(newLines(troubles, x.Dimensions), troublesShown)
@@ -129,7 +128,7 @@ func pageWith(x *index.Index, t *matrixtable.Table) ([]byte, error) {
 	if n := len(x.Cells); n > 0 && n <= maxListed {
 		ps := panels(x, t.Groups)
 		s.Rows, s.Walls = rowDimension(x, t.Groups), walls(ps, x.Dimensions)
-		s.Figures, s.Runs = figures(ps, t, x.Dimensions), newLines(x.Cells, x.Dimensions)
+		s.Runs = newLines(x.Cells, x.Dimensions)
 	}
 	var b bytes.Buffer
 	err := pageTemplate().Execute(&b, s)
@@ -185,27 +184,6 @@ func newSquare(c *index.Cell, dims []matrix.Dimension) square {
 		q.Title += ": " + index.Shorten(l.Why)
 	}
 	return q
-}
-
-// maxMultiples is the largest number of measures that have panels.
-const maxMultiples = 3
-
-// figures returns the panels of the table's first times and rates.
-func figures(ps []*panel, t *matrixtable.Table, dims []matrix.Dimension) (all []multiples) {
-	for _, c := range t.Columns {
-		m := c.Measure
-		if m == nil || (m.Unit != "ms" && m.Unit != "/s") || len(all) == maxMultiples {
-			continue
-		}
-		f, s := multiples{Title: m.Heading}, newScale(ps, m)
-		for _, p := range ps {
-			if p := p.with(m); len(p.rows) > 0 {
-				f.Panels = append(f.Panels, drawn{p.Title, p.draw(s, m, dims)})
-			}
-		}
-		all = append(all, f)
-	}
-	return all
 }
 
 func newLines(cells []*index.Cell, dims []matrix.Dimension) (all []line) {

@@ -1,5 +1,5 @@
 // Package report renders an index of a matrix: CSV for data tools, JUnit's XML and Markdown for CI
-// services, and an HTML page of small multiples for people. It reads no files.
+// services, and an HTML page for people. It reads no files.
 package report
 
 import (

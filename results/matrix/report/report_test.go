@@ -37,7 +37,7 @@ func TestNothingOfferedIsNotAvailable(t *testing.T) {
 	}
 }
 
-// The page and its figures show an outage that had not ended as one without an end.
+// The page shows an outage that had not ended as one without an end.
 func TestOutageThatLasted(t *testing.T) {
 	s := results.Summary{Verdict: results.StatusValid, Ops: results.Ops{Offered: 10, OK: 4}}
 	s.Unavailability.LongestGap, s.Unavailability.Lasted, s.Unavailability.Usual = 6000, true, new(500.0)
@@ -49,21 +49,28 @@ func TestOutageThatLasted(t *testing.T) {
 	if !bytes.Contains(page, []byte(">≥ 6.00 s<")) {
 		t.Error("the table lacks ≥ 6.00 s")
 	}
-	if err != nil || !bytes.Contains(page, []byte("service did not recover before the load ended</title>")) || bytes.Contains(page, []byte(">6.00 s")) {
-		t.Errorf("%v: the page has no triangle at never, or a length: %s", err, page)
+	if err != nil || !bytes.Contains(page, []byte(">not recovered<")) || bytes.Contains(page, []byte(">6.00 s")) {
+		t.Errorf("%v: the page has a bounded downtime or outage: %s", err, page)
 	}
 }
 
 // The page leads with what did not pass, then the figures with their captions, and then the table.
 func TestOrderOfThePage(t *testing.T) {
 	x := varied()
-	x.Drawings = map[string][]byte{x.Figures[0]: []byte("<svg/>")}
+	x.Figures, x.Hidden = append(x.Figures, "plots/overview.svg", "plots/old.svg"), []string{"plots/old.svg"}
+	x.Drawings = map[string][]byte{x.Figures[0]: []byte("<svg/>"), x.Figures[1]: {}, x.Figures[2]: {}}
 	x.Captions = map[string]string{x.Figures[0]: "It shows <b>.\nRuns: 24.\n"}
 	page, err := Page(x)
 	if err != nil {
 		t.Fatal(err)
 	}
-	parts := []string{"Not passed", "<img", "It shows &lt;b&gt;.", "Runs: 24.", `aria-label="Results"`, "Every run"}
+	parts := []string{
+		"Not passed", "It shows &lt;b&gt;.", "Runs: 24.", "<img", `overview.svg"><img`, `aria-label="Results"`, "Every run",
+		"old.svg",
+	}
+	if n := bytes.Count(page, []byte("<img")); n != 2 {
+		t.Errorf("the page shows %d figures, want 2", n)
+	}
 	for _, part := range parts {
 		var found bool
 		if _, page, found = bytes.Cut(page, []byte(part)); !found {
@@ -177,7 +184,7 @@ func TestSummariesNameTheCause(t *testing.T) {
 	}
 }
 
-// What makes runs doubtful is said of their matrix, and their marks are hollow.
+// What makes runs doubtful is said of their matrix.
 func TestDoubtGoesUp(t *testing.T) {
 	x := &index.Index{Cells: index.Cells([]*matrix.Cell{{Name: "a"}, {Name: "b", Repeat: 2}, {Name: "c", Repeat: 3}})}
 	for i, c := range x.Cells {
@@ -197,13 +204,6 @@ func TestDoubtGoesUp(t *testing.T) {
 		if b, err := render(x); err != nil || !bytes.Contains(b, []byte(want)) {
 			t.Errorf("%v: %q is not in %s", err, want, b)
 		}
-	}
-	var hollow []bool
-	for _, d := range (panelRow{group: x.Groups()[0]}).dots(&matrixtable.New(x, nil, "").Measures[0], 0, 1e4, nil) {
-		hollow = append(hollow, d.Hollow)
-	}
-	if !slices.Equal(hollow, []bool{false, true, true}) {
-		t.Errorf("hollow: %v", hollow)
 	}
 }
 

@@ -1,0 +1,111 @@
+package main
+
+import (
+	"encoding/csv"
+	"encoding/json"
+	"math"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strconv"
+	"strings"
+	"testing"
+
+	"github.com/reckon-bench/reckon/reckon/amount"
+	"github.com/reckon-bench/reckon/results"
+	"github.com/reckon-bench/reckon/results/matrix/campaign"
+	"github.com/reckon-bench/reckon/results/matrix/index"
+)
+
+// simulateStudy simulates a matrix with these further keys, and returns its directory.
+func simulateStudy(t *testing.T, keys string) *campaign.Dir {
+	t.Helper()
+	root := t.TempDir()
+	file, out := filepath.Join(root, "m.yaml"), filepath.Join(root, "out")
+	if err := os.WriteFile(file, []byte("{workload: uniform, reports: on-demand, "+keys+"}"), 0o666); err != nil {
+		t.Fatal(err)
+	}
+	cmd := exec.Command("reckon", "matrix", file, "--simulate", "--jobs=1", "--result-location", out)
+	if printed, err := cmd.CombinedOutput(); err != nil {
+		t.Fatalf("%v: %s", err, printed)
+	}
+	dir, err := campaign.Open(out)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return dir
+}
+
+func studyFile(t *testing.T, dir *campaign.Dir, name string) string {
+	t.Helper()
+	text, err := os.ReadFile(dir.Path(name))
+	if err != nil {
+		t.Fatal(err)
+	}
+	return string(text)
+}
+
+func TestTableOverviewAndHeadlinesAgree(t *testing.T) {
+	t.Parallel()
+	dir := simulateStudy(t, "system: etcd, topology: wan, fault: [none, leader, isolate, restart-all], "+
+		"flags: {duration: 9s, rate: 40, max-key: 5}")
+	rows, err := csv.NewReader(strings.NewReader(studyFile(t, dir, "plots/overview.csv"))).ReadAll()
+	if err != nil {
+		t.Fatal(err)
+	}
+	drawn := map[string]float64{}
+	for _, row := range rows[1:] {
+		if drawn[row[0]+" "+row[1]], err = strconv.ParseFloat(row[3], 64); err != nil {
+			t.Fatal(err)
+		}
+	}
+	for _, c := range dir.Index.Cells {
+		var s results.Summary
+		if err := json.Unmarshal([]byte(studyFile(t, dir, "cells/"+c.Name+"/summary.json")), &s); err != nil {
+			t.Fatal(err)
+		}
+		fault := c.Words.Fault
+		outage := amount.Length(drawn[fault+" longest outage"])
+		headline := "Longest outage " + outage
+		if drawn[fault+" longest outage"] == 0 {
+			outage, headline = "none", "No outage"
+		}
+		_, row, _ := strings.Cut(studyFile(t, dir, index.SummaryFile), "\n| "+fault+" | ")
+		if row, _, _ = strings.Cut(row, "\n"); !strings.HasPrefix(row, outage) || !strings.Contains(s.Answer, headline) {
+			t.Errorf("%s: the overview has %s, the table %q, and the headline %q", fault, outage, row, s.Answer)
+		}
+		for name, want := range map[string]float64{"p50": s.Latency.All.P50, "p99": s.Latency.All.P99} {
+			if got := drawn[fault+" "+name]; math.Abs(got-want) > 1e-3 || !strings.Contains(row, amount.Length(want)) {
+				t.Errorf("%s: the run's %s is %v, the overview has %v, and the table %q", fault, name, want, got, row)
+			}
+		}
+		if got, want := drawn[fault+" errors"], 100*s.Answers.All.UnansweredShare(); math.Abs(got-want) > 1e-3 {
+			t.Errorf("%s: the overview has %v %% errors, and the run %v %%", fault, got, want)
+		}
+	}
+	page := studyFile(t, dir, index.PageFile)
+	if n := strings.Count(page, "<img"); n != 1 || !strings.Contains(page, `href="plots/ttr-by-fault.svg"`) {
+		t.Errorf("the page shows %d figures, want the overview and links to the default ones", n)
+	}
+}
+
+func TestFiguresOfRepeatedFaults(t *testing.T) {
+	t.Parallel()
+	dir := simulateStudy(t, "system: etcd, topology: simple, fault: leader, flags: {duration: 15s, rate: [18, 20], "+
+		"max-key: 5, fault-at: 1s, fault-for: 2s, fault-every: 5s}, figures: [{name: overview, panel: ttr}, "+
+		"{name: each, panel: cdf, measure: ttr each}, {name: trace, x: time, panel: goodput}]")
+	if got := strings.Count(studyFile(t, dir, "plots/each.csv"), "\n18,"); got != 3 {
+		t.Errorf("the distribution has %d points, want one for each of 3 injections", got)
+	}
+	for file, want := range map[string]string{
+		"overview.caption.txt": "slowest of 3", "trace.svg": ">outage<", "each.caption.txt": "injections (%)",
+	} {
+		if !strings.Contains(studyFile(t, dir, "plots/"+file), want) {
+			t.Errorf("%s lacks %q", file, want)
+		}
+	}
+	out, err := exec.Command("reckon", "plot", dir.Path(), "--measure", "ttr each").CombinedOutput()
+	if err == nil || !strings.Contains(string(out), "use ttr") {
+		t.Errorf("ttr each outside a cdf: got %v and %s, want a refusal that names ttr", err, out)
+	}
+}

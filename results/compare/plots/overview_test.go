@@ -1,0 +1,61 @@
+package plots
+
+import (
+	"bytes"
+	"fmt"
+	"os"
+	"testing"
+
+	"github.com/reckon-bench/reckon/internal/plotspec"
+	"github.com/reckon-bench/reckon/internal/result/matrixtable"
+	"github.com/reckon-bench/reckon/results"
+	"github.com/reckon-bench/reckon/results/matrix"
+	"github.com/reckon-bench/reckon/results/matrix/index"
+)
+
+// The second run is invalid and has a damaged pass, the third is inconclusive, and the fourth was not made.
+func TestOverviewHasEveryRow(t *testing.T) {
+	for rows, parts := range map[int]int{1: 0, 4: 1, maxOverviewRows + 1: 2} {
+		var cells []*matrix.Cell
+		for i := range rows {
+			cells = append(cells, &matrix.Cell{Label: fmt.Sprintf("=<row %d>", i)})
+		}
+		x := &index.Index{Cells: index.Cells(cells)}
+		for i, c := range x.Cells {
+			s := results.Summary{Verdict: results.StatusValid, Ops: results.Ops{Offered: 900, OK: 900}}
+			s.Latency.All = &results.Quantiles{N: 900, P50: 10, P99: 300}
+			switch i {
+			case 1:
+				s.Verdict = results.StatusInvalid
+				s.Kibishii = &results.Kibishii{Files: 5, Outcomes: results.PassOutcomes{Passed: 7, Damaged: 1}}
+			case 2:
+				s.Verdict = results.StatusHarness
+			case 3:
+				continue
+			}
+			c.State, c.Outcome = index.Finished, index.Judge(c, s)
+		}
+		paths, err := DrawOverview(matrixtable.New(x, nil, ""), nil, t.TempDir(), false)
+		if err != nil || len(paths) != parts {
+			t.Fatalf("%d rows: got %q and %v, want %d parts", rows, paths, err, parts)
+		}
+		if parts == 0 {
+			continue
+		}
+		var drawn []byte
+		for _, path := range paths {
+			svg, err := os.ReadFile(path)
+			if drawn = append(drawn, svg...); err != nil || !plotspec.IsOverview(path) {
+				t.Fatalf("%s is no overview: %v", path, err)
+			}
+		}
+		for text, want := range map[string]int{
+			">=&lt;row ": rows, "row 1&gt; (1 invalid)<": 1, "invalid)<": 1, ">7 of 8 passes<": 1, ">0 of 1 runs<": 2,
+			">damaged<": 1, "without numbers: 1 inconclusive": 2, // in the note and in the description
+		} {
+			if got := bytes.Count(drawn, []byte(text)); got != want {
+				t.Errorf("%d rows: got %q %d times, want %d", rows, text, got, want)
+			}
+		}
+	}
+}

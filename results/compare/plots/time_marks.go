@@ -1,0 +1,88 @@
+package plots
+
+import (
+	"image/color"
+
+	"gonum.org/v1/plot"
+	"gonum.org/v1/plot/vg"
+	"gonum.org/v1/plot/vg/draw"
+
+	"github.com/reckon-bench/reckon/internal/plotspec"
+	"github.com/reckon-bench/reckon/results/canvas"
+	"github.com/reckon-bench/reckon/results/compare"
+)
+
+// newTimePlots returns a plot for each column, shaded wherever one of its runs had a fault.
+func (s *sheet) newTimePlots() (all []*plot.Plot) {
+	for _, column := range s.columns {
+		var spans []canvas.Span
+		for _, r := range column.runs {
+			spans = append(spans, s.traces[r.Dir].faults...)
+		}
+		p := canvas.NewPlot()
+		p.Add(faultShade(spans), canvas.Grid())
+		all = append(all, p)
+		if len(spans) > 0 {
+			s.addKey("fault", func(c draw.Canvas, at vg.Point) {
+				canvas.FillRect(c, faultColor, at.X-5, at.Y-3.5, at.X+5, at.Y+3.5)
+			})
+			s.addKey("injection", drawInjection)
+		}
+	}
+	return all
+}
+
+var faultColor = canvas.Mix(canvas.Black, 0.09)
+
+// faultShade draws spans, and marks their starts above the data, which the edges of canvas.Bands would hide.
+type faultShade []canvas.Span
+
+func (spans faultShade) Plot(c draw.Canvas, p *plot.Plot) {
+	x, _ := p.Transforms(&c)
+	for _, span := range spans {
+		if from, to := x(max(span.From, p.X.Min)), x(min(span.To, p.X.Max)); from <= to {
+			canvas.FillRect(c, faultColor, from, c.Min.Y, max(to, from+0.8), c.Max.Y)
+		}
+		if p.X.Min <= span.From && span.From <= p.X.Max {
+			drawInjection(c, vg.Point{X: x(span.From), Y: c.Max.Y + 2})
+		}
+	}
+}
+
+func drawInjection(c draw.Canvas, at vg.Point) {
+	c.FillPolygon(canvas.Dark, []vg.Point{{X: at.X - 2, Y: at.Y + 2}, {X: at.X + 2, Y: at.Y + 2}, {X: at.X, Y: at.Y - 2}})
+}
+
+// A painter draws into a plot.
+type painter func(draw.Canvas, *plot.Plot)
+
+func (paint painter) Plot(c draw.Canvas, p *plot.Plot) { paint(c, p) }
+
+// markOutages adds bars for the outages of each configuration with a single run, because wide windows hide them.
+func (s *sheet) markOutages(p *plot.Plot, column *group) {
+	axis := s.Color
+	if plotspec.IsSliceAxis(axis) { // the outages are those of the whole run
+		axis = ""
+	}
+	drawOutage := func(c draw.Canvas, col color.Color, from, to, y vg.Length) {
+		canvas.FillRect(c, col, from, y-1.2, max(to, from+0.8), y+1.2)
+	}
+	for i, series := range s.valuesOr(axis) {
+		runs, col := compare.WholeRuns(runsWith(column.runs, axis, series)), colours[i]
+		if len(runs) != 1 || runs[0].Findings.Away() == nil {
+			continue
+		}
+		if axis == "" {
+			col = canvas.Dark
+		}
+		s.addKey("outage", func(c draw.Canvas, at vg.Point) { drawOutage(c, canvas.Dark, at.X-5, at.X+5, at.Y) })
+		p.Add(painter(func(c draw.Canvas, p *plot.Plot) {
+			x, _ := p.Transforms(&c)
+			for _, d := range runs[0].Findings.ClientOutages() {
+				if from, to := max(d.From, p.X.Min), min(d.To(), p.X.Max); from < to {
+					drawOutage(c, col, x(from), x(to), c.Min.Y+3*vg.Length(i+1))
+				}
+			}
+		}))
+	}
+}
