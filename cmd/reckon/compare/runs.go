@@ -182,7 +182,7 @@ func (r *pairedRuns) prepare(side int) error {
 	// Pin the version, as a patch release may appear between two runs.
 	r.Sides[side].System = p.Import.GivenSystem(p.Words.System)
 	r.seed = p.Options.Seed
-	if p.Setting.MovesLeader && p.Options.Leader == "" && p.Options.PreferLeader == "" {
+	if p.Setting.MovesLeader && p.Options.Leader == "" && p.Options.PreferLeader == "" && p.Options.Block == "" {
 		r.settings[side] = p.Setting
 	}
 	return nil
@@ -191,17 +191,17 @@ func (r *pairedRuns) prepare(side int) error {
 // plans returns the plans of all runs, in order, each with its side. The two of one repeat have the same seed and the
 // same first leader.
 func (r *pairedRuns) plans() (sides []int, all []series.Plan) {
-	candidates := firstleader.SharedCandidates(r.settings[:])
+	candidates := firstleader.AcrossSizes(firstleader.SharedCandidates(r.settings[:]))
 	for i := range r.Repeats {
-		own, turn := seed.Derive(r.seed, fmt.Sprintf("repeat %d", i)), r.seed+uint64(i)
+		own, first, turn := seed.Derive(r.seed, fmt.Sprintf("repeat %d", i)), r.seed, i
 		if r.Seeds != nil {
-			own, turn = r.Seeds[i], r.Seeds[i]
+			own, first, turn = r.Seeds[i], r.Seeds[i], 0
 		}
 		for _, side := range [2]int{i % 2, 1 - i%2} {
 			args := slices.Concat([]string{r.Sides[side].System, r.Words.Topology, r.Words.Workload, r.Words.Fault},
 				r.Flags.Arguments(), r.Sides[side].Flags.Arguments())
 			if len(candidates[side]) > 0 {
-				args = append(args, "--"+firstleader.Flag+"="+firstleader.InTurn(candidates[side], turn))
+				args = append(args, "--"+firstleader.Flag+"="+firstleader.OfRepeat(candidates[side], first, turn))
 			}
 			if r.Simulated {
 				args = slices.Insert(args, 0, "simulate")

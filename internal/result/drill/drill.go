@@ -363,6 +363,8 @@ func describeGivenUp(names []string) []string {
 type matrixFile struct {
 	System, Topology, Workload string
 
+	Blocks bool // false: each scenario draws its own targets, so that a drill covers more of them
+
 	Top     matrixBlock       `yaml:",inline"`
 	Exclude map[string]string `yaml:",omitempty"`
 	Include []matrixBlock     `yaml:",omitempty"`

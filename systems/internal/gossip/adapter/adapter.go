@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"hash/fnv"
+	"math"
 	"os"
 	"slices"
 	"strings"
@@ -47,6 +48,7 @@ func init() {
 type gossipStore struct {
 	tuning gossip.Tuning
 	seed   uint64
+	first  string // the first stand-in; "" if the seed picks it
 	api    etcd.Compatible
 }
 
@@ -116,8 +118,14 @@ func (g *gossipStore) Status(ctx context.Context, m reckon.Member, dial reckon.D
 	return reckon.Status{Ready: ready, Leader: ready, Term: g.rank(m.Name)}, nil
 }
 
+// ChooseStandIns gives all rows of a matrix the same stand-ins.
+func (g *gossipStore) ChooseStandIns(first string, seed uint64) { g.first, g.seed = first, seed }
+
 // rank returns the term that the member claims to lead, drawn by the seed.
 func (g *gossipStore) rank(name string) uint64 {
+	if name == g.first {
+		return 2 + math.MaxUint32 // above all others
+	}
 	h := fnv.New32a()
 	fmt.Fprintf(h, "%d %s", g.seed, name)
 	return 1 + uint64(h.Sum32())
