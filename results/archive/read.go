@@ -46,6 +46,8 @@ type Plan struct {
 	Prepared *reckon.Prepared  `json:"prepared"`
 	// FirstLeader is the node that was to lead. Earlier releases planned none.
 	FirstLeader string `json:"first_leader,omitempty"`
+	// Block is the value of --block.
+	Block string `json:"block,omitempty"`
 }
 
 // A Summary is the part of summary.json that is read.

@@ -105,3 +105,11 @@ func MayBeDrawn(fault string) bool {
 	_, isBuiltIn := Lookup(fault)
 	return !isBuiltIn || slices.Contains(drawn, fault)
 }
+
+// HasRandomTarget reports whether chance decides if the fault hits the leader. target is "" for the fault's own.
+func HasRandomTarget(fault, target string) bool {
+	if target == "" {
+		return slices.Contains([]string{"kill-n", "bridge", "majority"}, fault)
+	}
+	return target == "random" || target == "majority"
+}
