@@ -126,7 +126,7 @@ func (o *overview) labelRows() {
 		labels, mostLines = append(labels, label), max(mostLines, len(lines))
 	}
 	o.panel.Plot.Y.Tick.Marker = canvas.LaneTicks(labels)
-	o.panel.Height = float64(len(labels) * (5 + 8*mostLines))
+	o.panel.Height = float64(len(labels) * (6 + 8*mostLines))
 }
 
 // addPlot adds a column whose rows paint draws, each at its height y.
@@ -146,7 +146,7 @@ func (o *overview) addPlot(heading string, paint func(c draw.Canvas, p *plot.Plo
 		}
 		grid.Plot(c, p)
 		for i := range n {
-			paint(c, p, o.first+i, c.Max.Y-height*(vg.Length(i)+0.5))
+			paint(c, p, o.first+i, c.Max.Y-height*(vg.Length(i)+0.5)+0.8) // single runs are below
 		}
 	}))
 	o.panel.Beside, o.panel.Headings = append(o.panel.Beside, p), append(o.panel.Headings, heading)
@@ -192,7 +192,7 @@ func (o *overview) addNumbers(heading string, names ...string) {
 	if isLog {
 		canvas.LogAxis(&p.X, low*scale/1.1, high*scale*1.5)
 	} else {
-		canvas.LinearAxis(&p.X, -0.06*high*scale, 1.15*high*scale, 4)
+		canvas.LinearAxis(&p.X, -0.06*high*scale, 1.15*high*scale, 6)
 	}
 }
 
@@ -216,7 +216,7 @@ func drawEntries(c draw.Canvas, columns []matrixtable.Column, row int, at func(v
 		for _, v := range e.Values {
 			if place := int(at(v).X); len(e.Values) > 1 && !runs[place] {
 				runs[place] = true
-				drawRun(c, canvas.Blue, at(v).Sub(vg.Point{Y: 4}))
+				drawRun(c, canvas.Blue, at(v).Sub(vg.Point{Y: 4.8}))
 			}
 		}
 		if medians, remark = append(medians, at(e.Median)), e.Text; !math.IsInf(e.Median, 1) {
