@@ -20,16 +20,6 @@ func electsAt(at float64) *record {
 	})
 }
 
-func valueOf(t *testing.T, name string, s results.Summary) float64 {
-	t.Helper()
-	m, err := measure.Find(name)
-	if err != nil {
-		t.Fatal(err)
-	}
-	v, _ := m.Of(measure.From(s))
-	return v
-}
-
 func TestDowntimeIsTheTimeThatTheStoreFailed(t *testing.T) {
 	never := math.Inf(1)
 	for name, tc := range map[string]struct {
@@ -45,7 +35,7 @@ func TestDowntimeIsTheTimeThatTheStoreFailed(t *testing.T) {
 	} {
 		s := tc.run.summarise(t)
 		for i, phase := range []string{"", " before", " during", " after"} {
-			if got := valueOf(t, "downtime"+phase, s); got != tc.want[i] && !(math.Abs(got-tc.want[i]) < 150) {
+			if got := valueOf(t, "downtime"+phase, measure.From(s)); got != tc.want[i] && !(math.Abs(got-tc.want[i]) < 150) {
 				t.Errorf("%s: got a downtime%s of %v ms, want about %v", name, phase, got, tc.want[i])
 			}
 		}
@@ -71,7 +61,7 @@ func TestDowntimeCountsEachSecondOnce(t *testing.T) {
 			want[[]string{" before", " during", " after"}[second/10]] += 1e3
 		}
 		for phase, ms := range want {
-			if got := valueOf(t, "downtime"+phase, s); got != ms {
+			if got := valueOf(t, "downtime"+phase, measure.From(s)); got != ms {
 				t.Errorf("seed %d: got a downtime%s of %v ms, want %v", seed, phase, got, ms)
 			}
 		}
@@ -80,12 +70,12 @@ func TestDowntimeCountsEachSecondOnce(t *testing.T) {
 
 func TestTotalsNeedTheirPhase(t *testing.T) {
 	s := results.Summary{Ops: results.Ops{Offered: 1}, LoadEnd: 30}
-	if got := valueOf(t, "downtime", s); !math.IsNaN(got) {
+	if got := valueOf(t, "downtime", measure.From(s)); !math.IsNaN(got) {
 		t.Errorf("a summary without findings has a downtime of %v, want none", got)
 	}
 	s.Findings.Outages = []results.Downtime{}
 	for _, name := range []string{"downtime during", "downtime after", "leader changes after"} {
-		if got := valueOf(t, name, s); !math.IsNaN(got) {
+		if got := valueOf(t, name, measure.From(s)); !math.IsNaN(got) {
 			t.Errorf("without a fault, %s is %v, want none", name, got)
 		}
 	}

@@ -67,7 +67,8 @@ func SweptFlag(x *index.Index) (flag string) {
 	groups, mostValues := x.Groups(), 1
 	isText := func(value string) bool { _, isNumber := compare.Size(value); return !isNumber }
 	for i, d := range x.Dimensions {
-		if len(d.Values) <= mostValues || slices.ContainsFunc(d.Values, isText) {
+		values := slices.DeleteFunc(slices.Clone(d.Values), func(v string) bool { return v == "" }) // as of a control
+		if len(values) <= mostValues || slices.ContainsFunc(values, isText) {
 			continue
 		}
 		others, curves, joined := slices.Delete(slices.Clone(x.Dimensions), i, i+1), map[string]int{}, 0
@@ -80,7 +81,7 @@ func SweptFlag(x *index.Index) (flag string) {
 			}
 		}
 		if 2*joined > len(groups) {
-			flag, mostValues = d.Name, len(d.Values)
+			flag, mostValues = d.Name, len(values)
 		}
 	}
 	return flag

@@ -6,6 +6,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"unicode"
 
 	"github.com/reckon-bench/reckon/internal/plotspec"
 	"github.com/reckon-bench/reckon/internal/result/conditions"
@@ -22,8 +23,12 @@ import (
 const captionSuffix = ".caption.txt"
 
 // caption returns what a paper must say about the figure, one sentence in each line. The first is its title.
-func (s *sheet) caption(title string, details ...string) string {
-	lines := append([]string{title, s.setupText(), s.argumentsText(), s.faultsText()}, details...)
+func (s *sheet) caption() string {
+	lines := []string{s.chart.Title + ".", s.setupText(), s.argumentsText(), s.faultsText()}
+	if !s.isOverview {
+		lines[0] = s.axesText()
+		lines = append(lines, s.runsText(), s.sloText())
+	}
 	lines = slices.DeleteFunc(lines, func(line string) bool { return line == "" })
 	if s.OverTime() && len(s.measures()) > 0 {
 		lines = append(lines, "Each value covers "+amount.Length(s.window.Seconds()*1e3)+".")
@@ -50,7 +55,11 @@ func (s *sheet) axesText() string {
 	if s.group.name != "" {
 		x += ", for " + s.group.name
 	}
-	return "The figure shows " + strings.Join(labels, ", ") + " against " + x + "."
+	title := []rune(strings.Join(labels, ", ") + " against " + x + ".")
+	if !unicode.IsDigit(title[1]) { // p99 keeps its case
+		title[0] = unicode.ToUpper(title[0])
+	}
+	return string(title)
 }
 
 // setupText returns the parts of the scorecard's setup that all runs have in common, or "" if there are none.

@@ -49,6 +49,7 @@ func DrawOverview(t *matrixtable.Table, runs []compare.Run, out string, safeCell
 	}
 	all := sheet{layout: &layout{Spec: plotspec.WithPanels("p50"), varying: varying(runs)}, group: &group{runs: runs}}
 	all.chart = canvas.Chart{Name: plotspec.Overview, Width: plotspec.FullWidth, Across: 1, Notes: compare.FigureNotes(runs)}
+	all.isOverview = true
 	all.noteConditions()
 	all.explainRuns()
 	rows := min(len(t.Groups), mostFigures*maxOverviewRows)
@@ -58,7 +59,7 @@ func DrawOverview(t *matrixtable.Table, runs []compare.Run, out string, safeCell
 		if o.layOut(); i > 0 {
 			o.chart.Name += "_" + strconv.Itoa(i+1)
 		}
-		path, err := o.write(out, o.caption(o.chart.Title+"."), safeCells)
+		path, err := o.write(out, safeCells)
 		if err != nil {
 			return paths, err
 		}

@@ -9,16 +9,16 @@ import (
 	"github.com/reckon-bench/reckon/internal/plotspec"
 	"github.com/reckon-bench/reckon/internal/result/matrixtable"
 	"github.com/reckon-bench/reckon/results"
-	"github.com/reckon-bench/reckon/results/matrix"
+	study "github.com/reckon-bench/reckon/results/matrix"
 	"github.com/reckon-bench/reckon/results/matrix/index"
 )
 
 // The second run is invalid and has a damaged pass, the third is inconclusive, and the fourth was not made.
 func TestOverviewHasEveryRow(t *testing.T) {
 	for rows, parts := range map[int]int{1: 0, 4: 1, maxOverviewRows + 1: 2} {
-		var cells []*matrix.Cell
+		var cells []*study.Cell
 		for i := range rows {
-			cells = append(cells, &matrix.Cell{Label: fmt.Sprintf("=<row %d>", i)})
+			cells = append(cells, &study.Cell{Label: fmt.Sprintf("=<row %d>", i)})
 		}
 		x := &index.Index{Cells: index.Cells(cells)}
 		for i, c := range x.Cells {

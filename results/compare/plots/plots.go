@@ -165,7 +165,7 @@ func (d *Drawn) add(runs []compare.Run, spec plotspec.Spec, out string, safeCell
 		for _, w := range s.chart.Warnings() {
 			d.Warnings = append(d.Warnings, "figure "+s.chart.Name+": "+w)
 		}
-		path, err := s.write(out, s.caption(s.axesText(), s.runsText(), s.sloText()), safeCells)
+		path, err := s.write(out, safeCells)
 		if err != nil {
 			return err
 		}

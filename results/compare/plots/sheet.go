@@ -31,6 +31,7 @@ type sheet struct {
 	tables      map[string][][]string // by the suffix of the file's name; the first row is the header
 	missing     []string              // what was asked for, and no run has
 	warnings    []string
+	isOverview  bool
 	fewRuns     bool           // some point has too few runs for an interval
 	emptyPanels int            // how many panels have no point within the limits of the axes
 	commonSLO   float64        // in milliseconds; 0 if each run keeps its own
@@ -259,7 +260,7 @@ func (s *sheet) addRows(suffix string, column *group, n int, head []string, rows
 }
 
 // write writes the chart as SVG, PDF and PNG, its tables as CSV, and its caption. It returns the path of the SVG file.
-func (s *sheet) write(dir, caption string, safeCells bool) (string, error) {
+func (s *sheet) write(dir string, safeCells bool) (string, error) {
 	path := filepath.Join(dir, s.chart.Name)
 	for _, kind := range []string{"svg", "pdf", "png"} {
 		b, err := s.chart.Draw(kind)
@@ -267,7 +268,7 @@ func (s *sheet) write(dir, caption string, safeCells bool) (string, error) {
 			return "", fmt.Errorf("plot: %w", err)
 		}
 	}
-	if err := os.WriteFile(path+captionSuffix, []byte(caption), 0o666); err != nil {
+	if err := os.WriteFile(path+captionSuffix, []byte(s.caption()), 0o666); err != nil {
 		return "", fmt.Errorf("plot: %w", err)
 	}
 	for suffix, table := range s.tables {

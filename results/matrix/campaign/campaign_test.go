@@ -293,7 +293,7 @@ func TestPageLinks(t *testing.T) {
 	d := finished(t, filepath.Join(t.TempDir(), "m"), strings.Replace(small, "none", "[none, leader]", 1)+"exclude: [{system: [memory, memory-liar], fault: leader, number-nodes: 1}]\n", matrix.Shard{})
 	linked := linksOf(t, d)
 	for _, c := range d.Index.Cells {
-		if n := linked[index.CellsDir+"/"+c.Name+"/report.html"]; n < 3 { // the wall, a panel or more, the list
+		if n := linked[index.CellsDir+"/"+c.Name+"/report.html"]; n < 2 { // the wall and the list
 			t.Errorf("%s is linked %d times", c.Name, n)
 		}
 	}

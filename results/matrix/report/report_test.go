@@ -28,7 +28,7 @@ func TestNothingOfferedIsNotAvailable(t *testing.T) {
 	if got := column(t, x, "unavailability_ms"); got != "" {
 		t.Errorf("unavailability %q", got)
 	}
-	if got := matrixtable.New(x, nil, "").Headings(); len(got) > 0 {
+	if got := matrixtable.New(x, nil, "").Headings(); !slices.Equal(got, []string{"leader changes"}) {
 		t.Errorf("the table has the columns %q", got)
 	}
 	//lint:ignore SA1019 released names keep working
