@@ -15,11 +15,13 @@ import (
 	"strings"
 	"time"
 
+	"github.com/reckon-bench/reckon/internal/run/simversion"
 	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/reckon/sim"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/matrix"
 	"github.com/reckon-bench/reckon/results/owner"
+	"github.com/reckon-bench/reckon/results/series"
 )
 
 // A Form is what the files of one study have in common.
@@ -29,7 +31,19 @@ type Form struct {
 	Run     int    // how many of them say which run it is
 }
 
-func (f Form) head() string { return "# " + f.Title + "\n" + f.Columns + "\n" }
+// lastUnnamedSimulator is the version in 9c745110, the last release whose files named none.
+const lastUnnamedSimulator = 3
+
+// head returns the first two lines of a file that the given version of the simulator wrote.
+func (f Form) head(simulator int) string {
+	if simulator > lastUnnamedSimulator {
+		f.Title += fmt.Sprint(" # simulator ", simulator)
+	}
+	return "# " + f.Title + "\n" + f.Columns + "\n"
+}
+
+// simulator is the present version. Tests change it.
+var simulator = simversion.Current
 
 // A Record is such a directory.
 type Record struct {
@@ -37,12 +51,13 @@ type Record struct {
 
 	out   *os.File
 	whole map[string]int64 // bytes of each file that are whole lines
+	stale []string         // the files of earlier simulators
 }
 
 // files are the names of a record's files.
 const files = "runs-*.tsv"
 
-// Read reads the record in a directory, which may not exist.
+// Read reads the record in a directory, which may not exist. It leaves out the runs of earlier simulators.
 func Read(dir string, form Form) (*Record, error) {
 	r := &Record{Done: map[string]string{}, whole: map[string]int64{}}
 	names, err := filepath.Glob(filepath.Join(dir, files))
@@ -55,10 +70,15 @@ func Read(dir string, form Form) (*Record, error) {
 			return nil, err
 		}
 		b = b[:bytes.LastIndexByte(b, '\n')+1] // the last line may have been cut short
-		if len(b) < len(form.head()) {
-			continue // killed as it began
+		for earlier := lastUnnamedSimulator; earlier < simulator; earlier++ {
+			if bytes.HasPrefix(b, []byte(form.head(earlier))) {
+				r.stale, b = append(r.stale, filepath.Base(name)), nil
+			}
 		}
-		rest, ok := strings.CutPrefix(string(b), form.head())
+		if strings.HasPrefix(form.head(simulator), string(b)) {
+			continue // it has no runs
+		}
+		rest, ok := strings.CutPrefix(string(b), form.head(simulator))
 		if !ok {
 			first, _, _ := strings.Cut(string(b), "\n")
 			return nil, fmt.Errorf("%s belongs to another study: %s", name, strings.TrimPrefix(first, "# "))
@@ -77,7 +97,7 @@ func Read(dir string, form Form) (*Record, error) {
 	return r, nil
 }
 
-// Open reads the record, and opens it for the shard's runs.
+// Open reads the record, and opens it for the shard's runs. It sets aside the files of earlier simulators, and says so.
 func Open(dir string, form Form, shard matrix.Shard) (*Record, error) {
 	r, err := Read(dir, form)
 	if err != nil {
@@ -85,6 +105,13 @@ func Open(dir string, form Form, shard matrix.Shard) (*Record, error) {
 	}
 	if err := results.MkdirAll(dir); err != nil {
 		return nil, err
+	}
+	for _, name := range r.stale {
+		where, err := (&series.Series{Location: dir}).SetAside(name)
+		if err != nil {
+			return nil, err
+		}
+		fmt.Fprintf(os.Stderr, "note: the simulator changed; that sets aside earlier runs, in %q\n", where)
 	}
 	own := filepath.Join(dir, strings.Replace(files, "*", strings.Replace(shard.String(), "/", "-of-", 1), 1))
 	if r.out, err = os.OpenFile(own, os.O_CREATE|os.O_RDWR, 0o666); err != nil {
@@ -96,7 +123,7 @@ func Open(dir string, form Form, shard matrix.Shard) (*Record, error) {
 		_, err = r.out.Seek(whole, 0)
 	}
 	if err == nil && whole == 0 {
-		_, err = r.out.WriteString(form.head())
+		_, err = r.out.WriteString(form.head(simulator))
 	}
 	if err != nil {
 		return nil, errors.Join(err, r.out.Close())

@@ -1,6 +1,7 @@
 package study
 
 import (
+	"errors"
 	"os"
 	"path/filepath"
 	"strings"
@@ -48,5 +49,26 @@ func TestRecord(t *testing.T) {
 	}
 	if _, err := Read(filepath.Join(dir, "none"), form); err != nil {
 		t.Error(err)
+	}
+}
+
+func TestRunsOfEarlierSimulatorsAreSetAside(t *testing.T) {
+	defer func(version int) { simulator = version }(simulator)
+	dir, form := t.TempDir(), Form{Title: "a study", Columns: "run\tresult", Run: 1}
+	for _, step := range []struct{ version, wantDone, wantAside int }{
+		{3, 0, 0}, {3, 1, 0}, {4, 0, 1}, {4, 1, 1}, {6, 0, 2},
+	} {
+		simulator = step.version
+		r, err := Open(dir, form, matrix.Shard{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		aside, err := filepath.Glob(filepath.Join(dir, "aside", "*", "*"))
+		if len(r.Done) != step.wantDone || len(aside) != step.wantAside {
+			t.Errorf("got the runs %v, and %q aside; want %+v", r.Done, aside, step)
+		}
+		if err := errors.Join(err, r.Add("a", "1"), r.Close()); err != nil {
+			t.Fatal(err)
+		}
 	}
 }

@@ -1,8 +1,11 @@
 package hunt
 
 import (
+	"cmp"
+	"encoding/json"
 	"errors"
 	"fmt"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"strconv"
@@ -10,6 +13,8 @@ import (
 	"time"
 
 	"github.com/reckon-bench/reckon/internal/command/exit"
+	"github.com/reckon-bench/reckon/internal/command/launch"
+	"github.com/reckon-bench/reckon/internal/result/inputs"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/novelty"
@@ -70,16 +75,18 @@ type huntLog struct {
 }
 
 // openHunt resumes the hunt in the directory, or starts one. It fails if another command started the hunt there.
-func openHunt(location, command string) (*huntLog, error) {
+func openHunt(location, command string, run results.PlanFile) (*huntLog, error) {
 	head := "# reckon " + command + "\n"
 	if text, err := os.ReadFile(filepath.Join(location, seedsName)); err == nil {
 		if first, _, _ := strings.Cut(string(text), "\n"); strings.HasPrefix(first, "#") && first+"\n" != head {
 			return nil, fmt.Errorf("--result-location %s: has another hunt, of %s", location, strings.TrimPrefix(first, "# "))
 		}
-		head = ""
 	}
 	if err := results.MkdirAll(location); err != nil {
 		return nil, exit.Harness(err)
+	}
+	if err := replaceInputs(location, run); err != nil {
+		return nil, err
 	}
 	c := &huntLog{dir: location, done: map[uint64]string{}, began: time.Now()}
 	shown := map[uint64][]string{}
@@ -91,6 +98,7 @@ func openHunt(location, command string) (*huntLog, error) {
 		}
 	})
 	c.seedsFile, e2 = readAndAppend(filepath.Join(location, seedsName), func(line string) {
+		head = ""
 		if o, ok := readOutcome(line); ok {
 			c.done[o.number] = o.verdict
 			c.recordTraits(o, shown[o.number])
@@ -100,6 +108,23 @@ func openHunt(location, command string) (*huntLog, error) {
 		_, e2 = c.seedsFile.WriteString(head)
 	}
 	return c, exit.Harness(errors.Join(e1, e2))
+}
+
+// replaceInputs records what the hunt's runs are made with, since valid runs leave no plan. If that has changed, it sets
+// the earlier hunt aside.
+func replaceInputs(location string, run results.PlanFile) error {
+	path := filepath.Join(location, "inputs.json")
+	var then results.PlanFile
+	text, _ := results.ReadRegular(path)
+	_ = json.Unmarshal(text, &then) // what is not recorded is no change
+	if changed := strings.Join(inputs.Sums{}.Stale(then), ", "); changed != "" {
+		runs, _ := fs.Glob(os.DirFS(location), "seed-*") // the pattern is well-formed
+		if err := launch.SetAside(location, changed, "all seeds", append(runs, traitsName, seedsName)); err != nil {
+			return err
+		}
+	}
+	text, err := json.Marshal(run)
+	return exit.Harness(cmp.Or(err, results.WriteFile(path, text)))
 }
 
 // readAndAppend calls line for each line of the file, and then opens it for appending. It creates a missing file.

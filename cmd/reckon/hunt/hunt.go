@@ -19,6 +19,7 @@ import (
 	"github.com/reckon-bench/reckon/internal/command/exit"
 	"github.com/reckon-bench/reckon/internal/command/launch"
 	"github.com/reckon-bench/reckon/internal/machine/placement"
+	"github.com/reckon-bench/reckon/internal/result/inputs"
 	"github.com/reckon-bench/reckon/internal/run/etcdverify"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/reckon/seed"
@@ -89,7 +90,7 @@ func (h *Hunt) Run(p *plan.Plan, location string) error {
 	}
 	location = launch.Place(location, "hunt")
 	given := simplify.Given(p.Words, p.Flags, p.Given)
-	c, err := openHunt(location, shellJoin(given.Arguments()))
+	c, err := openHunt(location, shellJoin(given.Arguments()), inputs.Only(results.NewPlanFile(p, location)))
 	if err != nil {
 		return err
 	}

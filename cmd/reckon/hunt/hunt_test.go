@@ -16,6 +16,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/reckon-bench/reckon/internal/command/launch"
+	"github.com/reckon-bench/reckon/internal/result/inputs"
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/results"
@@ -171,7 +172,7 @@ func TestGoingOn(t *testing.T) {
 	}
 	runs := []outcome{{4, "invalid", novelty.Try{Seed: 4}}, {5, "valid", novelty.Try{Seed: 4, At: 2 * time.Second, For: 1500 * time.Millisecond}}}
 	for range 2 {
-		c, err := openHunt(dir, "etcd simple uniform churn")
+		c, err := openHunt(dir, "etcd simple uniform churn", results.PlanFile{})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -195,7 +196,7 @@ func TestGoingOn(t *testing.T) {
 
 func TestHuntBelongsToTheOwner(t *testing.T) {
 	location := filepath.Join(ownertest.Home(t), "runs", "one")
-	c, err := openHunt(location, "etcd simple uniform churn")
+	c, err := openHunt(location, "etcd simple uniform churn", results.PlanFile{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -208,12 +209,12 @@ func TestHuntBelongsToTheOwner(t *testing.T) {
 // A hunt does not go on with another's runs.
 func TestAnotherHunt(t *testing.T) {
 	dir := t.TempDir()
-	c, err := openHunt(dir, "etcd simple uniform churn")
+	c, err := openHunt(dir, "etcd simple uniform churn", results.PlanFile{})
 	if err != nil {
 		t.Fatal(err)
 	}
 	c.close()
-	if _, err := openHunt(dir, "memory simple uniform none"); err == nil || !strings.Contains(err.Error(), "has another hunt, of reckon etcd simple uniform churn") {
+	if _, err := openHunt(dir, "memory simple uniform none", results.PlanFile{}); err == nil || !strings.Contains(err.Error(), "has another hunt, of reckon etcd simple uniform churn") {
 		t.Error(err)
 	}
 }
@@ -241,5 +242,32 @@ func TestOnlyExplanationsAreMarkdown(t *testing.T) {
 	const want = "| cause |\n| --- |\n| see [the report](a.md) |\n" + `| not explained: &lt;nil> \| \*x\* |` + "\n"
 	if got != want {
 		t.Errorf("got\n%swant\n%s", got, want)
+	}
+}
+
+func TestHuntBeginsAgainWithAnotherProgram(t *testing.T) {
+	dir, program := t.TempDir(), filepath.Join(t.TempDir(), "client")
+	for i, build := range []string{"first", "first", "second", "second"} {
+		if err := os.WriteFile(program, []byte(build), 0o666); err != nil {
+			t.Fatal(err)
+		}
+		var run results.PlanFile
+		run.Origin.Inputs = inputs.Named(map[string][]string{"client-cmd": {program}})
+		c, err := openHunt(dir, "etcd simple uniform churn", run)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got, want := c.hasRun(1), i%2 == 1; got != want {
+			t.Errorf("call %d has the earlier run: got %t, want %t", i+1, got, want)
+		}
+		if err := c.add(outcome{number: 1, verdict: "valid"}, nil, filepath.Join(dir, "seed-1"), "", ""); err != nil {
+			t.Fatal(err)
+		}
+		c.close()
+	}
+	for _, name := range []string{seedsName, filepath.Join("aside", seedsName, "1")} {
+		if text, err := os.ReadFile(filepath.Join(dir, name)); strings.Count(string(text), "# reckon") != 1 {
+			t.Errorf("%s: got %q and %v, want one heading", name, text, err)
+		}
 	}
 }

@@ -88,6 +88,9 @@ func (t *tuner) confirmWithRealRuns(progress io.Writer, all []Point) (map[Setup]
 	if t.repeats == 0 {
 		return bySetup, nil
 	}
+	if err := launch.SetAsideStale(t.location, "real-*"); err != nil {
+		return nil, err
+	}
 	runs := &series.Series{Location: t.location, Repeats: series.Usual}
 	err := launch.Series(runs, func(ctx context.Context) error {
 		for _, s := range setupsToConfirm(all, t.floor) {

@@ -81,6 +81,9 @@ func (k bugRunner) try(b zoo.Bug, s server, n int) (t trial, err error) {
 	t.name = fmt.Sprintf("%s-%s-%d", b.Issue, launch.InPath(launch.ShortSystem(s.words.System)+" "+s.words.Fault), n)
 	args := append(s.words.List(), b.Arguments()...)
 	p := series.Plan{Name: t.name, Args: append(args, fmt.Sprintf("--seed=%d", seed.Derive(1, t.name))), Start: k.start}
+	if err := launch.SetAsideStale(k.Location, t.name); err != nil {
+		return t, err
+	}
 	r, exists := k.Made(p)
 	if exists {
 		if err := s.checkSameServer(r.Dir); err != nil {

@@ -1,9 +1,12 @@
 package launch
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"io/fs"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -11,7 +14,9 @@ import (
 	"time"
 
 	"github.com/reckon-bench/reckon/internal/command/exit"
+	"github.com/reckon-bench/reckon/internal/result/inputs"
 	"github.com/reckon-bench/reckon/internal/result/userdata"
+	"github.com/reckon-bench/reckon/internal/syntax/noun"
 	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/results"
@@ -37,6 +42,7 @@ func Claimable(location string) error {
 }
 
 // Claim creates the directory for the runs of a command. If it already has runs, they must be from the same command.
+// It sets aside the stale ones, even if this call does not ask for them.
 func Claim(location string, command []string) error {
 	if err := Claimable(location); err != nil {
 		return err
@@ -54,6 +60,39 @@ func Claim(location string, command []string) error {
 	case string(there) != text:
 		return fmt.Errorf("--result-location %s: it holds runs of another plan; choose another directory, "+
 			"or repeat that plan: %s", location, history.Printable(strings.TrimSpace(string(there))))
+	}
+	return cmp.Or(SetAsideStale(location, "*"), SetAsideStale(location, "*/*"))
+}
+
+// SetAsideStale sets aside the finished runs whose files, programs or simulator have changed since, and says so. The
+// pattern matches their directories below location.
+func SetAsideStale(location, pattern string) error {
+	summaries, _ := fs.Glob(os.DirFS(location), pattern+"/"+results.SummaryFile) // the patterns are well-formed
+	now, stale := inputs.Sums{}, map[string][]string{}
+	for _, path := range summaries {
+		if dir, err := results.Open(filepath.Join(location, filepath.Dir(path))); err == nil {
+			run, _ := dir.ReadPlan() // what is not recorded is no change
+			if changed := strings.Join(now.Stale(run), ", "); changed != "" {
+				stale[changed] = append(stale[changed], filepath.Dir(path))
+			}
+		}
+	}
+	for _, changed := range slices.Sorted(maps.Keys(stale)) {
+		if err := SetAside(location, changed, noun.Count(len(stale[changed]), "run"), stale[changed]); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// SetAside moves the named entries of location aside, and says that it moves what because something has changed.
+func SetAside(location, changed, what string, names []string) error {
+	fmt.Fprintln(os.Stderr, history.Printable(fmt.Sprintf("note: %s changed; that sets aside %s, in %s",
+		changed, what, filepath.Join(location, series.AsideDir))))
+	for _, name := range names {
+		if _, err := (&series.Series{Location: location}).SetAside(name); err != nil {
+			return exit.Harness(err)
+		}
 	}
 	return nil
 }

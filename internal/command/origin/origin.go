@@ -10,6 +10,7 @@ import (
 
 	"github.com/spf13/pflag"
 
+	"github.com/reckon-bench/reckon/internal/result/inputs"
 	"github.com/reckon-bench/reckon/reckon/parts"
 )
 
@@ -51,8 +52,9 @@ func TrackFiles(fs *pflag.FlagSet) {
 
 // Complete adds the files that the parsed flags named to the origin. It keeps those that the origin has.
 func Complete(o parts.Origin, fs *pflag.FlagSet) parts.Origin {
-	files := map[string]parts.InputFile{}
+	files, given := map[string]parts.InputFile{}, parts.Flags{}
 	fs.Visit(func(f *pflag.Flag) {
+		given[f.Name] = parts.FlagValues(f)
 		if v, ok := f.Value.(*fileValue); ok {
 			if file, ok := describe(v.argument); ok {
 				files[f.Name] = file
@@ -61,6 +63,12 @@ func Complete(o parts.Origin, fs *pflag.FlagSet) parts.Origin {
 	})
 	if len(files) > 0 && o.Files == nil {
 		o.Files = files
+	}
+	if !o.Cell {
+		o.Inputs = inputs.Named(given)
+	}
+	if len(o.Inputs) == 0 {
+		o.Inputs = nil // plan.json omits a zero origin
 	}
 	return o
 }

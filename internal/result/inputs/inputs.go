@@ -1,5 +1,5 @@
-// Package inputs identifies the files and programs that runs depend on by their content, so that a matrix notices when
-// one of them changes between its runs.
+// Package inputs identifies the files and programs that runs depend on by their content, so that a command notices when
+// one of them has changed since its earlier runs.
 package inputs
 
 import (
@@ -7,11 +7,14 @@ import (
 	"fmt"
 	"io"
 	"maps"
+	"path/filepath"
 	"slices"
 	"strings"
 
+	"github.com/reckon-bench/reckon/internal/run/simversion"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/results"
+	"github.com/reckon-bench/reckon/results/provenance"
 )
 
 // Sums has the SHA-256 of files, by their names.
@@ -66,7 +69,11 @@ func Recorded(run results.PlanFile) Sums {
 	}
 	if p := run.Prepared; p != nil && p.SHA256 != "" && p.Root == "" {
 		if !slices.Contains(slices.Collect(maps.Values(sums)), p.SHA256) { // else a flag has named it
-			sums[p.Path] = p.SHA256
+			_, path, _ := strings.Cut(p.Word, "@") // in the lab, Path is that of a copy
+			if !filepath.IsAbs(path) {
+				path = p.Path
+			}
+			sums[path] = p.SHA256
 		}
 	}
 	return sums
@@ -84,6 +91,20 @@ func (now Sums) Changed(run results.PlanFile) (names []string) {
 		}
 	}
 	return names
+}
+
+// Stale names all that the run would be made with another version of now: the files of Changed, and reckon's own parts.
+func (now Sums) Stale(run results.PlanFile) []string {
+	names := now.Changed(run)
+	system, builtIn := run.Versions["system"], run.Versions["etcd_built_in"]
+	usesBuiltIn := strings.HasPrefix(system, "etcd ") && (run.Prepared == nil || run.Prepared.SHA256 == "")
+	switch {
+	case system == results.Simulated && simversion.Recorded(run.Versions, run.Flags) != simversion.Current:
+		names = append(names, "the simulator")
+	case usesBuiltIn && builtIn != provenance.Versions()["etcd_built_in"]:
+		names = append(names, "the built-in etcd")
+	}
+	return slices.Sorted(slices.Values(names))
 }
 
 // Only returns the small part of the run's plan that this package reads.

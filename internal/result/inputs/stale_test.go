@@ -1,0 +1,53 @@
+package inputs
+
+import (
+	"os"
+	"path/filepath"
+	"strconv"
+	"strings"
+	"testing"
+
+	"github.com/reckon-bench/reckon/internal/run/simversion"
+	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/parts"
+	"github.com/reckon-bench/reckon/results"
+	"github.com/reckon-bench/reckon/results/provenance"
+)
+
+func TestStaleNamesWhatChanged(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "etcd")
+	if err := os.WriteFile(path, []byte("new"), 0o666); err != nil {
+		t.Fatal(err)
+	}
+	simulated := func(version int) results.PlanFile {
+		versions := map[string]string{"system": results.Simulated, simversion.Key: strconv.Itoa(version)}
+		return results.PlanFile{Versions: versions}
+	}
+	etcd := func(builtIn string, p *reckon.Prepared) results.PlanFile {
+		return results.PlanFile{Versions: map[string]string{"system": "etcd 3", "etcd_built_in": builtIn}, Prepared: p}
+	}
+	file := func(name, sum string) results.PlanFile {
+		return results.PlanFile{Origin: parts.Origin{Files: map[string]parts.InputFile{"f": {Name: name, SHA256: sum}}}}
+	}
+	for name, tc := range map[string]struct {
+		run  results.PlanFile
+		want string
+	}{
+		"nothing recorded":   {},
+		"same file":          {file(path, sumOf(path)), ""},
+		"edited file":        {file(path, "old"), path},
+		"no hash":            {file(path, ""), ""},
+		"file elsewhere":     {file(path+"2", "old"), ""},
+		"same simulator":     {simulated(simversion.Current), ""},
+		"earlier simulator":  {simulated(simversion.Current - 1), "the simulator"},
+		"same built-in":      {etcd(provenance.Versions()["etcd_built_in"], nil), ""},
+		"earlier built-in":   {etcd("3.0.0", nil), "the built-in etcd"},
+		"same program":       {etcd("3.0.0", &reckon.Prepared{Path: path, SHA256: sumOf(path)}), ""},
+		"rebuilt program":    {etcd("3.0.0", &reckon.Prepared{Word: "etcd@v3.6.1", Path: path, SHA256: "old"}), path},
+		"rebuilt in the lab": {etcd("3.0.0", &reckon.Prepared{Word: "etcd@" + path, Path: "/x", SHA256: "old"}), path},
+	} {
+		if got := strings.Join(Sums{}.Stale(Only(tc.run)), ", "); got != tc.want {
+			t.Errorf("%s: got %q, want %q", name, got, tc.want)
+		}
+	}
+}
