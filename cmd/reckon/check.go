@@ -91,7 +91,7 @@ func (c *recordCheck) run(path string) error {
 	switch {
 	case c.certificate && c.stream:
 		return errors.New("--certificate needs the record in memory: leave --stream out")
-	case c.certificate && !pruned.Is(dir):
+	case c.certificate && pruned.Check(dir) == nil:
 		return checkCertificate(dir, history.PrintableWriter(os.Stdout))
 	}
 	conclude := judge.Conclude
@@ -102,7 +102,7 @@ func (c *recordCheck) run(path string) error {
 	if errors.Is(err, judge.ErrNotWritten) { // a directory that is read-only, for example
 		status := exit.Of(scorecard.StatusOf(summary.Verdict, summary.Thresholds).Outcome())
 		if errors.Is(err, pruned.Err) {
-			err = fmt.Errorf("nothing was checked, and this is the run's stored result: %w", pruned.Err)
+			err = fmt.Errorf("nothing was checked, and this is the run's stored result; %w", err)
 			if !hasOwnThresholds || c.certificate { // only thresholds can be decided without the record
 				status = cmp.Or(status, exit.Of(results.StatusUnknown))
 			}
@@ -159,8 +159,8 @@ func newReport() *cobra.Command {
 
 // writeReport summarises and draws the run again. A pruned run keeps its summary, and its report if it has one.
 func writeReport(dir *results.Dir) error {
-	if pruned.Is(dir) {
-		fmt.Fprintf(os.Stderr, "note: the run keeps its stored result: %v\n", pruned.Err)
+	if err := pruned.Check(dir); err != nil {
+		fmt.Fprintf(os.Stderr, "note: the run keeps its stored result: %v\n", err)
 		return placeholder.WriteScorecard(dir)
 	}
 	if err := placeholder.Demand(dir); err != nil {

@@ -14,6 +14,7 @@ import (
 
 	"github.com/reckon-bench/reckon/internal/command/exit"
 	"github.com/reckon-bench/reckon/internal/command/screen"
+	"github.com/reckon-bench/reckon/internal/result/pruned"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/export"
@@ -71,6 +72,9 @@ func newExport() *cobra.Command {
 
 // recordedRun prepares the run in the directory for export. With all, that includes operations outside the load.
 func recordedRun(dir *results.Dir, all bool) (export.Run, error) {
+	if err := pruned.Check(dir, results.ChangesFile, results.PassesFile); err != nil {
+		fmt.Fprintln(os.Stderr, "warning: the export may lack a part of the run, because", err)
+	}
 	events, err := dir.Events()
 	if err != nil {
 		return export.Run{}, err
@@ -87,6 +91,10 @@ func recordedRun(dir *results.Dir, all bool) (export.Run, error) {
 	}
 	run.Each = func(do func(*history.Op) error) error {
 		note, err := dir.EachOp(do)
+		if errors.Is(err, os.ErrNotExist) {
+			return fmt.Errorf("the run has no %s; sites and gates keep only summaries, so export the original run",
+				results.OpsFile)
+		}
 		if note != "" {
 			fmt.Fprintln(os.Stderr, "reckon:", history.Printable(note))
 		}

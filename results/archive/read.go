@@ -13,7 +13,6 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"github.com/reckon-bench/reckon/internal/result/pruned"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/parts"
@@ -141,9 +140,6 @@ func Within(dir string, limit time.Duration) (measure.Outcome, error) {
 	d, err := results.Open(dir)
 	if err != nil {
 		return measure.Outcome{}, err
-	}
-	if pruned.Is(d) {
-		return measure.Outcome{}, pruned.Err
 	}
 	h, info, err := summary.Read(d)
 	if err != nil {

@@ -138,7 +138,9 @@ func (s *scan) again() {
 	for part := range parts {
 		g.Go(func() error {
 			for i := part * len(s.known) / parts; i < (part+1)*len(s.known)/parts; i++ {
-				same[i] = s.stamp(s.known[i].path, results.SummaryFile) == s.runs[s.known[i].path].File
+				run := s.runs[s.known[i].path]
+				mayBeRestored := run.Outdated != "" && s.stamp(run.Path, results.OpsFile).Size > 0
+				same[i] = s.stamp(run.Path, results.SummaryFile) == run.File && !mayBeRestored
 			}
 			return nil
 		})

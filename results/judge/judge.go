@@ -12,6 +12,7 @@
 package judge
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -43,7 +44,7 @@ type Hold func(results.Summary) []check.Result
 // error that does not wrap ErrNotWritten means that there is none: the plan or the record cannot be
 // read. A check that fails, or cannot decide, is no error.
 //
-// A run whose record is gone keeps its files. Conclude then returns the stored summary, with the results of hold.
+// A run that has lost a part of its record keeps its files. Conclude returns its stored summary, judged by hold.
 func Conclude(dir *results.Dir, hold ...Hold) (results.Summary, error) {
 	if s, err := judgePruned(dir, hold); err != nil {
 		return s, err
@@ -71,15 +72,16 @@ func Conclude(dir *results.Dir, hold ...Hold) (results.Summary, error) {
 	return *output.summary, nil
 }
 
-// judgePruned applies the thresholds to the stored summary of a run whose record is gone, and returns it with an error
-// that wraps pruned.Err. For any other run it returns no error.
+// judgePruned applies the thresholds to the stored summary of a pruned run, and returns it with an error that wraps
+// pruned.Err. For any other run it returns no error.
 func judgePruned(dir *results.Dir, hold []Hold) (results.Summary, error) {
-	s, ok := pruned.Summary(dir)
-	if !ok {
-		return s, nil
+	short := pruned.Check(dir)
+	if short == nil {
+		return results.Summary{}, nil
 	}
+	s, err := dir.ReadSummary()
 	applyThresholds(&s, hold)
-	return s, fmt.Errorf("%w: %w", ErrNotWritten, pruned.Err)
+	return s, cmp.Or(err, fmt.Errorf("%w: %w", ErrNotWritten, short))
 }
 
 // concludeHere is Conclude without a child process.
@@ -202,7 +204,17 @@ func (r *record) summarise(checks []check.Result) (results.Summary, summary.Info
 	logs := runlog.Open(r.dir, r.history.Events, in.UserData)
 	gap, _ := scorecard.FailoverGap(s)
 	s.Elections = logs.Failovers(s, gap)
+	if stored, err := r.dir.ReadSummary(); err == nil && keepsElections(stored, s) {
+		s.Elections = stored.Elections
+	}
 	return s, in
+}
+
+// keepsElections reports whether the stored elections are as good as the new ones. They come from the nodes' logs, which
+// no verdict needs, and which may have been deleted or truncated since.
+func keepsElections(stored, s results.Summary) bool {
+	hasAll := stored.Definitions == s.Definitions && len(stored.Elections) >= len(s.Elections)
+	return stored.Unavailability.LongestGap == s.Unavailability.LongestGap && (hasAll || len(s.Elections) == 0)
 }
 
 // draw writes the summary and the report.

@@ -2,6 +2,7 @@ package judge
 
 import (
 	"encoding/json"
+	"errors"
 	"maps"
 	"math/rand/v2"
 	"os"
@@ -344,7 +345,7 @@ func TestStreamedDefects(t *testing.T) {
 	if tried < 8 {
 		t.Errorf("%d defects were planted", tried)
 	}
-	if err := os.Remove(dir.Path(results.ChangesFile)); err != nil {
+	if err := errors.Join(os.Remove(dir.Path(results.ChangesFile)), os.Remove(dir.Path(results.SummaryFile))); err != nil {
 		t.Fatal(err)
 	}
 	s, err := Stream(dir)

@@ -3,6 +3,7 @@ package summary
 import (
 	"fmt"
 	"maps"
+	"path/filepath"
 	"slices"
 	"strings"
 	"time"
@@ -18,8 +19,17 @@ import (
 	"github.com/reckon-bench/reckon/results"
 )
 
-// Read reads the record of a run, and what its plan says.
+// Read reads the record of a run, and what its plan says. It fails if operations, passes or events were lost since the
+// run was summarised.
 func Read(dir *results.Dir) (*history.History, Info, error) {
+	return readWhole(dir, results.ChangesFile, results.WatchesFile)
+}
+
+// readWhole is Read, and accepts losses only in the unneeded files.
+func readWhole(dir *results.Dir, unneeded ...string) (*history.History, Info, error) {
+	if err := pruned.Check(dir, unneeded...); err != nil {
+		return nil, Info{}, fmt.Errorf("run %s: %w", filepath.Base(dir.Path()), err)
+	}
 	h, notes, err := dir.History()
 	if err != nil {
 		return nil, Info{}, err
@@ -33,18 +43,15 @@ func Read(dir *results.Dir) (*history.History, Info, error) {
 }
 
 // Again recomputes the summary of a recorded run, keeping the recorded results of the checks. It is for summaries that
-// were written under older definitions of the numbers. It writes nothing, and fails if the run's record is gone.
+// were written under older definitions of the numbers. It writes nothing, and fails if the record is incomplete.
 func Again(dir *results.Dir) (results.Summary, error) {
-	if stored, ok := pruned.Summary(dir); ok {
-		return stored, pruned.Err
-	}
 	recorded, err := dir.ReadSummary()
 	if err != nil {
 		return recorded, err
 	}
-	h, info, err := Read(dir)
+	h, info, err := readWhole(dir)
 	if err != nil {
-		return recorded, fmt.Errorf("summarise %s again: %w", dir, err)
+		return recorded, err
 	}
 	updated := Of(h, info, recorded.Checks)
 	if recorded.Verdict == results.StatusHarness && updated.Verdict != results.StatusHarness {

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"maps"
 	"os"
 	"slices"
 	"strings"
@@ -179,21 +180,37 @@ func (m *matrixCall) revise(dir *campaign.Dir, f *matrix.File) error {
 		}
 	}
 	defer screen.Announce(os.Stderr, screen.Patience, "judging the kept runs by the new thresholds")()
-	withoutRecord := 0
-	for c, path := range r.Kept {
-		if err := replaceThresholds(c.Cell, path); errors.Is(err, pruned.Err) {
-			withoutRecord++
-		} else if err != nil {
+	judgeKeptRuns(r)
+	return exit.Harness(r.Apply())
+}
+
+// judgeKeptRuns gives the kept runs their new thresholds. A cell without a summary cannot be judged, and runs again.
+func judgeKeptRuns(r *campaign.Revision) {
+	short := map[string]int{} // counts runs by what their records lack
+	for _, c := range r.Index.Cells {
+		err := errNoSummary
+		if path := r.Kept[c]; path != "" {
+			err = replaceThresholds(c.Cell, path)
+		}
+		switch {
+		case errors.Is(err, errNoSummary):
+			if c.Outcome != nil && c.Outcome.Metrics != nil {
+				c.State, c.Outcome = index.Waiting, nil
+			}
+		case errors.Is(err, pruned.Err):
+			short[err.Error()]++
+		case err != nil:
 			fmt.Fprintln(os.Stderr, "warning:", history.Printable(
 				fmt.Sprintf("the report of %s keeps its former thresholds: %v", c.Name, err)))
 		}
 	}
-	if withoutRecord > 0 {
-		fmt.Fprintf(os.Stderr, "note: the operations of %s are gone, so the stored numbers are judged, "+
-			"and the runs' own files stay as they are\n", noun.Count(withoutRecord, "run"))
+	for _, why := range slices.Sorted(maps.Keys(short)) {
+		fmt.Fprintf(os.Stderr, "note: the stored numbers of %s are judged; each keeps its files, because %s\n",
+			noun.Count(short[why], "run"), why)
 	}
-	return exit.Harness(r.Apply())
 }
+
+var errNoSummary = errors.New("the run's summary cannot be read")
 
 // replaceThresholds gives the summary and the report of the run at path the cell's thresholds, if it has others.
 // It also draws the report if that is no longer left to a demand.
@@ -202,12 +219,12 @@ func replaceThresholds(c *matrix.Cell, path string) error {
 	if err != nil {
 		return err
 	}
-	if pruned.Is(run) {
-		return pruned.Err
+	if err := pruned.Check(run); err != nil {
+		return err
 	}
 	former, err := run.ReadSummary()
 	if err != nil {
-		return err
+		return errNoSummary
 	}
 	var limits []measure.Threshold
 	for _, argument := range c.ThresholdArguments() {

@@ -86,8 +86,7 @@ func (d *Dir) readFile() error {
 	return nil
 }
 
-// survey notes the runs whose record is incomplete. A finished cell whose run was removed or
-// damaged since is waiting again.
+// survey notes the runs whose record is incomplete. A finished cell whose run was removed is waiting again.
 func (d *Dir) survey() error {
 	entries, err := os.ReadDir(d.Path(index.CellsDir))
 	if err != nil && !errors.Is(err, fs.ErrNotExist) { // an artifact store may drop empty directories
@@ -98,14 +97,14 @@ func (d *Dir) survey() error {
 		there[e.Name()] = true
 	}
 	for _, c := range d.Index.Cells {
-		complete := there[c.Name] && d.complete(c.Name)
+		isRemoved := !d.has(c.Name, results.PlanName) && !d.has(c.Name, results.SummaryFile)
 		switch {
 		case c.State == index.Finished && c.Outcome == nil:
 			return fmt.Errorf("open matrix directory %s: its index has no outcome of the finished cell %s", d, c.Name)
-		case c.State == index.Finished && c.Outcome.Metrics != nil && !complete:
+		case c.State == index.Finished && c.Outcome.Metrics != nil && isRemoved:
 			d.Index.Note("%s: its run is no longer complete and was ignored", c.Name)
 			c.State, c.Outcome = index.Waiting, nil
-		case c.State != index.Finished && there[c.Name] && !complete:
+		case c.State != index.Finished && there[c.Name] && !d.complete(c.Name):
 			d.Index.Note("%s: its run is incomplete and was ignored", c.Name)
 		}
 		delete(there, c.Name)
@@ -119,21 +118,23 @@ func (d *Dir) survey() error {
 // complete reports whether the cell's run was written to its end. The report is written last, but a pruned run needs
 // none.
 func (d *Dir) complete(name string) bool {
-	has := func(file string) bool {
-		info, err := os.Stat(d.Path(index.CellsDir, name, file))
-		return err == nil && info.Size() > 0
-	}
-	if has(results.ReportFile) {
-		return has(results.PlanName) && has(results.SummaryFile)
+	if d.has(name, results.ReportFile) {
+		return d.has(name, results.PlanName) && d.has(name, results.SummaryFile)
 	}
 	run, err := results.Open(d.Path(index.CellsDir, name))
-	return err == nil && has(results.PlanName) && pruned.Is(run)
+	return err == nil && d.has(name, results.PlanName) && pruned.Check(run) != nil
 }
 
-// readPlan returns the plan of the cell's run, or nil unless it has a complete one.
+// has reports whether the cell's run has the file, and that is not empty.
+func (d *Dir) has(cell, file string) bool {
+	info, err := os.Stat(d.Path(index.CellsDir, cell, file))
+	return err == nil && info.Size() > 0
+}
+
+// readPlan returns the plan of the cell's run, or nil unless that also has a summary.
 func (d *Dir) readPlan(name string) *results.PlanFile {
 	run, err := results.Open(d.Path(index.CellsDir, name))
-	if err != nil || !d.complete(name) {
+	if err != nil || !d.has(name, results.SummaryFile) {
 		return nil
 	}
 	plan, err := run.ReadPlan()
@@ -191,8 +192,9 @@ func Resume(path string) (*Dir, error) {
 	d.Index.Interrupted, d.Index.Notes = false, notes(d.file)
 	for _, c := range d.Index.Cells {
 		if c.State == index.Finished {
-			if c.Outcome.Metrics != nil { // which an earlier version may have taken by other definitions
-				d.byRun(c)
+			if c.Outcome.Metrics != nil && !d.byRun(c) { // an earlier version may have had other definitions
+				d.Index.Note("%s: its run is damaged, so it keeps its stored outcome; "+
+					"to run it again, delete its directory", c.Name)
 			}
 			continue
 		}
@@ -224,7 +226,7 @@ func (d *Dir) finishByRun(c *index.Cell) bool {
 // adopt returns the outcome of a complete run that the index does not have; ok is false where it is
 // no run of the cell or was interrupted.
 func (d *Dir) adopt(c *index.Cell) (o *index.Outcome, ok bool) {
-	if !d.complete(c.Name) {
+	if c.State != index.Finished && !d.complete(c.Name) {
 		return nil, false
 	}
 	run, err := results.Open(d.Path(index.CellsDir, c.Name))

@@ -1,6 +1,7 @@
 package campaign
 
 import (
+	"bytes"
 	"context"
 	"fmt"
 	"os"
@@ -97,7 +98,8 @@ func TestInterruptedRuns(t *testing.T) {
 			if !tc.report {
 				must(t, os.Remove(d.Path(index.CellsDir, c.Name, "report.html")))
 				for _, name := range []string{results.OpsFile, results.EventsFile} { // a pruned run needs no report
-					must(t, os.WriteFile(d.Path(index.CellsDir, c.Name, name), []byte("{}\n"), 0o666))
+					lines := bytes.Repeat([]byte("{}\n"), s.Ops.Offered)
+					must(t, os.WriteFile(d.Path(index.CellsDir, c.Name, name), lines, 0o666))
 				}
 			}
 			cancel()

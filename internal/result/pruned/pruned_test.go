@@ -1,0 +1,71 @@
+package pruned
+
+import (
+	"bytes"
+	"errors"
+	"os"
+	"strings"
+	"testing"
+
+	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/results"
+)
+
+func must(t *testing.T, errs ...error) {
+	t.Helper()
+	if err := errors.Join(errs...); err != nil {
+		t.Fatal(err)
+	}
+}
+
+// record returns a summarised run that has every file of a record.
+func record(t *testing.T, killed bool) *results.Dir {
+	dir, err := results.Create(t.TempDir() + "/run")
+	must(t, err)
+	for range 3 {
+		must(t, dir.Op(history.Op{}), dir.Change(history.Change{}), dir.Pass(history.Pass{}), dir.Notices([]byte("{}")))
+	}
+	must(t, dir.Event(history.NewPhase("load")))
+	s := results.Summary{Ops: results.Ops{Offered: 3}, Phases: []results.PhaseAt{{Name: "load"}}}
+	if !killed {
+		must(t, dir.Event(history.NewDone(history.Counts{Ops: 3, Changes: 3, Passes: 3, Notices: 3})),
+			dir.Event(history.Event{Kind: history.Captured}))
+		s.Ops.Offered, s.Captured = 1, []results.Captured{{}}
+		s.Phases = append(s.Phases, results.PhaseAt{Name: "done"})
+	}
+	must(t, dir.Close(), dir.WriteSummary(s))
+	return dir
+}
+
+func TestEveryLossIsNamed(t *testing.T) {
+	for killed, files := range map[bool][]string{
+		false: {results.OpsFile, results.EventsFile, results.ChangesFile, results.PassesFile, results.WatchesFile},
+		true:  {results.OpsFile, results.EventsFile},
+	} {
+		dir := record(t, killed)
+		for _, name := range files {
+			whole, err := os.ReadFile(dir.Path(name))
+			must(t, err, Check(dir))
+			wantError := func(text string) {
+				t.Helper()
+				if err := Check(dir); !errors.Is(err, Err) || !strings.HasSuffix(err.Error(), text) {
+					t.Fatalf("killed %t: got %v, want %q", killed, err, text)
+				}
+			}
+			lastLine := bytes.LastIndexByte(bytes.TrimSpace(whole), '\n') + 1
+			for _, size := range []int{len(whole) - 2, lastLine, lastLine / 2, 0} {
+				must(t, os.Truncate(dir.Path(name), int64(size)))
+				wantError(name + " is truncated")
+			}
+			must(t, os.Remove(dir.Path(name)))
+			wantError(name + " is missing")
+			must(t, dir.WriteFile(name, whole), Check(dir))
+		}
+	}
+}
+
+func TestUnneededFilesAndRunsWithoutSummariesAreAccepted(t *testing.T) {
+	dir := record(t, false)
+	must(t, os.Remove(dir.Path(results.ChangesFile)), Check(dir, results.ChangesFile))
+	must(t, os.Remove(dir.Path(results.SummaryFile)), Check(dir))
+}

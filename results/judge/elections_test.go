@@ -1,0 +1,35 @@
+package judge
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/reckon-bench/reckon/results"
+	"github.com/reckon-bench/reckon/results/judge/judgetest"
+)
+
+func TestElectionsOutliveTheLogs(t *testing.T) {
+	t.Parallel()
+	dir := judgetest.Record(t, 1000) // it has no logs
+	r, err := readRecord(dir)
+	if err != nil {
+		t.Fatal(err)
+	}
+	stored, _ := r.summarise(nil)
+	stored.Elections = []results.Election{{Leader: "n1", Detection: 1000}}
+	older := stored
+	older.Definitions--
+	otherOutage := older
+	otherOutage.Unavailability.LongestGap++
+	for i, tc := range []struct {
+		stored results.Summary
+		want   []results.Election
+	}{{stored, stored.Elections}, {older, stored.Elections}, {otherOutage, nil}} {
+		if err := dir.WriteSummary(tc.stored); err != nil {
+			t.Fatal(err)
+		}
+		if got, _ := r.summarise(nil); !slices.Equal(got.Elections, tc.want) {
+			t.Errorf("case %d: got %v, want %v", i, got.Elections, tc.want)
+		}
+	}
+}
