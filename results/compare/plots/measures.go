@@ -62,7 +62,7 @@ func (s *sheet) addMeasures(measures []measure.Measure) {
 		s.emptyPanels++
 	}
 	s.noteMarks(all, plots[0])
-	s.addPanel(plots, s.yLabel(measures), s.seriesKeys(measures))
+	s.addPanel(plots, s.showSeconds(plots, s.yLabel(measures)), s.seriesKeys(measures))
 }
 
 // separate moves the i-th of n series along x, so that their intervals do not hide each other. On a numeric axis it
