@@ -22,20 +22,20 @@ bin/benchmark: scripts/ci/peers/go.mod
 
 .PHONY: bench-overhead
 bench-overhead: build ## compare latency with plain loopback (15 min)
-	$(GO) test -run '^$$' -bench '^BenchmarkOverhead$$' -benchtime 1x -timeout 30m ./cmd/reckon/overhead -doc=$(CURDIR)/cmd/reckon/overhead/README.md
+	$(GO) test -run '^$$' -bench '^BenchmarkOverhead$$' -benchtime 1x -timeout 30m ./cmd/reckon/overhead -doc=$(CURDIR)/docs/performance.md
 
 .PHONY: bench-peak
 bench-peak: build bin/benchmark ## compare peak throughput with etcd's benchmark (4 min)
-	$(GO) test -run '^$$' -bench '^BenchmarkPeak$$' -benchtime 1x -timeout 10m ./cmd/reckon/overhead -seconds=4 -within=285s -doc=$(CURDIR)/cmd/reckon/overhead/README.md
+	$(GO) test -run '^$$' -bench '^BenchmarkPeak$$' -benchtime 1x -timeout 10m ./cmd/reckon/overhead -seconds=4 -within=285s -doc=$(CURDIR)/docs/performance.md
 
 .PHONY: bench-scale
 bench-scale: build ## measure start-up (beside BASELINE, another reckon), large clusters and long records (15 min)
-	$(GO) test -run '^$$' -bench '^BenchmarkStart$$' -benchtime 1x -timeout 15m ./cmd/reckon/overhead -repeats=5 $(if $(BASELINE),-baseline=$(abspath $(BASELINE))) -doc=$(CURDIR)/cmd/reckon/overhead/README.md
-	$(GO) test -run '^$$' -bench '^Benchmark(Scale|Records)$$' -benchtime 1x -timeout 30m ./cmd/reckon/overhead -repeats=1 -links=userspace -doc=$(CURDIR)/cmd/reckon/overhead/README.md
+	$(GO) test -run '^$$' -bench '^BenchmarkStart$$' -benchtime 1x -timeout 15m ./cmd/reckon/overhead -repeats=5 $(if $(BASELINE),-baseline=$(abspath $(BASELINE))) -doc=$(CURDIR)/docs/performance.md
+	$(GO) test -run '^$$' -bench '^Benchmark(Scale|Records)$$' -benchtime 1x -timeout 30m ./cmd/reckon/overhead -repeats=1 -links=userspace -doc=$(CURDIR)/docs/performance.md
 
 .PHONY: bench-shards
 bench-shards: build ## measure a matrix's overhead, its shards, and 10,000 simulated cells (beside BASELINE, another reckon; 10 min, 5 GB of disk)
-	$(GO) test -run '^$$' -bench '^Benchmark(Shards|Drafts)$$' -benchtime 1x -timeout 30m ./cmd/reckon/overhead -cells=10000 $(if $(BASELINE),-baseline=$(abspath $(BASELINE))) -doc=$(CURDIR)/cmd/reckon/overhead/README.md
+	$(GO) test -run '^$$' -bench '^Benchmark(Shards|Drafts)$$' -benchtime 1x -timeout 30m ./cmd/reckon/overhead -cells=10000 $(if $(BASELINE),-baseline=$(abspath $(BASELINE))) -doc=$(CURDIR)/docs/performance.md
 
 .PHONY: bench-disks
 bench-disks: ## measure the cost of each kind of emulated disk

@@ -5,5 +5,5 @@
 // BenchmarkRecords judges long records; BenchmarkShards measures a matrix in shards.
 //
 // The package has nothing but tests. make bench-overhead, make bench-scale and make bench-shards run
-// it, and write the tables into cmd/reckon/overhead/README.md.
+// it, and write the tables into docs/performance.md.
 package overhead

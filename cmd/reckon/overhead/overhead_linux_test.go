@@ -109,8 +109,8 @@ func BenchmarkOverhead(b *testing.B) {
 		{name: "4,000 puts/s", load: load{Rate: 4000}, most: map[string]ratios{"direct": {1.5, 2}, "userspace": {2, 2.5}}},
 		{name: "2,000 puts/s, 5 ms each way", load: load{Rate: 2000, delay: 5 * time.Millisecond}, share: 0.6},
 	})
-	fmt.Printf("\n%s", targets(rows))
-	publish(b, "overhead", latencies(rows)+"\n"+causes(rows)+"\n"+cpuTable(rows)+"\n"+machine())
+	fmt.Printf("\n%s\n%s\n%s", targets(rows), causes(rows), cpuTable(rows))
+	publish(b, "overhead", latencies(rows)+"\n"+machine())
 }
 
 // BenchmarkPeak prints reckon's peak throughput beside that of etcd's benchmark. Run it with -benchtime 1x.
@@ -137,7 +137,8 @@ func BenchmarkScale(b *testing.B) {
 		{name: "etcd, 3 nodes, 100/s of 64 KiB", load: load{Rate: 100, size: 64 << 10, delay: delay}},
 		{name: longLoad, load: load{Rate: 1000, Seconds: 60, delay: delay}},
 	})
-	publish(b, "scale", growth(rows)+"\n"+memory(rows)+"\n"+machine())
+	fmt.Printf("\n%s", memory(rows))
+	publish(b, "scale", growth(rows)+"\n"+machine())
 	if *doc == "" {
 		return
 	}

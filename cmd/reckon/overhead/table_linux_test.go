@@ -143,17 +143,20 @@ func latencies(rows []*row) string {
 		for _, s := range r.measured() {
 			line := []string{
 				r.name, s.name, fmt.Sprintf("%.1f", s.over(p50)), fmt.Sprintf("%.1f", s.over(p99)),
-				fmt.Sprintf("%.1f %%", 100*s.over(acknowledged)), "", "", "",
+				fmt.Sprintf("%.1f %%", 100*s.over(acknowledged)), "", "", "", fmt.Sprintf("%.2f", s.over(own)),
 			}
 			if s.name != "loopback" {
 				line[5], line[6] = r.beside(s, p50), r.beside(s, p99)
-				line[7] = fmt.Sprintf("%.2f", s.over(func(r result) float64 { return r.lag }))
+			}
+			if i := slices.IndexFunc(r.sides, func(c *side) bool { return c.name == control+s.name }); i >= 0 {
+				line[7] = r.beside(r.sides[i], p50)
 			}
 			cells = append(cells, line)
 		}
 	}
 	return table([]string{
-		"load", "links", "p50, ms", "p99, ms", "acknowledged", "p50 / loopback", "p99 / loopback", "driver's lag, p99, ms",
+		"load", "links", "p50, ms", "p99, ms", "acknowledged", "p50 / loopback", "p99 / loopback",
+		"control, p50", "other CPU / etcd",
 	}, cells)
 }
 
@@ -193,15 +196,17 @@ func cpuTable(rows []*row) string {
 			for _, names := range [][]string{store, client, carrier, runner} {
 				line = append(line, percent(s.cpu(names)))
 			}
-			line = append(line, fmt.Sprintf("%.2f", s.over(own)), "")
+			line = append(line, fmt.Sprintf("%.2f", s.over(own)), "", "")
 			if s.name != "loopback" && s.name != peer {
 				line[7] = fmt.Sprintf("%.1f", s.over(func(r result) float64 { return r.packets }))
+				line[8] = fmt.Sprintf("%.2f", s.over(func(r result) float64 { return r.lag }))
 			}
 			cells = append(cells, line)
 		}
 	}
 	return "CPU time, as a share of one core:\n\n" + table([]string{
 		"load", "links", "etcd", "client", "switch", "runner", "all but etcd / etcd", "packets an operation",
+		"driver's lag, p99, ms",
 	}, cells)
 }
 
@@ -265,7 +270,7 @@ func memory(rows []*row) string {
 			})))
 		}
 	}
-	return "Memory over the last of these runs:\n\n" + table(head, cells)
+	return "Memory over the longest run:\n\n" + table(head, cells)
 }
 
 func percent(x float64) string { return fmt.Sprintf("%.1f %%", 100*x) }
