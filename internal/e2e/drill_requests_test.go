@@ -52,3 +52,20 @@ func TestRequestsFailThroughTheGateway(t *testing.T) {
 		t.Errorf("%q: %v", covered, err)
 	}
 }
+
+func TestNightlyDrillFindsAnOverwrittenValueOnlyWithAProbe(t *testing.T) {
+	needAllDrills(t)
+	needService(t)
+	drill := func(shape string, status int, pattern string, flags ...string) func(*testing.T) {
+		return func(t *testing.T) {
+			wantDrill(t, append(flags, "--app", "drilled --ttl 5 --host {host} --shape "+shape,
+				"--app-setup", patientEtcdctl+"put /app/mode fast", "--only", "request-dropped"), status, pattern)
+		}
+	}
+	const probe = "--app-probe=sh -c 'etcdctl get /app/mode | grep -q fast'"
+	sideBySide(t, map[string]func(*testing.T){
+		"correct":  drill("keeps-value", 0, "serving", probe),
+		"probed":   drill("resets-value", 1, `(?s)did not serve.*"get /app/mode" from c1.*probe began to fail`, probe),
+		"unprobed": drill("resets-value", 0, "values .* not checked.*--app-probe"),
+	})
+}

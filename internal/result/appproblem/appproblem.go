@@ -32,8 +32,6 @@ type Line struct {
 // Time returns text such as "22.4 s".
 func (l Line) Time() string { return fmt.Sprintf("%.1f s", l.At.Seconds()) }
 
-const servingRemedy = "give each request a deadline, and retry it without a limit"
-
 // List returns the run's problems. events must be in order of time.
 func List(events []history.Event, logs Logs) (all []Problem) {
 	r := run{events: events, logs: logs, unusual: map[string][]Line{}}
@@ -41,7 +39,7 @@ func List(events []history.Event, logs Logs) (all []Problem) {
 	problems, faults := recordedProblems(events), r.faultLines()
 	r.noteTroubledTime(problems, faults)
 	for _, p := range problems {
-		own := r.exitLines(p)
+		own := append(r.exitLines(p), r.probeLines(p)...)
 		for _, e := range p.Evidence {
 			own = append(own, Line{At: e.At - r.loadStart, Text: e.Text})
 		}
@@ -95,7 +93,7 @@ func recordedProblems(events []history.Event) []apprecord.Problem {
 		if e.Kind != apprecord.Kind || (e.Step != apprecord.RuleBroken && e.Step != apprecord.GaveUp) {
 			continue
 		}
-		p := apprecord.Problem{Instance: e.Subject, What: "did not serve", Remedy: servingRemedy}
+		p := apprecord.Problem{Instance: e.Subject, What: "did not serve"}
 		if e.Step == apprecord.RuleBroken {
 			p = apprecord.Problem{Instance: apprecord.Whole, What: "broke the rule " + e.Subject}
 			p.Rule = apprecord.FindingOf(e).Rule
@@ -149,6 +147,24 @@ func (r *run) faultLines() (lines []Line) {
 		lines[maxFaultLines].Text = "further faults left out"
 	}
 	return lines[:min(len(lines), maxFaultLines+1)]
+}
+
+// probeLines returns when the probe of an instance that did not serve began to fail for good.
+func (r *run) probeLines(p apprecord.Problem) (lines []Line) {
+	for _, e := range r.events {
+		switch {
+		case p.Rule != "" || e.Kind != apprecord.Kind || e.Subject != p.Instance:
+		case e.Step == apprecord.Unprobed:
+			return nil
+		case e.Step == apprecord.GaveUp:
+			return lines
+		case e.Step == apprecord.Probed && apprecord.ProbeOf(e).OK:
+			lines = nil
+		case e.Step == apprecord.Probed && lines == nil:
+			lines = []Line{{At: e.At - r.loadStart, Text: "its probe began to fail: " + e.Detail}}
+		}
+	}
+	return lines
 }
 
 // exitLines returns the first and the last exit of the problem's instances.

@@ -115,3 +115,23 @@ func TestCrashesWarn(t *testing.T) {
 		}
 	}
 }
+
+func TestFailedProbeShowsItsBeginningAndNoGuess(t *testing.T) {
+	probe := func(instance string, second time.Duration, answer string) history.Event {
+		p := apprecord.Probe{Return: second * time.Second, OK: answer == ""}
+		return apprecord.NewProbe(apprecord.Probed, instance, p, answer)
+	}
+	events := []history.Event{
+		probe(c1, 3, "busy"), probe(c1, 4, ""), probe(c1, 5, "wrong"), probe(c2, 6, ""), probe(c1, 7, "worse"),
+		apprecord.New(apprecord.GaveUp, c1, "down").When(8 * time.Second), probe(c1, 9, ""),
+	}
+	p := listAfterFault(nil, events...)[0]
+	want := Line{At: 5 * time.Second, Text: "its probe began to fail: wrong"}
+	if len(p.Lines) != 3 || p.Lines[1] != want || p.Remedy+p.Rule.Remedy() != "" {
+		t.Errorf("got %v and the remedy %q, want %v in the middle and no remedy", p.Lines, p.Remedy, want)
+	}
+	events[0] = apprecord.New(apprecord.Unprobed, c1, "")
+	if got := listAfterFault(nil, events...)[0].Lines; len(got) != 2 {
+		t.Errorf("without a probe: got %v, want no line about one", got)
+	}
+}

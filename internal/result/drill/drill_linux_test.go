@@ -386,9 +386,11 @@ func TestLeasesWithoutKeysAreRevokedAndOutlasted(t *testing.T) {
 func TestQuickChoosesFromTheSurvey(t *testing.T) {
 	for name, c := range map[string]struct {
 		registers, locks, probed bool
+		onlyWatches              bool
 		also                     string
 		want                     string
 	}{
+		"only watches":           {onlyWatches: true, want: "cut-off no-quorum"},
 		"a session":              {want: "cut-off lease-revoked"},
 		"registrations":          {registers: true, want: "cut-off lease-revoked long-outage"},
 		"short locks":            {locks: true, want: "cut-off lease-revoked reply-lost"},
@@ -401,6 +403,9 @@ func TestQuickChoosesFromTheSurvey(t *testing.T) {
 		seen.Requests.Kinds = map[appstate.RequestFault][]appstate.RequestKind{appstate.DropReplies: {"put a"}}
 		if !c.registers {
 			seen.App.Observed.Registrations = nil
+		}
+		if c.onlyWatches {
+			seen.Kept.LeaseTTL = 0
 		}
 		if c.probed {
 			seen.App.Observed.Rules = []results.AppRule{{Name: "leader", Outcome: "kept"}}

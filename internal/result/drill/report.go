@@ -125,6 +125,9 @@ func (d *Drill) Report(all []*Result) *Report {
 	}
 	r.Notes = slices.Concat(describeGivenUp(slices.Concat(d.GivenUp, d.GivenUpLater)), d.Gaps)
 	r.Notes = appendNew(r.Notes, ruleNotes(all)...)
+	if slices.ContainsFunc(all, (*Result).hasUncheckedValues) {
+		r.Notes = append(r.Notes, "the values that it writes were not checked; add an --app-probe that fails on a wrong one")
+	}
 	return r
 }
 

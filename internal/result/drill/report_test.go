@@ -18,7 +18,7 @@ func ended(name string, verdict results.Status, problems ...appproblem.Problem) 
 	r := &Result{
 		Scenario: name, Name: name, Command: "drill --only " + name, Verdict: verdict, Reason: "why", Problems: problems,
 		App: &results.App{Observed: &results.AppObserved{
-			Registrations: []results.AppHolding{{TTL: 10}},
+			Traced: true, Registrations: []results.AppHolding{{TTL: 10}},
 			Rules: []results.AppRule{
 				{Name: "watches", Outcome: "kept"}, {Name: "leader", Outcome: "not checked", Detail: "it needs a probe"},
 			},
@@ -222,6 +222,25 @@ func TestMissedChangeAfterARestoreIsTheOperators(t *testing.T) {
 		p := new(Drill).Report([]*Result{ended(scenario, results.StatusValid, missed)}).Problems[0]
 		if got := strings.Contains(p.Remedy, "operator"); got != want {
 			t.Errorf("%s: got the remedy %q; want the operator named: %v", scenario, p.Remedy, want)
+		}
+	}
+}
+
+func TestUncheckedValuesAreNamed(t *testing.T) {
+	for _, c := range []struct{ writes, traced, probed, want bool }{
+		{writes: true, traced: true, want: true},
+		{writes: true, traced: true, probed: true},
+		{traced: true},
+		{want: true}, // another etcd does not show the writes
+	} {
+		r := ended("x", results.StatusValid)
+		r.App.Services, r.App.Observed.Traced = []results.AppService{{Unprobed: !c.probed}}, c.traced
+		if c.writes {
+			r.Events = []history.Event{apprecord.New(apprecord.WroteKeys, apprecord.Whole, "")}
+		}
+		notes := new(Drill).Report([]*Result{r}).Notes
+		if got := strings.Contains(strings.Join(notes, " "), "--app-probe"); got != c.want {
+			t.Errorf("%+v: got the notes %q", c, notes)
 		}
 	}
 }

@@ -76,6 +76,12 @@ func (r Result) observed() *results.AppObserved {
 	return r.App.Observed
 }
 
+// hasUncheckedValues reports whether the application may have written keys, and has no probe. No rule reads values.
+func (r Result) hasUncheckedValues() bool {
+	wrote := slices.ContainsFunc(r.Events, func(e history.Event) bool { return e.Step == apprecord.WroteKeys })
+	return r.observed() != nil && (wrote || !r.observed().Traced) && !isProbed(r.App)
+}
+
 // longestOverlap returns the seconds for which two instances of a service led at once.
 func (r Result) longestOverlap() (longest float64) {
 	for _, s := range cmp.Or(r.App, new(results.App)).Services {

@@ -89,7 +89,7 @@ var scenarios = []scenario{
 		t.cutOff(a.watcher)
 		t.add(1, down, "leader target="+a.peer)
 	}},
-	{name: "no-quorum", schedule: func(a application, t *timeline) {
+	{name: "no-quorum", quick: onlyWatches, schedule: func(a application, t *timeline) {
 		// A key changes just before, while the instances are cut off. So they must catch up through the outage.
 		// A second change after it would hide a missed one.
 		const lost = writeAfter + 1
@@ -167,6 +167,9 @@ const Quick = "quick"
 func always(application) bool       { return true }
 func registers(a application) bool  { return len(a.Registrations) > 0 }
 func takesLocks(a application) bool { return a.locks }
+func onlyWatches(a application) bool {
+	return len(a.Watches) > 0 && a.ttl == 0 && !registers(a) && !a.locks
+}
 func elects(a application) bool {
 	return registers(a) && (a.locks || a.Rule(string(apprecord.Leader)).IsKept())
 }

@@ -54,6 +54,30 @@ func (t *Tracker) ShouldInject(f appstate.RequestFault, r appstate.Request) bool
 		isSame(cmp.Or(t.Config.OnlyKind, r.Kind))
 }
 
+// SparesWrite reports whether a drill lets the request through, although ShouldInject. That is the first write of a key
+// whose read has just failed: to drop it too would hide that the program took the error for a missing key.
+//
+// It is spared in one round, and dropped in the other. A write of the survey may come only at the start, so it is
+// dropped first. Any other is the program's reaction to the error, and is spared first.
+func (t *Tracker) SparesWrite(instance string, r appstate.Request) bool {
+	if !t.Config.Expected.InjectsAtStart() || !r.Kind.IsKeyWrite() {
+		return false
+	}
+	wasDropped := func(k RequestKind, among []*Injection) bool {
+		return slices.ContainsFunc(among, func(in *Injection) bool { return t.KindOf(in.Kind) == t.KindOf(k) })
+	}
+	isSurveyed := slices.ContainsFunc(t.Config.Expected.Requests,
+		func(k RequestKind) bool { return t.KindOf(k) == t.KindOf(r.Kind) })
+	for i, read := range slices.Backward(t.Injections) {
+		isRead := func(keys Range) bool { return len(read.Keys) > 0 && read.Keys[0].Contains(keys.Key) }
+		if read.Kind.IsRead() && read.Instance == instance && slices.ContainsFunc(r.Keys, isRead) {
+			isNext := max(t.Senders(read.Kind)[instance].Last(), t.Senders(r.Kind)[instance].Last()) < read.At
+			return isNext && (wasDropped(r.Kind, t.Injections) || !(isSurveyed || wasDropped(read.Kind, t.Injections[:i])))
+		}
+	}
+	return false
+}
+
 func (t *Tracker) addInjection(in Input) {
 	added := &Injection{
 		Request: in.Request, Fault: in.Fault, Instance: in.Instance, At: in.At, Until: in.At + in.Timeout,

@@ -27,10 +27,10 @@ func armedWorld(t *testing.T, f RequestFault, expected string) *world {
 func (w *world) fail(host string, r Request) bool {
 	f := w.fault
 	w.add(host, Entry{Kind: Requested, Request: r.Kind})
-	if !w.ShouldInject(f, r) {
+	instance := apprecord.Instance("app", host)
+	if !w.ShouldInject(f, r) || w.SparesWrite(instance, r) {
 		return false
 	}
-	instance := apprecord.Instance("app", host)
 	w.tell(Input{Kind: RequestInjected, Fault: f, Instance: instance, Request: r, Timeout: 7 * time.Second})
 	w.add(host, Entry{Kind: TimedOut, Injection: len(w.Injections)})
 	return true
@@ -71,6 +71,79 @@ func TestEachKindFailsOnceInARound(t *testing.T) {
 	}
 	if got := apprecord.CoverageIn(w.events); !reflect.DeepEqual(got, want) {
 		t.Errorf("%+v", got)
+	}
+}
+
+func TestWriteAfterAFailedReadPassesInOneRound(t *testing.T) {
+	for name, c := range map[string]struct {
+		surveyed, requests string
+		want               [2]string // for each round, x is a dropped request
+	}{
+		"a default":          {"get a", "c1 get a, c1 put a", [2]string{"x.", "xx"}},
+		"a usual write":      {"put a", "c1 get a, c1 put a", [2]string{"xx", "x."}},
+		"only the first":     {"get a", "c1 get a, c1 put a, c1 put a", [2]string{"x.x", "x.x"}},
+		"a repeated read":    {"get a", "c1 get a, c1 get a, c1 put a", [2]string{"x.x", "x.x"}},
+		"another key":        {"get a", "c1 get a, c1 put b", [2]string{"xx", "xx"}},
+		"another instance":   {"get a", "c1 get a, c2 put a", [2]string{"xx", "xx"}},
+		"after a write":      {"get a", "c1 delete a, c1 put a", [2]string{"xx", "xx"}},
+		"other work between": {"get a", "c1 get a, c1 get b, c1 put a", [2]string{"xx.", "xxx"}},
+	} {
+		w := armedWorld(t, DropRequests, "sends "+c.surveyed)
+		var got [2]string
+		for round := range got {
+			for text := range strings.SplitSeq(c.requests, ", ") {
+				w.wait(1)
+				fields := strings.Fields(text)
+				if host, operation, key := fields[0], fields[1], (Range{Key: fields[2]}); w.fail(host, request(operation, key)) {
+					got[round] += "x"
+				} else {
+					got[round] += "."
+					w.serve(host, operation, key)
+				}
+			}
+			if round == 0 {
+				w.beginSecondRound()
+			}
+		}
+		if got != c.want {
+			t.Errorf("%s: got %q, want %q", name, got, c.want)
+		}
+	}
+}
+
+func TestSingleRoundSparesNoWrite(t *testing.T) {
+	w := armedWorld(t, DropRequests, "sends get a")
+	w.Config.Expected = Expectations{}
+	w.wait(1)
+	if key := (Range{Key: "a"}); !w.fail("c1", request("get", key)) || !w.fail("c1", request("put", key)) {
+		t.Errorf("got %d injections, want 2", len(w.Injections))
+	}
+}
+
+func TestFailedProbeNamesTheLastRequestBeforeIt(t *testing.T) {
+	for i, want := range []string{`"get a"`, `"get b"`, `"get c"`} {
+		w := armedWorld(t, DropRequests, "sends get a")
+		for _, key := range []Range{{Key: "a"}, {Key: "b"}, {Key: "c"}} {
+			w.fail("c1", request("get", key))
+			w.wait(2)
+			w.serve("c1", "get", key)
+		}
+		w.tell(Input{Kind: NotServing, Instance: "app on c1", From: w.Injections[i].At + time.Second})
+		got := apprecord.ProblemsIn(w.events)
+		if len(got) != 1 || !strings.HasPrefix(got[0].Evidence[0].Text, want) || got[0].Remedy != "" || got[0].Repeat != nil {
+			t.Errorf("got %+v, want one problem that names %s, and does not blame it", got, want)
+		}
+	}
+}
+
+func TestWritesAreRecorded(t *testing.T) {
+	for operation, want := range map[string]bool{"get": false, "put": true, "delete": true} {
+		w := startWorld(Config{}, func(w *world) { w.serve("c1", operation, config) })
+		w.judge(t, apprecord.Watches, nil)
+		isWrite := func(e history.Event) bool { return e.Step == apprecord.WroteKeys }
+		if got := slices.ContainsFunc(w.events, isWrite); got != want {
+			t.Errorf("after a %s: got %v, want %v", operation, got, want)
+		}
 	}
 }
 

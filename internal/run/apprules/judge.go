@@ -61,7 +61,7 @@ func IsDerived(e history.Event) bool {
 		apprecord.Registered, apprecord.Watching, apprecord.Absent, apprecord.Baseline, apprecord.Used,
 		apprecord.Reopened, apprecord.Connected, apprecord.Stalled, apprecord.RecoveredLate, apprecord.Covered,
 		apprecord.RuleKept, apprecord.RuleBroken, apprecord.RuleWarned, apprecord.RuleUnchecked,
-		apprecord.ProblemFound, apprecord.LaneDrawn,
+		apprecord.ProblemFound, apprecord.LaneDrawn, apprecord.WroteKeys,
 	}, e.Step)
 }
 
@@ -142,6 +142,9 @@ const stallExcuse = "etcd stood still again while the application recovered"
 
 func (j *Judge) finalEvents() []history.Event {
 	events, findings := j.requestCoverage(), j.Findings()
+	if slices.ContainsFunc(j.Kinds(), appstate.RequestKind.IsKeyWrite) {
+		events = append(events, apprecord.New(apprecord.WroteKeys, apprecord.Whole, ""))
+	}
 	// A stall of etcd may have ended the lease of a forgotten lock.
 	if j.StartFailed && !j.notServing && !hasOutcome(findings, apprecord.RuleBroken) {
 		events = append(events, apprecord.New(apprecord.RecoveredLate, apprecord.Whole, ""))

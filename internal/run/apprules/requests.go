@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"sort"
 
 	"github.com/reckon-bench/reckon/internal/run/appfacts"
 	"github.com/reckon-bench/reckon/internal/run/apprecord"
@@ -89,13 +90,17 @@ func (j *Judge) nameRequests(f apprecord.Finding) apprecord.Finding {
 	return f
 }
 
-// explainNotServing returns the problem of an instance that does not serve at the end, if a request is suspected.
+// explainNotServing returns the problem of an instance that does not serve at the end. It names the suspected
+// request, and the last one before the probe began to fail.
 func (j *Judge) explainNotServing(in appstate.Input) []history.Event {
 	p := apprecord.Problem{Instance: in.Instance, What: "did not serve"}
 	p.Evidence = []apprecord.Evidence{{At: in.At, Text: in.Reason}}
-	if p = j.nameRequests(apprecord.Finding{Problems: []apprecord.Problem{p}}).Problems[0]; p.Repeat == nil {
-		return nil
+	later := sort.Search(len(j.Injections), func(i int) bool { return j.Injections[i].At > cmp.Or(in.From, in.At) })
+	if later > 0 && j.Injections[later-1] != j.suspect(p) {
+		j.attribute(&p, j.Injections[later-1])
+		p.Repeat = nil // being the last does not make it the cause
 	}
+	p = j.nameRequests(apprecord.Finding{Problems: []apprecord.Problem{p}}).Problems[0]
 	return []history.Event{apprecord.NewProblem(p)}
 }
 

@@ -44,6 +44,7 @@ type instance struct {
 	stopProbes context.CancelFunc
 	// finished is set by Launch if the instance has turned out to be a job.
 	finished atomic.Bool
+	failedAt atomic.Int64 // when its probe last began to fail, by the clock
 	// replaced is set when the instance is restarted for its view. Its later starts and exits are not recorded.
 	replaced atomic.Bool
 	observer atomic.Pointer[observer] // is told of exits, once there is one

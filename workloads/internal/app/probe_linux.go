@@ -96,6 +96,9 @@ func (r *prober) probe(ctx context.Context) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if p.Call >= r.last.Call {
+		if r.step == apprecord.Probed && r.last.OK && !p.OK {
+			r.instance.failedAt.Store(int64(p.Return))
+		}
 		r.last, r.answer = p, answer
 	}
 }

@@ -37,7 +37,8 @@ func (a *Application) observeStart() (err error) {
 // noteNotServing lets the tracker name the request after which the instance no longer served.
 func (a *Application) noteNotServing(in *instance, why string) {
 	if o := a.observer; o != nil && o.RequestFault != "" {
-		o.tell(appstate.Input{Kind: appstate.NotServing, Instance: in.name, Reason: why})
+		from := time.Duration(in.failedAt.Load())
+		o.tell(appstate.Input{Kind: appstate.NotServing, Instance: in.name, Reason: why, From: from})
 	}
 }
 
@@ -146,7 +147,7 @@ func (o *observer) answer(ctx context.Context, q appstate.Question) (a appstate.
 	o.withTracker(func(t *apprules.Judge) {
 		in, known := o.instances[q.From.Addr()]
 		switch {
-		case !known, o.recorder == nil, !t.ShouldInject(q.Fault, q.Request):
+		case !known, o.recorder == nil, !t.ShouldInject(q.Fault, q.Request), t.SparesWrite(in.name, q.Request):
 		case o.isProbe(in.host, q.From.Port()):
 			o.hasSparedProbe.Store(true)
 		case q.Fault == appstate.WatchGap:

@@ -19,6 +19,7 @@ func init() {
 		"own-lock":      func(p program) { p.workUnderLock(true) },
 		"poller":        func(p program) { p.pollConfig(true) },
 		"new-session":   func(p program) { p.workUnderMutex(true) },
+		"keeps-value":   func(p program) { p.writeDefault(true) },
 		"rereads":       func(p program) { p.readAfterEvents(true) },
 	})
 	maps.Copy(buggyShapes, map[string]func(program){
@@ -49,6 +50,7 @@ func init() {
 		"foreign-lock": func(p program) { p.workUnderLock(false) },
 		"dead-poller":  func(p program) { p.pollConfig(false) },
 		"one-session":  func(p program) { p.workUnderMutex(false) },
+		"resets-value": func(p program) { p.writeDefault(false) },
 		"reads-once":   func(p program) { p.readAfterEvents(false) },
 	})
 }
@@ -144,4 +146,17 @@ func (p program) readAfterEvents(repeatsRead bool) {
 			}
 		}
 	})
+}
+
+// writeDefault gives a missing setting its default, once at the start.
+func (p program) writeDefault(checksError bool) {
+	const key = "/app/mode"
+	r, err := p.Get(within(2), key)
+	for ; err != nil && checksError; r, err = p.Get(within(2), key) {
+		time.Sleep(retryDelay)
+	}
+	if err != nil || r.Count == 0 {
+		p.Put(within(2), key, "default")
+	}
+	p.register(p.node())
 }
