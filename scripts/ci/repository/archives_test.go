@@ -2,11 +2,15 @@ package repository_test
 
 import (
 	"bytes"
+	"io/fs"
 	"os"
 	"os/exec"
+	"path"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
+	"testing/fstest"
 )
 
 // archives matches the host names of package archives and registries. A machine's own package
@@ -33,9 +37,13 @@ var archives = func() *regexp.Regexp {
 	return regexp.MustCompile(`(?i)\b(?:[a-z0-9-]+\.)*(?:` + strings.Join(names, "|") + `)\b`)
 }()
 
-// tracked returns the files that git tracks, as paths from the module's root.
+// tracked returns the files that git tracks, as paths from the module's root. In a source archive, they are the
+// files that it would not ignore.
 func tracked(t *testing.T) []string {
 	t.Helper()
+	if _, err := os.Stat(".git"); err != nil {
+		return unignored(t, os.DirFS("."))
+	}
 	// A checkout may belong to somebody else than who tests it, as under sudo.
 	out, err := exec.Command("git", "-c", "safe.directory=*", "ls-files", "-z").Output()
 	if err != nil {
@@ -46,6 +54,43 @@ func tracked(t *testing.T) []string {
 		t.Fatal("git tracks no file here")
 	}
 	return files
+}
+
+// unignored understands the patterns of the root's .gitignore: names, and paths from the root.
+func unignored(t *testing.T, tree fs.FS) (files []string) {
+	t.Helper()
+	patterns, err := fs.ReadFile(tree, ".gitignore")
+	if err != nil {
+		t.Fatal(err)
+	}
+	err = fs.WalkDir(tree, ".", func(name string, d fs.DirEntry, err error) error {
+		isIgnored := slices.ContainsFunc(strings.Fields(string(patterns)), func(pattern string) bool {
+			matchesName, _ := path.Match(pattern, path.Base(name))
+			return matchesName || strings.TrimSuffix(pattern, "/") == "/"+name
+		})
+		switch {
+		case err != nil:
+			return err
+		case isIgnored && d.IsDir():
+			return fs.SkipDir
+		case !isIgnored && !d.IsDir():
+			files = append(files, name)
+		}
+		return nil
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return files
+}
+
+func TestFilesOfASourceArchive(t *testing.T) {
+	got := unignored(t, fstest.MapFS{
+		".gitignore": {Data: []byte("/runs/\n*.test\n")}, "runs/a": {}, "x/runs/a": {}, "x/a.test": {},
+	})
+	if want := []string{".gitignore", "x/runs/a"}; !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
 }
 
 func TestNoArchiveIsNamed(t *testing.T) {
