@@ -24,6 +24,21 @@ func TestMain(m *testing.M) {
 	os.Exit(m.Run())
 }
 
+// needGroups skips the test only if a shell cannot enter a group with a CPU limit either. Available uses the code under
+// test, and the kernel answers even a wrong file name with "permission denied".
+func needGroups(t *testing.T) {
+	t.Helper()
+	const enterGroup = `cd /sys/fs/cgroup && { cd cpu || grep -qw cpu cgroup.subtree_control; } && mkdir probe-$$ || exit
+		trap 'rmdir probe-$$' EXIT
+		test -e probe-$$/cpu.max -o -e probe-$$/cpu.cfs_quota_us && sh -c 'echo $$ >$0/cgroup.procs' probe-$$`
+	if err := Available(); err != nil {
+		if exec.Command("sh", "-c", enterGroup).Run() == nil {
+			t.Fatalf("a shell can use control groups, but Available says: %v", err)
+		}
+		unmet.Skip(t, err)
+	}
+}
+
 // busy starts a process that always wants a core.
 func busy(t *testing.T) *exec.Cmd {
 	t.Helper()
@@ -39,9 +54,7 @@ func busy(t *testing.T) *exec.Cmd {
 // A process that is limited gets no more than that, by its own account at the end, and its group is gone
 // afterwards.
 func TestLimit(t *testing.T) {
-	if err := Available(); err != nil {
-		unmet.Skip(t, err)
-	}
+	needGroups(t)
 	started := time.Now()
 	cmd := busy(t)
 	g, err := Limit(cmd.Process.Pid, limits.Limits{CPU: 0.05, Memory: 64 << 20}, 0)
@@ -78,9 +91,7 @@ func TestLimit(t *testing.T) {
 
 // Groups whose maker has died are swept, and no others.
 func TestSweep(t *testing.T) {
-	if err := Available(); err != nil {
-		unmet.Skip(t, err)
-	}
+	needGroups(t)
 	cmd := busy(t)
 	g, err := Limit(cmd.Process.Pid, limits.Limits{CPU: 0.5}, 0)
 	if err != nil {
@@ -108,9 +119,7 @@ var large = []string{"sh", "-c", "x=$(head -c 64000000 /dev/zero | tr '\\0' x); 
 // A process that is moved into a group keeps the memory that it has: the limit is set, and does not hold, which
 // Kept finds out. One that begins in its group never gets more.
 func TestMemoryThatWasThere(t *testing.T) {
-	if err := Available(); err != nil {
-		unmet.Skip(t, err)
-	}
+	needGroups(t)
 	few := limits.Limits{Memory: 16 << 20}
 	start := func(cmd *exec.Cmd) *bufio.Reader {
 		in, err := cmd.StdinPipe()
@@ -173,9 +182,7 @@ func TestMemoryThatWasThere(t *testing.T) {
 }
 
 func TestLimitsAreLifted(t *testing.T) {
-	if err := Available(); err != nil {
-		unmet.Skip(t, err)
-	}
+	needGroups(t)
 	g, err := New(limits.Limits{CPU: 0.5, Memory: 20 << 20}, 0)
 	if err != nil {
 		t.Fatal(err)

@@ -102,7 +102,7 @@ func TestReset(t *testing.T) {
 func testReset(t *testing.T) {
 	n1 := newHost(t, "n1")
 	if err := host.CanReset(); err != nil {
-		unmet.Skip(t, err)
+		unmet.SkipIfRefused(t, err)
 	}
 	me, other := netip.MustParseAddr("127.0.0.1"), netip.MustParseAddr("127.0.0.2")
 	var ends, kept []net.Conn

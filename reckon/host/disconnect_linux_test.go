@@ -18,7 +18,7 @@ func TestResetWithoutSockDestroyWakesAnotherProcess(t *testing.T) {
 	t.Setenv("RECKON_TEST_SOCK_DESTROY", "off")
 	n1 := newHost(t, "n1")
 	if err := host.CanReset(); err != nil {
-		unmet.Skip(t, err)
+		unmet.SkipIfRefused(t, err)
 	}
 	must := func(err error) {
 		t.Helper()

@@ -29,7 +29,7 @@ func need(t testing.TB) {
 	t.Helper()
 	hosttest.Need(t)
 	if err := Available(); err != nil {
-		unmet.Skip(t, err)
+		unmet.SkipIfRefused(t, err)
 	}
 }
 

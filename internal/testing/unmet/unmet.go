@@ -2,9 +2,11 @@
 package unmet
 
 import (
+	"errors"
 	"fmt"
 	"os"
 	"strings"
+	"syscall"
 	"testing"
 )
 
@@ -19,4 +21,18 @@ func Skip(t testing.TB, what ...any) {
 		t.Fatal(why)
 	}
 	t.Skip(why)
+}
+
+// SkipIfRefused is Skip for an error of the code under test. It fails the test unless the kernel has refused a
+// permission or lacks a feature, because broken code must not skip its own tests.
+func SkipIfRefused(t testing.TB, err error) {
+	t.Helper()
+	for _, refusal := range []error{
+		os.ErrPermission, os.ErrNotExist, errors.ErrUnsupported, syscall.ENODEV, syscall.ENXIO, syscall.EPROTONOSUPPORT,
+	} {
+		if errors.Is(err, refusal) {
+			Skip(t, err)
+		}
+	}
+	t.Fatal(err)
 }

@@ -44,7 +44,7 @@ func TestSocketSampleShowsAFullSendBuffer(t *testing.T) {
 	bed.sendBuffer = smallBuffer
 	sampler, err := bed.newSocketSampler()
 	if err != nil {
-		unmet.Skip(t, err)
+		unmet.SkipIfRefused(t, err)
 	}
 	defer sampler.close()
 	var listener net.Listener

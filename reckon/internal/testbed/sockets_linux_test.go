@@ -26,7 +26,7 @@ func TestSocketSampleHasTheUnsentBytesOfEachPath(t *testing.T) {
 	bed := twoNodes(t, "userspace", congestion.Host)
 	sampler, err := bed.newSocketSampler()
 	if err != nil {
-		unmet.Skip(t, err)
+		unmet.SkipIfRefused(t, err)
 	}
 	defer sampler.close()
 	var listener net.Listener // of both families, so that its sockets are listed under IPv6
