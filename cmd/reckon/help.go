@@ -62,6 +62,11 @@ func help(cmd *cobra.Command, args []string) {
 	printUsage(out, cmd)
 	named := namedArguments(cmd, args)
 	shown := shownFlags{}
+	cmd.Flags().VisitAll(func(f *pflag.Flag) {
+		if f.Hidden {
+			shown[f.Name] = true
+		}
+	})
 	fmt.Fprintf(out, "\nCommon flags:\n%s", shown.usages(commonFlagsOf(cmd, named)))
 	for _, w := range named {
 		fmt.Fprintf(out, "\n%s%s", describe(out, w), shown.usages(w.Flags))
@@ -244,6 +249,15 @@ func refuseFlags(cmd *cobra.Command, names ...string) {
 	for _, name := range names {
 		_ = cmd.Flags().SetAnnotation(name, refusedAnnotation, []string{}) // fails only for an undeclared flag
 	}
+}
+
+// omitRunFlags keeps flags out of the command's help that it refuses with its own reason. It must precede
+// acceptRunArgs. It hides copies, because all commands share runFlags.
+func omitRunFlags(cmd *cobra.Command, runFlags *pflag.FlagSet, names ...string) {
+	for _, name := range names {
+		cmd.Flags().AddFlag(new(*runFlags.Lookup(name)))
+	}
+	hideFlags(cmd, names...)
 }
 
 func hideFlags(cmd *cobra.Command, names ...string) {

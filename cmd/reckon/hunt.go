@@ -16,6 +16,7 @@ func newHunt(runFlags *pflag.FlagSet) *cobra.Command {
 		Example: `  reckon hunt etcd simple mixed churn --duration 20s --seeds 1..200 --until invalid`,
 	}
 	bindOwnFlags(cmd, h.Bind)
+	omitRunFlags(cmd, runFlags, "seed")
 	acceptRunArgs(cmd, runFlags, plan.New, func(_ *cobra.Command, p *plan.Plan, l localFlags) error {
 		return h.Run(p, l.location)
 	})

@@ -22,6 +22,7 @@ func newLab(runFlags *pflag.FlagSet) *cobra.Command {
 	}
 	o.Bind(cmd.Flags())
 	cmd.AddCommand(newReplay())
+	omitRunFlags(cmd, runFlags, "from-snapshot")
 	acceptRunArgs(cmd, runFlags, plan.New, func(_ *cobra.Command, p *plan.Plan, l localFlags) error {
 		o.Location, o.KeepData, o.Verbose = l.location, l.keepData, l.verbose
 		return lab.Run(p, o)

@@ -11,6 +11,9 @@ import (
 // realOnlyFlags are the flags of real runs that simulated ones do not have.
 var realOnlyFlags = []string{"keep-data"}
 
+// unsimulatedFlags ask for something that the simulator refuses.
+var unsimulatedFlags = []string{"auth", "client-cmd", "database-size", "etcd-binary", "from-snapshot", "pcap", "tls"}
+
 func newSimulate(runFlags *pflag.FlagSet) *cobra.Command {
 	var o simulate.Options
 	cmd := &cobra.Command{
@@ -24,6 +27,7 @@ func newSimulate(runFlags *pflag.FlagSet) *cobra.Command {
 	}
 	o.Bind(cmd.Flags())
 	cmd.AddCommand(simulate.Trials(), simulate.Scenarios())
+	omitRunFlags(cmd, runFlags, unsimulatedFlags...)
 	acceptRunArgs(cmd, runFlags, plan.Simulated, func(cmd *cobra.Command, p *plan.Plan, l localFlags) error {
 		o.Location, o.Debug, o.Record, o.Limits = l.location, l.debug, l.record, &l.limits
 		o.Verbose = l.verbose

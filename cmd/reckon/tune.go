@@ -1,6 +1,8 @@
 package main
 
 import (
+	"slices"
+
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
@@ -18,6 +20,7 @@ func newTune(runFlags *pflag.FlagSet) *cobra.Command {
   reckon tune etcd simple uniform leader --link-latency 500us --dry-run`,
 	}
 	bindOwnFlags(cmd, o.Bind)
+	omitRunFlags(cmd, runFlags, slices.Concat(tune.ReservedFlags, unsimulatedFlags)...)
 	acceptRunArgs(cmd, runFlags, plan.Simulated, func(cmd *cobra.Command, p *plan.Plan, l localFlags) error {
 		return o.Run(cmd.OutOrStdout(), cmd.ErrOrStderr(), p, l.location)
 	})

@@ -15,6 +15,7 @@ func newTwin(runFlags *pflag.FlagSet) *cobra.Command {
 		Short: "Run one plan both simulated and on real processes, and compare the results", GroupID: groupVirtual,
 	}
 	bindOwnFlags(cmd, o.Bind)
+	omitRunFlags(cmd, runFlags, unsimulatedFlags...)
 	acceptRunArgs(cmd, runFlags, plan.New, func(_ *cobra.Command, p *plan.Plan, l localFlags) error {
 		o.Location = l.location
 		return o.Run(p)

@@ -81,8 +81,8 @@ type tuner struct {
 	record   *study.Record
 }
 
-// reservedFlags are set by the study, so the user may not give them.
-var reservedFlags = []string{"failure-timeout", "duration", "seed", "fault-at", "fault-for", "etcd-flag", "rate", "faults"}
+// ReservedFlags are set by the study, so the user may not give them.
+var ReservedFlags = []string{"failure-timeout", "duration", "seed", "fault-at", "fault-for", "etcd-flag", "rate", "faults"}
 
 // Run runs the study, or resumes the one in location.
 func (o *Options) Run(out, progress io.Writer, p *plan.Plan, location string) error {
@@ -203,7 +203,7 @@ func (t *tuner) takeFlags(p *plan.Plan) error {
 			t.given[name] = slices.DeleteFunc(slices.Clone(p.Flags[name]), func(flag string) bool {
 				return strings.HasPrefix(flag, "heartbeat-interval=")
 			})
-		case slices.Contains(reservedFlags, name):
+		case slices.Contains(ReservedFlags, name):
 			return fmt.Errorf("--%s: tune sets this flag itself; leave it out", name)
 		default:
 			t.given[name] = p.Flags[name]
