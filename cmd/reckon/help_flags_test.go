@@ -13,6 +13,9 @@ import (
 
 // The commands that take a run's arguments inherit all its flags. The others declare only those that they use.
 func TestHelpOffersNoRefusedFlag(t *testing.T) {
+	if testing.Short() {
+		t.Skip("make test-real tries these hundreds of command lines")
+	}
 	occupied := filepath.Join(t.TempDir(), "file") // as the location, it ends each command before any run
 	if err := os.WriteFile(occupied, nil, 0o666); err != nil {
 		t.Fatal(err)
