@@ -70,10 +70,14 @@ func (t *Tracker) SparesWrite(instance string, r appstate.Request) bool {
 		func(k RequestKind) bool { return t.KindOf(k) == t.KindOf(r.Kind) })
 	for i, read := range slices.Backward(t.Injections) {
 		isRead := func(keys Range) bool { return len(read.Keys) > 0 && read.Keys[0].Contains(keys.Key) }
-		if read.Kind.IsRead() && read.Instance == instance && slices.ContainsFunc(r.Keys, isRead) {
-			isNext := max(t.Senders(read.Kind)[instance].Last(), t.Senders(r.Kind)[instance].Last()) < read.At
-			return isNext && (wasDropped(r.Kind, t.Injections) || !(isSurveyed || wasDropped(read.Kind, t.Injections[:i])))
+		if !read.Kind.IsRead() || read.Instance != instance || !slices.ContainsFunc(r.Keys, isRead) {
+			continue
 		}
+		// A regular read, such as that of a probe, does not show that the failed one was repeated.
+		isPoll := func(p appstate.Routine) bool { return t.KindOf(p.Kind) == t.KindOf(read.Kind) }
+		followed := func(k RequestKind) bool { return t.Senders(k)[instance].Last() >= read.At }
+		isNext := !followed(r.Kind) && (!followed(read.Kind) || slices.ContainsFunc(t.Config.Expected.Routines, isPoll))
+		return isNext && (wasDropped(r.Kind, t.Injections) || !(isSurveyed || wasDropped(read.Kind, t.Injections[:i])))
 	}
 	return false
 }

@@ -83,6 +83,7 @@ func TestWriteAfterAFailedReadPassesInOneRound(t *testing.T) {
 		"a usual write":      {"put a", "c1 get a, c1 put a", [2]string{"xx", "x."}},
 		"only the first":     {"get a", "c1 get a, c1 put a, c1 put a", [2]string{"x.x", "x.x"}},
 		"a repeated read":    {"get a", "c1 get a, c1 get a, c1 put a", [2]string{"x.x", "x.x"}},
+		"a probe's read":     {"get a; 1 regular get a; every 1s", "c1 get a, c1 get a, c1 put a", [2]string{"x..", "x.x"}},
 		"another key":        {"get a", "c1 get a, c1 put b", [2]string{"xx", "xx"}},
 		"another instance":   {"get a", "c1 get a, c2 put a", [2]string{"xx", "xx"}},
 		"after a write":      {"get a", "c1 delete a, c1 put a", [2]string{"xx", "xx"}},
@@ -101,9 +102,7 @@ func TestWriteAfterAFailedReadPassesInOneRound(t *testing.T) {
 					w.serve(host, operation, key)
 				}
 			}
-			if round == 0 {
-				w.beginSecondRound()
-			}
+			w.tell(Input{Kind: RoundBegan, Fault: DropRequests})
 		}
 		if got != c.want {
 			t.Errorf("%s: got %q, want %q", name, got, c.want)
