@@ -156,7 +156,7 @@ type Setting struct {
 	Spikes []Spike
 	// DrawOrder returns the nodes in the order in which a fault picks random ones, and followers, for a target of that
 	// role. Each call is a new choice. It is nil unless a matrix balances the choices over its repeats.
-	DrawOrder func(role string) (random, followers []string)
+	DrawOrder func(role string) (random, followers []string) `json:"-"`
 }
 
 // A Spike is a time in which each workload with the flag --rate sends Rate operations per second instead. From and To
