@@ -24,16 +24,24 @@ const drawn = 200
 // all values of the pool are the same, which does not show how they vary.
 func Detectable(a, b []float64, level float64, rng *rand.Rand) (shift float64, ok bool) {
 	pool, whole := residuals(a, b)
-	if len(pool) == 0 {
-		return 0, false
-	}
+	return smallestShift(pool, whole, [2]int{len(a), len(b)}, rng, func(a, b []float64) bool {
+		u, ties := rankSorted(a, b)
+		return quickP(u, ties, len(a), len(b)) <= level
+	})
+}
+
+// A detector reports whether two sorted samples differ significantly.
+type detector func(a, b []float64) bool
+
+// smallestShift returns the shift that is detected with the probability Power, in samples of these sizes from the pool.
+func smallestShift(pool []float64, whole bool, sizes [2]int, rng *rand.Rand, differ detector) (shift float64, ok bool) {
 	spread := spreadOf(pool)
 	if spread == 0 {
 		return 0, false
 	}
 	pairs := make([][2][]float64, drawn)
 	for i := range pairs {
-		pairs[i] = [2][]float64{drawSorted(pool, len(a), rng), drawSorted(pool, len(b), rng)}
+		pairs[i] = [2][]float64{drawSorted(pool, sizes[0], rng), drawSorted(pool, sizes[1], rng)}
 	}
 	step := 0.0
 	if whole {
@@ -41,7 +49,7 @@ func Detectable(a, b []float64, level float64, rng *rand.Rand) (shift float64, o
 	}
 	// Beyond the spread, samples do not even overlap.
 	far := math.Ceil(spread) + 1
-	if powerAt(pairs, far, level) < Power {
+	if powerAt(pairs, far, differ) < Power {
 		return 0, false
 	}
 	low, high := 0.0, far
@@ -53,7 +61,7 @@ func Detectable(a, b []float64, level float64, rng *rand.Rand) (shift float64, o
 		if mid <= low || high-low <= high/50 && step == 0 {
 			break
 		}
-		if powerAt(pairs, mid, level) >= Power {
+		if powerAt(pairs, mid, differ) >= Power {
 			high = mid
 		} else {
 			low = mid
@@ -64,9 +72,9 @@ func Detectable(a, b []float64, level float64, rng *rand.Rand) (shift float64, o
 
 // residuals returns all values less the median of their sample, and whether all values
 // are whole numbers; none where a median is no number.
-func residuals(a, b []float64) (pool []float64, whole bool) {
+func residuals(samples ...[]float64) (pool []float64, whole bool) {
 	whole = true
-	for _, x := range [][]float64{a, b} {
+	for _, x := range samples {
 		m := Median(x)
 		if math.IsNaN(m) || math.IsInf(m, 0) {
 			return nil, false
@@ -105,7 +113,7 @@ func drawSorted(pool []float64, n int, rng *rand.Rand) []float64 {
 }
 
 // powerAt returns the share of the pairs in which the test sees the second sample's shift.
-func powerAt(pairs [][2][]float64, shift, level float64) float64 {
+func powerAt(pairs [][2][]float64, shift float64, differ detector) float64 {
 	seen := 0
 	var shifted []float64
 	for _, p := range pairs {
@@ -113,8 +121,7 @@ func powerAt(pairs [][2][]float64, shift, level float64) float64 {
 		for _, v := range p[1] {
 			shifted = append(shifted, v+shift)
 		}
-		u, ties := rankSorted(p[0], shifted)
-		if quickP(u, ties, len(p[0]), len(shifted)) <= level {
+		if differ(p[0], shifted) {
 			seen++
 		}
 	}

@@ -154,17 +154,33 @@ func tied(a, b []float64, u float64) float64 {
 	}
 	ranks := doubledRanks(a, b)
 	m := len(b)
-	top := 0
-	for _, r := range ranks[len(a):] {
+	// U is b's rank sum less what b's own values contribute to it; the mean of the doubled sum is m
+	// (n + m + 1).
+	off := math.Abs(2*u - float64(len(a)*m))
+	mean := m * (len(ranks) + 1)
+	far, all := 0.0, 0.0
+	for s, c := range addChoices([]float64{1}, ranks, m) {
+		all += c
+		if math.Abs(float64(s-mean)) >= off {
+			far += c
+		}
+	}
+	return min(1, far/all)
+}
+
+// addChoices takes the number of ways to reach each sum, and returns those after adding any m of the sorted ranks.
+func addChoices(before []float64, ranks []int, m int) []float64 {
+	reach := len(before) - 1
+	top := reach
+	for _, r := range ranks[len(ranks)-m:] {
 		top += r
 	}
-	// ways[k][s] is the number of ways to choose k values with doubled rank sum s.
+	// ways[k][s] is the number of ways to reach the sum s with k of the ranks.
 	ways := make([][]float64, m+1)
 	for k := range ways {
 		ways[k] = make([]float64, top+1)
 	}
-	ways[0][0] = 1
-	reach := 0
+	copy(ways[0], before)
 	for i, r := range ranks {
 		reach = min(top, reach+r)
 		for k := min(m, i+1); k > 0; k-- {
@@ -174,18 +190,7 @@ func tied(a, b []float64, u float64) float64 {
 			}
 		}
 	}
-	// U is b's rank sum less what b's own values contribute to it; the mean of the doubled sum is m
-	// (n + m + 1).
-	off := math.Abs(2*u - float64(len(a)*m))
-	mean := m * (len(ranks) + 1)
-	far, all := 0.0, 0.0
-	for s, c := range ways[m] {
-		all += c
-		if math.Abs(float64(s-mean)) >= off {
-			far += c
-		}
-	}
-	return min(1, far/all)
+	return ways[m]
 }
 
 // doubledRanks returns twice the ranks of all values, equal ones sharing their mean rank: whole

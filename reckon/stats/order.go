@@ -6,13 +6,13 @@ import "math"
 // holds the median with a probability of at least 95 %, whatever their distribution: fewer than k of
 // them are below it with a probability of at most 2.5 %. 0 where there is none, for fewer than six.
 func MedianRank(n int) int {
-	k, below, term := 0, 0.0, math.Pow(0.5, float64(n))
+	k, below, logTerm := 0, 0.0, -math.Ln2*float64(n) // the term itself underflows for large n
 	for i := 0; i < n; i++ {
-		if below += term; below > 0.025 {
+		if below += math.Exp(logTerm); below > 0.025 {
 			break
 		}
 		k++
-		term *= float64(n-i) / float64(i+1)
+		logTerm += math.Log(float64(n-i) / float64(i+1))
 	}
 	return k
 }

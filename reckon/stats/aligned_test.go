@@ -1,0 +1,125 @@
+package stats
+
+import (
+	"math"
+	"math/bits"
+	"math/rand/v2"
+	"slices"
+	"testing"
+
+	"gonum.org/v1/gonum/stat/distuv"
+)
+
+// enumeratedP computes the aligned rank test from its definition, by trying every assignment to the samples.
+func enumeratedP(blocks Blocks) float64 {
+	var aligned [][]float64
+	for _, b := range blocks {
+		values := slices.Concat(b[:]...)
+		median := Median(values)
+		for i := range values {
+			values[i] -= median
+		}
+		aligned = append(aligned, values)
+	}
+	rankSum := func(values []float64, chosen uint) (sum int) {
+		for i, v := range values {
+			for _, w := range slices.Concat(aligned...) {
+				if chosen>>i&1 == 1 && v != w {
+					sum += int(math.Copysign(1, v-w))
+				}
+			}
+		}
+		return sum
+	}
+	excesses := []int{0} // over the observed sum
+	for i, values := range aligned {
+		var next []int
+		observed := rankSum(values, ^uint(0)<<len(blocks[i][0]))
+		for chosen := range uint(1) << len(values) {
+			if more := rankSum(values, chosen) - observed; bits.OnesCount(chosen) == len(blocks[i][1]) {
+				for _, e := range excesses {
+					next = append(next, e+more)
+				}
+			}
+		}
+		excesses = next
+	}
+	slices.Sort(excesses)
+	below, _ := slices.BinarySearch(excesses, 0)
+	upTo, _ := slices.BinarySearch(excesses, 1)
+	return min(1, 2*float64(min(upTo, len(excesses)-below))/float64(len(excesses)))
+}
+
+// unequalBlocks returns blocks of n and m values, whose levels differ far more than their values do.
+func unequalBlocks(count, n, m int, shift float64, noise func() float64) Blocks {
+	blocks := make(Blocks, count)
+	for i := range blocks {
+		for side, size := range []int{n, m} {
+			for range size {
+				blocks[i][side] = append(blocks[i][side], 100*float64(i)+shift*float64(side)+noise())
+			}
+		}
+	}
+	return blocks
+}
+
+func TestAlignedRanksCountsAllPermutations(t *testing.T) {
+	rng := rand.New(rand.NewPCG(1, 1))
+	noise := func() float64 { return float64(rng.IntN(6)) }
+	for range 200 {
+		var blocks Blocks
+		shift := []float64{-9, 0, 2, 9}[rng.IntN(4)]
+		for range 2 {
+			blocks = append(blocks, unequalBlocks(1+rng.IntN(2), 1+rng.IntN(3), 1+rng.IntN(2), shift, noise)...)
+		}
+		got, side := blocks.AlignedRanks()
+		if want := enumeratedP(blocks); math.Abs(got-want) > 1e-12 {
+			t.Fatalf("%v: got %v, want %v", blocks, got, want)
+		}
+		if math.Abs(shift) == 9 && (got != blocks.SmallestP() || float64(9*side) != shift) {
+			t.Fatalf("%v: got %v and side %d, want the smallest P, %v", blocks, got, side, blocks.SmallestP())
+		}
+	}
+}
+
+func TestAlignedRanksTakesUnboundedValuesAsTheLargest(t *testing.T) {
+	inf := []float64{math.Inf(1)}
+	blocks := append(slices.Repeat(Blocks{{{1}, inf}}, 6), [2][]float64{inf, inf})
+	if p, side := blocks.AlignedRanks(); p != 2.0/64 || side != 1 {
+		t.Errorf("got %v and side %d, want 2/64 and 1", p, side)
+	}
+	if p, _ := slices.Repeat(Blocks{{inf, inf}}, 60).AlignedRanks(); p != 1 {
+		t.Errorf("equal pairs: got %v, want 1", p)
+	}
+}
+
+func TestAlignedRanksHasItsLevelAndPower(t *testing.T) {
+	rng := rand.New(rand.NewPCG(2, 2))
+	for _, pairs := range []int{12, 60} {
+		var shifts []float64
+		for range 5 {
+			shift, _ := unequalBlocks(pairs, 1, 1, 0, rng.NormFloat64).Detectable(Level, rng)
+			shifts = append(shifts, shift)
+		}
+		for _, tc := range []struct{ shift, least, most float64 }{{0, 30, 65}, {Median(shifts), 650, 900}} {
+			found := 0.0
+			for range 1000 {
+				if p, _ := unequalBlocks(pairs, 1, 1, tc.shift, rng.NormFloat64).AlignedRanks(); p <= Level {
+					found++
+				}
+			}
+			if found < tc.least || found > tc.most {
+				t.Errorf("%d pairs: %v of 1000 differ, want %+v", pairs, found, tc)
+			}
+		}
+	}
+}
+
+func TestMedianRankFollowsTheBinomialDistribution(t *testing.T) {
+	for _, n := range []int{5, 6, 30, 1074, 1075, 10_000} {
+		k, d := float64(MedianRank(n)), distuv.Binomial{N: float64(n), P: 0.5}
+		if d.CDF(k-1) > 0.025 || d.CDF(k) <= 0.025 {
+			t.Errorf("%d values: got rank %v, with tails of %v and %v around 0.025", n, k, d.CDF(k-1), d.CDF(k))
+		}
+	}
+}
