@@ -16,6 +16,8 @@ type Setup struct {
 	Impairments string `json:"impairments,omitempty"`
 	// Balance is "pinned" or "sticky". It is absent if clients use all nodes in turn.
 	Balance string `json:"balance,omitempty"`
+	// PinnedNodes lists the nodes that pinned clients use. It is absent if every node has a client.
+	PinnedNodes *[]string `json:"pinned_nodes,omitempty"`
 	// NoPreVote is true for the system etcd-no-pre-vote.
 	NoPreVote bool `json:"no_pre_vote,omitempty"`
 	// TLS is "all", "peers" or "clients". It is absent if no connection uses TLS.

@@ -10,6 +10,6 @@ func (r *Record) Conditions() conditions.Conditions {
 	p := r.Plan
 	return conditions.OfRecord(results.PlanFile{
 		Words: p.Words, Flags: p.Flags, Given: p.Given, Versions: p.Versions, Machine: p.Machine,
-		FirstLeader: p.FirstLeader, Backend: r.Summary.Links.Backend,
+		FirstLeader: p.FirstLeader, Block: p.Block, Backend: r.Summary.Links.Backend,
 	}, r.Summary.Setup, r.Summary.Strikes)
 }

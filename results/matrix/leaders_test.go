@@ -114,3 +114,28 @@ func TestOnlySlowLinksLeaveACellOut(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyNewMatricesWithoutAGateHaveBlocksByDefault(t *testing.T) {
+	for text, want := range map[string]string{
+		"": "1.1", "flags: {leader: n2}": "1.1",
+		"seed: 7\nflags: {number-nodes: [5, 3], wan-matrix: public-cloud}": "7.1:n1,n2,n3",
+		"blocks: false": "", "pair: fault": "", "thresholds: [p99 < 1s]": "", "expect: {invalid: {fault: none}}": "",
+		"thresholds: [p99 < 1s]\nblocks: true": "1.1",
+	} {
+		f, cells, err := planText(t, wanHead+text)
+		must(t, err)
+		hasNote := strings.Contains(fmt.Sprint(f.Notes()), "nodes that they share")
+		if cells[0].Block != want || hasNote != strings.Contains(want, ":") {
+			t.Errorf("%q: got the block %q and the notes %q, want %q", text, cells[0].Block, f.Notes(), want)
+		}
+		for _, had := range []bool{false, true} {
+			f.Continue(&Basis{RotatesLeaders: true, Blocks: had}, nil, 0)
+			again, err := f.Cells()
+			must(t, err)
+			must(t, f.Plan(again))
+			if c := again[0]; (c.Block != "") != had || c.Seed != cells[0].Seed || c.Name != cells[0].Name {
+				t.Errorf("%q, begun with blocks: %v: got %+v, want that, and the same seed and name", text, had, c)
+			}
+		}
+	}
+}

@@ -231,6 +231,9 @@ func (m *matrixCall) run(args []string) error {
 	for _, w := range warnings {
 		fmt.Fprintln(os.Stderr, "warning:", history.Printable(w))
 	}
+	if w := plannedDifferences(cells); w != "" {
+		fmt.Fprintln(os.Stderr, "warning:", history.Printable(w))
+	}
 	if m.submit.Scheduler != "" {
 		m.submit.Flags, m.submit.Files = m.forwardedFlags(), matrix.Files(cells)
 		return m.submit.write(os.Stdout, f, len(cells))

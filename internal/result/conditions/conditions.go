@@ -29,12 +29,14 @@ type Conditions struct {
 	SendBuffer        uint64 // in bytes
 	Keepalive         string // of reckon's own client; only OfPlan sets it
 	ClosedLoop        bool
-	HasLocks          bool // only OfPlan sets it
-	PlansLeader       bool // the plan names the first leader
+	HasLocks          bool   // only OfPlan sets it
+	PlansLeader       bool   // the plan names the first leader
+	Block             string // the value of --block
 	// Asked has what the user's flags say about a condition. Runs that differ in it differ on purpose.
 	Asked struct{ CongestionControl, Fabric, Disk, Leader, Target string }
 
 	fault string // the argument
+	hit   hit
 }
 
 // NoCongestionControl is that of a run which was simulated before the simulator modelled any.
@@ -61,6 +63,7 @@ func OfRecord(f results.PlanFile, setup *results.Setup, strikes []results.Strike
 	if setup != nil {
 		c.Setup = *setup
 	}
+	c.Block, c.hit = f.Block, c.hitOf(valueOf(f.Flags, "fault-target"), valueOf(f.Flags, TimelineFlag))
 	c.Asked.Fabric, c.Asked.Disk = valueOf(f.Flags, "links"), valueOf(f.Flags, "disk")
 	c.Asked.Leader, c.Asked.Target = valueOf(f.Flags, "leader"), c.fault
 	for _, name := range targetFlags {
@@ -98,6 +101,13 @@ func OfPlan(p *plan.Plan, f results.PlanFile) Conditions {
 	s := results.Setup{Auth: valueOf(p.Flags, "auth") == "true", NodesDiffer: NodesDiffer(p)}
 	if p.Options.Pinned() || p.Options.Sticky() {
 		s.Balance = p.Options.Balance
+	}
+	var used []string
+	for _, client := range p.Setting.Clients {
+		used = append(used, p.Setting.Used(client)...)
+	}
+	if used = distinct(used); len(used) < len(p.Setting.Nodes) {
+		s.PinnedNodes = &used
 	}
 	if tls := valueOf(p.Flags, "tls"); tls != "none" {
 		s.TLS = tls
@@ -165,44 +175,12 @@ func (c Conditions) placeOf(host string) string {
 	return host
 }
 
-// layout identifies the nodes and their regions. Only rows with the same layout can have the same leaders.
+// layout identifies the nodes and their regions. Only rows with the same layout can have the same targets.
 func (c Conditions) layout() string { return fmt.Sprint(c.Nodes, c.NodesDiffer, c.Regions) }
 
-// firstTargets returns the first injection, and the hosts that it hit.
-func (c Conditions) firstTargets() (k results.Strike, hosts []string) {
-	i := slices.IndexFunc(c.Strikes, results.Strike.TookEffect)
-	if i < 0 {
-		return k, nil
-	}
-	k = c.Strikes[i]
-	hosts = slices.Concat(k.Troubled, k.LinksOf)
-	if k.Did != nil {
-		hosts = append(hosts, k.Did.Hosts...)
-	}
-	return k, hosts
-}
-
-// targetRole says whether the first injection hit the leader. It returns "" if it hit no host, or if none led.
-func (c Conditions) targetRole() string {
-	switch k, hosts := c.firstTargets(); {
-	case len(hosts) == 0 || c.FirstLeader == "":
-		return ""
-	case k.TookLeader || k.HarmedLeader || slices.Contains(k.LinksOf, c.FirstLeader):
-		return "leader"
-	}
-	return "follower"
-}
-
-// targetRegions returns the regions of the hosts that the first injection hit, or "" if there are no regions.
-func (c Conditions) targetRegions() string {
-	if c.Regions == nil {
-		return ""
-	}
-	_, hosts := c.firstTargets()
-	for i, host := range hosts {
-		hosts[i] = c.placeOf(host)
-	}
-	return strings.Join(distinct(hosts), " with ")
+// askedLeader is the same for rows that should have the same leaders. Rows of different sizes share their first nodes.
+func (c Conditions) askedLeader() string {
+	return fmt.Sprintln(c.NodesDiffer, c.placeOf("n1"), c.placeOf("n2"), c.placeOf("n3"), c.Asked.Leader)
 }
 
 func distinct(values []string) []string { return slices.Compact(slices.Sorted(slices.Values(values))) }

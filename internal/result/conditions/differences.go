@@ -33,8 +33,7 @@ type condition struct {
 	// restarts reports whether a difference starts a new baseline. It is nil if none does.
 	restarts func(then, now Conditions) bool
 
-	beyondSpeed bool // it changes more than latency and throughput
-	isDrawn     bool // it differs between repeats by design, so rows need only the same mix
+	isDrawn bool // it differs between repeats by design, so rows need only the same mix
 }
 
 func always(_, _ Conditions) bool { return true }
@@ -45,13 +44,13 @@ func inAny(has func(Conditions) bool) func([]Conditions) bool {
 
 var all = []condition{
 	{
-		name: "the simulator's version", beyondSpeed: true, restarts: always,
+		name: "the simulator's version", restarts: always,
 		value:   func(c Conditions) string { return strings.TrimPrefix(strconv.Itoa(c.Simulator), "0") },
 		asked:   func(Conditions) string { return "" },
 		matters: inAny(func(c Conditions) bool { return c.Simulator > 0 }),
 	},
 	{
-		name: "the congestion control", remedy: "--congestion-control", beyondSpeed: true, restarts: always,
+		name: "the congestion control", remedy: "--congestion-control", restarts: always,
 		value: func(c Conditions) string {
 			if c.Simulator == simversion.WithoutCUBIC { // the version says so, and no flag helps
 				return ""
@@ -89,7 +88,7 @@ var all = []condition{
 		name: "the first leader", remedy: "--leader", isDrawn: true,
 		refuses: func(c Conditions) bool { return !c.PlansLeader },
 		value:   func(c Conditions) string { return c.placeOf(c.FirstLeader) },
-		asked:   func(c Conditions) string { return c.layout() + c.Asked.Leader },
+		asked:   Conditions.askedLeader,
 		matters: inAny(func(c Conditions) bool { return c.NodesDiffer }),
 	},
 	{
@@ -103,7 +102,7 @@ var all = []condition{
 		name: "the role of the fault's target", remedy: "--fault-target to a node", isDrawn: true,
 		refuses: func(c Conditions) bool { return trait.Has(c.fault, trait.Untargeted) },
 		value:   Conditions.targetRole,
-		asked:   func(c Conditions) string { return c.layout() + c.Asked.Target },
+		asked:   Conditions.askedRole,
 		matters: func([]Conditions) bool { return true },
 	},
 	{
@@ -112,6 +111,13 @@ var all = []condition{
 		value:   Conditions.targetRegions,
 		asked:   func(c Conditions) string { return c.layout() + c.Asked.Target },
 		matters: inAny(func(c Conditions) bool { return c.NodesDiffer }),
+	},
+	{
+		name: "whether the fault hit a pinned client's node", remedy: "--fault-target to a node", isDrawn: true,
+		refuses: func(c Conditions) bool { return trait.Has(c.fault, trait.Untargeted) },
+		value:   Conditions.hitPinnedNode,
+		asked:   func(c Conditions) string { return fmt.Sprint(c.PinnedNodes, c.Asked.Target) },
+		matters: func([]Conditions) bool { return true },
 	},
 }
 
@@ -172,15 +178,32 @@ func IsSpeed(m measure.Measure) bool { return m.Quantity == "latency" || m.Quant
 
 // Warning returns a sentence on the conditions that differ between the rows of a study, although it did not vary them
 // and they can change the result. It returns "" if there are none. A row has the repeats of one configuration, and rows
-// of different studies are not compared. showsSpeed says whether a latency or a throughput is shown.
-func Warning[R Run](showsSpeed bool, studies ...[][]R) string {
+// of different studies are not compared. Leaders and targets count only if the rows have all their repeats.
+func Warning[R Run](hasAllRepeats bool, studies ...[][]R) string {
+	text, remedies := describeDifferences(hasAllRepeats, studies)
+	if len(remedies) > 0 {
+		text += "; set " + strings.Join(remedies, " and ")
+	}
+	return text
+}
+
+// Caveat is Warning without the advice, for the readers of a figure.
+func Caveat[R Run](studies ...[][]R) string {
+	text, _ := describeDifferences(true, studies)
+	return text
+}
+
+// WarningStart is how every Warning begins.
+const WarningStart = "the runs also differ in "
+
+func describeDifferences[R Run](hasAllRepeats bool, studies [][][]R) (text string, remedies []string) {
 	var converted [][][]Conditions
 	for _, study := range studies {
 		converted = append(converted, conditionsOf(study...))
 	}
-	var names, remedies []string
+	var names []string
 	for _, d := range all {
-		if d.asked == nil || (!showsSpeed && !d.beyondSpeed) {
+		if d.asked == nil || (d.isDrawn && !hasAllRepeats) {
 			continue
 		}
 		var values []string
@@ -188,7 +211,7 @@ func Warning[R Run](showsSpeed bool, studies ...[][]R) string {
 			for _, rows := range d.groupsOf(study) {
 				found := d.differing(rows)
 				values = append(values, found...)
-				if found != nil && d.remedy != "" && (d.refuses == nil || !d.refuses(rows[0][0])) {
+				if found != nil && d.remedy != "" && (d.refuses == nil || !inAny(d.refuses)(slices.Concat(rows...))) {
 					remedies = append(remedies, d.remedy)
 				}
 			}
@@ -198,13 +221,9 @@ func Warning[R Run](showsSpeed bool, studies ...[][]R) string {
 		}
 	}
 	if len(names) == 0 {
-		return ""
+		return "", nil
 	}
-	text := "the runs also differ in " + strings.Join(names, " and ") + ", which can change the result"
-	if len(remedies) > 0 {
-		text += "; set " + strings.Join(slices.Compact(remedies), " and ")
-	}
-	return text
+	return WarningStart + strings.Join(names, " and ") + ", which can change the result", slices.Compact(remedies)
 }
 
 // Changed returns why earlier runs of a configuration are no baseline for the current ones, or "" if they are.

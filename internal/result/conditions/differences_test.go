@@ -33,6 +33,10 @@ var edits = map[string]func(*record){
 	"wan": func(r *record) {
 		r.NodesDiffer, r.Regions = true, &map[string]string{"n1": "paris", "n2": "tokyo", "n3": "ohio", "n4": "paris"}
 	},
+	"kill":     func(r *record) { r.Words.Fault = "kill-n" },
+	"in-block": func(r *record) { r.Block = "1.1" },
+	"uses-n3":  func(r *record) { r.PinnedNodes = &[]string{"n3"} },
+	"no-hit":   func(r *record) { r.target = "" },
 	"n2":       func(r *record) { r.Setup.FirstLeader = "n2" },
 	"n3":       func(r *record) { r.Setup.FirstLeader = "n3" },
 	"n4":       func(r *record) { r.Setup.FirstLeader = "n4" },
@@ -60,14 +64,17 @@ func rowOf(text string) (row []Conditions) {
 		}
 		for edit := range strings.FieldsSeq(run) {
 			if name, value, isFlag := strings.Cut(edit, "="); isFlag {
-				r.PlanFile.Flags[name], r.Given = []string{value}, append(r.Given, name)
+				r.PlanFile.Flags[name], r.Given = []string{strings.ReplaceAll(value, ";", ",")}, append(r.Given, name)
 			} else {
 				edits[edit](&r)
 			}
 		}
 		strikes := []results.Strike{
 			{Prepares: true, Struck: new(1.0), Troubled: []string{"n4"}},
-			{Struck: new(2.0), TookLeader: r.tookLeader, Did: &results.Deed{Hosts: []string{r.target}}},
+			{
+				Fault: r.Words.Fault, Entry: 2, Struck: new(2.0), TookLeader: r.tookLeader,
+				Did: &results.Deed{Hosts: strings.Fields(r.target)},
+			},
 		}
 		row = append(row, OfRecord(r.PlanFile, &r.Setup, strikes))
 	}
@@ -77,66 +84,79 @@ func rowOf(text string) (row []Conditions) {
 func TestWarning(t *testing.T) {
 	const closed = " arrival-process=closed"
 	for _, tc := range []struct {
-		study       string // rows are separated by bars
-		want        string // "" for no warning; $ is its end
-		beyondSpeed bool
+		study string // rows are separated by bars
+		want  string // "" for no warning; $ is its end
 	}{
-		{" | ", "", false},
-		{" | block", "the kind of disk (block, dir), which can change the result; set --disk block", false},
-		{" | block disk=block", "", false},
-		{"external | block", "", false},
-		{"simulated | block", "", false},
+		{" | ", ""},
+		{" | block", "the kind of disk (block, dir), which can change the result; set --disk block"},
+		{" | block disk=block", ""},
+		{"external | block", ""},
+		{"simulated | block", ""},
 
-		{"simulated | simulated", "", false},
-		{"simulated, simulated 0bbb9f19", "the simulator's version (1, 3), which can change the result", true},
-		{"simulated lossy | simulated lossy 0bbb9f19", "in the simulator's version (1, 3), which", true},
-		{"simulated | simulated 2df476fc", "the simulator's version (2, 3)", true},
+		{"simulated | simulated", ""},
+		{"simulated, simulated 0bbb9f19", "the simulator's version (1, 3), which can change the result"},
+		{"simulated lossy | simulated lossy 0bbb9f19", "in the simulator's version (1, 3), which"},
+		{"simulated | simulated 2df476fc", "the simulator's version (2, 3)"},
 
-		{"lossy | lossy 0bbb9f19", "the congestion control (bbr, cubic)", true},
-		{"lossy, lossy congestion-control=host", "set --congestion-control", true},
-		{" | 0bbb9f19", "", false},
-		{"lossy | lossy congestion-control=bbr", "", false},
+		{"lossy | lossy 0bbb9f19", "the congestion control (bbr, cubic)"},
+		{"lossy, lossy congestion-control=host", "set --congestion-control"},
+		{" | 0bbb9f19", ""},
+		{"lossy | lossy congestion-control=bbr", ""},
 
-		{"large | user", "TCP's send buffer (128KiB, 64MiB), which can change the result; set --links netem", false},
-		{"large | user 0bbb9f19", "TCP's send buffer (128KiB, 64MiB)", false},
-		{"half | half user", "", false},
-		{"large | 0bbb9f19", "", false},
-		{"large | large user netem raised", "", false},
-		{"large | large user raised", "TCP's send buffer", false},
+		{"large | user", "TCP's send buffer (128KiB, 64MiB), which can change the result; set --links netem"},
+		{"large | user 0bbb9f19", "TCP's send buffer (128KiB, 64MiB)"},
+		{"half | half user", ""},
+		{"large | 0bbb9f19", ""},
+		{"large | large user netem raised", ""},
+		{"large | large user raised", "TCP's send buffer"},
 
-		{closed + " | netem" + closed, "the fabric (netem, userspace)", false},
-		{closed + " | netem links=netem" + closed, "", false},
-		{" | netem", "", false},
+		{closed + " | netem" + closed, "the fabric (netem, userspace)"},
+		{closed + " | netem links=netem" + closed, ""},
+		{" | netem", ""},
 
-		{"wan | wan n2", "the first leader (paris, tokyo), which can change the result; set --leader", false},
-		{"wan, wan, wan n2 | wan, wan n2, wan n2", "the first leader", false},
-		{"wan, wan n2 | wan n2, wan | wan, wan n3", "the first leader (ohio, paris, tokyo)", false},
-		{"pinned | pinned n2", "the first leader (n1, n2)", false},
-		{"wan, wan n2 | wan n2, wan", "", false},
-		{"wan, wan n2 | wan, wan n2, wan n2", "", false},
-		{"wan, wan n2, wan n2 | wan, wan n2", "", false},
-		{"wan | wan n4", "", false},
-		{"wan leader=n1 | wan n2 leader=n2", "", false},
-		{"wan | wan five n2", "", false},
-		{"wan equal | wan equal n2 hit-n3", "", false},
+		{"wan | wan n2", "the first leader (paris, tokyo), which can change the result; set --leader"},
+		{"wan, wan, wan n2 | wan, wan n2, wan n2", "the first leader"},
+		{"wan, wan n2 | wan n2, wan | wan, wan n3", "the first leader (ohio, paris, tokyo)"},
+		{"pinned | pinned n2", "the first leader (n1, n2)"},
+		{"wan, wan n2 | wan n2, wan", ""},
+		{"wan, wan n2 | wan, wan n2, wan n2", ""},
+		{"wan, wan n2, wan n2 | wan, wan n2", ""},
+		{"wan | wan n4", ""},
+		{"wan leader=n1 | wan n2 leader=n2", ""},
+		{"wan | wan five n2", "the first leader (paris, tokyo)"},
+		{"wan | pinned n2", ""},
+		{"wan equal | wan equal n2 hit-n3", ""},
 
-		{", , took | , took, took", "(follower, leader), which can change the result; set --fault-target", false},
-		{"wan | wan took hit-n3", "(ohio, tokyo), which can change the result; set --fault-target to a node$", false},
-		{", took | took, ", "", false},
-		{" | took pause", "", false},
-		{"fault-target=follower | took fault-target=leader", "", false},
+		{", , took | , took, took", "(follower, leader), which can change the result; set --fault-target"},
+		{"wan | wan took hit-n3", "(ohio, tokyo), which can change the result; set --fault-target to a node$"},
+		{", took | took, ", ""},
+		{" | took pause", ""},
+		{"fault-target=follower | took fault-target=leader", ""},
 
-		{"wan | wan hit-n3", "fault's target (ohio, tokyo), which can change the result; set --fault-target", false},
-		{"wan ring | wan ring hit-n3", "the region of the fault's target (ohio, tokyo), which can change the result$", false},
-		{"wan 2df476fc | wan n2 2df476fc", "the first leader (paris, tokyo), which can change the result$", false},
-		{"wan, wan hit-n3 | wan hit-n3, wan", "", false},
-		{"wan | wan hit-n3 pause", "", false},
-		{"wan fault-target=n2 | wan hit-n3 fault-target=n3", "", false},
-		{"wan leader=n1 | wan n2 hit-n3 leader=n2", "", false},
-		{"pinned | pinned hit-n3", "", false},
+		{"wan | wan hit-n3", "fault's target (ohio, tokyo), which can change the result; set --fault-target"},
+		{"wan ring | wan ring hit-n3", "the region of the fault's target (ohio, tokyo), which can change the result$"},
+		{"wan 2df476fc | wan n2 2df476fc", "the first leader (paris, tokyo), which can change the result$"},
+		{"wan, wan hit-n3 | wan hit-n3, wan", ""},
+		{"wan | wan hit-n3 pause", ""},
+		{"wan fault-target=n2 | wan hit-n3 fault-target=n3", ""},
+		{"wan leader=n1 | wan n2 hit-n3 leader=n2", ""},
+		{"pinned | pinned hit-n3", ""},
+		{"uses-n3 | uses-n3 hit-n3", "whether the fault hit a pinned client's node (no, yes)"},
+		{"uses-n3, uses-n3 hit-n3 | uses-n3 hit-n3, uses-n3", ""},
+		{"uses-n3 | uses-n3 hit-n3 pause", ""},
+
+		{"kill | kill wan took", "the role of the fault's target"},
+		{"kill in-block | kill five took in-block", "the role of the fault's target"},
+		{"kill took | kill kill-n=2", "the role of the fault's target"},
+		{"kill | pause took fault-target=random", "the role of the fault's target"},
+		{`kill | took faults=[{};{"target":"random"}]`, "the role of the fault's target"},
+		{`kill | took faults=[{"target":"random"};{}]`, ""},
+		{"kill in-block | kill took kill-n=2 in-block", ""},
+		{"kill | kill took fault-target=leader", ""},
+		{"kill | pause took", ""},
 
 		{"wan | wan n2 block", "disk (block, dir) and the first leader (paris, tokyo), which can change the result; " +
-			"set --disk block and --leader", false},
+			"set --disk block and --leader"},
 	} {
 		var rows [][]Conditions
 		for row := range strings.SplitSeq(tc.study, "|") {
@@ -145,8 +165,11 @@ func TestWarning(t *testing.T) {
 		if got := Warning(true, rows); !strings.Contains(got+"$", tc.want) || (got == "") != (tc.want == "") {
 			t.Errorf("%q: got %q, want %q", tc.study, got, tc.want)
 		}
-		if got := Warning(false, rows); (got != "") != tc.beyondSpeed {
-			t.Errorf("%q: without latency or throughput, got %q", tc.study, got)
+		if got := Warning(false, rows); strings.Contains(got, "leader") || strings.Contains(got, "fault") {
+			t.Errorf("%q: with missing repeats, got %q", tc.study, got)
+		}
+		if want, _, _ := strings.Cut(Warning(true, rows), "; set"); Caveat(rows) != want {
+			t.Errorf("%q: got the caveat %q, want %q", tc.study, Caveat(rows), want)
 		}
 	}
 }
@@ -192,5 +215,22 @@ func TestChanged(t *testing.T) {
 	}
 	if got := Changed(nil, rowOf("")) + Changed(rowOf(""), nil); got != "" {
 		t.Errorf("without runs: got %q", got)
+	}
+}
+
+func TestCircumstances(t *testing.T) {
+	for _, tc := range []struct {
+		earlier, current string
+		wantSame         bool
+	}{
+		{"", "n3", true}, {"", "hit-n3", true}, {"", "took", false},
+		{"wan", "wan n4", true}, {"wan", "wan n3", false}, {"wan", "wan hit-n3", false},
+		{"pinned", "pinned n4", false},
+		{"0bbb9f19 n4", "wan", true}, {"0bbb9f19 n3", "wan", false},
+		{"wan no-hit", "wan took", true}, {"wan no-hit", "wan n3", false},
+	} {
+		if got := Circumstances(rowOf(tc.earlier), rowOf(tc.current)); (got[0][0] == got[1][0]) != tc.wantSame {
+			t.Errorf("%+v: got %q", tc, got)
+		}
 	}
 }

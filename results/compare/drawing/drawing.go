@@ -107,8 +107,7 @@ func notes(cells []*compare.Cell, name string) []string {
 		}
 	}
 	all := compare.FigureNotes(runs)
-	m, _ := measure.Find(name) // a name that it does not know is no speed
-	if warning := conditions.Warning(conditions.IsSpeed(m), pairs...); warning != "" {
+	if warning := conditions.Caveat(pairs...); warning != "" {
 		all = append(all, "Warning: "+warning+".")
 	}
 	if none > 0 {

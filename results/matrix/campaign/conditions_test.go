@@ -31,15 +31,15 @@ func notesAfter(t *testing.T, d *Dir, edit func(*index.Cell, *results.PlanFile, 
 	return strings.Join(d.Index.Notes, "\n")
 }
 
-func TestTableOfLatenciesWarnsOfOtherDisks(t *testing.T) {
+func TestEveryTableWarnsOfOtherDisks(t *testing.T) {
 	for _, tc := range []struct {
 		threshold string
 		shard     matrix.Shard
 		want      int
 	}{
 		{"p50 < 1s", matrix.Shard{}, 1},
-		{"outage < 1s", matrix.Shard{}, 0},
-		{"p50 < 1s", matrix.Shard{Index: 1, Of: 2}, 0},
+		{"outage < 1s", matrix.Shard{}, 1},
+		{"p50 < 1s", matrix.Shard{Index: 1, Of: 2}, 1},
 	} {
 		f, cells := parsed(t, studyHead+"flags: {rate: [10, 20]}\nrepeats: 4\nthresholds: ["+tc.threshold+"]")
 		d, err := Create(filepath.Join(t.TempDir(), "m"), f, cells, tc.shard, "test")
@@ -49,6 +49,21 @@ func TestTableOfLatenciesWarnsOfOtherDisks(t *testing.T) {
 		})
 		if got := strings.Count(notes, "also differ in the kind of disk"); got != tc.want {
 			t.Errorf("%+v: got %d warnings in %q", tc, got, notes)
+		}
+	}
+}
+
+func TestTheWarningOnLeadersNamesBlocksIfTheyAreOff(t *testing.T) {
+	for text, want := range map[string]bool{"": false, "thresholds: [outage < 1s]": true} {
+		f, cells := parsed(t, studyHead+"flags: {rate: [10, 20]}\n"+text)
+		d, err := Create(filepath.Join(t.TempDir(), "m"), f, cells, matrix.Shard{}, "test")
+		must(t, err)
+		d.Index.Note("Warning: the runs also differ in what a shard found.")
+		notes := notesAfter(t, d, func(c *index.Cell, _ *results.PlanFile, s *results.Summary) {
+			s.Setup = &results.Setup{NodesDiffer: true, FirstLeader: fmt.Sprint("n", c.Number)}
+		})
+		if strings.Count(notes, "also differ in") != 1 || strings.Contains(notes, "blocks: true") != want {
+			t.Errorf("%q: got %q, want one warning, which names blocks: %v", text, notes, want)
 		}
 	}
 }
