@@ -78,7 +78,7 @@ func (c *Comparison) Conclusion(r *Result) string {
 	case r.NotComparable != "":
 		return "not comparable"
 	case r.Differs:
-		return direction + " (p " + formatPValue(r.Corrected) + ")"
+		return direction + " (p " + formatPValue(r.TestCorrected) + ")"
 	case r.allServed():
 		return "all load served"
 	case r.belowMinChange:

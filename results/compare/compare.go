@@ -15,10 +15,8 @@
 package compare
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
-	"maps"
 	"math"
 	"runtime"
 	"slices"
@@ -27,7 +25,6 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/reckon-bench/reckon/internal/result/conditions"
-	"github.com/reckon-bench/reckon/reckon/seed"
 	"github.com/reckon-bench/reckon/reckon/stats"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/measure"
@@ -99,42 +96,6 @@ func match(a, b Side, force bool) (*Comparison, error) {
 	return c, nil
 }
 
-// noteSimulated notes which sides have simulated runs.
-func (c *Comparison) noteSimulated(a, b []Run) {
-	var sides []string
-	for side, runs := range [][]Run{a, b} {
-		if slices.ContainsFunc(runs, func(r Run) bool { return r.Axes[VersionAxis] == results.Simulated }) {
-			sides = append(sides, string(rune('A'+side)))
-		}
-	}
-	if len(sides) > 0 {
-		c.Notes = append(c.Notes, "runs of "+strings.Join(sides, " and ")+" are simulated")
-	}
-}
-
-// noteFindings adds notes on lost, stale or late data in the runs, and on warnings about their measurements.
-func (c *Comparison) noteFindings(a, b []Run) {
-	for side, runs := range [][]Run{a, b} {
-		of, doubts := fmt.Sprintf("%c, of %s", 'A'+side, runCountText(len(runs))), results.Doubts{}
-		var found []Run
-		for _, r := range runs {
-			doubts.Add(r.Findings.Doubts)
-			if c.Doubts = append(c.Doubts, r.Findings.Doubts...); r.Findings.Brief() != "" {
-				found = append(found, r)
-			}
-		}
-		if len(found) > 0 {
-			c.Notes = append(c.Notes, fmt.Sprintf("lost, stale or late in %s: in %d, such as %s: %s",
-				of, len(found), found[0].Dir, found[0].Findings.Brief()))
-		}
-		if say := doubts.String(); say != "" {
-			c.Notes = append(c.Notes, "warning for "+of+": "+say)
-		}
-	}
-	slices.Sort(c.Doubts)
-	c.Doubts = slices.Compact(c.Doubts)
-}
-
 // ErrNoResult reports that none of a side's runs is conclusive.
 type ErrNoResult struct {
 	Side string
@@ -189,71 +150,6 @@ func (c *Comparison) labelSides() {
 	}
 }
 
-// noteVersions notes the versions of the systems where they differ but are no axis, as the systems
-// differ: etcd and etcd-no-pre-vote have the same version, unless different builds of reckon
-// recorded them.
-func (c *Comparison) noteVersions(a, b []Run) {
-	if slices.Contains(c.Axes, VersionAxis) || slices.ContainsFunc(c.Differ, func(x Axis) bool { return x.Name == VersionAxis }) {
-		return
-	}
-	note := func(of string, a, b []Run) {
-		x, y := versions(a), versions(b)
-		switch {
-		case x == "" || y == "" || (x == y && !strings.Contains(x, ", ")):
-		case x == y:
-			c.Notes = append(c.Notes, fmt.Sprintf("the version of %s varies on both sides: %s", of, x))
-		default:
-			c.Notes = append(c.Notes, fmt.Sprintf("the version of %s is %s in A and %s in B", of, x, y))
-		}
-	}
-	x, y := valuesOf(a, "system"), valuesOf(b, "system")
-	if !slices.Equal(x, y) {
-		note("the system", a, b)
-		return
-	}
-	for _, system := range x {
-		of := func(r Run) bool { return r.Axes["system"] != system }
-		note(system, slices.DeleteFunc(slices.Clone(a), of), slices.DeleteFunc(slices.Clone(b), of))
-	}
-}
-
-// versions returns the versions of the runs' systems.
-func versions(runs []Run) string {
-	seen := map[string]bool{}
-	for _, r := range runs {
-		if v := r.Axes[VersionAxis]; v != "" {
-			seen[v] = true
-		}
-	}
-	return strings.Join(slices.SortedFunc(maps.Keys(seen), Natural), ", ")
-}
-
-// noteWhere notes what differs besides the plans: machine, kernel, links' backend, and runs with
-// several faults.
-func (c *Comparison) noteWhere(a, b []Run) {
-	names := map[string]bool{}
-	for _, r := range slices.Concat(a, b) {
-		for n := range r.Where {
-			names[n] = true
-		}
-	}
-	list := func(runs []Run, name string) string {
-		seen := map[string]bool{}
-		for _, r := range runs {
-			seen[cmp.Or(r.Where[name], "unknown")] = true
-		}
-		return strings.Join(slices.Sorted(maps.Keys(seen)), ", ")
-	}
-	for _, n := range slices.Sorted(maps.Keys(names)) {
-		if x, y := list(a, n), list(b, n); x != y {
-			c.Notes = append(c.Notes, fmt.Sprintf("the %s is %s in A and %s in B", n, x, y))
-		}
-	}
-	if slices.ContainsFunc(slices.Concat(a, b), func(r Run) bool { return len(r.Recoveries) > 1 }) {
-		c.Notes = append(c.Notes, "some runs have several faults: the time to recover of a run is the longest of them, and unbounded where service did not recover from one")
-	}
-}
-
 // computeResults fills in the cells, using all CPUs. Each measure has its own random stream, so the order of the work
 // does not matter.
 func (c *Comparison) computeResults(primary []measure.Measure) {
@@ -280,13 +176,17 @@ func (c *Comparison) computeResults(primary []measure.Measure) {
 		if note != "" {
 			c.Notes = append(c.Notes, note)
 		}
+		blockNames, none := cell.blockNames(), Number(math.NaN())
 		for _, m := range chosen {
-			r := &Result{Measure: m.Name, Unit: m.Unit, Better: betterDirection(m), Family: familyOf(m, primary), of: m, P: Number(math.NaN()), Corrected: Number(math.NaN()), Detectable: Number(math.NaN())}
+			r := &Result{
+				Measure: m.Name, Unit: m.Unit, Better: betterDirection(m), Family: familyOf(m, primary), of: m,
+				P: none, Corrected: none, TestP: none, TestCorrected: none, Detectable: none,
+			}
 			r.slo, r.gate = slo, cell.Gate
 			if r.gate != nil {
 				r.Family = r.gate.Family
 			}
-			r.collectValues(cell)
+			r.collectValues(cell, blockNames)
 			r.BySeed = cell.bySeed(m.Name)
 			if r.A.N+r.B.N+r.A.Few+r.B.Few == 0 {
 				continue // no run has it: without a fault there is no "during"
@@ -297,11 +197,11 @@ func (c *Comparison) computeResults(primary []measure.Measure) {
 	}
 	tested := slices.DeleteFunc(slices.Clone(all), func(r *Result) bool { return r.A.N == 0 || r.B.N == 0 })
 	c.Tests = len(tested)
-	forEachParallel(tested, (*Result).test)
 	c.Families = map[Family]int{}
 	for _, r := range tested {
 		c.Families[r.Family]++
 	}
+	forEachParallel(tested, func(r *Result) { r.test(c.level(r)) })
 	for family := range c.Families {
 		c.correctPValues(slices.DeleteFunc(slices.Clone(tested), func(r *Result) bool { return r.Family != family }))
 	}
@@ -309,28 +209,6 @@ func (c *Comparison) computeResults(primary []measure.Measure) {
 	c.countNone()
 	for _, r := range all {
 		r.Sentence = c.sentence(r)
-	}
-}
-
-// correctPValues corrects the P values of a family, and marks what differs.
-func (c *Comparison) correctPValues(family []*Result) {
-	var p []float64
-	for _, r := range family {
-		p = append(p, float64(r.P))
-	}
-	for i, corrected := range stats.Holm(p) {
-		r := family[i]
-		if r.wasWorse() && r.of.Worse(float64(r.side)) {
-			corrected = p[i]
-		}
-		r.Corrected, r.Differs = Number(corrected), corrected <= stats.Level
-		change := float64(r.side) // what the test compares: in which side the larger values are
-		if change == 0 {
-			change = float64(r.Difference)
-		}
-		r.Regression = r.Differs && r.of.Worse(change)
-		r.withholdIfFlattered()
-		c.Regression = c.Regression || (r.Regression && r.Family != Secondary)
 	}
 }
 
@@ -366,15 +244,11 @@ func forEachParallel(all []*Result, do func(*Result)) {
 	_ = g.Wait() // do returns no error
 }
 
-// level returns the P value below which the most significant test of the result's family is
-// significant, by Holm's method.
-func (c *Comparison) level(r *Result) float64 { return stats.Level / float64(c.Families[r.Family]) }
-
 // collectValues takes the values of the measure from the cell's runs.
-func (r *Result) collectValues(c *Cell) {
+func (r *Result) collectValues(c *Cell, blockNames [2][]string) {
 	sameLoad := r.of.Quantity == "throughput" && !c.comparesLoads()
 	for side, s := range []*Sample{&r.A, &r.B} {
-		for _, run := range c.Runs[side] {
+		for i, run := range c.Runs[side] {
 			v, ok := run.Values[r.Measure]
 			switch {
 			case !ok:
@@ -388,6 +262,7 @@ func (r *Result) collectValues(c *Cell) {
 				s.Never++
 			}
 			s.N++
+			r.blockNames[side] = append(r.blockNames[side], blockNames[side][i])
 			r.Values[side] = append(r.Values[side], v)
 			r.unanswered[side] = append(r.unanswered[side], run.Unanswered[r.Measure])
 			r.servedAll[side] = append(r.servedAll[side], sameLoad && slices.Contains(run.offered.servedAll, r.Measure))
@@ -395,44 +270,4 @@ func (r *Result) collectValues(c *Cell) {
 		s.Median = Number(stats.Median(r.Values[side]))
 	}
 	r.Difference = Number(float64(r.B.Median) - float64(r.A.Median))
-}
-
-// test sets the P value and the interval of the difference.
-func (r *Result) test() {
-	a, b := r.Values[0], r.Values[1]
-	r.P, r.side = rankTest(r.rankedValues(0), r.rankedValues(1))
-	if r.gate != nil {
-		r.requireMinChange()
-		return
-	}
-	i, ok := stats.DifferenceOfMedians(a, b, seed.Stream(1, "interval of "+r.Measure))
-	switch {
-	case ok:
-		r.Interval = []Number{Number(i.Low), Number(i.High)}
-		if !r.Interval[0].Finite() || !r.Interval[1].Finite() {
-			r.Infinite = []string{formatInfinite(i.Low), formatInfinite(i.High)}
-		}
-	case min(len(a), len(b)) < stats.MinRepeats:
-		r.NoInterval = fmt.Sprintf("too few repeats for an interval: %d and %d, at least %d each are needed", len(a), len(b), stats.MinRepeats)
-	default:
-		r.NoInterval = "no interval: too many values are unbounded"
-	}
-}
-
-// formatInfinite returns "inf" or "-inf" for an infinite number, and "" for any other.
-func formatInfinite(x float64) string {
-	if math.IsInf(x, 0) {
-		return Decimal(x)
-	}
-	return ""
-}
-
-// setDetectable sets the smallest difference that these runs could have detected at the significance level.
-func (r *Result) setDetectable(level float64) {
-	if r.gate != nil {
-		return
-	}
-	if d, ok := stats.Detectable(r.Values[0], r.Values[1], level, seed.Stream(1, "detectable "+r.Measure)); ok {
-		r.Detectable = Number(d)
-	}
 }

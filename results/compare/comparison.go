@@ -83,6 +83,11 @@ type Result struct {
 	NoInterval string   `json:"no_interval,omitempty"`
 	P          Number   `json:"p"`      // of the two-sided Mann-Whitney test; null where a side has no value
 	Corrected  Number   `json:"p_holm"` // P corrected for all tests of the comparison
+	// Test names the test that decides Differs: "aligned-ranks" if the runs form enough blocks, or "mann-whitney".
+	// TestP and TestCorrected are its P before and after the correction.
+	Test          string `json:"test,omitempty"`
+	TestP         Number `json:"test_p"`
+	TestCorrected Number `json:"test_p_holm"`
 	// Detectable is the smallest shift that would have been found in four of five such comparisons.
 	Detectable Number `json:"could_show"`
 	Differs    bool   `json:"differs"`
@@ -102,6 +107,7 @@ type Result struct {
 	side  int // 1 where, by the rank test, a value of B is more often the larger; -1 where the smaller
 	least int // how many operations the measure needs, where runs have fewer
 
+	blockNames [2][]string  // the block of each of Values
 	unanswered [2][]float64 // Run.Unanswered for each of Values
 	slo        float64      // the common limit of the cell's runs, in milliseconds
 	servedAll  [2][]bool    // for each of Values, whether it is a throughput that kept up with the load

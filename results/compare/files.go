@@ -102,7 +102,8 @@ func (c *Comparison) runRows() (head []string, rows [][]string) {
 // resultRows returns a row for each cell and measure.
 func (c *Comparison) resultRows() (head []string, rows [][]string) {
 	head = append(append([]string{}, c.Axes...), "measure", "unit", "a_n", "a_never", "a_median", "b_n", "b_never", "b_median",
-		"difference", "interval_from", "interval_to", "p", "p_holm", "could_show", "differs")
+		"difference", "interval_from", "interval_to", "p", "p_holm", "could_show", "differs",
+		"test", "test_p", "test_p_holm")
 	for _, cell := range c.Cells {
 		for _, r := range cell.resultsWithAliases() {
 			low, high := "", ""
@@ -113,7 +114,8 @@ func (c *Comparison) resultRows() (head []string, rows [][]string) {
 			x := func(v Number) string { return Decimal(float64(v)) }
 			rows = append(rows, append(append([]string{}, cell.Values...), r.Measure, r.Unit,
 				n(r.A.N), n(r.A.Never), x(r.A.Median), n(r.B.N), n(r.B.Never), x(r.B.Median),
-				x(r.Difference), low, high, x(r.P), x(r.Corrected), x(r.Detectable), strconv.FormatBool(r.Differs)))
+				x(r.Difference), low, high, x(r.P), x(r.Corrected), x(r.Detectable), strconv.FormatBool(r.Differs),
+				r.Test, x(r.TestP), x(r.TestCorrected)))
 		}
 	}
 	return head, rows

@@ -1,9 +1,9 @@
 package compare
 
 import (
-	"cmp"
 	"errors"
 	"math"
+	"slices"
 
 	"github.com/reckon-bench/reckon/reckon/stats"
 	"github.com/reckon-bench/reckon/results/archive"
@@ -29,10 +29,17 @@ func FromRecord(dir string, record archive.Record) (Run, error) {
 	return run, nil
 }
 
-// rankTest returns the P value, and 1 if the values of b tend to be the larger ones, or -1 if those of a do.
-func rankTest(a, b []float64) (p Number, side int) {
-	t := stats.MannWhitney(a, b)
-	return Number(t.P), cmp.Compare(t.U, float64(len(a)*len(b))/2)
+// matchBaseline gives A's median the mix of circumstances that B has. Otherwise a night that is worse in each of them
+// could have the better median.
+func (r *Result) matchBaseline(blocks stats.Blocks) {
+	var expected []float64
+	for _, b := range blocks {
+		expected = append(expected, slices.Repeat([]float64{stats.Median(b[0])}, len(b[1]))...)
+	}
+	if r.Test == alignedRanks {
+		r.A.Median = Number(stats.Median(expected))
+		r.Difference = r.B.Median - r.A.Median
+	}
 }
 
 // requireMinChange repeats the test with A moved towards B by the minimum change. Comparing the medians would not do:
@@ -47,11 +54,13 @@ func (r *Result) requireMinChange() {
 			moved[i] = v * (1 + float64(r.side)*r.gate.MinChange)
 		}
 	}
-	p, side := rankTest(moved, r.rankedValues(1))
+	p, side := r.rankTest(moved, r.rankedValues(1))
 	if side != r.side {
-		p, r.belowMinChange = 1, r.P <= stats.Level
+		p, r.belowMinChange = 1, r.TestP <= stats.Level
 	}
-	r.P = max(r.P, p)
+	if r.TestP = max(r.TestP, p); r.Test == mannWhitney {
+		r.P = r.TestP
+	}
 }
 
 // wasWorse reports whether the result follows a regression.

@@ -39,7 +39,8 @@ func (c *Comparison) Table(out io.Writer) {
 		}
 	}
 	w.Flush()
-	fmt.Fprintf(out, "\nMedians; p by a rank test, corrected for %s; ~: no difference shown.%s\n%s", c.Counts(), c.repeatsNeededText(), c.findableLine())
+	fmt.Fprintf(out, "\nMedians; p by %s, corrected for %s; ~: no difference shown.%s\n%s",
+		c.TestName(), c.Counts(), c.repeatsNeededText(), c.findableLine())
 	for _, cell := range c.Cells {
 		for _, r := range cell.shown() {
 			if r.NotComparable != "" {
@@ -103,5 +104,5 @@ func (r *Result) line() string {
 		word = "better"
 	}
 	return fmt.Sprintf("\t%s\t%s\t%s\t%s\t%s\t%s\t",
-		r.medianText(0), r.medianText(1), difference, interval, formatPValue(r.Corrected), word)
+		r.medianText(0), r.medianText(1), difference, interval, formatPValue(r.TestCorrected), word)
 }

@@ -75,7 +75,7 @@ func (r *Result) evidence() string {
 	if len(r.Interval) == 2 {
 		parts[0] = fmt.Sprintf("difference %s, 95 %% interval %s to %s", amount.Difference(r.Unit, float64(r.Difference)), amount.Difference(r.Unit, float64(r.Interval[0])), amount.Difference(r.Unit, float64(r.Interval[1])))
 	}
-	parts = append(parts, "corrected p "+formatPValue(r.Corrected))
+	parts = append(parts, "corrected p "+formatPValue(r.TestCorrected))
 	if r.Differs && len(r.Interval) == 2 && r.Interval[0] <= 0 && r.Interval[1] >= 0 {
 		parts = append(parts, "the interval, which is of the medians alone, contains 0")
 	}
@@ -192,7 +192,24 @@ func (c *Comparison) Text(out io.Writer) {
 	for _, cell := range c.Cells {
 		c.cellText(out, cell)
 	}
-	fmt.Fprintf(out, "\np: two-sided Mann-Whitney rank test, corrected by Holm's method for %s. Interval: BCa bootstrap of the difference of medians, B minus A.%s\n", c.Counts(), c.repeatsNeededText())
+	fmt.Fprintf(out, "\np: %s, two-sided, corrected by Holm's method for %s. "+
+		"Interval: BCa bootstrap of the difference of medians, B minus A.%s\n",
+		c.TestName(), c.Counts(), c.repeatsNeededText())
+}
+
+// TestName names the tests that decided the results.
+func (c *Comparison) TestName() string {
+	uses := map[string]bool{}
+	for _, r := range c.Ranked() {
+		uses[r.Test] = true
+	}
+	switch {
+	case !uses[alignedRanks]:
+		return "the Mann-Whitney rank test"
+	case uses[mannWhitney]:
+		return "the aligned rank test where there are enough pairs, and else the Mann-Whitney test"
+	}
+	return "the aligned rank test on pairs"
 }
 
 // Counts returns how many tests P is corrected for, by family: "13 tests, and for 3 of control measures".
@@ -272,7 +289,7 @@ func (c *Comparison) cellText(out io.Writer, cell *Cell) {
 		}
 		fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\t\n",
 			r.Title(), r.medianText(0), r.medianText(1), difference, low, high,
-			formatPValue(r.P), formatPValue(r.Corrected), amount.In(r.Unit, float64(r.Detectable)))
+			formatPValue(r.TestP), formatPValue(r.TestCorrected), amount.In(r.Unit, float64(r.Detectable)))
 	}
 	w.Flush()
 	fmt.Fprintln(out)

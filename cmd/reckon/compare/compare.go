@@ -86,7 +86,8 @@ func New(group string) *cobra.Command {
 		Short: "Compare runs, with confidence intervals; --run SYSTEM_A SYSTEM_B ... runs them first", GroupID: group,
 		Long: `compare prints, for each measure of recorded runs (time to recover, longest outage, latency by phase,
 throughput, leader changes): the medians of A and of B, their difference with a 95 % interval (BCa bootstrap),
-the P value of Mann and Whitney's test, corrected by Holm's method, and whether B is better or worse.
+the P value of a rank test, corrected by Holm's method, and whether B is better or worse.
+The test is that of aligned ranks if the runs form enough pairs, and else that of Mann and Whitney.
 Measures of the time before the fault are controls, and corrected apart.
 
 A and B are directories of runs, or directories that hold runs, such as a matrix's. Both sides need the

@@ -80,7 +80,7 @@ func (c *comparer) markStarved(all []*series) {
 	cells := make([]*compare.Cell, len(all))
 	for i, s := range all {
 		cells[i] = c.pair(s)
-		cells[i].Runs[1] = slices.DeleteFunc(slices.Clone(s.now.runs), isStarved)
+		cells[i].Runs[1] = slices.DeleteFunc(slices.Clone(s.sides[1]), isStarved)
 	}
 	compare.CompareCells(cells)
 	for i, s := range all {
@@ -95,11 +95,5 @@ func (c *comparer) pair(s *series) *compare.Cell {
 	if s.advisory {
 		gate.Family = compare.Secondary
 	}
-	before := make([]compare.Run, 0, len(s.good)*len(s.now.runs))
-	for _, r := range s.good {
-		before = append(before, r.runs...)
-	}
-	return &compare.Cell{
-		Name: s.now.Name, Runs: [2][]compare.Run{before, s.now.runs}, Only: []measure.Measure{s.measure}, Gate: gate,
-	}
+	return &compare.Cell{Name: s.now.Name, Runs: s.sides, Only: []measure.Measure{s.measure}, Gate: gate}
 }

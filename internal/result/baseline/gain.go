@@ -46,7 +46,7 @@ func machineKind(r *result) [3]string {
 func withMoreErrors(all []*series) map[*index.Group]bool {
 	more := map[*index.Group]bool{}
 	for _, s := range all {
-		if r := s.cell.Result(measure.Errors); r != nil && r.P <= stats.Level && r.Difference > 0 {
+		if r := s.cell.Result(measure.Errors); r != nil && r.TestP <= stats.Level && r.Difference > 0 {
 			more[s.now.Group] = true
 		}
 	}

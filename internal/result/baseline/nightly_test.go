@@ -53,11 +53,12 @@ type settings struct {
 	draw        func(*rand.Rand, float64) numbers // replaces the synthetic numbers, given the timeout
 	definitions int
 	processor   string
-	plan        func(*archive.Plan)  // changes the plan of every run
-	lossy       bool                 // the target has loss
-	starvedRuns int                  // how many of the target's runs are starved
-	outcome     func(*index.Outcome) // changes the outcome of the target's first run
-	stored      func(*index.Change)  // changes what the night stores, as an older release would have
+	plan        func(*archive.Plan)        // changes the plan of every run
+	run         func(int, *archive.Record) // changes every run, given its repeat
+	lossy       bool                       // the target has loss
+	starvedRuns int                        // how many of the target's runs are starved
+	outcome     func(*index.Outcome)       // changes the outcome of the target's first run
+	stored      func(*index.Change)        // changes what the night stores, as an older release would have
 
 	simulated, missing, targetInconclusive, notCompared bool
 }
@@ -238,6 +239,9 @@ func (w *nightly) record(s settings, cell *index.Cell, isTarget bool) (r archive
 	o.Throughput.Offered, o.Throughput.After = rate, new(rate+v.backlog)
 	if cell.Words.Fault == "partial-partition" {
 		o.Outages.Members = []results.Part{{Name: "n1", Gap: results.Gap{Length: 1e4, Outages: [][2]float64{{10, 20}}}}}
+	}
+	if s.run != nil {
+		s.run(cell.Repeat, &r)
 	}
 	if s.definitions != results.DefinitionsVersion {
 		r.Outdated = errors.New("no operations")

@@ -33,7 +33,7 @@ func (c *comparer) noteUntested(s *series, comparison *compare.Comparison) {
 	switch {
 	case len(s.now.runs) == 0:
 		c.note("Not compared, as no run is conclusive", name)
-	case s.restarted && len(s.recent) == 0: // selectRecent has noted it
+	case s.restarted && len(s.recent) == 0, len(s.sides[1]) == 0: // newSeries has noted it
 	case s.isNew:
 		c.note("No earlier results", name)
 		unusable = c.skippedNights && len(c.earlier) == 0

@@ -34,20 +34,20 @@ func recoveryTimes(b *testing.B) []float64 {
 	return all
 }
 
-// BenchmarkPullRequestGate measures how often the rank test finds a slower recovery, with 12 runs on each side.
+// BenchmarkPullRequestGate measures how often the rank test finds a slower recovery, with 12 pairs of runs. As in
+// real runs, a pair's elections are independent.
 func BenchmarkPullRequestGate(b *testing.B) {
 	const trials, repeats = 2000, 12
 	pool, rng := recoveryTimes(b), rand.New(rand.NewPCG(1, 1))
-	side := func(slower float64) (all []float64) {
-		for range repeats {
-			all = append(all, pool[rng.IntN(len(pool))]+slower)
-		}
-		return all
-	}
+	run := func(slower float64) []float64 { return []float64{pool[rng.IntN(len(pool))] + slower} }
 	for _, slower := range []float64{0, 200, 400} {
 		failed := 0.0
 		for range trials {
-			if t := stats.MannWhitney(side(0), side(slower)); t.P <= stats.Level && 2*t.U > repeats*repeats {
+			var pairs stats.Blocks
+			for range repeats {
+				pairs = append(pairs, [2][]float64{run(0), run(slower)})
+			}
+			if p, side := pairs.AlignedRanks(); p <= stats.Level && side > 0 {
 				failed++
 			}
 		}

@@ -34,7 +34,8 @@ type series struct {
 	regressions []*result // all flagged results since the last accepted one
 	// witnesses are the results that keep a later one out of the baseline, which its own night did not flag.
 	witnesses []*result
-	accepted  *result // the latest accepted result, unless a new regression has begun since
+	accepted  *result          // the latest accepted result, unless a new regression has begun since
+	sides     [2][]compare.Run // the runs of good and of now whose circumstances both have
 	cell      *compare.Cell
 }
 
@@ -50,7 +51,30 @@ func (c *comparer) newSeries(t test, now *result, earlier []*result) *series {
 	if c.current.Simulated && s.dropRepeatedSimulations() {
 		c.note("Identical simulated runs count once, so give each night its own --seed", now.Name)
 	}
+	c.matchCircumstances(s)
 	return s
+}
+
+// matchCircumstances sets s.sides. A current run without an earlier match is not tested, but joins the next baseline.
+func (c *comparer) matchCircumstances(s *series) {
+	before := make([]compare.Run, 0, len(s.good)*len(s.now.runs))
+	for _, r := range s.good {
+		before = append(before, r.runs...)
+	}
+	if s.sides = [2][]compare.Run{before, slices.Clone(s.now.runs)}; len(before) == 0 {
+		return
+	}
+	names := conditions.Circumstances(before, s.now.runs)
+	for side, runs := range s.sides {
+		s.sides[side] = runs[:0]
+		for i, name := range names[side] {
+			if slices.Contains(names[1-side], name) {
+				s.sides[side] = append(s.sides[side], runs[i])
+			} else if side == 1 {
+				c.note("New baseline, as no earlier run had these circumstances", s.now.Name+" ("+name+")")
+			}
+		}
+	}
 }
 
 // addValuesOf gives the runs their values of a measure with a selector. They have those of all other measures.
@@ -174,7 +198,7 @@ func (s *series) resembles(value, usual float64, others ...*result) bool {
 // standsOut reports whether the current result would be significant as the only test, and its median lies outside the
 // range of the baseline's medians. Without the range, leaving such results out would narrow the baseline.
 func (s *series) standsOut(r *compare.Result) bool {
-	if r.P > stats.Level || r.NotComparable != "" {
+	if r.TestP > stats.Level || r.NotComparable != "" {
 		return false
 	}
 	lowest, highest := math.Inf(1), math.Inf(-1)

@@ -1,0 +1,77 @@
+package baseline
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"strings"
+	"testing"
+
+	"github.com/reckon-bench/reckon/results"
+	"github.com/reckon-bench/reckon/results/archive"
+)
+
+// unequalLeaders rotates three leaders, under which outages differ sevenfold.
+func unequalLeaders(_ int, s *settings) {
+	s.rates, s.repeats = "200", 5
+	s.run = func(repeat int, r *archive.Record) {
+		leader := (int(s.seed) + repeat) % 3
+		r.Summary.Setup = &results.Setup{NodesDiffer: true, FirstLeader: fmt.Sprint("n", leader+1)}
+		scaleOutage(r, []float64{1, 2, 7}[leader])
+	}
+}
+
+func scaleOutage(r *archive.Record, factor float64) {
+	r.Summary.Unavailability.LongestGap *= factor
+	for i := range r.Summary.Findings.Outages {
+		r.Summary.Findings.Outages[i].Length *= factor
+	}
+}
+
+func TestErrorRatesWithUnequalNodes(t *testing.T) {
+	t.Parallel()
+	var placebo, slower rate
+	for seed := range uint64(50) {
+		w := &nightly{TB: t, seed: seed}
+		for range 20 {
+			placebo.count(w.next(func(n int, s *settings) {
+				unequalLeaders(n, s)
+				s.request.MinChange = 0.01
+			}).Baseline.Fails())
+		}
+		slower.count(w.next(func(n int, s *settings) { unequalLeaders(n, s); s.timeout = 1.5 }).Baseline.Fails())
+	}
+	if t.Logf("placebos: %+v; 50 %% slower: %+v", placebo, slower); placebo.failed > 17 || slower.percent() < 95 {
+		t.Error("want at most 17 placebos to fail, and at least 95 % of the slower nights")
+	}
+}
+
+func BenchmarkNightlyGateWithUnequalNodes(b *testing.B) {
+	good, doubled := errorRates(b, 200, func(rng *rand.Rand, s *settings) { noisyNights(rng, s); unequalLeaders(0, s) })
+	b.Logf("%.1f %% of good nights fail, and %.1f %% of those with a doubling", good.percent(), doubled.percent())
+}
+
+func TestHitsOnTheLeaderHaveTheirOwnBaseline(t *testing.T) {
+	w := &nightly{TB: t, seed: 1}
+	for _, tc := range []struct {
+		nights, hits int
+		timeout      float64
+		isNew        bool
+	}{{8, 0, 1, false}, {1, 5, 1, true}, {3, 4, 1, false}, {9, 5, 1, false}, {1, 1, 2, false}} {
+		for range tc.nights {
+			x := w.next(func(_ int, s *settings) {
+				s.rates, s.repeats, s.timeout = "200", 5, tc.timeout
+				s.run = func(repeat int, r *archive.Record) {
+					k := results.Strike{Struck: new(10.0), Troubled: []string{"n2"}, TookLeader: repeat <= tc.hits}
+					if r.Summary.Setup.FirstLeader, r.Summary.Strikes = "n1", []results.Strike{k}; k.TookLeader {
+						scaleOutage(r, 10)
+					}
+				}
+			})
+			b := x.Baseline
+			isNew := strings.Contains(fmt.Sprint(b.Notes), "no earlier run had these circumstances")
+			if b.Fails() != (tc.timeout > 1) || isNew != tc.isNew || (b.Fails() && b.Changes[0].Difference[0] != '+') {
+				t.Errorf("night %d, %+v: got\n%s", w.count, tc, describe(x))
+			}
+		}
+	}
+}
