@@ -273,21 +273,13 @@ func (d *Dir) WritePlan(f PlanFile) error {
 }
 
 // ReadPlan reads plan.json without validating it. Use Plan to build and check the plan.
-func (d *Dir) ReadPlan() (f PlanFile, err error) {
-	err = d.readJSON(PlanName, &f)
-	f.Flags, f.Given = parts.Today(f.Flags, f.Given)
-	return f, err
-}
+func (d *Dir) ReadPlan() (PlanFile, error) { return readJSON(d, PlanName, planUpgrades) }
 
 // WriteSummary writes summary.json.
 func (d *Dir) WriteSummary(s Summary) error { return d.writeJSON(SummaryFile, s) }
 
 // ReadSummary reads summary.json, evidence of the checks included: rendering needs no second check.
-func (d *Dir) ReadSummary() (Summary, error) {
-	var s Summary
-	err := d.readJSON(SummaryFile, &s)
-	return s, err
-}
+func (d *Dir) ReadSummary() (Summary, error) { return readJSON(d, SummaryFile, summaryUpgrades) }
 
 func (d *Dir) writeJSON(name string, v any) error {
 	b, err := json.MarshalIndent(v, "", "  ")
@@ -297,15 +289,22 @@ func (d *Dir) writeJSON(name string, v any) error {
 	return d.WriteFile(name, append(b, '\n'))
 }
 
-func (d *Dir) readJSON(name string, v any) error {
+func readJSON[T any](d *Dir, name string, upgrades []func(*T)) (v T, err error) {
+	const maxBytes = 256 << 20
+	if info, err := os.Stat(d.Path(name)); err == nil && info.Size() > maxBytes {
+		return v, fmt.Errorf("read %s: it is larger than %d MB", name, maxBytes>>20)
+	}
 	b, err := ReadRegular(d.Path(name))
+	if err == nil {
+		err = json.Unmarshal(b, &v)
+	}
 	if err != nil {
-		return fmt.Errorf("read %s: %w", name, err)
+		return v, fmt.Errorf("read %s: %w", name, err)
 	}
-	if err := json.Unmarshal(b, v); err != nil {
-		return fmt.Errorf("read %s: %w", d.Path(name), err)
+	for _, upgrade := range upgrades {
+		upgrade(&v)
 	}
-	return nil
+	return v, nil
 }
 
 // MakeDir makes a directory of the run's. A symbolic link in its place is replaced, as WriteFile

@@ -38,8 +38,8 @@ func TestRenamedFlagIsOneFlag(t *testing.T) {
 		if err := d.WritePlan(f); err != nil {
 			t.Fatal(err)
 		}
-		var raw struct{ Flags map[string][]string }
-		if err := d.readJSON(PlanName, &raw); err != nil {
+		raw, err := readJSON[PlanFile](d, PlanName, nil)
+		if err != nil {
 			t.Fatal(err)
 		}
 		if got := raw.Flags; !slices.Equal(got["endpoints"], got["balance"]) || got["endpoints"] == nil {

@@ -16,12 +16,10 @@ func TestOlderSummaryHasItsFirstLeader(t *testing.T) {
 		`{"definitions": 9, "setup": {}, ` + leaders + `}`: "", // its system has no leader
 		`{"definitions": 2, ` + leaders + `}`:              "",
 	} {
-		path := filepath.Join(t.TempDir(), results.SummaryFile)
-		if err := os.WriteFile(path, []byte(summary), 0o666); err != nil {
-			t.Fatal(err)
-		}
-		var r Record
-		err := r.Summary.read(path)
+		dir := t.TempDir()
+		must(t, os.WriteFile(filepath.Join(dir, results.PlanName), []byte("{}"), 0o666))
+		must(t, os.WriteFile(filepath.Join(dir, results.SummaryFile), []byte(summary), 0o666))
+		r, err := Read(dir)
 		if got := r.Conditions().FirstLeader; err != nil || got != want || r.Summary.Leaders.Changes != 1 {
 			t.Errorf("%s: got %q, %d changes and %v, want %q and 1", summary, got, r.Summary.Leaders.Changes, err, want)
 		}

@@ -43,7 +43,7 @@ type Plan struct {
 	Import   *parts.Import     `json:"import,omitempty"`
 	Origin   parts.Origin      `json:"origin"`
 	Prepared *reckon.Prepared  `json:"prepared"`
-	// FirstLeader is the node that was to lead. Earlier releases planned none.
+	// FirstLeader is the node that was to lead, if any.
 	FirstLeader string `json:"first_leader,omitempty"`
 	// Block is the value of --block.
 	Block string `json:"block,omitempty"`
@@ -75,43 +75,33 @@ func (r *Record) isRedefined(m measure.Measure) bool {
 // Read reads a run. Numbers by other definitions are computed anew from its operations, where it still has them, and
 // the verdict stays that of the time.
 func Read(dir string) (r Record, err error) {
-	if err := readJSON(filepath.Join(dir, results.PlanName), &r.Plan); err != nil {
+	d, err := results.Open(dir)
+	if err != nil {
 		return r, err
 	}
-	r.Plan.Flags, r.Plan.Given = parts.Today(r.Plan.Flags, r.Plan.Given)
-	err = r.Summary.read(filepath.Join(dir, results.SummaryFile))
+	p, err := d.ReadPlan()
+	if err != nil {
+		return r, err
+	}
+	r.Plan = Plan{
+		Format: p.Format, Started: p.Started, Words: p.Words, Flags: p.Flags, Given: p.Given, Seed: p.Seed,
+		Versions: p.Versions, Machine: p.Machine, Import: p.Import, Origin: p.Origin, Prepared: p.Prepared,
+		FirstLeader: p.FirstLeader, Block: p.Block,
+	}
+	s, err := d.ReadSummary()
 	if errors.Is(err, fs.ErrNotExist) {
 		return r, fmt.Errorf("it has no %s: %s", results.SummaryFile, whyNoSummary(dir))
 	}
-	if err == nil && r.Summary.Definitions != results.DefinitionsVersion {
-		r.Outdated = r.again(dir)
+	r.Summary = Summary{
+		Definitions: s.Definitions, Verdict: s.Verdict, Reason: s.Reason, Interrupted: s.Interrupted,
+		Harness: s.Harness, Thresholds: s.Thresholds,
 	}
+	r.Summary.Links.Backend = s.Links.Backend
+	if err == nil && s.Definitions != results.DefinitionsVersion {
+		s, r.Outdated = summary.Again(d) // if it fails, it returns the stored summary
+	}
+	r.Summary.Outcome, r.Summary.Findings = measure.From(s), s.Findings
 	return r, err
-}
-
-// firstLeaderSince is the first version of the definitions whose setup has the first leader.
-const firstLeaderSince = 9
-
-// read reads summary.json, and fills in the fields of the Outcome that lie elsewhere in it.
-func (s *Summary) read(path string) error {
-	file := struct {
-		*Summary
-		Links struct {
-			Backend           string
-			Packets, Overflow float64
-		} `json:"links"`
-		Leaders results.Leaders `json:"leaders"`
-	}{Summary: s}
-	err := readJSON(path, &file)
-	s.Links.Backend, s.Leases = file.Links.Backend, s.Findings.Leases
-	s.Downtimes, s.Leaderships = s.Findings.Outages, file.Leaders.List
-	if s.Leaders.Changes = file.Leaders.Changes; s.Setup != nil && s.Definitions < firstLeaderSince {
-		s.Setup.FirstLeader = file.Leaders.At(0)
-	}
-	if file.Links.Packets > 0 {
-		s.QueueDrops = new(file.Links.Overflow) // a pointer into file would keep all of s in memory
-	}
-	return err
 }
 
 // whyNoSummary returns the possible reasons why the run in dir has no summary.
@@ -120,19 +110,6 @@ func whyNoSummary(dir string) string {
 		return "nothing was recorded, as in a --debug session without load"
 	}
 	return "it is still running, or has not been checked (reckon check does that)"
-}
-
-func (r *Record) again(dir string) error {
-	d, err := results.Open(dir)
-	if err != nil {
-		return err
-	}
-	s, err := summary.Again(d)
-	if err != nil {
-		return err
-	}
-	r.Summary.Outcome, r.Summary.Findings = measure.From(s), s.Findings
-	return nil
 }
 
 // Within returns the numbers of a run as they are if an operation is good that was acknowledged within the limit.

@@ -1,0 +1,19 @@
+package results
+
+import "github.com/reckon-bench/reckon/reckon/parts"
+
+// planUpgrades bring a plan.json of any release into today's form, the oldest first. ReadPlan applies them in memory.
+// Each names the last release that wrote the old form, and leaves later forms alone.
+var planUpgrades = []func(*PlanFile){
+	// 50e335c had only the former names of flags.
+	func(f *PlanFile) { f.Flags, f.Given = parts.Today(f.Flags, f.Given) },
+}
+
+// summaryUpgrades do the same for ReadSummary. They never compute a number: that needs the record.
+var summaryUpgrades = []func(*Summary){
+	func(s *Summary) { // 2df476fc had the first leader only in the list of leaders.
+		if s.Definitions <= 8 && s.Setup != nil {
+			s.Setup.FirstLeader = s.Leaders.At(0)
+		}
+	},
+}
