@@ -23,7 +23,7 @@ func bindOptions(fs *pflag.FlagSet, o *disk.Options) {
 	flags.CountVar(fs, &o.Workers, "workers", 1000, "files at a time (default twice the number of cores)")
 	fs.BoolVar(&o.NoOwners, "no-owners", os.Geteuid() != 0, "leave owners alone, which only root can set")
 	fs.BoolVar(&o.NoXattrs, "no-xattrs", false, "leave out extended attributes")
-	fs.BoolVar(&o.NoHoles, "no-holes", false, "write zeros out in place of holes")
+	fs.BoolVar(&o.NoHoles, "no-holes", false, "write or accept zeros in place of holes")
 }
 
 func newGenerate() *cobra.Command {
@@ -40,6 +40,9 @@ on. At the end all of it is on the disk. The same command goes on with what an i
 			places, err := s.configuredDirs(args[0])
 			if err != nil {
 				return err
+			}
+			if len(places) > 1 {
+				o.Hosts = len(places)
 			}
 			for _, p := range places { // check all before writing any
 				if err := checkGeneration(p, generation, o); err != nil {

@@ -1,11 +1,13 @@
 package data
 
 import (
+	"bytes"
 	"context"
-	"encoding/json"
 	"fmt"
 	"io"
 	"os"
+	"path/filepath"
+	"slices"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -15,22 +17,27 @@ import (
 	"github.com/reckon-bench/reckon/workloads/data/disk"
 	"github.com/reckon-bench/reckon/workloads/data/show"
 	"github.com/reckon-bench/reckon/workloads/data/tree"
+	"github.com/reckon-bench/reckon/workloads/internal/data/config"
 )
 
 // A verification holds the flags and the findings of one run of "reckon data verify".
 type verification struct {
-	source      treeSource
-	options     disk.Options
-	generation  int
-	json        bool
-	snapshotOf  string
-	plot        string
-	damaged     []figure.DamagedFile // of all trees
+	source     treeSource
+	options    disk.Options
+	generation int
+	json       bool
+	snapshotOf string
+	plot       string
+	damaged    []figure.DamagedFile  // of all trees
+	kinds      map[damage.Kind]int64 // of all trees
+	lost       []string              // names of hosts that have no tree
+	// heldText has the reports of damaged trees by their worst finding, so that the worst can be printed first.
+	heldText    [damage.Lost + 1]bytes.Buffer
 	flagChanged func(flag string) bool
 }
 
 func newVerify() *cobra.Command {
-	v := verification{}
+	v := verification{kinds: map[damage.Kind]int64{}}
 	cmd := &cobra.Command{
 		Use: "verify DIR", Short: "Compare the file systems in a directory with what their generation holds",
 		Long: `Compare the file systems in a directory with what their generation holds: names, types, sizes, every byte, holes, links,
@@ -42,8 +49,11 @@ without one, --config says it, or flags.
 		RunE: func(cmd *cobra.Command, args []string) error {
 			v.flagChanged = cmd.Flags().Changed
 			ok, err := v.run(cmd, args[0])
+			for _, text := range slices.Backward(v.heldText[:]) {
+				fmt.Fprint(cmd.OutOrStdout(), text.String())
+			}
 			if err == nil && v.plot != "" && len(v.damaged) > 0 {
-				err = show.WrongBytes(v.plot, v.damaged)
+				err = show.Findings(v.plot, v.damaged, v.kinds)
 			}
 			if err == nil && !ok {
 				err = exitDamaged
@@ -69,6 +79,9 @@ without one, --config says it, or flags.
 // them from the configuration and --generation.
 func (v *verification) expectedTrees(dir string) (places []treeDir, labels []disk.Label, err error) {
 	places, labels, err = v.source.labelledDirs(dir)
+	if err == nil && v.source.host == "" && places[0].Name != "." {
+		v.lost = lostHosts(places, labels)
+	}
 	if !v.source.isSet() {
 		return places, labels, err
 	}
@@ -77,7 +90,7 @@ func (v *verification) expectedTrees(dir string) (places []treeDir, labels []dis
 		return nil, nil, configErr
 	}
 	if err == nil {
-		return places, labels, checkPlacement(places, configured)
+		return places, labels, checkPlacement(places, configured, v.lost)
 	}
 	if !v.flagChanged("generation") {
 		return nil, nil, fmt.Errorf("verify %s: it has no label, so its generation is unknown; give --generation", dir)
@@ -94,9 +107,23 @@ func (v *verification) expectedTrees(dir string) (places []treeDir, labels []dis
 	return configured, labels, nil
 }
 
-// checkPlacement returns an error unless each configured file system is present in its own directory. This
-// detects a volume that is missing, or was attached in place of another.
-func checkPlacement(present, configured []treeDir) error {
+// lostHosts returns the hosts that were generated together with the present ones, and have no label.
+func lostHosts(present []treeDir, labels []disk.Label) (lost []string) {
+	found, hosts := map[string]bool{}, 0
+	for i, p := range present {
+		found[p.Name], hosts = true, max(hosts, labels[i].Hosts)
+	}
+	for i := range min(hosts, config.MaxHosts) {
+		if name := fmt.Sprint("host", i+1); !found[name] {
+			lost = append(lost, name)
+		}
+	}
+	return lost
+}
+
+// checkPlacement returns an error unless each configured file system is in its own directory, or known to be lost. This
+// detects a volume that was never generated, or was attached in place of another.
+func checkPlacement(present, configured []treeDir, lost []string) error {
 	names := map[tree.Spec]string{}
 	for _, s := range configured {
 		names[s.Spec] = s.Name
@@ -113,7 +140,7 @@ func checkPlacement(present, configured []treeDir) error {
 		}
 	}
 	for _, s := range configured {
-		if !found["."] && !found[s.Name] {
+		if !found["."] && !found[s.Name] && !slices.Contains(lost, s.Name) {
 			return fmt.Errorf("verify %s: the configuration expects a tree here, but there is none", s.dir)
 		}
 	}
@@ -146,7 +173,12 @@ func (v *verification) run(cmd *cobra.Command, dir string) (bool, error) {
 	}
 	ctx, stop := interruptContext(cmd)
 	defer stop()
-	ok := true
+	ok := len(v.lost) == 0
+	for _, name := range v.lost {
+		if err := v.printLost(cmd.OutOrStdout(), filepath.Join(dir, name), generations[0]); err != nil {
+			return false, err
+		}
+	}
 	for i, p := range places {
 		view, err := trees[i].At(generations[i])
 		if err != nil {
@@ -185,25 +217,4 @@ func (v *verification) verifyTree(
 		return nil, err
 	}
 	return r, v.printReport(out, p, r, view, begin)
-}
-
-// rootNote ends the last line. The root is often a mount point, so no generation sets its attributes.
-const rootNote = "the root directory's owner, mode and times were not verified"
-
-// printReport prints the report of one file system, and collects its damaged files for --plot.
-func (v *verification) printReport(out io.Writer, p treeDir, r *damage.Report, view *tree.View, begin time.Time) error {
-	v.damaged = append(v.damaged, show.DamagedFiles(p.Name, r, view)...)
-	t := view.Totals()
-	if v.json {
-		return json.NewEncoder(out).Encode(struct {
-			Directory string `json:"directory"`
-			OK        bool   `json:"ok"`
-			*damage.Report
-		}{p.dir, r.OK(), r})
-	}
-	result := show.Damage(out, p.Name, r)
-	fmt.Fprintf(out, "%s: generation %d: %s: %d of %d names and %d of %d directories are right; %s; %s\n",
-		p.dir, r.Generation, result, r.Files, t.Files, r.Directories, t.Directories,
-		show.Took(begin, r.Bytes), rootNote)
-	return nil
 }

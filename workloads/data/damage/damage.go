@@ -3,6 +3,8 @@ package damage
 
 import (
 	"fmt"
+	"slices"
+	"sort"
 	"sync"
 
 	"github.com/reckon-bench/reckon/reckon/history"
@@ -28,6 +30,30 @@ const (
 	Xattr   Kind = "xattr"
 	Failed  Kind = "failed" // it cannot be read
 )
+
+// A Severity ranks the kinds of damage. A greater one is worse.
+type Severity int
+
+// The severities.
+const (
+	WrongAttributes Severity = iota // holes, modes, owners, times or extended attributes
+	WrongNames                      // extra names, or wrong hard links
+	WrongContent
+	Lost // a whole file or directory
+)
+
+// Severity returns how bad damage of this kind is.
+func (k Kind) Severity() Severity {
+	switch k {
+	case Hole, Mode, Owner, Time, Xattr:
+		return WrongAttributes
+	case Extra, Link:
+		return WrongNames
+	case Size, Content, Target:
+		return WrongContent
+	}
+	return Lost
+}
 
 // A Damage is one difference from the expected tree.
 type Damage struct {
@@ -80,7 +106,7 @@ func Beside(name string) bool {
 	return false
 }
 
-// MaxDamage is the most findings that a report lists. It only counts further ones.
+// MaxDamage is the most findings that a report lists. It lists the worst, and only counts the others.
 const MaxDamage = 1000
 
 // A Report is the result of a verification.
@@ -88,10 +114,12 @@ type Report struct {
 	Generation  int      `json:"generation"`
 	Files       int64    `json:"files"` // correct names other than directories
 	Directories int64    `json:"directories"`
-	Bytes       int64    `json:"bytes"` // read and compared
-	Damage      []Damage `json:"damage"`
+	Bytes       int64    `json:"bytes"`   // read and compared
+	Damage      []Damage `json:"damage"`  // the worst first
 	More        int64    `json:"more"`    // damages beyond MaxDamage
 	Skipped     []string `json:"skipped"` // what was not verified, and why
+	// Kinds counts all findings, also those beyond MaxDamage.
+	Kinds map[Kind]int64 `json:"kinds,omitempty"`
 
 	mu sync.Mutex
 }
@@ -104,11 +132,15 @@ func (r *Report) Add(d ...Damage) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	for _, d := range d {
-		if len(r.Damage) == MaxDamage {
-			r.More++
-			continue
+		if r.Kinds == nil {
+			r.Kinds = map[Kind]int64{}
 		}
-		r.Damage = append(r.Damage, d)
+		r.Kinds[d.Kind]++
+		at := sort.Search(len(r.Damage), func(i int) bool { return r.Damage[i].Kind.Severity() < d.Kind.Severity() })
+		if r.Damage = slices.Insert(r.Damage, at, d); len(r.Damage) > MaxDamage {
+			r.Damage = r.Damage[:MaxDamage]
+			r.More++
+		}
 	}
 }
 

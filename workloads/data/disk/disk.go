@@ -25,6 +25,8 @@ type Options struct {
 	AllowExtra bool
 	// Cached makes Verify read contents through the page cache, instead of from the device.
 	Cached bool
+	// Hosts is what Generate records as Label.Hosts.
+	Hosts int
 	// Snapshot, if not nil, is called halfway through an Advance, after the finished files have been synced.
 	// The Advance continues during the call. Afterwards, ReadCut tells how far it had come.
 	Snapshot func(context.Context) error

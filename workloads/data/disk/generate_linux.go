@@ -1,6 +1,7 @@
 package disk
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -22,6 +23,7 @@ func Generate(ctx context.Context, dir string, v *tree.View, o Options) error {
 	if err != nil {
 		return err
 	}
+	l.Hosts = cmp.Or(o.Hosts, l.Hosts)
 	if l.Spec.Holes > 0 && l.Holes {
 		if l.Holes, err = reportsHoles(dir); err != nil {
 			return err

@@ -62,6 +62,7 @@ func (h *holeChecker) finishReport(r *damage.Report) {
 	case h.reported.Load():
 		r.Add(h.filled.Damage...)
 		r.More += h.filled.More
+		r.Kinds[damage.Hole] += h.filled.More
 	default:
 		r.Count(h.filled.Files, 0, 0)
 		r.Skipped = append(r.Skipped, "holes (this file system reports none)")

@@ -29,6 +29,8 @@ type Label struct {
 	Owners     bool      `json:"owners"`     // whether files were given their owners
 	Xattrs     bool      `json:"xattrs"`     // and their extended attributes
 	Holes      bool      `json:"holes"`      // and holes
+	// Hosts is n if the trees host1 to hostn were generated together, and otherwise 0.
+	Hosts int `json:"hosts,omitempty"`
 }
 
 // maxLabelBytes limits how much is read of a label or a cut.

@@ -1,9 +1,12 @@
 package show
 
 import (
+	"cmp"
 	"fmt"
 	"io"
+	"maps"
 	"os"
+	"slices"
 	"strings"
 
 	"github.com/reckon-bench/reckon/reckon/history"
@@ -27,12 +30,22 @@ func Damage(out io.Writer, name string, r *damage.Report) (result string) {
 	}
 	result = "ok"
 	if !r.OK() {
-		result = fmt.Sprintf("DAMAGED (%d)", int64(len(r.Damage))+r.More)
+		result = fmt.Sprintf("DAMAGED (%s)", cmp.Or(countKinds(r.Kinds), fmt.Sprint(int64(len(r.Damage))+r.More)))
 	}
 	if len(r.Skipped) > 0 {
 		result += ", without " + strings.Join(r.Skipped, " and ")
 	}
 	return result
+}
+
+// countKinds returns a text such as "1 missing, 3 content, 4750 time", with the worst kind first.
+func countKinds(counts map[damage.Kind]int64) string {
+	worseFirst := func(a, b damage.Kind) int { return cmp.Or(int(b.Severity()-a.Severity()), cmp.Compare(a, b)) }
+	var parts []string
+	for _, kind := range slices.SortedFunc(maps.Keys(counts), worseFirst) {
+		parts = append(parts, fmt.Sprint(counts[kind], " ", kind))
+	}
+	return strings.Join(parts, ", ")
 }
 
 // DamagedFiles returns the files with wrong bytes, in the order in which they were found. name is
@@ -62,8 +75,16 @@ func DamagedFiles(name string, r *damage.Report, v *tree.View) (all []figure.Dam
 }
 
 // WrongBytes plots the wrong bytes of the files, and writes the SVG to the file to.
-func WrongBytes(to string, files []figure.DamagedFile) error {
-	if err := os.WriteFile(to, figure.WrongBytes(files).SVG(canvas.Page), 0o644); err != nil {
+func WrongBytes(to string, files []figure.DamagedFile) error { return Findings(to, files, nil) }
+
+// Findings is like WrongBytes, and also writes the counts of all findings below the plot.
+func Findings(to string, files []figure.DamagedFile, counts map[damage.Kind]int64) error {
+	f := figure.WrongBytes(files)
+	if len(counts) > 0 {
+		f.Panels[0].Plot.X.Label.Text += "\nall findings: " + countKinds(counts)
+		f.Panels[0].Height += canvas.SmallSize
+	}
+	if err := os.WriteFile(to, f.SVG(canvas.Page), 0o644); err != nil {
 		return fmt.Errorf("draw wrong bytes: %w", err)
 	}
 	return nil

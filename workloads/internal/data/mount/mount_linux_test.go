@@ -184,6 +184,30 @@ func TestToolsRestore(t *testing.T) {
 	}
 }
 
+// cp and tar look for holes only in files that claim fewer blocks than their size needs.
+func TestCopiesOutOfTheMountVerify(t *testing.T) {
+	for tool, script := range map[string]string{
+		"cp":    `cp -a . "$0"`,
+		"rsync": `rsync -aHXS --numeric-ids . "$0"`,
+		"tar":   `tar --xattrs --sparse --numeric-owner -c . | tar --xattrs --numeric-owner -xpC "$0"`,
+	} {
+		t.Run(tool, func(t *testing.T) {
+			t.Parallel()
+			s := newScene(t, expect.Options{})
+			s.run(s.dir, nil, tool, "--version")
+			for g, v := range s.views {
+				to := t.TempDir()
+				s.run(s.at("gen"+string(rune('0'+g))), nil, "sh", "-c", script, to)
+				noXattrs := errors.Is(syscall.Setxattr(to, "user.probe", []byte("1"), 0), syscall.ENOTSUP)
+				r, err := disk.Verify(t.Context(), to, v, disk.Options{Cached: true, NoXattrs: noXattrs})
+				if err != nil || !r.OK() {
+					t.Errorf("generation %d: got %+v, %v; want no damage", g, r, err)
+				}
+			}
+		})
+	}
+}
+
 // Backups of every generation, and a restore of each.
 func TestBackupsRestore(t *testing.T) {
 	for name, tool := range map[string]struct {

@@ -63,7 +63,7 @@ func (n *viewEntry) fillAttr(e tree.Entry, out *fuse.Attr) syscall.Errno {
 	case tree.File:
 		size := n.view.Size(e)
 		data := size
-		if n.view.Tree().Spec.Holes > 0 && size > stream.HoleUnit {
+		if n.view.Tree().Spec.Holes > 0 {
 			f, err := n.view.File(e)
 			if err != nil {
 				return syscall.EIO
