@@ -199,10 +199,12 @@ func printDamage(w io.Writer, indent string, d kibishii.Damage) {
 	}
 }
 
-// printLimitations says once what the verifies with these results could not see.
+// printLimitations says once what the verifies with these results could not see, and what the generates left.
 func printLimitations(w io.Writer, results ...kibishii.Result) {
 	var notes []string
+	var leftovers int64
 	for _, r := range results {
+		leftovers += r.LeftoverFiles
 		if r.Cmd != kibishii.CmdVerify || !r.Completed || r.Error != "" {
 			continue
 		}
@@ -212,6 +214,10 @@ func printLimitations(w io.Writer, results ...kibishii.Result) {
 		if r.FromMemory != "" {
 			notes = append(notes, "files may have been read from memory: "+r.FromMemory)
 		}
+	}
+	if leftovers > 0 {
+		fmt.Fprintf(w, "warning: files or directories that are not part of this tree were left in place (%d); "+
+			"remove them, or verify fails without --allow-extra\n", leftovers)
 	}
 	slices.Sort(notes)
 	for _, note := range slices.Compact(notes) {

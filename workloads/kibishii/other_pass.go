@@ -2,27 +2,33 @@ package kibishii
 
 import (
 	"fmt"
+	"slices"
+	"strings"
 
 	"github.com/reckon-bench/reckon/workloads/internal/kibishii"
 )
 
-// otherPassHint says which pass the trees hold, if no file has the one that was verified. Otherwise it returns "":
+// otherPassHint suggests another pass or block size, if no file passed verification. Otherwise it returns "":
 // files that are older than others are damage. hasSnapshot says whether the command has the flag --snapshot.
 func otherPassHint(hasSnapshot bool, results ...kibishii.Result) string {
 	var held *kibishii.PassRange
 	var files, others int64
+	var damage []kibishii.Damage
 	for _, r := range results {
 		if r.VerifiedFiles > 0 || !r.Completed || r.Error != "" {
 			return ""
 		}
 		files, others = files+r.MissingFiles+r.CorruptedFiles, others+r.OtherPassFiles
-		held = held.Union(r.OtherPasses)
+		held, damage = held.Union(r.OtherPasses), append(damage, r.Damage...)
 	}
 	which := "all files"
 	if others < files {
 		which = fmt.Sprintf("%d of %d files", others, files)
 	}
+	failsHash := func(d kibishii.Damage) bool { return strings.Contains(d.What, "block 0: sha1") }
 	switch {
+	case held == nil && slices.ContainsFunc(damage, failsHash):
+		return "no file is intact; check that --block-size and --pass are those of the generate"
 	case held == nil:
 		return ""
 	case held.Oldest == held.Newest:

@@ -114,11 +114,10 @@ func (t *tree) findExtra(ctx context.Context, d *dir, levels int) error {
 			return err
 		}
 		n, err := retryEINTR(func() (int, error) { return unix.ReadDirent(d.fd, buffer) })
-		if err != nil {
+		if err != nil && t.cmd == CmdVerify {
 			t.progress.addDamage(strings.TrimSuffix(d.path, "/"), describeUnreadable(err))
-			return nil
 		}
-		if n == 0 {
+		if err != nil || n == 0 {
 			return nil
 		}
 		_, _, names = unix.ParseDirent(buffer[:n], -1, names[:0])

@@ -120,6 +120,10 @@ func (p *Progress) addDamage(path, what string) {
 func (p *Progress) addExtra(path string) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
+	if p.result.Cmd == CmdGenerate {
+		p.result.LeftoverFiles++
+		return
+	}
 	p.result.ExtraFiles++
 	p.result.addDamage(path, "extra", "")
 }

@@ -30,6 +30,8 @@ type Result struct {
 type GenerateCounts struct {
 	GeneratedFiles int64 `json:"generatedFiles"`
 	GeneratedDirs  int64 `json:"generatedDirs"` // without the root
+	// LeftoverFiles counts the entries that were there before, and that a verify will report as extra.
+	LeftoverFiles int64 `json:"leftoverFiles,omitempty"`
 	// Recheck is what a worker that came back found in its tree, before it wrote again.
 	Recheck *VerifyCounts `json:"recheck,omitempty"`
 }

@@ -153,7 +153,7 @@ func checkInterrupted(ctx context.Context) error {
 
 // walk visits a directory with that many levels, including its own.
 func (t *tree) walk(ctx context.Context, d *dir, levels int) error {
-	if t.cmd == CmdVerify && !t.options.AllowExtra {
+	if !t.options.AllowExtra {
 		if err := t.findExtra(ctx, d, levels); err != nil {
 			return err
 		}

@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"strings"
 	"time"
+	"unicode"
 
 	clientv3 "go.etcd.io/etcd/client/v3"
 
@@ -16,7 +17,7 @@ import (
 
 // A Command tells all nodes to generate or verify a tree.
 type Command struct {
-	// OpID is a decimal number that no other operation has. If it is empty, the caller picks one.
+	// OpID is a name that no other operation has. If it is empty, the caller picks a number.
 	OpID string
 	Cmd  kibishii.Command
 	Spec kibishii.Spec
@@ -70,12 +71,26 @@ func (c Command) encode() string {
 	return string(b)
 }
 
-// Validate returns an error if no node could execute the command.
+// Validate returns an error if the command must not be sent. The original's workers need a number as opID.
 func (c Command) Validate() error {
 	if c.OpID != "" && !isDecimal(c.OpID) {
 		return fmt.Errorf("opID %q: must be a decimal number", c.OpID)
 	}
+	return c.checkExecutable()
+}
+
+const maxOpIDBytes = 100
+
+// isSafeOpID reports whether the name can be one element of a key, and part of a line.
+func isSafeOpID(s string) bool {
+	return len(s) <= maxOpIDBytes && !strings.Contains(s, "/") && !strings.ContainsFunc(s, unicode.IsControl)
+}
+
+// checkExecutable returns an error if no node could execute the command.
+func (c Command) checkExecutable() error {
 	switch {
+	case !isSafeOpID(c.OpID):
+		return fmt.Errorf("opID %q: must have at most %d bytes, and no slash or control character", c.OpID, maxOpIDBytes)
 	case c.Cmd != kibishii.CmdGenerate && c.Cmd != kibishii.CmdVerify && c.Cmd != cmdFreeze:
 		return fmt.Errorf("cmd %q: must be %s or %s", c.Cmd, kibishii.CmdGenerate, kibishii.CmdVerify)
 	case c.Timeout < 0 || c.Timeout%time.Second != 0:
@@ -131,7 +146,7 @@ func decodeCommand(value []byte) (Command, error) {
 	if err := errors.Join(errs...); err != nil {
 		return Command{OpID: salvageOpID(fields["opID"])}, firstError(err)
 	}
-	return c, c.Validate()
+	return c, c.checkExecutable()
 }
 
 // stringField decodes a field that must be a JSON string. raw is nil if the field is absent.
@@ -152,9 +167,11 @@ func stringField(name string, raw json.RawMessage, required bool) (s string, err
 // salvageOpID returns the opID of an invalid command, even if it is a number instead of a string. It returns "" if the
 // opID cannot be part of a key.
 func salvageOpID(raw json.RawMessage) string {
-	const maxLen = 100
-	s := strings.Trim(string(raw), `"`)
-	if !validName(s) || len(s) > maxLen || strings.ContainsAny(s, "\\\n {}[]") {
+	var s string
+	if json.Unmarshal(raw, &s) != nil && !bytes.ContainsAny(raw, "{[") {
+		s = string(raw)
+	}
+	if !isSafeOpID(s) {
 		return ""
 	}
 	return s

@@ -85,7 +85,8 @@ func TestMalformed(t *testing.T) {
 		{"27", strings.Replace(good("27"), `"levels":"1"`, `"levels":"-1"`, 1), "levels -1: must not be negative"},
 		{"28", strings.Replace(good("28"), `"passNum":"1"`, `"passNum":"3000000000"`, 1), "passNum \"3000000000\": must be a decimal number of 32 bits"},
 		{"29", strings.Replace(good("29"), `"levels":"1"`, `"levels":null`, 1), "levels is null: must be a string"},
-		{"30x", good("30x"), `opID "30x": must be a decimal number`},
+		{"30/x", good("30/x"), `opID "30/x": must have at most 100 bytes, and no slash or control character`},
+		{"Fri, 1 Jan", `{"opID":"Fri, 1 Jan"}`, "cmd is missing"},
 	} {
 		c.put(controlKey, row.value)
 		if row.id == "" {

@@ -1,6 +1,7 @@
 package fleet
 
 import (
+	"context"
 	"errors"
 	"os"
 	"os/exec"
@@ -8,6 +9,7 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/reckon-bench/reckon/internal/testing/unmet"
 )
@@ -50,6 +52,7 @@ func TestShellCallers(t *testing.T) {
 			t.Errorf("pod %s is ready: %v, want %v: %s", pod, err == nil, ready, out)
 		}
 	}
+	runManualExample(t, c)
 	velero := []string{"2", "10", "10", "1024", "1024", "0", "3"}
 	call("generate.sh", 0, velero...)
 	call("verify.sh", 0, velero...)
@@ -66,4 +69,22 @@ func TestShellCallers(t *testing.T) {
 	call("generate.sh", 1, "2", "10", "10", "1025", "1024", "0", "3") // what no worker can do
 	call("generate.sh", 101, "2", "10", "10", "1024", "1024", "0", "4")
 	call("generate.sh", 0, "3", "0", "0", "0", "0", "0", "3")
+}
+
+// runManualExample sends the manual's command, whose opID is a date and time, and reads its state as the manual does.
+func runManualExample(t *testing.T, c *cluster) {
+	page, err := os.ReadFile("../../../../docs/kibishii.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	example := regexp.MustCompile(`(?m)^    etcdctl put .*\n(    .*\n)+`).Find(page)
+	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+	defer cancel()
+	cmd := exec.CommandContext(ctx, "sh", "-ec", string(example))
+	cmd.Env = append(os.Environ(), "ETCDCTL_API=3", "ETCDCTL_ENDPOINTS=http://"+c.endpoints()[0])
+	out, err := cmd.CombinedOutput()
+	succeeded := strings.Contains(string(out), `"status":"success"`)
+	if err != nil || !succeeded || strings.Count(string(out), `"generatedFiles":110`) != 3 {
+		t.Errorf("the manual's example: got %v, %s; want success, and 110 files on each of 3 nodes", err, out)
+	}
 }
