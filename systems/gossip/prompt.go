@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"math"
 	"net/http"
 	"net/url"
 	"strings"
@@ -51,10 +52,10 @@ func (c *client) prompt() *prompt.Prompt {
 		{Name: "get", Args: "KEY", Doc: "print a key's value", Least: 1, Most: 1, Run: c.get},
 		{Name: "del", Args: "KEY", Doc: "delete a key", Least: 1, Most: 1, Run: c.del},
 		{
-			Name: "join", Args: "PEERADDRESS", Doc: "join the cluster of the member at that peer address",
-			Least: 1, Most: 1, Run: c.join,
+			Name: "join", Args: "PEERADDRESS...", Doc: "join the cluster of the first to answer; the default port is 2380",
+			Least: 1, Most: math.MaxInt, Run: c.join,
 		},
-		{Name: "leave", Doc: "have the member leave its cluster", Run: c.leave},
+		{Name: "leave", Doc: "have the member leave its cluster, or give up joining one", Run: c.leave},
 		{
 			Name: "forget", Args: "NAME", Least: 1, Most: 1, Run: c.forget,
 			Doc: "remove a dead member for good, with what only it had; until then deletions are kept",
@@ -115,8 +116,8 @@ func (c *client) call(ctx context.Context, method, path string, values url.Value
 
 // join waits until the member serves again, which it does once it has all that the other has.
 func (c *client) join(ctx context.Context, args []string) error {
-	if _, err := c.call(ctx, http.MethodPost, "/gossip/join", url.Values{"peer": {args[0]}}); err != nil {
-		return fmt.Errorf("join %s: %w", args[0], err)
+	if _, err := c.call(ctx, http.MethodPost, "/gossip/join", url.Values{"peer": args}); err != nil {
+		return fmt.Errorf("join %s: %w", strings.Join(args, " "), err)
 	}
 	for {
 		_, err := c.call(ctx, http.MethodGet, "/health", nil)
@@ -126,7 +127,7 @@ func (c *client) join(ctx context.Context, args []string) error {
 		}
 		select {
 		case <-ctx.Done():
-			return fmt.Errorf("join %s: not yet: %w", args[0], err)
+			return fmt.Errorf("join %s: not yet: %w", strings.Join(args, " "), err)
 		case <-time.After(20 * time.Millisecond):
 		}
 	}

@@ -59,7 +59,7 @@ func TestDemonstration(t *testing.T) {
 	if out := at(t, b, "put mine 1", "join "+a.ListenPeer, "get greeting", "get mine"); out != "ok\nok\nhello, a+b\n1\n" {
 		t.Errorf("%q", out)
 	}
-	if out := at(t, c, "join "+b.ListenPeer, "get greeting", "get mine", "del greeting", "get greeting"); out != "ok\nhello, a+b\n1\nok, 1 deleted\n(none)\n" {
+	if out := at(t, c, "join "+b.ListenClient+" "+c.ListenPeer+","+strings.TrimSuffix(b.ListenPeer, ":2380"), "get greeting", "get mine", "del greeting", "get greeting"); out != "ok\nhello, a+b\n1\nok, 1 deleted\n(none)\n" {
 		t.Errorf("%q", out)
 	}
 	deadline := time.Now().Add(20 * time.Second)
@@ -84,7 +84,7 @@ func TestDemonstration(t *testing.T) {
 func TestWrongCommands(t *testing.T) {
 	o := member(t, 4)
 	for line, want := range map[string]string{
-		"putt a b": `did you mean "put"`, "put a": "want put KEY VALUE", `get "a`: "quote", "join nowhere": "HOST:PORT", "forget x": "no such", `put "" x`: "key is not provided",
+		"putt a b": `did you mean "put"`, "put a": "want put KEY VALUE", `get "a`: "quote", "join 5001": "HOST:PORT", "forget x": "no such", `put "" x`: "key is not provided",
 	} {
 		if out := at(t, o, line); !strings.Contains(out, want) || strings.Count(out, "\n") != 1 {
 			t.Errorf("%s: %q, want %q in it", line, out, want)

@@ -114,11 +114,9 @@ func (o *Options) Fill() error {
 }
 
 // checkJoinAndTuning checks how the member finds its cluster, and the tuning.
-func (o *Options) checkJoinAndTuning() error {
-	for _, a := range o.Join {
-		if err := checkAddress(a); err != nil {
-			return fmt.Errorf("join: %w", err)
-		}
+func (o *Options) checkJoinAndTuning() (err error) {
+	if o.Join, err = peerAddresses(o.Join); err != nil {
+		return fmt.Errorf("join: %w", err)
 	}
 	if len(o.Initial) > 0 && len(o.Join) > 0 {
 		return errors.New("initial cluster and join: want one of them")
@@ -139,7 +137,7 @@ func (o *Options) checkJoinAndTuning() error {
 			return fmt.Errorf("%s %d: must not be negative", what, v)
 		}
 	}
-	_, err := o.initialMembers()
+	_, err = o.initialMembers()
 	return err
 }
 
@@ -149,6 +147,24 @@ func checkAddress(address string) error {
 		return fmt.Errorf("%q: want HOST:PORT", address)
 	}
 	return nil
+}
+
+const defaultPeerPort = "2380"
+
+// peerAddresses checks the addresses, and gives the default port to those that are only a host.
+func peerAddresses(given []string) (all []string, err error) {
+	for _, address := range given {
+		host := strings.Trim(address, "[]")
+		isName := !strings.ContainsAny(host, ": /") && strings.Trim(host, "0123456789") != "" // a number is a port
+		if isName || net.ParseIP(host) != nil {
+			address = net.JoinHostPort(host, defaultPeerPort)
+		}
+		if err := checkAddress(address); err != nil {
+			return nil, err
+		}
+		all = append(all, address)
+	}
+	return all, nil
 }
 
 // isOwnPeerAddress reports whether the member itself serves peers at the address.

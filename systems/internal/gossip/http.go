@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net/http"
 	"reflect"
+	"slices"
 	"strings"
 	"time"
 
@@ -86,7 +87,7 @@ func (s *Server) Show() Status {
 //
 //	GET  /gossip/show            the status, as JSON
 //	GET  /gossip/entry?key=K     one entry, with its stamp and origin
-//	POST /gossip/join?peer=A     join the cluster of the member with that peer address
+//	POST /gossip/join?peer=A,B   join the cluster of the first of these peer addresses to answer
 //	POST /gossip/leave           leave the cluster
 //	POST /gossip/forget?name=N   forget another member
 //	GET  /metrics                counters, for Prometheus
@@ -96,15 +97,16 @@ func (s *Server) handler() http.Handler {
 	mux.HandleFunc("GET /gossip/show", func(w http.ResponseWriter, _ *http.Request) { writeJSON(w, s.Show()) })
 	mux.HandleFunc("GET /gossip/entry", s.serveEntry)
 	mux.HandleFunc("POST /gossip/join", func(w http.ResponseWriter, r *http.Request) {
-		err := checkAddress(r.FormValue("peer"))
-		if err == nil && s.o.isOwnPeerAddress(r.FormValue("peer")) {
+		_ = r.FormValue("peer") // fills r.Form
+		peers, err := peerAddresses(strings.Split(strings.Join(r.Form["peer"], ","), ","))
+		if peers = slices.DeleteFunc(peers, s.o.isOwnPeerAddress); err == nil && len(peers) == 0 {
 			err = fmt.Errorf("%q: that is this member's own address", r.FormValue("peer"))
 		}
 		if err != nil {
 			http.Error(w, "join: "+err.Error(), http.StatusBadRequest)
 			return
 		}
-		writeResult(w, s.Join(r.Context(), r.FormValue("peer")))
+		writeResult(w, s.Join(r.Context(), peers...))
 	})
 	mux.HandleFunc("POST /gossip/leave",
 		func(w http.ResponseWriter, r *http.Request) { writeResult(w, s.Leave(r.Context())) })

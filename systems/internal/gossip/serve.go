@@ -101,7 +101,7 @@ func Flags(fs *pflag.FlagSet) func() (Options, error) {
 	fs.StringVar(&o.Name, "name", "", "the member's name, unique in its cluster")
 	fs.StringVar(&o.Dir, "data-dir", "", "directory of its data (default NAME.gossip)")
 	fs.StringVar(&o.Cluster, "cluster", "gossip", "name of the cluster; members of others are refused")
-	fs.StringVar(&o.ListenPeer, "listen-peer", "127.0.0.1:2380", "address on which peers are served")
+	fs.StringVar(&o.ListenPeer, "listen-peer", "127.0.0.1:"+defaultPeerPort, "address on which peers are served")
 	fs.StringVar(&o.ListenClient, "listen-client", "127.0.0.1:2379",
 		"address on which clients are served, by etcd's v3 API")
 	fs.StringVar(&o.AdvertisePeer, "advertise-peer", "",

@@ -266,9 +266,9 @@ func (s *Server) Invite(ctx context.Context, addr string) error {
 	return err
 }
 
-// Join has the member join the cluster of another.
-func (s *Server) Join(ctx context.Context, addr string) error {
-	_, err := s.callCore(ctx, func(t core.Time, ticket uint64) core.Effects { return s.core.Join(t, ticket, addr) })
+// Join has the member join the cluster of the first address to answer.
+func (s *Server) Join(ctx context.Context, addrs ...string) error {
+	_, err := s.callCore(ctx, func(t core.Time, ticket uint64) core.Effects { return s.core.Join(t, ticket, addrs...) })
 	return err
 }
 

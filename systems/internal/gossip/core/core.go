@@ -93,6 +93,7 @@ var (
 	ErrDisk      = errors.New("write to disk failed")
 	ErrNoMember  = errors.New("no such other member")
 	ErrNobody    = errors.New("no member that is alone in a cluster of this name answers at that address")
+	ErrNoPeer    = errors.New("no member of a cluster of this name answers; want its peer address, not its client address")
 	// ErrUnknown: the write is on this member's disk and spreads, but too few others confirmed it
 	// in time.
 	ErrUnknown = errors.New("written here, but not confirmed by enough members in time")
@@ -122,6 +123,7 @@ type Node struct {
 	byes    int // how often it has announced its departure
 	joining joining
 	invited []invitation
+	probes  []probe        // the oldest first
 	start   starts.Start   // this one
 	starts  []starts.Start // all, this one last
 	members map[uint64]*Member
@@ -289,6 +291,7 @@ func (n *Node) Timer(t Time, _ int) Effects {
 	n.verifyClock()
 	n.expireSessions()
 	n.retryPushes()
+	n.sendProbes()
 	if t.Mono >= n.nextRound {
 		n.nextRound = t.Mono + n.cfg.Tick
 		n.tick()

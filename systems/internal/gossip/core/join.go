@@ -76,16 +76,8 @@ func (n *Node) retire(old *Member) {
 	}
 }
 
-// Join leaves whatever cluster the member is in, and joins that of the member with the address,
-// with all its entries. The ticket is answered at once: Ready says when it has joined.
-func (n *Node) Join(t Time, ticket uint64, addr string) Effects {
-	n.setTime(t)
-	for _, m := range n.others() {
-		if m.Addr == addr && n.joined && !n.members[n.id].Forgotten {
-			n.out.Answers = append(n.out.Answers, Answer{Ticket: ticket, Seq: n.applied})
-			return n.takeEffects() // it is in that cluster
-		}
-	}
+// switchCluster leaves the member's cluster, and begins to join that of the member with the address.
+func (n *Node) switchCluster(addr string) {
 	foreign := !n.members[n.id].Forgotten
 	if foreign {
 		for _, m := range n.others() {
@@ -95,9 +87,11 @@ func (n *Node) Join(t Time, ticket uint64, addr string) Effects {
 		n.roster = nil
 	}
 	n.joinVia(addr, foreign)
+}
+
+func (n *Node) answerWhenDurable(ticket uint64) {
 	n.afterDurable(func() { n.out.Answers = append(n.out.Answers, Answer{Ticket: ticket, Seq: n.applied}) },
 		func(err error) { n.out.Answers = append(n.out.Answers, Answer{Ticket: ticket, Err: err}) })
-	return n.takeEffects()
 }
 
 func (n *Node) joinVia(addr string, foreign bool) {
@@ -233,9 +227,17 @@ func (n *Node) bootstrapCluster() {
 }
 
 // Leave takes the member out of its cluster: it takes no more writes, has another member hold all
-// that it holds, and is forgotten. The ticket is answered then.
+// that it holds, and is forgotten. The ticket is answered then. A joining member that no cluster has
+// let in gives up instead, and serves alone.
 func (n *Node) Leave(t Time, ticket uint64) Effects {
 	n.setTime(t)
+	if n.joining.active && len(n.others()) == 0 {
+		clear(n.sessions)
+		n.joining.via = nil
+		n.bootstrapCluster()
+		n.answerWhenDurable(ticket)
+		return n.takeEffects()
+	}
 	if err := n.Ready(); err != nil {
 		n.out.Answers = append(n.out.Answers, Answer{Ticket: ticket, Err: err})
 		return n.takeEffects()

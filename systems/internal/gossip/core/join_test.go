@@ -66,7 +66,7 @@ func TestJoinIsInterrupted(t *testing.T) {
 		for after := time.Duration(0); ; after += 3 * time.Millisecond {
 			w, h := newJoiner(t, c.forgotten, c.off)
 			join := func() { w.do(h, h.node.Join(w.time(h), 99, "n1")) }
-			join()
+			w.beginJoining(t, h)
 			w.run(after)
 			if h.node.Ready() == nil {
 				break
@@ -103,7 +103,7 @@ func TestJoinIsInterrupted(t *testing.T) {
 // wrote since it was started. Then nothing that was deleted comes back.
 func TestJoinFromAnOldSnapshot(t *testing.T) {
 	w, h := newJoiner(t, true, 0)
-	w.do(h, h.node.Join(w.time(h), 99, "n1"))
+	w.beginJoining(t, h)
 	for !h.node.joining.durable || len(h.writes) > 0 {
 		w.run(100 * time.Microsecond)
 	}

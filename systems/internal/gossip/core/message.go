@@ -31,10 +31,12 @@ const (
 )
 
 // header begins a message: its kind, the cluster, and who sends it and from where.
-func (n *Node) header(kind byte) []byte {
+func (n *Node) header(kind byte) []byte { return n.headerFrom(n.id, kind) }
+
+func (n *Node) headerFrom(sender uint64, kind byte) []byte {
 	b := append(make([]byte, 0, 256), kind)
 	b = codec.AppendUint64(b, n.cluster)
-	b = codec.AppendUint64(b, n.id)
+	b = codec.AppendUint64(b, sender)
 	return codec.AppendString(b, n.cfg.Self.Addr)
 }
 
@@ -67,6 +69,9 @@ func (n *Node) message(b []byte) error {
 	}
 	if cluster != n.cluster {
 		return ErrForeign
+	}
+	if kind == msgStored && n.onProbeConfirmed(sender, *r) {
+		return nil
 	}
 	if sender == n.id || (n.left && kind != msgRefused) {
 		return nil

@@ -117,10 +117,7 @@ func (n *Node) pushTo(id uint64, to []*Member, reached member.Group, entries []*
 	}
 	for len(entries) > 0 {
 		k := countFitting(entries, pushBytes)
-		b := n.header(msgPush)
-		b = codec.AppendUint(b, id)
-		b = codec.AppendUint64(codec.AppendUint64(b, reached[0]), reached[1])
-		b = state.AppendAll(b, entries[:k])
+		b := appendPush(n.header(msgPush), id, reached, entries[:k])
 		entries = entries[k:]
 		for _, m := range to {
 			n.Counters.Pushed += uint64(k)
@@ -227,6 +224,12 @@ func (n *Node) onPush(from *Member, r *codec.Reader) error {
 		}
 	}, nil)
 	return nil
+}
+
+// appendPush appends what onPush reads.
+func appendPush(b []byte, id uint64, reached member.Group, entries []*state.Entry) []byte {
+	b = codec.AppendUint64(codec.AppendUint64(codec.AppendUint(b, id), reached[0]), reached[1])
+	return state.AppendAll(b, entries)
 }
 
 // onStored counts a confirmation.

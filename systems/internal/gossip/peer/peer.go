@@ -133,7 +133,7 @@ func (t *Transport) accept() {
 	defer t.wait.Done()
 	for {
 		c, err := t.listener.Accept()
-		if t.ctx.Err() != nil {
+		if err != nil && t.ctx.Err() != nil { // a connection that was accepted meanwhile is refused and closed below
 			return
 		}
 		if err != nil {
