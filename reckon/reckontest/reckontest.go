@@ -8,7 +8,8 @@
 //	}
 //
 // The words and flags are those of the command reckon. The test's package may register words of its
-// own, such as the system mystore (reckon.Systems.Register): examples/raftkv does.
+// own, such as the system mystore (reckon.Systems.Register): examples/raftkv does. A command line that begins
+// with "simulate" runs in virtual time and needs no privileges, as in examples/simstore.
 package reckontest
 
 import (
@@ -29,11 +30,13 @@ import (
 	_ "github.com/reckon-bench/reckon/faults" // the words that come with reckon
 	"github.com/reckon-bench/reckon/internal/command/doctor"
 	"github.com/reckon-bench/reckon/internal/command/launch"
+	"github.com/reckon-bench/reckon/internal/command/limits"
 	"github.com/reckon-bench/reckon/internal/command/words"
 	"github.com/reckon-bench/reckon/internal/result/userdata"
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/parts"
 	"github.com/reckon-bench/reckon/reckon/plan"
+	"github.com/reckon-bench/reckon/reckon/sim"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/judge"
 	"github.com/reckon-bench/reckon/results/measure"
@@ -52,15 +55,19 @@ func Main(m *testing.M) {
 	if reexec.Init() {
 		return
 	}
+	hasMain = true
 	os.Exit(m.Run())
 }
+
+// hasMain is set if the tests run within Main.
+var hasMain bool
 
 // withoutMain is the failure of tests whose package does not call Main.
 const withoutMain = "the processes of a run are this test binary: " +
 	"the package needs func TestMain(m *testing.M) { reckontest.Main(m) }"
 
-// Test carries out a run and returns its summary. The test fails unless the run is valid: its log
-// then has the verdict of every check and the directory of the run, which is kept, with the report.
+// Test carries out a run and returns its summary. The test fails unless the run is valid and meets each --threshold.
+// Its log then has the verdict of every check and the directory of the run, which is kept, with the report.
 // A valid run is removed, unless the tests keep artifacts (go test -artifacts). An inconclusive run,
 // as on a machine that is too busy, is repeated twice at most, and only while go test's -timeout leaves
 // the time for it.
@@ -78,8 +85,23 @@ func Test(t testing.TB, commandLine string, more ...string) results.Summary {
 		t.Errorf("reckon %s: %s: %s\nreport: %s", strings.Join(s.Words, " "), s.Verdict, s.Reason, dir.Path(results.ReportFile))
 		return s
 	}
-	discard(t, dir)
+	if meetsThresholds(t, s, dir) {
+		discard(t, dir)
+	}
 	return s
+}
+
+// meetsThresholds fails the test for each --threshold that was missed or not decided, and reports whether none was.
+func meetsThresholds(t testing.TB, s results.Summary, dir *results.Dir) bool {
+	t.Helper()
+	met := true
+	for _, r := range s.Thresholds {
+		if r.Verdict != check.Valid {
+			t.Errorf("threshold %s is not met: %s\nreport: %s", r.Name, r.Detail, dir.Path(results.ReportFile))
+			met = false
+		}
+	}
+	return met
 }
 
 // Holds carries out so many runs, with the seeds 1, 2 and so on, and fails the test at the first that
@@ -92,7 +114,7 @@ func Holds(t testing.TB, check string, runs int, commandLine string, more ...str
 	args := append(strings.Fields(commandLine), more...)
 	p, err := planOf(args)
 	if err == nil {
-		check, err = named(p, check)
+		check, err = named(p.Plan, check)
 	}
 	if err != nil {
 		t.Fatalf("reckon %s: %v", strings.Join(args, " "), err)
@@ -146,6 +168,8 @@ func holds(t testing.TB, check string, runs int, run func(n int) (results.Summar
 			return
 		case s.Interrupted:
 			t.Fatalf("run %d: %s\nreport: %s", n, s.Reason, dir.Path(results.ReportFile))
+		case sound && !meetsThresholds(t, s, dir):
+			return
 		case sound && passed(s, check):
 			decided++
 		default:
@@ -218,6 +242,32 @@ func once(t testing.TB, args []string) (results.Summary, *results.Dir) {
 	if err != nil {
 		t.Fatalf("reckon %s: %v", strings.Join(args, " "), err)
 	}
+	carry := carryOut
+	switch {
+	case !p.simulated:
+		requireRealRun(t, p.Plan)
+	case !hasMain: // a child process checks the record
+		t.Fatal(withoutMain)
+	default:
+		carry = simulate
+	}
+	p.limits.Warn(t.Output(), p.Plan)
+	dir, err := carry(t, p.Plan)
+	if err != nil {
+		t.Fatalf("reckon %s: %v", p.Words, err)
+	}
+	s, err := judge.Conclude(dir, p.limits.Hold(p.Options.FailureTimeout))
+	err = errors.Join(err, userdata.Remove(dir.Path()))
+	userdata.PrintKept(os.Stderr, dir.Path())
+	if err != nil {
+		t.Fatalf("reckon %s: %v; the record is in %s", p.Words, err, dir)
+	}
+	return s, dir
+}
+
+// requireRealRun ends the test unless this machine and the time that is left permit the run.
+func requireRealRun(t testing.TB, p *plan.Plan) {
+	t.Helper()
 	if left := timeLeft(t); left < p.Options.Duration {
 		t.Fatalf("reckon %s: the load lasts %v, and go test ends the tests in %v: "+
 			"give it a longer -timeout, or the run a shorter --duration", p.Words, p.Options.Duration, left.Round(time.Second))
@@ -234,17 +284,6 @@ func once(t testing.TB, args []string) (results.Summary, *results.Dir) {
 	default:
 		t.Skip(err)
 	}
-	dir, err := carryOut(t, p)
-	if err != nil {
-		t.Fatalf("reckon %s: %v", p.Words, err)
-	}
-	s, err := judge.Conclude(dir)
-	err = errors.Join(err, userdata.Remove(dir.Path()))
-	userdata.PrintKept(os.Stderr, dir.Path())
-	if err != nil {
-		t.Fatalf("reckon %s: %v; the record is in %s", p.Words, err, dir)
-	}
-	return s, dir
 }
 
 // discard removes the run, or only the data of its processes where the tests keep artifacts.
@@ -259,10 +298,22 @@ func discard(t testing.TB, dir *results.Dir) {
 	}
 }
 
+// A plannedRun is what a command line asks for.
+type plannedRun struct {
+	*plan.Plan
+	simulated bool
+	limits    limits.Limits
+}
+
 // planOf plans a run by its words and flags.
-func planOf(args []string) (*plan.Plan, error) {
+func planOf(args []string) (p *plannedRun, err error) {
+	p, newPlan := new(plannedRun), plan.New
+	if len(args) > 0 && args[0] == "simulate" {
+		p.simulated, newPlan, args = true, plan.Simulated, args[1:]
+	}
 	fs := pflag.NewFlagSet("reckon", pflag.ContinueOnError)
 	words.AddFlags(fs)
+	p.limits.Bind(fs)
 	if err := fs.Parse(args); err != nil {
 		return nil, err
 	}
@@ -271,7 +322,32 @@ func planOf(args []string) (*plan.Plan, error) {
 	}
 	given := plan.Flags{}
 	fs.Visit(func(f *pflag.Flag) { given[f.Name] = parts.FlagValues(f) })
-	return plan.New(plan.Words{System: fs.Arg(0), Topology: fs.Arg(1), Workload: fs.Arg(2), Fault: fs.Arg(3)}, given)
+	delete(given, "threshold")
+	w := plan.Words{System: fs.Arg(0), Topology: fs.Arg(1), Workload: fs.Arg(2), Fault: fs.Arg(3)}
+	if p.Plan, err = newPlan(w, given); err != nil {
+		return nil, err
+	}
+	return p, p.limits.Check(p.Plan)
+}
+
+// simulate records the plan's simulation in a new directory.
+func simulate(t testing.TB, p *plan.Plan) (*results.Dir, error) {
+	s, err := sim.New(p)
+	if err != nil {
+		return nil, err
+	}
+	defer s.Close()
+	location, err := newLocation(t)
+	if err != nil {
+		return nil, err
+	}
+	dir, err := launch.Create(p, location)
+	if err != nil {
+		return nil, err
+	}
+	s.Stream(dir)
+	_ = s.Carry() // what it found is in the record
+	return dir, errors.Join(dir.WritePlan(results.NewSimulatedFile(p, dir.Path())), s.Record(dir), dir.Close())
 }
 
 // carryOut carries the plan out in a new directory.

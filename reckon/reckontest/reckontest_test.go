@@ -226,11 +226,33 @@ func TestInconclusiveRunsAreRepeated(t *testing.T) {
 	}
 }
 
+// A round trip over links of 20 ms takes 40 ms.
+func TestThresholdsDecideASimulatedTest(t *testing.T) {
+	t.Setenv("TMPDIR", t.TempDir()) // failed runs are kept
+	t.Setenv("RECKON_TEST_FIGURES", "svg")
+	const line = "simulate memory simple uniform none --duration 2s --link-latency 20ms --threshold"
+	if got := heard(t, func(l *listener) { Test(l, line, "p50 < 50ms") }); got != "" {
+		t.Errorf("got %q, want no failure", got)
+	}
+	for _, run := range []func(*listener){
+		func(l *listener) { Test(l, line, "p50 < 30ms") },
+		func(l *listener) { Holds(l, "durable", 2, line, "p50 < 30ms") },
+	} {
+		got := heard(t, run)
+		_, report, _ := strings.Cut(got, "report: ")
+		if _, err := os.Stat(report); err != nil || !strings.HasPrefix(got, "threshold p50 < 30ms is not met") {
+			t.Errorf("got %q, %v; want one missed threshold, and its report", got, err)
+		}
+	}
+}
+
 func TestPlansAreRefused(t *testing.T) {
 	for line, want := range map[string]string{
-		"memory simple uniform":                  "want four arguments",
-		"memroy simple uniform none":             `did you mean "memory"?`,
-		"memory simple uniform none --durration": "unknown flag: --durration",
+		"simulate": "want four arguments",
+		"memory simple uniform none --threshold x": "--threshold",
+		"memory simple uniform":                    "want four arguments",
+		"memroy simple uniform none":               `did you mean "memory"?`,
+		"memory simple uniform none --durration":   "unknown flag: --durration",
 	} {
 		if _, err := planOf(strings.Fields(line)); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: %v, want %q", line, err, want)
