@@ -51,7 +51,8 @@ func newRoot() *cobra.Command {
 		Use:   "reckon <system> <topology> <workload> <fault>",
 		Short: "Measure and verify what a replicated store does while its network and processes fail",
 		Long: `reckon builds an emulated network on this machine, starts a real cluster on it, sends
-load, injects faults on a schedule, records every operation, verifies the record, and draws it.`,
+load, injects faults on a schedule, records every operation, verifies the record, and draws it.
+Beside this harness: kibishii (file workers), data (file generator), simulate, gossip (a store).`,
 		Example: `  reckon etcd simple uniform,kibishii leader --number-clients 2
                                                        kill etcd's leader while two workers verify files
   reckon etcd simple uniform leader                    kill the leader of a three-node etcd
