@@ -13,6 +13,7 @@
 package reckontest
 
 import (
+	"cmp"
 	"errors"
 	"flag"
 	"fmt"
@@ -59,8 +60,7 @@ func Main(m *testing.M) {
 	os.Exit(m.Run())
 }
 
-// hasMain is set if the tests run within Main.
-var hasMain bool
+var hasMain bool // the tests run within Main
 
 // withoutMain is the failure of tests whose package does not call Main.
 const withoutMain = "the processes of a run are this test binary: " +
@@ -242,17 +242,15 @@ func once(t testing.TB, args []string) (results.Summary, *results.Dir) {
 	if err != nil {
 		t.Fatalf("reckon %s: %v", strings.Join(args, " "), err)
 	}
-	carry := carryOut
-	switch {
-	case !p.simulated:
+	carry := simulate
+	if !p.simulated {
 		requireRealRun(t, p.Plan)
-	case !hasMain: // a child process checks the record
+		carry = carryOut
+	} else if !hasMain { // a child process checks the record
 		t.Fatal(withoutMain)
-	default:
-		carry = simulate
 	}
 	p.limits.Warn(t.Output(), p.Plan)
-	dir, err := carry(t, p.Plan)
+	dir, err := carry(p.Plan, newLocation(t))
 	if err != nil {
 		t.Fatalf("reckon %s: %v", p.Words, err)
 	}
@@ -331,16 +329,12 @@ func planOf(args []string) (p *plannedRun, err error) {
 }
 
 // simulate records the plan's simulation in a new directory.
-func simulate(t testing.TB, p *plan.Plan) (*results.Dir, error) {
+func simulate(p *plan.Plan, location string) (*results.Dir, error) {
 	s, err := sim.New(p)
 	if err != nil {
 		return nil, err
 	}
 	defer s.Close()
-	location, err := newLocation(t)
-	if err != nil {
-		return nil, err
-	}
 	dir, err := launch.Create(p, location)
 	if err != nil {
 		return nil, err
@@ -351,15 +345,11 @@ func simulate(t testing.TB, p *plan.Plan) (*results.Dir, error) {
 }
 
 // carryOut carries the plan out in a new directory.
-func carryOut(t testing.TB, p *plan.Plan) (*results.Dir, error) {
+func carryOut(p *plan.Plan, location string) (*results.Dir, error) {
 	if err := launch.Allowed(p); err != nil {
 		return nil, err
 	}
 	if err := launch.Prepare(p); err != nil {
-		return nil, err
-	}
-	location, err := newLocation(t)
-	if err != nil {
 		return nil, err
 	}
 	if err := launch.CheckSpace(p, location); err != nil {
@@ -380,15 +370,15 @@ func carryOut(t testing.TB, p *plan.Plan) (*results.Dir, error) {
 
 // newLocation returns the path of a directory that does not exist yet. Without -artifacts it is
 // none of the testing package's, which removes its own when the test ends, even if it fails.
-func newLocation(t testing.TB) (string, error) {
+func newLocation(t testing.TB) string {
 	if keepsArtifacts() {
-		return filepath.Join(t.ArtifactDir(), fmt.Sprintf("run-%d", time.Now().UnixNano())), nil
+		return filepath.Join(t.ArtifactDir(), fmt.Sprintf("run-%d", time.Now().UnixNano()))
 	}
 	path, err := os.MkdirTemp("", "reckon-"+strings.ReplaceAll(t.Name(), "/", "-")+"-")
-	if err != nil {
-		return "", err
+	if err := cmp.Or(err, os.Remove(path)); err != nil {
+		t.Fatal(err)
 	}
-	return path, os.Remove(path)
+	return path
 }
 
 // keepsArtifacts reports whether go test was called with -artifacts.

@@ -117,7 +117,7 @@ func (c *client) call(ctx context.Context, method, path string, values url.Value
 // join waits until the member serves again, which it does once it has all that the other has.
 func (c *client) join(ctx context.Context, args []string) error {
 	if _, err := c.call(ctx, http.MethodPost, "/gossip/join", url.Values{"peer": args}); err != nil {
-		return fmt.Errorf("join %s: %w", strings.Join(args, " "), err)
+		return err
 	}
 	for {
 		_, err := c.call(ctx, http.MethodGet, "/health", nil)
@@ -127,7 +127,7 @@ func (c *client) join(ctx context.Context, args []string) error {
 		}
 		select {
 		case <-ctx.Done():
-			return fmt.Errorf("join %s: not yet: %w", strings.Join(args, " "), err)
+			return fmt.Errorf("not joined yet: %w", err)
 		case <-time.After(20 * time.Millisecond):
 		}
 	}

@@ -59,7 +59,8 @@ func TestDemonstration(t *testing.T) {
 	if out := at(t, b, "put mine 1", "join "+a.ListenPeer, "get greeting", "get mine"); out != "ok\nok\nhello, a+b\n1\n" {
 		t.Errorf("%q", out)
 	}
-	if out := at(t, c, "join "+b.ListenClient+" "+c.ListenPeer+","+strings.TrimSuffix(b.ListenPeer, ":2380"), "get greeting", "get mine", "del greeting", "get greeting"); out != "ok\nhello, a+b\n1\nok, 1 deleted\n(none)\n" {
+	peers := b.ListenClient + " " + c.ListenPeer + "," + strings.TrimSuffix(b.ListenPeer, ":2380") // only the last is right
+	if out := at(t, c, "join "+peers, "get greeting", "get mine", "del greeting", "get greeting"); out != "ok\nhello, a+b\n1\nok, 1 deleted\n(none)\n" {
 		t.Errorf("%q", out)
 	}
 	deadline := time.Now().Add(20 * time.Second)

@@ -78,12 +78,16 @@ func checkGeneration(p treeDir, generation int, o disk.Options) error {
 	return err
 }
 
-func generate(ctx context.Context, cmd *cobra.Command, p treeDir, generation int, o disk.Options) error {
+func (p treeDir) viewAt(generation int) (*tree.View, error) {
 	t, err := tree.New(p.Spec, generation)
 	if err != nil {
-		return err
+		return nil, err
 	}
-	v, err := t.At(generation)
+	return t.At(generation)
+}
+
+func generate(ctx context.Context, cmd *cobra.Command, p treeDir, generation int, o disk.Options) error {
+	v, err := p.viewAt(generation)
 	if err != nil {
 		return err
 	}
@@ -155,11 +159,7 @@ func advance(ctx context.Context, cmd *cobra.Command, p treeDir, o disk.Options)
 	if err != nil {
 		return err
 	}
-	t, err := tree.New(p.Spec, g)
-	if err != nil {
-		return err
-	}
-	v, err := t.At(g)
+	v, err := p.viewAt(g)
 	if err != nil {
 		return err
 	}
@@ -242,7 +242,7 @@ func (v *verification) verifySnapshot(cmd *cobra.Command, places []treeDir, labe
 		return false, fmt.Errorf("verify %s: was not taken while the tree was advanced to generation %d, "+
 			"as the last snapshot of %s was", p.dir, cut.Generation, v.snapshotOf)
 	}
-	t, err := tree.New(l.Spec, cut.Generation)
+	after, err := p.viewAt(cut.Generation)
 	if err != nil {
 		return false, err
 	}
@@ -251,14 +251,10 @@ func (v *verification) verifySnapshot(cmd *cobra.Command, places []treeDir, labe
 	defer stop()
 	begin := time.Now()
 	hide := show.Progress(os.Stderr, "verify", o.Progress)
-	r, err := disk.VerifySnapshot(ctx, p.dir, t, cut, o)
+	r, err := disk.VerifySnapshot(ctx, p.dir, after.Tree(), cut, o)
 	hide()
 	if err != nil {
 		return false, fmt.Errorf("verify %s: %w", p.dir, err)
-	}
-	after, err := t.At(cut.Generation)
-	if err != nil {
-		return false, err
 	}
 	return r.OK(), v.printReport(cmd.OutOrStdout(), p, r, after, begin)
 }

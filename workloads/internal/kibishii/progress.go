@@ -112,9 +112,7 @@ func (p *Progress) addMissingDir(path, what string, below Size) {
 
 // addDamage records damage that has no counter.
 func (p *Progress) addDamage(path, what string) {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	p.result.addDamage(path, what, "")
+	p.update(func(r *Result) { r.addDamage(path, what, "") })
 }
 
 func (p *Progress) addExtra(path string) {

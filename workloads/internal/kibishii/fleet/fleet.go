@@ -1,12 +1,6 @@
 // Package fleet makes many workers generate and verify trees at a caller's command, coordinated by
 // etcd. It is the protocol of Kibishii, whose callers (shell scripts with etcdctl and jq) work
-// unchanged.
-//
-//	/kibishii/control                         the command, put by the caller: JSON, every value a string
-//	/kibishii/nodes/<nodeID><basename(root)>  a present node: its value is <nodeID>; on a lease
-//	/kibishii/ops/<opID>                      the state of the operation: JSON, every value a string
-//	/kibishii/status/<opID>/<name>            a node's progress, at its start and then every 10 s
-//	/kibishii/results/<opID>/<name>           its result on that node
+// unchanged. docs/kibishii.md lists its keys and their JSON.
 //
 // A worker with one root is the node <nodeID>. A worker with several roots is as many nodes, each
 // named <nodeID><basename(root)>, whose keys are created and deleted together. So the keys show which
