@@ -1,7 +1,6 @@
 package faults
 
 import (
-	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -57,7 +56,7 @@ func (t *timeline) Set(s string) error {
 	if len(text) > maxTimelineBytes {
 		return fmt.Errorf("longer than %d bytes", maxTimelineBytes)
 	}
-	entries, err := readTimeline(text)
+	entries, err := yamlerr.ReadPasted(s, text, readTimeline)
 	if err != nil {
 		return err
 	}
@@ -137,7 +136,7 @@ func readTimeline(text []byte) (entries []timelineEntry, err error) {
 	for _, n := range list.Content {
 		e, err := readEntry(n)
 		if err != nil {
-			return nil, cmp.Or(yamlerr.NoBreakSpace(string(text)), err)
+			return nil, err
 		}
 		entries = append(entries, e)
 	}

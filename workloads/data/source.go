@@ -6,11 +6,11 @@ import (
 	"io/fs"
 	"path/filepath"
 	"slices"
-	"sort"
 	"strings"
 
 	"github.com/spf13/pflag"
 
+	"github.com/reckon-bench/reckon/internal/syntax/yamlerr"
 	"github.com/reckon-bench/reckon/reckon/flags"
 	"github.com/reckon-bench/reckon/workloads/data/disk"
 	"github.com/reckon-bench/reckon/workloads/internal/data/config"
@@ -45,7 +45,8 @@ func (s *treeSource) read() (f config.File, err error) {
 		if readErr != nil {
 			return f, fmt.Errorf("read configuration: open %s: %w", s.file, readErr)
 		}
-		if f, err = config.Parse(text, s.settings); err != nil {
+		parse := func(text []byte) (config.File, error) { return config.Parse(text, s.settings) }
+		if f, err = yamlerr.ReadPasted(s.file, text, parse); err != nil {
 			err = fmt.Errorf("read configuration %s: %w", s.file, err)
 		}
 	}
@@ -117,12 +118,7 @@ func (s *treeSource) labelledDirs(dir string) (all []treeDir, labels []disk.Labe
 	if !errors.Is(err, fs.ErrNotExist) || globErr != nil || len(labelPaths) == 0 {
 		return nil, nil, err
 	}
-	sort.Slice(labelPaths, func(i, j int) bool { // host2 before host10
-		if len(labelPaths[i]) != len(labelPaths[j]) {
-			return len(labelPaths[i]) < len(labelPaths[j])
-		}
-		return labelPaths[i] < labelPaths[j]
-	})
+	slices.SortStableFunc(labelPaths, func(a, b string) int { return len(a) - len(b) }) // host2 before host10
 	for _, path := range labelPaths {
 		sub := filepath.Dir(path)
 		name := filepath.Base(sub)

@@ -1,22 +1,24 @@
-// Package yamlerr explains the errors of the YAML decoder in terms of the file, without Go's types.
+// Package yamlerr explains the errors of the YAML decoder in terms of the file, without Go's types. It also recovers
+// from those that no-break spaces cause.
 package yamlerr
 
 import (
 	"errors"
 	"fmt"
+	"os"
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 
 	"go.yaml.in/yaml/v3"
 
 	"github.com/reckon-bench/reckon/reckon/flags"
+	"github.com/reckon-bench/reckon/reckon/text"
 )
 
 var (
 	tabIndent = regexp.MustCompile(`(?m)^ *\t[ \t]*[^\s#]`)
-	// noBreakSpace matches one where YAML needs a space: in the indentation, after a dash or after a key.
-	noBreakSpace = regexp.MustCompile(`(?m)^[ -]*(?:[\w.-]+: *)?[\x{a0}\x{2007}\x{202f}]`)
 	// bareSelector matches a measure such as p99{region=tokyo} that is neither in quotes nor in a comment.
 	bareSelector = regexp.MustCompile(`(?m)^(?:[^"'#\n]|"[^"\n]*"|'[^'\n]*')*\w\{\w+=`)
 	unknownField = regexp.MustCompile(`field (.+) not found in type .+`)
@@ -26,9 +28,6 @@ var (
 
 // Explain returns the decoder's error for the text as one line that names the cause.
 func Explain(text string, err error) error {
-	if cause := NoBreakSpace(text); cause != nil {
-		return cause
-	}
 	if mismatch := new(yaml.TypeError); errors.As(err, &mismatch) {
 		var causes []string
 		for _, message := range mismatch.Errors {
@@ -60,31 +59,13 @@ func UnknownKeys(kind string, rest []*yaml.Node, known []string) error {
 	return errors.New(strings.Join(causes, "; "))
 }
 
-// Whitespace returns an error if the text is indented with a tab or has a no-break space in place of a space. Call it
-// only after a syntax error: a block of text may begin a line with a tab.
+// Whitespace returns an error if the text is indented with a tab. Call it only after a syntax error: a block of text
+// may begin a line with a tab.
 func Whitespace(text string) error {
-	if line := matchingLine(tabIndent, text); line > 0 {
-		return fmt.Errorf("line %d is indented with a tab; YAML needs spaces", line)
-	}
-	return NoBreakSpace(text)
-}
-
-// NoBreakSpace returns an error if the text has a no-break space in place of a space, as text copied from a web page
-// often does. The decoder takes it for a letter, so call this after any error in the file.
-func NoBreakSpace(text string) error {
-	if line := matchingLine(noBreakSpace, text); line > 0 {
-		return fmt.Errorf("line %d has a no-break space; YAML needs ordinary spaces", line)
+	if at := tabIndent.FindStringIndex(text); at != nil {
+		return fmt.Errorf("line %d is indented with a tab; YAML needs spaces", 1+strings.Count(text[:at[0]], "\n"))
 	}
 	return nil
-}
-
-// matchingLine returns the number of the first line that matches, or 0.
-func matchingLine(pattern *regexp.Regexp, text string) int {
-	at := pattern.FindStringIndex(text)
-	if at == nil {
-		return 0
-	}
-	return 1 + strings.Count(text[:at[0]], "\n")
 }
 
 // WithoutTypes rewrites one message of a yaml.TypeError.
@@ -127,4 +108,47 @@ func describeType(name string) string {
 		return "a whole number"
 	}
 	return "a number"
+}
+
+// NoBreakSpaces are common in text that was copied from a web page. YAML and shells take them for letters.
+const NoBreakSpaces = "\u00a0\u2007\u202f"
+
+var (
+	noBreakSpace = regexp.MustCompile("[" + NoBreakSpaces + "]")
+	// spacing matches a quoted value, or the spaces of YAML's syntax: indentation, and those around a value.
+	spacing = regexp.MustCompile(`(?m)"(?:[^"\\\n]|\\.)*"|'[^'\n]*'|^[\pZ-]+|[:,\[{]\pZ+|\pZ+(?:[#\]}\r]|$)`)
+	// announced has the names for which ReadPasted has printed its note.
+	announced sync.Map
+)
+
+// Respace replaces no-break spaces where YAML needs spaces, and reports whether there were any.
+func Respace(content []byte) (respaced []byte, changed bool) {
+	decoded, _, err := text.Decode(content)
+	respaced = spacing.ReplaceAllFunc(decoded, func(match []byte) []byte {
+		if match[0] == '"' || match[0] == '\'' {
+			return match
+		}
+		return noBreakSpace.ReplaceAll(match, []byte(" "))
+	})
+	return respaced, err == nil && len(respaced) != len(decoded)
+}
+
+// Respaced returns the note for a file that was accepted only after Respace.
+func Respaced(name string) string { return name + " has no-break spaces, which were read as spaces" }
+
+// ReadPasted parses a file's content. If that fails, it tries the result of Respace, and says so once on standard error.
+func ReadPasted[T any](name string, content []byte, parse func([]byte) (T, error)) (T, error) {
+	value, err := parse(content)
+	if err == nil {
+		return value, nil
+	}
+	if respaced, changed := Respace(content); changed {
+		value, err = parse(respaced)
+	}
+	if err == nil {
+		if _, again := announced.LoadOrStore(name, true); !again {
+			fmt.Fprintln(os.Stderr, "note:", Respaced(name))
+		}
+	}
+	return value, err
 }

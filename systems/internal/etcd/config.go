@@ -14,6 +14,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/reckon-bench/reckon/internal/syntax/yamlerr"
 	"github.com/reckon-bench/reckon/reckon/flags"
 	"github.com/reckon-bench/reckon/reckon/parts"
 	"github.com/reckon-bench/reckon/systems/internal/assignment"
@@ -38,9 +39,16 @@ func (e *etcd) ImportFlags(given parts.Flags, nodes int, simulated bool) (string
 	if e.configFile == "" {
 		return "", nil, nil, nil
 	}
-	t := &translation{etcd: e, known: BuiltInFlags(), simulated: simulated, word: e.word, flags: maps.Clone(given)}
-	delete(t.flags, configFlag)
-	if err := t.translate(); err != nil {
+	var t *translation
+	file, err := flags.ReadFile(e.configFile, maxConfigBytes)
+	if err == nil {
+		t, err = yamlerr.ReadPasted(e.configFile, file, func(file []byte) (*translation, error) {
+			t := &translation{etcd: e, known: BuiltInFlags(), simulated: simulated, word: e.word, flags: maps.Clone(given)}
+			delete(t.flags, configFlag)
+			return t, t.translate(file)
+		})
+	}
+	if err != nil {
 		return "", nil, nil, fmt.Errorf("--%s %s: %w", configFlag, e.configFile, err)
 	}
 	imported := &parts.Import{Flag: configFlag, File: e.configFile, Notes: t.notes(), Warnings: t.warnings(nodes)}
@@ -68,11 +76,7 @@ type translation struct {
 }
 
 // read parses the file, and refuses one whose tuning would be lost.
-func (t *translation) read() error {
-	file, err := flags.ReadFile(t.etcd.configFile, maxConfigBytes)
-	if err != nil {
-		return err
-	}
+func (t *translation) read(file []byte) (err error) {
 	around := etcdconfig.Surroundings{Environ: os.Environ(), ReadFile: func(path string) ([]byte, error) {
 		if !filepath.IsAbs(path) {
 			path = filepath.Join(filepath.Dir(t.etcd.configFile), path)
@@ -122,8 +126,8 @@ func (t *translation) isTuning(name string) bool {
 	return t.known.Lookup(name) != nil && !siteSetting.MatchString(name)
 }
 
-func (t *translation) translate() error {
-	if err := t.read(); err != nil {
+func (t *translation) translate(file []byte) error {
+	if err := t.read(file); err != nil {
 		return err
 	}
 	t.chooseTLS()

@@ -5,6 +5,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/reckon-bench/reckon/internal/syntax/yamlerr"
 )
 
 var (
@@ -68,6 +70,11 @@ func unquote(part string) string {
 
 // readWords takes the variables and flags among the words. In a list of settings, flags need no dashes.
 func (p *parser) readWords(words []string, isList bool) error {
+	const pasted = "etcd's command or variables have a no-break space, which does not separate arguments; " +
+		"settings beside it are lost until you replace it with a space"
+	if strings.ContainsAny(strings.Join(words, ""), yamlerr.NoBreakSpaces) && !slices.Contains(p.found.Warnings, pasted) {
+		p.found.Warnings = append(p.found.Warnings, pasted)
+	}
 	for i := 0; i < len(words); i++ {
 		word := strings.TrimPrefix(words[i], "Environment=")
 		name, value, assigned := strings.Cut(word, "=")

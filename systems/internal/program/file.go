@@ -1,6 +1,7 @@
 package program
 
 import (
+	"bytes"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -16,6 +17,7 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
+	"github.com/reckon-bench/reckon/internal/syntax/yamlerr"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/flags"
 )
@@ -110,15 +112,7 @@ func (d *description) Set(s string) error {
 		}
 		read.Name = strings.TrimSuffix(filepath.Base(file), filepath.Ext(file))
 	}
-	dec := yaml.NewDecoder(strings.NewReader(text))
-	dec.KnownFields(true)
-	if err := dec.Decode(&read); err != nil {
-		if errors.Is(err, io.EOF) {
-			return errors.New("empty: want command, client and target")
-		}
-		return explainYAMLError(text, err)
-	}
-	err := read.validate()
+	read, err := yamlerr.ReadPasted(s, []byte(text), read.withYAML)
 	if err == nil && here != "" {
 		err = read.checkTarget()
 	}
@@ -130,6 +124,19 @@ func (d *description) Set(s string) error {
 	}
 	*d = read
 	return nil
+}
+
+// withYAML returns the description with the keys of the text, and an error if that is not valid.
+func (d description) withYAML(text []byte) (description, error) {
+	dec := yaml.NewDecoder(bytes.NewReader(text))
+	dec.KnownFields(true)
+	if err := dec.Decode(&d); errors.Is(err, io.EOF) {
+		return d, errors.New("empty: want command, client and target")
+	} else if err != nil {
+		return d, explainYAMLError(string(text), err)
+	}
+	err := d.validate()
+	return d, err
 }
 
 // descriptionFile returns the file of that name or, where there is none, the description of the store of that

@@ -27,9 +27,6 @@ var (
 
 // explainYAMLError rewrites an error of the YAML decoder in the terms of a description.
 func explainYAMLError(text string, err error) error {
-	if cause := yamlerr.NoBreakSpace(text); cause != nil {
-		return cause
-	}
 	s := yamlerr.Explain(text, err).Error()
 	typeErr := new(yaml.TypeError)
 	validYAML := errors.As(err, &typeErr)

@@ -327,3 +327,21 @@ func FuzzLoad(f *testing.F) {
 		}
 	})
 }
+
+func TestAPastedFileIsReadInItsOwnDirectory(t *testing.T) {
+	const text = withEtcd + "  migrate:\n    build: .\n    command: ${NAME}\n    env_file: web.env\n"
+	var loaded []string
+	for i, text := range []string{text, strings.ReplaceAll(text, " ", "\u00a0")} {
+		p, _, err := load(t, text, nil, ".env", "NAME=shop", "web.env", "A=1")
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := strings.Count(fmt.Sprint(*p), "compose.yaml has no-break spaces"); got != i {
+			t.Errorf("got %d notes, want %d", got, i)
+		}
+		loaded = append(loaded, fmt.Sprint(p.Services))
+	}
+	if loaded[1] != loaded[0] {
+		t.Errorf("got %s, want %s", loaded[1], loaded[0])
+	}
+}

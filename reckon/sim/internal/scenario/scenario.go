@@ -129,6 +129,10 @@ func Read(r io.Reader) (s Scenario, err error) {
 	if len(text) > maxFileBytes {
 		return s, fmt.Errorf("longer than %d bytes", maxFileBytes)
 	}
+	return yamlerr.ReadPasted("the scenario", text, decode)
+}
+
+func decode(text []byte) (s Scenario, err error) {
 	d := yaml.NewDecoder(bytes.NewReader(text))
 	d.KnownFields(true)
 	if err := d.Decode(&s); err != nil {

@@ -78,11 +78,6 @@ func Parse(text []byte, settings []Setting) (f File, err error) {
 
 // parse decodes the YAML, stores the expectations in f, and returns the groups of hosts.
 func (f *File) parse(text []byte) ([]hostGroup, error) {
-	for n, line := range strings.Split(string(text), "\n") {
-		if indent := line[:len(line)-len(strings.TrimLeft(line, " \t"))]; strings.Contains(indent, "\t") {
-			return nil, fmt.Errorf("line %d: is indented with a tab; YAML wants spaces", n+1)
-		}
-	}
 	dec := yaml.NewDecoder(bytes.NewReader(text))
 	var doc yaml.Node
 	if err := dec.Decode(&doc); errors.Is(err, io.EOF) {

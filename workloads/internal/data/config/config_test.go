@@ -89,7 +89,7 @@ func TestMistakesAreNamed(t *testing.T) {
 	const head = "hosts:\n - count: 1\n   parameters:\n"
 	for text, want := range map[string]string{
 		head + "     chnge_rate: 0.05\n":                           `line 4: unknown key "chnge_rate", did you mean "change_rate"?`,
-		head + "\t files: 3\n":                                     "line 4: is indented with a tab",
+		head + "\t files: 3\n":                                     "line 4 is indented with a tab",
 		head + "     change_rate: 1.5\n":                           `line 4: change_rate "1.5": want a share between 0 and 1`,
 		head + "     growth_rate: 0.06\n":                          "growth_rate 0.06: must not be above change_rate 0.05",
 		head + "     size: 100\n":                                  "size 100: must be at least 950 bytes",
