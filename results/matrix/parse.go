@@ -48,6 +48,10 @@ const maxRepeats = 10_000
 // Parse parses the text of a matrix file; its errors name the file as name. It plans nothing, so
 // words and flags are checked no further than that the flags exist.
 func Parse(name string, content []byte) (*File, error) {
+	return yamlerr.ReadPasted(name, content, func(content []byte) (*File, error) { return parseFile(name, content) })
+}
+
+func parseFile(name string, content []byte) (*File, error) {
 	n, err := document(name, content)
 	if err != nil {
 		return nil, err
@@ -55,9 +59,6 @@ func Parse(name string, content []byte) (*File, error) {
 	p := &parser{name: name}
 	f := &File{Name: name, Text: content, Seed: 1}
 	if p.file(f, n); p.err != nil {
-		if cause := yamlerr.NoBreakSpace(string(content)); cause != nil {
-			return nil, fmt.Errorf("%s: %w", name, cause)
-		}
 		return nil, p.err
 	}
 	f.warnings = commaWarnings(name, n)
