@@ -116,7 +116,7 @@ func (s *Simulation) recordAccount() {
 			continue
 		}
 		st := m.Status()
-		if i == 0 {
+		if i == 0 && s.plan.Setting.Historian {
 			changes := 0
 			for c := range m.Changes() {
 				c.Value, c.Member = history.Abridge(c.Value), n.Name
@@ -125,7 +125,9 @@ func (s *Simulation) recordAccount() {
 			}
 			s.Event(history.NewCollected(n.Name, changes, st.Revision))
 		}
-		s.Event(history.NewHash(n.Name, st.Revision, st.Hash))
+		if s.plan.Setting.Hasher {
+			s.Event(history.NewHash(n.Name, st.Revision, st.Hash))
+		}
 	}
 }
 
