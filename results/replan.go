@@ -1,6 +1,7 @@
 package results
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"maps"
@@ -16,6 +17,7 @@ import (
 	"github.com/reckon-bench/reckon/internal/run/congestion"
 	"github.com/reckon-bench/reckon/internal/run/firstleader"
 	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/results/provenance"
 )
@@ -82,11 +84,13 @@ func (d *Dir) PlanAgain() (*plan.Plan, PlanFile, error) {
 	if err != nil {
 		return nil, f, err
 	}
-	preferred := f.PreferLeader
-	if f.Backend == Simulated && f.FirstLeader == "" && p.Leader() == "" && p.FirstLeader != "" { // as before the field
-		preferred = firstleader.Any
+	if f.PreferLeader == "" && f.FirstLeader == "" && p.Leader() == "" && p.FirstLeader != "" { // an election decided
+		if f.Backend != Simulated { // a simulated election repeats itself
+			f.FirstLeader = d.electedLeader()
+		}
+		f.PreferLeader = cmp.Or(f.FirstLeader, firstleader.Any)
 	}
-	if preferred != "" {
+	if preferred := f.PreferLeader; preferred != "" {
 		p.Options.PreferLeader, p.Flags[firstleader.Flag] = preferred, []string{preferred}
 		p.FirstLeader, p.Given = f.FirstLeader, append(slices.Clone(p.Given), firstleader.Flag)
 		slices.Sort(p.Given)
@@ -97,6 +101,21 @@ func (d *Dir) PlanAgain() (*plan.Plan, PlanFile, error) {
 		slices.Sort(p.Given)
 	}
 	return p, f, nil
+}
+
+// electedLeader returns the node that led when the load began, or "" if neither the summary nor the record says.
+func (d *Dir) electedLeader() (node string) {
+	if s, err := d.ReadSummary(); err == nil {
+		return s.Leaders.At(0)
+	}
+	events, _ := d.Events() // a plan alone can be repeated too
+	load, _ := (&history.History{Events: events}).PhaseStart("load")
+	for _, e := range events {
+		if e.Kind == history.Leads && e.At <= load {
+			node = cmp.Or(e.Subject, node)
+		}
+	}
+	return node
 }
 
 // rebuild returns the plan that this version of reckon makes of the recorded arguments and flags.

@@ -1,26 +1,39 @@
 package results_test
 
 import (
+	"errors"
 	"slices"
 	"strings"
 	"testing"
 
 	"github.com/reckon-bench/reckon/internal/run/firstleader"
+	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/results"
 )
 
 func TestStoredRunsKeepTheirFirstLeader(t *testing.T) {
+	summarise := func(d *results.Dir) error {
+		list := []results.Leadership{{At: -1, Node: "n3"}, {At: 1, Node: "n1"}}
+		return d.WriteSummary(results.Summary{Leaders: results.Leaders{List: list}})
+	}
+	record := func(d *results.Dir) error {
+		return errors.Join(d.Event(history.NewLeads("n3", 2).When(1)), d.Event(history.NewPhase("load").When(2)),
+			d.Event(history.NewLeads("n1", 3).When(3)), d.Sync())
+	}
 	for _, tc := range []struct {
 		name, preferred                 string
 		old, simulated                  bool
 		wantRecorded, wantAgain, inLine string
+		write                           func(*results.Dir) error
 	}{
 		{name: "the seed's", wantRecorded: "n2", wantAgain: "n2"},
 		{name: "preferred", preferred: "n3", wantRecorded: "n3", wantAgain: "n3", inLine: "n3"},
-		{name: "elected", preferred: "any", inLine: "any"},
-		{name: "of an earlier release", old: true, wantAgain: "n2"},
-		{name: "simulated by an earlier release", old: true, simulated: true, inLine: "any"},
+		{name: "elected", preferred: "any", write: summarise, inLine: "any"},
+		{name: "of an earlier release", old: true, write: summarise, wantAgain: "n3", inLine: "n3"},
+		{name: "only recorded by an earlier release", old: true, write: record, wantAgain: "n3", inLine: "n3"},
+		{name: "only planned by an earlier release", old: true, inLine: "any"},
+		{name: "simulated by an earlier release", old: true, simulated: true, write: summarise, inLine: "any"},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			flags := plan.Flags{"seed": {"2"}}
@@ -48,6 +61,11 @@ func TestStoredRunsKeepTheirFirstLeader(t *testing.T) {
 			}
 			if err := dir.WritePlan(file); err != nil {
 				t.Fatal(err)
+			}
+			if tc.write != nil {
+				if err := tc.write(dir); err != nil {
+					t.Fatal(err)
+				}
 			}
 			if recorded, _, err := dir.Plan(); err != nil || recorded.FirstLeader != tc.wantRecorded {
 				t.Fatalf("recorded plan: got %+v (%v), want the first leader %q", recorded, err, tc.wantRecorded)
