@@ -17,7 +17,10 @@ func withTCP(flag, machine string) func(*settings) {
 				p.Flags[congestion.Flag] = []string{flag}
 			}
 			if s.simulated {
-				p.Versions = map[string]string{"system": results.Simulated}
+				p.Versions = map[string]string{"system": results.Simulated, "simulator": "1"}
+				if flag != "" {
+					p.Versions["simulator"] = "2"
+				}
 			}
 		}
 	}

@@ -75,7 +75,7 @@ func OfRecord(f results.PlanFile, setup *results.Setup, strikes []results.Strike
 	}
 	switch {
 	case f.Backend == results.Simulated || f.Versions["system"] == results.Simulated:
-		c.Simulator, c.CongestionControl = simversion.Recorded(f.Versions, f.Flags), congestion.Default
+		c.Simulator, c.CongestionControl = simversion.Recorded(f.Versions), congestion.Default
 		if c.Simulator == simversion.WithoutCUBIC {
 			c.CongestionControl = NoCongestionControl
 		}

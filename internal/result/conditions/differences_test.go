@@ -46,9 +46,10 @@ var edits = map[string]func(*record){
 	"simulated": func(r *record) {
 		r.Backend, r.Disk, r.Versions = results.Simulated, "", map[string]string{"simulator": "3"}
 	},
-	"2df476fc": func(r *record) { r.PlanFile.FirstLeader, r.Versions = "", nil },
+	"2df476fc": func(r *record) { r.PlanFile.FirstLeader, r.Versions = "", map[string]string{"simulator": "2"} },
 	"0bbb9f19": func(r *record) {
-		r.PlanFile.FirstLeader, r.Versions, r.NodesDiffer, r.Regions = "", nil, false, nil
+		r.PlanFile.FirstLeader, r.NodesDiffer, r.Regions = "", false, nil
+		r.Versions = map[string]string{"simulator": "1"}
 		delete(r.PlanFile.Flags, "congestion-control")
 		delete(r.Machine, "tcp_send_buffer")
 	},

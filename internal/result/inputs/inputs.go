@@ -99,7 +99,7 @@ func (now Sums) Stale(run results.PlanFile) []string {
 	system, builtIn := run.Versions["system"], run.Versions["etcd_built_in"]
 	usesBuiltIn := strings.HasPrefix(system, "etcd ") && (run.Prepared == nil || run.Prepared.SHA256 == "")
 	switch {
-	case system == results.Simulated && simversion.Recorded(run.Versions, run.Flags) != simversion.Current:
+	case system == results.Simulated && simversion.Recorded(run.Versions) != simversion.Current:
 		names = append(names, "the simulator")
 	case usesBuiltIn && builtIn != provenance.Versions()["etcd_built_in"]:
 		names = append(names, "the built-in etcd")

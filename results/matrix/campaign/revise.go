@@ -192,7 +192,7 @@ func configuration(c *matrix.Cell) string {
 
 // withOneSimulator leaves out the runs of older simulators, if the former runs mix versions.
 func withOneSimulator(former []*formerCell) []*formerCell {
-	versionOf := func(c *formerCell) int { return simversion.Recorded(c.run.Versions, c.run.Flags) }
+	versionOf := func(c *formerCell) int { return simversion.Recorded(c.run.Versions) }
 	versions := map[int]bool{}
 	for _, c := range former {
 		if c.run != nil && c.Simulated {
