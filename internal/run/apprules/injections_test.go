@@ -127,9 +127,11 @@ func TestFailedProbeNamesTheLastRequestBeforeIt(t *testing.T) {
 			w.wait(2)
 			w.serve("c1", "get", key)
 		}
+		w.fail("c1", Request{Kind: "revoke lease"}) // never repeated, but too late to be the cause
 		w.tell(Input{Kind: NotServing, Instance: "app on c1", From: w.Injections[i].At + time.Second})
 		got := apprecord.ProblemsIn(w.events)
-		if len(got) != 1 || !strings.HasPrefix(got[0].Evidence[0].Text, want) || got[0].Remedy != "" || got[0].Repeat != nil {
+		if len(got) != 1 || len(got[0].Evidence) != 2 || !strings.HasPrefix(got[0].Evidence[0].Text, want) ||
+			got[0].Remedy != "" || got[0].Repeat != nil {
 			t.Errorf("got %+v, want one problem that names %s, and does not blame it", got, want)
 		}
 	}

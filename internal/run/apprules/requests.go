@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"sort"
 
 	"github.com/reckon-bench/reckon/internal/run/appfacts"
 	"github.com/reckon-bench/reckon/internal/run/apprecord"
@@ -90,17 +89,24 @@ func (j *Judge) nameRequests(f apprecord.Finding) apprecord.Finding {
 	return f
 }
 
-// explainNotServing returns the problem of an instance that does not serve at the end. It names the suspected
-// request, and the last one before the probe began to fail.
+// explainNotServing returns the problem of an instance that does not serve at the end. It names the last request that
+// had failed when the probe began to fail, and those that were held then. A later request cannot be the cause.
 func (j *Judge) explainNotServing(in appstate.Input) []history.Event {
 	p := apprecord.Problem{Instance: in.Instance, What: "did not serve"}
 	p.Evidence = []apprecord.Evidence{{At: in.At, Text: in.Reason}}
-	later := sort.Search(len(j.Injections), func(i int) bool { return j.Injections[i].At > cmp.Or(in.From, in.At) })
-	if later > 0 && j.Injections[later-1] != j.suspect(p) {
-		j.attribute(&p, j.Injections[later-1])
-		p.Repeat = nil // being the last does not make it the cause
+	began, suspect := cmp.Or(in.From, in.At), j.suspect(p)
+	for _, last := range slices.Backward(j.Injections) {
+		if last.At <= began && last != suspect {
+			j.attribute(&p, last)
+		}
+		if last.Until <= began {
+			break
+		}
 	}
-	p = j.nameRequests(apprecord.Finding{Problems: []apprecord.Problem{p}}).Problems[0]
+	p.Repeat = nil // being the last does not make a request the cause
+	if suspect != nil && suspect.At <= began {
+		p = j.nameRequests(apprecord.Finding{Problems: []apprecord.Problem{p}}).Problems[0]
+	}
 	return []history.Event{apprecord.NewProblem(p)}
 }
 
