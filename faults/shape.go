@@ -53,13 +53,13 @@ type customLinkFault struct {
 }
 
 func (f *customLinkFault) Validate(s reckon.Setting) error {
-	if err := cmp.Or(f.checkHostNames(s), f.checkEnds(s)); err != nil {
+	if err := cmp.Or(noTarget.check(s), f.checkHostNames(s), f.checkEnds(s)); err != nil {
 		return err
 	}
 	if err := f.checkFlags(s); err != nil {
 		return err
 	}
-	errs := []error{noTarget.check(s), rejectLinkDown(f.mode)}
+	errs := []error{rejectLinkDown(f.mode)}
 	if !f.cuts {
 		paths := f.candidatePaths(s)
 		errs = append(errs, f.impairments.validate(s, paths), checkAddable(s, paths, f.trace.shapes()...))

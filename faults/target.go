@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/reckon-bench/reckon/internal/run/ability"
+	"github.com/reckon-bench/reckon/internal/run/trait"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/flags"
 )
@@ -89,7 +90,7 @@ func (t targetRule) check(s reckon.Setting) error {
 	}
 	switch {
 	case t == noTarget:
-		return fmt.Errorf("target %s: this fault takes no target; leave it out", s.Target)
+		return fmt.Errorf("target %s: %w", s.Target, trait.ErrNoTarget)
 	case t == oneTarget && isGroup(s.Target):
 		one := slices.DeleteFunc(slices.Concat(roles, s.Nodes), isGroup)
 		return fmt.Errorf("target %s: this fault affects one node; want %s", s.Target, strings.Join(one, ", "))

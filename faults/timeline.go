@@ -86,11 +86,11 @@ func (e timelineEntry) injections(s reckon.Setting, index int) ([]reckon.Strike,
 }
 
 func (t *timeline) Validate(s reckon.Setting) error {
-	if len(t.entries) == 0 {
-		return errors.New("no timeline file is given; use --faults FILE.yaml in place of the fault argument")
-	}
 	if err := noTarget.check(s); err != nil {
 		return err
+	}
+	if len(t.entries) == 0 {
+		return errors.New("no timeline file is given; use --faults FILE.yaml in place of the fault argument")
 	}
 	total := 0
 	for i, e := range t.entries {

@@ -5,8 +5,14 @@
 package trait
 
 import (
+	"errors"
 	"slices"
 	"strings"
+	"time"
+
+	"github.com/spf13/pflag"
+
+	"github.com/reckon-bench/reckon/reckon"
 )
 
 // A Fault describes a built-in fault.
@@ -57,7 +63,7 @@ const (
 	RevokesLeases                   // it revokes an application's leases
 	Harmless                        // it only makes the effects of other faults visible
 	RunsCommand                     // it runs the command of --app-change
-	Untargeted                      // it takes no --fault-target
+	Untargeted                      // it takes no --fault-target; Has derives this, and no row has it
 )
 
 // Lookup returns the built-in fault with that name.
@@ -79,14 +85,33 @@ var byName = func() map[string]Fault {
 
 // Has reports whether the fault with that name has any of the traits.
 func Has(fault string, t Trait) bool {
-	f, _ := Lookup(fault)
-	return f.Traits&t != 0
+	f, isBuiltIn := Lookup(fault)
+	return f.Traits&t != 0 || (t&Untargeted != 0 && isBuiltIn && refusesTarget(fault))
+}
+
+// ErrNoTarget is wrapped by the error with which a fault refuses any target.
+var ErrNoTarget = errors.New("this fault takes no target; leave it out")
+
+// refusesTarget asks the fault's Validate, with a target in a run that suits any fault.
+func refusesTarget(fault string) bool {
+	w, err := reckon.Faults.Lookup(fault)
+	if err != nil {
+		return false
+	}
+	f := w.New(new(pflag.FlagSet))
+	s := reckon.Setting{
+		Target: "n1", Nodes: []string{"n1"}, Regions: map[string]string{}, HasWorkers: true, Administered: true,
+		Duration: time.Hour, ElectionTimeout: time.Second, Rate: 1,
+	}
+	s.Simulated = s.Suffers(f) != nil
+	v, ok := f.(reckon.Validator)
+	return ok && errors.Is(v.Validate(s), ErrNoTarget)
 }
 
 // FaultsWith returns the names of the faults that have the trait, in the order of the table.
 func FaultsWith(t Trait) (names []string) {
 	for _, f := range builtIn {
-		if f.Traits&t != 0 {
+		if Has(f.Name, t) {
 			names = append(names, f.Name)
 		}
 	}
