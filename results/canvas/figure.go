@@ -2,6 +2,7 @@ package canvas
 
 import (
 	"bytes"
+	"cmp"
 	"fmt"
 	"html"
 	"image/color"
@@ -31,6 +32,8 @@ type Figure struct {
 	Across  int     // it is so many diagrams side by side, and as wide as they are; 0 where it is a plot
 	Narrow  *Figure // the same for a narrow page, where that is not the same in a column
 	Check   int     // the number of the check that it is evidence of, from 1; 0 for none
+
+	DiagramWidth vg.Length // of each of the diagrams, whose heights are then not stretched; 0 for the usual one
 
 	chart *Chart // if set, it is drawn in place of the panels
 }
@@ -70,6 +73,7 @@ const (
 	MarkPoints
 	MarkCrossed // a block with a cross in it
 	MarkHollow  // a block's outline
+	MarkDisc
 )
 
 const (
@@ -154,8 +158,11 @@ const (
 // fitted returns the format for the figure, which is narrower for one that is diagrams.
 func (f *Figure) fitted(in format) format {
 	if f.Across > 0 {
-		in.width = min(in.width, diagram*vg.Length(f.Across)+2*around)
+		in.width = min(in.width, cmp.Or(f.DiagramWidth, diagram)*vg.Length(f.Across)+2*around)
 		in.left, in.right = around, around
+	}
+	if f.DiagramWidth > 0 {
+		in.stretch = 1
 	}
 	return in
 }

@@ -68,6 +68,8 @@ func (e Entry) swatch(c draw.Canvas, x, y vg.Length) {
 		FillRect(c, e.Color, x+2, y-3, end, y+3)
 	case MarkCrossed, MarkHollow:
 		e.Mark.Box(c, e.Color, x+2, y-3, end, y+3)
+	case MarkDisc:
+		Disc(c, e.Color, vg.Point{X: end - 3.5, Y: y}, 3.5, false)
 	case MarkTick:
 		c.StrokeLine2(draw.LineStyle{Color: e.Color, Width: 0.8}, mid, y-3, mid, y+3)
 	case MarkWedge:

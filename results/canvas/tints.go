@@ -30,6 +30,7 @@ var tints = []struct {
 	{"pale-vermilion", Pale(Vermilion), "#55301C"},
 	{"pale-blue", Pale(Blue), "#2B3B48"},
 	{"pale-green", Pale(Green), "#1E3A33"},
+	{"pale-grey", Mix(Grey, 0.1), "#26292E"},
 	{"few", DensityRamp[0], "#2E80B4"},
 	{"few-2", DensityRamp[1], "#4792C1"},
 	{"few-3", DensityRamp[2], "#63A5CF"},

@@ -18,8 +18,8 @@ func TestContrastOfGraphics(t *testing.T) {
 	light, dark := White, parsed(t, darkPage)
 	for _, c := range tints {
 		switch c.name {
-		case "paper", "faint", "pale-vermilion", "pale-blue", "pale-green": // what is drawn on, and lines that only help the eye
-			continue
+		case "paper", "faint", "pale-vermilion", "pale-blue", "pale-green", "pale-grey":
+			continue // what is drawn on, and lines that only help the eye
 		}
 		r, g, b, _ := c.light.RGBA()
 		on := color.RGBA{uint8(r >> 8), uint8(g >> 8), uint8(b >> 8), 255}

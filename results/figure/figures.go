@@ -21,9 +21,10 @@ func All(h *history.History, s results.Summary, info summary.Info) []*canvas.Fig
 		return nil
 	}
 	v := newView(r, s)
+	network, laterStates := v.network()
 	all := []*canvas.Figure{
 		v.overview(), v.latency(), v.throughput(), v.lanes(), v.streams(), v.watchers(), v.kubernetes(), v.passes(),
-		v.holdings(), v.wrongBytes(), v.reachability(), v.cdf(), v.traffic(), v.flushes(), v.hostNoise(),
+		v.holdings(), v.wrongBytes(), network, laterStates, v.cdf(), v.traffic(), v.flushes(), v.hostNoise(),
 	}
 	for i, c := range s.Checks {
 		all = append(all, v.evidence(i, c))

@@ -93,8 +93,8 @@ func TestPassesStandAtTheirTimes(t *testing.T) {
 			color  color.Color
 			spans  [][2]float64 // a zero span is the final verify
 		}{
-			{"c1", canvas.Green, [][2]float64{{1, 1.35}, {2, 2.25}, {3, 3.45}, {9.5, 11.05}, {12, 17.05}, {}}},
-			{"c1", canvas.Red, [][2]float64{{21, 21.3}, {22, 22.3}}},
+			{"c1", canvas.Green, [][2]float64{{1, 1.3}, {2, 2.2}, {3, 3.4}, {9.5, 11}, {12, 17}}},
+			{"c1", canvas.Red, [][2]float64{{21, 21.26}, {22, 22.26}, {}}},
 			{"c1", canvas.White, [][2]float64{{25, 29.05}}},
 			{"c1", canvas.Orange, nil},
 			{"c2", canvas.Orange, [][2]float64{{12, 17.05}, {}}},
@@ -119,11 +119,15 @@ func TestPassesAreCountedAsInTheSummary(t *testing.T) {
 		o, svg := v.s.Kibishii.Outcomes, string(v.passes().SVG(canvas.Column))
 		for _, want := range []string{
 			"generated (2)", fmt.Sprintf("verified (%d)", o.Passed-2), fmt.Sprintf("failed (%d)", o.Failed),
-			fmt.Sprintf("incomplete (%d)", o.Incomplete), "damaged (2)", "final verify (right): " + final,
+			fmt.Sprintf("incomplete (%d)", o.Incomplete), "damaged (2)", "result (right): damaged",
 		} {
 			if !strings.Contains(svg, ">"+want+"<") {
 				t.Errorf("c2 ends with %s: the legend lacks %q", state, want)
 			}
+		}
+		v.H.Passes = slices.Delete(v.H.Passes, 5, 7) // those with damage
+		if want := "final verify (right): " + final; !strings.Contains(string(v.passes().SVG(canvas.Column)), want) {
+			t.Errorf("c2 ends with %s, without damage: the legend lacks %q", state, want)
 		}
 	}
 }
@@ -150,5 +154,37 @@ func TestOverviewPanelsAlign(t *testing.T) {
 	dead := boxesIn(t, svg, "n2", canvas.Dark)
 	if len(dead) != 1 || math.Abs(dead[0].from-*fault.Acted) > 0.2 || math.Abs(dead[0].to-*fault.Healed) > 0.2 {
 		t.Errorf("n2 is drawn as dead at %.2f, want %v to %v s", dead, *fault.Acted, *fault.Healed)
+	}
+}
+
+func TestOverviewShowsSlowAndDamagedWorkers(t *testing.T) {
+	h, info := killedLeader.Run()
+	for i, command := range []string{"generate", "verify", "generate"} {
+		call := resultstest.LoadAt + time.Duration(1+8*i)*time.Second
+		p := history.Pass{Command: command, Number: int32(1 + i/2), Stage: "load", Outcome: history.OK, Call: call}
+		for k := 1; k <= 20; k++ {
+			p.Return = call + time.Duration(k)*time.Second/4
+			p.Nodes = append(p.Nodes, history.PassNode{Node: fmt.Sprint("c", k), State: "success", Completed: p.Return})
+		}
+		h.Passes = append(h.Passes, p)
+	}
+	h.Passes[1].Nodes[3].Corrupted = 1
+	v := viewOf(h, info)
+	svg := string(v.overview().SVG(canvas.Page))
+	for _, c := range []struct {
+		lane     string
+		color    color.Color
+		n        int
+		from, to float64 // of the first
+	}{
+		{"c20", canvas.Green, 3, 1, 6}, {"c17", canvas.Green, 3, 1, 5.25}, {"others", canvas.Green, 3, 1, 3.25},
+		{"c4", canvas.Green, 1, 1, 2}, {"c4", canvas.Red, 2, 9, 10}, {"c4", canvas.Silver, 1, 17, 18},
+	} {
+		if got := boxesIn(t, svg, c.lane, c.color); len(got) != c.n || !got[0].covers(c.from, c.to) {
+			t.Errorf("got %.2f, want %+v", got, c)
+		}
+	}
+	if strings.Contains(svg, ">c16<") || !strings.Contains(string(v.passes().SVG(canvas.Page)), ">c16<") {
+		t.Error("c16 must have a lane in the figure of passes, and none in the overview")
 	}
 }

@@ -83,6 +83,9 @@ func (v *view) overviewCaption() string {
 	if len(v.H.Passes) > 0 {
 		caption += passCaption
 	}
+	if len(passNodes(v.H.Passes)) > maxWorkerLanes {
+		caption += " The damaged, failed or slowest workers have lanes; “others” shows the median of the rest."
+	}
 	return caption
 }
 
@@ -115,13 +118,21 @@ func (v *view) nodePanel() *canvas.Panel {
 	return p
 }
 
-func (v *view) workerPanel() *canvas.Panel {
+const maxWorkerLanes = 6
+
+func (v *view) workerPanel() *canvas.Panel { return v.workerLanes(maxWorkerLanes) }
+
+func (v *view) workerLanes(maxLanes int) *canvas.Panel {
 	workers := passNodes(v.H.Passes)
 	if len(workers) == 0 {
 		return nil
 	}
 	passes := passoutcome.Of(v.H)
 	parts, final := v.passParts(passes, workers)
+	if len(workers) > maxLanes {
+		workers = append(worstWorkers(workers, slices.Concat(parts, final), maxLanes-1), otherWorkers)
+		parts, final = mergeOthers(parts, workers), mergeOthers(final, workers)
+	}
 	chart := canvas.Part{Plotter: passChart{workers, parts}, Read: passReadouts(workers, parts)}
 	p := v.lanePanel("workers", workers, chart, passLegend(passes))
 	p.Plot.Add(finalVerify{workers, final})

@@ -85,7 +85,7 @@ func TestOverviewShowsDamagedPasses(t *testing.T) {
 		want := 1 // the legend
 		if c.state == "failed" {
 			h.Passes[1].Nodes[0].Corrupted = 1
-			want = 2
+			want = 4 // also the bar, the box at the right and its legend
 		}
 		if got := strings.Count(string(viewOf(h, info).overview().SVG(canvas.Page)), "fill:#E02028"); got != want {
 			t.Errorf("%s at %v: %d red marks, want %d", c.state, c.at, got, want)

@@ -4,7 +4,10 @@ import (
 	"cmp"
 	"fmt"
 	"image/color"
+	"maps"
+	"math"
 	"slices"
+	"time"
 
 	"gonum.org/v1/plot"
 	"gonum.org/v1/plot/vg"
@@ -28,9 +31,9 @@ func passNodes(passes []history.Pass) (nodes []string) {
 	return nodes
 }
 
-// passes draws the overview's lanes of workers as a figure of their own.
+// passes draws a lane for every worker.
 func (v *view) passes() *canvas.Figure {
-	p := v.workerPanel()
+	p := v.workerLanes(math.MaxInt)
 	if p == nil {
 		return nil
 	}
@@ -42,8 +45,8 @@ func (v *view) passes() *canvas.Figure {
 	}
 }
 
-const passCaption = " A worker's bar lasts from the call of a pass to its result. The box at the right is its final" +
-	" verify, after the load. The legend counts all passes, also those after the load, by their worst worker."
+const passCaption = " A worker's bar lasts from the call of a pass until that worker finished. The box at the right" +
+	" is its final verify, or any damage that it found. The legend counts all passes by their worst worker."
 
 // A passResult is how a pass, or one worker's part in it, is shown.
 type passResult struct {
@@ -76,6 +79,7 @@ type passPart struct {
 	outcome       passoutcome.Outcome
 	result        passResult
 	from, to      float64
+	afterDamage   bool // it passed, but only on a tree that was written over damage
 }
 
 // passReadouts returns the readouts of each worker's passes for the HTML page.
@@ -110,16 +114,26 @@ func partOutcomes(pass passoutcome.Pass, workers []string) []passoutcome.Outcome
 	return all
 }
 
-// passParts returns each worker's parts in the passes, and apart from them those in the final verify. Of the other
-// passes after the load, it has only the parts that did not pass.
+// passParts returns each worker's parts in the passes, and apart from them its first damage or its final verify.
+// Of the other passes after the load, it has only the parts that did not pass.
 func (v *view) passParts(passes []passoutcome.Pass, workers []string) (parts, final []passPart) {
+	damaged := map[string]bool{}
 	for _, pass := range passes {
-		p := pass.Record
+		p, completed := pass.Record, map[string]time.Duration{}
+		for _, n := range p.Nodes {
+			completed[n.Node] = n.Completed
+		}
 		for i, outcome := range partOutcomes(pass, workers) {
-			part := passPart{workers[i], p.Command, outcome, resultOf(p, outcome), v.Since(p.Call), v.Since(p.Return)}
-			if isFinalVerify(pass) {
-				final = append(final, part)
-			} else if part.to > 0 && (part.from < v.end || outcome != passoutcome.Passed) {
+			worker := workers[i]
+			part := passPart{
+				node: worker, command: p.Command, outcome: outcome, result: resultOf(p, outcome),
+				from: v.Since(p.Call), to: v.Since(cmp.Or(completed[worker], p.Return)),
+				afterDamage: damaged[worker] && outcome == passoutcome.Passed,
+			}
+			if !damaged[worker] && (isFinalVerify(pass) || outcome == passoutcome.Damaged) {
+				final, damaged[worker] = append(final, part), outcome == passoutcome.Damaged
+			}
+			if !isFinalVerify(pass) && part.to > 0 && (part.from < v.end || outcome != passoutcome.Passed) {
 				parts = append(parts, part)
 			}
 		}
@@ -127,7 +141,49 @@ func (v *view) passParts(passes []passoutcome.Pass, workers []string) (parts, fi
 	return parts, final
 }
 
-// passLegend counts the passes by their result, as the summary does, and names that of the final verify.
+// worstWorkers returns the n workers with the worst outcome, and among equals those with the longest bars in total.
+func worstWorkers(workers []string, parts []passPart, n int) []string {
+	worst, busy := map[string]passoutcome.Outcome{}, map[string]float64{}
+	for _, p := range parts {
+		worst[p.node], busy[p.node] = max(worst[p.node], p.outcome), busy[p.node]+p.to-p.from
+	}
+	return keepFirst(workers, n, func(a, b string) int {
+		return cmp.Or(cmp.Compare(worst[b], worst[a]), cmp.Compare(busy[b], busy[a]))
+	})
+}
+
+// keepFirst returns the n names that rank first, in their original order.
+func keepFirst(names []string, n int, rank func(a, b string) int) []string {
+	first := slices.SortedStableFunc(slices.Values(names), rank)[:min(n, len(names))]
+	return slices.DeleteFunc(slices.Clone(names), func(name string) bool { return !slices.Contains(first, name) })
+}
+
+// otherWorkers names the lane of the workers that have none of their own.
+const otherWorkers = "others"
+
+// mergeOthers replaces the parts of workers without a lane: a pass keeps the median of those with the worst outcome.
+func mergeOthers(parts []passPart, lanes []string) (merged []passPart) {
+	byPass := map[float64][]passPart{}
+	for _, p := range parts {
+		if slices.Contains(lanes, p.node) {
+			merged = append(merged, p)
+		} else {
+			p.node = otherWorkers
+			byPass[p.from] = append(byPass[p.from], p)
+		}
+	}
+	for _, from := range slices.Sorted(maps.Keys(byPass)) {
+		worst := slices.MaxFunc(byPass[from], byOutcome).outcome
+		others := slices.DeleteFunc(byPass[from], func(p passPart) bool { return p.outcome < worst })
+		slices.SortFunc(others, func(a, b passPart) int { return cmp.Compare(a.to, b.to) })
+		merged = append(merged, others[len(others)/2])
+	}
+	return merged
+}
+
+func byOutcome(a, b passPart) int { return cmp.Compare(a.outcome, b.outcome) }
+
+// passLegend counts the passes by their result, as the summary does, and explains the boxes at the right.
 func passLegend(passes []passoutcome.Pass) (legend []canvas.Entry) {
 	counts := map[string]int{}
 	for _, p := range passes {
@@ -136,6 +192,10 @@ func passLegend(passes []passoutcome.Pass) (legend []canvas.Entry) {
 	for _, r := range passResults {
 		text := fmt.Sprintf("%s (%d)", r.name, counts[r.name])
 		legend = append(legend, canvas.Entry{Text: text, Mark: r.mark, Color: r.color})
+	}
+	if damaged := passResults[1+passoutcome.Damaged]; counts[damaged.name] > 0 {
+		return append(legend, canvas.Entry{Text: "passed after damage", Mark: canvas.MarkBlock, Color: canvas.Silver},
+			canvas.Entry{Text: "result (right): damaged", Mark: damaged.mark, Color: damaged.color})
 	}
 	if i := slices.IndexFunc(passes, isFinalVerify); i >= 0 {
 		r := resultOf(passes[i].Record, passes[i].Outcome)
@@ -171,7 +231,11 @@ func (k passChart) Plot(c draw.Canvas, p *plot.Plot) {
 			}
 			from := min(x(max(part.from, p.X.Min)), c.Max.X-width)
 			to := max(x(min(part.to, p.X.Max)), from+width)
-			r.mark.Box(c, r.color, from, at[part.node]-half, to, at[part.node]+half)
+			fill := r.color
+			if part.afterDamage {
+				fill = canvas.Silver
+			}
+			r.mark.Box(c, fill, from, at[part.node]-half, to, at[part.node]+half)
 		}
 	}
 }
@@ -182,7 +246,7 @@ type finalVerify passChart
 func (k finalVerify) Plot(c draw.Canvas, p *plot.Plot) {
 	const gap, size = 2, 6
 	_, y := p.Transforms(&c)
-	for _, part := range k.parts {
+	for _, part := range slices.SortedStableFunc(slices.Values(k.parts), byOutcome) { // worse ones lie on top
 		at := y(float64(len(k.nodes) - 1 - slices.Index(k.nodes, part.node)))
 		part.result.mark.Box(c, part.result.color, c.Max.X+gap, at-size/2, c.Max.X+gap+size, at+size/2)
 	}

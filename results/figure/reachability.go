@@ -14,12 +14,12 @@ import (
 
 // A reachability is a network state: which hosts could reach which, according to the recorded fault events.
 type reachability struct {
-	from, to     time.Duration // its first time, since the epoch
-	times        int
-	leader       string // who led just before, "" for none
-	dead, paused []string
-	links        map[link.Path]history.Layer // what lay over a path
-	details      []string                    // of the injections in effect
+	from, to        time.Duration // its first time, since the epoch
+	times           int
+	leader          string // who led at its end, "" for none
+	dead, paused    []string
+	links           map[link.Path]history.Layer // what lay over a path
+	faults, details []string                    // of the injections in effect
 }
 
 // sameInjectionWindow is the time within which changes count as one injection.
@@ -27,28 +27,23 @@ const sameInjectionWindow = 20 * time.Millisecond
 
 // reachabilities returns each distinct network state that lasted.
 func reachabilities(r *numbers.Reading) (all []reachability) {
-	changes := slices.DeleteFunc(slices.Clone(timelineOf(r).Changes()), func(s *replay.State) bool {
+	timeline := timelineOf(r)
+	changes := slices.DeleteFunc(slices.Clone(timeline.Changes()), func(s *replay.State) bool {
 		return s.Event.Kind == history.Up || s.Event.Kind == history.Down || s.Event.Kind == history.Salvaged
 	})
 	isAction := func(s *replay.State) bool { return s.Event.Kind != history.Leads }
-	targets := map[int]string{} // of the injections in effect, by number
+	injections := map[int]history.Injection{} // those in effect, by number
 	for i := 0; i < len(changes); {
 		now := reachability{from: changes[i].Event.At, to: r.LoadEnd, times: 1}
-		if i > 0 {
-			now.leader = changes[i-1].Leader
-		}
 		acted := false
 		for last := now.from; i < len(changes) && changes[i].Event.At-last < sameInjectionWindow; i++ {
 			e := changes[i].Event
-			if !acted { // the fault may follow an election at once, and the leader's loss may be recorded first
-				now.leader = cmp.Or(changes[i].Leader, now.leader)
-			}
 			last, acted = e.At, acted || isAction(changes[i])
 			switch strike, _ := e.Strike(); e.Kind {
 			case history.Struck:
-				targets[strike] = e.Injection().Target
+				injections[strike] = e.Injection()
 			case history.Healed:
-				delete(targets, strike)
+				delete(injections, strike)
 			}
 		}
 		if !acted {
@@ -57,9 +52,12 @@ func reachabilities(r *numbers.Reading) (all []reachability) {
 		if next := slices.IndexFunc(changes[i:], isAction); next >= 0 {
 			now.to = min(now.to, changes[i+next].Event.At)
 		}
-		for _, strike := range slices.Sorted(maps.Keys(targets)) {
-			now.details = append(now.details, targets[strike])
+		for _, strike := range slices.Sorted(maps.Keys(injections)) {
+			now.details = append(now.details, injections[strike].Target)
+			now.faults = slices.Compact(append(now.faults, injections[strike].Fault))
 		}
+		// The loss of a leader may be recorded just before the next fault, which causes it.
+		now.leader = cmp.Or(timeline.At(now.to).Leader, timeline.At(now.to-sameInjectionWindow).Leader)
 		all = addReachability(all, now, changes[i-1])
 	}
 	return all
@@ -91,4 +89,19 @@ func addReachability(all []reachability, now reachability, s *replay.State) []re
 func (h reachability) same(o reachability) bool {
 	return slices.Equal(h.dead, o.dead) && slices.Equal(h.paused, o.paused) &&
 		maps.Equal(h.links, o.links) && slices.Equal(h.details, o.details)
+}
+
+// A linkState is what faults do to both paths between two hosts: "cut", an impairment, or "" for nothing.
+type linkState struct{ there, back string }
+
+const cutPath = "cut"
+
+func (h reachability) between(a, b string) linkState {
+	effect := func(l history.Layer) string {
+		if l.Cut {
+			return cutPath
+		}
+		return l.Shape
+	}
+	return linkState{effect(h.links[link.Path{From: a, To: b}]), effect(h.links[link.Path{From: b, To: a}])}
 }

@@ -129,7 +129,7 @@ type pageData struct {
 	InOverview     []picture // figures that the page only links to
 	Timeline       []picture
 	CDF, Noise     *picture
-	Hearing        *picture // who heard whom
+	Network        *picture
 	WrongBytes     *picture
 	PassTimes      []passTimeRow
 	Strikes        []faultRow
@@ -193,7 +193,7 @@ func (p *pageData) placeFigures(drawn []*drawing) {
 		case d.Name == "cdf":
 			p.CDF = newPicture(d)
 		case d.Name == "hearing":
-			p.Hearing = newPicture(d)
+			p.Network = newPicture(d)
 		case d.Name == "wrong-bytes":
 			p.WrongBytes = newPicture(d)
 		case d.Name == "noise":
