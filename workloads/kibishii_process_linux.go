@@ -14,6 +14,7 @@ import (
 	"github.com/moby/sys/reexec"
 	"golang.org/x/sys/unix"
 
+	"github.com/reckon-bench/reckon/internal/run/passoutcome"
 	"github.com/reckon-bench/reckon/reckon/certificate"
 	"github.com/reckon-bench/reckon/workloads/internal/kibishii"
 	"github.com/reckon-bench/reckon/workloads/internal/kibishii/fleet"
@@ -32,6 +33,7 @@ type workerJob struct {
 	Endpoints []string
 	Node      string
 	Root      string
+	Copies    string // the directory for copies of damaged files
 	Lease     time.Duration
 	Tree      *fileTree // nil for Kibishii's files
 	Store     certificate.Store
@@ -69,7 +71,7 @@ func workerMain() {
 	if job.Tree != nil {
 		w.Identity, w.Content = false, job.Tree.runCommand
 	}
-	w.Content = announceWrites(w.Content, w.Log)
+	w.Content = announceWrites(keepDamagedFiles(w.Content, job.Copies, passoutcome.MaxCopiedBytes, w.Log), w.Log)
 	if err := w.Run(context.Background()); err != nil {
 		fmt.Fprintln(os.Stderr, err)
 		os.Exit(1)

@@ -80,7 +80,7 @@ func (h *workerHandle) startProcess() (reckon.Process, error) {
 	}
 	job := workerJob{
 		Endpoints: workerEndpoints(h.group.env.Setting, h.name), Node: h.name, Root: h.tree, Lease: h.group.lease,
-		Store: h.group.env.Certificates,
+		Store: h.group.env.Certificates, Copies: filepath.Join(h.group.copies, h.name),
 	}
 	if h.group.workerConfig.tree != nil {
 		job.Tree = h.group.workerConfig.tree(h.name)

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
@@ -47,6 +48,7 @@ type workerGroup struct {
 	env     reckon.Env
 	caller  *fleet.Caller
 	workers []*workerHandle
+	copies  string // the directory for copies of damaged files
 
 	lastPass        atomic.Int32                  // the number of the last pass
 	allAcknowledged bool                          // all trees of that pass are acknowledged
@@ -79,6 +81,9 @@ func newWorkerGroup(ctx context.Context, config workerConfig, env reckon.Env) (*
 	callerHost := env.Setting.Clients[0]
 	store, err := storeConfig(workerEndpoints(env.Setting, callerHost), env.Certificates, callerHost)
 	if err != nil {
+		return g, err
+	}
+	if g.copies, err = env.Scratch(passoutcome.CopiesDir); err != nil {
 		return g, err
 	}
 	store.Dial = env.Dial(callerHost)
@@ -310,6 +315,7 @@ func (g *workerGroup) nodeRecord(n fleet.NodeOutcome) history.PassNode {
 			what += "; " + d.Found
 		}
 		damage := history.Damage{Path: d.Path, What: what, Size: d.Size}
+		_, damage.Copied = regularFileSize(filepath.Join(g.copies, n.Name, d.Path))
 		for _, b := range d.Wrong {
 			damage.Wrong = append(damage.Wrong, history.WrongBytes{Off: b.Off, Len: b.Len, From: history.Source(b.From)})
 		}

@@ -84,6 +84,9 @@ func damaged(t *testing.T, workload, kind string, s results.Summary) {
 		t.Errorf("the verdict does not say %q: %s", origin, detail)
 	}
 	for _, d := range s.Kibishii.Damaged {
+		if exists := !strings.HasPrefix(d.What, "missing"); d.Copied != exists {
+			t.Errorf("%s: got %+v, want a copy of each damaged file that exists", did, d)
+		}
 		if !strings.Contains(did, d.Path+" of "+d.Node) {
 			t.Errorf("%s: it names %s of %s", did, d.Path, d.Node)
 		}

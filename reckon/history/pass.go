@@ -74,6 +74,8 @@ type Damage struct {
 	// known.
 	Size  int64        `json:"size,omitempty"`
 	Wrong []WrongBytes `json:"wrong,omitempty"`
+	// Copied is true if the worker has a copy of the file as it was when it first found damage there.
+	Copied bool `json:"copied,omitempty"`
 }
 
 // WrongBytes are a range of a file that differs from what it should be.

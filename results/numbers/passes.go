@@ -70,7 +70,7 @@ func (r *Reading) addDamage(k *results.Kibishii, pass passoutcome.Pass) {
 			samePath := func(x results.DamagedPath) bool { return x.Node == n.Node && x.Path == d.Path }
 			if len(k.Damaged) < maxDamagedPaths && !slices.ContainsFunc(k.Damaged, samePath) {
 				k.Damaged = append(k.Damaged, results.DamagedPath{
-					Node: n.Node, Path: d.Path, What: d.What, At: r.Since(p.Return),
+					Node: n.Node, Path: d.Path, What: d.What, At: r.Since(p.Return), Copied: d.Copied,
 				})
 			}
 		}

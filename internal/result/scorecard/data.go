@@ -28,6 +28,10 @@ func lostWriteRows(r run) []Row {
 	case results.QuorumLost:
 		lost.Detail = "with the disks of a majority"
 	}
+	if preload := r.Stages.Preload.Writes - r.Stages.Preload.Idle; preload > 0 {
+		lost.Detail = joinDetails(lost.Detail,
+			"the preload wrote "+amount.Count(preload)+", the load "+amount.Count(acknowledged-preload))
+	}
 	rows := []Row{lost}
 	if acknowledged > l.Of {
 		rows = append(rows, Row{Label: "not followed", Value: countOf(acknowledged-l.Of, acknowledged),

@@ -2,7 +2,10 @@ package scorecard
 
 import (
 	"fmt"
+	"path"
+	"slices"
 
+	"github.com/reckon-bench/reckon/internal/run/passoutcome"
 	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/results"
 )
@@ -19,6 +22,10 @@ func workerRows(r run) []Row {
 		rows = append(rows, Row{"damaged", "on " + d.Node, d.Path + ": " + d.What, Failure})
 	}
 	rows = append(rows, moreRow("damaged", len(shown), len(k.Damaged)+int(k.DamagedMore))...)
+	if slices.ContainsFunc(k.Damaged, func(d results.DamagedPath) bool { return d.Copied }) {
+		rows = append(rows, Row{Label: "copied to", Value: path.Join(results.ScratchDir, passoutcome.CopiesDir),
+			Detail: fmt.Sprintf("up to 100 files a pass, and %d MiB a worker", passoutcome.MaxCopiedBytes>>20)})
+	}
 
 	o := k.ByOutcome()
 	others := o.Incomplete + o.Failed + o.Damaged

@@ -1,0 +1,41 @@
+package workloads
+
+import (
+	"context"
+	"log/slog"
+	"os"
+	"path/filepath"
+	"testing"
+
+	"github.com/reckon-bench/reckon/workloads/internal/kibishii"
+)
+
+func TestFirstDamageIsKeptUpToTheLimit(t *testing.T) {
+	root, dir := t.TempDir(), filepath.Join(t.TempDir(), "c1")
+	// Each call is another process of the worker. The arguments are paths, each followed by its content.
+	verify := func(files ...string) {
+		r := kibishii.Result{}
+		r.Damage = []kibishii.Damage{{Path: "missing"}, {Path: "."}}
+		for i := 0; i < len(files); i += 2 {
+			r.Damage = append(r.Damage, kibishii.Damage{Path: files[i]})
+			if err := os.WriteFile(filepath.Join(root, files[i]), []byte(files[i+1]), 0o666); err != nil {
+				t.Fatal(err)
+			}
+		}
+		content := func(context.Context, kibishii.Command, string, kibishii.Spec, kibishii.Options) (kibishii.Result, error) {
+			return r, nil
+		}
+		keeping := keepDamagedFiles(content, dir, 10, slog.Default())
+		got, err := keeping(t.Context(), kibishii.CmdVerify, root, kibishii.Spec{}, kibishii.Options{})
+		if err != nil || len(got.Damage) != len(r.Damage) {
+			t.Fatalf("got %v, %v, want the damage %v", got.Damage, err, r.Damage)
+		}
+	}
+	verify("a", "first", "b", "123456")
+	verify("a", "later", "c", "123456", "d", "12345", "e", "1")
+	for path, want := range map[string]string{"a": "first", "b": "", "c": "", "d": "12345", "e": "", "missing": ""} {
+		if got, err := os.ReadFile(filepath.Join(dir, path)); string(got) != want || (err == nil) != (want != "") {
+			t.Errorf("the copy of %s: got %q, %v, want %q", path, got, err, want)
+		}
+	}
+}
