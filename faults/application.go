@@ -70,12 +70,12 @@ func requireApp(s reckon.Setting) error {
 	return nil
 }
 
-// checkTarget allows revoke-leases to affect the instance on one host.
+// checkTarget allows revoke-leases to affect only the instances on some hosts.
 func (f *appDataFault) checkTarget(s reckon.Setting) error {
 	switch {
 	case s.Target == "" || f.step != appstate.RevokeLeases:
 		return noTarget.check(s)
-	case !slices.Contains(s.Clients, s.Target):
+	case !listsClients(s):
 		return fmt.Errorf("--fault-target %s: want the host of an instance, such as c1, or no target", s.Target)
 	case s.HasApp && !s.Traced && !s.Recorded:
 		return errors.New("--fault-target: only the built-in etcd shows which instance has a lease; use the system etcd")
@@ -90,21 +90,24 @@ func (f *appDataFault) Trial() reckon.Trial {
 
 func (f *appDataFault) Strikes(s reckon.Setting, _ *rand.Rand) []reckon.Strike {
 	from, to := instantWindow(s)
-	step, where := f.step, ""
-	if step == appstate.RevokeLeases && slices.Contains(s.Clients, s.Target) {
-		step, where = appstate.RevokeLeasesOf(s.Target), " on "+s.Target
+	steps, where := []admin.Step{f.step}, ""
+	if f.step == appstate.RevokeLeases && listsClients(s) {
+		steps, where = nil, " on "+describeRole(s.Target)
+		for _, host := range targetNames(s.Target) {
+			steps = append(steps, appstate.RevokeLeasesOf(host))
+		}
 	}
-	return []reckon.Strike{{From: from, To: to, Name: f.plan + where, Inject: appInjection(step, f.detail+where)}}
+	return []reckon.Strike{{From: from, To: to, Name: f.plan + where, Inject: appInjection(f.detail+where, steps...)}}
 }
 
-// appInjection returns an Inject function that performs the step on the application.
-func appInjection(step admin.Step, detail string) func(context.Context, reckon.Cluster) (reckon.Injection, error) {
+// appInjection returns an Inject function that performs the steps on the application.
+func appInjection(detail string, steps ...admin.Step) func(context.Context, reckon.Cluster) (reckon.Injection, error) {
 	return func(ctx context.Context, c reckon.Cluster) (reckon.Injection, error) {
 		leader, err := c.Leader(ctx)
 		if err != nil {
 			return reckon.Injection{}, err
 		}
-		injection, err := inject(ctx, detail, adminActions(c, leader, step)...)
+		injection, err := inject(ctx, detail, adminActions(c, leader, steps...)...)
 		if app, ok := c.(appstate.FaultSkipper); ok && app.SkipsFaults() {
 			injection.Detail = "skipped, because the application has not recovered from the faults at its start"
 		}
@@ -142,10 +145,15 @@ func isService(s reckon.Setting, name string) bool {
 	return !taken && (s.Services[name] != nil || (s.HasApp && s.Recorded))
 }
 
-// instanceHosts returns the hosts of a service, or else the one host of that name.
+// listsClients reports whether the target is a client host, or a list of different ones.
+func listsClients(s reckon.Setting) bool {
+	return !slices.Contains(roles, s.Target) && checkTarget(s.Target, s.Clients) == nil
+}
+
+// instanceHosts returns the hosts of a service, or else those of a comma list.
 func (r *resolver) instanceHosts(name string) []string {
 	if !isService(r.setting, name) {
-		return []string{name}
+		return targetNames(name)
 	}
 	if locator, ok := r.Cluster.(ability.ServiceLocator); ok {
 		return locator.InstanceHosts(name)

@@ -6,6 +6,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/reckon-bench/reckon/reckon/disk"
+	"github.com/reckon-bench/reckon/reckon/flags"
 )
 
 func init() {
@@ -20,6 +21,7 @@ func init() {
 			fs.IntVar(&t.Byte, "rot-byte", 40,
 				"the offset of the damaged byte in the newest log file. Zero bytes are skipped. Offset 40 lies in etcd's "+
 					"first record with data")
+			flags.AllowSizeUnits(fs, "rot-byte", 1)
 		},
 		check: func(t disk.Trouble) error {
 			if t.Byte < 0 || t.Byte >= maxOffset {

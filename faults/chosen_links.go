@@ -11,6 +11,7 @@ import (
 
 	"github.com/spf13/pflag"
 
+	"github.com/reckon-bench/reckon/internal/syntax/regionname"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/flags"
 	"github.com/reckon-bench/reckon/reckon/link"
@@ -82,7 +83,7 @@ func (f *chosenLinks) checkHostNames(s reckon.Setting) error {
 	slices.Sort(known[len(groups)+len(s.Nodes)+len(s.Clients):])
 	known = append(known, applicationNames(s)...)
 	for _, name := range slices.Concat(f.between, f.from, f.to) {
-		if !slices.Contains(known, name) && !isService(s, name) {
+		if !slices.Contains(known, resolveRegion(s, name)) && !isService(s, name) {
 			return flags.Suggest("host", name, known)
 		}
 		isRegion := slices.Contains(slices.Collect(maps.Values(s.Regions)), name)
@@ -94,6 +95,14 @@ func (f *chosenLinks) checkHostNames(s reckon.Setting) error {
 		}
 	}
 	return nil
+}
+
+// resolveRegion returns the topology's spelling of a region's name. Any other name stays as it is.
+func resolveRegion(s reckon.Setting, name string) string {
+	if s.Services[name] != nil {
+		return name
+	}
+	return regionname.Resolve(s.Regions, name)
 }
 
 // checkEnds returns an error if the flags select no hosts, or contradict each other.
@@ -131,9 +140,9 @@ func (f *chosenLinks) candidatePaths(s reckon.Setting) []link.Path {
 
 // isMultiHost reports whether the name is a region, "nodes" or "clients", and stands for more than one host.
 func isMultiHost(s reckon.Setting, name string) bool {
-	hostsInRegion := 0
+	hostsInRegion, wanted := 0, resolveRegion(s, name)
 	for _, region := range s.Regions {
-		if region == name {
+		if region == wanted {
 			hostsInRegion++
 		}
 	}
@@ -292,8 +301,9 @@ func (r *resolver) hosts(ctx context.Context, name string, named []string) ([]st
 		return all, nil
 	}
 	var matching []string
+	region := resolveRegion(r.setting, name)
 	for _, h := range allHosts(r.setting) {
-		if h == name || r.setting.Regions[h] == name {
+		if h == name || r.setting.Regions[h] == region {
 			matching = append(matching, h)
 		}
 	}

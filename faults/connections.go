@@ -103,9 +103,9 @@ func (f *connectionFault) checkLinks(s reckon.Setting) error {
 	return nil
 }
 
-// targetsClientHosts reports whether the target is a client host or a service, with any workload.
+// targetsClientHosts reports whether the target is client hosts or a service, with any workload.
 func targetsClientHosts(s reckon.Setting) bool {
-	return slices.Contains(s.Clients, s.Target) || isService(s, s.Target)
+	return listsClients(s) || isService(s, s.Target)
 }
 
 func (f *connectionFault) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.Strike {

@@ -23,7 +23,7 @@ func controlStrikes(from, to time.Duration) []reckon.Strike {
 // A sizedFault has a size that a sweep can vary.
 type sizedFault interface {
 	// hasExtremeSize reports whether its size is 0, or its loss 100%. churn and random do not draw it then, because
-	// they did not in stored runs.
+	// stored runs must keep their draws.
 	hasExtremeSize() bool
 }
 

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"math/rand/v2"
+	"slices"
 
 	"github.com/spf13/pflag"
 
@@ -44,38 +45,40 @@ func (lostFlush) Validate(s reckon.Setting) error {
 func (lostFlush) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.Strike {
 	from, to := s.Window(s.Duration/3, s.Duration)
 	tgt := drawTarget(s, roleFollower, rng)
-	var faulty reckon.Node // nil until the first injection chooses it
-	awaitLoss := func(context.Context) error { return nil }
+	var faulty []string // nil until the first injection chooses them
+	var awaitLosses []func(context.Context) error
 	loseFlushes := func(ctx context.Context, c reckon.Cluster) (reckon.Injection, error) {
-		n, err := tgt.resolveIn(c).targetNode(ctx)
+		nodes, err := tgt.resolveIn(c).targetNodes(ctx)
 		if err != nil {
 			return reckon.Injection{}, err
 		}
-		faulty = n
+		faulty, awaitLosses = nodeNames(nodes), nil
 		lying := reckon.Harm{Kind: reckon.DiskTrouble, Disk: disk.Trouble{Kind: disk.Lying}}
-		in, err := inject(ctx, "the disk of "+n.Name()+" loses flushes", nodeFaultActions([]reckon.Node{n}, lying)...)
+		in, err := inject(ctx, "the disk of "+joinNodes(nodes)+" loses flushes", nodeFaultActions(nodes, lying)...)
 		if w, ok := c.(ability.GenerateWatcher); ok && targetsWorker(s) { // only a completed generate must survive
-			awaitLoss = w.NextGenerate(n.Name())
+			for _, host := range faulty {
+				awaitLosses = append(awaitLosses, w.NextGenerate(host))
+			}
 		}
 		return in, err
 	}
-	cutPower := func(ctx context.Context, c reckon.Cluster) (reckon.Injection, error) {
+	cutPower := func(ctx context.Context, c reckon.Cluster) (_ reckon.Injection, err error) {
 		if faulty == nil {
 			return reckon.Injection{}, errors.New("no disk loses flushes")
 		}
-		if err := awaitLoss(ctx); err != nil {
-			return reckon.Injection{}, err
-		}
-		candidates := c.Nodes()
-		if instances, ok := c.(ability.InstanceCluster); ok && targetsWorker(s) {
-			candidates = []reckon.Node{instances.Instance(s.Target)}
-		}
-		for _, n := range candidates {
-			if n.Name() == faulty.Name() {
-				return inject(ctx, "cut the power of "+n.Name(), holdAll(c, []reckon.Node{n}, reckon.PowerOff)...)
+		for _, awaitLoss := range awaitLosses {
+			if err := awaitLoss(ctx); err != nil {
+				return reckon.Injection{}, err
 			}
 		}
-		return reckon.Injection{}, errors.New("there is no node " + faulty.Name())
+		nodes := slices.DeleteFunc(c.Nodes(), func(n reckon.Node) bool { return !slices.Contains(faulty, n.Name()) })
+		if targetsWorker(s) {
+			nodes, err = tgt.resolveIn(c).targetNodes(ctx)
+		}
+		if len(nodes) == 0 {
+			return reckon.Injection{}, cmp.Or(err, errors.New("there is no node "+joinHosts(faulty)))
+		}
+		return inject(ctx, "cut the power of "+joinNodes(nodes), holdAll(c, nodes, reckon.PowerOff)...)
 	}
 	halfway := from + (to-from)/2
 	return []reckon.Strike{

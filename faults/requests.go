@@ -74,7 +74,7 @@ func (requestFault) Trial() reckon.Trial {
 
 func (f requestFault) Strikes(s reckon.Setting, _ *rand.Rand) []reckon.Strike {
 	from, to := middleThird(s)
-	apply := appInjection(admin.Step(f.name), f.detail)
+	apply := appInjection(f.detail, admin.Step(f.name))
 	// The heal waits until the last request has timed out.
 	return []reckon.Strike{{From: from, To: to, Patient: true, Name: f.plan, Inject: apply}}
 }

@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"strings"
 
 	"github.com/spf13/pflag"
 
@@ -18,15 +17,13 @@ import (
 type impairments struct {
 	parts *link.Flags
 	given bool
-	zero  bool // the user wrote 0 for an impairment of which more is worse
 }
 
 // bind declares the flags. Each prints as empty until it is given, so that only given flags are recorded.
 func (imp *impairments) bind(fs *pflag.FlagSet) {
 	imp.parts = link.NewFlags(0)
 	imp.parts.Set.VisitAll(func(f *pflag.Flag) {
-		isLimit := f.Name == "rate" || f.Name == "mtu"
-		f.Value, f.DefValue = &givenValue{Value: f.Value, impairments: imp, isLimit: isLimit}, ""
+		f.Value, f.DefValue = &givenValue{Value: f.Value, impairments: imp}, ""
 	})
 	imp.parts.Bind(fs, impairmentPrefix)
 	imp.parts.BindNetem(fs, netemFlag)
@@ -52,7 +49,6 @@ type givenValue struct {
 	pflag.Value
 	impairments *impairments
 	given       bool
-	isLimit     bool // less is worse, so 0 is no control
 }
 
 func (v *givenValue) String() string {
@@ -67,16 +63,13 @@ func (v *givenValue) Set(s string) error {
 		return err
 	}
 	v.given, v.impairments.given = true, true
-	if text := v.String(); !v.isLimit && strings.Contains(text, "0") && !strings.ContainsAny(text, "123456789") {
-		v.impairments.zero = true
-	}
 	return nil
 }
 
 // isControl reports whether the impairments are 0 on purpose, as opposed to a share of no latency.
 func (imp *impairments) isControl() bool {
 	s, err := imp.shape(link.Shape{})
-	return imp.zero && err == nil && s == link.Shape{}
+	return imp.given && imp.parts.ZeroGiven() && err == nil && s == link.Shape{}
 }
 
 // validShape returns the shape that the flags of a fault describe. A loss of 100% is a cut.
@@ -98,7 +91,7 @@ func (imp *impairments) shape(fallback link.Shape) (link.Shape, error) {
 		return fallback, nil
 	}
 	s, err := validShape(imp.parts)
-	if err == nil && s == (link.Shape{}) && !imp.zero {
+	if err == nil && s == (link.Shape{}) && !imp.parts.ZeroGiven() {
 		err = errors.New("latency, loss and all other impairments are 0, so the fault would have no effect; " +
 			"set one above 0")
 	}

@@ -65,6 +65,8 @@ func TestWaitsAndDeadlines(t *testing.T) {
 		"power-cut --has=trees --target=c1":                "await c1 for 9.5s; hold c1",
 		"power-cut --has=trees --target=c1 --power-cuts=2": "await c1 for 2.5s; hold c1; await c1 for 2.5s; hold c1",
 		"lost-flush --has=trees --target=c1":               "await a pass of c1; hold c1",
+
+		"lost-flush --has=trees,two-clients --target=c2,c1": "await a pass of c2; await a pass of c1; hold c2",
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			f, s := validLine(t, line)

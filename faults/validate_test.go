@@ -135,8 +135,16 @@ func TestValidationLimits(t *testing.T) {
 		"pause --has=app,service --target=db":        `unknown target "db"`,
 		"pause --has=app,recorded --target=db":       ok,
 		"lossy --has=app,service --target=web":       "a service is a target of",
-		"isolate --has=app --target=c1":              ok,
-		"isolate-follower --has=app --target=c1":     "a client host is a target of",
+
+		"revoke-leases --has=app,traced,two-clients --target=c1,c2": ok,
+		"leader --has=app,two-clients --target=c1,c2":               ok,
+		"slow-disk --has=trees,two-clients --target=c2,c1":          ok,
+		"leader --has=two-clients --target=c1,c2":                   "a client host is a target of",
+		"leader --has=app,two-clients --target=c1,c1":               "takes c1, c2, each once",
+		"leader --has=app,two-clients --target=c1,n1":               "takes c1, c2, each once",
+
+		"isolate --has=app --target=c1":          ok,
+		"isolate-follower --has=app --target=c1": "a client host is a target of",
 
 		"bit-rot --rot-byte=0":       ok,
 		"bit-rot --rot-byte=-1":      "must be from 0 to 1048575",

@@ -6,6 +6,8 @@ import (
 	"testing"
 
 	"github.com/spf13/pflag"
+
+	"github.com/reckon-bench/reckon/reckon/link"
 )
 
 func parseWAN(t *testing.T, args string) *wan {
@@ -81,5 +83,18 @@ func TestNotesOnRegions(t *testing.T) {
 		if got := strings.Join(parseWAN(t, args).Notes(), "\n"); got != want {
 			t.Errorf("%s: got %q, want %q", args, got, want)
 		}
+	}
+}
+
+func TestClientsMayBeWhereNoNodeIs(t *testing.T) {
+	const args = "--wan-matrix one-way,a,b,c,d;a,,1,30,;b,1,,20,;c,5,10,,;d,,,, --wan-regions a,b --client-regions "
+	l, err := parseWAN(t, args+"C,a,c --link-loss 1").Layout()
+	path := link.Path{From: "c2", To: "n2"}
+	got := fmt.Sprint(l.Regions, l.Nearest, l.Links[path], l.Links[path.Back()], err)
+	if want := "map[c1:a c2:c n1:a n2:b] map[c1:n1 c2:n2] 10ms, loss 1% 20ms, loss 1% <nil>"; got != want {
+		t.Errorf("got %s, want %s", got, want)
+	}
+	if _, err := parseWAN(t, args+"d").Layout(); !strings.Contains(fmt.Sprint(err), "no time from a to d") {
+		t.Errorf("a region without delays: got %v, want an error", err)
 	}
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/spf13/pflag"
 
+	"github.com/reckon-bench/reckon/internal/syntax/regionname"
 	"github.com/reckon-bench/reckon/reckon/flags"
 )
 
@@ -87,7 +88,7 @@ func (w *wan) nodeRegions() (m regions, places []int, err error) {
 			"one), or lower --number-nodes", flag, len(names), w.nodes)
 	}
 	for _, name := range names[:w.nodes] {
-		i := findRegion(m.names, name)
+		i := regionname.Index(m.names, name)
 		switch {
 		case i < 0:
 			return m, nil, fmt.Errorf("--wan-regions: %w", w.unknownRegion(name, m.names))
@@ -105,7 +106,7 @@ func (w *wan) unknownRegion(name string, known []string) error {
 	case slices.Contains(clouds, matrix): // a similar name is another place: ap-northeast-2 is Seoul, and 1 is Tokyo
 		return fmt.Errorf("--wan-matrix %s has no times for %q; give a file that has, or one of %s",
 			matrix, name, strings.Join(known, ", "))
-	case matrix == publicCloud && flags.Nearest(foldName(name), known) == "":
+	case matrix == publicCloud && flags.Nearest(regionname.Fold(name), known) == "":
 		return fmt.Errorf("%w; or name all regions yourself, as in dc1,dc1,dc2", flags.Suggest("region", name, known))
 	}
 	return flags.Suggest("region", name, known)
@@ -122,12 +123,12 @@ func (w *wan) customRegions() (custom regions) {
 	}
 	cloud := builtInRegions()[publicCloud]
 	for _, name := range w.places {
-		folded := foldName(name)
+		folded := regionname.Fold(name)
 		if folded == "" || containsRegion(cloud, name) || flags.Nearest(folded, cloud) != "" {
 			return regions{}
 		}
 		if !containsRegion(custom.names, name) {
-			custom.names = append(custom.names, regionName(name))
+			custom.names = append(custom.names, regionname.Clean(name))
 		}
 	}
 	return custom

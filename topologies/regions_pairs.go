@@ -9,6 +9,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/reckon-bench/reckon/internal/syntax/regionname"
 	"github.com/reckon-bench/reckon/reckon/table"
 )
 
@@ -84,7 +85,7 @@ func readPairs(t *table.Table) (m regions, err error) {
 	indexByName, times := map[string]int{}, map[[2]int]float64{}
 	for n, cells := range pairCells(rows) {
 		row := rows[n]
-		if len(cells) > width || regionName(cells[0]) == "" || regionName(cells[1]) == "" {
+		if len(cells) > width || regionname.Clean(cells[0]) == "" || regionname.Clean(cells[1]) == "" {
 			return m, fmt.Errorf("line %d: this is a list of pairs: want two regions and one time a line", row.Line)
 		}
 		if column >= len(cells) || table.Missing(cells[column]) {
@@ -93,8 +94,8 @@ func readPairs(t *table.Table) (m regions, err error) {
 		var pair [2]int
 		for i, name := range cells[:2] {
 			known := false
-			if pair[i], known = indexByName[foldName(name)]; !known {
-				pair[i] = m.addRegion(regionName(name), indexByName)
+			if pair[i], known = indexByName[regionname.Fold(name)]; !known {
+				pair[i] = m.addRegion(regionname.Clean(name), indexByName)
 			}
 		}
 		if len(m.names) > maxRegions {

@@ -10,8 +10,7 @@ import (
 	"strings"
 	"time"
 
-	"golang.org/x/text/unicode/norm"
-
+	"github.com/reckon-bench/reckon/internal/syntax/regionname"
 	"github.com/reckon-bench/reckon/reckon/table"
 )
 
@@ -78,12 +77,12 @@ func (m *regions) addRegions(head table.Row, rows []table.Row) (columnRegions, r
 	columnRegions = make([]int, head.Len())
 	indexByName := map[string]int{}
 	for i := 1; i < head.Len(); i++ {
-		name := regionName(head.Cell(i))
+		name := regionname.Clean(head.Cell(i))
 		columnRegions[i] = -1
 		if name == "" {
 			continue
 		}
-		if _, twice := indexByName[foldName(name)]; twice {
+		if _, twice := indexByName[regionname.Fold(name)]; twice {
 			return nil, nil, fmt.Errorf("region %s has two columns", name)
 		}
 		columnRegions[i] = m.addRegion(name, indexByName)
@@ -91,12 +90,12 @@ func (m *regions) addRegions(head table.Row, rows []table.Row) (columnRegions, r
 	seen := map[int]bool{}
 	rowRegions = make([]int, len(rows))
 	for i, row := range rows {
-		name := regionName(row.Cell(0))
+		name := regionname.Clean(row.Cell(0))
 		rowRegions[i] = -1
 		if name == "" {
 			continue // units, below the names
 		}
-		index, known := indexByName[foldName(name)]
+		index, known := indexByName[regionname.Fold(name)]
 		if !known {
 			index = m.addRegion(name, indexByName)
 		}
@@ -164,7 +163,7 @@ func (m regions) looksLikeSeconds() bool {
 // addRegion adds a region and returns its index.
 func (m *regions) addRegion(name string, indexByName map[string]int) int {
 	m.names = append(m.names, name)
-	indexByName[foldName(name)] = len(m.names) - 1
+	indexByName[regionname.Fold(name)] = len(m.names) - 1
 	return len(m.names) - 1
 }
 
@@ -222,11 +221,11 @@ func parseMillis(cell string) (float64, error) {
 func findHeaderRow(rows []table.Row) (int, error) {
 	last := map[string]int{} // the last row that begins with the name
 	for i, row := range rows {
-		last[foldName(row.Cell(0))] = i
+		last[regionname.Fold(row.Cell(0))] = i
 	}
 	for i, row := range rows {
 		for c := 1; c < row.Len(); c++ {
-			if name := foldName(row.Cell(c)); name != "" && last[name] > i {
+			if name := regionname.Fold(row.Cell(c)); name != "" && last[name] > i {
 				return i, nil
 			}
 		}
@@ -250,24 +249,7 @@ func latencyKind(cell string) string {
 	return unspecified
 }
 
-// regionName returns the name in the cell, with a space for any separator that flags or recorded plans use.
-func regionName(cell string) string {
-	return strings.Join(strings.FieldsFunc(cell, func(r rune) bool { return strings.ContainsRune(" ,;\"#", r) }), " ")
-}
-
-// foldName returns the canonical spelling of a region's name.
-func foldName(name string) string { return strings.ToLower(norm.NFC.String(regionName(name))) }
-
-// findRegion returns the index of the region in names, or -1. Spaces matter only if they tell two names apart.
-func findRegion(names []string, name string) int {
-	if i := slices.IndexFunc(names, func(n string) bool { return foldName(n) == foldName(name) }); i >= 0 {
-		return i
-	}
-	joined := func(n string) string { return strings.ReplaceAll(foldName(n), " ", "") }
-	return slices.IndexFunc(names, func(n string) bool { return joined(n) == joined(name) })
-}
-
 // containsRegion reports whether names has the region, in any case.
 func containsRegion(names []string, name string) bool {
-	return slices.ContainsFunc(names, func(n string) bool { return foldName(n) == foldName(name) })
+	return slices.ContainsFunc(names, func(n string) bool { return regionname.Fold(n) == regionname.Fold(name) })
 }

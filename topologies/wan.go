@@ -1,6 +1,7 @@
 package topologies
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -9,6 +10,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/reckon-bench/reckon/internal/run/ability"
+	"github.com/reckon-bench/reckon/internal/syntax/regionname"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/flags"
 	"github.com/reckon-bench/reckon/reckon/link"
@@ -50,7 +52,8 @@ func (w *wan) bind(fs *pflag.FlagSet) {
 	fs.StringSliceVar(&w.places, "wan-regions", nil,
 		"the region of each node, such as dc1,dc1,dc2. This also sets the number of nodes. If all names are "+
 			"your own, they are --link-latency apart (default: the matrix's regions in order)")
-	fs.StringSliceVar(&w.clientRegions, "client-regions", nil, "the regions that have clients (default: all)")
+	fs.StringSliceVar(&w.clientRegions, "client-regions", nil,
+		"the regions that have clients, which may be any of the matrix (default: those of the nodes)")
 	flags.BoolVar(fs, &w.spread, "spread-clients", false,
 		"put c1, c2, ... into the regions in turn; --compose turns this on, so that replicas are in different regions")
 }
@@ -88,12 +91,21 @@ func (w *wan) Layout() (reckon.Layout, error) {
 	if err := w.validate(w.nodes * w.clients); err != nil {
 		return reckon.Layout{}, err
 	}
-	shapes, err := w.centreShapes()
+	m, places, err := w.nodeRegions()
 	if err != nil {
 		return reckon.Layout{}, err
 	}
-	clientCentres, err := w.clientCentres()
+	places = w.addClientRegions(m, places)
+	shapes, err := w.centreShapes(m, places)
 	if err != nil {
+		return reckon.Layout{}, err
+	}
+	names := numberedNames("data centre ", len(shapes))
+	for i, place := range places {
+		names[i] = m.names[place]
+	}
+	clientCentres, err := w.clientCentres(m, names)
+	if err := cmp.Or(err, w.validate(len(clientCentres)*w.clients)); err != nil {
 		return reckon.Layout{}, err
 	}
 	l := reckon.Layout{
@@ -104,15 +116,15 @@ func (w *wan) Layout() (reckon.Layout, error) {
 	for i, n := range l.Nodes {
 		centre[n] = i
 	}
-	spread := w.spreadCentres(clientCentres, len(l.Clients))
+	spread := spreadCentres(names, clientCentres, len(l.Clients))
 	for i, c := range l.Clients {
 		if centre[c] = clientCentres[i/w.clients]; w.spread {
 			centre[c] = spread[i]
 		}
-		l.Nearest[c] = l.Nodes[centre[c]]
+		l.Nearest[c] = l.Nodes[w.nearestNode(shapes, centre[c])]
 	}
 	for host, i := range centre {
-		l.Regions[host] = w.region(i)
+		l.Regions[host] = names[i]
 	}
 	for a, x := range centre {
 		for b, y := range centre {
@@ -126,11 +138,11 @@ func (w *wan) Layout() (reckon.Layout, error) {
 
 // spreadCentres returns the data centre of each of n clients under --spread-clients. The regions take turns, and so do
 // the centres of each region.
-func (w *wan) spreadCentres(centres []int, n int) []int {
+func spreadCentres(names []string, centres []int, n int) []int {
 	var regions []string
 	byRegion := map[string][]int{}
 	for _, centre := range centres {
-		region := w.region(centre)
+		region := names[centre]
 		if byRegion[region] == nil {
 			regions = append(regions, region)
 		}
@@ -144,47 +156,56 @@ func (w *wan) spreadCentres(centres []int, n int) []int {
 	return spread
 }
 
-// clientCentres returns the indexes of the data centres that have clients.
-func (w *wan) clientCentres() (centres []int, err error) {
-	var known, chosen []string
-	for i := range w.nodes {
-		if region := w.region(i); !slices.Contains(known, region) {
-			known = append(known, region)
+// addClientRegions appends a data centre for each region of the matrix that has clients but no node.
+func (w *wan) addClientRegions(m regions, places []int) []int {
+	for _, name := range w.clientRegions {
+		if i := regionname.Index(m.names, name); i >= 0 && !slices.Contains(places, i) {
+			places = append(places, i)
 		}
 	}
+	return places
+}
+
+// nearestNode returns the index of the data centre's own node, or else of the node with the shortest round trip.
+func (w *wan) nearestNode(shapes [][]link.Shape, centre int) int {
+	if centre < w.nodes {
+		return centre
+	}
+	trips := make([]time.Duration, w.nodes)
+	for i := range trips {
+		trips[i] = shapes[centre][i].Delay + shapes[i][centre].Delay
+	}
+	return slices.Index(trips, slices.Min(trips))
+}
+
+// clientCentres returns the indexes of the data centres that have clients. names has the region of each centre.
+func (w *wan) clientCentres(m regions, names []string) (centres []int, err error) {
+	known := m.names
+	if known == nil {
+		known = names
+	}
+	var chosen []string
 	for _, name := range w.clientRegions {
-		i := findRegion(known, name)
+		i := regionname.Index(known, name)
 		if i < 0 {
 			return nil, fmt.Errorf("--client-regions: %w", flags.Suggest("region", name, known))
 		}
 		chosen = append(chosen, known[i])
 	}
-	for i := range w.nodes {
-		if len(chosen) == 0 || slices.Contains(chosen, w.region(i)) {
+	for i, name := range names {
+		if len(chosen) == 0 || slices.Contains(chosen, name) {
 			centres = append(centres, i)
 		}
 	}
 	return centres, nil
 }
 
-// region returns the name of the i-th data centre: that of its region, or a numbered one if regions have no names.
-func (w *wan) region(i int) string {
-	if m, places, err := w.nodeRegions(); err == nil && places != nil {
-		return m.names[places[i]]
-	}
-	return fmt.Sprintf("data centre %d", i+1)
-}
-
 // centreShapes returns the shapes between the data centres, and inside each.
-func (w *wan) centreShapes() ([][]link.Shape, error) {
-	m, places, err := w.nodeRegions()
-	if err != nil {
-		return nil, err
-	}
+func (w *wan) centreShapes(m regions, places []int) (between [][]link.Shape, err error) {
 	delay := func(x, y int) (time.Duration, error) { return m.delay(places[x], places[y], w.unit) }
-	between := make([][]link.Shape, w.nodes)
+	between = make([][]link.Shape, max(w.nodes, len(places)))
 	for x := range between {
-		between[x] = make([]link.Shape, w.nodes)
+		between[x] = make([]link.Shape, len(between))
 		for y := range between[x] {
 			same := x == y || (places != nil && places[x] == places[y]) // also two data centres of one region
 			switch {

@@ -44,7 +44,8 @@ func bindUniform(fs *pflag.FlagSet) *uniform {
 	u.keys.bind(fs)
 	fs.Float64Var(&u.writeRatio, "write-ratio", 0.5, "share of operations that write, 0 to 1")
 	fs.IntVar(&u.maxKey, "max-key", 99, "the highest key; keys are numbered from 0")
-	fs.IntVar(&u.size, "payload-size", 10, "size of each value, in bytes")
+	fs.IntVar(&u.size, "payload-size", 10, "size of each value, such as 64KiB; a bare number is bytes")
+	flags.AllowSizeUnits(fs, "payload-size", 1)
 	return u
 }
 

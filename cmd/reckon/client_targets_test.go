@@ -10,10 +10,11 @@ import (
 
 func TestOnlyTargetedHostsGetDisks(t *testing.T) {
 	for timeline, want := range map[string][3]disk.Kind{ // of the nodes, c1 and c2
-		"pause target=c1; isolate target=c2":       {disk.Dir, disk.Dir, disk.Dir},
-		"power-cut target=c1":                      {disk.Dir, disk.FS, disk.Dir},
-		"lost-flush target=c2; power-cut at=9s":    {disk.FS, disk.Dir, disk.Block},
-		"full-disk target=c1; slow-disk target=c1": {disk.Dir, disk.Block, disk.Dir},
+		"pause target=c1; isolate target=c2":           {disk.Dir, disk.Dir, disk.Dir},
+		"power-cut target=c1,c2; isolate target=c2,c1": {disk.Dir, disk.FS, disk.FS},
+		"power-cut target=c1":                          {disk.Dir, disk.FS, disk.Dir},
+		"lost-flush target=c2; power-cut at=9s":        {disk.FS, disk.Dir, disk.Block},
+		"full-disk target=c1; slow-disk target=c1":     {disk.Dir, disk.Block, disk.Dir},
 	} {
 		words := plan.Words{System: "etcd", Topology: "simple", Workload: "kibishii", Fault: "timeline"}
 		flags := plan.Flags{"faults": {timeline}, "number-clients": {"2"}}

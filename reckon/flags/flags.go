@@ -253,6 +253,30 @@ func (v *bytesValue) Set(s string) error {
 	return nil
 }
 
+// AllowSizeUnits lets a flag for a whole number also take a size, such as 64KiB. The number counts units of unitBytes,
+// rounded up. The flag still prints, and is recorded, as that number.
+func AllowSizeUnits(fs *pflag.FlagSet, name string, unitBytes uint64) {
+	f := fs.Lookup(name)
+	f.Value = &countedSize{f.Value, unitBytes}
+}
+
+type countedSize struct {
+	pflag.Value
+	unitBytes uint64
+}
+
+func (v *countedSize) Set(s string) error {
+	hasUnit := strings.ContainsAny(s, "0123456789") && strings.Trim(s, "0123456789.") != ""
+	if _, err := strconv.ParseInt(s, 0, 64); err == nil || !hasUnit {
+		return v.Value.Set(s)
+	}
+	n, ok := parseSize(s, v.unitBytes)
+	if !ok {
+		return errors.New("want a whole number, or a size such as 2KiB or 1MB")
+	}
+	return v.Value.Set(strconv.FormatUint((n+v.unitBytes-1)/v.unitBytes, 10))
+}
+
 type choiceValue struct {
 	p       *string
 	choices []string

@@ -65,6 +65,7 @@ func NewFlags(latency time.Duration) *Flags {
 			"a bare number is bits per second (default: no limit)")
 	fs.Var(&f.mtu, "mtu",
 		"silently drop packets above this size, including the IP header, as a VPN with a wrong MTU does")
+	flags.AllowSizeUnits(fs, "mtu", 1)
 	fs.VisitAll(func(part *pflag.Flag) { f.bound[part.Name] = part })
 	return f
 }
@@ -99,6 +100,17 @@ func (f *Flags) isSet(part string) bool { return f.bound[part].Changed || f.inNe
 
 // LatencyGiven reports whether the latency was set.
 func (f *Flags) LatencyGiven() bool { return f.isSet("latency") }
+
+// ZeroGiven reports whether a delay, a jitter or a probability was set to 0. A share of no latency does not count.
+func (f *Flags) ZeroGiven() bool {
+	s := f.assemble(time.Second)
+	for _, c := range s.chances() {
+		if f.isSet(c.name) && *c.probability == 0 {
+			return true
+		}
+	}
+	return (f.LatencyGiven() && f.latency+f.netem.shape.Delay == 0) || (f.isSet("jitter") && s.Jitter == 0)
+}
 
 // Notes says, for people, what was read from a file of delays or a netem line, and what correlations do.
 func (f *Flags) Notes() (all []string) {

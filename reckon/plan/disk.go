@@ -3,6 +3,7 @@ package plan
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/disk"
@@ -31,8 +32,9 @@ func (p *Plan) ClientDisk(host string) disk.Kind {
 func (p *Plan) simplestDisk(selects func(target string) bool) disk.Kind {
 	simplest := disk.Dir
 	for _, r := range p.Requires() {
+		targets := strings.Split(strings.ReplaceAll(r.Target, " ", ""), ",")
 		for kind, need := range diskNeeds {
-			if r.Name == need && selects(r.Target) && kind.Covers(simplest) {
+			if r.Name == need && slices.ContainsFunc(targets, selects) && kind.Covers(simplest) {
 				simplest = kind
 			}
 		}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/reckon-bench/reckon/internal/run/congestion"
 	"github.com/reckon-bench/reckon/internal/run/traffic"
+	"github.com/reckon-bench/reckon/internal/syntax/regionname"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/link"
 	"github.com/reckon-bench/reckon/results"
@@ -73,7 +74,7 @@ func (r *Reading) setup() results.Setup {
 	if !r.Info.Leaderless {
 		s.FirstLeader = leader
 	}
-	if s.LeaderRegion = r.Info.Regions[leader]; strings.EqualFold(flags["leader"], s.LeaderRegion) {
+	if s.LeaderRegion = r.Info.Regions[leader]; regionname.Resolve(r.Info.Regions, flags["leader"]) == s.LeaderRegion {
 		delete(flags, "leader")
 	}
 	if len(flags) > 0 {

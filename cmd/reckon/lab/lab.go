@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/reckon-bench/reckon/internal/command/breakpoint"
+	"github.com/reckon-bench/reckon/reckon/flags"
 	"github.com/reckon-bench/reckon/reckon/sim/simulate"
 )
 
@@ -28,6 +29,7 @@ const minMemoryMiB, maxMemoryMiB = 1024, 65536
 func (o *Options) Bind(fs *pflag.FlagSet) {
 	fs.StringVar(&o.Suite, "kernel", "trixie", "the Debian release whose kernel the machine has: trixie (6.12) or bookworm (6.1)")
 	fs.IntVar(&o.Memory, "memory", 2048, "the machine's memory in MiB; all its files are in it, the data of the members too")
+	flags.AllowSizeUnits(fs, "memory", 1<<20)
 	o.BindBreak(fs)
 	for _, name := range []string{"kernel", "memory", "break-at"} {
 		_ = fs.SetAnnotation(name, simulate.NotOfTheRun, []string{}) // the flag is there

@@ -18,6 +18,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/reckon-bench/reckon/internal/command/exit"
+	"github.com/reckon-bench/reckon/reckon/flags"
 )
 
 // Role is the name under which the binary is ping.
@@ -65,6 +66,7 @@ func parsePing(args []string, stderr io.Writer) (*pinger, error) {
 	interval := fs.Float64P("interval", "i", 1, "seconds between two requests")
 	wait := fs.Float64P("wait", "W", 10, "seconds that the last reply is awaited")
 	fs.IntVarP(&p.size, "size", "s", 56, "bytes of data in a request")
+	flags.AllowSizeUnits(fs, "size", 1)
 	fs.BoolP("numeric", "n", false, "print addresses, not names (always so)")
 	fs.Usage = func() {
 		fmt.Fprintf(stderr, "usage: ping [flags] HOST (this is the ping built into reckon, as the machine has none)\n%s", fs.FlagUsages())
