@@ -22,7 +22,9 @@ func TestFirstDamageIsKeptUpToTheLimit(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		content := func(context.Context, kibishii.Command, string, kibishii.Spec, kibishii.Options) (kibishii.Result, error) {
+		content := func(
+			context.Context, kibishii.Command, string, kibishii.Spec, kibishii.Options,
+		) (kibishii.Result, error) {
 			return r, nil
 		}
 		keeping := keepDamagedFiles(content, dir, 10, slog.Default())

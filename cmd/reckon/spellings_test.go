@@ -18,8 +18,10 @@ func TestEveryFlagFindsARegionByAnySpelling(t *testing.T) {
 		{"cut", "fault-between", "Madrid", "madrid"},
 	} {
 		effect := func(name string) string {
-			p, err := plan.New(plan.Words{System: "etcd", Topology: "wan", Workload: "uniform", Fault: c.fault}, plan.Flags{
-				"wan-regions": {"madrid", "london", "washington-dc"}, "client-regions": {"tokyo", "madrid"}, c.flag: {name},
+			words := plan.Words{System: "etcd", Topology: "wan", Workload: "uniform", Fault: c.fault}
+			p, err := plan.New(words, plan.Flags{
+				"wan-regions": {"madrid", "london", "washington-dc"}, "client-regions": {"tokyo", "madrid"},
+				c.flag: {name},
 			})
 			if err != nil {
 				t.Fatal(err)

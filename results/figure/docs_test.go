@@ -88,7 +88,8 @@ func TestDocsShowThePartitions(t *testing.T) {
 		{"no-quorum-leader", "the leader reaches one follower", "n1", 5, 0},
 	} {
 		p := planOf(t, fmt.Sprint(c.fault, " simple leader=n1 number-nodes=", c.nodes))
-		widest := slices.MaxFunc(preview.Of(p), func(a, b preview.Preview) int { return len(a.Overlay) - len(b.Overlay) })
+		states := preview.Of(p)
+		widest := slices.MaxFunc(states, func(a, b preview.Preview) int { return len(a.Overlay) - len(b.Overlay) })
 		l := newNetworkLayout(summary.Info{Nodes: widest.Nodes, Clients: p.Setting.Clients[:c.clients]}, nil)
 		all = append(all, diagram{l, untangle(l, widest.Reachability, c.leader), c.fault, c.text, nil})
 	}

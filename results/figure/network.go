@@ -61,7 +61,8 @@ func (v *view) network() (first, later *canvas.Figure) {
 
 func (v *view) faultDiagram(l *networkLayout, h reachability) diagram {
 	second := func(at time.Duration) string { return canvas.Number(stats.Round(v.Since(at), 1)) }
-	title := fmt.Sprintf("%s to %s s: %s", second(h.from), second(h.to), canvas.OneLine(strings.Join(h.faults, ", "), 32))
+	faults := canvas.OneLine(strings.Join(h.faults, ", "), 32)
+	title := fmt.Sprintf("%s to %s s: %s", second(h.from), second(h.to), faults)
 	text := strings.Join(h.details, "; ")
 	if h.times > 1 {
 		text = fmt.Sprintf("%d times: %s", h.times, text)

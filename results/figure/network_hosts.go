@@ -90,7 +90,8 @@ func mostAffectedFirst(states []reachability) func(a, b string) int {
 func groupClients(info summary.Info, nodes []string, states []reachability) (groups []*vertex) {
 	for _, client := range info.Clients {
 		i := slices.IndexFunc(groups, func(g *vertex) bool {
-			return info.Regions[g.host] == info.Regions[client] && !slices.ContainsFunc(states, func(h reachability) bool {
+			sameRegion := info.Regions[g.host] == info.Regions[client]
+			return sameRegion && !slices.ContainsFunc(states, func(h reachability) bool {
 				linkDiffers := func(n string) bool { return h.between(client, n) != h.between(g.host, n) }
 				return h.discOf(client) != h.discOf(g.host) || slices.ContainsFunc(nodes, linkDiffers)
 			})
@@ -108,7 +109,8 @@ func (s *site) showsFaultsOf(client string, nodes []string, states []reachabilit
 	for _, node := range nodes {
 		isLocal := slices.ContainsFunc(s.ring, func(v *vertex) bool { return v.host == node })
 		for _, h := range states {
-			if own := h.between(client, node); !isLocal && own != (linkState{}) && own != h.between(s.ring[0].host, node) {
+			own := h.between(client, node)
+			if !isLocal && own != (linkState{}) && own != h.between(s.ring[0].host, node) {
 				return false
 			}
 		}
