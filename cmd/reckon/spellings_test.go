@@ -40,7 +40,7 @@ func TestSizesAreRecordedAsNumbers(t *testing.T) {
 		{"none", "payload-size", "1024", "[1024]"},
 		{"none", "payload-size", "0x10", "[16]"},
 		{"none", "payload-size", "64K", "a size such as"},
-		{"none", "payload-size", "10.5", "whole number"},
+		{"none", "payload-size", "10.5", "--payload-size 10.5: "},
 		{"none", "payload-size", "2MiB", "must be from 1 to"},
 		{"none", "link-mtu", "1.4kB", "[1400]"},
 		{"lossy", "fault-mtu", "1KiB", "[1024]"},
@@ -63,7 +63,7 @@ func TestParsedValuesDecideOnAControl(t *testing.T) {
 		"netem=loss 0% limit 1000": "as a control", "netem=delay 0ms seed 7": "as a control",
 		"loss=0": "as a control", "jitter=0": "as a control", "latency=0;jitter=10%": "as a control",
 		"netem=loss 1% limit 1000": "loss 1%", "loss=0;latency=5": "5ms",
-		"netem=limit 1000": "no effect", "jitter=10%": "no effect",
+		"netem=limit 1000": "nothing is done", "jitter=10%": "no effect",
 	} {
 		flags := plan.Flags{}
 		for arg := range strings.SplitSeq(args, ";") {
