@@ -11,6 +11,7 @@ import (
 
 	"github.com/spf13/pflag"
 
+	"github.com/reckon-bench/reckon/internal/syntax/regionname"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/flags"
 	"github.com/reckon-bench/reckon/reckon/link"
@@ -60,10 +61,12 @@ func (f *region) Validate(s reckon.Setting) error {
 		return errors.New("there are no regions; want a topology that has some, such as wan")
 	}
 	known := map[string]bool{}
-	for _, n := range s.Nodes {
-		known[s.Regions[n]] = true
+	for host, region := range s.Regions {
+		if slices.Contains(s.Nodes, host) || (f.cuts && slices.Contains(s.Clients, host)) {
+			known[region] = true
+		}
 	}
-	if f.name != "" && !known[f.name] {
+	if f.name != "" && !known[regionname.Resolve(s.Regions, f.name)] {
 		return flags.Suggest("--fault-region", f.name, slices.Sorted(maps.Keys(known)))
 	}
 	errs := []error{noTarget.check(s), rejectLinkDown(f.mode)}
@@ -91,7 +94,7 @@ func (f *region) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.Strike {
 		plan = "cut " + where + " from all others"
 	}
 	apply := func(ctx context.Context, c reckon.Cluster) (reckon.Injection, error) {
-		name := f.name
+		name := regionname.Resolve(s.Regions, f.name)
 		if name == "" {
 			leader, err := c.Leader(ctx)
 			if err != nil {

@@ -76,7 +76,7 @@ func (t targetRule) check(s reckon.Setting) error {
 	if s.Target == "" {
 		return nil
 	}
-	if slices.Contains(s.Clients, s.Target) {
+	if listsClients(s) {
 		return fmt.Errorf("target %s: a client host is a target of leader, pause and isolate with the workloads app, "+
 			"kibishii and filetree; with the last two also of power-cut, lost-flush, slow-disk and full-disk; "+
 			"with any workload of refuse, reset and drop-connections", s.Target)
@@ -84,6 +84,9 @@ func (t targetRule) check(s reckon.Setting) error {
 	if isService(s, s.Target) {
 		return fmt.Errorf("target %s: a service is a target of leader, pause and isolate, "+
 			"and of refuse, reset and drop-connections", s.Target)
+	}
+	if slices.Contains(s.Clients, targetNames(s.Target)[0]) {
+		return fmt.Errorf("target %s: a list of clients takes %s, each once", s.Target, strings.Join(s.Clients, ", "))
 	}
 	if err := checkTarget(s.Target, s.Nodes, applicationNames(s)...); err != nil {
 		return err
@@ -103,7 +106,7 @@ func (t targetRule) check(s reckon.Setting) error {
 // targetsClient reports whether the target is a client host with a process that faults can hold: an instance of the
 // user's application, or a worker. A service stands for the hosts of all its instances.
 func targetsClient(s reckon.Setting) bool {
-	return isService(s, s.Target) || ((s.HasApp || s.HasTrees) && slices.Contains(s.Clients, s.Target))
+	return isService(s, s.Target) || ((s.HasApp || s.HasTrees) && listsClients(s))
 }
 
 // targetsWorker reports whether the target is a client host whose worker writes files. The plan gives it the disk that

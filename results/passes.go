@@ -82,6 +82,8 @@ type DamagedPath struct {
 	Path string  `json:"path"`
 	What string  `json:"what"`
 	At   float64 `json:"at_s"` // the end of the pass that found it
+	// Copied is true if the damaged file was copied to scratch/damaged/NODE/PATH.
+	Copied bool `json:"copied,omitempty"`
 }
 
 // ByPhase has a value for each phase of the load. A pass or an operation counts as "during" if any part of it overlaps

@@ -3,12 +3,12 @@ package plan
 import (
 	"cmp"
 	"fmt"
-	"maps"
 	"slices"
 	"time"
 
 	"github.com/reckon-bench/reckon/internal/run/ability"
 	"github.com/reckon-bench/reckon/internal/run/firstleader"
+	"github.com/reckon-bench/reckon/internal/syntax/regionname"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/flags"
 )
@@ -16,8 +16,9 @@ import (
 // Leader returns the node that must lead when the load begins: the one that --leader names, or the first in the region
 // that it names. It returns "" if any node may lead.
 func (p *Plan) Leader() string {
+	region := regionname.Resolve(p.Setting.Regions, p.Options.Leader)
 	i := slices.IndexFunc(p.Members, func(m reckon.Member) bool {
-		return m.Name == p.Options.Leader || p.Setting.Regions[m.Name] == p.Options.Leader
+		return m.Name == p.Options.Leader || p.Setting.Regions[m.Name] == region
 	})
 	if p.Options.Leader == "" || i < 0 {
 		return ""
@@ -96,11 +97,12 @@ func (p *Plan) checkLeaderAndBalance() error {
 			p.Options.Leader, p.Words.System)
 	case p.Leader() == "":
 		known := slices.Clone(p.Setting.Nodes)
-		for _, region := range slices.Sorted(maps.Values(p.Setting.Regions)) {
-			if !slices.Contains(known, region) {
+		for _, node := range p.Setting.Nodes {
+			if region := p.Setting.Regions[node]; region != "" && !slices.Contains(known, region) {
 				known = append(known, region)
 			}
 		}
+		slices.Sort(known[len(p.Setting.Nodes):])
 		return flags.Suggest("--leader", p.Options.Leader, known)
 	}
 	return nil
