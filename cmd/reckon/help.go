@@ -45,7 +45,8 @@ func fitHelp(cmd *cobra.Command) {
 		var text strings.Builder
 		c.SetOut(screen.Sized{Writer: &text, Columns: screen.Columns(out)})
 		printHelp(c, args)
-		printFitted(out, text.String())
+		const boolHint = "[=true|false]" // pflag adds it to every switch
+		printFitted(out, strings.ReplaceAll(text.String(), boolHint, strings.Repeat(" ", len(boolHint))))
 	})
 }
 
@@ -203,6 +204,8 @@ func (shown shownFlags) usages(fs *pflag.FlagSet) string {
 			// A long list of choices in the first column would squeeze every description.
 			short.Usage += " [" + f.Value.Type() + "]"
 			short.Value = choiceValue{f.Value}
+		} else if f.Value.Type() == "bool" { // so would the values of a switch
+			short.Value = struct{ pflag.Value }{f.Value}
 		}
 		unshown.AddFlag(&short)
 	})

@@ -78,11 +78,21 @@ func negates(part string) bool {
 // numberError matches strconv's error for a value that it cannot parse.
 var numberError = regexp.MustCompile(`strconv\.Parse(Int|Uint|Float|Bool): parsing "[^"]*": [a-z ]+`)
 
-// Plain replaces strconv's wording in a flag's error with what the flag expects, such as "want a whole number".
+// Plain replaces the wording of strconv and pflag in a flag's error with ours, such as "want a whole number".
 func Plain(text string) string {
+	for wording, kind := range pflagErrors {
+		if strings.HasSuffix(": "+text, ": "+wording) {
+			return strings.TrimSuffix(text, wording) + expectedValues[kind]
+		}
+	}
 	return numberError.ReplaceAllStringFunc(text, func(s string) string {
 		return expectedValues[numberError.FindStringSubmatch(s)[1]]
 	})
+}
+
+var pflagErrors = map[string]string{
+	"must be an integer": "Int", "must be a non-negative integer": "Uint",
+	"must be a number": "Float", "must be true or false": "Bool",
 }
 
 // expectedValues has Plain's text for each type that numberError captures.
