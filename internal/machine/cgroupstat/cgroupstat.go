@@ -69,7 +69,10 @@ func (g Group) Unreached(l limits.Limits, device string) (resources []string) {
 		resources = append(resources, "CPU time")
 	}
 	reclaims := sum(g.lines("memory.events"), "max") + sum(g.lines("memory.failcnt", "memory.memsw.failcnt"), "")
-	if l.Memory > 0 && reclaims == 0 && !g.OutOfMemory() {
+	// Version 1 may not count failures at the limit of memory and swap. The kernel rounds a limit down to whole pages.
+	peak := max(sum(g.lines("memory.max_usage_in_bytes"), ""), sum(g.lines("memory.memsw.max_usage_in_bytes"), ""))
+	atLimit := peak > 0 && peak+uint64(os.Getpagesize()) > l.Memory
+	if l.Memory > 0 && reclaims == 0 && !atLimit && !g.OutOfMemory() {
 		resources = append(resources, "memory")
 	}
 	// The kernel does not count delayed requests. None can have been delayed if all of them fit into one slice.
