@@ -41,9 +41,10 @@ func Of(p *plan.Plan) []Preview {
 	return all
 }
 
-// Warnings returns a sentence for each fault that tests nothing, because its target is down throughout.
+// Warnings returns a sentence for each fault that tests nothing, or less than it says, because a target is down.
 func Warnings(p *plan.Plan) []string {
-	return overlap.Warnings(replay(p, func(*model, time.Duration, time.Duration) {}).injections, p.Options.Warmup)
+	all := replay(p, func(*model, time.Duration, time.Duration) {}).injections
+	return append(overlap.Warnings(all, p.Options.Warmup), overlap.EarlyReturns(all, p.Setting.Nodes)...)
 }
 
 // replay injects and heals the plan's faults in a new model, and calls visit for each state between two instants.

@@ -12,7 +12,7 @@ import (
 // A leader whose disk stalls does not revoke the leases that its successor keeps alive, as etcd did before 3.5.13.
 func TestStalledLeaderRevokesNoLease(t *testing.T) {
 	s, err := carry(t, planOf(t, "etcd simple lease stalled-disk", plan.Flags{
-		"duration": {"12s"}, "seed": {"860"}, "prefer-leader": {"any"}, // as when the seed was found
+		"duration": {"12s"}, "seed": {"860"}, "prefer-leader": {"any"}, // this seed needs it
 	}))
 	if err != nil {
 		t.Fatal(err)

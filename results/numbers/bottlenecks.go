@@ -2,6 +2,8 @@ package numbers
 
 import (
 	"cmp"
+	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -19,9 +21,13 @@ func (r *Reading) bottlenecks(s *results.Summary) results.Bottlenecks {
 	var phases []bottleneck.Phase
 	writeLatency := r.writeLatencyFunc()
 	add := func(name string, spans ...[2]float64) {
-		p := bottleneck.Phase{Name: name}
+		p, length := bottleneck.Phase{Name: name}, 0.0
 		for _, at := range spansFrom(s.Warmup, unionSpans(s.LoadEnd, spans)) {
 			p.Spans = append(p.Spans, bottleneck.Span{From: at[0], To: at[1]})
+			length += at[1] - at[0]
+		}
+		if length < minPhase.Seconds() {
+			return
 		}
 		p.Latency = sync.OnceValue(func() float64 { return Millis(writeLatency(p.Spans)) })
 		phases = append(phases, p)
@@ -58,7 +64,8 @@ func (r *Reading) spansByFault() (all [][][2]float64) {
 		if !k.TookEffect() {
 			continue
 		}
-		from := source{k.Fault, k.Detail, k.Entry}
+		did := cmp.Or(k.Did, &results.Deed{})
+		from := source{k.Fault, strings.Join(slices.Concat(did.Hosts, did.From, k.Troubled, k.LinksOf), " "), k.Entry}
 		if _, known := places[from]; !known {
 			places[from], all = len(all), append(all, nil)
 		}

@@ -38,7 +38,9 @@ func TestBottlenecksHaveAPhaseForEachFaultAndTarget(t *testing.T) {
 		for i, in := range tc.injections {
 			info.Planned = append(info.Planned, Planned{Fault: in.fault})
 			events = append(events, eventAt(in.to, history.NewHealed(i, in.fault)),
-				eventAt(in.from, history.NewStruck(history.Injection{Strike: i, Target: in.target})))
+				eventAt(in.from, history.NewStruck(history.Injection{Strike: i})),
+				eventAt(in.from, history.NewHeld(i, in.target, "slow")),
+				eventAt(in.to, history.NewReleased(i, in.target, "slow")))
 		}
 		var ops []history.Op
 		sum := 0.0

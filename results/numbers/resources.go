@@ -3,6 +3,7 @@ package numbers
 import (
 	"time"
 
+	"github.com/reckon-bench/reckon/internal/result/bottleneck"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/stats"
 	"github.com/reckon-bench/reckon/results"
@@ -53,6 +54,7 @@ func (r *Reading) resources(members map[string]map[string]results.Metric) *resul
 // counts in proportion to its overlap with the load. A node that was restarted counts from zero again.
 func (r *Reading) counterIncreases() map[string]map[string]float64 {
 	all, last := map[string]map[string]float64{}, map[string]history.Event{}
+	wasPaused := bottleneck.PausedFunc(r.timeline)
 	for _, e := range r.H.Events {
 		if e.Kind != history.Metrics {
 			continue
@@ -71,7 +73,11 @@ func (r *Reading) counterIncreases() map[string]map[string]float64 {
 			all[e.Subject] = map[string]float64{}
 		}
 		share := float64(inLoad) / float64(e.At-previous.At)
+		paused := wasPaused(previous, e)
 		for name, v := range now {
+			if paused && name != metricCPU { // paused time is not the disk's
+				continue
+			}
 			all[e.Subject][name] += share * max(0, v-before[name])
 		}
 	}

@@ -20,7 +20,13 @@ type rateWindows struct {
 	keptUp [4]bool          // by edge: most operations in flight were prompt
 	limit  time.Duration    // the latency up to which an operation is prompt
 	pause  time.Duration    // the longest pause of a lock holder
+
+	shortest time.Duration // the length from which a phase has a rate
 }
+
+// minPhase is the length from which a phase has rates and bottlenecks. A real fault that is due at the start of the
+// load acts a few milliseconds later.
+const minPhase = 40 * time.Millisecond
 
 // promptMargin is the noise that a prompt operation may have, beyond twice the usual latency.
 const promptMargin = 50 * time.Millisecond
@@ -31,7 +37,11 @@ func (r *Reading) rateWindows() *rateWindows {
 	if r.FaultFrom >= 0 {
 		w.edges[During], w.edges[After] = min(max(from, r.FaultFrom), r.LoadEnd), min(max(from, r.faultTo), r.LoadEnd)
 	}
-	w.limit = 2*r.unloadedLatency() + promptMargin
+	latency := r.unloadedLatency()
+	w.limit, w.shortest = 2*latency+promptMargin, minPhase
+	if r.Info.InFlight > 0 { // all callers begin at once, however short the phase is
+		w.shortest = max(minPhase, latency)
+	}
 	for i, o := range r.H.Rows() {
 		if !o.Plain() {
 			w.pause = max(w.pause, r.H.At(i).Paused)
@@ -156,7 +166,7 @@ func (w *rateWindows) count(i int, o *history.Row, slo time.Duration, all ...*ta
 	}
 }
 
-// rates returns the operations per second of the whole load and of each phase. A phase without length has no rate.
+// rates returns the operations per second of the whole load and of each phase. A very short phase has no rate.
 func (w *rateWindows) rates(before, during, after rateCount) (rates results.ByPhase[*float64]) {
 	credit := min(before.caught, before.n) // a part that served nothing gets no credit
 	rates.All = w.rate(before.n+during.n+after.n, Before, After)
@@ -169,7 +179,7 @@ func (w *rateWindows) rates(before, during, after rateCount) (rates results.ByPh
 // rate returns n per second of the phases from first to last.
 func (w *rateWindows) rate(n int, first, last phase) *float64 {
 	length := w.edges[last+1] - w.edges[first]
-	if length <= 0 {
+	if isWholeLoad := length == w.edges[After+1]-w.edges[Before]; length <= 0 || (length < w.shortest && !isWholeLoad) {
 		return nil
 	}
 	return new(stats.Round(float64(n)/length.Seconds(), 3))

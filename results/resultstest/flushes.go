@@ -72,7 +72,7 @@ func (c *recount) flushesOf(member string, all []history.Event, shown pointer) {
 		if min(all[i+1].At, c.end)-max(all[i].At, c.start) < 4*time.Millisecond {
 			continue // the figure has times in milliseconds
 		}
-		want, got := flushAt(all, i), math.NaN()
+		want, got := c.flushAt(all, i), math.NaN()
 		for k := range max(0, len(shown.At)-1) {
 			s, a, b := c.seconds(at), shown.Values[k], shown.Values[k+1]
 			if shown.At[k] > s || s >= shown.At[k+1] || a == nil || b == nil {
@@ -90,7 +90,8 @@ func (c *recount) flushesOf(member string, all []history.Event, shown pointer) {
 
 // flushAt returns how many milliseconds the flushes took, on average, that were under way between a sample and the next:
 // those that the member counted next, since it last had counted any. It is NaN if the process ended before.
-func flushAt(all []history.Event, i int) float64 {
+// It is also NaN if the member was paused then, or half a second earlier.
+func (c *recount) flushAt(all []history.Event, i int) float64 {
 	const flushes, process = "etcd_disk_wal_fsync_duration_seconds", "process_start_time_seconds"
 	as := func(k, other int) bool { return all[k].Data[process] == all[other].Data[process] }
 	from, to := i, i+1
@@ -102,6 +103,19 @@ func flushAt(all []history.Event, i int) float64 {
 	}
 	n, took := all[to].Data[flushes+"_count"]-all[from].Data[flushes+"_count"], all[to].Data[flushes+"_sum"]-all[from].Data[flushes+"_sum"]
 	if !as(to, i) || n <= 0 || took <= 0 {
+		return math.NaN()
+	}
+	pauses := 0
+	for _, e := range c.h.Events {
+		switch {
+		case e.Subject != all[i].Subject || e.State != history.Paused:
+		case e.Kind == history.Held && e.At < all[to].At:
+			pauses++
+		case e.Kind == history.Released && e.At <= all[from].At-time.Second/2:
+			pauses--
+		}
+	}
+	if pauses > 0 {
 		return math.NaN()
 	}
 	return 1e3 * took / n

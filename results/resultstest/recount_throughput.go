@@ -90,9 +90,12 @@ func (c *recount) ratesByPhase(wanted func(*history.Op) bool, slo time.Duration)
 			}
 		}
 	}
-	rates := map[string]float64{}
+	rates, shortest := map[string]float64{}, 40*time.Millisecond
+	if c.info.InFlight > 0 {
+		shortest = max(shortest, (limit-50*time.Millisecond)/2)
+	}
 	add := func(phase string, n int, length time.Duration) {
-		if length > 0 {
+		if length > 0 && (length >= shortest || length == c.end-c.start) {
 			rates[phase] = float64(n) / length.Seconds()
 		}
 	}

@@ -5,6 +5,8 @@ import (
 	"time"
 
 	"github.com/reckon-bench/reckon/internal/result/replay"
+	"github.com/reckon-bench/reckon/internal/run/trait"
+	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/link"
 	"github.com/reckon-bench/reckon/reckon/outage"
 	"github.com/reckon-bench/reckon/reckon/stats"
@@ -27,6 +29,11 @@ func (r Run) Unsent(path link.Path) (bytes []float64, counts []bool) {
 		isDown := func(host string) bool { return s.Stopped(host) || s.Exited(host) }
 		return s.Shape(path).Cut || s.Shape(path.Back()).Cut || isDown(path.From) || isDown(path.To)
 	})
+	for _, e := range r.events { // the record does not say on which paths connections were silenced
+		if e.Kind == history.Struck && trait.Has(e.Injection().Fault, trait.Silent) {
+			interruptions = append(interruptions, replay.Span{From: e.At - e.Injection().Took, To: e.At})
+		}
+	}
 	for i, s := range interruptions {
 		interruptions[i].To = r.caughtUp(path, s.To)
 	}

@@ -245,3 +245,37 @@ func TestSlowestDisk(t *testing.T) {
 		t.Errorf("without metrics: got %v, want nil", d)
 	}
 }
+
+func TestSilencedConnectionsAreNoBacklog(t *testing.T) {
+	for fault, want := range map[string]float64{"drop-connections": 0, "lossy": 300} {
+		r := record{
+			events:    []history.Event{history.NewStruck(history.Injection{Fault: fault}).When(second(10.5))},
+			phases:    []Phase{phase("during", Span{10, 12})},
+			delivered: func(int) map[link.Path]float64 { return map[link.Path]float64{n1n2: 100} },
+			sockets:   between(10, 12, map[link.Path]traffic.Sockets{n1n2: {Unsent: 300}}, nil),
+		}
+		if got := r.find().Backlog.Unsent; got != want {
+			t.Errorf("%s: got %v unsent bytes, want %v", fault, got, want)
+		}
+	}
+}
+
+func TestPausedTimeIsNotTheDisks(t *testing.T) {
+	sample := func(at, count, sum float64) history.Event {
+		const metric = "etcd_disk_wal_fsync_duration_seconds"
+		return history.NewMetrics("n1", map[string]float64{metric + "_count": count, metric + "_sum": sum}).When(second(at))
+	}
+	for paused, wantFull := range map[string]bool{"n1": false, "n2": true} {
+		// The first sample after the pause may come before or after the end of the fsync.
+		for _, first := range []history.Event{sample(20.01, 101, 0.101), sample(20.01, 102, 10.1)} {
+			r := record{events: []history.Event{
+				sample(0, 0, 0), sample(9.5, 100, 0.1), first, sample(21, 110, 10.11),
+				history.NewHeld(0, paused, history.Paused).When(second(10)),
+				history.NewReleased(0, paused, history.Paused).When(second(20)),
+			}}
+			if got := r.find().Disk; got.Full != wantFull {
+				t.Errorf("%s is paused: got %+v, want a slow disk: %v", paused, got, wantFull)
+			}
+		}
+	}
+}

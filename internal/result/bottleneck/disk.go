@@ -5,7 +5,9 @@ import (
 	"maps"
 	"slices"
 	"sort"
+	"time"
 
+	"github.com/reckon-bench/reckon/internal/result/replay"
 	"github.com/reckon-bench/reckon/internal/run/flushtime"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/link"
@@ -31,9 +33,10 @@ type FsyncInterval struct {
 }
 
 // FsyncIntervals returns each node's intervals in order. One without fsyncs is joined with the next. There is none
-// while a node was dead.
+// while a node was dead or paused.
 func (r Run) FsyncIntervals() map[string][]FsyncInterval {
 	all, last := map[string][]FsyncInterval{}, map[string]history.Event{}
+	wasPaused := PausedFunc(r.timeline)
 	for _, e := range r.events {
 		if (e.Kind == history.Held && e.State == history.Dead) || e.Kind == history.Ended {
 			delete(last, e.Subject)
@@ -49,12 +52,27 @@ func (r Run) FsyncIntervals() map[string][]FsyncInterval {
 		if count != 0 || !ok {
 			last[e.Subject] = e
 		}
-		if ok && count > 0 && sum > 0 {
+		if ok && count > 0 && sum > 0 && !wasPaused(before, e) {
 			from, to := (before.At - r.start).Seconds(), (e.At - r.start).Seconds()
 			all[e.Subject] = append(all[e.Subject], FsyncInterval{from, to, 1e3 * sum / count})
 		}
 	}
 	return all
+}
+
+// PausedFunc returns a function that reports whether the fsyncs between two samples of a node may include a pause. An
+// fsync that a pause has caught ends a moment after it, and the node counts all of that time.
+func PausedFunc(timeline *replay.Timeline) func(before, after history.Event) bool {
+	const moment = 500 * time.Millisecond
+	pauses := map[string][]replay.Span{}
+	return func(before, after history.Event) bool {
+		node := after.Subject
+		if _, known := pauses[node]; !known {
+			pauses[node] = timeline.Spans(func(s *replay.State) bool { return s.Holds(node, history.Paused) > 0 })
+		}
+		overlaps := func(s replay.Span) bool { return s.From < after.At && before.At-moment < s.To }
+		return slices.ContainsFunc(pauses[node], overlaps)
+	}
 }
 
 // slowestDisk returns nil if no node reported an fsync during the phases.

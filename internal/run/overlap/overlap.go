@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"slices"
 	"sort"
+	"strings"
 	"time"
 
 	"github.com/reckon-bench/reckon/internal/run/trait"
@@ -70,6 +71,33 @@ func (m masking) warning(total int, warmup time.Duration) string {
 	return fmt.Sprintf("%s: fault %q keeps its target down throughout. "+
 		"To separate them: --faults '%s at=%v for=%v; %s at=%v for=%v' --duration %v",
 		what, m.killer.Fault, m.killer.Fault, gap, first, m.fault, first+2*gap, second, warmup+first+second+3*gap)
+}
+
+// EarlyReturns returns a sentence for the first injection that hits all running nodes, while others are dead and return
+// before its end. A fault on every node does not affect those.
+func EarlyReturns(all []Injection, nodes []string) []string {
+	kills := killsByNode(all)
+	for _, in := range all {
+		var early []string
+		hit, spared, back := 0, 0, in.To
+		for _, node := range nodes {
+			isNode := func(hosts []string) bool { return slices.Equal(hosts, []string{node}) }
+			switch killer, dead := kills.coveringKill([]string{node}, Injection{From: in.From, To: in.From + 1}); {
+			case slices.Contains(in.Killed, node) || slices.ContainsFunc(in.Targets, isNode):
+				hit++
+			case !dead:
+				spared++
+			case killer.From < in.From && killer.To < in.To:
+				early, back = append(early, node), min(back, killer.To)
+			}
+		}
+		if spared == 0 && len(early) > 0 && hit > 0 {
+			return []string{fmt.Sprintf("%s at %v does not affect %s, which another fault keeps down only until %v. "+
+				"To keep them down, make that fault last until %v", in.Fault, in.From.Round(time.Millisecond),
+				strings.Join(early, ", "), back.Round(time.Millisecond), in.To.Round(time.Millisecond))}
+		}
+	}
+	return nil
 }
 
 // kills has the injections that killed each node. Each begins and ends no sooner than the one before it.

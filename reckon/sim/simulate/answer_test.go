@@ -16,7 +16,7 @@ import (
 // TestFaultsAmongOthers: no fault that acts during an outage is said to have had none.
 func TestFaultsAmongOthers(t *testing.T) {
 	for seed := range 8 {
-		_, _, s := simulatedAsFound(t, "etcd simple uniform random", seed, "duration=24s")
+		_, _, s := simulatedAnyLeader(t, "etcd simple uniform random", seed, "duration=24s")
 		for i, k := range s.Strikes {
 			during := func(o results.Outage) bool { return o.At[0] < *k.Acted && *k.Acted < o.At[1] }
 			if s.Unavailability.Recoveries[i].Kind == results.RecoveredNoOutage && slices.ContainsFunc(s.Unavailability.Outages, during) {
@@ -33,7 +33,7 @@ func TestUnaskedMemberIsNotUp(t *testing.T) {
 		seed          int
 		at            float64
 	}{{"etcd simple uniform random", "n3", 6801, 10}, {"gossip wan set random", "n2", 7127, 7}} {
-		_, _, s := simulatedAsFound(t, c.words, c.seed, "duration=24s")
+		_, _, s := simulatedAnyLeader(t, c.words, c.seed, "duration=24s")
 		down := slices.ContainsFunc(s.Outages.Members, func(m results.Part) bool {
 			then := func(a results.Absence) bool { return a.From < c.at && c.at < a.To }
 			return m.Name == c.member && slices.ContainsFunc(m.Absences, then)
@@ -58,7 +58,7 @@ func TestMemberWithoutItsData(t *testing.T) {
 
 // A member exits under two faults, one after the other.
 func TestExitsAreRecounted(t *testing.T) {
-	h, info, s := simulatedAsFound(t, "etcd wan lease random", 13130, "duration=24s")
+	h, info, s := simulatedAnyLeader(t, "etcd wan lease random", 13130, "duration=24s")
 	if wrong := resultstest.Recount(h, info, s); len(wrong) > 0 || len(s.Findings.Exits) != 2 {
 		t.Fatalf("%q: %s", wrong, s.Answer)
 	}
@@ -69,7 +69,7 @@ func TestExitsAreRecounted(t *testing.T) {
 
 // Writes wait behind a partition for longer than their clients do, and members that are cut off answer from old state.
 func TestWhatEtcdAllows(t *testing.T) {
-	h, info, s := simulatedAsFound(t, "etcd wan watch random", 8217, "duration=24s")
+	h, info, s := simulatedAnyLeader(t, "etcd wan watch random", 8217, "duration=24s")
 	if wrong := resultstest.Recount(h, info, s); len(wrong) > 0 || s.Findings.LateWrites == nil || s.Findings.Serializable == nil {
 		t.Fatalf("%q: %s", wrong, s.Answer)
 	}
@@ -98,7 +98,7 @@ func TestFollowerNeedsNoMajorityOfItsOwn(t *testing.T) {
 
 // All clients send a third of their operations to a follower that is cut off; for a moment one sends more.
 func TestNoClientIsDownByChance(t *testing.T) {
-	h, info, s := simulatedAsFound(t, "etcd wan uniform detach-follower", 3, "duration=18s")
+	h, info, s := simulatedAnyLeader(t, "etcd wan uniform detach-follower", 3, "duration=18s")
 	if wrong := resultstest.Recount(h, info, s); len(wrong) > 0 || s.Findings.Away() != nil {
 		t.Fatalf("%q: %s", wrong, s.Answer)
 	}
@@ -109,7 +109,7 @@ func TestNoClientIsDownByChance(t *testing.T) {
 
 // Ten callers wait for the election, are served, and then all end up on the leader that is still cut off.
 func TestCallersStuckOnOneMember(t *testing.T) {
-	h, info, _ := simulatedAsFound(t, "etcd simple uniform isolate", 2, "duration=18s", "fault-at=3s", "fault-for=2s")
+	h, info, _ := simulatedAnyLeader(t, "etcd simple uniform isolate", 2, "duration=18s", "fault-at=3s", "fault-for=2s")
 	closed(h, 10)
 	info.InFlight = 10
 	s := summary.Of(h, info, nil)
@@ -139,7 +139,7 @@ func TestWhatOnlySomeOperationsShow(t *testing.T) {
 		{"etcd simple uniform lossy", 5, "1.09 s, reads through n1"},
 		{"etcd simple lease partial-partition", 5, "watch delay: 3.94 s"},
 	} {
-		h, info, s := simulatedAsFound(t, c.words, c.seed, "duration=18s")
+		h, info, s := simulatedAnyLeader(t, c.words, c.seed, "duration=18s")
 		if wrong := resultstest.Recount(h, info, s); len(wrong) > 0 || !strings.Contains(rowsOf(s), c.want) {
 			t.Errorf("%s: %q: %s", c.words, wrong, s.Answer)
 		}
@@ -167,7 +167,7 @@ func TestClientsDownInASlowGap(t *testing.T) {
 // Three leases expire while their renewals hang. A clock jumps just before their clients hear
 // of it, which is not the cause.
 func TestLeasesEndAfterTheirOwnFault(t *testing.T) {
-	_, _, s := simulatedAsFound(t, "etcd wan lease random", 7630, "duration=24s")
+	_, _, s := simulatedAnyLeader(t, "etcd wan lease random", 7630, "duration=24s")
 	if l := s.Findings.Leases; l.N != 3 || l.First < 3000 || l.Last > 6000 {
 		t.Errorf("%+v", l)
 	}
@@ -175,7 +175,7 @@ func TestLeasesEndAfterTheirOwnFault(t *testing.T) {
 
 // After a restart, operations run out of time in the queues for locks, while the store and n3 serve.
 func TestQueuesForLocksAreNoOutage(t *testing.T) {
-	h, info, s := simulatedAsFound(t, "etcd simple lock random", 13606,
+	h, info, s := simulatedAnyLeader(t, "etcd simple lock random", 13606,
 		"duration=24s", "number-nodes=5", "number-clients=2")
 	unfinished := slices.ContainsFunc(scorecard.Of(s).Rows, func(r scorecard.Row) bool { return strings.Contains(r.Value, "≥") })
 	if wrong := resultstest.Recount(h, info, s); unfinished || len(wrong) > 0 {
@@ -185,7 +185,7 @@ func TestQueuesForLocksAreNoOutage(t *testing.T) {
 
 // Two writes hang in n1, which gets no other for five seconds.
 func TestWritesThatWereNotSent(t *testing.T) {
-	h, info, s := simulatedAsFound(t, "etcd simple sessions random", 14410, "duration=24s", "link-latency=1ms")
+	h, info, s := simulatedAnyLeader(t, "etcd simple sessions random", 14410, "duration=24s", "link-latency=1ms")
 	i := slices.IndexFunc(s.Findings.Outages, func(d results.Downtime) bool { return d.Of == "n1" && d.Unsent > 5000 })
 	if wrong := resultstest.Recount(h, info, s); i < 0 || len(wrong) > 0 {
 		t.Fatalf("%q: %+v", wrong, s.Findings.Outages)
@@ -197,7 +197,7 @@ func TestWritesThatWereNotSent(t *testing.T) {
 
 // A panic ends the load. The operations that were under way then did not fail by the store's fault.
 func TestCancelledOperationsMissNoSLO(t *testing.T) {
-	h, info, s := simulatedAsFound(t, "etcd simple append twin-identity", 1001, "duration=12s")
+	h, info, s := simulatedAnyLeader(t, "etcd simple append twin-identity", 1001, "duration=12s")
 	if wrong := resultstest.Recount(h, info, s); s.LoadEnd > 11 || len(wrong) > 0 {
 		t.Fatalf("%q: %s", wrong, s.Answer)
 	}
@@ -208,7 +208,7 @@ func TestCancelledOperationsMissNoSLO(t *testing.T) {
 
 // Requests for locks that failed name no member, and may have gone to any.
 func TestFailedLocksMayHaveAsked(t *testing.T) {
-	h, info, s := simulatedAsFound(t, "etcd simple lock random", 7806, "duration=24s")
+	h, info, s := simulatedAnyLeader(t, "etcd simple lock random", 7806, "duration=24s")
 	unasked := slices.ContainsFunc(s.Findings.Outages, func(d results.Downtime) bool { return d.Unasked > 0 })
 	if wrong := resultstest.Recount(h, info, s); unasked || len(wrong) > 0 {
 		t.Errorf("%q: %+v", wrong, s.Findings.Outages)
@@ -217,7 +217,7 @@ func TestFailedLocksMayHaveAsked(t *testing.T) {
 
 // A deposed leader that is resumed does not know the leases that its successor has granted.
 func TestWronglyRefusedKeepAlives(t *testing.T) {
-	h, _, s := simulatedAsFound(t, "etcd simple lease random", 7255, "duration=24s")
+	h, _, s := simulatedAnyLeader(t, "etcd simple lease random", 7255, "duration=24s")
 	n := 0
 	for _, o := range h.Ops {
 		acked := func(from, to time.Duration) bool {

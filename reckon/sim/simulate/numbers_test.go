@@ -15,6 +15,7 @@ import (
 
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/plan"
+	"github.com/reckon-bench/reckon/reckon/preview"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/measure"
 	"github.com/reckon-bench/reckon/results/resultstest"
@@ -244,10 +245,16 @@ func checkThroughput(t *testing.T, h *history.History, s results.Summary) {
 	if s.FaultFrom != nil {
 		edges[1], edges[2] = min(*s.FaultFrom, s.LoadEnd), min(*s.FaultTo, s.LoadEnd)
 	}
-	whole, byPhase := s.Throughput.OK*(s.LoadEnd-s.Warmup), 0.0
+	whole, byPhase, unrated := s.Throughput.OK*(s.LoadEnd-s.Warmup), 0.0, 0.0
 	for i, rate := range []*float64{s.Throughput.Before, s.Throughput.During, s.Throughput.After} {
 		if rate != nil {
 			byPhase += *rate * (edges[i+1] - edges[i])
+		} else if length := edges[i+1] - edges[i]; 0 < length && length < 0.04 { // too short for a rate
+			for _, o := range h.In(history.Load) {
+				if (o.Due-start).Seconds() <= edges[i+1] && (o.Return-start).Seconds() >= edges[i] {
+					unrated++
+				}
+			}
 		}
 	}
 	if whole, byPhase = math.Round(whole), math.Round(byPhase); whole < atLeast || whole > atMost {
@@ -256,7 +263,7 @@ func checkThroughput(t *testing.T, h *history.History, s results.Summary) {
 	if during := s.Throughput.During; during != nil && math.Round(*during*(edges[2]-edges[1])) < withinFault {
 		t.Errorf("got %v ops/s during the fault, but %v were sent and acknowledged in it", *during, withinFault)
 	}
-	if byPhase < whole || byPhase > whole+caught {
+	if byPhase < whole-unrated || byPhase > whole+caught {
 		t.Errorf("the phases count %v operations, want %v and at most %v more", byPhase, whole, caught)
 	}
 }
@@ -283,7 +290,7 @@ func mustFind(t *testing.T, name string) measure.Measure {
 	return m
 }
 
-// checkLostMajority expects an outage of all clients in each span of five seconds or more, and returns their number.
+// checkLostMajority expects an outage of all clients in each span of two seconds or more, and returns their number.
 func checkLostMajority(t *testing.T, s results.Summary, spans [][2]float64) (checked int32) {
 	t.Helper()
 	if s.Verdict == results.StatusHarness { // one fault took the other's target
@@ -291,11 +298,12 @@ func checkLostMajority(t *testing.T, s results.Summary, spans [][2]float64) (che
 	}
 	for _, at := range spans {
 		// A fault kills only nodes that run, so those that an earlier one has killed return on time.
-		restartsWithin := func(k results.Strike) bool {
-			isKill := k.Did != nil && k.Did.Did == results.Killed
-			return isKill && k.Planned[0] <= at[0] && at[0] < k.Planned[1] && k.Planned[1] < at[1]-0.5
+		for _, k := range s.Strikes {
+			if k.Did != nil && k.Did.Did == results.Killed && k.Planned[0] <= at[0] && at[0] < k.Planned[1] {
+				at[1] = min(at[1], k.Planned[1])
+			}
 		}
-		if at[1]-at[0] < 5 || slices.ContainsFunc(s.Strikes, restartsWithin) {
+		if at[1]-at[0] < 2 {
 			continue
 		}
 		checked++
@@ -305,4 +313,25 @@ func checkLostMajority(t *testing.T, s results.Summary, spans [][2]float64) (che
 		}
 	}
 	return checked
+}
+
+func TestKillOfAllNodesSparesThoseThatAreDead(t *testing.T) {
+	const faults = "leader target=n1,n2 at=5s for=%s; leader target=all at=8s for=15s"
+	for length, until := range map[string]float64{"5s": 10, "18s": 23} {
+		timeline := fmt.Sprintf(faults, length)
+		p, err := plan.Simulated(plan.Words{System: "etcd", Topology: "simple", Workload: "uniform", Fault: "timeline"},
+			plan.Flags{"faults": {timeline}, "duration": {"30s"}})
+		if err != nil {
+			t.Fatal(err)
+		}
+		got := strings.Join(preview.Warnings(p), " ")
+		if warns := until < 23; (got != "") != warns || strings.Contains(got, "does not affect n1, n2") != warns {
+			t.Errorf("%s: got the warnings %q, want one about n1 and n2: %v", timeline, got, warns)
+		}
+		h, _, s := simulated(t, "etcd simple uniform timeline", 1, "faults="+timeline, "duration=30s", "rate=20")
+		checkNumbers(t, h, s)
+		if checkLostMajority(t, s, [][2]float64{{5, until}, {8, 23}}) != 2 {
+			t.Errorf("%s: the outage was not checked: %s", timeline, s.Answer)
+		}
+	}
 }

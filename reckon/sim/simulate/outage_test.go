@@ -48,9 +48,8 @@ func simulated(t *testing.T, words string, seed int, flags ...string) (*history.
 	return &s.History, info, summary.Of(&s.History, info, s.Verdicts(t.Context()))
 }
 
-// simulatedAsFound is simulated for a seed that was picked for its run's rare circumstances. These depend on the first
-// leader, which was left to the election when the seeds were searched.
-func simulatedAsFound(
+// simulatedAnyLeader is simulated for a seed that needs --prefer-leader any to reach its rare circumstances.
+func simulatedAnyLeader(
 	t *testing.T, words string, seed int, flags ...string,
 ) (*history.History, summary.Info, results.Summary) {
 	t.Helper()
@@ -144,7 +143,7 @@ func TestWhatWorkloadsAreRunFor(t *testing.T) {
 
 // TestOperatorWouldStopToo: a rolling restart that stops at a member that does not serve spoils no run.
 func TestOperatorWouldStopToo(t *testing.T) {
-	_, _, s := simulatedAsFound(t, "etcd simple uniform churn", 6)
+	_, _, s := simulatedAnyLeader(t, "etcd simple uniform churn", 6)
 	const want = "fault 4 (rolling) was abandoned: wait for the other nodes before killing n3"
 	if s.Verdict != results.StatusValid || len(s.Findings.Stopped) != 1 || !strings.Contains(rowsOf(s), want) {
 		t.Errorf("%s: %s %s", s.Verdict, s.Reason, s.Answer)
@@ -153,7 +152,7 @@ func TestOperatorWouldStopToo(t *testing.T) {
 
 // TestRandomRestartThatCannotGoOn: neither does one among random faults, which then does nothing.
 func TestRandomRestartThatCannotGoOn(t *testing.T) {
-	h, _, s := simulatedAsFound(t, "etcd simple kubernetes,lease random", 28,
+	h, _, s := simulatedAnyLeader(t, "etcd simple kubernetes,lease random", 28,
 		"duration=21s", "link-latency=15ms", "number-clients=2", "rate=25")
 	waited := slices.ContainsFunc(h.Events, func(e history.Event) bool {
 		return strings.HasPrefix(e.Detail, "skipped: wait for the other nodes")
@@ -165,7 +164,7 @@ func TestRandomRestartThatCannotGoOn(t *testing.T) {
 
 // TestTwinsFloodNobody: both members with one identity answer every append, and yet the run ends.
 func TestTwinsFloodNobody(t *testing.T) {
-	_, _, s := simulatedAsFound(t, "etcd simple append twin-identity", 1001, "duration=12s")
+	_, _, s := simulatedAnyLeader(t, "etcd simple append twin-identity", 1001, "duration=12s")
 	if s.Links.Packets > 50_000 || s.Verdict != results.StatusInvalid {
 		t.Errorf("%v packets; %s: %s", s.Links.Packets, s.Verdict, s.Reason)
 	}

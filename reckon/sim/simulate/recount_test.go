@@ -90,7 +90,7 @@ func TestOutagesOfRandomRuns(t *testing.T) {
 
 // An operation that became due a microsecond before a member's last answer is not its first failure.
 func TestDueJustBeforeTheLastAnswer(t *testing.T) {
-	h, info, _ := simulatedAsFound(t, "etcd wan uniform random", 5579, "duration=30s")
+	h, info, _ := simulatedAnyLeader(t, "etcd wan uniform random", 5579, "duration=30s")
 	closed(h, 10)
 	info.InFlight = 10
 	for _, w := range resultstest.Recount(h, info, summary.Of(h, info, nil)) {
@@ -111,7 +111,7 @@ func TestInstantsAreConclusive(t *testing.T) {
 		"deletions take effect during the final reads":        {"etcd simple sessions random", 7025, 1},
 		"a member answers at the instant when it resumes":     {"etcd wan watch random", 1418, 1},
 	} {
-		_, _, s := simulatedAsFound(t, c.words, c.seed, "duration=24s", fmt.Sprint("number-clients=", c.clients))
+		_, _, s := simulatedAnyLeader(t, c.words, c.seed, "duration=24s", fmt.Sprint("number-clients=", c.clients))
 		if s.Verdict != results.StatusValid {
 			t.Errorf("%s: %s", what, s.Reason)
 		}
@@ -146,7 +146,7 @@ func TestWrongCircumstancesAreFound(t *testing.T) {
 		"no majority":         func(f *results.Findings) { f.Outages[0].NoMajority += 100 },
 		"unlisted outages":    func(f *results.Findings) { f.Outages[1].Unlisted++ },
 	} {
-		h, info, s := simulatedAsFound(t, "etcd wan uniform random", 3104, "duration=24s")
+		h, info, s := simulatedAnyLeader(t, "etcd wan uniform random", 3104, "duration=24s")
 		if wrong := resultstest.Recount(h, info, s); len(wrong) > 0 || !slices.Equal(s.Findings.Outages[0].Already, []string{"n2"}) {
 			t.Fatalf("%q: %s", wrong, s.Answer)
 		}
@@ -162,7 +162,7 @@ func TestLeasesAroundLateRequests(t *testing.T) {
 	for seed, words := range map[int]string{
 		3123: "etcd wan kubernetes", 2763: "etcd wan kubernetes", 2659: "etcd simple lease", 4484: "etcd simple lease",
 	} {
-		if _, _, s := simulatedAsFound(t, words+" random", seed, "duration=30s"); s.Verdict != results.StatusValid {
+		if _, _, s := simulatedAnyLeader(t, words+" random", seed, "duration=30s"); s.Verdict != results.StatusValid {
 			t.Errorf("seed %d: %s", seed, s.Answer)
 		}
 	}
@@ -170,7 +170,7 @@ func TestLeasesAroundLateRequests(t *testing.T) {
 
 // A second flip of the same bit would mend the log.
 func TestNoBitRotsTwice(t *testing.T) {
-	_, _, s := simulatedAsFound(t, "etcd simple sessions random", 7325, "duration=24s")
+	_, _, s := simulatedAnyLeader(t, "etcd simple sessions random", 7325, "duration=24s")
 	if k := s.Strikes[3]; !k.Nothing || !strings.Contains(k.Detail, "has that damage already") {
 		t.Errorf("%+v", k)
 	}
