@@ -67,6 +67,7 @@ type endpointRing struct {
 	endpoints       []string
 	index           int
 	adaptiveTimeout time.Duration // the adaptive timeout; it applies when it is above minAttemptTimeout
+	fastest         atomic.Int64  // the shortest time that a request took; 0 before the first
 	fleetSize       atomic.Int64  // nodes of the last operation; 0 if unknown
 }
 
@@ -75,6 +76,13 @@ type endpointRing struct {
 func (r *endpointRing) fleetDelay() time.Duration {
 	const perNode, maxNodes = 3 * time.Millisecond, 5000
 	return time.Duration(min(r.fleetSize.Load(), maxNodes)) * perNode
+}
+
+// linkDelay returns how long the links alone may delay an answer on a new connection. The fastest request took at
+// least one round trip.
+func (r *endpointRing) linkDelay() time.Duration {
+	const roundTrips = 5
+	return min(roundTrips*time.Duration(r.fastest.Load()), 2*maxAttemptTimeout)
 }
 
 // current returns the member to which requests go now.
@@ -90,13 +98,16 @@ func (r *endpointRing) current() int {
 func (r *endpointRing) timeout() time.Duration {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return max(minAttemptTimeout, r.adaptiveTimeout, r.fleetDelay())
+	return max(minAttemptTimeout, r.adaptiveTimeout, r.fleetDelay(), r.linkDelay())
 }
 
 // recordLatency halves the timeout after a response that took less than an eighth of it.
 func (r *endpointRing) recordLatency(took time.Duration) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
+	if fastest := r.fastest.Load(); fastest == 0 || int64(took) < fastest {
+		r.fastest.Store(int64(took))
+	}
 	if took < r.adaptiveTimeout/8 {
 		r.adaptiveTimeout /= 2
 	}
@@ -355,7 +366,7 @@ func (s store) keepAlive(ctx context.Context, id clientv3.LeaseID, ttl time.Dura
 		pause := minBackoff
 		for {
 			at := s.ring.current()
-			secondsLeft, err := s.renew(ctx, id, min(s.ring.timeout(), ttl/5))
+			secondsLeft, err := s.renew(ctx, id, min(s.ring.timeout(), max(ttl/5, s.ring.linkDelay())))
 			if (err == nil && secondsLeft <= 0) || errors.Is(rpctypes.Error(err), rpctypes.ErrLeaseNotFound) {
 				return ErrLeaseLost
 			}

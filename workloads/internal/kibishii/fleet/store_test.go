@@ -76,3 +76,15 @@ func TestStallIncludesTheWaitForTheCommand(t *testing.T) {
 		t.Errorf("the command waited %v, and the stall is %v", waited, op.StoodStill)
 	}
 }
+
+func TestTimeoutFollowsTheLinks(t *testing.T) {
+	const ms = time.Millisecond
+	var ring endpointRing
+	for _, step := range []struct{ took, want time.Duration }{
+		{800 * ms, 4000 * ms}, {3000 * ms, 4000 * ms}, {40 * ms, minAttemptTimeout},
+	} {
+		if ring.recordLatency(step.took); ring.timeout() != step.want {
+			t.Errorf("after an answer in %v: got %v, want %v", step.took, ring.timeout(), step.want)
+		}
+	}
+}
