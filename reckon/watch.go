@@ -32,6 +32,8 @@ type Watch struct {
 	Patient bool
 	// First is the index, among the client's members, of the member on which the stream starts.
 	First int
+	// CatchUp is how long the links may delay the last events, once the stream is to end. The run sets it.
+	CatchUp time.Duration
 }
 
 // A Watcher is a Client that can watch keys.

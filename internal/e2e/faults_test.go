@@ -339,6 +339,11 @@ func strike(t *testing.T, b faultRun) {
 	if s.Verdict != want {
 		t.Fatalf("%s, want %s: %s %v %v", s.Verdict, want, s.Reason, s.Harness, s.Checks)
 	}
+	if u := s.Unsettled; b.words == "etcd restore-empty" {
+		if u == nil || s.Rejoin == nil || !s.Rejoin.Censored || !slices.Equal(u.NotChecked, []string{s.Rejoin.Node}) {
+			t.Errorf("got %+v and rejoin %+v, want one node that never returns, and the others read", u, s.Rejoin)
+		}
+	}
 	if len(s.Strikes) < b.strikes || b.strikes == 0 && len(s.Strikes) > 0 {
 		t.Errorf("%d strikes, want %d", len(s.Strikes), b.strikes)
 	}

@@ -206,6 +206,26 @@ func testDegraded(t *testing.T, c *containers) {
 	c.whole()
 }
 
+func TestObservedNodeIsStopped(t *testing.T) {
+	s, members := onLoopback(t)
+	pid := strconv.Itoa(members[0].Process.Pid)
+	for _, heal := range []string{"kill -CONT " + pid, "true"} {
+		run, cmd, out := s.begin("load", "--duration", "5s", "--fault-at", "1s", "--fault-for", "3s",
+			"--fault-cmd", "kill -STOP "+pid, "--heal-cmd", heal, "--settle-timeout", "10s")
+		_ = cmd.Wait() // its record is below
+		sum, _ := s.recorded(run)
+		staysDown := heal == "true"
+		if sum.Rejoin == nil || sum.Rejoin.Censored != staysDown || sum.Writes == nil ||
+			(sum.Verdict == results.StatusHarness && !sum.TooBusy) {
+			t.Errorf("%s: got rejoin %+v, want one that is unbounded: %v, and the lost writes:\n%s",
+				heal, sum.Rejoin, staysDown, out)
+		}
+		if u := sum.Unsettled; staysDown && (u == nil || !slices.Equal(u.NotChecked, []string{"n1"})) {
+			t.Errorf("got %+v, want only n1 not checked:\n%s", u, out)
+		}
+	}
+}
+
 // Of a cluster that is gone for good, nobody knows what it kept: what a watch delivered before does not show it.
 func TestObservedClusterIsGone(t *testing.T) {
 	s, members := onLoopback(t)
@@ -214,7 +234,7 @@ func TestObservedClusterIsGone(t *testing.T) {
 		stop += " " + strconv.Itoa(m.Process.Pid)
 	}
 	run, cmd, out := s.begin("load", "--duration", "6s", "--fault-at", "2s", "--fault-for", "1s",
-		"--fault-cmd", stop, "--heal-cmd", "true", "--failure-timeout", "1s")
+		"--fault-cmd", stop, "--heal-cmd", "true", "--failure-timeout", "1s", "--settle-timeout", "4s")
 	_ = cmd.Wait() // its record is below
 	sum, _ := s.recorded(run)
 	if sum.Verdict == results.StatusValid || sum.Findings.Lost != nil {

@@ -64,6 +64,7 @@ type passChecker struct {
 	// reportedDamage holds, by node and path, the damage that was already reported. Extra files stay from pass to pass.
 	reportedDamage map[string]bool
 	cutReason      string // what else may have kept a pass from ending
+	unsettled      bool   // the cluster did not settle
 	rebuilds       []history.Event
 	reliableUntil  time.Duration
 	violations     []string
@@ -88,6 +89,8 @@ func (p *passChecker) addEvent(e history.Event) {
 	switch e.Kind {
 	case history.Interrupted:
 		p.cutReason = "the run was cut short"
+	case history.Unsettled:
+		p.unsettled = true
 	case history.Ended:
 		p.cutReason = cmp.Or(p.cutReason, e.Subject+" had ended by itself")
 	case history.Harness, history.Missed:
@@ -137,6 +140,8 @@ func (p *passChecker) checkNotLost(name string, x *history.Pass) {
 	case ended && len(x.Starting) > 0:
 	case !ended && p.cutReason != "":
 		p.undecided = append(p.undecided, name+" was not seen to end, and "+p.cutReason)
+	case p.unsettled && x.Stage == history.Final.String():
+		p.undecided = append(p.undecided, name+" was lost in a cluster that had not settled")
 	case slices.ContainsFunc(p.rebuilds, during):
 	case x.Call > p.reliableUntil:
 		p.undecided = append(p.undecided, name+" was lost after the cluster was rebuilt from older data")
@@ -239,7 +244,7 @@ func (p *passChecker) checkNode(name string, x *history.Pass, n *history.PassNod
 func (p *passChecker) checkLastVerify(h *history.History) {
 	_, reachedFinal := h.PhaseStart("final") // the last verify comes before
 	switch {
-	case p.lastVerify == nil && !reachedFinal:
+	case p.lastVerify == nil && !reachedFinal && !p.unsettled:
 		return
 	case p.lastVerify == nil:
 		p.undecided = append(p.undecided, "no tree was verified after the load")

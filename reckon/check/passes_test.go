@@ -80,6 +80,14 @@ func TestPasses(t *testing.T) {
 			detail: "verify 1 (2) was not seen to end, and the harness failed (the links ended by themselves)"},
 		"a strike was not undone": {events: []history.Event{{Kind: history.Missed, Detail: "heal: stuck"}}, change: func(ps []history.Pass) []history.Pass { ps[1].Outcome = history.Unknown; return ps }, want: Unknown,
 			detail: "verify 1 (2) was not seen to end, and the harness failed (heal: stuck)"},
+		"no verify in an unsettled cluster": {events: []history.Event{{Kind: history.Unsettled}},
+			change: func(ps []history.Pass) []history.Pass { return ps }, want: Unknown,
+			detail: "no tree was verified after the load"},
+		"a lost verify in an unsettled cluster": {events: []history.Event{{Kind: history.Unsettled}},
+			change: func(ps []history.Pass) []history.Pass {
+				ps[1].Outcome, ps[1].Stage = history.Unknown, history.Final.String()
+				return ps
+			}, want: Unknown, detail: "was lost in a cluster that had not settled"},
 		"a member crashed": {events: []history.Event{{Kind: history.Ended, Subject: "n2"}}, change: func(ps []history.Pass) []history.Pass { ps[1].Outcome = history.Unknown; return ps }, want: Unknown,
 			detail: "verify 1 (2) was not seen to end, and n2 had ended by itself"},
 		"failure called success": {change: func(ps []history.Pass) []history.Pass { ps[0].Nodes[0].Error = "no space left"; return ps }, want: Invalid, detail: "generate 1 (1) counts a as successful, which failed: no space left"},

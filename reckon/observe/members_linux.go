@@ -153,7 +153,7 @@ func (s *Stay) sample(ctx context.Context) {
 
 // statusPatience is how long a member may take to say how it is.
 func (s *Stay) statusPatience() time.Duration {
-	return max(s.Plan.Options.FailureTimeout/2, 2*statusEvery)
+	return max(s.Plan.Options.FailureTimeout/2, 2*statusEvery, 4*s.usual) // a write takes at least a round trip
 }
 
 func (s *Stay) ask(ctx context.Context, m reckon.Member) {

@@ -114,7 +114,7 @@ func (s *Stay) steps() *conductor.Run {
 	return &conductor.Run{
 		Plan: s.Plan, Journal: s.journal, Fate: s.fate, Fleet: s.fleet,
 		Before: []func(context.Context) error{s.ready, s.preload}, During: s.watch,
-		Unwelcome: s.unwelcome.Load, Settled: s.settled,
+		Unwelcome: s.unwelcome.Load, Settled: s.settled, NotServing: s.monitor.NotServing,
 		Reads: func() finals.Config {
 			return finals.Config{Without: s.absent, Dial: func(string) reckon.Dial { return s.dial(http2) }}
 		},

@@ -7,6 +7,7 @@ import (
 
 	"github.com/reckon-bench/reckon/internal/run/ability"
 	"github.com/reckon-bench/reckon/internal/run/firstleader"
+	"github.com/reckon-bench/reckon/internal/run/waits"
 )
 
 // Bounds limit the errors of the harness itself; a run that exceeds one of them is inconclusive.
@@ -96,10 +97,11 @@ func (p *Plan) checkWindows() error {
 func (p *Plan) setBounds() {
 	electionTimeout := p.Options.FailureTimeout
 	slowest := max(electionTimeout, p.Setting.SlowestElection)
+	timeouts := p.Timeouts()
 	p.Bounds = Bounds{
 		Lag: p.lagBound(), Late: electionTimeout / LatenessShare,
 		InFlight: MaxInFlight,
-		Settle:   30*time.Second + 20*slowest + p.datasetTime(),
+		Settle:   max(30*time.Second+20*slowest, 3*timeouts.Probe.Round(time.Second)) + p.datasetTime(),
 		Ready:    60*time.Second + 10*slowest + p.datasetTime(),
 	}
 	if p.Front() != nil { // frontend servers start too, and need much more CPU
@@ -111,7 +113,8 @@ func (p *Plan) setBounds() {
 	if p.Options.ClientCmd != "" {
 		p.Bounds.Preload += p.Options.ClientReady
 	}
-	p.Bounds.Final = p.Bounds.Settle + CollectBound + p.batchedOpsTime(keys)
+	p.Bounds.Final = p.Bounds.Settle + max(CollectBound, waits.FinalAttempts*timeouts.FinalRead) +
+		p.batchedOpsTime(keys)
 }
 
 // LaunchBound bounds the time to start the workers. It is not among the recorded Bounds, because it may depend on files
@@ -126,19 +129,19 @@ func (p *Plan) LaunchBound() time.Duration {
 	return bound
 }
 
-// Patience returns the timeout of an operation outside the load: opTimeout, but at least a second, so that a busy
-// machine does not make it fail.
+// Patience returns opTimeout, but at least a second.
+//
+// Deprecated: reckon's own timeouts also depend on the links.
 func Patience(opTimeout time.Duration) time.Duration { return max(opTimeout, time.Second) }
 
-// batchedOpsTime bounds the time for n operations of one client before or after the load. Each batch of AtOnce gets a
-// second or a fifth of the timeout, whichever is longer. That is ample even if the quorum is far away.
+// batchedOpsTime bounds the time for n operations of one client before or after the load.
 func (p *Plan) batchedOpsTime(n int) time.Duration {
-	return time.Duration((n+AtOnce-1)/AtOnce) * max(time.Second, p.Options.OpTimeout/5)
+	return time.Duration((n+AtOnce-1)/AtOnce) * p.Timeouts().Batch
 }
 
 // preloadTransferTime bounds the time to send the preloaded values over rate-limited links.
 func (p *Plan) preloadTransferTime() time.Duration {
-	if p.slowestRate() == 0 {
+	if p.Timeouts().Rate == 0 {
 		return 0
 	}
 	bytes := 0
@@ -149,28 +152,7 @@ func (p *Plan) preloadTransferTime() time.Duration {
 			}
 		}
 	}
-	return p.transferTime(int64(bytes))
-}
-
-// transferTime returns four times what the slowest link takes for that many bytes; 0 if no link has a rate.
-func (p *Plan) transferTime(bytes int64) time.Duration {
-	if p.slowestRate() == 0 {
-		return 0
-	}
-	const margin, bitsPerByte = 4, 8
-	return time.Duration(margin * bitsPerByte * float64(bytes) / float64(p.slowestRate()) * float64(time.Second))
-}
-
-// slowestRate returns the lowest rate of any link in bits per second; 0 if none has one. A leader divides its host's
-// rate among the nodes.
-func (p *Plan) slowestRate() (slowest uint64) {
-	slowest = p.Options.HostRate / uint64(max(1, len(p.Members)))
-	for _, s := range p.Links {
-		if s.Rate > 0 && (slowest == 0 || s.Rate < slowest) {
-			slowest = s.Rate
-		}
-	}
-	return slowest
+	return p.Timeouts().SendTime(int64(bytes))
 }
 
 // FinalKeys returns how many keys are read through each member after the load.

@@ -68,7 +68,7 @@ func (p *Plan) datasetTime() time.Duration {
 	if d == nil {
 		return 0
 	}
-	return (time.Duration(d.Bytes/slowestDatabaseRate)*time.Second + p.transferTime(d.Bytes)).Round(time.Second)
+	return (time.Duration(d.Bytes/slowestDatabaseRate)*time.Second + p.Timeouts().SendTime(d.Bytes)).Round(time.Second)
 }
 
 // PreloadSize returns how many keys are written before the load, and about how many bytes their values have.

@@ -4,8 +4,16 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/reckon-bench/reckon/internal/run/waits"
 	"github.com/reckon-bench/reckon/reckon"
 )
+
+// Timeouts returns the timeouts of reckon's own requests.
+func (p *Plan) Timeouts() waits.Timeouts {
+	s := p.Setting
+	s.Links = p.Links
+	return waits.Of(s, p.Options.HostRate)
+}
 
 // SettleTimeout returns how long the cluster may take to settle after the load: --settle-timeout, or Bounds.Settle.
 func (p *Plan) SettleTimeout() time.Duration {
@@ -27,7 +35,7 @@ func (p *Plan) checkSettleTimeout() error {
 
 // PreloadStall returns how long a preload may go on without an acknowledged write.
 func (p *Plan) PreloadStall() time.Duration {
-	backlog := p.transferTime(PreloadBytes * int64(len(p.Setting.Clients)))
+	backlog := p.Timeouts().SendTime(PreloadBytes * int64(len(p.Setting.Clients)))
 	return min(p.Bounds.Preload, p.Bounds.Ready+p.Options.ClientReady+backlog)
 }
 

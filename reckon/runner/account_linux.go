@@ -27,12 +27,8 @@ type changeCollector struct {
 	stopped sync.WaitGroup
 }
 
-const (
-	// changePollInterval is how often members are asked for changes: etcd keeps them for a second at least.
-	changePollInterval = 200 * time.Millisecond
-	// changePollTimeout limits one request, because the member may be dead or paused.
-	changePollTimeout = 2 * time.Second
-)
+// changePollInterval is how often members are asked for changes: etcd keeps them for a second at least.
+const changePollInterval = 200 * time.Millisecond
 
 // followChanges collects changes during the load if members compact. It polls each member separately, so that a dead
 // one delays no other.
@@ -53,7 +49,7 @@ func (r *run) followChanges() {
 
 // catchUpWith records the member's changes that are not recorded yet.
 func (r *run) catchUpWith(ctx context.Context, f reckon.Forgetter, m reckon.Member) error {
-	ctx, cancel := context.WithTimeout(ctx, changePollTimeout)
+	ctx, cancel := context.WithTimeout(ctx, r.plan.Timeouts().Poll) // the member may be dead or paused
 	defer cancel()
 	return r.recordChanges(f.ChangesSince(ctx, m, r.collector.newest.Load(), r.bed.Hosts[m.Name].Dial), true)
 }

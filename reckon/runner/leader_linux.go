@@ -3,7 +3,6 @@ package runner
 import (
 	"cmp"
 	"context"
-	"time"
 )
 
 // preferLeader moves leadership to the plan's first leader, unless that leads. If it fails, the run goes on with
@@ -14,8 +13,8 @@ func (r *run) preferLeader(ctx context.Context) error {
 		return nil
 	}
 	defer r.countPlacementTerms(r.monitor.Leading().Term)
-	// Raft gives up a transfer after one election timeout, so this allows several attempts.
-	move, cancel := context.WithTimeout(ctx, 5*max(r.plan.Options.FailureTimeout, time.Second))
+	const attempts = 3
+	move, cancel := context.WithTimeout(ctx, attempts*r.plan.Timeouts().Transfer)
 	defer cancel()
 	_ = r.administrator.Lead(move, leader) // the record shows who leads
 	ctx, cancel = context.WithTimeout(ctx, r.plan.Bounds.Ready)

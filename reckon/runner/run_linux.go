@@ -106,7 +106,7 @@ func (r *run) newConductor() *conductor.Run {
 			r.preferLeader, r.launchWorkers, r.preload, r.moveLeader,
 		},
 		During: r.injectFaults, Healed: r.recordLinks, Settled: r.awaitSettled, NotServing: r.monitor.NotServing,
-		Finish:  r.finishWorkers,
+		Crashed: r.monitor.Crashed, Finish: r.finishWorkers,
 		Reads:   func() finals.Config { return finals.Config{Dial: r.dial} },
 		Collect: r.collect,
 	}
@@ -273,7 +273,8 @@ func (r *run) assembleCluster() {
 	r.cluster = cluster.New(cluster.Config{
 		System: r.plan.System, Can: r.plan.Can(), Members: r.plan.Members, Monitor: r.monitor, Clock: r.journal.Clock,
 		ElectionTimeout: r.plan.Options.FailureTimeout, Bound: r.plan.Bounds.Settle,
-		Event: r.recordEvent, Fatal: r.fate.FatalAs, Log: logs.Open, Disks: r.bed.Disks, Harm: r.bed.Harm,
+		Transfer: r.plan.Timeouts().Transfer,
+		Event:    r.recordEvent, Fatal: r.fate.FatalAs, Log: logs.Open, Disks: r.bed.Disks, Harm: r.bed.Harm,
 		Links: links.New(links.Config{
 			Clock: r.journal.Clock, Event: r.recordEvent, Net: r.bed.Net, Verifier: r.verifier, Packets: r.bed.Packets,
 			Hosts: r.bed.Hosts, Used: used, Downs: &r.bed.Downs,

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/reckon-bench/reckon/internal/run/waits"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/internal/load"
@@ -50,13 +51,14 @@ func (s *Simulation) watchPlan(start time.Duration) {
 // preload writes what must be in the store, one client after the other.
 func (s *Simulation) preload() error {
 	for i := range s.plan.Setting.Clients {
+		s.Clients[i].SetTimeout(s.timeouts.Preload)
 		var ended []history.Op
 		p := load.Preload{
 			Parts: s.plan.Parts, Setting: s.plan.Setting, Client: i, Clock: s,
 			Stall: s.plan.PreloadStall(), Limit: s.plan.PreloadLimit(),
 			Send: func(op history.Op) { s.Insist(i, -1, op, 1, func(done history.Op) { ended = append(ended, done) }) },
 			Next: func() (op history.Op, err error) {
-				if !s.Until(s.Loop.Now()+2*s.OpTimeout, func() bool { return len(ended) > 0 }) {
+				if !s.Until(s.Loop.Now()+2*s.timeouts.Preload, func() bool { return len(ended) > 0 }) {
 					return op, errEnded // an invariant was violated
 				}
 				op, ended = ended[0], ended[1:]
@@ -67,15 +69,14 @@ func (s *Simulation) preload() error {
 		if err := p.Run(); err != nil {
 			return s.endWith(history.NewHarness(err.Error()))
 		}
+		s.Clients[i].SetTimeout(s.OpTimeout)
 	}
 	return nil
 }
 
-// finalAttempts bounds how often a final read is tried, as in a real run.
-const finalAttempts = 3
-
 // readAll reads every key through every member that serves, as many at a time as a real run.
 func (s *Simulation) readAll() error {
+	s.reader().SetTimeout(s.timeouts.FinalRead)
 	for _, n := range s.checked {
 		ops := slices.Collect(s.plan.Finals(s.plan.Setting))
 		var readNext func(history.Op)
@@ -83,7 +84,7 @@ func (s *Simulation) readAll() error {
 			if len(ops) > 0 {
 				op := ops[0]
 				ops, op.Client = ops[1:], n.Name
-				s.Insist(len(s.Clients)-1, n.ID, op, finalAttempts, readNext)
+				s.Insist(len(s.Clients)-1, n.ID, op, waits.FinalAttempts, readNext)
 			}
 		}
 		for range plan.AtOnce {

@@ -4,111 +4,118 @@ import (
 	"slices"
 	"time"
 
+	"github.com/reckon-bench/reckon/internal/run/rejoin"
 	"github.com/reckon-bench/reckon/internal/run/traffic"
+	"github.com/reckon-bench/reckon/internal/run/waits"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/internal/clusterstate"
+	"github.com/reckon-bench/reckon/reckon/sim/client"
 	"github.com/reckon-bench/reckon/reckon/sim/internal/loop"
 	"github.com/reckon-bench/reckon/reckon/sim/internal/world"
 	"github.com/reckon-bench/reckon/reckon/sim/node"
 )
 
-// probeInterval is the time between the probes of a node, as in a real run.
-const probeInterval = 500 * time.Millisecond
-
-// service tracks which nodes serve clients, from the answers to the load and to probes. A node is probed from a heal
-// until it answers, and while the cluster settles. Probes are not recorded.
+// service probes nodes after a heal and while the cluster settles. The monitor of real runs decides who serves.
 type service struct {
-	nodes        map[string]*nodeService
+	*clusterstate.Monitor
+	nodes        map[string]*probedNode
 	leadingSince time.Duration
 	settling     bool
 }
 
-type nodeService struct {
-	answeredCall time.Duration   // of the newest operation that it answered
-	failing      bool            // an operation that was called later has failed since
-	since        time.Duration   // when it last began to answer again
-	heals        []history.Event // of faults that had put it out of service, until it answers
-	probed       bool
+type probedNode struct {
+	lastLoadOp time.Duration // when one last ended
+	healed     bool          // it has had a heal, so its probes are recorded
+	awaited    bool          // it was out of service at a heal, and has not answered since
+	series     int           // counts the series of probes; only the latest goes on
 }
 
-// watchService begins to track the nodes' service.
+// watchService begins to track the nodes' service. All of them serve now.
 func (s *Simulation) watchService() {
-	s.service.nodes = map[string]*nodeService{}
+	now := s.Loop.Now()
+	// Probes only read, and the simulator sees for itself who leads.
+	s.service.Monitor = clusterstate.NewMonitor(reckon.Serving{ReadOnly: true, Leaderless: true}, s.ElectionTimeout)
+	s.service.nodes = map[string]*probedNode{}
 	for _, n := range s.Nodes {
-		s.service.nodes[n.Name] = &nodeService{}
+		s.service.nodes[n.Name] = &probedNode{}
+		s.service.Add(n.Name)
+		s.service.Answered(clusterstate.Answer{Node: n.Name, OK: true, Call: now, Return: now})
 	}
-	s.OnEvent = func(e history.Event) {
-		switch _, ofFault := e.Strike(); {
-		case e.Kind == history.Leads:
-			s.service.leadingSince = e.At
-		case ofFault && (e.Kind == history.Released || e.Kind == history.Restored):
-			for _, n := range s.Nodes {
-				s.noteHeal(n, e)
-			}
-		}
-	}
+	s.reader().SetTimeout(s.timeouts.Probe)
 }
 
-// noteHeal begins to wait for the node's next answer, if the heal concerns it and it does not serve.
-func (s *Simulation) noteHeal(n *node.Node, heal history.Event) {
-	isItsPath := func(l history.Layer) bool { return l.From == n.Name || l.To == n.Name }
-	if heal.Subject != n.Name && !slices.ContainsFunc(heal.Overlay, isItsPath) {
+// reader returns the client that sends the probes and the final reads.
+func (s *Simulation) reader() *client.Client { return s.Clients[len(s.Clients)-1] }
+
+// noteEvent notes a new leader, and begins to probe the nodes that a heal concerns.
+func (s *Simulation) noteEvent(e history.Event) {
+	if e.Kind == history.Leads {
+		s.service.leadingSince = e.At
+	}
+	if _, ofFault := e.Strike(); !ofFault || s.service.Monitor == nil {
 		return
 	}
-	v, m := s.service.nodes[n.Name], world.Member(n)
-	if m == nil || heal.State == history.Paused || v.failing || !m.Status().Serves {
-		v.heals = append(v.heals, heal)
+	for _, served := range s.service.Healed(e) {
+		s.Event(served)
+	}
+	for _, n := range s.Nodes {
+		if !rejoin.Heals(e, n.Name) {
+			continue
+		}
+		if m := world.Member(n); m == nil || e.State == history.Paused || !m.Status().Serves {
+			s.service.Stopped(e.At, n.Name, nil) // its earlier answers no longer count
+		}
 		s.startProbes(n)
+		s.service.nodes[n.Name].healed = true
 	}
 }
 
-// startProbes reads through the node now, and again for as long as its answer is awaited.
+// startProbes reads through the node until it answers, and while the cluster settles. Until its answers have kept
+// coming for a while, it also does so whenever the load leaves the node idle, as a real run always does.
 func (s *Simulation) startProbes(n *node.Node) {
-	v, reader := s.service.nodes[n.Name], s.Clients[len(s.Clients)-1]
+	v, patience := s.service.nodes[n.Name], s.timeouts.Probe
+	if v.awaited {
+		return
+	}
+	v.series, v.awaited = v.series+1, slices.Contains(s.service.NotServing(0), n.Name)
+	series, lastSilence := v.series, s.Loop.Now()
 	var probe func()
 	probe = func() {
-		if v.probed = s.service.settling || len(v.heals) > 0; v.probed {
-			reader.Ask(n.ID, history.Op{Kind: history.Read, Key: history.ServingKey}, func(op history.Op) {
+		now := s.Loop.Now()
+		if s.service.settling || v.awaited || slices.Contains(s.service.NotServing(now-patience), n.Name) {
+			lastSilence = now
+		}
+		if series != v.series || s.service.Over() || now > lastSilence+2*patience {
+			return
+		}
+		if s.service.settling || v.awaited || now-v.lastLoadOp >= s.ElectionTimeout {
+			read := history.Op{Stage: history.Probing, Kind: history.Read, Key: history.ServingKey}
+			s.reader().Ask(n.ID, read, func(op history.Op) {
 				op.Via = n.Name // even if it was never sent
 				s.noteOutcome(op)
 			})
-			s.Loop.After(probeInterval, loop.Label{Kind: loop.Scenario, Subject: loop.Nobody}, probe)
 		}
+		s.Loop.After(waits.ProbeInterval, loop.Label{Kind: loop.Scenario, Subject: loop.Nobody}, probe)
 	}
-	if !v.probed {
-		probe()
-	}
+	probe()
 }
 
 // noteOutcome takes an operation that has ended, and records if its node serves again after a heal.
 func (s *Simulation) noteOutcome(op history.Op) {
 	v := s.service.nodes[op.Via]
-	if v == nil || op.Serializable {
+	switch {
+	case v == nil || op.Serializable || s.service.Over():
 		return
+	case op.Stage == history.Load:
+		v.lastLoadOp = op.Return
+	case v.healed:
+		s.Event(rejoin.NewProbe(op))
 	}
-	if op.Outcome != history.OK {
-		v.failing = v.failing || op.Call > v.answeredCall
-		return
+	v.awaited = v.awaited && op.Outcome != history.OK
+	for _, served := range s.service.Answered(clusterstate.AnswerOf(op)) {
+		s.Event(served)
 	}
-	if v.failing || len(v.heals) > 0 {
-		v.since = op.Return
-	}
-	for _, heal := range v.heals {
-		strike, _ := heal.Strike()
-		s.Event(history.NewServed(strike, op.Via, op.Return-heal.At))
-	}
-	v.answeredCall, v.failing, v.heals = max(v.answeredCall, op.Call), false, nil
-}
-
-// notServing returns the nodes that have not answered an operation that was called at or after asked, or fail since.
-func (s *Simulation) notServing(asked time.Duration) (names []string) {
-	for _, n := range s.Nodes {
-		if v := s.service.nodes[n.Name]; v.failing || v.answeredCall < asked {
-			names = append(names, n.Name)
-		}
-	}
-	return names
 }
 
 // settle waits until the cluster has settled; then the watch streams catch up, and end. If it does not settle, the run
@@ -120,15 +127,12 @@ func (s *Simulation) settle() error {
 		s.startProbes(n)
 	}
 	s.settled = s.answersUnderOneLeader(begun + timeout)
-	s.service.settling = false
-	for _, v := range s.service.nodes {
-		v.heals = nil
-	}
+	s.service.End()
 	if s.settled {
 		s.checked = s.Nodes
 		world.AgreeSince(s.World, serving, s.steadySince(serving))
 	} else {
-		missing, why := s.notServing(begun), "no leader stayed"
+		missing, why := s.service.NotServing(begun), "no leader stayed"
 		if len(missing) > 0 {
 			why = clusterstate.NotReady{Node: missing[0], Missing: "a read through it alone is not answered"}.Error()
 		}
@@ -152,7 +156,7 @@ func (s *Simulation) settle() error {
 func (s *Simulation) answersUnderOneLeader(end time.Duration) bool {
 	for s.Settled(end - s.Loop.Now()) {
 		term, asked := world.Member(s.Leader()).Status().Term, s.Loop.Now()-2*s.ElectionTimeout
-		if !s.Until(end, func() bool { return len(s.notServing(asked)) == 0 }) {
+		if !s.Until(end, func() bool { return len(s.service.NotServing(asked)) == 0 }) {
 			return false
 		}
 		if leader := s.Leader(); leader != nil && world.Member(leader).Status().Term == term {
@@ -165,12 +169,9 @@ func (s *Simulation) answersUnderOneLeader(end time.Duration) bool {
 // steadySince returns since when every node has served, and the same node has led for two election timeouts. That may
 // be long before the end of the load.
 func (s *Simulation) steadySince(serving reckon.Serving) time.Duration {
-	at := s.end - s.plan.Options.Duration
+	at := s.service.Steady()
 	if !serving.Leaderless {
 		at = max(at, s.service.leadingSince+2*s.ElectionTimeout)
-	}
-	for _, v := range s.service.nodes {
-		at = max(at, v.since)
 	}
 	return min(at, s.Loop.Now())
 }

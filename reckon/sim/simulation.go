@@ -51,6 +51,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/reckon-bench/reckon/internal/run/waits"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/internal/nemesis"
@@ -82,6 +83,7 @@ type Simulation struct {
 	settled bool
 	checked []*node.Node // whose data is read at the end
 
+	timeouts       waits.Timeouts
 	placementTerms uint64 // how many terms it took to transfer leadership before the load
 }
 
@@ -133,7 +135,9 @@ func NewOn(p *plan.Plan, m Machine) (*Simulation, error) {
 	w.Network.Wait = m.Wait
 	w.Network.LimitHosts(p.Options.HostRate, world.ReaderHost) // a real run reads the changes over loopback
 	keep := func(c history.Change) { w.History.Changes = append(w.History.Changes, c) }
-	return &Simulation{Cluster: cluster.New(w, p.Bounds.Settle), plan: p, change: keep, offered: map[string]int{}}, nil
+	s := &Simulation{Cluster: cluster.New(w, p.Bounds.Settle), plan: p, change: keep, offered: map[string]int{}}
+	s.OnEvent, s.timeouts = s.noteEvent, p.Timeouts()
+	return s, nil
 }
 
 // bootTime is how long a program takes from its start to its first event, as etcd does.
@@ -175,7 +179,6 @@ func (s *Simulation) start() error {
 	for _, n := range s.Nodes { // not at one instant: their heartbeats would tick together
 		n.Start(s.Boot + s.StartDelay(n.Name, s.plan.FirstLeader) + time.Duration(rng.Int64N(int64(s.Boot))))
 	}
-	s.watchService()
 	s.look = s.Watch(reckon.ServingOf(s.plan.System).Leaderless)
 	return nil
 }
@@ -231,6 +234,7 @@ func (s *Simulation) last() {
 func (s *Simulation) loadAndStrike() error {
 	start := s.Loop.Now()
 	s.end = start + s.plan.Options.Duration
+	s.watchService()
 	s.sampleTraffic()
 	s.sampleFsyncs()
 	s.offerPlan()

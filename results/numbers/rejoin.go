@@ -1,9 +1,13 @@
 package numbers
 
 import (
+	"cmp"
+	"maps"
 	"slices"
+	"sync"
 	"time"
 
+	"github.com/reckon-bench/reckon/internal/run/rejoin"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/link"
 	"github.com/reckon-bench/reckon/results"
@@ -12,56 +16,133 @@ import (
 // rejoin returns the slowest return of a node after a heal, or nil if the record shows none. A node that never returned
 // is the slowest.
 func (r *Reading) rejoin() (slowest *results.Rejoin) {
-	keptOut := r.keptOutSpans()
-	consider := func(node string, strike int, healed, until time.Duration, censored bool) {
-		if !r.wasOutOfService(keptOut, node, strike, healed) {
-			return
-		}
-		took := Millis(keptOut.longestGap(node, healed, until))
-		if slowest == nil || (censored && !slowest.Censored) || (censored == slowest.Censored && took > slowest.Took) {
-			slowest = &results.Rejoin{Node: node, Took: took, Censored: censored}
+	var faults []time.Duration
+	for _, k := range r.strikes {
+		if k.TookEffect() {
+			faults = append(faults, r.instantAt(*k.Acted))
 		}
 	}
-	lastHeals, gaveUp := map[string]history.Event{}, history.Event{At: r.recordEnd}
-	for _, e := range r.H.Events {
-		switch strike, _ := e.Strike(); e.Kind {
-		case history.Served:
-			consider(e.Subject, strike, e.At-e.After(), r.confirmedReturn(e), false)
-		case history.Released, history.Restored:
-			lastHeals[e.Subject] = e
-			for _, l := range e.Overlay {
-				lastHeals[l.From], lastHeals[l.To] = e, e
-			}
-		case history.Unsettled:
-			gaveUp = e
-		}
-	}
-	if _, settled := r.Settled(); settled {
-		return slowest
-	}
+	slices.Sort(faults)
+	keptOut, services := r.keptOutSpans(), sync.OnceValue(r.nodeServices)
 	for _, node := range r.state.members {
-		heal, healed := lastHeals[node]
-		if strike, _ := heal.Strike(); healed && (slices.Contains(gaveUp.Waived(), node) || r.isSilent(node, heal.At)) {
-			consider(node, strike, heal.At, gaveUp.At, true)
+		heals := r.healsOf(node)
+		for i, h := range heals {
+			until, censored := time.Duration(0), false
+			if i == len(heals)-1 {
+				until, censored = r.gaveUpOn(node, h.at)
+			}
+			const rounding = time.Millisecond
+			wasKeptOut := keptOut.totalWithin(node, h.at-rounding, h.at) > 0
+			if !wasKeptOut && !((h.mayEndOutage || censored) && r.leftUnanswered(node, h)) {
+				continue
+			}
+			known := censored
+			if service := services()[node]; !censored && service != nil {
+				until, known = service.Steady(h.from, max(time.Second, roundTripsPerAnswer*r.trips[0].length), faults)
+			}
+			j := &results.Rejoin{Node: node, Took: Millis(keptOut.longestGap(node, h.at, until)), Censored: censored}
+			if known && (slowest == nil || isSlower(j, slowest)) {
+				slowest = j
+			}
 		}
 	}
 	return slowest
 }
 
-// confirmedReturn returns when the node of a Served event served again. A flooded node may answer one probe and then
-// fall silent. So if it leaves the next request unanswered although no fault came between, its next answer counts.
-func (r *Reading) confirmedReturn(served history.Event) time.Duration {
-	asked := r.sentTo(served.Subject, r.Since(served.At), forever)
-	if len(asked) == 0 || gotAnswer(asked[0]) {
-		return served.At
+func isSlower(a, b *results.Rejoin) bool {
+	return (a.Censored && !b.Censored) || (a.Censored == b.Censored && a.Took > b.Took)
+}
+
+// A nodeHeal is the end of one fault for one node.
+type nodeHeal struct {
+	strike int
+	at     time.Duration
+	from   time.Duration // when it took effect, which may be a moment before it was recorded
+	// mayEndOutage is false if the run saw the node answer all along.
+	mayEndOutage bool
+}
+
+// healsOf returns the node's heals in order. A fault that a user has marked may concern any node that has been
+// up. If nobody marks its end, it ends with the load, as reckon's own faults do.
+func (r *Reading) healsOf(node string) []nodeHeal {
+	heals, absent := map[int]nodeHeal{}, false
+	for _, e := range r.H.Events {
+		strike, ofFault := e.Strike()
+		switch h, healed := heals[strike]; {
+		case e.Subject == node && (e.Kind == history.Up || e.Kind == history.Down):
+			absent = e.FromBefore()
+		case !ofFault:
+		case rejoin.Heals(e, node), e.Marked() && healed:
+			heals[strike] = nodeHeal{strike, e.At, e.At, h.mayEndOutage}
+		case e.Marked() && e.Kind == history.Struck && !absent:
+			heals[strike] = nodeHeal{strike, r.LoadEnd, r.LoadEnd, true}
+		}
 	}
-	cameBetween := func(k results.Strike) bool {
-		return k.Acted != nil && r.Since(served.At) <= *k.Acted && *k.Acted <= r.Since(asked[0].Return)
+	for _, e := range r.H.Events {
+		strike, _ := e.Strike()
+		if h, healed := heals[strike]; healed && e.Kind == history.Served && e.Subject == node {
+			heals[strike] = nodeHeal{strike, h.at, min(h.at, e.At), true}
+		}
 	}
-	if i := slices.IndexFunc(asked, gotAnswer); i >= 0 && !slices.ContainsFunc(r.strikes, cameBetween) {
-		return asked[i].Return
+	return slices.SortedFunc(maps.Values(heals), func(a, b nodeHeal) int {
+		return cmp.Or(cmp.Compare(a.at, b.at), cmp.Compare(a.strike, b.strike))
+	})
+}
+
+// nodeServices returns the requests and answers of each node. It returns nil for an old record without probes, in
+// which a node may have returned long before it was asked.
+func (r *Reading) nodeServices() map[string]*rejoin.Service {
+	all, probed := map[string]*rejoin.Service{}, false
+	for _, node := range r.state.members {
+		all[node] = &rejoin.Service{}
 	}
-	return served.At
+	for i, o := range r.H.Rows() {
+		_, via := r.H.Hosts(i)
+		s := all[via]
+		if s == nil || o.Serializable() || (o.Stage != history.Load && o.Stage != history.Probing) {
+			continue
+		}
+		probed = probed || o.Stage == history.Probing
+		if o.Plain() || r.H.At(i).Lock == "" { // waiting for a lock is no stall
+			s.Requests = append(s.Requests, o.Call)
+		}
+		if gotAnswer(o) {
+			s.Answers = append(s.Answers, o.Return)
+		}
+	}
+	for _, e := range r.H.Events {
+		switch s := all[e.Subject]; {
+		case s != nil && e.Kind == rejoin.ProbeKind:
+			s.AddProbe(e)
+			probed = true
+		case s != nil && e.Kind == history.Served: // older simulators recorded nothing else of their probes
+			s.Answers, probed = append(s.Answers, e.At), true
+		}
+	}
+	if !probed {
+		return nil
+	}
+	for _, s := range all {
+		slices.Sort(s.Requests)
+		slices.Sort(s.Answers)
+	}
+	return all
+}
+
+// gaveUpOn returns when the run stopped waiting for the node, and reports whether that had not returned by then.
+func (r *Reading) gaveUpOn(node string, healed time.Duration) (at time.Duration, gaveUp bool) {
+	at = r.recordEnd
+	for _, e := range r.H.Events {
+		switch {
+		case e.Kind == history.Settled:
+			return 0, false
+		case e.Kind == history.Ended && e.Subject == node:
+			gaveUp = true
+		case e.Kind == history.Unsettled:
+			at, gaveUp = e.At, gaveUp || slices.Contains(e.Waived(), node)
+		}
+	}
+	return at, gaveUp || r.isSilent(node, healed)
 }
 
 // keptOutSpans returns when faults kept each node from serving: it was stopped, or cut off from a majority, from all
@@ -83,18 +164,14 @@ func (r *Reading) keptOutSpans() memberSpans {
 	return all
 }
 
-// wasOutOfService reports whether the node was kept out until the heal, or left a request unanswered under the fault. A
-// pause between its answers does not show that, as it may not have been asked.
-func (r *Reading) wasOutOfService(keptOut memberSpans, node string, strike int, healed time.Duration) bool {
-	const rounding = time.Millisecond
-	if keptOut.totalWithin(node, healed-rounding, healed) > 0 {
-		return true
-	}
-	if strike >= len(r.strikes) || r.strikes[strike].Acted == nil {
+// leftUnanswered reports whether the node left a request unanswered under the fault. A pause between its answers does
+// not show that it was out of service, as it may not have been asked.
+func (r *Reading) leftUnanswered(node string, h nodeHeal) bool {
+	if h.strike >= len(r.strikes) || r.strikes[h.strike].Acted == nil {
 		return false
 	}
-	asked := r.sentTo(node, *r.strikes[strike].Acted, r.Since(healed)-slowAnswer)
-	return slices.ContainsFunc(asked, func(o *history.Row) bool { return !gotAnswer(o) || o.Return > healed })
+	asked := r.sentTo(node, *r.strikes[h.strike].Acted, r.Since(h.at)-slowAnswer)
+	return slices.ContainsFunc(asked, func(o *history.Row) bool { return !gotAnswer(o) || o.Return > h.at })
 }
 
 // isSilent reports whether requests were sent to the node from that time on, and it answered none.
@@ -121,6 +198,11 @@ func (r *Reading) unsettledCluster() *results.Unsettled {
 	u := &results.Unsettled{Timeout: Seconds(e.Bound()), NotServing: e.Waived(), NotChecked: r.state.members}
 	if _, read := r.H.PhaseStart("final"); read {
 		u.NotChecked = u.NotServing
+	}
+	for _, e := range r.H.Events {
+		if e.Kind == history.Ended {
+			u.Crashed = append(u.Crashed, e.Subject)
+		}
 	}
 	return u
 }

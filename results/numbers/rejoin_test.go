@@ -5,6 +5,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/reckon-bench/reckon/internal/run/rejoin"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/results"
 )
@@ -30,6 +31,11 @@ func TestRejoin(t *testing.T) {
 	gaveUp := func(nodes ...string) events {
 		return events{eventAt(28, history.NewUnsettled(seconds(8), "").Without(nodes...))}
 	}
+	probe := func(call, end float64) events {
+		op := history.Op{Via: "n1", Outcome: history.OK, Return: seconds(end - call)}
+		return events{eventAt(end, rejoin.NewProbe(op))}
+	}
+	marked := events{eventAt(5, history.NewMarked(0, ""))}
 	killed := stop(0, "n1", history.Dead, 5, 10)
 	for _, c := range []struct {
 		name   string
@@ -63,6 +69,25 @@ func TestRejoin(t *testing.T) {
 		{"one answer, and then the next fault", []events{
 			killed, served(0, "n1", 10, 10.5), stop(1, "n2", history.Dead, 14, 17),
 		}, slices.Concat(lostWrite(13, 16), okRead(18, 19)), results.Rejoin{Node: "n1", Took: 500}},
+		{"one answer, and the next is late", []events{killed, served(0, "n1", 10, 10.5)}, okRead(11, 19),
+			results.Rejoin{Node: "n1", Took: 9000}},
+		{"two answers, and then none for long", []events{killed, served(0, "n1", 10, 10.5)},
+			slices.Concat(okRead(10.6, 10.7), okRead(11, 19)), results.Rejoin{Node: "n1", Took: 9000}},
+		{"two stalls", []events{killed, served(0, "n1", 10, 10.5)},
+			slices.Concat(okRead(11, 14), okRead(16, 19)), results.Rejoin{Node: "n1", Took: 9000}},
+		{"a stall of simulated probes after the load", []events{killed, probe(20, 21), probe(21.5, 27)}, nil,
+			results.Rejoin{Node: "n1", Took: 17000}},
+		{"a cut that is shorter than an election", []events{impair(0, true, 9.5, 10), probe(21, 21.1)},
+			okRead(9.9, 10.25), results.Rejoin{Node: "n1", Took: 250}},
+		{"a crash", []events{killed, {eventAt(12, history.NewEnded("n1", "panic"))}, gaveUp()}, okRead(10, 11),
+			results.Rejoin{Node: "n1", Took: 18000, Censored: true}},
+		{"a marked fault", []events{marked, {eventAt(10, history.NewUnmarked(0, ""))}, probe(11, 12)}, lostWrite(6, 8),
+			results.Rejoin{Node: "n1", Took: 2000}},
+		{"a marked fault without an end", []events{marked, gaveUp("n1")}, lostWrite(6, 8),
+			results.Rejoin{Node: "n1", Took: 8000, Censored: true}},
+		{"down before the marked fault", []events{
+			{eventAt(-1, history.NewAbsent("n1", errors.New("refused")))}, marked, gaveUp("n1"),
+		}, lostWrite(6, 8), results.Rejoin{}},
 		{"a later loss", []events{killed, served(0, "n1", 10, 10.5)},
 			slices.Concat(okRead(11, 11.5), lostWrite(12, 16), okRead(18, 19)), results.Rejoin{Node: "n1", Took: 500}},
 		{"a restart after an exit", []events{

@@ -9,10 +9,10 @@ import (
 )
 
 // Bounds on passes. wallClockSlack is how far wall-clock times may differ from the run's clock. extraPassTime is how
-// long a pass may take beyond the load and its election timeouts.
+// long a pass may take beyond its timeout.
 const (
 	wallClockSlack = 20 * time.Millisecond
-	extraPassTime  = time.Minute
+	extraPassTime  = 30 * time.Second
 )
 
 // checkPasses checks that passes have unique ids and do not overlap, and that each verify follows the last generate.
@@ -58,7 +58,7 @@ func (r *validator) checkPassNumber(pass *history.Pass, number int32) int32 {
 // called during the load, and the others after the cluster has settled.
 func (r *validator) checkPassTimes(pass, previous *history.Pass) {
 	took := pass.Return - pass.Call
-	longest := r.plan.Options.Duration + extraPassTime + retryTimeouts*r.plan.Options.FailureTimeout + r.maxLateness()
+	longest := r.timeouts.Pass + extraPassTime + r.maxLateness()
 	badStandstill := pass.Stood < 0 || pass.Stood > took+wallClockSlack
 	badDuration := took < 0 || took > longest
 	if badDuration || badStandstill || pass.Retries < 0 {

@@ -8,6 +8,7 @@ import (
 	"github.com/reckon-bench/reckon/internal/machine/cgroupstat"
 	"github.com/reckon-bench/reckon/internal/run/apprecord"
 	"github.com/reckon-bench/reckon/internal/run/flushtime"
+	"github.com/reckon-bench/reckon/internal/run/rejoin"
 	"github.com/reckon-bench/reckon/internal/run/traffic"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/disk"
@@ -16,12 +17,12 @@ import (
 	"github.com/reckon-bench/reckon/reckon/plan"
 )
 
-// phaseNames returns the phases of a run of the plan, in order. If the cluster did not settle, workers do not
+// phaseNames returns the phases of a run of the plan, in order. If the cluster did not settle, workers may not
 // finish, and the data may not be read. The consistency checks decide whether the store is to blame.
 func (r *validator) phaseNames() []string {
 	names := []string{"build", "probe", "start", "ready", "preload", "load", "drain", "settle"}
-	if r.settled {
-		for _, w := range r.plan.Launchers() {
+	for _, w := range r.plan.Launchers() {
+		if _, finished := r.phaseStart["finish "+w.Name]; r.settled || (r.partial && finished) {
 			names = append(names, "finish "+w.Name)
 		}
 	}
@@ -231,7 +232,7 @@ func (r *validator) hasValidSubject(e history.Event) bool {
 	case history.Settled:
 		return r.isMember(e.Subject) || (e.Subject == "" && r.plan.Setting.Leaderless)
 	case history.Up, history.Down, history.Metrics, history.Hash, history.Collected, history.Served,
-		history.Defragmented, history.Salvaged, flushtime.Kind, cgroupstat.UnreachedKind:
+		history.Defragmented, history.Salvaged, flushtime.Kind, cgroupstat.UnreachedKind, rejoin.ProbeKind:
 		return r.isMember(e.Subject)
 	case history.Leads:
 		return e.Subject == "" || r.isMember(e.Subject)

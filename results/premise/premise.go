@@ -16,6 +16,7 @@ import (
 
 	"github.com/reckon-bench/reckon/internal/result/replay"
 	"github.com/reckon-bench/reckon/internal/run/apprecord"
+	"github.com/reckon-bench/reckon/internal/run/waits"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/plan"
 )
@@ -130,8 +131,9 @@ func (r *validator) runChecks(checks ...func(*validator)) []Defect {
 
 // A validator compares a record with its plan and collects the defects.
 type validator struct {
-	plan    *plan.Plan
-	history *history.History
+	plan     *plan.Plan
+	history  *history.History
+	timeouts waits.Timeouts
 
 	complete   bool // the run reached its end and reports no harness failure
 	stopped    bool // a fault stopped early because a member did not serve; such a run may be valid
@@ -173,7 +175,7 @@ func (f *faultRecord) actedAt() time.Duration { return f.struck[0].At - f.struck
 func newValidator(p *plan.Plan, h *history.History) *validator {
 	r := &validator{plan: p, history: h, phaseStart: map[string]time.Duration{}, faults: map[int]*faultRecord{}}
 	r.index, r.timeline = newEventIndex(h.Events), replay.New(h.Events, nil, p.Setting.Leaderless)
-	r.complete = true
+	r.complete, r.timeouts = true, p.Timeouts()
 	for _, e := range h.Events {
 		switch e.Kind {
 		case history.Interrupted, history.Harness, history.Ended:

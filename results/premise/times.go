@@ -72,14 +72,18 @@ func (r *validator) hasStoreRevisions() bool {
 
 // checkOpTimes checks when the operation was due, was called and returned. It reports whether it found no defect.
 func (r *validator) checkOpTimes(o *history.Op, stage span) bool {
+	timeout := r.plan.Options.OpTimeout
+	if o.Stage != history.Load {
+		timeout = r.timeouts.FinalRead // the longest of reckon's own
+	}
 	switch {
 	case o.Return < o.Call:
 		r.recordDefect(Times, "%s returned before it was called: %s", o.Client, o)
 	case o.Call < o.Due-r.allowedClockSkew():
 		r.recordDefect(Times, "%s called an operation before it was due, at %s: %s", o.Client, r.loadTime(o.Due), o)
-	case o.Return-o.Call > r.maxOpDuration() || (o.Stage != history.Load && o.Call-o.Due > r.maxOpDuration()):
+	case o.Return-o.Call > timeout+r.maxLateness() || (o.Stage != history.Load && o.Call-o.Due > r.maxOpDuration()):
 		r.recordDefect(Times, "an operation whose time-out is %v took %v: %s",
-			r.plan.Options.OpTimeout, o.Return-o.Due, o)
+			timeout, o.Return-o.Due, o)
 	case o.Due < stage.from || o.Return > stage.to:
 		r.recordDefect(Times, "%s is an operation of the %s, from %s to %s, and was under way outside it",
 			o, o.Stage, r.loadTime(stage.from), r.loadTime(stage.to))

@@ -263,7 +263,8 @@ func TestSilencedConnectionsAreNoBacklog(t *testing.T) {
 func TestPausedTimeIsNotTheDisks(t *testing.T) {
 	sample := func(at, count, sum float64) history.Event {
 		const metric = "etcd_disk_wal_fsync_duration_seconds"
-		return history.NewMetrics("n1", map[string]float64{metric + "_count": count, metric + "_sum": sum}).When(second(at))
+		data := map[string]float64{metric + "_count": count, metric + "_sum": sum}
+		return history.NewMetrics("n1", data).When(second(at))
 	}
 	for paused, wantFull := range map[string]bool{"n1": false, "n2": true} {
 		// The first sample after the pause may come before or after the end of the fsync.

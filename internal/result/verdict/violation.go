@@ -43,6 +43,9 @@ func Violation(s results.Summary, c check.Result) string {
 	case ofFiles && s.Kibishii != nil && len(s.Kibishii.Damaged) > 0:
 		return "Damaged: " + DamagedFiles(s.Kibishii) + "."
 	case name == "recovers" && s.Unsettled != nil:
+		if nodes := s.Unsettled.Crashed; len(nodes) > 0 {
+			return "Recovery violated: " + enumerate(nodes[:min(len(nodes), maxNodes)], len(nodes)) + " crashed."
+		}
 		what := "the cluster did not settle"
 		if nodes := s.Unsettled.NotServing; len(nodes) > 0 {
 			what = enumerate(nodes[:min(len(nodes), maxNodes)], len(nodes)) + " did not serve"

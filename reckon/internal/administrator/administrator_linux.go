@@ -183,8 +183,7 @@ func (a *Administrator) member(name string) reckon.Member {
 
 // Lead transfers leadership to the member, and returns once the member is observed to lead.
 func (a *Administrator) Lead(ctx context.Context, member string) error {
-	system := a.Can.LeadershipMover
-	if system == nil {
+	if a.Can.LeadershipMover == nil {
 		return errors.New("this store's leader does not hand over")
 	}
 	err := eventually(ctx, func() error {
@@ -195,7 +194,7 @@ func (a *Administrator) Lead(ctx context.Context, member string) error {
 		case "":
 			return reckon.ErrNoLeader
 		}
-		if err := system.MoveLeadership(ctx, a.member(leader), a.member(member), a.Hosts[leader].Dial); err != nil {
+		if err := a.HandOver(ctx, leader, member); err != nil {
 			return err
 		}
 		return errors.New("it does not lead yet")

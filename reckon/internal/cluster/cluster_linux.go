@@ -32,6 +32,7 @@ type Config struct {
 	Clock           clock.Clock
 	ElectionTimeout time.Duration
 	Bound           time.Duration // for a released node to answer again
+	Transfer        time.Duration // the timeout of one attempt to transfer leadership
 	Event           func(history.Event)
 	// Fatal is called with the event to record when the run cannot go on: a process ended that no
 	// fault had killed.
@@ -190,6 +191,24 @@ func (c *Cluster) Settle(ctx context.Context) (since time.Duration, leader strin
 		leader = c.Monitor.Leading().Node
 	}
 	return c.Monitor.Steady(), leader, err
+}
+
+// HandOver asks the leader to hand over until it answers or no longer leads. Each attempt has its own deadline, because
+// etcd asks raft only once, and goes on waiting after raft has given up. The caller must see who leads then.
+func (c *Cluster) HandOver(ctx context.Context, leader, next string) error {
+	from, to := c.find(leader), c.find(next)
+	for {
+		deadline := time.Now().Add(max(c.Transfer, c.ElectionTimeout))
+		attempt, cancel := context.WithDeadline(ctx, deadline)
+		err := c.Can.LeadershipMover.MoveLeadership(attempt, from.member, to.member, from.host.Dial)
+		cancel()
+		switch {
+		case err == nil || ctx.Err() != nil || time.Now().Before(deadline):
+			return err
+		case c.Monitor.Leading().Node != leader:
+			return nil
+		}
+	}
 }
 
 // Answers records the result of a status request to a member.

@@ -125,15 +125,13 @@ func (v *View) MoveLeader(ctx context.Context, to reckon.Node) (func(context.Con
 	if err != nil {
 		return nil, err
 	}
-	system := c.Can.LeadershipMover
-	if system == nil || leader.Name() == to.Name() {
+	if c.Can.LeadershipMover == nil || leader.Name() == to.Name() {
 		return nil, fmt.Errorf("have %s hand over to %s: it cannot", leader.Name(), to.Name())
 	}
 	ctx, cancel := context.WithTimeout(ctx, leaderBound*c.ElectionTimeout)
 	defer cancel()
-	from, next := c.find(leader.Name()), c.find(to.Name())
 	v.Begin()
-	if err := system.MoveLeadership(ctx, from.member, next.member, from.host.Dial); err != nil {
+	if err := c.HandOver(ctx, leader.Name(), to.Name()); err != nil {
 		return nil, fmt.Errorf("have %s hand over to %s: %w", leader.Name(), to.Name(), err)
 	}
 	seen := ""

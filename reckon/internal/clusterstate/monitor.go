@@ -98,27 +98,27 @@ func (m *Monitor) Absent(node string, why error) history.Event {
 }
 
 // Absentees returns the nodes that have been down since before the run began.
-func (m *Monitor) Absentees() (all []string) {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	for _, n := range m.nodes {
-		if n.Absent {
-			all = append(all, n.Name)
-		}
-	}
-	return all
+func (m *Monitor) Absentees() []string {
+	return m.namesOf(func(n *Observation) bool { return n.Absent })
 }
 
 // Silent returns the nodes that gave no answer when they were last asked.
-func (m *Monitor) Silent() (all []string) {
+func (m *Monitor) Silent() []string { return m.namesOf(func(n *Observation) bool { return !n.Up }) }
+
+// Crashed returns the nodes whose process has ended by itself.
+func (m *Monitor) Crashed() []string {
+	return m.namesOf(func(n *Observation) bool { return n.Fell != nil })
+}
+
+func (m *Monitor) namesOf(matches func(*Observation) bool) (names []string) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	for _, n := range m.nodes {
-		if !n.Up {
-			all = append(all, n.Name)
+		if matches(n) {
+			names = append(names, n.Name)
 		}
 	}
-	return all
+	return names
 }
 
 // Killed records that the node's process was killed, and returns the events that follow from it.

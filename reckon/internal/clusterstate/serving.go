@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/reckon-bench/reckon/internal/run/rejoin"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/history"
 )
@@ -16,6 +17,11 @@ type Answer struct {
 	Kind         history.Kind
 	OK           bool // it was answered
 	Call, Return time.Duration
+}
+
+// AnswerOf returns the outcome of an operation that has ended.
+func AnswerOf(op history.Op) Answer {
+	return Answer{op.Via, op.Kind, op.Outcome == history.OK, op.Call, op.Return}
 }
 
 // opOutcomes summarises the outcomes of one kind of operation through a node. A time is Never if there is none.
@@ -118,14 +124,9 @@ func (m *Monitor) Healed(e history.Event) (events []history.Event) {
 	}
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	switch e.Kind {
-	case history.Released:
-		events = m.find(e.Subject).recordHeal(nodeHeal{strike: strike, at: e.At, held: true})
-	case history.Restored:
-		for _, n := range m.nodes {
-			if slices.ContainsFunc(e.Overlay, func(l history.Layer) bool { return l.From == n.Name || l.To == n.Name }) {
-				events = append(events, n.recordHeal(nodeHeal{strike: strike, at: e.At})...)
-			}
+	for _, n := range m.nodes {
+		if rejoin.Heals(e, n.Name) {
+			events = append(events, n.recordHeal(nodeHeal{strike, e.At, e.Kind == history.Released})...)
 		}
 	}
 	return events
@@ -194,15 +195,8 @@ func (v View) Settled(now, asked time.Duration) error {
 }
 
 // NotServing returns the nodes that have not served client operations that began at or after asked, or fail since.
-func (m *Monitor) NotServing(asked time.Duration) (names []string) {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	for _, n := range m.nodes {
-		if (View{m}).missingOperation(n, asked) != "" {
-			names = append(names, n.Name)
-		}
-	}
-	return names
+func (m *Monitor) NotServing(asked time.Duration) []string {
+	return m.namesOf(func(n *Observation) bool { return View{m}.missingOperation(n, asked) != "" })
 }
 
 // CanCheckData reports whether the data of a cluster that did not settle can be checked through that many serving

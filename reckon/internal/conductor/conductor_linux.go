@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/reckon-bench/reckon/internal/run/ability"
+	"github.com/reckon-bench/reckon/internal/run/waits"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/internal/clusterstate"
@@ -45,9 +46,11 @@ type Run struct {
 	// Settled waits until the cluster has settled, and returns the event that says so. An error means that it has
 	// not, or that Fate knows why the run cannot go on.
 	Settled func(context.Context) (history.Event, error)
-	// NotServing, if not nil, returns the members that have not served since that time. If the cluster does not settle,
-	// the data of the others is still read.
+	// NotServing returns the members that have not served since that time. If the cluster does not settle, the data of
+	// the others is still read.
 	NotServing func(since time.Duration) []string
+	// Crashed returns the members whose process has ended by itself. It is called only if Fate has recorded that.
+	Crashed func() []string
 	// Finish lets the workers finish before the final reads. It is nil if there are no workers.
 	Finish func(context.Context) error
 	// Reads returns the configuration of the final reads; Final sets its Plan, Journal and Members.
@@ -112,7 +115,7 @@ func (r *Run) steps(ctx context.Context) error {
 
 	// The following steps run even if the load was interrupted, unless the run has failed. An interrupt that comes
 	// later ends the wait for the cluster, and with it the run.
-	interrupt, ctx := ctx, context.WithoutCancel(ctx)
+	run, interrupt, ctx := ctx, ctx, context.WithoutCancel(ctx)
 	if interrupt.Err() != nil {
 		interrupt = ctx
 	}
@@ -122,18 +125,19 @@ func (r *Run) steps(ctx context.Context) error {
 	if r.Healed != nil {
 		r.Healed(finishCtx)
 	}
-	if loadErr != nil || r.Fate.Err() != nil {
+	if loadErr != nil || r.Fate.Broken() {
 		return loadErr
 	}
 	if r.Unwelcome != nil && r.Unwelcome() {
 		return r.Collect(ctx, nil)
 	}
-	settled, err := r.Settle(interrupt)
+	settled, err := r.settle(interrupt, run)
 	if err != nil {
 		return err
 	}
-	if settled && r.Finish != nil {
-		if err := r.Finish(finishCtx); err != nil {
+	// An application is judged only on a settled cluster, but a majority is enough to verify files.
+	if r.Finish != nil && (settled || (r.Plan.Setting.HasTrees && r.isMajority(len(r.serving)))) {
+		if err := r.Finish(finishCtx); err != nil && settled {
 			return err
 		}
 	}
@@ -182,10 +186,14 @@ func (r *Run) Loaded() bool { return r.loaded }
 // Settle waits until the cluster has settled and records since when. It returns false if the cluster does not settle.
 // Every heal has been verified by now, so every process runs and every link is as planned. A cluster that does not
 // settle is therefore the store's failure.
-func (r *Run) Settle(ctx context.Context) (settled bool, err error) {
+func (r *Run) Settle(ctx context.Context) (settled bool, err error) { return r.settle(ctx, ctx) }
+
+// settle is Settle. run is the context of the whole run, which may have ended during the load.
+func (r *Run) settle(ctx, run context.Context) (settled bool, err error) {
 	r.Journal.Phase("settle")
 	begun, timeout := r.Journal.Clock.Now(), r.Plan.SettleTimeout()
-	defer r.Journal.Report(func() string { return r.settleProgress(begun) })()
+	stopReport := r.Journal.Report(func() string { return r.settleProgress(begun) })
+	defer stopReport()
 	settleCtx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	died := func(err error) {
@@ -199,6 +207,9 @@ func (r *Run) Settle(ctx context.Context) (settled bool, err error) {
 	switch {
 	case err == nil:
 		r.serving = r.Plan.Members
+	case r.Fate.Err() != nil && !r.Fate.Broken():
+		r.awaitSurvivors(begun)
+		r.Journal.Event(r.giveUp(begun, errors.New("a node has crashed")))
 	case r.Fate.Err() != nil || settleCtx.Err() == nil:
 		return false, fmt.Errorf("settle: %w", err)
 	case ctx.Err() != nil:
@@ -206,10 +217,9 @@ func (r *Run) Settle(ctx context.Context) (settled bool, err error) {
 	default:
 		r.Journal.Event(r.giveUp(begun, err))
 	}
+	stopReport()
 	if settled = err == nil; len(r.serving) > 0 {
-		restCtx, cancel := context.WithTimeout(context.WithoutCancel(ctx), plan.CollectBound)
-		defer cancel()
-		if err := r.Fleet.Rest(restCtx); err != nil {
+		if err := r.rest(run); err != nil {
 			return false, err
 		}
 	}
@@ -219,12 +229,40 @@ func (r *Run) Settle(ctx context.Context) (settled bool, err error) {
 	return settled, nil
 }
 
+func (r *Run) isMajority(members int) bool { return 2*members > len(r.Plan.Members) }
+
+// awaitSurvivors waits until the members that have not crashed serve, if they are enough for that.
+func (r *Run) awaitSurvivors(begun time.Duration) {
+	for end := time.Now().Add(begun + r.Plan.SettleTimeout() - r.Journal.Clock.Now()); time.Now().Before(end); {
+		crashed := len(r.Crashed())
+		if len(r.NotServing(begun)) <= crashed || !r.isMajority(len(r.Plan.Members)-crashed) || r.Fate.Broken() {
+			return
+		}
+		time.Sleep(waits.ProbeInterval / 10)
+	}
+}
+
+// rest ends the probes, and waits until the watches have caught up. Once the run is cut short, it waits only for as
+// long as a watch needs that is not behind.
+func (r *Run) rest(run context.Context) error {
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(run), plan.CollectBound)
+	defer cancel()
+	if r.Plan.Setting.HasWatches {
+		defer r.Journal.Report(func() string { return "settle: waiting for the watches to catch up" })()
+		defer context.AfterFunc(run, func() { time.AfterFunc(r.Plan.Timeouts().Poll, cancel) })()
+	}
+	if err := r.Fleet.Rest(ctx); !errors.Is(err, context.Canceled) {
+		return err
+	}
+	if r.Fate.Err() == nil {
+		r.Journal.Event(history.NewInterrupted("before the watches had caught up, " + journal.CutShort(run)))
+	}
+	return nil
+}
+
 // settleProgress returns a line about the wait that began at that time.
 func (r *Run) settleProgress(begun time.Duration) string {
-	awaited := "the cluster"
-	if r.NotServing != nil {
-		awaited = cmp.Or(strings.Join(r.NotServing(begun), ", "), "a stable leader")
-	}
+	awaited := cmp.Or(strings.Join(r.NotServing(begun), ", "), "a stable leader")
 	waited := (r.Journal.Clock.Now() - begun).Round(time.Second)
 	return fmt.Sprintf("settle: waiting for %s, %v of at most %v", awaited, waited, r.Plan.SettleTimeout())
 }
@@ -232,9 +270,6 @@ func (r *Run) settleProgress(begun time.Duration) string {
 // giveUp returns the event for a cluster that has not settled since begun, and notes which members can still be read.
 func (r *Run) giveUp(begun time.Duration, why error) history.Event {
 	e := history.NewUnsettled(r.Plan.SettleTimeout(), why.Error())
-	if r.NotServing == nil {
-		return e
-	}
 	missing := r.NotServing(begun)
 	serving := slices.DeleteFunc(slices.Clone(r.Plan.Members), func(m reckon.Member) bool {
 		return slices.Contains(missing, m.Name)

@@ -3,7 +3,11 @@ package conductor
 import (
 	"context"
 	"errors"
+	"io"
+	"os"
+	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -45,11 +49,18 @@ func TestRunThatDoesNotSettle(t *testing.T) {
 		want          history.EventKind
 		wantWait      time.Duration
 		wantCollected []string
+		crashed       []string
 	}{
 		{name: "one node is missing", missing: []string{"n1"},
 			want: history.Unsettled, wantWait: timeout, wantCollected: []string{"n2", "n3"}},
 		{name: "the others fail later", missing: []string{"n2"}, collectErr: errors.New("no leader"),
 			want: history.Unsettled, wantWait: timeout, wantCollected: []string{"n1", "n3"}},
+		{name: "a minority serves", missing: []string{"n1", "n2"},
+			want: history.Unsettled, wantWait: timeout, wantCollected: []string{"n3"}},
+		{name: "a crash", missing: []string{"n1"}, crashed: []string{"n1"},
+			want: history.Unsettled, wantCollected: []string{"n2", "n3"}},
+		{name: "a majority crashes", missing: []string{"n1", "n2", "n3"}, crashed: []string{"n1", "n2"},
+			want: history.Unsettled},
 		{name: "no node serves", missing: []string{"n1", "n2", "n3"}, want: history.Unsettled, wantWait: timeout},
 		{name: "nodes may differ", missing: []string{"n1"}, agree: time.Second,
 			want: history.Unsettled, wantWait: timeout},
@@ -61,6 +72,8 @@ func TestRunThatDoesNotSettle(t *testing.T) {
 			p.System, p.Options.SettleTimeout, p.Bounds.Settle = idleStore{agree: c.agree}, new(timeout), time.Second
 			rec := &events{}
 			var collected []string
+			verified := false
+			p.Setting.HasTrees = true
 			r := Run{
 				Plan: p, Fleet: fleet.New(fleet.Config{Plan: p}),
 				Journal: journal.New(rec, clock.NewMonotonic(clock.Epoch()), new(capture.Set), func(error) {}),
@@ -68,9 +81,13 @@ func TestRunThatDoesNotSettle(t *testing.T) {
 					return After{Heal: func(context.Context) error { return nil }, Wait: func() error { return nil }}
 				},
 				Settled: func(ctx context.Context) (history.Event, error) {
-					<-ctx.Done()
+					if c.crashed == nil {
+						<-ctx.Done()
+					}
 					return history.Event{}, errors.New("a node does not serve")
 				},
+				Crashed:    func() []string { return c.crashed },
+				Finish:     func(context.Context) error { verified = true; return errors.New("a worker is missing") },
 				NotServing: func(time.Duration) []string { return c.missing },
 				Reads:      func() finals.Config { return finals.Config{Dial: func(string) reckon.Dial { return nil }} },
 				Collect: func(_ context.Context, serving []reckon.Member) error {
@@ -81,6 +98,9 @@ func TestRunThatDoesNotSettle(t *testing.T) {
 				},
 			}
 			r.Fate = &journal.Fate{Journal: r.Journal, Abort: func(error) {}}
+			for _, node := range c.crashed {
+				r.Fate.FatalAs(history.NewEnded(node, "panic"), errors.New("panic"))
+			}
 			ctx, interrupt := context.WithCancel(t.Context())
 			defer interrupt()
 			if c.interruptAt > 0 {
@@ -90,7 +110,12 @@ func TestRunThatDoesNotSettle(t *testing.T) {
 			if err := r.Carry(ctx); err != nil || time.Since(start) != c.wantWait {
 				t.Errorf("%s: got %v after %v, want no error after %v", c.name, err, time.Since(start), c.wantWait)
 			}
-			got := slices.DeleteFunc(rec.all, func(e history.Event) bool { return e.Kind == history.Phase })
+			got := slices.DeleteFunc(rec.all, func(e history.Event) bool {
+				return e.Kind == history.Phase || e.Kind == history.Ended
+			})
+			if want := len(c.wantCollected) >= 2; verified != want {
+				t.Errorf("%s: the final verify ran: %v, want %v", c.name, verified, want)
+			}
 			if len(got) != 1 || got[0].Kind != c.want || !slices.Equal(collected, c.wantCollected) {
 				t.Fatalf("%s: recorded %v and collected from %v, want %s and %v",
 					c.name, got, collected, c.want, c.wantCollected)
@@ -100,5 +125,25 @@ func TestRunThatDoesNotSettle(t *testing.T) {
 				t.Errorf("%s: got %v, want the timeout and %v", c.name, e, c.missing)
 			}
 		})
+	}
+}
+
+func TestInterruptEndsTheWaitForWatches(t *testing.T) {
+	p := &plan.Plan{Setting: reckon.Setting{Clients: []string{"c1"}, HasWatches: true}}
+	rec := &events{}
+	r := Run{Plan: p, Journal: journal.New(rec, clock.NewMonotonic(clock.Epoch()), new(capture.Set), func(error) {})}
+	r.Fate = &journal.Fate{Journal: r.Journal}
+	r.Fleet = fleet.New(fleet.Config{
+		Plan: p, Log: func(name string) (io.WriteCloser, error) { return os.Create(filepath.Join(t.TempDir(), name)) },
+		Here: func(in io.Reader, _ io.Writer) { _, _ = io.Copy(io.Discard, in) }, // its watches never catch up
+	})
+	if err := r.Fleet.Start(); err != nil {
+		t.Fatal(err)
+	}
+	defer r.Fleet.Close()
+	ctx, interrupt := context.WithCancel(t.Context())
+	interrupt()
+	if err := r.rest(ctx); err != nil || len(rec.all) != 1 || !strings.Contains(rec.all[0].Detail, "watches") {
+		t.Errorf("got %v and %v, want an interruption that names the watches", err, rec.all)
 	}
 }

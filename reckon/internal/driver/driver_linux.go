@@ -18,6 +18,7 @@ import (
 
 	"github.com/moby/sys/reexec"
 
+	"github.com/reckon-bench/reckon/internal/run/waits"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/child"
 	"github.com/reckon-bench/reckon/reckon/clock"
@@ -153,6 +154,7 @@ func (d *driver) execute(ctx context.Context, command string) (err error) {
 				return err
 			}
 		}
+		d.awaitClients(ctx)
 		d.out.line("preloaded")
 	case "load":
 		start, err := strconv.ParseInt(arg, 10, 64)
@@ -168,8 +170,10 @@ func (d *driver) execute(ctx context.Context, command string) (err error) {
 	case "settle":
 		d.prober.Settle()
 	case "rest":
-		d.stopObservers()
-		d.out.line("rested")
+		go func() { // the input may end before the watches have caught up
+			d.stopObservers()
+			d.out.line("rested")
+		}()
 	default:
 		return fmt.Errorf("unknown command %q", command)
 	}
@@ -180,7 +184,7 @@ func (d *driver) execute(ctx context.Context, command string) (err error) {
 func newDriver(p plan.Parts, j Job, members []reckon.Member, client reckon.Client, out *lineWriter) *driver {
 	d := &driver{
 		parts: p, job: j, members: members, client: client, clock: clock.NewMonotonic(j.Epoch), out: out,
-		stopLoad: func() {}, stopObservers: func() {},
+		stopLoad: func() {}, stopObservers: func() {}, timeouts: waits.Of(j.Setting, p.Options.HostRate),
 	}
 	d.prober = serveprobe.New(d.proberConfig())
 	return d
@@ -196,6 +200,7 @@ type driver struct {
 	clock   *clock.Monotonic
 	out     *lineWriter
 
+	timeouts      waits.Timeouts
 	prober        *serveprobe.Prober // probes whether members serve
 	stopLoad      func()
 	stopObservers func() // stops the prober and the watch streams
@@ -212,7 +217,7 @@ type driver struct {
 func (d *driver) preload(ctx context.Context) error {
 	ended := make(chan reckon.Op, plan.AtOnce)
 	write := func(op reckon.Op) {
-		opCtx, cancel := context.WithTimeout(ctx, plan.Patience(d.job.Setting.OpTimeout))
+		opCtx, cancel := context.WithTimeout(ctx, d.timeouts.Preload)
 		defer cancel()
 		op.Client, op.Due = d.job.name(), d.clock.Now()
 		slot, _ := d.processes.Begin(&op, d.clock, d.job.Client, len(d.job.Setting.Clients))

@@ -13,6 +13,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"golang.org/x/sys/unix"
@@ -175,5 +176,42 @@ func TestLoadWithoutClient(t *testing.T) {
 			t.Errorf("%s, %v", line, err)
 		}
 		return
+	}
+}
+
+// slowStarters is a system whose client programs need two seconds to start.
+type slowStarters struct{ reckon.System }
+
+type slowStarter struct {
+	acknowledging
+	ready time.Time
+}
+
+func (slowStarters) Dial(context.Context, []reckon.Member, reckon.Dial) (reckon.Client, error) {
+	return slowStarter{ready: time.Now().Add(2 * time.Second)}, nil
+}
+
+func (slowStarter) Ended() bool { return false }
+
+func (c slowStarter) Do(ctx context.Context, op reckon.Op) reckon.Op {
+	_ = clock.Rest(ctx, time.Until(c.ready))
+	return op
+}
+
+func TestLoadWaitsForClientPrograms(t *testing.T) {
+	// The client of the probes needs two seconds, and --client-ready is a minute.
+	for needs, want := range map[time.Duration]time.Duration{
+		0: 2 * time.Second, 5 * time.Second: 5 * time.Second, time.Hour: time.Minute,
+	} {
+		out := newLineWriter(io.Discard)
+		synctest.Test(t, func(t *testing.T) {
+			p, start := plan.Parts{System: slowStarters{}}, time.Now()
+			p.Options.ClientReady = time.Minute
+			job := Job{Members: []reckon.Member{{Name: "n1"}}}
+			newDriver(p, job, nil, slowStarter{ready: start.Add(needs)}, out).awaitClients(t.Context())
+			if got := time.Since(start); got != want {
+				t.Errorf("the load's client needs %v: waited %v, want %v", needs, got, want)
+			}
+		})
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 
 	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/internal/clusterstate"
 	"github.com/reckon-bench/reckon/reckon/internal/serveprobe"
 )
@@ -12,7 +13,7 @@ import (
 // proberConfig configures the prober to probe from this client host, with a separate client for each member.
 func (d *driver) proberConfig() serveprobe.Config {
 	c := serveprobe.Config{
-		Index: d.job.Client, Clients: len(d.job.Setting.Clients), Clock: d.clock, OpTimeout: d.job.Setting.OpTimeout,
+		Index: d.job.Client, Clients: len(d.job.Setting.Clients), Clock: d.clock, Timeout: d.timeouts.Probe,
 		ElectionTimeout: d.job.Setting.ElectionTimeout, Serving: reckon.ServingOf(d.parts.System),
 		Members: serveprobe.Responsible(d.job.Setting, d.job.Members, d.job.Client),
 		Dial: func(ctx context.Context, m reckon.Member) (reckon.Client, error) {
@@ -24,6 +25,19 @@ func (d *driver) proberConfig() serveprobe.Config {
 		c.Client = d.job.name()
 	}
 	return c
+}
+
+// awaitClients waits until client programs have started, which their first reply shows, whatever its outcome. The
+// time of their start would otherwise count as an outage.
+func (d *driver) awaitClients(ctx context.Context) {
+	if _, isProgram := d.client.(reckon.DurableClient); !isProgram {
+		return
+	}
+	ready, cancel := context.WithTimeout(ctx, d.parts.Options.ClientReady)
+	defer cancel()
+	await := func(c reckon.Client) { c.Do(ready, reckon.Op{Kind: history.Read, Key: history.ServingKey}) }
+	d.prober.Connect(ctx, await)
+	await(d.client)
 }
 
 // startProber runs the prober until the "rest" command.

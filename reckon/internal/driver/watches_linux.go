@@ -20,6 +20,7 @@ func (d *driver) startWatches(ctx context.Context, start time.Duration) {
 	ctx, cancel := context.WithCancel(ctx)
 	var streams sync.WaitGroup
 	for _, w := range d.parts.Watches(d.job.Setting, d.job.Client) {
+		w.Value.CatchUp = d.timeouts.Poll
 		streams.Go(func() {
 			if clock.WaitUntil(ctx, d.clock, start+w.Value.Open) != nil {
 				return

@@ -5,18 +5,17 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"time"
 
 	"golang.org/x/sync/errgroup"
 
+	"github.com/reckon-bench/reckon/internal/run/waits"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/internal/journal"
 	"github.com/reckon-bench/reckon/reckon/internal/load"
 	"github.com/reckon-bench/reckon/reckon/plan"
 )
-
-// maxAttempts bounds how often a final read is tried.
-const maxAttempts = 3
 
 // Config has what the reads need from the run.
 type Config struct {
@@ -25,11 +24,14 @@ type Config struct {
 	Members []reckon.Member                 // to read through
 	Without []string                        // members to skip, as they were down throughout
 	Dial    func(member string) reckon.Dial // returns the dial function for reads from the member
+
+	timeout time.Duration // of one attempt
 }
 
 // Read reads every key through every member.
 func Read(ctx context.Context, c Config) error {
 	c.Journal.Phase("final")
+	c.timeout = c.Plan.Timeouts().FinalRead
 	defer c.Journal.ReportOps("final", c.Plan.FinalKeys()*(len(c.Members)-len(c.Without)), "reads done")()
 	var g errgroup.Group
 	for _, m := range c.Members {
@@ -57,11 +59,11 @@ func (c Config) readMember(ctx context.Context, m reckon.Member) error {
 	return g.Wait()
 }
 
-// readWithRetries tries the read until it succeeds, at most maxAttempts times. Every attempt is recorded, and a failed
-// read is not an error.
+// readWithRetries tries the read until it succeeds, a few times at most. Every attempt is recorded, and a failed read
+// is not an error.
 func (c Config) readWithRetries(ctx context.Context, client reckon.Client, ps *load.Processes, op reckon.Op) error {
-	for range maxAttempts {
-		octx, cancel := context.WithTimeout(ctx, plan.Patience(c.Plan.Options.OpTimeout))
+	for range waits.FinalAttempts {
+		octx, cancel := context.WithTimeout(ctx, c.timeout)
 		op.Due = c.Journal.Clock.Now()
 		slot, _ := ps.Begin(&op, c.Journal.Clock, 0, 1)
 		done := client.Do(octx, op)

@@ -82,8 +82,8 @@ func (f *Fleet) Ready(ctx context.Context) error {
 // Preload lets the drivers write what must be in the store before the load. A driver gives up by itself, and says how
 // far it came. The timeout is for one that hangs.
 func (f *Fleet) Preload(ctx context.Context) error {
-	o := f.Plan.Options
-	ctx, cancel := context.WithTimeout(ctx, f.Plan.PreloadLimit()+o.OpTimeout+o.ClientReady+load.Grace)
+	p := f.Plan
+	ctx, cancel := context.WithTimeout(ctx, p.PreloadLimit()+p.Timeouts().Preload+p.Options.ClientReady+load.Grace)
 	defer cancel()
 	return f.commandAll(ctx, "preload", "preloaded")
 }

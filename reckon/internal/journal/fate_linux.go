@@ -13,8 +13,9 @@ type Fate struct {
 	Journal *Journal
 	Abort   context.CancelCauseFunc // cuts the load short
 
-	mu  sync.Mutex
-	why error
+	mu     sync.Mutex
+	why    error
+	broken bool // a cause was something other than the crash of a node
 }
 
 // Fatal records that reckon itself has failed in a way that invalidates the rest of the run, and aborts the load. Only
@@ -27,6 +28,7 @@ func (f *Fate) Fatal(why error) {
 func (f *Fate) FatalAs(e history.Event, why error) {
 	f.mu.Lock()
 	first := f.why == nil
+	f.broken = f.broken || e.Kind != history.Ended
 	if first {
 		f.why = why
 	}
@@ -42,6 +44,13 @@ func (f *Fate) FatalAs(e history.Event, why error) {
 // Err returns the reason why the run cannot go on: a part of the run has ended, or the record cannot be written. It
 // returns nil if there is none.
 func (f *Fate) Err() error { return cmp.Or(f.Cause(), f.Journal.Err()) }
+
+// Broken reports whether Err has a reason other than crashes of nodes. After those, the other nodes can still be read.
+func (f *Fate) Broken() bool {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	return f.broken || f.Journal.Err() != nil
+}
 
 // Cause returns the error of the first call to Fatal or FatalAs.
 func (f *Fate) Cause() error {

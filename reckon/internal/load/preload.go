@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/reckon-bench/reckon/internal/run/waits"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/reckon/clock"
@@ -31,6 +32,7 @@ type Preload struct {
 	Next  func() (reckon.Op, error) // waits until a write has ended
 	Pause func(until time.Duration)
 
+	timeout        time.Duration // of one write
 	start, lastAck time.Duration
 	window         int            // how many writes may be in flight
 	inFlight       map[string]int // the size of each value, by key
@@ -43,7 +45,7 @@ type Preload struct {
 // Run writes all keys, and retries unacknowledged writes with new values. Its error says how far it came.
 func (p *Preload) Run() error {
 	p.start, p.window, p.inFlight = p.Clock.Now(), plan.AtOnce, map[string]int{}
-	p.lastAck = p.start
+	p.lastAck, p.timeout = p.start, waits.Of(p.Setting, p.Parts.Options.HostRate).Preload
 	for _, w := range p.Parts.Preloaders() {
 		if err := p.writeKeys(w.Value); err != nil {
 			return p.describeFailure(err)
@@ -99,10 +101,10 @@ func (p *Preload) awaitWrites(count, bytes int) error {
 			return err
 		}
 		// A write that times out still uses the link. With a fixed window, all writes would time out on a slow one.
-		switch took, timeout := op.Return-op.Call, plan.Patience(p.Setting.OpTimeout); {
-		case took > timeout/2:
+		switch took := op.Return - op.Call; {
+		case took > p.timeout/2:
 			p.window = max(1, min(p.window, len(p.inFlight))-1)
-		case took < timeout/4:
+		case took < p.timeout/4:
 			p.window = min(plan.AtOnce, p.window+1)
 		}
 		p.bytes -= p.inFlight[op.Key]

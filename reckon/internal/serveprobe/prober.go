@@ -9,6 +9,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/reckon-bench/reckon/internal/run/waits"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/clock"
 	"github.com/reckon-bench/reckon/reckon/history"
@@ -16,16 +17,8 @@ import (
 	"github.com/reckon-bench/reckon/reckon/internal/load"
 )
 
-const (
-	// probeInterval is the time between probes of a member.
-	probeInterval = 500 * time.Millisecond
-	// minTimeout is the shortest time allowed for an answer, which includes making a connection.
-	minTimeout = time.Second
-	// maxInFlight bounds how many requests to one member are under way at once.
-	maxInFlight = 8
-	// reportInterval is the minimum time between reports of equal outcomes of a member's load operations.
-	reportInterval = 250 * time.Millisecond
-)
+// reportInterval is the minimum time between reports of equal outcomes of a member's load operations.
+const reportInterval = 250 * time.Millisecond
 
 // Config has what a prober needs from the run.
 type Config struct {
@@ -34,11 +27,12 @@ type Config struct {
 	Members        []reckon.Member
 	Serving        reckon.Serving
 	// Dial makes a client of one member alone.
-	Dial                       func(ctx context.Context, m reckon.Member) (reckon.Client, error)
-	Clock                      clock.Clock
-	ElectionTimeout, OpTimeout time.Duration
-	Record                     func(reckon.Op)           // takes the prober's own operations; safe for concurrent use
-	Answer                     func(clusterstate.Answer) // safe for concurrent use
+	Dial            func(ctx context.Context, m reckon.Member) (reckon.Client, error)
+	Clock           clock.Clock
+	ElectionTimeout time.Duration
+	Timeout         time.Duration             // of one request, which includes making a connection
+	Record          func(reckon.Op)           // takes the prober's own operations; safe for concurrent use
+	Answer          func(clusterstate.Answer) // safe for concurrent use
 }
 
 // Responsible returns the members that the client host with that index probes. Each member is probed by one client
@@ -63,7 +57,8 @@ func Responsible(s reckon.Setting, members []reckon.Member, client int) (assigne
 type Prober struct {
 	Config
 	processes load.Processes
-	settling  chan struct{} // closed by Settle
+	pools     map[string]*clientPool // by member
+	settling  chan struct{}          // closed by Settle
 
 	mu         sync.Mutex
 	lastLoadOp map[string]time.Duration // by member: when an operation of the load last ended
@@ -85,17 +80,34 @@ type report struct {
 
 // New returns a prober. It sends nothing until Run is called.
 func New(c Config) *Prober {
+	pools := map[string]*clientPool{}
+	for _, m := range c.Members {
+		pools[m.Name] = &clientPool{dial: func(ctx context.Context) (reckon.Client, error) { return c.Dial(ctx, m) }}
+	}
 	return &Prober{
-		Config: c, settling: make(chan struct{}),
+		Config: c, pools: pools, settling: make(chan struct{}),
 		lastLoadOp: map[string]time.Duration{}, reported: map[reportKey]report{},
 	}
+}
+
+// Connect makes the members' durable clients before Run does, and calls await for all of them at once.
+func (p *Prober) Connect(ctx context.Context, await func(reckon.Client)) {
+	var wg sync.WaitGroup
+	for _, pool := range p.pools {
+		wg.Go(func() {
+			client := pool.take(ctx)
+			await(client)
+			pool.release(client, false)
+		})
+	}
+	wg.Wait()
 }
 
 // Saw takes a finished load operation. It reports the outcome if it has changed, and otherwise at intervals.
 // Serializable reads are ignored, as a member answers them from its own state.
 func (p *Prober) Saw(op reckon.Op) {
 	if op.Via != "" && !op.Serializable && p.shouldReport(op) {
-		p.reportOutcome(op)
+		p.Answer(clusterstate.AnswerOf(op))
 	}
 }
 
@@ -120,12 +132,6 @@ func (p *Prober) shouldReport(op reckon.Op) bool {
 	return due
 }
 
-func (p *Prober) reportOutcome(op reckon.Op) {
-	p.Answer(clusterstate.Answer{
-		Node: op.Via, Kind: op.Kind, OK: op.Outcome == history.OK, Call: op.Call, Return: op.Return,
-	})
-}
-
 // Settle starts probing every member, even those that load operations go through. Each probe is a read and, if the
 // system acknowledges writes, a write. Settle may be called only once.
 func (p *Prober) Settle() { close(p.settling) }
@@ -141,12 +147,11 @@ func (p *Prober) Run(ctx context.Context) {
 
 // watch probes one member until ctx ends: while it is idle, and always after Settle.
 func (p *Prober) watch(ctx context.Context, m reckon.Member) {
-	pool := &clientPool{dial: func(ctx context.Context) (reckon.Client, error) { return p.Dial(ctx, m) }}
+	pool := p.pools[m.Name]
 	defer pool.close()
 	var wg sync.WaitGroup
 	defer wg.Wait()
-	slots := make(chan struct{}, maxInFlight)
-	ticks := time.NewTicker(probeInterval)
+	ticks := time.NewTicker(waits.ProbeInterval)
 	defer ticks.Stop()
 	settling := p.settling
 	for {
@@ -155,21 +160,15 @@ func (p *Prober) watch(ctx context.Context, m reckon.Member) {
 			return
 		case <-settling:
 			settling = nil // asked at once, and from then on at every tick
-			ticks.Reset(probeInterval)
+			ticks.Reset(waits.ProbeInterval)
 		case <-ticks.C:
 			if settling != nil && !p.isIdle(m.Name) {
 				continue
 			}
 		}
-		select {
-		case slots <- struct{}{}:
-			write := settling == nil && !p.Serving.ReadOnly
-			wg.Go(func() {
-				p.probeMember(ctx, m, write, pool)
-				<-slots
-			})
-		default: // maxInFlight probes are already running
-		}
+		// Probes overlap, so that a long timeout does not delay the news of a return. It bounds their number.
+		write := settling == nil && !p.Serving.ReadOnly
+		wg.Go(func() { p.probeMember(ctx, m, write, pool) })
 	}
 }
 
@@ -195,7 +194,7 @@ func (p *Prober) probeMember(ctx context.Context, m reckon.Member, write bool, p
 
 // sendOp performs and records the operation, and reports whether it succeeded.
 func (p *Prober) sendOp(ctx context.Context, client reckon.Client, m reckon.Member, op reckon.Op) bool {
-	octx, cancel := context.WithTimeout(ctx, p.probeTimeout())
+	octx, cancel := context.WithTimeout(ctx, p.Timeout)
 	defer cancel()
 	op.Stage, op.Client, op.Key, op.Due = history.Probing, p.Client, history.ServingKey, p.Clock.Now()
 	slot, _ := p.processes.Begin(&op, p.Clock, p.Index, p.Clients)
@@ -207,13 +206,7 @@ func (p *Prober) sendOp(ctx context.Context, client reckon.Client, m reckon.Memb
 	done.Via = m.Name // there is no other member to choose
 	p.processes.End(slot, done, p.Clock, func(op reckon.Op) {
 		p.Record(op)
-		p.reportOutcome(op)
+		p.Answer(clusterstate.AnswerOf(op))
 	})
 	return done.Outcome == history.OK
-}
-
-// probeTimeout returns how long to wait for an answer. A shorter time-out of the load limits what clients accept;
-// it does not show that a member is down.
-func (p *Prober) probeTimeout() time.Duration {
-	return max(minTimeout, min(p.OpTimeout, 2*p.ElectionTimeout))
 }

@@ -1,6 +1,7 @@
 package serveprobe
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -11,6 +12,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/reckon-bench/reckon/internal/run/waits"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/internal/clusterstate"
@@ -28,6 +30,7 @@ type liars struct {
 	deaf, full func(member string) bool
 	made, open *atomic.Int32 // counts of clients; may be nil
 	durable    bool          // its clients are; they end after 10 s
+	timeout    time.Duration // of its probes; 0: two seconds
 }
 
 func (liars) Status(context.Context, reckon.Member, reckon.Dial) (reckon.Status, error) {
@@ -95,7 +98,8 @@ type bench struct {
 func newBench(t *testing.T, store liars, members ...string) *bench {
 	b := &bench{clock: since{time.Now()}, monitor: clusterstate.NewMonitor(reckon.ServingOf(store), time.Second)}
 	c := Config{
-		Client: "c1", Clients: 1, Clock: b.clock, ElectionTimeout: time.Second, OpTimeout: 5 * time.Second, Answer: b.answered,
+		Client: "c1", Clients: 1, Clock: b.clock, ElectionTimeout: time.Second, Answer: b.answered,
+		Timeout: cmp.Or(store.timeout, 2*time.Second),
 		Dial: func(ctx context.Context, m reckon.Member) (reckon.Client, error) {
 			return store.Dial(ctx, []reckon.Member{m}, nil)
 		},
@@ -167,7 +171,7 @@ func TestAMemberThatBelievesAndDoesNotServe(t *testing.T) {
 			if why := b.settled(asked); why != nil {
 				t.Errorf("%s, healed: %v", c.name, why)
 			}
-			if at := b.monitor.Steady(); at < healed || at > healed+probeInterval+10*time.Millisecond {
+			if at := b.monitor.Steady(); at < healed || at > healed+waits.ProbeInterval+10*time.Millisecond {
 				t.Errorf("%s: it settled at %v, and was healed at %v", c.name, at, healed)
 			}
 			b.stop()
@@ -261,7 +265,7 @@ func TestWhatIsPassedOn(t *testing.T) {
 
 // A member for which no client can be made is not answered.
 func TestAMemberThatCannotBeDialled(t *testing.T) {
-	p := New(Config{Clock: since{time.Now()}, OpTimeout: time.Second,
+	p := New(Config{Clock: since{time.Now()}, Timeout: time.Second,
 		Record: func(op reckon.Op) {
 			if op.Outcome != history.Failed || op.Error != "never sent: no such host" {
 				t.Errorf("recorded %+v", op)
@@ -328,16 +332,16 @@ func TestResponsible(t *testing.T) {
 	}
 }
 
-// A time-out of the load that a busy machine exceeds does not make a member one that does not serve.
-func TestWaitIsNoShorterThanASecond(t *testing.T) {
-	for _, c := range []struct{ op, election, want time.Duration }{
-		{50 * time.Millisecond, time.Second, time.Second},
-		{5 * time.Second, 100 * time.Millisecond, time.Second},
-		{5 * time.Second, time.Second, 2 * time.Second},
-		{1500 * time.Millisecond, time.Second, 1500 * time.Millisecond},
-	} {
-		if got := New(Config{OpTimeout: c.op, ElectionTimeout: c.election}).probeTimeout(); got != c.want {
-			t.Errorf("op-timeout %v, election timeout %v: waits %v, want %v", c.op, c.election, got, c.want)
+func TestLongTimeoutDoesNotDelayTheNewsOfAReturn(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const healed = 7 * time.Second
+		start := time.Now()
+		isDeaf := func(string) bool { return time.Since(start) < healed }
+		b := newBench(t, liars{timeout: time.Minute, deaf: isDeaf}, "n1")
+		time.Sleep(healed + waits.ProbeInterval)
+		b.stop()
+		if len(b.ops) == 0 || b.ops[0].Outcome != history.OK {
+			t.Errorf("one interval after the return: got %v, want an answer", b.ops)
 		}
-	}
+	})
 }

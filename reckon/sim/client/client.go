@@ -82,6 +82,14 @@ func New(l *loop.Loop, n *network.Network, host int, members []int, timeout time
 	return c
 }
 
+// SetTimeout sets the timeout of later operations. It may be shortened only while none is under way.
+func (c *Client) SetTimeout(timeout time.Duration) {
+	if timeout < c.timeout {
+		c.timed = nil // the next call needs an earlier timer
+	}
+	c.timeout = timeout
+}
+
 // Do runs the operation and calls done with its outcome. Its Due stays; Call is now. One that names a
 // member in Via goes through that.
 func (c *Client) Do(op history.Op, done func(history.Op)) {

@@ -1,6 +1,7 @@
 package sweep
 
 import (
+	"fmt"
 	"maps"
 	"math/rand/v2"
 	"slices"
@@ -170,5 +171,43 @@ func TestRejoinOfOrdinaryFaults(t *testing.T) {
 	p, h := simulateLine(t, "uniform slow-link simple --duration=6s --rate=20 --max-key=9")
 	if j := summarise(t, p, h).Rejoin; j != nil {
 		t.Errorf("a slow link puts no node out of service, but got rejoin %+v", j)
+	}
+}
+
+func simulatedSummary(t *testing.T, line string) results.Summary {
+	p, h := simulateLine(t, line)
+	return summarise(t, p, h)
+}
+
+func TestEveryShortCutHasARejoin(t *testing.T) {
+	for _, fault := range []string{"intermittent-partial", "intermittent-full"} {
+		for seed := range 5 {
+			line := fmt.Sprintf("uniform %s simple --max-key=9 --rate=30 --duration=12s --seed=%d", fault, seed+1)
+			if j := simulatedSummary(t, line).Rejoin; j == nil || j.Censored || j.Took > 3000 {
+				t.Errorf("%s: got rejoin %+v, want at most 3 s", line, j)
+			}
+		}
+	}
+}
+
+func TestOneEarlyAnswerIsNoRejoin(t *testing.T) {
+	for _, timeout := range []string{"1s", "5s", "60s"} {
+		line := "uniform leader simple --link-rate=2mbit --payload-size=1000 --rate=50 --max-key=9 " +
+			"--op-timeout=" + timeout
+		if j := simulatedSummary(t, line).Rejoin; j == nil || j.Censored || j.Took < 8000 {
+			t.Errorf("%s: got rejoin %+v, want the 8 s or more that the flood lasts", line, j)
+		}
+	}
+}
+
+func TestOwnRequestsOutwaitTheLinks(t *testing.T) {
+	for _, flags := range []string{
+		"--host-rate=3mbit --number-nodes=7 --write-ratio=1 --payload-size=8000 --rate=25",
+		"--link-latency=400ms --failure-timeout=2s --op-timeout=1700ms --rate=10",
+	} {
+		s := simulatedSummary(t, "uniform none simple --max-key=9 --duration=10s "+flags)
+		if s.Verdict != results.StatusValid {
+			t.Errorf("%s: got %s %q, want a valid run", flags, s.Answer, s.Harness)
+		}
 	}
 }

@@ -41,15 +41,15 @@ func (c *etcdClient) Watch(ctx context.Context, w reckon.Watch, record func(hist
 		case <-time.After(reopenDelay):
 		}
 	}
-	catchUp(context.WithoutCancel(ctx), s.finish)
+	catchUp(context.WithoutCancel(ctx), max(w.CatchUp, catchUpTimeout/2), s.finish)
 	record(history.Notice{Kind: history.WatchClosed})
 }
 
 // catchUp repeats the attempt until it is done or the time is over. A member sends what a stream lacks in one
 // message, which an attempt that times out discards. If the stream is behind, the next one therefore gets twice the
 // time. A stream that is not may wait for a report that never comes, as through a proxy.
-func catchUp(ctx context.Context, attempt func(context.Context) (done, behind bool)) {
-	limit, end := catchUpTimeout/2, time.Now().Add(catchUpTimeout)
+func catchUp(ctx context.Context, limit time.Duration, attempt func(context.Context) (done, behind bool)) {
+	end := time.Now().Add(2 * limit)
 	for done, behind := false, false; !done && time.Now().Before(end); {
 		attemptCtx, cancel := context.WithTimeout(ctx, limit)
 		if done, behind = attempt(attemptCtx); behind && attemptCtx.Err() != nil && limit < maxCatchUpAttempt {

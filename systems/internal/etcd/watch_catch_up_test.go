@@ -31,7 +31,7 @@ func TestCatchUpWaitsLongerAfterATimeout(t *testing.T) {
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			began, next, isDone := time.Now(), tc.attempts, false
-			catchUp(t.Context(), func(ctx context.Context) (bool, bool) {
+			catchUp(t.Context(), catchUpTimeout/2, func(ctx context.Context) (bool, bool) {
 				a := next[0]
 				next = next[min(1, len(next)-1):]
 				select {

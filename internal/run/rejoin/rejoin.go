@@ -1,0 +1,73 @@
+// Package rejoin decides when a node serves steadily after a heal, in real, simulated and observed runs alike.
+package rejoin
+
+import (
+	"slices"
+	"time"
+
+	"github.com/reckon-bench/reckon/reckon/history"
+)
+
+// Heals reports whether the event ends a fault on the node or on one of its links.
+func Heals(e history.Event, node string) bool {
+	isItsPath := func(l history.Layer) bool { return l.From == node || l.To == node }
+	return (e.Kind == history.Released && e.Subject == node) ||
+		(e.Kind == history.Restored && slices.ContainsFunc(e.Overlay, isItsPath))
+}
+
+// ProbeKind is the event of a simulated probe that has ended. Real probes are recorded as operations.
+const ProbeKind history.EventKind = "asked"
+
+// NewProbe returns the event of a probe.
+func NewProbe(op history.Op) history.Event {
+	data := map[string]float64{"took_s": (op.Return - op.Call).Seconds()}
+	if op.Outcome == history.OK {
+		data["answered"] = 1
+	}
+	return history.Event{At: op.Return, Kind: ProbeKind, Subject: op.Via, Data: data}
+}
+
+// A Service has the times at which one node was asked, and at which it answered. Steady needs them sorted.
+type Service struct{ Requests, Answers []time.Duration }
+
+// AddProbe adds the request of an event of ProbeKind.
+func (s *Service) AddProbe(e history.Event) {
+	s.Requests = append(s.Requests, e.At-time.Duration(e.Data["took_s"]*float64(time.Second)))
+	if e.Data["answered"] == 1 {
+		s.Answers = append(s.Answers, e.At)
+	}
+}
+
+// Steady returns the first answer after the heal from which the node served steadily, or false if there is no answer.
+//
+// A flooded node may answer once and then fall silent. So an answer does not count if the node stalls on the next
+// request, or on any other within the patience. It stalls if it then answers nothing for longer than the patience,
+// whenever the clients give up. faults has the sorted times of all injections: a new one explains a stall.
+func (s *Service) Steady(healed, patience time.Duration, faults []time.Duration) (at time.Duration, ok bool) {
+	answers := from(s.Answers, healed)
+	if len(answers) == 0 {
+		return 0, false
+	}
+	at = answers[0]
+	isNext := true
+	for _, call := range from(s.Requests, at) {
+		if call < at {
+			continue
+		}
+		answers, faults = from(answers, call), from(faults, max(healed, at-patience))
+		isExplained := len(faults) > 0 && faults[0] <= call+patience
+		if len(answers) == 0 || isExplained || (!isNext && call > at+patience) {
+			break
+		}
+		if isNext = answers[0] > call+patience; isNext {
+			at = answers[0]
+		}
+	}
+	return at, true
+}
+
+// from returns the sorted times that are not before t.
+func from(times []time.Duration, t time.Duration) []time.Duration {
+	i, _ := slices.BinarySearch(times, t)
+	return times[i:]
+}

@@ -1,0 +1,143 @@
+package sweep
+
+import (
+	"flag"
+	"fmt"
+	"math"
+	"math/rand/v2"
+	"strings"
+	"testing"
+
+	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/results"
+)
+
+var healthySeeds = flag.Int("seeds", 40, "how many runs of a healthy etcd are drawn")
+
+// drawHealthy draws a short run under a light load that etcd must pass. Half of the numbers are an end of their range.
+func drawHealthy(seed int) (line string, canSimulate bool) {
+	rng := rand.New(rand.NewPCG(uint64(seed), 0))
+	between := func(low, high int) int {
+		if rng.IntN(2) == 0 {
+			return low + rng.IntN(2)*(high-low)
+		}
+		return low + rng.IntN(high-low+1)
+	}
+	const duration = 6000 // all times are in milliseconds
+	nodes, delay := 1+2*rng.IntN(3), between(0, 400)
+	jitter := between(0, delay/10)
+	trip := 2 * (delay + jitter)
+	// On short links, the lower ends are what a shared machine can keep.
+	election, opTimeout := (between(max(500, 2*trip), 2500)+9)/10*10, between(max(200, 3*trip), 6000)
+	workload, fault := "uniform", "none"
+	flags := fmt.Sprintf("--seed=%d --duration=%dms --max-key=9 --number-nodes=%d --link-latency=%dms "+
+		"--link-jitter=%dms --failure-timeout=%dms --op-timeout=%dms",
+		seed, duration, nodes, delay, jitter, election, opTimeout)
+	if nodes > 1 && rng.IntN(3) > 0 {
+		at := between(0, duration-500)
+		fault = "kill-n"
+		flags += fmt.Sprintf(" --fault-target=follower --fault-at=%dms --fault-for=%dms", at, between(500, duration-at))
+	}
+	var realOnly []string
+	if rng.IntN(3) == 0 {
+		realOnly = append(realOnly, fmt.Sprint("--arrival-process=closed --in-flight=", between(1, 5)))
+	} else {
+		flags += fmt.Sprint(" --rate=", between(5, 30))
+	}
+	switch tls := rng.IntN(3) == 0; {
+	case tls && delay > 300: // the plan refuses this for clients, whose handshake would time out
+		realOnly = append(realOnly, "--tls=peers")
+	case tls:
+		realOnly = append(realOnly, "--tls=all")
+	}
+	switch rng.IntN(4) { // workers cannot authenticate
+	case 0:
+		realOnly = append(realOnly, "--auth=true")
+	case 1:
+		workload += ",kibishii"
+	}
+	line = strings.Join(append([]string{workload, fault, "simple", flags}, realOnly...), " ")
+	return line, realOnly == nil && workload == "uniform"
+}
+
+// expectHealthy expects a valid run whose killed node returned, and whose rates agree with its operations.
+func expectHealthy(t *testing.T, h *history.History, s results.Summary) {
+	t.Helper()
+	if s.Verdict != results.StatusValid {
+		t.Fatalf("got %s\n%q\n%v\nwant a valid run", s.Answer, s.Harness, s.Checks)
+	}
+	if returned := s.Rejoin != nil && !s.Rejoin.Censored; returned != (s.FaultFrom != nil) {
+		t.Errorf("got rejoin %+v after %d kills", s.Rejoin, len(s.Strikes))
+	}
+	start, _ := h.PhaseStart("load")
+	expectRate := func(name string, rate *float64, from, to float64) {
+		if rate == nil {
+			return
+		}
+		var within, touching float64
+		for _, o := range h.In(history.Load) {
+			due, end := (o.Due - start).Seconds(), (o.Return - start).Seconds()
+			if o.Outcome == history.OK && due > from && end < to {
+				within++
+			}
+			if due <= to && end >= from && (o.Outcome == history.OK || end >= to) {
+				touching++
+			}
+		}
+		if got := math.Round(*rate * (to - from)); got < within || got > touching || to-from < 0.02 {
+			t.Errorf("%s: got %v ops/s from %v to %v s, want a longer phase or %v to %v operations",
+				name, *rate, from, to, within, touching)
+		}
+	}
+	struck, healed := s.LoadEnd, s.LoadEnd
+	if s.FaultFrom != nil {
+		struck, healed = min(struck, *s.FaultFrom), min(healed, *s.FaultTo)
+	}
+	expectRate("throughput", &s.Throughput.OK, 0, s.LoadEnd)
+	expectRate("peak", s.Throughput.Peak, 0, struck)
+	expectRate("before", s.Throughput.Before, 0, struck)
+	expectRate("during", s.Throughput.During, struck, healed)
+	expectRate("after", s.Throughput.After, healed, s.LoadEnd)
+}
+
+func TestHealthySimulated(t *testing.T) {
+	for seed := 1; seed <= *healthySeeds; seed++ {
+		if line, canSimulate := drawHealthy(seed); canSimulate {
+			t.Run(fmt.Sprint(seed), func(t *testing.T) {
+				t.Log(line)
+				p, h := simulateLine(t, line)
+				expectHealthy(t, h, summarise(t, p, h))
+			})
+		}
+	}
+}
+
+func TestHealthyReal(t *testing.T) {
+	if *binary == "" {
+		t.Skip("make test-healthy runs this")
+	}
+	starved := 0
+	for seed := 1; seed <= *healthySeeds; seed++ {
+		t.Run(fmt.Sprint(seed), func(t *testing.T) {
+			line, _ := drawHealthy(seed)
+			t.Log(line)
+			location, s := runReal(t, row{line})
+			if s.TooBusy {
+				starved++
+				t.Skipf("the machine starved the run: %q", s.Harness)
+			}
+			dir, err := results.Open(location)
+			if err != nil {
+				t.Fatal(err)
+			}
+			h, _, err := dir.History()
+			if err != nil {
+				t.Fatal(err)
+			}
+			expectHealthy(t, h, s)
+		})
+	}
+	if 4*starved > *healthySeeds {
+		t.Errorf("the machine starved %d of %d runs, want at most a quarter", starved, *healthySeeds)
+	}
+}
