@@ -30,7 +30,11 @@ func scaleOutage(r *archive.Record, factor float64) {
 func TestErrorRatesWithUnequalNodes(t *testing.T) {
 	t.Parallel()
 	var placebo, slower rate
-	for seed := range uint64(50) {
+	seeds, most := 50, 17
+	if testing.Short() {
+		seeds, most = 5, 4
+	}
+	for seed := range uint64(seeds) {
 		w := &nightly{TB: t, seed: seed}
 		for range 20 {
 			placebo.count(w.next(func(n int, s *settings) {
@@ -40,8 +44,8 @@ func TestErrorRatesWithUnequalNodes(t *testing.T) {
 		}
 		slower.count(w.next(func(n int, s *settings) { unequalLeaders(n, s); s.timeout = 1.5 }).Baseline.Fails())
 	}
-	if t.Logf("placebos: %+v; 50 %% slower: %+v", placebo, slower); placebo.failed > 17 || slower.percent() < 95 {
-		t.Error("want at most 17 placebos to fail, and at least 95 % of the slower nights")
+	if t.Logf("placebos: %+v; 50 %% slower: %+v", placebo, slower); placebo.failed > most || slower.percent() < 95 {
+		t.Errorf("want at most %d placebos to fail, and at least 95 %% of the slower nights", most)
 	}
 }
 

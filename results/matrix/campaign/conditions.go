@@ -12,17 +12,20 @@ import (
 // editAdvice says how to begin a revision.
 const editAdvice = "edit the matrix file (a comment is enough), and name it beside --resume"
 
-// noteConditions adds a warning if the rows of the matrix differ in more than its file varies.
+// noteConditions adds a warning if the rows of the matrix differ in more than its file varies. It also notes
+// which runs hit the leader by chance.
 func (d *Dir) noteConditions() {
 	groups := d.Index.Groups()
 	var dirs []string
 	var rowOf []int
+	var outcomes []*index.Outcome
 	isWhole := d.Index.Shard.Of <= 1 // the rows of a part differ by the repeats that they lack
 	for row, g := range groups {
 		for _, c := range g.Cells {
 			isWhole = isWhole && !c.Pending()
 			if c.Conclusive() {
 				dirs, rowOf = append(dirs, d.Path(index.CellsDir, c.Name)), append(rowOf, row)
+				outcomes = append(outcomes, c.Outcome)
 			}
 		}
 	}
@@ -31,6 +34,9 @@ func (d *Dir) noteConditions() {
 	for i, c := range archive.Each(dirs, read) {
 		rows[rowOf[i]] = append(rows[rowOf[i]], c)
 		simulators[c.Simulator] = true
+		if isHit, ok := c.HitLeader(); ok {
+			outcomes[i].HitLeader = &isHit
+		}
 	}
 	warning := conditions.Warning(isWhole, rows)
 	if b := d.Index.Basis; (b == nil || !b.Blocks) && warning != conditions.Warning(false, rows) {

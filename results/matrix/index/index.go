@@ -184,6 +184,9 @@ type Outcome struct {
 	// Uncounted: the run's measurements do not count, whatever its checks found, because the harness misbehaved or
 	// the run was interrupted.
 	Uncounted bool `json:"uncounted,omitempty"`
+	// HitLeader says whether a fault with a random target hit the leader. It is absent without such a fault, for an
+	// inconclusive run, and until the matrix stops.
+	HitLeader *bool `json:"hit_leader,omitempty"`
 	// Answer is the run's, in sentences.
 	Answer string `json:"answer,omitempty"`
 	// Findings is what the run showed; null where it left no summary.
