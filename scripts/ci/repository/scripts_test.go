@@ -131,12 +131,12 @@ echo "$*${ROOT:+ as root}"`
 
 // A fuzz target that is not there is no pass.
 func TestFuzzWantsTargets(t *testing.T) {
-	for name, c := range map[string]struct{ git, want string }{
+	for name, c := range map[string]struct{ sorted, want string }{
 		"mistyped": {`echo "a_test.go:func FuzzRecord"`, "there is no fuzz target FuzzRecrd; there are FuzzRecord\n"},
-		"no clone": {"exit 128", "no fuzz target is found: this needs a clone of the repository, and git\n"},
+		"none":     {"true", "no fuzz target is found\n"},
 	} {
 		cmd := script(t, "ci/fuzz", "FuzzRecrd")
-		cmd.Env = []string{"PATH=" + stubs(t, map[string]string{"git": c.git}) + ":" + os.Getenv("PATH"), "GO=true"}
+		cmd.Env = []string{"PATH=" + stubs(t, map[string]string{"sort": "cat >/dev/null; " + c.sorted}) + ":" + os.Getenv("PATH"), "GO=true"}
 		if out, err := cmd.CombinedOutput(); cmd.ProcessState.ExitCode() != 1 || string(out) != c.want {
 			t.Errorf("%s: %v: %s, want %s", name, err, out, c.want)
 		}
