@@ -83,3 +83,4 @@ release-verdicts: build ## compare today's verdicts with those of each release (
 .PHONY: upgrade-rehearsal
 upgrade-rehearsal: build ## continue the gates and sites of the two latest releases with today's build (6 min)
 	GO='$(GO)' scripts/release/rehearsal bin/reckon
+	$(GO) test ./cmd/reckon -count 1 -run '^TestDamagedFiles' -all-files
