@@ -210,8 +210,8 @@ func (r *record) summarise(checks []check.Result) (results.Summary, summary.Info
 	return s, in
 }
 
-// keepsElections reports whether the stored elections are as good as the new ones. They come from the nodes' logs, which
-// no verdict needs, and which may have been deleted or truncated since.
+// keepsElections reports whether the stored elections are as good as the new ones. They come from the nodes' logs,
+// which no verdict needs, and which may have been deleted or truncated since.
 func keepsElections(stored, s results.Summary) bool {
 	hasAll := stored.Definitions == s.Definitions && len(stored.Elections) >= len(s.Elections)
 	return stored.Unavailability.LongestGap == s.Unavailability.LongestGap && (hasAll || len(s.Elections) == 0)

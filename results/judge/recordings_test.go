@@ -345,7 +345,8 @@ func TestStreamedDefects(t *testing.T) {
 	if tried < 8 {
 		t.Errorf("%d defects were planted", tried)
 	}
-	if err := errors.Join(os.Remove(dir.Path(results.ChangesFile)), os.Remove(dir.Path(results.SummaryFile))); err != nil {
+	if err := errors.Join(os.Remove(dir.Path(results.ChangesFile)),
+		os.Remove(dir.Path(results.SummaryFile))); err != nil {
 		t.Fatal(err)
 	}
 	s, err := Stream(dir)

@@ -110,8 +110,8 @@ func openHunt(location, command string, run results.PlanFile) (*huntLog, error) 
 	return c, exit.Harness(errors.Join(e1, e2))
 }
 
-// replaceInputs records what the hunt's runs are made with, since valid runs leave no plan. If that has changed, it sets
-// the earlier hunt aside.
+// replaceInputs records what the hunt's runs are made with, since valid runs leave no plan. If that has changed, it
+// sets the earlier hunt aside.
 func replaceInputs(location string, run results.PlanFile) error {
 	path := filepath.Join(location, "inputs.json")
 	var then results.PlanFile
