@@ -11,7 +11,6 @@ import (
 	"github.com/reckon-bench/reckon/internal/run/simversion"
 	"github.com/reckon-bench/reckon/internal/run/trait"
 	"github.com/reckon-bench/reckon/reckon/flags"
-	"github.com/reckon-bench/reckon/results/measure"
 )
 
 // A Run is anything that has conditions.
@@ -172,9 +171,6 @@ func (d condition) groupsOf(rows [][]Conditions) map[string][][]Conditions {
 	}
 	return groups
 }
-
-// IsSpeed reports whether the measure is a latency or a throughput.
-func IsSpeed(m measure.Measure) bool { return m.Quantity == "latency" || m.Quantity == "throughput" }
 
 // Warning returns a sentence on the conditions that differ between the rows of a study, although it did not vary them
 // and they can change the result. It returns "" if there are none. A row has the repeats of one configuration, and rows

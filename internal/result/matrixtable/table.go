@@ -4,6 +4,7 @@ package matrixtable
 
 import (
 	"cmp"
+	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -62,6 +63,9 @@ func New(x *index.Index, figures []plotspec.Spec, dir string) *Table {
 		return t
 	}
 	t.addSettings(x.Dimensions)
+	if hits := t.newColumn("leader hit", leaderHits); !hits.isEmpty() {
+		t.Columns = append(t.Columns, hits)
+	}
 	var outcomes []Column
 	faulted := slices.ContainsFunc(x.Cells, func(c *index.Cell) bool { return c.Words.Fault != "none" })
 	for _, m := range chooseMeasures(x, figures, dir) {
@@ -203,6 +207,20 @@ func (t *Table) otherFlags(flags []Column, dims []matrix.Dimension) Column {
 		}
 		return Entry{Text: strings.Join(labels, " ")}
 	})
+}
+
+// leaderHits says in how many of the group's runs a random target was the leader.
+func leaderHits(g *index.Group) Entry {
+	runs := map[bool]int{}
+	for _, c := range g.Cells {
+		if c.Conclusive() && c.Outcome.HitLeader != nil {
+			runs[*c.Outcome.HitLeader]++
+		}
+	}
+	if len(runs) == 0 {
+		return Entry{}
+	}
+	return Entry{Text: fmt.Sprintf("%d of %d", runs[true], runs[true]+runs[false])}
 }
 
 // warningsOf names the warnings of the group's runs. The matrix's headline explains them.

@@ -23,7 +23,7 @@ func TestCaptionHasTheConditions(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for panel, warnings := range map[string]int{"p50 before": 1, "throughput": 1, "ttr": 0} {
+	for panel, warnings := range map[string]int{"p50 before": 1, "throughput": 1, "ttr": 1} {
 		caption := sheetOf(t, side.Runs, panel).caption()
 		if got := strings.Count(caption, "also differ in the kind of disk"); got != warnings {
 			t.Errorf("%s: got %d warnings, want %d:\n%s", panel, got, warnings, caption)

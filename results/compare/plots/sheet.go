@@ -124,9 +124,7 @@ func (s *sheet) noteConditions() {
 	for _, g := range groups(compare.WholeRuns(s.group.runs), axes) {
 		rows = append(rows, g.runs)
 	}
-	showsOperations := s.Has(plotspec.CDF) && len(s.measures()) == 0
-	showsSpeed := showsOperations || slices.ContainsFunc(s.measures(), conditions.IsSpeed)
-	if warning := conditions.Warning(showsSpeed, rows); warning != "" {
+	if warning := conditions.Caveat(rows); warning != "" {
 		s.chart.Notes = append(s.chart.Notes, "Warning: "+warning+".")
 	}
 }
