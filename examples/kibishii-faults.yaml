@@ -19,6 +19,7 @@ include:
 expect:
   invalid: [{fault: lost-flush}] # the control: verification must find this damage
 repeats: 3 # six give each median a 95 % interval
+blocks: true
 figures:
   - name: kibishii-faults
     x: fault
