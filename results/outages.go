@@ -23,7 +23,8 @@ import "cmp"
 //     offered rate in every phase. Placing the first leader is no change. A node that no client uses has outages too.
 //  9. Operations that a fault loses in flight are not subtracted from the throughput during it. Bottlenecks are found
 //     in the injections of each fault, and in the time between them. A healed path counts once it delivers again.
-//  10. A node has rejoined once it serves steadily, also after the load.
+//  10. A node has rejoined once it serves steadily, also after the load. A phase of a few milliseconds has no rate.
+//     Paused time counts in no fsync, and silenced connections in no backlog.
 const DefinitionsVersion = 10
 
 // A Gap is the longest outage of a set of operations. If there was none, it is the longest interval in which fewer than

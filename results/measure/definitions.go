@@ -13,7 +13,21 @@ var redefined = map[int]func(Measure, Outcome) bool{
 	6: redefinedIn6, 7: redefinedIn7, 8: redefinedIn8, 9: redefinedIn9, 10: redefinedIn10,
 }
 
-func redefinedIn10(m Measure, o Outcome) bool { return m.Name == rejoin && len(o.Strikes) > 0 }
+func redefinedIn10(m Measure, o Outcome) bool {
+	switch m.Whole().Name {
+	case rejoin, "tcp backlog", "busiest link", "slowest disk", "fsync p99":
+		return len(o.Strikes) > 0
+	}
+	if m.Quantity != "throughput" || m.selects == nil || o.FaultFrom == nil || o.FaultTo == nil {
+		return false
+	}
+	shortest := 0.04 // the seconds from which a phase has a rate
+	if o.Throughput.Peak != nil && o.Latency.All != nil {
+		shortest = max(shortest, o.Latency.All.Max/1e3)
+	}
+	length := m.selects.phase.seconds(o)
+	return m.selects.phase != wholeLoad && 0 < length && length < shortest
+}
 
 func redefinedIn9(m Measure, o Outcome) bool {
 	switch m.Whole().Name {

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/results"
 )
 
@@ -132,6 +133,25 @@ func TestDefinitions9ChangeOnlyWhatTheyCorrect(t *testing.T) {
 			if want := n >= fromInjections; err != nil || got != want {
 				t.Errorf("%s, with %d injections: got changed=%v, want %v; %v", name, n, got, want, err)
 			}
+		}
+	}
+}
+
+func TestControlMeetsAThresholdOnRejoin(t *testing.T) {
+	m, _ := Find(rejoin)
+	for control, want := range map[bool]check.Verdict{true: check.Valid, false: check.Unknown} {
+		o := Outcome{FaultFrom: new(0.0), FaultTo: new(5.0), Strikes: []results.Strike{{Control: control}}}
+		if got, why := (Threshold{Measure: m, Below: true, Limit: 1000}).Hold(o, 0); got != want {
+			t.Errorf("control=%v: got %v (%s), want %v", control, got, why, want)
+		}
+	}
+}
+
+func TestOnlyRatesOfShortPhasesChangedIn10(t *testing.T) {
+	m, _ := Find("throughput before")
+	for from, want := range map[float64]bool{0.003: false, 2: true} {
+		if got := m.UnchangedSince(9, Outcome{FaultFrom: &from, FaultTo: new(5.0), LoadEnd: 9}); got != want {
+			t.Errorf("a fault at %v s: got unchanged=%v, want %v", from, got, want)
 		}
 	}
 }

@@ -138,6 +138,7 @@ func (t Threshold) isAfterHeal() bool { return t.Measure.Name == "recovery after
 func (t Threshold) judgeMissing(o Outcome) (check.Verdict, string) {
 	recovered := slices.ContainsFunc(o.Unavailability.TTR, func(ms *float64) bool { return ms != nil })
 	isSliced := o.slice != nil || t.Measure.whole != nil
+	acts := func(k results.Strike) bool { return !k.Control }
 	switch {
 	case isSliced && (o.FaultFrom != nil || !t.Measure.selects.phase.needsFault()):
 		return check.Unknown, t.Measure.Title() + " has no operations"
@@ -150,6 +151,8 @@ func (t Threshold) judgeMissing(o Outcome) (check.Verdict, string) {
 			return check.Valid, "no fault was injected"
 		}
 		return check.Unknown, "no fault was injected"
+	case t.Measure.Name == rejoin && len(o.Strikes) > 0 && !slices.ContainsFunc(o.Strikes, acts):
+		return check.Valid, "nothing was injected"
 	case t.Measure.needs != "":
 		return check.Unknown, t.Measure.Title() + " was not measured; it needs " + t.Measure.needs
 	}
