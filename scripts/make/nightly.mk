@@ -60,6 +60,11 @@ test-distro: build ## run reckon as a user, as root and in Docker, on a stock De
 test-sweep: build ## run etcd with thirty combinations of common features (20 min)
 	$(GO) test ./scripts/ci/sweep -count 1 -v -run '^TestReal$$' -timeout 90m -reckon "$(CURDIR)/bin/reckon"
 
+.PHONY: test-healthy
+test-healthy: build ## expect a healthy etcd to pass on any links; SEEDS=40 runs are drawn (25 min)
+	$(GO) test ./scripts/ci/sweep -count 1 -v -run '^TestHealthy' -timeout 180m -reckon "$(CURDIR)/bin/reckon" \
+		-seeds $(or $(SEEDS),40)
+
 .PHONY: test-numbers
 test-numbers: ## recompute the numbers of 5,000 simulated command lines
 	RECKON_NUMBER_RUNS=5000 $(GO) test ./reckon/sim/simulate -count 1 -run '^TestNumbersOf' -timeout 60m
