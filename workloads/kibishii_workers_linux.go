@@ -13,6 +13,7 @@ import (
 
 	"github.com/reckon-bench/reckon/internal/run/ability"
 	"github.com/reckon-bench/reckon/internal/run/passoutcome"
+	"github.com/reckon-bench/reckon/internal/run/waits"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/seed"
@@ -55,7 +56,7 @@ type workerGroup struct {
 	trees           map[string]kibishii.PassRange // see fleet.Extensions; a damaged tree has no entry
 }
 
-// passTimeout is how long a pass may take, in addition to the twenty election timeouts that a faulty store may need.
+// passTimeout is how long the caller waits beyond the timeout of a pass, and for the workers to register.
 const passTimeout = 30 * time.Second
 
 // launchWorkers starts a worker on every client host and waits until all are registered.
@@ -73,8 +74,7 @@ func launchWorkers(ctx context.Context, config workerConfig, env reckon.Env) (re
 
 func newWorkerGroup(ctx context.Context, config workerConfig, env reckon.Env) (*workerGroup, error) {
 	g := &workerGroup{workerConfig: config, env: env, trees: map[string]kibishii.PassRange{}}
-	// The timeout is longer than any fault, so that a pass that waits for the end of an outage is late, not lost.
-	g.timeout = (env.Setting.Duration + passTimeout + 20*env.Setting.ElectionTimeout).Round(time.Second)
+	g.timeout = waits.Of(env.Setting, 0).Pass
 	for _, client := range env.Setting.Clients {
 		g.workers = append(g.workers, newWorkerHandle(g, client))
 	}
@@ -127,7 +127,7 @@ func (g *workerGroup) launch(ctx context.Context) error {
 
 // awaitAll waits, for a bounded time, until all workers are registered.
 func (g *workerGroup) awaitAll(ctx context.Context) error {
-	ctx, cancel := context.WithTimeout(ctx, passTimeout+g.lease)
+	ctx, cancel := context.WithTimeout(ctx, max(passTimeout, 4*waits.Of(g.env.Setting, 0).Poll)+g.lease)
 	defer cancel()
 	_, err := g.caller.Await(ctx, len(g.workers))
 	return err
