@@ -150,7 +150,11 @@ func warningRows(r run) (rows []Row) {
 				strings.Join(k.StillDown, ", "), k.Fault))
 		}
 	}
-	for _, text := range overlap.Warnings(injections(r.Strikes), plannedTime(r.Warmup)) {
+	all, nodes := injections(r.Strikes), []string{}
+	for _, m := range r.Outages.Members {
+		nodes = append(nodes, m.Name)
+	}
+	for _, text := range append(overlap.Warnings(all, plannedTime(r.Warmup)), overlap.EarlyReturns(all, nodes)...) {
 		warn(text)
 	}
 	for _, i := range r.Findings.Stopped {

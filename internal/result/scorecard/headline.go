@@ -130,6 +130,12 @@ func damagedFilesSlot(r run) string {
 	if r.Kibishii == nil {
 		return ""
 	}
+	isUndecided := func(c check.Result) bool {
+		return c.Verdict == check.Unknown && slices.Contains([]string{"kibishii", "filetree"}, verdict.CheckName(c))
+	}
+	if r.Unsettled != nil && r.Kibishii.DamagedFiles() == 0 && slices.ContainsFunc(r.Checks, isUndecided) {
+		return "Damaged files unknown"
+	}
 	return damagedFiles(r.Kibishii) + " files damaged"
 }
 
