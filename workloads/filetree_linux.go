@@ -24,13 +24,13 @@ func init() {
 		Doc: "a worker on each client host generates a file system, changes it repeatedly, and verifies each " +
 			"generation. The workers coordinate through the store",
 		New: func(fs *pflag.FlagSet) reckon.Workload {
-			f := &fileTreeWorkload{}
+			f := &fileTreeWorkload{flags: fs}
 			fs.StringVar(&f.parameters, "filetree", "",
 				"parameters of the trees, as reckon data has them, e.g. size=64MiB,files=1000,change_rate=0.1")
 			fs.IntVar(&f.generations, "filetree-generations", 50,
 				"generations of a tree, after which a worker begins another one")
 			flags.SecondsVar(fs, &f.lease, "filetree-lease", 5*time.Second,
-				"how long a silent worker still counts as present, in whole seconds")
+				"how long a silent worker still counts as present, in whole seconds; slow links raise the default")
 			return f
 		},
 	})
@@ -38,6 +38,7 @@ func init() {
 
 // fileTreeWorkload is the workload of workers with trees that go through generations.
 type fileTreeWorkload struct {
+	flags       *pflag.FlagSet
 	parameters  string
 	generations int
 	lease       time.Duration
@@ -127,7 +128,7 @@ func (f *fileTreeWorkload) Checks(reckon.Setting) []reckon.Check {
 
 // Launch starts a worker on every client host and waits until all are registered.
 func (f *fileTreeWorkload) Launch(ctx context.Context, env reckon.Env) (reckon.Workers, error) {
-	return launchWorkers(ctx, f.workerConfig(), env)
+	return launchWorkers(ctx, f.workerConfig().withLeaseFor(env.Setting, f.flags), env)
 }
 
 func (f *fileTreeWorkload) workerConfig() workerConfig {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/spf13/pflag"
 
+	"github.com/reckon-bench/reckon/internal/run/waits"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/flags"
@@ -21,7 +22,7 @@ func init() {
 		Doc: "a worker on every client host generates a tree of self-verifying files and verifies it, over and " +
 			"over; the workers coordinate through the store",
 		New: func(fs *pflag.FlagSet) reckon.Workload {
-			k := &kibishiiWorkload{}
+			k := &kibishiiWorkload{flags: fs}
 			fs.IntVar(&k.spec.Levels, "kibishii-levels", 2, "levels of directories of each worker's tree")
 			fs.IntVar(&k.spec.Dirs, "kibishii-dirs", 4, "directories in each directory above the last level")
 			fs.IntVar(&k.spec.Files, "kibishii-files", 8, "files in each directory")
@@ -29,7 +30,7 @@ func init() {
 				"length of each file, a multiple of the block size; a bare number is bytes")
 			flags.BytesVar(fs, &k.spec.BlockSize, "kibishii-block-size", 4<<10, "size of a block; a bare number is bytes")
 			flags.SecondsVar(fs, &k.lease, "kibishii-lease", 5*time.Second,
-				"how long a silent worker still counts as present, in whole seconds")
+				"how long a silent worker still counts as present, in whole seconds; slow links raise the default")
 			return k
 		},
 	})
@@ -37,6 +38,7 @@ func init() {
 
 // kibishiiWorkload runs a Kibishii worker on every client host.
 type kibishiiWorkload struct {
+	flags *pflag.FlagSet
 	spec  kibishii.Spec
 	lease time.Duration
 }
@@ -80,9 +82,17 @@ func (k *kibishiiWorkload) Checks(reckon.Setting) []reckon.Check {
 
 // Launch starts a worker on every client host and waits until all are registered.
 func (k *kibishiiWorkload) Launch(ctx context.Context, env reckon.Env) (reckon.Workers, error) {
-	return launchWorkers(ctx, k.workerConfig(), env)
+	return launchWorkers(ctx, k.workerConfig().withLeaseFor(env.Setting, k.flags), env)
 }
 
 func (k *kibishiiWorkload) workerConfig() workerConfig {
 	return workerConfig{workload: "kibishii", spec: k.spec, lease: k.lease}
+}
+
+// withLeaseFor raises the lease to what the links need, unless the user has set it.
+func (c workerConfig) withLeaseFor(s reckon.Setting, fs *pflag.FlagSet) workerConfig {
+	if need := waits.Of(s, 0).Lease; need > c.lease && !fs.Changed(c.workload+"-lease") {
+		c.lease = need
+	}
+	return c
 }

@@ -40,6 +40,7 @@ type Timeouts struct {
 	FinalRead time.Duration // it may wait behind what the load has left in the sockets
 	Batch     time.Duration // the usual time of concurrent requests before or after the load
 	Pass      time.Duration // of the workers; it outlasts any fault, so that a pass in an outage is late, not lost
+	Lease     time.Duration // the shortest that a worker can renew through a follower, on new connections
 
 	// Rate is that of the slowest link in bits per second, or 0 if none has one.
 	Rate uint64
@@ -69,6 +70,7 @@ func Of(s reckon.Setting, hostRate uint64) Timeouts {
 	t.FinalRead = t.Preload + t.SendTime(backlogBytes)
 	t.Batch = max(t.Preload/5, answerTrips*trip)
 	t.Pass = (s.Duration + 30*time.Second + 20*max(s.ElectionTimeout, answerTrips*trip)).Round(time.Second)
+	t.Lease = (margin * (handshakeTrips + answerTrips) * trip).Truncate(time.Second)
 	return t
 }
 

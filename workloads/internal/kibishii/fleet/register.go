@@ -33,9 +33,13 @@ func (c *activeWorker) register(ctx context.Context, timeout time.Duration) (ses
 	}
 	alive, cancel := context.WithCancel(ctx)
 	defer cancel() // from then on, serve keeps it alive
-	go func(s session) { _ = c.store.keepAlive(alive, s.lease, s.ttl) }(s)
 	var wait nameWait
+	var renewed clientv3.LeaseID
 	for {
+		if renewed != s.lease { // claim replaces a lease that has expired
+			renewed = s.lease
+			go func(s session) { _ = c.store.keepAlive(alive, s.lease, s.ttl) }(s)
+		}
 		resp, err := c.readRivals(ctx)
 		if err != nil {
 			return s, err
