@@ -45,7 +45,7 @@ func newTestMember(t *testing.T, scripts ...string) (h *workerHandle, started fu
 const (
 	works     = `echo '{"msg":"registered"}'; echo '{"msg":"begins","op":"1","cmd":"generate","pass":7}'; exec sleep 1000`
 	registers = `echo '{"msg":"registered"}'; exec sleep 1000`
-	waits     = `exec sleep 1000`
+	idles     = `exec sleep 1000`
 	breaks    = `exit 3`
 )
 
@@ -58,7 +58,7 @@ func TestAWorkerThatWasKilled(t *testing.T) {
 		seen, err    string
 	}{
 		{"comes back", registers, time.Minute, "and is registered again after", ""},
-		{"cannot register: its store is down", waits, 200 * time.Millisecond, "but is not registered again within 1.2s", ""},
+		{"cannot register: its store is down", idles, 200 * time.Millisecond, "but is not registered again within 1.2s", ""},
 		{"ends by itself", breaks, time.Minute, "", "has ended by itself (exit status 3)"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
@@ -92,7 +92,7 @@ func TestAWorkerThatWasKilled(t *testing.T) {
 
 // One that is killed once more while it is awaited has not ended by itself.
 func TestAWorkerThatIsKilledTwice(t *testing.T) {
-	h, _ := newTestMember(t, works, waits)
+	h, _ := newTestMember(t, works, idles)
 	_, restart, err := h.Kill(t.Context())
 	if err == nil {
 		_, err = restart(t.Context())
@@ -109,7 +109,7 @@ func TestAWorkerThatIsKilledTwice(t *testing.T) {
 // A worker runs again after its last hold, whichever that is.
 func TestHoldsOfAWorkerEndInAnyOrder(t *testing.T) {
 	for first := range 2 {
-		h, started := newTestMember(t, waits, waits)
+		h, started := newTestMember(t, idles, idles)
 		var releases []func() (string, error)
 		for _, s := range []reckon.State{reckon.Paused, reckon.Dead} {
 			_, release, err := h.hold(s)

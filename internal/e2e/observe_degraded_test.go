@@ -211,7 +211,7 @@ func TestObservedNodeIsStopped(t *testing.T) {
 	pid := strconv.Itoa(members[0].Process.Pid)
 	for _, heal := range []string{"kill -CONT " + pid, "true"} {
 		run, cmd, out := s.begin("load", "--duration", "5s", "--fault-at", "1s", "--fault-for", "3s",
-			"--fault-cmd", "kill -STOP "+pid, "--heal-cmd", heal, "--settle-timeout", "10s")
+			"--fault-cmd", "kill -STOP "+pid, "--heal-cmd", heal, "--failure-timeout", "2s", "--settle-timeout", "10s")
 		_ = cmd.Wait() // its record is below
 		sum, _ := s.recorded(run)
 		staysDown := heal == "true"

@@ -36,8 +36,10 @@ func (r reading) idleDefects(s *results.Summary) []defect {
 	case hasFaultAtStart(s.Strikes):
 		return nil // there is no time before the fault, and nothing need ever work
 	}
+	// If a fault comes before any answer could, a later answer shows that the store works.
+	const serviceTime = 0.05 // seconds
 	until := r.LoadEnd
-	if r.FaultFrom >= 0 {
+	if r.FaultFrom >= 0 && !r.LinksExplain([2]float64{serviceTime, r.Since(r.FaultFrom)}) {
 		until = r.FaultFrom
 	}
 	for _, o := range r.H.Rows() {

@@ -211,3 +211,13 @@ func TestOwnRequestsOutwaitTheLinks(t *testing.T) {
 		}
 	}
 }
+
+func TestFaultBeforeAnyAnswerCouldComeIsValid(t *testing.T) {
+	for _, flags := range []string{"--link-latency=400ms --fault-at=1s", "--link-latency=0 --fault-at=1ms"} {
+		s := simulatedSummary(t, "uniform kill-n simple --fault-target=follower --failure-timeout=2s --max-key=9 "+
+			"--write-ratio=1 --rate=10 --duration=6s "+flags)
+		if s.Verdict != results.StatusValid {
+			t.Errorf("%s: got %s, want a valid run", flags, s.Answer)
+		}
+	}
+}
