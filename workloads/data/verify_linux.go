@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"maps"
@@ -56,6 +57,8 @@ without one, --config says it, or flags.
 			}
 			if err == nil && v.plot != "" && len(v.damaged) > 0 {
 				err = show.Findings(v.plot, v.damaged, v.kinds)
+			} else if err == nil && v.plot != "" && !ok {
+				fmt.Fprintln(os.Stderr, "note: no plot was drawn, as no file has wrong bytes")
 			}
 			if err == nil && !ok {
 				err = exitDamaged
@@ -85,6 +88,9 @@ func (v *verification) expectedTrees(dir string) (places []treeDir, labels []dis
 		v.lost = lostHosts(places, labels)
 	}
 	if !v.source.isSet() {
+		if errors.Is(err, os.ErrNotExist) {
+			err = fmt.Errorf("%w; without one, give --generation, and its --config or flags", err)
+		}
 		return places, labels, err
 	}
 	configured, configErr := v.source.configuredDirs(dir)
@@ -109,11 +115,12 @@ func (v *verification) expectedTrees(dir string) (places []treeDir, labels []dis
 	return configured, labels, nil
 }
 
-// lostHosts returns the hosts that were generated together with the present ones, and have no label.
+// lostHosts returns the hosts that were generated together with the present ones, and have no tree of their own.
 func lostHosts(present []treeDir, labels []disk.Label) (lost []string) {
-	found, hosts := map[string]bool{}, 0
+	found, seen, hosts := map[string]bool{}, map[tree.Spec]bool{}, 0
 	for i, p := range present {
-		found[p.Name], hosts = true, max(hosts, labels[i].Hosts)
+		found[p.Name] = !seen[p.Spec]
+		seen[p.Spec], hosts = true, max(hosts, labels[i].Hosts)
 	}
 	for i := range min(hosts, config.MaxHosts) {
 		if name := fmt.Sprint("host", i+1); !found[name] {
@@ -259,7 +266,8 @@ func (v *verification) printReport(out io.Writer, p treeDir, r *damage.Report, v
 
 // printLost prints the report of a host that has no tree.
 func (v *verification) printLost(out io.Writer, dir string, generation int) error {
-	const what = "its tree or its label is lost; give --host to verify a partial restore"
+	const what = "its tree or its label is lost, or another host has the same tree; " +
+		"give --host to verify a partial restore"
 	v.kinds[damage.Missing]++
 	if v.json {
 		r := &damage.Report{Generation: generation, Skipped: []string{}}
