@@ -48,8 +48,8 @@ func (s opSet) linksAlone(o Outcome) float64 {
 func excess() (all []Measure) {
 	for _, p := range phases {
 		all = append(all, Measure{
-			Name: "excess" + p.name, Label: "excess of writes" + p.label, Unit: "ms", Quantity: "latency",
-			Doc:     "median excess of writes over their routes" + p.label,
+			Name: "excess" + p.name, Label: "time beyond the network" + p.label, Unit: "ms", Quantity: "latency",
+			Doc:     "median time that writes took beyond the network" + p.label,
 			Control: p.index == 0, anyRun: !p.needsFault(), ofAnswered: &opSet{phase: p},
 			of: func(o Outcome) (float64, int) { return orNaN(in(p, o.Excess)), 0 },
 		})

@@ -68,6 +68,9 @@ func drawSpecs(dir *campaign.Dir, runs []compare.Run) []string {
 	x.Hidden = figureNames(paths)
 	if flag := matrixtable.SweptFlag(x); flag != "" {
 		curves := plotspec.WithPanels("p50,p99", "outage")
+		if slices.ContainsFunc(runs, func(r compare.Run) bool { return r.Conditions().ClosedLoop }) {
+			curves = plotspec.WithPanels("p50,p99", plotspec.Throughput) // such a load cannot measure outages
+		}
 		curves.X, curves.PanelsPerRow, curves.Width = flag, 2, plotspec.FullWidth
 		paths = append(paths, draw(curves).Paths...)
 	}

@@ -179,7 +179,13 @@ func (m Measure) median(runs []*index.Cell) (e Entry) {
 	if len(values) == 0 {
 		return e
 	}
+	unclear := 0
 	if outages := slices.DeleteFunc(slices.Clone(values), m.lacksOutage); len(outages) > 0 {
+		for _, v := range values {
+			if v.isGap && v.run.Findings().NoOutage() != results.NoOutageText {
+				unclear++
+			}
+		}
 		values = outages
 	}
 	slices.SortStableFunc(values, func(a, b value) int { return cmp.Compare(a.number, b.number) })
@@ -193,6 +199,9 @@ func (m Measure) median(runs []*index.Cell) (e Entry) {
 	e.Median, e.Text = middle.number, m.format(middle)+m.marks(runs)
 	if n < len(runs) {
 		e.Text += " in " + amount.Count(n) + " of " + amount.Count(len(runs))
+	}
+	if unclear > 0 {
+		e.Text += ", " + amount.Count(unclear) + " not clear"
 	}
 	if m.format(low) != m.format(high) {
 		e.Range = m.format(low) + " to " + m.format(high)

@@ -64,7 +64,7 @@ func New(x *index.Index, figures []plotspec.Spec, dir string) *Table {
 	}
 	t.addSettings(x.Dimensions)
 	if hits := t.newColumn("leader hit", leaderHits); !hits.isEmpty() {
-		t.Columns = append(t.Columns, hits)
+		t.Columns = append(t.Columns, hits) // even if all rows agree, as it explains their rare outages
 	}
 	var outcomes []Column
 	faulted := slices.ContainsFunc(x.Cells, func(c *index.Cell) bool { return c.Words.Fault != "none" })

@@ -253,6 +253,7 @@ func TestOutagesOfRepeats(t *testing.T) {
 		"210 ms*":                       {none, unclear},
 		"1.20 s in 1 of 3":              {outage(1200), none, failover},
 		"1.10 s (1.00 s to 1.20 s)":     {outage(1200), outage(1000)},
+		"1.20 s in 1 of 2, 1 not clear": {outage(1200), unclear},
 		"1.20 s in 1 of 2":              {outage(1200), none},
 		"1.20 s (900 ms to ≥ 6.00 s)":   {unended, outage(900), outage(1200)},
 		"≥ 3.60 s (1.20 s to ≥ 6.00 s)": {unended, outage(1200)},

@@ -86,7 +86,8 @@ func (o *overview) layOut() {
 	if n := len(o.table.Groups); len(o.rows()) < n {
 		o.chart.Title += fmt.Sprintf(": %d to %d of %s", o.first+1, o.end, amount.Count(n))
 	}
-	notes := slices.Concat(o.runNotes(), matrixtable.MarkLegends(o.shown), o.chart.Notes)
+	notes := slices.Concat(o.runNotes(), matrixtable.MarkLegends(o.shown), o.explanations, o.chart.Notes)
+	o.explanations = nil
 	o.chart.Notes, o.chart.Caption = []string{strings.Join(notes, " ")}, o.chart.Title+". "+strings.Join(notes, " ")
 }
 
@@ -193,7 +194,7 @@ func (o *overview) addNumbers(heading string, names ...string) {
 	if isLog {
 		canvas.LogAxis(&p.X, low*scale/1.1, high*scale*1.5)
 	} else {
-		canvas.LinearAxis(&p.X, -0.06*high*scale, 1.15*high*scale, 6)
+		canvas.LinearAxis(&p.X, -0.06*high*scale, 1.15*high*scale, 5)
 	}
 }
 
