@@ -86,7 +86,8 @@ func (t targetRule) check(s reckon.Setting) error {
 			"and of refuse, reset and drop-connections", s.Target)
 	}
 	if slices.Contains(s.Clients, targetNames(s.Target)[0]) {
-		return fmt.Errorf("target %s: a list of clients takes %s, each once", s.Target, strings.Join(s.Clients, ", "))
+		return fmt.Errorf("target %s: a list has either nodes or clients, each once; the clients are %s",
+ s.Target, strings.Join(s.Clients, ", "))
 	}
 	if err := checkTarget(s.Target, s.Nodes, applicationNames(s)...); err != nil {
 		return err

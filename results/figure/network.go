@@ -65,7 +65,7 @@ func (v *view) faultDiagram(l *networkLayout, h reachability) diagram {
 	title := fmt.Sprintf("%s to %s s: %s", second(h.from), second(h.to), faults)
 	text := strings.Join(h.details, "; ")
 	if h.times > 1 {
-		text = fmt.Sprintf("%d times: %s", h.times, text)
+		text = fmt.Sprintf("first of %d periods: %s", h.times, text)
 	}
 	return diagram{l, h, strings.TrimSuffix(title, ": "), text, nil}
 }

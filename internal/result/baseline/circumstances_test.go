@@ -79,3 +79,25 @@ func TestHitsOnTheLeaderHaveTheirOwnBaseline(t *testing.T) {
 		}
 	}
 }
+
+func TestNewTargetsHideNoRegression(t *testing.T) {
+	for _, timeout := range []float64{1, 2} {
+		w := &nightly{TB: t, seed: 1}
+		night := func(distance int, timeout float64) bool {
+			return w.next(func(_ int, s *settings) {
+				s.rates, s.repeats, s.timeout = "200", 5, timeout
+				s.run = func(repeat int, r *archive.Record) {
+					target := fmt.Sprint("n", (repeat+distance)%5+1)
+					r.Summary.Setup = &results.Setup{NodesDiffer: true, FirstLeader: fmt.Sprint("n", repeat%5+1)}
+					r.Summary.Strikes = []results.Strike{{Struck: new(10.0), Troubled: []string{target}}}
+				}
+			}).Baseline.Fails()
+		}
+		for range 5 {
+			night(1, 1)
+		}
+		if got := night(2, timeout); got != (timeout > 1) {
+			t.Errorf("with new targets and %v times the outage: the gate fails: %v", timeout, got)
+		}
+	}
+}

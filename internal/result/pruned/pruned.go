@@ -21,8 +21,8 @@ var Err = errors.New("its record is incomplete")
 // Check returns an error if the run is pruned, unless only unneeded files are short. The error wraps Err, and names the
 // file. A run without a summary is never pruned. Files that cannot be read are left to their readers to report.
 func Check(dir *results.Dir, unneeded ...string) error {
-	s, err := dir.ReadSummary()
-	if err != nil {
+	s, err := dir.ReadSummary() // if it is damaged too, the report has the last copy of the result
+	if errors.Is(err, fs.ErrNotExist) {
 		return nil
 	}
 	events, err := dir.Events()
