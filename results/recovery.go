@@ -7,6 +7,8 @@ type Rejoin struct {
 	Took float64 `json:"took_ms"`
 	// Censored is true if the node had not served again when the run stopped waiting. Took is then a lower bound.
 	Censored bool `json:"censored,omitempty"`
+	// Crashed is true if it never would have, as its process had ended by itself.
+	Crashed bool `json:"crashed,omitempty"`
 }
 
 // Unsettled describes a cluster that did not settle after the load.

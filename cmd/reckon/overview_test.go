@@ -98,7 +98,7 @@ func TestFiguresOfRepeatedFaults(t *testing.T) {
 		t.Errorf("the distribution has %d points, want one for each of 3 injections", got)
 	}
 	for file, want := range map[string]string{
-		"overview.caption.txt": "slowest of 3", "trace.svg": ">outage<", "each.caption.txt": "injections (%)",
+		"overview.caption.txt": "slowest of 3", "trace.svg": ">outage<", "each.caption.txt": "Injections (%)",
 	} {
 		if !strings.Contains(studyFile(t, dir, "plots/"+file), want) {
 			t.Errorf("%s lacks %q", file, want)

@@ -20,7 +20,8 @@ func newTune(runFlags *pflag.FlagSet) *cobra.Command {
   reckon tune etcd simple uniform leader --link-latency 500us --dry-run`,
 	}
 	bindOwnFlags(cmd, o.Bind)
-	omitRunFlags(cmd, runFlags, slices.Concat(tune.ReservedFlags, unsimulatedFlags)...)
+	ofFault := []string{"fault-target", "fault-every", "fault-when", "fault-within"} // the trials have their own faults
+	omitRunFlags(cmd, runFlags, slices.Concat(tune.ReservedFlags, ofFault, unsimulatedFlags)...)
 	acceptRunArgs(cmd, runFlags, plan.Simulated, func(cmd *cobra.Command, p *plan.Plan, l localFlags) error {
 		return o.Run(cmd.OutOrStdout(), cmd.ErrOrStderr(), p, l.location)
 	})

@@ -25,6 +25,7 @@ data:
       duration: 15s
       link-latency: [1ms, 20ms]
     repeats: 2
+    blocks: true
     seed: 1
 
     # Without a fault no outage may last longer than a second; with one, service must recover within five seconds.

@@ -155,3 +155,13 @@ func TestOnlyRatesOfShortPhasesChangedIn10(t *testing.T) {
 		}
 	}
 }
+
+func TestCrashedNodeMissesAnyThresholdOnRejoin(t *testing.T) {
+	m, _ := Find(rejoin)
+	for crashed, want := range map[bool]check.Verdict{true: check.Invalid, false: check.Unknown} {
+		o := Outcome{Rejoin: &results.Rejoin{Took: 100, Censored: true, Crashed: crashed}}
+		if got, why := (Threshold{Measure: m, Below: true, Limit: 1000}).Hold(o, 0); got != want {
+			t.Errorf("crashed=%v: got %v (%s), want %v", crashed, got, why, want)
+		}
+	}
+}

@@ -277,7 +277,7 @@ func (o Outcome) cutOff() Outcome {
 	for i := range o.Downtimes {
 		o.Downtimes[i].Lasted = false
 	}
-	if o.Rejoin != nil {
+	if o.Rejoin != nil && !o.Rejoin.Crashed {
 		o.Rejoin = &results.Rejoin{Took: o.Rejoin.Took}
 	}
 	ended := func(g *results.Gap) *results.Gap {

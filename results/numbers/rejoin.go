@@ -41,6 +41,9 @@ func (r *Reading) rejoin() (slowest *results.Rejoin) {
 				until, known = service.Steady(h.from, max(time.Second, roundTripsPerAnswer*r.trips[0].length), faults)
 			}
 			j := &results.Rejoin{Node: node, Took: Millis(keptOut.longestGap(node, h.at, until)), Censored: censored}
+			j.Crashed = censored && slices.ContainsFunc(r.H.Events, func(e history.Event) bool {
+				return e.Kind == history.Ended && e.Subject == node
+			})
 			if known && (slowest == nil || isSlower(j, slowest)) {
 				slowest = j
 			}

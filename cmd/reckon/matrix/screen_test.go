@@ -24,8 +24,8 @@ func TestLineOfACell(t *testing.T) {
 	}
 	for keys, want := range map[string]string{
 		"repeats: 1":                              "never recovered  longest outage ≥ 6.00 s",
-		"flags: {arrival-process: closed}":        "throughput 44/s  longest outage",
-		"figures: [{name: f, panel: throughput}]": "never recovered  throughput 44/s  0.0 s",
+		"flags: {arrival-process: closed}":        "6.00 s  throughput 44/s",
+		"figures: [{name: f, panel: throughput}]": "never recovered  throughput 44/s  longest outage",
 	} {
 		text := "{system: etcd, topology: simple, workload: uniform, fault: leader, " + keys + "}"
 		f, err := matrix.Parse("m.yaml", []byte(text))

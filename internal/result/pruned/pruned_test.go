@@ -69,3 +69,11 @@ func TestUnneededFilesAndRunsWithoutSummariesAreAccepted(t *testing.T) {
 	must(t, os.Remove(dir.Path(results.ChangesFile)), Check(dir, results.ChangesFile))
 	must(t, os.Remove(dir.Path(results.SummaryFile)), Check(dir))
 }
+
+func TestDamagedSummaryHidesNoLoss(t *testing.T) {
+	dir := record(t, false)
+	must(t, os.Truncate(dir.Path(results.SummaryFile), 9), Check(dir), os.Remove(dir.Path(results.ChangesFile)))
+	if err := Check(dir); !errors.Is(err, Err) {
+		t.Errorf("got %v, want %v", err, Err)
+	}
+}
