@@ -83,7 +83,7 @@ func (o *Options) Bind(fs *pflag.FlagSet) {
 		"a program that replaces reckon's client on each client host. It exchanges JSON frames on standard input "+
 			"and output. {targets} and {id} are filled in")
 	flags.SecondsVar(fs, &o.ClientReady, "client-ready", 30*time.Second,
-		"how long the program of --client-cmd may take to read its operations and to report that it is ready")
+		"how long the client of --client-cmd or of a program may take to get ready")
 	flags.BoolVar(fs, &o.Pcap, "pcap", false,
 		"record every host's packets in pcap/HOST.pcapng, which Wireshark reads; "+
 			"lost ones carry a comment (with netem only those sent into a cut)")

@@ -15,13 +15,16 @@ var redefined = map[int]func(Measure, Outcome) bool{
 
 func redefinedIn10(m Measure, o Outcome) bool {
 	switch m.Whole().Name {
-	case rejoin, "tcp backlog", "busiest link", "slowest disk", "fsync p99":
+	case rejoin, "tcp backlog", "slowest disk", "fsync p99":
 		return len(o.Strikes) > 0
+	case "busiest link":
+		isShort := func(p phase) bool { return 0 < p.seconds(o) && p.seconds(o) < minPhaseSeconds }
+		return len(o.Strikes) > 1 || slices.ContainsFunc(phases, isShort)
 	}
 	if m.Quantity != "throughput" || m.selects == nil || o.FaultFrom == nil || o.FaultTo == nil {
 		return false
 	}
-	shortest := 0.04 // the seconds from which a phase has a rate
+	shortest := minPhaseSeconds
 	if o.Throughput.Peak != nil && o.Latency.All != nil {
 		shortest = max(shortest, o.Latency.All.Max/1e3)
 	}

@@ -209,6 +209,7 @@ type Outcome struct {
 	Leases      *results.EndedLeases `json:"-"` // of the findings
 	Downtimes   []results.Downtime   `json:"-"` // the outages of the findings
 	Leaderships []results.Leadership `json:"-"`
+	ClosedLoop  bool                 `json:"-"`
 	QueueDrops  *float64             `json:"-"` // of the links; nil if they carried nothing
 
 	Strikes    []results.Strike    `json:"strikes,omitempty"`
@@ -237,7 +238,7 @@ func From(s results.Summary) Outcome {
 		Rejoin: s.Rejoin, Slices: s.Slices, LinksAlone: s.LinksAlone, Excess: s.Excess, Bottlenecks: s.Bottlenecks,
 	}
 	o.Leaders.Changes, o.Leases, o.Strikes, o.Setup = s.Leaders.Changes, s.Findings.Leases, s.Strikes, s.Setup
-	o.Downtimes, o.Leaderships = s.Findings.Outages, s.Leaders.List
+	o.Downtimes, o.Leaderships, o.ClosedLoop = s.Findings.Outages, s.Leaders.List, s.Load.InFlight > 0
 	if s.Links.Packets > 0 {
 		o.QueueDrops = new(s.Links.Overflow)
 	}

@@ -9,6 +9,9 @@ import (
 	"github.com/reckon-bench/reckon/results"
 )
 
+// minPhaseSeconds is the length from which a phase has numbers.
+const minPhaseSeconds = 0.04
+
 // byPhase returns a row like m for each phase. Its value adds up what lies within that phase.
 func byPhase(m Measure, total func(Outcome, phase) float64) (all []Measure) {
 	for _, p := range phases {
@@ -19,7 +22,7 @@ func byPhase(m Measure, total func(Outcome, phase) float64) (all []Measure) {
 			row.Doc, row.Compared = "", false
 		}
 		row.of = func(o Outcome) (float64, int) {
-			if p != wholeLoad && p.seconds(o) <= 0 {
+			if p != wholeLoad && p.seconds(o) < minPhaseSeconds {
 				return math.NaN(), 0
 			}
 			return total(o, p), 0
@@ -69,7 +72,7 @@ func (o Outcome) LeastDowntime() (ms float64, unfinished bool) {
 // endsLoad reports whether no other phase follows in the run.
 func (p phase) endsLoad(o Outcome) bool {
 	lengths := o.lengths()
-	return p == wholeLoad || !slices.ContainsFunc(lengths[p.index+1:], func(s float64) bool { return s > 0 })
+	return p == wholeLoad || !slices.ContainsFunc(lengths[p.index+1:], func(s float64) bool { return s >= minPhaseSeconds })
 }
 
 func leaderChanges() []Measure {

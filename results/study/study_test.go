@@ -59,6 +59,9 @@ func TestRunsOfEarlierSimulatorsAreSetAside(t *testing.T) {
 		{3, 0, 0}, {3, 1, 0}, {4, 0, 1}, {4, 1, 1}, {6, 0, 2},
 	} {
 		simulator = step.version
+		if r, err := Read(dir, form); err != nil || len(r.Done) != min(1, step.wantDone+step.wantAside) {
+			t.Errorf("%+v: read %v and %v, want the stored run", step, r, err)
+		}
 		r, err := Open(dir, form, matrix.Shard{})
 		if err != nil {
 			t.Fatal(err)

@@ -133,7 +133,7 @@ func outcomes(t *testing.T, name string) map[Run]Outcome {
 		t.Fatal(err)
 	}
 	if n := len(s.Runs()); len(r.done) != n {
-		t.Fatalf("%s has %d runs of %d; run TestDocumentation with -update", dir, len(r.done), n)
+		t.Fatalf("%s has %d runs of %d; run TestTheoryHolds with -update", dir, len(r.done), n)
 	}
 	return r.done
 }
@@ -147,7 +147,7 @@ func TestRecordsRepeat(t *testing.T) {
 			r := runs[rand.IntN(len(runs))]
 			o, err := Cell{Graph: r.Graph, PreVote: r.PreVote}.simulate(r.Seed, s.Duration)
 			if err != nil || o.String() != done[r].String() {
-				t.Errorf("%s has %q, and now it is %q, %v; if that is meant to be, remove testdata/%s/* and run TestDocumentation with -update", name, done[r].String(), o.String(), err, name)
+				t.Errorf("%s has %q, and now it is %q, %v; if that is meant to be, remove testdata/%s/* and run TestTheoryHolds with -update", name, done[r].String(), o.String(), err, name)
 			}
 		}
 	}

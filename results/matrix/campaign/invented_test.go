@@ -131,7 +131,7 @@ func largeMatrix(tb testing.TB) *Dir {
 }
 
 // TestLarge keeps the page to look at, where -keep asks for it.
-func TestLarge(t *testing.T) {
+func TestLargeMatrix(t *testing.T) {
 	if *keep == "" {
 		t.Skip("nobody asked to keep it")
 	}
