@@ -87,7 +87,7 @@ func (t targetRule) check(s reckon.Setting) error {
 	}
 	if slices.Contains(s.Clients, targetNames(s.Target)[0]) {
 		return fmt.Errorf("target %s: a list has either nodes or clients, each once; the clients are %s",
- s.Target, strings.Join(s.Clients, ", "))
+			s.Target, strings.Join(s.Clients, ", "))
 	}
 	if err := checkTarget(s.Target, s.Nodes, applicationNames(s)...); err != nil {
 		return err
