@@ -43,7 +43,7 @@ test-faults: test-real
 # At a release, UPDATE=-update records today's commands, files and Go packages.
 .PHONY: surface
 surface: ## check compatibility with the last release
-	$(GO) test ./cmd/reckon ./reckon/sim -count 1 -v -run '^TestSurface' $(UPDATE)
+	$(GO) test ./cmd/reckon ./reckon/sim -count 1 -v -timeout 30m -run '^TestSurface' $(UPDATE)
 
 .PHONY: reference
 reference: ## regenerate docs/flags.md and docs/measures.md

@@ -140,8 +140,8 @@ func TestValidationLimits(t *testing.T) {
 		"leader --has=app,two-clients --target=c1,c2":               ok,
 		"slow-disk --has=trees,two-clients --target=c2,c1":          ok,
 		"leader --has=two-clients --target=c1,c2":                   "a client host is a target of",
-		"leader --has=app,two-clients --target=c1,c1":               "takes c1, c2, each once",
-		"leader --has=app,two-clients --target=c1,n1":               "takes c1, c2, each once",
+		"leader --has=app,two-clients --target=c1,c1":               "each once; the clients are c1, c2",
+		"leader --has=app,two-clients --target=c1,n1":               "each once; the clients are c1, c2",
 
 		"isolate --has=app --target=c1":          ok,
 		"isolate-follower --has=app --target=c1": "a client host is a target of",
