@@ -39,7 +39,8 @@ func drawHealthy(seed int) (line string, canSimulate bool) {
 		flags += fmt.Sprintf(" --fault-target=follower --fault-at=%dms --fault-for=%dms", at, between(500, duration-at))
 	}
 	var realOnly []string
-	if rng.IntN(3) == 0 {
+	closedLoop := rng.IntN(3) == 0
+	if closedLoop {
 		realOnly = append(realOnly, fmt.Sprint("--arrival-process=closed --in-flight=", between(1, 5)))
 	} else {
 		flags += fmt.Sprint(" --rate=", between(5, 30))
@@ -54,7 +55,9 @@ func drawHealthy(seed int) (line string, canSimulate bool) {
 	case 0:
 		realOnly = append(realOnly, "--auth=true")
 	case 1:
-		workload += ",kibishii"
+		if !closedLoop { // that takes only one workload
+			workload += ",kibishii"
+		}
 	}
 	line = strings.Join(append([]string{workload, fault, "simple", flags}, realOnly...), " ")
 	return line, realOnly == nil && workload == "uniform"
