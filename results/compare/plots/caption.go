@@ -52,8 +52,12 @@ func (s *sheet) axesText() string {
 		}
 		labels, x = append(labels, label), p.Plot.X.Label.Text
 	}
-	if s.group.name != "" {
-		x += ", for " + s.group.name
+	selection := s.group.name
+	for _, name := range slices.Sorted(maps.Keys(s.Where)) {
+		selection += ", " + name + " " + strings.Join(s.Where[name], " or ")
+	}
+	if selection != "" {
+		x += ", for " + strings.TrimPrefix(selection, ", ")
 	}
 	title := []rune(strings.Join(labels, ", ") + " against " + x + ".")
 	if !unicode.IsDigit(title[1]) { // p99 keeps its case
