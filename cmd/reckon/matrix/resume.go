@@ -219,12 +219,12 @@ func replaceThresholds(c *matrix.Cell, path string) error {
 	if err != nil {
 		return err
 	}
-	if err := pruned.Check(run); err != nil {
-		return err
-	}
 	former, err := run.ReadSummary()
 	if err != nil {
 		return errNoSummary
+	}
+	if err := pruned.Check(run); err != nil {
+		return err
 	}
 	var limits []measure.Threshold
 	for _, argument := range c.ThresholdArguments() {
