@@ -4,14 +4,28 @@ import (
 	"crypto/sha256"
 	"fmt"
 	"slices"
+	"strings"
 	"sync"
 
 	"github.com/reckon-bench/reckon/results"
+	"github.com/reckon-bench/reckon/results/measure"
 )
 
 // LoadLean is Load for thousands of runs. Of a run's slices, which take most of its memory, it keeps those of the whole
 // load and those with the labels. Repeats share their Axes and Where, so the caller must not change these.
 func LoadLean(paths []string, labels []results.SliceLabel) (Side, error) {
+	return LoadForFigures(paths, labels, measures)
+}
+
+// LoadForFigures is LoadLean without the latencies that are not drawn. Most of a run's values are latencies.
+func LoadForFigures(paths []string, labels []results.SliceLabel, drawn []measure.Measure) (Side, error) {
+	unused := map[string]bool{}
+	for _, m := range measures {
+		unused[m.Name] = strings.HasPrefix(m.Group, "latency")
+	}
+	for _, m := range drawn {
+		delete(unused, m.Name)
+	}
 	isUnused := func(s results.Slice) bool { return s.Label != "" && !slices.Contains(labels, s.Label) }
 	hasLabel := func(s results.Slice) bool { return s.Label != "" }
 	trim := func(r *Run) {
@@ -24,6 +38,7 @@ func LoadLean(paths []string, labels []results.SliceLabel) (Side, error) {
 	return loadAndShrink(paths, func(r *Run) {
 		r.trim = trim
 		trim(r)
+		r.Values, r.Unanswered = withoutKeys(r.Values, unused), withoutKeys(r.Unanswered, unused)
 		r.plan.Given, r.plan.Versions, r.plan.Machine = nil, nil, nil // the run has what it needs of them
 		delete(r.plan.Flags, "seed")
 		key := sha256.Sum256(fmt.Appendf(nil, "%q %q %q %v", r.Axes, r.Where, r.plan.Flags, r.given))
@@ -32,4 +47,15 @@ func LoadLean(paths []string, labels []results.SliceLabel) (Side, error) {
 			r.Axes, r.Where, r.plan.Flags, r.given = first.Axes, first.Where, first.plan.Flags, first.given
 		}
 	})
+}
+
+// withoutKeys returns a new map, because a map keeps its size if entries are deleted.
+func withoutKeys(values map[string]float64, unused map[string]bool) map[string]float64 {
+	kept := map[string]float64{}
+	for name, v := range values {
+		if !unused[name] {
+			kept[name] = v
+		}
+	}
+	return kept
 }

@@ -110,3 +110,19 @@ func TestLoadLeanKeepsTheNodesOfOutdatedRuns(t *testing.T) {
 		t.Error("the run has lost its nodes, which decide what was redefined")
 	}
 }
+
+func TestFiguresLoadOnlyTheirLatencies(t *testing.T) {
+	dir := comparetest.Side(t, t.TempDir(), "a", 1, func(int) comparetest.Run {
+		return comparetest.Run{Edit: func(s *results.Summary) { s.Latency.All = &results.Quantiles{N: 1000, P50: 1, P99: 2} }}
+	})
+	p50, _ := measure.Find("p50")
+	side, err := LoadForFigures([]string{dir}, nil, []measure.Measure{p50})
+	if err != nil {
+		t.Fatal(err)
+	}
+	for name, want := range map[string]bool{"p50": true, "p99": false, measure.LeaderChanges: true} {
+		if _, got := side.Runs[0].Values[name]; got != want {
+			t.Errorf("%s: got a value: %v, want %v", name, got, want)
+		}
+	}
+}

@@ -28,7 +28,14 @@ func drawFigures(dir *campaign.Dir) []string {
 		return nil
 	}
 	var paths []string
-	side, err := compare.LoadLean([]string{dir.Path(index.CellsDir)}, plotspec.SliceLabels(listed...))
+	drawn := plotspec.WithPanels("p50,p99").Measures() // the latencies of the default figures
+	for _, s := range listed {
+		for _, m := range s.Measures() {
+			ofControl, _ := plotspec.WholeRun(m, "none")
+			drawn = append(drawn, m, ofControl)
+		}
+	}
+	side, err := compare.LoadForFigures([]string{dir.Path(index.CellsDir)}, plotspec.SliceLabels(listed...), drawn)
 	if err == nil { // else no run is conclusive
 		paths = drawSpecs(dir, side.Runs)
 	}
