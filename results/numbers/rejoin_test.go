@@ -80,7 +80,7 @@ func TestRejoin(t *testing.T) {
 		{"a cut that is shorter than an election", []events{impair(0, true, 9.5, 10), probe(21, 21.1)},
 			okRead(9.9, 10.25), results.Rejoin{Node: "n1", Took: 250}},
 		{"a crash", []events{killed, {eventAt(12, history.NewEnded("n1", "panic"))}, gaveUp()}, okRead(10, 11),
-			results.Rejoin{Node: "n1", Took: 18000, Censored: true}},
+			results.Rejoin{Node: "n1", Took: 18000, Censored: true, Crashed: true}},
 		{"a marked fault", []events{marked, {eventAt(10, history.NewUnmarked(0, ""))}, probe(11, 12)}, lostWrite(6, 8),
 			results.Rejoin{Node: "n1", Took: 2000}},
 		{"a marked fault without an end", []events{marked, gaveUp("n1")}, lostWrite(6, 8),
