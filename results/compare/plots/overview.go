@@ -181,7 +181,7 @@ func (o *overview) addNumbers(heading string, names ...string) {
 	}
 	isLog := len(names) > 1 && high > 0
 	unit, scale := columns[0].Measure.Axis(2 * high) // in seconds from 1 s on, as four digits need too much room
-	if high == 0 { // an axis of 1 s or 1 %
+	if high == 0 {                                   // an axis of 1 s or 1 %
 		unit, scale = columns[0].Measure.Axis(math.Inf(1))
 		high = 1 / scale
 	}
