@@ -29,7 +29,7 @@ func (blocks Blocks) SmallestP() float64 {
 //
 // side is 1 if the second sample's values tend to be the larger ones, and -1 if those of the first do.
 func (blocks Blocks) AlignedRanks() (p float64, side int) {
-	ranked := blocks.ranked()
+	ranked := blocks.alignAndRank()
 	mean, _ := ranked.moments()
 	return ranked.null()(ranked.sum()), cmp.Compare(float64(ranked.sum()), mean)
 }
@@ -37,7 +37,7 @@ func (blocks Blocks) AlignedRanks() (p float64, side int) {
 // rankedBlocks has twice the ranks of the aligned values, which are whole numbers even with ties.
 type rankedBlocks [][2][]int
 
-func (blocks Blocks) ranked() rankedBlocks {
+func (blocks Blocks) alignAndRank() rankedBlocks {
 	var aligned []float64
 	for _, b := range blocks {
 		values := slices.Concat(b[:]...)
@@ -129,11 +129,11 @@ func (blocks Blocks) Detectable(level float64, rng *rand.Rand) (shift float64, o
 	for _, d := range pool {
 		pool = append(pool, -d)
 	}
-	pOf := pairs.ranked().null() // without ties
+	pOf := pairs.alignAndRank().null() // without ties
 	return smallestShift(pool, whole, [2]int{0, len(pairs)}, rng, func(_, shifted []float64) bool {
 		for i, d := range shifted {
 			pairs[i][1][0] = max(d, -math.MaxFloat64)
 		}
-		return pOf(pairs.ranked().sum()) <= level
+		return pOf(pairs.alignAndRank().sum()) <= level
 	})
 }

@@ -50,7 +50,8 @@ func (c *Comparison) noteFindings(a, b []Run) {
 // differ: etcd and etcd-no-pre-vote have the same version, unless different builds of reckon
 // recorded them.
 func (c *Comparison) noteVersions(a, b []Run) {
-	if slices.Contains(c.Axes, VersionAxis) || slices.ContainsFunc(c.Differ, func(x Axis) bool { return x.Name == VersionAxis }) {
+	isVersion := func(x Axis) bool { return x.Name == VersionAxis }
+	if slices.Contains(c.Axes, VersionAxis) || slices.ContainsFunc(c.Differ, isVersion) {
 		return
 	}
 	note := func(of string, a, b []Run) {
@@ -107,6 +108,7 @@ func (c *Comparison) noteWhere(a, b []Run) {
 		}
 	}
 	if slices.ContainsFunc(slices.Concat(a, b), func(r Run) bool { return len(r.Recoveries) > 1 }) {
-		c.Notes = append(c.Notes, "some runs have several faults: the time to recover of a run is the longest of them, and unbounded where service did not recover from one")
+		c.Notes = append(c.Notes, "some runs have several faults: the time to recover of a run is the longest of them, "+
+			"and unbounded where service did not recover from one")
 	}
 }

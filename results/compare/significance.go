@@ -125,7 +125,8 @@ func (r *Result) setInterval() {
 			r.Infinite = []string{formatInfinite(i.Low), formatInfinite(i.High)}
 		}
 	case min(len(a), len(b)) < stats.MinRepeats:
-		r.NoInterval = fmt.Sprintf("too few repeats for an interval: %d and %d, at least %d each are needed", len(a), len(b), stats.MinRepeats)
+		r.NoInterval = fmt.Sprintf("too few repeats for an interval: %d and %d, at least %d each are needed",
+			len(a), len(b), stats.MinRepeats)
 	default:
 		r.NoInterval = "no interval: too many values are unbounded"
 	}

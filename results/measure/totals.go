@@ -5,12 +5,12 @@ import (
 	"math"
 	"slices"
 
+	"github.com/reckon-bench/reckon/internal/result/bottleneck"
 	"github.com/reckon-bench/reckon/reckon/stats"
 	"github.com/reckon-bench/reckon/results"
 )
 
-// minPhaseSeconds is the length from which a phase has numbers.
-const minPhaseSeconds = 0.04
+var minPhaseSeconds = bottleneck.MinPhase.Seconds()
 
 // byPhase returns a row like m for each phase. Its value adds up what lies within that phase.
 func byPhase(m Measure, total func(Outcome, phase) float64) (all []Measure) {
@@ -71,8 +71,8 @@ func (o Outcome) LeastDowntime() (ms float64, unfinished bool) {
 
 // endsLoad reports whether no other phase follows in the run.
 func (p phase) endsLoad(o Outcome) bool {
-	lengths := o.lengths()
-	return p == wholeLoad || !slices.ContainsFunc(lengths[p.index+1:], func(s float64) bool { return s >= minPhaseSeconds })
+	lengths, counts := o.lengths(), func(seconds float64) bool { return seconds >= minPhaseSeconds }
+	return p == wholeLoad || !slices.ContainsFunc(lengths[p.index+1:], counts)
 }
 
 func leaderChanges() []Measure {

@@ -26,7 +26,7 @@ func (r *Reading) bottlenecks(s *results.Summary) results.Bottlenecks {
 			p.Spans = append(p.Spans, bottleneck.Span{From: at[0], To: at[1]})
 			length += at[1] - at[0]
 		}
-		if length < minPhase.Seconds() {
+		if length < bottleneck.MinPhase.Seconds() {
 			return
 		}
 		p.Latency = sync.OnceValue(func() float64 { return Millis(writeLatency(p.Spans)) })

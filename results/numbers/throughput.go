@@ -6,6 +6,7 @@ import (
 	"sort"
 	"time"
 
+	"github.com/reckon-bench/reckon/internal/result/bottleneck"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/stats"
 	"github.com/reckon-bench/reckon/results"
@@ -24,10 +25,6 @@ type rateWindows struct {
 	shortest time.Duration // the length from which a phase has a rate
 }
 
-// minPhase is the length from which a phase has rates and bottlenecks. A real fault that is due at the start of the
-// load acts a few milliseconds later.
-const minPhase = 40 * time.Millisecond
-
 // promptMargin is the noise that a prompt operation may have, beyond twice the usual latency.
 const promptMargin = 50 * time.Millisecond
 
@@ -38,9 +35,9 @@ func (r *Reading) rateWindows() *rateWindows {
 		w.edges[During], w.edges[After] = min(max(from, r.FaultFrom), r.LoadEnd), min(max(from, r.faultTo), r.LoadEnd)
 	}
 	latency := r.unloadedLatency()
-	w.limit, w.shortest = 2*latency+promptMargin, minPhase
+	w.limit, w.shortest = 2*latency+promptMargin, bottleneck.MinPhase
 	if r.Info.InFlight > 0 { // all callers begin at once, however short the phase is
-		w.shortest = max(minPhase, latency)
+		w.shortest = max(bottleneck.MinPhase, latency)
 	}
 	for i, o := range r.H.Rows() {
 		if !o.Plain() {

@@ -57,7 +57,7 @@ type Record struct {
 // files are the names of a record's files.
 const files = "runs-*.tsv"
 
-// Read reads the record in a directory, which may not exist. It has the runs of one simulator: the latest that made any.
+// Read reads the record in a directory, which may not exist. It has only the runs of its latest simulator.
 func Read(dir string, form Form) (*Record, error) {
 	for version := simulator; ; version-- {
 		if r, err := readVersion(dir, form, version); err != nil || len(r.Done) > 0 || len(r.stale) == 0 {

@@ -81,7 +81,7 @@ func printTable(out io.Writer, t *matrixtable.Table) {
 	fmt.Fprintln(out)
 	var removed []string
 	if width := screen.Columns(out); width > 0 {
-		removed = t.Narrow(width)
+		removed = t.Narrow(width, len(screen.ColumnGap))
 	}
 	w := screen.Table(out, t.Headings()...)
 	for i := range min(len(t.Groups), tableRows) {

@@ -82,7 +82,9 @@ type tuner struct {
 }
 
 // ReservedFlags are set by the study, so the user may not give them.
-var ReservedFlags = []string{"failure-timeout", "duration", "seed", "fault-at", "fault-for", "etcd-flag", "rate", "faults"}
+var ReservedFlags = []string{
+	"failure-timeout", "duration", "seed", "fault-at", "fault-for", "etcd-flag", "rate", "faults",
+}
 
 // Run runs the study, or resumes the one in location.
 func (o *Options) Run(out, progress io.Writer, p *plan.Plan, location string) error {

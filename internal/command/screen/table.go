@@ -43,14 +43,14 @@ func (t *TableWriter) Write(b []byte) (int, error) { return t.text.Write(b) }
 // AddRow adds a row.
 func (t *TableWriter) AddRow(cells ...string) { t.text.WriteString(strings.Join(cells, "\t") + "\n") }
 
-// columnGap separates two columns.
-const columnGap = "  "
+// ColumnGap separates two columns.
+const ColumnGap = "  "
 
 // Flush prints the table. Call it once.
 func (t *TableWriter) Flush() error {
 	text, width := history.Printable(t.text.String()), Columns(t.out)
 	var aligned strings.Builder
-	w := tabwriter.NewWriter(&aligned, 0, 8, len(columnGap), ' ', 0)
+	w := tabwriter.NewWriter(&aligned, 0, 8, len(ColumnGap), ' ', 0)
 	_, _ = io.WriteString(w, text) // writing to a builder never fails
 	_ = w.Flush()
 	lines := strings.Split(aligned.String(), "\n")
@@ -68,7 +68,7 @@ func (t *TableWriter) fit(rows []string, width int) (lines []string) {
 		cells := strings.Split(row, "\t")
 		last := len(cells) - 1
 		line, i := "", 0
-		for ; i < last && starts[i+1]-len(columnGap) <= width; i++ {
+		for ; i < last && starts[i+1]-len(ColumnGap) <= width; i++ {
 			line = runewidth.FillRight(line+cells[i], starts[i+1])
 		}
 		if i == last && fitsColumn(cells[i], width-starts[i]) {
@@ -96,7 +96,7 @@ func columnStarts(rows []string) []int {
 	}
 	starts := []int{0}
 	for i, w := range widths {
-		starts = append(starts, starts[i]+w+len(columnGap))
+		starts = append(starts, starts[i]+w+len(ColumnGap))
 	}
 	return starts
 }
@@ -120,7 +120,7 @@ func (t *TableWriter) overflow(cells []string, from, width int) []string {
 			items = append(items, cells[i])
 		}
 	}
-	lines := fillLines(items, columnGap, "", "", width-len(overflowIndent))
+	lines := fillLines(items, ColumnGap, "", "", width-len(overflowIndent))
 	for i, line := range lines {
 		lines[i] = wrapAfter(overflowIndent, line, width)
 	}

@@ -28,6 +28,10 @@ func Read(h *history.History, timeline *replay.Timeline, hostRate uint64) Run {
 	return Run{events: h.Events, start: start, timeline: timeline, hostRate: hostRate, Traffic: traffic.Read(h)}
 }
 
+// MinPhase is the length from which a phase has bottlenecks, rates and totals. A real fault that is due at the start of
+// the load acts a few milliseconds later.
+const MinPhase = 40 * time.Millisecond
+
 // A Phase is a part of the load, such as all injections of one fault.
 type Phase struct {
 	Name  string

@@ -115,7 +115,8 @@ func (c Conditions) hitPinnedNode() string {
 // baseline. So targets are pooled if most current runs have no match, and the earlier runs had several targets.
 func Circumstances[R Run](earlier, current []R) [2][]string {
 	exact := nameCircumstances(earlier, current, true)
-	unmatched := slices.DeleteFunc(slices.Clone(exact[1]), func(name string) bool { return slices.Contains(exact[0], name) })
+	hasMatch := func(name string) bool { return slices.Contains(exact[0], name) }
+	unmatched := slices.DeleteFunc(slices.Clone(exact[1]), hasMatch)
 	hitOthers := func(r R) bool { return !slices.Equal(r.Conditions().hit.hosts, earlier[0].Conditions().hit.hosts) }
 	if 2*len(unmatched) > len(current) && slices.ContainsFunc(earlier, hitOthers) {
 		return nameCircumstances(earlier, current, false)

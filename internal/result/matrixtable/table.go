@@ -260,7 +260,7 @@ func (t *Table) ColumnOf(name string) (c Column) {
 }
 
 // Narrow removes optional columns until the table fits the width, and returns their headings.
-func (t *Table) Narrow(width int) (removed []string) {
+func (t *Table) Narrow(width, columnGap int) (removed []string) {
 	for _, name := range optional {
 		needed := -columnGap
 		for _, c := range t.Columns {
@@ -275,9 +275,6 @@ func (t *Table) Narrow(width int) (removed []string) {
 	}
 	return removed
 }
-
-// columnGap is the space between two columns on a terminal.
-const columnGap = 2
 
 // Headings returns those of the columns.
 func (t *Table) Headings() (all []string) {

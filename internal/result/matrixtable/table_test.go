@@ -193,7 +193,7 @@ func TestNarrowTerminalKeepsLatency(t *testing.T) {
 		{"flags: {arrival-process: closed, in-flight: [1, 2]}", 10, "in-flight,longest outage,p50,p99,throughput"},
 	} {
 		table := tableOf(t, "fault: leader, "+tc.keys, withOutages)
-		table.Narrow(tc.width)
+		table.Narrow(tc.width, 2)
 		if got := strings.Join(table.Headings(), ","); got != tc.want {
 			t.Errorf("%s in %d columns: got %s, want %s", tc.keys, tc.width, got, tc.want)
 		}

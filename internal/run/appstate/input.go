@@ -80,5 +80,5 @@ const (
 	RoundEnded      InputKind = "disarmed"
 	RequestInjected InputKind = "injected"    // Fault holds the Request of Instance for up to Timeout, or wrote Entry
 	StartEnded      InputKind = "ready"       // after injections, the probes have succeeded, or else Failed for good
-	NotServing      InputKind = "not serving" // Instance has not served in time, for that Reason; since From, if that is set
+	NotServing      InputKind = "not serving" // Instance has not served in time, for that Reason; since From, if set
 )

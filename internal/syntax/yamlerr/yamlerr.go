@@ -136,7 +136,7 @@ func Respace(content []byte) (respaced []byte, changed bool) {
 // Respaced returns the note for a file that was accepted only after Respace.
 func Respaced(name string) string { return name + " has no-break spaces, which were read as spaces" }
 
-// ReadPasted parses a file's content. If that fails, it tries the result of Respace, and says so once on standard error.
+// ReadPasted parses a file's content. If that fails, it tries the result of Respace, and says so once on stderr.
 func ReadPasted[T any](name string, content []byte, parse func([]byte) (T, error)) (T, error) {
 	value, err := parse(content)
 	if err == nil {

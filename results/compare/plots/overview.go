@@ -48,8 +48,8 @@ func DrawOverview(t *matrixtable.Table, runs []compare.Run, out string, safeCell
 		return nil, fmt.Errorf("plot: %w", err)
 	}
 	all := sheet{layout: &layout{Spec: plotspec.WithPanels("p50"), varying: varying(runs)}, group: &group{runs: runs}}
-	all.chart = canvas.Chart{Name: plotspec.Overview, Width: plotspec.FullWidth, Across: 1, Notes: compare.FigureNotes(runs)}
-	all.isOverview = true
+	all.chart = canvas.Chart{Name: plotspec.Overview, Width: plotspec.FullWidth, Across: 1}
+	all.chart.Notes, all.isOverview = compare.FigureNotes(runs), true
 	all.noteConditions()
 	all.explainRuns()
 	rows := min(len(t.Groups), mostFigures*maxOverviewRows)

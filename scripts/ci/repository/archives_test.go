@@ -42,7 +42,7 @@ var archives = func() *regexp.Regexp {
 func tracked(t *testing.T) []string {
 	t.Helper()
 	if _, err := os.Stat(".git"); err != nil {
-		return unignored(t, os.DirFS("."))
+		return filesNotIgnored(t, os.DirFS("."))
 	}
 	// A checkout may belong to somebody else than who tests it, as under sudo.
 	out, err := exec.Command("git", "-c", "safe.directory=*", "ls-files", "-z").Output()
@@ -56,8 +56,8 @@ func tracked(t *testing.T) []string {
 	return files
 }
 
-// unignored understands the patterns of the root's .gitignore: names, and paths from the root.
-func unignored(t *testing.T, tree fs.FS) (files []string) {
+// filesNotIgnored understands the patterns of the root's .gitignore: names, and paths from the root.
+func filesNotIgnored(t *testing.T, tree fs.FS) (files []string) {
 	t.Helper()
 	patterns, err := fs.ReadFile(tree, ".gitignore")
 	if err != nil {
@@ -85,7 +85,7 @@ func unignored(t *testing.T, tree fs.FS) (files []string) {
 }
 
 func TestFilesOfASourceArchive(t *testing.T) {
-	got := unignored(t, fstest.MapFS{
+	got := filesNotIgnored(t, fstest.MapFS{
 		".gitignore": {Data: []byte("/runs/\n*.test\n")}, "runs/a": {}, "x/runs/a": {}, "x/a.test": {},
 	})
 	if want := []string{".gitignore", "x/runs/a"}; !slices.Equal(got, want) {
