@@ -89,6 +89,15 @@ func TestTableOverviewAndHeadlinesAgree(t *testing.T) {
 	}
 }
 
+func TestRowBesideASweepGetsNoCurve(t *testing.T) {
+	t.Parallel()
+	dir := simulateStudy(t, "system: etcd, topology: simple, fault: none, flags: {duration: 1s, max-key: 5, "+
+		"rate: [30, 40]}, include: [{system: memory, flags: {rate: 50, duration: 2s}}]")
+	if n := strings.Count(studyFile(t, dir, index.PageFile), "<img"); n != 2 {
+		t.Errorf("the page shows %d of %q, want the sweep's curves and the overview", n, dir.Index.Figures)
+	}
+}
+
 func TestFiguresOfRepeatedFaults(t *testing.T) {
 	t.Parallel()
 	dir := simulateStudy(t, "system: etcd, topology: simple, fault: leader, flags: {duration: 15s, rate: [18, 20], "+

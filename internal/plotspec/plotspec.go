@@ -39,9 +39,11 @@ type Spec struct {
 	Cells []Cell
 	// Hidden means that its files are written for scripts, but pages do not show it.
 	Hidden bool
+	// OnlyCurves hides those of its figures that have a single value on x.
+	OnlyCurves bool
 }
 
-// Bind declares a flag for every field but Labels, Cells and Hidden.
+// Bind declares a flag for every field but Labels and those after it.
 func (s *Spec) Bind(fs *pflag.FlagSet) {
 	fs.StringVar(&s.X, "x", "",
 		"what is on x: an argument or flag such as rate, a measure, time, name, region, client or node "+

@@ -78,7 +78,7 @@ func drawSpecs(dir *campaign.Dir, runs []compare.Run) []string {
 		if slices.ContainsFunc(runs, func(r compare.Run) bool { return r.Conditions().ClosedLoop }) {
 			curves = plotspec.WithPanels("p50,p99", plotspec.Throughput) // such a load cannot measure outages
 		}
-		curves.X, curves.PanelsPerRow, curves.Width = flag, 2, plotspec.FullWidth
+		curves.X, curves.PanelsPerRow, curves.Width, curves.OnlyCurves = flag, 2, plotspec.FullWidth, true
 		paths = append(paths, draw(curves).Paths...)
 	}
 	return paths

@@ -169,7 +169,8 @@ func (d *Drawn) add(runs []compare.Run, spec plotspec.Spec, out string, safeCell
 		if err != nil {
 			return err
 		}
-		if d.Paths = append(d.Paths, path); l.hidden[g] {
+		lacksCurve := spec.OnlyCurves && len(present(g.runs, l.X, l.varying[l.X])) < 2
+		if d.Paths = append(d.Paths, path); l.hidden[g] || lacksCurve {
 			d.Hidden = append(d.Hidden, path)
 		}
 	}
