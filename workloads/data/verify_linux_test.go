@@ -80,7 +80,11 @@ func TestTheWorstDamageIsNamedFirst(t *testing.T) {
 		{damage.Content, flipByte},
 		{damage.Missing, os.Remove},
 	}
-	for seed, perHost := range []int{5, 20, 40, damage.MaxDamage/2 + 20} { // the last overflows the lists
+	sizes := []int{5, 20, 40}
+	if !testing.Short() {
+		sizes = append(sizes, damage.MaxDamage/2+20) // it overflows the lists
+	}
+	for seed, perHost := range sizes {
 		rng, dir := rand.New(rand.NewPCG(uint64(seed), 0)), generateHosts(t, perHost)
 		files, err := filepath.Glob(filepath.Join(dir, "host*", "[a-z]*.*"))
 		must(t, err)
