@@ -24,10 +24,19 @@ func TestMain(m *testing.M) {
 }
 
 // TestScripts runs testdata/script/*.txtar. Scripts that start a cluster are in internal/e2e.
-func TestScripts(t *testing.T) {
+func TestScripts(t *testing.T) { runScripts(t, "testdata/script") }
+
+func TestLongScripts(t *testing.T) {
+	if testing.Short() {
+		t.Skip("make test-real runs them")
+	}
+	runScripts(t, "testdata/long-script")
+}
+
+func runScripts(t *testing.T, dir string) {
 	t.Parallel()
 	p := commandtest.ScriptParams(t)
-	p.UpdateScripts = *update
+	p.Dir, p.UpdateScripts = dir, *update
 	p.Cmds["cdf"] = wantCDF
 	testscript.Run(t, p)
 }

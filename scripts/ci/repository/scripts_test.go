@@ -170,3 +170,15 @@ func TestLabKeepsItsPath(t *testing.T) {
 		t.Errorf("%v: %s", err, out)
 	}
 }
+
+// make test-real finds its tests in Go files, so no tier would run what a script itself skips with -short.
+func TestNoScriptAsksForShort(t *testing.T) {
+	for _, name := range tracked(t) {
+		if !strings.HasSuffix(name, ".txtar") {
+			continue
+		}
+		if text, err := os.ReadFile(name); err != nil || strings.Contains(string(text), "short]") {
+			t.Errorf("%s has the condition short, or cannot be read (%v); move the slow part to a long test", name, err)
+		}
+	}
+}
