@@ -25,7 +25,7 @@ func redefinedIn10(m Measure, o Outcome) bool {
 		return false
 	}
 	shortest := minPhaseSeconds
-	if o.ClosedLoop && o.Latency.All != nil {
+	if o.Throughput.Peak != nil && o.Latency.All != nil {
 		shortest = max(shortest, o.Latency.All.Max/1e3)
 	}
 	length := m.selects.phase.seconds(o)

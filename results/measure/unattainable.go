@@ -17,7 +17,7 @@ func (t Threshold) Unattainable(o Outcome, election time.Duration) bool {
 		m, outcomes = *m.whole, m.slicesOf(o)
 	}
 	// Callers in a closed loop send nothing while they wait, so a share of the time is no share of the operations.
-	evenLoad := !o.ClosedLoop
+	evenLoad := o.Throughput.Peak == nil && !o.ClosedLoop // an outcome that was decoded from JSON has only Peak
 	return t.Below != m.Higher && slices.ContainsFunc(outcomes, func(o Outcome) bool {
 		best := m.bestPossible(o, t.Measure.Selector().Kind, evenLoad && !o.hasUnevenLoad())
 		return !math.IsNaN(best) && !t.keeps(best, t.limitFor(election))
