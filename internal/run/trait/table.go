@@ -2,7 +2,7 @@ package trait
 
 // builtIn has one row for each fault that comes with reckon. Help and docs/faults.md are made from it.
 var builtIn = []Fault{
-	{"kill-n", Crash, "kill random nodes for the whole load", ProcessOnly},
+	{"kill-n", Crash, "kill random nodes for the whole load", ProcessOnly | RandomTarget},
 	{"kill-worker", Crash, "kill a worker during a pass, then restart it", 0},
 	{"leader", Crash, "kill the leader, then restart it", ProcessOnly},
 	{"leader-only", Crash, "kill the leader and leave it down", 0},
@@ -11,7 +11,7 @@ var builtIn = []Fault{
 	{"restart-all", Crash, "kill all nodes at once, then restart them", ProcessOnly},
 	{"rolling", Crash, "kill and restart one node after another", ProcessOnly},
 
-	{"bridge", Network, "split the nodes into halves that share one node", 0},
+	{"bridge", Network, "split the nodes into halves that share one node", RandomTarget},
 	{"chained", Network, "cut the leader from one follower, of three nodes", 0},
 	{"constrained", Network, "leave only a stale follower connected to a majority", 0},
 	{"cut", Network, "cut the links that you choose", 0},
@@ -24,7 +24,7 @@ var builtIn = []Fault{
 	{"isolate", Network, "cut the leader from all nodes and clients", 0},
 	{"isolate-follower", Network, "cut a follower from all nodes and clients", 0},
 	{"lossy", Network, "drop 10% of packets between leader and followers", 0},
-	{"majority", Network, "partition the nodes into a majority and a minority", 0},
+	{"majority", Network, "partition the nodes into a majority and a minority", RandomTarget},
 	{"no-quorum-leader", Network, "leave the leader connected to one follower only", 0},
 	{"one-way", Network, "drop the leader's packets to the other nodes", 0},
 	{"one-way-in", Network, "drop the other nodes' packets to the leader", 0},

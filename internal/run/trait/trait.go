@@ -63,6 +63,7 @@ const (
 	RevokesLeases                   // it revokes an application's leases
 	Harmless                        // it only makes the effects of other faults visible
 	RunsCommand                     // it runs the command of --app-change
+	RandomTarget                    // without --fault-target, chance decides whether it hits the leader
 	Untargeted                      // it takes no --fault-target; Has derives this, and no row has it
 )
 
@@ -134,7 +135,7 @@ func MayBeDrawn(fault string) bool {
 // HasRandomTarget reports whether chance decides if the fault hits the leader. target is "" for the fault's own.
 func HasRandomTarget(fault, target string) bool {
 	if target == "" {
-		return slices.Contains([]string{"kill-n", "bridge", "majority"}, fault)
+		return Has(fault, RandomTarget)
 	}
 	return target == "random" || target == "majority"
 }
