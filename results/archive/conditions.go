@@ -11,5 +11,5 @@ func (r *Record) Conditions() conditions.Conditions {
 	return conditions.OfRecord(results.PlanFile{
 		Words: p.Words, Flags: p.Flags, Given: p.Given, Versions: p.Versions, Machine: p.Machine,
 		FirstLeader: p.FirstLeader, Block: p.Block, Backend: r.Summary.Links.Backend,
-	}, r.Summary.Setup, r.Summary.Strikes)
+	}, r.Summary.Setup, r.Summary.Strikes, r.Summary.Leaderships)
 }

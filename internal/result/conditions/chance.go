@@ -1,6 +1,7 @@
 package conditions
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"slices"
@@ -18,7 +19,7 @@ type hit struct {
 }
 
 // hitOf returns the hit of a run with that --fault-target and that recorded timeline.
-func (c Conditions) hitOf(target, timeline string) hit {
+func (c Conditions) hitOf(target, timeline string, leaders results.Leaders) hit {
 	var entries []struct{ Target string }
 	_ = json.Unmarshal([]byte(timeline), &entries) // most runs have none
 	isRandom := func(k results.Strike) bool {
@@ -41,14 +42,21 @@ func (c Conditions) hitOf(target, timeline string) hit {
 		}
 	}
 	stillLeads := !slices.ContainsFunc(c.Strikes[:i], func(k results.Strike) bool { return k.TookLeader })
+	isLeader := k.TookLeader || k.HarmedLeader || (stillLeads && slices.Contains(impaired, c.FirstLeader))
+	if victims := k.Stops(); len(victims) > 0 { // TookLeader is also set if the leader only lost its majority
+		began := cmp.Or(k.Acted, k.Struck)
+		isLeader = slices.Contains(victims, cmp.Or(leaders.At(*began), c.FirstLeader))
+	}
 	return hit{
 		hosts:    distinct(slices.Concat(k.Troubled, k.Stops(), impaired)),
 		isRandom: isRandom(k) && len(k.Stops()) < c.Nodes,
-		isLeader: k.TookLeader || k.HarmedLeader || (stillLeads && slices.Contains(impaired, c.FirstLeader)),
+		isLeader: isLeader,
 	}
 }
 
 // HitLeader reports whether a fault with a random target hit the leader. ok is false if the run had no such fault.
+// A kill or pause hits only its victims. A partition hits the hosts that it names as cut, and a leader that it
+// leaves without a majority.
 func (c Conditions) HitLeader() (isHit, ok bool) {
 	return c.hit.isLeader, c.hit.isRandom && c.targetRole() != ""
 }

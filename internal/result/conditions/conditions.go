@@ -54,16 +54,17 @@ var targetFlags = []string{
 // IsClosedLoop reports whether the flags make callers wait for each answer before they send again.
 func IsClosedLoop(flags plan.Flags) bool { return slices.Contains(flags["arrival-process"], "closed") }
 
-// OfRecord returns the conditions of a recorded run. The plan's Backend is the fabric that the run took. The setup and
-// the injections are those of its summary, and may be nil.
-func OfRecord(f results.PlanFile, setup *results.Setup, strikes []results.Strike) Conditions {
+// OfRecord returns the conditions of a recorded run. The plan's Backend is the fabric that the run took. The setup, the
+// injections and the leaders are those of its summary, and may be nil.
+func OfRecord(f results.PlanFile, setup *results.Setup, strikes []results.Strike, led []results.Leadership) Conditions {
 	c := Conditions{
 		Strikes: strikes, ClosedLoop: IsClosedLoop(f.Flags), PlansLeader: f.FirstLeader != "", fault: f.Words.Fault,
 	}
 	if setup != nil {
 		c.Setup = *setup
 	}
-	c.Block, c.hit = f.Block, c.hitOf(valueOf(f.Flags, "fault-target"), valueOf(f.Flags, TimelineFlag))
+	c.Block = f.Block
+	c.hit = c.hitOf(valueOf(f.Flags, "fault-target"), valueOf(f.Flags, TimelineFlag), results.Leaders{List: led})
 	c.Asked.Fabric, c.Asked.Disk = valueOf(f.Flags, "links"), valueOf(f.Flags, "disk")
 	c.Asked.Leader, c.Asked.Target = valueOf(f.Flags, "leader"), c.fault
 	for _, name := range targetFlags {
@@ -121,7 +122,7 @@ func OfPlan(p *plan.Plan, f results.PlanFile) Conditions {
 	if !p.Simulated && !p.Observed {
 		s.Disk = string(p.Disk())
 	}
-	c := OfRecord(f, &s, nil)
+	c := OfRecord(f, &s, nil, nil)
 	c.HasLocks = p.Flags["locks"] != nil
 	if p.Options.ClientCmd == "" {
 		c.Keepalive = valueOf(p.Flags, "client-keepalive")

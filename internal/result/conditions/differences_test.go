@@ -77,7 +77,11 @@ func rowOf(text string) (row []Conditions) {
 				Did: &results.Deed{Hosts: strings.Fields(r.target)},
 			},
 		}
-		row = append(row, OfRecord(r.PlanFile, &r.Setup, strikes))
+		leaders := []results.Leadership{{At: 1, Node: "n5"}}
+		if r.tookLeader {
+			leaders[0].Node = r.target
+		}
+		row = append(row, OfRecord(r.PlanFile, &r.Setup, strikes, leaders))
 	}
 	return row
 }
