@@ -102,6 +102,10 @@ type Summary struct {
 	// Slices has the latency, answers, throughput and share within SLO of each kind of operation, region, client, node
 	// and role. It is absent if no operation was measured, and in the summaries of earlier releases.
 	Slices []Slice `json:"slices,omitempty"`
+
+	// RecordLines has the number of lines that each file of the record had when this summary was made. It is absent in
+	// the summaries of earlier releases.
+	RecordLines map[string]int `json:"record_lines,omitempty"`
 }
 
 // Ops counts the operations of the load. Offered is the total, and equals OK + Failed + Unknown.

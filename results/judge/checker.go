@@ -19,7 +19,6 @@ import (
 	"github.com/reckon-bench/reckon/reckon/heap"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/results"
-	"github.com/reckon-bench/reckon/results/summary"
 )
 
 // Role is the name under which the binary judges a run: reckon-check DIR. It is a process of its
@@ -69,8 +68,8 @@ func runChecker(dir *results.Dir, hold []Hold) checkerOutput {
 		defer close(readDone)
 		output.readMessages(json.NewDecoder(messages), func(s *results.Summary) {
 			close(checked)
-			applyThresholds(s, hold)
-			_ = json.NewEncoder(stdin).Encode(s.Thresholds) // it may have ended by now
+			held := applyThresholds(s, hold)
+			_ = json.NewEncoder(stdin).Encode(held) // it may have ended by now
 		})
 		_, _ = io.Copy(io.Discard, messages)
 	}()
@@ -162,11 +161,11 @@ func judge(path string, in io.Reader, out io.Writer) error {
 	if err := enc.Encode(message{Summary: &s}); err != nil {
 		return err
 	}
-	if err := json.NewDecoder(in).Decode(&s.Thresholds); err != nil {
+	var held []check.Result
+	if err := json.NewDecoder(in).Decode(&held); err != nil {
 		return err
 	}
-	excuseStarved(&s)
-	s.Answer = summary.Sentences(s)
+	applyThresholds(&s, []Hold{func(results.Summary) []check.Result { return held }})
 	end := message{Drawn: true}
 	if err := r.draw(s, info); err != nil {
 		end.NotWritten = err.Error()

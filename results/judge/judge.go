@@ -200,6 +200,7 @@ func (r *record) summarise(checks []check.Result) (results.Summary, summary.Info
 	}
 	r.history, in = summary.Session(r.history, in)
 	s := summary.Of(r.history, in, checks)
+	s.RecordLines = pruned.CountLines(r.dir)
 	s.Notes = slices.Insert(s.Notes, 0, knownBugNotes(r.plan, s)...)
 	logs := runlog.Open(r.dir, r.history.Events, in.UserData)
 	gap, _ := scorecard.FailoverGap(s)
@@ -228,13 +229,14 @@ func (r *record) draw(s results.Summary, in summary.Info) error {
 	return report.Render(r.dir, r.history, s, in)
 }
 
-// applyThresholds judges the thresholds, and updates the headline, which names a missed one.
-func applyThresholds(s *results.Summary, hold []Hold) {
-	var held []check.Result
+// applyThresholds finishes a summary: it judges the thresholds, and updates the warnings, the verdict and the headline.
+// Every summary that is written or returned passes through it. It returns what the holds reported.
+func applyThresholds(s *results.Summary, hold []Hold) (held []check.Result) {
 	for _, h := range hold {
 		held = append(held, h(*s)...)
-		measure.Record(s, held)
+		measure.Record(s, slices.Clone(held))
 	}
 	excuseStarved(s)
 	s.Answer = summary.Sentences(*s)
+	return held
 }

@@ -250,8 +250,10 @@ func Record(s *results.Summary, held []check.Result) {
 		metOutageLimit := err == nil && h.Verdict == check.Valid && t.Measure.Name == Unavailability && t.Below
 		return metOutageLimit && longest.Length > t.limitFor(election)
 	}
-	if slices.ContainsFunc(held, hidesOutage) && !slices.Contains(s.Findings.Doubts, results.DoubtPartOutage) {
-		s.Findings.Doubts = append(slices.Clip(s.Findings.Doubts), results.DoubtPartOutage)
+	isStale := func(d results.Doubt) bool { return d == results.DoubtPartOutage } // of other thresholds
+	s.Findings.Doubts = slices.DeleteFunc(slices.Clone(s.Findings.Doubts), isStale)
+	if slices.ContainsFunc(held, hidesOutage) {
+		s.Findings.Doubts = append(s.Findings.Doubts, results.DoubtPartOutage)
 	}
 }
 

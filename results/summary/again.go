@@ -54,6 +54,7 @@ func Again(dir *results.Dir) (results.Summary, error) {
 		return recorded, err
 	}
 	updated := Of(h, info, recorded.Checks)
+	updated.RecordLines = recorded.RecordLines
 	if recorded.Verdict == results.StatusHarness && updated.Verdict != results.StatusHarness {
 		// The reason was a failed validity check, and those are not run here.
 		updated.Verdict, updated.Reason, updated.Harness = recorded.Verdict, recorded.Reason, recorded.Harness

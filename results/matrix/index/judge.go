@@ -36,6 +36,7 @@ func Judge(c *Cell, s results.Summary) *Outcome {
 	if held := measure.Hold(c.Limits(), s, election); len(held) > 0 {
 		o.hold(thresholdCheck(held))
 		measure.Record(&s, held)
+		o.Findings.Doubts = s.Findings.Doubts
 		o.Answer = scorecard.Answer(s)
 	}
 	if s.Interrupted && s.Verdict == results.StatusInvalid {
