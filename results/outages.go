@@ -25,7 +25,9 @@ import "cmp"
 //     in the injections of each fault, and in the time between them. A healed path counts once it delivers again.
 //  10. A node has rejoined once it serves steadily, also after the load. A phase of a few milliseconds has no rate.
 //     Paused time counts in no fsync, and silenced connections in no backlog.
-const DefinitionsVersion = 10
+//  11. The downtime includes failovers that are too short for an outage. Several clients have no outage together while
+//     most of their nodes answer.
+const DefinitionsVersion = 11
 
 // A Gap is the longest outage of a set of operations. If there was none, it is the longest interval in which fewer than
 // half of the operations that became due were acknowledged.

@@ -8,6 +8,8 @@ import (
 
 	"github.com/spf13/pflag"
 
+	"github.com/reckon-bench/reckon/internal/run/ability"
+	"github.com/reckon-bench/reckon/internal/run/watchstart"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/flags"
@@ -19,7 +21,7 @@ func init() {
 		Doc: "the operations of mixed, and watch streams on their keys from now, from the past and from the " +
 			"future, some of which move between members",
 		New: func(fs *pflag.FlagSet) reckon.Workload {
-			w := &watch{mixed: newMixed(fs, "w")}
+			w := &watch{mixed: newMixed(fs, "w"), loadVersion: ability.LoadVersion}
 			fs.IntVar(&w.streams, "watchers", 10, "watch streams, of all clients together")
 			flags.SecondsVar(fs, &w.move, "watch-move", 5*time.Second,
 				"how often half of the watch streams move to the next node")
@@ -40,6 +42,14 @@ type watch struct {
 
 	progress time.Duration
 	patient  bool
+
+	loadVersion int
+}
+
+// UseLoadVersion implements ability.VersionedLoad.
+func (w *watch) UseLoadVersion(version int) {
+	w.mixed.UseLoadVersion(version)
+	w.loadVersion = version
 }
 
 // maxWatchers bounds the streams of a run.
@@ -76,8 +86,9 @@ func checkPatient(patient bool, s reckon.Setting) error {
 
 // Watches returns the client's share of the streams.
 func (w *watch) Watches(s reckon.Setting, client int) (all []reckon.Watch) {
+	starts := watchstart.Layout{Streams: w.streams, Clients: len(s.Clients), LoadVersion: w.loadVersion}.Starts()
 	for i := client; i < w.streams; i += len(s.Clients) {
-		from := []int64{0, -200, 200}[i%3] // relative to the current revision
+		from := []int64{watchstart.Past: -200, watchstart.Future: 200}[starts[i]] // relative to the current revision
 		stream := reckon.Watch{Key: w.prefix, Prefix: true, First: i, From: from, Progress: w.progress, Patient: w.patient}
 		if i%4 == 3 {
 			stream.Key = w.groupPrefix(0)
@@ -85,7 +96,7 @@ func (w *watch) Watches(s reckon.Setting, client int) (all []reckon.Watch) {
 		if i%2 == 1 {
 			stream.Move = w.move
 		}
-		stream.Open = time.Duration(i%3) * s.Duration / 10 // a past revision must exist first
+		stream.Open = time.Duration(starts[i]) * s.Duration / 10 // a past revision must exist first
 		all = append(all, stream)
 	}
 	return all

@@ -47,6 +47,8 @@ type Plan struct {
 	FirstLeader string `json:"first_leader,omitempty"`
 	// Block is the value of --block.
 	Block string `json:"block,omitempty"`
+	// LoadVersion is as in results.PlanFile.
+	LoadVersion int `json:"load_version,omitempty"`
 }
 
 // A Summary is the part of summary.json that is read.
@@ -86,7 +88,7 @@ func Read(dir string) (r Record, err error) {
 	r.Plan = Plan{
 		Format: p.Format, Started: p.Started, Words: p.Words, Flags: p.Flags, Given: p.Given, Seed: p.Seed,
 		Versions: p.Versions, Machine: p.Machine, Import: p.Import, Origin: p.Origin, Prepared: p.Prepared,
-		FirstLeader: p.FirstLeader, Block: p.Block,
+		FirstLeader: p.FirstLeader, Block: p.Block, LoadVersion: p.LoadVersion,
 	}
 	s, err := d.ReadSummary()
 	if errors.Is(err, fs.ErrNotExist) {
@@ -99,6 +101,7 @@ func Read(dir string) (r Record, err error) {
 	r.Summary.Links.Backend = s.Links.Backend
 	if err == nil && s.Definitions != results.DefinitionsVersion {
 		s, r.Outdated = summary.Again(d) // if it fails, it returns the stored summary
+		measure.Record(&s, r.Summary.Thresholds)
 	}
 	r.Summary.Outcome, r.Summary.Findings = measure.From(s), s.Findings
 	return r, err

@@ -2,6 +2,7 @@ package measure
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/reckon-bench/reckon/internal/run/trait"
 	"github.com/reckon-bench/reckon/results"
@@ -10,7 +11,11 @@ import (
 // redefined reports, for each version of the definitions, whether it may have changed a measure of a run that was
 // summarised with the version before. A version that is not listed may have changed everything.
 var redefined = map[int]func(Measure, Outcome) bool{
-	6: redefinedIn6, 7: redefinedIn7, 8: redefinedIn8, 9: redefinedIn9, 10: redefinedIn10,
+	6: redefinedIn6, 7: redefinedIn7, 8: redefinedIn8, 9: redefinedIn9, 10: redefinedIn10, 11: redefinedIn11,
+}
+
+func redefinedIn11(m Measure, o Outcome) bool {
+	return strings.HasPrefix(m.Name, Downtime) && o.Leaders.Changes > 0
 }
 
 func redefinedIn10(m Measure, o Outcome) bool {

@@ -121,11 +121,15 @@ func (v *Server) answer(number uint64, r *client.Response) {
 	}
 }
 
+// reply answers a call, unless its client has given up. gRPC discards the response to a cancelled call.
 func (v *Server) reply(a asker, r *client.Response) {
+	remaining := a.until - v.env.Uptime()
+	if remaining <= 0 {
+		return
+	}
 	r.ID = a.id
 	v.env.Send(network.Packet{
-		To: a.host, Size: r.Size(), Hash: r.Hash(), Stream: v.system.Streams, Payload: r,
-		Expiry: max(1, a.until-v.env.Uptime()), // gRPC discards the response to a cancelled call
+		To: a.host, Size: r.Size(), Hash: r.Hash(), Stream: v.system.Streams, Payload: r, Expiry: remaining,
 	})
 }
 
