@@ -157,6 +157,9 @@ type Setting struct {
 	// DrawOrder returns the nodes in the order in which a fault picks random ones, and followers, for a target of that
 	// role. Each call is a new choice. It is nil unless a matrix balances the choices over its repeats.
 	DrawOrder func(role string) (random, followers []string) `json:"-"`
+	// WorkerSeed chooses the nodes that workers use first, if the rows of a matrix share that choice. If it is 0, Seed
+	// does.
+	WorkerSeed uint64 `json:",omitempty"`
 }
 
 // A Spike is a time in which each workload with the flag --rate sends Rate operations per second instead. From and To

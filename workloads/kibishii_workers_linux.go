@@ -1,6 +1,7 @@
 package workloads
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -93,7 +94,7 @@ func newWorkerGroup(ctx context.Context, config workerConfig, env reckon.Env) (*
 
 // workerEndpoints returns the endpoints that the host's worker uses, in the order in which it tries them. A worker
 // stays with a node until that fails. With --balance balanced, the workers begin at consecutive nodes, from one that
-// the seed picks.
+// the seed or the matrix's block picks.
 func workerEndpoints(s reckon.Setting, host string) []string {
 	if len(s.Endpoints) < 2 || len(s.Endpoints) != len(s.Nodes) {
 		return s.Endpoints
@@ -103,7 +104,8 @@ func workerEndpoints(s reckon.Setting, host string) []string {
 	case s.Pinned:
 		return s.Endpoints[first:][:1]
 	case !s.Sticky:
-		first = (seed.Stream(s.Seed, "workers").IntN(len(s.Nodes)) + slices.Index(s.Clients, host)) % len(s.Nodes)
+		drawn := seed.Stream(cmp.Or(s.WorkerSeed, s.Seed), "workers").IntN(len(s.Nodes))
+		first = (drawn + slices.Index(s.Clients, host)) % len(s.Nodes)
 	}
 	return slices.Concat(s.Endpoints[first:], s.Endpoints[:first])
 }

@@ -66,6 +66,13 @@ func TestSeedAndBalanceChooseEndpoints(t *testing.T) {
 	if len(seen) != 3 || !seen["123 231"] || !seen["231 312"] || !seen["312 123"] {
 		t.Errorf("balanced: %v", seen)
 	}
+	s.WorkerSeed = 7
+	ofBlock := orders()
+	for s.Seed = range uint64(20) {
+		if got := orders(); got != ofBlock {
+			t.Errorf("seed %d in a block: got %s, want the block's %s", s.Seed, got, ofBlock)
+		}
+	}
 	if s.Sticky = true; orders() != "231 312" {
 		t.Errorf("sticky: %s", orders())
 	}

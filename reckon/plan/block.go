@@ -16,6 +16,7 @@ func (p *Plan) applyBlock() (err error) {
 	if leader := p.Leader(); leader != "" {
 		p.block.Leaders = []string{leader}
 	}
+	p.Setting.WorkerSeed = p.block.WorkerSeed()
 	if s, ok := p.System.(ability.StandInChooser); ok {
 		s.ChooseStandIns(p.block.Leader(), p.block.FaultSeed())
 	}

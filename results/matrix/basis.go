@@ -30,6 +30,8 @@ type Basis struct {
 	RotatesLeaders bool `json:"rotates_leaders,omitempty"`
 	// Blocks means that a repeat's faults make the same random choices in all rows.
 	Blocks bool `json:"blocks,omitempty"`
+	// WorkersInBlocks means that blocks, if there are any, also choose the nodes that workers use first.
+	WorkersInBlocks bool `json:"workers_in_blocks,omitempty"`
 }
 
 // formerDefaults has the value that a flag had, in effect, for matrices whose Basis lacks it. A new flag needs a row
@@ -59,7 +61,9 @@ func (f *File) Basis() *Basis { return new(f.basis) }
 // Continue makes the file part of a matrix of total cells that has this basis and the stored ones. b is nil if the
 // matrix recorded none. Call it before Cells.
 func (f *File) Continue(b *Basis, stored []*Cell, total int) {
-	f.basis.RotatesLeaders, f.basis.Blocks = b != nil && b.RotatesLeaders, b != nil && b.Blocks
+	f.basis.RotatesLeaders = b != nil && b.RotatesLeaders
+	f.basis.Blocks = b != nil && b.Blocks
+	f.basis.WorkersInBlocks = b != nil && b.WorkersInBlocks
 	kept := fmt.Sprintf("The matrix began with blocks: %t. Begin a new one to change that.", f.basis.Blocks)
 	if f.wantsBlocks != nil && *f.wantsBlocks != f.basis.Blocks && !slices.Contains(f.warnings, kept) {
 		f.warnings = append(f.warnings, kept)

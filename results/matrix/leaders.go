@@ -24,6 +24,7 @@ func (f *File) assignRepeats(cells []*Cell) {
 			b.Leaders = b.Nodes
 		}
 		if f.basis.Blocks {
+			b.Workers = f.basis.WorkersInBlocks && c.plan.Setting.HasTrees
 			c.Block = b.String()
 		}
 		switch {

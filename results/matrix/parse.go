@@ -62,7 +62,7 @@ func parseFile(name string, content []byte) (*File, error) {
 		return nil, p.err
 	}
 	f.warnings = commaWarnings(name, n)
-	f.basis = Basis{Defaults: map[string]plan.Flags{}, FileSeed: f.Seed, RotatesLeaders: true}
+	f.basis = Basis{Defaults: map[string]plan.Flags{}, FileSeed: f.Seed, RotatesLeaders: true, WorkersInBlocks: true}
 	// A file that gates or pairs its runs keeps the draws that it was written for.
 	f.basis.Blocks = f.pair == "" && len(f.thresholds) == 0 && len(f.invalid) == 0
 	if f.wantsBlocks != nil {

@@ -25,27 +25,36 @@ type Block struct {
 	Repeat  int    // from 1
 	Nodes   []string
 	Leaders []string // the nodes that lead in turn
+	// Workers means that the block also chooses the nodes that workers use first. Otherwise the run's own seed does, so
+	// that a recorded value of Flag without workersSuffix still gives the same experiment.
+	Workers bool
 }
 
-// String returns the value of Flag: "7.2", or "7.2:n1,n2" if not all nodes lead.
+const workersSuffix = ":workers"
+
+// String returns the value of Flag: "7.2", or "7.2:n1,n2" if not all nodes lead. Workers adds ":workers".
 func (b Block) String() string {
 	text := fmt.Sprintf("%d.%d", b.Seed, b.Repeat)
 	if !slices.Equal(b.Leaders, b.Nodes) {
 		text += ":" + strings.Join(b.Leaders, ",")
+	}
+	if b.Workers {
+		text += workersSuffix
 	}
 	return text
 }
 
 // Parse reads a value of Flag for a run with these nodes.
 func Parse(text string, nodes []string) (*Block, error) {
-	numbers, leaders, hasLeaders := strings.Cut(text, ":")
+	rest, hasWorkers := strings.CutSuffix(text, workersSuffix)
+	numbers, leaders, hasLeaders := strings.Cut(rest, ":")
 	seedText, repeatText, _ := strings.Cut(numbers, ".")
 	matrixSeed, seedErr := strconv.ParseUint(seedText, 10, 64)
 	repeat, err := strconv.ParseUint(repeatText, 10, 30)
 	if seedErr != nil || err != nil || repeat == 0 {
 		return nil, fmt.Errorf("--%s %q: want a matrix's seed and a repeat from 1, as in 7.2", Flag, text)
 	}
-	b := &Block{Seed: matrixSeed, Repeat: int(repeat), Nodes: nodes, Leaders: nodes}
+	b := &Block{Seed: matrixSeed, Repeat: int(repeat), Nodes: nodes, Leaders: nodes, Workers: hasWorkers}
 	if hasLeaders {
 		b.Leaders = strings.Split(leaders, ",")
 	}
@@ -60,6 +69,17 @@ func (b Block) Leader() string { return firstleader.OfRepeat(b.Leaders, b.Seed, 
 
 // FaultSeed returns the seed of the faults' random streams.
 func (b Block) FaultSeed() uint64 { return seed.Derive(b.Seed, fmt.Sprint("block ", b.Repeat)) }
+
+// WorkerSeed returns the seed that chooses the workers' nodes, or 0 if the run's own seed does.
+//
+// This choice is not balanced. With three nodes, no round uses each node, the leader, the chosen follower and the
+// random target once each. Balancing some of them would tie the others in all repeats, which a gate takes for a change.
+func (b Block) WorkerSeed() uint64 {
+	if !b.Workers {
+		return 0
+	}
+	return b.FaultSeed()
+}
 
 // Order returns all nodes in the order in which a fault picks random ones, and in which it picks followers. draw counts
 // the run's earlier choices of that kind. Only the first is balanced, since the leader may change after it.
