@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
 	"gonum.org/v1/plot/vg"
 
@@ -48,7 +49,7 @@ func groupHosts(info summary.Info, states []reachability) (sites []*site, hidden
 		v.site = byName[key]
 		v.site.ring, ring = append(v.site.ring, v), ring+1
 	}
-	nodes := keepFirst(info.Nodes, maxRingNodes, mostAffectedFirst(states))
+	nodes := chooseNodes(info.Nodes, states)
 	for _, node := range nodes {
 		add(&vertex{host: node})
 	}
@@ -69,6 +70,36 @@ func groupHosts(info summary.Info, states []reachability) (sites []*site, hidden
 	}
 	slices.SortStableFunc(sites, func(a, b *site) int { return cmp.Compare(len(b.ring), len(a.ring)) })
 	return sites, hidden
+}
+
+// chooseNodes returns the nodes to draw. The sides of the faults take turns, each with its most affected node first.
+func chooseNodes(nodes []string, states []reachability) []string {
+	if len(nodes) <= maxRingNodes {
+		return nodes
+	}
+	rank := mostAffectedFirst(states)
+	turn := map[string]int{}
+	sideSize := map[string]int{}
+	for _, node := range slices.SortedStableFunc(slices.Values(nodes), rank) {
+		side := sideOf(node, nodes, states)
+		turn[node] = sideSize[side]
+		sideSize[side]++
+	}
+	return keepFirst(nodes, maxRingNodes, func(a, b string) int { return cmp.Or(turn[a]-turn[b], rank(a, b)) })
+}
+
+// sideOf returns a key that is the same for nodes that are always down together, and have the same faulty links.
+func sideOf(node string, nodes []string, states []reachability) string {
+	var key strings.Builder
+	for _, h := range states {
+		fmt.Fprintln(&key, slices.Contains(h.dead, node), slices.Contains(h.paused, node))
+		for _, other := range nodes {
+			if state := h.between(node, other); state != (linkState{}) {
+				fmt.Fprintln(&key, other, state)
+			}
+		}
+	}
+	return key.String()
 }
 
 // mostAffectedFirst ranks hosts: the dead or paused ones, the leaders, and then by the number of faulty paths.

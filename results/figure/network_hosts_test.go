@@ -1,0 +1,39 @@
+package figure
+
+import (
+	"fmt"
+	"slices"
+	"testing"
+
+	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/reckon/link"
+)
+
+func TestNodesOfEachSideAreDrawn(t *testing.T) {
+	for _, size := range []int{5, 13, 30, 50} {
+		var nodes []string
+		for i := range size {
+			nodes = append(nodes, fmt.Sprint("n", i+1))
+		}
+		for split := 1; split < size; split++ {
+			victims, others := nodes[:split], nodes[split:]
+			leader := nodes[size-1]
+			cut := map[link.Path]history.Layer{}
+			for path := range link.Cut(victims, others) {
+				cut[path] = history.Layer{Cut: true}
+			}
+			for fault, state := range map[string]reachability{
+				"cut": {links: cut}, "killed": {dead: victims}, "paused": {paused: victims},
+			} {
+				state.leader = leader
+				drawn := chooseNodes(nodes, []reachability{state})
+				for _, side := range [][]string{victims, others} {
+					got := slices.DeleteFunc(slices.Clone(side), func(n string) bool { return !slices.Contains(drawn, n) })
+					if want := min(len(side), maxRingNodes/2); len(got) < want || !slices.Contains(drawn, leader) {
+						t.Fatalf("%d of %d nodes %s: got %v, want the leader and %d of %v", split, size, fault, drawn, want, side)
+					}
+				}
+			}
+		}
+	}
+}
