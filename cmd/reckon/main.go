@@ -87,5 +87,8 @@ func executeLine(root *cobra.Command, args []string) error {
 	cobra.EnablePrefixMatching = false
 	root.SetArgs(args)
 	cmd, err := root.ExecuteC()
+	if output := cmd.Flags().Lookup("output"); output != nil && output.Value.String() != "" {
+		screen.WarnIfTransient(os.Stderr, output.Value.String())
+	}
 	return explainFlagError(cmd, args, err)
 }

@@ -2,28 +2,47 @@ package screen
 
 import (
 	"fmt"
+	"io"
 	"os"
 	"path/filepath"
 	"strings"
 )
 
+// onlyInContainer is the location of a file that vanishes with the container.
+const onlyInContainer = "only in this container; to keep results, mount a directory at /runs"
+
 // ReportPath returns the path of a report. In a container it adds where the host has the file.
 func ReportPath(path string) string {
+	if location := locate(path); location != "" {
+		return fmt.Sprintf("%s (%s)", path, location)
+	}
+	return path
+}
+
+// WarnIfTransient warns if the file or directory vanishes with the container.
+func WarnIfTransient(out io.Writer, path string) {
+	if locate(path) == onlyInContainer {
+		fmt.Fprintf(out, "warning: %s is %s and write there\n", printable(path), onlyInContainer)
+	}
+}
+
+// locate returns the hostLocation of a path. It returns "" outside a container, or if there is no such file.
+func locate(path string) string {
 	if !inContainer() {
-		return path
+		return ""
 	}
 	mounts, err := os.ReadFile("/proc/self/mountinfo")
 	if err != nil {
-		return path
+		return ""
 	}
 	resolved, err := filepath.EvalSymlinks(path)
 	if err != nil {
-		return path
+		return ""
 	}
 	if resolved, err = filepath.Abs(resolved); err != nil {
-		return path
+		return ""
 	}
-	return fmt.Sprintf("%s (%s)", path, hostLocation(resolved, string(mounts)))
+	return hostLocation(resolved, string(mounts))
 }
 
 // inContainer reports whether this process was started by the first process of a Docker or Podman container.
@@ -44,12 +63,15 @@ func hostLocation(path, mountinfo string) string {
 		if len(fields) < 5 {
 			continue
 		}
-		if point := unescape.Replace(fields[4]); strings.HasPrefix(path, point+"/") && len(point) > len(mount) {
+		if point := unescape.Replace(fields[4]); strings.HasPrefix(path+"/", point+"/") && len(point) > len(mount) {
 			mount = point
 		}
 	}
 	if mount == "" {
-		return "only in this container; to keep results, mount a directory at /runs"
+		return onlyInContainer
+	}
+	if mount == path {
+		return "mounted from the host"
 	}
 	return fmt.Sprintf("on the host: %s in the directory mounted at %s", path[len(mount)+1:], mount)
 }

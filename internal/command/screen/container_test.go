@@ -10,6 +10,7 @@ func TestHostLocation(t *testing.T) {
 	for path, want := range map[string]string{
 		"/runs/a/report.html":         "on the host: a/report.html in the directory mounted at /runs",
 		"/runs/my disk/a/report.html": "on the host: a/report.html in the directory mounted at /runs/my disk",
+		"/runs":                       "mounted from the host",
 		"/runs2/a/report.html":        "only in this container; to keep results, mount a directory at /runs",
 	} {
 		if got := hostLocation(path, mountinfo); got != want {
