@@ -94,7 +94,9 @@ func (p cardPrinter) printCells(r scorecard.TableRow) {
 	for _, cell := range r.Cells {
 		line += runewidth.FillLeft(cell, cellWidth)
 	}
-	fmt.Fprintln(p.out, strings.TrimRight(line+"   "+r.Note, " "))
+	line += "   "
+	line += p.wrap(r.Note, runewidth.StringWidth(line))
+	fmt.Fprintln(p.out, strings.TrimRight(line, " "))
 }
 
 func (p cardPrinter) wrap(text string, column int) string {

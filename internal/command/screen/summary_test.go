@@ -13,6 +13,7 @@ func TestTerminalBreaksLinesBetweenWords(t *testing.T) {
 	card := scorecard.Card{Status: scorecard.Invalid, Headline: long, Rows: []scorecard.Row{
 		{Label: "note", Detail: long}, {Label: "durable", Value: "invalid", Detail: long, Level: scorecard.Failure},
 	}}
+	card.Phases.Rows = []scorecard.TableRow{{Label: "excess p50", Cells: []string{"1 ms", "2 ms", "3 ms"}, Note: long}}
 	var piped, wrapped, coloured strings.Builder
 	cardPrinter{out: &piped}.print(card)
 	cardPrinter{out: &wrapped, width: 80}.print(card)

@@ -75,7 +75,7 @@ func regionRows(r run) []Row {
 		if ms := median(s); !math.IsInf(ms, 1) {
 			text = amount.Length(ms)
 		}
-		texts = append(texts, s.Name+" "+text)
+		texts = append(texts, s.Name+": "+text)
 	}
 	if n := len(texts); n > maxRegions {
 		texts = []string{"best " + texts[0], "worst " + texts[n-1], amount.Count(n) + " regions"}

@@ -38,7 +38,7 @@ func phaseTable(r run) Table {
 		return amount.Share(a.UnansweredShare())
 	})
 	addLatencyRows(&t, r)
-	addRow(&t, "excess p50", "a write's time beyond the network", r.Excess, amount.Length)
+	addRow(&t, "excess p50", "writes, beyond the network", r.Excess, amount.Length)
 	if r.Degradation != nil {
 		d := Degradation(*r.Summary)
 		note := "SLO " + amount.Length(d.Limit)
