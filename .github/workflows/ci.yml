@@ -31,7 +31,7 @@ jobs:
       - name: Allow ordinary programs user namespaces, which this system forbids and the tests as a user need
         run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
       - name: Run the tests, as root
-        run: sudo env "PATH=$PATH" "HOME=$HOME" "LIMIT=$LIMIT" .ci/run test-user test-image race -- lint surface lies cross test-arm64 compile-race
+        run: sudo env "PATH=$PATH" "HOME=$HOME" "LIMIT=$LIMIT" .ci/run test-user test-image race -- lint surface lies judges cross test-arm64 compile-race
 
   real: # every fault on a real cluster, and every way in which a run can end
     runs-on: ubuntu-24.04

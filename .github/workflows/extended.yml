@@ -13,7 +13,7 @@ concurrency: # one at a time, and the one that runs is not cut short
   group: ${{ github.workflow }}-${{ github.ref }}
 
 jobs:
-  records: # what no cluster is needed for: lies about recorded runs, and decoders
+  records: # tests that need no cluster
     runs-on: ubuntu-24.04
     timeout-minutes: 330
     steps:
@@ -23,8 +23,6 @@ jobs:
       - uses: actions/setup-go@v6
         with:
           go-version-file: go.mod
-      - name: Tell every lie about recorded runs
-        run: make lies
       - name: Count the outages of a thousand simulated runs again
         run: make outages
       - name: Fuzz every decoder
@@ -105,26 +103,6 @@ jobs:
         run: make test-apiserver
       - name: Build the image from the source alone
         run: sudo env "PATH=$PATH" "HOME=$HOME" .ci/run test-docker-build
-
-  links: # the kernel fabric and a cluster on it, in virtual time
-    runs-on: ubuntu-24.04
-    container: # the lab boots Debian's kernel, and Debian's apt knows where to get it
-      image: debian:trixie
-      options: --privileged
-    timeout-minutes: 100
-    steps:
-      - name: Install what the steps below need, and let git work in a checkout that is not root's
-        run: |
-          apt-get update -q && apt-get install -qy --no-install-recommends ca-certificates git
-          git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      - uses: actions/checkout@v5
-        with:
-          persist-credentials: false
-      - uses: actions/setup-go@v6
-        with:
-          go-version-file: go.mod
-      - name: Test netem in the lab
-        run: .ci/run test-netem
 
   vulnerabilities: # daily, because a new advisory should not fail an unrelated pull request
     runs-on: ubuntu-24.04

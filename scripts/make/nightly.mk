@@ -81,6 +81,10 @@ test-worker-drill: ## drill Kibishii's worker, and expect no warning (4 min)
 test-drill: ## drill small programs with and without bugs, and run three whole drills (55 min)
 	$(GO) test ./internal/e2e -count 1 -v -run '^TestNightlyDrill' -parallel 4 -timeout 90m -drills
 
+.PHONY: vet-modules
+vet-modules: ## vet every nested Go module, and the tools that it pins
+	GO='$(GO)' scripts/ci/vet-modules
+
 .PHONY: release-verdicts
 release-verdicts: build ## compare today's verdicts with those of each release (8 min)
 	GO='$(GO)' scripts/release/verdicts bin/reckon

@@ -227,7 +227,7 @@ func porcupines(t *testing.T, h *history.History) check.Verdict {
 		x.Nil = o.Kind == history.Read && o.Version == 0
 		all = append(all, x)
 	}
-	v, err := all.Judge("register", limit)
+	v, err := all.Judge(foreign.Promise{Model: "register"}, limit)
 	if err != nil {
 		t.Fatal(err)
 	}
