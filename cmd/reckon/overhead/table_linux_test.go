@@ -156,7 +156,7 @@ func latencies(rows []*row) string {
 	}
 	return table([]string{
 		"load", "links", "p50, ms", "p99, ms", "acknowledged", "p50 / loopback", "p99 / loopback",
-		"control, p50", "other CPU / etcd",
+		"control's p50 / loopback", "other CPU / etcd",
 	}, cells)
 }
 
@@ -182,7 +182,7 @@ func causes(rows []*row) string {
 		}
 	}
 	return "The control's latency divided by loopback's, and the mean wait for a core:\n\n" + table([]string{
-		"load", "links", "ballast", "control, p50", "control, p99",
+		"load", "links", "ballast", "control's p50 / loopback", "control's p99 / loopback",
 		"etcd waits, µs: loopback, control, reckon", "the switch waits, µs",
 	}, cells)
 }

@@ -1,3 +1,4 @@
+// Package shell is the prompt of a real cluster. It runs commands that inject faults, send load and inspect the hosts.
 package shell
 
 import (

@@ -6,6 +6,7 @@ import (
 	"go/token"
 	"maps"
 	"os"
+	"os/exec"
 	"path"
 	"path/filepath"
 	"regexp"
@@ -25,13 +26,12 @@ var (
 )
 
 // TestArchitecturePage: every file, package and name in the page exists, each name in the package
-// or file that the same line, or the same step, is about; and every package is covered.
+// or file that the same line, or the same step, is about.
 func TestArchitecturePage(t *testing.T) {
 	text, err := os.ReadFile(architecture)
 	if err != nil {
 		t.Fatal(err)
 	}
-	named := map[string]bool{}
 	steps := regexp.MustCompile(`\n {3}`).ReplaceAllString(string(text), " ") // a step may take several lines
 	for line := range strings.Lines(steps) {
 		var places, names []string
@@ -43,7 +43,6 @@ func TestArchitecturePage(t *testing.T) {
 			case !strings.Contains(word, " ") && strings.Contains(word, "/") || strings.HasSuffix(word, ".go") || isDirectory(word):
 				last = resolve(word, last)
 				places = append(places, last)
-				named[last] = true
 				exists(t, last)
 			case strings.Contains(word, " ") && strings.Contains(line, "/...`"): // packages of one directory
 				for name := range strings.FieldsSeq(word) {
@@ -67,14 +66,17 @@ func TestArchitecturePage(t *testing.T) {
 			}
 		}
 	}
-	for _, name := range packages(t) {
-		above := name
-		for !named[above] && above != "reckon" && above != "." { // package reckon stands for itself alone
-			above = path.Dir(above)
-		}
-		if !named[above] && name != "." || above == "reckon" && name != "reckon" {
-			t.Errorf("%s names neither %s nor a directory that it is in", architecture, name)
-		}
+}
+
+// The page leaves the list of packages to their comments.
+func TestEveryPackageHasAComment(t *testing.T) {
+	const undocumented = "{{if and .GoFiles (not .Doc)}}{{.ImportPath}}{{end}}"
+	out, err := exec.Command("go", "list", "-find", "-f", undocumented, "./...").Output()
+	if err != nil {
+		t.Fatal(err)
+	}
+	for name := range strings.FieldsSeq(string(out)) {
+		t.Errorf("%s: got no package comment, want one that says what it is for", name)
 	}
 }
 

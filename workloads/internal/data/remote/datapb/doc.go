@@ -1,0 +1,2 @@
+// Package datapb is generated from data.proto by make interfaces.
+package datapb

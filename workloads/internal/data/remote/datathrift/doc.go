@@ -1,0 +1,2 @@
+// Package datathrift is generated from data.thrift by make interfaces.
+package datathrift
