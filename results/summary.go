@@ -30,6 +30,9 @@ type Summary struct {
 	Checks  []check.Result `json:"checks"`
 	Harness []string       `json:"harness"` // why the run is inconclusive, if it is
 	Notes   []string       `json:"notes"`   // remarks that do not change the verdict
+	// Warnings say how the run differs from what its arguments and flags seem to ask for. They do not change the
+	// verdict.
+	Warnings []string `json:"warnings,omitempty"`
 	// TooBusy is true if the run is inconclusive only because the load generator or the links fell behind schedule,
 	// or because it missed a threshold while other work starved it.
 	TooBusy bool `json:"too_busy,omitempty"`
@@ -136,6 +139,8 @@ type Strike struct {
 	// Prepares is true if it only prepares a later injection, as saving a snapshot does. It begins no phase and causes
 	// no outage.
 	Prepares bool `json:"prepares,omitempty"`
+	// AllNodes is true if its target was every live node.
+	AllNodes bool `json:"all_nodes,omitempty"`
 	// Acted is the time just before its first action. It can affect the system from then on.
 	Acted    *float64 `json:"acted_s"`
 	Struck   *float64 `json:"struck_s"` // when it was observed to be in effect

@@ -49,11 +49,12 @@ type Info struct {
 	CongestionControl string                // of the hosts' TCP; "" if it is not known
 	Conditions        conditions.Conditions // those that the plan decides
 
-	Planned []Planned // every fault injection, in the order of their numbers
-	Command string    // the command line that runs the same plan again
-	Facts   []Fact    // flags, versions, machine: for the reader of the report
-	Notes   []string  // notes from reading the record
-	Defects []string  // why the record is incomplete, from sources outside it
+	Planned  []Planned // every fault injection, in the order of their numbers
+	Command  string    // the command line that runs the same plan again
+	Facts    []Fact    // flags, versions, machine: for the reader of the report
+	Notes    []string  // notes from reading the record
+	Warnings []string  // as in results.Summary
+	Defects  []string  // why the record is incomplete, from sources outside it
 	// Premises are the validity checks that failed when the record was compared with the plan.
 	Premises []premise.Defect
 	// Lines has the line count, by file name, of each file of the record that the history holds only in part.
@@ -66,6 +67,7 @@ type Planned struct {
 	From, To    time.Duration
 	Entry       int  // as in reckon.Strike
 	Prepares    bool // as in reckon.Strike
+	AllNodes    bool // as in results.Strike
 }
 
 // Fact is a named value that the report shows about a run.

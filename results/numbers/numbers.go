@@ -122,7 +122,7 @@ func (r *Reading) readStrikes() []results.Strike {
 	for i, p := range r.Info.Planned {
 		strikes[i] = results.Strike{
 			Fault: p.Fault, Name: p.Name, Planned: [2]float64{Seconds(p.From), Seconds(p.To)},
-			Entry: p.Entry, Prepares: p.Prepares,
+			Entry: p.Entry, Prepares: p.Prepares, AllNodes: p.AllNodes,
 		}
 	}
 	r.verifications = map[int]*verification{}

@@ -16,6 +16,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/link"
 	"github.com/reckon-bench/reckon/reckon/plan"
+	"github.com/reckon-bench/reckon/reckon/preview"
 	"github.com/reckon-bench/reckon/results"
 )
 
@@ -107,6 +108,7 @@ func InfoOfPlan(p *plan.Plan, f results.PlanFile, notes []string) Info {
 	}
 	in.Leaderless, in.UserData, in.InMatrix = p.Setting.Leaderless, p.HasUserData(), f.Origin.Cell
 	in.Notes = append(in.Notes, planNotes(p, f)...)
+	in.Warnings = preview.FlagWarnings(p)
 	_, in.Raft = p.System.(ability.RaftStore)
 	in.HostRate = p.Options.HostRate
 	in.OtherCongestionControl = p.Options.CongestionControl != congestion.Default &&

@@ -25,6 +25,7 @@ func Of(h *history.History, info Info, checks []check.Result) results.Summary {
 	s.Notes = append(s.Notes, r.silenceNotes(faultQualifier(&s), s.Outages.LockWait > 0)...)
 	s.Notes = append(s.Notes, shortenedGraceNotes(s.Strikes)...)
 	s.Notes = append(s.Notes, r.limitNotes()...)
+	s.Warnings = info.Warnings
 	if l := lostWrites(&s); l != nil {
 		s.Writes = &results.Writes{Followed: l.Of, Lost: l.N}
 	}
