@@ -139,6 +139,8 @@ type Index struct {
 	Basis *matrix.Basis `json:"basis,omitempty"`
 	// Baseline is absent without --baseline.
 	Baseline *Baseline `json:"baseline,omitempty"`
+	// IncompleteShards is absent unless the matrix was merged, and some cells are not finished.
+	IncompleteShards IncompleteShards `json:"incomplete_shards,omitzero"`
 	// Drawings has the SVG of those Figures that the page shows, and Captions the captions of all.
 	Drawings map[string][]byte `json:"-"`
 	Captions map[string]string `json:"-"`
@@ -266,6 +268,7 @@ func (x *Index) Settle() {
 	default:
 		x.Reason = fmt.Sprintf("%d %ss%s: %s.", n, cell, shard, tally(x.Cells))
 	}
+	x.Reason += x.IncompleteShards.settle(x.Cells)
 	if x.Missed > 0 {
 		x.Reason += fmt.Sprintf(" Thresholds missed: %d.", x.Missed)
 	}
