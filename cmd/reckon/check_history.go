@@ -3,13 +3,13 @@ package main
 import (
 	"fmt"
 	"io"
-	"path/filepath"
 	"strings"
 	"time"
 
 	"github.com/spf13/pflag"
 
 	"github.com/reckon-bench/reckon/internal/command/exit"
+	"github.com/reckon-bench/reckon/internal/machine/directory"
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/flags"
 	"github.com/reckon-bench/reckon/reckon/history"
@@ -66,8 +66,8 @@ const robustnessFormat = "etcd-robustness"
 // checkRobustness judges the operations of etcd's robustness tests: those of a file, or of all clients of a
 // report's directory.
 func (f *historyCheck) checkRobustness(w io.Writer) error {
-	paths, err := filepath.Glob(filepath.Join(f.file, "client-*", "operations.json"))
-	if err != nil || len(paths) == 0 {
+	paths := directory.Glob(f.file, "client-*/operations.json")
+	if len(paths) == 0 {
 		paths = []string{f.file}
 	}
 	var h history.History

@@ -20,6 +20,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"github.com/reckon-bench/reckon/internal/machine/directory"
 	"github.com/reckon-bench/reckon/reckon/limits"
 	"github.com/reckon-bench/reckon/reckon/manual"
 )
@@ -360,8 +361,7 @@ func remove(dir string) error {
 func Sweep() {
 	all, _ := hierarchies() // without them there is nothing to sweep
 	for _, h := range all {
-		left, _ := filepath.Glob(filepath.Join(h.at, mark+"*")) // the pattern is well formed
-		for _, dir := range left {
+		for _, dir := range directory.Glob(h.at, mark+"*") {
 			f, err := os.Open(dir)
 			if err != nil {
 				continue

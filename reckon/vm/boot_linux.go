@@ -14,6 +14,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/reckon-bench/reckon/internal/machine/directory"
 	"github.com/reckon-bench/reckon/reckon/vm/guest"
 )
 
@@ -163,10 +164,7 @@ const statesKept = 4
 
 // forget removes the states that were not used for longest.
 func forget(dir string) error {
-	names, err := filepath.Glob(filepath.Join(dir, "*.state"))
-	if err != nil {
-		return err
-	}
+	names := directory.Glob(dir, "*.state")
 	used := func(name string) time.Time {
 		info, err := os.Stat(name)
 		if err != nil {

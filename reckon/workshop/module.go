@@ -12,6 +12,8 @@ import (
 	"strings"
 	"syscall"
 	"time"
+
+	"github.com/reckon-bench/reckon/internal/machine/directory"
 )
 
 // A Module is a temporary module in which programs are built.
@@ -29,8 +31,7 @@ const longestBuild = 2 * time.Hour
 
 // sweep removes what builds that were killed left in the cache.
 func sweep(cache string) {
-	left, _ := filepath.Glob(filepath.Join(cache, "build-*")) // the pattern is well formed
-	for _, dir := range left {
+	for _, dir := range directory.Glob(cache, "build-*") {
 		if info, err := os.Stat(dir); err == nil && time.Since(info.ModTime()) > longestBuild {
 			_ = os.RemoveAll(dir) // else the next build tries
 		}

@@ -14,6 +14,8 @@ import (
 	"strings"
 
 	"golang.org/x/mod/semver"
+
+	"github.com/reckon-bench/reckon/internal/machine/directory"
 )
 
 // A Product is a program, or several, with the versions of a published module.
@@ -152,8 +154,8 @@ func (p Product) exists(ctx context.Context, m *Module, version string) error {
 
 // newestBuilt returns the newest version of the minor that is in the cache, "" if none is.
 func (p Product) newestBuilt(minor string, place func(version string) string) (newest string) {
-	there, _ := filepath.Glob(filepath.Join(place(minor+".*"), p.Program)) // the pattern is well-formed
-	for _, path := range there {
+	cache := filepath.Dir(place(minor))
+	for _, path := range directory.Glob(cache, "*/"+p.Program) {
 		dir := filepath.Dir(path)
 		v, _, _ := strings.Cut(filepath.Base(dir), "-go")
 		if semver.MajorMinor(v) == minor && semver.Prerelease(v) == "" && semver.Compare(v, newest) > 0 && dir == place(v) {

@@ -10,10 +10,10 @@ import (
 	"io"
 	"maps"
 	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 
+	"github.com/reckon-bench/reckon/internal/machine/directory"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/results"
 )
@@ -28,8 +28,7 @@ func Traits(dir *results.Dir) ([]string, error) {
 	for _, t := range Of(h) {
 		all[t] = true
 	}
-	logs, err := filepath.Glob(dir.Path(results.LogsDir, "*.log"))
-	for _, path := range logs {
+	for _, path := range directory.Glob(dir.Path(results.LogsDir), "*.log") {
 		err = errors.Join(err, ofLog(path, all))
 	}
 	return slices.Sorted(maps.Keys(all)), err

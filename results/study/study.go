@@ -15,6 +15,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/reckon-bench/reckon/internal/machine/directory"
 	"github.com/reckon-bench/reckon/internal/run/simversion"
 	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/reckon/sim"
@@ -72,11 +73,7 @@ func ReadCurrent(dir string, form Form) (*Record, error) { return readVersion(di
 // readVersion reads the runs of that version of the simulator, and notes the files of earlier ones.
 func readVersion(dir string, form Form, version int) (*Record, error) {
 	r := &Record{Done: map[string]string{}, whole: map[string]int64{}}
-	names, err := filepath.Glob(filepath.Join(dir, files))
-	if err != nil {
-		return nil, err
-	}
-	for _, name := range names {
+	for _, name := range directory.Glob(dir, files) {
 		b, err := os.ReadFile(name)
 		if err != nil {
 			return nil, err

@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"path/filepath"
 
+	"github.com/reckon-bench/reckon/internal/machine/directory"
 	"github.com/reckon-bench/reckon/reckon/capture"
 	"github.com/reckon-bench/reckon/results"
 )
@@ -26,7 +26,7 @@ func (p Packets) Packets(host string) (*os.File, error) {
 
 // PrintPackets prints where the run's captured packets are, if there are any.
 func PrintPackets(out io.Writer, dir *results.Dir) {
-	files, _ := filepath.Glob(dir.Path(packetsDir, "*.pcapng")) // the pattern is well formed
+	files := directory.Glob(dir.Path(packetsDir), "*.pcapng")
 	if len(files) == 0 {
 		return
 	}

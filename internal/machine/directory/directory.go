@@ -1,4 +1,4 @@
-// Package directory flushes directories to the disk.
+// Package directory lists directories, and flushes them to the disk.
 package directory
 
 import "os"

@@ -17,6 +17,7 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
+	"github.com/reckon-bench/reckon/internal/machine/directory"
 	"github.com/reckon-bench/reckon/internal/syntax/yamlerr"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/flags"
@@ -165,9 +166,7 @@ func descriptionFile(name string) (string, error) {
 func bundledStores(binary string) map[string]string {
 	all := map[string]string{}
 	for _, examples := range []string{"examples", "../examples", "../share/reckon/examples"} {
-		// The pattern is well formed, so there is no error.
-		files, _ := filepath.Glob(filepath.Join(filepath.Dir(binary), examples, "stores", "*", "*.yaml"))
-		for _, file := range files {
+		for _, file := range directory.Glob(filepath.Join(filepath.Dir(binary), examples), "stores/*/*.yaml") {
 			name := filepath.Base(filepath.Dir(file))
 			if _, found := all[name]; !found && filepath.Base(file) == name+".yaml" {
 				all[name] = file

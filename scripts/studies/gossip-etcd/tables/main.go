@@ -8,9 +8,9 @@ package main
 import (
 	"fmt"
 	"os"
-	"path/filepath"
-	"slices"
 	"strings"
+
+	"github.com/reckon-bench/reckon/internal/machine/directory"
 )
 
 func main() {
@@ -28,12 +28,7 @@ func printTables(figure string, matrices []string) error {
 	var runs []run
 	skipped := 0
 	for _, m := range matrices {
-		dirs, err := filepath.Glob(filepath.Join(m, "cells", "*"))
-		if err != nil {
-			return err
-		}
-		slices.Sort(dirs)
-		for _, d := range dirs {
+		for _, d := range directory.Glob(m, "cells/*") {
 			r, err := readRun(d)
 			if err != nil {
 				fmt.Fprintf(os.Stderr, "left out: %s: %v\n", d, err)

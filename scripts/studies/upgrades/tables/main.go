@@ -19,6 +19,7 @@ import (
 
 	"golang.org/x/mod/semver"
 
+	"github.com/reckon-bench/reckon/internal/machine/directory"
 	"github.com/reckon-bench/reckon/internal/run/etcdupgrade"
 	"github.com/reckon-bench/reckon/internal/syntax/markdown"
 	"github.com/reckon-bench/reckon/internal/syntax/noun"
@@ -110,8 +111,8 @@ func printTables(matrices []string) error {
 	var all []upgrade
 	repeated, machine := 0, ""
 	for _, m := range matrices {
-		dirs, _ := filepath.Glob(filepath.Join(m, "cells", "*")) // the patterns are well formed
-		aside, _ := filepath.Glob(filepath.Join(m, "aside", "*", "*", "plan.json"))
+		dirs := directory.Glob(m, "cells/*")
+		aside := directory.Glob(m, "aside/*/*/plan.json")
 		for i := range aside {
 			aside[i] = filepath.Dir(aside[i])
 		}
