@@ -142,9 +142,11 @@ func runRepeats(p *plan.Plan, location string, repeats, retries int, extraArgs [
 	short.System = launch.ShortSystem(short.System)
 	s := &series.Series{Location: launch.Place(location, "repeats-"+launch.InPath(short.String())), Repeats: retries}
 	args := append(simplify.Given(p.Words, p.Flags, p.Given).Arguments(), extraArgs...)
-	if err := launch.Claim(s.Location, args); err != nil {
+	unlock, err := launch.Claim(s.Location, args, matrix.Shard{})
+	if err != nil {
 		return err
 	}
+	defer unlock()
 	args = append(args, origin.Argument(p.Origin))
 	all, err := launch.List(s, launch.Seeds(args, p.Options.Seed, repeats, matrix.Shard{}), nil)
 	if err != nil {

@@ -7,12 +7,12 @@ import (
 	"errors"
 	"fmt"
 	"math"
-	"os"
 	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
 
+	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/measure"
 )
 
@@ -25,10 +25,10 @@ func (c *Comparison) Write(dir string) error {
 	head, rows = c.resultRows()
 	errs = append(errs, WriteTable(filepath.Join(dir, "comparison.csv"), head, rows))
 	b, err := json.MarshalIndent(c, "", "  ")
-	errs = append(errs, err, os.WriteFile(filepath.Join(dir, "comparison.json"), append(b, '\n'), 0o666))
+	errs = append(errs, err, results.WriteFile(filepath.Join(dir, "comparison.json"), append(b, '\n')))
 	var text bytes.Buffer
 	c.Text(&text)
-	errs = append(errs, os.WriteFile(filepath.Join(dir, "comparison.txt"), text.Bytes(), 0o666))
+	errs = append(errs, results.WriteFile(filepath.Join(dir, "comparison.txt"), text.Bytes()))
 	if err := errors.Join(errs...); err != nil {
 		return fmt.Errorf("write comparison: %w", err)
 	}
@@ -42,7 +42,7 @@ func WriteTable(path string, head []string, rows [][]string) error {
 	if err := errors.Join(t.Write(head), t.WriteAll(rows)); err != nil {
 		return err
 	}
-	return os.WriteFile(path, b.Bytes(), 0o666)
+	return results.WriteFile(path, b.Bytes())
 }
 
 // Decimal formats a number for a table: "" for NaN, "inf" or "-inf" for an infinite one.

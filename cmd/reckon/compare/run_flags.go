@@ -73,13 +73,12 @@ func (c *compareOptions) runBoth(cmd *cobra.Command, args []string) error {
 	if c.dryRun {
 		return c.printDryRun(&runs)
 	}
-	if err := runs.run(); err != nil {
-		return err
-	}
-	if c.out == "" {
-		c.out = filepath.Join(runs.Location, "comparison")
-	}
-	return c.compare([]string{runs.directory(0)}, []string{runs.directory(1)})
+	return runs.run(func() error {
+		if c.out == "" {
+			c.out = filepath.Join(runs.Location, "comparison")
+		}
+		return c.compare([]string{runs.directory(0)}, []string{runs.directory(1)})
+	})
 }
 
 // checkBeforeRuns returns what the comparison would refuse after the runs, and prints notes on the sides' files.

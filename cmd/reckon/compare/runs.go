@@ -23,6 +23,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon/seed"
 	"github.com/reckon-bench/reckon/reckon/sim"
 	"github.com/reckon-bench/reckon/results"
+	"github.com/reckon-bench/reckon/results/matrix"
 	"github.com/reckon-bench/reckon/results/series"
 )
 
@@ -60,8 +61,9 @@ func (r *pairedRuns) directory(side int) string {
 }
 
 // run makes the runs, in the order A B B A A B ..., so that a machine whose speed drifts favours
-// neither system. Both plans are made, and both systems prepared, before the first run.
-func (r *pairedRuns) run() error {
+// neither system. Both plans are made, and both systems prepared, before the first run. After the last, it calls
+// conclude, while the directory is still locked.
+func (r *pairedRuns) run(conclude func() error) error {
 	if err := launch.Claimable(r.Location); err != nil { // before a system is built
 		return err
 	}
@@ -73,9 +75,11 @@ func (r *pairedRuns) run() error {
 	}
 	words := []string{given[0].shortName(), given[1].shortName(), r.Words.Topology, r.Words.Workload, r.Words.Fault}
 	r.Location = launch.Place(r.Location, "compare-"+launch.InPath(strings.Join(words, " ")))
-	if err := launch.Claim(r.Location, r.command()); err != nil {
+	unlock, err := launch.Claim(r.Location, r.command(), matrix.Shard{})
+	if err != nil {
 		return err
 	}
+	defer unlock()
 	s := &series.Series{Location: r.Location, Repeats: r.Again, Lab: r.Lab}
 	if r.Simulated { // virtual time is the same on a busy machine
 		s.Jobs = runtime.GOMAXPROCS(0)
@@ -83,8 +87,11 @@ func (r *pairedRuns) run() error {
 	fmt.Fprintf(os.Stderr, "seed %d  %s each of %s and %s\n",
 		r.seed, noun.Count(r.Repeats, "run"), r.Sides[0], r.Sides[1])
 	sides, plans := r.plans()
-	_, err := launch.List(s, plans, func(i int) string { return fmt.Sprintf("%c %s", 'A'+sides[i], r.Sides[sides[i]]) })
-	return err
+	called := func(i int) string { return fmt.Sprintf("%c %s", 'A'+sides[i], r.Sides[sides[i]]) }
+	if _, err := launch.List(s, plans, called); err != nil {
+		return err
+	}
+	return conclude()
 }
 
 // command returns the command line that all runs share. It omits the number of runs.

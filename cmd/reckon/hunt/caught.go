@@ -1,6 +1,7 @@
 package hunt
 
 import (
+	"bytes"
 	"cmp"
 	"encoding/json"
 	"errors"
@@ -78,7 +79,8 @@ type huntLog struct {
 func openHunt(location, command string, run results.PlanFile) (*huntLog, error) {
 	head := "# reckon " + command + "\n"
 	if text, err := os.ReadFile(filepath.Join(location, seedsName)); err == nil {
-		if first, _, _ := strings.Cut(string(text), "\n"); strings.HasPrefix(first, "#") && first+"\n" != head {
+		first, _, isWhole := strings.Cut(string(text), "\n")
+		if isWhole && strings.HasPrefix(first, "#") && first+"\n" != head {
 			return nil, fmt.Errorf("--result-location %s: has another hunt, of %s", location, strings.TrimPrefix(first, "# "))
 		}
 	}
@@ -128,12 +130,19 @@ func replaceInputs(location string, run results.PlanFile) error {
 }
 
 // readAndAppend calls line for each line of the file, and then opens it for appending. It creates a missing file.
+// It removes an unfinished last line, as a full disk leaves one.
 func readAndAppend(path string, line func(string)) (*os.File, error) {
 	text, err := os.ReadFile(path)
 	if err != nil && !errors.Is(err, os.ErrNotExist) {
 		return nil, err
 	}
-	for l := range strings.Lines(string(text)) {
+	whole := bytes.LastIndexByte(text, '\n') + 1
+	if whole < len(text) {
+		if err := os.Truncate(path, int64(whole)); err != nil {
+			return nil, err
+		}
+	}
+	for l := range strings.Lines(string(text[:whole])) {
 		line(l)
 	}
 	return os.OpenFile(path, os.O_CREATE|os.O_WRONLY|os.O_APPEND, 0o666)

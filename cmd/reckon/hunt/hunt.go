@@ -89,6 +89,11 @@ func (h *Hunt) Run(p *plan.Plan, location string) error {
 		return err
 	}
 	location = launch.Place(location, "hunt")
+	unlock, err := launch.Lock(location, shard)
+	if err != nil {
+		return err
+	}
+	defer unlock()
 	given := simplify.Given(p.Words, p.Flags, p.Given)
 	c, err := openHunt(location, shellJoin(given.Arguments()), inputs.Only(results.NewPlanFile(p, location)))
 	if err != nil {

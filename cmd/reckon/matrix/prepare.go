@@ -9,8 +9,6 @@ import (
 	"slices"
 	"time"
 
-	"golang.org/x/sys/unix"
-
 	"github.com/reckon-bench/reckon/internal/command/launch"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/reckon/sim"
@@ -103,18 +101,6 @@ func Lock(path string) (unlock func(), err error) {
 	} else if err != nil {
 		return nil, fmt.Errorf("open matrix directory: %w", err)
 	}
-	dir, err := os.Open(path)
-	if err != nil {
-		f.Close()
-		return nil, fmt.Errorf("open matrix directory: %w", err)
-	}
-	unlock = func() { f.Close(); dir.Close() }
-	// An editor replaces the file, and its lock with it. But only that lock is seen by earlier releases, and by other
-	// machines on a network file system, which may refuse to lock a directory.
-	isDirBusy := errors.Is(unix.Flock(int(dir.Fd()), unix.LOCK_EX|unix.LOCK_NB), unix.EWOULDBLOCK)
-	if isDirBusy || unix.Flock(int(f.Fd()), unix.LOCK_EX|unix.LOCK_NB) != nil {
-		unlock()
-		return nil, fmt.Errorf("%s: another reckon process is using this directory", path)
-	}
-	return unlock, nil
+	defer f.Close()
+	return launch.LockWithFile(f.Name(), matrix.Shard{}) // earlier releases lock that file too
 }

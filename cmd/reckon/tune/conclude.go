@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -48,11 +47,11 @@ func (t *tuner) conclude(out, progress io.Writer) error {
 	f.Notes = append(f.Notes, warnings...)
 	for _, kind := range []string{"svg", "pdf", "png"} {
 		b, err := f.Draw(kind)
-		if err = errors.Join(err, os.WriteFile(filepath.Join(t.location, "tune."+kind), b, 0o666)); err != nil {
+		if err = errors.Join(err, results.WriteFile(filepath.Join(t.location, "tune."+kind), b)); err != nil {
 			return exit.Harness(err)
 		}
 	}
-	if err := os.WriteFile(filepath.Join(t.location, "tune.md"), []byte(text), 0o666); err != nil {
+	if err := results.WriteFile(filepath.Join(t.location, "tune.md"), []byte(text)); err != nil {
 		return exit.Harness(err)
 	}
 	fmt.Fprintf(out, "figure: %s\n", filepath.Join(t.location, "tune.png"))

@@ -105,6 +105,11 @@ func (o *Options) Run(out, progress io.Writer, p *plan.Plan, location string) er
 	if o.dryRun {
 		return t.estimate(out, trials, shard)
 	}
+	unlock, err := launch.Lock(t.location, shard)
+	if err != nil {
+		return fmt.Errorf("--result-location: %v", err) // a usage error, whatever the cause
+	}
+	defer unlock()
 	if t.record, err = study.Open(t.location, t.form(), shard); err != nil {
 		return fmt.Errorf("--result-location: %w", err)
 	}

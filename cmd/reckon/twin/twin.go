@@ -93,9 +93,11 @@ func (o *Options) Run(p *plan.Plan) error {
 		return err
 	}
 	args := simplify.Given(p.Words, p.Flags, p.Given).Arguments()
-	if err := launch.Claim(o.Location, runs.Command(args)); err != nil {
+	unlock, err := launch.Claim(o.Location, runs.Command(args), shard)
+	if err != nil {
 		return err
 	}
+	defer unlock()
 	measured, err := launch.List(runs, launch.Seeds(args, p.Options.Seed, o.repeats, shard), nil)
 	if err != nil {
 		return err
@@ -191,5 +193,5 @@ func (o *Options) writeTSV(rows []twin.Row) error {
 	var b bytes.Buffer
 	twin.Write(&b, rows)
 	path := filepath.Join(o.Location, "twin.tsv")
-	return errors.Join(os.WriteFile(path, b.Bytes(), 0o666), owner.Give(path, o.Location))
+	return errors.Join(results.WriteFile(path, b.Bytes()), owner.Give(path, o.Location))
 }

@@ -182,7 +182,7 @@ func (a *audit) print() error {
 		return exit.Harness(err)
 	}
 	for name, text := range map[string][]byte{"audit.html": page, "audit.md": []byte(about.Markdown()), "junit.xml": tests} {
-		if err := os.WriteFile(filepath.Join(a.Location, name), text, 0o666); err != nil {
+		if err := results.WriteFile(filepath.Join(a.Location, name), text); err != nil {
 			return exit.Harness(err)
 		}
 	}

@@ -14,6 +14,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/reckon/seed"
 	"github.com/reckon-bench/reckon/results"
+	"github.com/reckon-bench/reckon/results/matrix"
 	"github.com/reckon-bench/reckon/results/series"
 	"github.com/reckon-bench/reckon/results/zoo"
 	"github.com/reckon-bench/reckon/systems"
@@ -30,6 +31,11 @@ type bugRunner struct {
 // withRunner calls runs with a bugRunner that stores its runs in location, by default runs/TIME-NAME.
 func withRunner(location, name string, runs func(k bugRunner) error) error {
 	s := &series.Series{Location: launch.Place(location, name)}
+	unlock, err := launch.Lock(s.Location, matrix.Shard{})
+	if err != nil {
+		return err
+	}
+	defer unlock()
 	return launch.Series(s, func(ctx context.Context) error { return runs(bugRunner{Series: s, ctx: ctx}) })
 }
 

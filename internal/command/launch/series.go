@@ -33,28 +33,39 @@ const commandFile = "command.txt"
 
 // Claimable returns an error if the directory is neither empty nor that of an earlier call.
 func Claimable(location string) error {
-	_, err := os.Lstat(filepath.Join(location, commandFile))
-	if names, _ := os.ReadDir(location); err != nil && len(names) > 0 && location != "" {
+	entries, _ := os.ReadDir(location)
+	entries = slices.DeleteFunc(entries, func(e fs.DirEntry) bool { // of a call that is claiming it, or failed to
+		return strings.HasPrefix(e.Name(), lockPrefix) || strings.HasPrefix(e.Name(), ".new-")
+	})
+	if _, err := os.Lstat(filepath.Join(location, commandFile)); err != nil && len(entries) > 0 {
 		return fmt.Errorf("--result-location %s: it is not empty, and holds no earlier runs of this command; "+
 			"choose another directory", location)
 	}
 	return nil
 }
 
-// Claim creates the directory for the runs of a command. If it already has runs, they must be from the same command.
-// It sets aside the stale ones, even if this call does not ask for them.
-func Claim(location string, command []string) error {
+// Claim creates and locks the directory for the runs of a command. If it already has runs, they must be from the same
+// command. It sets aside the stale ones, even if this call does not ask for them.
+func Claim(location string, command []string, shard matrix.Shard) (unlock func(), err error) {
 	if err := Claimable(location); err != nil {
-		return err
+		return nil, err
 	}
-	if err := results.MkdirAll(location); err != nil {
-		return exit.Harness(err)
+	if unlock, err = Lock(location, shard); err != nil {
+		return nil, err
 	}
+	if err := claimLocked(location, command); err != nil {
+		unlock()
+		return nil, err
+	}
+	return unlock, nil
+}
+
+func claimLocked(location string, command []string) error {
 	text := "reckon " + strings.Join(command, " ") + "\n"
 	path := filepath.Join(location, commandFile)
 	switch there, err := os.ReadFile(path); {
 	case errors.Is(err, os.ErrNotExist):
-		return exit.Harness(os.WriteFile(path, []byte(text), 0o666))
+		return exit.Harness(results.WriteFile(path, []byte(text)))
 	case err != nil:
 		return exit.Harness(err)
 	case string(there) != text:

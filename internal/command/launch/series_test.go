@@ -14,15 +14,24 @@ import (
 	"github.com/reckon-bench/reckon/results/series"
 )
 
+// claimBriefly claims the directory, and unlocks it again.
+func claimBriefly(location string, command []string) error {
+	unlock, err := Claim(location, command, matrix.Shard{})
+	if err == nil {
+		unlock()
+	}
+	return err
+}
+
 // A directory is gone on with by the command that began it, and by no other.
 func TestClaim(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "runs")
 	for range 2 {
-		if err := Claim(dir, []string{"etcd", "simple"}); err != nil {
+		if err := claimBriefly(dir, []string{"etcd", "simple"}); err != nil {
 			t.Fatal(err)
 		}
 	}
-	if err := Claim(dir, []string{"etcd", "wan"}); err == nil || !strings.Contains(err.Error(), "or repeat that plan: reckon etcd simple") {
+	if err := claimBriefly(dir, []string{"etcd", "wan"}); err == nil || !strings.Contains(err.Error(), "or repeat that plan: reckon etcd simple") {
 		t.Error(err)
 	}
 	if err := os.Remove(filepath.Join(dir, commandFile)); err != nil {
@@ -31,7 +40,7 @@ func TestClaim(t *testing.T) {
 	if err := os.WriteFile(filepath.Join(dir, "notes"), nil, 0o666); err != nil {
 		t.Fatal(err)
 	}
-	if err := Claim(dir, []string{"etcd", "simple"}); err == nil {
+	if err := claimBriefly(dir, []string{"etcd", "simple"}); err == nil {
 		t.Error("a directory with other files is taken")
 	}
 }
@@ -42,7 +51,7 @@ func TestSeriesBelongsToTheOwner(t *testing.T) {
 	for _, name := range []string{"claimed", "unclaimed"} {
 		location := filepath.Join(home, name, "runs", "one")
 		if name == "claimed" {
-			if err := Claim(location, []string{"etcd", "simple"}); err != nil {
+			if err := claimBriefly(location, []string{"etcd", "simple"}); err != nil {
 				t.Fatal(err)
 			}
 		}

@@ -102,6 +102,11 @@ func (c *call) run(out, progress io.Writer) error {
 	if c.dryRun {
 		return c.estimate(out, all, shard)
 	}
+	unlock, err := launch.Lock(c.location, shard)
+	if err != nil {
+		return fmt.Errorf("--result-location: %v", err) // a usage error, whatever the cause
+	}
+	defer unlock()
 	rec, err := open(c.location, c.Study, shard)
 	if err != nil {
 		return err

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"math"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -17,6 +16,7 @@ import (
 
 	"github.com/reckon-bench/reckon/internal/result/conditions"
 	"github.com/reckon-bench/reckon/internal/syntax/noun"
+	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/canvas"
 	"github.com/reckon-bench/reckon/results/compare"
 	"github.com/reckon-bench/reckon/results/measure"
@@ -42,7 +42,7 @@ func Write(c *compare.Comparison, dir string) error {
 			b, err := d.chart.Draw(kind)
 			errs = append(errs, err)
 			for _, path := range paths {
-				errs = append(errs, os.WriteFile(path+"."+kind, b, 0o666))
+				errs = append(errs, results.WriteFile(path+"."+kind, b))
 			}
 		}
 		for _, path := range paths {
