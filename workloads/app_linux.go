@@ -92,6 +92,13 @@ var _ ability.Application = (*application)(nil)
 // IsApplication tells the plan that the workers are a user's application.
 func (*application) IsApplication() {}
 
+var _ ability.CommandRunner = (*application)(nil)
+
+// UserCommands returns the commands that the flags give.
+func (a *application) UserCommands([]reckon.Member) [][]string {
+	return [][]string{{a.command}, {a.setup}, {a.probe}, {a.leader}, {a.view}, {a.change}}
+}
+
 var _ ability.SlowStarter = (*application)(nil)
 
 // StartTime returns how long the instances may take to start, and in a drill to acquire their holdings.

@@ -23,6 +23,7 @@ import (
 	"github.com/reckon-bench/reckon/internal/command/shell"
 	"github.com/reckon-bench/reckon/internal/machine/batch"
 	_ "github.com/reckon-bench/reckon/internal/machine/firstgc"
+	"github.com/reckon-bench/reckon/internal/machine/opened"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/host"
 	"github.com/reckon-bench/reckon/reckon/vm/guest"
@@ -69,6 +70,7 @@ func main() {
 // Main runs the command and returns its exit status: 0 valid, 1 invalid, 2 usage, 3 inconclusive, 4 unknown.
 func Main(args []string) int {
 	cobra.EnableCommandSorting = false // help lists them in the order of use
+	opened.Reset()
 	root := newRoot()
 	prepareCompletion(root, args)
 	root.SetOut(screen.Data(os.Stdout))

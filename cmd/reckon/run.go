@@ -20,6 +20,7 @@ import (
 	"github.com/reckon-bench/reckon/internal/command/limits"
 	"github.com/reckon-bench/reckon/internal/command/screen"
 	"github.com/reckon-bench/reckon/internal/machine/placement"
+	"github.com/reckon-bench/reckon/internal/result/inputs"
 	"github.com/reckon-bench/reckon/internal/result/userdata"
 	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/reckon/child"
@@ -52,6 +53,7 @@ func runPlan(_ *cobra.Command, p *plan.Plan, l localFlags) error {
 	if err != nil {
 		return err
 	}
+	commandFiles := inputs.AddCommandFiles(p)
 	file := results.NewPlanFile(p, dir.Path())
 	if err := dir.WritePlan(file); err != nil {
 		return exit.Harness(err)
@@ -91,6 +93,9 @@ func runPlan(_ *cobra.Command, p *plan.Plan, l localFlags) error {
 		if err := dir.NoteRunnerEnd(runErr); err != nil {
 			fmt.Fprintln(os.Stderr, "reckon:", history.Printable(err.Error()))
 		}
+	}
+	if err := commandFiles.ForgetWritten(dir, file); err != nil {
+		fmt.Fprintln(os.Stderr, "warning:", history.Printable(err.Error()))
 	}
 	if l.record {
 		return l.finishRecordOnly(dir, runErr)

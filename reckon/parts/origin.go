@@ -4,7 +4,7 @@ package parts
 type Origin struct {
 	// Files has the files that flags named, by flag. The plan's flags have their content instead.
 	Files map[string]InputFile `json:"files,omitempty"`
-	// Inputs has the SHA-256 of each file or program that the flags name, by that name.
+	// Inputs has the SHA-256 of each file that planning opened, or that a flag or a command names, by its path.
 	Inputs map[string]string `json:"inputs,omitempty"`
 	// Cell is true if the run's directory is in that of a matrix.
 	Cell bool `json:"cell,omitempty"`

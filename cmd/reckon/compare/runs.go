@@ -1,6 +1,7 @@
 package compare
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -16,6 +17,7 @@ import (
 	"time"
 
 	"github.com/reckon-bench/reckon/internal/command/launch"
+	"github.com/reckon-bench/reckon/internal/result/inputs"
 	"github.com/reckon-bench/reckon/internal/run/firstleader"
 	"github.com/reckon-bench/reckon/internal/syntax/noun"
 	"github.com/reckon-bench/reckon/reckon"
@@ -80,6 +82,9 @@ func (r *pairedRuns) run(conclude func() error) error {
 		return err
 	}
 	defer unlock()
+	if err := cmp.Or(r.setAsideReconfigured(0), r.setAsideReconfigured(1)); err != nil {
+		return err
+	}
 	s := &series.Series{Location: r.Location, Repeats: r.Again, Lab: r.Lab}
 	if r.Simulated { // virtual time is the same on a busy machine
 		s.Jobs = runtime.GOMAXPROCS(0)
@@ -92,6 +97,20 @@ func (r *pairedRuns) run(conclude func() error) error {
 		return err
 	}
 	return conclude()
+}
+
+// setAsideReconfigured sets aside the side's runs that got other settings from its configuration file than it gives now.
+func (r *pairedRuns) setAsideReconfigured(side int) error {
+	newPlan := plan.New
+	if r.Simulated { // the simulator takes fewer settings from a file
+		newPlan = plan.Simulated
+	}
+	p, err := newPlan(r.arguments(side))
+	if err != nil {
+		return err
+	}
+	changes := func(run results.PlanFile) []string { return inputs.ChangedSettings(run, p) }
+	return launch.SetAsideChanged(r.Location, filepath.Base(r.directory(side))+"/*", changes)
 }
 
 // command returns the command line that all runs share. It omits the number of runs.
@@ -159,11 +178,14 @@ func checkSimulable(p *plan.Plan) error {
 }
 
 // plan returns the plan of one side.
-func (r *pairedRuns) plan(side int) (*plan.Plan, error) {
+func (r *pairedRuns) plan(side int) (*plan.Plan, error) { return plan.New(r.arguments(side)) }
+
+// arguments returns the arguments and flags of one side.
+func (r *pairedRuns) arguments(side int) (plan.Words, plan.Flags) {
 	w, flags := r.Words, maps.Clone(r.Flags)
 	w.System = r.Sides[side].System
 	maps.Copy(flags, r.Sides[side].Flags)
-	return plan.New(w, flags)
+	return w, flags
 }
 
 // shortName returns a short form of the side, for directory names.

@@ -98,6 +98,7 @@ func (c *call) resumeDrill() error {
 	if err != nil {
 		return err
 	}
+	matrixcmd.NoteReused(dir, "begin a new drill")
 	return c.runScenarios(dir, d)
 }
 

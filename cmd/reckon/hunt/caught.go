@@ -2,11 +2,8 @@ package hunt
 
 import (
 	"bytes"
-	"cmp"
-	"encoding/json"
 	"errors"
 	"fmt"
-	"io/fs"
 	"os"
 	"path/filepath"
 	"strconv"
@@ -14,8 +11,6 @@ import (
 	"time"
 
 	"github.com/reckon-bench/reckon/internal/command/exit"
-	"github.com/reckon-bench/reckon/internal/command/launch"
-	"github.com/reckon-bench/reckon/internal/result/inputs"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/novelty"
@@ -73,6 +68,7 @@ type huntLog struct {
 	lastNovelRun uint64 // the latest run that showed a new trait
 	runsThisCall int
 	began        time.Time
+	madeWith     results.PlanFile // the content of inputsName
 }
 
 // openHunt resumes the hunt in the directory, or starts one. It fails if another command started the hunt there.
@@ -87,10 +83,10 @@ func openHunt(location, command string, run results.PlanFile) (*huntLog, error) 
 	if err := results.MkdirAll(location); err != nil {
 		return nil, exit.Harness(err)
 	}
-	if err := replaceInputs(location, run); err != nil {
+	c := &huntLog{dir: location, done: map[uint64]string{}, began: time.Now()}
+	if err := c.openInputs(run); err != nil {
 		return nil, err
 	}
-	c := &huntLog{dir: location, done: map[uint64]string{}, began: time.Now()}
 	shown := map[uint64][]string{}
 	var e1, e2 error
 	c.traitsFile, e1 = readAndAppend(filepath.Join(location, traitsName), func(line string) {
@@ -110,23 +106,6 @@ func openHunt(location, command string, run results.PlanFile) (*huntLog, error) 
 		_, e2 = c.seedsFile.WriteString(head)
 	}
 	return c, exit.Harness(errors.Join(e1, e2))
-}
-
-// replaceInputs records what the hunt's runs are made with, since valid runs leave no plan. If that has changed, it
-// sets the earlier hunt aside.
-func replaceInputs(location string, run results.PlanFile) error {
-	path := filepath.Join(location, "inputs.json")
-	var then results.PlanFile
-	text, _ := results.ReadRegular(path)
-	_ = json.Unmarshal(text, &then) // what is not recorded is no change
-	if changed := strings.Join(inputs.Sums{}.Stale(then), ", "); changed != "" {
-		runs, _ := fs.Glob(os.DirFS(location), "seed-*") // the pattern is well-formed
-		if err := launch.SetAside(location, changed, "all seeds", append(runs, traitsName, seedsName)); err != nil {
-			return err
-		}
-	}
-	text, err := json.Marshal(run)
-	return exit.Harness(cmp.Or(err, results.WriteFile(path, text)))
 }
 
 // readAndAppend calls line for each line of the file, and then opens it for appending. It creates a missing file.
@@ -171,6 +150,9 @@ func (c *huntLog) add(o outcome, shown []string, dir, command, reason string) er
 	var news strings.Builder
 	for _, thing := range fresh {
 		fmt.Fprintf(&news, "%d\t%s\n", o.number, history.Printable(thing))
+	}
+	if err := c.addInputs(dir); err != nil {
+		return err
 	}
 	_, e1 := c.traitsFile.WriteString(news.String())
 	_, e2 := c.seedsFile.WriteString(o.line())

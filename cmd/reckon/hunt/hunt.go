@@ -100,6 +100,9 @@ func (h *Hunt) Run(p *plan.Plan, location string) error {
 		return err
 	}
 	defer c.close()
+	if len(c.done) > 0 && inputs.HasUserProgram(p.Words, p.Flags) {
+		inputs.NoteReusedSince(os.Stderr, len(c.done), c.madeWith.Started, inputs.NewDirectoryAdvice)
+	}
 	given.Flags = etcdverify.WithAll(p.Words.System, given.Flags)
 	plans := func(yield func(outcome, series.Plan) bool) {
 		for n := first; ; n++ {

@@ -103,6 +103,7 @@ func (m *matrixCall) continueMatrix(dir *campaign.Dir) error {
 	if err := checkGate(x.Baseline, x.Cells); err != nil {
 		return err
 	}
+	NoteReused(dir, "run the matrix without --resume")
 	if m.dryRun {
 		var left []*matrix.Cell
 		for _, c := range x.Cells {

@@ -78,12 +78,17 @@ func claimLocked(location string, command []string) error {
 // SetAsideStale sets aside the finished runs whose files, programs or simulator have changed since, and says so. The
 // pattern matches their directories below location.
 func SetAsideStale(location, pattern string) error {
+	return SetAsideChanged(location, pattern, inputs.Sums{}.Stale)
+}
+
+// SetAsideChanged is SetAsideStale, given the function that names what has changed since a run.
+func SetAsideChanged(location, pattern string, changes func(results.PlanFile) []string) error {
 	summaries, _ := fs.Glob(os.DirFS(location), pattern+"/"+results.SummaryFile) // the patterns are well-formed
-	now, stale := inputs.Sums{}, map[string][]string{}
+	stale := map[string][]string{}
 	for _, path := range summaries {
 		if dir, err := results.Open(filepath.Join(location, filepath.Dir(path))); err == nil {
 			run, _ := dir.ReadPlan() // what is not recorded is no change
-			if changed := strings.Join(now.Stale(run), ", "); changed != "" {
+			if changed := strings.Join(changes(run), ", "); changed != "" {
 				stale[changed] = append(stale[changed], filepath.Dir(path))
 			}
 		}
@@ -154,6 +159,7 @@ func Series(s *series.Series, runs func(ctx context.Context) error) error {
 func List(s *series.Series, plans []series.Plan, called func(i int) string) (all []results.Summary, err error) {
 	missing, made, began := s.Missing(plans), 0, time.Now()
 	fmt.Fprintf(os.Stderr, "runs to make: %d of %d, in %s\n", missing, len(plans), s.Location)
+	var reused []string
 	err = Series(s, func(ctx context.Context) error {
 		return series.All(ctx, s, slices.All(plans), func(i int, r series.Run, err error) error {
 			if err != nil {
@@ -161,6 +167,7 @@ func List(s *series.Series, plans []series.Plan, called func(i int) string) (all
 			}
 			all = append(all, r.Summary)
 			if !r.New {
+				reused = append(reused, r.Dir)
 				return nil
 			}
 			made++
@@ -173,6 +180,7 @@ func List(s *series.Series, plans []series.Plan, called func(i int) string) (all
 			return nil
 		})
 	})
+	inputs.NoteReused(os.Stderr, reused, inputs.NewDirectoryAdvice)
 	return all, err
 }
 

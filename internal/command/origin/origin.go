@@ -5,11 +5,14 @@ import (
 	"crypto/sha256"
 	"encoding/json"
 	"fmt"
+	"maps"
 	"os"
+	"slices"
 	"strings"
 
 	"github.com/spf13/pflag"
 
+	"github.com/reckon-bench/reckon/internal/machine/opened"
 	"github.com/reckon-bench/reckon/internal/result/inputs"
 	"github.com/reckon-bench/reckon/reckon/parts"
 )
@@ -50,7 +53,8 @@ func TrackFiles(fs *pflag.FlagSet) {
 	})
 }
 
-// Complete adds the files that the parsed flags named to the origin. It keeps those that the origin has.
+// Complete adds to the origin the files that the parsed flags named, and those that planning opened. It keeps those
+// that the origin has.
 func Complete(o parts.Origin, fs *pflag.FlagSet) parts.Origin {
 	files, given := map[string]parts.InputFile{}, parts.Flags{}
 	fs.Visit(func(f *pflag.Flag) {
@@ -64,9 +68,10 @@ func Complete(o parts.Origin, fs *pflag.FlagSet) parts.Origin {
 	if len(files) > 0 && o.Files == nil {
 		o.Files = files
 	}
-	if !o.Cell {
-		o.Inputs = inputs.Named(given)
-	}
+	sums := inputs.Sums{}
+	maps.Copy(sums, o.Inputs)
+	sums.Add(slices.Concat(opened.Paths(), inputs.FileValues(given))...)
+	o.Inputs = sums
 	if len(o.Inputs) == 0 {
 		o.Inputs = nil // plan.json omits a zero origin
 	}

@@ -3,6 +3,7 @@
 package inputs
 
 import (
+	"cmp"
 	"crypto/sha256"
 	"fmt"
 	"io"
@@ -23,22 +24,47 @@ type Sums map[string]string
 // maxBytes leaves out files that take too long to read before every run.
 const maxBytes = 256 << 20
 
-// Named returns the files that the flags name: a whole value, or the program and the script of a command. Later words
-// of a command may be files that it writes. A name without a dot or a slash, such as leader, is not taken for a file.
+// Named returns the files that are values of the flags.
 func Named(flags plan.Flags) Sums {
 	sums := Sums{}
-	for _, values := range flags {
-		for _, value := range values {
-			words := strings.Fields(value)
-			for _, name := range append(words[:min(len(words), 2)], value) {
-				if sums[name] == "" && strings.ContainsAny(name, "./") {
-					sums[name] = sumOf(name)
-				}
-			}
+	sums.Add(FileValues(flags)...)
+	return sums
+}
+
+// FileValues returns the flags' values that may be files, such as a program or a snapshot, which planning does not open.
+// A value without a dot or a slash, such as leader, is not taken for a file.
+func FileValues(flags plan.Flags) []string {
+	values := slices.Concat(slices.Collect(maps.Values(flags))...)
+	slices.Sort(values)
+	return slices.DeleteFunc(values, func(value string) bool { return !strings.ContainsAny(value, "./") })
+}
+
+// Add hashes those of the names that are regular files, and returns their keys. A file keeps the key that it has, even
+// if its path is spelled differently now.
+func (now Sums) Add(names ...string) (keys []string) {
+	keyOf := map[string]string{}
+	for key := range now {
+		keyOf[absolute(key)] = key
+	}
+	seen := map[string]bool{}
+	for _, name := range names {
+		path := absolute(name)
+		if seen[path] {
+			continue
+		}
+		seen[path] = true
+		if sum := sumOf(name); sum != "" {
+			key := cmp.Or(keyOf[path], name)
+			now[key] = sum
+			keys = append(keys, key)
 		}
 	}
-	maps.DeleteFunc(sums, func(_, sum string) bool { return sum == "" })
-	return sums
+	return keys
+}
+
+func absolute(name string) string {
+	path, _ := filepath.Abs(name) // it is empty without a working directory
+	return cmp.Or(path, name)
 }
 
 // sumOf returns the SHA-256 of a regular file, or "" if it cannot be read or is too large.
@@ -48,11 +74,12 @@ func sumOf(name string) string {
 		return ""
 	}
 	defer f.Close()
-	if info, err := f.Stat(); err != nil || info.Size() > maxBytes {
+	info, err := f.Stat()
+	if err != nil || info.Size() > maxBytes {
 		return ""
 	}
 	h := sha256.New()
-	if _, err := io.Copy(h, f); err != nil {
+	if _, err := io.CopyN(h, f, info.Size()); err != nil { // files in /proc have no size, and no stable content
 		return ""
 	}
 	return fmt.Sprintf("%x", h.Sum(nil))
@@ -107,10 +134,29 @@ func (now Sums) Stale(run results.PlanFile) []string {
 	return slices.Sorted(slices.Values(names))
 }
 
+// ChangedSettings names the flags to which the plan's configuration file gives other values than the run had. No hash
+// shows that if the values come from variables of the environment, or from a file that was added or removed.
+func ChangedSettings(run results.PlanFile, p *plan.Plan) (names []string) {
+	if p.Import == nil {
+		return nil
+	}
+	imported := plan.Flags{}
+	maps.Copy(imported, p.Import.FlagsBefore)
+	if run.Import != nil {
+		maps.Copy(imported, run.Import.FlagsBefore)
+	}
+	for _, name := range slices.Sorted(maps.Keys(imported)) {
+		if then, ok := run.Flags[name]; ok && !slices.Equal(then, p.Flags[name]) {
+			names = append(names, fmt.Sprintf("--%s of %s", name, p.Import.File))
+		}
+	}
+	return names
+}
+
 // Only returns the small part of the run's plan that this package reads.
 func Only(run results.PlanFile) results.PlanFile {
 	return results.PlanFile{
-		Versions: run.Versions, Origin: run.Origin, Prepared: run.Prepared,
+		Versions: run.Versions, Origin: run.Origin, Prepared: run.Prepared, Started: run.Started,
 		Flags: plan.Flags{"from-snapshot": run.Flags["from-snapshot"]},
 	}
 }

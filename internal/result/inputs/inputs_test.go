@@ -27,7 +27,7 @@ func TestNamedFilesAreInputs(t *testing.T) {
 		"app": {"python3 app.py --log out.log"}, "fault-target": {"leader"}, "wan-matrix": {"my regions.csv"},
 		"etcd-binary": {"./etcd"}, "write-ratio": {"0.5"}, "node-dirs": {"."},
 	})))
-	if want := []string{"./etcd", "app.py", "my regions.csv"}; !slices.Equal(got, want) {
+	if want := []string{"./etcd", "my regions.csv"}; !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }

@@ -82,17 +82,7 @@ func buildPrograms(ctx context.Context, sources map[string]string, progress io.W
 func sourceFingerprint(source string) (string, error) {
 	if filepath.IsAbs(source) {
 		source = filepath.Clean(source)
-		module := source
-		for ; ; module = filepath.Dir(module) {
-			if _, err := os.Stat(filepath.Join(module, "go.mod")); err == nil {
-				break
-			}
-			if module == filepath.Dir(module) {
-				return "", fmt.Errorf("%s: want the directory of a program in a Go module, or MODULE/PACKAGE@VERSION",
-					source)
-			}
-		}
-		files, err := buildInputs(source, module)
+		files, err := sourceFiles(source)
 		if err != nil {
 			return "", err
 		}
@@ -104,6 +94,19 @@ func sourceFingerprint(source string) (string, error) {
 			"such as @v1.2.3", source)
 	}
 	return source, nil
+}
+
+// sourceFiles returns the files that a build of the program in the directory reads.
+func sourceFiles(program string) ([]string, error) {
+	for module := program; ; module = filepath.Dir(module) {
+		if _, err := os.Stat(filepath.Join(module, "go.mod")); err == nil {
+			return buildInputs(program, module)
+		}
+		if module == filepath.Dir(module) {
+			return nil, fmt.Errorf("%s: want the directory of a program in a Go module, or MODULE/PACKAGE@VERSION",
+				program)
+		}
+	}
 }
 
 // buildInputs returns the files that a build of the program reads: those of its packages in its own module, in local

@@ -19,6 +19,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/reckon-bench/reckon/internal/machine/rootfs"
+	"github.com/reckon-bench/reckon/internal/run/ability"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/flags"
 	"github.com/reckon-bench/reckon/reckon/manual"
@@ -221,6 +222,32 @@ func (p *program) Command(m reckon.Member, peers []reckon.Member) reckon.Command
 		c.Env = append(c.Env, name+"="+fill(p.description.Environment[name]))
 	}
 	return c
+}
+
+var _ ability.CommandRunner = (*program)(nil)
+
+// UserCommands returns the commands of the members, their status and the client, and the sources of what is built.
+func (p *program) UserCommands(members []reckon.Member) (all [][]string) {
+	d := p.description
+	add := func(fill *strings.Replacer, args ...[]string) {
+		command := slices.Concat(args...)
+		for i, arg := range command {
+			command[i] = fill.Replace(arg)
+		}
+		all = append(all, command)
+	}
+	for _, m := range members {
+		add(p.memberReplacer(m), d.Command, slices.Sorted(maps.Values(d.Environment)), d.Share)
+		add(p.memberReplacer(m), d.Status.Command)
+	}
+	add(p.replacer(), d.Client)
+	for _, source := range p.buildSources() {
+		if filepath.IsAbs(source) {
+			files, _ := sourceFiles(source) // Prepare has reported an error
+			all = append(all, files)
+		}
+	}
+	return all
 }
 
 // replacer returns a replacer for the placeholders that all members share. more adds pairs of placeholder and value.

@@ -12,6 +12,8 @@ import (
 
 	"github.com/compose-spec/compose-go/v2/interpolation"
 	"github.com/compose-spec/compose-go/v2/tree"
+
+	"github.com/reckon-bench/reckon/internal/machine/opened"
 )
 
 // maxFileBytes limits a Compose file, and each file that it names for the parser to read.
@@ -80,6 +82,7 @@ func (g *sizeGuard) addProjectDir(dir string) {
 }
 
 func (g *sizeGuard) checkFile(path string, info fs.FileInfo) {
+	opened.Add(path)
 	if path != os.DevNull && (!info.Mode().IsRegular() || info.Size() > maxFileBytes) {
 		g.err = cmp.Or(g.err, fmt.Errorf("read %s: want a regular file of at most %d bytes", path, maxFileBytes))
 	}

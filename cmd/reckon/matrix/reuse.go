@@ -1,0 +1,20 @@
+package matrix
+
+import (
+	"os"
+
+	"github.com/reckon-bench/reckon/internal/result/inputs"
+	"github.com/reckon-bench/reckon/results/matrix/campaign"
+	"github.com/reckon-bench/reckon/results/matrix/index"
+)
+
+// NoteReused prints when the finished cells that had a program of the user's were run. advice says how to run them again.
+func NoteReused(dir *campaign.Dir, advice string) {
+	var paths []string
+	for _, c := range dir.Index.Cells {
+		if c.State == index.Finished && inputs.HasUserProgram(c.Words, c.Flags) {
+			paths = append(paths, dir.Path(index.CellsDir, c.Name))
+		}
+	}
+	inputs.NoteReused(os.Stderr, paths, advice)
+}

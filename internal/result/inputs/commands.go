@@ -1,0 +1,103 @@
+package inputs
+
+import (
+	"maps"
+	"os"
+	"os/exec"
+	"regexp"
+	"strings"
+
+	"github.com/mattn/go-shellwords"
+
+	"github.com/reckon-bench/reckon/internal/run/ability"
+	"github.com/reckon-bench/reckon/reckon/parts"
+	"github.com/reckon-bench/reckon/reckon/plan"
+	"github.com/reckon-bench/reckon/results"
+)
+
+// CommandFiles are the files that the user's commands name, as they were before a run.
+type CommandFiles map[string]os.FileInfo
+
+// AddCommandFiles adds to the prepared plan's origin every existing file that a command of its store, clients or
+// application names. Only the run shows which of them are outputs, so call ForgetWritten after it.
+func AddCommandFiles(p *plan.Plan) CommandFiles {
+	var names []string
+	for _, command := range userCommands(p) {
+		names = append(names, namesInCommand(command)...)
+	}
+	sums := Sums{}
+	maps.Copy(sums, p.Origin.Inputs)
+	files := CommandFiles{}
+	for _, name := range sums.Add(names...) {
+		if info, err := os.Stat(name); err == nil {
+			files[name] = info
+		}
+	}
+	if len(sums) > 0 {
+		p.Origin.Inputs = sums
+	}
+	return files
+}
+
+// ForgetWritten removes from the run's plan.json the files that were written meanwhile, such as logs.
+func (files CommandFiles) ForgetWritten(dir *results.Dir, run results.PlanFile) error {
+	all := run.Origin.Inputs
+	run.Origin.Inputs = maps.Clone(all)
+	for name, before := range files {
+		after, err := os.Stat(name)
+		if err != nil || after.Size() != before.Size() || !after.ModTime().Equal(before.ModTime()) {
+			delete(run.Origin.Inputs, name)
+		}
+	}
+	if len(run.Origin.Inputs) == len(all) {
+		return nil
+	}
+	return dir.WritePlan(run)
+}
+
+// userCommands returns the commands of the plan that the user wrote.
+func userCommands(p *plan.Plan) (all [][]string) {
+	if p.Options.ClientCmd != "" {
+		for id := range p.Setting.Clients {
+			all = append(all, []string{parts.FillClientCmd(p.Options.ClientCmd, nil, id)})
+		}
+	}
+	if runner, ok := p.System.(ability.CommandRunner); ok {
+		all = append(all, runner.UserCommands(p.Members)...)
+	}
+	for _, w := range p.Workloads {
+		if runner, ok := w.Value.(ability.CommandRunner); ok {
+			all = append(all, runner.UserCommands(p.Members)...)
+		}
+	}
+	return all
+}
+
+// shellWord matches a word of a shell's line, with its quotes.
+var shellWord = regexp.MustCompile(`(?:"[^"]*"|'[^']*'|\\.|[^\s;&|<>()])+`)
+
+// namesInCommand returns all that may be the name of a file in the command, and the path of its program.
+func namesInCommand(args []string) (names []string) {
+	if program, err := exec.LookPath(shellWord.FindString(strings.Join(args, " "))); err == nil {
+		names = append(names, program)
+	}
+	for _, arg := range args {
+		names = append(names, namesInArgument(arg)...)
+	}
+	return names
+}
+
+// namesInArgument returns the argument, its parts as in --jars=a.jar:b.jar, and the same of each word that a shell would
+// find in it.
+func namesInArgument(arg string) []string {
+	names := append(strings.FieldsFunc(arg, func(r rune) bool { return strings.ContainsRune("=,:", r) }), arg)
+	for _, word := range shellWord.FindAllString(arg, -1) {
+		if unquoted, err := shellwords.Parse(word); err == nil && len(unquoted) == 1 {
+			word = unquoted[0]
+		}
+		if len(word) < len(arg) {
+			names = append(names, namesInArgument(word)...)
+		}
+	}
+	return names
+}

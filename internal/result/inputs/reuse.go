@@ -1,0 +1,47 @@
+package inputs
+
+import (
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/reckon-bench/reckon/internal/syntax/noun"
+	"github.com/reckon-bench/reckon/reckon/plan"
+	"github.com/reckon-bench/reckon/results"
+)
+
+// NewDirectoryAdvice is how most commands make their runs again.
+const NewDirectoryAdvice = "choose another --result-location"
+
+// HasUserProgram reports whether the store, client or application of such a run is a program of the user's. That may
+// load files which no command names.
+func HasUserProgram(w plan.Words, flags plan.Flags) bool {
+	hasApp := slices.Contains(strings.Split(w.Workload, ","), "app")
+	return w.System == "program" || hasApp || strings.Join(flags["client-cmd"], "") != ""
+}
+
+// NoteReused prints when the runs in the directories were made, if they had a program of the user's. advice says how to
+// make them again.
+func NoteReused(w io.Writer, paths []string, advice string) {
+	var starts []time.Time
+	for _, path := range paths {
+		dir, err := results.Open(path)
+		if err != nil {
+			continue
+		}
+		if run, err := dir.ReadPlan(); err == nil && HasUserProgram(run.Words, run.Flags) {
+			starts = append(starts, run.Started)
+		}
+	}
+	if len(starts) > 0 {
+		NoteReusedSince(w, len(starts), slices.MinFunc(starts, time.Time.Compare), advice)
+	}
+}
+
+// NoteReusedSince prints the note of NoteReused, given the number of runs and the start of the oldest.
+func NoteReusedSince(w io.Writer, runs int, oldest time.Time, advice string) {
+	fmt.Fprintf(w, "note: reusing %s of your program, the oldest from %s. reckon cannot see all that the program loads. "+
+		"If any of that has changed, %s.\n", noun.Count(runs, "run"), oldest.Local().Format("2006-01-02 15:04"), advice)
+}
