@@ -29,13 +29,41 @@ func pairCells(rows []table.Row) (all [][]string) {
 	return all
 }
 
+// The headings of the columns of regions, such as "From", "src" or "target_region".
+var (
+	sourceHeading = regexp.MustCompile(`(?i)^(from|source|src|origin)(.?(region|city|site))?$`)
+	targetHeading = regexp.MustCompile(`(?i)^(to|target|dst|dest|destination)(.?(region|city|site))?$`)
+)
+
+// firstFullRow returns the index of the first row below the titles, or -1.
+func firstFullRow(rows []table.Row) int {
+	return slices.IndexFunc(pairCells(rows), func(cells []string) bool { return cells[len(cells)-1] != "" })
+}
+
+// namedRegionColumns returns the columns that a header calls from and to, and whether there is such a header.
+func namedRegionColumns(rows []table.Row) (from, to int, ok bool) {
+	start := firstFullRow(rows)
+	if start < 0 {
+		return 0, 0, false
+	}
+	all := pairCells(rows[start:])
+	from = slices.IndexFunc(all[0], sourceHeading.MatchString)
+	to = slices.IndexFunc(all[0], targetHeading.MatchString)
+	hasNames := func(cells []string) bool { // else it is a matrix whose regions are called so
+		return max(from, to) < len(cells) && !isTimeOrMissing(cells[from]) && !isTimeOrMissing(cells[to])
+	}
+	return from, to, from >= 0 && to >= 0 && slices.ContainsFunc(all[1:], hasNames)
+}
+
 // startsWithDigit distinguishes a latency from a region name, regardless of its unit and decimal separator.
 func startsWithDigit(cell string) bool { return strings.IndexAny(cell, "0123456789") == 0 }
 
 // isMatrixRow reports whether the second cell is a time or a missing value. In a list of pairs it is a name.
-func isMatrixRow(cells []string) bool {
-	_, err := parseMillis(strings.Replace(cells[1], ",", ".", 1))
-	return err == nil || table.Missing(cells[1])
+func isMatrixRow(cells []string) bool { return isTimeOrMissing(cells[1]) }
+
+func isTimeOrMissing(cell string) bool {
+	_, err := parseMillis(strings.Replace(cell, ",", ".", 1))
+	return err == nil || table.Missing(cell)
 }
 
 // isPair reports whether the row has two names and then a time, perhaps behind other columns.
@@ -45,6 +73,9 @@ func isPair(cells []string) bool {
 
 // isPairList reports whether the rows are pairs with a time, such as "paris tokyo 221", and not a matrix.
 func isPairList(rows []table.Row) bool {
+	if _, _, ok := namedRegionColumns(rows); ok {
+		return true
+	}
 	all := pairCells(rows)
 	first := slices.IndexFunc(all, isPair)
 	if first < 0 {
@@ -59,11 +90,16 @@ func isPairList(rows []table.Row) bool {
 // readPairs reads a list of pairs. A header above the times says what they are, as the first cell of a matrix does.
 // A round trip that is listed once holds for both directions.
 func readPairs(t *table.Table) (m regions, err error) {
-	start := slices.IndexFunc(pairCells(t.Rows), func(cells []string) bool { return cells[len(cells)-1] != "" })
+	from, to, areNamed := namedRegionColumns(t.Rows)
+	if !areNamed {
+		from, to = 0, 1
+	}
+	start := firstFullRow(t.Rows)
 	titles, rows := t.Rows[:start], t.Rows[start:]
 	unit, column, width := "", 2, 3
-	if head := pairCells(rows)[0]; !isPair(head) && !table.Missing(head[2]) {
-		if column, err = pairTimeColumn(head); err != nil {
+	head := pairCells(rows)[0]
+	if areNamed || (!isPair(head) && !table.Missing(head[2])) {
+		if column, err = pairTimeColumn(head, from, to); err != nil {
 			return m, fmt.Errorf("line %d: %w", rows[0].Line, err)
 		}
 		width = len(head)
@@ -85,14 +121,15 @@ func readPairs(t *table.Table) (m regions, err error) {
 	indexByName, times := map[string]int{}, map[[2]int]float64{}
 	for n, cells := range pairCells(rows) {
 		row := rows[n]
-		if len(cells) > width || regionname.Clean(cells[0]) == "" || regionname.Clean(cells[1]) == "" {
+		isMisshapen := len(cells) > width || len(cells) <= max(from, to)
+		if isMisshapen || regionname.Clean(cells[from]) == "" || regionname.Clean(cells[to]) == "" {
 			return m, fmt.Errorf("line %d: this is a list of pairs: want two regions and one time a line", row.Line)
 		}
 		if column >= len(cells) || table.Missing(cells[column]) {
 			continue
 		}
 		var pair [2]int
-		for i, name := range cells[:2] {
+		for i, name := range []string{cells[from], cells[to]} {
 			known := false
 			if pair[i], known = indexByName[regionname.Fold(name)]; !known {
 				pair[i] = m.addRegion(regionname.Clean(name), indexByName)
@@ -106,7 +143,7 @@ func readPairs(t *table.Table) (m regions, err error) {
 			return m, fmt.Errorf("line %d: %q in a list of pairs: %w", row.Line, cells[column], err)
 		}
 		if before, twice := times[pair]; twice && before != ms {
-			return m, fmt.Errorf("line %d: a second time from %s to %s: want one", row.Line, cells[0], cells[1])
+			return m, fmt.Errorf("line %d: a second time from %s to %s: want one", row.Line, cells[from], cells[to])
 		}
 		times[pair], m.hasUnit = ms, m.hasUnit || hasUnit
 	}
@@ -117,11 +154,12 @@ func readPairs(t *table.Table) (m regions, err error) {
 // latencyHeading matches the name of a column of times.
 var latencyHeading = regexp.MustCompile(`(?i)rtt|round.?trip|one.?way|latenc|delay`)
 
-// pairTimeColumn returns the column of the times. If several follow the regions, the header must name exactly one.
-func pairTimeColumn(header []string) (int, error) {
+// pairTimeColumn returns the column of the times. If there are several beside the regions' columns from and to, the
+// header must name exactly one.
+func pairTimeColumn(header []string, from, to int) (int, error) {
 	var columns []int
-	for i := 2; i < len(header); i++ {
-		if len(header) == 3 || latencyHeading.MatchString(header[i]) {
+	for i, heading := range header {
+		if i != from && i != to && (len(header) == 3 || latencyHeading.MatchString(heading)) {
 			columns = append(columns, i)
 		}
 	}

@@ -68,6 +68,14 @@ func TestListsOfPairs(t *testing.T) {
 		"ms,a,b\na,,8\nb,8,\n":                                       "--wan-unit",
 		"rtt,a,,b\na,,,8\nb,6,,\n":                                   "4ms 3ms <nil>",
 		"# RTT in us\na b 300\n":                                     "150µs 150µs <nil>[]",
+
+		"rtt_ms,to,from\n41.5,Rome,Oslo\n92,New York,Oslo\n":     "20.75ms 20.75ms <nil>",
+		"to,from,one-way\nc,a,-\nb,a,10\nb,c,5\nc,b,6\na,b,20\n": "10ms 20ms <nil>",
+		"Measured in May\n\nSource;RTT (s);Target\na;0,2;b\n":    "100ms 100ms <nil>",
+		"day,src_region,rtt,dst_region\n1,a,8,b\n":               "4ms 4ms <nil>",
+		"rtt from to\n8 a b\n":                                   "4ms 4ms <nil>",
+		"day,rtt,from,to\n1,8,a,b\n1,8,a\n":                      "line 3: this is a list of pairs",
+		"rtt,source,target\nsource,,8\ntarget,6,\n":              "4ms 3ms <nil>",
 	} {
 		path := filepath.Join(t.TempDir(), "pairs.txt")
 		if err := os.WriteFile(path, []byte(text), 0o666); err != nil {

@@ -42,10 +42,10 @@ func (a *archive) write(s string) {
 
 // Types of files, as stat(2) has them.
 const (
-	directoryMode = 0o040000
-	regular       = 0o100000
-	link          = 0o120000
-	character     = 0o020000
+	folder    = 0o040000
+	regular   = 0o100000
+	link      = 0o120000
+	character = 0o020000
 )
 
 // writeArchive writes the programs, by their paths, and the directories above them.
@@ -57,7 +57,7 @@ func writeArchive(w io.Writer, programs map[string][]byte) error {
 		if !made[dir] {
 			parents(path.Dir(dir))
 			made[dir] = true
-			a.entry(dir, directoryMode|0o755, nil)
+			a.entry(dir, folder|0o755, nil)
 		}
 	}
 	for _, name := range slices.Sorted(maps.Keys(programs)) {

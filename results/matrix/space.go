@@ -9,6 +9,7 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"github.com/reckon-bench/reckon/examples"
+	"github.com/reckon-bench/reckon/internal/syntax/yamlerr"
 	"github.com/reckon-bench/reckon/reckon"
 )
 
@@ -57,6 +58,10 @@ func ReadSpace(path string) (*Space, error) {
 
 // ParseSpace is to ReadSpace what Parse is to Read.
 func ParseSpace(name string, content []byte) (*Space, error) {
+	return yamlerr.ReadPasted(name, content, func(content []byte) (*Space, error) { return parseSpace(name, content) })
+}
+
+func parseSpace(name string, content []byte) (*Space, error) {
 	n, err := document(name, content)
 	if err != nil {
 		return nil, err

@@ -18,6 +18,7 @@ import (
 	"github.com/reckon-bench/reckon/internal/command/exit"
 	"github.com/reckon-bench/reckon/internal/command/launch"
 	"github.com/reckon-bench/reckon/internal/command/screen"
+	"github.com/reckon-bench/reckon/internal/result/inputs"
 	"github.com/reckon-bench/reckon/internal/syntax/markdown"
 	"github.com/reckon-bench/reckon/internal/syntax/noun"
 	"github.com/reckon-bench/reckon/reckon/flags"
@@ -47,7 +48,7 @@ removes all others. The exit status is 1 if this call found such a failure, and 
 			}
 			return nil
 		},
-		RunE: func(_ *cobra.Command, args []string) error { return s.run(args[0]) },
+		RunE: func(_ *cobra.Command, args []string) error { return inputs.ExplainMissing(s.run(args[0]), args[0]) },
 	}
 	fs := cmd.Flags()
 	fs.StringVar(&s.statePath, "state", "", "the file of what was tried (default FILE.state.yaml)")

@@ -18,6 +18,8 @@ func TestOnlyRefusedFilesAreRespaced(t *testing.T) {
 		"a:\r\n_ - x_\r\n":         "map[a:[x]]",
 		"a:_[_x,_y_]__#_comment\n": "map[a:[x y]]",
 		"a:_[x_y, 'x,_y']\n":       "map[a:[x_y x,_y]]",
+		"a:\n_-_2_KiB\n_-_'x_<_1'": "map[a:[2 KiB x < 1]]",
+		"a:_[\nx_y]\n":             "map[a:[x_y]]",
 		"a: [x,_y]\n":              "map[a:[x _y]]",
 	} {
 		for _, space := range NoBreakSpaces {

@@ -3,6 +3,7 @@
 package yamlerr
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
 	"os"
@@ -121,16 +122,27 @@ var (
 	announced sync.Map
 )
 
-// Respace replaces no-break spaces where YAML needs spaces, and reports whether there were any.
+// Respace replaces no-break spaces where YAML needs spaces, and reports whether there were any. A line that has such
+// a space and no ordinary one had all its spaces converted, so it also gets back those within its values.
 func Respace(content []byte) (respaced []byte, changed bool) {
 	decoded, _, err := text.Decode(content)
-	respaced = spacing.ReplaceAllFunc(decoded, func(match []byte) []byte {
+	for line := range bytes.Lines(decoded) {
+		repaired := respaceSyntax(line)
+		if len(repaired) != len(line) && !bytes.ContainsRune(line, ' ') {
+			repaired = noBreakSpace.ReplaceAll(line, []byte(" "))
+		}
+		respaced = append(respaced, repaired...)
+	}
+	return respaced, err == nil && len(respaced) != len(decoded)
+}
+
+func respaceSyntax(line []byte) []byte {
+	return spacing.ReplaceAllFunc(line, func(match []byte) []byte {
 		if match[0] == '"' || match[0] == '\'' {
 			return match
 		}
 		return noBreakSpace.ReplaceAll(match, []byte(" "))
 	})
-	return respaced, err == nil && len(respaced) != len(decoded)
 }
 
 // Respaced returns the note for a file that was accepted only after Respace.
