@@ -14,6 +14,8 @@ type Origin struct {
 	ReportOnDemand bool `json:"report_on_demand,omitempty"`
 	// Tag is the matrix's --tag.
 	Tag string `json:"tag,omitempty"`
+	// Warnings are about how the flags were typed, which their recorded values do not show.
+	Warnings []string `json:"warnings,omitempty"`
 }
 
 // An InputFile is a file that a flag named.
