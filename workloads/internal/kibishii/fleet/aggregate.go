@@ -242,7 +242,8 @@ func (a *aggregator) writeDirty(ctx context.Context) (wait time.Duration, err er
 	now := time.Now()
 	for id, op := range a.ops {
 		if now.After(op.deadline) && op.expiryReason == "" {
-			op.expiryReason, op.dirty = fmt.Sprintf("%v after the start", op.limit), true
+			op.expiryReason = fmt.Sprintf("%v after the start", op.limit)
+			op.dirty = true
 		}
 		wait = min(wait, op.deadline.Sub(now))
 		if !op.dirty {
@@ -262,7 +263,9 @@ func (a *aggregator) writeDirty(ctx context.Context) (wait time.Duration, err er
 // write stores the operation's state if it has changed, and forgets an operation that has ended.
 func (a *aggregator) write(ctx context.Context, id string, op *openOperation, s Standing) error {
 	interval := max(minWriteInterval, time.Duration(len(op.members))*writeIntervalPerNode)
-	op.dirty, op.nextWrite = false, time.Now().Add(interval)
+	// The pause begins after the write. A slow write would use it up, and each queued result would get its own write.
+	defer func() { op.nextWrite = time.Now().Add(interval) }()
+	op.dirty = false
 	value := encode(s)
 	if value == op.lastValue || (op.lastValue == "" && value == op.initialValue) {
 		return nil
@@ -271,7 +274,8 @@ func (a *aggregator) write(ctx context.Context, id string, op *openOperation, s 
 	if err != nil {
 		return err
 	}
-	op.modRevision, op.lastValue = mod, value
+	op.modRevision = mod
+	op.lastValue = value
 	if s.Status != Running {
 		delete(a.ops, id)
 	}
