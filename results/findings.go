@@ -80,6 +80,8 @@ type Findings struct {
 	// Stopped lists the injections that were skipped because an operator would not have continued with the cluster in
 	// that state. They are indexes in Summary.Strikes.
 	Stopped []int `json:"stopped_strikes,omitempty"`
+	// WorkersFailed is true if the run is inconclusive only because every pass before the first fault failed.
+	WorkersFailed bool `json:"workers_failed,omitempty"`
 }
 
 // Away returns the longest outage that clients had, or nil if they had none.

@@ -24,6 +24,7 @@ func FigureNotes(runs []Run) (notes []string) {
 		note("Simulated", func(r Run) bool { return !isReal(r) })
 	}
 	note("Invalid", func(r Run) bool { return r.Verdict == results.StatusInvalid })
+	note("Inconclusive, with passes only", func(r Run) bool { return r.Verdict == results.StatusHarness })
 	note("Older summaries, without redefined measures", func(r Run) bool { return len(r.redefined) > 0 })
 	var warnings []results.Doubt
 	for _, r := range runs {

@@ -143,7 +143,7 @@ func (s Side) checkNoCopies() error {
 
 // runOf converts a record to a Run. If the run is inconclusive, why gives the reason.
 func runOf(dir string, from archive.Record, err error) (r Run, why string) {
-	plan, out := from.Plan, from.Summary
+	out := from.Summary
 	r.Verdict = out.Verdict
 	switch {
 	case err != nil:
@@ -159,23 +159,46 @@ func runOf(dir string, from archive.Record, err error) (r Run, why string) {
 	case len(out.Harness) > 0: // a violation stays one, but measurements of a harness that misbehaved do not count
 		return r, fmt.Sprintf("%s: %s Its measurements do not count: %s", out.Verdict, out.Reason, out.Harness[0])
 	}
-	r = Run{Dir: dir, began: plan.Started, Verdict: out.Verdict, Seed: plan.Seed, Axes: axesOf(plan), given: map[string]bool{}, Where: whereOf(plan, out), lab: inLab(dir)}
-	r.plan, r.file, r.conditions = &plan, plan.Import, new(from.Conditions())
-	for _, g := range plan.Given {
-		r.given["--"+g] = true
-	}
+	r = newRun(dir, from)
 	if out.Degradation != nil {
 		r.limit = out.Degradation.Limit
 	}
 	r.Recoveries = recoveries(out.Unavailability)
-	r.Findings, r.Kibishii = out.Findings, out.Kibishii
-	r.Values, r.Few, r.Unanswered = map[string]float64{}, map[string]int{}, map[string]float64{}
+	r.Findings = out.Findings
 	r.outcome, r.definitions = new(out.Outcome), out.Definitions
 	if from.Outdated != nil {
 		r.redefined = map[string]bool{}
 	}
 	r.setValues(measures...)
 	return r, ""
+}
+
+// newRun returns a run with its plan, verdict and passes, and without any measure.
+func newRun(dir string, from archive.Record) Run {
+	plan := from.Plan
+	r := Run{
+		Dir: dir, began: plan.Started, Seed: plan.Seed, Axes: axesOf(plan), given: map[string]bool{},
+		plan: &plan, file: plan.Import, lab: inLab(dir),
+		Where: whereOf(plan, from.Summary), conditions: new(from.Conditions()),
+		Verdict: from.Summary.Verdict, Kibishii: from.Summary.Kibishii,
+		Values: map[string]float64{}, Few: map[string]int{}, Unanswered: map[string]float64{},
+	}
+	for _, g := range plan.Given {
+		r.given["--"+g] = true
+	}
+	return r
+}
+
+// LoadPasses reads the finished runs in dirs that have passes of workers, even if they are inconclusive. The runs have
+// no measures. It skips all other directories.
+func LoadPasses(dirs []string) []Run {
+	runs := archive.Each(dirs, func(dir string, from archive.Record, err error) Run {
+		if err != nil || from.Summary.Interrupted {
+			return Run{}
+		}
+		return newRun(dir, from)
+	})
+	return slices.DeleteFunc(runs, func(r Run) bool { return r.Kibishii == nil })
 }
 
 // measures returns all measures that the run may have a value of.

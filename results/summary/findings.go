@@ -18,6 +18,7 @@ func collectFindings(s *results.Summary, r reading) results.Findings {
 		Violated:  nonNil(verdict.CheckNames(s.Checks, check.Invalid)),
 		Undecided: nonNil(verdict.CheckNames(s.Checks, check.Unknown)),
 	}
+	f.WorkersFailed = verdict.WorkersFailed(s, r.Reading)
 	addLostWrites(&f, s, r)
 	addOutageDetails(&f, s, r)
 	addCheckCounts(&f, s)

@@ -1,23 +1,67 @@
 package verdict
 
 import (
+	"cmp"
+	"fmt"
 	"slices"
 
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/results"
+	"github.com/reckon-bench/reckon/results/numbers"
 )
+
+// WorkersFailed reports whether the run is inconclusive only because every pass before the first fault failed. The
+// cause is then likely to be in the plan, such as lossy links, so that retries would only select a lucky run.
+func WorkersFailed(s *results.Summary, record *numbers.Reading) bool {
+	r := reading{record}
+	onlyWorkers := s.Ops.Offered == 0 && len(r.passesBeforeFault()) > 0
+	return onlyWorkers && s.Verdict == results.StatusHarness && len(s.Harness) == 1 && len(r.idleDefects(s)) > 0
+}
+
+// passesBeforeFault returns the passes of the load that were called before the first fault, if there was one.
+func (r reading) passesBeforeFault() []history.Pass {
+	until := r.LoadEnd
+	if r.FaultFrom >= 0 {
+		until = r.FaultFrom
+	}
+	return slices.DeleteFunc(slices.Clone(r.H.Passes), func(p history.Pass) bool { return p.Call >= until })
+}
 
 // idleWorkerDefects returns a defect if a run with only workers proves nothing, because no pass succeeded before the
 // first fault.
 func (r reading) idleWorkerDefects() []defect {
-	until, what := r.LoadEnd, "no pass succeeded"
-	if r.FaultFrom >= 0 {
-		until, what = r.FaultFrom, "no pass succeeded before the first fault"
-	}
-	if slices.ContainsFunc(r.H.Passes, func(p history.Pass) bool { return p.Outcome == history.OK && p.Call < until }) {
+	passes := r.passesBeforeFault()
+	if slices.ContainsFunc(passes, func(p history.Pass) bool { return p.Outcome == history.OK }) {
 		return nil
 	}
-	return []defect{{why: what}}
+	why := "no pass succeeded"
+	if r.FaultFrom >= 0 {
+		why += " before the first fault"
+	}
+	if len(passes) > 0 {
+		why += ": " + passFailure(passes[0])
+	}
+	return []defect{{why: why}}
+}
+
+// passFailure says why a pass did not succeed.
+func passFailure(p history.Pass) string {
+	var lost []string
+	for _, n := range p.Nodes {
+		switch {
+		case n.State == "lost":
+			lost = append(lost, n.Node)
+		case n.Error != "":
+			return "worker " + n.Node + " failed: " + n.Error
+		}
+	}
+	switch len(lost) {
+	case 0:
+		return cmp.Or(p.Error, "not every worker succeeded")
+	case 1:
+		return "worker " + lost[0] + " lost its lease"
+	}
+	return fmt.Sprintf("%d of %d workers lost their leases", len(lost), len(p.Nodes))
 }
 
 // idleDefects returns a defect if the run proves nothing, because nothing worked before the first fault.

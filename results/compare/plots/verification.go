@@ -10,6 +10,7 @@ import (
 	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/draw"
 
+	"github.com/reckon-bench/reckon/internal/plotspec"
 	"github.com/reckon-bench/reckon/internal/syntax/noun"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/canvas"
@@ -67,6 +68,19 @@ func countPasses(runs []compare.Run) (n passCounts) {
 		}
 	}
 	return n
+}
+
+// withAllPasses adds the inconclusive runs that have passes, if the figure shows those. Failed passes can make a run
+// inconclusive, so the figure would otherwise hide the worst ones.
+func withAllPasses(runs []compare.Run, s plotspec.Spec) []compare.Run {
+	if !s.Has(plotspec.Verification) {
+		return runs
+	}
+	var dirs []string
+	for _, c := range absentCells(s.Cells, runs) {
+		dirs = append(dirs, c.Dir)
+	}
+	return slices.Concat(runs, compare.LoadPasses(dirs))
 }
 
 // unfinishedColumn is the place in the panel's table of the incomplete passes whose end was not observed.
