@@ -44,6 +44,9 @@ func (a Alias) Value(s string) string {
 // AddTo adds the aliases as hidden flags to a set that has the flags of a run.
 func AddTo(fs *pflag.FlagSet) {
 	for _, a := range All {
+		if fs.Lookup(a.Name) != nil { // a system that a Go test registers may have such a flag
+			continue
+		}
 		fs.AddFlag(&pflag.Flag{Name: a.Name, Usage: "an alias of --" + a.Flag, Hidden: true, Value: aliasValue{a, fs}})
 	}
 }
