@@ -44,14 +44,18 @@ on. At the end all of it is on the disk. The same command goes on with what an i
 			if len(places) > 1 {
 				o.Hosts = len(places)
 			}
-			for _, p := range places { // check all before writing any
-				if err := checkGeneration(p, generation, o); err != nil {
+			for i, p := range places { // check all before writing any
+				places[i].Spec = p.specToContinue()
+				if err := checkGeneration(places[i], generation, o); err != nil {
 					return err
 				}
 			}
 			ctx, stop := interruptContext(cmd)
 			defer stop()
 			for _, p := range places {
+				if p.dir != args[0] {
+					o.Host = p.Name
+				}
 				if err := generate(ctx, cmd, p, generation, o); err != nil {
 					return fmt.Errorf("%s: %w", p.dir, err)
 				}
@@ -78,8 +82,8 @@ func checkGeneration(p treeDir, generation int, o disk.Options) error {
 	return err
 }
 
-func (p treeDir) viewAt(generation int) (*tree.View, error) {
-	t, err := tree.New(p.Spec, generation)
+func viewAt(s tree.Spec, generation int) (*tree.View, error) {
+	t, err := tree.New(s, generation)
 	if err != nil {
 		return nil, err
 	}
@@ -87,7 +91,7 @@ func (p treeDir) viewAt(generation int) (*tree.View, error) {
 }
 
 func generate(ctx context.Context, cmd *cobra.Command, p treeDir, generation int, o disk.Options) error {
-	v, err := p.viewAt(generation)
+	v, err := viewAt(p.Spec, generation)
 	if err != nil {
 		return err
 	}
@@ -159,7 +163,7 @@ func advance(ctx context.Context, cmd *cobra.Command, p treeDir, o disk.Options)
 	if err != nil {
 		return err
 	}
-	v, err := p.viewAt(g)
+	v, err := viewAt(p.Spec, g)
 	if err != nil {
 		return err
 	}
@@ -242,7 +246,7 @@ func (v *verification) verifySnapshot(cmd *cobra.Command, places []treeDir, labe
 		return false, fmt.Errorf("verify %s: was not taken while the tree was advanced to generation %d, "+
 			"as the last snapshot of %s was", p.dir, cut.Generation, v.snapshotOf)
 	}
-	after, err := p.viewAt(cut.Generation)
+	after, err := viewAt(p.Spec, cut.Generation)
 	if err != nil {
 		return false, err
 	}

@@ -177,6 +177,8 @@ func serveHTTP(ctx context.Context, s *http.Server, l net.Listener) error {
 type servedTree struct {
 	name string
 	tree *tree.Tree
+	// former is the tree that earlier releases generated from the same parameters, or nil if it is the same.
+	former *tree.Tree
 	// Set if the directory of --tree was generated without these, so that no backup of it can have them.
 	noOwners, noXattrs bool
 }
@@ -232,6 +234,11 @@ func (s *serveSelection) trees() (all []servedTree, expected []config.Expectatio
 			return nil, nil, err
 		}
 		entry := servedTree{name: h.Name, tree: t}
+		if h.FormerSpec() != h.Spec {
+			if entry.former, err = tree.New(h.FormerSpec(), last); err != nil {
+				return nil, nil, err
+			}
+		}
 		if labels != nil {
 			entry.noOwners = !labels[i].Owners && !s.flags.Changed("no-owners")
 			entry.noXattrs = !labels[i].Xattrs && !s.flags.Changed("no-xattrs")
@@ -296,6 +303,7 @@ func newRestore(trees []servedTree, e config.Expectation, o expect.Options) (*ex
 		return nil, fmt.Errorf("expect: %w (--generations says up to which)", err)
 	}
 	o.NoOwners, o.NoXattrs = o.NoOwners || target.noOwners, o.NoXattrs || target.noXattrs
+	o.Alternative = target.former
 	return expect.New(v, e.Source, o, others...)
 }
 

@@ -1,9 +1,11 @@
 package data
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
+	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -107,32 +109,72 @@ func (s *treeSource) configuredDirs(dir string) (all []treeDir, err error) {
 	return all, nil
 }
 
-// labelledDirs finds the file systems in dir by their labels: one in dir itself, or one in each of its host
-// directories.
-func (s *treeSource) labelledDirs(dir string) (all []treeDir, labels []disk.Label, err error) {
+// A labelledDir is a directory that has a label.
+type labelledDir struct {
+	treeDir
+	label disk.Label
+	err   error // why the label cannot be read
+}
+
+func readLabelledDir(name, dir string) labelledDir {
 	l, err := disk.ReadLabel(dir)
-	if err == nil {
-		return []treeDir{{config.Host{Name: ".", Spec: l.Spec}, dir}}, []disk.Label{l}, nil
+	return labelledDir{treeDir{config.Host{Name: name, Spec: l.Spec}, dir}, l, err}
+}
+
+// findLabels returns dir itself if it has a label, and otherwise the selected host directories that have one.
+func (s *treeSource) findLabels(dir string) (all []labelledDir, err error) {
+	single := readLabelledDir(".", dir)
+	if single.err == nil {
+		return []labelledDir{single}, nil
 	}
-	labelPaths, globErr := filepath.Glob(filepath.Join(dir, "host*", disk.LabelName))
-	if !errors.Is(err, fs.ErrNotExist) || globErr != nil || len(labelPaths) == 0 {
-		return nil, nil, err
+	if !errors.Is(single.err, fs.ErrNotExist) {
+		return nil, single.err
 	}
-	slices.SortStableFunc(labelPaths, func(a, b string) int { return len(a) - len(b) }) // host2 before host10
-	for _, path := range labelPaths {
-		sub := filepath.Dir(path)
-		name := filepath.Base(sub)
-		if s.host != "" && s.host != name {
-			continue
+	names := labelledHosts(dir)
+	if len(names) == 0 {
+		return nil, single.err
+	}
+	for _, name := range names {
+		if s.host == "" || s.host == name {
+			all = append(all, readLabelledDir(name, filepath.Join(dir, name)))
 		}
-		l, err := disk.ReadLabel(sub)
-		if err != nil {
-			return nil, nil, err
-		}
-		all, labels = append(all, treeDir{config.Host{Name: name, Spec: l.Spec}, sub}), append(labels, l)
 	}
 	if len(all) == 0 {
-		return nil, nil, fmt.Errorf("--host %s: no such host among the %d trees in %s", s.host, len(labelPaths), dir)
+		return nil, fmt.Errorf("--host %s: no such host among the %d trees in %s", s.host, len(names), dir)
+	}
+	return all, nil
+}
+
+// labelledHosts returns the names of the host directories in dir that have a label, in order.
+func labelledHosts(dir string) (names []string) {
+	entries, _ := os.ReadDir(dir) // the caller reports that no label was found
+	for _, e := range entries {
+		if !strings.HasPrefix(e.Name(), "host") {
+			continue
+		}
+		if _, err := os.Lstat(filepath.Join(dir, e.Name(), disk.LabelName)); err == nil {
+			names = append(names, e.Name())
+		}
+	}
+	slices.SortFunc(names, compareHosts)
+	return names
+}
+
+// compareHosts orders names so that host2 comes before host10.
+func compareHosts(a, b string) int { return cmp.Or(len(a)-len(b), strings.Compare(a, b)) }
+
+// labelledDirs is findLabels for commands that need every label.
+func (s *treeSource) labelledDirs(dir string) (all []treeDir, labels []disk.Label, err error) {
+	found, err := s.findLabels(dir)
+	if err != nil {
+		return nil, nil, err
+	}
+	for _, d := range found {
+		if d.err != nil {
+			return nil, nil, d.err
+		}
+		all = append(all, d.treeDir)
+		labels = append(labels, d.label)
 	}
 	return all, labels, nil
 }

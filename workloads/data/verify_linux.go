@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"io"
 	"maps"
@@ -20,7 +19,6 @@ import (
 	"github.com/reckon-bench/reckon/workloads/data/disk"
 	"github.com/reckon-bench/reckon/workloads/data/show"
 	"github.com/reckon-bench/reckon/workloads/data/tree"
-	"github.com/reckon-bench/reckon/workloads/internal/data/config"
 )
 
 // A verification holds the flags and the findings of one run of "reckon data verify".
@@ -33,14 +31,14 @@ type verification struct {
 	plot       string
 	damaged    []figure.DamagedFile  // of all trees
 	kinds      map[damage.Kind]int64 // of all trees
-	lost       []string              // names of hosts that have no tree
+	lost       map[string]string     // by host: why it has no tree to verify
 	// heldText has the reports of damaged trees by their worst finding, so that the worst can be printed first.
 	heldText    [damage.Lost + 1]bytes.Buffer
 	flagChanged func(flag string) bool
 }
 
 func newVerify() *cobra.Command {
-	v := verification{kinds: map[damage.Kind]int64{}}
+	v := verification{kinds: map[damage.Kind]int64{}, lost: map[string]string{}}
 	cmd := &cobra.Command{
 		Use: "verify DIR", Short: "Compare the file systems in a directory with what their generation holds",
 		Long: `Compare the file systems in a directory with what their generation holds: names, types, sizes, every byte, holes, links,
@@ -80,85 +78,11 @@ without one, --config says it, or flags.
 	return cmd
 }
 
-// expectedTrees returns the file systems that should be in dir, with their labels. If dir has none, it derives
-// them from the configuration and --generation.
-func (v *verification) expectedTrees(dir string) (places []treeDir, labels []disk.Label, err error) {
-	places, labels, err = v.source.labelledDirs(dir)
-	if err == nil && v.source.host == "" && places[0].Name != "." {
-		v.lost = lostHosts(places, labels)
-	}
-	if !v.source.isSet() {
-		if errors.Is(err, os.ErrNotExist) {
-			err = fmt.Errorf("%w; without one, give --generation, and its --config or flags", err)
-		}
-		return places, labels, err
-	}
-	configured, configErr := v.source.configuredDirs(dir)
-	if configErr != nil {
-		return nil, nil, configErr
-	}
-	if err == nil {
-		return places, labels, checkPlacement(places, configured, v.lost)
-	}
-	if !v.flagChanged("generation") {
-		return nil, nil, fmt.Errorf("verify %s: it has no label, so its generation is unknown; give --generation", dir)
-	}
-	for i, p := range configured {
-		if _, err := os.Stat(p.dir); err != nil && len(configured) == 1 {
-			configured[i].dir = dir // a copy of a single file system need not be in a host directory
-		}
-		labels = append(labels, disk.Label{
-			Spec: p.Spec, Generation: v.generation, Writing: -1, Owners: !v.options.NoOwners, Xattrs: true,
-			Holes: true,
-		})
-	}
-	return configured, labels, nil
-}
-
-// lostHosts returns the hosts that were generated together with the present ones, and have no tree of their own.
-func lostHosts(present []treeDir, labels []disk.Label) (lost []string) {
-	found, seen, hosts := map[string]bool{}, map[tree.Spec]bool{}, 0
-	for i, p := range present {
-		found[p.Name] = !seen[p.Spec]
-		seen[p.Spec], hosts = true, max(hosts, labels[i].Hosts)
-	}
-	for i := range min(hosts, config.MaxHosts) {
-		if name := fmt.Sprint("host", i+1); !found[name] {
-			lost = append(lost, name)
-		}
-	}
-	return lost
-}
-
-// checkPlacement returns an error unless each configured file system is in its own directory, or known to be lost. This
-// detects a volume that was never generated, or was attached in place of another.
-func checkPlacement(present, configured []treeDir, lost []string) error {
-	names := map[tree.Spec]string{}
-	for _, s := range configured {
-		names[s.Spec] = s.Name
-	}
-	found := map[string]bool{}
-	for _, p := range present {
-		found[p.Name] = true
-		switch name := names[p.Spec]; {
-		case name == "":
-			return fmt.Errorf("verify %s: holds a tree of another configuration (seed %d, %d files, %d bytes)",
-				p.dir, p.Spec.Seed, p.Spec.Files, p.Spec.Size)
-		case p.Name != "." && p.Name != name:
-			return fmt.Errorf("verify %s: holds the tree of %s", p.dir, name)
-		}
-	}
-	for _, s := range configured {
-		if !found["."] && !found[s.Name] && !slices.Contains(lost, s.Name) {
-			return fmt.Errorf("verify %s: the configuration expects a tree here, but there is none", s.dir)
-		}
-	}
-	return nil
-}
-
 // run verifies all file systems in dir, and reports whether nothing is damaged.
 func (v *verification) run(cmd *cobra.Command, dir string) (bool, error) {
-	places, labels, err := v.expectedTrees(dir)
+	ctx, stop := interruptContext(cmd)
+	defer stop()
+	places, labels, err := v.expectedTrees(ctx, dir)
 	if err != nil {
 		return false, err
 	}
@@ -180,11 +104,14 @@ func (v *verification) run(cmd *cobra.Command, dir string) (bool, error) {
 			return false, fmt.Errorf("verify %s: %w", places[i].dir, err)
 		}
 	}
-	ctx, stop := interruptContext(cmd)
-	defer stop()
+	warnOfGenerations(cmd.ErrOrStderr(), places, generations)
+	lostGeneration := v.generation
+	if len(generations) > 0 {
+		lostGeneration = generations[0]
+	}
 	ok := len(v.lost) == 0
-	for _, name := range v.lost {
-		if err := v.printLost(cmd.OutOrStdout(), filepath.Join(dir, name), generations[0]); err != nil {
+	for _, name := range slices.SortedFunc(maps.Keys(v.lost), compareHosts) {
+		if err := v.printLost(cmd.OutOrStdout(), filepath.Join(dir, name), v.lost[name], lostGeneration); err != nil {
 			return false, err
 		}
 	}
@@ -265,9 +192,7 @@ func (v *verification) printReport(out io.Writer, p treeDir, r *damage.Report, v
 }
 
 // printLost prints the report of a host that has no tree.
-func (v *verification) printLost(out io.Writer, dir string, generation int) error {
-	const what = "its tree or its label is lost, or another host has the same tree; " +
-		"give --host to verify a partial restore"
+func (v *verification) printLost(out io.Writer, dir, what string, generation int) error {
 	v.kinds[damage.Missing]++
 	if v.json {
 		r := &damage.Report{Generation: generation, Skipped: []string{}}

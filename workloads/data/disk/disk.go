@@ -27,6 +27,8 @@ type Options struct {
 	Cached bool
 	// Hosts is what Generate records as Label.Hosts.
 	Hosts int
+	// Host is what Generate records as Label.Host.
+	Host string
 	// Snapshot, if not nil, is called halfway through an Advance, after the finished files have been synced.
 	// The Advance continues during the call. Afterwards, ReadCut tells how far it had come.
 	Snapshot func(context.Context) error

@@ -24,6 +24,7 @@ func Generate(ctx context.Context, dir string, v *tree.View, o Options) error {
 		return err
 	}
 	l.Hosts = cmp.Or(o.Hosts, l.Hosts)
+	l.Host = cmp.Or(o.Host, l.Host)
 	if l.Spec.Holes > 0 && l.Holes {
 		if l.Holes, err = reportsHoles(dir); err != nil {
 			return err

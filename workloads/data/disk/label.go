@@ -31,6 +31,8 @@ type Label struct {
 	Holes      bool      `json:"holes"`      // and holes
 	// Hosts is n if the trees host1 to hostn were generated together, and otherwise 0.
 	Hosts int `json:"hosts,omitempty"`
+	// Host names the directory that the tree belongs in, such as host2. Single trees and older labels have none.
+	Host string `json:"host,omitempty"`
 }
 
 // maxLabelBytes limits how much is read of a label or a cut.

@@ -11,6 +11,7 @@ import (
 	"fmt"
 	"os"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/reckon-bench/reckon/workloads/data/damage"
@@ -35,6 +36,9 @@ type Options struct {
 	Spool              string // directory for spool files; empty for os.TempDir
 	NoOwners, NoXattrs bool
 	Now                func() time.Time // nil for time.Now
+	// Alternative, if not nil, may be restored in place of the expected tree. Their specs must differ only in
+	// Redundancy. The first write in which they differ decides between them, for the whole restore.
+	Alternative *tree.Tree
 }
 
 // A Restore is a file system that receives a restore and checks it.
@@ -44,12 +48,15 @@ type Restore struct {
 	from tree.Entry // the directory that is expected
 	root *Node
 
+	// content has the expected bytes: view or alternative. It is nil until a write has decided between them.
+	content     atomic.Pointer[tree.View]
+	alternative *tree.View
+
 	mu     sync.Mutex // guards nextID, nodes, and the names of all nodes
 	nextID uint64
 	nodes  map[uint64]*Node // by ID, those that have a name
 
-	tracerMu sync.Mutex
-	tracer   *trace.Tracer
+	others []*tree.Tree // to which wrong bytes are traced too
 }
 
 // New returns an empty Restore that expects the content of the view's directory source, or of the whole view
@@ -67,8 +74,10 @@ func New(v *tree.View, source string, o Options, others ...*tree.Tree) (*Restore
 	if o.Now == nil {
 		o.Now = time.Now
 	}
-	tracer := trace.New(append([]*tree.Tree{v.Tree()}, others...)...)
-	r := &Restore{opts: o, view: v, from: from, nodes: map[uint64]*Node{}, tracer: tracer}
+	r := &Restore{opts: o, view: v, from: from, nodes: map[uint64]*Node{}, others: others}
+	if err := r.setAlternative(o.Alternative); err != nil {
+		return nil, err
+	}
 	r.root = r.newNode(tree.Directory, 0o755)
 	r.root.directory = &binding{from, true}
 	r.nodes[r.root.id] = r.root
@@ -216,9 +225,8 @@ func (n *Node) expectedChild(name string) binding {
 
 // explain traces the wrong extent x of the bytes b, which were written at offset at.
 func (r *Restore) explain(f *damage.File, b []byte, at int64, x damage.Extent) []damage.Damage {
-	r.tracerMu.Lock()
-	defer r.tracerMu.Unlock()
-	found, err := f.Explain(r.tracer, offsetReader{b, at}, x)
+	tracer := trace.New(append([]*tree.Tree{r.contentView().Tree()}, r.others...)...)
+	found, err := f.Explain(tracer, offsetReader{b, at}, x)
 	if err != nil {
 		found = []damage.Damage{{Path: f.Path, Kind: damage.Failed, Off: x.Off, Len: x.Len, What: err.Error()}}
 	}

@@ -18,6 +18,7 @@ import (
 type file struct {
 	bound   binding
 	want    *stream.View // of the bound file
+	wantOf  *tree.View   // the view that want is from
 	size    int64
 	written spans
 	wrong   spans           // of a bound file: where what was written is not what is expected
@@ -51,7 +52,9 @@ func (n *Node) rebind() error {
 	if err != nil {
 		return err
 	}
-	f.bound, f.want = current, want
+	f.bound = current
+	f.want = want
+	f.wantOf = n.restore.view
 	if f.spool == nil {
 		return nil
 	}
@@ -188,14 +191,26 @@ func (n *Node) WriteAt(b []byte, at int64) (int, error) {
 // end, which show up as a wrong size.
 func (n *Node) compare(b []byte, at int64) (wrong damage.Extents, err error) {
 	f := &n.file
-	want := make([]byte, max(0, min(int64(len(b)), f.want.Size()-at)))
-	if _, err := f.want.ReadAt(want, at); err != nil && !errors.Is(err, io.EOF) {
+	if err := n.chooseContent(b, at); err != nil {
+		return nil, err
+	}
+	want, err := readUpTo(f.want, len(b), at)
+	if err != nil {
 		return nil, err
 	}
 	if b = b[:len(want)]; !bytes.Equal(b, want) {
 		wrong.Compare(b, want, at)
 	}
 	return wrong, nil
+}
+
+// readUpTo returns n bytes of the file at the offset, or fewer at its end.
+func readUpTo(v *stream.View, n int, at int64) ([]byte, error) {
+	b := make([]byte, max(0, min(int64(n), v.Size()-at)))
+	if _, err := v.ReadAt(b, at); err != nil && !errors.Is(err, io.EOF) {
+		return nil, err
+	}
+	return b, nil
 }
 
 // recordWrong records the wrong extents of the bytes b written at offset at, and returns their traced origins.

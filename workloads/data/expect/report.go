@@ -128,7 +128,7 @@ func (a *audit) firstPath(e tree.Entry) string {
 
 // checkContent reports the bytes of the file that are wrong or were never written, and a wrong size.
 func (a *audit) checkContent(c *Node, e tree.Entry, path string) (found []damage.Damage, bytes int64) {
-	want, err := a.restore.view.File(e)
+	want, err := a.restore.contentView().File(e)
 	if err != nil {
 		return []damage.Damage{{Path: path, Kind: damage.Failed, What: err.Error()}}, 0
 	}

@@ -148,10 +148,14 @@ func (c Codec) Measure(redundancy draw.Rate) (float64, error) {
 	return c.Ratio(b)
 }
 
-// precision is the width of the interval at which Calibrate stops bisecting.
-const precision = draw.One / 500
+// Calibration divides the range of redundancies into equal steps.
+const (
+	steps = 1024
+	step  = 2 * draw.One / steps
+)
 
-// Calibrate returns the redundancy at which the codec reaches the ratio.
+// Calibrate returns the redundancy at which the codec reaches the ratio. That decides the bytes of a tree, so
+// an update of a compressor must not change it: see TestEncodersAreUnchanged.
 func (c Codec) Calibrate(ratio float64) (draw.Rate, error) {
 	if err := c.Validate(); err != nil {
 		return 0, err
@@ -170,10 +174,15 @@ func (c Codec) Calibrate(ratio float64) (draw.Rate, error) {
 		return 0, fmt.Errorf("compression ratio %v: must be at most %.1f, what %v reaches, "+
 			"as 16 bytes of every 4 KiB stay random", ratio, maxRatio, c)
 	}
+	return bisect(ratio, c.Measure)
+}
+
+// bisect returns the redundancy at which measure reaches the ratio. It measures only multiples of step.
+func bisect(ratio float64, measure func(draw.Rate) (float64, error)) (draw.Rate, error) {
 	low, high := draw.Rate(0), 2*draw.One
-	for high-low > precision {
+	for high-low > step {
 		middle := (low + high) / 2
-		r, err := c.Measure(middle)
+		r, err := measure(middle)
 		if err != nil {
 			return 0, err
 		}

@@ -12,6 +12,7 @@ package config
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -23,6 +24,7 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"github.com/reckon-bench/reckon/internal/syntax/yamlerr"
+	"github.com/reckon-bench/reckon/workloads/data/draw"
 	"github.com/reckon-bench/reckon/workloads/data/tree"
 )
 
@@ -30,6 +32,16 @@ import (
 type Host struct {
 	Name string // host1 and so on
 	Spec tree.Spec
+	// formerRedundancy is what earlier releases derived from the same parameters, or 0 if that cannot differ.
+	formerRedundancy draw.Rate
+}
+
+// FormerSpec returns the tree that earlier releases generated from the same parameters. It is Spec, or differs from
+// that only in the bytes of its files.
+func (h Host) FormerSpec() tree.Spec {
+	s := h.Spec
+	s.Redundancy = cmp.Or(h.formerRedundancy, s.Redundancy)
+	return s
 }
 
 // MaxHosts is how many file systems one file can describe.
@@ -238,8 +250,9 @@ func expandGroups(groups []hostGroup, overrides []Setting) (all []Host, err erro
 		if len(all)+g.count > MaxHosts {
 			return nil, fmt.Errorf("hosts: must not be more than %d", MaxHosts)
 		}
+		former, _ := v.codec.FormerRedundancy(v.ratio)
 		for i := range g.count {
-			h := Host{fmt.Sprintf("host%d", len(all)+1), spec}
+			h := Host{Name: fmt.Sprintf("host%d", len(all)+1), Spec: spec, formerRedundancy: former}
 			h.Spec.Seed += uint64(i)
 			if other, ok := hostBySeed[h.Spec.Seed]; ok {
 				return nil, fmt.Errorf("seed_start: %s and %s would both have seed %d; "+
