@@ -20,11 +20,11 @@ import (
 // linkFault is a fault on links that is injected once, in the middle third of the load. Each is a row of linkFaults.
 type linkFault struct {
 	name   string
-	doc    string // what it does; all rows share one window, which is described once
-	source string // where it comes from
+	doc    string // what it does, without the time window that all rows share
+	source string // the publication or tool that describes it
 	// plan describes the injection in the plan; WHO stands for its target.
 	plan    string
-	role    string // its target by default; "" if it has none
+	role    string // the default target; "" if it has none
 	accepts targetRule
 	// minNodes and maxNodes bound the number of nodes (0: no bound); why gives the reason.
 	minNodes, maxNodes int
@@ -285,7 +285,7 @@ func isolate(ctx context.Context, r *resolver) (string, []action, error) {
 	}
 	hosts := allHosts(r.setting)
 	var acts []action
-	for _, n := range nodes { // a cut each, because an interface belongs to one host
+	for _, n := range nodes { // one cut per node, because an interface belongs to one host
 		acts = append(acts, r.cut(link.Cut([]string{n.Name()}, hosts))...)
 	}
 	return fmt.Sprintf("cut %s from every node and client", joinNodes(nodes)), acts, nil
@@ -401,7 +401,8 @@ func noQuorumLeader(ctx context.Context, r *resolver) (string, []action, error) 
 	if err != nil {
 		return "", nil, err
 	}
-	hub, cutOff := followers[1].Name(), []string{followers[0].Name(), followers[2].Name()}
+	hub := followers[1].Name()
+	cutOff := []string{followers[0].Name(), followers[2].Name()}
 	fifth := r.otherNames(leader.Name(), hub, cutOff[0], cutOff[1])[0]
 	var victims []reckon.Node // the fifth node, even if another fault has killed it already
 	for _, n := range r.Nodes() {

@@ -27,7 +27,7 @@ type workerConfig struct {
 	workload string
 	spec     kibishii.Spec
 	lease    time.Duration
-	tree     func(node string) *fileTree // of that worker; nil for Kibishii's files
+	tree     func(node string) *fileTree // returns a worker's tree; nil for Kibishii's files
 }
 
 // validate returns an error if workers cannot coordinate through the store, or if the lease is invalid.
@@ -119,7 +119,7 @@ func (g *workerGroup) launch(ctx context.Context) error {
 		if i > 0 {
 			continue
 		}
-		// The aggregator's distance from the leader adds to every pass, so chance must not choose it.
+		// Make the first worker the aggregator in every run, because its latency to the leader adds to every pass.
 		if err := h.await(ctx, "become the aggregator", func() bool { return h.aggregated || h.exited }); err != nil {
 			return err
 		}
@@ -141,7 +141,8 @@ func (g *workerGroup) Run(ctx context.Context) error {
 		if err := g.generate(ctx, history.Load); err != nil {
 			return err
 		}
-		// The next generate would overwrite what a lost verify has found. After the load, Finish verifies.
+		// Repeat a verify whose result was lost, because the next generate would overwrite any damage. After the
+		// load, Finish verifies.
 		for ended := false; !ended && ctx.Err() == nil; {
 			op, err := g.runPass(ctx, kibishii.CmdVerify, history.Load)
 			if err != nil {
@@ -217,7 +218,7 @@ func (g *workerGroup) runPass(ctx context.Context, cmd kibishii.Command, stage h
 // trackTrees notes what the workers' trees hold after the pass.
 func (g *workerGroup) trackTrees(p *history.Pass) {
 	nodes := slices.Clone(p.Nodes)
-	for name := range g.trees { // a worker may have begun a lost pass unobserved
+	for name := range g.trees { // if the outcome is unknown, a worker that is not listed may have started too
 		listed := slices.ContainsFunc(p.Nodes, func(n history.PassNode) bool { return n.Node == name })
 		if p.Outcome == history.Unknown && !listed {
 			nodes = append(nodes, history.PassNode{Node: name})
@@ -303,14 +304,20 @@ func (g *workerGroup) nodeRecord(n fleet.NodeOutcome) history.PassNode {
 	if r == nil {
 		return p
 	}
-	p.Files, p.Dirs, p.Bytes, p.Error = r.GeneratedFiles+r.VerifiedFiles, r.GeneratedDirs+r.VerifiedDirs, r.Bytes, r.Error
+	p.Files = r.GeneratedFiles + r.VerifiedFiles
+	p.Dirs = r.GeneratedDirs + r.VerifiedDirs
+	p.Bytes = r.Bytes
+	p.Error = r.Error
 	p.Worked = r.Worked
 	found := r.VerifyCounts
 	if r.Recheck != nil {
-		found, p.Rechecked = *r.Recheck, r.Recheck.VerifiedFiles
+		found = *r.Recheck
+		p.Rechecked = r.Recheck.VerifiedFiles
 	}
-	p.Missing, p.Corrupted = found.MissingFiles+found.MissingDirs, found.CorruptedFiles
-	p.Extra, p.More = found.ExtraFiles, found.MoreDamage
+	p.Missing = found.MissingFiles + found.MissingDirs
+	p.Corrupted = found.CorruptedFiles
+	p.Extra = found.ExtraFiles
+	p.More = found.MoreDamage
 	for _, d := range found.Damage {
 		what := d.What
 		if d.Found != "" {

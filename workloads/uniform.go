@@ -128,7 +128,8 @@ func (u *uniform) uniqueValuesNeeded(s reckon.Setting, perArrival float64) float
 
 // checkValueSize returns an error if size bytes are too few for n distinct values.
 func (u *uniform) checkValueSize(n float64, size int) error {
-	if width := int(math.Ceil(math.Log(n) / math.Log(36))); size < width {
+	width := int(math.Ceil(math.Log(n) / math.Log(36)))
+	if size < width {
 		return fmt.Errorf("--payload-size %d: too small for the %.0f unique values of this run; at least %d",
 			u.size, n, width+u.size-size)
 	}
@@ -137,10 +138,10 @@ func (u *uniform) checkValueSize(n float64, size int) error {
 
 // An arrival is the time and key of an operation, and whether it writes.
 type arrival struct {
-	due    time.Duration // since the start of the load; 0 where its caller decides
+	due    time.Duration // since the start of the load; 0 in a closed-loop load
 	key    int
 	write  bool
-	number int // among those of all clients
+	number int // its index among the arrivals of all clients
 }
 
 // arrivals yields the client's share of the rate. With even spacing, that is every len(s.Clients)-th arrival. With
@@ -150,7 +151,7 @@ func (u *uniform) arrivals(s reckon.Setting, client int, rng *rand.Rand) iter.Se
 	if !u.keys.followsWrites() {
 		return u.drawArrivals(s, client, clients, rng)
 	}
-	// Clients must agree on the newest key, so each draws the arrivals of all from one stream, and takes its turns.
+	// Clients must agree on the newest key, so each draws all arrivals from the same stream and keeps only its own.
 	return func(yield func(arrival) bool) {
 		for a := range u.drawArrivals(s, 0, 1, seed.Stream(s.Seed, "arrivals of "+u.flags.Name())) {
 			if a.number%clients == client && !yield(a) {
@@ -170,7 +171,7 @@ func (u *uniform) drawArrivals(s reckon.Setting, client, clients int, rng *rand.
 	p := pace.New(s, u.rate)
 	return func(yield func(arrival) bool) {
 		newest := -1   // stands for the highest key, which is preloaded last
-		var at float64 // seconds of a steady load
+		var at float64 // the due time in seconds, if the rate were constant
 		for seq := 0; ; seq++ {
 			n := seq*clients + client
 			switch u.arrivalProcess {
@@ -202,7 +203,8 @@ func (u *uniform) Ops(s reckon.Setting, client int, rng *rand.Rand) iter.Seq[rec
 		for a := range u.arrivals(s, client, rng) {
 			op := reckon.Op{Stage: history.Load, Due: a.due, Key: strconv.Itoa(a.key)}
 			if a.write {
-				op.Kind, op.Value = history.Write, u.value(u.preloadValueIndex(reckon.PreloadAttempts, 0)+a.number)
+				op.Kind = history.Write
+				op.Value = u.value(u.preloadValueIndex(reckon.PreloadAttempts, 0) + a.number)
 			}
 			if !yield(op) {
 				return
@@ -282,7 +284,8 @@ func (u *uniform) Checks(s reckon.Setting) (all []reckon.Check) {
 			durable = check.DurableInOrder
 		}
 		c := historyCheck("durable", durable)
-		c.Packed, c.ByKey = true, true
+		c.Packed = true
+		c.ByKey = true
 		all = append(all, c)
 	}
 	return append(all, linearizableCheck())

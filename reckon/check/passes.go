@@ -13,7 +13,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
-// Passes checks that the passes of Kibishii's workers kept the protocol:
+// Passes checks that the passes of Kibishii's workers followed the protocol:
 //
 //   - a pass ends, unless a rebuild of the cluster lost it (see checkNotLost);
 //   - it succeeds only if every worker that started succeeded, and no other worker is counted;
@@ -63,7 +63,7 @@ type passChecker struct {
 	leaseLost map[string]bool // by node and pass: the worker says that its lease ran out
 	// reportedDamage holds, by node and path, the damage that was already reported. Extra files stay from pass to pass.
 	reportedDamage map[string]bool
-	cutReason      string // what else may have kept a pass from ending
+	stopReason     string // why a pass may be unfinished although the protocol was followed
 	unsettled      bool   // the cluster did not settle
 	rebuilds       []history.Event
 	reliableUntil  time.Duration
@@ -88,13 +88,13 @@ func nodeKey(node, pass string) string { return node + " " + pass }
 func (p *passChecker) addEvent(e history.Event) {
 	switch e.Kind {
 	case history.Interrupted:
-		p.cutReason = "the run was cut short"
+		p.stopReason = "the run was cut short"
 	case history.Unsettled:
 		p.unsettled = true
 	case history.Ended:
-		p.cutReason = cmp.Or(p.cutReason, e.Subject+" had ended by itself")
+		p.stopReason = cmp.Or(p.stopReason, e.Subject+" had ended by itself")
 	case history.Harness, history.Missed:
-		p.cutReason = cmp.Or(p.cutReason, "the harness failed ("+e.Detail+")")
+		p.stopReason = cmp.Or(p.stopReason, "the harness failed ("+e.Detail+")")
 	case history.Worked:
 		switch e.Step {
 		case history.Started:
@@ -138,8 +138,8 @@ func (p *passChecker) checkNotLost(name string, x *history.Pass) {
 	during := func(e history.Event) bool { return x.Call <= e.At && e.At <= x.Return }
 	switch {
 	case ended && len(x.Starting) > 0:
-	case !ended && p.cutReason != "":
-		p.undecided = append(p.undecided, name+" was not seen to end, and "+p.cutReason)
+	case !ended && p.stopReason != "":
+		p.undecided = append(p.undecided, name+" was not seen to end, and "+p.stopReason)
 	case p.unsettled && x.Stage == history.Final.String():
 		p.undecided = append(p.undecided, name+" was lost in a cluster that had not settled")
 	case slices.ContainsFunc(p.rebuilds, during):
@@ -242,7 +242,7 @@ func (p *passChecker) checkNode(name string, x *history.Pass, n *history.PassNod
 
 // checkLastVerify checks that every acknowledged tree was verified after settling, if the run reached its final reads.
 func (p *passChecker) checkLastVerify(h *history.History) {
-	_, reachedFinal := h.PhaseStart("final") // the last verify comes before
+	_, reachedFinal := h.PhaseStart("final") // the last verify precedes this phase
 	switch {
 	case p.lastVerify == nil && !reachedFinal && !p.unsettled:
 		return
@@ -267,7 +267,8 @@ func (p *passChecker) hasNewDamage(n *history.PassNode) bool {
 	found := n.More > 0 || len(n.Damage) == 0
 	for _, d := range n.Damage {
 		if k := nodeKey(n.Node, d.Path); !p.reportedDamage[k] {
-			p.reportedDamage[k], found = true, true
+			p.reportedDamage[k] = true
+			found = true
 		}
 	}
 	return found
@@ -281,7 +282,8 @@ func describeDamage(n *history.PassNode) string {
 	for _, d := range n.Damage[:min(len(n.Damage), maxDamageShown)] {
 		items = append(items, d.Path+" ("+d.What+")")
 	}
-	if more := max(n.Missing+n.Corrupted+n.Extra, int64(len(n.Damage))+n.More) - int64(len(items)); more > 0 {
+	total := max(n.Missing+n.Corrupted+n.Extra, int64(len(n.Damage))+n.More)
+	if more := total - int64(len(items)); more > 0 {
 		items = append(items, fmt.Sprintf("and %d more", more))
 	}
 	return strings.Join(items, ", ")

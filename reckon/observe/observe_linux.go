@@ -54,7 +54,7 @@ type Stay struct {
 	usual   time.Duration // what a write took before there was any load
 
 	journal   *journal.Journal
-	fate      *journal.Fate
+	aborter   *journal.Aborter
 	fleet     *fleet.Fleet
 	monitor   *clusterstate.Monitor
 	account   account
@@ -69,20 +69,20 @@ type Stay struct {
 // record itself.
 func (s *Stay) Run(ctx context.Context, rec reckon.Recorder, watch func(journal.Progress)) (err error) {
 	mono := clock.NewMonotonic(clock.Epoch())
-	s.fate = &journal.Fate{}
-	ctx, s.fate.Abort = context.WithCancelCause(ctx)
-	defer s.fate.Abort(nil)
-	s.journal = journal.New(rec, mono, new(capture.Set), func(err error) { s.fate.Abort(err) })
-	s.fate.Journal, s.leaders.record = s.journal, s.journal.Event
+	s.aborter = &journal.Aborter{}
+	ctx, s.aborter.Abort = context.WithCancelCause(ctx)
+	defer s.aborter.Abort(nil)
+	s.journal = journal.New(rec, mono, new(capture.Set), func(err error) { s.aborter.Abort(err) })
+	s.aborter.Journal, s.leaders.record = s.journal, s.journal.Event
 	s.marks.journal, s.marks.silent = s.journal, s.monitor.Silent
 	s.fleet = fleet.New(fleet.Config{
 		Plan: s.Plan, Epoch: mono.Epoch(), Log: rec.Log,
-		Sink: sink{conductor.Sink{Journal: s.journal, Monitor: s.monitor}, s},
-		Here: func(in io.Reader, out io.Writer) { driver.Here(in, out, s.Plan.Parts, s.dial(http2)) },
+		Sink:         sink{conductor.Sink{Journal: s.journal, Monitor: s.monitor}, s},
+		RunInProcess: func(in io.Reader, out io.Writer) { driver.RunInProcess(in, out, s.Plan.Parts, s.dial(http2)) },
 	})
 	life, stop := context.WithCancel(context.WithoutCancel(ctx))
 	var background sync.WaitGroup
-	s.journal.Build()
+	s.journal.BeginBuild()
 	background.Go(func() { s.journal.Show(life, watch) })
 	background.Go(func() { testbed.SampleNoise(life, s.journal.Event) })
 	background.Go(func() { s.sample(life) })
@@ -90,12 +90,12 @@ func (s *Stay) Run(ctx context.Context, rec reckon.Recorder, watch func(journal.
 	background.Go(func() {
 		select {
 		case why := <-s.lost:
-			s.fate.Fatal(why)
+			s.aborter.Fatal(why)
 		case <-life.Done():
 		}
 	})
 
-	err = s.steps().Carry(ctx)
+	err = s.steps().Execute(ctx)
 	s.monitor.End()
 	s.account.end()
 	stop()
@@ -106,15 +106,15 @@ func (s *Stay) Run(ctx context.Context, rec reckon.Recorder, watch func(journal.
 	if s.unwelcome.Load() {
 		err = cmp.Or(err, context.Cause(ctx))
 	}
-	return cmp.Or(s.journal.Err(), s.fate.Cause(), err)
+	return cmp.Or(s.journal.Err(), s.aborter.Cause(), err)
 }
 
 // steps returns those that are special to a cluster of others.
 func (s *Stay) steps() *conductor.Run {
 	return &conductor.Run{
-		Plan: s.Plan, Journal: s.journal, Fate: s.fate, Fleet: s.fleet,
+		Plan: s.Plan, Journal: s.journal, Aborter: s.aborter, Fleet: s.fleet,
 		Before: []func(context.Context) error{s.ready, s.preload}, During: s.watch,
-		Unwelcome: s.unwelcome.Load, Settled: s.settled, NotServing: s.monitor.NotServing,
+		MustStopRequests: s.unwelcome.Load, Settled: s.settled, NotServing: s.monitor.NotServing,
 		Reads: func() finals.Config {
 			return finals.Config{Without: s.absent, Dial: func(string) reckon.Dial { return s.dial(http2) }}
 		},
@@ -196,7 +196,7 @@ func (s *Stay) await(ctx context.Context, condition func(clusterstate.View) erro
 // cut cuts the load short because the cluster is no longer fit for a guest, and says why.
 func (s *Stay) cut(format string, args ...any) {
 	s.unwelcome.Store(true)
-	s.fate.Abort(fmt.Errorf(format, args...))
+	s.aborter.Abort(fmt.Errorf(format, args...))
 }
 
 // sink passes on the output of the load driver, and keeps its latencies for the guard.

@@ -23,12 +23,12 @@ type Strike struct {
 
 // StrikesAnew plans the injections of all faults again. The Inject functions of different calls share no state.
 func (p *Plan) StrikesAnew() []Strike {
-	all, _ := p.planInjections() // the plan was made, so there is no error
+	all, _ := p.planInjections() // the same call succeeded when the plan was made
 	return all
 }
 
-// afterWarmup returns the setting as faults see it: for them the load begins when the warm-up ends. In a block,
-// they have its seed.
+// afterWarmup returns the setting as faults see it: for them the load begins when the warm-up ends. With --block,
+// they use the block's seed.
 func (p *Plan) afterWarmup() reckon.Setting {
 	s := p.Setting
 	s.Duration -= p.Options.Warmup
@@ -60,7 +60,8 @@ func (p *Plan) countedInjections() (n int) {
 // planInjections returns the injections of all faults, shifted past the warm-up and made to wait for --fault-when.
 func (p *Plan) planInjections() (all []Strike, err error) {
 	wait := repeat.Wait{When: p.Options.FaultWhen, Within: p.Options.FaultWithin}
-	setting, draws := p.afterWarmup(), map[string]int{}
+	setting := p.afterWarmup()
+	draws := map[string]int{}
 	for _, f := range p.Faults {
 		if p.block != nil {
 			setting.DrawOrder = p.blockOrder(draws)

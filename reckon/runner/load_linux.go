@@ -15,7 +15,7 @@ import (
 // plan.
 func (s *Session) Load(ctx context.Context, p *plan.Plan) error {
 	r := s.run
-	if r.conductor.Loaded() {
+	if r.conductor.LoadStarted() {
 		return errors.New("a session can send load only once")
 	}
 	planCopy := *p

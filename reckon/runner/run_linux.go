@@ -94,13 +94,13 @@ func Run(ctx context.Context, p *plan.Plan, rec reckon.Recorder, watch func(Prog
 	r, ctx := newRun(ctx, p, rec, watch)
 	defer func() { err = r.finish(err) }()
 
-	return r.conductor.Carry(ctx)
+	return r.conductor.Execute(ctx)
 }
 
 // newConductor returns the steps of a cluster that reckon starts.
 func (r *run) newConductor() *conductor.Run {
 	return &conductor.Run{
-		Plan: r.plan, Journal: r.journal, Fate: r.fate, Fleet: r.fleet,
+		Plan: r.plan, Journal: r.journal, Aborter: r.aborter, Fleet: r.fleet,
 		Before: []func(context.Context) error{
 			r.build, r.probeLinks, r.observeApplication, r.start, r.awaitReady,
 			r.preferLeader, r.launchWorkers, r.preload, r.moveLeader,
@@ -145,7 +145,7 @@ type run struct {
 	conductor *conductor.Run
 	plan      *plan.Plan
 	journal   *journal.Journal
-	fate      *journal.Fate
+	aborter   *journal.Aborter
 	bed       *testbed.Testbed
 	prober    *links.Prober
 	verifier  *links.Verifier
@@ -170,16 +170,16 @@ type run struct {
 // newRun begins a run, and shows its progress until it is finished.
 func newRun(ctx context.Context, p *plan.Plan, rec reckon.Recorder, watch func(Progress)) (*run, context.Context) {
 	mono := clock.NewMonotonic(clock.Epoch())
-	r := &run{plan: p, fate: &journal.Fate{}}
-	ctx, r.fate.Abort = context.WithCancelCause(ctx)
+	r := &run{plan: p, aborter: &journal.Aborter{}}
+	ctx, r.aborter.Abort = context.WithCancelCause(ctx)
 	var packets capture.Set
-	r.journal = journal.New(rec, mono, &packets, r.fate.Abort) // a run that cannot be recorded is aborted
+	r.journal = journal.New(rec, mono, &packets, r.aborter.Abort) // a run that cannot be recorded is aborted
 	if p.Setting.Leaderless {
 		r.journal.Leaderless()
 	}
-	r.fate.Journal = r.journal
+	r.aborter.Journal = r.journal
 	r.bed = testbed.New(ctx, testbed.Config{
-		Plan: p, Clock: mono, Event: r.journal.Event, Fatal: r.fate.Fatal, Log: rec.Log, Packets: &packets,
+		Plan: p, Clock: mono, Event: r.journal.Event, Fatal: r.aborter.Fatal, Log: rec.Log, Packets: &packets,
 	})
 	r.monitor = clusterstate.NewMonitor(reckon.ServingOf(p.System), p.Options.FailureTimeout)
 	r.fleet = fleet.New(fleet.Config{
@@ -195,7 +195,7 @@ func newRun(ctx context.Context, p *plan.Plan, rec reckon.Recorder, watch func(P
 // build creates the hosts and the links between them. Hosts get names because servers that look up their clients would
 // otherwise wait for the machine's name servers, which are unreachable.
 func (r *run) build(ctx context.Context) error {
-	r.journal.Build()
+	r.journal.BeginBuild()
 	if err := r.bed.Build(ctx); err != nil {
 		return err
 	}
@@ -222,7 +222,7 @@ func (r *run) probeLinks(ctx context.Context) error {
 	r.prober = links.NewProber(r.journal.Clock, r.bed.Hosts)
 	r.verifier = links.NewVerifier(links.VerifierConfig{
 		Prober: r.prober, Net: r.bed.Net, Fabric: r.bed.Fabric, Event: r.journal.Event, Slack: r.plan.Bounds.Late,
-		Life: r.backgroundCtx, Down: r.bed.Downs.Held,
+		RunCtx: r.backgroundCtx, Down: r.bed.Downs.Held,
 	})
 	rng := seed.Stream(r.plan.Options.Seed, "probe")
 	return r.prober.Survey(ctx, r.bed.HostNames(), r.plan.Links, r.plan.Bounds.Late, rng, r.journal.Event)
@@ -274,12 +274,12 @@ func (r *run) assembleCluster() {
 		System: r.plan.System, Can: r.plan.Can(), Members: r.plan.Members, Monitor: r.monitor, Clock: r.journal.Clock,
 		ElectionTimeout: r.plan.Options.FailureTimeout, Bound: r.plan.Bounds.Settle,
 		Transfer: r.plan.Timeouts().Transfer,
-		Event:    r.recordEvent, Fatal: r.fate.FatalAs, Log: logs.Open, Disks: r.bed.Disks, Harm: r.bed.Harm,
+		Event:    r.recordEvent, Fatal: r.aborter.FatalAs, Log: logs.Open, Disks: r.bed.Disks, Harm: r.bed.Harm,
 		Links: links.New(links.Config{
 			Clock: r.journal.Clock, Event: r.recordEvent, Net: r.bed.Net, Verifier: r.verifier, Packets: r.bed.Packets,
 			Hosts: r.bed.Hosts, Used: used, Downs: &r.bed.Downs,
 		}),
-		Workers: r.workers.list, Instead: r.frontendTarget, Application: r.workers.holder, Redact: r.redactor(),
+		Workers: r.workers.list, ServerTarget: r.frontendTarget, Application: r.workers.holder, Redact: r.redactor(),
 	})
 	r.administrator = administrator.New(administrator.Config{
 		Cluster: r.cluster, Next: r.plan.Next, Hosts: r.bed.Hosts,
@@ -287,7 +287,7 @@ func (r *run) assembleCluster() {
 		Certificates: r.fleet.Certificates, Clients: r.plan.Setting.Clients, Scratch: r.journal.Scratch,
 	})
 	r.detector = &detect.Detector{
-		System: r.plan.System, Members: r.plan.Members, Clock: r.journal.Clock, Dial: r.dial, Ops: r.journal.Loaded,
+		System: r.plan.System, Members: r.plan.Members, Clock: r.journal.Clock, Dial: r.dial, Ops: r.journal.FinishedOps,
 		Logs: logs, Cluster: r.cluster, Monitor: r.monitor,
 	}
 }
@@ -323,7 +323,7 @@ func (r *run) preload(ctx context.Context) error {
 func (r *run) injectFaults(ctx context.Context, start, end time.Duration) conductor.After {
 	r.bed.SampleTraffic(start, end)
 	workersDone := make(chan error, 1)
-	go func() { workersDone <- r.workers.run(ctx, r.fate.Abort) }()
+	go func() { workersDone <- r.workers.run(ctx, r.aborter.Abort) }()
 	endMaintenance := r.startMaintenance(ctx)
 	n := r.newNemesis(start)
 	n.Run(ctx, end, r.plan.Strikes)
@@ -346,7 +346,7 @@ func (r *run) newNemesis(start time.Duration) *nemesis.Nemesis {
 // recordLinks records the links' counters at the end of the load.
 func (r *run) recordLinks(ctx context.Context) {
 	// In an aborted run, the error is only a consequence.
-	if err := r.bed.RecordLinks(ctx); err != nil && r.fate.Err() == nil {
+	if err := r.bed.RecordLinks(ctx); err != nil && r.aborter.Err() == nil {
 		r.journal.Event(history.NewHarness(err.Error()))
 	}
 }
@@ -355,7 +355,7 @@ func (r *run) recordLinks(ctx context.Context) {
 // stops first, so that stopping the members is not an outage. Everything that records stops before the journal, and the
 // hosts are removed last.
 func (r *run) finish(err error) error {
-	defer r.fate.Abort(nil)
+	defer r.aborter.Abort(nil)
 	r.stopFollowing()
 	r.monitor.End()
 	r.workers.stop()
@@ -377,7 +377,7 @@ func (r *run) finish(err error) error {
 	if recordErr := r.journal.Err(); teardownErr != nil || recordErr != nil {
 		return errors.Join(recordErr, teardownErr)
 	}
-	if err = cmp.Or(r.fate.Cause(), err); err != nil {
+	if err = cmp.Or(r.aborter.Cause(), err); err != nil {
 		return r.classifyError(err)
 	}
 	return nil

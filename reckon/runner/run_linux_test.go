@@ -104,7 +104,7 @@ func TestWhatTheEndCutsShortIsNotHealed(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	r.fate.Fatal(errors.New("the links ended"))
+	r.aborter.Fatal(errors.New("the links ended"))
 	if err := r.finish(nil); !errors.Is(err, ErrRecorded) {
 		t.Error(err)
 	}

@@ -55,9 +55,9 @@ type Config struct {
 	Links *links.Links
 	// Workers returns the workers of the run's workloads.
 	Workers func() []reckon.Worker
-	// Instead returns the server that faults kill or pause in place of the member, and the Holder that controls it. by
-	// is nil if there is no such server.
-	Instead func(member string) (server string, by reckon.Holder)
+	// ServerTarget returns the server that faults kill or pause in place of the member, and its Holder.
+	// by is nil if there is no such server.
+	ServerTarget func(member string) (server string, by reckon.Holder)
 	// Application returns the Holder that controls the workload's processes on the client hosts, named by host.
 	Application func() reckon.Holder
 }

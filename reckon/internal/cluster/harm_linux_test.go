@@ -158,7 +158,7 @@ func TestHoldsOfOtherProcessesAreRecorded(t *testing.T) {
 	} {
 		v, log := newVirtual(time.Second, "n1"), &powerLog{}
 		v.Application = func() reckon.Holder { return log }
-		v.Instead = func(string) (string, reckon.Holder) { return "api1", log }
+		v.ServerTarget = func(string) (string, reckon.Holder) { return "api1", log }
 		release, err := hold(v.As(0, nil)).Hold(t.Context(), reckon.Paused)
 		if err == nil {
 			err = release(t.Context())

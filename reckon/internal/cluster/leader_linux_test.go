@@ -71,7 +71,7 @@ func TestNoLeader(t *testing.T) {
 func TestWhenAViewActed(t *testing.T) {
 	b := newBed(t, "n1")
 	v := b.As(0, b.Look())
-	if at, ok := v.Acted(); ok {
+	if at, ok := v.FirstActionTime(); ok {
 		t.Fatalf("before it did anything, it acted at %v", at)
 	}
 	before := b.Clock.Now()
@@ -79,7 +79,7 @@ func TestWhenAViewActed(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	first, ok := v.Acted()
+	first, ok := v.FirstActionTime()
 	if held := b.Clock.Now(); !ok || first < before || first >= held {
 		t.Errorf("it acted at %v, %v; it was asked at %v and held at %v", first, ok, before, held)
 	}
@@ -89,7 +89,7 @@ func TestWhenAViewActed(t *testing.T) {
 	if _, err := v.Nodes()[0].Hold(t.Context(), reckon.Paused); err != nil {
 		t.Fatal(err)
 	}
-	if at, _ := v.Acted(); at != first {
+	if at, _ := v.FirstActionTime(); at != first {
 		t.Errorf("what it did later counts: %v, and the first was %v", at, first)
 	}
 }

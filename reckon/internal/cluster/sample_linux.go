@@ -30,7 +30,7 @@ func (c *Cluster) noteActivity() { c.lastActivity.Store(int64(c.Clock.Now())) }
 
 // isIdle reports whether no fault is in effect and there has been no recent activity.
 func (c *Cluster) isIdle() bool {
-	if c.ledger.Open() {
+	if c.ledger.HasEntries() {
 		c.noteActivity()
 	}
 	return c.Clock.Now()-time.Duration(c.lastActivity.Load()) > idleAfterTimeouts*c.ElectionTimeout

@@ -14,15 +14,15 @@ import (
 	"github.com/reckon-bench/reckon/reckon/link"
 )
 
-// leaderBound is how long Leader waits for a leader, in election timeouts. It is four times as long as an election with
-// one or two split votes.
-const leaderBound = 20
+// leaderWaitTimeouts is how long Leader waits for a leader, in election timeouts. It is four times as long as an
+// election with one or two split votes.
+const leaderWaitTimeouts = 20
 
-// As returns the cluster for one injection, as the snapshot shows it; nil shows the present state. Actions on it are
-// recorded under the injection's number.
-func (c *Cluster) As(strike int, shown *clusterstate.Snapshot) *View {
+// As returns a view whose actions are recorded under the injection's number. The view shows the cluster as in
+// the snapshot, or in its current state if the snapshot is nil.
+func (c *Cluster) As(strike int, snapshot *clusterstate.Snapshot) *View {
 	c.noteActivity()
-	return &View{cluster: c, strike: strike, snapshot: shown}
+	return &View{cluster: c, strike: strike, snapshot: snapshot}
 }
 
 // A View is a Cluster whose actions are recorded under one injection's number.
@@ -49,19 +49,20 @@ var (
 func (v *View) Number() int { return v.strike }
 
 // Begin notes that the view is about to act.
-func (v *View) Begin() { v.Began(v.cluster.Clock.Now()) }
+func (v *View) Begin() { v.BeginAt(v.cluster.Clock.Now()) }
 
-// Began notes that the view began to act at the given time, unless it has acted before.
-func (v *View) Began(at time.Duration) {
+// BeginAt notes that the view began to act at the given time, unless it has acted before.
+func (v *View) BeginAt(at time.Duration) {
 	v.mu.Lock()
 	defer v.mu.Unlock()
 	if !v.hasActed {
-		v.firstAction, v.hasActed = at, true
+		v.firstAction = at
+		v.hasActed = true
 	}
 }
 
-// Acted returns when the view first acted; false if it did not.
-func (v *View) Acted() (time.Duration, bool) {
+// FirstActionTime returns when the view first acted, or false if it has not acted.
+func (v *View) FirstActionTime() (time.Duration, bool) {
 	v.mu.Lock()
 	defer v.mu.Unlock()
 	return v.firstAction, v.hasActed
@@ -102,11 +103,12 @@ func (v *View) Leader(ctx context.Context) (reckon.Node, error) {
 	name := v.snapshot.Leader()
 	if name == "" {
 		c := v.cluster
-		ctx, cancel := context.WithTimeout(ctx, leaderBound*c.ElectionTimeout)
+		ctx, cancel := context.WithTimeout(ctx, leaderWaitTimeouts*c.ElectionTimeout)
 		defer cancel()
 		err := c.await(ctx, func(s clusterstate.View) error {
-			if name = s.Leading().Node; name == "" {
-				return fmt.Errorf("%w within %v", reckon.ErrNoLeader, leaderBound*c.ElectionTimeout)
+			name = s.Leading().Node
+			if name == "" {
+				return fmt.Errorf("%w within %v", reckon.ErrNoLeader, leaderWaitTimeouts*c.ElectionTimeout)
 			}
 			return nil
 		})
@@ -128,7 +130,8 @@ func (v *View) MoveLeader(ctx context.Context, to reckon.Node) (func(context.Con
 	if c.Can.LeadershipMover == nil || leader.Name() == to.Name() {
 		return nil, fmt.Errorf("have %s hand over to %s: it cannot", leader.Name(), to.Name())
 	}
-	ctx, cancel := context.WithTimeout(ctx, leaderBound*c.ElectionTimeout)
+	timeout := leaderWaitTimeouts * c.ElectionTimeout
+	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	v.Begin()
 	if err := c.HandOver(ctx, leader.Name(), to.Name()); err != nil {
@@ -138,7 +141,7 @@ func (v *View) MoveLeader(ctx context.Context, to reckon.Node) (func(context.Con
 	err = c.await(ctx, func(s clusterstate.View) error {
 		l := s.Leading()
 		if l.Node != to.Name() {
-			return fmt.Errorf("%s does not lead within %v of being asked to", to.Name(), leaderBound*c.ElectionTimeout)
+			return fmt.Errorf("%s does not lead within %v of being asked to", to.Name(), timeout)
 		}
 		seen = fmt.Sprintf("%s leads term %d", l.Node, l.Term)
 		return nil
@@ -180,8 +183,8 @@ func (v nodeView) Name() string { return v.node.Name() }
 
 // State returns the state in which the node was held at the time of the injection's snapshot.
 func (v nodeView) State() reckon.State {
-	if shown := v.view.snapshot; shown != nil {
-		return shown.State(v.Name())
+	if snapshot := v.view.snapshot; snapshot != nil {
+		return snapshot.State(v.Name())
 	}
 	return v.node.State()
 }
@@ -206,8 +209,9 @@ func (v nodeView) Hold(ctx context.Context, s reckon.State) (func(context.Contex
 		return nil, err
 	}
 	v.view.Begin()
-	if instead := v.view.cluster.Instead; instead != nil {
-		if server, holder := instead(v.Name()); holder != nil {
+	if target := v.view.cluster.ServerTarget; target != nil {
+		server, holder := target(v.Name())
+		if holder != nil {
 			return v.view.holdServer(holder, server, s)
 		}
 	}
@@ -228,8 +232,8 @@ func (v nodeView) Hold(ctx context.Context, s reckon.State) (func(context.Contex
 	}), nil
 }
 
-// release ends what the injection did to the node. That the node answers again is observed in the background, and
-// awaited before the run ends.
+// release ends what the injection did to the node. A goroutine then checks that the node answers again, and the run
+// waits for that goroutine before it ends.
 func (v nodeView) release(s history.State, end releaseFunc) error {
 	c := v.view.cluster
 	seen, moves, free, err := end()
@@ -260,14 +264,16 @@ func (v nodeView) awaitAnswer(released time.Duration, moves int) string {
 	c := v.view.cluster
 	ctx, cancel := context.WithTimeout(context.Background(), c.Bound)
 	defer cancel()
-	moved, over, gaveUp := false, false, false
+	var moved, over, gaveUp bool
 	err := c.await(ctx, func(s clusterstate.View) error {
 		n := s.Node(v.Name())
 		moved = n.Moves != moves
 		if moved || (n.Up && n.Seen >= released) {
 			return nil
 		}
-		if over, gaveUp = s.Over(), time.Duration(c.gaveUp.Load()) > released; over || gaveUp {
+		over = s.Over()
+		gaveUp = time.Duration(c.gaveUp.Load()) > released
+		if over || gaveUp {
 			return nil
 		}
 		return fmt.Errorf("it does not answer within %v", c.Bound)

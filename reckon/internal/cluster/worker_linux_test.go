@@ -74,7 +74,7 @@ func TestWorkersAreHealedWhenTheyRun(t *testing.T) {
 				t.Errorf("%s, %v, at %v", seen, err, v.cluster.Clock.Now())
 			}
 			v.cluster.Verified()
-			if at, ok := v.Acted(); !ok || at != 5*time.Second {
+			if at, ok := v.FirstActionTime(); !ok || at != 5*time.Second {
 				t.Errorf("it acted at %v", at)
 			}
 			if want := []string{"5s verified struck: process 7 is gone", c.last}; !slices.Equal(*said, want) {
@@ -90,7 +90,7 @@ func TestReadingATreeIsNoInjection(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			v, said := workerViewOf(slowWorker{})
 			err := v.Workers()[0].AtRest(t.Context(), func(string) (string, error) { return "", failure })
-			if _, acted := v.Acted(); acted != want || !errors.Is(err, failure) || len(*said) > 0 {
+			if _, acted := v.FirstActionTime(); acted != want || !errors.Is(err, failure) || len(*said) > 0 {
 				t.Errorf("got acted %v, %v and the events %q; want %v, %v and none", acted, err, *said, want, failure)
 			}
 		})
@@ -101,7 +101,7 @@ func TestATreeIsTouchedWhenItIsAtRest(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		v, said := workerViewOf(slowWorker{})
 		err := v.Workers()[0].AtRest(t.Context(), func(string) (string, error) { time.Sleep(time.Second); return "it is damaged", nil })
-		if at, ok := v.Acted(); err != nil || !ok || at != 5*time.Second {
+		if at, ok := v.FirstActionTime(); err != nil || !ok || at != 5*time.Second {
 			t.Errorf("it acted at %v, %v", at, err)
 		}
 		if !strings.HasPrefix(strings.Join(*said, "\n"), "6s verified struck: it is damaged") {

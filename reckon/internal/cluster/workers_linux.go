@@ -16,7 +16,7 @@ type workerView struct {
 // Kill kills the worker. The fault is healed once its process runs again. As for a node, its recovery is observed in
 // the background and awaited before the run ends. Recovery requires its store to serve.
 func (w workerView) Kill(ctx context.Context) (string, func(context.Context) (string, error), error) {
-	w.view.Began(w.view.cluster.Clock.Now())
+	w.view.BeginAt(w.view.cluster.Clock.Now())
 	seen, restart, err := w.Worker.Kill(ctx)
 	if err != nil {
 		return "", nil, err
@@ -58,7 +58,7 @@ func (w workerView) AtRest(ctx context.Context, do func(tree string) (string, er
 		if err == nil && seen == "" {
 			return "", nil // it only read
 		}
-		w.view.Began(at)
+		w.view.BeginAt(at)
 		if err == nil {
 			w.view.Verified(history.EndStruck, w.Name(), seen)
 			w.view.Verified(history.EndHealed, w.Name(),

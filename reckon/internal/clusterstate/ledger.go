@@ -55,8 +55,8 @@ func (l *Ledger) remove(strike int, e *entry) {
 	l.entries[strike] = slices.DeleteFunc(l.entries[strike], func(x *entry) bool { return x == e })
 }
 
-// Open reports whether any injection has something in effect.
-func (l *Ledger) Open() bool {
+// HasEntries reports whether any injection has something in effect.
+func (l *Ledger) HasEntries() bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	for _, left := range l.entries {

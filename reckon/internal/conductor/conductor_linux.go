@@ -1,7 +1,7 @@
-// Package conductor executes the steps of a run. Run.Carry has the steps of all runs in order. The caller supplies what
-// differs between a cluster that reckon starts (package runner) and an existing one (package observe). Simulated runs
-// go through the same phases in virtual time (World.Conduct of reckon/sim), and package premise compares the phases of
-// every record with the plan. Linux only.
+// Package conductor executes the steps of a run; start reading at Run.Execute. The caller supplies what differs between
+// a cluster that reckon starts (package runner) and an existing one (package observe). Simulated runs go through the
+// same phases in virtual time (World.Conduct of reckon/sim), and package premise compares the phases of every record
+// with the plan. Linux only.
 package conductor
 
 import (
@@ -24,15 +24,14 @@ import (
 	"github.com/reckon-bench/reckon/reckon/plan"
 )
 
-// StartIn is how long before its beginning the load is announced to the drivers, so that they begin
-// together.
-const StartIn = 50 * time.Millisecond
+// startDelay is the time between announcing the load to the drivers and its start. It lets them start together.
+const startDelay = 50 * time.Millisecond
 
-// A Run is a plan that is being carried out on some cluster.
+// A Run is the execution of a plan on a cluster.
 type Run struct {
 	Plan    *plan.Plan
 	Journal *journal.Journal
-	Fate    *journal.Fate
+	Aborter *journal.Aborter
 	Fleet   *fleet.Fleet
 
 	// Before lists the steps that prepare the cluster, the drivers and the data, in order.
@@ -41,15 +40,15 @@ type Run struct {
 	During func(ctx context.Context, start, end time.Duration) After
 	// Healed, if not nil, is called once no fault is in effect, even if the load was cut short.
 	Healed func(context.Context)
-	// Unwelcome, if not nil, reports whether the run must stop sending requests to the cluster.
-	Unwelcome func() bool
+	// MustStopRequests, if not nil, reports whether the run must stop sending requests to the cluster.
+	MustStopRequests func() bool
 	// Settled waits until the cluster has settled, and returns the event that says so. An error means that it has
-	// not, or that Fate knows why the run cannot go on.
+	// not settled, or that the run was aborted.
 	Settled func(context.Context) (history.Event, error)
 	// NotServing returns the members that have not served since that time. If the cluster does not settle, the data of
 	// the others is still read.
 	NotServing func(since time.Duration) []string
-	// Crashed returns the members whose process has ended by itself. It is called only if Fate has recorded that.
+	// Crashed returns the members whose process has ended by itself. It is called only if Aborter has recorded that.
 	Crashed func() []string
 	// Finish lets the workers finish before the final reads. It is nil if there are no workers.
 	Finish func(context.Context) error
@@ -68,9 +67,9 @@ type After struct {
 	Wait func() error                // waits for all other work, after the context of During has ended
 }
 
-// Carry executes all steps of the run, and records the reason if they end early. An error means that the run is
+// Execute runs all steps of the run, and records the reason if they end early. An error means that the run is
 // inconclusive.
-func (r *Run) Carry(ctx context.Context) error { return r.recordOutcome(ctx, r.steps(ctx)) }
+func (r *Run) Execute(ctx context.Context) error { return r.recordOutcome(ctx, r.steps(ctx)) }
 
 // Prepare executes only the given steps, for example for a session without a load.
 func (r *Run) Prepare(ctx context.Context, steps ...func(context.Context) error) error {
@@ -90,17 +89,17 @@ func runInOrder(ctx context.Context, steps []func(context.Context) error) error 
 func (r *Run) recordOutcome(ctx context.Context, err error) error {
 	switch {
 	case err != nil && r.interrupted(ctx, err):
-		if r.Fate.Err() == nil {
+		if r.Aborter.Err() == nil {
 			when := "before the load, "
 			if r.loaded {
 				when = ""
 			}
-			r.Journal.Event(history.NewInterrupted(when + journal.CutShort(ctx)))
+			r.Journal.Event(history.NewInterrupted(when + journal.InterruptReason(ctx)))
 		}
 		return nil
 	case errors.As(err, new(ability.InputError)): // the command prints it
-		r.Journal.Unannounced(history.NewHarness(err.Error()))
-	case err != nil && r.Fate.Err() == nil:
+		r.Journal.QuietEvent(history.NewHarness(err.Error()))
+	case err != nil && r.Aborter.Err() == nil:
 		r.Journal.Event(history.NewHarness(err.Error()))
 	}
 	return err
@@ -115,9 +114,11 @@ func (r *Run) steps(ctx context.Context) error {
 
 	// The following steps run even if the load was interrupted, unless the run has failed. An interrupt that comes
 	// later ends the wait for the cluster, and with it the run.
-	run, interrupt, ctx := ctx, ctx, context.WithoutCancel(ctx)
-	if interrupt.Err() != nil {
-		interrupt = ctx
+	runCtx := ctx
+	settleCtx := ctx
+	ctx = context.WithoutCancel(ctx)
+	if runCtx.Err() != nil {
+		settleCtx = ctx
 	}
 	deadline := time.Now().Add(max(r.Plan.Bounds.Settle, r.Plan.SettleTimeout()) + plan.CollectBound)
 	finishCtx, cancel := context.WithDeadline(ctx, deadline)
@@ -125,13 +126,13 @@ func (r *Run) steps(ctx context.Context) error {
 	if r.Healed != nil {
 		r.Healed(finishCtx)
 	}
-	if loadErr != nil || r.Fate.Broken() {
+	if loadErr != nil || r.Aborter.Unrecoverable() {
 		return loadErr
 	}
-	if r.Unwelcome != nil && r.Unwelcome() {
+	if r.MustStopRequests != nil && r.MustStopRequests() {
 		return r.Collect(ctx, nil)
 	}
-	settled, err := r.settle(interrupt, run)
+	settled, err := r.settle(settleCtx, runCtx)
 	if err != nil {
 		return err
 	}
@@ -141,25 +142,26 @@ func (r *Run) steps(ctx context.Context) error {
 			return err
 		}
 	}
-	if err := r.Final(ctx); settled || r.Fate.Err() != nil {
+	err = r.Final(ctx)
+	if settled || r.Aborter.Err() != nil {
 		return err
 	}
-	return nil // a cluster that has not settled may stop answering again, and the checks say what they lack
+	return nil // reads may fail on a cluster that has not settled, and the checks report the missing data
 }
 
 // load runs the load and the faults. It returns when the last operation has finished and no fault is in effect.
 func (r *Run) load(ctx context.Context) error {
 	start, err := r.Begin()
 	if err != nil { // a driver that does not respond has died, and the others need not go on
-		r.Fate.Abort(err)
+		r.Aborter.Abort(err)
 	}
 	loadCtx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	r.Fleet.OnDeath(loadCtx, cancel)
 
 	after := r.During(loadCtx, start, start+r.Plan.Options.Duration)
-	if ctx.Err() != nil && r.Fate.Err() == nil {
-		r.Journal.Event(history.NewInterrupted(journal.CutShort(ctx)))
+	if ctx.Err() != nil && r.Aborter.Err() == nil {
+		r.Journal.Event(history.NewInterrupted(journal.InterruptReason(ctx)))
 	}
 	if loadCtx.Err() != nil {
 		r.Fleet.Stop()
@@ -175,13 +177,13 @@ func (r *Run) load(ctx context.Context) error {
 // Begin tells the drivers to begin the load and returns its start time.
 func (r *Run) Begin() (start time.Duration, err error) {
 	r.loaded = true
-	start = r.Journal.Clock.Now() + StartIn
-	r.Journal.Load(start, start+r.Plan.Options.Duration)
+	start = r.Journal.Clock.Now() + startDelay
+	r.Journal.BeginLoad(start, start+r.Plan.Options.Duration)
 	return start, r.Fleet.Load(start)
 }
 
-// Loaded reports whether the load has begun.
-func (r *Run) Loaded() bool { return r.loaded }
+// LoadStarted reports whether the load has begun.
+func (r *Run) LoadStarted() bool { return r.loaded }
 
 // Settle waits until the cluster has settled and records since when. It returns false if the cluster does not settle.
 // Every heal has been verified by now, so every process runs and every link is as planned. A cluster that does not
@@ -191,13 +193,14 @@ func (r *Run) Settle(ctx context.Context) (settled bool, err error) { return r.s
 // settle is Settle. run is the context of the whole run, which may have ended during the load.
 func (r *Run) settle(ctx, run context.Context) (settled bool, err error) {
 	r.Journal.Phase("settle")
-	begun, timeout := r.Journal.Clock.Now(), r.Plan.SettleTimeout()
+	begun := r.Journal.Clock.Now()
+	timeout := r.Plan.SettleTimeout()
 	stopReport := r.Journal.Report(func() string { return r.settleProgress(begun) })
 	defer stopReport()
 	settleCtx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	died := func(err error) {
-		r.Fate.Fatal(err)
+		r.Aborter.Fatal(err)
 		cancel()
 	}
 	if err := r.Fleet.Settle(settleCtx, died); err != nil {
@@ -207,10 +210,10 @@ func (r *Run) settle(ctx, run context.Context) (settled bool, err error) {
 	switch {
 	case err == nil:
 		r.serving = r.Plan.Members
-	case r.Fate.Err() != nil && !r.Fate.Broken():
+	case r.Aborter.Err() != nil && !r.Aborter.Unrecoverable():
 		r.awaitSurvivors(begun)
 		r.Journal.Event(r.giveUp(begun, errors.New("a node has crashed")))
-	case r.Fate.Err() != nil || settleCtx.Err() == nil:
+	case r.Aborter.Err() != nil || settleCtx.Err() == nil:
 		return false, fmt.Errorf("settle: %w", err)
 	case ctx.Err() != nil:
 		return false, fmt.Errorf("settle: %w", ctx.Err())
@@ -218,8 +221,9 @@ func (r *Run) settle(ctx, run context.Context) (settled bool, err error) {
 		r.Journal.Event(r.giveUp(begun, err))
 	}
 	stopReport()
-	if settled = err == nil; len(r.serving) > 0 {
-		if err := r.rest(run); err != nil {
+	settled = err == nil
+	if len(r.serving) > 0 {
+		if err := r.stopObservers(run); err != nil {
 			return false, err
 		}
 	}
@@ -231,36 +235,40 @@ func (r *Run) settle(ctx, run context.Context) (settled bool, err error) {
 
 func (r *Run) isMajority(members int) bool { return 2*members > len(r.Plan.Members) }
 
-// awaitSurvivors waits until the members that have not crashed serve, if they are enough for that.
+// awaitSurvivors waits until the members that have not crashed serve, provided that they are a majority.
 func (r *Run) awaitSurvivors(begun time.Duration) {
-	for end := time.Now().Add(begun + r.Plan.SettleTimeout() - r.Journal.Clock.Now()); time.Now().Before(end); {
+	deadline := time.Now().Add(begun + r.Plan.SettleTimeout() - r.Journal.Clock.Now())
+	for time.Now().Before(deadline) {
 		crashed := len(r.Crashed())
-		if len(r.NotServing(begun)) <= crashed || !r.isMajority(len(r.Plan.Members)-crashed) || r.Fate.Broken() {
+		survivors := len(r.Plan.Members) - crashed
+		if len(r.NotServing(begun)) <= crashed || !r.isMajority(survivors) || r.Aborter.Unrecoverable() {
 			return
 		}
 		time.Sleep(waits.ProbeInterval / 10)
 	}
 }
 
-// rest ends the probes, and waits until the watches have caught up. Once the run is cut short, it waits only for as
-// long as a watch needs that is not behind.
-func (r *Run) rest(run context.Context) error {
+// stopObservers stops the probes, and waits until the watches have caught up. Once the run is cut short, it waits for
+// only one poll timeout, which is enough for a watch that is up to date.
+func (r *Run) stopObservers(run context.Context) error {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(run), plan.CollectBound)
 	defer cancel()
 	if r.Plan.Setting.HasWatches {
-		defer r.Journal.Report(func() string { return "settle: waiting for the watches to catch up" })()
-		defer context.AfterFunc(run, func() { time.AfterFunc(r.Plan.Timeouts().Poll, cancel) })()
+		stopReport := r.Journal.Report(func() string { return "settle: waiting for the watches to catch up" })
+		defer stopReport()
+		unregister := context.AfterFunc(run, func() { time.AfterFunc(r.Plan.Timeouts().Poll, cancel) })
+		defer unregister()
 	}
-	if err := r.Fleet.Rest(ctx); !errors.Is(err, context.Canceled) {
+	if err := r.Fleet.StopObservers(ctx); !errors.Is(err, context.Canceled) {
 		return err
 	}
-	if r.Fate.Err() == nil {
-		r.Journal.Event(history.NewInterrupted("before the watches had caught up, " + journal.CutShort(run)))
+	if r.Aborter.Err() == nil {
+		r.Journal.Event(history.NewInterrupted("before the watches had caught up, " + journal.InterruptReason(run)))
 	}
 	return nil
 }
 
-// settleProgress returns a line about the wait that began at that time.
+// settleProgress returns a progress line that says what the run has been waiting for since begun.
 func (r *Run) settleProgress(begun time.Duration) string {
 	awaited := cmp.Or(strings.Join(r.NotServing(begun), ", "), "a stable leader")
 	waited := (r.Journal.Clock.Now() - begun).Round(time.Second)
@@ -287,7 +295,9 @@ func (r *Run) Final(ctx context.Context) error {
 	var readErr error
 	if len(r.serving) > 0 {
 		reads := r.Reads()
-		reads.Plan, reads.Journal, reads.Members = r.Plan, r.Journal, r.serving
+		reads.Plan = r.Plan
+		reads.Journal = r.Journal
+		reads.Members = r.serving
 		readErr = finals.Read(ctx, reads)
 	}
 	return cmp.Or(readErr, r.Collect(ctx, r.serving))
@@ -296,7 +306,7 @@ func (r *Run) Final(ctx context.Context) error {
 // interrupted reports whether a signal caused err. Before the load, that holds for every error after a signal. For
 // example, workers count as missing once the run stops waiting for them.
 func (r *Run) interrupted(ctx context.Context, err error) bool {
-	if !r.loaded && r.Fate.Err() == nil && context.Cause(ctx) == context.Canceled {
+	if !r.loaded && r.Aborter.Err() == nil && context.Cause(ctx) == context.Canceled {
 		return true
 	}
 	return ctx.Err() != nil && errors.Is(err, context.Canceled)

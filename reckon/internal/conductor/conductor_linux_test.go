@@ -52,9 +52,9 @@ func TestInterruptionsAreNoHarnessErrors(t *testing.T) {
 	} {
 		rec := &events{}
 		r := Run{Journal: journal.New(rec, clock.NewMonotonic(clock.Epoch()), new(capture.Set), func(error) {}), loaded: c.loaded}
-		r.Fate = &journal.Fate{Journal: r.Journal, Abort: func(error) {}}
+		r.Aborter = &journal.Aborter{Journal: r.Journal, Abort: func(error) {}}
 		if c.fatal != nil {
-			r.Fate.Fatal(c.fatal)
+			r.Aborter.Fatal(c.fatal)
 		}
 		err := r.Prepare(c.ctx, func(context.Context) error { return c.err }, func(context.Context) error {
 			t.Errorf("%s: a step follows one that failed", c.name)

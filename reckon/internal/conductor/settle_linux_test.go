@@ -97,9 +97,9 @@ func TestRunThatDoesNotSettle(t *testing.T) {
 					return c.collectErr
 				},
 			}
-			r.Fate = &journal.Fate{Journal: r.Journal, Abort: func(error) {}}
+			r.Aborter = &journal.Aborter{Journal: r.Journal, Abort: func(error) {}}
 			for _, node := range c.crashed {
-				r.Fate.FatalAs(history.NewEnded(node, "panic"), errors.New("panic"))
+				r.Aborter.FatalAs(history.NewEnded(node, "panic"), errors.New("panic"))
 			}
 			ctx, interrupt := context.WithCancel(t.Context())
 			defer interrupt()
@@ -107,7 +107,7 @@ func TestRunThatDoesNotSettle(t *testing.T) {
 				time.AfterFunc(c.interruptAt, interrupt)
 			}
 			start := time.Now()
-			if err := r.Carry(ctx); err != nil || time.Since(start) != c.wantWait {
+			if err := r.Execute(ctx); err != nil || time.Since(start) != c.wantWait {
 				t.Errorf("%s: got %v after %v, want no error after %v", c.name, err, time.Since(start), c.wantWait)
 			}
 			got := slices.DeleteFunc(rec.all, func(e history.Event) bool {
@@ -132,10 +132,10 @@ func TestInterruptEndsTheWaitForWatches(t *testing.T) {
 	p := &plan.Plan{Setting: reckon.Setting{Clients: []string{"c1"}, HasWatches: true}}
 	rec := &events{}
 	r := Run{Plan: p, Journal: journal.New(rec, clock.NewMonotonic(clock.Epoch()), new(capture.Set), func(error) {})}
-	r.Fate = &journal.Fate{Journal: r.Journal}
+	r.Aborter = &journal.Aborter{Journal: r.Journal}
 	r.Fleet = fleet.New(fleet.Config{
 		Plan: p, Log: func(name string) (io.WriteCloser, error) { return os.Create(filepath.Join(t.TempDir(), name)) },
-		Here: func(in io.Reader, _ io.Writer) { _, _ = io.Copy(io.Discard, in) }, // its watches never catch up
+		RunInProcess: func(in io.Reader, _ io.Writer) { _, _ = io.Copy(io.Discard, in) }, // its watches never catch up
 	})
 	if err := r.Fleet.Start(); err != nil {
 		t.Fatal(err)
@@ -143,7 +143,7 @@ func TestInterruptEndsTheWaitForWatches(t *testing.T) {
 	defer r.Fleet.Close()
 	ctx, interrupt := context.WithCancel(t.Context())
 	interrupt()
-	if err := r.rest(ctx); err != nil || len(rec.all) != 1 || !strings.Contains(rec.all[0].Detail, "watches") {
+	if err := r.stopObservers(ctx); err != nil || len(rec.all) != 1 || !strings.Contains(rec.all[0].Detail, "watches") {
 		t.Errorf("got %v and %v, want an interruption that names the watches", err, rec.all)
 	}
 }

@@ -77,9 +77,9 @@ func drive(in io.Reader, out *lineWriter) error {
 	return serveCommands(commands, j, p, new(net.Dialer).DialContext, out)
 }
 
-// Here runs a load driver in this process, for a run that has no hosts of its own. It takes the same commands as Main
-// and connects to members with dial.
-func Here(in io.Reader, out io.Writer, p plan.Parts, dial reckon.Dial) {
+// RunInProcess runs a load driver in this process, for a run that has no hosts of its own. It takes the same commands
+// as Main and connects to members with dial.
+func RunInProcess(in io.Reader, out io.Writer, p plan.Parts, dial reckon.Dial) {
 	w := newLineWriter(out)
 	commands, j, err := readJob(in)
 	if err == nil {
@@ -126,7 +126,8 @@ func serveCommands(commands <-chan string, j Job, p plan.Parts, dial reckon.Dial
 
 // connect returns the job's client, and the members that it uses as --balance says.
 func connect(ctx context.Context, j Job, p plan.Parts, dial reckon.Dial) (reckon.Client, []reckon.Member, error) {
-	members, newClient := slices.Clone(j.Members), p.DialLoad()
+	members := slices.Clone(j.Members)
+	newClient := p.DialLoad()
 	if p.Options.Pinned() {
 		nearest := j.Setting.Nearest[j.name()]
 		members = slices.DeleteFunc(members, func(m reckon.Member) bool { return m.Name != nearest })
@@ -144,7 +145,8 @@ func connect(ctx context.Context, j Job, p plan.Parts, dial reckon.Dial) (reckon
 
 // execute runs one command. The load and the serving probes continue in the background.
 func (d *driver) execute(ctx context.Context, command string) (err error) {
-	switch name, arg, _ := strings.Cut(command, " "); name {
+	name, arg, _ := strings.Cut(command, " ")
+	switch name {
 	case "preload":
 		if err := d.preload(ctx); err != nil {
 			return err
@@ -194,9 +196,9 @@ func newDriver(p plan.Parts, j Job, members []reckon.Member, client reckon.Clien
 type driver struct {
 	parts   plan.Parts
 	job     Job
-	members []reckon.Member // that the client uses
+	members []reckon.Member // the members that the client uses
 	client  reckon.Client
-	dial    reckon.Dial // to members
+	dial    reckon.Dial // connects to members
 	clock   *clock.Monotonic
 	out     *lineWriter
 
@@ -219,7 +221,8 @@ func (d *driver) preload(ctx context.Context) error {
 	write := func(op reckon.Op) {
 		opCtx, cancel := context.WithTimeout(ctx, d.timeouts.Preload)
 		defer cancel()
-		op.Client, op.Due = d.job.name(), d.clock.Now()
+		op.Client = d.job.name()
+		op.Due = d.clock.Now()
 		slot, _ := d.processes.Begin(&op, d.clock, d.job.Client, len(d.job.Setting.Clients))
 		d.processes.End(slot, d.client.Do(opCtx, op), d.clock, func(done reckon.Op) {
 			d.out.op(done)
@@ -253,7 +256,7 @@ func (d *driver) preload(ctx context.Context) error {
 // the load was not as planned, and its failures say nothing about the store.
 func (d *driver) load(ctx context.Context, start time.Duration) {
 	stopProgress := d.reportEvery(progressEvery)
-	report := d.offer(ctx, start)
+	report := d.sendLoad(ctx, start)
 	stopProgress()
 	if c, durable := d.client.(reckon.DurableClient); durable && d.external == nil && c.Ended() {
 		// A request to a client that has ended fails with the reason.
@@ -262,8 +265,8 @@ func (d *driver) load(ctx context.Context, start time.Duration) {
 	report.write(d.out)
 }
 
-// offer sends the load through reckon's own client or through the external program.
-func (d *driver) offer(ctx context.Context, start time.Duration) Report {
+// sendLoad sends the load through reckon's own client or through the external program.
+func (d *driver) sendLoad(ctx context.Context, start time.Duration) Report {
 	if d.external != nil {
 		return newReport(d.external.Offer(ctx, start))
 	}
@@ -272,14 +275,15 @@ func (d *driver) offer(ctx context.Context, start time.Duration) Report {
 		Timeout: d.job.Setting.OpTimeout, InFlight: plan.MaxInFlight,
 		Index: d.job.Client, Clients: len(d.job.Setting.Clients), Processes: &d.processes,
 	})
-	ops, end := load.Merge(d.parts.Streams(d.job.Setting, d.job.Client)), start+d.job.Setting.Duration
+	ops := load.Merge(d.parts.Streams(d.job.Setting, d.job.Client))
+	end := start + d.job.Setting.Duration
 	if n := d.job.Setting.Callers(d.job.Client); n > 0 {
 		return newReport(g.OfferClosed(ctx, ops, n, start, end))
 	}
 	return newReport(g.Offer(ctx, ops, start, end))
 }
 
-// startExternal starts the client program, with the whole load.
+// startExternal starts the client program and gives it all operations of the load.
 func (d *driver) startExternal(ctx context.Context) (*external.Program, error) {
 	o := d.parts.Options
 	return external.Start(ctx, external.Config{

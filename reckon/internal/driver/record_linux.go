@@ -48,7 +48,10 @@ func (d *driver) reportEvery(interval time.Duration) (stop func()) {
 		defer close(done)
 		clock.Every(ctx, interval, d.reportProgress)
 	}()
-	return func() { cancel(); <-done }
+	return func() {
+		cancel()
+		<-done
+	}
 }
 
 // reportProgress sends the progress since the last report to the runner, and resets it.

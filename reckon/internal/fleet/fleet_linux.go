@@ -48,9 +48,9 @@ type Config struct {
 	Sink  Sink
 	// Certificates are what drivers need to reach members; "" without TLS.
 	Certificates certificate.Store
-	// Here runs a load driver in this process until its input ends. If it is nil, each client host gets its own
+	// RunInProcess runs a load driver in this process until its input ends. If it is nil, each client host gets its own
 	// process.
-	Here func(in io.Reader, out io.Writer)
+	RunInProcess func(in io.Reader, out io.Writer)
 }
 
 // A Fleet is the load drivers of a run, one for each client.
@@ -79,8 +79,8 @@ func (f *Fleet) Ready(ctx context.Context) error {
 	return f.forEachDriver(func(d *driverConn) error { return d.expect(ctx, "ready") })
 }
 
-// Preload lets the drivers write what must be in the store before the load. A driver gives up by itself, and says how
-// far it came. The timeout is for one that hangs.
+// Preload tells the drivers to write the keys that must exist before the load. Each driver enforces its own time limit
+// and reports its progress. The timeout here only catches a driver that hangs.
 func (f *Fleet) Preload(ctx context.Context) error {
 	p := f.Plan
 	ctx, cancel := context.WithTimeout(ctx, p.PreloadLimit()+p.Timeouts().Preload+p.Options.ClientReady+load.Grace)
@@ -97,7 +97,7 @@ func (f *Fleet) Load(start time.Duration) (err error) {
 	return err
 }
 
-// Stop has every driver end its load early.
+// Stop tells every driver to end its load early.
 func (f *Fleet) Stop() {
 	for _, d := range f.drivers {
 		_ = d.send("stop") // an error means that the driver has already ended
@@ -138,8 +138,8 @@ func (f *Fleet) Await(ctx context.Context) error {
 	})
 }
 
-// Settle tells the drivers to probe whether every member serves, until Rest is called. It calls died if a driver exits
-// before ctx ends.
+// Settle tells the drivers to probe whether every member serves, until StopObservers is called. It calls died if a
+// driver exits before ctx ends.
 func (f *Fleet) Settle(ctx context.Context, died func(error)) error {
 	for _, d := range f.drivers {
 		if err := d.send("settle"); err != nil {
@@ -156,8 +156,8 @@ func (f *Fleet) Settle(ctx context.Context, died func(error)) error {
 	return nil
 }
 
-// Rest tells the drivers to stop probing, and returns when all their requests have been recorded.
-func (f *Fleet) Rest(ctx context.Context) error { return f.commandAll(ctx, "rest", "rested") }
+// StopObservers stops the probes and watches of all drivers, and returns when all their requests have been recorded.
+func (f *Fleet) StopObservers(ctx context.Context) error { return f.commandAll(ctx, "rest", "rested") }
 
 // commandAll sends the command to all drivers and waits until each has sent the reply.
 func (f *Fleet) commandAll(ctx context.Context, command, reply string) error {
@@ -182,7 +182,10 @@ func (f *Fleet) forEachDriver(do func(*driverConn) error) error {
 	errs := make([]error, len(f.drivers))
 	var g errgroup.Group
 	for i, d := range f.drivers {
-		g.Go(func() error { errs[i] = do(d); return nil })
+		g.Go(func() error {
+			errs[i] = do(d)
+			return nil
+		})
 	}
 	_ = g.Wait() // the errors are in errs
 	for _, err := range errs {
@@ -251,12 +254,13 @@ func (f *Fleet) launch(d *driverConn) error {
 	if err != nil {
 		return errors.Join(fmt.Errorf("make a pipe: %w", err), stdin.Close(), in.Close())
 	}
-	d.in, d.inProcess = in, f.Here != nil
+	d.in = in
+	d.inProcess = f.RunInProcess != nil
 	if d.inProcess {
 		go func() {
 			defer stdout.Close()
 			defer stdin.Close()
-			f.Here(stdin, stdout)
+			f.RunInProcess(stdin, stdout)
 		}()
 	} else {
 		d.process, err = f.Hosts[d.client].Start(host.Command{

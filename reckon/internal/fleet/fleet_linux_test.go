@@ -50,9 +50,9 @@ func TestFailedStartClosesTheLog(t *testing.T) {
 	p.Flags = plan.Flags{"padding": {strings.Repeat("x", 4<<20)}} // the job does not fit in a pipe's buffer
 	log := &trackedLog{Writer: io.Discard}
 	f := New(Config{
-		Plan: p,
-		Log:  func(string) (io.WriteCloser, error) { return log, nil },
-		Here: func(io.Reader, io.Writer) {}, // exits without reading its job
+		Plan:         p,
+		Log:          func(string) (io.WriteCloser, error) { return log, nil },
+		RunInProcess: func(io.Reader, io.Writer) {}, // exits without reading its job
 	})
 	if err := f.Start(); err == nil {
 		t.Fatal("Start succeeded, though the driver did not read its job")

@@ -21,7 +21,7 @@ type Journal struct {
 	reckon.Recorder
 	Clock    *clock.Monotonic
 	progress progress
-	packets  *capture.Set // captures under way, which show the events too
+	packets  *capture.Set // running packet captures, which also receive the events
 	failed   func(error)  // called once, when something cannot be recorded
 
 	ops, changes, passes, notices atomic.Int64 // recorded
@@ -30,8 +30,8 @@ type Journal struct {
 	failure error // the first error of the recorder
 }
 
-// New returns a journal that writes to rec. The captures in packets show the events too; failed is
-// called once, when something cannot be recorded.
+// New returns a journal that writes to rec and copies events to the packet captures. It calls failed once, on the
+// first error of rec.
 func New(rec reckon.Recorder, c *clock.Monotonic, packets *capture.Set, failed func(error)) *Journal {
 	return &Journal{Recorder: rec, Clock: c, packets: packets, failed: failed}
 }
@@ -49,8 +49,8 @@ func (j *Journal) Event(e history.Event) {
 	j.noteError(j.Recorder.Event(e))
 }
 
-// Unannounced records an event at the current time, without a note in the progress.
-func (j *Journal) Unannounced(e history.Event) { j.noteError(j.Recorder.Event(e.When(j.Clock.Now()))) }
+// QuietEvent records an event at the current time, without showing it in the progress.
+func (j *Journal) QuietEvent(e history.Event) { j.noteError(j.Recorder.Event(e.When(j.Clock.Now()))) }
 
 // Phase records that the run enters the phase.
 func (j *Journal) Phase(name string) {
@@ -129,26 +129,27 @@ func (j *Journal) Show(ctx context.Context, watch func(Progress)) {
 	j.progress.show(ctx, j.Clock, watch)
 }
 
-// Build records that the run begins.
-func (j *Journal) Build() {
+// BeginBuild records the start of the run's first phase, and the epoch of its clock as wall-clock time.
+func (j *Journal) BeginBuild() {
 	j.progress.setPhase("build")
 	// A pause between reading the two clocks makes the epoch seem earlier. Crash states would then date an
 	// acknowledgement before the flush that it waited for. Use the latest of several readings.
 	var epoch time.Time
 	for range 10 {
-		if at := time.Now().Round(0).Add(-j.Clock.Now()); at.After(epoch) {
+		at := time.Now().Round(0).Add(-j.Clock.Now())
+		if at.After(epoch) {
 			epoch = at
 		}
 	}
 	j.Event(history.NewBuild(epoch))
 }
 
-// Loaded returns the number of finished load operations, which drivers report every few hundred milliseconds. It
+// FinishedOps returns the number of finished load operations, which drivers report every few hundred milliseconds. It
 // excludes probes. It includes a client program's operations, although they are recorded only after the load.
-func (j *Journal) Loaded() int64 { return j.progress.finishedOps() }
+func (j *Journal) FinishedOps() int64 { return j.progress.finishedOps() }
 
-// Load records that the load is from start to end.
-func (j *Journal) Load(start, end time.Duration) {
+// BeginLoad records that the load phase begins at start. The progress display counts towards end.
+func (j *Journal) BeginLoad(start, end time.Duration) {
 	j.Event(history.NewPhase("load").When(start))
 	j.progress.startLoad(start, end)
 }

@@ -24,17 +24,17 @@ func TestLoaded(t *testing.T) {
 		return append(o.AppendJSON(nil), '\n')
 	}
 	j.Ops(line(history.Preload))
-	j.Load(0, 1)
+	j.BeginLoad(0, 1)
 	for range 20 {
 		j.Ops(line(history.Probing))
 	}
 	j.Ops(line(history.Load))
 	j.Progress(load.Progress{OK: 1})
-	if n := j.Loaded(); n != 1 {
+	if n := j.FinishedOps(); n != 1 {
 		t.Errorf("%d operations of the load have ended, want 1", n)
 	}
 	j.Progress(load.Progress{Failed: 2, Unknown: 3}) // of a client program, which are recorded later
-	if n := j.Loaded(); n != 6 {
+	if n := j.FinishedOps(); n != 6 {
 		t.Errorf("%d operations of the load have ended, want 6", n)
 	}
 }

@@ -30,7 +30,7 @@ func hostlessVerifier(t *testing.T, s link.Shape) *Verifier {
 	}
 	hosts := map[string]*host.Host{"n1": nil, "n2": nil}
 	return NewVerifier(VerifierConfig{
-		Prober: NewProber(since{time.Now()}, hosts), Net: net, Slack: slack, Life: t.Context(),
+		Prober: NewProber(since{time.Now()}, hosts), Net: net, Slack: slack, RunCtx: t.Context(),
 	})
 }
 
@@ -356,11 +356,11 @@ func TestAChangeWaitsForTheHealOfItsPaths(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		v, heal := hostlessVerifier(t, link.Shape{}), newObservation(link.CutPaths(n1n2))
 		v.heals = []*Observation{heal}
-		took := timed(func() { v.Ready(t.Context(), link.CutPaths(n1n2.Back())) })
+		took := timed(func() { v.AwaitHeals(t.Context(), link.CutPaths(n1n2.Back())) })
 		if took != 0 || heal.validUntil() < time.Hour {
 			t.Errorf("another path waited for %v, and the heal is valid until %v", took, heal.validUntil())
 		}
-		took = timed(func() { v.Ready(t.Context(), link.CutPaths(n1n2)) })
+		took = timed(func() { v.AwaitHeals(t.Context(), link.CutPaths(n1n2)) })
 		if took != 2*time.Second || heal.validUntil() != took {
 			t.Errorf("the same path waited for %v, and the heal is valid until %v; want 2s", took, heal.validUntil())
 		}

@@ -41,7 +41,7 @@ func (v *Verifier) observeHeal(s *Observation) (string, error) {
 func (v *Verifier) probeHealed(paths []link.Path, s *Observation) (seen string, unseen []link.Path, err error) {
 	overlay := s.overlay
 	m := v.snapshot() // read first: another injection may have cut a path since
-	before, err := v.Fabric.Counters(v.Life)
+	before, err := v.Fabric.Counters(v.RunCtx)
 	if err != nil {
 		return "", nil, err
 	}
@@ -52,7 +52,7 @@ func (v *Verifier) probeHealed(paths []link.Path, s *Observation) (seen string, 
 		return slices.DeleteFunc(ps, func(p link.Path) bool { return !slices.Contains(uncut, p) })
 	}
 	orders := v.orders(m, nil, onlyUncut(degraded), onlyUncut(cut))
-	all, err := v.Prober.Send(v.Life, append(orders, healedMTUOrders(m, overlay, onlyUncut(degraded))...), trainGap)
+	all, err := v.Prober.Send(v.RunCtx, append(orders, healedMTUOrders(m, overlay, onlyUncut(degraded))...), trainGap)
 	if err != nil {
 		return "", nil, err
 	}
@@ -61,7 +61,7 @@ func (v *Verifier) probeHealed(paths []link.Path, s *Observation) (seen string, 
 	if err := v.awaitAccepted(before, all); err != nil {
 		return "", nil, err
 	}
-	after, err := v.Fabric.Counters(v.Life)
+	after, err := v.Fabric.Counters(v.RunCtx)
 	if err != nil {
 		return "", nil, err
 	}
@@ -81,7 +81,7 @@ func (v *Verifier) probeHealed(paths []link.Path, s *Observation) (seen string, 
 		oneSuffices := overlay[t.Path].Cut || t.Size > 0
 		return t.Whole() || (oneSuffices && t.Reached())
 	}
-	err = v.Prober.Await(v.Life, all, timeout, done)
+	err = v.Prober.Await(v.RunCtx, all, timeout, done)
 	if err != nil {
 		return "", nil, err
 	}

@@ -45,10 +45,10 @@ type Config struct {
 	Packets  *capture.Set // marks packets sent into cuts; nil if nothing is captured
 	Hosts    map[string]*host.Host
 	Used     []string    // the hosts that are members or clients
-	Downs    *host.Holds // of interfaces
+	Downs    *host.Holds // takes interfaces down and brings them up again
 }
 
-// Links are the links between the hosts, and what faults do to them.
+// Links applies faults to the links between the hosts.
 type Links struct{ Config }
 
 // New returns the links.
@@ -83,7 +83,7 @@ type extraActions struct {
 	inject, heal func() (seen string, err error)
 }
 
-// Degrade applies the overlay for the injection, and returns what removes it.
+// Degrade applies the overlay for the injection, and returns a function that removes it.
 func (l *Links) Degrade(ctx context.Context, s Strike, overlay link.Matrix) (func(context.Context) error, error) {
 	return l.applyOverlay(ctx, s, overlay, extraActions{})
 }
@@ -96,7 +96,7 @@ func (l *Links) Matrix() link.Matrix { return l.Net.Links() }
 func (l *Links) applyOverlay(
 	ctx context.Context, s Strike, overlay link.Matrix, extra extraActions,
 ) (func(context.Context) error, error) {
-	l.Verifier.Ready(ctx, overlay)
+	l.Verifier.AwaitHeals(ctx, overlay)
 	s.Begin()
 	heal, err := l.Net.Degrade(ctx, overlay)
 	if err != nil {
@@ -114,7 +114,7 @@ func (l *Links) applyOverlay(
 	if seen != "" {
 		s.Verified(history.EndStruck, "", seen)
 	}
-	observation := l.Verifier.Struck(s.Number(), overlay)
+	observation := l.Verifier.VerifyInjection(s.Number(), overlay)
 	return s.Enter(strings.ReplaceAll(overlay.String(), "\n", "; "), func(ctx context.Context) error {
 		observation.Close(ctx, l.Clock)
 		return l.heal(ctx, s, overlay, &extra, heal)
@@ -142,7 +142,7 @@ func (l *Links) heal(
 	if seen != "" {
 		s.Verified(history.EndHealed, "", seen)
 	}
-	l.Verifier.Healed(s.Number(), overlay)
+	l.Verifier.VerifyHeal(s.Number(), overlay)
 	return nil
 }
 
@@ -176,7 +176,8 @@ func (l *Links) reset(overlay link.Matrix) (seen string, err error) {
 				if err != nil {
 					return err
 				}
-				if left, err = l.Hosts[name].Connections(peers[name]...); err != nil || left == 0 {
+				left, err = l.Hosts[name].Connections(peers[name]...)
+				if err != nil || left == 0 {
 					return err
 				}
 			}
@@ -215,8 +216,10 @@ func (l *Links) isolatedHost(overlay link.Matrix) (string, error) {
 func (l *Links) isolationOverlay(name string) link.Matrix {
 	overlay := link.Matrix{}
 	for other := range l.Hosts {
-		if there := (link.Path{From: name, To: other}); other != name {
-			overlay[there], overlay[there.Back()] = link.Shape{Cut: true}, link.Shape{Cut: true}
+		if other != name {
+			path := link.Path{From: name, To: other}
+			overlay[path] = link.Shape{Cut: true}
+			overlay[path.Back()] = link.Shape{Cut: true}
 		}
 	}
 	return overlay

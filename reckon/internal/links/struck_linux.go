@@ -30,7 +30,7 @@ func (v *Verifier) observeInjection(overlay link.Matrix, s *Observation) (seen s
 
 // probeOnce probes the paths once and returns what was observed.
 func (v *Verifier) probeOnce(overlay link.Matrix, cut, degraded []link.Path, s *Observation) (string, error) {
-	before, err := v.Fabric.Counters(v.Life)
+	before, err := v.Fabric.Counters(v.RunCtx)
 	if err != nil {
 		return "", err
 	}
@@ -44,7 +44,7 @@ func (v *Verifier) probeOnce(overlay link.Matrix, cut, degraded []link.Path, s *
 	}
 	down := v.Down()
 	orders := v.orders(m, cut, degraded, neighbours)
-	all, err := v.Prober.Send(v.Life, append(orders, oversizeOrders(m, degraded)...), trainGap)
+	all, err := v.Prober.Send(v.RunCtx, append(orders, oversizeOrders(m, degraded)...), trainGap)
 	if err != nil {
 		return "", err
 	}
@@ -72,7 +72,7 @@ func (v *Verifier) probeOnce(overlay link.Matrix, cut, degraded []link.Path, s *
 		}
 		return slices.Contains(controls, t) && t.Reached()
 	}
-	err = v.Prober.Await(v.Life, trains, timeout, done)
+	err = v.Prober.Await(v.RunCtx, trains, timeout, done)
 	if err != nil {
 		return "", err
 	}
@@ -146,7 +146,7 @@ func (v *Verifier) neighbours(overlay link.Matrix, cut []link.Path, links link.M
 			}
 		}
 	}
-	return expect.Spread(ps, verifiedControls)
+	return expect.Spread(ps, controlPaths)
 }
 
 // probesToMeasure returns how many probes it takes to measure a path of shape s.
@@ -201,7 +201,7 @@ func (v *Verifier) packetsSent(t *Train) uint64 {
 // returns the first train for which they do not.
 func (v *Verifier) pollCounters(trains []*Train, ok func(*Train, link.Counters) bool) (*Train, link.Counters, error) {
 	for end := time.Now().Add(v.Slack + time.Second); len(trains) > 0; {
-		now, err := v.Fabric.Counters(v.Life)
+		now, err := v.Fabric.Counters(v.RunCtx)
 		if err != nil {
 			return nil, link.Counters{}, err
 		}
@@ -212,7 +212,7 @@ func (v *Verifier) pollCounters(trains []*Train, ok func(*Train, link.Counters) 
 		if time.Now().After(end) {
 			return trains[i], now[trains[i].Path], nil
 		}
-		if err := clock.Rest(v.Life, counterInterval); err != nil {
+		if err := clock.Rest(v.RunCtx, counterInterval); err != nil {
 			return nil, link.Counters{}, err
 		}
 	}

@@ -21,8 +21,8 @@ type VerifierConfig struct {
 	Net    *link.Net
 	Fabric link.Fabric
 	Event  func(history.Event)
-	Slack  time.Duration          // by how much a busy machine may deliver late
-	Life   context.Context        // of the run; nothing is recorded once it has ended
+	Slack  time.Duration          // extra delay that is allowed for a busy machine
+	RunCtx context.Context        // ends with the run; nothing is recorded after that
 	Down   func() map[string]bool // the hosts whose interface is held down: they send no probes
 }
 
@@ -43,17 +43,17 @@ func NewVerifier(c VerifierConfig) *Verifier {
 }
 
 const (
-	verifiedControls = 4                      // paths next to cut ones that are probed
-	verifyTries      = 5                      // while other injections keep changing the same paths
-	trainGap         = 500 * time.Microsecond // between the probes of a path
-	maxProbeWait     = 2 * time.Second        // for probes to reach the links before those change again
-	counterInterval  = time.Millisecond       // between readings of the counters
+	controlPaths    = 4                      // how many paths next to the cut ones are probed as controls
+	verifyTries     = 5                      // attempts, if other injections keep changing the same paths
+	trainGap        = 500 * time.Microsecond // between the probes of a path
+	maxProbeWait    = 2 * time.Second        // for probes to reach the links before those change again
+	counterInterval = time.Millisecond       // between readings of the counters
 )
 
 // An Observation is an overlay, or its removal, that is being verified.
 type Observation struct {
 	overlay link.Matrix
-	probed  chan struct{} // closed when the first probes have reached the links while those are as observed
+	probed  chan struct{} // closed when the first probes have reached the links
 	once    sync.Once
 	closed  atomic.Int64 // when the links may have changed, on the run's clock; 0: they have not
 }
@@ -65,9 +65,8 @@ func newObservation(overlay link.Matrix) *Observation {
 // markProbed records that the probes have reached the links, which may change from now on.
 func (o *Observation) markProbed() { o.once.Do(func() { close(o.probed) }) }
 
-// Close returns when the links may change again: once the probes have reached them, a few
-// milliseconds after the last change. It is bounded, so that a mistake does not stop the run. A nil
-// Observation returns at once.
+// Close waits until the probes have reached the links, which takes a few milliseconds. The caller may then change the
+// links again. Close waits for at most maxProbeWait, and does nothing if o is nil.
 func (o *Observation) Close(ctx context.Context, c clock.Clock) {
 	if o == nil {
 		return
@@ -90,8 +89,8 @@ func (o *Observation) validUntil() time.Duration {
 	return math.MaxInt64
 }
 
-// Ready waits until earlier heals have been observed on the links that the overlay is about to change.
-func (v *Verifier) Ready(ctx context.Context, overlay link.Matrix) {
+// AwaitHeals waits until earlier heals have been observed on the links that the overlay is about to change.
+func (v *Verifier) AwaitHeals(ctx context.Context, overlay link.Matrix) {
 	if v == nil {
 		return
 	}
@@ -115,9 +114,9 @@ func (v *Verifier) Wait() {
 	}
 }
 
-// Struck verifies, in the background, that the overlay is in effect, and records the result under the injection's
+// VerifyInjection checks in the background that the overlay is in effect, and records the result under the injection's
 // number.
-func (v *Verifier) Struck(strike int, overlay link.Matrix) *Observation {
+func (v *Verifier) VerifyInjection(strike int, overlay link.Matrix) *Observation {
 	if v == nil {
 		return nil
 	}
@@ -131,8 +130,8 @@ func (v *Verifier) Struck(strike int, overlay link.Matrix) *Observation {
 	return o
 }
 
-// Healed verifies, in the background, that the overlay is gone, and records the result under the injection's number.
-func (v *Verifier) Healed(strike int, overlay link.Matrix) {
+// VerifyHeal checks in the background that the overlay is gone, and records the result under the injection's number.
+func (v *Verifier) VerifyHeal(strike int, overlay link.Matrix) {
 	if v == nil {
 		return
 	}
@@ -154,7 +153,7 @@ func (v *Verifier) Healed(strike int, overlay link.Matrix) {
 // recordResult records whether the injection or its heal was verified, unless the run has ended.
 func (v *Verifier) recordResult(strike int, end history.End, seen string, err error) {
 	switch {
-	case v.Life.Err() != nil: // the run has ended
+	case v.RunCtx.Err() != nil: // the run has ended
 	case err != nil:
 		v.Event(history.NewUnseen(strike, end, "links", err))
 	default:

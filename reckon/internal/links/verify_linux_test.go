@@ -115,7 +115,7 @@ func newLabOf(t *testing.T, plan link.Matrix, lie func(link.Path, link.Shape) li
 	life, end := context.WithCancel(context.Background())
 	var downs host.Holds
 	l.verifier = NewVerifier(VerifierConfig{
-		Prober: l.prober, Net: net, Fabric: f, Event: l.record, Slack: labSlack, Life: life, Down: downs.Held,
+		Prober: l.prober, Net: net, Fabric: f, Event: l.record, Slack: labSlack, RunCtx: life, Down: downs.Held,
 	})
 	t.Cleanup(func() { end(); l.verifier.Wait() })
 	l.links = New(Config{

@@ -42,10 +42,10 @@ func NewGenerator(c Config) *Generator { return &Generator{c} }
 // considered hung.
 const Grace = 2 * time.Second
 
-// TooMany is the error of a generator that reached its limit of operations in flight.
-type TooMany int
+// InFlightLimitError is the error of a generator that reached its limit of operations in flight.
+type InFlightLimitError int
 
-func (n TooMany) Error() string {
+func (n InFlightLimitError) Error() string {
 	return fmt.Sprintf("%d operations under way at once: the cap on one client", int(n))
 }
 
@@ -73,7 +73,7 @@ func (g *Generator) Offer(
 		offered++
 		w.start(task{op, p})
 		if n >= g.InFlight {
-			err = TooMany(n)
+			err = InFlightLimitError(n)
 			break
 		}
 	}
@@ -140,7 +140,8 @@ func (l *closedLoop) beginNext(ctx context.Context) (task, bool) {
 	if !ok {
 		return task{}, false
 	}
-	op.Due, op.Client = now, l.Name
+	op.Due = now
+	op.Client = l.Name
 	slot, _ := l.Processes.Begin(&op, l.Clock, l.Index, l.Clients)
 	AddLag(l.lag, op)
 	l.offered++

@@ -42,7 +42,8 @@ func (ps *Processes) Begin(op *reckon.Op, c clock.Clock, index, stride int) (slo
 	op.Call = c.Now()
 	i := len(ps.slots)
 	if n := len(ps.free); n > 0 {
-		i, ps.free = ps.free[n-1], ps.free[:n-1]
+		i = ps.free[n-1]
+		ps.free = ps.free[:n-1]
 	} else {
 		ps.slots = append(ps.slots, processSlot{})
 	}
@@ -103,7 +104,8 @@ func (ps *Processes) abandon(now time.Duration, record func(reckon.Op)) {
 		if !s.busy {
 			continue
 		}
-		s.op.Return, s.op.Error = now, "the client did not return"
+		s.op.Return = now
+		s.op.Error = "the client did not return"
 		if s.op.Kind == history.Read {
 			s.op.Outcome = history.Failed
 		}
@@ -121,7 +123,7 @@ func Sequence(ops []reckon.Op, first, index, stride int) {
 		byCall[i] = &ops[i]
 	}
 	slices.SortStableFunc(byCall, func(a, b *reckon.Op) int { return cmp.Compare(a.Call, b.Call) })
-	var free opsByReturn // the last operations of processes that may go on
+	var free opsByReturn // the last operation of each process that can be reused
 	next := first
 	for _, op := range byCall {
 		if len(free) > 0 && free[0].Return < op.Call {

@@ -20,11 +20,11 @@ const (
 // An agenda decides which snapshot of the cluster each injection sees, and how long it is retried. It has no side
 // effects.
 type agenda struct {
-	timeout time.Duration // election timeout
-	look    func() *clusterstate.Snapshot
+	timeout      time.Duration // election timeout
+	takeSnapshot func() *clusterstate.Snapshot
 
-	mu    sync.Mutex
-	shown map[time.Duration]sharedSnapshot // by planned instant
+	mu        sync.Mutex
+	snapshots map[time.Duration]sharedSnapshot // by planned instant
 }
 
 // A sharedSnapshot is the snapshot seen by the injections that were due at one instant.
@@ -38,22 +38,23 @@ type sharedSnapshot struct {
 func (a *agenda) snapshotFor(planned, due time.Duration) *clusterstate.Snapshot {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	if s, ok := a.shown[planned]; ok && (s.due-due).Abs() < a.timeout/2 {
+	if s, ok := a.snapshots[planned]; ok && (s.due-due).Abs() < a.timeout/2 {
 		return s.Snapshot
 	}
-	if a.shown == nil {
-		a.shown = map[time.Duration]sharedSnapshot{}
+	if a.snapshots == nil {
+		a.snapshots = map[time.Duration]sharedSnapshot{}
 	}
-	a.shown[planned] = sharedSnapshot{due, a.look()}
-	return a.shown[planned].Snapshot
+	a.snapshots[planned] = sharedSnapshot{due, a.takeSnapshot()}
+	return a.snapshots[planned].Snapshot
 }
 
 // snapshotAfter returns the snapshot for retrying an injection that failed with err. It shows the current state, since
 // the obstacle may have passed. It keeps the leader of the earlier snapshot and that node's state, unless there was no
 // leader or it was already dead.
 func (a *agenda) snapshotAfter(earlier *clusterstate.Snapshot, err error) *clusterstate.Snapshot {
-	now := a.look()
-	if led := earlier.Leader(); led != "" && earlier.State(led) != reckon.Dead && !errors.Is(err, reckon.ErrNoLeader) {
+	now := a.takeSnapshot()
+	leader := earlier.Leader()
+	if leader != "" && earlier.State(leader) != reckon.Dead && !errors.Is(err, reckon.ErrNoLeader) {
 		now.KeepLeader(earlier)
 	}
 	return now

@@ -31,11 +31,11 @@ type Config struct {
 	Until func(ctx context.Context, c trigger.Condition, bound time.Duration) (why string, err error)
 	// ElectionTimeout is the store's election timeout. The retry interval is a fraction of it.
 	ElectionTimeout time.Duration
-	Bound           time.Duration // of one heal
+	Bound           time.Duration // the time limit of one heal
 	Look            func() *clusterstate.Snapshot
 	// Cluster returns the cluster for one injection, as the snapshot shows it. Actions on it are recorded under the
 	// injection's number.
-	Cluster func(strike int, shown *clusterstate.Snapshot) reckon.Cluster
+	Cluster func(strike int, snapshot *clusterstate.Snapshot) reckon.Cluster
 	// Undo undoes everything that the injection still has in effect, and returns a description of it, "" for nothing.
 	Undo func(ctx context.Context, strike int) string
 	// EndsEarly, if not nil, is called when all queues are done. If it returns true, Run returns.
@@ -56,7 +56,7 @@ type Nemesis struct {
 
 // New returns a nemesis.
 func New(c Config) *Nemesis {
-	return &Nemesis{Config: c, agenda: agenda{timeout: c.ElectionTimeout, look: c.Look}}
+	return &Nemesis{Config: c, agenda: agenda{timeout: c.ElectionTimeout, takeSnapshot: c.Look}}
 }
 
 // An activeInjection is an injection that has not been healed.
@@ -69,7 +69,7 @@ type activeInjection struct {
 // applied. The store may be affected from then on. The injection counts as in effect only later, for example once a
 // process is known to be gone, which takes time on a busy machine.
 type Actor interface {
-	Acted() (at time.Duration, ok bool)
+	FirstActionTime() (at time.Duration, ok bool)
 }
 
 // Run injects and heals faults on schedule, until end or until ctx is done. It does not wait for injections still in
@@ -77,7 +77,8 @@ type Actor interface {
 func (n *Nemesis) Run(ctx context.Context, end time.Duration, strikes []plan.Strike) {
 	ctx, cancel := context.WithCancelCause(ctx)
 	lists := Queues(strikes)
-	n.loadCtx, n.queues = ctx, map[string]*sync.WaitGroup{}
+	n.loadCtx = ctx
+	n.queues = map[string]*sync.WaitGroup{}
 	for name := range lists {
 		n.queues[name] = &sync.WaitGroup{}
 	}
@@ -94,12 +95,12 @@ func (n *Nemesis) Run(ctx context.Context, end time.Duration, strikes []plan.Str
 			}
 		}()
 	}
-	_ = n.Wait(ctx, end) // ctx keeps the error
+	_ = n.Wait(ctx, end) // an error only means that ctx has ended
 	cancel(ErrOver)      // an injection that is still waiting for its target has missed
 }
 
-// ErrOver is the cause that cancels injections when the load ends as planned. An injection that is cancelled for any
-// other reason has not missed: the run was cut short.
+// ErrOver is the cause that cancels injections when the load ends as planned. An injection that is cancelled for
+// any other reason does not count as missed, because the run was cut short.
 var ErrOver = errors.New("the load ended before it could be injected")
 
 // RunQueue runs the injections of one queue, except those due at end or later. An injection that takes effect late
@@ -126,13 +127,16 @@ func (n *Nemesis) RunQueue(ctx context.Context, end time.Duration, strikes []pla
 			if !ok {
 				return
 			}
-			shift, waited, due = shift+at-due, waited+at-due, at
+			shift += at - due
+			waited += at - due
+			due = at
 		}
 		if e.Heal {
 			_ = n.heal(ctx, e.Strike.Index) // an error has been recorded as a miss
 			continue
 		}
-		if at, ok := n.inject(ctx, e.Strike, due); ok {
+		at, ok := n.inject(ctx, e.Strike, due)
+		if ok {
 			shift += max(0, at-due)
 		}
 	}
@@ -183,10 +187,12 @@ func (n *Nemesis) inject(ctx context.Context, s plan.Strike, due time.Duration) 
 		if err == nil {
 			return n.recordInjected(s, injection, firstActionTime(c, begun), tries), true
 		}
-		if now := n.Clock.Now(); noticedAt == 0 && now-firstActionTime(c, now) >= minNoticeableAttempt {
+		now := n.Clock.Now()
+		if noticedAt == 0 && now-firstActionTime(c, now) >= minNoticeableAttempt {
 			noticedAt = firstActionTime(c, now)
 		}
-		if left := n.undoLeftovers(ctx, s.Index); left != "" { // a mistake in the fault, which a retry does not fix
+		left := n.undoLeftovers(ctx, s.Index)
+		if left != "" { // a mistake in the fault, which a retry does not fix
 			missed(fmt.Sprintf("%v, and it left %s", err, left))
 			return 0, false
 		}
@@ -210,7 +216,7 @@ func (n *Nemesis) inject(ctx context.Context, s plan.Strike, due time.Duration) 
 // firstActionTime returns when the injection first acted on c, or fallback if c has no such time.
 func firstActionTime(c reckon.Cluster, fallback time.Duration) time.Duration {
 	if a, ok := c.(Actor); ok {
-		if at, ok := a.Acted(); ok {
+		if at, ok := a.FirstActionTime(); ok {
 			return at
 		}
 	}
@@ -254,7 +260,8 @@ func (n *Nemesis) heal(ctx context.Context, index int) error {
 	healCtx, cancel := n.healContext(ctx, e.Strike)
 	defer cancel()
 	err := e.heal(healCtx)
-	if left := n.undoLeftovers(ctx, index); left != "" {
+	left := n.undoLeftovers(ctx, index)
+	if left != "" {
 		err = errors.Join(err, errors.New("it left "+left))
 	}
 	if err != nil {
@@ -268,7 +275,8 @@ func (n *Nemesis) heal(ctx context.Context, index int) error {
 // healContext returns the context of a heal, which ends only at the heal's time limit. A heal may need nodes that
 // another queue holds until the load ends. If there are several queues, its time therefore counts from then.
 func (n *Nemesis) healContext(ctx context.Context, s plan.Strike) (context.Context, context.CancelFunc) {
-	ctx, bound := context.WithoutCancel(ctx), n.Bound
+	ctx = context.WithoutCancel(ctx)
+	bound := n.Bound
 	if s.Patient {
 		bound = plan.WorkBound
 	}

@@ -251,7 +251,7 @@ func TestHealsThatNeedEachOther(t *testing.T) {
 // later ones see the cluster anew. One that is tried again sees how the other nodes are by now, and
 // the same leader as before, unless it found none.
 func TestSnapshotsOfOneInstant(t *testing.T) {
-	a := agenda{timeout: time.Second, look: func() *clusterstate.Snapshot { return clusterstate.NewSnapshot("", nil) }}
+	a := agenda{timeout: time.Second, takeSnapshot: func() *clusterstate.Snapshot { return clusterstate.NewSnapshot("", nil) }}
 	first, second := a.snapshotFor(3*time.Second, 5*time.Second), a.snapshotFor(3*time.Second, 5*time.Second+time.Millisecond)
 	if first != second {
 		t.Error("two strikes of one instant see different things")
@@ -296,7 +296,7 @@ type acting struct {
 	at time.Duration
 }
 
-func (a *acting) Acted() (time.Duration, bool) { return a.at, a.at > 0 }
+func (a *acting) FirstActionTime() (time.Duration, bool) { return a.at, a.at > 0 }
 
 // A strike says how long it took from the first thing that it did to when it was in effect: looking
 // for the leader is not part of that, nor is an attempt that came to nothing. Its lateness is what

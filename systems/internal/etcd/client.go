@@ -56,7 +56,8 @@ func (e *etcd) DialSticky(_ context.Context, members []reckon.Member, dial recko
 }
 
 func (e *etcd) client(members []reckon.Member, dial reckon.Dial, options ...grpc.DialOption) (reckon.Client, error) {
-	options = append(append(options, e.keepalive.option()), e.users.dialOptions(clientUser)...)
+	options = append(options, e.keepalive.option())
+	options = append(options, e.users.dialOptions(clientUser)...)
 	options = append(options, e.prefixOptions()...)
 	c, err := newEtcdClient(members, dial, e.tls, options)
 	if err != nil {
@@ -161,7 +162,8 @@ func (c *etcdClient) Do(ctx context.Context, op reckon.Op) reckon.Op {
 	if op.Via != "" {
 		one, err := c.memberClient(op.Via)
 		if err != nil {
-			op.Outcome, op.Error = history.Failed, "never sent: "+err.Error()
+			op.Outcome = history.Failed
+			op.Error = "never sent: " + err.Error()
 			return op
 		}
 		op.Via = ""
@@ -203,7 +205,8 @@ func (c *etcdClient) put(ctx context.Context, op *reckon.Op) error {
 		if err != nil {
 			return err
 		}
-		if op.Store = resp.Header.Revision; resp.Deleted > 0 {
+		op.Store = resp.Header.Revision
+		if resp.Deleted > 0 {
 			op.Revision = op.Store
 		}
 		return nil
@@ -233,7 +236,10 @@ func (c *etcdClient) get(ctx context.Context, op *reckon.Op) error {
 	}
 	op.Store = resp.Header.Revision
 	for _, kv := range resp.Kvs { // one or none
-		op.Value, op.Version, op.Revision, op.Created = string(kv.Value), kv.Version, kv.ModRevision, kv.CreateRevision
+		op.Value = string(kv.Value)
+		op.Version = kv.Version
+		op.Revision = kv.ModRevision
+		op.Created = kv.CreateRevision
 	}
 	c.seen.record(op.Key, op.Value, op.Revision, op.Store)
 	return nil
@@ -255,8 +261,8 @@ func (t *trace) member() string {
 
 // tracer is a stats.Handler that fills in the trace of each operation. It maps addresses to members' names.
 //
-// The error of a timeout would not do: its text says neither whether the request was sent nor to which member, and gRPC
-// may change it. gRPC reports OutHeader in the goroutine of the call, before it hands the request itself to the
+// The error of a timeout is not enough: its text says neither whether the request was sent nor to which member, and
+// gRPC may change it. gRPC reports OutHeader in the goroutine of the call, before it hands the request itself to the
 // connection.
 type tracer map[string]string
 

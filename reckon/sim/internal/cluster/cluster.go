@@ -158,8 +158,8 @@ var (
 	_ nemesis.Actor              = (*view)(nil)
 )
 
-// Acted returns when the injection first acted. In virtual time, only a handover takes time.
-func (v *view) Acted() (time.Duration, bool) { return cmp.Or(v.asked, v.s.Loop.Now()), true }
+// FirstActionTime returns when the injection first acted. In virtual time, only a handover takes time.
+func (v *view) FirstActionTime() (time.Duration, bool) { return cmp.Or(v.asked, v.s.Loop.Now()), true }
 
 func (v *view) Nodes() (all []reckon.Node) {
 	for _, n := range v.s.Nodes {

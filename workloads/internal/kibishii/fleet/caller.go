@@ -33,7 +33,7 @@ type Caller struct {
 	Watch func(Operation)
 
 	mu       sync.Mutex
-	lastOpID int64 // the last number that it gave to an operation
+	lastOpID int64 // the last operation ID that it assigned
 }
 
 // Call returns a Caller for the etcd cluster. It blocks only if a user must be authenticated. Otherwise the Caller's
@@ -74,12 +74,12 @@ func nodeNames(kvs []*mvccpb.KeyValue) (names []string) {
 
 // A TooFewError reports that fewer nodes than wanted registered in time.
 type TooFewError struct {
-	Want  int
-	There []string
+	Want       int
+	Registered []string
 }
 
 func (e *TooFewError) Error() string {
-	return fmt.Sprintf("%d nodes are there (%v), want %d", len(e.There), e.There, e.Want)
+	return fmt.Sprintf("%d nodes are there (%v), want %d", len(e.Registered), e.Registered, e.Want)
 }
 
 // Await waits until n nodes are registered, and returns their names. If ctx ends first, the error is
@@ -97,7 +97,9 @@ func (c *Caller) awaitNodes(ctx context.Context, n int, required []string) (name
 			if err != nil {
 				return err
 			}
-			if names, answered = nodeNames(resp.Kvs), true; len(names) >= n && len(without(required, names)) == 0 {
+			names = nodeNames(resp.Kvs)
+			answered = true
+			if len(names) >= n && len(without(required, names)) == 0 {
 				return nil
 			}
 			if _, err := w.next(resp.Header.Revision, nil); err != nil {
@@ -157,7 +159,8 @@ func (c *Caller) attempt(ctx context.Context, command Command) (Operation, error
 	}
 	o.Retries = s.retries.Load()
 	if err != nil {
-		o.Status, o.Error = Unknown, err.Error()
+		o.Status = Unknown
+		o.Error = err.Error()
 		o.recordChange(time.Now())
 	}
 	return *o, err
@@ -206,7 +209,8 @@ func (c *Caller) putCommand(ctx context.Context, s store, o *Operation, command 
 			err := json.Unmarshal(kv.Value, &stored)
 			sameCommand := fixedID && string(stored.Command) == value
 			if err == nil && (stored.Call == call || sameCommand) {
-				o.CommandRev, o.record = kv.CreateRevision, string(kv.Value)
+				o.CommandRev = kv.CreateRevision
+				o.record = string(kv.Value)
 				return nil
 			}
 		}
@@ -219,8 +223,8 @@ func (c *Caller) putCommand(ctx context.Context, s store, o *Operation, command 
 	}
 }
 
-// opIDLag is how many seconds our operation IDs lie behind the Unix time, which the original's scripts use as theirs.
-// Larger IDs would not do, because the original's workers read them as 32 bits.
+// opIDLag is subtracted from the Unix time to form an operation ID. That avoids the IDs of the original Kibishii's
+// scripts, which use the Unix time itself. IDs cannot be larger instead, because its workers read them as 32 bits.
 const opIDLag = 1_000_000_000
 
 // nextOpID returns the next operation ID to try: the Unix time less opIDLag, or the last ID plus one if that is
@@ -340,13 +344,16 @@ func (c *Caller) forceEnd(ctx context.Context, s store, o *Operation, why string
 		var members []nodeRecord
 		if op := a.ops[o.OpID]; op != nil {
 			op.expiryReason = why
-			to, mod, members = op.standing(), op.modRevision, op.members
+			to = op.standing()
+			mod = op.modRevision
+			members = op.members
 		}
 		_, err = swapStanding(ctx, s, o.OpID, mod, to, members)
 		if err != nil && !errors.Is(err, errOverwritten) { // errOverwritten may mean that somebody else ended it
 			return err
 		}
-		if hadNoKey := err == nil && mod == 0; hadNoKey && !o.Started.IsZero() {
+		hadNoKey := err == nil && mod == 0
+		if hadNoKey && !o.Started.IsZero() {
 			return fmt.Errorf("etcd has lost operation %s after it started, for example in a restore", o.OpID)
 		}
 		if _, err := c.loadOperation(ctx, s, o); err != nil || o.hasEnded() {

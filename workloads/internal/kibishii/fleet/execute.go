@@ -28,8 +28,8 @@ type operation struct {
 	record         string // the value of its key below commandsPrefix
 }
 
-// fingerprint tells the command from all others. Neither its revision nor its number does, as both can be used again
-// after a restore.
+// fingerprint identifies the command. Its revision and its operation ID do not, because both can be reused after a
+// restore.
 func (o *operation) fingerprint() fingerprint { return fingerprintOf(o.call(), o.encode()) }
 
 // call returns the unique number of the Caller's call, or "" if a script put the command.
@@ -142,9 +142,12 @@ func (c *activeWorker) join(ctx context.Context, o *operation) (skipReason strin
 			return "", err
 		}
 		// The create revision of each key, or 0 if it does not exist.
-		self, op := createRevisionAt(resp, 0), createRevisionAt(resp, 1)
-		running, result := createRevisionAt(resp, 2), createRevisionAt(resp, 3)
-		frozen, control := createRevisionAt(resp, 5), createRevisionAt(resp, 6)
+		self := createRevisionAt(resp, 0)
+		op := createRevisionAt(resp, 1)
+		running := createRevisionAt(resp, 2)
+		result := createRevisionAt(resp, 3)
+		frozen := createRevisionAt(resp, 5)
+		control := createRevisionAt(resp, 6)
 		o.record = valueAt(resp, 4)
 		conflict := o.checkSameCommand()
 		switch {
@@ -159,7 +162,8 @@ func (c *activeWorker) join(ctx context.Context, o *operation) (skipReason strin
 		case result != 0:
 			return "this node has done it", nil
 		case op != 0:
-			o.createRevision, o.rosterDigest = running, valueAt(resp, 2)
+			o.createRevision = running
+			o.rosterDigest = valueAt(resp, 2)
 			return "", nil
 		case control == 0 && (o.record == "" || conflict != nil):
 			return errCommandLost.Error(), nil
@@ -223,7 +227,8 @@ func (c *activeWorker) create(ctx context.Context, o *operation, stored bool) er
 	if err != nil {
 		return err
 	}
-	all, names := nodeRecords(resp.Kvs), nodeNames(resp.Kvs)
+	all := nodeRecords(resp.Kvs)
+	names := nodeNames(resp.Kvs)
 	s := startRecord{
 		OpID: o.OpID, Timeout: int64(o.Timeout / time.Second), At: time.Now().UTC(), Members: all,
 		Cmd: string(o.Cmd), PassNum: strconv.Itoa(int(o.Spec.Pass)),
@@ -284,15 +289,17 @@ func (c *activeWorker) runOperation(ctx context.Context, o *operation, deadline 
 		defer close(done)
 		var err error
 		begun := time.Now()
-		if result, err = c.work(work, o, options); err != nil && result.Error == "" {
+		result, err = c.work(work, o, options)
+		if err != nil && result.Error == "" {
 			result.Error = err.Error()
 		}
-		result.Cmd, result.Worked = o.Cmd, time.Since(begun)
+		result.Cmd = o.Cmd
+		result.Worked = time.Since(begun)
 	}()
-	if lost := c.reportProgress(work, o, options.Progress, done); lost != nil {
+	if err := c.reportProgress(work, o, options.Progress, done); err != nil {
 		cancel()
 		<-done
-		return lost
+		return err
 	}
 	if work.Err() != nil { // unfinished work has no result; the aggregator enforces the deadline too
 		return context.Cause(work)

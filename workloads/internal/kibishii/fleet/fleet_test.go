@@ -377,7 +377,7 @@ func TestTooFew(t *testing.T) {
 		_, err := c.caller().Await(ctx, 2)
 		cancel()
 		var few *TooFewError
-		if errors.As(err, &few) && slices.Equal(few.There, []string{"n1"}) {
+		if errors.As(err, &few) && slices.Equal(few.Registered, []string{"n1"}) {
 			return
 		}
 		if patience > time.Minute || err == nil {

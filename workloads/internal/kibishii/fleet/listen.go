@@ -23,15 +23,15 @@ type controlValue struct {
 // queueLength is how many commands may wait for a node. A full queue blocks the watch.
 const queueLength = 64
 
-// sharedEnd ends the range of the control key, the fleet's size and the aggregator's key, which are adjacent.
-const sharedEnd = aggregatorKey + "\x00"
+// sharedKeysEnd ends the range of the control key, the fleet's size and the aggregator's key, which are adjacent.
+const sharedKeysEnd = aggregatorKey + "\x00"
 
 var errUnregistered = fmt.Errorf("its key was deleted, or %w", ErrLeaseLost)
 
 // listen queues every value of the control key for every node, beginning with its value at the registration. It returns
 // when ctx ends, or with ErrLeaseLost when the key of one of the nodes is gone.
 func (c *activeWorker) listen(ctx context.Context, s session) error {
-	ranges := []*pb.WatchCreateRequest{{Key: []byte(controlKey), RangeEnd: []byte(sharedEnd)}}
+	ranges := []*pb.WatchCreateRequest{{Key: []byte(controlKey), RangeEnd: []byte(sharedKeysEnd)}}
 	for _, n := range c.nodes {
 		ranges = append(ranges, &pb.WatchCreateRequest{Key: []byte(nodesPrefix + n.key)})
 	}
@@ -40,7 +40,8 @@ func (c *activeWorker) listen(ctx context.Context, s session) error {
 			revision, err := c.catchUp(ctx, s)
 			for err == nil {
 				var events []*clientv3.Event
-				if events, err = w.next(revision, nil); err == nil {
+				events, err = w.next(revision, nil)
+				if err == nil {
 					err = c.applyChanges(ctx, events)
 				}
 			}
@@ -54,9 +55,9 @@ func (c *activeWorker) listen(ctx context.Context, s session) error {
 	return context.Cause(ctx)
 }
 
-// catchUp reads what listen watches, and acts on it. It returns the revision of the read.
+// catchUp reads the keys that listen watches, and applies their values. It returns the revision of the read.
 func (c *activeWorker) catchUp(ctx context.Context, s session) (revision int64, err error) {
-	reads := []clientv3.Op{clientv3.OpGet(controlKey, clientv3.WithRange(sharedEnd))}
+	reads := []clientv3.Op{clientv3.OpGet(controlKey, clientv3.WithRange(sharedKeysEnd))}
 	for _, n := range c.nodes {
 		reads = append(reads, clientv3.OpGet(nodesPrefix+n.key))
 	}
@@ -91,9 +92,13 @@ func (c *activeWorker) catchUp(ctx context.Context, s session) (revision int64, 
 // the registration, or to a value that was queued before. That one is queued again, as etcd may have lost its results.
 func (c *activeWorker) enqueueMissed(ctx context.Context, latest *mvccpb.KeyValue, fence int64) {
 	missed := []*mvccpb.KeyValue{latest}
-	for kv := latest; !c.queued.add(fingerprintOf(kv.ModRevision, string(kv.Value))) && kv.ModRevision > fence; {
+	for kv := latest; ; {
+		alreadyQueued := c.queued.add(fingerprintOf(kv.ModRevision, string(kv.Value)))
+		if alreadyQueued || kv.ModRevision <= fence {
+			break
+		}
 		resp, err := c.store.get(ctx, controlKey, clientv3.WithRev(kv.ModRevision-1))
-		if err != nil || len(resp.Kvs) == 0 { // compacted, or the first
+		if err != nil || len(resp.Kvs) == 0 { // the previous value was compacted, or there is none
 			break
 		}
 		kv = resp.Kvs[0]
@@ -114,7 +119,7 @@ func (c *activeWorker) enqueue(ctx context.Context, kv *mvccpb.KeyValue) {
 	}
 }
 
-// applyChanges applies changes of what listen watches. After a deletion, it returns errStale.
+// applyChanges applies changes of the keys that listen watches. After a deletion, it returns errStale.
 func (c *activeWorker) applyChanges(ctx context.Context, events []*clientv3.Event) error {
 	for _, e := range events {
 		switch key := string(e.Kv.Key); {

@@ -76,7 +76,8 @@ func (s store) openWatch(ctx context.Context, ranges []*pb.WatchCreateRequest) (
 	err = s.retry(ctx, "watch "+string(ranges[0].Key), func(attempt context.Context) error {
 		endpoint := s.ring.current()
 		ctx, cancel := context.WithCancel(clientv3.WithRequireLeader(ctx))
-		defer context.AfterFunc(attempt, cancel)()
+		unregister := context.AfterFunc(attempt, cancel)
+		defer unregister()
 		stream, err := s.createStream(ctx, ranges)
 		if err != nil {
 			cancel()
@@ -112,8 +113,8 @@ func (s store) createStream(ctx context.Context, ranges []*pb.WatchCreateRequest
 	return stream, nil
 }
 
-// cancelError returns why etcd refused a watch. etcd sends only the text of its error, so this restores those that no
-// repetition cures. An expired token is none of them, because the next stream gets a new one.
+// cancelError returns why etcd refused a watch. etcd sends only the text of its error, so this maps permanent errors
+// back to their values. An expired token is not permanent, because the next stream gets a new one.
 func cancelError(reason string) error {
 	for _, err := range []error{rpctypes.ErrGRPCPermissionDenied, rpctypes.ErrGRPCUserEmpty} {
 		if reason == err.Error() {
