@@ -77,8 +77,7 @@ func TestRecordedRuns(t *testing.T) {
 	}
 }
 
-// agree asks all judges. One that does not decide within its limit is reported, and not a
-// disagreement.
+// agree asks all judges. Each must decide, unless -runs is given: a recorded run may be too long for a search.
 func agree(t *testing.T, name string, h *history.History, registers bool, want check.Verdict) {
 	t.Helper()
 	verdicts := map[string]check.Verdict{"reckon": check.Revisions(h).Verdict, "etcd": etcds(t, h)}
@@ -86,9 +85,9 @@ func agree(t *testing.T, name string, h *history.History, registers bool, want c
 		verdicts["porcupine"] = porcupines(t, h)
 	}
 	for judge, v := range verdicts {
-		switch v {
-		case want:
-		case check.Unknown:
+		switch {
+		case v == want:
+		case v == check.Unknown && *runs != "":
 			t.Logf("%s: %s did not decide", name, judge)
 		default:
 			t.Errorf("%s: %s says %v, want %v", name, judge, v, want)
