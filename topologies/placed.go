@@ -65,6 +65,7 @@ func (w *wan) Contradiction() error {
 // regions.
 func (w *wan) nodeRegions() (m regions, places []int, err error) {
 	if m = w.customRegions(); m.names == nil && w.matrix.names == nil && len(w.places) > 0 {
+		w.isMatrixImplied = true
 		if err := w.matrix.Set(publicCloud); err != nil {
 			return m, nil, err
 		}
@@ -73,6 +74,8 @@ func (w *wan) nodeRegions() (m regions, places []int, err error) {
 	case m.names != nil:
 	case w.matrix.names == nil:
 		return m, nil, nil
+	case w.link.LatencyGiven() && w.isMatrixImplied:
+		return m, nil, w.latencyConflict()
 	case w.link.LatencyGiven(): // a recorded plan gives every flag, with its default too
 		return m, nil, errors.New("--link-latency cannot be combined with --wan-matrix, which sets the latencies; " +
 			"a delay in --netem counts as --link-latency")
@@ -100,6 +103,17 @@ func (w *wan) nodeRegions() (m regions, places []int, err error) {
 	return m, places, nil
 }
 
+// latencyConflict returns the error for --link-latency with regions of the built-in matrix, or misspellings of them.
+func (w *wan) latencyConflict() error {
+	for _, name := range w.places {
+		if isMisspeltPublicRegion(name) {
+			return fmt.Errorf("--wan-regions: %w", flags.Suggest("region", name, w.matrix.names))
+		}
+	}
+	return fmt.Errorf("--wan-regions %s: these regions have measured distances; leave out --link-latency and any delay "+
+		"in --netem, or use names of your own, as in dc1,dc1,dc2", strings.Join(w.places, ","))
+}
+
 // unknownRegion returns the error for a region that the matrix lacks.
 func (w *wan) unknownRegion(name string, known []string) error {
 	switch matrix := w.matrix.builtInName; {
@@ -107,7 +121,8 @@ func (w *wan) unknownRegion(name string, known []string) error {
 		return fmt.Errorf("--wan-matrix %s has no times for %q; give a file that has, or one of %s",
 			matrix, name, strings.Join(known, ", "))
 	case matrix == publicCloud && flags.Nearest(regionname.Fold(name), known) == "":
-		return fmt.Errorf("%w; or name all regions yourself, as in dc1,dc1,dc2", flags.Suggest("region", name, known))
+		return fmt.Errorf("%w; or name all regions yourself, as in dc1,dc1,dc2, or add --link-latency",
+			flags.Suggest("region", name, known))
 	}
 	return flags.Suggest("region", name, known)
 }
@@ -115,21 +130,52 @@ func (w *wan) unknownRegion(name string, known []string) error {
 // hostName matches the names of hosts. A region cannot have such a name, because faults accept both as targets.
 var hostName = regexp.MustCompile(`^[nc][0-9]+$`)
 
-// customRegions returns the regions of --wan-regions, without latencies, if all names are user-defined. That requires
-// that no matrix was given, and that no name is a public cloud region or a likely misspelling of one.
+// customRegions returns the regions, without latencies, if their names are the user's own. That requires that no matrix
+// was given, and that no name is a likely misspelling. With --link-latency, some may be public cloud regions, and clients
+// may have further regions.
 func (w *wan) customRegions() (custom regions) {
-	if w.matrix.names != nil || len(w.places) == 0 {
+	if w.matrix.names != nil || len(w.places) == 0 || slices.ContainsFunc(w.places, isMisspeltPublicRegion) {
 		return regions{}
 	}
-	cloud := builtInRegions()[publicCloud]
-	for _, name := range w.places {
-		folded := regionname.Fold(name)
-		if folded == "" || containsRegion(cloud, name) || flags.Nearest(folded, cloud) != "" {
-			return regions{}
-		}
+	names := w.places
+	if w.link.LatencyGiven() {
+		names = slices.Concat(names, slices.DeleteFunc(slices.Clone(w.clientRegions), w.isMistakenClientRegion))
+	} else if slices.ContainsFunc(names, isPublicRegion) {
+		return regions{}
+	}
+	if !slices.ContainsFunc(names, func(name string) bool { return !isPublicRegion(name) }) {
+		return regions{}
+	}
+	for _, name := range names {
 		if !containsRegion(custom.names, name) {
 			custom.names = append(custom.names, regionname.Clean(name))
 		}
 	}
 	return custom
+}
+
+func isPublicRegion(name string) bool { return containsRegion(builtInRegions()[publicCloud], name) }
+
+// isMisspeltPublicRegion reports whether the name is empty, or nearly that of a public cloud region.
+func isMisspeltPublicRegion(name string) bool {
+	folded := regionname.Fold(name)
+	return folded == "" || (!isPublicRegion(name) && flags.Nearest(folded, builtInRegions()[publicCloud]) != "")
+}
+
+// seriesSuffix matches what tells dc1 from dc2, and zone-a from zone-b.
+var seriesSuffix = regexp.MustCompile(`(\d+|[-_ \d][a-z])$`)
+
+// isMistakenClientRegion reports whether a name in --client-regions is a host or a likely misspelling, and so adds no
+// region.
+func (w *wan) isMistakenClientRegion(name string) bool {
+	if isPublicRegion(name) {
+		return false
+	}
+	stem := func(name string) string { return seriesSuffix.ReplaceAllString(regionname.Fold(name), "") }
+	var stems []string
+	for _, place := range w.places {
+		stems = append(stems, stem(place))
+	}
+	isNearPlace := !slices.Contains(stems, stem(name)) && flags.Nearest(stem(name), stems) != ""
+	return isNearPlace || isMisspeltPublicRegion(name) || hostName.MatchString(regionname.Clean(name))
 }

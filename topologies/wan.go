@@ -31,12 +31,13 @@ func init() {
 
 type wan struct {
 	commonFlags
-	number        nodeCountValue // --number-nodes
-	matrix        matrixValue
-	unit          string   // what the matrix's numbers are, where its first cell does not say
-	places        []string // the region of each node
-	clientRegions []string // the regions that have clients; none: all
-	spread        bool
+	number          nodeCountValue // --number-nodes
+	matrix          matrixValue
+	unit            string   // what the matrix's numbers are, where its first cell does not say
+	places          []string // the region of each node
+	clientRegions   []string // the regions that have clients; none: all
+	spread          bool
+	isMatrixImplied bool // by the names in --wan-regions
 }
 
 func (w *wan) bind(fs *pflag.FlagSet) {
@@ -50,10 +51,11 @@ func (w *wan) bind(fs *pflag.FlagSet) {
 	flags.ChoiceVar(fs, &w.unit, "wan-unit", "", []string{roundTrips, oneWay},
 		"whether the times in --wan-matrix are round trips or one-way, overriding its first cell")
 	fs.StringSliceVar(&w.places, "wan-regions", nil,
-		"the region of each node, such as dc1,dc1,dc2. This also sets the number of nodes. If all names are "+
-			"your own, they are --link-latency apart (default: the matrix's regions in order)")
+		"the region of each node, such as dc1,dc1,dc2. This also sets the number of nodes. Regions with names "+
+			"of your own are --link-latency apart (default: the matrix's regions in order)")
 	fs.StringSliceVar(&w.clientRegions, "client-regions", nil,
-		"the regions that have clients, which may be any of the matrix (default: those of the nodes)")
+		"the regions that have clients, which may be any of the matrix, or new ones with --link-latency "+
+			"(default: those of the nodes)")
 	flags.BoolVar(fs, &w.spread, "spread-clients", false,
 		"put c1, c2, ... into the regions in turn; --compose turns this on, so that replicas are in different regions")
 }
@@ -83,6 +85,26 @@ func (w *wan) customRegionNotes() []string {
 		note += "; for their measured distances, add --wan-matrix " + cloud
 	}
 	return []string{note}
+}
+
+var _ ability.Warner = (*wan)(nil)
+
+// Warnings reports regions of the built-in matrix that are taken for the user's own.
+func (w *wan) Warnings(reckon.Setting) []string {
+	var measured, own []string
+	for _, name := range w.customRegions().names {
+		if isPublicRegion(name) {
+			measured = append(measured, name)
+		} else {
+			own = append(own, name)
+		}
+	}
+	if len(measured) == 0 {
+		return nil
+	}
+	return []string{fmt.Sprintf("the measured distances of %s are not used, because there are none for %s; "+
+		"all regions are --link-latency apart. For other distances, give --wan-matrix FILE instead",
+		strings.Join(measured, ", "), strings.Join(own, ", "))}
 }
 
 // Layout numbers the clients by data centre: with two in each, c1 and c2 are beside n1. See also spreadCentres.
