@@ -170,9 +170,6 @@ func (f *chosenLinks) describeLinks(r *resolver) string {
 		}
 	}
 	clause := func(preposition string, names []string) string {
-		if len(names) == 0 {
-			return ""
-		}
 		var all []string
 		for _, n := range names {
 			all = append(all, cmp.Or(phrases[n], n))
@@ -182,11 +179,27 @@ func (f *chosenLinks) describeLinks(r *resolver) string {
 	if len(f.between) == 1 {
 		return "among " + cmp.Or(phrases[f.between[0]], f.between[0])
 	}
-	where := strings.TrimSpace(clause("between ", f.between) + clause("from ", f.from) + clause(" to ", f.to))
+	if len(f.between) > 0 {
+		return clause("between ", f.between)
+	}
+	where := clause("from ", endOrRest(f.from, f.to)) + clause(" to ", endOrRest(f.to, f.from))
 	if f.bothWays {
 		where += " and back"
 	}
 	return where
+}
+
+// endOrRest returns the names of one end of the links. An end that is not given has the hosts that the other lacks.
+func endOrRest(end, other []string) []string {
+	switch {
+	case len(end) > 0:
+		return end
+	case slices.Equal(other, []string{allNodes}):
+		return []string{allClients}
+	case slices.Equal(other, []string{allClients}):
+		return []string{allNodes}
+	}
+	return []string{allOthers}
 }
 
 // paths returns the paths between the hosts that the names stand for now.

@@ -6,9 +6,10 @@ import "github.com/reckon-bench/reckon/reckon"
 // 9.3).
 func init() {
 	reckon.Faults.Register(reckon.Word[reckon.Fault]{
-		Name:   "leader",
-		Doc:    "the leader is killed (SIGKILL) at a third of the load, and restarted on the same data at two thirds",
-		Source: "Raft (Ongaro & Ousterhout 2014, section 9.3); Jensen, etcd-io/raft#86 and #169",
-		New:    newHold(hold{reckon.Dead, middleThird}),
+		Name:    "leader",
+		Aliases: []string{"leader-kill", "kill"},
+		Doc:     "the leader is killed (SIGKILL) at a third of the load, and restarted on the same data at two thirds",
+		Source:  "Raft (Ongaro & Ousterhout 2014, section 9.3); Jensen, etcd-io/raft#86 and #169",
+		New:     newHold(hold{reckon.Dead, middleThird}),
 	})
 }

@@ -69,7 +69,7 @@ func (f *region) Validate(s reckon.Setting) error {
 	if f.name != "" && !known[regionname.Resolve(s.Regions, f.name)] {
 		return flags.Suggest("--fault-region", f.name, slices.Sorted(maps.Keys(known)))
 	}
-	errs := []error{noTarget.check(s), rejectLinkDown(f.mode)}
+	errs := []error{refuseTarget(s, "choose a region with --fault-region"), rejectLinkDown(f.mode)}
 	if f.cuts && len(known) == 1 {
 		errs = append(errs, errors.New("every node is in one region, so there is nothing to cut it from"))
 	}

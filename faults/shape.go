@@ -53,7 +53,8 @@ type customLinkFault struct {
 }
 
 func (f *customLinkFault) Validate(s reckon.Setting) error {
-	if err := cmp.Or(noTarget.check(s), f.checkHostNames(s), f.checkEnds(s)); err != nil {
+	const advice = "choose the links as in --fault-from leader or --fault-between n1,n3"
+	if err := cmp.Or(refuseTarget(s, advice), f.checkHostNames(s), f.checkEnds(s)); err != nil {
 		return err
 	}
 	if err := f.checkFlags(s); err != nil {

@@ -104,6 +104,14 @@ func (t targetRule) check(s reckon.Setting) error {
 	return nil
 }
 
+// refuseTarget returns an error for any target, with advice on what to do instead.
+func refuseTarget(s reckon.Setting, advice string) error {
+	if s.Target == "" {
+		return nil
+	}
+	return fmt.Errorf("target %s: %w, and %s", s.Target, trait.ErrNoTarget, advice)
+}
+
 // targetsClient reports whether the target is a client host with a process that faults can hold: an instance of the
 // user's application, or a worker. A service stands for the hosts of all its instances.
 func targetsClient(s reckon.Setting) bool {

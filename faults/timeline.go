@@ -31,9 +31,9 @@ func init() {
 		New: func(fs *pflag.FlagSet) reckon.Fault {
 			t := &timeline{}
 			fs.Var(t, "faults",
-				"a timeline that replaces the fault argument. Give a YAML file with a list of {fault: NAME, at: TIME, "+
-					"for: TIME, every: TIME, target: ROLE, when: CONDITION, within: TIME, with: {FLAG: VALUE}}. "+
-					"On one line, write 'NAME KEY=VALUE ...; NAME ...'")
+				"a timeline that replaces the fault argument, such as 'leader at=10s for=5s; pause at=20s target=n2'. "+
+					"It may also be a file with such lines, or with a YAML list of {fault: NAME, at: TIME, for: TIME, "+
+					"every: TIME, target: ROLE, when: CONDITION, within: TIME, with: {FLAG: VALUE}}")
 			return t
 		},
 	})
@@ -57,6 +57,10 @@ type timelineEntry struct {
 	at, length, every, within *time.Duration
 	when                      trigger.Condition
 	fault                     reckon.Fault
+
+	// How it was typed, for warnings.
+	hasPlus  bool // as in at=+4s
+	replaced []replacedValue
 }
 
 // setting returns the setting for the entry.
@@ -86,7 +90,7 @@ func (e timelineEntry) injections(s reckon.Setting, index int) ([]reckon.Strike,
 }
 
 func (t *timeline) Validate(s reckon.Setting) error {
-	if err := noTarget.check(s); err != nil {
+	if err := refuseTarget(s, "give each entry its own, as in 'pause target=n2'"); err != nil {
 		return err
 	}
 	if len(t.entries) == 0 {
@@ -210,6 +214,13 @@ func (e timelineEntry) validate(s reckon.Setting, index int) (int, error) {
 		}
 	}
 	return len(strikes), err
+}
+
+var _ ability.Timeline = (*timeline)(nil)
+
+func (t *timeline) Entry(position int) ability.TimelineEntry {
+	e := t.entries[position-1]
+	return ability.TimelineEntry{Target: e.Target, HasLength: e.length != nil}
 }
 
 var _ repeat.Composite = (*timeline)(nil)

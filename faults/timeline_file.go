@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"os"
 	"regexp"
 	"slices"
 	"sort"
@@ -39,18 +40,16 @@ func (t *timeline) String() string {
 // maxTimelineBytes is the maximum size of a timeline.
 const maxTimelineBytes = 1 << 20
 
-// Set accepts a file's name, or the content of one, which begins with a bracket.
+// Set accepts a file's name, or the content of one. An existing file wins.
 func (t *timeline) Set(s string) error {
 	text := []byte(s)
-	if line, ok := oneLineToYAML(s); ok {
-		text = line
-	} else if !strings.HasPrefix(s, "[") && !strings.HasPrefix(s, "{") {
+	if namesFile(s) {
 		var err error
 		if text, err = examples.ReadFile(s, maxTimelineBytes); err == nil {
 			text, err = toUTF8(text)
 		}
 		if err != nil {
-			return fmt.Errorf("want a YAML file of faults: %v", err)
+			return fmt.Errorf("want a YAML file of faults: %v; or %s", err, lineExample)
 		}
 	}
 	if len(text) > maxTimelineBytes {
@@ -64,49 +63,31 @@ func (t *timeline) Set(s string) error {
 	return nil
 }
 
-// A value on one line may have spaces if it is in quotation marks: netem="delay 80ms".
-var (
-	lineField   = regexp.MustCompile(`[^\s=]+=("[^"]*"|'[^']*')|\S+`)
-	quotedValue = regexp.MustCompile(`^("[^"]*"|'[^']*')$`)
-)
+// inlineSyntax matches what a timeline has and a file's name does not: a separator, a KEY=VALUE or a YAML list.
+var inlineSyntax = regexp.MustCompile(`[;\n]|\S\s+\S*=|^- `)
 
-// oneLineToYAML turns entries on one line, such as "shape between=n1,n3 loss=30 at=5s; leader at=20s", into YAML. A
-// flag without a value, such as both-ways, is set to true. It returns false if an entry has no KEY=VALUE pair, as with
-// a file name.
-func oneLineToYAML(s string) (list []byte, ok bool) {
-	var entries []map[string]any
-	for text := range strings.SplitSeq(s, ";") {
-		fields := lineField.FindAllString(text, -1)
-		if len(fields) < 2 || !slices.ContainsFunc(fields[1:], func(f string) bool { return strings.Contains(f, "=") }) {
-			return nil, false
-		}
-		entry, with := map[string]any{"fault": fields[0]}, map[string]string{}
-		for _, f := range fields[1:] {
-			key, value, hasValue := strings.Cut(f, "=")
-			if quotedValue.MatchString(value) {
-				value = value[1 : len(value)-1]
-			}
-			switch {
-			case slices.Contains(entryKeys, key):
-				entry[key] = value
-			case hasValue:
-				with[key] = value
-			default:
-				with[key] = "true"
-			}
-		}
-		if len(with) > 0 {
-			entry["with"] = with
-		}
-		entries = append(entries, entry)
+// namesFile reports whether the value of --faults is a file's name. The file may be missing.
+func namesFile(s string) bool {
+	if strings.HasPrefix(s, "[") || strings.HasPrefix(s, "{") {
+		return false
 	}
-	list, err := json.Marshal(entries)
-	return list, err == nil
+	info, err := os.Stat(s)
+	switch {
+	case err == nil && !info.IsDir():
+		return true
+	case inlineSyntax.MatchString(s):
+		return false
+	}
+	_, err = reckon.Faults.Lookup(leadingName(s))
+	return err != nil || strings.HasSuffix(s, ".yaml") || strings.HasSuffix(s, ".yml")
 }
 
 // readTimeline reads a timeline strictly: anything unknown is an error that names its line. The errors wrap no others,
 // because only the innermost error of a flag is shown.
 func readTimeline(text []byte) (entries []timelineEntry, err error) {
+	if leadingName(string(text)) != "" {
+		return readLines(string(text))
+	}
 	var doc yaml.Node
 	d := yaml.NewDecoder(strings.NewReader(string(text)))
 	switch err := d.Decode(&doc); {
@@ -192,6 +173,9 @@ var entryKeys = []string{"fault", "at", "for", "every", "target", "when", "withi
 
 // readEntry reads one entry. It reads the fault's name first, because the rest depends on it.
 func readEntry(n *yaml.Node) (e timelineEntry, err error) {
+	if n.Kind != yaml.MappingNode {
+		return e, errorAt(n, errors.New("want an entry such as {fault: leader, at: 10s, for: 5s}"))
+	}
 	fields, err := readMapping(n, "key", entryKeys)
 	if err != nil {
 		return e, err
@@ -214,6 +198,7 @@ func readEntry(n *yaml.Node) (e timelineEntry, err error) {
 	if e.at, e.At, err = readDuration(fields["at"], "at"); err != nil {
 		return e, err
 	}
+	e.hasPlus = e.at != nil && strings.HasPrefix(fields["at"].Value, "+")
 	if e.length, e.For, err = readDuration(fields["for"], "for"); err != nil {
 		return e, err
 	}

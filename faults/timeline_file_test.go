@@ -33,21 +33,6 @@ func TestBrokenLine(t *testing.T) {
 	}
 }
 
-func TestTimelineOnOneLine(t *testing.T) {
-	for line, want := range map[string]string{
-		"leader at=5s": `[{"at":"5s","fault":"leader"}]`,
-		"cut from=n1 both-ways; pause target='n2'": "" +
-			`[{"fault":"cut","with":{"both-ways":"true","from":"n1"}},{"fault":"pause","target":"n2"}]`,
-		`shape netem="delay 80ms"`: `[{"fault":"shape","with":{"netem":"delay 80ms"}}]`,
-		"a=b.yaml":                 "",
-		"my faults.yaml":           "",
-	} {
-		if got, ok := oneLineToYAML(line); string(got) != want || ok != (want != "") {
-			t.Errorf("%s: got %s, %v, want %s", line, got, ok, want)
-		}
-	}
-}
-
 func TestTimelineIsRecordedInFull(t *testing.T) {
 	const (
 		text = "{fault: cut, at: 1, for: 2, every: 5, when: leader-change, within: 3, queue: q, with: {to: [n1, n2]}}"

@@ -270,6 +270,19 @@ func TestWarnings(t *testing.T) {
 		"power-cut --every=1998ms":       "[power-cut lasts 999ms, half its interval, instead of --power-off 1s",
 		"power-cut --every=1s --for=1ms": "[]",
 
+		"intermittent-full --for=10s --mtbf=4999ms": "[]",
+		"intermittent-full --for=10s --mtbf=5s":     "[with --mtbf 5s, an intermittent fault of 10s makes only one cut",
+		"intermittent-full --for=1s --every=3s":     "[]",
+
+		"cut --fault-from=nodes":  "[--fault-from nodes alone spares the links between nodes; add --fault-to nodes,",
+		"cut --fault-to=n1,n2,n3": "[--fault-to n1,n2,n3 alone spares the links between nodes; add --fault-from",
+
+		"cut --fault-from=n1,n2":                    "[]",
+		"cut --fault-between=nodes":                 "[]",
+		"cut --fault-from=nodes --nodes=1":          "[]",
+		"cut --fault-from=nodes --fault-to=clients": "[]",
+		"timeline --faults=reset from=nodes":        "[--faults, entry 1: from=nodes alone spares",
+
 		"power-cut --every=1s --power-cuts=1":                    "[]",
 		"timeline --faults=pause at=1s; lossy latency=1ms at=2s": "[--faults, entry 2: lossy adds no packet loss",
 	} {

@@ -2,13 +2,30 @@ package faults
 
 import (
 	"fmt"
+	"slices"
+	"strings"
+	"time"
 
 	"github.com/reckon-bench/reckon/internal/run/ability"
+	"github.com/reckon-bench/reckon/internal/syntax/retyped"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/link"
 )
 
-var _ = []ability.Warner{(*configuredLinkFault)(nil), (*powerCut)(nil), (*timeline)(nil)}
+var _ = []ability.Warner{
+	(*configuredLinkFault)(nil), (*powerCut)(nil), (*intermittent)(nil), (*chosenLinks)(nil), (*timeline)(nil),
+}
+
+// A spelling returns a flag with its value as the user must type it.
+type spelling func(flag, value string) string
+
+func asFlag(flag, value string) string { return "--" + flag + " " + value }
+func asKey(flag, value string) string  { return shortFlagName(flag) + "=" + value }
+
+// A spellingWarner is a Warner whose advice differs between the command line and a timeline.
+type spellingWarner interface {
+	spelledWarnings(reckon.Setting, spelling) []string
+}
 
 // Warnings reports impairments that replace the one after which the fault is named.
 func (f *configuredLinkFault) Warnings(reckon.Setting) []string {
@@ -35,14 +52,95 @@ func (f *powerCut) Warnings(s reckon.Setting) []string {
 		"set its length with --fault-for, or with for in a timeline", *s.FaultEvery/2, f.off)}
 }
 
+// Warnings reports that the link does not flap.
+func (f *intermittent) Warnings(s reckon.Setting) []string { return f.spelledWarnings(s, asFlag) }
+
+func (f *intermittent) spelledWarnings(s reckon.Setting, spell spelling) []string {
+	if f.Injections(s) > 1 || s.FaultEvery != nil {
+		return nil
+	}
+	from, to := middleThird(s)
+	const phases = 5 // three cuts and two pauses
+	advice := "make it longer"
+	if mtbf := ((to - from) / phases).Truncate(time.Millisecond); mtbf >= minMTBF {
+		advice += ", or write " + spell("mtbf", mtbf.String()) + " for three cuts"
+	}
+	return []string{fmt.Sprintf("with %s, an intermittent fault of %v makes only one cut; %s",
+		spell("mtbf", f.mtbf.String()), (to - from).Round(time.Millisecond), advice)}
+}
+
+// Warnings reports that one end has all nodes and the other is not given, which leaves only the clients for it.
+func (f *chosenLinks) Warnings(s reckon.Setting) []string { return f.spelledWarnings(s, asFlag) }
+
+func (f *chosenLinks) spelledWarnings(s reckon.Setting, spell spelling) []string {
+	names := slices.Concat(f.from, f.to)
+	isUnnamed := func(node string) bool { return !slices.Contains(names, node) }
+	hasAllNodes := slices.Contains(names, allNodes) || !slices.ContainsFunc(s.Nodes, isUnnamed)
+	hasBothEnds := len(f.from) > 0 && len(f.to) > 0
+	if !hasAllNodes || hasBothEnds || len(s.Nodes) < 2 {
+		return nil
+	}
+	given, missing := "fault-from", "fault-to"
+	if len(f.from) == 0 {
+		given, missing = missing, given
+	}
+	return []string{fmt.Sprintf("%s alone spares the links between nodes; add %s to include them, or %s if you mean that",
+		spell(given, strings.Join(names, ",")), spell(missing, "nodes,clients"), spell(missing, allClients))}
+}
+
 // Warnings returns those of the entries, each labelled with its position in the file.
 func (t *timeline) Warnings(s reckon.Setting) (all []string) {
 	for i, e := range t.entries {
-		if w, ok := e.fault.(ability.Warner); ok {
-			for _, warning := range w.Warnings(e.setting(s)) {
-				all = append(all, fmt.Sprintf("--faults, entry %d: %s", i+1, warning))
-			}
+		switch w := e.fault.(type) {
+		case spellingWarner:
+			all = append(all, entryWarnings(i, w.spelledWarnings(e.setting(s), asKey)...)...)
+		case ability.Warner:
+			all = append(all, entryWarnings(i, w.Warnings(e.setting(s))...)...)
 		}
 	}
 	return all
+}
+
+// entryWarnings labels the warnings of the entry with that index.
+func entryWarnings(index int, warnings ...string) (all []string) {
+	for _, warning := range warnings {
+		all = append(all, fmt.Sprintf("--faults, entry %d: %s", index+1, warning))
+	}
+	return all
+}
+
+var _ retyped.SyntaxWarner = (*timeline)(nil)
+
+// SyntaxWarnings reports keys that an entry has twice, and times that seem to count from the previous entry.
+func (t *timeline) SyntaxWarnings() (all []string) {
+	var previous timelineEntry // at the time that the user meant
+	for i, e := range t.entries {
+		for _, r := range e.replaced {
+			all = append(all, entryWarnings(i, fmt.Sprintf("%s is given more than once, so %q replaces %q; "+
+				"for two faults, %s", r.key, r.last, r.lost, lineExample))...)
+		}
+		if e.hasPlus && i > 0 {
+			meant, advice := previous.timeAfter(*e.at)
+			all = append(all, entryWarnings(i, fmt.Sprintf("at=+%v counts from the start of the load, "+
+				"not from entry %d; %s", *e.at, i, advice))...)
+			e.at = meant
+		}
+		previous = e
+	}
+	return all
+}
+
+// timeAfter returns the time that lies gap after the entry, and advice on how to write it. The time is nil if the entry
+// has none.
+func (e timelineEntry) timeAfter(gap time.Duration) (at *time.Duration, advice string) {
+	if e.at == nil {
+		return nil, "write the whole time, without +"
+	}
+	at = new(*e.at + gap)
+	edge := "begins"
+	if e.length != nil {
+		*at += *e.length
+		edge = "ends"
+	}
+	return at, fmt.Sprintf("write at=%v to begin %v after that entry %s", *at, gap, edge)
 }

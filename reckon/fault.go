@@ -152,7 +152,7 @@ func (s Setting) Suffers(f Fault) error {
 	case ok && c.Only() == SimulatedOnly && !s.Simulated:
 		return errors.New("it only works in the simulator: reckon simulate takes the same arguments")
 	case ok && c.Only() == RealOnly && s.Simulated:
-		return errors.New("it cannot be simulated; run it on a real cluster, without simulate")
+		return errors.New("it cannot be simulated")
 	}
 	return nil
 }

@@ -53,7 +53,7 @@ include:
   - {workload: "uniform,kibishii", fault: leader}
 
   # Two faults at once, and etcd without pre-vote.
-  - {fault: "leader,lossy", flags: {number-nodes: 5}}
+  - {fault: "leader,shape", flags: {number-nodes: 5, fault-between: nodes, fault-loss: 5}}
   - {system: etcd-no-pre-vote, fault: intermittent-full, flags: *often}
 
   # Planted damage, which must be detected: damaged files of a worker, a server that lies, and one that loses its data when

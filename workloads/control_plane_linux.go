@@ -64,7 +64,7 @@ func newControlPlane(fs *pflag.FlagSet) *controlPlane {
 	flags.ChoiceVar(fs, &k.etcd, "apiserver-etcd", ownMember, []string{ownMember, allMembers},
 		"which members an API server uses: the one on its host, as kubeadm has it, or all")
 	flags.ChoiceVar(fs, &k.scope, "fault-scope", scopeEtcd, []string{scopeEtcd, scopeHost, scopeAPIServer},
-		"what suffers when a fault kills or pauses a member: "+
+		"what a kill or pause affects: "+
 			"etcd alone, all that runs on its host, or the API server there instead")
 	fs.StringVar(&k.Liveness, "apiserver-liveness", "/livez",
 		"the path of the API servers' liveness and startup probes; "+

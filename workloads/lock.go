@@ -16,9 +16,8 @@ import (
 func init() {
 	reckon.Workloads.Register(reckon.Word[reckon.Workload]{
 		Name: "lock",
-		Doc: "writes under etcd's mutex and election: half of them fenced by the lock's key, half of them not, " +
-			"which shows what fencing is for; one holder in ten pauses to let its lease expire, by default for " +
-			"3.5 s, and that pause sets the p99",
+		Doc: "writes under etcd's mutex and election, half of them fenced by the lock's key. " +
+			"One holder in ten pauses to let its lease expire, by default for 3.5 s. That pause sets the p99",
 		New: func(fs *pflag.FlagSet) reckon.Workload {
 			l := &lock{}
 			fs.Float64Var(&l.rate, "lock-rate", 10,

@@ -68,15 +68,16 @@ func help(cmd *cobra.Command, args []string) {
 			shown[f.Name] = true
 		}
 	})
-	fmt.Fprintf(out, "\nCommon flags:\n%s", shown.usages(commonFlagsOf(cmd, named)))
+	fmt.Fprintf(out, "\nCommon flags:\n%s", shown.usages(words.Narrow(commonFlagsOf(cmd, named), named)))
 	for _, w := range named {
-		fmt.Fprintf(out, "\n%s%s", describe(out, w), shown.usages(w.Flags))
+		fmt.Fprintf(out, "\n%s%s", describe(out, w), shown.usages(words.Narrow(w.Flags, named)))
 	}
 	if own := shown.usages(ownFlags(cmd)); own != "" {
 		fmt.Fprintf(out, "\nFlags of this command:\n%s", own)
 	}
 	before := len(shown)
-	if rest := shown.usages(parts.OptionFlags()); slices.Contains(args, "--"+helpAll) {
+	rest := shown.usages(words.Narrow(parts.OptionFlags(), named))
+	if slices.Contains(args, "--"+helpAll) {
 		fmt.Fprintf(out, "\nOther flags of every run:\n%s", rest)
 	} else {
 		fmt.Fprintf(out, "\n--%s lists %d more, for every run.\n", helpAll, len(shown)-before)
@@ -399,7 +400,8 @@ func explainArguments(root *cobra.Command, args []string) error {
 	named := namedArguments(root, args)
 	for _, w := range named {
 		fmt.Fprintf(out, "%s\n", describe(out, w))
-		if usages := shown.usages(w.Flags); usages != "" {
+		usages := shown.usages(words.Narrow(w.Flags, named))
+		if usages != "" {
 			printFitted(out, "Flags:\n"+usages+"\n")
 		}
 	}
@@ -408,7 +410,7 @@ func explainArguments(root *cobra.Command, args []string) error {
 		for _, name := range []string{"fault-at", "fault-for", "fault-target"} {
 			placement.AddFlag(root.Flags().Lookup(name))
 		}
-		printFitted(out, "When and where (not every fault takes a target):\n"+shown.usages(placement))
+		printFitted(out, "When and where:\n"+shown.usages(words.Narrow(placement, named)))
 	}
 	return nil
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/reckon-bench/reckon/internal/command/doctor"
 	"github.com/reckon-bench/reckon/internal/command/launch"
 	"github.com/reckon-bench/reckon/internal/command/screen"
+	"github.com/reckon-bench/reckon/internal/result/conditions"
 	"github.com/reckon-bench/reckon/internal/run/ability"
 	"github.com/reckon-bench/reckon/internal/syntax/noun"
 	"github.com/reckon-bench/reckon/reckon"
@@ -148,7 +149,7 @@ func printFlags(out io.Writer, p *plan.Plan) {
 		if f.Given {
 			mark = "*"
 		}
-		fmt.Fprintf(w, " %s--%s\t%s\n", mark, f.Name, f.Value)
+		fmt.Fprintf(w, " %s--%s\t%s\n", mark, f.Name, conditions.WithTypedTimelines(f.Value))
 	}
 	w.Flush()
 }

@@ -6,6 +6,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/reckon-bench/reckon/internal/command/screen"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/reckon/sim/simulate"
 	"github.com/reckon-bench/reckon/results"
@@ -52,6 +53,7 @@ func newRerun() *cobra.Command {
 					"note: %s was made in a virtual machine, and this runs its plan on this machine's own kernel; "+
 						"to repeat it exactly: reckon lab replay %s\n", dir, results.Quote(dir.Path()))
 			}
+			screen.PlanWarnings(cmd.ErrOrStderr(), plan)
 			return runPlan(cmd, plan, l)
 		},
 	}

@@ -24,6 +24,7 @@ import (
 	"github.com/reckon-bench/reckon/internal/command/screen"
 	"github.com/reckon-bench/reckon/internal/command/words"
 	"github.com/reckon-bench/reckon/internal/syntax/flagalias"
+	"github.com/reckon-bench/reckon/internal/syntax/retyped"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/parts"
 	"github.com/reckon-bench/reckon/reckon/plan"
@@ -189,6 +190,7 @@ func acceptRunArgs(cmd *cobra.Command, runFlags *pflag.FlagSet, newPlan planner,
 			return cmp.Or(argumentsHint(cmd, args), err)
 		}
 		p.Origin = origin.Complete(l.origin, cmd.Flags())
+		p.Origin.Warnings = append(p.Origin.Warnings, retyped.Warnings(cmd.Flags())...)
 		l.limits.Control = p.Origin.Control
 		if err := l.limits.Prepare(cmd.ErrOrStderr(), p); err != nil {
 			return err

@@ -99,8 +99,8 @@ func (o *Options) Bind(fs *pflag.FlagSet) {
 	fs.StringVar(&o.Leader, "leader", "",
 		"the node or region that must lead when the load begins (default: the seed's choice)")
 	fs.StringVar(&o.PreferLeader, firstleader.Flag, "",
-		"a node that replaces the seed's choice, or any for whoever is elected. Unlike with --leader, the run "+
-			"goes on if that fails")
+		"the node that should lead first; any leaves it to the election. Unlike with --leader, the run "+
+			"goes on if another node leads")
 	fs.StringVar(&o.Block, block.Flag, "",
 		"take the first leader and the faults' random choices from a matrix's seed and repeat, such as 7.2")
 	flags.MaybeSecondsVar(fs, &o.FaultAt, "fault-at",
@@ -120,7 +120,7 @@ func (o *Options) Bind(fs *pflag.FlagSet) {
 			"fault, and at least one election timeout)")
 	flags.MaybeSecondsVar(fs, &o.SettleTimeout, "settle-timeout",
 		"how long to wait after the load until every node serves; the run is invalid if one does not (default: "+
-			"30s and 20 election timeouts, and longer with initial data)")
+			"30s and 20 election timeouts, and longer with initial data or on very slow links)")
 	flags.IntervalVar(fs, &o.CompactEvery, "compact-every",
 		"how often to compact the store during the load, up to the revision of the previous interval; 0: "+
 			"never")

@@ -14,6 +14,8 @@ import (
 
 	"github.com/reckon-bench/reckon/internal/run/ability"
 	"github.com/reckon-bench/reckon/internal/run/etcdverify"
+	"github.com/reckon-bench/reckon/internal/run/trait"
+	"github.com/reckon-bench/reckon/internal/syntax/retyped"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/admin"
 	"github.com/reckon-bench/reckon/reckon/flags"
@@ -124,7 +126,8 @@ func assemble(w Words, flags Flags, given []string) (Parts, error) {
 	p.Words.System = canonicalName(&reckon.Systems, w.System)
 	p.Topology = buildOne(a, &reckon.Topologies, w.Topology)
 	p.Workloads = buildAll(a, &reckon.Workloads, w.Workload)
-	p.Faults = buildAll(a, &reckon.Faults, w.Fault)
+	p.Words.Fault = trait.CanonicalNames(w.Fault)
+	p.Faults = buildAll(a, &reckon.Faults, p.Words.Fault)
 	for _, f := range p.Faults {
 		if sharer, ok := f.Value.(ability.FlagSharer); ok {
 			sharer.ShareFlagsWith(strings.Split(w.Fault, ","))
@@ -138,6 +141,7 @@ func assemble(w Words, flags Flags, given []string) (Parts, error) {
 		a.errs = append(a.errs, err)
 	}
 	p.Flags = a.effective
+	p.Origin.Warnings = a.warnings
 	return p, cmp.Or(a.errs...)
 }
 
@@ -146,6 +150,7 @@ type assembler struct {
 	flags     Flags    // the values, in the order in which they are set
 	given     []string // the flags that the user set, as opposed to recorded defaults
 	effective Flags    // every declared flag, with its values if it has any
+	warnings  []string // about how the values were typed
 	errs      []error
 }
 
@@ -153,6 +158,7 @@ type assembler struct {
 func (a *assembler) declare(name string, declare func(*pflag.FlagSet)) {
 	fs := pflag.NewFlagSet(name, pflag.ContinueOnError)
 	declare(fs)
+	retyped.Track(fs)
 	fs.VisitAll(func(f *pflag.Flag) {
 		for _, v := range a.flags[f.Name] {
 			if err := a.set(fs, f, v); err != nil {
@@ -160,6 +166,7 @@ func (a *assembler) declare(name string, declare func(*pflag.FlagSet)) {
 			}
 		}
 	})
+	a.warnings = append(a.warnings, retyped.Warnings(fs)...)
 	// A second pass, because setting one flag may change another.
 	fs.VisitAll(func(f *pflag.Flag) { a.effective[f.Name] = FlagValues(f) })
 }

@@ -65,8 +65,17 @@ func New(w Words, given Flags) (*Plan, error) {
 	return Of(assembled)
 }
 
-// Simulated is New for a simulated cluster.
+// Simulated is New for a simulated cluster. If the simulator refuses the run, the error says whether a real one works.
 func Simulated(w Words, given Flags) (*Plan, error) {
+	p, err := newSimulated(w, given)
+	if err != nil {
+		_, realErr := New(w, given)
+		return nil, ability.WithRealRun(err, realErr)
+	}
+	return p, nil
+}
+
+func newSimulated(w Words, given Flags) (*Plan, error) {
 	assembled, err := parts.AssembleSimulated(w, given)
 	if err != nil {
 		return nil, err

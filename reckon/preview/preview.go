@@ -37,23 +37,17 @@ type Preview struct {
 // and then the first one that does. It touches nothing real.
 func Of(p *plan.Plan) []Preview {
 	var all []Preview
-	replay(p, func(m *model, from, to time.Duration) { all = m.recordState(all, from, to) })
+	replay(p, p.StrikesAnew(), func(m *model, from, to time.Duration) { all = m.recordState(all, from, to) })
 	return all
 }
 
-// Warnings returns a sentence for each fault that tests nothing, or less than it says, because a target is down.
-func Warnings(p *plan.Plan) []string {
-	all := replay(p, func(*model, time.Duration, time.Duration) {}).injections
-	return append(overlap.Warnings(all, p.Options.Warmup), overlap.EarlyReturns(all, p.Setting.Nodes)...)
-}
-
-// replay injects and heals the plan's faults in a new model, and calls visit for each state between two instants.
-func replay(p *plan.Plan, visit func(m *model, from, to time.Duration)) *model {
+// replay injects and heals the faults in a new model, and calls visit for each state between two instants.
+func replay(p *plan.Plan, strikes []plan.Strike, visit func(m *model, from, to time.Duration)) *model {
 	m := &model{
 		plan: p, lastLeader: p.FirstLeader, holds: map[string]map[reckon.State]int{},
-		healing: map[int]func(context.Context) error{}, details: map[int]string{},
+		healing: map[int]func(context.Context) error{}, details: map[int]string{}, disrupts: map[int]bool{},
 	}
-	ends := plan.Ends(p.StrikesAnew())
+	ends := plan.Ends(strikes)
 	for i := 0; i < len(ends); {
 		at := ends[i].At
 		m.errors = nil
@@ -98,12 +92,14 @@ type model struct {
 	states       map[string]reckon.State // before the injections of this instant; nil until the first
 	lastLeader   string                  // the most recent leader
 
-	healing map[int]func(context.Context) error // by index of the injection
-	details map[int]string                      // by index of the injection, while it is in effect
-	errors  []string
+	healing  map[int]func(context.Context) error // by index of the injection
+	details  map[int]string                      // by index of the injection, while it is in effect
+	disrupts map[int]bool                        // likewise: whether it stops a host or cuts a path
+	errors   []string
 
-	acting     overlap.Injection // what the current injection has done
-	injections []overlap.Injection
+	isDisrupting bool              // of the current injection
+	acting       overlap.Injection // what the current injection has done
+	injections   []overlap.Injection
 }
 
 var (
@@ -122,6 +118,7 @@ func (m *model) applyEnd(e plan.End) {
 			m.recordError(e.Strike, heal(context.Background()))
 			delete(m.healing, e.Strike.Index)
 			delete(m.details, e.Strike.Index)
+			delete(m.disrupts, e.Strike.Index)
 		}
 		return
 	}
@@ -132,12 +129,15 @@ func (m *model) applyEnd(e plan.End) {
 		}
 	}
 	m.acting = overlap.Injection{Fault: e.Strike.Fault, From: e.Strike.From, To: e.Strike.To}
+	m.acting.AllNodes = overlap.TargetsAll(m.plan, e.Strike)
+	m.isDisrupting = false
 	in, err := e.Strike.Inject(context.Background(), m)
 	if err != nil {
 		m.recordError(e.Strike, err)
 		return
 	}
 	m.healing[e.Strike.Index], m.details[e.Strike.Index] = in.Heal, in.Detail
+	m.disrupts[e.Strike.Index] = m.isDisrupting
 	if e.Strike.Once.None() { // otherwise its time is not known
 		m.injections = append(m.injections, m.acting)
 	}
@@ -245,10 +245,15 @@ func (m *model) Leader(context.Context) (reckon.Node, error) {
 }
 
 func (m *model) Degrade(_ context.Context, overlay link.Matrix) (func(context.Context) error, error) {
-	if _, err := m.Links().Then(overlay); err != nil {
+	affected := link.Matrix{} // all links would take too long in a large cluster
+	for path := range overlay {
+		affected[path] = m.plan.Links[path]
+	}
+	if _, err := m.withOverlays(affected).Then(overlay); err != nil {
 		return nil, err
 	}
-	for path := range overlay {
+	for path, shape := range overlay {
+		m.isDisrupting = m.isDisrupting || shape.Cut
 		m.acting.Targets = append(m.acting.Targets, []string{path.From, path.To})
 	}
 	o := &overlay
@@ -318,6 +323,7 @@ func (n modelNode) Harm(context.Context, reckon.Harm) (func(context.Context) err
 
 func (n modelNode) Hold(_ context.Context, s reckon.State) (func(context.Context) error, error) {
 	s = s.Held()
+	n.m.isDisrupting = true
 	if acting := &n.m.acting; s == reckon.Dead {
 		acting.Killed = append(acting.Killed, n.m.plan.Struck(n.name))
 	} else {

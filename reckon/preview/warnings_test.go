@@ -1,66 +1,63 @@
-package preview_test
+package preview
 
 import (
 	"strings"
 	"testing"
-	"time"
 
 	_ "github.com/reckon-bench/reckon/faults"
 	"github.com/reckon-bench/reckon/reckon/plan"
-	"github.com/reckon-bench/reckon/reckon/preview"
 	_ "github.com/reckon-bench/reckon/systems"
 	_ "github.com/reckon-bench/reckon/topologies"
 	_ "github.com/reckon-bench/reckon/workloads"
 )
 
-func planOfFault(fault string, flags plan.Flags) (*plan.Plan, error) {
-	return plan.New(plan.Words{System: "etcd", Topology: "simple", Workload: "uniform", Fault: fault}, flags)
-}
+func TestWarningsBeforeARun(t *testing.T) {
+	const threeKills = "timeline --faults=leader at=10s; leader at=20s; leader at=30s"
+	const lost = "the majority is lost"
+	for _, tc := range []struct{ line, want string }{
+		{threeKills, "entry 1: leader lasts 20s by default, so the faults overlap and " + lost +
+			" at 20s; give the entries a length, such as for=5s"},
+		{threeKills + " --fault-for=5s", ""},
+		{threeKills + " --fault-for=20s", ""},
+		{threeKills + " --number-nodes=5", ""},
+		{"timeline --faults=isolate at=10s; pause at=20s for=1s", lost},
+		{"timeline --faults=leader at=1s every=30s; leader at=35s for=1s", lost},
+		{"timeline --faults=lossy at=5s; leader at=10s; leader at=20s", "entry 2: leader lasts"},
+		{"timeline --faults=leader at=10s for=20s; leader at=20s", ""},
+		{"timeline --faults=leader target=n1; leader target=n2", ""},
+		{"timeline --faults=leader at=10s; restart-all at=15s", ""},
+		{"timeline --faults=leader at=10s; leader at=30s target=follower", ""},
+		{"timeline --faults=leader at=10s; leader at=20s when=ops>5000", ""},
 
-func TestFlagsThatTakeAwayAFaultsEffectAreWarnedOf(t *testing.T) {
-	for _, c := range []struct {
-		fault string
-		flags plan.Flags
-		want  string // "" for no warning
-	}{
-		{"lossy", plan.Flags{}, ""},
-		{"lossy", plan.Flags{"fault-latency": {"50ms"}}, "add --fault-loss"},
-		{"lossy", plan.Flags{"fault-netem": {"delay 50ms"}}, "add --fault-loss"},
-		{"lossy", plan.Flags{"fault-netem": {"delay 50ms"}, "fault-loss": {"1"}}, ""},
-		{"lossy", plan.Flags{"fault-burst": {"1,30"}}, ""},
-		{"flaky-link", plan.Flags{"fault-rate": {"1mbit"}}, "add --fault-loss"},
-		{"slow-link", plan.Flags{"fault-loss": {"1"}}, "add --fault-latency"},
-		{"slow-link", plan.Flags{"fault-loss": {"1"}, "fault-latency": {"50ms"}}, ""},
-		{"slow-link", plan.Flags{"fault-rate": {"1mbit"}}, ""},
-		{"leader,lossy", plan.Flags{"fault-latency": {"50ms"}}, "add --fault-loss"},
-		{"isolate", plan.Flags{}, ""},
-		{"timeline", plan.Flags{"faults": {"pause at=1s; lossy fault-latency=50ms"}}, "entry 2: lossy adds no"},
-		{"timeline", plan.Flags{"faults": {"power-cut power-off=8s every=10s"}}, "entry 1: power-cut lasts 5s"},
+		{"timeline --faults=kill target=n1 at=2 for=6; kill target=n2 at=4 for=6; kill target=n3 at=6 for=6", ""},
+		{"timeline --faults=kill target=n1 at=2 for=6; kill target=all at=6 for=6", "does not affect n1,"},
+		{"timeline --faults=kill target=n1 at=2 for=6; restart-all at=6 for=6", "does not affect n1,"},
+		{"kill,partial-partition --fault-every=60s --duration=40m", `tests nothing: fault "leader" keeps`},
+
+		{"intermittent-full --mtbf=10s --warmup=30s", "write --mtbf 4s for three cuts"},
+		{"intermittent-full,intermittent-partial --mtbf=10s", "only one cut"},
+		{"intermittent-full --mtbf=4s", ""},
+
+		{"leader --fault-at=5 --fault-at=5s", ""},
+		{"leader --fault-at=5 --fault-at=9 --fault-at=9s", `"9s" replaces "5"`},
+		{"leader --netem=delay 5ms --netem=loss 1%", "put all options into one line"},
+		{"leader --rate=5 --rate=6", ""},
 	} {
-		p, err := planOfFault(c.fault, c.flags)
-		if err != nil {
-			t.Fatal(err)
+		args := strings.Split(tc.line, " --")
+		flags := plan.Flags{}
+		for _, arg := range args[1:] {
+			name, value, _ := strings.Cut(arg, "=")
+			flags[name] = append(flags[name], value)
 		}
-		got := strings.Join(preview.FlagWarnings(p), "\n")
-		if (got == "") != (c.want == "") || !strings.Contains(got, c.want) {
-			t.Errorf("%s %v: got %q, want %q", c.fault, c.flags, got, c.want)
-		}
-	}
-}
-
-func TestPowerCutWarnsExactlyIfItsIntervalShortensIt(t *testing.T) {
-	for _, off := range []time.Duration{time.Second, 5 * time.Second, 8 * time.Second, 15 * time.Second} {
-		for _, length := range [][]string{nil, {"8s"}} {
-			p, err := planOfFault("power-cut",
-				plan.Flags{"power-off": {off.String()}, "fault-every": {"10s"}, "fault-for": length})
+		for _, seed := range []string{"1", "2", "3"} {
+			flags["seed"] = []string{seed}
+			p, err := plan.New(plan.Words{System: "etcd", Topology: "simple", Workload: "uniform", Fault: args[0]}, flags)
 			if err != nil {
-				t.Fatal(err)
+				t.Fatalf("%s: %v", tc.line, err)
 			}
-			planned := p.Strikes[0].To - p.Strikes[0].From
-			got := strings.Join(preview.FlagWarnings(p), "")
-			if want := length == nil && planned < off; strings.Contains(got, "--fault-for") != want {
-				t.Errorf("--power-off %v --fault-for %v lasts %v: got %q, want a warning: %v",
-					off, length, planned, got, want)
+			got := AllWarnings(p)
+			if len(got) != min(1, len(tc.want)) || !strings.Contains(strings.Join(got, ""), tc.want) {
+				t.Errorf("%s, seed %s: got %q, want %q", tc.line, seed, got, tc.want)
 			}
 		}
 	}

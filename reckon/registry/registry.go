@@ -38,8 +38,16 @@ type Catalogue[T any] struct {
 	words []Word[T]
 }
 
-// Register adds the word; it panics where the name is taken.
+// Register adds the word; it panics where the name is taken. A name wins over another word's alias, so that a new alias
+// does not break a program that has a word of that name.
 func (c *Catalogue[T]) Register(w Word[T]) {
+	without := func(aliases []string, name string) []string {
+		return slices.DeleteFunc(slices.Clone(aliases), func(alias string) bool { return alias == name })
+	}
+	for i, other := range c.words {
+		c.words[i].Aliases = without(other.Aliases, w.Name)
+		w.Aliases = without(w.Aliases, other.Name)
+	}
 	for _, name := range append([]string{w.Name}, w.Aliases...) {
 		if _, taken := c.find(name); taken {
 			panic(fmt.Sprintf("registry: %s %q is registered twice", c.Kind, name))
@@ -89,7 +97,7 @@ func (c *Catalogue[T]) Lookup(name string) (Word[T], error) {
 const maxListed = 20
 
 // relatedName returns the known name that shares the largest fraction of its hyphenated parts with name, or "" if none
-// shares half: slow-disk for disk-slow, and leader for kill-leader.
+// shares half: slow-disk for disk-slow, and leader-kill for kill-leader.
 func relatedName(name string, known []string) (related string) {
 	parts := strings.Split(name, "-")
 	best := 0.49

@@ -51,6 +51,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/reckon-bench/reckon/internal/run/ability"
 	"github.com/reckon-bench/reckon/internal/run/waits"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/history"
@@ -89,6 +90,19 @@ type Simulation struct {
 
 // NewOn is New on hosts of that speed.
 func NewOn(p *plan.Plan, m Machine) (*Simulation, error) {
+	s, err := newSimulation(p, m)
+	if err != nil {
+		given := plan.Flags{}
+		for _, name := range p.Given {
+			given[name] = p.Flags[name]
+		}
+		_, realErr := plan.New(p.Words, given)
+		return nil, ability.WithRealRun(err, realErr)
+	}
+	return s, nil
+}
+
+func newSimulation(p *plan.Plan, m Machine) (*Simulation, error) {
 	system, ok := p.System.(store.Simulable)
 	if !ok {
 		return nil, fmt.Errorf("system %s: cannot be simulated; etcd, etcd-no-pre-vote, gossip, memory and memory-liar can", p.Words.System)

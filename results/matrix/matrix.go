@@ -36,17 +36,18 @@ type File struct {
 	// Simulated has the cells run in virtual time. It is set before Cells is called.
 	Simulated bool
 
-	basis      Basis
-	products   []product // the file's own product first, then those that it includes
-	exclude    []where
-	thresholds []Threshold
-	figures    []plotspec.Spec
-	selections []where  // of the figures
-	invalid    []where  // cells that are expected to be invalid
-	notes      []string // see Notes
-	warnings   []string // about the file's text
-	onDemand   bool     // runs that pass are not drawn
-	pair       string   // the word or flag in which cells may differ that have the same seed; "" for none
+	basis        Basis
+	products     []product // the file's own product first, then those that it includes
+	exclude      []where
+	thresholds   []Threshold
+	figures      []plotspec.Spec
+	selections   []where  // of the figures
+	invalid      []where  // cells that are expected to be invalid
+	notes        []string // see Notes
+	planWarnings []string
+	warnings     []string // about the file's text
+	onDemand     bool     // runs that pass are not drawn
+	pair         string   // the word or flag in which cells may differ that have the same seed; "" for none
 
 	wantsBlocks *bool // the key blocks; nil if the file lacks it
 }
@@ -60,7 +61,7 @@ func (f *File) Sum() string {
 // Notes returns the fault words that the last call of Cells left out of `all` and `others`, a line
 // each with the reason. After Plan, it also says how the files that the cells name were read. Warnings about the
 // file's text come first.
-func (f *File) Notes() []string { return slices.Concat(f.warnings, f.notes) }
+func (f *File) Notes() []string { return slices.Concat(f.warnings, f.notes, f.planWarnings) }
 
 // A product is all combinations of some axes.
 type product struct {

@@ -179,11 +179,11 @@ func (p *parser) text(n *yaml.Node, what string) string {
 
 // texts returns one word or number, or a list of them.
 func (p *parser) texts(n *yaml.Node, what string) (all []string) {
-	if n.Kind != yaml.SequenceNode {
-		return []string{p.text(n, what)}
+	if !isList(n, what) {
+		return []string{p.setting(n, what)}
 	}
 	for _, c := range p.list(n, what) {
-		all = append(all, p.text(c, what))
+		all = append(all, p.setting(c, what))
 	}
 	return all
 }
@@ -193,13 +193,13 @@ func (p *parser) texts(n *yaml.Node, what string) (all []string) {
 // registered words.
 func (p *parser) axis(n *yaml.Node, name string) axis {
 	a := axis{name: name, line: n.Line}
-	if n.Kind != yaml.SequenceNode {
-		p.add(&a, n, value{p.text(n, name)})
+	if !isList(n, name) {
+		p.add(&a, n, value{p.setting(n, name)})
 		return a
 	}
 	for _, c := range p.list(n, name) {
 		if isWord(name) {
-			p.add(&a, c, value{p.text(c, name)})
+			p.add(&a, c, value{p.setting(c, name)})
 		} else {
 			p.add(&a, c, p.texts(c, name))
 		}

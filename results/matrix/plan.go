@@ -94,6 +94,7 @@ func (f *File) Plan(cells []*Cell) error {
 	}
 	f.assignRepeats(cells)
 	f.noteInputs(cells)
+	f.planWarnings = planWarnings(cells)
 	for _, line := range f.describeRefusals(cells, skipped) {
 		f.addNote(line)
 	}
@@ -140,7 +141,7 @@ func (f *File) noteInputs(cells []*Cell) {
 			continue
 		}
 		plans[c.plan] = true
-		for _, note := range append(preview.FlagWarnings(c.plan), preview.InputNotes(c.plan)...) {
+		for _, note := range preview.InputNotes(c.plan) {
 			if !noted[note] {
 				f.notes, noted[note] = append(f.notes, note), true
 			}

@@ -17,6 +17,7 @@ import (
 	"github.com/reckon-bench/reckon/examples"
 	"github.com/reckon-bench/reckon/internal/command/launch"
 	"github.com/reckon-bench/reckon/internal/command/screen"
+	"github.com/reckon-bench/reckon/internal/result/inputs"
 	"github.com/reckon-bench/reckon/reckon/heap"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/manual"
@@ -86,6 +87,9 @@ The exit status is that of the worst cell: invalid 1, inconclusive 3, unknown or
 			}
 			if call.simulate && !cmd.Flags().Changed("jobs") && call.submit.Scheduler == "" {
 				call.Jobs = runtime.GOMAXPROCS(0)
+			}
+			if len(args) == 1 {
+				return inputs.ExplainMissing(call.run(args), args[0])
 			}
 			return call.run(args)
 		},
@@ -224,9 +228,7 @@ func (m *matrixCall) run(args []string) error {
 	if err != nil {
 		return err
 	}
-	for _, n := range slices.Concat(f.Notes(), leaderNotes(f, cells)) {
-		fmt.Fprintln(os.Stderr, "note:", history.Printable(n))
-	}
+	printNotes(f, slices.Concat(f.Notes(), leaderNotes(f, cells)))
 	warnings := thresholdWarnings(cells)
 	for _, w := range warnings {
 		fmt.Fprintln(os.Stderr, "warning:", history.Printable(w))

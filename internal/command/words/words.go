@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/reckon-bench/reckon/internal/run/ability"
+	"github.com/reckon-bench/reckon/internal/syntax/retyped"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/parts"
 )
@@ -63,10 +64,12 @@ func (w Word) In(words []string) bool {
 // AddFlags adds every flag that any word understands to fs. A flag of one name means the same for
 // every word, so the first one is enough to parse it.
 func AddFlags(fs *pflag.FlagSet) {
+	added := pflag.NewFlagSet("", pflag.ContinueOnError)
 	add := func(more *pflag.FlagSet) {
 		more.VisitAll(func(f *pflag.Flag) {
 			if fs.Lookup(f.Name) == nil {
 				fs.AddFlag(f)
+				added.AddFlag(f)
 			}
 		})
 	}
@@ -74,6 +77,7 @@ func AddFlags(fs *pflag.FlagSet) {
 	for _, w := range All() {
 		add(w.Flags)
 	}
+	retyped.Track(added)
 }
 
 // Complete completes the four arguments of a run, for cobra.

@@ -80,7 +80,9 @@ func TestTimelineTextGivesTheSameTimeline(t *testing.T) {
 		{"slow-disk at=5s disk-delay=1s", "slow-disk at=5s disk-delay=1s"},
 		{"shape between=n1,n3 loss=30 at=5s", "shape at=5s between=n1,n3 loss=30"},
 		{"pause when='term > 5'", `pause when="term > 5"`},
-		{"[{fault: isolate}]", "[{"},
+		{"[{fault: isolate}]", "isolate"},
+		{`pause when='log ~ "a;b"'`, `pause when='log ~ "a;b"'`},
+		{`{fault: pause, when: 'log ~ "it''s"'}`, "[{"},
 	} {
 		got := conditions.TimelineText(recorded(tc.typed))
 		if !strings.HasPrefix(got, tc.want) || recorded(got) != recorded(tc.typed) {

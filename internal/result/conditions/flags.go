@@ -96,17 +96,42 @@ func TimelineText(value string) string {
 		line := fault
 		for _, key := range slices.Sorted(maps.Keys(entry)) {
 			v, _ := entry[key].(string)
-			if strings.Contains(v, " ") {
-				v = `"` + v + `"`
+			v, ok := quoteValue(v)
+			if !ok {
+				return value
 			}
 			if v != "" {
 				line += " " + key + "=" + v
 			}
 		}
-		if line == fault || strings.Contains(line, ";") {
-			return value
-		}
 		lines = append(lines, line)
 	}
 	return strings.Join(lines, "; ")
+}
+
+// quoteValue returns a value as an entry on one line needs it, and whether there is such a form.
+func quoteValue(v string) (quoted string, ok bool) {
+	switch {
+	case strings.Contains(v, "\n"):
+		return "", false
+	case !strings.ContainsAny(v, " \t;\"'"):
+		return v, true
+	case !strings.Contains(v, `"`):
+		return `"` + v + `"`, true
+	}
+	return "'" + v + "'", !strings.Contains(v, "'")
+}
+
+// WithTypedTimelines applies TimelineText to each recorded timeline within a text for people.
+func WithTypedTimelines(text string) string {
+	var b strings.Builder
+	for {
+		start := strings.Index(text, `[{"fault":`)
+		var recorded json.RawMessage
+		if start < 0 || json.NewDecoder(strings.NewReader(text[start:])).Decode(&recorded) != nil {
+			return b.String() + text
+		}
+		b.WriteString(text[:start] + TimelineText(string(recorded)))
+		text = text[start+len(recorded):]
+	}
 }

@@ -154,7 +154,8 @@ func warningRows(r run) (rows []Row) {
 	for _, m := range r.Outages.Members {
 		nodes = append(nodes, m.Name)
 	}
-	for _, text := range append(overlap.Warnings(all, plannedTime(r.Warmup)), overlap.EarlyReturns(all, nodes)...) {
+	masked := overlap.Warnings(all, plannedTime(r.Warmup))
+	for _, text := range slices.Concat(r.Warnings, masked, overlap.EarlyReturns(all, nodes)) {
 		warn(text)
 	}
 	for _, i := range r.Findings.Stopped {
@@ -171,6 +172,7 @@ func injections(strikes []results.Strike) (all []overlap.Injection) {
 			continue
 		}
 		in := overlap.Injection{Fault: k.Fault, From: plannedTime(k.Planned[0]), To: plannedTime(k.Planned[1])}
+		in.AllNodes = k.AllNodes
 		switch {
 		case k.Did != nil && k.Did.Did == results.Paused:
 			for _, host := range k.Did.Hosts {

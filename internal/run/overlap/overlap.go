@@ -17,6 +17,7 @@ import (
 type Injection struct {
 	Fault    string
 	From, To time.Duration
+	AllNodes bool     // its target is every live node
 	Killed   []string // the nodes that it killed
 	// Targets has an entry for each other thing that it acted on: one node, or the ends of a path.
 	// The action has no effect while any host of the entry is dead.
@@ -73,25 +74,24 @@ func (m masking) warning(total int, warmup time.Duration) string {
 		what, m.killer.Fault, m.killer.Fault, gap, first, m.fault, first+2*gap, second, warmup+first+second+3*gap)
 }
 
-// EarlyReturns returns a sentence for the first injection that hits all running nodes, while others are dead and return
+// EarlyReturns returns a sentence for the first injection whose target is every live node, while others are dead and return
 // before its end. A fault on every node does not affect those.
 func EarlyReturns(all []Injection, nodes []string) []string {
 	kills := killsByNode(all)
 	for _, in := range all {
+		if !in.AllNodes {
+			continue
+		}
 		var early []string
-		hit, spared, back := 0, 0, in.To
+		back := in.To
 		for _, node := range nodes {
-			isNode := func(hosts []string) bool { return slices.Equal(hosts, []string{node}) }
-			switch killer, dead := kills.coveringKill([]string{node}, Injection{From: in.From, To: in.From + 1}); {
-			case slices.Contains(in.Killed, node) || slices.ContainsFunc(in.Targets, isNode):
-				hit++
-			case !dead:
-				spared++
-			case killer.From < in.From && killer.To < in.To:
-				early, back = append(early, node), min(back, killer.To)
+			killer, dead := kills.coveringKill([]string{node}, Injection{From: in.From, To: in.From + 1})
+			if dead && killer.From < in.From && killer.To < in.To {
+				early = append(early, node)
+				back = min(back, killer.To)
 			}
 		}
-		if spared == 0 && len(early) > 0 && hit > 0 {
+		if len(early) > 0 {
 			return []string{fmt.Sprintf("%s at %v does not affect %s, which another fault keeps down only until %v. "+
 				"To keep them down, make that fault last until %v", in.Fault, in.From.Round(time.Millisecond),
 				strings.Join(early, ", "), back.Round(time.Millisecond), in.To.Round(time.Millisecond))}

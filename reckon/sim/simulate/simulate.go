@@ -89,9 +89,7 @@ func Run(cmd *cobra.Command, p *plan.Plan, o Options) error {
 	for _, note := range append(sim.Ignored(p.Options), preview.InputNotes(p)...) {
 		fmt.Fprintln(cmd.ErrOrStderr(), "note:", history.Printable(note))
 	}
-	for _, warning := range preview.FlagWarnings(p) {
-		fmt.Fprintln(cmd.ErrOrStderr(), "warning:", warning)
-	}
+	screen.PlanWarnings(cmd.ErrOrStderr(), p)
 	if o.replay.digest != 0 {
 		s, err := sim.New(p)
 		if err != nil {

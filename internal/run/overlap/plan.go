@@ -1,0 +1,37 @@
+package overlap
+
+import (
+	"github.com/reckon-bench/reckon/internal/run/ability"
+	"github.com/reckon-bench/reckon/reckon/plan"
+)
+
+// Any reports whether two of the injections are in effect at the same time.
+func Any(strikes []plan.Strike) bool {
+	ends := plan.Ends(strikes)
+	for i := 1; i < len(ends); i++ {
+		if !ends[i-1].Heal && !ends[i].Heal {
+			return true
+		}
+	}
+	return false
+}
+
+// EntryOf returns the entry of the plan's timeline that the injection comes from, if there is one.
+func EntryOf(p *plan.Plan, s plan.Strike) (entry ability.TimelineEntry, ok bool) {
+	for _, f := range p.Faults {
+		if t, ok := f.Value.(ability.Timeline); ok && s.Entry > 0 {
+			return t.Entry(s.Entry), true
+		}
+	}
+	return entry, false
+}
+
+// TargetsAll reports whether the injection is aimed at every live node at once.
+func TargetsAll(p *plan.Plan, s plan.Strike) bool {
+	target := p.Setting.Target
+	if entry, ok := EntryOf(p, s); ok {
+		target = entry.Target
+	}
+	takesTurns := s.Fault == "defrag"
+	return s.Fault == "restart-all" || (target == "all" && !takesTurns)
+}
