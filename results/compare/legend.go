@@ -4,19 +4,21 @@ import (
 	"path"
 	"regexp"
 	"strings"
+
+	"github.com/reckon-bench/reckon/internal/result/conditions"
 )
 
 // pathPattern matches a path within a value, as in etcd@/home/me/etcd/bin/etcd.
 var pathPattern = regexp.MustCompile(`(^|[@= ])(\.{0,2}/[^ ]+)`)
 
 // Legends returns display labels for the values of an axis. It shortens paths to the fewest trailing elements that
-// tell the values apart.
+// tell the values apart, and shows timelines as they are typed.
 func Legends(values []string) []string {
 	for keep := 1; ; keep++ {
 		short, seen, cut := make([]string, len(values)), map[string]string{}, false
 		apart := true
 		for i, v := range values {
-			short[i] = pathPattern.ReplaceAllStringFunc(v, func(found string) string {
+			short[i] = pathPattern.ReplaceAllStringFunc(conditions.WithTypedTimelines(v), func(found string) string {
 				m := pathPattern.FindStringSubmatch(found)
 				parts := strings.Split(strings.Trim(path.Clean(m[2]), "/"), "/")
 				if len(parts) <= keep {

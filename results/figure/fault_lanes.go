@@ -39,6 +39,8 @@ type intervalRow struct {
 	bars      []interval
 }
 
+const faultLane = "faults"
+
 // faultPanel has one lane for the faults and one for the outages that clients saw.
 func (v *view) faultPanel() *canvas.Panel {
 	var (
@@ -47,12 +49,17 @@ func (v *view) faultPanel() *canvas.Panel {
 		read  []canvas.Readout
 	)
 	add := func(name string, bars []interval, maxRows int, fill, ink color.Color) {
-		for i, row := range packRows(bars, v.end, maxRows) {
-			rows = append(rows, intervalRow{fill, ink, row})
-			names = append(names, "")
-			if i == 0 {
-				names[len(names)-1] = name
+		first := len(rows)
+		for _, row := range packRows(bars, v.end, maxRows) {
+			heading := unlabelledRepeats(row, v.end)
+			if heading != "" && name == faultLane {
+				rows = append(rows, intervalRow{canvas.White, canvas.Black, []interval{{0, v.end, []string{heading}}}})
 			}
+			rows = append(rows, intervalRow{fill, ink, row})
+		}
+		names = append(names, make([]string, len(rows)-first)...)
+		if len(rows) > first {
+			names[first] = name
 		}
 		r := canvas.Readout{Name: name}
 		for _, b := range bars {
@@ -63,7 +70,7 @@ func (v *view) faultPanel() *canvas.Panel {
 	if v.s.Warmup > 0 {
 		add("load", []interval{{0, v.s.Warmup, []string{"warm-up"}}}, 1, warmupShade, canvas.Black)
 	}
-	add("faults", v.faultIntervals(), maxFaultRows, canvas.Grey, canvas.White)
+	add(faultLane, v.faultIntervals(), maxFaultRows, canvas.Grey, canvas.White)
 	add("outages", outageIntervals(v.s), maxOutageRows, canvas.Vermilion, canvas.OnPale)
 	if len(rows) == 0 {
 		return nil
@@ -152,6 +159,36 @@ func packRows(bars []interval, axisEnd float64, maxRows int) (rows [][]interval)
 		rows[i] = append(rows[i], b)
 	}
 	return rows
+}
+
+// narrowAxisWidth is about the length of the time axis in a column of a paper.
+const narrowAxisWidth = vg.Length(180)
+
+// unlabelledRepeats names the row's repeated bars that are too close for any of them to have its whole label:
+// "leader, 40 times". It returns "" if there are none.
+func unlabelledRepeats(row []interval, axisEnd float64) string {
+	var labels, headings []string
+	counts := map[string]int{}
+	room := map[string]float64{} // in seconds
+	for i, b := range row {
+		next := axisEnd
+		if i+1 < len(row) {
+			next = row[i+1].from
+		}
+		label := b.shortestLabel()
+		if counts[label] == 0 {
+			labels = append(labels, label)
+		}
+		counts[label]++
+		room[label] = max(room[label], min(b.to, next)-b.from, next-b.to)
+	}
+	for _, label := range labels {
+		needed := canvas.TextStyle(canvas.Black).Width(label) + 2*labelPadding
+		if counts[label] > 1 && narrowAxisWidth*vg.Length(room[label]/axisEnd) < needed {
+			headings = append(headings, label+", "+amount.Count(counts[label])+" times")
+		}
+	}
+	return strings.Join(headings, "; ")
 }
 
 // intervalRows draws the rows from top to bottom.

@@ -54,3 +54,13 @@ func (r *Reading) FaultSpans() (all [][2]float64) {
 	}
 	return all
 }
+
+// FaultNames returns the fault of each of FaultSpans.
+func (r *Reading) FaultNames() (all []string) {
+	for _, s := range r.strikes {
+		if s.TookEffect() {
+			all = append(all, s.Fault)
+		}
+	}
+	return all
+}

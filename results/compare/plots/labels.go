@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/reckon-bench/reckon/internal/result/conditions"
 	"github.com/reckon-bench/reckon/internal/run/trait"
 	"github.com/reckon-bench/reckon/results/canvas"
 	"github.com/reckon-bench/reckon/results/compare"
@@ -25,6 +26,7 @@ var quantities = map[string]quantity{
 	"fault-loss":        {"packet loss of the fault", "%", "fault with %s%% loss"},
 	trait.KillCountFlag: {name: "nodes killed", series: "%s killed"},
 	"link-latency":      {name: "one-way delay"},
+	"payload-size":      {name: "payload size", unit: "B"},
 	"link-jitter":       {name: "jitter"},
 	"number-nodes":      {name: "nodes", series: "%s nodes"},
 	"number-clients":    {name: "clients", series: "%s clients"},
@@ -102,12 +104,17 @@ func (l *layout) splitLabel(values map[string][]string, given, name string) (lab
 	}
 }
 
-// findValue returns the first of the axes that has the value, in full or as a legend shortens it.
+// findValue returns the first of the axes that has the value, in full or as a legend shortens it. A fault or a
+// timeline may be written in any way that a run accepts.
 func findValue(values map[string][]string, axes []string, value string) (labelKey, bool) {
 	for _, axis := range axes {
+		recorded := value
+		if axis == "fault" || axis == conditions.TimelineFlag {
+			recorded = recordedValue(compare.Run{Axes: map[string]string{"fault": "timeline"}}, axis, value)
+		}
 		for i, short := range compare.Legends(values[axis]) {
 			full := values[axis][i]
-			if short == value || strings.TrimSuffix(full, "%") == strings.TrimSuffix(value, "%") {
+			if short == value || full == recorded || strings.TrimSuffix(full, "%") == strings.TrimSuffix(value, "%") {
 				return labelKey{axis, full}, true
 			}
 		}
@@ -128,7 +135,7 @@ func (l *layout) seriesLabel(axis, value string) string {
 	}
 	q := quantityOf(axis)
 	switch {
-	case isWord(axis):
+	case isWord(axis), axis == conditions.TimelineFlag:
 		return value
 	case q.series == "":
 		return q.name + " " + value

@@ -26,11 +26,12 @@ import (
 
 // A trace is what figures over time read of one run. Times are in seconds since the load started.
 type trace struct {
-	warmup  float64
-	values  map[traceKey][]windowValue // in each window after the warm-up
-	faults  []canvas.Span
-	leaders []leaderSpan
-	traffic traffic.Timeline
+	warmup     float64
+	values     map[traceKey][]windowValue // in each window after the warm-up
+	faults     []canvas.Span
+	faultNames []string // of each of faults
+	leaders    []leaderSpan
+	traffic    traffic.Timeline
 }
 
 // A traceKey names a measure of a slice.
@@ -117,6 +118,7 @@ func newTrace(reading *numbers.Reading) trace {
 		warmup: reading.Info.Warmup.Seconds(), values: map[traceKey][]windowValue{}, traffic: traffic.Read(reading.H),
 		leaders: leaderSpans(reading.Leaders().List, reading.Since(reading.LoadEnd)),
 	}
+	t.faultNames = reading.FaultNames()
 	for _, span := range reading.FaultSpans() {
 		t.faults = append(t.faults, canvas.Span{From: span[0], To: span[1]})
 	}
@@ -151,30 +153,42 @@ func windowValues(m measure.Measure, windows []numbers.Window, width time.Durati
 	return values
 }
 
-// A timeLine draws values over time, within the limits of the axes. It has a gap where a value is NaN.
+// A timeLine draws values over time as steps, within the limits of the axes. A line through the centres of the windows
+// would begin to change a window too early. It has a gap where a value is NaN.
 type timeLine struct {
-	points plotter.XYs
-	style  style
-	omits  []canvas.Span // the windows in which a latency leaves out unanswered operations
-	row    int           // of the strips that mark those windows, so that one series does not hide another's
+	windows []canvas.Span
+	points  plotter.XYs // the centre and the value of each window
+	style   style
+	omits   []canvas.Span // the windows in which a latency leaves out unanswered operations
+	row     int           // of the strips that mark those windows, so that one series does not hide another's
+}
+
+// add appends the value of a window.
+func (l *timeLine) add(from, to, value float64) {
+	l.windows = append(l.windows, canvas.Span{From: from, To: to})
+	l.points = append(l.points, plotter.XY{X: (from + to) / 2, Y: value})
 }
 
 func (l timeLine) Plot(c draw.Canvas, p *plot.Plot) {
 	x, y := p.Transforms(&c)
 	lines := [][]vg.Point{nil}
-	for _, pt := range l.points {
-		if last := len(lines) - 1; math.IsNaN(pt.Y) || pt.X < p.X.Min || pt.X > p.X.Max {
+	for i, pt := range l.points {
+		from, to := max(l.windows[i].From, p.X.Min), min(l.windows[i].To, p.X.Max)
+		if math.IsNaN(pt.Y) || from >= to {
 			lines = append(lines, nil)
-		} else {
-			lines[last] = append(lines[last], vg.Point{X: x(pt.X), Y: y(min(max(pt.Y, p.Y.Min), p.Y.Max))})
-			if pt.Y > p.Y.Max {
-				drawArrow(c, l.style.color, vg.Point{X: x(pt.X), Y: c.Max.Y - 1.5})
-			}
+			continue
+		}
+		level := y(min(max(pt.Y, p.Y.Min), p.Y.Max))
+		last := len(lines) - 1
+		lines[last] = append(lines[last], vg.Point{X: x(from), Y: level}, vg.Point{X: x(to), Y: level})
+		if pt.Y > p.Y.Max {
+			drawArrow(c, l.style.color, vg.Point{X: x((from + to) / 2), Y: c.Max.Y - 1.5})
 		}
 	}
+	const radius = 0.8
 	for _, line := range lines {
-		if len(line) == 1 {
-			canvas.Disc(c, l.style.color, line[0], 0.8, false)
+		if len(line) == 2 && line[1].X-line[0].X < 2*radius { // a lone window that is too narrow to see
+			canvas.Disc(c, l.style.color, line[0], radius, false)
 		}
 	}
 	c.StrokeLines(l.style.lineStyle(), lines...)
@@ -213,11 +227,11 @@ func (s *sheet) medianLine(column *group, series string, m measure.Measure) (lin
 			}
 		}
 		from, width := first.warmup+float64(i)*s.window.Seconds(), s.window.Seconds()
-		pt := plotter.XY{X: from + width/2, Y: math.NaN()}
+		median := math.NaN()
 		if values = slices.DeleteFunc(values, math.IsNaN); len(values) > 0 {
-			pt.Y = newPoint("", values).median
+			median = newPoint("", values).median
 		}
-		line.points = append(line.points, pt)
+		line.add(from, from+width, median)
 		if omits && m.OmitsUnanswered {
 			if n := len(line.omits); n == 0 || line.omits[n-1].To < from-width/2 { // a new strip begins
 				line.omits = append(line.omits, canvas.Span{From: from})
@@ -225,7 +239,7 @@ func (s *sheet) medianLine(column *group, series string, m measure.Measure) (lin
 			line.omits[len(line.omits)-1].To = from + width
 		}
 		head := []string{"from_s", "to_s", "measure", "unit", "n", "median"}
-		row := []string{decimal(from), decimal(from + width), m.Name, m.Unit, strconv.Itoa(len(values)), decimal(pt.Y)}
+		row := []string{decimal(from), decimal(from + width), m.Name, m.Unit, strconv.Itoa(len(values)), decimal(median)}
 		if s.Color != "" {
 			head, row = append(head, s.Color), append(row, series)
 		}

@@ -14,6 +14,11 @@ import (
 
 // newTimePlots returns a plot for each column, shaded wherever one of its runs had a fault.
 func (s *sheet) newTimePlots() (all []*plot.Plot) {
+	label := "fault"
+	names := s.faultNames(s.group.runs)
+	if len(names) == 1 {
+		label += ": " + canvas.OneLine(names[0], maxFaultName)
+	}
 	for _, column := range s.columns {
 		var spans []canvas.Span
 		for _, r := range column.runs {
@@ -23,7 +28,7 @@ func (s *sheet) newTimePlots() (all []*plot.Plot) {
 		p.Add(faultShade(spans), canvas.Grid())
 		all = append(all, p)
 		if len(spans) > 0 {
-			s.addKey("fault", func(c draw.Canvas, at vg.Point) {
+			s.addKey(label, func(c draw.Canvas, at vg.Point) {
 				canvas.FillRect(c, faultColor, at.X-5, at.Y-3.5, at.X+5, at.Y+3.5)
 			})
 			s.addKey("injection", drawInjection)

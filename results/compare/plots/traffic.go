@@ -67,7 +67,7 @@ func (s *sheet) addPairs(g traffic.Group, firstStyle int) int {
 			}
 			line := timeLine{style: nthStyle(firstStyle + k)}
 			for i, rate := range pair.Rates {
-				line.points = append(line.points, plotter.XY{X: (timeline.From[i] + timeline.To[i]) / 2, Y: rate})
+				line.add(timeline.From[i], timeline.To[i], rate)
 			}
 			plots[c].Add(line)
 			all = append(all, line.points...)

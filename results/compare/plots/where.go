@@ -8,6 +8,7 @@ import (
 
 	"github.com/reckon-bench/reckon/internal/plotspec"
 	"github.com/reckon-bench/reckon/internal/result/conditions"
+	"github.com/reckon-bench/reckon/internal/run/trait"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/parts"
 	"github.com/reckon-bench/reckon/results/compare"
@@ -32,8 +33,9 @@ func selectRuns(runs []compare.Run, where plotspec.Where) ([]compare.Run, error)
 		if delete(found, ""); len(found) == 0 {
 			return nil, fmt.Errorf("plot: no conclusive run has the argument or flag %q", axis)
 		}
+		values := strings.Join(slices.SortedFunc(maps.Keys(found), compare.Natural), ", ")
 		return nil, fmt.Errorf("plot: no conclusive run has %s; the values of %s are %s",
-			&where, axis, strings.Join(slices.SortedFunc(maps.Keys(found), compare.Natural), ", "))
+			&where, axis, conditions.WithTypedTimelines(values))
 	}
 	return runs, nil
 }
@@ -41,6 +43,9 @@ func selectRuns(runs []compare.Run, where plotspec.Where) ([]compare.Run, error)
 // recordedValue returns a value as a run like r would record it, such as 1m0s for a duration of 60. It returns a value
 // that it cannot parse unchanged.
 func recordedValue(r compare.Run, axis, given string) string {
+	if axis == "fault" {
+		return trait.CanonicalNames(given)
+	}
 	if axis == "system" {
 		system, err := reckon.Systems.Lookup(given)
 		if err != nil {
