@@ -41,6 +41,8 @@ type Spec struct {
 	Hidden bool
 	// OnlyCurves hides those of its figures that have a single value on x.
 	OnlyCurves bool
+	// PageSLO is that of the page which shows the figure, in milliseconds. A figure with another one says so.
+	PageSLO float64
 }
 
 // Bind declares a flag for every field but Labels and those after it.
@@ -62,7 +64,8 @@ func (s *Spec) Bind(fs *pflag.FlagSet) {
 	flags.SecondsVar(fs, &s.Window, "window", 0,
 		"with time on x: how long each value's window is, such as 500ms; 0 chooses it by the rate")
 	s.Y.bind(fs)
-	fs.Var(&s.Width, "width", "the figure's width, such as 7in, 84mm or 240pt (default 3.3in, a column of a paper)")
+	fs.Var(&s.Width, "width",
+		"the figure's width, such as 7in, 84mm or 240pt (default 3.3in, a column of a paper, or what its columns need)")
 	fs.Var(&s.Height, "height", "the figure's height, such as 2in (default: by its panels)")
 	fs.IntVar(&s.PanelsPerRow, "panels-per-row", 1, "how many panels stand side by side")
 	fs.BoolVar(&s.NoLegend, "no-legend", false, "leave out the legend; warnings about the runs stay")
@@ -246,12 +249,15 @@ type Width float64
 // Set reads a length with its unit.
 func (w *Width) Set(text string) error { return setLength((*float64)(w), text, 2) }
 
+// MaxLength is the largest width and height of a figure, in points.
+const MaxLength = 20 * 72
+
 // setLength reads a length of up to 20 inches, and stores it in points.
 func setLength(to *float64, text string, leastInches float64) error {
 	for unit, points := range map[string]float64{"in": 72, "cm": 72 / 2.54, "mm": 72 / 25.4, "pt": 1} {
 		number, ok := strings.CutSuffix(text, unit)
 		v, err := strconv.ParseFloat(number, 64)
-		if ok && err == nil && v*points >= leastInches*72 && v*points <= 20*72 {
+		if ok && err == nil && v*points >= leastInches*72 && v*points <= MaxLength {
 			*to = v * points
 			return nil
 		}

@@ -4,8 +4,11 @@ import (
 	"fmt"
 	"maps"
 	"math"
+	"runtime"
 	"slices"
 	"time"
+
+	"golang.org/x/sync/errgroup"
 
 	"github.com/reckon-bench/reckon/results/archive"
 	"github.com/reckon-bench/reckon/results/measure"
@@ -21,13 +24,22 @@ func WithCommonSLO(runs []Run) (judged []Run, limit float64, warning string) {
 		}
 	}
 	judged = slices.Clone(runs)
+	errs := make([]error, len(runs))
+	var g errgroup.Group
+	g.SetLimit(runtime.GOMAXPROCS(0))
 	for i, r := range runs {
-		if r.limit <= limit {
-			continue
+		if r.limit > limit {
+			g.Go(func() error {
+				errs[i] = judged[i].applySLO(limit)
+				return nil
+			})
 		}
-		if err := judged[i].applySLO(limit); err != nil {
+	}
+	_ = g.Wait() // none returns an error
+	for i, err := range errs {
+		if err != nil {
 			warning = fmt.Sprintf("operations within SLO of %s are not compared: "+
-				"they had another limit, and could not be judged again: %v", r.Dir, err)
+				"they had another limit, and could not be judged again: %v", runs[i].Dir, err)
 		}
 	}
 	return judged, limit, warning

@@ -6,6 +6,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"github.com/reckon-bench/reckon/internal/plotspec"
 	"github.com/reckon-bench/reckon/internal/result/drilldir"
@@ -18,17 +19,45 @@ import (
 	"github.com/reckon-bench/reckon/results/matrix/index"
 )
 
-// drawFigures draws the figures that the file lists, or else the default ones, and then the overview. It returns their
-// paths below the matrix's directory.
+// leftOutNote begins each note on a figure that the file lists, and that was not drawn or not whole.
+const leftOutNote = "Left out: "
+
+// A figureDrawer draws the figures of a matrix, and records in its index what it hides or leaves out.
+type figureDrawer struct {
+	dir   *campaign.Dir
+	runs  []compare.Run
+	cells []plotspec.Cell
+	table *matrixtable.Table
+}
+
+// drawFigures draws the figures that the file lists, and then the overview. If it lists none, the curves of a sweep
+// follow the overview. It returns their paths below the matrix's directory, in the order of the page.
 func drawFigures(dir *campaign.Dir) []string {
-	x, listed := dir.Index, dir.File().Figures()
-	x.Undrawn, x.Hidden = 0, nil
+	x := dir.Index
+	x.Undrawn = 0
+	x.Hidden = nil
+	x.Notes = slices.DeleteFunc(x.Notes, func(note string) bool { return strings.HasPrefix(note, leftOutNote) })
+	listed := dir.File().Figures()
 	isDrill := drilldir.IsDrill(x) // the default figures would show reckon's own light load
 	if isDrill && len(listed) == 0 {
 		return nil
 	}
-	var paths []string
-	drawn := plotspec.WithPanels("p50,p99").Measures() // the latencies of the default figures
+	d := figureDrawer{dir: dir, table: matrixtable.New(x, listed, dir.Path())}
+	d.runs = loadRuns(dir, listed)
+	d.cells = matrixtable.FigureCells(x, dir.Path())
+	if len(listed) == 0 {
+		return slices.Concat(d.drawLinked(plots.Defaults(d.runs)...), d.drawOverview(), d.drawCurves())
+	}
+	names := d.drawListed(listed)
+	if isDrill || slices.ContainsFunc(listed, func(s plotspec.Spec) bool { return s.Name == plotspec.Overview }) {
+		return names
+	}
+	return append(names, d.drawOverview()...)
+}
+
+// loadRuns returns the conclusive runs, with what the listed and the default figures need.
+func loadRuns(dir *campaign.Dir, listed []plotspec.Spec) []compare.Run {
+	drawn := plotspec.WithPanels("p50,p99").Measures()
 	for _, s := range listed {
 		for _, m := range s.Measures() {
 			ofControl, _ := plotspec.WholeRun(m, "none")
@@ -36,52 +65,125 @@ func drawFigures(dir *campaign.Dir) []string {
 		}
 	}
 	side, err := compare.LoadForFigures([]string{dir.Path(index.CellsDir)}, plotspec.SliceLabels(listed...), drawn)
-	if err == nil { // else no run is conclusive
-		paths = drawSpecs(dir, side.Runs)
+	if err != nil { // no run was made
+		return nil
 	}
-	if !isDrill && !slices.ContainsFunc(listed, func(s plotspec.Spec) bool { return s.Name == plotspec.Overview }) {
-		parts, err := plots.DrawOverview(matrixtable.New(x, nil, ""), side.Runs, dir.Path(results.PlotsDir), x.SafeCells)
-		if paths = append(paths, parts...); err != nil {
-			fmt.Fprintln(os.Stderr, "note:", history.Printable(err.Error()))
-		}
-	}
-	return figureNames(paths)
+	return side.Runs
 }
 
-// drawSpecs draws all figures but the overview. Of the default ones, the page shows only the curves of a sweep.
-func drawSpecs(dir *campaign.Dir, runs []compare.Run) []string {
-	x, cells := dir.Index, matrixtable.FigureCells(dir.Index, dir.Path())
-	listed, drawAll := dir.File().Figures(), plots.DrawFigures
+func (d figureDrawer) draw(specs ...plotspec.Spec) (plots.Drawn, error) {
+	x := d.dir.Index
+	drawAll := plots.DrawFigures
 	if x.SafeCells {
 		drawAll = plots.DrawSafeFigures
 	}
-	draw := func(specs ...plotspec.Spec) plots.Drawn {
-		for i := range specs {
-			specs[i].Cells = cells
-		}
-		drawn, err := drawAll(runs, specs, dir.Path(results.PlotsDir))
-		if err != nil && (len(listed) > 0 || !errors.Is(err, plots.ErrNothing)) {
-			fmt.Fprintln(os.Stderr, "note:", history.Printable(err.Error()))
-		}
-		x.Undrawn, x.Hidden = max(x.Undrawn, drawn.Undrawn), append(x.Hidden, figureNames(drawn.Hidden)...)
-		return drawn
+	for i := range specs {
+		specs[i].Cells = d.cells
+		specs[i].PageSLO = d.table.SLO.Common()
 	}
-	if len(listed) > 0 {
-		drawn := draw(listed...)
-		drawn.Report(os.Stderr)
-		return drawn.Paths
-	}
-	paths := draw(plots.Defaults(runs)...).Paths
-	x.Hidden = figureNames(paths)
-	if flag := matrixtable.SweptFlag(x); flag != "" {
-		curves := plotspec.WithPanels("p50,p99", "outage")
-		if slices.ContainsFunc(runs, func(r compare.Run) bool { return r.Conditions().ClosedLoop }) {
-			curves = plotspec.WithPanels("p50,p99", plotspec.Throughput) // such a load cannot measure outages
+	drawn, err := drawAll(d.runs, specs, d.dir.Path(results.PlotsDir))
+	x.Undrawn = max(x.Undrawn, drawn.Undrawn)
+	x.Hidden = append(x.Hidden, figureNames(drawn.Hidden)...)
+	return drawn, err
+}
+
+// drawListed draws the file's own figures.
+func (d figureDrawer) drawListed(listed []plotspec.Spec) (names []string) {
+	var warnings []string
+	for _, spec := range listed {
+		drawn, err := d.draw(spec)
+		if len(d.runs) == 0 {
+			err = errors.New("no run is conclusive")
 		}
-		curves.X, curves.PanelsPerRow, curves.Width, curves.OnlyCurves = flag, 2, plotspec.FullWidth, true
-		paths = append(paths, draw(curves).Paths...)
+		for _, text := range describeLeftOut(spec.Name, drawn, err) {
+			d.dir.Index.Note("%s%s.", leftOutNote, history.Printable(text))
+		}
+		names = append(names, figureNames(drawn.Paths)...)
+		warnings = append(warnings, drawn.Warnings...)
 	}
-	return paths
+	slices.Sort(warnings)
+	plots.Drawn{Warnings: slices.Compact(warnings)}.Report(os.Stderr)
+	return names
+}
+
+// describeLeftOut says what is missing of the named figure, and why.
+func describeLeftOut(name string, drawn plots.Drawn, err error) (all []string) {
+	what := "figure " + name
+	if len(drawn.Paths) > 0 {
+		what = "a part of " + what
+	}
+	if err != nil {
+		all = append(all, what+", because "+strings.TrimPrefix(err.Error(), "plot: "))
+	}
+	if len(drawn.Missing) > 0 {
+		all = append(all, what+", because none of its runs measured "+strings.Join(drawn.Missing, ", "))
+	}
+	if len(drawn.Excluded) > 0 {
+		all = append(all, what+", because its limits exclude every point")
+	}
+	if drawn.Undrawn > 0 {
+		all = append(all, what+", because it has too many combinations; select some with where")
+	}
+	return all
+}
+
+func (d figureDrawer) drawOverview() []string {
+	paths, err := plots.DrawOverview(d.table, d.runs, d.dir.Path(results.PlotsDir), d.dir.Index.SafeCells)
+	printFigureError(err)
+	return figureNames(paths)
+}
+
+// drawDefault draws figures that the file does not list.
+func (d figureDrawer) drawDefault(specs ...plotspec.Spec) []string {
+	drawn, err := d.draw(specs...)
+	printFigureError(err)
+	return figureNames(drawn.Paths)
+}
+
+// drawLinked is drawDefault for figures that the page does not show.
+func (d figureDrawer) drawLinked(specs ...plotspec.Spec) []string {
+	hidden := slices.Clone(d.dir.Index.Hidden)
+	names := d.drawDefault(specs...)
+	d.dir.Index.Hidden = append(hidden, names...)
+	return names
+}
+
+// drawCurves draws the curves of a sweep. That of outages is only linked, because it misses those of single clients.
+func (d figureDrawer) drawCurves() (names []string) {
+	flag := matrixtable.SweptFlag(d.dir.Index)
+	if flag == "" {
+		return nil
+	}
+	second := "outage"
+	if slices.ContainsFunc(d.runs, func(r compare.Run) bool { return r.Conditions().ClosedLoop }) {
+		second = plotspec.Throughput // such a load cannot measure outages
+		names = d.drawDefault(latencyCurves(flag, second))
+	} else {
+		names = append(d.drawLinked(latencyCurves(flag, second)), d.drawDefault(latencyCurves(flag))...)
+	}
+	plain := matrixtable.SweptPlainFlag(d.dir.Index)
+	if plain != "" && plain != flag {
+		names = append(names, d.drawLinked(latencyCurves(plain, second))...)
+	}
+	return names
+}
+
+// latencyCurves returns a figure of latency against the flag, with further panels beside it.
+func latencyCurves(flag string, beside ...string) plotspec.Spec {
+	s := plotspec.WithPanels(append([]string{"p50,p99"}, beside...)...)
+	s.X = flag
+	s.OnlyCurves = true
+	if len(beside) > 0 {
+		s.PanelsPerRow = len(s.Panels)
+		s.Width = plotspec.FullWidth
+	}
+	return s
+}
+
+func printFigureError(err error) {
+	if err != nil && !errors.Is(err, plots.ErrNothing) {
+		fmt.Fprintln(os.Stderr, "note:", history.Printable(err.Error()))
+	}
 }
 
 // figureNames returns the paths of figures below the matrix's directory.

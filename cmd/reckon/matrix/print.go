@@ -78,21 +78,26 @@ func printTable(out io.Writer, t *matrixtable.Table) {
 	for _, line := range t.Intro() {
 		screen.Line(out, "", screen.OneLine(line))
 	}
-	fmt.Fprintln(out)
 	var removed []string
 	if width := screen.Columns(out); width > 0 {
 		removed = t.Narrow(width, len(screen.ColumnGap))
 	}
-	w := screen.Table(out, t.Headings()...)
-	for i := range min(len(t.Groups), tableRows) {
-		row := t.Row(i, false)
-		for j, entry := range row {
-			row[j] = screen.OneLine(entry)
+	for _, section := range t.Sections(tableRows) {
+		fmt.Fprintln(out)
+		if section.Topology != "" {
+			screen.Line(out, "", screen.OneLine(section.String())+":")
 		}
-		w.AddRow(row...)
+		w := screen.Table(out, t.Headings()...)
+		for _, i := range section.Rows() {
+			row := t.Row(i, false)
+			for j, entry := range row {
+				row[j] = screen.OneLine(entry)
+			}
+			w.AddRow(row...)
+		}
+		w.Flush()
 	}
-	w.Flush()
-	if more := len(t.Groups) - tableRows; more > 0 {
+	if more := len(t.Rows) - tableRows; more > 0 {
 		fmt.Fprintf(out, "and %d more, in the report\n", more)
 	}
 	if len(removed) > 0 {

@@ -26,12 +26,15 @@ var (
 
 const appExits = "app exits"
 
-// HeadlineOutage names the longest outage of a run's headline. Only tables have it.
-const HeadlineOutage = "headline outage"
+// The measures that only tables have.
+const (
+	HeadlineOutage = "headline outage" // the longest outage of a run's headline
+	MissedSLO      = "missed SLO"      // the share of the whole load that was unanswered or late
+)
 
 // optional has the measures that a narrow terminal leaves out, in that order.
 var optional = []string{
-	plotspec.Throughput, measure.LeaderChanges, measure.Downtime, measure.PassedPasses, measure.Errors,
+	plotspec.Throughput, measure.LeaderChanges, measure.Downtime, measure.PassedPasses, measure.Errors, MissedSLO,
 }
 
 // A chooser collects the measures of a table.
@@ -44,15 +47,15 @@ type chooser struct {
 }
 
 // chooseMeasures returns the measures that the figures, the thresholds and the gate name, and then those of every
-// table. Those of an application and the violations follow.
-func chooseMeasures(x *index.Index, figures []plotspec.Spec, dir string) []Measure {
+// table. Those of an application and the violations follow. It also returns the SLO by which they judge the runs.
+func chooseMeasures(x *index.Index, figures []plotspec.Spec, dir string) ([]Measure, SLO) {
 	ch := &chooser{dir: dir, cells: slices.DeleteFunc(slices.Clone(x.Cells), lacksMetrics)}
 	for _, f := range figures {
 		ch.addFigure(f)
 	}
 	for _, c := range x.Cells {
 		for _, limit := range c.Limits() {
-			ch.add(limit.Measure, "")
+			ch.addColumn(Measure{Measure: limit.Measure, keepsOwnSLO: dependsOnSLO(limit.Measure)})
 		}
 	}
 	if x.Baseline != nil {
@@ -60,12 +63,13 @@ func chooseMeasures(x *index.Index, figures []plotspec.Spec, dir string) []Measu
 	}
 	named := len(ch.chosen)
 	ch.add(measure.Measure{Name: HeadlineOutage, Unit: "ms"}, "longest outage")
-	ch.addNamed(
-		measure.Downtime, measure.LeaderChanges, measure.Errors, "p50", "p99", plotspec.Throughput, measure.PassedPasses)
+	ch.addNamed(measure.Downtime, measure.LeaderChanges, measure.Errors)
+	ch.addMissedSLO()
+	ch.addNamed("p50", "p99", plotspec.Throughput, measure.PassedPasses)
 	closedLoop := slices.ContainsFunc(x.Cells, isClosedLoop)
 	for i := named; i < len(ch.chosen); i++ {
 		m := &ch.chosen[i]
-		m.Optional = slices.Contains(optional, m.Name) && !(closedLoop && m.Name == plotspec.Throughput)
+		m.Optional = slices.Contains(optional, m.Called()) && !(closedLoop && m.Name == plotspec.Throughput)
 	}
 	ch.addNamed(ofApplication...)
 	for _, name := range violations {
@@ -73,7 +77,47 @@ func chooseMeasures(x *index.Index, figures []plotspec.Spec, dir string) []Measu
 			ch.addNamed(name)
 		}
 	}
-	return ch.chosen
+	ch.joinLatencies()
+	slo := shareSLO(x, ch.chosen, dir)
+	return withSLO(ch.chosen, slo), slo
+}
+
+// addMissedSLO adds the complement of the share within SLO.
+func (ch *chooser) addMissedSLO() {
+	m, _ := measure.Find("good") // it is built in
+	m.Short = MissedSLO
+	m.Higher = false
+	ch.add(m, MissedSLO)
+}
+
+func isMainLatency(m Measure) bool { return m.Name == "p50" || m.Name == "p99" }
+
+// joinLatencies moves p50 and p99 to where the first of them is.
+func (ch *chooser) joinLatencies() {
+	first := slices.IndexFunc(ch.chosen, isMainLatency)
+	later := slices.DeleteFunc(slices.Clone(ch.chosen[first:]), isMainLatency)
+	ch.chosen = ch.chosen[:first]
+	ch.addNamed("p50", "p99")
+	ch.chosen = append(ch.chosen, later...)
+}
+
+// withSLO returns the measures as judged by the SLO. A threshold judged each run by its own, so its measure keeps a
+// separate column if those differ.
+func withSLO(chosen []Measure, slo SLO) (all []Measure) {
+	for _, m := range chosen {
+		switch {
+		case !slo.replacesOwn():
+			m.keepsOwnSLO = false
+		case m.keepsOwnSLO:
+			m.Heading += " (own SLO)"
+		case dependsOnSLO(m.Measure):
+			m.commonSLO = slo.Common()
+		}
+		if !slices.ContainsFunc(all, m.isSame) {
+			all = append(all, m)
+		}
+	}
+	return all
 }
 
 func lacksMetrics(c *index.Cell) bool {
@@ -150,17 +194,26 @@ func (ch *chooser) addNamed(names ...string) {
 	}
 }
 
-// add adds the measure unless it is there. An empty heading stands for its usual one.
 func (ch *chooser) add(m measure.Measure, heading string) {
-	if slices.ContainsFunc(ch.chosen, func(other Measure) bool { return other.Name == m.Name }) {
+	ch.addColumn(Measure{Measure: m, Heading: heading})
+}
+
+// addColumn adds the measure unless it is there. An empty heading stands for its usual one.
+func (ch *chooser) addColumn(m Measure) {
+	if slices.ContainsFunc(ch.chosen, m.isSame) {
 		return
 	}
-	added := Measure{Measure: m, Heading: cmp.Or(heading, headingOf(m))}
-	added.isViolation = slices.Contains(violations, m.Name) && ch.anyRunHas(m.Name)
+	m.Heading = cmp.Or(m.Heading, headingOf(m.Measure))
+	m.isViolation = slices.Contains(violations, m.Name) && ch.anyRunHas(m.Name)
 	if strings.Contains(m.Name, "{") {
-		added.outcomes = ch.readOutcomes()
+		m.sliced = map[runMeasure]float64{}
+		for c, outcome := range ch.readOutcomes() {
+			whole, _ := plotspec.WholeRun(m.Measure, c.Words.Fault)
+			m.sliced[runMeasure{c, m.Name}], _ = m.Of(*outcome)
+			m.sliced[runMeasure{c, whole.Name}], _ = whole.Of(*outcome)
+		}
 	}
-	ch.chosen = append(ch.chosen, added)
+	ch.chosen = append(ch.chosen, m)
 }
 
 func headingOf(m measure.Measure) string {

@@ -62,10 +62,25 @@ func ReadFigureCells(dir string) []plotspec.Cell {
 }
 
 // SweptFlag returns the numeric flag along which most configurations form curves, or "" if the matrix is no sweep. Of
-// several, it returns the one with the most values.
-func SweptFlag(x *index.Index) (flag string) {
-	groups, mostValues := x.Groups(), 1
-	isText := func(value string) bool { _, isNumber := compare.Size(value); return !isNumber }
+// several, it returns the one with the most values. Sizes and rates are numbers too.
+func SweptFlag(x *index.Index) string {
+	return sweptFlag(x, func(value string) bool {
+		_, units := plotspec.ParseQuantity(value)
+		return units == nil && isNoPlainNumber(value)
+	})
+}
+
+// SweptPlainFlag is SweptFlag among bare numbers and times. Scripts expect the files of its curves.
+func SweptPlainFlag(x *index.Index) string { return sweptFlag(x, isNoPlainNumber) }
+
+func isNoPlainNumber(value string) bool {
+	_, isNumber := compare.Size(value)
+	return !isNumber
+}
+
+func sweptFlag(x *index.Index, isText func(value string) bool) (flag string) {
+	groups := x.Groups()
+	mostValues := 1
 	for i, d := range x.Dimensions {
 		values := slices.DeleteFunc(slices.Clone(d.Values), func(v string) bool { return v == "" }) // as of a control
 		if len(values) <= mostValues || slices.ContainsFunc(values, isText) {

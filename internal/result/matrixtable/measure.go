@@ -19,14 +19,28 @@ type Measure struct {
 	Heading     string
 	Optional    bool // a terminal may leave it out
 	isViolation bool
-	faulted     bool                             // some run of the matrix had a fault
-	outcomes    map[*index.Cell]*measure.Outcome // nil if the index has the measure
+	faulted     bool                   // some run of the matrix had a fault
+	sliced      map[runMeasure]float64 // nil if the index has the measure
+	keepsOwnSLO bool                   // it depends on the SLO, and a threshold judged it
+	commonSLO   float64                // in milliseconds; 0 if the runs' own limits apply
+}
+
+// A runMeasure names one value of one run.
+type runMeasure struct {
+	run  *index.Cell
+	name string
+}
+
+// isSame reports whether both would show the same numbers.
+func (m Measure) isSame(other Measure) bool {
+	return m.Name == other.Name && m.Higher == other.Higher && m.keepsOwnSLO == other.keepsOwnSLO
 }
 
 // The marks of an outage's length.
 const (
 	atLeastMark = "≥"
 	gapMark     = "*"
+	PartialMark = "§" // only some clients had it
 )
 
 // wholeRunMark marks the value of a whole run without a fault, in the column of a phase.
@@ -34,14 +48,20 @@ const wholeRunMark = "‡"
 
 // A value is a measure of one run.
 type value struct {
-	run     *index.Cell
-	number  float64
-	atLeast bool // it is an outage that had not ended
-	isGap   bool // it is the longest gap, as the run had no certain outage
+	run       *index.Cell
+	number    float64
+	atLeast   bool // it is an outage that had not ended
+	isGap     bool // it is the longest gap, as the run had no certain outage
+	isPartial bool // it is an outage of only some clients
 }
 
 // Value returns the run's number: NaN if it has none, and +Inf if it is unbounded.
-func (m Measure) Value(c *index.Cell) float64 { return m.shownFor(c).ownValue(c) }
+func (m Measure) Value(c *index.Cell) float64 {
+	if m.Short == MissedSLO {
+		return 100 - m.ownValue(c)
+	}
+	return m.shownFor(c).ownValue(c)
+}
 
 // shownFor returns the measure that is shown for the run: m itself, or without a fault, that of the whole run.
 func (m Measure) shownFor(c *index.Cell) Measure {
@@ -57,17 +77,33 @@ func (m Measure) ownValue(c *index.Cell) float64 {
 		return math.NaN()
 	case m.Name == HeadlineOutage:
 		return headlineOutage(c).number
-	case m.outcomes == nil:
-		return c.Outcome.Metrics.Value(m.Name)
+	case m.commonSLO > 0 && ownSLO(c) != m.commonSLO:
+		if number, ok := c.Outcome.AtCommonSLO[m.Name]; ok {
+			return number
+		}
+		return math.NaN()
+	case m.sliced != nil:
+		return m.sliced[runMeasure{c, m.Name}]
 	}
-	number, _ := m.Of(*m.outcomes[c])
-	return number
+	return c.Outcome.Metrics.Value(m.Name)
+}
+
+// isPartialDowntime reports whether all outages that decide a downtime of ms spared some clients. Only those
+// that had not ended decide an unbounded one.
+func isPartialDowntime(f results.Findings, ms float64) bool {
+	outages := f.ClientOutages()
+	if math.IsInf(ms, 1) {
+		outages = slices.DeleteFunc(outages, func(d results.Downtime) bool { return !d.Lasted })
+	}
+	isOfAll := func(d results.Downtime) bool { return d.Scope == results.OfAll }
+	return ms > 0 && len(outages) > 0 && !slices.ContainsFunc(outages, isOfAll)
 }
 
 func headlineOutage(c *index.Cell) value {
 	switch f := c.Findings(); {
 	case f.Away() != nil:
-		return value{run: c, number: f.Away().Length, atLeast: f.Away().Lasted}
+		d := f.Away()
+		return value{run: c, number: d.Length, atLeast: d.Lasted, isPartial: d.Scope != results.OfAll}
 	case f.Gap != nil && !lacksMetrics(c):
 		return value{run: c, number: f.Gap.Length, isGap: true}
 	}
@@ -79,6 +115,9 @@ func (m Measure) valueOf(c *index.Cell) value {
 		return headlineOutage(c)
 	}
 	v := value{run: c, number: m.Value(c)}
+	if strings.HasPrefix(m.Name, measure.Downtime) {
+		v.isPartial = isPartialDowntime(c.Findings(), v.number)
+	}
 	if math.IsNaN(v.number) || (m.Name != measure.PartOutage && m.Name != measure.Unavailability) {
 		return v
 	}
@@ -90,6 +129,7 @@ func (m Measure) valueOf(c *index.Cell) value {
 			if v.atLeast = math.IsInf(v.number, 1); v.atLeast {
 				v.number = d.Length
 			}
+			v.isPartial = d.Scope != results.OfAll
 			return v
 		}
 	}
@@ -105,6 +145,13 @@ func (v value) isUneventful() bool {
 }
 
 func (m Measure) format(v value) string {
+	if v.isPartial {
+		return m.formatNumber(v) + PartialMark
+	}
+	return m.formatNumber(v)
+}
+
+func (m Measure) formatNumber(v value) string {
 	switch {
 	case v.atLeast:
 		return atLeastMark + " " + m.Format(v.number)
@@ -119,16 +166,16 @@ func (m Measure) format(v value) string {
 // Text returns the measure of one run, also of an inconclusive one. It returns "" if the run has none.
 func (m Measure) Text(c *index.Cell) string { return m.median([]*index.Cell{c}).Text }
 
-// Describe is like Text, but needs no legend for a gap.
+// Describe is like Text, but needs no legend for a gap or a partial outage.
 func (m Measure) Describe(c *index.Cell) string {
 	if v := m.valueOf(c); v.isGap {
 		return c.Findings().NoOutage() + " (gap " + m.Format(v.number) + ")"
 	}
-	return m.Text(c)
+	return strings.Replace(m.Text(c), PartialMark, " for some clients", 1)
 }
 
-// summarize returns the entry of a configuration.
-func (m Measure) summarize(g *index.Group) Entry {
+// Summarize returns the entry of the runs of a row or a configuration.
+func (m Measure) Summarize(g *index.Group) Entry {
 	if m.Name == measure.PassedPasses && !math.IsNaN(g.Total(m.Name)) {
 		n := Passes(g)
 		return Entry{Text: amount.Count(n.Passed) + " of " + amount.Count(n.Passed+n.Failed+n.Damaged+n.Incomplete)}
@@ -192,6 +239,7 @@ func (m Measure) median(runs []*index.Cell) (e Entry) {
 	n := len(values)
 	low, below, middle, high := values[0], values[(n-1)/2], values[n/2], values[n-1]
 	middle.number, middle.atLeast = (below.number+middle.number)/2, below.atLeast || middle.atLeast
+	middle.isPartial = below.isPartial && middle.isPartial
 	e.Text, e.MedianRun, e.WorstRun = results.NoOutageText, middle.run, high.run
 	if !slices.ContainsFunc(values, func(v value) bool { return !v.isUneventful() }) {
 		return e

@@ -1,10 +1,9 @@
-// Package matrixtable builds the table that answers a matrix's question. It has a row for each configuration, and a
+// Package matrixtable builds the table that answers a matrix's question. It has a row for each kind of run, and a
 // column for each setting that varies and each measure. The page, summary.md and the terminal show it.
 package matrixtable
 
 import (
 	"cmp"
-	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -13,21 +12,24 @@ import (
 
 	"github.com/reckon-bench/reckon/internal/plotspec"
 	"github.com/reckon-bench/reckon/results"
-	"github.com/reckon-bench/reckon/results/matrix"
 	"github.com/reckon-bench/reckon/results/matrix/index"
 	"github.com/reckon-bench/reckon/results/measure"
 )
 
 // A Table shows the configurations of a matrix.
 type Table struct {
-	Groups  []*index.Group // one for each row
+	Rows    []Row
 	Columns []Column
 	// Settings are the arguments and flags of all rows, and Shared is what all rows measured alike. Neither has a column.
 	Settings, Shared []string
 	// Measures are those that any run has, including the shared ones.
 	Measures []Measure
-	// Labels name the rows by what tells them apart.
-	Labels []string
+	SLO      SLO
+	// Usual has the values that the rows' labels leave out, because nearly all have them.
+	Usual string
+	// Configurations are in the order of the file, and Labels name them by what tells them apart.
+	Configurations []*index.Group
+	Labels         []string
 }
 
 // A Column has an entry for each row.
@@ -55,47 +57,74 @@ func (e Entry) String() string {
 	return cmp.Or(e.Text, "-")
 }
 
-// New returns the table of a matrix whose file lists the figures. It reads the runs below dir only for measures of a
-// region, client or node, which the index lacks. If dir is empty, it leaves those out.
+// New returns the table of a matrix whose file lists the figures. It reads the runs below dir for what the index lacks:
+// the measures of a region, client or node, and those under a common SLO. If dir is empty, it does without them.
 func New(x *index.Index, figures []plotspec.Spec, dir string) *Table {
-	t := &Table{Groups: x.Groups()}
-	if len(t.Groups) == 0 {
+	t := &Table{Configurations: x.Groups()}
+	if len(t.Configurations) == 0 {
 		return t
 	}
+	t.addRows()
 	t.addSettings(x.Dimensions)
-	if hits := t.newColumn("leader hit", leaderHits); !hits.isEmpty() {
-		t.Columns = append(t.Columns, hits) // even if all rows agree, as it explains their rare outages
+	hits := Column{Heading: "hit"}
+	for _, row := range t.Rows {
+		hits.Entries = append(hits.Entries, Entry{Text: row.hitText()})
 	}
-	var outcomes []Column
+	if !hits.isEmpty() {
+		t.Columns = append(t.Columns, hits)
+	}
+	t.addMeasures(x, figures, dir)
+	verdicts := t.newColumn("runs", func(g *index.Group) Entry { return Entry{Text: g.Verdicts()} })
+	statuses := index.CountStatuses(x.Cells)
+	switch {
+	case verdicts.isConstant():
+		t.Shared = slices.Insert(t.Shared, 0, verdicts.Entries[0].Text)
+	case len(statuses) == 1 && len(t.Rows) > len(t.Configurations): // the column of hits counts the runs
+		t.Shared = slices.Insert(t.Shared, 0, "all runs "+statuses[0].Word)
+	default:
+		t.Columns = append(t.Columns, verdicts)
+	}
+	if warnings := t.newColumn("warnings", warningsOf); !warnings.isConstant() {
+		t.Columns = append(t.Columns, warnings)
+	}
+	return t
+}
+
+// addMeasures adds a column for each measure in which the rows differ, and shares the others.
+func (t *Table) addMeasures(x *index.Index, figures []plotspec.Spec, dir string) {
+	var chosen []Measure
+	chosen, t.SLO = chooseMeasures(x, figures, dir)
 	faulted := slices.ContainsFunc(x.Cells, func(c *index.Cell) bool { return c.Words.Fault != "none" })
-	for _, m := range chooseMeasures(x, figures, dir) {
+	var outcomes []Column
+	anyVaries, latencyVaries := false, false
+	for _, m := range chosen {
 		m.faulted = faulted
-		if c := t.newColumn(m.Heading, m.summarize); !c.isEmpty() {
-			c.Measure = &m
-			outcomes, t.Measures = append(outcomes, c), append(t.Measures, m)
+		c := t.newColumn(m.Heading, m.Summarize)
+		if c.isEmpty() {
+			continue
+		}
+		c.Measure = &m
+		outcomes = append(outcomes, c)
+		t.Measures = append(t.Measures, m)
+		if len(t.Rows) > 1 && !c.isConstant() {
+			anyVaries = true
+			latencyVaries = latencyVaries || isMainLatency(m)
 		}
 	}
-	hasOwnValues := len(t.Groups) > 1 && slices.ContainsFunc(outcomes, func(c Column) bool { return !c.isConstant() })
-	verdicts := t.newColumn("runs", func(g *index.Group) Entry { return Entry{Text: g.Verdicts()} })
-	if verdicts.isConstant() {
-		t.Shared = slices.Insert(t.Shared, 0, verdicts.Entries[0].Text)
-	}
 	for _, c := range outcomes {
-		if hasOwnValues && c.isConstant() && !c.Measure.isViolation {
+		staysAnyway := c.Measure.isViolation || (latencyVaries && isMainLatency(*c.Measure))
+		if anyVaries && c.isConstant() && !staysAnyway {
 			t.Shared = append(t.Shared, c.Heading+" "+c.Entries[0].Text)
 		} else {
 			t.Columns = append(t.Columns, c)
 		}
 	}
-	remarks := []Column{verdicts, t.newColumn("warnings", warningsOf)}
-	t.Columns = append(t.Columns, slices.DeleteFunc(remarks, Column.isConstant)...)
-	return t
 }
 
 func (t *Table) newColumn(heading string, entry func(*index.Group) Entry) Column {
 	c := Column{Heading: heading}
-	for _, g := range t.Groups {
-		c.Entries = append(c.Entries, entry(g))
+	for _, row := range t.Rows {
+		c.Entries = append(c.Entries, entry(row.Group))
 	}
 	return c
 }
@@ -113,114 +142,22 @@ func (c Column) texts() (all []string) {
 	return all
 }
 
-// exceptions counts the entries that differ from the most frequent one.
-func (c Column) exceptions() int {
+// mostFrequent returns the text that most entries have, and their number.
+func (c Column) mostFrequent() (text string, n int) {
 	counts := map[string]int{}
 	for _, e := range c.Entries {
 		counts[e.Text]++
+		if counts[e.Text] > n {
+			text, n = e.Text, counts[e.Text]
+		}
 	}
-	return len(c.Entries) - slices.Max(slices.Collect(maps.Values(counts)))
+	return text, n
 }
 
-// maxFlagColumns bounds the table's width. A file with many included combinations sets dozens of flags.
-const maxFlagColumns = 4
-
-// addSettings adds the arguments and the flags of the file.
-func (t *Table) addSettings(dims []matrix.Dimension) {
-	names := t.newColumn("name", func(g *index.Group) Entry { return Entry{Text: g.Cells[0].Label} })
-	if !names.isEmpty() {
-		t.Columns = append(t.Columns, names)
-	}
-	flags := map[string]bool{}
-	for _, g := range t.Groups {
-		for name := range g.Cells[0].Flags {
-			flags[name] = true
-		}
-	}
-	var words, varying []Column
-	for _, name := range slices.Concat(matrix.Kinds(), slices.Sorted(maps.Keys(flags))) {
-		c := t.newColumn(name, func(g *index.Group) Entry { v, _ := g.Cells[0].Value(name); return Entry{Text: v} })
-		switch {
-		case c.isConstant() && flags[name]:
-			t.Settings = append(t.Settings, name+"="+c.Entries[0].Text)
-		case c.isConstant():
-			t.Settings = append(t.Settings, c.Entries[0].Text)
-		case flags[name] && t.scopeOf(c) != "":
-			value := slices.Max(c.texts()) // the other entries are empty
-			t.Shared = append(t.Shared, name+"="+value+" (only "+t.scopeOf(c)+")")
-			dims = slices.DeleteFunc(slices.Clone(dims), func(d matrix.Dimension) bool { return d.Name == name })
-		case flags[name]:
-			varying = append(varying, c)
-		default:
-			words = append(words, c)
-		}
-	}
-	for _, g := range t.Groups {
-		t.Labels = append(t.Labels, cmp.Or(g.Cells[0].Label, variedValues(g.Cells[0], dims)))
-	}
-	if !slices.Contains(names.texts(), "") { // names stand for what varies
-		return
-	}
-	if len(varying) > maxFlagColumns {
-		slices.SortStableFunc(varying, func(a, b Column) int { return b.exceptions() - a.exceptions() })
-		varying = append(varying[:maxFlagColumns-1], t.otherFlags(varying[maxFlagColumns-1:], dims))
-	}
-	t.Columns = slices.Concat(t.Columns, words, varying)
-}
-
-// scopeOf returns the arguments that a flag with one value goes with, such as the faults that take it. It returns ""
-// if the flag has several values, or if no argument tells which rows have it.
-func (t *Table) scopeOf(flag Column) string {
-	if values := slices.Compact(slices.Sorted(slices.Values(flag.texts()))); len(values) != 2 || values[0] != "" {
-		return ""
-	}
-	for _, kind := range slices.Backward(matrix.Kinds()) {
-		var with, without []string
-		for i, g := range t.Groups {
-			if word, _ := g.Cells[0].Value(kind); flag.Entries[i].Text == "" {
-				without = append(without, word)
-			} else if !slices.Contains(with, word) {
-				with = append(with, word)
-			}
-		}
-		if !slices.ContainsFunc(with, func(word string) bool { return slices.Contains(without, word) }) {
-			return strings.Join(with, ", ")
-		}
-	}
-	return ""
-}
-
-// otherFlags returns one column for several flags. It leaves out the value that nearly all rows have.
-func (t *Table) otherFlags(flags []Column, dims []matrix.Dimension) Column {
-	dims = slices.DeleteFunc(slices.Clone(dims), func(d matrix.Dimension) bool {
-		return !slices.ContainsFunc(flags, func(c Column) bool { return c.Heading == d.Name })
-	})
-	if usual := (&index.Index{Dimensions: dims}).Usual(); usual != "" {
-		t.Settings = append(t.Settings, "and, unless a row says otherwise, "+usual)
-	}
-	return t.newColumn("other flags", func(g *index.Group) Entry {
-		var labels []string
-		for _, d := range dims {
-			if label := d.Label(g.Cells[0].Cell); label != "" {
-				labels = append(labels, label)
-			}
-		}
-		return Entry{Text: strings.Join(labels, " ")}
-	})
-}
-
-// leaderHits says in how many of the group's runs a random target was the leader.
-func leaderHits(g *index.Group) Entry {
-	runs := map[bool]int{}
-	for _, c := range g.Cells {
-		if c.Conclusive() && c.Outcome.HitLeader != nil {
-			runs[*c.Outcome.HitLeader]++
-		}
-	}
-	if len(runs) == 0 {
-		return Entry{}
-	}
-	return Entry{Text: fmt.Sprintf("%d of %d", runs[true], runs[true]+runs[false])}
+// exceptions counts the entries that differ from the most frequent one.
+func (c Column) exceptions() int {
+	_, n := c.mostFrequent()
+	return len(c.Entries) - n
 }
 
 // warningsOf names the warnings of the group's runs. The matrix's headline explains them.
@@ -241,10 +178,13 @@ func (t *Table) Intro() []string {
 	lines := []string{strings.Join(t.Settings, " ")}
 	switch shared := strings.Join(t.Shared, "; "); {
 	case shared == "":
-	case len(t.Groups) == 1:
+	case len(t.Rows) == 1:
 		lines = append(lines, "Runs: "+shared+".")
 	default:
 		lines = append(lines, "In every row: "+shared+".")
+	}
+	if t.SLO != (SLO{}) {
+		lines = append(lines, t.SLO.String())
 	}
 	return lines
 }
@@ -253,7 +193,7 @@ func (t *Table) Intro() []string {
 // no run has that one.
 func (t *Table) ColumnOf(name string) (c Column) {
 	if i := slices.IndexFunc(t.Measures, func(m Measure) bool { return m.Called() == name }); i >= 0 {
-		c = t.newColumn(t.Measures[i].Heading, t.Measures[i].summarize)
+		c = t.newColumn(t.Measures[i].Heading, t.Measures[i].Summarize)
 		c.Measure = &t.Measures[i]
 	}
 	return c
@@ -267,7 +207,7 @@ func (t *Table) Narrow(width, columnGap int) (removed []string) {
 			byWidth := func(a, b string) int { return runewidth.StringWidth(a) - runewidth.StringWidth(b) }
 			needed += columnGap + runewidth.StringWidth(slices.MaxFunc(append(c.texts(), c.Heading), byWidth))
 		}
-		canGo := func(c Column) bool { return c.Measure != nil && c.Measure.Name == name && c.Measure.Optional }
+		canGo := func(c Column) bool { return c.Measure != nil && c.Measure.Called() == name && c.Measure.Optional }
 		if i := slices.IndexFunc(t.Columns, canGo); i >= 0 && needed > width {
 			removed = append(removed, t.Columns[i].Heading)
 			t.Columns = slices.Delete(t.Columns, i, i+1)
@@ -299,14 +239,14 @@ func (t *Table) Row(i int, withRanges bool) (all []string) {
 // Legend explains the numbers of the first rows, and those marks that they have.
 func (t *Table) Legend(rows int, withRanges bool) string {
 	var sentences []string
-	if len(t.Measures) > 0 && slices.ContainsFunc(t.Groups, func(g *index.Group) bool { return len(g.Cells) > 1 }) {
+	if len(t.Measures) > 0 && slices.ContainsFunc(t.Rows, func(r Row) bool { return len(r.Cells) > 1 }) {
 		sentences = append(sentences, "Numbers are medians of the conclusive runs, or of as many as they name.")
 		if withRanges {
 			sentences = append(sentences, "Their ranges are in parentheses.")
 		}
 	}
 	shown := slices.Clone(t.Shared)
-	for i := range t.Groups[:min(rows, len(t.Groups))] {
+	for i := range t.Rows[:min(rows, len(t.Rows))] {
 		for j, text := range t.Row(i, withRanges) {
 			if t.Columns[j].Measure != nil {
 				shown = append(shown, text)
@@ -321,6 +261,7 @@ func MarkLegends(shown []string) (sentences []string) {
 	for _, legend := range []string{
 		atLeastMark + " marks an outage that had not ended when the load did.",
 		gapMark + " marks the longest gap of a run without a certain outage.", measure.OmissionLegend,
+		PartialMark + " marks an outage of only some of the clients.",
 		wholeRunMark + " marks the value of the whole run, which had no fault.",
 	} {
 		if mark := strings.Fields(legend)[0]; strings.Contains(strings.Join(shown, ""), mark) {

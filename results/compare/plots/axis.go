@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"math"
 	"slices"
+	"strings"
 
 	"gonum.org/v1/plot"
 	"gonum.org/v1/plot/vg/draw"
@@ -18,7 +19,7 @@ import (
 type xScale struct {
 	values   []string
 	numeric  bool
-	duration bool               // they are shown in milliseconds
+	unit     plotspec.Unit      // zero for bare numbers and names
 	measured map[string]float64 // where each value stands if a measure is on x
 	// firstInvalid is the index from which the names have only invalid runs; 0 if no names stand apart.
 	firstInvalid int
@@ -31,12 +32,13 @@ func (l *layout) xScale(runs []compare.Run) xScale {
 	if len(values) == 0 { // all runs are horizontal lines
 		values = slices.Clone(l.varying[l.X])
 	}
-	x := xScale{
-		values: values, numeric: l.numericX(), duration: l.numericX() && slices.ContainsFunc(values, isDuration),
+	x := xScale{values: values, numeric: l.numericX()}
+	if x.numeric {
+		x.unit = l.xUnit
 	}
 	isInvalid := func(r compare.Run) bool { return r.Verdict == results.StatusInvalid }
 	working := present(slices.DeleteFunc(slices.Clone(runs), isInvalid), l.X, values)
-	if len(working) < len(values) && !allNumbers(values) {
+	if len(working) < len(values) && !x.numeric && !allNumbers(values) {
 		invalid := slices.DeleteFunc(values, func(v string) bool { return slices.Contains(working, v) })
 		x.values, x.firstInvalid = append(working, invalid...), len(working)
 	}
@@ -64,11 +66,7 @@ func (x xScale) place(value string) float64 {
 	if !x.numeric {
 		return float64(slices.Index(x.values, value))
 	}
-	v, _ := compare.Size(value)
-	if x.duration {
-		return v * 1e3
-	}
-	return v
+	return amountOf(value) / cmp.Or(x.unit.Size, 1)
 }
 
 // present returns those of an axis's values that some run has.
@@ -107,10 +105,10 @@ func (l *layout) setX(a *plot.Axis, x xScale) {
 	if l.X == plotspec.NameAxis {
 		q.name = "configuration"
 	}
-	if x.duration {
-		q.unit = "ms"
+	a.Label.Text = cmp.Or(l.XLabel, withUnit(q.name, cmp.Or(x.unit.Name, q.unit)))
+	if x.numeric && !allNumbers(x.values) && l.XLabel != "" && !strings.Contains(l.XLabel, x.unit.Name) {
+		a.Label.Text = withUnit(l.XLabel, x.unit.Name) // the values choose the unit of a size or a rate
 	}
-	a.Label.Text = cmp.Or(l.XLabel, withUnit(q.name, q.unit))
 }
 
 // setY sets the y axis of the next panel, whose values are those of the figures.

@@ -44,8 +44,8 @@ func (s *sheet) distributionOf(p plotspec.Panel) distribution {
 	if m.OmitsUnanswered && slices.ContainsFunc(s.group.runs, omits) {
 		s.chart.Notes = append(s.chart.Notes, "A curve "+omissionKey+".")
 	}
-	if slices.ContainsFunc(s.group.runs, func(r compare.Run) bool { return m.None(r.Findings) }) {
-		s.chart.Notes = append(s.chart.Notes, "A run without an outage counts with its longest gap.")
+	if slices.ContainsFunc(s.group.runs, func(r compare.Run) bool { return isOnlyGap(r, m) }) {
+		s.chart.Notes = append(s.chart.Notes, "A run without an outage of all clients counts with its longest gap.")
 	}
 	d := distribution{
 		population: "runs", label: s.yLabel(p.Measures), column: m.Column(), missing: m.Called(),

@@ -124,6 +124,8 @@ type dots struct {
 	shift  float64   // in units of x; 0 where x has numbers
 	offset vg.Length // added to the position where x has numbers
 	row    int       // the line for its unanswered shares, so that those of two series do not overlap
+	// latencies are those of the whole figure. They are complete only when it is drawn.
+	latencies *latencyPoints
 }
 
 func (d dots) Plot(c draw.Canvas, p *plot.Plot) {
@@ -147,7 +149,8 @@ func (d dots) Plot(c draw.Canvas, p *plot.Plot) {
 				drawRun(c, d.color, vg.Point{X: x, Y: y(v)})
 			}
 		}
-		if len(pt.unanswered) > 0 {
+		isInNote := pt.omits() && d.latencies.areCommon()
+		if len(pt.unanswered) > 0 && !isInNote {
 			free = d.drawUnanswered(c, p.Y.Tick.Label, x, free, pt.unanswered)
 		}
 		if pt.hasInterval() {
@@ -169,7 +172,7 @@ func (d dots) Plot(c draw.Canvas, p *plot.Plot) {
 		if pt.isGap() {
 			marks = append(marks, func() { drawRing(c, d.color, at) })
 		}
-		if pt.omits {
+		if pt.omits() && !isInNote {
 			marks = append(marks, func() { drawCross(c, d.color, at) })
 		}
 	}

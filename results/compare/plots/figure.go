@@ -65,17 +65,29 @@ func pointOf(x string, runs []compare.Run, m measure.Measure) (p point, ok bool)
 		}
 		share := r.Unanswered[m.Name]
 		p.doubtful, p.wholeRun = p.doubtful || !r.Findings.Measured(), p.wholeRun || isWholeRun(r, m)
-		p.omits = p.omits || (m.OmitsUnanswered && share > measure.NotableShare)
+		if m.OmitsUnanswered {
+			p.omitted = max(p.omitted, share)
+		}
 		if share > 0 && math.IsInf(v, 1) {
 			p.unanswered = append(p.unanswered, share)
 		}
-		if m.None(r.Findings) {
+		if isOnlyGap(r, m) {
 			p.none++
 		} else {
 			p.others = append(p.others, v)
 		}
 	}
 	return p, true
+}
+
+// isOnlyGap reports whether the measure is the outage of all clients, and the run had none. Its value is then their
+// longest gap, even if some of them were down.
+func isOnlyGap(r compare.Run, m measure.Measure) bool {
+	if m.Name != measure.Unavailability || r.Findings.Away() == nil {
+		return m.None(r.Findings)
+	}
+	isOfAll := func(d results.Downtime) bool { return d.Scope == results.OfAll }
+	return !math.IsInf(r.Values[m.Name], 1) && !slices.ContainsFunc(r.Findings.Outages, isOfAll)
 }
 
 // measuredValues returns the values of the runs that have the measure.
@@ -148,7 +160,7 @@ func (f *figure) withMarks(rows [][]string) (all [][]string) {
 			unanswered = decimal(100 * slices.Max(p.unanswered))
 		}
 		all = append(all, append(rows[len(all)], decimal(slices.Min(p.values)), decimal(slices.Max(p.values)),
-			strings.Join(values, " "), strconv.FormatBool(p.doubtful), strconv.FormatBool(p.omits), unanswered,
+			strings.Join(values, " "), strconv.FormatBool(p.doubtful), strconv.FormatBool(p.omits()), unanswered,
 			strings.Join(sortedDecimals(p.values), " "), strconv.FormatBool(p.wholeRun)))
 	}
 	return all

@@ -31,6 +31,7 @@ type layout struct {
 	labels    map[labelKey]string
 	// xMeasure is the measure on x, if there is one. X is then the flag that varies along each curve.
 	xMeasure *measure.Measure
+	xUnit    plotspec.Unit // zero unless the values of X are times, sizes or rates
 }
 
 func newLayout(runs []compare.Run, s plotspec.Spec) (*layout, error) {
@@ -77,6 +78,8 @@ func newLayout(runs []compare.Run, s plotspec.Spec) (*layout, error) {
 	if l.X == "" && plotspec.IsSliceAxis(l.Color) { // nothing else varies
 		l.X, l.Color = l.Color, ""
 	}
+	l.chooseUnit()
+	l.chooseWidth()
 	if err := l.checkAxes(); err != nil {
 		return nil, err
 	}
@@ -128,7 +131,9 @@ func (l *layout) byX() string {
 }
 
 // numericX reports whether the values of x stand at their size. Bars stand side by side, even for numbers.
-func (l *layout) numericX() bool { return allNumbers(l.varying[l.X]) && !l.Has(plotspec.Verification) }
+func (l *layout) numericX() bool {
+	return (l.xUnit.Name != "" || allNumbers(l.varying[l.X])) && !l.Has(plotspec.Verification)
+}
 
 // valuesOr returns the values of an axis, or one empty value where the figure does not have that axis.
 func (l *layout) valuesOr(axis string) []string {
@@ -176,7 +181,7 @@ func (l *layout) chooseAxes(names []string) {
 
 func (l *layout) checkAxes() error {
 	cdf := l.Has(plotspec.CDF)
-	notPositive := func(v string) bool { size, _ := compare.Size(v); return size <= 0 }
+	notPositive := func(v string) bool { return amountOf(v) <= 0 }
 	switch {
 	case l.xMeasure != nil && (cdf || l.Has(plotspec.Verification)):
 		return fmt.Errorf("plot: with the measure %s on x, all panels must show measures", l.xMeasure.Called())
@@ -191,7 +196,7 @@ func (l *layout) checkAxes() error {
 		return fmt.Errorf("plot: %s is both columns and x or colour", l.Columns)
 	case l.newChart().Across > 1 && l.newChart().ColumnWidth(1) < minColumnWidth:
 		return fmt.Errorf("plot: %d panels do not fit in a row; give a larger width", l.PanelsPerRow)
-	case l.newChart().ColumnWidth(len(l.valuesOr(l.Columns))) < minColumnWidth:
+	case !l.columnsFit():
 		return fmt.Errorf("plot: the %d columns of %s do not fit; give a larger width",
 			len(l.varying[l.Columns]), l.Columns)
 	case cdf && len(l.varying[l.X]) > mostColours:
@@ -214,6 +219,21 @@ func (l *layout) newChart() canvas.Chart {
 		across = min(across, max(1, len(l.Panels)))
 	}
 	return canvas.Chart{Heading: l.Title, Width: float64(l.Width), Height: float64(l.Height), Across: across}
+}
+
+func (l *layout) columnsFit() bool {
+	return l.newChart().ColumnWidth(len(l.valuesOr(l.Columns))) >= minColumnWidth
+}
+
+// chooseWidth widens a figure without a given width until its columns fit: to that of a page, and then by inches.
+func (l *layout) chooseWidth() {
+	if l.Width != 0 {
+		return
+	}
+	const inch = 72
+	for width := plotspec.Width(plotspec.FullWidth); width <= plotspec.MaxLength && !l.columnsFit(); width += inch {
+		l.Width = width
+	}
 }
 
 // minColumnWidth is the least width of a column's data, in points.

@@ -35,6 +35,7 @@ func (s *sheet) addMeasures(measures []measure.Measure) {
 			for _, one := range f.series {
 				colour := max(0, slices.Index(s.varying[s.Color], one.value))
 				d := dots{series: one, style: s.style(colour, m, measures), row: colour*len(measures) + k}
+				d.latencies = &s.latencies
 				if len(groups(column.runs, []string{s.X, s.Color})) == len(groups(column.runs, []string{s.X})) {
 					s.separate(&d, k, len(measures)) // no two colours share a value of x
 				} else {
@@ -192,8 +193,7 @@ func (s style) lineKey(text string) canvas.Key {
 	})}
 }
 
-// omissionKey describes a latency that leaves out more than measure.NotableShare of the operations.
-const omissionKey = "leaves out unanswered operations (over 1%)"
+const gapKey = "no outage of all clients: their longest gap"
 
 // noteMarks adds a key for each kind of mark that the figures have in the plot.
 func (s *sheet) noteMarks(all []*figure, in *plot.Plot) {
@@ -225,13 +225,14 @@ func (s *sheet) noteMarks(all []*figure, in *plot.Plot) {
 				s.addKey("has a warning", func(c draw.Canvas, at vg.Point) { grey.mark(c, at, true) })
 			}
 			if p.isGap() {
-				s.addKey("no outage: the longest gap", func(c draw.Canvas, at vg.Point) { drawRing(c, grey.color, at) })
+				s.addKey(gapKey, func(c draw.Canvas, at vg.Point) { drawRing(c, grey.color, at) })
 			}
-			if p.omits {
-				s.addKey(omissionKey, func(c draw.Canvas, at vg.Point) { drawCross(c, grey.color, at) })
+			if f.measure.OmitsUnanswered {
+				s.latencies.add(p)
 			}
 			if most := p.values[n-1]; f.measure.Format(most) == measure.NoAnswer {
-				s.addKey(measure.NoAnswer+" (% unanswered)", arrow)
+				s.latencies.anyNoAnswer = true
+				s.latencies.anyOwnLabel = s.latencies.anyOwnLabel || !p.omits()
 			} else if math.IsInf(most, 1) {
 				s.addKey("unbounded", arrow)
 			} else if most > in.Y.Max {

@@ -271,13 +271,16 @@ type point struct {
 	low, high float64   // of the median's interval; NaN where there are too few runs for one
 	doubtful  bool      // the measurements of some run are
 	wholeRun  bool      // its runs had no fault, so their values are of the whole run and not of the measure's phase
-	omits     bool      // it is a latency that leaves out a notable share of some run's operations
+	omitted   float64   // of a latency: the largest share of a run's operations that it leaves out
 	none      int       // how many runs had no outage, so that their value is only a gap
 	others    []float64 // the values of the other runs
 
 	// unanswered has the unanswered share of each run whose value is "no answer".
 	unanswered []float64
 }
+
+// omits reports whether it is a latency that leaves out a notable share of some run's operations.
+func (p point) omits() bool { return p.omitted > measure.NotableShare }
 
 func (p point) hasInterval() bool { return !math.IsNaN(p.low) }
 

@@ -32,6 +32,7 @@ type sheet struct {
 	missing     []string              // what was asked for, and no run has
 	warnings    []string
 	isOverview  bool
+	latencies   latencyPoints
 	fewRuns     bool           // some point has too few runs for an interval
 	emptyPanels int            // how many panels have no point within the limits of the axes
 	commonSLO   float64        // in milliseconds; 0 if each run keeps its own
@@ -70,12 +71,14 @@ func (l *layout) newSheet(g *group) (*sheet, error) {
 	s.chart.Name = s.fileName()
 	s.chart.Notes = compare.FigureNotes(s.group.runs)
 	s.noteConditions()
+	s.noteOtherSLO()
 	s.explainRuns()
 	s.noteOmissions()
 	s.chart.Title = cmp.Or(l.Title, strings.TrimSuffix(l.Panels.String()+": "+g.name, ": "))
 	if err := s.addPanels(); err != nil {
 		return nil, err
 	}
+	s.explainUnanswered()
 	s.shareAxes()
 	s.chart.Across = min(s.chart.Across, len(s.chart.Panels))
 	if s.NoLegend {
@@ -126,6 +129,38 @@ func (s *sheet) noteConditions() {
 	}
 	if warning := conditions.Caveat(rows); warning != "" {
 		s.chart.Notes = append(s.chart.Notes, "Warning: "+warning+".")
+	}
+	shares := leaderShares(rows)
+	if !s.isOverview && len(shares) > 0 && slices.Min(shares) < slices.Max(shares) { // the overview splits its rows
+		s.chart.Notes = append(s.chart.Notes, "Warning: the points differ in how often a random target was the leader: in "+
+			rangeText(shares, amount.Share)+" of their runs.")
+	}
+}
+
+// leaderShares returns the share of the runs that hit the leader, for each configuration with a random target.
+func leaderShares(configurations [][]compare.Run) (shares []float64) {
+	for _, runs := range configurations {
+		var hits, known float64
+		for _, r := range runs {
+			if isHit, ok := r.Conditions().HitLeader(); ok {
+				known++
+				if isHit {
+					hits++
+				}
+			}
+		}
+		if known > 0 {
+			shares = append(shares, hits/known)
+		}
+	}
+	return shares
+}
+
+// noteOtherSLO names the figure's SLO if its page has another. That happens if it shows only some of the runs.
+func (s *sheet) noteOtherSLO() {
+	own, ofPage := amount.Length(s.commonSLO), amount.Length(s.PageSLO)
+	if s.commonSLO > 0 && s.PageSLO > 0 && own != ofPage {
+		s.chart.Notes = append(s.chart.Notes, "These runs have an SLO of "+own+", and the matrix's table has "+ofPage+".")
 	}
 }
 

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/reckon-bench/reckon/internal/result/conditions"
+	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/archive"
 	"github.com/reckon-bench/reckon/results/matrix/index"
 )
@@ -36,6 +37,7 @@ func (d *Dir) noteConditions() {
 		simulators[c.Simulator] = true
 		if isHit, ok := c.HitLeader(); ok {
 			outcomes[i].HitLeader = &isHit
+			outcomes[i].Injections = countInjections(c.Strikes)
 		}
 	}
 	warning := conditions.Warning(isWhole, rows)
@@ -51,4 +53,13 @@ func (d *Dir) noteConditions() {
 	if warning != "" {
 		d.Index.Note("Warning: %s.", warning)
 	}
+}
+
+func countInjections(strikes []results.Strike) (n int) {
+	for _, k := range strikes {
+		if k.TookEffect() {
+			n++
+		}
+	}
+	return n
 }

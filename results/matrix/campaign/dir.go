@@ -177,9 +177,11 @@ func (d *Dir) Write() error {
 		return err
 	}
 	d.readFigures()
-	files := report.FilesWith(matrixtable.New(d.Index, d.file.Figures(), d.path))
+	var files []report.File
 	if r := drilldir.Report(d.path, d.Index); r != nil {
 		files = report.DrillFiles(r)
+	} else {
+		files = report.FilesWith(matrixtable.New(d.Index, d.file.Figures(), d.path))
 	}
 	for _, f := range files {
 		b, err := f.Render(d.Index)

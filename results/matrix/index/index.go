@@ -189,6 +189,10 @@ type Outcome struct {
 	// HitLeader says whether a fault with a random target hit the leader. It is absent without such a fault, for an
 	// inconclusive run, and until the matrix stops.
 	HitLeader *bool `json:"hit_leader,omitempty"`
+	// Injections counts those that took effect, if the run has HitLeader. That describes only one of them.
+	Injections int `json:"injections,omitempty"`
+	// AtCommonSLO caches the measures of the matrix's table by name, if the table has another SLO than the run.
+	AtCommonSLO map[string]float64 `json:"-"`
 	// Answer is the run's, in sentences.
 	Answer string `json:"answer,omitempty"`
 	// Findings is what the run showed; null where it left no summary.

@@ -117,7 +117,8 @@ func (d drillFiles) page(x *index.Index) ([]byte, error) {
 	var b bytes.Buffer
 	figures := sheet{X: x}
 	figures.addImages()
-	s := drillSheet{d.Report, x, "reckon drill", took(x.Took).String(), append(figures.Images, figures.Overview...)}
+	images := slices.Concat(figures.Images, figures.Overview, figures.Curves)
+	s := drillSheet{d.Report, x, "reckon drill", took(x.Took).String(), images}
 	err := pageTemplate().ExecuteTemplate(&b, "drill", s)
 	return []byte(history.Printable(b.String())), err
 }

@@ -66,24 +66,29 @@ func writeBaseline(b *bytes.Buffer, base *index.Baseline) {
 
 // configurations writes the table of configurations.
 func configurations(b *bytes.Buffer, t *matrixtable.Table) {
-	if len(t.Groups) == 0 {
+	if len(t.Rows) == 0 {
 		return
 	}
 	fmt.Fprintf(b, "\n### Results\n\n%s\n", strings.Join(markdown.Texts(t.Intro()...), "\n\n"))
 	if len(t.Columns) == 0 {
 		return
 	}
-	table := markdown.NewTable(markdown.Texts(t.Headings()...)...)
-	for i, c := range t.Columns {
-		if c.Measure != nil {
-			table.AlignRight(i)
+	for _, section := range t.Sections(summaryConfigurations) {
+		if section.Topology != "" {
+			fmt.Fprintf(b, "\n#### %s\n", markdown.Text(section.String()))
 		}
+		table := markdown.NewTable(markdown.Texts(t.Headings()...)...)
+		for i, c := range t.Columns {
+			if c.Measure != nil {
+				table.AlignRight(i)
+			}
+		}
+		for _, i := range section.Rows() {
+			table.AddRow(markdown.Texts(t.Row(i, true)...)...)
+		}
+		fmt.Fprintf(b, "\n%s", table)
 	}
-	for i := range min(len(t.Groups), summaryConfigurations) {
-		table.AddRow(markdown.Texts(t.Row(i, true)...)...)
-	}
-	fmt.Fprintf(b, "\n%s", table)
-	if more := len(t.Groups) - summaryConfigurations; more > 0 {
+	if more := len(t.Rows) - summaryConfigurations; more > 0 {
 		fmt.Fprintf(b, "\nand %d more, in `%s`\n", more, index.CSVFile)
 	}
 	if legend := t.Legend(summaryConfigurations, true); legend != "" {

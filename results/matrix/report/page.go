@@ -41,9 +41,10 @@ type sheet struct {
 	Unlisted       int     // how many more there are
 	Images, Folded []image // the file's own figures
 	Overview       []image
+	Curves         []image // the figures that follow the overview
 	Linked         []image // all figures, without their data
 	Table          *matrixtable.Table
-	TableRows      []*index.Group
+	TableRows      []matrixtable.Row
 	Rows           string // the dimension whose values are the rows of panels
 	Walls          []wall
 	Runs           []line
@@ -65,9 +66,13 @@ func (s *sheet) addImages() {
 		if s.X.Drawings[name] == nil || slices.Contains(s.X.Hidden, name) {
 			continue
 		}
-		if figure.Data = imageURL(s.X.Drawings[name]); plotspec.IsOverview(name) {
+		figure.Data = imageURL(s.X.Drawings[name])
+		switch {
+		case plotspec.IsOverview(name):
 			s.Overview = append(s.Overview, figure)
-		} else {
+		case len(s.Overview) > 0:
+			s.Curves = append(s.Curves, figure)
+		default:
 			s.Images = append(s.Images, figure)
 		}
 	}
@@ -121,13 +126,13 @@ func pageWith(x *index.Index, t *matrixtable.Table) ([]byte, error) {
 	}
 	s.addImages()
 	s.Images, s.Folded = splitAt(s.Images, imagesShown)
-	s.TableRows, _ = splitAt(t.Groups, maxListed)
+	s.TableRows, _ = splitAt(t.Rows, maxListed)
 	troubles, unlisted := splitAt(x.Troubles(), maxListed)
 	s.Troubles, s.More = splitAt(newLines(troubles, x.Dimensions), troublesShown)
 	s.Unlisted = len(unlisted)
 	if n := len(x.Cells); n > 0 && n <= maxListed {
-		ps := panels(x, t.Groups)
-		s.Rows, s.Walls = rowDimension(x, t.Groups), walls(ps, x.Dimensions)
+		ps := panels(x, t.Configurations)
+		s.Rows, s.Walls = rowDimension(x, t.Configurations), walls(ps, x.Dimensions)
 		s.Runs = newLines(x.Cells, x.Dimensions)
 	}
 	var b bytes.Buffer

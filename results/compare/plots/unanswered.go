@@ -1,0 +1,54 @@
+package plots
+
+import (
+	"fmt"
+
+	"gonum.org/v1/plot/vg"
+	"gonum.org/v1/plot/vg/draw"
+
+	"github.com/reckon-bench/reckon/reckon/amount"
+	"github.com/reckon-bench/reckon/results/canvas"
+	"github.com/reckon-bench/reckon/results/measure"
+)
+
+// omissionKey describes a latency that leaves out more than measure.NotableShare of the operations.
+const omissionKey = "leaves out unanswered operations (over 1%)"
+
+// latencyPoints counts the points of a figure's latencies, and those that leave out unanswered operations.
+type latencyPoints struct {
+	points, omitting int
+	largestShare     float64
+	anyNoAnswer      bool // some point has a run whose latency is "no answer"
+	anyOwnLabel      bool // such a point leaves out nothing, so no note replaces its label
+}
+
+func (o *latencyPoints) add(p point) {
+	o.points++
+	if p.omits() {
+		o.omitting++
+		o.largestShare = max(o.largestShare, p.omitted)
+	}
+}
+
+// areCommon reports whether most points leave out operations. One note then replaces their crosses and labels.
+func (o *latencyPoints) areCommon() bool { return 2*o.omitting > o.points }
+
+// explainUnanswered adds the keys or the note for the unanswered operations of all panels.
+func (s *sheet) explainUnanswered() {
+	o := s.latencies
+	if o.areCommon() {
+		s.chart.Notes = append(s.chart.Notes, fmt.Sprintf(
+			"Latency leaves out unanswered operations at %d of %d points, up to %s of a run.",
+			o.omitting, o.points, amount.Share(o.largestShare)))
+	} else if o.omitting > 0 {
+		s.addKey(omissionKey, func(c draw.Canvas, at vg.Point) { drawCross(c, canvas.Dark, at) })
+	}
+	if !o.anyNoAnswer {
+		return
+	}
+	key := measure.NoAnswer
+	if o.anyOwnLabel || !o.areCommon() {
+		key += " (% unanswered)"
+	}
+	s.addKey(key, func(c draw.Canvas, at vg.Point) { drawArrow(c, canvas.Dark, at) })
+}
