@@ -3,6 +3,7 @@ package main
 import (
 	"encoding/csv"
 	"encoding/json"
+	"fmt"
 	"math"
 	"os"
 	"os/exec"
@@ -10,8 +11,11 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/reckon-bench/reckon/reckon/amount"
+	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/reckon/stats"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/matrix/campaign"
 	"github.com/reckon-bench/reckon/results/matrix/index"
@@ -116,5 +120,57 @@ func TestFiguresOfRepeatedFaults(t *testing.T) {
 	out, err := exec.Command("reckon", "plot", dir.Path(), "--measure", "ttr each").CombinedOutput()
 	if err == nil || !strings.Contains(string(out), "use ttr") {
 		t.Errorf("ttr each outside a cdf: got %v and %s, want a refusal that names ttr", err, out)
+	}
+}
+
+// countWithin counts the operations of a run's load, and those that were acknowledged within the limit.
+func countWithin(t *testing.T, path string, limit time.Duration) (within, all float64) {
+	t.Helper()
+	run, err := results.Open(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	h, _, err := run.History()
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, op := range h.Ops {
+		if op.Stage == history.Load {
+			all++
+			if op.Outcome == history.OK && op.Return-op.Due <= limit {
+				within++
+			}
+		}
+	}
+	return within, all
+}
+
+// The slower links give their run a laxer SLO of its own.
+func TestPageHasOneSLOAndNamesWhatItLeavesOut(t *testing.T) {
+	t.Parallel()
+	dir := simulateStudy(t, "system: etcd, topology: simple, fault: leader, flags: {duration: 9s, rate: 30, max-key: 5, "+
+		"link-latency: [1ms, 80ms]}, figures: [{name: good, panel: good}, {name: passes, panel: longest pass}, "+
+		"{name: far, x: time, panel: goodput, where: {link-latency: 80ms}}, {name: rates, x: rate, panel: p50}]")
+	expect := func(file, text string) {
+		t.Helper()
+		if got := studyFile(t, dir, file); !strings.Contains(got, text) {
+			t.Errorf("%s lacks %q:\n%.2000s", file, text, got)
+		}
+	}
+	far := dir.Index.Cells[1]
+	within, all := countWithin(t, dir.Path(index.CellsDir, far.Name), time.Second)
+	share := within / all
+	if own := far.Outcome.Metrics.Value("good operations"); own < 100*share+1 {
+		t.Fatalf("%v %% met the run's own SLO, want clearly more than the %v %% within 1 s", own, 100*share)
+	}
+	expect(index.SummaryFile, "| 80ms | "+amount.Share(share)+" |")
+	expect(index.SummaryFile, "| "+amount.Share(1-share)+" |")
+	expect("plots/good.csv", fmt.Sprintf("\n80ms,good operations,%%,1,0,%v,", stats.Round(100*share, 3)))
+	expect("plots/overview-rows.csv", fmt.Sprintf("=80ms,,1,1000,missed SLO,%%,%v,", stats.Round(100-100*share, 3)))
+	expect("plots/far.caption.txt", "the matrix's table has 1.00 s")
+	for _, page := range []string{index.SummaryFile, index.PageFile} {
+		expect(page, "SLO: 1.00 s for all runs")
+		expect(page, "Left out: figure passes, because none of its runs measured longest pass.")
+		expect(page, "Left out: figure rates, because the runs do not vary in")
 	}
 }

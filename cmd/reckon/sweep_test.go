@@ -95,7 +95,7 @@ func figureValues(t *testing.T, table string) (values []float64) {
 	return slices.Sorted(slices.Values(values))
 }
 
-// tableValues returns the values of the runs for the first measure of a matrix's table, in order. Only the fault
+// tableValues returns the table's values of the runs for a matrix's first drawn measure, in order. Only the fault
 // leftOut may have none.
 func tableValues(t *testing.T, path, leftOut string) (values []float64) {
 	t.Helper()
@@ -103,7 +103,8 @@ func tableValues(t *testing.T, path, leftOut string) (values []float64) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	m := matrixtable.New(dir.Index, dir.File().Figures(), path).Measures[0]
+	figures := dir.File().Figures()
+	m := matrixtable.New(dir.Index, figures, path).ColumnOf(figures[0].Measures()[0].Called()).Measure
 	for _, c := range dir.Index.Cells {
 		if v := m.Value(c); !math.IsNaN(v) {
 			values = append(values, math.Round(1e3*v)/1e3)

@@ -99,7 +99,7 @@ func withSlices(n int, s *results.Summary) {
 
 func (t *Table) text() string {
 	lines := append(t.Intro()[1:], strings.Join(t.Headings(), " | "))
-	for i := range t.Groups {
+	for i := range t.Rows {
 		lines = append(lines, strings.Join(t.Row(i, true), " | "))
 	}
 	return strings.Join(lines, "\n")
@@ -136,12 +136,12 @@ func TestColumnsAnswerTheQuestion(t *testing.T) {
 		{"a figure, a threshold and a gate",
 			"fault: leader, figures: [{name: f, panel: p99}], thresholds: [throughput > 100], " + rates, nil, []string{"p50"},
 			"In every row: " + calm + "; errors 0 %.\n" +
-				"rate | p99 | throughput | p50 | runs\n10 | 100 ms | 120/s | 10.0 ms | 1 valid\n" +
-				"20 | 200 ms | 60/s | 20.0 ms | 1 failed"},
+				"rate | p50 | p99 | throughput | runs\n10 | 10.0 ms | 100 ms | 120/s | 1 valid\n" +
+				"20 | 20.0 ms | 200 ms | 60/s | 1 failed"},
 		{"no outage, but many errors", "fault: leader, figures: [{name: f, panel: [outage, p50]}], " + rates,
 			func(n int, s *results.Summary) { s.Answers.All.Unanswered = 250 * n }, nil,
-			"In every row: 1 valid; outage of all clients none; " + calm + ".\nrate | p50 | errors | p99 | throughput\n" +
-				"10 | 10.0 ms | 0 % | 100 ms | 120/s\n20 | 20.0 ms† | 25 % | 200 ms† | 60/s"},
+			"In every row: 1 valid; outage of all clients none; " + calm + ".\nrate | p50 | p99 | errors | throughput\n" +
+				"10 | 10.0 ms | 100 ms | 0 % | 120/s\n20 | 20.0 ms† | 200 ms† | 25 % | 60/s"},
 		{"a measure that no run has", `fault: none, figures: [{name: f, panel: "p50,p50 during"}], ` + rates, nil, nil,
 			plain + before("rate", "10", "20")},
 		{"lost writes in every row", "fault: none, " + rates,
@@ -219,6 +219,8 @@ func TestSweptFlag(t *testing.T) {
 		"fault: [none, leader]":                                                      "",
 		"fault: [none, lossy], flags: {fault-loss: [1, 5]}":                          "fault-loss",
 		"fault: none, flags: {link-latency: [1ms, 2ms, 5ms], rate: [5, 9]}":          "link-latency",
+		"fault: none, flags: {payload-size: [100, 1KiB, 8KiB], rate: [5, 9]}":        "payload-size",
+		"fault: none, flags: {link-rate: [500kbit, 2mbit]}":                          "link-rate",
 		"fault: none, flags: {balance: [pinned, sticky]}":                            "",
 		"fault: none, flags: {rate: 5}, include: [{fault: pause, flags: {rate: 9}}]": "",
 	} {
@@ -297,7 +299,7 @@ func TestApplicationAlwaysShows(t *testing.T) {
 }
 
 func TestRangeLeadsToTheWorstRun(t *testing.T) {
-	for _, c := range tableOf(t, "fault: none, repeats: 3", nil, "p50", "throughput").Columns[:2] {
+	for _, c := range tableOf(t, "fault: none, repeats: 3", nil, "p50", "throughput").Columns[:3] {
 		if e := c.Entries[0]; e.MedianRun.Repeat != 2 || e.WorstRun.Repeat != 3 {
 			t.Errorf("%s: got repeats %d and %d, want 2 and 3", c.Heading, e.MedianRun.Repeat, e.WorstRun.Repeat)
 		}
@@ -317,7 +319,7 @@ func TestControlShowsItsWholeRun(t *testing.T) {
 	if got := table.Legend(2, false); !strings.Contains(got, "whole run") {
 		t.Errorf("got the legend %q, want it to explain the mark", got)
 	}
-	if v := table.Groups[0].Cells[0].Outcome.Metrics.Value("p99 during"); !math.IsNaN(v) {
+	if v := table.Rows[0].Cells[0].Outcome.Metrics.Value("p99 during"); !math.IsNaN(v) {
 		t.Errorf("the index has %v for the control, want nothing", v)
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"gonum.org/v1/plot/vg/draw"
 
 	"github.com/reckon-bench/reckon/internal/plotspec"
+	"github.com/reckon-bench/reckon/reckon/stats"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/canvas"
 	"github.com/reckon-bench/reckon/results/compare"
@@ -66,7 +67,7 @@ func (x xScale) place(value string) float64 {
 	if !x.numeric {
 		return float64(slices.Index(x.values, value))
 	}
-	return amountOf(value) / cmp.Or(x.unit.Size, 1)
+	return stats.Round(amountOf(value)/cmp.Or(x.unit.Size, 1), 9) // a value at a limit must stay within it
 }
 
 // present returns those of an axis's values that some run has.

@@ -82,7 +82,7 @@ func (o *overview) hasClosedLoop() bool { return slices.ContainsFunc(o.group.run
 func (o *overview) layOut() {
 	o.addLanes()
 	o.tables = map[string][][]string{"": o.configurationTable(), "-rows": o.rowTable()}
-	o.addNumbers("Latency of answers, p50 to p99", "p50", "p99")
+	o.addNumbers("Latency of answers,\np50 to p99", "p50", "p99")
 	if o.hasClosedLoop() {
 		o.addNumbers("Throughput", plotspec.Throughput)
 	}
@@ -194,10 +194,10 @@ func (o *overview) drawHeadings(c draw.Canvas, _ *plot.Plot) {
 		section := o.table.Rows[l.row].Section
 		bottom := o.laneArea(c, i).Min.Y
 		c.StrokeLine2(draw.LineStyle{Color: canvas.Dark, Width: 0.5}, left, bottom, c.Max.X, bottom)
-		c.FillText(font, vg.Point{X: left, Y: bottom + 6}, section.Topology)
+		c.FillText(font, vg.Point{X: left, Y: bottom + 7.5}, section.Topology)
 		start := left + font.Width(section.Topology) + 6
 		details := strings.Trim(o.linksText(section.Topology)+"; "+history.Printable(section.Flags), "; ")
-		c.FillText(canvas.TextStyle(canvas.Dark), vg.Point{X: start, Y: bottom + 5.5}, canvas.Fit(details, c.Max.X-start))
+		c.FillText(canvas.TextStyle(canvas.Dark), vg.Point{X: start, Y: bottom + 6.5}, canvas.Fit(details, c.Max.X-start))
 	}
 }
 

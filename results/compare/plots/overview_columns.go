@@ -146,7 +146,7 @@ func drawEntries(c draw.Canvas, entries []matrixtable.Entry, remark string, at p
 	case from.X-width >= c.Min.X:
 		start.X = from.X - width
 	default: // above the line
-		start = vg.Point{X: max(c.Min.X, to.X-width), Y: to.Y + padding}
+		start = vg.Point{X: max(c.Min.X, to.X-width), Y: to.Y + 5}
 	}
 	c.FillText(font, start, remark)
 }
@@ -157,9 +157,9 @@ func (o *overview) addMissedSLO() {
 	if missed.Measure == nil || unanswered.Measure == nil {
 		return
 	}
-	heading := "Missed the SLO of " + amount.Length(o.table.SLO.Common())
+	heading := "Missed the SLO\nof " + amount.Length(o.table.SLO.Common())
 	if o.table.SLO.Common() == 0 {
-		heading = "Missed the run's own SLO"
+		heading = "Missed the run's\nown SLO"
 		o.explanations = append(slices.Clone(o.explanations), o.table.SLO.String())
 	}
 	late := canvas.Mix(canvas.Vermilion, 0.35)
@@ -175,7 +175,8 @@ func (o *overview) addMissedSLO() {
 		canvas.FillRect(c, late, at(0).X, y-3, at(e.Median).X, y+3)
 		canvas.FillRect(c, canvas.Vermilion, at(0).X, y-3, at(unanswered.Entries[row].Median).X, y+3)
 		drawSingleRuns(c, e.Values, at)
-		c.FillText(canvas.TextStyle(canvas.Dark), at(e.Median).Add(vg.Point{X: 2}), strings.Replace(e.Text, " %", "", 1))
+		number := strings.Replace(e.Text, " %", "", 1)
+		c.FillText(canvas.TextStyle(canvas.Dark), at(e.Median).Add(vg.Point{X: 2, Y: 1}), number)
 	})
 	_, high := valueRange(missed)
 	high = max(high, 1)

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"maps"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -17,6 +16,7 @@ import (
 	"github.com/reckon-bench/reckon/internal/result/conditions"
 	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/reckon/text"
+	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/canvas"
 	"github.com/reckon-bench/reckon/results/compare"
 	"github.com/reckon-bench/reckon/results/measure"
@@ -297,11 +297,11 @@ func (s *sheet) write(dir string, safeCells bool) (string, error) {
 	path := filepath.Join(dir, s.chart.Name)
 	for _, kind := range []string{"svg", "pdf", "png"} {
 		b, err := s.chart.Draw(kind)
-		if err = errors.Join(err, os.WriteFile(path+"."+kind, b, 0o666)); err != nil {
+		if err = errors.Join(err, results.WriteFile(path+"."+kind, b)); err != nil {
 			return "", fmt.Errorf("plot: %w", err)
 		}
 	}
-	if err := os.WriteFile(path+captionSuffix, []byte(s.caption()), 0o666); err != nil {
+	if err := results.WriteFile(path+captionSuffix, []byte(s.caption())); err != nil {
 		return "", fmt.Errorf("plot: %w", err)
 	}
 	for suffix, table := range s.tables {

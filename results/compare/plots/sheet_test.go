@@ -48,11 +48,11 @@ func sheetWith(t *testing.T, runs []compare.Run, args ...string) *sheet {
 
 func TestTicksStandAtTheirValues(t *testing.T) {
 	axis := sheetOf(t, runs(t), "ttr").chart.Panels[0].Plot.X
-	want := []plot.Tick{{Value: 250, Label: "250"}, {Value: 500, Label: "500"}, {Value: 1000, Label: "1000"}}
+	want := []plot.Tick{{Value: 0.25, Label: "0.25"}, {Value: 0.5, Label: "0.5"}, {Value: 1, Label: "1"}}
 	if got := axis.Tick.Marker.Ticks(axis.Min, axis.Max); !slices.Equal(got, want) {
 		t.Errorf("ticks %v, want %v", got, want)
 	}
-	if axis.Label.Text != "election timeout (ms)" {
+	if axis.Label.Text != "election timeout (s)" {
 		t.Errorf("label %q", axis.Label.Text)
 	}
 }

@@ -144,8 +144,9 @@ func TestTheTableOfAPlaceboStudyShowsTheSameOutages(t *testing.T) {
 		shown := simulatePlacebo(t, keys, "duration: 9s, balance: pinned")
 		var isLong [2][]bool
 		for row, e := range shown["longest outage"] {
+			half := 2 * row / len(shown["longest outage"])
 			for _, ms := range e.Values {
-				isLong[row] = append(isLong[row], ms > 1000)
+				isLong[half] = append(isLong[half], ms > 1000)
 			}
 		}
 		if len(isLong[0]) != 3 || !slices.Equal(isLong[0], isLong[1]) {
@@ -153,10 +154,10 @@ func TestTheTableOfAPlaceboStudyShowsTheSameOutages(t *testing.T) {
 		}
 		var want []matrixtable.Entry
 		if fault == "kill-n" {
-			want = []matrixtable.Entry{{Text: "1 of 3"}, {Text: "1 of 3"}}
+			want = slices.Repeat([]matrixtable.Entry{{Text: "leader (1 run)"}, {Text: "follower (2 runs)"}}, 2)
 		}
-		if got := shown["leader hit"]; !reflect.DeepEqual(got, want) {
-			t.Errorf("%s: got the leader hit in %v, want %v", keys, got, want)
+		if got := shown["hit"]; !reflect.DeepEqual(got, want) {
+			t.Errorf("%s: got the hits %v, want %v", keys, got, want)
 		}
 	}
 }
@@ -180,10 +181,10 @@ func TestTheTableOfAPlaceboStudyShowsTheSameHits(t *testing.T) {
 		case "churn":
 			flags = "duration: 24s, churn-slot: 4s"
 		}
-		hits := simulatePlacebo(t, fmt.Sprintf("topology: simple, fault: %s, seed: %d", fault, seed), flags)["leader hit"]
+		hits := simulatePlacebo(t, fmt.Sprintf("topology: simple, fault: %s, seed: %d", fault, seed), flags)["hit"]
 		isRandom := slices.Contains([]string{"kill-n", "majority", "bridge", "timeline"}, fault)
-		if (hits != nil) != isRandom || (isRandom && hits[0].Text != hits[1].Text) {
-			t.Errorf("%s: got the leader hit in %v, want equal entries if the target is random, or else none", fault, hits)
+		if (hits != nil) != isRandom || !reflect.DeepEqual(hits[:len(hits)/2], hits[len(hits)/2:]) {
+			t.Errorf("%s: got the hits %v, want equal entries if the target is random, or else none", fault, hits)
 		}
 	}
 }

@@ -1,0 +1,117 @@
+package matrixtable
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/reckon-bench/reckon/results"
+	"github.com/reckon-bench/reckon/results/matrix"
+	"github.com/reckon-bench/reckon/results/matrix/index"
+)
+
+func TestRowDescribesOneKindOfRun(t *testing.T) {
+	const ofLeader, ofFollowers = "kill-n: leader (1 run) = 1.50 s", "kill-n: follower (2 runs) = none"
+	for _, tc := range []struct {
+		runs       string // L hit the leader, F a follower, and ? is inconclusive
+		injections int
+		want       []string
+	}{
+		{"FLF", 1, []string{ofLeader, ofFollowers}},
+		{"FF", 1, []string{ofFollowers}},
+		{"L", 1, []string{ofLeader}},
+		{"?FLF", 1, []string{ofLeader, ofFollowers, "kill-n: not known (1 run) = -"}},
+		{"FLF", 2, []string{"kill-n = 1.50 s in 1 of 3"}},
+	} {
+		_, x := planMatrix(t, fmt.Sprint("fault: kill-n, repeats: ", len(tc.runs)))
+		for i, c := range x.Cells {
+			s := healthyRun(1)
+			switch tc.runs[i] {
+			case 'L':
+				addOutage(&s, 1500)
+			case '?':
+				s.Verdict = results.StatusHarness
+			}
+			c.State = index.Finished
+			c.Outcome = index.Judge(c, s)
+			c.Outcome.HitLeader = new(tc.runs[i] == 'L')
+			c.Outcome.Injections = tc.injections
+		}
+		table := New(x, nil, "")
+		var got []string
+		for i, e := range table.ColumnOf(HeadlineOutage).Entries {
+			got = append(got, table.Rows[i].Label+" = "+e.String())
+		}
+		if !slices.Equal(got, tc.want) {
+			t.Errorf("%s with %d injections: got %q, want %q", tc.runs, tc.injections, got, tc.want)
+		}
+	}
+}
+
+func TestRowsAreGroupedByTopology(t *testing.T) {
+	const faults = "system: etcd, fault: [none, leader]"
+	for _, tc := range []struct{ keys, want string }{
+		{"system: etcd, fault: none", "[] simple, wan,"},
+		{faults, "[simple] none, leader, [wan] none, leader,"},
+		{"system: [etcd, gossip], fault: none", "[simple] etcd, gossip, [wan] etcd, gossip,"},
+		{faults + ", flags: {wan-regions: 'a,b,c'}", "[simple] none, leader, [wan wan-regions=a,b,c] none, leader,"},
+		{
+			faults + ", flags: {rate: [1, 3]}, exclude: [{topology: simple, rate: 1}, {topology: wan, rate: 3}]",
+			"[simple rate=3] none, leader, [wan rate=1] none, leader,",
+		},
+		{
+			"system: etcd, fault: none, flags: {rate: [1, 3]}, exclude: {topology: simple, rate: 1}",
+			"[simple] rate=3, [wan] rate=1, rate=3,",
+		},
+		{
+			faults + ", include: {system: gossip, topology: simple, fault: none}",
+			"[simple] none, leader, gossip none, [wan] none, leader,",
+		},
+	} {
+		f, err := matrix.Parse("m.yaml", []byte("{topology: [simple, wan], workload: uniform, "+tc.keys+"}"))
+		must(t, err)
+		cells, err := f.Cells()
+		must(t, err)
+		table := New(&index.Index{Dimensions: matrix.Dimensions(cells), Cells: index.Cells(cells)}, nil, "")
+		var parts []string
+		for _, section := range table.Sections(len(cells)) {
+			parts = append(parts, "["+section.String()+"]")
+			for _, i := range section.Rows() {
+				parts = append(parts, table.Rows[i].Label+",")
+			}
+		}
+		if got := strings.Join(parts, " "); got != tc.want {
+			t.Errorf("%s: got %q, want %q", tc.keys, got, tc.want)
+		}
+	}
+}
+
+func TestOutagesOfSomeClientsAreMarked(t *testing.T) {
+	all := results.Downtime{Scope: results.OfAll, From: 1, Length: 1000}
+	one := results.Downtime{Scope: results.OfClient, Of: "c1", From: 3, Length: 4000}
+	allToEnd := results.Downtime{Scope: results.OfAll, From: 9, Length: 1000, Lasted: true}
+	oneToEnd := results.Downtime{Scope: results.OfRegion, Of: "a", From: 6, Length: 4000, Lasted: true}
+	for want, outages := range map[string][]results.Downtime{
+		"1.00 s | 1.00 s":            {all},
+		"4.00 s§ | 4.00 s§":          {one},
+		"4.00 s§ | 5.00 s":           {one, all},
+		"≥ 4.00 s§ | not recovered§": {oneToEnd, all},
+		"≥ 4.00 s§ | not recovered":  {oneToEnd, allToEnd},
+	} {
+		table := tableOf(t, "fault: leader", func(_ int, s *results.Summary) { s.Findings.Outages = outages })
+		if got := strings.Join(table.Row(0, true)[:2], " | "); got != want {
+			t.Errorf("longest outage and downtime: got %q, want %q", got, want)
+		}
+		if got := table.Legend(1, true); strings.Contains(got, PartialMark) != strings.Contains(want, PartialMark) {
+			t.Errorf("%q has the legend %q, want one of its marks only", want, got)
+		}
+	}
+}
+
+func TestConstantP50StaysBesideP99(t *testing.T) {
+	table := tableOf(t, "fault: [none, leader]", func(_ int, s *results.Summary) { s.Latency.All.P50 = 5 })
+	if got, want := table.Headings(), []string{"fault", "p50", "p99", "throughput"}; !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}

@@ -1,0 +1,110 @@
+package plots
+
+import (
+	"bytes"
+	"math"
+	"os"
+	"strings"
+	"testing"
+
+	"github.com/reckon-bench/reckon/internal/result/matrixtable"
+	"github.com/reckon-bench/reckon/results"
+	"github.com/reckon-bench/reckon/results/compare"
+	"github.com/reckon-bench/reckon/results/compare/comparetest"
+	study "github.com/reckon-bench/reckon/results/matrix"
+	"github.com/reckon-bench/reckon/results/matrix/index"
+	"github.com/reckon-bench/reckon/results/measure"
+)
+
+func TestOneNoteReplacesManyCrosses(t *testing.T) {
+	for omitting, wantNote := range map[int]bool{1: false, 2: false, 3: true, 4: true} {
+		all := sweepOf("1 2 3 4")
+		all[0].Values["p50"] = math.Inf(1)
+		for _, r := range all[:omitting] {
+			r.Unanswered["p50"] = 0.6
+		}
+		svg, err := sheetOf(t, all, "p50").chart.Draw("svg")
+		if err != nil {
+			t.Fatal(err)
+		}
+		texts := map[string]bool{"of 4 points, up to 60 %": wantNote, omissionKey: !wantNote, ">60 %<": !wantNote}
+		for text, want := range texts {
+			if got := bytes.Contains(svg, []byte(text)); got != want {
+				t.Errorf("%d of 4 points leave out operations: has %q: got %t, want %t", omitting, text, got, want)
+			}
+		}
+	}
+}
+
+func TestGapBesideOneClientsOutageIsMarked(t *testing.T) {
+	m, err := measure.Find("outage")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for scope, want := range map[results.Scope]bool{results.OfClient: true, results.OfRegion: true, results.OfAll: false} {
+		r := compare.Run{Values: map[string]float64{m.Name: 42}}
+		r.Findings.Outages = []results.Downtime{{Scope: scope, Length: 4000}}
+		if p, _ := pointOf("", []compare.Run{r}, m); p.isGap() != want {
+			t.Errorf("an outage of %v: is a gap: got %t, want %t", scope, p.isGap(), want)
+		}
+	}
+}
+
+func TestPooledPointsWarnOfUnequalHits(t *testing.T) {
+	for victims, want := range map[string]bool{"n1 n2 n2 n1": false, "n1 n2 n1 n1": true, "n2 n3 n2 n3": false} {
+		side, err := compare.Load([]string{comparetest.Side(t, t.TempDir(), "m", 4, func(i int) comparetest.Run {
+			victim := strings.Fields(victims)[i]
+			flags := map[string]string{"rate": []string{"10", "20"}[i/2], "fault-target": "random"}
+			return comparetest.Run{Flags: flags, TTR: []float64{900}, Edit: func(s *results.Summary) {
+				s.Setup = &results.Setup{Nodes: 3, FirstLeader: "n1"}
+				s.Strikes = []results.Strike{
+					{Fault: "leader", Struck: new(5.0), Troubled: []string{victim}, HarmedLeader: victim == "n1"},
+				}
+			}}
+		})})
+		if err != nil {
+			t.Fatal(err)
+		}
+		caption := sheetOf(t, side.Runs, "ttr").caption()
+		if got := strings.Contains(caption, "a random target was the leader"); got != want {
+			t.Errorf("victims %s: warns: got %t, want %t:\n%s", victims, got, want, caption)
+		}
+	}
+}
+
+func TestOverviewSaysWhatItsNumbersDoNot(t *testing.T) {
+	x := &index.Index{Cells: index.Cells([]*study.Cell{{Label: "few"}, {Label: "dead"}, {Label: "slow"}})}
+	for _, c := range x.Cells {
+		s := results.Summary{Verdict: results.StatusValid, Ops: results.Ops{Offered: 900, OK: 900}, LoadEnd: 9}
+		s.Throughput.Offered = 100
+		s.Latency.All = &results.Quantiles{N: 900, P50: 10, P99: 300}
+		s.Findings.Outages = []results.Downtime{{Scope: results.OfClient, Length: 4000}}
+		c.State = index.Finished
+		c.Outcome = index.Judge(c, s)
+	}
+	delete(x.Cells[0].Outcome.Metrics.Measures, "p99")
+	x.Cells[1].Outcome.Metrics.Measures["p99"] = nil
+	x.Cells[2].Outcome.Thresholds = index.ThresholdMissed
+	out := t.TempDir()
+	if _, err := DrawOverview(matrixtable.New(x, nil, ""), nil, out, false); err != nil {
+		t.Fatal(err)
+	}
+	for file, counts := range map[string]map[string]int{
+		"overview.svg": {
+			">no p99<": 1, ">unbounded<": 1, ">no answer<": 1, "1 missed a threshold": 1, ">1 of 1 runs<": 3, ">failed<": 0,
+			">§<": 3,
+		},
+		"overview.csv":      {"\nslow,failed runs,,1,": 1, ",4.00 s\n": 3},
+		"overview-rows.csv": {"\nslow,,1,,valid runs,,1,": 1, ",4.00 s§\n": 3},
+	} {
+		content, err := os.ReadFile(out + "/" + file)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for text, want := range counts {
+			if got := bytes.Count(content, []byte(text)); got != want {
+				t.Errorf("%s: got %q %d times, want %d", file, text, got, want)
+			}
+		}
+	}
+}
