@@ -92,7 +92,7 @@ func (d figureDrawer) drawListed(listed []plotspec.Spec) (names []string) {
 	var warnings []string
 	for _, spec := range listed {
 		drawn, err := d.draw(spec)
-		if len(d.runs) == 0 {
+		if err != nil && len(d.runs) == 0 {
 			err = errors.New("no run is conclusive")
 		}
 		for _, text := range describeLeftOut(spec.Name, drawn, err) {

@@ -111,7 +111,8 @@ func printTable(out io.Writer, t *matrixtable.Table) {
 // retriesToRepeat returns a --retry-harness that gives each inconclusive cell two more runs, or 0 if there is none.
 func retriesToRepeat(x *index.Index) (retries int) {
 	for _, c := range x.Cells {
-		if c.Verdict() == results.StatusHarness {
+		// Retrying workers that failed on the planned links would only select a lucky run.
+		if c.Verdict() == results.StatusHarness && !c.Findings().WorkersFailed {
 			retries = max(retries, len(c.Outcome.Attempts)+2)
 		}
 	}

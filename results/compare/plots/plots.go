@@ -131,6 +131,7 @@ func drawFigures(runs []compare.Run, specs []plotspec.Spec, out string, safeCell
 }
 
 func (d *Drawn) add(runs []compare.Run, spec plotspec.Spec, out string, safeCells bool) error {
+	runs = withAllPasses(runs, spec)
 	l, err := newLayout(compare.NameFiles(runs, spec.X, spec.Color, spec.Columns), spec)
 	if err != nil {
 		return err
