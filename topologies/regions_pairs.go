@@ -15,7 +15,7 @@ import (
 
 // pairCells returns the cells of each row, which are its words if the table has no other separator.
 func pairCells(rows []table.Row) (all [][]string) {
-	spaced := !slices.ContainsFunc(rows, func(r table.Row) bool { return r.Len() > 1 })
+	spaced := isSpaced(rows)
 	for _, row := range rows {
 		cells := make([]string, max(row.Len(), 3))
 		for i := range cells {
@@ -27,6 +27,11 @@ func pairCells(rows []table.Row) (all [][]string) {
 		all = append(all, cells)
 	}
 	return all
+}
+
+// isSpaced reports whether only spaces separate the cells. The table then has a single column.
+func isSpaced(rows []table.Row) bool {
+	return !slices.ContainsFunc(rows, func(r table.Row) bool { return r.Len() > 1 })
 }
 
 // The headings of the columns of regions, such as "From", "src" or "target_region".
@@ -115,7 +120,8 @@ func readPairs(t *table.Table) (m regions, err error) {
 			return m, err
 		}
 	}
-	if err := t.Numbers(rows, func(i int) bool { return i != column }); err != nil {
+	spaced := isSpaced(rows)
+	if err := t.Numbers(rows, func(i int) bool { return spaced || i != column }); err != nil {
 		return m, err
 	}
 	indexByName, times := map[string]int{}, map[[2]int]float64{}

@@ -69,13 +69,12 @@ func TestListsOfPairs(t *testing.T) {
 		"rtt,a,,b\na,,,8\nb,6,,\n":                                   "4ms 3ms <nil>",
 		"# RTT in us\na b 300\n":                                     "150µs 150µs <nil>[]",
 
-		"rtt_ms,to,from\n41.5,Rome,Oslo\n92,New York,Oslo\n":     "20.75ms 20.75ms <nil>",
-		"to,from,one-way\nc,a,-\nb,a,10\nb,c,5\nc,b,6\na,b,20\n": "10ms 20ms <nil>",
-		"Measured in May\n\nSource;RTT (s);Target\na;0,2;b\n":    "100ms 100ms <nil>",
-		"day,src_region,rtt,dst_region\n1,a,8,b\n":               "4ms 4ms <nil>",
-		"rtt from to\n8 a b\n":                                   "4ms 4ms <nil>",
-		"day,rtt,from,to\n1,8,a,b\n1,8,a\n":                      "line 3: this is a list of pairs",
-		"rtt,source,target\nsource,,8\ntarget,6,\n":              "4ms 3ms <nil>",
+		"rtt_ms,to,from\n41.5,Rome,Oslo\n92,New York,Oslo\n":  "20.75ms 20.75ms <nil>",
+		"Measured in May\n\nSource;RTT (s);Target\na;0,2;b\n": "100ms 100ms <nil>",
+		"day,src_region,rtt,dst_region\n1,a,8,b\n":            "4ms 4ms <nil>",
+		"rtt from to\n8 a b\n":                                "4ms 4ms <nil>",
+		"day,rtt,from,to\n1,8,a,b\n1,8,a\n":                   "line 3: this is a list of pairs",
+		"rtt,source,target\nsource,,8\ntarget,6,\n":           "4ms 3ms <nil>",
 	} {
 		path := filepath.Join(t.TempDir(), "pairs.txt")
 		if err := os.WriteFile(path, []byte(text), 0o666); err != nil {
@@ -84,6 +83,29 @@ func TestListsOfPairs(t *testing.T) {
 		got, recorded := delays(path)
 		if again, _ := delays(recorded); !strings.Contains(got, want) || again != got {
 			t.Errorf("%q: %s, and %s as recorded; expected %s", text, got, again, want)
+		}
+	}
+}
+
+func TestOrderOfColumnsDoesNotMatter(t *testing.T) {
+	wan, err := reckon.Topologies.Lookup("wan")
+	if err != nil {
+		t.Fatal(err)
+	}
+	rows := [][]string{{"from", "to", "one-way"}, {"a", "b", "10"}, {"b", "a", "20"}}
+	for _, order := range [][3]int{{0, 1, 2}, {0, 2, 1}, {1, 0, 2}, {1, 2, 0}, {2, 0, 1}, {2, 1, 0}} {
+		text := ""
+		for _, row := range rows {
+			text += fmt.Sprintf("%s,%s,%s;", row[order[0]], row[order[1]], row[order[2]])
+		}
+		fs := pflag.NewFlagSet("", pflag.ContinueOnError)
+		topology := wan.New(fs)
+		if err := fs.Parse([]string{"--number-nodes=2", "--wan-regions=a,b", "--wan-matrix", text}); err != nil {
+			t.Fatal(err)
+		}
+		l, err := topology.Layout()
+		if got := l.Links[link.Path{From: "n1", To: "n2"}].Delay.String(); got != "10ms" {
+			t.Errorf("%s: from a to b: got %s and %v, want 10ms", text, got, err)
 		}
 	}
 }

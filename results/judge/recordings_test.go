@@ -2,7 +2,6 @@ package judge
 
 import (
 	"encoding/json"
-	"errors"
 	"maps"
 	"math/rand/v2"
 	"os"
@@ -340,13 +339,15 @@ func TestStreamedDefects(t *testing.T) {
 		if s, err := Stream(dir); err != nil || len(s.Harness) == 0 {
 			t.Errorf("%s: no defect, %v", c.name, err)
 		}
+		if err := os.Remove(dir.Path(results.SummaryFile)); err != nil { // it would be kept for the next record
+			t.Fatal(err)
+		}
 		tried++
 	}
 	if tried < 8 {
 		t.Errorf("%d defects were planted", tried)
 	}
-	if err := errors.Join(os.Remove(dir.Path(results.ChangesFile)),
-		os.Remove(dir.Path(results.SummaryFile))); err != nil {
+	if err := os.Remove(dir.Path(results.ChangesFile)); err != nil {
 		t.Fatal(err)
 	}
 	s, err := Stream(dir)

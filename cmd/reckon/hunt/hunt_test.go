@@ -15,6 +15,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	_ "github.com/reckon-bench/reckon/faults"
 	"github.com/reckon-bench/reckon/internal/command/launch"
 	"github.com/reckon-bench/reckon/internal/result/inputs"
 	"github.com/reckon-bench/reckon/reckon/check"
@@ -25,8 +26,6 @@ import (
 	"github.com/reckon-bench/reckon/results/owner/ownertest"
 	"github.com/reckon-bench/reckon/results/series"
 	"github.com/reckon-bench/reckon/results/simplify"
-
-	_ "github.com/reckon-bench/reckon/faults"
 	_ "github.com/reckon-bench/reckon/systems"
 	_ "github.com/reckon-bench/reckon/topologies"
 	_ "github.com/reckon-bench/reckon/workloads"
@@ -164,10 +163,11 @@ func TestGoTest(t *testing.T) {
 	}
 }
 
-// A hunt that goes on knows what its runs showed, and reads the lines of earlier releases.
+// A hunt that goes on knows what its runs showed, and reads the lines of earlier releases. It repeats the run of a
+// line that was cut off.
 func TestGoingOn(t *testing.T) {
 	dir := t.TempDir()
-	if err := os.WriteFile(filepath.Join(dir, seedsName), []byte("3\tvalid\n"), 0o666); err != nil {
+	if err := os.WriteFile(filepath.Join(dir, seedsName), []byte("3\tvalid\n6\tinv"), 0o666); err != nil {
 		t.Fatal(err)
 	}
 	runs := []outcome{{4, "invalid", novelty.Try{Seed: 4}}, {5, "valid", novelty.Try{Seed: 4, At: 2 * time.Second, For: 1500 * time.Millisecond}}}
@@ -268,6 +268,35 @@ func TestHuntBeginsAgainWithAnotherProgram(t *testing.T) {
 	for _, name := range []string{seedsName, filepath.Join("aside", seedsName, "1")} {
 		if text, err := os.ReadFile(filepath.Join(dir, name)); strings.Count(string(text), "# reckon") != 1 {
 			t.Errorf("%s: got %q and %v, want one heading", name, text, err)
+		}
+	}
+}
+
+func TestHuntRemembersTheFilesOfRemovedRuns(t *testing.T) {
+	dir, script := t.TempDir(), filepath.Join(t.TempDir(), "store.py")
+	for i, text := range []string{"first", "first", "second", "second"} {
+		if err := os.WriteFile(script, []byte(text), 0o666); err != nil {
+			t.Fatal(err)
+		}
+		c, err := openHunt(dir, "program simple uniform none", results.PlanFile{Started: time.Unix(int64(i), 0)})
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer c.close()
+		if got, want := c.madeWith.Started.Unix(), int64(i-i%2); got != want {
+			t.Errorf("call %d: got runs since call %d, want %d", i, got, want)
+		}
+		if c.hasRun(1) {
+			continue
+		}
+		file := results.PlanFile{Format: results.CurrentFormat}
+		file.Origin.Inputs = inputs.Named(map[string][]string{"script": {script}})
+		run, err := results.Create(filepath.Join(dir, "seed-1"))
+		if err == nil {
+			err = errors.Join(run.WritePlan(file), c.add(outcome{number: 1, verdict: "valid"}, nil, run.Path(), "", ""))
+		}
+		if err != nil {
+			t.Fatal(err)
 		}
 	}
 }

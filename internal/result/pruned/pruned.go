@@ -1,16 +1,16 @@
-// Package pruned recognises runs that have less of their record than their summary was made of, as in a site, the
+// Package pruned recognises runs that no longer have the record that their summary was made of, as in a site, the
 // history of a gate or a broken copy. Their summaries and reports cannot be made again, so nothing may replace them.
 package pruned
 
 import (
-	"bytes"
 	"errors"
 	"fmt"
-	"io"
 	"io/fs"
 	"os"
 	"slices"
 
+	"github.com/reckon-bench/reckon/internal/syntax/noun"
+	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/results"
 )
@@ -39,19 +39,43 @@ func Check(dir *results.Dir, unneeded ...string) error {
 			written = counts
 		}
 	}
-	if unseen > 0 || (len(events) == 0 && hasFewerLines(dir.Path(results.OpsFile), 1)) {
+	if unseen > 0 || (len(events) == 0 && hasNoLines(dir.Path(results.OpsFile))) {
 		return shortFileError(dir, results.EventsFile)
 	}
-	for _, f := range []struct {
-		name  string
-		lines int
-	}{
-		{results.OpsFile, written.Ops}, {results.PassesFile, written.Passes},
-		{results.ChangesFile, written.Changes}, {results.WatchesFile, written.Notices},
-	} {
-		if f.lines > 0 && !slices.Contains(unneeded, f.name) && hasFewerLines(dir.Path(f.name), f.lines) {
-			return shortFileError(dir, f.name)
+	writtenLines := map[string]int{
+		results.OpsFile: written.Ops, results.PassesFile: written.Passes,
+		results.ChangesFile: written.Changes, results.WatchesFile: written.Notices,
+	}
+	for _, name := range recordFiles {
+		if slices.Contains(unneeded, name) {
+			continue
 		}
+		if err := checkLines(dir, name, writtenLines[name], s); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// checkLines compares the lines of a file with those that the summary was made of, and with those that the run wrote.
+// written is not positive if that is unknown.
+func checkLines(dir *results.Dir, name string, written int, s results.Summary) error {
+	lines, ok := countLines(dir.Path(name))
+	if !ok {
+		return nil
+	}
+	if lines < written {
+		return shortFileError(dir, name)
+	}
+	summarised, isCounted := s.RecordLines[name]
+	hadEnded := slices.ContainsFunc(s.Phases, func(p results.PhaseAt) bool { return p.Name == "done" })
+	switch {
+	case !isCounted || lines == summarised:
+	case !hadEnded && lines > summarised: // the run went on after it was summarised
+	case hadEnded && written > 0 && lines == written: // the summary is that of a broken copy, which was repaired
+	default:
+		return fmt.Errorf("%w: %s has %s, but the summary was made of %s",
+			Err, name, noun.Count(lines, "line"), amount.Count(summarised))
 	}
 	return nil
 }
@@ -63,17 +87,7 @@ func shortFileError(dir *results.Dir, name string) error {
 	return fmt.Errorf("%w: %s is truncated", Err, name)
 }
 
-// hasFewerLines reports whether the file is missing, or has fewer than n whole lines.
-func hasFewerLines(path string, n int) bool {
-	f, err := results.OpenRegular(path)
-	if err != nil {
-		return errors.Is(err, fs.ErrNotExist)
-	}
-	defer f.Close()
-	for block := make([]byte, 64<<10); err == nil; {
-		var size int
-		size, err = f.Read(block)
-		n -= bytes.Count(block[:size], []byte{'\n'})
-	}
-	return err == io.EOF && n > 0
+func hasNoLines(path string) bool {
+	lines, ok := countLines(path)
+	return ok && lines == 0
 }

@@ -25,7 +25,7 @@ func record(t *testing.T, killed bool) *results.Dir {
 	for range 3 {
 		must(t, dir.Op(history.Op{}), dir.Change(history.Change{}), dir.Pass(history.Pass{}), dir.Notices([]byte("{}")))
 	}
-	must(t, dir.Event(history.NewPhase("load")))
+	must(t, dir.Event(history.Event{Kind: history.Struck}), dir.Event(history.NewPhase("load")))
 	s := results.Summary{Ops: results.Ops{Offered: 3}, Phases: []results.PhaseAt{{Name: "load"}}}
 	if !killed {
 		must(t, dir.Event(history.NewDone(history.Counts{Ops: 3, Changes: 3, Passes: 3, Notices: 3})),
@@ -76,4 +76,46 @@ func TestDamagedSummaryHidesNoLoss(t *testing.T) {
 	if err := Check(dir); !errors.Is(err, Err) {
 		t.Errorf("got %v, want %v", err, Err)
 	}
+}
+
+func TestOtherLinesThanTheSummaryHadAreNamed(t *testing.T) {
+	same := func(b []byte) []byte { return b }
+	doubled := func(b []byte) []byte { return bytes.Repeat(b, 2) }
+	gap := func(b []byte) []byte { return b[bytes.IndexByte(b, '\n')+1:] }
+	crlf := func(b []byte) []byte { return bytes.ReplaceAll(b, []byte("\n"), []byte("\r\n")) }
+	for _, tc := range []struct {
+		name            string
+		killed          bool
+		summarised, now func([]byte) []byte
+		wantKept        bool
+	}{
+		{"intact", false, same, same, false},
+		{"CRLF", false, same, crlf, false},
+		{"gap", false, same, gap, true},
+		{"doubled", false, same, doubled, true},
+		{"gap in a killed run", true, same, gap, true},
+		{"summarised while it ran", true, gap, same, false},
+	} {
+		dir := record(t, tc.killed)
+		for _, file := range recordFiles {
+			err := checkEdited(t, dir, file, tc.summarised, tc.now)
+			if got := errors.Is(err, Err); got != tc.wantKept || (got && !strings.Contains(err.Error(), file)) {
+				t.Errorf("%s, %s: got %v, want an error that names the file: %t", tc.name, file, err, tc.wantKept)
+			}
+		}
+	}
+	if err := checkEdited(t, record(t, false), results.OpsFile, gap, same); err != nil {
+		t.Errorf("a repaired copy: got %v, want no error", err)
+	}
+}
+
+// checkEdited summarises the run with one edit of the file, checks it with another, and restores the file.
+func checkEdited(t *testing.T, dir *results.Dir, file string, summarised, now func([]byte) []byte) error {
+	whole, err := os.ReadFile(dir.Path(file))
+	must(t, err, dir.WriteFile(file, summarised(whole)))
+	defer func() { must(t, dir.WriteFile(file, whole)) }()
+	s, err := dir.ReadSummary()
+	s.RecordLines = CountLines(dir)
+	must(t, err, dir.WriteSummary(s), dir.WriteFile(file, now(whole)))
+	return Check(dir)
 }

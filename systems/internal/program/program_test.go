@@ -362,3 +362,24 @@ func TestProgramFinds(t *testing.T) {
 		t.Errorf("got %v", err)
 	}
 }
+
+func TestUserCommandsNameScriptsAndSources(t *testing.T) {
+	here := t.TempDir()
+	for name, text := range map[string]string{
+		"kv.yaml": described + `build: {tool: "{here}"}`, "go.mod": "module tool", "main.go": "package main",
+	} {
+		if err := os.WriteFile(filepath.Join(here, name), []byte(text), 0o666); err != nil {
+			t.Fatal(err)
+		}
+	}
+	var p program
+	if err := p.description.Set(filepath.Join(here, "kv.yaml")); err != nil {
+		t.Fatal(err)
+	}
+	got := slices.Concat(p.UserCommands([]reckon.Member{{Name: "n1"}, {Name: "n2"}})...)
+	for _, want := range []string{here + "/kv", here + "/client.py", here + "/main.go", "--id=n2", "node-2"} {
+		if !slices.Contains(got, want) {
+			t.Errorf("got %q, want %q among them", got, want)
+		}
+	}
+}

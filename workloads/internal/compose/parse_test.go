@@ -1,8 +1,12 @@
 package compose
 
 import (
+	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
+
+	"github.com/reckon-bench/reckon/internal/machine/opened"
 )
 
 func TestMessagesShowTheTextBeforeInterpolation(t *testing.T) {
@@ -55,5 +59,18 @@ func TestNamedFilesHaveTheSizeLimit(t *testing.T) {
 		if err == nil || !strings.HasSuffix(err.Error(), "want a regular file of at most 1048576 bytes") {
 			t.Errorf("%s: got %v", text, err)
 		}
+	}
+}
+
+func TestFilesThatTheParserReadsAreListed(t *testing.T) {
+	opened.Reset()
+	_, _, err := load(t, withEtcd+"  web: {image: web, env_file: web.env}\ninclude: [sub/a.yaml]", nil,
+		".env", "A=1", "web.env", "B=1", "sub/a.yaml", "services: {}", "unused.env", "C=1")
+	var got []string
+	for _, path := range opened.Paths() {
+		got = append(got, filepath.Base(path))
+	}
+	if want := []string{".env", "compose.yaml", "a.yaml", "web.env"}; !slices.Equal(got, want) || err != nil {
+		t.Errorf("got %q and %v, want %q", got, err, want)
 	}
 }
