@@ -82,6 +82,7 @@ func addRepeatFlags(cmd *cobra.Command) planAction {
 		if err := r.validate(cmd, l); err != nil {
 			return err
 		}
+		screen.PlanWarnings(cmd.ErrOrStderr(), p)
 		if !cmd.Flags().Changed("repeats") {
 			return retryInconclusive(l.location, r.retries, func() error { return runPlan(cmd, p, l) })
 		}

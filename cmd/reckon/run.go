@@ -64,9 +64,6 @@ func runPlan(_ *cobra.Command, p *plan.Plan, l localFlags) error {
 	}
 	fmt.Fprintf(os.Stderr, "seed %d  %s  %s\n", p.Options.Seed, p.Words, dir)
 	printNotes(preview.Notes(p))
-	for _, warning := range preview.FlagWarnings(p) {
-		fmt.Fprintln(os.Stderr, "warning:", warning)
-	}
 	startJudging, release := catchInterrupts(func() {
 		l.finishUserData(dir)
 		os.Exit(results.StatusUnknown.Exit())

@@ -12,9 +12,11 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/reckon-bench/reckon/internal/command/screen"
 	"github.com/reckon-bench/reckon/internal/command/words"
 	"github.com/reckon-bench/reckon/internal/syntax/flagalias"
 	"github.com/reckon-bench/reckon/internal/syntax/noun"
+	"github.com/reckon-bench/reckon/internal/syntax/retyped"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/parts"
@@ -58,6 +60,7 @@ func (c *compareOptions) runBoth(cmd *cobra.Command, args []string) error {
 		if sides[i], err = parseSide(args[i], runFlags(cmd.Flags())); err != nil {
 			return err
 		}
+		sides[i].warnings = append(sides[i].warnings, retyped.Warnings(cmd.Flags())...)
 	}
 	if args[0] == args[1] {
 		fmt.Fprintln(os.Stderr, "note: both sides are the same system")
@@ -104,6 +107,9 @@ func (c *compareOptions) checkBeforeRuns(runs *pairedRuns) error {
 	if _, err := os.ReadDir(c.out); err != nil && !errors.Is(err, os.ErrNotExist) {
 		return fmt.Errorf("--output: %w", err)
 	}
+	a.Origin.Warnings = runs.Sides[0].warnings
+	b.Origin.Warnings = runs.Sides[1].warnings
+	screen.PlanWarnings(os.Stderr, a, b)
 	notes := slices.Concat(preview.InputNotes(a), preview.InputNotes(b))
 	for i, note := range notes {
 		if !slices.Contains(notes[:i], note) {
@@ -131,6 +137,7 @@ func parseSide(text string, both plan.Flags) (s side, err error) {
 		return s, fmt.Errorf("%q: want a system followed by flags, and %s is not a flag", text, fs.Arg(0))
 	}
 	s.Flags = runFlags(fs)
+	s.warnings = retyped.Warnings(fs)
 	for name := range s.Flags {
 		if _, twice := both[name]; twice || name == "seed" {
 			return s, fmt.Errorf("%q: --%s cannot be set for one side here; give --seed for both sides, "+

@@ -17,10 +17,12 @@ import (
 	"time"
 
 	"github.com/reckon-bench/reckon/internal/command/launch"
+	"github.com/reckon-bench/reckon/internal/command/origin"
 	"github.com/reckon-bench/reckon/internal/result/inputs"
 	"github.com/reckon-bench/reckon/internal/run/firstleader"
 	"github.com/reckon-bench/reckon/internal/syntax/noun"
 	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/parts"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/reckon/seed"
 	"github.com/reckon-bench/reckon/reckon/sim"
@@ -33,6 +35,8 @@ import (
 type side struct {
 	System string
 	Flags  plan.Flags // that only this side has
+
+	warnings []string // about how its flags were typed
 }
 
 // String returns the side as it is given on the command line.
@@ -229,6 +233,9 @@ func (r *pairedRuns) plans() (sides []int, all []series.Plan) {
 		for _, side := range [2]int{i % 2, 1 - i%2} {
 			args := slices.Concat([]string{r.Sides[side].System, r.Words.Topology, r.Words.Workload, r.Words.Fault},
 				r.Flags.Arguments(), r.Sides[side].Flags.Arguments())
+			if len(r.Sides[side].warnings) > 0 {
+				args = append(args, origin.Argument(parts.Origin{Warnings: r.Sides[side].warnings}))
+			}
 			if len(candidates[side]) > 0 {
 				args = append(args, "--"+firstleader.Flag+"="+firstleader.OfRepeat(candidates[side], first, turn))
 			}

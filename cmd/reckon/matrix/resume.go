@@ -111,14 +111,13 @@ func (m *matrixCall) continueMatrix(dir *campaign.Dir) error {
 				left = append(left, c.Cell)
 			}
 		}
-		for _, n := range x.Notes {
-			fmt.Fprintln(os.Stderr, "note:", history.Printable(n))
-		}
+		printNotes(dir.File(), x.Notes)
 		fmt.Printf("%d of %d cells are finished\n", countFinished(x.Cells), len(x.Cells))
 		List(x.Seed, left, x.All, x.Shard, m.Jobs)
 		return nil
 	}
 	if x.Unfinished > 0 || m.RetryHarness > 0 { // figures can be redrawn on a machine that cannot make runs
+		printNotes(dir.File(), nil)
 		if err := Prepare(x.Cells, m.Jobs); err != nil {
 			return err
 		}
@@ -168,6 +167,7 @@ func (m *matrixCall) revise(dir *campaign.Dir, f *matrix.File) error {
 		fmt.Fprintln(os.Stderr, "warning:", history.Printable(w))
 	}
 	if m.dryRun {
+		printNotes(f, nil)
 		return nil
 	}
 	if !m.runner.KeepData && !dir.Index.KeepData {
