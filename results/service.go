@@ -82,6 +82,9 @@ type Unavailability struct {
 	// Possible lists the possible outages, as in Gap.
 	Possible [][2]float64 `json:"possibly_s,omitempty"`
 	Pauses   []Pause      `json:"pauses,omitempty"` // as in Gap
+	// Failovers lists the failovers (from, to) outside the outages. Each runs from the loss of a leader to the end of
+	// the gap in which it was replaced.
+	Failovers [][2]float64 `json:"short_failovers_s,omitempty"`
 	// Slow lists the gaps that were long enough to be outages, but did not qualify. If nodes serve reads locally, the
 	// gaps of writes come first.
 	Slow []SlowGap `json:"slow,omitempty"`

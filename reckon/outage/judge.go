@@ -16,8 +16,8 @@ const minPossibleOps = 3
 const minFailures = 5
 
 // service judges the operations of a part of the load. In a closed loop, callers wait for each answer before they send
-// again, so a single waiting operation is enough evidence.
-func (i opTimes) service(w Window, c Config) (Service, iter.Seq[Stretch]) {
+// again, so a single waiting operation is enough evidence. hitMinority rules out that a stretch is an outage.
+func (i opTimes) service(w Window, c Config, hitMinority func(Stretch) bool) (Service, iter.Seq[Stretch]) {
 	m := i.marks().inWindow(w)
 	s := Service{Asked: m.countDue()}
 	if s.Asked == 0 {
@@ -31,13 +31,18 @@ func (i opTimes) service(w Window, c Config) (Service, iter.Seq[Stretch]) {
 	judged := func(yield func(Stretch) bool) {
 		for x := range m.stretches(w.End) {
 			if x.Length() >= s.Floor {
-				unserved := i.hasSilence(x, max(minOutage, c.explainedSilence("", x))) || 2*i.countLost(x) >= x.Due
+				unserved := i.isUnserved(x, c)
 				x.Outage = unserved && x.Due >= minOps
 				x.Possibly = unserved && x.Due < minOps && x.Due >= minPossibleOps && x.Acked == 0
 				x.Slow = x.Due >= minOps && !x.Outage
 				if x.Slow {
 					x.Lost = i.countLost(x)
 				}
+			}
+			if x.Outage {
+				x.Outage = !hitMinority(x)
+			} else if x.Length() >= minOutage {
+				x.LastFailure, x.unclear = i.mayBeOutage(x, c)
 			}
 			if (x.Outage || x.Possibly) && !c.Closed {
 				x.Idle, x.Unseen = i.pauses(x, max(minIdle, s.Ten/2))
@@ -49,6 +54,28 @@ func (i opTimes) service(w Window, c Config) (Service, iter.Seq[Stretch]) {
 	}
 	s.addStretches(judged)
 	return s, judged
+}
+
+// mayBeOutage reports whether a stretch that is no outage only lacks the evidence for one. It also returns when its
+// last failed operation became due.
+func (i opTimes) mayBeOutage(s Stretch, c Config) (lastFailure time.Duration, may bool) {
+	failed := i.failuresBetween(s.From, s.To)
+	if len(failed) == 0 {
+		return s.To, s.Possibly
+	}
+	lastFailure = failed[len(failed)-1].due
+	lost := i.countLost(s)
+	if s.Slow {
+		return lastFailure, 10*lost >= s.Due && s.Length() >= 2*minOutage
+	}
+	// One operation that fails at once says nothing about the time until the next.
+	keptFailing := slices.ContainsFunc(failed, func(f failure) bool { return f.end-s.From >= minOutage })
+	return lastFailure, s.Possibly || (keptFailing && i.isUnserved(s, c))
+}
+
+// isUnserved reports whether the stretch has a silence that the links do not explain, or lost half of its operations.
+func (i opTimes) isUnserved(s Stretch, c Config) bool {
+	return i.hasSilence(s, max(minOutage, c.explainedSilence("", s))) || 2*i.countLost(s) >= s.Due
 }
 
 // pauses returns how long no operation became due in the stretch, and just before it. Pauses shorter than minPause do
@@ -101,6 +128,9 @@ func (s *Service) addStretches(all iter.Seq[Stretch]) {
 			s.Possible = append(s.Possible, x)
 		} else if x.Slow {
 			s.Slow = append(s.Slow, x)
+		}
+		if x.unclear {
+			s.Unclear = append(s.Unclear, x)
 		}
 		if Longer(x, s.Longest) {
 			s.Longest = x

@@ -24,6 +24,7 @@
 //
 // A client that spreads its operations over the members loses some while one member is down. These are left out of its
 // stretches as long as most members serve it, because only chance decides how many of them come in a row.
+// Likewise, several clients have no outage together while most of their members answer. Each keeps its own.
 //
 // A Load takes the operations one at a time:
 //
@@ -74,6 +75,10 @@ type Stretch struct {
 	// links allowed, and most operations were eventually answered. Lost counts those that never were.
 	Slow bool
 	Lost int
+	// LastFailure is when the last operation of an unclear stretch became due that was lost, or answered late.
+	LastFailure time.Duration
+
+	unclear bool
 }
 
 // Length returns how long the stretch lasted.
@@ -97,6 +102,8 @@ type Service struct {
 	Outages  []Stretch // in order of time
 	Possible []Stretch // possible outages, in order of time
 	Slow     []Stretch // slow stretches, in order of time
+	// Unclear has the stretches of the load that may have been outages, in order of time. They include the possible ones.
+	Unclear []Stretch
 }
 
 // Down returns how long all outages lasted together.
@@ -273,15 +280,22 @@ func (l *Load) Parts(w Window) Parts {
 		times[name] = l.clientTimes(requests, outages)
 	}
 	clients, regions, all := sortParts(times), map[string]*opsByKind{}, &opsByKind{}
+	indexes := map[string][]clientIndex{} // by region; "" has all
 	for _, name := range slices.SortedFunc(maps.Keys(clients), link.CompareHosts) {
+		index := newClientIndex(l.clients[name])
 		if region := l.Regions[name]; region != "" {
 			opsFor(regions, region).merge(clients[name])
+			indexes[region] = append(indexes[region], index)
 		}
 		all.merge(clients[name])
+		indexes[""] = append(indexes[""], index)
 	}
-	part := func(name string, k *opsByKind) Part { return l.judgePart(name, k, w) }
+	client := func(name string, k *opsByKind) Part { return l.judgePart(name, k, w, clientGroup{}) }
+	group := func(name string, k *opsByKind) Part {
+		return l.judgePart(name, k, w, clientGroup{l.Config, indexes[name], outages})
+	}
 	return Parts{
-		All: part("", all), Clients: judgeParts(clients, part), Regions: judgeParts(regions, part), Members: members,
+		All: group("", all), Clients: judgeParts(clients, client), Regions: judgeParts(regions, group), Members: members,
 	}
 }
 
@@ -319,15 +333,17 @@ func judgeParts(all map[string]*opsByKind, judge func(string, *opsByKind) Part) 
 }
 
 // judgePart returns the service of a part as a whole, and of its reads and writes.
-func (l *Load) judgePart(name string, k *opsByKind, w Window) Part {
-	judge := func(i opTimes) (Service, iter.Seq[Stretch]) { return i.service(w, l.Config) }
-	p := Part{Name: name}
-	p.Reads, _ = judge(k.byKind[history.Read])
-	p.Writes, _ = judge(k.byKind[history.Write])
-	served := k.byKind[history.Write]
-	if !l.LocalReads || p.Writes.Asked == 0 {
-		served = served.mergedWith(k.byKind[history.Read])
+func (l *Load) judgePart(name string, k *opsByKind, w Window, group clientGroup) Part {
+	judge := func(i opTimes, kinds ...history.Kind) (Service, iter.Seq[Stretch]) {
+		return i.service(w, l.Config, func(s Stretch) bool { return group.mostMembersAnswer(s, kinds...) })
 	}
-	p.Service, p.stretches = judge(served)
+	reads, writes := k.byKind[history.Read], k.byKind[history.Write]
+	p := Part{Name: name}
+	p.Reads, _ = judge(reads, history.Read)
+	p.Writes, p.stretches = judge(writes, history.Write)
+	p.Service = p.Writes
+	if !l.LocalReads || p.Writes.Asked == 0 {
+		p.Service, p.stretches = judge(writes.mergedWith(reads), history.Read, history.Write)
+	}
 	return p
 }

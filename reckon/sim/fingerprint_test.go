@@ -33,6 +33,8 @@ var fingerprintRuns = []string{
 	"etcd simple watch isolate seed=9",
 	"etcd simple lease clock-jump seed=10",
 	"gossip simple sessions isolate seed=11",
+	"etcd simple uniform isolate seed=12 rate=30 duration=45s fault-at=1s fault-for=35s",
+	"etcd wan watch isolate seed=13 rate=30",
 }
 
 // fingerprint simulates a run, and returns a hash of its operations and events. It leaves out text for people.

@@ -2,7 +2,6 @@ package measure
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/reckon-bench/reckon/internal/run/trait"
 	"github.com/reckon-bench/reckon/results"
@@ -12,10 +11,6 @@ import (
 // summarised with the version before. A version that is not listed may have changed everything.
 var redefined = map[int]func(Measure, Outcome) bool{
 	6: redefinedIn6, 7: redefinedIn7, 8: redefinedIn8, 9: redefinedIn9, 10: redefinedIn10, 11: redefinedIn11,
-}
-
-func redefinedIn11(m Measure, o Outcome) bool {
-	return strings.HasPrefix(m.Name, Downtime) && o.Leaders.Changes > 0
 }
 
 func redefinedIn10(m Measure, o Outcome) bool {

@@ -64,6 +64,8 @@ type Measure struct {
 	isQuantile bool
 	// undecided returns by how much the number may be larger than is known; nil where it is exact.
 	undecided func(o Outcome) float64
+	// atMost returns the number if all unclear gaps were outages; nil if they do not count in it.
+	atMost func(o Outcome) float64
 	// of returns the number: NaN where it was not measured, +Inf where service did not recover or
 	// where nothing that was offered was acknowledged. Where there were too few operations, few is
 	// how many the measure needs.
@@ -226,7 +228,8 @@ type Outcome struct {
 	Excess      results.ByPhase[*float64] `json:"excess_ms,omitzero"`
 	Bottlenecks results.Bottlenecks       `json:"bottlenecks,omitzero"`
 
-	slice *results.Slice // the one of Slices that the outcome is narrowed to; nil for the whole load
+	slice   *results.Slice // the one of Slices that the outcome is narrowed to; nil for the whole load
+	unclear [][2]float64   // see unclearGaps
 }
 
 // From returns what measures read of the summary.
@@ -239,6 +242,7 @@ func From(s results.Summary) Outcome {
 	}
 	o.Leaders.Changes, o.Leases, o.Strikes, o.Setup = s.Leaders.Changes, s.Findings.Leases, s.Strikes, s.Setup
 	o.Downtimes, o.Leaderships, o.ClosedLoop = s.Findings.Outages, s.Leaders.List, s.Load.InFlight > 0
+	o.unclear = unclearGaps(&s)
 	if s.Links.Packets > 0 {
 		o.QueueDrops = new(s.Links.Overflow)
 	}

@@ -81,7 +81,7 @@ var outages = []Measure{
 	},
 	{
 		Name: rejoin, Label: "time to rejoin", Unit: "ms", Quantity: "time", of: rejoinTime,
-		Doc:   "time from a heal until a node that was out of service serves again; the slowest of the run",
+		Doc:   "time from a heal until a node that was out of service serves steadily; the slowest of the run",
 		needs: "a fault that puts a node out of service", never: "a node did not serve again",
 	},
 }

@@ -183,6 +183,13 @@ func (t Threshold) judgeValue(o Outcome, v, limit float64) (check.Verdict, strin
 	if open := t.Measure.undecided; open != nil && t.keeps(v, limit) != t.keeps(v+open(o), limit) {
 		return check.Unknown, fmt.Sprintf("%s, and %s more did not end", detail, amount.In(unit, open(o)))
 	}
+	if t.Measure.atMost != nil {
+		if most := t.Measure.atMost(o); t.keeps(v, limit) != t.keeps(most, limit) {
+			return check.Unknown, fmt.Sprintf("%s was %s, but %s; the limit is %s", t.Measure.Title(),
+				amount.Beside(unit, v, limit), upperBoundText(most, amount.Beside(unit, most, limit)),
+				amount.Beside(unit, limit, v))
+		}
+	}
 	if t.keeps(v, limit) {
 		return check.Valid, detail
 	}

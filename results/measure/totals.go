@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"github.com/reckon-bench/reckon/internal/result/bottleneck"
-	"github.com/reckon-bench/reckon/reckon/stats"
 	"github.com/reckon-bench/reckon/results"
 )
 
@@ -30,43 +29,6 @@ func byPhase(m Measure, total func(Outcome, phase) float64) (all []Measure) {
 		all = append(all, row)
 	}
 	return all
-}
-
-func downtimes() []Measure {
-	return byPhase(Measure{
-		Name: Downtime, Unit: "ms", Quantity: "time",
-		Doc: "total time of the outages that the scorecard lists, without overlaps; 0 without one",
-	}, downtime)
-}
-
-// downtime is unbounded in the phase in which the load ended during an outage.
-func downtime(o Outcome, p phase) (ms float64) {
-	if o.Ops.Offered == 0 || o.Downtimes == nil {
-		return math.NaN()
-	}
-	all := results.Findings{Outages: o.Downtimes}.ClientOutages()
-	slices.SortFunc(all, func(a, b results.Downtime) int { return cmp.Compare(a.From, b.From) })
-	// A fault's outage begins with the operations in flight. That is no downtime before the fault.
-	for _, d := range all {
-		if at := o.FaultFrom; at != nil && *at-results.JustThen <= d.From && d.From < *at && *at < d.To() {
-			o.FaultFrom = &d.From
-			break
-		}
-	}
-	uncounted := p.span(o)
-	for _, d := range all {
-		if d.Lasted && p.endsLoad(o) {
-			return math.Inf(1)
-		}
-		ms += results.Overlap(uncounted, d.Span())
-		uncounted[0] = max(uncounted[0], d.To())
-	}
-	return stats.Round(ms, 3)
-}
-
-// LeastDowntime returns the downtime up to the end of the load, and whether an outage had not ended by then.
-func (o Outcome) LeastDowntime() (ms float64, unfinished bool) {
-	return downtime(o.cutOff(), wholeLoad), math.IsInf(downtime(o, wholeLoad), 1)
 }
 
 // endsLoad reports whether no other phase follows in the run.

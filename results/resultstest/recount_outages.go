@@ -48,7 +48,11 @@ func (c *recount) felt(wanted func(*history.Op) bool) (all []away, floor time.Du
 	if len(member) > 0 {
 		return c.unanswered(member)
 	}
-	return c.underserved(load)
+	all, floor = c.underserved(load)
+	for i, a := range all {
+		all[i].outage = a.outage && !c.hitMinority(a, wanted)
+	}
+	return all, floor
 }
 
 // replied reports whether the store carried the operation out, or said that its lease is gone.

@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/reckon-bench/reckon/internal/result/failover"
+	"github.com/reckon-bench/reckon/internal/syntax/noun"
 	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/reckon/text"
 	"github.com/reckon-bench/reckon/results"
@@ -27,15 +29,29 @@ func outageRows(r run) (rows []Row) {
 	return append(rows, listRows(r, "outages", ofClients, func(d results.Downtime) Row { return outageRow(r, d) })...)
 }
 
-// downtimeRows adds up several outages.
+// downtimeRows adds up several outages and failovers. It also shows a downtime that unclear gaps leave open.
 func downtimeRows(r run) []Row {
 	outages := len(r.Findings.ClientOutages())
-	if outages < 2 {
+	failovers := len(failover.Short(r.Unavailability, r.Leaders.List, r.Strikes))
+	o := measure.From(*r.Summary)
+	m, _ := measure.Find(measure.Downtime)
+	uncertainty := m.Uncertainty(o)
+	if outages+failovers < 2 && uncertainty == "" {
 		return nil
 	}
-	ms, unfinished := measure.From(*r.Summary).LeastDowntime()
-	detail := "in " + amount.Count(outages) + " outages"
-	return []Row{{Label: measure.Downtime, Value: markedLength(ms, unfinished, false), Detail: detail}}
+	var counts []string
+	if outages > 0 {
+		counts = append(counts, noun.Count(outages, "outage"))
+	}
+	if failovers > 0 {
+		counts = append(counts, noun.Count(failovers, "failover"))
+	}
+	detail := uncertainty
+	if len(counts) > 0 {
+		detail = joinDetails("in "+strings.Join(counts, " and "), uncertainty)
+	}
+	ms, unfinished := o.LeastDowntime()
+	return []Row{{Label: measure.Downtime, Value: markedLength(ms, unfinished, uncertainty != ""), Detail: detail}}
 }
 
 func nodeOutageRows(r run) (rows []Row) {
@@ -121,17 +137,31 @@ func slowGapRows(r run) (rows []Row) {
 func notAnsweringRows(r run) []Row {
 	var nodes []string
 	for _, m := range r.Findings.Members {
+		name := m.Member
+		if keptAnsweringReads(r, m) {
+			name += " (writes)"
+		}
 		switch {
 		case m.Length > 0:
-			nodes = append(nodes, m.Member+" "+markedLength(m.Length, m.Lasted, false))
+			nodes = append(nodes, name+" "+markedLength(m.Length, m.Lasted, false))
 		case m.Possibly > 0:
-			nodes = append(nodes, m.Member+" "+markedLength(m.Possibly, false, true))
+			nodes = append(nodes, name+" "+markedLength(m.Possibly, false, true))
 		}
 	}
 	if len(nodes) == 0 {
 		return nil
 	}
 	return []Row{{Label: "not answering", Value: joinFirst(nodes, r.shownCount(len(nodes)))}}
+}
+
+// keptAnsweringReads reports whether the node answered reads from its own state for most of its downtime.
+func keptAnsweringReads(r run, down results.MemberDown) bool {
+	i := slices.IndexFunc(r.Outages.Members, func(p results.Part) bool { return p.Name == down.Member })
+	if !r.Outages.LocalReads || i < 0 {
+		return false
+	}
+	node := r.Outages.Members[i]
+	return node.Reads != nil && node.Writes != nil && 2*down.Reads < down.Length
 }
 
 // leaderlessRows shows the total time without a leader or a majority that no outage covers, as under a sparse load.

@@ -49,6 +49,8 @@ type Metrics struct {
 	Recovers *check.Verdict `json:"recovers,omitempty"`
 	// Measures has every measure that the run has a value of, by name and in the measure's unit; null for an unbounded one.
 	Measures map[string]*float64 `json:"measures,omitempty"`
+	// Uncertain names the measures that unclear gaps may make clearly larger.
+	Uncertain []string `json:"uncertain,omitempty"`
 }
 
 // Value returns the measure of that name: NaN where the run has none, +Inf where it is unbounded.
@@ -95,6 +97,7 @@ func metricsOf(s results.Summary) *Metrics {
 	}
 	m.parts(s)
 	m.Measures = measuresOf(s)
+	m.Uncertain = uncertainMeasures(s)
 	m.Member = m.Measures[measure.NodeOutage]
 	m.Lasted, m.PartLasted = math.IsInf(m.Value(measure.Unavailability), 1), math.IsInf(m.Value(measure.PartOutage), 1)
 	of, slowest := s.Unavailability.Slowest()
@@ -116,6 +119,17 @@ func measuresOf(s results.Summary) map[string]*float64 {
 		}
 	}
 	return all
+}
+
+// uncertainMeasures returns Metrics.Uncertain.
+func uncertainMeasures(s results.Summary) (names []string) {
+	o := measure.From(s)
+	for _, m := range measure.All() {
+		if m.Uncertainty(o) != "" {
+			names = append(names, m.Name)
+		}
+	}
+	return names
 }
 
 // parts takes the outages of parts and the degradation from the summary.

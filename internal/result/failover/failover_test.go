@@ -1,0 +1,49 @@
+package failover
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/reckon-bench/reckon/results"
+)
+
+var (
+	first  = results.Leadership{Node: "n1"}
+	nobody = results.Leadership{At: 3.5}
+	second = results.Leadership{At: 4, Node: "n2"}
+)
+
+func faultOnLeader(from, to float64) []results.Strike {
+	return []results.Strike{{TookLeader: true, Struck: &from, Healed: &to}}
+}
+
+func TestObservedFailoversNeedALostLeader(t *testing.T) {
+	for name, tc := range map[string]struct {
+		leaders []results.Leadership
+		strikes []results.Strike
+		want    []Failover
+	}{
+		"killed":           {[]results.Leadership{first, nobody, second}, faultOnLeader(3, 3.1), []Failover{{3, 4, "n2"}}},
+		"paused":           {[]results.Leadership{first, second}, faultOnLeader(3, 9), []Failover{{3, 4, "n2"}}},
+		"without a fault":  {[]results.Leadership{first, nobody, second}, nil, []Failover{{3.5, 4, "n2"}}},
+		"a later handover": {[]results.Leadership{first, second}, faultOnLeader(1, 1.2), nil},
+		"a missed sample":  {[]results.Leadership{first, nobody, {At: 4, Node: "n1"}}, nil, nil},
+	} {
+		if got := Observed(tc.leaders, tc.strikes); !slices.Equal(got, tc.want) {
+			t.Errorf("%s: got %v, want %v", name, got, tc.want)
+		}
+	}
+}
+
+func TestEachShortFailoverCountsOnce(t *testing.T) {
+	leaders := []results.Leadership{first, nobody, second, {At: 6}, {At: 7, Node: "n3"}}
+	u := results.Unavailability{Gap: [2]float64{3.6, 3.9}, Failovers: [][2]float64{{3.4, 3.9}, {6, 6.25}}}
+	want := []Failover{{3.4, 3.9, "n2"}, {6, 6.25, "n3"}}
+	if got := Short(u, leaders, nil); !slices.Equal(got, want) {
+		t.Errorf("got %v, want %v", got, want)
+	}
+	u.Outages = []results.Outage{{At: u.Gap}}
+	if got := Short(u, leaders, nil); !slices.Equal(got, want[1:]) {
+		t.Errorf("with an outage: got %v, want %v", got, want[1:])
+	}
+}
