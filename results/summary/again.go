@@ -12,6 +12,7 @@ import (
 	"github.com/reckon-bench/reckon/internal/result/pruned"
 	"github.com/reckon-bench/reckon/internal/run/ability"
 	"github.com/reckon-bench/reckon/internal/run/congestion"
+	"github.com/reckon-bench/reckon/internal/run/overlap"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/link"
@@ -124,6 +125,7 @@ func InfoOfPlan(p *plan.Plan, f results.PlanFile, notes []string) Info {
 	for _, s := range p.Strikes {
 		in.Planned = append(in.Planned, Planned{
 			Fault: s.Fault, Name: s.Name, From: s.From, To: s.To, Entry: s.Entry, Prepares: s.Prepares,
+			AllNodes: overlap.TargetsAll(p, s),
 		})
 	}
 	return in
