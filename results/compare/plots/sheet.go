@@ -74,7 +74,8 @@ func (l *layout) newSheet(g *group) (*sheet, error) {
 	s.noteOtherSLO()
 	s.explainRuns()
 	s.noteOmissions()
-	s.chart.Title = cmp.Or(l.Title, strings.TrimSuffix(l.Panels.String()+": "+g.name, ": "))
+	selection := conditions.WithTypedTimelines(g.name)
+	s.chart.Title = cmp.Or(l.Title, strings.TrimSuffix(l.Panels.String()+": "+selection, ": "))
 	if err := s.addPanels(); err != nil {
 		return nil, err
 	}
@@ -190,6 +191,7 @@ func (s *sheet) addPanels() error {
 		}
 	}
 	if s.y = (plotspec.YAxis{}); s.OverTime() && len(s.chart.Panels) > s.emptyPanels {
+		s.addFaultLanes()
 		s.addLeaders()
 	}
 	return nil
