@@ -82,6 +82,22 @@ func TestAlignedRanksCountsAllPermutations(t *testing.T) {
 	}
 }
 
+// If the samples do not overlap, the exact P is the smallest one, and the approximation is many times larger.
+func TestAlignedRanksIsExactWhereMannWhitneyIs(t *testing.T) {
+	rng := rand.New(rand.NewPCG(1, 1))
+	for _, tc := range []struct {
+		n, m      int
+		wantExact bool
+	}{{89, 11, true}, {90, 11, false}, {120, 4, true}, {300, 10, true}, {301, 10, false}} {
+		blocks := slices.Concat(
+			unequalBlocks(1, 40, 2, 50, rng.Float64), unequalBlocks(1, tc.n-40, tc.m-2, 50, rng.Float64))
+		p, _ := blocks.AlignedRanks()
+		if got := math.Abs(p/blocks.SmallestP()-1) < 1e-6; got != tc.wantExact {
+			t.Errorf("%+v: got %v, and the exact P is %v", tc, p, blocks.SmallestP())
+		}
+	}
+}
+
 func TestAlignedRanksTakesUnboundedValuesAsTheLargest(t *testing.T) {
 	inf := []float64{math.Inf(1)}
 	blocks := append(slices.Repeat(Blocks{{{1}, inf}}, 6), [2][]float64{inf, inf})

@@ -4,6 +4,7 @@ import (
 	"math"
 	"sync"
 
+	"gonum.org/v1/gonum/floats"
 	"gonum.org/v1/gonum/stat/distuv"
 )
 
@@ -170,24 +171,18 @@ func tied(a, b []float64, u float64) float64 {
 
 // addChoices takes the number of ways to reach each sum, and returns those after adding any m of the sorted ranks.
 func addChoices(before []float64, ranks []int, m int) []float64 {
-	reach := len(before) - 1
-	top := reach
-	for _, r := range ranks[len(ranks)-m:] {
-		top += r
-	}
-	// ways[k][s] is the number of ways to reach the sum s with k of the ranks.
+	// ways[k][s] is the number of ways to reach the sum s with k of the ranks. So far, no such sum exceeds reach[k].
 	ways := make([][]float64, m+1)
-	for k := range ways {
-		ways[k] = make([]float64, top+1)
+	reach := make([]int, m+1)
+	ways[0] = before
+	reach[0] = len(before) - 1
+	for k := 1; k <= m; k++ {
+		ways[k] = make([]float64, len(ways[k-1])+ranks[len(ranks)-k])
 	}
-	copy(ways[0], before)
 	for i, r := range ranks {
-		reach = min(top, reach+r)
 		for k := min(m, i+1); k > 0; k-- {
-			from, to := ways[k-1], ways[k]
-			for s := reach; s >= r; s-- {
-				to[s] += from[s-r]
-			}
+			reach[k] = reach[k-1] + r
+			floats.Add(ways[k][r:reach[k]+1], ways[k-1][:reach[k-1]+1])
 		}
 	}
 	return ways[m]
