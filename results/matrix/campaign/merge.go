@@ -163,7 +163,7 @@ func (m *merging) index(cells []*matrix.Cell) (*index.Index, error) {
 			}
 		}
 	}
-	m.missing(&x)
+	m.noteIncompleteShards(&x)
 	for _, word := range slices.Sorted(maps.Keys(m.versions)) {
 		if v := m.versions[word]; len(v) > 1 {
 			x.Note("%s was a different version in different shards: %s", word, strings.Join(v, ", "))
@@ -179,16 +179,21 @@ func (m *merging) index(cells []*matrix.Cell) (*index.Index, error) {
 	return &x, nil
 }
 
-// missing notes the shards that did not come.
-func (m *merging) missing(x *index.Index) {
-	came := map[matrix.Shard]bool{}
+// noteIncompleteShards notes the shards that did not come, and those that have unfinished cells.
+func (m *merging) noteIncompleteShards(x *index.Index) {
+	given := map[matrix.Shard]*Dir{}
 	for _, s := range m.shards {
-		came[s.Index.Shard] = true
+		given[s.Index.Shard] = s
 	}
 	of := m.shards[0].Index.Shard.Of
 	for i := 1; i <= of && of > 1; i++ {
-		if s := (matrix.Shard{Index: i, Of: of}); !came[s] {
+		s := matrix.Shard{Index: i, Of: of}
+		switch {
+		case given[s] == nil:
 			x.Note("shard %s is missing", s)
+			x.IncompleteShards.Missing = append(x.IncompleteShards.Missing, s)
+		case slices.ContainsFunc(given[s].Index.Cells, (*index.Cell).Pending):
+			x.IncompleteShards.Unfinished = append(x.IncompleteShards.Unfinished, s)
 		}
 	}
 }

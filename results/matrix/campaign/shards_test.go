@@ -1,0 +1,36 @@
+package campaign
+
+import (
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/reckon-bench/reckon/results/matrix"
+	"github.com/reckon-bench/reckon/results/matrix/index"
+)
+
+func TestTheHeadlineNamesIncompleteShards(t *testing.T) {
+	newPath := func() string { return filepath.Join(t.TempDir(), "m") }
+	whole := finished(t, newPath(), small, matrix.Shard{Index: 1, Of: 4})
+	f, cells := parsed(t, small)
+	cancelled, err := Create(newPath(), f, cells, matrix.Shard{Index: 3, Of: 4}, "test")
+	must(t, err)
+	merged, err := Merge(newPath(), []string{cancelled.Path(), whole.Path()})
+	must(t, err)
+	stored, err := Open(merged.Path())
+	must(t, err)
+	x := stored.Index
+	x.Settle()
+	const want = "6 not finished. Shards 2/4 and 4/4 are missing. Shard 3/4 is not finished."
+	if !strings.Contains(x.Reason, want) {
+		t.Errorf("got %q, want %q", x.Reason, want)
+	}
+	for _, c := range x.Cells {
+		c.State = index.Finished
+		c.Outcome = whole.Index.Cells[0].Outcome
+	}
+	x.Settle()
+	if strings.Contains(x.Reason, "Shard") {
+		t.Errorf("with all cells finished: got %q, want no shard", x.Reason)
+	}
+}
