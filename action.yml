@@ -75,6 +75,7 @@ runs:
           echo "release=$release"
           echo "key=reckon-$RUNNER_OS-$RUNNER_ARCH-$release-${sum:0:16}"
           echo "reckon=$RUNNER_TEMP/reckon/bin/reckon"
+          echo "errors=$RUNNER_TEMP/reckon/$NAME.stderr"
           echo "shards=$RUNNER_TEMP/reckon/shards/$NAME"
           echo "results=$RUNNER_TEMP/reckon/runs/$NAME"
         } >>"$GITHUB_OUTPUT"
@@ -126,6 +127,7 @@ runs:
       env:
         RECKON: ${{ steps.prepare.outputs.reckon }}
         RESULTS: ${{ steps.prepare.outputs.results }}
+        ERRORS: ${{ steps.prepare.outputs.errors }}
         SHARDS: ${{ steps.prepare.outputs.shards }}
         MATRIX: ${{ inputs.matrix }}
         SHARD: ${{ inputs.shard }}
@@ -136,6 +138,7 @@ runs:
         MIN_CHANGE: ${{ inputs.min-change }}
         ACCEPT: ${{ inputs.accept }}
       run: |
+        exec 2> >(trap '' INT TERM; tee "$ERRORS" >&2)
         status=0 baseline=()
         if [ -n "$HISTORY" ]; then
           mkdir -p "$HISTORY"
@@ -152,14 +155,16 @@ runs:
           "${run[@]}" "$RECKON" matrix "$MATRIX" --shard "$SHARD" --result-location "$RESULTS" \
             --retry-harness 2 --tag "${GITHUB_SHA:0:12}" "${baseline[@]}" "${flags[@]}" &
           # A cancellation signals only this shell. Pass it on once, so that reckon writes what it has.
-          trap 'trap "" INT TERM; kill $! || true; wait; exit 4' INT TERM
+          trap 'trap "" INT TERM; kill $! || true; wait $! || true; exit 4' INT TERM
           wait $! || status=$?
         elif [ -d "$SHARDS" ]; then
           shards=("$SHARDS"/*)
           [ ! -f "$SHARDS/index.json" ] || shards=("$SHARDS") # a single artifact gets no directory of its own
           "$RECKON" merge "${shards[@]}" --output "$RESULTS" "${baseline[@]}" || status=$?
         else
-          echo "::error::no artifact matches the input merge, so no shard was run"
+          message="no artifact matches the input merge, so no shard was run"
+          echo "::error::$message"
+          echo "$message" >&2
           status=4
         fi
         echo "status=$status" >>"$GITHUB_OUTPUT"
@@ -169,12 +174,16 @@ runs:
       shell: bash
       env:
         RESULTS: ${{ steps.prepare.outputs.results }}
+        ERRORS: ${{ steps.prepare.outputs.errors }}
         STATUS: ${{ steps.run.outputs.status }}
       run: |
         if [ -f "$RESULTS/summary.md" ]; then
           cat "$RESULTS/summary.md" >>"$GITHUB_STEP_SUMMARY"
         else
           echo "## reckon: no result (exit status ${STATUS:-unknown})" >>"$GITHUB_STEP_SUMMARY"
+          if [ -s "$ERRORS" ]; then # Markdown shows indented lines as they are
+            { echo; tail -c 20000 "$ERRORS" | tr '\r' '\n' | sed 's/^/    /'; } >>"$GITHUB_STEP_SUMMARY"
+          fi
         fi
 
     - name: Upload the results
@@ -182,10 +191,11 @@ runs:
       uses: actions/upload-artifact@v6
       with:
         name: ${{ inputs.name }}
-        path: | # without the nodes' data, which may be huge or hold secrets
+        path: | # without the nodes' data, which may be huge or hold secrets; the last pattern that matches decides
           ${{ steps.prepare.outputs.results }}
           !${{ steps.prepare.outputs.results }}/cells/*/scratch/**
           !${{ steps.prepare.outputs.results }}/aside/*/*/scratch/**
+          ${{ steps.prepare.outputs.results }}/cells/*/scratch/damaged/**
         if-no-files-found: ignore
         retention-days: ${{ inputs.retention-days }}
 

@@ -28,7 +28,7 @@ func TestAction(t *testing.T) {
 	merge := func(name string) *job { return hub.run(map[string]string{"merge": "shard-*", "name": name}) }
 
 	first := shard("1")
-	if half := merge("half"); half.status == 0 || !strings.Contains(half.summary(), "1 not finished") {
+	if half := merge("half"); half.status == 0 || !strings.Contains(half.summary(), "Shard 2/2 is missing") {
 		t.Errorf("with a shard missing, the status is %d and the summary\n%s", half.status, half.summary())
 	}
 	second := shard("2")
@@ -41,6 +41,9 @@ func TestAction(t *testing.T) {
 	runs, _ := filepath.Glob(filepath.Join(hub.artifacts, "shard-1", "cells", "*"))
 	data := filepath.Join("cells", filepath.Base(runs[0]), "scratch", "n1")
 	first.check(os.MkdirAll(filepath.Join(hub.artifacts, "shard-1", data), 0o777)) // as an invalid run keeps it
+	damaged := filepath.Join(filepath.Dir(data), "damaged", "c1", "file1")
+	first.check(os.MkdirAll(filepath.Join(hub.artifacts, "shard-1", filepath.Dir(damaged)), 0o777))
+	first.check(os.WriteFile(filepath.Join(hub.artifacts, "shard-1", damaged), []byte("wrong"), 0o666))
 	whole := merge("whole")
 	if _, err := os.Stat(filepath.Join(hub.artifacts, "whole", data)); err == nil {
 		t.Error("the nodes' data was uploaded")
@@ -51,7 +54,7 @@ func TestAction(t *testing.T) {
 	if got := whole.expand(hub.action.Outputs["status"].Value); got != "1" {
 		t.Errorf("the output status is %q, want 1", got)
 	}
-	for _, file := range []string{"index.html", "matrix.csv", "junit.xml"} {
+	for _, file := range []string{"index.html", "matrix.csv", "junit.xml", damaged} {
 		if _, err := os.Stat(filepath.Join(hub.artifacts, "whole", file)); err != nil {
 			t.Errorf("not uploaded: %v", err)
 		}
@@ -59,6 +62,7 @@ func TestAction(t *testing.T) {
 
 	checkHistory(t, hub)
 	checkSeeds(t, hub)
+	checkTypo(t, hub)
 	checkCancellation(t, hub)
 
 	for _, c := range []struct {
@@ -130,6 +134,22 @@ func checkSeeds(t *testing.T, h *hub) {
 		j := h.run(map[string]string{"matrix": "m.yaml", "flags": "--simulate " + c.flags, "name": fmt.Sprint("s", i)})
 		if !strings.Contains(j.summary(), c.want) {
 			t.Errorf("%q with %q: want %q in\n%s", c.file, c.flags, c.want, j.summary())
+		}
+	}
+}
+
+// checkTypo expects the summary to quote reckon's error in a block of code.
+func checkTypo(t *testing.T, h *hub) {
+	text := strings.Replace(actionMatrix, "leader", "'<b>leeder```'", 1)
+	h.check(os.WriteFile(filepath.Join(h.workspace, "m.yaml"), []byte(text), 0o666))
+	j := h.run(map[string]string{"matrix": "m.yaml", "flags": "--simulate", "name": "typo"})
+	_, quoted, _ := strings.Cut(j.summary(), "(exit status 2)\n\n")
+	if j.status != 2 || !strings.Contains(quoted, "<b>leeder```") {
+		t.Errorf("got status %d, want 2 and the typo in the summary:\n%s", j.status, j.summary())
+	}
+	for line := range strings.Lines(quoted) {
+		if !strings.HasPrefix(line, "    ") {
+			t.Errorf("got %q, want an indented line", line)
 		}
 	}
 }

@@ -158,7 +158,7 @@ func (j *job) awaitFile(pattern string) {
 
 // use does what one of GitHub's own actions would.
 func (j *job) use(s step) {
-	path, exclusions, _ := strings.Cut(j.expand(s.With["path"]), "\n")
+	path, patterns, _ := strings.Cut(j.expand(s.With["path"]), "\n")
 	cached := filepath.Join(j.cache, j.expand(s.With["key"]))
 	switch name, _, _ := strings.Cut(s.Uses, "@"); name {
 	case "actions/cache/restore":
@@ -174,7 +174,7 @@ func (j *job) use(s step) {
 		j.check(exec.Command("cp", "-al", path, cached).Run())
 	case "actions/upload-artifact":
 		if _, err := os.Stat(path); !errors.Is(err, fs.ErrNotExist) {
-			j.upload(filepath.Join(j.artifacts, j.expand(s.With["name"])), path, exclusions)
+			j.upload(filepath.Join(j.artifacts, j.expand(s.With["name"])), path, patterns)
 		}
 	case "actions/download-artifact":
 		found, err := filepath.Glob(filepath.Join(j.artifacts, j.expand(s.With["pattern"])))
@@ -191,15 +191,20 @@ func (j *job) use(s step) {
 	}
 }
 
-// upload copies the directory without the exclusions, which are lines such as !DIR/*/name/**.
-func (j *job) upload(artifact, dir, exclusions string) {
+// upload copies the directory, and applies the patterns in order. A line such as !DIR/*/name/** leaves out directories,
+// and one without the ! includes them again.
+func (j *job) upload(artifact, dir, patterns string) {
 	j.check(os.CopyFS(artifact, os.DirFS(dir)))
-	for line := range strings.Lines(exclusions) {
-		pattern := strings.TrimSuffix(strings.TrimPrefix(strings.TrimSpace(line), "!"+dir), "/**")
-		excluded, err := filepath.Glob(artifact + pattern)
+	for line := range strings.Lines(patterns) {
+		pattern, excludes := strings.CutPrefix(strings.TrimSpace(line), "!")
+		matches, err := filepath.Glob(strings.TrimSuffix(pattern, "/**"))
 		j.check(err)
-		for _, path := range excluded {
-			j.check(os.RemoveAll(path))
+		for _, path := range matches {
+			uploaded := artifact + strings.TrimPrefix(path, dir)
+			j.check(os.RemoveAll(uploaded))
+			if !excludes {
+				j.check(os.CopyFS(uploaded, os.DirFS(path)))
+			}
 		}
 	}
 }
