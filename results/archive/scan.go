@@ -124,6 +124,9 @@ func gatedMeasure(b *index.Baseline) string {
 		return b.Measures[0]
 	}
 	if i := slices.IndexFunc(b.Changes, func(c index.Change) bool { return !c.Advisory }); i >= 0 {
+		if b.Changes[i].LeaderHits { // its title names no measure
+			return b.Changes[i].MeasureName
+		}
 		return b.Changes[i].Measure
 	}
 	return ""

@@ -61,8 +61,41 @@ func (r *Result) ChangeText() string {
 	if r.A.Median == r.B.Median {
 		return "none"
 	}
-	s := amount.Difference(r.Unit, float64(r.Difference))
-	if share := r.Difference / r.A.Median; share.Finite() && r.Unit != "%" {
+	return r.withShareOfA(r.Difference)
+}
+
+// ShiftText returns the shift and its interval for people: "+980 ms (+310 %)" and "+900 ms to +1.10 s". What is not
+// known is "-".
+func (r *Result) ShiftText() [2]string {
+	shift := "-"
+	if r.Shift == 0 {
+		shift = "none"
+	} else if !math.IsNaN(float64(r.Shift)) {
+		shift = r.withShareOfA(r.Shift)
+	}
+	return [2]string{shift, r.intervalText()}
+}
+
+// signedText formats a difference of the measure, or "-" for NaN.
+func (r *Result) signedText(difference Number) string {
+	if math.IsNaN(float64(difference)) {
+		return "-"
+	}
+	return amount.Difference(r.Unit, float64(difference))
+}
+
+// intervalText formats the interval of the shift, or "-" if there is none.
+func (r *Result) intervalText() string {
+	if len(r.ShiftInterval) != 2 {
+		return "-"
+	}
+	return r.signedText(r.ShiftInterval[0]) + " to " + r.signedText(r.ShiftInterval[1])
+}
+
+func (r *Result) withShareOfA(difference Number) string {
+	s := amount.Difference(r.Unit, float64(difference))
+	share := difference / r.A.Median
+	if share.Finite() && r.Unit != "%" {
 		s += fmt.Sprintf(" (%+.0f %%)", 100*share)
 	}
 	return s
@@ -93,14 +126,23 @@ func (c *Comparison) Conclusion(r *Result) string {
 
 // CanDiffer reports whether the result has enough runs to be significant.
 func (c *Comparison) CanDiffer(r *Result) bool {
-	return r.Differs || canBeSignificant(r.A.N, r.B.N, c.testCount(r))
+	return r.Differs || (r.B.N > 0 && c.canDifferWith(r, r.B.N))
 }
 
-// RepeatsNeeded returns how many runs B needs for the result to be significant at best, if A grows in proportion.
+// canDifferWith reports whether n runs of B can be significant, if A grows in proportion.
+func (c *Comparison) canDifferWith(r *Result, n int) bool {
+	if r.gate != nil && r.smallestP(n) > c.level(r) {
+		return false
+	}
+	return canBeSignificant(n*r.A.N/r.B.N, n, c.testCount(r))
+}
+
+// RepeatsNeeded returns how many runs B needs for the result to be significant at best, if A grows in proportion. It
+// returns 1000 if fewer are not enough.
 func (c *Comparison) RepeatsNeeded(r *Result) int {
 	const limit = 1000
 	n := r.B.N
-	for n < limit && !canBeSignificant(n*r.A.N/r.B.N, n, c.testCount(r)) {
+	for n < limit && !c.canDifferWith(r, n) {
 		n++
 	}
 	return n

@@ -176,17 +176,18 @@ func (c *Comparison) computeResults(primary []measure.Measure) {
 		if note != "" {
 			c.Notes = append(c.Notes, note)
 		}
-		blockNames, none := cell.blockNames(), Number(math.NaN())
+		blocks := cell.design()
+		none := Number(math.NaN())
 		for _, m := range chosen {
 			r := &Result{
 				Measure: m.Name, Unit: m.Unit, Better: betterDirection(m), Family: familyOf(m, primary), of: m,
-				P: none, Corrected: none, TestP: none, TestCorrected: none, Detectable: none,
+				P: none, Corrected: none, TestP: none, TestCorrected: none, Detectable: none, Shift: none,
 			}
 			r.slo, r.gate = slo, cell.Gate
 			if r.gate != nil {
 				r.Family = r.gate.Family
 			}
-			r.collectValues(cell, blockNames)
+			r.collectValues(cell, blocks)
 			r.BySeed = cell.bySeed(m.Name)
 			if r.A.N+r.B.N+r.A.Few+r.B.Few == 0 {
 				continue // no run has it: without a fault there is no "during"
@@ -245,7 +246,7 @@ func forEachParallel(all []*Result, do func(*Result)) {
 }
 
 // collectValues takes the values of the measure from the cell's runs.
-func (r *Result) collectValues(c *Cell, blockNames [2][]string) {
+func (r *Result) collectValues(c *Cell, blocks design) {
 	sameLoad := r.of.Quantity == "throughput" && !c.comparesLoads()
 	for side, s := range []*Sample{&r.A, &r.B} {
 		for i, run := range c.Runs[side] {
@@ -262,7 +263,8 @@ func (r *Result) collectValues(c *Cell, blockNames [2][]string) {
 				s.Never++
 			}
 			s.N++
-			r.blockNames[side] = append(r.blockNames[side], blockNames[side][i])
+			r.design.coarse[side] = append(r.design.coarse[side], blocks.coarse[side][i])
+			r.design.fine[side] = append(r.design.fine[side], blocks.fine[side][i])
 			r.Values[side] = append(r.Values[side], v)
 			r.unanswered[side] = append(r.unanswered[side], run.Unanswered[r.Measure])
 			r.servedAll[side] = append(r.servedAll[side], sameLoad && slices.Contains(run.offered.servedAll, r.Measure))

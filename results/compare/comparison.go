@@ -83,11 +83,15 @@ type Result struct {
 	NoInterval string   `json:"no_interval,omitempty"`
 	P          Number   `json:"p"`      // of the two-sided Mann-Whitney test; null where a side has no value
 	Corrected  Number   `json:"p_holm"` // P corrected for all tests of the comparison
-	// Test names the test that decides Differs: "aligned-ranks" if the runs form enough blocks, or "mann-whitney".
-	// TestP and TestCorrected are its P before and after the correction.
+	// Test names the test that decides Differs: "mann-whitney", or "aligned-ranks" if the runs form enough blocks and
+	// its P is the smaller. TestP is its P, with the factor for making two tests. TestCorrected is corrected as well.
 	Test          string `json:"test,omitempty"`
 	TestP         Number `json:"test_p"`
 	TestCorrected Number `json:"test_p_holm"`
+	// Shift is by how much B is larger according to that test. A gate has none.
+	Shift Number `json:"shift"`
+	// ShiftInterval has the least and the largest shift that the test does not reject; null where there is none.
+	ShiftInterval []Number `json:"shift_interval_95"`
 	// Detectable is the smallest shift that would have been found in four of five such comparisons.
 	Detectable Number `json:"could_show"`
 	Differs    bool   `json:"differs"`
@@ -107,7 +111,10 @@ type Result struct {
 	side  int // 1 where, by the rank test, a value of B is more often the larger; -1 where the smaller
 	least int // how many operations the measure needs, where runs have fewer
 
-	blockNames [2][]string  // the block of each of Values
+	design design     // the blocks of each of Values
+	tests  []rankTest // the coarse one, and maybe the fine one
+	factor float64    // for the smaller of their P
+
 	unanswered [2][]float64 // Run.Unanswered for each of Values
 	slo        float64      // the common limit of the cell's runs, in milliseconds
 	servedAll  [2][]bool    // for each of Values, whether it is a throughput that kept up with the load

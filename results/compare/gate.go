@@ -29,38 +29,54 @@ func FromRecord(dir string, record archive.Record) (Run, error) {
 	return run, nil
 }
 
-// matchBaseline gives A's median the mix of circumstances that B has. Otherwise a night that is worse in each of them
-// could have the better median.
+// matchBaseline gives both medians the mix of circumstances that B has in the blocks. Otherwise a night that is worse in
+// each of them could have the better median.
 func (r *Result) matchBaseline(blocks stats.Blocks) {
-	var expected []float64
-	for _, b := range blocks {
-		expected = append(expected, slices.Repeat([]float64{stats.Median(b[0])}, len(b[1]))...)
-	}
-	if r.Test == alignedRanks {
-		r.A.Median = Number(stats.Median(expected))
-		r.Difference = r.B.Median - r.A.Median
-	}
-}
-
-// requireMinChange repeats the test with A moved towards B by the minimum change. Comparing the medians would not do:
-// with few runs, a change that is significant by chance is nearly always large too.
-func (r *Result) requireMinChange() {
-	if r.side == 0 {
+	if len(blocks) == 0 {
 		return
 	}
-	moved := r.rankedValues(0)
+	var expected, measured []float64
+	for _, b := range blocks {
+		expected = append(expected, slices.Repeat([]float64{stats.Median(b[0])}, len(b[1]))...)
+		measured = append(measured, b[1]...)
+	}
+	r.A.Median = Number(stats.Median(expected))
+	r.B.Median = Number(stats.Median(measured))
+	r.Difference = r.B.Median - r.A.Median
+}
+
+// requireMinChange repeats a test with A moved towards B by the minimum change. Comparing the medians would not do:
+// with few runs, a change that is significant by chance is nearly always large too.
+func (g *Gate) requireMinChange(t rankTest, values [2][]float64, found testOutcome) testOutcome {
+	if found.side == 0 {
+		return found
+	}
+	moved := slices.Clone(values[0])
 	for i, v := range moved {
 		if !math.IsInf(v, 0) {
-			moved[i] = v * (1 + float64(r.side)*r.gate.MinChange)
+			moved[i] = v * (1 + float64(found.side)*g.MinChange)
 		}
 	}
-	p, side := r.rankTest(moved, r.rankedValues(1))
-	if side != r.side {
-		p, r.belowMinChange = 1, r.TestP <= stats.Level
+	again := t.run([2][]float64{moved, values[1]})
+	if again.side != found.side {
+		return testOutcome{p: 1, side: found.side, belowMinChange: found.p <= stats.Level}
 	}
-	if r.TestP = max(r.TestP, p); r.Test == mannWhitney {
-		r.P = r.TestP
+	return testOutcome{p: max(found.p, again.p), side: found.side}
+}
+
+// smallestP returns the smallest P that the result's tests can give if B has n runs, and all blocks grow in proportion.
+func (r *Result) smallestP(n int) float64 {
+	smallest := 1.0
+	for _, t := range r.tests {
+		blocks := t.blocks(r.Values)
+		for i, b := range blocks {
+			for side, values := range b {
+				blocks[i][side] = make([]float64, len(values)*n/r.B.N)
+			}
+		}
+		smallest = min(smallest, r.factor*blocks.SmallestP())
 	}
+	return smallest
 }
 
 // wasWorse reports whether the result follows a regression.

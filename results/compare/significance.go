@@ -1,91 +1,80 @@
 package compare
 
 import (
-	"cmp"
 	"fmt"
 	"math"
-	"slices"
-	"strings"
 
-	"github.com/reckon-bench/reckon/internal/result/conditions"
 	"github.com/reckon-bench/reckon/reckon/seed"
 	"github.com/reckon-bench/reckon/reckon/stats"
 )
 
-// The values of Result.Test.
-const (
-	mannWhitney  = "mann-whitney"
-	alignedRanks = "aligned-ranks"
-)
+// twoTestsFactor multiplies the smaller P of two tests. It is below Bonferroni's 2, as the tests mostly agree.
+const twoTestsFactor = 1.5
 
-// blockNames returns the block of each run. A gate's blocks are the runs' circumstances. Other runs are paired by the
-// repeat of their matrix or by their seed, and those without a partner form one more block.
-func (c *Cell) blockNames() (names [2][]string) {
-	if c.Gate != nil {
-		return conditions.Circumstances(c.Runs[0], c.Runs[1])
+// chooseTests sets the tests and the factor for their P. They follow from the sizes of the blocks and the corrected
+// level: a choice by the values would raise the rate of false alarms.
+func (r *Result) chooseTests(level float64) {
+	coarse, fine := newRankTest(r.design.coarse), newRankTest(r.design.fine)
+	r.tests = []rankTest{coarse}
+	r.factor = 1
+	blocks := fine.blocks(r.Values)
+	hasEnoughPairs := len(blocks) > 1 && blocks.SmallestP() <= level
+	if fine.hasSameBlocks(coarse) || (r.gate == nil && !hasEnoughPairs) {
+		return
 	}
-	bySeed := slices.ContainsFunc(slices.Concat(c.Runs[:]...), func(r Run) bool { return r.Conditions().Block == "" })
-	for side, runs := range c.Runs {
-		for _, r := range runs {
-			name, _, _ := strings.Cut(r.Conditions().Block, ":")
-			if bySeed {
-				name = fmt.Sprint(r.Seed)
-			}
-			names[side] = append(names[side], name)
-		}
+	r.tests = append(r.tests, fine)
+	// Pairs that only just reach the level could show nothing with the factor.
+	if r.gate != nil || twoTestsFactor*blocks.SmallestP() <= level {
+		r.factor = twoTestsFactor
 	}
-	for side := range names {
-		for i, name := range names[side] {
-			if !slices.Contains(names[1-side], name) {
-				names[side][i] = ""
-			}
-		}
-	}
-	return names
 }
 
-// inBlocks divides values that correspond to r.Values into the blocks that both sides have.
-func (r *Result) inBlocks(a, b []float64) (blocks stats.Blocks) {
-	places := map[string]int{}
-	for side, values := range [][]float64{a, b} {
-		for i, name := range r.blockNames[side] {
-			if _, seen := places[name]; !seen {
-				places[name], blocks = len(blocks), append(blocks, [2][]float64{})
-			}
-			blocks[places[name]][side] = append(blocks[places[name]][side], values[i])
-		}
-	}
-	return slices.DeleteFunc(blocks, func(b [2][]float64) bool { return len(b[0]) == 0 || len(b[1]) == 0 })
-}
-
-// test chooses the test, and sets the P values and the interval of the difference. The choice follows from the sizes
-// of the blocks and the corrected level: a choice by the values would raise the rate of false alarms.
+// test runs the tests, of which the one with the smaller P decides. It sets the P values and the intervals.
 func (r *Result) test(level float64) {
-	blocks := r.inBlocks(r.Values[0], r.Values[1])
-	if r.Test = mannWhitney; len(blocks) > 1 && blocks.SmallestP() <= level {
-		r.Test = alignedRanks
-	}
-	a, b := r.rankedValues(0), r.rankedValues(1)
-	r.TestP, r.side = r.rankTest(a, b)
-	if r.P = r.TestP; r.Test != mannWhitney {
-		r.P = Number(stats.MannWhitney(a, b).P)
-	}
+	r.chooseTests(level)
+	values := [2][]float64{r.rankedValues(0), r.rankedValues(1)}
+	deciding := r.runTests(values)
 	if r.gate != nil {
-		r.requireMinChange()
-		r.matchBaseline(blocks)
+		r.matchBaseline(deciding.blocks(r.Values))
 		return
 	}
 	r.setInterval()
+	r.setShift(deciding.blocks(values))
 }
 
-// rankTest returns the chosen test's P, and 1 if the values of b tend to be the larger ones, or -1 if those of a do.
-func (r *Result) rankTest(a, b []float64) (Number, int) {
-	if r.Test == alignedRanks {
-		p, side := r.inBlocks(a, b).AlignedRanks()
-		return Number(p), side
+// runTests sets the P values, and returns the test that decides.
+func (r *Result) runTests(values [2][]float64) (deciding rankTest) {
+	best := testOutcome{p: math.Inf(1)}
+	for _, t := range r.tests {
+		found := t.run(values)
+		if r.gate != nil {
+			found = r.gate.requireMinChange(t, values, found)
+		}
+		if t.name() == mannWhitney {
+			r.P = Number(found.p)
+		}
+		if found.p < best.p || (found.p == best.p && found.belowMinChange) {
+			best = found
+			deciding = t
+		}
 	}
-	t := stats.MannWhitney(a, b)
-	return Number(t.P), cmp.Compare(t.U, float64(len(a)*len(b))/2)
+	if r.tests[0].name() != mannWhitney {
+		r.P = Number(stats.MannWhitney(values[0], values[1]).P)
+	}
+	r.Test = deciding.name()
+	r.TestP = Number(min(1, r.factor*best.p))
+	r.side = best.side
+	r.belowMinChange = best.belowMinChange
+	return deciding
+}
+
+func (r *Result) setShift(blocks stats.Blocks) {
+	shift, interval := blocks.Shift()
+	r.Shift = Number(shift)
+	low, high := Number(interval.Low), Number(interval.High)
+	if min(r.A.N, r.B.N) >= stats.MinRepeats && (low.Finite() || high.Finite()) {
+		r.ShiftInterval = []Number{low, high}
+	}
 }
 
 // correctPValues corrects the P values of a family, and marks what differs.
@@ -118,18 +107,23 @@ func (c *Comparison) level(r *Result) float64 { return stats.Level / float64(c.t
 func (r *Result) setInterval() {
 	a, b := r.Values[0], r.Values[1]
 	i, ok := stats.DifferenceOfMedians(a, b, seed.Stream(1, "interval of "+r.Measure))
-	switch {
-	case ok:
-		r.Interval = []Number{Number(i.Low), Number(i.High)}
-		if !r.Interval[0].Finite() || !r.Interval[1].Finite() {
-			r.Infinite = []string{formatInfinite(i.Low), formatInfinite(i.High)}
-		}
-	case min(len(a), len(b)) < stats.MinRepeats:
-		r.NoInterval = fmt.Sprintf("too few repeats for an interval: %d and %d, at least %d each are needed",
-			len(a), len(b), stats.MinRepeats)
-	default:
-		r.NoInterval = "no interval: too many values are unbounded"
+	if !ok {
+		r.NoInterval = r.noIntervalText()
+		return
 	}
+	r.Interval = []Number{Number(i.Low), Number(i.High)}
+	if !r.Interval[0].Finite() || !r.Interval[1].Finite() {
+		r.Infinite = []string{formatInfinite(i.Low), formatInfinite(i.High)}
+	}
+}
+
+// noIntervalText says why an interval is missing.
+func (r *Result) noIntervalText() string {
+	if min(r.A.N, r.B.N) < stats.MinRepeats {
+		return fmt.Sprintf("too few repeats for an interval: %d and %d, at least %d each are needed",
+			r.A.N, r.B.N, stats.MinRepeats)
+	}
+	return "no interval: too many values are unbounded"
 }
 
 // formatInfinite returns "inf" or "-inf" for an infinite number, and "" for any other.
@@ -140,20 +134,15 @@ func formatInfinite(x float64) string {
 	return ""
 }
 
-// setDetectable sets the smallest difference that these runs could have detected at the significance level.
+// setDetectable sets the smallest difference that either test could have detected at the significance level.
 func (r *Result) setDetectable(level float64) {
 	if r.gate != nil {
 		return
 	}
-	rng := seed.Stream(1, "detectable "+r.Measure)
-	if r.Test == alignedRanks {
-		if d, ok := r.inBlocks(r.Values[0], r.Values[1]).Detectable(level, rng); ok {
+	for _, t := range r.tests {
+		d, ok := t.detectable(r.Values, level/r.factor, seed.Stream(1, "detectable "+r.Measure))
+		if ok && (!r.Detectable.Finite() || Number(d) < r.Detectable) {
 			r.Detectable = Number(d)
-			return
 		}
-	}
-	// This also stands in for pairs whose differences do not vary.
-	if d, ok := stats.Detectable(r.Values[0], r.Values[1], level, rng); ok {
-		r.Detectable = Number(d)
 	}
 }

@@ -25,7 +25,7 @@ func (c *Comparison) Table(out io.Writer) {
 		}
 	}
 	left := func(s string) string { return fmt.Sprintf("%-*s", longest, s) }
-	fmt.Fprintf(w, "\tA\tB\tB - A\t95 %% interval\tp\t \t\n")
+	fmt.Fprintf(w, "\tA\tB\tshift\t95 %% interval\tp\t \t\n")
 	for _, cell := range c.Cells {
 		if cell.Name != "" {
 			fmt.Fprintf(w, "%s\t\t\t\t\t\t\t\n", left(cell.Name+":"))
@@ -39,7 +39,7 @@ func (c *Comparison) Table(out io.Writer) {
 		}
 	}
 	w.Flush()
-	fmt.Fprintf(out, "\nMedians; p by %s, corrected for %s; ~: no difference shown.%s\n%s",
+	fmt.Fprintf(out, "\nMedians; shift of B and p by %s, corrected for %s; ~: no difference shown.%s\n%s",
 		c.TestName(), c.Counts(), c.repeatsNeededText(), c.findableLine())
 	for _, cell := range c.Cells {
 		for _, r := range cell.shown() {
@@ -88,13 +88,7 @@ func (r *Result) name() string {
 
 // line returns the columns of the result's line that follow its name.
 func (r *Result) line() string {
-	difference, interval, word := "-", "-", "~"
-	if r.Difference.Finite() {
-		difference = amount.Difference(r.Unit, float64(r.Difference))
-	}
-	if len(r.Interval) == 2 {
-		interval = amount.Difference(r.Unit, float64(r.Interval[0])) + " to " + amount.Difference(r.Unit, float64(r.Interval[1]))
-	}
+	word := "~"
 	switch {
 	case r.NotComparable != "":
 		word = "?"
@@ -104,5 +98,5 @@ func (r *Result) line() string {
 		word = "better"
 	}
 	return fmt.Sprintf("\t%s\t%s\t%s\t%s\t%s\t%s\t",
-		r.medianText(0), r.medianText(1), difference, interval, formatPValue(r.TestCorrected), word)
+		r.medianText(0), r.medianText(1), r.signedText(r.Shift), r.intervalText(), formatPValue(r.TestCorrected), word)
 }

@@ -69,20 +69,17 @@ func (r *Result) claim(a, b string) string {
 	return s
 }
 
-// evidence returns the interval and the P value, and a remark where they seem to disagree.
+// evidence returns the shift, its interval and the P value, and a remark where they seem to disagree.
 func (r *Result) evidence() string {
-	parts := []string{r.NoInterval}
-	if len(r.Interval) == 2 {
-		parts[0] = fmt.Sprintf("difference %s, 95 %% interval %s to %s", amount.Difference(r.Unit, float64(r.Difference)), amount.Difference(r.Unit, float64(r.Interval[0])), amount.Difference(r.Unit, float64(r.Interval[1])))
+	p := "corrected p " + formatPValue(r.TestCorrected)
+	if len(r.ShiftInterval) != 2 {
+		return r.noIntervalText() + "; " + p
 	}
-	parts = append(parts, "corrected p "+formatPValue(r.TestCorrected))
-	if r.Differs && len(r.Interval) == 2 && r.Interval[0] <= 0 && r.Interval[1] >= 0 {
-		parts = append(parts, "the interval, which is of the medians alone, contains 0")
+	text := fmt.Sprintf("shift %s, 95 %% interval %s; %s", r.signedText(r.Shift), r.intervalText(), p)
+	if !r.Differs && (r.ShiftInterval[0] > 0 || r.ShiftInterval[1] < 0) {
+		text += "; the interval, which is not corrected for the number of tests, excludes 0"
 	}
-	if !r.Differs && len(r.Interval) == 2 && (r.Interval[0] > 0 || r.Interval[1] < 0) {
-		parts = append(parts, "the interval, which is not corrected for the number of tests, excludes 0")
-	}
-	return strings.Join(parts, "; ")
+	return text
 }
 
 // detectableText describes the smallest difference that could have been detected.
@@ -193,23 +190,16 @@ func (c *Comparison) Text(out io.Writer) {
 		c.cellText(out, cell)
 	}
 	fmt.Fprintf(out, "\np: %s, two-sided, corrected by Holm's method for %s. "+
-		"Interval: BCa bootstrap of the difference of medians, B minus A.%s\n",
+		"Shift: by how much B is larger, according to that test.%s\n",
 		c.TestName(), c.Counts(), c.repeatsNeededText())
 }
 
-// TestName names the tests that decided the results.
+// TestName names the tests that the results come from.
 func (c *Comparison) TestName() string {
-	uses := map[string]bool{}
-	for _, r := range c.Ranked() {
-		uses[r.Test] = true
+	if slices.ContainsFunc(c.Ranked(), func(r CellResult) bool { return len(r.tests) > 1 || r.Test == alignedRanks }) {
+		return "the stronger of the Mann-Whitney test and aligned ranks on pairs"
 	}
-	switch {
-	case !uses[alignedRanks]:
-		return "the Mann-Whitney rank test"
-	case uses[mannWhitney]:
-		return "the aligned rank test where there are enough pairs, and else the Mann-Whitney test"
-	}
-	return "the aligned rank test on pairs"
+	return "the Mann-Whitney rank test"
 }
 
 // Counts returns how many tests P is corrected for, by family: "13 tests, and for 3 of control measures".
@@ -277,18 +267,10 @@ func (c *Comparison) cellText(out io.Writer, cell *Cell) {
 		fmt.Fprintf(out, "%s\n", cell.Name)
 	}
 	w := tabwriter.NewWriter(out, 0, 0, 2, ' ', tabwriter.AlignRight)
-	fmt.Fprintf(w, "measure\tA\tB\tB - A\t95 %% from\tto\tp\tcorrected\tdetectable\t\n")
+	fmt.Fprintf(w, "measure\tA\tB\tshift\t95 %% interval\tp\tcorrected\tdetectable\t\n")
 	for _, r := range cell.shown() {
-		low, high := "-", "-"
-		if len(r.Interval) == 2 {
-			low, high = amount.Difference(r.Unit, float64(r.Interval[0])), amount.Difference(r.Unit, float64(r.Interval[1]))
-		}
-		difference := "-"
-		if !math.IsNaN(float64(r.Difference)) {
-			difference = amount.Difference(r.Unit, float64(r.Difference))
-		}
-		fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\t\n",
-			r.Title(), r.medianText(0), r.medianText(1), difference, low, high,
+		fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\t\n",
+			r.Title(), r.medianText(0), r.medianText(1), r.signedText(r.Shift), r.intervalText(),
 			formatPValue(r.TestP), formatPValue(r.TestCorrected), amount.In(r.Unit, float64(r.Detectable)))
 	}
 	w.Flush()

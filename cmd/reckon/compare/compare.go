@@ -85,9 +85,9 @@ func New(group string) *cobra.Command {
 		Use:   "compare A... -- B...",
 		Short: "Compare runs, with confidence intervals; --run SYSTEM_A SYSTEM_B ... runs them first", GroupID: group,
 		Long: `compare prints, for each measure of recorded runs (time to recover, longest outage, latency by phase,
-throughput, leader changes): the medians of A and of B, their difference with a 95 % interval (BCa bootstrap),
+throughput, leader changes): the medians of A and of B, the shift between them with a 95 % interval,
 the P value of a rank test, corrected by Holm's method, and whether B is better or worse.
-The test is that of aligned ranks if the runs form enough pairs, and else that of Mann and Whitney.
+The test is Mann-Whitney's. With enough pairs, aligned ranks are tested too, and the smaller P decides.
 Measures of the time before the fault are controls, and corrected apart.
 
 A and B are directories of runs, or directories that hold runs, such as a matrix's. Both sides need the

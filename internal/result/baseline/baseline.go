@@ -1,7 +1,7 @@
 // Package baseline compares each configuration of a matrix with its results in earlier matrices, which it calls nights.
 //
 // Each measure of each configuration is a series of its own. A night's index records which series were worse or
-// better, and series.go decides from that which results are the baseline.
+// better, and series.go decides from that which results are the baseline. wait.go joins nights that have too few runs.
 package baseline
 
 import (
@@ -47,7 +47,6 @@ func (c *comparer) compare(cells []*matrix.Cell) error {
 		thresholds[cell.Name] = cell.Limits()
 	}
 	var all []*series
-	var paired []*compare.Cell
 	for _, g := range c.current.Groups() {
 		if g.Cells[0].State == index.NotRun {
 			continue
@@ -58,19 +57,39 @@ func (c *comparer) compare(cells []*matrix.Cell) error {
 		}
 		now := c.current.resultNamed(g.Name, g.Cells[0].Words)
 		earlier := c.history(now)
+		c.load(now)
+		if c.hasRandomTarget(now, earlier) {
+			tests = withLeaderHits(tests)
+		}
 		for _, t := range tests {
-			s := c.newSeries(t, now, earlier)
-			s.cell = c.pair(s)
-			all, paired = append(all, s), append(paired, s.cell)
+			all = append(all, c.newSeries(t, now, earlier))
 		}
 	}
-	c.markStarved(all)
-	c.record(all, compare.CompareCells(paired))
+	comparison := compareSeries(all)
+	anyPooled := false
+	for _, s := range all {
+		anyPooled = s.decideWait(comparison) || anyPooled
+	}
+	if anyPooled {
+		comparison = compareSeries(all)
+	}
+	markStarved(all)
+	c.record(all, comparison)
 	return nil
 }
 
+// compareSeries tests the sides of all series together, and sets their cells.
+func compareSeries(all []*series) *compare.Comparison {
+	var cells []*compare.Cell
+	for _, s := range all {
+		s.cell = s.newCell()
+		cells = append(cells, s.cell)
+	}
+	return compare.CompareCells(cells)
+}
+
 // markStarved marks the series that have starved runs tonight, unless their other runs are enough to show a regression.
-func (c *comparer) markStarved(all []*series) {
+func markStarved(all []*series) {
 	mayBeStarved := func(s *series) bool {
 		return s.measure.DependsOnSpeed() && slices.ContainsFunc(s.now.runs, isStarved)
 	}
@@ -79,19 +98,20 @@ func (c *comparer) markStarved(all []*series) {
 	}
 	cells := make([]*compare.Cell, len(all))
 	for i, s := range all {
-		cells[i] = c.pair(s)
+		cells[i] = s.newCell()
 		cells[i].Runs[1] = slices.DeleteFunc(slices.Clone(s.sides[1]), isStarved)
 	}
 	compare.CompareCells(cells)
 	for i, s := range all {
 		r := cells[i].Result(s.measure.Name)
-		s.starved = mayBeStarved(s) && (r == nil || !r.Regression)
+		hasOtherRuns := slices.ContainsFunc(s.now.runs, func(run compare.Run) bool { return !isStarved(run) })
+		s.starved = mayBeStarved(s) && (!hasOtherRuns || r == nil || !r.Regression)
 	}
 }
 
-// pair returns the series' baseline and its current runs as the sides of a comparison.
-func (c *comparer) pair(s *series) *compare.Cell {
-	gate := &compare.Gate{Family: compare.Primary, MinChange: s.minChange, WasWorse: len(s.flagged) > 0}
+// newCell returns the series' baseline and its current runs as the sides of a comparison.
+func (s *series) newCell() *compare.Cell {
+	gate := &compare.Gate{Family: compare.Primary, MinChange: s.minChange, WasWorse: len(s.pendingWith(isFlagged)) > 0}
 	if s.advisory {
 		gate.Family = compare.Secondary
 	}

@@ -113,7 +113,7 @@ var histories = []history{
 			{14, 14, func(s *settings) { s.repeats = 1 }},
 			{50, 50, func(s *settings) { s.targetInconclusive = true }},
 		},
-		[][2]int{{11, 11}, {15, 49}, {51, 60}}, map[int][]string{60: {outageRuns(10), "since c11"}},
+		[][2]int{{11, 11}, {14, 49}, {51, 60}}, map[int][]string{60: {outageRuns(10), "since c11"}},
 	},
 	{
 		"one lucky run does not end a regression",

@@ -65,14 +65,15 @@ func TestHitsOnTheLeaderHaveTheirOwnBaseline(t *testing.T) {
 			x := w.next(func(_ int, s *settings) {
 				s.rates, s.repeats, s.timeout = "200", 5, tc.timeout
 				s.run = func(repeat int, r *archive.Record) {
-					k := results.Strike{Struck: new(10.0), Troubled: []string{"n2"}, TookLeader: repeat <= tc.hits}
-					if r.Summary.Setup.FirstLeader, r.Summary.Strikes = "n1", []results.Strike{k}; k.TookLeader {
+					setKill(r, 0, 1)
+					if repeat <= tc.hits {
+						setKill(r, 0, 0)
 						scaleOutage(r, 10)
 					}
 				}
 			})
 			b := x.Baseline
-			isNew := strings.Contains(fmt.Sprint(b.Notes), "no earlier run had these circumstances")
+			isNew := strings.Contains(fmt.Sprint(b.Notes), "the baseline has no hit on the leader")
 			if b.Fails() != (tc.timeout > 1) || isNew != tc.isNew || (b.Fails() && b.Changes[0].Difference[0] != '+') {
 				t.Errorf("night %d, %+v: got\n%s", w.count, tc, describe(x))
 			}

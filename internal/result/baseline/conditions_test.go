@@ -68,3 +68,32 @@ func TestOtherConditionsStartANewBaseline(t *testing.T) {
 		})
 	}
 }
+
+func TestOtherWatchStreamsRestartOnlyTheirMeasures(t *testing.T) {
+	for _, tc := range []struct {
+		clients int
+		want    string
+	}{{1, "Worse: p99, watch max."}, {3, "Worse: p99."}} {
+		w := &nightly{TB: t, seed: 1}
+		var says string
+		for _, version := range []int{1, 1, 2} {
+			says = describe(w.next(func(_ int, s *settings) {
+				s.targetOnly = true
+				s.repeats = 5
+				s.speed = float64(version)
+				s.request.Measures = []string{"p99", "watch max"}
+				s.run = func(_ int, r *archive.Record) {
+					r.Plan.LoadVersion = version
+					r.Plan.Flags["watchers"] = []string{"6"}
+					r.Summary.Outages.Clients = make([]results.Part, tc.clients)
+					r.Summary.Watch = &results.Watching{Streams: 6}
+					r.Summary.Watch.Late.All = &results.Quantiles{N: 100, Max: r.Summary.Latency.All.P99}
+				}
+			}))
+		}
+		hasNote := strings.Contains(says, "New baseline, as the watch streams")
+		if !strings.Contains(says, tc.want) || hasNote != (tc.clients > 1) {
+			t.Errorf("%d clients: want %q, and a note on any new baseline; got\n%s", tc.clients, tc.want, says)
+		}
+	}
+}

@@ -16,6 +16,16 @@ type test struct {
 	advisory  bool
 	// ignoresGaps makes the measure 0 in a run without an outage. Without a fault, the longest gap is only noise.
 	ignoresGaps bool
+	// leaderHits keeps only the runs in which a random target was the leader.
+	leaderHits bool
+}
+
+// title names the test for people.
+func (t test) title() string {
+	if t.leaderHits {
+		return t.measure.Title() + " (leader hit)"
+	}
+	return t.measure.Title()
 }
 
 // alwaysTested are the measures that are advisory if nothing names them.
@@ -60,11 +70,15 @@ func (c *comparer) testsOf(cell *matrix.Cell, thresholds []measure.Threshold) (a
 
 // view returns the result with the values that the test compares.
 func (t test) view(r *result) *result {
-	if !t.ignoresGaps {
+	if !t.ignoresGaps && !t.leaderHits {
 		return r
 	}
 	view := *r // other series share r
 	view.runs = slices.Clone(r.runs)
+	if t.leaderHits {
+		view.runs = slices.DeleteFunc(view.runs, sparedLeader)
+		return &view
+	}
 	for i, run := range view.runs {
 		if _, measured := run.Values[t.measure.Name]; measured && run.Findings.Away() == nil {
 			view.runs[i].Values = map[string]float64{t.measure.Name: 0}

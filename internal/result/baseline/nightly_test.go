@@ -31,6 +31,7 @@ const (
 	target     = "etcd simple uniform leader rate=200"
 	matrixText = `{system: etcd, topology: simple, workload: uniform, fault: [none, leader, partial-partition, kill-n],
 flags: {rate: [%s]}, repeats: %d, thresholds: [part outage < 5s, p99 < 5s, errors < 15%%]}`
+	targetText = `{system: etcd, topology: simple, workload: uniform, fault: leader, flags: {rate: 200}, repeats: %d}`
 	// ungatedText has no thresholds. Its target is the cell without a fault, in an open or a closed loop.
 	ungatedText = `{system: etcd, topology: simple, workload: uniform, fault: [none, leader],
 flags: {rate: [%s], arrival-process: LOOP}, repeats: %d}`
@@ -59,6 +60,9 @@ type settings struct {
 	starvedRuns int                        // how many of the target's runs are starved
 	outcome     func(*index.Outcome)       // changes the outcome of the target's first run
 	stored      func(*index.Change)        // changes what the night stores, as an older release would have
+
+	unfinishedRuns int  // of each configuration
+	targetOnly     bool // the matrix has no other configuration
 
 	simulated, missing, targetInconclusive, notCompared bool
 }
@@ -123,6 +127,9 @@ func (w *nightly) cells(s settings) []*matrix.Cell {
 	if s.loop != "" {
 		text = fmt.Sprintf(strings.Replace(ungatedText, "LOOP", s.loop, 1), s.rates, s.repeats)
 	}
+	if s.targetOnly {
+		text = fmt.Sprintf(targetText, s.repeats)
+	}
 	if w.parsed[text] == nil {
 		f, err := matrix.Parse("nightly.yaml", []byte(text))
 		w.must(err)
@@ -143,13 +150,14 @@ func (w *nightly) newNight(s settings, cells []*matrix.Cell) *night {
 	n.path = x.Tag
 	for _, cell := range x.Cells {
 		r := n.resultNamed(cell.Configuration(x.Dimensions), cell.Words)
-		if r.loaded = true; s.targetInconclusive && r.Name == target {
+		r.loaded = true
+		isTarget := cell.Words.Fault == s.targetFault() && cell.Flags["rate"][0] == "200"
+		if (s.targetInconclusive && isTarget) || cell.Repeat <= s.unfinishedRuns {
 			continue
 		}
 		cell.State, cell.Outcome = index.Finished, &index.Outcome{
 			Verdict: results.StatusValid, Run: results.StatusValid, Metrics: new(index.Metrics), Started: x.Started,
 		}
-		isTarget := cell.Words.Fault == s.targetFault() && cell.Flags["rate"][0] == "200"
 		if isTarget && cell.Repeat == 1 && s.outcome != nil {
 			s.outcome(cell.Outcome)
 		}

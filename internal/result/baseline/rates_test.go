@@ -9,6 +9,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon/sim"
 	"github.com/reckon-bench/reckon/reckon/stats"
 	"github.com/reckon-bench/reckon/results"
+	"github.com/reckon-bench/reckon/results/compare"
 	"github.com/reckon-bench/reckon/results/judge"
 	"github.com/reckon-bench/reckon/results/measure"
 )
@@ -34,23 +35,25 @@ func recoveryTimes(b *testing.B) []float64 {
 	return all
 }
 
-// BenchmarkPullRequestGate measures how often the rank test finds a slower recovery, with 12 pairs of runs. As in
-// real runs, a pair's elections are independent.
+// BenchmarkPullRequestGate measures how often compare finds a slower recovery, with 12 pairs of runs. As in real runs,
+// a pair's elections are independent.
 func BenchmarkPullRequestGate(b *testing.B) {
-	const trials, repeats = 2000, 12
-	pool, rng := recoveryTimes(b), rand.New(rand.NewPCG(1, 1))
-	run := func(slower float64) []float64 { return []float64{pool[rng.IntN(len(pool))] + slower} }
-	for _, slower := range []float64{0, 200, 400} {
-		failed := 0.0
-		for range trials {
-			var pairs stats.Blocks
-			for range repeats {
-				pairs = append(pairs, [2][]float64{run(0), run(slower)})
-			}
-			if p, side := pairs.AlignedRanks(); p <= stats.Level && side > 0 {
-				failed++
-			}
+	const trials, repeats = 1000, 12
+	pool := recoveryTimes(b)
+	rng := rand.New(rand.NewPCG(1, 1))
+	runs := func(slower float64) (all []compare.Run) {
+		for seed := range uint64(repeats) {
+			values := map[string]float64{measure.TimeToRecover: pool[rng.IntN(len(pool))] + slower}
+			all = append(all, compare.Run{Seed: seed, Values: values})
 		}
-		b.Logf("%.0f ms slower than %.0f ms: %.1f %% fail", slower, stats.Median(pool), 100*failed/trials)
+		return all
+	}
+	for _, slower := range []float64{0, 200, 400} {
+		var gates rate
+		for range trials {
+			cell := &compare.Cell{Runs: [2][]compare.Run{runs(0), runs(slower)}}
+			gates.count(compare.CompareCells([]*compare.Cell{cell}).Regression)
+		}
+		b.Logf("%.0f ms slower than %.0f ms: %.1f %% fail", slower, stats.Median(pool), gates.percent())
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"path/filepath"
 	"slices"
 
+	"github.com/reckon-bench/reckon/internal/syntax/noun"
 	"github.com/reckon-bench/reckon/results/compare"
 	"github.com/reckon-bench/reckon/results/matrix/index"
 )
@@ -34,7 +35,7 @@ func (c *comparer) record(all []*series, comparison *compare.Comparison) {
 		}
 	}
 	rank := func(c index.Change) int {
-		return slices.Index([]bool{c.Regression, c.IsWorse(), !c.Advisory, true}, true)
+		return slices.Index([]bool{c.Regression, c.IsWorse(), c.Waiting && !c.Advisory, !c.Advisory, true}, true)
 	}
 	slices.SortStableFunc(c.Changes, func(a, b index.Change) int { return rank(a) - rank(b) })
 	c.Regressions = len(regressed)
@@ -49,59 +50,80 @@ func (c *comparer) record(all []*series, comparison *compare.Comparison) {
 
 func (c *comparer) newChange(s *series, r compare.CellResult, comparison *compare.Comparison, gain bool) index.Change {
 	change := index.Change{
-		Configuration: r.Cell.Name, Measure: r.Title(), MeasureName: s.measure.Name, Cell: worstCell(r),
+		Configuration: r.Cell.Name, Measure: s.title(), MeasureName: s.measure.Name, Cell: s.worstCell(),
 		Advisory: s.advisory, Runs: [2]int{r.A.N, r.B.N}, Medians: r.Medians(), Difference: r.ChangeText(),
-		Conclusion: comparison.Conclusion(r.Result), State: index.ChangePassed,
+		Conclusion: comparison.Conclusion(r.Result), State: index.ChangePassed, LeaderHits: s.leaderHits,
 	}
 	if s.ignoresGaps {
 		change.Medians = [2]string{s.format(float64(r.A.Median)), s.format(float64(r.B.Median))}
 	}
-	if n := len(s.flagged); n > 0 {
-		previous := s.flagged[n-1].change(s.measure) // the first flagged night may have been deleted
-		change.WorseFor, change.Since = previous.WorseFor, previous.Since
+	if n := len(s.pending); n > 0 {
+		previous := s.pending[n-1].change(s.test) // the first pending night may have been deleted
+		change.WorseFor = previous.WorseFor
+		change.Since = previous.Since
 	}
-	undecided := r.NotComparable != "" || !comparison.CanDiffer(r.Result)
 	looksWorse := !r.Differs && s.measure.Worse(float64(r.Difference))
-	if looksWorse && s.resembles(float64(r.B.Median), float64(r.A.Median), s.flagged...) {
-		undecided, change.Conclusion = true, "still looks worse since "+change.Since+"; not significant"
+	stillWorse := looksWorse && s.resembles(float64(r.B.Median), float64(r.A.Median), s.pendingWith(isFlagged)...)
+	if stillWorse {
+		change.Conclusion = "still looks worse since " + change.Since + "; not significant"
 	}
+	unresolved := stillWorse || r.NotComparable != ""
 	suspect := looksWorse && s.standsOut(r.Result)
 	switch {
 	case r.Regression && s.starved:
 		change.State = index.ChangeStarved
 		change.Conclusion += ", but starved"
-	case c.Accept && (r.Differs || suspect || gain || (undecided && len(s.flagged) > 0)):
+	case c.Accept && (r.Differs || suspect || gain || (s.waits && !s.starved) || (unresolved && len(s.pending) > 0)):
 		change.State = index.ChangeAccepted
 		change.Conclusion += ", accepted"
 	case r.Regression:
-		change.State, change.Regression, change.Trend = index.ChangeWorse, !s.advisory, s.trend()
-		change.WorseFor, change.Since = change.WorseFor+1, cmp.Or(change.Since, c.current.label())
+		change.State = index.ChangeWorse
+		change.Regression = !s.advisory
+		change.Trend = s.trend()
+		c.countAsWorse(&change)
 		change.Conclusion += " since " + change.Since
 		if s.advisory {
 			change.Conclusion += "; not gated"
 		}
-	case suspect:
-		change.State, change.Suspect = index.ChangeUndecided, true
-		change.WorseFor, change.Since = change.WorseFor+1, cmp.Or(change.Since, c.current.label())
-		change.Conclusion = "looks worse; the next result decides"
+	case suspect || s.waits:
+		change.State = index.ChangeUndecided
+		change.Suspect = suspect
+		change.Waiting = s.waits
+		c.countAsWorse(&change)
+		change.Conclusion = "looks worse; waits for more runs"
+		if suspect {
+			change.Conclusion = "looks worse; the next result decides"
+		}
 	case gain:
 		change.BetterFor = len(s.gains) + 1
 		change.Conclusion += fmt.Sprintf("; gain %d of %d", change.BetterFor, index.LastingGain)
-	case undecided:
+	case unresolved || !comparison.CanDiffer(r.Result):
 		change.State = index.ChangeUndecided
+		change.Ordinary = !unresolved
+	}
+	if len(s.pooled) > 0 {
+		change.Conclusion += "; tested with " + noun.Count(len(s.pooled), "earlier night")
 	}
 	return change
 }
 
+// countAsWorse adds the current night to the results in a row that were worse.
+func (c *comparer) countAsWorse(change *index.Change) {
+	change.WorseFor++
+	change.Since = cmp.Or(change.Since, c.current.label())
+}
+
 // worstCell returns the name of the current cell with the worst value.
-func worstCell(r compare.CellResult) string {
-	worst := slices.Max(r.Values[1])
-	if r.Better == "higher" {
-		worst = slices.Min(r.Values[1])
+func (s *series) worstCell() (name string) {
+	var worst float64
+	for _, run := range s.cell.Runs[1][:len(s.now.runs)] { // the cell's runs have the SLO of the comparison
+		v, ok := run.Values[s.measure.Name]
+		if ok && (name == "" || s.measure.Worse(v-worst)) {
+			name = filepath.Base(run.Dir)
+			worst = v
+		}
 	}
-	runs := r.Cell.Runs[1]
-	i := slices.IndexFunc(runs, func(run compare.Run) bool { return run.Values[r.Measure] == worst })
-	return filepath.Base(runs[i].Dir)
+	return name
 }
 
 // recordDifferences lists how the setup differs from the last good result of the series that are worse. If there are
@@ -139,10 +161,9 @@ func (c *comparer) recordNights(all, regressed []*series) {
 	needed := goodNightsOf(all)
 	c.Matrices, c.Needed = cmp.Or(len(goodNightsOf(regressed)), len(needed)), []string{}
 	for _, s := range all {
-		if n := len(s.flagged); n > 0 {
-			needed[s.flagged[n-1].night] = true
-		}
-		for _, r := range slices.Concat(s.witnesses, s.gains) {
+		lastFlagged := latest(s.pendingWith(isFlagged), 1)
+		lastWorse := latest(s.pendingWith(index.Change.IsWorse), 1)
+		for _, r := range slices.Concat(lastFlagged, lastWorse, s.waitingOrWorse(), s.witnesses, s.gains) {
 			needed[r.night] = true
 		}
 	}

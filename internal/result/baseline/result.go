@@ -91,12 +91,18 @@ func (r *result) add(dir string, record archive.Record) error {
 	return err
 }
 
-// change returns what the night's own comparison found in the measure. It is zero if the measure was not tested.
-func (r *result) change(m measure.Measure) index.Change {
-	if i := slices.IndexFunc(r.changes, func(c index.Change) bool { return measureName(c) == m.Name }); i >= 0 {
-		return r.changes[i]
+// change returns what the night's own comparison found in the test. It is zero if the measure was not tested.
+func (r *result) change(t test) (found index.Change) {
+	for _, c := range r.changes {
+		switch {
+		case measureName(c) != t.measure.Name:
+		case c.LeaderHits == t.leaderHits:
+			return c
+		case t.leaderHits:
+			found = inheritedByLeaderHits(c)
+		}
 	}
-	return index.Change{}
+	return found
 }
 
 // measureName returns the stable name of a change's measure. Older releases stored only the title, which was the name
@@ -134,3 +140,14 @@ func valuesOf(runs []compare.Run, m measure.Measure) (all []float64) {
 	}
 	return all
 }
+
+func runsOf(all []*result) []compare.Run {
+	lists := make([][]compare.Run, len(all))
+	for i, r := range all {
+		lists[i] = r.runs
+	}
+	return slices.Concat(lists...)
+}
+
+// latest returns the last n results, or all if there are fewer.
+func latest(all []*result, n int) []*result { return all[max(0, len(all)-n):] }

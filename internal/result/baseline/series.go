@@ -26,55 +26,37 @@ type series struct {
 	leftOut   bool // earlier results could not be used
 	restarted bool // earlier results were left out because their conditions were different
 	starved   bool // starvation may explain it if now is worse
+	waits     bool // now is far worse, but has too few runs
 
 	recent      []*result // the results since the baseline began, good or not
 	good        []*result // the baseline
-	flagged     []*result // the regression that has lasted until now, if any; it may begin with a suspect result
+	pending     []*result // the flagged and waiting results since the last ordinary one
+	pooled      []*result // those of pending that are tested together with now
 	gains       []*result // the gain that has lasted until now, if any
 	regressions []*result // all flagged results since the last accepted one
 	// witnesses are the results that keep a later one out of the baseline, which its own night did not flag.
 	witnesses []*result
 	accepted  *result          // the latest accepted result, unless a new regression has begun since
-	sides     [2][]compare.Run // the runs of good and of now whose circumstances both have
+	sides     [2][]compare.Run // the runs of good, and those of now and pooled
 	cell      *compare.Cell
 }
 
 func (c *comparer) newSeries(t test, now *result, earlier []*result) *series {
-	c.load(now)
 	now.addValuesOf(t.measure)
 	s := &series{test: t, now: t.view(now), isNew: len(earlier) == 0}
-	c.selectRecent(s, earlier)
+	c.selectRecent(s, now, earlier)
 	for _, r := range s.recent {
 		s.add(r)
 	}
-	s.good = s.good[max(0, len(s.good)-maxResults):]
-	if c.current.Simulated && s.dropRepeatedSimulations() {
-		c.note("Identical simulated runs count once, so give each night its own --seed", now.Name)
-	}
-	c.matchCircumstances(s)
-	return s
-}
-
-// matchCircumstances sets s.sides. A current run without an earlier match is not tested, but joins the next baseline.
-func (c *comparer) matchCircumstances(s *series) {
-	before := make([]compare.Run, 0, len(s.good)*len(s.now.runs))
-	for _, r := range s.good {
-		before = append(before, r.runs...)
-	}
-	if s.sides = [2][]compare.Run{before, slices.Clone(s.now.runs)}; len(before) == 0 {
-		return
-	}
-	names := conditions.Circumstances(before, s.now.runs)
-	for side, runs := range s.sides {
-		s.sides[side] = runs[:0]
-		for i, name := range names[side] {
-			if slices.Contains(names[1-side], name) {
-				s.sides[side] = append(s.sides[side], runs[i])
-			} else if side == 1 {
-				c.note("New baseline, as no earlier run had these circumstances", s.now.Name+" ("+name+")")
-			}
+	s.good = latest(s.good, maxResults)
+	if c.current.Simulated {
+		if s.hasRepeats(slices.Concat(s.good, s.waitingOrWorse(), []*result{s.now})) {
+			c.note("Identical simulated runs count once, so give each night its own --seed", now.Name)
 		}
+		s.good = s.withoutRepeats(s.good, nil)
 	}
+	s.sides = [2][]compare.Run{runsOf(s.good), slices.Clone(s.now.runs)}
+	return s
 }
 
 // addValuesOf gives the runs their values of a measure with a selector. They have those of all other measures.
@@ -85,16 +67,18 @@ func (r *result) addValuesOf(m measure.Measure) {
 }
 
 // selectRecent sets s.recent to the latest results that have the measure, as far back as a full baseline needs.
-func (c *comparer) selectRecent(s *series, earlier []*result) {
-	ordinary, stillRegressed := 0, true
+func (c *comparer) selectRecent(s *series, now *result, earlier []*result) {
+	ordinary := 0
+	stillRegressed := true
 	for _, r := range slices.Backward(earlier) {
-		change := r.change(s.measure)
+		change := r.change(s.test)
 		stillRegressed = stillRegressed && r.hasRegression()
 		if stillRegressed && change.State == "" { // the measure was gated later, and may have been worse too
 			continue
 		}
 		c.load(r)
-		if reason := conditions.Changed(r.runs, s.now.runs); reason != "" {
+		reason := s.restartReason(r.runs, now.runs)
+		if reason != "" {
 			c.note("New baseline, as "+reason, s.now.Name)
 			s.restarted = true
 			continue
@@ -103,15 +87,21 @@ func (c *comparer) selectRecent(s *series, earlier []*result) {
 		if r.dropStarved() {
 			c.note("Left out, as other work starved them", "earlier runs of "+s.now.Name)
 		}
+		r = s.view(r)
+		if s.leaderHits && len(r.runs) == 0 && change.State == index.ChangeAccepted { // earlier hits have the old level
+			s.witnesses = append(s.witnesses, r)
+			break
+		}
+		n := len(valuesOf(r.runs, s.measure))
 		// The runs that a new definition leaves unchanged are no random sample, so a result counts whole or not at all.
-		switch n := len(valuesOf(r.runs, s.measure)); {
+		switch {
 		case r.outdated && n < len(r.runs), r.unreadable && n == 0:
 			s.leftOut = true
 		case n > 0 && change.State != index.ChangeStarved:
-			s.recent = append(s.recent, s.view(r))
+			s.recent = append(s.recent, r)
 			if r.failed {
 				c.note("Left out, as they failed a check or missed a threshold", "earlier results of "+s.now.Name)
-			} else if !isFlagged(change) && change.BetterFor == 0 {
+			} else if !isPending(change) && change.BetterFor == 0 {
 				ordinary++
 			}
 		}
@@ -123,28 +113,54 @@ func (c *comparer) selectRecent(s *series, earlier []*result) {
 	slices.Reverse(s.recent)
 }
 
+// restartReason says why earlier runs are no baseline for the current ones, or returns "".
+func (s *series) restartReason(earlier, current []compare.Run) string {
+	if len(earlier) == 0 || len(current) == 0 {
+		return ""
+	}
+	if s.measure.OfWatches && earlier[0].Conditions().WatchesPerClient != current[0].Conditions().WatchesPerClient {
+		return "the watch streams start at other revisions"
+	}
+	return conditions.Changed(earlier, current)
+}
+
 func isFlagged(c index.Change) bool { return c.State == index.ChangeWorse || c.Suspect }
+
+func isPending(c index.Change) bool { return isFlagged(c) || c.Waiting }
+
+// pendingWith returns the pending results whose change meets the condition.
+func (s *series) pendingWith(condition func(index.Change) bool) []*result {
+	return slices.DeleteFunc(slices.Clone(s.pending), func(r *result) bool { return !condition(r.change(s.test)) })
+}
 
 // add takes in the next result.
 func (s *series) add(r *result) {
-	change := r.change(s.measure)
+	change := r.change(s.test)
 	switch {
-	case isFlagged(change) && s.continuesAccepted(change):
-		if s.overlap(s.accepted, r) {
+	case isPending(change) && s.continuesAccepted(change):
+		if s.areSimilar(s.accepted, r) {
 			s.good = append(s.good, r)
 		}
 		return
-	case isFlagged(change):
-		s.flagged, s.regressions = append(s.flagged, r), append(s.regressions, r)
-		s.accepted, s.gains = nil, nil
+	case isPending(change):
+		s.pending = append(s.pending, r)
+		if isFlagged(change) {
+			s.regressions = append(s.regressions, r)
+		}
+		s.accepted = nil
+		s.gains = nil
 		return
 	case change.State == index.ChangeAccepted:
 		// One night is too few runs to test against, so the preceding nights of the same level are accepted with it.
-		s.good = slices.DeleteFunc(slices.Concat(s.flagged, s.gains), func(f *result) bool { return !s.overlap(f, r) })
-		s.accepted, s.regressions = r, nil
+		hasOtherLevel := func(other *result) bool { return !s.areSimilar(other, r) }
+		s.good = slices.DeleteFunc(slices.Concat(s.pending, s.gains), hasOtherLevel)
+		s.accepted = r
+		s.regressions = nil
+		s.pending = nil
 	case len(s.good) == 0:
-	case change.State != index.ChangePassed && len(s.flagged) > 0: // nothing shows that the regression has ended
-		s.witnesses = append(s.witnesses, s.flagged[len(s.flagged)-1])
+	case change.State != index.ChangePassed && !change.Ordinary && len(s.pending) > 0:
+		// Nothing shows that the regression or the wait has ended.
+		s.witnesses = append(s.witnesses, latest(s.pending, 1)...)
 		return
 	case change.MeasureName == "":
 		// Older releases let flagged nights rejoin the baseline, and then passed further nights of that level.
@@ -154,7 +170,8 @@ func (s *series) add(r *result) {
 			return
 		}
 	}
-	s.flagged = nil
+	s.endWait()
+	s.pending = nil
 	switch {
 	case r.failed:
 	case change.BetterFor > 0:
@@ -164,13 +181,13 @@ func (s *series) add(r *result) {
 	}
 }
 
-// continuesAccepted reports whether a flagged change is part of the accepted regression. That happens if a night is
+// continuesAccepted reports whether a pending change is part of the accepted regression. That happens if a night is
 // accepted after later ones have run.
 func (s *series) continuesAccepted(change index.Change) bool {
 	if s.accepted == nil || change.WorseFor == 1 {
 		return false
 	}
-	return change.Since == cmp.Or(s.accepted.change(s.measure).Since, s.accepted.night.label())
+	return change.Since == cmp.Or(s.accepted.change(s.test).Since, s.accepted.night.label())
 }
 
 // median returns the median of the results' runs.
@@ -210,33 +227,51 @@ func (s *series) standsOut(r *compare.Result) bool {
 	return now < lowest*(1-s.minChange) || now > highest*(1+s.minChange)
 }
 
-// overlap reports whether the ranges of two results' values overlap.
-func (s *series) overlap(a, b *result) bool {
+// areSimilar reports whether two results have the same level: the ranges of their values overlap. The ranges of few
+// runs rarely do, so then their medians need only be near.
+func (s *series) areSimilar(a, b *result) bool {
 	x, y := valuesOf(a.runs, s.measure), valuesOf(b.runs, s.measure)
-	return slices.Min(x) <= slices.Max(y) && slices.Min(y) <= slices.Max(x)
+	overlap := slices.Min(x) <= slices.Max(y) && slices.Min(y) <= slices.Max(x)
+	haveFewRuns := min(len(x), len(y)) <= 2 || a.change(s.test).Waiting || b.change(s.test).Waiting
+	return overlap || (haveFewRuns && !areFarApart(stats.Median(x), stats.Median(y)))
 }
 
-// dropRepeatedSimulations keeps only the latest of the baseline's runs with the same seed and value. It reports whether
-// any run is repeated, also by a current one.
-func (s *series) dropRepeatedSimulations() (repeated bool) {
-	type identity struct {
-		seed  uint64
-		value float64
+// A simulation identifies a simulated run. The same seed gives the same value, unless the system has changed.
+type simulation struct {
+	seed  uint64
+	value float64
+}
+
+// repeatFinder returns a function that reports whether it has been called with the same simulation before.
+func (s *series) repeatFinder() func(compare.Run) bool {
+	seen := map[simulation]bool{}
+	return func(run compare.Run) bool {
+		id := simulation{run.Seed, run.Values[s.measure.Name]}
+		isRepeat := seen[id]
+		seen[id] = true
+		return isRepeat
 	}
-	seen := map[identity]bool{}
-	isRepeat := func(run compare.Run) bool {
-		id := identity{run.Seed, run.Values[s.measure.Name]}
-		was := seen[id]
-		seen[id], repeated = true, repeated || was
-		return was
+}
+
+func (s *series) hasRepeats(all []*result) bool {
+	return slices.ContainsFunc(runsOf(all), s.repeatFinder())
+}
+
+// withoutRepeats returns the results with only the latest run of each simulation, and none of those already counted.
+func (s *series) withoutRepeats(all []*result, counted []compare.Run) (distinct []*result) {
+	isRepeat := s.repeatFinder()
+	for _, run := range counted {
+		isRepeat(run)
 	}
-	for i, r := range slices.Backward(s.good) {
-		distinct := *r // other series share r
-		distinct.runs = slices.DeleteFunc(slices.Clone(r.runs), isRepeat)
-		s.good[i] = &distinct
+	for _, r := range slices.Backward(all) {
+		rest := *r // other series share r
+		rest.runs = slices.DeleteFunc(slices.Clone(r.runs), isRepeat)
+		if len(rest.runs) > 0 {
+			distinct = append(distinct, &rest)
+		}
 	}
-	s.good = slices.DeleteFunc(s.good, func(r *result) bool { return len(r.runs) == 0 })
-	return repeated || slices.ContainsFunc(s.now.runs, isRepeat)
+	slices.Reverse(distinct)
+	return distinct
 }
 
 // trend returns the medians of the recent results and of the current one, which is worse.
@@ -256,7 +291,7 @@ func (s *series) trend() *index.Trend {
 			median := stats.Median(values)
 			t.Points = append(t.Points, index.TrendPoint{
 				Value: median, Text: r.night.label() + ": " + s.format(median),
-				Worse: r == s.now || r.change(s.measure).State == index.ChangeWorse,
+				Worse: r == s.now || r.change(s.test).State == index.ChangeWorse,
 			})
 		}
 	}

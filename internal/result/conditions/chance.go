@@ -118,21 +118,7 @@ func (c Conditions) hitPinnedNode() string {
 
 // Circumstances returns what chance decided in each earlier and current run of a configuration: whether the leader was
 // hit, and where nodes differ, which ones led and were hit. It leaves out what any of the records does not say.
-//
-// Leaders and targets form so many pairs that a night may have only new ones, and a regression would then become their
-// baseline. So targets are pooled if most current runs have no match, and the earlier runs had several targets.
 func Circumstances[R Run](earlier, current []R) [2][]string {
-	exact := nameCircumstances(earlier, current, true)
-	hasMatch := func(name string) bool { return slices.Contains(exact[0], name) }
-	unmatched := slices.DeleteFunc(slices.Clone(exact[1]), hasMatch)
-	hitOthers := func(r R) bool { return !slices.Equal(r.Conditions().hit.hosts, earlier[0].Conditions().hit.hosts) }
-	if 2*len(unmatched) > len(current) && slices.ContainsFunc(earlier, hitOthers) {
-		return nameCircumstances(earlier, current, false)
-	}
-	return exact
-}
-
-func nameCircumstances[R Run](earlier, current []R, withTargets bool) [2][]string {
 	names := [2][]string{make([]string, len(earlier)), make([]string, len(current))}
 	if len(current) == 0 {
 		return names
@@ -157,8 +143,6 @@ func nameCircumstances[R Run](earlier, current []R, withTargets bool) [2][]strin
 	}
 	if now.NodesDiffer {
 		add(", leader %s", func(c Conditions) string { return placeOf(c.FirstLeader) })
-	}
-	if now.NodesDiffer && withTargets {
 		add(", target %s", func(c Conditions) string { return c.targetPlaces(placeOf) })
 	}
 	add(", %s hit", Conditions.targetRole)

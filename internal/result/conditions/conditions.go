@@ -32,6 +32,8 @@ type Conditions struct {
 	HasLocks          bool   // only OfPlan sets it
 	PlansLeader       bool   // the plan names the first leader
 	Block             string // the value of --block
+	// WatchesPerClient is watchstart.Layout.PerClient. Only package archive sets it.
+	WatchesPerClient bool
 	// Asked has what the user's flags say about a condition. Runs that differ in it differ on purpose.
 	Asked struct{ CongestionControl, Fabric, Disk, Leader, Target string }
 

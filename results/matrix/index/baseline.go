@@ -60,6 +60,14 @@ type Change struct {
 	State       ChangeState `json:"state,omitempty"`
 	// Suspect is set for an undecided measure that would be worse if it were the only test. The next result decides.
 	Suspect bool `json:"suspect,omitempty"`
+	// Waiting is set for an undecided measure that is far worse, but has too few runs. It is tested again together with
+	// the next results.
+	Waiting bool `json:"waiting,omitempty"`
+	// Ordinary is set for an undecided measure that has too few runs, but is near the baseline. Like one that passed, it
+	// ends a wait or a regression.
+	Ordinary bool `json:"ordinary,omitempty"`
+	// LeaderHits is set if only the runs count in which a random target was the leader.
+	LeaderHits bool `json:"leader_hits,omitempty"`
 	// BetterFor counts the results in a row that were better, up to this one.
 	BetterFor int `json:"better_for,omitempty"`
 	// Advisory is set for a measure that is tested although nothing names it. It never fails the matrix.
@@ -117,7 +125,7 @@ func (b *Baseline) Headline() string {
 
 // remarks returns the sentences that both the headline and the matrix's reason end with, each after a space.
 func (b *Baseline) remarks() (text string) {
-	var regressed, advisory, accepted, gained, starved []string
+	var regressed, advisory, accepted, gained, starved, waiting []string
 	undecided := 0
 	for _, c := range b.Changes {
 		switch {
@@ -131,6 +139,9 @@ func (b *Baseline) remarks() (text string) {
 			starved = append(starved, c.Measure)
 		case c.State == ChangeWorse && c.Advisory:
 			advisory = append(advisory, c.Measure)
+		case c.Waiting && !c.Advisory:
+			waiting = append(waiting, c.Measure)
+		case c.Ordinary && c.LeaderHits: // most nights have too few hits, and would wait if those were far worse
 		case c.State == ChangeUndecided && !c.Advisory:
 			undecided++
 		}
@@ -142,6 +153,7 @@ func (b *Baseline) remarks() (text string) {
 	}
 	list(" Worse: %s.", regressed)
 	list(" Worse, but inconclusive, as other work starved the nodes: %s.", starved)
+	list(" Looks worse, and waits for more runs: %s.", waiting)
 	list(" Worse, but not gated: %s.", advisory)
 	list(" Accepted as the new normal: %s.", accepted)
 	list(" A lasting gain is the new normal: %s.", gained)
@@ -174,12 +186,12 @@ func (b *Baseline) DifferencesTitle() string {
 	return "What differs from the latest earlier result"
 }
 
-// Largest returns the changes that summaries show: up to 50 that are worse, starved or accepted, and the five largest
-// other changes of gated measures.
+// Largest returns the changes that summaries show: up to 50 that are worse, waiting, starved or accepted, and the five
+// largest other changes of gated measures.
 func (b *Baseline) Largest() (shown []Change) {
 	others := 0
 	for _, c := range b.Changes {
-		if c.IsWorse() || c.State == ChangeAccepted || c.State == ChangeStarved {
+		if c.IsWorse() || c.State == ChangeAccepted || c.State == ChangeStarved || (c.Waiting && !c.Advisory) {
 			shown = append(shown, c)
 		} else if !c.Advisory && others < 5 {
 			shown, others = append(shown, c), others+1

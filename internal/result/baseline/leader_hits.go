@@ -1,0 +1,55 @@
+package baseline
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/reckon-bench/reckon/results/compare"
+	"github.com/reckon-bench/reckon/results/matrix/index"
+	"github.com/reckon-bench/reckon/results/measure"
+)
+
+// withLeaderHits adds a test of the hits on the leader for each measure that shows a failover. A random target is mostly
+// a follower, and those runs would outvote a longer election.
+func withLeaderHits(tests []test) (all []test) {
+	for _, t := range tests {
+		all = append(all, t)
+		if showsFailover(t.measure) {
+			t.leaderHits = true
+			all = append(all, t)
+		}
+	}
+	return all
+}
+
+func showsFailover(m measure.Measure) bool {
+	name := m.Whole().Name
+	return name == measure.TimeToRecover || strings.Contains(name, "outage") || strings.HasPrefix(name, measure.Downtime)
+}
+
+// hasRandomTarget reports whether chance decides if a configuration's fault hits the leader. Without a conclusive run
+// it asks the latest earlier result, so that the nights of the hits are still listed as needed.
+func (c *comparer) hasRandomTarget(now *result, earlier []*result) bool {
+	r := now
+	if len(r.runs) == 0 && len(earlier) > 0 {
+		r = earlier[len(earlier)-1]
+		c.load(r)
+	}
+	return slices.ContainsFunc(r.runs, func(run compare.Run) bool {
+		_, isRandom := run.Conditions().HitLeader()
+		return isRandom
+	})
+}
+
+func sparedLeader(run compare.Run) bool {
+	isHit, isRandom := run.Conditions().HitLeader()
+	return !isHit || !isRandom
+}
+
+// inheritedByLeaderHits returns the change of a night that did not test its hits on the leader apart, as older releases
+// did not. A gain or a wait of all runs says nothing about the hits.
+func inheritedByLeaderHits(ofAllRuns index.Change) index.Change {
+	ofAllRuns.BetterFor = 0
+	ofAllRuns.Waiting = false
+	return ofAllRuns
+}
