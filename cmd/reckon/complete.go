@@ -7,6 +7,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/reckon-bench/reckon/internal/command/words"
 	"github.com/reckon-bench/reckon/reckon/flags"
 	"github.com/reckon-bench/reckon/reckon/parts"
 	"github.com/reckon-bench/reckon/results/export"
@@ -60,7 +61,7 @@ func hideInapplicable(cmd *cobra.Command, line []string) {
 	}
 	hasFault := slices.ContainsFunc(named, isFault)
 	newRunFlags().VisitAll(func(f *pflag.Flag) {
-		replacesFault := f.Name == faultsFlag && !hasFault
+		replacesFault := f.Name == words.FaultsFlag && !hasFault
 		if applicable.Lookup(f.Name) == nil && !replacesFault {
 			hideFlags(cmd, f.Name)
 		}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/spf13/pflag"
 
+	"github.com/reckon-bench/reckon/internal/command/words"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/plan"
@@ -30,7 +31,7 @@ func TestNumbersOfEveryFault(t *testing.T) {
 		if testing.Short() && i%3 != 0 {
 			continue
 		}
-		if w.Name == "kill-worker" || w.Name == "corrupt-data" || w.Name == fileFaultName() {
+		if w.Name == "kill-worker" || w.Name == "corrupt-data" || w.Name == words.ScheduleFault() {
 			continue // the first two need workers, which cannot be simulated; the last is faults of a file
 		}
 		t.Run(w.Name, func(t *testing.T) {
