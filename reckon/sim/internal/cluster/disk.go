@@ -52,15 +52,32 @@ func (s *Cluster) ofDisk(n *node.Node, words, seen string) (harm, error) {
 	return harm{mend, seen, []string{call.String()}}, err
 }
 
-// ofLog calls one for the newest segment of the node's log, whichever store it runs, and has the node start again,
-// as it reads its log only then.
-func (s *Cluster) ofLog(n *node.Node, name, seen string) (harm, error) {
+// logFile returns the file that stands for the node's log, and the argument by which a fault hook finds it. For the
+// built-in stores that is the newest segment, and for any other store the largest file. Both are "" without any data.
+func logFile(n *node.Node) (name, argument string) {
 	segments := append(n.Disk.List("wal"), n.Disk.List("gossip")...)
-	if len(segments) == 0 {
+	if len(segments) > 0 {
+		name = slices.Max(segments)
+		return name, path.Dir(name) // a reduced scenario may have other segments
+	}
+	largest := 0
+	for _, file := range n.Disk.Files() {
+		size, _ := n.Disk.Size(file)
+		if size > largest {
+			name = file
+			largest = size
+		}
+	}
+	return name, name
+}
+
+// ofLog calls a fault hook for the node's log, and restarts the node, which reads its log only then.
+func (s *Cluster) ofLog(n *node.Node, hook, seen string) (harm, error) {
+	name, argument := logFile(n)
+	if name == "" {
 		return harm{}, errors.New("it has no log on its disk")
 	}
-	newest := slices.Max(segments)
-	h, err := s.ofDisk(n, name+" "+path.Dir(newest), fmt.Sprintf(seen, newest))
+	h, err := s.ofDisk(n, hook+" "+argument, fmt.Sprintf(seen, name))
 	if err == nil {
 		if s.up[n.Name] {
 			s.up[n.Name] = false

@@ -105,6 +105,9 @@ func inFile(do func(d *disk.Disk, name string, offset int) (func(), error)) func
 
 func fileOf(d *disk.Disk, begin string) (string, error) {
 	all := d.Files()
+	if slices.Contains(all, begin) {
+		return begin, nil
+	}
 	for _, name := range slices.Backward(all) {
 		if strings.HasPrefix(name, begin) {
 			return name, nil
