@@ -26,16 +26,13 @@ import (
 	"time"
 
 	"github.com/moby/sys/reexec"
-	"github.com/spf13/pflag"
 
 	_ "github.com/reckon-bench/reckon/faults" // the words that come with reckon
 	"github.com/reckon-bench/reckon/internal/command/doctor"
 	"github.com/reckon-bench/reckon/internal/command/launch"
-	"github.com/reckon-bench/reckon/internal/command/limits"
-	"github.com/reckon-bench/reckon/internal/command/words"
+	"github.com/reckon-bench/reckon/internal/command/screen"
 	"github.com/reckon-bench/reckon/internal/result/userdata"
 	"github.com/reckon-bench/reckon/reckon/check"
-	"github.com/reckon-bench/reckon/reckon/parts"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/reckon/sim"
 	"github.com/reckon-bench/reckon/results"
@@ -75,9 +72,22 @@ const withoutMain = "the processes of a run are this test binary: " +
 // The command line has the four words and any flags, separated by spaces; more arguments are taken
 // as they are. Where this machine does not permit runs the test is skipped, and with CI=true it
 // fails.
+//
+// After "simulate", it also takes "scenario FILE...", "trials", --runs, --break, --shrink and --replay. The test then
+// fails if the command would, its log has the command's output, and the summary has only a verdict.
+// --break-at logs the cluster's state at that point, or opens a prompt if the test binary (go test -c) is run in a
+// terminal. The test's result is that of the same run without the breakpoint.
 func Test(t testing.TB, commandLine string, more ...string) results.Summary {
 	t.Helper()
-	s, dir := concluded(t, 0, append(strings.Fields(commandLine), more...))
+	args := append(strings.Fields(commandLine), more...)
+	p, err := planOf(args)
+	if err != nil {
+		t.Fatalf("reckon %s: %v", strings.Join(args, " "), err)
+	}
+	if !p.isSingleRun() {
+		return p.testCommand(t)
+	}
+	s, dir := concluded(t, 0, args)
 	for _, c := range s.Checks {
 		t.Logf("%-13s %-8s %s", c.Name, c.Verdict, c.Detail)
 	}
@@ -113,6 +123,9 @@ func Holds(t testing.TB, check string, runs int, commandLine string, more ...str
 	t.Helper()
 	args := append(strings.Fields(commandLine), more...)
 	p, err := planOf(args)
+	if err == nil && !p.isSingleRun() {
+		err = errors.New("want the arguments and flags of one run, as Holds chooses the seeds; Test takes this line")
+	}
 	if err == nil {
 		check, err = named(p.Plan, check)
 	}
@@ -242,7 +255,7 @@ func once(t testing.TB, args []string) (results.Summary, *results.Dir) {
 	if err != nil {
 		t.Fatalf("reckon %s: %v", strings.Join(args, " "), err)
 	}
-	carry := simulate
+	carry := recordSimulation
 	if !p.simulated {
 		requireRealRun(t, p.Plan)
 		carry = carryOut
@@ -250,6 +263,11 @@ func once(t testing.TB, args []string) (results.Summary, *results.Dir) {
 		t.Fatal(withoutMain)
 	}
 	p.limits.Warn(t.Output(), p.Plan)
+	if p.options.BreakAt != "" {
+		p.inspect(t)
+	} else {
+		screen.PlanWarnings(t.Output(), p.Plan)
+	}
 	dir, err := carry(p.Plan, newLocation(t))
 	if err != nil {
 		t.Fatalf("reckon %s: %v", p.Words, err)
@@ -296,40 +314,8 @@ func discard(t testing.TB, dir *results.Dir) {
 	}
 }
 
-// A plannedRun is what a command line asks for.
-type plannedRun struct {
-	*plan.Plan
-	simulated bool
-	limits    limits.Limits
-}
-
-// planOf plans a run by its words and flags.
-func planOf(args []string) (p *plannedRun, err error) {
-	p, newPlan := new(plannedRun), plan.New
-	if len(args) > 0 && args[0] == "simulate" {
-		p.simulated, newPlan, args = true, plan.Simulated, args[1:]
-	}
-	fs := pflag.NewFlagSet("reckon", pflag.ContinueOnError)
-	words.AddFlags(fs)
-	p.limits.Bind(fs)
-	if err := fs.Parse(args); err != nil {
-		return nil, err
-	}
-	if fs.NArg() != 4 {
-		return nil, fmt.Errorf("want four arguments, <system> <topology> <workload> <fault>, and got %d", fs.NArg())
-	}
-	given := plan.Flags{}
-	fs.Visit(func(f *pflag.Flag) { given[f.Name] = parts.FlagValues(f) })
-	delete(given, "threshold")
-	w := plan.Words{System: fs.Arg(0), Topology: fs.Arg(1), Workload: fs.Arg(2), Fault: fs.Arg(3)}
-	if p.Plan, err = newPlan(w, given); err != nil {
-		return nil, err
-	}
-	return p, p.limits.Check(p.Plan)
-}
-
-// simulate records the plan's simulation in a new directory.
-func simulate(p *plan.Plan, location string) (*results.Dir, error) {
+// recordSimulation records the plan's simulation in a new directory.
+func recordSimulation(p *plan.Plan, location string) (*results.Dir, error) {
 	s, err := sim.New(p)
 	if err != nil {
 		return nil, err

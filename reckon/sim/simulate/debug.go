@@ -147,6 +147,9 @@ func (d *debugger) converse() {
 	if _, err := d.prompt.Serve(context.Background(), d.do); err != nil {
 		fmt.Fprintln(os.Stderr, "reckon:", err)
 	}
+	if len(d.lines) == 0 && !prompt.Watched() { // there is no input, as under go test
+		d.cluster.Describe(d.out)
+	}
 }
 
 // do carries out a line, and keeps it if it changed the world.
