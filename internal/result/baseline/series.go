@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/reckon-bench/reckon/internal/result/conditions"
+	"github.com/reckon-bench/reckon/internal/run/block"
 	"github.com/reckon-bench/reckon/reckon/stats"
 	"github.com/reckon-bench/reckon/results/compare"
 	"github.com/reckon-bench/reckon/results/matrix/index"
@@ -118,8 +119,13 @@ func (s *series) restartReason(earlier, current []compare.Run) string {
 	if len(earlier) == 0 || len(current) == 0 {
 		return ""
 	}
-	if s.measure.OfWatches && earlier[0].Conditions().WatchesPerClient != current[0].Conditions().WatchesPerClient {
+	then, now := earlier[0].Conditions(), current[0].Conditions()
+	if s.measure.OfWatches && then.WatchesPerClient != now.WatchesPerClient {
 		return "the watch streams start at other revisions"
+	}
+	drawsNodes := now.Balance == "" // pinned and sticky workers take the nearest node
+	if s.measure.Group == "workers" && drawsNodes && block.RedrawsWorkers(then.Block, now.Block) {
+		return "the workers begin at other nodes"
 	}
 	return conditions.Changed(earlier, current)
 }

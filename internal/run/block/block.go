@@ -81,6 +81,14 @@ func (b Block) WorkerSeed() uint64 {
 	return b.FaultSeed()
 }
 
+// RedrawsWorkers reports whether two values of Flag have one matrix seed, but only one of them chooses the workers'
+// nodes. Nights with a fixed seed then go from one constant choice to another. With other seeds, both are chance.
+func RedrawsWorkers(a, b string) bool {
+	seedOfA, _, _ := strings.Cut(a, ".")
+	seedOfB, _, _ := strings.Cut(b, ".")
+	return seedOfA == seedOfB && strings.HasSuffix(a, workersSuffix) != strings.HasSuffix(b, workersSuffix)
+}
+
 // Order returns all nodes in the order in which a fault picks random ones, and in which it picks followers. draw counts
 // the run's earlier choices of that kind. Only the first is balanced, since the leader may change after it.
 func (b Block) Order(draw int) (random, followers []string) {
