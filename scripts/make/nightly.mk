@@ -90,6 +90,7 @@ release-verdicts: build ## compare today's verdicts with those of each release (
 	GO='$(GO)' scripts/release/verdicts bin/reckon
 
 .PHONY: upgrade-rehearsal
-upgrade-rehearsal: build ## continue the gates and sites of the two latest releases with today's build (6 min)
+upgrade-rehearsal: build ## continue the gates, sites and trees of the two latest releases with today's build (12 min)
 	GO='$(GO)' scripts/release/rehearsal bin/reckon
 	$(GO) test ./cmd/reckon -count 1 -run '^TestDamagedFiles' -all-files
+	$(GO) test ./workloads/internal/data/codec -count 1 -run '^TestEncodersAreUnchanged$$' -all-encoders
