@@ -10,7 +10,6 @@ import (
 	"slices"
 
 	"github.com/reckon-bench/reckon/internal/syntax/noun"
-	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/results"
 )
@@ -74,8 +73,8 @@ func checkLines(dir *results.Dir, name string, written int, s results.Summary) e
 	case !hadEnded && lines > summarised: // the run went on after it was summarised
 	case hadEnded && written > 0 && lines == written: // the summary is that of a broken copy, which was repaired
 	default:
-		return fmt.Errorf("%w: %s has %s, but the summary was made of %s",
-			Err, name, noun.Count(lines, "line"), amount.Count(summarised))
+		return fmt.Errorf("%w: %s has %s, but the summary was made of %d",
+			Err, name, noun.Count(lines, "line"), summarised)
 	}
 	return nil
 }
