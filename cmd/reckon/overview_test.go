@@ -174,3 +174,19 @@ func TestPageHasOneSLOAndNamesWhatItLeavesOut(t *testing.T) {
 		expect(page, "Left out: figure rates, because the runs do not vary in")
 	}
 }
+
+func TestEachTopologyHasAHeading(t *testing.T) {
+	t.Parallel()
+	dir := simulateStudy(t, "system: etcd, topology: [simple, wan], fault: none, flags: {duration: 1s, max-key: 5, "+
+		"rate: [20, 30], wan-regions: 'a,b,c', link-latency: 5ms}, figures: [{name: f, panel: ttr}]")
+	for file, want := range map[string]string{
+		index.SummaryFile:    "\n#### wan wan-regions=a,b,c\n\n| rate |",
+		index.PageFile:       "<b>wan</b> wan-regions=a,b,c</th>",
+		"plots/overview.svg": ">links 5.00 ms one way; wan-regions=a,b,c<",
+		"plots/overview.csv": "\nwan rate=30,p50,",
+	} {
+		if !strings.Contains(studyFile(t, dir, file), want) {
+			t.Errorf("%s lacks %q", file, want)
+		}
+	}
+}

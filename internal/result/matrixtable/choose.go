@@ -90,15 +90,17 @@ func (ch *chooser) addMissedSLO() {
 	ch.add(m, MissedSLO)
 }
 
-func isMainLatency(m Measure) bool { return m.Name == "p50" || m.Name == "p99" }
+// isMainLatency reports whether the measure is p50, p99 or a quantile between them.
+func isMainLatency(m Measure) bool {
+	return slices.Contains([]string{"p50", "p90", "p95", "p99"}, m.Name)
+}
 
-// joinLatencies moves p50 and p99 to where the first of them is.
+// joinLatencies moves the main latencies, in order, to where the first of them is.
 func (ch *chooser) joinLatencies() {
 	first := slices.IndexFunc(ch.chosen, isMainLatency)
-	later := slices.DeleteFunc(slices.Clone(ch.chosen[first:]), isMainLatency)
-	ch.chosen = ch.chosen[:first]
-	ch.addNamed("p50", "p99")
-	ch.chosen = append(ch.chosen, later...)
+	latencies := slices.DeleteFunc(slices.Clone(ch.chosen), func(m Measure) bool { return !isMainLatency(m) })
+	slices.SortFunc(latencies, func(a, b Measure) int { return cmp.Compare(a.Name, b.Name) })
+	ch.chosen = slices.Insert(slices.DeleteFunc(ch.chosen, isMainLatency), first, latencies...)
 }
 
 // withSLO returns the measures as judged by the SLO. A threshold judged each run by its own, so its measure keeps a

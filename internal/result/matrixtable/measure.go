@@ -46,6 +46,9 @@ const (
 // wholeRunMark marks the value of a whole run without a fault, in the column of a phase.
 const wholeRunMark = "‡"
 
+// uncertainMark marks a downtime that unclear gaps may make longer.
+const uncertainMark = "?"
+
 // A value is a measure of one run.
 type value struct {
 	run       *index.Cell
@@ -260,10 +263,10 @@ func (m Measure) median(runs []*index.Cell) (e Entry) {
 	return e
 }
 
-// marks returns the marks for a latency that leaves out many operations of any of the runs, and for the value of a
-// whole run in place of a phase.
+// marks returns the marks that any of the runs needs: for an uncertain downtime, for a latency that leaves out many
+// operations, and for the value of a whole run in place of a phase.
 func (m Measure) marks(runs []*index.Cell) string {
-	var omits, wholeRun string
+	var uncertain, omits, wholeRun string
 	for _, c := range runs {
 		shown, errors := m.shownFor(c), measure.Errors
 		for _, phase := range index.Phases()[1:] {
@@ -274,9 +277,12 @@ func (m Measure) marks(runs []*index.Cell) string {
 		if m.OmitsUnanswered && !lacksMetrics(c) {
 			omits = cmp.Or(omits, measure.OmissionMark(c.Outcome.Metrics.Value(errors)))
 		}
+		if !lacksMetrics(c) && slices.Contains(c.Outcome.Metrics.Uncertain, shown.Name) {
+			uncertain = uncertainMark
+		}
 		if shown.Name != m.Name {
 			wholeRun = wholeRunMark
 		}
 	}
-	return omits + wholeRun
+	return uncertain + omits + wholeRun
 }

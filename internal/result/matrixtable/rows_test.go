@@ -115,3 +115,19 @@ func TestConstantP50StaysBesideP99(t *testing.T) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }
+
+func TestUnclearDowntimeIsMarked(t *testing.T) {
+	_, x := planMatrix(t, "fault: [none, leader], repeats: 2")
+	for _, c := range x.Cells {
+		c.State = index.Finished
+		c.Outcome = index.Judge(c, healthyRun(1))
+	}
+	x.Cells[3].Outcome.Metrics.Uncertain = []string{"downtime"}
+	table := New(x, nil, "")
+	if got, want := table.text(), "fault | downtime\nnone | 0 ms\nleader | 0 ms?"; !strings.HasSuffix(got, want) {
+		t.Errorf("got\n%s\nwant\n%s", got, want)
+	}
+	if got := table.Legend(2, false); !strings.Contains(got, "unclear gaps") {
+		t.Errorf("got the legend %q, want it to explain the mark", got)
+	}
+}

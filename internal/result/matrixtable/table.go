@@ -262,6 +262,7 @@ func MarkLegends(shown []string) (sentences []string) {
 		atLeastMark + " marks an outage that had not ended when the load did.",
 		gapMark + " marks the longest gap of a run without a certain outage.", measure.OmissionLegend,
 		PartialMark + " marks an outage of only some of the clients.",
+		uncertainMark + " marks a downtime that unclear gaps may make longer.",
 		wholeRunMark + " marks the value of the whole run, which had no fault.",
 	} {
 		if mark := strings.Fields(legend)[0]; strings.Contains(strings.Join(shown, ""), mark) {

@@ -188,3 +188,10 @@ func TestTheTableOfAPlaceboStudyShowsTheSameHits(t *testing.T) {
 		}
 	}
 }
+
+func TestRepeatedInjectionsSplitNoRow(t *testing.T) {
+	const flags = "duration: 4s, fault-target: random, fault-at: 1s, fault-for: 500ms, fault-every: 1500ms"
+	if hits := simulatePlacebo(t, "topology: simple, fault: leader", flags)["hit"]; hits != nil {
+		t.Errorf("got the hits %v, want none", hits)
+	}
+}
