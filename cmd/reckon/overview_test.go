@@ -148,8 +148,9 @@ func countWithin(t *testing.T, path string, limit time.Duration) (within, all fl
 // The slower links give their run a laxer SLO of its own.
 func TestPageHasOneSLOAndNamesWhatItLeavesOut(t *testing.T) {
 	t.Parallel()
-	dir := simulateStudy(t, "system: etcd, topology: simple, fault: leader, flags: {duration: 9s, rate: 30, max-key: 5, "+
-		"link-latency: [1ms, 80ms]}, figures: [{name: good, panel: good}, {name: passes, panel: longest pass}, "+
+	dir := simulateStudy(t, "system: etcd, topology: simple, fault: leader, flags: {duration: 9s, rate: 30, "+
+		"max-key: 5, link-latency: [1ms, 80ms]}, "+
+		"figures: [{name: good, panel: good}, {name: passes, panel: longest pass}, "+
 		"{name: far, x: time, panel: goodput, where: {link-latency: 80ms}}, {name: rates, x: rate, panel: p50}]")
 	expect := func(file, text string) {
 		t.Helper()

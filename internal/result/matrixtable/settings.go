@@ -71,7 +71,8 @@ func (t *Table) addSettings(dims []matrix.Dimension) {
 }
 
 func withoutDimensions(dims []matrix.Dimension, names []string) []matrix.Dimension {
-	return slices.DeleteFunc(slices.Clone(dims), func(d matrix.Dimension) bool { return slices.Contains(names, d.Name) })
+	isNamed := func(d matrix.Dimension) bool { return slices.Contains(names, d.Name) }
+	return slices.DeleteFunc(slices.Clone(dims), isNamed)
 }
 
 // labelRows names the rows by their values of the dimensions. As for a flag, it leaves out a system or workload that

@@ -47,7 +47,7 @@ func TestThresholdKeepsTheSLOThatItJudged(t *testing.T) {
 	for cachedLimit, want := range map[float64]string{
 		1000: "fault | within SLO | within SLO (own SLO) | missed SLO\n" +
 			"none | 90 % | 90 % | 10 %\nleader | 70 % | 95 % | 30 %",
-		1500: "fault | within SLO | missed SLO\nnone | 90 % | 10 %\nleader | 95 % | 5 %", // stale, and there is no record
+		1500: "fault | within SLO | missed SLO\nnone | 90 % | 10 %\nleader | 95 % | 5 %", // a stale cache
 	} {
 		f, x := planMatrix(t, "fault: [none, leader], thresholds: [good > 80%], figures: [{name: f, panel: good}]")
 		for i, c := range x.Cells {

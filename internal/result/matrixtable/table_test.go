@@ -140,7 +140,8 @@ func TestColumnsAnswerTheQuestion(t *testing.T) {
 				"20 | 20.0 ms | 200 ms | 60/s | 1 failed"},
 		{"no outage, but many errors", "fault: leader, figures: [{name: f, panel: [outage, p50]}], " + rates,
 			func(n int, s *results.Summary) { s.Answers.All.Unanswered = 250 * n }, nil,
-			"In every row: 1 valid; outage of all clients none; " + calm + ".\nrate | p50 | p99 | errors | throughput\n" +
+			"In every row: 1 valid; outage of all clients none; " + calm + ".\n" +
+				"rate | p50 | p99 | errors | throughput\n" +
 				"10 | 10.0 ms | 100 ms | 0 % | 120/s\n20 | 20.0 ms† | 200 ms† | 25 % | 60/s"},
 		{"a measure that no run has", `fault: none, figures: [{name: f, panel: "p50,p50 during"}], ` + rates, nil, nil,
 			plain + before("rate", "10", "20")},

@@ -41,7 +41,9 @@ func TestGapBesideOneClientsOutageIsMarked(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for scope, want := range map[results.Scope]bool{results.OfClient: true, results.OfRegion: true, results.OfAll: false} {
+	for scope, want := range map[results.Scope]bool{
+		results.OfClient: true, results.OfRegion: true, results.OfAll: false,
+	} {
 		r := compare.Run{Values: map[string]float64{m.Name: 42}}
 		r.Findings.Outages = []results.Downtime{{Scope: scope, Length: 4000}}
 		if p, _ := pointOf("", []compare.Run{r}, m); p.isGap() != want {
@@ -91,8 +93,8 @@ func TestOverviewSaysWhatItsNumbersDoNot(t *testing.T) {
 	}
 	for file, counts := range map[string]map[string]int{
 		"overview.svg": {
-			">no p99<": 1, ">unbounded<": 1, ">no answer<": 1, "1 missed a threshold": 1, ">1 of 1 runs<": 3, ">failed<": 0,
-			">§<": 3,
+			">no p99<": 1, ">unbounded<": 1, ">no answer<": 1, "1 missed a threshold": 1, ">1 of 1 runs<": 3,
+			">failed<": 0, ">§<": 3,
 		},
 		"overview.csv":      {"\nslow,failed runs,,1,": 1, ",4.00 s\n": 3},
 		"overview-rows.csv": {"\nslow,,1,,valid runs,,1,": 1, ",4.00 s§\n": 3},

@@ -197,7 +197,8 @@ func (o *overview) drawHeadings(c draw.Canvas, _ *plot.Plot) {
 		c.FillText(font, vg.Point{X: left, Y: bottom + 7.5}, section.Topology)
 		start := left + font.Width(section.Topology) + 6
 		details := strings.Trim(o.linksText(section.Topology)+"; "+history.Printable(section.Flags), "; ")
-		c.FillText(canvas.TextStyle(canvas.Dark), vg.Point{X: start, Y: bottom + 6.5}, canvas.Fit(details, c.Max.X-start))
+		details = canvas.Fit(details, c.Max.X-start)
+		c.FillText(canvas.TextStyle(canvas.Dark), vg.Point{X: start, Y: bottom + 6.5}, details)
 	}
 }
 

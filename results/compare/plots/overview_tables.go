@@ -47,7 +47,8 @@ func (o *overview) configurationTable() [][]string {
 			e := column.Measure.Summarize(o.table.Configurations[i])
 			e.Text = strings.Replace(e.Text, matrixtable.PartialMark, "", 1)
 			if e.MedianRun != nil {
-				table = append(table, append([]string{o.table.Labels[i]}, valueCells(column.Heading, column.Measure.Unit, e)...))
+				cells := valueCells(column.Heading, column.Measure.Unit, e)
+				table = append(table, append([]string{o.table.Labels[i]}, cells...))
 			}
 		}
 	}

@@ -133,8 +133,8 @@ func (s *sheet) noteConditions() {
 	}
 	shares := leaderShares(rows)
 	if !s.isOverview && len(shares) > 0 && slices.Min(shares) < slices.Max(shares) { // the overview splits its rows
-		s.chart.Notes = append(s.chart.Notes, "Warning: the points differ in how often a random target was the leader: in "+
-			rangeText(shares, amount.Share)+" of their runs.")
+		s.chart.Notes = append(s.chart.Notes, "Warning: the points differ in how often a random target was "+
+			"the leader: in "+rangeText(shares, amount.Share)+" of their runs.")
 	}
 }
 
@@ -161,7 +161,8 @@ func leaderShares(configurations [][]compare.Run) (shares []float64) {
 func (s *sheet) noteOtherSLO() {
 	own, ofPage := amount.Length(s.commonSLO), amount.Length(s.PageSLO)
 	if s.commonSLO > 0 && s.PageSLO > 0 && own != ofPage {
-		s.chart.Notes = append(s.chart.Notes, "These runs have an SLO of "+own+", and the matrix's table has "+ofPage+".")
+		s.chart.Notes = append(s.chart.Notes,
+			"These runs have an SLO of "+own+", and the matrix's table has "+ofPage+".")
 	}
 }
 

@@ -70,7 +70,10 @@ func TestFigureTakesTheWidthThatItNeeds(t *testing.T) {
 	for _, tc := range []struct {
 		columns     int
 		given, want plotspec.Width
-	}{{4, 0, 0}, {6, 0, 7 * inch}, {12, 0, 8 * inch}, {6, 5 * inch, 5 * inch}, {6, 3 * inch, refused}, {40, 0, refused}} {
+	}{
+		{4, 0, 0}, {6, 0, 7 * inch}, {12, 0, 8 * inch}, {6, 5 * inch, 5 * inch},
+		{6, 3 * inch, refused}, {40, 0, refused},
+	} {
 		var all []compare.Run
 		for i := range tc.columns {
 			for _, r := range sweepOf("1 2") {
