@@ -3,9 +3,6 @@ package main
 import (
 	"cmp"
 	"errors"
-	"fmt"
-	"slices"
-	"strings"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
@@ -25,7 +22,6 @@ import (
 	"github.com/reckon-bench/reckon/internal/command/words"
 	"github.com/reckon-bench/reckon/internal/syntax/flagalias"
 	"github.com/reckon-bench/reckon/internal/syntax/retyped"
-	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/parts"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/reckon/sim/atlas"
@@ -175,7 +171,7 @@ func acceptRunArgs(cmd *cobra.Command, runFlags *pflag.FlagSet, newPlan planner,
 		if err := refusedFlag(cmd); err != nil {
 			return err
 		}
-		runArgs, err := parseRunArgs(cmd, args)
+		runArgs, err := words.Parse(cmd, args)
 		if err != nil {
 			return cmp.Or(argumentsHint(cmd, args), err)
 		}
@@ -212,48 +208,8 @@ func acceptRunArgs(cmd *cobra.Command, runFlags *pflag.FlagSet, newPlan planner,
 func givenRunFlags(fs *pflag.FlagSet) plan.Flags {
 	local := pflag.NewFlagSet("", pflag.ContinueOnError)
 	new(localFlags).bind(local)
-	given := plan.Flags{}
-	fs.Visit(func(f *pflag.Flag) {
+	return words.GivenFlags(fs, func(f *pflag.Flag) bool {
 		isHelp := f.Name == "help" || f.Name == helpAll
-		isLocal := local.Lookup(f.Name) != nil || f.Annotations[simulate.NotOfTheRun] != nil
-		if !flagalias.IsAlias(f) && !isHelp && !isLocal {
-			given[f.Name] = parts.FlagValues(f)
-		}
+		return isHelp || local.Lookup(f.Name) != nil || f.Annotations[simulate.NotOfTheRun] != nil
 	})
-	return given
-}
-
-// faultsFlag names a file of faults, which takes the place of the fault argument.
-const faultsFlag = "faults"
-
-// fileFaultName returns the name of the fault that accepts --faults.
-func fileFaultName() string {
-	faults := reckon.Faults.Words()
-	i := slices.IndexFunc(faults, func(w reckon.Word[reckon.Fault]) bool { return w.Flags().Lookup(faultsFlag) != nil })
-	return faults[i].Name
-}
-
-// parseRunArgs returns the four arguments of a run. With --faults, the fourth may be left out.
-func parseRunArgs(cmd *cobra.Command, args []string) (plan.Words, error) {
-	if cmd.Flags().Changed(faultsFlag) {
-		fault := fileFaultName()
-		switch len(args) {
-		case 3:
-			args = append(args, fault)
-		case 4:
-			if !slices.Contains(strings.Split(args[3], ","), fault) {
-				return plan.Words{}, fmt.Errorf("--%s takes the place of the fault argument: "+
-					"leave %q out, or write %q to have both", faultsFlag, args[3], args[3]+","+fault)
-			}
-		}
-	}
-	if len(args) != 4 {
-		path := cmd.CommandPath()
-		if len(args) > 0 && args[0] == cmd.Name() { // the command is also the name of a system
-			path = cmd.Root().Name()
-		}
-		return plan.Words{}, fmt.Errorf("want four arguments, <system> <topology> <workload> <fault>, and got %d; "+
-			"for example: %s etcd simple uniform leader (reckon list names them all)", len(args), path)
-	}
-	return plan.Words{System: args[0], Topology: args[1], Workload: args[2], Fault: args[3]}, nil
 }
