@@ -130,6 +130,7 @@ func (d *Dir) rebuild() (*plan.Plan, PlanFile, error) {
 	}
 	p.Use(f.Prepared)
 	p.SetImport(f.Import)
+	p.Origin.Warnings = f.Origin.Warnings
 	if f.Backend == "" {
 		return nil, f, fmt.Errorf("plan of %s: it names no link backend", d)
 	}

@@ -86,9 +86,10 @@ func isInGroup(w words.Word, name string) bool {
 
 // listSummaries prints one line for each argument, and faults by group.
 func listSummaries(out io.Writer, all []words.Word) {
+	const maxWidth = 22 // with more, the longest summaries would not fit into 80 columns
 	width := 0
 	for _, w := range all {
-		width = max(width, len(nameAndAliases(w)))
+		width = max(width, min(len(nameAndAliases(w)), maxWidth))
 	}
 	slices.SortStableFunc(all, func(a, b words.Word) int {
 		return slices.Index(trait.Groups, a.Group()) - slices.Index(trait.Groups, b.Group())
@@ -106,7 +107,12 @@ func listSummaries(out io.Writer, all []words.Word) {
 			fmt.Fprintln(out, heading)
 			last = heading
 		}
-		fmt.Fprintf(out, "  %-*s  %s\n", width, nameAndAliases(w), w.Summary())
+		name, summary := nameAndAliases(w), w.Summary()
+		if len(name) > width && len(w.Aliases) > 0 {
+			name = w.Name
+			summary += " (" + strings.Join(w.Aliases, ", ") + ")"
+		}
+		fmt.Fprintf(out, "  %-*s  %s\n", width, name, summary)
 	}
 	fmt.Fprint(out, "\nreckon help NAME explains one of these and its flags. --fault-target moves most\n"+
 		"faults to another node. Workloads and faults may be comma lists.\n"+

@@ -47,7 +47,8 @@ func TestEveryFaultThatHealsCanRepeat(t *testing.T) {
 
 func TestChosenLinksInAListBelongToCut(t *testing.T) {
 	for list, want := range map[string]string{
-		"refuse,cut": "refuse new connections to the leader", "refuse,reset": "refuse new connections from n3",
+		"refuse,cut":   "refuse new connections to the leader",
+		"refuse,reset": "refuse new connections from n3 to all others",
 	} {
 		words := plan.Words{System: "etcd", Topology: "simple", Workload: "uniform", Fault: list}
 		p, err := plan.New(words, plan.Flags{"fault-from": {"n3"}})

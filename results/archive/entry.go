@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/reckon-bench/reckon/internal/result/conditions"
 	"github.com/reckon-bench/reckon/internal/result/scorecard"
 	"github.com/reckon-bench/reckon/internal/result/verdict"
 	"github.com/reckon-bench/reckon/reckon/check"
@@ -55,9 +56,10 @@ func runOf(r Record) *Run {
 	return run
 }
 
-// writtenFlags returns the flags as the user wrote them, without the seed. It returns nil if they named no file.
+// writtenFlags returns the flags as the user wrote them, without the seed. It returns nil if they named no file and
+// no timeline.
 func writtenFlags(p Plan) (written []string) {
-	if len(p.Origin.Files) == 0 {
+	if len(p.Origin.Files) == 0 && p.Flags[conditions.TimelineFlag] == nil {
 		return nil
 	}
 	values := parts.Flags{}
@@ -76,7 +78,7 @@ func writtenFlags(p Plan) (written []string) {
 	}
 	for name, v := range values {
 		if name != "seed" && len(v) > 0 {
-			written = append(written, index.Shorten(name+"="+strings.Join(v, " ")))
+			written = append(written, index.Shorten(name+"="+conditions.WithTypedTimelines(strings.Join(v, " "))))
 		}
 	}
 	slices.Sort(written)

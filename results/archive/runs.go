@@ -49,7 +49,8 @@ type Run struct {
 	Outcome results.Status
 	// MissedMatrixThreshold reports that the run is valid, and missed a threshold of its matrix's file.
 	MissedMatrixThreshold bool
-	// Written is Flags with the names of files in place of their content; nil if no flag named a file.
+	// Written is Flags with the names of files in place of their content, and a timeline as it is typed. It is nil
+	// if the run has neither.
 	Written         []string
 	Tag             string   // of its matrix
 	Thresholds      []string // as they were given

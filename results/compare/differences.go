@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/reckon-bench/reckon/internal/result/conditions"
 	"github.com/reckon-bench/reckon/internal/run/congestion"
 	"github.com/reckon-bench/reckon/reckon/text"
 )
@@ -15,6 +16,9 @@ import (
 // must come from Load.
 func Differences(a, b Run) (all []string) {
 	const maxValue = 80
+	show := func(value string) string {
+		return text.Line(cmp.Or(conditions.WithTypedTimelines(value), "none"), maxValue)
+	}
 	x, y := a.setup(), b.setup()
 	for _, name := range slices.Sorted(maps.Keys(y)) {
 		before, known := x[name]
@@ -28,8 +32,7 @@ func Differences(a, b Run) (all []string) {
 		case fileB.Name != "":
 			all = append(all, fmt.Sprintf("the content of %s (%s)", fileB.Name, name))
 		default:
-			all = append(all, fmt.Sprintf("%s: %s, now %s", name,
-				text.Line(cmp.Or(before, "none"), maxValue), text.Line(cmp.Or(y[name], "none"), maxValue)))
+			all = append(all, fmt.Sprintf("%s: %s, now %s", name, show(before), show(y[name])))
 		}
 	}
 	return all

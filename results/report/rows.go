@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/reckon-bench/reckon/internal/machine/inherited"
+	"github.com/reckon-bench/reckon/internal/result/conditions"
 	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/reckon/link"
 	"github.com/reckon-bench/reckon/results"
@@ -174,6 +175,7 @@ func groupFacts(facts []summary.Fact) []factGroup {
 				f.Value = amount.Size(1024 * n)
 			}
 		}
+		f.Value = conditions.WithTypedTimelines(f.Value)
 		all[i].Facts = append(all[i].Facts, f)
 	}
 	return all

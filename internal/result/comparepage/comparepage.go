@@ -9,6 +9,7 @@ import (
 	"slices"
 	"sync"
 
+	"github.com/reckon-bench/reckon/internal/result/conditions"
 	"github.com/reckon-bench/reckon/results/compare"
 	"github.com/reckon-bench/reckon/results/page"
 )
@@ -44,6 +45,9 @@ type row struct {
 	Figure            template.HTML
 }
 
+// CellName returns the name of the row's cell for people.
+func (w row) CellName() string { return conditions.WithTypedTimelines(w.Cell.Name) }
+
 // looksLike reports whether two rows of a cell would give nearly the same figure. One outage is often the value of
 // several measures.
 func (w row) looksLike(other row) bool {
@@ -55,6 +59,9 @@ func (w row) looksLike(other row) bool {
 
 // Render returns the page of a comparison of recorded runs. home is the address of the list of runs, or "".
 func Render(c *compare.Comparison, sides [2]Side, home string) ([]byte, error) {
+	for i, side := range sides {
+		sides[i].Name = conditions.WithTypedTimelines(side.Name)
+	}
 	p := pageData{Comparison: c, Sides: sides, Home: home, Differences: differences(c)}
 	worse, better, testable := 0, 0, false
 	for _, r := range c.Ranked() {

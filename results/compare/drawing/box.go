@@ -11,6 +11,7 @@ import (
 	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/draw"
 
+	"github.com/reckon-bench/reckon/internal/result/conditions"
 	"github.com/reckon-bench/reckon/reckon/stats"
 	"github.com/reckon-bench/reckon/results/canvas"
 	"github.com/reckon-bench/reckon/results/compare"
@@ -100,7 +101,7 @@ func boxFigure(c *compare.Comparison, measure string, cells []*compare.Cell, lo,
 	b := boxPlot{}
 	for _, cell := range cells {
 		r := cell.Result(measure)
-		row := boxPair{name: cell.Name, n: "n = " + counted(r.A) + ", " + counted(r.B)}
+		row := boxPair{name: conditions.WithTypedTimelines(cell.Name), n: "n = " + counted(r.A) + ", " + counted(r.B)}
 		for side, label := range []string{c.A.Label, c.B.Label} {
 			x, ok := boxOf(r.Values[side])
 			if !ok {

@@ -8,6 +8,7 @@ import (
 	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/draw"
 
+	"github.com/reckon-bench/reckon/internal/result/conditions"
 	"github.com/reckon-bench/reckon/results/canvas"
 	"github.com/reckon-bench/reckon/results/compare"
 )
@@ -59,7 +60,7 @@ func ecdf(c *compare.Comparison, cell *compare.Cell, i int) (d drawing, ok bool)
 	d.chart = canvas.Chart{Name: "ecdf", Title: "Time to recover", Panels: []canvas.ChartPanel{{Plot: p, Y: "share of faults", Height: 128, Legend: legend}}}
 	if len(c.Cells) > 1 {
 		d.chart.Name = fmt.Sprintf("ecdf-%02d-%s", i+1, fileName(cell.Name))
-		p.X.Label.Text += "\n" + fit(cell.Name, canvas.PaperWidth-60)
+		p.X.Label.Text += "\n" + fit(conditions.WithTypedTimelines(cell.Name), canvas.PaperWidth-60)
 		d.chart.Panels[0].Height += 10
 	}
 	return d, true

@@ -10,6 +10,7 @@ import (
 	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/draw"
 
+	"github.com/reckon-bench/reckon/internal/result/conditions"
 	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/results/canvas"
 	"github.com/reckon-bench/reckon/results/compare"
@@ -99,7 +100,7 @@ func named(values []string) names {
 		if v == "" {
 			v = "none"
 		}
-		n = append(n, fit(v, 80))
+		n = append(n, fit(conditions.WithTypedTimelines(v), 80))
 	}
 	return n
 }

@@ -164,6 +164,9 @@ func (l *layout) tickLabel(x xScale, i int) string {
 	if x.numeric {
 		return canvas.Number(x.place(x.values[i]))
 	}
+	if l.X == conditions.TimelineFlag { // timelines often differ only at their ends
+		return canvas.Fit(compare.Legends(x.values)[i], 400)
+	}
 	return canvas.Fit(compare.Legends(x.values)[i], 110)
 }
 
