@@ -103,20 +103,26 @@ func (c *Comparison) runRows() (head []string, rows [][]string) {
 func (c *Comparison) resultRows() (head []string, rows [][]string) {
 	head = append(append([]string{}, c.Axes...), "measure", "unit", "a_n", "a_never", "a_median", "b_n", "b_never", "b_median",
 		"difference", "interval_from", "interval_to", "p", "p_holm", "could_show", "differs",
-		"test", "test_p", "test_p_holm")
+		"test", "test_p", "test_p_holm", "shift", "shift_from", "shift_to")
 	for _, cell := range c.Cells {
 		for _, r := range cell.resultsWithAliases() {
-			low, high := "", ""
-			if len(r.Interval) == 2 {
-				low, high = Decimal(float64(r.Interval[0])), Decimal(float64(r.Interval[1]))
-			}
+			low, high := intervalEnds(r.Interval)
+			shiftLow, shiftHigh := intervalEnds(r.ShiftInterval)
 			n := strconv.Itoa
 			x := func(v Number) string { return Decimal(float64(v)) }
 			rows = append(rows, append(append([]string{}, cell.Values...), r.Measure, r.Unit,
 				n(r.A.N), n(r.A.Never), x(r.A.Median), n(r.B.N), n(r.B.Never), x(r.B.Median),
 				x(r.Difference), low, high, x(r.P), x(r.Corrected), x(r.Detectable), strconv.FormatBool(r.Differs),
-				r.Test, x(r.TestP), x(r.TestCorrected)))
+				r.Test, x(r.TestP), x(r.TestCorrected), x(r.Shift), shiftLow, shiftHigh))
 		}
 	}
 	return head, rows
+}
+
+// intervalEnds formats the ends of an interval. Both are empty if there is none.
+func intervalEnds(interval []Number) (low, high string) {
+	if len(interval) != 2 {
+		return "", ""
+	}
+	return Decimal(float64(interval[0])), Decimal(float64(interval[1]))
 }
