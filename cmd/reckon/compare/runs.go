@@ -103,7 +103,7 @@ func (r *pairedRuns) run(conclude func() error) error {
 	return conclude()
 }
 
-// setAsideReconfigured sets aside the side's runs that got other settings from its configuration file than it gives now.
+// setAsideReconfigured sets aside the side's runs if its configuration file gives other settings now.
 func (r *pairedRuns) setAsideReconfigured(side int) error {
 	newPlan := plan.New
 	if r.Simulated { // the simulator takes fewer settings from a file

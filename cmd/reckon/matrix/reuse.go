@@ -8,7 +8,7 @@ import (
 	"github.com/reckon-bench/reckon/results/matrix/index"
 )
 
-// NoteReused prints when the finished cells that had a program of the user's were run. advice says how to run them again.
+// NoteReused prints when the finished cells that had a program of the user's were run. advice says how to repeat them.
 func NoteReused(dir *campaign.Dir, advice string) {
 	var paths []string
 	for _, c := range dir.Index.Cells {

@@ -31,7 +31,8 @@ func TestClaim(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	if err := claimBriefly(dir, []string{"etcd", "wan"}); err == nil || !strings.Contains(err.Error(), "or repeat that plan: reckon etcd simple") {
+	err := claimBriefly(dir, []string{"etcd", "wan"})
+	if err == nil || !strings.Contains(err.Error(), "or repeat that plan: reckon etcd simple") {
 		t.Error(err)
 	}
 	if err := os.Remove(filepath.Join(dir, commandFile)); err != nil {

@@ -37,5 +37,6 @@ func ExplainMissing(err error, file string) error {
 
 // isAbout reports whether the name looks like a relative path, and the error mentions its file.
 func isAbout(err error, name string) bool {
-	return strings.ContainsAny(name, "./") && !filepath.IsAbs(name) && strings.Contains(err.Error(), filepath.Base(name))
+	isRelativePath := strings.ContainsAny(name, "./") && !filepath.IsAbs(name)
+	return isRelativePath && strings.Contains(err.Error(), filepath.Base(name))
 }

@@ -87,8 +87,8 @@ func namesInCommand(args []string) (names []string) {
 	return names
 }
 
-// namesInArgument returns the argument, its parts as in --jars=a.jar:b.jar, and the same of each word that a shell would
-// find in it.
+// namesInArgument returns the argument, its parts as in --jars=a.jar:b.jar, and the same of each word that a shell
+// would find in it.
 func namesInArgument(arg string) []string {
 	names := append(strings.FieldsFunc(arg, func(r rune) bool { return strings.ContainsRune("=,:", r) }), arg)
 	for _, word := range shellWord.FindAllString(arg, -1) {

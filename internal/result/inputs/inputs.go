@@ -31,7 +31,7 @@ func Named(flags plan.Flags) Sums {
 	return sums
 }
 
-// FileValues returns the flags' values that may be files, such as a program or a snapshot, which planning does not open.
+// FileValues returns the flags' values that may be files. Planning does not open a program or a snapshot.
 // A value without a dot or a slash, such as leader, is not taken for a file.
 func FileValues(flags plan.Flags) []string {
 	values := slices.Concat(slices.Collect(maps.Values(flags))...)

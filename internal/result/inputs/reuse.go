@@ -42,6 +42,7 @@ func NoteReused(w io.Writer, paths []string, advice string) {
 
 // NoteReusedSince prints the note of NoteReused, given the number of runs and the start of the oldest.
 func NoteReusedSince(w io.Writer, runs int, oldest time.Time, advice string) {
-	fmt.Fprintf(w, "note: reusing %s of your program, the oldest from %s. reckon cannot see all that the program loads. "+
-		"If any of that has changed, %s.\n", noun.Count(runs, "run"), oldest.Local().Format("2006-01-02 15:04"), advice)
+	fmt.Fprintf(w, "note: reusing %s of your program, the oldest from %s. "+
+		"reckon cannot see all that the program loads. If any of that has changed, %s.\n",
+		noun.Count(runs, "run"), oldest.Local().Format("2006-01-02 15:04"), advice)
 }
