@@ -78,10 +78,18 @@ var conditions = [...]struct {
 
 // A bar is a condition of a node over a time.
 type bar struct {
-	node      string
-	condition condition
-	from, to  float64
-	term      uint64 // of a leader
+	node       string
+	condition  condition
+	from, to   float64
+	term       uint64 // of a leader
+	onlyWrites bool   // a silent node still answered reads
+}
+
+func (b bar) name() string {
+	if b.onlyWrites {
+		return b.condition.String() + " writes"
+	}
+	return b.condition.String()
 }
 
 func laneLegend(bars []bar) []canvas.Entry {
@@ -114,12 +122,29 @@ func (v *view) laneBars() []bar {
 	unanswered := v.Unanswered()
 	for _, node := range slices.Sorted(maps.Keys(unanswered)) { // the same run gives the same drawing
 		for _, s := range unanswered[node] {
-			bars = append(bars, bar{node: node, condition: silent, from: v.Since(s.From), to: v.Since(s.To)})
+			b := bar{node: node, condition: silent, from: v.Since(s.From), to: v.Since(s.To)}
+			b.onlyWrites = v.keptAnsweringReads(b)
+			bars = append(bars, b)
 		}
 	}
 	return slices.DeleteFunc(trimLeadership(bars), func(b bar) bool {
 		return b.to <= 0 || b.from >= v.end || slices.Contains(v.Info.Clients, b.node) // clients have no lane
 	})
+}
+
+// keptAnsweringReads reports whether the node answered reads from its own state for most of its outage in the bar.
+func (v *view) keptAnsweringReads(b bar) bool {
+	for _, node := range v.s.Outages.Members {
+		if !v.s.Outages.LocalReads || node.Name != b.node || node.Reads == nil || node.Writes == nil {
+			continue
+		}
+		for _, a := range node.Absences {
+			if middle := (b.from + b.to) / 2; a.From <= middle && middle < a.To {
+				return 2*a.NoReads < 1e3*(a.To-a.From)
+			}
+		}
+	}
+	return false
 }
 
 func timelineOf(r *numbers.Reading) *replay.Timeline {
@@ -270,7 +295,7 @@ func laneReadouts(nodes []string, bars []bar) (read []canvas.Readout) {
 	for _, n := range nodes {
 		r := canvas.Readout{Name: n}
 		for _, b := range bars {
-			text := b.condition.String()
+			text := b.name()
 			if b.condition == leading && b.term > 0 {
 				text += fmt.Sprintf(", term %d", b.term)
 			}
@@ -285,7 +310,7 @@ func laneReadouts(nodes []string, bars []bar) (read []canvas.Readout) {
 
 // label writes the most detailed text that fits between x0 and x1.
 func (b bar) label(c draw.Canvas, x0, x1, y vg.Length) {
-	texts := []string{b.condition.String()}
+	texts := []string{b.name()}
 	sty := canvas.Text(canvas.SmallSize, canvas.White)
 	switch b.condition {
 	case leading:

@@ -42,3 +42,20 @@ func TestSilentBarStatesItsVisibleLength(t *testing.T) {
 		t.Error("the bar from 20 to 28 s does not say 8 s")
 	}
 }
+
+func TestSilentBarSaysIfOnlyWritesFailed(t *testing.T) {
+	for _, readsFail := range []bool{false, true} {
+		h, info := killedLeader.None()
+		info.LocalReads = true
+		for i, o := range h.Ops {
+			at := o.Due - resultstest.LoadAt
+			if o.Via == "n2" && at > 10*time.Second && at < 28*time.Second && (readsFail || o.Kind == history.Write) {
+				h.Ops[i].Outcome = history.Failed
+			}
+		}
+		svg := string(viewOf(h, info).overview().SVG(canvas.Page))
+		if got := strings.Contains(svg, "not answering writes for"); got == readsFail {
+			t.Errorf("reads fail: %t; got a bar of only writes: %t", readsFail, got)
+		}
+	}
+}
