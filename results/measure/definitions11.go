@@ -11,22 +11,26 @@ import (
 
 func redefinedIn11(m Measure, o Outcome) bool {
 	isDowntime := strings.HasPrefix(m.Name, Downtime)
-	if isDowntime && lacksFailoverGap(o) {
+	if isDowntime && lacksFailoverGap(o, m.within.span(o)) {
 		return true
 	}
+	whole := allClients(o)
 	return slices.ContainsFunc(minorityOutages(o), func(d results.Downtime) bool {
 		ofAll := d.Scope == results.OfAll
+		// A single outage that ended stays the longest gap.
+		mayShrink := d.Lasted || len(gapOfKind(whole, d.Kind).Outages) > 1
 		switch {
 		case isDowntime:
-			return addsDowntime(o, d)
+			return results.Overlap(m.within.span(o), d.Span()) > 0 && addsDowntime(o, d)
 		case m.Name == PartOutage:
 			return longestClientOutage(o) < comparableLength(d) && decides(m, o, d)
 		case m.Short == "reads outage", m.Short == "writes outage":
-			return ofAll && m.Short == d.Kind+" outage" && decides(m, o, d)
+			return ofAll && m.Short == d.Kind+" outage" && mayShrink && decides(m, o, d)
 		case m.Name == Unavailability:
-			return ofAll && d.Kind == "" && decides(m, o, d)
+			return ofAll && d.Kind == "" && mayShrink && decides(m, o, d)
 		case m.Name == TimeToRecover, m.Short == "after heal":
-			return ofAll && d.Kind == ""
+			recoversFrom := func(r results.Recovery) bool { return r.Gap != nil && r.Gap[0] == d.From }
+			return ofAll && d.Kind == "" && slices.ContainsFunc(o.Unavailability.Recoveries, recoversFrom)
 		}
 		// Operations in flight at the end of the load are unanswered only in an outage.
 		countsAnswers := m.ops != nil || m.ByLimit || m.Quantity == "throughput" || m.Quantity == "operations"
@@ -34,15 +38,15 @@ func redefinedIn11(m Measure, o Outcome) bool {
 	})
 }
 
-// lacksFailoverGap reports whether the summary does not say how long clients waited for some new leader. Older
-// summaries have one gap for each injection.
-func lacksFailoverGap(o Outcome) bool {
+// lacksFailoverGap reports whether the summary does not say how long clients waited for some new leader in the span.
+// Older summaries have one gap for each injection.
+func lacksFailoverGap(o Outcome, span [2]float64) bool {
 	var known []results.Outage
 	for _, f := range failover.Short(o.Unavailability, o.Leaderships, o.Strikes) {
 		known = append(known, results.Outage{At: f.Span()})
 	}
 	return slices.ContainsFunc(failover.Observed(o.Leaderships, o.Strikes), func(f failover.Failover) bool {
-		isMeasured := o.Warmup < f.To && f.From < o.LoadEnd
+		isMeasured := results.Overlap(span, f.Span()) > 0
 		return isMeasured && !f.InOutage(o.Unavailability.Outages) && !f.InOutage(known)
 	})
 }
@@ -52,8 +56,7 @@ func minorityOutages(o Outcome) (all []results.Downtime) {
 	if len(o.Outages.Clients) < 2 || o.ClosedLoop {
 		return nil
 	}
-	whole := results.Part{Gap: o.Unavailability.Total(), Reads: o.Outages.Reads, Writes: o.Outages.Writes}
-	for _, group := range append([]results.Part{whole}, o.Outages.Regions...) {
+	for _, group := range append([]results.Part{allClients(o)}, o.Outages.Regions...) {
 		for _, kind := range []string{"", "reads", "writes"} {
 			g := gapOfKind(group, kind)
 			for i, at := range g.Outages {
@@ -72,6 +75,10 @@ func minorityOutages(o Outcome) (all []results.Downtime) {
 		}
 	}
 	return all
+}
+
+func allClients(o Outcome) results.Part {
+	return results.Part{Gap: o.Unavailability.Total(), Reads: o.Outages.Reads, Writes: o.Outages.Writes}
 }
 
 // mayHaveServedOthers reports whether the outage spared one of its clients, and several of the nodes in use.

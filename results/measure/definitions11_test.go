@@ -40,8 +40,11 @@ func TestMeasuresRedefinedIn11(t *testing.T) {
 		change func(*Outcome)
 		want   []string
 	}{
-		"within the client's outage": {func(*Outcome) {}, []string{"reads outage"}},
-		"the longest outage":         {longest, []string{"part outage", "reads outage", "downtime"}},
+		"within the client's outage": {func(*Outcome) {}, nil},
+		"beside another outage": {
+			func(o *Outcome) { o.Outages.Reads.Outages = [][2]float64{{2, 3}, {12, 14}} }, []string{"reads outage"},
+		},
+		"the longest outage": {longest, []string{"part outage", "downtime"}},
 		"at the end of the load": {
 			func(o *Outcome) { longest(o); o.LoadEnd = 18 }, []string{"part outage", "reads outage", "downtime", "errors"},
 		},
@@ -53,7 +56,8 @@ func TestMeasuresRedefinedIn11(t *testing.T) {
 			o.Unavailability = results.Unavailability{LongestGap: 2000, Outages: []results.Outage{
 				{At: [2]float64{12, 14}, Answered: 0.4},
 			}}
-		}, []string{"ttr", "outage"}},
+			o.Unavailability.Recoveries = []results.Recovery{{Gap: &[2]float64{12, 14}}}
+		}, []string{"ttr"}},
 		"a failover without its gap": {elects, []string{"downtime"}},
 		"a failover with its gap":    {func(o *Outcome) { elects(o); o.Unavailability.Gap = [2]float64{20, 20.3} }, nil},
 	} {

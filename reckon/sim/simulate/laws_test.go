@@ -107,10 +107,10 @@ func TestNumbersOfRejoinedNodesHold(t *testing.T) {
 // A follower that is cut off takes only its own clients down.
 func TestNumbersOfAMinorityShowNoGeneralOutage(t *testing.T) {
 	forSeeds(t, 8, func(t *testing.T, seed int, rng *rand.Rand) {
-		balance := pick(rng, "pinned", "pinned", "pinned", "balanced")
+		balance := []string{"pinned", "pinned", "pinned", "balanced"}[seed%4]
 		_, s := simulateLine(t, seed, "etcd wan uniform %s balance=%s rate=%d arrival-process=%s number-nodes=%d "+
-			"duration=30s fault-at=4s fault-for=20s", pick(rng, "partial-partition", "isolate fault-target=follower"),
-			balance, pick(rng, 20, 30, 60), pick(rng, "uniform", "poisson"), pick(rng, 3, 3, 5))
+			"duration=100s fault-at=4s fault-for=90s", pick(rng, "partial-partition", "isolate fault-target=follower"),
+			balance, pick(rng, 20, 30, 40), pick(rng, "uniform", "poisson"), pick(rng, 3, 3, 3, 5))
 		for kind, g := range map[string]*results.Gap{
 			"clients": new(s.Unavailability.Total()), "reads": s.Outages.Reads, "writes": s.Outages.Writes,
 		} {
@@ -119,7 +119,7 @@ func TestNumbersOfAMinorityShowNoGeneralOutage(t *testing.T) {
 			}
 		}
 		d := s.Findings.Away()
-		if balance == "pinned" && (d == nil || d.Scope != results.OfClient || d.Length < 15_000) {
+		if balance == "pinned" && (d == nil || d.Scope != results.OfClient || d.Length < 85_000) {
 			t.Errorf("got the longest outage %+v, want that of the follower's client", d)
 		}
 	})
