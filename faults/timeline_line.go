@@ -123,7 +123,8 @@ func newLineEntry(fields []lineField) (*lineEntry, error) {
 		return nil, name.errorf("%v", err)
 	}
 	e := &lineEntry{fields: []lineField{{key: "fault", value: w.Name, line: name.line}}}
-	e.known = slices.DeleteFunc(slices.Clone(entryKeys), func(key string) bool { return key == "fault" || key == "with" })
+	isYAMLOnly := func(key string) bool { return key == "fault" || key == "with" }
+	e.known = slices.DeleteFunc(slices.Clone(entryKeys), isYAMLOnly)
 	w.Flags().VisitAll(func(f *pflag.Flag) {
 		e.known = append(e.known, shortFlagName(f.Name))
 		if f.NoOptDefVal != "" {
@@ -141,8 +142,8 @@ func (e *lineEntry) isSwitch(f lineField) bool {
 	return slices.Contains(e.switches, shortFlagName(f.key))
 }
 
-// isContinuedBy reports whether the segment has more fields of this entry. move-leader is both a switch of rolling and a
-// fault. It is the fault if its line repeats a key.
+// isContinuedBy reports whether the segment has more fields of this entry. move-leader is both a switch of rolling and
+// a fault. It is the fault if its line repeats a key.
 func (e *lineEntry) isContinuedBy(s segment) bool {
 	if s.startsEntry {
 		return false

@@ -84,7 +84,8 @@ func (f *chosenLinks) spelledWarnings(s reckon.Setting, spell spelling) []string
 	if len(f.from) == 0 {
 		given, missing = missing, given
 	}
-	return []string{fmt.Sprintf("%s alone spares the links between nodes; add %s to include them, or %s if you mean that",
+	return []string{fmt.Sprintf("%s alone spares the links between nodes; "+
+		"add %s to include them, or %s if you mean that",
 		spell(given, strings.Join(names, ",")), spell(missing, "nodes,clients"), spell(missing, allClients))}
 }
 

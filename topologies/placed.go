@@ -131,8 +131,8 @@ func (w *wan) unknownRegion(name string, known []string) error {
 var hostName = regexp.MustCompile(`^[nc][0-9]+$`)
 
 // customRegions returns the regions, without latencies, if their names are the user's own. That requires that no matrix
-// was given, and that no name is a likely misspelling. With --link-latency, some may be public cloud regions, and clients
-// may have further regions.
+// was given, and that no name is a likely misspelling. With --link-latency, some may be public cloud regions, and
+// clients may have further regions.
 func (w *wan) customRegions() (custom regions) {
 	if w.matrix.names != nil || len(w.places) == 0 || slices.ContainsFunc(w.places, isMisspeltPublicRegion) {
 		return regions{}

@@ -39,10 +39,12 @@ func TestHelpOffersWhatAFaultTakes(t *testing.T) {
 		checked++
 		fs.AddFlagSet(parts.OptionFlags())
 		shown := words.Narrow(fs, []words.Word{{Kind: "fault", Name: fault.Name}})
-		for flag, values := range map[string]string{"cut": "reset link-down", "fault-target": "leader follower all n2,n3"} {
+		candidates := map[string]string{"cut": "reset link-down", "fault-target": "leader follower all n2,n3"}
+		for flag, values := range candidates {
 			f := shown.Lookup(flag)
 			for value := range strings.FieldsSeq(values) {
-				got := f != nil && !f.Hidden && regexp.MustCompile(`\b`+value+`\b`).MatchString(f.Usage+" "+f.Value.Type())
+				word := regexp.MustCompile(`\b` + value + `\b`)
+				got := f != nil && !f.Hidden && word.MatchString(f.Usage+" "+f.Value.Type())
 				if want := accepts(flag, value); got != want {
 					t.Errorf("%s --%s %s: offered is %v, accepted is %v", fault.Name, flag, value, got, want)
 				}

@@ -51,7 +51,8 @@ func TestWarningsBeforeARun(t *testing.T) {
 		}
 		for _, seed := range []string{"1", "2", "3"} {
 			flags["seed"] = []string{seed}
-			p, err := plan.New(plan.Words{System: "etcd", Topology: "simple", Workload: "uniform", Fault: args[0]}, flags)
+			words := plan.Words{System: "etcd", Topology: "simple", Workload: "uniform", Fault: args[0]}
+			p, err := plan.New(words, flags)
 			if err != nil {
 				t.Fatalf("%s: %v", tc.line, err)
 			}

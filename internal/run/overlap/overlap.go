@@ -74,8 +74,8 @@ func (m masking) warning(total int, warmup time.Duration) string {
 		what, m.killer.Fault, m.killer.Fault, gap, first, m.fault, first+2*gap, second, warmup+first+second+3*gap)
 }
 
-// EarlyReturns returns a sentence for the first injection whose target is every live node, while others are dead and return
-// before its end. A fault on every node does not affect those.
+// EarlyReturns returns a sentence for the first injection whose target is every live node, while others are dead and
+// return before its end. A fault on every node does not affect those.
 func EarlyReturns(all []Injection, nodes []string) []string {
 	kills := killsByNode(all)
 	for _, in := range all {

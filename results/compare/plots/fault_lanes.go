@@ -39,7 +39,8 @@ func (s *sheet) faultNames(runs []compare.Run) (names []string) {
 func (s *sheet) addFaultLanes() {
 	names := s.faultNames(s.group.runs)
 	hasUnnamed := func(r compare.Run) bool {
-		return slices.ContainsFunc(s.traces[r.Dir].faultNames, func(name string) bool { return name != valueOf(r, "fault") })
+		isOther := func(name string) bool { return name != valueOf(r, "fault") }
+		return slices.ContainsFunc(s.traces[r.Dir].faultNames, isOther)
 	}
 	if len(names) < 2 || !slices.ContainsFunc(s.group.runs, hasUnnamed) {
 		return
