@@ -90,9 +90,11 @@ func (f *appDataFault) Trial() reckon.Trial {
 
 func (f *appDataFault) Strikes(s reckon.Setting, _ *rand.Rand) []reckon.Strike {
 	from, to := instantWindow(s)
-	steps, where := []admin.Step{f.step}, ""
+	steps := []admin.Step{f.step}
+	where := ""
 	if f.step == appstate.RevokeLeases && listsClients(s) {
-		steps, where = nil, " on "+describeRole(s.Target)
+		steps = nil
+		where = " on " + describeRole(s.Target)
 		for _, host := range targetNames(s.Target) {
 			steps = append(steps, appstate.RevokeLeasesOf(host))
 		}

@@ -140,7 +140,8 @@ func (f *chosenLinks) candidatePaths(s reckon.Setting) []link.Path {
 
 // isMultiHost reports whether the name is a region, "nodes" or "clients", and stands for more than one host.
 func isMultiHost(s reckon.Setting, name string) bool {
-	hostsInRegion, wanted := 0, resolveRegion(s, name)
+	hostsInRegion := 0
+	wanted := resolveRegion(s, name)
 	for _, region := range s.Regions {
 		if region == wanted {
 			hostsInRegion++

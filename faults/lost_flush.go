@@ -52,7 +52,8 @@ func (lostFlush) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.Strike {
 		if err != nil {
 			return reckon.Injection{}, err
 		}
-		faulty, awaitLosses = nodeNames(nodes), nil
+		faulty = nodeNames(nodes)
+		awaitLosses = nil
 		lying := reckon.Harm{Kind: reckon.DiskTrouble, Disk: disk.Trouble{Kind: disk.Lying}}
 		in, err := inject(ctx, "the disk of "+joinNodes(nodes)+" loses flushes", nodeFaultActions(nodes, lying)...)
 		if w, ok := c.(ability.GenerateWatcher); ok && targetsWorker(s) { // only a completed generate must survive

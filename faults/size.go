@@ -23,7 +23,8 @@ type impairments struct {
 func (imp *impairments) bind(fs *pflag.FlagSet) {
 	imp.parts = link.NewFlags(0)
 	imp.parts.Set.VisitAll(func(f *pflag.Flag) {
-		f.Value, f.DefValue = &givenValue{Value: f.Value, impairments: imp}, ""
+		f.Value = &givenValue{Value: f.Value, impairments: imp}
+		f.DefValue = ""
 	})
 	imp.parts.Bind(fs, impairmentPrefix)
 	imp.parts.BindNetem(fs, netemFlag)

@@ -43,10 +43,8 @@ const flushEvery = 200 * time.Millisecond
 // is needed to check, summarise and draw it again. It implements
 // reckon.Recorder and is safe for concurrent use.
 //
-// Lines are buffered and written at least every 200 ms. The first error of a
-// file (a full disk, say) stays with that file: every later append to it fails
-// with the same error, and so does Close, while what was written before
-// stays readable.
+// Lines are buffered and written at least every 200 ms. After a write to a file fails, as on a full disk, every later
+// append to it and Close return that error. What was written before stays readable.
 type Dir struct {
 	path string
 	// madeIn is the existing directory in which Create made the rest. GiveBack gives the new files to its owner.
@@ -62,8 +60,8 @@ type Dir struct {
 	closeErr error
 }
 
-// Create makes the directory of a new run, with its parents. It refuses one that exists:
-// no run is ever recorded over another.
+// Create makes the directory of a new run, with its parents. It refuses one that exists, so that no run overwrites
+// another.
 func Create(path string) (*Dir, error) {
 	path, err := filepath.Abs(path)
 	if err != nil {
@@ -79,7 +77,8 @@ func Create(path string) (*Dir, error) {
 		return nil, fmt.Errorf("create run directory: %w", err)
 	}
 	d := newDir(path)
-	d.made, d.madeIn = made, madeIn
+	d.made = made
+	d.madeIn = madeIn
 	return d, nil
 }
 
@@ -102,7 +101,8 @@ func Open(path string) (*Dir, error) {
 		return nil, fmt.Errorf("open run directory %s: not a run: it has no %s", path, PlanName)
 	}
 	d := newDir(path)
-	d.made, d.madeIn = path, path
+	d.made = path
+	d.madeIn = path
 	if _, err := d.ReadPlan(); errors.As(err, new(newerFormatError)) {
 		return nil, err
 	}
@@ -130,8 +130,8 @@ func FirstMissing(path string) (missing, parent string) {
 	}
 }
 
-// MkdirAll makes the directory and its parents, unless they exist, and gives what root made to the owner of the
-// directory that it was made in.
+// MkdirAll makes the directory and its parents, unless they exist. Under root, new directories get the owner of
+// their existing parent.
 func MkdirAll(path string) error {
 	made, madeIn := FirstMissing(path)
 	_, statErr := os.Stat(path)
@@ -252,8 +252,8 @@ func (d *Dir) Sync() error {
 	return errors.Join(errs...)
 }
 
-// Close writes and syncs what is buffered and ends the record. It returns
-// whatever error the recording ever met. Reading and rendering go on working.
+// Close writes and syncs what is buffered and ends the record. It returns any error of the recording.
+// The directory can still be read and rendered.
 func (d *Dir) Close() error {
 	d.closing.Do(func() {
 		d.close()
@@ -278,7 +278,7 @@ func (d *Dir) ReadPlan() (PlanFile, error) { return readJSON(d, PlanName, planUp
 // WriteSummary writes summary.json.
 func (d *Dir) WriteSummary(s Summary) error { return d.writeJSON(SummaryFile, s) }
 
-// ReadSummary reads summary.json, evidence of the checks included: rendering needs no second check.
+// ReadSummary reads summary.json, with the checks' evidence, so that rendering need not check again.
 func (d *Dir) ReadSummary() (Summary, error) { return readJSON(d, SummaryFile, summaryUpgrades) }
 
 func (d *Dir) writeJSON(name string, v any) error {
@@ -307,8 +307,7 @@ func readJSON[T any](d *Dir, name string, upgrades []func(*T)) (v T, err error) 
 	return v, nil
 }
 
-// MakeDir makes a directory of the run's. A symbolic link in its place is replaced, as WriteFile
-// does with files: nothing is written where it leads.
+// MakeDir makes a subdirectory. Like WriteFile, it replaces a symbolic link of that name instead of following it.
 func (d *Dir) MakeDir(name string) error {
 	if info, err := os.Lstat(d.Path(name)); err == nil && info.Mode()&fs.ModeSymlink != 0 {
 		if err := os.Remove(d.Path(name)); err != nil {

@@ -119,7 +119,9 @@ func NewPlanFile(p *plan.Plan, dir string) PlanFile {
 		Versions: provenance.Versions(), Machine: describeMachine(p, dir), Import: p.Import, Derived: derive(p),
 		LoadVersion: ability.LoadVersion, Origin: p.Origin,
 	}
-	f.FirstLeader, f.PreferLeader, f.Block = p.FirstLeader, p.Options.PreferLeader, p.Options.Block
+	f.FirstLeader = p.FirstLeader
+	f.PreferLeader = p.Options.PreferLeader
+	f.Block = p.Options.Block
 	ofRepeat := func(name string) bool { return name == firstleader.Flag || name == block.Flag }
 	f.Given = slices.DeleteFunc(slices.Clone(p.Given), ofRepeat)
 	maps.DeleteFunc(f.Flags, func(name string, _ []string) bool { return ofRepeat(name) })

@@ -13,9 +13,8 @@ import (
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
-// History reads all that was recorded. A file that is missing holds nothing, and a last line that
-// was cut off while it was written is left out: both are notes. A line that cannot be read anywhere
-// else is an error, for then something other than a crash broke the record.
+// History reads the whole record. A missing file counts as empty, and a truncated last line is left out. It returns a
+// note for each. Any other unreadable line is an error, because a crash does not explain it.
 func (d *Dir) History() (*history.History, []string, error) {
 	return d.history(func(h *history.History, required bool, notes *[]string) (err error) {
 		h.Ops, err = readStream(d, OpsFile, history.ReadOps, required, notes)
@@ -53,7 +52,7 @@ func (d *Dir) history(readOps opsReader) (*history.History, []string, error) {
 	if h.Notices, err = readStream(d, WatchesFile, history.ReadLines[history.Notice], false, &notes); err != nil {
 		return nil, nil, err
 	}
-	return h, notes, nil // changes in the order in which the store gave them: it is part of what is judged
+	return h, notes, nil // the changes stay unsorted, because their order is checked
 }
 
 // Sparse reads only the events and the workers' passes, which stay small in a long run. It returns notes as History
@@ -129,7 +128,7 @@ func (d *Dir) Events() ([]history.Event, error) {
 // readEvents reads the events and sorts them by time. It appends to notes as readStream does.
 func (d *Dir) readEvents(notes *[]string) ([]history.Event, error) {
 	all, err := readStream(d, EventsFile, history.ReadLines[history.Event], true, notes)
-	// Several goroutines record events, each with a time it took before.
+	// Several goroutines record events, and each reads the clock before it writes.
 	slices.SortStableFunc(all, func(a, b history.Event) int { return cmp.Compare(a.At, b.At) })
 	return all, err
 }

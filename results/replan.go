@@ -153,7 +153,8 @@ func (f PlanFile) rebuildPlan() (*plan.Plan, error) {
 	if f.Block != "" {
 		flags := plan.Flags{block.Flag: {f.Block}}
 		maps.Copy(flags, f.Flags)
-		f.Flags, f.Given = flags, append(slices.Clone(f.Given), block.Flag)
+		f.Flags = flags
+		f.Given = append(slices.Clone(f.Given), block.Flag)
 		slices.Sort(f.Given)
 	}
 	return plan.Again(f.Words, f.Flags, f.Given, f.Backend == Simulated)

@@ -137,7 +137,8 @@ func readPairs(t *table.Table) (m regions, err error) {
 		var pair [2]int
 		for i, name := range []string{cells[from], cells[to]} {
 			known := false
-			if pair[i], known = indexByName[regionname.Fold(name)]; !known {
+			pair[i], known = indexByName[regionname.Fold(name)]
+			if !known {
 				pair[i] = m.addRegion(regionname.Clean(name), indexByName)
 			}
 		}

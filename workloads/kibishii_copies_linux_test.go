@@ -11,7 +11,8 @@ import (
 )
 
 func TestFirstDamageIsKeptUpToTheLimit(t *testing.T) {
-	root, dir := t.TempDir(), filepath.Join(t.TempDir(), "c1")
+	root := t.TempDir()
+	dir := filepath.Join(t.TempDir(), "c1")
 	// Each call is another process of the worker. The arguments are paths, each followed by its content.
 	verify := func(files ...string) {
 		r := kibishii.Result{}

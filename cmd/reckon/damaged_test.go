@@ -32,7 +32,8 @@ func TestDamagedFilesLoseNoResult(t *testing.T) {
 	}
 	reckon := func(args ...string) (int, string) {
 		cmd := exec.Command("reckon", args...)
-		cmd.Dir, cmd.Env = dir, append(os.Environ(), "RECKON_TEST_FIGURES=svg", "XDG_CACHE_HOME="+dir)
+		cmd.Dir = dir
+		cmd.Env = append(os.Environ(), "RECKON_TEST_FIGURES=svg", "XDG_CACHE_HOME="+dir)
 		out, _ := cmd.CombinedOutput()
 		return cmd.ProcessState.ExitCode(), string(out)
 	}
@@ -40,9 +41,13 @@ func TestDamagedFilesLoseNoResult(t *testing.T) {
 	if status, out := reckon("matrix", "m.yaml", "--simulate", "--result-location", "m"); status != 0 {
 		t.Fatalf("got exit status %d, want 0\n%s", status, out)
 	}
-	matrix, run := filepath.Join(dir, "m"), filepath.Join(dir, damagedRun)
-	csv, summary, report := matrix+"/matrix.csv", run+"/summary.json", run+"/report.html"
-	figure, stored := matrix+"/plots/a.csv", map[string][]byte{}
+	matrix := filepath.Join(dir, "m")
+	run := filepath.Join(dir, damagedRun)
+	csv := matrix + "/matrix.csv"
+	summary := run + "/summary.json"
+	report := run + "/report.html"
+	figure := matrix + "/plots/a.csv"
+	stored := map[string][]byte{}
 	for _, pattern := range []string{matrix + "/*.*", run + "/*.*", figure} {
 		files, err := filepath.Glob(pattern)
 		must(err)

@@ -41,7 +41,8 @@ func TestHelpOffersNoRefusedFlag(t *testing.T) {
 		if cmd.Flags().Lookup(helpAll) == nil || cmd.Name() == "run" {
 			continue
 		}
-		help, usual := printedAt(t, 0, cmd.Name(), "etcd", "simple", "uniform", "leader", "--"+helpAll), errorOf(cmd.Name())
+		help := printedAt(t, 0, cmd.Name(), "etcd", "simple", "uniform", "leader", "--"+helpAll)
+		usual := errorOf(cmd.Name())
 		offered := regexp.MustCompile(`(?m)^ {6}--([a-z-]+)`).FindAllStringSubmatch(help, -1)
 		if len(offered) < 30 {
 			t.Errorf("%s: got %d flags, want those of a run", cmd.Name(), len(offered))

@@ -107,7 +107,8 @@ func listSummaries(out io.Writer, all []words.Word) {
 			fmt.Fprintln(out, heading)
 			last = heading
 		}
-		name, summary := nameAndAliases(w), w.Summary()
+		name := nameAndAliases(w)
+		summary := w.Summary()
 		if len(name) > width && len(w.Aliases) > 0 {
 			name = w.Name
 			summary += " (" + strings.Join(w.Aliases, ", ") + ")"

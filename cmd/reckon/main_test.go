@@ -36,7 +36,8 @@ func TestLongScripts(t *testing.T) {
 func runScripts(t *testing.T, dir string) {
 	t.Parallel()
 	p := commandtest.ScriptParams(t)
-	p.Dir, p.UpdateScripts = dir, *update
+	p.Dir = dir
+	p.UpdateScripts = *update
 	p.Cmds["cdf"] = wantCDF
 	testscript.Run(t, p)
 }

@@ -25,7 +25,8 @@ import (
 func simulateStudy(t *testing.T, keys string) *campaign.Dir {
 	t.Helper()
 	root := t.TempDir()
-	file, out := filepath.Join(root, "m.yaml"), filepath.Join(root, "out")
+	file := filepath.Join(root, "m.yaml")
+	out := filepath.Join(root, "out")
 	if err := os.WriteFile(file, []byte("{workload: uniform, reports: on-demand, "+keys+"}"), 0o666); err != nil {
 		t.Fatal(err)
 	}
@@ -72,10 +73,12 @@ func TestTableOverviewAndHeadlinesAgree(t *testing.T) {
 		outage := amount.Length(drawn[fault+" longest outage"])
 		headline := "Longest outage " + outage
 		if drawn[fault+" longest outage"] == 0 {
-			outage, headline = "none", "No outage"
+			outage = "none"
+			headline = "No outage"
 		}
 		_, row, _ := strings.Cut(studyFile(t, dir, index.SummaryFile), "\n| "+fault+" | ")
-		if row, _, _ = strings.Cut(row, "\n"); !strings.HasPrefix(row, outage) || !strings.Contains(s.Answer, headline) {
+		row, _, _ = strings.Cut(row, "\n")
+		if !strings.HasPrefix(row, outage) || !strings.Contains(s.Answer, headline) {
 			t.Errorf("%s: the overview has %s, the table %q, and the headline %q", fault, outage, row, s.Answer)
 		}
 		for name, want := range map[string]float64{"p50": s.Latency.All.P50, "p99": s.Latency.All.P99} {

@@ -57,7 +57,8 @@ func (s *system) Start(env *node.Env) (node.Program, error) {
 	}
 	st := &store{system: s, env: env, values: map[string]string{}}
 	for d, r := json.NewDecoder(bytes.NewReader(log)), (record{}); d.Decode(&r) == nil; {
-		st.values[r.Key], st.size = r.Value, int(d.InputOffset())
+		st.values[r.Key] = r.Value
+		st.size = int(d.InputOffset())
 	}
 	return st, errors.Join(disk.Truncate(logFile, st.size), disk.SyncNow(logFile))
 }

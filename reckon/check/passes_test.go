@@ -85,7 +85,8 @@ func TestPasses(t *testing.T) {
 			detail: "no tree was verified after the load"},
 		"a lost verify in an unsettled cluster": {events: []history.Event{{Kind: history.Unsettled}},
 			change: func(ps []history.Pass) []history.Pass {
-				ps[1].Outcome, ps[1].Stage = history.Unknown, history.Final.String()
+				ps[1].Outcome = history.Unknown
+				ps[1].Stage = history.Final.String()
 				return ps
 			}, want: Unknown, detail: "was lost in a cluster that had not settled"},
 		"a member crashed": {events: []history.Event{{Kind: history.Ended, Subject: "n2"}}, change: func(ps []history.Pass) []history.Pass { ps[1].Outcome = history.Unknown; return ps }, want: Unknown,

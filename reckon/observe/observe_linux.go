@@ -73,7 +73,8 @@ func (s *Stay) Run(ctx context.Context, rec reckon.Recorder, watch func(journal.
 	ctx, s.aborter.Abort = context.WithCancelCause(ctx)
 	defer s.aborter.Abort(nil)
 	s.journal = journal.New(rec, mono, new(capture.Set), func(err error) { s.aborter.Abort(err) })
-	s.aborter.Journal, s.leaders.record = s.journal, s.journal.Event
+	s.aborter.Journal = s.journal
+	s.leaders.record = s.journal.Event
 	s.marks.journal, s.marks.silent = s.journal, s.monitor.Silent
 	s.fleet = fleet.New(fleet.Config{
 		Plan: s.Plan, Epoch: mono.Epoch(), Log: rec.Log,

@@ -52,7 +52,8 @@ func TestClientsHaveNoOutageTogetherWhileMostMembersAnswer(t *testing.T) {
 		}, true},
 		"another client reaches no member": {Config{}, func(_ int, o *history.Op) {
 			if o.Client == "c2" && between(o, 9, 13) {
-				o.Via, o.Outcome = "", history.Failed
+				o.Via = ""
+				o.Outcome = history.Failed
 			}
 		}, true},
 		"only two members are in use": {Config{}, sendToN1If(func(_ int, o *history.Op) bool { return o.Via == "n2" }), true},
@@ -63,7 +64,8 @@ func TestClientsHaveNoOutageTogetherWhileMostMembersAnswer(t *testing.T) {
 		}, true},
 		"the prober finds another member down": {Config{}, func(_ int, o *history.Op) {
 			if o.Client == "c2" && between(o, 10, 12) {
-				o.Stage, o.Outcome = history.Probing, history.Unknown
+				o.Stage = history.Probing
+				o.Outcome = history.Unknown
 			}
 		}, true},
 	} {
@@ -101,7 +103,8 @@ func TestGapsWithTooFewOperationsAreUnclear(t *testing.T) {
 			due := time.Duration(i) * time.Second
 			o := history.Op{Stage: history.Load, Client: "c1", Due: due, Call: due, Return: due + ms, Outcome: history.OK}
 			if between(&o, 10, 10+tc.count) {
-				o.Outcome, o.Return = tc.outcome, due+tc.took
+				o.Outcome = tc.outcome
+				o.Return = due + tc.took
 			}
 			load.Add(&o)
 		}

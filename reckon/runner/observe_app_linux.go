@@ -77,7 +77,7 @@ func (r *run) clusterForInjection(strike int, shown *clusterstate.Snapshot) reck
 	if app, ok := r.workers.holder().(appstate.Target); ok {
 		app.NoteBaseline()
 	}
-	return r.administrator.As(strike, shown)
+	return r.administrator.ViewFor(strike, shown)
 }
 
 // awaitCondition waits until the condition of a fault holds. It implements nemesis.Config.Until.

@@ -339,7 +339,8 @@ func (r *run) newNemesis(start time.Duration) *nemesis.Nemesis {
 		Bound:     r.plan.Bounds.Settle,
 		Wait:      func(ctx context.Context, until time.Duration) error { return clock.WaitUntil(ctx, c, until) },
 		EndsEarly: r.endsEarly,
-		Until:     r.awaitCondition, Look: r.cluster.Look, Cluster: r.clusterForInjection, Undo: r.cluster.Undo,
+		Until:     r.awaitCondition, TakeSnapshot: r.cluster.TakeSnapshot,
+		Cluster: r.clusterForInjection, Undo: r.cluster.Undo,
 	})
 }
 

@@ -89,7 +89,7 @@ func TestWhatTheEndCutsShortIsNotHealed(t *testing.T) {
 	if err := r.cluster.Start(reckon.Member{Name: "n1", Dir: t.TempDir()}, h); err != nil {
 		t.Fatal(err)
 	}
-	view := r.administrator.As(0, nil)
+	view := r.administrator.ViewFor(0, nil)
 	_, restart, err := view.(reckon.WorkerCluster).Workers()[0].Kill(ctx)
 	if err == nil {
 		_, err = restart(ctx)

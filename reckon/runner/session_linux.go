@@ -63,7 +63,9 @@ type Session struct {
 }
 
 // Cluster returns the cluster through which the user injects faults manually.
-func (s *Session) Cluster() reckon.Cluster { return s.run.administrator.As(clusterstate.ByHand, nil) }
+func (s *Session) Cluster() reckon.Cluster {
+	return s.run.administrator.ViewFor(clusterstate.ByHand, nil)
+}
 
 // Tools returns the system's command-line tools, if it has any.
 func (s *Session) Tools() reckon.Tools {

@@ -74,12 +74,15 @@ func (s *Simulation) noteEvent(e history.Event) {
 // startProbes reads through the node until it answers, and while the cluster settles. Until its answers have kept
 // coming for a while, it also does so whenever the load leaves the node idle, as a real run always does.
 func (s *Simulation) startProbes(n *node.Node) {
-	v, patience := s.service.nodes[n.Name], s.timeouts.Probe
+	v := s.service.nodes[n.Name]
+	patience := s.timeouts.Probe
 	if v.awaited {
 		return
 	}
-	v.series, v.awaited = v.series+1, slices.Contains(s.service.NotServing(0), n.Name)
-	series, lastSilence := v.series, s.Loop.Now()
+	v.series = v.series + 1
+	v.awaited = slices.Contains(s.service.NotServing(0), n.Name)
+	series := v.series
+	lastSilence := s.Loop.Now()
 	var probe func()
 	probe = func() {
 		now := s.Loop.Now()
@@ -132,7 +135,8 @@ func (s *Simulation) settle() error {
 		s.checked = s.Nodes
 		world.AgreeSince(s.World, serving, s.steadySince(serving))
 	} else {
-		missing, why := s.service.NotServing(begun), "no leader stayed"
+		missing := s.service.NotServing(begun)
+		why := "no leader stayed"
 		if len(missing) > 0 {
 			why = clusterstate.NotReady{Node: missing[0], Missing: "a read through it alone is not answered"}.Error()
 		}

@@ -29,7 +29,8 @@ func TestWhoIsReadInAClusterThatDoesNotSettle(t *testing.T) {
 		defer s.Close()
 		noteEvent := s.OnEvent
 		s.OnEvent = func(e history.Event) {
-			if noteEvent(e); e.Kind != history.Phase || e.Subject != "settle" {
+			noteEvent(e)
+			if e.Kind != history.Phase || e.Subject != "settle" {
 				return
 			}
 			for _, n := range s.Nodes[:c.dead] {
@@ -50,7 +51,8 @@ func TestWhoIsReadInAClusterThatDoesNotSettle(t *testing.T) {
 		}
 		slices.Sort(read)
 		_, began := s.History.PhaseStart("final")
-		if read = slices.Compact(read); !slices.Equal(read, c.want) || began != (c.want != nil) {
+		read = slices.Compact(read)
+		if !slices.Equal(read, c.want) || began != (c.want != nil) {
 			t.Errorf("%+v: final reads began: %v, through %v", c, began, read)
 		}
 	}

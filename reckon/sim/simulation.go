@@ -150,7 +150,8 @@ func newSimulation(p *plan.Plan, m Machine) (*Simulation, error) {
 	w.Network.LimitHosts(p.Options.HostRate, world.ReaderHost) // a real run reads the changes over loopback
 	keep := func(c history.Change) { w.History.Changes = append(w.History.Changes, c) }
 	s := &Simulation{Cluster: cluster.New(w, p.Bounds.Settle), plan: p, change: keep, offered: map[string]int{}}
-	s.OnEvent, s.timeouts = s.noteEvent, p.Timeouts()
+	s.OnEvent = s.noteEvent
+	s.timeouts = p.Timeouts()
 	return s, nil
 }
 
@@ -259,11 +260,11 @@ func (s *Simulation) loadAndStrike() error {
 		Wait: func(ctx context.Context, until time.Duration) error {
 			cluster.Task(ctx).WaitUntil(min(until, s.end))
 			if until > s.end {
-				cancel(nemesis.ErrOver)
+				cancel(nemesis.ErrLoadEnded)
 			}
 			return ctx.Err()
 		},
-		Until: s.until, Look: s.Look, Cluster: s.As, Undo: s.Undo,
+		Until: s.until, TakeSnapshot: s.Look, Cluster: s.As, Undo: s.Undo,
 	})
 	queues := nemesis.Queues(s.plan.Strikes)
 	for _, name := range slices.Sorted(maps.Keys(queues)) {
@@ -272,7 +273,7 @@ func (s *Simulation) loadAndStrike() error {
 		})
 	}
 	_ = s.Run(loop.Stop{Time: s.end}) // a failure is the loop's
-	cancel(nemesis.ErrOver)
+	cancel(nemesis.ErrLoadEnded)
 	return nil
 }
 

@@ -49,7 +49,9 @@ func (blocks Blocks) alignAndRank() rankedBlocks {
 			aligned = append(aligned, v-median)
 		}
 	}
-	sorted, ofSorted, ranks := sortedCopy(aligned), doubledRanks(aligned, nil), make([]int, len(aligned))
+	sorted := sortedCopy(aligned)
+	ofSorted := doubledRanks(aligned, nil)
+	ranks := make([]int, len(aligned))
 	for i, v := range aligned {
 		place, _ := slices.BinarySearch(sorted, v)
 		ranks[i] = ofSorted[place]
@@ -57,7 +59,8 @@ func (blocks Blocks) alignAndRank() rankedBlocks {
 	ranked := make(rankedBlocks, len(blocks))
 	for i, b := range blocks {
 		for side, values := range b {
-			ranked[i][side], ranks = ranks[:len(values)], ranks[len(values):]
+			ranked[i][side] = ranks[:len(values)]
+			ranks = ranks[len(values):]
 		}
 	}
 	return ranked
@@ -76,9 +79,13 @@ func (blocks rankedBlocks) sum() (sum int) {
 // moments returns those of the statistic if the samples do not differ.
 func (blocks rankedBlocks) moments() (mean, variance float64) {
 	for _, b := range blocks {
-		n, m, sum, squares := float64(len(b[0])), float64(len(b[1])), 0.0, 0.0
+		n := float64(len(b[0]))
+		m := float64(len(b[1]))
+		sum := 0.0
+		squares := 0.0
 		for _, rank := range slices.Concat(b[:]...) {
-			sum, squares = sum+float64(rank), squares+float64(rank)*float64(rank)
+			sum = sum + float64(rank)
+			squares = squares + float64(rank)*float64(rank)
 		}
 		mean += m * sum / (n + m)
 		variance += n * m / (n + m) / (n + m - 1) * (squares - sum*sum/(n+m))

@@ -133,7 +133,8 @@ func TestAlignedRanksHasItsLevelAndPower(t *testing.T) {
 
 func TestMedianRankFollowsTheBinomialDistribution(t *testing.T) {
 	for _, n := range []int{5, 6, 30, 1074, 1075, 10_000} {
-		k, d := float64(MedianRank(n)), distuv.Binomial{N: float64(n), P: 0.5}
+		k := float64(MedianRank(n))
+		d := distuv.Binomial{N: float64(n), P: 0.5}
 		if d.CDF(k-1) > 0.025 || d.CDF(k) <= 0.025 {
 			t.Errorf("%d values: got rank %v, with tails of %v and %v around 0.025", n, k, d.CDF(k-1), d.CDF(k))
 		}

@@ -6,9 +6,12 @@ import "math"
 // holds the median with a probability of at least 95 %, whatever their distribution: fewer than k of
 // them are below it with a probability of at most 2.5 %. 0 where there is none, for fewer than six.
 func MedianRank(n int) int {
-	k, below, logTerm := 0, 0.0, -math.Ln2*float64(n) // the term itself underflows for large n
+	k := 0
+	below := 0.0
+	logTerm := -math.Ln2 * float64(n) // the term itself underflows for large n
 	for i := 0; i < n; i++ {
-		if below += math.Exp(logTerm); below > 0.025 {
+		below += math.Exp(logTerm)
+		if below > 0.025 {
 			break
 		}
 		k++

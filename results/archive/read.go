@@ -103,7 +103,8 @@ func Read(dir string) (r Record, err error) {
 		s, r.Outdated = summary.Again(d) // if it fails, it returns the stored summary
 		measure.Record(&s, r.Summary.Thresholds)
 	}
-	r.Summary.Outcome, r.Summary.Findings = measure.From(s), s.Findings
+	r.Summary.Outcome = measure.From(s)
+	r.Summary.Findings = s.Findings
 	return r, err
 }
 

@@ -38,7 +38,8 @@ func LoadForFigures(paths []string, labels []results.SliceLabel, drawn []measure
 	return loadAndShrink(paths, func(r *Run) {
 		r.trim = trim
 		trim(r)
-		r.Values, r.Unanswered = withoutKeys(r.Values, unused), withoutKeys(r.Unanswered, unused)
+		r.Values = withoutKeys(r.Values, unused)
+		r.Unanswered = withoutKeys(r.Unanswered, unused)
 		r.plan.Given, r.plan.Versions, r.plan.Machine = nil, nil, nil // the run has what it needs of them
 		delete(r.plan.Flags, "seed")
 		key := sha256.Sum256(fmt.Appendf(nil, "%q %q %q %v", r.Axes, r.Where, r.plan.Flags, r.given))

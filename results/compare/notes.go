@@ -26,11 +26,13 @@ func (c *Comparison) noteSimulated(a, b []Run) {
 // noteFindings adds notes on lost, stale or late data in the runs, and on warnings about their measurements.
 func (c *Comparison) noteFindings(a, b []Run) {
 	for side, runs := range [][]Run{a, b} {
-		of, doubts := fmt.Sprintf("%c, of %s", 'A'+side, runCountText(len(runs))), results.Doubts{}
+		of := fmt.Sprintf("%c, of %s", 'A'+side, runCountText(len(runs)))
+		doubts := results.Doubts{}
 		var found []Run
 		for _, r := range runs {
 			doubts.Add(r.Findings.Doubts)
-			if c.Doubts = append(c.Doubts, r.Findings.Doubts...); r.Findings.Brief() != "" {
+			c.Doubts = append(c.Doubts, r.Findings.Doubts...)
+			if r.Findings.Brief() != "" {
 				found = append(found, r)
 			}
 		}

@@ -81,15 +81,19 @@ func (r *Result) setShift(blocks stats.Blocks) {
 func (c *Comparison) correctPValues(family []*Result) {
 	var p, pooled []float64
 	for _, r := range family {
-		p, pooled = append(p, float64(r.TestP)), append(pooled, float64(r.P))
+		p = append(p, float64(r.TestP))
+		pooled = append(pooled, float64(r.P))
 	}
 	pooled = stats.Holm(pooled)
 	for i, corrected := range stats.Holm(p) {
 		r := family[i]
 		if r.wasWorse() && r.of.Worse(float64(r.side)) {
-			corrected, pooled[i] = p[i], float64(r.P)
+			corrected = p[i]
+			pooled[i] = float64(r.P)
 		}
-		r.Corrected, r.TestCorrected, r.Differs = Number(pooled[i]), Number(corrected), corrected <= stats.Level
+		r.Corrected = Number(pooled[i])
+		r.TestCorrected = Number(corrected)
+		r.Differs = corrected <= stats.Level
 		change := float64(r.side) // what the test compares: in which side the larger values are
 		if change == 0 {
 			change = float64(r.Difference)

@@ -50,12 +50,15 @@ func TestTheDesignChoosesTheTest(t *testing.T) {
 		}
 		a, b := cells[0].Runs[0], cells[0].Runs[1]
 		for i := range tc.otherSeeds {
-			if b[i].Seed += 100; tc.inBlocks {
+			b[i].Seed += 100
+			if tc.inBlocks {
 				a[i].conditions = &conditions.Conditions{Block: fmt.Sprint("1.", i)}
 				b[i].conditions = &conditions.Conditions{Block: fmt.Sprint("1.", i, ":n1,n2,n3")}
 			}
 		}
-		c, r, isPaired := CompareCells(cells), cells[0].Results[0], tc.want == alignedRanks
+		c := CompareCells(cells)
+		r := cells[0].Results[0]
+		isPaired := tc.want == alignedRanks
 		if r.Test != tc.want || c.Regression != isPaired || (r.Detectable < 100) != isPaired {
 			t.Errorf("%s: got %+v, want %s, and that only pairs show the regression", tc.name, r, tc.want)
 		}

@@ -25,10 +25,12 @@ var update = flag.Bool("update", false, "redraw the pictures in docs")
 // planOf plans "FAULT TOPOLOGY FLAG=VALUE...".
 func planOf(t *testing.T, args string) *plan.Plan {
 	t.Helper()
-	words, flags := strings.Fields(args), plan.Flags{}
+	words := strings.Fields(args)
+	flags := plan.Flags{}
 	for _, word := range words[2:] {
 		name, value, _ := strings.Cut(word, "=")
-		if flags[name] = []string{value}; strings.HasSuffix(name, "-regions") {
+		flags[name] = []string{value}
+		if strings.HasSuffix(name, "-regions") {
 			flags[name] = strings.Split(value, ",")
 		}
 	}
@@ -112,7 +114,8 @@ func untangle(l *networkLayout, r preview.Reachability, leader string) (best rea
 		if len(order) < len(r.Nodes) {
 			return
 		}
-		name, cuts := map[string]string{"c1": "c1"}, link.Matrix{}
+		name := map[string]string{"c1": "c1"}
+		cuts := link.Matrix{}
 		for i, n := range order {
 			name[n] = r.Nodes[i]
 		}
@@ -123,14 +126,17 @@ func untangle(l *networkLayout, r preview.Reachability, leader string) (best rea
 		for _, n := range r.Dead {
 			h.dead = append(h.dead, name[n])
 		}
-		length, lines := 0., ""
+		length := 0.
+		lines := ""
 		for _, e := range l.edges {
-			if lines += h.lineOf(e).Text + ","; h.lineOf(e) == connectedLine {
+			lines += h.lineOf(e).Text + ","
+			if h.lineOf(e) == connectedLine {
 				length += math.Round(distance(centre(e.a.box), centre(e.b.box)))
 			}
 		}
 		if score := fmt.Sprintf("%05.0f %s %v", length, lines, h.dead); score < bestScore {
-			best, bestScore = h, score
+			best = h
+			bestScore = score
 		}
 	}
 	try(nil)

@@ -32,7 +32,7 @@ func All(h *history.History, s results.Summary, info summary.Info) []*canvas.Fig
 	return slices.DeleteFunc(all, func(f *canvas.Figure) bool { return f == nil })
 }
 
-// A view is a reading on the time axis that most figures share: seconds since the load started.
+// A view holds what the figures of a run share. Its times are seconds since the load started.
 type view struct {
 	*numbers.Reading
 	s            results.Summary
@@ -55,7 +55,7 @@ func newView(r *numbers.Reading, s results.Summary) *view {
 	if v.end <= 0 {
 		v.end = 1
 	}
-	v.quantiles = v.windowsOf(120, 100) // a p99 of fewer than a hundred is a maximum
+	v.quantiles = v.windowsOf(120, 100) // with under 100 operations, a p99 would be the maximum
 	v.rates = v.windowsOf(60, 20)
 	if s.Warmup > 0 {
 		v.warmup = []canvas.Span{{To: s.Warmup}}

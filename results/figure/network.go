@@ -109,7 +109,9 @@ func (l *networkLayout) description() string {
 		ends.Nodes = append(slices.Clip(ends.Nodes), v.host)
 	}
 	var parts []string
-	if setup, where := ends.Setup(), "between regions"; len(l.farDelays) > 0 {
+	setup := ends.Setup()
+	if len(l.farDelays) > 0 {
+		where := "between regions"
 		if len(l.info.Regions) == 0 {
 			where = "between any two hosts"
 		}

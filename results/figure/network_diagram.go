@@ -97,7 +97,9 @@ func diagramLegend(all []diagram) []canvas.Entry {
 	used := map[canvas.Entry]bool{}
 	for _, d := range all {
 		for _, e := range d.edges {
-			used[d.state.lineOf(e)], used[d.state.discOf(e.a.host)], used[d.state.discOf(e.b.host)] = true, true, true
+			used[d.state.lineOf(e)] = true
+			used[d.state.discOf(e.a.host)] = true
+			used[d.state.discOf(e.b.host)] = true
 		}
 	}
 	marks := []canvas.Entry{leaderDisc, deadDisc, pausedDisc, cutLine, oneWayLine, degradedLine}
@@ -187,12 +189,16 @@ func (d diagram) draw(c draw.Canvas) {
 
 func (d diagram) drawLink(c draw.Canvas, e edge) {
 	const maxBoldEdges = 20 // more would hide the faulty ones
-	mark, p, q := d.state.lineOf(e), centre(e.a.box), centre(e.b.box)
+	mark := d.state.lineOf(e)
+	p := centre(e.a.box)
+	q := centre(e.b.box)
 	style := canvas.LineStyle(mark)
-	if style.Width = 0.9; mark == degradedLine {
+	style.Width = 0.9
+	if mark == degradedLine {
 		style.Width = 1.6
 	} else if mark == connectedLine && !d.isStar() && (e.b.clients > 0 || len(d.edges) > maxBoldEdges) {
-		style.Color, style.Width = canvas.Grey, 0.4
+		style.Color = canvas.Grey
+		style.Width = 0.4
 	}
 	c.StrokeLine2(style, p.X, p.Y, q.X, q.Y)
 	if mark != oneWayLine {
@@ -200,17 +206,22 @@ func (d diagram) drawLink(c draw.Canvas, e edge) {
 	}
 	receiver := e.b
 	if d.state.between(e.a.host, e.b.host).there == cutPath {
-		p, q, receiver = q, p, e.a
+		p, q = q, p
+		receiver = e.a
 	}
-	back, half := p.Sub(q).Scale(vg.Length(1/distance(p, q))), receiver.box.Size().Scale(0.5)
+	back := p.Sub(q).Scale(vg.Length(1 / distance(p, q)))
+	half := receiver.box.Size().Scale(0.5)
 	tip := q.Add(back.Scale(min(half.X, half.Y/max(back.Y, -back.Y))))
-	base, wing := tip.Add(back.Scale(6.5)), vg.Point{X: back.Y, Y: -back.X}.Scale(2.5)
+	base := tip.Add(back.Scale(6.5))
+	wing := vg.Point{X: back.Y, Y: -back.X}.Scale(2.5)
 	c.FillPolygon(mark.Color, []vg.Point{tip, base.Add(wing), base.Sub(wing)})
 }
 
 // drawVertex draws a node as a circle, and clients as a box.
 func (d diagram) drawVertex(c draw.Canvas, v *vertex) {
-	outline, mark, ink := canvas.Circle(centre(v.box), nodeRadius), d.state.discOf(v.host), canvas.White
+	outline := canvas.Circle(centre(v.box), nodeRadius)
+	mark := d.state.discOf(v.host)
+	ink := canvas.White
 	if v.clients > 0 {
 		outline = roundedBox(v.box, 1.5)
 	}

@@ -39,7 +39,8 @@ const maxRingNodes, maxRingVertices = 12, 16
 
 // groupHosts returns the sites to draw, the largest first, and the number of hosts that they leave out.
 func groupHosts(info summary.Info, states []reachability) (sites []*site, hidden int) {
-	byName, ring := map[string]*site{}, 0
+	byName := map[string]*site{}
+	ring := 0
 	add := func(v *vertex) {
 		key := cmp.Or(info.Regions[v.host], v.host)
 		if byName[key] == nil {
@@ -47,7 +48,8 @@ func groupHosts(info summary.Info, states []reachability) (sites []*site, hidden
 			sites = append(sites, byName[key])
 		}
 		v.site = byName[key]
-		v.site.ring, ring = append(v.site.ring, v), ring+1
+		v.site.ring = append(v.site.ring, v)
+		ring = ring + 1
 	}
 	nodes := chooseNodes(info.Nodes, states)
 	for _, node := range nodes {
@@ -61,7 +63,8 @@ func groupHosts(info summary.Info, states []reachability) (sites []*site, hidden
 		})
 		switch {
 		case s != nil && s.beside == nil && s.showsFaultsOf(v.host, nodes, states):
-			s.beside, v.site = v, s
+			s.beside = v
+			v.site = s
 		case ring < maxRingVertices && !hasHiddenNode:
 			add(v)
 		default:
@@ -104,7 +107,9 @@ func sideOf(node string, nodes []string, states []reachability) string {
 
 // mostAffectedFirst ranks hosts: the dead or paused ones, the leaders, and then by the number of faulty paths.
 func mostAffectedFirst(states []reachability) func(a, b string) int {
-	held, led, paths := map[string]int{}, map[string]int{}, map[string]int{}
+	held := map[string]int{}
+	led := map[string]int{}
+	paths := map[string]int{}
 	for _, h := range states {
 		led[h.leader]++
 		for _, host := range slices.Concat(h.dead, h.paused) {
@@ -128,7 +133,8 @@ func groupClients(info summary.Info, nodes []string, states []reachability) (gro
 			})
 		})
 		if i < 0 {
-			i, groups = len(groups), append(groups, &vertex{host: client})
+			i = len(groups)
+			groups = append(groups, &vertex{host: client})
 		}
 		groups[i].clients++
 	}

@@ -44,7 +44,8 @@ func newNetworkLayout(info summary.Info, states []reachability) *networkLayout {
 	l.farDelays, l.nearDelays = plannedDelays(info)
 	l.sites, l.hidden = groupHosts(info, states)
 	for _, s := range l.sites {
-		if l.vertices = append(l.vertices, s.ring...); s.beside != nil {
+		l.vertices = append(l.vertices, s.ring...)
+		if s.beside != nil {
 			l.vertices = append(l.vertices, s.beside)
 		}
 	}
@@ -69,7 +70,8 @@ func (l *networkLayout) place(radius vg.Length) bool {
 	for _, s := range l.sites {
 		steps += float64(len(s.ring)) + siteGap
 	}
-	step, first := 2*math.Pi/steps, float64(len(l.sites[0].ring))
+	step := 2 * math.Pi / steps
+	first := float64(len(l.sites[0].ring))
 	angle := math.Pi/2 + step*(first-1)/2 // the first site is at the top
 	if n := len(l.sites); n == 2 || (n%2 == 0 && first == 1) {
 		angle += math.Pi / float64(n) // a row or a square is less high
@@ -79,7 +81,8 @@ func (l *networkLayout) place(radius vg.Length) bool {
 	for _, s := range l.sites {
 		s.place(radius, angle, step)
 		angle -= step * (float64(len(s.ring)) + siteGap)
-		sites, l.bounds = append(sites, grow(s.box, 4)), union(l.bounds, s.box)
+		sites = append(sites, grow(s.box, 4))
+		l.bounds = union(l.bounds, s.box)
 		for _, v := range s.ring {
 			hosts = append(hosts, grow(v.box, 5))
 		}
@@ -93,14 +96,16 @@ func (s *site) place(radius vg.Length, angle, step float64) {
 	const maxNameWidth, clientGap = 70, 11
 	for i, v := range s.ring {
 		v.placeAt(direction(angle - step*float64(i)).Scale(radius))
-		if s.box = union(s.box, v.box); i == 0 {
+		s.box = union(s.box, v.box)
+		if i == 0 {
 			s.box = v.box
 		}
 	}
 	if s.name.text == "" {
 		return
 	}
-	outward, hosts := direction(angle-step*float64(len(s.ring)-1)/2), s.box
+	outward := direction(angle - step*float64(len(s.ring)-1)/2)
+	hosts := s.box
 	side := vg.Length(math.Copysign(1, float64(outward.X)+1e-9))
 	if v := s.beside; v != nil {
 		away := outward
@@ -127,7 +132,8 @@ func (s *site) place(radius vg.Length, angle, step float64) {
 }
 
 func (v *vertex) placeAt(at vg.Point) {
-	if v.box = grow(vg.Rectangle{Min: at, Max: at}, nodeRadius); v.clients > 0 {
+	v.box = grow(vg.Rectangle{Min: at, Max: at}, nodeRadius)
+	if v.clients > 0 {
 		v.box = grow(newLabel(v.name(), at).box, 1.5)
 	}
 }
@@ -149,7 +155,8 @@ func (l *networkLayout) placeDelays(mayCoverEdges bool) bool {
 			if best.text == "" || (clearance < 0 && !mayCoverEdges) {
 				return false
 			}
-			l.delayLabels, taken = append(l.delayLabels, best), append(taken, best.box)
+			l.delayLabels = append(l.delayLabels, best)
+			taken = append(taken, best.box)
 		}
 	}
 	return true
@@ -166,7 +173,8 @@ func (l *networkLayout) bestLabel(a, b *site, taken []vg.Rectangle) (best label,
 			c := newLabel(text, canvas.Between(centre(e.a.box), centre(e.b.box), share))
 			covers := slices.ContainsFunc(taken, func(r vg.Rectangle) bool { return overlap(r, grow(c.box, 3)) })
 			if clearance := l.clearance(c.box, e); !covers && (best.text == "" || clearance > bestClearance) {
-				best, bestClearance = c, clearance
+				best = c
+				bestClearance = clearance
 			}
 		}
 	}

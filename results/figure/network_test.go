@@ -74,7 +74,8 @@ func TestNothingInADiagramOverlaps(t *testing.T) {
 		}
 		var texts, areas []vg.Rectangle
 		for _, s := range l.sites {
-			texts, areas = append(texts, s.name.box), append(areas, s.box)
+			texts = append(texts, s.name.box)
+			areas = append(areas, s.box)
 		}
 		for _, x := range l.delayLabels {
 			areas = append(areas, x.box)
@@ -113,7 +114,8 @@ func TestAffectedHostsAreDrawn(t *testing.T) {
 	} {
 		var names []string
 		for _, v := range newNetworkLayout(networkOf(t, c.args), []reachability{c.state}).vertices {
-			if names = append(names, v.name()); v == v.site.beside {
+			names = append(names, v.name())
+			if v == v.site.beside {
 				names[len(names)-1] = "[" + v.name() + "]"
 			}
 		}

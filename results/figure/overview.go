@@ -131,7 +131,8 @@ func (v *view) workerLanes(maxLanes int) *canvas.Panel {
 	parts, final := v.passParts(passes, workers)
 	if len(workers) > maxLanes {
 		workers = append(worstWorkers(workers, slices.Concat(parts, final), maxLanes-1), otherWorkers)
-		parts, final = mergeOthers(parts, workers), mergeOthers(final, workers)
+		parts = mergeOthers(parts, workers)
+		final = mergeOthers(final, workers)
 	}
 	chart := canvas.Part{Plotter: passChart{workers, parts}, Read: passReadouts(workers, parts)}
 	p := v.lanePanel("workers", workers, chart, passLegend(passes))

@@ -119,7 +119,8 @@ func partOutcomes(pass passoutcome.Pass, workers []string) []passoutcome.Outcome
 func (v *view) passParts(passes []passoutcome.Pass, workers []string) (parts, final []passPart) {
 	damaged := map[string]bool{}
 	for _, pass := range passes {
-		p, completed := pass.Record, map[string]time.Duration{}
+		p := pass.Record
+		completed := map[string]time.Duration{}
 		for _, n := range p.Nodes {
 			completed[n.Node] = n.Completed
 		}
@@ -131,7 +132,8 @@ func (v *view) passParts(passes []passoutcome.Pass, workers []string) (parts, fi
 				afterDamage: damaged[worker] && outcome == passoutcome.Passed,
 			}
 			if !damaged[worker] && (isFinalVerify(pass) || outcome == passoutcome.Damaged) {
-				final, damaged[worker] = append(final, part), outcome == passoutcome.Damaged
+				final = append(final, part)
+				damaged[worker] = outcome == passoutcome.Damaged
 			}
 			if !isFinalVerify(pass) && part.to > 0 && (part.from < v.end || outcome != passoutcome.Passed) {
 				parts = append(parts, part)
@@ -143,9 +145,11 @@ func (v *view) passParts(passes []passoutcome.Pass, workers []string) (parts, fi
 
 // worstWorkers returns the n workers with the worst outcome, and among equals those with the longest bars in total.
 func worstWorkers(workers []string, parts []passPart, n int) []string {
-	worst, busy := map[string]passoutcome.Outcome{}, map[string]float64{}
+	worst := map[string]passoutcome.Outcome{}
+	busy := map[string]float64{}
 	for _, p := range parts {
-		worst[p.node], busy[p.node] = max(worst[p.node], p.outcome), busy[p.node]+p.to-p.from
+		worst[p.node] = max(worst[p.node], p.outcome)
+		busy[p.node] = busy[p.node] + p.to - p.from
 	}
 	return keepFirst(workers, n, func(a, b string) int {
 		return cmp.Or(cmp.Compare(worst[b], worst[a]), cmp.Compare(busy[b], busy[a]))

@@ -40,9 +40,9 @@ var ErrNotWritten = errors.New("the summary and the report were not written")
 // A Hold checks a run's summary against its thresholds and returns a result for each.
 type Hold func(results.Summary) []check.Result
 
-// Conclude checks, summarises and draws a recorded run, and returns the summary that it wrote. An
-// error that does not wrap ErrNotWritten means that there is none: the plan or the record cannot be
-// read. A check that fails, or cannot decide, is no error.
+// Conclude checks, summarises and draws a recorded run, and returns the summary that it wrote. If the plan or the
+// record cannot be read, it returns no summary, and an error that does not wrap ErrNotWritten. A failed or undecided
+// check is not an error.
 //
 // A run that has lost a part of its record keeps its files. Conclude returns its stored summary, judged by hold.
 func Conclude(dir *results.Dir, hold ...Hold) (results.Summary, error) {

@@ -51,7 +51,9 @@ func (f *File) leadersOfRows(cells []*Cell) map[*plan.Plan][]string {
 			continue
 		}
 		if p.Setting.MovesLeader || (f.basis.Blocks && len(p.Members) > 1) {
-			leaders[p], plans, rows = nil, append(plans, p), append(rows, p.Setting)
+			leaders[p] = nil
+			plans = append(plans, p)
+			rows = append(rows, p.Setting)
 		}
 	}
 	bySize := firstleader.SharedCandidates(rows)
@@ -60,7 +62,8 @@ func (f *File) leadersOfRows(cells []*Cell) map[*plan.Plan][]string {
 		shared = firstleader.AcrossSizes(bySize)
 	}
 	for i, p := range plans {
-		if leaders[p] = shared[i]; len(shared[i]) < len(bySize[i]) && conditions.NodesDiffer(p) {
+		leaders[p] = shared[i]
+		if len(shared[i]) < len(bySize[i]) && conditions.NodesDiffer(p) {
 			f.addNote("Rows of different sizes take their first leaders from the nodes that they share: " +
 				strings.Join(shared[i], ", ") + ".")
 		}

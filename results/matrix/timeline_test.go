@@ -28,7 +28,8 @@ func randomEntry(rng *rand.Rand) (line, yaml string) {
 		{"isolate when='term > 2'", "isolate, when: term > 2"},
 	}
 	kind := kinds[rng.IntN(len(kinds))]
-	line, yaml = kind.line, kind.yaml
+	line = kind.line
+	yaml = kind.yaml
 	for _, key := range []string{"at", "for"} {
 		if rng.IntN(3) > 0 {
 			seconds := 1 + rng.IntN(20)

@@ -63,7 +63,8 @@ func minorityOutages(o Outcome) (all []results.Downtime) {
 				d := downtimeIn(at)
 				d.Scope = results.OfAll
 				if group.Name != "" {
-					d.Scope, d.Of = results.OfRegion, group.Name
+					d.Scope = results.OfRegion
+					d.Of = group.Name
 				}
 				d.Kind = kind
 				d.Lasted = at[1] >= o.LoadEnd

@@ -49,7 +49,9 @@ func fill(s *results.Summary) map[string]float64 {
 		"leader changes before": 24, "leader changes during": 25, "leader changes after": 26,
 		"excess": 41, "excess before": 42, "excess during": 43, "excess after": 44,
 	}
-	s.FaultFrom, s.FaultTo, s.LoadEnd = new(24.5), new(49.5), 80
+	s.FaultFrom = new(24.5)
+	s.FaultTo = new(49.5)
+	s.LoadEnd = 80
 	s.Findings.Outages = []results.Downtime{{From: 30, Length: 1000}, {From: 60, Length: 750}, {From: 1, Length: 625}}
 	s.Leaders.List = nil
 	for term := range uint64(76) {

@@ -241,7 +241,9 @@ func From(s results.Summary) Outcome {
 		Rejoin: s.Rejoin, Slices: s.Slices, LinksAlone: s.LinksAlone, Excess: s.Excess, Bottlenecks: s.Bottlenecks,
 	}
 	o.Leaders.Changes, o.Leases, o.Strikes, o.Setup = s.Leaders.Changes, s.Findings.Leases, s.Strikes, s.Setup
-	o.Downtimes, o.Leaderships, o.ClosedLoop = s.Findings.Outages, s.Leaders.List, s.Load.InFlight > 0
+	o.Downtimes = s.Findings.Outages
+	o.Leaderships = s.Leaders.List
+	o.ClosedLoop = s.Load.InFlight > 0
 	o.unclear = unclearGaps(&s)
 	if s.Links.Packets > 0 {
 		o.QueueDrops = new(s.Links.Overflow)
@@ -278,7 +280,8 @@ func (o Outcome) cutOff() Outcome {
 			u.TTR[i] = u.Recoveries[i].Took
 		}
 	}
-	u.Censored, o.Downtimes = nil, slices.Clone(o.Downtimes)
+	u.Censored = nil
+	o.Downtimes = slices.Clone(o.Downtimes)
 	for i := range o.Downtimes {
 		o.Downtimes[i].Lasted = false
 	}

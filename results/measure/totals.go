@@ -15,10 +15,14 @@ var minPhaseSeconds = bottleneck.MinPhase.Seconds()
 func byPhase(m Measure, total func(Outcome, phase) float64) (all []Measure) {
 	for _, p := range phases {
 		row := m
-		row.Name, row.Label, row.within = m.Name+p.name, m.Name+p.label, &p
-		row.Control, row.anyRun = p.index == 0, !p.needsFault()
+		row.Name = m.Name + p.name
+		row.Label = m.Name + p.label
+		row.within = &p
+		row.Control = p.index == 0
+		row.anyRun = !p.needsFault()
 		if p != wholeLoad {
-			row.Doc, row.Compared = "", false
+			row.Doc = ""
+			row.Compared = false
 		}
 		row.of = func(o Outcome) (float64, int) {
 			if p != wholeLoad && p.seconds(o) < minPhaseSeconds {
@@ -33,7 +37,8 @@ func byPhase(m Measure, total func(Outcome, phase) float64) (all []Measure) {
 
 // endsLoad reports whether no other phase follows in the run.
 func (p phase) endsLoad(o Outcome) bool {
-	lengths, counts := o.lengths(), func(seconds float64) bool { return seconds >= minPhaseSeconds }
+	lengths := o.lengths()
+	counts := func(seconds float64) bool { return seconds >= minPhaseSeconds }
 	return p == wholeLoad || !slices.ContainsFunc(lengths[p.index+1:], counts)
 }
 

@@ -48,7 +48,8 @@ func TestDowntimeCountsEachSecondOnce(t *testing.T) {
 		s := results.Summary{Ops: results.Ops{Offered: 1}, FaultFrom: new(10.0), FaultTo: new(20.0), LoadEnd: 30}
 		down := map[int]bool{}
 		for range 1 + r.IntN(8) {
-			from, length := r.IntN(24), 1+r.IntN(5)
+			from := r.IntN(24)
+			length := 1 + r.IntN(5)
 			d := results.Downtime{From: float64(from), Length: 1e3 * float64(length), Possibly: r.IntN(4) == 0}
 			d.Scope = []results.Scope{results.OfAll, results.OfClient, results.OfMember}[r.IntN(3)]
 			s.Findings.Outages = append(s.Findings.Outages, d)

@@ -21,7 +21,8 @@ func (r *Reading) bottlenecks(s *results.Summary) results.Bottlenecks {
 	var phases []bottleneck.Phase
 	writeLatency := r.writeLatencyFunc()
 	add := func(name string, spans ...[2]float64) {
-		p, length := bottleneck.Phase{Name: name}, 0.0
+		p := bottleneck.Phase{Name: name}
+		length := 0.0
 		for _, at := range spansFrom(s.Warmup, unionSpans(s.LoadEnd, spans)) {
 			p.Spans = append(p.Spans, bottleneck.Span{From: at[0], To: at[1]})
 			length += at[1] - at[0]

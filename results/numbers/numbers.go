@@ -117,8 +117,8 @@ func countOp(ops *results.Ops, outcome history.Outcome) {
 	}
 }
 
-// readStrikes combines the recorded injections with the planned ones. A fault's number is its index in the plan.
-func (r *Reading) readStrikes() []results.Strike {
+// readInjections combines the recorded injections with the planned ones. A fault's number is its index in the plan.
+func (r *Reading) readInjections() []results.Strike {
 	strikes := make([]results.Strike, len(r.Info.Planned))
 	for i, p := range r.Info.Planned {
 		strikes[i] = results.Strike{
@@ -169,8 +169,12 @@ func (r *Reading) addFaultEvent(e history.Event, s *results.Strike, v *verificat
 	case history.Struck:
 		in := e.Injection()
 		s.Fault = cmp.Or(s.Fault, in.Fault)
-		s.Detail, s.Struck, s.Acted = in.Target, new(r.Since(e.At)), new(r.Since(e.At-in.Took))
-		s.Marked, s.Ineffective, s.Control = e.Marked(), in.Ineffective, in.Control
+		s.Detail = in.Target
+		s.Struck = new(r.Since(e.At))
+		s.Acted = new(r.Since(e.At - in.Took))
+		s.Marked = e.Marked()
+		s.Ineffective = in.Ineffective
+		s.Control = in.Control
 		if s.Planned == [2]float64{} {
 			s.Planned = [2]float64{in.PlannedFrom.Seconds(), in.PlannedTo.Seconds()}
 		}
@@ -178,14 +182,17 @@ func (r *Reading) addFaultEvent(e history.Event, s *results.Strike, v *verificat
 		s.Triggered = new(r.Since(e.At))
 		s.Seen = append(s.Seen, fmt.Sprintf("%.3f s: %s", r.Since(e.At), e.Detail))
 	case history.Healed:
-		s.Fault, s.Healed, s.StillDown = cmp.Or(s.Fault, e.Subject), new(r.Since(e.At)), r.stillDown(e)
+		s.Fault = cmp.Or(s.Fault, e.Subject)
+		s.Healed = new(r.Since(e.At))
+		s.StillDown = r.stillDown(e)
 	case history.Served:
 		again := results.ServedAgain{Member: e.Subject, At: r.Since(e.At), After: Seconds(e.After())}
 		s.Served = slices.DeleteFunc(s.Served, func(x results.ServedAgain) bool { return x.Member == e.Subject })
 		s.Served = append(s.Served, again)
 	case history.Missed:
 		s.Fault = cmp.Or(s.Fault, e.Subject)
-		s.Missed, s.Stopped = cmp.Or(e.Detail, "no reason was given"), e.Stopped()
+		s.Missed = cmp.Or(e.Detail, "no reason was given")
+		s.Stopped = e.Stopped()
 		if ago := e.Attempt(); ago > 0 {
 			s.Tried = new(r.Since(e.At - ago))
 		}
@@ -197,15 +204,15 @@ func (r *Reading) addFaultEvent(e history.Event, s *results.Strike, v *verificat
 	}
 }
 
-// comebackTime is how long after the marked end of a fault a node may take to answer again. The end is marked before
+// restartGrace is how long after the marked end of a fault a node may take to answer again. The end is marked before
 // --heal-cmd runs, and a node needs time to start and to be asked.
-const comebackTime = 5 * time.Second
+const restartGrace = 5 * time.Second
 
-// stillDown returns the nodes that did not answer at the marked end of a fault, nor within comebackTime after it.
+// stillDown returns the nodes that did not answer at the marked end of a fault, nor within restartGrace after it.
 func (r *Reading) stillDown(end history.Event) (nodes []string) {
 	for _, node := range end.StillDown() {
 		cameBack := func(e history.Event) bool {
-			return e.Kind == history.Up && e.Subject == node && e.At >= end.At && e.At <= end.At+comebackTime
+			return e.Kind == history.Up && e.Subject == node && e.At >= end.At && e.At <= end.At+restartGrace
 		}
 		if !slices.ContainsFunc(r.H.Events, cameBack) {
 			nodes = append(nodes, node)

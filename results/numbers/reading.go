@@ -56,7 +56,7 @@ func NewReading(h *history.History, info Info) *Reading {
 	} else if r.recordEnd < r.LoadEnd {
 		r.LoadEnd = max(r.recordEnd, r.loadStart) // cut short in the middle of the load
 	}
-	r.strikes = r.readStrikes()
+	r.strikes = r.readInjections()
 	r.verifySpikes()
 	r.timeline = replay.New(h.Events, info.Links, info.Leaderless)
 	r.state = r.replayFaults()

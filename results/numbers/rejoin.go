@@ -23,11 +23,13 @@ func (r *Reading) rejoin() (slowest *results.Rejoin) {
 		}
 	}
 	slices.Sort(faults)
-	keptOut, services := r.keptOutSpans(), sync.OnceValue(r.nodeServices)
+	keptOut := r.keptOutSpans()
+	services := sync.OnceValue(r.nodeServices)
 	for _, node := range r.state.members {
 		heals := r.healsOf(node)
 		for i, h := range heals {
-			until, censored := time.Duration(0), false
+			until := time.Duration(0)
+			censored := false
 			if i == len(heals)-1 {
 				until, censored = r.gaveUpOn(node, h.at)
 			}
@@ -68,7 +70,8 @@ type nodeHeal struct {
 // healsOf returns the node's heals in order. A fault that a user has marked may concern any node that has been
 // up. If nobody marks its end, it ends with the load, as reckon's own faults do.
 func (r *Reading) healsOf(node string) []nodeHeal {
-	heals, absent := map[int]nodeHeal{}, false
+	heals := map[int]nodeHeal{}
+	absent := false
 	for _, e := range r.H.Events {
 		strike, ofFault := e.Strike()
 		switch h, healed := heals[strike]; {
@@ -95,7 +98,8 @@ func (r *Reading) healsOf(node string) []nodeHeal {
 // nodeServices returns the requests and answers of each node. It returns nil for an old record without probes, in
 // which a node may have returned long before it was asked.
 func (r *Reading) nodeServices() map[string]*rejoin.Service {
-	all, probed := map[string]*rejoin.Service{}, false
+	all := map[string]*rejoin.Service{}
+	probed := false
 	for _, node := range r.state.members {
 		all[node] = &rejoin.Service{}
 	}
@@ -119,7 +123,8 @@ func (r *Reading) nodeServices() map[string]*rejoin.Service {
 			s.AddProbe(e)
 			probed = true
 		case s != nil && e.Kind == history.Served: // older simulators recorded nothing else of their probes
-			s.Answers, probed = append(s.Answers, e.At), true
+			s.Answers = append(s.Answers, e.At)
+			probed = true
 		}
 	}
 	if !probed {
@@ -142,7 +147,8 @@ func (r *Reading) gaveUpOn(node string, healed time.Duration) (at time.Duration,
 		case e.Kind == history.Ended && e.Subject == node:
 			gaveUp = true
 		case e.Kind == history.Unsettled:
-			at, gaveUp = e.At, gaveUp || slices.Contains(e.Waived(), node)
+			at = e.At
+			gaveUp = gaveUp || slices.Contains(e.Waived(), node)
 		}
 	}
 	return at, gaveUp || r.isSilent(node, healed)

@@ -74,7 +74,8 @@ func (r *Reading) setup() results.Setup {
 	if !r.Info.Leaderless {
 		s.FirstLeader = leader
 	}
-	if s.LeaderRegion = r.Info.Regions[leader]; regionname.Resolve(r.Info.Regions, flags["leader"]) == s.LeaderRegion {
+	s.LeaderRegion = r.Info.Regions[leader]
+	if regionname.Resolve(r.Info.Regions, flags["leader"]) == s.LeaderRegion {
 		delete(flags, "leader")
 	}
 	if len(flags) > 0 {

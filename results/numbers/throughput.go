@@ -35,7 +35,8 @@ func (r *Reading) rateWindows() *rateWindows {
 		w.edges[During], w.edges[After] = min(max(from, r.FaultFrom), r.LoadEnd), min(max(from, r.faultTo), r.LoadEnd)
 	}
 	latency := r.unloadedLatency()
-	w.limit, w.shortest = 2*latency+promptMargin, bottleneck.MinPhase
+	w.limit = 2*latency + promptMargin
+	w.shortest = bottleneck.MinPhase
 	if r.Info.InFlight > 0 { // all callers begin at once, however short the phase is
 		w.shortest = max(bottleneck.MinPhase, latency)
 	}

@@ -33,7 +33,8 @@ type testRun struct {
 func newRun(events ...history.Event) *testRun {
 	x := &testRun{Plan: &plan.Plan{}}
 	x.Options.Duration, x.Options.FailureTimeout, x.Options.OpTimeout = sec(20), sec(1), sec(2)
-	x.Setting.Duration, x.Setting.ElectionTimeout = sec(20), sec(1)
+	x.Setting.Duration = sec(20)
+	x.Setting.ElectionTimeout = sec(1)
 	x.Options.Links, x.Bounds.Settle, x.Bounds.Final = "auto", sec(10), sec(2)
 	x.Setting.Nodes, x.Setting.Clients = []string{"n1", "n2", "n3"}, []string{"c1", "c2"}
 	x.Setting.Revisions = reckon.GlobalRevisions

@@ -175,7 +175,8 @@ func (f *faultRecord) actedAt() time.Duration { return f.struck[0].At - f.struck
 func newValidator(p *plan.Plan, h *history.History) *validator {
 	r := &validator{plan: p, history: h, phaseStart: map[string]time.Duration{}, faults: map[int]*faultRecord{}}
 	r.index, r.timeline = newEventIndex(h.Events), replay.New(h.Events, nil, p.Setting.Leaderless)
-	r.complete, r.timeouts = true, p.Timeouts()
+	r.complete = true
+	r.timeouts = p.Timeouts()
 	for _, e := range h.Events {
 		switch e.Kind {
 		case history.Interrupted, history.Harness, history.Ended:

@@ -70,7 +70,9 @@ func (d *drawing) draw() {
 	}
 	if !inOverview(d.Figure) {
 		onPage := *d.Figure
-		onPage.Faults, onPage.Leaders = nil, nil // the overview has lanes for them
+		// The overview has lanes for faults and leaders.
+		onPage.Faults = nil
+		onPage.Leaders = nil
 		d.inlined = onPage.Inline()
 	}
 	d.files = map[string][]byte{"svg": d.Figure.SVG(width)}

@@ -72,7 +72,8 @@ func (c *recount) flushesOf(member string, all []history.Event, shown pointer) {
 		if min(all[i+1].At, c.end)-max(all[i].At, c.start) < 4*time.Millisecond {
 			continue // the figure has times in milliseconds
 		}
-		want, got := c.flushAt(all, i), math.NaN()
+		want := c.flushAt(all, i)
+		got := math.NaN()
 		for k := range max(0, len(shown.At)-1) {
 			s, a, b := c.seconds(at), shown.Values[k], shown.Values[k+1]
 			if shown.At[k] > s || s >= shown.At[k+1] || a == nil || b == nil {

@@ -90,7 +90,8 @@ func (c *recount) ratesByPhase(wanted func(*history.Op) bool, slo time.Duration)
 			}
 		}
 	}
-	rates, shortest := map[string]float64{}, 40*time.Millisecond
+	rates := map[string]float64{}
+	shortest := 40 * time.Millisecond
 	if c.info.InFlight > 0 {
 		shortest = max(shortest, (limit-50*time.Millisecond)/2)
 	}

@@ -81,7 +81,8 @@ func readVersion(dir string, form Form, version int) (*Record, error) {
 		b = b[:bytes.LastIndexByte(b, '\n')+1] // the last line may have been cut short
 		for earlier := lastUnnamedSimulator; earlier < version; earlier++ {
 			if bytes.HasPrefix(b, []byte(form.head(earlier))) {
-				r.stale, b = append(r.stale, filepath.Base(name)), nil
+				r.stale = append(r.stale, filepath.Base(name))
+				b = nil
 			}
 		}
 		if strings.HasPrefix(form.head(simulator), string(b)) {

@@ -54,7 +54,8 @@ func TestRecord(t *testing.T) {
 
 func TestRunsOfEarlierSimulatorsAreSetAside(t *testing.T) {
 	defer func(version int) { simulator = version }(simulator)
-	dir, form := t.TempDir(), Form{Title: "a study", Columns: "run\tresult", Run: 1}
+	dir := t.TempDir()
+	form := Form{Title: "a study", Columns: "run\tresult", Run: 1}
 	for _, step := range []struct{ version, wantDone, wantAside int }{
 		{3, 0, 0}, {3, 1, 0}, {4, 0, 1}, {4, 1, 1}, {6, 0, 2},
 	} {

@@ -45,7 +45,9 @@ func TestTreesOfEarlierReleasesMatchTheirFlags(t *testing.T) {
 	output(t, nil, "advance", advanced)
 	run(nil, "verify", advanced)
 
-	mixed, donor, flipped := write(former, 1), write(current, 1), write(former, 1)
+	mixed := write(former, 1)
+	donor := write(current, 1)
+	flipped := write(former, 1)
 	names, err := fs.Glob(os.DirFS(mixed), "[a-z]*")
 	must(t, err)
 	for _, name := range names[:len(names)/2] {

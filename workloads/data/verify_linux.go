@@ -181,7 +181,8 @@ func (v *verification) printReport(out io.Writer, p treeDir, r *damage.Report, v
 	if !r.OK() {
 		out = &v.heldText[r.Damage[0].Kind.Severity()]
 	}
-	result, t := show.Damage(out, p.Name, r), view.Totals()
+	result := show.Damage(out, p.Name, r)
+	t := view.Totals()
 	if !r.OK() && r.Damage[0].Kind.Severity() < damage.WrongContent {
 		fmt.Fprintf(out, "%s: all content is right%s\n", p.dir, hints)
 	}

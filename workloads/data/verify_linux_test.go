@@ -37,7 +37,8 @@ func must(t *testing.T, err error) {
 
 // generateHosts generates three trees of so many regular files, and returns their parent.
 func generateHosts(t *testing.T, files int) string {
-	config, dir := filepath.Join(t.TempDir(), "hosts.yaml"), t.TempDir()
+	config := filepath.Join(t.TempDir(), "hosts.yaml")
+	dir := t.TempDir()
 	must(t, os.WriteFile(config, []byte("hosts: [{count: 3}]"), 0o600))
 	output(t, nil, "generate", dir, "--config", config, "--module=HugeDirectory", "--size=200KiB", "--no-owners",
 		"--symlink-probability=0", "--hole-probability=0", fmt.Sprint("--files=", files))
@@ -85,7 +86,8 @@ func TestTheWorstDamageIsNamedFirst(t *testing.T) {
 		sizes = append(sizes, damage.MaxDamage/2+20) // it overflows the lists
 	}
 	for seed, perHost := range sizes {
-		rng, dir := rand.New(rand.NewPCG(uint64(seed), 0)), generateHosts(t, perHost)
+		rng := rand.New(rand.NewPCG(uint64(seed), 0))
+		dir := generateHosts(t, perHost)
 		files, err := filepath.Glob(filepath.Join(dir, "host*", "[a-z]*.*"))
 		must(t, err)
 		rng.Shuffle(len(files), func(i, j int) { files[i], files[j] = files[j], files[i] })

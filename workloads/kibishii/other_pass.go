@@ -19,7 +19,8 @@ func otherPassHint(hasSnapshot bool, results ...kibishii.Result) string {
 			return ""
 		}
 		files, others = files+r.MissingFiles+r.CorruptedFiles, others+r.OtherPassFiles
-		held, damage = held.Union(r.OtherPasses), append(damage, r.Damage...)
+		held = held.Union(r.OtherPasses)
+		damage = append(damage, r.Damage...)
 	}
 	which := "all files"
 	if others < files {

@@ -226,9 +226,13 @@ func (r *pairedRuns) prepare(side int) error {
 func (r *pairedRuns) plans() (sides []int, all []series.Plan) {
 	candidates := firstleader.AcrossSizes(firstleader.SharedCandidates(r.settings[:]))
 	for i := range r.Repeats {
-		own, first, turn := seed.Derive(r.seed, fmt.Sprintf("repeat %d", i)), r.seed, i
+		own := seed.Derive(r.seed, fmt.Sprintf("repeat %d", i))
+		first := r.seed
+		turn := i
 		if r.Seeds != nil {
-			own, first, turn = r.Seeds[i], r.Seeds[i], 0
+			own = r.Seeds[i]
+			first = r.Seeds[i]
+			turn = 0
 		}
 		for _, side := range [2]int{i % 2, 1 - i%2} {
 			args := slices.Concat([]string{r.Sides[side].System, r.Words.Topology, r.Words.Workload, r.Words.Fault},

@@ -246,7 +246,8 @@ func TestOnlyExplanationsAreMarkdown(t *testing.T) {
 }
 
 func TestHuntBeginsAgainWithAnotherProgram(t *testing.T) {
-	dir, program := t.TempDir(), filepath.Join(t.TempDir(), "client")
+	dir := t.TempDir()
+	program := filepath.Join(t.TempDir(), "client")
 	for i, build := range []string{"first", "first", "second", "second"} {
 		if err := os.WriteFile(program, []byte(build), 0o666); err != nil {
 			t.Fatal(err)
@@ -273,7 +274,8 @@ func TestHuntBeginsAgainWithAnotherProgram(t *testing.T) {
 }
 
 func TestHuntRemembersTheFilesOfRemovedRuns(t *testing.T) {
-	dir, script := t.TempDir(), filepath.Join(t.TempDir(), "store.py")
+	dir := t.TempDir()
+	script := filepath.Join(t.TempDir(), "store.py")
 	for i, text := range []string{"first", "first", "second", "second"} {
 		if err := os.WriteFile(script, []byte(text), 0o666); err != nil {
 			t.Fatal(err)

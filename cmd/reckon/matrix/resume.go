@@ -196,7 +196,8 @@ func judgeKeptRuns(r *campaign.Revision) {
 		switch {
 		case errors.Is(err, errNoSummary):
 			if c.Outcome != nil && c.Outcome.Metrics != nil {
-				c.State, c.Outcome = index.Waiting, nil
+				c.State = index.Waiting
+				c.Outcome = nil
 			}
 		case errors.Is(err, pruned.Err):
 			short[err.Error()]++

@@ -56,7 +56,8 @@ func TrackFiles(fs *pflag.FlagSet) {
 // Complete adds to the origin the files that the parsed flags named, and those that planning opened. It keeps those
 // that the origin has.
 func Complete(o parts.Origin, fs *pflag.FlagSet) parts.Origin {
-	files, given := map[string]parts.InputFile{}, parts.Flags{}
+	files := map[string]parts.InputFile{}
+	given := parts.Flags{}
 	fs.Visit(func(f *pflag.Flag) {
 		given[f.Name] = parts.FlagValues(f)
 		if v, ok := f.Value.(*fileValue); ok {

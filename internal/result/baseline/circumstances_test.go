@@ -12,7 +12,8 @@ import (
 
 // unequalLeaders rotates three leaders, under which outages differ sevenfold.
 func unequalLeaders(_ int, s *settings) {
-	s.rates, s.repeats = "200", 5
+	s.rates = "200"
+	s.repeats = 5
 	s.run = func(repeat int, r *archive.Record) {
 		leader := (int(s.seed) + repeat) % 3
 		r.Summary.Setup = &results.Setup{NodesDiffer: true, FirstLeader: fmt.Sprint("n", leader+1)}
@@ -30,9 +31,11 @@ func scaleOutage(r *archive.Record, factor float64) {
 func TestErrorRatesWithUnequalNodes(t *testing.T) {
 	t.Parallel()
 	var placebo, slower rate
-	seeds, most := 50, 17
+	seeds := 50
+	most := 17
 	if testing.Short() {
-		seeds, most = 5, 4
+		seeds = 5
+		most = 4
 	}
 	for seed := range uint64(seeds) {
 		w := &nightly{TB: t, seed: seed}
@@ -44,7 +47,8 @@ func TestErrorRatesWithUnequalNodes(t *testing.T) {
 		}
 		slower.count(w.next(func(n int, s *settings) { unequalLeaders(n, s); s.timeout = 1.5 }).Baseline.Fails())
 	}
-	if t.Logf("placebos: %+v; 50 %% slower: %+v", placebo, slower); placebo.failed > most || slower.percent() < 95 {
+	t.Logf("placebos: %+v; 50 %% slower: %+v", placebo, slower)
+	if placebo.failed > most || slower.percent() < 95 {
 		t.Errorf("want at most %d placebos to fail, and at least 95 %% of the slower nights", most)
 	}
 }
@@ -63,7 +67,9 @@ func TestHitsOnTheLeaderHaveTheirOwnBaseline(t *testing.T) {
 	}{{8, 0, 1, false}, {1, 5, 1, true}, {3, 4, 1, false}, {9, 5, 1, false}, {1, 1, 2, false}} {
 		for range tc.nights {
 			x := w.next(func(_ int, s *settings) {
-				s.rates, s.repeats, s.timeout = "200", 5, tc.timeout
+				s.rates = "200"
+				s.repeats = 5
+				s.timeout = tc.timeout
 				s.run = func(repeat int, r *archive.Record) {
 					setKill(r, 0, 1)
 					if repeat <= tc.hits {
@@ -86,7 +92,9 @@ func TestNewTargetsHideNoRegression(t *testing.T) {
 		w := &nightly{TB: t, seed: 1}
 		night := func(distance int, timeout float64) bool {
 			return w.next(func(_ int, s *settings) {
-				s.rates, s.repeats, s.timeout = "200", 5, timeout
+				s.rates = "200"
+				s.repeats = 5
+				s.timeout = timeout
 				s.run = func(repeat int, r *archive.Record) {
 					target := fmt.Sprint("n", (repeat+distance)%5+1)
 					r.Summary.Setup = &results.Setup{NodesDiffer: true, FirstLeader: fmt.Sprint("n", repeat%5+1)}

@@ -45,7 +45,8 @@ type stretch struct {
 func (c cluster) night(w *nightly, st stretch, minChange float64) *index.Index {
 	rng := rand.New(rand.NewPCG(w.seed, uint64(w.count)))
 	nodes := len(c.latencies)
-	leaders, distances := rng.Perm(nodes), rng.Perm(nodes)
+	leaders := rng.Perm(nodes)
+	distances := rng.Perm(nodes)
 	return w.next(func(_ int, s *settings) {
 		s.targetOnly = true
 		s.repeats = c.repeats

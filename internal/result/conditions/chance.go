@@ -37,7 +37,8 @@ func (c Conditions) hitOf(target, timeline string, leaders results.Leaders) hit 
 	k := c.Strikes[i]
 	impaired := k.LinksOf
 	if k.Did != nil && k.Did.Did == results.Partitioned {
-		if impaired = slices.Concat(impaired, k.Did.Hosts); k.Did.Rest == "" {
+		impaired = slices.Concat(impaired, k.Did.Hosts)
+		if k.Did.Rest == "" {
 			impaired = append(impaired, k.Did.From...)
 		}
 	}

@@ -78,7 +78,8 @@ func OfRecord(f results.PlanFile, setup *results.Setup, strikes []results.Strike
 	}
 	switch {
 	case f.Backend == results.Simulated || f.Versions["system"] == results.Simulated:
-		c.Simulator, c.CongestionControl = simversion.Recorded(f.Versions), congestion.Default
+		c.Simulator = simversion.Recorded(f.Versions)
+		c.CongestionControl = congestion.Default
 		if c.Simulator == simversion.WithoutCUBIC {
 			c.CongestionControl = NoCongestionControl
 		}
@@ -109,7 +110,8 @@ func OfPlan(p *plan.Plan, f results.PlanFile) Conditions {
 	for _, client := range p.Setting.Clients {
 		used = append(used, p.Setting.Used(client)...)
 	}
-	if used = distinct(used); len(used) < len(p.Setting.Nodes) {
+	used = distinct(used)
+	if len(used) < len(p.Setting.Nodes) {
 		s.PinnedNodes = &used
 	}
 	if tls := valueOf(p.Flags, "tls"); tls != "none" {

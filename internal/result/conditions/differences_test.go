@@ -46,9 +46,14 @@ var edits = map[string]func(*record){
 	"simulated": func(r *record) {
 		r.Backend, r.Disk, r.Versions = results.Simulated, "", map[string]string{"simulator": "3"}
 	},
-	"2df476fc": func(r *record) { r.PlanFile.FirstLeader, r.Versions = "", map[string]string{"simulator": "2"} },
+	"2df476fc": func(r *record) {
+		r.PlanFile.FirstLeader = ""
+		r.Versions = map[string]string{"simulator": "2"}
+	},
 	"0bbb9f19": func(r *record) {
-		r.PlanFile.FirstLeader, r.NodesDiffer, r.Regions = "", false, nil
+		r.PlanFile.FirstLeader = ""
+		r.NodesDiffer = false
+		r.Regions = nil
 		r.Versions = map[string]string{"simulator": "1"}
 		delete(r.PlanFile.Flags, "congestion-control")
 		delete(r.Machine, "tcp_send_buffer")
@@ -65,7 +70,8 @@ func rowOf(text string) (row []Conditions) {
 		}
 		for edit := range strings.FieldsSeq(run) {
 			if name, value, isFlag := strings.Cut(edit, "="); isFlag {
-				r.PlanFile.Flags[name], r.Given = []string{strings.ReplaceAll(value, ";", ",")}, append(r.Given, name)
+				r.PlanFile.Flags[name] = []string{strings.ReplaceAll(value, ";", ",")}
+				r.Given = append(r.Given, name)
 			} else {
 				edits[edit](&r)
 			}

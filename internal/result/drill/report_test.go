@@ -234,7 +234,8 @@ func TestUncheckedValuesAreNamed(t *testing.T) {
 		{want: true}, // another etcd does not show the writes
 	} {
 		r := ended("x", results.StatusValid)
-		r.App.Services, r.App.Observed.Traced = []results.AppService{{Unprobed: !c.probed}}, c.traced
+		r.App.Services = []results.AppService{{Unprobed: !c.probed}}
+		r.App.Observed.Traced = c.traced
 		if c.writes {
 			r.Events = []history.Event{apprecord.New(apprecord.WroteKeys, apprecord.Whole, "")}
 		}

@@ -123,7 +123,8 @@ func (now Sums) Changed(run results.PlanFile) (names []string) {
 // Stale names all that the run would be made with another version of now: the files of Changed, and reckon's own parts.
 func (now Sums) Stale(run results.PlanFile) []string {
 	names := now.Changed(run)
-	system, builtIn := run.Versions["system"], run.Versions["etcd_built_in"]
+	system := run.Versions["system"]
+	builtIn := run.Versions["etcd_built_in"]
 	usesBuiltIn := strings.HasPrefix(system, "etcd ") && (run.Prepared == nil || run.Prepared.SHA256 == "")
 	switch {
 	case system == results.Simulated && simversion.Recorded(run.Versions) != simversion.Current:

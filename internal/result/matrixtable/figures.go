@@ -86,7 +86,9 @@ func sweptFlag(x *index.Index, isText func(value string) bool) (flag string) {
 		if len(values) <= mostValues || slices.ContainsFunc(values, isText) {
 			continue
 		}
-		others, curves, joined := slices.Delete(slices.Clone(x.Dimensions), i, i+1), map[string]int{}, 0
+		others := slices.Delete(slices.Clone(x.Dimensions), i, i+1)
+		curves := map[string]int{}
+		joined := 0
 		for _, g := range groups {
 			curves[variedValues(g.Cells[0], others)]++
 		}
@@ -96,7 +98,8 @@ func sweptFlag(x *index.Index, isText func(value string) bool) (flag string) {
 			}
 		}
 		if 2*joined > len(groups) {
-			flag, mostValues = d.Name, len(values)
+			flag = d.Name
+			mostValues = len(values)
 		}
 	}
 	return flag

@@ -221,9 +221,11 @@ func (m Measure) median(runs []*index.Cell) (e Entry) {
 	for _, c := range runs {
 		switch v := m.valueOf(c); {
 		case v.isUneventful():
-			values, e.Values = append(values, v), append(e.Values, 0)
+			values = append(values, v)
+			e.Values = append(e.Values, 0)
 		case !math.IsNaN(v.number):
-			values, e.Values = append(values, v), append(e.Values, v.number)
+			values = append(values, v)
+			e.Values = append(e.Values, v.number)
 		}
 	}
 	if len(values) == 0 {
@@ -241,13 +243,17 @@ func (m Measure) median(runs []*index.Cell) (e Entry) {
 	slices.SortStableFunc(values, func(a, b value) int { return cmp.Compare(a.number, b.number) })
 	n := len(values)
 	low, below, middle, high := values[0], values[(n-1)/2], values[n/2], values[n-1]
-	middle.number, middle.atLeast = (below.number+middle.number)/2, below.atLeast || middle.atLeast
+	middle.number = (below.number + middle.number) / 2
+	middle.atLeast = below.atLeast || middle.atLeast
 	middle.isPartial = below.isPartial && middle.isPartial
-	e.Text, e.MedianRun, e.WorstRun = results.NoOutageText, middle.run, high.run
+	e.Text = results.NoOutageText
+	e.MedianRun = middle.run
+	e.WorstRun = high.run
 	if !slices.ContainsFunc(values, func(v value) bool { return !v.isUneventful() }) {
 		return e
 	}
-	e.Median, e.Text = middle.number, m.format(middle)+m.marks(runs)
+	e.Median = middle.number
+	e.Text = m.format(middle) + m.marks(runs)
 	if n < len(runs) {
 		e.Text += " in " + amount.Count(n) + " of " + amount.Count(len(runs))
 	}

@@ -96,7 +96,8 @@ func (t *Table) addMeasures(x *index.Index, figures []plotspec.Spec, dir string)
 	chosen, t.SLO = chooseMeasures(x, figures, dir)
 	faulted := slices.ContainsFunc(x.Cells, func(c *index.Cell) bool { return c.Words.Fault != "none" })
 	var outcomes []Column
-	anyVaries, latencyVaries := false, false
+	anyVaries := false
+	latencyVaries := false
 	for _, m := range chosen {
 		m.faulted = faulted
 		c := t.newColumn(m.Heading, m.Summarize)
@@ -148,7 +149,8 @@ func (c Column) mostFrequent() (text string, n int) {
 	for _, e := range c.Entries {
 		counts[e.Text]++
 		if counts[e.Text] > n {
-			text, n = e.Text, counts[e.Text]
+			text = e.Text
+			n = counts[e.Text]
 		}
 	}
 	return text, n

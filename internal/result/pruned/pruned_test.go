@@ -30,7 +30,8 @@ func record(t *testing.T, killed bool) *results.Dir {
 	if !killed {
 		must(t, dir.Event(history.NewDone(history.Counts{Ops: 3, Changes: 3, Passes: 3, Notices: 3})),
 			dir.Event(history.Event{Kind: history.Captured}))
-		s.Ops.Offered, s.Captured = 1, []results.Captured{{}}
+		s.Ops.Offered = 1
+		s.Captured = []results.Captured{{}}
 		s.Phases = append(s.Phases, results.PhaseAt{Name: "done"})
 	}
 	must(t, dir.Close(), dir.WriteSummary(s))

@@ -150,7 +150,8 @@ func warningRows(r run) (rows []Row) {
 				strings.Join(k.StillDown, ", "), k.Fault))
 		}
 	}
-	all, nodes := injections(r.Strikes), []string{}
+	all := injections(r.Strikes)
+	nodes := []string{}
 	for _, m := range r.Outages.Members {
 		nodes = append(nodes, m.Name)
 	}

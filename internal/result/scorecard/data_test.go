@@ -11,7 +11,9 @@ import (
 func TestLostWritesSayWhoWroteThem(t *testing.T) {
 	for preload, want := range map[int]string{0: "", 100: "the preload wrote 100, the load 23"} {
 		var s results.Summary
-		s.Stages.Preload.Writes, s.Stages.Load.Writes, s.Stages.Load.Idle = preload, 25, 2
+		s.Stages.Preload.Writes = preload
+		s.Stages.Load.Writes = 25
+		s.Stages.Load.Idle = 2
 		s.Findings.Lost = &results.LostWrites{Of: preload + 23}
 		if got := lostWriteRows(run{Summary: &s})[0].Detail; got != want {
 			t.Errorf("got %q, want %q", got, want)

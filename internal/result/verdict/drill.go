@@ -42,7 +42,7 @@ func (r reading) drillDefects(s *results.Summary, defects []defect) []defect {
 	isUndecided := len(slices.DeleteFunc(CheckNames(s.Checks, check.Unknown), isOfLoad)) > 0
 	hasViolation := slices.ContainsFunc(CheckNames(s.Checks, check.Invalid), isOfLoad)
 	defects = slices.DeleteFunc(defects, func(d defect) bool {
-		return (d.timing && !isUndecided) || (d.ofLoad && !hasViolation)
+		return (d.tooBusy && !isUndecided) || (d.ofLoad && !hasViolation)
 	})
 	if why, failed := excuseStoreFailure(s.Checks); failed {
 		defects = slices.Insert(defects, 0, defect{why: "etcd itself did not recover: " + why})
@@ -56,7 +56,8 @@ func (r reading) drillDefects(s *results.Summary, defects []defect) []defect {
 		switch {
 		case e.Kind != apprecord.Kind:
 		case e.Step == apprecord.Stalled:
-			defects = append(defects, defect{why: "the rule " + e.Subject + " is undecided: " + e.Detail, timing: true})
+			why := "the rule " + e.Subject + " is undecided: " + e.Detail
+			defects = append(defects, defect{why: why, tooBusy: true})
 		case e.Step == apprecord.RecoveredLate:
 			defects = append(defects, defect{
 				why: "the application recovered from the requests that failed at its start, but only after " +

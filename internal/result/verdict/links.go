@@ -51,7 +51,7 @@ func (r reading) linkDefects(s *results.Summary) []defect {
 		d = append(d, defect{why: "the links did not report how late they delivered"})
 	case late != nil && bound > 0 && late.P99 > numbers.Micros(bound):
 		d = append(d, defect{
-			timing: true,
+			tooBusy: true,
 			why: fmt.Sprintf("the links delivered late: %v at p99, the bound is %v",
 				microsToDuration(late.P99), bound),
 		})
@@ -60,7 +60,7 @@ func (r reading) linkDefects(s *results.Summary) []defect {
 	timeout := r.Info.ElectionTimeout
 	if late := s.Links.Late; late != nil && timeout > 0 && late.Max > numbers.Micros(timeout) {
 		d = append(d, defect{
-			timing: true,
+			tooBusy: true,
 			why: fmt.Sprintf("the links stood still: a packet was %v late, longer than an election timeout",
 				microsToDuration(late.Max)),
 		})

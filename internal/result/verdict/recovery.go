@@ -11,12 +11,12 @@ import (
 
 // excuseFailedRecovery makes failures to recover Unknown if one of the defects may have caused them.
 func (r reading) excuseFailedRecovery(checks []check.Result, defects []defect) {
-	cause := slices.IndexFunc(defects, func(d defect) bool { return d.timing || d.heal })
+	cause := slices.IndexFunc(defects, func(d defect) bool { return d.tooBusy || d.unhealed })
 	if cause < 0 {
 		return
 	}
 	// An application cannot keep its rules under a fault that was not healed. Lag does not explain a lost key or watch.
-	unhealed := slices.ContainsFunc(defects, func(d defect) bool { return d.heal })
+	unhealed := slices.ContainsFunc(defects, func(d defect) bool { return d.unhealed })
 	for i, c := range checks {
 		brokeRule := c.Verdict == check.Invalid && CheckName(c) == apprecord.RulesCheckName
 		if r.isFailedRecovery(c) || (brokeRule && unhealed) {
@@ -39,5 +39,6 @@ func (r reading) settlingDefects() []defect {
 	if stalled == 0 {
 		return nil
 	}
-	return []defect{{timing: true, why: fmt.Sprintf("reckon stood still for %v while it waited for recovery", stalled)}}
+	why := fmt.Sprintf("reckon stood still for %v while it waited for recovery", stalled)
+	return []defect{{why: why, tooBusy: true}}
 }

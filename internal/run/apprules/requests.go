@@ -94,7 +94,8 @@ func (j *Judge) nameRequests(f apprecord.Finding) apprecord.Finding {
 func (j *Judge) explainNotServing(in appstate.Input) []history.Event {
 	p := apprecord.Problem{Instance: in.Instance, What: "did not serve"}
 	p.Evidence = []apprecord.Evidence{{At: in.At, Text: in.Reason}}
-	began, suspect := cmp.Or(in.From, in.At), j.suspect(p)
+	began := cmp.Or(in.From, in.At)
+	suspect := j.suspect(p)
 	for _, last := range slices.Backward(j.Injections) {
 		if last.At <= began && last != suspect {
 			j.attribute(&p, last)

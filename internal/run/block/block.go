@@ -98,7 +98,8 @@ func (b Block) Order(draw int) (random, followers []string) {
 	if draw > 0 || n == 1 {
 		return order, order
 	}
-	r, i := b.round(), (b.Repeat-1)%n
+	r := b.round()
+	i := (b.Repeat - 1) % n
 	leaderPlace := (i - r.hits(r.targets)[0] + n) % n
 	return moveTo(moveTo(order, r.targets[i], 0), r.leaders[i], leaderPlace), moveTo(order, r.followers[i], 0)
 }
@@ -109,17 +110,21 @@ type round struct{ leaders, targets, followers []string }
 // round returns the block's round. Targets lie at a distance from the leader, which shifts whenever the seeds have
 // gone through all leaders. So consecutive seeds give every pair, even with one repeat.
 func (b Block) round() (r round) {
-	n, turns := len(b.Nodes), len(b.Leaders)
-	number, start := (b.Repeat-1)/n, firstleader.Turn(b.Seed, turns*n*(n-1))
+	n := len(b.Nodes)
+	turns := len(b.Leaders)
+	number := (b.Repeat - 1) / n
+	start := firstleader.Turn(b.Seed, turns*n*(n-1))
 	for repeat := number * n; repeat < (number+1)*n; repeat++ {
 		leader := slices.Index(b.Nodes, firstleader.OfRepeat(b.Leaders, b.Seed, repeat))
-		toTarget, toFollower := start%turns+start/turns+number+repeat, 1+(start/turns+repeat/turns)%(n-1)
+		toTarget := start%turns + start/turns + number + repeat
+		toFollower := 1 + (start/turns+repeat/turns)%(n-1)
 		r.leaders = append(r.leaders, b.Nodes[leader])
 		r.targets = append(r.targets, b.Nodes[(leader+toTarget)%n])
 		r.followers = append(r.followers, b.Nodes[(leader+toFollower)%n])
 	}
 	rng := seed.Stream(b.Seed, fmt.Sprint("round ", number))
-	r.targets, r.followers = r.spread(r.targets, b.Nodes, rng), r.spread(r.followers, b.Nodes, rng)
+	r.targets = r.spread(r.targets, b.Nodes, rng)
+	r.followers = r.spread(r.followers, b.Nodes, rng)
 	return r
 }
 
@@ -134,7 +139,8 @@ func (r round) spread(choices, nodes []string, rng *rand.Rand) []string {
 	}
 	each := moveTo(nodes, choices[0], 0)
 	for range maxShuffles {
-		if shuffle(each[1:], rng); len(r.hits(each)) == len(r.hits(choices)) {
+		shuffle(each[1:], rng)
+		if len(r.hits(each)) == len(r.hits(choices)) {
 			return each
 		}
 	}

@@ -31,8 +31,12 @@ func TestEachRoundIsBalanced(t *testing.T) {
 }
 
 func checkRound(t *testing.T, b Block, round int) {
-	n, turns := len(b.Nodes), len(b.Leaders)
-	leaders, targets, chosen, places := map[string]int{}, map[string]int{}, map[string]int{}, map[int]int{}
+	n := len(b.Nodes)
+	turns := len(b.Leaders)
+	leaders := map[string]int{}
+	targets := map[string]int{}
+	chosen := map[string]int{}
+	places := map[int]int{}
 	for i := range n {
 		b.Repeat = round*n + i + 1
 		random, followers := b.Order(0)
@@ -61,13 +65,16 @@ func checkRound(t *testing.T, b Block, round int) {
 
 func TestNightsOfOneRepeatCoverEveryPair(t *testing.T) {
 	eachDesign(t, func(t *testing.T, b Block) {
-		n, turns := len(b.Nodes), len(b.Leaders)
+		n := len(b.Nodes)
+		turns := len(b.Leaders)
 		for _, first := range []uint64{0, 20261201} {
-			targets, chosen := map[string]bool{}, map[string]bool{}
+			targets := map[string]bool{}
+			chosen := map[string]bool{}
 			for night := range n * turns {
 				b.Seed = first + uint64(night)
 				random, followers := b.Order(0)
-				targets[b.Leader()+random[0]], chosen[b.Leader()+followers[0]] = true, true
+				targets[b.Leader()+random[0]] = true
+				chosen[b.Leader()+followers[0]] = true
 			}
 			if len(targets) != turns*n || len(chosen) != turns*(n-1) {
 				t.Errorf("from seed %d: got %d pairs with a target and %d with a follower, want %d and %d",

@@ -54,12 +54,14 @@ func (s *Service) Steady(healed, patience time.Duration, faults []time.Duration)
 		if call < at {
 			continue
 		}
-		answers, faults = from(answers, call), from(faults, max(healed, at-patience))
+		answers = from(answers, call)
+		faults = from(faults, max(healed, at-patience))
 		isExplained := len(faults) > 0 && faults[0] <= call+patience
 		if len(answers) == 0 || isExplained || (!isNext && call > at+patience) {
 			break
 		}
-		if isNext = answers[0] > call+patience; isNext {
+		isNext = answers[0] > call+patience
+		if isNext {
 			at = answers[0]
 		}
 	}

@@ -140,7 +140,8 @@ func errTooLong(length time.Duration) error {
 // the fault's own length, but at most half the interval.
 func withDefaultWindow(f reckon.Fault, s reckon.Setting) (reckon.Setting, error) {
 	unmoved := s
-	unmoved.FaultAt, unmoved.DrawOrder = nil, nil
+	unmoved.FaultAt = nil
+	unmoved.DrawOrder = nil
 	own := f.Strikes(unmoved, rand.New(rand.NewPCG(0, 0))) // only their times are used
 	if len(own) == 0 {
 		return s, nil

@@ -46,7 +46,8 @@ func TestProbeTimeout(t *testing.T) {
 	if got := Of(s, 0).Probe; got != 2*time.Second {
 		t.Errorf("on default links: got %v, want two election timeouts", got)
 	}
-	s.Shared, s.Links = true, nil
+	s.Shared = true
+	s.Links = nil
 	if got := Of(s, 0).Probe; got != 5*time.Second {
 		t.Errorf("on unknown links: got %v, want 5s", got)
 	}

@@ -57,9 +57,9 @@ func New(c Config) *Administrator {
 	return &Administrator{Config: c, network: connections.New(c.Hosts), expired: map[string]int{}}
 }
 
-// As returns the view of the cluster for one injection, based on the snapshot. The view implements admin.Cluster.
-func (a *Administrator) As(strike int, shown *clusterstate.Snapshot) reckon.Cluster {
-	return view{a.Cluster.As(strike, shown), a}
+// ViewFor returns the view of the cluster for one injection, based on the snapshot. The view implements admin.Cluster.
+func (a *Administrator) ViewFor(strike int, shown *clusterstate.Snapshot) reckon.Cluster {
+	return view{a.Cluster.ViewFor(strike, shown), a}
 }
 
 // A view adds administrative steps to a cluster.View.

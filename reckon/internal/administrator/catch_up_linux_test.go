@@ -29,7 +29,8 @@ func (s laggingStore) AwaitCatchUp(context.Context, reckon.Member, reckon.Dial) 
 }
 
 func TestSnapshotIsCompleteOnlyAfterItsMemberCaughtUp(t *testing.T) {
-	o, now := operate(t, "n2"), &manualClock{}
+	o := operate(t, "n2")
+	now := &manualClock{}
 	for name, c := range map[string]struct {
 		system reckon.System
 		want   time.Duration
@@ -38,7 +39,9 @@ func TestSnapshotIsCompleteOnlyAfterItsMemberCaughtUp(t *testing.T) {
 		"cut off":     {laggingStore{clock: now, err: context.DeadlineExceeded}, 0},
 		"cannot tell": {dead{}, 0},
 	} {
-		o.System, o.Clock, now.now = c.system, now, time.Minute
+		o.System = c.system
+		o.Clock = now
+		now.now = time.Minute
 		if got := (task{o, unseen{}, o.member("n2")}).awaitCatchUp(t.Context()); got != c.want {
 			t.Errorf("%s: complete up to %v, want %v", name, got, c.want)
 		}

@@ -99,7 +99,7 @@ func (b *bed) state(t *testing.T, name string) string {
 
 func (b *bed) hold(t *testing.T, strike int, s reckon.State) (release func()) {
 	t.Helper()
-	r, err := b.As(strike, nil).Nodes()[0].Hold(t.Context(), s)
+	r, err := b.ViewFor(strike, nil).Nodes()[0].Hold(t.Context(), s)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -133,8 +133,9 @@ func strikeOften(b *testing.B, inject func(context.Context, reckon.Cluster) (rec
 			}}})
 	}
 	n := nemesis.New(nemesis.Config{
-		Clock: mono, Start: start, Event: record, ElectionTimeout: c.ElectionTimeout, Bound: c.Bound, Look: c.Look, Undo: c.Undo,
-		Cluster: func(strike int, shown *clusterstate.Snapshot) reckon.Cluster { return c.As(strike, shown) },
+		Clock: mono, Start: start, Event: record, ElectionTimeout: c.ElectionTimeout, Bound: c.Bound,
+		TakeSnapshot: c.TakeSnapshot, Undo: c.Undo,
+		Cluster: func(strike int, shown *clusterstate.Snapshot) reckon.Cluster { return c.ViewFor(strike, shown) },
 		Wait:    func(ctx context.Context, until time.Duration) error { return clock.WaitUntil(ctx, mono, until) },
 	})
 	n.Run(b.Context(), start+benchCount*benchApart+time.Second, strikes)

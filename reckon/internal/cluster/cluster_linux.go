@@ -249,8 +249,8 @@ func isReadySince(n clusterstate.Observation, t time.Duration) bool {
 	return n.Up && n.Status.Ready && n.Seen >= t
 }
 
-// Look returns a snapshot of the present state.
-func (c *Cluster) Look() *clusterstate.Snapshot {
+// TakeSnapshot returns a snapshot of the present state.
+func (c *Cluster) TakeSnapshot() *clusterstate.Snapshot {
 	return clusterstate.NewSnapshot(c.Monitor.Leading().Node, c.states())
 }
 

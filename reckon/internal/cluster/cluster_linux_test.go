@@ -232,7 +232,7 @@ func TestHoldsSayWhatIs(t *testing.T) {
 			t.Errorf("nobody said %q: %q", want, b.events)
 		}
 	}
-	if _, err := b.As(clusterstate.ByHand, nil).Nodes()[0].Hold(t.Context(), reckon.Paused); err == nil || !strings.Contains(err.Error(), "pause n1: it is dead, held so by fault 1, fault 2") {
+	if _, err := b.ViewFor(clusterstate.ByHand, nil).Nodes()[0].Hold(t.Context(), reckon.Paused); err == nil || !strings.Contains(err.Error(), "pause n1: it is dead, held so by fault 1, fault 2") {
 		t.Errorf("a dead node is paused by hand: %v", err)
 	}
 	b.hold(t, 2, reckon.Paused)()
@@ -272,7 +272,7 @@ func TestAPauseIsLookedAt(t *testing.T) {
 	if err := b.find("n1").process.Resume(); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := b.As(1, nil).Nodes()[0].Hold(t.Context(), reckon.Paused); err == nil || !strings.Contains(err.Error(), "1 of 1 threads") {
+	if _, err := b.ViewFor(1, nil).Nodes()[0].Hold(t.Context(), reckon.Paused); err == nil || !strings.Contains(err.Error(), "1 of 1 threads") {
 		t.Errorf("got %v", err)
 	}
 	if got := b.find("n1").holds.By(reckon.Paused); len(got) != 1 {
@@ -287,7 +287,7 @@ func TestAHarmedNodeStaysPaused(t *testing.T) {
 		return func() (string, error) { return "", stop() }, "", stop()
 	}
 	resume := b.hold(t, 0, reckon.Paused)
-	end, err := b.As(1, nil).Nodes()[0].(reckon.Harmable).Harm(t.Context(), reckon.Harm{Kind: reckon.DiskTrouble})
+	end, err := b.ViewFor(1, nil).Nodes()[0].(reckon.Harmable).Harm(t.Context(), reckon.Harm{Kind: reckon.DiskTrouble})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -313,7 +313,7 @@ func TestNobodyKillsWhatHasEnded(t *testing.T) {
 	if err := n.process.Kill(); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := b.As(0, nil).Nodes()[0].Hold(t.Context(), reckon.Dead); !errors.Is(err, reckon.ErrNotReady) ||
+	if _, err := b.ViewFor(0, nil).Nodes()[0].Hold(t.Context(), reckon.Dead); !errors.Is(err, reckon.ErrNotReady) ||
 		!strings.Contains(err.Error(), "its process has ended by itself") {
 		t.Errorf("got %v", err)
 	}
@@ -329,7 +329,7 @@ func TestNobodyKillsWhatHasEnded(t *testing.T) {
 // Nodes that are held together are all held, or none is.
 func TestHoldAll(t *testing.T) {
 	b := newBed(t, "n1", "n2", "n3")
-	v := b.As(0, nil)
+	v := b.ViewFor(0, nil)
 	release, err := v.HoldAll(t.Context(), v.Nodes(), reckon.Dead)
 	if err != nil {
 		t.Fatal(err)

@@ -14,7 +14,8 @@ import (
 type forgetfulMover struct{ requests int }
 
 func (m *forgetfulMover) MoveLeadership(ctx context.Context, _, _ reckon.Member, _ reckon.Dial) error {
-	if m.requests++; m.requests <= 2 {
+	m.requests++
+	if m.requests <= 2 {
 		<-ctx.Done()
 	}
 	return ctx.Err()

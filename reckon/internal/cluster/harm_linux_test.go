@@ -29,7 +29,7 @@ func (b *bed) harm(t *testing.T, trouble disk.Trouble, fails error) (func(contex
 		return func() (string, error) { return "mended", nil }, "harmed", fails
 	}
 	fault := reckon.Harm{Kind: reckon.DiskTrouble, Disk: trouble}
-	return b.As(0, nil).Nodes()[0].(reckon.Harmable).Harm(t.Context(), fault)
+	return b.ViewFor(0, nil).Nodes()[0].(reckon.Harmable).Harm(t.Context(), fault)
 }
 
 // A store that exits under a disk fault is not blamed for it, but it is once the fault has ended or has failed.
@@ -109,7 +109,7 @@ func TestFaultsThatANodeCannotHave(t *testing.T) {
 			t.Errorf("bit rot: got %v, want %v", err, want)
 		}
 	}
-	_, err := b.As(1, nil).Nodes()[0].Hold(t.Context(), reckon.PowerOff)
+	_, err := b.ViewFor(1, nil).Nodes()[0].Hold(t.Context(), reckon.PowerOff)
 	if !strings.Contains(fmt.Sprint(err), "no disk of its own") {
 		t.Errorf("a power cut without a disk: got %v", err)
 	}
@@ -117,7 +117,7 @@ func TestFaultsThatANodeCannotHave(t *testing.T) {
 	if !b.said("is gone (signal: terminated)") {
 		t.Errorf("got the events %q", b.events)
 	}
-	_, err = b.As(3, nil).Nodes()[0].Hold(t.Context(), reckon.PowerOff)
+	_, err = b.ViewFor(3, nil).Nodes()[0].Hold(t.Context(), reckon.PowerOff)
 	if !strings.Contains(fmt.Sprint(err), "no disk of its own") {
 		t.Errorf("a power cut of a dead node without a disk: got %v", err)
 	}
@@ -159,7 +159,7 @@ func TestHoldsOfOtherProcessesAreRecorded(t *testing.T) {
 		v, log := newVirtual(time.Second, "n1"), &powerLog{}
 		v.Application = func() reckon.Holder { return log }
 		v.ServerTarget = func(string) (string, reckon.Holder) { return "api1", log }
-		release, err := hold(v.As(0, nil)).Hold(t.Context(), reckon.Paused)
+		release, err := hold(v.ViewFor(0, nil)).Hold(t.Context(), reckon.Paused)
 		if err == nil {
 			err = release(t.Context())
 		}
@@ -181,7 +181,7 @@ func TestWhatIsLeftIsUndone(t *testing.T) {
 		t.Fatal(err)
 	}
 	c.Links = links.New(links.Config{Clock: c.Clock, Event: c.Event, Net: net})
-	v := c.As(3, nil)
+	v := c.ViewFor(3, nil)
 	if _, err := v.Cut(t.Context(), []link.Path{{From: "n1", To: "n2"}}, reckon.Drop); err != nil {
 		t.Fatal(err)
 	}

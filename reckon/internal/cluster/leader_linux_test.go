@@ -14,10 +14,10 @@ import (
 func TestALeaderThatCameBack(t *testing.T) {
 	b := newBed(t, "n1")
 	release := b.hold(t, 0, reckon.Dead)
-	told := b.Look()
+	told := b.TakeSnapshot()
 	release()
 	b.find("n1").recordStatus(reckon.Status{Ready: true, Leader: true, Term: 2}, nil)
-	if n, err := b.As(1, told).Leader(t.Context()); err != nil || n.State() != reckon.Running {
+	if n, err := b.ViewFor(1, told).Leader(t.Context()); err != nil || n.State() != reckon.Running {
 		t.Errorf("%v leads, and is told to be %s, %v", n.Name(), n.State(), err)
 	}
 }
@@ -26,8 +26,8 @@ func TestALeaderThatCameBack(t *testing.T) {
 func TestTheSnapshotIsOfBefore(t *testing.T) {
 	b := newBed(t, "n1", "n2")
 	b.find("n1").recordStatus(reckon.Status{Ready: true, Leader: true, Term: 1}, nil)
-	told := b.Look()
-	first, second := b.As(0, told), b.As(1, told)
+	told := b.TakeSnapshot()
+	first, second := b.ViewFor(0, told), b.ViewFor(1, told)
 	n, err := first.Leader(t.Context())
 	if err != nil || n.Name() != "n1" {
 		t.Fatalf("%v leads, %v", n, err)
@@ -38,21 +38,21 @@ func TestTheSnapshotIsOfBefore(t *testing.T) {
 	if n, err := second.Leader(t.Context()); err != nil || n.Name() != "n1" || n.State() != reckon.Running {
 		t.Errorf("the second is told that %v led, %v", n, err)
 	}
-	if got := b.As(2, b.Look()).Nodes()[0].State(); got != reckon.Dead {
+	if got := b.ViewFor(2, b.TakeSnapshot()).Nodes()[0].State(); got != reckon.Dead {
 		t.Errorf("a later strike is told that n1 is %s", got)
 	}
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
-	if n, err := b.As(2, b.Look()).Leader(ctx); err == nil {
+	if n, err := b.ViewFor(2, b.TakeSnapshot()).Leader(ctx); err == nil {
 		t.Errorf("a later strike is told that %s leads", n.Name())
 	}
-	later := b.Look() // nobody leads: who is found first, is for all that are told by it
+	later := b.TakeSnapshot() // has no leader, so its views share the first that one of them finds
 	b.find("n2").recordStatus(reckon.Status{Ready: true, Leader: true, Term: 2}, nil)
-	if n, err := b.As(3, later).Leader(t.Context()); err != nil || n.Name() != "n2" {
+	if n, err := b.ViewFor(3, later).Leader(t.Context()); err != nil || n.Name() != "n2" {
 		t.Errorf("%v leads, %v", n, err)
 	}
 	b.find("n2").recordStatus(reckon.Status{Ready: true}, nil)
-	if n, err := b.As(4, later).Leader(ctx); err != nil || n.Name() != "n2" {
+	if n, err := b.ViewFor(4, later).Leader(ctx); err != nil || n.Name() != "n2" {
 		t.Errorf("the next is told that %v leads, %v", n, err)
 	}
 }
@@ -61,7 +61,7 @@ func TestTheSnapshotIsOfBefore(t *testing.T) {
 func TestNoLeader(t *testing.T) {
 	b := newBed(t, "n1")
 	b.ElectionTimeout = time.Millisecond
-	if _, err := b.As(0, b.Look()).Leader(t.Context()); !errors.Is(err, reckon.ErrNoLeader) {
+	if _, err := b.ViewFor(0, b.TakeSnapshot()).Leader(t.Context()); !errors.Is(err, reckon.ErrNoLeader) {
 		t.Errorf("got %v", err)
 	}
 }
@@ -70,7 +70,7 @@ func TestNoLeader(t *testing.T) {
 // to be seen.
 func TestWhenAViewActed(t *testing.T) {
 	b := newBed(t, "n1")
-	v := b.As(0, b.Look())
+	v := b.ViewFor(0, b.TakeSnapshot())
 	if at, ok := v.FirstActionTime(); ok {
 		t.Fatalf("before it did anything, it acted at %v", at)
 	}

@@ -109,7 +109,7 @@ func TestSamplingSlowsDownOnlyWhenIdle(t *testing.T) {
 			v := newVirtual(tc.timeout, "n1")
 			v.status.Ready = tc.ready
 			if tc.fault {
-				v.As(0, nil).Enter("a fault", nil)
+				v.ViewFor(0, nil).Enter("a fault", nil)
 			}
 			v.Sample(within(t, tc.length))
 			if got := v.asked.Load(); got != tc.want || !v.Monitor.Node("n1").Up {
@@ -136,7 +136,7 @@ func TestWatchWritesIgnoresEarlierWrites(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			v := newVirtual(time.Second, "n1")
 			v.answerAfter(at, "n1", reckon.Status{Revision: 2})
-			if got := v.As(0, nil).WatchWrites(100*ms)(t.Context(), time.Second); got != want {
+			if got := v.ViewFor(0, nil).WatchWrites(100*ms)(t.Context(), time.Second); got != want {
 				t.Errorf("a write at %v: got %v, want %v", at, got, want)
 			}
 		})
@@ -147,7 +147,7 @@ func TestWaitsEndWithTheirConditionOrTheirBound(t *testing.T) {
 	moveLeader := func(handOver func(*virtual) error) func(context.Context, *virtual) error {
 		return func(ctx context.Context, v *virtual) error {
 			v.Can.LeadershipMover, v.handOver = virtualSystem{v: v}, func() error { return handOver(v) }
-			view := v.As(0, v.Look())
+			view := v.ViewFor(0, v.TakeSnapshot())
 			_, err := view.MoveLeader(ctx, view.Nodes()[1])
 			return err
 		}
@@ -177,12 +177,12 @@ func TestWaitsEndWithTheirConditionOrTheirBound(t *testing.T) {
 			return v.ReadyNow(ctx)
 		}, "1s <nil>"},
 		{
-			func(ctx context.Context, v *virtual) error { return v.As(0, nil).Nodes()[0].Ready(ctx) },
+			func(ctx context.Context, v *virtual) error { return v.ViewFor(0, nil).Nodes()[0].Ready(ctx) },
 			"1m1s not ready: n1 does not serve within 1m0s",
 		},
 		{func(ctx context.Context, v *virtual) error {
 			v.Answers("n1", following, nil)
-			_, err := v.As(0, v.Look()).Leader(ctx)
+			_, err := v.ViewFor(0, v.TakeSnapshot()).Leader(ctx)
 			return err
 		}, "21s " + reckon.ErrNoLeader.Error() + " within 20s"},
 		{func(ctx context.Context, v *virtual) error { // a condition on time alone is looked at four times per timeout
@@ -234,7 +234,7 @@ func TestTimeUntilANodeAnswersAgain(t *testing.T) {
 			v.Answers("n1", following, nil)
 			time.Sleep(time.Second)
 			v.answerAfter(after, "n1", following)
-			if got := (nodeView{v.nodes[0], v.As(0, nil)}).awaitAnswer(time.Second, 0); got != want {
+			if got := (nodeView{v.nodes[0], v.ViewFor(0, nil)}).awaitAnswer(time.Second, 0); got != want {
 				t.Errorf("got %q, want %q", got, want)
 			}
 		})

@@ -18,9 +18,9 @@ import (
 // election with one or two split votes.
 const leaderWaitTimeouts = 20
 
-// As returns a view whose actions are recorded under the injection's number. The view shows the cluster as in
+// ViewFor returns a view whose actions are recorded under the injection's number. The view shows the cluster as in
 // the snapshot, or in its current state if the snapshot is nil.
-func (c *Cluster) As(strike int, snapshot *clusterstate.Snapshot) *View {
+func (c *Cluster) ViewFor(strike int, snapshot *clusterstate.Snapshot) *View {
 	c.noteActivity()
 	return &View{cluster: c, strike: strike, snapshot: snapshot}
 }

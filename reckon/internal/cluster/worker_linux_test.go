@@ -45,7 +45,7 @@ func workerViewOf(w reckon.Worker) (*View, *[]string) {
 	c := New(Config{Monitor: monitor, Clock: clock, Bound: time.Minute, Workers: func() []reckon.Worker { return []reckon.Worker{w} }, Event: func(e history.Event) {
 		said = append(said, fmt.Sprintf("%v %s %s", clock.Now(), e.Kind, e.Detail))
 	}})
-	return c.As(0, nil), &said
+	return c.ViewFor(0, nil), &said
 }
 
 // A worker is healed when its process runs: that it is back at work, which may need all that is

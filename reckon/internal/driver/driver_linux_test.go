@@ -205,7 +205,8 @@ func TestLoadWaitsForClientPrograms(t *testing.T) {
 	} {
 		out := newLineWriter(io.Discard)
 		synctest.Test(t, func(t *testing.T) {
-			p, start := plan.Parts{System: slowStarters{}}, time.Now()
+			p := plan.Parts{System: slowStarters{}}
+			start := time.Now()
 			p.Options.ClientReady = time.Minute
 			job := Job{Members: []reckon.Member{{Name: "n1"}}}
 			newDriver(p, job, nil, slowStarter{ready: start.Add(needs)}, out).awaitClients(t.Context())

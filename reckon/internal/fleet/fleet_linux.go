@@ -306,7 +306,8 @@ func (d *driverConn) listen(out io.ReadCloser) {
 			if len(notices) > 0 {
 				d.sink.Notices(notices)
 			}
-			ops, notices = ops[:0], notices[:0]
+			ops = ops[:0]
+			notices = notices[:0]
 		}
 		if err != nil {
 			return

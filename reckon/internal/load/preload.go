@@ -45,7 +45,8 @@ type Preload struct {
 // Run writes all keys, and retries unacknowledged writes with new values. Its error says how far it came.
 func (p *Preload) Run() error {
 	p.start, p.window, p.inFlight = p.Clock.Now(), plan.AtOnce, map[string]int{}
-	p.lastAck, p.timeout = p.start, waits.Of(p.Setting, p.Parts.Options.HostRate).Preload
+	p.lastAck = p.start
+	p.timeout = waits.Of(p.Setting, p.Parts.Options.HostRate).Preload
 	for _, w := range p.Parts.Preloaders() {
 		if err := p.writeKeys(w.Value); err != nil {
 			return p.describeFailure(err)

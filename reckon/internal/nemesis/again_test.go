@@ -96,7 +96,7 @@ func inject(t *testing.T, s reckon.Strike, first, second *clusterstate.Snapshot,
 					recorded = e
 				}
 			},
-			Look: func() *clusterstate.Snapshot {
+			TakeSnapshot: func() *clusterstate.Snapshot {
 				now := next
 				next = second
 				return now

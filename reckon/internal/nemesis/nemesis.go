@@ -32,7 +32,7 @@ type Config struct {
 	// ElectionTimeout is the store's election timeout. The retry interval is a fraction of it.
 	ElectionTimeout time.Duration
 	Bound           time.Duration // the time limit of one heal
-	Look            func() *clusterstate.Snapshot
+	TakeSnapshot    func() *clusterstate.Snapshot
 	// Cluster returns the cluster for one injection, as the snapshot shows it. Actions on it are recorded under the
 	// injection's number.
 	Cluster func(strike int, snapshot *clusterstate.Snapshot) reckon.Cluster
@@ -56,7 +56,7 @@ type Nemesis struct {
 
 // New returns a nemesis.
 func New(c Config) *Nemesis {
-	return &Nemesis{Config: c, agenda: agenda{timeout: c.ElectionTimeout, takeSnapshot: c.Look}}
+	return &Nemesis{Config: c, agenda: agenda{timeout: c.ElectionTimeout, takeSnapshot: c.TakeSnapshot}}
 }
 
 // An activeInjection is an injection that has not been healed.
@@ -91,21 +91,21 @@ func (n *Nemesis) Run(ctx context.Context, end time.Duration, strikes []plan.Str
 				queue.Wait()
 			}
 			if n.EndsEarly(ctx) {
-				cancel(ErrOver)
+				cancel(ErrLoadEnded)
 			}
 		}()
 	}
 	_ = n.Wait(ctx, end) // an error only means that ctx has ended
-	cancel(ErrOver)      // an injection that is still waiting for its target has missed
+	cancel(ErrLoadEnded) // an injection that is still waiting for its target has missed
 }
 
-// ErrOver is the cause that cancels injections when the load ends as planned. An injection that is cancelled for
+// ErrLoadEnded is the cause that cancels injections when the load ends as planned. An injection that is cancelled for
 // any other reason does not count as missed, because the run was cut short.
-var ErrOver = errors.New("the load ended before it could be injected")
+var ErrLoadEnded = errors.New("the load ended before it could be injected")
 
 // RunQueue runs the injections of one queue, except those due at end or later. An injection that takes effect late
 // delays the following ones by as much, so that they keep their duration and spacing. Run calls it for every queue.
-// Callers that run the queues themselves, as the simulator does, cancel ctx with ErrOver at the end.
+// Callers that run the queues themselves, as the simulator does, cancel ctx with ErrLoadEnded at the end.
 func (n *Nemesis) RunQueue(ctx context.Context, end time.Duration, strikes []plan.Strike) {
 	var shift, waited time.Duration // the queue's delay, and the part of it that was spent waiting for conditions
 	for _, e := range plan.Ends(strikes) {
@@ -113,9 +113,9 @@ func (n *Nemesis) RunQueue(ctx context.Context, end time.Duration, strikes []pla
 			shift = waited
 		}
 		due := n.Start + e.At + shift
-		if due >= end || context.Cause(ctx) == ErrOver { // for example, after a heal that outlasted the load
+		if due >= end || context.Cause(ctx) == ErrLoadEnded { // for example, after a heal that outlasted the load
 			if !e.Heal {
-				n.recordMissed(e.Strike, ErrOver.Error())
+				n.recordMissed(e.Strike, ErrLoadEnded.Error())
 			}
 			continue
 		}
@@ -151,7 +151,7 @@ func (n *Nemesis) awaitTrigger(ctx context.Context, s plan.Strike, due time.Dura
 		at = n.Clock.Now()
 		n.Event(history.NewTriggered(s.Index, s.Fault, why).When(at))
 		return at, true
-	case cause == nil || cause == ErrOver:
+	case cause == nil || cause == ErrLoadEnded:
 		n.recordMissed(s, fmt.Sprintf("%s did not come about within %v: %v", s.Once, s.Within, err))
 	}
 	return 0, false
@@ -202,11 +202,11 @@ func (n *Nemesis) inject(ctx context.Context, s plan.Strike, due time.Duration) 
 			continue
 		}
 		switch cause := context.Cause(ctx); {
-		case cause == ErrOver && errors.Is(err, context.Canceled):
-			missed(ErrOver.Error())
-		case errors.Is(err, reckon.ErrNotReady) && (cause == nil || cause == ErrOver):
+		case cause == ErrLoadEnded && errors.Is(err, context.Canceled):
+			missed(ErrLoadEnded.Error())
+		case errors.Is(err, reckon.ErrNotReady) && (cause == nil || cause == ErrLoadEnded):
 			n.Event(history.NewStopped(s.Index, s.Fault, err.Error()+timesTried(tries)))
-		case cause == nil || cause == ErrOver:
+		case cause == nil || cause == ErrLoadEnded:
 			missed(err.Error() + timesTried(tries))
 		}
 		return 0, false

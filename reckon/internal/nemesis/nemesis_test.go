@@ -56,9 +56,9 @@ func transcript(t *testing.T, end, cancelAt time.Duration, left map[int]string, 
 				b.WriteByte('\n')
 			},
 			ElectionTimeout: time.Second, Bound: time.Minute,
-			Look:    func() *clusterstate.Snapshot { return clusterstate.NewSnapshot("", nil) },
-			Cluster: func(int, *clusterstate.Snapshot) reckon.Cluster { return nil },
-			Undo:    func(_ context.Context, i int) string { return left[i] },
+			TakeSnapshot: func() *clusterstate.Snapshot { return clusterstate.NewSnapshot("", nil) },
+			Cluster:      func(int, *clusterstate.Snapshot) reckon.Cluster { return nil },
+			Undo:         func(_ context.Context, i int) string { return left[i] },
 		})
 		if cancelAt > 0 {
 			time.AfterFunc(cancelAt, cancel)
@@ -100,7 +100,7 @@ func TestStrikesBehindALongHeal(t *testing.T) {
 		return reckon.Injection{Heal: func(context.Context) error { time.Sleep(20 * s); return nil }}, nil
 	}
 	got := transcript(t, 10*s, 0, nil, slow, takes("f", 3*s, 4*s, 0))
-	if want := "22s missed f 1 " + ErrOver.Error(); !strings.Contains(got, want) {
+	if want := "22s missed f 1 " + ErrLoadEnded.Error(); !strings.Contains(got, want) {
 		t.Errorf("%s\nwant %s", got, want)
 	}
 }
@@ -267,7 +267,7 @@ func TestSnapshotsOfOneInstant(t *testing.T) {
 	n := New(Config{
 		Clock: since{time.Now()}, ElectionTimeout: time.Second, Bound: time.Minute, Event: func(history.Event) {},
 		Wait: func(context.Context, time.Duration) error { return nil }, Undo: func(context.Context, int) string { return "" },
-		Look: func() *clusterstate.Snapshot {
+		TakeSnapshot: func() *clusterstate.Snapshot {
 			looks++
 			now := reckon.State((looks + 1) % 3)
 			return clusterstate.NewSnapshot(leads, map[string]reckon.State{"n1": now, "n2": now, "n3": now})
@@ -308,11 +308,11 @@ func TestStrikesSayWhenTheyBegan(t *testing.T) {
 		var c *acting
 		k := New(Config{
 			Clock: clock, ElectionTimeout: time.Second, Bound: time.Minute,
-			Wait:    func(_ context.Context, until time.Duration) error { time.Sleep(until - clock.Now()); return nil },
-			Event:   func(e history.Event) { events = append(events, e) },
-			Look:    func() *clusterstate.Snapshot { return clusterstate.NewSnapshot("", nil) },
-			Cluster: func(int, *clusterstate.Snapshot) reckon.Cluster { c = &acting{}; return c },
-			Undo:    func(context.Context, int) string { return "" },
+			Wait:         func(_ context.Context, until time.Duration) error { time.Sleep(until - clock.Now()); return nil },
+			Event:        func(e history.Event) { events = append(events, e) },
+			TakeSnapshot: func() *clusterstate.Snapshot { return clusterstate.NewSnapshot("", nil) },
+			Cluster:      func(int, *clusterstate.Snapshot) reckon.Cluster { c = &acting{}; return c },
+			Undo:         func(context.Context, int) string { return "" },
 		})
 		tries := 0
 		s := plan.Strike{Fault: "f", Queue: "f", Strike: reckon.Strike{From: time.Second, To: 9 * time.Second, Inject: func(context.Context, reckon.Cluster) (reckon.Injection, error) {

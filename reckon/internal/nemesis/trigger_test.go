@@ -52,9 +52,9 @@ func TestConditions(t *testing.T) {
 						}
 						got = append(got, strings.TrimSpace(fmt.Sprint(e.At, " ", e.Kind, " ", e.Detail)))
 					},
-					Look:    func() *clusterstate.Snapshot { return clusterstate.NewSnapshot(leader, nil) },
-					Cluster: func(_ int, s *clusterstate.Snapshot) reckon.Cluster { return seeing{snapshot: s} },
-					Undo:    func(context.Context, int) string { return "" },
+					TakeSnapshot: func() *clusterstate.Snapshot { return clusterstate.NewSnapshot(leader, nil) },
+					Cluster:      func(_ int, s *clusterstate.Snapshot) reckon.Cluster { return seeing{snapshot: s} },
+					Undo:         func(context.Context, int) string { return "" },
 				})
 				inject := func(_ context.Context, c reckon.Cluster) (reckon.Injection, error) {
 					return reckon.Injection{Detail: "under " + c.(seeing).snapshot.Leader(), Heal: func(context.Context) error { return nil }}, nil

@@ -69,11 +69,11 @@ func starved(t *testing.T) (n reckon.Node, starve func() (end func(context.Conte
 	}
 	t.Cleanup(c.Close)
 	strikes := 0
-	return c.As(100, nil).Nodes()[0], func() func(context.Context) error {
+	return c.ViewFor(100, nil).Nodes()[0], func() func(context.Context) error {
 		t.Helper()
 		strikes++
 		h := reckon.Harm{Kind: reckon.Starved, Only: limits.Limits{CPU: 0.5}}
-		end, err := c.As(strikes, nil).Nodes()[0].(reckon.Harmable).Harm(t.Context(), h)
+		end, err := c.ViewFor(strikes, nil).Nodes()[0].(reckon.Harmable).Harm(t.Context(), h)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -245,7 +245,9 @@ func checkThroughput(t *testing.T, h *history.History, s results.Summary) {
 	if s.FaultFrom != nil {
 		edges[1], edges[2] = min(*s.FaultFrom, s.LoadEnd), min(*s.FaultTo, s.LoadEnd)
 	}
-	whole, byPhase, unrated := s.Throughput.OK*(s.LoadEnd-s.Warmup), 0.0, 0.0
+	whole := s.Throughput.OK * (s.LoadEnd - s.Warmup)
+	byPhase := 0.0
+	unrated := 0.0
 	for i, rate := range []*float64{s.Throughput.Before, s.Throughput.During, s.Throughput.After} {
 		if rate != nil {
 			byPhase += *rate * (edges[i+1] - edges[i])

@@ -52,7 +52,8 @@ func (s *sheet) distributionOf(p plotspec.Panel) distribution {
 		values: func(runs []compare.Run) ([]float64, int, error) { return measuredValues(runs, m), 0, nil },
 	}
 	if m.Short == measure.EachRecovery {
-		d.population, d.values = "injections", eachRecovery
+		d.population = "injections"
+		d.values = eachRecovery
 	}
 	return d
 }

@@ -90,7 +90,8 @@ func (o *overview) layOut() {
 	o.addNumbers("Longest outage", matrixtable.HeadlineOutage)
 	o.addOutcomes()
 	o.panel.Beside[len(o.panel.Beside)-1].Add(painter(o.drawHeadings))
-	o.panel.Plot, o.panel.Beside = o.panel.Beside[0], o.panel.Beside[1:]
+	o.panel.Plot = o.panel.Beside[0]
+	o.panel.Beside = o.panel.Beside[1:]
 	o.labelRows()
 	o.chart.Panels = []canvas.ChartPanel{o.panel}
 	o.chart.Title = "Latency, missed SLO, outages and verification of each configuration"
@@ -226,7 +227,9 @@ func (o *overview) addPlot(heading string, paint func(c draw.Canvas, p *plot.Plo
 	p := canvas.NewPlot()
 	p.Y.Min, p.Y.Max = -0.5, float64(len(o.lanes))-0.5
 	p.Y.Tick.Marker = plot.ConstantTicks{}
-	p.Y.Width, p.Y.Tick.Width, p.Y.Tick.Length = 0, 0, 0
+	p.Y.Width = 0
+	p.Y.Tick.Width = 0
+	p.Y.Tick.Length = 0
 	grid := canvas.Grid()
 	grid.Horizontal.Color = nil
 	p.Add(painter(func(c draw.Canvas, p *plot.Plot) {

@@ -153,7 +153,8 @@ func drawEntries(c draw.Canvas, entries []matrixtable.Entry, remark string, at p
 
 // addMissedSLO adds a column with a bar of the operations that missed the SLO: the unanswered, and then the late ones.
 func (o *overview) addMissedSLO() {
-	missed, unanswered := o.table.ColumnOf(matrixtable.MissedSLO), o.table.ColumnOf(measure.Errors)
+	missed := o.table.ColumnOf(matrixtable.MissedSLO)
+	unanswered := o.table.ColumnOf(measure.Errors)
 	if missed.Measure == nil || unanswered.Measure == nil {
 		return
 	}
@@ -255,7 +256,8 @@ func (o *overview) addOutcomes() {
 	}
 	p := o.addPlot("Verification", func(c draw.Canvas, _ *plot.Plot, row int, y vg.Length) {
 		t := tallies[row]
-		right, width := c.Max.X-room, c.Size().X-room
+		right := c.Max.X - room
+		width := c.Size().X - room
 		for k, n := range slices.Backward(t.passCounts[:]) {
 			if n > 0 {
 				share := vg.Length(n) / vg.Length(t.total())

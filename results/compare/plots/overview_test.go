@@ -33,7 +33,8 @@ func TestOverviewHasEveryRow(t *testing.T) {
 			case 3:
 				continue
 			}
-			c.State, c.Outcome = index.Finished, index.Judge(c, s)
+			c.State = index.Finished
+			c.Outcome = index.Judge(c, s)
 		}
 		paths, err := DrawOverview(matrixtable.New(x, nil, ""), nil, t.TempDir(), false)
 		if err != nil || len(paths) != parts {
@@ -45,7 +46,8 @@ func TestOverviewHasEveryRow(t *testing.T) {
 		var drawn []byte
 		for _, path := range paths {
 			svg, err := os.ReadFile(path)
-			if drawn = append(drawn, svg...); err != nil || !plotspec.IsOverview(path) {
+			drawn = append(drawn, svg...)
+			if err != nil || !plotspec.IsOverview(path) {
 				t.Fatalf("%s is no overview: %v", path, err)
 			}
 		}

@@ -171,7 +171,8 @@ func (d *Drawn) add(runs []compare.Run, spec plotspec.Spec, out string, safeCell
 			return err
 		}
 		lacksCurve := spec.OnlyCurves && len(present(g.runs, l.X, l.varying[l.X])) < 2
-		if d.Paths = append(d.Paths, path); l.hidden[g] || lacksCurve {
+		d.Paths = append(d.Paths, path)
+		if l.hidden[g] || lacksCurve {
 			d.Hidden = append(d.Hidden, path)
 		}
 	}

@@ -159,7 +159,8 @@ func leaderShares(configurations [][]compare.Run) (shares []float64) {
 
 // noteOtherSLO names the figure's SLO if its page has another. That happens if it shows only some of the runs.
 func (s *sheet) noteOtherSLO() {
-	own, ofPage := amount.Length(s.commonSLO), amount.Length(s.PageSLO)
+	own := amount.Length(s.commonSLO)
+	ofPage := amount.Length(s.PageSLO)
 	if s.commonSLO > 0 && s.PageSLO > 0 && own != ofPage {
 		s.chart.Notes = append(s.chart.Notes,
 			"These runs have an SLO of "+own+", and the matrix's table has "+ofPage+".")

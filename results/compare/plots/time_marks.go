@@ -73,7 +73,8 @@ func (s *sheet) markOutages(p *plot.Plot, column *group) {
 		canvas.FillRect(c, col, from, y-1.2, max(to, from+0.8), y+1.2)
 	}
 	for i, series := range s.valuesOr(axis) {
-		runs, col := compare.WholeRuns(runsWith(column.runs, axis, series)), colours[i]
+		runs := compare.WholeRuns(runsWith(column.runs, axis, series))
+		col := colours[i]
 		if len(runs) != 1 || runs[0].Findings.Away() == nil {
 			continue
 		}

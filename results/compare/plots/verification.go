@@ -115,12 +115,14 @@ func (s *sheet) addVerification() {
 		all := make(bars, len(x.values))
 		for _, v := range present(s.group.runs, s.X, s.varying[s.X]) {
 			runs := runsWith(column.runs, s.X, v)
-			counts, row := countPasses(runs), []string{v}
+			counts := countPasses(runs)
+			row := []string{v}
 			for _, n := range counts {
 				row = append(row, strconv.Itoa(n))
 			}
 			row = slices.Insert(row, unfinishedColumn, strconv.Itoa(countUnfinished(runs)))
-			all[slices.Index(x.values, v)], most = bar{counts, damageLabel(runs)}, max(most, counts.total())
+			all[slices.Index(x.values, v)] = bar{counts, damageLabel(runs)}
+			most = max(most, counts.total())
 			s.addRows("-passes", column, len(head), slices.Concat(head, []string{"runs", "damaged_runs"}),
 				append(row, strconv.Itoa(len(runs)), strconv.Itoa(countDamaged(runs))))
 		}

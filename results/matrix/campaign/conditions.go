@@ -31,7 +31,8 @@ func (d *Dir) noteConditions() {
 		}
 	}
 	read := func(_ string, r archive.Record, _ error) conditions.Conditions { return r.Conditions() } // zero on errors
-	rows, simulators := make([][]conditions.Conditions, len(groups)), map[int]bool{}
+	rows := make([][]conditions.Conditions, len(groups))
+	simulators := map[int]bool{}
 	for i, c := range archive.Each(dirs, read) {
 		rows[rowOf[i]] = append(rows[rowOf[i]], c)
 		simulators[c.Simulator] = true

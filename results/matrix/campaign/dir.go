@@ -205,11 +205,13 @@ func (d *Dir) readFigures() {
 	for _, name := range x.Figures {
 		path := d.Path(results.PlotsDir, filepath.Base(name))
 		caption, _ := results.ReadRegular(strings.TrimSuffix(path, ".svg") + ".caption.txt") // old figures have none
-		if x.Captions[name] = string(caption); slices.Contains(x.Hidden, name) {
+		x.Captions[name] = string(caption)
+		if slices.Contains(x.Hidden, name) {
 			continue
 		}
 		svg, err := results.ReadRegular(path)
-		if size += len(svg); err == nil && (size <= maxDrawingBytes || plotspec.IsOverview(name)) {
+		size += len(svg)
+		if err == nil && (size <= maxDrawingBytes || plotspec.IsOverview(name)) {
 			x.Drawings[name] = svg
 		}
 	}

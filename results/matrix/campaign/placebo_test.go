@@ -21,7 +21,8 @@ import (
 // planOfCommand plans the cell's printed command.
 func planOfCommand(t *testing.T, c *matrix.Cell) *plan.Plan {
 	t.Helper()
-	flags, newPlan := plan.Flags{}, plan.New
+	flags := plan.Flags{}
+	newPlan := plan.New
 	for _, arg := range c.Arguments()[len(matrix.Kinds()):] {
 		name, value, _ := strings.Cut(strings.TrimPrefix(arg, "--"), "=")
 		flags[name] = append(flags[name], value)
@@ -60,14 +61,16 @@ func faultsWithAChoice(t *testing.T, simulated bool) (names []string) {
 	_, cells := placeboCells(t, simulated, "topology: simple, fault: all, trials: true, repeats: 3", "leader: n1")
 	byFault := map[string]map[int][]string{}
 	for _, c := range cells {
-		fault, hits := c.Words.Fault, predictedHits(t, c)
+		fault := c.Words.Fault
+		hits := predictedHits(t, c)
 		if byFault[fault] == nil {
 			byFault[fault] = map[int][]string{}
 		}
 		if other, ok := byFault[fault][c.Repeat]; ok && !slices.Equal(hits, other) {
 			t.Errorf("%s: got %q, and %q in the other row", c.Name, hits, other)
 		}
-		if byFault[fault][c.Repeat] = hits; !slices.Equal(hits, byFault[fault][1]) {
+		byFault[fault][c.Repeat] = hits
+		if !slices.Equal(hits, byFault[fault][1]) {
 			names = append(names, fault)
 		}
 	}
@@ -125,7 +128,8 @@ func simulatePlacebo(t *testing.T, keys, flags string) map[string][]matrixtable.
 	if !slices.Equal(hits[:3], hits[3:]) || strings.Contains(notes, "also differ") {
 		t.Errorf("%s\ngot %q and %q with the notes %q, want the same and no warning", f.Text, hits[:3], hits[3:], notes)
 	}
-	table, shown := matrixtable.New(d.Index, nil, d.Path()), map[string][]matrixtable.Entry{}
+	table := matrixtable.New(d.Index, nil, d.Path())
+	shown := map[string][]matrixtable.Entry{}
 	for _, c := range append(table.Columns, table.ColumnOf(matrixtable.HeadlineOutage)) {
 		shown[c.Heading] = c.Entries
 	}
@@ -136,7 +140,8 @@ func TestTheTableOfAPlaceboStudyShowsTheSameOutages(t *testing.T) {
 	faults := []string{"kill-n", "partial-partition", "leader", "intermittent-partial", "intermittent-full"}
 	seeds := 3
 	if testing.Short() {
-		faults, seeds = faults[:2], 1
+		faults = faults[:2]
+		seeds = 1
 	}
 	for i := range seeds * len(faults) {
 		fault := faults[i%len(faults)]

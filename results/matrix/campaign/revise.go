@@ -300,7 +300,8 @@ func (r *Revision) inherit(c *index.Cell, from *formerCell) {
 	if from.run == nil {
 		return
 	}
-	c.FirstLeader, c.Block = from.FirstLeader, from.Block
+	c.FirstLeader = from.FirstLeader
+	c.Block = from.Block
 	r.Kept[c] = r.dir.Path(from.dir, index.CellsDir, from.Name)
 	if then, now := from.run.Versions["reckon"], provenance.Versions()["reckon"]; then != now {
 		warning := fmt.Sprintf("it keeps runs of reckon %s, and this is reckon %s", then, now)

@@ -132,7 +132,8 @@ func pageWith(x *index.Index, t *matrixtable.Table) ([]byte, error) {
 	s.Unlisted = len(unlisted)
 	if n := len(x.Cells); n > 0 && n <= maxListed {
 		ps := panels(x, t.Configurations)
-		s.Rows, s.Walls = rowDimension(x, t.Configurations), walls(ps, x.Dimensions)
+		s.Rows = rowDimension(x, t.Configurations)
+		s.Walls = walls(ps, x.Dimensions)
 		s.Runs = newLines(x.Cells, x.Dimensions)
 	}
 	var b bytes.Buffer

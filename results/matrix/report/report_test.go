@@ -57,7 +57,8 @@ func TestOutageThatLasted(t *testing.T) {
 // The page leads with what did not pass, then the figures with their captions, and then the table.
 func TestOrderOfThePage(t *testing.T) {
 	x := varied()
-	x.Figures, x.Hidden = append(x.Figures, "plots/overview.svg", "plots/old.svg"), []string{"plots/old.svg"}
+	x.Figures = append(x.Figures, "plots/overview.svg", "plots/old.svg")
+	x.Hidden = []string{"plots/old.svg"}
 	x.Drawings = map[string][]byte{x.Figures[0]: []byte("<svg/>"), x.Figures[1]: {}, x.Figures[2]: {}}
 	x.Captions = map[string]string{x.Figures[0]: "It shows <b>.\nRuns: 24.\n"}
 	page, err := Page(x)

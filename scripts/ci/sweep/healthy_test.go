@@ -24,12 +24,15 @@ func drawHealthy(seed int) (line string, canSimulate bool) {
 		return low + rng.IntN(high-low+1)
 	}
 	const duration = 6000 // all times are in milliseconds
-	nodes, delay := 1+2*rng.IntN(3), between(0, 400)
+	nodes := 1 + 2*rng.IntN(3)
+	delay := between(0, 400)
 	jitter := between(0, delay/10)
 	trip := 2 * (delay + jitter)
 	// On short links, the lower ends are what a shared machine can keep.
-	election, opTimeout := (between(max(500, 2*trip), 2500)+9)/10*10, between(max(200, 3*trip), 6000)
-	workload, fault := "uniform", "none"
+	election := (between(max(500, 2*trip), 2500) + 9) / 10 * 10
+	opTimeout := between(max(200, 3*trip), 6000)
+	workload := "uniform"
+	fault := "none"
 	flags := fmt.Sprintf("--seed=%d --duration=%dms --max-key=9 --number-nodes=%d --link-latency=%dms "+
 		"--link-jitter=%dms --failure-timeout=%dms --op-timeout=%dms",
 		seed, duration, nodes, delay, jitter, election, opTimeout)
@@ -79,7 +82,8 @@ func expectHealthy(t *testing.T, h *history.History, s results.Summary) {
 		}
 		var within, touching float64
 		for _, o := range h.In(history.Load) {
-			due, end := (o.Due - start).Seconds(), (o.Return - start).Seconds()
+			due := (o.Due - start).Seconds()
+			end := (o.Return - start).Seconds()
 			if o.Outcome == history.OK && due > from && end < to {
 				within++
 			}

@@ -99,7 +99,8 @@ func (s *Server) handler() http.Handler {
 	mux.HandleFunc("POST /gossip/join", func(w http.ResponseWriter, r *http.Request) {
 		_ = r.FormValue("peer") // fills r.Form
 		peers, err := peerAddresses(strings.Split(strings.Join(r.Form["peer"], ","), ","))
-		if peers = slices.DeleteFunc(peers, s.o.isOwnPeerAddress); err == nil && len(peers) == 0 {
+		peers = slices.DeleteFunc(peers, s.o.isOwnPeerAddress)
+		if err == nil && len(peers) == 0 {
 			err = fmt.Errorf("%q: that is this member's own address", r.FormValue("peer"))
 		}
 		if err != nil {

@@ -137,7 +137,8 @@ func (r *Report) Add(d ...Damage) {
 		}
 		r.Kinds[d.Kind]++
 		at := sort.Search(len(r.Damage), func(i int) bool { return r.Damage[i].Kind.Severity() < d.Kind.Severity() })
-		if r.Damage = slices.Insert(r.Damage, at, d); len(r.Damage) > MaxDamage {
+		r.Damage = slices.Insert(r.Damage, at, d)
+		if len(r.Damage) > MaxDamage {
 			r.Damage = r.Damage[:MaxDamage]
 			r.More++
 		}

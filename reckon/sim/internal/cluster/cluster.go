@@ -129,7 +129,7 @@ func (s *Cluster) states() map[string]reckon.State {
 	return all
 }
 
-// Look takes the snapshot that the strikes of one instant share.
+// Look returns the present state, which the injections of one instant share.
 func (s *Cluster) Look() *clusterstate.Snapshot {
 	leader := ""
 	if l := s.seenLeader(); l != nil {

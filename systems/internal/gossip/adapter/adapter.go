@@ -119,7 +119,10 @@ func (g *gossipStore) Status(ctx context.Context, m reckon.Member, dial reckon.D
 }
 
 // ChooseStandIns gives all rows of a matrix the same stand-ins.
-func (g *gossipStore) ChooseStandIns(first string, seed uint64) { g.first, g.seed = first, seed }
+func (g *gossipStore) ChooseStandIns(first string, seed uint64) {
+	g.first = first
+	g.seed = seed
+}
 
 // rank returns the term that the member claims to lead, drawn by the seed.
 func (g *gossipStore) rank(name string) uint64 {

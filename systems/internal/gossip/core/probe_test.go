@@ -38,7 +38,8 @@ func TestAJoinThatNobodyAnswersChangesNothing(t *testing.T) {
 	for _, nodes := range []int{1, 3} {
 		w := calmWorld(nodes)
 		h := w.hosts[0]
-		id, o := h.node.id, w.join(h, "n8", "n9")
+		id := h.node.id
+		o := w.join(h, "n8", "n9")
 		for i := range 50 {
 			if i == 40 {
 				w.reboot(h)
@@ -67,7 +68,8 @@ func TestJoinTakesTheAddressThatAnswers(t *testing.T) {
 		}
 		id := h.node.id
 		o = w.join(h, "n01") // another spelling of n1
-		if w.run(time.Second); !o.acked || h.node.id != id {
+		w.run(time.Second)
+		if !o.acked || h.node.id != id {
 			t.Errorf("joining its own cluster: got %v, id %x; want nil, %x", o.err, h.node.id, id)
 		}
 	}
@@ -78,7 +80,8 @@ func TestLeaveCuresAMemberThatCannotJoin(t *testing.T) {
 		w, h := newJoiner(t, false, 0)
 		w.beginJoining(t, h)
 		w.isolate(h)
-		if w.run(time.Second); restarted {
+		w.run(time.Second)
+		if restarted {
 			w.reboot(h)
 		}
 		if err := h.node.Ready(); !errors.Is(err, ErrNotReady) {
@@ -93,7 +96,8 @@ func TestLeaveCuresAMemberThatCannotJoin(t *testing.T) {
 		}
 		clear(w.cut)
 		w.join(h, "n1")
-		if w.run(5 * time.Second); w.value(w.hosts[1], "k0") != "mine" || w.value(w.hosts[1], "k2") != "alone" {
+		w.run(5 * time.Second)
+		if w.value(w.hosts[1], "k0") != "mine" || w.value(w.hosts[1], "k2") != "alone" {
 			t.Errorf("restarted %v: got %s, want both keys after a later join", restarted, w.show(w.hosts[1]))
 		}
 	}

@@ -100,7 +100,8 @@ func (c *activeWorker) reject(ctx context.Context, opID string, why error) error
 	if opID == "" {
 		return nil
 	}
-	key, value := opsPrefix+opID, encode(rejectedStanding(why))
+	key := opsPrefix + opID
+	value := encode(rejectedStanding(why))
 	// All nodes reject the command, but only one writes. A comparison with the value of a missing key always fails, so
 	// a missing key needs a condition of its own.
 	for _, unwritten := range []clientv3.Cmp{createdAt(key, 0), clientv3.Compare(clientv3.Value(key), "!=", value)} {

@@ -83,7 +83,8 @@ func TestTimeoutFollowsTheLinks(t *testing.T) {
 	for _, step := range []struct{ took, want time.Duration }{
 		{800 * ms, 4000 * ms}, {3000 * ms, 4000 * ms}, {40 * ms, minAttemptTimeout},
 	} {
-		if ring.recordLatency(step.took); ring.timeout() != step.want {
+		ring.recordLatency(step.took)
+		if ring.timeout() != step.want {
 			t.Errorf("after an answer in %v: got %v, want %v", step.took, ring.timeout(), step.want)
 		}
 	}
