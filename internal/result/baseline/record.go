@@ -63,7 +63,7 @@ func (c *comparer) newChange(s *series, r compare.CellResult, comparison *compar
 		change.Since = previous.Since
 	}
 	looksWorse := !r.Differs && s.measure.Worse(float64(r.Difference))
-	stillWorse := looksWorse && s.resembles(float64(r.B.Median), float64(r.A.Median), s.pendingWith(isFlagged)...)
+	stillWorse := looksWorse && s.isStillWorse(r.Result, comparison)
 	if stillWorse {
 		change.Conclusion = "still looks worse since " + change.Since + "; not significant"
 	}

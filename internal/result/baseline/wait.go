@@ -25,8 +25,7 @@ func (s *series) decideWait(comparison *compare.Comparison) bool {
 		return false
 	}
 	usual, now := float64(r.A.Median), float64(r.B.Median)
-	exceedsMinimum := now > usual*(1+s.minChange) || now < usual*(1-s.minChange)
-	s.waits = s.measure.Worse(now-usual) && areFarApart(usual, now) && exceedsMinimum
+	s.waits = s.measure.Worse(now-usual) && areFarApart(usual, now) && s.exceedsMinChange(usual, now)
 	if !s.waits {
 		return false
 	}
@@ -36,6 +35,20 @@ func (s *series) decideWait(comparison *compare.Comparison) bool {
 	}
 	s.sides[1] = slices.Concat(s.now.runs, runsOf(s.pooled))
 	return len(s.pooled) > 0
+}
+
+func (s *series) exceedsMinChange(usual, now float64) bool {
+	return now > usual*(1+s.minChange) || now < usual*(1-s.minChange)
+}
+
+// isStillWorse reports whether a result that looks worse continues the flagged ones before it. With too few runs, it
+// ends a regression only within the minimum change. Otherwise a regression's luckiest runs would become the baseline.
+func (s *series) isStillWorse(r *compare.Result, comparison *compare.Comparison) bool {
+	usual, now := float64(r.A.Median), float64(r.B.Median)
+	if len(s.pendingWith(index.Change.IsWorse)) > 0 && !comparison.CanDiffer(r) {
+		return s.exceedsMinChange(usual, now)
+	}
+	return s.resembles(now, usual, s.pendingWith(isFlagged)...)
 }
 
 func isWaiting(c index.Change) bool { return c.Waiting }

@@ -93,6 +93,8 @@ func TestWaitingNights(t *testing.T) {
 		{"at most five are tested", 12, "L L L L L L L", [2]int{12, 5}, fails},
 		{"a repair", 12, "L L u", [2]int{12, 1}, passes},
 		{"a regression stays out", 12, "L L u u", [2]int{13, 1}, passes},
+		{"a lucky run is no repair", 12, "L L n", [2]int{12, 1}, "still looks worse"},
+		{"so the regression goes on", 12, "L L n n L", [2]int{12, 3}, fails},
 		{"a wait ends", 12, "L u L", [2]int{14, 1}, waits},
 		{"also if the next night is a little worse", 12, "W n u", [2]int{14, 1}, passes},
 		{"a missed threshold stays out", 12, "Lt u u", [2]int{13, 1}, passes},
