@@ -194,3 +194,15 @@ func TestEachTopologyHasAHeading(t *testing.T) {
 		}
 	}
 }
+
+func TestTheSheetsOfAFigureShareTheSLO(t *testing.T) {
+	t.Parallel()
+	dir := simulateStudy(t, "system: etcd, topology: simple, fault: [none, leader], flags: {duration: 6s, rate: 30, "+
+		"max-key: 5, link-latency: [1ms, 80ms]}, figures: [{name: split, x: time, color: fault, panel: goodput}]")
+	for _, latency := range []string{"1ms", "80ms"} {
+		got := studyFile(t, dir, "plots/split-link-latency-"+latency+".caption.txt")
+		if !strings.Contains(got, "1.00 s") || strings.Contains(got, "the matrix's table has") {
+			t.Errorf("got the caption %q, want only the SLO of 1.00 s", got)
+		}
+	}
+}

@@ -40,6 +40,8 @@ type Run struct {
 	Few map[string]int
 	// Unanswered has, for each measure of latency, the share of its operations that the store did not serve.
 	Unanswered map[string]float64
+	// Uncertain names the measures whose values unclear gaps may make larger.
+	Uncertain []string
 	// Slice is the part of the load that Values describe. It is zero, unless SplitBy made the run.
 	Slice measure.Selector
 	// outcome is what Values were computed from, and sliced lists the measures with a selector that they include.
@@ -207,6 +209,7 @@ func (r *Run) measures() []measure.Measure { return slices.Concat(measures, r.sl
 // setValues computes the measures from the run's outcome. Copies of r keep their values.
 func (r *Run) setValues(all ...measure.Measure) {
 	r.Values, r.Few, r.Unanswered = maps.Clone(r.Values), maps.Clone(r.Few), maps.Clone(r.Unanswered)
+	r.Uncertain = slices.Clone(r.Uncertain)
 	for _, m := range all {
 		name := m.Name
 		if r.Slice != (measure.Selector{}) {
@@ -215,11 +218,15 @@ func (r *Run) setValues(all ...measure.Measure) {
 		delete(r.Values, name)
 		delete(r.Few, name)
 		delete(r.Unanswered, name)
+		r.Uncertain = slices.DeleteFunc(r.Uncertain, func(other string) bool { return other == name })
 		if r.lacksRedefined(m) {
 			continue
 		}
 		if share := m.UnansweredShare(*r.outcome); share > 0 {
 			r.Unanswered[name] = share
+		}
+		if m.Uncertainty(*r.outcome) != "" {
+			r.Uncertain = append(r.Uncertain, name)
 		}
 		switch v, few := m.Of(*r.outcome); {
 		case few > 0:

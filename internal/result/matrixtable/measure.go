@@ -91,15 +91,15 @@ func (m Measure) ownValue(c *index.Cell) float64 {
 	return c.Outcome.Metrics.Value(m.Name)
 }
 
-// isPartialDowntime reports whether all outages that decide a downtime of ms spared some clients. Only those
-// that had not ended decide an unbounded one.
+// isPartialDowntime reports whether some clients were spared a part of a downtime of ms. Only the outages that had not
+// ended decide an unbounded one.
 func isPartialDowntime(f results.Findings, ms float64) bool {
 	outages := f.ClientOutages()
 	if math.IsInf(ms, 1) {
-		outages = slices.DeleteFunc(outages, func(d results.Downtime) bool { return !d.Lasted })
+		lastedForAll := func(d results.Downtime) bool { return d.Lasted && d.Scope == results.OfAll }
+		return len(outages) > 0 && !slices.ContainsFunc(outages, lastedForAll)
 	}
-	isOfAll := func(d results.Downtime) bool { return d.Scope == results.OfAll }
-	return ms > 0 && len(outages) > 0 && !slices.ContainsFunc(outages, isOfAll)
+	return ms > 0 && slices.ContainsFunc(outages, func(d results.Downtime) bool { return d.Scope != results.OfAll })
 }
 
 func headlineOutage(c *index.Cell) value {

@@ -95,7 +95,7 @@ func TestOutagesOfSomeClientsAreMarked(t *testing.T) {
 	for want, outages := range map[string][]results.Downtime{
 		"1.00 s | 1.00 s":            {all},
 		"4.00 s§ | 4.00 s§":          {one},
-		"4.00 s§ | 5.00 s":           {one, all},
+		"4.00 s§ | 5.00 s§":          {one, all},
 		"≥ 4.00 s§ | not recovered§": {oneToEnd, all},
 		"≥ 4.00 s§ | not recovered":  {oneToEnd, allToEnd},
 	} {

@@ -86,6 +86,7 @@ func TestOverviewSaysWhatItsNumbersDoNot(t *testing.T) {
 	}
 	delete(x.Cells[0].Outcome.Metrics.Measures, "p99")
 	x.Cells[1].Outcome.Metrics.Measures["p99"] = nil
+	x.Cells[0].Outcome.Thresholds = index.ThresholdsUnknown
 	x.Cells[2].Outcome.Thresholds = index.ThresholdMissed
 	out := t.TempDir()
 	if _, err := DrawOverview(matrixtable.New(x, nil, ""), nil, out, false); err != nil {
@@ -94,7 +95,7 @@ func TestOverviewSaysWhatItsNumbersDoNot(t *testing.T) {
 	for file, counts := range map[string]map[string]int{
 		"overview.svg": {
 			">no p99<": 1, ">unbounded<": 1, ">no answer<": 1, "1 missed a threshold": 1, ">1 of 1 runs<": 3,
-			">failed<": 0, ">§<": 3,
+			">failed<": 0, ">§<": 3, "threshold unknown in 1": 1,
 		},
 		"overview.csv":      {"\nslow,failed runs,,1,": 1, ",4.00 s\n": 3},
 		"overview-rows.csv": {"\nslow,,1,,valid runs,,1,": 1, ",4.00 s§\n": 3},
@@ -107,6 +108,24 @@ func TestOverviewSaysWhatItsNumbersDoNot(t *testing.T) {
 			if got := bytes.Count(content, []byte(text)); got != want {
 				t.Errorf("%s: got %q %d times, want %d", file, text, got, want)
 			}
+		}
+	}
+}
+
+func TestFigureWarnsOfAnUncertainDowntime(t *testing.T) {
+	side, err := compare.Load([]string{comparetest.Side(t, t.TempDir(), "side", 2, func(n int) comparetest.Run {
+		flags := map[string]string{"rate": []string{"1", "2"}[n]}
+		return comparetest.Run{Flags: flags, TTR: []float64{900}, Edit: func(s *results.Summary) {
+			s.Findings.Outages = []results.Downtime{}
+			s.Outages.Unclear = [][2]float64{{1, 2}}
+		}}
+	})})
+	if err != nil {
+		t.Fatal(err)
+	}
+	for name, want := range map[string]bool{"downtime": true, "ttr": false} {
+		if got := sheetOf(t, side.Runs, name).caption(); strings.Contains(got, "unclear gaps may") != want {
+			t.Errorf("%s: got %q, want a warning: %t", name, got, want)
 		}
 	}
 }

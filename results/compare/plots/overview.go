@@ -157,7 +157,7 @@ func (o *overview) labelRows() {
 	o.panel.Height = float64(len(labels) * (6 + 8*mostLines))
 }
 
-// rowLabel returns the wrapped label, with the number of runs that were invalid, or else missed a threshold.
+// rowLabel returns the wrapped label, with the number of runs that were invalid, or else did not meet a threshold.
 func rowLabel(row matrixtable.Row) string {
 	lines := canvas.Wrap(history.Printable(row.Label), labelWidth, maxLabelLines)
 	for k, line := range lines {
@@ -167,11 +167,14 @@ func rowLabel(row matrixtable.Row) string {
 	}
 	label := strings.Join(lines, "\n")
 	n := countVerdicts(row.Group)
+	unknown := n[incomplete] - countChecks(row.Group)[incomplete]
 	switch {
 	case n[damaged] > 0:
 		label += " (" + amount.Count(n[damaged]) + " invalid)"
 	case n[failed] > 0:
 		label += "\n(" + amount.Count(n[failed]) + " missed a threshold)"
+	case unknown > 0:
+		label += "\n(threshold unknown in " + amount.Count(unknown) + ")"
 	}
 	return label
 }

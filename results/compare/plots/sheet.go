@@ -72,6 +72,7 @@ func (l *layout) newSheet(g *group) (*sheet, error) {
 	s.chart.Notes = compare.FigureNotes(s.group.runs)
 	s.noteConditions()
 	s.noteOtherSLO()
+	s.noteUncertainValues()
 	s.explainRuns()
 	s.noteOmissions()
 	selection := conditions.WithTypedTimelines(g.name)
@@ -167,6 +168,16 @@ func (s *sheet) noteOtherSLO() {
 	}
 }
 
+// noteUncertainValues warns if unclear gaps may make a value of the figure larger.
+func (s *sheet) noteUncertainValues() {
+	for _, m := range s.measures() {
+		if slices.ContainsFunc(s.group.runs, func(r compare.Run) bool { return slices.Contains(r.Uncertain, m.Name) }) {
+			s.chart.Notes = append(s.chart.Notes, "Warning: unclear gaps may make some runs' downtime longer.")
+			return
+		}
+	}
+}
+
 func (s *sheet) addPanels() error {
 	addMeasures := s.addMeasures
 	if s.OverTime() {
@@ -206,8 +217,15 @@ func (s *sheet) shareSLO() {
 	if s.isUsed("slo") || !slices.ContainsFunc(s.measures(), dependsOnSLO) {
 		return
 	}
-	runs, limit, warning := compare.WithCommonSLO(s.group.runs)
-	s.group, s.commonSLO = &group{s.group.name, runs}, limit
+	runs := s.group.runs
+	// The sheets of one figure stand side by side on a page, so each gets a run with the page's SLO.
+	hasPageSLO := func(r compare.Run) bool { return r.Values[measure.SLO] == s.PageSLO }
+	if i := slices.IndexFunc(s.runs, hasPageSLO); s.PageSLO > 0 && i >= 0 {
+		runs = slices.Concat(runs, s.runs[i:i+1])
+	}
+	runs, limit, warning := compare.WithCommonSLO(runs)
+	s.group = &group{s.group.name, runs[:len(s.group.runs)]}
+	s.commonSLO = limit
 	if warning != "" {
 		s.warnings = append(s.warnings, warning)
 	}
