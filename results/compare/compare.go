@@ -263,6 +263,9 @@ func (r *Result) collectValues(c *Cell, blocks design) {
 				s.Never++
 			}
 			s.N++
+			if v == 0 && slices.Contains(run.Uncertain, r.Measure) {
+				r.uncertainZeros[side]++
+			}
 			r.design.coarse[side] = append(r.design.coarse[side], blocks.coarse[side][i])
 			r.design.fine[side] = append(r.design.fine[side], blocks.fine[side][i])
 			r.Values[side] = append(r.Values[side], v)

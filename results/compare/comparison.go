@@ -115,9 +115,10 @@ type Result struct {
 	tests  []rankTest // the coarse one, and maybe the fine one
 	factor float64    // for the smaller of their P
 
-	unanswered [2][]float64 // Run.Unanswered for each of Values
-	slo        float64      // the common limit of the cell's runs, in milliseconds
-	servedAll  [2][]bool    // for each of Values, whether it is a throughput that kept up with the load
+	unanswered     [2][]float64 // Run.Unanswered for each of Values
+	uncertainZeros [2]int       // how many of Values are 0 only if unclear gaps were no outages
+	slo            float64      // the common limit of the cell's runs, in milliseconds
+	servedAll      [2][]bool    // for each of Values, whether it is a throughput that kept up with the load
 
 	gate           *Gate // that of its cell
 	hidden         bool  // see hideOutages

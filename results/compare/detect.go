@@ -52,10 +52,18 @@ func (c *Comparison) Missable(change Change) string {
 				continue
 			}
 			asked++
-			if r.Differs || r.detectsShift(least, c) {
+			if r.Differs {
 				continue
 			}
 			name := strings.TrimSpace(cell.Name + " " + r.Title())
+			if r.detectsShift(least, c) {
+				// The power is that for a shift of all runs. A regression of some runs is harder to detect.
+				if shift := float64(r.Shift); r.of.Worse(shift) && math.Abs(shift) > least {
+					return fmt.Sprintf("%s: it looks worse by %s, which is not significant with these runs",
+						name, amount.In(r.Unit, math.Abs(shift)))
+				}
+				continue
+			}
 			if !r.Detectable.Finite() {
 				return fmt.Sprintf("%s: %s", name, r.detectableText(c))
 			}

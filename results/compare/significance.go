@@ -100,7 +100,16 @@ func (c *Comparison) correctPValues(family []*Result) {
 		}
 		r.Regression = r.Differs && r.of.Worse(change)
 		r.withholdIfFlattered()
+		r.withholdIfUncertain()
 		c.Regression = c.Regression || (r.Regression && r.Family != Secondary)
+	}
+}
+
+// withholdIfUncertain keeps B from passing with a median of 0 that its records do not show.
+func (r *Result) withholdIfUncertain() {
+	if n := r.uncertainZeros[1]; 2*n > r.B.N && !r.Regression {
+		r.Differs = false
+		r.NotComparable = fmt.Sprintf("unclear gaps may hide downtime in %d of %s of B", n, runCountText(r.B.N))
 	}
 }
 

@@ -60,8 +60,8 @@ func unclearGaps(s *results.Summary) [][2]float64 {
 	if s.Outages.Unclear != nil {
 		return spans
 	}
-	// An older summary has only each part's longest gap, and its possible outages.
-	spans = append(spans, s.Findings.Unfelt...)
+	// An older summary has only each part's longest gap, its possible outages, and the times without a majority.
+	spans = slices.Concat(spans, s.Findings.Unfelt, s.Outages.NoMajority)
 	outages := s.Unavailability.Total().Outages
 	for _, g := range loadGaps(Outcome{Unavailability: s.Unavailability, Outages: s.Outages}) {
 		if g == nil || g.Usual == nil {

@@ -55,7 +55,8 @@ func TestOlderSummariesShowTheirUnclearGaps(t *testing.T) {
 		return func(s *results.Summary) { s.Outages.Clients = []results.Part{{Gap: g}} }
 	}
 	for name, change := range map[string]func(*results.Summary){
-		"no majority":       func(s *results.Summary) { s.Findings.Unfelt = [][2]float64{at} },
+		"no majority":       func(s *results.Summary) { s.Outages.NoMajority = [][2]float64{at} },
+		"no operation":      func(s *results.Summary) { s.Findings.Unfelt = [][2]float64{at} },
 		"a client's gap":    ofClient(results.Gap{At: at, Length: 6000}),
 		"a possible outage": ofClient(results.Gap{Possible: [][2]float64{at}}),
 		"no clear outage": func(s *results.Summary) {
