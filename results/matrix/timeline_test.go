@@ -116,6 +116,7 @@ func TestFaultAliasesNameTheSameCell(t *testing.T) {
 
 func TestPlanWarningsComeOnce(t *testing.T) {
 	for _, tc := range []struct{ value, want string }{
+		{"[[leader at=2s, pause at=9s, isolate at=15s]]", "--faults 'leader at=2s; pause at=9s; isolate at=15s'"},
 		{"[[leader at=2s, pause at=9s]]", "write --faults 'leader at=2s; pause at=9s'"},
 		{"[{fault: pause, at: 1, for: 1}, {fault: pause, at: +4}]", "write at=6s"},
 		{"leader at=10s; leader at=20s", "the majority is lost"},

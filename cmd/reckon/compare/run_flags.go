@@ -45,6 +45,9 @@ func runFlags(fs *pflag.FlagSet) plan.Flags {
 
 // runBoth runs both systems and compares them.
 func (c *compareOptions) runBoth(cmd *cobra.Command, args []string) error {
+	if len(args) == 4 && cmd.Flags().Changed(words.FaultsFlag) {
+		args = append(args, words.ScheduleFault())
+	}
 	if len(args) != 5 {
 		return fmt.Errorf("compare --run wants five arguments, SYSTEM_A SYSTEM_B <topology> <workload> <fault>, and got %d", len(args))
 	}

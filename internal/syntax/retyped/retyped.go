@@ -68,9 +68,9 @@ func (v *trackedValue) Set(s string) error {
 	}
 	last := argument{s, v.String()}
 	var warnings []string
-	i := slices.IndexFunc(v.earlier, func(a argument) bool { return a.canonical != last.canonical })
-	if i >= 0 {
-		warnings = append(warnings, warning(v.flag.Name, v.earlier[i].typed, last.typed))
+	v.earlier = slices.DeleteFunc(v.earlier, func(a argument) bool { return a.canonical == last.canonical })
+	if len(v.earlier) > 0 {
+		warnings = append(warnings, warning(v.flag.Name, v.earlier, last))
 	}
 	if w, ok := v.Value.(SyntaxWarner); ok {
 		warnings = append(warnings, w.SyntaxWarnings()...)
@@ -80,23 +80,37 @@ func (v *trackedValue) Set(s string) error {
 	return nil
 }
 
-// warning says that the last value of the flag replaces an earlier one, and how to have both.
-func warning(flag, lost, last string) string {
-	const maxShown = 200 // characters
-	isOneLine := func(s string) bool { return len(s) <= maxShown && !strings.ContainsAny(s, "\n'{") }
-	canJoin := isOneLine(lost) && isOneLine(last)
+// maxShown is how many characters of a value a warning quotes.
+const maxShown = 200
+
+// warning says that the last value of the flag replaces the earlier ones, and how to have them all.
+func warning(flag string, lost []argument, last argument) string {
 	advice := "for several faults, write a timeline such as --faults 'leader at=5s for=5s; pause at=20s for=5s'"
 	switch flag {
 	case "faults":
-		advice = "put all entries into one file, or separate them with semicolons"
-		if canJoin && strings.Contains(lost, "=") && strings.Contains(last, "=") { // neither is a file
-			advice = fmt.Sprintf("for both, write --faults '%s; %s'", strings.TrimRight(lost, "; "), last)
-		}
+		advice = joinAdvice(append(slices.Clone(lost), last))
 	case "netem", "fault-netem":
 		advice = fmt.Sprintf("put all options into one line, such as --%s 'delay 80ms loss 1%%'", flag)
 	case "fault-target", "fault-from", "fault-to":
 		advice = fmt.Sprintf("for several hosts, write a list such as --%s n1,n2", flag)
 	}
-	return fmt.Sprintf("--%s is given more than once, so %q replaces %q; %s",
-		flag, text.Line(last, maxShown), text.Line(lost, maxShown), advice)
+	replaced := fmt.Sprintf("%q", text.Line(lost[0].typed, maxShown))
+	if len(lost) > 1 {
+		replaced += fmt.Sprintf(" and %d more", len(lost)-1)
+	}
+	return fmt.Sprintf("--%s is given more than once, so %q replaces %s; %s",
+		flag, text.Line(last.typed, maxShown), replaced, advice)
+}
+
+// joinAdvice says how to make one schedule of several.
+func joinAdvice(schedules []argument) string {
+	var lines []string
+	for _, s := range schedules {
+		mayBeFile := !strings.Contains(s.typed, "=")
+		if mayBeFile || len(s.typed) > maxShown || strings.ContainsAny(s.typed, "\n'{") {
+			return "put all entries into one file, or separate them with semicolons"
+		}
+		lines = append(lines, strings.TrimRight(s.typed, "; "))
+	}
+	return fmt.Sprintf("for all of them, write --faults '%s'", strings.Join(lines, "; "))
 }
