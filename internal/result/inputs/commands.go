@@ -4,7 +4,9 @@ import (
 	"maps"
 	"os"
 	"os/exec"
+	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/mattn/go-shellwords"
@@ -84,7 +86,22 @@ func namesInCommand(args []string) (names []string) {
 	for _, arg := range args {
 		names = append(names, namesInArgument(arg)...)
 	}
-	return names
+	return append(names, belowDirectories(names)...)
+}
+
+// belowDirectories returns each relative name below each directory among the names, as in cd store && python3 main.py.
+func belowDirectories(names []string) (paths []string) {
+	for _, dir := range slices.Compact(slices.Sorted(slices.Values(names))) {
+		if info, err := os.Stat(dir); err != nil || !info.IsDir() {
+			continue
+		}
+		for _, name := range names {
+			if !filepath.IsAbs(name) {
+				paths = append(paths, filepath.Join(dir, name))
+			}
+		}
+	}
+	return paths
 }
 
 // namesInArgument returns the argument, its parts as in --jars=a.jar:b.jar, and the same of each word that a shell

@@ -39,8 +39,8 @@ func TestFilesOfCommandsAreFound(t *testing.T) {
 	t.Chdir(t.TempDir())
 	installed := filepath.Join(t.TempDir(), "installed")
 	t.Setenv("PATH", filepath.Dir(installed))
-	must(t, os.WriteFile(installed, nil, 0o777))
-	write(t, "a", "a.py", "my b.py", "store", "a.jar", "b.jar", "1.conf")
+	must(t, os.WriteFile(installed, nil, 0o777), os.Mkdir("src", 0o777))
+	write(t, "a", "src/main.py", "a.py", "my b.py", "store", "a.jar", "b.jar", "1.conf")
 	for line, want := range map[string][]string{
 		"python3 -u -X dev a.py":               {"a.py"},
 		"python3 store missing.py . /dev/null": {"store"},
@@ -50,6 +50,8 @@ func TestFilesOfCommandsAreFound(t *testing.T) {
 		`sh -c 'true;python3 "my b.py"<a.py'`:  {"a.py", "my b.py"},
 		"java -cp a.jar:b.jar Main":            {"a.jar", "b.jar"},
 		"cat a.py ./a.py":                      {"a.py"},
+		"cd src && python3 ./main.py":          {"src/main.py"},
+		"env --chdir=src python3 main.py":      {"src/main.py"},
 		"installed --fast":                     {installed},
 	} {
 		p := planWithStore(line)

@@ -136,9 +136,9 @@ func (now Sums) Stale(run results.PlanFile) []string {
 }
 
 // ChangedSettings names the flags to which the plan's configuration file gives other values than the run had. No hash
-// shows that if the values come from variables of the environment, or from a file that was added or removed.
+// shows that if the values come from variables of the environment, or from a file that was added or removed. p may be nil.
 func ChangedSettings(run results.PlanFile, p *plan.Plan) (names []string) {
-	if p.Import == nil {
+	if p == nil || p.Import == nil {
 		return nil
 	}
 	imported := plan.Flags{}
@@ -152,6 +152,14 @@ func ChangedSettings(run results.PlanFile, p *plan.Plan) (names []string) {
 		}
 	}
 	return names
+}
+
+// ChangedFor returns the changed files of the run or, without any, its changed settings. p is its plan as of now.
+func (now Sums) ChangedFor(run results.PlanFile, p *plan.Plan) []string {
+	if names := now.Changed(run); len(names) > 0 {
+		return names
+	}
+	return ChangedSettings(run, p)
 }
 
 // Only returns the small part of the run's plan that this package reads.

@@ -49,7 +49,7 @@ func (d *Dir) noteInputs() {
 		var sums inputs.Sums
 		if run != nil {
 			sums = inputs.Recorded(*run)
-			for _, name := range now.Changed(*run) {
+			for _, name := range now.ChangedFor(*run, c.Plan()) {
 				changed[name]++
 			}
 		}

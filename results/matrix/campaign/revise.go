@@ -213,7 +213,7 @@ func (r *Revision) usable(former []*formerCell) map[string][]*formerCell {
 	for _, c := range former {
 		var names []string
 		if c.run != nil {
-			names = now.Changed(*c.run)
+			names = now.ChangedFor(*c.run, c.asWritten.Plan())
 		}
 		for _, name := range names {
 			if c.dir == "" {
