@@ -1,6 +1,7 @@
 package data
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -82,7 +83,8 @@ func (v *verification) labelledTrees(found []labelledDir) (places []treeDir, lab
 		case d.err != nil:
 			v.lost[d.Name] = fmt.Sprintf("its label is damaged (%v); "+
 				"to verify its files, give --generation, and its --config or flags", d.err)
-		case d.isMisplaced() && !v.source.isSet() && v.snapshotOf == "": // those flags say which tree is expected
+		case d.isMisplaced(v.source.host) && !v.source.isSet() && v.snapshotOf == "":
+			// With those flags, checkPlacement or the snapshot's origin decides which tree is expected.
 			v.lost[d.Name] = "it holds the tree of " + damage.Printable(d.label.Host) + " in place of its own"
 		default:
 			places = append(places, d.treeDir)
@@ -97,9 +99,11 @@ func (v *verification) labelledTrees(found []labelledDir) (places []treeDir, lab
 
 var hostName = regexp.MustCompile(`^host[1-9][0-9]*$`)
 
-// isMisplaced reports whether the directory is that of one host, and its label names another.
-func (d labelledDir) isMisplaced() bool {
-	return hostName.MatchString(d.Name) && d.label.Host != "" && d.label.Host != d.Name
+// isMisplaced reports whether the directory is that of one host, and its label names another. selected is the
+// value of --host, which also names a single tree.
+func (d labelledDir) isMisplaced(selected string) bool {
+	name := cmp.Or(selected, d.Name)
+	return hostName.MatchString(name) && d.label.Host != "" && d.label.Host != name
 }
 
 // noteMissingHosts notes which of so many hosts have no tree of their own. If two have the same tree, their labels

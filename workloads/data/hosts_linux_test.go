@@ -22,6 +22,7 @@ func TestRestoresOfSeveralHosts(t *testing.T) {
 	output(t, nil, "advance", "new")
 	const (
 		swap      = "mv host1 x; mv host2 host1; mv x host2;"
+		single    = "mv host2/* host2/$L .; rm -rf host[123]"
 		twice     = "rm -rf host1; cp -a host2 host1;"
 		stale     = `rm -rf host2; cp -a "$S/old/host2" .;`
 		oldLabels = `sed -i 's/"host":/"unknown":/' */$L;`
@@ -41,7 +42,9 @@ func TestRestoresOfSeveralHosts(t *testing.T) {
 		{"twice, old labels", twice + oldLabels, "", 1, "123", "host2: missing"},
 		{"one left, in the wrong place", "rm -rf host[12]; mv host3 host1", "", 1, "", "host3: missing"},
 		{"a spare copy", "cp -a host1 host1.bak", "", 0, "123", ""},
-		{"a single tree", "mv host2/* host2/$L .; rm -rf host[123]", "", 0, "", ": ok"},
+		{"a single tree", single, "", 0, "", ": ok"},
+		{"a single tree, selected", single, "--host=host2", 0, "", ": ok"},
+		{"a single tree of another host", single, "--host=host1", 1, "", "tree of host2"},
 		{"stale", stale, "", 0, "123", `^warning: .* 0 \(host2\), 1 \(host1, host3\); .*--generation 1`},
 		{"stale, with a generation", stale, "--generation=1", 1, "13", "^/"},
 		{"empty label", ": >host1/$L", "", 1, "23", "host1: .*label is damaged"},
