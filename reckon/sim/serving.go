@@ -79,7 +79,7 @@ func (s *Simulation) startProbes(n *node.Node) {
 	if v.awaited {
 		return
 	}
-	v.series = v.series + 1
+	v.series++
 	v.awaited = slices.Contains(s.service.NotServing(0), n.Name)
 	series := v.series
 	lastSilence := s.Loop.Now()

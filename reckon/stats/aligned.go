@@ -84,8 +84,8 @@ func (blocks rankedBlocks) moments() (mean, variance float64) {
 		sum := 0.0
 		squares := 0.0
 		for _, rank := range slices.Concat(b[:]...) {
-			sum = sum + float64(rank)
-			squares = squares + float64(rank)*float64(rank)
+			sum += float64(rank)
+			squares += float64(rank) * float64(rank)
 		}
 		mean += m * sum / (n + m)
 		variance += n * m / (n + m) / (n + m - 1) * (squares - sum*sum/(n+m))

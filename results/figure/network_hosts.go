@@ -49,7 +49,7 @@ func groupHosts(info summary.Info, states []reachability) (sites []*site, hidden
 		}
 		v.site = byName[key]
 		v.site.ring = append(v.site.ring, v)
-		ring = ring + 1
+		ring++
 	}
 	nodes := chooseNodes(info.Nodes, states)
 	for _, node := range nodes {

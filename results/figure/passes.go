@@ -149,7 +149,7 @@ func worstWorkers(workers []string, parts []passPart, n int) []string {
 	busy := map[string]float64{}
 	for _, p := range parts {
 		worst[p.node] = max(worst[p.node], p.outcome)
-		busy[p.node] = busy[p.node] + p.to - p.from
+		busy[p.node] += p.to - p.from
 	}
 	return keepFirst(workers, n, func(a, b string) int {
 		return cmp.Or(cmp.Compare(worst[b], worst[a]), cmp.Compare(busy[b], busy[a]))
