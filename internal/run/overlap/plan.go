@@ -2,6 +2,7 @@ package overlap
 
 import (
 	"github.com/reckon-bench/reckon/internal/run/ability"
+	"github.com/reckon-bench/reckon/internal/run/trait"
 	"github.com/reckon-bench/reckon/reckon/plan"
 )
 
@@ -32,6 +33,5 @@ func TargetsAll(p *plan.Plan, s plan.Strike) bool {
 	if entry, ok := EntryOf(p, s); ok {
 		target = entry.Target
 	}
-	takesTurns := s.Fault == "defrag"
-	return s.Fault == "restart-all" || (target == "all" && !takesTurns)
+	return trait.Has(s.Fault, trait.HitsAll) || (target == "all" && !trait.Has(s.Fault, trait.TakesTurns))
 }

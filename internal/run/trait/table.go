@@ -8,7 +8,7 @@ var builtIn = []Fault{
 	{"leader-only", Crash, "kill the leader and leave it down", 0},
 	{"lose-region", Crash, "kill every node in one region", Regional},
 	{"pause", Crash, "freeze the leader with SIGSTOP, then resume it", ProcessOnly},
-	{"restart-all", Crash, "kill all nodes at once, then restart them", ProcessOnly},
+	{"restart-all", Crash, "kill all nodes at once, then restart them", ProcessOnly | HitsAll},
 	{"rolling", Crash, "kill and restart one node after another", ProcessOnly},
 
 	{"bridge", Network, "split the nodes into halves that share one node", RandomTarget},
@@ -55,7 +55,7 @@ var builtIn = []Fault{
 	{"add-learner", Admin, "replace a follower with a learner, then promote it", 0},
 	{"change-keys", Admin, "run your command that changes your application's keys", Instant | RunsCommand},
 	{"compact", Admin, "compact the store up to its newest revision", Instant},
-	{"defrag", Admin, "defragment one node after another", 0},
+	{"defrag", Admin, "defragment one node after another", TakesTurns},
 	{"downgrade", Admin, "restart one node after another on an older version", Irreversible},
 	{"expire-certificate", Admin, "let the certificate of a node or of clients expire", 0},
 	{"lose-quorum", Admin, "lose all nodes but one, and rebuild from it", Irreversible},

@@ -64,6 +64,8 @@ const (
 	Harmless                        // it only makes the effects of other faults visible
 	RunsCommand                     // it runs the command of --app-change
 	RandomTarget                    // without --fault-target, chance decides whether it hits the leader
+	HitsAll                         // it always hits every live node at once
+	TakesTurns                      // it hits the nodes of its target one after another
 	Untargeted                      // it takes no --fault-target; Has derives this, and no row has it
 )
 
