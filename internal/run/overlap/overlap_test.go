@@ -25,3 +25,14 @@ func TestOnlyTargetsThatAreDeadThroughout(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyAFaultOnAllNodesCanMissOne(t *testing.T) {
+	const s = time.Second
+	first := Injection{Fault: "leader", From: 2 * s, To: 8 * s, Killed: []string{"n1"}}
+	for _, allNodes := range []bool{false, true} {
+		second := Injection{Fault: "leader", From: 4 * s, To: 10 * s, Killed: []string{"n2"}, AllNodes: allNodes}
+		if got := EarlyReturns([]Injection{first, second}, []string{"n1", "n2"}); (len(got) > 0) != allNodes {
+			t.Errorf("got %q, want a warning: %t", got, allNodes)
+		}
+	}
+}
