@@ -80,7 +80,7 @@ func detailTable(all []result) []byte {
 type tally struct{ differing, unwarned, needless int }
 
 // limits are the results with real.csv, so the simulator cannot get worse unnoticed.
-var limits = map[string]tally{tuningSet: {5, 0, 6}, heldOutSet: {0, 0, 8}}
+var limits = map[string]tally{tuningSet: {4, 0, 7}, heldOutSet: {1, 0, 7}}
 
 // summaryTable returns a Markdown row for each drawn set, and an error if one misses its limits.
 func summaryTable(all []result) (table string, err error) {

@@ -33,8 +33,12 @@ import (
 //go:embed real.csv
 var recorded string
 
-// repeats is the number of runs on each side of a line. Their seeds are from 1.
-const repeats = 5
+// The numbers of real and of simulated runs of a line. Their seeds are from 1. Overloaded runs vary so much that the
+// median of five simulated ones is mostly chance.
+const (
+	repeats          = 5
+	simulatedRepeats = 25
+)
 
 func main() {
 	var err error
@@ -105,7 +109,7 @@ func simulateLine(l line) (result, error) {
 		return r, err
 	}
 	warnings := results.Doubts{}
-	for seed := range uint64(repeats) {
+	for seed := range uint64(simulatedRepeats) {
 		s, _, _, err := simulate.Seed(context.Background(), p, seed+1, sim.Machine{})
 		if err != nil {
 			return r, err
@@ -117,7 +121,7 @@ func simulateLine(l line) (result, error) {
 		warnings.Add(s.Findings.SimulatorWarnings())
 	}
 	for w, runs := range warnings {
-		if 2*runs > repeats {
+		if 2*runs > simulatedRepeats {
 			r.warnings = append(r.warnings, strings.TrimPrefix(string(w), "simulated-"))
 		}
 	}
