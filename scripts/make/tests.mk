@@ -36,7 +36,7 @@ CONCURRENT = git grep -lE '\bgo (func|[a-z][A-Za-z.]*\()|\.Go\(|\.Parallel\(\)|s
 	xargs dirname | sort -u | grep -vE '^(cmd/reckon|internal/e2e|reckon/stats|reckon/liar|results/compare|results/compare/drawing)$$|testdata|^\.$$' | sed 's,^,./,'
 
 # These check hundreds of generated cases, which takes ten minutes under the race detector.
-GENERATED = ^(TestErrorRates(WithUnequalNodes)?|TestNumbersOf(OrdinaryRuns|RepeatedFaults)|TestThe(Rows|Table)OfAPlaceboStudy.*)$$
+GENERATED = ^(TestErrorRates(WithUnequalNodes)?|TestNumbersOf(OrdinaryRuns|RepeatedFaults|Followers.*|Rejoined.*|AMinority.*|Downtime.*)|TestThe(Rows|Table)OfAPlaceboStudy.*)$$
 
 .PHONY: race compile-race
 race compile-race: export CGO_ENABLED := 1
