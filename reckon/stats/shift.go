@@ -21,7 +21,9 @@ func (blocks Blocks) Shift() (estimate float64, interval Interval) {
 	// edge returns the amount at which isBelow becomes false. It tries those between two steps, to avoid ties.
 	edge := func(isBelow func(shifted Blocks) bool) float64 {
 		const steps = 200_000_001 // beyond the difference of any two values
-		i := sort.Search(2*steps, func(i int) bool { return !isBelow(blocks.shifted((float64(i-steps) + 0.5) / perUnit)) })
+		i := sort.Search(2*steps, func(i int) bool {
+			return !isBelow(blocks.minusShift((float64(i-steps) + 0.5) / perUnit))
+		})
 		if i == 0 || i == 2*steps {
 			return math.Inf(i - steps)
 		}
@@ -47,8 +49,8 @@ func (blocks Blocks) magnitude() float64 {
 	return cmp.Or(largest, 1)
 }
 
-// shifted returns a copy with the amount subtracted from the second sample.
-func (blocks Blocks) shifted(amount float64) Blocks {
+// minusShift returns a copy with the amount subtracted from the second sample.
+func (blocks Blocks) minusShift(amount float64) Blocks {
 	moved := slices.Clone(blocks)
 	for i, b := range blocks {
 		moved[i][1] = make([]float64, len(b[1]))

@@ -40,7 +40,7 @@ func TestShiftFollowsFromTheDifferences(t *testing.T) {
 		for amount, want := range map[float64]bool{
 			interval.Low - 1e-4: true, interval.Low + 1e-4: false, interval.High - 1e-4: false, interval.High + 1e-4: true,
 		} {
-			if got := enumeratedP(pairs.shifted(amount)) <= Level; got != want {
+			if got := enumeratedP(pairs.minusShift(amount)) <= Level; got != want {
 				t.Errorf("pairs with the interval %v: %v is rejected: got %v, want %v", interval, amount, got, want)
 			}
 		}

@@ -43,7 +43,7 @@ func simulateLine(t *testing.T, seed int, format string, args ...any) (*history.
 	return h, s
 }
 
-func measured(t *testing.T, s results.Summary, name string) float64 {
+func measureValue(t *testing.T, s results.Summary, name string) float64 {
 	t.Helper()
 	m, err := measure.Find(name)
 	if err != nil {
@@ -69,7 +69,7 @@ func TestNumbersOfFollowersAreSimilar(t *testing.T) {
 		for name, slack := range map[string]float64{
 			"client outage": 1000, "member outage": 1000, "watch max": 1000, "errors": 5,
 		} {
-			a, b := measured(t, n2, name), measured(t, n3, name)
+			a, b := measureValue(t, n2, name), measureValue(t, n3, name)
 			if math.IsNaN(a) != math.IsNaN(b) || max(a, b) > 2*min(a, b)+slack {
 				t.Errorf("%s: got %v for n2 and %v for n3, want similar values", name, a, b)
 			}
@@ -87,7 +87,7 @@ func TestNumbersOfRejoinedNodesHold(t *testing.T) {
 			h, s := simulateLine(t, seed, "etcd %s uniform %s rate=30 fault-at=%ds fault-for=%ds duration=%ds",
 				topology, faults[seed%len(faults)], faultAt, length, faultAt+length+20)
 			start, _ := h.PhaseStart("load")
-			from := *s.FaultTo + measured(t, s, "rejoin")/1e3 + margin
+			from := *s.FaultTo + measureValue(t, s, "rejoin")/1e3 + margin
 			var sent, failed int
 			for _, o := range h.In(history.Load) {
 				if (o.Due - start).Seconds() >= from {
@@ -144,7 +144,7 @@ func TestNumbersOfDowntimeAreOrdered(t *testing.T) {
 			pick(rng, "fault-at=9s fault-for=6s", "fault-at=3s fault-for=4s", "fault-at=3s fault-for=1s fault-every=4s"))
 		for _, rate := range []float64{100, 10, 1, 0.2} {
 			_, s := simulateLine(t, seed, "%s rate=%v", line, rate)
-			downtime := measured(t, s, measure.Downtime)
+			downtime := measureValue(t, s, measure.Downtime)
 			failover, _ := scorecard.FailoverGap(s)
 			for _, d := range []*results.Downtime{s.Findings.Away(), failover} {
 				if d != nil && !(downtime >= d.Length-0.01) {
