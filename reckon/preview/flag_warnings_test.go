@@ -1,0 +1,67 @@
+package preview_test
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	_ "github.com/reckon-bench/reckon/faults"
+	"github.com/reckon-bench/reckon/reckon/plan"
+	"github.com/reckon-bench/reckon/reckon/preview"
+	_ "github.com/reckon-bench/reckon/systems"
+	_ "github.com/reckon-bench/reckon/topologies"
+	_ "github.com/reckon-bench/reckon/workloads"
+)
+
+func planOfFault(fault string, flags plan.Flags) (*plan.Plan, error) {
+	return plan.New(plan.Words{System: "etcd", Topology: "simple", Workload: "uniform", Fault: fault}, flags)
+}
+
+func TestFlagsThatTakeAwayAFaultsEffectAreWarnedOf(t *testing.T) {
+	for _, c := range []struct {
+		fault string
+		flags plan.Flags
+		want  string // "" for no warning
+	}{
+		{"lossy", plan.Flags{}, ""},
+		{"lossy", plan.Flags{"fault-latency": {"50ms"}}, "add --fault-loss"},
+		{"lossy", plan.Flags{"fault-netem": {"delay 50ms"}}, "add --fault-loss"},
+		{"lossy", plan.Flags{"fault-netem": {"delay 50ms"}, "fault-loss": {"1"}}, ""},
+		{"lossy", plan.Flags{"fault-burst": {"1,30"}}, ""},
+		{"flaky-link", plan.Flags{"fault-rate": {"1mbit"}}, "add --fault-loss"},
+		{"slow-link", plan.Flags{"fault-loss": {"1"}}, "add --fault-latency"},
+		{"slow-link", plan.Flags{"fault-loss": {"1"}, "fault-latency": {"50ms"}}, ""},
+		{"slow-link", plan.Flags{"fault-rate": {"1mbit"}}, ""},
+		{"leader,lossy", plan.Flags{"fault-latency": {"50ms"}}, "add --fault-loss"},
+		{"isolate", plan.Flags{}, ""},
+		{"timeline", plan.Flags{"faults": {"pause at=1s; lossy fault-latency=50ms"}}, "entry 2: lossy adds no"},
+		{"timeline", plan.Flags{"faults": {"power-cut power-off=8s every=10s"}}, "entry 1: power-cut lasts 5s"},
+	} {
+		p, err := planOfFault(c.fault, c.flags)
+		if err != nil {
+			t.Fatal(err)
+		}
+		got := strings.Join(preview.FlagWarnings(p), "\n")
+		if (got == "") != (c.want == "") || !strings.Contains(got, c.want) {
+			t.Errorf("%s %v: got %q, want %q", c.fault, c.flags, got, c.want)
+		}
+	}
+}
+
+func TestPowerCutWarnsExactlyIfItsIntervalShortensIt(t *testing.T) {
+	for _, off := range []time.Duration{time.Second, 5 * time.Second, 8 * time.Second, 15 * time.Second} {
+		for _, length := range [][]string{nil, {"8s"}} {
+			p, err := planOfFault("power-cut",
+				plan.Flags{"power-off": {off.String()}, "fault-every": {"10s"}, "fault-for": length})
+			if err != nil {
+				t.Fatal(err)
+			}
+			planned := p.Strikes[0].To - p.Strikes[0].From
+			got := strings.Join(preview.FlagWarnings(p), "")
+			if want := length == nil && planned < off; strings.Contains(got, "--fault-for") != want {
+				t.Errorf("--power-off %v --fault-for %v lasts %v: got %q, want a warning: %v",
+					off, length, planned, got, want)
+			}
+		}
+	}
+}
