@@ -9,7 +9,7 @@ PORTABLE += $(addprefix ./workloads/data/,draw stream tree trace damage expect) 
 .PHONY: cross
 cross: ## build for other architectures and operating systems
 	for os in darwin windows; do GOOS=$$os GOARCH=arm64 $(GO) build $(PORTABLE) || exit 1; done
-	for arch in amd64 arm64; do GOARCH=$$arch $(GO) build -ldflags '$(LDFLAGS)' -o bin/reckon-$$arch ./cmd/reckon; done
+	for arch in amd64 arm64; do GOARCH=$$arch $(GO) build -ldflags '$(LDFLAGS)' -o bin/reckon-$$arch ./cmd/reckon || exit 1; done
 
 .PHONY: release
 release: bin/NOTICES ## build the archives and Debian packages in dist/
