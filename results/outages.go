@@ -157,9 +157,9 @@ type Outages struct {
 	Regions []Part `json:"regions"` // the regions of clients; empty if the topology has none
 	// NoMajority lists the intervals (from, to) in which faults and exits left no majority running and connected.
 	NoMajority [][2]float64 `json:"no_majority_s,omitempty"`
-	// Unclear lists the intervals (from, to) in which some clients may have been down: gaps with too little evidence for
-	// an outage, and times without a leader or a majority. They may overlap outages. It is absent if no operation was
-	// sent, and in the summaries of earlier releases.
+	// Unclear lists the intervals (from, to) in which some clients may have been down: gaps with too little evidence
+	// for an outage, and times without a leader or a majority. They may overlap outages. It is absent if no operation
+	// was sent, and in the summaries of earlier releases.
 	Unclear [][2]float64 `json:"unclear_s,omitzero"`
 	// Exits lists the exits of nodes under faults, in order of time.
 	Exits []Exit `json:"exits,omitempty"`

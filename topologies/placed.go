@@ -110,8 +110,9 @@ func (w *wan) latencyConflict() error {
 			return fmt.Errorf("--wan-regions: %w", flags.Suggest("region", name, w.matrix.names))
 		}
 	}
-	return fmt.Errorf("--wan-regions %s: these regions have measured distances; leave out --link-latency and any delay "+
-		"in --netem, or use names of your own, as in dc1,dc1,dc2", strings.Join(w.places, ","))
+	return fmt.Errorf("--wan-regions %s: these regions have measured distances; "+
+		"leave out --link-latency and any delay in --netem, or use names of your own, as in dc1,dc1,dc2",
+		strings.Join(w.places, ","))
 }
 
 // unknownRegion returns the error for a region that the matrix lacks.

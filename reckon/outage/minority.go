@@ -26,7 +26,8 @@ type memberSet map[int32]bool
 func newClientIndex(requests []request) clientIndex {
 	return clientIndex{
 		byDue: sync.OnceValue(func() []request {
-			return slices.SortedFunc(slices.Values(requests), func(a, b request) int { return cmp.Compare(a.due, b.due) })
+			compareDue := func(a, b request) int { return cmp.Compare(a.due, b.due) }
+			return slices.SortedFunc(slices.Values(requests), compareDue)
 		}),
 		members: sync.OnceValue(func() [2]memberSet {
 			used := [2]memberSet{{}, {}}

@@ -17,8 +17,9 @@ func pinnedLoad(c Config, change func(i int, o *history.Op)) Parts {
 		host := []int{1, 1, 2, 1, 1, 3}[i%6]
 		due := time.Duration(i) * 10 * ms
 		o := history.Op{
-			Stage: history.Load, Client: fmt.Sprint("c", host), Via: fmt.Sprint("n", host), Kind: history.Kind(i / 6 % 2),
-			Due: due, Call: due, Return: due + 5*ms, Outcome: history.OK,
+			Stage: history.Load, Client: fmt.Sprint("c", host), Via: fmt.Sprint("n", host),
+			Kind: history.Kind(i / 6 % 2),
+			Due:  due, Call: due, Return: due + 5*ms, Outcome: history.OK,
 		}
 		if host == 1 && between(&o, 10, 12) {
 			o.Outcome = history.Unknown
@@ -56,7 +57,9 @@ func TestClientsHaveNoOutageTogetherWhileMostMembersAnswer(t *testing.T) {
 				o.Outcome = history.Failed
 			}
 		}, true},
-		"only two members are in use": {Config{}, sendToN1If(func(_ int, o *history.Op) bool { return o.Via == "n2" }), true},
+		"only two members are in use": {
+			Config{}, sendToN1If(func(_ int, o *history.Op) bool { return o.Via == "n2" }), true,
+		},
 		"another member gets no writes": {Config{}, func(_ int, o *history.Op) {
 			if o.Client == "c2" {
 				o.Kind = history.Read
@@ -98,10 +101,13 @@ func TestGapsWithTooFewOperationsAreUnclear(t *testing.T) {
 		"a timeout":              {1, history.Unknown, 5 * time.Second, 0, true},
 		"enough for a certainty": {12, history.Failed, ms, 0, false},
 	} {
-		load := NewLoad(Config{Transit: func(string, time.Duration, time.Duration) time.Duration { return tc.explained }})
+		transit := func(string, time.Duration, time.Duration) time.Duration { return tc.explained }
+		load := NewLoad(Config{Transit: transit})
 		for i := range 30 {
 			due := time.Duration(i) * time.Second
-			o := history.Op{Stage: history.Load, Client: "c1", Due: due, Call: due, Return: due + ms, Outcome: history.OK}
+			o := history.Op{
+				Stage: history.Load, Client: "c1", Due: due, Call: due, Return: due + ms, Outcome: history.OK,
+			}
 			if between(&o, 10, 10+tc.count) {
 				o.Outcome = tc.outcome
 				o.Return = due + tc.took

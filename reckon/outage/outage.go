@@ -102,7 +102,8 @@ type Service struct {
 	Outages  []Stretch // in order of time
 	Possible []Stretch // possible outages, in order of time
 	Slow     []Stretch // slow stretches, in order of time
-	// Unclear has the stretches of the load that may have been outages, in order of time. They include the possible ones.
+	// Unclear has the stretches of the load that may have been outages, in order of time. They include the possible
+	// ones.
 	Unclear []Stretch
 }
 
@@ -295,7 +296,8 @@ func (l *Load) Parts(w Window) Parts {
 		return l.judgePart(name, k, w, clientGroup{l.Config, indexes[name], outages})
 	}
 	return Parts{
-		All: group("", all), Clients: judgeParts(clients, client), Regions: judgeParts(regions, group), Members: members,
+		All: group("", all), Clients: judgeParts(clients, client), Regions: judgeParts(regions, group),
+		Members: members,
 	}
 }
 

@@ -32,9 +32,9 @@ func majorityWarnings(p *plan.Plan) []string {
 		}
 		for _, index := range slices.Sorted(maps.Keys(m.disrupts)) {
 			if s, ok := shortened[index]; ok && m.disrupts[index] && s.From < from {
-				warnings = []string{fmt.Sprintf("--faults, entry %d: %s lasts %v by default, so the faults overlap and "+
-					"the majority is lost at %v; give the entries a length, such as for=%v", s.Entry, s.Fault,
-					(s.To - s.From).Round(time.Millisecond), from.Round(time.Millisecond),
+				warnings = []string{fmt.Sprintf("--faults, entry %d: %s lasts %v by default, "+
+					"so the faults overlap and the majority is lost at %v; give the entries a length, such as for=%v",
+					s.Entry, s.Fault, (s.To - s.From).Round(time.Millisecond), from.Round(time.Millisecond),
 					max((from-s.From)/2, time.Millisecond).Round(time.Millisecond))}
 				return
 			}

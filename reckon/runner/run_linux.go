@@ -287,7 +287,8 @@ func (r *run) assembleCluster() {
 		Certificates: r.fleet.Certificates, Clients: r.plan.Setting.Clients, Scratch: r.journal.Scratch,
 	})
 	r.detector = &detect.Detector{
-		System: r.plan.System, Members: r.plan.Members, Clock: r.journal.Clock, Dial: r.dial, Ops: r.journal.FinishedOps,
+		System: r.plan.System, Members: r.plan.Members, Clock: r.journal.Clock, Dial: r.dial,
+		Ops:  r.journal.FinishedOps,
 		Logs: logs, Cluster: r.cluster, Monitor: r.monitor,
 	}
 }

@@ -11,8 +11,8 @@ import (
 const maxShiftable = 1e100
 
 // Shift inverts the rank test, which is MannWhitney for one block and AlignedRanks for several. The estimate is the
-// amount to subtract from the second sample so that neither sample ranks higher (Hodges and Lehmann, 1963). The interval
-// has the amounts that the test does not reject at Level.
+// amount to subtract from the second sample so that neither sample ranks higher (Hodges and Lehmann, 1963). The
+// interval has the amounts that the test does not reject at Level.
 //
 // The results are rounded to the eighth digit of the largest value. They may be infinite if values are unbounded or too
 // few, and the estimate is NaN if every amount balances the samples.

@@ -38,7 +38,8 @@ func TestShiftFollowsFromTheDifferences(t *testing.T) {
 			t.Errorf("pairs: got %v, want %v", estimate, want)
 		}
 		for amount, want := range map[float64]bool{
-			interval.Low - 1e-4: true, interval.Low + 1e-4: false, interval.High - 1e-4: false, interval.High + 1e-4: true,
+			interval.Low - 1e-4: true, interval.Low + 1e-4: false,
+			interval.High - 1e-4: false, interval.High + 1e-4: true,
 		} {
 			if got := enumeratedP(pairs.minusShift(amount)) <= Level; got != want {
 				t.Errorf("pairs with the interval %v: %v is rejected: got %v, want %v", interval, amount, got, want)
@@ -60,7 +61,8 @@ func TestShiftOfExtremeValues(t *testing.T) {
 	} {
 		a, b := []float64{tc.a}, []float64{tc.b}
 		n := int(tc.n)
-		for _, blocks := range []Blocks{{{slices.Repeat(a, n), slices.Repeat(b, n)}}, slices.Repeat(Blocks{{a, b}}, n)} {
+		oneBlock := Blocks{{slices.Repeat(a, n), slices.Repeat(b, n)}}
+		for _, blocks := range []Blocks{oneBlock, slices.Repeat(Blocks{{a, b}}, n)} {
 			estimate, interval := blocks.Shift()
 			got := []float64{interval.Low, estimate, interval.High}
 			if slices.Compare(got, []float64{tc.low, tc.estimate, tc.high}) != 0 {

@@ -29,8 +29,8 @@ func FromRecord(dir string, record archive.Record) (Run, error) {
 	return run, nil
 }
 
-// matchBaseline gives both medians the mix of circumstances that B has in the blocks. Otherwise a night that is worse in
-// each of them could have the better median.
+// matchBaseline gives both medians the mix of circumstances that B has in the blocks. Otherwise a night that is worse
+// in each of them could have the better median.
 func (r *Result) matchBaseline(blocks stats.Blocks) {
 	if len(blocks) == 0 {
 		return

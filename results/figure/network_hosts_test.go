@@ -28,9 +28,11 @@ func TestNodesOfEachSideAreDrawn(t *testing.T) {
 				state.leader = leader
 				drawn := chooseNodes(nodes, []reachability{state})
 				for _, side := range [][]string{victims, others} {
-					got := slices.DeleteFunc(slices.Clone(side), func(n string) bool { return !slices.Contains(drawn, n) })
+					isHidden := func(n string) bool { return !slices.Contains(drawn, n) }
+					got := slices.DeleteFunc(slices.Clone(side), isHidden)
 					if want := min(len(side), maxRingNodes/2); len(got) < want || !slices.Contains(drawn, leader) {
-						t.Fatalf("%d of %d nodes %s: got %v, want the leader and %d of %v", split, size, fault, drawn, want, side)
+						t.Fatalf("%d of %d nodes %s: got %v, want the leader and %d of %v",
+							split, size, fault, drawn, want, side)
 					}
 				}
 			}

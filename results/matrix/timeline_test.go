@@ -141,8 +141,8 @@ func TestOurMatricesHaveNoPlanWarnings(t *testing.T) {
 		t.Fatalf("got the files %v and %v, want some of each", examples, nightly)
 	}
 	for _, path := range append(examples, nightly...) {
-		if slices.Contains([]string{"gossip.yaml", "search.yaml", "timeline.yaml"}, filepath.Base(path)) { // no matrices
-			continue
+		if slices.Contains([]string{"gossip.yaml", "search.yaml", "timeline.yaml"}, filepath.Base(path)) {
+			continue // these are not matrices
 		}
 		f, err := Read(path)
 		must(t, err)

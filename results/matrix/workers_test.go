@@ -23,7 +23,10 @@ func TestRowsShareTheNodesOfTheirWorkers(t *testing.T) {
 		{name: "two sizes", text: "workload: kibishii\nflags: {number-nodes: [3, 5]}", isShared: true},
 		{name: "no blocks", text: "workload: kibishii\nblocks: false"},
 		{name: "begun without", text: "workload: kibishii", begun: &Basis{Blocks: true}},
-		{name: "begun with", text: "workload: kibishii", begun: &Basis{Blocks: true, WorkersInBlocks: true}, isShared: true},
+		{
+			name: "begun with", text: "workload: kibishii",
+			begun: &Basis{Blocks: true, WorkersInBlocks: true}, isShared: true,
+		},
 	} {
 		f, err := Parse("m.yaml", []byte(head+tc.text))
 		must(t, err)
@@ -48,7 +51,8 @@ func TestRowsShareTheNodesOfTheirWorkers(t *testing.T) {
 			want = repeats
 		}
 		if len(repeatOfSeed) != want {
-			t.Errorf("%s: got %d seeds for the workers of %d cells, want %d", tc.name, len(repeatOfSeed), len(cells), want)
+			t.Errorf("%s: got %d seeds for the workers of %d cells, want %d",
+				tc.name, len(repeatOfSeed), len(cells), want)
 		}
 	}
 }

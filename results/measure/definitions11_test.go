@@ -46,7 +46,8 @@ func TestMeasuresRedefinedIn11(t *testing.T) {
 		},
 		"the longest outage": {longest, []string{"part outage", "downtime"}},
 		"at the end of the load": {
-			func(o *Outcome) { longest(o); o.LoadEnd = 18 }, []string{"part outage", "reads outage", "downtime", "errors"},
+			func(o *Outcome) { longest(o); o.LoadEnd = 18 },
+			[]string{"part outage", "reads outage", "downtime", "errors"},
 		},
 		"most nodes were down": {func(o *Outcome) { longest(o); o.Outages.Members[1].Reads = outageIn(12, 13) }, nil},
 		"nothing was answered": {func(o *Outcome) { longest(o); o.Outages.Reads.Answered = []float64{0} }, nil},
@@ -59,7 +60,9 @@ func TestMeasuresRedefinedIn11(t *testing.T) {
 			o.Unavailability.Recoveries = []results.Recovery{{Gap: &[2]float64{12, 14}}}
 		}, []string{"ttr"}},
 		"a failover without its gap": {elects, []string{"downtime"}},
-		"a failover with its gap":    {func(o *Outcome) { elects(o); o.Unavailability.Gap = [2]float64{20, 20.3} }, nil},
+		"a failover with its gap": {
+			func(o *Outcome) { elects(o); o.Unavailability.Gap = [2]float64{20, 20.3} }, nil,
+		},
 	} {
 		o := pinnedOutcome()
 		tc.change(&o)

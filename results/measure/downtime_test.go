@@ -12,7 +12,8 @@ import (
 // downForASecond has an outage from 10 to 11 s, under a fault from 10 to 20 s.
 func downForASecond() results.Summary {
 	s := results.Summary{
-		Verdict: results.StatusValid, Ops: results.Ops{Offered: 1}, FaultFrom: new(10.0), FaultTo: new(20.0), LoadEnd: 30,
+		Verdict: results.StatusValid, Ops: results.Ops{Offered: 1},
+		FaultFrom: new(10.0), FaultTo: new(20.0), LoadEnd: 30,
 	}
 	s.Findings.Outages = []results.Downtime{{Scope: results.OfAll, From: 10, Length: 1000}}
 	return s

@@ -9,8 +9,8 @@ import (
 	"github.com/reckon-bench/reckon/results/measure"
 )
 
-// withLeaderHits adds a test of the hits on the leader for each measure that shows a failover. A random target is mostly
-// a follower, and those runs would outvote a longer election.
+// withLeaderHits adds a test of the hits on the leader for each measure that shows a failover. A random target is
+// mostly a follower, and those runs would outvote a longer election.
 func withLeaderHits(tests []test) (all []test) {
 	for _, t := range tests {
 		all = append(all, t)
@@ -24,7 +24,8 @@ func withLeaderHits(tests []test) (all []test) {
 
 func showsFailover(m measure.Measure) bool {
 	name := m.Whole().Name
-	return name == measure.TimeToRecover || strings.Contains(name, "outage") || strings.HasPrefix(name, measure.Downtime)
+	return name == measure.TimeToRecover || strings.Contains(name, "outage") ||
+		strings.HasPrefix(name, measure.Downtime)
 }
 
 // hasRandomTarget reports whether chance decides if a configuration's fault hits the leader. Without a conclusive run

@@ -75,7 +75,11 @@ func leaderHitsOf(x *index.Index) (found index.Change) {
 
 func TestWaitingNights(t *testing.T) {
 	t.Parallel()
-	const waits, fails, passes = "waits for more runs: longest outage of any part (leader hit).", "Worse: ", "No regression"
+	const (
+		waits  = "waits for more runs: longest outage of any part (leader hit)."
+		fails  = "Worse: "
+		passes = "No regression"
+	)
 	month := strings.Repeat("- ", 32)
 	for _, tc := range []struct {
 		name   string

@@ -41,7 +41,8 @@ func TestOtherNodesOfWorkersRestartOnlyTheirMeasures(t *testing.T) {
 		if tc.restarts {
 			want = "Worse: p99."
 		}
-		if hasNote := strings.Contains(says, "New baseline, as the workers"); !strings.Contains(says, want) || hasNote != tc.restarts {
+		hasNote := strings.Contains(says, "New baseline, as the workers")
+		if !strings.Contains(says, want) || hasNote != tc.restarts {
 			t.Errorf("%+v: want %q, and a note on any new baseline; got\n%s", tc, want, says)
 		}
 	}

@@ -23,7 +23,9 @@ func TestObservedFailoversNeedALostLeader(t *testing.T) {
 		strikes []results.Strike
 		want    []Failover
 	}{
-		"killed":           {[]results.Leadership{first, nobody, second}, faultOnLeader(3, 3.1), []Failover{{3, 4, "n2"}}},
+		"killed": {
+			[]results.Leadership{first, nobody, second}, faultOnLeader(3, 3.1), []Failover{{3, 4, "n2"}},
+		},
 		"paused":           {[]results.Leadership{first, second}, faultOnLeader(3, 9), []Failover{{3, 4, "n2"}}},
 		"without a fault":  {[]results.Leadership{first, nobody, second}, nil, []Failover{{3.5, 4, "n2"}}},
 		"a later handover": {[]results.Leadership{first, second}, faultOnLeader(1, 1.2), nil},

@@ -136,7 +136,8 @@ func (now Sums) Stale(run results.PlanFile) []string {
 }
 
 // ChangedSettings names the flags to which the plan's configuration file gives other values than the run had. No hash
-// shows that if the values come from variables of the environment, or from a file that was added or removed. p may be nil.
+// shows that if the values come from variables of the environment, or from a file that was added or removed. p may be
+// nil.
 func ChangedSettings(run results.PlanFile, p *plan.Plan) (names []string) {
 	if p == nil || p.Import == nil {
 		return nil

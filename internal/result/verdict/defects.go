@@ -156,7 +156,8 @@ func (r reading) injectionDefects(s *results.Summary) []defect {
 			// A fault may start late while it looks for a leader. Below half its length, it is not the planned fault.
 			d = append(d, defect{
 				why: fmt.Sprintf("%s lasted %s s of the %s s planned", name,
-					formatSeconds(faultLength(k, terminations[i], s.LoadEnd)), formatSeconds(k.Planned[1]-k.Planned[0])),
+					formatSeconds(faultLength(k, terminations[i], s.LoadEnd)),
+					formatSeconds(k.Planned[1]-k.Planned[0])),
 			})
 		}
 	}

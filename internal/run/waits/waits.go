@@ -22,7 +22,8 @@ const (
 	// minRequest is the default of --op-timeout.
 	minRequest = 5 * time.Second
 	// queueBytes may wait in the queue of a rate limit, and backlogBytes in the sockets before it.
-	queueBytes, backlogBytes = 96_000, 256 << 10
+	queueBytes   = 96_000
+	backlogBytes = 256 << 10
 )
 
 // ProbeInterval is the time between two probes of a node.

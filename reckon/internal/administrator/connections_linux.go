@@ -70,7 +70,8 @@ func (t task) refuseConnections(ctx context.Context, paths []link.Path) (undoFun
 
 // blockedPaths returns the paths that are cut in either direction, or have a dead node, whose host may have no power.
 func (a *Administrator) blockedPaths(paths []link.Path) map[link.Path]bool {
-	shapes, nodes := a.Links.Matrix(), a.TakeSnapshot()
+	shapes := a.Links.Matrix()
+	nodes := a.TakeSnapshot()
 	blocked := map[link.Path]bool{}
 	for _, p := range paths {
 		dead := nodes.State(p.From) == reckon.Dead || nodes.State(p.To) == reckon.Dead

@@ -232,7 +232,8 @@ func TestHoldsSayWhatIs(t *testing.T) {
 			t.Errorf("nobody said %q: %q", want, b.events)
 		}
 	}
-	if _, err := b.ViewFor(clusterstate.ByHand, nil).Nodes()[0].Hold(t.Context(), reckon.Paused); err == nil || !strings.Contains(err.Error(), "pause n1: it is dead, held so by fault 1, fault 2") {
+	_, err := b.ViewFor(clusterstate.ByHand, nil).Nodes()[0].Hold(t.Context(), reckon.Paused)
+	if err == nil || !strings.Contains(err.Error(), "pause n1: it is dead, held so by fault 1, fault 2") {
 		t.Errorf("a dead node is paused by hand: %v", err)
 	}
 	b.hold(t, 2, reckon.Paused)()
@@ -272,7 +273,8 @@ func TestAPauseIsLookedAt(t *testing.T) {
 	if err := b.find("n1").process.Resume(); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := b.ViewFor(1, nil).Nodes()[0].Hold(t.Context(), reckon.Paused); err == nil || !strings.Contains(err.Error(), "1 of 1 threads") {
+	_, err := b.ViewFor(1, nil).Nodes()[0].Hold(t.Context(), reckon.Paused)
+	if err == nil || !strings.Contains(err.Error(), "1 of 1 threads") {
 		t.Errorf("got %v", err)
 	}
 	if got := b.find("n1").holds.By(reckon.Paused); len(got) != 1 {

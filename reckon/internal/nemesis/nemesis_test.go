@@ -251,7 +251,9 @@ func TestHealsThatNeedEachOther(t *testing.T) {
 // later ones see the cluster anew. One that is tried again sees how the other nodes are by now, and
 // the same leader as before, unless it found none.
 func TestSnapshotsOfOneInstant(t *testing.T) {
-	a := agenda{timeout: time.Second, takeSnapshot: func() *clusterstate.Snapshot { return clusterstate.NewSnapshot("", nil) }}
+	a := agenda{timeout: time.Second, takeSnapshot: func() *clusterstate.Snapshot {
+		return clusterstate.NewSnapshot("", nil)
+	}}
 	first, second := a.snapshotFor(3*time.Second, 5*time.Second), a.snapshotFor(3*time.Second, 5*time.Second+time.Millisecond)
 	if first != second {
 		t.Error("two strikes of one instant see different things")
@@ -308,7 +310,10 @@ func TestStrikesSayWhenTheyBegan(t *testing.T) {
 		var c *acting
 		k := New(Config{
 			Clock: clock, ElectionTimeout: time.Second, Bound: time.Minute,
-			Wait:         func(_ context.Context, until time.Duration) error { time.Sleep(until - clock.Now()); return nil },
+			Wait: func(_ context.Context, until time.Duration) error {
+				time.Sleep(until - clock.Now())
+				return nil
+			},
 			Event:        func(e history.Event) { events = append(events, e) },
 			TakeSnapshot: func() *clusterstate.Snapshot { return clusterstate.NewSnapshot("", nil) },
 			Cluster:      func(int, *clusterstate.Snapshot) reckon.Cluster { c = &acting{}; return c },

@@ -141,7 +141,8 @@ func TestNumbersOfDowntimeAreOrdered(t *testing.T) {
 	forSeeds(t, len(faults), func(t *testing.T, seed int, rng *rand.Rand) {
 		line := fmt.Sprintf("etcd %s uniform %s link-latency=1ms max-key=9 failure-timeout=%s duration=15s %s",
 			pick(rng, "simple", "wan"), faults[seed%len(faults)], pick(rng, "200ms", "250ms", "1s"),
-			pick(rng, "fault-at=9s fault-for=6s", "fault-at=3s fault-for=4s", "fault-at=3s fault-for=1s fault-every=4s"))
+			pick(rng, "fault-at=9s fault-for=6s", "fault-at=3s fault-for=4s",
+				"fault-at=3s fault-for=1s fault-every=4s"))
 		for _, rate := range []float64{100, 10, 1, 0.2} {
 			_, s := simulateLine(t, seed, "%s rate=%v", line, rate)
 			downtime := measureValue(t, s, measure.Downtime)

@@ -239,7 +239,9 @@ func (s *sheet) medianLine(column *group, series string, m measure.Measure) (lin
 			line.omits[len(line.omits)-1].To = from + width
 		}
 		head := []string{"from_s", "to_s", "measure", "unit", "n", "median"}
-		row := []string{decimal(from), decimal(from + width), m.Name, m.Unit, strconv.Itoa(len(values)), decimal(median)}
+		row := []string{
+			decimal(from), decimal(from + width), m.Name, m.Unit, strconv.Itoa(len(values)), decimal(median),
+		}
 		if s.Color != "" {
 			head, row = append(head, s.Color), append(row, series)
 		}

@@ -63,8 +63,8 @@ type Change struct {
 	// Waiting is set for an undecided measure that is far worse, but has too few runs. It is tested again together with
 	// the next results.
 	Waiting bool `json:"waiting,omitempty"`
-	// Ordinary is set for an undecided measure that has too few runs, but is near the baseline. Like one that passed, it
-	// ends a wait or a regression.
+	// Ordinary is set for an undecided measure that has too few runs, but is near the baseline. Like one that passed,
+	// it ends a wait or a regression.
 	Ordinary bool `json:"ordinary,omitempty"`
 	// LeaderHits is set if only the runs count in which a random target was the leader.
 	LeaderHits bool `json:"leader_hits,omitempty"`
