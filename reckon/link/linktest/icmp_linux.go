@@ -1,6 +1,7 @@
 package linktest
 
 import (
+	"cmp"
 	"encoding/binary"
 	"net"
 	"os"
@@ -12,7 +13,7 @@ import (
 // A pinger is a raw ICMP socket on n1.
 type pinger struct {
 	*Lab
-	conn net.PacketConn
+	conn *net.IPConn
 }
 
 // pingID marks the test's echoes.
@@ -27,33 +28,47 @@ func (l *Lab) pinger() *pinger {
 		}
 		f := os.NewFile(uintptr(fd), "ping")
 		defer f.Close() // FilePacketConn duplicates it
-		p.conn, err = net.FilePacketConn(f)
-		return err
+		if err := unix.SetsockoptInt(fd, unix.SOL_SOCKET, unix.SO_TIMESTAMPNS, 1); err != nil {
+			return err
+		}
+		conn, err := net.FilePacketConn(f)
+		if err != nil {
+			return err
+		}
+		p.conn = conn.(*net.IPConn)
+		return nil
 	}))
 	l.later(func() { p.conn.Close() })
 	return p
 }
 
-// send sends an echo request.
-func (p *pinger) send(to string, number uint16) {
+// send sends an echo request, and returns the time just before.
+func (p *pinger) send(to string, number uint16) time.Time {
 	b := make([]byte, 64)
 	b[0] = 8
 	binary.BigEndian.PutUint16(b[4:], pingID)
 	binary.BigEndian.PutUint16(b[6:], number)
 	binary.BigEndian.PutUint16(b[2:], checksum(b))
-	_, err := p.conn.WriteTo(b, &net.IPAddr{IP: p.host(to).Port().Addr.AsSlice()})
+	addr := &net.IPAddr{IP: p.host(to).Port().Addr.AsSlice()}
+	sent := time.Now()
+	_, err := p.conn.WriteTo(b, addr)
 	p.must("send a ping", err)
+	return sent
 }
 
-// receive returns the number of the next reply.
-func (p *pinger) receive() uint16 {
-	b := make([]byte, 1500)
+// receive returns the number of the next reply, and when the kernel received it. The test itself may get the core much
+// later.
+func (p *pinger) receive() (number uint16, at time.Time) {
+	packet := make([]byte, 1500)
+	oob := make([]byte, 128)
 	p.conn.SetReadDeadline(time.Now().Add(patience))
 	for {
-		n, _, err := p.conn.ReadFrom(b)
+		n, oobLength, _, _, err := p.conn.ReadMsgIP(packet, oob)
 		p.must("await the reply to a ping", err)
-		if n >= 8 && b[0] == 0 && binary.BigEndian.Uint16(b[4:]) == pingID { // net strips the IP header
-			return binary.BigEndian.Uint16(b[6:])
+		headerLength := 4 * int(packet[0]&0x0f)
+		b := packet[headerLength:n]
+		if len(b) >= 8 && b[0] == 0 && binary.BigEndian.Uint16(b[4:]) == pingID {
+			return binary.BigEndian.Uint16(b[6:]), cmp.Or(stamp(oob[:oobLength]), time.Now())
 		}
 	}
 }
@@ -63,12 +78,12 @@ func (p *pinger) receive() uint16 {
 func (l *Lab) ping(to string, least time.Duration) {
 	p := l.pinger()
 	for i := range uint16(5) {
-		begin := time.Now()
-		p.send(to, i)
-		if n := p.receive(); n != i {
+		sent := p.send(to, i)
+		n, received := p.receive()
+		if n != i {
 			l.fail("ping %d was answered with %d", i, n)
 		}
-		if took := time.Since(begin); took < least || took > least+slack() {
+		if took := received.Sub(sent); took < least || took > least+slack() {
 			l.fail("a ping took %v, want from %v to %v", took, least, least+slack())
 		}
 	}

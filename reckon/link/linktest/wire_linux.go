@@ -58,7 +58,7 @@ func echoes(l *Lab) {
 	l.await("a ping is cut", func() bool { return l.counters()[there].Cut == before+1 })
 	l.both(link.Shape{})
 	p.send("n2", 78)
-	if n := p.receive(); n != 78 {
+	if n, _ := p.receive(); n != 78 {
 		l.fail("ping %d was answered through a cut", n)
 	}
 }
