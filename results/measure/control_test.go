@@ -108,7 +108,9 @@ func phaseControls() (all []control) {
 	latencies(" writes", dies)
 	for phase, dead := range map[string]*record{"": dies, " before": diesEarly, " during": dies, " after": diesLate} {
 		latencies(phase, dead)
-		for _, form := range []string{"good%s > 90%%", "errors%s < 1%%", "throughput%s > 100", "goodput%s > 100"} {
+		for _, form := range []string{
+			"good%s > 90%%", "missed SLO%s < 10%%", "errors%s < 1%%", "throughput%s > 100", "goodput%s > 100",
+		} {
 			all = append(all, separates(fmt.Sprintf(form, phase), healthy, dead))
 		}
 		all = append(all, separates("pass time"+phase+" < 500ms", quickWorkers, slowWorkers, failingWorkers))

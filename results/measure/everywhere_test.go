@@ -30,6 +30,7 @@ func fill(s *results.Summary) map[string]float64 {
 		"ttr": 1100, "outage": 1200, "part outage": 1500, "client outage": 1300, "member outage": 1600,
 		"reads outage": 1400, "writes outage": 1500, "after heal": 700, "degraded": 2000,
 		"good before": 87.5, "good during": 25, "good after": 75, "good": 62.5,
+		"missed slo before": 12.5, "missed slo during": 75, "missed slo after": 25, "missed slo": 37.5,
 		"throughput": 900, "goodput": 800, "acknowledged": 45, "slo": 1700, "lapsed leases": 18,
 		"throughput before": 910, "throughput during": 920, "throughput after": 930,
 		"goodput before": 810, "goodput during": 820, "goodput after": 830,

@@ -83,6 +83,7 @@ const (
 	PassedPasses   = "passed passes"
 	Errors         = "errors"
 	SLO            = "slo"
+	MissedSLO      = "missed slo"
 	GoodDuring     = "good operations during"
 
 	rejoin               = "rejoin"

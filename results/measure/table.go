@@ -100,6 +100,13 @@ func withinSLO() []Measure {
 			Control: p.index == 0, Compared: p.index == 1, selects: &opSet{phase: p}, of: good(p),
 		})
 	}
+	for _, p := range phases {
+		all = append(all, Measure{
+			Name: MissedSLO + p.name, Label: "missed SLO" + p.label, Unit: "%", Quantity: "operations",
+			Doc: "operations" + p.label + " that were unanswered or slower than the SLO", ByLimit: true,
+			Control: p.index == 0, selects: &opSet{phase: p}, of: missedSLO(p),
+		})
+	}
 	return append(all, Measure{
 		Name: SLO, Label: "SLO", Unit: "ms", Quantity: "latency", ByLimit: true, anyRun: true,
 		Doc: "the latency limit by which the run's operations were judged",
@@ -232,6 +239,14 @@ func good(p phase) func(Outcome) (float64, int) {
 			return math.NaN(), 0
 		}
 		return 100 * in(p, o.Degradation.Good).Ratio, 0
+	}
+}
+
+// missedSLO returns the complement of good. It is rounded, so that a value at a limit equals that limit.
+func missedSLO(p phase) func(Outcome) (float64, int) {
+	return func(o Outcome) (float64, int) {
+		percent, few := good(p)(o)
+		return math.Round(1e9*(100-percent)) / 1e9, few // NaN stays NaN
 	}
 }
 

@@ -26,15 +26,13 @@ var (
 
 const appExits = "app exits"
 
-// The measures that only tables have.
-const (
-	HeadlineOutage = "headline outage" // the longest outage of a run's headline
-	MissedSLO      = "missed SLO"      // the share of the whole load that was unanswered or late
-)
+// HeadlineOutage names the longest outage of a run's headline. Only tables have this measure.
+const HeadlineOutage = "headline outage"
 
 // optional has the measures that a narrow terminal leaves out, in that order.
 var optional = []string{
-	plotspec.Throughput, measure.LeaderChanges, measure.Downtime, measure.PassedPasses, measure.Errors, MissedSLO,
+	plotspec.Throughput, measure.LeaderChanges, measure.Downtime, measure.PassedPasses, measure.Errors,
+	measure.MissedSLO,
 }
 
 // A chooser collects the measures of a table.
@@ -63,8 +61,7 @@ func chooseMeasures(x *index.Index, figures []plotspec.Spec, dir string) ([]Meas
 	}
 	named := len(ch.chosen)
 	ch.add(measure.Measure{Name: HeadlineOutage, Unit: "ms"}, "longest outage")
-	ch.addNamed(measure.Downtime, measure.LeaderChanges, measure.Errors)
-	ch.addMissedSLO()
+	ch.addNamed(measure.Downtime, measure.LeaderChanges, measure.Errors, measure.MissedSLO)
 	ch.addNamed("p50", "p99", plotspec.Throughput, measure.PassedPasses)
 	closedLoop := slices.ContainsFunc(x.Cells, isClosedLoop)
 	for i := named; i < len(ch.chosen); i++ {
@@ -80,14 +77,6 @@ func chooseMeasures(x *index.Index, figures []plotspec.Spec, dir string) ([]Meas
 	ch.joinLatencies()
 	slo := shareSLO(x, ch.chosen, dir)
 	return withSLO(ch.chosen, slo), slo
-}
-
-// addMissedSLO adds the complement of the share within SLO.
-func (ch *chooser) addMissedSLO() {
-	m, _ := measure.Find("good") // it is built in
-	m.Short = MissedSLO
-	m.Higher = false
-	ch.add(m, MissedSLO)
 }
 
 // isMainLatency reports whether the measure is p50, p99 or a quantile between them.

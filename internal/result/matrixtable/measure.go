@@ -33,7 +33,7 @@ type runMeasure struct {
 
 // isSame reports whether both would show the same numbers.
 func (m Measure) isSame(other Measure) bool {
-	return m.Name == other.Name && m.Higher == other.Higher && m.keepsOwnSLO == other.keepsOwnSLO
+	return m.Name == other.Name && m.keepsOwnSLO == other.keepsOwnSLO
 }
 
 // The marks of an outage's length.
@@ -59,12 +59,7 @@ type value struct {
 }
 
 // Value returns the run's number: NaN if it has none, and +Inf if it is unbounded.
-func (m Measure) Value(c *index.Cell) float64 {
-	if m.Short == MissedSLO {
-		return 100 - m.ownValue(c)
-	}
-	return m.shownFor(c).ownValue(c)
-}
+func (m Measure) Value(c *index.Cell) float64 { return m.shownFor(c).ownValue(c) }
 
 // shownFor returns the measure that is shown for the run: m itself, or without a fault, that of the whole run.
 func (m Measure) shownFor(c *index.Cell) Measure {

@@ -36,7 +36,7 @@ func TestTableNamesItsSLO(t *testing.T) {
 				s.Verdict = tc.verdict
 			}
 		})
-		missed := table.ColumnOf(MissedSLO).Entries[0].Text
+		missed := table.ColumnOf(measure.MissedSLO).Entries[0].Text
 		if !slices.Contains(table.Intro(), tc.want) || missed != "10 %" {
 			t.Errorf("%+v: got %q and %s missed, want 10 %%", tc, table.Intro(), missed)
 		}
@@ -57,7 +57,9 @@ func TestThresholdKeepsTheSLOThatItJudged(t *testing.T) {
 			c.State = index.Finished
 			c.Outcome = index.Judge(c, s)
 		}
-		x.Cells[1].Outcome.AtCommonSLO = map[string]float64{measure.SLO: cachedLimit, "good operations": 70}
+		x.Cells[1].Outcome.AtCommonSLO = map[string]float64{
+			measure.SLO: cachedLimit, "good operations": 70, measure.MissedSLO: 30,
+		}
 		if got := New(x, f.Figures(), t.TempDir()).text(); !strings.HasSuffix(got, want) {
 			t.Errorf("got\n%s\nwant\n%s", got, want)
 		}

@@ -153,7 +153,7 @@ func drawEntries(c draw.Canvas, entries []matrixtable.Entry, remark string, at p
 
 // addMissedSLO adds a column with a bar of the operations that missed the SLO: the unanswered, and then the late ones.
 func (o *overview) addMissedSLO() {
-	missed := o.table.ColumnOf(matrixtable.MissedSLO)
+	missed := o.table.ColumnOf(measure.MissedSLO)
 	unanswered := o.table.ColumnOf(measure.Errors)
 	if missed.Measure == nil || unanswered.Measure == nil {
 		return

@@ -61,7 +61,7 @@ func (o *overview) configurationTable() [][]string {
 // rowTable returns the numbers of the rows as they are drawn. slo_ms is empty if each run keeps its own.
 func (o *overview) rowTable() [][]string {
 	table := [][]string{append([]string{"configuration", "hit", "runs", "slo_ms"}, valueColumns...)}
-	columns := o.tableColumns(matrixtable.MissedSLO)
+	columns := o.tableColumns(measure.MissedSLO)
 	slo := ""
 	if o.table.SLO.Common() > 0 {
 		slo = decimal(o.table.SLO.Common())

@@ -3,6 +3,7 @@ package index
 import (
 	"math"
 	"slices"
+	"strings"
 
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/results"
@@ -56,6 +57,8 @@ type Metrics struct {
 // Value returns the measure of that name: NaN where the run has none, +Inf where it is unbounded.
 func (m *Metrics) Value(name string) float64 {
 	switch v, ok := m.Measures[name]; {
+	case !ok && strings.HasPrefix(name, measure.MissedSLO): // the index of an earlier release has only its complement
+		return 100 - m.Value("good operations"+strings.TrimPrefix(name, measure.MissedSLO))
 	case !ok:
 		return math.NaN()
 	case v == nil:
