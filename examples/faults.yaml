@@ -11,6 +11,7 @@ flags:
   fault-at: 3s
   fault-for: 10s
   mtbf: 2s # the intermittent faults alternate between cut and healed
+  mtbf-jitter: 50 # a fixed period would favour one of the topologies
   rate: 30
   max-key: 9
   slo: 1s

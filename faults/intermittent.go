@@ -3,16 +3,20 @@ package faults
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
+	"iter"
 	"math/rand/v2"
 	"time"
 
 	"github.com/spf13/pflag"
 
 	"github.com/reckon-bench/reckon/internal/run/ability"
+	"github.com/reckon-bench/reckon/internal/run/repeat"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/flags"
 	"github.com/reckon-bench/reckon/reckon/link"
+	"github.com/reckon-bench/reckon/reckon/seed"
 )
 
 // These faults model a flapping link (Cloudflare, "A Byzantine failure in the real world", 2020). Each time it comes
@@ -47,15 +51,20 @@ type intermittent struct {
 	first, again string // descriptions of the first injection and of later ones
 	chooseLinks  func(context.Context, *resolver) (string, link.Matrix, error)
 
-	mtbf time.Duration
-	mode reckon.CutMode
+	mtbf   time.Duration
+	jitter float64 // a share of mtbf
+	mode   reckon.CutMode
 }
+
+const mtbfJitterFlag = "mtbf-jitter"
 
 func newIntermittent(f intermittent) func(*pflag.FlagSet) reckon.Fault {
 	return func(fs *pflag.FlagSet) reckon.Fault {
 		f := f // a copy, so that each instance has its own flags
 		flags.SecondsVar(fs, &f.mtbf, "mtbf", time.Second,
 			"mean time between failures: how long an intermittent fault lasts, and how long it then pauses")
+		flags.PercentVar(fs, &f.jitter, mtbfJitterFlag, 0,
+			"makes each cut and each pause longer or shorter at random, by up to this percentage of --mtbf; below 100")
 		reckon.CutModeVar(fs, &f.mode)
 		return &f
 	}
@@ -75,6 +84,8 @@ func (f *intermittent) Validate(s reckon.Setting) error {
 		return fmt.Errorf("--mtbf %v: want at least %v", f.mtbf, minMTBF)
 	case f.mtbf > to-from:
 		return fmt.Errorf("--mtbf %v: must be at most the fault's duration of %v", f.mtbf, to-from)
+	case f.jitter >= 1:
+		return errors.New("--mtbf-jitter 100: must be below 100")
 	}
 	return cmp.Or(oneTarget.check(s), requireNodes(s, minNodes, 0, why), rejectLinkDown(f.mode))
 }
@@ -85,14 +96,43 @@ func (*intermittent) HealsItself() bool { return true }
 
 var _ ability.InjectionCounter = (*intermittent)(nil)
 
-// Injections returns the length of the list that Strikes would return.
+// Injections returns the length of the list that Strikes would return. With jitter, it estimates a number that is far
+// above the limit.
 func (f *intermittent) Injections(s reckon.Setting) int {
 	from, to := middleThird(s)
-	return int((to-from-1)/max(f.mtbf, minMTBF)/2) + 1 // Validate may not have run yet
+	regular := int((to-from-1)/max(f.mtbf, minMTBF)/2) + 1 // Validate may not have run yet
+	if f.jitter == 0 || regular > 2*repeat.MaxInjections {
+		return regular
+	}
+	n := 0
+	for range f.cuts(s) {
+		n++
+	}
+	return n
+}
+
+// cuts yields the start and the end of each cut. The lengths have a random stream of their own, so that they depend
+// neither on the fault's name nor on the number of nodes. All rows of a matrix's block then get the same cuts.
+func (f *intermittent) cuts(s reckon.Setting) iter.Seq2[time.Duration, time.Duration] {
+	return func(yield func(from, to time.Duration) bool) {
+		from, end := middleThird(s)
+		rng := seed.Stream(s.Seed, mtbfJitterFlag)
+		nextChange := func(at time.Duration) time.Duration {
+			deviation := time.Duration((2*rng.Float64() - 1) * f.jitter * float64(f.mtbf))
+			length := max(f.mtbf+deviation.Truncate(time.Millisecond), time.Millisecond)
+			return at + min(length, end-at)
+		}
+		for from < end {
+			to := nextChange(from)
+			if !yield(from, to) {
+				return
+			}
+			from = nextChange(to)
+		}
+	}
 }
 
 func (f *intermittent) Strikes(s reckon.Setting, rng *rand.Rand) (all []reckon.Strike) {
-	from, to := middleThird(s)
 	tgt := drawTarget(s, f.role, rng)
 	var links link.Matrix
 	var detail string
@@ -105,8 +145,8 @@ func (f *intermittent) Strikes(s reckon.Setting, rng *rand.Rand) (all []reckon.S
 		return inject(ctx, detail, cut(c, links.Paths(), f.mode))
 	}
 	name := tgt.describe(f.first)
-	for at := from; at < to; at += 2 * f.mtbf {
-		all = append(all, reckon.Strike{From: at, To: min(at+f.mtbf, to), Name: name, Inject: cutLinks})
+	for from, to := range f.cuts(s) {
+		all = append(all, reckon.Strike{From: from, To: to, Name: name, Inject: cutLinks})
 		name = f.again
 	}
 	return all

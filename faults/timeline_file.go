@@ -272,6 +272,9 @@ func (e *timelineEntry) readFlags(w reckon.Word[reckon.Fault], n *yaml.Node) err
 		}
 	}
 	fs.VisitAll(func(f *pflag.Flag) {
+		if f.Name == mtbfJitterFlag && f.Value.String() == f.DefValue {
+			return // the recorded timeline must equal that of releases without this flag
+		}
 		if v := f.Value.String(); v != "" {
 			if e.With == nil {
 				e.With = map[string]string{}

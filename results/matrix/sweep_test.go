@@ -43,7 +43,7 @@ var sweptSizes = map[string]string{
 var withoutControl = map[string]string{
 	"fault-rate": "a limit", "fault-mtu": "a limit", "starve-cpu": "a limit", "starve-memory": "a limit",
 	"starve-io": "a limit", "mtbf": "a period", "churn-slot": "a period", "power-off": "a period",
-	"spike-rate": "a rate", "rot-byte": "an offset", "bump-revision": "a remedy",
+	"spike-rate": "a rate", "rot-byte": "an offset", "bump-revision": "a remedy", "mtbf-jitter": "a period's spread",
 }
 
 // textTypes are the types of flags that take no single number, besides lists of choices.

@@ -1,0 +1,90 @@
+package faults_test
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/spf13/pflag"
+
+	"github.com/reckon-bench/reckon/internal/run/ability"
+	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/seed"
+)
+
+// cutsAndPauses returns the lengths of all cuts but the last, each followed by its pause.
+func cutsAndPauses(strikes []reckon.Strike) (lengths []time.Duration) {
+	for i, next := range strikes[1:] {
+		lengths = append(lengths, strikes[i].To-strikes[i].From, next.From-strikes[i].To)
+	}
+	return lengths
+}
+
+func TestJitterSpreadsLengthsAroundTheMTBF(t *testing.T) {
+	for _, percent := range []int{0, 1, 50, 99} {
+		f, s := made(t, "intermittent-full", fmt.Sprint("mtbf-jitter=", percent)), setting(3, time.Hour)
+		spread := time.Second * time.Duration(percent) / 100
+		for s.Seed = range uint64(10) {
+			strikes := f.Strikes(s, seed.Stream(1, "test"))
+			if got := f.(ability.InjectionCounter).Injections(s); got != len(strikes) {
+				t.Errorf("%d %%, seed %d: counted %d injections, planned %d", percent, s.Seed, got, len(strikes))
+			}
+			if from, to := strikes[0].From, strikes[len(strikes)-1].To; from != 20*time.Minute || to > 40*time.Minute {
+				t.Errorf("%d %%, seed %d: got cuts from %v to %v, want the middle third", percent, s.Seed, from, to)
+			}
+			lengths := cutsAndPauses(strikes)
+			for _, got := range []time.Duration{time.Second - slices.Min(lengths), slices.Max(lengths) - time.Second} {
+				if got > spread || got < spread*9/10 {
+					t.Errorf("%d %%, seed %d: lengths deviate by up to %v, want %v", percent, s.Seed, got, spread)
+				}
+			}
+		}
+	}
+}
+
+func TestOnlyTheSeedChoosesTheJitter(t *testing.T) {
+	lengths := func(fault string, nodes int, runSeed uint64) []time.Duration {
+		s := setting(nodes, time.Minute)
+		s.Seed = runSeed
+		return cutsAndPauses(made(t, fault, "mtbf-jitter=50").Strikes(s, seed.Stream(runSeed, fault)))
+	}
+	want := lengths("intermittent-full", 3, 1)
+	if got := lengths("intermittent-partial", 5, 1); !slices.Equal(got, want) {
+		t.Errorf("another fault on more nodes: got %v, want %v", got, want)
+	}
+	if got := lengths("intermittent-full", 3, 2); slices.Equal(got, want) {
+		t.Errorf("another seed: got the same lengths %v", got)
+	}
+}
+
+func TestJitterIsBelow100(t *testing.T) {
+	for value, ok := range map[string]bool{"99.9": true, "50%": true, "100": false} {
+		err := made(t, "intermittent-full", "mtbf-jitter="+value).(reckon.Validator).Validate(setting(3, time.Minute))
+		if (err == nil) != ok {
+			t.Errorf("--mtbf-jitter %s: got %v, want accepted: %v", value, err, ok)
+		}
+	}
+}
+
+// Comparisons and gates match runs by the recorded timeline.
+func TestATimelineRecordsJitterOnlyIfItHasAny(t *testing.T) {
+	w, err := reckon.Faults.Lookup("timeline")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for line, want := range map[string]bool{
+		"intermittent-full at=1s": false, "intermittent-full mtbf-jitter=0": false,
+		"intermittent-full mtbf-jitter=50": true,
+	} {
+		fs := pflag.NewFlagSet("", pflag.ContinueOnError)
+		w.New(fs)
+		if err := fs.Set("faults", line); err != nil {
+			t.Fatal(err)
+		}
+		if got := fs.Lookup("faults").Value.String(); strings.Contains(got, "mtbf-jitter") != want {
+			t.Errorf("%s: recorded %s, want the jitter in it: %v", line, got, want)
+		}
+	}
+}
