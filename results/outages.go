@@ -27,7 +27,9 @@ import "cmp"
 //     Paused time counts in no fsync, and silenced connections in no backlog.
 //  11. The downtime includes failovers that are too short for an outage. Several clients have no outage together while
 //     most of their nodes answer.
-const DefinitionsVersion = 11
+//  12. A failover that had not ended when the load did has no length. A gap in only the reads or the writes of one
+//     client or region is not unclear. Workers that are stalled when the load ends are marked.
+const DefinitionsVersion = 12
 
 // A Gap is the longest outage of a set of operations. If there was none, it is the longest interval in which fewer than
 // half of the operations that became due were acknowledged.

@@ -37,6 +37,8 @@ type Kibishii struct {
 	// null if there was no pass.
 	Standstill ByPhase[*float64] `json:"longest_standstill_ms"`
 	Retries    int               `json:"retries"` // retries of requests to the store
+	// StalledAtEnd is true if a pass of the load could only end because the faults were healed after the load.
+	StalledAtEnd bool `json:"stalled_at_end,omitempty"`
 }
 
 // PassOutcomes counts passes by outcome. A pass has the worst outcome of any worker's part.

@@ -53,7 +53,7 @@ var outages = []Measure{
 	},
 	{
 		Name: PartOutage, Short: "part outage", Unit: "ms", Quantity: "time", of: partOutage, ofLoadPart: true,
-		Doc: "longest outage of any client, region or kind of operation; else the longest gap",
+		Doc: "longest outage of any client, region or kind of operation; else the longest gap", atMost: mostPartOutage,
 	},
 	{
 		Name: "longest outage of a client", Short: "client outage", Unit: "ms", Quantity: "time", Compared: true,
@@ -171,7 +171,7 @@ func watchDelay(statistic string, compared bool, of func(Outcome) (float64, int)
 	return Measure{
 		Name: "watch " + statistic, Label: statistic + " watch delay", Unit: "ms", Quantity: "watch delay",
 		Doc:       statistic + " delay from the acknowledgement of a write to its event",
-		OfWatches: true, Compared: compared, never: "events never came", of: of,
+		OfWatches: true, Compared: compared, never: "events never came", of: of, ofAnswered: &opSet{phase: wholeLoad},
 	}
 }
 
@@ -307,6 +307,15 @@ func partOutage(o Outcome) (float64, int) {
 		}
 	}
 	return v, 0
+}
+
+// mostPartOutage returns partOutage if the unclear part of each client's longest gap were an outage.
+func mostPartOutage(o Outcome) float64 {
+	most, _ := partOutage(o)
+	for _, c := range o.Outages.Clients {
+		most = max(most, min(c.Length, results.Overlap(c.At, o.unclear...)))
+	}
+	return most
 }
 
 // timeDegraded is unbounded if service was still degraded or down when the load ended.

@@ -190,10 +190,13 @@ func (t Threshold) judgeValue(o Outcome, v, limit float64) (check.Verdict, strin
 				amount.Beside(unit, limit, v))
 		}
 	}
-	if t.keeps(v, limit) {
-		return check.Valid, detail
+	switch {
+	case !t.keeps(v, limit):
+		return check.Invalid, detail
+	case t.Below && t.Measure.isCutShort(o):
+		return check.Unknown, detail + ", but service was still down when the load ended"
 	}
-	return check.Invalid, detail
+	return check.Valid, detail
 }
 
 // keeps reports whether the value is on the right side of the limit.

@@ -25,6 +25,7 @@ func (r *Reading) kibishii() *results.Kibishii {
 		counts[pass.Outcome]++
 		r.addDamage(k, pass)
 		k.Retries += p.Retries
+		k.StalledAtEnd = k.StalledAtEnd || pass.NeededHeal
 		if p.Command == "verify" {
 			countOutcome(&k.Verify, p.Outcome)
 		} else {

@@ -17,14 +17,16 @@ func (r *Reading) addShortGaps(s *results.Summary, service outage.Parts) {
 		return
 	}
 	observed := failover.Observed(s.Leaders.List, s.Strikes)
-	s.Unavailability.Failovers = r.failoverGaps(observed, service.All, s.Unavailability.Outages)
+	s.Unavailability.Failovers = r.failoverGaps(s, observed, service.All)
 	unclear := unionSpans(s.LoadEnd, r.unclearGaps(s, service), r.unservedWithoutLeader(s, observed))
 	s.Outages.Unclear = nonNil(spansFrom(s.Warmup, unclear))
 }
 
-// failoverGaps returns results.Unavailability.Failovers.
-func (r *Reading) failoverGaps(observed []failover.Failover, all outage.Part, outages []results.Outage) [][2]float64 {
-	short := slices.DeleteFunc(slices.Clone(observed), func(f failover.Failover) bool { return f.InOutage(outages) })
+// failoverGaps returns results.Unavailability.Failovers. It leaves out those that had not ended when the load did.
+func (r *Reading) failoverGaps(summary *results.Summary, observed []failover.Failover, all outage.Part) [][2]float64 {
+	short := slices.DeleteFunc(slices.Clone(observed), func(f failover.Failover) bool {
+		return f.To > summary.LoadEnd || f.InOutage(summary.Unavailability.Outages)
+	})
 	if len(short) == 0 {
 		return nil
 	}
@@ -33,14 +35,14 @@ func (r *Reading) failoverGaps(observed []failover.Failover, all outage.Part, ou
 		at := r.span(s)
 		first := sort.Search(len(short), func(i int) bool { return short[i].To >= at[0] })
 		for i := first; i < len(short) && short[i].From < at[1]; i++ {
-			if s.Length() > longest[i].Length() && !s.Open {
+			if s.Length() > longest[i].Length() {
 				longest[i] = s
 			}
 		}
 	}
 	var gaps [][2]float64
 	for i, s := range longest {
-		if s.Length() > 0 {
+		if s.Length() > 0 && !s.Open {
 			gaps = append(gaps, [2]float64{min(short[i].From, r.Since(s.From)), r.Since(s.To)})
 		}
 	}
@@ -50,10 +52,11 @@ func (r *Reading) failoverGaps(observed []failover.Failover, all outage.Part, ou
 // unclearGaps returns the gaps of all parts of the load that may have been outages.
 func (r *Reading) unclearGaps(s *results.Summary, service outage.Parts) (spans [][2]float64) {
 	certain := slices.Clone(s.Unavailability.Failovers)
-	var unclear []outage.Stretch
+	// One client's reads or writes are so few that a single lost one would be a gap.
+	unclear := slices.Concat(service.All.Reads.Unclear, service.All.Writes.Unclear)
 	for _, p := range slices.Concat([]outage.Part{service.All}, service.Regions, service.Clients) {
+		unclear = append(unclear, p.Unclear...)
 		for _, kind := range []outage.Service{p.Service, p.Reads, p.Writes} {
-			unclear = append(unclear, kind.Unclear...)
 			for _, o := range kind.Outages {
 				certain = append(certain, r.span(o))
 			}

@@ -36,6 +36,9 @@ func FailoverGap(s results.Summary) (longest *results.Downtime, leader string) {
 		return nil, ""
 	}
 	for _, f := range failover.Short(s.Unavailability, s.Leaders.List, s.Strikes) {
+		if s.Unavailability.Lasted && f.To >= s.LoadEnd { // its length is not known
+			continue
+		}
 		if length := 1e3 * (f.To - f.From); longest == nil || length > longest.Length {
 			longest = &results.Downtime{Scope: results.OfAll, From: f.From, Length: length}
 			leader = f.Leader

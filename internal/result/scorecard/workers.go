@@ -37,6 +37,19 @@ func workerRows(r run) []Row {
 	return append(rows, row)
 }
 
+// stallSlot returns the workers' longest stall. Beside an outage of operations, it is shown only if they ended in one.
+func stallSlot(r run) string {
+	k := r.Kibishii
+	if k == nil || k.Standstill.All == nil || (r.Ops.Offered > 0 && !k.StalledAtEnd) {
+		return ""
+	}
+	slot := "Longest stall " + amount.Length(*k.Standstill.All)
+	if k.StalledAtEnd {
+		slot += ", still stalled at the end"
+	}
+	return slot
+}
+
 // damagedFiles formats the damaged files beside all that were checked. Each file counts once.
 func damagedFiles(k *results.Kibishii) string {
 	if k.Distinct == 0 && k.Files+k.Checked+k.DamagedFiles() > 0 { // a summary of an earlier release
