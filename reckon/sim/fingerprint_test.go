@@ -35,6 +35,7 @@ var fingerprintRuns = []string{
 	"gossip simple sessions isolate seed=11",
 	"etcd simple uniform isolate seed=12 rate=30 duration=45s fault-at=1s fault-for=35s",
 	"etcd wan watch isolate seed=13 rate=30",
+	"etcd wan watch isolate seed=14 rate=45 duration=15s leader=n1 fault-target=n2 balance=pinned",
 }
 
 // fingerprint simulates a run, and returns a hash of its operations and events. It leaves out text for people.

@@ -167,10 +167,15 @@ func (c *Client) send(x *call, k *conn) {
 		k.silent = c.loop.Now()
 	}
 	r := &Request{ID: x.id, Op: x.ask, Timeout: x.due - c.loop.Now()}
-	c.net.Send(network.Packet{
-		From: c.host, To: k.member, Size: r.Size(), Hash: r.Hash(), Payload: r,
-		Stream: true, Patience: unacknowledged, Expiry: r.Timeout,
-	})
+	c.write(k, network.Packet{Size: r.Size(), Hash: r.Hash(), Payload: r, Expiry: r.Timeout})
+}
+
+// write sends a message on the connection. TCP_USER_TIMEOUT is an option of the socket, so it applies to every message.
+func (c *Client) write(k *conn, p network.Packet) {
+	p.From, p.To = c.host, k.member
+	p.Stream = true
+	p.Patience = unacknowledged
+	c.net.Send(p)
 }
 
 func (c *Client) receive(p network.Packet) {

@@ -79,7 +79,7 @@ func (s *watcher) conn() *conn  { return s.client.conns[s.member%len(s.client.co
 func (s *watcher) name() string { return s.client.net.Host(s.conn().member) }
 
 func (s *watcher) send(r *WatchRequest) {
-	s.client.net.Send(network.Packet{From: s.client.host, To: s.conn().member, Size: Head, Hash: r.Stream ^ uint64(r.What)<<32, Stream: true, Payload: r})
+	s.client.write(s.conn(), network.Packet{Size: Head, Hash: r.Stream ^ uint64(r.What)<<32, Payload: r})
 }
 
 // connect opens the stream and processes what it sends, until it is lost or to end. At the last it
@@ -140,7 +140,7 @@ func (s *watcher) connect(over func() bool, last bool) error {
 // answers asks an idle connection whether its other end is there.
 func (s *watcher) answers(x *stream) bool {
 	asked := s.client.loop.Now()
-	s.client.net.Send(network.Packet{From: s.client.host, To: x.conn.member, Size: Head, Stream: true, Payload: node.Hello{}})
+	s.client.write(x.conn, network.Packet{Size: Head, Payload: node.Hello{}})
 	return s.task.Await(keepaliveTimeout, func() bool { return x.conn.heard > asked })
 }
 
