@@ -22,8 +22,9 @@ inputs:
   accept:
     description: Set to true for one run, to make its results the new normal.
   name:
-    description: The name of the artifact. Each job of a workflow needs its own.
-    default: reckon
+    description: >-
+      The name of the artifact, by default reckon. Each job of a workflow needs its own. Workflows that give the same
+      name share their history.
   retention-days:
     description: For how many days the artifact is kept.
     default: "30"
@@ -56,6 +57,9 @@ runs:
         [ -n "$MATRIX$MERGE" ] || refuse "set the input matrix to run a matrix file, or merge to join shards"
         [ -z "$MATRIX" ] || [ -z "$MERGE" ] || refuse "set only one of the inputs matrix and merge"
         [ -z "$MATRIX" ] || [ -f "$MATRIX" ] || refuse "the input matrix names no file; check out your repository first"
+        # A repository's workflows share one cache, and each prunes the history that it restores.
+        series=${NAME:-reckon+$(sha256sum <<<"$GITHUB_WORKFLOW" | cut -c1-16)}
+        NAME=${NAME:-reckon}
         [[ $NAME =~ ^[A-Za-z0-9][A-Za-z0-9._-]*$ ]] || refuse "the input name may have letters, digits, '.', '_' and '-'"
         [[ $ACCEPT =~ ^(true|false)?$ ]] || refuse "the input accept must be true or false"
 
@@ -70,6 +74,8 @@ runs:
         history= # a shard has none: the job that merges compares
         [ -z "$MERGE" ] && [ "$SHARD" != all ] || history=$RUNNER_TEMP/reckon/history/$NAME
         {
+          echo "name=$NAME"
+          echo "series=$series"
           echo "history=$history"
           echo "night=$GITHUB_RUN_ID-$GITHUB_RUN_ATTEMPT"
           echo "release=$release"
@@ -117,8 +123,10 @@ runs:
       if: ${{ steps.prepare.outputs.history != '' }}
       uses: actions/cache/restore@v5
       with:
-        key: reckon-history-${{ inputs.name }}@${{ steps.prepare.outputs.night }}
-        restore-keys: reckon-history-${{ inputs.name }}@
+        key: reckon-history-${{ steps.prepare.outputs.series }}@${{ steps.prepare.outputs.night }}
+        restore-keys: | # the second finds the history of earlier releases
+          reckon-history-${{ steps.prepare.outputs.series }}@
+          reckon-history-${{ steps.prepare.outputs.name }}@
         path: ${{ steps.prepare.outputs.history }}
 
     - name: Run reckon
@@ -190,7 +198,7 @@ runs:
       if: ${{ always() && steps.prepare.outputs.results != '' }}
       uses: actions/upload-artifact@v6
       with:
-        name: ${{ inputs.name }}
+        name: ${{ steps.prepare.outputs.name }}
         path: | # without the nodes' data, which may be huge or hold secrets; the last pattern that matches decides
           ${{ steps.prepare.outputs.results }}
           !${{ steps.prepare.outputs.results }}/cells/*/scratch/**
@@ -223,7 +231,7 @@ runs:
       if: ${{ steps.prepare.outputs.history != '' }}
       uses: actions/cache/save@v5
       with:
-        key: reckon-history-${{ inputs.name }}@${{ steps.prepare.outputs.night }}
+        key: reckon-history-${{ steps.prepare.outputs.series }}@${{ steps.prepare.outputs.night }}
         path: ${{ steps.prepare.outputs.history }}
 
     - name: Fail unless every cell passed

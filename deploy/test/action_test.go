@@ -61,6 +61,7 @@ func TestAction(t *testing.T) {
 	}
 
 	checkHistory(t, hub)
+	checkWorkflows(t, hub)
 	checkSeeds(t, hub)
 	checkTypo(t, hub)
 	checkCancellation(t, hub)
@@ -118,6 +119,26 @@ func checkHistory(t *testing.T, h *hub) {
 	night("40ms", "false", 1, "5ms, now 40ms")
 	night("40ms", "true", 0, "Accepted")
 	night("42ms", "", 0, "No regression")
+}
+
+// checkWorkflows expects workflows to share a history only if they give its name.
+func checkWorkflows(t *testing.T, h *hub) {
+	for i, tc := range []struct {
+		workflow, name string
+		nights         int
+	}{
+		{"nightly", "reckon", 1}, // earlier releases used this key without a name too
+		{"push", "", 2}, {"push", "", 3}, {"nightly", "", 2}, {"push", "reckon", 2},
+	} {
+		h.workflow = tc.workflow
+		h.check(os.RemoveAll(filepath.Join(h.artifacts, "reckon")))
+		j := h.run(map[string]string{"matrix": writeMatrix(h, "5ms", 1), "flags": "--simulate", "name": tc.name})
+		if kept, err := os.ReadDir(j.values["steps.prepare.outputs.history"]); len(kept) != tc.nights {
+			t.Errorf("job %d: got %d nights in the history, want %d; %v", i+1, len(kept), tc.nights, err)
+		}
+		_, err := os.Stat(filepath.Join(h.artifacts, "reckon", "index.html"))
+		h.check(err)
+	}
 }
 
 // checkSeeds expects the number of the workflow's run as the seed, unless the file or the flags have one.

@@ -43,7 +43,8 @@ type hub struct {
 	source                            string
 	workspace, cache, artifacts, temp string
 	jobs                              int
-	runNumber                         int // of the workflow
+	runNumber                         int    // of the workflow
+	workflow                          string // its name
 	// cancelAt, if not empty, cancels a job when a file below temp matches this pattern.
 	cancelAt string
 }
@@ -125,7 +126,7 @@ func (j *job) shell(s step) {
 	cmd.Dir, cmd.Stdout, cmd.Stderr = j.workspace, j.t.Output(), j.t.Output()
 	cmd.Env = append(os.Environ(), "GITHUB_ACTION_PATH="+j.source, "RUNNER_TEMP="+j.temp, "RUNNER_OS=Linux", "RUNNER_ARCH=X64",
 		fmt.Sprintf("GITHUB_RUN_ID=%03d", j.jobs), "GITHUB_RUN_ATTEMPT=1", "GITHUB_SHA=0123456789abcdef",
-		fmt.Sprint("GITHUB_RUN_NUMBER=", j.runNumber),
+		fmt.Sprint("GITHUB_RUN_NUMBER=", j.runNumber), "GITHUB_WORKFLOW="+j.workflow,
 		"GITHUB_OUTPUT="+output, "GITHUB_STEP_SUMMARY="+filepath.Join(j.files, "summary"))
 	for name, value := range s.Env {
 		cmd.Env = append(cmd.Env, name+"="+j.expand(value))
@@ -163,9 +164,10 @@ func (j *job) use(s step) {
 	switch name, _, _ := strings.Cut(s.Uses, "@"); name {
 	case "actions/cache/restore":
 		j.check(os.MkdirAll(filepath.Dir(path), 0o777))
-		if prefix := j.expand(s.With["restore-keys"]); prefix != "" {
+		for prefix := range strings.FieldsSeq(j.expand(s.With["restore-keys"])) {
 			if found, _ := filepath.Glob(filepath.Join(j.cache, prefix+"*")); len(found) > 0 {
 				cached = slices.Max(found)
+				break
 			}
 		}
 		hit := exec.Command("cp", "-al", cached, path).Run() == nil
