@@ -23,6 +23,14 @@ var planUpgrades = []func(*PlanFile){
 			f.Versions = versions
 		}
 	},
+	func(f *PlanFile) { // 11a30fc6 lacked two flags. In a study that varies one, its runs belong to the default.
+		if f.Flags["op-timeout"] != nil && f.Flags["require-leader"] == nil {
+			f.Flags["require-leader"] = []string{"no"}
+		}
+		if f.Flags["mtbf"] != nil && f.Flags["mtbf-jitter"] == nil {
+			f.Flags["mtbf-jitter"] = []string{"0"}
+		}
+	},
 }
 
 // summaryUpgrades do the same for ReadSummary. They never compute a number: that needs the record.

@@ -1,6 +1,7 @@
 package results
 
 import (
+	"fmt"
 	"testing"
 
 	"github.com/reckon-bench/reckon/internal/run/simversion"
@@ -20,6 +21,23 @@ func TestEverySimulatedPlanHasItsVersion(t *testing.T) {
 		}
 		if f, err := d.ReadPlan(); err != nil || f.Versions[simversion.Key] != want {
 			t.Errorf("%s: got %v and %v, want version %q", text, f.Versions, err, want)
+		}
+	}
+}
+
+func TestOlderPlansGetTheDefaultsOfNewerFlags(t *testing.T) {
+	d := newDir(t.TempDir())
+	for flags, want := range map[string]string{
+		`"op-timeout": ["5s"]`:                 "[no] []",
+		`"op-timeout": ["5s"], "mtbf": ["1s"]`: "[no] [0]",
+		`"op-timeout": ["5s"], "mtbf": ["1s"], "require-leader": ["yes"], "mtbf-jitter": ["5"]`: "[yes] [5]",
+	} {
+		if err := d.WriteFile(PlanName, []byte(`{"flags": {`+flags+`}}`)); err != nil {
+			t.Fatal(err)
+		}
+		f, err := d.ReadPlan()
+		if got := fmt.Sprint(f.Flags["require-leader"], f.Flags["mtbf-jitter"]); err != nil || got != want {
+			t.Errorf("%s: got %s and %v, want %s", flags, got, err, want)
 		}
 	}
 }

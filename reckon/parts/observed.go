@@ -47,7 +47,9 @@ func (o *Options) BindObserved(fs *pflag.FlagSet) {
 	all := pflag.NewFlagSet("", pflag.ContinueOnError)
 	o.Bind(all)
 	o.CongestionControl = congestion.Host // the client runs on the machine itself
-	names := []string{"seed", "duration", "failure-timeout", "op-timeout", "settle-timeout", "balance", "slo"}
+	names := []string{
+		"seed", "duration", "failure-timeout", "op-timeout", "settle-timeout", "balance", "require-leader", "slo",
+	}
 	for _, name := range names {
 		fs.AddFlag(all.Lookup(name))
 	}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/spf13/pflag"
 
+	"github.com/reckon-bench/reckon/internal/run/ability"
 	"github.com/reckon-bench/reckon/internal/run/block"
 	"github.com/reckon-bench/reckon/internal/run/congestion"
 	"github.com/reckon-bench/reckon/internal/run/firstleader"
@@ -55,6 +56,9 @@ type Options struct {
 
 	// CongestionControl is the kernel's name for that of the hosts' TCP, or "host" for the machine's default.
 	CongestionControl string
+	// RequireLeader is "yes" if a node without a leader refuses the load's requests, "retry" if the client then sends
+	// them again, and otherwise "no".
+	RequireLeader string
 }
 
 // Bind declares the options with their defaults.
@@ -76,9 +80,7 @@ func (o *Options) Bind(fs *pflag.FlagSet) {
 	fs.Var((*congestion.Value)(&o.CongestionControl), congestion.Flag,
 		"the TCP congestion control of every host: any that the kernel has, such as reno or bbr, or host for this "+
 			"machine's default")
-	flags.ChoiceVar(fs, &o.Balance, "balance", "balanced", balanceModes,
-		"which nodes a client uses: all in turn (balanced), the nearest (pinned), or one until its connection"+
-			" drops (sticky)")
+	o.bindClientPolicy(fs)
 	fs.StringVar(&o.ClientCmd, "client-cmd", "",
 		"a program that replaces reckon's client on each client host. It exchanges JSON frames on standard input "+
 			"and output. {targets} and {id} are filled in")
@@ -132,6 +134,16 @@ func (o *Options) Bind(fs *pflag.FlagSet) {
 	flags.SizeVar(fs, &o.PcapLimit, "pcap-limit", 64<<20,
 		"the size at which a host's packet capture stops")
 	o.bindPlacement(fs)
+}
+
+func (o *Options) bindClientPolicy(fs *pflag.FlagSet) {
+	flags.ChoiceVar(fs, &o.Balance, "balance", "balanced", balanceModes,
+		"which nodes a client uses: all in turn (balanced), the nearest (pinned), one until its connection"+
+			" drops (sticky), or the one with the fewest open requests (least-request)")
+	flags.ChoiceVar(fs, &o.RequireLeader, "require-leader", ability.RequireLeaderNo,
+		[]string{ability.RequireLeaderNo, ability.RequireLeaderYes, ability.RequireLeaderRetry},
+		"whether an etcd node without a leader refuses the load's requests at once. With retry, the client then "+
+			"sends them again")
 }
 
 // Pinned reports whether a client uses only the member nearest to it.
@@ -208,7 +220,7 @@ func OptionFlags() *pflag.FlagSet {
 }
 
 // balanceModes are the ways in which a client can use members.
-var balanceModes = []string{"balanced", "pinned", "sticky"}
+var balanceModes = []string{"balanced", "pinned", "sticky", ability.LeastRequest}
 
 // renamedFlags maps the former name of a flag to its current name.
 var renamedFlags = map[string]string{"endpoints": "balance"}

@@ -388,7 +388,7 @@ func (p *Plan) checkClosedLoop() error {
 func (p *Plan) validate() error {
 	err := cmp.Or(
 		p.checkWorkloadNeeds(), p.checkMaintenance(), p.checkLeaderAndBalance(), p.checkPreferredLeader(),
-		p.checkClosedLoop(), p.checkUserData(), p.checkSettleTimeout(),
+		p.checkClosedLoop(), p.checkUserData(), p.checkSettleTimeout(), p.checkClientPolicy(),
 	)
 	if err != nil {
 		return err

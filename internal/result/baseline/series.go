@@ -123,7 +123,7 @@ func (s *series) restartReason(earlier, current []compare.Run) string {
 	if s.measure.OfWatches && then.WatchesPerClient != now.WatchesPerClient {
 		return "the watch streams start at other revisions"
 	}
-	drawsNodes := now.Balance == "" // pinned and sticky workers take the nearest node
+	drawsNodes := now.Balance != "pinned" && now.Balance != "sticky" // those workers take the nearest node
 	if s.measure.Group == "workers" && drawsNodes && block.RedrawsWorkers(then.Block, now.Block) {
 		return "the workers begin at other nodes"
 	}

@@ -18,6 +18,8 @@ func TestOtherNodesOfWorkersRestartOnlyTheirMeasures(t *testing.T) {
 		{"1.1:n1,n2", "1.1:n1,n2:workers", "", true},
 		{"1.1", "2.1:workers", "", false},
 		{"1.1", "1.1:workers", "pinned", false},
+		{"1.1", "1.1:workers", "sticky", false},
+		{"1.1", "1.1:workers", "least-request", true},
 		{"1.1:workers", "1.1:workers", "", false},
 		{"", "", "", false},
 	} {

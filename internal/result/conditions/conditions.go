@@ -103,7 +103,7 @@ func OfPlan(p *plan.Plan, f results.PlanFile) Conditions {
 		f.Flags, f.Given = p.Flags, p.Given
 	}
 	s := results.Setup{Auth: valueOf(p.Flags, "auth") == "true", NodesDiffer: NodesDiffer(p)}
-	if p.Options.Pinned() || p.Options.Sticky() {
+	if p.Options.Balance != "balanced" {
 		s.Balance = p.Options.Balance
 	}
 	var used []string

@@ -36,11 +36,12 @@ func planOf(t *testing.T, line string) *plan.Plan {
 
 func TestSetupOfAPlan(t *testing.T) {
 	for line, want := range map[string]results.Setup{
-		"etcd simple uniform none":                    {Disk: "dir"},
-		"etcd simple uniform slow-disk":               {Disk: "block"},
-		"etcd simple uniform none --disk=fs":          {Disk: "fs"},
-		"etcd simple uniform none --payload-size=100": {Disk: "dir", Payload: 100},
-		"etcd simple uniform none --balance=sticky":   {Disk: "dir", Balance: "sticky", NodesDiffer: true},
+		"etcd simple uniform none":                     {Disk: "dir"},
+		"etcd simple uniform slow-disk":                {Disk: "block"},
+		"etcd simple uniform none --disk=fs":           {Disk: "fs"},
+		"etcd simple uniform none --payload-size=100":  {Disk: "dir", Payload: 100},
+		"etcd simple set none --balance=least-request": {Disk: "dir", Balance: "least-request"},
+		"etcd simple uniform none --balance=sticky":    {Disk: "dir", Balance: "sticky", NodesDiffer: true},
 
 		"etcd simple uniform none --tls=peers --auth=true": {Disk: "dir", TLS: "peers", Auth: true},
 	} {

@@ -18,6 +18,7 @@ import (
 
 	"github.com/moby/sys/reexec"
 
+	"github.com/reckon-bench/reckon/internal/run/ability"
 	"github.com/reckon-bench/reckon/internal/run/waits"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/child"
@@ -138,6 +139,11 @@ func connect(ctx context.Context, j Job, p plan.Parts, dial reckon.Dial) (reckon
 			return cmp.Compare(distanceRank(a, nearest), distanceRank(b, nearest))
 		})
 		newClient = s.DialSticky
+	}
+	if s, ok := p.System.(ability.PolicyDialer); ok && p.Front() == nil {
+		policy := ability.ClientPolicy{Balance: p.Options.Balance, RequireLeader: p.Options.RequireLeader}
+		client, err := s.DialWithPolicy(ctx, members, dial, policy)
+		return client, members, err
 	}
 	client, err := newClient(ctx, members, dial)
 	return client, members, err

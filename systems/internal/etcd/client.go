@@ -19,6 +19,7 @@ import (
 	"google.golang.org/grpc/stats"
 	"google.golang.org/grpc/status"
 
+	"github.com/reckon-bench/reckon/internal/run/ability"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/systems/internal/connection"
@@ -50,9 +51,8 @@ func (e *etcd) Dial(_ context.Context, members []reckon.Member, dial reckon.Dial
 
 // DialSticky returns a client that uses the first member that it reaches, until that connection is closed. This is
 // gRPC's pick_first policy, which clients without a balancer have.
-func (e *etcd) DialSticky(_ context.Context, members []reckon.Member, dial reckon.Dial) (reckon.Client, error) {
-	const pickFirst = `{"loadBalancingConfig": [{"pick_first": {}}]}`
-	return e.client(members, dial, grpc.WithDisableServiceConfig(), grpc.WithDefaultServiceConfig(pickFirst))
+func (e *etcd) DialSticky(ctx context.Context, members []reckon.Member, dial reckon.Dial) (reckon.Client, error) {
+	return e.DialWithPolicy(ctx, members, dial, ability.ClientPolicy{Balance: "sticky"})
 }
 
 func (e *etcd) client(members []reckon.Member, dial reckon.Dial, options ...grpc.DialOption) (reckon.Client, error) {
@@ -168,6 +168,9 @@ func (c *etcdClient) Do(ctx context.Context, op reckon.Op) reckon.Op {
 		}
 		op.Via = ""
 		return one.Do(ctx, op)
+	}
+	if op.Stage == history.Load {
+		ctx = context.WithValue(ctx, loadKey{}, true)
 	}
 	if op.Lock != "" {
 		return c.doWithLock(ctx, op)

@@ -15,6 +15,7 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
+	"github.com/reckon-bench/reckon/internal/run/ability"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/flags"
 	"github.com/reckon-bench/reckon/reckon/history"
@@ -49,6 +50,7 @@ type externalCluster struct {
 type guestMethods interface {
 	reckon.System
 	reckon.StickyDialer
+	ability.PolicyDialer
 	reckon.MetricsReader
 	reckon.Measurer
 	reckon.Powered

@@ -1,0 +1,35 @@
+package preview_test
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/reckon-bench/reckon/reckon/plan"
+	"github.com/reckon-bench/reckon/reckon/preview"
+)
+
+func TestStickyWarnsWhereItIsIgnored(t *testing.T) {
+	for _, tc := range []struct {
+		workload string
+		flags    plan.Flags
+		ignored  bool
+	}{
+		{"uniform", plan.Flags{}, false},
+		{"kibishii", plan.Flags{}, false},
+		{"uniform,app", plan.Flags{"app": {"true"}}, false},
+		{"app", plan.Flags{"app": {"true"}}, true},
+		{"uniform", plan.Flags{"client-cmd": {"client"}}, true},
+		{"control-plane", plan.Flags{}, true},
+	} {
+		for balance, want := range map[string]bool{"balanced": false, "sticky": tc.ignored} {
+			tc.flags["balance"] = []string{balance}
+			p, err := plan.New(plan.Words{System: "etcd", Topology: "simple", Workload: tc.workload, Fault: "none"}, tc.flags)
+			if err != nil {
+				t.Fatal(err)
+			}
+			if got := strings.Join(preview.FlagWarnings(p), "\n"); strings.Contains(got, "sticky has no effect") != want {
+				t.Errorf("%s %v: got %q, want a warning: %v", tc.workload, tc.flags, got, want)
+			}
+		}
+	}
+}
