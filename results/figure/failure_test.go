@@ -28,7 +28,7 @@ func TestFailure(t *testing.T) {
 	bare := string(Failure(h, s, info, c).SVG(canvas.Page))
 	c.Evidence = []history.Op{read, lost}
 	svg := string(Failure(h, s, info, c).SVG(canvas.Page))
-	texts := []string{"Violation of durable<", "leader", "term 2", "write 7 = ab", "read 7: nothing, final"}
+	texts := []string{"Violation of durable<", ">kill<", "term 2", "write 7 = ab", "read 7: nothing, final"}
 	for _, want := range texts {
 		if !strings.Contains(svg, want) {
 			t.Errorf("%q is not in it", want)

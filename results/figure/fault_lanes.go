@@ -10,6 +10,7 @@ import (
 	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/draw"
 
+	"github.com/reckon-bench/reckon/internal/result/scorecard"
 	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/canvas"
@@ -84,15 +85,12 @@ func (v *view) faultIntervals() (bars []interval) {
 	const maxLabel = 80 // characters
 	for _, i := range summary.Acted(v.s) {
 		k := v.s.Strikes[i]
-		name, detail := canvas.OneLine(k.Fault, maxLabel), canvas.OneLine(k.Detail, maxLabel)
-		b := interval{from: *k.Acted, to: v.end, labels: []string{name}}
+		b := interval{from: *k.Acted, to: v.end}
 		if k.Healed != nil {
 			b.to = *k.Healed
 		}
-		if strings.HasPrefix(detail, strings.ReplaceAll(name, "-", " ")) { // "bit rot: n3" names its fault
-			b.labels = []string{detail, name}
-		} else if detail != "" {
-			b.labels = []string{name + ": " + detail, detail, name}
+		for _, label := range scorecard.FaultLabels(&v.s, k) {
+			b.labels = append(b.labels, canvas.OneLine(label, maxLabel))
 		}
 		bars = append(bars, b)
 	}
@@ -165,7 +163,7 @@ func packRows(bars []interval, axisEnd float64, maxRows int) (rows [][]interval)
 const narrowAxisWidth = vg.Length(180)
 
 // unlabelledRepeats names the row's repeated bars that are too close for any of them to have its whole label:
-// "leader, 40 times". It returns "" if there are none.
+// "kill, 40 times". It returns "" if there are none.
 func unlabelledRepeats(row []interval, axisEnd float64) string {
 	var labels, headings []string
 	counts := map[string]int{}

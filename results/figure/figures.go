@@ -7,6 +7,7 @@ import (
 
 	"gonum.org/v1/plot"
 
+	"github.com/reckon-bench/reckon/internal/result/scorecard"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/canvas"
@@ -83,17 +84,14 @@ func (v *view) labelFaults() {
 		v.windows = append(v.windows, canvas.Span{From: *k.Acted, To: to})
 		l := labels[k.Fault]
 		if l == nil {
-			l = &canvas.Label{From: *k.Acted, Text: k.Fault}
-			if k.Detail != "" {
-				l.Text += ": " + canvas.OneLine(k.Detail, 48)
-			}
+			l = &canvas.Label{From: *k.Acted, Text: canvas.OneLine(scorecard.FaultLabels(&v.s, k)[0], 64)}
 			labels[k.Fault] = l
 			order = append(order, k.Fault)
 		}
 		l.To = max(l.To, to)
 		count[k.Fault]++
 		if count[k.Fault] > 1 {
-			l.Text = fmt.Sprintf("%s, %d times", k.Fault, count[k.Fault])
+			l.Text = fmt.Sprintf("%s, %d times", scorecard.FaultKind(k), count[k.Fault])
 		}
 	}
 	for _, name := range order {

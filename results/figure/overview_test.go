@@ -10,6 +10,7 @@ import (
 
 	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/canvas"
 	"github.com/reckon-bench/reckon/results/numbers"
 	"github.com/reckon-bench/reckon/results/resultstest"
@@ -26,6 +27,7 @@ func TestOverviewHasOneTimeAxis(t *testing.T) {
 	h, info := killedLeader.Run()
 	h.Passes = resultstest.Worked()
 	v := viewOf(h, info)
+	v.s.Strikes[0].Did = &results.Deed{Did: results.Killed, Hosts: []string{"n2"}}
 	f := v.overview()
 	if len(f.Panels) != 4 || len(f.Faults)+len(f.Leaders) > 0 {
 		t.Fatalf("%d panels, and labels above them: %v %v", len(f.Panels), f.Faults, f.Leaders)
@@ -37,7 +39,7 @@ func TestOverviewHasOneTimeAxis(t *testing.T) {
 	}
 	svg := string(f.SVG(canvas.Page))
 	for _, text := range []string{
-		"time since the load started (s)", "faults", "leader: killed n2", "outages", "latency (ms)", "nodes", "dead",
+		"time since the load started (s)", "faults", "n2 killed", "outages", "latency (ms)", "nodes", "dead",
 		"workers", "generated (2)", "damaged (2)", amount.Length(v.s.Findings.Away().Length),
 	} {
 		if n := strings.Count(svg, ">"+text+"</text>"); n == 0 || (n > 1 && text != "dead") {

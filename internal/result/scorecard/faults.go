@@ -3,10 +3,10 @@ package scorecard
 import (
 	"cmp"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
+	"github.com/reckon-bench/reckon/internal/run/faultname"
 	"github.com/reckon-bench/reckon/internal/run/trait"
 	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/results"
@@ -66,15 +66,15 @@ func verboseFaultRow(r run, i int) Row {
 	row := Row{Label: numberedLabel(r, "fault", i)}
 	switch {
 	case k.Struck == nil:
-		row.Value, row.Detail = "not injected", joinDetails(k.Fault, k.Missed)
+		row.Value, row.Detail = "not injected", joinDetails(FaultKind(k), k.Missed)
 	case k.Nothing:
-		row.Value, row.Detail = "skipped", joinDetails(k.Fault, k.Detail)
+		row.Value, row.Detail = "skipped", joinDetails(FaultKind(k), k.Detail)
 	case k.Marked:
 		row.Value, row.Detail = faultSpan(k), faultDetail(r, k)
 	case k.Verified:
-		row.Value, row.Detail = faultSpan(k), joinDetails(k.Fault+": "+k.Detail, "verified")
+		row.Value, row.Detail = faultSpan(k), joinDetails(FaultKind(k)+": "+k.Detail, "verified")
 	default:
-		row.Value, row.Detail = faultSpan(k), joinDetails(k.Fault+": "+k.Detail, "not verified")
+		row.Value, row.Detail = faultSpan(k), joinDetails(FaultKind(k)+": "+k.Detail, "not verified")
 	}
 	return row
 }
@@ -112,16 +112,30 @@ func faultName(r run, k results.Strike) string {
 		return targets(r, k, k.Did.Hosts) + " " + string(k.Did.Did)
 	case k.Did != nil && k.Did.Rest != "":
 		return targets(r, k, k.Did.Hosts) + " cut off"
-	case k.Did != nil && len(k.Did.From) == 1:
-		a, b := k.Did.Hosts, k.Did.From
-		if b[0] == leaderAt(r, k) {
-			a, b = b, a
-		}
-		return targets(r, k, a) + " cut from " + targets(r, k, b)
+	case k.Did != nil && len(k.Did.Hosts) == 1 && len(k.Did.From) == 1:
+		return faultname.Cut(k.Did.Hosts[0], k.Did.From[0], leaderAt(r, k))
 	case k.Did == nil && len(k.Troubled) > 0:
 		return k.Fault + " on " + targets(r, k, k.Troubled)
 	}
-	return k.Fault
+	return FaultKind(k)
+}
+
+// FaultKind names an injection's fault without implying its target: "kill", "lossy".
+func FaultKind(k results.Strike) string {
+	if k.Marked {
+		return k.Fault
+	}
+	return faultname.Kind(k.Fault)
+}
+
+// FaultLabels returns the names of an injection that took effect, for figures. The most detailed is the first, and its
+// kind is the last.
+func FaultLabels(s *results.Summary, k results.Strike) []string {
+	if k.Marked {
+		return []string{k.Fault}
+	}
+	r := run{Summary: s}
+	return slices.Compact([]string{faultDetail(r, k), faultName(r, k), FaultKind(k)})
 }
 
 // hitsRegion reports whether the fault was aimed at a region whose name is known.
@@ -135,17 +149,11 @@ func faultDetail(r run, k results.Strike) string {
 	if hitsRegion(k) {
 		return name + ": " + targets(r, k, k.Did.Hosts)
 	}
-	if name != k.Fault || k.Detail == "" {
+	if name != FaultKind(k) || k.Detail == "" {
 		return name
 	}
-	if leader := leaderAt(r, k); leader != "" && nodeName.MatchString(k.Detail) {
-		return name + ": " + k.Detail + " (leader " + leader + ")"
-	}
-	return name + ": " + k.Detail
+	return name + ": " + faultname.WithLeader(k.Detail, leaderAt(r, k))
 }
-
-// nodeName matches the name of a node, as opposed to that of a client host.
-var nodeName = regexp.MustCompile(`\bn\d+\b`)
 
 // leaderAt returns the node that led when the fault acted, or "".
 func leaderAt(r run, k results.Strike) string { return r.Leaders.Leading(*cmp.Or(k.Acted, k.Struck)) }
@@ -153,27 +161,7 @@ func leaderAt(r run, k results.Strike) string { return r.Leaders.Leading(*cmp.Or
 // targets lists the hosts that a fault hit, with their roles at that time: "leader n2 and followers n1, n3". Nodes have
 // no roles while there is no leader.
 func targets(r run, k results.Strike, hosts []string) string {
-	leader := leaderAt(r, k)
-	var parts, followers, others []string
-	for _, host := range hosts {
-		switch {
-		case host == leader:
-			parts = append(parts, "leader "+host)
-		case leader != "" && nodeName.MatchString(host):
-			followers = append(followers, host)
-		default:
-			others = append(others, host)
-		}
-	}
-	if len(followers) == 1 {
-		parts = append(parts, "follower "+followers[0])
-	} else if len(followers) > 1 {
-		parts = append(parts, "followers "+joinFirst(followers, maxListed))
-	}
-	if len(others) > 0 {
-		parts = append(parts, joinFirst(others, maxListed))
-	}
-	return strings.Join(parts, " and ")
+	return faultname.Hosts(hosts, leaderAt(r, k))
 }
 
 func recoveryRows(r run) (rows []Row) {

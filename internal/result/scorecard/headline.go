@@ -62,7 +62,8 @@ func headline(r run) string {
 func outageSlot(r run) string {
 	var slot string
 	d := r.Findings.Away()
-	switch part, failed := failedOutage(r); {
+	part, failed := failedOutage(r)
+	switch {
 	case r.Ops.Offered == 0:
 		return ""
 	case failed:
@@ -90,9 +91,31 @@ func outageSlot(r run) string {
 		return slot + " (before any fault)"
 	case len(groups) == 1:
 		return slot + " (" + groups[0].name(r) + ")"
+	case d != nil && !failed && hasOneCause(r, *d):
+		return slot + " (" + causeName(r, *d) + ")"
 	default:
 		return slot + " (" + amount.Count(len(groups)) + " faults)"
 	}
+}
+
+// hasOneCause reports whether one injection is a more likely cause of the outage than anything else.
+func hasOneCause(r run, d results.Downtime) bool {
+	hasRival := d.Amid || d.Typed != nil || d.Tried != nil || d.Defragmenting != ""
+	return d.Strike != nil && r.Strikes[*d.Strike].TookEffect() && !hasRival
+}
+
+// causeName names the injection to which the outage is attributed.
+func causeName(r run, d results.Downtime) string {
+	k := r.Strikes[*d.Strike]
+	name := faultName(r, k)
+	if d.Heal || d.Late > 0 {
+		name = "after " + name
+	}
+	isOtherFault := func(i int) bool { return r.Strikes[i].Fault != k.Fault || r.Strikes[i].Entry != k.Entry }
+	if slices.ContainsFunc(d.Others, isOtherFault) {
+		name += ", amid other faults"
+	}
+	return name
 }
 
 func unansweredSlot(r run) string {

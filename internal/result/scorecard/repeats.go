@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/reckon-bench/reckon/internal/run/faultname"
 	"github.com/reckon-bench/reckon/internal/syntax/noun"
 	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/results"
@@ -52,8 +53,12 @@ func (g faultGroup) name(r run) string {
 	}
 	name := amount.Count(len(g)) + " " + g.noun(r)
 	hasOtherTarget := func(i int) bool { return r.Strikes[i].Detail != first.Detail }
-	if g.noun(r) != "cuts" || slices.ContainsFunc(g, hasOtherTarget) {
-		name = first.Fault + ", " + name
+	subject := first.Fault
+	if FaultKind(first) != first.Fault {
+		subject = g.commonRole(r)
+	}
+	if subject != "" && (g.noun(r) != "cuts" || slices.ContainsFunc(g, hasOtherTarget)) {
+		name = subject + ", " + name
 	}
 	var lengths []float64
 	for _, i := range g {
@@ -69,10 +74,27 @@ func (g faultGroup) name(r run) string {
 	}
 }
 
+// commonRole returns the role of the one node that each injection hit, or "" if they have no such role in common.
+func (g faultGroup) commonRole(r run) string {
+	role := func(i int) string {
+		k := r.Strikes[i]
+		if k.Did == nil || len(k.Did.Hosts) != 1 {
+			return ""
+		}
+		return faultname.Role(k.Did.Hosts[0], leaderAt(r, k))
+	}
+	first := role(g[0])
+	if slices.ContainsFunc(g, func(i int) bool { return role(i) != first }) {
+		return ""
+	}
+	return first
+}
+
 // noun returns what the group's injections are, in the plural.
 func (g faultGroup) noun(r run) string {
 	for did, noun := range map[results.Did]string{
 		results.Partitioned: "cuts", results.Killed: "kills", results.Paused: "pauses",
+		results.Terminated: "terminations",
 	} {
 		differs := func(i int) bool { d := r.Strikes[i].Did; return d == nil || d.Did != did || d.More }
 		if !slices.ContainsFunc(g, differs) {
@@ -92,7 +114,7 @@ func (g faultGroup) row(r run) Row {
 	seen := map[string]bool{}
 	for _, i := range g {
 		k := r.Strikes[i]
-		detail := strings.TrimPrefix(faultDetail(r, k), k.Fault+": ")
+		detail := strings.TrimPrefix(faultDetail(r, k), FaultKind(k)+": ")
 		repeatsWithoutRoles := i != g[0] && leaderAt(r, k) == "" && k.Detail == whole.Detail
 		if !seen[detail] && !repeatsWithoutRoles {
 			seen[detail], details = true, append(details, detail)

@@ -4,8 +4,8 @@ package trait
 var builtIn = []Fault{
 	{"kill-n", Crash, "kill random nodes for the whole load", ProcessOnly | RandomTarget},
 	{"kill-worker", Crash, "kill a worker during a pass, then restart it", 0},
-	{"leader", Crash, "kill the leader, then restart it", ProcessOnly},
-	{"leader-only", Crash, "kill the leader and leave it down", 0},
+	{"leader", Crash, "kill the leader, then restart it", ProcessOnly | PlainKill},
+	{"leader-only", Crash, "kill the leader and leave it down", PlainKill},
 	{"lose-region", Crash, "kill every node in one region", Regional},
 	{"pause", Crash, "freeze the leader with SIGSTOP, then resume it", ProcessOnly},
 	{"restart-all", Crash, "kill all nodes at once, then restart them", ProcessOnly | HitsAll},

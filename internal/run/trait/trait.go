@@ -66,6 +66,7 @@ const (
 	RandomTarget                    // without --fault-target, chance decides whether it hits the leader
 	HitsAll                         // it always hits every live node at once
 	TakesTurns                      // it hits the nodes of its target one after another
+	PlainKill                       // it only kills its target, and is named after its default target
 	Untargeted                      // it takes no --fault-target; Has derives this, and no row has it
 )
 

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/reckon-bench/reckon/internal/run/apprecord"
+	"github.com/reckon-bench/reckon/internal/run/faultname"
 	"github.com/reckon-bench/reckon/reckon/clock"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/internal/load"
@@ -28,7 +29,7 @@ type Progress struct {
 	// Leaderless: the system has no leader.
 	Leaderless bool
 	Term       uint64
-	Struck     []string // faults in effect, "leader: killed n2"
+	Struck     []string // faults in effect, "kill: leader n2 killed"
 	Notes      []string // events since the last Progress, a line each
 }
 
@@ -42,8 +43,10 @@ type progress struct {
 	since        time.Duration // when the phase was entered
 	start, end   time.Duration // of the load
 	activeFaults map[int]string
-	holds        map[string]int   // how many injections keep each node dead or paused
-	undone       map[int][]string // what each injection has undone so far: "restarted n2"
+	holds        map[string]int          // how many injections keep each node dead or paused
+	undone       map[int][]string        // what each injection has undone so far: "restarted n2"
+	actions      map[int][]history.Event // the Held and Degraded events of each injection
+	leaders      []history.Event
 	latencies    load.Latencies
 }
 
@@ -72,21 +75,26 @@ func (p *progress) applyEvent(e history.Event) {
 	defer p.mu.Unlock()
 	if p.activeFaults == nil {
 		p.activeFaults, p.holds, p.undone = map[int]string{}, map[string]int{}, map[int][]string{}
+		p.actions = map[int][]history.Event{}
 	}
 	i, _ := e.Strike()
+	if e.Kind == history.Held || e.Kind == history.Degraded {
+		p.actions[i] = append(p.actions[i], e)
+	}
 	switch e.Kind {
 	case history.Phase:
 		p.since = e.At
 	case history.Triggered:
-		p.note(e.At, "the condition for %s holds: %.200s", e.Subject, e.Detail)
+		p.note(e.At, "the condition for %s holds: %.200s", faultname.Kind(e.Subject), e.Detail)
 	case history.Struck:
 		if e.Marked() {
 			p.activeFaults[i] = e.Subject
 			p.note(e.At, "marked: %s", e.Subject)
 			return
 		}
-		p.activeFaults[i] = e.Subject + ": " + e.Detail
-		p.note(e.At, "injected %s: %s", e.Subject, e.Detail)
+		leader := leaderAt(p.leaders, e.At-e.Attempt())
+		p.activeFaults[i] = faultname.Kind(e.Subject) + ": " + describeInjection(e, p.actions[i], leader)
+		p.note(e.At, "injected %s", p.activeFaults[i])
 	case history.Held, history.Released, history.Restored:
 		p.trackUndoing(i, e)
 	case history.Healed:
@@ -99,16 +107,19 @@ func (p *progress) applyEvent(e history.Event) {
 			delete(p.activeFaults, i)
 			return
 		}
-		p.note(e.At, "end of fault %s", strings.TrimSuffix(e.Subject+": "+strings.Join(p.undone[i], ", "), ": "))
+		text := faultname.Kind(e.Subject) + ": " + strings.Join(p.undone[i], ", ")
+		p.note(e.At, "end of fault %s", strings.TrimSuffix(text, ": "))
+		delete(p.actions, i)
 		delete(p.activeFaults, i)
 		delete(p.undone, i)
 	case history.Missed:
-		p.note(e.At, "missed %s: %s", e.Subject, e.Detail)
+		p.note(e.At, "missed %s: %s", faultname.Kind(e.Subject), e.Detail)
 	case history.Leads:
 		if p.now.Leaderless {
 			return // the event names the node that faults on the leader target instead
 		}
 		p.now.Leader, p.now.Term = e.Subject, e.Term()
+		p.leaders = append(p.leaders, e)
 		if e.Subject == "" {
 			p.note(e.At, "no node leads")
 		} else {

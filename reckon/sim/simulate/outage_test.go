@@ -64,11 +64,11 @@ func TestHeadline(t *testing.T) {
 		want        []string // in the headline
 	}{
 		{"a short pause does not hide the leader's death", "etcd simple uniform timeline",
-			[]string{"faults=leader at=5s for=8s; pause at=20s for=0.4s target=all", "failure-timeout=3s", "duration=30s"}, []string{"Longest outage 5.", "(2 faults)"}},
+			[]string{"faults=leader at=5s for=8s; pause at=20s for=0.4s target=all", "failure-timeout=3s", "duration=30s"}, []string{"Longest outage 5.", " killed)"}},
 		{"reads from a member's own state are no service", "etcd wan kubernetes leader",
 			[]string{"wan-regions=sydney,sao-paulo,frankfurt", "duration=30s"}, []string{"Longest outage ", "(leader n"}},
 		{"a fault that acts later does not own the outage", "etcd simple uniform timeline",
-			[]string{"faults=leader at=5s for=10s; shape between=c1,n3 latency=1ms at=5.05s for=5s", "duration=30s"}, []string{"Longest outage ", "(2 faults)"}},
+			[]string{"faults=leader at=5s for=10s; shape between=c1,n3 latency=1ms at=5.05s for=5s", "duration=30s"}, []string{"Longest outage ", " killed, amid other faults)"}},
 		{"late is not down", "etcd simple uniform shape",
 			[]string{"fault-between=clients,nodes", "fault-latency=1500ms", "op-timeout=10s", "failure-timeout=5s",
 				"duration=30s"},
