@@ -9,9 +9,11 @@ LDFLAGS  = -s -w -X github.com/reckon-bench/reckon/results/provenance.Release=$(
 WORDS   ?= etcd simple uniform,kibishii leader
 FLAGS   ?= --number-clients 2 --duration 30s
 
-# All targets compile alike, so that each finds what the others compiled. The binary is static.
+# All targets compile alike, so that each finds what the others compiled. The binary is static. Debug information
+# costs a tenth of a first build, so it is compiled only if the linker keeps it, as with make build LDFLAGS=.
+NO_DWARF = -gcflags=all=-dwarf=false
 export CGO_ENABLED := 0
-export GOFLAGS := -trimpath $(filter-out -trimpath,$(GOFLAGS))
+export GOFLAGS := -trimpath $(if $(filter -w,$(value LDFLAGS)),$(NO_DWARF)) $(filter-out -trimpath $(NO_DWARF),$(GOFLAGS))
 
 .DEFAULT_GOAL := help
 
@@ -33,10 +35,10 @@ run: build ## do the main job; WORDS and FLAGS change the run
 test: ## run the tests that every change must pass
 	@GO='$(GO)' scripts/ci/test -short ./...
 
-# make surface runs the tests of the surface.
+# make surface and make test-integrations run the tests that this skips.
 .PHONY: test-real test-faults
 test-real: ## run the tests that make test skips or shortens
-	@tests=$$($(GO) run ./scripts/ci/longtests) && GO='$(GO)' scripts/ci/test '-skip=^TestSurface' $$tests
+	@tests=$$($(GO) run ./scripts/ci/longtests) && GO='$(GO)' scripts/ci/test '-skip=^TestSurface|$(INTEGRATIONS)' $$tests
 
 test-faults: test-real
 

@@ -32,6 +32,13 @@ jobs:
         run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
       - name: Run the tests, as root
         run: sudo env "PATH=$PATH" "HOME=$HOME" "LIMIT=$LIMIT" .ci/run test-user test-image race -- lint surface lies judges cross test-arm64 compile-race
+      - name: Keep the time of each test
+        if: always()
+        uses: actions/upload-artifact@v6
+        with:
+          name: test-times-${{ github.job }}
+          path: bin/test-times.tsv
+          overwrite: true
 
   real: # every fault on a real cluster, and every way in which a run can end
     runs-on: ubuntu-24.04
@@ -46,7 +53,14 @@ jobs:
         with:
           go-version-file: go.mod
       - name: Run the real runs, as root
-        run: sudo env "PATH=$PATH" "HOME=$HOME" "LIMIT=$LIMIT" .ci/run test-real
+        run: sudo env "PATH=$PATH" "HOME=$HOME" "LIMIT=$LIMIT" .ci/run test-real test-integrations
+      - name: Keep the time of each test
+        if: always()
+        uses: actions/upload-artifact@v6
+        with:
+          name: test-times-${{ github.job }}
+          path: bin/test-times.tsv
+          overwrite: true
 
   deploy: # other people's stores, containers, and schedulers
     runs-on: ubuntu-24.04

@@ -90,7 +90,9 @@ func (m *Module) Go(ctx context.Context, args ...string) (string, error) {
 	if m.Whole {
 		mod = ""
 	}
-	cmd.Env = append(os.Environ(), "GOFLAGS="+mod, "GOWORK=off", "GO111MODULE=on", "CGO_ENABLED=0", "GOOS="+runtime.GOOS, "GOARCH="+runtime.GOARCH)
+	// Build discards debug information. The Makefile leaves it out too, so both share Go's build cache.
+	cmd.Env = append(os.Environ(), "GOFLAGS=-gcflags=all=-dwarf=false "+mod, "GOWORK=off", "GO111MODULE=on",
+		"CGO_ENABLED=0", "GOOS="+runtime.GOOS, "GOARCH="+runtime.GOARCH)
 	// The compilers that it starts end with it.
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true, Credential: (*syscall.Credential)(m.owner)}
 	cmd.Cancel = func() error { return syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL) }

@@ -16,6 +16,11 @@ cover: ## write the quick tests' coverage of PACKAGES to bin/cover.html
 test-user: ## run make test as an ordinary user on tmpfs, and as root what that skips
 	@GO='$(GO)' scripts/ci/test-as user $(PACKAGES)
 
+INTEGRATIONS = ^Test(Observe.*|Compose.*|AppInImage|KibishiiSnapshots|RunFromSnapshot|SnapshotData.*|PrivateData.*)$$
+.PHONY: test-integrations
+test-integrations: ## test observe, Compose and snapshots on real clusters
+	@GO='$(GO)' scripts/ci/test '-run=$(INTEGRATIONS)' ./internal/e2e
+
 .PHONY: test-slow
 test-slow: ## run the tests on one core beside a busy process
 	GO='$(GO)' scripts/ci/test-slow
@@ -30,13 +35,13 @@ lies: ## falsify recorded runs, and expect each to be detected
 judges: ## compare the checks with porcupine and etcd's validators
 	cd scripts/ci/judges && $(GO) test -count 1 -v .
 
-# Only packages that start goroutines can have races of their own. The command's scripts and the lying proxy keep time, which the
-# race detector spoils, and stats and compare simulate for long.
-CONCURRENT = git grep -lE '\bgo (func|[a-z][A-Za-z.]*\()|\.Go\(|\.Parallel\(\)|synctest' -- '*.go' ':!examples' ':!scripts' ':!deploy' | \
+# These packages or their tests start goroutines, or FUSE does so for them. The command's scripts and the lying proxy keep time,
+# which the race detector spoils, and stats and compare simulate for long.
+CONCURRENT = git grep -lE '\bgo (func|[a-z][A-Za-z.]*\()|\.Go\(|synctest|go-fuse/' -- '*.go' ':!examples' ':!scripts' ':!deploy' | \
 	xargs dirname | sort -u | grep -vE '^(cmd/reckon|internal/e2e|reckon/stats|reckon/liar|results/compare|results/compare/drawing)$$|testdata|^\.$$' | sed 's,^,./,'
 
 # These check hundreds of generated cases, which takes ten minutes under the race detector.
-GENERATED = ^(TestErrorRates(WithUnequalNodes)?|TestNumbersOf(OrdinaryRuns|RepeatedFaults|Followers.*|Rejoined.*|AMinority.*|Downtime.*)|TestThe(Rows|Table)OfAPlaceboStudy.*)$$
+GENERATED = ^(TestNumbersOf(OrdinaryRuns|RepeatedFaults|Followers.*|Rejoined.*|AMinority.*|Downtime.*)|TestThe(Rows|Table)OfAPlaceboStudy.*)$$
 
 .PHONY: race compile-race
 race compile-race: export CGO_ENABLED := 1

@@ -2,6 +2,7 @@ package main
 
 import (
 	"os"
+	"regexp"
 	"slices"
 	"testing"
 	"testing/fstest"
@@ -42,6 +43,28 @@ func TestSelectsTheTestsThatReachShort(t *testing.T) {
 	slices.Sort(got)
 	if want := []string{"a.FuzzOtherPackage", "a.TestDirect", "a.TestMethod", "a.TestVariable"}; !slices.Equal(got, want) {
 		t.Errorf("long tests: got %v, want %v", got, want)
+	}
+}
+
+// make test-real skips the integrations in every package, and make test-integrations runs them in only one.
+func TestNoLongTestIsLeftOut(t *testing.T) {
+	all, err := readDeclarations(os.DirFS("../../.."))
+	if err != nil {
+		t.Fatal(err)
+	}
+	targets, err := os.ReadFile("../../make/tests.mk")
+	if err != nil {
+		t.Fatal(err)
+	}
+	definition := regexp.MustCompile(`(?m)^INTEGRATIONS = (.+)$`).FindSubmatch(targets)
+	if definition == nil {
+		t.Fatal("INTEGRATIONS is not defined")
+	}
+	integrations := regexp.MustCompile(string(definition[1]))
+	for _, d := range longTests(all) {
+		if integrations.MatchString(d.name) && d.dir != "internal/e2e" {
+			t.Errorf("no tier runs %s of %s in full; want another name", d.name, d.dir)
+		}
 	}
 }
 

@@ -5,11 +5,14 @@ import (
 	"cmp"
 	"os"
 	"os/exec"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 	"testing"
+
+	"github.com/reckon-bench/reckon/internal/testing/unmet"
 )
 
 // tiersIn returns the targets that follow what the pattern matches, in order of name.
@@ -27,7 +30,7 @@ func tiersIn(t *testing.T, file, pattern string) []string {
 	return all
 }
 
-// The jobs on GitHub run what .ci/run does on one machine, each tier once, and make help-all names them all.
+// The jobs on GitHub run both lists of .ci/run, each tier once, and make help-all names them all.
 func TestWorkflowsRunEveryTier(t *testing.T) {
 	t.Parallel()
 	tiers := tiersIn(t, ".ci/run", `(?m)^\ttiers\+?=\(([a-z].*|--.*)\)$`)
@@ -79,6 +82,30 @@ esac`})
 				t.Errorf("%s: there is no row %q, or not what the tier printed:\n%s", c.tiers, row, text)
 			}
 		}
+	}
+}
+
+func TestTiersKeepTheTimeOfEachTest(t *testing.T) {
+	t.Parallel()
+	if _, err := exec.LookPath("jq"); err != nil {
+		unmet.Skip(t, err)
+	}
+	tools := stubs(t, map[string]string{"make": `[ "$1" = lint ] || cat >"$GOTESTSUM_JSONFILE" <<END
+{"Action":"run","Package":"p","Test":"TestQuick"}
+{"Action":"pass","Package":"p","Test":"TestQuick","Elapsed":2.5}
+{"Action":"fail","Package":"p","Test":"TestSlow","Elapsed":10}
+{"Action":"fail","Package":"p","Elapsed":13}
+{"Action":"pass","Package":"cut off by the lim
+END`})
+	times := filepath.Join(t.TempDir(), "times.tsv")
+	cmd := script(t, "ci/tiers", "real", "--", "lint")
+	cmd.Env = append(os.Environ(), "PATH="+tools+":"+os.Getenv("PATH"), "TIMES="+times)
+	if out, err := cmd.CombinedOutput(); err != nil {
+		t.Fatalf("%v: %s", err, out)
+	}
+	const want = "10\treal\tp\tTestSlow\n2.5\treal\tp\tTestQuick\n"
+	if got, err := os.ReadFile(times); string(got) != want {
+		t.Errorf("got %q and %v, want %q", got, err, want)
 	}
 }
 
