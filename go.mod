@@ -33,6 +33,7 @@ require (
 	github.com/mattn/go-runewidth v0.0.34
 	github.com/mattn/go-shellwords v1.0.18
 	github.com/moby/sys/capability v0.5.0
+	github.com/moby/sys/mountinfo v0.8.0
 	github.com/moby/sys/reexec v0.1.0
 	github.com/moby/sys/user v0.5.1
 	github.com/parquet-go/parquet-go v0.34.1

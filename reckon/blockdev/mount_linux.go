@@ -1,12 +1,12 @@
 package blockdev
 
 import (
-	"bufio"
 	"errors"
 	"fmt"
 	"os"
 	"strings"
 
+	"github.com/moby/sys/mountinfo"
 	"golang.org/x/sys/unix"
 )
 
@@ -38,24 +38,15 @@ func unmount(at string) error { return unix.Unmount(at, unix.MNT_DETACH) }
 // their dirty pages. If that process also served their disk, it would deadlock. Also, a file system that is still
 // mounted elsewhere keeps its cached data through a power cut.
 func leaveDisks(image string) error {
-	f, err := os.Open("/proc/self/mountinfo")
+	mounts, err := mountinfo.GetMounts(nil)
 	if err != nil {
 		return err
 	}
-	defer f.Close()
-	var disks []string
-	for in := bufio.NewScanner(f); in.Scan(); {
-		before, after, _ := strings.Cut(in.Text(), " - ") // proc(5)
-		mountFields, fsFields := strings.Fields(before), strings.Fields(after)
-		if len(mountFields) < 5 || len(fsFields) < 2 || !strings.HasPrefix(fsFields[1], "/dev/loop") {
+	for _, m := range mounts {
+		at := m.Mountpoint
+		if !strings.HasPrefix(m.Source, "/dev/loop") || strings.HasPrefix(image, strings.TrimSuffix(at, "/")+"/") {
 			continue
 		}
-		at := mountinfoUnescaper.Replace(mountFields[4])
-		if !strings.HasPrefix(image, strings.TrimSuffix(at, "/")+"/") {
-			disks = append(disks, at)
-		}
-	}
-	for _, at := range disks {
 		// A mount may have gone with its parent mount, or be covered by a later one.
 		if err := unmount(at); err != nil && !errors.Is(err, unix.ENOENT) && !errors.Is(err, unix.EINVAL) {
 			return fmt.Errorf("leave the disk on %s: %w", at, err)
@@ -63,6 +54,3 @@ func leaveDisks(image string) error {
 	}
 	return nil
 }
-
-// mountinfoUnescaper decodes the paths in /proc/self/mountinfo.
-var mountinfoUnescaper = strings.NewReplacer(`\040`, " ", `\011`, "\t", `\012`, "\n", `\134`, `\`)

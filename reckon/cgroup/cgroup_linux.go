@@ -6,7 +6,6 @@
 package cgroup
 
 import (
-	"bufio"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -18,6 +17,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/moby/sys/mountinfo"
 	"golang.org/x/sys/unix"
 
 	"github.com/reckon-bench/reckon/internal/machine/directory"
@@ -34,24 +34,18 @@ type hierarchy struct {
 	at          string   // where it is mounted
 }
 
-// hierarchies returns those that are mounted (proc(5), mountinfo).
+// hierarchies returns those that are mounted.
 func hierarchies() (all []hierarchy, err error) {
-	f, err := os.Open("/proc/self/mountinfo")
+	mounts, err := mountinfo.GetMounts(nil)
 	if err != nil {
 		return nil, err
 	}
-	defer f.Close()
-	for in := bufio.NewScanner(f); in.Scan(); {
-		before, after, _ := strings.Cut(in.Text(), " - ")
-		at, is := strings.Fields(before), strings.Fields(after)
-		if len(at) < 5 || len(is) < 3 {
-			continue
-		}
-		switch is[0] {
+	for _, m := range mounts {
+		switch m.FSType {
 		case "cgroup":
-			all = append(all, hierarchy{strings.Split(is[2], ","), at[4]})
+			all = append(all, hierarchy{strings.Split(m.VFSOptions, ","), m.Mountpoint})
 		case "cgroup2":
-			all = append(all, hierarchy{nil, at[4]})
+			all = append(all, hierarchy{nil, m.Mountpoint})
 		}
 	}
 	return all, nil

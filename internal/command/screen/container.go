@@ -6,6 +6,8 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+
+	"github.com/moby/sys/mountinfo"
 )
 
 // onlyInContainer is the location of a file that vanishes with the container.
@@ -31,7 +33,7 @@ func locate(path string) string {
 	if !inContainer() {
 		return ""
 	}
-	mounts, err := os.ReadFile("/proc/self/mountinfo")
+	mounts, err := mountinfo.GetMounts(nil)
 	if err != nil {
 		return ""
 	}
@@ -42,7 +44,7 @@ func locate(path string) string {
 	if resolved, err = filepath.Abs(resolved); err != nil {
 		return ""
 	}
-	return hostLocation(resolved, string(mounts))
+	return hostLocation(resolved, mounts)
 }
 
 // inContainer reports whether this process was started by the first process of a Docker or Podman container.
@@ -55,16 +57,11 @@ func inContainer() bool {
 
 // hostLocation describes the absolute path relative to the mount that holds it. A container cannot know the host's
 // own name for that directory: mountinfo has only its path within its file system.
-func hostLocation(path, mountinfo string) string {
-	unescape := strings.NewReplacer(`\040`, " ", `\011`, "\t", `\012`, "\n", `\134`, `\`)
+func hostLocation(path string, mounts []*mountinfo.Info) string {
 	mount := ""
-	for line := range strings.Lines(mountinfo) {
-		fields := strings.Fields(line)
-		if len(fields) < 5 {
-			continue
-		}
-		if point := unescape.Replace(fields[4]); strings.HasPrefix(path+"/", point+"/") && len(point) > len(mount) {
-			mount = point
+	for _, m := range mounts {
+		if strings.HasPrefix(path+"/", m.Mountpoint+"/") && len(m.Mountpoint) > len(mount) {
+			mount = m.Mountpoint
 		}
 	}
 	if mount == "" {

@@ -61,6 +61,10 @@ func TestQuota(t *testing.T) {
 			v1("cpu/a", "150000"), 1.5, 3 * time.Second,
 		},
 		{"a container with version 1", "3:cpu,cpuacct:/docker/a\n", mountOwnV1, v1("cpu", "34000"), 0.34, 3 * time.Second},
+		{
+			"escaped paths", `0::/a\x2db.scope`, `30 24 0:26 /a\134x2db.scope /cg/my\040group rw - cgroup2 cgroup2 rw`,
+			files{"my group/cpu.max": "34000 100000"}, 0.34, 0,
+		},
 		{"the mount of another group", "3:cpu,cpuacct:/docker/ab\n", mountOwnV1, v1("cpu", "34000"), 0, 0},
 		{"a group outside the namespace", "0::/../b\n", mountV2, files{"cpu.max": "34000 100000"}, 0, 0},
 	} {

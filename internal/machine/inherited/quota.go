@@ -56,20 +56,17 @@ func cpuGroups(root fs.FS) (dirs []string) {
 			groups["cgroup"] = f[2]
 		}
 	}
-	for line := range strings.Lines(readFile(root, "proc/self", "mountinfo")) {
-		before, after, _ := strings.Cut(line, " - ")
-		mount, system := strings.Fields(before), strings.Fields(after)
-		if len(mount) < 5 || len(system) < 3 || groups[system[0]] == "" || (system[0] == "cgroup" && !hasCPU(system[2])) {
+	for _, mount := range readMounts(root) {
+		if groups[mount.FSType] == "" || (mount.FSType == "cgroup" && !hasCPU(mount.VFSOptions)) {
 			continue
 		}
 		// A container may have only its own group mounted, although /proc names that by its whole path.
-		top, mountPoint := strings.TrimSuffix(mount[3], "/")+"/", mount[4]
-		below, ok := strings.CutPrefix(groups[system[0]]+"/", top)
+		below, ok := strings.CutPrefix(groups[mount.FSType]+"/", strings.TrimSuffix(mount.Root, "/")+"/")
 		if !ok || strings.HasPrefix(below, "../") {
 			continue
 		}
 		for dir := path.Clean("/" + below); ; dir = path.Dir(dir) {
-			dirs = append(dirs, path.Join(".", mountPoint, dir))
+			dirs = append(dirs, path.Join(".", mount.Mountpoint, dir))
 			if dir == "/" {
 				break
 			}
