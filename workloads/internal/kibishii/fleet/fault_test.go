@@ -63,9 +63,9 @@ func TestKilled(t *testing.T) {
 		}
 		t.Run(map[string]string{"n1": "aggregator", "n2": "other"}[victim], func(t *testing.T) {
 			c := newCluster(t, 1)
-			ps := map[string]*process{"n1": c.workerProcess("n1", c.root("data"))}
+			ps := map[string]*process{"n1": c.workerProcess("n1", c.root("data"), shortLease)}
 			c.there(aggregatorKey)
-			ps["n2"] = c.workerProcess("n2", c.root("data"))
+			ps["n2"] = c.workerProcess("n2", c.root("data"), shortLease)
 			c.worker(Worker{Node: "n3", Roots: []string{c.root("data")}})
 			caller := c.caller()
 			end := background(c, caller, Command{OpID: "5", Cmd: kibishii.CmdGenerate, Spec: long})
@@ -87,7 +87,7 @@ func TestKilled(t *testing.T) {
 // finishes its work when it goes on.
 func TestStopped(t *testing.T) {
 	c := newCluster(t, 1)
-	n1 := c.workerProcess("n1", c.root("data"))
+	n1 := c.workerProcess("n1", c.root("data"), shortLease)
 	c.worker(Worker{Node: "n2", Roots: []string{c.root("data")}})
 	caller := c.caller()
 	end := background(c, caller, Command{OpID: "5", Cmd: kibishii.CmdGenerate, Spec: long})

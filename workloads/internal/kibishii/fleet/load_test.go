@@ -141,7 +141,7 @@ func TestWaitingRequestsShareOneProbe(t *testing.T) {
 
 func TestAggregatorAnnouncesElectionsToALargeFleet(t *testing.T) {
 	c := newCluster(t, 3)
-	c.worker(Worker{Node: "n1", Roots: []string{c.root("data")}, Lease: longLease})
+	c.worker(Worker{Node: "n1", Roots: []string{c.root("data")}})
 	caller := c.caller()
 	c.do(caller, Command{Cmd: kibishii.CmdVerify}, Success)
 	put, err := c.client().Put(t.Context(), fleetSizeKey, "1000")
@@ -199,7 +199,7 @@ func TestWorkerFetchesTheListOfNodesOnlyIfItChanged(t *testing.T) {
 	c.there(aggregatorKey)
 	tap, e, root, caller := new(wiretap), c.etcd(), c.root("data"), c.caller()
 	e.Dial = tap.dial
-	c.worker(Worker{Etcd: e, Node: "tapped", Roots: []string{root}, Lease: longLease})
+	c.worker(Worker{Etcd: e, Node: "tapped", Roots: []string{root}})
 	if strings.Contains(tap.take(), nodesPrefix+"aggregator") {
 		t.Error("it read all nodes to register")
 	}

@@ -13,7 +13,7 @@ import (
 )
 
 func (c *cluster) lastingWorker(node, root string) (stop func()) {
-	return c.worker(Worker{Node: node, Roots: []string{root}, Lease: longLease})
+	return c.worker(Worker{Node: node, Roots: []string{root}})
 }
 
 // deadRegistration registers a node whose lease nobody renews.

@@ -17,7 +17,7 @@ const longLease = time.Minute
 
 func TestWorkerThatComesBackVerifiesFirst(t *testing.T) {
 	c := newCluster(t, 1)
-	w, caller := Worker{Node: "n1", Roots: []string{c.root("data")}, Lease: longLease}, c.caller()
+	w, caller := Worker{Node: "n1", Roots: []string{c.root("data")}}, c.caller()
 	run := func(cmd kibishii.Command, pass, completed int32, want string) *kibishii.Result {
 		command := Command{Cmd: cmd, Spec: small}
 		command.Spec.Pass = pass
@@ -50,7 +50,7 @@ func TestWorkerThatComesBackVerifiesFirst(t *testing.T) {
 // A script's generate waits for a freeze too, and runs when the freeze expires.
 func TestFreezeExpires(t *testing.T) {
 	c := newCluster(t, 1)
-	c.worker(Worker{Node: "n1", Roots: []string{c.root("data")}, Lease: longLease})
+	c.worker(Worker{Node: "n1", Roots: []string{c.root("data")}})
 	caller := c.caller()
 	c.eventually("a sync within the timeout", func(context.Context) error {
 		_, err := caller.Freeze(t.Context(), 4*time.Second)
@@ -66,9 +66,9 @@ func TestFreezeExpires(t *testing.T) {
 func TestFreezeNeedsOnePassEverywhere(t *testing.T) {
 	c := newCluster(t, 1)
 	caller := c.caller()
-	c.worker(Worker{Node: "n1", Roots: []string{c.root("data")}, Lease: longLease})
+	c.worker(Worker{Node: "n1", Roots: []string{c.root("data")}})
 	c.do(caller, Command{Cmd: kibishii.CmdGenerate, Spec: small}, Success)
-	c.worker(Worker{Node: "n2", Roots: []string{c.root("data")}, Lease: longLease})
+	c.worker(Worker{Node: "n2", Roots: []string{c.root("data")}})
 	if _, err := caller.Freeze(t.Context(), time.Hour); err == nil || !strings.Contains(err.Error(), "not completed by n2") {
 		t.Errorf("freeze: %v", err)
 	}
@@ -79,8 +79,8 @@ func TestFreezeNeedsOnePassEverywhere(t *testing.T) {
 
 func TestPassesStopWhenANodeLeaves(t *testing.T) {
 	c := newCluster(t, 1)
-	c.worker(Worker{Node: "n1", Roots: []string{c.root("data")}, Lease: longLease})
-	stop := c.worker(Worker{Node: "n2", Roots: []string{c.root("data")}, Lease: longLease})
+	c.worker(Worker{Node: "n1", Roots: []string{c.root("data")}})
+	stop := c.worker(Worker{Node: "n2", Roots: []string{c.root("data")}})
 	command := Command{Cmd: kibishii.CmdGenerate, Spec: small}
 	op, err := c.caller().GeneratePasses(t.Context(), command, 5, func(Operation) { stop() })
 	if absent := new(AbsentError); !errors.As(err, &absent) || op.Spec.Pass != small.Pass+1 {
