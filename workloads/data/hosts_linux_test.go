@@ -45,6 +45,7 @@ func TestRestoresOfSeveralHosts(t *testing.T) {
 		{"a single tree", single, "", 0, "", ": ok"},
 		{"a single tree, selected", single, "--host=host2", 0, "", ": ok"},
 		{"a single tree of another host", single, "--host=host1", 1, "", "tree of host2"},
+		{"another host's snapshot", single, "--host=host1 --snapshot-of=gone", 2, "", "gone"}, // its origin decides
 		{"stale", stale, "", 0, "123", `^warning: .* 0 \(host2\), 1 \(host1, host3\); .*--generation 1`},
 		{"stale, with a generation", stale, "--generation=1", 1, "13", "^/"},
 		{"empty label", ": >host1/$L", "", 1, "23", "host1: .*label is damaged"},

@@ -37,6 +37,27 @@ func TestObservedFailoversNeedALostLeader(t *testing.T) {
 	}
 }
 
+func TestAGapIsAFailoverOnlyIfALostLeaderWasReplaced(t *testing.T) {
+	gap := [2]float64{3, 4}
+	u := results.Unavailability{Gap: gap, Recoveries: []results.Recovery{{Gap: &gap}}}
+	onLeader, elsewhere := faultOnLeader(3, 9), []results.Strike{{}}
+	for name, tc := range map[string]struct {
+		leaders []results.Leadership
+		strikes []results.Strike
+		want    []Failover
+	}{
+		"killed":         {[]results.Leadership{first, nobody, second}, onLeader, []Failover{{3, 4, "n2"}}},
+		"never replaced": {[]results.Leadership{first, nobody}, onLeader, nil},
+		"paused":         {[]results.Leadership{first, second}, onLeader, []Failover{{3, 4, "n2"}}},
+		"lost by itself": {[]results.Leadership{first, nobody, second}, elsewhere, []Failover{{3, 4, "n2"}}},
+		"a handover":     {[]results.Leadership{first, second}, elsewhere, nil},
+	} {
+		if got := Short(u, tc.leaders, tc.strikes); !slices.Equal(got, tc.want) {
+			t.Errorf("%s: got %v, want %v", name, got, tc.want)
+		}
+	}
+}
+
 func TestEachShortFailoverCountsOnce(t *testing.T) {
 	leaders := []results.Leadership{first, nobody, second, {At: 6}, {At: 7, Node: "n3"}}
 	u := results.Unavailability{Gap: [2]float64{3.6, 3.9}, Failovers: [][2]float64{{3.4, 3.9}, {6, 6.25}}}

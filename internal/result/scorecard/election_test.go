@@ -35,3 +35,15 @@ func TestFailoverBeginsAtTheLoss(t *testing.T) {
 		}
 	}
 }
+
+func TestTheLongestFailoverIsShown(t *testing.T) {
+	var s results.Summary
+	s.Findings.Gap = &results.LongestGap{}
+	s.Leaders.List = []results.Leadership{
+		{Node: "n1"}, {At: 2}, {At: 2.1, Node: "n2"}, {At: 4}, {At: 4.2, Node: "n3"}, {At: 6}, {At: 6.1, Node: "n1"},
+	}
+	s.Unavailability.Failovers = [][2]float64{{2, 2.125}, {4, 4.25}, {6, 6.125}}
+	if gap, leader := FailoverGap(s); gap == nil || gap.Length != 250 || leader != "n3" {
+		t.Errorf("got %+v to %q, want 250 ms to n3", gap, leader)
+	}
+}
