@@ -241,13 +241,10 @@ func publish(b *testing.B, name, text string) {
 	}
 }
 
-// machine describes the machine and its load.
+// machine describes the machine.
 func machine() string {
 	var u unix.Utsname
 	_ = unix.Uname(&u) // cannot fail
-	average, _ := os.ReadFile("/proc/loadavg")
-	minute, _, _ := strings.Cut(string(average), " ")
 	kernel, _, _ := strings.Cut(unix.ByteSliceToString(u.Release[:]), "-")
-	return fmt.Sprintf("Measured on %s: %d cores, Linux %s, load average %s at the end.\n",
-		time.Now().Format(time.DateOnly), runtime.NumCPU(), kernel, minute)
+	return fmt.Sprintf("Measured on %s: %d cores, Linux %s.\n", time.Now().Format(time.DateOnly), runtime.NumCPU(), kernel)
 }
