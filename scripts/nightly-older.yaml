@@ -15,7 +15,7 @@
 system: etcd@v3.6.16
 topology: simple
 workload: uniform
-fault: [none, leader, pause, partial-partition, isolate, one-way, majority, chained, slow-link, lost-flush, restore-empty,
+fault: [none, partial-partition, one-way, majority, chained, slow-link, lost-flush, restore-empty,
   corrupt-data, rewrite-keys, drop-requests, drop-replies, watch-gap, others]
 flags: {number-nodes: 3, duration: 9s, failure-timeout: 500ms, link-latency: 5ms, op-timeout: 1s, etcd-verify: all}
 trials: true
@@ -27,11 +27,13 @@ exclude:
 
 include:
   # The rest of the two halves.
-  - {system: etcd@v3.5.35, topology: wan, workload: "uniform,kibishii", fault: [none, leader, pause, partial-partition, isolate, one-way, majority, chained, slow-link, lost-flush, restore-empty, others]}
+  - {system: etcd@v3.5.35, topology: wan, workload: "uniform,kibishii", fault: [none, partial-partition, one-way, majority, chained, slow-link, lost-flush, restore-empty, others]}
   - {system: etcd@v3.5.35, fault: &other [leader-only, kill-n, restart-all, isolate-follower, one-way-in, bridge, flaky-link, lossy]}
   - {system: etcd@v3.6.16, topology: wan, workload: "uniform,kibishii", fault: *other}
 
   # These faults need the same flags as in nightly.yaml.
+  - {system: etcd@v3.6.16, fault: &failover [leader, pause, isolate], flags: &outlasting {duration: 10s, fault-at: 2s, fault-for: 6s}}
+  - {system: etcd@v3.5.35, topology: wan, workload: "uniform,kibishii", fault: *failover, flags: *outlasting}
   - {system: etcd@v3.5.35, topology: wan, workload: "uniform,kibishii", fault: &flap [intermittent-partial, intermittent-full], flags: &often {mtbf: 500ms}}
   - {system: etcd@v3.6.16, fault: *flap, flags: *often}
   - {system: etcd@v3.5.35, fault: rolling, flags: &long {duration: 12s}}

@@ -7,7 +7,7 @@
 system: etcd
 topology: simple
 workload: uniform
-fault: [none, leader, leader-only, pause, kill-n, restart-all, partial-partition, isolate, isolate-follower,
+fault: [none, leader-only, kill-n, restart-all, partial-partition, isolate-follower,
   one-way, one-way-in, majority, bridge, chained, flaky-link, slow-link, lossy, lost-flush, restore-empty,
   drop-connections, restore-snapshot, others]
 flags: {number-nodes: 3, duration: 9s, failure-timeout: 500ms, link-latency: 5ms, op-timeout: 1s, etcd-verify: all}
@@ -15,6 +15,9 @@ trials: true
 seed: 1
 
 include:
+  # These outlast the limit on the time to recover. Otherwise an etcd that only waits for the heal would meet it.
+  - {fault: [leader, pause, isolate], flags: &outlasting {duration: 10s, fault-at: 2s, fault-for: 6s}}
+
   # Without a target, kill-n hits the leader only by chance.
   - {fault: kill-n, flags: {fault-target: [follower, leader]}}
 
@@ -49,8 +52,8 @@ include:
       fault-for: 6s
 
   # The other topology, and the other workload.
-  - {topology: wan, fault: leader}
-  - {workload: "uniform,kibishii", fault: leader}
+  - {topology: wan, fault: leader, flags: *outlasting}
+  - {workload: "uniform,kibishii", fault: leader, flags: *outlasting}
 
   # Two faults at once, and etcd without pre-vote.
   - {fault: "leader,shape", flags: {number-nodes: 5, fault-between: nodes, fault-loss: 5}}

@@ -92,8 +92,21 @@ func (c *recordCheck) run(path string) error {
 	case c.certificate && c.stream:
 		return errors.New("--certificate needs the record in memory: leave --stream out")
 	case c.certificate && pruned.Check(dir) == nil:
-		return checkCertificate(dir, history.PrintableWriter(os.Stdout))
+		certified := checkCertificate(dir, history.PrintableWriter(os.Stdout))
+		if !hasOwnThresholds {
+			return certified
+		}
+		judged := c.judge(dir, election, hasOwnThresholds)
+		if status, _ := exit.Code(certified); status == results.StatusUnknown.Exit() { // any other failure is worse
+			return cmp.Or(judged, certified)
+		}
+		return cmp.Or(certified, judged)
 	}
+	return c.judge(dir, election, hasOwnThresholds)
+}
+
+// judge runs the checks and the thresholds, and prints the result; the error has the exit status.
+func (c *recordCheck) judge(dir *results.Dir, election time.Duration, hasOwnThresholds bool) error {
 	conclude := judge.Conclude
 	if c.stream {
 		conclude = judge.Stream

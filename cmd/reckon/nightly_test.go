@@ -9,6 +9,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"time"
 
 	"github.com/spf13/pflag"
 	"go.etcd.io/etcd/api/v3/version"
@@ -72,6 +73,27 @@ func TestNightlyHasEveryFault(t *testing.T) {
 		if !slices.ContainsFunc(cells, func(c *matrix.Cell) bool { return slices.Contains(strings.Split(c.Words.Fault, ","), w.Name) }) {
 			t.Errorf("scripts/nightly.yaml has no cell with the fault %s: it cannot be planned with the flags there, and needs a Trial of its own", w.Name)
 		}
+	}
+}
+
+// An etcd that never fails over serves again at the heal, and must have missed its limit by then.
+func TestNightlyFaultsOutlastTheirLimits(t *testing.T) {
+	t.Parallel()
+	limited := 0
+	for _, c := range nightlyCells(t) {
+		for _, limit := range c.Limits() {
+			if limit.Measure.Called() != "ttr" {
+				continue
+			}
+			limited++
+			text, _ := c.Value("fault-for")
+			if length, _ := time.ParseDuration(text); float64(length.Milliseconds()) <= limit.Limit {
+				t.Errorf("%s: got fault-for %q, want more than %v ms", c.Name, text, limit.Limit)
+			}
+		}
+	}
+	if limited == 0 {
+		t.Error("no cell has a limit on ttr")
 	}
 }
 

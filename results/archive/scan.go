@@ -101,12 +101,10 @@ func (s *scan) matrix(path string) {
 		return
 	}
 	m := &Matrix{path, x.File, x.Started, x.Verdict, x.Reason, len(x.Cells), stamp, x.Verdict, gatedMeasure(x.Baseline)}
-	if x.Missed > 0 || x.Baseline.Fails() {
+	if x.Missed > 0 {
 		m.Outcome = results.StatusInvalid
 	}
-	if x.Baseline.Inconclusive() {
-		m.Outcome = m.Outcome.Worst(results.StatusHarness)
-	}
+	m.Outcome = m.Outcome.Worst(x.Baseline.Status())
 	for _, c := range x.Cells {
 		if c.Outcome.Thresholds == index.ThresholdsUnknown {
 			m.Outcome = m.Outcome.Worst(results.StatusUnknown)

@@ -184,6 +184,7 @@ func (c *Comparison) computeResults(primary []measure.Measure) {
 				P: none, Corrected: none, TestP: none, TestCorrected: none, Detectable: none, Shift: none,
 			}
 			r.slo, r.gate = slo, cell.Gate
+			r.named = isNamed(m, primary)
 			if r.gate != nil {
 				r.Family = r.gate.Family
 			}

@@ -99,8 +99,12 @@ type Result struct {
 	Better     string `json:"better"`     // which is the better number: "higher" or "lower"
 	Regression bool   `json:"regression"` // it differs, and is worse in B
 	Sentence   string `json:"sentence"`
-	// NotComparable says why the latencies of the sides cannot be compared. It is absent if they can.
+	// NotComparable says why the values of the sides cannot be compared. It is absent if they can.
 	NotComparable string `json:"not_comparable,omitempty"`
+	// Unknown is set if chance does not explain NotComparable, given the number of cells. The result passes no gate.
+	Unknown bool `json:"unknown,omitempty"`
+	// Suspect is set if the result would be Unknown in a comparison of one cell.
+	Suspect bool `json:"-"`
 	// BySeed is absent unless both sides have one run of each seed: of the same seeds, or in the lab.
 	BySeed *BySeed `json:"by_seed,omitempty"`
 
@@ -121,6 +125,7 @@ type Result struct {
 	servedAll      [2][]bool    // for each of Values, whether it is a throughput that kept up with the load
 
 	gate           *Gate // that of its cell
+	named          bool  // the caller chose it as a primary measure
 	hidden         bool  // see hideOutages
 	belowMinChange bool  // the sides differ, but by less than the gate's minimum
 }

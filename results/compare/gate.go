@@ -15,6 +15,8 @@ type Gate struct {
 	Family Family
 	// MinChange is the share of A's values by which B must differ significantly.
 	MinChange float64
+	// MinAmount is added to that share, in the unit of the measure. A share alone ignores nothing if A is 0.
+	MinAmount float64
 	// WasWorse is set if the previous comparison found a regression. The test of whether it lasts was then not picked
 	// from many, so it needs no correction.
 	WasWorse bool
@@ -54,7 +56,7 @@ func (g *Gate) requireMinChange(t rankTest, values [2][]float64, found testOutco
 	moved := slices.Clone(values[0])
 	for i, v := range moved {
 		if !math.IsInf(v, 0) {
-			moved[i] = v * (1 + float64(found.side)*g.MinChange)
+			moved[i] = v*(1+float64(found.side)*g.MinChange) + float64(found.side)*g.MinAmount
 		}
 	}
 	again := t.run([2][]float64{moved, values[1]})

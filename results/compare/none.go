@@ -55,7 +55,7 @@ func (c *Comparison) hideOutages(primary []measure.Measure) {
 		}
 		failsAnyway := slices.ContainsFunc(cell.Results, func(r *Result) bool { return fails(r) && !isOnOutages(r) })
 		for _, r := range cell.Results {
-			r.hidden = isOnOutages(r) && (failsAnyway || !fails(r))
+			r.hidden = isOnOutages(r) && !r.Unknown && (failsAnyway || !fails(r))
 		}
 	}
 }

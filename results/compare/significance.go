@@ -85,6 +85,7 @@ func (c *Comparison) correctPValues(family []*Result) {
 		pooled = append(pooled, float64(r.P))
 	}
 	pooled = stats.Holm(pooled)
+	cells := c.cellsTesting(family[0].Family)
 	for i, corrected := range stats.Holm(p) {
 		r := family[i]
 		if r.wasWorse() && r.of.Worse(float64(r.side)) {
@@ -99,17 +100,8 @@ func (c *Comparison) correctPValues(family []*Result) {
 			change = float64(r.Difference)
 		}
 		r.Regression = r.Differs && r.of.Worse(change)
-		r.withholdIfFlattered()
-		r.withholdIfUncertain()
+		r.markUnknown(cells)
 		c.Regression = c.Regression || (r.Regression && r.Family != Secondary)
-	}
-}
-
-// withholdIfUncertain keeps B from passing with a median of 0 that its records do not show.
-func (r *Result) withholdIfUncertain() {
-	if n := r.uncertainZeros[1]; 2*n > r.B.N && !r.Regression {
-		r.Differs = false
-		r.NotComparable = fmt.Sprintf("unclear gaps may hide downtime in %d of %s of B", n, runCountText(r.B.N))
 	}
 }
 

@@ -124,8 +124,8 @@ func canBeSignificant(a, b, tests int) bool {
 }
 
 // Blind explains why finding no regression proves nothing: some cell has too few runs to show any difference, however
-// large, or a named measure is not comparable. It considers the named primary measures, or all of them if none are
-// named. It returns "" if neither is the case.
+// large, or a result is Unknown. It considers the named primary measures, or all of them if none are named.
+// It returns "" if neither is the case.
 func (c *Comparison) Blind(named ...measure.Measure) string {
 	tests := c.Families[Primary]
 	for _, cell := range c.Cells {
@@ -134,7 +134,7 @@ func (c *Comparison) Blind(named ...measure.Measure) string {
 			if r.Family != Primary {
 				continue
 			}
-			if r.NotComparable != "" && len(named) > 0 {
+			if r.Unknown {
 				return r.notComparableText()
 			}
 			if canBeSignificant(r.A.N, r.B.N, tests) {

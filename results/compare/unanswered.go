@@ -23,26 +23,30 @@ func (r *Result) rankedValues(side int) []float64 {
 	return values
 }
 
-// withholdIfFlattered marks a latency as not comparable if the result favours a side that left clearly more operations
-// unanswered: significantly more, and by a notable share. A result without a difference favours B, as it passes a gate.
-func (r *Result) withholdIfFlattered() {
+// flatteredLatency is misleadingValues for a result that favours a side that left clearly more operations unanswered:
+// significantly more, and by a notable share. A result without a difference favours B, as it passes a gate.
+func (r *Result) flatteredLatency() (reason string, p float64) {
 	favoured := 1
 	if r.Regression {
 		favoured = 0
 	}
 	own, other := r.unanswered[favoured], r.unanswered[1-favoured]
-	switch {
-	case !r.of.OmitsUnanswered, stats.Median(own)-stats.Median(other) <= measure.NotableShare:
-	case stats.MannWhitney(own, other).P > stats.Level:
-	case !r.Differs && slices.Min(own) <= slices.Max(other): // else chance would often block a gate of equal sides
-	default:
-		r.Differs, r.Regression = false, false
-		r.NotComparable = fmt.Sprintf("%c left %s of the operations unanswered, and %c only %s",
-			'A'+favoured, amount.Share(stats.Median(own)), 'B'-favoured, amount.Share(stats.Median(other)))
+	if !r.of.OmitsUnanswered || stats.Median(own)-stats.Median(other) <= measure.NotableShare {
+		return "", 1
 	}
+	p = stats.MannWhitney(own, other).P
+	mayBeChance := !r.Differs && slices.Min(own) <= slices.Max(other)
+	if p > stats.Level || mayBeChance {
+		return "", 1
+	}
+	return fmt.Sprintf("%s left %s of the operations unanswered, and %s only %s", r.sideName(favoured),
+		amount.Share(stats.Median(own)), r.sideName(1-favoured), amount.Share(stats.Median(other))), p
 }
 
 // notComparableText explains NotComparable, and what to compare instead.
 func (r *Result) notComparableText() string {
+	if !r.of.OmitsUnanswered {
+		return r.Title() + ": not comparable: " + r.NotComparable
+	}
 	return fmt.Sprintf("%s: not comparable: %s; use errors, or a measure such as 'p99 all'", r.Title(), r.NotComparable)
 }

@@ -3,6 +3,7 @@ package matrix
 import (
 	"fmt"
 	"math"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -102,6 +103,24 @@ func (f *File) limits(c *Cell) []measure.Threshold {
 		out = append(out, last[m].Threshold)
 	}
 	return out
+}
+
+// overriddenThresholds returns a warning for each threshold with a where that later ones replace in all its cells.
+func (f *File) overriddenThresholds(cells []*Cell) (warnings []string) {
+	for i, t := range f.thresholds {
+		if len(t.where.terms) == 0 || !slices.ContainsFunc(cells, t.where.matches) {
+			continue
+		}
+		later := slices.DeleteFunc(slices.Clone(f.thresholds[i+1:]), func(l Threshold) bool { return l.key() != t.key() })
+		applies := func(c *Cell) bool {
+			return t.where.matches(c) && !slices.ContainsFunc(later, func(l Threshold) bool { return l.where.matches(c) })
+		}
+		if !slices.ContainsFunc(cells, applies) {
+			warnings = append(warnings, fmt.Sprintf("threshold %q on line %d applies to no cell, as the last limit "+
+				"on a measure wins; move it below the others", t.Text, t.where.line))
+		}
+	}
+	return warnings
 }
 
 // ThresholdArguments returns the cell's thresholds as flags of its run.

@@ -65,6 +65,10 @@ test-healthy: build ## expect a healthy etcd to pass on any links; SEEDS=40 runs
 	$(GO) test ./scripts/ci/sweep -count 1 -v -run '^TestHealthy' -timeout 180m -reckon "$(CURDIR)/bin/reckon" \
 		-seeds $(or $(SEEDS),40)
 
+.PHONY: test-grid
+test-grid: build ## expect thresholds, the gate and compare to stop simulated broken systems (5 min)
+	$(GO) test ./scripts/ci/grid -count 1 -timeout 60m -reckon "$(CURDIR)/bin/reckon"
+
 .PHONY: test-numbers
 test-numbers: ## recompute the numbers of 5,000 simulated command lines
 	RECKON_NUMBER_RUNS=5000 $(GO) test ./reckon/sim/simulate -count 1 -run '^TestNumbersOf' -timeout 60m

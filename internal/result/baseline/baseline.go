@@ -88,7 +88,7 @@ func compareSeries(all []*series) *compare.Comparison {
 	return compare.CompareCells(cells)
 }
 
-// markStarved marks the series that have starved runs tonight, unless their other runs are enough to show a regression.
+// markStarved marks the series that have starved runs tonight, unless their other runs are enough to stop the gate.
 func markStarved(all []*series) {
 	mayBeStarved := func(s *series) bool {
 		return s.measure.DependsOnSpeed() && slices.ContainsFunc(s.now.runs, isStarved)
@@ -105,14 +105,18 @@ func markStarved(all []*series) {
 	for i, s := range all {
 		r := cells[i].Result(s.measure.Name)
 		hasOtherRuns := slices.ContainsFunc(s.now.runs, func(run compare.Run) bool { return !isStarved(run) })
-		s.starved = mayBeStarved(s) && (!hasOtherRuns || r == nil || !r.Regression)
+		isConfirmed := r != nil && (r.Regression || (r.Unknown && s.cell.Result(s.measure.Name).Unknown))
+		s.starved = mayBeStarved(s) && (!hasOtherRuns || !isConfirmed)
 	}
 }
 
 // newCell returns the series' baseline and its current runs as the sides of a comparison.
 func (s *series) newCell() *compare.Cell {
-	gate := &compare.Gate{Family: compare.Primary, MinChange: s.minChange, WasWorse: len(s.pendingWith(isFlagged)) > 0}
-	if s.advisory {
+	gate := &compare.Gate{
+		Family: compare.Primary, MinChange: s.minChange, MinAmount: s.minAmount,
+		WasWorse: len(s.pendingWith(isFlagged)) > 0,
+	}
+	if s.secondary {
 		gate.Family = compare.Secondary
 	}
 	return &compare.Cell{Name: s.now.Name, Runs: s.sides, Only: []measure.Measure{s.measure}, Gate: gate}

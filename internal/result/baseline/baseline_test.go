@@ -118,6 +118,12 @@ var histories = []history{
 	{
 		"one lucky run does not end a regression",
 		[]adjustment{{11, 60, tripleTimeout}, {14, 14, luckyFirstRun}}, [][2]int{{11, 13}, {15, 60}},
+		map[int][]string{14: {"Cannot compare", "2 of 3 runs of this matrix took over twice"}, 15: {outageRuns(10)}},
+	},
+	{
+		"nor does it end a smaller one",
+		[]adjustment{{11, 20, func(s *settings) { s.timeout = 2 }}, {14, 14, luckyFirstRun}},
+		[][2]int{{11, 13}, {15, 20}},
 		map[int][]string{14: {"cannot tell in 1 of 36", "still looks worse since c11"}, 15: {outageRuns(10)}},
 	},
 	{
@@ -126,7 +132,10 @@ var histories = []history{
 	},
 	{
 		"cells are added", []adjustment{{11, 60, func(s *settings) { s.rates = "800, 100, 200, 400" }}}, nil,
-		map[int][]string{11: {"No earlier results: etcd simple uniform none rate=800"}, 12: {"tell in 12 of 48"}},
+		map[int][]string{
+			11: {"No history for 4 configurations.", "No earlier results: etcd simple uniform none rate=800"},
+			12: {"tell in 12 of 48"},
+		},
 	},
 	{"a slow disk", []adjustment{{11, 60, slowDisk}}, [][2]int{{11, 60}}, map[int][]string{60: {"in 2 of 36"}}},
 	{

@@ -43,7 +43,7 @@ func TestErrorRatesWithUnequalNodes(t *testing.T) {
 			placebo.count(w.next(func(n int, s *settings) {
 				unequalLeaders(n, s)
 				s.request.MinChange = 0.01
-			}).Baseline.Fails())
+			}).Worst() != results.StatusValid)
 		}
 		slower.count(w.next(func(n int, s *settings) { unequalLeaders(n, s); s.timeout = 1.5 }).Baseline.Fails())
 	}

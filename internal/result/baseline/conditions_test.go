@@ -55,7 +55,7 @@ func TestOtherConditionsStartANewBaseline(t *testing.T) {
 			}
 			if tc.note != "" {
 				h.fails = [][2]int{{11, 11}}
-				h.says = map[int][]string{6: {tc.note + ": " + target + ".", "against 5 earlier matrices"}}
+				h.says = map[int][]string{6: {tc.note + ": " + target + ".", "5 earlier matrices. No history for 1"}}
 				if tc.simulated { // all configurations begin again
 					h.says = map[int][]string{6: {"New baseline, as the simulator's version " + tc.note}}
 				}

@@ -108,7 +108,7 @@ func errorRates(t testing.TB, seeds int, adjust func(*rand.Rand, *settings)) (go
 				last = *s
 			})
 			if n.good {
-				good.count(x.Baseline.Fails())
+				good.count(x.Baseline.Status().Exit() != 0)
 			}
 			if n.doubled && (last.loop != "uniform" || n.timeout > 1) { // below that, an open loop has no outage
 				doubled.count(slices.ContainsFunc(x.Baseline.Changes, flagsTarget))

@@ -4,7 +4,9 @@ import (
 	"maps"
 	"path/filepath"
 	"slices"
+	"strings"
 
+	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/parts"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/matrix"
@@ -14,7 +16,12 @@ import (
 // matchingResult returns the night's result with the configuration of a current one, or nil. A result whose flags are
 // written alike wins over one that differs only in spelling out a default.
 func (n *night) matchingResult(now *result) *result {
-	candidates := n.results[now.Cells[0].Words]
+	words := now.Cells[0].Words
+	candidates := n.results[withoutAliases(words)]
+	usesAlias := func(r *result) bool { return r.Cells[0].Words != words }
+	if slices.ContainsFunc(candidates, usesAlias) { // a file may have both spellings
+		candidates = append(slices.DeleteFunc(slices.Clone(candidates), usesAlias), candidates...)
+	}
 	for _, same := range []func(a, b *result, flag string) bool{writtenAlike, equalWithDefault} {
 		for _, r := range candidates {
 			if !slices.ContainsFunc(definingFlags(r, now), func(flag string) bool { return !same(r, now, flag) }) {
@@ -25,13 +32,45 @@ func (n *night) matchingResult(now *result) *result {
 	return nil
 }
 
+// withoutAliases returns the arguments with the registered names of the topology and the faults.
+func withoutAliases(words parts.Words) parts.Words {
+	if topology, _ := reckon.Topologies.Lookup(words.Topology); slices.Contains(topology.Aliases, words.Topology) {
+		words.Topology = topology.Name
+	}
+	faults := strings.Split(words.Fault, ",")
+	for i, name := range faults {
+		if fault, _ := reckon.Faults.Lookup(name); slices.Contains(fault.Aliases, name) {
+			faults[i] = fault.Name
+		}
+	}
+	words.Fault = strings.Join(faults, ",")
+	return words
+}
+
+// assignAxes sets the axes of each result. A flag that only one fault has is no axis, unless it has several values.
+func (n *night) assignAxes() {
+	for _, all := range n.results {
+		var cells []*matrix.Cell
+		for _, r := range all {
+			cells = append(cells, r.Cells[0].Cell)
+		}
+		axes := matrix.Dimensions(cells)
+		if n.Shard.Of > 1 { // it may lack some values
+			axes = n.Dimensions
+		}
+		for _, r := range all {
+			r.axes = axes
+		}
+	}
+}
+
 // definingFlags returns the flags in which two results must agree. If the matrix files have the same name, those are
-// only the axes: editing a flag that all cells share does not begin a new history.
+// only the axes: editing a flag that all cells with these arguments share does not begin a new history.
 func definingFlags(a, b *result) (names []string) {
 	if filepath.Base(a.night.File) != filepath.Base(b.night.File) {
 		return slices.AppendSeq(slices.Collect(maps.Keys(a.Cells[0].Flags)), maps.Keys(b.Cells[0].Flags))
 	}
-	for _, axes := range [][]matrix.Dimension{a.night.Dimensions, b.night.Dimensions} {
+	for _, axes := range [][]matrix.Dimension{a.axes, b.axes} {
 		for _, d := range axes {
 			names = append(names, d.Name)
 		}

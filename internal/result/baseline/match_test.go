@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"maps"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"github.com/reckon-bench/reckon/reckon/parts"
@@ -15,7 +16,10 @@ import (
 // nightOf returns a night of the matrix file with these further keys. Its runs have three nodes by default.
 func nightOf(t *testing.T, name, keys string) *night {
 	w := &nightly{TB: t, root: t.TempDir()}
-	f, err := matrix.Parse(name, []byte("{system: etcd, topology: simple, workload: uniform, fault: none, "+keys+"}"))
+	if !strings.HasPrefix(keys, "topology") {
+		keys = "topology: simple, fault: none, " + keys
+	}
+	f, err := matrix.Parse(name, []byte("{system: etcd, workload: uniform, "+keys+"}"))
 	w.must(err)
 	cells, err := f.Cells()
 	w.must(err)
@@ -28,9 +32,10 @@ func nightOf(t *testing.T, name, keys string) *night {
 	return newNight(w.root, &index.Index{File: name, Dimensions: matrix.Dimensions(cells), Cells: index.Cells(cells)})
 }
 
-func TestAnAxisThatSpellsOutADefaultKeepsTheHistory(t *testing.T) {
+func TestWhichEditsKeepTheHistory(t *testing.T) {
 	const plain, axis = "flags: {rate: 40}", "flags: {rate: 40, number-nodes: [3, 5]}"
 	const both = "flags: {rate: 40}, include: [{flags: {number-nodes: 3}}]"
+	const kills, spellings = "topology: simple, fault: [none, kill-n]", "topology: [simple, star], fault: none"
 	for _, tc := range []struct {
 		name, earlierFile, earlier, now string
 		want                            []int // for each current cell, the number of the earlier one, or 0
@@ -42,6 +47,11 @@ func TestAnAxisThatSpellsOutADefaultKeepsTheHistory(t *testing.T) {
 		{"beside another axis", "m.yaml", "flags: {rate: [9, 40]}", axis, []int{2, 0}},
 		{"a shared flag changes too", "m.yaml", "flags: {rate: 9}", axis, []int{1, 0}},
 		{"both spellings", "m.yaml", both, both, []int{1, 2}},
+		{"a flag of one fault", "m.yaml", kills, kills + ", flags: {kill-n: 2}", []int{1, 2}},
+		{"its axis", "m.yaml", kills + ", flags: {kill-n: 2}", kills + ", flags: {kill-n: [1, 2]}", []int{1, 0, 2}},
+		{"aliases", "m.yaml", "topology: simple, fault: leader", "topology: star, fault: kill", []int{1}},
+		{"both names", "m.yaml", spellings, spellings, []int{1, 2}},
+		{"another topology", "m.yaml", plain, "topology: wan, fault: none", []int{0}},
 		{"a renamed file", "old.yaml", plain, axis, []int{1, 0}},
 		{"another file", "old.yaml", "flags: {rate: 9}", axis, []int{0, 0}},
 	} {

@@ -1,10 +1,13 @@
 package baseline
 
 import (
+	"math"
 	"slices"
+	"strings"
 
 	"github.com/reckon-bench/reckon/internal/result/conditions"
 	"github.com/reckon-bench/reckon/results"
+	"github.com/reckon-bench/reckon/results/compare"
 	"github.com/reckon-bench/reckon/results/matrix"
 	"github.com/reckon-bench/reckon/results/measure"
 )
@@ -13,7 +16,10 @@ import (
 type test struct {
 	measure   measure.Measure
 	minChange float64
+	minAmount float64 // see compare.Gate
 	advisory  bool
+	// secondary tests are corrected among themselves, so that they take no power from the others.
+	secondary bool
 	// ignoresGaps makes the measure 0 in a run without an outage. Without a fault, the longest gap is only noise.
 	ignoresGaps bool
 	// leaderHits keeps only the runs in which a random target was the leader.
@@ -28,15 +34,19 @@ func (t test) title() string {
 	return t.measure.Title()
 }
 
-// alwaysTested are the measures that are advisory if nothing names them.
+// alwaysTested are the measures that are secondary if nothing names them.
 var alwaysTested = []string{"p99", measure.Errors}
 
 // minThroughputChange is the least change of a throughput that is gated by default. A closed loop runs as fast as the
 // machine allows, which differs a little from night to night.
 const minThroughputChange = 0.1
 
-// testsOf returns the gated tests of a cell, followed by the advisory ones. Gated are the measures of --measure, or
-// else those with thresholds, or else the longest outage of any part and the throughput of a closed loop.
+// minShareChange is in percentage points. A share of bad operations is often 0, and two stray ones would raise it
+// significantly.
+const minShareChange = 1
+
+// testsOf returns the tests of a cell. Gated are the measures of --measure, or else those with thresholds, or else the
+// longest outage of any part, the errors, and the throughput of a closed loop.
 func (c *comparer) testsOf(cell *matrix.Cell, thresholds []measure.Threshold) (all []test, _ error) {
 	gated := c.Measures
 	if len(gated) == 0 {
@@ -56,7 +66,12 @@ func (c *comparer) testsOf(cell *matrix.Cell, thresholds []measure.Threshold) (a
 		if err != nil {
 			return nil, err
 		}
-		t := test{measure: m, minChange: c.MinChange, advisory: i >= len(gated)}
+		t := test{measure: m, minChange: c.MinChange, secondary: i >= len(gated)}
+		isDefaultShare := byDefault && name == measure.Errors
+		t.advisory = t.secondary && !isDefaultShare
+		if isDefaultShare || strings.HasPrefix(strings.ToLower(m.Name), "missed slo") {
+			t.minAmount = minShareChange
+		}
 		t.ignoresGaps = byDefault && name == measure.PartOutage && cell.Words.Fault == "none"
 		if byDefault && name == "throughput" && !c.MinChangeGiven {
 			t.minChange = max(t.minChange, minThroughputChange)
@@ -70,7 +85,7 @@ func (c *comparer) testsOf(cell *matrix.Cell, thresholds []measure.Threshold) (a
 
 // view returns the result with the values that the test compares.
 func (t test) view(r *result) *result {
-	if !t.ignoresGaps && !t.leaderHits {
+	if !t.leaderHits && !slices.ContainsFunc(r.runs, t.countsAsZero) {
 		return r
 	}
 	view := *r // other series share r
@@ -80,11 +95,29 @@ func (t test) view(r *result) *result {
 		return &view
 	}
 	for i, run := range view.runs {
-		if _, measured := run.Values[t.measure.Name]; measured && run.Findings.Away() == nil {
+		if t.countsAsZero(run) {
 			view.runs[i].Values = map[string]float64{t.measure.Name: 0}
+			view.runs[i].Uncertain = nil
 		}
 	}
 	return &view
+}
+
+// countsAsZero reports whether the run had only gaps that the test ignores, or nothing to recover from after the heal.
+func (t test) countsAsZero(run compare.Run) bool {
+	if _, measured := run.Values[t.measure.Name]; measured {
+		return t.ignoresGaps && run.Findings.Away() == nil
+	}
+	ttr, hadFault := run.Values[measure.TimeToRecover]
+	return t.measure.Short == "after heal" && hadFault && !math.IsInf(ttr, 1)
+}
+
+// margin returns by how much a value must differ from the usual one to count as a change.
+func (t test) margin(usual float64) float64 {
+	if math.IsInf(usual, 0) {
+		return 0
+	}
+	return usual*t.minChange + t.minAmount
 }
 
 // format formats a value that the test compares.

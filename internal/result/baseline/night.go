@@ -20,16 +20,17 @@ import (
 type night struct {
 	*index.Index
 	dir     string
-	path    string // of an earlier night, below the directory of --baseline
-	results map[parts.Words][]*result
+	path    string                    // of an earlier night, below the directory of --baseline
+	results map[parts.Words][]*result // by withoutAliases
 }
 
 func newNight(dir string, x *index.Index) *night {
 	n := &night{Index: x, dir: dir, results: map[parts.Words][]*result{}}
 	for _, g := range x.Groups() {
-		words := g.Cells[0].Words
+		words := withoutAliases(g.Cells[0].Words)
 		n.results[words] = append(n.results[words], &result{Group: g, night: n})
 	}
+	n.assignAxes()
 	n.assignChanges()
 	return n
 }
@@ -52,7 +53,8 @@ func (n *night) assignChanges() {
 
 // resultNamed returns the result of one of the night's own configurations.
 func (n *night) resultNamed(name string, words parts.Words) *result {
-	return n.results[words][slices.IndexFunc(n.results[words], func(r *result) bool { return r.Name == name })]
+	all := n.results[withoutAliases(words)]
+	return all[slices.IndexFunc(all, func(r *result) bool { return r.Name == name })]
 }
 
 // label names the night for people: "1a2b3c4 of 2026-12-29".

@@ -131,7 +131,7 @@ func checkPlacebos(t testing.TB, histories int) {
 		w := &nightly{TB: t, seed: uint64(seed)}
 		for range 25 {
 			x := clusters[seed%len(clusters)].night(w, stretch{links: 1, timeout: 1}, 0.01)
-			placebos.count(x.Baseline.Fails())
+			placebos.count(x.Baseline.Status().Exit() != 0)
 		}
 	}
 	t.Logf("%d of %d nights fail", placebos.failed, placebos.of)

@@ -52,7 +52,8 @@ func BenchmarkPullRequestGate(b *testing.B) {
 		var gates rate
 		for range trials {
 			cell := &compare.Cell{Runs: [2][]compare.Run{runs(0), runs(slower)}}
-			gates.count(compare.CompareCells([]*compare.Cell{cell}).Regression)
+			c := compare.CompareCells([]*compare.Cell{cell})
+			gates.count(c.Regression || c.Blind() != "")
 		}
 		b.Logf("%.0f ms slower than %.0f ms: %.1f %% fail", slower, stats.Median(pool), gates.percent())
 	}

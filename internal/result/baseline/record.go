@@ -20,6 +20,8 @@ func (c *comparer) record(all []*series, comparison *compare.Comparison) {
 			c.noteUntested(s, comparison)
 		}
 	}
+	c.recordUnmeasured(all)
+	c.WithoutHistory = countWithoutHistory(all)
 	var regressed, advised []*series
 	moreErrors := withMoreErrors(all)
 	for _, r := range comparison.Ranked() {
@@ -27,6 +29,9 @@ func (c *comparer) record(all []*series, comparison *compare.Comparison) {
 		change := c.newChange(s, r, comparison, !moreErrors[s.now.Group] && s.isGain(r.Result))
 		c.Changes = append(c.Changes, change)
 		if change.Regression {
+			c.Regressions++
+		}
+		if change.Regression || change.Unknown {
 			regressed = append(regressed, s)
 		} else if change.IsWorse() {
 			advised = append(advised, s)
@@ -35,10 +40,10 @@ func (c *comparer) record(all []*series, comparison *compare.Comparison) {
 		}
 	}
 	rank := func(c index.Change) int {
-		return slices.Index([]bool{c.Regression, c.IsWorse(), c.Waiting && !c.Advisory, !c.Advisory, true}, true)
+		order := []bool{c.Regression, c.Unknown, c.IsWorse(), c.Waiting && !c.Advisory, !c.Advisory, true}
+		return slices.Index(order, true)
 	}
 	slices.SortStableFunc(c.Changes, func(a, b index.Change) int { return rank(a) - rank(b) })
-	c.Regressions = len(regressed)
 	if len(regressed) > 0 { // an advisory measure may have been worse for months, and would bury their cause
 		c.recordDifferences(regressed, all)
 	} else {
@@ -68,9 +73,9 @@ func (c *comparer) newChange(s *series, r compare.CellResult, comparison *compar
 		change.Conclusion = "still looks worse since " + change.Since + "; not significant"
 	}
 	unresolved := stillWorse || r.NotComparable != ""
-	suspect := looksWorse && s.standsOut(r.Result)
+	suspect := r.Suspect || (looksWorse && s.standsOut(r.Result))
 	switch {
-	case r.Regression && s.starved:
+	case (r.Regression || r.Unknown) && s.starved:
 		change.State = index.ChangeStarved
 		change.Conclusion += ", but starved"
 	case c.Accept && (r.Differs || suspect || gain || (s.waits && !s.starved) || (unresolved && len(s.pending) > 0)):
@@ -89,10 +94,11 @@ func (c *comparer) newChange(s *series, r compare.CellResult, comparison *compar
 		change.State = index.ChangeUndecided
 		change.Suspect = suspect
 		change.Waiting = s.waits
+		change.Unknown = r.Unknown && !s.advisory
 		c.countAsWorse(&change)
 		change.Conclusion = "looks worse; waits for more runs"
 		if suspect {
-			change.Conclusion = "looks worse; the next result decides"
+			change.Conclusion = cmp.Or(r.NotComparable, "looks worse; the next result decides")
 		}
 	case gain:
 		change.BetterFor = len(s.gains) + 1

@@ -9,6 +9,7 @@ import (
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/archive"
 	"github.com/reckon-bench/reckon/results/compare"
+	"github.com/reckon-bench/reckon/results/matrix"
 	"github.com/reckon-bench/reckon/results/matrix/index"
 	"github.com/reckon-bench/reckon/results/measure"
 )
@@ -17,6 +18,7 @@ import (
 type result struct {
 	*index.Group
 	night   *night
+	axes    []matrix.Dimension // what varies among the night's cells with the same four arguments
 	changes []index.Change
 	flags   parts.Flags // see recordedFlags
 	// failed is set if a run failed a check or missed a threshold, and that was neither expected nor accepted.

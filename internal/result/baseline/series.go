@@ -28,6 +28,7 @@ type series struct {
 	restarted bool // earlier results were left out because their conditions were different
 	starved   bool // starvation may explain it if now is worse
 	waits     bool // now is far worse, but has too few runs
+	sporadic  bool // some earlier runs lack the measure, and the gate allowed that
 
 	recent      []*result // the results since the baseline began, good or not
 	good        []*result // the baseline
@@ -94,6 +95,7 @@ func (c *comparer) selectRecent(s *series, now *result, earlier []*result) {
 			break
 		}
 		n := len(valuesOf(r.runs, s.measure))
+		s.sporadic = s.sporadic || (n < len(r.runs) && !r.outdated && !r.failed && !r.night.lacked(s.measure))
 		// The runs that a new definition leaves unchanged are no random sample, so a result counts whole or not at all.
 		switch {
 		case r.outdated && n < len(r.runs), r.unreadable && n == 0:
@@ -213,9 +215,9 @@ func (s *series) resembles(value, usual float64, others ...*result) bool {
 	}
 	level := s.median(others...)
 	if level > usual {
-		return value > usual*(1+s.minChange) && value >= (usual+level)/2
+		return value > usual+s.margin(usual) && value >= (usual+level)/2
 	}
-	return value < usual*(1-s.minChange) && value <= (usual+level)/2
+	return value < usual-s.margin(usual) && value <= (usual+level)/2
 }
 
 // standsOut reports whether the current result would be significant as the only test, and its median lies outside the
@@ -230,7 +232,7 @@ func (s *series) standsOut(r *compare.Result) bool {
 		lowest, highest = min(lowest, median), max(highest, median)
 	}
 	now := s.median(s.now)
-	return now < lowest*(1-s.minChange) || now > highest*(1+s.minChange)
+	return now < lowest-s.margin(lowest) || now > highest+s.margin(highest)
 }
 
 // areSimilar reports whether two results have the same level: the ranges of their values overlap. The ranges of few

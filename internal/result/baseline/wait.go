@@ -38,7 +38,7 @@ func (s *series) decideWait(comparison *compare.Comparison) bool {
 }
 
 func (s *series) exceedsMinChange(usual, now float64) bool {
-	return now > usual*(1+s.minChange) || now < usual*(1-s.minChange)
+	return now > usual+s.margin(usual) || now < usual-s.margin(usual)
 }
 
 // isStillWorse reports whether a result that looks worse continues the flagged ones before it. With too few runs, it

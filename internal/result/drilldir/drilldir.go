@@ -117,7 +117,7 @@ func Report(dir string, x *index.Index) *drill.Report {
 	if x.Shard.Of > 1 {
 		notes = append(notes, fmt.Sprintf("this is shard %s of a drill with %d scenarios", x.Shard, x.All))
 	}
-	if x.Baseline.Fails() {
+	if x.Baseline.Status() != results.StatusValid {
 		report.Headline = x.Baseline.Headline() + " " + report.Status() + ": " + report.Headline
 	}
 	notes = slices.DeleteFunc(notes, func(n string) bool { return slices.Contains(d.Notes(), n) })

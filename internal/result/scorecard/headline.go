@@ -26,6 +26,7 @@ var slots = []struct {
 }{
 	{text: appSlot},
 	{text: outageSlot},
+	{text: stallSlot},
 	{text: unansweredSlot},
 	{text: missedSLOSlot, optional: true},
 	{text: lostWritesSlot},

@@ -4,6 +4,9 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"github.com/reckon-bench/reckon/internal/syntax/noun"
+	"github.com/reckon-bench/reckon/results"
 )
 
 // A Baseline is the comparison of a matrix with earlier ones.
@@ -25,6 +28,10 @@ type Baseline struct {
 	Starved int `json:"starved,omitempty"`
 	// Unusable lists the gated measures that were not tested, because earlier results had to be left out.
 	Unusable []string `json:"unusable,omitempty"`
+	// Unmeasured lists the measures of --measure that no run has, or that a configuration had in all earlier runs only.
+	Unmeasured []string `json:"unmeasured,omitempty"`
+	// WithoutHistory counts the configurations that begin a baseline. They pass, as a first matrix does.
+	WithoutHistory int `json:"without_history,omitempty"`
 	// Needed lists the earlier matrices that the next comparison needs, by their paths below Dir.
 	Needed []string `json:"needed,omitzero"`
 }
@@ -60,6 +67,9 @@ type Change struct {
 	State       ChangeState `json:"state,omitempty"`
 	// Suspect is set for an undecided measure that would be worse if it were the only test. The next result decides.
 	Suspect bool `json:"suspect,omitempty"`
+	// Unknown is set for a suspect gated measure that cannot be compared, if chance does not explain that. Conclusion
+	// has the cause.
+	Unknown bool `json:"unknown,omitempty"`
 	// Waiting is set for an undecided measure that is far worse, but has too few runs. It is tested again together with
 	// the next results.
 	Waiting bool `json:"waiting,omitempty"`
@@ -105,6 +115,21 @@ func (b *Baseline) Fails() bool { return b != nil && b.Gate && b.Regressions > 0
 // Inconclusive reports whether the gate cannot pass the matrix because of starved runs. It is false for a nil Baseline.
 func (b *Baseline) Inconclusive() bool { return b != nil && b.Gate && b.Starved > 0 }
 
+// Status returns what the gate makes of the matrix. It is valid without a gate, and for a nil Baseline.
+func (b *Baseline) Status() results.Status {
+	switch {
+	case b.Fails():
+		return results.StatusInvalid
+	case b.Inconclusive():
+		return results.StatusHarness
+	case b != nil && b.Gate && (len(b.Unmeasured) > 0 || slices.ContainsFunc(b.Changes, isUnknown)):
+		return results.StatusUnknown
+	}
+	return results.StatusValid
+}
+
+func isUnknown(c Change) bool { return c.Unknown }
+
 // Headline returns the result in a few sentences.
 func (b *Baseline) Headline() string {
 	earlier := fmt.Sprintf("%d earlier matrices", b.Matrices)
@@ -126,11 +151,14 @@ func (b *Baseline) Headline() string {
 // remarks returns the sentences that both the headline and the matrix's reason end with, each after a space.
 func (b *Baseline) remarks() (text string) {
 	var regressed, advisory, accepted, gained, starved, waiting []string
+	var unknown []Change
 	undecided := 0
 	for _, c := range b.Changes {
 		switch {
 		case c.Regression:
 			regressed = append(regressed, c.Measure)
+		case c.Unknown:
+			unknown = append(unknown, c)
 		case c.State == ChangeAccepted:
 			accepted = append(accepted, c.Measure)
 		case c.BetterFor == LastingGain:
@@ -152,6 +180,8 @@ func (b *Baseline) remarks() (text string) {
 		}
 	}
 	list(" Worse: %s.", regressed)
+	text += unknownText(unknown)
+	list(" Gated, but not measured: %s.", b.Unmeasured)
 	list(" Worse, but inconclusive, as other work starved the nodes: %s.", starved)
 	list(" Looks worse, and waits for more runs: %s.", waiting)
 	list(" Worse, but not gated: %s.", advisory)
@@ -163,7 +193,22 @@ func (b *Baseline) remarks() (text string) {
 		text += " No gated measure was compared."
 	}
 	list(" Warning: the earlier results cannot be used for %s.", b.Unusable)
+	if b.WithoutHistory > 0 {
+		text += " No history for " + noun.Count(b.WithoutHistory, "configuration") + "."
+	}
 	return text
+}
+
+// unknownText returns a remark with the cause of the first change, or "" if there is none.
+func unknownText(unknown []Change) string {
+	if len(unknown) == 0 {
+		return ""
+	}
+	subject := unknown[0].Measure
+	if len(unknown) > 1 {
+		subject += fmt.Sprintf(" and %d more", len(unknown)-1)
+	}
+	return fmt.Sprintf(" Cannot compare %s: %s. If that is intended, use --accept.", subject, unknown[0].Conclusion)
 }
 
 func (b *Baseline) gatedCount() (n int) {
@@ -180,18 +225,19 @@ func (b *Baseline) AnyWorse() bool { return slices.ContainsFunc(b.Changes, Chang
 
 // DifferencesTitle says with which result Differences compares the setup.
 func (b *Baseline) DifferencesTitle() string {
-	if b.AnyWorse() {
+	if b.AnyWorse() || slices.ContainsFunc(b.Changes, isUnknown) {
 		return "What differs from the last good result"
 	}
 	return "What differs from the latest earlier result"
 }
 
-// Largest returns the changes that summaries show: up to 50 that are worse, waiting, starved or accepted, and the five
-// largest other changes of gated measures.
+// Largest returns the changes that summaries show: up to 50 that are worse, unknown, waiting, starved or accepted, and
+// the five largest other changes of gated measures.
 func (b *Baseline) Largest() (shown []Change) {
 	others := 0
 	for _, c := range b.Changes {
-		if c.IsWorse() || c.State == ChangeAccepted || c.State == ChangeStarved || (c.Waiting && !c.Advisory) {
+		isOpen := c.Unknown || c.State == ChangeStarved || (c.Waiting && !c.Advisory)
+		if c.IsWorse() || c.State == ChangeAccepted || isOpen {
 			shown = append(shown, c)
 		} else if !c.Advisory && others < 5 {
 			shown, others = append(shown, c), others+1

@@ -303,16 +303,9 @@ func (c *Cell) Findings() results.Findings {
 }
 
 // Worst returns the status of the matrix's worst cell, where a missed threshold counts as invalid, and one that
-// was not measured as unknown. With --fail-on, a regression counts as invalid too, or as inconclusive if the runs
-// were starved.
+// was not measured as unknown. The status of the baseline's gate counts too.
 func (x *Index) Worst() results.Status {
-	worst := x.Verdict
-	if x.Baseline.Fails() {
-		worst = results.StatusInvalid
-	}
-	if x.Baseline.Inconclusive() {
-		worst = worst.Worst(results.StatusHarness)
-	}
+	worst := x.Verdict.Worst(x.Baseline.Status())
 	for _, c := range x.Cells {
 		if c.State != NotRun {
 			worst = worst.Worst(c.Worst())

@@ -29,11 +29,11 @@ func newSuite(x *index.Index) junit.Suite {
 		t := junit.Case{Class: "reckon.baseline", Name: "no regression", Took: "0"}
 		var details bytes.Buffer
 		writeBaseline(&details, b)
-		switch {
-		case b.Fails():
+		switch status := b.Status(); status {
+		case results.StatusInvalid:
 			t.Failure = &junit.Trouble{Message: b.Headline(), Type: "regression", Text: details.String()}
-		case b.Inconclusive():
-			t.Error = &junit.Trouble{Message: b.Headline(), Type: string(results.StatusHarness), Text: details.String()}
+		case results.StatusHarness, results.StatusUnknown:
+			t.Error = &junit.Trouble{Message: b.Headline(), Type: string(status), Text: details.String()}
 		}
 		s.Cases = append(s.Cases, t)
 	}

@@ -1,0 +1,59 @@
+package baseline
+
+import (
+	"slices"
+
+	"github.com/reckon-bench/reckon/results/matrix/index"
+	"github.com/reckon-bench/reckon/results/measure"
+)
+
+// recordUnmeasured lists the measures of --measure that no run has, or that a configuration no longer has. A threshold
+// on such a measure is unknown by itself.
+func (c *comparer) recordUnmeasured(all []*series) {
+	if len(c.Measures) == 0 {
+		return
+	}
+	named := slices.DeleteFunc(slices.Clone(all), func(s *series) bool {
+		return s.advisory || s.leaderHits || len(s.now.runs) == 0
+	})
+	inAnyRun := map[string]bool{}
+	for _, s := range named {
+		inAnyRun[s.measure.Name] = inAnyRun[s.measure.Name] || s.isMeasured()
+	}
+	for _, s := range named {
+		name := s.measure.Name
+		switch {
+		case s.isMeasured():
+			continue
+		case !inAnyRun[name] && c.current.Shard.Of <= 1:
+			c.note("No run has this measure, so change --measure or the matrix", s.title())
+		case len(s.good) > 0 && !s.sporadic && !c.Accept:
+			c.note("All earlier runs have "+s.title()+", so repair its loss or use --accept", s.now.Name)
+		default:
+			continue
+		}
+		if !slices.Contains(c.Unmeasured, name) {
+			c.Unmeasured = append(c.Unmeasured, name)
+		}
+	}
+}
+
+// isMeasured reports whether any current run has the measure.
+func (s *series) isMeasured() bool { return len(valuesOf(s.now.runs, s.measure)) > 0 }
+
+// lacked reports whether the night's own comparison missed the measure.
+func (n *night) lacked(m measure.Measure) bool {
+	return n.Baseline != nil && slices.Contains(n.Baseline.Unmeasured, m.Name)
+}
+
+// countWithoutHistory returns the number of configurations in which a gated measure begins its baseline.
+func countWithoutHistory(all []*series) int {
+	groups := map[*index.Group]bool{}
+	for _, s := range all {
+		begins := s.isNew || (s.restarted && len(s.recent) == 0)
+		if begins && !s.advisory && !s.leaderHits {
+			groups[s.now.Group] = true
+		}
+	}
+	return len(groups)
+}

@@ -1,0 +1,112 @@
+package compare
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/reckon-bench/reckon/reckon/stats"
+)
+
+// markUnknown decides, for compare and the nightly gate alike, whether a tested result hides that B may be worse.
+// cells is the number of cells with a test of its family. The measures of one cell show the same events, so the
+// evidence is corrected for cells, not for measures. A gate has a cell for each measure.
+func (r *Result) markUnknown(cells int) {
+	reason, p := r.misleadingValues()
+	switch {
+	case reason == "":
+		reason, p = r.rareLongOutages()
+	case r.gate == nil && r.named: // the question that was asked has no answer
+		p = 0
+	case r.gate == nil && r.of.OmitsUnanswered: // the unanswered operations are compared too
+		p = 1
+	}
+	if reason == "" {
+		return
+	}
+	if r.wasWorse() {
+		cells = 1
+	}
+	r.Differs = false
+	r.Regression = false
+	r.NotComparable = reason
+	r.Suspect = p <= stats.Level
+	r.Unknown = p <= stats.Level/float64(cells)
+}
+
+// misleadingValues says why the values do not show how the store did, or returns "". Equal sides would give that
+// reason with the probability p.
+func (r *Result) misleadingValues() (reason string, p float64) {
+	if reason, p = r.flatteredLatency(); reason == "" {
+		reason, p = r.uncertainMedian()
+	}
+	if r.Differs { // the rank test has shown that the sides are not equal
+		p = 0
+	}
+	return reason, p
+}
+
+// uncertainMedian is misleadingValues for a median of 0 in B that its records do not show.
+func (r *Result) uncertainMedian() (reason string, p float64) {
+	n := r.uncertainZeros[1]
+	if 2*n <= r.B.N || r.Regression {
+		return "", 1
+	}
+	reason = fmt.Sprintf("unclear gaps may hide downtime in %d of %s of %s", n, runCountText(r.B.N), r.sideName(1))
+	if 2*r.uncertainZeros[0] > r.A.N {
+		return reason, 1
+	}
+	var isUncertain [2][]float64
+	for side, n := range r.uncertainZeros {
+		isUncertain[side] = append(make([]float64, len(r.Values[side])-n), slices.Repeat([]float64{1}, n)...)
+	}
+	return reason, stats.MannWhitney(isUncertain[0], isUncertain[1]).P
+}
+
+// minLongOutage is in milliseconds. Shorter gaps often double by chance.
+const minLongOutage = 1000
+
+// rareLongOutages says that several outages of B are far longer than any of A, or returns "". The rank tests miss that
+// while the other runs are as before. p is the probability that the worst runs of equal sides are all of B.
+func (r *Result) rareLongOutages() (reason string, p float64) {
+	if r.of.Group != "outages" || r.Regression {
+		return "", 1
+	}
+	limit := max(2*slices.Max(r.Values[0]), minLongOutage)
+	long := 0
+	p = 1
+	for _, block := range r.tests[0].blocks(r.Values) { // a gate compares hits on the leader only with each other
+		remaining := len(block[1])
+		for _, v := range block[1] {
+			if v > limit {
+				p *= float64(remaining) / float64(len(block[0])+remaining)
+				remaining--
+				long++
+			}
+		}
+	}
+	// If all are long, the rank tests lack only runs.
+	if long < 2 || long == r.B.N || p > stats.Level {
+		return "", 1
+	}
+	return fmt.Sprintf("%d of %s of %s took over twice as long as any of %s",
+		long, runCountText(r.B.N), r.sideName(1), r.sideName(0)), p
+}
+
+// cellsTesting returns the number of cells with a test of the family.
+func (c *Comparison) cellsTesting(family Family) (n int) {
+	isTested := func(r *Result) bool { return r.Family == family && r.A.N > 0 && r.B.N > 0 }
+	for _, cell := range c.Cells {
+		if slices.ContainsFunc(cell.Results, isTested) {
+			n++
+		}
+	}
+	return n
+}
+
+// sideName returns what a reason calls A or B. A gate prints no such letters.
+func (r *Result) sideName(side int) string {
+	if r.gate != nil {
+		return [2]string{"the baseline", "this matrix"}[side]
+	}
+	return [2]string{"A", "B"}[side]
+}
