@@ -146,7 +146,7 @@ func (f *intermittent) Strikes(s reckon.Setting, rng *rand.Rand) (all []reckon.S
 	}
 	name := tgt.describe(f.first)
 	for from, to := range f.cuts(s) {
-		all = append(all, reckon.Strike{From: from, To: to, Name: name, Inject: cutLinks})
+		all = append(all, reckon.Strike{From: from, To: to, Name: name, Inject: cutLinks, Continues: all != nil})
 		name = f.again
 	}
 	return all

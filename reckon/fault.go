@@ -32,6 +32,8 @@ type Strike struct {
 	// Prepares means that it only prepares the fault's next injection, as saving a snapshot does. It is verified, but
 	// does not count as a fault in the results.
 	Prepares bool
+	// Continues means that results count it together with its line's previous injection and the pause between them.
+	Continues bool
 	// Rate, if above 0, makes it a [Spike] of that rate. The workloads carry that out, so Inject has nothing to do.
 	Rate float64
 	// Joins names the line that the injection moves to if its fault waits for a condition, so that it is delayed

@@ -192,16 +192,17 @@ func (f PlanFile) restoreHosts(p *plan.Plan) {
 
 // restoreInjections replaces the plan's injections with the recorded ones, which cannot be executed.
 func (f PlanFile) restoreInjections(p *plan.Plan) {
-	prepares := map[string]bool{} // by name
+	byName := map[string]plan.Strike{}
 	for _, s := range p.Strikes {
-		prepares[s.Name] = s.Prepares
+		byName[s.Name] = s
 	}
 	p.Strikes = nil
 	seconds := func(s float64) time.Duration { return time.Duration(math.Round(s * 1e9)) }
 	for i, s := range f.Strikes {
 		p.Strikes = append(p.Strikes, plan.Strike{
 			Strike: reckon.Strike{
-				From: seconds(s.From), To: seconds(s.To), Name: s.Name, Patient: s.Patient, Prepares: prepares[s.Name],
+				From: seconds(s.From), To: seconds(s.To), Name: s.Name, Patient: s.Patient,
+				Prepares: byName[s.Name].Prepares, Continues: byName[s.Name].Continues,
 			},
 			Fault: s.Fault, Queue: s.Fault, Index: i,
 		})

@@ -3,12 +3,15 @@ package results
 // A SliceLabel is a way to divide the operations of the load.
 type SliceLabel string
 
-// The labels of slices. Each but ByRole divides all operations, if the run has slices with that label.
+// The labels of slices. Each but ByRole and ByFault divides all operations, if the run has slices with that label.
 const (
 	ByRegion SliceLabel = "region" // the region of the client
 	ByClient SliceLabel = "client"
 	ByNode   SliceLabel = "node" // the node that the operation was last sent through
 	ByRole   SliceLabel = "role" // the role of that node before the first fault, or when the measured load began
+	// ByFault has the operations that overlap one injection, or an outage of clients that it caused. An intermittent
+	// fault's cuts and pauses are one injection. Such a slice has no phases and no kinds.
+	ByFault SliceLabel = "fault"
 )
 
 // The names of slices that are not those of hosts or regions.
@@ -26,10 +29,22 @@ type Slice struct {
 	Name  string     `json:"name,omitempty"`
 	Kind  string     `json:"kind,omitempty"`  // "read" or "write"; absent for both
 	Nodes []string   `json:"nodes,omitempty"` // the nodes of a role
+	// Spans has the times (from, to) of an injection and of the outages that it caused.
+	Spans [][2]float64 `json:"spans_s,omitempty"`
 
 	Latency    ByPhase[*Quantiles]   `json:"latency_ms"`
 	Answers    ByPhase[*AnswerStats] `json:"answers"`
 	Throughput Throughput            `json:"throughput"`
 	Good       ByPhase[*Share]       `json:"good"` // the shares of operations within SLO
 	LinksAlone ByPhase[*float64]     `json:"links_alone_ms,omitzero"`
+}
+
+// A FaultCost counts the operations that overlap one injection, or an outage of clients that it caused. It leaves out
+// those that already hung before a later fault.
+type FaultCost struct {
+	Sent       int `json:"sent"`
+	Missed     int `json:"missed_slo"` // unanswered, or slower than the SLO
+	Unanswered int `json:"unanswered"`
+	// Overlapped is true if another injection or its outages overlapped. They then share operations.
+	Overlapped bool `json:"overlapped,omitempty"`
 }

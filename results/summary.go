@@ -105,6 +105,9 @@ type Summary struct {
 	// Slices has the latency, answers, throughput and share within SLO of each kind of operation, region, client, node
 	// and role. It is absent if no operation was measured, and in the summaries of earlier releases.
 	Slices []Slice `json:"slices,omitempty"`
+	// FaultSlices has the same numbers for the injections that are the best or the worst by some measure, in the order
+	// of time. Strike.Cost has the counts of all.
+	FaultSlices []Slice `json:"fault_slices,omitempty"`
 
 	// RecordLines has the number of lines that each file of the record had when this summary was made. It is absent in
 	// the summaries of earlier releases.
@@ -193,6 +196,9 @@ type Strike struct {
 	Seen    []string `json:"seen,omitempty"` // the observations of its effect and its end
 	// Served says when each affected node served clients again after the heal. It omits nodes that served throughout.
 	Served []ServedAgain `json:"served,omitempty"`
+	// Cost is what clients saw under it, if the run had several injections. The first cut of an intermittent fault has
+	// the cost of all its cuts and pauses.
+	Cost *FaultCost `json:"cost,omitempty"`
 }
 
 // Typed is a command that a user ran on a host. Its effect on the host is unknown.

@@ -140,9 +140,9 @@ func listMeasures(w io.Writer) {
 		printParagraphs(w, title, len(title), m.Doc)
 	}
 	fmt.Fprint(w, "\nUse them as in --threshold 'p99 < 200ms' or reckon plot DIR --measure goodput.\n"+
-		"Latencies, throughput, errors and good take a selector, as in\n"+
+		"Latencies, throughput, unanswered and missed SLO take a selector, as in\n"+
 		"'p99{region=tokyo,kind=write} during'. Its labels are region, client, node and\n"+
-		"kind, and * is the worst.\n")
+		"kind, and * is the worst. 'missed SLO{fault=*}' is the worst of several faults.\n")
 }
 
 // listFull prints the arguments with their full descriptions and flags, and the flags that every run takes.

@@ -19,9 +19,10 @@ type Cell struct {
 }
 
 // WholeRun returns the measure that tables and figures show for a run without a fault, in place of one during or after
-// the fault. ok is false for other runs and measures.
+// the fault, or of the worst fault. ok is false for other runs and measures.
 func WholeRun(m measure.Measure, fault string) (whole measure.Measure, ok bool) {
 	name := strings.TrimSuffix(strings.TrimSuffix(m.Name, " during"), " after")
+	name = strings.TrimSuffix(name, measure.WorstFault)
 	if fault != "none" || name == m.Name {
 		return m, false
 	}

@@ -50,7 +50,7 @@ func (s Spec) checkOverTime() error {
 			}
 			if name := m.Whole().Name; Quantile(m) == 0 && name != Goodput && name != Throughput && name != Errors {
 				return fmt.Errorf("%s has one value for a whole run; with time on x, want goodput, throughput, "+
-					"errors, p50, p90, p95, p99, p99.9, max or traffic", m.Called())
+					"unanswered, p50, p90, p95, p99, p99.9, max or traffic", m.Called())
 			}
 		}
 	}

@@ -232,15 +232,22 @@ func Differences(all []*Run) []string {
 // latency. An asterisk marks numbers by older definitions.
 type Shown struct{ Found, Outage, Part, Good, P99 string }
 
+// MissedSLO returns the share of the scorecard's row for a list, with the run's limit.
+func (r *Run) MissedSLO() string { return r.withSLO(r.Value(measure.MissedSLO)) }
+
+func (r *Run) withSLO(percent float64) string {
+	text := amount.ShareCell(percent / 100)
+	if limit := r.Value(measure.SLO); limit > 0 {
+		text += " (" + amount.Length(limit) + ")"
+	}
+	return text
+}
+
 // Shown returns the run's numbers for a list.
 func (r *Run) Shown() Shown {
 	share := r.Value(measure.GoodDuring)
 	if math.IsNaN(share) {
 		share = r.Value("good operations")
-	}
-	withinSLO := amount.ShareCell(share / 100)
-	if limit := r.Value(measure.SLO); limit > 0 {
-		withinSLO += " (" + amount.Length(limit) + ")"
 	}
 	mark := ""
 	if r.Outdated != "" {
@@ -252,7 +259,8 @@ func (r *Run) Shown() Shown {
 	}
 	return Shown{
 		cmp.Or(found, "-"), cmp.Or(r.Longest, amount.Length(r.Value(measure.Unavailability))) + mark,
-		cmp.Or(r.Worse, "-"), withinSLO, amount.Length(r.Value("p99")) + measure.OmissionMark(r.Value(measure.Errors)),
+		cmp.Or(r.Worse, "-"), r.withSLO(share),
+		amount.Length(r.Value("p99")) + measure.OmissionMark(r.Value(measure.Errors)),
 	}
 }
 

@@ -161,7 +161,9 @@ func (c *Comparison) computeResults(primary []measure.Measure) {
 				return !m.Compared && !isNamed(m, primary)
 			})
 			for _, m := range primary {
-				if !isNamed(m, chosen) { // it has a selector
+				if i := slices.IndexFunc(chosen, func(c measure.Measure) bool { return c.Name == m.Name }); i >= 0 {
+					chosen[i] = m // it has the user's spelling
+				} else { // it has a selector
 					chosen = append(chosen, m)
 				}
 			}

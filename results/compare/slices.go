@@ -59,6 +59,20 @@ func (r Run) Targets() (hosts []string) {
 	return slices.Compact(hosts)
 }
 
+// PoolsFaults reports whether the run's phase "during" spans injections with different times.
+func (r Run) PoolsFaults() bool {
+	if r.outcome == nil {
+		return false
+	}
+	var planned [][2]float64
+	for _, k := range r.outcome.Strikes {
+		if k.Cost != nil {
+			planned = append(planned, k.Planned)
+		}
+	}
+	return len(slices.Compact(planned)) > 1
+}
+
 // SplitBy returns a copy of each run for each of its regions, clients or nodes in which operations were due. The label
 // is an axis of the copies, and their values are those of their slice.
 func SplitBy(runs []Run, label results.SliceLabel) (split []Run) {

@@ -22,13 +22,13 @@ var application = slices.Concat(needing("the workload app", []Measure{
 }), needing("the workload app with --app-leader", []Measure{
 	{
 		Name: "app no leader", Label: "app without a leader", Unit: "ms", Quantity: "time", anyRun: true,
-		Doc: "total time in which no instance considered itself the leader",
-		of:  ofLeadership(func(l *results.AppLeadership) float64 { return l.None }),
+		Printed: "app no leader", Doc: "total time in which no instance considered itself the leader",
+		of: ofLeadership(func(l *results.AppLeadership) float64 { return l.None }),
 	},
 	{
 		Name: "app two leaders", Label: "app with two leaders", Unit: "ms", Quantity: "time", anyRun: true,
-		Doc: "total time in which two instances provably considered themselves the leader",
-		of:  ofLeadership(func(l *results.AppLeadership) float64 { return l.Several }),
+		Printed: "app two leaders", Doc: "total time in which two instances provably considered themselves the leader",
+		of: ofLeadership(func(l *results.AppLeadership) float64 { return l.Several }),
 	},
 }), observedApplication)
 

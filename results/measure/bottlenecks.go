@@ -14,6 +14,7 @@ func linksAlone() (all []Measure) {
 	add := func(name, label string, ops opSet) {
 		all = append(all, Measure{
 			Name: linksAloneName + name, Label: "links alone" + label, Unit: "ms", Quantity: "latency",
+			Printed: linksAloneName + name,
 			Doc:     "median latency of the protocol's round trips alone" + label,
 			Control: ops.phase.index == 0, anyRun: !ops.phase.needsFault(), selects: &ops,
 			of: func(o Outcome) (float64, int) { return ops.linksAlone(o), 0 },
@@ -49,6 +50,7 @@ func excess() (all []Measure) {
 	for _, p := range phases {
 		all = append(all, Measure{
 			Name: "excess" + p.name, Label: "time beyond the network" + p.label, Unit: "ms", Quantity: "latency",
+			Printed: "excess p50" + p.name,
 			Doc:     "median time that writes took beyond the network" + p.label,
 			Control: p.index == 0, anyRun: !p.needsFault(), ofAnswered: &opSet{phase: p},
 			of: func(o Outcome) (float64, int) { return orNaN(in(p, o.Excess)), 0 },
@@ -76,8 +78,8 @@ var bottlenecks = []Measure{
 	},
 	{
 		Name: "slowest disk", Label: "fsync latency of the slowest disk", Unit: "ms", Quantity: "latency", anyRun: true,
-		needs: "nodes that report their fsyncs, as etcd's do",
-		Doc:   "usual fsync latency of the slowest node, in its worst phase",
+		Printed: "slowest disk", needs: "nodes that report their fsyncs, as etcd's do",
+		Doc: "usual fsync latency of the slowest node, in its worst phase",
 		of: func(o Outcome) (float64, int) {
 			return fieldOf(o.Bottlenecks.Disk, func(d results.SlowestDisk) float64 { return d.Fsync }), 0
 		},

@@ -9,6 +9,9 @@ import (
 )
 
 func redefinedIn12(m Measure, o Outcome) bool {
+	if m.selector.Label == results.ByFault { // older summaries lack these numbers
+		return o.FaultFrom != nil
+	}
 	return strings.HasPrefix(m.Name, Downtime) && mayCountUnfinishedFailover(o, m.within.span(o))
 }
 

@@ -78,6 +78,9 @@ var wholeLoad = phase{index: -1}
 
 // seconds returns the length of the phase in the run.
 func (p phase) seconds(o Outcome) float64 {
+	if o.isOfFault() {
+		return results.Overlap([2]float64{o.Warmup, o.LoadEnd}, o.slice.Spans...) / 1e3
+	}
 	if p == wholeLoad {
 		return o.LoadEnd - o.Warmup
 	}
@@ -101,6 +104,7 @@ func latencies() (all []Measure) {
 				Control: p.index == 0, Compared: s.compared && p.name != "", anyRun: !s.compared && !p.needsFault(),
 				ops: &opSet{phase: p}, OmitsUnanswered: true, tail: s.tail, isQuantile: s.ofAll != nil, of: s.inPhase(p),
 			}
+			m.Printed = "latency " + s.short + p.name
 			if s.short != s.name {
 				m.Short = s.short + p.name
 			}
@@ -111,7 +115,8 @@ func latencies() (all []Measure) {
 		for _, s := range statistics {
 			all = append(all, Measure{
 				Name: s.name + " of " + kind + "s", Short: s.short + " " + kind + "s", Label: s.short + " " + kind + " latency",
-				Unit: "ms", Quantity: "latency", anyRun: true, of: s.ofKind(kind),
+				Printed: "latency " + s.short + " " + kind + "s", Unit: "ms", Quantity: "latency", anyRun: true,
+				of:  s.ofKind(kind),
 				ops: &opSet{wholeLoad, kind}, OmitsUnanswered: true, tail: s.tail, isQuantile: s.ofAll != nil,
 			})
 		}

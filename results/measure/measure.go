@@ -3,15 +3,12 @@
 package measure
 
 import (
-	"cmp"
-	"fmt"
 	"math"
 	"slices"
 	"strings"
 
 	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/reckon/check"
-	"github.com/reckon-bench/reckon/reckon/flags"
 	"github.com/reckon-bench/reckon/results"
 )
 
@@ -24,6 +21,8 @@ type Measure struct {
 	Unit   string // "ms", "%", "/s", "MB", or "" for a count
 	// Label is what an axis or a legend calls it, without the unit: "p99 latency".
 	Label string
+	// Printed is the label of its row in a scorecard, and of its column in a table: "latency p99".
+	Printed string
 	// Quantity is what an axis calls it that it shares with measures of its kind: "latency".
 	Quantity string
 	Doc      string // what it is, in a few words
@@ -82,12 +81,14 @@ const (
 	LeaderChanges  = "leader changes"
 	PassedPasses   = "passed passes"
 	Errors         = "errors"
+	Unanswered     = "unanswered" // finds Errors, under the label that people see
 	SLO            = "slo"
 	MissedSLO      = "missed slo"
 	GoodDuring     = "good operations during"
 
 	rejoin               = "rejoin"
 	formerUnavailability = "longest unavailability"
+	missedSLOLabel       = "missed SLO"
 	outageOfAll          = "outage of all clients"
 )
 
@@ -100,46 +101,6 @@ func All() []Measure { return slices.Clone(all) }
 // Compared returns those that every comparison tests.
 func Compared() []Measure {
 	return slices.DeleteFunc(All(), func(m Measure) bool { return !m.Compared })
-}
-
-// Find returns the measure of that name, long or short, or by which earlier releases called it. The name may have a
-// Selector.
-func Find(name string) (Measure, error) {
-	name = strings.ToLower(strings.Join(strings.Fields(name), " "))
-	name = strings.Replace(name, formerUnavailability, Unavailability, 1)
-	if name == EachRecovery {
-		return Measure{}, fmt.Errorf("%q only works as the measure of a cdf; use ttr, the slowest of a run", name)
-	}
-	if strings.ContainsAny(name, "{}") {
-		return findSliced(name)
-	}
-	hasName := func(m Measure) bool { return m.Name == name || m.Called() == name || m.Title() == name }
-	if i := slices.IndexFunc(all, hasName); i >= 0 {
-		return all[i], nil
-	}
-	var known []string
-	for _, m := range all {
-		known = append(known, m.Called())
-	}
-	hint := cmp.Or(flags.DidYouMean(name, known), ";")
-	return Measure{}, fmt.Errorf("unknown measure %q%s reckon list measures prints all", name, hint)
-}
-
-// Called returns the shorter name.
-func (m Measure) Called() string {
-	if m.Short != "" {
-		return m.Short
-	}
-	return m.Name
-}
-
-// Title returns the name for sentences and tables. For people, the "longest outage" is that of the headline, which may
-// be a single client's. Files keep that name for the outage of all clients.
-func (m Measure) Title() string {
-	if m.Name == Unavailability {
-		return outageOfAll
-	}
-	return m.Name
 }
 
 // NoAnswer is shown for a quantile of latency that falls on an unanswered operation.
@@ -239,9 +200,10 @@ func From(s results.Summary) Outcome {
 		Ops: s.Ops, Latency: s.Latency, Answers: s.Answers, Throughput: s.Throughput, Unavailability: s.Unavailability,
 		Writes: s.Writes, Reads: s.Reads, Watch: s.Watch, Outages: s.Outages, Degradation: s.Degradation, FaultFrom: s.FaultFrom, FaultTo: s.FaultTo, LoadEnd: s.LoadEnd,
 		Warmup: s.Warmup, Kibishii: s.Kibishii, Kubernetes: s.Kubernetes, Resources: s.Resources, App: s.App,
-		Rejoin: s.Rejoin, Slices: s.Slices, LinksAlone: s.LinksAlone, Excess: s.Excess, Bottlenecks: s.Bottlenecks,
+		Rejoin: s.Rejoin, LinksAlone: s.LinksAlone, Excess: s.Excess, Bottlenecks: s.Bottlenecks,
 	}
 	o.Leaders.Changes, o.Leases, o.Strikes, o.Setup = s.Leaders.Changes, s.Findings.Leases, s.Strikes, s.Setup
+	o.Slices = slices.Concat(s.Slices, s.FaultSlices)
 	o.Downtimes = s.Findings.Outages
 	o.Leaderships = s.Leaders.List
 	o.ClosedLoop = s.Load.InFlight > 0

@@ -22,8 +22,8 @@ var nodes = needing("real nodes that report this metric, as etcd's do", []Measur
 	},
 	{
 		Name: "fsync p99", Label: "p99 fsync latency", Unit: "ms", Quantity: "latency", anyRun: true,
-		Doc: "p99 fsync latency of the slowest node's log during the load",
-		of:  resource(1, func(r *results.Resources) *float64 { return r.FsyncP99 }),
+		Printed: "fsync p99", Doc: "p99 fsync latency of the slowest node's log during the load",
+		of: resource(1, func(r *results.Resources) *float64 { return r.FsyncP99 }),
 	},
 })
 
@@ -40,7 +40,7 @@ func resource(unit float64, of func(*results.Resources) *float64) func(Outcome) 
 // kubernetes is what a Kubernetes control plane went through.
 var kubernetes = needing("the workload control-plane", []Measure{
 	{
-		Name: "kubernetes restarts", Short: "restarts", Label: "control plane restarts", anyRun: true,
+		Name: "kubernetes restarts", Short: "restarts", Label: "control plane restarts", Printed: "restarts", anyRun: true,
 		Doc: "how often a component of the control plane exited by itself",
 		of:  ofKubernetes(func(k *results.Kubernetes) int { return len(k.Restarts) }),
 	},

@@ -21,8 +21,8 @@ func rates() []Measure {
 			Higher: true, ByLimit: true, Control: p.index == 0, anyRun: !p.needsFault(), selects: ops, of: goodput(p),
 		})
 		errors = append(errors, Measure{
-			Name: Errors + p.name, Label: "errors" + p.label, Unit: "%", Quantity: "operations",
-			Doc:     "operations" + p.label + " that the store did not serve",
+			Name: Errors + p.name, Label: Unanswered + p.label, Unit: "%", Quantity: "operations",
+			Doc:     "unanswered operations" + p.label,
 			Control: p.index == 0, anyRun: !p.needsFault(), selects: ops, of: errorPercent(p),
 		})
 	}
@@ -31,6 +31,9 @@ func rates() []Measure {
 
 func throughput(p phase) func(Outcome) (float64, int) {
 	return func(o Outcome) (float64, int) {
+		if o.isOfFault() && o.Throughput.Goodput == nil { // it is too short for a rate
+			return math.NaN(), 0
+		}
 		return asked(o, orNaN(in(p, o.Throughput.ByPhase())))
 	}
 }

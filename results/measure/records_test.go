@@ -82,8 +82,13 @@ var (
 
 // simulated returns the run of four arguments, followed by flags as name=value. The edits change its record.
 func simulated(line string, edits ...func(*history.History)) *record {
+	return simulatedWith(strings.Fields(line), edits...)
+}
+
+// simulatedWith is simulated for a line that is already split.
+func simulatedWith(w []string, edits ...func(*history.History)) *record {
 	return &record{func(t *testing.T) results.Summary {
-		w, flags := strings.Fields(line), plan.Flags{"seed": {"1"}}
+		flags := plan.Flags{"seed": {"1"}}
 		for _, f := range w[4:] {
 			name, value, _ := strings.Cut(f, "=")
 			flags[name] = []string{value}

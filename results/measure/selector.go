@@ -58,8 +58,10 @@ func parseSelector(text string) (s Selector, err error) {
 			if s.Kind = strings.TrimSuffix(name, "s"); !slices.Contains(kinds, s.Kind) {
 				return s, flags.Suggest(kindLabel, name, kinds)
 			}
-		case !slices.Contains(SliceLabels(), label):
-			return s, flags.Suggest("label", label, append(SliceLabels(), kindLabel))
+		case label != faultLabel && !slices.Contains(SliceLabels(), label):
+			return s, flags.Suggest("label", label, append(SliceLabels(), kindLabel, faultLabel))
+		case s.Label == results.ByFault || (s.Label != "" && label == faultLabel):
+			return s, errFaultSelector
 		case s.Label != "":
 			return s, errors.New("a selector takes only one region, client or node; * selects the worst")
 		case label == string(results.ByNode) && (name == results.LeaderRole || name == results.FollowerRole):
@@ -176,7 +178,7 @@ func (n SliceNames) Check(measures ...Measure) error {
 		s := m.selector
 		isUnknownNode := s.Label == results.ByNode && s.Name == results.UnknownNode // few runs record it
 		switch known := slices.SortedFunc(slices.Values(n[s.label()]), link.CompareHosts); {
-		case s.Label == "":
+		case s.Label == "", s.Label == results.ByFault: // a control has no fault
 		case len(known) == 0 && s.Label == results.ByRegion:
 			return fmt.Errorf("%s: no client is in a region; the topology wan has regions", m.Called())
 		case len(known) == 0:

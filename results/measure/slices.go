@@ -32,17 +32,24 @@ func (m Measure) Whole() Measure {
 	return m
 }
 
+// slicedMeasures names the measures that take a selector.
+const slicedMeasures = "latencies, throughput, goodput, unanswered, missed SLO and good"
+
 // Select returns the measure of a slice. Its value is computed by the measure's own code, from the slice's numbers.
 func (m Measure) Select(s Selector) (Measure, error) {
 	if m.selects == nil {
-		return m, fmt.Errorf("%s is not measured by region, client, node or kind; "+
-			"latencies, throughput, goodput, errors and good are", m.Called())
+		return m, fmt.Errorf("%s is not measured by region, client, node, kind or fault; %s are", m.Called(), slicedMeasures)
 	}
 	own, whole := m.Selector(), m.Whole()
 	if (own.Kind != "" && s.Kind != "") || (own.Label != "" && s.Label != "") {
 		return m, fmt.Errorf("%s is already of one slice, so it cannot be divided further", m.Called())
 	}
 	s = Selector{cmp.Or(s.Label, own.Label), cmp.Or(s.Name, own.Name), cmp.Or(s.Kind, own.Kind)}
+	if s.Label == results.ByFault {
+		if err := m.checkFaultSelector(s); err != nil {
+			return m, err
+		}
+	}
 	if s.Label == "" {
 		if same, err := Find(whole.Called() + " " + s.Kind + "s"); err == nil { // p99{kind=read} is p99 reads
 			return same, nil
@@ -56,6 +63,7 @@ func (m Measure) forSlice(s Selector) Measure {
 	whole, phase := m, m.selects.phase.name
 	withSelector := func(name string) string { return strings.TrimSuffix(name, phase) + s.String() + phase }
 	m.Name, m.Short, m.Label = withSelector(m.Name), withSelector(m.Called()), m.Label+" "+s.String()
+	m.Printed += " " + s.String()
 	m.selector, m.whole, m.Compared = s, &whole, false
 	m.of = func(o Outcome) (float64, int) {
 		if worst, ok := m.worstSlice(o); ok {
@@ -66,11 +74,13 @@ func (m Measure) forSlice(s Selector) Measure {
 	return m
 }
 
-// slicesOf returns the outcome of each slice that the measure selects. * skips those in which nothing was due.
+// slicesOf returns the outcome of each slice that the measure selects. * skips those in which nothing was due, except
+// injections: a threshold says nothing about such a fault.
 func (m Measure) slicesOf(o Outcome) (all []Outcome) {
 	for i := range o.Slices {
 		s := &o.Slices[i]
-		if m.selector.Matches(s) && (!m.selector.IsWorst() || in(m.selects.phase, s.Answers) != nil) {
+		isSkipped := m.selector.IsWorst() && s.Label != results.ByFault && in(m.selects.phase, s.Answers) == nil
+		if m.selector.Matches(s) && !isSkipped {
 			all = append(all, o.narrowedTo(s))
 		}
 	}
@@ -116,7 +126,7 @@ func (o Outcome) narrowedTo(s *results.Slice) Outcome {
 // part returns the outages of the outcome's slice, or nil if it has none of its own. Those of a role are the outages of
 // one of its nodes that served at the end, if any did.
 func (o Outcome) part() (found *results.Part) {
-	if o.slice == nil {
+	if o.slice == nil || o.isOfFault() {
 		return nil
 	}
 	parts := o.Outages.Members
@@ -140,6 +150,10 @@ func (o Outcome) part() (found *results.Part) {
 func (t Threshold) holdSlices(o Outcome, election time.Duration) (verdict check.Verdict, reason string) {
 	m := t.Measure
 	all := m.slicesOf(o)
+	if m.selector.Label == results.ByFault && o.FaultFrom == nil {
+		t.Measure, _ = Find(m.whole.Name + " during") // a run without a fault lacks both alike
+		return t.Hold(o, election)
+	}
 	if len(all) == 0 {
 		return t.judgeMissing(o)
 	}
@@ -147,6 +161,9 @@ func (t Threshold) holdSlices(o Outcome, election time.Duration) (verdict check.
 	for i, one := range all {
 		t.Measure = *m.whole
 		t.Measure.Name = m.whole.forSlice(SelectorOf(*one.slice)).Name
+		if one.isOfFault() && len(one.slice.Spans) > 0 {
+			t.Measure.Name = fmt.Sprintf("%s under the fault at %.1f s", m.whole.Name, one.slice.Spans[0][0])
+		}
 		if v, why := t.Hold(one, election); i == 0 || verdict.Worst(v) != verdict {
 			verdict, reason = v, why
 		}
@@ -160,7 +177,7 @@ func (o Outcome) isOfNodes() bool {
 }
 
 // hasUnevenLoad reports whether the rate of operations may differ between phases: in a spike, or if clients can leave
-// a node.
+// a node. An injection has its own count.
 func (o Outcome) hasUnevenLoad() bool {
-	return o.isOfNodes() || slices.ContainsFunc(o.Strikes, results.Strike.IsSpike)
+	return o.isOfNodes() || o.isOfFault() || slices.ContainsFunc(o.Strikes, results.Strike.IsSpike)
 }

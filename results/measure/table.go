@@ -26,6 +26,7 @@ func group(name string, rows []Measure) []Measure {
 		m := &rows[i]
 		m.Group, m.Label = name, cmp.Or(m.Label, m.Title())
 		m.Quantity, m.Doc = cmp.Or(m.Quantity, m.Label), cmp.Or(m.Doc, m.Label)
+		m.Printed = cmp.Or(m.Printed, m.Label)
 		m.selects = cmp.Or(m.selects, m.ops)
 	}
 	return rows
@@ -53,7 +54,7 @@ var outages = []Measure{
 	},
 	{
 		Name: PartOutage, Short: "part outage", Unit: "ms", Quantity: "time", of: partOutage, ofLoadPart: true,
-		Doc: "longest outage of any client, region or kind of operation; else the longest gap", atMost: mostPartOutage,
+		Doc: "longest outage of any client, region or kind of operation; else the longest gap", Printed: "part outage", atMost: mostPartOutage,
 	},
 	{
 		Name: "longest outage of a client", Short: "client outage", Unit: "ms", Quantity: "time", Compared: true,
@@ -80,7 +81,7 @@ var outages = []Measure{
 		Doc: "time from the end of the fault until service resumed, if it was still down",
 	},
 	{
-		Name: rejoin, Label: "time to rejoin", Unit: "ms", Quantity: "time", of: rejoinTime,
+		Name: rejoin, Label: "time to rejoin", Printed: rejoin, Unit: "ms", Quantity: "time", of: rejoinTime,
 		Doc:   "time from a heal until a node that was out of service serves steadily; the slowest of the run",
 		needs: "a fault that puts a node out of service", never: "a node did not serve again",
 	},
@@ -91,7 +92,7 @@ func withinSLO() []Measure {
 	all := []Measure{{
 		Name: "degraded", Label: "time degraded", Unit: "ms", Quantity: "time", Compared: true, ByLimit: true,
 		Doc: "how long the share of operations within SLO stayed below its level before the fault",
-		of:  timeDegraded,
+		of:  timeDegraded, Printed: "degraded",
 	}}
 	for _, p := range phases {
 		all = append(all, Measure{
@@ -102,7 +103,7 @@ func withinSLO() []Measure {
 	}
 	for _, p := range phases {
 		all = append(all, Measure{
-			Name: MissedSLO + p.name, Label: "missed SLO" + p.label, Unit: "%", Quantity: "operations",
+			Name: MissedSLO + p.name, Label: missedSLOLabel + p.label, Unit: "%", Quantity: "operations",
 			Doc: "operations" + p.label + " that were unanswered or slower than the SLO", ByLimit: true,
 			Control: p.index == 0, selects: &opSet{phase: p}, of: missedSLO(p),
 		})
@@ -137,12 +138,15 @@ var operations = []Measure{
 		}
 		return float64(o.Reads.Stale), 0
 	}},
-	{Name: "ended leases", Doc: "leases that expired while their clients renewed them", of: func(o Outcome) (float64, int) {
-		if o.Leases == nil {
-			return math.NaN(), 0
-		}
-		return float64(o.Leases.N), 0
-	}},
+	{
+		Name: "ended leases", Printed: "lost leases", Doc: "leases that expired while their clients renewed them",
+		of: func(o Outcome) (float64, int) {
+			if o.Leases == nil {
+				return math.NaN(), 0
+			}
+			return float64(o.Leases.N), 0
+		},
+	},
 	{
 		Name: "lapsed leases", Doc: "further leases, which expired after their last keep-alives got no answer",
 		of: func(o Outcome) (float64, int) {

@@ -40,7 +40,7 @@ func ParseThreshold(text string) (t Threshold, err error) {
 	m := thresholdForm.FindStringSubmatch(text)
 	if m == nil {
 		return t, fmt.Errorf("threshold %q: want a measure, < or >, and a limit, "+
-			`as in "ttr < 2s", "ttr < 2 elections" or "errors < 1%%"`, text)
+			`as in "ttr < 2s", "ttr < 2 elections" or "unanswered < 1%%"`, text)
 	}
 	t.Text, t.Below, t.Equal = strings.Join(strings.Fields(text), " "), m[2][0] == '<', len(m[2]) > 1
 	if t.exact = m[2][0] == '='; t.exact {
@@ -57,6 +57,9 @@ func ParseThreshold(text string) (t Threshold, err error) {
 	}
 	if t.exact && t.Measure.Unit != "" && t.Limit != 0 {
 		return t, fmt.Errorf("threshold %q: = only works for counts or a limit of 0; use < or >", text)
+	}
+	if t.Measure.isSpelledUnanswered() && m[4] != "%" && t.Limit != 0 { // its row shows a count
+		return t, fmt.Errorf("threshold %q: the limit of unanswered must be a share such as 1%%, or 0", text)
 	}
 	return t, t.scale(m[4])
 }
@@ -140,6 +143,8 @@ func (t Threshold) judgeMissing(o Outcome) (check.Verdict, string) {
 	isSliced := o.slice != nil || t.Measure.whole != nil
 	acts := func(k results.Strike) bool { return !k.Control }
 	switch {
+	case o.isOfFault() && o.Answers.All != nil:
+		return check.Unknown, t.Measure.Title() + " was not measured, as that fault was too short"
 	case isSliced && (o.FaultFrom != nil || !t.Measure.selects.phase.needsFault()):
 		return check.Unknown, t.Measure.Title() + " has no operations"
 	case t.Measure.OfWatches:

@@ -86,6 +86,8 @@ func (s opSet) staysDown(o Outcome) bool {
 	}
 	return slices.ContainsFunc(downFrom, func(from float64) bool {
 		switch {
+		case o.isOfFault():
+			return slices.ContainsFunc(o.slice.Spans, func(at [2]float64) bool { return from <= at[1] })
 		case s.phase.index == 0 && o.FaultFrom != nil:
 			return from < *o.FaultFrom-results.JustThen // a fault's outage begins with the operations in flight
 		case s.phase.index == 1 && o.FaultTo != nil:
@@ -158,6 +160,7 @@ func latenciesOfAll() (all []Measure) {
 			if s.ofAll != nil {
 				all = append(all, Measure{
 					Name: s.short + " all" + suffix, Label: s.short + " of all " + label, Unit: "ms",
+					Printed:  s.short + " all" + suffix,
 					Doc:      s.short + " latency of all " + label + "; unanswered ones rank above the rest",
 					Quantity: "latency", Control: ops.phase.index == 0, anyRun: !ops.phase.needsFault(),
 					ops: &ops, tail: s.tail, isQuantile: true, of: s.withUnanswered(ops),

@@ -10,8 +10,9 @@ import (
 func workers() []Measure {
 	all := []Measure{
 		{
-			Name: PassedPasses, Doc: "passes that every worker completed without damage", Higher: true, anyRun: true,
-			of: ofPasses(func(k *results.Kibishii) float64 { return float64(k.ByOutcome().Passed) }),
+			Name: PassedPasses, Printed: "passes passed", Higher: true, anyRun: true,
+			Doc: "passes that every worker completed without damage",
+			of:  ofPasses(func(k *results.Kibishii) float64 { return float64(k.ByOutcome().Passed) }),
 		},
 		{
 			Name: "failed passes", Doc: "passes in which a worker had an error or lost its lease", anyRun: true,

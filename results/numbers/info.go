@@ -65,9 +65,11 @@ type Info struct {
 type Planned struct {
 	Fault, Name string
 	From, To    time.Duration
-	Entry       int  // as in reckon.Strike
-	Prepares    bool // as in reckon.Strike
-	AllNodes    bool // as in results.Strike
+	Entry       int    // as in reckon.Strike
+	Prepares    bool   // as in reckon.Strike
+	Continues   bool   // as in reckon.Strike
+	Queue       string // as in plan.Strike
+	AllNodes    bool   // as in results.Strike
 }
 
 // Fact is a named value that the report shows about a run.

@@ -89,7 +89,8 @@ func (r *Reading) tallyLoad(slo time.Duration) (clients, nodes talliesByName) {
 		}
 		client, node := r.hostsOf(i)
 		if r.isMeasured(o) {
-			r.tallyOp(i, o, slo, clients.of(client), nodes.of(node))
+			p := r.phaseOf(o.Due, o.Return)
+			r.tallyOp(i, o, slo, &clients.of(client)[o.Kind][p], &nodes.of(node)[o.Kind][p])
 		} else if !r.Acknowledged(i, o) {
 			continue
 		}

@@ -25,10 +25,9 @@ type tally struct {
 type tallies [2][3]tally
 
 // tallyOp adds measured operation i, whose row is o, to each of the tallies.
-func (r *Reading) tallyOp(i int, o *history.Row, slo time.Duration, all ...*tallies) {
+func (r *Reading) tallyOp(i int, o *history.Row, slo time.Duration, all ...*tally) {
 	acknowledged, served, withinSLO := r.Acknowledged(i, o), r.Served(i, o), r.withinSLO(i, o, slo)
-	for _, to := range all {
-		t := &to[o.Kind][r.phaseOf(o.Due, o.Return)]
+	for _, t := range all {
 		t.sent++
 		switch {
 		case acknowledged:
@@ -51,10 +50,13 @@ func (r *Reading) tallyOp(i int, o *history.Row, slo time.Duration, all ...*tall
 func (all *tallies) sort() {
 	for kind := range all {
 		for p := range all[kind] {
-			t := &all[kind][p]
-			t.latencies, t.refusals = stats.Ordered(t.latencies), stats.Ordered(t.refusals)
+			all[kind][p].sort()
 		}
 	}
+}
+
+func (t *tally) sort() {
+	t.latencies, t.refusals = stats.Ordered(t.latencies), stats.Ordered(t.refusals)
 }
 
 func (t tally) plus(u tally) tally {

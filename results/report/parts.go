@@ -8,7 +8,7 @@ import (
 )
 
 // A partRow has the outages, the latency and the errors of a part.
-type partRow struct{ Name, Gap, From, To, Usual, Reads, Writes, Good, P50, P99, Errors string }
+type partRow struct{ Name, Gap, From, To, Usual, Reads, Writes, Missed, P50, P99, Errors string }
 
 // partRows lists the outage of all operations, of reads and writes, and of every part.
 func partRows(s results.Summary) []partRow {
@@ -16,7 +16,7 @@ func partRows(s results.Summary) []partRow {
 	all := rowOf("all", &total)
 	all.Reads, all.Writes = gapCell(o.Reads), gapCell(o.Writes)
 	if s.Degradation != nil {
-		all.Good = goodCell(s.Degradation.Good.During)
+		all.Missed = missedCell(s.Degradation.Good.During)
 	}
 	all.setLoad(s.Latency.All, s.Answers.All)
 	byName := map[[2]string]results.Slice{}
@@ -40,7 +40,7 @@ func partRows(s results.Summary) []partRow {
 			if p.Region != "" {
 				r.Name += ", " + p.Region
 			}
-			r.Reads, r.Writes, r.Good = gapCell(p.Reads), gapCell(p.Writes), goodCell(p.Good.During)
+			r.Reads, r.Writes, r.Missed = gapCell(p.Reads), gapCell(p.Writes), missedCell(p.Good.During)
 			slice := byName[[2]string{string(group.label), p.Name}]
 			r.setLoad(slice.Latency.All, slice.Answers.All)
 			rows = append(rows, r)
@@ -61,7 +61,7 @@ func (r *partRow) setLoad(latency *results.Quantiles, answers *results.AnswerSta
 }
 
 func rowOf(name string, g *results.Gap) partRow {
-	r := partRow{Name: name, Gap: "-", From: "-", To: "-", Usual: "-", Reads: "-", Writes: "-", Good: "-"}
+	r := partRow{Name: name, Gap: "-", From: "-", To: "-", Usual: "-", Reads: "-", Writes: "-", Missed: "-"}
 	if g.Usual == nil { // nothing was asked
 		return r
 	}
@@ -79,11 +79,11 @@ func gapCell(g *results.Gap) string {
 	return amount.Length(g.Length)
 }
 
-func goodCell(s *results.Share) string {
+func missedCell(s *results.Share) string {
 	if s == nil {
 		return "-"
 	}
-	return amount.ShareCell(s.Ratio)
+	return amount.ShareCell(1 - s.Ratio)
 }
 
 // otherStagesNote returns a sentence about the preload and final reads, which the checks count and the load's numbers

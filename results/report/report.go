@@ -205,7 +205,7 @@ func (p *pageData) placeFigures(drawn []*drawing) {
 
 type faultRow struct {
 	results.Strike
-	StruckAt, HealedAt, TTR string
+	StruckAt, HealedAt, TTR, MissedSLO string
 }
 
 func faultRows(s results.Summary) []faultRow {
@@ -213,10 +213,16 @@ func faultRows(s results.Summary) []faultRow {
 	for i, k := range s.Strikes {
 		r := faultRow{Strike: k, StruckAt: orNever(k.Struck), HealedAt: orNever(k.Healed), TTR: "-"}
 		r.Detail, r.Served = cmp.Or(k.Detail, k.Name), summary.ServedAgain(s, i)
+		r.MissedSLO = cmp.Or(scorecard.CostText(&s, i), "-")
 		r.TTR = cmp.Or(summary.RecoveryWords(s, i), r.TTR)
 		rows = append(rows, r)
 	}
 	return rows
+}
+
+// HasFaultCosts reports whether the table of faults has a column with what clients saw under each.
+func (p pageData) HasFaultCosts() bool {
+	return slices.ContainsFunc(p.S.Strikes, func(k results.Strike) bool { return k.Cost != nil })
 }
 
 func orNever(t *float64) string {

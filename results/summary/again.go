@@ -125,7 +125,7 @@ func InfoOfPlan(p *plan.Plan, f results.PlanFile, notes []string) Info {
 	for _, s := range p.Strikes {
 		in.Planned = append(in.Planned, Planned{
 			Fault: s.Fault, Name: s.Name, From: s.From, To: s.To, Entry: s.Entry, Prepares: s.Prepares,
-			AllNodes: overlap.TargetsAll(p, s),
+			Continues: s.Continues, Queue: s.Queue, AllNodes: overlap.TargetsAll(p, s),
 		})
 	}
 	return in

@@ -5,6 +5,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/results"
+	"github.com/reckon-bench/reckon/results/measure"
 	"github.com/reckon-bench/reckon/results/numbers"
 )
 
@@ -36,6 +37,8 @@ func Of(h *history.History, info Info, checks []check.Result) results.Summary {
 	}
 	verdict.Decide(&s, r.Reading)
 	s.Findings = collectFindings(&s, r)
+	r.AddFaultSlices(&s)
+	s.FaultSlices = measure.From(s).DecisiveFaults()
 	s.Answer = Sentences(s)
 	return s
 }

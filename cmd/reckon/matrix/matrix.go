@@ -16,6 +16,7 @@ import (
 
 	"github.com/reckon-bench/reckon/examples"
 	"github.com/reckon-bench/reckon/internal/command/launch"
+	"github.com/reckon-bench/reckon/internal/command/limits"
 	"github.com/reckon-bench/reckon/internal/command/screen"
 	"github.com/reckon-bench/reckon/internal/result/inputs"
 	"github.com/reckon-bench/reckon/reckon/heap"
@@ -280,9 +281,7 @@ func (m *matrixCall) run(args []string) error {
 // thresholdWarnings returns the warnings about the thresholds of the planned cells, each once.
 func thresholdWarnings(cells []*matrix.Cell) (all []string) {
 	for _, c := range cells {
-		for _, t := range c.Limits() {
-			all = append(all, t.Warnings(c.Plan().Options.SLO != nil)...)
-		}
+		all = append(all, limits.Warnings(c.Limits(), c.Plan())...)
 	}
 	slices.Sort(all)
 	return slices.Compact(all)

@@ -59,8 +59,7 @@ func newRuns(group string) *cobra.Command {
   verdict       the run's result; "failed" means that it missed a threshold
   found         damaged files, what was lost, stale or late, and missed thresholds
   outage, for   the longest outage, and who had it
-  within SLO    the share of operations that were acknowledged in time (during the fault, if there was one),
-                and the run's own limit
+  missed SLO    the share of operations that were unanswered or too slow, and the run's own limit
   p99           † marks one that leaves out over 1 % of the operations, as they were unanswered
   what differs  flags and versions that not all listed runs have`,
 		Example: `  reckon runs
@@ -108,12 +107,13 @@ func printTable(out io.Writer, dir string, x *archive.Index, all []*archive.Run,
 		shown = all[:min(limit, len(all))]
 	}
 	w := screen.Table(out,
-		"began", "run", "verdict", "found", "outage", "for", "within SLO", "p99", "what differs", "directory")
+		"began", "run", "verdict", "found", "outage", "for", "missed SLO", "p99", "what differs", "directory")
 	differ := archive.Differences(shown)
 	for i, r := range shown {
 		n := r.Shown()
 		fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\n", r.Started.Local().Format("2006-01-02 15:04"),
-			r.Title(), r.Status(), n.Found, n.Outage, n.Part, n.Good, n.P99, differ[i], filepath.Join(dir, r.Path))
+			r.Title(), r.Status(), n.Found, n.Outage, n.Part, r.MissedSLO(), n.P99, differ[i],
+			filepath.Join(dir, r.Path))
 	}
 	w.Flush()
 	if more := len(all) - len(shown); more > 0 {

@@ -28,7 +28,7 @@ type Limits struct {
 // Bind declares --threshold.
 func (l *Limits) Bind(fs *pflag.FlagSet) {
 	fs.StringArrayVar(&l.texts, "threshold", nil,
-		"a limit on a measure, such as 'ttr < 2s' or 'errors < 1%'. A miss gives exit status 1. "+
+		"a limit on a measure, such as 'ttr < 2s' or 'unanswered < 1%'. A miss gives exit status 1. "+
 			"Repeatable, and writes junit.xml. See reckon list measures")
 }
 
@@ -69,10 +69,8 @@ func (l *Limits) Prepare(out io.Writer, p *plan.Plan) error {
 // Warn prints the warnings about the thresholds. It prints none if one of them cannot be read.
 func (l *Limits) Warn(out io.Writer, p *plan.Plan) {
 	all, _ := l.Parse()
-	for _, t := range all {
-		for _, w := range t.Warnings(p.Options.SLO != nil) {
-			fmt.Fprintln(out, "warning:", w)
-		}
+	for _, w := range Warnings(all, p) {
+		fmt.Fprintln(out, "warning:", w)
 	}
 }
 

@@ -80,7 +80,7 @@ func (p cardPrinter) print(c scorecard.Card) {
 }
 
 func (p cardPrinter) printRow(r scorecard.Row) {
-	line := pad("  "+printable(r.Label), labelWidth)
+	line := pad("  "+r.Indent()+strings.TrimSpace(printable(r.Label)), labelWidth)
 	if r.Value != "" && r.Detail != "" {
 		line = pad(line+printable(r.Value), labelWidth+valueWidth)
 		r.Value = ""

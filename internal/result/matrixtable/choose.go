@@ -61,7 +61,7 @@ func chooseMeasures(x *index.Index, figures []plotspec.Spec, dir string) ([]Meas
 	}
 	named := len(ch.chosen)
 	ch.add(measure.Measure{Name: HeadlineOutage, Unit: "ms"}, "longest outage")
-	ch.addNamed(measure.Downtime, measure.LeaderChanges, measure.Errors, measure.MissedSLO)
+	ch.addNamed(measure.Downtime, measure.LeaderChanges, measure.Unanswered, measure.MissedSLO)
 	ch.addNamed("p50", "p99", plotspec.Throughput, measure.PassedPasses)
 	closedLoop := slices.ContainsFunc(x.Cells, isClosedLoop)
 	for i := named; i < len(ch.chosen); i++ {
@@ -202,15 +202,16 @@ func (ch *chooser) addColumn(m Measure) {
 			whole, _ := plotspec.WholeRun(m.Measure, c.Words.Fault)
 			m.sliced[runMeasure{c, m.Name}], _ = m.Of(*outcome)
 			m.sliced[runMeasure{c, whole.Name}], _ = whole.Of(*outcome)
+			m.sliced[runMeasure{c, measure.Errors}] = 100 * m.UnansweredShare(*outcome) // for its mark
 		}
 	}
 	ch.chosen = append(ch.chosen, m)
 }
 
+// headingOf returns the measure's printed label. Latencies have many columns, and so their short names.
 func headingOf(m measure.Measure) string {
-	switch {
-	case m.Name == measure.PartOutage, m.Quantity == "latency", m.Group == "application":
+	if strings.HasPrefix(m.Group, "latency") {
 		return m.Called()
 	}
-	return m.Label
+	return m.Printed
 }

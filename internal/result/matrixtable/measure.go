@@ -276,7 +276,8 @@ func (m Measure) marks(runs []*index.Cell) string {
 			}
 		}
 		if m.OmitsUnanswered && !lacksMetrics(c) {
-			omits = cmp.Or(omits, measure.OmissionMark(c.Outcome.Metrics.Value(errors)))
+			omits = cmp.Or(omits, measure.OmissionMark(c.Outcome.Metrics.Value(errors)),
+				measure.OmissionMark(m.sliced[runMeasure{c, measure.Errors}]))
 		}
 		if !lacksMetrics(c) && slices.Contains(c.Outcome.Metrics.Uncertain, shown.Name) {
 			uncertain = uncertainMark

@@ -43,6 +43,22 @@ func TestTableNamesItsSLO(t *testing.T) {
 	}
 }
 
+func TestMissedSLOKeepsTheCommonSLOBesideAThreshold(t *testing.T) {
+	f, x := planMatrix(t, "fault: [none, leader], thresholds: [missed SLO < 20%]")
+	for i, c := range x.Cells {
+		s := healthyRun(1)
+		setSLO(&s, 1000*float64(i+1))
+		c.State = index.Finished
+		c.Outcome = index.Judge(c, s)
+		delete(c.Outcome.Metrics.Measures, measure.MissedSLO) // as in the index of an earlier release
+	}
+	x.Cells[1].Outcome.AtCommonSLO = map[string]float64{measure.SLO: 1000, measure.MissedSLO: 30}
+	got := New(x, f.Figures(), t.TempDir()).ColumnOf(measure.MissedSLO).texts()
+	if want := []string{"10 %", "30 %"}; !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
 func TestThresholdKeepsTheSLOThatItJudged(t *testing.T) {
 	for cachedLimit, want := range map[float64]string{
 		1000: "fault | within SLO | within SLO (own SLO) | missed SLO\n" +

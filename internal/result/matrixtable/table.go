@@ -192,9 +192,10 @@ func (t *Table) Intro() []string {
 }
 
 // ColumnOf returns the column of one of the table's measures, even if all rows share its value. It has no Measure if
-// no run has that one.
+// no run has that one. It uses the table's SLO.
 func (t *Table) ColumnOf(name string) (c Column) {
-	if i := slices.IndexFunc(t.Measures, func(m Measure) bool { return m.Called() == name }); i >= 0 {
+	isNamed := func(m Measure) bool { return m.Called() == name && !m.keepsOwnSLO }
+	if i := slices.IndexFunc(t.Measures, isNamed); i >= 0 {
 		c = t.newColumn(t.Measures[i].Heading, t.Measures[i].Summarize)
 		c.Measure = &t.Measures[i]
 	}

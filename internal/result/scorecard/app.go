@@ -8,7 +8,7 @@ import (
 	"github.com/reckon-bench/reckon/results"
 )
 
-// appRows shows what happened to a user's application. The labels are the names of its measures.
+// appRows shows what happened to a user's application.
 func appRows(r run) (rows []Row) {
 	if r.App == nil {
 		return nil
@@ -20,22 +20,22 @@ func appRows(r run) (rows []Row) {
 		}
 		ranUnprobed := s.Unprobed && !slices.ContainsFunc(s.Instances, hasFailedProbe)
 		if ranUnprobed {
-			rows = append(rows, Row{Label: "app outage", Value: "not probed", Detail: service})
+			rows = append(rows, Row{Label: labelOf("app outage"), Value: "not probed", Detail: service})
 		} else {
-			rows = append(rows, appGapRow("app outage", service, s.Longest, s.Instances...))
+			rows = append(rows, appGapRow(labelOf("app outage"), service, s.Longest, s.Instances...))
 		}
 		if len(s.Instances) > 1 && !ranUnprobed {
 			worst := slices.MaxFunc(s.Instances, func(a, b results.AppInstance) int {
 				return cmp.Compare(a.Longest.Length, b.Longest.Length)
 			})
-			rows = append(rows, appGapRow("instance outage", worst.Name, worst.Longest, worst))
+			rows = append(rows, appGapRow(labelOf("instance outage"), worst.Name, worst.Longest, worst))
 		}
 		rows = append(rows, appLeaderRows(service, s.Leadership)...)
 	}
 	rows = append(rows, appObservedRows(r)...)
 	exits := r.App.Exits
 	rows = append(rows, Row{
-		Label: "app exits", Value: amount.Count(len(exits)), Level: levelIf(len(exits) > 0, Warning),
+		Label: labelOf("app exits"), Value: amount.Count(len(exits)), Level: levelIf(len(exits) > 0, Warning),
 	})
 	return append(rows, listRows(r, "app exit", exits, func(e results.AppExit) Row {
 		return Row{
@@ -90,11 +90,11 @@ func appLeaderRows(service string, l *results.AppLeadership) []Row {
 	if l == nil {
 		return nil
 	}
-	none := Row{Label: "app no leader", Value: "never", Detail: service}
+	none := Row{Label: labelOf("app no leader"), Value: "never", Detail: service}
 	if l.None > 0 {
 		none.Value = amount.Length(l.None)
 	}
-	two := Row{Label: "app two leaders", Value: "not seen", Detail: service}
+	two := Row{Label: labelOf("app two leaders"), Value: "not seen", Detail: service}
 	if len(l.Overlaps) > 0 {
 		two.Value, two.Level = amount.Length(l.Several), Warning
 		two.Detail = joinDetails(service, "from "+instant(l.Overlaps[0][0]))

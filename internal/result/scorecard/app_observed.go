@@ -25,10 +25,10 @@ func appObservedRows(r run) []Row {
 	}
 	rows := append([]Row{{Label: "app holds", Detail: AppHoldings(o)}}, appRuleRows(r)...)
 	if o.Unregistered > 0 {
-		rows = append(rows, Row{Label: "app unregistered", Value: markedLength(o.Unregistered, o.StillUnregistered, false)})
+		rows = append(rows, Row{Label: labelOf("app unregistered"), Value: markedLength(o.Unregistered, o.StillUnregistered, false)})
 	}
 	if o.UpdateDelay > 0 {
-		rows = append(rows, Row{Label: "app update delay", Value: amount.Length(o.UpdateDelay)})
+		rows = append(rows, Row{Label: labelOf("app update delay"), Value: amount.Length(o.UpdateDelay)})
 	}
 	return append(rows, slices.DeleteFunc(AppUsageRows(o), func(row Row) bool {
 		return row.Level == Normal && !r.verbose

@@ -17,7 +17,7 @@ func busiestLinkRows(r run) []Row {
 	if strings.Contains(l.Name, ">") {
 		detail = "of " + limit + " on " + l.Name
 	}
-	return []Row{{Label: "busiest link", Value: amount.Share(l.Used), Detail: joinDetails(detail, phaseText(l.Phase))}}
+	return []Row{{Label: labelOf("busiest link"), Value: amount.Share(l.Used), Detail: joinDetails(detail, phaseText(l.Phase))}}
 }
 
 func backlogRows(r run) []Row {
@@ -26,7 +26,7 @@ func backlogRows(r run) []Row {
 		return nil
 	}
 	detail := joinDetails("unsent on "+b.Path, amount.Share(b.Retransmitted)+" retransmitted", phaseText(b.Phase))
-	return []Row{{Label: "TCP backlog", Value: amount.Size(b.Unsent), Detail: detail}}
+	return []Row{{Label: labelOf("tcp backlog"), Value: amount.Size(b.Unsent), Detail: detail}}
 }
 
 func slowestDiskRows(r run) []Row {
@@ -35,7 +35,7 @@ func slowestDiskRows(r run) []Row {
 		return nil
 	}
 	detail := joinDetails("per fsync on "+d.Node, phaseText(d.Phase))
-	return []Row{{Label: "slowest disk", Value: amount.Length(d.Fsync), Detail: detail}}
+	return []Row{{Label: labelOf("slowest disk"), Value: amount.Length(d.Fsync), Detail: detail}}
 }
 
 // phaseText returns "during the fault" for "during", and "" for the whole load.

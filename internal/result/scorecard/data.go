@@ -17,11 +17,11 @@ func lostWriteRows(r run) []Row {
 	l, acknowledged := r.Findings.Lost, r.Stages.Writes()
 	switch {
 	case l == nil && acknowledged > 0:
-		return []Row{{Label: "lost writes", Value: uncertainMark, Detail: "no check could follow the writes"}}
+		return []Row{{Label: labelOf("lost writes"), Value: uncertainMark, Detail: "no check could follow the writes"}}
 	case l == nil || l.Of == 0:
 		return nil
 	}
-	lost := Row{Label: "lost writes", Value: countOf(l.N, l.Of), Level: levelIf(l.N > 0, Warning)}
+	lost := Row{Label: labelOf("lost writes"), Value: countOf(l.N, l.Of), Level: levelIf(l.N > 0, Warning)}
 	switch l.Allowed {
 	case results.NotPromised:
 		lost.Detail = "allowed by this store"
@@ -70,10 +70,10 @@ func lateWriteRows(r run) []Row {
 
 func staleReadRows(r run) (rows []Row) {
 	if s := r.Findings.Stale; s != nil && s.Of > 0 {
-		rows = append(rows, Row{"stale reads", countOf(s.N, s.Of), staleness(s), levelIf(s.N > 0, Warning)})
+		rows = append(rows, Row{labelOf("stale reads"), countOf(s.N, s.Of), staleness(s), levelIf(s.N > 0, Warning)})
 	}
 	if s := r.Findings.Serializable; s != nil {
-		rows = append(rows, Row{"stale reads", countOf(s.N, s.Of), joinDetails("serializable", staleness(s)), Normal})
+		rows = append(rows, Row{labelOf("stale reads"), countOf(s.N, s.Of), joinDetails("serializable", staleness(s)), Normal})
 	}
 	return rows
 }
@@ -100,10 +100,10 @@ func leaseRows(r run) []Row {
 	if l == nil {
 		return nil
 	}
-	rows := []Row{{Label: "lost leases", Value: countOf(l.N, l.Of), Level: levelIf(l.N > 0, Warning)}}
+	rows := []Row{{Label: labelOf("ended leases"), Value: countOf(l.N, l.Of), Level: levelIf(l.N > 0, Warning)}}
 	if l.Lapsed != nil && *l.Lapsed > 0 {
 		rows = append(rows,
-			Row{"lapsed leases", countOf(*l.Lapsed, l.Of), "expired after keep-alives got no answer", Warning})
+			Row{labelOf("lapsed leases"), countOf(*l.Lapsed, l.Of), "expired after keep-alives got no answer", Warning})
 	}
 	if l.Outlived > 0 {
 		rows = append(rows, Row{Label: "late expiry", Value: amount.Length(l.Outlived), Detail: "past a lease's TTL"})
@@ -133,7 +133,7 @@ func lockRows(r run) (rows []Row) {
 
 func watchRows(r run) (rows []Row) {
 	if e := r.Findings.Events; e != nil {
-		rows = append(rows, Row{Label: "watch delay", Value: amount.Length(e.Latest), Detail: "at most"})
+		rows = append(rows, Row{Label: labelOf("watch max"), Value: amount.Length(e.Latest)})
 		if e.Missing > 0 {
 			rows = append(rows, Row{"missing events", amount.Count(e.Missing), "never reached a watch", Warning})
 		}

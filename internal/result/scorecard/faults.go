@@ -27,6 +27,7 @@ func faultRows(r run) (rows []Row) {
 	if r.verbose {
 		for i := range r.Strikes {
 			rows = append(rows, verboseFaultRow(r, i))
+			rows = append(rows, faultGroup{i}.costRows(r)...)
 		}
 		return rows
 	}
@@ -34,7 +35,9 @@ func faultRows(r run) (rows []Row) {
 	if len(groups) == 0 {
 		return []Row{{Label: "fault", Value: "none"}}
 	}
-	slices.SortStableFunc(groups, func(a, b faultGroup) int { return cmp.Compare(b.severity(r), a.severity(r)) })
+	slices.SortStableFunc(groups, func(a, b faultGroup) int {
+		return cmp.Or(cmp.Compare(b.missedShare(r), a.missedShare(r)), cmp.Compare(b.severity(r), a.severity(r)))
+	})
 	worst := groups[:r.shownCount(len(groups))]
 	slices.SortFunc(worst, byFirstInjection)
 	// Messages number the injections. Rows do so too, if each row is one injection and none is a preparation.
@@ -46,6 +49,7 @@ func faultRows(r run) (rows []Row) {
 			row.Label = numberedLabel(r, row.Label, g[0])
 		}
 		rows = append(rows, row)
+		rows = append(rows, g.costRows(r)...)
 	}
 	return append(rows, moreRow("faults", len(worst), len(groups))...)
 }

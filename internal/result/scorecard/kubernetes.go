@@ -23,9 +23,9 @@ func kubernetesRows(r run) []Row {
 	}
 	slices.Sort(notReady)
 	rows := []Row{
-		countRow(r, "restarts", restarted),
-		countRow(r, "NotReady nodes", slices.Compact(notReady)),
-		countRow(r, "evictions", k.Evicted),
+		countRow(r, labelOf("restarts"), restarted),
+		countRow(r, labelOf("notready nodes"), slices.Compact(notReady)),
+		countRow(r, labelOf("evictions"), k.Evicted),
 	}
 	if k.Accepted != nil {
 		rows = append(rows, Row{

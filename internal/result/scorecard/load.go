@@ -24,7 +24,7 @@ func unansweredRows(r run) []Row {
 	if a == nil {
 		return nil
 	}
-	row := Row{Label: "unanswered", Value: countOf(a.Unanswered, a.Sent), Detail: "operations"}
+	row := Row{Label: labelOf(measure.Unanswered), Value: countOf(a.Unanswered, a.Sent), Detail: "operations"}
 	if worst := r.Answers.WorstNode; worst != nil {
 		row.Detail += ", " + amount.Count(worst.Unanswered) + " of them through " + worst.Node
 	}
@@ -36,7 +36,7 @@ func missedSLO(r run) string {
 	if r.Degradation == nil || r.Degradation.Good.All == nil {
 		return ""
 	}
-	return amount.Share(1 - r.Degradation.Good.All.Ratio)
+	return formatMissed(*r.Degradation.Good.All)
 }
 
 func missedSLORows(r run) []Row {
@@ -45,7 +45,7 @@ func missedSLORows(r run) []Row {
 		return nil
 	}
 	detail := "unanswered, or slower than " + amount.Length(r.Degradation.Limit)
-	return []Row{{Label: "missed SLO", Value: share, Detail: detail}}
+	return []Row{{Label: labelOf(measure.MissedSLO), Value: share, Detail: detail}}
 }
 
 // maxRegions is the most regions whose medians are all shown.
@@ -104,7 +104,7 @@ func degradationRows(r run) []Row {
 	if d == nil || d.From == nil || d.Degraded == nil {
 		return nil
 	}
-	return []Row{{Label: "degraded", Value: amount.Length(*d.Degraded), Detail: "within " + span(*d.From, *d.To)}}
+	return []Row{{Label: labelOf("degraded"), Value: amount.Length(*d.Degraded), Detail: "within " + span(*d.From, *d.To)}}
 }
 
 // LagText returns the text of the row with the load generator's share of the p99 latency, or "" if there is none.

@@ -51,7 +51,7 @@ func downtimeRows(r run) []Row {
 		detail = joinDetails("in "+strings.Join(counts, " and "), uncertainty)
 	}
 	ms, unfinished := o.LeastDowntime()
-	return []Row{{Label: measure.Downtime, Value: markedLength(ms, unfinished, uncertainty != ""), Detail: detail}}
+	return []Row{{Label: m.Printed, Value: markedLength(ms, unfinished, uncertainty != ""), Detail: detail}}
 }
 
 func nodeOutageRows(r run) (rows []Row) {
@@ -192,7 +192,7 @@ func leaderChangeRows(r run) []Row {
 	if r.Findings.Changes == nil {
 		return nil
 	}
-	return []Row{{Label: "leader changes", Value: amount.Count(*r.Findings.Changes)}}
+	return []Row{{Label: labelOf(measure.LeaderChanges), Value: amount.Count(*r.Findings.Changes)}}
 }
 
 func defragmentationRows(r run) []Row {

@@ -21,7 +21,7 @@ type TableRow struct {
 	Note  string
 }
 
-// phaseTable returns the throughput, the errors, the latencies, the shares within SLO and the workers' times, by phase.
+// phaseTable returns the numbers of the load and the workers' times, by phase.
 func phaseTable(r run) Table {
 	t := Table{Columns: []string{"before", "during", "after"}}
 	if r.FaultFrom == nil {
@@ -32,26 +32,28 @@ func phaseTable(r run) Table {
 		if r.Answers.Before == nil { // a real fault that is due at 0 s acts a moment later
 			throughput.Before = nil
 		}
-		addRow(&t, "throughput", "ops/s", throughput, amount.Number)
+		addRow(&t, labelOf("throughput"), "ops/s", throughput, amount.Number)
 	}
-	addRow(&t, "errors", "", r.Answers.ByPhase(), func(a results.AnswerStats) string {
+	addRow(&t, labelOf(measure.Unanswered), "", r.Answers.ByPhase(), func(a results.AnswerStats) string {
 		return amount.Share(a.UnansweredShare())
 	})
 	addLatencyRows(&t, r)
-	addRow(&t, "excess p50", "writes, beyond the network", r.Excess, amount.Length)
+	addRow(&t, labelOf("excess"), "writes, beyond the network", r.Excess, amount.Length)
 	if r.Degradation != nil {
 		d := Degradation(*r.Summary)
 		note := "SLO " + amount.Length(d.Limit)
-		addRow(&t, "within SLO", note, d.Good, func(s results.Share) string { return amount.Share(s.Ratio) })
+		addRow(&t, labelOf(measure.MissedSLO), note, d.Good, formatMissed)
 	}
 	if k := r.Kibishii; k != nil {
-		addRow(&t, "longest pass", "", k.Longest, amount.Length)
+		addRow(&t, labelOf("longest pass"), "", k.Longest, amount.Length)
 		if r.verbose {
-			addRow(&t, "longest stall", "", k.Standstill, amount.Length)
+			addRow(&t, labelOf("stall"), "", k.Standstill, amount.Length)
 		}
 	}
 	return t
 }
+
+func formatMissed(good results.Share) string { return amount.Share(1 - good.Ratio) }
 
 // quantiles are the latency rows of the table.
 var quantiles = []struct {
@@ -91,9 +93,9 @@ func addLatencyRows(t *Table, r run) {
 			continue
 		}
 		acknowledged, all := Table{Columns: t.Columns}, Table{Columns: t.Columns}
-		addRow(&acknowledged, "latency "+q.name, "", r.Latency.ByPhase(),
+		addRow(&acknowledged, labelOf(q.name), "", r.Latency.ByPhase(),
 			func(x results.Quantiles) string { return amount.Length(q.of(x)) })
-		addRow(&all, q.name+" all", "with the unanswered", r.Answers.ByPhase(), func(a results.AnswerStats) string {
+		addRow(&all, labelOf(q.name+" all"), "with the unanswered", r.Answers.ByPhase(), func(a results.AnswerStats) string {
 			if ms := q.ofAll(a); ms != nil {
 				return amount.Length(*ms)
 			}

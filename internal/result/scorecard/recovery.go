@@ -5,7 +5,7 @@ func rejoinRows(r run) []Row {
 	if j == nil {
 		return nil
 	}
-	return []Row{{"rejoin", markedLength(j.Took, j.Censored, false), j.Node + ", after the heal",
+	return []Row{{labelOf("rejoin"), markedLength(j.Took, j.Censored, false), j.Node + ", after the heal",
 		levelIf(j.Censored, Warning)}}
 }
 

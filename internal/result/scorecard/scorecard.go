@@ -13,6 +13,7 @@ import (
 
 	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/results"
+	"github.com/reckon-bench/reckon/results/measure"
 )
 
 // A Card is the result of a run, ready to print. Its text may come from users and stores, and must be escaped.
@@ -30,6 +31,17 @@ type Row struct {
 	Value  string // "1.21 s"; "" if the row is only text
 	Detail string // "all clients, from 10.0 s"
 	Level  Level
+}
+
+// nestedPrefix begins the label of a row that belongs to the row above it.
+const nestedPrefix = "  "
+
+// Indent returns the spaces with which the label begins if the row belongs to the one above it.
+func (r Row) Indent() string {
+	if strings.HasPrefix(r.Label, nestedPrefix) {
+		return nestedPrefix
+	}
+	return ""
 }
 
 // A Level says how much attention a row needs.
@@ -163,6 +175,12 @@ func moreRow(label string, shown, total int) []Row {
 		return nil
 	}
 	return []Row{{Label: label, Value: amount.Count(total-shown) + " more", Detail: amount.Count(total) + " in all"}}
+}
+
+// labelOf returns the label of a built-in measure's row.
+func labelOf(name string) string {
+	m, _ := measure.Find(name) // a test has every kind of row
+	return m.Printed
 }
 
 // joinFirst joins the first n items, and counts the rest: "n1, n2, n3 and 2 more".

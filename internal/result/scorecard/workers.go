@@ -16,7 +16,7 @@ func workerRows(r run) []Row {
 	if k == nil {
 		return nil
 	}
-	rows := []Row{{Label: "damaged files", Value: damagedFiles(k), Level: levelIf(len(k.Damaged) > 0, Failure)}}
+	rows := []Row{{Label: labelOf("damaged files"), Value: damagedFiles(k), Level: levelIf(len(k.Damaged) > 0, Failure)}}
 	shown := k.Damaged[:r.shownCount(len(k.Damaged))]
 	for _, d := range shown {
 		rows = append(rows, Row{"damaged", "on " + d.Node, d.Path + ": " + d.What, Failure})
@@ -29,7 +29,7 @@ func workerRows(r run) []Row {
 
 	o := k.ByOutcome()
 	others := o.Incomplete + o.Failed + o.Damaged
-	row := Row{Label: "passes passed", Value: countOf(o.Passed, o.Passed+others), Level: levelIf(others > 0, Warning)}
+	row := Row{Label: labelOf("passed passes"), Value: countOf(o.Passed, o.Passed+others), Level: levelIf(others > 0, Warning)}
 	if others > 0 {
 		row.Detail = fmt.Sprintf("%s incomplete, %s failed, %s damaged",
 			amount.Count(o.Incomplete), amount.Count(o.Failed), amount.Count(o.Damaged))

@@ -62,6 +62,18 @@ func (s *sheet) noteOmissions() {
 	if slices.ContainsFunc(s.group.runs, showsWholeRun) {
 		s.chart.Notes = append(s.chart.Notes, "Without a fault, the value is that of the whole run.")
 	}
+	s.notePooling()
+}
+
+// notePooling says if a measure of the phase "during" also covers the healthy time between faults.
+func (s *sheet) notePooling() {
+	for _, m := range s.measures() {
+		if worst := m.ByFault(); worst != "" && slices.ContainsFunc(s.group.runs, compare.Run.PoolsFaults) {
+			s.chart.Notes = append(s.chart.Notes,
+				"This pools all faults and the time between them; "+worst+" shows the worst fault.")
+			return
+		}
+	}
 }
 
 func (s *sheet) omissions() (all []omission) {

@@ -33,7 +33,11 @@ func (o *overview) tableColumns(further ...string) (all []matrixtable.Column) {
 		names = append(names, plotspec.Throughput)
 	}
 	for _, name := range slices.Concat(names, []string{matrixtable.HeadlineOutage, measure.Errors}, further) {
-		all = append(all, o.table.ColumnOf(name))
+		c := o.table.ColumnOf(name)
+		if name == measure.Errors { // scripts know it by this name
+			c.Heading = name
+		}
+		all = append(all, c)
 	}
 	return slices.DeleteFunc(all, func(c matrixtable.Column) bool { return c.Measure == nil })
 }

@@ -1,0 +1,56 @@
+package scorecard
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/reckon-bench/reckon/internal/syntax/noun"
+	"github.com/reckon-bench/reckon/reckon/amount"
+	"github.com/reckon-bench/reckon/results"
+	"github.com/reckon-bench/reckon/results/measure"
+)
+
+// missedShare returns the share of an injection's operations that missed the SLO, or -1 if it has none.
+func missedShare(c *results.FaultCost) float64 {
+	if c == nil || c.Sent == 0 {
+		return -1
+	}
+	return float64(c.Missed) / float64(c.Sent)
+}
+
+// missedShare is that of the group's worst injection.
+func (g faultGroup) missedShare(r run) float64 { return missedShare(g.worstInjection(r).Cost) }
+
+func (g faultGroup) worstInjection(r run) results.Strike {
+	return r.Strikes[slices.MaxFunc(g, func(a, b int) int {
+		return cmp.Compare(missedShare(r.Strikes[a].Cost), missedShare(r.Strikes[b].Cost))
+	})]
+}
+
+// costRows shows what clients saw under the group's worst injection. A run with a single injection has no such row.
+func (g faultGroup) costRows(r run) []Row {
+	worst := g.worstInjection(r)
+	c := worst.Cost
+	if c == nil {
+		return nil
+	}
+	row := Row{Label: nestedPrefix + labelOf(measure.MissedSLO), Value: uncertainMark, Detail: "no operations"}
+	if c.Sent > 0 {
+		row.Value = amount.Share(missedShare(c))
+		row.Detail = amount.Count(c.Missed) + " of " + noun.Count(c.Sent, "operation") + ", " +
+			amount.Count(c.Unanswered) + " unanswered"
+	}
+	lacksCost := func(i int) bool { return r.Strikes[i].Cost == nil }
+	if n := len(slices.DeleteFunc(slices.Clone(g), lacksCost)); n > 1 && c.Sent > 0 {
+		row.Detail += "; the worst of " + amount.Count(n) + ", at " + instant(*worst.Acted)
+	}
+	if c.Overlapped {
+		row.Detail += "; other faults overlapped"
+	}
+	return []Row{row}
+}
+
+// CostText returns the text of the row with what clients saw under injection i, or "" if there is none.
+func CostText(s *results.Summary, i int) string {
+	return textOf(faultGroup{i}.costRows(run{Summary: s}))
+}

@@ -1,0 +1,106 @@
+package measure
+
+import (
+	"cmp"
+	"fmt"
+	"strings"
+
+	"github.com/reckon-bench/reckon/reckon/flags"
+)
+
+// Find returns the measure of that name or label, or by which earlier releases called it. The name may have a Selector.
+func Find(name string) (Measure, error) {
+	name = strings.Replace(normalName(name), formerUnavailability, Unavailability, 1)
+	if name == EachRecovery {
+		return Measure{}, fmt.Errorf("%q only works as the measure of a cdf; use ttr, the slowest of a run", name)
+	}
+	if strings.ContainsAny(name, "{}") {
+		return findSliced(name)
+	}
+	if i, ok := indexByName[name]; ok {
+		return all[i].spelledAs(name), nil
+	}
+	if nearest, ok := nearestMeasures[strings.TrimRight(name, " 0123456789")]; ok { // some rows are numbered
+		return Measure{}, fmt.Errorf("the row %q is not a measure; the nearest is %q", name, nearest)
+	}
+	for _, p := range phases {
+		whole := strings.TrimSuffix(name, p.name)
+		if _, ok := indexByName[whole]; ok {
+			return Measure{}, fmt.Errorf("unknown measure %q; the nearest is %q", name, whole)
+		}
+	}
+	var known []string
+	for _, m := range all {
+		known = append(known, m.Called(), normalName(m.Printed))
+	}
+	hint := cmp.Or(flags.DidYouMean(name, known), ";")
+	return Measure{}, fmt.Errorf("unknown measure %q%s reckon list measures prints all", name, hint)
+}
+
+// normalName returns the spelling by which names are compared: "missed slo during" for "missed SLO during the fault".
+func normalName(name string) string {
+	return strings.TrimSuffix(strings.ToLower(strings.Join(strings.Fields(name), " ")), " the fault")
+}
+
+// indexByName has the index in all of each name and label.
+var indexByName = func() map[string]int {
+	index := map[string]int{}
+	for i, m := range all {
+		for _, name := range []string{m.Name, m.Called(), m.Title(), m.Label, m.Printed} {
+			index[normalName(name)] = i
+		}
+	}
+	return index
+}()
+
+// nearestMeasures has the rows of the scorecard that are no measures, but resemble one.
+var nearestMeasures = map[string]string{
+	"failover":         "ttr",
+	"recovery":         "ttr",
+	"not answering":    "member outage",
+	"no leader":        Downtime,
+	"slow":             "degraded",
+	"p50 by region":    "p50{region=*}",
+	"peak throughput":  "throughput before",
+	"operations":       "acknowledged",
+	"error":            Unanswered,
+	"api writes":       "unanswered{kind=write} during",
+	"not followed":     "lost writes",
+	"blind overwrites": "lost writes",
+	"watch delay":      "max watch delay",
+	"missing events":   "max watch delay",
+	"app watchers":     "app extra watchers",
+	"app leases":       "app extra leases",
+	"app requests":     "app peak requests",
+}
+
+// spelledAs returns the measure with "errors" in place of "unanswered" in its texts, if the user typed that.
+func (m Measure) spelledAs(typed string) Measure {
+	if strings.HasPrefix(typed, Errors) {
+		m.Label = strings.Replace(m.Label, Unanswered, Errors, 1)
+		m.Printed = m.Label
+	}
+	return m
+}
+
+func (m Measure) isSpelledUnanswered() bool { return strings.HasPrefix(m.Label, Unanswered) }
+
+// Called returns the shorter name.
+func (m Measure) Called() string {
+	if m.Short != "" {
+		return m.Short
+	}
+	return m.Name
+}
+
+// Title returns the name for sentences and tables. For people, the "longest outage" is that of the headline, which may
+// be a single client's. Files keep that name for the outage of all clients.
+func (m Measure) Title() string {
+	switch {
+	case m.Name == Unavailability:
+		return outageOfAll
+	case m.isSpelledUnanswered():
+		return strings.Replace(m.Name, Errors, Unanswered, 1)
+	}
+	return strings.Replace(m.Name, MissedSLO, missedSLOLabel, 1)
+}

@@ -1,0 +1,178 @@
+package numbers
+
+import (
+	"cmp"
+	"slices"
+	"sort"
+	"time"
+
+	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/reckon/stats"
+	"github.com/reckon-bench/reckon/results"
+)
+
+// An interval includes both its instants.
+type interval struct{ from, to time.Duration }
+
+// An episode is one injection, or the cuts of an intermittent fault together with their pauses.
+type episode struct {
+	strikes []int      // indexes of the injections
+	times   []interval // the fault itself and the outages that it caused; sorted and disjoint
+	// dueFrom is when its earliest operations were due. Those before already hung when it began.
+	dueFrom    time.Duration
+	overlapped bool
+	tally      tally
+}
+
+func (e *episode) start() time.Duration { return e.times[0].from }
+func (e *episode) end() time.Duration   { return e.times[len(e.times)-1].to }
+
+// overlaps reports whether any of the episode's times overlaps the interval.
+func (e *episode) overlaps(at interval) bool {
+	i := sort.Search(len(e.times), func(i int) bool { return e.times[i].to >= at.from })
+	return i < len(e.times) && e.times[i].from <= at.to
+}
+
+// AddFaultSlices adds a slice for each injection to a summary that has its findings. If there are several, it also
+// sets their Strike.Cost.
+func (r *Reading) AddFaultSlices(s *results.Summary) {
+	if s.Answers.All == nil || r.FaultFrom < 0 {
+		return
+	}
+	all := r.episodes(s.Findings.Outages)
+	markOverlapped(all)
+	r.tallyEpisodes(all)
+	for _, e := range all {
+		s.FaultSlices = append(s.FaultSlices, r.faultSlice(e))
+		if share := e.tally.share(); len(all) > 1 {
+			s.Strikes[e.strikes[0]].Cost = &results.FaultCost{
+				Sent: share.Offered, Missed: share.Offered - share.Good, Unanswered: e.tally.unanswered,
+				Overlapped: e.overlapped,
+			}
+		}
+	}
+}
+
+// episodes returns the episodes of the injections that took effect, in the order of time.
+func (r *Reading) episodes(outages []results.Downtime) (all []*episode) {
+	caused := map[int][]interval{}
+	for _, d := range outages {
+		if d.Strike != nil && d.Scope != results.OfMember {
+			caused[*d.Strike] = append(caused[*d.Strike], interval{r.instantAt(d.From), r.instantAt(d.To())})
+		}
+	}
+	for _, strikes := range r.groupInjections() {
+		fault := interval{r.instantAt(*r.strikes[strikes[0]].Acted), r.LoadEnd}
+		if healed := r.strikes[strikes[len(strikes)-1]].Healed; healed != nil {
+			fault.to = r.instantAt(*healed)
+		}
+		var own []interval
+		for _, i := range strikes {
+			own = append(own, caused[i]...)
+		}
+		e := &episode{strikes: strikes, times: extendBy(fault, own)}
+		if fault.from > r.FaultFrom {
+			e.dueFrom = fault.from - r.windows.limit
+		}
+		all = append(all, e)
+	}
+	slices.SortStableFunc(all, func(a, b *episode) int { return cmp.Compare(a.start(), b.start()) })
+	return all
+}
+
+// groupInjections returns the indexes of the injections that took effect. Each is alone in its group, unless it
+// continues another.
+func (r *Reading) groupInjections() (groups [][]int) {
+	latest := map[string]int{} // by queue
+	for i, k := range r.strikes {
+		var p Planned
+		if i < len(r.Info.Planned) {
+			p = r.Info.Planned[i]
+		}
+		if _, begun := latest[p.Queue]; !begun || !p.Continues {
+			latest[p.Queue] = len(groups)
+			groups = append(groups, nil)
+		}
+		if k.TookEffect() {
+			groups[latest[p.Queue]] = append(groups[latest[p.Queue]], i)
+		}
+	}
+	return slices.DeleteFunc(groups, func(g []int) bool { return g == nil })
+}
+
+// extendBy returns the time of a fault, and those parts of its outages that follow it. It sorts the outages.
+func extendBy(fault interval, outages []interval) []interval {
+	slices.SortFunc(outages, func(a, b interval) int { return cmp.Compare(a.from, b.from) })
+	all := []interval{fault}
+	for _, at := range outages {
+		if last := &all[len(all)-1]; at.from <= last.to {
+			last.to = max(last.to, at.to)
+		} else {
+			all = append(all, at)
+		}
+	}
+	return all
+}
+
+// markOverlapped marks the episodes that overlap another. They must be sorted.
+func markOverlapped(all []*episode) {
+	var endsLast *episode
+	for _, e := range all {
+		if endsLast != nil && e.start() < endsLast.end() {
+			e.overlapped, endsLast.overlapped = true, true
+		}
+		if endsLast == nil || e.end() > endsLast.end() {
+			endsLast = e
+		}
+	}
+}
+
+// tallyEpisodes adds each operation to the episodes that it overlaps. It adds to their rates only if it was answered
+// within them. The episodes must be sorted.
+func (r *Reading) tallyEpisodes(all []*episode) {
+	slo, _ := r.sloLimit()
+	var extents [][2]time.Duration
+	for _, e := range all {
+		extents = append(extents, [2]time.Duration{e.start(), e.end()})
+	}
+	tree := newIntervalTree(extents)
+	for i, o := range r.H.Rows() {
+		if !r.isMeasured(o) {
+			continue
+		}
+		for _, k := range tree.touching(o.Due, o.Return) {
+			e := all[k]
+			if o.Due >= e.dueFrom && e.overlaps(interval{o.Due, o.Return}) {
+				r.tallyOp(i, o, slo, &e.tally)
+			}
+			if o.Outcome == history.OK && o.Return <= r.LoadEnd && e.overlaps(interval{o.Return, o.Return}) {
+				e.tally.throughput.n++
+				if r.withinSLO(i, o, slo) {
+					e.tally.goodput.n++
+				}
+			}
+		}
+	}
+}
+
+// faultSlice returns the numbers of a tallied episode. Like a phase, a very short one has no rates.
+func (r *Reading) faultSlice(e *episode) results.Slice {
+	t := &e.tally
+	t.sort()
+	s := results.Slice{Label: results.ByFault, Name: r.strikes[e.strikes[0]].Fault}
+	s.Answers.All = t.answerStats()
+	s.Latency.All = quantiles(t.latencies, Millis)
+	s.Good.All = r.sharesByPhase([3]results.Share{During: t.share()}).All
+	var length time.Duration
+	for _, at := range e.times {
+		s.Spans = append(s.Spans, [2]float64{r.Since(at.from), r.Since(at.to)})
+		length += max(0, min(at.to, r.LoadEnd)-max(at.from, r.measuredFrom()))
+	}
+	if length >= r.windows.shortest && s.Answers.All != nil {
+		rate := func(n int) float64 { return stats.Round(float64(n)/length.Seconds(), 3) }
+		s.Throughput = results.Throughput{
+			Offered: rate(t.sent), OK: rate(t.throughput.n), Goodput: new(rate(t.goodput.n)),
+		}
+	}
+	return s
+}
