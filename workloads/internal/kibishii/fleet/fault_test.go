@@ -63,15 +63,18 @@ func TestKilled(t *testing.T) {
 		}
 		t.Run(map[string]string{"n1": "aggregator", "n2": "other"}[victim], func(t *testing.T) {
 			c := newCluster(t, 1)
-			ps := map[string]*process{"n1": c.workerProcess("n1", c.root("data"), shortLease)}
+			leases := map[string]time.Duration{"n1": longLease, "n2": longLease}
+			leases[victim] = shortLease
+			roots := map[string]string{"n1": c.root("data"), "n2": c.root("data")}
+			ps := map[string]*process{"n1": c.workerProcess("n1", roots["n1"], leases["n1"])}
 			c.there(aggregatorKey)
-			ps["n2"] = c.workerProcess("n2", c.root("data"), shortLease)
+			ps["n2"] = c.workerProcess("n2", roots["n2"], leases["n2"])
 			c.worker(Worker{Node: "n3", Roots: []string{c.root("data")}})
 			caller := c.caller()
 			end := background(c, caller, Command{OpID: "5", Cmd: kibishii.CmdGenerate, Spec: long})
 			c.there(statusPrefix + "5/" + victim)
 			ps[victim].kill()
-			ps[victim].start() // at once: it waits for its name
+			c.workerProcess(victim, roots[victim], longLease) // at once: it waits for its name
 			wantLost(t, <-end, victim)
 			if _, err := caller.Await(t.Context(), 3); err != nil {
 				t.Fatal(err)

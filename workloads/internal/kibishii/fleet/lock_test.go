@@ -15,7 +15,7 @@ import (
 func TestLocked(t *testing.T) {
 	c := newCluster(t, 1)
 	root := c.root("data")
-	c.worker(Worker{Node: "n1", Roots: []string{root}, Lease: time.Second})
+	c.worker(Worker{Node: "n1", Roots: []string{root}, Lease: 6 * time.Second}) // it waits that long for a lock
 	unlock, err := lockRoot(t.Context(), root, time.Second)
 	if err != nil {
 		t.Fatal(err)
