@@ -93,7 +93,7 @@ func TestFiguresMatchTheRecords(t *testing.T) {
 			"--rate %d --seed %d --result-location runs/%[2]d", rate, i))
 		runs = append(runs, readRawRecord(t, filepath.Join(root, "runs", strconv.Itoa(i))))
 	}
-	reckon("plot runs -o . --name time --x time --panel goodput --panel max")
+	reckon("plot runs -o . --name time --x time --window 1s --panel goodput --panel max")
 	reckon("plot runs -o . --name hosts --where rate=200 --panel traffic")
 	reckon("plot runs -o . --name curve --x throughput --panel max")
 	reckon("plot runs -o . --name runs --where rate=100 --panel cdf --measure max")

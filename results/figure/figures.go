@@ -2,12 +2,12 @@ package figure
 
 import (
 	"fmt"
-	"math"
 	"slices"
 
 	"gonum.org/v1/plot"
 
 	"github.com/reckon-bench/reckon/internal/result/scorecard"
+	"github.com/reckon-bench/reckon/internal/result/window"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/canvas"
@@ -49,10 +49,7 @@ type view struct {
 }
 
 func newView(r *numbers.Reading, s results.Summary) *view {
-	v := &view{Reading: r, s: s, end: s.LoadEnd}
-	if planned := r.Info.Duration.Seconds(); math.Abs(v.end-planned) < planned/50 {
-		v.end = planned // the axis ends at 30, not at 30.0004
-	}
+	v := &view{Reading: r, s: s, end: window.AxisEnd(s.LoadEnd, r.Info.Duration.Seconds())}
 	if v.end <= 0 {
 		v.end = 1
 	}

@@ -22,7 +22,7 @@ const maxScatterPoints = 20_000
 func (v *view) latencySamples() (
 	windows [][]time.Duration, missing []int, acked plotter.XYs, unanswered unansweredOps,
 ) {
-	windows, missing = make([][]time.Duration, v.quantiles.n), make([]int, v.quantiles.n)
+	windows, missing = make([][]time.Duration, v.quantiles.Count()), make([]int, v.quantiles.Count())
 	acked, unanswered = make(plotter.XYs, 0, v.s.Ops.OK), unansweredOps{}
 	for i, o := range v.H.Rows() {
 		if o.Stage != history.Load {

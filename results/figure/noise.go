@@ -95,7 +95,7 @@ func (v *view) machinePanel() (canvas.Panel, bool) {
 // lagPanel draws the generator's lag in each window, and the links' lateness as levels, against their
 // bounds.
 func (v *view) lagPanel() (canvas.Panel, bool) {
-	windows := make([][]time.Duration, v.quantiles.n)
+	windows := make([][]time.Duration, v.quantiles.Count())
 	for _, o := range v.H.Rows() {
 		if b, on := v.quantiles.indexAt(o.Due); on && o.Stage == history.Load {
 			windows[b] = append(windows[b], o.Call-o.Due)

@@ -104,14 +104,14 @@ func (v *view) outcomeRates() (ok, failed, unknown, heldUp, offered canvas.Serie
 			continue
 		}
 		if at, on := w.indexAt(o.Due); on {
-			offered.Values[at] += 1 / w.length(at)
+			offered.Values[at] += 1 / w.Length(at)
 		}
 		if !v.Acknowledged(i, o) {
 			if at, on := w.indexOfOp(o); on {
-				byOutcome[o.Outcome].Values[at] += 1 / w.length(at)
+				byOutcome[o.Outcome].Values[at] += 1 / w.Length(at)
 			}
 		} else if at, on := w.indexAt(o.Return); on {
-			ok.Values[at] += 1 / w.length(at)
+			ok.Values[at] += 1 / w.Length(at)
 		}
 	}
 	return ok, failed, unknown, heldUp, offered

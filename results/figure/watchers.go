@@ -17,7 +17,7 @@ func (v *view) watchers() *canvas.Figure {
 		return nil
 	}
 	var events plotter.XYs
-	windows := make([][]time.Duration, v.quantiles.n)
+	windows := make([][]time.Duration, v.quantiles.Count())
 	lo, hi := math.Inf(1), 0.0
 	for _, d := range delays {
 		if d.Acked > v.LoadEnd {

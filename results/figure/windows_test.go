@@ -18,7 +18,7 @@ func p99At(t *testing.T, v *view, second float64) float64 {
 	t.Helper()
 	windows, missing, _, _ := v.latencySamples()
 	_, p99 := v.latencyLines(windows, missing)
-	i, ok := v.quantiles.indexOfSecond(second)
+	i, ok := v.quantiles.Index(second)
 	if !ok {
 		t.Fatalf("no window at %v s", second)
 	}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"time"
 
+	"github.com/reckon-bench/reckon/internal/result/window"
 	"github.com/reckon-bench/reckon/results"
 )
 
@@ -21,16 +22,33 @@ func (r *Reading) Windows(width, slo time.Duration) []Window {
 
 // WindowsOf is Windows for the operations of a slice.
 func (r *Reading) WindowsOf(s results.Slice, width, slo time.Duration) []Window {
-	all := make([]Window, max(0, (r.LoadEnd-r.measuredFrom())/width))
+	index := func(t time.Duration) (int, bool) { return int((t - r.measuredFrom()) / width), t >= r.measuredFrom() }
+	return r.countWindows(s, slo, int(max(0, (r.LoadEnd-r.measuredFrom())/width)), index, nil)
+}
+
+// WindowsBetween is WindowsOf for windows of any lengths. An operation that a fault caught in flight counts as due at
+// the fault's onset.
+func (r *Reading) WindowsBetween(s results.Slice, e window.Edges, onsets window.Onsets, slo time.Duration) []Window {
+	return r.countWindows(s, slo, e.Count(), func(t time.Duration) (int, bool) { return e.Index(r.Since(t)) }, onsets)
+}
+
+// countWindows returns n windows. index finds that of an instant.
+func (r *Reading) countWindows(
+	s results.Slice, slo time.Duration, n int, index func(time.Duration) (int, bool), onsets window.Onsets,
+) []Window {
+	all := make([]Window, n)
 	var outside Window
 	at := func(t time.Duration) *Window {
-		if i := int((t - r.measuredFrom()) / width); t >= r.measuredFrom() && i < len(all) {
+		if i, ok := index(t); ok && i < n {
 			return &all[i]
 		}
 		return &outside
 	}
 	for i, o := range r.sliceOps(s) {
 		due, answered := at(o.Due), at(o.Return)
+		if len(onsets) > 0 && r.isMeasured(o) {
+			due = at(r.instantAt(onsets.TimeOf(r.Since(o.Due), r.Since(o.Return))))
+		}
 		due.Due++
 		if !r.Served(i, o) {
 			due.Unanswered++

@@ -15,9 +15,11 @@ import (
 	"gonum.org/v1/plot/vg/draw"
 
 	"github.com/reckon-bench/reckon/internal/plotspec"
+	"github.com/reckon-bench/reckon/internal/result/window"
 	"github.com/reckon-bench/reckon/internal/run/traffic"
 	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/reckon/stats"
+	"github.com/reckon-bench/reckon/results/archive"
 	"github.com/reckon-bench/reckon/results/canvas"
 	"github.com/reckon-bench/reckon/results/compare"
 	"github.com/reckon-bench/reckon/results/measure"
@@ -26,7 +28,8 @@ import (
 
 // A trace is what figures over time read of one run. Times are in seconds since the load started.
 type trace struct {
-	warmup     float64
+	edges      window.Edges
+	onsets     window.Onsets
 	values     map[traceKey][]windowValue // in each window after the warm-up
 	faults     []canvas.Span
 	faultNames []string // of each of faults
@@ -46,45 +49,10 @@ type windowValue struct {
 	omits bool    // the window's latencies leave out a notable share of operations
 }
 
-// A window is at least minWindowWidth points wide. It should hold enough operations for a rate, or for a p99.
-const (
-	minWindowWidth = 0.35
-	minWindows     = 10
-	opsPerRate     = 50
-	opsPerLatency  = 100
-)
-
-// maxGivenWindows bounds the windows of a run if the user sets their width.
-const maxGivenWindows = 100_000
-
-// windowWidth returns a round width that suits all runs of the sheet.
-func (s *sheet) windowWidth() time.Duration {
-	ops, least := float64(opsPerRate), 0.0
-	if slices.ContainsFunc(s.measures(), func(m measure.Measure) bool { return plotspec.Quantile(m) > 0 }) {
-		ops = opsPerLatency
-	}
-	maxWindows := s.chart.ColumnWidth(len(s.columns)) / minWindowWidth
-	for _, r := range s.group.runs {
-		seconds, _ := compare.Size(valueOf(r, "duration"))
-		rate, _ := compare.Size(valueOf(r, "rate"))
-		if r.Slice.Label != "" || isClosedLoop(r) {
-			rate = 0 // only the throughput tells
-		}
-		least = max(least, seconds/maxWindows, min(seconds/minWindows, ops/max(rate, r.Values[plotspec.Throughput])))
-	}
-	for decade := 100 * time.Millisecond; decade < time.Hour; decade *= 10 {
-		for _, width := range []time.Duration{decade, 2 * decade, 5 * decade} {
-			if width.Seconds() >= least {
-				return width
-			}
-		}
-	}
-	return time.Hour
-}
-
 // readTraces reads the record of each run once, for all panels.
 func (s *sheet) readTraces() error {
 	s.window, s.traces = cmp.Or(s.Window, s.windowWidth()), map[string]trace{}
+	divide := s.sharedWindows()
 	var reading *numbers.Reading
 	for _, r := range s.group.runs {
 		t, isRead := s.traces[r.Dir] // the slices of a run follow each other
@@ -93,19 +61,16 @@ func (s *sheet) readTraces() error {
 			if reading, err = readRun(r.Dir); err != nil {
 				return fmt.Errorf("plot: %w", err)
 			}
-			t = newTrace(reading)
-			s.traces[r.Dir], s.xEnd = t, max(s.xEnd, reading.Since(reading.LoadEnd))
-			load := reading.Since(reading.LoadEnd) - t.warmup
-			if n := load / s.Window.Seconds(); s.Window > 0 && (n < 1 || n > maxGivenWindows) {
-				return fmt.Errorf("plot: window %v: want 1 to %d windows in the load of %s",
-					s.Window, maxGivenWindows, amount.Length(1e3*load))
+			if t, err = s.newTrace(r, reading, divide); err != nil {
+				return fmt.Errorf("plot: %w", err)
 			}
+			s.traces[r.Dir], s.xEnd = t, max(s.xEnd, reading.Since(reading.LoadEnd))
 		}
 		for _, m := range s.measures() {
 			key := traceKey{selectorFor(r, m), m.Name}
 			if slice, ok := findSlice(r, key.slice); ok {
 				slo := time.Duration(s.sloOf(r) * float64(time.Millisecond))
-				t.values[key] = windowValues(m, reading.WindowsOf(slice, s.window, slo), s.window)
+				t.values[key] = windowValues(m, reading.WindowsBetween(slice, t.edges, t.onsets, slo), t.edges)
 			}
 		}
 	}
@@ -113,16 +78,26 @@ func (s *sheet) readTraces() error {
 }
 
 // newTrace returns the trace of a run, without values.
-func newTrace(reading *numbers.Reading) trace {
+func (s *sheet) newTrace(r compare.Run, reading *numbers.Reading, divide divideFunc) (trace, error) {
+	load := reading.Since(reading.LoadEnd) - reading.Info.Warmup.Seconds()
+	if n := load / s.Window.Seconds(); s.Window > 0 && (n < 1 || n > maxGivenWindows) {
+		return trace{}, fmt.Errorf("window %v: want 1 to %d windows in the load of %s",
+			s.Window, maxGivenWindows, amount.Length(1e3*load))
+	}
+	record, err := archive.Read(r.Dir)
+	if err != nil {
+		return trace{}, err
+	}
 	t := trace{
-		warmup: reading.Info.Warmup.Seconds(), values: map[traceKey][]windowValue{}, traffic: traffic.Read(reading.H),
+		edges: divide(reading), values: map[traceKey][]windowValue{}, traffic: traffic.Read(reading.H),
+		onsets:  window.NewOnsets(faultStarts(r), 0, record.Summary.Unavailability),
 		leaders: leaderSpans(reading.Leaders().List, reading.Since(reading.LoadEnd)),
 	}
 	t.faultNames = reading.FaultNames()
 	for _, span := range reading.FaultSpans() {
 		t.faults = append(t.faults, canvas.Span{From: span[0], To: span[1]})
 	}
-	return t
+	return t, nil
 }
 
 // valuesOverTime returns the run's measure in each window.
@@ -131,18 +106,18 @@ func (s *sheet) valuesOverTime(r compare.Run, m measure.Measure) []windowValue {
 }
 
 // windowValues returns the measure in each window, or nil if no operation was due in any.
-func windowValues(m measure.Measure, windows []numbers.Window, width time.Duration) (values []windowValue) {
+func windowValues(m measure.Measure, windows []numbers.Window, edges window.Edges) (values []windowValue) {
 	if !slices.ContainsFunc(windows, func(w numbers.Window) bool { return w.Due > 0 }) {
 		return nil
 	}
 	name, quantile := m.Whole().Name, plotspec.Quantile(m)
-	for _, w := range windows {
+	for i, w := range windows {
 		v := math.NaN()
 		switch {
 		case name == plotspec.Goodput:
-			v = float64(w.WithinSLO) / width.Seconds()
+			v = float64(w.WithinSLO) / edges.Length(i)
 		case name == plotspec.Throughput:
-			v = float64(w.Acknowledged) / width.Seconds()
+			v = float64(w.Acknowledged) / edges.Length(i)
 		case name == plotspec.Errors:
 			v = 100 * float64(w.Unanswered) / float64(w.Due)
 		case len(w.Latencies) > 0:
@@ -210,15 +185,13 @@ func drawStrip(c draw.Canvas, col color.Color, from, to, y vg.Length) {
 // medianLine returns the median of the runs in each window, and adds it to the table. The runs have the same plan.
 func (s *sheet) medianLine(column *group, series string, m measure.Measure) (line timeLine) {
 	runs := runsWith(column.runs, s.Color, series)
-	if len(runs) == 0 {
-		return line
-	}
-	first := s.traces[runs[0].Dir]
-	var windows int
+	var edges window.Edges // those of the longest load
 	for _, r := range runs {
-		windows = max(windows, len(s.valuesOverTime(r, m)))
+		if len(s.valuesOverTime(r, m)) > edges.Count() {
+			edges = s.traces[r.Dir].edges
+		}
 	}
-	for i := range windows {
+	for i := range edges.Count() {
 		var values []float64
 		omits := false
 		for _, r := range runs {
@@ -226,26 +199,26 @@ func (s *sheet) medianLine(column *group, series string, m measure.Measure) (lin
 				values, omits = append(values, own[i].value), omits || own[i].omits
 			}
 		}
-		from, width := first.warmup+float64(i)*s.window.Seconds(), s.window.Seconds()
+		from, to := edges[i], edges[i+1]
 		median := math.NaN()
 		if values = slices.DeleteFunc(values, math.IsNaN); len(values) > 0 {
 			median = newPoint("", values).median
 		}
-		line.add(from, from+width, median)
+		line.add(from, to, median)
 		if omits && m.OmitsUnanswered {
-			if n := len(line.omits); n == 0 || line.omits[n-1].To < from-width/2 { // a new strip begins
+			if n := len(line.omits); n == 0 || line.omits[n-1].To < from { // a new strip begins
 				line.omits = append(line.omits, canvas.Span{From: from})
 			}
-			line.omits[len(line.omits)-1].To = from + width
+			line.omits[len(line.omits)-1].To = to
 		}
 		head := []string{"from_s", "to_s", "measure", "unit", "n", "median"}
 		row := []string{
-			decimal(from), decimal(from + width), m.Name, m.Unit, strconv.Itoa(len(values)), decimal(median),
+			decimal(from), decimal(to), m.Name, m.Unit, strconv.Itoa(len(values)), decimal(median),
 		}
 		if s.Color != "" {
 			head, row = append(head, s.Color), append(row, series)
 		}
-		hasFault := s.hasFault(column, from, from+width)
+		hasFault := s.hasFault(column, from, to)
 		s.addRows("", column, len(head), append(head, "omits_unanswered", "fault"),
 			append(row, strconv.FormatBool(omits && m.OmitsUnanswered), strconv.FormatBool(hasFault)))
 	}
