@@ -109,9 +109,11 @@ func outageIntervals(s results.Summary) (bars []interval) {
 		if d.Scope == results.OfMember || d.Possibly {
 			continue
 		}
-		length := outageLength(d.Length, d.Lasted)
-		bars = append(bars,
-			interval{d.From, d.To(), []string{strings.TrimSpace(length + " " + summary.Name(s, d)), length}})
+		labels := []string{outageLength(d.Length, d.Lasted)}
+		if whose := summary.Name(s, d); whose != "" { // with only its length, it would look like an outage of all
+			labels = []string{labels[0] + " " + whose, whose, cmp.Or(summary.Place(s, d), whose)}
+		}
+		bars = append(bars, interval{d.From, d.To(), labels})
 	}
 	return bars
 }

@@ -13,7 +13,6 @@ import (
 	"gonum.org/v1/plot/vg/draw"
 
 	"github.com/reckon-bench/reckon/internal/result/replay"
-	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/outage"
 	"github.com/reckon-bench/reckon/results/canvas"
@@ -83,6 +82,7 @@ type bar struct {
 	from, to   float64
 	term       uint64 // of a leader
 	onlyWrites bool   // a silent node still answered reads
+	beyondAxis bool   // a silent node may have been so for longer than the axis shows
 }
 
 func (b bar) name() string {
@@ -123,6 +123,7 @@ func (v *view) laneBars() []bar {
 	for _, node := range slices.Sorted(maps.Keys(unanswered)) { // the same run gives the same drawing
 		for _, s := range unanswered[node] {
 			b := bar{node: node, condition: silent, from: v.Since(s.From), to: v.Since(s.To)}
+			b.beyondAxis = b.from < 0 || b.to >= min(v.end, v.s.LoadEnd)
 			b.onlyWrites = v.keptAnsweringReads(b)
 			bars = append(bars, b)
 		}
@@ -318,7 +319,7 @@ func (b bar) label(c draw.Canvas, x0, x1, y vg.Length) {
 		texts = []string{"leads, term " + term, "term " + term, term}
 	case silent:
 		sty.Color = canvas.OnPale
-		texts = []string{texts[0] + " for " + amount.Length(1e3*(b.to-b.from)), texts[0]}
+		texts = []string{texts[0] + " for " + outageLength(1e3*(b.to-b.from), b.beyondAxis), texts[0]}
 	case paused:
 		sty.Color = canvas.OnPale
 	case cut, degraded:

@@ -11,6 +11,7 @@ import (
 
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/results"
+	"github.com/reckon-bench/reckon/results/canvas"
 	"github.com/reckon-bench/reckon/results/numbers"
 	"github.com/reckon-bench/reckon/results/summary"
 )
@@ -81,5 +82,20 @@ func TestLaneOfDeadNodeWithAnotherFault(t *testing.T) {
 	v := newView(numbers.NewReading(h, summary.Info{Duration: 30 * s, ElectionTimeout: s, Nodes: []string{"n1"}}), results.Summary{LoadEnd: 30})
 	if got, want := v.laneBars(), []bar{{node: "n1", condition: dead, from: 10, to: 25}}; !cmp.Equal(got, want, cmp.AllowUnexported(bar{})) {
 		t.Errorf("%+v, want %+v", got, want)
+	}
+}
+
+func TestSilenceThatTheAxisCutsIsALowerBound(t *testing.T) {
+	for until, want := range map[time.Duration]string{20 * time.Second: "for 16.0 s<", time.Minute: "for ≥26.0 s<"} {
+		h := &history.History{Events: []history.Event{
+			history.NewPhase("load"), history.NewDown("n1", fmt.Errorf("late")).When(4 * time.Second),
+			history.NewPhase("drain").When(30 * time.Second), history.NewUp("n1").When(until),
+		}}
+		slices.SortFunc(h.Events, func(a, b history.Event) int { return int(a.At - b.At) })
+		info := summary.Info{Duration: 30 * time.Second, ElectionTimeout: time.Second, Nodes: []string{"n1"}}
+		v := newView(numbers.NewReading(h, info), results.Summary{LoadEnd: 30})
+		if !strings.Contains(string(v.lanes().SVG(canvas.Page)), want) {
+			t.Errorf("silent until %v: the lane of %+v lacks %q", until, v.laneBars(), want)
+		}
 	}
 }
