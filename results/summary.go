@@ -142,6 +142,8 @@ type Strike struct {
 	// Prepares is true if it only prepares a later injection, as saving a snapshot does. It begins no phase and causes
 	// no outage.
 	Prepares bool `json:"prepares,omitempty"`
+	// Continues is true for each cut of an intermittent fault after its first.
+	Continues bool `json:"continues,omitempty"`
 	// AllNodes is true if its target was every live node.
 	AllNodes bool `json:"all_nodes,omitempty"`
 	// Acted is the time just before its first action. It can affect the system from then on.

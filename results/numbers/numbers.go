@@ -123,7 +123,7 @@ func (r *Reading) readInjections() []results.Strike {
 	for i, p := range r.Info.Planned {
 		strikes[i] = results.Strike{
 			Fault: p.Fault, Name: p.Name, Planned: [2]float64{Seconds(p.From), Seconds(p.To)},
-			Entry: p.Entry, Prepares: p.Prepares, AllNodes: p.AllNodes,
+			Entry: p.Entry, Prepares: p.Prepares, Continues: p.Continues, AllNodes: p.AllNodes,
 		}
 	}
 	r.verifications = map[int]*verification{}

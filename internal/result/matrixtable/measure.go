@@ -209,6 +209,25 @@ func (m Measure) lacksOutage(v value) bool {
 	return v.isGap || (v.number == 0 && strings.HasPrefix(m.Name, measure.Downtime))
 }
 
+// withOutages returns the values of the runs that had an outage or a failover, and counts the others with unclear gaps.
+// A failover counts even if it was too short for an outage, or the longest would stand for all. Without any outage, it
+// returns all values.
+func (m Measure) withOutages(values []value) (kept []value, unclear int) {
+	if !slices.ContainsFunc(values, func(v value) bool { return !m.lacksOutage(v) }) {
+		return values, 0
+	}
+	for _, v := range values {
+		isFailover := v.isGap && v.run.Outcome.Metrics.LeaderChanges > 0
+		switch {
+		case isFailover || !m.lacksOutage(v):
+			kept = append(kept, v)
+		case v.isGap && !v.isUneventful():
+			unclear++
+		}
+	}
+	return kept, unclear
+}
+
 // median returns the median of those runs that have a value. If only some had an outage, it is the median of those,
 // because that of all would hide them.
 func (m Measure) median(runs []*index.Cell) (e Entry) {
@@ -226,15 +245,7 @@ func (m Measure) median(runs []*index.Cell) (e Entry) {
 	if len(values) == 0 {
 		return e
 	}
-	unclear := 0
-	if outages := slices.DeleteFunc(slices.Clone(values), m.lacksOutage); len(outages) > 0 {
-		for _, v := range values {
-			if v.isGap && v.run.Findings().NoOutage() != results.NoOutageText {
-				unclear++
-			}
-		}
-		values = outages
-	}
+	values, unclear := m.withOutages(values)
 	slices.SortStableFunc(values, func(a, b value) int { return cmp.Compare(a.number, b.number) })
 	n := len(values)
 	low, below, middle, high := values[0], values[(n-1)/2], values[n/2], values[n-1]

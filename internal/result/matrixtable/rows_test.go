@@ -15,7 +15,7 @@ func TestRowDescribesOneKindOfRun(t *testing.T) {
 	const ofLeader, ofFollowers = "kill-n: leader (1 run) = 1.50 s", "kill-n: follower (2 runs) = none"
 	for _, tc := range []struct {
 		runs       string // L hit the leader, F a follower, and ? is inconclusive
-		injections int
+		injections int    // each has three cuts
 		want       []string
 	}{
 		{"FLF", 1, []string{ofLeader, ofFollowers}},
@@ -36,7 +36,8 @@ func TestRowDescribesOneKindOfRun(t *testing.T) {
 			c.State = index.Finished
 			c.Outcome = index.Judge(c, s)
 			c.Outcome.HitLeader = new(tc.runs[i] == 'L')
-			c.Outcome.Injections = tc.injections
+			c.Outcome.Injections = 3 * tc.injections
+			c.Outcome.LaterCuts = 2 * tc.injections
 		}
 		table := New(x, nil, "")
 		var got []string
@@ -129,5 +130,27 @@ func TestUnclearDowntimeIsMarked(t *testing.T) {
 	}
 	if got := table.Legend(2, false); !strings.Contains(got, "unclear gaps") {
 		t.Errorf("got the legend %q, want it to explain the mark", got)
+	}
+}
+
+func TestShortFailoversCountInTheMedian(t *testing.T) {
+	for runs, want := range map[string]string{ // O had an outage, F a short failover, and - neither
+		"FFO":  "210 ms* (210 ms* to 521 ms)",
+		"FOO":  "521 ms (210 ms* to 521 ms)",
+		"-FFO": "210 ms* in 3 of 4 (210 ms* to 521 ms)",
+		"--O":  "521 ms in 1 of 3",
+		"--F":  "210 ms*",
+	} {
+		table := tableOf(t, fmt.Sprint("fault: leader, repeats: ", len(runs)), func(n int, s *results.Summary) {
+			if runs[n] != '-' {
+				s.Leaders.Changes = 1
+			}
+			if runs[n] == 'O' {
+				addOutage(s, 521)
+			}
+		})
+		if got := table.ColumnOf(HeadlineOutage).Entries[0].String(); got != want {
+			t.Errorf("%s: got %q, want %q", runs, got, want)
+		}
 	}
 }

@@ -38,7 +38,7 @@ func (d *Dir) noteConditions() {
 		simulators[c.Simulator] = true
 		if isHit, ok := c.HitLeader(); ok {
 			outcomes[i].HitLeader = &isHit
-			outcomes[i].Injections = countInjections(c.Strikes)
+			outcomes[i].Injections, outcomes[i].LaterCuts = countInjections(c.Strikes)
 		}
 	}
 	warning := conditions.Warning(isWhole, rows)
@@ -56,11 +56,16 @@ func (d *Dir) noteConditions() {
 	}
 }
 
-func countInjections(strikes []results.Strike) (n int) {
+// countInjections counts the injections that took effect, and those of them that continued an intermittent fault.
+func countInjections(strikes []results.Strike) (all, laterCuts int) {
 	for _, k := range strikes {
-		if k.TookEffect() {
-			n++
+		if !k.TookEffect() {
+			continue
+		}
+		all++
+		if k.Continues {
+			laterCuts++
 		}
 	}
-	return n
+	return all, laterCuts
 }

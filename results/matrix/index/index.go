@@ -191,6 +191,8 @@ type Outcome struct {
 	HitLeader *bool `json:"hit_leader,omitempty"`
 	// Injections counts those that took effect, if the run has HitLeader. That describes only one of them.
 	Injections int `json:"injections,omitempty"`
+	// LaterCuts counts those of Injections that continued an intermittent fault, and so kept its target.
+	LaterCuts int `json:"later_cuts,omitempty"`
 	// AtCommonSLO caches the measures of the matrix's table by name, if the table has another SLO than the run.
 	AtCommonSLO map[string]float64 `json:"-"`
 	// Answer is the run's, in sentences.
