@@ -3,7 +3,7 @@
 #
 #     reckon matrix examples/faults.yaml --result-location runs/faults
 system: [etcd, etcd-no-pre-vote]
-topology: [simple, wan]
+topology: [star, wan]
 workload: uniform,kibishii
 fault: [none, leader, kill-n, partial-partition, intermittent-partial, intermittent-full]
 flags:
@@ -19,7 +19,7 @@ flags:
   number-clients: [1, 3] # a WAN has this many in each region, so both topologies get three workers
   wan-regions: washington-dc,frankfurt,dallas
 exclude:
-  - {topology: simple, number-clients: 1}
+  - {topology: star, number-clients: 1}
   - {topology: wan, number-clients: 3}
   # Without pre-vote, a node that returns from a full partition forces an election.
   - {system: etcd-no-pre-vote, fault: [none, leader, kill-n, partial-partition, intermittent-partial]}

@@ -186,7 +186,7 @@ func TestEachTopologyHasAHeading(t *testing.T) {
 	for file, want := range map[string]string{
 		index.SummaryFile:    "\n#### wan wan-regions=a,b,c\n\n| rate |",
 		index.PageFile:       "<b>wan</b> wan-regions=a,b,c</th>",
-		"plots/overview.svg": ">links 5.00 ms one way; wan-regions=a,b,c<",
+		"plots/overview.svg": ">3 clients, links 5.00 ms one way; wan-regions=a,b,c<",
 		"plots/overview.csv": "\nwan rate=30,p50,",
 	} {
 		if !strings.Contains(studyFile(t, dir, file), want) {

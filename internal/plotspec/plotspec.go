@@ -43,6 +43,8 @@ type Spec struct {
 	OnlyCurves bool
 	// PageSLO is that of the page which shows the figure, in milliseconds. A figure with another one says so.
 	PageSLO float64
+	// TakenNames are the file names of other figures, without extensions.
+	TakenNames []string
 }
 
 // Bind declares a flag for every field but Labels and those after it.

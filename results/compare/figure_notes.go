@@ -1,6 +1,7 @@
 package compare
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -33,9 +34,25 @@ func FigureNotes(runs []Run) (notes []string) {
 	slices.Sort(warnings)
 	for _, w := range slices.Compact(warnings) {
 		has := func(r Run) bool { return slices.Contains(r.Findings.Doubts, w) }
-		note("Warning, "+strings.ReplaceAll(string(w), "-", " "), has)
+		text := strings.ReplaceAll(string(w), "-", " ")
+		if w == results.DoubtSimulatedCongestionControl { // a legend may name one that never ran
+			text = unsimulatedText(runs, has)
+		}
+		note("Warning, "+text, has)
 	}
 	return notes
+}
+
+// unsimulatedText names the congestion controls that the selected runs asked for in vain.
+func unsimulatedText(runs []Run, selected func(Run) bool) string {
+	var names []string
+	for _, r := range runs {
+		name := cmp.Or(strings.ToUpper(r.Conditions().Asked.CongestionControl), "congestion control")
+		if selected(r) && !slices.Contains(names, name) {
+			names = append(names, name)
+		}
+	}
+	return "the simulator has no " + strings.Join(names, " or ")
 }
 
 // runCountText returns "1 run" or "n runs".

@@ -17,10 +17,14 @@ import (
 	"github.com/reckon-bench/reckon/results/compare/plots"
 	"github.com/reckon-bench/reckon/results/matrix/campaign"
 	"github.com/reckon-bench/reckon/results/matrix/index"
+	"github.com/reckon-bench/reckon/results/measure"
 )
 
 // leftOutNote begins each note on a figure that the file lists, and that was not drawn or not whole.
 const leftOutNote = "Left out: "
+
+// latencyPanel has the latencies of the default figures.
+const latencyPanel = "p50,p99"
 
 // A figureDrawer draws the figures of a matrix, and records in its index what it hides or leaves out.
 type figureDrawer struct {
@@ -57,7 +61,7 @@ func drawFigures(dir *campaign.Dir) []string {
 
 // loadRuns returns the conclusive runs, with what the listed and the default figures need.
 func loadRuns(dir *campaign.Dir, listed []plotspec.Spec) []compare.Run {
-	drawn := plotspec.WithPanels("p50,p99").Measures()
+	drawn := plotspec.WithPanels(latencyPanel).Measures()
 	for _, s := range listed {
 		for _, m := range s.Measures() {
 			ofControl, _ := plotspec.WholeRun(m, "none")
@@ -89,17 +93,22 @@ func (d figureDrawer) draw(specs ...plotspec.Spec) (plots.Drawn, error) {
 
 // drawListed draws the file's own figures.
 func (d figureDrawer) drawListed(listed []plotspec.Spec) (names []string) {
-	var warnings []string
-	for _, spec := range listed {
+	var warnings, leftOut, taken []string
+	for _, spec := range slices.Backward(listed) { // of figures with one file name, the last keeps it
+		spec.TakenNames = taken
 		drawn, err := d.draw(spec)
 		if err != nil && len(d.runs) == 0 {
 			err = errors.New("no run is conclusive")
 		}
-		for _, text := range describeLeftOut(spec.Name, drawn, err) {
-			d.dir.Index.Note("%s%s.", leftOutNote, history.Printable(text))
+		for _, path := range drawn.Paths {
+			taken = append(taken, strings.TrimSuffix(filepath.Base(path), ".svg"))
 		}
-		names = append(names, figureNames(drawn.Paths)...)
+		leftOut = append(describeLeftOut(spec.Name, drawn, err), leftOut...)
+		names = append(figureNames(drawn.Paths), names...)
 		warnings = append(warnings, drawn.Warnings...)
+	}
+	for _, text := range leftOut {
+		d.dir.Index.Note("%s%s.", leftOutNote, history.Printable(text))
 	}
 	slices.Sort(warnings)
 	plots.Drawn{Warnings: slices.Compact(warnings)}.Report(os.Stderr)
@@ -154,26 +163,31 @@ func (d figureDrawer) drawCurves() (names []string) {
 	if flag == "" {
 		return nil
 	}
+	omitsUnanswered := func(r compare.Run) bool { return r.Unanswered["p99"] > measure.NotableShare }
+	if slices.ContainsFunc(d.runs, omitsUnanswered) { // latencies may then improve while service gets worse
+		names = d.drawDefault(sweepCurves(flag, measure.MissedSLO))
+	}
 	second := "outage"
 	if slices.ContainsFunc(d.runs, func(r compare.Run) bool { return r.Conditions().ClosedLoop }) {
 		second = plotspec.Throughput // such a load cannot measure outages
-		names = d.drawDefault(latencyCurves(flag, second))
+		names = append(names, d.drawDefault(sweepCurves(flag, latencyPanel, second))...)
 	} else {
-		names = append(d.drawLinked(latencyCurves(flag, second)), d.drawDefault(latencyCurves(flag))...)
+		names = append(names, d.drawLinked(sweepCurves(flag, latencyPanel, second))...)
+		names = append(names, d.drawDefault(sweepCurves(flag, latencyPanel))...)
 	}
 	plain := matrixtable.SweptPlainFlag(d.dir.Index)
 	if plain != "" && plain != flag {
-		names = append(names, d.drawLinked(latencyCurves(plain, second))...)
+		names = append(names, d.drawLinked(sweepCurves(plain, latencyPanel, second))...)
 	}
 	return names
 }
 
-// latencyCurves returns a figure of latency against the flag, with further panels beside it.
-func latencyCurves(flag string, beside ...string) plotspec.Spec {
-	s := plotspec.WithPanels(append([]string{"p50,p99"}, beside...)...)
+// sweepCurves returns a figure of the panels against the flag, side by side.
+func sweepCurves(flag string, panels ...string) plotspec.Spec {
+	s := plotspec.WithPanels(panels...)
 	s.X = flag
 	s.OnlyCurves = true
-	if len(beside) > 0 {
+	if len(panels) > 1 {
 		s.PanelsPerRow = len(s.Panels)
 		s.Width = plotspec.FullWidth
 	}

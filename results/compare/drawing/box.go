@@ -11,7 +11,6 @@ import (
 	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/draw"
 
-	"github.com/reckon-bench/reckon/internal/result/conditions"
 	"github.com/reckon-bench/reckon/reckon/stats"
 	"github.com/reckon-bench/reckon/results/canvas"
 	"github.com/reckon-bench/reckon/results/compare"
@@ -101,7 +100,7 @@ func boxFigure(c *compare.Comparison, measure string, cells []*compare.Cell, lo,
 	b := boxPlot{}
 	for _, cell := range cells {
 		r := cell.Result(measure)
-		row := boxPair{name: conditions.WithTypedTimelines(cell.Name), n: "n = " + counted(r.A) + ", " + counted(r.B)}
+		row := boxPair{name: cellName(c, cell, dataWidth), n: "n = " + counted(r.A) + ", " + counted(r.B)}
 		for side, label := range []string{c.A.Label, c.B.Label} {
 			x, ok := boxOf(r.Values[side])
 			if !ok {
@@ -120,7 +119,10 @@ func boxFigure(c *compare.Comparison, measure string, cells []*compare.Cell, lo,
 	p.Y.Min, p.Y.Max = 0, b.height()
 	p.HideY()
 	called := legends(c)
-	legend := []canvas.Key{{Text: fit(called[0], dataWidth), Color: canvas.ColorA, Block: true}, {Text: fit(called[1], dataWidth), Color: canvas.ColorB, Block: true}}
+	legend := []canvas.Key{
+		{Text: fit(called[0], dataWidth, called...), Color: canvas.ColorA, Block: true},
+		{Text: fit(called[1], dataWidth, called...), Color: canvas.ColorB, Block: true},
+	}
 	d.chart = canvas.Chart{Name: "box-" + fileName(strings.ReplaceAll(measure, " ", "-")), Title: title(measure),
 		Panels: []canvas.ChartPanel{{Plot: p, Height: b.height() + 30, Legend: legend}}}
 	return d
@@ -191,7 +193,7 @@ func (b boxPlot) Plot(c draw.Canvas, p *plot.Plot) {
 func label(c draw.Canvas, name, n vg.Length, pair boxPair) {
 	left, right := canvas.TextStyle(canvas.Dark), canvas.TextStyle(canvas.Grey)
 	right.XAlign = draw.XRight
-	c.FillText(left, vg.Point{X: c.Min.X + 2, Y: name}, fit(pair.name, dataWidth))
+	c.FillText(left, vg.Point{X: c.Min.X + 2, Y: name}, pair.name)
 	c.FillText(right, vg.Point{X: c.Max.X - 2, Y: n}, pair.n)
 }
 

@@ -15,6 +15,7 @@ import (
 	"gonum.org/v1/plot/vg/draw"
 
 	"github.com/reckon-bench/reckon/internal/result/conditions"
+	"github.com/reckon-bench/reckon/internal/syntax/elide"
 	"github.com/reckon-bench/reckon/internal/syntax/noun"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/canvas"
@@ -171,5 +172,20 @@ func style(k canvas.Key) draw.LineStyle {
 // legends returns what figures call the two sides.
 func legends(c *compare.Comparison) []string { return compare.Legends([]string{c.A.Label, c.B.Label}) }
 
-// fit returns the label, shortened to the width in points.
-func fit(label string, width float64) string { return canvas.Fit(label, vg.Length(width)) }
+// fit shortens the label to a width in points. If it has peers, it keeps what tells it from them.
+func fit(label string, width float64, peers ...string) string {
+	if len(peers) == 0 {
+		return canvas.Fit(label, vg.Length(width))
+	}
+	fits := func(s string) bool { return canvas.TextStyle(canvas.Dark).Width(s) <= vg.Length(width) }
+	return elide.Label(label, peers, fits)
+}
+
+// cellName returns the name of one of the comparison's cells, within a width in points.
+func cellName(c *compare.Comparison, cell *compare.Cell, width float64) string {
+	var peers []string
+	for _, other := range c.Cells {
+		peers = append(peers, conditions.WithTypedTimelines(other.Name))
+	}
+	return fit(conditions.WithTypedTimelines(cell.Name), width, peers...)
+}

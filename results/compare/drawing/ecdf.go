@@ -8,7 +8,6 @@ import (
 	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/draw"
 
-	"github.com/reckon-bench/reckon/internal/result/conditions"
 	"github.com/reckon-bench/reckon/results/canvas"
 	"github.com/reckon-bench/reckon/results/compare"
 )
@@ -44,12 +43,12 @@ func ecdf(c *compare.Comparison, cell *compare.Cell, i int) (d drawing, ok bool)
 	called := legends(c)
 	for side, label := range []string{c.A.Label, c.B.Label} {
 		s := sides[side]
-		key := keyOf(side, fmt.Sprintf("%s (n = %d)", fit(called[side], 150), len(s)))
+		key := keyOf(side, fmt.Sprintf("%s (n = %d)", fit(called[side], 150, called...), len(s)))
 		switch never := len(s) - len(finite(s)); {
 		case never == len(s):
-			key.Text = fmt.Sprintf("%s (n = %d, all never)", fit(called[side], 130), len(s))
+			key.Text = fmt.Sprintf("%s (n = %d, all never)", fit(called[side], 130, called...), len(s))
 		case never > 0:
-			key.Text = fmt.Sprintf("%s (n = %d, %d never)", fit(called[side], 130), len(s), never)
+			key.Text = fmt.Sprintf("%s (n = %d, %d never)", fit(called[side], 130, called...), len(s), never)
 		}
 		legend = append(legend, key)
 		p.Add(stairs{finite(s), len(s), style(key)})
@@ -60,7 +59,7 @@ func ecdf(c *compare.Comparison, cell *compare.Cell, i int) (d drawing, ok bool)
 	d.chart = canvas.Chart{Name: "ecdf", Title: "Time to recover", Panels: []canvas.ChartPanel{{Plot: p, Y: "share of faults", Height: 128, Legend: legend}}}
 	if len(c.Cells) > 1 {
 		d.chart.Name = fmt.Sprintf("ecdf-%02d-%s", i+1, fileName(cell.Name))
-		p.X.Label.Text += "\n" + fit(conditions.WithTypedTimelines(cell.Name), canvas.PaperWidth-60)
+		p.X.Label.Text += "\n" + cellName(c, cell, canvas.PaperWidth-60)
 		d.chart.Panels[0].Height += 10
 	}
 	return d, true

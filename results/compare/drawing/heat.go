@@ -80,7 +80,7 @@ func heat(c *compare.Comparison, measure string) (d drawing, ok bool) {
 		{Text: "B longer", Color: canvas.ColorB, Block: true}, {Text: "B shorter", Color: canvas.ColorA, Block: true},
 	}
 	if c.A.Label != "A" {
-		b := fit(legends(c)[1], 150)
+		b := fit(legends(c)[1], 150, legends(c)...)
 		legend[0].Text, legend[1].Text = b+" longer", b+" shorter"
 	}
 	d.chart = canvas.Chart{Name: "heat-" + fileName(strings.ReplaceAll(measure, " ", "-")), Title: title(measure), Left: left, Panels: []canvas.ChartPanel{{
@@ -95,12 +95,15 @@ func wide(name string) float64 { return float64(canvas.TextStyle(canvas.Dark).Wi
 // named returns the values as names of rows and columns: none is empty, or so long that no room is
 // left for the tiles.
 func named(values []string) names {
-	var n names
+	var full, n names
 	for _, v := range values {
 		if v == "" {
 			v = "none"
 		}
-		n = append(n, fit(conditions.WithTypedTimelines(v), 80))
+		full = append(full, conditions.WithTypedTimelines(v))
+	}
+	for _, v := range full {
+		n = append(n, fit(v, 80, full...))
 	}
 	return n
 }

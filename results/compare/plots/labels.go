@@ -8,8 +8,11 @@ import (
 	"strings"
 	"time"
 
+	"gonum.org/v1/plot/vg"
+
 	"github.com/reckon-bench/reckon/internal/result/conditions"
 	"github.com/reckon-bench/reckon/internal/run/trait"
+	"github.com/reckon-bench/reckon/internal/syntax/elide"
 	"github.com/reckon-bench/reckon/results/canvas"
 	"github.com/reckon-bench/reckon/results/compare"
 	"github.com/reckon-bench/reckon/results/measure"
@@ -128,7 +131,7 @@ func (l *layout) seriesLabel(axis, value string) string {
 		return own
 	}
 	if value == "" {
-		return l.blankLabel(axis)
+		return l.blankLabel(l.runs, axis)
 	}
 	if i := slices.Index(l.varying[axis], value); i >= 0 {
 		value = compare.Legends(l.varying[axis])[i]
@@ -145,9 +148,9 @@ func (l *layout) seriesLabel(axis, value string) string {
 	return fmt.Sprintf(q.series, strings.TrimSuffix(value, "%"))
 }
 
-// blankLabel returns the label of the runs that have no value on the axis.
-func (l *layout) blankLabel(axis string) string {
-	if l.faulted && !hasFaults(runsWith(l.runs, axis, "")) {
+// blankLabel returns the label of those runs that have no value on the axis.
+func (l *layout) blankLabel(runs []compare.Run, axis string) string {
+	if l.faulted && !hasFaults(runsWith(runs, axis, "")) {
 		return "no fault"
 	}
 	return strings.ReplaceAll(axis, "-", " ") + " not set"
@@ -159,15 +162,17 @@ func (l *layout) tickLabel(x xScale, i int) string {
 		return canvas.Fit(own, 400)
 	}
 	if x.values[i] == "" {
-		return l.blankLabel(l.X)
+		return l.blankLabel(l.runs, l.X)
 	}
 	if x.numeric {
 		return canvas.Number(x.place(x.values[i]))
 	}
-	if l.X == conditions.TimelineFlag { // timelines often differ only at their ends
-		return canvas.Fit(compare.Legends(x.values)[i], 400)
+	width := vg.Length(110)
+	if l.X == conditions.TimelineFlag {
+		width = 400
 	}
-	return canvas.Fit(compare.Legends(x.values)[i], 110)
+	all := compare.Legends(x.values)
+	return elide.Label(all[i], all, func(s string) bool { return canvas.TextStyle(canvas.Black).Width(s) <= width })
 }
 
 // measureLabel returns a measure's label, which mentions a fault only if some run had one.

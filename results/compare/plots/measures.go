@@ -203,7 +203,7 @@ func (s *sheet) noteMarks(all []*figure, in *plot.Plot) {
 		for p := range f.points() {
 			n := len(p.values)
 			if f.series[0].x.lacksPlace(p.x) {
-				s.addKey("horizontal line: "+s.blankLabel(s.X), func(c draw.Canvas, at vg.Point) {
+				s.addKey("horizontal line: "+s.blankLabel(s.group.runs, s.X), func(c draw.Canvas, at vg.Point) {
 					c.StrokeLine2(grey.levelStyle(), at.X-6, at.Y, at.X+6, at.Y)
 				})
 			}

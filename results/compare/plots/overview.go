@@ -2,9 +2,11 @@ package plots
 
 import (
 	"fmt"
+	"math"
 	"slices"
 	"strconv"
 	"strings"
+	"unicode/utf8"
 
 	"gonum.org/v1/plot"
 	"gonum.org/v1/plot/vg"
@@ -12,7 +14,7 @@ import (
 
 	"github.com/reckon-bench/reckon/internal/plotspec"
 	"github.com/reckon-bench/reckon/internal/result/matrixtable"
-	"github.com/reckon-bench/reckon/internal/result/scorecard"
+	"github.com/reckon-bench/reckon/internal/syntax/elide"
 	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/results"
@@ -98,7 +100,8 @@ func (o *overview) layOut() {
 	if n := len(o.table.Configurations); o.end-o.first < n {
 		o.chart.Title += fmt.Sprintf(": %d to %d of %s", o.first+1, o.end, amount.Count(n))
 	}
-	notes := slices.Concat(o.runNotes(), matrixtable.MarkLegends(o.remarks), o.explanations, o.chart.Notes)
+	notes := slices.Concat(timingNotes(o.group.runs), o.runNotes(), matrixtable.MarkLegends(o.remarks),
+		o.explanations, o.chart.Notes)
 	o.explanations = nil
 	o.chart.Notes = []string{strings.Join(notes, " ")}
 	o.chart.Caption = o.chart.Title + ". " + o.chart.Notes[0]
@@ -146,10 +149,14 @@ func (o *overview) runNotes() (notes []string) {
 // labelRows names the rows, and makes them as high as their labels need.
 func (o *overview) labelRows() {
 	labels := make([]string, len(o.lanes))
+	var peers []string
+	for _, row := range o.table.Rows {
+		peers = append(peers, history.Printable(row.Label))
+	}
 	mostLines := 1
 	for i, l := range o.lanes {
 		if !l.isHeading {
-			labels[i] = rowLabel(o.table.Rows[l.row])
+			labels[i] = rowLabel(o.table.Rows[l.row], peers)
 			mostLines = max(mostLines, 1+strings.Count(labels[i], "\n"))
 		}
 	}
@@ -158,14 +165,14 @@ func (o *overview) labelRows() {
 }
 
 // rowLabel returns the wrapped label, with the number of runs that were invalid, or else did not meet a threshold.
-func rowLabel(row matrixtable.Row) string {
-	lines := canvas.Wrap(history.Printable(row.Label), labelWidth, maxLabelLines)
-	for k, line := range lines {
-		if r := []rune(line); len(r) > labelWidth { // both ends of a long word may tell it from others
-			lines[k] = string(r[:labelWidth/2]) + "…" + string(r[len(r)-labelWidth/2:])
-		}
+func rowLabel(row matrixtable.Row, peers []string) string {
+	wrap := func(text string) []string { return canvas.Wrap(text, labelWidth, math.MaxInt) }
+	fits := func(text string) bool {
+		lines := wrap(text)
+		isWide := func(line string) bool { return utf8.RuneCountInString(line) > labelWidth }
+		return len(lines) <= maxLabelLines && !slices.ContainsFunc(lines, isWide)
 	}
-	label := strings.Join(lines, "\n")
+	label := strings.Join(wrap(elide.Label(history.Printable(row.Label), peers, fits)), "\n")
 	n := countVerdicts(row.Group)
 	unknown := n[incomplete] - countChecks(row.Group)[incomplete]
 	switch {
@@ -200,29 +207,9 @@ func (o *overview) drawHeadings(c draw.Canvas, _ *plot.Plot) {
 		c.StrokeLine2(draw.LineStyle{Color: canvas.Dark, Width: 0.5}, left, bottom, c.Max.X, bottom)
 		c.FillText(font, vg.Point{X: left, Y: bottom + 7.5}, section.Topology)
 		start := left + font.Width(section.Topology) + 6
-		details := strings.Trim(o.linksText(section.Topology)+"; "+history.Printable(section.Flags), "; ")
-		details = canvas.Fit(details, c.Max.X-start)
+		details := canvas.Fit(o.sectionDetails(section), c.Max.X-start)
 		c.FillText(canvas.TextStyle(canvas.Dark), vg.Point{X: start, Y: bottom + 6.5}, details)
 	}
-}
-
-// linksText describes the links of a topology, as far as all its runs agree.
-func (o *overview) linksText(topology string) string {
-	var delays, impairments []string
-	for _, r := range o.group.runs {
-		setup := r.Setup()
-		if r.Axes["topology"] == topology && setup.LinkLatency != nil {
-			delays = append(delays, "links "+scorecard.LengthRange(*setup.LinkLatency)+" one way")
-			impairments = append(impairments, setup.Impairments)
-		}
-	}
-	var parts []string
-	for _, texts := range [][]string{slices.Compact(delays), slices.Compact(impairments)} {
-		if len(texts) == 1 && texts[0] != "" {
-			parts = append(parts, texts[0])
-		}
-	}
-	return strings.Join(parts, ", ")
 }
 
 // addPlot adds a column whose rows paint draws, each at its height y.

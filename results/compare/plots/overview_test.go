@@ -61,3 +61,23 @@ func TestOverviewHasEveryRow(t *testing.T) {
 		}
 	}
 }
+
+func TestARunIsInvalidByItsOwnVerdictOrItsCells(t *testing.T) {
+	const valid, invalid = results.StatusValid, results.StatusInvalid
+	for _, tc := range []struct {
+		name      string
+		state     index.State
+		run, cell results.Status
+		want      int
+	}{
+		{"valid", index.Finished, valid, valid, passed},
+		{"planted damage was found", index.Finished, invalid, valid, damaged},
+		{"planted damage was missed", index.Finished, valid, invalid, damaged},
+		{"to be repeated", index.Interrupted, invalid, invalid, incomplete},
+	} {
+		c := &index.Cell{Cell: new(study.Cell), State: tc.state, Outcome: &index.Outcome{Run: tc.run, Verdict: tc.cell}}
+		if got := countChecks(&index.Group{Cells: []*index.Cell{c}}); got[tc.want] != 1 {
+			t.Errorf("%s: got the counts %v, want the run at index %d", tc.name, got, tc.want)
+		}
+	}
+}

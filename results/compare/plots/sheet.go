@@ -2,6 +2,7 @@ package plots
 
 import (
 	"cmp"
+	"crypto/sha256"
 	"errors"
 	"fmt"
 	"maps"
@@ -68,7 +69,7 @@ func (l *layout) newSheet(g *group) (*sheet, error) {
 		}
 	}
 	s.chart = l.newChart()
-	s.chart.Name = s.fileName()
+	s.chart.Name = l.fileName(g)
 	s.chart.Notes = compare.FigureNotes(s.group.runs)
 	s.noteConditions()
 	s.noteOtherSLO()
@@ -231,9 +232,21 @@ func (s *sheet) shareSLO() {
 	}
 }
 
-// fileName returns the name of the sheet's files: "ttr-by-failure-timeout".
-func (s *sheet) fileName() string {
-	name := fileSafe(strings.TrimSpace(cmp.Or(s.Name, s.Panels.String()+s.byX()) + " " + s.group.name))
+// fileName returns the name of the group's files. Of figures with the same usual name, the last one keeps it, and the
+// others get a hash.
+func (l *layout) fileName(g *group) string {
+	name := l.usualName(g)
+	later := l.groups[slices.Index(l.groups, g)+1 : min(len(l.groups), mostFigures)]
+	hasName := func(other *group) bool { return l.usualName(other) == name }
+	if slices.ContainsFunc(later, hasName) || slices.Contains(l.TakenNames, name) {
+		return fmt.Sprintf("%s-%.4x", name, sha256.Sum256([]byte(l.Name+"\n"+g.name)))
+	}
+	return name
+}
+
+// usualName returns a name such as "ttr-by-failure-timeout".
+func (l *layout) usualName(g *group) string {
+	name := fileSafe(strings.TrimSpace(cmp.Or(l.Name, l.Panels.String()+l.byX()) + " " + g.name))
 	return name[:min(len(name), 120)]
 }
 

@@ -87,4 +87,16 @@ func TestThePageInABrowser(t *testing.T) {
 	if n := pagetest.Get[int](p, cutOff); n > 0 {
 		t.Errorf("%d tables are cut off at 1200 px", n)
 	}
+	const brokenWords = `(() => {
+		document.querySelector("#results table").style.width = "1px"; // as if it had many more columns
+		return [...document.querySelectorAll("td[data-of=fault]")].filter(td => {
+			const word = document.createRange();
+			td.textContent = "intermittent";
+			word.selectNodeContents(td);
+			return word.getClientRects().length > 1;
+		}).length;
+	})()`
+	if n := pagetest.Get[int](p, brokenWords); n > 0 {
+		t.Errorf("%d names of faults are broken inside a word", n)
+	}
 }

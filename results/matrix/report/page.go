@@ -7,6 +7,7 @@ import (
 	"encoding/base64"
 	"fmt"
 	"html/template"
+	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -26,9 +27,14 @@ var pageSource string
 
 // pageTemplate is parsed on first use: every process of a run is this program, and starts it.
 var pageTemplate = sync.OnceValue(func() *template.Template {
-	own := template.FuncMap{"sparkline": sparkline, "imageURL": imageURL, "link": link}
+	own := template.FuncMap{
+		"sparkline": sparkline, "imageURL": imageURL, "link": link, "hasLongWord": longWord.MatchString,
+	}
 	return template.Must(template.New("page").Funcs(page.Functions).Funcs(own).Parse(pageSource + drillSource))
 })
+
+// longWord matches a word that would make its column too wide, such as a path. Only such a word may be broken.
+var longWord = regexp.MustCompile(`[^ -]{16}`)
 
 // A sheet is the data of the page's template.
 type sheet struct {
