@@ -39,6 +39,13 @@ func errorsAt(percent float64) func(*settings) {
 	return func(s *settings) { s.change = func(v *numbers) { v.errorPercent *= percent / 2 } }
 }
 
+func missesSLO(percent float64) func(*settings) {
+	return inTarget(func(o *archive.Summary) {
+		o.Degradation = &results.Degradation{Limit: 1000}
+		o.Degradation.Good.During = &results.Share{Ratio: 1 - percent/100}
+	})
+}
+
 func recovery(r results.Recovery) func(*settings) {
 	return inTarget(func(o *archive.Summary) {
 		u := &o.Unavailability
@@ -60,6 +67,7 @@ func TestAGateThatCannotCompareDoesNotPass(t *testing.T) {
 	manyCells := func(s *settings) { s.rates = "100, 200, 400" }
 	starveTwo := func(s *settings) { s.starvedRuns = 2 }
 	fewOperations := inTarget(func(o *archive.Summary) { o.Throughput.Offered = 1 })
+	missedSLO := together(gating("missed SLO during"), missesSLO(0))
 	p99, unchanged := gating("p99"), together()
 	for _, tc := range []struct {
 		name          string
@@ -88,6 +96,8 @@ func TestAGateThatCannotCompareDoesNotPass(t *testing.T) {
 		{"by 1.5 points", together(byDefault, errorsAt(0.2)), errorsAt(1.7), "gggw", "0001", "in 1 of 2"},
 		{"by half a point", together(byDefault, errorsAt(0.2)), errorsAt(0.7), "gggww", "00000", "below the minimum"},
 		{"but are named", together(gating("errors"), errorsAt(0.2)), errorsAt(0.7), "gggw", "0001", "in 1 of 4"},
+		{"a few miss the SLO", missedSLO, missesSLO(0.9), "gggww", "00000", "below the minimum"},
+		{"more miss it", missedSLO, missesSLO(1.1), "gggw", "0001", "in 1 of 1"},
 	} {
 		w := &nightly{TB: t, seed: 1}
 		var got, said string

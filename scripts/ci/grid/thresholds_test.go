@@ -65,8 +65,8 @@ var allowedPasses = regexp.MustCompile(strings.Join([]string{
 	// An outage needs ten operations, and this client sends one in 1.5 s.
 	`low rate: cut between=c1.* for=3s: ((part outage|client outage|downtime) < 2s|downtime during < [12]s)`,
 	`low rate: cut between=c1.* for=16s: (part outage|client outage|degraded) < 60s`,
-	// These latencies leave out unanswered operations, and only one client stays down.
-	`watch: cut between=c1.* for=16s: (p99|p99 during|p99 writes|max) < [12]s`,
+	// These latencies leave out unanswered operations, and only one client is down.
+	`watch: cut between=c1.* for=(8|16)s: (p99|p99 during|p99 writes|max) < [12]s`,
 }, "|"))
 
 // Lists of measures.
