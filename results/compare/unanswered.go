@@ -48,5 +48,6 @@ func (r *Result) notComparableText() string {
 	if !r.of.OmitsUnanswered {
 		return r.Title() + ": not comparable: " + r.NotComparable
 	}
-	return fmt.Sprintf("%s: not comparable: %s; use errors, or a measure such as 'p99 all'", r.Title(), r.NotComparable)
+	return fmt.Sprintf("%s: not comparable: %s; use unanswered, or a measure such as 'p99 all'",
+		r.Title(), r.NotComparable)
 }

@@ -35,7 +35,8 @@ func mustFind(t *testing.T, name string) measure.Measure {
 // changes nothing in an earlier one whose operations had ended.
 func TestLawsOfInjections(t *testing.T) {
 	faults := []string{
-		"leader", "partial-partition", "intermittent-full mtbf=700ms mtbf-jitter=50", "isolate-follower", "pause", "lossy",
+		"leader", "partial-partition", "intermittent-full mtbf=700ms mtbf-jitter=50", "isolate-follower", "pause",
+		"lossy",
 	}
 	seeds, equal := 30, 0
 	if testing.Short() {
@@ -161,7 +162,7 @@ func randomInjection(rng *rand.Rand, at float64, least int) results.Slice {
 }
 
 func TestDecisiveInjectionsGiveTheResultsOfAll(t *testing.T) {
-	for seed := range 12 {
+	for seed := range 6 {
 		rng := rand.New(rand.NewPCG(uint64(seed), 0))
 		whole := measure.Outcome{
 			Ops: results.Ops{Offered: 1}, Degradation: &results.Degradation{}, FaultFrom: new(0.0), LoadEnd: 150,

@@ -40,9 +40,9 @@ func resource(unit float64, of func(*results.Resources) *float64) func(Outcome) 
 // kubernetes is what a Kubernetes control plane went through.
 var kubernetes = needing("the workload control-plane", []Measure{
 	{
-		Name: "kubernetes restarts", Short: "restarts", Label: "control plane restarts", Printed: "restarts", anyRun: true,
-		Doc: "how often a component of the control plane exited by itself",
-		of:  ofKubernetes(func(k *results.Kubernetes) int { return len(k.Restarts) }),
+		Name: "kubernetes restarts", Short: "restarts", Label: "control plane restarts", anyRun: true,
+		Printed: "restarts", Doc: "how often a component of the control plane exited by itself",
+		of: ofKubernetes(func(k *results.Kubernetes) int { return len(k.Restarts) }),
 	},
 	{
 		Name: "notready nodes", Label: "NotReady nodes", Doc: "nodes that were NotReady at some time", anyRun: true,

@@ -38,7 +38,8 @@ const slicedMeasures = "latencies, throughput, goodput, unanswered, missed SLO a
 // Select returns the measure of a slice. Its value is computed by the measure's own code, from the slice's numbers.
 func (m Measure) Select(s Selector) (Measure, error) {
 	if m.selects == nil {
-		return m, fmt.Errorf("%s is not measured by region, client, node, kind or fault; %s are", m.Called(), slicedMeasures)
+		return m, fmt.Errorf("%s is not measured by region, client, node, kind or fault; %s are",
+			m.Called(), slicedMeasures)
 	}
 	own, whole := m.Selector(), m.Whole()
 	if (own.Kind != "" && s.Kind != "") || (own.Label != "" && s.Label != "") {

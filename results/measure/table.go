@@ -54,7 +54,8 @@ var outages = []Measure{
 	},
 	{
 		Name: PartOutage, Short: "part outage", Unit: "ms", Quantity: "time", of: partOutage, ofLoadPart: true,
-		Doc: "longest outage of any client, region or kind of operation; else the longest gap", Printed: "part outage", atMost: mostPartOutage,
+		Doc:     "longest outage of any client, region or kind of operation; else the longest gap",
+		Printed: "part outage", atMost: mostPartOutage,
 	},
 	{
 		Name: "longest outage of a client", Short: "client outage", Unit: "ms", Quantity: "time", Compared: true,

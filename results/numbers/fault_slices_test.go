@@ -46,11 +46,11 @@ func TestEachInjectionHasItsOperations(t *testing.T) {
 		"hung before the second": {
 			faults: apart, ops: lostWrite(3, 11), want: costs{{Sent: 21, Missed: 1, Unanswered: 1}, {Sent: 30}},
 		},
-		"an outage outlasts the heal": {faults: apart, outages: ofFirst("c1", 1.8, 6), want: costs{{Sent: 40}, {Sent: 30}}},
-		"an outage after the heal":    {faults: apart, outages: ofFirst("", 5, 6), want: costs{{Sent: 30}, {Sent: 30}}},
-		"the outage of a node":        {faults: apart, outages: ofFirst("n3", 2, 6), want: costs{{Sent: 20}, {Sent: 30}}},
-		"an instant":                  {faults: spanList{{2, 2}, {10, 13}}, want: costs{{}, {Sent: 30}}},
-		"adjacent, and out of order":  {faults: spanList{{4, 7}, {2, 4}}, want: costs{{Sent: 30}, {Sent: 20}}},
+		"a longer outage":      {faults: apart, outages: ofFirst("c1", 1.8, 6), want: costs{{Sent: 40}, {Sent: 30}}},
+		"a later outage":       {faults: apart, outages: ofFirst("", 5, 6), want: costs{{Sent: 30}, {Sent: 30}}},
+		"the outage of a node": {faults: apart, outages: ofFirst("n3", 2, 6), want: costs{{Sent: 20}, {Sent: 30}}},
+		"an instant":           {faults: spanList{{2, 2}, {10, 13}}, want: costs{{}, {Sent: 30}}},
+		"adjacent, in reverse": {faults: spanList{{4, 7}, {2, 4}}, want: costs{{Sent: 30}, {Sent: 20}}},
 		"within one that is not healed": {
 			faults: spanList{{2, 4}, {5, unhealed}, {6, 7}, {9, 10}},
 			want: costs{

@@ -140,7 +140,7 @@ var histories = []history{
 	{"a slow disk", []adjustment{{11, 60, slowDisk}}, [][2]int{{11, 60}}, map[int][]string{60: {"in 2 of 36"}}},
 	{
 		"a slow disk that nothing gates", []adjustment{{1, 60, gating("part outage")}, {11, 60, slowDisk}}, nil,
-		map[int][]string{11: {"36 valid. Worse, but not gated: errors, p99."}, 60: {"not gated: errors, p99."}},
+		map[int][]string{11: {"36 valid. Worse, but not gated: p99, unanswered."}, 60: {"not gated: p99, unanswered."}},
 	},
 	{
 		"a slow disk is repaired",

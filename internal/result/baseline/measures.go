@@ -35,7 +35,7 @@ func (t test) title() string {
 }
 
 // alwaysTested are the measures that are secondary if nothing names them.
-var alwaysTested = []string{"p99", measure.Errors}
+var alwaysTested = []string{"p99", measure.Unanswered}
 
 // minThroughputChange is the least change of a throughput that is gated by default. A closed loop runs as fast as the
 // machine allows, which differs a little from night to night.
@@ -51,7 +51,7 @@ func (c *comparer) testsOf(cell *matrix.Cell, thresholds []measure.Threshold) (a
 	gated := c.Measures
 	if len(gated) == 0 {
 		for _, t := range thresholds {
-			gated = append(gated, t.Measure.Name)
+			gated = append(gated, t.Measure.Title())
 		}
 	}
 	byDefault := len(gated) == 0
@@ -67,9 +67,9 @@ func (c *comparer) testsOf(cell *matrix.Cell, thresholds []measure.Threshold) (a
 			return nil, err
 		}
 		t := test{measure: m, minChange: c.MinChange, secondary: i >= len(gated)}
-		isDefaultShare := byDefault && name == measure.Errors
+		isDefaultShare := byDefault && m.Name == measure.Errors
 		t.advisory = t.secondary && !isDefaultShare
-		if isDefaultShare || strings.HasPrefix(strings.ToLower(m.Name), "missed slo") {
+		if isDefaultShare || strings.HasPrefix(m.Name, measure.MissedSLO) {
 			t.minAmount = minShareChange
 		}
 		t.ignoresGaps = byDefault && name == measure.PartOutage && cell.Words.Fault == "none"

@@ -25,7 +25,8 @@ func appObservedRows(r run) []Row {
 	}
 	rows := append([]Row{{Label: "app holds", Detail: AppHoldings(o)}}, appRuleRows(r)...)
 	if o.Unregistered > 0 {
-		rows = append(rows, Row{Label: labelOf("app unregistered"), Value: markedLength(o.Unregistered, o.StillUnregistered, false)})
+		length := markedLength(o.Unregistered, o.StillUnregistered, false)
+		rows = append(rows, Row{Label: labelOf("app unregistered"), Value: length})
 	}
 	if o.UpdateDelay > 0 {
 		rows = append(rows, Row{Label: labelOf("app update delay"), Value: amount.Length(o.UpdateDelay)})

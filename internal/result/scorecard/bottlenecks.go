@@ -17,7 +17,8 @@ func busiestLinkRows(r run) []Row {
 	if strings.Contains(l.Name, ">") {
 		detail = "of " + limit + " on " + l.Name
 	}
-	return []Row{{Label: labelOf("busiest link"), Value: amount.Share(l.Used), Detail: joinDetails(detail, phaseText(l.Phase))}}
+	detail = joinDetails(detail, phaseText(l.Phase))
+	return []Row{{Label: labelOf("busiest link"), Value: amount.Share(l.Used), Detail: detail}}
 }
 
 func backlogRows(r run) []Row {

@@ -73,7 +73,8 @@ func staleReadRows(r run) (rows []Row) {
 		rows = append(rows, Row{labelOf("stale reads"), countOf(s.N, s.Of), staleness(s), levelIf(s.N > 0, Warning)})
 	}
 	if s := r.Findings.Serializable; s != nil {
-		rows = append(rows, Row{labelOf("stale reads"), countOf(s.N, s.Of), joinDetails("serializable", staleness(s)), Normal})
+		rows = append(rows,
+			Row{labelOf("stale reads"), countOf(s.N, s.Of), joinDetails("serializable", staleness(s)), Normal})
 	}
 	return rows
 }

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/reckon-bench/reckon/internal/syntax/noun"
 	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/measure"
@@ -37,8 +36,7 @@ func (g faultGroup) costRows(r run) []Row {
 	row := Row{Label: nestedPrefix + labelOf(measure.MissedSLO), Value: uncertainMark, Detail: "no operations"}
 	if c.Sent > 0 {
 		row.Value = amount.Share(missedShare(c))
-		row.Detail = amount.Count(c.Missed) + " of " + noun.Count(c.Sent, "operation") + ", " +
-			amount.Count(c.Unanswered) + " unanswered"
+		row.Detail = countOf(c.Missed, c.Sent) + " operations, " + amount.Count(c.Unanswered) + " unanswered"
 	}
 	lacksCost := func(i int) bool { return r.Strikes[i].Cost == nil }
 	if n := len(slices.DeleteFunc(slices.Clone(g), lacksCost)); n > 1 && c.Sent > 0 {

@@ -95,7 +95,8 @@ func addLatencyRows(t *Table, r run) {
 		acknowledged, all := Table{Columns: t.Columns}, Table{Columns: t.Columns}
 		addRow(&acknowledged, labelOf(q.name), "", r.Latency.ByPhase(),
 			func(x results.Quantiles) string { return amount.Length(q.of(x)) })
-		addRow(&all, labelOf(q.name+" all"), "with the unanswered", r.Answers.ByPhase(), func(a results.AnswerStats) string {
+		label := labelOf(q.name + " all")
+		addRow(&all, label, "with the unanswered", r.Answers.ByPhase(), func(a results.AnswerStats) string {
 			if ms := q.ofAll(a); ms != nil {
 				return amount.Length(*ms)
 			}

@@ -29,8 +29,9 @@ func workerRows(r run) []Row {
 
 	o := k.ByOutcome()
 	others := o.Incomplete + o.Failed + o.Damaged
-	row := Row{Label: labelOf("passed passes"), Value: countOf(o.Passed, o.Passed+others), Level: levelIf(others > 0, Warning)}
+	row := Row{Label: labelOf("passed passes"), Value: countOf(o.Passed, o.Passed+others)}
 	if others > 0 {
+		row.Level = Warning
 		row.Detail = fmt.Sprintf("%s incomplete, %s failed, %s damaged",
 			amount.Count(o.Incomplete), amount.Count(o.Failed), amount.Count(o.Damaged))
 	}

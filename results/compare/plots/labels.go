@@ -112,6 +112,9 @@ func (l *layout) splitLabel(values map[string][]string, given, name string) (lab
 func findValue(values map[string][]string, axes []string, value string) (labelKey, bool) {
 	for _, axis := range axes {
 		recorded := value
+		if m, err := measure.Find(value); axis == measureAxis && err == nil {
+			recorded = m.Called()
+		}
 		if axis == "fault" || axis == conditions.TimelineFlag {
 			recorded = recordedValue(compare.Run{Axes: map[string]string{"fault": "timeline"}}, axis, value)
 		}
