@@ -1,13 +1,14 @@
 package host
 
 import (
-	"errors"
 	"fmt"
 	"net/netip"
 
 	"github.com/vishvananda/netlink"
 	"github.com/vishvananda/netlink/nl"
 	"golang.org/x/sys/unix"
+
+	"github.com/reckon-bench/reckon/reckon/internal/netdump"
 )
 
 // SetCongestionControl makes the host's later TCP connections to other hosts use the named congestion control. It is
@@ -27,8 +28,10 @@ func (h *Host) CongestionControls() (map[string]int, error) {
 		for _, family := range []uint8{unix.AF_INET, unix.AF_INET6} {
 			req := nl.NewNetlinkRequest(nl.SOCK_DIAG_BY_FAMILY, unix.NLM_F_DUMP)
 			req.AddData(congestionRequest(family))
-			replies, err := req.Execute(unix.NETLINK_INET_DIAG, nl.SOCK_DIAG_BY_FAMILY)
-			if err != nil && !errors.Is(err, netlink.ErrDumpInterrupted) { // then some are missing, which does no harm
+			replies, err := netdump.Consistent(func() ([][]byte, error) {
+				return req.Execute(unix.NETLINK_INET_DIAG, nl.SOCK_DIAG_BY_FAMILY)
+			})
+			if err != nil {
 				return err
 			}
 			for _, reply := range replies {

@@ -10,6 +10,8 @@ import (
 	"github.com/vishvananda/netlink"
 	"github.com/vishvananda/netlink/nl"
 	"golang.org/x/sys/unix"
+
+	"github.com/reckon-bench/reckon/reckon/internal/netdump"
 )
 
 // Reset ends every TCP connection between the host and the peers, established or being established,
@@ -81,9 +83,6 @@ func (h *Host) Connections(peers ...netip.Addr) (n int, err error) {
 	return n, nil
 }
 
-// dumpTries bounds how often a listing is repeated because the list changed meanwhile.
-const dumpTries = 10
-
 // connections returns the TCP sockets in the calling thread's namespace that are connected to one
 // of the peers.
 func connections(peers []netip.Addr) ([]*netlink.Socket, error) { return sockets(withPeers(peers)) }
@@ -96,12 +95,7 @@ func withPeers(peers []netip.Addr) func(local, remote netip.AddrPort) bool {
 // families appear under IPv6, with mapped addresses.
 func sockets(selected func(local, remote netip.AddrPort) bool) (found []*netlink.Socket, err error) {
 	for _, family := range []uint8{unix.AF_INET, unix.AF_INET6} {
-		var all []*netlink.Socket
-		for range dumpTries {
-			if all, err = netlink.SocketDiagTCP(family); !errors.Is(err, netlink.ErrDumpInterrupted) {
-				break
-			}
-		}
+		all, err := netdump.Consistent(func() ([]*netlink.Socket, error) { return netlink.SocketDiagTCP(family) })
 		if err != nil {
 			return nil, fmt.Errorf("list them: %w", err)
 		}

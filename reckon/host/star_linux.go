@@ -9,6 +9,8 @@ import (
 
 	"github.com/vishvananda/netlink"
 	"golang.org/x/sys/unix"
+
+	"github.com/reckon-bench/reckon/reckon/internal/netdump"
 )
 
 // A Seat is the name and the IPv4 address of a host that Star creates.
@@ -156,8 +158,8 @@ const cableTime = 5 * time.Second
 func (h *Host) awaitCables(hosts []*Host) error {
 	deadline := time.Now().Add(cableTime)
 	for {
-		links, err := h.netlink.LinkList()
-		if err != nil && !errors.Is(err, netlink.ErrDumpInterrupted) { // interrupted by a change: list again
+		links, err := netdump.Consistent(h.netlink.LinkList)
+		if err != nil {
 			return fmt.Errorf("list the cables of %s: %w", h.name, err)
 		}
 		up := map[string]bool{}

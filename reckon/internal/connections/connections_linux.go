@@ -15,6 +15,7 @@ import (
 
 	"github.com/reckon-bench/reckon/reckon/firewall"
 	"github.com/reckon-bench/reckon/reckon/host"
+	"github.com/reckon-bench/reckon/reckon/internal/netdump"
 	"github.com/reckon-bench/reckon/reckon/link"
 )
 
@@ -109,9 +110,11 @@ func (n *Network) socketsOf(name string) (found []socket, err error) {
 // dumpSockets returns the TCP sockets of the calling thread's namespace. Programs that listen on both families have
 // IPv6 sockets with mapped addresses.
 func dumpSockets() ([]*netlink.InetDiagTCPInfoResp, error) {
-	v4, err4 := netlink.SocketDiagTCPInfo(unix.AF_INET)
-	v6, err6 := netlink.SocketDiagTCPInfo(unix.AF_INET6)
-	return append(v4, v6...), errors.Join(err4, err6)
+	return netdump.Consistent(func() ([]*netlink.InetDiagTCPInfoResp, error) {
+		v4, err4 := netlink.SocketDiagTCPInfo(unix.AF_INET)
+		v6, err6 := netlink.SocketDiagTCPInfo(unix.AF_INET6)
+		return append(v4, v6...), errors.Join(err4, err6)
+	})
 }
 
 func addrPort(ip net.IP, port uint16) netip.AddrPort {

@@ -1,7 +1,6 @@
 package testbed
 
 import (
-	"errors"
 	"fmt"
 	"net/netip"
 
@@ -10,6 +9,7 @@ import (
 
 	"github.com/reckon-bench/reckon/internal/machine/inherited"
 	"github.com/reckon-bench/reckon/internal/run/traffic"
+	"github.com/reckon-bench/reckon/reckon/internal/netdump"
 	"github.com/reckon-bench/reckon/reckon/link"
 )
 
@@ -127,8 +127,10 @@ func (s *socketSampler) sumByPath(byHost map[string][]*netlink.InetDiagTCPInfoRe
 // IPv6, with mapped addresses.
 func listSockets(handle *netlink.Handle) (all []*netlink.InetDiagTCPInfoResp, _ error) {
 	for _, family := range []uint8{unix.AF_INET, unix.AF_INET6} {
-		sockets, err := handle.SocketDiagTCPInfo(family)
-		if err != nil && !errors.Is(err, netlink.ErrDumpInterrupted) { // a socket came or went meanwhile
+		sockets, err := netdump.Consistent(func() ([]*netlink.InetDiagTCPInfoResp, error) {
+			return handle.SocketDiagTCPInfo(family)
+		})
+		if err != nil {
 			return nil, err
 		}
 		all = append(all, sockets...)

@@ -13,6 +13,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/reckon-bench/reckon/reckon/host"
+	"github.com/reckon-bench/reckon/reckon/internal/netdump"
 	"github.com/reckon-bench/reckon/reckon/link"
 	"github.com/reckon-bench/reckon/reckon/link/userspace"
 )
@@ -213,7 +214,9 @@ func (f *Fabric) Counters(ctx context.Context) (map[link.Path]link.Counters, err
 func (f *Fabric) addKernelCounters(nl *netlink.Handle, m map[link.Path]link.Counters) error {
 	for _, from := range f.ports {
 		end := &netlink.GenericLink{LinkAttrs: netlink.LinkAttrs{Index: from.device}}
-		filters, err := nl.FilterList(end, netlink.HANDLE_MIN_INGRESS)
+		filters, err := netdump.Consistent(func() ([]netlink.Filter, error) {
+			return nl.FilterList(end, netlink.HANDLE_MIN_INGRESS)
+		})
 		if err != nil {
 			return fmt.Errorf("list the filters of %s: %w", from.Name, err)
 		}

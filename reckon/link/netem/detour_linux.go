@@ -11,6 +11,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/reckon-bench/reckon/internal/run/ratequeue"
+	"github.com/reckon-bench/reckon/reckon/internal/netdump"
 	"github.com/reckon-bench/reckon/reckon/link"
 )
 
@@ -186,7 +187,7 @@ func (f *Fabric) actionStatistics(filter *netlink.U32) (*netlink.ActionStatistic
 	var filters []netlink.Filter
 	err := withNetlink(f.hub, func(nl *netlink.Handle) (err error) {
 		l := &netlink.GenericLink{LinkAttrs: netlink.LinkAttrs{Index: filter.LinkIndex}}
-		filters, err = nl.FilterList(l, filter.Parent)
+		filters, err = netdump.Consistent(func() ([]netlink.Filter, error) { return nl.FilterList(l, filter.Parent) })
 		return err
 	})
 	if err != nil {

@@ -6,11 +6,11 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/vishvananda/netlink"
 	"github.com/vishvananda/netlink/nl"
 	"golang.org/x/sys/unix"
 
 	"github.com/reckon-bench/reckon/reckon/host"
+	"github.com/reckon-bench/reckon/reckon/internal/netdump"
 )
 
 // A tc configures a namespace's traffic control by rtnetlink(7), and reads its statistics. The
@@ -128,9 +128,6 @@ func (t *tc) readOne(command int, answer uint16, p place) (statistics, error) {
 	return parseStatistics(messages[0])
 }
 
-// dumpTries bounds how often a listing is repeated because a change interrupted it.
-const dumpTries = 100
-
 // classes returns the classes of a device.
 func (t *tc) classes(device int) ([]statistics, error) {
 	return t.list(unix.RTM_GETTCLASS, unix.RTM_NEWTCLASS, place{device: device})
@@ -142,25 +139,20 @@ func (t *tc) queues() ([]statistics, error) {
 }
 
 func (t *tc) list(command int, answer uint16, p place) (all []statistics, err error) {
-	for range dumpTries {
-		var messages [][]byte
-		messages, err = t.request(command, unix.NLM_F_DUMP, p).Execute(unix.NETLINK_ROUTE, answer)
-		if errors.Is(err, netlink.ErrDumpInterrupted) {
-			continue
-		}
+	messages, err := netdump.Consistent(func() ([][]byte, error) {
+		return t.request(command, unix.NLM_F_DUMP, p).Execute(unix.NETLINK_ROUTE, answer)
+	})
+	if err != nil {
+		return nil, err
+	}
+	for _, m := range messages {
+		s, err := parseStatistics(m)
 		if err != nil {
 			return nil, err
 		}
-		for _, m := range messages {
-			s, err := parseStatistics(m)
-			if err != nil {
-				return nil, err
-			}
-			all = append(all, s)
-		}
-		return all, nil
+		all = append(all, s)
 	}
-	return nil, err
+	return all, nil
 }
 
 // statistics are the statistics of a queue or class, and its place. Packets and bytes are those
