@@ -46,7 +46,7 @@ func printPlan(cmd *cobra.Command, p *plan.Plan, _ localFlags) error {
 	if err := p.PrepareData(cmd.Context()); err != nil {
 		return err
 	}
-	if err := launch.CheckVolumeSize(p); err != nil {
+	if err := cmp.Or(launch.CheckVolumeSize(p), launch.CheckLinks(p)); err != nil {
 		return err
 	}
 	p.Use(p.Prepared)                          // for the bounds
@@ -64,6 +64,9 @@ func printPlan(cmd *cobra.Command, p *plan.Plan, _ localFlags) error {
 			return err
 		}
 		choice := autoLinks(found, p.Links.Perfect(), p.Options.HostRate > 0)
+		if err := preview.CheckNetem(p); err != nil {
+			choice = "the switch: " + err.Error()
+		}
 		fmt.Fprintln(cmd.ErrOrStderr(), "--links auto takes", choice)
 	}
 	if err := launch.CheckCongestionControl(p); err != nil { // the machine of the run may have it

@@ -169,6 +169,9 @@ func newMachine(ctx context.Context, p *plan.Plan, o Options) (m vm.Machine, err
 	if p.HasUserData() {
 		return m, errors.New("--from-snapshot: the lab's machine cannot read your file; use --database-size")
 	}
+	if err := launch.CheckLinks(p); err != nil {
+		return m, err
+	}
 	if err := launch.Prepare(p); err != nil {
 		return m, err
 	}

@@ -48,7 +48,8 @@ func Prepare(cells []*index.Cell, jobs int) error {
 		if seen[key(c)] {
 			continue
 		}
-		if err := cmp.Or(launch.CheckPlacement(c.Plan(), jobs), launch.Allowed(c.Plan())); err != nil {
+		p := c.Plan()
+		if err := cmp.Or(launch.CheckLinks(p), launch.CheckPlacement(p, jobs), launch.Allowed(p)); err != nil {
 			return fmt.Errorf("cell %d: %w", c.Number, err)
 		}
 		if err := launch.Prepare(c.Plan()); err != nil {

@@ -43,7 +43,7 @@ func Ready(p *plan.Plan, lab bool) error { return ReadyForJobs(p, lab, 1) }
 
 // ReadyForJobs is Ready for that many runs at a time.
 func ReadyForJobs(p *plan.Plan, lab bool, jobs int) error {
-	if err := inheritImport(p); err != nil {
+	if err := cmp.Or(inheritImport(p), CheckLinks(p)); err != nil {
 		return err
 	}
 	if !lab {

@@ -14,6 +14,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon/link/netem"
 	"github.com/reckon-bench/reckon/reckon/link/userspace"
 	"github.com/reckon-bench/reckon/reckon/plan"
+	"github.com/reckon-bench/reckon/reckon/preview"
 )
 
 // A backend is a fabric that hosts can be attached to. If it measures delivery lateness, it has link.Fabric's optional
@@ -39,7 +40,9 @@ var thisKernel = kernelProbes{netem.Available, netem.CanLimitPaths, netem.CanLim
 // userspace switch. If no link has impairments, it prefers the direct backend, which bypasses the switch.
 //
 // Every run may need rates on paths, because a fault or the shell can add one that the plan does not show.
-func (k kernelProbes) autoBackend(links link.Matrix, hostRate uint64, log io.Writer) string {
+func (k kernelProbes) autoBackend(p *plan.Plan, log io.Writer) string {
+	hostRate := p.Options.HostRate
+	fitsNetem := func() error { return preview.CheckNetem(p) }
 	passes := func(probe func() error) bool {
 		err := probe()
 		if err != nil {
@@ -48,9 +51,9 @@ func (k kernelProbes) autoBackend(links link.Matrix, hostRate uint64, log io.Wri
 		return err == nil
 	}
 	switch {
-	case passes(k.netem) && passes(k.pathRates) && (hostRate == 0 || passes(k.hostRates)):
+	case passes(k.netem) && passes(k.pathRates) && (hostRate == 0 || passes(k.hostRates)) && passes(fitsNetem):
 		return "netem"
-	case links.Perfect() && hostRate == 0 && passes(k.direct):
+	case p.Links.Perfect() && hostRate == 0 && passes(k.direct):
 		return direct.Name
 	}
 	return "userspace"
@@ -60,7 +63,7 @@ func (k kernelProbes) autoBackend(links link.Matrix, hostRate uint64, log io.Wri
 func startLinks(p *plan.Plan, hub *host.Host, log io.Writer) (Fabric, error) {
 	name, seed := p.Options.Links, p.Options.Seed
 	if name == "auto" {
-		name = thisKernel.autoBackend(p.Links, p.Options.HostRate, log)
+		name = thisKernel.autoBackend(p, log)
 	}
 	if name == "netem" {
 		f, err := netem.Start(hub, seed)

@@ -5,8 +5,10 @@ import (
 	"io"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/reckon-bench/reckon/reckon/link"
+	"github.com/reckon-bench/reckon/reckon/plan"
 )
 
 func TestAutoTakesAFabricThatCanLimitRates(t *testing.T) {
@@ -18,6 +20,7 @@ func TestAutoTakesAFabricThatCanLimitRates(t *testing.T) {
 		want     string
 	}{
 		{"", perfect, 0, "netem"},
+		{"", link.Shape{Delay: 3 * time.Second, Jitter: 3 * time.Second}, 0, "userspace"},
 		{"", limited, 1e6, "netem"},
 		{"act_police", limited, 0, "netem"},
 		{"act_police", delayed, 1e6, "userspace"},
@@ -42,8 +45,9 @@ func TestAutoTakesAFabricThatCanLimitRates(t *testing.T) {
 			netem: needs("sch_netem"), direct: needs("act_mirred"),
 			pathRates: needs("ifb act_mirred"), hostRates: needs("ifb act_mirred act_police"),
 		}
-		links := link.Matrix{{From: "n1", To: "n2"}: tc.shape}
-		if got := k.autoBackend(links, tc.hostRate, io.Discard); got != tc.want {
+		p := &plan.Plan{Links: link.Matrix{{From: "n1", To: "n2"}: tc.shape}}
+		p.Options.HostRate = tc.hostRate
+		if got := k.autoBackend(p, io.Discard); got != tc.want {
 			t.Errorf("without %q, links %v, host rate %d: got %s, want %s",
 				tc.missing, tc.shape, tc.hostRate, got, tc.want)
 		}

@@ -25,10 +25,6 @@ const (
 	lossGilbertElliott = 2 // NETEM_LOSS_GE
 )
 
-// maxJitter is the kernel's limit (INT_MAX nanoseconds), beyond which it would clip without an
-// error.
-const maxJitter = math.MaxInt32 * time.Nanosecond
-
 // etherHeader is the number of bytes of a frame that the kernel counts, but link.Shape's Rate and
 // link.Counters do not.
 const etherHeader = 14
@@ -153,8 +149,8 @@ func encodeTable(t link.Table) []byte {
 	return b
 }
 
-// uniformTable is the uniform distribution, for a queue that has had another: a queue's table cannot
-// be removed.
+// uniformTable is the uniform distribution. Without a table, the kernel takes 32 random bits modulo the jitter's width
+// in nanoseconds. That favours short delays: at ±1 s, their mean is 59 ms too low.
 func uniformTable() link.Table {
 	t := make(link.Table, 4096)
 	for i := range t {

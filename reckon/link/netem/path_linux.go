@@ -113,7 +113,8 @@ func (p *path) delayQueue(seed uint64, s link.Shape) queue {
 	}
 	if s.Jitter > 0 {
 		q.table = s.Distribution.Table()
-		if q.table == nil && p.hasTable {
+		// A table would undo a correlation, which acts on the high bits of the kernel's random numbers.
+		if q.table == nil && (p.hasTable || s.Correlation.Jitter == 0) {
 			q.table = uniformTable()
 		}
 		p.hasTable = p.hasTable || q.table != nil
