@@ -111,6 +111,9 @@ func Report(dir string, x *index.Index) *drill.Report {
 		}
 	}
 	report := d.Report(all)
+	if warnings := machineWarnings(x); warnings != "" {
+		report.Headline += " Warning: " + warnings + "."
+	}
 	if x.FailOnWarning {
 		report.FailOnWarning()
 	}
@@ -124,6 +127,17 @@ func Report(dir string, x *index.Index) *drill.Report {
 	report.Verdict = report.Verdict.Worst(x.Worst())
 	report.Notes, report.Resume = append(report.Notes, notes...), resume
 	return report
+}
+
+// machineWarnings lists the runs' warnings about a busy machine, on which a drill may miss a bug. The drill's rows
+// already have the warnings about the application.
+func machineWarnings(x *index.Index) string {
+	all := results.Doubts{}
+	for _, c := range x.Cells {
+		all.Add(c.Findings().Doubts)
+	}
+	const starved, busy = results.DoubtStarved, results.DoubtBusy
+	return results.Doubts{starved: all[starved], busy: all[busy]}.String()
 }
 
 // newResult returns what the index knows of the cell.
