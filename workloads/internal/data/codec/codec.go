@@ -177,6 +177,18 @@ func (c Codec) Calibrate(ratio float64) (draw.Rate, error) {
 	return bisect(ratio, c.Measure)
 }
 
+// CalibrateEntropy is Calibrate for an entropy above 0 and at most 8, in bits a byte.
+func CalibrateEntropy(bits float64) (draw.Rate, error) {
+	maxRatio, err := Entropy.Measure(2 * draw.One)
+	if err != nil {
+		return 0, err
+	}
+	if 8/bits > maxRatio {
+		return 0, fmt.Errorf("entropy %v: must be from %.1f to 8 bits a byte", bits, math.Ceil(10*8/maxRatio)/10)
+	}
+	return Entropy.Calibrate(8 / bits)
+}
+
 // bisect returns the redundancy at which measure reaches the ratio. It measures only multiples of step.
 func bisect(ratio float64, measure func(draw.Rate) (float64, error)) (draw.Rate, error) {
 	low, high := draw.Rate(0), 2*draw.One

@@ -101,6 +101,7 @@ func TestMistakesAreNamed(t *testing.T) {
 		head + "     generation_period: 2 days\n":                  `line 4: generation_period "2 days": want a duration`,
 		head + "     size: [1, 2]\n":                               "line 4: size: want one value",
 		head + "     compression_ratio: 0.5\n":                     "compression ratio 0.5: must be at least 1",
+		head + "     entropy: 4\n":                                 "entropy 4: must be from 4.5 to 8",
 		head + "     entropy: 9\n":                                 "entropy 9: must be above 0 and at most 8",
 		head + "     entropy: 7\n     compression_ratio: 2\n":      "entropy cannot be combined with compression_ratio",
 		head + "     module: DeepTree\n     directory_fanout: 2\n": "module DeepTree: sets directory_fanout itself",

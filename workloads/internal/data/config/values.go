@@ -183,7 +183,7 @@ func (v *values) redundancy() (draw.Rate, error) {
 		if !(v.entropy > 0 && v.entropy <= 8) {
 			return 0, fmt.Errorf("entropy %v: must be above 0 and at most 8 bits a byte", v.entropy)
 		}
-		return codec.Entropy.Calibrate(8 / v.entropy)
+		return codec.CalibrateEntropy(v.entropy)
 	}
 	return v.codec.Calibrate(v.ratio)
 }
