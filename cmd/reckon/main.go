@@ -38,6 +38,7 @@ func init() {
 	reexec.Register(ping.Role, ping.Main)
 	reexec.Register(guest.Role, guest.Main)
 	reexec.Register(batch.Role, func() { os.Exit(batch.Serve(Main)) })
+	reexec.Register(batch.LongRole, func() { os.Exit(batch.ServeLong(Main)) })
 }
 
 // runRole runs the role that the process's name selects, and reports whether there is one. A role is a part of a run

@@ -162,7 +162,7 @@ func (a *assembler) declare(name string, declare func(*pflag.FlagSet)) {
 	fs.VisitAll(func(f *pflag.Flag) {
 		for _, v := range a.flags[f.Name] {
 			if err := a.set(fs, f, v); err != nil {
-				a.errs = append(a.errs, fmt.Errorf("--%s %s: %w", f.Name, v, flagError(err)))
+				a.errs = append(a.errs, fmt.Errorf("--%s %s: %w", f.Name, shortValue(v), flagError(err)))
 			}
 		}
 	})
@@ -189,6 +189,15 @@ func FlagValues(f *pflag.Flag) []string {
 		return []string{v}
 	}
 	return nil
+}
+
+// shortValue shortens a value for an error message. A flag may have the content of a whole file.
+func shortValue(v string) string {
+	const maxRunes = 200
+	if short := fmt.Sprintf("%.*s", maxRunes, v); short != v {
+		return short + "…"
+	}
+	return v
 }
 
 // flagError returns a flag value's own error, without the line that pflag wraps it in.

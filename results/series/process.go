@@ -12,6 +12,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"syscall"
 	"time"
 
 	"github.com/reckon-bench/reckon/internal/machine/batch"
@@ -93,9 +94,15 @@ func (p Process) execute(ctx context.Context, args []string, out io.Writer, watc
 	if p.Pool != nil {
 		return p.Pool.Run(args, out, watch)
 	}
-	cmd := child.Command("reckon", args...)
-	cmd.Stdout, cmd.Stderr, cmd.Env = out, out, cputime.Inherit(jobEnvironment(ctx))
-	return child.Run(cmd, func(ended <-chan struct{}) { watch(cmd.Process, ended) })
+	run := func(cmd *exec.Cmd) error {
+		cmd.Stdout, cmd.Stderr, cmd.Env = out, out, cputime.Inherit(jobEnvironment(ctx))
+		return child.Run(cmd, func(ended <-chan struct{}) { watch(cmd.Process, ended) })
+	}
+	err := run(child.Command("reckon", args...))
+	if errors.Is(err, syscall.E2BIG) {
+		return run(batch.LongCommand(args))
+	}
+	return err
 }
 
 type readerKey struct{}
