@@ -65,3 +65,20 @@ func TestSummaryCountsLinesAndHoldsTheLimits(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyBorderlineLinesGetMoreRuns(t *testing.T) {
+	measured := &sample{p50: []float64{100}, unanswered: []float64{0}, elections: []float64{0}}
+	for _, tc := range []struct {
+		agreeing, differing int
+		want                bool
+	}{
+		{0, 0, true}, {24, 0, true}, {25, 0, false}, {20, 5, false}, {5, 20, false},
+		{15, 10, true}, {10, 15, true}, {120, 80, false}, {150, 150, false},
+	} {
+		p50 := append(slices.Repeat([]float64{100}, tc.agreeing), slices.Repeat([]float64{200}, tc.differing)...)
+		zeros := make([]float64, len(p50))
+		if got := needsMoreRuns(measured, &sample{p50: p50, unanswered: zeros, elections: zeros}); got != tc.want {
+			t.Errorf("got %t, want %+v", got, tc)
+		}
+	}
+}

@@ -22,12 +22,12 @@ func compare(publish bool) error {
 	}
 	var all []result
 	for _, l := range allLines() {
-		r, err := simulateLine(l)
+		if samples[l.name] == nil {
+			return fmt.Errorf("real.csv has no run of %s", l.name)
+		}
+		r, err := simulateLine(l, samples[l.name])
 		if err != nil {
 			return fmt.Errorf("simulate %s: %w", l.name, err)
-		}
-		if r.measured = samples[l.name]; r.measured == nil {
-			return fmt.Errorf("real.csv has no run of %s", l.name)
 		}
 		all = append(all, r)
 	}
@@ -59,7 +59,7 @@ func detailTable(all []result) []byte {
 	for _, m := range measures {
 		names = append(names, "real_"+m, "real_min_"+m, "real_max_"+m, "simulated_"+m)
 	}
-	rows := [][]string{names}
+	rows := [][]string{append(names, "simulated_runs")}
 	for _, r := range all {
 		row := []string{r.name, r.args, fmt.Sprint(len(r.measured.p50)),
 			strings.Join(differences(r.measured, r.simulated), " "), strings.Join(r.warnings, " ")}
@@ -69,7 +69,7 @@ func detailTable(all []result) []byte {
 				row = append(row, fmt.Sprintf("%.4g", v))
 			}
 		}
-		rows = append(rows, row)
+		rows = append(rows, append(row, fmt.Sprint(len(r.simulated.p50))))
 	}
 	var b bytes.Buffer
 	_ = csv.NewWriter(&b).WriteAll(rows) // a buffer takes everything
@@ -80,7 +80,7 @@ func detailTable(all []result) []byte {
 type tally struct{ differing, unwarned, needless int }
 
 // limits are the results with real.csv, so the simulator cannot get worse unnoticed.
-var limits = map[string]tally{tuningSet: {4, 0, 7}, heldOutSet: {1, 0, 7}}
+var limits = map[string]tally{tuningSet: {4, 0, 7}, heldOutSet: {0, 0, 8}}
 
 // summaryTable returns a Markdown row for each drawn set, and an error if one misses its limits.
 func summaryTable(all []result) (table string, err error) {

@@ -34,10 +34,11 @@ import (
 var recorded string
 
 // The numbers of real and of simulated runs of a line. Their seeds are from 1. Overloaded runs vary so much that the
-// median of five simulated ones is mostly chance.
+// median of five simulated ones is mostly chance. A borderline line gets further sets of simulated runs.
 const (
-	repeats          = 5
-	simulatedRepeats = 25
+	repeats             = 5
+	simulatedRepeats    = 25
+	maxSimulatedRepeats = 300
 )
 
 func main() {
@@ -98,8 +99,8 @@ type result struct {
 	warnings            []string // those that most simulated runs have about the simulator
 }
 
-func simulateLine(l line) (result, error) {
-	r := result{line: l, simulated: &sample{}}
+func simulateLine(l line, measured *sample) (result, error) {
+	r := result{line: l, measured: measured, simulated: &sample{}}
 	args, flags := strings.Fields(l.args), plan.Flags{}
 	for pair := range slices.Chunk(args[4:], 2) {
 		flags[strings.TrimPrefix(pair[0], "--")] = pair[1:]
@@ -109,19 +110,19 @@ func simulateLine(l line) (result, error) {
 		return r, err
 	}
 	warnings := results.Doubts{}
-	for seed := range uint64(simulatedRepeats) {
-		s, _, _, err := simulate.Seed(context.Background(), p, seed+1, sim.Machine{})
+	for seed := uint64(1); needsMoreRuns(measured, r.simulated); seed++ {
+		s, _, _, err := simulate.Seed(context.Background(), p, seed, sim.Machine{})
 		if err != nil {
 			return r, err
 		}
 		if s.Ops.Offered == 0 {
-			return r, fmt.Errorf("seed %d sent no load: %s", seed+1, s.Reason)
+			return r, fmt.Errorf("seed %d sent no load: %s", seed, s.Reason)
 		}
 		r.simulated.add(s)
 		warnings.Add(s.Findings.SimulatorWarnings())
 	}
 	for w, runs := range warnings {
-		if 2*runs > simulatedRepeats {
+		if 2*runs > len(r.simulated.p50) {
 			r.warnings = append(r.warnings, strings.TrimPrefix(string(w), "simulated-"))
 		}
 	}

@@ -101,6 +101,25 @@ func differences(measured, simulated *sample) []string {
 	return compareMedians(measured, simulated, true)
 }
 
+// needsMoreRuns reports whether a set of simulated runs is incomplete, or the line is borderline: its verdict changes
+// within the 95 % confidence interval of the simulated medians. That applies to lines that agree as well.
+func needsMoreRuns(measured, simulated *sample) bool {
+	n := len(simulated.p50)
+	if n == 0 || n%simulatedRepeats != 0 {
+		return true
+	}
+	agreesAt := func(q float64) bool {
+		at := func(values []float64) []float64 {
+			return []float64{stats.QuantileSorted(slices.Sorted(slices.Values(values)), q)}
+		}
+		run := &sample{p50: at(simulated.p50), unanswered: at(simulated.unanswered), elections: at(simulated.elections)}
+		return len(differences(measured, run)) == 0
+	}
+	margin := 1 / math.Sqrt(float64(n)) // two standard errors of the median's rank
+	agrees := agreesAt(0.5)
+	return n < maxSimulatedRepeats && (agreesAt(0.5-margin) != agrees || agreesAt(0.5+margin) != agrees)
+}
+
 // compareMedians returns the measures whose medians differ by more than their tolerances.
 func compareMedians(measured, simulated *sample, acceptRange bool) (names []string) {
 	check := func(name string, got, want []float64, near func(got, want float64) bool) {
