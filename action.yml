@@ -204,6 +204,7 @@ runs:
           !${{ steps.prepare.outputs.results }}/cells/*/scratch/**
           !${{ steps.prepare.outputs.results }}/aside/*/*/scratch/**
           ${{ steps.prepare.outputs.results }}/cells/*/scratch/damaged/**
+          !${{ steps.prepare.outputs.results }}/**/.private-hashes.json
         if-no-files-found: ignore
         retention-days: ${{ inputs.retention-days }}
 
@@ -215,6 +216,10 @@ runs:
         HISTORY: ${{ steps.prepare.outputs.history }}
         NIGHT: ${{ steps.prepare.outputs.night }}
       run: |
+        # Earlier releases recorded the hashes of secrets among a run's inputs, and in notes. A baseline needs neither.
+        { grep -rLZ --include=plan.json '"withheld":' "$HISTORY" || true; } |
+          xargs -0r sed -i '/^    "inputs": {$/,/^    }/{/^      "/d}'
+        find "$HISTORY" -name index.json -exec sed -i -E 's/with SHA-256 [0-9a-f]{8}/with one version/g' {} +
         [ -f "$RESULTS/index.json" ] || exit 0
         shopt -s nullglob
         mkdir -p "$HISTORY/$NIGHT"

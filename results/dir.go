@@ -15,7 +15,9 @@ import (
 	"sync"
 	"time"
 
+	"github.com/reckon-bench/reckon/internal/machine/directory"
 	"github.com/reckon-bench/reckon/internal/machine/placement"
+	"github.com/reckon-bench/reckon/internal/run/withheld"
 	"github.com/reckon-bench/reckon/reckon/clock"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/parts"
@@ -269,11 +271,23 @@ func (d *Dir) Close() error {
 // WritePlan writes plan.json, which makes the directory a run. It is the first thing to be written.
 func (d *Dir) WritePlan(f PlanFile) error {
 	f.Flags = parts.Recorded(f.Flags)
+	if len(f.Origin.Withheld) > 0 {
+		if err := directory.ReplaceFile(d.Path(withheld.File), f.Origin.Withheld.Content(), 0o600); err != nil {
+			return err
+		}
+	}
 	return d.writeJSON(PlanName, f)
 }
 
 // ReadPlan reads plan.json without validating it. Use Plan to build and check the plan.
-func (d *Dir) ReadPlan() (PlanFile, error) { return readJSON(d, PlanName, planUpgrades) }
+func (d *Dir) ReadPlan() (PlanFile, error) {
+	f, err := readJSON(d, PlanName, planUpgrades)
+	if len(f.Origin.Withheld) > 0 {
+		content, _ := ReadRegular(d.Path(withheld.File)) // a published run has none
+		f.Origin.Withheld.Fill(content)
+	}
+	return f, err
+}
 
 // WriteSummary writes summary.json.
 func (d *Dir) WriteSummary(s Summary) error { return d.writeJSON(SummaryFile, s) }
@@ -321,20 +335,5 @@ func (d *Dir) MakeDir(name string) error {
 func (d *Dir) WriteFile(name string, data []byte) error { return WriteFile(d.Path(name), data) }
 
 // WriteFile replaces the file in one step, so that no reader sees half of
-// one, and a full disk leaves the old one as it was.
-func WriteFile(path string, data []byte) error {
-	f, err := os.CreateTemp(filepath.Dir(path), ".new-*")
-	if err != nil {
-		return fmt.Errorf("write %s: %w", path, err)
-	}
-	_, err = f.Write(data)
-	err = errors.Join(err, f.Chmod(0o644), f.Close())
-	if err == nil {
-		err = os.Rename(f.Name(), path)
-	}
-	if err != nil {
-		os.Remove(f.Name())
-		return fmt.Errorf("write %s: %w", path, err)
-	}
-	return nil
-}
+// one, and a full disk leaves the old one as it was. The umask decides its mode.
+func WriteFile(path string, data []byte) error { return directory.ReplaceFile(path, data, 0o666) }

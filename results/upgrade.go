@@ -31,6 +31,7 @@ var planUpgrades = []func(*PlanFile){
 			f.Flags["mtbf-jitter"] = []string{"0"}
 		}
 	},
+	withholdSecrets, // 11a30fc6 had the hashes of secrets among its inputs.
 }
 
 // summaryUpgrades do the same for ReadSummary. They never compute a number: that needs the record.

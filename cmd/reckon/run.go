@@ -22,6 +22,7 @@ import (
 	"github.com/reckon-bench/reckon/internal/machine/placement"
 	"github.com/reckon-bench/reckon/internal/result/inputs"
 	"github.com/reckon-bench/reckon/internal/result/userdata"
+	"github.com/reckon-bench/reckon/internal/run/withheld"
 	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/reckon/child"
 	"github.com/reckon-bench/reckon/reckon/history"
@@ -244,5 +245,6 @@ func removeEmpty(dir *results.Dir) error {
 	if err := os.Remove(dir.Path(results.PlanName)); err != nil {
 		return err
 	}
-	return os.Remove(dir.Path()) // fails if anything else is there
+	_ = os.Remove(dir.Path(withheld.File)) // most runs have none
+	return os.Remove(dir.Path())           // fails if anything else is there
 }

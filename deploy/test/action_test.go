@@ -1,8 +1,10 @@
 package test
 
 import (
+	"crypto/sha256"
 	"fmt"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -62,6 +64,7 @@ func TestAction(t *testing.T) {
 
 	checkHistory(t, hub)
 	checkWorkflows(t, hub)
+	checkSecrets(t, hub)
 	checkSeeds(t, hub)
 	checkTypo(t, hub)
 	checkCancellation(t, hub)
@@ -138,6 +141,38 @@ func checkWorkflows(t *testing.T, h *hub) {
 		}
 		_, err := os.Stat(filepath.Join(h.artifacts, "reckon", "index.html"))
 		h.check(err)
+	}
+}
+
+// checkSecrets expects neither a secret nor its hash in the artifact or the history, even after an earlier release.
+func checkSecrets(t *testing.T, h *hub) {
+	const secret = "TOKEN=planted-token"
+	sum := fmt.Sprintf("%x", sha256.Sum256([]byte(secret)))
+	old := filepath.Join(h.cache, "reckon-history-secrets@000-1", "000-1")
+	const oldPlan = "{\n  \"origin\": {\n    \"inputs\": {\n%s    },\n    \"cell\": true\n  }\n}\n"
+	for path, text := range map[string]string{
+		h.workspace + "/.env":         secret,
+		h.workspace + "/compose.yaml": "services: {etcd: {image: etcd, command: etcd --election-timeout 900}}",
+		h.workspace + "/m.yaml": "{system: etcd, topology: simple, workload: uniform, fault: none, " +
+			"flags: {duration: 1s, etcd-config: compose.yaml}}",
+		old + "/index.json":        `{"notes": ["1 with SHA-256 ` + sum[:8] + `."]}`,
+		old + "/cells/a/plan.json": fmt.Sprintf(oldPlan, `      ".env": "`+sum+"\"\n"),
+	} {
+		h.check(os.MkdirAll(filepath.Dir(path), 0o777))
+		h.check(os.WriteFile(path, []byte(text), 0o666))
+	}
+	j := h.run(map[string]string{"matrix": "m.yaml", "flags": "--simulate", "name": "secrets"})
+	saved := filepath.Join(h.cache, fmt.Sprintf("reckon-history-secrets@%03d-1", h.jobs))
+	for dir, want := range map[string]bool{
+		j.values["steps.prepare.outputs.results"]: true, saved: false, filepath.Join(h.artifacts, "secrets"): false,
+	} {
+		found, _ := exec.Command("grep", "-rl", "-e", "planted-token", "-e", sum[:8], dir).CombinedOutput()
+		if got := len(found) > 0; got != want {
+			t.Errorf("%s: got the secret or its hash in %q, want any: %t", dir, found, want)
+		}
+	}
+	if got, err := os.ReadFile(saved + "/000-1/cells/a/plan.json"); string(got) != fmt.Sprintf(oldPlan, "") {
+		t.Errorf("got the old plan %s and %v, want all of it but its inputs", got, err)
 	}
 }
 

@@ -194,11 +194,15 @@ func (j *job) use(s step) {
 }
 
 // upload copies the directory, and applies the patterns in order. A line such as !DIR/*/name/** leaves out directories,
-// and one without the ! includes them again.
+// and one without the ! includes them again. !DIR/**/name leaves out files.
 func (j *job) upload(artifact, dir, patterns string) {
 	j.check(os.CopyFS(artifact, os.DirFS(dir)))
 	for line := range strings.Lines(patterns) {
 		pattern, excludes := strings.CutPrefix(strings.TrimSpace(line), "!")
+		if name, ok := strings.CutPrefix(pattern, dir+"/**/"); ok && excludes {
+			j.check(exec.Command("find", artifact, "-name", name, "-delete").Run())
+			continue
+		}
 		matches, err := filepath.Glob(strings.TrimSuffix(pattern, "/**"))
 		j.check(err)
 		for _, path := range matches {

@@ -1,11 +1,18 @@
 package parts
 
+import "github.com/reckon-bench/reckon/internal/run/withheld"
+
 // An Origin says how a run was requested. It names the run in lists and figures, and does not change what is run.
 type Origin struct {
 	// Files has the files that flags named, by flag. The plan's flags have their content instead.
 	Files map[string]InputFile `json:"files,omitempty"`
-	// Inputs has the SHA-256 of each file that planning opened, or that a flag or a command names, by its path.
+	// Inputs has the SHA-256 of each file that planning opened or a flag names, and of each program, by its path.
 	Inputs map[string]string `json:"inputs,omitempty"`
+	// Withheld has the inputs whose hashes plan.json lacks: those that may hold secrets, and those that are too large.
+	// It is nil if there are no inputs at all, and in the files of releases that withheld nothing.
+	Withheld withheld.Sums `json:"withheld,omitzero"`
+	// Directory is the working directory, if the absolute path of an input was made relative to it.
+	Directory string `json:"directory,omitempty"`
 	// Cell is true if the run's directory is in that of a matrix.
 	Cell bool `json:"cell,omitempty"`
 	// Control is true if the run has no fault while others of its matrix do. It meets thresholds on a fault's effects.

@@ -1,6 +1,7 @@
 package archive
 
 import (
+	"bytes"
 	"crypto/sha256"
 	"encoding/gob"
 	"encoding/hex"
@@ -8,6 +9,7 @@ import (
 	"path/filepath"
 	"slices"
 
+	"github.com/reckon-bench/reckon/internal/machine/directory"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/measure"
 )
@@ -62,12 +64,8 @@ func (x *Index) keep() {
 	if path == "" || os.MkdirAll(filepath.Dir(path), 0o700) != nil {
 		return
 	}
-	f, err := os.CreateTemp(filepath.Dir(path), "new")
-	if err != nil {
-		return
-	}
-	err = gob.NewEncoder(f).Encode(kept{version, results.DefinitionsVersion, results.CurrentFormat, names(), x})
-	if cerr := f.Close(); err != nil || cerr != nil || os.Rename(f.Name(), path) != nil {
-		os.Remove(f.Name())
+	var b bytes.Buffer
+	if gob.NewEncoder(&b).Encode(kept{version, results.DefinitionsVersion, results.CurrentFormat, names(), x}) == nil {
+		_ = directory.ReplaceFile(path, b.Bytes(), 0o600)
 	}
 }

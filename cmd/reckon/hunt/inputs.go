@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"encoding/json"
 	"io/fs"
-	"maps"
 	"os"
 	"path/filepath"
 	"strings"
@@ -12,6 +11,8 @@ import (
 	"github.com/reckon-bench/reckon/internal/command/exit"
 	"github.com/reckon-bench/reckon/internal/command/launch"
 	"github.com/reckon-bench/reckon/internal/result/inputs"
+	"github.com/reckon-bench/reckon/internal/run/withheld"
+	"github.com/reckon-bench/reckon/reckon/parts"
 	"github.com/reckon-bench/reckon/results"
 )
 
@@ -21,20 +22,32 @@ const inputsName = "inputs.json"
 // openInputs records what the coming runs are made with. If the earlier ones had something else, it sets them aside.
 func (c *huntLog) openInputs(run results.PlanFile) error {
 	c.madeWith = run
-	var then results.PlanFile
-	text, _ := results.ReadRegular(filepath.Join(c.dir, inputsName))
-	_ = json.Unmarshal(text, &then) // what is not recorded is no change
-	if changed := strings.Join(inputs.Sums{}.Stale(then), ", "); changed != "" {
+	then, now := c.readInputs(), inputs.Sums{}
+	if changed := strings.Join(now.Stale(then), ", "); changed != "" {
 		runs, _ := fs.Glob(os.DirFS(c.dir), "seed-*") // the pattern is well-formed
 		if err := launch.SetAside(c.dir, changed, "all seeds", append(runs, traitsName, seedsName)); err != nil {
 			return err
 		}
-		return exit.Harness(c.saveInputs(nil))
+		return exit.Harness(c.saveInputs(parts.Origin{}))
 	}
 	if seeds, err := os.Stat(filepath.Join(c.dir, seedsName)); err == nil {
 		c.madeWith.Started = cmp.Or(then.Started, seeds.ModTime()) // earlier releases recorded no time
 	}
-	return exit.Harness(c.saveInputs(then.Origin.Inputs))
+	inputs.NoteUnchecked(os.Stderr, now.Unchecked(then), inputs.NewDirectoryAdvice)
+	return exit.Harness(c.saveInputs(then.Origin))
+}
+
+// readInputs returns what saveInputs wrote. What is not recorded is no change, so it ignores errors.
+func (c *huntLog) readInputs() (then results.PlanFile) {
+	text, _ := results.ReadRegular(filepath.Join(c.dir, inputsName))
+	_ = json.Unmarshal(text, &then)
+	o := &then.Origin
+	if o.Withheld == nil { // 11a30fc6 did not say which inputs may hold secrets
+		o.Inputs, o.Withheld = nil, o.Inputs
+	}
+	text, _ = results.ReadRegular(filepath.Join(c.dir, withheld.File))
+	o.Withheld.Fill(text)
+	return then
 }
 
 // addInputs records the files of the finished run in the directory. Only a run can tell inputs from logs.
@@ -43,15 +56,15 @@ func (c *huntLog) addInputs(path string) error {
 	if dir, err := results.Open(path); err == nil {
 		run, _ = dir.ReadPlan() // what is not recorded is no change
 	}
-	return c.saveInputs(run.Origin.Inputs)
+	return c.saveInputs(run.Origin)
 }
 
 // saveInputs writes the file, with more inputs. An input keeps its first hash, so an edit during the hunt is a change.
-func (c *huntLog) saveInputs(more inputs.Sums) error {
-	all := inputs.Sums{}
-	maps.Copy(all, more)
-	maps.Copy(all, c.madeWith.Origin.Inputs)
-	c.madeWith.Origin.Inputs = all
+func (c *huntLog) saveInputs(more parts.Origin) error {
+	c.madeWith.Origin = inputs.Join(c.madeWith.Origin, more)
+	if err := inputs.SaveWithheld(c.dir, c.madeWith.Origin.Withheld); err != nil {
+		return err
+	}
 	text, err := json.Marshal(c.madeWith)
 	if err != nil {
 		return err

@@ -8,11 +8,11 @@ import (
 	"github.com/reckon-bench/reckon/results/matrix/index"
 )
 
-// NoteReused prints when the finished cells that had a program of the user's were run. advice says how to repeat them.
+// NoteReused prints what may have changed unnoticed since the finished cells were run. advice says how to repeat them.
 func NoteReused(dir *campaign.Dir, advice string) {
 	var paths []string
 	for _, c := range dir.Index.Cells {
-		if c.State == index.Finished && inputs.HasUserProgram(c.Words, c.Flags) {
+		if c.State == index.Finished {
 			paths = append(paths, dir.Path(index.CellsDir, c.Name))
 		}
 	}

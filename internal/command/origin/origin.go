@@ -69,13 +69,9 @@ func Complete(o parts.Origin, fs *pflag.FlagSet) parts.Origin {
 	if len(files) > 0 && o.Files == nil {
 		o.Files = files
 	}
-	sums := inputs.Sums{}
-	maps.Copy(sums, o.Inputs)
-	sums.Add(slices.Concat(opened.Paths(), inputs.FileValues(given))...)
-	o.Inputs = sums
-	if len(o.Inputs) == 0 {
-		o.Inputs = nil // plan.json omits a zero origin
-	}
+	public, secret := opened.Paths()
+	secret = slices.AppendSeq(secret, maps.Keys(o.Withheld)) // Argument passes only their names
+	inputs.Record(&o, append(public, inputs.FileValues(given)...), secret)
 	return o
 }
 

@@ -7,18 +7,27 @@ import (
 	"sync"
 )
 
+// paths says of each file whether it may hold secrets.
 var paths sync.Map
 
 // Add notes that the file is read.
-func Add(path string) { paths.Store(path, nil) }
+func Add(path string) { paths.LoadOrStore(path, false) }
+
+// AddSecret notes that the file is read, and may hold secrets, as an environment file does.
+func AddSecret(path string) { paths.Store(path, true) }
 
 // Paths returns the files that were added, in order of name.
-func Paths() (all []string) {
-	for path := range paths.Range {
-		all = append(all, path.(string))
+func Paths() (public, secret []string) {
+	for path, isSecret := range paths.Range {
+		if isSecret.(bool) {
+			secret = append(secret, path.(string))
+		} else {
+			public = append(public, path.(string))
+		}
 	}
-	slices.Sort(all)
-	return all
+	slices.Sort(public)
+	slices.Sort(secret)
+	return public, secret
 }
 
 // Reset empties the list, for a process that runs another command.

@@ -21,37 +21,45 @@ import (
 type CommandFiles map[string]os.FileInfo
 
 // AddCommandFiles adds to the prepared plan's origin every existing file that a command of its store, clients or
-// application names. Only the run shows which of them are outputs, so call ForgetWritten after it.
+// application names. All but the programs may hold secrets. Only the run shows which of them are outputs, so call
+// ForgetWritten after it.
 func AddCommandFiles(p *plan.Plan) CommandFiles {
-	var names []string
+	var programs, names []string
+	if found := p.Prepared; found != nil && found.Root == "" && strings.HasPrefix(found.Path, absolute(".")+"/") {
+		programs = append(programs, found.Path) // Prepared has only its absolute path
+	}
 	for _, command := range userCommands(p) {
+		programs = append(programs, programNames(command)...)
 		names = append(names, namesInCommand(command)...)
 	}
-	sums := Sums{}
-	maps.Copy(sums, p.Origin.Inputs)
+	isProgram := map[string]bool{}
+	for _, name := range programs {
+		isProgram[absolute(name)] = true
+	}
+	names = slices.DeleteFunc(names, func(name string) bool { return isProgram[absolute(name)] })
 	files := CommandFiles{}
-	for _, name := range sums.Add(names...) {
+	for _, name := range Record(&p.Origin, programs, names) {
 		if info, err := os.Stat(name); err == nil {
 			files[name] = info
 		}
-	}
-	if len(sums) > 0 {
-		p.Origin.Inputs = sums
 	}
 	return files
 }
 
 // ForgetWritten removes from the run's plan.json the files that were written meanwhile, such as logs.
 func (files CommandFiles) ForgetWritten(dir *results.Dir, run results.PlanFile) error {
-	all := run.Origin.Inputs
-	run.Origin.Inputs = maps.Clone(all)
+	run.Origin.Inputs = maps.Clone(run.Origin.Inputs)
+	run.Origin.Withheld = maps.Clone(run.Origin.Withheld)
+	anyWritten := false
 	for name, before := range files {
 		after, err := os.Stat(name)
 		if err != nil || after.Size() != before.Size() || !after.ModTime().Equal(before.ModTime()) {
 			delete(run.Origin.Inputs, name)
+			delete(run.Origin.Withheld, name)
+			anyWritten = true
 		}
 	}
-	if len(run.Origin.Inputs) == len(all) {
+	if !anyWritten {
 		return nil
 	}
 	return dir.WritePlan(run)
@@ -78,11 +86,16 @@ func userCommands(p *plan.Plan) (all [][]string) {
 // shellWord matches a word of a shell's line, with its quotes.
 var shellWord = regexp.MustCompile(`(?:"[^"]*"|'[^']*'|\\.|[^\s;&|<>()])+`)
 
-// namesInCommand returns all that may be the name of a file in the command, and the path of its program.
-func namesInCommand(args []string) (names []string) {
+// programNames returns what may be the file of the command's program.
+func programNames(args []string) (names []string) {
 	if program, err := exec.LookPath(shellWord.FindString(strings.Join(args, " "))); err == nil {
 		names = append(names, program)
 	}
+	return append(names, args[:min(1, len(args))]...)
+}
+
+// namesInCommand returns all that may be the name of a file in the command.
+func namesInCommand(args []string) (names []string) {
 	for _, arg := range args {
 		names = append(names, namesInArgument(arg)...)
 	}
@@ -105,10 +118,14 @@ func belowDirectories(names []string) (paths []string) {
 }
 
 // namesInArgument returns the argument, its parts as in --jars=a.jar:b.jar, and the same of each word that a shell
-// would find in it.
+// would find in it. The target of a redirection of output is left out.
 func namesInArgument(arg string) []string {
 	names := append(strings.FieldsFunc(arg, func(r rune) bool { return strings.ContainsRune("=,:", r) }), arg)
-	for _, word := range shellWord.FindAllString(arg, -1) {
+	for _, at := range shellWord.FindAllStringIndex(arg, -1) {
+		if strings.HasSuffix(strings.TrimRight(arg[:at[0]], " \t&|"), ">") {
+			continue
+		}
+		word := arg[at[0]:at[1]]
 		if unquoted, err := shellwords.Parse(word); err == nil && len(unquoted) == 1 {
 			word = unquoted[0]
 		}

@@ -52,11 +52,16 @@ func TestFilesOfCommandsAreFound(t *testing.T) {
 		"cat a.py ./a.py":                      {"a.py"},
 		"cd src && python3 ./main.py":          {"src/main.py"},
 		"env --chdir=src python3 main.py":      {"src/main.py"},
+		`sh -c 'cat a.py 2>>store'`:            {"a.py"},
+		`cat > "my b.py" a.py &>store >|a.jar`: {"a.py"},
+		"cat 2>&1 a.py | cat >store <a.jar":    {"a.jar", "a.py"},
+		"cat store >>store":                    {"store"},
+		"cat " + absolute("src/main.py"):       {"src/main.py"},
 		"installed --fast":                     {installed},
 	} {
 		p := planWithStore(line)
 		AddCommandFiles(p)
-		if got := slices.Sorted(maps.Keys(p.Origin.Inputs)); !slices.Equal(got, want) {
+		if got := slices.Sorted(maps.Keys(sumsOf(p.Origin))); !slices.Equal(got, want) {
 			t.Errorf("%s: got %q, want %q", line, got, want)
 		}
 	}

@@ -18,7 +18,7 @@ import (
 	"github.com/reckon-bench/reckon/results/provenance"
 )
 
-// Sums has the SHA-256 of files, by their names.
+// Sums has the SHA-256 of files, by their names. An unknown one is "".
 type Sums map[string]string
 
 // maxBytes leaves out files that take too long to read before every run.
@@ -27,7 +27,11 @@ const maxBytes = 256 << 20
 // Named returns the files that are values of the flags.
 func Named(flags plan.Flags) Sums {
 	sums := Sums{}
-	sums.Add(FileValues(flags)...)
+	for _, name := range FileValues(flags) {
+		if sum := sumOf(name); sum != "" {
+			sums[name] = sum
+		}
+	}
 	return sums
 }
 
@@ -37,29 +41,6 @@ func FileValues(flags plan.Flags) []string {
 	values := slices.Concat(slices.Collect(maps.Values(flags))...)
 	slices.Sort(values)
 	return slices.DeleteFunc(values, func(value string) bool { return !strings.ContainsAny(value, "./") })
-}
-
-// Add hashes those of the names that are regular files, and returns their keys. A file keeps the key that it has, even
-// if its path is spelled differently now.
-func (now Sums) Add(names ...string) (keys []string) {
-	keyOf := map[string]string{}
-	for key := range now {
-		keyOf[absolute(key)] = key
-	}
-	seen := map[string]bool{}
-	for _, name := range names {
-		path := absolute(name)
-		if seen[path] {
-			continue
-		}
-		seen[path] = true
-		if sum := sumOf(name); sum != "" {
-			key := cmp.Or(keyOf[path], name)
-			now[key] = sum
-			keys = append(keys, key)
-		}
-	}
-	return keys
 }
 
 func absolute(name string) string {
@@ -87,13 +68,7 @@ func sumOf(name string) string {
 
 // Recorded returns the files that a run was made with. Runs of earlier releases recorded fewer of them.
 func Recorded(run results.PlanFile) Sums {
-	sums := Sums{}
-	maps.Copy(sums, run.Origin.Inputs)
-	for _, file := range run.Origin.Files {
-		if file.SHA256 != "" {
-			sums[file.Name] = file.SHA256
-		}
-	}
+	sums := sumsOf(run.Origin)
 	if p := run.Prepared; p != nil && p.SHA256 != "" && p.Root == "" {
 		if !slices.Contains(slices.Collect(maps.Values(sums)), p.SHA256) { // else a flag has named it
 			_, path, _ := strings.Cut(p.Word, "@") // in the lab, Path is that of a copy
@@ -106,18 +81,44 @@ func Recorded(run results.PlanFile) Sums {
 	return sums
 }
 
-// Changed returns the names of the run's files that have another content now. A missing file is not among them,
+// Changed returns the names of the run's files that have another content now. A missing file or hash is no change,
 // because the matrix may have moved to another machine. now caches the present sums.
 func (now Sums) Changed(run results.PlanFile) (names []string) {
 	for name, then := range Recorded(run) {
-		if _, known := now[name]; !known {
-			now[name] = sumOf(name)
-		}
-		if now[name] != "" && now[name] != then {
+		differs := func(sum string) bool { return sum != then }
+		if then != "" && slices.ContainsFunc(now.present(run, name), differs) {
 			names = append(names, name)
 		}
 	}
 	return names
+}
+
+// Unchecked returns the names of the run's files in which Changed would not notice an edit.
+func (now Sums) Unchecked(run results.PlanFile) (names []string) {
+	for name, then := range Recorded(run) {
+		if then == "" || len(now.present(run, name)) == 0 {
+			names = append(names, name)
+		}
+	}
+	return names
+}
+
+// present returns the sums that the run's file has now. A path that was made relative may have moved with the project,
+// or the command may still name its old place, so both count.
+func (now Sums) present(run results.PlanFile, name string) (sums []string) {
+	paths := []string{absolute(name)}
+	if project := run.Origin.Directory; project != "" && !filepath.IsAbs(name) {
+		paths = append(paths, filepath.Join(project, name))
+	}
+	for _, path := range paths {
+		if _, known := now[path]; !known {
+			now[path] = sumOf(path)
+		}
+		if now[path] != "" {
+			sums = append(sums, now[path])
+		}
+	}
+	return sums
 }
 
 // Stale names all that the run would be made with another version of now: the files of Changed, and reckon's own parts.
@@ -180,14 +181,20 @@ func Mixed(runs []results.PlanFile) (notes []string) {
 		}
 		counts[what][version]++
 	}
+	secret := Sums{}
 	for _, run := range runs {
+		maps.Copy(secret, run.Origin.Withheld)
 		add("reckon", run.Versions["reckon"])
 		sums := Recorded(run)
 		if p := run.Prepared; p != nil && p.Data != nil && p.Data.SHA256 != "" {
-			sums[strings.Join(run.Flags["from-snapshot"], " ")] = p.Data.SHA256
+			snapshot := strings.Join(run.Flags["from-snapshot"], " ")
+			sums[snapshot] = p.Data.SHA256
+			delete(secret, snapshot) // it was only too large
 		}
 		for name, sum := range sums {
-			add(name, fmt.Sprintf("SHA-256 %.8s", sum))
+			if sum != "" {
+				add(name, fmt.Sprintf("SHA-256 %.8s", sum))
+			}
 		}
 	}
 	for _, what := range slices.Sorted(maps.Keys(counts)) {
@@ -195,9 +202,14 @@ func Mixed(runs []results.PlanFile) (notes []string) {
 		for _, version := range slices.Sorted(maps.Keys(counts[what])) {
 			versions = append(versions, fmt.Sprintf("%d with %s", counts[what][version], version))
 		}
-		if len(versions) > 1 {
-			notes = append(notes, "The runs had different versions of "+what+": "+strings.Join(versions, ", ")+".")
+		if len(versions) < 2 {
+			continue
 		}
+		note := "The runs had different versions of " + what
+		if _, isSecret := secret[what]; !isSecret {
+			note += ": " + strings.Join(versions, ", ")
+		}
+		notes = append(notes, note+".")
 	}
 	return notes
 }

@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"github.com/reckon-bench/reckon/internal/syntax/noun"
+	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/plan"
-	"github.com/reckon-bench/reckon/results"
 )
 
 // NewDirectoryAdvice is how most commands make their runs again.
@@ -22,22 +22,33 @@ func HasUserProgram(w plan.Words, flags plan.Flags) bool {
 	return w.System == "program" || hasApp || strings.Join(flags["client-cmd"], "") != ""
 }
 
-// NoteReused prints when the runs in the directories were made, if they had a program of the user's. advice says how to
-// make them again.
+// NoteReused prints when the runs in the directories were made, if they had a program of the user's, and which of their
+// files cannot be checked. advice says how to make them again.
 func NoteReused(w io.Writer, paths []string, advice string) {
 	var starts []time.Time
+	var unchecked []string
+	now := Sums{}
 	for _, path := range paths {
-		dir, err := results.Open(path)
-		if err != nil {
-			continue
-		}
-		if run, err := dir.ReadPlan(); err == nil && HasUserProgram(run.Words, run.Flags) {
+		run, _ := readPlan(path) // a damaged run is reported where it is read
+		unchecked = append(unchecked, now.Unchecked(run)...)
+		if HasUserProgram(run.Words, run.Flags) {
 			starts = append(starts, run.Started)
 		}
 	}
 	if len(starts) > 0 {
 		NoteReusedSince(w, len(starts), slices.MinFunc(starts, time.Time.Compare), advice)
 	}
+	NoteUnchecked(w, unchecked, advice)
+}
+
+// NoteUnchecked prints the files of reused runs that cannot be checked, if there are any.
+func NoteUnchecked(w io.Writer, names []string, advice string) {
+	if len(names) == 0 {
+		return
+	}
+	list := strings.Join(slices.Compact(slices.Sorted(slices.Values(names))), ", ")
+	fmt.Fprintf(w, "note: reusing runs without checking %s (missing, above %d MiB, or without a stored hash). "+
+		"After a change, %s.\n", history.Printable(list), maxBytes>>20, advice)
 }
 
 // NoteReusedSince prints the note of NoteReused, given the number of runs and the start of the oldest.

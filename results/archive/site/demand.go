@@ -79,7 +79,7 @@ func (d *drawer) draw(ctx context.Context, x *archive.Index, run string) (map[st
 		return nil, err
 	}
 	if d.run != run || !d.since.Equal(info.ModTime()) { // a revision gives the directory to another run
-		files, err := drawCopy(ctx, root.FS(), run)
+		files, err := drawCopy(ctx, root, run)
 		if err != nil {
 			return nil, fmt.Errorf("draw the report of %s: %w", run, err)
 		}
@@ -89,7 +89,7 @@ func (d *drawer) draw(ctx context.Context, x *archive.Index, run string) (map[st
 }
 
 // drawCopy draws a copy of the run, and returns the report and the plots.
-func drawCopy(ctx context.Context, from fs.FS, run string) (map[string][]byte, error) {
+func drawCopy(ctx context.Context, from *os.Root, run string) (map[string][]byte, error) {
 	scratch, err := os.MkdirTemp("", "reckon-serve-*")
 	if err != nil {
 		return nil, err

@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/reckon-bench/reckon/internal/result/placeholder"
+	"github.com/reckon-bench/reckon/internal/run/withheld"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/archive"
 	"github.com/reckon-bench/reckon/results/matrix/index"
@@ -59,7 +60,7 @@ func (s *Site) copy(x *archive.Index, out string, records bool) error {
 		return fmt.Errorf("write the site: %w", err)
 	}
 	defer root.Close()
-	e := export{root.FS(), filepath.Join(out, "run"), records}
+	e := export{root, filepath.Join(out, "run"), records}
 	for _, r := range x.Runs {
 		err := e.run(r.Path)
 		if err == nil {
@@ -73,7 +74,7 @@ func (s *Site) copy(x *archive.Index, out string, records bool) error {
 		names := []string{
 			index.PageFile, index.MatrixFile, index.IndexFile, index.CSVFile, index.JUnitFile, index.SummaryFile,
 		}
-		figures, _ := fs.ReadDir(e.from, path.Join(m.Path, results.PlotsDir)) // a matrix may have none
+		figures, _ := fs.ReadDir(e.from.FS(), path.Join(m.Path, results.PlotsDir)) // a matrix may have none
 		for _, f := range figures {
 			if f.Type().IsRegular() {
 				names = append(names, path.Join(results.PlotsDir, f.Name()))
@@ -98,17 +99,17 @@ func fillInScorecard(path string) error {
 }
 
 type export struct {
-	from    fs.FS
+	from    *os.Root
 	to      string
 	records bool
 }
 
 // unpublished are the parts of a run that are never published.
-var unpublished = map[string]bool{results.ScratchDir: true, "pcap": true}
+var unpublished = map[string]bool{results.ScratchDir: true, "pcap": true, withheld.File: true}
 
 // run copies a run, or its page and what belongs to it.
 func (e export) run(dir string) error {
-	return fs.WalkDir(e.from, dir, func(at string, d fs.DirEntry, err error) error {
+	return fs.WalkDir(e.from.FS(), dir, func(at string, d fs.DirEntry, err error) error {
 		if err != nil {
 			return err
 		}
@@ -159,11 +160,15 @@ func (e export) file(name string) error {
 		})
 		return os.WriteFile(to, b, 0o666)
 	}
+	content, err := redacted(filepath.Join(e.from.Name(), name), f)
+	if err != nil {
+		return err
+	}
 	copied, err := os.Create(to)
 	if err != nil {
 		return err
 	}
-	_, err = io.Copy(copied, f)
+	_, err = io.Copy(copied, content)
 	if cerr := copied.Close(); err == nil {
 		err = cerr
 	}

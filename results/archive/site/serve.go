@@ -8,10 +8,12 @@ import (
 	"net/url"
 	"os"
 	"path"
+	"path/filepath"
 	"strconv"
 	"strings"
 	"time"
 
+	"github.com/reckon-bench/reckon/internal/run/withheld"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/archive"
 	"github.com/reckon-bench/reckon/results/measure"
@@ -134,11 +136,16 @@ func (s *Site) file(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	defer f.Close()
-	if !info.IsDir() {
-		serveFile(w, r, name, f)
+	if info.IsDir() {
+		listing(w, r, f, name)
 		return
 	}
-	listing(w, r, f, name)
+	content, err := redacted(filepath.Join(x.Root, name), f)
+	if err != nil {
+		http.Error(w, err.Error(), http.StatusInternalServerError)
+		return
+	}
+	serveFile(w, r, name, content)
 }
 
 func serveFile(w http.ResponseWriter, r *http.Request, name string, content io.ReadSeeker) {
@@ -156,7 +163,7 @@ func serveFile(w http.ResponseWriter, r *http.Request, name string, content io.R
 
 // open opens a regular file or directory of a run or matrix.
 func open(x *archive.Index, name string) (*os.File, fs.FileInfo, error) {
-	if !x.Has(name) || !fs.ValidPath(name) {
+	if !x.Has(name) || !fs.ValidPath(name) || path.Base(name) == withheld.File {
 		return nil, nil, fs.ErrNotExist
 	}
 	root, err := os.OpenRoot(x.Root)
@@ -180,7 +187,7 @@ func listing(w http.ResponseWriter, r *http.Request, f *os.File, name string) {
 	}
 	var names []string
 	for _, e := range entries {
-		if e.Name() == results.ScratchDir {
+		if e.Name() == results.ScratchDir || e.Name() == withheld.File {
 			continue
 		}
 		if e.IsDir() {

@@ -97,7 +97,7 @@ func (j *journal) replay(dir string, changed func() error) error {
 			return err
 		}
 		// Files are overwritten in place, because the session holds a lock on matrix.yaml.
-		if err := errors.Join(root.WriteFile(name, content, 0o644), changed()); err != nil {
+		if err := errors.Join(root.WriteFile(name, content, 0o666), changed()); err != nil {
 			return err
 		}
 	}

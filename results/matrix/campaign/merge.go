@@ -3,6 +3,7 @@ package campaign
 import (
 	"cmp"
 	"fmt"
+	"io/fs"
 	"maps"
 	"os"
 	"path/filepath"
@@ -11,7 +12,9 @@ import (
 
 	"github.com/reckon-bench/reckon/internal/machine/sparse"
 	"github.com/reckon-bench/reckon/internal/result/drilldir"
+	"github.com/reckon-bench/reckon/internal/result/inputs"
 	"github.com/reckon-bench/reckon/internal/result/userdata"
+	"github.com/reckon-bench/reckon/internal/run/withheld"
 	"github.com/reckon-bench/reckon/internal/syntax/noun"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/matrix"
@@ -213,12 +216,13 @@ func (m *merging) head(x *index.Index, s *Dir) {
 	}
 	for _, n := range s.Index.Notes {
 		lacksIt := func(other *Dir) bool { return !slices.Contains(other.Index.Notes, n) }
+		redacted := inputs.RedactNotes([]byte(n), s.Path(index.CellsDir))
 		switch {
 		case slices.Contains(notes(first.file), n): // those of the file are there already
 		case !slices.ContainsFunc(m.shards, lacksIt):
-			x.Note("%s", n)
+			x.Note("%s", redacted)
 		default:
-			x.Note("%s: %s", filepath.Base(s.path), n)
+			x.Note("%s: %s", filepath.Base(s.path), redacted)
 		}
 	}
 }
@@ -246,7 +250,7 @@ func (d *Dir) copyRun(s *Dir, c *matrix.Cell) error {
 		if _, err := os.Stat(s.Path(part)); err != nil {
 			continue // a run that crashed before it made a directory has none
 		}
-		if err := sparse.CopyDir(d.Path(part), s.Path(part), userdata.Is); err != nil {
+		if err := copyRuns(d.Path(part), s.Path(part)); err != nil {
 			return fmt.Errorf("merge: copy %s: %w", s.Path(part), err)
 		}
 	}
@@ -261,4 +265,20 @@ func (d *Dir) copyRun(s *Dir, c *matrix.Cell) error {
 		return fmt.Errorf("merge: copy %s: %w", s.Path(log), err)
 	}
 	return nil
+}
+
+// copyRuns copies a run, or a directory of runs, without private data. Another user's private hashes cannot be read,
+// which is no error.
+func copyRuns(to, from string) error {
+	isPrivate := func(path string) bool { return userdata.Is(path) || filepath.Base(path) == withheld.File }
+	if err := sparse.CopyDir(to, from, isPrivate); err != nil {
+		return err
+	}
+	return filepath.WalkDir(to, func(path string, entry fs.DirEntry, err error) error {
+		if err != nil || entry.Name() != results.PlanName {
+			return err
+		}
+		run := filepath.Dir(path)
+		return inputs.CopyWithheld(run, from+strings.TrimPrefix(run, to))
+	})
 }

@@ -14,6 +14,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/reckon-bench/reckon/internal/machine/opened"
 	"github.com/reckon-bench/reckon/internal/syntax/yamlerr"
 	"github.com/reckon-bench/reckon/reckon/flags"
 	"github.com/reckon-bench/reckon/reckon/parts"
@@ -81,6 +82,7 @@ func (t *translation) read(file []byte) (err error) {
 		if !filepath.IsAbs(path) {
 			path = filepath.Join(filepath.Dir(t.etcd.configFile), path)
 		}
+		opened.AddSecret(path) // only environment files are read
 		return flags.ReadFile(path, maxConfigBytes)
 	}}
 	if t.config, err = etcdconfig.Parse(file, t.known, around); err != nil {

@@ -243,8 +243,8 @@ func (p *program) UserCommands(members []reckon.Member) (all [][]string) {
 	add(p.replacer(), d.Client)
 	for _, source := range p.buildSources() {
 		if filepath.IsAbs(source) {
-			files, _ := sourceFiles(source) // Prepare has reported an error
-			all = append(all, files)
+			files, _ := sourceFiles(source)                     // Prepare has reported an error
+			all = slices.AppendSeq(all, slices.Chunk(files, 1)) // each counts as a program
 		}
 	}
 	return all

@@ -59,6 +59,9 @@ func (g *sizeGuard) checkReference(name string, isProject bool) {
 		if err != nil {
 			continue // the parser reports it, if it needs the file
 		}
+		if !isProject {
+			opened.AddSecret(path)
+		}
 		if !info.IsDir() {
 			g.checkFile(path, info)
 			path = filepath.Dir(path)
@@ -77,6 +80,7 @@ func (g *sizeGuard) addProjectDir(dir string) {
 	g.dirs = append(g.dirs, dir)
 	path := filepath.Join(dir, ".env")
 	if info, err := os.Stat(path); err == nil && info.Mode()&(fs.ModeDir|fs.ModeNamedPipe) == 0 {
+		opened.AddSecret(path)
 		g.checkFile(path, info)
 	}
 }

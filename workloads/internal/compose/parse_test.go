@@ -67,10 +67,12 @@ func TestFilesThatTheParserReadsAreListed(t *testing.T) {
 	_, _, err := load(t, withEtcd+"  web: {image: web, env_file: web.env}\ninclude: [sub/a.yaml]", nil,
 		".env", "A=1", "web.env", "B=1", "sub/a.yaml", "services: {}", "unused.env", "C=1")
 	var got []string
-	for _, path := range opened.Paths() {
+	public, secret := opened.Paths()
+	for _, path := range slices.Concat(public, []string{"secret:"}, secret) {
 		got = append(got, filepath.Base(path))
 	}
-	if want := []string{".env", "compose.yaml", "a.yaml", "web.env"}; !slices.Equal(got, want) || err != nil {
+	want := []string{"compose.yaml", "a.yaml", "secret:", ".env", "web.env"}
+	if !slices.Equal(got, want) || err != nil {
 		t.Errorf("got %q and %v, want %q", got, err, want)
 	}
 }

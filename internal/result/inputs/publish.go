@@ -1,0 +1,96 @@
+package inputs
+
+import (
+	"bytes"
+	"encoding/json"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"sync"
+
+	"github.com/reckon-bench/reckon/internal/machine/directory"
+	"github.com/reckon-bench/reckon/internal/run/withheld"
+	"github.com/reckon-bench/reckon/results"
+)
+
+// Release 11a30fc6 wrote the hashes of secrets into plan.json, and their first digits into the notes of a matrix. This
+// file removes them from what is published.
+
+// hashInNote matches a hash in a note of Mixed.
+var hashInNote = regexp.MustCompile(`with SHA-256 ([0-9a-f]{8})\b`)
+
+// RedactNotes returns a text about the runs in the directory, with only those hashes that their plans publish.
+func RedactNotes(text []byte, runsDir string) []byte {
+	public := sync.OnceValue(func() (plans [][]byte) {
+		for _, path := range directory.Glob(runsDir, "*") {
+			if run, err := readPlan(path); err == nil {
+				plan, _ := json.Marshal(Only(run)) // it was read from JSON
+				plans = append(plans, plan)
+			}
+		}
+		return plans
+	})
+	return hashInNote.ReplaceAllFunc(text, func(match []byte) []byte {
+		digits := hashInNote.FindSubmatch(match)[1]
+		if slices.ContainsFunc(public(), func(plan []byte) bool { return bytes.Contains(plan, digits) }) {
+			return match
+		}
+		return []byte("with one version")
+	})
+}
+
+// RedactPlan returns the text of the run's plan.json without the hashes of secrets.
+func RedactPlan(text []byte, runDir string) ([]byte, error) {
+	var keys map[string]json.RawMessage
+	if err := json.Unmarshal(text, &keys); err != nil {
+		return nil, err
+	}
+	run, err := readPlan(runDir)
+	if err != nil {
+		return nil, err
+	}
+	for _, sum := range run.Origin.Withheld {
+		if sum != "" && bytes.Contains(keys["origin"], []byte(sum)) {
+			keys["origin"], _ = json.Marshal(run.Origin) // it was read from JSON
+			text, err = json.MarshalIndent(keys, "", "  ")
+			return append(text, '\n'), err
+		}
+	}
+	return text, nil
+}
+
+// CopyWithheld completes the copy of a run: it gets the hashes of secrets in its private file, and nowhere else.
+func CopyWithheld(to, from string) error {
+	run, err := readPlan(from)
+	if err != nil || len(run.Origin.Withheld) == 0 {
+		return nil // a run may have crashed before it wrote its plan
+	}
+	path := filepath.Join(to, results.PlanName)
+	text, err := results.ReadRegular(path)
+	if err == nil {
+		text, err = RedactPlan(text, from)
+	}
+	if err == nil {
+		err = SaveWithheld(to, run.Origin.Withheld)
+	}
+	if err != nil {
+		return err
+	}
+	return results.WriteFile(path, text)
+}
+
+// SaveWithheld writes the directory's private file, unless there are no sums.
+func SaveWithheld(dir string, sums withheld.Sums) error {
+	if len(sums) == 0 {
+		return nil
+	}
+	return directory.ReplaceFile(filepath.Join(dir, withheld.File), sums.Content(), 0o600)
+}
+
+func readPlan(path string) (results.PlanFile, error) {
+	dir, err := results.Open(path)
+	if err != nil {
+		return results.PlanFile{}, err
+	}
+	return dir.ReadPlan()
+}

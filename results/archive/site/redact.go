@@ -1,0 +1,28 @@
+package site
+
+import (
+	"bytes"
+	"io"
+	"path/filepath"
+
+	"github.com/reckon-bench/reckon/internal/result/inputs"
+	"github.com/reckon-bench/reckon/results"
+	"github.com/reckon-bench/reckon/results/matrix/index"
+)
+
+// redacted returns the content of the file at the path, without the hashes of secrets that an earlier release wrote.
+func redacted(path string, content io.ReadSeeker) (io.ReadSeeker, error) {
+	dir, name := filepath.Split(path)
+	switch name {
+	case results.PlanName:
+		text, err := io.ReadAll(content)
+		if err == nil {
+			text, err = inputs.RedactPlan(text, dir)
+		}
+		return bytes.NewReader(text), err
+	case index.PageFile, index.IndexFile, index.JUnitFile, index.SummaryFile:
+		text, err := io.ReadAll(content)
+		return bytes.NewReader(inputs.RedactNotes(text, filepath.Join(dir, index.CellsDir))), err
+	}
+	return content, nil
+}

@@ -1,0 +1,48 @@
+package results
+
+import (
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/reckon-bench/reckon/internal/run/withheld"
+)
+
+// withholdSecrets withholds the inputs that may be environment files, or named inside a user's command. An old plan
+// does not say which those are, so all count that are not known to be something else.
+func withholdSecrets(f *PlanFile) {
+	o := &f.Origin
+	hasApp := slices.Contains(strings.Split(f.Words.Workload, ","), "app")
+	hasCommands := hasApp || f.Words.System == "program" || len(f.Flags["client-cmd"]) > 0
+	if o.Withheld != nil || (!hasCommands && f.Import == nil) {
+		return
+	}
+	public := map[string]bool{} // paths and hashes
+	for _, values := range f.Flags {
+		for _, value := range values {
+			if strings.ContainsAny(value, "./") { // else it is no path
+				public[filepath.Clean(value)] = true
+			}
+		}
+	}
+	for _, command := range slices.Concat(f.Flags["app"], f.Flags["client-cmd"]) {
+		program, _, _ := strings.Cut(command, " ")
+		public[filepath.Clean(program)] = true
+	}
+	for _, file := range o.Files {
+		public[file.SHA256] = true
+	}
+	if f.Prepared != nil {
+		public[f.Prepared.SHA256] = true
+	}
+	for name, sum := range o.Inputs {
+		if public[filepath.Clean(name)] || public[sum] {
+			continue
+		}
+		if o.Withheld == nil {
+			o.Withheld = withheld.Sums{}
+		}
+		o.Withheld[name] = sum
+		delete(o.Inputs, name)
+	}
+}
