@@ -55,6 +55,10 @@ include:
   - {topology: wan, fault: leader, flags: *outlasting}
   - {workload: "uniform,kibishii", fault: leader, flags: *outlasting}
 
+  # The client's remedies for a node that is cut off. Locks need the longer timeout.
+  - {workload: &loads ["uniform,kibishii", "append,lease,lock"], fault: [partial-partition, leader], flags: {balance: least-request, op-timeout: 5s}}
+  - {workload: *loads, fault: [partial-partition, leader], flags: {require-leader: [yes, retry], op-timeout: 5s}}
+
   # Two faults at once, and etcd without pre-vote.
   - {fault: "leader,shape", flags: {number-nodes: 5, fault-between: nodes, fault-loss: 5}}
   - {system: etcd-no-pre-vote, fault: intermittent-full, flags: *often}

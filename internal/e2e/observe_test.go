@@ -362,7 +362,10 @@ func TestObserve(t *testing.T) {
 	if all := sum.Leaders.List; len(all) == 0 || all[0].Node == "" || slices.ContainsFunc(all, stranger) {
 		t.Errorf("leaders: %+v", sum.Leaders)
 	}
-	for _, args := range [][]string{{"mixed,lock,watch"}, {"append,lease", "--lease-ttl", "8s"}} {
+	for _, args := range [][]string{
+		{"mixed,lock,watch"}, {"append,lease", "--lease-ttl", "8s"},
+		{"uniform,lock", "--balance", "least-request", "--require-leader", "retry"},
+	} {
 		s.observes(false, func() []string { return append(args, "--duration", "6s") })
 	}
 }

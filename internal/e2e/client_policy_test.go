@@ -1,0 +1,43 @@
+package e2e_test
+
+import (
+	"testing"
+
+	"github.com/reckon-bench/reckon/results"
+)
+
+// The default client sends a third of its requests to the follower that is cut off.
+func TestClientPoliciesHalveThePartitionsMisses(t *testing.T) {
+	t.Parallel()
+	needHosts(t)
+	missedShare := func(flags string) float64 {
+		s := struckRun(t, faultRun{words: "etcd partial-partition --duration 8s --fault-at 1s --fault-for 6s " +
+			"--op-timeout 2s --slo 1s --link-latency 12ms " + flags})
+		if s.Verdict != results.StatusValid {
+			t.Fatalf("%s: got %s, want a valid run: %s", flags, s.Verdict, s.Reason)
+		}
+		return 1 - s.Degradation.Good.During.Ratio
+	}
+	control := missedShare("--balance balanced")
+	if control < 0.2 {
+		t.Fatalf("the default client missed %.0f %% during the fault, want about a third", 100*control)
+	}
+	for _, flags := range []string{"--balance least-request", "--require-leader retry"} {
+		if got := missedShare(flags); got > control/2 {
+			t.Errorf("%s: missed %.0f %%, want at most half of %.0f %%", flags, 100*got, 100*control)
+		}
+	}
+}
+
+// All disks ignore flushes, and then lose power.
+func TestClientPoliciesHideNoLostWrite(t *testing.T) {
+	t.Parallel()
+	needHosts(t)
+	s := struckRun(t, faultRun{
+		words: "etcd --duration 7s --fault-at 1s --fault-for 3s --balance least-request --require-leader retry",
+		flags: []string{"--faults", "lost-flush target=n1; lost-flush target=n2; lost-flush target=n3"},
+	})
+	if lost := s.Findings.Lost; s.Verdict != results.StatusInvalid || lost == nil || lost.N == 0 {
+		t.Errorf("got %s with the lost writes %+v, want an invalid run that lost some: %s", s.Verdict, lost, s.Reason)
+	}
+}
