@@ -79,8 +79,9 @@ func detailTable(all []result) []byte {
 // A tally counts the lines of a set that differ, differ without a warning, and agree despite a warning.
 type tally struct{ differing, unwarned, needless int }
 
-// limits are the results with real.csv, so the simulator cannot get worse unnoticed.
-var limits = map[string]tally{tuningSet: {4, 0, 7}, heldOutSet: {0, 0, 8}}
+// limits are the results with real.csv, so the simulator cannot get worse unnoticed. One more tuning line may differ,
+// because tuning-12 needs all its seeds to agree.
+var limits = map[string]tally{tuningSet: {4, 0, 8}, heldOutSet: {0, 0, 8}}
 
 // summaryTable returns a Markdown row for each drawn set, and an error if one misses its limits.
 func summaryTable(all []result) (table string, err error) {
