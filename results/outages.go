@@ -1,6 +1,10 @@
 package results
 
-import "cmp"
+import (
+	"cmp"
+
+	"github.com/reckon-bench/reckon/reckon/amount"
+)
 
 // DefinitionsVersion is the version of what the numbers of a summary mean. It rises where the
 // meaning of one changes: summaries of different versions are not compared, but made anew.
@@ -372,8 +376,26 @@ type ErrorCount struct {
 	Outcome string         `json:"outcome"`
 	N       int            `json:"n"`
 	Via     map[string]int `json:"via"` // counts by node; "" means never sent, or unknown
+	// Took is how long these operations took, counted like latencies. It is absent for the sum of the rarest errors,
+	// and in the summaries of earlier releases.
+	Took *TimeRange `json:"took_ms,omitempty"`
 	// Served is true if the error is the store's response that a lease is gone, which counts as service.
 	Served bool `json:"served,omitempty"`
+}
+
+// A TimeRange is the shortest and the longest of several times, in milliseconds.
+type TimeRange struct {
+	Min float64 `json:"min"`
+	Max float64 `json:"max"`
+}
+
+// String returns "7.00 s" or "3 ms to 7.00 s".
+func (r TimeRange) String() string {
+	shortest, longest := amount.Length(r.Min), amount.Length(r.Max)
+	if shortest == longest {
+		return longest
+	}
+	return shortest + " to " + longest
 }
 
 // Compare orders errors by count, the most frequent first.

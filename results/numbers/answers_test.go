@@ -154,7 +154,7 @@ func TestStagesAndErrors(t *testing.T) {
 	}
 	r := readingOf(Info{}, slices.Concat(
 		okRead(1, 2), okWrite(1, 2), lostWrite(1, 2), failure("n1", "through n1: busy"),
-		failure("n2", "through n2: busy"),
+		sentVia("n2", opsOf(1, 8, history.Op{Outcome: history.Failed, Error: "through n2: busy"})),
 		opsOf(1, 2, history.Op{Kind: history.Write, Outcome: history.OK, Txn: &history.Txn{}}),
 		inStage(history.Preload, lostWrite(-2, -1)), inStage(history.Probing, okRead(1, 2)),
 	))
@@ -162,9 +162,10 @@ func TestStagesAndErrors(t *testing.T) {
 	want.Load.Offered, want.Load.OK, want.Load.Failed, want.Load.Unknown = 6, 3, 2, 1
 	want.Load.Writes, want.Load.Idle, want.Preload.Offered, want.Preload.Unknown = 2, 1, 1, 1
 	expect(t, "stages", r.stages(), want)
+	took := func(least, most float64) *results.TimeRange { return &results.TimeRange{Min: least, Max: most} }
 	expect(t, "errors", r.errorCounts(), []results.ErrorCount{
-		{Text: "busy", Outcome: "failed", N: 2, Via: map[string]int{"n1": 1, "n2": 1}},
-		{Text: "no reason given", Outcome: "unknown", N: 1, Via: map[string]int{"n1": 1}},
+		{Text: "busy", Outcome: "failed", N: 2, Via: map[string]int{"n1": 1, "n2": 1}, Took: took(1000, 7000)},
+		{Text: "no reason given", Outcome: "unknown", N: 1, Via: map[string]int{"n1": 1}, Took: took(1000, 1000)},
 	})
 	for kinds, listed := range map[int]int{maxErrorKinds: maxErrorKinds, maxErrorKinds + 2: maxErrorKinds + 1} {
 		var ops []history.Op

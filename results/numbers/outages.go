@@ -314,11 +314,15 @@ func (r *Reading) errorCounts() []results.ErrorCount {
 		}
 		o := r.H.At(i)
 		k := kind{cmp.Or(strings.TrimPrefix(o.Error, "through "+o.Via+": "), "no reason given"), o.Outcome.String()}
+		ms := Millis(o.Latency())
 		if counts[k] == nil {
 			counts[k] = &results.ErrorCount{
 				Text: k.text, Outcome: k.outcome, Via: map[string]int{}, Served: o.NoLease(),
+				Took: &results.TimeRange{Min: ms, Max: ms},
 			}
 		}
+		took := counts[k].Took
+		took.Min, took.Max = min(took.Min, ms), max(took.Max, ms)
 		counts[k].N++
 		counts[k].Via[o.Via]++
 	}

@@ -94,7 +94,11 @@ func operationRows(r run) []Row {
 
 func errorRows(r run) (rows []Row) {
 	for _, e := range r.Errors {
-		rows = append(rows, Row{Label: "error", Value: amount.Count(e.N) + " " + e.Outcome, Detail: e.Text})
+		detail := e.Text
+		if e.Took != nil {
+			detail += ", after " + e.Took.String()
+		}
+		rows = append(rows, Row{Label: "error", Value: amount.Count(e.N) + " " + e.Outcome, Detail: detail})
 	}
 	return rows
 }

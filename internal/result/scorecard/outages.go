@@ -56,7 +56,8 @@ func downtimeRows(r run) []Row {
 
 func nodeOutageRows(r run) (rows []Row) {
 	for _, d := range r.Findings.Outages {
-		if isOfNode(d) {
+		onlyProbes := d.Kind == "reads" && r.Outages.Reads == nil // the load has no reads
+		if isOfNode(d) && !onlyProbes {
 			rows = append(rows, outageRow(r, d))
 		}
 	}
