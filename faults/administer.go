@@ -11,6 +11,7 @@ import (
 
 	"github.com/spf13/pflag"
 
+	"github.com/reckon-bench/reckon/internal/run/ability"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/admin"
 )
@@ -78,7 +79,7 @@ var adminFaults = []struct {
 	},
 	{
 		name:   "compact",
-		doc:    "the store is compacted up to its newest revision at a third of the load",
+		doc:    "the store is compacted up to its newest revision",
 		source: "etcd's guide to maintenance",
 		adminFault: adminFault{
 			plan:   "compact the store",
@@ -108,8 +109,12 @@ func (f *adminFault) Compacts() bool {
 // cluster of three that has lost one tolerates no other failure until the new member votes.
 func (f *adminFault) replacesMember() bool { return f.stopsNode && !f.fatal }
 
+func (*adminFault) Targets() ability.Targets { return ability.OneNode }
+
 func (f *adminFault) Validate(s reckon.Setting) error {
-	errs := []error{s.Suffers(f), oneTarget.check(s), requireNodes(s, f.minNodes, 0, "so that others are left")}
+	errs := []error{
+		s.Suffers(f), validateTarget(s, f.Targets()), requireNodes(s, f.minNodes, 0, "so that others are left"),
+	}
 	if from, _ := middleThird(s); f.replacesMember() && from < minConnectedTime {
 		errs = append(errs, fmt.Errorf("begins at %v, but a member can only be replaced once the others have been "+
 			"connected for a while: want --fault-at %v or later", from, minConnectedTime))

@@ -20,7 +20,7 @@ import (
 func init() {
 	reckon.Faults.Register(reckon.Word[reckon.Fault]{
 		Name:   "revoke-leases",
-		Doc:    "all leases of your application are revoked at a third of the load, as if they had expired",
+		Doc:    "all leases of your application are revoked, as if they had expired",
 		Source: "etcdctl lease revoke; a long pause of the application",
 		New: func(*pflag.FlagSet) reckon.Fault {
 			return &appDataFault{
@@ -52,6 +52,13 @@ type appDataFault struct {
 
 func (*appDataFault) Only() reckon.ClusterKind { return reckon.RealOnly }
 
+func (f *appDataFault) Targets() ability.Targets {
+	if f.step == appstate.RevokeLeases {
+		return ability.ClientTarget
+	}
+	return 0
+}
+
 func (f *appDataFault) Validate(s reckon.Setting) error {
 	if err := cmp.Or(s.Suffers(f), f.checkTarget(s), checkAdminSupport(s), requireApp(s)); err != nil {
 		return err
@@ -74,7 +81,7 @@ func requireApp(s reckon.Setting) error {
 func (f *appDataFault) checkTarget(s reckon.Setting) error {
 	switch {
 	case s.Target == "" || f.step != appstate.RevokeLeases:
-		return noTarget.check(s)
+		return requireNoTarget(s)
 	case !listsClients(s):
 		return fmt.Errorf("--fault-target %s: want the host of an instance, such as c1, or no target", s.Target)
 	case s.HasApp && !s.Traced && !s.Recorded:

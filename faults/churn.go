@@ -143,6 +143,9 @@ func (f *churn) slots(s reckon.Setting) (all []reckon.Setting) {
 // and the cluster settles in another two.
 const minSlotTimeouts = 4
 
+// Isolates is true because the fault draws isolate.
+func (*churn) Isolates() bool { return true }
+
 func (f *churn) Validate(s reckon.Setting) error {
 	from, to := middleThird(s)
 	switch minSlot := minSlotTimeouts * s.ElectionTimeout; {
@@ -151,7 +154,7 @@ func (f *churn) Validate(s reckon.Setting) error {
 	case f.slot > to-from:
 		return fmt.Errorf("--churn-slot %v: must be at most the fault's duration of %v", f.slot, to-from)
 	}
-	return cmp.Or(noTarget.check(s), f.checkImpairments(s))
+	return cmp.Or(requireNoTarget(s), f.checkImpairments(s))
 }
 
 // checkImpairments returns an error if an eligible link fault has impairments that cannot be added to any link of the

@@ -9,7 +9,7 @@ import (
 func init() {
 	reckon.Faults.Register(reckon.Word[reckon.Fault]{
 		Name:   "clock-jump",
-		Doc:    "the leader's clock jumps by --clock-by at a third of the load, and back at two thirds",
+		Doc:    "the leader's clock jumps by --clock-by, and later back",
 		Source: "Jepsen's clock nemesis (bump-time)",
 		New: newNodeFault(nodeFault{
 			Harm: reckon.Harm{Kind: reckon.ClockJump, By: time.Hour}, role: roleLeader,

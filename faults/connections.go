@@ -35,14 +35,14 @@ var connectionFaults = []connectionFault{
 	},
 	{
 		name:   "reset",
-		doc:    "every connection of the leader, or between chosen hosts, is reset at a third of the load",
+		doc:    "every connection of the leader, or between chosen hosts, is reset",
 		source: "a restarted load balancer or firewall",
 		action: ability.Reset, requires: reckon.ConnectionResets,
 		plan: "reset the connections ", detail: "reset the connections ", preposition: "of ",
 	},
 	{
 		name: "drop-connections",
-		doc: "every connection of the leader, or between chosen hosts, goes silent for good at a third of the load. " +
+		doc: "every connection of the leader, or between chosen hosts, goes silent for good. " +
 			"Neither end is told, and new connections work",
 		source: "a NAT or load balancer that forgets connections (cortexproject/cortex#2278, Shopify/toxiproxy#209)",
 		action: ability.Drop, requires: reckon.Refusals,
@@ -78,6 +78,8 @@ func (f *connectionFault) ShareFlagsWith(faults []string) {
 	}
 }
 
+func (*connectionFault) Targets() ability.Targets { return ability.AnyNodes | ability.ClientTarget }
+
 func (f *connectionFault) Validate(s reckon.Setting) error {
 	if err := s.Suffers(f); err != nil {
 		return err
@@ -90,7 +92,7 @@ func (f *connectionFault) Validate(s reckon.Setting) error {
 	case targetsClientHosts(s):
 		return nil
 	}
-	return anyTarget.check(s)
+	return validateTarget(s, f.Targets())
 }
 
 func (f *connectionFault) checkLinks(s reckon.Setting) error {

@@ -37,7 +37,7 @@ type constrained struct{ mode reckon.CutMode }
 func (f *constrained) Validate(s reckon.Setting) error {
 	from, to := middleThird(s)
 	err := cmp.Or(
-		noTarget.check(s),
+		requireNoTarget(s),
 		requireNodes(s, 5, 0, "so that a node that sees one other sees no majority"),
 		rejectLinkDown(f.mode),
 	)

@@ -10,6 +10,7 @@ import (
 
 	"github.com/spf13/pflag"
 
+	"github.com/reckon-bench/reckon/internal/run/ability"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/admin"
 )
@@ -33,6 +34,8 @@ type defrag struct{ order string }
 
 func (*defrag) Only() reckon.ClusterKind { return reckon.RealOnly }
 
+func (*defrag) Targets() ability.Targets { return ability.OneNode | ability.AllTarget }
+
 func (f *defrag) Validate(s reckon.Setting) error {
 	errs := []error{s.Suffers(f), checkAdminSupport(s)}
 	if isGroup(s.Target) && s.Target != roleAll {
@@ -40,7 +43,7 @@ func (f *defrag) Validate(s reckon.Setting) error {
 			fmt.Errorf("target %s: want %s, %s, %s, %s or a node's name",
 				s.Target, roleLeader, roleFollower, roleRandom, roleAll))
 	}
-	return cmp.Or(append(errs, anyTarget.check(s))...)
+	return cmp.Or(append(errs, validateTarget(s, f.Targets()))...)
 }
 
 func (f *defrag) Strikes(s reckon.Setting, rng *rand.Rand) (all []reckon.Strike) {

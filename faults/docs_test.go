@@ -70,22 +70,26 @@ func tables(rows map[string][]string) string {
 func rows(t *testing.T) map[string][]string {
 	all := map[string][]string{}
 	for _, w := range reckon.Faults.Words() {
-		if w.Source == "" {
+		if w.Source == "" && w.Name != "timeline" {
 			t.Errorf("%s has no source", w.Name)
 		}
 		var flags, impairments []string
 		link.NewFlags(0).Set.VisitAll(func(f *pflag.Flag) { impairments = append(impairments, "fault-"+f.Name) })
 		impairments = append(impairments, "fault-netem")
+		ends := []string{"fault-between", "fault-both-ways", "fault-from", "fault-to"}
 		w.Flags().VisitAll(func(f *pflag.Flag) {
-			if !slices.Contains(impairments, f.Name) {
-				flags = append(flags, "`--"+f.Name+"`")
-			} else if f.Name == impairments[0] {
+			switch {
+			case f.Name == impairments[0]:
 				flags = append(flags, "[impairments](#chosen-links)")
+			case f.Name == ends[0]:
+				flags = append(flags, "[ends](#chosen-links)")
+			case !slices.Contains(impairments, f.Name) && !slices.Contains(ends, f.Name):
+				flags = append(flags, "`--"+f.Name+"`")
 			}
 		})
 		if len(flags) > 8 { // it draws other faults
 			flags = slices.DeleteFunc(flags, func(f string) bool { return !strings.HasPrefix(f, "`--"+w.Name+"-") })
-			flags = append(flags, "the flags of the faults that it draws")
+			flags = append(flags, "its faults' flags")
 		}
 		nodes, target := asked(w)
 		takes := slices.DeleteFunc([]string{needsApp(w), nodes, target, strings.Join(flags, ", ")},
@@ -110,9 +114,8 @@ func needsApp(w reckon.Word[reckon.Fault]) string {
 	return ""
 }
 
-// asked returns what the word says when it is asked: how many nodes it needs (nothing: any number), and
-// whom it can strike instead of the node that it names (nothing: nobody).
-func asked(w reckon.Word[reckon.Fault]) (nodes, target string) {
+// acceptor returns a function that reports whether the fault accepts the target among that many nodes.
+func acceptor(w reckon.Word[reckon.Fault]) func(nodes int, target string) bool {
 	fs := pflag.NewFlagSet(w.Name, pflag.ContinueOnError)
 	f := w.New(fs)
 	if trialer, ok := f.(reckon.Trialer); ok && f.(reckon.Validator).Validate(setting(5, time.Minute)) != nil {
@@ -126,13 +129,20 @@ func asked(w reckon.Word[reckon.Fault]) (nodes, target string) {
 	if t, ok := f.(reckon.Trialer); ok && t.Trial().Topology != "" {
 		made = func(n int, load time.Duration) reckon.Setting { return apart(setting(n, load)) }
 	}
-	needs := func(n int, target string) bool {
+	return func(n int, target string) bool {
 		s := made(n, 10*time.Minute)
 		s.Target, s.Simulated = target, onlySimulated(f)
 		s.HasApp, s.Traced = needsApp(w) != "", needsApp(w) != ""
+		s.HasTrees = true
 		s.Certified.Members, s.Certified.Clients = true, true
 		return f.(reckon.Validator).Validate(s) == nil
 	}
+}
+
+// asked returns what the word says when it is asked: how many nodes it needs (nothing: any number), and
+// whom it can strike instead of the node that it names (nothing: nobody).
+func asked(w reckon.Word[reckon.Fault]) (nodes, target string) {
+	needs := acceptor(w)
 	const most = 9
 	least, last := 0, 0
 	for n := most; n > 0; n-- {
@@ -151,7 +161,7 @@ func asked(w reckon.Word[reckon.Fault]) (nodes, target string) {
 	}
 	switch {
 	case needs(max(least, 3), "majority"):
-		target = "`--fault-target` (also several)"
+		target = "`--fault-target` (several)"
 	case needs(max(least, 3), "n1"):
 		target = "`--fault-target`"
 	case needs(max(least, 3), "c1") && needsApp(w) != "":

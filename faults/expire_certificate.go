@@ -8,6 +8,7 @@ import (
 
 	"github.com/spf13/pflag"
 
+	"github.com/reckon-bench/reckon/internal/run/ability"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/admin"
 	"github.com/reckon-bench/reckon/reckon/flags"
@@ -43,8 +44,10 @@ type expireCertificate struct{ of string }
 
 func (*expireCertificate) Only() reckon.ClusterKind { return reckon.RealOnly }
 
+func (*expireCertificate) Targets() ability.Targets { return ability.AnyNodes }
+
 func (f *expireCertificate) Validate(s reckon.Setting) error {
-	errs := []error{s.Suffers(f), anyTarget.check(s)}
+	errs := []error{s.Suffers(f), validateTarget(s, f.Targets())}
 	switch {
 	case !s.Certified.Members:
 		errs = append(errs, errors.New("this run has no certificates that could expire; add --tls all, "+

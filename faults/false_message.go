@@ -6,9 +6,8 @@ import (
 
 func init() {
 	reckon.Faults.Register(reckon.Word[reckon.Fault]{
-		Name: "false-message",
-		Doc: "at a third of the load, a follower receives a message that tells it to stand for election at once, " +
-			"which no node sent",
+		Name:   "false-message",
+		Doc:    "a follower receives a message that tells it to stand for election at once, which no node sent",
 		Source: "messages of a faulty or older peer",
 		New: newNodeFault(nodeFault{
 			Harm: reckon.Harm{Kind: reckon.FalseMessage}, role: roleFollower,

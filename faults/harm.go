@@ -8,6 +8,7 @@ import (
 
 	"github.com/spf13/pflag"
 
+	"github.com/reckon-bench/reckon/internal/run/ability"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/flags"
 )
@@ -34,8 +35,10 @@ func newNodeFault(h nodeFault) func(*pflag.FlagSet) reckon.Fault {
 
 func (*nodeFault) Only() reckon.ClusterKind { return reckon.SimulatedOnly }
 
+func (*nodeFault) Targets() ability.Targets { return ability.AnyNodes }
+
 func (h *nodeFault) Validate(s reckon.Setting) error {
-	errs := []error{s.Suffers(h), anyTarget.check(s)}
+	errs := []error{s.Suffers(h), validateTarget(s, h.Targets())}
 	if cmp.Or(s.Target, h.role) == roleFollower {
 		errs = append(errs, requireFollower(s))
 	}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/spf13/pflag"
 
+	"github.com/reckon-bench/reckon/internal/run/ability"
 	"github.com/reckon-bench/reckon/reckon"
 )
 
@@ -38,11 +39,13 @@ func stateVerbs(s reckon.State) (verb, pastTense string) {
 	return "kill", "killed"
 }
 
-func (*hold) Validate(s reckon.Setting) error {
+func (*hold) Targets() ability.Targets { return ability.AnyNodes | ability.ClientTarget }
+
+func (h *hold) Validate(s reckon.Setting) error {
 	if targetsClient(s) {
 		return nil
 	}
-	if err := anyTarget.check(s); err != nil || s.Target != roleFollower {
+	if err := validateTarget(s, h.Targets()); err != nil || s.Target != roleFollower {
 		return err
 	}
 	return requireFollower(s)

@@ -73,6 +73,8 @@ func newIntermittent(f intermittent) func(*pflag.FlagSet) reckon.Fault {
 // minMTBF limits the number of injections in a window.
 const minMTBF = 10 * time.Millisecond
 
+func (*intermittent) Targets() ability.Targets { return ability.OneNode }
+
 func (f *intermittent) Validate(s reckon.Setting) error {
 	minNodes, why := 3, "so that the others are a majority"
 	if f.role == roleLeader && (s.Target == "" || s.Target == roleLeader) {
@@ -87,7 +89,7 @@ func (f *intermittent) Validate(s reckon.Setting) error {
 	case f.jitter >= 1:
 		return errors.New("--mtbf-jitter 100: must be below 100")
 	}
-	return cmp.Or(oneTarget.check(s), requireNodes(s, minNodes, 0, why), rejectLinkDown(f.mode))
+	return cmp.Or(validateTarget(s, f.Targets()), requireNodes(s, minNodes, 0, why), rejectLinkDown(f.mode))
 }
 
 func (f *intermittent) Requires() []reckon.Requirement { return cutRequirements(f.mode) }

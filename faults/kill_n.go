@@ -8,6 +8,7 @@ import (
 
 	"github.com/spf13/pflag"
 
+	"github.com/reckon-bench/reckon/internal/run/ability"
 	"github.com/reckon-bench/reckon/reckon"
 )
 
@@ -34,6 +35,8 @@ type killN struct {
 	signal reckon.State
 }
 
+func (*killN) Targets() ability.Targets { return ability.OneNode }
+
 func (f *killN) Validate(s reckon.Setting) error {
 	if f.n < 0 || f.n > len(s.Nodes) {
 		return fmt.Errorf("--kill-n %d: want 0 to %d, the number of nodes", f.n, len(s.Nodes))
@@ -44,7 +47,7 @@ func (f *killN) Validate(s reckon.Setting) error {
 	if isGroup(s.Target) {
 		return fmt.Errorf("target %s: --kill-n sets the number of nodes; want leader, follower, random or one node", s.Target)
 	}
-	return oneTarget.check(s)
+	return validateTarget(s, f.Targets())
 }
 
 func (f *killN) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.Strike {

@@ -25,7 +25,7 @@ type linkFault struct {
 	// plan describes the injection in the plan; WHO stands for its target.
 	plan    string
 	role    string // the default target; "" if it has none
-	accepts targetRule
+	accepts ability.Targets
 	// minNodes and maxNodes bound the number of nodes (0: no bound); why gives the reason.
 	minNodes, maxNodes int
 	why                string
@@ -49,14 +49,15 @@ var linkFaults = []linkFault{
 		name:   "partial-partition",
 		doc:    "the leader and one follower are cut from each other, both ways; all else stays connected",
 		source: "NEAT (OSDI'18), Nifty (OSDI'20)",
-		plan:   "cut WHO and one follower from each other", role: roleLeader, accepts: oneTarget,
+		plan:   "cut WHO and one follower from each other", role: roleLeader, accepts: ability.OneNode,
 		minNodes: 2, why: "so that there is a follower", apply: partialPartition,
 	},
 	{ // NEAT's complete partition of one node.
 		name:   "isolate",
 		doc:    "the leader is cut from every node and client",
 		source: "NEAT: complete partition",
-		plan:   "cut WHO from every node and client", role: roleLeader, accepts: anyTarget,
+		plan:   "cut WHO from every node and client", role: roleLeader,
+		accepts:  ability.AnyNodes | ability.ClientTarget,
 		minNodes: 2, why: "so that there is another", isolates: true, apply: isolate,
 	},
 	{
@@ -77,14 +78,14 @@ var linkFaults = []linkFault{
 		name:   "one-way",
 		doc:    "the leader's packets to the other nodes are lost; theirs arrive",
 		source: "NEAT: simplex partition",
-		plan:   "lose the packets of WHO to the other nodes", role: roleLeader, accepts: anyTarget,
+		plan:   "lose the packets of WHO to the other nodes", role: roleLeader, accepts: ability.AnyNodes,
 		minNodes: 2, why: "so that there is another", apply: oneWay,
 	},
 	{
 		name:   "one-way-in",
 		doc:    "the other nodes' packets to the leader are lost; its own arrive",
 		source: "NEAT: simplex partition",
-		plan:   "lose the packets of the other nodes to WHO", role: roleLeader, accepts: anyTarget,
+		plan:   "lose the packets of the other nodes to WHO", role: roleLeader, accepts: ability.AnyNodes,
 		minNodes: 2, why: "so that there is another", apply: oneWayIn,
 	},
 	{ // Jepsen's partition-random-halves, always with a majority on one side.
@@ -105,7 +106,7 @@ var linkFaults = []linkFault{
 		name:   "bridge",
 		doc:    "the nodes are split into two halves that are connected only through one node, drawn at random",
 		source: "Jepsen's bridge; NEAT: partial partition",
-		plan:   "cut two random halves from each other that meet in WHO", role: roleRandom, accepts: oneTarget,
+		plan:   "cut two random halves from each other that meet in WHO", role: roleRandom, accepts: ability.OneNode,
 		minNodes: 3, why: "so that there is somebody on either side", apply: bridge,
 	},
 	{ // OmniPaxos, section 2, published for five nodes. With more, the hub is still the only one that sees a majority.
@@ -135,14 +136,15 @@ var linkFaults = []linkFault{
 		name:   "flaky-link",
 		doc:    "30% of the packets between the leader and one follower are lost, both ways",
 		source: "the 2020 Cloudflare outage",
-		plan:   "lose 30% of the packets between WHO and one follower", role: roleLeader, accepts: oneTarget,
+		plan:   "lose 30% of the packets between WHO and one follower", role: roleLeader, accepts: ability.OneNode,
 		minNodes: 2, why: "so that there is a follower", degrades: true, apply: flakyLink,
 	},
 	{
 		name:   "slow-link",
 		doc:    "the latency between the leader and the other nodes is ten times as high",
 		source: "chaos-mesh",
-		plan:   "make the links of WHO to the other nodes ten times as slow", role: roleLeader, accepts: anyTarget,
+		plan:   "make the links of WHO to the other nodes ten times as slow",
+		role:   roleLeader, accepts: ability.AnyNodes,
 		minNodes: 2, why: "so that there is another", degrades: true, slows: true,
 		validate: requireLatency, apply: slowLink,
 	},
@@ -150,7 +152,7 @@ var linkFaults = []linkFault{
 		name:   "lossy",
 		doc:    "10% of the packets between the leader and the other nodes are lost, both ways",
 		source: "chaos-mesh",
-		plan:   "lose 10% of the packets between WHO and the other nodes", role: roleLeader, accepts: anyTarget,
+		plan:   "lose 10% of the packets between WHO and the other nodes", role: roleLeader, accepts: ability.AnyNodes,
 		minNodes: 2, why: "so that there is another", degrades: true, apply: lossy,
 	},
 }
@@ -181,15 +183,19 @@ type configuredLinkFault struct {
 	impairments impairments
 }
 
+func (f *configuredLinkFault) Targets() ability.Targets { return f.accepts }
+
+func (f *configuredLinkFault) Isolates() bool { return f.isolates }
+
 func (f *configuredLinkFault) Validate(s reckon.Setting) error {
-	if f.isolates && f.accepts == anyTarget && targetsClient(s) {
+	if f.accepts&ability.ClientTarget != 0 && targetsClient(s) {
 		return nil
 	}
 	minNodes := f.minNodes
-	if f.accepts == oneTarget && s.Target != "" && s.Target != roleLeader {
+	if f.accepts == ability.OneNode && s.Target != "" && s.Target != roleLeader {
 		minNodes = max(minNodes, 3) // the target may be a follower, and needs another
 	}
-	errs := []error{f.accepts.check(s), requireNodes(s, minNodes, f.maxNodes, f.why)}
+	errs := []error{validateTarget(s, f.Targets()), requireNodes(s, minNodes, f.maxNodes, f.why)}
 	if f.validate != nil && !f.impairments.given {
 		errs = append(errs, f.validate(s))
 	}

@@ -48,7 +48,7 @@ func (f *loadSpike) Validate(s reckon.Setting) error {
 	case !(rate > s.Rate && rate <= maxSpikeRate):
 		return fmt.Errorf("--spike-rate %v: must be above the --rate of %v, and at most 1,000,000", rate, s.Rate)
 	}
-	return noTarget.check(s)
+	return requireNoTarget(s)
 }
 
 func (f *loadSpike) Strikes(s reckon.Setting, _ *rand.Rand) []reckon.Strike {

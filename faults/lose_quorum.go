@@ -11,6 +11,7 @@ import (
 
 	"github.com/spf13/pflag"
 
+	"github.com/reckon-bench/reckon/internal/run/ability"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/admin"
 )
@@ -34,9 +35,12 @@ func (loseQuorum) Only() reckon.ClusterKind { return reckon.RealOnly }
 
 func (loseQuorum) Salvages() bool { return true }
 
+func (loseQuorum) Targets() ability.Targets { return ability.OneNode }
+
 func (f loseQuorum) Validate(s reckon.Setting) error {
 	errs := []error{
-		s.Suffers(f), oneTarget.check(s), requireNodes(s, 3, 0, "so that a majority can be lost"), checkAdminSupport(s),
+		s.Suffers(f), validateTarget(s, f.Targets()), requireNodes(s, 3, 0, "so that a majority can be lost"),
+		checkAdminSupport(s),
 	}
 	if _, to := middleThird(s); replacementTime(to, len(s.Nodes)-2) >= s.Duration {
 		errs = append(errs, fmt.Errorf("etcd adds members one at a time, so recovery would outlast the load of %v: "+

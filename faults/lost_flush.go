@@ -35,11 +35,13 @@ func (lostFlush) Requires() []reckon.Requirement { return diskRequirements(lostF
 // Trial expects an invalid run: etcd does not survive it.
 func (lostFlush) Trial() reckon.Trial { return reckon.Trial{Invalid: true} }
 
-func (lostFlush) Validate(s reckon.Setting) error {
+func (lostFlush) Targets() ability.Targets { return ability.OneNode | ability.ClientTarget }
+
+func (f lostFlush) Validate(s reckon.Setting) error {
 	if targetsWorker(s) {
 		return nil
 	}
-	return cmp.Or(oneTarget.check(s), requireDisk(s, disk.Block), requireFollower(s))
+	return cmp.Or(validateTarget(s, f.Targets()), requireDisk(s, disk.Block), requireFollower(s))
 }
 
 func (lostFlush) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.Strike {

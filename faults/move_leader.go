@@ -9,15 +9,15 @@ import (
 
 	"github.com/spf13/pflag"
 
+	"github.com/reckon-bench/reckon/internal/run/ability"
 	"github.com/reckon-bench/reckon/reckon"
 )
 
 // The leader hands over, as it does before maintenance. This is the cheapest possible leader change.
 func init() {
 	reckon.Faults.Register(reckon.Word[reckon.Fault]{
-		Name: "move-leader",
-		Doc: "the leader hands over to a follower at a third of the load, " +
-			"as operators do before maintenance (etcdctl move-leader)",
+		Name:   "move-leader",
+		Doc:    "the leader hands over to a follower, as operators do before maintenance (etcdctl move-leader)",
 		Source: "Raft, leadership transfer (Ongaro 2014, section 3.10)",
 		New:    func(*pflag.FlagSet) reckon.Fault { return leaderTransfer{} },
 	})
@@ -25,11 +25,13 @@ func init() {
 
 type leaderTransfer struct{}
 
-func (leaderTransfer) Validate(s reckon.Setting) error {
+func (leaderTransfer) Targets() ability.Targets { return ability.NodeTarget }
+
+func (f leaderTransfer) Validate(s reckon.Setting) error {
 	if s.Target == roleLeader {
 		return errors.New("target leader: that node is already the leader; want follower or a node's name")
 	}
-	return cmp.Or(oneTarget.check(s), checkLeaderTransfer(s), requireFollower(s))
+	return cmp.Or(validateTarget(s, f.Targets()), checkLeaderTransfer(s), requireFollower(s))
 }
 
 // checkLeaderTransfer returns an error if the system does not support leadership transfer.

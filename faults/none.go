@@ -21,6 +21,6 @@ func init() {
 
 type none struct{}
 
-func (none) Validate(s reckon.Setting) error { return noTarget.check(s) }
+func (none) Validate(s reckon.Setting) error { return requireNoTarget(s) }
 
 func (none) Strikes(reckon.Setting, *rand.Rand) []reckon.Strike { return nil }

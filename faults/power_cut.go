@@ -47,6 +47,8 @@ func (*powerCut) HealsItself() bool { return true }
 
 func (f *powerCut) hasExtremeSize() bool { return f.times.isControl() }
 
+func (*powerCut) Targets() ability.Targets { return ability.AnyNodes | ability.ClientTarget }
+
 func (f *powerCut) Validate(s reckon.Setting) error {
 	from, to := f.window(s)
 	if minWindow := 2 * f.off * time.Duration(f.times.n); to-from < minWindow {
@@ -59,7 +61,7 @@ func (f *powerCut) Validate(s reckon.Setting) error {
 	if targetsWorker(s) {
 		return nil
 	}
-	return cmp.Or(anyTarget.check(s), requireDisk(s, disk.FS))
+	return cmp.Or(validateTarget(s, f.Targets()), requireDisk(s, disk.FS))
 }
 
 // window returns the period in which the power cuts happen.

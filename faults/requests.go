@@ -55,7 +55,7 @@ func init() {
 func (requestFault) Only() reckon.ClusterKind { return reckon.RealOnly }
 
 func (f requestFault) Validate(s reckon.Setting) error {
-	if err := cmp.Or(s.Suffers(f), noTarget.check(s), checkAdminSupport(s), requireApp(s)); err != nil {
+	if err := cmp.Or(s.Suffers(f), requireNoTarget(s), checkAdminSupport(s), requireApp(s)); err != nil {
 		return err
 	}
 	if !s.Traced && !s.Recorded {

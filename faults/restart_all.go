@@ -31,7 +31,7 @@ func init() {
 
 type restartAll struct{ signal reckon.State }
 
-func (*restartAll) Validate(s reckon.Setting) error { return noTarget.check(s) }
+func (*restartAll) Validate(s reckon.Setting) error { return requireNoTarget(s) }
 
 func (*restartAll) HealsItself() bool { return true }
 

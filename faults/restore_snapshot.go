@@ -48,7 +48,7 @@ func (*restoreSnapshot) Only() reckon.ClusterKind { return reckon.RealOnly }
 func (*restoreSnapshot) Salvages() bool { return true }
 
 func (f *restoreSnapshot) Validate(s reckon.Setting) error {
-	errs := []error{s.Suffers(f), noTarget.check(s), checkAdminSupport(s)}
+	errs := []error{s.Suffers(f), requireNoTarget(s), checkAdminSupport(s)}
 	if from, _ := middleThird(s); from < minTimeToSnapshot {
 		errs = append(errs,
 			fmt.Errorf("--fault-at %v: must be at least %v, to leave time for saving a snapshot",

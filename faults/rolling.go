@@ -44,7 +44,7 @@ type rolling struct {
 }
 
 func (r *rolling) Validate(s reckon.Setting) error {
-	if err := noTarget.check(s); err != nil || !r.move {
+	if err := requireNoTarget(s); err != nil || !r.move {
 		return err
 	}
 	if err := checkLeaderTransfer(s); err != nil {

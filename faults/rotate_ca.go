@@ -43,7 +43,7 @@ type rotateCA struct{ how string }
 func (*rotateCA) Only() reckon.ClusterKind { return reckon.RealOnly }
 
 func (f *rotateCA) Validate(s reckon.Setting) error {
-	errs := []error{s.Suffers(f), noTarget.check(s)}
+	errs := []error{s.Suffers(f), requireNoTarget(s)}
 	if !s.Certified.Members || !s.Certified.Clients {
 		errs = append(errs, errors.New("it needs TLS for both peers and clients; use --tls all"))
 	}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/spf13/pflag"
 
+	"github.com/reckon-bench/reckon/internal/run/ability"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/disk"
 	"github.com/reckon-bench/reckon/reckon/flags"
@@ -52,8 +53,10 @@ func (f *starve) Requires() []reckon.Requirement {
 // minMemoryBytes is the memory that a program needs to run at all.
 const minMemoryBytes = 4 << 20
 
+func (*starve) Targets() ability.Targets { return ability.AnyNodes }
+
 func (f *starve) Validate(s reckon.Setting) error {
-	errs := []error{s.Suffers(f), anyTarget.check(s)}
+	errs := []error{s.Suffers(f), validateTarget(s, f.Targets())}
 	switch {
 	case f.Limits == limits.Limits{}:
 		errs = append(errs, errors.New("no limit is set; set --starve-cpu, --starve-memory or --starve-io above 0"))

@@ -10,7 +10,6 @@ import (
 	"strings"
 
 	"github.com/reckon-bench/reckon/internal/run/ability"
-	"github.com/reckon-bench/reckon/internal/run/trait"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/flags"
 )
@@ -62,17 +61,14 @@ func describeRole(role string) string {
 	return joinHosts(targetNames(role))
 }
 
-// targetRule says which targets a fault accepts in place of its default.
-type targetRule int
+var errNoTarget = errors.New("this fault takes no target; leave it out")
 
-const (
-	noTarget  targetRule = iota // the fault has no target that could be replaced
-	oneTarget                   // a role or name of a single node
-	anyTarget                   // also groups of nodes
-)
+// requireNoTarget returns an error for any target.
+func requireNoTarget(s reckon.Setting) error { return validateTarget(s, 0) }
 
-// check returns an error for a target that is unknown or that the fault does not accept.
-func (t targetRule) check(s reckon.Setting) error {
+// validateTarget returns an error for a target that is unknown, that is no node, or that stands for more nodes than
+// the fault accepts.
+func validateTarget(s reckon.Setting, accepted ability.Targets) error {
 	if s.Target == "" {
 		return nil
 	}
@@ -93,9 +89,9 @@ func (t targetRule) check(s reckon.Setting) error {
 		return err
 	}
 	switch {
-	case t == noTarget:
-		return fmt.Errorf("target %s: %w", s.Target, trait.ErrNoTarget)
-	case t == oneTarget && isGroup(s.Target):
+	case accepted == 0:
+		return fmt.Errorf("target %s: %w", s.Target, errNoTarget)
+	case accepted&(ability.GroupTarget|ability.AllTarget) == 0 && isGroup(s.Target):
 		one := slices.DeleteFunc(slices.Concat(roles, s.Nodes), isGroup)
 		return fmt.Errorf("target %s: this fault affects one node; want %s", s.Target, strings.Join(one, ", "))
 	case s.Target == roleFollowers, s.Target == roleFollower && !s.Recorded:
@@ -109,7 +105,7 @@ func refuseTarget(s reckon.Setting, advice string) error {
 	if s.Target == "" {
 		return nil
 	}
-	return fmt.Errorf("target %s: %w, and %s", s.Target, trait.ErrNoTarget, advice)
+	return fmt.Errorf("target %s: %w, and %s", s.Target, errNoTarget, advice)
 }
 
 // targetsClient reports whether the target is a client host with a process that faults can hold: an instance of the

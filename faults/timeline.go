@@ -19,28 +19,29 @@ import (
 	"github.com/reckon-bench/reckon/reckon/trigger"
 )
 
-// timelineName is the name of the fault that a timeline file describes.
+// timelineName is the name of the fault that --faults describes.
 const timelineName = "timeline"
 
 func init() {
 	reckon.Faults.Register(reckon.Word[reckon.Fault]{
 		Name: timelineName,
-		Doc: "the faults of a YAML file, each with its own time and target: " +
-			"--faults FILE in place of the fault argument",
-		Source: "yours",
+		Doc:  "the faults that --faults lists, in a line or a file, each with its own time and target",
 		New: func(fs *pflag.FlagSet) reckon.Fault {
 			t := &timeline{}
 			fs.Var(t, "faults",
-				"a timeline that replaces the fault argument, such as 'leader at=10s for=5s; pause at=20s target=n2'. "+
-					"It may also be a file with such lines, or with a YAML list of {fault: NAME, at: TIME, for: TIME, "+
-					"every: TIME, target: ROLE, when: CONDITION, within: TIME, with: {FLAG: VALUE}}")
+				"a `timeline` that replaces the fault argument, such as 'leader at=10s for=5s; pause at=20s "+
+					"target=n2', or a file with one. An entry takes at, for, every, target, when, within, queue "+
+					"and its fault's flags")
 			return t
 		},
 	})
 }
 
-// timeline is the fault that a file describes, and the value of --faults.
-type timeline struct{ entries []timelineEntry }
+// timeline is both a fault and the value of --faults.
+type timeline struct {
+	entries   []timelineEntry
+	commented []string // the faults that comments hide, for a warning
+}
 
 // timelineEntry is one entry of a timeline, as a plan records it.
 type timelineEntry struct {
@@ -59,8 +60,9 @@ type timelineEntry struct {
 	fault                     reckon.Fault
 
 	// How it was typed, for warnings.
-	hasPlus  bool // as in at=+4s
-	replaced []replacedValue
+	hasPlus     bool // as in at=+4s
+	replaced    []replacedValue
+	joinedFault string // see lineEntry
 }
 
 // setting returns the setting for the entry.

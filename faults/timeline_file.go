@@ -43,7 +43,8 @@ const maxTimelineBytes = 1 << 20
 // Set accepts a file's name, or the content of one. An existing file wins.
 func (t *timeline) Set(s string) error {
 	text := []byte(s)
-	if namesFile(s) {
+	isFile := namesFile(s)
+	if isFile {
 		var err error
 		if text, err = examples.ReadFile(s, maxTimelineBytes); err == nil {
 			text, err = toUTF8(text)
@@ -59,12 +60,15 @@ func (t *timeline) Set(s string) error {
 	if err != nil {
 		return err
 	}
-	t.entries = entries
+	*t = timeline{entries: entries}
+	if !isFile {
+		t.commented = commentedFaults(s)
+	}
 	return nil
 }
 
 // inlineSyntax matches what a timeline has and a file's name does not: a separator, a KEY=VALUE or a YAML list.
-var inlineSyntax = regexp.MustCompile(`[;\n]|\S\s+\S*=|^- `)
+var inlineSyntax = regexp.MustCompile(`[;\r\n]|\S\s+\S*=|^- `)
 
 // namesFile reports whether the value of --faults is a file's name. The file may be missing.
 func namesFile(s string) bool {

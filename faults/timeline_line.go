@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/pflag"
 	"go.yaml.in/yaml/v3"
 
+	"github.com/reckon-bench/reckon/internal/syntax/faultline"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/flags"
 )
@@ -16,11 +17,9 @@ import (
 const lineExample = "write entries as in 'leader at=10s for=5s; pause at=20s'"
 
 var (
-	// lineToken matches a comment, a field or a separator. A value may have spaces if it is quoted: netem="delay 80ms".
-	lineToken   = regexp.MustCompile(`#.*|[^\s\pZ=;]+=(?:"[^"]*"|'[^']*')|[^\s\pZ;]+|[;\n]`)
 	quotedValue = regexp.MustCompile(`^("[^"]*"|'[^']*')$`)
 	// firstWord matches the first word after any comments, with the colon that would make it a key of YAML.
-	firstWord = regexp.MustCompile(`^(?:[\s\pZ;]|#.*\n)*([\pL\d][^\s\pZ;,:]*)(\s*:)?`)
+	firstWord = regexp.MustCompile(`^(?:[\s\pZ;]|#[^\r\n]*[\r\n])*([\pL\d][^\s\pZ;,:]*)(\s*:)?`)
 )
 
 // leadingName returns the word with which the text begins, or "" if the text looks like YAML.
@@ -57,7 +56,7 @@ type segment struct {
 func splitSegments(text string) (all []segment) {
 	next := segment{startsEntry: true}
 	line := 1
-	for _, token := range lineToken.FindAllString(text+"\n", -1) {
+	for _, token := range faultline.Tokens(text + "\n") {
 		switch token[0] {
 		case '#':
 		case ';', '\n':
@@ -86,6 +85,9 @@ func readLines(text string) (entries []timelineEntry, err error) {
 	for rest := splitSegments(text); len(rest) > 0; {
 		typed, err := newLineEntry(rest[0].fields)
 		for rest = rest[1:]; err == nil && len(rest) > 0 && typed.isContinuedBy(rest[0]); rest = rest[1:] {
+			if first := rest[0].fields[0]; first.isBare && isFaultName(first.key) {
+				typed.joinedFault = first.key
+			}
 			err = typed.add(rest[0].fields)
 		}
 		if err != nil {
@@ -96,9 +98,32 @@ func readLines(text string) (entries []timelineEntry, err error) {
 			return nil, err
 		}
 		e.replaced = typed.replaced
+		e.joinedFault = typed.joinedFault
 		entries = append(entries, e)
 	}
 	return entries, nil
+}
+
+func isFaultName(word string) bool {
+	_, err := reckon.Faults.Lookup(word)
+	return err == nil
+}
+
+// commentedFaults returns the faults of the entries that follow other text in a comment, as they do after YAML has
+// joined lines. An entry with which a comment begins was disabled on purpose.
+func commentedFaults(text string) (names []string) {
+	for _, token := range faultline.Tokens(text) {
+		if !faultline.IsComment(token) {
+			continue
+		}
+		words := strings.Fields(strings.TrimLeft(token, "#; "))
+		for i := 1; i+1 < len(words); i++ {
+			if strings.Index(words[i+1], "=") > 0 && isFaultName(words[i]) {
+				names = append(names, words[i])
+			}
+		}
+	}
+	return names
 }
 
 // A lineEntry collects the fields of one entry.
@@ -107,6 +132,8 @@ type lineEntry struct {
 	known    []string    // the keys, and the short names of the fault's flags
 	switches []string    // the flags that need no value
 	replaced []replacedValue
+	// joinedFault is a switch that begins a further line, and is also the name of a fault.
+	joinedFault string
 }
 
 // A replacedValue is that of a key which an entry has twice.

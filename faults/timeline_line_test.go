@@ -27,6 +27,8 @@ func TestLinesMeanTheSameAsYAML(t *testing.T) {
 		{"leader\u00a0at=5s; pause", two},
 		{"- fault: leader\n  at: 5s\n- fault: pause", two},
 		{"leader at=1s at=5s; pause", two},
+		{"# a\rleader at=5s # b\rpause", two},
+		{"leader\rpause", "[{fault: leader}, {fault: pause}]"},
 		{"kill-n", "{fault: kill-n}"},
 		{"cut from=n1\nboth-ways; pause target='n2'",
 			"[{fault: cut, with: {from: n1, both-ways: true}}, {fault: pause, target: n2}]"},
@@ -52,6 +54,7 @@ func TestMistakesInLinesAreExplained(t *testing.T) {
 		{"leader at=10s, pause at=20s", "has a comma; " + lineExample},
 		{"leader at=10s,pause at=20s", "has a comma"},
 		{"leader target=n1, pause", `"pause" is not KEY=VALUE`},
+		{"leader\r\n\rpuase at=5s", "line 3:"},
 		{"leader,pause", "begins with one fault"},
 		{"leader; at=5s", "begins with one fault"},
 		{"leader\n\npuase at=5s", `line 3: unknown fault "puase"`},
@@ -84,6 +87,14 @@ func TestAFileWinsOverALineAndADirectoryDoesNot(t *testing.T) {
 func TestSyntaxWarnings(t *testing.T) {
 	for _, tc := range []struct{ line, want string }{
 		{"leader at=60 at=1m", ""},
+		{"leader at=5s; # a failover ring at=15s; # then kill at=25s\n", "a comment hides ring and kill,"},
+		{"leader at=5s\n# pause at=9s kill-n kill-n=2", "a comment hides kill-n,"},
+		{"leader at=5s # kill the leader first\n# pause at=9s for=1s\nring # was at=3s", ""},
+		{"rolling for=15s\nmove-leader at=5s", `continues rolling; write "; move-leader"`},
+		{"rolling for=15s\n; move-leader at=5s", ""},
+		{"rolling for=15s\nmove-leader=true at=5s", ""},
+		{"rolling move-leader\nat=5s", ""},
+		{"cut from=n1\nboth-ways", ""},
 		{"leader at=+4s", ""},
 		{"leader at=4s; leader at=4s", ""},
 		{"leader at=2s at=9s", `entry 1: at is given more than once, so "9s" replaces "2s"`},
@@ -111,6 +122,6 @@ func FuzzTimelineLines(f *testing.F) {
 		if err == nil && len(entries) == 0 {
 			t.Errorf("%q: got neither entries nor an error", text)
 		}
-		(&timeline{entries}).SyntaxWarnings()
+		(&timeline{entries, commentedFaults(text)}).SyntaxWarnings()
 	})
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/spf13/pflag"
 
+	"github.com/reckon-bench/reckon/internal/run/ability"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/disk"
 )
@@ -32,8 +33,10 @@ func (tornWrite) Requires() []reckon.Requirement { return diskRequirements(tornW
 
 func (tornWrite) HealsItself() bool { return true }
 
-func (tornWrite) Validate(s reckon.Setting) error {
-	return cmp.Or(anyTarget.check(s), requireDisk(s, disk.Block))
+func (tornWrite) Targets() ability.Targets { return ability.AnyNodes }
+
+func (f tornWrite) Validate(s reckon.Setting) error {
+	return cmp.Or(validateTarget(s, f.Targets()), requireDisk(s, disk.Block))
 }
 
 func (tornWrite) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.Strike {

@@ -88,7 +88,7 @@ func healsInTime(name string, f reckon.Fault) bool {
 func TestUntargetedFaultsRefuseATarget(t *testing.T) {
 	for _, w := range reckon.Faults.Words() {
 		if _, target := asked(w); trait.Has(w.Name, trait.Untargeted) != (target == "") {
-			t.Errorf("%s takes the targets %q; if none, its Validate must begin with noTarget.check", w.Name, target)
+			t.Errorf("%s takes the targets %q; its method Targets must agree with its Validate", w.Name, target)
 		}
 	}
 }

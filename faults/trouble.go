@@ -8,6 +8,7 @@ import (
 
 	"github.com/spf13/pflag"
 
+	"github.com/reckon-bench/reckon/internal/run/ability"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/disk"
 )
@@ -47,10 +48,17 @@ func (f *diskFault) Requires() []reckon.Requirement { return diskRequirements(f.
 
 func (*diskFault) HealsItself() bool { return true }
 
+func (f *diskFault) Targets() ability.Targets {
+	if f.hitsWorkers {
+		return ability.AnyNodes | ability.ClientTarget
+	}
+	return ability.AnyNodes
+}
+
 func (f *diskFault) Validate(s reckon.Setting) error {
 	var errs []error
 	if !f.hitsWorkers || !targetsWorker(s) {
-		errs = append(errs, anyTarget.check(s), requireDisk(s, f.Needs()))
+		errs = append(errs, validateTarget(s, f.Targets()), requireDisk(s, f.Needs()))
 	}
 	if cmp.Or(s.Target, f.role) == roleFollower {
 		errs = append(errs, requireFollower(s))

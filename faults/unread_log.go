@@ -29,7 +29,7 @@ func (*unreadLog) Only() reckon.ClusterKind { return reckon.RealOnly }
 
 // Validate overrides nodeFault.Validate, which accepts only simulated clusters.
 func (f *unreadLog) Validate(s reckon.Setting) error {
-	return cmp.Or(s.Suffers(f), anyTarget.check(s))
+	return cmp.Or(s.Suffers(f), validateTarget(s, f.Targets()))
 }
 
 // Trial returns test settings in which etcd logs enough to block.

@@ -10,6 +10,7 @@ import (
 	"github.com/reckon-bench/reckon/internal/syntax/retyped"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/link"
+	"github.com/reckon-bench/reckon/reckon/text"
 )
 
 var _ = []ability.Warner{
@@ -99,7 +100,7 @@ func (t *timeline) Warnings(s reckon.Setting) (all []string) {
 			all = append(all, entryWarnings(i, w.Warnings(e.setting(s))...)...)
 		}
 	}
-	return all
+	return append(all, t.defaultTimeWarnings(s)...)
 }
 
 // entryWarnings labels the warnings of the entry with that index.
@@ -112,13 +113,24 @@ func entryWarnings(index int, warnings ...string) (all []string) {
 
 var _ retyped.SyntaxWarner = (*timeline)(nil)
 
-// SyntaxWarnings reports keys that an entry has twice, and times that seem to count from the previous entry.
+// SyntaxWarnings reports entries that became part of a comment or of another entry, keys that an entry has twice, and
+// times that seem to count from the previous entry.
 func (t *timeline) SyntaxWarnings() (all []string) {
+	if len(t.commented) > 0 {
+		const maxShown = 200 // characters
+		all = append(all, fmt.Sprintf("--faults: a comment hides %s, because it lasts to the end of its line; "+
+			"remove it, or keep YAML from joining the lines with \"faults: |\"",
+			text.Line(joinNames(t.commented), maxShown)))
+	}
 	var previous timelineEntry // at the time that the user meant
 	for i, e := range t.entries {
 		for _, r := range e.replaced {
 			all = append(all, entryWarnings(i, fmt.Sprintf("%s is given more than once, so %q replaces %q; "+
 				"for two faults, %s", r.key, r.last, r.lost, lineExample))...)
+		}
+		if e.joinedFault != "" {
+			all = append(all, entryWarnings(i, fmt.Sprintf("the line that begins with %[1]s continues %[2]s; "+
+				"write \"; %[1]s\" for a second fault, or %[1]s=true for the switch", e.joinedFault, e.Word))...)
 		}
 		if e.hasPlus && i > 0 {
 			meant, advice := previous.timeAfter(*e.at)

@@ -17,7 +17,7 @@ func requireWorkers(s reckon.Setting, f reckon.Fault) error {
 	if !s.HasWorkers || s.HasApp {
 		return errors.New("it needs a workload with workers; use kibishii or filetree")
 	}
-	return noTarget.check(s)
+	return requireNoTarget(s)
 }
 
 // drawWorker returns a function that picks a random worker among those that exist at the time of the injection.

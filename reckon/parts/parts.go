@@ -9,6 +9,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"unicode"
 
 	"github.com/spf13/pflag"
 
@@ -305,8 +306,20 @@ func (a *assembler) rejectUnknownFlags(w Words) {
 		if others := flagOwners(name); len(others) > 0 {
 			err = fmt.Errorf("--%s only applies to %s", name, strings.Join(others, "; "))
 		}
+		if len(a.effective["faults"]) > 0 && flagOwnersIn(&reckon.Faults, name) != nil {
+			err = fmt.Errorf("--%s does not apply to the entries of --faults; write %s in the entry that needs it",
+				name, entryField(name, strings.Join(a.flags[name], ",")))
+		}
 		a.errs = append(a.errs, err)
 	}
+}
+
+// entryField returns a fault's flag as an entry of a timeline has it.
+func entryField(flag, value string) string {
+	if strings.ContainsFunc(value, unicode.IsSpace) {
+		value = fmt.Sprintf("%q", value)
+	}
+	return strings.TrimPrefix(flag, "fault-") + "=" + value
 }
 
 // flagOwners lists everything registered that declares the flag, by kind: "the faults churn, kill-n".

@@ -65,3 +65,18 @@ func TestPowerCutWarnsExactlyIfItsIntervalShortensIt(t *testing.T) {
 		}
 	}
 }
+
+func TestAFlagBesideATimelineIsRefusedWithItsKey(t *testing.T) {
+	for _, c := range []struct{ entry, flag, value, key string }{
+		{"kill-n", "kill-n", "2", "kill-n=2"},
+		{"lossy", "fault-netem", "loss 5%", `netem="loss 5%"`},
+	} {
+		_, err := planOfFault("timeline", plan.Flags{"faults": {c.entry}, c.flag: {c.value}})
+		if err == nil || !strings.Contains(err.Error(), "write "+c.key+" in") {
+			t.Errorf("--%s: got %v, want advice to write %s", c.flag, err, c.key)
+		}
+		if _, err := planOfFault("timeline", plan.Flags{"faults": {c.entry + " " + c.key}}); err != nil {
+			t.Error(err)
+		}
+	}
+}

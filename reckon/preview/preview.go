@@ -128,12 +128,13 @@ func (m *model) applyEnd(e plan.End) {
 			m.states[x.Name] = m.state(x.Name)
 		}
 	}
-	m.acting = overlap.Injection{Fault: e.Strike.Fault, From: e.Strike.From, To: e.Strike.To}
+	m.acting = overlap.Injection{Fault: e.Strike.Fault, Entry: e.Strike.Entry, From: e.Strike.From, To: e.Strike.To}
 	m.acting.AllNodes = overlap.TargetsAll(m.plan, e.Strike)
 	m.isDisrupting = false
 	in, err := e.Strike.Inject(context.Background(), m)
 	if err != nil {
 		m.recordError(e.Strike, err)
+		m.injections = append(m.injections, overlap.Injection{Fault: e.Strike.Fault}) // advice must not drop it
 		return
 	}
 	m.healing[e.Strike.Index], m.details[e.Strike.Index] = in.Heal, in.Detail

@@ -39,8 +39,9 @@ func FlagWarnings(p *plan.Plan) []string {
 			all = append(all, w.Warnings(afterWarmup)...)
 		}
 	}
+	all = slices.Concat(all, replacedLeaderWarnings(p), majorityWarnings(p))
 	seen := map[string]bool{} // faults that share a flag warn alike
-	return slices.DeleteFunc(append(all, majorityWarnings(p)...), func(warning string) bool {
+	return slices.DeleteFunc(all, func(warning string) bool {
 		isRepeated := seen[warning]
 		seen[warning] = true
 		return isRepeated

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"io"
 	"os"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -31,6 +32,18 @@ type request struct {
 	replays   bool
 	options   simulate.Options
 	limits    limits.Limits
+}
+
+// argument matches a value in quotes, perhaps after its flag, or else anything up to a space.
+var argument = regexp.MustCompile(`(--[\w-]+=)?(?:'([^']*)'|"([^"]*)")(?:[\s\pZ]|$)|([^\s\pZ]+)`)
+
+// splitArguments splits a command line at the spaces outside quoted values. Unlike a shell, it leaves other quotes,
+// backslashes and operators alone, so that p99<1s and JSON need no escaping.
+func splitArguments(line string) (args []string) {
+	for _, groups := range argument.FindAllStringSubmatch(line, -1) {
+		args = append(args, strings.Join(groups[1:], ""))
+	}
+	return args
 }
 
 // planOf parses a command line with the parsers of the command reckon, and plans its run.

@@ -69,9 +69,9 @@ const withoutMain = "the processes of a run are this test binary: " +
 // as on a machine that is too busy, is repeated twice at most, and only while go test's -timeout leaves
 // the time for it.
 //
-// The command line has the four words and any flags, separated by spaces; more arguments are taken
-// as they are. Where this machine does not permit runs the test is skipped, and with CI=true it
-// fails.
+// The command line has the four words and any flags, separated by spaces. A value with spaces is quoted, as in
+// --faults 'leader at=5s; pause at=20s'. More arguments are taken as they are. Where this machine does not permit runs
+// the test is skipped, and with CI=true it fails.
 //
 // After "simulate", it also takes "scenario FILE...", "trials", --runs, --break, --shrink and --replay. The test then
 // fails if the command would, its log has the command's output, and the summary has only a verdict.
@@ -79,7 +79,7 @@ const withoutMain = "the processes of a run are this test binary: " +
 // terminal. The test's result is that of the same run without the breakpoint.
 func Test(t testing.TB, commandLine string, more ...string) results.Summary {
 	t.Helper()
-	args := append(strings.Fields(commandLine), more...)
+	args := append(splitArguments(commandLine), more...)
 	p, err := planOf(args)
 	if err != nil {
 		t.Fatalf("reckon %s: %v", strings.Join(args, " "), err)
@@ -121,7 +121,7 @@ func meetsThresholds(t testing.TB, s results.Summary, dir *results.Dir) bool {
 // limit, such as "ttr < 2s".
 func Holds(t testing.TB, check string, runs int, commandLine string, more ...string) {
 	t.Helper()
-	args := append(strings.Fields(commandLine), more...)
+	args := append(splitArguments(commandLine), more...)
 	p, err := planOf(args)
 	if err == nil && !p.isSingleRun() {
 		err = errors.New("want the arguments and flags of one run, as Holds chooses the seeds; Test takes this line")

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/reckon-bench/reckon/internal/run/trait"
 	"github.com/reckon-bench/reckon/reckon/flags"
 	"github.com/reckon-bench/reckon/reckon/parts"
 	"github.com/reckon-bench/reckon/results"
@@ -32,6 +33,9 @@ var Fields = []string{"word", "verdict", "since", "until", "flag", "sort"}
 // Parse reads a query from its fields. Its errors name the field and what is allowed.
 func Parse(field func(name string) string) (q Query, err error) {
 	q.Words, q.Flags = pieces(field("word")), pieces(field("flag"))
+	for i, w := range q.Words {
+		q.Words[i] = trait.CanonicalNames(w)
+	}
 	for i, f := range q.Flags {
 		name, value, given := strings.Cut(strings.TrimLeft(f, "-"), "=")
 		_, now := parts.Today(nil, []string{name})

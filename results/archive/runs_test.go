@@ -193,6 +193,7 @@ func TestQuery(t *testing.T) {
 	}
 	x := open(t, root)
 	for fields, want := range map[string]string{
+		"word=kill etcd": "1 0", "word=leader-kill etcd": "1 0",
 		"": "2 1 0", "word=etcd": "1 0", "word=leader etcd": "1 0", "word=lead": "", "verdict=invalid": "2",
 		"since=2026-12-02": "2 1", "until=2026-12-02": "1 0", "flag=rate": "1", "flag=--rate=1000": "1", "flag=rate=10": "",
 		"flag=wan-regions=york,york,london": "2", "flag=--wan-regions=york york london": "2", "flag=wan-regions=york,london": "",

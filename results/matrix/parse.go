@@ -279,6 +279,7 @@ func (p *parser) product(entries []entry, from product) product {
 		case e.key == "flags":
 			for _, fl := range p.flags(e.value) {
 				b.set(fl)
+				b.implyTimeline(fl, entries)
 			}
 		case e.key == "repeats":
 			b.repeats = p.upTo(e, maxRepeats)

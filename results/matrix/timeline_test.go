@@ -114,6 +114,26 @@ func TestFaultAliasesNameTheSameCell(t *testing.T) {
 	}
 }
 
+func TestFaultsImplyTheFaultTimeline(t *testing.T) {
+	for _, tc := range []struct{ text, want string }{
+		{"flags: {faults: pause}", "timeline"},
+		{"flags: {faults: pause}\nfault: [none, timeline]", "none timeline"},
+		{"fault: none\ninclude: {flags: {faults: pause}}", "none timeline"},
+		{"flags: {faults: lossy}\ninclude: {fault: leader, flags: {faults: pause}}", "timeline leader"},
+		{"fault: reset,timeline\nflags: {faults: lossy}\ninclude: {flags: {faults: pause}}",
+			"reset,timeline reset,timeline"},
+	} {
+		_, cells := parsed(t, "system: etcd\ntopology: simple\nworkload: uniform\n"+tc.text)
+		var got []string
+		for _, c := range cells {
+			got = append(got, c.Words.Fault)
+		}
+		if strings.Join(got, " ") != tc.want {
+			t.Errorf("%q: got the faults %q, want %s", tc.text, got, tc.want)
+		}
+	}
+}
+
 func TestPlanWarningsComeOnce(t *testing.T) {
 	for _, tc := range []struct{ value, want string }{
 		{"[[leader at=2s, pause at=9s, isolate at=15s]]", "--faults 'leader at=2s; pause at=9s; isolate at=15s'"},
@@ -121,9 +141,9 @@ func TestPlanWarningsComeOnce(t *testing.T) {
 		{"[{fault: pause, at: 1, for: 1}, {fault: pause, at: +4}]", "write at=6s"},
 		{"leader at=10s; leader at=20s", "the majority is lost"},
 		// Each node leads in one of the three repeats.
-		{"leader; pause target=n1", "pause tests nothing"},
-		{"leader; pause target=n2", "pause tests nothing"},
-		{"leader; pause target=n3", "pause tests nothing"},
+		{"leader; pause at=20s target=n1", "pause tests nothing"},
+		{"leader; pause at=20s target=n2", "pause tests nothing"},
+		{"leader; pause at=20s target=n3", "pause tests nothing"},
 	} {
 		f, cells := parsed(t, timelineMatrix+tc.value+"\n  rate: [10, 20]\nrepeats: 3")
 		must(t, f.Plan(cells))

@@ -25,7 +25,7 @@ type condition struct {
 	value  func(Conditions) string // "" if it is not known
 	asked  func(Conditions) string // rows that agree in it should have the same value; nil: no warning
 	remedy string                  // the flag that helps
-	// refuses reports whether the run does not take that flag. It is nil if all runs do.
+	// refuses reports whether the run cannot use that flag. It is nil if all runs can.
 	refuses func(Conditions) bool
 	// matters reports whether a difference between these runs can change the result.
 	matters func([]Conditions) bool
@@ -99,25 +99,32 @@ var all = []condition{
 	},
 	{
 		name: "the role of the fault's target", remedy: "--fault-target to a node", isDrawn: true,
-		refuses: func(c Conditions) bool { return trait.Has(c.fault, trait.Untargeted) },
+		refuses: Conditions.cannotFixTarget,
 		value:   Conditions.targetRole,
 		asked:   Conditions.askedRole,
 		matters: func([]Conditions) bool { return true },
 	},
 	{
 		name: "the region of the fault's target", remedy: "--fault-target to a node", isDrawn: true,
-		refuses: func(c Conditions) bool { return trait.Has(c.fault, trait.Untargeted) },
+		refuses: Conditions.cannotFixTarget,
 		value:   Conditions.targetRegions,
 		asked:   func(c Conditions) string { return c.layout() + c.Asked.Target },
 		matters: inAny(func(c Conditions) bool { return c.NodesDiffer }),
 	},
 	{
 		name: "whether the fault hit a pinned client's node", remedy: "--fault-target to a node", isDrawn: true,
-		refuses: func(c Conditions) bool { return trait.Has(c.fault, trait.Untargeted) },
+		refuses: Conditions.cannotFixTarget,
 		value:   Conditions.hitPinnedNode,
 		asked:   func(c Conditions) string { return fmt.Sprint(c.PinnedNodes, c.Asked.Target) },
 		matters: func([]Conditions) bool { return true },
 	},
+}
+
+// cannotFixTarget reports whether a node as --fault-target would be refused, or would change what a fault tests.
+func (c Conditions) cannotFixTarget() bool {
+	return slices.ContainsFunc(strings.Split(c.fault, ","), func(fault string) bool {
+		return trait.Has(fault, trait.Untargeted|trait.LeaderLink)
+	})
 }
 
 // mayFillSendBuffer reports whether any run could have filled the smallest send buffer. The kernel uses about half of

@@ -27,6 +27,7 @@ var edits = map[string]func(*record){
 	"half":   func(r *record) { r.PeakInFlight = 65536 },
 	"five":   func(r *record) { r.Nodes = 5 },
 	"pause":  func(r *record) { r.Words.Fault = "pause" },
+	"flaky":  func(r *record) { r.Words.Fault = "flaky-link" },
 	"ring":   func(r *record) { r.Words.Fault = "ring" },
 	"pinned": func(r *record) { r.NodesDiffer = true },
 	"equal":  func(r *record) { r.NodesDiffer = false },
@@ -139,6 +140,7 @@ func TestWarning(t *testing.T) {
 		{"wan equal | wan equal n2 hit-n3", ""},
 
 		{", , took | , took, took", "(follower, leader), which can change the result; set --fault-target"},
+		{"wan flaky | wan flaky took hit-n3", "(ohio, tokyo), which can change the result$"},
 		{"wan | wan took hit-n3", "(ohio, tokyo), which can change the result; set --fault-target to a node$"},
 		{", took | took, ", ""},
 		{" | took pause", ""},

@@ -44,7 +44,8 @@ func variedValues(c *index.Cell, dims []matrix.Dimension) string {
 	var labels []string
 	for _, d := range dims {
 		if label := d.Label(c.Cell); label != "" {
-			labels = append(labels, label)
+			value, _ := c.Value(d.Name)
+			labels = append(labels, strings.TrimSuffix(label, value)+shownSetting(d.Name, value))
 		}
 	}
 	return cmp.Or(strings.Join(labels, " "), c.Words.Fault)

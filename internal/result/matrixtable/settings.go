@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/reckon-bench/reckon/internal/result/conditions"
+	"github.com/reckon-bench/reckon/internal/syntax/faultline"
 	"github.com/reckon-bench/reckon/results/matrix"
 	"github.com/reckon-bench/reckon/results/matrix/index"
 )
@@ -101,8 +103,16 @@ func (t *Table) labelRows(dims []matrix.Dimension) {
 func (t *Table) settingColumn(name string) Column {
 	return t.newColumn(name, func(g *index.Group) Entry {
 		value, _ := g.Cells[0].Value(name)
-		return Entry{Text: value}
+		return Entry{Text: shownSetting(name, value)}
 	})
+}
+
+// shownSetting leaves out the comments of a timeline, which may hide entries.
+func shownSetting(name, text string) string {
+	if name == conditions.TimelineFlag {
+		return faultline.WithoutComments(text)
+	}
+	return text
 }
 
 // scopeOf returns the arguments that a flag with one value goes with, such as the faults that take it. It returns ""

@@ -240,6 +240,14 @@ func TestSettingsStandOnce(t *testing.T) {
 	}
 }
 
+func TestATimelineIsShownWithoutItsComments(t *testing.T) {
+	got := tableOf(t, "flags: {faults: ['leader at=5s; # then pause at=9s', pause]}", nil)
+	const want = "leader at=5s"
+	if entry, label := got.Columns[0].Entries[0].Text, got.Rows[0].Label; entry != want || label != "faults="+want {
+		t.Errorf("got %q and the label %q, want %q in both", entry, label, want)
+	}
+}
+
 func TestOutagesOfRepeats(t *testing.T) {
 	outage := func(ms float64) func(*results.Summary) { return func(s *results.Summary) { addOutage(s, ms) } }
 	none := func(*results.Summary) {}

@@ -173,6 +173,7 @@ func injections(strikes []results.Strike) (all []overlap.Injection) {
 			continue
 		}
 		in := overlap.Injection{Fault: k.Fault, From: plannedTime(k.Planned[0]), To: plannedTime(k.Planned[1])}
+		in.Entry = k.Entry
 		in.AllNodes = k.AllNodes
 		switch {
 		case k.Did != nil && k.Did.Did == results.Paused:

@@ -16,6 +16,7 @@ import (
 // An Injection is one injection of a fault, with its planned times.
 type Injection struct {
 	Fault    string
+	Entry    int // its position in a timeline, from 1; otherwise 0
 	From, To time.Duration
 	AllNodes bool     // its target is every live node
 	Killed   []string // the nodes that it killed
@@ -36,7 +37,7 @@ type masking struct {
 }
 
 // Warnings returns a sentence for each fault with injections whose targets were dead throughout.
-// Each gives the flags that run the two faults one after the other.
+// If the run is a list of only those two faults, it gives the flags that run them one after the other.
 func Warnings(all []Injection, warmup time.Duration) (warnings []string) {
 	kills, total := killsByNode(all), map[string]int{}
 	var found []masking
@@ -55,23 +56,31 @@ func Warnings(all []Injection, warmup time.Duration) (warnings []string) {
 			found[i].to = in.To
 		}
 	}
+	isPair := len(total) == 2 && !slices.ContainsFunc(all, func(in Injection) bool { return in.Entry > 0 })
 	for _, m := range found {
-		warnings = append(warnings, m.warning(total[m.fault], warmup))
+		advice := "give each fault its own at and for in --faults"
+		if isPair {
+			advice = m.separatingFlags(warmup)
+		}
+		warnings = append(warnings, m.warning(total[m.fault])+" To separate them: "+advice)
 	}
 	return warnings
 }
 
 // warning returns the sentence about the masking. total is the number of the fault's injections.
-func (m masking) warning(total int, warmup time.Duration) string {
+func (m masking) warning(total int) string {
 	what := m.fault + " tests nothing"
 	if m.count < total {
 		what += fmt.Sprintf(" in %d of %d injections", m.count, total)
 	}
+	return fmt.Sprintf("%s: fault %q keeps its target down throughout.", what, m.killer.Fault)
+}
+
+func (m masking) separatingFlags(warmup time.Duration) string {
 	first := (m.killer.To - m.killer.From).Round(time.Millisecond)
 	second := (m.to - m.from).Round(time.Millisecond)
-	return fmt.Sprintf("%s: fault %q keeps its target down throughout. "+
-		"To separate them: --faults '%s at=%v for=%v; %s at=%v for=%v' --duration %v",
-		what, m.killer.Fault, m.killer.Fault, gap, first, m.fault, first+2*gap, second, warmup+first+second+3*gap)
+	return fmt.Sprintf("--faults '%s at=%v for=%v; %s at=%v for=%v' --duration %v",
+		m.killer.Fault, gap, first, m.fault, first+2*gap, second, warmup+first+second+3*gap)
 }
 
 // EarlyReturns returns a sentence for the first injection whose target is every live node, while others are dead and

@@ -27,11 +27,16 @@ func EntryOf(p *plan.Plan, s plan.Strike) (entry ability.TimelineEntry, ok bool)
 	return entry, false
 }
 
+// TargetOf returns the target that the user gave the injection's fault, or "".
+func TargetOf(p *plan.Plan, s plan.Strike) string {
+	if entry, ok := EntryOf(p, s); ok {
+		return entry.Target
+	}
+	return p.Setting.Target
+}
+
 // TargetsAll reports whether the injection is aimed at every live node at once.
 func TargetsAll(p *plan.Plan, s plan.Strike) bool {
-	target := p.Setting.Target
-	if entry, ok := EntryOf(p, s); ok {
-		target = entry.Target
-	}
+	target := TargetOf(p, s)
 	return trait.Has(s.Fault, trait.HitsAll) || (target == "all" && !trait.Has(s.Fault, trait.TakesTurns))
 }

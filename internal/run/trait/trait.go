@@ -5,13 +5,12 @@
 package trait
 
 import (
-	"errors"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/spf13/pflag"
 
+	"github.com/reckon-bench/reckon/internal/run/ability"
 	"github.com/reckon-bench/reckon/reckon"
 )
 
@@ -67,6 +66,7 @@ const (
 	HitsAll                         // it always hits every live node at once
 	TakesTurns                      // it hits the nodes of its target one after another
 	PlainKill                       // it only kills its target, and is named after its default target
+	LeaderLink                      // it hits the link from the leader to a follower, and a target replaces the leader
 	Untargeted                      // it takes no --fault-target; Has derives this, and no row has it
 )
 
@@ -89,27 +89,20 @@ var byName = func() map[string]Fault {
 
 // Has reports whether the fault with that name has any of the traits.
 func Has(fault string, t Trait) bool {
-	f, isBuiltIn := Lookup(fault)
-	return f.Traits&t != 0 || (t&Untargeted != 0 && isBuiltIn && refusesTarget(fault))
+	f, _ := Lookup(fault)
+	return f.Traits&t != 0 || (t&Untargeted != 0 && TargetsOf(fault) == 0)
 }
 
-// ErrNoTarget is wrapped by the error with which a fault refuses any target.
-var ErrNoTarget = errors.New("this fault takes no target; leave it out")
-
-// refusesTarget asks the fault's Validate, with a target in a run that suits any fault.
-func refusesTarget(fault string) bool {
+// TargetsOf returns the targets that the fault takes. A user's own fault may take any.
+func TargetsOf(fault string) ability.Targets {
 	w, err := reckon.Faults.Lookup(fault)
-	if err != nil {
-		return false
+	if _, isBuiltIn := Lookup(fault); err != nil || !isBuiltIn {
+		return ability.AnyNodes | ability.ClientTarget
 	}
-	f := w.New(new(pflag.FlagSet))
-	s := reckon.Setting{
-		Target: "n1", Nodes: []string{"n1"}, Regions: map[string]string{}, HasWorkers: true, Administered: true,
-		Duration: time.Hour, ElectionTimeout: time.Second, Rate: 1,
+	if f, ok := w.New(new(pflag.FlagSet)).(ability.Targeter); ok {
+		return f.Targets()
 	}
-	s.Simulated = s.Suffers(f) != nil
-	v, ok := f.(reckon.Validator)
-	return ok && errors.Is(v.Validate(s), ErrNoTarget)
+	return 0
 }
 
 // FaultsWith returns the names of the faults that have the trait, in the order of the table.
