@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"io"
+	"maps"
 	"slices"
 	"strings"
 
@@ -27,7 +28,7 @@ const helpAll = "help-all"
 // commonFlags are the flags that most people need, in the order in which help shows them.
 var commonFlags = []string{
 	"number-nodes", "number-clients", "link-latency", "link-loss", "duration", "rate", "failure-timeout",
-	"fault-target", "fault-at", "fault-for", "threshold", "repeats", "seed",
+	"fault-target", "fault-at", "fault-for", words.FaultsFlag, "threshold", "repeats", "seed",
 }
 
 // helpWidth is the number of columns at which the descriptions of flags are wrapped, unless the terminal is narrower.
@@ -336,15 +337,15 @@ func overview(root *cobra.Command, all bool) string {
 		}
 	}
 	if !all {
-		b.WriteString("\nreckon help all lists the other commands: " +
-			"to find bugs, in virtual time, for records and data.\n")
+		b.WriteString("\nreckon help all lists the rest, such as kibishii (workers) and data (files).\n")
 	}
 	return b.String() + "\n" + exitStatuses
 }
 
-const exitStatuses = `Exit status: 0 valid; 1 invalid (the store violated a guarantee) or a --threshold missed; 2 wrong usage, a
-machine that cannot run it, or a node or application that did not start; 3 inconclusive (reckon misbehaved, or the
-machine was too busy); 4 unknown. compare ends with 0 unless --fail-on regression finds one; kibishii has its own.
+const exitStatuses = `Exit status: 0 valid; 1 invalid (a violated guarantee) or a --threshold missed;
+2 wrong usage, an unfit machine, or a node or application that did not start;
+3 inconclusive (reckon misbehaved, or the machine was busy); 4 unknown. compare
+ends with 0 unless --fail-on regression finds one; kibishii has its own.
 `
 
 // newHelp returns the command help, which also explains the arguments of a run.
@@ -361,6 +362,11 @@ func newHelp() *cobra.Command {
 				printFitted(cmd.OutOrStdout(), overview(root, true))
 				return nil
 			}
+			if len(args) == 1 && kinds[args[0]] != "" {
+				selected, err := selectArguments(args)
+				listSummaries(cmd.OutOrStdout(), selected)
+				return err
+			}
 			found, _, err := root.Find(args)
 			if err != nil {
 				return err
@@ -376,7 +382,7 @@ func newHelp() *cobra.Command {
 
 // helpTopics returns the names of all commands and arguments.
 func helpTopics(root *cobra.Command) []string {
-	topics := []string{"all"}
+	topics := append([]string{"all"}, slices.Sorted(maps.Keys(kinds))...)
 	for _, c := range root.Commands() {
 		if c.IsAvailableCommand() {
 			topics = append(topics, c.Name())

@@ -47,15 +47,14 @@ func newRoot() *cobra.Command {
 	root := &cobra.Command{
 		Use:   "reckon <system> <topology> <workload> <fault>",
 		Short: "Measure and verify what a replicated store does while its network and processes fail",
-		Long: `reckon builds an emulated network on this machine, starts a real cluster on it, sends
-load, injects faults on a schedule, records every operation, verifies the record, and draws it.
-Beside this harness: kibishii (file workers), data (file generator), simulate, gossip (a store).`,
-		Example: `  reckon etcd simple uniform,kibishii leader --number-clients 2
-                                                       kill etcd's leader while two workers verify files
-  reckon etcd simple uniform leader                    kill the leader of a three-node etcd
-  reckon etcd@../etcd/bin/etcd simple uniform leader   the same with your own build
-  reckon etcd simple uniform leader -h                 the flags that these arguments take
-  reckon etcd simple uniform leader --repeats 10       ten seeds: medians, with their interval`,
+		Long: `reckon starts a real cluster on an emulated network, sends load and injects
+faults. It records every operation, verifies the record, and draws it.`,
+		Example: `  reckon etcd simple uniform leader           kill the leader of three nodes
+  reckon etcd wan uniform partial-partition   cut one of its links, in a WAN
+  reckon etcd wan uniform kill-n -h           the flags of these arguments
+  reckon etcd wan uniform kill-n --kill-n 2 --number-nodes 5 --repeats 10
+  reckon etcd simple uniform,kibishii intermittent-full --number-clients 2
+  reckon etcd wan uniform --faults 'leader at=10s for=5s; lossy at=30s for=9s'`,
 		Version:       provenance.Versions()["reckon"],
 		SilenceErrors: true, SilenceUsage: true,
 		CompletionOptions: cobra.CompletionOptions{HiddenDefaultCmd: false},

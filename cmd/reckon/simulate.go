@@ -18,7 +18,7 @@ func newSimulate(runFlags *pflag.FlagSet) *cobra.Command {
 	var o simulate.Options
 	cmd := &cobra.Command{
 		Use:     "simulate <system> <topology> <workload> <fault>",
-		Short:   "Run in virtual time, on simulated hosts, disks and links: one run, or thousands",
+		Short:   "Run in virtual time, on simulated hosts, disks and links",
 		GroupID: groupMany,
 		Example: `  reckon simulate etcd wan uniform leader                        one run, with its directory and report
   reckon simulate etcd wan uniform leader --runs 1000            many seeds: verdicts and distributions

@@ -61,6 +61,14 @@ func TestHelpFitsTheTerminal(t *testing.T) {
 	}
 }
 
+func TestTheFirstScreenNeedsNoWrapping(t *testing.T) {
+	text := printedAt(t, 0, "--help")
+	expectFit(t, "the overview", text)
+	if got := strings.Count(text, "\n"); got > 41 {
+		t.Errorf("the overview has %d lines, want at most 41", got)
+	}
+}
+
 func TestListsFitTheTerminal(t *testing.T) {
 	t.Setenv("XDG_CACHE_HOME", t.TempDir())
 	runs := t.TempDir()

@@ -83,7 +83,7 @@ func New(group string) *cobra.Command {
 	var c compareOptions
 	cmd := &cobra.Command{
 		Use:   "compare A... -- B...",
-		Short: "Compare runs, with confidence intervals; --run SYSTEM_A SYSTEM_B ... runs them first", GroupID: group,
+		Short: "Compare runs, with confidence intervals; --run makes them first", GroupID: group,
 		Long: `compare prints, for each measure of recorded runs (time to recover, longest outage, latency by phase,
 throughput, leader changes): the medians of A and of B, the shift between them with a 95 % interval,
 the P value of a rank test, corrected by Holm's method, and whether B is better or worse.

@@ -31,7 +31,7 @@ func NewPlot(group string) *cobra.Command {
 	var out string
 	var look figures.Look
 	c := &cobra.Command{
-		Use: "plot DIR...", Short: "Draw a figure of many runs: one flag or argument on x, another as colour", GroupID: group,
+		Use: "plot DIR...", Short: "Draw many runs: one flag or argument on x, another as colour", GroupID: group,
 		Long: `plot draws runs, such as those of a matrix: one argument or flag on x, another as colour, and a figure for each
 combination of the rest, at most twelve. Medians have their 95 % interval where there are at least six runs, else their range.
 Each figure is written as SVG, PDF, PNG and CSV, with a caption. x can also be time or a measure.`,

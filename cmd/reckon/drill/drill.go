@@ -44,7 +44,7 @@ func New(group string, runFlags *pflag.FlagSet) *cobra.Command {
 	var c call
 	cmd := &cobra.Command{
 		Use: "drill [SYSTEM]", GroupID: group,
-		Short: "Put your application through etcd's failures, and judge it from etcd's side",
+		Short: "Put your application through etcd's failures, and judge it",
 		Long: `drill first watches your application without a fault, and notes its leased keys and its watches.
 It then starts it again for each scenario, and expects them back after the faults. It needs no probe.
 SYSTEM is the built-in etcd unless you name another, such as etcd@v3.5, which shows less.

@@ -51,7 +51,7 @@ type matrixCall struct {
 func New(group string) *cobra.Command {
 	var call matrixCall
 	cmd := &cobra.Command{
-		Use: "matrix FILE.yaml", Short: "Run every combination of the arguments and flags in a file, and index the results", GroupID: group,
+		Use: "matrix FILE.yaml", Short: "Run every combination of the arguments and flags in a file", GroupID: group,
 		Long: `A matrix file names arguments and flags, each with one value or several; every combination of them
 is a cell, which is run in a directory of its own, in an order that the file's seed shuffles:
 
