@@ -159,7 +159,7 @@ var pageMeanings = map[results.Status]string{
 	results.StatusInvalid: "In at least one cell a check failed, or planted damage was not detected. Those cells are listed below with their reasons.",
 	results.StatusHarness: "At least one run failed a validity check, and is listed below with the reason. " +
 		"No other run was invalid.",
-	results.StatusUnknown: "Not a pass: at least one cell was undecided or was not run.",
+	results.StatusUnknown: "Not a pass: at least one cell or comparison was undecided or was not run.",
 }
 
 // pageTiles returns the tiles with the counts of verdicts.
