@@ -56,8 +56,8 @@ include:
   - {workload: "uniform,kibishii", fault: leader, flags: *outlasting}
 
   # The client's remedies for a node that is cut off. Locks need the longer timeout.
-  - {workload: &loads ["uniform,kibishii", "append,lease,lock"], fault: [partial-partition, leader], flags: {balance: least-request, op-timeout: 5s}}
-  - {workload: *loads, fault: [partial-partition, leader], flags: {require-leader: [yes, retry], op-timeout: 5s}}
+  - {workload: &loads ["uniform,kibishii", "append,lease,lock"], fault: [partial-partition, leader], flags: {balance: least-request, op-timeout: 5s, duration: 10s, fault-at: 2s, fault-for: 6s}}
+  - {workload: *loads, fault: [partial-partition, leader], flags: {require-leader: [yes, retry], op-timeout: 5s, duration: 10s, fault-at: 2s, fault-for: 6s}}
 
   # Two faults at once, and etcd without pre-vote.
   - {fault: "leader,shape", flags: {number-nodes: 5, fault-between: nodes, fault-loss: 5}}
