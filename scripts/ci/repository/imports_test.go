@@ -44,7 +44,7 @@ var exempt = []string{
 var pure = strings.Fields("reckon reckon/admin reckon/manual reckon/amount reckon/certificate reckon/digraph reckon/disk reckon/limits reckon/registry reckon/history reckon/seed reckon/trigger reckon/flags reckon/text reckon/table reckon/stats reckon/delta reckon/link reckon/check reckon/parts reckon/plan " +
 	"internal/run/rejoin internal/run/waits internal/run/ratequeue internal/run/appfacts internal/run/apprules " +
 	"internal/run/apprecord internal/run/appstate internal/run/appview internal/machine/opened " +
-	"internal/syntax/retyped internal/run/faultname internal/syntax/faultline " +
+	"internal/syntax/retyped internal/run/withheld internal/run/netemlimit internal/run/faultname internal/syntax/faultline " +
 	"internal/run/ability internal/syntax/flagalias internal/run/flushtime internal/syntax/markdown internal/syntax/noun internal/syntax/regionname internal/run/overlap internal/run/passoutcome internal/run/traffic internal/syntax/yamlerr reckon/preview reckon/expect reckon/internal/clusterstate reckon/internal/correlated reckon/internal/nemesis reckon/internal/load " +
 	"reckon/sim reckon/sim/client reckon/sim/internal/cluster reckon/sim/internal/coverage reckon/sim/disk reckon/sim/internal/face reckon/sim/invariant reckon/sim/internal/jitter reckon/sim/internal/kv reckon/sim/internal/loop reckon/sim/memory " +
 	"internal/run/block internal/run/congestion internal/run/etcdverify internal/run/firstleader internal/run/repeat internal/run/trait " +
