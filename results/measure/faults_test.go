@@ -140,6 +140,18 @@ func TestTheCardShowsTheWorstInjection(t *testing.T) {
 	}
 }
 
+// A long kill has a low share, but the headline names it.
+func TestTheCardShowsTheCauseOfTheLongestOutage(t *testing.T) {
+	faults := "leader at=25s for=30s"
+	for _, at := range []string{"1s", "9s", "17s"} {
+		faults += "; partial-partition for=3s at=" + at
+	}
+	rows := scorecard.Of(scheduled("etcd simple duration=60s", faults).summarise(t)).Rows
+	if !slices.ContainsFunc(rows, func(r scorecard.Row) bool { return strings.HasSuffix(r.Detail, " killed") }) {
+		t.Errorf("got %q, want a row of the kill", rows)
+	}
+}
+
 // randomInjection returns the numbers of an injection at a second of the load, with at least that many operations.
 func randomInjection(rng *rand.Rand, at float64, least int) results.Slice {
 	s := results.Slice{Label: results.ByFault, Spans: [][2]float64{{at, at + 1}}}

@@ -26,6 +26,22 @@ func (g faultGroup) worstInjection(r run) results.Strike {
 	})]
 }
 
+// worstGroups returns those of the groups that the card shows. Among them is the cause of the longest outage, which the
+// headline names.
+func worstGroups(r run, groups []faultGroup) []faultGroup {
+	sorted := slices.SortedStableFunc(slices.Values(groups), func(a, b faultGroup) int {
+		return cmp.Or(cmp.Compare(b.missedShare(r), a.missedShare(r)), cmp.Compare(b.severity(r), a.severity(r)))
+	})
+	shown := sorted[:r.shownCount(len(sorted))]
+	longest := r.Findings.Away()
+	for _, g := range sorted[len(shown):] {
+		if longest != nil && longest.Strike != nil && slices.Contains(g, *longest.Strike) {
+			shown[len(shown)-1] = g
+		}
+	}
+	return shown
+}
+
 // costRows shows what clients saw under the group's worst injection. A run with a single injection has no such row.
 func (g faultGroup) costRows(r run) []Row {
 	worst := g.worstInjection(r)

@@ -35,10 +35,7 @@ func faultRows(r run) (rows []Row) {
 	if len(groups) == 0 {
 		return []Row{{Label: "fault", Value: "none"}}
 	}
-	slices.SortStableFunc(groups, func(a, b faultGroup) int {
-		return cmp.Or(cmp.Compare(b.missedShare(r), a.missedShare(r)), cmp.Compare(b.severity(r), a.severity(r)))
-	})
-	worst := groups[:r.shownCount(len(groups))]
+	worst := worstGroups(r, groups)
 	slices.SortFunc(worst, byFirstInjection)
 	// Messages number the injections. Rows do so too, if each row is one injection and none is a preparation.
 	numbered := len(groups) == len(Injected(*r.Summary)) &&

@@ -108,7 +108,8 @@ func degradationRows(r run) []Row {
 	if d == nil || d.From == nil || d.Degraded == nil {
 		return nil
 	}
-	return []Row{{Label: labelOf("degraded"), Value: amount.Length(*d.Degraded), Detail: "within " + span(*d.From, *d.To)}}
+	detail := "within " + span(*d.From, *d.To)
+	return []Row{{Label: labelOf("degraded"), Value: amount.Length(*d.Degraded), Detail: detail}}
 }
 
 // LagText returns the text of the row with the load generator's share of the p99 latency, or "" if there is none.
