@@ -93,6 +93,9 @@ func TestFiguresOfRandomMatrices(t *testing.T) {
 				}
 			}
 			checkOverviewEqualsTable(t, dir)
+			if strings.Contains(studyFile(t, dir, index.PageFile), "faults [{") {
+				t.Error("a title shows a schedule as JSON, want it as it is typed")
+			}
 		})
 	}
 }

@@ -154,3 +154,11 @@ func TestShortFailoversCountInTheMedian(t *testing.T) {
 		}
 	}
 }
+
+func TestKilledFollowerIsNotCalledLeader(t *testing.T) {
+	table := tableOf(t, "fault: [kill, leader-only], flags: {fault-target: follower}", nil)
+	got := []string{table.Rows[0].Label, table.Row(0, false)[0], table.Labels[0], table.Rows[1].Label}
+	if want := []string{"kill", "kill", "leader", "leader-only"}; !slices.Equal(got, want) {
+		t.Errorf("the figure, the table, the CSV file and the other row: got %q, want %q", got, want)
+	}
+}

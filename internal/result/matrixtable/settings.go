@@ -7,6 +7,8 @@ import (
 	"strings"
 
 	"github.com/reckon-bench/reckon/internal/result/conditions"
+	"github.com/reckon-bench/reckon/internal/run/faultname"
+	"github.com/reckon-bench/reckon/internal/run/trait"
 	"github.com/reckon-bench/reckon/internal/syntax/faultline"
 	"github.com/reckon-bench/reckon/results/matrix"
 	"github.com/reckon-bench/reckon/results/matrix/index"
@@ -91,7 +93,7 @@ func (t *Table) labelRows(dims []matrix.Dimension) {
 	}
 	t.Usual = (&index.Index{Dimensions: dims}).Usual()
 	for i, row := range t.Rows {
-		label := cmp.Or(row.Cells[0].Label, variedValues(row.Cells[0], dims))
+		label := cmp.Or(row.Cells[0].Label, variedValues(shownCell(row.Group), dims))
 		if row.Hit != "" {
 			label += ": " + row.hitText()
 		}
@@ -99,10 +101,21 @@ func (t *Table) labelRows(dims []matrix.Dimension) {
 	}
 }
 
+// shownCell returns a cell with the group's settings. If the file chooses the target of the fault leader, that has its
+// other name, kill.
+func shownCell(g *index.Group) *index.Cell {
+	c := *g.Cells[0].Cell
+	kind := faultname.Kind(c.Words.Fault)
+	if c.Flags["fault-target"] != nil && trait.CanonicalNames(kind) == c.Words.Fault {
+		c.Words.Fault = kind
+	}
+	return &index.Cell{Cell: &c}
+}
+
 // settingColumn returns the column of an argument or a flag.
 func (t *Table) settingColumn(name string) Column {
 	return t.newColumn(name, func(g *index.Group) Entry {
-		value, _ := g.Cells[0].Value(name)
+		value, _ := shownCell(g).Value(name)
 		return Entry{Text: shownSetting(name, value)}
 	})
 }
@@ -124,7 +137,7 @@ func (t *Table) scopeOf(flag Column) string {
 	for _, kind := range slices.Backward(matrix.Kinds()) {
 		var with, without []string
 		for i, g := range t.Rows {
-			if word, _ := g.Cells[0].Value(kind); flag.Entries[i].Text == "" {
+			if word, _ := shownCell(g.Group).Value(kind); flag.Entries[i].Text == "" {
 				without = append(without, word)
 			} else if !slices.Contains(with, word) {
 				with = append(with, word)

@@ -109,9 +109,9 @@ func TestColumnsAnswerTheQuestion(t *testing.T) {
 	const (
 		rates                = "flags: {rate: [10, 20], duration: 5s}"
 		calm                 = "longest outage none; downtime 0 ms; leader changes 0"
-		plain                = "In every row: 1 valid; " + calm + "; errors 0 %.\n"
+		plain                = "In every row: 1 valid; " + calm + "; unanswered 0 %.\n"
 		speed, first, second = "p50 | p99 | throughput", "10.0 ms | 100 ms | 120/s", "20.0 ms | 200 ms | 60/s"
-		all                  = "longest outage | downtime | leader changes | errors | " + speed
+		all                  = "longest outage | downtime | leader changes | unanswered | " + speed
 	)
 	// before and after return the table with further columns beside those of speed.
 	before := func(heading, a, b string) string {
@@ -128,20 +128,20 @@ func TestColumnsAnswerTheQuestion(t *testing.T) {
 	}{
 		{"no fault", "fault: none, " + rates, nil, nil, plain + before("rate", "10", "20")},
 		{"a fault", "fault: leader, " + rates, withOutages, nil, "In every row: 1 valid; leader changes 0.\n" +
-			before("rate | longest outage | downtime | errors", "10 | 1.00 s | 1.00 s | 0.5 %", "20 | 2.00 s | 2.00 s | 1 %")},
+			before("rate | longest outage | downtime | unanswered", "10 | 1.00 s | 1.00 s | 0.5 %", "20 | 2.00 s | 2.00 s | 1 %")},
 		{"a closed loop", "fault: slow-disk, flags: {arrival-process: closed, in-flight: [1, 2]}", nil, nil,
 			plain + before("in-flight", "1", "2")},
 		{"one configuration", "fault: none, repeats: 3", nil, nil, "Runs: 3 valid.\n" + all +
 			"\nnone | 0 ms | 0 | 0 % | 20.0 ms (10.0 ms to 30.0 ms) | 200 ms (100 ms to 300 ms) | 60/s (40/s to 120/s)"},
 		{"a figure, a threshold and a gate",
 			"fault: leader, figures: [{name: f, panel: p99}], thresholds: [throughput > 100], " + rates, nil, []string{"p50"},
-			"In every row: " + calm + "; errors 0 %.\n" +
+			"In every row: " + calm + "; unanswered 0 %.\n" +
 				"rate | p50 | p99 | throughput | runs\n10 | 10.0 ms | 100 ms | 120/s | 1 valid\n" +
 				"20 | 20.0 ms | 200 ms | 60/s | 1 failed"},
 		{"no outage, but many errors", "fault: leader, figures: [{name: f, panel: [outage, p50]}], " + rates,
 			func(n int, s *results.Summary) { s.Answers.All.Unanswered = 250 * n }, nil,
 			"In every row: 1 valid; outage of all clients none; " + calm + ".\n" +
-				"rate | p50 | p99 | errors | throughput\n" +
+				"rate | p50 | p99 | unanswered | throughput\n" +
 				"10 | 10.0 ms | 100 ms | 0 % | 120/s\n20 | 20.0 ms† | 200 ms† | 25 % | 60/s"},
 		{"a measure that no run has", `fault: none, figures: [{name: f, panel: "p50,p50 during"}], ` + rates, nil, nil,
 			plain + before("rate", "10", "20")},
@@ -149,7 +149,7 @@ func TestColumnsAnswerTheQuestion(t *testing.T) {
 			func(_ int, s *results.Summary) { s.Writes.Lost = 7 }, nil, plain + after("lost writes", "7", "7")},
 		{"workers", "fault: none, " + rates, func(n int, s *results.Summary) {
 			s.Kibishii = &results.Kibishii{Outcomes: results.PassOutcomes{Passed: 9, Failed: n, Incomplete: 2 * n}}
-		}, nil, plain + after("passed passes", "9 of 9", "9 of 12")},
+		}, nil, plain + after("passes passed", "9 of 9", "9 of 12")},
 		{"damage in an inconclusive repeat", "fault: none, repeats: 2",
 			func(n int, s *results.Summary) {
 				if n == 1 {
@@ -157,7 +157,7 @@ func TestColumnsAnswerTheQuestion(t *testing.T) {
 					s.Kibishii = &results.Kibishii{Corrupted: 2, Damaged: make([]results.DamagedPath, 2)}
 					s.Kibishii.Outcomes.Damaged = 1
 				}
-			}, nil, "Runs: 1 inconclusive, 1 valid.\n" + all + " | passed passes | damaged files\n" +
+			}, nil, "Runs: 1 inconclusive, 1 valid.\n" + all + " | passes passed | damaged files\n" +
 				"none | 0 ms | 0 | 0 % | " + first + " | 0 of 1 | 2 in total"},
 		{"a warning", "fault: none, " + rates,
 			func(n int, s *results.Summary) { s.Findings.Doubts = []results.Doubt{results.DoubtBusy}[:n] }, nil,
@@ -187,8 +187,8 @@ func TestNarrowTerminalKeepsLatency(t *testing.T) {
 		width int
 		want  string
 	}{
-		{"flags: {rate: [10, 20]}", 67, "rate,longest outage,downtime,errors,p50,p99,throughput"},
-		{"flags: {rate: [10, 20]}", 66, "rate,longest outage,downtime,errors,p50,p99"},
+		{"flags: {rate: [10, 20]}", 71, "rate,longest outage,downtime,unanswered,p50,p99,throughput"},
+		{"flags: {rate: [10, 20]}", 70, "rate,longest outage,downtime,unanswered,p50,p99"},
 		{"flags: {rate: [10, 20]}", 10, "rate,longest outage,p50,p99"},
 		{"flags: {rate: [10, 20]}, thresholds: [downtime < 9s]", 10, "rate,downtime,longest outage,p50,p99"},
 		{"flags: {arrival-process: closed, in-flight: [1, 2]}", 10, "in-flight,longest outage,p50,p99,throughput"},
@@ -260,14 +260,14 @@ func TestOutagesOfRepeats(t *testing.T) {
 	}
 	type runs = []func(*results.Summary)
 	for want, all := range map[string]runs{
-		"none":                          {none, none, none},
-		"210 ms*":                       {none, unclear},
-		"1.20 s in 1 of 3":              {outage(1200), none, failover},
-		"1.10 s (1.00 s to 1.20 s)":     {outage(1200), outage(1000)},
-		"1.20 s in 1 of 2, 1 not clear": {outage(1200), unclear},
-		"1.20 s in 1 of 2":              {outage(1200), none},
-		"1.20 s (900 ms to ≥ 6.00 s)":   {unended, outage(900), outage(1200)},
-		"≥ 3.60 s (1.20 s to ≥ 6.00 s)": {unended, outage(1200)},
+		"none":                                 {none, none, none},
+		"210 ms*":                              {none, unclear},
+		"705 ms in 2 of 3 (210 ms* to 1.20 s)": {outage(1200), none, failover},
+		"1.10 s (1.00 s to 1.20 s)":            {outage(1200), outage(1000)},
+		"1.20 s in 1 of 2, 1 not clear":        {outage(1200), unclear},
+		"1.20 s in 1 of 2":                     {outage(1200), none},
+		"1.20 s (900 ms to ≥ 6.00 s)":          {unended, outage(900), outage(1200)},
+		"≥ 3.60 s (1.20 s to ≥ 6.00 s)":        {unended, outage(1200)},
 	} {
 		for _, name := range []string{"outage", "part outage", HeadlineOutage} {
 			keys := fmt.Sprint("fault: leader, repeats: ", len(all))

@@ -55,7 +55,7 @@ func (s *sheet) axesText() string {
 		}
 		labels, x = append(labels, label), p.Plot.X.Label.Text
 	}
-	selection := s.group.name
+	selection := conditions.WithTypedTimelines(s.group.name)
 	for _, name := range slices.Sorted(maps.Keys(s.Where)) {
 		selection += ", " + name + " " + strings.Join(s.Where[name], " or ")
 	}
