@@ -134,8 +134,8 @@ func (s *sheet) faultsText() string {
 	details := map[string]string{}
 	for _, r := range s.group.runs {
 		for _, k := range r.Conditions().Strikes {
-			if k.TookEffect() && !k.Control && details[k.Fault] == "" {
-				details[k.Fault] = k.Detail
+			if kind := scorecard.FaultKind(k); k.TookEffect() && !k.Control && details[kind] == "" {
+				details[kind] = k.Detail
 			}
 		}
 	}
