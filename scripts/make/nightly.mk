@@ -82,7 +82,7 @@ test-worker-drill: ## drill Kibishii's worker, and expect no warning (4 min)
 	$(GO) test ./internal/e2e -count 1 -v -run '^TestKibishiiWorkerPassesTheDrill$$' -timeout 40m -drills
 
 .PHONY: test-drill
-test-drill: ## drill small programs with and without bugs, and run three whole drills (55 min)
+test-drill: ## drill small programs with and without bugs, and run three whole drills (55 to 75 min)
 	$(GO) test ./internal/e2e -count 1 -v -run '^TestNightlyDrill' -parallel 4 -timeout 90m -drills
 
 .PHONY: vet-modules
