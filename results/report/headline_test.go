@@ -132,3 +132,16 @@ func TestAnEventThatNeverCame(t *testing.T) {
 		t.Error("the page names the latest event, though none came")
 	}
 }
+
+// The fault leader may be aimed at a follower, so the table of faults calls it a kill.
+func TestTheTableOfFaultsCallsAKillAKill(t *testing.T) {
+	h, info := small.Run()
+	d := render(t, filepath.Join(t.TempDir(), "run"), h, info, resultstest.Checks)
+	page, err := os.ReadFile(d.Path(results.ReportFile))
+	must(t, err)
+	_, table, _ := strings.Cut(string(page), `aria-label="Faults"`)
+	table, _, _ = strings.Cut(table, "</table>")
+	if !strings.Contains(table, ">kill</th>") {
+		t.Errorf("no row is called kill: %s", table)
+	}
+}
