@@ -111,9 +111,9 @@ func (f *File) overriddenThresholds(cells []*Cell) (warnings []string) {
 		if len(t.where.terms) == 0 || !slices.ContainsFunc(cells, t.where.matches) {
 			continue
 		}
-		later := slices.DeleteFunc(slices.Clone(f.thresholds[i+1:]), func(l Threshold) bool { return l.key() != t.key() })
 		applies := func(c *Cell) bool {
-			return t.where.matches(c) && !slices.ContainsFunc(later, func(l Threshold) bool { return l.where.matches(c) })
+			replaces := func(later Threshold) bool { return later.where.matches(c) && later.key() == t.key() }
+			return t.where.matches(c) && !slices.ContainsFunc(f.thresholds[i+1:], replaces)
 		}
 		if !slices.ContainsFunc(cells, applies) {
 			warnings = append(warnings, fmt.Sprintf("threshold %q on line %d applies to no cell, as the last limit "+

@@ -126,7 +126,8 @@ func TestOnlyAllOperationsOfAClientMakeAnUnclearGap(t *testing.T) {
 	expectVerdicts(t, s, check.Unknown, "part outage < 1s", "downtime < 1s")
 	expectVerdicts(t, s, check.Valid, "part outage < 5s", "outage < 1s")
 	for _, seed := range []string{"1", "2", "3"} {
-		served := simulated("etcd simple uniform partial-partition" + load + "number-clients=10 fault-for=8s seed=" + seed)
+		flags := load + "number-clients=10 fault-for=8s seed=" + seed
+		served := simulated("etcd simple uniform partial-partition" + flags)
 		expectVerdicts(t, served.summarise(t), check.Valid, "part outage < 1s", "downtime < 1s")
 	}
 }

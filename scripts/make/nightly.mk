@@ -66,7 +66,7 @@ test-healthy: build ## expect a healthy etcd to pass on any links; SEEDS=40 runs
 		-seeds $(or $(SEEDS),40)
 
 .PHONY: test-grid
-test-grid: build ## expect thresholds, the gate and compare to stop simulated broken systems (5 min)
+test-grid: build ## expect thresholds, the gate and compare to stop simulated broken systems
 	$(GO) test ./scripts/ci/grid -count 1 -timeout 60m -reckon "$(CURDIR)/bin/reckon"
 
 .PHONY: test-numbers
