@@ -388,3 +388,13 @@ func TestShardsBesideTheirMergedMatrixDoNotCount(t *testing.T) {
 	}
 	h.check(w, 3)
 }
+
+func TestUnansweredIsStoredAsErrors(t *testing.T) {
+	w := &nightly{TB: t, seed: 1}
+	history{}.check(w, 1)
+	changes := w.next(func(_ int, s *settings) { gating("part outage")(s) }).Baseline.Changes
+	isErrors := func(c index.Change) bool { return c.Measure == "errors" && c.Title() == "unanswered" }
+	if !slices.ContainsFunc(changes, isErrors) {
+		t.Errorf("got %+v, want the measure errors with the title unanswered", changes)
+	}
+}

@@ -5,10 +5,12 @@ import (
 	"fmt"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"github.com/reckon-bench/reckon/internal/syntax/noun"
 	"github.com/reckon-bench/reckon/results/compare"
 	"github.com/reckon-bench/reckon/results/matrix/index"
+	"github.com/reckon-bench/reckon/results/measure"
 )
 
 // record sets the results of the comparison.
@@ -58,6 +60,9 @@ func (c *comparer) newChange(s *series, r compare.CellResult, comparison *compar
 		Configuration: r.Cell.Name, Measure: s.title(), MeasureName: s.measure.Name, Cell: s.worstCell(),
 		Advisory: s.advisory, Runs: [2]int{r.A.N, r.B.N}, Medians: r.Medians(), Difference: r.ChangeText(),
 		Conclusion: comparison.Conclusion(r.Result), State: index.ChangePassed, LeaderHits: s.leaderHits,
+	}
+	if rest, ok := strings.CutPrefix(change.Measure, measure.Unanswered); ok { // scripts select it as "errors"
+		change.Label, change.Measure = change.Measure, measure.Errors+rest
 	}
 	if s.ignoresGaps {
 		change.Medians = [2]string{s.format(float64(r.A.Median)), s.format(float64(r.B.Median))}

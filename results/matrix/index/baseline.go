@@ -1,6 +1,7 @@
 package index
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -62,6 +63,8 @@ type Change struct {
 	Difference    string    `json:"difference"`
 	Conclusion    string    `json:"conclusion"`
 
+	// Label is what people read in place of Measure, if they differ.
+	Label string `json:"label,omitempty"`
 	// MeasureName is the measure's stable name, whereas Measure is its title. Older releases did not write it.
 	MeasureName string      `json:"measure_name,omitempty"`
 	State       ChangeState `json:"state,omitempty"`
@@ -101,12 +104,15 @@ type TrendPoint struct {
 	Worse bool
 }
 
+// Title names the measure for people.
+func (c Change) Title() string { return cmp.Or(c.Label, c.Measure) }
+
 // IsWorse reports whether the measure got worse, even if that fails nothing.
 func (c Change) IsWorse() bool { return c.Regression || c.State == ChangeWorse }
 
 // Summary returns the change in one line, without its configuration.
 func (c Change) Summary() string {
-	return fmt.Sprintf("%s %s, now %s: %s", c.Measure, c.Medians[0], c.Medians[1], c.Conclusion)
+	return fmt.Sprintf("%s %s, now %s: %s", c.Title(), c.Medians[0], c.Medians[1], c.Conclusion)
 }
 
 // Fails reports whether a regression fails the matrix. A nil Baseline fails nothing.
@@ -156,19 +162,19 @@ func (b *Baseline) remarks() (text string) {
 	for _, c := range b.Changes {
 		switch {
 		case c.Regression:
-			regressed = append(regressed, c.Measure)
+			regressed = append(regressed, c.Title())
 		case c.Unknown:
 			unknown = append(unknown, c)
 		case c.State == ChangeAccepted:
-			accepted = append(accepted, c.Measure)
+			accepted = append(accepted, c.Title())
 		case c.BetterFor == LastingGain:
-			gained = append(gained, c.Measure)
+			gained = append(gained, c.Title())
 		case c.State == ChangeStarved && !c.Advisory:
-			starved = append(starved, c.Measure)
+			starved = append(starved, c.Title())
 		case c.State == ChangeWorse && c.Advisory:
-			advisory = append(advisory, c.Measure)
+			advisory = append(advisory, c.Title())
 		case c.Waiting && !c.Advisory:
-			waiting = append(waiting, c.Measure)
+			waiting = append(waiting, c.Title())
 		case c.Ordinary && c.LeaderHits: // most nights have too few hits, and would wait if those were far worse
 		case c.State == ChangeUndecided && !c.Advisory:
 			undecided++
@@ -204,7 +210,7 @@ func unknownText(unknown []Change) string {
 	if len(unknown) == 0 {
 		return ""
 	}
-	subject := unknown[0].Measure
+	subject := unknown[0].Title()
 	if len(unknown) > 1 {
 		subject += fmt.Sprintf(" and %d more", len(unknown)-1)
 	}

@@ -50,7 +50,7 @@ func writeBaseline(b *bytes.Buffer, base *index.Baseline) {
 		table := markdown.NewTable("configuration", "measure", "earlier", "now", "change", "result")
 		table.AlignRight(2, 3, 4)
 		for _, c := range base.Largest() {
-			row := markdown.Texts(c.Configuration, c.Measure, c.Medians[0], c.Medians[1], c.Difference, c.Conclusion)
+			row := markdown.Texts(c.Configuration, c.Title(), c.Medians[0], c.Medians[1], c.Difference, c.Conclusion)
 			table.AddRow(row...)
 		}
 		fmt.Fprintf(b, "\n%s", table)
