@@ -151,8 +151,9 @@ func drawSeparately(runs []compare.Run, cdf plotspec.Spec, measures []measure.Me
 		return nil
 	}
 	// Where they cannot be drawn, as when nothing varies, no script relies on them.
-	drawn, _ := plots.DrawFigures(runs, append([]plotspec.Spec{cdf}, plots.EachMeasure(plain, measures)...), out)
-	return drawn.Paths
+	latencies, _ := plots.DrawFigures(runs, []plotspec.Spec{cdf}, out)
+	drawn, _ := plots.DrawFigures(runs, plots.EachMeasure(plain, measures), out)
+	return append(latencies.Paths, drawn.Paths...)
 }
 
 // warnOfRuns says what sets the runs apart from each other, and what may explain a measure that none of them has.

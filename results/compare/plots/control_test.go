@@ -197,3 +197,12 @@ func TestGapsHaveTheirNumbers(t *testing.T) {
 		t.Errorf("a cdf gets %v, want the gaps", got)
 	}
 }
+
+func TestFiguresWithOneNameGetTwoFiles(t *testing.T) {
+	named := plotspec.Spec{Name: "f", X: "rate"}
+	specs := []plotspec.Spec{specOf(t, named, "p50,p99"), specOf(t, named, "p99")}
+	drawn, err := DrawFigures(sweepRuns("a --rate=1", "a --rate=2"), specs, t.TempDir())
+	if p := drawn.Paths; err != nil || len(p) != 2 || p[0] == p[1] || filepath.Base(p[1]) != "f.svg" {
+		t.Errorf("got %v and %v, want another file and then f.svg", p, err)
+	}
+}

@@ -8,6 +8,7 @@ import (
 	"io"
 	"maps"
 	"math"
+	"path/filepath"
 	"slices"
 	"strings"
 
@@ -111,7 +112,14 @@ func DrawSafeFigures(runs []compare.Run, specs []plotspec.Spec, out string) (Dra
 }
 
 func drawFigures(runs []compare.Run, specs []plotspec.Spec, out string, safeCells bool) (d Drawn, err error) {
-	for _, s := range specs {
+	var later []string
+	for _, s := range slices.Backward(specs) { // of figures with one file name, the last keeps it
+		later, d.Paths = append(d.Paths, later...), nil
+		for _, path := range later {
+			if s.Name != "" { // otherwise equal names mean equal panels
+				s.TakenNames = append(slices.Clip(s.TakenNames), strings.TrimSuffix(filepath.Base(path), ".svg"))
+			}
+		}
 		if s.Hidden || prefersNames(s) {
 			var hidden Drawn
 			_ = hidden.add(runs, s, out, safeCells) // no script relies on a figure that cannot be drawn
@@ -120,10 +128,12 @@ func drawFigures(runs []compare.Run, specs []plotspec.Spec, out string, safeCell
 				continue
 			}
 		}
-		if failed := d.add(runs, s, out, safeCells); err == nil {
+		if failed := d.add(runs, s, out, safeCells); failed != nil {
 			err = failed
 		}
 	}
+	d.Paths = append(d.Paths, later...)
+	slices.Sort(d.Excluded)
 	slices.Sort(d.Warnings)
 	slices.Sort(d.Missing)
 	d.Warnings, d.Missing = slices.Compact(d.Warnings), slices.Compact(d.Missing)
