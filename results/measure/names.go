@@ -23,6 +23,9 @@ func Find(name string) (Measure, error) {
 	if nearest, ok := nearestMeasures[strings.TrimRight(name, " 0123456789")]; ok { // some rows are numbered
 		return Measure{}, fmt.Errorf("the row %q is not a measure; the nearest is %q", name, nearest)
 	}
+	if nearest, ok := nearestToColumn(name); ok {
+		return Measure{}, fmt.Errorf("the column %q is not a measure; the nearest is %q", name, nearest.Title())
+	}
 	for _, p := range phases {
 		whole := strings.TrimSuffix(name, p.name)
 		if _, ok := indexByName[whole]; ok {
@@ -72,6 +75,26 @@ var nearestMeasures = map[string]string{
 	"app watchers":     "app extra watchers",
 	"app leases":       "app extra leases",
 	"app requests":     "app peak requests",
+}
+
+// nearestToColumn returns the measure of a heading that a table extended: "p50, tokyo" or "missed slo (own slo)".
+func nearestToColumn(heading string) (Measure, bool) {
+	whole, slice, isSliced := strings.Cut(strings.TrimSuffix(heading, " (own slo)"), ", ")
+	i, isKnown := indexByName[whole]
+	if _, isList := indexByName[slice]; !isKnown || isList {
+		return Measure{}, false
+	}
+	if !isSliced {
+		return all[i], true
+	}
+	selector := "region=" + slice
+	if label, isWorst := strings.CutPrefix(slice, "worst "); isWorst {
+		selector = label + "=*"
+	} else if strings.TrimRight(slice, "0123456789") == "c" {
+		selector = "client=" + slice
+	}
+	m, err := findSliced(whole + "{" + selector + "}")
+	return m, err == nil
 }
 
 // spelledAs returns the measure with "errors" in place of "unanswered" in its texts, if the user typed that.
