@@ -32,6 +32,7 @@ var planUpgrades = []func(*PlanFile){
 		}
 	},
 	withholdSecrets, // 11a30fc6 had the hashes of secrets among its inputs.
+	withholdConfig,
 }
 
 // summaryUpgrades do the same for ReadSummary. They never compute a number: that needs the record.

@@ -1,12 +1,30 @@
 package results
 
 import (
+	"maps"
 	"path/filepath"
 	"slices"
 	"strings"
 
 	"github.com/reckon-bench/reckon/internal/run/withheld"
 )
+
+// withholdConfig withholds the hash of an environment file that was given as the store's configuration.
+func withholdConfig(f *PlanFile) {
+	const flag = "etcd-config"
+	o := &f.Origin
+	file := o.Files[flag]
+	if file.SHA256 == "" || !withheld.MayBeEnvironment(file.Name) {
+		return
+	}
+	if o.Withheld == nil {
+		o.Withheld = withheld.Sums{}
+	}
+	o.Withheld[file.Name] = file.SHA256
+	maps.DeleteFunc(o.Inputs, func(_, sum string) bool { return sum == file.SHA256 })
+	file.SHA256 = ""
+	o.Files[flag] = file
+}
 
 // withholdSecrets withholds the inputs that may be environment files, or named inside a user's command. An old plan
 // does not say which those are, so all count that are not known to be something else.

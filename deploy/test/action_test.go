@@ -149,14 +149,16 @@ func checkSecrets(t *testing.T, h *hub) {
 	const secret = "TOKEN=planted-token"
 	sum := fmt.Sprintf("%x", sha256.Sum256([]byte(secret)))
 	old := filepath.Join(h.cache, "reckon-history-secrets@000-1", "000-1")
-	const oldPlan = "{\n  \"origin\": {\n    \"inputs\": {\n%s    },\n    \"cell\": true\n  }\n}\n"
+	const oldPlan = "{\n  \"origin\": {\n" +
+		"    \"files\": {\n      \"etcd-config\": {\n        \"sha256\": %q\n      }\n    },\n" +
+		"    \"inputs\": {\n%s    },\n    \"cell\": true\n  }\n}\n"
 	for path, text := range map[string]string{
 		h.workspace + "/.env":         secret,
 		h.workspace + "/compose.yaml": "services: {etcd: {image: etcd, command: etcd --election-timeout 900}}",
 		h.workspace + "/m.yaml": "{system: etcd, topology: simple, workload: uniform, fault: none, " +
 			"flags: {duration: 1s, etcd-config: compose.yaml}}",
 		old + "/index.json":        `{"notes": ["1 with SHA-256 ` + sum[:8] + `."]}`,
-		old + "/cells/a/plan.json": fmt.Sprintf(oldPlan, `      ".env": "`+sum+"\"\n"),
+		old + "/cells/a/plan.json": fmt.Sprintf(oldPlan, sum, `      ".env": "`+sum+"\"\n"),
 	} {
 		h.check(os.MkdirAll(filepath.Dir(path), 0o777))
 		h.check(os.WriteFile(path, []byte(text), 0o666))
@@ -171,7 +173,7 @@ func checkSecrets(t *testing.T, h *hub) {
 			t.Errorf("%s: got the secret or its hash in %q, want any: %t", dir, found, want)
 		}
 	}
-	if got, err := os.ReadFile(saved + "/000-1/cells/a/plan.json"); string(got) != fmt.Sprintf(oldPlan, "") {
+	if got, err := os.ReadFile(saved + "/000-1/cells/a/plan.json"); string(got) != fmt.Sprintf(oldPlan, "", "") {
 		t.Errorf("got the old plan %s and %v, want all of it but its inputs", got, err)
 	}
 }

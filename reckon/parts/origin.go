@@ -28,5 +28,5 @@ type Origin struct {
 // An InputFile is a file that a flag named.
 type InputFile struct {
 	Name   string `json:"name"`             // as the user wrote it
-	SHA256 string `json:"sha256,omitempty"` // absent for a large file
+	SHA256 string `json:"sha256,omitempty"` // absent for a large file, or if it is withheld
 }

@@ -24,7 +24,8 @@ func Differences(a, b Run) (all []string) {
 		before, known := x[name]
 		flag := strings.TrimPrefix(name, "--")
 		fileA, fileB := a.plan.Origin.Files[flag], b.plan.Origin.Files[flag]
-		editedFile := fileA.Name == fileB.Name && fileA.SHA256 != fileB.SHA256
+		hashA, hashB := a.fileHash(flag), b.fileHash(flag)
+		editedFile := fileA.Name == fileB.Name && hashA != "" && hashB != "" && hashA != hashB
 		switch {
 		case fileA.Name != "" && fileB.Name != "" && fileA.Name != fileB.Name:
 			all = append(all, fmt.Sprintf("%s: %s, now %s", name, fileA.Name, fileB.Name))

@@ -65,22 +65,35 @@ func nameFiles(runs []Run, foldImports bool) []Run {
 
 // content returns a text that identifies what was in the flag's file.
 func (r Run) content(flag string) string {
-	return cmp.Or(recordedNotes.ReplaceAllString(strings.Join(r.plan.Flags[flag], " "), "$1"),
-		r.plan.Origin.Files[flag].SHA256)
+	return cmp.Or(recordedNotes.ReplaceAllString(strings.Join(r.plan.Flags[flag], " "), "$1"), r.fileHash(flag))
 }
 
-// contentNames returns a name for each content of the flag's files. Versions of one file get a short hash.
+// fileHash returns the hash of the flag's file, or "" if that is unknown. It may be private, so it must not be shown.
+func (r Run) fileHash(flag string) string {
+	file := r.plan.Origin.Files[flag]
+	return cmp.Or(file.SHA256, r.plan.Origin.Withheld[file.Name])
+}
+
+// contentNames returns a name for each known content of the flag's files. Versions of one file get a short hash, or a
+// number if their hashes are private.
 func contentNames(runs []Run, flag string) map[string]string {
-	names, versions := map[string]string{}, map[string]int{}
+	names, suffixes := map[string]string{}, map[string]string{}
+	versions := map[string]int{}
 	for _, r := range runs {
-		if name := r.plan.Origin.Files[flag].Name; name != "" && names[r.content(flag)] == "" {
-			names[r.content(flag)] = name
-			versions[name]++
+		name, content := r.plan.Origin.Files[flag].Name, r.content(flag)
+		if name == "" || content == "" || names[content] != "" {
+			continue
+		}
+		names[content] = name
+		versions[name]++
+		suffixes[content] = fmt.Sprintf(" (%.3x)", sha256.Sum256([]byte(content)))
+		if _, isPrivate := r.plan.Origin.Withheld[name]; isPrivate {
+			suffixes[content] = fmt.Sprintf(" (version %d)", versions[name])
 		}
 	}
 	for content, name := range names {
 		if versions[name] > 1 {
-			names[content] = fmt.Sprintf("%s (%.3x)", name, sha256.Sum256([]byte(content)))
+			names[content] += suffixes[content]
 		}
 	}
 	return names

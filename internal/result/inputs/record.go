@@ -38,6 +38,12 @@ func Record(o *parts.Origin, public, secret []string) (keys []string) {
 		}
 		keys = append(keys, key)
 	}
+	o.Files = maps.Clone(o.Files)
+	for flag, file := range o.Files {
+		if _, isHidden := hidden[file.Name]; isHidden {
+			o.Files[flag] = parts.InputFile{Name: file.Name}
+		}
+	}
 	if len(published)+len(hidden) > 0 { // plan.json omits a zero origin
 		o.Inputs, o.Withheld = published, hidden
 	}

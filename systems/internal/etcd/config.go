@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/reckon-bench/reckon/internal/machine/opened"
+	"github.com/reckon-bench/reckon/internal/run/withheld"
 	"github.com/reckon-bench/reckon/internal/syntax/yamlerr"
 	"github.com/reckon-bench/reckon/reckon/flags"
 	"github.com/reckon-bench/reckon/reckon/parts"
@@ -39,6 +40,9 @@ var _ parts.FlagImporter = (*etcd)(nil)
 func (e *etcd) ImportFlags(given parts.Flags, nodes int, simulated bool) (string, parts.Flags, *parts.Import, error) {
 	if e.configFile == "" {
 		return "", nil, nil, nil
+	}
+	if withheld.MayBeEnvironment(e.configFile) {
+		opened.AddSecret(e.configFile)
 	}
 	var t *translation
 	file, err := flags.ReadFile(e.configFile, maxConfigBytes)
