@@ -199,7 +199,7 @@ func (t Threshold) judgeValue(o Outcome, v, limit float64) (check.Verdict, strin
 	case !t.keeps(v, limit):
 		return check.Invalid, detail
 	case t.Below && t.Measure.isCutShort(o):
-		return check.Unknown, detail + ", but service was still down when the load ended"
+		return check.Unknown, "service was still down when the load ended; " + detail
 	}
 	return check.Valid, detail
 }
