@@ -52,6 +52,8 @@ type conn struct {
 	asked    time.Duration // when the present attempt began
 	silent   time.Duration // since when it owes an answer; below 0: it does not
 	heard    time.Duration // when anything came last
+
+	unsent []network.Packet // written while it was down: the ends of its watches, which the member must still learn of
 }
 
 // call is an operation under way.
@@ -172,6 +174,10 @@ func (c *Client) send(x *call, k *conn) {
 
 // write sends a message on the connection. TCP_USER_TIMEOUT is an option of the socket, so it applies to every message.
 func (c *Client) write(k *conn, p network.Packet) {
+	if !k.up {
+		k.unsent = append(k.unsent, p)
+		return
+	}
 	p.From, p.To = c.host, k.member
 	p.Stream = true
 	p.Patience = unacknowledged
@@ -202,17 +208,27 @@ func (c *Client) receive(p network.Packet) {
 		}
 	case node.Welcome:
 		if !k.up {
-			k.up, k.tries = true, 0
-			waiting := c.waiting
-			c.waiting = nil
-			for _, x := range waiting {
-				if c.calls[x.id] == x {
-					c.assign(x)
-				}
-			}
+			c.establish(k)
 		}
 	case node.Closed:
 		c.lost(k, "connection closed")
+	}
+}
+
+// establish begins a new connection. It does not wait behind what the member went on sending to the old one.
+func (c *Client) establish(k *conn) {
+	k.up, k.tries = true, 0
+	c.net.Reset(c.host, k.member)
+	for _, p := range k.unsent {
+		c.write(k, p)
+	}
+	k.unsent = nil
+	waiting := c.waiting
+	c.waiting = nil
+	for _, x := range waiting {
+		if c.calls[x.id] == x {
+			c.assign(x)
+		}
 	}
 }
 

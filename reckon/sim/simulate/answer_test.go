@@ -217,7 +217,7 @@ func TestFailedLocksMayHaveAsked(t *testing.T) {
 
 // A deposed leader that is resumed does not know the leases that its successor has granted.
 func TestWronglyRefusedKeepAlives(t *testing.T) {
-	h, _, s := simulatedAnyLeader(t, "etcd simple lease random", 7255, "duration=24s")
+	h, _, s := simulatedAnyLeader(t, "etcd simple lease random", 7314, "duration=24s")
 	n := 0
 	for _, o := range h.Ops {
 		acked := func(from, to time.Duration) bool {

@@ -21,3 +21,20 @@ func TestNumbersOfRejoinDoNotDependOnWatches(t *testing.T) {
 		}
 	})
 }
+
+// A new connection does not inherit the backoff of the one that timed out.
+func TestNumbersOfAClientsOutageEndWithItsCut(t *testing.T) {
+	forSeeds(t, 2, func(t *testing.T, seed int, _ *rand.Rand) {
+		const line = "etcd simple %s cut number-clients=3 fault-between=c1,nodes fault-at=8s fault-for=%ds " +
+			"duration=36s rate=30"
+		const slack = 1200 // ms between two SYNs, and a few round trips
+		for _, workload := range []string{"uniform", "watch"} {
+			for _, seconds := range []int{8, 20} {
+				_, s := simulateLine(t, seed, line, workload, seconds)
+				if got, most := measureValue(t, s, "part outage"), float64(1000*seconds+slack); !(got <= most) {
+					t.Errorf("%s, cut for %d s: got an outage of %v ms, want at most %v", workload, seconds, got, most)
+				}
+			}
+		}
+	})
+}
