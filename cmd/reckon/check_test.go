@@ -12,6 +12,9 @@ import (
 // A record that memory does not hold is checked and reported as any other, with the same exit status, also that of
 // a threshold.
 func TestRecordsThatMemoryDoesNotHold(t *testing.T) {
+	if testing.Short() {
+		t.Skip("make test-real runs it")
+	}
 	t.Parallel()
 	dir, _ := recordingsOf(t, "50e335c")
 	cases := []struct {
@@ -25,9 +28,6 @@ func TestRecordsThatMemoryDoesNotHold(t *testing.T) {
 		{1, "check kibishii"},
 		{0, "check partition --threshold p50<1m"},
 		{0, "report partition"},
-	}
-	if testing.Short() { // under this limit, the collector takes seconds for each
-		cases = cases[:2]
 	}
 	for _, c := range cases {
 		args := strings.Fields(c.command)

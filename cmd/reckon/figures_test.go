@@ -64,11 +64,11 @@ func similarSchedules(rng *rand.Rand, lengths ...string) (all []string) {
 }
 
 func TestFiguresOfRandomMatrices(t *testing.T) {
+	if testing.Short() {
+		t.Skip("make test-real runs it")
+	}
 	t.Parallel()
 	seeds := uint64(4)
-	if testing.Short() {
-		seeds = 1
-	}
 	for seed := range seeds {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			rng := rand.New(rand.NewPCG(seed, 0))

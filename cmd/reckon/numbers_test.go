@@ -24,13 +24,13 @@ import (
 )
 
 // TestNumbersOfEveryFault works every number and finding of summary.json out again from the raw operations, on a
-// simulated run of every fault word, with -short of every third. Real runs have the same done to them by TestFaults.
+// simulated run of every fault word. Real runs have the same done to them by TestFaults.
 func TestNumbersOfEveryFault(t *testing.T) {
+	if testing.Short() {
+		t.Skip("make test-real runs it")
+	}
 	t.Parallel()
-	for i, w := range reckon.RealFaults() {
-		if testing.Short() && i%3 != 0 {
-			continue
-		}
+	for _, w := range reckon.RealFaults() {
 		if w.Name == "kill-worker" || w.Name == "corrupt-data" || w.Name == words.ScheduleFault() {
 			continue // the first two need workers, which cannot be simulated; the last is faults of a file
 		}

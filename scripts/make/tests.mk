@@ -40,8 +40,8 @@ judges: ## compare the checks with porcupine and etcd's validators
 CONCURRENT = git grep -lE '\bgo (func|[a-z][A-Za-z.]*\()|\.Go\(|synctest|go-fuse/' -- '*.go' ':!examples' ':!scripts' ':!deploy' | \
 	xargs dirname | sort -u | grep -vE '^(cmd/reckon|internal/e2e|reckon/stats|reckon/liar|results/compare|results/compare/drawing)$$|testdata|^\.$$' | sed 's,^,./,'
 
-# These check hundreds of generated cases, which takes ten minutes under the race detector.
-GENERATED = ^(TestNumbersOf(OrdinaryRuns|RepeatedFaults|Followers.*|Rejoined.*|AMinority.*|Downtime.*)|TestThe(Rows|Table)OfAPlaceboStudy.*)$$
+# These check generated cases, which takes minutes under the race detector.
+GENERATED = ^TestNumbersOf(RepeatedFaults|Followers.*|Rejoined.*|AMinority.*|Downtime.*)$$
 
 .PHONY: race compile-race
 race compile-race: export CGO_ENABLED := 1

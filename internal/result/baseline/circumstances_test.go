@@ -29,14 +29,13 @@ func scaleOutage(r *archive.Record, factor float64) {
 }
 
 func TestErrorRatesWithUnequalNodes(t *testing.T) {
+	if testing.Short() {
+		t.Skip("make test-real runs it")
+	}
 	t.Parallel()
 	var placebo, slower rate
 	seeds := 50
 	most := 17
-	if testing.Short() {
-		seeds = 5
-		most = 4
-	}
 	for seed := range uint64(seeds) {
 		w := &nightly{TB: t, seed: seed}
 		for range 20 {

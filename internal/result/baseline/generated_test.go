@@ -132,11 +132,11 @@ func drawElection(rng *rand.Rand, timeout float64) numbers {
 func noisyNights(rng *rand.Rand, s *settings) { s.speed = 1 + 0.05*(2*rng.Float64()-1) }
 
 func TestErrorRates(t *testing.T) {
+	if testing.Short() {
+		t.Skip("make test-real runs it")
+	}
 	t.Parallel()
 	seeds := 200
-	if testing.Short() {
-		seeds = 50
-	}
 	good, doubled := errorRates(t, seeds, noisyNights)
 	t.Logf("%.1f %% of %d good nights fail, and %.1f %% of %d with a doubling",
 		good.percent(), good.of, doubled.percent(), doubled.of)

@@ -13,6 +13,9 @@ import (
 func TestMain(m *testing.M) { hosttest.Main(m) }
 
 func TestConformance(t *testing.T) {
+	if testing.Short() {
+		t.Skip("make test-real runs it")
+	}
 	linktest.Run(t, linktest.Setup{
 		Start: func(hub *host.Host, seed uint64) (linktest.Fabric, error) {
 			return direct.Start(hub, seed, os.Stderr)

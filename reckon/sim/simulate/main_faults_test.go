@@ -98,6 +98,9 @@ var variedFaults = []faultStory{
 }
 
 func TestMainFaultsTellOneStoryForEverySeed(t *testing.T) {
+	if testing.Short() {
+		t.Skip("make test-real runs it")
+	}
 	run := func(stories []faultStory, topology string, seeds int) {
 		for _, story := range stories {
 			t.Run(fmt.Sprint(topology, " ", story.fault, story.flags), func(t *testing.T) {
@@ -111,9 +114,6 @@ func TestMainFaultsTellOneStoryForEverySeed(t *testing.T) {
 		}
 	}
 	seeds := 20
-	if testing.Short() {
-		seeds = 6 // each node leads twice
-	}
 	run(mainFaults, "simple", seeds)
 	run(mainFaults, "wan", seeds)
 	run(variedFaults, "wan", 5)

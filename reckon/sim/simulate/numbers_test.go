@@ -112,6 +112,9 @@ func drawLine(rng *rand.Rand) (l ordinaryLine) {
 // TestNumbersOfOrdinaryRuns checks what must hold wherever the faults fall. RECKON_NUMBER_RUNS says how many lines are
 // drawn (make test-numbers: 5000).
 func TestNumbersOfOrdinaryRuns(t *testing.T) {
+	if testing.Short() {
+		t.Skip("make test-real runs it")
+	}
 	runs, _ := strconv.Atoi(os.Getenv("RECKON_NUMBER_RUNS"))
 	runs = cmp.Or(runs, 100)
 	var heldUp, undisturbed, withoutMajority, calm, limited atomic.Int32

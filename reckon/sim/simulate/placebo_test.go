@@ -84,10 +84,10 @@ func simulateCell(t *testing.T, c *matrix.Cell) (leader string, latencies []time
 }
 
 func TestTheRowsOfAPlaceboStudyAgree(t *testing.T) {
-	studies := 42
 	if testing.Short() {
-		studies = 7
+		t.Skip("make test-real runs it")
 	}
+	studies := 42
 	for number := range studies {
 		t.Run(fmt.Sprint(number), func(t *testing.T) {
 			t.Parallel()

@@ -53,6 +53,9 @@ func closed(h *history.History, callers int) {
 // numbers in the record.
 // RECKON_OUTAGE_RUNS says how many runs are simulated (make outages: 1000).
 func TestOutagesOfRandomRuns(t *testing.T) {
+	if testing.Short() {
+		t.Skip("make test-real runs it")
+	}
 	runs, _ := strconv.Atoi(os.Getenv("RECKON_OUTAGE_RUNS"))
 	if runs == 0 {
 		runs = len(loads)

@@ -17,6 +17,9 @@ import (
 // TestShellCallers: callers of the original's kind, which are shell scripts with Debian's etcdctl and
 // jq; and the probe of the workers in Kubernetes.
 func TestShellCallers(t *testing.T) {
+	if testing.Short() {
+		t.Skip("make test-real runs it")
+	}
 	for _, tool := range []string{"etcdctl", "jq"} {
 		if _, err := exec.LookPath(tool); err != nil {
 			unmet.Skip(t, "callers of the original's kind (Debian has them in etcd-client and jq): ", err)
@@ -61,9 +64,6 @@ func TestShellCallers(t *testing.T) {
 		t.Fatal(err)
 	}
 	call("verify.sh", 1, velero...)
-	if testing.Short() {
-		return
-	}
 	call("generate.sh", 0, velero...)
 	call("verify.sh", 0, velero...)
 	call("generate.sh", 1, "2", "10", "10", "1025", "1024", "0", "3") // what no worker can do
