@@ -213,16 +213,11 @@ func faultRows(s results.Summary) []faultRow {
 	for i, k := range s.Strikes {
 		r := faultRow{Strike: k, StruckAt: orNever(k.Struck), HealedAt: orNever(k.Healed), TTR: "-"}
 		r.Detail, r.Served = cmp.Or(k.Detail, k.Name), summary.ServedAgain(s, i)
-		r.MissedSLO = cmp.Or(scorecard.CostText(&s, i), "-")
+		r.MissedSLO = scorecard.CostText(&s, i)
 		r.TTR = cmp.Or(summary.RecoveryWords(s, i), r.TTR)
 		rows = append(rows, r)
 	}
 	return rows
-}
-
-// HasFaultCosts reports whether the table of faults has a column with what clients saw under each.
-func (p pageData) HasFaultCosts() bool {
-	return slices.ContainsFunc(p.S.Strikes, func(k results.Strike) bool { return k.Cost != nil })
 }
 
 func orNever(t *float64) string {
