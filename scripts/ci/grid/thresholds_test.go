@@ -67,6 +67,7 @@ var allowedPasses = regexp.MustCompile(strings.Join([]string{
 	`low rate: cut between=c1.* for=16s: (part outage|client outage|degraded) < 60s`,
 	// These latencies leave out unanswered operations, and only one client is down.
 	`watch: cut between=c1.* for=16s: (p99|p99 during|p99 writes|max) < [12]s`,
+	`watch: cut between=c1.* for=8s: p99 writes < 2s`,
 }, "|"))
 
 // Lists of measures.
