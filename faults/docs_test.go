@@ -91,7 +91,7 @@ func rows(t *testing.T) map[string][]string {
 			flags = slices.DeleteFunc(flags, func(f string) bool { return !strings.HasPrefix(f, "`--"+w.Name+"-") })
 			flags = append(flags, "its faults' flags")
 		}
-		nodes, target := asked(w)
+		nodes, target := nodesAndTargets(w)
 		takes := slices.DeleteFunc([]string{needsApp(w), nodes, target, strings.Join(flags, ", ")},
 			func(s string) bool { return s == "" })
 		if c, ok := w.New(pflag.NewFlagSet(w.Name, pflag.ContinueOnError)).(reckon.Confined); ok {
@@ -139,9 +139,8 @@ func acceptor(w reckon.Word[reckon.Fault]) func(nodes int, target string) bool {
 	}
 }
 
-// asked returns what the word says when it is asked: how many nodes it needs (nothing: any number), and
-// whom it can strike instead of the node that it names (nothing: nobody).
-func asked(w reckon.Word[reckon.Fault]) (nodes, target string) {
+// nodesAndTargets returns how many nodes the fault needs, or "" for any number, and which other targets it accepts.
+func nodesAndTargets(w reckon.Word[reckon.Fault]) (nodes, target string) {
 	needs := acceptor(w)
 	const most = 9
 	least, last := 0, 0

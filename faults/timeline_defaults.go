@@ -71,8 +71,9 @@ func overlapWarnings(spans []entrySpan, load time.Duration) []string {
 func lateWaitWarnings(spans []entrySpan) (all []string) {
 	for _, e := range spans {
 		if first := spans[0]; e.at == nil && !e.when.None() && first.from < e.from {
-			all = append(all, entryWarnings(e.index, fmt.Sprintf("without at, %s only starts to wait for %q at %v; "+
-				"write at=%v to wait from the start of entry %d", e.Word, e.When, e.from, first.from, first.index+1))...)
+			text := fmt.Sprintf("without at, %s only starts to wait for %q at %v; "+
+				"write at=%v to wait from the start of entry %d", e.Word, e.When, e.from, first.from, first.index+1)
+			all = append(all, entryWarnings(e.index, text)...)
 		}
 	}
 	return all

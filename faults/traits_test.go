@@ -87,7 +87,7 @@ func healsInTime(name string, f reckon.Fault) bool {
 
 func TestUntargetedFaultsRefuseATarget(t *testing.T) {
 	for _, w := range reckon.Faults.Words() {
-		if _, target := asked(w); trait.Has(w.Name, trait.Untargeted) != (target == "") {
+		if _, target := nodesAndTargets(w); trait.Has(w.Name, trait.Untargeted) != (target == "") {
 			t.Errorf("%s takes the targets %q; its method Targets must agree with its Validate", w.Name, target)
 		}
 	}

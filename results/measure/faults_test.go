@@ -15,8 +15,8 @@ import (
 	"github.com/reckon-bench/reckon/results/measure"
 )
 
-// scheduled returns a simulated run of 24 s with the faults. line has the system, the topology and any flags.
-func scheduled(line, faults string) *record {
+// runWithFaults returns a simulated run of 24 s with the faults. line has the system, the topology and any flags.
+func runWithFaults(line, faults string) *record {
 	w := strings.Fields(line)
 	usual := strings.Fields("uniform timeline duration=24s rate=30 max-key=9 slo=1s op-timeout=2s")
 	return simulatedWith(slices.Concat(w[:2], usual, w[2:], []string{"faults=" + faults}))
@@ -49,9 +49,9 @@ func TestLawsOfInjections(t *testing.T) {
 			pick("", "balance=pinned", "warmup=1s"), seed+1)
 		first := fmt.Sprintf("%s at=%dms for=%dms", faults[seed%len(faults)], 1000+rng.IntN(2000), 1000+rng.IntN(4000))
 		both := first + "; " + pick(faults...) + " at=18s for=3s"
-		alone := scheduled(line, first).summarise(t)
+		alone := runWithFaults(line, first).summarise(t)
 		own := alone.FaultSlices[0]
-		if got := scheduled(line, both).summarise(t).FaultSlices[0]; !reflect.DeepEqual(got, own) {
+		if got := runWithFaults(line, both).summarise(t).FaultSlices[0]; !reflect.DeepEqual(got, own) {
 			t.Errorf("%s, %s: got %+v, want %+v as without the second fault", line, both, got.Good.All, own.Good.All)
 		}
 		outlasts := func(d results.Downtime) bool { return d.Scope != results.OfMember && d.To() > *alone.FaultTo }
@@ -82,18 +82,18 @@ func TestThresholdsOnTheWorstInjection(t *testing.T) {
 		met, missed, unknown string
 	}{
 		{ // a third of the operations go to the follower that is cut off
-			run:     scheduled("etcd simple", twoPartitions),
+			run:     runWithFaults("etcd simple", twoPartitions),
 			met:     "good during > 85%; missed SLO{fault=*} < 35%; goodput{fault=*} > 18; p50{fault=*} < 1s",
 			missed:  "good{fault=*} > 85%; unanswered{fault=*} < 10%; goodput{fault=*} > 25; p90 all{fault=*} < 1s",
 			unknown: "p99.9{fault=*} < 9s",
 		},
 		{ // nothing is due during the second fault
-			run:     scheduled("etcd simple rate=1", "kill-n kill-n=2 at=2s for=8s; lossy at=20500ms for=10ms"),
+			run:     runWithFaults("etcd simple rate=1", "kill-n kill-n=2 at=2s for=8s; lossy at=20500ms for=10ms"),
 			missed:  "good{fault=*} > 90%",
 			unknown: "good{fault=*} >= 0%; throughput{fault=*} >= 0",
 		},
 		{ // the majority stays dead
-			run:    scheduled("etcd simple", "lossy at=2s for=3s; leader-only at=8s; leader-only at=16s"),
+			run:    runWithFaults("etcd simple", "lossy at=2s for=3s; leader-only at=8s; leader-only at=16s"),
 			missed: "p50{fault=*} < 9s; max{fault=*} < 9s; goodput{fault=*} > 1",
 		},
 		{run: etcdWatchers, unknown: "good{fault=*} > 1%; errors{fault=*} < 1%; max{fault=*} < 1s"}, // no fault
@@ -120,7 +120,7 @@ func TestThresholdsOnTheWorstInjection(t *testing.T) {
 
 // Comparisons ignore differences between runs that served all, and summaries that have other definitions.
 func TestComparisonsSeeTheWorstInjection(t *testing.T) {
-	m, o := mustFind(t, "goodput{fault=*}"), measure.From(scheduled("etcd simple", twoPartitions).summarise(t))
+	m, o := mustFind(t, "goodput{fault=*}"), measure.From(runWithFaults("etcd simple", twoPartitions).summarise(t))
 	if m.ServedAll(o) {
 		t.Error("a run that lost a third under each fault counts as having served all")
 	}
@@ -131,7 +131,7 @@ func TestComparisonsSeeTheWorstInjection(t *testing.T) {
 
 func TestTheCardShowsTheWorstInjection(t *testing.T) {
 	const kills = "leader at=1s for=3s; leader at=5s for=3s; leader at=9s for=3s; "
-	s := scheduled("etcd simple", kills+"cut from=clients to=nodes at=13s for=2s every=6s").summarise(t)
+	s := runWithFaults("etcd simple", kills+"cut from=clients to=nodes at=13s for=2s every=6s").summarise(t)
 	m := mustFind(t, "missed SLO{fault=*}")
 	worst, _ := m.Of(measure.From(s))
 	rows := slices.DeleteFunc(scorecard.Of(s).Rows, func(r scorecard.Row) bool { return r.Indent() == "" })
@@ -146,7 +146,7 @@ func TestTheCardShowsTheCauseOfTheLongestOutage(t *testing.T) {
 	for _, at := range []string{"1s", "9s", "17s"} {
 		faults += "; partial-partition for=3s at=" + at
 	}
-	rows := scorecard.Of(scheduled("etcd simple duration=60s", faults).summarise(t)).Rows
+	rows := scorecard.Of(runWithFaults("etcd simple duration=60s", faults).summarise(t)).Rows
 	if !slices.ContainsFunc(rows, func(r scorecard.Row) bool { return strings.HasSuffix(r.Detail, " killed") }) {
 		t.Errorf("got %q, want a row of the kill", rows)
 	}

@@ -51,7 +51,8 @@ var reportTemplate = template.Must(template.New("report").Funcs(page.Functions).
 	"threshold": func(v check.Verdict) string {
 		return map[check.Verdict]string{check.Valid: "kept", check.Invalid: "missed", check.Unknown: "unknown"}[v]
 	},
-	"metrics": metricTables, "argument": results.Quote, "printable": history.Printable, "faultKind": scorecard.FaultKind,
+	"metrics": metricTables, "argument": results.Quote, "printable": history.Printable,
+	"faultKind": scorecard.FaultKind,
 }).Parse(strings.TrimSpace(logsSource) + reportSource))
 
 // renderPage returns the HTML page. It refers to nothing outside the run's directory, and only its links to plots break

@@ -95,7 +95,8 @@ func (p Process) execute(ctx context.Context, args []string, out io.Writer, watc
 		return p.Pool.Run(args, out, watch)
 	}
 	run := func(cmd *exec.Cmd) error {
-		cmd.Stdout, cmd.Stderr, cmd.Env = out, out, cputime.Inherit(jobEnvironment(ctx))
+		cmd.Stdout, cmd.Stderr = out, out
+		cmd.Env = cputime.Inherit(jobEnvironment(ctx))
 		return child.Run(cmd, func(ended <-chan struct{}) { watch(cmd.Process, ended) })
 	}
 	err := run(child.Command("reckon", args...))

@@ -95,7 +95,7 @@ func (c *comparer) selectRecent(s *series, now *result, earlier []*result) {
 			break
 		}
 		n := len(valuesOf(r.runs, s.measure))
-		s.sporadic = s.sporadic || (n < len(r.runs) && !r.outdated && !r.failed && !r.night.lacked(s.measure))
+		s.sporadic = s.sporadic || (n < len(r.runs) && !r.outdated && !r.failed && !r.night.lacksMeasure(s.measure))
 		// The runs that a new definition leaves unchanged are no random sample, so a result counts whole or not at all.
 		switch {
 		case r.outdated && n < len(r.runs), r.unreadable && n == 0:

@@ -41,8 +41,8 @@ func (c *comparer) recordUnmeasured(all []*series) {
 // isMeasured reports whether any current run has the measure.
 func (s *series) isMeasured() bool { return len(valuesOf(s.now.runs, s.measure)) > 0 }
 
-// lacked reports whether the night's own comparison missed the measure.
-func (n *night) lacked(m measure.Measure) bool {
+// lacksMeasure reports whether the night's own comparison missed the measure.
+func (n *night) lacksMeasure(m measure.Measure) bool {
 	return n.Baseline != nil && slices.Contains(n.Baseline.Unmeasured, m.Name)
 }
 

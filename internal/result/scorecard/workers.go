@@ -16,7 +16,9 @@ func workerRows(r run) []Row {
 	if k == nil {
 		return nil
 	}
-	rows := []Row{{Label: labelOf("damaged files"), Value: damagedFiles(k), Level: levelIf(len(k.Damaged) > 0, Failure)}}
+	rows := []Row{
+		{Label: labelOf("damaged files"), Value: damagedFiles(k), Level: levelIf(len(k.Damaged) > 0, Failure)},
+	}
 	shown := k.Damaged[:r.shownCount(len(k.Damaged))]
 	for _, d := range shown {
 		rows = append(rows, Row{"damaged", "on " + d.Node, d.Path + ": " + d.What, Failure})

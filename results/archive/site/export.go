@@ -160,7 +160,7 @@ func (e export) file(name string) error {
 		})
 		return os.WriteFile(to, b, 0o666)
 	}
-	content, err := redacted(filepath.Join(e.from.Name(), name), f)
+	content, err := withoutSecretHashes(filepath.Join(e.from.Name(), name), f)
 	if err != nil {
 		return err
 	}

@@ -10,8 +10,8 @@ import (
 	"github.com/reckon-bench/reckon/results/matrix/index"
 )
 
-// redacted returns the content of the file at the path, without the hashes of secrets that an earlier release wrote.
-func redacted(path string, content io.ReadSeeker) (io.ReadSeeker, error) {
+// withoutSecretHashes returns the content of the file at the path, without the hashes that earlier releases wrote.
+func withoutSecretHashes(path string, content io.ReadSeeker) (io.ReadSeeker, error) {
 	dir, name := filepath.Split(path)
 	switch name {
 	case results.PlanName:

@@ -140,7 +140,7 @@ func (s *Site) file(w http.ResponseWriter, r *http.Request) {
 		listing(w, r, f, name)
 		return
 	}
-	content, err := redacted(filepath.Join(x.Root, name), f)
+	content, err := withoutSecretHashes(filepath.Join(x.Root, name), f)
 	if err != nil {
 		http.Error(w, err.Error(), http.StatusInternalServerError)
 		return

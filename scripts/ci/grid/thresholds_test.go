@@ -128,8 +128,7 @@ func (s scenario) broken(l load) []string {
 	return all
 }
 
-// kept returns the thresholds that the scenario must meet.
-func (s scenario) kept(l load) []string {
+func (s scenario) thresholdsToMeet(l load) []string {
 	if s.servedWithin == 0 || l.name == "low rate" || (l.name == "pinned" && s.faults != "") {
 		return nil
 	}
@@ -178,7 +177,7 @@ func TestThresholdsFollowTheFaults(t *testing.T) {
 						t.Errorf("%s: got %v, want it missed or unknown", name, r)
 					}
 				}
-				for _, text := range s.kept(l) {
+				for _, text := range s.thresholdsToMeet(l) {
 					if r := held[text]; r.Verdict != check.Valid {
 						t.Errorf("%s: %s: got %v, want it met", s.faults, text, r)
 					}

@@ -58,7 +58,8 @@ func requireLeader(retry bool) grpc.UnaryClientInterceptor {
 		ctx = clientv3.WithRequireLeader(ctx)
 		for {
 			err := invoke(ctx, method, req, reply, cc, options...)
-			if !retry || !errors.Is(rpctypes.Error(err), rpctypes.ErrNoLeader) || clock.Rest(ctx, noLeaderPause) != nil {
+			noLeader := errors.Is(rpctypes.Error(err), rpctypes.ErrNoLeader)
+			if !retry || !noLeader || clock.Rest(ctx, noLeaderPause) != nil {
 				return err
 			}
 		}
