@@ -4,6 +4,7 @@ import (
 	"os"
 	"regexp"
 	"slices"
+	"strings"
 	"testing"
 	"testing/fstest"
 )
@@ -46,7 +47,7 @@ func TestSelectsTheTestsThatReachShort(t *testing.T) {
 	}
 }
 
-// make test-real skips the integrations in every package, and make test-integrations runs them in only one.
+// make test-real skips the integrations and the surface in every package, but their own tiers name their packages.
 func TestNoLongTestIsLeftOut(t *testing.T) {
 	all, err := readDeclarations(os.DirFS("../../.."))
 	if err != nil {
@@ -62,7 +63,9 @@ func TestNoLongTestIsLeftOut(t *testing.T) {
 	}
 	integrations := regexp.MustCompile(string(definition[1]))
 	for _, d := range longTests(all) {
-		if integrations.MatchString(d.name) && d.dir != "internal/e2e" {
+		strayIntegration := integrations.MatchString(d.name) && d.dir != "internal/e2e"
+		straySurface := strings.HasPrefix(d.name, "TestSurface") && d.dir != "cmd/reckon" && d.dir != "reckon/sim"
+		if strayIntegration || straySurface {
 			t.Errorf("no tier runs %s of %s in full; want another name", d.name, d.dir)
 		}
 	}

@@ -50,6 +50,28 @@ func TestWorkflowsRunEveryTier(t *testing.T) {
 	}
 }
 
+func TestEveryTestTargetIsScheduled(t *testing.T) {
+	t.Parallel()
+	const command = `(?m)run: .*(?:make|\.ci/run) (.*)$`
+	scheduled := slices.Concat(
+		tiersIn(t, ".github/workflows/ci.yml", command),
+		tiersIn(t, ".github/workflows/extended.yml", command),
+		tiersIn(t, "scripts/make/nightly.mk", `(?m)^(test-\S+):`), // another test expects a day for each
+		[]string{"test-zoo"}, // run by hand
+	)
+	files, err := filepath.Glob("scripts/make/*.mk")
+	if err != nil || len(files) == 0 {
+		t.Fatalf("got the files %v and %v, want those of make", files, err)
+	}
+	for _, file := range append(files, "Makefile") {
+		for _, target := range tiersIn(t, file, `(?m)^(test-\S+):.*## `) {
+			if !slices.Contains(scheduled, target) {
+				t.Errorf("%s: nothing runs %s; want it in ci.yml, extended.yml or the nightly", file, target)
+			}
+		}
+	}
+}
+
 // A tier that fails keeps no other from running, and the table, the last line and the status tell of it; so they do of one
 // that does not end.
 func TestTiersSumUp(t *testing.T) {
