@@ -42,11 +42,13 @@ CONCURRENT = git grep -lE '\bgo (func|[a-z][A-Za-z.]*\()|\.Go\(|synctest|go-fuse
 
 # These check generated cases, which takes minutes under the race detector.
 GENERATED = ^TestNumbersOf(RepeatedFaults|Followers.*|Rejoined.*|AMinority.*|Downtime.*)$$
+# These judge many more records, through the same goroutines as TestStreamed and TestLies.
+MORE_RECORDS = ^Test(PlantedDefects|PlantedInLongRecord|StreamedDefects|StreamedSummary)$$
 
 .PHONY: race compile-race
 race compile-race: export CGO_ENABLED := 1
 race: ## run the tests under the race detector
-	@GO='$(GO)' scripts/ci/test -short -race '-skip=$(GENERATED)' $$($(CONCURRENT))
+	@GO='$(GO)' scripts/ci/test -short -race '-skip=$(GENERATED)|$(MORE_RECORDS)' $$($(CONCURRENT))
 
 compile-race: ## compile the tests of make race
 	@$(GO) list -race -test -export $$($(CONCURRENT)) >/dev/null
