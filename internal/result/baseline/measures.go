@@ -18,6 +18,7 @@ type test struct {
 	minChange float64
 	minAmount float64 // see compare.Gate
 	advisory  bool
+	byDefault bool // the configuration has neither --measure nor thresholds
 	// secondary tests are corrected among themselves, so that they take no power from the others.
 	secondary bool
 	// ignoresGaps makes the measure 0 in a run without an outage. Without a fault, the longest gap is only noise.
@@ -66,7 +67,7 @@ func (c *comparer) testsOf(cell *matrix.Cell, thresholds []measure.Threshold) (a
 		if err != nil {
 			return nil, err
 		}
-		t := test{measure: m, minChange: c.MinChange, secondary: i >= len(gated)}
+		t := test{measure: m, minChange: c.MinChange, secondary: i >= len(gated), byDefault: byDefault}
 		isDefaultShare := byDefault && m.Name == measure.Errors
 		t.advisory = t.secondary && !isDefaultShare
 		if isDefaultShare || strings.HasPrefix(m.Name, measure.MissedSLO) {

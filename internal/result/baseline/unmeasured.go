@@ -8,19 +8,21 @@ import (
 )
 
 // recordUnmeasured lists the measures of --measure that no run has, or that a configuration no longer has. A threshold
-// on such a measure is unknown by itself.
+// on such a measure is unknown by itself. The default measures count only if the gate has nothing else, as with
+// workers alone.
 func (c *comparer) recordUnmeasured(all []*series) {
-	if len(c.Measures) == 0 {
-		return
-	}
-	named := slices.DeleteFunc(slices.Clone(all), func(s *series) bool {
+	gated := slices.DeleteFunc(slices.Clone(all), func(s *series) bool {
 		return s.advisory || s.leaderHits || len(s.now.runs) == 0
 	})
+	isChecked := func(s *series) bool { return !s.byDefault || s.isMeasured() }
+	if len(c.Measures) == 0 && (!c.Gate || slices.ContainsFunc(gated, isChecked)) {
+		return
+	}
 	inAnyRun := map[string]bool{}
-	for _, s := range named {
+	for _, s := range gated {
 		inAnyRun[s.measure.Name] = inAnyRun[s.measure.Name] || s.isMeasured()
 	}
-	for _, s := range named {
+	for _, s := range gated {
 		name := s.measure.Name
 		switch {
 		case s.isMeasured():

@@ -29,7 +29,7 @@ type Baseline struct {
 	Starved int `json:"starved,omitempty"`
 	// Unusable lists the gated measures that were not tested, because earlier results had to be left out.
 	Unusable []string `json:"unusable,omitempty"`
-	// Unmeasured lists the measures of --measure that no run has, or that a configuration had in all earlier runs only.
+	// Unmeasured lists the gated measures that no run has, or that a configuration had in all earlier runs only.
 	Unmeasured []string `json:"unmeasured,omitempty"`
 	// WithoutHistory counts the configurations that begin a baseline. They pass, as a first matrix does.
 	WithoutHistory int `json:"without_history,omitempty"`
