@@ -32,8 +32,12 @@ var defects = []struct {
 	{Trial{Defect: raftkv.NeverCompacts}, 5, []string{world.Leak}},
 	{Trial{Defect: raftkv.SkipDirSync}, 1, []string{invariant.EntryDurable, invariant.CommitDurable, invariant.VoteDurable}},
 	{Trial{Defect: raftkv.SkipOpenSync, Strikes: 40, Kinds: []Kind{Kill, SlowDisk}}, 132, []string{invariant.EntryDurable, invariant.CommitDurable}},
-	{Trial{Defect: raftkv.CountEarlierTerms, Nodes: 3, Strikes: 60, Kinds: churn}, 138, []string{invariant.LeaderCompleteness}},
-	{Trial{Kinds: append(Honest(), Twin, Twin, Twin)}, 14, []string{invariant.CommitDurable, invariant.ElectionSafety, invariant.LeaderCompleteness, invariant.StateMachineSafety}},
+	{Trial{Defect: raftkv.CountEarlierTerms, Nodes: 3, Strikes: 60, Kinds: churn}, 138, []string{
+		invariant.LeaderCompleteness,
+	}},
+	{Trial{Kinds: append(Honest(), Twin, Twin, Twin)}, 14, []string{
+		invariant.CommitDurable, invariant.ElectionSafety, invariant.LeaderCompleteness, invariant.StateMachineSafety,
+	}},
 }
 
 // Those that take many seeds are looked for in the last ten of these alone, but with this flag.
