@@ -250,7 +250,7 @@ func forEachParallel(all []*Result, do func(*Result)) {
 
 // collectValues takes the values of the measure from the cell's runs.
 func (r *Result) collectValues(c *Cell, blocks design) {
-	sameLoad := r.of.Quantity == "throughput" && !c.comparesLoads()
+	sameLoad := r.of.IsThroughput() && !c.comparesLoads()
 	for side, s := range []*Sample{&r.A, &r.B} {
 		for i, run := range c.Runs[side] {
 			v, ok := run.Values[r.Measure]

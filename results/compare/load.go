@@ -225,14 +225,15 @@ func (r *Run) setValues(all ...measure.Measure) {
 		if share := m.UnansweredShare(*r.outcome); share > 0 {
 			r.Unanswered[name] = share
 		}
-		if m.Uncertainty(*r.outcome) != "" {
+		reading := m.Read(*r.outcome)
+		if reading.IsUnclear() {
 			r.Uncertain = append(r.Uncertain, name)
 		}
-		switch v, few := m.Of(*r.outcome); {
-		case few > 0:
-			r.Few[name] = few
-		case !math.IsNaN(v):
-			r.Values[name] = v
+		switch {
+		case reading.MinSamples > 0:
+			r.Few[name] = reading.MinSamples
+		case !math.IsNaN(reading.Value):
+			r.Values[name] = reading.Value
 		}
 	}
 	r.setOffered(*r.outcome)

@@ -47,7 +47,7 @@ func (c *Comparison) hideOutages(primary []measure.Measure) {
 	hadFaultOrOutage := func(r Run) bool {
 		return r.Axes["fault"] != "none" || r.outcome == nil || len(r.outcome.Strikes)+len(r.Findings.Outages) > 0
 	}
-	isOnOutages := func(r *Result) bool { return r.of.Group == "outages" && !isNamed(r.of, primary) }
+	isOnOutages := func(r *Result) bool { return r.of.IsOutage() && !isNamed(r.of, primary) }
 	fails := func(r *Result) bool { return r.Regression && r.Family != Secondary }
 	for _, cell := range c.Cells {
 		if slices.ContainsFunc(slices.Concat(cell.Runs[:]...), hadFaultOrOutage) {

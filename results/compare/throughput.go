@@ -19,7 +19,7 @@ func (r *Run) setOffered(o measure.Outcome) {
 		return
 	}
 	for _, m := range r.measures() {
-		if m.Quantity == "throughput" && m.ServedAll(o) {
+		if m.IsThroughput() && m.ServedAll(o) {
 			r.offered.servedAll = append(r.offered.servedAll, m.Name)
 		}
 	}

@@ -68,7 +68,7 @@ const minLongOutage = 1000
 // rareLongOutages says that several outages of B are far longer than any of A, or returns "". The rank tests miss that
 // while the other runs are as before. p is the probability that the worst runs of equal sides are all of B.
 func (r *Result) rareLongOutages() (reason string, p float64) {
-	if r.of.Group != "outages" || r.Regression {
+	if !r.of.IsOutage() || r.Regression {
 		return "", 1
 	}
 	limit := max(2*slices.Max(r.Values[0]), minLongOutage)

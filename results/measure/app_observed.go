@@ -10,12 +10,12 @@ import (
 // observedApplication is what etcd showed of a user's application.
 var observedApplication = needing("the workload app", []Measure{
 	{
-		Name: "app unregistered", Unit: "ms", Quantity: "time", anyRun: true,
+		Name: "app unregistered", kind: kindDuration, Quantity: "time", anyRun: true,
 		never: "the application did not register again",
 		Doc:   "total time in which a leased key of the application was missing", of: ofObserved(unregisteredTime),
 	},
 	{
-		Name: "app update delay", Unit: "ms", Quantity: "time", anyRun: true,
+		Name: "app update delay", kind: kindDuration, Quantity: "time", anyRun: true, growsUntilEnd: true,
 		never: "the application missed a change or lost a watch",
 		Doc:   "longest time that a change in a watched range took to reach an instance", of: ofObserved(updateDelay),
 	},

@@ -13,7 +13,7 @@ const linksAloneName = "links alone"
 func linksAlone() (all []Measure) {
 	add := func(name, label string, ops opSet) {
 		all = append(all, Measure{
-			Name: linksAloneName + name, Label: "links alone" + label, Unit: "ms", Quantity: "latency",
+			Name: linksAloneName + name, Label: "links alone" + label, kind: kindLinksAlone,
 			Printed: linksAloneName + name,
 			Doc:     "median latency of the protocol's round trips alone" + label,
 			Control: ops.phase.index == 0, anyRun: !ops.phase.needsFault(), selects: &ops,
@@ -49,7 +49,7 @@ func (s opSet) linksAlone(o Outcome) float64 {
 func excess() (all []Measure) {
 	for _, p := range phases {
 		all = append(all, Measure{
-			Name: "excess" + p.name, Label: "time beyond the network" + p.label, Unit: "ms", Quantity: "latency",
+			Name: "excess" + p.name, Label: "time beyond the network" + p.label, kind: kindLatency,
 			Printed: "excess p50" + p.name,
 			Doc:     "median time that writes took beyond the network" + p.label,
 			Control: p.index == 0, anyRun: !p.needsFault(), ofAnswered: &opSet{phase: p},
@@ -62,14 +62,15 @@ func excess() (all []Measure) {
 // bottlenecks is how close links and disks were to their limits.
 var bottlenecks = []Measure{
 	{
-		Name: "busiest link", Unit: "%", Quantity: "share of the rate", anyRun: true, needs: "a link with a rate limit",
-		Doc: "largest share of its rate limit that a path or host used, in its worst phase",
+		Name: "busiest link", kind: kindUtilization, Quantity: "share of the rate", anyRun: true,
+		needs: "a link with a rate limit",
+		Doc:   "largest share of its rate limit that a path or host used, in its worst phase",
 		of: func(o Outcome) (float64, int) {
 			return fieldOf(o.Bottlenecks.Link, func(l results.BusiestLink) float64 { return 100 * l.Used }), 0
 		},
 	},
 	{
-		Name: "tcp backlog", Label: "TCP backlog", Unit: "MB", anyRun: true,
+		Name: "tcp backlog", Label: "TCP backlog", kind: kindSize, anyRun: true,
 		needs: "emulated links, and a kernel with sock_diag",
 		Doc:   "median of the unsent bytes in the sockets of the worst path, in its worst phase",
 		of: func(o Outcome) (float64, int) {
@@ -77,7 +78,7 @@ var bottlenecks = []Measure{
 		},
 	},
 	{
-		Name: "slowest disk", Label: "fsync latency of the slowest disk", Unit: "ms", Quantity: "latency", anyRun: true,
+		Name: "slowest disk", Label: "fsync latency of the slowest disk", kind: kindLatency, anyRun: true,
 		Printed: "slowest disk", needs: "nodes that report their fsyncs, as etcd's do",
 		Doc: "usual fsync latency of the slowest node, in its worst phase",
 		of: func(o Outcome) (float64, int) {

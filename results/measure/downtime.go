@@ -13,7 +13,7 @@ import (
 
 func downtimes() []Measure {
 	all := byPhase(Measure{
-		Name: Downtime, Unit: "ms", Quantity: "time",
+		Name: Downtime, kind: kindOutage,
 		Doc: "total time of the listed outages and of shorter failovers, without overlaps",
 	}, downtime)
 	for i, m := range all {
@@ -110,10 +110,8 @@ func (m Measure) Uncertainty(o Outcome) string {
 	if m.atMost == nil {
 		return ""
 	}
-	v, _ := m.Of(o)
-	most := m.atMost(o)
-	if most-v >= 1e3*results.JustThen || most > 2*v {
-		return upperBoundText(most, amount.Length(most))
+	if r := m.Read(o); r.IsUnclear() {
+		return upperBoundText(r.most, amount.Length(r.most))
 	}
 	return ""
 }

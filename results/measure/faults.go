@@ -22,7 +22,7 @@ var errFaultSelector = errors.New("fault takes only *, without a phase or anothe
 // checkFaultSelector returns an error if the measure cannot take s, which selects by fault.
 func (m Measure) checkFaultSelector(s Selector) error {
 	switch {
-	case strings.HasPrefix(m.Name, linksAloneName):
+	case m.kind == kindLinksAlone:
 		return fmt.Errorf("%s is not measured by fault; %s are", m.Called(), slicedMeasures)
 	case s.Name != anyName || s.Kind != "" || *m.selects != opSet{phase: wholeLoad}:
 		return fmt.Errorf("%s: %w", m.Called(), errFaultSelector)

@@ -98,11 +98,13 @@ func in[T any](p phase, by results.ByPhase[T]) T {
 // latencies returns every statistic of every phase, of reads and of writes.
 func latencies() (all []Measure) {
 	for _, p := range phases {
+		ops := &opSet{phase: p}
 		for _, s := range statistics {
 			m := Measure{
-				Name: s.name + p.name, Label: s.short + " latency" + p.label, Unit: "ms", Quantity: "latency",
+				Name: s.name + p.name, Label: s.short + " latency" + p.label, kind: kindLatency,
 				Control: p.index == 0, Compared: s.compared && p.name != "", anyRun: !s.compared && !p.needsFault(),
-				ops: &opSet{phase: p}, OmitsUnanswered: true, tail: s.tail, isQuantile: s.ofAll != nil, of: s.inPhase(p),
+				ops: ops, ofAnswered: ops, OmitsUnanswered: true, tail: s.tail, isQuantile: s.ofAll != nil,
+				of: s.inPhase(p),
 			}
 			m.Printed = "latency " + s.short + p.name
 			if s.short != s.name {
@@ -112,12 +114,13 @@ func latencies() (all []Measure) {
 		}
 	}
 	for _, kind := range []string{"read", "write"} {
+		ops := &opSet{wholeLoad, kind}
 		for _, s := range statistics {
 			all = append(all, Measure{
 				Name: s.name + " of " + kind + "s", Short: s.short + " " + kind + "s", Label: s.short + " " + kind + " latency",
-				Printed: "latency " + s.short + " " + kind + "s", Unit: "ms", Quantity: "latency", anyRun: true,
+				Printed: "latency " + s.short + " " + kind + "s", kind: kindLatency, anyRun: true,
 				of:  s.ofKind(kind),
-				ops: &opSet{wholeLoad, kind}, OmitsUnanswered: true, tail: s.tail, isQuantile: s.ofAll != nil,
+				ops: ops, ofAnswered: ops, OmitsUnanswered: true, tail: s.tail, isQuantile: s.ofAll != nil,
 			})
 		}
 	}

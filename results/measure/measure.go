@@ -26,7 +26,10 @@ type Measure struct {
 	// Quantity is what an axis calls it that it shares with measures of its kind: "latency".
 	Quantity string
 	Doc      string // what it is, in a few words
-	Group    string // the heading under which it is listed
+	Group    string // the heading under which it is listed; it decides nothing
+	kind     kind   // it sets Unit, and the usual Quantity
+	// LeastChange is by how much chance alone moves the measure from night to night, in its unit; often 0.
+	LeastChange float64
 	// Higher: the larger number is the better one. For all others it is the smaller one.
 	Higher bool
 	// Control: it is of the time before the fault, so it should not depend on what is compared.
@@ -37,12 +40,18 @@ type Measure struct {
 	ByLimit bool
 	// OfWatches: it is of watch streams, which few workloads have.
 	OfWatches bool
+	// OfWorkers: it is of the passes of workers.
+	OfWorkers bool
 	// needs is what a run must have for it; "" for a load of operations.
 	needs string
 	// anyRun: it does not depend on a fault, so a run without one does not keep a threshold on it by default.
 	anyRun bool
 	// ofLoadPart: it is the longest gap of all operations, or of a part of them.
 	ofLoadPart bool
+	// ofReads: it is a gap of reads, which may need no majority.
+	ofReads bool
+	// growsUntilEnd: it grows while the store has no majority, and stays finite if the load ends meanwhile.
+	growsUntilEnd bool
 	// never is what an unbounded value means; "" for service that did not recover.
 	never string
 	// ops is the set of operations whose latency it is; nil for other measures.
@@ -56,7 +65,7 @@ type Measure struct {
 	selector Selector
 	// OmitsUnanswered is true for a latency of acknowledged operations only. It can improve as the store fails.
 	OmitsUnanswered bool
-	// ofAnswered is set for another measure of acknowledged operations only, which a dead store must not meet either.
+	// ofAnswered is set for any measure of acknowledged operations only, which a dead store must not meet.
 	ofAnswered *opSet
 	// tail is statistic.tail, for a latency. isQuantile is false for the mean.
 	tail       float64
@@ -77,6 +86,7 @@ const (
 	Unavailability = "longest outage"
 	PartOutage     = "longest outage of any part"
 	NodeOutage     = "longest outage of a member"
+	AfterHeal      = "recovery after the heal"
 	Downtime       = "downtime"
 	LeaderChanges  = "leader changes"
 	PassedPasses   = "passed passes"

@@ -9,19 +9,20 @@ import (
 // nodes is what the nodes of the store used.
 var nodes = needing("real nodes that report this metric, as etcd's do", []Measure{
 	{
-		Name: "peak memory", Unit: "MB", Doc: "the largest resident memory of any node", anyRun: true,
+		Name: "peak memory", kind: kindSize, Doc: "the largest resident memory of any node", anyRun: true,
 		of: resource(1e6, func(r *results.Resources) *float64 { return r.PeakMemory }),
 	},
 	{
-		Name: "cpu time", Label: "CPU time", Unit: "ms", Doc: "CPU time of all nodes together during the load", anyRun: true,
+		Name: "cpu time", Label: "CPU time", kind: kindDuration,
+		Doc: "CPU time of all nodes together during the load", anyRun: true,
 		of: resource(1, func(r *results.Resources) *float64 { return r.CPUTime }),
 	},
 	{
-		Name: "database size", Unit: "MB", Doc: "the largest database of any node", anyRun: true,
+		Name: "database size", kind: kindSize, Doc: "the largest database of any node", anyRun: true,
 		of: resource(1e6, func(r *results.Resources) *float64 { return r.Database }),
 	},
 	{
-		Name: "fsync p99", Label: "p99 fsync latency", Unit: "ms", Quantity: "latency", anyRun: true,
+		Name: "fsync p99", Label: "p99 fsync latency", kind: kindLatency, anyRun: true,
 		Printed: "fsync p99", Doc: "p99 fsync latency of the slowest node's log during the load",
 		of: resource(1, func(r *results.Resources) *float64 { return r.FsyncP99 }),
 	},
@@ -46,11 +47,11 @@ var kubernetes = needing("the workload control-plane", []Measure{
 	},
 	{
 		Name: "notready nodes", Label: "NotReady nodes", Doc: "nodes that were NotReady at some time", anyRun: true,
-		of: ofKubernetes(notReadyNodes),
+		kind: kindTimeoutCount, of: ofKubernetes(notReadyNodes),
 	},
 	{
 		Name: "evictions", Doc: "pods that were evicted from unreachable nodes", anyRun: true,
-		of: ofKubernetes(func(k *results.Kubernetes) int { return len(k.Evicted) }),
+		kind: kindTimeoutCount, of: ofKubernetes(func(k *results.Kubernetes) int { return len(k.Evicted) }),
 	},
 })
 

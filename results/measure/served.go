@@ -1,7 +1,5 @@
 package measure
 
-import "slices"
-
 // ServedAll reports whether the measure is a throughput or goodput that kept up with the operations that were sent in
 // its phase. In an open loop, a higher value then only shows a backlog from an earlier phase.
 func (m Measure) ServedAll(o Outcome) bool {
@@ -9,13 +7,10 @@ func (m Measure) ServedAll(o Outcome) bool {
 		worst, ok := m.worstSlice(o)
 		return ok && m.whole.ServedAll(worst)
 	}
-	i := slices.IndexFunc(phases, func(p phase) bool {
-		return m.Name == "throughput"+p.name || m.Name == "goodput"+p.name
-	})
-	if i < 0 {
+	if m.kind != kindThroughput {
 		return false
 	}
-	p := phases[i]
+	p := m.selects.phase
 	answers := opSet{phase: p}.answers(o)
 	if answers == nil {
 		return false

@@ -20,12 +20,13 @@ var all = slices.Concat(
 )
 
 // group completes the rows of one group. A row need not repeat its name as its label, nor its label as its quantity or
-// its doc.
+// its doc. Its kind gives its unit.
 func group(name string, rows []Measure) []Measure {
 	for i := range rows {
 		m := &rows[i]
 		m.Group, m.Label = name, cmp.Or(m.Label, m.Title())
-		m.Quantity, m.Doc = cmp.Or(m.Quantity, m.Label), cmp.Or(m.Doc, m.Label)
+		unit, quantity := m.kind.scale()
+		m.Unit, m.Quantity, m.Doc = unit, cmp.Or(m.Quantity, quantity, m.Label), cmp.Or(m.Doc, m.Label)
 		m.Printed = cmp.Or(m.Printed, m.Label)
 		m.selects = cmp.Or(m.selects, m.ops)
 	}
@@ -44,73 +45,77 @@ func needing(what string, rows []Measure) []Measure {
 var outages = []Measure{
 	{
 		// A value per run, not per fault: the faults of one run share its cluster and its machine.
-		Name: TimeToRecover, Short: "ttr", Unit: "ms", Quantity: "time", Compared: true, of: slowest,
+		Name: TimeToRecover, Short: "ttr", kind: kindOutage, Compared: true, of: slowest,
 		Doc: "time to recover: from a fault to the end of its outage; the slowest of the run",
 	},
 	{
-		Name: Unavailability, Former: formerUnavailability, Short: "outage", Unit: "ms", Quantity: "time", Compared: true,
+		Name: Unavailability, Former: formerUnavailability, Short: "outage", kind: kindOutage, Compared: true,
 		Doc: "outage of all clients together, the longest of the run; without one, their longest gap", of: outage,
-		ofLoadPart: true,
+		ofLoadPart: true, growsUntilEnd: true,
 	},
 	{
-		Name: PartOutage, Short: "part outage", Unit: "ms", Quantity: "time", of: partOutage, ofLoadPart: true,
+		Name: PartOutage, Short: "part outage", kind: kindOutage, of: partOutage, ofLoadPart: true, growsUntilEnd: true,
 		Doc:     "longest outage of any client, region or kind of operation; else the longest gap",
 		Printed: "part outage", atMost: mostPartOutage,
 	},
 	{
-		Name: "longest outage of a client", Short: "client outage", Unit: "ms", Quantity: "time", Compared: true,
-		Doc: "longest outage of a client; without one, its longest gap", ofLoadPart: true,
+		Name: "longest outage of a client", Short: "client outage", kind: kindOutage, Compared: true,
+		Doc: "longest outage of a client; without one, its longest gap", ofLoadPart: true, growsUntilEnd: true,
 		of: func(o Outcome) (float64, int) { return longest(o.Outages.Clients, o.LoadEnd) },
 	},
 	{
-		Name: NodeOutage, Short: "member outage", Label: "longest outage of a node", Unit: "ms",
-		Quantity: "time", Compared: true, of: nodeOutage,
+		Name: NodeOutage, Short: "member outage", Label: "longest outage of a node", kind: kindOutage,
+		Compared: true, of: nodeOutage,
 		Doc: "longest time for which a node did not answer, even if nothing was sent to it; else its longest gap",
 	},
 	{
-		Name: "longest outage of reads", Short: "reads outage", Unit: "ms", Quantity: "time",
-		Doc: "longest outage of reads; without one, their longest gap", ofLoadPart: true,
+		Name: "longest outage of reads", Short: "reads outage", kind: kindOutage, ofReads: true,
+		Doc: "longest outage of reads; without one, their longest gap", ofLoadPart: true, growsUntilEnd: true,
 		of: func(o Outcome) (float64, int) { return gap(o.Outages.Reads, o.LoadEnd) },
 	},
 	{
-		Name: "longest outage of writes", Short: "writes outage", Unit: "ms", Quantity: "time",
-		Doc: "longest outage of writes; without one, their longest gap", ofLoadPart: true,
+		Name: "longest outage of writes", Short: "writes outage", kind: kindOutage,
+		Doc: "longest outage of writes; without one, their longest gap", ofLoadPart: true, growsUntilEnd: true,
 		of: func(o Outcome) (float64, int) { return gap(o.Outages.Writes, o.LoadEnd) },
 	},
 	{
-		Name: "recovery after the heal", Short: "after heal", Unit: "ms", Quantity: "time", Compared: true, of: afterHeal,
+		Name: AfterHeal, Short: "after heal", kind: kindRecovery, Compared: true, of: afterHeal,
 		Doc: "time from the end of the fault until service resumed, if it was still down",
 	},
 	{
-		Name: rejoin, Label: "time to rejoin", Printed: rejoin, Unit: "ms", Quantity: "time", of: rejoinTime,
+		Name: rejoin, Label: "time to rejoin", Printed: rejoin, kind: kindRecovery, of: rejoinTime,
 		Doc:   "time from a heal until a node that was out of service serves steadily; the slowest of the run",
 		needs: "a fault that puts a node out of service", never: "a node did not serve again",
 	},
 }
 
+// leastShareChange is in percentage points. A share of bad operations is often 0, and two stray ones would raise it
+// significantly.
+const leastShareChange = 1
+
 // withinSLO returns the measures of how much of the service was within the SLO.
 func withinSLO() []Measure {
 	all := []Measure{{
-		Name: "degraded", Label: "time degraded", Unit: "ms", Quantity: "time", Compared: true, ByLimit: true,
+		Name: "degraded", Label: "time degraded", kind: kindDegraded, Compared: true, ByLimit: true,
 		Doc: "how long the share of operations within SLO stayed below its level before the fault",
-		of:  timeDegraded, Printed: "degraded",
+		of:  timeDegraded, Printed: "degraded", growsUntilEnd: true,
 	}}
 	for _, p := range phases {
 		all = append(all, Measure{
-			Name: "good operations" + p.name, Short: "good" + p.name, Label: "within SLO" + p.label, Unit: "%",
-			Quantity: "operations", Doc: "operations within the SLO" + p.label, Higher: true, ByLimit: true,
+			Name: "good operations" + p.name, Short: "good" + p.name, Label: "within SLO" + p.label, kind: kindShare,
+			Doc: "operations within the SLO" + p.label, Higher: true, ByLimit: true,
 			Control: p.index == 0, Compared: p.index == 1, selects: &opSet{phase: p}, of: good(p),
 		})
 	}
 	for _, p := range phases {
 		all = append(all, Measure{
-			Name: MissedSLO + p.name, Label: missedSLOLabel + p.label, Unit: "%", Quantity: "operations",
+			Name: MissedSLO + p.name, Label: missedSLOLabel + p.label, kind: kindShare, LeastChange: leastShareChange,
 			Doc: "operations" + p.label + " that were unanswered or slower than the SLO", ByLimit: true,
 			Control: p.index == 0, selects: &opSet{phase: p}, of: missedSLO(p),
 		})
 	}
 	return append(all, Measure{
-		Name: SLO, Label: "SLO", Unit: "ms", Quantity: "latency", ByLimit: true, anyRun: true,
+		Name: SLO, Label: "SLO", kind: kindLatency, ByLimit: true, anyRun: true,
 		Doc: "the latency limit by which the run's operations were judged",
 		of: func(o Outcome) (float64, int) {
 			if o.Degradation == nil {
@@ -124,7 +129,7 @@ func withinSLO() []Measure {
 // operations is how many operations succeeded, and what became of them.
 var operations = []Measure{
 	{
-		Name: "acknowledged operations", Short: "acknowledged", Unit: "%", Quantity: "operations", Higher: true,
+		Name: "acknowledged operations", Short: "acknowledged", kind: kindShare, Higher: true,
 		of: acknowledgedPercent,
 	},
 	{Name: "lost writes", Doc: "acknowledged writes that the store lost", of: func(o Outcome) (float64, int) {
@@ -149,7 +154,8 @@ var operations = []Measure{
 		},
 	},
 	{
-		Name: "lapsed leases", Doc: "further leases, which expired after their last keep-alives got no answer",
+		Name: "lapsed leases", kind: kindTimeoutCount,
+		Doc: "further leases, which expired after their last keep-alives got no answer",
 		of: func(o Outcome) (float64, int) {
 			if o.Leases == nil || o.Leases.Lapsed == nil {
 				return math.NaN(), 0
@@ -174,7 +180,7 @@ var watching = []Measure{
 
 func watchDelay(statistic string, compared bool, of func(Outcome) (float64, int)) Measure {
 	return Measure{
-		Name: "watch " + statistic, Label: statistic + " watch delay", Unit: "ms", Quantity: "watch delay",
+		Name: "watch " + statistic, Label: statistic + " watch delay", kind: kindLatency, Quantity: "watch delay",
 		Doc:       statistic + " delay from the acknowledgement of a write to its event",
 		OfWatches: true, Compared: compared, never: "events never came", of: of, ofAnswered: &opSet{phase: wholeLoad},
 	}

@@ -97,33 +97,26 @@ func (t Threshold) Hold(o Outcome, election time.Duration) (check.Verdict, strin
 		return t.holdSlices(o, election)
 	}
 	limit := t.limitFor(election)
-	v, minSamples := t.Measure.Of(o)
+	r := t.Measure.Read(o)
 	switch {
 	case t.Elections && election <= 0:
 		return check.Unknown, "the election timeout is not known"
 	case o.Ops.Offered == 0 && t.Measure.needs == "":
 		return check.Unknown, "no operation was sent"
-	case t.Below && o.slice != nil && t.Measure.ops != nil && t.Measure.ops.staysDown(o):
-		return check.Invalid, t.Measure.Title() + ": still down when the load ended"
-	case t.Below && t.Measure.OmitsUnanswered && t.Measure.ops.staysDown(o):
-		return check.Invalid, "the store did not recover; " + t.Measure.ops.unansweredText(o)
-	case t.Below && t.Measure.ofAnswered != nil && t.Measure.ofAnswered.staysDown(o):
-		return check.Invalid, "the store did not recover; " + t.Measure.ofAnswered.unansweredText(o)
-	case minSamples > 0 && t.Measure.OfWatches:
-		return check.Unknown, fmt.Sprintf("%s needs at least %d events", t.Measure.Title(), minSamples)
-	case minSamples > 0:
-		return check.Unknown, fmt.Sprintf("%s needs at least %d operations", t.Measure.Title(), minSamples)
-	case t.Below && t.Measure.OmitsUnanswered && t.Measure.ops.heldUpShare(o) > t.Measure.tail:
-		return check.Invalid, "a node or client was still down when the load ended; " + t.Measure.ops.unansweredText(o)
-	case t.isAfterHeal() && slices.Contains(o.Unavailability.Censored, true) && !(v > limit): // v may be NaN
-		return check.Unknown,
-			t.Measure.Title() + " is not known, as service did not come back from every fault before the load ended"
-	case math.IsNaN(v):
+	case t.Below && r.bound == omitsUnserved:
+		return check.Invalid, r.why
+	case r.MinSamples > 0 && t.Measure.OfWatches:
+		return check.Unknown, fmt.Sprintf("%s needs at least %d events", t.Measure.Title(), r.MinSamples)
+	case r.MinSamples > 0:
+		return check.Unknown, fmt.Sprintf("%s needs at least %d operations", t.Measure.Title(), r.MinSamples)
+	case r.bound == omitsFault && !(r.Value > limit): // the value may be NaN
+		return check.Unknown, r.why
+	case math.IsNaN(r.Value):
 		return t.judgeMissing(o)
-	case math.IsInf(v, 1):
+	case math.IsInf(r.Value, 1):
 		return t.judgeUnfinished(o, limit)
 	}
-	return t.judgeValue(o, v, limit)
+	return t.judgeValue(o, r, limit)
 }
 
 // limitFor returns the limit in the measure's unit, given the election timeout.
@@ -133,9 +126,6 @@ func (t Threshold) limitFor(election time.Duration) float64 {
 	}
 	return t.Limit
 }
-
-// isAfterHeal reports whether the threshold limits the time from a heal to the recovery.
-func (t Threshold) isAfterHeal() bool { return t.Measure.Name == "recovery after the heal" }
 
 // judgeMissing is Hold for a run that has no value for the measure.
 func (t Threshold) judgeMissing(o Outcome) (check.Verdict, string) {
@@ -149,7 +139,7 @@ func (t Threshold) judgeMissing(o Outcome) (check.Verdict, string) {
 		return check.Unknown, t.Measure.Title() + " has no operations"
 	case t.Measure.OfWatches:
 		return check.Unknown, "no watch stream was to have an event"
-	case t.isAfterHeal() && recovered:
+	case t.Measure.Name == AfterHeal && recovered:
 		return check.Valid, "service came back before the heal"
 	case o.FaultFrom == nil && !t.Measure.anyRun:
 		if t.Calm {
@@ -180,26 +170,23 @@ func (t Threshold) judgeUnfinished(o Outcome, limit float64) (check.Verdict, str
 	return check.Invalid, detail
 }
 
-// judgeValue is Hold for the finite value v.
-func (t Threshold) judgeValue(o Outcome, v, limit float64) (check.Verdict, string) {
-	unit := t.Measure.Unit
+// judgeValue is Hold for a finite value.
+func (t Threshold) judgeValue(o Outcome, r Reading, limit float64) (check.Verdict, string) {
+	v, unit := r.Value, t.Measure.Unit
 	detail := fmt.Sprintf("%s was %s, the limit is %s%s",
 		t.Measure.Title(), amount.Beside(unit, v, limit), amount.Beside(unit, limit, v), t.Measure.omittedText(o))
 	if open := t.Measure.undecided; open != nil && t.keeps(v, limit) != t.keeps(v+open(o), limit) {
 		return check.Unknown, fmt.Sprintf("%s, and %s more did not end", detail, amount.In(unit, open(o)))
 	}
-	if t.Measure.atMost != nil {
-		if most := t.Measure.atMost(o); t.keeps(v, limit) != t.keeps(most, limit) {
-			return check.Unknown, fmt.Sprintf("%s was %s, but %s; the limit is %s", t.Measure.Title(),
-				amount.Beside(unit, v, limit), upperBoundText(most, amount.Beside(unit, most, limit)),
-				amount.Beside(unit, limit, v))
-		}
-	}
 	switch {
+	case t.keeps(v, limit) != t.keeps(r.most, limit):
+		return check.Unknown, fmt.Sprintf("%s was %s, but %s; the limit is %s", t.Measure.Title(),
+			amount.Beside(unit, v, limit), upperBoundText(r.most, amount.Beside(unit, r.most, limit)),
+			amount.Beside(unit, limit, v))
 	case !t.keeps(v, limit):
 		return check.Invalid, detail
-	case t.Below && t.Measure.isCutShort(o):
-		return check.Unknown, "service was still down when the load ended; " + detail
+	case t.Below && r.bound == cutShort:
+		return check.Unknown, r.why + "; " + detail
 	}
 	return check.Valid, detail
 }

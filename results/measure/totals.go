@@ -43,7 +43,8 @@ func (p phase) endsLoad(o Outcome) bool {
 }
 
 func leaderChanges() []Measure {
-	return byPhase(Measure{Name: LeaderChanges, Quantity: LeaderChanges, Compared: true}, countLeaderChanges)
+	m := Measure{Name: LeaderChanges, kind: kindTimeoutCount, Quantity: LeaderChanges, Compared: true}
+	return byPhase(m, countLeaderChanges)
 }
 
 // countLeaderChanges counts changes in the warm-up and after the load too, as the whole run's count does.

@@ -159,10 +159,10 @@ func latenciesOfAll() (all []Measure) {
 		for _, s := range statistics {
 			if s.ofAll != nil {
 				all = append(all, Measure{
-					Name: s.short + " all" + suffix, Label: s.short + " of all " + label, Unit: "ms",
-					Printed:  s.short + " all" + suffix,
-					Doc:      s.short + " latency of all " + label + "; unanswered ones rank above the rest",
-					Quantity: "latency", Control: ops.phase.index == 0, anyRun: !ops.phase.needsFault(),
+					Name: s.short + " all" + suffix, Label: s.short + " of all " + label, kind: kindLatency,
+					Printed: s.short + " all" + suffix,
+					Doc:     s.short + " latency of all " + label + "; unanswered ones rank above the rest",
+					Control: ops.phase.index == 0, anyRun: !ops.phase.needsFault(),
 					ops: &ops, tail: s.tail, isQuantile: true, of: s.withUnanswered(ops),
 				})
 			}

@@ -3,7 +3,6 @@ package measure
 import (
 	"math"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/reckon-bench/reckon/results"
@@ -32,8 +31,8 @@ func (m Measure) bestPossible(o Outcome, kind string, evenLoad bool) float64 {
 	} else if m.within != nil {
 		ops.phase = *m.within
 	}
-	isOutage := (m.Group == "outages" && m.Short != "after heal" && m.Name != rejoin) || m.Name == "degraded"
-	needsMajority := !o.Outages.LocalReads || kind == "write" || (isOutage && m.Short != "reads outage")
+	isOutage := m.kind == kindOutage || m.kind == kindDegraded
+	needsMajority := !o.Outages.LocalReads || kind == "write" || (isOutage && !m.ofReads)
 	var gaps []float64 // the milliseconds for which each loss of the majority lasted
 	if needsMajority && (evenLoad || isOutage) {
 		for _, at := range o.Outages.NoMajority {
@@ -42,13 +41,13 @@ func (m Measure) bestPossible(o Outcome, kind string, evenLoad bool) float64 {
 	}
 	longestGap, length := slices.Max(append(gaps, 0)), 1e3*ops.phase.seconds(o)
 	switch {
-	case strings.HasPrefix(m.Name, linksAloneName):
+	case m.kind == kindLinksAlone:
 		return ops.linksAlone(o)
 	case isOutage:
 		return longestGap
 	case m.ops != nil:
 		return m.leastLatency(ops.linksAlone(o), longestGap, length)
-	case m.Quantity != "operations" && m.Quantity != "throughput":
+	case m.kind != kindShare && m.kind != kindThroughput:
 		return math.NaN()
 	}
 	var patience float64 // operations that are due this long before the majority returns can still count
@@ -67,7 +66,7 @@ func (m Measure) bestPossible(o Outcome, kind string, evenLoad bool) float64 {
 	switch {
 	case !(lost > 0):
 		return math.NaN()
-	case m.Quantity == "throughput":
+	case m.kind == kindThroughput:
 		return o.Throughput.Offered * (1 - lost)
 	case m.Higher:
 		return 100 * (1 - lost)

@@ -10,17 +10,17 @@ import (
 func workers() []Measure {
 	all := []Measure{
 		{
-			Name: PassedPasses, Printed: "passes passed", Higher: true, anyRun: true,
+			Name: PassedPasses, Printed: "passes passed", kind: kindTimeoutCount, Higher: true, anyRun: true,
 			Doc: "passes that every worker completed without damage",
 			of:  ofPasses(func(k *results.Kibishii) float64 { return float64(k.ByOutcome().Passed) }),
 		},
 		{
 			Name: "failed passes", Doc: "passes in which a worker had an error or lost its lease", anyRun: true,
 			of:        ofPasses(func(k *results.Kibishii) float64 { return float64(k.ByOutcome().Failed) }),
-			undecided: func(o Outcome) float64 { return float64(o.Kibishii.Generate.Unknown + o.Kibishii.Verify.Unknown) },
+			undecided: unfinishedPasses, growsUntilEnd: true,
 		},
 		{
-			Name: "incomplete passes", anyRun: true,
+			Name: "incomplete passes", kind: kindTimeoutCount, anyRun: true,
 			Doc: "passes in which a worker was absent or behind, or that needed the heal after the load",
 			of:  ofPasses(func(k *results.Kibishii) float64 { return float64(k.ByOutcome().Incomplete) }),
 		},
@@ -34,18 +34,23 @@ func workers() []Measure {
 	}
 	for _, p := range phases {
 		all = append(all, Measure{
-			Name: "pass time" + p.name, Label: "median pass time" + p.label, Unit: "ms", Quantity: "pass time",
-			Control: p.index == 0, anyRun: !p.needsFault(), never: "no pass succeeded",
+			Name: "pass time" + p.name, Label: "median pass time" + p.label, kind: kindDuration, Quantity: "pass time",
+			Control: p.index == 0, anyRun: !p.needsFault(), never: "no pass succeeded", growsUntilEnd: p.index != 0,
 			of: ofPasses(func(k *results.Kibishii) float64 { return passTime(k, p) }),
 		})
 	}
 	all = append(all, Measure{
-		Name: "longest stall", Short: "stall", Unit: "ms", Doc: "the longest time in which a pass made no progress",
-		anyRun: true, of: ofPasses(func(k *results.Kibishii) float64 { return orNaN(k.Standstill.All) }),
+		Name: "longest stall", Short: "stall", kind: kindDuration, anyRun: true, growsUntilEnd: true,
+		Doc: "the longest time in which a pass made no progress",
+		of:  ofPasses(func(k *results.Kibishii) float64 { return orNaN(k.Standstill.All) }),
 	}, Measure{
-		Name: "longest pass", Unit: "ms", Doc: "the longest time from the call of a pass to its result, of any outcome",
-		anyRun: true, of: ofPasses(func(k *results.Kibishii) float64 { return orNaN(k.Longest.All) }),
+		Name: "longest pass", kind: kindDuration, anyRun: true, growsUntilEnd: true,
+		Doc: "the longest time from the call of a pass to its result, of any outcome",
+		of:  ofPasses(func(k *results.Kibishii) float64 { return orNaN(k.Longest.All) }),
 	})
+	for i := range all {
+		all[i].OfWorkers = true
+	}
 	return needing("the workload kibishii or filetree", all)
 }
 
@@ -56,6 +61,10 @@ func ofPasses(of func(*results.Kibishii) float64) func(Outcome) (float64, int) {
 		}
 		return of(o.Kibishii), 0
 	}
+}
+
+func unfinishedPasses(o Outcome) float64 {
+	return float64(o.Kibishii.Generate.Unknown + o.Kibishii.Verify.Unknown)
 }
 
 // damagedFiles returns NaN where nothing was verified: that shows no absence of damage.

@@ -2,11 +2,9 @@ package baseline
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/reckon-bench/reckon/results/compare"
 	"github.com/reckon-bench/reckon/results/matrix/index"
-	"github.com/reckon-bench/reckon/results/measure"
 )
 
 // withLeaderHits adds a test of the hits on the leader for each measure that shows a failover. A random target is
@@ -14,18 +12,12 @@ import (
 func withLeaderHits(tests []test) (all []test) {
 	for _, t := range tests {
 		all = append(all, t)
-		if showsFailover(t.measure) {
+		if t.measure.ShowsFailover() {
 			t.leaderHits = true
 			all = append(all, t)
 		}
 	}
 	return all
-}
-
-func showsFailover(m measure.Measure) bool {
-	name := m.Whole().Name
-	return name == measure.TimeToRecover || strings.Contains(name, "outage") ||
-		strings.HasPrefix(name, measure.Downtime)
 }
 
 // hasRandomTarget reports whether chance decides if a configuration's fault hits the leader. Without a conclusive run

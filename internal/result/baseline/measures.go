@@ -3,7 +3,6 @@ package baseline
 import (
 	"math"
 	"slices"
-	"strings"
 
 	"github.com/reckon-bench/reckon/internal/result/conditions"
 	"github.com/reckon-bench/reckon/results"
@@ -42,10 +41,6 @@ var alwaysTested = []string{"p99", measure.Unanswered}
 // machine allows, which differs a little from night to night.
 const minThroughputChange = 0.1
 
-// minShareChange is in percentage points. A share of bad operations is often 0, and two stray ones would raise it
-// significantly.
-const minShareChange = 1
-
 // testsOf returns the tests of a cell. Gated are the measures of --measure, or else those with thresholds, or else the
 // longest outage of any part, the errors, and the throughput of a closed loop.
 func (c *comparer) testsOf(cell *matrix.Cell, thresholds []measure.Threshold) (all []test, _ error) {
@@ -70,8 +65,8 @@ func (c *comparer) testsOf(cell *matrix.Cell, thresholds []measure.Threshold) (a
 		t := test{measure: m, minChange: c.MinChange, secondary: i >= len(gated), byDefault: byDefault}
 		isDefaultShare := byDefault && m.Name == measure.Errors
 		t.advisory = t.secondary && !isDefaultShare
-		if isDefaultShare || strings.HasPrefix(m.Name, measure.MissedSLO) {
-			t.minAmount = minShareChange
+		if isDefaultShare || m.ByLimit {
+			t.minAmount = m.LeastChange
 		}
 		t.ignoresGaps = byDefault && name == measure.PartOutage && cell.Words.Fault == "none"
 		if byDefault && name == "throughput" && !c.MinChangeGiven {
@@ -110,7 +105,7 @@ func (t test) countsAsZero(run compare.Run) bool {
 		return t.ignoresGaps && run.Findings.Away() == nil
 	}
 	ttr, hadFault := run.Values[measure.TimeToRecover]
-	return t.measure.Short == "after heal" && hadFault && !math.IsInf(ttr, 1)
+	return t.measure.Name == measure.AfterHeal && hadFault && !math.IsInf(ttr, 1)
 }
 
 // margin returns by how much a value must differ from the usual one to count as a change.

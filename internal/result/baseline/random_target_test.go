@@ -148,7 +148,7 @@ func TestMeasuresThatShowAFailover(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if showsFailover(m) {
+		if m.ShowsFailover() {
 			got = append(got, name)
 		}
 	}

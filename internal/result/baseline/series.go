@@ -126,7 +126,7 @@ func (s *series) restartReason(earlier, current []compare.Run) string {
 		return "the watch streams start at other revisions"
 	}
 	drawsNodes := now.Balance != "pinned" && now.Balance != "sticky" // those workers take the nearest node
-	if s.measure.Group == "workers" && drawsNodes && block.RedrawsWorkers(then.Block, now.Block) {
+	if s.measure.OfWorkers && drawsNodes && block.RedrawsWorkers(then.Block, now.Block) {
 		return "the workers begin at other nodes"
 	}
 	return conditions.Changed(earlier, current)
