@@ -121,7 +121,7 @@ func (v *matrixValue) Set(s string) error {
 	}
 	t, err := table.Open(s, maxMatrixBytes)
 	if err != nil {
-		return fmt.Errorf("want %s, %s or a CSV file of times between regions: %w",
+		return fmt.Errorf("want %s, %s or a CSV or Markdown file of times between regions: %w",
 			publicCloud, strings.Join(clouds, ", "), err)
 	}
 	read, err := readRegions(t)

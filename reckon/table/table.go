@@ -1,6 +1,6 @@
 // Package table reads tables as people have them: saved by a spreadsheet or written by a program.
-// Cells are separated by commas, semicolons or tabs, in any encoding that package text reads; empty
-// rows and columns, comments and the padding of cells are left out. What is ambiguous, and what is
+// Cells are separated by commas, semicolons or tabs, or as in Markdown, in any encoding that package text reads.
+// Empty rows and columns, comments and the padding of cells are left out. What is ambiguous, and what is
 // no such table, is refused with its cause.
 package table
 
@@ -83,7 +83,6 @@ var others = []struct{ begin, is string }{
 	{"\xD0\xCF\x11\xE0", "a spreadsheet's own file: save it as CSV"},
 	{"\x1F\x8B", "compressed: unpack it first"},
 	{"<", "a web page: copy the table into a spreadsheet, and save that as CSV"},
-	{"|", "a Markdown table: want its cells separated by commas, and no line of dashes"},
 }
 
 func anotherKind(s string) error {
@@ -109,6 +108,10 @@ func Read(b []byte) (*Table, error) {
 		return nil, err
 	}
 	t := &Table{Encoding: encoding}
+	if isMarkdown(content) {
+		t.separator = '|'
+		return t, t.readMarkdown(content)
+	}
 	if first, rest, _ := strings.Cut(content, "\n"); len(first) == 5 && strings.HasPrefix(first, "sep=") { // for spreadsheets
 		t.separator, content = rune(first[4]), "\n"+rest
 	} else {
@@ -125,7 +128,6 @@ func (t *Table) read(content string) error {
 		r.Comma = '\x1F' // which no cell may contain
 	}
 	r.TrimLeadingSpace = !unicode.IsSpace(r.Comma)
-	var used []bool // by column
 	for {
 		cells, err := r.Read()
 		if errors.Is(err, io.EOF) {
@@ -137,32 +139,33 @@ func (t *Table) read(content string) error {
 			return err
 		}
 		line, _ := r.FieldPos(0)
-		last := 0
 		if t.separator == 0 {
 			cells[0], _, _ = strings.Cut(cells[0], "#") // as programs that print one number a line have it
 		}
-		for i, c := range cells {
-			if cells[i], err = cleaned(c); err != nil {
-				return fmt.Errorf("line %d: %w", line, err)
-			}
-			if cells[i] != "" {
-				last = i + 1
-			}
+		if err := t.addRow(line, cells); err != nil {
+			return err
 		}
-		if last == 0 || strings.HasPrefix(cells[0], "```") { // around what is copied from a web page
-			continue
-		}
-		for len(used) < last {
-			used = append(used, false)
-		}
-		for i, c := range cells[:last] {
-			used[i] = used[i] || c != ""
-		}
-		t.Rows = append(t.Rows, Row{line, cells[:last]})
 	}
-	t.leaveOut(used)
+	t.leaveOutEmptyColumns()
 	t.keepComments(content)
 	return t.checkCounter()
+}
+
+// addRow cleans the cells, and adds them as a row unless all are empty.
+func (t *Table) addRow(line int, cells []string) (err error) {
+	last := 0
+	for i, c := range cells {
+		if cells[i], err = cleaned(c); err != nil {
+			return fmt.Errorf("line %d: %w", line, err)
+		}
+		if cells[i] != "" {
+			last = i + 1
+		}
+	}
+	if last > 0 && !strings.HasPrefix(cells[0], "```") { // around what is copied from a web page
+		t.Rows = append(t.Rows, Row{line, cells[:last]})
+	}
+	return nil
 }
 
 // keepComments keeps the comments above the first number, which may state its unit.
@@ -182,8 +185,16 @@ func (t *Table) keepComments(content string) {
 	}
 }
 
-// leaveOut leaves out the columns that are not used.
-func (t *Table) leaveOut(used []bool) {
+func (t *Table) leaveOutEmptyColumns() {
+	var used []bool // by column
+	for _, row := range t.Rows {
+		for len(used) < row.Len() {
+			used = append(used, false)
+		}
+		for i, c := range row.cells {
+			used[i] = used[i] || c != ""
+		}
+	}
 	for n, row := range t.Rows {
 		kept := row.cells[:0]
 		for i, c := range row.cells {

@@ -99,12 +99,11 @@ func TestWantedNumbers(t *testing.T) {
 
 func TestOtherKinds(t *testing.T) {
 	for given, want := range map[string]string{
-		"PK\x03\x04\x14\x00":     "a spreadsheet's own file",
-		"<table><tr>":            "a web page",
-		"\n| a | b |\n|---|---|": "a Markdown table",
-		"a,\"b\nc":               "line 2: ",
-		"a,\x1b[32mb":            "control characters",
-		"a,М\xEE\xF1":            "partly UTF-8",
+		"PK\x03\x04\x14\x00": "a spreadsheet's own file",
+		"<table><tr>":        "a web page",
+		"a,\"b\nc":           "line 2: ",
+		"a,\x1b[32mb":        "control characters",
+		"a,М\xEE\xF1":        "partly UTF-8",
 	} {
 		if got, err := read(given); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q is %q, %v; want %s", given, got, err, want)
