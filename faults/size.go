@@ -40,6 +40,14 @@ func (imp *impairments) notes() []string {
 	return imp.parts.Notes()
 }
 
+// warnings reports a file of delays that misrepresents its links.
+func (imp *impairments) warnings() []string {
+	if !imp.given {
+		return nil
+	}
+	return imp.parts.Warnings()
+}
+
 const (
 	impairmentPrefix = "fault-"
 	netemFlag        = impairmentPrefix + "netem"

@@ -36,3 +36,26 @@ func TestRegionsWithALinkLatency(t *testing.T) {
 		}
 	}
 }
+
+func TestAUnitWithoutAMatrixGetsAWarning(t *testing.T) {
+	const halved = "round trips take 132ms; for round trips of 66ms, leave it out and write --link-latency 33ms"
+	for line, want := range map[string]string{
+		"--wan-unit=rtt --link-latency=66ms":                     halved,
+		"--wan-unit=rtt --link-latency=66ms --wan-regions=a,b,c": halved,
+		"--wan-unit=rtt":                                   "take 40ms; for round trips of 20ms, leave it out and halve",
+		"--wan-unit=rtt --link-latency=0":                  "[]",
+		"--wan-unit=one-way --link-latency=66ms":           "[]",
+		"--wan-unit=rtt --wan-matrix=public-cloud":         "[]",
+		"--wan-unit=rtt --wan-regions=tokyo,london,dallas": "[]",
+		"--link-latency=66ms":                              "[]",
+	} {
+		w := parseWAN(t, line)
+		l, err := w.Layout()
+		if got := fmt.Sprint(w.Warnings(reckon.Setting{})); err != nil || !strings.Contains(got, want) {
+			t.Errorf("%s: got %s (%v), want %s", line, got, err, want)
+		}
+		if got := l.Links[link.Path{From: "n1", To: "n2"}].Delay; want == halved && got.String() != "66ms" {
+			t.Errorf("%s: got a delay of %v, want 66ms", line, got)
+		}
+	}
+}

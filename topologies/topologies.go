@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/reckon-bench/reckon/internal/run/ability"
+	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/link"
 )
 
@@ -52,6 +53,11 @@ var _ ability.Noter = (*commonFlags)(nil)
 
 // Notes returns what was read from a file of delays or a netem line.
 func (f *commonFlags) Notes() []string { return f.link.Notes() }
+
+var _ ability.Warner = (*commonFlags)(nil)
+
+// Warnings reports a file of delays that misrepresents its links.
+func (f *commonFlags) Warnings(reckon.Setting) []string { return f.link.Warnings() }
 
 // shape returns the shape between two hosts that are far from each other.
 func (f *commonFlags) shape() (link.Shape, error) {

@@ -32,6 +32,7 @@ func init() {
 type wan struct {
 	commonFlags
 	number          nodeCountValue // --number-nodes
+	latency         *pflag.Flag    // --link-latency
 	matrix          matrixValue
 	unit            string   // what the matrix's numbers are, where its first cell does not say
 	places          []string // the region of each node
@@ -42,11 +43,12 @@ type wan struct {
 
 func (w *wan) bind(fs *pflag.FlagSet) {
 	w.commonFlags.bind(fs)
+	w.latency = fs.Lookup(linkPrefix + "latency")
 	w.number = nodeCountValue{Value: fs.Lookup(numberNodes).Value, places: &w.places}
 	fs.Lookup(numberNodes).Value = &w.number
 	fs.Var(&w.matrix, "wan-matrix",
 		"latencies between regions, which replace --link-latency: aws, gcp, azure, public-cloud, or a file. "+
-			"That is a CSV matrix in milliseconds whose first cell is rtt or one-way. "+
+			"That is a CSV or Markdown matrix in milliseconds whose first cell is rtt or one-way. "+
 			"A list of pairs such as 'a b 90ms' works too")
 	flags.ChoiceVar(fs, &w.unit, "wan-unit", "", []string{roundTrips, oneWay},
 		"whether the times in --wan-matrix are round trips or one-way, overriding its first cell")
@@ -89,8 +91,27 @@ func (w *wan) customRegionNotes() []string {
 
 var _ ability.Warner = (*wan)(nil)
 
-// Warnings reports regions of the built-in matrix that are taken for the user's own.
-func (w *wan) Warnings(reckon.Setting) []string {
+// Warnings reports flags that plan other delays than they seem to.
+func (w *wan) Warnings(s reckon.Setting) []string {
+	return slices.Concat(w.commonFlags.Warnings(s), w.unusedUnitWarnings(), w.unusedDistanceWarnings())
+}
+
+// unusedUnitWarnings reports that --wan-unit rtt does not turn the links' delay into a round trip.
+func (w *wan) unusedUnitWarnings() []string {
+	shape, err := w.shape()
+	if w.unit != roundTrips || w.matrix.names != nil || err != nil || shape.Delay == 0 {
+		return nil
+	}
+	advice := "halve the delay"
+	if w.latency.Changed {
+		advice = fmt.Sprintf("write --%s %v", w.latency.Name, shape.Delay/2)
+	}
+	return []string{fmt.Sprintf("--wan-unit rtt applies only to --wan-matrix, so round trips take %v; "+
+		"for round trips of %v, leave it out and %s", 2*shape.Delay, shape.Delay, advice)}
+}
+
+// unusedDistanceWarnings reports regions of the built-in matrix that are taken for the user's own.
+func (w *wan) unusedDistanceWarnings() []string {
 	var measured, own []string
 	for _, name := range w.customRegions().names {
 		if isPublicRegion(name) {

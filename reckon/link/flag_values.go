@@ -243,6 +243,7 @@ func (v *distributionValue) setRecorded(s string) error {
 	*v = distributionValue{delayTrace{Distribution: d, mean: m, jitter: j, measured: true}}
 	if hasNotes {
 		v.notes = strings.Split(notes, "; ")
+		v.fromProbes = strings.HasPrefix(notes, probesSource)
 	}
 	return nil
 }

@@ -132,6 +132,16 @@ func (f *Flags) Notes() (all []string) {
 	return all
 }
 
+// Warnings reports delays that were read from etcd's metrics. Half of etcd's probes open a new connection, so a steady
+// link seems slower than it is, and seems to jitter (https://github.com/etcd-io/etcd/issues/17837).
+func (f *Flags) Warnings() []string {
+	if !f.spread.fromProbes {
+		return nil
+	}
+	return []string{"--" + f.bound["distribution"].Name + ": etcd's metrics overstate delay and jitter, because half " +
+		"of its probes include TCP and TLS handshakes; run 'ping -c 200 PEER > ping.txt' on a node, and give that file"}
+}
+
 // Validate returns an error for impairments that conflict, or that are invalid at any latency. The error begins with
 // the name of the impairment.
 func (f *Flags) Validate() error {

@@ -2,6 +2,8 @@ package link
 
 import (
 	"fmt"
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 	"time"
@@ -38,6 +40,25 @@ func TestHistogramOfRoundTripsIsHalved(t *testing.T) {
 	} {
 		if _, err := readTrace(strings.NewReader(file)); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: %v, expected %q", file, err, want)
+		}
+	}
+}
+
+func TestOnlyHistogramsOfProbesGetAWarning(t *testing.T) {
+	for content, want := range map[string]bool{peerHistogram("a", 0, 90, 100, 100): true, "rtt\n10\n12\n": false} {
+		value := filepath.Join(t.TempDir(), "delays")
+		if err := os.WriteFile(value, []byte(content), 0o644); err != nil {
+			t.Fatal(err)
+		}
+		for _, form := range []string{"as a file", "as a plan records it"} {
+			f := NewFlags(0)
+			if err := f.Set.Set("distribution", value); err != nil {
+				t.Fatal(err)
+			}
+			if got := strings.Contains(fmt.Sprint(f.Warnings()), "ping -c"); got != want {
+				t.Errorf("%q %s: got the warnings %q, want advice to use ping: %v", content, form, f.Warnings(), want)
+			}
+			value = f.spread.String()
 		}
 	}
 }

@@ -39,7 +39,11 @@ type delayTrace struct {
 	mean, jitter time.Duration
 	notes        []string // what was read, for people
 	measured     bool     // false for a distribution that was chosen by name
+	fromProbes   bool     // the delays are those of etcd's probes of its peers
 }
+
+// probesSource is how the first note names etcd's histograms. Recorded plans have no other sign of them.
+const probesSource = "the histograms of all peers"
 
 // measuredDelays is the content of a file of delays.
 type measuredDelays struct {
@@ -71,13 +75,13 @@ func readTrace(r io.Reader) (t delayTrace, err error) {
 	quantile := func(q float64) time.Duration {
 		return time.Duration(delays[int(q*float64(len(delays)-1))]).Round(time.Microsecond)
 	}
-	t = delayTrace{mean: time.Duration(math.Round(m)), measured: true}
+	t = delayTrace{mean: time.Duration(math.Round(m)), measured: true, fromProbes: file.fromHistogram}
 	if unit >= 1 {
 		t.Distribution, t.jitter = traceDistribution(encode(parts, m, unit)), time.Duration(math.Round(unit))
 	}
 	source := fmt.Sprintf("%d delays", len(delays))
 	if file.fromHistogram {
-		source = "the histograms of all peers"
+		source = probesSource
 	}
 	t.notes = append(t.notes, fmt.Sprintf("%s were read as %s: one way from %v to %v, with a median of %v",
 		source, file.kind, quantile(0), quantile(1), quantile(0.5)))
