@@ -30,55 +30,104 @@ type chaosSpec struct {
 	Rest map[string]yaml.Node `yaml:",inline"`
 }
 
-// refuseChaosMesh returns an error with the equivalent line if the document is a manifest of Chaos Mesh, else nil.
-// It is not run as it is, because its selectors name pods that only its author can map to nodes.
-func refuseChaosMesh(doc *yaml.Node) error {
-	var manifest struct {
-		APIVersion string `yaml:"apiVersion"`
-		Kind       string
-		Spec       yaml.Node
-	}
-	if doc.Decode(&manifest) != nil || !strings.HasPrefix(manifest.APIVersion, "chaos-mesh.org/") {
-		return nil
-	}
-	problem := fmt.Sprintf("this is a Chaos Mesh manifest of kind %.40q, not a timeline", manifest.Kind)
-	args, err := chaosArguments(manifest.Kind, &manifest.Spec)
-	if err != nil {
-		return fmt.Errorf("%s, and reckon knows no equivalent line: %v", problem, err)
-	}
-	return fmt.Errorf("%s; if its selectors mean the store's nodes, write %s", problem, args)
+// chaosManifest is a Kubernetes object.
+type chaosManifest struct {
+	APIVersion string `yaml:"apiVersion"`
+	Kind       string
+	Spec       yaml.Node
 }
 
-// chaosArguments returns the flags of a run that does what the experiment does.
-func chaosArguments(kind string, node *yaml.Node) (string, error) {
+// A chaosExperiment is an experiment as an entry of a timeline.
+type chaosExperiment struct {
+	kind     string
+	line     string        // without times
+	duration time.Duration // 0 if it has none
+}
+
+// refuseChaosMesh returns an error with the equivalent line if any of the documents is a manifest of Chaos Mesh, else
+// nil. It is not run as it is, because its selectors name pods that only its author can map to nodes.
+func refuseChaosMesh(docs []*yaml.Node) error {
+	var manifests []chaosManifest
+	for _, doc := range docs {
+		var m chaosManifest
+		if doc.Decode(&m) == nil && strings.HasPrefix(m.APIVersion, "chaos-mesh.org/") {
+			manifests = append(manifests, m)
+		}
+	}
+	if len(manifests) == 0 {
+		return nil
+	}
+	problem := fmt.Sprintf("this is a Chaos Mesh manifest of kind %.40q, not a timeline", manifests[0].Kind)
+	if len(manifests) > 1 {
+		problem = fmt.Sprintf("this is a Chaos Mesh manifest of %d experiments, not a timeline", len(manifests))
+	}
+	var experiments []chaosExperiment
+	for i, m := range manifests {
+		e, err := readExperiment(m.Kind, &m.Spec)
+		if err != nil {
+			if len(manifests) > 1 {
+				err = fmt.Errorf("experiment %d, of kind %.40q: %v", i+1, m.Kind, err)
+			}
+			return fmt.Errorf("%s, and reckon knows no equivalent line: %v", problem, err)
+		}
+		experiments = append(experiments, e)
+	}
+	return fmt.Errorf("%s; if its selectors mean the store's nodes, write %s", problem, chaosArguments(experiments))
+}
+
+func readExperiment(kind string, node *yaml.Node) (e chaosExperiment, err error) {
 	var spec chaosSpec
 	if node.Decode(&spec) != nil {
-		return "", errors.New("its spec cannot be read")
+		return e, errors.New("its spec cannot be read")
 	}
 	if kind == "Schedule" && spec.Type != kind {
 		for key, experiment := range spec.Rest {
 			if strings.EqualFold(key, spec.Type) {
-				return chaosArguments(spec.Type, &experiment)
+				return readExperiment(spec.Type, &experiment)
 			}
 		}
 	}
-	line, err := spec.fault(kind)
-	if err != nil {
-		return "", err
+	e.kind = kind
+	if e.line, err = spec.fault(kind); err != nil || spec.Duration == "" {
+		return e, err
 	}
-	command := "--faults '%s'"
-	if kind == "TimeChaos" {
-		command = "reckon simulate with " + command
+	if e.duration, err = time.ParseDuration(spec.Duration); err != nil || e.duration <= 0 {
+		return e, fmt.Errorf("duration %.40q is not a time", spec.Duration)
 	}
-	if spec.Duration == "" {
-		return fmt.Sprintf(command, line), nil
+	return e, nil
+}
+
+// chaosDefaultDuration is how long several experiments last if none of them says.
+const chaosDefaultDuration = 10 * time.Second
+
+// chaosArguments returns the flags of a run that does what the experiments do. They begin together, as they do when
+// their file is applied. That is at a third of the load, and the cluster gets as long to recover.
+func chaosArguments(experiments []chaosExperiment) string {
+	var longest time.Duration
+	for _, e := range experiments {
+		longest = max(longest, e.duration)
 	}
-	duration, err := time.ParseDuration(spec.Duration)
-	if err != nil || duration <= 0 {
-		return "", fmt.Errorf("duration %.40q is not a time", spec.Duration)
+	var start, command string
+	if len(experiments) > 1 {
+		longest = cmp.Or(longest, chaosDefaultDuration)
+		start = fmt.Sprintf(" at=%v", longest)
 	}
-	// Faults begin at a third of the load, and the cluster needs as long to recover.
-	return fmt.Sprintf(command+" --duration %v", fmt.Sprintf("%s for=%v", line, duration), 3*duration), nil
+	var entries []string
+	for _, e := range experiments {
+		entry := e.line + start
+		if e.duration > 0 {
+			entry += fmt.Sprintf(" for=%v", e.duration)
+		}
+		entries = append(entries, entry)
+		if e.kind == "TimeChaos" {
+			command = "reckon simulate with "
+		}
+	}
+	command += "--faults '" + strings.Join(entries, "; ") + "'"
+	if longest > 0 {
+		command += fmt.Sprintf(" --duration %v", 3*longest)
+	}
+	return command
 }
 
 // fault returns the experiment as an entry of a timeline on one line, without its duration.
@@ -118,8 +167,8 @@ func (s *chaosSpec) networkFault() (string, error) {
 	from, to := chaosHosts(s.Mode), allNodes+","+allClients
 	if s.Target != nil {
 		to = chaosHosts(s.Target.Mode)
-		if from != allNodes && to == from { // the same name would stand for the same nodes
-			to = roleLeader
+		if from == roleMinority && to == from { // both would stand for the same nodes
+			to = roleRandom
 		}
 	}
 	if s.Direction == "from" {
@@ -138,7 +187,7 @@ func (s *chaosSpec) networkFault() (string, error) {
 
 // chaosHosts returns the hosts that a mode selects, as a name that the faults shape and cut accept.
 func chaosHosts(mode string) string {
-	return cmp.Or(map[string]string{"all": allNodes, "one": roleFollower}[mode], roleMinority)
+	return cmp.Or(map[string]string{"all": allNodes, "one": roleRandom}[mode], roleMinority)
 }
 
 // shape returns the impairments of the experiment. It parses the netem line that Chaos Mesh would run.

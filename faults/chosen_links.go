@@ -29,7 +29,7 @@ func (f *chosenLinks) given() bool { return len(f.between)+len(f.from)+len(f.to)
 func (f *chosenLinks) bind(fs *pflag.FlagSet) {
 	fs.Var((*hostList)(&f.between), "fault-between",
 		"affect the links between these hosts, both ways. List hosts, regions or roles with commas. "+
-			"The roles are leader, follower, followers, minority, nodes, clients and others. "+
+			"The roles are leader, follower, followers, random, minority, nodes, clients and others. "+
 			"A single name, such as nodes, means the links within that group")
 	fs.Var((*hostList)(&f.from), "fault-from",
 		"affect only packets or connections from these hosts, named as in --fault-between")
@@ -67,12 +67,21 @@ const (
 // minNodesForRole is the size of the smallest cluster in which a role exists.
 var minNodesForRole = map[string]int{roleFollower: 2, roleFollowers: 2, roleMinority: 3}
 
-// nodeRoles are the names whose nodes are known only at the time of the injection.
-var nodeRoles = []string{roleLeader, roleFollower, roleFollowers, roleMinority, roleAppNode}
+// nodeRoles returns the names whose nodes are known only at the time of the injection. A region may be called random,
+// because that was a name like any other in stored runs.
+func nodeRoles(s reckon.Setting) []string {
+	if slices.Contains(slices.Collect(maps.Values(s.Regions)), resolveRegion(s, roleRandom)) {
+		return []string{roleLeader, roleFollower, roleFollowers, roleMinority, roleAppNode}
+	}
+	return []string{roleLeader, roleFollower, roleFollowers, roleRandom, roleMinority, roleAppNode}
+}
+
+// names returns all names of the flags: those of --fault-between, or else the senders and then the receivers.
+func (f *chosenLinks) names() []string { return slices.Concat(f.between, f.from, f.to) }
 
 // checkHostNames returns an error for a name that is unknown or ambiguous, or a role that no node can have.
 func (f *chosenLinks) checkHostNames(s reckon.Setting) error {
-	groups := slices.Concat(nodeRoles, []string{allNodes, allClients, allOthers})
+	groups := slices.Concat(nodeRoles(s), []string{allNodes, allClients, allOthers})
 	groups = slices.DeleteFunc(groups, func(name string) bool { return name == roleAppNode })
 	known := slices.Concat(groups, sortedHosts(s.Nodes), sortedHosts(s.Clients))
 	for _, region := range s.Regions {
@@ -82,7 +91,7 @@ func (f *chosenLinks) checkHostNames(s reckon.Setting) error {
 	}
 	slices.Sort(known[len(groups)+len(s.Nodes)+len(s.Clients):])
 	known = append(known, applicationNames(s)...)
-	for _, name := range slices.Concat(f.between, f.from, f.to) {
+	for _, name := range f.names() {
 		if !slices.Contains(known, resolveRegion(s, name)) && !isService(s, name) {
 			return flags.Suggest("host", name, known)
 		}
@@ -126,7 +135,7 @@ func (f *chosenLinks) candidatePaths(s reckon.Setting) []link.Path {
 	anyNode := func(names []string) []string {
 		names = slices.Clone(names)
 		for i, name := range names {
-			if slices.Contains(nodeRoles, name) {
+			if slices.Contains(nodeRoles(s), name) {
 				names[i] = allNodes
 			}
 		}
@@ -134,7 +143,7 @@ func (f *chosenLinks) candidatePaths(s reckon.Setting) []link.Path {
 	}
 	named := &chosenLinks{between: anyNode(f.between), from: anyNode(f.from), to: anyNode(f.to), bothWays: f.bothWays}
 	// An error means that there are no paths.
-	paths, _ := named.paths(context.Background(), &resolver{target: target{setting: s}})
+	paths, _, _ := named.resolveEnds(context.Background(), &resolver{target: target{setting: s}})
 	return paths
 }
 
@@ -152,67 +161,67 @@ func isMultiHost(s reckon.Setting, name string) bool {
 	return hostsInRegion > 1 || severalNodes || severalClients
 }
 
-// describeLinks returns a readable description of the affected links. If r is not nil, roles are replaced by the nodes
-// that they stand for.
-func (f *chosenLinks) describeLinks(r *resolver) string {
-	phrases := map[string]string{
-		roleLeader: describeRole(roleLeader), roleFollower: describeRole(roleFollower), roleFollowers: "the followers",
-		roleMinority: "a random minority", allNodes: "the nodes", allClients: "the clients", allOthers: "all others",
-		roleAppNode: describeRole(roleAppNode),
-	}
-	if r != nil {
-		ctx := context.Background() // the roles have been resolved, so nothing waits
-		for _, role := range nodeRoles {
-			if slices.Contains(slices.Concat(f.between, f.from, f.to), role) {
-				if h, err := r.hosts(ctx, role, nil); err == nil {
-					phrases[role] = joinHosts(h)
-				}
-			}
+// namePhrases has the phrase for each name that is no host or region.
+var namePhrases = map[string]string{
+	roleLeader: describeRole(roleLeader), roleFollower: describeRole(roleFollower), roleFollowers: "the followers",
+	roleRandom: describeRole(roleRandom), roleMinority: "a random minority", roleAppNode: describeRole(roleAppNode),
+	allNodes: "the nodes", allClients: "the clients", allOthers: "all others",
+}
+
+// describePlanned returns a description of the affected links, before the roles have nodes.
+func (f *chosenLinks) describePlanned(s reckon.Setting) string { return f.describeLinks(s, nil) }
+
+// describeLinks returns a description of the affected links. hosts has those of each name, or is nil.
+func (f *chosenLinks) describeLinks(s reckon.Setting, hosts [][]string) string {
+	phrases := f.names()
+	for i, name := range phrases {
+		switch isRole := slices.Contains(nodeRoles(s), name); {
+		case isRole && hosts != nil:
+			phrases[i] = joinHosts(hosts[i])
+		case isRole || name != roleRandom:
+			phrases[i] = cmp.Or(namePhrases[name], name)
 		}
-	}
-	clause := func(preposition string, names []string) string {
-		var all []string
-		for _, n := range names {
-			all = append(all, cmp.Or(phrases[n], n))
-		}
-		return preposition + joinNames(all)
 	}
 	if len(f.between) == 1 {
-		return "among " + cmp.Or(phrases[f.between[0]], f.between[0])
+		return "among " + phrases[0]
 	}
 	if len(f.between) > 0 {
-		return clause("between ", f.between)
+		return "between " + joinNames(phrases)
 	}
-	where := clause("from ", endOrRest(f.from, f.to)) + clause(" to ", endOrRest(f.to, f.from))
-	if f.bothWays {
-		where += " and back"
-	}
-	return where
-}
-
-// endOrRest returns the names of one end of the links. An end that is not given has the hosts that the other lacks.
-func endOrRest(end, other []string) []string {
+	rest := namePhrases[restOf(f.names())]
+	senders, receivers := phrases[:len(f.from)], phrases[len(f.from):]
 	switch {
-	case len(end) > 0:
-		return end
-	case slices.Equal(other, []string{allNodes}):
-		return []string{allClients}
-	case slices.Equal(other, []string{allClients}):
-		return []string{allNodes}
+	case len(senders) == 0:
+		return f.describeDirection(rest, joinNames(receivers))
+	case len(receivers) == 0:
+		return f.describeDirection(joinNames(senders), rest)
 	}
-	return []string{allOthers}
+	return f.describeDirection(joinNames(senders), joinNames(receivers))
 }
 
-// paths returns the paths between the hosts that the names stand for now.
-func (f *chosenLinks) paths(ctx context.Context, r *resolver) ([]link.Path, error) {
-	named := slices.Concat(f.between, f.from, f.to)
-	var groups [][]string
-	for _, name := range named {
-		hosts, err := r.hosts(ctx, name, named)
-		if err != nil {
-			return nil, err
-		}
-		groups = append(groups, hosts)
+func (f *chosenLinks) describeDirection(from, to string) string {
+	if f.bothWays {
+		to += " and back"
+	}
+	return "from " + from + " to " + to
+}
+
+// restOf returns the name of an end that is not given. It has the hosts that the other end lacks.
+func restOf(other []string) string {
+	switch {
+	case slices.Equal(other, []string{allNodes}):
+		return allClients
+	case slices.Equal(other, []string{allClients}):
+		return allNodes
+	}
+	return allOthers
+}
+
+// resolveEnds returns the paths between the hosts that the names stand for now, and a description of them.
+func (f *chosenLinks) resolveEnds(ctx context.Context, r *resolver) ([]link.Path, string, error) {
+	groups, err := r.hostsOfNames(ctx, f.names())
+	if err != nil {
+		return nil, "", err
 	}
 	var m link.Matrix
 	if len(f.between) > 0 {
@@ -222,9 +231,9 @@ func (f *chosenLinks) paths(ctx context.Context, r *resolver) ([]link.Path, erro
 		m = f.directedLinks(r.setting, senders, receivers)
 	}
 	if len(m) == 0 {
-		return nil, errors.New("there is no link between " + joinNames(named))
+		return nil, "", errors.New("there is no link between " + joinNames(f.names()))
 	}
-	return m.Paths(), nil
+	return m.Paths(), f.describeLinks(r.setting, groups), nil
 }
 
 // linksBetween returns the links between hosts of different groups. For a single group, it returns those within it.
@@ -244,14 +253,11 @@ func linksBetween(groups [][]string) link.Matrix {
 // directedLinks returns the paths from the senders to the receivers. If the flags name only one of the two sides, the
 // other consists of all remaining hosts.
 func (f *chosenLinks) directedLinks(s reckon.Setting, senders, receivers []string) link.Matrix {
-	allExcept := func(hosts []string) []string {
-		return slices.DeleteFunc(allHosts(s), func(h string) bool { return slices.Contains(hosts, h) })
-	}
 	if len(f.from) == 0 {
-		senders = allExcept(receivers)
+		senders = hostsExcept(s, receivers)
 	}
 	if len(f.to) == 0 {
-		receivers = allExcept(senders)
+		receivers = hostsExcept(s, senders)
 	}
 	m := link.Matrix{}
 	for _, a := range senders {
@@ -269,8 +275,46 @@ func (f *chosenLinks) directedLinks(s reckon.Setting, senders, receivers []strin
 	return m
 }
 
-// hosts resolves the name to hosts. named lists all names that the fault's flags mention.
-func (r *resolver) hosts(ctx context.Context, name string, named []string) ([]string, error) {
+// hostsExcept returns all hosts but the given ones.
+func hostsExcept(s reckon.Setting, hosts []string) []string {
+	return slices.DeleteFunc(allHosts(s), func(h string) bool { return slices.Contains(hosts, h) })
+}
+
+// hostsOfNames returns the hosts of each name. If it can, random takes a node that no other name stands for, so that
+// the ends of a link differ. others has the hosts that are left after that.
+func (r *resolver) hostsOfNames(ctx context.Context, names []string) (groups [][]string, err error) {
+	isRandom := func(name string) bool { return name == roleRandom && slices.Contains(nodeRoles(r.setting), name) }
+	groups = make([][]string, len(names))
+	for i, name := range names {
+		if name == allOthers || isRandom(name) {
+			continue
+		}
+		if groups[i], err = r.hosts(ctx, name); err != nil {
+			return nil, err
+		}
+	}
+	for i, name := range names {
+		if !isRandom(name) {
+			continue
+		}
+		live, named := nodeNames(r.liveNodes()), slices.Concat(groups...)
+		if len(live) == 0 {
+			return nil, errors.New("no node is alive")
+		}
+		unnamed := slices.IndexFunc(live, func(node string) bool { return !slices.Contains(named, node) })
+		groups[i] = []string{live[max(0, unnamed)]}
+	}
+	others := hostsExcept(r.setting, slices.Concat(groups...))
+	for i, name := range names {
+		if name == allOthers {
+			groups[i] = others
+		}
+	}
+	return groups, nil
+}
+
+// hosts returns the hosts of a name that does not depend on other names.
+func (r *resolver) hosts(ctx context.Context, name string) ([]string, error) {
 	switch name {
 	case roleLeader:
 		n, err := r.liveLeader(ctx)
@@ -300,19 +344,6 @@ func (r *resolver) hosts(ctx context.Context, name string, named []string) ([]st
 		return slices.Clone(r.setting.Nodes), nil
 	case allClients:
 		return slices.Clone(r.setting.Clients), nil
-	case allOthers:
-		all := allHosts(r.setting)
-		for _, n := range named {
-			if n == allOthers {
-				continue
-			}
-			excluded, err := r.hosts(ctx, n, nil)
-			if err != nil {
-				return nil, err
-			}
-			all = slices.DeleteFunc(all, func(h string) bool { return slices.Contains(excluded, h) })
-		}
-		return all, nil
 	}
 	var matching []string
 	region := resolveRegion(r.setting, name)

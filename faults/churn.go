@@ -120,6 +120,9 @@ func (f *churn) eligibleFaults(s reckon.Setting) (all []namedFault) {
 		if sized, ok := e.fault.(sizedFault); ok && sized.hasExtremeSize() {
 			continue
 		}
+		if flap, ok := e.fault.(*intermittent); ok && flap.mode == reckon.LinkDown { // stored runs did not draw it
+			continue
+		}
 		if n, ok := e.fault.(reckon.Validator); !ok || n.Validate(s) == nil {
 			all = append(all, e)
 		}

@@ -118,7 +118,7 @@ func (f *connectionFault) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.Str
 	tgt := drawTarget(s, roleLeader, rng)
 	planned := f.preposition + describeRole(tgt.role)
 	if f.given() {
-		planned = f.describeLinks(nil)
+		planned = f.describePlanned(s)
 	}
 	apply := func(ctx context.Context, c reckon.Cluster) (reckon.Injection, error) {
 		cluster, ok := c.(ability.ConnectionCluster)
@@ -136,13 +136,12 @@ func (f *connectionFault) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.Str
 }
 
 // resolve returns the connections that the fault affects now, and a description of them.
-func (f *connectionFault) resolve(ctx context.Context, r *resolver) (_ ability.ConnectionFault, _ string, err error) {
+func (f *connectionFault) resolve(ctx context.Context, r *resolver) (ability.ConnectionFault, string, error) {
 	fault := ability.ConnectionFault{Action: f.action}
 	if f.given() {
-		if fault.Paths, err = f.paths(ctx, r); err != nil {
-			return fault, "", err
-		}
-		return fault, f.describeLinks(r), nil
+		paths, where, err := f.resolveEnds(ctx, r)
+		fault.Paths = paths
+		return fault, where, err
 	}
 	hosts, err := r.targetHosts(ctx)
 	if err != nil {

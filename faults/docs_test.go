@@ -130,6 +130,9 @@ func acceptor(w reckon.Word[reckon.Fault]) func(nodes int, target string) bool {
 		made = func(n int, load time.Duration) reckon.Setting { return apart(setting(n, load)) }
 	}
 	return func(n int, target string) bool {
+		if trait.Has(w.Name, trait.TargetOrEnds) && target != "" {
+			return acceptsInPlaceOfEnds(w, n, target)
+		}
 		s := made(n, 10*time.Minute)
 		s.Target, s.Simulated = target, onlySimulated(f)
 		s.HasApp, s.Traced = needsApp(w) != "", needsApp(w) != ""
@@ -137,6 +140,21 @@ func acceptor(w reckon.Word[reckon.Fault]) func(nodes int, target string) bool {
 		s.Certified.Members, s.Certified.Clients = true, true
 		return f.(reckon.Validator).Validate(s) == nil
 	}
+}
+
+// acceptsInPlaceOfEnds reports whether the fault accepts the target with the other flags of its trial.
+func acceptsInPlaceOfEnds(w reckon.Word[reckon.Fault], nodes int, target string) bool {
+	fs := pflag.NewFlagSet(w.Name, pflag.ContinueOnError)
+	f := w.New(fs)
+	for name, values := range f.(reckon.Trialer).Trial().Flags {
+		if !slices.Contains(trait.EndFlags, name) {
+			_ = fs.Set(name, values[0])
+		}
+	}
+	s := setting(nodes, time.Minute)
+	s.Target = target
+	s.HasTrees = true
+	return f.(reckon.Validator).Validate(s) == nil
 }
 
 // nodesAndTargets returns how many nodes the fault needs, or "" for any number, and which other targets it accepts.

@@ -81,6 +81,8 @@ func newTrial(t *testing.T, d *datadriven.TestData) *trial {
 			d.ScanArgs(t, "seed", &s.Seed)
 		case a.Key == "leader":
 			c.leader = a.Vals[0]
+		case a.Key == "pinned":
+			s.PinnedNode = a.Vals[0]
 		case a.Key == "later":
 			x.later = a.Vals[0]
 		case a.Key == "target":

@@ -39,7 +39,7 @@ func init() {
 		Source: "NEAT: complete partition, flapping",
 		New: newIntermittent(intermittent{
 			role: roleFollower, first: "cut WHO from every other node",
-			again: "cut the same one from every other node again", chooseLinks: linksToOtherNodes,
+			again: "cut the same one from every other node again", chooseLinks: linksToOtherNodes, isolates: true,
 		}),
 	})
 }
@@ -50,6 +50,7 @@ type intermittent struct {
 	role         string
 	first, again string // descriptions of the first injection and of later ones
 	chooseLinks  func(context.Context, *resolver) (string, link.Matrix, error)
+	isolates     bool // it may take the target's interface down
 
 	mtbf   time.Duration
 	jitter float64 // a share of mtbf
@@ -89,8 +90,14 @@ func (f *intermittent) Validate(s reckon.Setting) error {
 	case f.jitter >= 1:
 		return errors.New("--mtbf-jitter 100: must be below 100")
 	}
-	return cmp.Or(validateTarget(s, f.Targets()), requireNodes(s, minNodes, 0, why), rejectLinkDown(f.mode))
+	errs := []error{validateTarget(s, f.Targets()), requireNodes(s, minNodes, 0, why)}
+	if !f.isolates {
+		errs = append(errs, rejectLinkDown(f.mode))
+	}
+	return cmp.Or(errs...)
 }
+
+func (f *intermittent) Isolates() bool { return f.isolates }
 
 func (f *intermittent) Requires() []reckon.Requirement { return cutRequirements(f.mode) }
 
@@ -140,16 +147,20 @@ func (f *intermittent) Strikes(s reckon.Setting, rng *rand.Rand) (all []reckon.S
 	var detail string
 	cutLinks := func(ctx context.Context, c reckon.Cluster) (in reckon.Injection, err error) {
 		if links == nil {
-			if detail, links, err = f.chooseLinks(ctx, tgt.resolveIn(c)); err != nil {
+			if detail, links, err = f.chooseLinks(ctx, tgt.resolveIn(c).withCutMode(f.mode)); err != nil {
 				return in, err
 			}
 		}
 		return inject(ctx, detail, cut(c, links.Paths(), f.mode))
 	}
-	name := tgt.describe(f.first)
+	first, again := f.first, f.again
+	if f.mode == reckon.LinkDown {
+		first, again = "cut WHO from every node and client", "cut the same one from every node and client again"
+	}
+	name := tgt.describe(first)
 	for from, to := range f.cuts(s) {
 		all = append(all, reckon.Strike{From: from, To: to, Name: name, Inject: cutLinks, Continues: all != nil})
-		name = f.again
+		name = again
 	}
 	return all
 }
@@ -163,11 +174,16 @@ func linkToFollower(ctx context.Context, r *resolver) (string, link.Matrix, erro
 	return fmt.Sprintf("cut %s and %s from each other", a, b), link.Cut([]string{a}, []string{b}), nil
 }
 
-// linksToOtherNodes returns all links between the target and the other nodes.
+// linksToOtherNodes returns all links between the target and the other nodes. If its interface goes down, the
+// clients lose their links to it too.
 func linksToOtherNodes(ctx context.Context, r *resolver) (string, link.Matrix, error) {
 	n, err := r.targetNode(ctx)
 	if err != nil {
 		return "", nil, err
+	}
+	if r.mode == reckon.LinkDown {
+		detail := fmt.Sprintf("cut %s from every node and client", n.Name())
+		return detail, link.Cut([]string{n.Name()}, allHosts(r.setting)), nil
 	}
 	others := r.otherNames(n.Name())
 	return fmt.Sprintf("cut %s from %s", n.Name(), joinHosts(others)), link.Cut([]string{n.Name()}, others), nil

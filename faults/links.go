@@ -213,7 +213,7 @@ func (f *configuredLinkFault) Validate(s reckon.Setting) error {
 func rejectLinkDown(mode reckon.CutMode) error {
 	if mode == reckon.LinkDown {
 		return errors.New("--cut link-down: takes down a host's only interface, " +
-			"so only isolate and isolate-follower can use it; want drop or reset")
+			"so only isolate, isolate-follower and intermittent-full can use it; want drop or reset")
 	}
 	return nil
 }

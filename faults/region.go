@@ -104,14 +104,11 @@ func (f *region) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.Strike {
 		}
 		r := tgt.resolveIn(c)
 		if f.cuts {
-			inside, err := r.hosts(ctx, name, nil)
+			groups, err := r.hostsOfNames(ctx, []string{name, allOthers})
 			if err != nil {
 				return reckon.Injection{}, err
 			}
-			outside, err := r.hosts(ctx, allOthers, []string{name})
-			if err != nil {
-				return reckon.Injection{}, err
-			}
+			inside, outside := groups[0], groups[1]
 			detail := fmt.Sprintf("cut %s (%s) from all others", name, joinNames(inside))
 			return inject(ctx, detail, cut(c, link.Cut(inside, outside).Paths(), f.mode))
 		}

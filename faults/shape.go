@@ -6,6 +6,8 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
+	"slices"
+	"strings"
 
 	"github.com/spf13/pflag"
 
@@ -19,7 +21,7 @@ func init() {
 	reckon.Faults.Register(reckon.Word[reckon.Fault]{
 		Name: "shape",
 		Doc: "the links between chosen hosts get more latency, more loss or other impairments. With " +
-			"--fault-mtu, large packets vanish",
+			"--fault-target, these are all links from those nodes. With --fault-mtu, large packets vanish",
 		Source: "netem, pumba, chaos-mesh",
 		New: func(fs *pflag.FlagSet) reckon.Fault {
 			f := &customLinkFault{}
@@ -52,20 +54,60 @@ type customLinkFault struct {
 	trace       linkTrace
 }
 
+// Targets returns none for cut, because isolate, one-way and detach-follower each cut a node in their own way.
+func (f *customLinkFault) Targets() ability.Targets {
+	if f.cuts {
+		return 0
+	}
+	return ability.AnyNodes
+}
+
 func (f *customLinkFault) Validate(s reckon.Setting) error {
+	if err := cmp.Or(f.checkLinks(s), f.checkFlags(s), rejectLinkDown(f.mode)); err != nil || f.cuts {
+		return err
+	}
+	paths := pathsFrom(s, s.Nodes)
+	if f.given() {
+		paths = f.candidatePaths(s)
+	}
+	return cmp.Or(f.impairments.validate(s, paths), checkAddable(s, paths, f.trace.shapes()...))
+}
+
+// checkLinks returns an error unless either the target or the ends select links.
+func (f *customLinkFault) checkLinks(s reckon.Setting) error {
 	const advice = "choose the links as in --fault-from leader or --fault-between n1,n3"
-	if err := cmp.Or(refuseTarget(s, advice), f.checkHostNames(s), f.checkEnds(s)); err != nil {
-		return err
+	switch {
+	case f.cuts || (f.given() && s.Target == ""):
+		return cmp.Or(refuseTarget(s, advice), f.checkHostNames(s), f.checkEnds(s))
+	case f.given():
+		return fmt.Errorf("target %s: cannot be combined with --fault-between, --fault-from, --fault-to or "+
+			"--fault-both-ways", s.Target)
+	case s.Target == "":
+		return errors.New("no hosts are selected; give --fault-target leader, --fault-between n1,n3, " +
+			"or --fault-from and --fault-to")
 	}
-	if err := f.checkFlags(s); err != nil {
-		return err
+	return validateTarget(s, f.Targets())
+}
+
+// pathsFrom returns the paths from each of the nodes to every other host. tc on their interfaces would impair these.
+func pathsFrom(s reckon.Setting, nodes []string) []link.Path {
+	return slices.DeleteFunc(link.Cut(nodes, allHosts(s)).Paths(), func(p link.Path) bool {
+		return !slices.Contains(nodes, p.From)
+	})
+}
+
+const targetLinks = "from WHO to every host"
+
+// resolve returns the paths that the fault affects now, and a description of them.
+func (f *customLinkFault) resolve(ctx context.Context, r *resolver) ([]link.Path, string, error) {
+	if f.given() {
+		return f.resolveEnds(ctx, r)
 	}
-	errs := []error{rejectLinkDown(f.mode)}
-	if !f.cuts {
-		paths := f.candidatePaths(s)
-		errs = append(errs, f.impairments.validate(s, paths), checkAddable(s, paths, f.trace.shapes()...))
+	nodes, err := r.targetNodes(ctx)
+	if err != nil {
+		return nil, "", err
 	}
-	return cmp.Or(errs...)
+	return pathsFrom(r.setting, nodeNames(nodes)), strings.Replace(targetLinks, "WHO", joinNodes(nodes), 1), nil
 }
 
 // checkFlags returns an error for impairments that are missing or contradict each other.
@@ -120,26 +162,29 @@ func (f *customLinkFault) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.Str
 	if len(f.trace.rows) > 0 {
 		spans = f.trace.spansWithin(from, to)
 	}
+	planned := tgt.describe(targetLinks)
+	if f.given() {
+		planned = f.describePlanned(s)
+	}
 	var all []reckon.Strike
 	for _, span := range spans {
-		plan := "cut the links " + f.describeLinks(nil)
+		plan := "cut the links " + planned
 		if !f.cuts && !span.shape.Cut {
-			plan = fmt.Sprintf("add to the links %s: %v", f.describeLinks(nil), span.shape)
+			plan = fmt.Sprintf("add to the links %s: %v", planned, span.shape)
 		}
 		apply := func(ctx context.Context, c reckon.Cluster) (reckon.Injection, error) {
-			r := tgt.resolveIn(c)
-			paths, err := f.paths(ctx, r)
+			paths, where, err := f.resolve(ctx, tgt.resolveIn(c))
 			if err != nil {
 				return reckon.Injection{}, err
 			}
 			if f.cuts || span.shape.Cut {
-				return inject(ctx, "cut the links "+f.describeLinks(r), cut(c, paths, f.mode))
+				return inject(ctx, "cut the links "+where, cut(c, paths, f.mode))
 			}
 			m := link.Matrix{}
 			for _, p := range paths {
 				m[p] = span.shape
 			}
-			return inject(ctx, fmt.Sprintf("added to the links %s: %v", f.describeLinks(r), span.shape), degrade(c, m))
+			return inject(ctx, fmt.Sprintf("added to the links %s: %v", where, span.shape), degrade(c, m))
 		}
 		all = append(all, reckon.Strike{From: span.from, To: span.to, Name: plan, Inject: apply})
 	}

@@ -249,7 +249,7 @@ func (r *resolver) liveNodes() []reckon.Node {
 }
 
 // followers returns the live nodes other than the leader and those in except. It returns an error if there are fewer
-// than minCount.
+// than minCount. If all clients use one of them, that is the first.
 func (r *resolver) followers(ctx context.Context, minCount int, except ...reckon.Node) ([]reckon.Node, error) {
 	leader, err := r.liveLeader(ctx)
 	if err != nil {
@@ -260,7 +260,7 @@ func (r *resolver) followers(ctx context.Context, minCount int, except ...reckon
 	if len(found) < minCount {
 		return nil, fmt.Errorf("%d live followers, want at least %d", len(found), minCount)
 	}
-	return inOrder(found, r.followerOrder), nil
+	return inOrder(found, slices.Concat([]string{r.setting.PinnedNode}, r.followerOrder)), nil
 }
 
 // targetNodes returns the nodes that the target stands for.

@@ -1,6 +1,7 @@
 package faults
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -92,25 +93,18 @@ func readTimeline(text []byte) (entries []timelineEntry, err error) {
 	if leadingName(string(text)) != "" {
 		return readLines(string(text))
 	}
-	var doc yaml.Node
-	d := yaml.NewDecoder(strings.NewReader(string(text)))
-	switch err := d.Decode(&doc); {
-	case errors.Is(err, io.EOF):
-		return nil, errors.New("empty: want a list of {fault: NAME, at: TIME, for: TIME, target: ROLE, with: " +
-			"{FLAG: VALUE}}")
-	case err != nil:
-		if cause := yamlerr.Whitespace(string(text)); cause != nil {
-			return nil, cause
-		}
-		return nil, fmt.Errorf("line %d: %s", firstInvalidLine(string(text)), yamlPrefix.ReplaceAllString(err.Error(), ""))
-	}
-	if err := refuseChaosMesh(&doc); err != nil {
+	docs, err := readDocuments(string(text))
+	if err := cmp.Or(err, refuseChaosMesh(docs)); err != nil {
 		return nil, err
 	}
-	if err := d.Decode(new(yaml.Node)); !errors.Is(err, io.EOF) {
+	switch {
+	case len(docs) == 0:
+		return nil, errors.New("empty: want a list of {fault: NAME, at: TIME, for: TIME, target: ROLE, with: " +
+			"{FLAG: VALUE}}")
+	case len(docs) > 1:
 		return nil, errors.New("more than one document: want one list of faults")
 	}
-	list := doc.Content[0]
+	list := docs[0]
 	if list.Kind == yaml.MappingNode { // one entry
 		list = &yaml.Node{Kind: yaml.SequenceNode, Line: list.Line, Content: []*yaml.Node{list}}
 	}
@@ -128,6 +122,36 @@ func readTimeline(text []byte) (entries []timelineEntry, err error) {
 	return entries, nil
 }
 
+// readDocuments returns the content of each YAML document that has any.
+func readDocuments(text string) (docs []*yaml.Node, err error) {
+	for d := yaml.NewDecoder(strings.NewReader(text)); ; {
+		var doc yaml.Node
+		switch err := d.Decode(&doc); {
+		case errors.Is(err, io.EOF):
+			return docs, nil
+		case err != nil:
+			if cause := yamlerr.Whitespace(text); cause != nil {
+				return nil, cause
+			}
+			return nil, fmt.Errorf("line %d: %s", firstInvalidLine(text), yamlPrefix.ReplaceAllString(err.Error(), ""))
+		}
+		if content := doc.Content[0]; content.Kind != yaml.ScalarNode || content.Value != "" {
+			docs = append(docs, content)
+		}
+	}
+}
+
+// decodeAll returns the first error in any of the YAML documents.
+func decodeAll(r io.Reader) (err error) {
+	for d := yaml.NewDecoder(r); err == nil; {
+		err = d.Decode(new(yaml.Node))
+	}
+	if errors.Is(err, io.EOF) {
+		return nil
+	}
+	return err
+}
+
 // yamlPrefix matches what the YAML reader prints before the error proper. Its line numbers are not
 // those of the file, and some count from 0.
 var yamlPrefix = regexp.MustCompile(`^yaml: (line \d+: )?`)
@@ -137,9 +161,9 @@ var yamlPrefix = regexp.MustCompile(`^yaml: (line \d+: )?`)
 func firstInvalidLine(text string) int {
 	const maxLookBack = 32
 	lines := &lineReader{lines: strings.SplitAfter(text, "\n")}
-	_ = yaml.NewDecoder(lines).Decode(new(yaml.Node)) // it stops soon after the invalid line
+	_ = decodeAll(lines) // it stops soon after the invalid line
 	readable := func(n int) bool {
-		return yaml.Unmarshal([]byte(strings.Join(lines.lines[:n], "")), new(yaml.Node)) == nil
+		return decodeAll(strings.NewReader(strings.Join(lines.lines[:n], ""))) == nil
 	}
 	n := min(lines.read, len(lines.lines))
 	for ; n > 0 && n > lines.read-maxLookBack; n-- {

@@ -111,3 +111,17 @@ func TestExtremeSizesAreNotDrawn(t *testing.T) {
 		}
 	}
 }
+
+// Stored runs with --cut link-down did not draw intermittent-full, which then refused it.
+func TestAFlappingInterfaceIsNotDrawn(t *testing.T) {
+	for mode, want := range map[string]bool{"drop": true, "link-down": false} {
+		f, s, err := parseLine(t, "churn --duration=1h --cut="+mode)
+		if err != nil {
+			t.Fatal(err)
+		}
+		flaps := func(k reckon.Strike) bool { return k.Word == "intermittent-full" }
+		if got := slices.ContainsFunc(f.Strikes(s, seed.Stream(1, "churn")), flaps); got != want {
+			t.Errorf("churn --cut %s draws intermittent-full: got %v, want %v", mode, got, want)
+		}
+	}
+}

@@ -28,8 +28,13 @@ type spellingWarner interface {
 	spelledWarnings(reckon.Setting, spelling) []string
 }
 
-// Warnings reports impairments that replace the one after which the fault is named.
+// Warnings reports impairments that differ from what they seem to be.
 func (f *configuredLinkFault) Warnings(reckon.Setting) []string {
+	return append(f.impairments.warnings(), f.replacedImpairmentWarnings()...)
+}
+
+// replacedImpairmentWarnings reports impairments that replace the one after which the fault is named.
+func (f *configuredLinkFault) replacedImpairmentWarnings() []string {
 	if !f.impairments.given || f.hasExtremeSize() {
 		return nil
 	}
@@ -88,6 +93,13 @@ func (f *chosenLinks) spelledWarnings(s reckon.Setting, spell spelling) []string
 	return []string{fmt.Sprintf("%s alone spares the links between nodes; "+
 		"add %s to include them, or %s if you mean that",
 		spell(given, strings.Join(names, ",")), spell(missing, "nodes,clients"), spell(missing, allClients))}
+}
+
+// Warnings returns those of the ends and of the impairments.
+func (f *customLinkFault) Warnings(s reckon.Setting) []string { return f.spelledWarnings(s, asFlag) }
+
+func (f *customLinkFault) spelledWarnings(s reckon.Setting, spell spelling) []string {
+	return append(f.chosenLinks.spelledWarnings(s, spell), f.impairments.warnings()...)
 }
 
 // Warnings returns those of the entries, each labelled with its position in the file.

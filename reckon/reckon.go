@@ -94,6 +94,7 @@
 package reckon
 
 import (
+	"cmp"
 	"time"
 
 	"github.com/reckon-bench/reckon/reckon/disk"
@@ -138,7 +139,7 @@ type Setting struct {
 	HasWatches      bool              // a workload keeps watch streams open
 	HasApp          bool              // the workers are the instances of a user's application, which faults can target
 	HasTrees        bool              // the workers write trees of files, and faults can target them and their disks
-	Pinned          bool              // a load driver uses only the member nearest to it
+	Pinned          bool              // a load driver uses only one member: see NodeOf
 	Sticky          bool              // a client uses one member until that connection ends
 	InFlight        int               // closed-loop callers, summed over all clients; 0 for an open-loop load
 	FaultAt         *time.Duration    // when faults are injected, since the start of the load; nil: at each fault's own time
@@ -160,6 +161,8 @@ type Setting struct {
 	// WorkerSeed chooses the nodes that workers use first, if the rows of a matrix share that choice. If it is 0, Seed
 	// does.
 	WorkerSeed uint64 `json:",omitempty"`
+	// PinnedNode is the member that all clients use under --balance leader or follower. It is empty otherwise.
+	PinnedNode string `json:",omitempty"`
 }
 
 // A Spike is a time in which each workload with the flag --rate sends Rate operations per second instead. From and To
@@ -198,10 +201,13 @@ func (s Setting) LeastLease() time.Duration {
 	return (3*s.ElectionTimeout/2 + time.Second - 1).Truncate(time.Second)
 }
 
+// NodeOf returns the member that the client host uses if it is pinned, and tries first if it is sticky.
+func (s Setting) NodeOf(client string) string { return cmp.Or(s.PinnedNode, s.Nearest[client]) }
+
 // Used returns the members to which the client host connects. A workload's workers may use all of them.
 func (s Setting) Used(client string) []string {
 	if s.Pinned && !s.HasWorkers {
-		return []string{s.Nearest[client]}
+		return []string{s.NodeOf(client)}
 	}
 	return s.Nodes
 }

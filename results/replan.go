@@ -92,13 +92,12 @@ func (d *Dir) PlanAgain() (*plan.Plan, PlanFile, error) {
 	}
 	if preferred := f.PreferLeader; preferred != "" {
 		p.Options.PreferLeader, p.Flags[firstleader.Flag] = preferred, []string{preferred}
-		p.FirstLeader, p.Given = f.FirstLeader, append(slices.Clone(p.Given), firstleader.Flag)
-		slices.Sort(p.Given)
+		p.FirstLeader = f.FirstLeader
+		p.Given = withName(p.Given, firstleader.Flag)
 	}
 	// A command line has only the given flags. Without this one, it would not repeat a run from before the flag existed.
-	if slices.Contains(p.Flags[congestion.Flag], congestion.Host) && !slices.Contains(p.Given, congestion.Flag) {
-		p.Given = append(slices.Clone(p.Given), congestion.Flag)
-		slices.Sort(p.Given)
+	if slices.Contains(p.Flags[congestion.Flag], congestion.Host) {
+		p.Given = withName(p.Given, congestion.Flag)
 	}
 	return p, f, nil
 }
@@ -151,13 +150,25 @@ func (f PlanFile) rebuildPlan() (*plan.Plan, error) {
 		return plan.Observed(f.Words, f.Flags, f.Given, true)
 	}
 	if f.Block != "" {
-		flags := plan.Flags{block.Flag: {f.Block}}
-		maps.Copy(flags, f.Flags)
-		f.Flags = flags
-		f.Given = append(slices.Clone(f.Given), block.Flag)
-		slices.Sort(f.Given)
+		f.addFlag(block.Flag, f.Block)
+	}
+	if f.PreferLeader != "" && slices.ContainsFunc(f.Flags["balance"], firstleader.IsRole) { // it decides the clients' node
+		f.addFlag(firstleader.Flag, f.PreferLeader)
 	}
 	return plan.Again(f.Words, f.Flags, f.Given, f.Backend == Simulated)
+}
+
+// addFlag adds a given flag, without changing other copies of the file.
+func (f *PlanFile) addFlag(name, value string) {
+	flags := plan.Flags{name: {value}}
+	maps.Copy(flags, f.Flags)
+	f.Flags = flags
+	f.Given = withName(f.Given, name)
+}
+
+// withName returns a sorted copy of the names that has this one once.
+func withName(names []string, name string) []string {
+	return slices.Compact(slices.Sorted(slices.Values(append(slices.Clone(names), name))))
 }
 
 // differingParts returns the names of the recorded parts that differ from now.

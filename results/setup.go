@@ -14,7 +14,8 @@ type Setup struct {
 	LinkJitter float64 `json:"link_jitter_ms,omitempty"`
 	// Impairments describes what else those links do, such as "loss 1%, rate 10 Mbit/s". plan.json has the numbers.
 	Impairments string `json:"impairments,omitempty"`
-	// Balance is "pinned", "sticky" or "least-request". It is absent if clients use all nodes in turn.
+	// Balance is "pinned", "sticky", "least-request", "leader" or "follower". It is absent if clients use all nodes in
+	// turn.
 	Balance string `json:"balance,omitempty"`
 	// PinnedNodes lists the nodes that pinned clients use. It is absent if every node has a client.
 	PinnedNodes *[]string `json:"pinned_nodes,omitempty"`

@@ -99,7 +99,7 @@ func workerEndpoints(s reckon.Setting, host string) []string {
 	if len(s.Endpoints) < 2 || len(s.Endpoints) != len(s.Nodes) {
 		return s.Endpoints
 	}
-	first := slices.Index(s.Nodes, s.Nearest[host])
+	first := slices.Index(s.Nodes, s.NodeOf(host))
 	switch {
 	case s.Pinned:
 		return s.Endpoints[first:][:1]

@@ -280,6 +280,7 @@ var faultRuns = []faultRun{
 	{words: "etcd-no-pre-vote partial-partition", nodes: 3, strikes: 1, want: []effect{keeps, unseatsAtTheHeal, answers}},
 	{words: "etcd intermittent-partial --mtbf 500ms", nodes: 3, strikes: 3, want: []effect{answers}},
 	{words: "etcd intermittent-full --mtbf 500ms --cut reset", nodes: 3, strikes: 3, want: []effect{answers}},
+	{words: "etcd intermittent-full --mtbf 500ms --cut link-down", nodes: 3, strikes: 3, want: []effect{answers}},
 	{words: "etcd isolate", nodes: 3, strikes: 1, want: []effect{unseats, answers}},
 	{words: "etcd isolate --cut link-down", flags: brief, nodes: 3, strikes: 1, want: []effect{unseats, answers}},
 	{words: "etcd isolate-follower --cut reset", flags: brief, nodes: 3, strikes: 1, want: []effect{answers}},

@@ -139,15 +139,16 @@ func (o *Options) Bind(fs *pflag.FlagSet) {
 func (o *Options) bindClientPolicy(fs *pflag.FlagSet) {
 	flags.ChoiceVar(fs, &o.Balance, "balance", "balanced", balanceModes,
 		"which nodes a client uses: all in turn (balanced), the nearest (pinned), one until its connection"+
-			" drops (sticky), or the one with the fewest open requests (least-request)")
+			" drops (sticky), or the one with the fewest open requests (least-request). leader and follower pin all "+
+			"clients to a node that has this role when the load begins")
 	flags.ChoiceVar(fs, &o.RequireLeader, "require-leader", ability.RequireLeaderNo,
 		[]string{ability.RequireLeaderNo, ability.RequireLeaderYes, ability.RequireLeaderRetry},
 		"whether an etcd node without a leader refuses the load's requests at once. With retry, the client then "+
 			"sends them again")
 }
 
-// Pinned reports whether a client uses only the member nearest to it.
-func (o Options) Pinned() bool { return o.Balance == "pinned" }
+// Pinned reports whether a client uses only one member.
+func (o Options) Pinned() bool { return o.Balance == "pinned" || firstleader.IsRole(o.Balance) }
 
 // Sticky reports whether a client keeps to one member for as long as its connection is open.
 func (o Options) Sticky() bool { return o.Balance == "sticky" }
@@ -220,7 +221,9 @@ func OptionFlags() *pflag.FlagSet {
 }
 
 // balanceModes are the ways in which a client can use members.
-var balanceModes = []string{"balanced", "pinned", "sticky", ability.LeastRequest}
+var balanceModes = []string{
+	"balanced", "pinned", "sticky", ability.LeastRequest, firstleader.LeaderRole, firstleader.FollowerRole,
+}
 
 // renamedFlags maps the former name of a flag to its current name.
 var renamedFlags = map[string]string{"endpoints": "balance"}

@@ -2,6 +2,7 @@ package plan
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"slices"
 	"time"
@@ -14,8 +15,11 @@ import (
 )
 
 // Leader returns the node that must lead when the load begins: the one that --leader names, or the first in the region
-// that it names. It returns "" if any node may lead.
+// that it names. If the clients are pinned to a role, it is the first leader. It returns "" if any node may lead.
 func (p *Plan) Leader() string {
+	if p.Setting.PinnedNode != "" {
+		return p.FirstLeader
+	}
 	region := regionname.Resolve(p.Setting.Regions, p.Options.Leader)
 	i := slices.IndexFunc(p.Members, func(m reckon.Member) bool {
 		return m.Name == p.Options.Leader || p.Setting.Regions[m.Name] == region
@@ -44,6 +48,49 @@ func (p *Plan) chooseFirstLeader() string {
 		return preferred
 	}
 	return ""
+}
+
+// pinToRole chooses the clients' node under --balance leader or follower.
+func (p *Plan) pinToRole() error {
+	role, s := p.Options.Balance, &p.Setting
+	if !firstleader.IsRole(role) {
+		return nil
+	}
+	if err := p.checkRole(); err != nil {
+		return fmt.Errorf("--balance %s: %w", role, err)
+	}
+	if err := cmp.Or(p.checkLeaderAndBalance(), p.checkPreferredLeader()); err != nil {
+		return err
+	}
+	switch {
+	case len(s.Nodes) == 1:
+		s.PinnedNode = s.Nodes[0]
+	case p.FirstLeader == "":
+		return fmt.Errorf("--balance %s: the first leader is left to an election; name it with --leader", role)
+	case role == firstleader.LeaderRole:
+		s.PinnedNode = p.FirstLeader
+	default:
+		s.PinnedNode = firstleader.NearestFollower(*s, p.FirstLeader, s.Clients[0])
+	}
+	return nil
+}
+
+// checkRole returns an error if the cluster has no node that is known to have the role that --balance names.
+func (p *Plan) checkRole() error {
+	const advice = "use balanced or pinned"
+	isSingle := len(p.Setting.Nodes) == 1
+	switch {
+	case p.Observed: // even a single endpoint need not lead
+		return errors.New("observe does not choose the leader; " + advice)
+	case p.Setting.Leaderless:
+		return fmt.Errorf("system %s has no leader; %s", p.Words.System, advice)
+	case isSingle && p.Options.Balance == firstleader.FollowerRole:
+		return fmt.Errorf("%w; want at least 2 nodes", firstleader.ErrNoFollower)
+	case !isSingle && !p.Setting.MovesLeader:
+		return fmt.Errorf("system %s cannot transfer leadership, so its first leader is not known; %s",
+			p.Words.System, advice)
+	}
+	return nil
 }
 
 // checkElectionTimeout rejects links that are too slow for a stable leader, which must hear from a majority within the

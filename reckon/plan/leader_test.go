@@ -55,3 +55,57 @@ func TestLeadersThatAreRefused(t *testing.T) {
 		}
 	}
 }
+
+func TestClientsArePinnedToARole(t *testing.T) {
+	const (
+		star = "etcd simple uniform none --number-clients 2"
+		wan  = "etcd wan uniform none --wan-regions tokyo,london,frankfurt"
+	)
+	for _, tc := range []struct{ line, wantLeader, wantNode string }{
+		{star + " --balance leader", "n1", "n1"},
+		{star + " --balance leader --seed 2", "n2", "n2"},
+		{star + " --balance leader --leader n3", "n3", "n3"},
+		{star + " --balance leader --prefer-leader n3", "n3", "n3"},
+		{star + " --balance leader --block 1.2", "n2", "n2"},
+		{star + " --balance leader --number-nodes 1", "n1", "n1"},
+		{star + " --balance follower", "n1", "n2"},
+		{star + " --balance follower --seed 2", "n2", "n3"},
+		{star + " --balance follower --seed 3", "n3", "n1"},
+		{wan + " --balance follower --leader london", "n2", "n1"},
+		{wan + " --balance follower --leader london --client-regions london", "n2", "n3"},
+		{wan + " --balance follower --leader frankfurt --client-regions frankfurt", "n3", "n2"},
+		{farFirst + " --balance leader", "n2", "n2"},
+	} {
+		p := mustPlan(t, tc.line)
+		if got := p.Leader(); got != tc.wantLeader {
+			t.Errorf("%s: got the required leader %q, want %q", tc.line, got, tc.wantLeader)
+		}
+		for _, client := range p.Setting.Clients {
+			if got := strings.Join(p.Setting.Used(client), ","); got != tc.wantNode {
+				t.Errorf("%s: %s uses %s, want %s", tc.line, client, got, tc.wantNode)
+			}
+		}
+	}
+}
+
+func TestRolesThatAreRefused(t *testing.T) {
+	for line, want := range map[string]string{
+		"etcd simple uniform none --balance follower --number-nodes 1":   "a single node has no follower",
+		"gossip simple uniform none --balance leader":                    "system gossip has no leader",
+		"gossip simple uniform none --balance follower --number-nodes 1": "system gossip has no leader",
+		"etcd simple uniform none --balance leader --prefer-leader any":  "left to an election",
+		"etcd simple uniform none --balance follower --leader n4":        `--leader "n4"`,
+		"etcd simple uniform none --balance leader --prefer-leader n4":   `--prefer-leader "n4"`,
+	} {
+		if _, err := planLine(line); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%s: got %v, want an error with %q", line, err, want)
+		}
+	}
+	for _, role := range []string{"leader", "follower"} {
+		words, flags := plan.Words{System: "etcd", Workload: "uniform"}, plan.Flags{"balance": {role}}
+		_, err := plan.Observed(words, flags, []string{"balance"}, false)
+		if want := "observe does not choose"; err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("observe --balance %s: got %v, want an error with %q", role, err, want)
+		}
+	}
+}

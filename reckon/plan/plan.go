@@ -131,6 +131,10 @@ func Of(assembled Parts) (*Plan, error) {
 	if err := cmp.Or(p.checkElectionTimeout(), p.checkOpTimeout(), p.checkClientCmd(), p.checkNodeDirs()); err != nil {
 		return nil, err
 	}
+	p.FirstLeader = p.chooseFirstLeader()
+	if err := p.pinToRole(); err != nil {
+		return nil, err
+	}
 	if err := p.checkInjections(p.countedInjections()); err != nil { // before they take any memory
 		return nil, err
 	}
@@ -147,7 +151,6 @@ func Of(assembled Parts) (*Plan, error) {
 		return nil, err
 	}
 	p.setBounds()
-	p.FirstLeader = p.chooseFirstLeader()
 	return p, nil
 }
 

@@ -54,7 +54,7 @@ func TestRefusals(t *testing.T) {
 		{"etcd simple uniform intermittent-full --mtbf 10ms --duration 24h",
 			`the faults need 1,440,000 injections: want at most 100,000`},
 		{"etcd simple uniform ring --number-nodes 5 --cut link-down",
-			`fault ring: --cut link-down: takes down a host's only interface, so only isolate and isolate-follower can use it`},
+			`fault ring: --cut link-down: takes down a host's only interface, so only isolate, `},
 		{"etcd simple uniform slow-link --link-latency 0", `fault slow-link: the path n1>n2 has no latency`},
 		{"etcd simple uniform leader --fault-at 70", `--fault-at 1m10s: outside the run, which lasts 1m0s`},
 		{"etcd simple uniform leader --fault-for 0",

@@ -131,7 +131,10 @@ func newSimulation(p *plan.Plan, m Machine) (*Simulation, error) {
 		c.Spares = []string{"twin"} // for a copy of one
 	}
 	if p.Options.Pinned() {
-		c.Nearest = p.Setting.Nearest
+		c.Nearest = map[string]string{}
+		for _, client := range p.Setting.Clients {
+			c.Nearest[client] = p.Setting.NodeOf(client)
+		}
 	}
 	var refused error
 	c.System = func(checker *invariant.Checker) node.System {

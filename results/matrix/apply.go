@@ -32,9 +32,9 @@ func (f *flagFilter) strip(c *Cell) bool {
 	if f.declared[c.Words] == nil {
 		f.declared[c.Words] = declaredFlags(c.Words)
 	}
-	removed := plan.Flags{}
+	removed, takesTarget := plan.Flags{}, c.takesTarget()
 	for name, values := range c.Flags {
-		if f.declared[c.Words][name] {
+		if f.declared[c.Words][name] && (name != targetFlag || takesTarget) {
 			f.taken[name] = true
 		} else {
 			removed[name] = values
@@ -64,7 +64,14 @@ func declaredFlags(w plan.Words) map[string]bool {
 	for _, fs := range flagSets(w) {
 		fs.VisitAll(func(f *pflag.Flag) { names[f.Name] = true })
 	}
-	takesTarget := func(fault string) bool { return !trait.Has(fault, trait.Untargeted) }
-	names["fault-target"] = slices.ContainsFunc(strings.Split(w.Fault, ","), takesTarget)
 	return names
+}
+
+const targetFlag = "fault-target"
+
+// takesTarget reports whether one of the cell's faults takes --fault-target.
+func (c *Cell) takesTarget() bool {
+	return slices.ContainsFunc(strings.Split(c.Words.Fault, ","), func(fault string) bool {
+		return trait.TakesTarget(fault, c.Flags)
+	})
 }

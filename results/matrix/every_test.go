@@ -257,3 +257,28 @@ func checkTakesNewFault(t *testing.T, file string, want ...string) {
 		t.Errorf("the new fault has the cells %q, want %q", got, want)
 	}
 }
+
+// A release refused these combinations, and so left them out of `all`.
+func TestAllGainsNoCellsFromNewlyAcceptedFlags(t *testing.T) {
+	for flags, fault := range map[string]string{
+		"{fault-target: leader, fault-latency: 50ms}": "shape",
+		"{cut: link-down}":                            "intermittent-full",
+	} {
+		for faults, want := range map[string]bool{"all": false, "[all, " + fault + "]": true} {
+			_, cells := parsed(t, "system: etcd\ntopology: simple\nworkload: uniform\nfault: "+faults+"\nflags: "+flags)
+			if got := slices.Contains(faultsOf(cells), fault); got != want {
+				t.Errorf("fault: %s with %s has %s: got %v, want %v", faults, flags, fault, got, want)
+			}
+		}
+	}
+}
+
+func TestShapeTakesATargetOnlyWithoutEnds(t *testing.T) {
+	const head = "system: etcd\ntopology: simple\nworkload: uniform\nfault: [leader, shape]\n" +
+		"flags: {fault-target: [leader, follower], fault-latency: 50ms"
+	for ends, want := range map[string]int{"": 4, `, fault-between: "n1,n3"`: 3, ", fault-from: n1": 3, ", fault-to: n1": 3} {
+		if _, cells, err := planText(t, head+ends+"}"); err != nil || len(cells) != want {
+			t.Errorf("with %q: got %d cells (%v), want %d", ends, len(cells), err, want)
+		}
+	}
+}

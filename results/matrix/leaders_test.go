@@ -79,7 +79,7 @@ func TestABegunMatrixKeepsItsLeaders(t *testing.T) {
 	}
 }
 
-func TestOnlySlowLinksLeaveACellOut(t *testing.T) {
+func TestOnlySlowLinksOrNoFollowerLeaveACellOut(t *testing.T) {
 	const (
 		sweep   = "flags: {link-latency: [10ms, 600ms]}\n"
 		leader  = `["" "links too slow for a leader"]`
@@ -88,6 +88,8 @@ func TestOnlySlowLinksLeaveACellOut(t *testing.T) {
 	)
 	for text, want := range map[string]string{
 		sweep: leader,
+		"flags: {number-nodes: [1, 3], balance: follower}":                        `["no follower" ""]`,
+		"flags: {number-nodes: 1, balance: follower}":                             "a single node has no follower",
 		sweep + "thresholds: [{where: {link-latency: 10ms}, limits: [p99 < 1s]}]": leader,
 		`flags: {wan-regions: "b,a,a", failure-timeout: 30ms, leader: [n2, n1]}`:  leader,
 		"flags: {link-latency: [10ms, 600ms], failure-timeout: 5s}":               clients,

@@ -10,6 +10,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/reckon-bench/reckon/internal/run/ability"
+	"github.com/reckon-bench/reckon/internal/run/firstleader"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/reckon/preview"
 	"github.com/reckon-bench/reckon/results/measure"
@@ -73,19 +74,18 @@ func planAll(cells []*Cell) []error {
 }
 
 // Plan plans every cell, so that none is refused after others have run. For each distinct error of
-// the planner, the returned error names the first cell that has it. A cell whose links are too slow is only left out,
-// unless it has a threshold or an expectation, or no other cell is left.
+// the planner, the returned error names the first cell that has it. A cell with a skipReason is only left out, unless
+// it has a threshold or an expectation, or no other cell is left.
 func (f *File) Plan(cells []*Cell) error {
 	f.keepDefaults(cells)
 	errs := planAll(cells)
 	skipped, isAnyPlanned := make([]error, len(cells)), slices.Contains(errs, nil)
 	for i, c := range cells {
 		c.NotRun, c.Refusal = "", ""
-		var slow ability.SlowLinksError
 		if errs[i] == nil {
 			errs[i] = measure.CheckThresholds(c.limits, c.plan.Setting)
-		} else if errors.As(errs[i], &slow) && isAnyPlanned && len(c.limits) == 0 && !c.MustFail {
-			c.NotRun, c.Refusal = "links too slow for "+slow.For, errs[i].Error()
+		} else if why := skipReason(errs[i]); why != "" && isAnyPlanned && len(c.limits) == 0 && !c.MustFail {
+			c.NotRun, c.Refusal = why, errs[i].Error()
 			skipped[i], errs[i] = fmt.Errorf("not run: %w", errs[i]), nil
 		}
 	}
@@ -99,6 +99,18 @@ func (f *File) Plan(cells []*Cell) error {
 		f.addNote(line)
 	}
 	return f.checkFigureSlices(cells)
+}
+
+// skipReason says in a few words why a cell with that error can be left out. It returns "" if the error is the user's.
+func skipReason(err error) string {
+	var slow ability.SlowLinksError
+	switch {
+	case errors.As(err, &slow):
+		return "links too slow for " + slow.For
+	case errors.Is(err, firstleader.ErrNoFollower):
+		return "no follower"
+	}
+	return ""
 }
 
 // describeRefusals returns a line for each distinct error, with the first cell that has it.

@@ -7,7 +7,10 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/reckon-bench/reckon/internal/run/firstleader"
 	"github.com/reckon-bench/reckon/internal/run/trait"
+	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/results"
 )
 
@@ -18,16 +21,23 @@ type hit struct {
 	isRandom bool // chance decided isLeader
 }
 
-// hitOf returns the hit of a run with that --fault-target and that recorded timeline.
-func (c Conditions) hitOf(target, timeline string, leaders results.Leaders) hit {
-	var entries []struct{ Target string }
-	_ = json.Unmarshal([]byte(timeline), &entries) // most runs have none
+// hitOf returns the hit of a run with those flags.
+func (c Conditions) hitOf(flags plan.Flags, leaders results.Leaders) hit {
+	var entries []struct {
+		Target string
+		With   map[string]string
+	}
+	_ = json.Unmarshal([]byte(valueOf(flags, TimelineFlag)), &entries) // most runs have none
 	isRandom := func(k results.Strike) bool {
 		if k.Entry > 0 && k.Entry <= len(entries) {
-			return k.TookEffect() && trait.HasRandomTarget(k.Fault, entries[k.Entry-1].Target)
+			entry := entries[k.Entry-1]
+			flag := func(name string) string { return entry.With[name] }
+			return k.TookEffect() && (trait.HasRandomTarget(k.Fault, entry.Target) || hasRandomEnd(k.Fault, flag))
 		}
 		isNamed := slices.Contains(strings.Split(c.fault, ","), k.Fault) // and not drawn, as by churn
-		return k.TookEffect() && isNamed && trait.HasRandomTarget(k.Fault, target)
+		flag := func(name string) string { return valueOf(flags, name) }
+		isDrawn := trait.HasRandomTarget(k.Fault, flag("fault-target")) || hasRandomEnd(k.Fault, flag)
+		return k.TookEffect() && isNamed && isDrawn
 	}
 	first := slices.IndexFunc(c.Strikes, results.Strike.TookEffect)
 	if first < 0 {
@@ -53,6 +63,17 @@ func (c Conditions) hitOf(target, timeline string, leaders results.Leaders) hit 
 		isRandom: isRandom(k) && len(k.Stops()) < c.Nodes,
 		isLeader: isLeader,
 	}
+}
+
+// hasRandomEnd reports whether the fault takes the ends of links, and one of them is a random node.
+func hasRandomEnd(fault string, flag func(name string) string) bool {
+	return slices.ContainsFunc(trait.EndFlags, func(name string) bool {
+		if !slices.Contains(strings.Split(flag(name), ","), "random") {
+			return false
+		}
+		w, err := reckon.Faults.Lookup(fault)
+		return err == nil && w.Flags().Lookup(name) != nil
+	})
 }
 
 // HitLeader reports whether a fault with a random target hit the leader. ok is false if the run had no such fault.
@@ -117,6 +138,14 @@ func (c Conditions) hitPinnedNode() string {
 	return "no"
 }
 
+// askedPinning is the same for rows that should hit a pinned client's node equally often.
+func (c Conditions) askedPinning() string {
+	if firstleader.IsRole(c.Balance) { // the node differs between repeats
+		return c.Balance + c.Asked.Target
+	}
+	return fmt.Sprint(c.PinnedNodes, c.Asked.Target)
+}
+
 // Circumstances returns what chance decided in each earlier and current run of a configuration: whether the leader was
 // hit, and where nodes differ, which ones led and were hit. It leaves out what any of the records does not say.
 func Circumstances[R Run](earlier, current []R) [2][]string {
@@ -126,7 +155,7 @@ func Circumstances[R Run](earlier, current []R) [2][]string {
 	}
 	now := current[0].Conditions() // older summaries lack the regions, and do not say whether nodes differ
 	placeOf := func(host string) string {
-		if now.hasPinnedClient(host) {
+		if now.hasPinnedClient(host) && !firstleader.IsRole(now.Balance) {
 			return host
 		}
 		return now.placeOf(host)
@@ -147,5 +176,8 @@ func Circumstances[R Run](earlier, current []R) [2][]string {
 		add(", target %s", func(c Conditions) string { return c.targetPlaces(placeOf) })
 	}
 	add(", %s hit", Conditions.targetRole)
+	if now.Balance == firstleader.FollowerRole {
+		add(", clients' node hit: %s", Conditions.hitPinnedNode)
+	}
 	return names
 }

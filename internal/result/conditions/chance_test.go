@@ -1,8 +1,10 @@
 package conditions
 
 import (
+	"strings"
 	"testing"
 
+	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/results"
 )
 
@@ -40,5 +42,57 @@ func TestHitLeader(t *testing.T) {
 		if isHit != tc.wantHit || ok != tc.wantOK {
 			t.Errorf("%s: got %v and %v, want %v and %v", tc.name, isHit, ok, tc.wantHit, tc.wantOK)
 		}
+	}
+}
+
+// slowedRun returns the conditions of a run in which shape impaired the links of one node.
+func slowedRun(flags plan.Flags, setup results.Setup, node string) Conditions {
+	f := results.PlanFile{Flags: flags}
+	f.Words.Fault = "shape"
+	setup.Nodes = 3
+	strikes := []results.Strike{{Fault: "shape", Acted: new(1.0), Struck: new(1.0), LinksOf: []string{node}}}
+	if flags[TimelineFlag] != nil {
+		strikes[0].Entry = 1
+	}
+	return OfRecord(f, &setup, strikes, nil)
+}
+
+func TestShapeHasARandomTargetOrEnd(t *testing.T) {
+	for _, tc := range []struct {
+		flag, value            string
+		wantRandom, wantRemedy bool
+	}{
+		{"fault-target", "random", true, true},
+		{"fault-target", "n1", false, true},
+		{"fault-from", "random", true, false},
+		{"fault-between", "clients,random", true, false},
+		{"fault-from", "n1", false, false},
+		{TimelineFlag, `[{"fault":"shape","with":{"fault-to":"random"}}]`, true, true},
+	} {
+		c := slowedRun(plan.Flags{tc.flag: {tc.value}}, results.Setup{FirstLeader: "n1"}, "n1")
+		if isHit, isRandom := c.HitLeader(); !isHit || isRandom != tc.wantRandom || refusesTarget(c) == tc.wantRemedy {
+			t.Errorf("--%s %s: got hit %v, random %v, remedy %v; want true, %v, %v",
+				tc.flag, tc.value, isHit, isRandom, !refusesTarget(c), tc.wantRandom, tc.wantRemedy)
+		}
+	}
+}
+
+func TestClientsOfARoleAreComparedByTheRole(t *testing.T) {
+	run := func(balance, leader, pinned, hit string) Conditions {
+		setup := results.Setup{Balance: balance, FirstLeader: leader, PinnedNodes: &[]string{pinned}}
+		return slowedRun(plan.Flags{"fault-target": {"random"}}, setup, hit)
+	}
+	own, renamed := run("follower", "n1", "n2", "n2"), run("follower", "n2", "n3", "n3")
+	other := run("follower", "n2", "n3", "n1")
+	got := Circumstances([]Conditions{own}, []Conditions{renamed, other})
+	if got[0][0] != got[1][0] || got[0][0] == got[1][1] {
+		t.Errorf("got the circumstances %q, want only the last to differ", got)
+	}
+	if got := Warning(true, [][]Conditions{{own}, {other}}); !strings.Contains(got, "a pinned client's node") {
+		t.Errorf("with one row that spares the clients' follower: got the warning %q, want one on that", got)
+	}
+	onLeader, onNearest := run("leader", "n1", "n1", "n1"), run("pinned", "n2", "n1", "n2")
+	if got := Warning(true, [][]Conditions{{onLeader}, {onNearest}}); got != "" {
+		t.Errorf("with rows that vary --balance: got the warning %q, want none", got)
 	}
 }

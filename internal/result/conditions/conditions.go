@@ -39,6 +39,8 @@ type Conditions struct {
 
 	fault string // the argument
 	hit   hit
+	// cannotFixTarget means that a node as --fault-target would be refused, or would change what a fault tests.
+	cannotFixTarget bool
 }
 
 // NoCongestionControl is that of a run which was simulated before the simulator modelled any.
@@ -66,7 +68,10 @@ func OfRecord(f results.PlanFile, setup *results.Setup, strikes []results.Strike
 		c.Setup = *setup
 	}
 	c.Block = f.Block
-	c.hit = c.hitOf(valueOf(f.Flags, "fault-target"), valueOf(f.Flags, TimelineFlag), results.Leaders{List: led})
+	c.hit = c.hitOf(f.Flags, results.Leaders{List: led})
+	c.cannotFixTarget = slices.ContainsFunc(strings.Split(c.fault, ","), func(fault string) bool {
+		return !trait.TakesTarget(fault, f.Flags) || trait.Has(fault, trait.LeaderLink)
+	})
 	c.Asked.Fabric, c.Asked.Disk = valueOf(f.Flags, "links"), valueOf(f.Flags, "disk")
 	c.Asked.Leader, c.Asked.Target = valueOf(f.Flags, "leader"), c.fault
 	for _, name := range targetFlags {
@@ -156,11 +161,12 @@ func NodesDiffer(p *plan.Plan) bool {
 		isNode, isUser bool
 	}
 	var first map[neighbour]int
+	followsLeader := p.Setting.PinnedNode != "" // whichever node leads, the clients use the same role
 	for _, node := range p.Setting.Nodes {
 		counts := map[neighbour]int{}
 		for i, host := range slices.Concat(p.Setting.Nodes, p.Setting.Clients) {
 			path, isNode := link.Path{From: node, To: host}, i < len(p.Setting.Nodes)
-			isUser := !isNode && slices.Contains(p.Setting.Used(host), node)
+			isUser := !isNode && !followsLeader && slices.Contains(p.Setting.Used(host), node)
 			counts[neighbour{p.Links[path], p.Links[path.Back()], isNode, isUser}]++
 		}
 		if first == nil {

@@ -9,7 +9,6 @@ import (
 	"strings"
 
 	"github.com/reckon-bench/reckon/internal/run/simversion"
-	"github.com/reckon-bench/reckon/internal/run/trait"
 	"github.com/reckon-bench/reckon/reckon/flags"
 )
 
@@ -99,33 +98,28 @@ var all = []condition{
 	},
 	{
 		name: "the role of the fault's target", remedy: "--fault-target to a node", isDrawn: true,
-		refuses: Conditions.cannotFixTarget,
+		refuses: refusesTarget,
 		value:   Conditions.targetRole,
 		asked:   Conditions.askedRole,
 		matters: func([]Conditions) bool { return true },
 	},
 	{
 		name: "the region of the fault's target", remedy: "--fault-target to a node", isDrawn: true,
-		refuses: Conditions.cannotFixTarget,
+		refuses: refusesTarget,
 		value:   Conditions.targetRegions,
 		asked:   func(c Conditions) string { return c.layout() + c.Asked.Target },
 		matters: inAny(func(c Conditions) bool { return c.NodesDiffer }),
 	},
 	{
 		name: "whether the fault hit a pinned client's node", remedy: "--fault-target to a node", isDrawn: true,
-		refuses: Conditions.cannotFixTarget,
+		refuses: refusesTarget,
 		value:   Conditions.hitPinnedNode,
-		asked:   func(c Conditions) string { return fmt.Sprint(c.PinnedNodes, c.Asked.Target) },
+		asked:   Conditions.askedPinning,
 		matters: func([]Conditions) bool { return true },
 	},
 }
 
-// cannotFixTarget reports whether a node as --fault-target would be refused, or would change what a fault tests.
-func (c Conditions) cannotFixTarget() bool {
-	return slices.ContainsFunc(strings.Split(c.fault, ","), func(fault string) bool {
-		return trait.Has(fault, trait.Untargeted|trait.LeaderLink)
-	})
-}
+func refusesTarget(c Conditions) bool { return c.cannotFixTarget }
 
 // mayFillSendBuffer reports whether any run could have filled the smallest send buffer. The kernel uses about half of
 // a buffer for its own bookkeeping.

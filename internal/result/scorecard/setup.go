@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/reckon-bench/reckon/internal/result/conditions"
+	"github.com/reckon-bench/reckon/internal/run/firstleader"
 	"github.com/reckon-bench/reckon/internal/syntax/noun"
 	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/reckon/disk"
@@ -79,7 +80,13 @@ func changedSettings(s results.Setup) []string {
 	if s.ElectionTimeout > 0 && s.ElectionTimeout != defaultElectionMillis {
 		election = "election timeout " + amount.Length(s.ElectionTimeout)
 	}
-	if s.Balance != "" {
+	switch s.Balance {
+	case "":
+	case firstleader.LeaderRole:
+		clients = "clients stay on the first leader"
+	case firstleader.FollowerRole:
+		clients = "clients stay on a follower of the first leader"
+	default:
 		clients = s.Balance + " clients"
 	}
 	if s.NoPreVote && s.Version != results.Simulated { // the name of a simulated system says so

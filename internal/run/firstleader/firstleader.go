@@ -4,6 +4,7 @@ package firstleader
 
 import (
 	"cmp"
+	"errors"
 	"slices"
 	"strings"
 	"time"
@@ -19,6 +20,27 @@ const (
 	// Any is the value of Flag that leaves the choice to the first election.
 	Any = "any"
 )
+
+// The values of --balance that pin all clients to the node which has that role when the load begins.
+const (
+	LeaderRole   = "leader"
+	FollowerRole = "follower"
+)
+
+// IsRole reports whether the value of --balance is LeaderRole or FollowerRole.
+func IsRole(balance string) bool { return balance == LeaderRole || balance == FollowerRole }
+
+// ErrNoFollower refuses FollowerRole for a single node. A matrix leaves such a cell out, and runs the others.
+var ErrNoFollower = errors.New("a single node has no follower")
+
+// NearestFollower returns the follower of that leader which is nearest to the client. Of equally near ones, it returns
+// the next after the leader, so that each node is the follower once when all take turns to lead.
+func NearestFollower(s reckon.Setting, leader, client string) string {
+	i := slices.Index(s.Nodes, leader)
+	return slices.MinFunc(slices.Concat(s.Nodes[i+1:], s.Nodes[:i]), func(a, b string) int {
+		return cmp.Compare(RoundTrip(s, client, a), RoundTrip(s, client, b))
+	})
+}
 
 // RoundTrip returns the round-trip time between two hosts.
 func RoundTrip(s reckon.Setting, a, b string) time.Duration {

@@ -33,7 +33,7 @@ var builtIn = []Fault{
 	{"refuse", Network, "refuse new connections to the leader", 0},
 	{"reset", Network, "reset all connections of the leader", Instant},
 	{"ring", Network, "connect each node to a different majority", 0},
-	{"shape", Network, "add delay, loss or a rate limit to chosen links", 0},
+	{"shape", Network, "add delay, loss or a rate limit to chosen links", TargetOrEnds},
 	{"slow-link", Network, "multiply the latency of the leader's links by ten", 0},
 
 	{"bad-sector", Disk, "make a sector of a follower's log unreadable", DiskErrors},

@@ -67,6 +67,7 @@ const (
 	TakesTurns                      // it hits the nodes of its target one after another
 	PlainKill                       // it only kills its target, and is named after its default target
 	LeaderLink                      // it hits the link from the leader to a follower, and a target replaces the leader
+	TargetOrEnds                    // it takes --fault-target only in place of the ends of links
 	Untargeted                      // it takes no --fault-target; Has derives this, and no row has it
 )
 
@@ -91,6 +92,18 @@ var byName = func() map[string]Fault {
 func Has(fault string, t Trait) bool {
 	f, _ := Lookup(fault)
 	return f.Traits&t != 0 || (t&Untargeted != 0 && TargetsOf(fault) == 0)
+}
+
+// EndFlags name the ends of the links that a fault affects.
+var EndFlags = []string{"fault-between", "fault-from", "fault-to"}
+
+// TakesTarget reports whether the fault takes --fault-target beside these flags.
+func TakesTarget(fault string, flags map[string][]string) bool {
+	hasEnds := slices.ContainsFunc(EndFlags, func(name string) bool { return strings.Join(flags[name], "") != "" })
+	if hasEnds && Has(fault, TargetOrEnds) {
+		return false
+	}
+	return !Has(fault, Untargeted)
 }
 
 // TargetsOf returns the targets that the fault takes. A user's own fault may take any.

@@ -130,11 +130,11 @@ func connect(ctx context.Context, j Job, p plan.Parts, dial reckon.Dial) (reckon
 	members := slices.Clone(j.Members)
 	newClient := p.DialLoad()
 	if p.Options.Pinned() {
-		nearest := j.Setting.Nearest[j.name()]
-		members = slices.DeleteFunc(members, func(m reckon.Member) bool { return m.Name != nearest })
+		pinned := j.Setting.NodeOf(j.name())
+		members = slices.DeleteFunc(members, func(m reckon.Member) bool { return m.Name != pinned })
 	}
 	if s := p.Can().StickyDialer; s != nil && p.Options.Sticky() && p.Front() == nil {
-		nearest := j.Setting.Nearest[j.name()]
+		nearest := j.Setting.NodeOf(j.name())
 		slices.SortStableFunc(members, func(a, b reckon.Member) int {
 			return cmp.Compare(distanceRank(a, nearest), distanceRank(b, nearest))
 		})
