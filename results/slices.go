@@ -31,6 +31,9 @@ type Slice struct {
 	Nodes []string   `json:"nodes,omitempty"` // the nodes of a role
 	// Spans has the times (from, to) of an injection and of the outages that it caused.
 	Spans [][2]float64 `json:"spans_s,omitempty"`
+	// WithReturn is true if Spans also has the time until the injection's nodes served again, up to the next injection.
+	// The injection alone is another slice.
+	WithReturn bool `json:"with_return,omitempty"`
 
 	Latency    ByPhase[*Quantiles]   `json:"latency_ms"`
 	Answers    ByPhase[*AnswerStats] `json:"answers"`
@@ -47,4 +50,7 @@ type FaultCost struct {
 	Unanswered int `json:"unanswered"`
 	// Overlapped is true if another injection or its outages overlapped. They then share operations.
 	Overlapped bool `json:"overlapped,omitempty"`
+	// WithReturn is true if the counts include the time until its nodes served again, up to the next injection. They do
+	// if a larger share then missed the SLO.
+	WithReturn bool `json:"with_return,omitempty"`
 }

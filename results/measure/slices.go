@@ -165,6 +165,9 @@ func (t Threshold) holdSlices(o Outcome, election time.Duration) (verdict check.
 		if one.isOfFault() && len(one.slice.Spans) > 0 {
 			t.Measure.Name = fmt.Sprintf("%s under the fault at %.1f s", m.whole.Name, one.slice.Spans[0][0])
 		}
+		if one.slice.WithReturn {
+			t.Measure.Name += " and its node's return"
+		}
 		if v, why := t.Hold(one, election); i == 0 || verdict.Worst(v) != verdict {
 			verdict, reason = v, why
 		}

@@ -22,6 +22,10 @@ type episode struct {
 	dueFrom    time.Duration
 	overlapped bool
 	tally      tally
+
+	hasReturn bool // times also has the outages of its nodes after the heal
+	// withReturn is the same injection together with its nodes' return. It is nil if that adds no time.
+	withReturn *episode
 }
 
 func (e *episode) start() time.Duration { return e.times[0].from }
@@ -35,22 +39,53 @@ func (e *episode) overlaps(at interval) bool {
 
 // AddFaultSlices adds a slice for each injection to a summary that has its findings. If there are several, it also
 // sets their Strike.Cost.
+//
+// An injection whose node stays down after the heal gets a second slice, which includes that return. A return can cost
+// more than the fault did. But a harmless one would dilute the fault, so neither slice can replace the other.
 func (r *Reading) AddFaultSlices(s *results.Summary) {
 	if s.Answers.All == nil || r.FaultFrom < 0 {
 		return
 	}
 	all := r.episodes(s.Findings.Outages)
 	markOverlapped(all)
-	r.tallyEpisodes(all)
+	var counted []*episode
 	for _, e := range all {
-		s.FaultSlices = append(s.FaultSlices, r.faultSlice(e))
-		if share := e.tally.share(); len(all) > 1 {
-			s.Strikes[e.strikes[0]].Cost = &results.FaultCost{
-				Sent: share.Offered, Missed: share.Offered - share.Good, Unanswered: e.tally.unanswered,
-				Overlapped: e.overlapped,
-			}
+		counted = append(counted, e)
+		if e.withReturn != nil {
+			counted = append(counted, e.withReturn)
 		}
 	}
+	r.tallyEpisodes(counted)
+	for _, e := range counted {
+		s.FaultSlices = append(s.FaultSlices, r.faultSlice(e))
+	}
+	if len(all) > 1 {
+		for _, e := range all {
+			s.Strikes[e.strikes[0]].Cost = e.cost()
+		}
+	}
+}
+
+// cost returns the counts of a tallied episode. They include the return if a larger share then missed the SLO.
+func (e *episode) cost() *results.FaultCost {
+	worst := e
+	if e.withReturn != nil && e.withReturn.missedShare() > e.missedShare() {
+		worst = e.withReturn
+	}
+	share := worst.tally.share()
+	return &results.FaultCost{
+		Sent: share.Offered, Missed: share.Offered - share.Good, Unanswered: worst.tally.unanswered,
+		Overlapped: e.overlapped, WithReturn: worst.hasReturn,
+	}
+}
+
+// missedShare returns the share of a tallied episode's operations that missed the SLO, or -1 if it has none.
+func (e *episode) missedShare() float64 {
+	share := e.tally.share()
+	if share.Offered == 0 {
+		return -1
+	}
+	return float64(share.Offered-share.Good) / float64(share.Offered)
 }
 
 // episodes returns the episodes of the injections that took effect, in the order of time.
@@ -61,6 +96,7 @@ func (r *Reading) episodes(outages []results.Downtime) (all []*episode) {
 			caused[*d.Strike] = append(caused[*d.Strike], interval{r.instantAt(d.From), r.instantAt(d.To())})
 		}
 	}
+	returns := r.newReturnFinder(outages)
 	for _, strikes := range r.groupInjections() {
 		fault := interval{r.instantAt(*r.strikes[strikes[0]].Acted), r.LoadEnd}
 		if healed := r.strikes[strikes[len(strikes)-1]].Healed; healed != nil {
@@ -73,6 +109,10 @@ func (r *Reading) episodes(outages []results.Downtime) (all []*episode) {
 		e := &episode{strikes: strikes, times: extendBy(fault, own)}
 		if fault.from > r.FaultFrom {
 			e.dueFrom = fault.from - r.windows.limit
+		}
+		longer := extendBy(fault, append(own, returns.after(strikes, fault.to)...))
+		if !slices.Equal(longer, e.times) {
+			e.withReturn = &episode{strikes: strikes, times: longer, dueFrom: e.dueFrom, hasReturn: true}
 		}
 		all = append(all, e)
 	}
@@ -159,7 +199,7 @@ func (r *Reading) tallyEpisodes(all []*episode) {
 func (r *Reading) faultSlice(e *episode) results.Slice {
 	t := &e.tally
 	t.sort()
-	s := results.Slice{Label: results.ByFault, Name: r.strikes[e.strikes[0]].Fault}
+	s := results.Slice{Label: results.ByFault, Name: r.strikes[e.strikes[0]].Fault, WithReturn: e.hasReturn}
 	s.Answers.All = t.answerStats()
 	s.Latency.All = quantiles(t.latencies, Millis)
 	s.Good.All = r.sharesByPhase([3]results.Share{During: t.share()}).All

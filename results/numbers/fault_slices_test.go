@@ -81,3 +81,58 @@ func TestAnInjectionsRatesCountTheAnswersWithinIt(t *testing.T) {
 		expect(t, "rates", s.FaultSlices[i].Throughput, want)
 	}
 }
+
+// n2 is killed from 2 to 4 s, and n3 from 10 to 13 s. Ten writes get no answer between 5 and 6 s.
+func TestAReturnCountsForItsFault(t *testing.T) {
+	alone := results.FaultCost{Sent: 20}
+	lost := steady(lostWrite, 5, 6, 0.1, 0.01)
+	caused := func(d results.Downtime) results.Downtime {
+		d.Strike = new(0)
+		return d
+	}
+	for name, tc := range map[string]struct {
+		outage results.Downtime
+		ops    []history.Op
+		want   results.FaultCost
+		spans  spanList // of the slice with the return
+	}{
+		"a costly return": {
+			downtime("n2", 2, 7), lost,
+			results.FaultCost{Sent: 60, Missed: 10, Unanswered: 10, WithReturn: true}, spanList{{2, 7}},
+		},
+		"a harmless return dilutes nothing": {
+			downtime("n2", 2, 7), lostWrite(3, 3.1), results.FaultCost{Sent: 21, Missed: 1, Unanswered: 1},
+			spanList{{2, 7}},
+		},
+		"it answers for a moment": {
+			downtime("n2", 5, 7), lost,
+			results.FaultCost{Sent: 50, Missed: 10, Unanswered: 10, WithReturn: true}, spanList{{2, 4}, {5, 7}},
+		},
+		"up to the next injection": {
+			downtime("n2", 2, 15), lost,
+			results.FaultCost{Sent: 90, Missed: 10, Unanswered: 10, WithReturn: true}, spanList{{2, 9.999999}},
+		},
+		"another node that it took down": {
+			caused(downtime("n1", 3, 7)), lost,
+			results.FaultCost{Sent: 60, Missed: 10, Unanswered: 10, WithReturn: true}, spanList{{2, 7}},
+		},
+		"another node":             {downtime("n1", 3, 7), lost, alone, nil},
+		"another node, later":      {caused(downtime("n1", 5, 7)), lost, alone, nil},
+		"back before the heal":     {downtime("n2", 2, 3.9), lost, alone, nil},
+		"down only after the next": {downtime("n2", 14, 15), lost, alone, nil},
+		"a client":                 {downtime("c1", 3, 7), lost, alone, nil},
+	} {
+		events := slices.Concat(faultEvents(0, 2, 4, killing("n2")), faultEvents(1, 10, 13, killing("n3")))
+		r := readingOf(Info{SLO: time.Second}, slices.Concat(steady(okRead, 0.05, 20.05, 0.1, 0.01), tc.ops), events...)
+		s := r.Numbers()
+		s.Findings.Outages = []results.Downtime{tc.outage}
+		r.AddFaultSlices(&s)
+		expect(t, name, *s.Strikes[0].Cost, tc.want)
+		expect(t, name+": the injection alone", s.FaultSlices[0].Spans, spanList{{2, 4}})
+		var spans spanList
+		if second := s.FaultSlices[1]; second.WithReturn {
+			spans = second.Spans
+		}
+		expect(t, name+": with the return", spans, tc.spans)
+	}
+}

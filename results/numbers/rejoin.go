@@ -16,13 +16,7 @@ import (
 // rejoin returns the slowest return of a node after a heal, or nil if the record shows none. A node that never returned
 // is the slowest.
 func (r *Reading) rejoin() (slowest *results.Rejoin) {
-	var faults []time.Duration
-	for _, k := range r.strikes {
-		if k.TookEffect() {
-			faults = append(faults, r.instantAt(*k.Acted))
-		}
-	}
-	slices.Sort(faults)
+	faults := r.injectionTimes()
 	keptOut := r.keptOutSpans()
 	services := sync.OnceValue(r.nodeServices)
 	for _, node := range r.state.members {
@@ -52,6 +46,17 @@ func (r *Reading) rejoin() (slowest *results.Rejoin) {
 		}
 	}
 	return slowest
+}
+
+// injectionTimes returns when the injections that took effect first acted, in order.
+func (r *Reading) injectionTimes() (all []time.Duration) {
+	for _, k := range r.strikes {
+		if k.TookEffect() {
+			all = append(all, r.instantAt(*k.Acted))
+		}
+	}
+	slices.Sort(all)
+	return all
 }
 
 func isSlower(a, b *results.Rejoin) bool {

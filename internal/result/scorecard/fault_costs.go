@@ -54,6 +54,9 @@ func (g faultGroup) costRows(r run) []Row {
 		row.Value = amount.Share(missedShare(c))
 		row.Detail = countOf(c.Missed, c.Sent) + " operations, " + amount.Count(c.Unanswered) + " unanswered"
 	}
+	if c.WithReturn {
+		row.Detail += ", including the node's return"
+	}
 	lacksCost := func(i int) bool { return r.Strikes[i].Cost == nil }
 	if n := len(slices.DeleteFunc(slices.Clone(g), lacksCost)); n > 1 && c.Sent > 0 {
 		row.Detail += "; the worst of " + amount.Count(n) + ", at " + instant(*worst.Acted)

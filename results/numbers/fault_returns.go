@@ -1,0 +1,74 @@
+package numbers
+
+import (
+	"slices"
+	"time"
+
+	"github.com/reckon-bench/reckon/results"
+)
+
+// A returnFinder finds the times in which the nodes of an injection still did not serve after its heal.
+type returnFinder struct {
+	*Reading
+	injections []time.Duration            // when each acted; sorted
+	nodeDown   map[string][][2]float64    // the outages of each node; sorted and disjoint
+	caused     map[int][]results.Downtime // the outages of nodes, by the injection to which they are attributed
+}
+
+func (r *Reading) newReturnFinder(outages []results.Downtime) returnFinder {
+	f := returnFinder{
+		Reading: r, injections: r.injectionTimes(),
+		nodeDown: map[string][][2]float64{}, caused: map[int][]results.Downtime{},
+	}
+	for _, d := range outages {
+		if d.Scope != results.OfMember {
+			continue
+		}
+		f.nodeDown[d.Of] = append(f.nodeDown[d.Of], d.Span())
+		if d.Strike != nil {
+			f.caused[*d.Strike] = append(f.caused[*d.Strike], d)
+		}
+	}
+	for node, spans := range f.nodeDown {
+		f.nodeDown[node] = unionSpans(r.Since(r.LoadEnd), spans)
+	}
+	return f
+}
+
+// after returns the outages of the injections' nodes between the heal and the next injection. A flooded node may
+// answer for a moment before it falls silent, so an outage need not begin before the heal.
+func (f returnFinder) after(strikes []int, healed time.Duration) (all []interval) {
+	end := f.LoadEnd
+	if i, _ := slices.BinarySearch(f.injections, healed); i < len(f.injections) {
+		end = min(end, f.injections[i]-1)
+	}
+	for _, node := range f.affectedNodes(strikes, healed) {
+		for _, at := range spansTouching(f.nodeDown[node], [2]float64{f.Since(healed), f.Since(end)}) {
+			down := interval{max(healed, f.instantAt(at[0])), min(end, f.instantAt(at[1]))}
+			if down.from < down.to {
+				all = append(all, down)
+			}
+		}
+	}
+	return all
+}
+
+// affectedNodes returns the nodes that the injections acted on, and those that they took out of service before the
+// heal.
+func (f returnFinder) affectedNodes(strikes []int, healed time.Duration) (nodes []string) {
+	for _, i := range strikes {
+		k := f.strikes[i]
+		nodes = append(nodes, k.Troubled...)
+		nodes = append(nodes, k.LinksOf...)
+		if k.Did != nil {
+			nodes = append(nodes, k.Did.Hosts...)
+		}
+		for _, d := range f.caused[i] {
+			if f.instantAt(d.From) < healed {
+				nodes = append(nodes, d.Of)
+			}
+		}
+	}
+	slices.Sort(nodes)
+	return slices.Compact(nodes)
+}
