@@ -10,6 +10,7 @@ import (
 
 	"github.com/spf13/pflag"
 
+	"github.com/reckon-bench/reckon/internal/run/ability"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/flags"
@@ -22,7 +23,7 @@ func init() {
 		Doc: "leases that are kept alive through each node in turn, then revoked or left to expire. With --balance " +
 			"sticky, etcd's own client keeps them alive as sessions",
 		New: func(fs *pflag.FlagSet) reckon.Workload {
-			l := &lease{}
+			l := &lease{loadVersion: ability.LoadVersion}
 			fs.IntVar(&l.count, "leases", 20, "leases that are kept alive at once, of all clients together")
 			flags.SecondsVar(fs, &l.ttl, "lease-ttl", 4*time.Second, "time to live of each lease, in whole seconds")
 			return l
@@ -31,12 +32,16 @@ func init() {
 }
 
 // lease keeps --leases leases alive at once. Each has a key and is renewed three times per TTL, for a few TTLs. Every
-// second lease is then revoked, and the others expire. A new lease takes the place of each. The first leases are
-// renewed one to six times, so that some of them end early.
+// second lease is then revoked, and the others expire. A new lease takes the place of each at once. The first leases
+// are renewed one to six times, so that some of them end early.
 type lease struct {
-	count int
-	ttl   time.Duration
+	count       int
+	ttl         time.Duration
+	loadVersion int
 }
+
+// UseLoadVersion implements ability.VersionedLoad.
+func (l *lease) UseLoadVersion(version int) { l.loadVersion = version }
 
 const (
 	// renewals is how often a lease is kept alive.
@@ -67,24 +72,43 @@ func (l *lease) Validate(s reckon.Setting) error {
 	return nil
 }
 
-// period returns the time from the grant of a lease to that of its successor.
-func (l *lease) period() time.Duration { return (renewals + 4) * l.ttl / 3 }
+// keepAlives returns how often the n-th lease is renewed.
+func (l *lease) keepAlives(n int) int {
+	if n < l.count {
+		return 1 + n/2%renewals
+	}
+	return renewals
+}
 
-// Ops yields the operations of the client's leases in order of time. The leases begin at staggered times.
+// lifetime returns how long the n-th lease is kept alive.
+func (l *lease) lifetime(n int) time.Duration { return time.Duration(l.keepAlives(n)+1) * l.ttl / 3 }
+
+// grantTime returns when the n-th lease is granted. The first ones are spread over one TTL.
+func (l *lease) grantTime(n int) time.Duration {
+	turn, first := time.Duration(n/l.count), n%l.count
+	at := time.Duration(first) * l.ttl / time.Duration(l.count)
+	switch {
+	case l.loadVersion < ability.SteadyLeasesVersion: // all places waited for the next wave
+		return at + turn*((renewals+4)*l.ttl/3)
+	case turn > 0:
+		return at + l.lifetime(first) + (turn-1)*l.lifetime(n)
+	}
+	return at
+}
+
+// Ops yields the operations of the client's leases in order of time.
 func (l *lease) Ops(s reckon.Setting, client int, rng *rand.Rand) iter.Seq[reckon.Op] {
 	return func(yield func(reckon.Op) bool) {
-		for turn := 0; ; turn++ {
-			var ops []reckon.Op
+		var pending []reckon.Op
+		for turn := 0; client < l.count; turn++ {
 			for i := client; i < l.count; i += len(s.Clients) {
-				begin := time.Duration(turn)*l.period() + time.Duration(i)*l.ttl/time.Duration(l.count)
-				ops = append(ops, l.leaseOps(s, turn*l.count+i, begin)...)
+				pending = append(pending, l.leaseOps(s, turn*l.count+i)...)
 			}
-			if len(ops) == 0 {
-				return
-			}
-			slices.SortStableFunc(ops, func(a, b reckon.Op) int { return cmp.Compare(a.Due, b.Due) })
-			for _, op := range ops {
-				if !yield(op) {
+			slices.SortStableFunc(pending, func(a, b reckon.Op) int { return cmp.Compare(a.Due, b.Due) })
+			// The very first lease begins first and is the shortest, so its successors lead every turn.
+			nextTurn := l.grantTime((turn + 1) * l.count)
+			for ; len(pending) > 0 && pending[0].Due <= nextTurn; pending = pending[1:] {
+				if !yield(pending[0]) {
 					return
 				}
 			}
@@ -92,19 +116,15 @@ func (l *lease) Ops(s reckon.Setting, client int, rng *rand.Rand) iter.Seq[recko
 	}
 }
 
-// leaseOps returns the operations of the n-th lease, which is granted at begin.
-func (l *lease) leaseOps(s reckon.Setting, n int, begin time.Duration) (ops []reckon.Op) {
+// leaseOps returns the operations of the n-th lease.
+func (l *lease) leaseOps(s reckon.Setting, n int) (ops []reckon.Op) {
 	id := int64(n + 1)
 	add := func(at time.Duration, op reckon.Op) {
-		op.Stage, op.Due, op.Kind, op.Lease = history.Load, begin+at, history.Write, id
+		op.Stage, op.Due, op.Kind, op.Lease = history.Load, l.grantTime(n)+at, history.Write, id
 		ops = append(ops, op)
 	}
-	keepAlives := renewals
-	if n < l.count {
-		keepAlives = 1 + n/2%renewals
-	}
 	key, value, ttl := fmt.Sprintf("lease/%d", id), fmt.Sprintf("L%d", id), int64(l.ttl/time.Second)
-	end := time.Duration(keepAlives+1) * l.ttl / 3
+	end := l.lifetime(n)
 	if s.Sticky {
 		add(0, reckon.Op{Verb: history.Grant, TTL: ttl, Key: key})
 		add(leaseStep, reckon.Op{Key: key, Value: value})
@@ -113,7 +133,7 @@ func (l *lease) leaseOps(s reckon.Setting, n int, begin time.Duration) (ops []re
 	}
 	add(0, reckon.Op{Verb: history.Grant, TTL: ttl})
 	add(leaseStep, reckon.Op{Key: key, Value: value})
-	for i := range keepAlives {
+	for i := range l.keepAlives(n) {
 		// Members take turns, so that a lease is also renewed through those that do not lead.
 		via := ""
 		if !s.Pinned {

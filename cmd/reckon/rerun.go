@@ -7,6 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/reckon-bench/reckon/internal/command/screen"
+	"github.com/reckon-bench/reckon/internal/result/inputs"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/reckon/sim/simulate"
 	"github.com/reckon-bench/reckon/results"
@@ -39,6 +40,7 @@ func newRerun() *cobra.Command {
 			if err := l.limits.Prepare(cmd.ErrOrStderr(), plan); err != nil {
 				return err
 			}
+			inputs.WarnOfOtherLoad(cmd.ErrOrStderr(), file)
 			for _, part := range file.Others {
 				if part != "bounds" { // which only say when a run is inconclusive
 					fmt.Fprintf(os.Stderr, "note: this version of reckon plans other %s than %s did\n",

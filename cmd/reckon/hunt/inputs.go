@@ -23,6 +23,11 @@ const inputsName = "inputs.json"
 func (c *huntLog) openInputs(run results.PlanFile) error {
 	c.madeWith = run
 	then, now := c.readInputs(), inputs.Sums{}
+	seeds, err := os.Stat(filepath.Join(c.dir, seedsName))
+	hasBegun := err == nil
+	if hasBegun {
+		then.Words = run.Words // earlier releases did not record them
+	}
 	if changed := strings.Join(now.Stale(then), ", "); changed != "" {
 		runs, _ := fs.Glob(os.DirFS(c.dir), "seed-*") // the pattern is well-formed
 		if err := launch.SetAside(c.dir, changed, "all seeds", append(runs, traitsName, seedsName)); err != nil {
@@ -30,7 +35,7 @@ func (c *huntLog) openInputs(run results.PlanFile) error {
 		}
 		return exit.Harness(c.saveInputs(parts.Origin{}))
 	}
-	if seeds, err := os.Stat(filepath.Join(c.dir, seedsName)); err == nil {
+	if hasBegun {
 		c.madeWith.Started = cmp.Or(then.Started, seeds.ModTime()) // earlier releases recorded no time
 	}
 	inputs.NoteUnchecked(os.Stderr, now.Unchecked(then), inputs.NewDirectoryAdvice)

@@ -16,6 +16,7 @@ import (
 	"github.com/reckon-bench/reckon/internal/command/exit"
 	"github.com/reckon-bench/reckon/internal/command/launch"
 	"github.com/reckon-bench/reckon/internal/command/screen"
+	"github.com/reckon-bench/reckon/internal/result/inputs"
 	"github.com/reckon-bench/reckon/internal/run/block"
 	"github.com/reckon-bench/reckon/internal/run/firstleader"
 	"github.com/reckon-bench/reckon/internal/syntax/noun"
@@ -124,6 +125,7 @@ func shrink(path, location, name string, budget time.Duration) error {
 	if file.Backend == results.Simulated && !measure.IsThreshold(name) {
 		return fmt.Errorf("%s was simulated, and this reduces it: %s --shrink DIR", path, file.Command)
 	}
+	inputs.WarnOfOtherLoad(os.Stderr, file)
 	screen.PlanWarnings(os.Stderr, p)
 	_, err = os.Stat(filepath.Join(dir.Path(), results.LabName))
 	h := newShrinker(name, err == nil) // shrink in the lab if the original run was made there

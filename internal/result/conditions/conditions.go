@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/reckon-bench/reckon/internal/machine/inherited"
+	"github.com/reckon-bench/reckon/internal/run/ability"
 	"github.com/reckon-bench/reckon/internal/run/congestion"
 	"github.com/reckon-bench/reckon/internal/run/simversion"
 	"github.com/reckon-bench/reckon/internal/run/trait"
@@ -34,6 +35,7 @@ type Conditions struct {
 	Block             string // the value of --block
 	// WatchesPerClient is watchstart.Layout.PerClient. Only package archive sets it.
 	WatchesPerClient bool
+	Leases           string // "steady" or "in waves"; "" without the workload lease
 	// Asked has what the user's flags say about a condition. Runs that differ in it differ on purpose.
 	Asked struct{ CongestionControl, Fabric, Disk, Leader, Target string }
 
@@ -72,6 +74,12 @@ func OfRecord(f results.PlanFile, setup *results.Setup, strikes []results.Strike
 	c.cannotFixTarget = slices.ContainsFunc(strings.Split(c.fault, ","), func(fault string) bool {
 		return !trait.TakesTarget(fault, f.Flags) || trait.Has(fault, trait.LeaderLink)
 	})
+	switch {
+	case ability.HadLeaseWaves(f.Words.Workload, f.LoadVersion):
+		c.Leases = "in waves"
+	case ability.HasLeaseWorkload(f.Words.Workload):
+		c.Leases = "steady"
+	}
 	c.Asked.Fabric, c.Asked.Disk = valueOf(f.Flags, "links"), valueOf(f.Flags, "disk")
 	c.Asked.Leader, c.Asked.Target = valueOf(f.Flags, "leader"), c.fault
 	for _, name := range targetFlags {

@@ -48,6 +48,12 @@ var all = []condition{
 		matters: inAny(func(c Conditions) bool { return c.Simulator > 0 }),
 	},
 	{
+		name: "the load of leases", restarts: always,
+		value:   func(c Conditions) string { return c.Leases },
+		asked:   func(Conditions) string { return "" },
+		matters: func([]Conditions) bool { return true },
+	},
+	{
 		name: "the congestion control", remedy: "--congestion-control", restarts: always,
 		value: func(c Conditions) string {
 			if c.Simulator == simversion.WithoutCUBIC { // the version says so, and no flag helps

@@ -12,6 +12,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/reckon-bench/reckon/internal/run/ability"
 	"github.com/reckon-bench/reckon/internal/run/simversion"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/results"
@@ -133,7 +134,18 @@ func (now Sums) Stale(run results.PlanFile) []string {
 	case usesBuiltIn && builtIn != provenance.Versions()["etcd_built_in"]:
 		names = append(names, "the built-in etcd")
 	}
+	if ability.HadLeaseWaves(run.Words.Workload, run.LoadVersion) {
+		names = append(names, "the workload lease")
+	}
 	return slices.Sorted(slices.Values(names))
+}
+
+// WarnOfOtherLoad warns if a repetition of the run sends other operations than the run did.
+func WarnOfOtherLoad(w io.Writer, run results.PlanFile) {
+	if ability.HadLeaseWaves(run.Words.Workload, run.LoadVersion) {
+		fmt.Fprintln(w, "warning: the workload lease had other operations when that run was recorded, "+
+			"so a pass does not show that its failure is gone")
+	}
 }
 
 // ChangedSettings names the flags to which the plan's configuration file gives other values than the run had. No hash
@@ -168,6 +180,7 @@ func (now Sums) ChangedFor(run results.PlanFile, p *plan.Plan) []string {
 func Only(run results.PlanFile) results.PlanFile {
 	return results.PlanFile{
 		Versions: run.Versions, Origin: run.Origin, Prepared: run.Prepared, Started: run.Started,
+		Words: run.Words, LoadVersion: run.LoadVersion,
 		Flags: plan.Flags{"from-snapshot": run.Flags["from-snapshot"]},
 	}
 }

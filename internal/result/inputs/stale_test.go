@@ -29,6 +29,9 @@ func TestStaleNamesWhatChanged(t *testing.T) {
 	file := func(name, sum string) results.PlanFile {
 		return results.PlanFile{Origin: parts.Origin{Files: map[string]parts.InputFile{"f": {Name: name, SHA256: sum}}}}
 	}
+	load := func(workloads string, version int) results.PlanFile {
+		return results.PlanFile{Words: parts.Words{Workload: workloads}, LoadVersion: version}
+	}
 	for name, tc := range map[string]struct {
 		run  results.PlanFile
 		want string
@@ -40,6 +43,9 @@ func TestStaleNamesWhatChanged(t *testing.T) {
 		"file elsewhere":     {file(path+"2", "old"), ""},
 		"same simulator":     {simulated(simversion.Current), ""},
 		"earlier simulator":  {simulated(simversion.Current - 1), "the simulator"},
+		"steady leases":      {load("lease", 3), ""},
+		"leases in waves":    {load("uniform,lease", 2), "the workload lease"},
+		"no leases":          {load("uniform,lock", 2), ""},
 		"same built-in":      {etcd(provenance.Versions()["etcd_built_in"], nil), ""},
 		"earlier built-in":   {etcd("3.0.0", nil), "the built-in etcd"},
 		"same program":       {etcd("3.0.0", &reckon.Prepared{Path: path, SHA256: sumOf(path)}), ""},
@@ -48,6 +54,11 @@ func TestStaleNamesWhatChanged(t *testing.T) {
 	} {
 		if got := strings.Join(Sums{}.Stale(Only(tc.run)), ", "); got != tc.want {
 			t.Errorf("%s: got %q, want %q", name, got, tc.want)
+		}
+		var warning strings.Builder
+		WarnOfOtherLoad(&warning, tc.run)
+		if got, want := warning.Len() > 0, name == "leases in waves"; got != want {
+			t.Errorf("%s: got the warning %q, want one: %t", name, &warning, want)
 		}
 	}
 }

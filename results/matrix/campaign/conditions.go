@@ -32,10 +32,11 @@ func (d *Dir) noteConditions() {
 	}
 	read := func(_ string, r archive.Record, _ error) conditions.Conditions { return r.Conditions() } // zero on errors
 	rows := make([][]conditions.Conditions, len(groups))
-	simulators := map[int]bool{}
+	simulators, leases := map[int]bool{}, map[string]bool{}
 	for i, c := range archive.Each(dirs, read) {
 		rows[rowOf[i]] = append(rows[rowOf[i]], c)
 		simulators[c.Simulator] = true
+		leases[c.Leases] = true
 		if isHit, ok := c.HitLeader(); ok {
 			outcomes[i].HitLeader = &isHit
 			outcomes[i].Injections, outcomes[i].LaterCuts = countInjections(c.Strikes)
@@ -45,8 +46,13 @@ func (d *Dir) noteConditions() {
 	if b := d.Index.Basis; (b == nil || !b.Blocks) && warning != conditions.Warning(false, rows) {
 		warning += ". With blocks: true in its file, a new matrix gives all rows the same leaders and targets"
 	}
-	if delete(simulators, 0); len(simulators) > 1 {
+	delete(simulators, 0)
+	delete(leases, "")
+	switch {
+	case len(simulators) > 1:
 		warning += ". To simulate the older cells again, " + editAdvice
+	case len(leases) > 1:
+		warning += ". To run the older cells again, " + editAdvice
 	}
 	d.Index.Notes = slices.DeleteFunc(d.Index.Notes, func(note string) bool { // that of a part
 		return strings.HasPrefix(note, "Warning: "+conditions.WarningStart)

@@ -107,3 +107,33 @@ func TestRevisionSimulatesOlderCellsOfAMixedMatrixAgain(t *testing.T) {
 		}
 	}
 }
+
+func TestRevisionRunsOlderLeaseCellsOfAMixedMatrixAgain(t *testing.T) {
+	for _, tc := range []struct {
+		workload        string
+		older, wantKept int
+	}{{"lease", 0, 4}, {"lease", 1, 3}, {"lease", 4, 4}, {"uniform", 1, 4}} {
+		text := "system: etcd\ntopology: simple\nfault: none\nrepeats: 4\nworkload: " + tc.workload
+		f, cells := parsed(t, text)
+		d, err := Create(filepath.Join(t.TempDir(), "m"), f, cells, matrix.Shard{}, "test")
+		must(t, err)
+		notes := notesAfter(t, d, func(c *index.Cell, plan *results.PlanFile, _ *results.Summary) {
+			plan.LoadVersion = 3
+			if c.Repeat <= tc.older {
+				plan.LoadVersion = 2
+			}
+		})
+		warns := strings.Contains(notes, "load of leases") && strings.Contains(notes, "To run the older cells again")
+		if want := tc.wantKept < 4; warns != want {
+			t.Errorf("%+v: got the notes %q, want a warning: %v", tc, notes, want)
+		}
+		d, err = OpenToRevise(d.Path())
+		must(t, err)
+		r, err := d.Revise(parsed(t, text+" # a comment"))
+		must(t, err)
+		if len(r.Kept) != tc.wantKept {
+			t.Errorf("%+v: kept %d runs", tc, len(r.Kept))
+		}
+		must(t, r.Apply())
+	}
+}

@@ -15,6 +15,7 @@ import (
 
 	"github.com/reckon-bench/reckon/internal/result/drilldir"
 	"github.com/reckon-bench/reckon/internal/result/inputs"
+	"github.com/reckon-bench/reckon/internal/run/ability"
 	"github.com/reckon-bench/reckon/internal/run/simversion"
 	"github.com/reckon-bench/reckon/internal/syntax/noun"
 	"github.com/reckon-bench/reckon/results"
@@ -98,7 +99,7 @@ func (d *Dir) Revise(f *matrix.File, cells []*matrix.Cell) (*Revision, error) {
 	r := &Revision{
 		Index: &x, Kept: map[*index.Cell]string{}, dir: d, file: f, sources: map[*index.Cell]*formerCell{},
 	}
-	r.match(r.usable(withOneSimulator(former)))
+	r.match(r.usable(withOneLeaseLoad(withOneSimulator(former))))
 	if err := r.pinSystems(former); err != nil {
 		return nil, fmt.Errorf("revise %s: %w", d, err)
 	}
@@ -205,6 +206,20 @@ func withOneSimulator(former []*formerCell) []*formerCell {
 	return slices.DeleteFunc(slices.Clone(former), func(c *formerCell) bool {
 		return c.run != nil && versionOf(c) != simversion.Current
 	})
+}
+
+// withOneLeaseLoad leaves out the runs whose leases came in waves, if other former runs had steady ones.
+func withOneLeaseLoad(former []*formerCell) []*formerCell {
+	hadWaves := func(c *formerCell) bool {
+		return c.run != nil && ability.HadLeaseWaves(c.run.Words.Workload, c.run.LoadVersion)
+	}
+	wasSteady := func(c *formerCell) bool {
+		return c.run != nil && ability.HasLeaseWorkload(c.run.Words.Workload) && !hadWaves(c)
+	}
+	if !slices.ContainsFunc(former, wasSteady) {
+		return former
+	}
+	return slices.DeleteFunc(slices.Clone(former), hadWaves)
 }
 
 // usable returns the former cells whose seeds and input files are still those of the matrix, by their configuration.

@@ -1,0 +1,38 @@
+package hunt
+
+import (
+	"os"
+	"path/filepath"
+	"testing"
+
+	"github.com/reckon-bench/reckon/internal/run/ability"
+	"github.com/reckon-bench/reckon/reckon/parts"
+	"github.com/reckon-bench/reckon/results"
+)
+
+// Earlier releases recorded neither the workloads nor the load's version of a hunt.
+func TestOlderHuntsOfLeasesBeginAgain(t *testing.T) {
+	for workload, wantKept := range map[string]bool{"uniform": true, "uniform,lease": false} {
+		dir := t.TempDir()
+		if err := os.WriteFile(filepath.Join(dir, seedsName), []byte("3\tvalid\n"), 0o666); err != nil {
+			t.Fatal(err)
+		}
+		run := results.PlanFile{Words: parts.Words{Workload: workload}, LoadVersion: ability.LoadVersion}
+		for call := range 2 {
+			c, err := openHunt(dir, "etcd simple "+workload+" churn", run)
+			if err != nil {
+				t.Fatal(err)
+			}
+			if got := c.hasRun(3); got != wantKept {
+				t.Errorf("%s: keeps the older run: got %t, want %t", workload, got, wantKept)
+			}
+			if got, want := c.hasRun(4), call > 0; got != want {
+				t.Errorf("%s, call %d: has today's run: got %t, want %t", workload, call, got, want)
+			}
+			if err := c.add(outcome{number: 4, verdict: "valid"}, nil, filepath.Join(dir, "seed-4"), "", ""); err != nil {
+				t.Fatal(err)
+			}
+			c.close()
+		}
+	}
+}
