@@ -6,7 +6,11 @@ type Election struct {
 	Leader    string  `json:"leader"`       // the node that won
 	Elected   float64 `json:"elected_s"`    // when it became the leader
 	Detection float64 `json:"detection_ms"` // from the start of the outage until the first node campaigned
-	Voting    float64 `json:"election_ms"`  // from then until there was a leader, including rounds that failed
+	// BeforeFault is the part of Detection that passed before a fault took the leader. Packet loss, for example, can
+	// begin an outage earlier.
+	BeforeFault float64 `json:"before_fault_ms,omitempty"`
+	// Voting lasts from the first campaign until there was a leader, including rounds that failed.
+	Voting float64 `json:"election_ms"`
 	// Awaited is the node to which clients sent nearly all operations, if a fault kept it away after the election.
 	// Wait lasts from then until it could serve again.
 	Awaited string  `json:"awaited,omitempty"`

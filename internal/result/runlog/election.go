@@ -30,8 +30,25 @@ func (l *Logs) Failovers(s results.Summary, gap *results.Downtime) []results.Ele
 	all := l.Elections(outages, s.Outages.NoMajority)
 	for i := range all {
 		separateWait(&all[i], s)
+		all[i].BeforeFault = millisBeforeFault(all[i], s.Strikes)
 	}
 	return all
+}
+
+// millisBeforeFault returns how much of the detection passed before a fault took the leader.
+func millisBeforeFault(e results.Election, strikes []results.Strike) float64 {
+	campaigned := e.Elected - e.Voting/1e3
+	began := campaigned - e.Detection/1e3
+	first := campaigned
+	for _, k := range strikes {
+		if k.TookLeader && k.TookEffect() && (k.Healed == nil || *k.Healed > began) {
+			first = min(first, *k.Acted)
+		}
+	}
+	if first == campaigned { // no such fault came before the campaign
+		return 0
+	}
+	return stats.Round(1e3*max(0, first-began), 3)
 }
 
 // separateWait takes out of catching up the time in which clients waited for a node that a fault kept away.

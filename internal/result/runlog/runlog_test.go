@@ -184,3 +184,34 @@ func FuzzLines(f *testing.F) {
 		}
 	})
 }
+
+// The outage begins at 1 s, and n2 campaigns at 2.35 s.
+func TestDetectionBeforeTheFault(t *testing.T) {
+	logs := open(t, false, map[string]string{
+		"n2.log": entry(2350, "n2 became pre-candidate at term 2", "") + entry(2470, "n2 became leader at term 3", ""),
+	})
+	kill := func(acted, healed float64) results.Strike {
+		return results.Strike{TookLeader: true, Acted: &acted, Struck: &acted, Healed: &healed}
+	}
+	ofFollower := kill(1.5, 5)
+	ofFollower.TookLeader = false
+	for name, tc := range map[string]struct {
+		strikes []results.Strike
+		want    float64
+	}{
+		"no fault":               {nil, 0},
+		"a kill within it":       {[]results.Strike{kill(1.5, 5)}, 500},
+		"a kill before it":       {[]results.Strike{kill(0.9, 5)}, 0},
+		"after the campaign":     {[]results.Strike{kill(2.4, 5)}, 0},
+		"a follower's kill":      {[]results.Strike{ofFollower}, 0},
+		"a second cut":           {[]results.Strike{kill(0.9, 1.2), kill(1.5, 5)}, 0},
+		"one was healed earlier": {[]results.Strike{kill(0.2, 0.5), kill(1.5, 5)}, 500},
+		"one was not injected":   {[]results.Strike{{TookLeader: true}, kill(1.5, 5)}, 500},
+	} {
+		s := results.Summary{Strikes: tc.strikes}
+		s.Findings.Outages = []results.Downtime{{Scope: results.OfAll, From: 1, Length: 2000}}
+		if got := logs.Failovers(s, nil); len(got) != 1 || got[0].BeforeFault != tc.want || got[0].Detection != 1350 {
+			t.Errorf("%s: got %+v, want %v ms of a detection of 1,350 ms before the fault", name, got, tc.want)
+		}
+	}
+}

@@ -21,12 +21,15 @@ func electionRows(r run) []Row {
 }
 
 func electionParts(e results.Election) string {
-	var wait string
+	var before, wait string
+	if e.BeforeFault > 0 {
+		before = "before the fault " + amount.Length(e.BeforeFault)
+	}
 	if e.Awaited != "" {
 		wait = "waiting for " + e.Awaited + " " + amount.Length(e.Wait)
 	}
-	return joinDetails("detection "+amount.Length(e.Detection), "election "+amount.Length(e.Voting), wait,
-		"catching up "+amount.Length(e.CatchUp))
+	return joinDetails(before, "detection "+amount.Length(e.Detection-e.BeforeFault),
+		"election "+amount.Length(e.Voting), wait, "catching up "+amount.Length(e.CatchUp))
 }
 
 // FailoverGap returns the longest failover, and its new leader. It returns nil if there is none, or if the run had an
