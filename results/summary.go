@@ -158,6 +158,8 @@ type Strike struct {
 	// Stopped is true if it was not injected because a node that it needs was not serving. An operator would have
 	// stopped there too.
 	Stopped bool `json:"stopped,omitempty"`
+	// Skipped is true for the last cut of an intermittent fault, if the load ended before it was injected.
+	Skipped bool `json:"skipped,omitempty"`
 	// Did is its action on hosts. It is absent if there were several actions, or if the record has no structured data
 	// on them.
 	Did *Deed `json:"did,omitempty"`

@@ -11,6 +11,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/reckon-bench/reckon/internal/run/repeat"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/results"
 )
@@ -129,7 +130,8 @@ func (r *Reading) readInjections() []results.Strike {
 	r.verifications = map[int]*verification{}
 	for _, e := range r.H.Events {
 		switch e.Kind {
-		case history.Struck, history.Triggered, history.Healed, history.Verified, history.Missed, history.Served:
+		case history.Struck, history.Triggered, history.Healed, history.Verified, history.Missed, history.Served,
+			repeat.SkippedKind:
 		default:
 			continue
 		}
@@ -189,6 +191,8 @@ func (r *Reading) addFaultEvent(e history.Event, s *results.Strike, v *verificat
 		again := results.ServedAgain{Member: e.Subject, At: r.Since(e.At), After: Seconds(e.After())}
 		s.Served = slices.DeleteFunc(s.Served, func(x results.ServedAgain) bool { return x.Member == e.Subject })
 		s.Served = append(s.Served, again)
+	case repeat.SkippedKind:
+		s.Skipped = true
 	case history.Missed:
 		s.Fault = cmp.Or(s.Fault, e.Subject)
 		s.Missed = cmp.Or(e.Detail, "no reason was given")

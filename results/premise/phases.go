@@ -9,6 +9,7 @@ import (
 	"github.com/reckon-bench/reckon/internal/run/apprecord"
 	"github.com/reckon-bench/reckon/internal/run/flushtime"
 	"github.com/reckon-bench/reckon/internal/run/rejoin"
+	"github.com/reckon-bench/reckon/internal/run/repeat"
 	"github.com/reckon-bench/reckon/internal/run/traffic"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/disk"
@@ -248,7 +249,8 @@ func (r *validator) hasValidSubject(e history.Event) bool {
 		return r.plan.Setting.HasApp && e.Subject != ""
 	case history.Links, history.Felt:
 		return e.Subject != ""
-	case history.Phase, history.Struck, history.Triggered, history.Healed, history.Path, history.Probe:
+	case history.Phase, history.Struck, history.Triggered, history.Healed, history.Path, history.Probe,
+		repeat.SkippedKind:
 		return e.Subject != "" // other checks compare each subject with the plan
 	case history.Compacted:
 		return r.isMember(e.Subject) && r.plan.Options.CompactEvery > 0

@@ -16,6 +16,7 @@ import (
 
 	"github.com/reckon-bench/reckon/internal/result/replay"
 	"github.com/reckon-bench/reckon/internal/run/apprecord"
+	"github.com/reckon-bench/reckon/internal/run/repeat"
 	"github.com/reckon-bench/reckon/internal/run/waits"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/plan"
@@ -161,6 +162,8 @@ type faultRecord struct {
 	verified           []history.Event
 	holds              []history.Event // held and released, with those of tries that failed
 
+	skipped bool // the load ended before this last cut
+
 	due time.Duration // when the heal was due, given the plan and earlier delays; 0 if unknown
 
 	modelEffects // set by replay
@@ -168,6 +171,11 @@ type faultRecord struct {
 
 // ranOnce reports whether the fault was injected exactly once and healed exactly once. f may be nil.
 func (f *faultRecord) ranOnce() bool { return f != nil && len(f.struck) == 1 && len(f.healed) == 1 }
+
+// wasSkipped reports whether the fault was skipped, and did nothing. f may be nil.
+func (f *faultRecord) wasSkipped() bool {
+	return f != nil && f.skipped && len(f.struck)+len(f.healed)+len(f.held)+len(f.degraded) == 0
+}
 
 // actedAt returns when the injection began to act. Its Struck event is recorded when it has finished.
 func (f *faultRecord) actedAt() time.Duration { return f.struck[0].At - f.struck[0].Injection().Took }
@@ -223,6 +231,8 @@ func (r *validator) addFaultEvent(n int, e history.Event) {
 	switch e.Kind {
 	case history.Triggered:
 		f.triggered = append(f.triggered, e)
+	case repeat.SkippedKind:
+		f.skipped = true
 	case history.Struck:
 		f.struck = append(f.struck, e)
 	case history.Healed:

@@ -36,6 +36,12 @@ func (r *validator) checkInjections() {
 // checkFaultEvents checks a fault's Struck and Healed events, except for when they happened.
 func (r *validator) checkFaultEvents(s plan.Strike) {
 	f := r.faults[s.Index]
+	if f.wasSkipped() { // checkFaultQueue checks that it could be
+		return
+	}
+	if f != nil && f.skipped {
+		r.harnessDefect(Strikes, "fault %d (%s) acted, and is recorded as skipped", s.Index+1, s.Fault)
+	}
 	if !f.ranOnce() {
 		injections, heals := 0, 0
 		if f != nil {
@@ -78,19 +84,24 @@ func (r *validator) maxTries(s plan.Strike) int {
 // checkFaultQueue compares the injection and heal times of one queue of faults with the plan. It sets when each heal
 // was due.
 func (r *validator) checkFaultQueue(queue []plan.Strike) {
-	var shift time.Duration  // how much triggers and late injections have delayed the queue
-	var waited time.Duration // how much triggers alone have
-	idleAt := r.loadStart    // when the nemesis had finished the previous steps
+	var shift time.Duration    // how much triggers and late injections have delayed the queue
+	var waited time.Duration   // how much triggers alone have
+	var cutDelay time.Duration // of the latest injection, if it continued an intermittent fault
+	idleAt := r.loadStart      // when the nemesis had finished the previous steps
 	for _, step := range plan.Ends(queue) {
 		s, f := step.Strike, r.faults[step.Strike.Index]
-		if !f.ranOnce() {
-			return
-		}
 		if !step.Heal && s.Punctual {
 			shift = waited
 		}
-		due := min(r.loadStart+step.At+shift, r.loadEnd) // all faults are healed when the load ends
+		due := min(r.loadStart+step.At+shift, r.loadEnd)
+		if f.wasSkipped() {
+			r.checkSkipped(s, s.Index == queue[len(queue)-1].Index, max(due, idleAt))
+		}
+		if !f.ranOnce() {
+			return
+		}
 		if step.Heal {
+			due = min(due+cutDelay, r.loadEnd) // all faults are healed when the load ends
 			f.due = due
 			latest := max(due, idleAt, r.drainTimeFor(due)) + r.maxHealTime(s)
 			r.checkOnTime(s, "healed", f.healed[0].At, span{due, latest})
@@ -103,9 +114,26 @@ func (r *validator) checkFaultQueue(queue []plan.Strike) {
 				s.Index+1, s.Fault, r.loadTime(f.actedAt()), r.loadTime(triggered))
 		}
 		r.checkOnTime(s, "injected", at, span{triggered, r.injectionDeadline(s, max(triggered, idleAt))})
-		shift += max(triggered, at) - due
+		cutDelay = 0
+		if s.Continues { // in records of earlier releases, this includes the delays of all cuts before it
+			cutDelay = max(triggered, at) - due
+		} else {
+			shift += max(triggered, at) - due
+		}
 		waited += triggered - due
 		idleAt = max(idleAt, at)
+	}
+}
+
+// checkSkipped checks that a skipped injection is the last cut of an intermittent fault, and that the nemesis could
+// begin it only as the load ended.
+func (r *validator) checkSkipped(s plan.Strike, isLast bool, earliest time.Duration) {
+	switch {
+	case !s.Continues || !isLast:
+		r.harnessDefect(Strikes, "fault %d (%s) was skipped, and is not the last cut of a series", s.Index+1, s.Fault)
+	case earliest+r.maxLateness() < r.loadEnd:
+		r.harnessDefect(Strikes, "fault %d (%s) was skipped, and was due at %s",
+			s.Index+1, s.Fault, r.loadTime(earliest))
 	}
 }
 

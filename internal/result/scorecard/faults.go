@@ -66,6 +66,8 @@ func verboseFaultRow(r run, i int) Row {
 	k := r.Strikes[i]
 	row := Row{Label: numberedLabel(r, "fault", i)}
 	switch {
+	case k.Skipped:
+		row.Value, row.Detail = "skipped", joinDetails(FaultKind(k), "the load ended before this last cut")
 	case k.Struck == nil:
 		row.Value, row.Detail = "not injected", joinDetails(FaultKind(k), k.Missed)
 	case k.Nothing:

@@ -138,7 +138,7 @@ func (r reading) injectionDefects(s *results.Summary) []defect {
 		name := fmt.Sprintf("fault %d (%s)", i+1, k.Fault)
 		struck, healed := r.Observed(i)
 		switch {
-		case k.Stopped:
+		case k.Stopped, k.Skipped:
 		case k.Missed != "":
 			d = append(d, defect{why: name + " failed: " + k.Missed, unhealed: k.Struck != nil})
 		case k.Marked: // only the user can observe a marked fault

@@ -11,6 +11,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/reckon-bench/reckon/internal/run/repeat"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/clock"
 	"github.com/reckon-bench/reckon/reckon/history"
@@ -104,23 +105,37 @@ func (n *Nemesis) Run(ctx context.Context, end time.Duration, strikes []plan.Str
 var ErrLoadEnded = errors.New("the load ended before it could be injected")
 
 // RunQueue runs the injections of one queue, except those due at end or later. An injection that takes effect late
-// delays the following ones by as much, so that they keep their duration and spacing. Run calls it for every queue.
-// Callers that run the queues themselves, as the simulator does, cancel ctx with ErrLoadEnded at the end.
+// delays the following ones by as much, so that they keep their duration and spacing. But a later cut of an
+// intermittent fault delays only its own heal, or the delays of many cuts would push the last ones out of the load.
+//
+// Run calls it for every queue. Callers that run the queues themselves, as the simulator does, cancel ctx with
+// ErrLoadEnded at the end.
 func (n *Nemesis) RunQueue(ctx context.Context, end time.Duration, strikes []plan.Strike) {
 	var shift, waited time.Duration // the queue's delay, and the part of it that was spent waiting for conditions
+	var cutDelay time.Duration      // of the latest injection, if it continued an intermittent fault
+	hasBegun := false               // an injection of the current series has taken effect
 	for _, e := range plan.Ends(strikes) {
 		if !e.Heal && e.Strike.Punctual {
 			shift = waited
 		}
 		due := n.Start + e.At + shift
+		if e.Heal {
+			due += cutDelay
+		}
+		if due < end && n.Wait(ctx, due) != nil && context.Cause(ctx) != ErrLoadEnded {
+			return
+		}
+		isLaterCut := e.Strike.Continues && hasBegun
+		maySkip := isLaterCut && e.Strike.Index == strikes[len(strikes)-1].Index
 		if due >= end || context.Cause(ctx) == ErrLoadEnded { // for example, after a heal that outlasted the load
-			if !e.Heal {
+			switch {
+			case e.Heal:
+			case maySkip:
+				n.Event(repeat.NewSkipped(e.Strike.Index, e.Strike.Fault))
+			default:
 				n.recordMissed(e.Strike, ErrLoadEnded.Error())
 			}
 			continue
-		}
-		if n.Wait(ctx, due) != nil {
-			return
 		}
 		if !e.Heal && !e.Strike.Once.None() {
 			at, ok := n.awaitTrigger(ctx, e.Strike, due)
@@ -135,8 +150,13 @@ func (n *Nemesis) RunQueue(ctx context.Context, end time.Duration, strikes []pla
 			_ = n.heal(ctx, e.Strike.Index) // an error has been recorded as a miss
 			continue
 		}
-		at, ok := n.inject(ctx, e.Strike, due)
-		if ok {
+		at, ok := n.inject(ctx, e.Strike, due, maySkip)
+		cutDelay = 0
+		hasBegun = ok || isLaterCut
+		switch {
+		case ok && isLaterCut:
+			cutDelay = max(0, at-due)
+		case ok:
 			shift += max(0, at-due)
 		}
 	}
@@ -160,8 +180,11 @@ func (n *Nemesis) awaitTrigger(ctx context.Context, s plan.Strike, due time.Dura
 // minNoticeableAttempt is how long a failed attempt must have acted for the store to notice it.
 const minNoticeableAttempt = 100 * time.Millisecond
 
-// inject injects the fault, retrying for a bounded time, and returns when it took effect.
-func (n *Nemesis) inject(ctx context.Context, s plan.Strike, due time.Duration) (at time.Duration, ok bool) {
+// inject injects the fault, retrying for a bounded time, and returns when it took effect. With maySkip, it is no miss
+// if the load ends first.
+func (n *Nemesis) inject(
+	ctx context.Context, s plan.Strike, due time.Duration, maySkip bool,
+) (at time.Duration, ok bool) {
 	deadline := n.agenda.retryDeadline(s, due)
 	planned := s.From
 	if !s.Once.None() {
@@ -201,8 +224,12 @@ func (n *Nemesis) inject(ctx context.Context, s plan.Strike, due time.Duration) 
 		if next < deadline && n.Wait(ctx, next) == nil {
 			continue
 		}
-		switch cause := context.Cause(ctx); {
-		case cause == ErrLoadEnded && errors.Is(err, context.Canceled):
+		cause := context.Cause(ctx)
+		loadEnded := cause == ErrLoadEnded && (errors.Is(err, context.Canceled) || errors.Is(err, cause))
+		switch {
+		case loadEnded && maySkip && noticedAt == 0:
+			n.Event(repeat.NewSkipped(s.Index, s.Fault))
+		case loadEnded:
 			missed(ErrLoadEnded.Error())
 		case errors.Is(err, reckon.ErrNotReady) && (cause == nil || cause == ErrLoadEnded):
 			n.Event(history.NewStopped(s.Index, s.Fault, err.Error()+timesTried(tries)))

@@ -286,7 +286,7 @@ func TestSnapshotsOfOneInstant(t *testing.T) {
 		}
 		return reckon.Injection{}, nil
 	}}}
-	_, ok := n.inject(t.Context(), s, 0)
+	_, ok := n.inject(t.Context(), s, 0, false)
 	if want := []string{"n1 leads paused, n3 paused", "n1 leads paused, n3 running", "n2 leads dead, n3 dead", "n2 leads paused, n3 paused"}; !ok || !slices.Equal(seen, want) {
 		t.Errorf("saw %q, want %q", seen, want)
 	}
