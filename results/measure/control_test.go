@@ -44,6 +44,7 @@ var controls = slices.Concat(phaseControls(), observedAppControls(), []control{
 	separates("lost writes = 0", etcdFailover, losesWrite),
 	separates("stale reads = 0", etcdFailover, distantGossip),
 	separates("leader changes = 0", leasesKept, etcdFailover),
+	separates("elections = 0", leasesKept, etcdFailover),
 	separates("leader changes before = 0", etcdFailover, electsAt(5)),
 	separates("leader changes during < 2", healthy, electsAt(15)),
 	separates("leader changes after = 0", healthy, electsAt(25)),

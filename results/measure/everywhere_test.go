@@ -47,7 +47,7 @@ func fill(s *results.Summary) map[string]float64 {
 		"links alone": 31, "links alone before": 32, "links alone during": 33, "links alone after": 34,
 		"links alone reads": 35, "links alone writes": 36, "busiest link": 37.5, "tcp backlog": 3.25, "slowest disk": 39,
 		"downtime": 2375, "downtime before": 625, "downtime during": 1000, "downtime after": 750, "passed passes": 23,
-		"leader changes before": 24, "leader changes during": 25, "leader changes after": 26,
+		"leader changes before": 24, "leader changes during": 25, "leader changes after": 26, "elections": 75,
 		"excess": 41, "excess before": 42, "excess during": 43, "excess after": 44,
 	}
 	s.FaultFrom = new(24.5)
@@ -56,7 +56,7 @@ func fill(s *results.Summary) map[string]float64 {
 	s.Findings.Outages = []results.Downtime{{From: 30, Length: 1000}, {From: 60, Length: 750}, {From: 1, Length: 625}}
 	s.Leaders.List = nil
 	for term := range uint64(76) {
-		s.Leaders.List = append(s.Leaders.List, results.Leadership{At: float64(term), Node: "n1", Term: term})
+		s.Leaders.List = append(s.Leaders.List, results.Leadership{At: float64(term), Node: "n1", Term: term + 1})
 	}
 	s.Rejoin = &results.Rejoin{Node: "n1", Took: 2800}
 	s.App = &results.App{Exits: make([]results.AppExit, 6), Services: []results.AppService{{

@@ -52,6 +52,8 @@ type Measure struct {
 	ofReads bool
 	// growsUntilEnd: it grows while the store has no majority, and stays finite if the load ends meanwhile.
 	growsUntilEnd bool
+	// needsLeader: it misses what happened since the last leader, so it is a lower bound if the load ends without one.
+	needsLeader bool
 	// never is what an unbounded value means; "" for service that did not recover.
 	never string
 	// ops is the set of operations whose latency it is; nil for other measures.

@@ -66,6 +66,8 @@ func (m Measure) boundOf(o Outcome, minSamples int) (_ bound, why string) {
 	case m.Name == AfterHeal && slices.Contains(o.Unavailability.Censored, true):
 		return omitsFault,
 			m.Title() + " is not known, as service did not come back from every fault before the load ended"
+	case m.needsLeader && endsWithoutLeader(o):
+		return cutShort, "the cluster had no working leader when the load ended"
 	case m.growsUntilEnd && m.waitsAtEnd(o):
 		return cutShort, "service was still down when the load ended"
 	}
@@ -85,4 +87,10 @@ func (m Measure) waitsAtEnd(o Outcome) bool {
 func endsWithoutService(o Outcome) bool {
 	_, lost := majorityLostAtEnd(o)
 	return lost && slices.ContainsFunc(o.unclear, func(at [2]float64) bool { return at[1] >= o.LoadEnd })
+}
+
+// endsWithoutLeader reports whether nobody led when the load ended, or only a node that had lost its majority.
+func endsWithoutLeader(o Outcome) bool {
+	_, lost := majorityLostAtEnd(o)
+	return len(o.Leaderships) > 0 && (lost || results.Leaders{List: o.Leaderships}.Leading(o.LoadEnd) == "")
 }

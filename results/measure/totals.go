@@ -44,7 +44,34 @@ func (p phase) endsLoad(o Outcome) bool {
 
 func leaderChanges() []Measure {
 	m := Measure{Name: LeaderChanges, kind: kindTimeoutCount, Quantity: LeaderChanges, Compared: true}
-	return byPhase(m, countLeaderChanges)
+	return append(byPhase(m, countLeaderChanges), Measure{
+		Name: "election rounds", Short: "elections", kind: kindTimeoutCount, Quantity: LeaderChanges,
+		Doc:    "Raft terms that began, also those that nobody won; a failed pre-vote begins none",
+		needs:  "a store with terms, and a leader at the start and at the end",
+		anyRun: true, needsLeader: true,
+		of: func(o Outcome) (float64, int) { return countTerms(o.Leaderships), 0 },
+	})
+}
+
+// countTerms returns by how much the term rose. Only the terms of leaders are recorded, so it returns NaN unless a node
+// led at both ends.
+func countTerms(all []results.Leadership) (terms float64) {
+	if len(all) == 0 || all[0].Node == "" || all[0].Term == 0 || all[len(all)-1].Node == "" {
+		return math.NaN()
+	}
+	last := all[0].Term
+	for _, next := range all[1:] {
+		switch {
+		case next.Node == "":
+			continue
+		case next.Anew || next.Term < last: // a rebuilt cluster counts its terms again
+			terms++
+		default:
+			terms += float64(next.Term - last)
+		}
+		last = next.Term
+	}
+	return terms
 }
 
 // countLeaderChanges counts changes in the warm-up and after the load too, as the whole run's count does.

@@ -193,7 +193,12 @@ func leaderChangeRows(r run) []Row {
 	if r.Findings.Changes == nil {
 		return nil
 	}
-	return []Row{{Label: labelOf(measure.LeaderChanges), Value: amount.Count(*r.Findings.Changes)}}
+	row := Row{Label: labelOf(measure.LeaderChanges), Value: amount.Count(*r.Findings.Changes)}
+	m, _ := measure.Find("election rounds") // a test has this row
+	if rounds, _ := m.Of(measure.From(*r.Summary)); rounds > float64(*r.Findings.Changes) {
+		row.Detail = "in " + noun.Count(int(rounds), "election round")
+	}
+	return []Row{row}
 }
 
 func defragmentationRows(r run) []Row {
