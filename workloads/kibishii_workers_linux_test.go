@@ -79,6 +79,9 @@ func TestSeedAndBalanceChooseEndpoints(t *testing.T) {
 	if s.Sticky, s.Pinned = false, true; orders() != "2 3" {
 		t.Errorf("pinned: %s", orders())
 	}
+	if s.PinnedNode = "n1"; orders() != "1 1" {
+		t.Errorf("pinned to a role: got %s, want 1 1", orders())
+	}
 }
 
 func TestTreesMayHoldALostGenerate(t *testing.T) {

@@ -4,12 +4,14 @@ import (
 	"cmp"
 	"maps"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
 	"github.com/spf13/pflag"
 
 	"github.com/reckon-bench/reckon/internal/command/words"
+	"github.com/reckon-bench/reckon/internal/run/trait"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/parts"
 	"github.com/reckon-bench/reckon/reckon/plan"
@@ -27,6 +29,9 @@ func TestHelpOffersWhatAFaultTakes(t *testing.T) {
 			given := plan.Flags{}
 			maps.Copy(given, trial.Flags)
 			given[flag] = []string{value}
+			if flag == "fault-target" && trait.Has(fault.Name, trait.TargetOrEnds) {
+				maps.DeleteFunc(given, func(name string, _ []string) bool { return slices.Contains(trait.EndFlags, name) })
+			}
 			_, err := plan.New(plan.Words{
 				System: "etcd", Topology: cmp.Or(trial.Topology, "simple"), Workload: cmp.Or(trial.Workload, "uniform"),
 				Fault: fault.Name,

@@ -28,7 +28,7 @@ func Warnings(p *plan.Plan) []string {
 // FlagWarnings returns a sentence for each way in which the run differs from what its flags seem to ask for. A run's
 // summary repeats them, whereas its scorecard derives those of Warnings from the record.
 func FlagWarnings(p *plan.Plan) []string {
-	all := slices.Concat(p.Origin.Warnings, stickyWarnings(p))
+	all := slices.Concat(p.Origin.Warnings, balanceWarnings(p))
 	if w, ok := p.Topology.(ability.Warner); ok {
 		all = append(all, w.Warnings(p.Setting)...)
 	}

@@ -188,18 +188,3 @@ func (b product) refuse(exclude func(*Cell) bool) (first error) {
 	}
 	return first
 }
-
-// checkFitsFaultSet returns an error for a cell that `all` and `others` do not bring, although it can be planned.
-// Releases refused these flags, so files that were written for them would gain cells.
-func (c *Cell) checkFitsFaultSet() error {
-	var flag string
-	switch fault := c.Words.Fault; {
-	case fault == "shape" && value(c.Flags[targetFlag]).String() != "":
-		flag = "--" + targetFlag
-	case fault == "intermittent-full" && value(c.Flags["cut"]).String() == reckon.LinkDown.String():
-		flag = "--cut " + reckon.LinkDown.String()
-	default:
-		return nil
-	}
-	return fmt.Errorf("it takes %s only if the file names it, as in fault: [all, %s]", flag, c.Words.Fault)
-}

@@ -124,6 +124,9 @@ func OfPlan(p *plan.Plan, f results.PlanFile) Conditions {
 		used = append(used, p.Setting.Used(client)...)
 	}
 	used = distinct(used)
+	if p.Setting.PinnedNode != "" && !p.Setting.HasApp { // Kibishii's workers use it too
+		used = []string{p.Setting.PinnedNode}
+	}
 	if len(used) < len(p.Setting.Nodes) {
 		s.PinnedNodes = &used
 	}

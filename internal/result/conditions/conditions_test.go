@@ -145,3 +145,10 @@ func TestExamplesVaryOnlyWhatTheySay(t *testing.T) {
 		t.Errorf("checked only %q", checked)
 	}
 }
+
+func TestWorkersArePinnedToARoleToo(t *testing.T) {
+	c := conditions.OfPlan(planOf(t, "etcd simple kibishii none --balance=follower"), results.PlanFile{})
+	if c.PinnedNodes == nil || strings.Join(*c.PinnedNodes, ",") != "n2" {
+		t.Errorf("got the pinned nodes %v, want n2", c.PinnedNodes)
+	}
+}

@@ -8,7 +8,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon/preview"
 )
 
-func TestStickyWarnsWhereItIsIgnored(t *testing.T) {
+func TestBalanceWarnsWhereItIsIgnored(t *testing.T) {
 	for _, tc := range []struct {
 		workload string
 		flags    plan.Flags
@@ -21,13 +21,15 @@ func TestStickyWarnsWhereItIsIgnored(t *testing.T) {
 		{"uniform", plan.Flags{"client-cmd": {"client"}}, true},
 		{"control-plane", plan.Flags{}, true},
 	} {
-		for balance, want := range map[string]bool{"balanced": false, "sticky": tc.ignored} {
+		for balance, want := range map[string]bool{
+			"balanced": false, "sticky": tc.ignored, "follower": tc.workload == "app",
+		} {
 			tc.flags["balance"] = []string{balance}
 			p, err := plan.New(plan.Words{System: "etcd", Topology: "simple", Workload: tc.workload, Fault: "none"}, tc.flags)
 			if err != nil {
 				t.Fatal(err)
 			}
-			if got := strings.Join(preview.FlagWarnings(p), "\n"); strings.Contains(got, "sticky has no effect") != want {
+			if got := strings.Join(preview.FlagWarnings(p), "\n"); strings.Contains(got, "has no effect") != want {
 				t.Errorf("%s %v: got %q, want a warning: %v", tc.workload, tc.flags, got, want)
 			}
 		}
