@@ -56,6 +56,8 @@ type PlanFile struct {
 	Import *parts.Import `json:"import,omitempty"`
 	// Origin is absent if the run named no file and is no cell of a matrix.
 	Origin parts.Origin `json:"origin,omitzero"`
+	// AttemptWarnings name the earlier, inconclusive attempts of the command that found something wrong with the store.
+	AttemptWarnings []string `json:"attempt_warnings,omitempty"`
 	Derived
 
 	// Others are the parts of Derived that this version of reckon would derive differently from the

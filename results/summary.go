@@ -28,8 +28,10 @@ type Summary struct {
 	Setup  *Setup  `json:"setup,omitempty"` // absent in the summaries of earlier releases
 
 	Checks  []check.Result `json:"checks"`
-	Harness []string       `json:"harness"` // why the run is inconclusive, if it is
-	Notes   []string       `json:"notes"`   // remarks that do not change the verdict
+	Harness []string       `json:"harness"` // the failed validity checks; if there are any, the numbers do not count
+	// StoreFindings repeats the entries of Harness that only the store can cause. They do not make a run inconclusive.
+	StoreFindings []string `json:"store_findings,omitempty"`
+	Notes         []string `json:"notes"` // remarks that do not change the verdict
 	// Warnings say how the run differs from what its arguments and flags seem to ask for. They do not change the
 	// verdict.
 	Warnings []string `json:"warnings,omitempty"`

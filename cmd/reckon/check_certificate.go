@@ -7,6 +7,7 @@ import (
 	"github.com/reckon-bench/reckon/internal/command/exit"
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/results"
+	"github.com/reckon-bench/reckon/results/judge"
 )
 
 // checkCertificate finds a certificate of a run, and verifies it.
@@ -20,16 +21,15 @@ func checkCertificate(dir *results.Dir, w io.Writer) error {
 	if err != nil {
 		return exit.Harness(err)
 	}
-	h = p.LocalReads(h)
-	r, c := check.Certify(h)
+	r, ops, err := judge.Certify(p, h)
 	fmt.Fprintf(w, "%v\n", r)
 	if r.Verdict != check.Valid {
 		return exit.Verdict(r.Verdict)
 	}
-	if err := c.Verify(h); err != nil {
+	if err != nil {
 		return exit.Harness(fmt.Errorf("the certificate does not hold: %w", err))
 	}
 	fmt.Fprintf(w, "certificate: an order of %d operations explains all answers, as a second program found as well\n",
-		len(c))
+		ops)
 	return nil
 }

@@ -86,7 +86,7 @@ func printPlan(cmd *cobra.Command, p *plan.Plan, _ localFlags) error {
 	printBounds(out, p)
 	printFlags(out, p)
 	fmt.Fprintf(out, "\nChecks\n")
-	for _, c := range p.Checks() {
+	for _, c := range append(p.Checks(), p.OptionalChecks()...) {
 		fmt.Fprintf(out, "  %s\n", c.Name)
 	}
 	return nil

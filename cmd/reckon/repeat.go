@@ -16,6 +16,7 @@ import (
 	"github.com/reckon-bench/reckon/internal/command/launch"
 	"github.com/reckon-bench/reckon/internal/command/origin"
 	"github.com/reckon-bench/reckon/internal/command/screen"
+	"github.com/reckon-bench/reckon/internal/result/verdict"
 	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/history"
@@ -84,7 +85,8 @@ func addRepeatFlags(cmd *cobra.Command) planAction {
 		}
 		screen.PlanWarnings(cmd.ErrOrStderr(), p)
 		if !cmd.Flags().Changed("repeats") {
-			return retryInconclusive(l.location, r.retries, func() error { return runPlan(cmd, p, l) })
+			l.attempts = &attempts{}
+			return l.attempts.retryInconclusive(l.location, r.retries, func() error { return runPlan(cmd, p, l) })
 		}
 		var extraArgs []string // flags that are not part of the plan
 		for _, name := range []string{"keep-data", "threshold"} {
@@ -101,9 +103,15 @@ func addRepeatFlags(cmd *cobra.Command) planAction {
 	}
 }
 
+// attempts is what a command remembers of its inconclusive runs.
+type attempts struct {
+	dir      string   // of the current attempt; "" until it is created
+	warnings []string // about the earlier attempts
+}
+
 // retryInconclusive calls run, and retries it while it is inconclusive, at most retries times. If a location was
 // given, its contents are moved aside before each retry.
-func retryInconclusive(location string, retries int, run func() error) error {
+func (a *attempts) retryInconclusive(location string, retries int, run func() error) error {
 	for ; ; retries-- {
 		err := run()
 		status, unreported := exit.Code(err)
@@ -114,14 +122,30 @@ func retryInconclusive(location string, retries int, run func() error) error {
 			fmt.Fprintln(os.Stderr, "reckon:", history.Printable(err.Error()))
 		}
 		fmt.Fprintln(os.Stderr, "\ninconclusive: running it again")
-		if location == "" {
-			continue // each run has a directory of its own
-		}
-		parent := series.Series{Location: filepath.Dir(filepath.Clean(location))}
-		if _, err := parent.SetAside(filepath.Base(location)); err != nil {
+		if err := a.setAside(location); err != nil {
 			return exit.Harness(err)
 		}
 	}
+}
+
+// setAside frees the location for the next attempt, and notes what the current one found. Without a location, each
+// attempt has a directory of its own.
+func (a *attempts) setAside(location string) error {
+	dir := a.dir
+	a.dir = ""
+	if location != "" {
+		parent := series.Series{Location: filepath.Dir(filepath.Clean(location))}
+		where, err := parent.SetAside(filepath.Base(location))
+		if err != nil {
+			return err
+		}
+		dir = filepath.Join(parent.Location, where)
+	}
+	s, _ := series.Summary(dir) // an attempt without a summary has found nothing
+	if found := verdict.FoundByAttempt(s); found != "" {
+		a.warnings = append(a.warnings, verdict.AttemptWarning(found, dir))
+	}
+	return nil
 }
 
 // runRepeats runs the plan the given number of times and prints statistics of the runs.
@@ -149,11 +173,17 @@ func runRepeats(p *plan.Plan, location string, repeats, retries int, extraArgs [
 	}
 	defer unlock()
 	args = append(args, origin.Argument(p.Origin))
-	all, err := launch.List(s, launch.Seeds(args, p.Options.Seed, repeats, matrix.Shard{}), nil)
+	plans := launch.Seeds(args, p.Options.Seed, repeats, matrix.Shard{})
+	all, err := launch.List(s, plans, nil)
 	if err != nil {
 		return err
 	}
 	err = printRepeats(os.Stdout, p, all)
+	for _, run := range plans {
+		for _, w := range series.AttemptWarnings(filepath.Join(s.Location, run.Name)) {
+			screen.Line(os.Stdout, "warning: ", w)
+		}
+	}
 	fmt.Printf("\nruns: %s\n", s.Location)
 	return err
 }

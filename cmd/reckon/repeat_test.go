@@ -26,14 +26,14 @@ func TestRetried(t *testing.T) {
 		}
 		return exit.Status(1)
 	}
-	if status, _ := exit.Code(retryInconclusive(dir, 5, run)); status != 1 || made != 3 {
+	if status, _ := exit.Code(new(attempts).retryInconclusive(dir, 5, run)); status != 1 || made != 3 {
 		t.Errorf("exit status %d after %d runs, want 1 after 3", status, made)
 	}
 	if aside, err := os.ReadDir(filepath.Join(filepath.Dir(dir), "aside", "run")); err != nil || len(aside) != 2 {
 		t.Errorf("set aside: %v, %v", aside, err)
 	}
 	made = 0
-	if status, _ := exit.Code(retryInconclusive("", 1, func() error { made++; return exit.Status(exit.HarnessStatus) })); status != exit.HarnessStatus || made != 2 {
+	if status, _ := exit.Code(new(attempts).retryInconclusive("", 1, func() error { made++; return exit.Status(exit.HarnessStatus) })); status != exit.HarnessStatus || made != 2 {
 		t.Errorf("exit status %d after %d runs, want %d after 2", status, made, exit.HarnessStatus)
 	}
 }

@@ -108,6 +108,7 @@ type localFlags struct {
 	debug    bool
 	limits   limits.Limits
 	origin   parts.Origin
+	attempts *attempts // nil unless the run may be repeated
 }
 
 func (l *localFlags) bind(fs *pflag.FlagSet) {

@@ -56,6 +56,10 @@ func runPlan(_ *cobra.Command, p *plan.Plan, l localFlags) error {
 	}
 	commandFiles := inputs.AddCommandFiles(p)
 	file := results.NewPlanFile(p, dir.Path())
+	if l.attempts != nil {
+		l.attempts.dir = dir.Path()
+		file.AttemptWarnings = l.attempts.warnings
+	}
 	if err := dir.WritePlan(file); err != nil {
 		return exit.Harness(err)
 	}

@@ -29,7 +29,28 @@ func AppendsOf(in Recording) Result {
 	for _, i := range involved {
 		r.Evidence = append(r.Evidence, *opAt(in, places[i]))
 	}
+	if len(r.Evidence) > 0 {
+		r.withBrief("no order explains the transactions on key %s", sharedKey(r.Evidence))
+	}
 	return r
+}
+
+// sharedKey returns a key that most of the transactions use.
+func sharedKey(txns []history.Op) (key string) {
+	users := map[string]int{}
+	for i := range txns {
+		counted := map[string]bool{}
+		for _, a := range txns[i].Txn.Then {
+			if !counted[a.Key] {
+				counted[a.Key] = true
+				users[a.Key]++
+			}
+			if users[a.Key] > users[key] {
+				key = a.Key
+			}
+		}
+	}
+	return key
 }
 
 // appendTxn converts o to an AppendTxn. Unless o was acknowledged, it uses the actions of the Then branch.

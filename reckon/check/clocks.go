@@ -108,8 +108,8 @@ func (p *valueIndex) checkClocks(r Result) Result {
 }
 
 // recheckWithoutTimes reconsiders a violation that was found from the times of operations. The times are unreliable if
-// a read returned before its write was called, or if one skewed clock explains them. Then only a violation that does
-// not depend on times counts.
+// a read returned before its write was called, or if clocks can differ and a skewed one explains them. Then only a
+// violation that does not depend on times counts.
 func (s *sweep) recheckWithoutTimes(found Result) Result {
 	untimed := newSweep(s.in)
 	untimed.ignoreTimes, untimed.repeated = true, s.repeated
@@ -119,6 +119,8 @@ func (s *sweep) recheckWithoutTimes(found Result) Result {
 		return r
 	case untimed.earlyRead != nil:
 		return *untimed.earlyRead
+	case hasOneClock(s.in):
+		return found
 	}
 	if o, skewed := untimed.clocks.smallestOffset(); skewed && r.Verdict != Invalid {
 		return *clocksDisagree(o.String() + "; as recorded, " + found.Detail)

@@ -216,6 +216,11 @@ func (a *memberLog) name() string {
 	return a.member + "'s record"
 }
 
+// brief returns a Result.Brief whose subject is the log's member.
+func (a *memberLog) brief(format string, args ...any) string {
+	return cmp.Or(a.member, "the store") + " " + fmt.Sprintf(format, args...)
+}
+
 // indexChanges indexes the changes, and checks each against its writer and against the previous change of its key.
 func (a *memberLog) indexChanges(d *findings) {
 	a.previous = make([]int32, len(a.changes))
@@ -229,8 +234,8 @@ func (a *memberLog) indexChanges(d *findings) {
 			continue
 		}
 		if c.Deleted {
-			d.add(c.Key, fmt.Sprintf("%s has its deletion at revision %d, which no client requested",
-				a.name(), c.Revision))
+			d.add(c.Key, a.brief("deleted key %s, which no client requested", c.Key),
+				fmt.Sprintf("%s has its deletion at revision %d, which no client requested", a.name(), c.Revision))
 			continue
 		}
 		previous := a.lastChange[key]
@@ -239,8 +244,9 @@ func (a *memberLog) indexChanges(d *findings) {
 		if previous != 0 {
 			a.checkSuccessor(d, &a.changes[previous-1], c)
 		} else if c.Version > 1 {
-			d.add(c.Key, fmt.Sprintf("%s begins with version %d, %s at revision %d: what came before is missing",
-				a.name(), c.Version, c.Value, c.Revision))
+			d.add(c.Key, a.brief("lacks the first versions of key %s", c.Key),
+				fmt.Sprintf("%s begins with version %d, %s at revision %d: what came before is missing",
+					a.name(), c.Version, c.Value, c.Revision))
 		}
 	}
 }
@@ -250,7 +256,8 @@ func (a *memberLog) checkAuthor(d *findings, i int, key uint32) {
 	c := &a.changes[i]
 	at, written := a.r.writerOfChange(c)
 	if !written {
-		d.add(c.Key, fmt.Sprintf("%s has %s at revision %d, which no client wrote", a.name(), c.Value, c.Revision))
+		d.add(c.Key, a.brief("stored a value of key %s that nobody wrote", c.Key),
+			fmt.Sprintf("%s has %s at revision %d, which no client wrote", a.name(), c.Value, c.Revision))
 		return
 	}
 	if row := a.r.row(at); a.changeAt[at] == 0 && row.Key == key && row.Outcome != history.Failed {
@@ -261,15 +268,18 @@ func (a *memberLog) checkAuthor(d *findings, i int, key uint32) {
 	w := a.r.at(at)
 	switch {
 	case w.Key != c.Key:
-		d.add(c.Key, fmt.Sprintf("%s has %s at revision %d, which %s wrote to key %s",
-			a.name(), c.Value, c.Revision, processName(&w), w.Key), w)
+		d.add(c.Key, a.brief("stored a write of key %s under key %s", w.Key, c.Key),
+			fmt.Sprintf("%s has %s at revision %d, which %s wrote to key %s",
+				a.name(), c.Value, c.Revision, processName(&w), w.Key), w)
 	case w.Outcome == history.Failed:
-		d.add(c.Key, fmt.Sprintf("%s has %s at revision %d, whose write by %s failed%s, so it must never take effect",
-			a.name(), c.Value, c.Revision, processName(&w), errorSuffix(&w)), w)
+		d.add(c.Key, a.brief("stored a write of key %s that had failed", c.Key),
+			fmt.Sprintf("%s has %s at revision %d, whose write by %s failed%s, so it must never take effect",
+				a.name(), c.Value, c.Revision, processName(&w), errorSuffix(&w)), w)
 	default:
 		first := &a.changes[a.changeAt[at]-1]
-		d.add(c.Key, fmt.Sprintf("%s has %s at revision %d and again at revision %d, but %s wrote it once",
-			a.name(), c.Value, first.Revision, c.Revision, processName(&w)), w)
+		d.add(c.Key, a.brief("stored one write of key %s twice", c.Key),
+			fmt.Sprintf("%s has %s at revision %d and again at revision %d, but %s wrote it once",
+				a.name(), c.Value, first.Revision, c.Revision, processName(&w)), w)
 	}
 }
 
@@ -278,11 +288,13 @@ func (a *memberLog) checkAuthor(d *findings, i int, key uint32) {
 func (a *memberLog) checkSuccessor(d *findings, previous, c *history.Change) {
 	switch {
 	case c.Revision <= previous.Revision:
-		d.add(c.Key, fmt.Sprintf("%s has %s at revision %d after %s at revision %d",
-			a.name(), c.Value, c.Revision, previous.Value, previous.Revision))
+		d.add(c.Key, a.brief("has the changes of key %s out of order", c.Key),
+			fmt.Sprintf("%s has %s at revision %d after %s at revision %d",
+				a.name(), c.Value, c.Revision, previous.Value, previous.Revision))
 	case c.Version != previous.Version+1 && (c.Version != 0 || previous.Version != 0):
-		d.add(c.Key, fmt.Sprintf("%s goes from version %d (%s, revision %d) to version %d (%s, revision %d)",
-			a.name(), previous.Version, previous.Value, previous.Revision, c.Version, c.Value, c.Revision))
+		d.add(c.Key, a.brief("went from version %d of key %s to version %d", previous.Version, c.Key, c.Version),
+			fmt.Sprintf("%s goes from version %d (%s, revision %d) to version %d (%s, revision %d)",
+				a.name(), previous.Version, previous.Value, previous.Revision, c.Version, c.Value, c.Revision))
 	}
 }
 
@@ -303,11 +315,13 @@ func (a *memberLog) checkWrites(d *findings) {
 		switch {
 		case c == nil && a.mayEndBefore(o.Revision, end):
 		case c == nil:
-			d.add(o.Key, fmt.Sprintf("%s was acknowledged%s but is not in %s",
-				opPhrase(&o), revisionSuffix(&o), a.name()), o)
+			d.add(o.Key, a.brief("lacks an acknowledged write of key %s", o.Key),
+				fmt.Sprintf("%s was acknowledged%s but is not in %s", opPhrase(&o), revisionSuffix(&o), a.name()), o)
 			d.addMissing(i, o.Key)
 		default:
-			d.add(o.Key, fmt.Sprintf("%s was acknowledged%s but is at revision %d in %s",
+			brief := a.brief("has a write of key %s at revision %d, which %s acknowledged at %d",
+				o.Key, c.Revision, nodeOf(&o), o.Revision)
+			d.add(o.Key, brief, fmt.Sprintf("%s was acknowledged%s but is at revision %d in %s",
 				opPhrase(&o), revisionSuffix(&o), c.Revision, a.name()), o)
 		}
 	}
@@ -349,12 +363,14 @@ func (a *memberLog) checkReads(d *findings) {
 		}
 		read := a.r.at(int32(i))
 		mismatch := a.readMismatch(&read, c, end)
-		switch {
-		case mismatch == "":
-		case written:
-			d.add(read.Key, mismatch, a.r.at(w), read)
-		default:
-			d.add(read.Key, mismatch, read)
+		if mismatch == "" {
+			continue
+		}
+		brief := fmt.Sprintf("what %s returned for key %s differs from %s", nodeOf(&read), read.Key, a.name())
+		if written {
+			d.add(read.Key, brief, mismatch, a.r.at(w), read)
+		} else {
+			d.add(read.Key, brief, mismatch, read)
 		}
 	}
 }
@@ -404,8 +420,9 @@ func (a *memberLog) checkFinalReads(d *findings, known []time.Duration) {
 			w, ok := a.r.writerOfChange(c)
 			if ok && known[w] < o.Call {
 				write := a.r.at(w)
-				d.add(o.Key, fmt.Sprintf("at the end %s although %s has %s after it, at revision %d, known %s before",
-					describeRead(o), a.name(), c.Value, c.Revision, formatDuration(o.Call-known[w])), write, *o)
+				detail := fmt.Sprintf("at the end %s although %s has %s after it, at revision %d, known %s before",
+					describeRead(o), a.name(), c.Value, c.Revision, formatDuration(o.Call-known[w]))
+				d.add(o.Key, fmt.Sprintf("%s ended without the last write of key %s", nodeOf(o), o.Key), detail, write, *o)
 				break
 			}
 		}

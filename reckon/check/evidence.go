@@ -101,7 +101,15 @@ func (g *register) findingOf(p *proof) *finding {
 		evidence[i] = *g.op(at)
 	}
 	stale, order := g.stalePair(p.ab, p.ba)
-	return newFinding(time.Duration(g.ops[stale.second].call), g.key, g.explain(stale, order), evidence...)
+	f := newFinding(time.Duration(g.ops[stale.second].call), g.key, g.explain(stale, order), evidence...)
+	f.staleRead = true
+	read, seen := g.op(stale.second), g.op(stale.first)
+	after := formatDuration(read.Call - seen.Return)
+	if foundAbsent(read) {
+		return f.withBrief("%s did not find key %s, %s after a value was %s", nodeOf(read), g.key, after, knownBy(seen))
+	}
+	return f.withBrief("%s returned an old value of key %s, %s after a newer one was %s",
+		nodeOf(read), g.key, after, knownBy(seen))
 }
 
 // proofCandidates returns the write of cluster c, followed by other if that is a different operation.

@@ -26,10 +26,10 @@ func (d *findings) addMissing(write int, key string) {
 	d.missing[write] = key
 }
 
-// add records a violation on the key. Only the first one keeps its detail and evidence.
-func (d *findings) add(key, detail string, evidence ...history.Op) {
+// add records a violation on the key. Only the first one keeps its brief, detail and evidence.
+func (d *findings) add(key, brief, detail string, evidence ...history.Op) {
 	if d.first == nil {
-		d.first = newFinding(0, key, detail, evidence...)
+		d.first = newFinding(0, key, detail, evidence...).withBrief("%s", brief)
 		d.keys = make(map[string]bool)
 	}
 	d.keys[key] = true
@@ -37,7 +37,7 @@ func (d *findings) add(key, detail string, evidence ...history.Op) {
 
 // result returns the Invalid result. keys is the number of keys that were checked.
 func (d *findings) result(keys int) Result {
-	r := Result{Verdict: Invalid, Detail: d.first.detail, Evidence: d.first.evidence}
+	r := d.first.result()
 	if n := len(d.missing); n > 0 {
 		r.Missing = &Missing{Writes: n, Keys: slices.Compact(slices.SortedFunc(maps.Values(d.missing), compareKeys))}
 	}

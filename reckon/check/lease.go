@@ -88,12 +88,14 @@ func (l *leaseChecker) checkKey(x *leaseRecord, put *history.Op) *Result {
 	case gone && d.at < x.renewal.Call+x.ttl:
 		return violation(fmt.Sprintf("key %s went %s after lease %x had been renewed for %v: "+
 			"it was deleted at revision %d, and nobody revoked the lease",
-			put.Key, formatDuration(d.at-x.renewal.Call), x.id, x.ttl, d.revision), *put, *x.renewal)
+			put.Key, formatDuration(d.at-x.renewal.Call), x.id, x.ttl, d.revision), *put, *x.renewal).
+			withBrief(deletedEarly, put.Key)
 	}
 	if o := l.overdueWitness(x, put); !x.session && o != nil {
 		return violation(fmt.Sprintf("lease %x was renewed last for %v, "+
 			"and by revision %d its key %s was still there %s later, when %s was called",
-			x.id, x.ttl, o.Store, put.Key, formatDuration(o.Call-x.lastArrival), opName(o)), *put, *x.renewal, *o)
+			x.id, x.ttl, o.Store, put.Key, formatDuration(o.Call-x.lastArrival), opName(o)), *put, *x.renewal, *o).
+			withBrief("key %s outlived its lease", put.Key)
 	}
 	return nil
 }
@@ -123,14 +125,15 @@ func (l *leaseChecker) checkRevocation(x *leaseRecord, put *history.Op, d deleti
 			put.Key, formatDuration(r.Call-d.at), x.id))
 	case goneBefore && d.at < x.renewal.Call+x.ttl:
 		return violation(fmt.Sprintf("key %s went %s before its lease %x was revoked, and within its time to live",
-			put.Key, formatDuration(r.Call-d.at), x.id), *put, *x.renewal, *r)
+			put.Key, formatDuration(r.Call-d.at), x.id), *put, *x.renewal, *r).withBrief(deletedEarly, put.Key)
 	case r.Outcome != history.OK || put.Return > r.Call:
 	case l.unchangedUntil(put, r.Store):
 		return violation(fmt.Sprintf("lease %x was revoked at revision %d, "+
-			"but by the store's own account its key %s was still there", x.id, r.Store, put.Key), *put, *r)
+			"but by the store's own account its key %s was still there", x.id, r.Store, put.Key), *put, *r).
+			withBrief(outlivedRevocation, put.Key)
 	case gone && r.Store != 0 && d.revision > r.Store:
 		return violation(fmt.Sprintf("lease %x was revoked at revision %d, but its key %s went at revision %d",
-			x.id, r.Store, put.Key, d.revision), *put, *r)
+			x.id, r.Store, put.Key, d.revision), *put, *r).withBrief(outlivedRevocation, put.Key)
 	}
 	return nil
 }
@@ -216,3 +219,9 @@ func (l *leaseChecker) maxAliveAt(at time.Duration) int {
 	ended, _ := slices.BinarySearch(l.endTimes, at)
 	return granted - ended
 }
+
+// Formats of Result.Brief, given the key.
+const (
+	deletedEarly       = "key %s was deleted before its lease ended"
+	outlivedRevocation = "key %s outlived the revocation of its lease"
+)

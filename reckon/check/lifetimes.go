@@ -63,7 +63,8 @@ func (s *sweep) checkMemberMonotonic(p *place) *Result {
 	if wentBack && membersUndisturbed(s.in.Events(), o.Call, read.Return) {
 		return violation(fmt.Sprintf("member %s went back without a restart: it answered %s at revision %d, "+
 			"which was called %s after it had answered %s at revision %d",
-			o.Member, opName(read), read.Store, formatDuration(read.Call-o.Return), opName(o), o.Store), *o, *read)
+			o.Member, opName(read), read.Store, formatDuration(read.Call-o.Return), opName(o), o.Store), *o, *read).
+			withOldRevision(read, read.Store, o, o.Store)
 	}
 	if o.Serializable && (read == nil || o.Call > read.Call) {
 		s.lastLocalRead[pair] = o
@@ -90,7 +91,8 @@ func (l *leaseChecker) checkDenials(x *leaseRecord, put *history.Op) *Result {
 			return violation(fmt.Sprintf("%s was answered that the lease was not found, "+
 				"though lease %x was renewed %s before and %s after, and the leader did not change",
 				opName(d.refused), x.id, formatDuration(d.refused.Call-d.renewed.Return),
-				formatDuration(x.renewal.Call-to)), *d.renewed, *d.refused, *x.renewal)
+				formatDuration(x.renewal.Call-to)), *d.renewed, *d.refused, *x.renewal).
+				withBrief("a keep-alive was told that the live lease of key %s was gone", put.Key)
 		}
 	}
 	return nil

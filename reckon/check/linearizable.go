@@ -62,6 +62,9 @@ type finding struct {
 	detail   string
 	evidence []history.Op  // in order of Call
 	at       time.Duration // when it became visible
+
+	brief     string // see Result.Brief
+	staleRead bool
 }
 
 // betterThan reports whether f should be reported instead of g. The smaller proof wins, then the earlier one.
@@ -172,7 +175,9 @@ func (r *record) summarise(ctx context.Context, all []judgement) Result {
 		if invalid > 1 {
 			detail += affectedSuffix(invalid, len(all))
 		}
-		return Result{Verdict: Invalid, Detail: detail, Evidence: best.evidence}
+		result := best.result()
+		result.Detail = detail
+		return result
 	case reason != "":
 		return Result{Detail: reason}
 	case unjudged > 0:

@@ -87,19 +87,23 @@ func (l *lockChecker) checkWrite(o *history.Op) *Result {
 		holder = keys[0]
 	}
 	effect := fmt.Sprintf("%s took effect at revision %d", opName(o), o.Revision)
+	unlocked := func(detail string) *Result {
+		return violation(detail, *o).
+			withBrief("%s applied a write of %s, which did not hold the lock", nodeOf(o), o.Client)
+	}
 	switch own, older := l.createdAt[o.Lock], l.createdAt[holder]; {
 	case o.Txn != nil && holder != o.Lock:
-		return violation(fmt.Sprintf("%s as that of the lock's holder, which was %s", effect, holder), *o)
+		return unlocked(fmt.Sprintf("%s as that of the lock's holder, which was %s", effect, holder))
 	case o.Txn != nil:
 		l.fenced++
 	case holder == o.Lock:
 		l.unfenced++
 	case older != 0 && older < own:
-		return violation(fmt.Sprintf("%s under the lock's key %s, while the lock was held by the older key %s",
-			effect, o.Lock, holder), *o)
+		return unlocked(fmt.Sprintf("%s under the lock's key %s, while the lock was held by the older key %s",
+			effect, o.Lock, holder))
 	case own == 0 && l.hasAllKeys:
-		return violation(fmt.Sprintf("%s under the lock's key %s, which had never been in the lock",
-			effect, o.Lock), *o)
+		return unlocked(fmt.Sprintf("%s under the lock's key %s, which had never been in the lock",
+			effect, o.Lock))
 	default:
 		l.late++
 		if o.Paused > 0 {
@@ -118,7 +122,8 @@ func (l *lockChecker) checkLostLock(o *history.Op) *Result {
 	}
 	return violation(fmt.Sprintf("%s had lost the lock's key %s %s after it was called, "+
 		"within its time to live of %d s",
-		opName(o), o.Lock, formatDuration(o.Return-o.Call), LockTTL), *o)
+		opName(o), o.Lock, formatDuration(o.Return-o.Call), LockTTL), *o).
+		withBrief("%s lost the lock's key %s within its time to live", o.Client, o.Lock)
 }
 
 // applyChange updates the queue of a lock's keys. The oldest key is the holder's.

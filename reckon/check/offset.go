@@ -184,9 +184,10 @@ func clockBoundsOf(h *history.History) (c *clockBounds, revisions bool) {
 const offsetsTried = 5
 
 // Excused returns r, a check's result on h, unless clock skew explains its violation. If correcting the clock of a
-// single client removes the violation, the result is Unknown. judge runs the check again.
+// single client removes the violation, the result is Unknown. judge runs the check again. A history that has one
+// clock has no skew.
 func Excused(h *history.History, r Result, judge func(*history.History) Result) Result {
-	if r.Verdict != Invalid {
+	if r.Verdict != Invalid || h.OneClock {
 		return r
 	}
 	unpacked := h.Unpacked()

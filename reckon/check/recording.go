@@ -6,7 +6,8 @@ import (
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
-// A Recording is a history that a check reads sequentially, as often as it needs to, so it need not be in memory.
+// A Recording is a history that a check reads sequentially, as often as it needs to, so it need not be in memory. It
+// may have a method OneClock() bool, which means the same as [history.History.OneClock].
 type Recording interface {
 	// Ops yields the operations, each with its index in the recording. The caller may keep them.
 	Ops() iter.Seq2[int32, *history.Op]
@@ -17,22 +18,37 @@ type Recording interface {
 	Err() error
 }
 
-// inMemory is a history as a Recording.
+// hasOneClock reports whether one clock is known to have timed the recording.
+func hasOneClock(in Recording) bool {
+	timed, ok := in.(interface{ OneClock() bool })
+	return ok && timed.OneClock()
+}
+
+// inMemory is a history as a Recording. It may be packed.
 type inMemory struct{ h *history.History }
 
 func (m inMemory) Ops() iter.Seq2[int32, *history.Op] {
 	return func(yield func(int32, *history.Op) bool) {
-		for i := range m.h.Ops {
-			if !yield(int32(i), &m.h.Ops[i]) {
+		for i := range int32(m.h.Len()) {
+			if !yield(i, m.op(i)) {
 				return
 			}
 		}
 	}
 }
 
+// op returns an operation that the caller may keep.
+func (m inMemory) op(i int32) *history.Op {
+	if m.h.Log == nil {
+		return &m.h.Ops[i]
+	}
+	return new(m.h.At(int(i)))
+}
+
 func (m inMemory) Changes() iter.Seq[*history.Change] { return pointers(m.h.Changes) }
 func (m inMemory) Notices() iter.Seq[*history.Notice] { return pointers(m.h.Notices) }
 func (m inMemory) Events() []history.Event            { return m.h.Events }
+func (m inMemory) OneClock() bool                     { return m.h.OneClock }
 func (inMemory) Err() error                           { return nil }
 
 // pointers yields a pointer to each element.
@@ -50,7 +66,7 @@ func pointers[T any](all []T) iter.Seq[*T] {
 // opAt only for the evidence of a violation.
 func opAt(in Recording, place int32) *history.Op {
 	if m, ok := in.(inMemory); ok {
-		return &m.h.Ops[place]
+		return m.op(place)
 	}
 	for i, o := range in.Ops() {
 		if i == place {

@@ -63,7 +63,8 @@ func judgeExit(h *history.History, ended *history.Event) Result {
 		return Result{Detail: fmt.Sprintf("%s ended, but it was started after its heal had failed: %s",
 			ended.Subject, ended.Detail)}
 	}
-	return Result{Verdict: Invalid, Detail: fmt.Sprintf("%s ended by itself: %s", ended.Subject, ended.Detail)}
+	detail := fmt.Sprintf("%s ended by itself: %s", ended.Subject, ended.Detail)
+	return Result{Verdict: Invalid, Detail: detail, Brief: ended.Subject + " crashed"}
 }
 
 // startedUnhealed reports whether the process that ended was started after a heal of its node had failed. The order

@@ -149,17 +149,21 @@ func (r *record) observedUnknownWrites(key keyOps) (seen map[int32]bool, worst *
 
 // thinAirFinding describes a read whose value came from no write, a failed write or another key.
 func (r *record) thinAirFinding(read *history.Op, writer int32, written bool) *finding {
+	const brief = "%s returned a value of key %s %s"
 	if !written {
-		return newFinding(read.Return, read.Key, describeRead(read)+", which nobody ever wrote", *read)
+		return newFinding(read.Return, read.Key, describeRead(read)+", which nobody ever wrote", *read).
+			withBrief(brief, nodeOf(read), read.Key, "that nobody wrote")
 	}
 	w := r.at(writer)
 	if w.Key != read.Key {
 		detail := fmt.Sprintf("%s, which %s wrote to key %s", describeRead(read), processName(&w), w.Key)
-		return newFinding(read.Return, read.Key, detail, *read)
+		return newFinding(read.Return, read.Key, detail, *read).
+			withBrief(brief, nodeOf(read), read.Key, "that was written to key "+w.Key)
 	}
 	detail := fmt.Sprintf("%s, whose write by %s failed%s, so it must never take effect",
 		describeRead(read), processName(&w), errorSuffix(&w))
-	return newFinding(read.Return, read.Key, detail, w, *read)
+	return newFinding(read.Return, read.Key, detail, w, *read).
+		withBrief(brief, nodeOf(read), read.Key, "whose write had failed")
 }
 
 func newFinding(at time.Duration, key, detail string, evidence ...history.Op) *finding {

@@ -17,7 +17,7 @@ func replicas(h *history.History, members []string) Result {
 	reports := hashesByRevision(h, members)
 	for _, at := range reports {
 		if at.differ() {
-			return Result{Verdict: Invalid, Detail: "hashes differ at " + at.String()}
+			return Result{Verdict: Invalid, Detail: "hashes differ at " + at.String(), Brief: at.difference()}
 		}
 	}
 	if len(members) == 1 {
@@ -106,6 +106,23 @@ func hashesByRevision(h *history.History, members []string) []revisionHashes {
 
 func (r revisionHashes) differ() bool {
 	return slices.ContainsFunc(r.hashes, func(m memberHash) bool { return m.hash != r.hashes[0].hash })
+}
+
+// difference names the members whose hash differs from that of the first.
+func (r revisionHashes) difference() string {
+	var same, others []string
+	for _, m := range r.hashes {
+		if m.hash == r.hashes[0].hash {
+			same = append(same, m.member)
+		} else {
+			others = append(others, m.member)
+		}
+	}
+	if len(same) > len(others) {
+		same, others = others, same
+	}
+	return fmt.Sprintf("the data of %s differs from that of %s at revision %d",
+		joinWithAnd(same), joinWithAnd(others), r.revision)
 }
 
 func (r revisionHashes) hasAll(members []string) bool {

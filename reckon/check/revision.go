@@ -362,10 +362,12 @@ func (s *sweep) observeValue(key, value string, revision int64, by *history.Op) 
 	switch {
 	case w.Outcome == history.Failed:
 		return violation(fmt.Sprintf("%s failed%s, so it must never take effect, but %s was written at revision %d",
-			opName(&w.Op), errorSuffix(&w.Op), value, revision), evidence...)
+			opName(&w.Op), errorSuffix(&w.Op), value, revision), evidence...).
+			withBrief("a write of key %s failed, but took effect at revision %d", key, revision)
 	case w.appliedAt != 0:
 		return violation(fmt.Sprintf("%s took effect at revision %d and again at revision %d",
-			opName(&w.Op), w.appliedAt, revision), evidence...)
+			opName(&w.Op), w.appliedAt, revision), evidence...).
+			withBrief("a write of key %s took effect twice, at revisions %d and %d", key, w.appliedAt, revision)
 	}
 	s.unacked.setRevision(w, revision)
 	s.judged++

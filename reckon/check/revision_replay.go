@@ -88,7 +88,7 @@ func (s *sweep) checkRealTime(p *place) *Result {
 func staleRevision(p, first *place) *Result {
 	return violation(fmt.Sprintf("%s is of revision %d, and was called %s after revision %d had been answered to %s",
 		opName(p.o), p.revision, formatDuration(p.o.Call-first.o.Return), first.revision, opName(first.o)),
-		*first.o, *p.o)
+		*first.o, *p.o).withOldRevision(p.o, p.revision, first.o, first.revision)
 }
 
 // step applies an operation, or one of its actions.
@@ -100,7 +100,7 @@ func (s *sweep) step(p *place) *Result {
 	if p.isWrite {
 		if first := s.lastWrite; first.o != nil && first.revision == p.revision {
 			return violation(fmt.Sprintf("%s and %s both took effect at revision %d",
-				opName(first.o), opName(o), p.revision), *first.o, *o)
+				opName(first.o), opName(o), p.revision), *first.o, *o).withSharedRevision(first.o, o, p.revision)
 		}
 		s.lastWrite = *p
 	}
@@ -189,7 +189,8 @@ func (s *sweep) contradiction(o *history.Op, p *place, d *difference) *Result {
 			detail += "; no client wrote that"
 		}
 	}
-	return violation(detail, ops...)
+	return violation(detail, ops...).
+		withBrief("%s gave a wrong answer for key %s at revision %d", nodeOf(o), d.key, p.revision)
 }
 
 // checkAgainstLedger checks the operation's writes against the store's change log.
@@ -197,18 +198,22 @@ func (s *sweep) checkAgainstLedger(o *history.Op, p *place) *Result {
 	if !s.ledger.covers(p.revision) {
 		return nil
 	}
+	withBrief := func(r *Result) *Result {
+		return r.withBrief("%s acknowledged %s at revision %d, where the store's history differs",
+			nodeOf(o), operationNoun(o), p.revision)
+	}
 	n := 0
 	for ; s.unapplied.head != nil && s.unapplied.head.Revision == p.revision; n++ {
 		c := s.unapplied.head
 		if k := s.keys.cells[c.Key]; k == nil || k.Modified != p.revision || !matchesChange(k, c) {
-			return violation(fmt.Sprintf("%s took effect at revision %d, but the store's own account has %v",
-				opName(o), p.revision, c), *o)
+			return withBrief(violation(fmt.Sprintf("%s took effect at revision %d, but the store's own account has %v",
+				opName(o), p.revision, c), *o))
 		}
 		s.unapplied.move()
 	}
 	if n != len(s.keys.changed) {
-		return violation(fmt.Sprintf("%s changed %s at revision %d, but the store's own account has %d there",
-			opName(o), count(len(s.keys.changed), "key"), p.revision, n), *o)
+		return withBrief(violation(fmt.Sprintf("%s changed %s at revision %d, but the store's own account has %d there",
+			opName(o), count(len(s.keys.changed), "key"), p.revision, n), *o))
 	}
 	return nil
 }
@@ -274,5 +279,6 @@ func (s *sweep) unrequestedChange(c *history.Change, k *cell) *Result {
 	} else if k != nil && k.writer >= 0 {
 		ops = append(ops, *opAt(s.in, k.writer))
 	}
-	return violation(detail, ops...)
+	return violation(detail, ops...).
+		withBrief("key %s changed at revision %d, which no client requested", c.Key, c.Revision)
 }

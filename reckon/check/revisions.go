@@ -43,7 +43,7 @@ func checkRevisionOrder(h *history.History) *Result {
 		if calls[i-1].revision == calls[i].revision {
 			a, b := h.At(int(calls[i-1].op)), h.At(int(calls[i].op))
 			return invalidResult(fmt.Sprintf("%s and %s were both acknowledged at revision %d",
-				opPhrase(&a), opPhrase(&b), a.Revision), a, b)
+				opPhrase(&a), opPhrase(&b), a.Revision), a, b).withSharedRevision(&a, &b, a.Revision)
 		}
 	}
 	slices.SortStableFunc(calls, func(a, b answer) int { return cmp.Compare(a.at, b.at) })
@@ -60,7 +60,8 @@ func checkRevisionOrder(h *history.History) *Result {
 			first, second := h.At(int(newest.op)), h.At(int(w.op))
 			return invalidResult(fmt.Sprintf("%s was acknowledged at revision %d, "+
 				"and called %s after revision %d had been answered",
-				opPhrase(&second), w.revision, formatDuration(w.at-newest.at), newest.revision), first, second)
+				opPhrase(&second), w.revision, formatDuration(w.at-newest.at), newest.revision), first, second).
+				withOldRevision(&second, w.revision, &first, newest.revision)
 		}
 	}
 	return nil

@@ -46,6 +46,10 @@ func Sessions(h *history.History, strict bool) Result {
 	default:
 		r.Verdict = Valid
 	}
+	if n := len(r.Evidence); n > 0 {
+		o := &r.Evidence[n-1]
+		r.withBrief("%s contradicted the session of %s on key %s", nodeOf(o), o.Client, o.Key)
+	}
 	return p.checkClocks(r)
 }
 

@@ -1,6 +1,7 @@
 package check
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -62,7 +63,8 @@ func (w *watchChecker) judge() Result {
 		for _, n := range notices[name] {
 			if problem := s.checkNotice(n); problem != "" {
 				detail := fmt.Sprintf("stream %s, %s: %s", name, formatDuration(n.At), problem)
-				return Result{Verdict: Invalid, Detail: detail, Evidence: w.writers(s.values)}
+				brief := fmt.Sprintf("a watch of %q through %s %s", s.key, n.Member, cmp.Or(s.wrong, "did not resume where it had ended"))
+				return Result{Verdict: Invalid, Detail: detail, Brief: brief, Evidence: w.writers(s.values)}
 			}
 		}
 		w.streams++
@@ -104,6 +106,7 @@ type stream struct {
 	closed        bool
 	confirmed     bool
 	values        []string // the values in a finding; their writes are the evidence
+	wrong         string   // what went wrong in a finding, for Result.Brief
 
 	salvages       []history.Event // the rebuilds that are still to come
 	createdAt      int64           // the store's revision when the stream was created, if it requested no revision
@@ -117,6 +120,7 @@ type stream struct {
 
 // checkNotice applies the stream's next notice. It describes the violation that the notice shows, or returns "".
 func (s *stream) checkNotice(n *history.Notice) (problem string) {
+	s.wrong = ""
 	if problem = s.passSalvages(n); problem != "" {
 		return problem
 	}
@@ -140,7 +144,7 @@ func (s *stream) checkNotice(n *history.Notice) (problem string) {
 		return s.checkEvents(n)
 	case history.WatchProgress:
 		if missing := s.advance(min(n.Store, s.horizon()) + 1); missing != nil {
-			s.setEvidence(missing.Value)
+			s.setMissed(missing)
 			return fmt.Sprintf("the store reported that it had everything up to revision %d, but %v never came",
 				n.Store, missing)
 		}
@@ -186,7 +190,7 @@ func (s *stream) checkEvents(n *history.Notice) (problem string) {
 	for i := range n.Changes {
 		c := &n.Changes[i]
 		s.w.events++
-		s.setEvidence(c.Value)
+		s.setUnexpected(c)
 		switch {
 		case !s.confirmed:
 			return fmt.Sprintf("got %v before the store confirmed it", c)
@@ -210,7 +214,7 @@ func (s *stream) checkEvents(n *history.Notice) (problem string) {
 			continue // beyond the change log
 		}
 		if missing := s.advance(c.Revision); missing != nil {
-			s.setEvidence(missing.Value, c.Value)
+			s.setMissed(missing, c.Value)
 			return fmt.Sprintf("got %v, but %v never came", c, missing)
 		}
 		log := s.w.log
@@ -225,7 +229,7 @@ func (s *stream) checkEvents(n *history.Notice) (problem string) {
 	}
 	if len(n.Changes) > 0 && s.last <= s.horizon() {
 		if missing := s.advance(s.last + 1); missing != nil {
-			s.setEvidence(missing.Value)
+			s.setMissed(missing)
 			return fmt.Sprintf("got a part of revision %d without %v", s.last, missing)
 		}
 	}
@@ -239,7 +243,17 @@ func sameChange(a, b *history.Change) bool {
 	return sameEffect && sameCreation && a.Revision == b.Revision && a.Version == b.Version
 }
 
-func (s *stream) setEvidence(values ...string) { s.values = values }
+// setMissed prepares the finding that the stream missed the change. others are further values for its evidence.
+func (s *stream) setMissed(c *history.Change, others ...string) {
+	s.values = append([]string{c.Value}, others...)
+	s.wrong = "missed an event"
+}
+
+// setUnexpected prepares the finding that the stream must not have received the change there.
+func (s *stream) setUnexpected(c *history.Change) {
+	s.values = []string{c.Value}
+	s.wrong = "got an event that was repeated, out of order or invented"
+}
 
 // writers returns the operations that wrote the values.
 func (w *watchChecker) writers(values []string) (ops []history.Op) {

@@ -256,6 +256,9 @@ type History struct {
 	Changes []Change
 	Passes  []Pass
 	Notices []Notice
+	// OneClock is true if one clock is known to have timed all operations and notices. No check then excuses a
+	// violation by an offset between the clients' clocks. It follows from the plan, and is not recorded.
+	OneClock bool
 }
 
 // Observed returns the history without the reads whose answer is not known, and how many reads that

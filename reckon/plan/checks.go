@@ -29,7 +29,7 @@ func (p *Plan) Checks() (all []reckon.Check) {
 			if len(p.Workloads) > 1 && !c.Whole {
 				c.Name = w.Name + " " + c.Name
 			}
-			all = append(all, excuseSalvageLoss(withObservedReads(excuseClockOffset(c))))
+			all = append(all, p.withExcuses(c))
 		}
 	}
 	isReplicas := func(c reckon.Check) bool { return strings.HasSuffix(c.Name, "replicas") }
@@ -41,6 +41,29 @@ func (p *Plan) Checks() (all []reckon.Check) {
 	}
 	return append(all, reckon.Check{Name: "recovers", Packed: true, Run: p.checkRecovers})
 }
+
+// OptionalChecks returns the checks that can only add violations to those of Checks. One that is Unknown is left out of
+// a run's results. On a store with global revisions this is the check "revisions", unless a workload requires it.
+func (p *Plan) OptionalChecks() []reckon.Check {
+	const name = "revisions"
+	required := slices.ContainsFunc(p.Checks(), func(c reckon.Check) bool {
+		return c.Name == name || strings.HasSuffix(c.Name, " "+name)
+	})
+	if required || p.Setting.Revisions != reckon.GlobalRevisions {
+		return nil
+	}
+	run := func(_ context.Context, h *reckon.History) check.Result {
+		r := check.Revisions(h)
+		r.Kept = nil // the workloads' checks count the writes
+		return r
+	}
+	c := reckon.Check{Name: name, Whole: true, Packed: true, NotGuaranteed: !reckon.Guarantees(p.System, name), Run: run}
+	return []reckon.Check{p.withExcuses(p.withLocalReads(c))}
+}
+
+// OneClock reports whether one clock times all operations of a run. reckon's load drivers share one, but a client
+// program reports its own times.
+func (p *Plan) OneClock() bool { return p.Options.ClientCmd == "" }
 
 // checkRecovers runs check.Recovers. For an observed cluster a failure is Unknown, because the user's fault may still
 // be in effect.
@@ -97,11 +120,19 @@ func (p *Plan) LocalRead(o *history.Op) *history.Op {
 	return &local
 }
 
-// excuseClockOffset makes the check excuse violations that an offset of one client's clock explains.
-func excuseClockOffset(c reckon.Check) reckon.Check {
+// withExcuses makes the check allow for what is no fault of the store: rebuilds, unreported answers and wrong clocks.
+func (p *Plan) withExcuses(c reckon.Check) reckon.Check {
+	return excuseSalvageLoss(withObservedReads(p.excuseClockOffset(c)))
+}
+
+// excuseClockOffset makes the check excuse violations that an offset of one client's clock explains, if clocks can
+// differ.
+func (p *Plan) excuseClockOffset(c reckon.Check) reckon.Check {
 	run := c.Run
 	c.Run = func(ctx context.Context, h *reckon.History) check.Result {
-		return check.Excused(h, run(ctx, h), func(h *reckon.History) check.Result { return run(ctx, h) })
+		timed := *h
+		timed.OneClock = p.OneClock()
+		return check.Excused(&timed, run(ctx, &timed), func(h *reckon.History) check.Result { return run(ctx, h) })
 	}
 	return c
 }

@@ -157,5 +157,5 @@ func (r *run) collect(ctx context.Context, serving []reckon.Member) error {
 			return err
 		}
 	}
-	return r.hashAll(ctx, serving)
+	return r.hashFinalStates(ctx, serving)
 }

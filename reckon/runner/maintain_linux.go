@@ -41,7 +41,7 @@ func (r *run) startMaintenance(loadCtx context.Context) (stop func()) {
 		every(r.plan.Options.DefragEvery, r.defragmentStep(loadCtx, system))
 	}
 	// Faults may prevent hashing, so its error is ignored.
-	every(r.plan.Options.HashEvery, withTimeout(func(ctx context.Context) { _ = r.hashAll(ctx, r.plan.Members) }))
+	every(r.plan.Options.HashEvery, withTimeout(func(ctx context.Context) { _, _ = r.hashAll(ctx, r.plan.Members) }))
 	return func() { cancel(); tasks.Wait() }
 }
 
@@ -75,22 +75,54 @@ func (r *run) defragmentStep(loadCtx context.Context, system reckon.Maintained) 
 	}
 }
 
-// hashAll records the members' state hashes at the first one's newest revision. It fails if a member does not
-// answer.
-func (r *run) hashAll(ctx context.Context, members []reckon.Member) error {
-	h := r.plan.Can().Hasher
-	if h == nil {
-		return nil
+// hashAll records the members' state hashes at the first one's newest revision, which it returns. It fails if a member
+// does not answer.
+func (r *run) hashAll(ctx context.Context, members []reckon.Member) (revision int64, err error) {
+	if r.plan.Can().Hasher == nil {
+		return 0, nil
 	}
-	first := members[0]
-	revision, _, err := h.Hash(ctx, first, 0, r.bed.Hosts[first.Name].Dial)
+	if revision, err = r.newestRevision(ctx, members[0]); err != nil {
+		return 0, err
+	}
+	return revision, r.hashAt(ctx, members, revision)
+}
+
+// hashFinalStates is hashAll for the end of a run. A member that has diverged may never reach the first one's revision.
+// All members are then compared at the lowest revision that one of them has.
+func (r *run) hashFinalStates(ctx context.Context, members []reckon.Member) error {
+	revision, hashErr := r.hashAll(ctx, members)
+	if hashErr == nil || revision == 0 || r.plan.Setting.Revisions != reckon.GlobalRevisions {
+		return hashErr
+	}
+	lowest := revision
+	for _, m := range members {
+		newest, err := r.newestRevision(ctx, m)
+		if err != nil {
+			return hashErr
+		}
+		lowest = min(lowest, newest)
+	}
+	if lowest == revision { // no member is behind, so the failure has another cause
+		return hashErr
+	}
+	return r.hashAt(ctx, members, lowest)
+}
+
+// newestRevision asks the member for its newest revision.
+func (r *run) newestRevision(ctx context.Context, m reckon.Member) (int64, error) {
+	revision, _, err := r.plan.Can().Hasher.Hash(ctx, m, 0, r.bed.Hosts[m.Name].Dial)
 	if err != nil {
-		return fmt.Errorf("ask %s for its revision: %w", first.Name, err)
+		return 0, fmt.Errorf("ask %s for its revision: %w", m.Name, err)
 	}
+	return revision, nil
+}
+
+// hashAt records the members' state hashes at the revision.
+func (r *run) hashAt(ctx context.Context, members []reckon.Member, revision int64) error {
 	var g errgroup.Group
 	for _, m := range members {
 		g.Go(func() error {
-			got, hash, err := h.Hash(ctx, m, revision, r.bed.Hosts[m.Name].Dial)
+			got, hash, err := r.plan.Can().Hasher.Hash(ctx, m, revision, r.bed.Hosts[m.Name].Dial)
 			if err != nil {
 				return fmt.Errorf("ask %s for its hash at revision %d: %w", m.Name, revision, err)
 			}

@@ -19,10 +19,18 @@ func (s *Simulation) Verdicts(ctx context.Context) []check.Result {
 
 // Judge judges a simulated history by the plan's checks and by the invariants.
 func Judge(ctx context.Context, p *plan.Plan, h *history.History) (all []check.Result) {
-	for _, c := range p.Checks() {
+	run := func(c reckon.Check) check.Result {
 		r := c.Run(ctx, h)
 		r.Name, r.NotGuaranteed = c.Name, c.NotGuaranteed
-		all = append(all, r)
+		return r
+	}
+	for _, c := range p.Checks() {
+		all = append(all, run(c))
+	}
+	for _, c := range p.OptionalChecks() {
+		if r := run(c); r.Verdict != check.Unknown {
+			all = append(all, r)
+		}
 	}
 	return append(all, check.Invariants(h))
 }

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/reckon-bench/reckon/results"
+	"github.com/reckon-bench/reckon/results/series"
 )
 
 // noteSimulated notes which sides have simulated runs.
@@ -32,6 +33,9 @@ func (c *Comparison) noteFindings(a, b []Run) {
 		for _, r := range runs {
 			doubts.Add(r.Findings.Doubts)
 			c.Doubts = append(c.Doubts, r.Findings.Doubts...)
+			for _, w := range series.AttemptWarnings(r.Dir) {
+				c.Notes = append(c.Notes, fmt.Sprintf("warning for %c: %s", 'A'+side, w))
+			}
 			if r.Findings.Brief() != "" {
 				found = append(found, r)
 			}

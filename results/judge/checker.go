@@ -10,6 +10,7 @@ import (
 	"os"
 	"runtime/debug"
 	"runtime/metrics"
+	"slices"
 	"strings"
 	"time"
 
@@ -117,6 +118,11 @@ func (o *checkerOutput) verdicts(p *plan.Plan) (all []check.Result) {
 		}
 		all = append(all, r)
 	}
+	for _, c := range p.OptionalChecks() {
+		if r, ok := o.checks[c.Name]; ok {
+			all = append(all, r)
+		}
+	}
 	return all
 }
 
@@ -151,7 +157,7 @@ func judge(path string, in io.Reader, out io.Writer) error {
 	ctx, cancel := context.WithTimeout(context.Background(), checkTimeout(dir))
 	defer cancel()
 	var checks []check.Result
-	for _, c := range runChecks(ctx, r.plan.Checks(), r.history) {
+	for c := range planResults(ctx, r.plan, r.history) {
 		if err := enc.Encode(message{Check: &c}); err != nil {
 			return err
 		}
@@ -171,6 +177,19 @@ func judge(path string, in io.Reader, out io.Writer) error {
 		end.NotWritten = err.Error()
 	}
 	return enc.Encode(end)
+}
+
+// planResults yields the results of the plan's checks, and then those of its optional checks that were decided.
+func planResults(ctx context.Context, p *plan.Plan, h *reckon.History) iter.Seq[check.Result] {
+	return func(yield func(check.Result) bool) {
+		required := p.Checks()
+		for i, r := range runChecks(ctx, slices.Concat(required, p.OptionalChecks()), h) {
+			isListed := i < len(required) || r.Verdict != check.Unknown
+			if isListed && !yield(r) {
+				return
+			}
+		}
+	}
 }
 
 // runChecks runs the checks and yields each result with its index, as soon as it is known.

@@ -50,7 +50,7 @@ func Follow(ctx context.Context, dir *results.Dir, found func(check.Result)) {
 // Followed reports whether a run of the plan can be judged while it is recorded.
 func Followed(p *plan.Plan) bool {
 	ordered := p.Setting.Revisions == reckon.GlobalRevisions && !p.Setting.Eventual
-	return ordered && p.Options.ClientCmd == "" && !p.Salvages()
+	return ordered && p.OneClock() && !p.Salvages()
 }
 
 // maxRecordingDelay is how long after its end an operation may be recorded.

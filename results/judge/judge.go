@@ -92,10 +92,7 @@ func concludeHere(dir *results.Dir, hold []Hold) (results.Summary, error) {
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), checkTimeout(dir))
 	defer cancel()
-	var checks []check.Result
-	for _, c := range runChecks(ctx, r.plan.Checks(), r.history) {
-		checks = append(checks, c)
-	}
+	checks := slices.Collect(planResults(ctx, r.plan, r.history))
 	return r.conclude(r.withInvariants(checks), hold)
 }
 
@@ -126,6 +123,9 @@ func Redraw(dir *results.Dir, checks []check.Result, hold ...Hold) error {
 
 // withKeptWrites adds the counts of kept writes to results that an earlier release recorded without them.
 func (r *record) withKeptWrites(checks []check.Result) []check.Result {
+	if len(r.plan.OptionalChecks()) > 0 { // an optional check counts nothing
+		return checks
+	}
 	checks = slices.Clone(checks)
 	for i := range checks {
 		c := &checks[i]

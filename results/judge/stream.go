@@ -10,6 +10,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/heap"
 	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/recording"
 )
@@ -41,9 +42,7 @@ func stream(dir *results.Dir, size int64) (r record, all []check.Result, err err
 		return r, nil, err
 	}
 	if p.Salvages() {
-		const why = "the cluster was rebuilt and gave out revisions again: " +
-			"only with the record in memory can that be judged"
-		revisions, complete = check.Result{Name: revisions.Name, Detail: why}, false
+		revisions, complete = revisionsAfterRebuild, false
 	}
 	sparse, _ := s.Sparse()
 	sparse.Ops = s.fullOps
@@ -62,10 +61,39 @@ func stream(dir *results.Dir, size int64) (r record, all []check.Result, err err
 			return r, nil, err
 		}
 	}
-	if !listed && slices.ContainsFunc(all, func(r check.Result) bool { return r.Verdict == check.Unknown }) {
+	// An undecided result explains why the checks that follow from it are undecided.
+	explains := slices.ContainsFunc(all, func(r check.Result) bool { return r.Verdict == check.Unknown })
+	switch optional := p.OptionalChecks(); {
+	case len(optional) > 0 && revisions.Verdict != check.Unknown:
+		revisions.Kept = nil // as in memory
+		revisions.NotGuaranteed = optional[0].NotGuaranteed
+		all = append(all, revisions)
+	case !listed && explains:
 		all = append(all, revisions)
 	}
 	return r, all, s.Err()
+}
+
+// revisionsAfterRebuild is the result of a single sweep over a record in which revisions were given out twice.
+var revisionsAfterRebuild = check.Result{
+	Name: "revisions",
+	Detail: "the cluster was rebuilt and gave out revisions again: " +
+		"only reckon check with the record in memory can judge that",
+}
+
+// Certify checks the revisions of a run's history, and has a second program verify the order that explains a valid
+// one. It returns the length of that order. An error means that the two programs disagree.
+func Certify(p *plan.Plan, h *history.History) (r check.Result, ops int, err error) {
+	if p.Salvages() {
+		return revisionsAfterRebuild, 0, nil
+	}
+	timed := *p.LocalReads(h)
+	timed.OneClock = p.OneClock()
+	r, certificate := check.Certify(&timed)
+	if r.Verdict != check.Valid {
+		return r, 0, nil
+	}
+	return r, len(certificate), certificate.Verify(&timed)
 }
 
 // baseName returns the check's name without the workload prefix that it has in a run with several workloads.
@@ -153,6 +181,9 @@ func (s *skimmer) Ops() iter.Seq2[int32, *history.Op] {
 		s.allRead = true
 	}
 }
+
+// OneClock tells the check of revisions whether the clients' clocks can differ.
+func (s *skimmer) OneClock() bool { return s.plan.OneClock() }
 
 // addOp keeps what is needed of an operation that is read for the first time.
 func (s *skimmer) addOp(o *history.Op) {

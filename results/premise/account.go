@@ -1,11 +1,14 @@
 package premise
 
 import (
+	"cmp"
+	"fmt"
 	"math"
 	"slices"
 	"time"
 
 	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
@@ -41,14 +44,20 @@ func (r *validator) checkChangeLog() {
 		}
 		hasContent := c.Value != "" || c.Version != 0
 		if c.Version < 0 || (c.Deleted && hasContent) {
-			r.recordDefect(Account, "the change of %s at revision %d deletes it, and has version %d and value %q",
+			r.logDefect(c, "the change of %s at revision %d deletes it, and has version %d and value %q",
 				c.Key, c.Revision, c.Version, c.Value)
 		}
 	}
 	for _, e := range collected {
-		if at := int64(e.Data["revision"]); e.Changes() != len(r.history.Changes) || at != newest {
-			r.recordDefect(Account, "%s's account has %d changes up to revision %d; on record are %d, up to %d",
+		const mismatch = "%s's account has %d changes up to revision %d; on record are %d, up to %d"
+		at := int64(e.Data["revision"])
+		switch complete := e.Changes() == len(r.history.Changes); {
+		case complete && at == newest:
+		case complete && r.plan.Simulated: // there the revision is the member's own
+			r.storeDefect(Account, e.Subject+"'s history does not end at its revision", mismatch,
 				e.Subject, e.Changes(), at, len(r.history.Changes), newest)
+		default:
+			r.recordDefect(Account, mismatch, e.Subject, e.Changes(), at, len(r.history.Changes), newest)
 		}
 	}
 	if r.plan.Setting.Revisions == reckon.GlobalRevisions {
@@ -56,6 +65,12 @@ func (r *validator) checkChangeLog() {
 		r.checkVersions()
 		r.checkMaxRevision(revisionAfterBump(r.eventsOf(history.Salvaged), newest))
 	}
+}
+
+// logDefect records a change that contradicts itself or the changes before it.
+func (r *validator) logDefect(c *history.Change, format string, args ...any) {
+	finding := fmt.Sprintf("%s's history is inconsistent at revision %d", c.Member, c.Revision)
+	r.storeDefect(Account, finding, format, args...)
 }
 
 // checkRevisionOrder checks that the change log is in revision order. It applies to stores with global revisions.
@@ -73,14 +88,14 @@ func (r *validator) checkRevisionOrder() {
 		}
 		switch {
 		case c.Revision < last:
-			r.harnessDefect(Account, "the account has revision %d after revision %d", c.Revision, last)
+			r.logDefect(c, "the account has revision %d after revision %d", c.Revision, last)
 		case c.Revision > last+1 && !r.plan.Setting.Shared:
-			r.harnessDefect(Account, "the account goes from revision %d to revision %d: what came between is missing",
+			r.logDefect(c, "the account goes from revision %d to revision %d: what came between is missing",
 				last, c.Revision)
 		case c.Revision <= reckon.FirstRevision:
-			r.harnessDefect(Account, "the account has a change at revision %d, the empty store's", c.Revision)
+			r.logDefect(c, "the account has a change at revision %d, the empty store's", c.Revision)
 		case seen[c.Key]:
-			r.harnessDefect(Account, "the account changes key %s twice at revision %d", c.Key, c.Revision)
+			r.logDefect(c, "the account changes key %s twice at revision %d", c.Key, c.Revision)
 		}
 		if c.Revision >= last {
 			last, seen[c.Key] = c.Revision, true
@@ -105,6 +120,9 @@ func (r *validator) checkMaxRevision(end int64) {
 	if r.storeLostTail(end) { // the consistency checks report that
 		return
 	}
+	finding := func(member string) string {
+		return cmp.Or(member, "a node") + " answered at a revision that the store's history lacks"
+	}
 	shared := r.plan.Setting.Shared
 	for _, o := range r.history.Each() {
 		revision := o.Store
@@ -112,8 +130,8 @@ func (r *validator) checkMaxRevision(end int64) {
 			revision = o.Revision
 		}
 		if revision > end && !r.beforeSalvage(o.Return) {
-			r.recordDefect(Account, "%s was answered at revision %d of the store, whose account ends at %d",
-				o, revision, end)
+			r.storeDefect(Account, finding(o.Member),
+				"%s was answered at revision %d of the store, whose account ends at %d", o, revision, end)
 		}
 	}
 	for i := range r.history.Notices {
@@ -123,8 +141,8 @@ func (r *validator) checkMaxRevision(end int64) {
 			revision = newestRevision(n.Changes)
 		}
 		if revision > end && !r.beforeSalvage(n.At) {
-			r.recordDefect(Account, "%v is of a revision that the store's account, which ends at %d, does not reach",
-				n, end)
+			r.storeDefect(Account, finding(n.Member),
+				"%v is of a revision that the store's account, which ends at %d, does not reach", n, end)
 		}
 	}
 }
@@ -162,7 +180,7 @@ func (r *validator) checkVersions() {
 			want = 0
 		}
 		if c.Version != want {
-			r.harnessDefect(Account, "key %s has version %d at revision %d, after version %d",
+			r.logDefect(c, "key %s has version %d at revision %d, after version %d",
 				c.Key, c.Version, c.Revision, version[c.Key])
 		}
 		if c.Version == 1 {
@@ -173,7 +191,7 @@ func (r *validator) checkVersions() {
 			wantCreated = 0
 		}
 		if hasCreated && c.Created != wantCreated {
-			r.harnessDefect(Account, "key %s of revision %d was created at %d, by its own record at %d",
+			r.logDefect(c, "key %s of revision %d was created at %d, by its own record at %d",
 				c.Key, c.Revision, created[c.Key], c.Created)
 		}
 		version[c.Key] = c.Version
@@ -192,18 +210,53 @@ func (r *validator) checkHashes() {
 	if reckon.AbilitiesOf(r.plan.System).Hasher != nil && r.settled {
 		want = r.plan.Setting.Nodes
 	}
+	diverged := check.Replicas(r.history, want).Verdict == check.Invalid
+	hashes = withoutSecondRound(hashes, len(want))
 	r.checkExactlyOnce(Hashes, "the hash", subjects(hashes), want)
 	var newest float64
-	for _, e := range r.eventsOf(history.Collected) {
-		newest = e.Data["revision"]
+	for _, e := range slices.Concat(r.eventsOf(history.Collected), hashes) {
+		newest = max(newest, e.Data["revision"])
 	}
 	for _, e := range hashes {
 		if h := e.Data["hash"]; h > math.MaxUint32 {
 			r.harnessDefect(Hashes, "%s has hash %v, which is none of 32 bits", e.Subject, h)
 		}
-		if revision := e.Data["revision"]; revision != hashes[0].Data["revision"] || revision < newest {
-			r.harnessDefect(Hashes, "%s gave its hash at revision %v, and %s at %v; the account ends at %v",
-				e.Subject, revision, hashes[0].Subject, hashes[0].Data["revision"], newest)
+		const behind = "%s gave its hash at revision %.0f, and the store had reached %.0f"
+		switch revision := e.Data["revision"]; {
+		case revision >= newest:
+		case diverged, float64(r.newestLoadRevision()) > revision: // it has served since the load
+			r.storeDefect(Hashes, e.Subject+" stayed behind the other nodes", behind, e.Subject, revision, newest)
+		default:
+			r.harnessDefect(Hashes, behind, e.Subject, revision, newest)
 		}
 	}
+}
+
+// withoutSecondRound returns each member's newest hash if all members were hashed again at a lower revision, because
+// one of them did not reach the first. Otherwise it returns hashes.
+func withoutSecondRound(hashes []history.Event, members int) []history.Event {
+	if len(hashes) <= members || members == 0 {
+		return hashes
+	}
+	newestFirst := func(a, b history.Event) int { return cmp.Compare(b.Data["revision"], a.Data["revision"]) }
+	sorted := slices.SortedStableFunc(slices.Values(hashes), newestFirst)
+	first, second := slices.Clone(sorted[:len(sorted)-members]), sorted[len(sorted)-members:]
+	isRound := newestFirst(second[0], second[members-1]) == 0 && newestFirst(first[len(first)-1], second[0]) < 0
+	if !isRound || len(first) >= members {
+		return hashes
+	}
+	reached := subjects(first)
+	return append(first, slices.DeleteFunc(second, func(e history.Event) bool {
+		return slices.Contains(reached, e.Subject)
+	})...)
+}
+
+// newestLoadRevision returns the highest revision of an answer to the load, since the cluster was last rebuilt.
+func (r *validator) newestLoadRevision() (newest int64) {
+	for _, o := range r.history.In(history.Load) {
+		if !r.beforeSalvage(o.Return) {
+			newest = max(newest, o.Store)
+		}
+	}
+	return newest
 }

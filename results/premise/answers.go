@@ -2,10 +2,13 @@ package premise
 
 import (
 	"cmp"
+	"fmt"
+	"maps"
 	"math"
 	"slices"
 	"time"
 
+	"github.com/reckon-bench/reckon/internal/syntax/noun"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/link"
 )
@@ -52,6 +55,14 @@ type reachability struct {
 	leaderless  spans // when no member can have led
 	needsLeader bool  // the store answers only while it has a leader
 	delays      delays
+
+	withoutMajority map[string]*loneAnswers // by member
+}
+
+// loneAnswers are the answers of one member for which it cannot have asked a majority.
+type loneAnswers struct {
+	count int
+	first string // describes the first of them
 }
 
 // checkResponses checks that every acknowledgement was possible. The member must not have been dead, paused or cut off
@@ -63,6 +74,20 @@ func (r *validator) checkResponses() {
 	for _, o := range r.history.Each() {
 		x.checkResponse(o)
 	}
+	for _, member := range slices.Sorted(maps.Keys(x.withoutMajority)) {
+		answers := x.withoutMajority[member]
+		finding := member + " answered " + noun.Count(answers.count, "operation") + " without asking a majority"
+		r.storeDefect(Answers, finding, "%s", answers.first)
+	}
+}
+
+// addLoneAnswer counts an answer for which the member cannot have asked a majority. That need not be a bug: a leader
+// may trust its lease.
+func (x *reachability) addLoneAnswer(member, format string, args ...any) {
+	if x.withoutMajority[member] == nil {
+		x.withoutMajority[member] = &loneAnswers{first: fmt.Sprintf(format, args...)}
+	}
+	x.withoutMajority[member].count++
 }
 
 func (r *validator) newReachability() *reachability {
@@ -71,6 +96,8 @@ func (r *validator) newReachability() *reachability {
 		held:        map[history.State]map[string]*spans{history.Dead: {}, history.Paused: {}},
 		cut:         map[link.Path]*spans{},
 		needsLeader: r.reportsRevisions() && !r.plan.Setting.Leaderless,
+
+		withoutMajority: map[string]*loneAnswers{},
 	}
 	var effects []effect
 	for _, f := range r.faults {
@@ -234,13 +261,13 @@ func (x *reachability) checkResponse(o *history.Op) {
 		x.recordDefect(Answers, "%s was acknowledged after %v; the links between %s and %s take %v",
 			o, o.Return-o.Call, o.Client, member, clientTrip)
 	case quorumTrip >= infiniteDelay:
-		x.harnessDefect(Answers, "%s was acknowledged by %s, which reached no majority all the while", o, member)
+		x.addLoneAnswer(member, "%s was acknowledged by %s, which reached no majority all the while", o, member)
 	case o.Return-o.Call < clientTrip+quorumTrip-delayTolerance:
-		x.harnessDefect(Answers,
+		x.addLoneAnswer(member,
 			"%s was acknowledged after %v; the links from %s through %s to a majority and back take %v",
 			o, o.Return-o.Call, o.Client, member, clientTrip+quorumTrip)
 	case needsQuorum && x.leaderless.contains(o):
-		x.harnessDefect(Answers, "%s was acknowledged after the leader had died, and before another led", o)
+		x.addLoneAnswer(member, "%s was acknowledged after the leader had died, and before another led", o)
 	}
 }
 

@@ -135,11 +135,21 @@ func TestEveryMemberReportsOneHash(t *testing.T) {
 		}
 		return x
 	}
+	secondRound := func(nodes ...string) func(*testRun) {
+		return func(x *testRun) {
+			x.event(history.Hash, "n3").Kind = history.Noise
+			for _, node := range nodes {
+				x.add(43, history.NewHash(node, 4, 1))
+			}
+		}
+	}
 	expectEdits(t, (*validator).checkHashes, valid, []editCase{
 		{"one from the load", moving(history.Hash, "n2", 41), "of n2 is missing"},
 		{"none without settling", together(removing(history.Hash), removing(history.Settled)), ""},
 		{"too many bits", setting(history.Hash, "n2", "hash", 1<<32), "32 bits"},
-		{"another revision", setting(history.Hash, "n2", "revision", 6), "n2 gave its hash at revision 6"},
+		{"another revision", setting(history.Hash, "n2", "revision", 6), "n1 gave its hash at revision 5|n3 gave"},
+		{"a second round for a member that is behind", secondRound("n1", "n2", "n3"), "n3 gave its hash at revision 4"},
+		{"a part of a second round", secondRound("n1", "n3"), "n1 is recorded 2 times|n1 gave|n3 gave"},
 		{"a longer change log", setting(history.Collected, "n1", "revision", 6), "n1 gave|n2 gave|n3 gave"},
 	})
 }

@@ -22,7 +22,7 @@ func TestTaskOfAnOperation(t *testing.T) {
 		{history.Op{Key: "k", Value: "a"}, "read k"},
 		{history.Op{Kind: history.Write, Key: "k", Value: "a"}, "write k=a"},
 		{history.Op{Key: "k", Lease: 10}, "read k  data a"},
-		{history.Op{Key: "k", Verb: history.Grant, TTL: 3}, "read k  grant 0 for 3 s"},
+		{history.Op{Key: "k", Verb: history.Grant, TTL: 3}, "read k  grant 0"},
 		{history.Op{Key: "k", Lock: fence.Key}, "read k  under lock 1"},
 		{history.Op{Key: "k", Lock: fence.Key, Paused: 1, Txn: &history.Txn{If: []history.Compare{fence}}},
 			"read k  under lock 1 after a pause " + (&history.Txn{}).String()},

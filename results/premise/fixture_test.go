@@ -85,7 +85,7 @@ func expectDefects(t *testing.T, name string, r *validator, want string) {
 	t.Helper()
 	parts := strings.FieldsFunc(want, func(c rune) bool { return c == '|' })
 	missing := func(part string) bool {
-		return !slices.ContainsFunc(r.violations, func(d Defect) bool { return strings.Contains(d.Why, part) })
+		return !slices.ContainsFunc(r.violations, func(d Defect) bool { return strings.Contains(d.String(), part) })
 	}
 	if len(r.violations) != len(parts) || slices.ContainsFunc(parts, missing) {
 		t.Errorf("%s: got %q, want %q", name, r.violations, parts)

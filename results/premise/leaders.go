@@ -1,6 +1,7 @@
 package premise
 
 import (
+	"fmt"
 	"slices"
 	"time"
 
@@ -161,7 +162,8 @@ func (r *validator) checkLeaderChange(e, last history.Event, leaderOfTerm map[ui
 	case e.Subject == "" || term == 0:
 		r.harnessDefect(Leaders, "at %s it is recorded that %q leads term %d", r.loadTime(e.At), e.Subject, term)
 	case other != "" && other != e.Subject:
-		r.harnessDefect(Leaders, "term %d has two leaders, %s and %s", term, other, e.Subject)
+		r.storeDefect(Leaders, fmt.Sprintf("%s and %s both led term %d", other, e.Subject, term),
+			"the second was seen at %s", r.loadTime(e.At))
 	case other == "" && !r.plan.Setting.Leaderless && term < r.newestTerm(max(e.At, last.At)):
 		// Only a term's first record counts. A cut-off leader may be seen again after a newer leader has died.
 		for newer, leader := range leaderOfTerm {

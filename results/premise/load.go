@@ -20,6 +20,7 @@ type task struct {
 	key, value string
 	delete     bool
 	options    string // describes its transaction, lock, lease and consistency level
+	ttl        int64  // of a grant, in seconds; the record has the one that the store granted
 }
 
 func (t task) String() string {
@@ -64,7 +65,7 @@ func taskOf(o *history.Op, due time.Duration) task {
 		t.options += fmt.Sprintf(" %s %x", o.Verb, o.Lease)
 	}
 	if o.Verb == history.Grant {
-		t.options += fmt.Sprintf(" for %d s", o.TTL)
+		t.ttl = o.TTL
 	}
 	return t
 }
@@ -148,7 +149,13 @@ func (r *validator) checkClientOps(client string, got []sentOp, planned iter.Seq
 				client, want, r.loadTime(want.due), n)
 			return
 		}
-		if sent := r.sentTask(got[n]); sent != want {
+		sent := r.sentTask(got[n])
+		if sent.ttl != want.ttl && sent.options == want.options {
+			r.harnessDefect(Clients, "%s has a lease of %d s at %s, where its plan has %d s",
+				client, sent.ttl, r.loadTime(sent.due), want.ttl)
+			sent.ttl = want.ttl
+		}
+		if sent != want {
 			r.recordDefect(Clients, "%s sent %s, due at %s, where its plan has %s, due at %s",
 				client, sent, r.loadTime(sent.due), want, r.loadTime(want.due))
 			return

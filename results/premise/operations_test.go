@@ -75,7 +75,13 @@ func TestTimesAndFieldsOfAnOperation(t *testing.T) {
 		{"a write with a version", together(write, editing(func(o *op) { o.Version = 1 })), "and version 1"},
 		{"a negative version", editing(func(o *op) { o.Version = -1 }), "and version -1"},
 		{"a store behind the key", editing(func(o *op) { o.Store = 1 }), "too low"},
-		{"a failure with the store's revision", together(fail, editing(func(o *op) { o.Store = 1 })), "too low"},
+		{"a failure with the store's revision", together(fail, editing(func(o *op) { o.Store = 1 })), "has an answer"},
+		{"a missing key with a revision", editing(func(o *op) { o.Value, o.Version, o.Created = "", 0, 0 }), "read none"},
+		{"an empty value", editing(func(o *op) { o.Value = "" }), ""},
+		{"a range with a revision", editing(func(o *op) {
+			o.Key, o.Value, o.Version, o.Created = "", "", 0, 0
+			o.Txn = &history.Txn{Then: []history.Action{{Do: history.Get}}}
+		}), "read none"},
 		{"no creation", editing(func(o *op) { o.Created = 0 }), "creation"},
 		{"a negative creation", editing(func(o *op) { o.Created = -1 }), "creation"},
 		{"a creation after the change", editing(func(o *op) { o.Created = 3 }), "creation"},
@@ -126,7 +132,6 @@ func TestFieldsOfLeasesLocksAndTransactions(t *testing.T) {
 		{op{Txn: &history.Txn{Then: get}, Key: "k"}, "another operation"},
 		{op{Txn: &history.Txn{Then: get}, Version: 1}, "another operation"},
 		{op{Txn: &history.Txn{Then: get}, Kind: w}, "another operation"},
-		{op{Txn: &history.Txn{Then: get}, Revision: 2}, "read none"},
 		{txn(w, history.Action{Do: history.Put, Value: "a", Lease: 1}), ""},
 		{txn(w, history.Action{Do: history.Put, Limit: 1}), "another kind"},
 		{txn(w, history.Action{Do: history.Put, Start: "a"}), "another kind"},

@@ -18,6 +18,9 @@ const (
 // checkPasses checks that passes have unique ids and do not overlap, and that each verify follows the last generate.
 // Every worker must be in the plan, agree with the pass's lists, and report its start and end. Every generated or
 // verified tree must have the planned size.
+//
+// Commands and results travel through the store, which can lose or repeat them. So only what the caller records by
+// itself can show a damaged record.
 func (r *validator) checkPasses() {
 	if len(r.plan.Launchers()) == 0 {
 		if len(r.history.Passes)+len(r.eventsOf(history.Worked)) > 0 {
@@ -88,7 +91,7 @@ func (r *validator) checkPassTimes(pass, previous *history.Pass) {
 	}
 	failed := pass.Error != "" || len(pass.Failing) > 0 || len(pass.Successful) < len(pass.Starting)
 	if (pass.Outcome == history.OK) == failed {
-		r.recordDefect(Passes, "pass %s is %s, with the error %q, and %d of its %d workers succeeded",
+		r.harnessDefect(Passes, "pass %s is %s, with the error %q, and %d of its %d workers succeeded",
 			pass.ID, pass.Outcome, pass.Error, len(pass.Successful), len(pass.Starting))
 	}
 }
@@ -100,7 +103,7 @@ func (r *validator) checkPassLists(pass *history.Pass) {
 		n := &pass.Nodes[i]
 		onOtherHost := n.Host != n.Node && n.Host != ""
 		if parts[n.Node] != nil || !r.isClient(n.Node) || onOtherHost {
-			r.recordDefect(Passes,
+			r.harnessDefect(Passes,
 				"pass %s has a part of %q on %q; workers are on the plan's client hosts, one on each",
 				pass.ID, n.Node, n.Host)
 		}
@@ -108,25 +111,25 @@ func (r *validator) checkPassLists(pass *history.Pass) {
 		r.checkWorkerPart(pass, n)
 	}
 	if c := pass.Counts; c != nil && (c.Starting < 0 || c.Completed < 0) {
-		r.recordDefect(Passes, "pass %s says that %d started and %d completed", pass.ID, c.Starting, c.Completed)
+		r.harnessDefect(Passes, "pass %s says that %d started and %d completed", pass.ID, c.Starting, c.Completed)
 	}
 	for _, name := range slices.Concat(pass.Starting, pass.Completed, pass.Successful, pass.Failing) {
 		if parts[name] == nil {
-			r.recordDefect(Passes, "pass %s lists %s, and has no part of it", pass.ID, name)
+			r.harnessDefect(Passes, "pass %s lists %s, and has no part of it", pass.ID, name)
 		}
 	}
 	for name, n := range parts {
 		successful, completed := slices.Contains(pass.Successful, name), slices.Contains(pass.Completed, name)
 		switch {
 		case pass.Outcome == history.OK && (n.State != "success" || slices.Contains(pass.Failing, name)):
-			r.recordDefect(Passes, "pass %s is ok, and its worker %s is %q", pass.ID, name, n.State)
+			r.harnessDefect(Passes, "pass %s is ok, and its worker %s is %q", pass.ID, name, n.State)
 		case pass.Outcome == history.OK && !slices.Contains(pass.Starting, name):
-			r.recordDefect(Passes, "pass %s has a part of %s, which it does not list as started", pass.ID, name)
+			r.harnessDefect(Passes, "pass %s has a part of %s, which it does not list as started", pass.ID, name)
 		case (n.State == "success") != successful && pass.Outcome != history.Unknown && completed:
-			r.recordDefect(Passes, "pass %s has worker %s as %q, and lists it as successful: %v",
+			r.harnessDefect(Passes, "pass %s has worker %s as %q, and lists it as successful: %v",
 				pass.ID, name, n.State, successful)
 		case completed != (n.Completed != 0):
-			r.recordDefect(Passes, "pass %s lists %s as completed: %v; its part was completed at %s",
+			r.harnessDefect(Passes, "pass %s lists %s as completed: %v; its part was completed at %s",
 				pass.ID, name, completed, r.loadTime(n.Completed))
 		}
 	}
@@ -137,27 +140,27 @@ func (r *validator) checkWorkerPart(pass *history.Pass, n *history.PassNode) {
 	switch n.State {
 	case "success", "failed", "lost", "not completed":
 	default:
-		r.recordDefect(Passes, "pass %s has worker %s as %q", pass.ID, n.Node, n.State)
+		r.harnessDefect(Passes, "pass %s has worker %s as %q", pass.ID, n.Node, n.State)
 	}
 	startedEarly := n.Started != 0 && n.Started < pass.Call-wallClockSlack
 	completedEarly := n.Completed != 0 && n.Completed < max(n.Started, pass.Call)-wallClockSlack
 	early := startedEarly || completedEarly
 	late := max(n.Started, n.Completed) > pass.Return+wallClockSlack && pass.Outcome == history.OK
 	if early || late || (n.State == "success" && n.Completed == 0) {
-		r.recordDefect(Passes, "worker %s began pass %s at %s and completed it at %s; it lasted from %s to %s",
+		r.harnessDefect(Passes, "worker %s began pass %s at %s and completed it at %s; it lasted from %s to %s",
 			n.Node, pass.ID, r.loadTime(n.Started), r.loadTime(n.Completed), r.loadTime(pass.Call),
 			r.loadTime(pass.Return))
 	}
 	if took := pass.Return - pass.Call; n.Worked < 0 || n.Worked > took+wallClockSlack {
-		r.recordDefect(Passes, "worker %s worked for %v in pass %s, which took %v", n.Node, n.Worked, pass.ID, took)
+		r.harnessDefect(Passes, "worker %s worked for %v in pass %s, which took %v", n.Node, n.Worked, pass.ID, took)
 	}
 	if min(n.Files, n.Dirs, n.Bytes, n.Missing, n.Corrupted, n.Extra, n.More, n.Rechecked) < 0 {
-		r.recordDefect(Passes, "worker %s counted less than nothing in pass %s", n.Node, pass.ID)
+		r.harnessDefect(Passes, "worker %s counted less than nothing in pass %s", n.Node, pass.ID)
 	}
 	named, counted := int64(len(n.Damage))+n.More, n.Missing+n.Corrupted+n.Extra
 	// A missing directory is named once, and counted with its contents.
 	if named > counted || named < min(n.Missing, 1)+n.Corrupted+n.Extra {
-		r.recordDefect(Passes, "worker %s counted %d damages in pass %s, and names %d",
+		r.harnessDefect(Passes, "worker %s counted %d damages in pass %s, and names %d",
 			n.Node, counted, pass.ID, named)
 	}
 	r.checkTreeSize(pass, n)
@@ -172,13 +175,13 @@ func (r *validator) checkTreeSize(pass *history.Pass, n *history.PassNode) {
 		}
 		if n.State != "success" {
 			if n.Files > files || n.Dirs > dirs || n.Bytes > bytes {
-				r.recordDefect(Passes, "worker %s has %d files in pass %s; a planned tree has %d",
+				r.harnessDefect(Passes, "worker %s has %d files in pass %s; a planned tree has %d",
 					n.Node, n.Files, pass.ID, files)
 			}
 			continue
 		}
 		if n.Files != files || n.Dirs != dirs || n.Bytes != bytes {
-			r.recordDefect(Passes,
+			r.harnessDefect(Passes,
 				"worker %s has %d files, %d directories and %d bytes in pass %s; a planned tree has %d, %d and %d",
 				n.Node, n.Files, n.Dirs, n.Bytes, pass.ID, files, dirs, bytes)
 		}
@@ -202,10 +205,10 @@ func (r *validator) checkWorkerReports(byID map[string]*history.Pass) {
 		current[e.Subject] = key
 		switch {
 		case pass == nil:
-			r.recordDefect(Passes, "worker %s reports a part in pass %q, which is not on record", e.Subject, e.Pass)
+			r.harnessDefect(Passes, "worker %s reports a part in pass %q, which is not on record", e.Subject, e.Pass)
 			continue
 		case e.At < pass.Call-wallClockSlack:
-			r.recordDefect(Passes, "worker %s reports at %s that it %s pass %s, which was called at %s",
+			r.harnessDefect(Passes, "worker %s reports at %s that it %s pass %s, which was called at %s",
 				e.Subject, r.loadTime(e.At), e.Step, e.Pass, r.loadTime(pass.Call))
 		}
 		switch e.Step {
@@ -214,11 +217,11 @@ func (r *validator) checkWorkerReports(byID map[string]*history.Pass) {
 		case history.Finished, history.Lost, history.GaveUp:
 			finished[key]++
 			if began[key] == 0 {
-				r.recordDefect(Passes, "worker %s reports that it %s pass %s, which it had not begun",
+				r.harnessDefect(Passes, "worker %s reports that it %s pass %s, which it had not begun",
 					e.Subject, e.Step, e.Pass)
 			}
 		default:
-			r.recordDefect(Passes, "worker %s reports %q of pass %s", e.Subject, e.Step, e.Pass)
+			r.harnessDefect(Passes, "worker %s reports %q of pass %s", e.Subject, e.Step, e.Pass)
 		}
 	}
 	for id, pass := range byID {
@@ -226,7 +229,7 @@ func (r *validator) checkWorkerReports(byID map[string]*history.Pass) {
 			key := part{n.Node, id}
 			ended := finished[key] == 1 || (finished[key] == 0 && killed[key])
 			if n.State == "success" && (began[key] != 1 || !ended) {
-				r.recordDefect(Passes,
+				r.harnessDefect(Passes,
 					"worker %s succeeded in pass %s, and reported %d times that it began and %d times that it ended",
 					n.Node, id, began[key], finished[key])
 			}

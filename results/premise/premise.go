@@ -2,10 +2,11 @@
 // the plan determines must be in the record as planned, within stated bounds. A fact that is recorded twice must be
 // the same in both places. An event never counts as evidence for itself.
 //
-//	for _, d := range premise.Violated(p, h) { ... } // the run is inconclusive
+//	for _, d := range premise.Violated(p, h) { ... } // the run is not valid
 //
-// A failed check means that the record, or the harness that wrote it, cannot be relied on. It says nothing about the
-// store. docs/checks.md lists the checks, and each has a test that makes it fail. The package is pure.
+// A failed check has one of three causes: a damaged record, a harness or machine that did not keep to the plan, or the
+// store. Nothing that a faulty store can cause counts as a damaged record, because that would excuse the store.
+// docs/checks.md lists the checks, and each has a test that makes it fail. The package is pure.
 package premise
 
 import (
@@ -29,9 +30,17 @@ type Defect struct {
 	// Record is set if operations may be missing from the record or differ from what clients did. That may be the
 	// cause of anything that the consistency checks found.
 	Record bool
+	// Finding is set if only the store can cause the defect, provided that the harness is sound. It says in one clause
+	// what the store did, and Why gives the details.
+	Finding string
 }
 
-func (d Defect) String() string { return fmt.Sprintf("%s: %s", d.Premise, d.Why) }
+func (d Defect) String() string {
+	if d.Finding != "" {
+		return fmt.Sprintf("%s: %s: %s", d.Premise, d.Finding, d.Why)
+	}
+	return fmt.Sprintf("%s: %s", d.Premise, d.Why)
+}
 
 // Name identifies a validity check.
 type Name string
@@ -250,31 +259,54 @@ func (r *validator) addFaultEvent(n int, e history.Event) {
 	}
 }
 
-// harnessDefect records a violation in what the harness did.
+// harnessDefect records a violation that the harness, a busy machine, slow links or a fault can cause. A faulty store
+// may cause it too.
 func (r *validator) harnessDefect(n Name, format string, args ...any) {
-	r.violations = append(r.violations, Defect{n, fmt.Sprintf(format, args...), false})
+	r.violations = append(r.violations, Defect{Premise: n, Why: fmt.Sprintf(format, args...)})
 }
 
-// recordDefect records a violation that makes the recorded operations unreliable.
+// recordDefect records a violation that makes the recorded operations unreliable. It overrides failed checks, so a
+// faulty store must be unable to cause it.
 func (r *validator) recordDefect(n Name, format string, args ...any) {
-	r.violations = append(r.violations, Defect{n, fmt.Sprintf(format, args...), true})
+	r.violations = append(r.violations, Defect{Premise: n, Why: fmt.Sprintf(format, args...), Record: true})
 }
 
-// defects returns the first few violations of each check, and how many more there are.
+// storeDefect records a violation that only the store can cause. finding is that of Defect.
+func (r *validator) storeDefect(n Name, finding, format string, args ...any) {
+	r.violations = append(r.violations, Defect{Premise: n, Why: fmt.Sprintf(format, args...), Finding: finding})
+}
+
+// answerDefect records an impossible field in an answer of the member. reckon's own clients record what the store
+// sent, but a client program may have reported it wrongly.
+func (r *validator) answerDefect(n Name, member, format string, args ...any) {
+	if r.plan.Options.ClientCmd != "" {
+		r.recordDefect(n, format, args...)
+		return
+	}
+	r.storeDefect(n, cmp.Or(member, "the store")+" sent an impossible answer", format, args...)
+}
+
+// defects returns the first few violations of each check and cause, and how many more there are.
 func (r *validator) defects() []Defect {
 	slices.SortStableFunc(r.violations, func(a, b Defect) int {
 		return cmp.Compare(slices.Index(Names, a.Premise), slices.Index(Names, b.Premise))
 	})
-	count := map[Name]int{}
+	type kind struct {
+		premise       Name
+		record, store bool
+	}
+	count, lastListed := map[kind]int{}, map[kind]int{}
 	var all []Defect
 	for _, d := range r.violations {
-		if count[d.Premise]++; count[d.Premise] <= maxListedDefects {
+		k := kind{d.Premise, d.Record, d.Finding != ""}
+		count[k]++
+		if count[k] <= maxListedDefects {
+			lastListed[k] = len(all)
 			all = append(all, d)
 		}
 	}
-	for i := range all {
-		last := i == len(all)-1 || all[i+1].Premise != all[i].Premise
-		if more := count[all[i].Premise] - maxListedDefects; last && more > 0 {
+	for k, i := range lastListed {
+		if more := count[k] - maxListedDefects; more > 0 {
 			all[i].Why += fmt.Sprintf(", and %d more of the kind", more)
 		}
 	}

@@ -69,7 +69,8 @@ func (r *validator) checkServingKey(o *history.Op) {
 		return
 	}
 	if o.Outcome == history.OK && r.settled && !r.inChangeLog(o) {
-		r.recordDefect(Serving, "%s is not in the store's account as it was written", o)
+		r.storeDefect(Serving, o.Via+" acknowledged a write that differs from the store's history",
+			"%s is not in the store's account as it was written", o)
 	}
 	if o.Call < r.phaseStart["settle"] {
 		r.recordDefect(Serving, "%s is a write of the reserved key, before the cluster was to settle", o)

@@ -32,14 +32,10 @@ func (r *validator) reportsRevisions() bool {
 func (r *validator) checkTimes() {
 	stages, hasStoreRevisions := r.stageSpans(), r.hasStoreRevisions()
 	for _, o := range r.history.Each() {
-		why := extendedFieldError(o)
-		if why == "" && r.reportsRevisions() {
-			why = storeRevisionError(o, hasStoreRevisions)
-		}
-		if why != "" {
+		if why := extendedFieldError(o); why != "" {
 			r.recordDefect(Times, "%s %s", o, why)
 		} else if r.checkOpTimes(o, stages[o.Stage]) && r.checkOpOutcome(o) && r.checkOpMembers(o) {
-			r.checkOpResult(o)
+			r.checkOpResult(o, hasStoreRevisions)
 		}
 	}
 }
@@ -127,18 +123,30 @@ func (r *validator) checkOpMembers(o *history.Op) bool {
 }
 
 // checkOpResult checks that the operation has a value, a revision and a version exactly where it should.
-func (r *validator) checkOpResult(o *history.Op) {
+// hasStoreRevisions says whether the recording has the store's revision and the key's creation revision.
+func (r *validator) checkOpResult(o *history.Op, hasStoreRevisions bool) {
 	answered := o.Outcome == history.OK
 	needsRevision := r.reportsRevisions() && isSingleKeyOp(o) && (o.Kind == history.Write || o.Value != "")
 	lacksRevision := o.Revision < reckon.FirstRevision || (o.Kind == history.Read && o.Version == 0)
 	hasResult := (o.Kind == history.Read && o.Value != "") || o.Revision != 0 || o.Version != 0
+	hasStoreFields := r.reportsRevisions() && (o.Store != 0 || o.Created != 0)
+	noSingleValue := o.Txn != nil || (o.Version == 0 && o.Value == "")
 	switch {
-	case answered && needsRevision && lacksRevision:
-		r.recordDefect(Times, "%s was answered without a revision or version, which the store reports", o)
-	case min(o.Revision, o.Version) < 0 || (o.Kind == history.Write && o.Version != 0):
-		r.recordDefect(Times, "%s has revision %d and version %d", o, o.Revision, o.Version)
-	case !answered && hasResult:
+	case !answered && (hasResult || hasStoreFields):
 		r.recordDefect(Times, "%s was not answered, and has an answer", o)
+	case !answered:
+	case o.Kind == history.Write && o.Version != 0:
+		r.recordDefect(Times, "%s has revision %d and version %d", o, o.Revision, o.Version)
+	case needsRevision && lacksRevision:
+		r.answerDefect(Times, o.Member, "%s was answered without a revision or version, which the store reports", o)
+	case min(o.Revision, o.Version) < 0:
+		r.answerDefect(Times, o.Member, "%s has revision %d and version %d", o, o.Revision, o.Version)
+	case o.Kind == history.Read && noSingleValue && o.Revision != 0:
+		r.answerDefect(Times, o.Member, "%s has the revision of a value, and read none", o)
+	case r.reportsRevisions():
+		if why := storeRevisionError(o, hasStoreRevisions); why != "" {
+			r.answerDefect(Times, o.Member, "%s %s", o, why)
+		}
 	}
 }
 
@@ -148,7 +156,6 @@ func isSingleKeyOp(o *history.Op) bool { return o.Txn == nil && o.Verb == histor
 // extendedFieldError returns what is wrong with the fields that single-key reads and writes do not need, or "".
 func extendedFieldError(o *history.Op) string {
 	plain := isSingleKeyOp(o) && !o.Serializable && o.Lease == 0 && o.Lock == ""
-	noSingleValue := o.Txn != nil || (o.Version == 0 && o.Value == "")
 	switch {
 	case o.Stage != history.Load && !plain:
 		return "is no plain read or write, which is all that there is besides the load"
@@ -158,8 +165,6 @@ func extendedFieldError(o *history.Op) string {
 		return "is a transaction, and has fields that belong to another operation"
 	case o.Txn != nil && hasStrayTxnField(o.Txn):
 		return "is a transaction with a part that has fields of another kind of part"
-	case o.Kind == history.Read && noSingleValue && o.Revision != 0:
-		return "has the revision of a value, and read none"
 	}
 	return durationFieldError(o)
 }
@@ -187,6 +192,7 @@ func isWellFormedTxnOp(o *history.Op) bool {
 func durationFieldError(o *history.Op) string {
 	impossibleWait := min(o.Waited, o.Queued) < 0 || o.Queued+o.Waited > max(0, o.Return-o.Call)
 	needsTTL := o.Verb == history.Grant || (o.Verb == history.KeepAlive && o.Outcome == history.OK)
+	granted := o.Verb == history.Grant && o.Outcome == history.OK // the TTL is the store's; see checkClientOps
 	switch {
 	case o.Paused != 0 && o.Lock == "":
 		return "stood still with a lock, and has none"
@@ -196,7 +202,7 @@ func durationFieldError(o *history.Op) string {
 		return "waited for a lock that it did not ask for, or for longer than it took"
 	case o.Lapsed < 0 || (o.Lapsed != 0 && o.Verb != history.Revoke):
 		return "says that a session had lapsed, and revokes none"
-	case o.TTL < 0 || (o.TTL != 0) != needsTTL:
+	case !granted && (o.TTL < 0 || (o.TTL != 0) != needsTTL):
 		return "has a time to live without a lease, or the other way round"
 	}
 	return ""

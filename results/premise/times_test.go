@@ -25,21 +25,3 @@ func TestReadsWithoutAValue(t *testing.T) {
 		}
 	}
 }
-
-func TestOnlyAValueHasARevision(t *testing.T) {
-	for _, tc := range []struct {
-		name string
-		read history.Op
-		want bool
-	}{
-		{"a value", history.Op{Value: "a", Version: 1, Revision: 2}, true},
-		{"an empty value", history.Op{Version: 1, Revision: 2}, true},
-		{"a missing key", history.Op{}, true},
-		{"a missing key with a revision", history.Op{Revision: 2}, false},
-	} {
-		tc.read.Kind, tc.read.Outcome = history.Read, history.OK
-		if why := extendedFieldError(&tc.read); (why == "") != tc.want {
-			t.Errorf("%s: got %q, want accepted = %t", tc.name, why, tc.want)
-		}
-	}
-}

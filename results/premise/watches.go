@@ -41,7 +41,7 @@ func (r *validator) checkWatchStream(client string, planned reckon.Watch, notice
 	var last, opened *history.Notice
 	next := int64(0) // the next revision that the stream needs; 0 if not yet known
 	for _, n := range notices {
-		why := ""
+		why, answerError := "", "" // what is wrong with the record, and with what the store sent
 		if n.Kind == history.WatchOpened {
 			opened = n
 		}
@@ -61,14 +61,16 @@ func (r *validator) checkWatchStream(client string, planned reckon.Watch, notice
 		case n.Member != opened.Member:
 			why = fmt.Sprintf("comes from %s; the stream was opened through %s", n.Member, opened.Member)
 		case last.Kind == history.WatchOpened && (n.Kind == history.WatchEvents || n.Kind == history.WatchProgress):
-			why = "comes before the store confirmed the stream"
+			answerError = "comes before the store confirmed the stream"
 		case n.Compacted > 0 && !r.mayCompact():
-			why = "is spared what was compacted, and nobody compacts the store"
+			answerError = "is spared what was compacted, and nobody compacts the store"
 		default:
-			why = noticeFieldError(n)
+			why, answerError = noticeFieldError(n), noticeAnswerError(n)
 		}
 		if why != "" {
 			r.recordDefect(Watches, "%v %s", n, why)
+		} else if answerError != "" {
+			r.answerDefect(Watches, n.Member, "%v %s", n, answerError)
 		}
 		last, next = n, nextRevision(n, next)
 	}
@@ -92,8 +94,8 @@ func nextRevision(n *history.Notice, next int64) int64 {
 		return n.Store + 1
 	case n.Kind == history.WatchCanceled:
 		return max(next, n.Compacted)
-	case n.Kind == history.WatchEvents:
-		return max(next, newestRevision(n.Changes)+1)
+	case n.Kind == history.WatchEvents && len(n.Changes) > 0: // as for clients, the last event counts
+		return max(next, n.Changes[len(n.Changes)-1].Revision+1)
 	}
 	return next
 }
@@ -122,25 +124,39 @@ func openingError(planned reckon.Watch, n, last *history.Notice, next int64) str
 	return ""
 }
 
-// noticeFieldError returns what is wrong with the fields of a message from the store, or "".
+// noticeAnswerError returns what is wrong with the fields that the store sent in a message, or "".
+func noticeAnswerError(n *history.Notice) string {
+	canceled := n.Kind == history.WatchCanceled
+	compacted := canceled && n.Compacted > 0 // etcd may send no other field with it
+	switch {
+	case (n.Store == 0 && n.Kind != history.WatchLost && !compacted) || n.Store < 0:
+		return "lacks the store's revision"
+	case canceled && !compacted && n.Error == "":
+		return "lacks a reason"
+	case n.Compacted < 0:
+		return "speaks of compaction"
+	case len(n.Changes) > 0 && n.Store < newestRevision(n.Changes):
+		return "has events from after the store's revision"
+	}
+	return ""
+}
+
+// noticeFieldError returns what is wrong with how the client recorded a message from the store, or "".
 func noticeFieldError(n *history.Notice) string {
-	lost := n.Kind == history.WatchLost
-	compacted := n.Kind == history.WatchCanceled && n.Compacted > 0 // etcd may send no other field with it
+	lost, canceled := n.Kind == history.WatchLost, n.Kind == history.WatchCanceled
 	switch {
 	case hasRequestFields(n):
 		return "has what belongs to the opening of a stream"
-	case (lost == (n.Store != 0) && !compacted) || n.Store < 0:
-		return "lacks the store's revision, or should have none"
-	case (n.Error != "") != (lost || n.Kind == history.WatchCanceled) && !compacted:
+	case lost && n.Store != 0:
+		return "has the store's revision, and should have none"
+	case (n.Error != "") != lost && !canceled:
 		return "lacks a reason, or should have none"
-	case (n.Compacted != 0 && n.Kind != history.WatchCanceled) || n.Compacted < 0:
+	case n.Compacted != 0 && !canceled:
 		return "speaks of compaction"
 	case (len(n.Changes) > 0) != (n.Kind == history.WatchEvents):
 		return "lacks events, or should have none"
 	case slices.ContainsFunc(n.Changes, func(c history.Change) bool { return c.Member != "" }):
 		return "has an event with a member of its own"
-	case len(n.Changes) > 0 && n.Store < newestRevision(n.Changes):
-		return "has events from after the store's revision"
 	}
 	switch n.Kind {
 	case history.WatchCreated, history.WatchEvents, history.WatchProgress, history.WatchCanceled, history.WatchLost:

@@ -19,7 +19,7 @@ func TestRefusalOfCompactedRevisions(t *testing.T) {
 		{history.Notice{Kind: history.WatchCanceled}, false},
 		{history.Notice{Kind: history.WatchProgress}, false},
 	} {
-		if why := noticeFieldError(&x.n); (why == "") != x.ok {
+		if why := noticeAnswerError(&x.n); (why == "") != x.ok {
 			t.Errorf("%+v: %q", x.n, why)
 		}
 	}

@@ -113,7 +113,8 @@ var verdictMeanings = map[results.Status]string{
 		"The verdict is about data and recovery, not about outages during a fault.",
 	results.StatusHarness: "The run failed a validity check, so it neither passes nor fails the system. " +
 		"What follows may help to find out why.",
-	results.StatusUnknown: "Not a pass: no violation was found, but not everything that should be checked was.",
+	results.StatusUnknown: "Not a pass: no violation was found, but a check is undecided, " +
+		"or the store did something that the checks cannot explain.",
 }
 
 // pageData is the input of the template.

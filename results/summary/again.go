@@ -57,10 +57,14 @@ func Again(dir *results.Dir) (results.Summary, error) {
 	}
 	updated := Of(h, info, recorded.Checks)
 	updated.RecordLines = recorded.RecordLines
-	if recorded.Verdict == results.StatusHarness && updated.Verdict != results.StatusHarness {
-		// The reason was a failed validity check, and those are not run here.
-		updated.Verdict, updated.Reason, updated.Harness = recorded.Verdict, recorded.Reason, recorded.Harness
+	// Validity checks are not run here, so what they found is kept.
+	wasInconclusive := recorded.Verdict == results.StatusHarness && updated.Verdict != results.StatusHarness
+	if wasInconclusive {
 		updated.Findings.Doubts = slices.Insert(updated.Findings.Doubts, 0, results.DoubtHarness)
+	}
+	if wasInconclusive || len(recorded.StoreFindings) > 0 {
+		updated.Verdict, updated.Reason = recorded.Verdict, recorded.Reason
+		updated.Harness, updated.StoreFindings = recorded.Harness, recorded.StoreFindings
 		updated.Answer = Sentences(updated)
 	}
 	return updated, nil
@@ -109,7 +113,7 @@ func InfoOfPlan(p *plan.Plan, f results.PlanFile, notes []string) Info {
 	}
 	in.Leaderless, in.UserData, in.InMatrix = p.Setting.Leaderless, p.HasUserData(), f.Origin.Cell
 	in.Notes = append(in.Notes, planNotes(p, f)...)
-	in.Warnings = preview.FlagWarnings(p)
+	in.Warnings = slices.Concat(f.AttemptWarnings, preview.FlagWarnings(p))
 	_, in.Raft = p.System.(ability.RaftStore)
 	in.HostRate = p.Options.HostRate
 	in.OtherCongestionControl = p.Options.CongestionControl != congestion.Default &&

@@ -75,6 +75,9 @@ func addCheckCounts(f *results.Findings, s *results.Summary) {
 		}
 		f.Watchers, f.Unfenced = cmp.Or(c.Watchers, f.Watchers), cmp.Or(c.Unfenced, f.Unfenced)
 	}
+	if verdict.HasUncountedStaleRead(s.Checks) {
+		f.Stale = nil
+	}
 }
 
 // minOutlivedMillis is how long keys must outlive their leases to be reported.

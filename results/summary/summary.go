@@ -31,7 +31,7 @@ func Of(h *history.History, info Info, checks []check.Result) results.Summary {
 		s.Writes = &results.Writes{Followed: l.Of, Lost: l.N}
 	}
 	for _, c := range s.Checks {
-		if c.Reads != nil {
+		if c.Reads != nil && !verdict.HasUncountedStaleRead(s.Checks) {
 			s.Reads = c.Reads
 		}
 	}

@@ -16,6 +16,7 @@ import (
 	"github.com/reckon-bench/reckon/internal/command/exit"
 	"github.com/reckon-bench/reckon/internal/result/inputs"
 	"github.com/reckon-bench/reckon/internal/result/userdata"
+	"github.com/reckon-bench/reckon/internal/result/verdict"
 	"github.com/reckon-bench/reckon/internal/syntax/noun"
 	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/reckon/history"
@@ -210,5 +211,8 @@ func reportRetry(r series.Run, err error, aside string) error {
 		why = err.Error()
 	}
 	fmt.Fprintf(os.Stderr, "  %s is inconclusive, again: %s\n", r.Dir, history.Printable(why))
+	if found := verdict.FoundByAttempt(r.Summary); found != "" {
+		fmt.Fprintln(os.Stderr, "  warning:", history.Printable(verdict.AttemptWarning(found, aside)))
+	}
 	return nil
 }

@@ -113,7 +113,11 @@ func thresholdWord(v check.Verdict) string {
 // inconclusiveRows shows the validity checks that the run failed, or why its verdict is unknown.
 func inconclusiveRows(r run) (rows []Row) {
 	for _, why := range r.Harness {
-		rows = append(rows, Row{Label: "inconclusive", Detail: why, Level: Warning})
+		label := "inconclusive"
+		if slices.Contains(r.StoreFindings, why) {
+			label = "store"
+		}
+		rows = append(rows, Row{Label: label, Detail: why, Level: Warning})
 	}
 	if r.TooBusy {
 		remedy := "stop other work, or lower --rate; --retry-harness 2 repeats such a run"
@@ -122,7 +126,7 @@ func inconclusiveRows(r run) (rows []Row) {
 		}
 		rows = append(rows, Row{Label: "remedy", Detail: remedy})
 	}
-	if r.Verdict == results.StatusUnknown {
+	if r.Verdict == results.StatusUnknown && len(r.StoreFindings) == 0 {
 		rows = append(rows, Row{Label: "unknown", Detail: r.Reason, Level: Warning})
 	}
 	return rows

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/reckon-bench/reckon/internal/result/verdict"
 	"github.com/reckon-bench/reckon/internal/syntax/noun"
 	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/results"
@@ -17,7 +18,11 @@ func lostWriteRows(r run) []Row {
 	l, acknowledged := r.Findings.Lost, r.Stages.Writes()
 	switch {
 	case l == nil && acknowledged > 0:
-		return []Row{{Label: labelOf("lost writes"), Value: uncertainMark, Detail: "no check could follow the writes"}}
+		why := "no check could follow the writes"
+		if c := cmp.Or(failedCheck(r, "durable"), failedCheck(r, "revisions")); c != nil {
+			why = "not counted, because " + verdict.CheckName(*c) + " failed"
+		}
+		return []Row{{Label: labelOf("lost writes"), Value: uncertainMark, Detail: why}}
 	case l == nil || l.Of == 0:
 		return nil
 	}
@@ -71,6 +76,9 @@ func lateWriteRows(r run) []Row {
 func staleReadRows(r run) (rows []Row) {
 	if s := r.Findings.Stale; s != nil && s.Of > 0 {
 		rows = append(rows, Row{labelOf("stale reads"), countOf(s.N, s.Of), staleness(s), levelIf(s.N > 0, Warning)})
+	}
+	if verdict.HasUncountedStaleRead(r.Checks) {
+		rows = append(rows, Row{Label: labelOf("stale reads"), Value: "at least 1", Level: Warning})
 	}
 	if s := r.Findings.Serializable; s != nil {
 		rows = append(rows,

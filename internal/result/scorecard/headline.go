@@ -11,11 +11,12 @@ import (
 	"github.com/reckon-bench/reckon/results"
 )
 
-// maxHeadlineWords bounds the headline, with its status. The reason is cut to fit, but not below minReasonWords. After
-// that the last slots are left out. The rows have the whole text.
+// maxHeadlineWords bounds the headline, with its status. The reason is cut to fit, but not below minReasonWords, or
+// minViolationWords for a violation. After that the last slots are left out. The rows have the whole text.
 const (
-	maxHeadlineWords = 40
-	minReasonWords   = 12
+	maxHeadlineWords  = 40
+	minReasonWords    = 12
+	minViolationWords = 22
 )
 
 // slots are the parts of the headline that follow the reason.
@@ -54,7 +55,11 @@ func headline(r run) string {
 		}
 	}
 	reasonWords := len(strings.Fields(reason))
-	fill(false, min(reasonWords, minReasonWords))
+	if c := firstViolation(r); c != nil && c.Brief != "" {
+		fill(false, min(reasonWords, minViolationWords))
+	} else {
+		fill(false, min(reasonWords, minReasonWords))
+	}
 	fill(true, reasonWords)
 	return cmp.Or(strings.TrimSpace(firstWords(reason, room)+strings.Join(sentences, "")), "Outage not measured.")
 }
@@ -144,7 +149,7 @@ func lostWritesSlot(r run) string {
 		}
 		return slot
 	}
-	if r.Stages.Writes() > 0 {
+	if r.Stages.Writes() > 0 && failedCheck(r, "durable") == nil {
 		return "Lost writes unknown"
 	}
 	return ""
@@ -180,12 +185,25 @@ func firstReason(r run) string {
 	return r.Reason
 }
 
-// firstViolation returns the first check that makes the run invalid, or nil if the run is not invalid.
+// firstViolation returns the check that the headline of an invalid run describes: "durable" if it failed, or else the
+// first that did. It returns nil if the run is not invalid.
 func firstViolation(r run) *check.Result {
-	if i := slices.IndexFunc(r.Checks, isViolation); i >= 0 && r.Verdict == results.StatusInvalid {
-		return &r.Checks[i]
+	if r.Verdict != results.StatusInvalid {
+		return nil
+	}
+	if i := slices.IndexFunc(r.Checks, isViolation); i >= 0 {
+		return cmp.Or(failedCheck(r, "durable"), &r.Checks[i])
 	}
 	return nil
+}
+
+// failedCheck returns the check of that name if it found a violation, or nil.
+func failedCheck(r run, name string) *check.Result {
+	i := slices.IndexFunc(r.Checks, func(c check.Result) bool { return isViolation(c) && verdict.CheckName(c) == name })
+	if i < 0 {
+		return nil
+	}
+	return &r.Checks[i]
 }
 
 // maxNameWords bounds a name that users chose, such as that of a region or of a fault that they marked.

@@ -12,16 +12,17 @@ import (
 	"github.com/reckon-bench/reckon/results/numbers"
 )
 
-// A defect is a reason why a run is inconclusive.
+// A defect is a reason why a run is not valid, although no check may have failed.
 type defect struct {
 	why      string
-	inRecord bool // operations or events may be missing
-	tooBusy  bool // the machine was too busy to keep time
-	unhealed bool // a fault may have stayed in effect
-	ofLoad   bool // it concerns only reckon's own operations
+	finding  string // what the store did, if nothing else can cause the defect; all others make a run inconclusive
+	inRecord bool   // operations or events may be missing
+	tooBusy  bool   // the machine was too busy to keep time
+	unhealed bool   // a fault may have stayed in effect
+	ofLoad   bool   // it concerns only reckon's own operations
 }
 
-// defects lists everything that makes a run inconclusive. Anything that an interruption explains is not a defect,
+// defects lists the run's defects. Anything that an interruption explains is not a defect,
 // because the verdict of such a run is unknown at best.
 func (r reading) defects(s *results.Summary) []defect {
 	d := r.reportedDefects()
@@ -34,9 +35,25 @@ func (r reading) defects(s *results.Summary) []defect {
 	d = append(d, r.linkDefects(s)...)
 	d = append(d, r.settlingDefects()...)
 	for _, x := range r.Info.Premises {
-		d = append(d, defect{why: x.String(), inRecord: x.Record, ofLoad: slices.Contains(loadPremises, x.Premise)})
+		d = append(d, defect{
+			why: x.String(), finding: x.Finding, inRecord: x.Record, ofLoad: slices.Contains(loadPremises, x.Premise),
+		})
 	}
 	return d
+}
+
+// splitFindings separates the defects that only the store can cause from the others. In a damaged record, nothing is
+// certain to be the store's.
+func splitFindings(all []defect) (findings, others []defect) {
+	isDamaged := slices.ContainsFunc(all, func(d defect) bool { return d.inRecord })
+	for _, d := range all {
+		if d.finding != "" && !isDamaged {
+			findings = append(findings, d)
+		} else {
+			others = append(others, d)
+		}
+	}
+	return findings, others
 }
 
 // reportedDefects returns the defects that the run itself recorded.

@@ -19,7 +19,8 @@ import (
 // reading is a history whose verdict is to be found.
 type reading struct{ *numbers.Reading }
 
-// Decide sets Verdict, Reason, Harness, TooBusy and Interrupted in a summary that has its numbers and checks.
+// Decide sets Verdict, Reason, Harness, StoreFindings, TooBusy and Interrupted in a summary that has its numbers and
+// checks.
 //
 // A defect makes the run inconclusive, unless a check found a violation. Suppose that the generator lagged, and that
 // two reads contradict each other. The lag spoils the numbers, but it cannot make a correct store answer that way.
@@ -32,6 +33,9 @@ type reading struct{ *numbers.Reading }
 //
 // Nor does it hold for a failure to recover, which a busy machine or a failed heal can cause in a correct system.
 // Decide changes the result of such a check to Unknown.
+//
+// A defect that only the store can cause is no reason to repeat a run, because the next run may not show it. Without a
+// violation or another defect, it makes the verdict unknown.
 func Decide(s *results.Summary, record *numbers.Reading) {
 	r := reading{record}
 	s.Interrupted = r.wasInterrupted()
@@ -41,6 +45,7 @@ func Decide(s *results.Summary, record *numbers.Reading) {
 	if r.isDrilled() {
 		defects = r.drillDefects(s, defects)
 	}
+	findings, defects := splitFindings(defects)
 	s.Harness = []string{}
 	incomplete := r.isTruncated()
 	for _, d := range defects {
@@ -50,6 +55,11 @@ func Decide(s *results.Summary, record *numbers.Reading) {
 		s.Harness = append(s.Harness, d.why)
 		incomplete = incomplete || d.inRecord
 	}
+	s.StoreFindings = nil
+	for _, d := range findings {
+		s.StoreFindings = append(s.StoreFindings, d.why)
+	}
+	s.Harness = append(s.Harness, s.StoreFindings...)
 	invalid := CheckNames(s.Checks, check.Invalid)
 	unknown := CheckNames(s.Checks, check.Unknown)
 	if r.isDrilled() {
@@ -75,6 +85,9 @@ func Decide(s *results.Summary, record *numbers.Reading) {
 	case s.Interrupted && (!r.Info.Session || r.isTruncated()):
 		s.Verdict = results.StatusUnknown
 		s.Reason = "The run was cut short" + r.interruptionCause() + "; no violation was found up to then."
+	case len(findings) > 0:
+		s.Verdict = results.StatusUnknown
+		s.Reason = findings[0].finding + ". No check failed."
 	case len(s.Checks) == 0:
 		s.Verdict = results.StatusUnknown
 		s.Reason = "Nothing was checked."

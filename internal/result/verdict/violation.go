@@ -1,6 +1,7 @@
 package verdict
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -19,15 +20,19 @@ func CheckTitle(name string) string { return strings.Join(slices.Compact(strings
 // guarantees names what a check judges, by the check's name.
 var guarantees = map[string]string{
 	"durable": "Durability", "linearizable": "Linearizability", "replicas": "Agreement of replicas",
-	"recovers": "Recovery",
+	"recovers": "Recovery", "revisions": "Order of revisions", "watch": "Watch guarantee", "lease": "Lease guarantee",
+	"lock": "Mutual exclusion", "cycles": "Strict serializability", "sessions": "Session guarantee",
 }
 
-// violations returns a sentence for each guarantee that the run violated.
+// violations returns a sentence for each guarantee that the run violated. Several checks may find the same.
 func violations(s results.Summary) string {
 	var sentences []string
 	for _, c := range s.Checks {
-		if c.Verdict == check.Invalid && !c.NotGuaranteed {
-			sentences = append(sentences, Violation(s, c))
+		if c.Verdict != check.Invalid || c.NotGuaranteed {
+			continue
+		}
+		if sentence := Violation(s, c); !slices.Contains(sentences, sentence) {
+			sentences = append(sentences, sentence)
 		}
 	}
 	return strings.Join(sentences, " ")
@@ -52,12 +57,24 @@ func Violation(s results.Summary, c check.Result) string {
 		}
 		wait := amount.Length(1e3 * s.Unsettled.Timeout)
 		return "Recovery violated: " + what + " within " + wait + " (--settle-timeout)."
+	case c.StaleRead:
+		return "Stale read: " + c.Brief + "."
+	case c.Brief != "":
+		return cmp.Or(guarantees[name], name) + " violated: " + c.Brief + "."
 	case guarantees[name] != "":
 		return guarantees[name] + " violated."
 	case c.Detail != "":
 		return "Violated: " + name + ": " + withoutQuotedOutput(c.Detail) + "."
 	}
 	return "Violated: " + name + "."
+}
+
+// HasUncountedStaleRead reports whether a check proved a stale read, although none is counted. The count includes only
+// reads of the load that missed an acknowledged write of their own key.
+func HasUncountedStaleRead(checks []check.Result) bool {
+	isProof := func(c check.Result) bool { return c.Verdict == check.Invalid && c.StaleRead }
+	isCounted := func(c check.Result) bool { return c.Reads != nil && c.Reads.Stale > 0 }
+	return slices.ContainsFunc(checks, isProof) && !slices.ContainsFunc(checks, isCounted)
 }
 
 // How many keys, files and nodes a sentence names.

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/reckon-bench/reckon/internal/result/drilldir"
+	"github.com/reckon-bench/reckon/internal/result/verdict"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/matrix/index"
 	"github.com/reckon-bench/reckon/results/series"
@@ -78,13 +79,15 @@ func (d *Dir) reopen(c *index.Cell, retries int) error {
 	if err != nil {
 		return err
 	}
-	c.Attempts = append(o.Attempts, attempt(o, where))
+	c.Attempts = append(o.Attempts, d.attempt(o, where))
 	c.State, c.Outcome = index.Waiting, nil
 	return d.saveProgress()
 }
 
-func attempt(o *index.Outcome, where string) index.Attempt {
-	return index.Attempt{Verdict: o.Verdict, Reason: o.Reason, Dir: where, Took: o.Took}
+// attempt describes a run that was set aside in where.
+func (d *Dir) attempt(o *index.Outcome, where string) index.Attempt {
+	s, _ := series.Summary(d.Path(where)) // an attempt without a summary has found nothing
+	return index.Attempt{Verdict: o.Verdict, Reason: o.Reason, Dir: where, Took: o.Took, Found: verdict.FoundByAttempt(s)}
 }
 
 // A session is one invocation that runs cells of a matrix. Its methods are called one at a time.
@@ -125,7 +128,7 @@ func (r *session) plans(yield func(*index.Cell, series.Plan) bool) {
 func (r *session) again(run series.Run, err error, aside string) error {
 	i := slices.IndexFunc(r.Index.Cells, func(c *index.Cell) bool { return c.Name == run.Name })
 	c := r.Index.Cells[i]
-	c.Attempts = append(c.Attempts, attempt(outcome(c, run, err), aside))
+	c.Attempts = append(c.Attempts, r.attempt(outcome(c, run, err), aside))
 	return r.saveProgress()
 }
 

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/reckon-bench/reckon/internal/result/scorecard"
+	"github.com/reckon-bench/reckon/internal/result/verdict"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/matrix"
 )
@@ -228,6 +229,8 @@ type Attempt struct {
 	Reason  string         `json:"reason"`
 	Dir     string         `json:"dir"` // where it is kept, below the matrix's directory
 	Took    float64        `json:"took_s"`
+	// Found says what the attempt found wrong with the store, such as "failed durable". It is absent if it found nothing.
+	Found string `json:"found,omitempty"`
 }
 
 // Statuses returns all verdicts, the worst first.
@@ -294,6 +297,35 @@ func (x *Index) Settle() {
 	if doubts := x.Doubts.String(); doubts != "" {
 		x.Reason += " Warning: " + doubts + "."
 	}
+	x.Reason += attemptWarnings(x.Cells)
+}
+
+// maxAttemptWarnings is how many attempts the reason of a matrix names.
+const maxAttemptWarnings = 3
+
+// attemptWarnings returns a sentence for each attempt that was set aside, although it found something wrong with the
+// store.
+func attemptWarnings(cells []*Cell) (text string) {
+	n := 0
+	for _, c := range cells {
+		attempts := c.Attempts
+		if c.Outcome != nil {
+			attempts = slices.Concat(attempts, c.Outcome.Attempts)
+		}
+		for _, a := range attempts {
+			if a.Found == "" {
+				continue
+			}
+			n++
+			if n <= maxAttemptWarnings {
+				text += " Warning: " + verdict.AttemptWarning(a.Found, a.Dir) + "."
+			}
+		}
+	}
+	if n > maxAttemptWarnings {
+		text += fmt.Sprintf(" So did %d more in %s.", n-maxAttemptWarnings, AsideDir)
+	}
+	return text
 }
 
 // Findings returns what the cell's run showed; nothing where it is not finished.

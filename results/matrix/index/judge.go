@@ -88,8 +88,11 @@ func Crashed(why string, last []string) *Outcome {
 // excerpt returns what a person looks for first in a run that is not valid: what was wrong with the
 // harness, and each check that is not valid with its first operations.
 func excerpt(s results.Summary) (lines []string) {
-	if s.Verdict == results.StatusHarness {
+	switch s.Verdict {
+	case results.StatusHarness:
 		lines = append(lines, s.Harness...)
+	case results.StatusUnknown:
+		lines = append(lines, s.StoreFindings...)
 	}
 	for _, r := range s.Checks {
 		if r.Verdict == check.Valid || r.NotGuaranteed {
