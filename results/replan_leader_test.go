@@ -82,3 +82,33 @@ func TestStoredRunsKeepTheirFirstLeader(t *testing.T) {
 		})
 	}
 }
+
+func TestClientsOfARoleKeepTheirNode(t *testing.T) {
+	for balance, want := range map[string]string{"leader": "n2", "follower": "n3"} {
+		for flag, value := range map[string]string{firstleader.Flag: "n2", "seed": "2", "leader": "n2", "block": "1.2"} {
+			words := plan.Words{System: "etcd", Topology: "simple", Workload: "uniform", Fault: "none"}
+			p, err := plan.New(words, plan.Flags{"balance": {balance}, flag: {value}})
+			if err != nil {
+				t.Fatal(err)
+			}
+			dir, err := results.Create(t.TempDir() + "/run")
+			if err != nil {
+				t.Fatal(err)
+			}
+			defer dir.Close()
+			if err := dir.WritePlan(results.NewPlanFile(p, dir.Path())); err != nil {
+				t.Fatal(err)
+			}
+			for _, rebuild := range []func() (*plan.Plan, results.PlanFile, error){dir.Plan, dir.PlanAgain} {
+				again, _, err := rebuild()
+				if err != nil {
+					t.Fatal(err)
+				}
+				if got := again.Setting.NodeOf("c1"); got != want || again.Leader() != "n2" {
+					t.Errorf("--balance %s --%s %s: got the node %s and the leader %s, want %s and n2",
+						balance, flag, value, got, again.Leader(), want)
+				}
+			}
+		}
+	}
+}
