@@ -41,3 +41,15 @@ func TestClientPoliciesHideNoLostWrite(t *testing.T) {
 		t.Errorf("got %s with the lost writes %+v, want an invalid run that lost some: %s", s.Verdict, lost, s.Reason)
 	}
 }
+
+// c1 is nearest to the leader n1, and balanced clients would send only a third of their load to the paused node.
+func TestAllClientsStayOnTheirFollower(t *testing.T) {
+	t.Parallel()
+	needHosts(t)
+	s := struckRun(t, faultRun{words: "etcd pause --balance follower --fault-target follower --leader n1 " +
+		"--duration 5s --fault-at 1s --fault-for 3s --slo 500ms"})
+	if missed := 1 - s.Degradation.Good.During.Ratio; s.Verdict != results.StatusValid || missed < 0.6 {
+		t.Errorf("got %s with %.0f %% missed during the pause, want a valid run with over 60 %%: %s",
+			s.Verdict, 100*missed, s.Reason)
+	}
+}
