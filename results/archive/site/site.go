@@ -187,6 +187,7 @@ func (s *sheet) list(x *archive.Index, q archive.Query, part int) {
 	all := q.Select(x.Runs)
 	s.Measures, s.Measure = followed(x.Runs), defaultTrend(x)
 	s.All, s.Found, s.Left = len(x.Runs), len(all), x.Left
+	s.Matrices = latestMatrices(x.Matrices)
 	if !s.Static {
 		parts := (len(all) + perPage - 1) / perPage
 		part = max(1, min(part, parts))
