@@ -155,19 +155,7 @@ func (c *Comparison) labelSides() {
 func (c *Comparison) computeResults(primary []measure.Measure) {
 	var all []*Result
 	for _, cell := range c.Cells {
-		chosen := cell.Only
-		if chosen == nil {
-			chosen = slices.DeleteFunc(measure.All(), func(m measure.Measure) bool {
-				return !m.Compared && !isNamed(m, primary)
-			})
-			for _, m := range primary {
-				if i := slices.IndexFunc(chosen, func(c measure.Measure) bool { return c.Name == m.Name }); i >= 0 {
-					chosen[i] = m // it has the user's spelling
-				} else { // it has a selector
-					chosen = append(chosen, m)
-				}
-			}
-		}
+		chosen := cell.chooseMeasures(primary)
 		for side, runs := range cell.Runs {
 			cell.Runs[side] = WithSlices(runs, chosen...)
 		}
@@ -216,6 +204,25 @@ func (c *Comparison) computeResults(primary []measure.Measure) {
 	}
 }
 
+// chooseMeasures returns the measures to test in the cell.
+func (c *Cell) chooseMeasures(primary []measure.Measure) []measure.Measure {
+	if c.Only != nil {
+		return c.Only
+	}
+	testsStall := HasWorkersAlone(slices.Concat(c.Runs[:]...))
+	chosen := slices.DeleteFunc(measure.All(), func(m measure.Measure) bool {
+		return !m.Compared && !isNamed(m, primary) && !(testsStall && m.Name == measure.Stall)
+	})
+	for _, m := range primary {
+		if i := slices.IndexFunc(chosen, func(c measure.Measure) bool { return c.Name == m.Name }); i >= 0 {
+			chosen[i] = m // it has the user's spelling
+		} else { // it has a selector
+			chosen = append(chosen, m)
+		}
+	}
+	return chosen
+}
+
 func betterDirection(m measure.Measure) string {
 	if m.Higher {
 		return "higher"
@@ -253,6 +260,11 @@ func (r *Result) collectValues(c *Cell, blocks design) {
 	sameLoad := r.of.IsThroughput() && !c.comparesLoads()
 	for side, s := range []*Sample{&r.A, &r.B} {
 		for i, run := range c.Runs[side] {
+			hidesEnd := 0.0
+			if slices.Contains(run.hidesEnd, r.Measure) {
+				hidesEnd = 1
+			}
+			r.hidesEnd[side] = append(r.hidesEnd[side], hidesEnd)
 			v, ok := run.Values[r.Measure]
 			switch {
 			case !ok:

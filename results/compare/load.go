@@ -42,6 +42,8 @@ type Run struct {
 	Unanswered map[string]float64
 	// Uncertain names the measures whose values unclear gaps may make larger.
 	Uncertain []string
+	// hidesEnd names the measures that leave out that service was still down when the load ended.
+	hidesEnd []string
 	// Slice is the part of the load that Values describe. It is zero, unless SplitBy made the run.
 	Slice measure.Selector
 	// outcome is what Values were computed from, and sliced lists the measures with a selector that they include.
@@ -209,7 +211,7 @@ func (r *Run) measures() []measure.Measure { return slices.Concat(measures, r.sl
 // setValues computes the measures from the run's outcome. Copies of r keep their values.
 func (r *Run) setValues(all ...measure.Measure) {
 	r.Values, r.Few, r.Unanswered = maps.Clone(r.Values), maps.Clone(r.Few), maps.Clone(r.Unanswered)
-	r.Uncertain = slices.Clone(r.Uncertain)
+	r.Uncertain, r.hidesEnd = slices.Clone(r.Uncertain), slices.Clone(r.hidesEnd)
 	for _, m := range all {
 		name := m.Name
 		if r.Slice != (measure.Selector{}) {
@@ -218,7 +220,8 @@ func (r *Run) setValues(all ...measure.Measure) {
 		delete(r.Values, name)
 		delete(r.Few, name)
 		delete(r.Unanswered, name)
-		r.Uncertain = slices.DeleteFunc(r.Uncertain, func(other string) bool { return other == name })
+		isThis := func(other string) bool { return other == name }
+		r.Uncertain, r.hidesEnd = slices.DeleteFunc(r.Uncertain, isThis), slices.DeleteFunc(r.hidesEnd, isThis)
 		if r.lacksRedefined(m) {
 			continue
 		}
@@ -228,6 +231,9 @@ func (r *Run) setValues(all ...measure.Measure) {
 		reading := m.Read(*r.outcome)
 		if reading.IsUnclear() {
 			r.Uncertain = append(r.Uncertain, name)
+		}
+		if reading.HidesEnd() {
+			r.hidesEnd = append(r.hidesEnd, name)
 		}
 		switch {
 		case reading.MinSamples > 0:

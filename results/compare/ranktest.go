@@ -118,7 +118,7 @@ func (t rankTest) blocks(values [2][]float64) stats.Blocks {
 type testOutcome struct {
 	p              float64
 	side           int  // 1 if the values of B tend to be the larger ones, and -1 if those of A do
-	belowMinChange bool // the sides differ, but by less than the gate's minimum
+	belowMinChange bool // the sides differ, but by less than the minimum change
 }
 
 func (t rankTest) run(values [2][]float64) testOutcome {

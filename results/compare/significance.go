@@ -12,7 +12,8 @@ import (
 const twoTestsFactor = 1.5
 
 // chooseTests sets the tests and the factor for their P. They follow from the sizes of the blocks and the corrected
-// level: a choice by the values would raise the rate of false alarms.
+// level: a choice by the values would raise the rate of false alarms. Runs with the same seed or block form pairs. A
+// gate always adds aligned ranks to the Mann-Whitney test, and other comparisons do so if they have enough pairs.
 func (r *Result) chooseTests(level float64) {
 	coarse, fine := newRankTest(r.design.coarse), newRankTest(r.design.fine)
 	r.tests = []rankTest{coarse}
@@ -49,6 +50,8 @@ func (r *Result) runTests(values [2][]float64) (deciding rankTest) {
 		found := t.run(values)
 		if r.gate != nil {
 			found = r.gate.requireMinChange(t, values, found)
+		} else if least := r.leastChange(); least > 0 {
+			found = (&Gate{MinAmount: least}).requireMinChange(t, values, found)
 		}
 		if t.name() == mannWhitney {
 			r.P = Number(found.p)
@@ -66,6 +69,15 @@ func (r *Result) runTests(values [2][]float64) (deciding rankTest) {
 	r.side = best.side
 	r.belowMinChange = best.belowMinChange
 	return deciding
+}
+
+// leastChange returns by how much the sides of a comparison without a gate must differ, in the measure's unit. As in a
+// gate, a measure that the caller names has no minimum.
+func (r *Result) leastChange() float64 {
+	if r.named {
+		return 0
+	}
+	return r.of.LeastChange
 }
 
 func (r *Result) setShift(blocks stats.Blocks) {
@@ -146,6 +158,7 @@ func (r *Result) setDetectable(level float64) {
 	}
 	for _, t := range r.tests {
 		d, ok := t.detectable(r.Values, level/r.factor, seed.Stream(1, "detectable "+r.Measure))
+		d += r.leastChange()
 		if ok && (!r.Detectable.Finite() || Number(d) < r.Detectable) {
 			r.Detectable = Number(d)
 		}

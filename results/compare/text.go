@@ -31,6 +31,9 @@ func (c *Comparison) sentence(r *Result) string {
 		return r.notComparableText() + "."
 	case r.allServed():
 		return r.Title() + ": no difference shown, as both sides served all that was sent."
+	case r.belowMinChange && r.gate == nil:
+		return fmt.Sprintf("%s: differs by less than %s, which counts only with --measure.",
+			r.Title(), amount.In(r.Unit, r.leastChange()))
 	case r.Differs:
 		return fmt.Sprintf("%s: differs: %s (%s).", r.Title(), r.claim(a, b), r.evidence())
 	}

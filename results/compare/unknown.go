@@ -39,10 +39,22 @@ func (r *Result) misleadingValues() (reason string, p float64) {
 	if reason, p = r.flatteredLatency(); reason == "" {
 		reason, p = r.uncertainMedian()
 	}
+	if reason == "" {
+		reason, p = r.hiddenEnd()
+	}
 	if r.Differs { // the rank test has shown that the sides are not equal
 		p = 0
 	}
 	return reason, p
+}
+
+// hiddenEnd is misleadingValues for values that leave out that service stayed down, in most runs of B but not of A.
+func (r *Result) hiddenEnd() (reason string, p float64) {
+	a, b := r.hidesEnd[0], r.hidesEnd[1]
+	if r.Regression || stats.Median(b) != 1 || stats.Median(a) == 1 {
+		return "", 1
+	}
+	return "service was still down when the load ended in most runs of " + r.sideName(1), stats.MannWhitney(a, b).P
 }
 
 // uncertainMedian is misleadingValues for a median of 0 in B that its records do not show.

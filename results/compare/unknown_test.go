@@ -83,6 +83,28 @@ func TestUsualUnclearGapsStopOnlyAComparisonThatNamesThem(t *testing.T) {
 	}
 }
 
+func TestUsualUnclearGapsPassAComparisonThatDoesNotNameThem(t *testing.T) {
+	m, err := measure.Find(measure.Downtime)
+	if err != nil {
+		t.Fatal(err)
+	}
+	cell := outageCell(make([]float64, 6), make([]float64, 6))
+	cell.Only = []measure.Measure{m}
+	(&Comparison{Cells: []*Cell{cell}}).computeResults(nil)
+	if r := cell.Results[0]; r.Unknown || r.NotComparable == "" {
+		t.Errorf("got unknown=%t and the reason %q, want only a reason", r.Unknown, r.NotComparable)
+	}
+}
+
+// Such a result must wait for more runs, which a gate does only with comparable ones.
+func TestOutagesThatAreAllLongAreComparable(t *testing.T) {
+	cells := []*Cell{outageCell([]float64{1001, 1002, 1003, 1004, 1005, 1006}, []float64{8001, 8002})}
+	(&Comparison{Cells: cells}).computeResults(nil)
+	if reason := cells[0].Results[0].NotComparable; reason != "" {
+		t.Errorf("got the reason %q, want none", reason)
+	}
+}
+
 // Equal sides look most different if one run in six has a long outage, as when a random target is the leader.
 func TestTwelveEqualCellsAreSeldomUnknown(t *testing.T) {
 	const trials, cells, repeats = 2000, 12, 12

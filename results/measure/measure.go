@@ -92,6 +92,7 @@ const (
 	Downtime       = "downtime"
 	LeaderChanges  = "leader changes"
 	PassedPasses   = "passed passes"
+	Stall          = "longest stall"
 	Errors         = "errors"
 	Unanswered     = "unanswered" // finds Errors, under the label that people see
 	SLO            = "slo"

@@ -1,6 +1,7 @@
 package measure
 
 import (
+	"math"
 	"slices"
 
 	"github.com/reckon-bench/reckon/results"
@@ -36,7 +37,7 @@ func (m Measure) Read(o Outcome) (r Reading) {
 		r.most = m.atMost(o)
 	}
 	if m.whole == nil {
-		r.bound, r.why = m.boundOf(o, r.MinSamples)
+		r.bound, r.why = m.boundOf(o, r)
 		return r
 	}
 	for _, slice := range m.slicesOf(o) {
@@ -55,20 +56,21 @@ func (r Reading) IsUnclear() bool {
 	return r.most > r.Value && (r.most-r.Value >= 1e3*results.JustThen || r.most > 2*r.Value)
 }
 
-func (m Measure) boundOf(o Outcome, minSamples int) (_ bound, why string) {
+func (m Measure) boundOf(o Outcome, r Reading) (_ bound, why string) {
+	endsInUnclearGap := m.atMost != nil && math.IsInf(r.most, 1)
 	switch {
 	case o.slice != nil && m.ops != nil && m.ops.staysDown(o):
 		return omitsUnserved, m.Title() + ": still down when the load ended"
 	case m.ofAnswered != nil && m.ofAnswered.staysDown(o):
 		return omitsUnserved, "the store did not recover; " + m.ofAnswered.unansweredText(o)
-	case m.OmitsUnanswered && minSamples == 0 && m.ops.heldUpShare(o) > m.tail:
+	case m.OmitsUnanswered && r.MinSamples == 0 && m.ops.heldUpShare(o) > m.tail:
 		return omitsUnserved, "a node or client was still down when the load ended; " + m.ops.unansweredText(o)
 	case m.Name == AfterHeal && slices.Contains(o.Unavailability.Censored, true):
 		return omitsFault,
 			m.Title() + " is not known, as service did not come back from every fault before the load ended"
 	case m.needsLeader && endsWithoutLeader(o):
 		return cutShort, "the cluster had no working leader when the load ended"
-	case m.growsUntilEnd && m.waitsAtEnd(o):
+	case (m.growsUntilEnd || endsInUnclearGap) && m.waitsAtEnd(o):
 		return cutShort, "service was still down when the load ended"
 	}
 	return noBound, ""

@@ -1,6 +1,8 @@
 package measure_test
 
 import (
+	"math"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -9,6 +11,8 @@ import (
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/results"
+	"github.com/reckon-bench/reckon/results/archive"
+	"github.com/reckon-bench/reckon/results/compare"
 	"github.com/reckon-bench/reckon/results/measure"
 )
 
@@ -32,15 +36,17 @@ var metByADeadStore = map[string]string{
 }
 
 func TestADeadMajorityMeetsNoLimitOnATime(t *testing.T) {
-	const dead = " kill-n kill-n=2 duration=12s max-key=9 "
-	var runs []results.Summary
-	for _, line := range []string{
-		"uniform" + dead + "fault-at=4s rate=100",
-		"uniform" + dead + "fault-at=10s rate=2 number-clients=3",
-		"uniform" + dead + "fault-at=11.7s rate=30",
-		"watch" + dead + "fault-at=6s rate=50",
+	type pair struct{ alive, dead results.Summary }
+	var runs []pair
+	for _, load := range [][2]string{
+		{"uniform", "fault-at=4s rate=100"},
+		{"uniform", "fault-at=10s rate=2 number-clients=3"},
+		{"uniform", "fault-at=11.7s rate=30"},
+		{"watch", "fault-at=6s rate=50"},
 	} {
-		runs = append(runs, simulated("etcd simple "+line).summarise(t))
+		line := "etcd simple " + load[0] + " kill-n duration=12s max-key=9 slo=1s " + load[1]
+		alive, dead := simulated(line+" kill-n=1 fault-target=follower"), simulated(line+" kill-n=2")
+		runs = append(runs, pair{alive.summarise(t), dead.summarise(t)})
 	}
 	summaries := map[*record]results.Summary{}
 	for _, c := range controls { // they cover every measure
@@ -56,19 +62,50 @@ func TestADeadMajorityMeetsNoLimitOnATime(t *testing.T) {
 			summaries[c.good] = c.good.summarise(t)
 		}
 		good := summaries[c.good]
-		for i, s := range runs {
+		for i, run := range runs {
 			// These quantiles count unanswered operations, so the store must be dead for most of the load.
-			if m.Group == "latency of all operations" && *s.FaultFrom > 5 {
+			if m.Group == "latency of all operations" && *run.dead.FaultFrom > 5 {
 				continue
 			}
 			// What cannot be simulated comes from a run that meets the limit.
-			s.Kibishii, s.App, s.Resources = good.Kibishii, good.App, good.Resources
+			for _, s := range []*results.Summary{&run.alive, &run.dead} {
+				s.Kibishii, s.App, s.Resources = good.Kibishii, good.App, good.Resources
+			}
 			anyLimit := measure.Threshold{Measure: m, Below: true, Limit: 1e9}
-			if got, why := anyLimit.Hold(measure.From(s), time.Second); got == check.Valid {
+			if got, why := anyLimit.Hold(measure.From(run.dead), time.Second); got == check.Valid {
 				t.Errorf("run %d meets a limit on %s: %s; fix that, or add it to metByADeadStore", i, m.Called(), why)
+			}
+			if by := passedComparisons(t, m, run.alive, run.dead); len(by) > 0 {
+				t.Errorf("run %d passes %q on %s", i, by, m.Called())
 			}
 		}
 	}
+}
+
+// passedComparisons names the comparisons that five runs like b pass against five like a. Neither compare nor the gate
+// passes a measure that a side lacks, which their own tests show.
+func passedComparisons(t *testing.T, m measure.Measure, a, b results.Summary) (passed []string) {
+	var sides [2][]compare.Run
+	for i, s := range []results.Summary{a, b} {
+		if v, _ := m.Of(measure.From(s)); math.IsNaN(v) {
+			return nil
+		}
+		summary := archive.Summary{Verdict: s.Verdict, Definitions: s.Definitions, Findings: s.Findings}
+		summary.Outcome = measure.From(s)
+		run, err := compare.FromRecord("run", archive.Record{Summary: summary})
+		if err != nil {
+			t.Fatal(err)
+		}
+		sides[i] = slices.Repeat([]compare.Run{run}, 5)
+	}
+	for name, gate := range map[string]*compare.Gate{"compare": nil, "the gate": {MinChange: 0.1}} {
+		cell := &compare.Cell{Runs: sides, Only: []measure.Measure{m}, Gate: gate}
+		compare.CompareCells([]*compare.Cell{cell})
+		if r := cell.Result(m.Name); !r.Regression && !r.Unknown {
+			passed = append(passed, name)
+		}
+	}
+	return passed
 }
 
 func expectVerdicts(t *testing.T, s results.Summary, want check.Verdict, thresholds ...string) {

@@ -40,9 +40,10 @@ func workers() []Measure {
 		})
 	}
 	all = append(all, Measure{
-		Name: "longest stall", Short: "stall", kind: kindDuration, anyRun: true, growsUntilEnd: true,
-		Doc: "the longest time in which a pass made no progress",
-		of:  ofPasses(func(k *results.Kibishii) float64 { return orNaN(k.Standstill.All) }),
+		Name: Stall, Short: "stall", kind: kindDuration, anyRun: true, growsUntilEnd: true,
+		Doc:         "the longest time in which a pass made no progress",
+		LeastChange: 2000, // a busy machine stalls the workers too
+		of:          ofPasses(func(k *results.Kibishii) float64 { return orNaN(k.Standstill.All) }),
 	}, Measure{
 		Name: "longest pass", kind: kindDuration, anyRun: true, growsUntilEnd: true,
 		Doc: "the longest time from the call of a pass to its result, of any outcome",

@@ -65,7 +65,7 @@ func (c *compareOptions) bind(fs *pflag.FlagSet) {
 		"(reckon list measures): its p-value is not corrected for the other measures; repeatable")
 	fs.StringVar(&c.failOn, "fail-on", "", "regression: exit status 1 if a measure is worse in B than in A "+
 		"(with --measure, if a primary one is), or if B violates guarantees that A keeps; "+
-		"4 if there are too few runs to tell")
+		"4 if there are too few runs, or a measure cannot be compared")
 	fs.StringVar(&c.detect, "detect", "", "with --fail-on: exit status 4 if a change for the worse by so much, "+
 		"as in 20ms or 5%, might have been missed in a primary measure")
 	fs.BoolVar(&c.force, "force", false, "compare runs of different plans: the cells that both sides have")

@@ -39,9 +39,11 @@ func (b *baselineFlags) bind(fs *pflag.FlagSet) {
 	fs.StringVar(&b.dir, "baseline", "", "compare each configuration with the earlier matrices in this directory")
 	fs.StringSliceVar(&b.measures, "measure", nil,
 		"with --baseline: the measure to test; repeatable "+
-			"(default: those with thresholds, or else part outage and the throughput of a closed loop)")
+			"(default: those with thresholds, part outage and unanswered; also the throughput of a closed loop, "+
+			"outage for pinned clients, and stall for workers alone)")
 	fs.StringVar(&b.failOn, "fail-on", "",
-		"regression: exit status 1 if a measure is worse than in --baseline; warning: if a saved drill has a warning")
+		"regression: exit status 1 if a measure is worse than in --baseline, and 4 if it cannot be compared; "+
+			"warning: 1 if a saved drill has a warning")
 	fs.StringVar(&b.minChange, "min-change", "",
 		"with --baseline: ignore changes up to this `percentage` of the earlier values "+
 			"(default "+defaultMinChange+", and 10% for a throughput that is gated by default)")

@@ -2,6 +2,11 @@
 //
 // Each measure of each configuration is a series of its own. A night's index records which series were worse or
 // better, and series.go decides from that which results are the baseline. wait.go joins nights that have too few runs.
+//
+// The baseline is moved by the minimum change, and two rank tests follow. The coarse one compares all runs, but ranks
+// the hits of a random target on the leader separately. The fine one compares runs whose fault hit the same role; if
+// the nodes differ, the leader and the target must match too. The stronger test decides, and is corrected for the
+// configurations that test the same measure. After a flagged night, the next one is tested without that correction.
 package baseline
 
 import (
@@ -51,14 +56,15 @@ func (c *comparer) compare(cells []*matrix.Cell) error {
 		if g.Cells[0].State == index.NotRun {
 			continue
 		}
-		tests, err := c.testsOf(g.Cells[0].Cell, thresholds[g.Cells[0].Name])
-		if err != nil {
-			return err
-		}
 		now := c.current.resultNamed(g.Name, g.Cells[0].Words)
 		earlier := c.history(now)
 		c.load(now)
-		if c.hasRandomTarget(now, earlier) {
+		runs := c.sampleRuns(now, earlier)
+		tests, err := c.testsOf(g.Cells[0].Cell, runs, thresholds[g.Cells[0].Name])
+		if err != nil {
+			return err
+		}
+		if hasRandomTarget(runs) {
 			tests = withLeaderHits(tests)
 		}
 		for _, t := range tests {
@@ -76,6 +82,17 @@ func (c *comparer) compare(cells []*matrix.Cell) error {
 	markStarved(all)
 	c.record(all, comparison)
 	return nil
+}
+
+// sampleRuns returns the runs that decide which tests a configuration has. Without a conclusive run, these are of the
+// latest earlier result, so that the nights of all its tests are still listed as needed.
+func (c *comparer) sampleRuns(now *result, earlier []*result) []compare.Run {
+	if len(now.runs) > 0 || len(earlier) == 0 {
+		return now.runs
+	}
+	last := earlier[len(earlier)-1]
+	c.load(last)
+	return last.runs
 }
 
 // compareSeries tests the sides of all series together, and sets their cells.
@@ -104,20 +121,16 @@ func markStarved(all []*series) {
 	compare.CompareCells(cells)
 	for i, s := range all {
 		r := cells[i].Result(s.measure.Name)
-		hasOtherRuns := slices.ContainsFunc(s.now.runs, func(run compare.Run) bool { return !isStarved(run) })
 		isConfirmed := r != nil && (r.Regression || (r.Unknown && s.cell.Result(s.measure.Name).Unknown))
-		s.starved = mayBeStarved(s) && (!hasOtherRuns || !isConfirmed)
+		s.starved = mayBeStarved(s) && (!s.hasUnstarvedRuns() || !isConfirmed)
 	}
 }
 
 // newCell returns the series' baseline and its current runs as the sides of a comparison.
 func (s *series) newCell() *compare.Cell {
 	gate := &compare.Gate{
-		Family: compare.Primary, MinChange: s.minChange, MinAmount: s.minAmount,
+		Family: s.family(), MinChange: s.minChange, MinAmount: s.minAmount,
 		WasWorse: len(s.pendingWith(isFlagged)) > 0,
-	}
-	if s.secondary {
-		gate.Family = compare.Secondary
 	}
 	return &compare.Cell{Name: s.now.Name, Runs: s.sides, Only: []measure.Measure{s.measure}, Gate: gate}
 }

@@ -73,7 +73,7 @@ func TestOtherWatchStreamsRestartOnlyTheirMeasures(t *testing.T) {
 	for _, tc := range []struct {
 		clients int
 		want    string
-	}{{1, "Worse: p99, watch max."}, {3, "Worse: p99."}} {
+	}{{1, "Worse: p99, watch max."}, {3, "Worse: p99 "}} {
 		w := &nightly{TB: t, seed: 1}
 		var says string
 		for _, version := range []int{1, 1, 2} {

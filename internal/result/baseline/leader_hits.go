@@ -20,15 +20,9 @@ func withLeaderHits(tests []test) (all []test) {
 	return all
 }
 
-// hasRandomTarget reports whether chance decides if a configuration's fault hits the leader. Without a conclusive run
-// it asks the latest earlier result, so that the nights of the hits are still listed as needed.
-func (c *comparer) hasRandomTarget(now *result, earlier []*result) bool {
-	r := now
-	if len(r.runs) == 0 && len(earlier) > 0 {
-		r = earlier[len(earlier)-1]
-		c.load(r)
-	}
-	return slices.ContainsFunc(r.runs, func(run compare.Run) bool {
+// hasRandomTarget reports whether chance decides if the runs' fault hits the leader.
+func hasRandomTarget(runs []compare.Run) bool {
+	return slices.ContainsFunc(runs, func(run compare.Run) bool {
 		_, isRandom := run.Conditions().HitLeader()
 		return isRandom
 	})

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/reckon-bench/reckon/internal/result/conditions"
+	"github.com/reckon-bench/reckon/reckon/parts"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/compare"
 	"github.com/reckon-bench/reckon/results/matrix"
@@ -16,60 +17,87 @@ type test struct {
 	measure   measure.Measure
 	minChange float64
 	minAmount float64 // see compare.Gate
-	advisory  bool
-	byDefault bool // the configuration has neither --measure nor thresholds
-	// secondary tests are corrected among themselves, so that they take no power from the others.
-	secondary bool
+	named     bool    // --measure or a threshold names it
+	isDefault bool    // it is gated even if nothing names it
+	advisory  bool    // it is only reported
 	// ignoresGaps makes the measure 0 in a run without an outage. Without a fault, the longest gap is only noise.
 	ignoresGaps bool
 	// leaderHits keeps only the runs in which a random target was the leader.
 	leaderHits bool
 }
 
-// title names the test for people.
-func (t test) title() string {
-	if t.leaderHits {
-		return t.measure.Title() + " (leader hit)"
+// family returns the name of the tests that are corrected together: those of one measure, in all configurations. So a
+// threshold takes no power from other measures, nor from the configurations that have its measure by default.
+func (t test) family() compare.Family {
+	if t.isDefault {
+		return compare.Family("default " + t.measure.Name)
 	}
-	return t.measure.Title()
+	return compare.Family(t.measure.Name)
 }
 
-// alwaysTested are the measures that are secondary if nothing names them.
-var alwaysTested = []string{"p99", measure.Unanswered}
+// title names the test for people.
+func (t test) title() string { return t.titleWith(t.measure.Title()) }
+
+func (t test) titleWith(measureTitle string) string {
+	if t.leaderHits {
+		return measureTitle + " (leader hit)"
+	}
+	return measureTitle
+}
+
+// reported are the measures that are advisory unless something gates them. No latency is gated by default, because a
+// busy runner doubles it.
+var reported = []string{"p50", "p99", measure.Errors}
 
 // minThroughputChange is the least change of a throughput that is gated by default. A closed loop runs as fast as the
 // machine allows, which differs a little from night to night.
 const minThroughputChange = 0.1
 
-// testsOf returns the tests of a cell. Gated are the measures of --measure, or else those with thresholds, or else the
-// longest outage of any part, the errors, and the throughput of a closed loop.
-func (c *comparer) testsOf(cell *matrix.Cell, thresholds []measure.Threshold) (all []test, _ error) {
-	gated := c.Measures
-	if len(gated) == 0 {
-		for _, t := range thresholds {
-			gated = append(gated, t.Measure.Title())
+// defaultMeasures returns the names of the measures that a configuration with these runs is gated on.
+func defaultMeasures(cell *matrix.Cell, runs []compare.Run) []string {
+	if compare.HasWorkersAlone(runs) {
+		return []string{measure.Stall}
+	}
+	names := []string{measure.PartOutage, measure.Errors}
+	if conditions.IsClosedLoop(cell.Flags) {
+		names = append(names, "throughput")
+	}
+	// A pinned client is down for as long as its node, which hides a longer failover.
+	if cell.Words.Fault != "none" && len(runs) > 0 && clientPolicy(runs[0]).Pinned() {
+		names = append(names, measure.Unavailability)
+	}
+	return names
+}
+
+func clientPolicy(run compare.Run) parts.Options { return parts.Options{Balance: run.Setup().Balance} }
+
+// testsOf returns the tests of a cell with runs like these. Gated are the measures of --measure, or else those with
+// thresholds and the default ones.
+func (c *comparer) testsOf(cell *matrix.Cell, runs []compare.Run, limits []measure.Threshold) (all []test, _ error) {
+	named, hasDefaults := c.Measures, len(c.Measures) == 0
+	var defaults []string
+	if hasDefaults {
+		defaults = defaultMeasures(cell, runs)
+		for _, t := range limits {
+			named = append(named, t.Measure.Title())
 		}
 	}
-	byDefault := len(gated) == 0
-	if byDefault {
-		gated = []string{measure.PartOutage}
-		if conditions.IsClosedLoop(cell.Flags) {
-			gated = append(gated, "throughput")
+	for i, name := range slices.Concat(named, defaults, reported) {
+		if name == measure.Errors && i >= len(named) {
+			name = measure.Unanswered // only a user's own "errors" is shown as such
 		}
-	}
-	for i, name := range slices.Concat(gated, alwaysTested) {
 		m, err := measure.Find(name)
 		if err != nil {
 			return nil, err
 		}
-		t := test{measure: m, minChange: c.MinChange, secondary: i >= len(gated), byDefault: byDefault}
-		isDefaultShare := byDefault && m.Name == measure.Errors
-		t.advisory = t.secondary && !isDefaultShare
-		if isDefaultShare || m.ByLimit {
+		t := test{measure: m, minChange: c.MinChange, named: i < len(named)}
+		t.isDefault = slices.Contains(defaults, m.Name)
+		t.advisory = !t.named && !t.isDefault
+		t.ignoresGaps = t.isDefault && m.Name == measure.PartOutage && cell.Words.Fault == "none"
+		if hasDefaults || m.ByLimit { // a few operations miss the SLO in any run
 			t.minAmount = m.LeastChange
 		}
-		t.ignoresGaps = byDefault && name == measure.PartOutage && cell.Words.Fault == "none"
-		if byDefault && name == "throughput" && !c.MinChangeGiven {
+		if m.IsThroughput() && !t.named && !c.MinChangeGiven {
 			t.minChange = max(t.minChange, minThroughputChange)
 		}
 		if !slices.ContainsFunc(all, func(other test) bool { return other.measure.Name == m.Name }) {

@@ -83,6 +83,9 @@ func (c *comparer) readEarlier() error {
 		case err != nil:
 			c.note("Left out", m.Path+": "+err.Error())
 			c.skippedNights = true
+		case lacksItsComparison(x):
+			c.note("Left out, as they ended before their comparison; --resume finishes them", m.Path)
+			c.skippedNights = true
 		case x.Simulated == c.current.Simulated:
 			n := newNight(dir, x)
 			n.path = m.Path
@@ -96,6 +99,13 @@ func (c *comparer) readEarlier() error {
 		return cmp.Or(a.Started.Compare(b.Started), b.precedence()-a.precedence(), len(b.Cells)-len(a.Cells))
 	})
 	return nil
+}
+
+// lacksItsComparison reports whether a matrix asked for a comparison and never got it, as when its job was killed.
+// Nothing shows that its runs were good. The releases that did not write Needed wrote changes or notes.
+func lacksItsComparison(x *index.Index) bool {
+	b := x.Baseline
+	return b != nil && b.Needed == nil && len(b.Changes)+len(b.Notes) == 0
 }
 
 // precedence decides which copy of a night counts. A merged matrix begins when its first shard does.

@@ -1,6 +1,7 @@
 package baseline
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -30,8 +31,10 @@ const (
 	// target is the configuration in which the tests plant changes. It has neither axis' first value.
 	target     = "etcd simple uniform leader rate=200"
 	matrixText = `{system: etcd, topology: simple, workload: uniform, fault: [none, leader, partial-partition, kill-n],
-flags: {rate: [%s]}, repeats: %d, thresholds: [part outage < 5s, p99 < 5s, errors < 15%%]}`
-	targetText = `{system: etcd, topology: simple, workload: uniform, fault: leader, flags: {rate: 200}, repeats: %d}`
+flags: {rate: [%s]}, repeats: %d, thresholds: [%s]}`
+	targetText = `{system: etcd, topology: simple, workload: uniform, fault: leader, flags: {rate: 200, %s},
+repeats: %d, thresholds: [%s]}`
+	usualLimits = "part outage < 5s, p99 < 5s, errors < 15%"
 	// ungatedText has no thresholds. Its target is the cell without a fault, in an open or a closed loop.
 	ungatedText = `{system: etcd, topology: simple, workload: uniform, fault: [none, leader],
 flags: {rate: [%s], arrival-process: LOOP}, repeats: %d}`
@@ -61,6 +64,12 @@ type settings struct {
 	outcome     func(*index.Outcome)       // changes the outcome of the target's first run
 	stored      func(*index.Change)        // changes what the night stores, as an older release would have
 
+	storedBaseline func(*index.Baseline) // is like stored, for the whole comparison
+	limits         string                // the file's thresholds, if not the usual ones
+	flags          string                // further flags of a matrix that is targetOnly
+
+	hasMedian      bool // the runs have a p50, which most tests spare themselves
+	killed         bool // the night ends before its comparison
 	unfinishedRuns int  // of each configuration
 	targetOnly     bool // the matrix has no other configuration
 
@@ -98,6 +107,7 @@ func (w *nightly) next(adjust func(night int, s *settings)) *index.Index {
 	cells := w.cells(s)
 	n := w.newNight(s, cells)
 	switch {
+	case s.killed:
 	case s.notCompared:
 		n.Baseline = nil
 	case w.root != "":
@@ -114,6 +124,9 @@ func (w *nightly) next(adjust func(night int, s *settings)) *index.Index {
 	for i := 0; s.stored != nil && i < len(n.Baseline.Changes); i++ {
 		s.stored(&n.Baseline.Changes[i])
 	}
+	if s.storedBaseline != nil {
+		s.storedBaseline(n.Baseline)
+	}
 	n.assignChanges()
 	n.Settle()
 	w.kept = append(w.kept, n)
@@ -123,12 +136,12 @@ func (w *nightly) next(adjust func(night int, s *settings)) *index.Index {
 }
 
 func (w *nightly) cells(s settings) []*matrix.Cell {
-	text := fmt.Sprintf(matrixText, s.rates, s.repeats)
+	text := fmt.Sprintf(matrixText, s.rates, s.repeats, cmp.Or(s.limits, usualLimits))
 	if s.loop != "" {
 		text = fmt.Sprintf(strings.Replace(ungatedText, "LOOP", s.loop, 1), s.rates, s.repeats)
 	}
 	if s.targetOnly {
-		text = fmt.Sprintf(targetText, s.repeats)
+		text = fmt.Sprintf(targetText, s.flags, s.repeats, s.limits)
 	}
 	if w.parsed[text] == nil {
 		f, err := matrix.Parse("nightly.yaml", []byte(text))
@@ -163,6 +176,9 @@ func (w *nightly) newNight(s settings, cells []*matrix.Cell) *night {
 		}
 		dir, record := filepath.Join(n.dir, index.CellsDir, cell.Name), w.record(s, cell, isTarget)
 		w.must(r.add(dir, record))
+		if !s.hasMedian {
+			delete(r.runs[len(r.runs)-1].Values, "p50")
+		}
 		w.write(dir, results.PlanName, record.Plan)
 		w.write(dir, results.SummaryFile, record.Summary)
 	}
@@ -241,7 +257,7 @@ func (w *nightly) record(s settings, cell *index.Cell, isTarget bool) (r archive
 	if s.loop != "" {
 		r.Plan.Flags["arrival-process"], o.Throughput.OK = []string{s.loop}, v.throughput
 	}
-	o.Latency.All = &results.Quantiles{N: sent, P99: v.p99}
+	o.Latency.All = &results.Quantiles{N: sent, P50: v.p99 / 2, P99: v.p99}
 	o.Answers.All = &results.AnswerStats{Sent: sent, Unanswered: int(v.errorPercent / 100 * sent)}
 	o.Answers.After = &results.AnswerStats{Sent: int(10 * rate)}
 	o.Throughput.Offered, o.Throughput.After = rate, new(rate+v.backlog)

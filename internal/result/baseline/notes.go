@@ -37,10 +37,16 @@ func (c *comparer) noteUntested(s *series, comparison *compare.Comparison) {
 		c.note("Failovers were not compared, as no run hit the leader", name)
 	case len(s.now.runs) == 0:
 		c.note("Not compared, as no run is conclusive", name)
-	case s.restarted && len(s.recent) == 0: // newSeries has noted it
+	case (s.restarted && len(s.recent) == 0) || s.isAlwaysStarved(): // newSeries has noted it
 	case s.isNew:
 		c.note("No earlier results", name)
 		unusable = c.skippedNights && len(c.earlier) == 0
+	case s.needsSLO(comparison):
+		c.note("Too few runs remain, as the others had their own SLO and have only a summary", name)
+		if !slices.Contains(c.NeedSLO, title) {
+			c.NeedSLO = append(c.NeedSLO, title)
+		}
+		return
 	case s.leaderHits && isMeasured && r.A.N == 0:
 		c.note("Failovers were not compared, as the baseline has no hit on the leader", name)
 	case !isMeasured || r.A.N == 0:

@@ -18,12 +18,13 @@ func (c *comparer) record(all []*series, comparison *compare.Comparison) {
 	byCell := map[*compare.Cell]*series{}
 	for _, s := range all {
 		byCell[s.cell] = s
-		if !s.advisory {
+		if !s.advisory && !s.doesNotApply() {
 			c.noteUntested(s, comparison)
 		}
 	}
 	c.recordUnmeasured(all)
-	c.WithoutHistory = countWithoutHistory(all)
+	c.WithoutHistory = countConfigurations(all, (*series).beginsBaseline)
+	c.AlwaysStarved = countConfigurations(all, (*series).isAlwaysStarved)
 	var regressed, advised []*series
 	moreErrors := withMoreErrors(all)
 	for _, r := range comparison.Ranked() {
@@ -64,9 +65,7 @@ func (c *comparer) newChange(s *series, r compare.CellResult, comparison *compar
 	if rest, ok := strings.CutPrefix(change.Measure, measure.Unanswered); ok { // scripts select it as "errors"
 		change.Label, change.Measure = change.Measure, measure.Errors+rest
 	}
-	if s.ignoresGaps {
-		change.Medians = [2]string{s.format(float64(r.A.Median)), s.format(float64(r.B.Median))}
-	}
+	s.describeGaps(&change, r.Result)
 	if n := len(s.pending); n > 0 {
 		previous := s.pending[n-1].change(s.test) // the first pending night may have been deleted
 		change.WorseFor = previous.WorseFor

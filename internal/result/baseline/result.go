@@ -2,6 +2,7 @@ package baseline
 
 import (
 	"cmp"
+	"maps"
 	"path/filepath"
 	"slices"
 
@@ -56,11 +57,33 @@ func (c *comparer) history(now *result) (all []*result) {
 				fresh, seen[id] = append(fresh, cell), true
 			}
 		}
-		if len(fresh) > 0 {
-			r.Cells, all = fresh, append(all, r)
+		if len(fresh) == 0 {
+			continue
 		}
+		if len(all) > 0 && r.beganHistoryAfter(all[len(all)-1]) {
+			all = nil
+		}
+		r.Cells, all = fresh, append(all, r)
 	}
 	return all
+}
+
+// beganHistoryAfter reports whether the result's own gate took it for a new configuration. 11a30fc6 did so after more
+// kinds of edits, which nobody could therefore accept. Later releases count their new baselines in WithoutHistory.
+func (r *result) beganHistoryAfter(previous *result) bool {
+	a, b := previous.Cells[0], r.Cells[0]
+	isEdited := a.Words != b.Words || !maps.EqualFunc(a.Flags, b.Flags, slices.Equal)
+	return isEdited && r.night.Baseline != nil && r.night.Baseline.WithoutHistory == 0 && len(r.changes) == 0
+}
+
+// leftUngated reports whether the result's own gate had the default measures of its release, and these lacked the
+// test's. Nobody had to accept a change of that measure up to this result.
+func (r *result) leftUngated(t test) bool {
+	if !t.isDefault || len(r.changes) == 0 || len(r.night.Baseline.Measures) > 0 {
+		return false
+	}
+	change := r.change(t)
+	return change.Measure == "" || change.Advisory
 }
 
 // load reads the result's conclusive runs, once.

@@ -22,13 +22,14 @@ const maxResults = 30
 // baseline moves to a new level only if that is accepted, or is a lasting gain.
 type series struct {
 	test
-	now       *result
-	isNew     bool // no earlier night has the configuration
-	leftOut   bool // earlier results could not be used
-	restarted bool // earlier results were left out because their conditions were different
-	starved   bool // starvation may explain it if now is worse
-	waits     bool // now is far worse, but has too few runs
-	sporadic  bool // some earlier runs lack the measure, and the gate allowed that
+	now        *result
+	isNew      bool // no earlier night has the configuration
+	leftOut    bool // earlier results could not be used
+	restarted  bool // earlier results were left out because their conditions were different
+	wasStarved bool // earlier runs were left out because they were starved
+	starved    bool // starvation may explain it if now is worse
+	waits      bool // now is far worse, but has too few runs
+	sporadic   bool // some earlier runs lack the measure, and the gate allowed that
 
 	recent      []*result // the results since the baseline began, good or not
 	good        []*result // the baseline
@@ -38,6 +39,7 @@ type series struct {
 	regressions []*result // all flagged results since the last accepted one
 	// witnesses are the results that keep a later one out of the baseline, which its own night did not flag.
 	witnesses []*result
+	first     *result          // the result that begins the baseline of a new default measure, if any
 	accepted  *result          // the latest accepted result, unless a new regression has begun since
 	sides     [2][]compare.Run // the runs of good, and those of now and pooled
 	cell      *compare.Cell
@@ -72,14 +74,16 @@ func (r *result) addValuesOf(m measure.Measure) {
 func (c *comparer) selectRecent(s *series, now *result, earlier []*result) {
 	ordinary := 0
 	stillRegressed := true
+	var change index.Change
 	for _, r := range slices.Backward(earlier) {
-		change := r.change(s.test)
+		isContinued := change.WorseFor > 1 // the result after r was worse than the same baseline
+		change = r.change(s.test)
 		stillRegressed = stillRegressed && r.hasRegression()
 		if stillRegressed && change.State == "" { // the measure was gated later, and may have been worse too
 			continue
 		}
 		c.load(r)
-		reason := s.restartReason(r.runs, now.runs)
+		reason := s.restartReason(r, now)
 		if reason != "" {
 			c.note("New baseline, as "+reason, s.now.Name)
 			s.restarted = true
@@ -87,6 +91,7 @@ func (c *comparer) selectRecent(s *series, now *result, earlier []*result) {
 		}
 		r.addValuesOf(s.measure)
 		if r.dropStarved() {
+			s.wasStarved = true
 			c.note("Left out, as other work starved them", "earlier runs of "+s.now.Name)
 		}
 		r = s.view(r)
@@ -108,6 +113,11 @@ func (c *comparer) selectRecent(s *series, now *result, earlier []*result) {
 				ordinary++
 			}
 		}
+		if (n > 0 || s.leaderHits) && r.leftUngated(s.test) && !r.failed && !stillRegressed && !isContinued {
+			s.first = r
+			s.witnesses = append(s.witnesses, r)
+			break
+		}
 		// Older results are needed to tell whether one of an older release missed a regression.
 		if ordinary >= 2*maxResults || (ordinary >= maxResults && change.MeasureName != "") {
 			break
@@ -116,20 +126,23 @@ func (c *comparer) selectRecent(s *series, now *result, earlier []*result) {
 	slices.Reverse(s.recent)
 }
 
-// restartReason says why earlier runs are no baseline for the current ones, or returns "".
-func (s *series) restartReason(earlier, current []compare.Run) string {
-	if len(earlier) == 0 || len(current) == 0 {
+// restartReason says why an earlier result is no baseline for the current one, or returns "".
+func (s *series) restartReason(earlier, current *result) string {
+	if len(earlier.runs) == 0 || len(current.runs) == 0 {
 		return ""
 	}
-	then, now := earlier[0].Conditions(), current[0].Conditions()
-	if s.measure.OfWatches && then.WatchesPerClient != now.WatchesPerClient {
+	then, now := earlier.runs[0].Conditions(), current.runs[0].Conditions()
+	clients := clientPolicy(current.runs[0])
+	drawsNodes := !clients.Pinned() && !clients.Sticky() // chance does not choose the nodes of those workers
+	switch {
+	case s.measure.OfWatches && then.WatchesPerClient != now.WatchesPerClient:
 		return "the watch streams start at other revisions"
-	}
-	drawsNodes := now.Balance != "pinned" && now.Balance != "sticky" // those workers take the nearest node
-	if s.measure.OfWorkers && drawsNodes && block.RedrawsWorkers(then.Block, now.Block) {
+	case s.measure.OfWorkers && drawsNodes && block.RedrawsWorkers(then.Block, now.Block):
 		return "the workers begin at other nodes"
+	case s.measure.ByLimit && current.setsSLO() && !earlier.setsSLO() && !earlier.canBeJudgedLike(current):
+		return "the file now sets slo"
 	}
-	return conditions.Changed(earlier, current)
+	return conditions.Changed(earlier.runs, current.runs)
 }
 
 func isFlagged(c index.Change) bool { return c.State == index.ChangeWorse || c.Suspect }
@@ -145,6 +158,9 @@ func (s *series) pendingWith(condition func(index.Change) bool) []*result {
 func (s *series) add(r *result) {
 	change := r.change(s.test)
 	switch {
+	case r == s.first:
+		s.good = append(s.good, r)
+		return
 	case isPending(change) && s.continuesAccepted(change):
 		if s.areSimilar(s.accepted, r) {
 			s.good = append(s.good, r)

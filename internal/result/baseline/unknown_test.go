@@ -67,8 +67,9 @@ func TestAGateThatCannotCompareDoesNotPass(t *testing.T) {
 	manyCells := func(s *settings) { s.rates = "100, 200, 400" }
 	starveTwo := func(s *settings) { s.starvedRuns = 2 }
 	fewOperations := inTarget(func(o *archive.Summary) { o.Throughput.Offered = 1 })
-	dropLoad := func(o *archive.Summary) { *o = archive.Summary{Verdict: o.Verdict, Definitions: o.Definitions} }
-	noLoad := func(s *settings) { s.run = func(_ int, r *archive.Record) { dropLoad(&r.Summary) } }
+	noLoadInTarget := inTarget(func(o *archive.Summary) {
+		*o = archive.Summary{Verdict: o.Verdict, Definitions: o.Definitions}
+	})
 	twoCellsByDefault := func(s *settings) { s.loop = "poisson" }
 	missedSLO := together(gating("missed SLO during"), missesSLO(0))
 	p99, unchanged := gating("p99"), together()
@@ -87,10 +88,10 @@ func TestAGateThatCannotCompareDoesNotPass(t *testing.T) {
 		{"one slow failover", byDefault, slowFailovers(1), "gggggw", "000000", "No regression"},
 		{"they were starved", byDefault, together(slowFailovers(2), starveTwo), "gggggw", "000003", "starved"},
 		{"no run has the measure", gating("watch p99"), unchanged, "gga", "444", "not measured: watch p99"},
-		{"workers alone", together(byDefault, noLoad), unchanged, "gga", "444", "not measured: errors, longest outage"},
-		{"workers alone, without a gate", together(byDefault, noLoad, noGate), unchanged, "gg", "00", "results.\n"},
-		{"workers alone, with thresholds", noLoad, unchanged, "gg", "00", "Nothing was compared"},
-		{"workers alone in one cell", twoCellsByDefault, inTarget(dropLoad), "ggww", "0000", "No regression"},
+		{"no measure", together(byDefault, dropLoad), unchanged, "gga", "444", "not measured: errors, longest outage"},
+		{"no measure, without a gate", together(byDefault, dropLoad, noGate), unchanged, "gg", "00", "results.\n"},
+		{"no measure, with thresholds", dropLoad, unchanged, "gg", "00", "Nothing was compared"},
+		{"no measure in one cell", twoCellsByDefault, noLoadInTarget, "ggww", "0000", "No regression"},
 		{"only some cells have it", gating("member outage"), unchanged, "ggg", "000", "No history for 4"},
 		{"a cell loses it", p99, fewOperations, "ggwwaw", "004400", "Gated, but not measured: p99"},
 		{

@@ -3,18 +3,18 @@ package baseline
 import (
 	"slices"
 
+	"github.com/reckon-bench/reckon/results/compare"
 	"github.com/reckon-bench/reckon/results/matrix/index"
 	"github.com/reckon-bench/reckon/results/measure"
 )
 
 // recordUnmeasured lists the measures of --measure that no run has, or that a configuration no longer has. A threshold
-// on such a measure is unknown by itself. The default measures count only if the gate has nothing else, as with
-// workers alone.
+// on such a measure is unknown by itself. The default measures count only if the gate has nothing else.
 func (c *comparer) recordUnmeasured(all []*series) {
 	gated := slices.DeleteFunc(slices.Clone(all), func(s *series) bool {
 		return s.advisory || s.leaderHits || len(s.now.runs) == 0
 	})
-	isChecked := func(s *series) bool { return !s.byDefault || s.isMeasured() }
+	isChecked := func(s *series) bool { return s.named || s.isMeasured() }
 	if len(c.Measures) == 0 && (!c.Gate || slices.ContainsFunc(gated, isChecked)) {
 		return
 	}
@@ -48,12 +48,30 @@ func (n *night) lacksMeasure(m measure.Measure) bool {
 	return n.Baseline != nil && slices.Contains(n.Baseline.Unmeasured, m.Name)
 }
 
-// countWithoutHistory returns the number of configurations in which a gated measure begins its baseline.
-func countWithoutHistory(all []*series) int {
+// doesNotApply reports whether a configuration never had a default measure, as an application alone has no load.
+func (s *series) doesNotApply() bool {
+	return !s.named && len(s.now.runs) > 0 && !s.isMeasured() && len(s.good) == 0
+}
+
+// beginsBaseline reports whether the current result is the first of the series, or the first under its conditions.
+func (s *series) beginsBaseline() bool {
+	return s.isNew || (s.restarted && len(s.recent) == 0 && !s.isAlwaysStarved())
+}
+
+// isAlwaysStarved reports whether starvation has kept a baseline from forming, and does so tonight too.
+func (s *series) isAlwaysStarved() bool {
+	return s.wasStarved && len(s.good) == 0 && s.isMeasured() && !s.hasUnstarvedRuns()
+}
+
+func (s *series) hasUnstarvedRuns() bool {
+	return slices.ContainsFunc(s.now.runs, func(run compare.Run) bool { return !isStarved(run) })
+}
+
+// countConfigurations returns the number of configurations in which a gated measure meets the condition.
+func countConfigurations(all []*series, condition func(*series) bool) int {
 	groups := map[*index.Group]bool{}
 	for _, s := range all {
-		begins := s.isNew || (s.restarted && len(s.recent) == 0)
-		if begins && !s.advisory && !s.leaderHits {
+		if !s.advisory && !s.leaderHits && condition(s) {
 			groups[s.now.Group] = true
 		}
 	}

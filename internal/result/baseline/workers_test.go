@@ -41,7 +41,7 @@ func TestOtherNodesOfWorkersRestartOnlyTheirMeasures(t *testing.T) {
 		}
 		want := "Worse: longest pass, p99."
 		if tc.restarts {
-			want = "Worse: p99."
+			want = "Worse: p99 "
 		}
 		hasNote := strings.Contains(says, "New baseline, as the workers")
 		if !strings.Contains(says, want) || hasNote != tc.restarts {

@@ -27,6 +27,10 @@ type Baseline struct {
 	Notes       []string `json:"notes"`
 	// Starved counts the gated measures that were worse, but only with runs that other work starved.
 	Starved int `json:"starved,omitempty"`
+	// AlwaysStarved counts the configurations that have no baseline, because all runs of all their nights were starved.
+	AlwaysStarved int `json:"always_starved,omitempty"`
+	// NeedSLO lists the gated measures of which too few runs have the same SLO, because the file does not set slo.
+	NeedSLO []string `json:"need_slo,omitempty"`
 	// Unusable lists the gated measures that were not tested, because earlier results had to be left out.
 	Unusable []string `json:"unusable,omitempty"`
 	// Unmeasured lists the gated measures that no run has, or that a configuration had in all earlier runs only.
@@ -115,11 +119,16 @@ func (c Change) Summary() string {
 	return fmt.Sprintf("%s %s, now %s: %s", c.Title(), c.Medians[0], c.Medians[1], c.Conclusion)
 }
 
+// inConfiguration returns the measure with both values, and where it has them.
+func (c Change) inConfiguration() string {
+	return fmt.Sprintf("%s %s, now %s, in %s", c.Title(), c.Medians[0], c.Medians[1], c.Configuration)
+}
+
 // Fails reports whether a regression fails the matrix. A nil Baseline fails nothing.
 func (b *Baseline) Fails() bool { return b != nil && b.Gate && b.Regressions > 0 }
 
 // Inconclusive reports whether the gate cannot pass the matrix because of starved runs. It is false for a nil Baseline.
-func (b *Baseline) Inconclusive() bool { return b != nil && b.Gate && b.Starved > 0 }
+func (b *Baseline) Inconclusive() bool { return b != nil && b.Gate && b.Starved+b.AlwaysStarved > 0 }
 
 // Status returns what the gate makes of the matrix. It is valid without a gate, and for a nil Baseline.
 func (b *Baseline) Status() results.Status {
@@ -128,7 +137,7 @@ func (b *Baseline) Status() results.Status {
 		return results.StatusInvalid
 	case b.Inconclusive():
 		return results.StatusHarness
-	case b != nil && b.Gate && (len(b.Unmeasured) > 0 || slices.ContainsFunc(b.Changes, isUnknown)):
+	case b != nil && b.Gate && (len(b.Unmeasured)+len(b.NeedSLO) > 0 || slices.ContainsFunc(b.Changes, isUnknown)):
 		return results.StatusUnknown
 	}
 	return results.StatusValid
@@ -185,9 +194,19 @@ func (b *Baseline) remarks() (text string) {
 			text += fmt.Sprintf(format, strings.Join(slices.Compact(slices.Sorted(slices.Values(measures))), ", "))
 		}
 	}
-	list(" Worse: %s.", regressed)
+	if worst := slices.IndexFunc(b.Changes, func(c Change) bool { return c.Regression }); len(regressed) == 1 {
+		text += " Worse: " + b.Changes[worst].inConfiguration() + "."
+	} else if worst >= 0 {
+		list(" Worse: %s.", regressed)
+		text += " Worst: " + b.Changes[worst].inConfiguration() + "."
+	}
 	text += unknownText(unknown)
 	list(" Gated, but not measured: %s.", b.Unmeasured)
+	list(" Cannot compare %s, as each run had its own SLO; set slo in the file.", b.NeedSLO)
+	if b.AlwaysStarved > 0 {
+		text += " No baseline for " + noun.Count(b.AlwaysStarved, "configuration") +
+			", as other work starved every run; use a quieter runner."
+	}
 	list(" Worse, but inconclusive, as other work starved the nodes: %s.", starved)
 	list(" Looks worse, and waits for more runs: %s.", waiting)
 	list(" Worse, but not gated: %s.", advisory)

@@ -256,12 +256,16 @@ func TestMedianCountsThoseThatDidNotRecover(t *testing.T) {
 
 func TestReasonNamesTheRegression(t *testing.T) {
 	x := &Index{Baseline: &Baseline{Regressions: 1, Changes: []Change{
-		{Measure: "p50", State: ChangeWorse, Regression: true},
+		{
+			Configuration: "etcd wan", Measure: "p50", Medians: [2]string{"4 ms", "9 ms"},
+			State: ChangeWorse, Regression: true,
+		},
 		{Measure: "p99", State: ChangeWorse, Advisory: true},
 	}}}
 	x.Settle()
 	for _, got := range []string{x.Reason, x.Baseline.Headline()} {
-		if want := " Worse: p50. Worse, but not gated: p99."; !strings.HasSuffix(got, want) {
+		want := " Worse: p50 4 ms, now 9 ms, in etcd wan. Worse, but not gated: p99."
+		if !strings.HasSuffix(got, want) {
 			t.Errorf("got %q, want it to end with %q", got, want)
 		}
 	}

@@ -130,6 +130,14 @@ thresholds:
   - {where: {fault: none}, limits: ["errors < 1%", "p99 < 1s"]}`
 )
 
+// These files have a threshold that no failover misses, or clients that are down for the whole fault anyway.
+const (
+	failover     = "system: etcd\nworkload: uniform\nfault: leader\nrepeats: 5\n"
+	oneThreshold = failover + "topology: star\nflags: {duration: 15s, rate: 30, slo: 1s}\nthresholds: [lost writes = 0]"
+	pinned       = failover + "topology: wan\n" +
+		"flags: {balance: pinned, write-ratio: 0, rate: 30, slo: 1s, duration: 30s}"
+)
+
 func TestEditsOfTheManualsFilesStopWithinTwoNights(t *testing.T) {
 	needBinary(t)
 	for name, file := range map[string]struct {
@@ -139,6 +147,8 @@ func TestEditsOfTheManualsFilesStopWithinTwoNights(t *testing.T) {
 		"study": {study, [][]string{
 			{"slo:", "failure-timeout: 3s, slo:"}, {"link-loss: 1", "link-loss: 8"}, {"slo:", "kill-n: 2, slo:"},
 		}},
+		"one threshold": {oneThreshold, [][]string{{"slo:", "failure-timeout: 3s, slo:"}}},
+		"pinned":        {pinned, [][]string{{"slo:", "failure-timeout: 3s, slo:"}}},
 		"nightly": {nightly, [][]string{
 			{"slo:", "failure-timeout: 2s, slo:"}, {"slo:", "link-latency: 30ms, slo:"},
 			{"slo:", "link-latency: 30ms, slo:", "simple", "star"},
