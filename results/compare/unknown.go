@@ -36,11 +36,10 @@ func (r *Result) markUnknown(cells int) {
 // misleadingValues says why the values do not show how the store did, or returns "". Equal sides would give that
 // reason with the probability p.
 func (r *Result) misleadingValues() (reason string, p float64) {
-	if reason, p = r.flatteredLatency(); reason == "" {
-		reason, p = r.uncertainMedian()
-	}
-	if reason == "" {
-		reason, p = r.hiddenEnd()
+	for _, find := range []func() (string, float64){r.flatteredLatency, r.uncertainMedian, r.hiddenEnd} {
+		if why, chance := find(); why != "" && (reason == "" || chance < p) {
+			reason, p = why, chance
+		}
 	}
 	if r.Differs { // the rank test has shown that the sides are not equal
 		p = 0

@@ -25,6 +25,9 @@ func setKill(r *archive.Record, leader, victim int) {
 func setOutage(r *archive.Record, ms float64) {
 	r.Summary.Unavailability.LongestGap = ms
 	r.Summary.Findings.Outages = nil
+	if ms >= 500 {
+		r.Summary.Findings.Outages = []results.Downtime{{Scope: results.OfAll, Length: ms}}
+	}
 }
 
 // A cluster makes the nights of one configuration. As in a matrix's blocks, the nodes take turns to lead, and so do the
