@@ -278,10 +278,10 @@ func (c *Caller) follow(ctx context.Context, s store, o *Operation) error {
 
 func (o *Operation) hasEnded() bool { return !o.Ended.IsZero() }
 
-// applyNext applies the next changes after the revision. If none come although nodes report their status regularly,
-// etcd may be refusing their writes. A write that has no effect then shows the reason.
+// applyNext applies the next changes after the revision. If none come, the member may be cut off from the leader, or
+// etcd may be refusing the nodes' writes. A write that has no effect then causes a failover, or shows the reason.
 func (c *Caller) applyNext(ctx context.Context, s store, w *watch, o *Operation, revision int64) error {
-	events, err := w.next(revision, time.After(c.grace))
+	events, err := w.next(revision, time.After(s.ring.timeout()))
 	if err != nil {
 		return err
 	}

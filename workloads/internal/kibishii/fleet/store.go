@@ -8,7 +8,6 @@ import (
 	"math/rand/v2"
 	"net"
 	"strings"
-	"sync"
 	"sync/atomic"
 	"time"
 
@@ -54,82 +53,6 @@ type store struct {
 	term    *raftTerm
 	// waiting, unless nil, is told why a request is still being repeated, once for each reason.
 	waiting func(reason string)
-}
-
-// endpointRing selects a member of etcd. One member is used until it fails. Then all requests and watches go to the
-// next.
-//
-// etcd's client uses round robin instead. While one of three members is paused, every third request
-// would time out, and an operation is a sequence of requests. That would last for the 13 s after
-// which gRPC gives up the connection.
-type endpointRing struct {
-	mu              sync.Mutex
-	endpoints       []string
-	index           int
-	adaptiveTimeout time.Duration // the adaptive timeout; it applies when it is above minAttemptTimeout
-	fastest         atomic.Int64  // the shortest time that a request took; 0 before the first
-	fleetSize       atomic.Int64  // nodes of the last operation; 0 if unknown
-}
-
-// fleetDelay returns how long a healthy etcd may need for one request of every node. All nodes act at once, so a
-// shorter wait is no reason to probe or to repeat a request.
-func (r *endpointRing) fleetDelay() time.Duration {
-	const perNode, maxNodes = 3 * time.Millisecond, 5000
-	return time.Duration(min(r.fleetSize.Load(), maxNodes)) * perNode
-}
-
-// linkDelay returns how long the links alone may delay an answer on a new connection. The fastest request took at
-// least one round trip.
-func (r *endpointRing) linkDelay() time.Duration {
-	const roundTrips = 5
-	return min(roundTrips*time.Duration(r.fastest.Load()), 2*maxAttemptTimeout)
-}
-
-// current returns the member to which requests go now.
-func (r *endpointRing) current() int {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	return r.index
-}
-
-// timeout returns how long a member may take to answer. If the next member is just as slow, all are overloaded, and
-// switching again and again would add load until no lease is renewed. So the timeout doubles with each failover after a
-// timeout, and halves with each fast response.
-func (r *endpointRing) timeout() time.Duration {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	return max(minAttemptTimeout, r.adaptiveTimeout, r.fleetDelay(), r.linkDelay())
-}
-
-// recordLatency halves the timeout after a response that took less than an eighth of it.
-func (r *endpointRing) recordLatency(took time.Duration) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	if fastest := r.fastest.Load(); fastest == 0 || int64(took) < fastest {
-		r.fastest.Store(int64(took))
-	}
-	if took < r.adaptiveTimeout/8 {
-		r.adaptiveTimeout /= 2
-	}
-}
-
-// failOver switches from the member at index from to the next, unless another request has already done so.
-func (s store) failOver(from int, timedOut bool) {
-	s.ring.mu.Lock()
-	defer s.ring.mu.Unlock()
-	if from != s.ring.index {
-		return
-	}
-	if timedOut {
-		s.ring.adaptiveTimeout = min(2*max(minAttemptTimeout, s.ring.adaptiveTimeout), maxAttemptTimeout)
-	}
-	if len(s.ring.endpoints) == 1 {
-		return
-	}
-	s.ring.index = (from + 1) % len(s.ring.endpoints)
-	if s.client != nil {
-		s.client.SetEndpoints(s.ring.endpoints[s.ring.index])
-	}
 }
 
 // connect returns a client. It waits for the cluster only if a user must be authenticated.
@@ -245,6 +168,7 @@ func (s store) retry(ctx context.Context, what string, f func(context.Context) e
 		switch {
 		case err == nil:
 			s.ring.recordLatency(time.Since(began))
+			s.ring.recordAnswer(endpoint)
 			return nil
 		case ctx.Err() == nil && isPermanent(err):
 			return fmt.Errorf("%s: %w", what, err)
@@ -370,7 +294,11 @@ func (s store) keepAlive(ctx context.Context, id clientv3.LeaseID, ttl time.Dura
 			if (err == nil && secondsLeft <= 0) || errors.Is(rpctypes.Error(err), rpctypes.ErrLeaseNotFound) {
 				return ErrLeaseLost
 			}
-			if err == nil || !sleepJittered(ctx, pause) {
+			if err == nil {
+				s.ring.recordAnswer(at)
+				break
+			}
+			if !sleepJittered(ctx, pause) {
 				break
 			}
 			s.failOver(at, status.Code(err) == codes.DeadlineExceeded)

@@ -47,7 +47,7 @@ func prefixRange(prefix string) []*pb.WatchCreateRequest {
 	return []*pb.WatchCreateRequest{{Key: []byte(prefix), RangeEnd: []byte(clientv3.GetPrefixRangeEnd(prefix))}}
 }
 
-// A watch delivers changes in order, until its stream fails or falls silent.
+// A watch delivers changes in order, until its stream fails or falls silent, or the store moves to another member.
 type watch struct {
 	batches chan []*clientv3.Event
 	close   context.CancelFunc
@@ -74,6 +74,7 @@ func (w *watch) next(after int64, wake <-chan time.Time) ([]*clientv3.Event, err
 // openWatch returns when etcd watches all the ranges. Changes that arrive before then are dropped.
 func (s store) openWatch(ctx context.Context, ranges []*pb.WatchCreateRequest) (w *watch, err error) {
 	err = s.retry(ctx, "watch "+string(ranges[0].Key), func(attempt context.Context) error {
+		_, moved := s.ring.watchMoves.load()
 		endpoint := s.ring.current()
 		ctx, cancel := context.WithCancel(clientv3.WithRequireLeader(ctx))
 		unregister := context.AfterFunc(attempt, cancel)
@@ -85,9 +86,26 @@ func (s store) openWatch(ctx context.Context, ranges []*pb.WatchCreateRequest) (
 		}
 		w = &watch{make(chan []*clientv3.Event), cancel}
 		go s.receive(ctx, stream, w, endpoint)
+		go s.closeAfterMove(ctx, w, endpoint, moved)
 		return nil
 	})
 	return w, err
+}
+
+// closeAfterMove closes the watch once watches are to follow the requests to a member other than its own.
+func (s store) closeAfterMove(ctx context.Context, w *watch, endpoint int, moved <-chan struct{}) {
+	for {
+		select {
+		case <-moved:
+		case <-ctx.Done():
+			return
+		}
+		_, moved = s.ring.watchMoves.load()
+		if s.ring.current() != endpoint {
+			w.close()
+			return
+		}
+	}
 }
 
 func (s store) createStream(ctx context.Context, ranges []*pb.WatchCreateRequest) (pb.Watch_WatchClient, error) {

@@ -2,7 +2,7 @@ package fleet
 
 import "sync"
 
-// A watermark is a term or a revision for whose change goroutines can wait. The zero value is 0.
+// A watermark is a term, a revision or a count for whose change goroutines can wait. The zero value is 0.
 type watermark struct {
 	mu      sync.Mutex
 	value   int64
