@@ -292,7 +292,6 @@ func TestCallerSaysOnceThatEtcdIsFull(t *testing.T) {
 				c.must(err)
 			}
 			told := make(chan string, 100)
-			caller.grace = 100 * time.Millisecond
 			caller.Watch = func(op Operation) {
 				if strings.Contains(op.Waiting, "database space exceeded") {
 					told <- op.Waiting
