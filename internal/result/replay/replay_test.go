@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -94,6 +95,29 @@ func TestShapeIsThatOfTheLinks(t *testing.T) {
 			if got := s.Shape(p.Back()); got != (link.Shape{}) {
 				t.Errorf("heals %v, at %d: the way back has %+v", healOrder, s.Event.At, got)
 			}
+		}
+	}
+}
+
+func TestOverlayAroundOneHostAffectsItAlone(t *testing.T) {
+	for paths, want := range map[string]string{
+		"n3>n1 n3>n2 n1>n3 n2>n3": "n3",
+		"n1>n2 n3>n2 c1>n2":       "n2",
+		"n1>n3 n3>n1":             "n1 n3",
+		"n1>n2 n2>n3 n3>n1":       "n1 n2 n3",
+	} {
+		m := link.Matrix{}
+		for path := range strings.FieldsSeq(paths) {
+			from, to, _ := strings.Cut(path, ">")
+			m[link.Path{From: from, To: to}] = link.Shape{Delay: 5}
+		}
+		o := replay.New(inOrder(history.NewDegraded(0, m.Layers(), "")), nil, false).At(1).Overlays[0]
+		got := slices.DeleteFunc([]string{"n1", "n2", "n3"}, func(host string) bool {
+			affects, _ := o.Affects(host)
+			return !affects
+		})
+		if strings.Join(got, " ") != want {
+			t.Errorf("%s: got %v, want %s", paths, got, want)
 		}
 	}
 }

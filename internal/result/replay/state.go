@@ -43,7 +43,7 @@ type hold struct {
 type Overlay struct {
 	Layers []history.Layer
 	byPath map[link.Path]history.Layer
-	hosts  map[string]bool // the ends of its paths; true if one of a host's paths is cut
+	hosts  map[string]bool // the hosts that it affects; true if one of a host's paths is cut
 }
 
 func newOverlay(layers []history.Layer) *Overlay {
@@ -52,10 +52,20 @@ func newOverlay(layers []history.Layer) *Overlay {
 		o.byPath[link.Path{From: l.From, To: l.To}] = l
 		o.hosts[l.From], o.hosts[l.To] = o.hosts[l.From] || l.Cut, o.hosts[l.To] || l.Cut
 	}
+	if len(o.hosts) <= 2 {
+		return o
+	}
+	for _, host := range []string{layers[0].From, layers[0].To} {
+		avoidsHost := func(l history.Layer) bool { return l.From != host && l.To != host }
+		if !slices.ContainsFunc(layers, avoidsHost) {
+			o.hosts = map[string]bool{host: o.hosts[host]}
+		}
+	}
 	return o
 }
 
-// Affects reports whether the overlay has a path from or to the host, and whether it cuts one.
+// Affects reports whether the overlay has a path from or to the host, and whether it cuts one. If several
+// hosts have paths only with the same one, it affects that one alone.
 func (o *Overlay) Affects(host string) (affects, cuts bool) {
 	cuts, affects = o.hosts[host]
 	return affects, cuts

@@ -119,6 +119,8 @@ func faultName(r run, k results.Strike) string {
 		return faultname.Cut(k.Did.Hosts[0], k.Did.From[0], leaderAt(r, k))
 	case k.Did == nil && len(k.Troubled) > 0:
 		return k.Fault + " on " + targets(r, k, k.Troubled)
+	case impairsOneHost(k):
+		return k.Fault + " on " + targets(r, k, k.LinksOf)
 	}
 	return FaultKind(k)
 }
@@ -141,6 +143,11 @@ func FaultLabels(s *results.Summary, k results.Strike) []string {
 	return slices.Compact([]string{faultDetail(r, k), faultName(r, k), FaultKind(k)})
 }
 
+// impairsOneHost reports whether the fault only impaired links, and those of a single host.
+func impairsOneHost(k results.Strike) bool {
+	return k.Did == nil && len(k.Troubled) == 0 && !k.Control && !k.Marked && len(k.LinksOf) == 1
+}
+
 // hitsRegion reports whether the fault was aimed at a region whose name is known.
 func hitsRegion(k results.Strike) bool {
 	return trait.Has(k.Fault, trait.Regional) && k.Did != nil && k.Did.Region != ""
@@ -151,6 +158,9 @@ func faultDetail(r run, k results.Strike) string {
 	name := faultName(r, k)
 	if hitsRegion(k) {
 		return name + ": " + targets(r, k, k.Did.Hosts)
+	}
+	if impairsOneHost(k) && k.Detail != "" { // the detail names the host, and the impairment too
+		name = FaultKind(k)
 	}
 	if name != FaultKind(k) || k.Detail == "" {
 		return name
