@@ -23,7 +23,7 @@ blocks: true
 figures:
   - name: kibishii-faults
     x: fault
-    panel: ["p50,p99", errors, longest pass, verification]
+    panel: ["p50,p99", unanswered, longest pass, verification]
     label: {kill-n: follower killed, leader: leader killed, isolate: worker cut off, lost-flush: "control: lost flushes"}
     log-y: true
     width: 4.5in

@@ -53,7 +53,8 @@ include:
 
   # The other topology, and the other workload.
   - {topology: wan, fault: leader, flags: *outlasting}
-  - {workload: "uniform,kibishii", fault: leader, flags: *outlasting}
+  # These outlast the limit on the workers' stall. With three workers, each node has one.
+  - {workload: "uniform,kibishii", fault: [leader, partial-partition], flags: {number-clients: 3, duration: 14s, fault-at: 2s, fault-for: 10s}}
 
   # The client's remedies for a node that is cut off. Locks need the longer timeout.
   - {workload: &loads ["uniform,kibishii", "append,lease,lock"], fault: [partial-partition, leader], flags: {balance: least-request, op-timeout: 5s, duration: 10s, fault-at: 2s, fault-for: 6s}}
@@ -83,3 +84,7 @@ thresholds:
     min_ok_ratio: 0.9
   - where: {fault: [leader, pause, isolate], system: etcd}
     max_ttr_ms: 5000
+  - where: {workload: "uniform,kibishii", fault: [leader, partial-partition]}
+    limits: ["stall < 8s", "failed passes = 0"]
+  - where: {workload: "uniform,kibishii", fault: kill-worker}
+    limits: ["stall < 8s"]
