@@ -185,7 +185,7 @@ func TestOverviewStatesClientsAndTimes(t *testing.T) {
 	svg := studyFile(t, dir, "plots/overview.svg")
 	for text, want := range map[string]int{
 		">star<": 1, ">3 clients, links ": 2, "number-clients": 0, ": leader (1 run)<": 3, ": follower (2 runs)<": 3,
-		">Load: 6.00 s. Faults: within 3.00 s, from 1.00 s on.": 1,
+		">Load: 6.00 s. Faults: from 1 to 4 s.": 1,
 	} {
 		if got := strings.Count(svg, text); got != want {
 			t.Errorf("got %q %d times, want %d", text, got, want)

@@ -29,6 +29,9 @@ const appExits = "app exits"
 // HeadlineOutage names the longest outage of a run's headline. Only tables have this measure.
 const HeadlineOutage = "headline outage"
 
+// Stall names the workers' longest stall.
+const Stall = "stall"
+
 // optional has the measures that a narrow terminal leaves out, in that order.
 var optional = []string{
 	plotspec.Throughput, measure.LeaderChanges, measure.Downtime, measure.PassedPasses, measure.Errors,
@@ -61,8 +64,11 @@ func chooseMeasures(x *index.Index, figures []plotspec.Spec, dir string) ([]Meas
 	}
 	named := len(ch.chosen)
 	ch.add(measure.Measure{Name: HeadlineOutage, Unit: "ms"}, "longest outage")
+	if hidesOutageOfAll(x.Cells) {
+		ch.addNamed(measure.Unavailability)
+	}
 	ch.addNamed(measure.Downtime, measure.LeaderChanges, measure.Unanswered, measure.MissedSLO)
-	ch.addNamed("p50", "p99", plotspec.Throughput, measure.PassedPasses)
+	ch.addNamed("p50", "p99", plotspec.Throughput, measure.PassedPasses, Stall)
 	closedLoop := slices.ContainsFunc(x.Cells, isClosedLoop)
 	for i := named; i < len(ch.chosen); i++ {
 		m := &ch.chosen[i]
@@ -77,6 +83,14 @@ func chooseMeasures(x *index.Index, figures []plotspec.Spec, dir string) ([]Meas
 	ch.joinLatencies()
 	slo := shareSLO(x, ch.chosen, dir)
 	return withSLO(ch.chosen, slo), slo
+}
+
+// hidesOutageOfAll reports whether a run had an outage of all clients, but its headline has a longer one of some.
+func hidesOutageOfAll(runs []*index.Cell) bool {
+	isOfAll := func(d results.Downtime) bool { return d.Scope == results.OfAll }
+	return slices.ContainsFunc(runs, func(c *index.Cell) bool {
+		return c.Conclusive() && headlineOutage(c).isPartial && slices.ContainsFunc(c.Findings().ClientOutages(), isOfAll)
+	})
 }
 
 // isMainLatency reports whether the measure is p50, p99 or a quantile between them.

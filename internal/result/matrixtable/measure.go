@@ -267,7 +267,7 @@ func (m Measure) median(runs []*index.Cell) (e Entry) {
 		e.Text += ", " + amount.Count(unclear) + " not clear"
 	}
 	if m.format(low) != m.format(high) {
-		e.Range = m.format(low) + " to " + m.format(high)
+		e.Range = m.format(low) + rangeSeparator + m.format(high)
 	}
 	if m.Higher {
 		e.WorstRun = low.run

@@ -101,7 +101,8 @@ func TestOutagesOfSomeClientsAreMarked(t *testing.T) {
 		"≥ 4.00 s§ | not recovered":  {oneToEnd, allToEnd},
 	} {
 		table := tableOf(t, "fault: leader", func(_ int, s *results.Summary) { s.Findings.Outages = outages })
-		if got := strings.Join(table.Row(0, true)[:2], " | "); got != want {
+		got := table.ColumnOf(HeadlineOutage).Entries[0].Text + " | " + table.ColumnOf("downtime").Entries[0].Text
+		if got != want {
 			t.Errorf("longest outage and downtime: got %q, want %q", got, want)
 		}
 		if got := table.Legend(1, true); strings.Contains(got, PartialMark) != strings.Contains(want, PartialMark) {
@@ -160,5 +161,35 @@ func TestKilledFollowerIsNotCalledLeader(t *testing.T) {
 	got := []string{table.Rows[0].Label, table.Row(0, false)[0], table.Labels[0], table.Rows[1].Label}
 	if want := []string{"kill", "kill", "leader", "leader-only"}; !slices.Equal(got, want) {
 		t.Errorf("the figure, the table, the CSV file and the other row: got %q, want %q", got, want)
+	}
+}
+
+func TestOutageOfAllShowsIfALongerOneHidesIt(t *testing.T) {
+	all := results.Downtime{Scope: results.OfAll, From: 1, Length: 1660}
+	one := results.Downtime{Scope: results.OfClient, Of: "c1", From: 1, Length: 10200}
+	for _, tc := range []struct {
+		outages []results.Downtime
+		want    string
+	}{{[]results.Downtime{one, all}, "1.66 s"}, {[]results.Downtime{all}, ""}, {[]results.Downtime{one}, ""}} {
+		table := tableOf(t, "fault: leader", func(_ int, s *results.Summary) {
+			addOutage(s, all.Length)
+			s.Findings.Outages = tc.outages
+		})
+		got := strings.Join(table.ColumnOf("outage").texts(), "")
+		if got != tc.want || table.HidesOutageOfAll != (tc.want != "") {
+			t.Errorf("%+v: got %q and hidden %v, want %q", tc.outages, got, table.HidesOutageOfAll, tc.want)
+		}
+	}
+}
+
+func TestStallShowsEvenInANarrowTerminal(t *testing.T) {
+	table := tableOf(t, "fault: [none, leader]", func(n int, s *results.Summary) {
+		s.Kibishii = &results.Kibishii{}
+		s.Kibishii.Standstill.All = new(1300 + 5900*float64(n))
+	})
+	table.Narrow(40, 2)
+	i := slices.Index(table.Headings(), "longest stall")
+	if i < 0 || !slices.Equal(table.Columns[i].texts(), []string{"1.30 s", "7.20 s"}) {
+		t.Errorf("got\n%s\nwant stalls of 1.30 s and 7.20 s", table.text())
 	}
 }

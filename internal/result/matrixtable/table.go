@@ -25,6 +25,8 @@ type Table struct {
 	// Measures are those that any run has, including the shared ones.
 	Measures []Measure
 	SLO      SLO
+	// HidesOutageOfAll is true if the longest outage of some clients hides a shorter one of all. That is then a measure.
+	HidesOutageOfAll bool
 	// Usual has the values that the rows' labels leave out, because nearly all have them.
 	Usual string
 	// Configurations are in the order of the file, and Labels name them by what tells them apart.
@@ -50,6 +52,11 @@ type Entry struct {
 	Values []float64
 }
 
+// RangeEnds returns both ends of the Range, so that a page can keep each on one line.
+func (e Entry) RangeEnds() []string { return strings.Split(e.Range, rangeSeparator) }
+
+const rangeSeparator = " to "
+
 func (e Entry) String() string {
 	if e.Range != "" {
 		return e.Text + " (" + e.Range + ")"
@@ -60,7 +67,7 @@ func (e Entry) String() string {
 // New returns the table of a matrix whose file lists the figures. It reads the runs below dir for what the index lacks:
 // the measures of a region, client or node, and those under a common SLO. If dir is empty, it does without them.
 func New(x *index.Index, figures []plotspec.Spec, dir string) *Table {
-	t := &Table{Configurations: x.Groups()}
+	t := &Table{Configurations: x.Groups(), HidesOutageOfAll: hidesOutageOfAll(x.Cells)}
 	if len(t.Configurations) == 0 {
 		return t
 	}

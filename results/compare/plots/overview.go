@@ -90,6 +90,10 @@ func (o *overview) layOut() {
 	}
 	o.addMissedSLO()
 	o.addNumbers("Longest outage", matrixtable.HeadlineOutage)
+	if o.table.HidesOutageOfAll {
+		o.addNumbers("Outage of\nall clients", "outage")
+	}
+	o.addNumbers("Workers' longest\nstall", matrixtable.Stall)
 	o.addOutcomes()
 	o.panel.Beside[len(o.panel.Beside)-1].Add(painter(o.drawHeadings))
 	o.panel.Plot = o.panel.Beside[0]

@@ -1,7 +1,6 @@
 package plots
 
 import (
-	"fmt"
 	"maps"
 	"slices"
 	"strconv"
@@ -74,8 +73,8 @@ func timingNotes(runs []compare.Run) (notes []string) {
 		notes = append(notes, "Load: "+rangeText(loads, length)+".")
 	}
 	if len(times) > 0 {
-		from, to := slices.Min(times), slices.Max(times)
-		notes = append(notes, fmt.Sprintf("Faults: within %s, from %s on.", length(to-from), length(from)))
+		from, to := amount.Fixed(slices.Min(times), 1), amount.Fixed(slices.Max(times), 1)
+		notes = append(notes, "Faults: from "+strings.TrimSuffix(from, ".0")+" to "+strings.TrimSuffix(to, ".0")+" s.")
 	}
 	return notes
 }

@@ -2,8 +2,10 @@ package plots
 
 import (
 	"bytes"
+	"errors"
 	"fmt"
 	"os"
+	"path/filepath"
 	"testing"
 
 	"github.com/reckon-bench/reckon/internal/plotspec"
@@ -79,5 +81,43 @@ func TestARunIsInvalidByItsOwnVerdictOrItsCells(t *testing.T) {
 		if got := countChecks(&index.Group{Cells: []*index.Cell{c}}); got[tc.want] != 1 {
 			t.Errorf("%s: got the counts %v, want the run at index %d", tc.name, got, tc.want)
 		}
+	}
+}
+
+// Scripts rely on the rows of the CSV files, so only the figure gains the columns.
+func TestOverviewHasTheStallAndAHiddenOutageOfAll(t *testing.T) {
+	draw := func(hasBoth bool) (svg []byte, csvLines int) {
+		x := &index.Index{Cells: index.Cells([]*study.Cell{{Label: "a"}, {Label: "b"}})}
+		for _, c := range x.Cells {
+			s := results.Summary{Verdict: results.StatusValid, Ops: results.Ops{Offered: 900, OK: 900}}
+			s.Unavailability.LongestGap = 1660
+			s.Findings.Outages = []results.Downtime{{Scope: results.OfClient, Of: "c1", Length: 10200}}
+			s.Kibishii = &results.Kibishii{Files: 5, Outcomes: results.PassOutcomes{Passed: 7}}
+			if hasBoth {
+				s.Findings.Outages = append(s.Findings.Outages, results.Downtime{Scope: results.OfAll, Length: 1660})
+				s.Kibishii.Standstill.All = new(7200.0)
+			}
+			c.State = index.Finished
+			c.Outcome = index.Judge(c, s)
+		}
+		dir := t.TempDir()
+		_, err := DrawOverview(matrixtable.New(x, nil, ""), nil, dir, false)
+		svg, svgErr := os.ReadFile(filepath.Join(dir, "overview.svg"))
+		pooled, pooledErr := os.ReadFile(filepath.Join(dir, "overview.csv"))
+		rows, rowsErr := os.ReadFile(filepath.Join(dir, "overview-rows.csv"))
+		if err := errors.Join(err, svgErr, pooledErr, rowsErr); err != nil {
+			t.Fatal(err)
+		}
+		return svg, bytes.Count(append(pooled, rows...), []byte("\n"))
+	}
+	plain, want := draw(false)
+	full, got := draw(true)
+	for _, heading := range []string{">stall (s)<", ">all clients (s)<"} {
+		if bytes.Contains(plain, []byte(heading)) || !bytes.Contains(full, []byte(heading)) {
+			t.Errorf("want %q only if the runs have it", heading)
+		}
+	}
+	if got != want {
+		t.Errorf("got %d lines of CSV, want %d", got, want)
 	}
 }

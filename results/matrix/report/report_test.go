@@ -247,3 +247,18 @@ func TestNamedCellsShareOnePanel(t *testing.T) {
 		t.Errorf("the first panel has the rows %q, want %q", got, want)
 	}
 }
+
+func TestRangeBreaksOnlyBetweenItsEnds(t *testing.T) {
+	x := &index.Index{Cells: index.Cells([]*matrix.Cell{{Name: "a"}, {Name: "b"}})}
+	for i, c := range x.Cells {
+		s := results.Summary{Verdict: results.StatusValid, Ops: results.Ops{Offered: 10, OK: 10}}
+		s.Unavailability.LongestGap = float64(600 + 300*i)
+		s.Findings.Outages = []results.Downtime{{Scope: results.OfAll, Length: s.Unavailability.LongestGap}}
+		c.State, c.Outcome = index.Finished, index.Judge(c, s)
+	}
+	page, err := Page(x)
+	want := `<span class="nowrap">600 ms</span> to <span class="nowrap">900 ms</span>`
+	if err != nil || !bytes.Contains(page, []byte(want)) {
+		t.Errorf("got the error %v, want a page with %s", err, want)
+	}
+}
