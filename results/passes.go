@@ -4,6 +4,8 @@ package results
 type Kibishii struct {
 	// Outcomes counts all passes. Summaries of earlier releases lack it.
 	Outcomes PassOutcomes `json:"outcomes,omitzero"`
+	// Reasons say why passes failed or were incomplete. It has the first hundred reasons, in the order of time.
+	Reasons []PassReason `json:"reasons,omitempty"`
 	// Generate and Verify count the passes by their status in the store.
 	Generate PassCount `json:"generate"`
 	Verify   PassCount `json:"verify"`
@@ -33,10 +35,14 @@ type Kibishii struct {
 	Time PassTimes `json:"time_ms"`
 	// Longest is the longest time from the call of a pass of the load to its result, whatever its outcome.
 	Longest ByPhase[*float64] `json:"longest_pass_ms,omitzero"`
-	// Standstill is the longest time without progress between the call of a pass of the load and its result. It is
-	// null if there was no pass.
+	// Standstill is the longest stall: a time without progress between the call of a pass of the load and its result.
+	// It is null if there was no pass.
 	Standstill ByPhase[*float64] `json:"longest_standstill_ms"`
-	Retries    int               `json:"retries"` // retries of requests to the store
+	// StallFrom is when the longest stall began. Summaries of earlier releases lack it.
+	StallFrom *float64 `json:"longest_stall_from_s,omitempty"`
+	// Retries counts the repeated requests to the store: those of the caller, and those that workers reported with a
+	// status or a result. A worker that is cut off reports none.
+	Retries int `json:"retries"`
 	// StalledAtEnd is true if a pass of the load could only end because the faults were healed after the load.
 	StalledAtEnd bool `json:"stalled_at_end,omitempty"`
 }
@@ -47,6 +53,14 @@ type PassOutcomes struct {
 	Incomplete int `json:"incomplete"` // a worker was absent or behind, or the end was not seen or needed the last heal
 	Failed     int `json:"failed"`     // a worker reported an error, lost its lease or ran out of time
 	Damaged    int `json:"damaged"`    // a worker found damage in a tree that it had completed
+}
+
+// A PassReason counts the passes that failed or were incomplete for the same reason.
+type PassReason struct {
+	Outcome string  `json:"outcome"` // "failed" or "incomplete"
+	Why     string  `json:"why"`     // for people, such as "lost the lease: c3"
+	Passes  int     `json:"passes"`
+	From    float64 `json:"from_s"` // the call of the first
 }
 
 // DamagedFiles returns DistinctDamaged. For a summary of an earlier release, it returns the number of damaged paths.

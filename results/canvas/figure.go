@@ -25,6 +25,7 @@ type Figure struct {
 	Name    string // of its files
 	Title   string
 	Caption string // says what is to be seen, and how it was measured
+	Note    string // drawn below the panels
 	Panels  []Panel
 	Faults  []Label // named above the first panel
 	Leaders []Label // and below those
@@ -92,7 +93,16 @@ func (f *Figure) height(in format) vg.Length {
 		h += p.Height * in.stretch
 		h += legendHeight * vg.Length(len(p.rows(in)))
 	}
-	return h
+	return h + textHeight(f.noteLines(in))
+}
+
+// noteLines returns the note, wrapped to the figure's width.
+func (f *Figure) noteLines(in format) []string {
+	if f.Note == "" {
+		return nil
+	}
+	lines, _ := wrapToWidth(f.Note, SmallSize, in.width-in.left-2)
+	return lines
 }
 
 // draw draws the figure.
@@ -120,6 +130,7 @@ func (f *Figure) draw(c draw.Canvas, in format) {
 		}
 		top = bottom
 	}
+	drawLines(c, Text(SmallSize, Dark), vg.Point{X: c.Min.X + in.left, Y: top}, f.noteLines(in))
 }
 
 // draw draws the panel between bottom and top, and returns where its data are.

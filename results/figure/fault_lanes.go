@@ -12,6 +12,8 @@ import (
 
 	"github.com/reckon-bench/reckon/internal/result/scorecard"
 	"github.com/reckon-bench/reckon/reckon/amount"
+	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/reckon/link"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/canvas"
 	"github.com/reckon-bench/reckon/results/summary"
@@ -42,7 +44,7 @@ type intervalRow struct {
 
 const faultLane = "faults"
 
-// faultPanel has one lane for the faults and one for the outages that clients saw.
+// faultPanel has a lane each for the faults, the outages that clients saw, and the crashes of nodes.
 func (v *view) faultPanel() *canvas.Panel {
 	var (
 		names []string
@@ -73,6 +75,7 @@ func (v *view) faultPanel() *canvas.Panel {
 	}
 	add(faultLane, v.faultIntervals(), maxFaultRows, canvas.Grey, canvas.White)
 	add("outages", outageIntervals(v.s), maxOutageRows, canvas.Vermilion, canvas.OnPale)
+	add("crashes", v.crashIntervals(), 1, canvas.Red, canvas.White)
 	if len(rows) == 0 {
 		return nil
 	}
@@ -101,6 +104,24 @@ func (v *view) faultIntervals() (bars []interval) {
 		}
 	}
 	return bars
+}
+
+// crashIntervals returns one bar from the first to the last crash in the load, or none. A crash ends a real run's load.
+func (v *view) crashIntervals() []interval {
+	var nodes []string
+	var times []float64
+	for _, e := range v.H.Events {
+		if at := v.Since(e.At); e.Kind == history.Ended && at >= 0 && at <= max(v.end, v.s.LoadEnd) {
+			nodes = append(nodes, e.Subject)
+			times = append(times, at)
+		}
+	}
+	if len(nodes) == 0 {
+		return nil
+	}
+	slices.SortFunc(nodes, link.CompareHosts)
+	label := strings.Join(slices.Compact(nodes), ", ") + " crashed"
+	return []interval{{slices.Min(times), slices.Max(times), []string{label, "crash"}}}
 }
 
 // outageIntervals returns the outages of clients. The lanes of the nodes show those of single nodes.
@@ -211,7 +232,7 @@ func (rows intervalRows) Plot(c draw.Canvas, p *plot.Plot) {
 			if k+1 < len(row.bars) {
 				next = place(row.bars[k+1].from)
 			}
-			x0 := place(b.from)
+			x0 := min(place(b.from), c.Max.X-minBarWidth)
 			x1 := max(place(b.to), x0+minBarWidth)
 			canvas.FillRect(c, row.fill, x0, at-half, x1, at+half)
 			if k > 0 && row.bars[k-1].to >= b.from { // an edge tells it from the bar below it
@@ -221,6 +242,10 @@ func (rows intervalRows) Plot(c draw.Canvas, p *plot.Plot) {
 			ink, left := row.ink, x0
 			if !inside {
 				ink, left = canvas.Black, x1
+			}
+			width := canvas.TextStyle(canvas.Black).Width(b.labels[0]) + 2*labelPadding
+			if len(row.bars) == 1 && !slices.Contains(b.labels, label) && width <= x0-c.Min.X { // at the end of the axis
+				label, ink, left = b.labels[0], canvas.Black, x0-width
 			}
 			if label != "" {
 				c.FillText(canvas.TextStyle(ink), vg.Point{X: left + labelPadding, Y: at + 0.6}, label)

@@ -3,6 +3,7 @@ package figure
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"gonum.org/v1/plot"
 
@@ -30,7 +31,26 @@ func All(h *history.History, s results.Summary, info summary.Info) []*canvas.Fig
 	for i, c := range s.Checks {
 		all = append(all, v.evidence(i, c))
 	}
-	return slices.DeleteFunc(all, func(f *canvas.Figure) bool { return f == nil })
+	all = slices.DeleteFunc(all, func(f *canvas.Figure) bool { return f == nil })
+	for _, f := range all {
+		f.Note = v.note()
+		if f.Narrow != nil {
+			f.Narrow.Note = f.Note
+		}
+	}
+	return all
+}
+
+// note returns what a figure must say even if it is shown without its report.
+func (v *view) note() string {
+	var sentences []string
+	if v.Info.Backend == results.Simulated {
+		sentences = append(sentences, "Simulated.")
+	}
+	if lasted := scorecard.EarlyEnd(v.s); lasted != "" {
+		sentences = append(sentences, "The load ended after "+lasted+".")
+	}
+	return strings.Join(sentences, " ")
 }
 
 // A view holds what the figures of a run share. Its times are seconds since the load started.

@@ -93,7 +93,8 @@ func TestPassesStandAtTheirTimes(t *testing.T) {
 			color  color.Color
 			spans  [][2]float64 // a zero span is the final verify
 		}{
-			{"c1", canvas.Green, [][2]float64{{1, 1.3}, {2, 2.2}, {3, 3.4}, {9.5, 11}, {12, 17}}},
+			// In the last two, it waits for etcd after its work.
+			{"c1", canvas.Green, [][2]float64{{1, 1.3}, {2, 2.2}, {3, 3.4}, {9.5, 9.63}, {12, 12.13}}},
 			{"c1", canvas.Red, [][2]float64{{21, 21.26}, {22, 22.26}, {}}},
 			{"c1", canvas.White, [][2]float64{{25, 29.05}}},
 			{"c1", canvas.Orange, nil},

@@ -135,8 +135,19 @@ func (v *view) workerLanes(maxLanes int) *canvas.Panel {
 		final = mergeOthers(final, workers)
 	}
 	chart := canvas.Part{Plotter: passChart{workers, parts}, Read: passReadouts(workers, parts)}
-	p := v.lanePanel("workers", workers, chart, passLegend(passes))
+	legend := passLegend(passes)
+	if slices.ContainsFunc(parts, hasLongWait) {
+		legend = slices.Insert(legend, 0, canvas.Entry{Text: waitName, Mark: canvas.MarkDashes, Color: waitLine.Color})
+	}
+	lanes, stall := workers, v.longestStall()
+	if stall != nil {
+		lanes = append([]string{stallLane}, workers...)
+	}
+	p := v.lanePanel("workers", lanes, chart, legend)
 	p.Plot.Add(finalVerify{workers, final})
+	if stall != nil {
+		p.Plot.Add(stall)
+	}
 	p.Height += vg.Length(len(workers))
 	return p
 }

@@ -7,7 +7,6 @@ import (
 	"maps"
 	"math"
 	"slices"
-	"time"
 
 	"gonum.org/v1/plot"
 	"gonum.org/v1/plot/vg"
@@ -45,8 +44,9 @@ func (v *view) passes() *canvas.Figure {
 	}
 }
 
-const passCaption = " A worker's bar lasts from the call of a pass until that worker finished. The box at the right" +
-	" is its final verify, or any damage that it found. The legend counts all passes by their worst worker."
+const passCaption = " A worker's bar lasts from the call of a pass until that worker finished. An unusually long" +
+	" wait for etcd is dashed. The box at the right is the worker's final verify, or any damage that it found." +
+	" The legend counts all passes by their worst worker."
 
 // A passResult is how a pass, or one worker's part in it, is shown.
 type passResult struct {
@@ -79,15 +79,40 @@ type passPart struct {
 	outcome       passoutcome.Outcome
 	result        passResult
 	from, to      float64
-	afterDamage   bool // it passed, but only on a tree that was written over damage
+	afterDamage   bool          // it passed, but only on a tree that was written over damage
+	waits         []canvas.Span // its long waits for the store, if it passed
 }
+
+// How a long wait for the store is shown.
+const waitName = "waits for etcd"
+
+var waitLine = draw.LineStyle{Color: canvas.Vermilion, Width: 1.4, Dashes: canvas.Dashes}
+
+// active returns the part without its long waits, which lie at its ends.
+func (p passPart) active() canvas.Span {
+	span := canvas.Span{From: p.from, To: p.to}
+	for _, w := range p.waits {
+		if w.From == p.from {
+			span.From = w.To
+		} else {
+			span.To = w.From
+		}
+	}
+	return span
+}
+
+func hasLongWait(p passPart) bool { return len(p.waits) > 0 }
 
 // passReadouts returns the readouts of each worker's passes for the HTML page.
 func passReadouts(workers []string, parts []passPart) []canvas.Readout {
 	spans := map[string][]canvas.Said{}
 	for _, p := range parts {
 		text := p.command + ", " + p.outcome.String()
-		spans[p.node] = append(spans[p.node], canvas.Said{From: p.from, To: p.to, Text: text})
+		active := p.active()
+		spans[p.node] = append(spans[p.node], canvas.Said{From: active.From, To: active.To, Text: text})
+		for _, w := range p.waits {
+			spans[p.node] = append(spans[p.node], canvas.Said{From: w.From, To: w.To, Text: p.command + ", " + waitName})
+		}
 	}
 	read := make([]canvas.Readout, len(workers))
 	for i, w := range workers {
@@ -118,18 +143,25 @@ func partOutcomes(pass passoutcome.Pass, workers []string) []passoutcome.Outcome
 // Of the other passes after the load, it has only the parts that did not pass.
 func (v *view) passParts(passes []passoutcome.Pass, workers []string) (parts, final []passPart) {
 	damaged := map[string]bool{}
+	waitLimit := passoutcome.UsualWaitLimit(passes)
 	for _, pass := range passes {
 		p := pass.Record
-		completed := map[string]time.Duration{}
+		nodes := map[string]history.PassNode{}
 		for _, n := range p.Nodes {
-			completed[n.Node] = n.Completed
+			nodes[n.Node] = n
 		}
 		for i, outcome := range partOutcomes(pass, workers) {
 			worker := workers[i]
+			n := nodes[worker]
 			part := passPart{
 				node: worker, command: p.Command, outcome: outcome, result: resultOf(p, outcome),
-				from: v.Since(p.Call), to: v.Since(cmp.Or(completed[worker], p.Return)),
+				from: v.Since(p.Call), to: v.Since(cmp.Or(n.Completed, p.Return)),
 				afterDamage: damaged[worker] && outcome == passoutcome.Passed,
+			}
+			if outcome == passoutcome.Passed { // the other bars do not look like work
+				for _, w := range passoutcome.LongWaits(p, &n, waitLimit) {
+					part.waits = append(part.waits, canvas.Span{From: v.Since(w.From), To: v.Since(w.To)})
+				}
 			}
 			if !damaged[worker] && (isFinalVerify(pass) || outcome == passoutcome.Damaged) {
 				final = append(final, part)
@@ -214,27 +246,40 @@ type passChart struct {
 	parts []passPart
 }
 
-// A part has a minimum width, so that it stays visible. That of a failed or damaged one is larger.
+// A part has a minimum width, so that it stays visible. That of a failed or damaged one is larger, and so is that of
+// the work beside a long wait.
 const (
 	minFailureWidth = vg.Length(4)
+	minWorkWidth    = vg.Length(2)
 	minPassWidth    = vg.Length(0.5)
 )
 
 func (k passChart) Plot(c draw.Canvas, p *plot.Plot) {
 	x, y := p.Transforms(&c)
 	at := drawLanes(c, k.nodes, y, 0.3)
+	for _, part := range k.parts {
+		for _, w := range part.waits {
+			if from, to := max(w.From, p.X.Min), min(w.To, p.X.Max); from < to {
+				c.StrokeLine2(waitLine, x(from), at[part.node], x(to), at[part.node])
+			}
+		}
+	}
 	for _, r := range passResults {
 		half := r.height * (y(1) - y(0)) / 2
 		for _, part := range k.parts {
-			if part.result != r {
+			active := part.active()
+			if part.result != r || (hasLongWait(part) && active.From >= p.X.Max) {
 				continue
 			}
 			width := minPassWidth
-			if part.outcome > passoutcome.Incomplete {
+			switch {
+			case part.outcome > passoutcome.Incomplete:
 				width = minFailureWidth
+			case hasLongWait(part):
+				width = minWorkWidth
 			}
-			from := min(x(max(part.from, p.X.Min)), c.Max.X-width)
-			to := max(x(min(part.to, p.X.Max)), from+width)
+			from := min(x(max(active.From, p.X.Min)), c.Max.X-width)
+			to := max(x(min(active.To, p.X.Max)), from+width)
 			fill := r.color
 			if part.afterDamage {
 				fill = canvas.Silver

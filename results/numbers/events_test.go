@@ -224,6 +224,4 @@ func TestTotalsOfPasses(t *testing.T) {
 		results.ByPhase[*float64]{All: new(4000.0), Before: new(1000.0), During: new(3000.0), After: new(4000.0)})
 	expect(t, "time of passed ones", k.Time.All, &results.PassTime{N: 2, P50: 500, Max: 2500})
 	expect(t, "standstill", k.Standstill.All, new(250.0))
-	starts := []history.PassNode{{Started: 17}, {Started: 13}, {Started: 10}, {}, {Started: 15}}
-	expect(t, "first start", timeToFirstStart(&history.Pass{Call: 10, Nodes: starts}), 3)
 }

@@ -10,8 +10,11 @@ import (
 	"github.com/reckon-bench/reckon/results"
 )
 
-// maxDamagedPaths is how many damaged paths a summary lists.
-const maxDamagedPaths = 100
+// How many damaged paths, and how many reasons for passes that did not pass, a summary lists.
+const (
+	maxDamagedPaths = 100
+	maxPassReasons  = 100
+)
 
 // kibishii summarises the passes that generate and verify files. It returns nil if there were none.
 func (r *Reading) kibishii() *results.Kibishii {
@@ -24,6 +27,7 @@ func (r *Reading) kibishii() *results.Kibishii {
 		p := pass.Record
 		counts[pass.Outcome]++
 		r.addDamage(k, pass)
+		r.addReason(k, pass)
 		k.Retries += p.Retries
 		k.StalledAtEnd = k.StalledAtEnd || pass.NeededHeal
 		if p.Command == "verify" {
@@ -49,6 +53,19 @@ func countOutcome(c *results.PassCount, o history.Outcome) {
 		c.Failed++
 	default:
 		c.Unknown++
+	}
+}
+
+// addReason counts the pass under its reason, if it has one.
+func (r *Reading) addReason(k *results.Kibishii, pass passoutcome.Pass) {
+	outcome := pass.Outcome.String()
+	isSame := func(x results.PassReason) bool { return x.Outcome == outcome && x.Why == pass.Reason }
+	if i := slices.IndexFunc(k.Reasons, isSame); i >= 0 {
+		k.Reasons[i].Passes++
+	} else if pass.Reason != "" && len(k.Reasons) < maxPassReasons {
+		k.Reasons = append(k.Reasons, results.PassReason{
+			Outcome: outcome, Why: pass.Reason, Passes: 1, From: r.Since(pass.Record.Call),
+		})
 	}
 }
 
@@ -78,9 +95,10 @@ func (r *Reading) addDamage(k *results.Kibishii, pass passoutcome.Pass) {
 	}
 }
 
-// addPassTimes sets how long the passes of the load took, and their longest standstill, by phase.
+// addPassTimes sets how long the passes of the load took, and their longest stall, by phase.
 func (r *Reading) addPassTimes(k *results.Kibishii, passes []passoutcome.Pass) {
-	var passed, all, standstills [3][]time.Duration
+	var passed, all, stalls [3][]time.Duration
+	var longestStall time.Duration
 	for _, pass := range passes {
 		p := pass.Record
 		if p.Stage != history.Load.String() || (r.Info.Warmup > 0 && p.Return < r.measuredFrom()) {
@@ -88,22 +106,17 @@ func (r *Reading) addPassTimes(k *results.Kibishii, passes []passoutcome.Pass) {
 		}
 		phase := r.phaseOf(p.Call, p.Return)
 		all[phase] = append(all[phase], p.Return-p.Call)
-		standstills[phase] = append(standstills[phase], max(p.Stood, timeToFirstStart(p)))
+		stall := passoutcome.Stall(p)
+		stalls[phase] = append(stalls[phase], stall.Length())
+		if stall.Length() > longestStall {
+			longestStall = stall.Length()
+			k.StallFrom = new(r.Since(stall.From))
+		}
 		if pass.Outcome == passoutcome.Passed { // the others may be quick because they did less
 			passed[phase] = append(passed[phase], p.LastCompletion()-p.Call)
 		}
 	}
-	k.Time, k.Longest, k.Standstill = passTimesByPhase(passed), longestByPhase(all), longestByPhase(standstills)
-}
-
-// timeToFirstStart returns how long after its call the first worker began the pass, or 0 if none did.
-func timeToFirstStart(p *history.Pass) (wait time.Duration) {
-	for _, n := range p.Nodes {
-		if n.Started > p.Call && (wait == 0 || n.Started-p.Call < wait) {
-			wait = n.Started - p.Call
-		}
-	}
-	return wait
+	k.Time, k.Longest, k.Standstill = passTimesByPhase(passed), longestByPhase(all), longestByPhase(stalls)
 }
 
 // longestByPhase returns the longest time of each phase in milliseconds.

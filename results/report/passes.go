@@ -6,10 +6,10 @@ import (
 
 // passTimeRow is a part of the load on the page.
 type passTimeRow struct {
-	Name       string
-	Time       *results.PassTime
-	Longest    *float64
-	Standstill *float64
+	Name    string
+	Time    *results.PassTime
+	Longest *float64
+	Stall   *float64
 }
 
 func passTimeRows(k *results.Kibishii, hasFault bool) []passTimeRow {

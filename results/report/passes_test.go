@@ -3,6 +3,7 @@ package report
 import (
 	"os"
 	"path/filepath"
+	"slices"
 	"testing"
 	"time"
 
@@ -30,6 +31,13 @@ func TestPasses(t *testing.T) {
 	if d := k.Time.During; d == nil || *d != (results.PassTime{N: 1, P50: 1500, Max: 1500}) || *k.Standstill.During != 4900 || *k.Standstill.All != 4900 {
 		t.Errorf("during: %+v, stood still %v", d, *k.Standstill.During)
 	}
+	wantReasons := []results.PassReason{
+		{Outcome: "failed", Why: "lost the lease: c2", Passes: 1, From: 12},
+		{Outcome: "incomplete", Why: "its end was not observed", Passes: 1, From: 25},
+	}
+	if !slices.Equal(k.Reasons, wantReasons) || *k.StallFrom != 12.1 {
+		t.Errorf("got the reasons %+v and a stall from %v s, want %+v and 12.1", k.Reasons, *k.StallFrom, wantReasons)
+	}
 	if k.Time.After != nil || *k.Standstill.After != 3000 {
 		t.Errorf("after: %+v", k.Time.After)
 	}
@@ -42,7 +50,7 @@ func TestPasses(t *testing.T) {
 	d := render(t, pictureDir(t, "passes"), h, info, resultstest.Checks)
 	page, err := os.ReadFile(d.Path(results.ReportFile))
 	must(t, err)
-	checkPage(t, d, string(page), []string{"Passes of Kibishii", "verified (2)", "incomplete (1)", "dir0/file3", "corrupt: block 2: sha1", "longest standstill"})
+	checkPage(t, d, string(page), []string{"Passes of Kibishii", "verified (2)", "incomplete (1)", "dir0/file3", "corrupt: block 2: sha1", "longest stall", ">lost the lease: c2</td>"})
 }
 
 // A worker that missed a generate holds the pass before. Earlier releases recorded that as corrupted files.

@@ -6,11 +6,13 @@ import (
 	"slices"
 
 	"github.com/reckon-bench/reckon/internal/run/passoutcome"
+	"github.com/reckon-bench/reckon/internal/syntax/noun"
 	"github.com/reckon-bench/reckon/reckon/amount"
+	"github.com/reckon-bench/reckon/reckon/text"
 	"github.com/reckon-bench/reckon/results"
 )
 
-// workerRows shows what the workers of kibishii or filetree found in their files.
+// workerRows shows what the workers of kibishii or filetree found in their files, and how their passes went.
 func workerRows(r run) []Row {
 	k := r.Kibishii
 	if k == nil {
@@ -37,16 +39,46 @@ func workerRows(r run) []Row {
 		row.Detail = fmt.Sprintf("%s incomplete, %s failed, %s damaged",
 			amount.Count(o.Incomplete), amount.Count(o.Failed), amount.Count(o.Damaged))
 	}
-	return append(rows, row)
+	rows = append(rows, row)
+	return slices.Concat(rows, passReasonRows(r), stallRows(k))
 }
 
-// stallSlot returns the workers' longest stall. Beside an outage of operations, it is shown only if they ended in one.
+// passReasonRows says why passes failed, and then why others were incomplete.
+func passReasonRows(r run) (rows []Row) {
+	for _, outcome := range []passoutcome.Outcome{passoutcome.Failed, passoutcome.Incomplete} {
+		label := nestedPrefix + outcome.String()
+		isOther := func(x results.PassReason) bool { return x.Outcome != outcome.String() }
+		reasons := slices.DeleteFunc(slices.Clone(r.Kibishii.Reasons), isOther)
+		for _, x := range reasons[:r.shownCount(len(reasons))] {
+			detail := text.Line(x.Why, maxQuoted) + ", from " + instant(x.From)
+			rows = append(rows, Row{label, amount.Count(x.Passes), detail, Warning})
+		}
+		if left := len(reasons) - r.shownCount(len(reasons)); left > 0 {
+			rows = append(rows, Row{Label: label, Detail: noun.Count(left, "more reason")})
+		}
+	}
+	return rows
+}
+
+// stallRows shows the workers' longest stall. Summaries of earlier releases lack its start.
+func stallRows(k *results.Kibishii) []Row {
+	if k.Standstill.All == nil {
+		return nil
+	}
+	row := Row{Label: labelOf("stall"), Value: amount.Length(*k.Standstill.All), Detail: "of the workers"}
+	if k.StallFrom != nil {
+		row.Detail += ", from " + instant(*k.StallFrom)
+	}
+	return []Row{row}
+}
+
+// stallSlot returns the workers' longest stall. Beside operations, it is shown only if there was a fault.
 func stallSlot(r run) string {
 	k := r.Kibishii
-	if k == nil || k.Standstill.All == nil || (r.Ops.Offered > 0 && !k.StalledAtEnd) {
+	if k == nil || k.Standstill.All == nil || (r.Ops.Offered > 0 && r.FaultFrom == nil && !k.StalledAtEnd) {
 		return ""
 	}
-	slot := "Longest stall " + amount.Length(*k.Standstill.All)
+	slot := "Workers' longest stall " + amount.Length(*k.Standstill.All)
 	if k.StalledAtEnd {
 		slot += ", still stalled at the end"
 	}

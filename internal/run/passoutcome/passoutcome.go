@@ -5,7 +5,12 @@
 // worker was asked to verify a pass that it never wrote.
 package passoutcome
 
-import "github.com/reckon-bench/reckon/reckon/history"
+import (
+	"maps"
+	"slices"
+
+	"github.com/reckon-bench/reckon/reckon/history"
+)
 
 // An Outcome is that of a pass, or of one worker's part in it. A greater value is worse.
 type Outcome int
@@ -27,6 +32,7 @@ type Pass struct {
 	Parts   []Outcome // of Record.Nodes
 	// NeededHeal means that this pass of the load could only end because the faults were healed after the load.
 	NeededHeal bool
+	Reason     string // why it failed or is incomplete; "" for other outcomes
 }
 
 // Of returns the outcomes of all passes of a run, which must be in order.
@@ -38,6 +44,7 @@ func Of(h *history.History) []Pass {
 			workers[n.Node] = true
 		}
 	}
+	names := slices.Collect(maps.Keys(workers))
 	all, generated := make([]Pass, len(passes)), map[string]int32{} // by worker: the last pass that it completed
 	for i := range passes {
 		p := Pass{Record: &passes[i], NeededHeal: i >= blocked && passes[i].Stage == history.Load.String()}
@@ -52,6 +59,7 @@ func Of(h *history.History) []Pass {
 		case p.Record.Outcome == history.Unknown, len(p.Parts) < len(workers), p.NeededHeal:
 			p.Outcome = Incomplete
 		}
+		p.Reason = p.reason(names)
 		all[i] = p
 	}
 	return all

@@ -1,0 +1,70 @@
+package passoutcome
+
+import (
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/reckon-bench/reckon/reckon/history"
+)
+
+func TestStallLiesWhereNothingHappened(t *testing.T) {
+	type nodes = []history.PassNode
+	quick := history.PassNode{Started: 12, Completed: 14}
+	for _, tc := range []struct {
+		name  string
+		stood time.Duration
+		nodes nodes
+		want  Span
+	}{
+		{"a worker starts late", 80, nodes{quick, {Started: 96, Completed: 98}}, Span{16, 96}},
+		{"a result comes late", 83, nodes{quick, {Started: 12, Completed: 98}}, Span{15, 98}},
+		{"a worker is lost", 85, nodes{quick, {}}, Span{15, 100}},
+		{"the command comes late", 50, nodes{{Started: 97}, {Started: 93}, {Started: 10}, {}}, Span{10, 93}},
+		{"no worker starts", 90, nil, Span{10, 100}},
+		{"a record without lengths", 0, nodes{{Completed: 50}}, Span{10, 10}},
+	} {
+		if got := Stall(&history.Pass{Call: 10, Return: 100, Stood: tc.stood, Nodes: tc.nodes}); got != tc.want {
+			t.Errorf("%s: got %v, want %v", tc.name, got, tc.want)
+		}
+	}
+}
+
+func TestLongWaitsLeaveOutTheWork(t *testing.T) {
+	const s = time.Second
+	for _, tc := range []struct {
+		name string
+		node history.PassNode
+		want []Span
+	}{
+		{"quick", history.PassNode{Started: 11 * s, Worked: 1, Completed: 12 * s}, nil},
+		{"long work", history.PassNode{Started: 11 * s, Worked: 9 * s, Completed: 20 * s}, nil},
+		{"both waits", history.PassNode{Started: 13 * s, Worked: s, Completed: 20 * s}, []Span{{10 * s, 13 * s}, {14 * s, 20 * s}}},
+		{"the length of the work is unknown", history.PassNode{Started: 11 * s, Completed: 20 * s}, nil},
+		{"the start is unknown", history.PassNode{Worked: s, Completed: 20 * s}, nil},
+	} {
+		if got := LongWaits(&history.Pass{Call: 10 * s}, &tc.node, s); !slices.Equal(got, tc.want) {
+			t.Errorf("%s: got %v, want %v", tc.name, got, tc.want)
+		}
+	}
+}
+
+func TestUsualWaitLimitFollowsTheLinksButNotAStall(t *testing.T) {
+	const ms = time.Millisecond
+	for _, tc := range []struct {
+		starts []time.Duration // of the slower of two workers, in each pass
+		want   time.Duration
+	}{
+		{[]time.Duration{9000 * ms}, time.Second},
+		{[]time.Duration{300 * ms, 9000 * ms}, time.Second},
+		{[]time.Duration{1200 * ms, 9000 * ms, 1100 * ms}, 2400 * ms},
+	} {
+		var passes []Pass
+		for _, at := range tc.starts {
+			passes = append(passes, Pass{Record: &history.Pass{Nodes: []history.PassNode{{Started: at}, {Started: ms}}}})
+		}
+		if got := UsualWaitLimit(passes); got != tc.want {
+			t.Errorf("%v: got %v, want %v", tc.starts, got, tc.want)
+		}
+	}
+}

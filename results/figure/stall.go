@@ -1,0 +1,51 @@
+package figure
+
+import (
+	"gonum.org/v1/plot"
+	"gonum.org/v1/plot/vg"
+	"gonum.org/v1/plot/vg/draw"
+
+	"github.com/reckon-bench/reckon/reckon/amount"
+	"github.com/reckon-bench/reckon/results/canvas"
+)
+
+const stallLane = "stall"
+
+// A stallMark is a bracket over the workers' longest stall, with its length. It is drawn in the top lane.
+type stallMark struct {
+	canvas.Span
+	label string
+}
+
+// longestStall returns nil if the load had no pass.
+func (v *view) longestStall() *stallMark {
+	k := v.s.Kibishii
+	if k == nil || k.StallFrom == nil || k.Standstill.All == nil {
+		return nil
+	}
+	from, ms := *k.StallFrom, *k.Standstill.All
+	return &stallMark{canvas.Span{From: from, To: from + ms/1e3}, "longest stall " + amount.Length(ms)}
+}
+
+func (m *stallMark) Plot(c draw.Canvas, p *plot.Plot) {
+	x, y := p.Transforms(&c)
+	place := func(t float64) vg.Length { return x(min(max(t, p.X.Min), p.X.Max)) }
+	x0, x1, at := place(m.From), place(m.To), y(p.Y.Max-0.5)
+	half := 0.35 * (y(1) - y(0))
+	line := draw.LineStyle{Color: canvas.Black, Width: 0.8}
+	font := canvas.TextStyle(canvas.Black)
+	width := font.Width(m.label) + 2*labelPadding
+	left := x1 // of the label
+	switch {
+	case x1+width <= c.Max.X:
+	case x0-width >= c.Min.X:
+		left = x0 - width
+	default:
+		left = (x0 + x1 - width) / 2
+	}
+	c.StrokeLine2(line, x0, at, x1, at)
+	canvas.FillRect(c, canvas.White, left, at-half, left+width, at+half) // lines would cross the label
+	c.StrokeLine2(line, x0, at-half, x0, at+half)
+	c.StrokeLine2(line, x1, at-half, x1, at+half)
+	c.FillText(font, vg.Point{X: left + labelPadding, Y: at + 0.6}, m.label)
+}
