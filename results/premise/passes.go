@@ -65,7 +65,7 @@ func (r *validator) checkPassTimes(pass, previous *history.Pass) {
 	badStandstill := pass.Stood < 0 || pass.Stood > took+wallClockSlack
 	badDuration := took < 0 || took > longest
 	if badDuration || badStandstill || pass.Retries < 0 {
-		r.recordDefect(Passes, "pass %s took %v, stood still for %v, with %d retries; it may take %v",
+		r.recordDefect(Passes, "pass %s took %v, stalled for %v, with %d retries; it may take %v",
 			pass.ID, took, pass.Stood, pass.Retries, longest)
 	}
 	if previous != nil && pass.Call < previous.Return-wallClockSlack {
