@@ -9,6 +9,7 @@ import (
 	"math"
 	"path"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -57,7 +58,8 @@ func (s *Spec) Bind(fs *pflag.FlagSet) {
 		"the argument or flag that colours stand for, or region, client or node (default: system, if it varies)")
 	fs.StringVar(&s.Color, "color", "", "the same as --colour")
 	fs.StringVar(&s.Columns, "columns", "", "the argument or flag whose values stand side by side, with shared axes")
-	fs.Var(&s.Panels, "panel", "a panel: measures such as p50,p99, or cdf, traffic or verification; repeatable")
+	fs.Var(&s.Panels, "panel",
+		"a panel: measures such as p50,p99, or cdf, traffic, cpu, memory, revision or verification; repeatable")
 	fs.StringVar(&s.Name, "name", "", "the name of the figure's files (default: what it shows)")
 	fs.StringVar(&s.Title, "title", "", "a title above the figure")
 	fs.StringVar(&s.XLabel, "x-label", "", "the label of the x axis")
@@ -79,6 +81,9 @@ var errLogLimits = errors.New("the limits of a logarithmic axis must be above 0"
 
 // Check returns an error for settings that do not go together, whatever the runs are.
 func (s Spec) Check() error {
+	if s.X == "" || s.X == Time { // else checkOverTime refuses the panels that the user named
+		s = s.WithNodePanels()
+	}
 	switch {
 	case s.Name != "" && !fileName.MatchString(s.Name):
 		return fmt.Errorf("name %q: want at most 80 letters, digits, dots and dashes, such as latency", s.Name)
@@ -169,12 +174,15 @@ const (
 	maxMeasures = 4
 )
 
-// Set adds the panel that the text describes: "p50,p99", "cdf", "traffic" or "verification".
+// namedKinds are the kinds that a panel's text names. Database is named by its measure.
+var namedKinds = []Kind{CDF, Verification, Traffic, CPU, Memory, Revision}
+
+// Set adds the panel that the text describes: measures such as "p50,p99", or one of namedKinds.
 func (p *Panels) Set(text string) error {
 	if len(*p) == maxPanels {
 		return fmt.Errorf("a figure has at most %d panels", maxPanels)
 	}
-	if k := Kind(text); k == CDF || k == Verification || k == Traffic {
+	if k := Kind(strings.ToLower(text)); slices.Contains(namedKinds, k) {
 		*p = append(*p, Panel{Kind: k})
 		return nil
 	}
@@ -182,6 +190,8 @@ func (p *Panels) Set(text string) error {
 	for _, name := range measure.JoinSelectors(strings.Split(text, ",")) {
 		m, err := measure.Find(name)
 		switch {
+		case err != nil && slices.Contains(namedKinds, Kind(name)):
+			return fmt.Errorf("%s needs a panel of its own", name)
 		case err != nil:
 			return err
 		case len(all) == maxMeasures:

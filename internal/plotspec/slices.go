@@ -48,7 +48,8 @@ func (s Spec) Measures() (all []measure.Measure) {
 
 // CheckSlices returns an error if the figure needs a region, client or node that is not among the names.
 func (s Spec) CheckSlices(names measure.SliceNames) error {
-	if label := string(s.SliceAxis()); label != "" && len(names[label]) == 0 {
+	needsOperations := !s.WithNodePanels().HasNodePanel()
+	if label := string(s.SliceAxis()); label != "" && len(names[label]) == 0 && needsOperations {
 		return fmt.Errorf("no run has operations by %s; only the topology wan has regions", label)
 	}
 	return names.Check(s.Measures()...)
@@ -64,6 +65,8 @@ func (s Spec) checkSliceAxis() error {
 		return errors.New("a figure can use only one of region, client and node")
 	case s.Has(Traffic) || s.Has(Verification):
 		return fmt.Errorf("traffic and verification panels cannot be divided by %s", label)
+	case s.HasNodePanel() && label != results.ByNode:
+		return fmt.Errorf("the metrics of nodes cannot be divided by %s, only by node", label)
 	}
 	for _, m := range s.Measures() {
 		if _, err := m.Select(measure.Selector{Label: label}); err != nil {

@@ -118,10 +118,11 @@ func (s Spec) checkY() error {
 		return fmt.Errorf("log-y names panel %d, which the figure does not have", n+slices.Index(s.Y.log[n:], true)+1)
 	}
 	for i := range n {
+		hasValues := i >= len(s.Panels) || s.Panels[i].Kind == Measures || s.Panels[i].Kind.OfNodes()
 		switch y := s.Y.Of(i, n); {
 		case y.Log && y.Limits.Given() && y.Limits.Low <= 0:
 			return errLogLimits
-		case (y.Log || y.Limits.Given()) && i < len(s.Panels) && s.Panels[i].Kind != Measures:
+		case (y.Log || y.Limits.Given()) && !hasValues:
 			return fmt.Errorf("log-y and y-limits need measures, but panel %d is %s", i+1, s.Panels[i].Kind)
 		}
 	}

@@ -13,6 +13,7 @@ type Window struct {
 	Acknowledged, WithinSLO int             // operations whose answers arrived in it
 	Latencies               []time.Duration // of the acknowledged operations that were due in it
 	Due, Unanswered         int             // operations that were due in it, and those of them that were not served
+	MissedSLO               int             // operations that were due in it, and were unanswered or too slow
 }
 
 // Windows divides the load after its warm-up into intervals of the width. It leaves out an incomplete last interval.
@@ -50,6 +51,9 @@ func (r *Reading) countWindows(
 			due = at(r.instantAt(onsets.TimeOf(r.Since(o.Due), r.Since(o.Return))))
 		}
 		due.Due++
+		if !r.withinSLO(i, o, slo) && !r.cancelledAtEnd(o, slo) {
+			due.MissedSLO++
+		}
 		if !r.Served(i, o) {
 			due.Unanswered++
 		} else if r.Acknowledged(i, o) {

@@ -30,7 +30,7 @@ func (s *sheet) caption() string {
 		lines = append(lines, s.runsText(), s.sloText())
 	}
 	lines = slices.DeleteFunc(lines, func(line string) bool { return line == "" })
-	if s.OverTime() && len(s.measures()) > 0 {
+	if s.hasWindows {
 		lines = append(lines, "Each value covers "+amount.Length(s.window.Seconds()*1e3)+".")
 		if s.Window == 0 && len(faultStarts(s.group.runs...)) > 0 {
 			lines = append(lines, "A window begins at each injection, so some are shorter or longer.")

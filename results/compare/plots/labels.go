@@ -99,6 +99,9 @@ func (l *layout) splitLabel(values map[string][]string, given, name string) (lab
 			axes, value = []string{axis}, rest
 		}
 		key, ok := findValue(values, axes, value)
+		if !ok {
+			key, ok = l.findRecorded(axes, value)
+		}
 		i := strings.LastIndex(given, "=")
 		if ok || i < 0 {
 			return key, name, ok
@@ -128,6 +131,19 @@ func findValue(values map[string][]string, axes []string, value string) (labelKe
 	return labelKey{}, false
 }
 
+// findRecorded returns the first of the axes on which a run has the value, as --where reads it.
+func (l *layout) findRecorded(axes []string, value string) (labelKey, bool) {
+	for _, axis := range axes {
+		for _, recorded := range l.varying[axis] {
+			runs := runsWith(l.runs, axis, recorded)
+			if len(runs) > 0 && recordedValue(runs[0], axis, value) == recorded {
+				return labelKey{axis, recorded}, true
+			}
+		}
+	}
+	return labelKey{}, false
+}
+
 // seriesLabel returns what a legend or a column calls a value of an axis: "3 nodes".
 func (l *layout) seriesLabel(axis, value string) string {
 	if own, ok := l.labels[labelKey{axis, value}]; ok {
@@ -141,7 +157,7 @@ func (l *layout) seriesLabel(axis, value string) string {
 	}
 	q := quantityOf(axis)
 	switch {
-	case isWord(axis), axis == conditions.TimelineFlag:
+	case isWord(axis), axis == conditions.TimelineFlag, axis == nodeAxis && l.HasNodePanel():
 		return value
 	case q.series == "":
 		return q.name + " " + value

@@ -38,6 +38,7 @@ func newLayout(runs []compare.Run, s plotspec.Spec) (*layout, error) {
 	if err := s.Check(); err != nil {
 		return nil, fmt.Errorf("plot: %w", err)
 	}
+	s = s.WithNodePanels()
 	absent := absentCells(s.Cells, runs)
 	var nameOrder map[string]int
 	if usesNames(s) {

@@ -32,12 +32,13 @@ func (l *layout) byRole() bool {
 }
 
 // nameByRole takes runs that were divided by node. If a node has different roles in the repeats of a configuration, a
-// median by its name would mix them. It then returns the runs with roles in place of names.
-func nameByRole(runs []compare.Run) []compare.Run {
+// median by its name would mix them. It then returns the runs with roles in place of names. leaderOf returns a run's
+// leader before its first fault, or "".
+func nameByRole(runs []compare.Run, leaderOf func(compare.Run) string) []compare.Run {
 	named, counts := slices.Clone(runs), map[string]int{}
 	seen, differ := map[string]string{}, false // the role by configuration and node
 	for i, r := range runs {
-		role, key := roleOf(r), fmt.Sprint(r.Axes)
+		role, key := roleOf(r, leaderOf(r)), fmt.Sprint(r.Axes)
 		differ = differ || cmp.Or(seen[key], role) != role
 		seen[key] = role
 		named[i].Axes = maps.Clone(r.Axes)
@@ -55,11 +56,19 @@ func nameByRole(runs []compare.Run) []compare.Run {
 	return named
 }
 
-// roleOf returns the role of the node that the run was narrowed to. The leader is the one before the first fault.
-func roleOf(r compare.Run) string {
+// leaderInSlices returns the run's leader before its first fault, if clients used it.
+func leaderInSlices(r compare.Run) string {
+	slice, _ := findSlice(r, measure.Selector{Label: results.ByRole, Name: results.LeaderRole})
+	if len(slice.Nodes) == 0 {
+		return ""
+	}
+	return slice.Nodes[0]
+}
+
+// roleOf returns the role of the node that the run was narrowed to.
+func roleOf(r compare.Run, leader string) string {
 	node := r.Axes[nodeAxis]
-	leader, hasLeader := findSlice(r, measure.Selector{Label: results.ByRole, Name: results.LeaderRole})
-	leads, isTarget := slices.Contains(leader.Nodes, node), slices.Contains(r.Targets(), node)
+	leads, isTarget := node == leader, slices.Contains(r.Targets(), node)
 	switch {
 	case node == results.UnknownNode:
 		return node
@@ -69,7 +78,7 @@ func roleOf(r compare.Run) string {
 		return leaderRole
 	case isTarget:
 		return targetRole
-	case hasLeader:
+	case leader != "":
 		return followersRole
 	}
 	return otherNodesRole

@@ -46,6 +46,9 @@ type sheet struct {
 	traces map[string]trace // by the run's directory
 	window time.Duration
 	xEnd   float64 // the end of the longest load, in seconds
+
+	hasWindows  bool // a panel has a value for each window
+	hasNodeKeys bool // a panel's legend names the nodes
 }
 
 // The heights of a panel's data, in points.
@@ -202,6 +205,8 @@ func (s *sheet) addPanels() error {
 			s.addVerification()
 		case plotspec.CDF:
 			return s.addCDF(s.distributionOf(p)) // it is the only panel
+		default:
+			s.addNodeMetric(p.Kind)
 		}
 	}
 	if s.y = (plotspec.YAxis{}); s.OverTime() && len(s.chart.Panels) > s.emptyPanels {

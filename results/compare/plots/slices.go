@@ -23,13 +23,19 @@ func sliceRuns(runs []compare.Run, s plotspec.Spec) ([]compare.Run, error) {
 		whole, _ := plotspec.WholeRun(m, "none")
 		runs = compare.WithSlices(runs, m, whole)
 	}
-	if label := s.SliceAxis(); label != "" {
-		runs = compare.SplitBy(runs, label)
+	switch label := s.SliceAxis(); {
+	case label == "":
+		return runs, nil
+	case label != results.ByNode:
+		return compare.SplitBy(runs, label), nil
+	case !s.HasNodePanel():
+		return nameByRole(compare.SplitBy(runs, label), leaderInSlices), nil
 	}
-	if s.SliceAxis() == results.ByNode {
-		runs = nameByRole(runs)
+	runs, leaders, err := splitByEveryNode(runs)
+	if err != nil {
+		return nil, fmt.Errorf("plot: %w", err)
 	}
-	return runs, nil
+	return nameByRole(runs, func(r compare.Run) string { return leaders[r.Dir] }), nil
 }
 
 // selectorFor returns the selector of the operations that a figure shows of the run for the measure.

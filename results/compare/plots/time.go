@@ -18,7 +18,9 @@ import (
 	"github.com/reckon-bench/reckon/internal/result/window"
 	"github.com/reckon-bench/reckon/internal/run/traffic"
 	"github.com/reckon-bench/reckon/reckon/amount"
+	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/stats"
+	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/archive"
 	"github.com/reckon-bench/reckon/results/canvas"
 	"github.com/reckon-bench/reckon/results/compare"
@@ -35,6 +37,11 @@ type trace struct {
 	faultNames []string // of each of faults
 	leaders    []leaderSpan
 	traffic    traffic.Timeline
+
+	measured canvas.Span                           // the load after its warm-up
+	nodes    map[plotspec.Kind]map[string]nodeLine // for the figure's panels, by node
+	// These tell why a metric of the nodes is missing.
+	simulated, hasEtcdMetrics bool
 }
 
 // A traceKey names a measure of a slice.
@@ -93,6 +100,17 @@ func (s *sheet) newTrace(r compare.Run, reading *numbers.Reading, divide divideF
 		onsets:  window.NewOnsets(faultStarts(r), 0, record.Summary.Unavailability),
 		leaders: leaderSpans(reading.Leaders().List, reading.Since(reading.LoadEnd)),
 	}
+	t.measured = canvas.Span{From: reading.Info.Warmup.Seconds(), To: reading.Since(reading.LoadEnd)}
+	t.nodes = map[plotspec.Kind]map[string]nodeLine{}
+	for _, p := range s.Panels {
+		if p.Kind.OfNodes() {
+			t.nodes[p.Kind] = nodeMetrics[p.Kind].read(reading.H.Events, reading.Since)
+		}
+	}
+	t.simulated = record.Plan.Versions["system"] == results.Simulated
+	t.hasEtcdMetrics = slices.ContainsFunc(reading.H.Events, func(e history.Event) bool {
+		return e.Kind == history.Metrics && e.Sample()[nodeMetrics[plotspec.Database].key] > 0
+	})
 	t.faultNames = reading.FaultNames()
 	for _, span := range reading.FaultSpans() {
 		t.faults = append(t.faults, canvas.Span{From: span[0], To: span[1]})
@@ -120,6 +138,14 @@ func windowValues(m measure.Measure, windows []numbers.Window, edges window.Edge
 			v = float64(w.Acknowledged) / edges.Length(i)
 		case name == plotspec.Errors:
 			v = 100 * float64(w.Unanswered) / float64(w.Due)
+		case name == measure.MissedSLO:
+			v = 100 * float64(w.MissedSLO) / float64(w.Due)
+		case name == plotspec.Mean && len(w.Latencies) > 0:
+			var sum time.Duration
+			for _, latency := range w.Latencies {
+				sum += latency
+			}
+			v = numbers.Millis(sum / time.Duration(len(w.Latencies)))
 		case len(w.Latencies) > 0:
 			v = numbers.Millis(stats.Quantile(stats.Ordered(w.Latencies), quantile))
 		}
@@ -258,6 +284,8 @@ func (s *sheet) addOverTime(measures []measure.Measure) {
 	for c, column := range s.columns {
 		s.markOutages(plots[c], column)
 	}
+	s.hasWindows = true
+	s.fitRevisions(plotspec.Kind(measures[0].Name), all)
 	s.addTimePanel(plots, all, math.Inf(1), s.yLabel(measures), s.seriesKeys(measures))
 }
 

@@ -39,12 +39,17 @@ func (s *sheet) addTraffic() {
 		head := []string{"from_s", "to_s", "path", "kb_per_s"}
 		s.addRows("-traffic", column, len(head), head, rows...)
 	}
-	next := 0 // the first style that no measure has
+	next := s.firstFreeStyle()
+	next += s.addPairs(traffic.BetweenNodes, next)
+	s.addPairs(traffic.WithClients, next)
+}
+
+// firstFreeStyle returns the first style that no measure has.
+func (s *sheet) firstFreeStyle() (next int) {
 	for _, m := range s.measures() {
 		next = max(next, s.styleIndex(m)+1)
 	}
-	next += s.addPairs(traffic.BetweenNodes, next)
-	s.addPairs(traffic.WithClients, next)
+	return next
 }
 
 // addPairs adds a panel with a line for each pair of the group. A pair has the same style in all columns. It returns

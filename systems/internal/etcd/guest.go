@@ -233,6 +233,7 @@ func (v *externalCluster) Vitals(ctx context.Context, m reckon.Member, dial reck
 	out.Sample = map[string]float64{
 		"etcd_mvcc_db_total_size_in_bytes":        float64(st.DbSize),
 		"etcd_mvcc_db_total_size_in_use_in_bytes": float64(st.DbSizeInUse),
+		"etcd_debugging_mvcc_current_revision":    float64(st.Header.Revision),
 	}
 	for _, e := range st.Errors {
 		var a reckon.Alarm

@@ -41,6 +41,7 @@ var recordedMetrics = map[string]struct{ buckets bool }{
 	"etcd_server_apply_duration_seconds":        {buckets: true},
 	"etcd_mvcc_db_total_size_in_bytes":          {},
 	"etcd_mvcc_db_total_size_in_use_in_bytes":   {},
+	"etcd_debugging_mvcc_current_revision":      {},
 	"process_cpu_seconds_total":                 {},
 	"process_resident_memory_bytes":             {},
 	"process_start_time_seconds":                {},
