@@ -295,10 +295,13 @@ var _ Chooser = (*choiceValue)(nil)
 // Choices returns the words that it can be, for shell completion.
 func (v *choiceValue) Choices() []string { return v.choices }
 
+// yamlBooleans has what YAML libraries write for yes and no.
+var yamlBooleans = map[string]string{"yes": "true", "no": "false"}
+
 func (v *choiceValue) Set(s string) error {
 	for _, c := range v.choices {
-		if s == c {
-			*v.p = s
+		if boolean, ok := yamlBooleans[c]; s == c || (ok && s == boolean) {
+			*v.p = c
 			return nil
 		}
 	}

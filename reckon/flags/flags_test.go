@@ -114,3 +114,14 @@ func TestFormer(t *testing.T) {
 		t.Error(usage)
 	}
 }
+
+func TestChoicesTakeYAMLsBooleansForYesAndNo(t *testing.T) {
+	for given, want := range map[string]string{"true": "yes", "false": "no", "retry": "retry", "": "", "maybe": ""} {
+		var got string
+		fs := pflag.NewFlagSet("", pflag.ContinueOnError)
+		flags.ChoiceVar(fs, &got, "a", "", []string{"retry", "no", "yes"}, "")
+		if err := fs.Set("a", given); got != want || (err != nil) != (want == "") {
+			t.Errorf("%q: got %q and %v, want %q", given, got, err, want)
+		}
+	}
+}
