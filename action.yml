@@ -216,10 +216,9 @@ runs:
         HISTORY: ${{ steps.prepare.outputs.history }}
         NIGHT: ${{ steps.prepare.outputs.night }}
       run: |
-        # Earlier releases recorded the hashes of secrets among a run's inputs, and in notes. A baseline needs neither.
-        { grep -rLZ --include=plan.json '"withheld":' "$HISTORY" || true; } |
-          xargs -0r sed -i -e '/^    "inputs": {$/,/^    }/{/^      "/d}' \
-            -e '/^      "etcd-config": {$/,/^      }/s/"sha256": ".*"/"sha256": ""/'
+        # Earlier releases recorded the hashes of secrets in a run's plan, and in notes. A baseline needs neither.
+        find "$HISTORY" -name plan.json -exec sed -i -e '/^    "inputs": {$/,/^    }/{/^      "/d}' \
+          -e '/^      "etcd-config": {$/,/^      }/s/"sha256": ".*"/"sha256": ""/' {} +
         find "$HISTORY" -name index.json -exec sed -i -E 's/with SHA-256 [0-9a-f]{8}/with one version/g' {} +
         [ -f "$RESULTS/index.json" ] || exit 0
         shopt -s nullglob

@@ -159,6 +159,8 @@ func checkSecrets(t *testing.T, h *hub) {
 			"flags: {duration: 1s, etcd-config: compose.yaml}}",
 		old + "/index.json":        `{"notes": ["1 with SHA-256 ` + sum[:8] + `."]}`,
 		old + "/cells/a/plan.json": fmt.Sprintf(oldPlan, sum, `      ".env": "`+sum+"\"\n"),
+		old + "/cells/b/plan.json": strings.Replace(fmt.Sprintf(oldPlan, sum, `      "values.yaml": "`+sum+"\"\n"),
+			`"cell": true`, `"withheld": []`, 1),
 	} {
 		h.check(os.MkdirAll(filepath.Dir(path), 0o777))
 		h.check(os.WriteFile(path, []byte(text), 0o666))

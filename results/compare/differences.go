@@ -26,6 +26,9 @@ func Differences(a, b Run) (all []string) {
 		fileA, fileB := a.plan.Origin.Files[flag], b.plan.Origin.Files[flag]
 		hashA, hashB := a.fileHash(flag), b.fileHash(flag)
 		editedFile := fileA.Name == fileB.Name && hashA != "" && hashB != "" && hashA != hashB
+		if a.hasConfig(flag) && b.hasConfig(flag) && (hashA == "" || hashB == "") {
+			editedFile = a.config().Differs(b.config())
+		}
 		switch {
 		case fileA.Name != "" && fileB.Name != "" && fileA.Name != fileB.Name:
 			all = append(all, fmt.Sprintf("%s: %s, now %s", name, fileA.Name, fileB.Name))

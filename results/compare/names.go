@@ -8,8 +8,10 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/reckon-bench/reckon/internal/result/conditions"
 	"github.com/reckon-bench/reckon/internal/syntax/flagalias"
 	"github.com/reckon-bench/reckon/reckon/parts"
+	"github.com/reckon-bench/reckon/results"
 )
 
 // NameFiles returns copies of the runs whose axes have the names of files in place of their content. Equal content gets
@@ -38,6 +40,10 @@ func nameFiles(runs []Run, foldImports bool) []Run {
 	if len(files) == 0 {
 		return runs
 	}
+	contents := map[string][]string{} // by flag
+	for flag := range files {
+		contents[flag] = fileContents(runs, flag)
+	}
 	runs = slices.Clone(runs)
 	for i := range runs {
 		r := &runs[i]
@@ -46,21 +52,61 @@ func nameFiles(runs []Run, foldImports bool) []Run {
 		case r.file == nil:
 		case !foldImports:
 			delete(files, r.file.Flag)
-		case r.content(r.file.Flag) != "":
+		case r.hasConfig(r.file.Flag):
 			for axis := range r.Axes {
 				r.Axes[axis] = r.withoutFile(axis)
 			}
 		}
 	}
 	for flag := range files {
-		names := contentNames(runs, flag)
-		for _, r := range runs {
-			if name, ok := names[r.content(flag)]; ok {
+		names := contentNames(runs, flag, contents[flag])
+		for i, r := range runs {
+			if name, ok := names[contents[flag][i]]; ok {
 				r.Axes["--"+flag] = name
 			}
 		}
 	}
 	return runs
+}
+
+// fileContents returns for each run a text that identifies what was in the flag's file. Published runs lack the hash of
+// a configuration file. If one run does, the recorded settings identify the content in all.
+func fileContents(runs []Run, flag string) []string {
+	contents := make([]string, len(runs))
+	var configured []int
+	lacksHash := false
+	for i, r := range runs {
+		contents[i] = r.content(flag)
+		if r.hasConfig(flag) {
+			configured = append(configured, i)
+			lacksHash = lacksHash || contents[i] == ""
+		}
+	}
+	if !lacksHash {
+		return contents
+	}
+	var configs []conditions.Config
+	for _, i := range configured {
+		configs = append(configs, runs[i].config())
+	}
+	for k, version := range conditions.ConfigVersions(configs) {
+		i := configured[k]
+		contents[i] = fmt.Sprint(runs[i].file.File, " ", version)
+	}
+	return contents
+}
+
+// hasConfig reports whether the flag named the run's configuration file.
+func (r Run) hasConfig(flag string) bool {
+	return r.file != nil && r.file.Flag == flag && r.plan.Origin.Files[flag].Name != ""
+}
+
+func (r Run) config() conditions.Config {
+	p := results.PlanFile{Words: r.plan.Words, Flags: r.plan.Flags, Versions: r.plan.Versions, Import: r.file}
+	for _, axis := range slices.Sorted(maps.Keys(r.given)) {
+		p.Given = append(p.Given, strings.TrimPrefix(axis, "--"))
+	}
+	return conditions.ConfigOf(p)
 }
 
 // content returns a text that identifies what was in the flag's file.
@@ -76,18 +122,18 @@ func (r Run) fileHash(flag string) string {
 
 // contentNames returns a name for each known content of the flag's files. Versions of one file get a short hash, or a
 // number if their hashes are private.
-func contentNames(runs []Run, flag string) map[string]string {
+func contentNames(runs []Run, flag string, contents []string) map[string]string {
 	names, suffixes := map[string]string{}, map[string]string{}
 	versions := map[string]int{}
-	for _, r := range runs {
-		name, content := r.plan.Origin.Files[flag].Name, r.content(flag)
+	for i, r := range runs {
+		name, content := r.plan.Origin.Files[flag].Name, contents[i]
 		if name == "" || content == "" || names[content] != "" {
 			continue
 		}
 		names[content] = name
 		versions[name]++
 		suffixes[content] = fmt.Sprintf(" (%.3x)", sha256.Sum256([]byte(content)))
-		if _, isPrivate := r.plan.Origin.Withheld[name]; isPrivate {
+		if _, isPrivate := r.plan.Origin.Withheld[name]; isPrivate || r.hasConfig(flag) {
 			suffixes[content] = fmt.Sprintf(" (version %d)", versions[name])
 		}
 	}

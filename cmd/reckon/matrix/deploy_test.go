@@ -71,7 +71,7 @@ func TestFilesOfPods(t *testing.T) {
 		t.Fatal(err)
 	}
 	var out bytes.Buffer
-	if err := (submission{Scheduler: "kubernetes", Shards: 1, Files: matrix.Files(cells)}).write(&out, f, len(cells)); err != nil {
+	if err := (submission{Scheduler: "kubernetes", Shards: 1, Files: jobInputs{required: matrix.Files(cells)}}).write(&out, f, len(cells)); err != nil {
 		t.Fatal(err)
 	}
 	type item struct{ Key, Path string }
@@ -124,7 +124,7 @@ func TestFilesOfPods(t *testing.T) {
 		if err := os.WriteFile("large.csv", make([]byte, 1<<20), 0o666); err != nil {
 			t.Fatal(err)
 		}
-		if err := (submission{Scheduler: "kubernetes", Shards: 1, Files: []string{name}}).write(new(bytes.Buffer), f, len(cells)); err == nil {
+		if err := (submission{Scheduler: "kubernetes", Shards: 1, Files: jobInputs{required: []string{name}}}).write(new(bytes.Buffer), f, len(cells)); err == nil {
 			t.Errorf("%s is carried", name)
 		}
 	}

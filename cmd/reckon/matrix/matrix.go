@@ -238,7 +238,8 @@ func (m *matrixCall) run(args []string) error {
 		fmt.Fprintln(os.Stderr, "warning:", history.Printable(w))
 	}
 	if m.submit.Scheduler != "" {
-		m.submit.Flags, m.submit.Files = m.forwardedFlags(), matrix.Files(cells)
+		m.submit.Flags = m.forwardedFlags()
+		m.submit.Files = findJobInputs(f, cells)
 		return m.submit.write(os.Stdout, f, len(cells))
 	}
 	shard, err := matrix.AskedShard(m.shard, os.Getenv, os.Stderr)

@@ -4,6 +4,7 @@ import (
 	"embed"
 	"fmt"
 	"io"
+	"os"
 	"path/filepath"
 	"regexp"
 	"strconv"
@@ -38,8 +39,8 @@ var schedulers = []string{"kubernetes", "slurm"}
 type submission struct {
 	Scheduler string
 	Shards    int
-	Flags     []string // more flags of reckon matrix, one argument each: "--retry-harness=2"
-	Files     []string // files that the matrix names; Slurm's machines share them, and Kubernetes' get a copy
+	Flags     []string  // more flags of reckon matrix, one argument each: "--retry-harness=2"
+	Files     jobInputs // Slurm's machines share them, and Kubernetes' get a copy
 }
 
 // write writes the job for its scheduler: a shell script, or manifests.
@@ -57,9 +58,10 @@ func (j submission) write(w io.Writer, f *matrix.File, cells int) error {
 	}
 	var embedded []embeddedFile
 	if j.Scheduler == "kubernetes" {
-		if embedded, err = readEmbeddedFiles(j.Files); err != nil {
+		if embedded, err = j.Files.embed(); err != nil {
 			return fmt.Errorf("--submit %s: %w", j.Scheduler, err)
 		}
+		j.Files.report(os.Stderr, embedded)
 	}
 	return t.Execute(w, map[string]any{
 		"File": f.Name, "Text": string(decoded), "Name": jobName(f.Name), "Shards": j.Shards, "Cells": cells,

@@ -221,6 +221,11 @@ func newSite(group string) *cobra.Command {
 			if err := s.Export(out, records); err != nil {
 				return exit.Harness(err)
 			}
+			x, err := s.Index()
+			if err != nil {
+				return exit.Harness(err)
+			}
+			warnOfEnvironments(os.Stderr, x)
 			fmt.Println(filepath.Join(out, "index.html"))
 			return nil
 		},

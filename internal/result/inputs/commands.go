@@ -24,19 +24,18 @@ type CommandFiles map[string]os.FileInfo
 // application names. All but the programs may hold secrets. Only the run shows which of them are outputs, so call
 // ForgetWritten after it.
 func AddCommandFiles(p *plan.Plan) CommandFiles {
-	var programs, names []string
+	var programs []string
 	if found := p.Prepared; found != nil && found.Root == "" && strings.HasPrefix(found.Path, absolute(".")+"/") {
 		programs = append(programs, found.Path) // Prepared has only its absolute path
 	}
 	for _, command := range userCommands(p) {
 		programs = append(programs, programNames(command)...)
-		names = append(names, namesInCommand(command)...)
 	}
 	isProgram := map[string]bool{}
 	for _, name := range programs {
 		isProgram[absolute(name)] = true
 	}
-	names = slices.DeleteFunc(names, func(name string) bool { return isProgram[absolute(name)] })
+	names := slices.DeleteFunc(NamesInCommands(p), func(name string) bool { return isProgram[absolute(name)] })
 	files := CommandFiles{}
 	for _, name := range Record(&p.Origin, programs, names) {
 		if info, err := os.Stat(name); err == nil {
@@ -44,6 +43,15 @@ func AddCommandFiles(p *plan.Plan) CommandFiles {
 		}
 	}
 	return files
+}
+
+// NamesInCommands returns all that may be the name of a file in the commands of the plan's store, clients or
+// application.
+func NamesInCommands(p *plan.Plan) (names []string) {
+	for _, command := range userCommands(p) {
+		names = append(names, namesInCommand(command)...)
+	}
+	return names
 }
 
 // ForgetWritten removes from the run's plan.json the files that were written meanwhile, such as logs.

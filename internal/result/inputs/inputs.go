@@ -12,6 +12,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/reckon-bench/reckon/internal/result/conditions"
 	"github.com/reckon-bench/reckon/internal/run/ability"
 	"github.com/reckon-bench/reckon/internal/run/simversion"
 	"github.com/reckon-bench/reckon/reckon/plan"
@@ -178,11 +179,19 @@ func (now Sums) ChangedFor(run results.PlanFile, p *plan.Plan) []string {
 
 // Only returns the small part of the run's plan that this package reads.
 func Only(run results.PlanFile) results.PlanFile {
-	return results.PlanFile{
+	part := results.PlanFile{
 		Versions: run.Versions, Origin: run.Origin, Prepared: run.Prepared, Started: run.Started,
 		Words: run.Words, LoadVersion: run.LoadVersion,
 		Flags: plan.Flags{"from-snapshot": run.Flags["from-snapshot"]},
 	}
+	if run.Import != nil {
+		part.Import = run.Import
+		part.Given = run.Given
+		for name := range run.Import.FlagsBefore {
+			part.Flags[name] = run.Flags[name]
+		}
+	}
+	return part
 }
 
 // Mixed returns a sentence for each thing of which the runs had different versions.
@@ -210,12 +219,17 @@ func Mixed(runs []results.PlanFile) (notes []string) {
 			}
 		}
 	}
+	edited := editedConfigs(runs)
+	for name := range edited {
+		add(name, "") // it may have no hash at all
+		secret[name] = ""
+	}
 	for _, what := range slices.Sorted(maps.Keys(counts)) {
 		var versions []string
 		for _, version := range slices.Sorted(maps.Keys(counts[what])) {
 			versions = append(versions, fmt.Sprintf("%d with %s", counts[what][version], version))
 		}
-		if len(versions) < 2 {
+		if len(versions) < 2 && !edited[what] {
 			continue
 		}
 		note := "The runs had different versions of " + what
@@ -225,4 +239,40 @@ func Mixed(runs []results.PlanFile) (notes []string) {
 		notes = append(notes, note+".")
 	}
 	return notes
+}
+
+// editedConfigs returns the names of the configuration files of which the runs' settings show several versions.
+func editedConfigs(runs []results.PlanFile) map[string]bool {
+	configs := make([]conditions.Config, len(runs))
+	for i, run := range runs {
+		configs[i] = conditions.ConfigOf(run)
+	}
+	edited := map[string]bool{}
+	for i, version := range conditions.ConfigVersions(configs) {
+		if version > 1 {
+			edited[runs[i].Import.File] = true
+		}
+	}
+	return edited
+}
+
+// uncompared returns the names of the files that several of the runs have, and in which Mixed would not notice an edit.
+func uncompared(runs []results.PlanFile) (names []string) {
+	counts := map[string]int{}
+	for _, run := range runs {
+		sums := Recorded(run)
+		if run.Import != nil { // its settings are compared
+			delete(sums, run.Import.File)
+		}
+		if p := run.Prepared; p != nil && p.Data != nil && p.Data.SHA256 != "" {
+			delete(sums, strings.Join(run.Flags["from-snapshot"], " "))
+		}
+		for name, sum := range sums {
+			counts[name]++
+			if sum == "" {
+				names = append(names, name)
+			}
+		}
+	}
+	return slices.DeleteFunc(names, func(name string) bool { return counts[name] < 2 })
 }

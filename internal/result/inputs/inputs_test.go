@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/parts"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/results"
 )
@@ -54,5 +55,26 @@ func TestOtherProgramsAreNoticed(t *testing.T) {
 	}
 	if got := Mixed([]results.PlanFile{second, second}); len(got) > 0 {
 		t.Errorf("equal runs have the notes %q", got)
+	}
+}
+
+func TestAMergeNamesTheFilesThatItCannotCompare(t *testing.T) {
+	run := func(private map[string]string) results.PlanFile {
+		f := results.PlanFile{
+			Flags:    plan.Flags{"from-snapshot": {"large.db"}},
+			Import:   &parts.Import{File: "values.yaml"},
+			Prepared: &reckon.Prepared{Data: &reckon.Dataset{SHA256: "da7a"}},
+		}
+		f.Origin.Inputs = map[string]string{"trace.csv": "7ace"}
+		f.Origin.Withheld = map[string]string{"values.yaml": "", "large.db": ""}
+		maps.Copy(f.Origin.Withheld, private)
+		return Only(f)
+	}
+	got := uncompared([]results.PlanFile{
+		run(map[string]string{"app.sh": "", "kept.sh": "1", "once.sh": ""}),
+		run(map[string]string{"app.sh": "2", "kept.sh": "1"}),
+	})
+	if want := []string{"app.sh"}; !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
 	}
 }

@@ -64,14 +64,15 @@ func TestNamedFilesHaveTheSizeLimit(t *testing.T) {
 
 func TestFilesThatTheParserReadsAreListed(t *testing.T) {
 	opened.Reset()
-	_, _, err := load(t, withEtcd+"  web: {image: web, env_file: web.env}\ninclude: [sub/a.yaml]", nil,
+	_, _, err := load(t, withEtcd+"  web: {image: web, env_file: web.env, secrets: [s], configs: [c]}\n"+
+		"include: [sub/a.yaml]\nsecrets: {s: {file: s.txt}}\nconfigs: {c: {file: c.txt}}", nil, "s.txt", "", "c.txt", "",
 		".env", "A=1", "web.env", "B=1", "sub/a.yaml", "services: {}", "unused.env", "C=1")
 	var got []string
 	public, secret := opened.Paths()
 	for _, path := range slices.Concat(public, []string{"secret:"}, secret) {
 		got = append(got, filepath.Base(path))
 	}
-	want := []string{"compose.yaml", "a.yaml", "secret:", ".env", "web.env"}
+	want := []string{"compose.yaml", "a.yaml", "secret:", ".env", "c.txt", "s.txt", "web.env"}
 	if !slices.Equal(got, want) || err != nil {
 		t.Errorf("got %q and %v, want %q", got, err, want)
 	}

@@ -11,6 +11,8 @@ import (
 	"strings"
 
 	"github.com/compose-spec/compose-go/v2/types"
+
+	"github.com/reckon-bench/reckon/internal/machine/opened"
 )
 
 // A Volume is anything that is mounted into a service.
@@ -98,6 +100,7 @@ func fileVolume(
 		if _, err := os.Stat(object.File); err != nil {
 			return v, fmt.Errorf("the config or secret %s (%w)", ref.Source, err)
 		}
+		opened.AddSecret(object.File)
 	}
 	return v, nil
 }

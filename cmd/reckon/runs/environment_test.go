@@ -1,0 +1,34 @@
+package runs
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/reckon-bench/reckon/results/archive"
+	"github.com/reckon-bench/reckon/results/compare/comparetest"
+)
+
+func TestOneWarningNamesThePublishedEnvironments(t *testing.T) {
+	x := &archive.Index{Root: t.TempDir()}
+	warningAfter := func(name, description string) string {
+		dir := filepath.Join(x.Root, name)
+		if err := os.Mkdir(dir, 0o777); err != nil {
+			t.Fatal(err)
+		}
+		comparetest.Run{System: "program", Flags: map[string]string{"program": description}}.Write(t, dir)
+		x.Runs = append(x.Runs, &archive.Run{Path: name, Words: []string{"program"}})
+		var out strings.Builder
+		warnOfEnvironments(&out, x)
+		return out.String()
+	}
+	if got := warningAfter("a", `{"command": ["store"]}`); got != "" {
+		t.Errorf("without an environment: got %q, want no warning", got)
+	}
+	warningAfter("b", `{"environment": {"PASSWORD": "planted"}}`)
+	got := warningAfter("c", `{"environment": {"PASSWORD": "planted", "MODE": "fast"}}`)
+	if strings.Count(got, "\n") != 1 || !strings.Contains(got, "of MODE, PASSWORD from") || strings.Contains(got, "planted") {
+		t.Errorf("got %q, want one line with the names and without the values", got)
+	}
+}
