@@ -60,6 +60,22 @@ type nodeStep struct {
 // A nodeLine has a node's steps in order. It has a gap where one ends before the next begins.
 type nodeLine []nodeStep
 
+// extendedTo returns the line with its outer steps extended to the ends of the load, if those are less than two steps
+// away. Nodes are sampled in turn, so a total would otherwise dip at both ends.
+func (l nodeLine) extendedTo(from, to float64) nodeLine {
+	if len(l) == 0 {
+		return l
+	}
+	l = slices.Clone(l)
+	if first := &l[0]; first.From-from < 2*(first.To-first.From) {
+		first.From = min(first.From, from)
+	}
+	if last := &l[len(l)-1]; to-last.To < 2*(last.To-last.From) {
+		last.To = max(last.To, to)
+	}
+	return l
+}
+
 // read returns the line of each node that reported the metric. seconds converts the time of an event.
 func (m nodeMetric) read(events []history.Event, seconds func(time.Duration) float64) map[string]nodeLine {
 	samples := m.samples(events, seconds)
@@ -182,8 +198,14 @@ func (m nodeMetric) combineKnown(a, b float64) float64 {
 
 // windowValues returns one value for all the lines in each window, or nil without lines.
 func (m nodeMetric) windowValues(lines []nodeLine, edges window.Edges) (values []windowValue) {
-	if len(lines) == 0 {
+	if len(lines) == 0 || edges.Count() == 0 {
 		return nil
+	}
+	if m.isCounter {
+		lines = slices.Clone(lines)
+		for k, line := range lines {
+			lines[k] = line.extendedTo(edges[0], edges[edges.Count()])
+		}
 	}
 	for i := range edges.Count() {
 		value := math.NaN()

@@ -166,7 +166,8 @@ func (m nodeMetric) plotter(line nodeLine, load canvas.Span, st style) plot.Plot
 	return steps
 }
 
-// A sampleLine joins the samples of a gauge. Nodes are sampled in turn, so steps would make equal values look different.
+// A sampleLine joins the samples of a gauge. Nodes are sampled in turn, so steps would make equal values look
+// different. Only a value that stood still stays until the next sample.
 type sampleLine struct {
 	line  nodeLine
 	load  canvas.Span
@@ -187,6 +188,9 @@ func (l sampleLine) Plot(c draw.Canvas, p *plot.Plot) {
 			lines = append(lines, nil)
 		}
 		lines[len(lines)-1] = append(lines[len(lines)-1], at)
+		if !isFirst && l.line[i-1].value == step.value { // a slope would show a revision that rises before the heal
+			lines[len(lines)-1] = append(lines[len(lines)-1], vg.Point{X: x(step.To), Y: at.Y})
+		}
 		if step.From < from || step.From > to {
 			continue
 		}

@@ -11,11 +11,15 @@ import (
 	"testing"
 	"time"
 
+	"gonum.org/v1/plot"
 	"gonum.org/v1/plot/plotter"
+	"gonum.org/v1/plot/vg/draw"
+	"gonum.org/v1/plot/vg/recorder"
 
 	"github.com/reckon-bench/reckon/internal/plotspec"
 	"github.com/reckon-bench/reckon/internal/result/window"
 	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/results/canvas"
 	"github.com/reckon-bench/reckon/results/compare"
 	"github.com/reckon-bench/reckon/results/measure"
 
@@ -84,6 +88,28 @@ func TestLinesOfANodeHaveGapsWhileItIsDead(t *testing.T) {
 	}
 }
 
+func TestARevisionThatStoodStillJumps(t *testing.T) {
+	steps := lineOf(t, nodeMetrics[plotspec.Revision], "0:1 1:2 2:2 3:6 5:7 6:8")
+	line := sampleLine{steps, canvas.Span{To: 8}, nthStyle(0)}
+	p := plot.New()
+	p.X.Min, p.X.Max = 0, 8
+	p.Y.Min, p.Y.Max = 0, 8
+	var drawn recorder.Canvas
+	line.Plot(draw.NewCanvas(&drawn, 8, 8), p)
+	var got []string
+	for _, action := range drawn.Actions {
+		if stroke, ok := action.(*recorder.Stroke); ok {
+			for _, part := range stroke.Path {
+				got = append(got, fmt.Sprint(part.Pos.X, ":", part.Pos.Y))
+			}
+			got = append(got, "end")
+		}
+	}
+	if want := "0:1 1:2 2:2 3:2 3:6 end 5:7 6:8 end"; strings.Join(got, " ") != want {
+		t.Errorf("got the corners %q, want %s", got, want)
+	}
+}
+
 func TestWindowsCombineTheNodes(t *testing.T) {
 	for _, tc := range []struct {
 		kind  plotspec.Kind
@@ -93,6 +119,8 @@ func TestWindowsCombineTheNodes(t *testing.T) {
 	}{
 		{plotspec.CPU, []string{"0:0 1:1 2:2 3:3 4:4", "0:0 1:2 3.5:released 4:1*"}, 1, "3 1 1 2"},
 		{plotspec.CPU, []string{"0:0 1:1 2:2"}, 1, "1 1 NaN NaN"},
+		{plotspec.CPU, []string{"2:0 3:1 4:2"}, 1, "NaN NaN 1 1"},
+		{plotspec.CPU, []string{"0.1:0 1.1:1 2.1:2 3.1:3", "0.9:0 1.9:1 2.9:2 3.9:3"}, 0.5, "2 2 2 2 2 2 2 2"},
 		{plotspec.Memory, []string{"0:1 1:9 2:1 3:1", "0:5 1:5 2:5 3:5"}, 2, "9 5"},
 		// The second node is cut off from 1 to 3 s.
 		{plotspec.Revision, []string{"0:1 1:2 2:3 3:4 4:5", "0.2:1 1.2:2 2.2:2 3.2:4 4.2:5"}, 1, "1 2 2 4"},
