@@ -36,7 +36,8 @@ type jobInputs struct {
 // findJobInputs returns the files of the cells, which must have been planned by this process.
 func findJobInputs(f *matrix.File, cells []*matrix.Cell) jobInputs {
 	public, secret := opened.Paths()
-	in := jobInputs{required: matrix.Files(cells), others: secret}
+	in := jobInputs{required: matrix.Files(cells)}
+	in.others = slices.DeleteFunc(secret, func(name string) bool { return !isFile(name) }) // .env is optional
 	in.indirect = slices.DeleteFunc(public, func(name string) bool { return name == f.Name })
 	seen := map[*plan.Plan]bool{} // repeats share their plan
 	for _, c := range cells {
@@ -50,13 +51,18 @@ func findJobInputs(f *matrix.File, cells []*matrix.Cell) jobInputs {
 		}
 		_, program, _ := strings.Cut(c.Words.System, "@")
 		for _, name := range slices.Concat(inputs.FileValues(c.Flags), inputs.NamesInCommands(p), []string{program}) {
-			if info, err := os.Stat(name); err == nil && info.Mode().IsRegular() && !filepath.IsAbs(name) {
+			if !filepath.IsAbs(name) && isFile(name) {
 				in.others = append(in.others, name)
 			}
 		}
 	}
 	in.configs = cleanPaths(in.configs)
 	return in
+}
+
+func isFile(name string) bool {
+	info, err := os.Stat(name)
+	return err == nil && !info.IsDir()
 }
 
 func cleanPaths(names []string) (paths []string) {

@@ -2,10 +2,14 @@ package inputs
 
 import (
 	"bytes"
+	"crypto/sha256"
 	"encoding/json"
+	"fmt"
+	"maps"
 	"path/filepath"
 	"regexp"
 	"slices"
+	"strings"
 	"sync"
 
 	"github.com/reckon-bench/reckon/internal/machine/directory"
@@ -13,8 +17,8 @@ import (
 	"github.com/reckon-bench/reckon/results"
 )
 
-// Release 11a30fc6 wrote the hashes of secrets into plan.json, and their first digits into the notes of a matrix. This
-// file removes them from what is published.
+// Earlier releases wrote the hashes of secrets into plan.json, and some of their digits into the notes and figures of a
+// matrix. This file removes them from what is published.
 
 // hashInNote matches a hash in a note of Mixed.
 var hashInNote = regexp.MustCompile(`with SHA-256 ([0-9a-f]{8})\b`)
@@ -37,6 +41,31 @@ func RedactNotes(text []byte, runsDir string) []byte {
 		}
 		return []byte("with one version")
 	})
+}
+
+// RedactVersions returns what replaces the short hashes by which old figures named the versions of a private file. It
+// returns nil if the runs in the directory had one version of each file.
+func RedactVersions(runsDir string) *strings.Replacer {
+	versions := map[string][]string{}
+	for _, path := range directory.Glob(runsDir, "*") {
+		run, _ := readPlan(path) // no figure shows a run without a plan
+		for name, sum := range run.Origin.Withheld {
+			if sum != "" && !slices.Contains(versions[name], sum) {
+				versions[name] = append(versions[name], sum)
+			}
+		}
+	}
+	maps.DeleteFunc(versions, func(_ string, sums []string) bool { return len(sums) < 2 })
+	var pairs []string
+	for _, name := range slices.Sorted(maps.Keys(versions)) {
+		for i, sum := range versions[name] {
+			pairs = append(pairs, fmt.Sprintf("%.3x", sha256.Sum256([]byte(sum))), fmt.Sprint("v", i+1))
+		}
+	}
+	if pairs == nil {
+		return nil
+	}
+	return strings.NewReplacer(pairs...)
 }
 
 // RedactPlan returns the text of the run's plan.json without the hashes of secrets.

@@ -85,6 +85,9 @@ func (s *Site) copy(x *archive.Index, out string, records bool) error {
 				return fmt.Errorf("write the site: %w", err)
 			}
 		}
+		if err := redactVersions(filepath.Join(e.to, m.Path), filepath.Join(x.Root, m.Path), names); err != nil {
+			return fmt.Errorf("write the site: %w", err)
+		}
 	}
 	return nil
 }
