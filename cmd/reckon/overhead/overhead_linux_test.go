@@ -139,16 +139,6 @@ func BenchmarkScale(b *testing.B) {
 	})
 	fmt.Printf("\n%s", memory(rows))
 	publish(b, "scale", growth(rows)+"\n"+machine())
-	if *doc == "" {
-		return
-	}
-	svg, err := chart(rows, "svg")
-	if err == nil {
-		err = os.WriteFile(filepath.Join(filepath.Dir(*doc), "scale.svg"), svg, 0o666)
-	}
-	if err != nil {
-		b.Fatal(err)
-	}
 }
 
 // longLoad is the row whose memory is shown over time. It has as many operations as ten minutes at

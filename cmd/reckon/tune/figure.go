@@ -68,10 +68,10 @@ func figure(all []Point) canvas.Chart {
 	return canvas.Chart{
 		Name: "tune", Title: "What an election timeout costs", Left: 46, Notes: []string{"Simulated."},
 		Caption: "Ten heartbeats to a timeout. Above: how long there is no service after the leader's death, " +
-			"median with its 95 % interval. Below: how many healthy leaders are replaced a day.",
+			"median with its 95 % interval. Below: how many elections a day replace a healthy leader.",
 		Panels: []canvas.ChartPanel{
-			{Plot: down, Y: "down (s)", Height: 110, Legend: legend},
-			{Plot: replaced, Y: "replaced a day", Height: 110},
+			{Plot: down, Y: "outage (s)", Height: 110, Legend: legend},
+			{Plot: replaced, Y: "needless elections a day", Height: 110},
 		},
 	}
 }

@@ -153,7 +153,9 @@ func formatDuration(d time.Duration) string {
 const tableCaption = "The outage after the leader dies, and how often a healthy leader is replaced, " +
 	"with 95 % intervals:"
 
-var tableHeadings = []string{"election timeout", "heartbeat", "pre-vote", "outage, s", "replaced a day", ""}
+var tableHeadings = []string{
+	"election timeout", "heartbeat", "pre-vote", "outage, s", "needless elections a day", "",
+}
 
 // printTable prints the rows for a terminal.
 func printTable(out io.Writer, rows [][]string) {
