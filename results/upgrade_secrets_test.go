@@ -11,7 +11,8 @@ func TestOldPlansWithholdTheHashesOfSecrets(t *testing.T) {
 	const (
 		inputs    = `"origin": {"inputs": {"secret.txt": "5ec2e7", "client": "c11e27"}}`
 		imported  = `"import": {"flag": "etcd-config"}, `
-		withFiles = `"origin": {"files": {"etcd-config": {"name": %q, "sha256": "5ec2e7"}}, "inputs": {%[1]q: "5ec2e7"}%s}`
+		withFiles = `"origin": {"files": {"etcd-config": {"name": %q, "sha256": "5ec2e7"}},
+			"inputs": {%[1]q: "5ec2e7"}%s}`
 	)
 	d := newDir(t.TempDir())
 	for _, tc := range []struct {

@@ -71,7 +71,8 @@ func TestFilesOfPods(t *testing.T) {
 		t.Fatal(err)
 	}
 	var out bytes.Buffer
-	if err := (submission{Scheduler: "kubernetes", Shards: 1, Files: jobInputs{required: matrix.Files(cells)}}).write(&out, f, len(cells)); err != nil {
+	pods := submission{Scheduler: "kubernetes", Shards: 1, Files: jobInputs{required: matrix.Files(cells)}}
+	if err := pods.write(&out, f, len(cells)); err != nil {
 		t.Fatal(err)
 	}
 	type item struct{ Key, Path string }
@@ -124,7 +125,8 @@ func TestFilesOfPods(t *testing.T) {
 		if err := os.WriteFile("large.csv", make([]byte, 1<<20), 0o666); err != nil {
 			t.Fatal(err)
 		}
-		if err := (submission{Scheduler: "kubernetes", Shards: 1, Files: jobInputs{required: []string{name}}}).write(new(bytes.Buffer), f, len(cells)); err == nil {
+		pods.Files.required = []string{name}
+		if err := pods.write(new(bytes.Buffer), f, len(cells)); err == nil {
 			t.Errorf("%s is carried", name)
 		}
 	}

@@ -28,7 +28,8 @@ func TestOneWarningNamesThePublishedEnvironments(t *testing.T) {
 	}
 	warningAfter("b", `{"environment": {"PASSWORD": "planted"}}`)
 	got := warningAfter("c", `{"environment": {"PASSWORD": "planted", "MODE": "fast"}}`)
-	if strings.Count(got, "\n") != 1 || !strings.Contains(got, "of MODE, PASSWORD from") || strings.Contains(got, "planted") {
+	hasNames := strings.Contains(got, "of MODE, PASSWORD from")
+	if strings.Count(got, "\n") != 1 || !hasNames || strings.Contains(got, "planted") {
 		t.Errorf("got %q, want one line with the names and without the values", got)
 	}
 }

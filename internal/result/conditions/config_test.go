@@ -47,20 +47,20 @@ func TestSettingsTellVersionsOfAConfigurationApart(t *testing.T) {
 		fromFile, typed string
 		want            int
 	}{
-		"a repeat":               {first, "", 1},
-		"another rate":           {first, "rate:5", 1},
-		"a flag of etcd":         {first, "etcd-flag:max-wals=3", 1},
-		"an overridden flag":     {"etcd-flag:snapshot-count=5", "failure-timeout:1s", 1},
-		"an overridden setting":  {"failure-timeout:2s etcd-flag:heartbeat-interval=100", "etcd-flag:snapshot-count=9", 1},
-		"simulated":              {"failure-timeout:2s", "simulated", 1},
-		"another system":         {"failure-timeout:2s", "system:etcd@v3.5.1", 1},
-		"another file":           {"failure-timeout:3s", "file:b.yaml", 1},
-		"an edited flag":         {strings.Replace(first, "2s", "3s", 1), "", 2},
-		"edited, and overridden": {"etcd-flag:snapshot-count=6", "failure-timeout:1s", 2},
-		"an added setting":       {first + " etcd-flag:max-wals=3", "rate:5", 2},
-		"an added flag":          {first + " tls:all", "", 2},
-		"a removed flag":         {"etcd-flag:heartbeat-interval=100 etcd-flag:snapshot-count=5", "", 2},
-		"no pre-vote":            {first + " system:etcd-no-pre-vote", "", 2},
+		"a repeat":           {first, "", 1},
+		"another rate":       {first, "rate:5", 1},
+		"a flag of etcd":     {first, "etcd-flag:max-wals=3", 1},
+		"an overridden flag": {"etcd-flag:snapshot-count=5", "failure-timeout:1s", 1},
+		"an override":        {"failure-timeout:2s etcd-flag:heartbeat-interval=100", "etcd-flag:snapshot-count=9", 1},
+		"simulated":          {"failure-timeout:2s", "simulated", 1},
+		"another system":     {"failure-timeout:2s", "system:etcd@v3.5.1", 1},
+		"another file":       {"failure-timeout:3s", "file:b.yaml", 1},
+		"an edited flag":     {strings.Replace(first, "2s", "3s", 1), "", 2},
+		"edited, overridden": {"etcd-flag:snapshot-count=6", "failure-timeout:1s", 2},
+		"an added setting":   {first + " etcd-flag:max-wals=3", "rate:5", 2},
+		"an added flag":      {first + " tls:all", "", 2},
+		"a removed flag":     {"etcd-flag:heartbeat-interval=100 etcd-flag:snapshot-count=5", "", 2},
+		"no pre-vote":        {first + " system:etcd-no-pre-vote", "", 2},
 	} {
 		a, b := configured(first, ""), configured(tc.fromFile, tc.typed)
 		for _, order := range [][]Config{{a, b, a, {}}, {b, a, b, {}}} {
