@@ -1,6 +1,8 @@
 package main
 
 import (
+	"cmp"
+	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
@@ -35,6 +37,34 @@ func TestRetried(t *testing.T) {
 	made = 0
 	if status, _ := exit.Code(new(attempts).retryInconclusive("", 1, func() error { made++; return exit.Status(exit.HarnessStatus) })); status != exit.HarnessStatus || made != 2 {
 		t.Errorf("exit status %d after %d runs, want %d after 2", status, made, exit.HarnessStatus)
+	}
+}
+
+// The next attempt warns of each earlier one that failed a check, wherever that is kept.
+func TestRetryRemembersAFailedCheck(t *testing.T) {
+	for _, named := range []bool{true, false} {
+		parent := t.TempDir()
+		location, want := "", filepath.Join(parent, "run-0")
+		if named {
+			location, want = filepath.Join(parent, "run"), filepath.Join(parent, "aside", "run", "1")
+		}
+		a, made := &attempts{}, 0
+		err := a.retryInconclusive(location, 2, func() error {
+			a.dir = cmp.Or(location, filepath.Join(parent, fmt.Sprint("run-", made)))
+			s := results.Summary{Verdict: results.StatusHarness}
+			if made == 0 {
+				s.Checks = []check.Result{{Name: "durable", Verdict: check.Invalid}}
+			}
+			made++
+			dir, err := results.Create(a.dir)
+			if err != nil {
+				return err
+			}
+			return cmp.Or(dir.WritePlan(results.PlanFile{}), dir.WriteSummary(s), exit.Status(exit.HarnessStatus))
+		})
+		if made != 3 || len(a.warnings) != 1 || !strings.HasSuffix(a.warnings[0], "failed durable; see "+want) {
+			t.Errorf("got %q after %d runs (%v), want one warning with %s", a.warnings, made, err, want)
+		}
 	}
 }
 
