@@ -155,19 +155,22 @@ func plantedEtcd(t *testing.T) string {
 		return strings.TrimSpace(string(out))
 	}
 	dir := t.TempDir()
-	source, mod := filepath.Join(dir, "server"), filepath.Join(dir, "go.mod")
-	must(os.CopyFS(source, os.DirFS(tool("list", "-m", "-f", "{{.Dir}}", module))))
-	archive, err := txtar.ParseFile("testdata/planted/etcd.txtar")
-	must(err)
-	for _, f := range archive.Files {
-		must(plant(filepath.Join(source, f.Name), f.Data))
-	}
+	mod := filepath.Join(dir, "go.mod")
 	for _, name := range []string{"go.mod", "go.sum"} {
 		text, err := os.ReadFile(filepath.Join("../..", name))
 		must(errors.Join(err, os.WriteFile(filepath.Join(dir, name), text, 0o666)))
 	}
-	tool("mod", "edit", "-replace="+module+"="+source, mod)
-	tool("build", "-modfile="+mod, "-o", filepath.Join(dir, "etcd"), module)
+	for name, path := range map[string]string{"etcd.txtar": module, "raft.txtar": "go.etcd.io/raft/v3"} {
+		source := filepath.Join(dir, name)
+		must(os.CopyFS(source, os.DirFS(tool("list", "-m", "-f", "{{.Dir}}", path))))
+		archive, err := txtar.ParseFile("testdata/planted/" + name)
+		must(err)
+		for _, f := range archive.Files {
+			must(plant(filepath.Join(source, f.Name), f.Data))
+		}
+		tool("mod", "edit", "-replace="+path+"="+source, mod)
+	}
+	tool("build", "-modfile="+mod, "-ldflags=-s -w", "-o", filepath.Join(dir, "etcd"), module)
 	return filepath.Join(dir, "etcd")
 }
 

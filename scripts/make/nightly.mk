@@ -28,6 +28,12 @@ test-tutorial: build ## run the commands of docs/tutorial.md (5 min)
 test-app: ## detect three bugs planted in an application (10 min)
 	$(GO) test ./internal/e2e -count 10 -run '^TestAppPlantedBugs$$' -timeout 30m
 
+# BUGS is a regular expression that selects the bugs.
+BUGS ?= .
+.PHONY: test-store-bugs
+test-store-bugs: ## plant replication bugs in etcd, and expect no run to be inconclusive (15 min)
+	RECKON_STORE_BUGS="$(BUGS)" $(GO) test ./internal/e2e -count 1 -v -parallel 2 -run '^TestStoreBugs$$' -timeout 60m
+
 .PHONY: test-host-rate
 test-host-rate: ## measure --host-rate with three, five and nine nodes
 	$(GO) test ./internal/e2e -count 1 -v -parallel 1 -run '^TestHostRateLimitsTheLeader$$' -large-clusters

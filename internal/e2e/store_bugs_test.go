@@ -1,0 +1,134 @@
+package e2e_test
+
+import (
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+
+	"github.com/reckon-bench/reckon/results"
+	"github.com/reckon-bench/reckon/results/resultstest"
+	"github.com/reckon-bench/reckon/results/series"
+)
+
+// A storeBug is a classic replication bug in testdata/planted.
+type storeBug struct {
+	name string
+	// always is true if the bug leaves a proof whenever it acts. Others may act without changing an answer.
+	always bool
+}
+
+// noBug is the control.
+const noBug = "none"
+
+// storeBugs ends with four kinds of bug that Jepsen found in Redis-Raft.
+var storeBugs = []storeBug{
+	{name: noBug},
+	{name: "reads-locally"},
+	{name: "sometimes-reads-locally"},
+	{name: "reads-before-applying"},
+	{name: "trusts-its-lease"}, // a correct design, unless the leader is paused
+	{name: "commits-with-a-minority"},
+	{name: "acknowledges-early"},
+	{name: "skips-puts", always: true},
+	{name: "rarely-skips-puts", always: true},
+	{name: "refuses-a-write-it-applied"}, // it may refuse only a probe, which no check follows
+	{name: "applies-a-write-twice"},      // or repeat one
+	{name: "empty-after-restart", always: true},
+	{name: "loses-data-on-failover", always: true},
+}
+
+// ordinaryRuns are commands under the main faults, without the system.
+var ordinaryRuns = []string{
+	"wan uniform none --balance pinned --rate 100",
+	"wan uniform leader --rate 50",
+	"simple uniform,kibishii leader --number-clients 2 --rate 50",
+	"simple uniform intermittent-full --number-clients 2 --rate 50",
+	"simple uniform pause --number-clients 2 --rate 50",
+}
+
+// TestStoreBugs runs each ordinary command once on etcd with each bug. No run may end inconclusive, because reckon would
+// then blame itself and repeat it. Each bug must be noticed in some run, and the control in none. The test logs the
+// table of docs/evidence.md. RECKON_STORE_BUGS is a pattern of the bugs (make test-store-bugs).
+func TestStoreBugs(t *testing.T) {
+	pattern := os.Getenv("RECKON_STORE_BUGS")
+	if pattern == "" {
+		t.Skip("RECKON_STORE_BUGS names no bug; make test-store-bugs does")
+	}
+	needHosts(t)
+	server := plantedEtcd(t)
+	bugs := slices.DeleteFunc(slices.Clone(storeBugs), func(b storeBug) bool {
+		return !regexp.MustCompile(pattern).MatchString(b.name)
+	})
+	var rows sync.Map
+	t.Cleanup(func() {
+		table := "\n| bug | acted in | invalid | unknown | valid | inconclusive |"
+		for _, b := range bugs {
+			row, _ := rows.Load(b.name)
+			table += fmt.Sprint("\n", row)
+		}
+		t.Log(table)
+	})
+	for _, b := range bugs {
+		t.Run(b.name, func(t *testing.T) {
+			t.Parallel()
+			rows.Store(b.name, b.runAll(t, server))
+		})
+	}
+}
+
+// runAll makes the ordinary runs with the bug, and returns its row of the table.
+func (b storeBug) runAll(t *testing.T, server string) (row string) {
+	counts, counted := map[results.Status]int{}, 0
+	for _, command := range ordinaryRuns {
+		s, acted := b.run(t, server, command)
+		t.Logf("%s (acted: %v)\n%s", command, acted, s.Answer)
+		switch {
+		case s.Verdict == results.StatusHarness:
+			t.Errorf("%s: got %s, want a verdict on the store: %q", command, s.Verdict.Word(), s.Harness)
+		case !acted && s.Verdict != results.StatusValid:
+			t.Errorf("%s: the bug did not act: got %s, want valid", command, s.Verdict)
+		case acted && b.always && s.Verdict != results.StatusInvalid:
+			t.Errorf("%s: the bug acted: got %s, want invalid", command, s.Verdict)
+		}
+		if acted || b.name == noBug {
+			counts[s.Verdict]++
+			counted++
+		}
+	}
+	invalid, unknown := counts[results.StatusInvalid], counts[results.StatusUnknown]
+	if b.name != noBug && counted > 0 && invalid+unknown == 0 {
+		t.Errorf("the bug acted in %d runs, and none noticed it", counted)
+	}
+	if counted == 0 && b.name != "rarely-skips-puts" {
+		t.Error("the bug never acted")
+	}
+	return fmt.Sprintf("| %s | %d | %d | %d | %d | %d |",
+		b.name, counted, invalid, unknown, counts[results.StatusValid], counts[results.StatusHarness])
+}
+
+// run makes one run, which is repeated only if the machine was too busy. It reports whether the bug acted in it.
+func (b storeBug) run(t *testing.T, server, command string) (s results.Summary, acted bool) {
+	dir := filepath.Join(t.TempDir(), "run")
+	var out []byte
+	var notesDir string
+	resultstest.Real(t.Logf, dir, false, func() int {
+		notesDir = t.TempDir()
+		args := slices.Concat([]string{"etcd@" + server}, strings.Fields(command))
+		cmd := exec.Command(commandLink(t), append(args, "--duration=12s", "--seed=1", "--result-location", dir)...)
+		cmd.Env = plantedEnvironment(notesDir, b.name)
+		out, _ = cmd.CombinedOutput() // the summary has the result
+		return cmd.ProcessState.ExitCode()
+	})
+	s, err := series.Summary(dir)
+	if err != nil {
+		t.Fatalf("%s: %v\n%s", command, err, out)
+	}
+	notes, _ := os.ReadFile(filepath.Join(notesDir, "notes")) // missing if the bug never acted
+	return s, len(notes) > 0
+}
