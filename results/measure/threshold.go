@@ -200,7 +200,7 @@ func (t Threshold) keeps(v, limit float64) bool {
 }
 
 // Hold judges a run by each of the thresholds. All results are Unknown if the run's measurements do not count: it is
-// inconclusive or was interrupted, or the harness misbehaved.
+// inconclusive or was interrupted, or it failed a validity check.
 func Hold(all []Threshold, s results.Summary, election time.Duration) (held []check.Result) {
 	for _, t := range all {
 		h := check.Result{Name: t.Text}
@@ -208,7 +208,7 @@ func Hold(all []Threshold, s results.Summary, election time.Duration) (held []ch
 		switch {
 		case s.Verdict != results.StatusValid && s.Verdict != results.StatusInvalid:
 		case len(s.Harness) > 0: // a violation stays one
-			h.Detail = "reckon or its machine misbehaved, so the run's measurements do not count: " + s.Harness[0]
+			h.Detail = "a validity check failed, so the run's measurements do not count: " + s.Harness[0]
 		case s.Interrupted && s.Verdict == results.StatusInvalid:
 			h.Detail = "the run was interrupted, so its measurements do not count"
 		case s.Definitions > 0 && !t.Measure.UnchangedSince(s.Definitions, From(s)):
