@@ -152,7 +152,7 @@ func (f PlanFile) rebuildPlan() (*plan.Plan, error) {
 	if f.Block != "" {
 		f.addFlag(block.Flag, f.Block)
 	}
-	if f.PreferLeader != "" && slices.ContainsFunc(f.Flags["balance"], firstleader.IsRole) { // it decides the clients' node
+	if f.PreferLeader != "" && slices.ContainsFunc(f.Flags["balance"], firstleader.IsRole) { // the clients follow it
 		f.addFlag(firstleader.Flag, f.PreferLeader)
 	}
 	return plan.Again(f.Words, f.Flags, f.Given, f.Backend == Simulated)

@@ -276,7 +276,9 @@ func TestAllGainsNoCellsFromNewlyAcceptedFlags(t *testing.T) {
 func TestShapeTakesATargetOnlyWithoutEnds(t *testing.T) {
 	const head = "system: etcd\ntopology: simple\nworkload: uniform\nfault: [leader, shape]\n" +
 		"flags: {fault-target: [leader, follower], fault-latency: 50ms"
-	for ends, want := range map[string]int{"": 4, `, fault-between: "n1,n3"`: 3, ", fault-from: n1": 3, ", fault-to: n1": 3} {
+	for ends, want := range map[string]int{
+		"": 4, `, fault-between: "n1,n3"`: 3, ", fault-from: n1": 3, ", fault-to: n1": 3,
+	} {
 		if _, cells, err := planText(t, head+ends+"}"); err != nil || len(cells) != want {
 			t.Errorf("with %q: got %d cells (%v), want %d", ends, len(cells), err, want)
 		}
