@@ -30,9 +30,14 @@ func setupRows(r run) []Row {
 		}
 	}
 	details := slices.Concat(clusterItems(*s, r.Words), []string{load}, clientItems(*s))
+	lasted := EarlyEnd(*r.Summary)
+	if lasted != "" {
+		details = append(details, "duration "+lasted)
+	}
 	if s.Flags != nil {
 		for _, name := range slices.Sorted(maps.Keys(*s.Flags)) {
-			if name != conditions.TimelineFlag { // the rows of the faults have it
+			isShown := name == conditions.TimelineFlag || (name == "duration" && lasted != "") // the faults have rows
+			if !isShown {
 				details = append(details, strings.TrimSuffix(name+" "+(*s.Flags)[name], " true"))
 			}
 		}
