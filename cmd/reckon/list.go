@@ -120,11 +120,24 @@ func listSummaries(out io.Writer, all []words.Word) {
 		"reckon list measures prints what a run measures.\n")
 }
 
+// newerMeasureNames replaces the names that files keep by those that the scorecard shows.
+var newerMeasureNames = strings.NewReplacer(measure.Errors, measure.Unanswered, "ended leases", "lost leases")
+
+// measureEntry returns the name under which a measure is listed, and its meaning.
+func measureEntry(m measure.Measure) (name, meaning string) {
+	name = newerMeasureNames.Replace(m.Called())
+	if name == m.Called() {
+		return name, m.Doc
+	}
+	return name, fmt.Sprintf("%s; also %q", m.Doc, m.Called())
+}
+
 // listMeasures prints every measure by its shorter name, with its unit and meaning.
 func listMeasures(w io.Writer) {
 	nameWidth := 0
 	for _, m := range measure.All() {
-		nameWidth = max(nameWidth, len(m.Called()))
+		name, _ := measureEntry(m)
+		nameWidth = max(nameWidth, len(name))
 	}
 	group := ""
 	for _, m := range measure.All() {
@@ -136,8 +149,9 @@ func listMeasures(w io.Writer) {
 			fmt.Fprintln(w, strings.ToUpper(group))
 		}
 		unit, _ := m.Axis(0)
-		title := fmt.Sprintf("%-*s  %-5s", nameWidth, m.Called(), cmp.Or(unit, "count"))
-		printParagraphs(w, title, len(title), m.Doc)
+		name, meaning := measureEntry(m)
+		title := fmt.Sprintf("%-*s  %-5s", nameWidth, name, cmp.Or(unit, "count"))
+		printParagraphs(w, title, len(title), meaning)
 	}
 	fmt.Fprint(w, "\nUse them as in --threshold 'p99 < 200ms' or reckon plot DIR --measure goodput.\n"+
 		"Latencies, throughput, unanswered and missed SLO take a selector, as in\n"+

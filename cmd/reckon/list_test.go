@@ -42,7 +42,12 @@ func TestListMeasures(t *testing.T) {
 	all := strings.Join(strings.Fields(out.String()), " ")
 	for _, m := range measure.All() {
 		unit, _ := m.Axis(0)
-		if entry := m.Called() + " " + cmp.Or(unit, "count") + " " + m.Doc; !strings.Contains(all, entry) {
+		name, meaning := measureEntry(m)
+		found, err := measure.Find(name)
+		if err != nil || found.Name != m.Name || !strings.Contains(name+meaning, m.Called()) {
+			t.Errorf("%s is listed as %q (%v), with the meaning %q", m.Called(), name, err, meaning)
+		}
+		if entry := name + " " + cmp.Or(unit, "count") + " " + m.Doc; !strings.Contains(all, entry) {
 			t.Errorf("not in the list: %s", entry)
 		}
 	}

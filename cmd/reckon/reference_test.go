@@ -165,8 +165,9 @@ func measureTables() string {
 			tables[m.Group] = markdown.NewTable("measure", "unit", "meaning", "CSV column")
 		}
 		unit, _ := m.Axis(0)
+		name, meaning := measureEntry(m)
 		tables[m.Group].AddRow(
-			markdown.Code(m.Called()), cmp.Or(unit, "count"), tableCell(m.Doc), markdown.Code(m.Column()))
+			markdown.Code(name), cmp.Or(unit, "count"), tableCell(meaning), markdown.Code(m.Column()))
 	}
 	var b strings.Builder
 	for _, group := range groups {

@@ -26,6 +26,21 @@
 // stretches as long as most members serve it, because only chance decides how many of them come in a row.
 // Likewise, several clients have no outage together while most of their members answer. Each keeps its own.
 //
+// Operations under a lock always count, because each uses several members. Time spent waiting for a lock is not
+// downtime. Reads that a member may answer from its own state are no service, and a stray answer does not end an
+// outage. Silence shorter than five round trips of the slowest link is latency, unless the leader or the majority was
+// lost. The warm-up counts in no outage.
+//
+// A summary lists the outage of a client, a region, reads or writes only if no wider outage covers it. Without an
+// outage, a measure is the longest gap. That of the reads can then exceed "part outage", which ignores the gaps of
+// parts. The headline says "No clear outage" if there is no certain outage, and one of these holds:
+//
+//   - Too few operations became due in a gap to be sure.
+//   - The longest gap lasted half a second, but not three times as long as an earlier one.
+//   - The cluster had no leader or no majority for most of the longest gap.
+//   - A gap of a second or more lost a tenth of its operations.
+//   - The load ended in an unusually long gap, or nothing was acknowledged at all.
+//
 // A Load takes the operations one at a time:
 //
 //	load := outage.NewLoad(outage.Config{})

@@ -3,6 +3,7 @@ package measure
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/reckon-bench/reckon/reckon/flags"
@@ -22,6 +23,9 @@ func Find(name string) (Measure, error) {
 	}
 	if nearest, ok := nearestMeasures[strings.TrimRight(name, " 0123456789")]; ok { // some rows are numbered
 		return Measure{}, fmt.Errorf("the row %q is not a measure; the nearest is %q", name, nearest)
+	}
+	if slices.Contains(rowsWithoutMeasure, name) {
+		return Measure{}, fmt.Errorf("the row %q is not a measure; reckon list measures prints all", name)
 	}
 	if nearest, ok := nearestToColumn(name); ok {
 		return Measure{}, fmt.Errorf("the column %q is not a measure; the nearest is %q", name, nearest.Title())
@@ -75,6 +79,11 @@ var nearestMeasures = map[string]string{
 	"app watchers":     "app extra watchers",
 	"app leases":       "app extra leases",
 	"app requests":     "app peak requests",
+}
+
+// rowsWithoutMeasure has the rows of the scorecard that resemble no measure.
+var rowsWithoutMeasure = []string{
+	"late writes", "lock wait", "late expiry", "false expiries", "lost revocations", "vacant lease", "slowest rollout",
 }
 
 // nearestToColumn returns the measure of a heading that a table extended: "p50, tokyo" or "missed slo (own slo)".

@@ -53,6 +53,7 @@ func TestThresholdsByLabel(t *testing.T) {
 		"p50, worst node < 1s":            `the nearest is "p50{node=*}"`,
 		"missed SLO (own SLO) < 1%":       `the nearest is "missed SLO"`,
 		"p50, p99 < 1s":                   "unknown measure",
+		"late writes < 1":                 `the row "late writes" is not a measure`,
 		"failover < 1s":                   `the nearest is "ttr"`,
 		"not answering < 1s":              `the nearest is "member outage"`,
 		"good{fault=leader} > 1%":         "fault takes only *",
