@@ -33,11 +33,12 @@ func TestEveryFigureOfASimulatedRunSaysSo(t *testing.T) {
 }
 
 func TestOverviewShowsTheCrashThatEndedTheLoad(t *testing.T) {
+	const earlyEnd = "The load ended after 30.0 s of the planned 60 s."
 	for _, tc := range []struct {
 		planned, crash time.Duration // the load lasts 30 s
 		want           []string
 	}{
-		{time.Minute, 29990 * time.Millisecond, []string{"n2 crashed", "The load ended after 30.0 s of the planned 60 s."}},
+		{time.Minute, 29990 * time.Millisecond, []string{"n2 crashed", earlyEnd}},
 		{30 * time.Second, 5 * time.Second, []string{"n2 crashed"}},
 		{30 * time.Second, 33 * time.Second, nil},
 	} {
@@ -45,7 +46,7 @@ func TestOverviewShowsTheCrashThatEndedTheLoad(t *testing.T) {
 		info.Duration = tc.planned
 		h.Events = append(h.Events, history.Event{Kind: history.Ended, Subject: "n2", At: resultstest.LoadAt + tc.crash})
 		svg := string(All(h, summary.Of(h, info, resultstest.Checks), info)[0].SVG(canvas.Page))
-		for _, text := range []string{"n2 crashed", "The load ended after 30.0 s of the planned 60 s."} {
+		for _, text := range []string{"n2 crashed", earlyEnd} {
 			if got, want := strings.Contains(svg, ">"+text+"<"), slices.Contains(tc.want, text); got != want {
 				t.Errorf("a crash at %v of %v: has %q: %v, want %v", tc.crash, tc.planned, text, got, want)
 			}

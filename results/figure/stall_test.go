@@ -16,7 +16,8 @@ import (
 // c2 hears of the command at 5 s only after the wait, and both work for 10 ms.
 func TestLongWaitIsNotDrawnAsWork(t *testing.T) {
 	const ms = time.Millisecond
-	for wait, label := range map[time.Duration]string{300 * ms: "longest stall 200 ms", 9100 * ms: "longest stall 9.00 s"} {
+	labels := map[time.Duration]string{300 * ms: "longest stall 200 ms", 9100 * ms: "longest stall 9.00 s"}
+	for wait, label := range labels {
 		h, info := killedLeader.Run()
 		call := resultstest.LoadAt + 5*time.Second
 		h.Passes = []history.Pass{{

@@ -39,7 +39,10 @@ func TestLongWaitsLeaveOutTheWork(t *testing.T) {
 	}{
 		{"quick", history.PassNode{Started: 11 * s, Worked: 1, Completed: 12 * s}, nil},
 		{"long work", history.PassNode{Started: 11 * s, Worked: 9 * s, Completed: 20 * s}, nil},
-		{"both waits", history.PassNode{Started: 13 * s, Worked: s, Completed: 20 * s}, []Span{{10 * s, 13 * s}, {14 * s, 20 * s}}},
+		{
+			"both waits", history.PassNode{Started: 13 * s, Worked: s, Completed: 20 * s},
+			[]Span{{10 * s, 13 * s}, {14 * s, 20 * s}},
+		},
 		{"the length of the work is unknown", history.PassNode{Started: 11 * s, Completed: 20 * s}, nil},
 		{"the start is unknown", history.PassNode{Worked: s, Completed: 20 * s}, nil},
 	} {

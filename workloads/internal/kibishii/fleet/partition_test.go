@@ -65,7 +65,8 @@ func newDetachableCluster(t *testing.T) (c *cluster, detach func()) {
 		client := "http://" + address(i, 2379)
 		c.members = append(c.members, start(t, etcdRole, "--name", fmt.Sprint("m", i), "--data-dir", c.root("etcd"),
 			"--listen-peer-urls", "http://"+address(i, 2380), "--initial-advertise-peer-urls", "http://"+address(i, 2381),
-			"--listen-client-urls", client, "--advertise-client-urls", client, "--initial-cluster", strings.Join(peers, ","),
+			"--listen-client-urls", client, "--advertise-client-urls", client,
+			"--initial-cluster", strings.Join(peers, ","),
 			"--heartbeat-interval", "50", "--election-timeout", electionMillis, "--initial-election-tick-advance=false",
 			"--unsafe-no-fsync", "--log-level", "error"))
 	}
