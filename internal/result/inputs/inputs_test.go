@@ -78,3 +78,17 @@ func TestAMergeNamesTheFilesThatItCannotCompare(t *testing.T) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }
+
+func TestSettingsShowAnEditedConfiguration(t *testing.T) {
+	run := func(timeout string) results.PlanFile {
+		return Only(results.PlanFile{
+			Flags:  plan.Flags{"failure-timeout": {timeout}},
+			Import: &parts.Import{File: "values.yaml", FlagsBefore: plan.Flags{"failure-timeout": {"1s"}}},
+		})
+	}
+	for timeout, want := range map[string][]string{"2s": nil, "3s": {"The runs had different versions of values.yaml."}} {
+		if got := Mixed([]results.PlanFile{run("2s"), run(timeout)}); !slices.Equal(got, want) {
+			t.Errorf("2s and %s: got %q, want %q", timeout, got, want)
+		}
+	}
+}
