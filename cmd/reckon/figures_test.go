@@ -206,3 +206,17 @@ func TestSweepWithUnansweredOperationsShowsMissedSLOFirst(t *testing.T) {
 		t.Errorf("the page shows %q, want %q", got, want)
 	}
 }
+
+func TestPageLinksNoAutomaticFigureWithOneValueOnX(t *testing.T) {
+	t.Parallel()
+	const study = "system: etcd, topology: [star, wan], fault: [none, leader], " +
+		"flags: {duration: 3s, rate: 10, max-key: 5, number-clients: [1, 3]}, exclude: [{topology: wan, number-clients: 3}"
+	for exclude, wantLinks := range map[string]bool{", {topology: star, number-clients: 1}]": false, "]": true} {
+		dir := simulateStudy(t, study+exclude)
+		files, _ := filepath.Glob(dir.Path("plots", "outage-by-number-clients*.svg"))
+		page := studyFile(t, dir, index.PageFile)
+		if got := strings.Contains(page, "outage-by-number-clients"); got != wantLinks || len(files) == 0 {
+			t.Errorf("%s: got %d files and links: %v, want files and links: %v", exclude, len(files), got, wantLinks)
+		}
+	}
+}

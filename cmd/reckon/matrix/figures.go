@@ -40,6 +40,7 @@ func drawFigures(dir *campaign.Dir) []string {
 	x := dir.Index
 	x.Undrawn = 0
 	x.Hidden = nil
+	x.Unlinked = nil
 	x.Notes = slices.DeleteFunc(x.Notes, func(note string) bool { return strings.HasPrefix(note, leftOutNote) })
 	listed := dir.File().Figures()
 	isDrill := drilldir.IsDrill(x) // the default figures would show reckon's own light load
@@ -142,10 +143,11 @@ func (d figureDrawer) drawOverview() []string {
 	return figureNames(paths)
 }
 
-// drawDefault draws figures that the file does not list.
+// drawDefault draws figures that the file does not list. The page leaves out those with one value on x.
 func (d figureDrawer) drawDefault(specs ...plotspec.Spec) []string {
 	drawn, err := d.draw(specs...)
 	printFigureError(err)
+	d.dir.Index.Unlinked = append(d.dir.Index.Unlinked, figureNames(drawn.Flat)...)
 	return figureNames(drawn.Paths)
 }
 

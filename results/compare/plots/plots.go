@@ -81,6 +81,7 @@ func EachMeasure(s plotspec.Spec, measures []measure.Measure) (all []plotspec.Sp
 type Drawn struct {
 	Paths    []string // of the SVG files
 	Hidden   []string // those of Paths that another figure replaces, and that only scripts need
+	Flat     []string // those of Paths that have a single value on x, and so compare nothing along it
 	Undrawn  int      // how many combinations of the other axes were left out
 	Missing  []string // what a figure was to show, and none of its runs has
 	Excluded []string // the names of figures that were not drawn, because the limits of the axes exclude all points
@@ -180,7 +181,11 @@ func (d *Drawn) add(runs []compare.Run, spec plotspec.Spec, out string, safeCell
 		if err != nil {
 			return err
 		}
-		lacksCurve := spec.OnlyCurves && len(present(g.runs, l.X, l.varying[l.X])) < 2
+		valuesOnX := len(present(g.runs, l.X, l.varying[l.X]))
+		lacksCurve := spec.OnlyCurves && valuesOnX < 2
+		if valuesOnX == 1 {
+			d.Flat = append(d.Flat, path)
+		}
 		d.Paths = append(d.Paths, path)
 		if l.hidden[g] || lacksCurve {
 			d.Hidden = append(d.Hidden, path)

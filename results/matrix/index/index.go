@@ -159,11 +159,12 @@ type Index struct {
 	Unfinished  int                    `json:"unfinished"`
 	Notes       []string               `json:"notes"`
 
-	Figures    []string           `json:"figures,omitempty"`        // SVG files in the matrix's directory
-	Hidden     []string           `json:"hidden_figures,omitempty"` // those of Figures that the page does not show
-	Undrawn    int                `json:"undrawn,omitempty"`        // combinations that have no figures, because there are too many
-	Dimensions []matrix.Dimension `json:"dimensions"`               // what tells the cells apart
-	Cells      []*Cell            `json:"cells"`                    // in the order of the file
+	Figures    []string           `json:"figures,omitempty"`          // SVG files in the matrix's directory
+	Hidden     []string           `json:"hidden_figures,omitempty"`   // those of Figures that the page does not show
+	Unlinked   []string           `json:"unlinked_figures,omitempty"` // those that it does not link either
+	Undrawn    int                `json:"undrawn,omitempty"`          // combinations that have no figures, because there are too many
+	Dimensions []matrix.Dimension `json:"dimensions"`                 // what tells the cells apart
+	Cells      []*Cell            `json:"cells"`                      // in the order of the file
 	// OtherCells are those of the other shards, so that a merge knows what is missing.
 	OtherCells []*matrix.Cell `json:"other_cells,omitempty"`
 }

@@ -48,7 +48,7 @@ type sheet struct {
 	Images, Folded []image // the file's own figures
 	Overview       []image
 	Curves         []image // the figures that follow the overview
-	Linked         []image // all figures, without their data
+	Linked         []image // without their data
 	Table          *matrixtable.Table
 	TableRows      []matrixtable.Row
 	Rows           string // the dimension whose values are the rows of panels
@@ -66,6 +66,9 @@ type image struct {
 // addImages sorts the figures into those that the page shows, and those that it only links.
 func (s *sheet) addImages() {
 	for _, name := range s.X.Figures {
+		if slices.Contains(s.X.Unlinked, name) {
+			continue
+		}
 		title, caption, _ := strings.Cut(s.X.Captions[name], "\n")
 		figure := image{Path: name, Title: cmp.Or(title, name), Caption: caption}
 		s.Linked = append(s.Linked, figure)
