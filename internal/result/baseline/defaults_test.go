@@ -195,6 +195,18 @@ func TestANewDefaultBeginsItsBaselineAtTheLastNight(t *testing.T) {
 	}
 }
 
+func TestANightWithARegressionBeginsNoBaseline(t *testing.T) {
+	onlyReportsErrors := func(s *settings) {
+		s.stored = func(c *index.Change) {
+			if c.MeasureName == measure.Errors {
+				c.Advisory, c.Regression = true, false
+			}
+		}
+	}
+	nights := letters{'o': onlyReportsErrors, 'O': together(onlyReportsErrors, slowDisk), 'e': errorsAt(7.4)}
+	story{"only p99 is repaired", limits("p99 < 9s"), "ooooOe", nights, "000011", ""}.check(&nightly{TB: t, seed: 1})
+}
+
 func TestARegressionThatAReleaseGatedOutlastsTheNextUpgrade(t *testing.T) {
 	w := &nightly{TB: t, seed: 1}
 	nights := letters{'e': errorsAt(9)}
