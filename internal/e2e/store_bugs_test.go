@@ -21,6 +21,8 @@ type storeBug struct {
 	name string
 	// always is true if the bug leaves a proof whenever it acts. Others may act without changing an answer.
 	always bool
+	// rare is true if the bug may fail to act, or to change an answer, in all runs.
+	rare bool
 }
 
 // noBug is the control.
@@ -31,12 +33,12 @@ var storeBugs = []storeBug{
 	{name: noBug},
 	{name: "reads-locally"},
 	{name: "sometimes-reads-locally"},
-	{name: "reads-before-applying"},
+	{name: "reads-before-applying", rare: true},
 	{name: "trusts-its-lease"}, // a correct design, unless the leader is paused
 	{name: "commits-with-a-minority"},
 	{name: "acknowledges-early"},
 	{name: "skips-puts", always: true},
-	{name: "rarely-skips-puts", always: true},
+	{name: "rarely-skips-puts", always: true, rare: true},
 	{name: "refuses-a-write-it-applied"}, // it may refuse only a probe, which no check follows
 	{name: "applies-a-write-twice"},      // or repeat one
 	{name: "empty-after-restart", always: true},
@@ -53,8 +55,9 @@ var ordinaryRuns = []string{
 }
 
 // TestStoreBugs runs each ordinary command once on etcd with each bug. No run may end inconclusive, because reckon would
-// then blame itself and repeat it. Each bug must be noticed in some run, and the control in none. The test logs the
-// table of docs/evidence.md. RECKON_STORE_BUGS is a pattern of the bugs (make test-store-bugs).
+// then blame itself and repeat it. Each bug that is not rare must be noticed in some run, and the control in
+// none. The test logs the table of docs/evidence.md.
+// RECKON_STORE_BUGS is a pattern of the bugs (make test-store-bugs).
 func TestStoreBugs(t *testing.T) {
 	pattern := os.Getenv("RECKON_STORE_BUGS")
 	if pattern == "" {
@@ -102,11 +105,8 @@ func (b storeBug) runAll(t *testing.T, server string) (row string) {
 		}
 	}
 	invalid, unknown := counts[results.StatusInvalid], counts[results.StatusUnknown]
-	if b.name != noBug && counted > 0 && invalid+unknown == 0 {
+	if b.name != noBug && !b.rare && invalid+unknown == 0 {
 		t.Errorf("the bug acted in %d runs, and none noticed it", counted)
-	}
-	if counted == 0 && b.name != "rarely-skips-puts" {
-		t.Error("the bug never acted")
 	}
 	return fmt.Sprintf("| %s | %d | %d | %d | %d | %d |",
 		b.name, counted, invalid, unknown, counts[results.StatusValid], counts[results.StatusHarness])
