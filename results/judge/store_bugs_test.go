@@ -11,6 +11,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/results"
+	"github.com/reckon-bench/reckon/results/premise"
 	"github.com/reckon-bench/reckon/results/summary"
 )
 
@@ -276,5 +277,34 @@ func TestUndecidedRevisionsAreLeftOutUnlessRequired(t *testing.T) {
 		if got := slices.ContainsFunc(checks, func(r check.Result) bool { return r.Name == "revisions" }); got != want {
 			t.Errorf("%s: revisions is listed: got %t, want %t", record, got, want)
 		}
+	}
+}
+
+// Whatever a check finds in the stories fits a headline, and names a node or a key.
+func TestEveryViolationHasABrief(t *testing.T) {
+	namesPlace := regexp.MustCompile(`\bn\d\b|\bkey \S+`)
+	const maxWords = 18 // the headline puts up to three before it
+	found := map[string]bool{}
+	for _, record := range []string{"testdata/kinds/etcd", "testdata/kinds/lease", bugRecords + "none"} {
+		s := subjectAt(t, record)
+		for _, story := range stories {
+			h := s.history(t)
+			if slices.Contains(premise.Names, premise.Name(story.want)) || !story.tell(h) {
+				continue
+			}
+			adapt(h)
+			for r := range planResults(t.Context(), s.p, h) {
+				if r.Verdict != check.Invalid {
+					continue
+				}
+				found[r.Name] = true
+				if !namesPlace.MatchString(r.Brief) || len(strings.Fields(r.Brief)) > maxWords {
+					t.Errorf("%s: %s: got %q for %q", story.name, r.Name, r.Brief, r.Detail)
+				}
+			}
+		}
+	}
+	if len(found) < 3 {
+		t.Errorf("got violations of %v, want those of at least three checks", found)
 	}
 }

@@ -1,12 +1,15 @@
 package verdict
 
 import (
+	"strings"
 	"testing"
 	"time"
 
+	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/numbers"
+	"github.com/reckon-bench/reckon/results/premise"
 )
 
 func TestTooBusyOnlyIfTimingIsTheOnlyDefect(t *testing.T) {
@@ -35,5 +38,43 @@ func TestShutdownWithinTheLoadCountsAsFault(t *testing.T) {
 	k := results.Strike{Acted: new(9.0), Struck: new(17.0), Healed: new(17.5)}
 	if terminated, other := faultLength(k, true, 15), faultLength(k, false, 15); terminated != 6.5 || other != 0.5 {
 		t.Errorf("a termination lasted %v s, and another fault %v s", terminated, other)
+	}
+}
+
+func TestStatusFollowsFromWhoCanCauseADefect(t *testing.T) {
+	store := premise.Defect{Premise: premise.Leaders, Finding: "n1 and n2 both led term 3"}
+	harness := premise.Defect{Premise: premise.Strikes, Why: "a late heal"}
+	record := premise.Defect{Premise: premise.Clients, Why: "an operation is missing", Record: true}
+	for _, tc := range []struct {
+		defects  []premise.Defect
+		check    check.Verdict
+		want     results.Status
+		reason   string
+		findings int
+	}{
+		{[]premise.Defect{store}, check.Valid, results.StatusUnknown, store.Finding, 1},
+		{[]premise.Defect{store}, check.Unknown, results.StatusUnknown, store.Finding, 1},
+		{[]premise.Defect{store}, check.Invalid, results.StatusInvalid, "Durability", 1},
+		{[]premise.Defect{store, harness}, check.Valid, results.StatusHarness, "Inconclusive: strikes", 1},
+		{[]premise.Defect{store, harness}, check.Invalid, results.StatusInvalid, "Durability", 1},
+		{[]premise.Defect{record, store}, check.Invalid, results.StatusHarness, "Inconclusive: clients", 0},
+	} {
+		h := &history.History{
+			Ops: []history.Op{{Client: "c1", Outcome: history.OK, Return: time.Millisecond}},
+			Events: []history.Event{
+				history.NewPhase("load"),
+				{At: time.Second, Kind: history.Driver, Subject: "c1", Data: map[string]float64{"offered": 1}},
+				history.NewPhase("done").When(time.Second),
+			},
+		}
+		r := numbers.NewReading(h, numbers.Info{Duration: time.Second, Clients: []string{"c1"}, Premises: tc.defects})
+		s := r.Numbers()
+		s.Checks = []check.Result{{Name: "durable", Verdict: tc.check}}
+		Decide(&s, r)
+		listsAll := len(s.Harness) == len(tc.defects) && len(s.StoreFindings) == tc.findings
+		if s.Verdict != tc.want || !strings.HasPrefix(s.Reason, tc.reason) || !listsAll {
+			t.Errorf("%v, %s: got %s, %q, %q; want %s, %q", tc.defects, tc.check, s.Verdict, s.Reason, s.Harness,
+				tc.want, tc.reason)
+		}
 	}
 }
