@@ -57,7 +57,8 @@ func TestCausesOfDefects(t *testing.T) {
 		r.checkClientOps("c1", []sentOp{{}}, r.plannedTasks(0))
 		r.checkTimes()
 	}
-	times, log := (*validator).checkTimes, (*validator).checkChangeLog
+	loadAt4 := read(func(o *op) { o.Store = 4 })
+	times, log, hashes := (*validator).checkTimes, (*validator).checkChangeLog, (*validator).checkHashes
 	for _, tc := range []struct {
 		name  string
 		edit  func(*testRun)
@@ -73,9 +74,9 @@ func TestCausesOfDefects(t *testing.T) {
 		{"a return before the call", read(func(o *op) { o.Return = sec(9) }), times, "record"},
 		{"that with a wrong answer", read(func(o *op) { o.Return, o.Store = sec(9), 1 }), times, "record"},
 		{"a lease without its TTL", grant, checkGrant, "harness"},
-		{"a node behind the load", together(n3Behind, read(func(o *op) { o.Store = 5 })), (*validator).checkHashes, "store"},
-		{"a diverged node that is behind", together(n3Behind, setting(history.Hash, "n2", "hash", 2)), (*validator).checkHashes, "store"},
-		{"a node behind a later change", together(n3Behind, read(func(o *op) { o.Store = 4 })), (*validator).checkHashes, "harness"},
+		{"a node behind the load", together(n3Behind, read(func(o *op) { o.Store = 5 })), hashes, "store"},
+		{"a diverged node that is behind", together(n3Behind, loadAt4, setting(history.Hash, "n2", "hash", 2)), hashes, "store"},
+		{"a node behind a later change", together(n3Behind, loadAt4), hashes, "harness"},
 	} {
 		x := loggedRun()
 		tc.edit(x)
