@@ -60,7 +60,8 @@ func TestRetryRemembersAFailedCheck(t *testing.T) {
 			if err != nil {
 				return err
 			}
-			return cmp.Or[error](dir.WritePlan(results.PlanFile{}), dir.WriteSummary(s), exit.Status(exit.HarnessStatus))
+			return cmp.Or[error](dir.WritePlan(results.PlanFile{}), dir.WriteSummary(s),
+				exit.Status(exit.HarnessStatus))
 		})
 		if made != 3 || len(a.warnings) != 1 || !strings.HasSuffix(a.warnings[0], "failed durable; see "+want) {
 			t.Errorf("got %q after %d runs (%v), want one warning with %s", a.warnings, made, err, want)

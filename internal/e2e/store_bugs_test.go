@@ -54,7 +54,7 @@ var ordinaryRuns = []string{
 	"simple uniform pause --number-clients 2 --rate 50",
 }
 
-// TestStoreBugs runs each ordinary command once on etcd with each bug. No run may end inconclusive, because reckon would
+// TestStoreBugs runs each ordinary command on etcd with each bug. No run may end inconclusive, because reckon would
 // then blame itself and repeat it. Each bug that is not rare must be noticed in some run, and the control in
 // none. The test logs the table of docs/evidence.md.
 // RECKON_STORE_BUGS is a pattern of the bugs (make test-store-bugs).

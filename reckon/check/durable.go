@@ -422,7 +422,8 @@ func (a *memberLog) checkFinalReads(d *findings, known []time.Duration) {
 				write := a.r.at(w)
 				detail := fmt.Sprintf("at the end %s although %s has %s after it, at revision %d, known %s before",
 					describeRead(o), a.name(), c.Value, c.Revision, formatDuration(o.Call-known[w]))
-				d.add(o.Key, fmt.Sprintf("%s ended without the last write of key %s", nodeOf(o), o.Key), detail, write, *o)
+				d.add(o.Key, fmt.Sprintf("%s ended without the last write of key %s", nodeOf(o), o.Key),
+					detail, write, *o)
 				break
 			}
 		}

@@ -63,7 +63,8 @@ func (w *watchChecker) judge() Result {
 		for _, n := range notices[name] {
 			if problem := s.checkNotice(n); problem != "" {
 				detail := fmt.Sprintf("stream %s, %s: %s", name, formatDuration(n.At), problem)
-				brief := fmt.Sprintf("a watch of %q through %s %s", s.key, n.Member, cmp.Or(s.wrong, "did not resume where it had ended"))
+				brief := fmt.Sprintf("a watch of %q through %s %s",
+					s.key, n.Member, cmp.Or(s.wrong, "did not resume where it had ended"))
 				return Result{Verdict: Invalid, Detail: detail, Brief: brief, Evidence: w.writers(s.values)}
 			}
 		}

@@ -57,7 +57,8 @@ func (p *Plan) OptionalChecks() []reckon.Check {
 		r.Kept = nil // the workloads' checks count the writes
 		return r
 	}
-	c := reckon.Check{Name: name, Whole: true, Packed: true, NotGuaranteed: !reckon.Guarantees(p.System, name), Run: run}
+	c := reckon.Check{Name: name, Whole: true, Packed: true, Run: run}
+	c.NotGuaranteed = !reckon.Guarantees(p.System, name)
 	return []reckon.Check{p.withExcuses(p.withLocalReads(c))}
 }
 

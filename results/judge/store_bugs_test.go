@@ -85,7 +85,8 @@ func TestOtherDefectsBesideABug(t *testing.T) {
 		adapt(h)
 		sum := s.judgeInMemory(t, h)
 		if sum.Verdict != tc.want || (len(sum.StoreFindings) > 0) != tc.wantFindings {
-			t.Errorf("%s, %s: got %s with the findings %q, want %s", tc.record, tc.defect, sum.Verdict, sum.StoreFindings, tc.want)
+			t.Errorf("%s, %s: got %s with the findings %q, want %s",
+				tc.record, tc.defect, sum.Verdict, sum.StoreFindings, tc.want)
 		}
 	}
 }
@@ -98,7 +99,8 @@ func TestSummarisingAgainKeepsTheStoresFindings(t *testing.T) {
 		t.Fatal(err)
 	}
 	got, err := summary.Again(dir)
-	if err != nil || got.Verdict != results.StatusUnknown || got.Reason != want.Reason || !slices.Equal(got.Harness, want.Harness) {
+	if err != nil || got.Verdict != results.StatusUnknown || got.Reason != want.Reason ||
+		!slices.Equal(got.Harness, want.Harness) {
 		t.Errorf("got %s, %q, %q, %v; want unknown, %q", got.Verdict, got.Reason, got.Harness, err, want.Reason)
 	}
 }
@@ -149,8 +151,10 @@ func staleByLessThanATrip(h *history.History, copies int) (all [][]history.Op) {
 	}
 	var found []candidate
 	for i, o := range h.Ops {
-		w := slices.IndexFunc(h.Ops, func(w history.Op) bool { return w.Kind == history.Write && w.Revision == o.Revision })
-		isLatest := o.Stage == history.Load && o.Kind == history.Read && o.Outcome == history.OK && o.Store == o.Revision
+		w := slices.IndexFunc(h.Ops,
+			func(w history.Op) bool { return w.Kind == history.Write && w.Revision == o.Revision })
+		isLatest := o.Stage == history.Load && o.Kind == history.Read && o.Outcome == history.OK &&
+			o.Store == o.Revision
 		if isLatest && o.Version > 1 && w >= 0 && h.Ops[w].Return < o.Call {
 			found = append(found, candidate{i, o.Call - h.Ops[w].Return})
 		}
@@ -159,7 +163,8 @@ func staleByLessThanATrip(h *history.History, copies int) (all [][]history.Op) {
 	for _, c := range found[:min(copies, len(found))] {
 		ops := slices.Clone(h.Ops)
 		o := &ops[c.read]
-		before := h.Changes[slices.IndexFunc(h.Changes, func(c history.Change) bool { return c.Revision == o.Revision-1 })]
+		before := h.Changes[slices.IndexFunc(h.Changes,
+			func(c history.Change) bool { return c.Revision == o.Revision-1 })]
 		o.Value, o.Revision, o.Version, o.Store = before.Value, before.Revision, before.Version, before.Revision
 		all = append(all, ops)
 	}
@@ -237,7 +242,8 @@ func TestStaleReadThatOnlyRevisionsShow(t *testing.T) {
 	h := s.history(t)
 	h.Ops = withOldRevision(t, h)
 	sum := s.judgeInMemory(t, h)
-	want := regexp.MustCompile(`^INVALID  Stale read: n\d answered at revision \d+, \S+ \S+ after \d+ was (acknowledged|read)\.`)
+	want := regexp.MustCompile(
+		`^INVALID  Stale read: n\d answered at revision \d+, \S+ \S+ after \d+ was (acknowledged|read)\.`)
 	if !want.MatchString(sum.Answer) {
 		t.Errorf("got %q, want %s", sum.Answer, want)
 	}

@@ -70,12 +70,14 @@ func TestCausesOfDefects(t *testing.T) {
 		{"a log that lacks a line", setting(history.Collected, "n1", "changes", 6), log, "record"},
 		{"a lost probe", lostProbe, func(r *validator) { r.checkServingKey(&r.history.Ops[0]) }, "store"},
 		{"a store behind its key", read(func(o *op) { o.Store = 1 }), times, "store"},
-		{"that from a client program", together(read(func(o *op) { o.Version = -1 }), useClientProgram), times, "record"},
+		{"that from a client program",
+			together(read(func(o *op) { o.Version = -1 }), useClientProgram), times, "record"},
 		{"a return before the call", read(func(o *op) { o.Return = sec(9) }), times, "record"},
 		{"that with a wrong answer", read(func(o *op) { o.Return, o.Store = sec(9), 1 }), times, "record"},
 		{"a lease without its TTL", grant, checkGrant, "harness"},
 		{"a node behind the load", together(n3Behind, read(func(o *op) { o.Store = 5 })), hashes, "store"},
-		{"a diverged node that is behind", together(n3Behind, loadAt4, setting(history.Hash, "n2", "hash", 2)), hashes, "store"},
+		{"a diverged node that is behind",
+			together(n3Behind, loadAt4, setting(history.Hash, "n2", "hash", 2)), hashes, "store"},
 		{"a node behind a later change", together(n3Behind, loadAt4), hashes, "harness"},
 	} {
 		x := loggedRun()

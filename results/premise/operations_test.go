@@ -76,7 +76,8 @@ func TestTimesAndFieldsOfAnOperation(t *testing.T) {
 		{"a negative version", editing(func(o *op) { o.Version = -1 }), "and version -1"},
 		{"a store behind the key", editing(func(o *op) { o.Store = 1 }), "too low"},
 		{"a failure with the store's revision", together(fail, editing(func(o *op) { o.Store = 1 })), "has an answer"},
-		{"a missing key with a revision", editing(func(o *op) { o.Value, o.Version, o.Created = "", 0, 0 }), "read none"},
+		{"a missing key with a revision", editing(func(o *op) { o.Value, o.Version, o.Created = "", 0, 0 }),
+			"read none"},
 		{"an empty value", editing(func(o *op) { o.Value = "" }), ""},
 		{"a range with a revision", editing(func(o *op) {
 			o.Key, o.Value, o.Version, o.Created = "", "", 0, 0

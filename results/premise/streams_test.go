@@ -89,6 +89,7 @@ func TestFieldsOfANotice(t *testing.T) {
 		{notice{Kind: history.WatchEvents, Store: 2, Changes: []history.Change{{Member: "n1"}}}, "a member of its own"},
 		{notice{Kind: history.WatchEvents, Store: 2, Changes: []history.Change{{Revision: 3}}}, "from after"},
 	} {
-		expectPart(t, fmt.Sprintf("%#v", tc.notice), noticeFieldError(&tc.notice)+noticeAnswerError(&tc.notice), tc.want)
+		expectPart(t, fmt.Sprintf("%#v", tc.notice),
+			noticeFieldError(&tc.notice)+noticeAnswerError(&tc.notice), tc.want)
 	}
 }

@@ -13,7 +13,8 @@ func AttemptWarnings(dir string) (warnings []string) {
 	parent, name := filepath.Dir(filepath.Clean(dir)), filepath.Base(dir)
 	above := filepath.Join(parent, "..", AsideDir)
 	// The run is directly below the location, or its name has two parts, or it is below Series.Runs.
-	for _, aside := range []string{filepath.Join(parent, AsideDir), filepath.Join(above, filepath.Base(parent)), above} {
+	places := []string{filepath.Join(parent, AsideDir), filepath.Join(above, filepath.Base(parent)), above}
+	for _, aside := range places {
 		attempts, _ := os.ReadDir(filepath.Join(aside, name)) // most runs have none
 		for _, a := range attempts {
 			kept := filepath.Join(aside, name, a.Name())

@@ -87,7 +87,8 @@ func (d *Dir) reopen(c *index.Cell, retries int) error {
 // attempt describes a run that was set aside in where.
 func (d *Dir) attempt(o *index.Outcome, where string) index.Attempt {
 	s, _ := series.Summary(d.Path(where)) // an attempt without a summary has found nothing
-	return index.Attempt{Verdict: o.Verdict, Reason: o.Reason, Dir: where, Took: o.Took, Found: verdict.FoundByAttempt(s)}
+	found := verdict.FoundByAttempt(s)
+	return index.Attempt{Verdict: o.Verdict, Reason: o.Reason, Dir: where, Took: o.Took, Found: found}
 }
 
 // A session is one invocation that runs cells of a matrix. Its methods are called one at a time.

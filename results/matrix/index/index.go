@@ -230,7 +230,7 @@ type Attempt struct {
 	Reason  string         `json:"reason"`
 	Dir     string         `json:"dir"` // where it is kept, below the matrix's directory
 	Took    float64        `json:"took_s"`
-	// Found says what the attempt found wrong with the store, such as "failed durable". It is absent if it found nothing.
+	// Found says what the attempt found wrong with the store, if anything, such as "failed durable".
 	Found string `json:"found,omitempty"`
 }
 
