@@ -64,10 +64,7 @@ func (c *comparer) compare(cells []*matrix.Cell) error {
 		if err != nil {
 			return err
 		}
-		if hasRandomTarget(runs) {
-			tests = withLeaderHits(tests)
-		}
-		for _, t := range tests {
+		for _, t := range withLeaderHits(tests, runs) {
 			all = append(all, c.newSeries(t, now, earlier))
 		}
 	}

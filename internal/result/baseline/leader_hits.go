@@ -5,14 +5,18 @@ import (
 
 	"github.com/reckon-bench/reckon/results/compare"
 	"github.com/reckon-bench/reckon/results/matrix/index"
+	"github.com/reckon-bench/reckon/results/measure"
 )
 
-// withLeaderHits adds a test of the hits on the leader for each measure that shows a failover. A random target is
-// mostly a follower, and those runs would outvote a longer election.
-func withLeaderHits(tests []test) (all []test) {
+// withLeaderHits adds a test of the hits on the leader for each measure that shows a failover, if other runs would
+// outvote a longer election. A random target is mostly a follower. And if a pinned client's node is hit, the outage
+// lasts as long as the fault.
+func withLeaderHits(tests []test, runs []compare.Run) (all []test) {
 	for _, t := range tests {
 		all = append(all, t)
-		if t.measure.ShowsFailover() {
+		showsFailover := func(run compare.Run) bool { return !t.hidesFailover(run) }
+		isMixed := slices.ContainsFunc(runs, showsFailover) && slices.ContainsFunc(runs, t.hidesFailover)
+		if t.measure.ShowsFailover() && (hasRandomTarget(runs) || isMixed) {
 			t.leaderHits = true
 			all = append(all, t)
 		}
@@ -28,8 +32,13 @@ func hasRandomTarget(runs []compare.Run) bool {
 	})
 }
 
-func sparedLeader(run compare.Run) bool {
-	isHit, isRandom := run.Conditions().HitLeader()
+// hidesFailover reports whether the test of the hits on the leader leaves the run out.
+func (t test) hidesFailover(run compare.Run) bool {
+	c := run.Conditions()
+	isHit, isRandom := c.HitLeader()
+	if t.measure.Name == measure.Unavailability && c.PinnedNodes != nil {
+		return !isHit || c.HitPinnedNode()
+	}
 	return !isHit || !isRandom
 }
 

@@ -22,7 +22,7 @@ type test struct {
 	advisory  bool    // it is only reported
 	// ignoresGaps makes the measure 0 in a run without an outage. Without a fault, the longest gap is only noise.
 	ignoresGaps bool
-	// leaderHits keeps only the runs in which a random target was the leader.
+	// leaderHits keeps only the runs in which the leader was hit; see hidesFailover.
 	leaderHits bool
 }
 
@@ -115,7 +115,7 @@ func (t test) view(r *result) *result {
 	view := *r // other series share r
 	view.runs = slices.Clone(r.runs)
 	if t.leaderHits {
-		view.runs = slices.DeleteFunc(view.runs, sparedLeader)
+		view.runs = slices.DeleteFunc(view.runs, t.hidesFailover)
 		return &view
 	}
 	for i, run := range view.runs {

@@ -119,6 +119,45 @@ func TestRegressionsThatChanceCouldHide(t *testing.T) {
 	}
 }
 
+// The only client is pinned to n1. The nodes take turns to lead, so a third of the kills last as long as the fault.
+func TestKillsOfThePinnedNodeHideNoLongerFailover(t *testing.T) {
+	t.Parallel()
+	const seeds = 10
+	var alarms, caught int
+	for seed := range uint64(seeds) {
+		w := &nightly{TB: t, seed: seed}
+		rng := rand.New(rand.NewPCG(seed, 0))
+		for _, timeout := range []float64{1, 1, 1, 1, 1, 3} {
+			x := w.next(func(_ int, s *settings) {
+				s.targetOnly = true
+				s.repeats = 6
+				s.request.MinChange = 0.1
+				s.request.Measures = []string{"outage"}
+				s.run = func(repeat int, r *archive.Record) {
+					setKill(r, repeat%3, repeat%3)
+					r.Plan.Words.Fault = "leader"
+					r.Summary.Strikes[0].Fault = "leader"
+					r.Summary.Setup.NodesDiffer = true
+					r.Summary.Setup.PinnedNodes = &[]string{"n1"}
+					setOutage(r, drawElection(rng, timeout).outage)
+					if repeat%3 == 0 {
+						setOutage(r, 6900+50*rng.Float64())
+					}
+				}
+			})
+			switch failed := x.Worst().Exit() != 0; {
+			case failed && timeout == 1:
+				alarms++
+			case failed:
+				caught++
+			}
+		}
+	}
+	if alarms > 1 || caught < seeds-1 {
+		t.Errorf("got %d alarms in %d good nights, and %d of %d tripled timeouts caught", alarms, 5*seeds, caught, seeds)
+	}
+}
+
 func TestFewPlaceboNightsFail(t *testing.T) {
 	t.Parallel()
 	checkPlacebos(t, 20)

@@ -127,12 +127,15 @@ func (c Conditions) hasPinnedClient(node string) bool {
 	return c.PinnedNodes != nil && slices.Contains(*c.PinnedNodes, node)
 }
 
+// HitPinnedNode reports whether the fault hit one of PinnedNodes.
+func (c Conditions) HitPinnedNode() bool { return slices.ContainsFunc(c.hit.hosts, c.hasPinnedClient) }
+
 // hitPinnedNode says whether a pinned client's node was hit. It returns "" if there is none, or if no host was hit.
 func (c Conditions) hitPinnedNode() string {
 	switch {
 	case c.PinnedNodes == nil || len(c.hit.hosts) == 0:
 		return ""
-	case slices.ContainsFunc(c.hit.hosts, c.hasPinnedClient):
+	case c.HitPinnedNode():
 		return "yes"
 	}
 	return "no"

@@ -83,7 +83,8 @@ type Change struct {
 	// Ordinary is set for an undecided measure that has too few runs, but is near the baseline. Like one that passed,
 	// it ends a wait or a regression.
 	Ordinary bool `json:"ordinary,omitempty"`
-	// LeaderHits is set if only the runs count in which a random target was the leader.
+	// LeaderHits is set if only the runs count in which the leader was hit. For the outage of all clients, those
+	// that hit a pinned client's node are left out too.
 	LeaderHits bool `json:"leader_hits,omitempty"`
 	// BetterFor counts the results in a row that were better, up to this one.
 	BetterFor int `json:"better_for,omitempty"`
