@@ -55,6 +55,9 @@ func TestCutsOfAnIntermittentFault(t *testing.T) {
 		"the first that takes effect shifts the series": {
 			firstFails, 7000 * ms, "1.75s missed, 3.2s struck, 4.2s healed, 5.2s struck, 6.2s healed",
 		},
+		"a late cut lasts until the end": {
+			cuts(0, 1500*ms, 0), 5200 * ms, "1s struck, 2s healed, 4.5s struck, 5s skipped, 5.2s healed",
+		},
 		"the fabric names the cause": {namesCause, 3050 * ms, "1s struck, 2s healed, 3.05s skipped"},
 		"no earlier cut took effect": {firstFails[:2], 3050 * ms, "1.75s missed, 3.05s missed"},
 		"the only cut":               {cuts(90 * ms), 1050 * ms, "1.05s missed"},

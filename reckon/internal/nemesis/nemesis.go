@@ -114,6 +114,7 @@ func (n *Nemesis) RunQueue(ctx context.Context, end time.Duration, strikes []pla
 	var shift, waited time.Duration // the queue's delay, and the part of it that was spent waiting for conditions
 	var cutDelay time.Duration      // of the latest injection, if it continued an intermittent fault
 	hasBegun := false               // an injection of the current series has taken effect
+	isPastEnd := false              // the latest step was left to the end of the load
 	for _, e := range plan.Ends(strikes) {
 		if !e.Heal && e.Strike.Punctual {
 			shift = waited
@@ -127,7 +128,9 @@ func (n *Nemesis) RunQueue(ctx context.Context, end time.Duration, strikes []pla
 		}
 		isLaterCut := e.Strike.Continues && hasBegun
 		maySkip := isLaterCut && e.Strike.Index == strikes[len(strikes)-1].Index
-		if due >= end || context.Cause(ctx) == ErrLoadEnded { // for example, after a heal that outlasted the load
+		// The load may have ended during a long heal. A cut cannot follow one that lasts until the end.
+		isPastEnd = due >= end || context.Cause(ctx) == ErrLoadEnded || (isPastEnd && isLaterCut)
+		if isPastEnd {
 			switch {
 			case e.Heal:
 			case maySkip:
