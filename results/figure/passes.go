@@ -84,7 +84,7 @@ type passPart struct {
 }
 
 // How a long wait for the store is shown.
-const waitName = "waits for etcd"
+const waitName = "worker or caller waits for etcd"
 
 var waitLine = draw.LineStyle{Color: canvas.Vermilion, Width: 1.4, Dashes: canvas.Dashes}
 

@@ -110,7 +110,7 @@ func (r *Reading) addPassTimes(k *results.Kibishii, passes []passoutcome.Pass) {
 		stalls[phase] = append(stalls[phase], stall.Length())
 		if stall.Length() > longestStall {
 			longestStall = stall.Length()
-			k.StallFrom = new(r.Since(stall.From))
+			k.StallFrom = new(max(0, r.Since(stall.From))) // the first pass is called just before the load
 		}
 		if pass.Outcome == passoutcome.Passed { // the others may be quick because they did less
 			passed[phase] = append(passed[phase], p.LastCompletion()-p.Call)

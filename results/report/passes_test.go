@@ -38,6 +38,15 @@ func TestPasses(t *testing.T) {
 	if !slices.Equal(k.Reasons, wantReasons) || *k.StallFrom != 12.1 {
 		t.Errorf("got the reasons %+v and a stall from %v s, want %+v and 12.1", k.Reasons, *k.StallFrom, wantReasons)
 	}
+	loadStart, _ := h.PhaseStart("load")
+	first := h.Passes[0]
+	early := *h
+	first.Call = loadStart - time.Millisecond
+	first.Stood = first.Return - first.Call
+	early.Passes = []history.Pass{first}
+	if got := *summary.Of(&early, info, resultstest.Checks).Kibishii.StallFrom; got != 0 {
+		t.Errorf("a pass that is called just before the load: got a stall from %v s, want 0", got)
+	}
 	if k.Time.After != nil || *k.Standstill.After != 3000 {
 		t.Errorf("after: %+v", k.Time.After)
 	}
