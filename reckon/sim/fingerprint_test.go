@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/reckon-bench/reckon/internal/run/ability"
 	"github.com/reckon-bench/reckon/internal/run/simversion"
 	"github.com/reckon-bench/reckon/reckon/plan"
 )
@@ -19,6 +20,9 @@ const (
 	fingerprintFile = "testdata/fingerprint.txt"
 	releasedFile    = "testdata/fingerprint-released.txt" // make surface copies it at a release
 )
+
+// fingerprintLoadVersion keeps the operations fixed. A change of the load has a version of its own.
+const fingerprintLoadVersion = 2
 
 // fingerprintRuns use each part of the model: elections, TCP, disks, clocks, clients and both stores.
 var fingerprintRuns = []string{
@@ -45,7 +49,11 @@ func fingerprint(t *testing.T, run string) string {
 		name, value, _ := strings.Cut(arg, "=")
 		flags[name] = []string{value}
 	}
-	s, err := carry(t, planOf(t, run, flags))
+	p := planOf(t, run, flags)
+	if load, ok := p.Workloads[0].Value.(ability.VersionedLoad); ok {
+		load.UseLoadVersion(fingerprintLoadVersion)
+	}
+	s, err := carry(t, p)
 	if err != nil {
 		t.Fatalf("%s: %v", run, err)
 	}
