@@ -69,6 +69,9 @@ func (p *valueIndex) checkElement(key string, t *setTally) {
 		}
 	}
 	writes := p.writes[key]
+	if slices.ContainsFunc(writes, func(i int) bool { return p.h.Ops[i].Delete }) {
+		return // it is no element, but a key of another workload
+	}
 	acked := slices.IndexFunc(writes, func(i int) bool { return p.h.Ops[i].Outcome == history.OK })
 	possible := slices.ContainsFunc(writes, func(i int) bool { return p.h.Ops[i].Outcome != history.Failed })
 	for _, i := range p.reads[key] {
