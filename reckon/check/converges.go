@@ -46,6 +46,8 @@ func Converges(h *history.History, members []string) Result {
 		r.Verdict, r.Evidence = Invalid, r.Evidence[:2]
 		r.Detail = fmt.Sprintf("members hold different values of %s: %s",
 			count(len(diverged), "key"), joinFirstFew(diverged))
+		a, b := &r.Evidence[0], &r.Evidence[1]
+		r.withBrief("%s and %s ended with different values of key %s", a.Client, b.Client, a.Key)
 	case !answered || len(members) == 0:
 		r.Detail = nothingToJudge("no final read was answered").Detail
 	case len(missing) > 0:

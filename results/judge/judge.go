@@ -205,10 +205,28 @@ func (r *record) summarise(checks []check.Result) (results.Summary, summary.Info
 	logs := runlog.Open(r.dir, r.history.Events, in.UserData)
 	gap, _ := scorecard.FailoverGap(s)
 	s.Elections = logs.Failovers(s, gap)
-	if stored, err := r.dir.ReadSummary(); err == nil && keepsElections(stored, s) {
+	stored, err := r.dir.ReadSummary()
+	if err == nil && keepsElections(stored, s) {
 		s.Elections = stored.Elections
 	}
+	if err == nil && r.lines != nil {
+		keepStoreFindings(&s, stored)
+	}
 	return s, in
+}
+
+// keepStoreFindings adds the stored findings about the store to the summary of a streamed record. Most of them need
+// the operations in memory, so streaming cannot refute them.
+func keepStoreFindings(s *results.Summary, stored results.Summary) {
+	for _, finding := range stored.StoreFindings {
+		if !slices.Contains(s.StoreFindings, finding) {
+			s.StoreFindings = append(s.StoreFindings, finding)
+			s.Harness = append(s.Harness, finding)
+		}
+	}
+	if s.Verdict == results.StatusValid && len(s.StoreFindings) > 0 {
+		s.Verdict, s.Reason = stored.Verdict, stored.Reason
+	}
 }
 
 // keepsElections reports whether the stored elections are as good as the new ones. They come from the nodes' logs,

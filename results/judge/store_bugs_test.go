@@ -68,6 +68,14 @@ func TestBugsOfTheStoreAreReportedAsItsOwn(t *testing.T) {
 func TestOtherDefectsBesideABug(t *testing.T) {
 	driverDied := func(h *history.History) { edit(h, history.Driver, func(int, *history.Event) bool { return false }) }
 	healedLate := func(h *history.History) { at(h, history.Healed, 56*time.Second) }
+	frozen := func(h *history.History) {
+		for i, o := range slices.Backward(h.Ops) {
+			if o.Stage == history.Load { // its process sends nothing more
+				h.Ops[i].Return += 11 * time.Second
+				return
+			}
+		}
+	}
 	for _, tc := range []struct {
 		record, defect string
 		plant          func(*history.History)
@@ -76,6 +84,7 @@ func TestOtherDefectsBesideABug(t *testing.T) {
 	}{
 		{"skips-puts", "a driver died", driverDied, results.StatusHarness, false},
 		{"skips-puts", "a late heal", healedLate, results.StatusInvalid, true},
+		{"skips-puts", "a frozen machine", frozen, results.StatusInvalid, true},
 		{"commits-with-a-minority", "a driver died", driverDied, results.StatusHarness, false},
 		{"commits-with-a-minority", "a late heal", healedLate, results.StatusHarness, true},
 	} {
@@ -102,6 +111,38 @@ func TestSummarisingAgainKeepsTheStoresFindings(t *testing.T) {
 	if err != nil || got.Verdict != results.StatusUnknown || got.Reason != want.Reason ||
 		!slices.Equal(got.Harness, want.Harness) {
 		t.Errorf("got %s, %q, %q, %v; want unknown, %q", got.Verdict, got.Reason, got.Harness, err, want.Reason)
+	}
+}
+
+func TestStreamingKeepsTheStoresFindings(t *testing.T) {
+	dir := copied(t, bugRecords+"commits-with-a-minority")
+	s := subjectAt(t, dir.Path())
+	want := s.judgeInMemory(t, s.honest)
+	if err := dir.WriteSummary(want); err != nil {
+		t.Fatal(err)
+	}
+	got, err := Stream(dir)
+	if err != nil || got.Verdict != results.StatusUnknown || got.Reason != want.Reason ||
+		!slices.Equal(got.Harness, want.Harness) || !strings.HasPrefix(got.Answer, "UNKNOWN") {
+		t.Errorf("got %s, %q, %q, %v; want unknown, %q", got.Verdict, got.Answer, got.Harness, err, want.Reason)
+	}
+}
+
+// The record has a single key, so a damaged value can equal one that is written later.
+func TestADamagedValueIsNotBlamedOnTheClocks(t *testing.T) {
+	s := subjectAt(t, bugRecords+"none")
+	h := s.history(t)
+	isLoad := func(kind history.Kind) func(history.Op) bool {
+		return func(o history.Op) bool { return o.Stage == history.Load && o.Kind == kind && o.Outcome == history.OK }
+	}
+	read := &h.Ops[slices.IndexFunc(h.Ops, isLoad(history.Read))]
+	for _, o := range h.Ops {
+		if isLoad(history.Write)(o) {
+			read.Value = o.Value
+		}
+	}
+	if sum := s.judgeInMemory(t, h); sum.Verdict != results.StatusInvalid {
+		t.Errorf("got %s: %s; want invalid", sum.Verdict, sum.Reason)
 	}
 }
 

@@ -11,6 +11,9 @@ import (
 // disagree, and their order is unreliable.
 func (r *validator) checkClocks() {
 	for read, write := range check.Early(r.history) {
+		if read.Txn == nil && read.Revision != 0 && write.Revision != 0 && read.Revision != write.Revision {
+			continue // the store has damaged another write's value, which now looks like this one
+		}
 		r.recordDefect(Clocks, "they disagree: %s had returned %v before %s was called, which wrote that",
 			read, write.Call-read.Return, write)
 	}

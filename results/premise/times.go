@@ -78,8 +78,8 @@ func (r *validator) checkOpTimes(o *history.Op, stage span) bool {
 	case o.Call < o.Due-r.allowedClockSkew():
 		r.recordDefect(Times, "%s called an operation before it was due, at %s: %s", o.Client, r.loadTime(o.Due), o)
 	case o.Return-o.Call > timeout+r.maxLateness() || (o.Stage != history.Load && o.Call-o.Due > r.maxOpDuration()):
-		r.recordDefect(Times, "an operation whose time-out is %v took %v: %s",
-			timeout, o.Return-o.Due, o)
+		// A frozen machine can cause this. A longer operation allows more orders, so it proves no violation by itself.
+		r.harnessDefect(Times, "an operation whose time-out is %v took %v: %s", timeout, o.Return-o.Due, o)
 	case o.Due < stage.from || o.Return > stage.to:
 		r.recordDefect(Times, "%s is an operation of the %s, from %s to %s, and was under way outside it",
 			o, o.Stage, r.loadTime(stage.from), r.loadTime(stage.to))

@@ -22,6 +22,7 @@ var guarantees = map[string]string{
 	"durable": "Durability", "linearizable": "Linearizability", "replicas": "Agreement of replicas",
 	"recovers": "Recovery", "revisions": "Order of revisions", "watch": "Watch guarantee", "lease": "Lease guarantee",
 	"lock": "Mutual exclusion", "cycles": "Strict serializability", "sessions": "Session guarantee",
+	"converges": "Convergence",
 }
 
 // violations returns a sentence for each guarantee that the run violated. Several checks may find the same.
