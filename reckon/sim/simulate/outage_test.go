@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/reckon-bench/reckon/internal/result/scorecard"
+	"github.com/reckon-bench/reckon/internal/run/ability"
 	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/plan"
@@ -32,9 +33,15 @@ func simulated(t *testing.T, words string, seed int, flags ...string) (*history.
 		name, value, _ := strings.Cut(f, "=")
 		given[name] = []string{value}
 	}
+	delete(given, leasesInWaves)
 	p, err := plan.Simulated(plan.Words{System: w[0], Topology: w[1], Workload: w[2], Fault: w[3]}, given)
 	if err != nil {
 		t.Fatal(err)
+	}
+	for _, w := range p.Workloads {
+		if load, ok := w.Value.(ability.VersionedLoad); ok && slices.Contains(flags, leasesInWaves) {
+			load.UseLoadVersion(ability.SteadyLeasesVersion - 1)
+		}
 	}
 	s, err := sim.NewOn(p, sim.Machine{})
 	if err != nil {
@@ -48,12 +55,16 @@ func simulated(t *testing.T, words string, seed int, flags ...string) (*history.
 	return &s.History, info, summary.Of(&s.History, info, s.Verdicts(t.Context()))
 }
 
-// simulatedAnyLeader is simulated for a seed that needs --prefer-leader any to reach its rare circumstances.
+// leasesInWaves, among the flags of simulated, selects the load with which a case of the workload lease was found.
+const leasesInWaves = "leases in waves"
+
+// simulatedAnyLeader is simulated for a seed that needs --prefer-leader any and the former leases to reach its rare
+// circumstances.
 func simulatedAnyLeader(
 	t *testing.T, words string, seed int, flags ...string,
 ) (*history.History, summary.Info, results.Summary) {
 	t.Helper()
-	return simulated(t, words, seed, append(flags, "prefer-leader=any")...)
+	return simulated(t, words, seed, append(flags, "prefer-leader=any", leasesInWaves)...)
 }
 
 // TestHeadline has runs of each kind in which another number than the right one is easily named.

@@ -217,11 +217,11 @@ func TestOutagesAreWhatClientsMet(t *testing.T) {
 		want        []string // outages of the load
 		good        float64  // most milliseconds within which an operation is good
 	}{
-		{"one operation that waits is no outage", "etcd simple lease pause", []string{"duration=20s"}, []string{"1.9 s from 6.7 s"}, 5000},
+		{"one operation that waits is no outage", "etcd simple lease pause", []string{"duration=20s", leasesInWaves}, []string{"1.9 s from 6.7 s"}, 5000},
 		{"slow is not down", "etcd simple uniform slow-link", []string{"duration=30s"}, nil, 5000},
 		{"good is within the clients' time limit", "etcd simple uniform leader", []string{"link-latency=100ms"}, []string{"4.5 s from 20.0 s"}, 5000},
 		{"one client that is cut off is not all", "etcd wan lease cut-region",
-			[]string{"wan-regions=a,b,c", "fault-region=a", "lease-ttl=15s", "duration=60s", "link-latency=1ms"},
+			[]string{"wan-regions=a,b,c", "fault-region=a", "lease-ttl=15s", "duration=60s", "link-latency=1ms", leasesInWaves},
 			[]string{"c1 19.6 s from 21.2 s"}, 5000},
 		{"one event is one outage", "etcd wan uniform lose-region", nil, []string{"2.0 s from 20.0 s"}, 5000},
 	} {
