@@ -106,8 +106,11 @@ func TestNumbersByPhase(t *testing.T) {
 	bad, all := r.BadSince(8, 1000)
 	expect(t, "bad since 8 s", [2]int{bad, all}, [2]int{2, 6})
 	expect(t, "windows", r.Windows(seconds(9), time.Second), []Window{
-		{Acknowledged: 3, WithinSLO: 3, Due: 6, Unanswered: 1, Latencies: []time.Duration{1e9, 5e8, 1e9, 2e9}},
-		{Acknowledged: 2, WithinSLO: 1, Due: 2, Unanswered: 1, Latencies: []time.Duration{5e8}},
+		{
+			Acknowledged: 3, WithinSLO: 3, Due: 6, Unanswered: 1, MissedSLO: 2,
+			Latencies: []time.Duration{1e9, 5e8, 1e9, 2e9},
+		},
+		{Acknowledged: 2, WithinSLO: 1, Due: 2, Unanswered: 1, MissedSLO: 1, Latencies: []time.Duration{5e8}},
 	})
 }
 

@@ -76,6 +76,7 @@ func TestLinesOfANodeHaveGapsWhileItIsDead(t *testing.T) {
 		{"steady", plotspec.Revision, "-1:1 0:5 1:6 2.4:7", "0-1:5 1-2.4:6 2.4-2.4:7"},
 		{"observed", plotspec.Revision, "0:5 2:6 4:7", "0-2:5 2-4:6 4-4:7"},
 		{"missing sample", plotspec.Memory, "0:5 1:6 3:7 4:8", "0-1:5 1-1:6 3-4:7 4-4:8"},
+		{"one sample", plotspec.Memory, "0:5", ""},
 		{"quick restart", plotspec.Memory, "0:5 1:6 2:1* 3:2", "0-1:5 1-1:6 2-3:1 3-3:2"},
 	} {
 		var got []string
