@@ -31,8 +31,8 @@ func mustFind(t *testing.T, name string) measure.Measure {
 	return m
 }
 
-// A single injection's shares and latencies equal those of "during", unless an outage outlasts the heal. A later fault
-// changes nothing in an earlier one whose operations had ended.
+// A single injection's own shares and latencies equal those of "during", unless an outage outlasts the heal. A later
+// fault changes nothing in an earlier one whose operations had ended.
 func TestLawsOfInjections(t *testing.T) {
 	faults := []string{
 		"leader", "partial-partition", "intermittent-full mtbf=700ms mtbf-jitter=50", "isolate-follower", "pause",
@@ -62,6 +62,7 @@ func TestLawsOfInjections(t *testing.T) {
 			continue
 		}
 		equal++
+		alone.FaultSlices = alone.FaultSlices[:1] // without its node's return
 		for _, name := range []string{"good", "missed SLO", "unanswered", "p50", "p90", "mean", "max", "p90 all"} {
 			got, _ := mustFind(t, name+"{fault=*}").Of(measure.From(alone))
 			if want, _ := mustFind(t, name+" during").Of(measure.From(alone)); got != want {
