@@ -6,6 +6,12 @@
 //	agreement read DIR   print real.csv for the real runs in DIR
 //
 // scripts/studies/twin/record makes the real runs.
+//
+// A command line is borderline if its result changes within the 95 % confidence interval of the simulated medians. It
+// then gets more seeds, up to 300.
+//
+// Besides the tuning and held-out lines, four are the cells of examples/link-loss.yaml with 5 and 10 % loss. Where the
+// real runs of three and five nodes do not overlap, the simulator must rank the two sizes alike.
 package main
 
 import (
