@@ -28,7 +28,7 @@ func (p *parser) figures(f *File, n *yaml.Node) {
 		if slices.ContainsFunc(f.figures, func(other plotspec.Spec) bool { return other.Name == s.Name }) {
 			p.fail(item, "figures: the name %q is given twice", s.Name)
 		}
-		axes := []string{s.Color, s.Columns}
+		axes := strings.Split(strings.ReplaceAll(s.Color+","+s.Columns, " ", ""), ",")
 		if _, err := measure.Find(s.X); err != nil && s.X != plotspec.Time {
 			axes = append(axes, s.X)
 		}

@@ -35,6 +35,8 @@ type layout struct {
 }
 
 func newLayout(runs []compare.Run, s plotspec.Spec) (*layout, error) {
+	withColor := cutCompanions(&s.Color)
+	withColumns := cutCompanions(&s.Columns)
 	if err := s.Check(); err != nil {
 		return nil, fmt.Errorf("plot: %w", err)
 	}
@@ -64,13 +66,16 @@ func newLayout(runs []compare.Run, s plotspec.Spec) (*layout, error) {
 	}
 	for _, given := range axes {
 		*given = flagalias.Find(strings.TrimPrefix(*given, "--")).Flag
-		if *given != "" && l.varying[*given] == nil {
-			return nil, fmt.Errorf("plot: the runs do not vary in %q%s; they do in %s",
-				*given, flags.DidYouMean(*given, names), cmp.Or(strings.Join(names, ", "), "nothing"))
+		if err := l.checkVaries(*given); err != nil && *given != "" {
+			return nil, err
 		}
 	}
+	if err := cmp.Or(l.checkCompanions(l.Color, withColor), l.checkCompanions(l.Columns, withColumns)); err != nil {
+		return nil, err
+	}
+	companions := slices.Concat(withColor, withColumns)
 	names = slices.DeleteFunc(names, func(axis string) bool {
-		return l.labelsExplain(runs, axis) || l.namesExplain(axis)
+		return slices.Contains(companions, axis) || l.labelsExplain(runs, axis) || l.namesExplain(axis)
 	})
 	l.chooseAxes(names)
 	if l.X == "" && l.Has(plotspec.CDF) { // its colours stand for the values of X
@@ -89,6 +94,16 @@ func newLayout(runs []compare.Run, s plotspec.Spec) (*layout, error) {
 	l.shareControls()
 	l.addBlankValues()
 	return l, nil
+}
+
+// checkVaries returns an error unless the runs differ on the axis.
+func (l *layout) checkVaries(axis string) error {
+	if l.varying[axis] != nil {
+		return nil
+	}
+	names := slices.Sorted(maps.Keys(l.varying))
+	return fmt.Errorf("plot: the runs do not vary in %q%s; they do in %s",
+		axis, flags.DidYouMean(axis, names), cmp.Or(strings.Join(names, ", "), "nothing"))
 }
 
 // labelsExplain reports whether the flag needs no axis or figures of its own, because the labels on x stand for it.

@@ -143,7 +143,8 @@ func drawFigures(runs []compare.Run, specs []plotspec.Spec, out string, safeCell
 
 func (d *Drawn) add(runs []compare.Run, spec plotspec.Spec, out string, safeCells bool) error {
 	runs = withAllPasses(runs, spec)
-	l, err := newLayout(compare.NameFiles(runs, spec.X, spec.Color, spec.Columns), spec)
+	axes := strings.Split(spec.X+","+spec.Color+","+spec.Columns, ",")
+	l, err := newLayout(compare.NameFiles(runs, axes...), spec)
 	if err != nil {
 		return err
 	}
