@@ -76,6 +76,19 @@ jobs:
       - name: Search for each, as root
         run: sudo env "PATH=$PATH" "HOME=$HOME" CI=true make test-planted
 
+  failover: # the experimental changes still fit etcd's source, and still help
+    runs-on: ubuntu-24.04
+    timeout-minutes: 45
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-go@v6
+        with:
+          go-version-file: go.mod
+      - name: Kill the leader with and without the change, as root
+        run: sudo env "PATH=$PATH" "HOME=$HOME" CI=true make test-failover
+
   slow: # no test passes by the machine's speed
     runs-on: ubuntu-24.04
     timeout-minutes: 60

@@ -11,6 +11,12 @@ KINDS ?= .
 test-planted: ## plant bugs in etcd, and search for them (30 min)
 	RECKON_PLANTED="$(KINDS)" $(GO) test ./internal/e2e -count 1 -run '^TestSearchFindsPlantedBugs$$' -v -timeout 170m
 
+.PHONY: test-failover
+test-failover: build ## build etcd with the experimental changes, and expect half the failover time (13 min)
+	scripts/studies/build-etcd bin/etcd-fast-failover fast-failover
+	scripts/studies/build-etcd bin/etcd-remedied fast-failover empty-probes
+	MATRICES=kills scripts/studies/leader-crash/run runs/failover-$$(date +%s)
+
 .PHONY: fuzz
 fuzz: ## run each fuzz target for FUZZTIME
 	GO='$(GO)' scripts/ci/fuzz
