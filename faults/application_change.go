@@ -3,7 +3,7 @@ package faults
 import (
 	"github.com/spf13/pflag"
 
-	"github.com/reckon-bench/reckon/internal/run/appview"
+	"github.com/reckon-bench/reckon/internal/run/appstate"
 	"github.com/reckon-bench/reckon/reckon"
 )
 
@@ -15,7 +15,7 @@ func init() {
 		Source: "a peer that leaves during an outage",
 		New: func(*pflag.FlagSet) reckon.Fault {
 			return &changeKeys{appDataFault{
-				step: appview.ChangeKeys, trialApp: "etcdctl watch --prefix trial/",
+				step: appstate.ChangeKeys, trialApp: "etcdctl watch --prefix trial/",
 				plan: "run --app-change", detail: "ran --app-change",
 			}}
 		},

@@ -11,7 +11,7 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"github.com/reckon-bench/reckon/internal/syntax/regionname"
+	"github.com/reckon-bench/reckon/internal/syntax/flagsyntax"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/flags"
 	"github.com/reckon-bench/reckon/reckon/link"
@@ -111,7 +111,7 @@ func resolveRegion(s reckon.Setting, name string) string {
 	if s.Services[name] != nil {
 		return name
 	}
-	return regionname.Resolve(s.Regions, name)
+	return flagsyntax.ResolveRegion(s.Regions, name)
 }
 
 // checkEnds returns an error if the flags select no hosts, or contradict each other.

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/reckon-bench/reckon/internal/run/ability"
-	"github.com/reckon-bench/reckon/internal/syntax/retyped"
+	"github.com/reckon-bench/reckon/internal/syntax/flagsyntax"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/link"
 	"github.com/reckon-bench/reckon/reckon/text"
@@ -123,7 +123,7 @@ func entryWarnings(index int, warnings ...string) (all []string) {
 	return all
 }
 
-var _ retyped.SyntaxWarner = (*timeline)(nil)
+var _ flagsyntax.SyntaxWarner = (*timeline)(nil)
 
 // SyntaxWarnings reports entries that became part of a comment or of another entry, keys that an entry has twice, and
 // times that seem to count from the previous entry.

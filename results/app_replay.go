@@ -9,7 +9,6 @@ import (
 
 	"github.com/reckon-bench/reckon/internal/run/apprules"
 	"github.com/reckon-bench/reckon/internal/run/appstate"
-	"github.com/reckon-bench/reckon/internal/run/appview"
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
@@ -34,7 +33,7 @@ func (d *Dir) replayApplication(events []history.Event, notes *[]string) ([]hist
 		return nil, fmt.Errorf("read history: %s: %w", f.Name(), err)
 	}
 	events = slices.DeleteFunc(events, apprules.IsDerived)
-	events = slices.Concat(events, derived, appview.Judge(events))
+	events = slices.Concat(events, derived, appstate.JudgeViews(events))
 	slices.SortStableFunc(events, func(a, b history.Event) int { return cmp.Compare(a.At, b.At) })
 	return events, nil
 }

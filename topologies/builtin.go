@@ -5,7 +5,7 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/reckon-bench/reckon/internal/syntax/regionname"
+	"github.com/reckon-bench/reckon/internal/syntax/flagsyntax"
 )
 
 // publicCloud names the built-in matrix that --wan-regions uses without --wan-matrix.
@@ -49,7 +49,7 @@ var builtInRegions = sync.OnceValue(func() map[string][]string {
 // cloudWith returns the cloud whose matrix has all the regions, or "".
 func cloudWith(regions []string) string {
 	for _, cloud := range clouds {
-		isMissing := func(name string) bool { return regionname.Index(builtInRegions()[cloud], name) < 0 }
+		isMissing := func(name string) bool { return flagsyntax.RegionIndex(builtInRegions()[cloud], name) < 0 }
 		if !slices.ContainsFunc(regions, isMissing) {
 			return cloud
 		}

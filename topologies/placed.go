@@ -10,7 +10,7 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"github.com/reckon-bench/reckon/internal/syntax/regionname"
+	"github.com/reckon-bench/reckon/internal/syntax/flagsyntax"
 	"github.com/reckon-bench/reckon/reckon/flags"
 )
 
@@ -91,7 +91,7 @@ func (w *wan) nodeRegions() (m regions, places []int, err error) {
 			"one), or lower --number-nodes", flag, len(names), w.nodes)
 	}
 	for _, name := range names[:w.nodes] {
-		i := regionname.Index(m.names, name)
+		i := flagsyntax.RegionIndex(m.names, name)
 		switch {
 		case i < 0:
 			return m, nil, fmt.Errorf("--wan-regions: %w", w.unknownRegion(name, m.names))
@@ -121,7 +121,7 @@ func (w *wan) unknownRegion(name string, known []string) error {
 	case slices.Contains(clouds, matrix): // a similar name is another place: ap-northeast-2 is Seoul, and 1 is Tokyo
 		return fmt.Errorf("--wan-matrix %s has no times for %q; give a file that has, or one of %s",
 			matrix, name, strings.Join(known, ", "))
-	case matrix == publicCloud && flags.Nearest(regionname.Fold(name), known) == "":
+	case matrix == publicCloud && flags.Nearest(flagsyntax.FoldRegion(name), known) == "":
 		return fmt.Errorf("%w; or name all regions yourself, as in dc1,dc1,dc2, or add --link-latency",
 			flags.Suggest("region", name, known))
 	}
@@ -149,7 +149,7 @@ func (w *wan) customRegions() (custom regions) {
 	}
 	for _, name := range names {
 		if !containsRegion(custom.names, name) {
-			custom.names = append(custom.names, regionname.Clean(name))
+			custom.names = append(custom.names, flagsyntax.CleanRegion(name))
 		}
 	}
 	return custom
@@ -159,7 +159,7 @@ func isPublicRegion(name string) bool { return containsRegion(builtInRegions()[p
 
 // isMisspeltPublicRegion reports whether the name is empty, or nearly that of a public cloud region.
 func isMisspeltPublicRegion(name string) bool {
-	folded := regionname.Fold(name)
+	folded := flagsyntax.FoldRegion(name)
 	return folded == "" || (!isPublicRegion(name) && flags.Nearest(folded, builtInRegions()[publicCloud]) != "")
 }
 
@@ -172,11 +172,11 @@ func (w *wan) isMistakenClientRegion(name string) bool {
 	if isPublicRegion(name) {
 		return false
 	}
-	stem := func(name string) string { return seriesSuffix.ReplaceAllString(regionname.Fold(name), "") }
+	stem := func(name string) string { return seriesSuffix.ReplaceAllString(flagsyntax.FoldRegion(name), "") }
 	var stems []string
 	for _, place := range w.places {
 		stems = append(stems, stem(place))
 	}
 	isNearPlace := !slices.Contains(stems, stem(name)) && flags.Nearest(stem(name), stems) != ""
-	return isNearPlace || isMisspeltPublicRegion(name) || hostName.MatchString(regionname.Clean(name))
+	return isNearPlace || isMisspeltPublicRegion(name) || hostName.MatchString(flagsyntax.CleanRegion(name))
 }

@@ -9,7 +9,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/reckon-bench/reckon/internal/syntax/regionname"
+	"github.com/reckon-bench/reckon/internal/syntax/flagsyntax"
 	"github.com/reckon-bench/reckon/reckon/table"
 )
 
@@ -128,7 +128,7 @@ func readPairs(t *table.Table) (m regions, err error) {
 	for n, cells := range pairCells(rows) {
 		row := rows[n]
 		isMisshapen := len(cells) > width || len(cells) <= max(from, to)
-		if isMisshapen || regionname.Clean(cells[from]) == "" || regionname.Clean(cells[to]) == "" {
+		if isMisshapen || flagsyntax.CleanRegion(cells[from]) == "" || flagsyntax.CleanRegion(cells[to]) == "" {
 			return m, fmt.Errorf("line %d: this is a list of pairs: want two regions and one time a line", row.Line)
 		}
 		if column >= len(cells) || table.Missing(cells[column]) {
@@ -137,9 +137,9 @@ func readPairs(t *table.Table) (m regions, err error) {
 		var pair [2]int
 		for i, name := range []string{cells[from], cells[to]} {
 			known := false
-			pair[i], known = indexByName[regionname.Fold(name)]
+			pair[i], known = indexByName[flagsyntax.FoldRegion(name)]
 			if !known {
-				pair[i] = m.addRegion(regionname.Clean(name), indexByName)
+				pair[i] = m.addRegion(flagsyntax.CleanRegion(name), indexByName)
 			}
 		}
 		if len(m.names) > maxRegions {

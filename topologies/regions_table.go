@@ -10,7 +10,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/reckon-bench/reckon/internal/syntax/regionname"
+	"github.com/reckon-bench/reckon/internal/syntax/flagsyntax"
 	"github.com/reckon-bench/reckon/reckon/table"
 )
 
@@ -77,12 +77,12 @@ func (m *regions) addRegions(head table.Row, rows []table.Row) (columnRegions, r
 	columnRegions = make([]int, head.Len())
 	indexByName := map[string]int{}
 	for i := 1; i < head.Len(); i++ {
-		name := regionname.Clean(head.Cell(i))
+		name := flagsyntax.CleanRegion(head.Cell(i))
 		columnRegions[i] = -1
 		if name == "" {
 			continue
 		}
-		if _, twice := indexByName[regionname.Fold(name)]; twice {
+		if _, twice := indexByName[flagsyntax.FoldRegion(name)]; twice {
 			return nil, nil, fmt.Errorf("region %s has two columns", name)
 		}
 		columnRegions[i] = m.addRegion(name, indexByName)
@@ -90,12 +90,12 @@ func (m *regions) addRegions(head table.Row, rows []table.Row) (columnRegions, r
 	seen := map[int]bool{}
 	rowRegions = make([]int, len(rows))
 	for i, row := range rows {
-		name := regionname.Clean(row.Cell(0))
+		name := flagsyntax.CleanRegion(row.Cell(0))
 		rowRegions[i] = -1
 		if name == "" {
 			continue // units, below the names
 		}
-		index, known := indexByName[regionname.Fold(name)]
+		index, known := indexByName[flagsyntax.FoldRegion(name)]
 		if !known {
 			index = m.addRegion(name, indexByName)
 		}
@@ -163,7 +163,7 @@ func (m regions) looksLikeSeconds() bool {
 // addRegion adds a region and returns its index.
 func (m *regions) addRegion(name string, indexByName map[string]int) int {
 	m.names = append(m.names, name)
-	indexByName[regionname.Fold(name)] = len(m.names) - 1
+	indexByName[flagsyntax.FoldRegion(name)] = len(m.names) - 1
 	return len(m.names) - 1
 }
 
@@ -221,11 +221,11 @@ func parseMillis(cell string) (float64, error) {
 func findHeaderRow(rows []table.Row) (int, error) {
 	last := map[string]int{} // the last row that begins with the name
 	for i, row := range rows {
-		last[regionname.Fold(row.Cell(0))] = i
+		last[flagsyntax.FoldRegion(row.Cell(0))] = i
 	}
 	for i, row := range rows {
 		for c := 1; c < row.Len(); c++ {
-			if name := regionname.Fold(row.Cell(c)); name != "" && last[name] > i {
+			if name := flagsyntax.FoldRegion(row.Cell(c)); name != "" && last[name] > i {
 				return i, nil
 			}
 		}
@@ -251,5 +251,5 @@ func latencyKind(cell string) string {
 
 // containsRegion reports whether names has the region, in any case.
 func containsRegion(names []string, name string) bool {
-	return slices.ContainsFunc(names, func(n string) bool { return regionname.Fold(n) == regionname.Fold(name) })
+	return slices.ContainsFunc(names, func(n string) bool { return flagsyntax.FoldRegion(n) == flagsyntax.FoldRegion(name) })
 }

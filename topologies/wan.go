@@ -10,7 +10,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/reckon-bench/reckon/internal/run/ability"
-	"github.com/reckon-bench/reckon/internal/syntax/regionname"
+	"github.com/reckon-bench/reckon/internal/syntax/flagsyntax"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/flags"
 	"github.com/reckon-bench/reckon/reckon/link"
@@ -202,7 +202,7 @@ func spreadCentres(names []string, centres []int, n int) []int {
 // addClientRegions appends a data centre for each region of the matrix that has clients but no node.
 func (w *wan) addClientRegions(m regions, places []int) []int {
 	for _, name := range w.clientRegions {
-		if i := regionname.Index(m.names, name); i >= 0 && !slices.Contains(places, i) {
+		if i := flagsyntax.RegionIndex(m.names, name); i >= 0 && !slices.Contains(places, i) {
 			places = append(places, i)
 		}
 	}
@@ -229,7 +229,7 @@ func (w *wan) clientCentres(m regions, names []string) (centres []int, err error
 	}
 	var chosen []string
 	for _, name := range w.clientRegions {
-		i := regionname.Index(known, name)
+		i := flagsyntax.RegionIndex(known, name)
 		if i < 0 {
 			return nil, fmt.Errorf("--client-regions: %w", flags.Suggest("region", name, known))
 		}

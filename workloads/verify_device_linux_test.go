@@ -9,7 +9,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/reckon-bench/reckon/internal/testing/unmet"
+	"github.com/reckon-bench/reckon/internal/testing/testenv"
 	"github.com/reckon-bench/reckon/reckon/host/hosttest"
 	disks "github.com/reckon-bench/reckon/reckon/volume"
 	"github.com/reckon-bench/reckon/workloads/data/tree"
@@ -28,7 +28,7 @@ func requireNoError(t *testing.T, err error) {
 func TestVerifyReadsTheDevice(t *testing.T) {
 	hosttest.Need(t)
 	if err := disks.Available(); err != nil {
-		unmet.Skip(t, err)
+		testenv.Skip(t, err)
 	}
 	const files = 5
 	spec := kibishii.Spec{Files: files, Length: 3000, BlockSize: 1000, Pass: 1}

@@ -11,11 +11,10 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/reckon-bench/reckon/internal/command/exit"
-	"github.com/reckon-bench/reckon/internal/command/figures"
 	"github.com/reckon-bench/reckon/internal/command/limits"
 	"github.com/reckon-bench/reckon/internal/command/screen"
-	"github.com/reckon-bench/reckon/internal/result/placeholder"
-	"github.com/reckon-bench/reckon/internal/result/pruned"
+	"github.com/reckon-bench/reckon/internal/plotspec"
+	"github.com/reckon-bench/reckon/internal/result/rundir"
 	"github.com/reckon-bench/reckon/internal/result/scorecard"
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/heap"
@@ -91,7 +90,7 @@ func (c *recordCheck) run(path string) error {
 	switch {
 	case c.certificate && c.stream:
 		return errors.New("--certificate needs the record in memory: leave --stream out")
-	case c.certificate && pruned.Check(dir) == nil:
+	case c.certificate && rundir.CheckRecord(dir) == nil:
 		certified := checkCertificate(dir, history.PrintableWriter(os.Stdout))
 		if !hasOwnThresholds {
 			return certified
@@ -114,7 +113,7 @@ func (c *recordCheck) judge(dir *results.Dir, election time.Duration, hasOwnThre
 	summary, err := conclude(dir, c.thresholds.Hold(election))
 	if errors.Is(err, judge.ErrNotWritten) { // a directory that is read-only, for example
 		status := exit.Of(scorecard.StatusOf(summary.Verdict, summary.Thresholds).Outcome())
-		if errors.Is(err, pruned.Err) {
+		if errors.Is(err, rundir.ErrPruned) {
 			err = fmt.Errorf("nothing was checked, and this is the run's stored result; %w", err)
 			if !hasOwnThresholds || c.certificate { // only thresholds can be decided without the record
 				status = cmp.Or(status, exit.Of(results.StatusUnknown))
@@ -148,7 +147,7 @@ func electionTimeout(dir *results.Dir, thresholds *limits.Limits, areNew bool) (
 }
 
 func newReport() *cobra.Command {
-	var look figures.Look
+	var look plotspec.Look
 	cmd := &cobra.Command{
 		Use: "report DIR", Short: "Write the summary and the report of a recorded run again", GroupID: groupRead,
 		Args: requireOneDir, RunE: func(_ *cobra.Command, args []string) error {
@@ -172,11 +171,11 @@ func newReport() *cobra.Command {
 
 // writeReport summarises and draws the run again. A pruned run keeps its summary, and its report if it has one.
 func writeReport(dir *results.Dir) error {
-	if err := pruned.Check(dir); err != nil {
+	if err := rundir.CheckRecord(dir); err != nil {
 		fmt.Fprintf(os.Stderr, "note: the run keeps its stored result: %v\n", err)
-		return placeholder.WriteScorecard(dir)
+		return scorecard.WriteStored(dir)
 	}
-	if err := placeholder.Demand(dir); err != nil {
+	if err := scorecard.DemandReport(dir); err != nil {
 		return err
 	}
 	old, err := dir.ReadSummary()

@@ -15,7 +15,7 @@ import (
 	"github.com/reckon-bench/reckon/internal/command/words"
 	"github.com/reckon-bench/reckon/internal/run/ability"
 	"github.com/reckon-bench/reckon/internal/run/trait"
-	"github.com/reckon-bench/reckon/internal/syntax/flagalias"
+	"github.com/reckon-bench/reckon/internal/syntax/flagsyntax"
 	"github.com/reckon-bench/reckon/reckon/flags"
 	"github.com/reckon-bench/reckon/reckon/parts"
 	"github.com/reckon-bench/reckon/reckon/sim/simulate"
@@ -221,7 +221,7 @@ func (choiceValue) Type() string { return "name" }
 
 // flagUsage returns the description of a flag of a run, with its alias.
 func flagUsage(f *pflag.Flag) string {
-	for _, a := range flagalias.All {
+	for _, a := range flagsyntax.Aliases {
 		switch {
 		case a.Flag == f.Name && a.Unit != "":
 			return fmt.Sprintf("%s; also --%s, where a bare number is %s", f.Usage, a.Name, a.Unit)

@@ -18,12 +18,11 @@ import (
 
 	_ "github.com/reckon-bench/reckon/faults"
 	"github.com/reckon-bench/reckon/internal/command/exit"
-	"github.com/reckon-bench/reckon/internal/command/ping"
 	"github.com/reckon-bench/reckon/internal/command/screen"
 	"github.com/reckon-bench/reckon/internal/command/shell"
 	"github.com/reckon-bench/reckon/internal/machine/batch"
 	_ "github.com/reckon-bench/reckon/internal/machine/firstgc"
-	"github.com/reckon-bench/reckon/internal/machine/opened"
+	"github.com/reckon-bench/reckon/internal/machine/inputfile"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/host"
 	"github.com/reckon-bench/reckon/reckon/vm/guest"
@@ -35,7 +34,7 @@ import (
 
 func init() {
 	reexec.Register(shell.Role, shell.Main)
-	reexec.Register(ping.Role, ping.Main)
+	reexec.Register(shell.PingRole, shell.PingMain)
 	reexec.Register(guest.Role, guest.Main)
 	reexec.Register(batch.Role, func() { os.Exit(batch.Serve(Main)) })
 	reexec.Register(batch.LongRole, func() { os.Exit(batch.ServeLong(Main)) })
@@ -71,7 +70,7 @@ func main() {
 // Main runs the command and returns its exit status: 0 valid, 1 invalid, 2 usage, 3 inconclusive, 4 unknown.
 func Main(args []string) int {
 	cobra.EnableCommandSorting = false // help lists them in the order of use
-	opened.Reset()
+	inputfile.ForgetOpened()
 	root := newRoot()
 	prepareCompletion(root, args)
 	root.SetOut(screen.Data(os.Stdout))

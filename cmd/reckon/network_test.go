@@ -10,7 +10,7 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"github.com/reckon-bench/reckon/internal/run/etcdverify"
+	"github.com/reckon-bench/reckon/internal/run/etcdrules"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/plan"
 )
@@ -76,19 +76,19 @@ func TestEtcdsAssertionsAreRepeatedFromTheRecord(t *testing.T) {
 		{system: "etcd", hunt: true, flag: "none", want: "ETCD_VERIFY=none"},
 		{system: "memory", hunt: true, environment: "all"},
 	} {
-		t.Setenv(etcdverify.Variable, c.environment)
+		t.Setenv(etcdrules.VerifyVariable, c.environment)
 		flags := plan.Flags{}
 		if c.flag != "" {
 			flags["etcd-verify"] = []string{c.flag}
 		}
 		if c.hunt {
-			flags = etcdverify.WithAll(c.system, flags)
+			flags = etcdrules.WithVerifyAll(c.system, flags)
 		}
 		p, err := plan.New(plan.Words{System: c.system, Topology: "simple", Workload: "uniform", Fault: "none"}, flags)
 		if err != nil {
 			t.Fatal(err)
 		}
-		t.Setenv(etcdverify.Variable, "")
+		t.Setenv(etcdrules.VerifyVariable, "")
 		if p, err = plan.Again(p.Words, p.Flags, p.Given, false); err != nil {
 			t.Fatal(err)
 		}

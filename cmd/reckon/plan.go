@@ -15,7 +15,7 @@ import (
 	"github.com/reckon-bench/reckon/internal/command/screen"
 	"github.com/reckon-bench/reckon/internal/result/conditions"
 	"github.com/reckon-bench/reckon/internal/run/ability"
-	"github.com/reckon-bench/reckon/internal/syntax/noun"
+	"github.com/reckon-bench/reckon/internal/syntax/wording"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/reckon/plan"
@@ -186,7 +186,7 @@ func faultRows(all []plan.Strike) (rows []plan.Strike) {
 		row := all[0]
 		if n > 2 {
 			row.Name = fmt.Sprintf("%s, for %v; and %s, the last at %v",
-				row.Name, round(row.To-row.From), noun.Count(n-1, "more time"), round(all[n-1].From))
+				row.Name, round(row.To-row.From), wording.Count(n-1, "more time"), round(all[n-1].From))
 			row.To = all[n-1].To
 			rows, all = append(rows, row), all[n:]
 			continue

@@ -14,7 +14,6 @@ import (
 
 	"github.com/reckon-bench/reckon/internal/command/exit"
 	"github.com/reckon-bench/reckon/internal/command/launch"
-	"github.com/reckon-bench/reckon/internal/command/origin"
 	"github.com/reckon-bench/reckon/internal/command/screen"
 	"github.com/reckon-bench/reckon/internal/result/verdict"
 	"github.com/reckon-bench/reckon/reckon/amount"
@@ -172,7 +171,7 @@ func runRepeats(p *plan.Plan, location string, repeats, retries int, extraArgs [
 		return err
 	}
 	defer unlock()
-	args = append(args, origin.Argument(p.Origin))
+	args = append(args, launch.OriginArgument(p.Origin))
 	plans := launch.Seeds(args, p.Options.Seed, repeats, matrix.Shard{})
 	all, err := launch.List(s, plans, nil)
 	if err != nil {

@@ -16,12 +16,11 @@ import (
 	"github.com/reckon-bench/reckon/cmd/reckon/program"
 	"github.com/reckon-bench/reckon/cmd/reckon/runs"
 	"github.com/reckon-bench/reckon/cmd/reckon/zoo"
+	"github.com/reckon-bench/reckon/internal/command/launch"
 	"github.com/reckon-bench/reckon/internal/command/limits"
-	"github.com/reckon-bench/reckon/internal/command/origin"
 	"github.com/reckon-bench/reckon/internal/command/screen"
 	"github.com/reckon-bench/reckon/internal/command/words"
-	"github.com/reckon-bench/reckon/internal/syntax/flagalias"
-	"github.com/reckon-bench/reckon/internal/syntax/retyped"
+	"github.com/reckon-bench/reckon/internal/syntax/flagsyntax"
 	"github.com/reckon-bench/reckon/reckon/parts"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/reckon/sim/atlas"
@@ -113,7 +112,7 @@ type localFlags struct {
 
 func (l *localFlags) bind(fs *pflag.FlagSet) {
 	l.limits.Bind(fs)
-	origin.Bind(fs, &l.origin)
+	launch.BindOrigin(fs, &l.origin)
 	screen.BindVerbose(fs, &l.verbose)
 	fs.StringVar(&l.location, "result-location", "",
 		"the run's directory, which must not exist (default runs/TIME-ARGUMENTS)")
@@ -141,7 +140,7 @@ func (l *localFlags) validate() error {
 func newRunFlags() *pflag.FlagSet {
 	fs := pflag.NewFlagSet("", pflag.ContinueOnError)
 	words.AddFlags(fs)
-	origin.TrackFiles(fs)
+	launch.TrackFiles(fs)
 	return fs
 }
 
@@ -157,7 +156,7 @@ func acceptRunArgs(cmd *cobra.Command, runFlags *pflag.FlagSet, newPlan planner,
 	var l localFlags
 	l.bind(cmd.Flags())
 	cmd.Flags().AddFlagSet(runFlags)
-	flagalias.AddTo(cmd.Flags())
+	flagsyntax.AddAliases(cmd.Flags())
 	cmd.Flags().BoolFunc(helpAll, "as --help, with every flag", func(string) error {
 		return cmd.Flags().Set("help", "true")
 	})
@@ -185,8 +184,8 @@ func acceptRunArgs(cmd *cobra.Command, runFlags *pflag.FlagSet, newPlan planner,
 		if err != nil {
 			return cmp.Or(argumentsHint(cmd, args), err)
 		}
-		p.Origin = origin.Complete(l.origin, cmd.Flags())
-		p.Origin.Warnings = append(p.Origin.Warnings, retyped.Warnings(cmd.Flags())...)
+		p.Origin = launch.CompleteOrigin(l.origin, cmd.Flags())
+		p.Origin.Warnings = append(p.Origin.Warnings, flagsyntax.Warnings(cmd.Flags())...)
 		l.limits.Control = p.Origin.Control
 		if err := l.limits.Prepare(cmd.ErrOrStderr(), p); err != nil {
 			return err

@@ -19,10 +19,10 @@ import (
 	"github.com/reckon-bench/reckon/internal/command/launch"
 	"github.com/reckon-bench/reckon/internal/command/limits"
 	"github.com/reckon-bench/reckon/internal/command/screen"
+	"github.com/reckon-bench/reckon/internal/machine/inputfile"
 	"github.com/reckon-bench/reckon/internal/machine/placement"
 	"github.com/reckon-bench/reckon/internal/result/inputs"
-	"github.com/reckon-bench/reckon/internal/result/userdata"
-	"github.com/reckon-bench/reckon/internal/run/withheld"
+	"github.com/reckon-bench/reckon/internal/result/rundir"
 	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/reckon/child"
 	"github.com/reckon-bench/reckon/reckon/history"
@@ -77,7 +77,7 @@ func runPlan(_ *cobra.Command, p *plan.Plan, l localFlags) error {
 	defer l.finishUserData(dir)
 	runErr := launch.Run(dir, !l.record && p.Setting.InFlight == 0) // a closed loop leaves no CPU time for checks
 	if !l.keepData && !p.Setting.HasApp {                           // an application's data waits for the verdict
-		runErr = errors.Join(runErr, userdata.Remove(dir.Path()))
+		runErr = errors.Join(runErr, rundir.RemovePrivate(dir.Path()))
 	}
 	startJudging()
 	if errors.As(runErr, new(launch.SettingsError)) { // the run made the directory, and has measured nothing
@@ -108,11 +108,11 @@ func runPlan(_ *cobra.Command, p *plan.Plan, l localFlags) error {
 // finishUserData removes the run's private data, and names what is kept. Call it however the run ends.
 func (l localFlags) finishUserData(dir *results.Dir) {
 	if !l.keepData {
-		if err := userdata.Remove(dir.Path()); err != nil {
+		if err := rundir.RemovePrivate(dir.Path()); err != nil {
 			fmt.Fprintln(os.Stderr, "warning:", history.Printable(err.Error()))
 		}
 	}
-	userdata.PrintKept(os.Stderr, dir.Path())
+	rundir.PrintPrivate(os.Stderr, dir.Path())
 }
 
 // finishChecked checks and draws the record, removes the data that is not needed, and prints the result. The error has
@@ -158,7 +158,7 @@ func dataIsEvidence(s results.Summary, hasApp bool) bool {
 	if s.Verdict != results.StatusHarness && !hasApp {
 		return s.Verdict != results.StatusValid
 	}
-	return userdata.StoreViolated(s)
+	return rundir.StoreViolated(s)
 }
 
 // interruptedBeforeLoad reports whether the run was interrupted while it was set up. Its data is then no evidence.
@@ -249,6 +249,6 @@ func removeEmpty(dir *results.Dir) error {
 	if err := os.Remove(dir.Path(results.PlanName)); err != nil {
 		return err
 	}
-	_ = os.Remove(dir.Path(withheld.File)) // most runs have none
-	return os.Remove(dir.Path())           // fails if anything else is there
+	_ = os.Remove(dir.Path(inputfile.PrivateFile)) // most runs have none
+	return os.Remove(dir.Path())                   // fails if anything else is there
 }

@@ -13,7 +13,7 @@ import (
 
 	"github.com/reckon-bench/reckon/internal/command/exit"
 	"github.com/reckon-bench/reckon/internal/run/apprecord"
-	"github.com/reckon-bench/reckon/internal/testing/unmet"
+	"github.com/reckon-bench/reckon/internal/testing/testenv"
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/results"
 )
@@ -23,11 +23,11 @@ func TestComposeStacks(t *testing.T) {
 	t.Parallel()
 	needHosts(t)
 	if os.Geteuid() != 0 {
-		unmet.Skip(t, "root, to run as several users")
+		testenv.Skip(t, "root, to run as several users")
 	}
 	for _, program := range strings.Fields("busybox gosu redis-server nginx newuidmap etcdctl") {
 		if _, err := exec.LookPath(program); err != nil {
-			unmet.Skip(t, err)
+			testenv.Skip(t, err)
 		}
 	}
 	image := importImage(t, `bash testdata/compose/image.sh "$1"`)

@@ -13,7 +13,7 @@ import (
 
 	"github.com/reckon-bench/reckon/internal/command/exit"
 	"github.com/reckon-bench/reckon/internal/machine/rootfs"
-	"github.com/reckon-bench/reckon/internal/testing/unmet"
+	"github.com/reckon-bench/reckon/internal/testing/testenv"
 	"github.com/reckon-bench/reckon/reckon/check"
 )
 
@@ -21,7 +21,7 @@ import (
 func importImage(t *testing.T, script string, defaults ...string) (name string) {
 	t.Helper()
 	if out, err := exec.Command("docker", "version").CombinedOutput(); err != nil {
-		unmet.Skip(t, "a Docker engine that answers: ", string(out))
+		testenv.Skip(t, "a Docker engine that answers: ", string(out))
 	}
 	name = fmt.Sprintf("reckon-test-compose:%d-%s", os.Getpid(), t.Name())
 	script += `

@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/reckon-bench/reckon/internal/run/congestion"
-	"github.com/reckon-bench/reckon/internal/testing/unmet"
+	"github.com/reckon-bench/reckon/internal/testing/testenv"
 	"github.com/reckon-bench/reckon/reckon/cgroup"
 	"github.com/reckon-bench/reckon/reckon/limits"
 )
@@ -21,7 +21,7 @@ func TestCongestionControlDecidesALossyRun(t *testing.T) {
 	names, medians := []string{"cubic", "bbr"}, make([]float64, 2)
 	for _, name := range names {
 		if congestion.Missing(name) {
-			unmet.Skip(t, "the congestion control "+name)
+			testenv.Skip(t, "the congestion control "+name)
 		}
 	}
 	t.Run("runs", func(t *testing.T) {
@@ -56,7 +56,7 @@ func TestDoctorNamesTheCPUQuota(t *testing.T) {
 	t.Parallel()
 	needHosts(t)
 	if err := cgroup.Available(); err != nil {
-		unmet.Skip(t, err)
+		testenv.Skip(t, err)
 	}
 	group, err := cgroup.New(limits.Limits{CPU: 0.34}, 0)
 	if err != nil {

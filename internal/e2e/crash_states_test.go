@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/reckon-bench/reckon/internal/testing/unmet"
+	"github.com/reckon-bench/reckon/internal/testing/testenv"
 	"github.com/reckon-bench/reckon/reckon/volume"
 )
 
@@ -17,7 +17,7 @@ func TestCrashStates(t *testing.T) {
 	t.Parallel()
 	needHosts(t)
 	if err := volume.BlockAvailable(); err != nil {
-		unmet.Skip(t, err)
+		testenv.Skip(t, err)
 	}
 	run := func(t *testing.T, args ...string) (out string, status int) {
 		cmd := exec.Command(commandLink(t), append([]string{"crash-states"}, args...)...)

@@ -14,7 +14,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/reckon-bench/reckon/internal/testing/unmet"
+	"github.com/reckon-bench/reckon/internal/testing/testenv"
 )
 
 // TestShellAtATerminal sits at a pseudo-terminal: lines are edited and completed, a command has the
@@ -117,7 +117,7 @@ func openPseudoTerminal(t *testing.T) (terminal, own *os.File) {
 	t.Helper()
 	terminal, err := os.OpenFile("/dev/ptmx", os.O_RDWR|unix.O_NOCTTY, 0)
 	if err != nil {
-		unmet.Skip(t, "no pseudo-terminals here: ", err)
+		testenv.Skip(t, "no pseudo-terminals here: ", err)
 	}
 	t.Cleanup(func() { terminal.Close() })
 	fd := int(terminal.Fd())

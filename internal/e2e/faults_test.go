@@ -17,7 +17,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/reckon-bench/reckon/internal/command/exit"
-	"github.com/reckon-bench/reckon/internal/testing/unmet"
+	"github.com/reckon-bench/reckon/internal/testing/testenv"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/plan"
@@ -454,7 +454,7 @@ func needRoot(t *testing.T, refused *exec.Cmd, why string) {
 	t.Helper()
 	if os.Geteuid() != 0 && refused.ProcessState.ExitCode() == exit.UsageStatus {
 		if err := exec.Command(refused.Path, append([]string{"plan"}, refused.Args[1:]...)...).Run(); err == nil {
-			unmet.Skip(t, strings.TrimSpace(why))
+			testenv.Skip(t, strings.TrimSpace(why))
 		}
 	}
 }

@@ -14,7 +14,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/reckon-bench/reckon/internal/testing/loopback"
+	"github.com/reckon-bench/reckon/internal/testing/testenv"
 )
 
 // kibishiiFleet is a new etcd, and a worker for each of some volumes.
@@ -26,7 +26,7 @@ type kibishiiFleet struct {
 }
 
 func startKibishiiFleet(t *testing.T, dir string, nodes ...string) *kibishiiFleet {
-	address := "http://" + loopback.Net(t) + "1"
+	address := "http://" + testenv.LoopbackNet(t) + "1"
 	f := &kibishiiFleet{t: t, endpoint: address + ":2379", dir: dir, workers: map[string]*exec.Cmd{}}
 	f.start(&exec.Cmd{Path: commandLink(t), Args: []string{
 		"reckon-etcd", "--data-dir", t.TempDir(), "--listen-client-urls", f.endpoint, "--advertise-client-urls", f.endpoint,

@@ -18,7 +18,7 @@ import (
 	_ "github.com/reckon-bench/reckon/faults"
 	"github.com/reckon-bench/reckon/internal/command/commandtest"
 	"github.com/reckon-bench/reckon/internal/command/commandtest/newfault"
-	"github.com/reckon-bench/reckon/internal/machine/cputime"
+	"github.com/reckon-bench/reckon/internal/machine/accounting"
 	"github.com/reckon-bench/reckon/systems"
 	_ "github.com/reckon-bench/reckon/topologies"
 	_ "github.com/reckon-bench/reckon/workloads"
@@ -50,8 +50,8 @@ func (m withBinDir) Run() int {
 		log.Fatal(err)
 	}
 	os.Setenv("PATH", binDir+":"+os.Getenv("PATH"))
-	os.Setenv("RECKON_TEST_FIGURES", "svg") // a test that looks at a run's PDF or PNG files clears it
-	os.Setenv(cputime.Variable, "0")        // other tests must not excuse a threshold that a test misses on purpose
+	os.Setenv("RECKON_TEST_FIGURES", "svg")    // a test that looks at a run's PDF or PNG files clears it
+	os.Setenv(accounting.CommandVariable, "0") // other tests must not excuse a threshold that a test misses on purpose
 	return m.M.Run()
 }
 

@@ -14,8 +14,7 @@ import (
 
 	clientv3 "go.etcd.io/etcd/client/v3"
 
-	"github.com/reckon-bench/reckon/internal/testing/loopback"
-	"github.com/reckon-bench/reckon/internal/testing/unmet"
+	"github.com/reckon-bench/reckon/internal/testing/testenv"
 	"github.com/reckon-bench/reckon/reckon/clock"
 	"github.com/reckon-bench/reckon/systems"
 )
@@ -48,7 +47,7 @@ func installed(t *testing.T, program, debian string) string {
 			return path
 		}
 	}
-	unmet.Skip(t, program, " (Debian's ", debian, ")")
+	testenv.Skip(t, program, " (Debian's ", debian, ")")
 	return ""
 }
 
@@ -57,12 +56,12 @@ func inContainers(t *testing.T, etcd string) *containers {
 	t.Helper()
 	needCluster(t)
 	if out, err := exec.Command("docker", "info").CombinedOutput(); err != nil {
-		unmet.Skip(t, "a Docker engine that answers: ", string(out))
+		testenv.Skip(t, "a Docker engine that answers: ", string(out))
 	}
 	id := strconv.Itoa(os.Getpid())
 	c := &containers{
 		staging: &staging{t: t}, network: "reckon-observe-" + id, image: "reckon-observe:" + id, pki: newAuthority(t),
-		subnet: fmt.Sprintf("10.%d.%d.", 200+os.Getpid()%50, os.Getpid()/50%250), front: loopback.Net(t) + "1",
+		subnet: fmt.Sprintf("10.%d.%d.", 200+os.Getpid()%50, os.Getpid()/50%250), front: testenv.LoopbackNet(t) + "1",
 	}
 	c.build()
 	docker(t, "network", "create", "--subnet", c.subnet+"0/24", c.network)

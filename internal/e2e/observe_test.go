@@ -27,7 +27,7 @@ import (
 
 	"github.com/reckon-bench/reckon/internal/command/commandtest"
 	"github.com/reckon-bench/reckon/internal/result/scorecard"
-	"github.com/reckon-bench/reckon/internal/testing/loopback"
+	"github.com/reckon-bench/reckon/internal/testing/testenv"
 	"github.com/reckon-bench/reckon/reckon/clock"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/results"
@@ -295,7 +295,7 @@ func (s *staging) refused(words string, env []string, args ...string) {
 func onLoopback(t *testing.T) (*staging, []*exec.Cmd) {
 	t.Helper()
 	needCluster(t)
-	host := loopback.Net(t)
+	host := testenv.LoopbackNet(t)
 	alive, ended := context.WithCancel(t.Context())
 	t.Cleanup(ended)
 	s := &staging{t: t, alive: alive}

@@ -13,7 +13,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/reckon-bench/reckon/internal/testing/unmet"
+	"github.com/reckon-bench/reckon/internal/testing/testenv"
 	"github.com/reckon-bench/reckon/results"
 )
 
@@ -96,7 +96,7 @@ func TestRestartedNodeKeepsItsCPUs(t *testing.T) {
 	t.Parallel()
 	needHosts(t)
 	if runtime.NumCPU() < 2 {
-		unmet.Skip(t, "pinning needs two cores")
+		testenv.Skip(t, "pinning needs two cores")
 	}
 	seen := map[string]pinnedProcess{}
 	dir := runWatched(t, "etcd simple uniform leader --number-nodes 1 --node-cpus 1 --links userspace"+lightLoad,
@@ -128,7 +128,7 @@ func TestNodeDirsHoldTheDataAndKeepOtherFiles(t *testing.T) {
 	} {
 		t.Run(fault, func(t *testing.T) {
 			if fault == "power-cut" && os.Geteuid() != 0 {
-				unmet.Skip(t, "disks that lose power need root")
+				testenv.Skip(t, "disks that lose power need root")
 			}
 			dirs, used := []string{t.TempDir(), t.TempDir(), t.TempDir()}, map[int]bool{}
 			for _, dir := range dirs {

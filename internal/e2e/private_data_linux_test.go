@@ -14,7 +14,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/reckon-bench/reckon/internal/testing/unmet"
+	"github.com/reckon-bench/reckon/internal/testing/testenv"
 )
 
 // A privateCase is one way in which a command gets private data, and ends.
@@ -171,7 +171,7 @@ func databaseHasSecret(root string) (found bool) {
 // mountSmallDisk mounts a file system for one node, and returns a function that takes all of its free space.
 func mountSmallDisk(t *testing.T, dir string) (fill func()) {
 	if err := unix.Mount("small", dir, "tmpfs", 0, "size=300m"); err != nil {
-		unmet.Skip(t, "a full disk needs the right to mount")
+		testenv.Skip(t, "a full disk needs the right to mount")
 	}
 	filler, err := os.Create(filepath.Join(dir, "filler"))
 	t.Cleanup(func() { noError(t, errors.Join(filler.Close(), unix.Unmount(dir, unix.MNT_DETACH))) })

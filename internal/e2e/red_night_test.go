@@ -12,7 +12,7 @@ import (
 	"github.com/chromedp/chromedp"
 
 	"github.com/reckon-bench/reckon/internal/command/commandtest"
-	"github.com/reckon-bench/reckon/internal/testing/unmet"
+	"github.com/reckon-bench/reckon/internal/testing/testenv"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/page/pagetest"
 )
@@ -77,7 +77,7 @@ func followRedCell(t *testing.T, night string, e results.Election) {
 
 func importIntoPrometheus(t *testing.T, run string, s results.Summary) {
 	if _, err := exec.LookPath("promtool"); err != nil {
-		unmet.Skip(t, "promtool (install prometheus): ", err)
+		testenv.Skip(t, "promtool (install prometheus): ", err)
 	}
 	cmd := exec.Command("sh", "-ec", `reckon export "$0" -o run.om; mkdir -p data/wal
 		promtool tsdb create-blocks-from openmetrics run.om data >&2; promtool tsdb dump data`, run)

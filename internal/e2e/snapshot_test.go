@@ -21,7 +21,7 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 	"go.uber.org/zap"
 
-	"github.com/reckon-bench/reckon/internal/testing/loopback"
+	"github.com/reckon-bench/reckon/internal/testing/testenv"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/resultstest"
 	"github.com/reckon-bench/reckon/systems"
@@ -117,7 +117,7 @@ func runFromSnapshot(t *testing.T, snapshot string, args ...string) (dir, output
 // secretSnapshot saves a snapshot of a real etcd, and returns its file and revision. That etcd has a compacted
 // history, authentication, a lease that would expire during a run, and keys with the names that the load uses.
 func secretSnapshot(t *testing.T, megabytes int) (path string, revision int64) {
-	host, ctx := "http://"+loopback.Net(t)+"1", t.Context()
+	host, ctx := "http://"+testenv.LoopbackNet(t)+"1", t.Context()
 	server := exec.Command(commandLink(t), "--data-dir", t.TempDir(), "--unsafe-no-fsync", "--bcrypt-cost", "4",
 		"--listen-client-urls", host+":2379", "--advertise-client-urls", host+":2379", "--listen-peer-urls", host+":2380",
 		"--initial-advertise-peer-urls", host+":2380", "--initial-cluster", "default="+host+":2380")

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/reckon-bench/reckon/internal/syntax/flagalias"
+	"github.com/reckon-bench/reckon/internal/syntax/flagsyntax"
 )
 
 // Where selects the runs of a figure. For each argument's kind or flag, it has the values that a run may have.
@@ -21,7 +21,7 @@ func (w *Where) Set(text string) error {
 	if *w == nil {
 		*w = Where{}
 	}
-	name = flagalias.Find(name).Flag
+	name = flagsyntax.FindAlias(name).Flag
 	(*w)[name] = append((*w)[name], value)
 	return nil
 }

@@ -14,7 +14,7 @@ import (
 	"testing"
 	"unicode/utf8"
 
-	"github.com/reckon-bench/reckon/internal/testing/unmet"
+	"github.com/reckon-bench/reckon/internal/testing/testenv"
 	"github.com/reckon-bench/reckon/reckon/capture"
 )
 
@@ -171,7 +171,7 @@ func tool(t *testing.T, name string, args ...string) string {
 	t.Helper()
 	path, err := exec.LookPath(name)
 	if err != nil {
-		unmet.Skip(t, err)
+		testenv.Skip(t, err)
 	}
 	cmd := exec.Command(path, args...)
 	var complaint bytes.Buffer

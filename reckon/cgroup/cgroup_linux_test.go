@@ -13,7 +13,7 @@ import (
 
 	"github.com/moby/sys/reexec"
 
-	"github.com/reckon-bench/reckon/internal/testing/unmet"
+	"github.com/reckon-bench/reckon/internal/testing/testenv"
 	"github.com/reckon-bench/reckon/reckon/limits"
 )
 
@@ -35,7 +35,7 @@ func needGroups(t *testing.T) {
 		if exec.Command("sh", "-c", enterGroup).Run() == nil {
 			t.Fatalf("a shell can use control groups, but Available says: %v", err)
 		}
-		unmet.Skip(t, err)
+		testenv.Skip(t, err)
 	}
 }
 

@@ -11,7 +11,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/reckon-bench/reckon/internal/machine/cgroupstat"
+	"github.com/reckon-bench/reckon/internal/machine/accounting"
 	"github.com/reckon-bench/reckon/reckon/flags"
 )
 
@@ -88,6 +88,6 @@ func (g *Group) usage() (u usage, err error) {
 		kilobytes, _ := strconv.ParseUint(strings.Fields(after)[0], 10, 64)
 		u.memory = kilobytes << 10
 	}
-	u.disk[0], u.disk[1] = cgroupstat.Group(g.Files()).Transferred(g.device)
+	u.disk[0], u.disk[1] = accounting.Cgroup(g.Files()).Transferred(g.device)
 	return u, nil
 }

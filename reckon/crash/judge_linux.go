@@ -12,7 +12,7 @@ import (
 	"github.com/vishvananda/netlink"
 	"golang.org/x/sync/errgroup"
 
-	"github.com/reckon-bench/reckon/internal/machine/sparse"
+	"github.com/reckon-bench/reckon/internal/machine/directory"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/blockdev"
 	"github.com/reckon-bench/reckon/reckon/host"
@@ -125,7 +125,7 @@ func (b *base) image(x Image) (path string, err error) {
 	if err != nil {
 		return "", err
 	}
-	return path, errors.Join(sparse.Copy(f, b.file), f.Truncate(volume.Size), x.put(b.s.Requests, f), f.Close())
+	return path, errors.Join(directory.CopyFile(f, b.file), f.Truncate(volume.Size), x.put(b.s.Requests, f), f.Close())
 }
 
 // A worker starts stores on a host of its own.

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"syscall"
 
-	"github.com/reckon-bench/reckon/internal/machine/opened"
+	"github.com/reckon-bench/reckon/internal/machine/inputfile"
 	"github.com/reckon-bench/reckon/reckon/manual"
 )
 
@@ -25,7 +25,7 @@ func ReadFile(path string, limit int64) ([]byte, error) {
 		return nil, withoutPath(err)
 	}
 	defer f.Close()
-	opened.Add(path)
+	inputfile.NoteOpened(path)
 	text, err := io.ReadAll(io.LimitReader(f, limit+1))
 	if err != nil {
 		return nil, withoutPath(err)

@@ -12,7 +12,7 @@ import (
 
 	"github.com/vishvananda/netlink"
 
-	"github.com/reckon-bench/reckon/internal/testing/unmet"
+	"github.com/reckon-bench/reckon/internal/testing/testenv"
 	"github.com/reckon-bench/reckon/reckon/host"
 )
 
@@ -102,7 +102,7 @@ func TestReset(t *testing.T) {
 func testReset(t *testing.T) {
 	n1 := newHost(t, "n1")
 	if err := host.CanReset(); err != nil {
-		unmet.SkipIfRefused(t, err)
+		testenv.SkipIfRefused(t, err)
 	}
 	me, other := netip.MustParseAddr("127.0.0.1"), netip.MustParseAddr("127.0.0.2")
 	var ends, kept []net.Conn

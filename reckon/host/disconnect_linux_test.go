@@ -8,7 +8,7 @@ import (
 	"syscall"
 	"testing"
 
-	"github.com/reckon-bench/reckon/internal/testing/unmet"
+	"github.com/reckon-bench/reckon/internal/testing/testenv"
 	"github.com/reckon-bench/reckon/reckon/host"
 )
 
@@ -18,7 +18,7 @@ func TestResetWithoutSockDestroyWakesAnotherProcess(t *testing.T) {
 	t.Setenv("RECKON_TEST_SOCK_DESTROY", "off")
 	n1 := newHost(t, "n1")
 	if err := host.CanReset(); err != nil {
-		unmet.SkipIfRefused(t, err)
+		testenv.SkipIfRefused(t, err)
 	}
 	must := func(err error) {
 		t.Helper()

@@ -13,7 +13,7 @@ import (
 
 	"github.com/moby/sys/reexec"
 
-	"github.com/reckon-bench/reckon/internal/testing/unmet"
+	"github.com/reckon-bench/reckon/internal/testing/testenv"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/host"
 	"github.com/reckon-bench/reckon/reckon/host/hosttest"
@@ -127,7 +127,7 @@ func TestUserOfARootCanUseItsOwnFiles(t *testing.T) {
 	write(t, root+"/etc/other/conf", "foreign")
 	for path, owner := range map[string]int{"/etc/store": 77, "/etc/store/conf": 77, "/etc/other": 79} {
 		if err := errors.Join(os.Chmod(root+path, 0o700), os.Chown(root+path, owner, 78)); err != nil {
-			unmet.Skip(t, "files of other users:", err)
+			testenv.Skip(t, "files of other users:", err)
 		}
 	}
 	for _, user := range []string{"store", "77", "77:5"} {

@@ -21,7 +21,7 @@ import (
 	"google.golang.org/grpc/credentials/insecure"
 
 	"github.com/reckon-bench/reckon/internal/syntax/markdown"
-	"github.com/reckon-bench/reckon/internal/testing/loopback"
+	"github.com/reckon-bench/reckon/internal/testing/testenv"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/clock"
@@ -89,7 +89,7 @@ func valid(verdicts []check.Result) bool {
 // try lets clients work through a proxy that lies, and returns how often it did, and the verdicts.
 func try(t *testing.T, lie Lie, rate float64, number uint64) (told int, verdicts []check.Result) {
 	t.Helper()
-	host := loopback.Net(t)
+	host := testenv.LoopbackNet(t)
 	store := reckon.Member{Name: "n1", Addr: netip.MustParseAddr(host + "2")}
 	proxied := reckon.Member{Name: "n1", Addr: netip.MustParseAddr(host + "1")}
 	startEtcd(t, store.Addr.String())

@@ -14,9 +14,9 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/reckon-bench/reckon/internal/run/ability"
-	"github.com/reckon-bench/reckon/internal/run/etcdverify"
+	"github.com/reckon-bench/reckon/internal/run/etcdrules"
 	"github.com/reckon-bench/reckon/internal/run/trait"
-	"github.com/reckon-bench/reckon/internal/syntax/retyped"
+	"github.com/reckon-bench/reckon/internal/syntax/flagsyntax"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/admin"
 	"github.com/reckon-bench/reckon/reckon/flags"
@@ -99,7 +99,7 @@ func AssembleSimulated(w Words, given Flags) (Parts, error) { return assembleNew
 
 func assembleNew(w Words, given Flags, simulated bool) (Parts, error) {
 	if !simulated {
-		given = etcdverify.WithEnvironment(w.System, given)
+		given = etcdrules.WithVerifyVariable(w.System, given)
 	}
 	p, err := assembleImported(w, given, simulated)
 	p.Simulated = simulated
@@ -159,7 +159,7 @@ type assembler struct {
 func (a *assembler) declare(name string, declare func(*pflag.FlagSet)) {
 	fs := pflag.NewFlagSet(name, pflag.ContinueOnError)
 	declare(fs)
-	retyped.Track(fs)
+	flagsyntax.TrackRepeats(fs)
 	fs.VisitAll(func(f *pflag.Flag) {
 		for _, v := range a.flags[f.Name] {
 			if err := a.set(fs, f, v); err != nil {
@@ -167,7 +167,7 @@ func (a *assembler) declare(name string, declare func(*pflag.FlagSet)) {
 			}
 		}
 	})
-	a.warnings = append(a.warnings, retyped.Warnings(fs)...)
+	a.warnings = append(a.warnings, flagsyntax.Warnings(fs)...)
 	// A second pass, because setting one flag may change another.
 	fs.VisitAll(func(f *pflag.Flag) { a.effective[f.Name] = FlagValues(f) })
 }

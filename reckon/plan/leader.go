@@ -9,7 +9,7 @@ import (
 
 	"github.com/reckon-bench/reckon/internal/run/ability"
 	"github.com/reckon-bench/reckon/internal/run/firstleader"
-	"github.com/reckon-bench/reckon/internal/syntax/regionname"
+	"github.com/reckon-bench/reckon/internal/syntax/flagsyntax"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/flags"
 )
@@ -20,7 +20,7 @@ func (p *Plan) Leader() string {
 	if p.Setting.PinnedNode != "" {
 		return p.FirstLeader
 	}
-	region := regionname.Resolve(p.Setting.Regions, p.Options.Leader)
+	region := flagsyntax.ResolveRegion(p.Setting.Regions, p.Options.Leader)
 	i := slices.IndexFunc(p.Members, func(m reckon.Member) bool {
 		return m.Name == p.Options.Leader || p.Setting.Regions[m.Name] == region
 	})

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/reckon-bench/reckon/internal/run/netemlimit"
+	"github.com/reckon-bench/reckon/internal/run/linklimit"
 	"github.com/reckon-bench/reckon/internal/run/trait"
 	"github.com/reckon-bench/reckon/reckon/link"
 	"github.com/reckon-bench/reckon/reckon/plan"
@@ -23,9 +23,9 @@ func CheckNetem(p *plan.Plan) error {
 			jitter = max(jitter, maxJitter(*overlay))
 		}
 	})
-	if jitter > netemlimit.Jitter {
+	if jitter > linklimit.NetemJitter {
 		return fmt.Errorf("netem allows a jitter of at most %v, not %v",
-			netemlimit.Jitter.Truncate(time.Millisecond), jitter)
+			linklimit.NetemJitter.Truncate(time.Millisecond), jitter)
 	}
 	return nil
 }

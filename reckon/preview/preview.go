@@ -14,7 +14,7 @@ import (
 	"github.com/reckon-bench/reckon/internal/run/ability"
 	"github.com/reckon-bench/reckon/internal/run/firstleader"
 	"github.com/reckon-bench/reckon/internal/run/overlap"
-	"github.com/reckon-bench/reckon/internal/syntax/noun"
+	"github.com/reckon-bench/reckon/internal/syntax/wording"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/admin"
 	"github.com/reckon-bench/reckon/reckon/link"
@@ -355,7 +355,7 @@ func (w modelWorker) AtRest(context.Context, func(string) (string, error)) error
 func (i Preview) Title() string {
 	when := fmt.Sprintf("%v to %v", i.From.Round(time.Millisecond), i.To.Round(time.Millisecond))
 	if i.Times > 1 {
-		when += ", and " + noun.Count(i.Times-1, "more time")
+		when += ", and " + wording.Count(i.Times-1, "more time")
 	}
 	what := strings.Join(slices.Concat(i.Details, i.Errors), "; ")
 	return when + ": " + cmp.Or(what, "nothing")

@@ -15,8 +15,7 @@ import (
 	"github.com/reckon-bench/reckon/internal/command/exit"
 	"github.com/reckon-bench/reckon/internal/command/limits"
 	"github.com/reckon-bench/reckon/internal/command/words"
-	"github.com/reckon-bench/reckon/internal/syntax/flagalias"
-	"github.com/reckon-bench/reckon/internal/syntax/retyped"
+	"github.com/reckon-bench/reckon/internal/syntax/flagsyntax"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/reckon/sim/simulate"
 	"github.com/reckon-bench/reckon/results"
@@ -72,7 +71,7 @@ func (r *request) planRun(newPlan func(plan.Words, plan.Flags) (*plan.Plan, erro
 		r.options.Bind(local)
 	}
 	fs.AddFlagSet(local) // a flag of the test's own system keeps its name
-	flagalias.AddTo(fs)
+	flagsyntax.AddAliases(fs)
 	if err := cmp.Or(r.cmd.ParseFlags(args), r.options.Seed(fs)); err != nil {
 		return err
 	}
@@ -85,7 +84,7 @@ func (r *request) planRun(newPlan func(plan.Words, plan.Flags) (*plan.Plan, erro
 	if r.Plan, err = newPlan(w, words.GivenFlags(fs, isLocal)); err != nil {
 		return err
 	}
-	r.Origin.Warnings = append(r.Origin.Warnings, retyped.Warnings(fs)...)
+	r.Origin.Warnings = append(r.Origin.Warnings, flagsyntax.Warnings(fs)...)
 	return r.limits.Check(r.Plan)
 }
 

@@ -31,7 +31,7 @@ import (
 	"github.com/reckon-bench/reckon/internal/command/doctor"
 	"github.com/reckon-bench/reckon/internal/command/launch"
 	"github.com/reckon-bench/reckon/internal/command/screen"
-	"github.com/reckon-bench/reckon/internal/result/userdata"
+	"github.com/reckon-bench/reckon/internal/result/rundir"
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/reckon/sim"
@@ -273,8 +273,8 @@ func once(t testing.TB, args []string) (results.Summary, *results.Dir) {
 		t.Fatalf("reckon %s: %v", p.Words, err)
 	}
 	s, err := judge.Conclude(dir, p.limits.Hold(p.Options.FailureTimeout))
-	err = errors.Join(err, userdata.Remove(dir.Path()))
-	userdata.PrintKept(os.Stderr, dir.Path())
+	err = errors.Join(err, rundir.RemovePrivate(dir.Path()))
+	rundir.PrintPrivate(os.Stderr, dir.Path())
 	if err != nil {
 		t.Fatalf("reckon %s: %v; the record is in %s", p.Words, err, dir)
 	}
@@ -349,7 +349,7 @@ func carryOut(p *plan.Plan, location string) (*results.Dir, error) {
 		return nil, err
 	}
 	if err := launch.Run(dir, false); err != nil {
-		return nil, errors.Join(err, userdata.Remove(dir.Path()))
+		return nil, errors.Join(err, rundir.RemovePrivate(dir.Path()))
 	}
 	return dir, nil
 }

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/reckon-bench/reckon/internal/command/launch"
-	"github.com/reckon-bench/reckon/internal/testing/unmet"
+	"github.com/reckon-bench/reckon/internal/testing/testenv"
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/results"
 )
@@ -33,7 +33,7 @@ func TestWithoutMain(t *testing.T) {
 		return
 	}
 	if err := launch.Possible(); err != nil {
-		unmet.Skip(t, err)
+		testenv.Skip(t, err)
 	}
 	cmd := exec.Command(os.Args[0], "-test.run=^TestWithoutMain$")
 	cmd.Env = append(os.Environ(), forgetful+"=1")

@@ -14,7 +14,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/reckon-bench/reckon/internal/testing/unmet"
+	"github.com/reckon-bench/reckon/internal/testing/testenv"
 )
 
 var calls int
@@ -41,7 +41,7 @@ func TestFind(t *testing.T) {
 // Where code in C comes before Go's, a function is found by its symbol, and without symbols refused.
 func TestFindBehindC(t *testing.T) {
 	if _, err := exec.LookPath("gcc"); err != nil {
-		unmet.Skip(t, err)
+		testenv.Skip(t, err)
 	}
 	dir := t.TempDir()
 	source, program := filepath.Join(dir, "main.go"), filepath.Join(dir, "program")
@@ -79,7 +79,7 @@ func TestFindBehindC(t *testing.T) {
 
 func TestProbe(t *testing.T) {
 	if _, err := os.Stat(pmu); err != nil || os.Geteuid() != 0 {
-		unmet.Skip(t, "root, or a kernel with uprobes: ", err)
+		testenv.Skip(t, "root, or a kernel with uprobes: ", err)
 	}
 	own, err := Own("")
 	if err != nil {
@@ -91,7 +91,7 @@ func TestProbe(t *testing.T) {
 	}
 	p, err := Attach(own, at)
 	if errors.Is(err, unix.EPERM) || errors.Is(err, unix.EACCES) {
-		unmet.Skip(t, "CAP_PERFMON: ", err)
+		testenv.Skip(t, "CAP_PERFMON: ", err)
 	}
 	if err != nil {
 		t.Fatal(err)

@@ -15,7 +15,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/reckon-bench/reckon/internal/testing/unmet"
+	"github.com/reckon-bench/reckon/internal/testing/testenv"
 	"github.com/reckon-bench/reckon/reckon/disk"
 	"github.com/reckon-bench/reckon/reckon/host/hosttest"
 )
@@ -29,7 +29,7 @@ func need(t testing.TB) {
 	t.Helper()
 	hosttest.Need(t)
 	if err := Available(); err != nil {
-		unmet.SkipIfRefused(t, err)
+		testenv.SkipIfRefused(t, err)
 	}
 }
 

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/reckon-bench/reckon/internal/syntax/noun"
+	"github.com/reckon-bench/reckon/internal/syntax/wording"
 	"github.com/reckon-bench/reckon/results"
 )
 
@@ -56,4 +56,4 @@ func unsimulatedText(runs []Run, selected func(Run) bool) string {
 }
 
 // runCountText returns "1 run" or "n runs".
-func runCountText(n int) string { return noun.Count(n, "run") }
+func runCountText(n int) string { return wording.Count(n, "run") }

@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"github.com/reckon-bench/reckon/internal/result/conditions"
-	"github.com/reckon-bench/reckon/internal/syntax/flagalias"
+	"github.com/reckon-bench/reckon/internal/syntax/flagsyntax"
 	"github.com/reckon-bench/reckon/reckon/parts"
 	"github.com/reckon-bench/reckon/results"
 )
@@ -21,7 +21,7 @@ import (
 func NameFiles(runs []Run, keep ...string) []Run {
 	setsKeptAxis := func(r Run) bool {
 		return r.file != nil && slices.ContainsFunc(keep, func(axis string) bool {
-			_, ok := r.file.FlagsBefore[flagalias.Find(strings.TrimPrefix(axis, "--")).Flag]
+			_, ok := r.file.FlagsBefore[flagsyntax.FindAlias(strings.TrimPrefix(axis, "--")).Flag]
 			return ok || (axis == "system" && r.file.SystemBefore != "")
 		})
 	}

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/reckon-bench/reckon/internal/syntax/noun"
+	"github.com/reckon-bench/reckon/internal/syntax/wording"
 	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/reckon/link"
 	"github.com/reckon-bench/reckon/reckon/stats"
@@ -52,7 +52,7 @@ func (v *view) network() (first, later *canvas.Figure) {
 	if len(diagrams) > maxFirstDiagrams {
 		first.Caption += " Later faults are under “More figures”."
 		if more := len(all) - maxNetworkStates; more > 0 {
-			caption += " events.jsonl has " + noun.Count(more, "more state") + "."
+			caption += " events.jsonl has " + wording.Count(more, "more state") + "."
 		}
 		later = diagramFigure("hearing-later", "The network under later faults", caption, diagrams[maxFirstDiagrams:])
 	}
@@ -128,7 +128,7 @@ func (l *networkLayout) description() string {
 		parts = append(parts, delayRange(l.nearDelays)+" ms inside a region")
 	}
 	if l.hidden > 0 {
-		parts = append(parts, noun.Count(l.hidden, "host")+" not drawn")
+		parts = append(parts, wording.Count(l.hidden, "host")+" not drawn")
 	}
 	return strings.Join(parts, "\n")
 }

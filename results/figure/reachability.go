@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/reckon-bench/reckon/internal/result/replay"
-	"github.com/reckon-bench/reckon/internal/run/faultname"
+	"github.com/reckon-bench/reckon/internal/run/trait"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/link"
 	"github.com/reckon-bench/reckon/results/numbers"
@@ -55,7 +55,7 @@ func reachabilities(r *numbers.Reading) (all []reachability) {
 		}
 		for _, strike := range slices.Sorted(maps.Keys(injections)) {
 			now.details = append(now.details, injections[strike].Target)
-			now.faults = slices.Compact(append(now.faults, faultname.Kind(injections[strike].Fault)))
+			now.faults = slices.Compact(append(now.faults, trait.KindName(injections[strike].Fault)))
 		}
 		// The loss of a leader may be recorded just before the next fault, which causes it.
 		now.leader = cmp.Or(timeline.At(now.to).Leader, timeline.At(now.to-sameInjectionWindow).Leader)

@@ -19,8 +19,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/reckon-bench/reckon/internal/result/placeholder"
-	"github.com/reckon-bench/reckon/internal/result/pruned"
+	"github.com/reckon-bench/reckon/internal/result/rundir"
 	"github.com/reckon-bench/reckon/internal/result/runlog"
 	"github.com/reckon-bench/reckon/internal/result/scorecard"
 	"github.com/reckon-bench/reckon/reckon"
@@ -73,9 +72,9 @@ func Conclude(dir *results.Dir, hold ...Hold) (results.Summary, error) {
 }
 
 // judgePruned applies the thresholds to the stored summary of a pruned run, and returns it with an error that wraps
-// pruned.Err. For any other run it returns no error.
+// rundir.ErrPruned. For any other run it returns no error.
 func judgePruned(dir *results.Dir, hold []Hold) (results.Summary, error) {
-	short := pruned.Check(dir)
+	short := rundir.CheckRecord(dir)
 	if short == nil {
 		return results.Summary{}, nil
 	}
@@ -200,7 +199,7 @@ func (r *record) summarise(checks []check.Result) (results.Summary, summary.Info
 	}
 	r.history, in = summary.Session(r.history, in)
 	s := summary.Of(r.history, in, checks)
-	s.RecordLines = pruned.CountLines(r.dir)
+	s.RecordLines = rundir.CountLines(r.dir)
 	s.Notes = slices.Insert(s.Notes, 0, knownBugNotes(r.plan, s)...)
 	logs := runlog.Open(r.dir, r.history.Events, in.UserData)
 	gap, _ := scorecard.FailoverGap(s)
@@ -241,8 +240,8 @@ func (r *record) draw(s results.Summary, in summary.Info) error {
 	if err := r.dir.WriteSummary(s); err != nil {
 		return err
 	}
-	if placeholder.Suffices(r.dir, r.file, s) {
-		return placeholder.Write(r.dir, s)
+	if scorecard.PlaceholderSuffices(r.dir, r.file, s) {
+		return scorecard.WritePlaceholder(r.dir, s)
 	}
 	return report.Render(r.dir, r.history, s, in)
 }

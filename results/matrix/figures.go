@@ -8,7 +8,7 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"github.com/reckon-bench/reckon/internal/plotspec"
-	"github.com/reckon-bench/reckon/internal/syntax/flagalias"
+	"github.com/reckon-bench/reckon/internal/syntax/flagsyntax"
 	"github.com/reckon-bench/reckon/results/measure"
 )
 
@@ -33,7 +33,7 @@ func (p *parser) figures(f *File, n *yaml.Node) {
 			axes = append(axes, s.X)
 		}
 		for _, name := range axes {
-			has := func(b product) bool { _, ok := b.axis(flagalias.Find(name).Flag); return ok }
+			has := func(b product) bool { _, ok := b.axis(flagsyntax.FindAlias(name).Flag); return ok }
 			isBuiltIn := name == plotspec.NameAxis || plotspec.IsSliceAxis(name)
 			if name != "" && !isBuiltIn && !slices.ContainsFunc(f.products, has) {
 				p.fail(item, "figures: %q is not an axis; want %s, name or a key of flags",

@@ -13,7 +13,7 @@ import (
 	"github.com/reckon-bench/reckon/examples"
 	"github.com/reckon-bench/reckon/internal/run/block"
 	"github.com/reckon-bench/reckon/internal/run/firstleader"
-	"github.com/reckon-bench/reckon/internal/syntax/flagalias"
+	"github.com/reckon-bench/reckon/internal/syntax/flagsyntax"
 	"github.com/reckon-bench/reckon/internal/syntax/yamlerr"
 	"github.com/reckon-bench/reckon/reckon/flags"
 	"github.com/reckon-bench/reckon/reckon/plan"
@@ -332,11 +332,11 @@ func (p *parser) flags(n *yaml.Node) (all []axis) {
 
 // flagMapping reads a mapping whose keys may be aliases of flags. It returns the flags' own names and values.
 func (p *parser) flagMapping(n *yaml.Node, what string, known []string) (all []entry) {
-	for _, a := range flagalias.All {
+	for _, a := range flagsyntax.Aliases {
 		known = append(known, a.Name)
 	}
 	for _, e := range p.mapping(n, what, known) {
-		alias := flagalias.Find(e.key)
+		alias := flagsyntax.FindAlias(e.key)
 		if slices.ContainsFunc(all, func(other entry) bool { return other.key == alias.Flag }) {
 			p.fail(e.value, "%s: %s is given twice, under two names", what, alias.Flag)
 		}
@@ -347,7 +347,7 @@ func (p *parser) flagMapping(n *yaml.Node, what string, known []string) (all []e
 }
 
 // aliasedValues converts a value of the alias, or a list of them. It copies the nodes, which an anchor may share.
-func aliasedValues(a flagalias.Alias, n *yaml.Node) *yaml.Node {
+func aliasedValues(a flagsyntax.Alias, n *yaml.Node) *yaml.Node {
 	converted := *n
 	converted.Value, converted.Content = a.Value(n.Value), nil
 	for _, item := range n.Content {
@@ -378,7 +378,7 @@ func (p *parser) truth(n *yaml.Node, what string) bool {
 
 // pair reads the axis whose cells have the same seeds.
 func (p *parser) pair(f *File, n *yaml.Node) string {
-	name := flagalias.Find(p.text(n, "pair")).Flag
+	name := flagsyntax.FindAlias(p.text(n, "pair")).Flag
 	if names := f.names(); !slices.Contains(names, name) {
 		p.fail(n, "pair: this file sets no %s; it sets %s", name, strings.Join(names, ", "))
 	}

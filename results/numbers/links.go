@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/reckon-bench/reckon/internal/run/ratequeue"
+	"github.com/reckon-bench/reckon/internal/run/linklimit"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/link"
 	"github.com/reckon-bench/reckon/reckon/stats"
@@ -59,7 +59,7 @@ func (r *Reading) plannedPath(name string) *results.LinkPath {
 	p := &results.LinkPath{Path: name}
 	var path link.Path
 	if len(r.Info.Links) == 0 || path.UnmarshalText([]byte(name)) != nil ||
-		path.To == "*" || path.To == ratequeue.AllPaths {
+		path.To == "*" || path.To == linklimit.AllPaths {
 		return p
 	}
 	s := r.Info.Links[path]

@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/reckon-bench/reckon/internal/result/replay"
-	"github.com/reckon-bench/reckon/internal/result/roundtrip"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/stats"
 	"github.com/reckon-bench/reckon/results"
@@ -80,13 +79,13 @@ func medianMillis(samples []time.Duration) *float64 {
 func (r *Reading) countRoutes() (counts map[routeGroup]int, excess [3][]time.Duration) {
 	type route struct {
 		state *replay.State
-		roundtrip.Request
+		tripRequest
 	}
-	model, known := roundtrip.Model{Nodes: r.Info.Nodes, HostRate: r.Info.HostRate}, map[route]time.Duration{}
+	model, known := tripModel{Nodes: r.Info.Nodes, HostRate: r.Info.HostRate}, map[route]time.Duration{}
 	latency := func(k route) time.Duration {
 		d, ok := known[k]
 		if !ok {
-			d = model.Latency(k.state, k.Request)
+			d = model.Latency(k.state, k.tripRequest)
 			known[k] = d
 		}
 		return d
@@ -100,7 +99,7 @@ func (r *Reading) countRoutes() (counts map[routeGroup]int, excess [3][]time.Dur
 		if node == results.UnknownNode {
 			continue
 		}
-		request := roundtrip.Request{Client: client, Node: node, Local: r.needsNoMajority(i, o)}
+		request := tripRequest{Client: client, Node: node, Local: r.needsNoMajority(i, o)}
 		if o.Kind == history.Write && o.Plain() && !o.Delete() {
 			request.Bytes = payload
 		}

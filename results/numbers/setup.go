@@ -8,7 +8,7 @@ import (
 
 	"github.com/reckon-bench/reckon/internal/run/congestion"
 	"github.com/reckon-bench/reckon/internal/run/traffic"
-	"github.com/reckon-bench/reckon/internal/syntax/regionname"
+	"github.com/reckon-bench/reckon/internal/syntax/flagsyntax"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/link"
 	"github.com/reckon-bench/reckon/results"
@@ -75,7 +75,7 @@ func (r *Reading) setup() results.Setup {
 		s.FirstLeader = leader
 	}
 	s.LeaderRegion = r.Info.Regions[leader]
-	if regionname.Resolve(r.Info.Regions, flags["leader"]) == s.LeaderRegion {
+	if flagsyntax.ResolveRegion(r.Info.Regions, flags["leader"]) == s.LeaderRegion {
 		delete(flags, "leader")
 	}
 	if len(flags) > 0 {

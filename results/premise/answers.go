@@ -8,7 +8,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/reckon-bench/reckon/internal/syntax/noun"
+	"github.com/reckon-bench/reckon/internal/syntax/wording"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/link"
 )
@@ -76,7 +76,7 @@ func (r *validator) checkResponses() {
 	}
 	for _, member := range slices.Sorted(maps.Keys(x.withoutMajority)) {
 		answers := x.withoutMajority[member]
-		finding := member + " answered " + noun.Count(answers.count, "operation") + " without asking a majority"
+		finding := member + " answered " + wording.Count(answers.count, "operation") + " without asking a majority"
 		r.storeDefect(Answers, finding, "%s", answers.first)
 	}
 }

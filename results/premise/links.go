@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/reckon-bench/reckon/internal/run/ratequeue"
+	"github.com/reckon-bench/reckon/internal/run/linklimit"
 	"github.com/reckon-bench/reckon/reckon/expect"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/link"
@@ -164,7 +164,7 @@ func (r *validator) isPlannedPath(p link.Path) bool {
 
 // isHostQueue reports whether the path stands for the queue that --host-rate gives a host.
 func (r *validator) isHostQueue(p link.Path) bool {
-	return p.To == ratequeue.AllPaths && r.plan.Options.HostRate > 0 && slices.Contains(hostNames(r.plan), p.From)
+	return p.To == linklimit.AllPaths && r.plan.Options.HostRate > 0 && slices.Contains(hostNames(r.plan), p.From)
 }
 
 // checkTrafficTotal compares the fabric's totals with the sum of the per-path counters.

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/reckon-bench/reckon/internal/machine/cgroupstat"
+	"github.com/reckon-bench/reckon/internal/machine/accounting"
 	"github.com/reckon-bench/reckon/internal/run/apprecord"
 	"github.com/reckon-bench/reckon/internal/run/flushtime"
 	"github.com/reckon-bench/reckon/internal/run/rejoin"
@@ -233,7 +233,7 @@ func (r *validator) hasValidSubject(e history.Event) bool {
 	case history.Settled:
 		return r.isMember(e.Subject) || (e.Subject == "" && r.plan.Setting.Leaderless)
 	case history.Up, history.Down, history.Metrics, history.Hash, history.Collected, history.Served,
-		history.Defragmented, history.Salvaged, flushtime.Kind, cgroupstat.UnreachedKind, rejoin.ProbeKind:
+		history.Defragmented, history.Salvaged, flushtime.Kind, accounting.UnreachedKind, rejoin.ProbeKind:
 		return r.isMember(e.Subject)
 	case history.Leads:
 		return e.Subject == "" || r.isMember(e.Subject)

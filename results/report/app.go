@@ -5,7 +5,7 @@ import (
 	"html/template"
 	"slices"
 
-	"github.com/reckon-bench/reckon/internal/result/userdata"
+	"github.com/reckon-bench/reckon/internal/result/rundir"
 	"github.com/reckon-bench/reckon/internal/run/apprecord"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/results"
@@ -19,7 +19,7 @@ func init() { template.Must(reportTemplate.New("application").Parse(appSource)) 
 // focusOnApplication words the page for a failure that is the application's. In a drill, the application's figure takes
 // the place of the overview.
 func (p *pageData) focusOnApplication(events []history.Event) {
-	if len(p.Problems) > 0 && p.S.Verdict == results.StatusInvalid && !userdata.StoreViolated(p.S) {
+	if len(p.Problems) > 0 && p.S.Verdict == results.StatusInvalid && !rundir.StoreViolated(p.S) {
 		p.Meaning = "The application did not recover. No check of the store failed."
 	}
 	p.InDrill = slices.ContainsFunc(events, func(e history.Event) bool {

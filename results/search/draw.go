@@ -11,7 +11,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/reckon-bench/reckon/internal/run/etcdverify"
+	"github.com/reckon-bench/reckon/internal/run/etcdrules"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/results/matrix"
 	"github.com/reckon-bench/reckon/results/simplify"
@@ -66,7 +66,7 @@ func (t Try) asCase() simplify.Case {
 	c.Words = plan.Words{System: t.Words[0], Topology: t.Words[1], Workload: t.Words[2], Fault: "none"}
 	maps.Copy(c.Flags, t.Flags)
 	if !t.Simulated {
-		c.Flags = etcdverify.WithAll(c.Words.System, c.Flags)
+		c.Flags = etcdrules.WithVerifyAll(c.Words.System, c.Flags)
 	}
 	var entries []string
 	for _, f := range t.Faults {

@@ -15,9 +15,9 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/reckon-bench/reckon/internal/machine/accounting"
 	"github.com/reckon-bench/reckon/internal/machine/batch"
-	"github.com/reckon-bench/reckon/internal/machine/cputime"
-	"github.com/reckon-bench/reckon/internal/result/userdata"
+	"github.com/reckon-bench/reckon/internal/result/rundir"
 	"github.com/reckon-bench/reckon/reckon/child"
 	"github.com/reckon-bench/reckon/reckon/history"
 )
@@ -84,7 +84,7 @@ func (p Process) Run(ctx context.Context) Exit {
 		fmt.Fprintln(os.Stderr, "warning:", history.Printable(err.Error()))
 	}
 	if killed && p.Dir != "" { // the command exits before it can say so
-		userdata.PrintKept(os.Stderr, p.Dir)
+		rundir.PrintPrivate(os.Stderr, p.Dir)
 	}
 	return out.exit(err, late)
 }
@@ -96,7 +96,7 @@ func (p Process) execute(ctx context.Context, args []string, out io.Writer, watc
 	}
 	run := func(cmd *exec.Cmd) error {
 		cmd.Stdout, cmd.Stderr = out, out
-		cmd.Env = cputime.Inherit(jobEnvironment(ctx))
+		cmd.Env = accounting.InheritCommand(jobEnvironment(ctx))
 		return child.Run(cmd, func(ended <-chan struct{}) { watch(cmd.Process, ended) })
 	}
 	err := run(child.Command("reckon", args...))
@@ -133,7 +133,7 @@ func (p Process) removeUserData() error {
 	if p.Dir == "" || slices.Contains(p.Args, "--keep-data") || slices.Contains(p.Args, "--keep-data=true") {
 		return nil
 	}
-	return userdata.Remove(p.Dir)
+	return rundir.RemovePrivate(p.Dir)
 }
 
 // A tail is a writer that keeps the last lines of the output that it forwards.

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/reckon-bench/reckon/internal/result/conditions"
-	"github.com/reckon-bench/reckon/internal/result/pruned"
+	"github.com/reckon-bench/reckon/internal/result/rundir"
 	"github.com/reckon-bench/reckon/internal/run/ability"
 	"github.com/reckon-bench/reckon/internal/run/congestion"
 	"github.com/reckon-bench/reckon/internal/run/overlap"
@@ -29,7 +29,7 @@ func Read(dir *results.Dir) (*history.History, Info, error) {
 
 // readWhole is Read, and accepts losses only in the unneeded files.
 func readWhole(dir *results.Dir, unneeded ...string) (*history.History, Info, error) {
-	if err := pruned.Check(dir, unneeded...); err != nil {
+	if err := rundir.CheckRecord(dir, unneeded...); err != nil {
 		return nil, Info{}, fmt.Errorf("run %s: %w", filepath.Base(dir.Path()), err)
 	}
 	h, notes, err := dir.History()

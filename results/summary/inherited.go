@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/reckon-bench/reckon/internal/machine/cgroupstat"
+	"github.com/reckon-bench/reckon/internal/machine/accounting"
 	"github.com/reckon-bench/reckon/internal/machine/inherited"
 	"github.com/reckon-bench/reckon/internal/run/congestion"
 	"github.com/reckon-bench/reckon/internal/run/traffic"
@@ -47,7 +47,7 @@ func (r reading) limitNotes() (notes []string) {
 		note := ""
 		if bytes := traffic.FullBuffer(e); bytes > 0 {
 			note = sendBufferNote(bytes)
-		} else if e.Kind == cgroupstat.UnreachedKind {
+		} else if e.Kind == accounting.UnreachedKind {
 			note = fmt.Sprintf("%s never reached the limit that starve set on its %s", e.Subject, e.Detail)
 		}
 		if note != "" && !slices.Contains(notes, note) {

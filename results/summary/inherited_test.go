@@ -6,7 +6,7 @@ import (
 	"time"
 
 	_ "github.com/reckon-bench/reckon/faults"
-	"github.com/reckon-bench/reckon/internal/machine/cgroupstat"
+	"github.com/reckon-bench/reckon/internal/machine/accounting"
 	"github.com/reckon-bench/reckon/internal/run/traffic"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/link"
@@ -59,7 +59,7 @@ func TestLimitsAreNamedFromTheRecord(t *testing.T) {
 		"": {backlog(traffic.Sockets{Unsent: 1 << 20})},
 		"TCP's send buffer of 128KiB may have limited this load; root gets 64MiB": {full, full},
 		"n2 never reached the limit that starve set on its memory": {
-			{Kind: cgroupstat.UnreachedKind, Subject: "n2", Detail: "memory"},
+			{Kind: accounting.UnreachedKind, Subject: "n2", Detail: "memory"},
 		},
 	} {
 		info := summary.InfoOfPlan(p, results.PlanFile{Backend: "auto", Machine: machine}, nil)

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/reckon-bench/reckon/internal/syntax/markdown"
-	"github.com/reckon-bench/reckon/internal/syntax/noun"
+	"github.com/reckon-bench/reckon/internal/syntax/wording"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/results/junit"
 	"github.com/reckon-bench/reckon/results/page"
@@ -83,7 +83,7 @@ func (f Finding) Control() string {
 }
 
 // Runs is "1 run", or "3 runs".
-func Runs(n int) string { return noun.Count(n, "run") }
+func Runs(n int) string { return wording.Count(n, "run") }
 
 // Markdown returns the table.
 func (a Audit) Markdown() string {

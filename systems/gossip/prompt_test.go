@@ -8,14 +8,14 @@ import (
 	"testing"
 	"time"
 
-	"github.com/reckon-bench/reckon/internal/testing/loopback"
+	"github.com/reckon-bench/reckon/internal/testing/testenv"
 	"github.com/reckon-bench/reckon/systems/internal/gossip"
 )
 
 // member runs one that is alone.
 func member(t *testing.T, i int) gossip.Options {
 	t.Helper()
-	host := loopback.Net(t)
+	host := testenv.LoopbackNet(t)
 	o := gossip.Options{Name: fmt.Sprint("m", i), Dir: filepath.Join(t.TempDir(), "data"), Interval: 50 * time.Millisecond,
 		ListenPeer: fmt.Sprintf("%s%d:2380", host, i), ListenClient: fmt.Sprintf("%s%d:2379", host, i)}
 	s, err := gossip.Start(o)

@@ -23,7 +23,7 @@ import (
 	"google.golang.org/grpc/status"
 
 	"github.com/reckon-bench/reckon/internal/command/exit"
-	"github.com/reckon-bench/reckon/internal/testing/unmet"
+	"github.com/reckon-bench/reckon/internal/testing/testenv"
 	"github.com/reckon-bench/reckon/workloads/data/expect"
 	"github.com/reckon-bench/reckon/workloads/internal/data/config"
 	"github.com/reckon-bench/reckon/workloads/internal/data/remote/datapb"
@@ -241,11 +241,11 @@ func TestExpectsWhatTheTreeHas(t *testing.T) {
 func mountable(t *testing.T) string {
 	t.Helper()
 	if os.Geteuid() != 0 {
-		unmet.Skip(t, "root, to mount")
+		testenv.Skip(t, "root, to mount")
 	}
 	f, err := os.OpenFile("/dev/fuse", os.O_RDWR, 0)
 	if err != nil {
-		unmet.Skip(t, "FUSE: ", err)
+		testenv.Skip(t, "FUSE: ", err)
 	}
 	f.Close()
 	return t.TempDir()

@@ -16,11 +16,11 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/reckon-bench/reckon/internal/command/exit"
-	"github.com/reckon-bench/reckon/internal/command/figures"
 	"github.com/reckon-bench/reckon/internal/command/screen"
 	"github.com/reckon-bench/reckon/internal/command/words"
+	"github.com/reckon-bench/reckon/internal/plotspec"
 	"github.com/reckon-bench/reckon/internal/result/comparepage"
-	"github.com/reckon-bench/reckon/internal/syntax/flagalias"
+	"github.com/reckon-bench/reckon/internal/syntax/flagsyntax"
 	"github.com/reckon-bench/reckon/reckon/flags"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/results"
@@ -43,7 +43,7 @@ type compareOptions struct {
 	repeats       int
 	retry         int
 	out, location string
-	look          figures.Look
+	look          plotspec.Look
 }
 
 // runOnlyFlags are the flags that require --run.
@@ -128,7 +128,7 @@ same configurations, apart from one setting, which is what is compared.`,
 	}
 	c.bind(cmd.Flags())
 	words.AddFlags(cmd.Flags())
-	flagalias.AddTo(cmd.Flags())
+	flagsyntax.AddAliases(cmd.Flags())
 	cmd.SetHelpFunc(help)
 	return cmd
 }

@@ -11,7 +11,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/reckon-bench/reckon/internal/command/exit"
-	"github.com/reckon-bench/reckon/internal/command/figures"
 	"github.com/reckon-bench/reckon/internal/plotspec"
 	"github.com/reckon-bench/reckon/internal/result/conditions"
 	"github.com/reckon-bench/reckon/internal/result/matrixtable"
@@ -29,7 +28,7 @@ func NewPlot(group string) *cobra.Command {
 	var spec plotspec.Spec
 	var names []string
 	var out string
-	var look figures.Look
+	var look plotspec.Look
 	c := &cobra.Command{
 		Use: "plot DIR...", Short: "Draw many runs: one flag or argument on x, another as colour", GroupID: group,
 		Long: `plot draws runs, such as those of a matrix: one argument or flag on x, another as colour, and a figure for each

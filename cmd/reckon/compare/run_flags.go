@@ -14,9 +14,8 @@ import (
 
 	"github.com/reckon-bench/reckon/internal/command/screen"
 	"github.com/reckon-bench/reckon/internal/command/words"
-	"github.com/reckon-bench/reckon/internal/syntax/flagalias"
-	"github.com/reckon-bench/reckon/internal/syntax/noun"
-	"github.com/reckon-bench/reckon/internal/syntax/retyped"
+	"github.com/reckon-bench/reckon/internal/syntax/flagsyntax"
+	"github.com/reckon-bench/reckon/internal/syntax/wording"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/parts"
@@ -36,7 +35,7 @@ func runFlags(fs *pflag.FlagSet) plan.Flags {
 	new(compareOptions).bind(ours)
 	out := plan.Flags{}
 	fs.Visit(func(f *pflag.Flag) {
-		if ours.Lookup(f.Name) == nil && f.Name != "help" && !flagalias.IsAlias(f) {
+		if ours.Lookup(f.Name) == nil && f.Name != "help" && !flagsyntax.IsAlias(f) {
 			out[f.Name] = parts.FlagValues(f)
 		}
 	})
@@ -63,7 +62,7 @@ func (c *compareOptions) runBoth(cmd *cobra.Command, args []string) error {
 		if sides[i], err = parseSide(args[i], runFlags(cmd.Flags())); err != nil {
 			return err
 		}
-		sides[i].warnings = append(sides[i].warnings, retyped.Warnings(cmd.Flags())...)
+		sides[i].warnings = append(sides[i].warnings, flagsyntax.Warnings(cmd.Flags())...)
 	}
 	if args[0] == args[1] {
 		fmt.Fprintln(os.Stderr, "note: both sides are the same system")
@@ -132,7 +131,7 @@ func parseSide(text string, both plan.Flags) (s side, err error) {
 	}
 	fs := pflag.NewFlagSet("", pflag.ContinueOnError)
 	words.AddFlags(fs)
-	flagalias.AddTo(fs)
+	flagsyntax.AddAliases(fs)
 	if err := fs.Parse(strings.Fields("--" + flags)); err != nil {
 		return s, fmt.Errorf("%q: %w", text, err)
 	}
@@ -140,7 +139,7 @@ func parseSide(text string, both plan.Flags) (s side, err error) {
 		return s, fmt.Errorf("%q: want a system followed by flags, and %s is not a flag", text, fs.Arg(0))
 	}
 	s.Flags = runFlags(fs)
-	s.warnings = retyped.Warnings(fs)
+	s.warnings = flagsyntax.Warnings(fs)
 	for name := range s.Flags {
 		if _, twice := both[name]; twice || name == "seed" {
 			return s, fmt.Errorf("%q: --%s cannot be set for one side here; give --seed for both sides, "+
@@ -183,7 +182,7 @@ func (c *compareOptions) printDryRun(runs *pairedRuns) error {
 		return total.Round(time.Minute)
 	}
 	fmt.Printf("%s each of %s and %s, about %v\n",
-		noun.Count(c.repeats, "run"), runs.Sides[0], runs.Sides[1], takes(c.repeats))
+		wording.Count(c.repeats, "run"), runs.Sides[0], runs.Sides[1], takes(c.repeats))
 	measureCount := fmt.Sprintf("%d measures", tests)
 	if tests == 1 {
 		measureCount = "1 measure"

@@ -17,10 +17,9 @@ import (
 	"time"
 
 	"github.com/reckon-bench/reckon/internal/command/launch"
-	"github.com/reckon-bench/reckon/internal/command/origin"
 	"github.com/reckon-bench/reckon/internal/result/inputs"
 	"github.com/reckon-bench/reckon/internal/run/firstleader"
-	"github.com/reckon-bench/reckon/internal/syntax/noun"
+	"github.com/reckon-bench/reckon/internal/syntax/wording"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/parts"
 	"github.com/reckon-bench/reckon/reckon/plan"
@@ -94,7 +93,7 @@ func (r *pairedRuns) run(conclude func() error) error {
 		s.Jobs = runtime.GOMAXPROCS(0)
 	}
 	fmt.Fprintf(os.Stderr, "seed %d  %s each of %s and %s\n",
-		r.seed, noun.Count(r.Repeats, "run"), r.Sides[0], r.Sides[1])
+		r.seed, wording.Count(r.Repeats, "run"), r.Sides[0], r.Sides[1])
 	sides, plans := r.plans()
 	called := func(i int) string { return fmt.Sprintf("%c %s", 'A'+sides[i], r.Sides[sides[i]]) }
 	if _, err := launch.List(s, plans, called); err != nil {
@@ -238,7 +237,7 @@ func (r *pairedRuns) plans() (sides []int, all []series.Plan) {
 			args := slices.Concat([]string{r.Sides[side].System, r.Words.Topology, r.Words.Workload, r.Words.Fault},
 				r.Flags.Arguments(), r.Sides[side].Flags.Arguments())
 			if len(r.Sides[side].warnings) > 0 {
-				args = append(args, origin.Argument(parts.Origin{Warnings: r.Sides[side].warnings}))
+				args = append(args, launch.OriginArgument(parts.Origin{Warnings: r.Sides[side].warnings}))
 			}
 			if len(candidates[side]) > 0 {
 				args = append(args, "--"+firstleader.Flag+"="+firstleader.OfRepeat(candidates[side], first, turn))

@@ -13,7 +13,7 @@ import (
 	"github.com/reckon-bench/reckon/internal/command/exit"
 	"github.com/reckon-bench/reckon/internal/result/drill"
 	"github.com/reckon-bench/reckon/internal/result/drilldir"
-	"github.com/reckon-bench/reckon/internal/result/userdata"
+	"github.com/reckon-bench/reckon/internal/result/rundir"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/results/matrix"
 	"github.com/reckon-bench/reckon/results/matrix/campaign"
@@ -109,7 +109,7 @@ func (c *call) runScenarios(dir *campaign.Dir, d *drill.Drill) error {
 	}
 	ctx, stop := series.Interruptible()
 	defer stop()
-	defer userdata.PrintKept(os.Stderr, dir.Path())
+	defer rundir.PrintPrivate(os.Stderr, dir.Path())
 	dir.Index.KeepData = dir.Index.KeepData || c.keepData
 	dir.Index.FailOnWarning = dir.Index.FailOnWarning || c.failOn != ""
 	runner := matrixcmd.Runner{KeepData: dir.Index.KeepData}

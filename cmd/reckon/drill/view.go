@@ -12,7 +12,7 @@ import (
 	"github.com/reckon-bench/reckon/internal/command/screen"
 	"github.com/reckon-bench/reckon/internal/result/drill"
 	"github.com/reckon-bench/reckon/internal/run/apprecord"
-	"github.com/reckon-bench/reckon/internal/run/appview"
+	"github.com/reckon-bench/reckon/internal/run/appstate"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/series"
 )
@@ -40,7 +40,7 @@ func checkSurveyView(survey *results.App) error {
 func (c *call) withViewDiff(ctx context.Context) context.Context {
 	return series.WithPrivateReader(ctx, func(run string) {
 		// The file is missing if the run compared no views.
-		diff, _ := results.ReadRegular(filepath.Join(run, results.ScratchDir, appview.ScratchName, appview.DiffFile))
+		diff, _ := results.ReadRegular(filepath.Join(run, results.ScratchDir, appstate.ViewScratchName, appstate.DiffFile))
 		c.viewDiff = string(diff)
 	})
 }

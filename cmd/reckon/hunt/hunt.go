@@ -20,7 +20,7 @@ import (
 	"github.com/reckon-bench/reckon/internal/command/launch"
 	"github.com/reckon-bench/reckon/internal/machine/placement"
 	"github.com/reckon-bench/reckon/internal/result/inputs"
-	"github.com/reckon-bench/reckon/internal/run/etcdverify"
+	"github.com/reckon-bench/reckon/internal/run/etcdrules"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/reckon/seed"
 	"github.com/reckon-bench/reckon/results"
@@ -103,7 +103,7 @@ func (h *Hunt) Run(p *plan.Plan, location string) error {
 	if len(c.done) > 0 && inputs.HasUserProgram(p.Words, p.Flags) {
 		inputs.NoteReusedSince(os.Stderr, len(c.done), c.madeWith.Started, inputs.NewDirectoryAdvice)
 	}
-	given.Flags = etcdverify.WithAll(p.Words.System, given.Flags)
+	given.Flags = etcdrules.WithVerifyAll(p.Words.System, given.Flags)
 	plans := func(yield func(outcome, series.Plan) bool) {
 		for n := first; ; n++ {
 			if !c.hasRun(n) && shard.Takes(n-first) {

@@ -8,7 +8,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/reckon-bench/reckon/internal/syntax/noun"
+	"github.com/reckon-bench/reckon/internal/syntax/wording"
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/canvas"
@@ -90,7 +90,7 @@ func drawViolation(path, name string) ([]byte, error) {
 
 // failureRate returns how often the original plan failed, such as "3 of 4 runs".
 func (h *shrinker) failureRate() string {
-	return fmt.Sprintf("%d of %s", h.baselineFailures, noun.Count(h.baselineRuns, "run"))
+	return fmt.Sprintf("%d of %s", h.baselineFailures, wording.Count(h.baselineRuns, "run"))
 }
 
 // writeRepro writes the drawing and the Go test of the reduced case, and returns their paths. A simulated run or one in

@@ -20,7 +20,7 @@ import (
 	"github.com/reckon-bench/reckon/internal/command/screen"
 	"github.com/reckon-bench/reckon/internal/result/inputs"
 	"github.com/reckon-bench/reckon/internal/syntax/markdown"
-	"github.com/reckon-bench/reckon/internal/syntax/noun"
+	"github.com/reckon-bench/reckon/internal/syntax/wording"
 	"github.com/reckon-bench/reckon/reckon/flags"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/plan"
@@ -316,7 +316,7 @@ func printFirstSeen(where string, traits []string) {
 // conclude prints the totals of this and all earlier calls, and returns this call's exit status.
 func (s *searcher) conclude() error {
 	fmt.Printf("This call: %d of %s with a result, %d invalid without an explanation.\n%s\n\n",
-		s.conclusive, noun.Count(s.runs, "run"), s.found, s.state.Hours())
+		s.conclusive, wording.Count(s.runs, "run"), s.found, s.state.Hours())
 	w := screen.Table(os.Stdout)
 	for _, row := range s.state.ByArea(s.Areas) {
 		fmt.Fprintln(w, strings.Join(row, "\t"))

@@ -19,7 +19,7 @@ import (
 	"github.com/reckon-bench/reckon/internal/result/inputs"
 	"github.com/reckon-bench/reckon/internal/run/block"
 	"github.com/reckon-bench/reckon/internal/run/firstleader"
-	"github.com/reckon-bench/reckon/internal/syntax/noun"
+	"github.com/reckon-bench/reckon/internal/syntax/wording"
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/flags"
 	"github.com/reckon-bench/reckon/reckon/plan"
@@ -188,7 +188,7 @@ func (h *shrinker) reduce(ctx context.Context, c simplify.Case) error {
 		return h.err
 	case h.baselineFailures == 0:
 		return fmt.Errorf("%s did not fail again in %s: reckon hunt looks for a seed with which it does, "+
-			"and reckon lab repeats a run exactly", h.check, noun.Count(h.runs, "run"))
+			"and reckon lab repeats a run exactly", h.check, wording.Count(h.runs, "run"))
 	}
 	h.tries = triesFor(h.baselineFailures, h.baselineRuns)
 	if h.isDeterministic() {
@@ -223,7 +223,7 @@ func (h *shrinker) reduce(ctx context.Context, c simplify.Case) error {
 // resultText returns the text with the simplest command that still fails. If the budget ended the search, it adds that.
 func (h *shrinker) resultText(args []string) string {
 	s := fmt.Sprintf("%s still fails with this, found in %s:\n\n    reckon %s\n",
-		h.check, noun.Count(h.runs, "run"), shellJoin(args))
+		h.check, wording.Count(h.runs, "run"), shellJoin(args))
 	if h.outOfBudget {
 		s += "\nthe budget ended before all simpler plans were tried; a larger --budget may find one\n"
 	}

@@ -7,7 +7,7 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"github.com/reckon-bench/reckon/internal/command/breakpoint"
+	"github.com/reckon-bench/reckon/internal/command/prompt"
 	"github.com/reckon-bench/reckon/reckon/flags"
 	"github.com/reckon-bench/reckon/reckon/sim/simulate"
 )
@@ -47,7 +47,7 @@ func (o Options) check() error {
 		return fmt.Errorf("--memory %d: want from %d to %d (MiB)", o.Memory, minMemoryMiB, maxMemoryMiB)
 	}
 	if o.BreakAt != "" {
-		_, err := breakpoint.Parse(o.BreakAt)
+		_, err := prompt.ParseBreakpoint(o.BreakAt)
 		return err
 	}
 	return nil

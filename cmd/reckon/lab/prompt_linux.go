@@ -10,7 +10,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/reckon-bench/reckon/internal/command/breakpoint"
 	"github.com/reckon-bench/reckon/internal/command/exit"
 	"github.com/reckon-bench/reckon/internal/command/prompt"
 	"github.com/reckon-bench/reckon/reckon/plan"
@@ -35,7 +34,7 @@ type inspector struct {
 
 func newInspector(recorded *results.Dir, at time.Time) *inspector {
 	i := &inspector{stoppedAt: at}
-	if zero, err := guestTime(recorded, breakpoint.Point{}); err == nil {
+	if zero, err := guestTime(recorded, prompt.Breakpoint{}); err == nil {
 		i.loadStart = zero
 	}
 	return i

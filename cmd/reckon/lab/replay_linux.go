@@ -10,8 +10,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/reckon-bench/reckon/internal/command/breakpoint"
 	"github.com/reckon-bench/reckon/internal/command/exit"
+	"github.com/reckon-bench/reckon/internal/command/prompt"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/child"
 	"github.com/reckon-bench/reckon/reckon/vm"
@@ -21,7 +21,7 @@ import (
 // Replay repeats a run that was recorded in the lab. With a breakpoint, it stops there and shows a prompt. Otherwise it
 // compares every file with the recorded one.
 func Replay(recorded *results.Dir, o Options) error {
-	stop, err := breakpoint.Parse(o.BreakAt)
+	stop, err := prompt.ParseBreakpoint(o.BreakAt)
 	if o.BreakAt != "" && err != nil {
 		return err
 	}
@@ -72,7 +72,7 @@ func Replay(recorded *results.Dir, o Options) error {
 }
 
 // guestTime returns the time of the breakpoint by the guest's clock.
-func guestTime(recorded *results.Dir, stop breakpoint.Point) (time.Time, error) {
+func guestTime(recorded *results.Dir, stop prompt.Breakpoint) (time.Time, error) {
 	h, _, err := recorded.History()
 	if err != nil {
 		return time.Time{}, err

@@ -16,7 +16,6 @@ import (
 
 	"github.com/reckon-bench/reckon/internal/command/exit"
 	"github.com/reckon-bench/reckon/internal/command/launch"
-	"github.com/reckon-bench/reckon/internal/command/origin"
 	"github.com/reckon-bench/reckon/internal/command/screen"
 	"github.com/reckon-bench/reckon/internal/machine/inherited"
 	"github.com/reckon-bench/reckon/reckon"
@@ -235,7 +234,7 @@ func addSystemPrograms(m *vm.Machine, found *reckon.Prepared) error {
 func guestArgs(p *plan.Plan, keepData bool) []string {
 	args := append([]string{guest.Program, "run"}, simplify.Given(p.Words, p.Flags, p.Given).Arguments()...)
 	if len(p.Origin.Warnings) > 0 { // the guest prints and records them with its own
-		args = append(args, origin.Argument(parts.Origin{Warnings: p.Origin.Warnings}))
+		args = append(args, launch.OriginArgument(parts.Origin{Warnings: p.Origin.Warnings}))
 	}
 	if keepData {
 		args = append(args, "--keep-data")

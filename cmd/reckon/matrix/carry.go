@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/reckon-bench/reckon/internal/machine/opened"
+	"github.com/reckon-bench/reckon/internal/machine/inputfile"
 	"github.com/reckon-bench/reckon/internal/result/inputs"
 	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/reckon/flags"
@@ -35,7 +35,7 @@ type jobInputs struct {
 
 // findJobInputs returns the files of the cells, which must have been planned by this process.
 func findJobInputs(f *matrix.File, cells []*matrix.Cell) jobInputs {
-	public, secret := opened.Paths()
+	public, secret := inputfile.Opened()
 	in := jobInputs{required: matrix.Files(cells)}
 	in.others = slices.DeleteFunc(secret, func(name string) bool { return !isFile(name) }) // .env is optional
 	in.indirect = slices.DeleteFunc(public, func(name string) bool { return name == f.Name })

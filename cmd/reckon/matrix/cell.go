@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/reckon-bench/reckon/internal/command/origin"
+	"github.com/reckon-bench/reckon/internal/command/launch"
 	"github.com/reckon-bench/reckon/internal/machine/batch"
 	"github.com/reckon-bench/reckon/internal/result/inputs"
 	"github.com/reckon-bench/reckon/reckon/parts"
@@ -63,7 +63,7 @@ func (r Runner) Run(ctx context.Context, c *matrix.Cell, dir, log string, say fu
 func (r Runner) process(c *matrix.Cell, dir string, log io.Writer, say func(line string)) series.Process {
 	args := append(append([]string{c.Command()}, c.Arguments()...), "--result-location="+dir)
 	args = append(args, c.ThresholdArguments()...)
-	args = append(args, origin.Argument(parts.Origin{
+	args = append(args, launch.OriginArgument(parts.Origin{
 		Cell: true, Control: c.IsControl(), Tag: r.tag, Inputs: inputs.Named(c.Flags),
 		ReportOnDemand: c.ReportOnDemand(),
 	}))

@@ -10,8 +10,8 @@ import (
 
 	"github.com/cespare/xxhash/v2"
 
+	"github.com/reckon-bench/reckon/internal/machine/directory"
 	"github.com/reckon-bench/reckon/internal/machine/placement"
-	"github.com/reckon-bench/reckon/internal/machine/sparse"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/owner"
 )
@@ -76,7 +76,7 @@ func (e *scratchRun) moveTo(home string, warn func(error)) error {
 	}
 	var lost error
 	if _, err := os.Stat(e.dataPath()); err == nil {
-		lost = sparse.CopyDir(filepath.Join(home, results.ScratchDir), e.dataPath(), nil)
+		lost = directory.Copy(filepath.Join(home, results.ScratchDir), e.dataPath(), nil)
 	}
 	if err := owner.Give(home, filepath.Dir(home)); err != nil {
 		return e.preserve(err)
@@ -120,7 +120,7 @@ func (e *scratchRun) copyRecord(home string) error {
 			return fmt.Errorf("--work-dir: %w", err)
 		}
 	}
-	if err := sparse.CopyDir(home, e.run, nil); err != nil {
+	if err := directory.Copy(home, e.run, nil); err != nil {
 		return fmt.Errorf("copy the run from --work-dir: %w", err)
 	}
 	b, err := results.ReadRegular(summary)

@@ -5,14 +5,14 @@ import (
 	"testing"
 
 	"github.com/reckon-bench/reckon/internal/command/launch"
-	"github.com/reckon-bench/reckon/internal/testing/unmet"
+	"github.com/reckon-bench/reckon/internal/testing/testenv"
 	"github.com/reckon-bench/reckon/results/matrix"
 	"github.com/reckon-bench/reckon/results/matrix/index"
 )
 
 func TestConfigurationFileChangesOnlyItsOwnCells(t *testing.T) {
 	if err := launch.Possible(); err != nil {
-		unmet.Skip(t, err)
+		testenv.Skip(t, err)
 	}
 	t.Chdir(t.TempDir())
 	must(t, os.WriteFile("a.yaml", []byte("pre-vote: false"), 0o666))

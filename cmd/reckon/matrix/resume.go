@@ -11,9 +11,9 @@ import (
 
 	"github.com/reckon-bench/reckon/internal/command/exit"
 	"github.com/reckon-bench/reckon/internal/command/screen"
-	"github.com/reckon-bench/reckon/internal/result/placeholder"
-	"github.com/reckon-bench/reckon/internal/result/pruned"
-	"github.com/reckon-bench/reckon/internal/syntax/noun"
+	"github.com/reckon-bench/reckon/internal/result/rundir"
+	"github.com/reckon-bench/reckon/internal/result/scorecard"
+	"github.com/reckon-bench/reckon/internal/syntax/wording"
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/results"
@@ -136,7 +136,7 @@ func countFinished(cells []*index.Cell) (n int) {
 }
 
 func printRevision(kept, added, setAside int) {
-	fmt.Printf("keeps %s, adds %d, sets aside %d\n", noun.Count(kept, "run"), added, setAside)
+	fmt.Printf("keeps %s, adds %d, sets aside %d\n", wording.Count(kept, "run"), added, setAside)
 }
 
 // revise changes the matrix to the edited file. With --dry-run it only says what that would do.
@@ -199,7 +199,7 @@ func judgeKeptRuns(r *campaign.Revision) {
 				c.State = index.Waiting
 				c.Outcome = nil
 			}
-		case errors.Is(err, pruned.Err):
+		case errors.Is(err, rundir.ErrPruned):
 			short[err.Error()]++
 		case err != nil:
 			fmt.Fprintln(os.Stderr, "warning:", history.Printable(
@@ -208,7 +208,7 @@ func judgeKeptRuns(r *campaign.Revision) {
 	}
 	for _, why := range slices.Sorted(maps.Keys(short)) {
 		fmt.Fprintf(os.Stderr, "note: the stored numbers of %s are judged; each keeps its files, because %s\n",
-			noun.Count(short[why], "run"), why)
+			wording.Count(short[why], "run"), why)
 	}
 }
 
@@ -225,7 +225,7 @@ func replaceThresholds(c *matrix.Cell, path string) error {
 	if err != nil {
 		return errNoSummary
 	}
-	if err := pruned.Check(run); err != nil {
+	if err := rundir.CheckRecord(run); err != nil {
 		return err
 	}
 	var limits []measure.Threshold
@@ -238,8 +238,8 @@ func replaceThresholds(c *matrix.Cell, path string) error {
 		limits = append(limits, t)
 	}
 	isSame := func(held check.Result, t measure.Threshold) bool { return held.Name == t.Text }
-	if !c.ReportOnDemand() && placeholder.IsIn(path) {
-		if err := placeholder.Demand(run); err != nil {
+	if !c.ReportOnDemand() && scorecard.HasPlaceholder(path) {
+		if err := scorecard.DemandReport(run); err != nil {
 			return err
 		}
 	} else if slices.EqualFunc(former.Thresholds, limits, isSame) {

@@ -9,7 +9,7 @@ import (
 	"github.com/reckon-bench/reckon/internal/command/exit"
 	"github.com/reckon-bench/reckon/internal/machine/batch"
 	"github.com/reckon-bench/reckon/internal/result/drilldir"
-	"github.com/reckon-bench/reckon/internal/result/userdata"
+	"github.com/reckon-bench/reckon/internal/result/rundir"
 	"github.com/reckon-bench/reckon/results/matrix/campaign"
 	"github.com/reckon-bench/reckon/results/matrix/index"
 	"github.com/reckon-bench/reckon/results/series"
@@ -79,7 +79,7 @@ func Run(dir *campaign.Dir, o campaign.Options, runner Runner) error {
 	o.Draw = func() []string { return drawFigures(dir) }
 	err := dir.Run(ctx, o)
 	watch.Close()
-	userdata.PrintKept(os.Stderr, dir.Path())
+	rundir.PrintPrivate(os.Stderr, dir.Path())
 	if err != nil {
 		return exit.Harness(err)
 	}

@@ -15,7 +15,7 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"github.com/reckon-bench/reckon/internal/testing/unmet"
+	"github.com/reckon-bench/reckon/internal/testing/testenv"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/host"
@@ -29,7 +29,7 @@ import (
 func BenchmarkDisks(b *testing.B) {
 	hosttest.Need(b)
 	if err := volume.BlockAvailable(); err != nil {
-		unmet.Skip(b, err)
+		testenv.Skip(b, err)
 	}
 	word, err := reckon.Systems.Lookup("etcd")
 	if err != nil {

@@ -17,7 +17,7 @@ import (
 
 	"github.com/reckon-bench/reckon/internal/command/exit"
 	"github.com/reckon-bench/reckon/internal/command/screen"
-	"github.com/reckon-bench/reckon/internal/syntax/noun"
+	"github.com/reckon-bench/reckon/internal/syntax/wording"
 	"github.com/reckon-bench/reckon/reckon/flags"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/archive"
@@ -128,7 +128,7 @@ func printTable(out io.Writer, dir string, x *archive.Index, all []*archive.Run,
 		}
 	}
 	if len(all) == 0 {
-		fmt.Fprintf(out, "none of %s\n", noun.Count(len(x.Runs), "run"))
+		fmt.Fprintf(out, "none of %s\n", wording.Count(len(x.Runs), "run"))
 	}
 	printSkipped(x)
 }

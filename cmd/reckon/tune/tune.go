@@ -20,7 +20,7 @@ import (
 	"github.com/reckon-bench/reckon/internal/command/exit"
 	"github.com/reckon-bench/reckon/internal/command/launch"
 	"github.com/reckon-bench/reckon/internal/run/flushtime"
-	"github.com/reckon-bench/reckon/internal/syntax/noun"
+	"github.com/reckon-bench/reckon/internal/syntax/wording"
 	"github.com/reckon-bench/reckon/reckon/child"
 	"github.com/reckon-bench/reckon/reckon/flags"
 	"github.com/reckon-bench/reckon/reckon/history"
@@ -304,6 +304,6 @@ func (t *tuner) estimate(out io.Writer, trials []trial, shard matrix.Shard) (err
 		return exit.Harness(err)
 	}
 	fmt.Fprintf(out, "%s, %s, of which %d are to be made here: some %v on this machine as it is now\n",
-		noun.Count(len(t.setups), "setting"), noun.Count(len(trials), "run"), len(left), took)
+		wording.Count(len(t.setups), "setting"), wording.Count(len(trials), "run"), len(left), took)
 	return nil
 }

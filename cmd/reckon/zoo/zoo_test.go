@@ -11,7 +11,7 @@ import (
 
 	_ "github.com/reckon-bench/reckon/faults"
 	"github.com/reckon-bench/reckon/internal/command/launch"
-	"github.com/reckon-bench/reckon/internal/testing/unmet"
+	"github.com/reckon-bench/reckon/internal/testing/testenv"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/results"
@@ -32,7 +32,7 @@ func TestMain(m *testing.M) {
 // told apart from one that cannot be found.
 func TestPrepare(t *testing.T) {
 	if err := launch.Possible(); err != nil {
-		unmet.Skip(t, err)
+		testenv.Skip(t, err)
 	}
 	b, err := zoo.Find("17780")
 	if err != nil {
@@ -100,7 +100,7 @@ func TestContinue(t *testing.T) {
 // The word that a server is compared by is the one on record, however it was typed.
 func TestExactWord(t *testing.T) {
 	if err := launch.Possible(); err != nil {
-		unmet.Skip(t, err)
+		testenv.Skip(t, err)
 	}
 	b, err := zoo.Find("22214")
 	if err != nil {

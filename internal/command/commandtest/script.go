@@ -15,8 +15,8 @@ import (
 
 	"github.com/rogpeppe/go-internal/testscript"
 
-	"github.com/reckon-bench/reckon/internal/machine/cputime"
-	"github.com/reckon-bench/reckon/internal/testing/loopback"
+	"github.com/reckon-bench/reckon/internal/machine/accounting"
+	"github.com/reckon-bench/reckon/internal/testing/testenv"
 	"github.com/reckon-bench/reckon/results"
 )
 
@@ -31,10 +31,10 @@ func ScriptParams(t *testing.T) testscript.Params {
 		Dir: "testdata/script",
 		Setup: func(e *testscript.Env) error {
 			e.Setenv("HOME", e.WorkDir)
-			e.Setenv("LOOPBACK", loopback.Net(t)+"1")
+			e.Setenv("LOOPBACK", testenv.LoopbackNet(t)+"1")
 			e.Setenv("TESTDATA", testdata)
-			e.Setenv(cputime.Variable, "0")        // other tests must not excuse a threshold that a script misses on purpose
-			e.Setenv("RECKON_TEST_FIGURES", "svg") // a script that looks at a run's PDF or PNG files clears it
+			e.Setenv(accounting.CommandVariable, "0") // other tests must not excuse a threshold that a script misses on purpose
+			e.Setenv("RECKON_TEST_FIGURES", "svg")    // a script that looks at a run's PDF or PNG files clears it
 			return nil
 		},
 		Cmds: map[string]func(*testscript.TestScript, bool, []string){

@@ -15,7 +15,7 @@ import (
 	"github.com/moby/sys/reexec"
 
 	"github.com/reckon-bench/reckon/internal/command/screen"
-	"github.com/reckon-bench/reckon/internal/machine/cputime"
+	"github.com/reckon-bench/reckon/internal/machine/accounting"
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/host"
 	"github.com/reckon-bench/reckon/reckon/runner"
@@ -42,7 +42,7 @@ func Refused(err error) bool {
 // it is recorded, and the first violation is shown. The error is nil if the run failed but recorded why.
 func Run(dir *results.Dir, follow bool) error {
 	cmd := reexec.Command(Role, dir.Path())
-	cmd.Env = cputime.Inherit(os.Environ())
+	cmd.Env = accounting.InheritCommand(os.Environ())
 	out, in := io.Pipe()
 	var complaint strings.Builder
 	cmd.Stdout, cmd.Stderr = in, &complaint

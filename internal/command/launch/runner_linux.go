@@ -10,7 +10,7 @@ import (
 	"runtime"
 	"runtime/debug"
 
-	"github.com/reckon-bench/reckon/internal/machine/cputime"
+	"github.com/reckon-bench/reckon/internal/machine/accounting"
 	"github.com/reckon-bench/reckon/reckon/child"
 	"github.com/reckon-bench/reckon/reckon/host"
 	"github.com/reckon-bench/reckon/reckon/link/netem"
@@ -63,7 +63,7 @@ func Forbidden(err error) bool {
 }
 
 func runPlan(path string, interrupts <-chan os.Signal) error {
-	cputime.Attach()
+	accounting.AttachCommand()
 	if err := host.Settle(); err != nil {
 		return err
 	}

@@ -15,9 +15,9 @@ import (
 
 	"github.com/reckon-bench/reckon/internal/command/exit"
 	"github.com/reckon-bench/reckon/internal/result/inputs"
-	"github.com/reckon-bench/reckon/internal/result/userdata"
+	"github.com/reckon-bench/reckon/internal/result/rundir"
 	"github.com/reckon-bench/reckon/internal/result/verdict"
-	"github.com/reckon-bench/reckon/internal/syntax/noun"
+	"github.com/reckon-bench/reckon/internal/syntax/wording"
 	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/results"
@@ -95,7 +95,7 @@ func SetAsideChanged(location, pattern string, changes func(results.PlanFile) []
 		}
 	}
 	for _, changed := range slices.Sorted(maps.Keys(stale)) {
-		if err := SetAside(location, changed, noun.Count(len(stale[changed]), "run"), stale[changed]); err != nil {
+		if err := SetAside(location, changed, wording.Count(len(stale[changed]), "run"), stale[changed]); err != nil {
 			return err
 		}
 	}
@@ -140,7 +140,7 @@ func Series(s *series.Series, runs func(ctx context.Context) error) error {
 	ctx, stop := series.Interruptible()
 	defer stop()
 	err := runs(ctx)
-	userdata.PrintKept(os.Stderr, s.Location)
+	rundir.PrintPrivate(os.Stderr, s.Location)
 	var none *series.Error
 	switch given := owner.Give(s.Location, filepath.Dir(s.Location)); {
 	case errors.Is(err, series.ErrInterrupted):

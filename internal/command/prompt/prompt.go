@@ -1,5 +1,6 @@
 // Package prompt reads and executes typed commands. At a terminal it offers editing, completion and a history.
-// Otherwise it reads a script. All interactive commands of reckon use it.
+// Otherwise it reads a script. All interactive commands of reckon use it. With --break-at, lab and simulate open it at
+// a [Breakpoint].
 package prompt
 
 import (

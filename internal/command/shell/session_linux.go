@@ -14,7 +14,6 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/reckon-bench/reckon/internal/command/ping"
 	"github.com/reckon-bench/reckon/reckon/host"
 	"github.com/reckon-bench/reckon/reckon/runner"
 )
@@ -37,7 +36,7 @@ func (c *console) session(s *runner.Session) (*liveSession, error) {
 	if err != nil {
 		return nil, fmt.Errorf("find reckon's own binary: %w", err)
 	}
-	for _, name := range append(slices.Clone(tools.Names), ping.Role) {
+	for _, name := range append(slices.Clone(tools.Names), PingRole) {
 		if err := os.Symlink(self, filepath.Join(dir, name)); err != nil {
 			return nil, fmt.Errorf("make the tools: %w", err)
 		}

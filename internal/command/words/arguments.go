@@ -8,7 +8,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/reckon-bench/reckon/internal/syntax/flagalias"
+	"github.com/reckon-bench/reckon/internal/syntax/flagsyntax"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/parts"
 )
@@ -52,7 +52,7 @@ func Parse(cmd *cobra.Command, args []string) (parts.Words, error) {
 func GivenFlags(fs *pflag.FlagSet, isLocal func(*pflag.Flag) bool) parts.Flags {
 	given := parts.Flags{}
 	fs.Visit(func(f *pflag.Flag) {
-		if !flagalias.IsAlias(f) && !isLocal(f) {
+		if !flagsyntax.IsAlias(f) && !isLocal(f) {
 			given[f.Name] = parts.FlagValues(f)
 		}
 	})

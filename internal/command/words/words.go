@@ -10,7 +10,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/reckon-bench/reckon/internal/run/ability"
-	"github.com/reckon-bench/reckon/internal/syntax/retyped"
+	"github.com/reckon-bench/reckon/internal/syntax/flagsyntax"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/parts"
 )
@@ -77,7 +77,7 @@ func AddFlags(fs *pflag.FlagSet) {
 	for _, w := range All() {
 		add(w.Flags)
 	}
-	retyped.Track(added)
+	flagsyntax.TrackRepeats(added)
 }
 
 // Complete completes the four arguments of a run, for cobra.

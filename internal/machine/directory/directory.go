@@ -1,4 +1,5 @@
-// Package directory lists directories, and flushes them to the disk.
+// Package directory lists and copies directories, and flushes them to the disk. A copy keeps the holes of its files: a
+// node's disk image has 8 GiB, of which a few megabytes are in use.
 package directory
 
 import "os"

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/reckon-bench/reckon/internal/syntax/noun"
+	"github.com/reckon-bench/reckon/internal/syntax/wording"
 	"github.com/reckon-bench/reckon/results/compare"
 	"github.com/reckon-bench/reckon/results/matrix/index"
 	"github.com/reckon-bench/reckon/results/measure"
@@ -112,7 +112,7 @@ func (c *comparer) newChange(s *series, r compare.CellResult, comparison *compar
 		change.Ordinary = !unresolved
 	}
 	if len(s.pooled) > 0 {
-		change.Conclusion += "; tested with " + noun.Count(len(s.pooled), "earlier night")
+		change.Conclusion += "; tested with " + wording.Count(len(s.pooled), "earlier night")
 	}
 	return change
 }

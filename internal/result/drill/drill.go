@@ -23,7 +23,7 @@ import (
 	"github.com/reckon-bench/reckon/internal/run/apprecord"
 	"github.com/reckon-bench/reckon/internal/run/apprules"
 	"github.com/reckon-bench/reckon/internal/run/appstate"
-	"github.com/reckon-bench/reckon/internal/syntax/noun"
+	"github.com/reckon-bench/reckon/internal/syntax/wording"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/results"
@@ -342,7 +342,7 @@ func (d *Drill) Notes() []string {
 		}
 	}
 	if d.LeftOut > 0 {
-		notes = append(notes, "--only leaves out "+noun.Count(d.LeftOut, "scenario"))
+		notes = append(notes, "--only leaves out "+wording.Count(d.LeftOut, "scenario"))
 	}
 	return notes
 }

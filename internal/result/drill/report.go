@@ -8,7 +8,7 @@ import (
 
 	"github.com/reckon-bench/reckon/internal/result/scorecard"
 	"github.com/reckon-bench/reckon/internal/run/apprecord"
-	"github.com/reckon-bench/reckon/internal/syntax/noun"
+	"github.com/reckon-bench/reckon/internal/syntax/wording"
 	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/results"
 )
@@ -153,7 +153,7 @@ func (d *Drill) row(r *Result, problems []*Problem) Row {
 		parts = append(parts, "two leaders for "+amount.Length(1e3*longest))
 	}
 	if n := r.restarts(); n > 0 {
-		parts = append(parts, "needed "+noun.Count(n, "restart"))
+		parts = append(parts, "needed "+wording.Count(n, "restart"))
 		if row.Mark == passedMark {
 			row.Mark = restartMark
 		}
@@ -185,7 +185,7 @@ func (r *Report) describeCounts() string {
 		text = "1 scenario"
 	}
 	if failures := len(r.Problems) - warnings; failures > 0 {
-		text = noun.Count(failures, "problem") + ", in " + text
+		text = wording.Count(failures, "problem") + ", in " + text
 	}
 	if undecided > 0 {
 		text += fmt.Sprintf("; %d more undecided", undecided)
@@ -194,7 +194,7 @@ func (r *Report) describeCounts() string {
 		text += fmt.Sprintf("; %d passed after a restart", restarted)
 	}
 	if warnings > 0 {
-		text += "; " + noun.Count(warnings, "warning")
+		text += "; " + wording.Count(warnings, "warning")
 	}
 	return text
 }

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/reckon-bench/reckon/internal/syntax/noun"
+	"github.com/reckon-bench/reckon/internal/syntax/wording"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/results"
@@ -72,5 +72,5 @@ func listOf(names []string) string {
 func NoteReusedSince(w io.Writer, runs int, oldest time.Time, advice string) {
 	fmt.Fprintf(w, "note: reusing %s of your program, the oldest from %s. "+
 		"reckon cannot see all that the program loads. If any of that has changed, %s.\n",
-		noun.Count(runs, "run"), oldest.Local().Format("2006-01-02 15:04"), advice)
+		wording.Count(runs, "run"), oldest.Local().Format("2006-01-02 15:04"), advice)
 }

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/reckon-bench/reckon/internal/syntax/noun"
+	"github.com/reckon-bench/reckon/internal/syntax/wording"
 	"github.com/reckon-bench/reckon/results/matrix/index"
 )
 
@@ -68,7 +68,7 @@ func (r Row) hitText() string {
 	if r.Hit == "" {
 		return ""
 	}
-	return string(r.Hit) + " (" + noun.Count(len(r.Cells), "run") + ")"
+	return string(r.Hit) + " (" + wording.Count(len(r.Cells), "run") + ")"
 }
 
 // addRows adds the rows of all configurations. It groups them by topology if that and something else vary, unless the

@@ -7,9 +7,8 @@ import (
 	"strings"
 
 	"github.com/reckon-bench/reckon/internal/result/conditions"
-	"github.com/reckon-bench/reckon/internal/run/faultname"
 	"github.com/reckon-bench/reckon/internal/run/trait"
-	"github.com/reckon-bench/reckon/internal/syntax/faultline"
+	"github.com/reckon-bench/reckon/internal/syntax/flagsyntax"
 	"github.com/reckon-bench/reckon/results/matrix"
 	"github.com/reckon-bench/reckon/results/matrix/index"
 )
@@ -105,7 +104,7 @@ func (t *Table) labelRows(dims []matrix.Dimension) {
 // other name, kill.
 func shownCell(g *index.Group) *index.Cell {
 	c := *g.Cells[0].Cell
-	kind := faultname.Kind(c.Words.Fault)
+	kind := trait.KindName(c.Words.Fault)
 	if c.Flags["fault-target"] != nil && trait.CanonicalNames(kind) == c.Words.Fault {
 		c.Words.Fault = kind
 	}
@@ -123,7 +122,7 @@ func (t *Table) settingColumn(name string) Column {
 // shownSetting leaves out the comments of a timeline, which may hide entries.
 func shownSetting(name, text string) string {
 	if name == conditions.TimelineFlag {
-		return faultline.WithoutComments(text)
+		return flagsyntax.WithoutComments(text)
 	}
 	return text
 }

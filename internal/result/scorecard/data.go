@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/reckon-bench/reckon/internal/result/verdict"
-	"github.com/reckon-bench/reckon/internal/syntax/noun"
+	"github.com/reckon-bench/reckon/internal/syntax/wording"
 	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/results"
 )
@@ -61,7 +61,7 @@ func snapshotRows(r run) []Row {
 	for _, at := range l.Saved {
 		times = append(times, instant(at))
 	}
-	detail := "the restore lost " + noun.Count(l.Newer, "newer write")
+	detail := "the restore lost " + wording.Count(l.Newer, "newer write")
 	return []Row{{Label: "snapshot saved", Value: joinFirst(times, maxListed), Detail: detail}}
 }
 

@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/reckon-bench/reckon/internal/run/faultname"
 	"github.com/reckon-bench/reckon/internal/run/trait"
 	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/results"
@@ -116,7 +115,7 @@ func faultName(r run, k results.Strike) string {
 	case k.Did != nil && k.Did.Rest != "":
 		return targets(r, k, k.Did.Hosts) + " cut off"
 	case k.Did != nil && len(k.Did.Hosts) == 1 && len(k.Did.From) == 1:
-		return faultname.Cut(k.Did.Hosts[0], k.Did.From[0], leaderAt(r, k))
+		return trait.DescribeCut(k.Did.Hosts[0], k.Did.From[0], leaderAt(r, k))
 	case k.Did == nil && len(k.Troubled) > 0:
 		return k.Fault + " on " + targets(r, k, k.Troubled)
 	case impairsOneHost(k):
@@ -130,7 +129,7 @@ func FaultKind(k results.Strike) string {
 	if k.Marked {
 		return k.Fault
 	}
-	return faultname.Kind(k.Fault)
+	return trait.KindName(k.Fault)
 }
 
 // FaultLabels returns the names of an injection that took effect, for figures. The most detailed is the first, and its
@@ -165,7 +164,7 @@ func faultDetail(r run, k results.Strike) string {
 	if name != FaultKind(k) || k.Detail == "" {
 		return name
 	}
-	return name + ": " + faultname.WithLeader(k.Detail, leaderAt(r, k))
+	return name + ": " + trait.MentionLeader(k.Detail, leaderAt(r, k))
 }
 
 // leaderAt returns the node that led when the fault acted, or "".
@@ -174,7 +173,7 @@ func leaderAt(r run, k results.Strike) string { return r.Leaders.Leading(*cmp.Or
 // targets lists the hosts that a fault hit, with their roles at that time: "leader n2 and followers n1, n3". Nodes have
 // no roles while there is no leader.
 func targets(r run, k results.Strike, hosts []string) string {
-	return faultname.Hosts(hosts, leaderAt(r, k))
+	return trait.DescribeHosts(hosts, leaderAt(r, k))
 }
 
 func recoveryRows(r run) (rows []Row) {

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/reckon-bench/reckon/internal/result/failover"
-	"github.com/reckon-bench/reckon/internal/syntax/noun"
+	"github.com/reckon-bench/reckon/internal/syntax/wording"
 	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/reckon/text"
 	"github.com/reckon-bench/reckon/results"
@@ -41,10 +41,10 @@ func downtimeRows(r run) []Row {
 	}
 	var counts []string
 	if outages > 0 {
-		counts = append(counts, noun.Count(outages, "outage"))
+		counts = append(counts, wording.Count(outages, "outage"))
 	}
 	if failovers > 0 {
-		counts = append(counts, noun.Count(failovers, "failover"))
+		counts = append(counts, wording.Count(failovers, "failover"))
 	}
 	detail := uncertainty
 	if len(counts) > 0 {
@@ -196,7 +196,7 @@ func leaderChangeRows(r run) []Row {
 	row := Row{Label: labelOf(measure.LeaderChanges), Value: amount.Count(*r.Findings.Changes)}
 	m, _ := measure.Find("election rounds") // a test has this row
 	if rounds, _ := m.Of(measure.From(*r.Summary)); rounds > float64(*r.Findings.Changes) {
-		row.Detail = "in " + noun.Count(int(rounds), "election round")
+		row.Detail = "in " + wording.Count(int(rounds), "election round")
 	}
 	return []Row{row}
 }

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/reckon-bench/reckon/internal/run/faultname"
-	"github.com/reckon-bench/reckon/internal/syntax/noun"
+	"github.com/reckon-bench/reckon/internal/run/trait"
+	"github.com/reckon-bench/reckon/internal/syntax/wording"
 	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/results"
 )
@@ -81,7 +81,7 @@ func (g faultGroup) commonRole(r run) string {
 		if k.Did == nil || len(k.Did.Hosts) != 1 {
 			return ""
 		}
-		return faultname.Role(k.Did.Hosts[0], leaderAt(r, k))
+		return trait.NodeRole(k.Did.Hosts[0], leaderAt(r, k))
 	}
 	first := role(g[0])
 	if slices.ContainsFunc(g, func(i int) bool { return role(i) != first }) {
@@ -143,7 +143,7 @@ func (g faultGroup) describeReclaimed(r run) string {
 		case k == nil:
 		case k.Revisions != nil:
 			revisions += *k.Revisions
-			revisionsText = "reclaimed " + noun.Count(int(revisions), "revision")
+			revisionsText = "reclaimed " + wording.Count(int(revisions), "revision")
 		case k.Bytes != nil:
 			bytes += *k.Bytes
 			bytesText = "reclaimed " + amount.Size(float64(bytes))

@@ -5,6 +5,8 @@
 // The terminal and the report print the same card. A row reads one value of the summary and knows no other row, so
 // rows cannot contradict each other. To show a new fact, write a function that returns its rows, and add it to
 // sections. The package explains no causes: the overview figure shows what happened when.
+//
+// A placeholder stands in for a report that is drawn on demand. It has the report's name, so links always work.
 package scorecard
 
 import (

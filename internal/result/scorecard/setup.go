@@ -7,7 +7,7 @@ import (
 
 	"github.com/reckon-bench/reckon/internal/result/conditions"
 	"github.com/reckon-bench/reckon/internal/run/firstleader"
-	"github.com/reckon-bench/reckon/internal/syntax/noun"
+	"github.com/reckon-bench/reckon/internal/syntax/wording"
 	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/reckon/disk"
 	"github.com/reckon-bench/reckon/results"
@@ -57,7 +57,7 @@ func clusterItems(s results.Setup, arguments []string) []string {
 	if s.LinkLatency != nil {
 		links = "links " + LengthRange(*s.LinkLatency) + " one way"
 	}
-	return append([]string{systemName(s, arguments), noun.Count(s.Nodes, "node"), links}, changedSettings(s)...)
+	return append([]string{systemName(s, arguments), wording.Count(s.Nodes, "node"), links}, changedSettings(s)...)
 }
 
 // clientItems names what makes some latencies longer than a reader would expect.

@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/reckon-bench/reckon/internal/run/passoutcome"
-	"github.com/reckon-bench/reckon/internal/syntax/noun"
+	"github.com/reckon-bench/reckon/internal/syntax/wording"
 	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/reckon/text"
 	"github.com/reckon-bench/reckon/results"
@@ -54,7 +54,7 @@ func passReasonRows(r run) (rows []Row) {
 			rows = append(rows, Row{label, amount.Count(x.Passes), detail, Warning})
 		}
 		if left := len(reasons) - r.shownCount(len(reasons)); left > 0 {
-			rows = append(rows, Row{Label: label, Detail: noun.Count(left, "more reason")})
+			rows = append(rows, Row{Label: label, Detail: wording.Count(left, "more reason")})
 		}
 	}
 	return rows

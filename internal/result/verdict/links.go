@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/reckon-bench/reckon/internal/run/ratequeue"
+	"github.com/reckon-bench/reckon/internal/run/linklimit"
 	"github.com/reckon-bench/reckon/reckon/link"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/numbers"
@@ -89,7 +89,7 @@ func (r reading) unplannedDrops(l results.Links) float64 {
 	}
 	n := l.Overflow
 	for _, p := range l.Paths {
-		if _, to := p.Ends(); limited[p.Path] || to == ratequeue.AllPaths {
+		if _, to := p.Ends(); limited[p.Path] || to == linklimit.AllPaths {
 			n -= p.Overflow
 		}
 	}

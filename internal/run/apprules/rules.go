@@ -17,7 +17,7 @@ type row struct {
 	needsSurvey bool
 }
 
-// table has the rules, except view; see package appview. A rule returns how it stands now, or no outcome if it does
+// table has the rules, except view; see appstate.JudgeViews. A rule returns how it stands now, or no outcome if it does
 // not apply. Judge.Findings and Judge.IsDecided add the modes, the ignores and the deadlines.
 var table = []row{
 	{apprecord.Registrations, (*Judge).judgeRegistrations, true},

@@ -4,6 +4,9 @@
 // [Entry], shows each instance's requests, and needs the built-in etcd. Neither has values or passwords.
 //
 // A run records each [Input]. Package appfacts derives facts from the inputs, and package apprules judges those.
+//
+// A [View] is what an instance believes, and may hold the application's values. So a run records only how it differs
+// after a restart, as a [ViewComparison] that counts lines.
 package appstate
 
 import (

@@ -1,7 +1,7 @@
 // Package trait describes the built-in faults: their groups, summaries and traits. Code that decides asks for a trait,
 // and never tests a fault's name. A user's own fault has no traits.
 //
-// Start with the table in table.go.
+// Start with the table in table.go. names.go names what a fault did, in the same terms during a run and in its result.
 package trait
 
 import (

@@ -10,7 +10,7 @@ import (
 
 	"github.com/moby/sys/reexec"
 
-	"github.com/reckon-bench/reckon/internal/testing/unmet"
+	"github.com/reckon-bench/reckon/internal/testing/testenv"
 	"github.com/reckon-bench/reckon/reckon/host"
 )
 
@@ -53,6 +53,6 @@ func Main(m *testing.M) {
 func Need(t testing.TB) {
 	t.Helper()
 	if errNoTree != nil {
-		unmet.Skip(t, errNoTree)
+		testenv.Skip(t, errNoTree)
 	}
 }

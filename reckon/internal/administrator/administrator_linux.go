@@ -13,7 +13,6 @@ import (
 	"time"
 
 	"github.com/reckon-bench/reckon/internal/run/appstate"
-	"github.com/reckon-bench/reckon/internal/run/appview"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/admin"
 	"github.com/reckon-bench/reckon/reckon/certificate"
@@ -127,7 +126,7 @@ func (t task) perform(ctx context.Context, step admin.Step) (seen string, undo u
 		return t.interceptRequests(appstate.RequestFault(step))
 	}
 	switch step {
-	case appview.ChangeKeys:
+	case appstate.ChangeKeys:
 		return t.administerApplication(ctx, step)
 	case admin.Expire:
 		return t.expire(ctx)

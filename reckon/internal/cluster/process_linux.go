@@ -7,7 +7,7 @@ import (
 	"slices"
 	"syscall"
 
-	"github.com/reckon-bench/reckon/internal/machine/cgroupstat"
+	"github.com/reckon-bench/reckon/internal/machine/accounting"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/cgroup"
 	"github.com/reckon-bench/reckon/reckon/history"
@@ -89,7 +89,7 @@ type StartError struct {
 }
 
 // recordExit records that the process has exited by itself, in the control groups with these files.
-func (n *node) recordExit(p *host.Process, groups cgroupstat.Group) {
+func (n *node) recordExit(p *host.Process, groups accounting.Cgroup) {
 	c := n.cluster
 	if n.faultExplainsExit() {
 		why := fmt.Errorf("%v, after: %s", p.State(), n.log.Complaint()) // reads the log, so before the clock

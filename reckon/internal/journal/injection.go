@@ -4,7 +4,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/reckon-bench/reckon/internal/run/faultname"
 	"github.com/reckon-bench/reckon/internal/run/trait"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/link"
@@ -23,11 +22,11 @@ func describeInjection(injected history.Event, actions []history.Event, leader s
 	switch {
 	case len(hosts) > 0 && trait.Has(injected.Subject, trait.ProcessOnly|trait.PlainKill):
 		slices.SortFunc(hosts, link.CompareHosts)
-		return faultname.Hosts(slices.Compact(hosts), leader) + " " + holdVerb(actions[0])
+		return trait.DescribeHosts(slices.Compact(hosts), leader) + " " + holdVerb(actions[0])
 	case len(hosts) == 0 && cutsOneLink(layers):
-		return faultname.Cut(layers[0].From, layers[0].To, leader)
+		return trait.DescribeCut(layers[0].From, layers[0].To, leader)
 	}
-	return faultname.WithLeader(injected.Detail, leader)
+	return trait.MentionLeader(injected.Detail, leader)
 }
 
 func holdVerb(held history.Event) string {

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/reckon-bench/reckon/internal/run/apprecord"
-	"github.com/reckon-bench/reckon/internal/run/faultname"
+	"github.com/reckon-bench/reckon/internal/run/trait"
 	"github.com/reckon-bench/reckon/reckon/clock"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/internal/load"
@@ -85,7 +85,7 @@ func (p *progress) applyEvent(e history.Event) {
 	case history.Phase:
 		p.since = e.At
 	case history.Triggered:
-		p.note(e.At, "the condition for %s holds: %.200s", faultname.Kind(e.Subject), e.Detail)
+		p.note(e.At, "the condition for %s holds: %.200s", trait.KindName(e.Subject), e.Detail)
 	case history.Struck:
 		if e.Marked() {
 			p.activeFaults[i] = e.Subject
@@ -93,7 +93,7 @@ func (p *progress) applyEvent(e history.Event) {
 			return
 		}
 		leader := leaderAt(p.leaders, e.At-e.Attempt())
-		p.activeFaults[i] = faultname.Kind(e.Subject) + ": " + describeInjection(e, p.actions[i], leader)
+		p.activeFaults[i] = trait.KindName(e.Subject) + ": " + describeInjection(e, p.actions[i], leader)
 		p.note(e.At, "injected %s", p.activeFaults[i])
 	case history.Held, history.Released, history.Restored:
 		p.trackUndoing(i, e)
@@ -107,13 +107,13 @@ func (p *progress) applyEvent(e history.Event) {
 			delete(p.activeFaults, i)
 			return
 		}
-		text := faultname.Kind(e.Subject) + ": " + strings.Join(p.undone[i], ", ")
+		text := trait.KindName(e.Subject) + ": " + strings.Join(p.undone[i], ", ")
 		p.note(e.At, "end of fault %s", strings.TrimSuffix(text, ": "))
 		delete(p.actions, i)
 		delete(p.activeFaults, i)
 		delete(p.undone, i)
 	case history.Missed:
-		p.note(e.At, "missed %s: %s", faultname.Kind(e.Subject), e.Detail)
+		p.note(e.At, "missed %s: %s", trait.KindName(e.Subject), e.Detail)
 	case history.Leads:
 		if p.now.Leaderless {
 			return // the event names the node that faults on the leader target instead

@@ -18,7 +18,7 @@ import (
 	"github.com/vishvananda/netlink"
 	"golang.org/x/sys/unix"
 
-	"github.com/reckon-bench/reckon/internal/testing/unmet"
+	"github.com/reckon-bench/reckon/internal/testing/testenv"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/capture"
 	"github.com/reckon-bench/reckon/reckon/history"
@@ -85,7 +85,7 @@ func (l *lab) connect(from, to string) (a, b net.Conn) {
 func TestCutByReset(t *testing.T) {
 	t.Parallel()
 	if err := host.CanReset(); err != nil {
-		unmet.Skip(t, err)
+		testenv.Skip(t, err)
 	}
 	l := newLabOf(t, wires, honest)
 	l.survey(wires)
@@ -131,7 +131,7 @@ func TestCutByReset(t *testing.T) {
 func TestCapturesMarkResets(t *testing.T) {
 	t.Parallel()
 	if err := host.CanReset(); err != nil {
-		unmet.Skip(t, err)
+		testenv.Skip(t, err)
 	}
 	l := newLabOf(t, wires, honest)
 	l.links.Verifier = nil // its probes are lost too

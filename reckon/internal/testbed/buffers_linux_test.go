@@ -13,7 +13,7 @@ import (
 	"github.com/reckon-bench/reckon/internal/machine/inherited"
 	"github.com/reckon-bench/reckon/internal/run/congestion"
 	"github.com/reckon-bench/reckon/internal/run/traffic"
-	"github.com/reckon-bench/reckon/internal/testing/unmet"
+	"github.com/reckon-bench/reckon/internal/testing/testenv"
 	"github.com/reckon-bench/reckon/reckon/link"
 )
 
@@ -44,7 +44,7 @@ func TestSocketSampleShowsAFullSendBuffer(t *testing.T) {
 	bed.sendBuffer = smallBuffer
 	sampler, err := bed.newSocketSampler()
 	if err != nil {
-		unmet.SkipIfRefused(t, err)
+		testenv.SkipIfRefused(t, err)
 	}
 	defer sampler.close()
 	var listener net.Listener

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/reckon-bench/reckon/internal/run/congestion"
-	"github.com/reckon-bench/reckon/internal/testing/unmet"
+	"github.com/reckon-bench/reckon/internal/testing/testenv"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/host/hosttest"
@@ -72,7 +72,7 @@ func TestConnectionsHaveThePlannedCongestionControl(t *testing.T) {
 	} {
 		t.Run(tc.links+" "+tc.name, func(t *testing.T) {
 			if congestion.Missing(tc.name) {
-				unmet.Skip(t, "the congestion control "+tc.name)
+				testenv.Skip(t, "the congestion control "+tc.name)
 			}
 			bed := twoNodes(t, tc.links, tc.name)
 			for _, h := range bed.Hosts {
@@ -102,7 +102,7 @@ func TestConnectionsHaveThePlannedCongestionControl(t *testing.T) {
 
 func TestAnotherCongestionControlIsNoticed(t *testing.T) {
 	if congestion.Missing("cubic") {
-		unmet.Skip(t, "the congestion control cubic")
+		testenv.Skip(t, "the congestion control cubic")
 	}
 	bed := twoNodes(t, "userspace", "cubic")
 	if err := bed.Hosts["n2"].SetCongestionControl("reno"); err != nil {

@@ -8,7 +8,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/reckon-bench/reckon/internal/machine/cgroupstat"
+	"github.com/reckon-bench/reckon/internal/machine/accounting"
 	"github.com/reckon-bench/reckon/internal/run/ability"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/cgroup"
@@ -134,8 +134,8 @@ func (t *Testbed) starve(
 		report, err := group.Kept()
 		disk := fmt.Sprintf("%d:%d", unix.Major(device.Dev), unix.Minor(device.Dev))
 		if files := group.Files(); files != nil { // otherwise this is a retry
-			for _, resource := range cgroupstat.Group(files).Unreached(l, disk) {
-				t.Event(history.Event{Kind: cgroupstat.UnreachedKind, Subject: member, Detail: resource})
+			for _, resource := range accounting.Cgroup(files).Unreached(l, disk) {
+				t.Event(history.Event{Kind: accounting.UnreachedKind, Subject: member, Detail: resource})
 			}
 		}
 		lastPID, leaveErr := setCgroups(nil, true)

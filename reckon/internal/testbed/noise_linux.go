@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/reckon-bench/reckon/internal/machine/cputime"
+	"github.com/reckon-bench/reckon/internal/machine/accounting"
 	"github.com/reckon-bench/reckon/internal/machine/inherited"
 	"github.com/reckon-bench/reckon/reckon/clock"
 	"github.com/reckon-bench/reckon/reckon/history"
@@ -55,7 +55,7 @@ func readNoise(quota *inherited.Quota) noise {
 	if b, err := os.ReadFile("/proc/stat"); err == nil {
 		n.readStat(string(b))
 	}
-	n.own, n.ownKnown = cputime.Ticks()
+	n.own, n.ownKnown = accounting.CommandTicks()
 	for _, resource := range []string{"cpu", "io", "memory"} {
 		var text string
 		if quota != nil {

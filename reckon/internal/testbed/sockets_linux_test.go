@@ -14,7 +14,7 @@ import (
 
 	"github.com/reckon-bench/reckon/internal/run/congestion"
 	"github.com/reckon-bench/reckon/internal/run/traffic"
-	"github.com/reckon-bench/reckon/internal/testing/unmet"
+	"github.com/reckon-bench/reckon/internal/testing/testenv"
 	"github.com/reckon-bench/reckon/reckon/host"
 	"github.com/reckon-bench/reckon/reckon/host/hosttest"
 	"github.com/reckon-bench/reckon/reckon/link"
@@ -26,7 +26,7 @@ func TestSocketSampleHasTheUnsentBytesOfEachPath(t *testing.T) {
 	bed := twoNodes(t, "userspace", congestion.Host)
 	sampler, err := bed.newSocketSampler()
 	if err != nil {
-		unmet.SkipIfRefused(t, err)
+		testenv.SkipIfRefused(t, err)
 	}
 	defer sampler.close()
 	var listener net.Listener // of both families, so that its sockets are listed under IPv6

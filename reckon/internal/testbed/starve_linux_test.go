@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/reckon-bench/reckon/internal/testing/unmet"
+	"github.com/reckon-bench/reckon/internal/testing/testenv"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/cgroup"
 	"github.com/reckon-bench/reckon/reckon/history"
@@ -50,7 +50,7 @@ func starved(t *testing.T) (n reckon.Node, starve func() (end func(context.Conte
 	t.Helper()
 	hosttest.Need(t)
 	if err := cgroup.Available(); err != nil {
-		unmet.Skip(t, err)
+		testenv.Skip(t, err)
 	}
 	n1, err := host.New("n1")
 	if err != nil {
@@ -122,7 +122,7 @@ func TestLimitsWithinLimits(t *testing.T) {
 func TestStarvedMemberStartedAgain(t *testing.T) {
 	hosttest.Need(t)
 	if err := cgroup.Available(); err != nil {
-		unmet.Skip(t, err)
+		testenv.Skip(t, err)
 	}
 	n1, err := host.New("n1")
 	if err != nil {

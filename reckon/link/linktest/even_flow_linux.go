@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/reckon-bench/reckon/internal/run/ratequeue"
+	"github.com/reckon-bench/reckon/internal/run/linklimit"
 	"github.com/reckon-bench/reckon/reckon/link"
 )
 
@@ -152,7 +152,7 @@ func (e evenFlow) run(bulk, timed *flow, share float64) (r flowResult) {
 func (e evenFlow) queueDrops(l *Lab) int {
 	p := there
 	if e.ofHost {
-		p.To = ratequeue.AllPaths
+		p.To = linklimit.AllPaths
 	}
 	return int(l.counters()[p].Overflow)
 }

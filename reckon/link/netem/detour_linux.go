@@ -10,7 +10,7 @@ import (
 	"github.com/vishvananda/netlink"
 	"golang.org/x/sys/unix"
 
-	"github.com/reckon-bench/reckon/internal/run/ratequeue"
+	"github.com/reckon-bench/reckon/internal/run/linklimit"
 	"github.com/reckon-bench/reckon/reckon/internal/netdump"
 	"github.com/reckon-bench/reckon/reckon/link"
 )
@@ -51,16 +51,16 @@ func narrows(old, now link.Shape) bool {
 // maxBucketTime is the most tokens that the kernel's buckets collect.
 const maxBucketTime = time.Minute
 
-// gateOptions returns the options of the gate and of its bfifo, which together hold ratequeue.Limit. The bfifo's part
+// gateOptions returns the options of the gate and of its bfifo, which together hold linklimit.QueueBytes. The bfifo's part
 // is small, because its packets leave at the new rate after a change, while those in the delay queue keep their time.
 func gateOptions(rate uint64) (class, fifo []byte) {
 	if rate == 0 {
 		return bucketOptions(unlimited, maxBucketTime), encodeUint32s(maxQueueLimit) // any later bucket starts full
 	}
 	const minFIFO = 16 * 1500
-	limit := ratequeue.Limit(rate)
+	limit := linklimit.QueueBytes(rate)
 	inFIFO := min(max(limit/10, minFIFO), maxQueueLimit)
-	tokens := min(ratequeue.TransmissionTime(limit-inFIFO, rate), maxBucketTime)
+	tokens := min(linklimit.TransmissionTime(limit-inFIFO, rate), maxBucketTime)
 	return bucketOptions(max(rate/8, 1), tokens), encodeUint32s(uint32(inFIFO))
 }
 

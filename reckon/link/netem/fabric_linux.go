@@ -9,7 +9,7 @@ import (
 
 	"github.com/vishvananda/netlink"
 
-	"github.com/reckon-bench/reckon/internal/run/netemlimit"
+	"github.com/reckon-bench/reckon/internal/run/linklimit"
 	"github.com/reckon-bench/reckon/reckon/host"
 	"github.com/reckon-bench/reckon/reckon/link"
 )
@@ -171,8 +171,8 @@ func (f *Fabric) applyShapes(ctx context.Context, m link.Matrix) error {
 		if f.paths[p] == nil {
 			return fmt.Errorf("path %s: its hosts are not both attached", p)
 		}
-		if s.Jitter > netemlimit.Jitter {
-			return fmt.Errorf("path %s: jitter %v: netem allows at most %v", p, s.Jitter, netemlimit.Jitter)
+		if s.Jitter > linklimit.NetemJitter {
+			return fmt.Errorf("path %s: jitter %v: netem allows at most %v", p, s.Jitter, linklimit.NetemJitter)
 		}
 	}
 	if err := f.setSegmentation(m, false); err != nil {

@@ -10,7 +10,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/reckon-bench/reckon/internal/run/ability"
-	"github.com/reckon-bench/reckon/internal/run/ratequeue"
+	"github.com/reckon-bench/reckon/internal/run/linklimit"
 	"github.com/reckon-bench/reckon/reckon/link"
 )
 
@@ -18,7 +18,7 @@ var _ ability.HostLimiter = (*Fabric)(nil)
 
 // LimitHosts makes all that an attached host sends pass one netem queue of that many bits a second, before it is
 // routed. The queue is on an intermediate device (ifb). A policer with the same rate drops what does
-// not fit into it, and Counters lists that as a path to ratequeue.AllPaths.
+// not fit into it, and Counters lists that as a path to linklimit.AllPaths.
 func (f *Fabric) LimitHosts(_ context.Context, rate uint64) error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -68,7 +68,7 @@ func (f *Fabric) addCard(nl *netlink.Handle, p *port, rate uint64) (err error) {
 func policer(rate uint64) *netlink.PoliceAction {
 	a := netlink.NewPoliceAction()
 	a.Rate = uint32(min(max(rate/8, 1), math.MaxUint32))
-	a.Burst = uint32(min(uint64(ratequeue.Limit(rate)), uint64(a.Rate)*uint64(maxBucketTime.Seconds()), math.MaxUint32))
+	a.Burst = uint32(min(uint64(linklimit.QueueBytes(rate)), uint64(a.Rate)*uint64(maxBucketTime.Seconds()), math.MaxUint32))
 	a.ExceedAction, a.NotExceedAction = netlink.TC_POLICE_SHOT, netlink.TC_POLICE_PIPE
 	return a
 }
@@ -83,7 +83,7 @@ func (f *Fabric) addCardDrops(m map[link.Path]link.Counters, p *port) error {
 		return err
 	}
 	if n := uint64(s.Queue.Drops); n > 0 {
-		m[link.Path{From: p.Name, To: ratequeue.AllPaths}] = link.Counters{Packets: n, Overflow: n}
+		m[link.Path{From: p.Name, To: linklimit.AllPaths}] = link.Counters{Packets: n, Overflow: n}
 	}
 	return nil
 }

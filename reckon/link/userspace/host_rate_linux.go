@@ -8,14 +8,14 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/reckon-bench/reckon/internal/run/ability"
-	"github.com/reckon-bench/reckon/internal/run/ratequeue"
+	"github.com/reckon-bench/reckon/internal/run/linklimit"
 	"github.com/reckon-bench/reckon/reckon/link"
 )
 
 var _ ability.HostLimiter = (*Fabric)(nil)
 
 // LimitHosts makes all that an attached host sends pass one queue of that many bits a second, before it enters its
-// path. Counters lists what that queue drops as a path to ratequeue.AllPaths.
+// path. Counters lists what that queue drops as a path to linklimit.AllPaths.
 func (f *Fabric) LimitHosts(ctx context.Context, rate uint64) error {
 	if _, err := f.roundTrip(ctx, request{HostRate: rate}); err != nil {
 		return fmt.Errorf("limit the hosts' rate: %w", err)
@@ -26,7 +26,7 @@ func (f *Fabric) LimitHosts(ctx context.Context, rate uint64) error {
 // limitHosts gives each port a card: a path that has only a rate, and leads into the host's other paths.
 func (s *vswitch) limitHosts(rate uint64) {
 	for _, p := range s.ports {
-		p.card = newPath(link.Path{From: p.Name, To: ratequeue.AllPaths}, p.index, s.seed)
+		p.card = newPath(link.Path{From: p.Name, To: linklimit.AllPaths}, p.index, s.seed)
 		p.card.reshape(link.Shape{Rate: rate})
 		s.delaying++
 	}

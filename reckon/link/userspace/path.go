@@ -3,7 +3,7 @@ package userspace
 import (
 	"time"
 
-	"github.com/reckon-bench/reckon/internal/run/ratequeue"
+	"github.com/reckon-bench/reckon/internal/run/linklimit"
 	"github.com/reckon-bench/reckon/reckon/link"
 )
 
@@ -19,7 +19,7 @@ type path struct {
 	last     int64 // when the last packet that keeps its order leaves
 	queued   int   // wire packets in the queue
 	held     int   // bytes of their buffers
-	backlog  ratequeue.Queue
+	backlog  linklimit.Queue
 	counters link.Counters
 	large    uint64 // of those lost: above the MTU
 }
@@ -36,10 +36,10 @@ func (p *path) reshape(s link.Shape) {
 	old := p.shape
 	switch {
 	case s.Cut: // nothing is under way any more
-		p.last, p.backlog = 0, ratequeue.Queue{}
+		p.last, p.backlog = 0, linklimit.Queue{}
 	case s.Rate > 0 && old.Rate > 0:
 	case s.Rate != old.Rate, s.Delay != old.Delay, s.Jitter != old.Jitter, s.Distribution != old.Distribution:
-		p.last, p.backlog = 0, ratequeue.Queue{}
+		p.last, p.backlog = 0, linklimit.Queue{}
 	}
 	if s.Burst != old.Burst {
 		p.bad = false
@@ -110,7 +110,7 @@ func (p *path) dueTime(arrival int64, bytes int) (due int64, overtakes bool) {
 	p.last = max(p.last, t)
 	if rate := p.shape.Rate; rate > 0 {
 		p.backlog.Add(time.Duration(arrival), bytes, rate)
-		p.last += int64(ratequeue.TransmissionTime(bytes, rate))
+		p.last += int64(linklimit.TransmissionTime(bytes, rate))
 	}
 	return p.last, false
 }

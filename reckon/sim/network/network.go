@@ -17,7 +17,7 @@ import (
 	"math/rand/v2"
 	"time"
 
-	"github.com/reckon-bench/reckon/internal/run/ratequeue"
+	"github.com/reckon-bench/reckon/internal/run/linklimit"
 	"github.com/reckon-bench/reckon/reckon/internal/correlated"
 	"github.com/reckon-bench/reckon/reckon/link"
 	"github.com/reckon-bench/reckon/reckon/sim/internal/loop"
@@ -397,12 +397,12 @@ func (n *Network) route(p link.Path) (*route, error) {
 }
 
 // Counters returns what each path that carried anything has carried. A host's own queue is a path to
-// ratequeue.AllPaths, which counts only the drops.
+// linklimit.AllPaths, which counts only the drops.
 func (n *Network) Counters(context.Context) (map[link.Path]link.Counters, error) {
 	all := n.byPath(func(r *route) link.Counters { return r.counters })
 	for i, c := range n.cards {
 		if c != nil && c.drops > 0 {
-			all[link.Path{From: n.names[i], To: ratequeue.AllPaths}] = link.Counters{Packets: c.drops, Overflow: c.drops}
+			all[link.Path{From: n.names[i], To: linklimit.AllPaths}] = link.Counters{Packets: c.drops, Overflow: c.drops}
 		}
 	}
 	return all, nil

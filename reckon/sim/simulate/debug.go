@@ -7,7 +7,6 @@ import (
 	"io"
 	"os"
 
-	"github.com/reckon-bench/reckon/internal/command/breakpoint"
 	"github.com/reckon-bench/reckon/internal/command/exit"
 	"github.com/reckon-bench/reckon/internal/command/prompt"
 	"github.com/reckon-bench/reckon/internal/command/shell"
@@ -213,11 +212,11 @@ func (d *debugger) parse(point string) (func(loop.Event) bool, error) {
 	if n, err := fmt.Sscanf(point+"\n", "%d\n", &step); n == 1 && err == nil && step > 0 {
 		return func(e loop.Event) bool { return e.Step >= step }, nil
 	}
-	p, err := breakpoint.Parse(point)
+	p, err := prompt.ParseBreakpoint(point)
 	switch {
 	case err != nil:
 		return nil, fmt.Errorf("%w, or the number of an event of the simulation", err)
-	case p.Event == breakpoint.Invalid:
+	case p.Event == prompt.WhereInvalid:
 		return d.invalid()
 	case p.Event != "":
 		return d.event(p), nil
@@ -229,7 +228,7 @@ func (d *debugger) parse(point string) (func(loop.Event) bool, error) {
 }
 
 // event stops at the recorded event.
-func (d *debugger) event(p breakpoint.Point) func(loop.Event) bool {
+func (d *debugger) event(p prompt.Breakpoint) func(loop.Event) bool {
 	seen, count := 0, 0
 	return func(loop.Event) bool {
 		all := d.cluster.History.Events
@@ -251,7 +250,7 @@ func (d *debugger) invalid() (func(loop.Event) bool, error) {
 	}
 	defer c.Close()
 	err = play()
-	at, unseen := breakpoint.Point{Event: breakpoint.Invalid}.Find(&c.History, d.subject.checks(c))
+	at, unseen := prompt.Breakpoint{Event: prompt.WhereInvalid}.Find(&c.History, d.subject.checks(c))
 	switch {
 	case unseen == nil:
 		return func(e loop.Event) bool { return e.At >= at }, nil

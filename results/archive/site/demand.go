@@ -15,7 +15,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/reckon-bench/reckon/internal/result/placeholder"
+	"github.com/reckon-bench/reckon/internal/result/scorecard"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/archive"
 	"github.com/reckon-bench/reckon/results/series"
@@ -41,7 +41,7 @@ func undrawnRun(x *archive.Index, name string) (run string, ok bool) {
 	} else if base := path.Base(name); base != results.ReportFile && base != results.PlotsDir {
 		return "", false
 	}
-	return run, fs.ValidPath(name) && x.Has(run) && placeholder.LacksReport(filepath.Join(x.Root, run))
+	return run, fs.ValidPath(name) && x.Has(run) && scorecard.LacksReport(filepath.Join(x.Root, run))
 }
 
 // serve answers a request for a path that undrawnRun accepts.

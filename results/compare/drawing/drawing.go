@@ -15,8 +15,7 @@ import (
 	"gonum.org/v1/plot/vg/draw"
 
 	"github.com/reckon-bench/reckon/internal/result/conditions"
-	"github.com/reckon-bench/reckon/internal/syntax/elide"
-	"github.com/reckon-bench/reckon/internal/syntax/noun"
+	"github.com/reckon-bench/reckon/internal/syntax/wording"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/canvas"
 	"github.com/reckon-bench/reckon/results/compare"
@@ -112,7 +111,7 @@ func notes(cells []*compare.Cell, name string) []string {
 		all = append(all, "Warning: "+warning+".")
 	}
 	if none > 0 {
-		all = append(all, fmt.Sprintf("None in %d of %s: their longest gap is drawn.", none, noun.Count(len(runs), "run")))
+		all = append(all, fmt.Sprintf("None in %d of %s: their longest gap is drawn.", none, wording.Count(len(runs), "run")))
 	}
 	return all
 }
@@ -178,7 +177,7 @@ func fit(label string, width float64, peers ...string) string {
 		return canvas.Fit(label, vg.Length(width))
 	}
 	fits := func(s string) bool { return canvas.TextStyle(canvas.Dark).Width(s) <= vg.Length(width) }
-	return elide.Label(label, peers, fits)
+	return wording.Elide(label, peers, fits)
 }
 
 // cellName returns the name of one of the comparison's cells, within a width in points.

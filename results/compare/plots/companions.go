@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/reckon-bench/reckon/internal/syntax/flagalias"
+	"github.com/reckon-bench/reckon/internal/syntax/flagsyntax"
 )
 
 // cutCompanions leaves only the first name in an axis such as "system,balance", and returns the others. These change
@@ -13,7 +13,7 @@ func cutCompanions(axis *string) (companions []string) {
 	names := strings.Split(*axis, ",")
 	*axis = names[0]
 	for _, name := range names[1:] {
-		companions = append(companions, flagalias.Find(strings.TrimSpace(name)).Flag)
+		companions = append(companions, flagsyntax.FindAlias(strings.TrimSpace(name)).Flag)
 	}
 	return companions
 }

@@ -9,7 +9,7 @@ import (
 	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/draw"
 
-	"github.com/reckon-bench/reckon/internal/run/faultname"
+	"github.com/reckon-bench/reckon/internal/run/trait"
 	"github.com/reckon-bench/reckon/results/canvas"
 	"github.com/reckon-bench/reckon/results/compare"
 )
@@ -116,7 +116,7 @@ func (l faultLanes) Plot(c draw.Canvas, p *plot.Plot) {
 	style := canvas.TextStyle(canvas.Black)
 	for lane, name := range l.names {
 		if !math.IsInf(first[lane], 1) {
-			name = canvas.Fit(canvas.OneLine(faultname.Kind(name), maxFaultName), c.Size().X)
+			name = canvas.Fit(canvas.OneLine(trait.KindName(name), maxFaultName), c.Size().X)
 			left := min(x(first[lane]), c.Max.X-style.Width(name))
 			c.FillText(style, vg.Point{X: left, Y: y(lane, faultNameHeight/2)}, name)
 		}

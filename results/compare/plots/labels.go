@@ -12,7 +12,7 @@ import (
 
 	"github.com/reckon-bench/reckon/internal/result/conditions"
 	"github.com/reckon-bench/reckon/internal/run/trait"
-	"github.com/reckon-bench/reckon/internal/syntax/elide"
+	"github.com/reckon-bench/reckon/internal/syntax/wording"
 	"github.com/reckon-bench/reckon/results/canvas"
 	"github.com/reckon-bench/reckon/results/compare"
 	"github.com/reckon-bench/reckon/results/measure"
@@ -191,7 +191,7 @@ func (l *layout) tickLabel(x xScale, i int) string {
 		width = 400
 	}
 	all := compare.Legends(x.values)
-	return elide.Label(all[i], all, func(s string) bool { return canvas.TextStyle(canvas.Black).Width(s) <= width })
+	return wording.Elide(all[i], all, func(s string) bool { return canvas.TextStyle(canvas.Black).Width(s) <= width })
 }
 
 // measureLabel returns a measure's label, which mentions a fault only if some run had one.

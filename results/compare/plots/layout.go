@@ -10,7 +10,7 @@ import (
 	"strings"
 
 	"github.com/reckon-bench/reckon/internal/plotspec"
-	"github.com/reckon-bench/reckon/internal/syntax/flagalias"
+	"github.com/reckon-bench/reckon/internal/syntax/flagsyntax"
 	"github.com/reckon-bench/reckon/reckon/flags"
 	"github.com/reckon-bench/reckon/results/canvas"
 	"github.com/reckon-bench/reckon/results/compare"
@@ -65,7 +65,7 @@ func newLayout(runs []compare.Run, s plotspec.Spec) (*layout, error) {
 		l.X, l.xMeasure = "", &m
 	}
 	for _, given := range axes {
-		*given = flagalias.Find(strings.TrimPrefix(*given, "--")).Flag
+		*given = flagsyntax.FindAlias(strings.TrimPrefix(*given, "--")).Flag
 		if err := l.checkVaries(*given); err != nil && *given != "" {
 			return nil, err
 		}

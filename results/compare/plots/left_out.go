@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/reckon-bench/reckon/internal/plotspec"
-	"github.com/reckon-bench/reckon/internal/syntax/noun"
+	"github.com/reckon-bench/reckon/internal/syntax/wording"
 	"github.com/reckon-bench/reckon/results/compare"
 	"github.com/reckon-bench/reckon/results/measure"
 )
@@ -46,7 +46,7 @@ func (s *sheet) noteOmissions() {
 			}
 		}
 		note := func(list string) string {
-			runs := noun.Count(len(o.names), "run")
+			runs := wording.Count(len(o.names), "run")
 			return fmt.Sprintf("Left out: %s of %s (%s).", runs, list, strings.Join(o.reasons, ", "))
 		}
 		list := strings.Join(names, "; ")

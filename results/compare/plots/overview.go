@@ -14,7 +14,7 @@ import (
 
 	"github.com/reckon-bench/reckon/internal/plotspec"
 	"github.com/reckon-bench/reckon/internal/result/matrixtable"
-	"github.com/reckon-bench/reckon/internal/syntax/elide"
+	"github.com/reckon-bench/reckon/internal/syntax/wording"
 	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/results"
@@ -176,7 +176,7 @@ func rowLabel(row matrixtable.Row, peers []string) string {
 		isWide := func(line string) bool { return utf8.RuneCountInString(line) > labelWidth }
 		return len(lines) <= maxLabelLines && !slices.ContainsFunc(lines, isWide)
 	}
-	label := strings.Join(wrap(elide.Label(history.Printable(row.Label), peers, fits)), "\n")
+	label := strings.Join(wrap(wording.Elide(history.Printable(row.Label), peers, fits)), "\n")
 	n := countVerdicts(row.Group)
 	unknown := n[incomplete] - countChecks(row.Group)[incomplete]
 	switch {

@@ -8,7 +8,7 @@ import (
 
 	"github.com/reckon-bench/reckon/internal/result/matrixtable"
 	"github.com/reckon-bench/reckon/internal/result/scorecard"
-	"github.com/reckon-bench/reckon/internal/syntax/noun"
+	"github.com/reckon-bench/reckon/internal/syntax/wording"
 	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/results/compare"
@@ -54,7 +54,7 @@ func clientsText(r compare.Run) string {
 		isNode := func(host string) bool { return !strings.HasPrefix(host, "c") }
 		n = len(slices.DeleteFunc(slices.Collect(maps.Keys(*regions)), isNode))
 	}
-	return noun.Count(n, "client")
+	return wording.Count(n, "client")
 }
 
 // timingNotes says how long the runs' load was, and in which part of it they had faults.

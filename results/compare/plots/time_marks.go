@@ -8,7 +8,7 @@ import (
 	"gonum.org/v1/plot/vg/draw"
 
 	"github.com/reckon-bench/reckon/internal/plotspec"
-	"github.com/reckon-bench/reckon/internal/run/faultname"
+	"github.com/reckon-bench/reckon/internal/run/trait"
 	"github.com/reckon-bench/reckon/results/canvas"
 	"github.com/reckon-bench/reckon/results/compare"
 )
@@ -18,7 +18,7 @@ func (s *sheet) newTimePlots() (all []*plot.Plot) {
 	label := "fault"
 	names := s.faultNames(s.group.runs)
 	if len(names) == 1 {
-		label += ": " + canvas.OneLine(faultname.Kind(names[0]), maxFaultName)
+		label += ": " + canvas.OneLine(trait.KindName(names[0]), maxFaultName)
 	}
 	for _, column := range s.columns {
 		var spans []canvas.Span

@@ -11,7 +11,7 @@ import (
 	"gonum.org/v1/plot/vg/draw"
 
 	"github.com/reckon-bench/reckon/internal/plotspec"
-	"github.com/reckon-bench/reckon/internal/syntax/noun"
+	"github.com/reckon-bench/reckon/internal/syntax/wording"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/canvas"
 	"github.com/reckon-bench/reckon/results/compare"
@@ -157,7 +157,7 @@ func damageLabel(runs []compare.Run) string {
 	case len(runs) == 1:
 		return "in 1 run"
 	}
-	return fmt.Sprintf("in %d of\n%s", n, noun.Count(len(runs), "run"))
+	return fmt.Sprintf("in %d of\n%s", n, wording.Count(len(runs), "run"))
 }
 
 type bar struct {

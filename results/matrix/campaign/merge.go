@@ -10,12 +10,12 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/reckon-bench/reckon/internal/machine/sparse"
+	"github.com/reckon-bench/reckon/internal/machine/directory"
+	"github.com/reckon-bench/reckon/internal/machine/inputfile"
 	"github.com/reckon-bench/reckon/internal/result/drilldir"
 	"github.com/reckon-bench/reckon/internal/result/inputs"
-	"github.com/reckon-bench/reckon/internal/result/userdata"
-	"github.com/reckon-bench/reckon/internal/run/withheld"
-	"github.com/reckon-bench/reckon/internal/syntax/noun"
+	"github.com/reckon-bench/reckon/internal/result/rundir"
+	"github.com/reckon-bench/reckon/internal/syntax/wording"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/matrix"
 	"github.com/reckon-bench/reckon/results/matrix/index"
@@ -97,7 +97,7 @@ func joinLists(shards []*Dir, lists [][]*matrix.Cell) ([]*matrix.Cell, error) {
 	}
 	if missing := first.Index.All - len(byNumber); missing > 0 {
 		return nil, fmt.Errorf("merge: the shards lack %s that only reckon %s can list; give all shards",
-			noun.Count(missing, "cell"), first.Index.Reckon)
+			wording.Count(missing, "cell"), first.Index.Reckon)
 	}
 	return slices.SortedFunc(maps.Values(byNumber), func(a, b *matrix.Cell) int { return a.Number - b.Number }), nil
 }
@@ -270,8 +270,8 @@ func (d *Dir) copyRun(s *Dir, c *matrix.Cell) error {
 // copyRuns copies a run, or a directory of runs, without private data. Another user's private hashes cannot be read,
 // which is no error.
 func copyRuns(to, from string) error {
-	isPrivate := func(path string) bool { return userdata.Is(path) || filepath.Base(path) == withheld.File }
-	if err := sparse.CopyDir(to, from, isPrivate); err != nil {
+	isPrivate := func(path string) bool { return rundir.IsPrivate(path) || filepath.Base(path) == inputfile.PrivateFile }
+	if err := directory.Copy(to, from, isPrivate); err != nil {
 		return err
 	}
 	return filepath.WalkDir(to, func(path string, entry fs.DirEntry, err error) error {

@@ -8,7 +8,7 @@ import (
 
 	"github.com/reckon-bench/reckon/internal/result/drilldir"
 	"github.com/reckon-bench/reckon/internal/result/inputs"
-	"github.com/reckon-bench/reckon/internal/syntax/noun"
+	"github.com/reckon-bench/reckon/internal/syntax/wording"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/reckon/preview"
 	"github.com/reckon-bench/reckon/results"
@@ -102,7 +102,7 @@ func (d *Dir) changeWarnings(changed map[string]int) (all []string) {
 	}
 	for _, name := range slices.Sorted(maps.Keys(changed)) {
 		all = append(all, fmt.Sprintf("Warning: %s has changed, and the matrix keeps %s with an earlier version. "+
-			"To run those cells again, %s.", name, noun.Count(changed[name], "run"), advice))
+			"To run those cells again, %s.", name, wording.Count(changed[name], "run"), advice))
 	}
 	return all
 }

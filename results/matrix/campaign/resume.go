@@ -10,7 +10,7 @@ import (
 	"path/filepath"
 	"slices"
 
-	"github.com/reckon-bench/reckon/internal/result/pruned"
+	"github.com/reckon-bench/reckon/internal/result/rundir"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/matrix"
 	"github.com/reckon-bench/reckon/results/matrix/index"
@@ -122,7 +122,7 @@ func (d *Dir) complete(name string) bool {
 		return d.has(name, results.PlanName) && d.has(name, results.SummaryFile)
 	}
 	run, err := results.Open(d.Path(index.CellsDir, name))
-	return err == nil && d.has(name, results.PlanName) && pruned.Check(run) != nil
+	return err == nil && d.has(name, results.PlanName) && rundir.CheckRecord(run) != nil
 }
 
 // has reports whether the cell's run has the file, and that is not empty.
@@ -248,7 +248,7 @@ func (d *Dir) adopt(c *index.Cell) (o *index.Outcome, ok bool) {
 		return nil, false
 	}
 	if s.Definitions != results.DefinitionsVersion {
-		if s, err = summary.Again(run); err != nil && !errors.Is(err, pruned.Err) {
+		if s, err = summary.Again(run); err != nil && !errors.Is(err, rundir.ErrPruned) {
 			return nil, false
 		}
 	}

@@ -17,7 +17,7 @@ import (
 	"github.com/reckon-bench/reckon/internal/result/inputs"
 	"github.com/reckon-bench/reckon/internal/run/ability"
 	"github.com/reckon-bench/reckon/internal/run/simversion"
-	"github.com/reckon-bench/reckon/internal/syntax/noun"
+	"github.com/reckon-bench/reckon/internal/syntax/wording"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/matrix"
 	"github.com/reckon-bench/reckon/results/matrix/index"
@@ -116,7 +116,7 @@ func (d *Dir) Revise(f *matrix.File, cells []*matrix.Cell) (*Revision, error) {
 	}
 	if x.Seed != d.Index.Seed && r.SetAside > 0 {
 		r.Warnings = append(r.Warnings, fmt.Sprintf("the seed changes from %d to %d; that sets aside %s, "+
-			"which --seed %[1]d keeps", d.Index.Seed, x.Seed, noun.Count(r.SetAside, "run")))
+			"which --seed %[1]d keeps", d.Index.Seed, x.Seed, wording.Count(r.SetAside, "run")))
 	}
 	return r, r.warnOfOtherFigures()
 }
@@ -241,7 +241,7 @@ func (r *Revision) usable(former []*formerCell) map[string][]*formerCell {
 	}
 	for _, name := range slices.Sorted(maps.Keys(changed)) {
 		r.Warnings = append(r.Warnings,
-			fmt.Sprintf("%s has changed; that sets aside %s", name, noun.Count(changed[name], "run")))
+			fmt.Sprintf("%s has changed; that sets aside %s", name, wording.Count(changed[name], "run")))
 	}
 	return all
 }

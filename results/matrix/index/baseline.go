@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/reckon-bench/reckon/internal/syntax/noun"
+	"github.com/reckon-bench/reckon/internal/syntax/wording"
 	"github.com/reckon-bench/reckon/results"
 )
 
@@ -205,7 +205,7 @@ func (b *Baseline) remarks() (text string) {
 	list(" Gated, but not measured: %s.", b.Unmeasured)
 	list(" Cannot compare %s, as each run had its own SLO; set slo in the file.", b.NeedSLO)
 	if b.AlwaysStarved > 0 {
-		text += " No baseline for " + noun.Count(b.AlwaysStarved, "configuration") +
+		text += " No baseline for " + wording.Count(b.AlwaysStarved, "configuration") +
 			", as other work starved every run; use a quieter runner."
 	}
 	list(" Worse, but inconclusive, as other work starved the nodes: %s.", starved)
@@ -220,7 +220,7 @@ func (b *Baseline) remarks() (text string) {
 	}
 	list(" Warning: the earlier results cannot be used for %s.", b.Unusable)
 	if b.WithoutHistory > 0 {
-		text += " No history for " + noun.Count(b.WithoutHistory, "configuration") + "."
+		text += " No history for " + wording.Count(b.WithoutHistory, "configuration") + "."
 	}
 	return text
 }

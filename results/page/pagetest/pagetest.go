@@ -18,7 +18,7 @@ import (
 	"github.com/chromedp/cdproto/runtime"
 	"github.com/chromedp/chromedp"
 
-	"github.com/reckon-bench/reckon/internal/testing/unmet"
+	"github.com/reckon-bench/reckon/internal/testing/testenv"
 )
 
 // limit is how long a test may take with one page.
@@ -43,7 +43,7 @@ func Start(t *testing.T) Browser {
 	ctx, end := chromedp.NewContext(ctx)
 	t.Cleanup(end)
 	if err := chromedp.Do(ctx); err != nil {
-		unmet.Skip(t, "a browser (install chromium): ", err)
+		testenv.Skip(t, "a browser (install chromium): ", err)
 	}
 	return Browser{ctx}
 }

@@ -42,12 +42,12 @@ var exempt = []string{
 // pure are the packages that build on any operating system and touch none: neither os/exec nor
 // golang.org/x/sys is among their imports.
 var pure = strings.Fields("reckon reckon/admin reckon/manual reckon/amount reckon/certificate reckon/digraph reckon/disk reckon/limits reckon/registry reckon/history reckon/seed reckon/trigger reckon/flags reckon/text reckon/table reckon/stats reckon/delta reckon/link reckon/check reckon/parts reckon/plan " +
-	"internal/run/rejoin internal/run/waits internal/run/ratequeue internal/run/appfacts internal/run/apprules " +
-	"internal/run/apprecord internal/run/appstate internal/run/appview internal/machine/opened " +
-	"internal/syntax/retyped internal/run/withheld internal/run/netemlimit internal/run/faultname internal/syntax/faultline " +
-	"internal/run/ability internal/syntax/flagalias internal/run/flushtime internal/syntax/markdown internal/syntax/noun internal/syntax/regionname internal/run/overlap internal/run/passoutcome internal/run/traffic internal/syntax/yamlerr reckon/preview reckon/expect reckon/internal/clusterstate reckon/internal/correlated reckon/internal/nemesis reckon/internal/load " +
+	"internal/run/rejoin internal/run/waits internal/run/linklimit internal/run/appfacts internal/run/apprules " +
+	"internal/run/apprecord internal/run/appstate internal/machine/inputfile " +
+	"internal/syntax/flagsyntax " +
+	"internal/run/ability internal/run/flushtime internal/syntax/markdown internal/syntax/wording internal/run/overlap internal/run/passoutcome internal/run/traffic internal/syntax/yamlerr reckon/preview reckon/expect reckon/internal/clusterstate reckon/internal/correlated reckon/internal/nemesis reckon/internal/load " +
 	"reckon/sim reckon/sim/client reckon/sim/internal/cluster reckon/sim/internal/coverage reckon/sim/disk reckon/sim/internal/face reckon/sim/invariant reckon/sim/internal/jitter reckon/sim/internal/kv reckon/sim/internal/loop reckon/sim/memory " +
-	"internal/run/block internal/run/congestion internal/run/etcdverify internal/run/firstleader internal/run/repeat internal/run/trait " +
+	"internal/run/block internal/run/congestion internal/run/etcdrules internal/run/firstleader internal/run/repeat internal/run/trait " +
 	"reckon/sim/network reckon/sim/node reckon/sim/raftkv reckon/sim/raftkv/wire reckon/sim/internal/scenario reckon/sim/internal/shrink reckon/sim/store reckon/sim/internal/trace reckon/sim/internal/wal reckon/sim/internal/world " +
 	"workloads/data/draw workloads/data/stream workloads/internal/data/codec workloads/data/tree workloads/internal/data/config workloads/data/trace " +
 	"workloads/data/damage workloads/data/expect workloads/internal/data/serve " +

@@ -19,7 +19,7 @@ var maySkip = map[string]string{
 	"workloads/data/disk/damage_names_linux_test.go": "it runs on several file systems, and not all have holes",
 }
 
-// A test that skips because of an error looks like one that passed. unmet.Skip fails it in CI.
+// A test that skips because of an error looks like one that passed. testenv.Skip fails it in CI.
 func TestErrorsDoNotSkipSilently(t *testing.T) {
 	for _, name := range tracked(t) {
 		if !strings.HasSuffix(name, ".go") {
@@ -32,7 +32,7 @@ func TestErrorsDoNotSkipSilently(t *testing.T) {
 		call := strings.TrimSpace(string(skipOnError.Find(text)))
 		switch allowed := maySkip[name] != ""; {
 		case call != "" && !allowed:
-			t.Errorf("%s: %s: use unmet.Skip", name, call)
+			t.Errorf("%s: %s: use testenv.Skip", name, call)
 		case call == "" && allowed:
 			t.Errorf("%s no longer skips on an error: remove it from maySkip", name)
 		}

@@ -12,7 +12,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/reckon-bench/reckon/internal/testing/unmet"
+	"github.com/reckon-bench/reckon/internal/testing/testenv"
 )
 
 // tiersIn returns the targets that follow what the pattern matches, in order of name.
@@ -110,7 +110,7 @@ esac`})
 func TestTiersKeepTheTimeOfEachTest(t *testing.T) {
 	t.Parallel()
 	if _, err := exec.LookPath("jq"); err != nil {
-		unmet.Skip(t, err)
+		testenv.Skip(t, err)
 	}
 	tools := stubs(t, map[string]string{"make": `[ "$1" = lint ] || cat >"$GOTESTSUM_JSONFILE" <<END
 {"Action":"run","Package":"p","Test":"TestQuick"}

@@ -17,7 +17,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/reckon-bench/reckon/internal/run/ability"
-	"github.com/reckon-bench/reckon/internal/run/etcdverify"
+	"github.com/reckon-bench/reckon/internal/run/etcdrules"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/flags"
 	"github.com/reckon-bench/reckon/reckon/history"
@@ -82,7 +82,7 @@ func newEtcd(fs *pflag.FlagSet, word string, preVote bool, ed edition) *etcd {
 	fs.Var(&e.flags, "etcd-flag", "a flag for etcd, as name=value, or as n3:name=value for one member; may be repeated")
 	fs.StringVar(&e.configFile, configFlag, "", "take the tuning, timeouts and TLS settings from this file: "+
 		"etcd's YAML file, a static pod, a Compose file, a systemd unit, ETCD_* variables or a list of flags")
-	etcdverify.Bind(fs, &e.verify)
+	etcdrules.BindVerify(fs, &e.verify)
 	e.data.bind(fs)
 	return e
 }
@@ -113,7 +113,7 @@ func (e *etcd) Command(m reckon.Member, peers []reckon.Member) reckon.Command {
 	}
 	env := e.traceEnviron(m)
 	if e.verify != "" {
-		env = append(env, etcdverify.Variable+"="+e.verify)
+		env = append(env, etcdrules.VerifyVariable+"="+e.verify)
 	}
 	return reckon.Command{Path: e.path(), Args: args, Env: env}
 }
@@ -252,7 +252,7 @@ func looksLikeMilliseconds(d time.Duration) bool {
 func checkEnviron(environ []string) error {
 	for _, v := range environ {
 		name, _, _ := strings.Cut(v, "=")
-		if strings.HasPrefix(name, "ETCD_") && name != "ETCD_UNSUPPORTED_ARCH" && name != etcdverify.Variable {
+		if strings.HasPrefix(name, "ETCD_") && name != "ETCD_UNSUPPORTED_ARCH" && name != etcdrules.VerifyVariable {
 			return fmt.Errorf("the environment variable %s would configure etcd without being recorded: unset it, "+
 				"and use --etcd-flag or --etcd-config", name)
 		}

@@ -5,7 +5,7 @@ import (
 	"fmt"
 
 	"github.com/reckon-bench/reckon/internal/run/ability"
-	"github.com/reckon-bench/reckon/internal/run/etcdupgrade"
+	"github.com/reckon-bench/reckon/internal/run/etcdrules"
 	"github.com/reckon-bench/reckon/reckon"
 )
 
@@ -19,15 +19,15 @@ func (e *etcd) UpgradeWarnings(next reckon.System) []string {
 	}
 	const caveat = "a valid run does not show that this upgrade is safe"
 	from, to := e.knownVersion(), other.knownVersion()
-	if next := etcdupgrade.SkippedMinor(from, to); next != "" {
+	if next := etcdrules.SkippedMinor(from, to); next != "" {
 		return []string{fmt.Sprintf("etcd cannot be upgraded from %s to %s at once, so this run will be refused; "+
 			"use --to-version v%s", from, minorVersion(to), next)}
 	}
-	if minimum := etcdupgrade.Minimum(from, to); minimum != "" {
+	if minimum := etcdrules.UpgradeMinimum(from, to); minimum != "" {
 		return []string{fmt.Sprintf("etcd does not support an upgrade from %s to %s: it requires %s or later first; %s",
 			from, minorVersion(to), minimum, caveat)}
 	}
-	if e.users.on && !etcdupgrade.SupportsAuth(from, to) {
+	if e.users.on && !etcdrules.UpgradeSupportsAuth(from, to) {
 		return []string{fmt.Sprintf("etcd does not support a rolling upgrade from %s with authentication; %s",
 			from, caveat)}
 	}

@@ -23,8 +23,7 @@ import (
 	"go.uber.org/zap"
 	"google.golang.org/grpc"
 
-	"github.com/reckon-bench/reckon/internal/testing/loopback"
-	"github.com/reckon-bench/reckon/internal/testing/unmet"
+	"github.com/reckon-bench/reckon/internal/testing/testenv"
 	"github.com/reckon-bench/reckon/systems/internal/gossip/core"
 )
 
@@ -32,7 +31,7 @@ import (
 func resident(b *testing.B) float64 {
 	text, err := os.ReadFile("/proc/self/statm")
 	if err != nil {
-		unmet.Skip(b, err)
+		testenv.Skip(b, err)
 	}
 	pages, err := strconv.ParseInt(strings.Fields(string(text))[1], 10, 64)
 	if err != nil {
@@ -45,7 +44,7 @@ func resident(b *testing.B) float64 {
 // it again on them: at most 400 MiB, and 3 s.
 func BenchmarkMillionKeys(b *testing.B) {
 	debug.SetGCPercent(gcPercent)
-	host := loopback.Net(b)
+	host := testenv.LoopbackNet(b)
 	o := Options{Name: "n1", Dir: filepath.Join(b.TempDir(), "data"), ListenPeer: host + "1:2380", ListenClient: host + "1:2379", Durability: "none"}
 	s, err := Start(o)
 	if err != nil {
@@ -174,7 +173,7 @@ func BenchmarkPuts(b *testing.B) {
 }
 
 func gossipPuts(b *testing.B, ack string, span time.Duration) (rate, cost float64) {
-	host := loopback.Net(b)
+	host := testenv.LoopbackNet(b)
 	var list, endpoints []string
 	var servers []*Server
 	for i := range 3 {
@@ -205,7 +204,7 @@ func gossipPuts(b *testing.B, ack string, span time.Duration) (rate, cost float6
 // startEtcd starts members of etcd in this process, until the test ends, and returns their
 // endpoints.
 func startEtcd(t testing.TB, n int) (endpoints []string) {
-	host := loopback.Net(t)
+	host := testenv.LoopbackNet(t)
 	var initial []string
 	for i := range n {
 		initial = append(initial, fmt.Sprintf("n%d=http://%s%d:2380", i+1, host, i+1))

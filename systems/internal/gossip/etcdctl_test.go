@@ -7,14 +7,14 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/reckon-bench/reckon/internal/testing/unmet"
+	"github.com/reckon-bench/reckon/internal/testing/testenv"
 )
 
 // TestEtcdctl: the stock tool works as far as the API goes.
 func TestEtcdctl(t *testing.T) {
 	tool, err := exec.LookPath("etcdctl")
 	if err != nil {
-		unmet.Skip(t, err)
+		testenv.Skip(t, err)
 	}
 	c := start(t, 3, nil)
 	c.agree()

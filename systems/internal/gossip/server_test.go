@@ -17,7 +17,7 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
-	"github.com/reckon-bench/reckon/internal/testing/loopback"
+	"github.com/reckon-bench/reckon/internal/testing/testenv"
 )
 
 // cluster is members in this process.
@@ -31,7 +31,7 @@ type cluster struct {
 func start(t *testing.T, n int, change func(*Options)) *cluster {
 	t.Helper()
 	c := &cluster{t: t}
-	host := loopback.Net(t)
+	host := testenv.LoopbackNet(t)
 	var list []string
 	for i := range n {
 		list = append(list, fmt.Sprintf("n%d=%s%d:2380", i+1, host, i+1))
@@ -181,7 +181,7 @@ func TestDemonstration(t *testing.T) {
 
 // TestAdvertised: a member says which of its addresses other machines cannot reach.
 func TestAdvertised(t *testing.T) {
-	host := loopback.Net(t)
+	host := testenv.LoopbackNet(t)
 	for advertised, want := range map[string]int{
 		"": 0, ":2380": 2, "0.0.0.0:2380": 2, "[::]:2380": 2, host + "1:2380": 0, "m1:2380": 0,
 	} {

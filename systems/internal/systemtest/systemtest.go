@@ -17,7 +17,7 @@ import (
 	"github.com/moby/sys/reexec"
 	"github.com/spf13/pflag"
 
-	"github.com/reckon-bench/reckon/internal/testing/loopback"
+	"github.com/reckon-bench/reckon/internal/testing/testenv"
 	"github.com/reckon-bench/reckon/reckon"
 )
 
@@ -53,7 +53,7 @@ type Cluster struct {
 func Start(t testing.TB, s reckon.System, n int) *Cluster {
 	t.Helper()
 	c := &Cluster{T: t, System: s, Running: map[string]*exec.Cmd{}}
-	host := loopback.Net(t)
+	host := testenv.LoopbackNet(t)
 	for i := 1; i <= n; i++ {
 		dir := filepath.Join(t.TempDir(), "data")
 		if err := os.Mkdir(dir, 0o700); err != nil {

@@ -14,7 +14,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/reckon-bench/reckon/internal/testing/unmet"
+	"github.com/reckon-bench/reckon/internal/testing/testenv"
 	"github.com/reckon-bench/reckon/workloads/data/damage"
 	"github.com/reckon-bench/reckon/workloads/data/draw"
 	"github.com/reckon-bench/reckon/workloads/data/tree"
@@ -302,7 +302,7 @@ func TestRefusesOtherDirectories(t *testing.T) {
 func TestFullDiskGoesOn(t *testing.T) {
 	dir := t.TempDir()
 	if err := unix.Mount("tmpfs", dir, "tmpfs", 0, "size=5m"); err != nil {
-		unmet.Skip(t, "the right to mount: ", err)
+		testenv.Skip(t, "the right to mount: ", err)
 	}
 	t.Cleanup(func() {
 		if err := unix.Unmount(dir, 0); err != nil {
@@ -373,6 +373,6 @@ func needLongPaths(t *testing.T) {
 	defer root.Close()
 	name := strings.Repeat("d", 200) + "/"
 	if err := root.MkdirAll(strings.Repeat(name, 2*unix.PathMax/len(name)), 0o755); err != nil {
-		unmet.Skip(t, "paths longer than PATH_MAX: ", errors.Unwrap(err))
+		testenv.Skip(t, "paths longer than PATH_MAX: ", errors.Unwrap(err))
 	}
 }

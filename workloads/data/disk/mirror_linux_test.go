@@ -14,7 +14,7 @@ import (
 	"github.com/hanwen/go-fuse/v2/fuse"
 	"golang.org/x/sys/unix"
 
-	"github.com/reckon-bench/reckon/internal/testing/unmet"
+	"github.com/reckon-bench/reckon/internal/testing/testenv"
 	"github.com/reckon-bench/reckon/workloads/data/damage"
 	"github.com/reckon-bench/reckon/workloads/data/tree"
 	"github.com/reckon-bench/reckon/workloads/internal/data/fusetest"
@@ -90,7 +90,7 @@ func (m *mirror) show(t *testing.T, dir string) string {
 	o := &fusefs.Options{MountOptions: fuse.MountOptions{DirectMount: true}}
 	s, err := fusefs.Mount(at, &mirrored{root.(*fusefs.LoopbackNode), m}, o)
 	if err != nil {
-		unmet.Skip(t, "a mount through /dev/fuse: ", err)
+		testenv.Skip(t, "a mount through /dev/fuse: ", err)
 	}
 	fusetest.Unmount(t, s)
 	return at

@@ -12,7 +12,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/reckon-bench/reckon/internal/testing/unmet"
+	"github.com/reckon-bench/reckon/internal/testing/testenv"
 	"github.com/reckon-bench/reckon/workloads/data/tree"
 )
 
@@ -116,7 +116,7 @@ func TestCompleteTreesOutlastPowerFailures(t *testing.T) {
 		{"mount", "-o", "loop,commit=300", "disk", "mnt"},
 	} {
 		if err := run(args...); err != nil {
-			unmet.Skip(t, "root, loop devices or ext4: ", err)
+			testenv.Skip(t, "root, loop devices or ext4: ", err)
 		}
 	}
 	live, left := filepath.Join(dir, "mnt/tree"), filepath.Join(dir, "left")

@@ -9,7 +9,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/reckon-bench/reckon/internal/testing/unmet"
+	"github.com/reckon-bench/reckon/internal/testing/testenv"
 	"github.com/reckon-bench/reckon/workloads/data/draw"
 	"github.com/reckon-bench/reckon/workloads/data/tree"
 )
@@ -33,7 +33,7 @@ func TestSnapshotsOfStorage(t *testing.T) {
 	for _, s := range storages {
 		t.Run(s.name, func(t *testing.T) {
 			if _, err := exec.LookPath(s.mkfs); err != nil {
-				unmet.Skip(t, err)
+				testenv.Skip(t, err)
 			}
 			dir := t.TempDir()
 			run := func(script string) error {
@@ -53,7 +53,7 @@ func TestSnapshotsOfStorage(t *testing.T) {
 				t.Fatal(err)
 			}
 			if err := run("mount -o loop disk mnt"); err != nil {
-				unmet.Skip(t, "root, loop devices or a kernel that has the file system: ", err)
+				testenv.Skip(t, "root, loop devices or a kernel that has the file system: ", err)
 			}
 			if err := run(s.setUp); err != nil {
 				t.Fatal(err)

@@ -13,7 +13,6 @@ import (
 	"github.com/reckon-bench/reckon/internal/run/apprecord"
 	"github.com/reckon-bench/reckon/internal/run/apprules"
 	"github.com/reckon-bench/reckon/internal/run/appstate"
-	"github.com/reckon-bench/reckon/internal/run/appview"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/admin"
 )
@@ -62,7 +61,7 @@ func (a *Application) NoteDropped(host, node string) {
 
 // Administer revokes the application's leases, rewrites keys that it watches, or runs the user's change.
 func (a *Application) Administer(ctx context.Context, step admin.Step) (seen string, err error) {
-	if step == appview.ChangeKeys {
+	if step == appstate.ChangeKeys {
 		return a.changeKeys(ctx)
 	}
 	o := a.observer

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/reckon-bench/reckon/internal/run/appview"
+	"github.com/reckon-bench/reckon/internal/run/appstate"
 	"github.com/reckon-bench/reckon/reckon"
 )
 
@@ -34,7 +34,7 @@ func (a *Application) changeKeys(ctx context.Context) (seen string, err error) {
 }
 
 // takeView runs the instance's view. It also returns the exit status of a command that failed.
-func (a *Application) takeView(ctx context.Context, in *instance) (_ appview.View, failure string, err error) {
+func (a *Application) takeView(ctx context.Context, in *instance) (_ appstate.View, failure string, err error) {
 	if err := in.probeProcess(ctx); err != nil {
 		return nil, "", err
 	}
@@ -44,7 +44,7 @@ func (a *Application) takeView(ctx context.Context, in *instance) (_ appview.Vie
 	if text.Len() > maxViewBytes {
 		err = fmt.Errorf("--app-view printed more than %d MiB", maxViewBytes>>20)
 	}
-	return appview.New(text.String(), failure), failure, err
+	return appstate.NewView(text.String(), failure), failure, err
 }
 
 // runCommand runs the command of a flag, and returns its exit status unless that is 0. Its standard error goes to a log

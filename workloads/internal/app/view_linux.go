@@ -12,14 +12,13 @@ import (
 	"github.com/reckon-bench/reckon/internal/run/apprecord"
 	"github.com/reckon-bench/reckon/internal/run/apprules"
 	"github.com/reckon-bench/reckon/internal/run/appstate"
-	"github.com/reckon-bench/reckon/internal/run/appview"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
 const (
 	viewInterval = time.Second
-	oldViews     = 3 // see appview.Comparer.Old
+	oldViews     = 3 // see appstate.ViewComparer.Old
 	// minFreshAge is how long a restarted instance runs before its view counts, beyond the time that its first start
 	// took. Until then the view may be a file that the old process has left.
 	minFreshAge = 5 * time.Second
@@ -28,9 +27,9 @@ const (
 // A viewedInstance is the first instance of a group with a view. It is the one that a drill cuts off.
 type viewedInstance struct {
 	*instance
-	initial  appview.View // before any fault or change
-	failure  string       // of the command that took it
-	views    appview.Comparer
+	initial  appstate.View // before any fault or change
+	failure  string        // of the command that took it
+	views    appstate.ViewComparer
 	obstacle error // why it cannot be compared
 }
 
@@ -57,10 +56,10 @@ func (a *Application) judgeViews(ctx context.Context, settled time.Duration) err
 	if mode != appstate.Survey {
 		a.takeOldViews(ctx, viewed, settled)
 	} else if err := a.rehearseChange(ctx, viewed); err != nil {
-		a.recordViews(appview.Comparison{Instance: apprecord.Whole, Obstacle: err.Error()})
+		a.recordViews(appstate.ViewComparison{Instance: apprecord.Whole, Obstacle: err.Error()})
 		return nil
 	}
-	var comparisons []appview.Comparison
+	var comparisons []appstate.ViewComparison
 	var diff string
 	for _, v := range viewed {
 		if v.obstacle == nil {
@@ -138,21 +137,21 @@ func (a *Application) takeFreshViews(ctx context.Context, v *viewedInstance) err
 	})
 }
 
-func (a *Application) recordViews(comparisons ...appview.Comparison) {
+func (a *Application) recordViews(comparisons ...appstate.ViewComparison) {
 	var events []history.Event
 	for _, c := range comparisons {
 		events = append(events, c.Event().When(a.env.Clock.Now()))
 	}
-	for _, e := range append(events, appview.Judge(events)...) {
+	for _, e := range append(events, appstate.JudgeViews(events)...) {
 		a.env.Event(e)
 	}
 }
 
 // writeDiff writes the lines that differ to the run's private data.
 func (a *Application) writeDiff(diff string) error {
-	dir, err := a.env.Scratch(appview.ScratchName)
+	dir, err := a.env.Scratch(appstate.ViewScratchName)
 	if err != nil {
 		return err
 	}
-	return os.WriteFile(filepath.Join(dir, appview.DiffFile), []byte(diff), 0o600)
+	return os.WriteFile(filepath.Join(dir, appstate.DiffFile), []byte(diff), 0o600)
 }

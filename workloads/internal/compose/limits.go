@@ -13,7 +13,7 @@ import (
 	"github.com/compose-spec/compose-go/v2/interpolation"
 	"github.com/compose-spec/compose-go/v2/tree"
 
-	"github.com/reckon-bench/reckon/internal/machine/opened"
+	"github.com/reckon-bench/reckon/internal/machine/inputfile"
 )
 
 // maxFileBytes limits a Compose file, and each file that it names for the parser to read.
@@ -60,7 +60,7 @@ func (g *sizeGuard) checkReference(name string, isProject bool) {
 			continue // the parser reports it, if it needs the file
 		}
 		if !isProject {
-			opened.AddSecret(path)
+			inputfile.NoteSecret(path)
 		}
 		if !info.IsDir() {
 			g.checkFile(path, info)
@@ -80,13 +80,13 @@ func (g *sizeGuard) addProjectDir(dir string) {
 	g.dirs = append(g.dirs, dir)
 	path := filepath.Join(dir, ".env")
 	if info, err := os.Stat(path); err == nil && info.Mode()&(fs.ModeDir|fs.ModeNamedPipe) == 0 {
-		opened.AddSecret(path)
+		inputfile.NoteSecret(path)
 		g.checkFile(path, info)
 	}
 }
 
 func (g *sizeGuard) checkFile(path string, info fs.FileInfo) {
-	opened.Add(path)
+	inputfile.NoteOpened(path)
 	if path != os.DevNull && (!info.Mode().IsRegular() || info.Size() > maxFileBytes) {
 		g.err = cmp.Or(g.err, fmt.Errorf("read %s: want a regular file of at most %d bytes", path, maxFileBytes))
 	}

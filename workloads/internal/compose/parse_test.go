@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/reckon-bench/reckon/internal/machine/opened"
+	"github.com/reckon-bench/reckon/internal/machine/inputfile"
 )
 
 func TestMessagesShowTheTextBeforeInterpolation(t *testing.T) {
@@ -63,12 +63,12 @@ func TestNamedFilesHaveTheSizeLimit(t *testing.T) {
 }
 
 func TestFilesThatTheParserReadsAreListed(t *testing.T) {
-	opened.Reset()
+	inputfile.ForgetOpened()
 	_, _, err := load(t, withEtcd+"  web: {image: web, env_file: web.env, secrets: [s], configs: [c]}\n"+
 		"include: [sub/a.yaml]\nsecrets: {s: {file: s.txt}}\nconfigs: {c: {file: c.txt}}", nil, "s.txt", "", "c.txt", "",
 		".env", "A=1", "web.env", "B=1", "sub/a.yaml", "services: {}", "unused.env", "C=1")
 	var got []string
-	public, secret := opened.Paths()
+	public, secret := inputfile.Opened()
 	for _, path := range slices.Concat(public, []string{"secret:"}, secret) {
 		got = append(got, filepath.Base(path))
 	}

@@ -12,7 +12,7 @@ import (
 
 	"github.com/compose-spec/compose-go/v2/types"
 
-	"github.com/reckon-bench/reckon/internal/machine/opened"
+	"github.com/reckon-bench/reckon/internal/machine/inputfile"
 )
 
 // A Volume is anything that is mounted into a service.
@@ -100,7 +100,7 @@ func fileVolume(
 		if _, err := os.Stat(object.File); err != nil {
 			return v, fmt.Errorf("the config or secret %s (%w)", ref.Source, err)
 		}
-		opened.AddSecret(object.File)
+		inputfile.NoteSecret(object.File)
 	}
 	return v, nil
 }

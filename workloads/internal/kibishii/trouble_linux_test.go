@@ -16,7 +16,7 @@ import (
 	"github.com/moby/sys/reexec"
 	"golang.org/x/sys/unix"
 
-	"github.com/reckon-bench/reckon/internal/testing/unmet"
+	"github.com/reckon-bench/reckon/internal/testing/testenv"
 	"github.com/reckon-bench/reckon/workloads/internal/uncached"
 )
 
@@ -25,7 +25,7 @@ func mounted(t *testing.T, size string, attributes int) *testTree {
 	t.Helper()
 	fsys, err := unix.Fsopen("tmpfs", unix.FSOPEN_CLOEXEC)
 	if errors.Is(err, unix.EPERM) || errors.Is(err, unix.ENOSYS) {
-		unmet.Skip(t, "the right to mount: ", err)
+		testenv.Skip(t, "the right to mount: ", err)
 	}
 	tree := &testTree{T: t}
 	tree.must(err)
@@ -61,7 +61,7 @@ func TestFullDisk(t *testing.T) {
 func TestFullDevice(t *testing.T) {
 	f, err := os.OpenFile("/dev/full", os.O_WRONLY, 0)
 	if err != nil {
-		unmet.Skip(t, "there is no /dev/full: ", err)
+		testenv.Skip(t, "there is no /dev/full: ", err)
 	}
 	defer f.Close()
 	if err := writeAt(int(f.Fd()), []byte("x"), 0); !errors.Is(err, unix.ENOSPC) {

@@ -19,7 +19,7 @@ import (
 	"strings"
 
 	"github.com/reckon-bench/reckon/internal/syntax/markdown"
-	"github.com/reckon-bench/reckon/internal/syntax/noun"
+	"github.com/reckon-bench/reckon/internal/syntax/wording"
 	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/results/compare"
 	"github.com/reckon-bench/reckon/results/compare/plots"
@@ -325,9 +325,9 @@ func maxCountCell(runs []trial, number func(trial) int) string {
 	case affected == 0:
 		return "0"
 	case affected == 1:
-		return fmt.Sprintf("%s in 1 of %s", amount.Count(largest), noun.Count(known, "run"))
+		return fmt.Sprintf("%s in 1 of %s", amount.Count(largest), wording.Count(known, "run"))
 	}
-	return fmt.Sprintf("up to %s in %d of %s", amount.Count(largest), affected, noun.Count(known, "run"))
+	return fmt.Sprintf("up to %s in %d of %s", amount.Count(largest), affected, wording.Count(known, "run"))
 }
 
 // drawOutages draws the outages of the stores with their default settings, while some members are up.

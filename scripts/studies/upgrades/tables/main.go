@@ -20,9 +20,9 @@ import (
 	"golang.org/x/mod/semver"
 
 	"github.com/reckon-bench/reckon/internal/machine/directory"
-	"github.com/reckon-bench/reckon/internal/run/etcdupgrade"
+	"github.com/reckon-bench/reckon/internal/run/etcdrules"
 	"github.com/reckon-bench/reckon/internal/syntax/markdown"
-	"github.com/reckon-bench/reckon/internal/syntax/noun"
+	"github.com/reckon-bench/reckon/internal/syntax/wording"
 	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/results"
@@ -46,10 +46,10 @@ func (u upgrade) rowLabel() string {
 	if u.isDowngrade() {
 		return u.from + " back to " + u.to
 	}
-	if minimum := etcdupgrade.Minimum(u.from, u.to); minimum != "" {
+	if minimum := etcdrules.UpgradeMinimum(u.from, u.to); minimum != "" {
 		return u.from + " to " + u.to + " (**unsupported**: " + minimum + " first)"
 	}
-	if !etcdupgrade.SupportsAuth(u.from, u.to) {
+	if !etcdrules.UpgradeSupportsAuth(u.from, u.to) {
 		return u.from + " to " + u.to + " (**unsupported** with auth)"
 	}
 	return u.from + " to " + u.to
@@ -243,7 +243,7 @@ func failureNotes(cell string, runs []upgrade) (text string) {
 		}
 	}
 	for _, why := range slices.Sorted(maps.Keys(times)) {
-		text += fmt.Sprintf("\n**%s**, in %d of %s: %s.\n", cell, times[why], noun.Count(len(runs), "run"), why)
+		text += fmt.Sprintf("\n**%s**, in %d of %s: %s.\n", cell, times[why], wording.Count(len(runs), "run"), why)
 	}
 	return text
 }

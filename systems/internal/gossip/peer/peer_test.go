@@ -12,7 +12,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/reckon-bench/reckon/internal/testing/loopback"
+	"github.com/reckon-bench/reckon/internal/testing/testenv"
 )
 
 // inbox returns a transport that keeps what it receives.
@@ -76,7 +76,7 @@ func TestCarries(t *testing.T) {
 // TestComesBack: a member that was away is reached again, at its address.
 func TestComesBack(t *testing.T) {
 	a, _ := inbox(t, "127.0.0.1:0")
-	address := loopback.Net(t) + "1:7000" // which nobody else gets meanwhile
+	address := testenv.LoopbackNet(t) + "1:7000" // which nobody else gets meanwhile
 	b, got := inbox(t, address)
 	reaches(t, a, address, got, "one")
 	b.Close()

@@ -7,7 +7,7 @@ import (
 	"os/exec"
 	"testing"
 
-	"github.com/reckon-bench/reckon/internal/testing/unmet"
+	"github.com/reckon-bench/reckon/internal/testing/testenv"
 	"github.com/reckon-bench/reckon/workloads/data/draw"
 	"github.com/reckon-bench/reckon/workloads/data/stream"
 )
@@ -70,7 +70,7 @@ func TestGzipAgreesWithTheProgram(t *testing.T) {
 	cmd.Stdin = bytes.NewReader(b)
 	out, err := cmd.Output()
 	if err != nil {
-		unmet.Skip(t, "no gzip here: ", err)
+		testenv.Skip(t, "no gzip here: ", err)
 	}
 	ratio, err := Codec{"gzip", 6}.Ratio(b)
 	if err != nil {

@@ -13,7 +13,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/reckon-bench/reckon/internal/testing/unmet"
+	"github.com/reckon-bench/reckon/internal/testing/testenv"
 	"github.com/reckon-bench/reckon/workloads/data/damage"
 	"github.com/reckon-bench/reckon/workloads/data/disk"
 	"github.com/reckon-bench/reckon/workloads/data/draw"
@@ -33,10 +33,10 @@ type scene struct {
 func newScene(t *testing.T, o expect.Options) *scene {
 	t.Helper()
 	if os.Geteuid() != 0 {
-		unmet.Skip(t, "root, to mount")
+		testenv.Skip(t, "root, to mount")
 	}
 	if f, err := os.OpenFile(fuseDevice, os.O_RDWR, 0); err != nil {
-		unmet.Skip(t, "FUSE: ", err)
+		testenv.Skip(t, "FUSE: ", err)
 	} else {
 		f.Close()
 	}
@@ -85,7 +85,7 @@ func (s *scene) at(parts ...string) string {
 func (s *scene) run(dir string, env []string, name string, args ...string) {
 	s.t.Helper()
 	if _, err := exec.LookPath(name); err != nil {
-		unmet.Skip(s.t, name)
+		testenv.Skip(s.t, name)
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 	defer cancel()

@@ -17,7 +17,7 @@ import (
 
 	clientv3 "go.etcd.io/etcd/client/v3"
 
-	"github.com/reckon-bench/reckon/internal/testing/loopback"
+	"github.com/reckon-bench/reckon/internal/testing/testenv"
 	"github.com/reckon-bench/reckon/workloads/internal/kibishii"
 )
 
@@ -32,7 +32,7 @@ func newDetachableCluster(t *testing.T) (c *cluster, detach func()) {
 		t.Skip("it waits for timeouts and leases")
 	}
 	t.Parallel()
-	c = &cluster{t: t, host: loopback.Net(t), dir: t.TempDir()}
+	c = &cluster{t: t, host: testenv.LoopbackNet(t), dir: t.TempDir()}
 	address := func(i, port int) string { return fmt.Sprintf("%s%d:%d", c.host, i+1, port) }
 	connected, detach := context.WithCancel(t.Context())
 	var detachableID atomic.Value // as in the requests of peers

@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/reckon-bench/reckon/internal/testing/unmet"
+	"github.com/reckon-bench/reckon/internal/testing/testenv"
 )
 
 // TestShellCallers: callers of the original's kind, which are shell scripts with Debian's etcdctl and
@@ -22,7 +22,7 @@ func TestShellCallers(t *testing.T) {
 	}
 	for _, tool := range []string{"etcdctl", "jq"} {
 		if _, err := exec.LookPath(tool); err != nil {
-			unmet.Skip(t, "callers of the original's kind (Debian has them in etcd-client and jq): ", err)
+			testenv.Skip(t, "callers of the original's kind (Debian has them in etcd-client and jq): ", err)
 		}
 	}
 	c := newCluster(t, 1)

@@ -1,0 +1,93 @@
+package launch
+
+import (
+	"crypto/sha256"
+	"encoding/json"
+	"fmt"
+	"maps"
+	"os"
+	"slices"
+	"strings"
+
+	"github.com/spf13/pflag"
+
+	"github.com/reckon-bench/reckon/internal/machine/inputfile"
+	"github.com/reckon-bench/reckon/internal/result/inputs"
+	"github.com/reckon-bench/reckon/reckon/parts"
+)
+
+const originFlag = "origin"
+
+// BindOrigin declares the hidden flag by which reckon passes an origin to the runs that it starts.
+func BindOrigin(fs *pflag.FlagSet, o *parts.Origin) {
+	fs.Func(originFlag, "for reckon's own use", func(s string) error { return json.Unmarshal([]byte(s), o) })
+	fs.Lookup(originFlag).Hidden = true
+}
+
+// OriginArgument returns the argument that passes the origin to a run.
+func OriginArgument(o parts.Origin) string {
+	b, _ := json.Marshal(o) // it has only strings and booleans
+	return "--" + originFlag + "=" + string(b)
+}
+
+// fileValue remembers the argument of a flag that replaces a file's name by its content.
+type fileValue struct {
+	pflag.Value
+	argument string
+}
+
+func (v *fileValue) Set(s string) error {
+	v.argument = s
+	return v.Value.Set(s)
+}
+
+// TrackFiles makes the flags that take one file remember its name, for Complete.
+func TrackFiles(fs *pflag.FlagSet) {
+	fs.VisitAll(func(f *pflag.Flag) {
+		_, isList := f.Value.(pflag.SliceValue)
+		takesFile := strings.HasSuffix(strings.ToLower(f.Value.Type()), "file") || f.Name == "etcd-config"
+		if takesFile && !isList {
+			f.Value = &fileValue{Value: f.Value}
+		}
+	})
+}
+
+// CompleteOrigin adds to the origin the files that the parsed flags named, and those that planning opened. It keeps those
+// that the origin has.
+func CompleteOrigin(o parts.Origin, fs *pflag.FlagSet) parts.Origin {
+	files := map[string]parts.InputFile{}
+	given := parts.Flags{}
+	fs.Visit(func(f *pflag.Flag) {
+		given[f.Name] = parts.FlagValues(f)
+		if v, ok := f.Value.(*fileValue); ok {
+			if file, ok := describeFile(v.argument); ok {
+				files[f.Name] = file
+			}
+		}
+	})
+	if len(files) > 0 && o.Files == nil {
+		o.Files = files
+	}
+	public, secret := inputfile.Opened()
+	secret = slices.AppendSeq(secret, maps.Keys(o.Withheld)) // OriginArgument passes only their names
+	inputs.Record(&o, append(public, inputs.FileValues(given)...), secret)
+	return o
+}
+
+// maxHashedBytes leaves out snapshots, which are hashed when they are prepared.
+const maxHashedBytes = 32 << 20
+
+// describeFile returns the file of that name. It reports false for anything else, such as content that was given inline.
+func describeFile(name string) (parts.InputFile, bool) {
+	file := parts.InputFile{Name: name}
+	info, err := os.Stat(name)
+	if err != nil || !info.Mode().IsRegular() {
+		return file, false
+	}
+	if info.Size() > maxHashedBytes {
+		return file, true
+	}
+	content, err := os.ReadFile(name)
+	file.SHA256 = fmt.Sprintf("%x", sha256.Sum256(content))
+	return file, err == nil
+}

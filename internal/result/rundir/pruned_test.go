@@ -1,0 +1,122 @@
+package rundir
+
+import (
+	"bytes"
+	"errors"
+	"os"
+	"strings"
+	"testing"
+
+	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/results"
+)
+
+func must(t *testing.T, errs ...error) {
+	t.Helper()
+	if err := errors.Join(errs...); err != nil {
+		t.Fatal(err)
+	}
+}
+
+// record returns a summarised run that has every file of a record.
+func record(t *testing.T, killed bool) *results.Dir {
+	dir, err := results.Create(t.TempDir() + "/run")
+	must(t, err)
+	for range 3 {
+		must(t, dir.Op(history.Op{}), dir.Change(history.Change{}), dir.Pass(history.Pass{}), dir.Notices([]byte("{}")))
+	}
+	must(t, dir.Event(history.Event{Kind: history.Struck}), dir.Event(history.NewPhase("load")))
+	s := results.Summary{Ops: results.Ops{Offered: 3}, Phases: []results.PhaseAt{{Name: "load"}}}
+	if !killed {
+		must(t, dir.Event(history.NewDone(history.Counts{Ops: 3, Changes: 3, Passes: 3, Notices: 3})),
+			dir.Event(history.Event{Kind: history.Captured}))
+		s.Ops.Offered = 1
+		s.Captured = []results.Captured{{}}
+		s.Phases = append(s.Phases, results.PhaseAt{Name: "done"})
+	}
+	must(t, dir.Close(), dir.WriteSummary(s))
+	return dir
+}
+
+func TestEveryLossIsNamed(t *testing.T) {
+	for killed, files := range map[bool][]string{
+		false: {results.OpsFile, results.EventsFile, results.ChangesFile, results.PassesFile, results.WatchesFile},
+		true:  {results.OpsFile, results.EventsFile},
+	} {
+		dir := record(t, killed)
+		for _, name := range files {
+			whole, err := os.ReadFile(dir.Path(name))
+			must(t, err, CheckRecord(dir))
+			wantError := func(text string) {
+				t.Helper()
+				if err := CheckRecord(dir); !errors.Is(err, ErrPruned) || !strings.HasSuffix(err.Error(), text) {
+					t.Fatalf("killed %t: got %v, want %q", killed, err, text)
+				}
+			}
+			lastLine := bytes.LastIndexByte(bytes.TrimSpace(whole), '\n') + 1
+			for _, size := range []int{len(whole) - 2, lastLine, lastLine / 2, 0} {
+				must(t, os.Truncate(dir.Path(name), int64(size)))
+				wantError(name + " is truncated")
+			}
+			must(t, os.Remove(dir.Path(name)))
+			wantError(name + " is missing")
+			must(t, dir.WriteFile(name, whole), CheckRecord(dir))
+		}
+	}
+}
+
+func TestUnneededFilesAndRunsWithoutSummariesAreAccepted(t *testing.T) {
+	dir := record(t, false)
+	must(t, os.Remove(dir.Path(results.ChangesFile)), CheckRecord(dir, results.ChangesFile))
+	must(t, os.Remove(dir.Path(results.SummaryFile)), CheckRecord(dir))
+}
+
+func TestDamagedSummaryHidesNoLoss(t *testing.T) {
+	dir := record(t, false)
+	must(t, os.Truncate(dir.Path(results.SummaryFile), 9), CheckRecord(dir), os.Remove(dir.Path(results.ChangesFile)))
+	if err := CheckRecord(dir); !errors.Is(err, ErrPruned) {
+		t.Errorf("got %v, want %v", err, ErrPruned)
+	}
+}
+
+func TestOtherLinesThanTheSummaryHadAreNamed(t *testing.T) {
+	same := func(b []byte) []byte { return b }
+	doubled := func(b []byte) []byte { return bytes.Repeat(b, 2) }
+	gap := func(b []byte) []byte { return b[bytes.IndexByte(b, '\n')+1:] }
+	crlf := func(b []byte) []byte { return bytes.ReplaceAll(b, []byte("\n"), []byte("\r\n")) }
+	for _, tc := range []struct {
+		name            string
+		killed          bool
+		summarised, now func([]byte) []byte
+		wantKept        bool
+	}{
+		{"intact", false, same, same, false},
+		{"CRLF", false, same, crlf, false},
+		{"gap", false, same, gap, true},
+		{"doubled", false, same, doubled, true},
+		{"gap in a killed run", true, same, gap, true},
+		{"summarised while it ran", true, gap, same, false},
+	} {
+		dir := record(t, tc.killed)
+		for _, file := range recordFiles {
+			err := checkEdited(t, dir, file, tc.summarised, tc.now)
+			if got := errors.Is(err, ErrPruned); got != tc.wantKept || (got && !strings.Contains(err.Error(), file)) {
+				t.Errorf("%s, %s: got %v, want an error that names the file: %t", tc.name, file, err, tc.wantKept)
+			}
+		}
+	}
+	if err := checkEdited(t, record(t, false), results.OpsFile, gap, same); err != nil {
+		t.Errorf("a repaired copy: got %v, want no error", err)
+	}
+}
+
+// checkEdited summarises the run with one edit of the file, checks it with another, and restores the file.
+func checkEdited(t *testing.T, dir *results.Dir, file string, summarised, now func([]byte) []byte) error {
+	whole, err := os.ReadFile(dir.Path(file))
+	must(t, err, dir.WriteFile(file, summarised(whole)))
+	defer func() { must(t, dir.WriteFile(file, whole)) }()
+	s, err := dir.ReadSummary()
+	s.RecordLines = CountLines(dir)
+	must(t, err, dir.WriteSummary(s), dir.WriteFile(file, now(whole)))
+	return CheckRecord(dir)
+}

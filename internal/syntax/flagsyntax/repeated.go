@@ -1,0 +1,114 @@
+package flagsyntax
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/spf13/pflag"
+
+	"github.com/reckon-bench/reckon/reckon/text"
+)
+
+// A SyntaxWarner is a flag's value that warns of how it was written. Its String has no trace of that.
+type SyntaxWarner interface {
+	SyntaxWarnings() []string
+}
+
+// annotation holds a flag's warnings. Unlike its value, that can still be found after others have wrapped the value.
+const annotation = "warnings"
+
+// TrackRepeats makes --netem and the flags that begin with --fault collect their warnings as they are set.
+func TrackRepeats(fs *pflag.FlagSet) {
+	fs.VisitAll(func(f *pflag.Flag) {
+		_, isList := f.Value.(pflag.SliceValue)
+		if isList || (f.Name != "netem" && !strings.HasPrefix(f.Name, "fault")) {
+			return
+		}
+		if f.Annotations == nil {
+			f.Annotations = map[string][]string{} // now, so that copies of the flag share it
+		}
+		tracked := &trackedValue{Value: f.Value, flag: f}
+		if c, ok := f.Value.(chooser); ok {
+			f.Value = trackedChoice{tracked, c}
+		} else {
+			f.Value = tracked
+		}
+	})
+}
+
+// Warnings returns the warnings of the tracked flags.
+func Warnings(fs *pflag.FlagSet) (all []string) {
+	fs.VisitAll(func(f *pflag.Flag) { all = append(all, f.Annotations[annotation]...) })
+	return all
+}
+
+type chooser interface{ Choices() []string }
+
+// A trackedChoice keeps the choices for help and completion.
+type trackedChoice struct {
+	*trackedValue
+	chooser
+}
+
+type trackedValue struct {
+	pflag.Value
+	flag    *pflag.Flag
+	earlier []argument
+}
+
+// An argument is a value as it was typed, and as the flag prints it: 60 and 1m0s.
+type argument struct{ typed, canonical string }
+
+func (v *trackedValue) Set(s string) error {
+	if err := v.Value.Set(s); err != nil {
+		return err
+	}
+	last := argument{s, v.String()}
+	var warnings []string
+	v.earlier = slices.DeleteFunc(v.earlier, func(a argument) bool { return a.canonical == last.canonical })
+	if len(v.earlier) > 0 {
+		warnings = append(warnings, warning(v.flag.Name, v.earlier, last))
+	}
+	if w, ok := v.Value.(SyntaxWarner); ok {
+		warnings = append(warnings, w.SyntaxWarnings()...)
+	}
+	v.earlier = append(v.earlier, last)
+	v.flag.Annotations[annotation] = warnings
+	return nil
+}
+
+// maxShown is how many characters of a value a warning quotes.
+const maxShown = 200
+
+// warning says that the last value of the flag replaces the earlier ones, and how to have them all.
+func warning(flag string, lost []argument, last argument) string {
+	advice := "for several faults, write a timeline such as --faults 'leader at=5s for=5s; pause at=20s for=5s'"
+	switch flag {
+	case "faults":
+		advice = joinAdvice(append(slices.Clone(lost), last))
+	case "netem", "fault-netem":
+		advice = fmt.Sprintf("put all options into one line, such as --%s 'delay 80ms loss 1%%'", flag)
+	case "fault-target", "fault-from", "fault-to":
+		advice = fmt.Sprintf("for several hosts, write a list such as --%s n1,n2", flag)
+	}
+	replaced := fmt.Sprintf("%q", text.Line(lost[0].typed, maxShown))
+	if len(lost) > 1 {
+		replaced += fmt.Sprintf(" and %d more", len(lost)-1)
+	}
+	return fmt.Sprintf("--%s is given more than once, so %q replaces %s; %s",
+		flag, text.Line(last.typed, maxShown), replaced, advice)
+}
+
+// joinAdvice says how to make one schedule of several.
+func joinAdvice(schedules []argument) string {
+	var lines []string
+	for _, s := range schedules {
+		mayBeFile := !strings.Contains(s.typed, "=")
+		if mayBeFile || len(s.typed) > maxShown || strings.ContainsAny(s.typed, "\n'{") {
+			return "put all entries into one file, or separate them with semicolons"
+		}
+		lines = append(lines, strings.TrimRight(s.typed, "; "))
+	}
+	return fmt.Sprintf("for all of them, write --faults '%s'", strings.Join(lines, "; "))
+}
