@@ -21,8 +21,8 @@ import (
 	"github.com/reckon-bench/reckon/reckon/internal/clusterstate"
 	"github.com/reckon-bench/reckon/reckon/internal/conductor"
 	"github.com/reckon-bench/reckon/reckon/internal/driver"
+	"github.com/reckon-bench/reckon/reckon/internal/driverpool"
 	"github.com/reckon-bench/reckon/reckon/internal/finals"
-	"github.com/reckon-bench/reckon/reckon/internal/fleet"
 	"github.com/reckon-bench/reckon/reckon/internal/journal"
 	"github.com/reckon-bench/reckon/reckon/internal/load"
 	"github.com/reckon-bench/reckon/reckon/internal/testbed"
@@ -55,7 +55,7 @@ type Stay struct {
 
 	journal   *journal.Journal
 	aborter   *journal.Aborter
-	fleet     *fleet.Fleet
+	drivers   *driverpool.Pool
 	monitor   *clusterstate.Monitor
 	account   account
 	marks     marks
@@ -76,7 +76,7 @@ func (s *Stay) Run(ctx context.Context, rec reckon.Recorder, watch func(journal.
 	s.aborter.Journal = s.journal
 	s.leaders.record = s.journal.Event
 	s.marks.journal, s.marks.silent = s.journal, s.monitor.Silent
-	s.fleet = fleet.New(fleet.Config{
+	s.drivers = driverpool.New(driverpool.Config{
 		Plan: s.Plan, Epoch: mono.Epoch(), Log: rec.Log,
 		Sink:         sink{conductor.Sink{Journal: s.journal, Monitor: s.monitor}, s},
 		RunInProcess: func(in io.Reader, out io.Writer) { driver.RunInProcess(in, out, s.Plan.Parts, s.dial(http2)) },
@@ -101,7 +101,7 @@ func (s *Stay) Run(ctx context.Context, rec reckon.Recorder, watch func(journal.
 	s.account.end()
 	stop()
 	background.Wait()
-	s.fleet.Close()
+	s.drivers.Close()
 	s.marks.seal()
 	s.journal.Done()
 	if s.unwelcome.Load() {
@@ -113,7 +113,7 @@ func (s *Stay) Run(ctx context.Context, rec reckon.Recorder, watch func(journal.
 // steps returns those that are special to a cluster of others.
 func (s *Stay) steps() *conductor.Run {
 	return &conductor.Run{
-		Plan: s.Plan, Journal: s.journal, Aborter: s.aborter, Fleet: s.fleet,
+		Plan: s.Plan, Journal: s.journal, Aborter: s.aborter, Drivers: s.drivers,
 		Before: []func(context.Context) error{s.ready, s.preload}, During: s.watch,
 		MustStopRequests: s.unwelcome.Load, Settled: s.settled, NotServing: s.monitor.NotServing,
 		Reads: func() finals.Config {
@@ -143,10 +143,10 @@ func (s *Stay) ready(ctx context.Context) error {
 	if err := s.await(ctx, clusterstate.View.AllReady); err != nil {
 		return err
 	}
-	if err := s.fleet.Start(); err != nil {
+	if err := s.drivers.Start(); err != nil {
 		return err
 	}
-	return s.fleet.Ready(ctx)
+	return s.drivers.Ready(ctx)
 }
 
 // preload follows the store's changes, and has the load driver write what must be in it.
@@ -155,7 +155,7 @@ func (s *Stay) preload(ctx context.Context) error {
 	if err := s.account.begin(ctx, s); err != nil {
 		return err
 	}
-	return s.fleet.Preload(ctx)
+	return s.drivers.Preload(ctx)
 }
 
 // watch looks after the cluster while people, or the commands that they gave, make faults.

@@ -11,11 +11,11 @@ func (r *run) createCertificates() error {
 	if err != nil {
 		return err
 	}
-	if r.fleet.Certificates, err = r.bed.Certify(dir); err != nil {
+	if r.drivers.Certificates, err = r.bed.Certify(dir); err != nil {
 		return err
 	}
 	for _, s := range []reckon.System{r.plan.System, r.plan.Next} {
-		reckon.Trust(s, r.fleet.Certificates, reckon.Observer)
+		reckon.Trust(s, r.drivers.Certificates, reckon.Observer)
 	}
 	return nil
 }

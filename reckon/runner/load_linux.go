@@ -21,13 +21,13 @@ func (s *Session) Load(ctx context.Context, p *plan.Plan) error {
 	planCopy := *p
 	planCopy.Members = r.plan.Members // these have their data directories set
 	planCopy.Setting.Spikes = nil     // a session injects no planned fault
-	r.plan, r.conductor.Plan, r.fleet.Plan = &planCopy, &planCopy, &planCopy
-	if err := r.fleet.Start(); err != nil {
+	r.plan, r.conductor.Plan, r.drivers.Plan = &planCopy, &planCopy, &planCopy
+	if err := r.drivers.Start(); err != nil {
 		return err
 	}
 	readyCtx, cancel := context.WithTimeout(ctx, p.Bounds.Ready)
 	defer cancel()
-	if err := r.fleet.Ready(readyCtx); err != nil {
+	if err := r.drivers.Ready(readyCtx); err != nil {
 		return err
 	}
 	if err := r.preload(ctx); err != nil {
@@ -42,9 +42,9 @@ func (s *Session) Load(ctx context.Context, p *plan.Plan) error {
 func (s *Session) EndLoad(ctx context.Context) (healed string, err error) {
 	r := s.run
 	r.journal.Event(history.NewInterrupted("at the prompt, where faults are made by hand"))
-	r.fleet.Stop()
+	r.drivers.Stop()
 	r.journal.Phase("drain")
-	if err := r.fleet.Await(ctx); err != nil {
+	if err := r.drivers.Await(ctx); err != nil {
 		return "", err
 	}
 	healCtx, cancel := context.WithTimeout(ctx, r.plan.Bounds.Settle+plan.CollectBound)

@@ -92,7 +92,7 @@ func (r *run) awaitCondition(ctx context.Context, c trigger.Condition, bound tim
 func (r *run) endsEarly(ctx context.Context) bool {
 	app, ok := r.workers.holder().(appstate.Target)
 	if ok = ok && app.AwaitLoadEnd(ctx); ok {
-		r.fleet.Stop()
+		r.drivers.Stop()
 	}
 	return ok
 }

@@ -17,8 +17,8 @@
 //	session_linux.go    the prompt; load_linux.go has its load
 //
 // The parts that they use are in reckon/internal: testbed (hosts, links and disks), cluster (members, and what
-// faults do to them), nemesis (fault scheduling), links (partitions and their verification), fleet and driver
-// (the load), journal (the record).
+// faults do to them), nemesis (fault scheduling), links (partitions and their verification), driverpool and
+// driver (the load), journal (the record).
 //
 // # Another step after the load
 //
@@ -54,8 +54,8 @@ import (
 	"github.com/reckon-bench/reckon/reckon/internal/clusterstate"
 	"github.com/reckon-bench/reckon/reckon/internal/conductor"
 	"github.com/reckon-bench/reckon/reckon/internal/detect"
+	"github.com/reckon-bench/reckon/reckon/internal/driverpool"
 	"github.com/reckon-bench/reckon/reckon/internal/finals"
-	"github.com/reckon-bench/reckon/reckon/internal/fleet"
 	"github.com/reckon-bench/reckon/reckon/internal/journal"
 	"github.com/reckon-bench/reckon/reckon/internal/links"
 	"github.com/reckon-bench/reckon/reckon/internal/load"
@@ -100,7 +100,7 @@ func Run(ctx context.Context, p *plan.Plan, rec reckon.Recorder, watch func(Prog
 // newConductor returns the steps of a cluster that reckon starts.
 func (r *run) newConductor() *conductor.Run {
 	return &conductor.Run{
-		Plan: r.plan, Journal: r.journal, Aborter: r.aborter, Fleet: r.fleet,
+		Plan: r.plan, Journal: r.journal, Aborter: r.aborter, Drivers: r.drivers,
 		Before: []func(context.Context) error{
 			r.build, r.probeLinks, r.observeApplication, r.start, r.awaitReady,
 			r.preferLeader, r.launchWorkers, r.preload, r.moveLeader,
@@ -149,7 +149,7 @@ type run struct {
 	bed       *testbed.Testbed
 	prober    *links.Prober
 	verifier  *links.Verifier
-	fleet     *fleet.Fleet
+	drivers   *driverpool.Pool
 	workers   workers
 	collector changeCollector
 
@@ -182,7 +182,7 @@ func newRun(ctx context.Context, p *plan.Plan, rec reckon.Recorder, watch func(P
 		Plan: p, Clock: mono, Event: r.journal.Event, Fatal: r.aborter.Fatal, Log: rec.Log, Packets: &packets,
 	})
 	r.monitor = clusterstate.NewMonitor(reckon.ServingOf(p.System), p.Options.FailureTimeout)
-	r.fleet = fleet.New(fleet.Config{
+	r.drivers = driverpool.New(driverpool.Config{
 		Plan: p, Epoch: mono.Epoch(), Hosts: r.bed.Hosts, Log: rec.Log,
 		Sink: conductor.Sink{Journal: r.journal, Monitor: r.monitor},
 	})
@@ -233,7 +233,7 @@ func (r *run) start(ctx context.Context) error {
 	if err := r.startMembers(ctx); err != nil {
 		return err
 	}
-	return r.fleet.Start()
+	return r.drivers.Start()
 }
 
 // startMembers starts the members, and samples their status from then on.
@@ -284,7 +284,7 @@ func (r *run) assembleCluster() {
 	r.administrator = administrator.New(administrator.Config{
 		Cluster: r.cluster, Next: r.plan.Next, Hosts: r.bed.Hosts,
 		Newest: r.collector.newest.Load, Skip: r.skipToRevision,
-		Certificates: r.fleet.Certificates, Clients: r.plan.Setting.Clients, Scratch: r.journal.Scratch,
+		Certificates: r.drivers.Certificates, Clients: r.plan.Setting.Clients, Scratch: r.journal.Scratch,
 	})
 	r.detector = &detect.Detector{
 		System: r.plan.System, Members: r.plan.Members, Clock: r.journal.Clock, Dial: r.dial,
@@ -308,7 +308,7 @@ func (r *run) awaitReady(ctx context.Context) error {
 	if err := reckon.Initialize(ctx, r.plan.System, first, r.bed.Hosts[first.Name].Dial); err != nil {
 		return err
 	}
-	return withMTU(ctx, r.plan.Links, r.fleet.Ready(ctx))
+	return withMTU(ctx, r.plan.Links, r.drivers.Ready(ctx))
 }
 
 // preload makes the drivers write the keys that must exist before the load.
@@ -317,7 +317,7 @@ func (r *run) preload(ctx context.Context) error {
 	keys, _ := r.plan.PreloadSize()
 	defer r.journal.ReportOps("preload", keys, "keys written")()
 	r.followChanges()
-	return blameMTU(r.plan.Links, r.fleet.Preload(ctx))
+	return blameMTU(r.plan.Links, r.drivers.Preload(ctx))
 }
 
 // injectFaults runs the nemesis during the load, together with the workers and periodic maintenance.
@@ -373,7 +373,7 @@ func (r *run) finish(err error) error {
 	}
 	r.bed.Stop()
 	r.background.Wait()
-	r.fleet.Close()
+	r.drivers.Close()
 	r.journal.Done()
 	teardownErr := errors.Join(r.bed.EndCapture(), r.bed.Close())
 	if recordErr := r.journal.Err(); teardownErr != nil || recordErr != nil {

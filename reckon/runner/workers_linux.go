@@ -43,7 +43,7 @@ func (r *run) launchWorkers(ctx context.Context) (err error) {
 // workerEnv returns the environment in which the workers are launched.
 func (r *run) workerEnv() reckon.Env {
 	e := reckon.Env{
-		Setting: r.plan.Setting, Members: r.plan.Members, Clock: r.journal.Clock, Certificates: r.fleet.Certificates,
+		Setting: r.plan.Setting, Members: r.plan.Members, Clock: r.journal.Clock, Certificates: r.drivers.Certificates,
 		Start: r.startWorker, Log: r.workerLog, Dial: r.dial, Leader: r.promiseLeader,
 		Redirect: func(host string, all []reckon.Redirect) error { return firewall.Redirect(r.bed.Hosts[host], all) },
 		Scratch:  r.journal.Scratch, Pass: r.journal.Pass, Event: r.journal.Event,

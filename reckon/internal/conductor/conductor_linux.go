@@ -18,8 +18,8 @@ import (
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/internal/clusterstate"
+	"github.com/reckon-bench/reckon/reckon/internal/driverpool"
 	"github.com/reckon-bench/reckon/reckon/internal/finals"
-	"github.com/reckon-bench/reckon/reckon/internal/fleet"
 	"github.com/reckon-bench/reckon/reckon/internal/journal"
 	"github.com/reckon-bench/reckon/reckon/plan"
 )
@@ -32,7 +32,7 @@ type Run struct {
 	Plan    *plan.Plan
 	Journal *journal.Journal
 	Aborter *journal.Aborter
-	Fleet   *fleet.Fleet
+	Drivers *driverpool.Pool
 
 	// Before lists the steps that prepare the cluster, the drivers and the data, in order.
 	Before []func(context.Context) error
@@ -157,19 +157,19 @@ func (r *Run) load(ctx context.Context) error {
 	}
 	loadCtx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	r.Fleet.OnDeath(loadCtx, cancel)
+	r.Drivers.OnDeath(loadCtx, cancel)
 
 	after := r.During(loadCtx, start, start+r.Plan.Options.Duration)
 	if ctx.Err() != nil && r.Aborter.Err() == nil {
 		r.Journal.Event(history.NewInterrupted(journal.InterruptReason(ctx)))
 	}
 	if loadCtx.Err() != nil {
-		r.Fleet.Stop()
+		r.Drivers.Stop()
 	}
 	r.Journal.Phase("drain")
 	healed := make(chan error, 1)
 	go func() { healed <- after.Heal(context.WithoutCancel(ctx)) }()
-	err = r.Fleet.Await(context.WithoutCancel(ctx))
+	err = r.Drivers.Await(context.WithoutCancel(ctx))
 	cancel()
 	return errors.Join(err, <-healed, after.Wait())
 }
@@ -179,7 +179,7 @@ func (r *Run) Begin() (start time.Duration, err error) {
 	r.loaded = true
 	start = r.Journal.Clock.Now() + startDelay
 	r.Journal.BeginLoad(start, start+r.Plan.Options.Duration)
-	return start, r.Fleet.Load(start)
+	return start, r.Drivers.Load(start)
 }
 
 // LoadStarted reports whether the load has begun.
@@ -203,7 +203,7 @@ func (r *Run) settle(ctx, run context.Context) (settled bool, err error) {
 		r.Aborter.Fatal(err)
 		cancel()
 	}
-	if err := r.Fleet.Settle(settleCtx, died); err != nil {
+	if err := r.Drivers.Settle(settleCtx, died); err != nil {
 		return false, err
 	}
 	outcome, err := r.Settled(settleCtx)
@@ -259,7 +259,7 @@ func (r *Run) stopObservers(run context.Context) error {
 		unregister := context.AfterFunc(run, func() { time.AfterFunc(r.Plan.Timeouts().Poll, cancel) })
 		defer unregister()
 	}
-	if err := r.Fleet.StopObservers(ctx); !errors.Is(err, context.Canceled) {
+	if err := r.Drivers.StopObservers(ctx); !errors.Is(err, context.Canceled) {
 		return err
 	}
 	if r.Aborter.Err() == nil {

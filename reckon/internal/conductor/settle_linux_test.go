@@ -16,8 +16,8 @@ import (
 	"github.com/reckon-bench/reckon/reckon/capture"
 	"github.com/reckon-bench/reckon/reckon/clock"
 	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/reckon/internal/driverpool"
 	"github.com/reckon-bench/reckon/reckon/internal/finals"
-	"github.com/reckon-bench/reckon/reckon/internal/fleet"
 	"github.com/reckon-bench/reckon/reckon/internal/journal"
 	"github.com/reckon-bench/reckon/reckon/plan"
 )
@@ -75,7 +75,7 @@ func TestRunThatDoesNotSettle(t *testing.T) {
 			verified := false
 			p.Setting.HasTrees = true
 			r := Run{
-				Plan: p, Fleet: fleet.New(fleet.Config{Plan: p}),
+				Plan: p, Drivers: driverpool.New(driverpool.Config{Plan: p}),
 				Journal: journal.New(rec, clock.NewMonotonic(clock.Epoch()), new(capture.Set), func(error) {}),
 				During: func(context.Context, time.Duration, time.Duration) After {
 					return After{Heal: func(context.Context) error { return nil }, Wait: func() error { return nil }}
@@ -133,14 +133,14 @@ func TestInterruptEndsTheWaitForWatches(t *testing.T) {
 	rec := &events{}
 	r := Run{Plan: p, Journal: journal.New(rec, clock.NewMonotonic(clock.Epoch()), new(capture.Set), func(error) {})}
 	r.Aborter = &journal.Aborter{Journal: r.Journal}
-	r.Fleet = fleet.New(fleet.Config{
+	r.Drivers = driverpool.New(driverpool.Config{
 		Plan: p, Log: func(name string) (io.WriteCloser, error) { return os.Create(filepath.Join(t.TempDir(), name)) },
 		RunInProcess: func(in io.Reader, _ io.Writer) { _, _ = io.Copy(io.Discard, in) }, // its watches never catch up
 	})
-	if err := r.Fleet.Start(); err != nil {
+	if err := r.Drivers.Start(); err != nil {
 		t.Fatal(err)
 	}
-	defer r.Fleet.Close()
+	defer r.Drivers.Close()
 	ctx, interrupt := context.WithCancel(t.Context())
 	interrupt()
 	if err := r.stopObservers(ctx); err != nil || len(rec.all) != 1 || !strings.Contains(rec.all[0].Detail, "watches") {

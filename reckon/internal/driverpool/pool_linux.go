@@ -1,6 +1,6 @@
-// Package fleet is the runner's end of the load drivers: it starts one on every client host, sends
+// Package driverpool is the runner's end of the load drivers: it starts one on every client host, sends
 // them commands, and passes on their output.
-package fleet
+package driverpool
 
 import (
 	"bufio"
@@ -39,7 +39,7 @@ type Sink interface {
 	Answered(clusterstate.Answer)
 }
 
-// Config has what a fleet needs from the run.
+// Config has what a pool needs from the run.
 type Config struct {
 	Plan  *plan.Plan
 	Epoch time.Duration // of the run's clock, on CLOCK_MONOTONIC
@@ -53,17 +53,17 @@ type Config struct {
 	RunInProcess func(in io.Reader, out io.Writer)
 }
 
-// A Fleet is the load drivers of a run, one for each client.
-type Fleet struct {
+// A Pool is the load drivers of a run, one for each client.
+type Pool struct {
 	Config
 	drivers []*driverConn
 }
 
-// New returns a fleet without drivers.
-func New(c Config) *Fleet { return &Fleet{Config: c} }
+// New returns a pool without drivers.
+func New(c Config) *Pool { return &Pool{Config: c} }
 
 // Start starts a driver on every client host and gives it its job.
-func (f *Fleet) Start() error {
+func (f *Pool) Start() error {
 	for i, c := range f.Plan.Setting.Clients {
 		d, err := f.start(i, c)
 		if err != nil {
@@ -75,13 +75,13 @@ func (f *Fleet) Start() error {
 }
 
 // Ready waits until every driver is ready.
-func (f *Fleet) Ready(ctx context.Context) error {
+func (f *Pool) Ready(ctx context.Context) error {
 	return f.forEachDriver(func(d *driverConn) error { return d.expect(ctx, "ready") })
 }
 
 // Preload tells the drivers to write the keys that must exist before the load. Each driver enforces its own time limit
 // and reports its progress. The timeout here only catches a driver that hangs.
-func (f *Fleet) Preload(ctx context.Context) error {
+func (f *Pool) Preload(ctx context.Context) error {
 	p := f.Plan
 	ctx, cancel := context.WithTimeout(ctx, p.PreloadLimit()+p.Timeouts().Preload+p.Options.ClientReady+load.Grace)
 	defer cancel()
@@ -90,7 +90,7 @@ func (f *Fleet) Preload(ctx context.Context) error {
 
 // Load tells every driver to begin the load at start, on the run's clock. It returns an error for each driver that has
 // exited.
-func (f *Fleet) Load(start time.Duration) (err error) {
+func (f *Pool) Load(start time.Duration) (err error) {
 	for _, d := range f.drivers {
 		err = errors.Join(err, d.send(fmt.Sprintf("load %d", start)))
 	}
@@ -98,7 +98,7 @@ func (f *Fleet) Load(start time.Duration) (err error) {
 }
 
 // Stop tells every driver to end its load early.
-func (f *Fleet) Stop() {
+func (f *Pool) Stop() {
 	for _, d := range f.drivers {
 		_ = d.send("stop") // an error means that the driver has already ended
 	}
@@ -106,7 +106,7 @@ func (f *Fleet) Stop() {
 
 // OnDeath calls died when a driver ends without having reported that its load is done, until ctx
 // ends.
-func (f *Fleet) OnDeath(ctx context.Context, died func()) {
+func (f *Pool) OnDeath(ctx context.Context, died func()) {
 	for _, d := range f.drivers {
 		go func() {
 			select {
@@ -121,7 +121,7 @@ func (f *Fleet) OnDeath(ctx context.Context, died func()) {
 }
 
 // Await waits for the last operations, and records what each driver reports of its load.
-func (f *Fleet) Await(ctx context.Context) error {
+func (f *Pool) Await(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, f.Plan.Options.OpTimeout+3*load.Grace)
 	defer cancel()
 	return f.forEachDriver(func(d *driverConn) error {
@@ -140,7 +140,7 @@ func (f *Fleet) Await(ctx context.Context) error {
 
 // Settle tells the drivers to probe whether every member serves, until StopObservers is called. It calls died if a
 // driver exits before ctx ends.
-func (f *Fleet) Settle(ctx context.Context, died func(error)) error {
+func (f *Pool) Settle(ctx context.Context, died func(error)) error {
 	for _, d := range f.drivers {
 		if err := d.send("settle"); err != nil {
 			return err
@@ -157,10 +157,10 @@ func (f *Fleet) Settle(ctx context.Context, died func(error)) error {
 }
 
 // StopObservers stops the probes and watches of all drivers, and returns when all their requests have been recorded.
-func (f *Fleet) StopObservers(ctx context.Context) error { return f.commandAll(ctx, "rest", "rested") }
+func (f *Pool) StopObservers(ctx context.Context) error { return f.commandAll(ctx, "rest", "rested") }
 
 // commandAll sends the command to all drivers and waits until each has sent the reply.
-func (f *Fleet) commandAll(ctx context.Context, command, reply string) error {
+func (f *Pool) commandAll(ctx context.Context, command, reply string) error {
 	return f.forEachDriver(func(d *driverConn) error {
 		if err := d.send(command); err != nil {
 			return err
@@ -170,7 +170,7 @@ func (f *Fleet) commandAll(ctx context.Context, command, reply string) error {
 }
 
 // Close ends the drivers.
-func (f *Fleet) Close() {
+func (f *Pool) Close() {
 	for _, d := range f.drivers {
 		d.close()
 	}
@@ -178,7 +178,7 @@ func (f *Fleet) Close() {
 
 // forEachDriver calls do for all drivers concurrently, and returns the error of the first driver that has
 // one.
-func (f *Fleet) forEachDriver(do func(*driverConn) error) error {
+func (f *Pool) forEachDriver(do func(*driverConn) error) error {
 	errs := make([]error, len(f.drivers))
 	var g errgroup.Group
 	for i, d := range f.drivers {
@@ -220,7 +220,7 @@ func newDriverConn(client string, sink Sink, log io.WriteCloser) *driverConn {
 }
 
 // start starts the driver of the i-th client and gives it its job. If that fails, nothing is left open or running.
-func (f *Fleet) start(i int, client string) (*driverConn, error) {
+func (f *Pool) start(i int, client string) (*driverConn, error) {
 	job, err := json.Marshal(driver.Job{
 		Words: f.Plan.Words, Flags: f.Plan.Flags, Setting: f.Plan.Setting, Members: f.Plan.Members,
 		Client: i, Epoch: f.Epoch, Certificates: f.Certificates, Prepared: f.Plan.Prepared,
@@ -245,7 +245,7 @@ func (f *Fleet) start(i int, client string) (*driverConn, error) {
 }
 
 // launch runs the driver, in this process or on its host, and connects d to its input and output.
-func (f *Fleet) launch(d *driverConn) error {
+func (f *Pool) launch(d *driverConn) error {
 	stdin, in, err := os.Pipe()
 	if err != nil {
 		return fmt.Errorf("make a pipe: %w", err)
