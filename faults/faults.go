@@ -13,8 +13,9 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
+
+	"github.com/dustin/go-humanize/english"
 
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/link"
@@ -96,13 +97,7 @@ func degrade(c reckon.Cluster, overlay link.Matrix) action {
 }
 
 // joinNames joins names as a sentence does: "n1, n2 and n3".
-func joinNames(names []string) string {
-	if len(names) < 2 {
-		return strings.Join(names, "")
-	}
-	last := len(names) - 1
-	return strings.Join(names[:last], ", ") + " and " + names[last]
-}
+func joinNames(names []string) string { return english.WordSeries(names, "and") }
 
 // joinHosts is like joinNames, but sorts the hosts first.
 func joinHosts(hosts []string) string { return joinNames(sortedHosts(hosts)) }

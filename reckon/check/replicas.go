@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/dustin/go-humanize/english"
+
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
@@ -122,7 +124,7 @@ func (r revisionHashes) difference() string {
 		same, others = others, same
 	}
 	return fmt.Sprintf("the data of %s differs from that of %s at revision %d",
-		joinWithAnd(same), joinWithAnd(others), r.revision)
+		english.WordSeries(same, "and"), english.WordSeries(others, "and"), r.revision)
 }
 
 func (r revisionHashes) hasAll(members []string) bool {
@@ -155,15 +157,7 @@ func (r revisionHashes) String() string {
 		if len(holders[hash]) > 1 {
 			verb = "have"
 		}
-		parts = append(parts, fmt.Sprintf("%s %s %08x", joinWithAnd(holders[hash]), verb, hash))
+		parts = append(parts, fmt.Sprintf("%s %s %08x", english.WordSeries(holders[hash], "and"), verb, hash))
 	}
 	return fmt.Sprintf("revision %d: %s", r.revision, strings.Join(parts, ", "))
-}
-
-// joinWithAnd formats names as "n1, n2 and n3".
-func joinWithAnd(names []string) string {
-	if len(names) == 1 {
-		return names[0]
-	}
-	return strings.Join(names[:len(names)-1], ", ") + " and " + names[len(names)-1]
 }

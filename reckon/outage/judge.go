@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/reckon-bench/reckon/internal/run/span"
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
@@ -168,8 +169,8 @@ func (l *Load) judgeMember(name string, k *opsByKind, w Window) Part {
 // answer to its next.
 type memberRequests struct {
 	opTimes
-	others marks  // its answers to other operations
-	down   []span // when it did not answer when asked for its status
+	others marks       // its answers to other operations
+	down   []span.Time // when it did not answer when asked for its status
 	// unnamed has the operations that failed and name no member, as when a client program did not answer in time.
 	unnamed          opTimes
 	explainedSilence func(Stretch) time.Duration
@@ -251,10 +252,10 @@ func (q memberRequests) silences(from, to time.Duration) iter.Seq[Stretch] {
 
 // statusFailures returns the spans that overlap the stretch in which the member did not answer status requests. A span
 // that begins while the stretch's closing answer is in transit, and outlasts it, belongs to the next stretch.
-func (q memberRequests) statusFailures(s Stretch) (all []span) {
+func (q memberRequests) statusFailures(s Stretch) (all []span.Time) {
 	for _, d := range q.down {
-		belongsToNext := !s.Open && d.from > s.To-maxResponseTransit && d.to > s.To
-		if d.from < s.To && s.From < d.to && !belongsToNext {
+		belongsToNext := !s.Open && d.From > s.To-maxResponseTransit && d.To > s.To
+		if d.From < s.To && s.From < d.To && !belongsToNext {
 			all = append(all, d)
 		}
 	}
@@ -265,7 +266,7 @@ func (q memberRequests) statusFailures(s Stretch) (all []span) {
 // last answer before the first failure to its next answer after the last failure. If nobody asks the member for a
 // second before or after, an answer to a status request counts instead. A failed operation that names no member may
 // have been sent to this one.
-func (q memberRequests) narrowSilence(s Stretch, failed []failure, down []span) Stretch {
+func (q memberRequests) narrowSilence(s Stretch, failed []failure, down []span.Time) Stretch {
 	original, firstFailure, lastFailure := s, s.To, s.From
 	s.Failed = s.To
 	for _, f := range failed {
@@ -274,8 +275,8 @@ func (q memberRequests) narrowSilence(s Stretch, failed []failure, down []span) 
 	}
 	up := lastFailure // the end of the last failure, of an operation or of status requests
 	for _, d := range down {
-		firstFailure, up = min(firstFailure, d.from), max(up, d.to)
-		s.Failed = min(s.Failed, d.from)
+		firstFailure, up = min(firstFailure, d.From), max(up, d.To)
+		s.Failed = min(s.Failed, d.From)
 	}
 	if before := q.others.before(ackMark(firstFailure)); len(before) > 0 {
 		s.From = max(s.From, markTime(before[len(before)-1]))
@@ -307,22 +308,22 @@ func (q memberRequests) narrowSilence(s Stretch, failed []failure, down []span) 
 
 // longestUnasked returns the length and start of the longest span after the member's failure without evidence that it
 // was down: no operation was due or waiting, and it answered status requests. Spans shorter than a second are ignored.
-func (q memberRequests) longestUnasked(s Stretch, failed []failure, down []span) (longest, from time.Duration) {
+func (q memberRequests) longestUnasked(s Stretch, failed []failure, down []span.Time) (longest, from time.Duration) {
 	evidence := slices.Clone(down)
 	unnamed := q.unnamed.failuresBetween(s.From, s.To) // these may have been sent to the member
 	for _, f := range slices.Concat(failed, unnamed) {
-		evidence = append(evidence, span{f.due, f.end})
+		evidence = append(evidence, span.Time{From: f.due, To: f.end})
 	}
 	for _, m := range q.due.between(s.Failed, s.To) {
-		evidence = append(evidence, span{markTime(m), markTime(m)})
+		evidence = append(evidence, span.Time{From: markTime(m), To: markTime(m)})
 	}
-	slices.SortFunc(evidence, func(a, b span) int { return cmp.Compare(a.from, b.from) })
+	slices.SortFunc(evidence, func(a, b span.Time) int { return cmp.Compare(a.From, b.From) })
 	until := s.Failed
-	for _, e := range append(evidence, span{s.To, s.To}) {
-		if gap := min(e.from, s.To) - until; gap >= minIdle && gap > longest {
+	for _, e := range append(evidence, span.Time{From: s.To, To: s.To}) {
+		if gap := min(e.From, s.To) - until; gap >= minIdle && gap > longest {
 			longest, from = gap, until
 		}
-		until = max(until, e.to)
+		until = max(until, e.To)
 	}
 	return longest, from
 }

@@ -4,15 +4,17 @@ import (
 	"slices"
 	"testing"
 	"time"
+
+	"github.com/reckon-bench/reckon/internal/run/span"
 )
 
 // memberWith returns a member whose links explain that much silence.
-func memberWith(times opTimes, explained time.Duration, down ...span) memberRequests {
+func memberWith(times opTimes, explained time.Duration, down ...span.Time) memberRequests {
 	return memberRequests{opTimes: times, down: down,
 		explainedSilence: func(Stretch) time.Duration { return explained }}
 }
 
-func spanMillis(from, to time.Duration) span { return span{from * ms, to * ms} }
+func spanMillis(from, to time.Duration) span.Time { return span.Time{From: from * ms, To: to * ms} }
 
 // The member answers at 10 s, and then 20 operations until 12 s. So ten operations take a second.
 func TestKindsOfSilences(t *testing.T) {
@@ -22,7 +24,7 @@ func TestKindsOfSilences(t *testing.T) {
 		requests  []request
 		next      time.Duration // the next answer
 		explained time.Duration
-		down      []span
+		down      []span.Time
 		want      string
 	}{
 		{"five failures", neverAnswered(12001, 10, 5), 12500, 0, nil, "outage"},
@@ -30,11 +32,11 @@ func TestKindsOfSilences(t *testing.T) {
 		{"three failures in a second", neverAnswered(12001, 10, 3), 13000, 0, nil, "outage"},
 		{"three failures in less", neverAnswered(12001, 10, 3), 12999, 0, nil, "possible"},
 		{"two failures", neverAnswered(12001, 10, 2), 13000, 0, nil, "possible"},
-		{"no answer to status requests", nil, 13000, 0, []span{spanMillis(12100, 12900)}, "outage"},
+		{"no answer to status requests", nil, 13000, 0, []span.Time{spanMillis(12100, 12900)}, "outage"},
 		{"late answers", answeredAt(12001, 10, 5, 13000), 13000, 1000, nil, "outage"},
 		{"late answers that the links explain", answeredAt(12001, 10, 5, 13000), 13000, 1001, nil, "latency"},
 		{"the links explain no loss", neverAnswered(12001, 10, 5), 13000, 1001, nil, "outage"},
-		{"nor a failed status request", nil, 13000, 1001, []span{spanMillis(12100, 12900)}, "outage"},
+		{"nor a failed status request", nil, 13000, 1001, []span.Time{spanMillis(12100, 12900)}, "outage"},
 		{"operations that wait for less than the floor", answeredAt(12800, 10, 5, 13000), 13000, 0, nil, "latency"},
 		{"nobody asks", nil, 19000, 0, nil, "latency"},
 	} {
@@ -57,7 +59,7 @@ func TestMemberWithoutABaselineHasTheRateOfTheLoad(t *testing.T) {
 // The silence is from 1 to 2 s.
 func TestStatusFailuresOfASilence(t *testing.T) {
 	for _, tc := range []struct {
-		down       span
+		down       span.Time
 		open, want bool
 	}{
 		{spanMillis(0, 1000), false, false},
@@ -82,7 +84,7 @@ func TestSilenceIsNarrowedToItsEvidence(t *testing.T) {
 		name            string
 		failed, unnamed []request
 		others          []time.Duration // answers of the other kind
-		down            []span
+		down            []span.Time
 		want            Stretch // in milliseconds
 	}{
 		{name: "asked within a second", failed: hangs(11000, 20000),
@@ -97,9 +99,9 @@ func TestSilenceIsNarrowedToItsEvidence(t *testing.T) {
 			want: Stretch{From: 11000, To: 19000, Failed: 12000, Sooner: 1000, Later: 1000}},
 		{name: "answers near its ends", failed: hangs(11500, 18500), others: []time.Duration{10999, 19001},
 			want: Stretch{From: 10999, To: 19001, Failed: 12000}},
-		{name: "only its status shows its return", down: []span{spanMillis(10100, 15000)},
+		{name: "only its status shows its return", down: []span.Time{spanMillis(10100, 15000)},
 			want: Stretch{From: 10000, To: 15000, Failed: 10100, Later: 5000}},
-		{name: "its status returns after its answer", down: []span{spanMillis(10100, 20500)},
+		{name: "its status returns after its answer", down: []span.Time{spanMillis(10100, 20500)},
 			want: Stretch{From: 10000, To: 20000, Failed: 10100}},
 		{name: "not asked for a second", failed: hangs(10100, 19000),
 			want: Stretch{From: 10000, To: 20000, Failed: 10600, Unasked: 1000, UnaskedFrom: 19000}},

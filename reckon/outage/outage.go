@@ -59,6 +59,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/reckon-bench/reckon/internal/run/span"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/link"
 )
@@ -184,11 +185,8 @@ type Load struct {
 // requests.
 type opsByKind struct {
 	byKind [2]opTimes
-	down   []span
+	down   []span.Time
 }
-
-// A span is a period of time since the run's epoch.
-type span struct{ from, to time.Duration }
 
 // NewLoad returns an empty load.
 func NewLoad(c Config) *Load {
@@ -264,7 +262,7 @@ func withoutLockWait(o *history.Op) *history.Op {
 // operations.
 func (l *Load) Down(member string, from, to time.Duration) {
 	if k := l.members[member]; k != nil {
-		k.down = append(k.down, span{from, to})
+		k.down = append(k.down, span.Time{From: from, To: to})
 	}
 }
 

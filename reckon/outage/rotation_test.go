@@ -4,6 +4,8 @@ import (
 	"slices"
 	"testing"
 	"time"
+
+	"github.com/reckon-bench/reckon/internal/run/span"
 )
 
 // inTurns returns a read every 100 ms that takes 10 ms. A digit is the number of its member. An x is a read that
@@ -26,11 +28,11 @@ func inTurns(turns string) (all []request) {
 }
 
 // downIn returns the service of members whose reads are down in these spans. The zero span means no outage.
-func downIn(spans ...span) memberOutages {
+func downIn(spans ...span.Time) memberOutages {
 	all := make(memberOutages, len(spans))
 	for member, s := range spans {
-		if s != (span{}) {
-			all[member][0].Outages = []Stretch{{From: s.from, To: s.to}}
+		if s != (span.Time{}) {
+			all[member][0].Outages = []Stretch{{From: s.From, To: s.To}}
 		}
 	}
 	return all
@@ -82,12 +84,12 @@ func TestMisroutedRequestNeedsAServingMajority(t *testing.T) {
 		outages     memberOutages
 		want        bool
 	}{
-		{"two of three serve", "0120x2012", downIn(span{}, own, span{}), true},
-		{"its outage is over", "0120x2012", downIn(span{}, spanMillis(200, 400), span{}), false},
-		{"its outage is later", "0120x2012", downIn(span{}, spanMillis(410, 900), span{}), false},
-		{"another fails just after it", "0120x2012", downIn(span{}, own, spanMillis(699, 900)), false},
-		{"another fails half a second after it", "0120x2012", downIn(span{}, own, spanMillis(700, 900)), true},
-		{"two of four serve", "0123x0231", downIn(span{}, own, span{}, own), false},
+		{"two of three serve", "0120x2012", downIn(span.Time{}, own, span.Time{}), true},
+		{"its outage is over", "0120x2012", downIn(span.Time{}, spanMillis(200, 400), span.Time{}), false},
+		{"its outage is later", "0120x2012", downIn(span.Time{}, spanMillis(410, 900), span.Time{}), false},
+		{"another fails just after it", "0120x2012", downIn(span.Time{}, own, spanMillis(699, 900)), false},
+		{"another fails half a second after it", "0120x2012", downIn(span.Time{}, own, spanMillis(700, 900)), true},
+		{"two of four serve", "0123x0231", downIn(span.Time{}, own, span.Time{}, own), false},
 	} {
 		r := newRouting(inTurns(tc.turns), tc.outages)
 		if got := r.isMisrouted(r.classes[readClass].requests[4], 4); got != tc.want {
@@ -106,12 +108,12 @@ func TestRetriedReadBelongsToTheMemberThatWasDown(t *testing.T) {
 		outages memberOutages
 		want    int32
 	}{
-		{"overtaken by half a second", readClass, 500, downIn(span{}, late, span{}), 1},
-		{"overtaken by less", readClass, 499, downIn(span{}, late, span{}), 0},
-		{"the member that was down longest", readClass, 500, downIn(span{}, late, early), 2},
-		{"the first of two such members", readClass, 500, downIn(span{}, early, early), 1},
-		{"no member was down", readClass, 500, downIn(span{}, span{}, span{}), 0},
-		{"a write is not retried", writeClass, 500, downIn(span{}, late, span{}), 0},
+		{"overtaken by half a second", readClass, 500, downIn(span.Time{}, late, span.Time{}), 1},
+		{"overtaken by less", readClass, 499, downIn(span.Time{}, late, span.Time{}), 0},
+		{"the member that was down longest", readClass, 500, downIn(span.Time{}, late, early), 2},
+		{"the first of two such members", readClass, 500, downIn(span.Time{}, early, early), 1},
+		{"no member was down", readClass, 500, downIn(span.Time{}, span.Time{}, span.Time{}), 0},
+		{"a write is not retried", writeClass, 500, downIn(span.Time{}, late, span.Time{}), 0},
 	} {
 		requests := slices.Concat(answeredAt(1000, 0, 1, 3000), answeredAt(2000, 0, 1, 3000-tc.sooner))
 		requests[0].class, requests[1].class = tc.class, tc.class

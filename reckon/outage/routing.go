@@ -6,6 +6,7 @@ import (
 	"sort"
 	"time"
 
+	"github.com/reckon-bench/reckon/internal/run/span"
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
@@ -72,12 +73,12 @@ func (l *Load) outagesByNumber(members []Part) memberOutages {
 }
 
 // certain returns the member's first certain outage of that kind that overlaps the time.
-func (m memberOutages) certain(member int32, kind history.Kind, from, to time.Duration) (span, bool) {
+func (m memberOutages) certain(member int32, kind history.Kind, from, to time.Duration) (span.Time, bool) {
 	return firstOverlap(m[member][kind].Outages, from, to)
 }
 
 // metBy returns the outage of its member that the request met. Without a certain one, it returns a possible one.
-func (m memberOutages) metBy(q request) (span, bool) {
+func (m memberOutages) metBy(q request) (span.Time, bool) {
 	if s, found := m.certain(q.member, q.class.kind(), q.due, q.end); found {
 		return s, true
 	}
@@ -85,12 +86,12 @@ func (m memberOutages) metBy(q request) (span, bool) {
 }
 
 // firstOverlap returns the first of the sorted stretches that overlaps the time.
-func firstOverlap(all []Stretch, from, to time.Duration) (span, bool) {
+func firstOverlap(all []Stretch, from, to time.Duration) (span.Time, bool) {
 	i := sort.Search(len(all), func(i int) bool { return all[i].To > from })
 	if i == len(all) || all[i].From >= to {
-		return span{}, false
+		return span.Time{}, false
 	}
-	return span{all[i].From, all[i].To}, true
+	return span.Time{From: all[i].From, To: all[i].To}, true
 }
 
 // routing is an index of one client's requests.
@@ -154,8 +155,8 @@ func reassignRetries(reads []request, outages memberOutages) {
 		}
 		earliest := Never
 		for member := range int32(len(outages)) {
-			if s, down := outages.certain(member, history.Read, q.due, q.end); down && s.from < earliest {
-				reads[i].member, earliest = member, s.from
+			if s, down := outages.certain(member, history.Read, q.due, q.end); down && s.From < earliest {
+				reads[i].member, earliest = member, s.From
 			}
 		}
 	}
@@ -193,7 +194,7 @@ func (r *routing) isMisrouted(q request, i int) bool {
 		return false
 	}
 	// Members that fail together, as when their leader dies, give their last answers at slightly different times.
-	until := max(q.due, down.from+minOutage)
+	until := max(q.due, down.From+minOutage)
 	serving := 0
 	for member := range int32(len(r.outages)) {
 		_, downToo := r.outages.certain(member, q.class.kind(), q.due, until)
@@ -205,7 +206,7 @@ func (r *routing) isMisrouted(q request, i int) bool {
 }
 
 // gotMostRequests reports whether more than half of the requests that became due in the span went to the member.
-func (r *routing) gotMostRequests(member int32, s span) bool {
+func (r *routing) gotMostRequests(member int32, s span.Time) bool {
 	sent, all := 0, 0
 	for _, c := range r.classes {
 		dueBefore := func(at time.Duration) (toMember, toAll int) {
@@ -213,8 +214,8 @@ func (r *routing) gotMostRequests(member int32, s span) bool {
 			toMember, _ = slices.BinarySearch(c.byMember[member], int32(toAll))
 			return toMember, toAll
 		}
-		sentBefore, allBefore := dueBefore(s.from)
-		sentByEnd, allByEnd := dueBefore(s.to)
+		sentBefore, allBefore := dueBefore(s.From)
+		sentByEnd, allByEnd := dueBefore(s.To)
 		sent, all = sent+sentByEnd-sentBefore, all+allByEnd-allBefore
 	}
 	return 2*sent > all

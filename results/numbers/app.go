@@ -98,7 +98,7 @@ func (r *Reading) appService(name string, instances []*appProbes) results.AppSer
 		window.Fault = r.FaultFrom
 	}
 	s.Longest = r.appGap(window, instances...)
-	var claimed, proven []period
+	var claimed, proven []Span
 	for _, in := range instances {
 		claims, proofs := leaderTerms(in.leader, window.End)
 		claimed, proven = append(claimed, claims...), append(proven, proofs...)
@@ -137,30 +137,27 @@ func (r *Reading) appGap(w outage.Window, instances ...*appProbes) results.AppGa
 }
 
 // appLeadership returns how long no instance claimed to lead, and when several provably did. See leaderTerms.
-func (r *Reading) appLeadership(instances []*appProbes, claimed, proven []period) *results.AppLeadership {
+func (r *Reading) appLeadership(instances []*appProbes, claimed, proven []Span) *results.AppLeadership {
 	// Leadership is known from when every instance has answered a probe, until the last call.
-	known := period{r.loadStart, r.loadStart}
+	known := Span{From: r.loadStart, To: r.loadStart}
 	for _, in := range instances {
 		if len(in.leader) > 0 {
-			known.from = max(known.from, in.leader[0].Return)
-			known.to = max(known.to, in.leader[len(in.leader)-1].Call)
+			known.From = max(known.From, in.leader[0].Return)
+			known.To = max(known.To, in.leader[len(in.leader)-1].Call)
 		}
 	}
-	overlaps := coveredBy(2, proven, period{r.loadStart, known.to})
+	overlaps := coveredBy(2, proven, Span{From: r.loadStart, To: known.To})
 	return &results.AppLeadership{
-		None:     Millis(max(0, known.to-known.from) - totalLength(coveredBy(1, claimed, known))),
+		None:     Millis(max(0, known.To-known.From) - totalLength(coveredBy(1, claimed, known))),
 		Several:  Millis(totalLength(overlaps)),
 		Overlaps: r.periodSeconds(overlaps),
 	}
 }
 
-// A period is a time between two instants since the run's epoch.
-type period struct{ from, to time.Duration }
-
 // leaderTerms returns two periods for each series of successful probes. Both begin with the first answer. The claimed
 // one ends with the call of the next probe. The proven one ends with the call of the last successful probe, because an
 // instance may have formed its answer at any time between call and return.
-func leaderTerms(probes []apprecord.Probe, end time.Duration) (claimed, proven []period) {
+func leaderTerms(probes []apprecord.Probe, end time.Duration) (claimed, proven []Span) {
 	for i := 0; i < len(probes); i++ {
 		if !probes[i].OK {
 			continue
@@ -173,34 +170,34 @@ func leaderTerms(probes []apprecord.Probe, end time.Duration) (claimed, proven [
 		if i+1 < len(probes) {
 			next = probes[i+1].Call
 		}
-		claimed, proven = append(claimed, period{from, next}), append(proven, period{from, probes[i].Call})
+		claimed, proven = append(claimed, Span{From: from, To: next}), append(proven, Span{From: from, To: probes[i].Call})
 	}
 	return claimed, proven
 }
 
 // failingPeriods returns the times from the call of a failed probe to that of the next successful one.
-func failingPeriods(probes []apprecord.Probe, end time.Duration) (all []period) {
+func failingPeriods(probes []apprecord.Probe, end time.Duration) (all []Span) {
 	for i, p := range probes {
 		failedBefore := i > 0 && !probes[i-1].OK
 		switch {
 		case !p.OK && !failedBefore:
-			all = append(all, period{p.Call, end})
+			all = append(all, Span{From: p.Call, To: end})
 		case p.OK && failedBefore:
-			all[len(all)-1].to = p.Call
+			all[len(all)-1].To = p.Call
 		}
 	}
 	return all
 }
 
 // coveredBy returns the parts of the window that lie in at least n of the periods.
-func coveredBy(n int, periods []period, window period) (covered []period) {
+func coveredBy(n int, periods []Span, window Span) (covered []Span) {
 	type edge struct {
 		at   time.Duration
 		step int
 	}
 	var edges []edge
 	for _, p := range periods {
-		if from, to := max(p.from, window.from), min(p.to, window.to); from < to {
+		if from, to := max(p.From, window.From), min(p.To, window.To); from < to {
 			edges = append(edges, edge{from, 1}, edge{to, -1})
 		}
 	}
@@ -209,27 +206,27 @@ func coveredBy(n int, periods []period, window period) (covered []period) {
 	for _, e := range edges {
 		switch depth += e.step; {
 		case e.step > 0 && depth == n:
-			covered = append(covered, period{from: e.at})
+			covered = append(covered, Span{From: e.at})
 		case e.step < 0 && depth == n-1:
-			covered[len(covered)-1].to = e.at
+			covered[len(covered)-1].To = e.at
 		}
 	}
 	return covered
 }
 
-func totalLength(periods []period) (total time.Duration) {
+func totalLength(periods []Span) (total time.Duration) {
 	for _, p := range periods {
-		total += p.to - p.from
+		total += p.To - p.From
 	}
 	return total
 }
 
 // periodSeconds returns the periods in seconds since the start of the load, without what lies before it.
-func (r *Reading) periodSeconds(periods []period) [][2]float64 {
+func (r *Reading) periodSeconds(periods []Span) [][2]float64 {
 	all := [][2]float64{}
 	for _, p := range periods {
-		if from := max(p.from, r.loadStart); from < p.to {
-			all = append(all, [2]float64{r.Since(from), r.Since(p.to)})
+		if from := max(p.From, r.loadStart); from < p.To {
+			all = append(all, [2]float64{r.Since(from), r.Since(p.To)})
 		}
 	}
 	return all

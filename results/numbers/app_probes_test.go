@@ -34,13 +34,13 @@ func TestPeriodsOfProbes(t *testing.T) {
 			r.periodSeconds(proven)}
 		expect(t, tc.answers, got, []spanList{tc.failing, tc.claimed, tc.proven})
 	}
-	expect(t, "before the load", r.periodSeconds([]period{{0, instant(0)}, {0, instant(1)}}), spanList{{0, 1}})
+	expect(t, "before the load", r.periodSeconds([]Span{{From: 0, To: instant(0)}, {From: 0, To: instant(1)}}), spanList{{0, 1}})
 }
 
 func TestPeriodsCoveredSeveralTimes(t *testing.T) {
-	periods := []period{{0, 4}, {2, 6}, {3, 5}, {6, 8}, {7, 12}, {9, 10}}
-	for n, want := range map[int][]period{2: {{2, 5}, {7, 8}}, 3: {{3, 4}}} {
-		if got := coveredBy(n, periods, period{1, 9}); !slices.Equal(got, want) {
+	periods := []Span{{From: 0, To: 4}, {From: 2, To: 6}, {From: 3, To: 5}, {From: 6, To: 8}, {From: 7, To: 12}, {From: 9, To: 10}}
+	for n, want := range map[int][]Span{2: {{From: 2, To: 5}, {From: 7, To: 8}}, 3: {{From: 3, To: 4}}} {
+		if got := coveredBy(n, periods, Span{From: 1, To: 9}); !slices.Equal(got, want) {
 			t.Errorf("%d times: got %v, want %v", n, got, want)
 		}
 	}

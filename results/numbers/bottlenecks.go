@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/reckon-bench/reckon/internal/result/bottleneck"
+	"github.com/reckon-bench/reckon/internal/run/span"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/stats"
 	"github.com/reckon-bench/reckon/results"
@@ -24,7 +25,7 @@ func (r *Reading) bottlenecks(s *results.Summary) results.Bottlenecks {
 		p := bottleneck.Phase{Name: name}
 		length := 0.0
 		for _, at := range spansFrom(s.Warmup, unionSpans(s.LoadEnd, spans)) {
-			p.Spans = append(p.Spans, bottleneck.Span{From: at[0], To: at[1]})
+			p.Spans = append(p.Spans, span.Seconds{From: at[0], To: at[1]})
 			length += at[1] - at[0]
 		}
 		if length < bottleneck.MinPhase.Seconds() {
@@ -77,7 +78,7 @@ func (r *Reading) spansByFault() (all [][][2]float64) {
 
 // writeLatencyFunc returns a function that gives the median latency of the writes that were due in the spans. Without
 // writes it gives the election timeout, because a disk then delays only elections.
-func (r *Reading) writeLatencyFunc() func([]bottleneck.Span) time.Duration {
+func (r *Reading) writeLatencyFunc() func([]span.Seconds) time.Duration {
 	const maxWindows = 10_000
 	width := max(time.Millisecond, (r.LoadEnd-r.loadStart)/maxWindows)
 	windows := sync.OnceValue(func() []Window {
@@ -86,7 +87,7 @@ func (r *Reading) writeLatencyFunc() func([]bottleneck.Span) time.Duration {
 	index := func(second float64) int {
 		return min(len(windows()), int((r.instantAt(second)-r.measuredFrom())/width))
 	}
-	return func(spans []bottleneck.Span) time.Duration {
+	return func(spans []span.Seconds) time.Duration {
 		var latencies []time.Duration
 		for _, s := range spans {
 			for _, w := range windows()[index(s.From):index(s.To)] {

@@ -37,15 +37,15 @@ func (r *Reading) newReturnFinder(outages []results.Downtime) returnFinder {
 
 // after returns the outages of the injections' nodes between the heal and the next injection. A flooded node may
 // answer for a moment before it falls silent, so an outage need not begin before the heal.
-func (f returnFinder) after(strikes []int, healed time.Duration) (all []interval) {
+func (f returnFinder) after(strikes []int, healed time.Duration) (all []Span) {
 	end := f.LoadEnd
 	if i, _ := slices.BinarySearch(f.injections, healed); i < len(f.injections) {
 		end = min(end, f.injections[i]-1)
 	}
 	for _, node := range f.affectedNodes(strikes, healed) {
 		for _, at := range spansTouching(f.nodeDown[node], [2]float64{f.Since(healed), f.Since(end)}) {
-			down := interval{max(healed, f.instantAt(at[0])), min(end, f.instantAt(at[1]))}
-			if down.from < down.to {
+			down := Span{From: max(healed, f.instantAt(at[0])), To: min(end, f.instantAt(at[1]))}
+			if down.From < down.To {
 				all = append(all, down)
 			}
 		}

@@ -11,13 +11,10 @@ import (
 	"github.com/reckon-bench/reckon/results"
 )
 
-// An interval includes both its instants.
-type interval struct{ from, to time.Duration }
-
 // An episode is one injection, or the cuts of an intermittent fault together with their pauses.
 type episode struct {
-	strikes []int      // indexes of the injections
-	times   []interval // the fault itself and the outages that it caused; sorted and disjoint
+	strikes []int  // indexes of the injections
+	times   []Span // the fault itself and the outages that it caused; sorted and disjoint, with both ends
 	// dueFrom is when its earliest operations were due. Those before already hung when it began.
 	dueFrom    time.Duration
 	overlapped bool
@@ -28,13 +25,13 @@ type episode struct {
 	withReturn *episode
 }
 
-func (e *episode) start() time.Duration { return e.times[0].from }
-func (e *episode) end() time.Duration   { return e.times[len(e.times)-1].to }
+func (e *episode) start() time.Duration { return e.times[0].From }
+func (e *episode) end() time.Duration   { return e.times[len(e.times)-1].To }
 
 // overlaps reports whether any of the episode's times overlaps the interval.
-func (e *episode) overlaps(at interval) bool {
-	i := sort.Search(len(e.times), func(i int) bool { return e.times[i].to >= at.from })
-	return i < len(e.times) && e.times[i].from <= at.to
+func (e *episode) overlaps(at Span) bool {
+	i := sort.Search(len(e.times), func(i int) bool { return e.times[i].To >= at.From })
+	return i < len(e.times) && e.times[i].From <= at.To
 }
 
 // AddFaultSlices adds a slice for each injection to a summary that has its findings. If there are several, it also
@@ -90,27 +87,27 @@ func (e *episode) missedShare() float64 {
 
 // episodes returns the episodes of the injections that took effect, in the order of time.
 func (r *Reading) episodes(outages []results.Downtime) (all []*episode) {
-	caused := map[int][]interval{}
+	caused := map[int][]Span{}
 	for _, d := range outages {
 		if d.Strike != nil && d.Scope != results.OfMember {
-			caused[*d.Strike] = append(caused[*d.Strike], interval{r.instantAt(d.From), r.instantAt(d.To())})
+			caused[*d.Strike] = append(caused[*d.Strike], Span{From: r.instantAt(d.From), To: r.instantAt(d.To())})
 		}
 	}
 	returns := r.newReturnFinder(outages)
 	for _, strikes := range r.groupInjections() {
-		fault := interval{r.instantAt(*r.strikes[strikes[0]].Acted), r.LoadEnd}
+		fault := Span{From: r.instantAt(*r.strikes[strikes[0]].Acted), To: r.LoadEnd}
 		if healed := r.strikes[strikes[len(strikes)-1]].Healed; healed != nil {
-			fault.to = r.instantAt(*healed)
+			fault.To = r.instantAt(*healed)
 		}
-		var own []interval
+		var own []Span
 		for _, i := range strikes {
 			own = append(own, caused[i]...)
 		}
 		e := &episode{strikes: strikes, times: extendBy(fault, own)}
-		if fault.from > r.FaultFrom {
-			e.dueFrom = fault.from - r.windows.limit
+		if fault.From > r.FaultFrom {
+			e.dueFrom = fault.From - r.windows.limit
 		}
-		longer := extendBy(fault, append(own, returns.after(strikes, fault.to)...))
+		longer := extendBy(fault, append(own, returns.after(strikes, fault.To)...))
 		if !slices.Equal(longer, e.times) {
 			e.withReturn = &episode{strikes: strikes, times: longer, dueFrom: e.dueFrom, hasReturn: true}
 		}
@@ -141,12 +138,12 @@ func (r *Reading) groupInjections() (groups [][]int) {
 }
 
 // extendBy returns the time of a fault, and those parts of its outages that follow it. It sorts the outages.
-func extendBy(fault interval, outages []interval) []interval {
-	slices.SortFunc(outages, func(a, b interval) int { return cmp.Compare(a.from, b.from) })
-	all := []interval{fault}
+func extendBy(fault Span, outages []Span) []Span {
+	slices.SortFunc(outages, func(a, b Span) int { return cmp.Compare(a.From, b.From) })
+	all := []Span{fault}
 	for _, at := range outages {
-		if last := &all[len(all)-1]; at.from <= last.to {
-			last.to = max(last.to, at.to)
+		if last := &all[len(all)-1]; at.From <= last.To {
+			last.To = max(last.To, at.To)
 		} else {
 			all = append(all, at)
 		}
@@ -182,10 +179,10 @@ func (r *Reading) tallyEpisodes(all []*episode) {
 		}
 		for _, k := range tree.touching(o.Due, o.Return) {
 			e := all[k]
-			if o.Due >= e.dueFrom && e.overlaps(interval{o.Due, o.Return}) {
+			if o.Due >= e.dueFrom && e.overlaps(Span{From: o.Due, To: o.Return}) {
 				r.tallyOp(i, o, slo, &e.tally)
 			}
-			if o.Outcome == history.OK && o.Return <= r.LoadEnd && e.overlaps(interval{o.Return, o.Return}) {
+			if o.Outcome == history.OK && o.Return <= r.LoadEnd && e.overlaps(Span{From: o.Return, To: o.Return}) {
 				e.tally.throughput.n++
 				if r.withinSLO(i, o, slo) {
 					e.tally.goodput.n++
@@ -205,8 +202,8 @@ func (r *Reading) faultSlice(e *episode) results.Slice {
 	s.Good.All = r.sharesByPhase([3]results.Share{During: t.share()}).All
 	var length time.Duration
 	for _, at := range e.times {
-		s.Spans = append(s.Spans, [2]float64{r.Since(at.from), r.Since(at.to)})
-		length += max(0, min(at.to, r.LoadEnd)-max(at.from, r.measuredFrom()))
+		s.Spans = append(s.Spans, [2]float64{r.Since(at.From), r.Since(at.To)})
+		length += max(0, min(at.To, r.LoadEnd)-max(at.From, r.measuredFrom()))
 	}
 	if length >= r.windows.shortest && s.Answers.All != nil {
 		rate := func(n int) float64 { return stats.Round(float64(n)/length.Seconds(), 3) }

@@ -40,7 +40,7 @@ func (t memberSpans) update(member string, holds bool, at time.Duration) {
 	open := last >= 0 && t[member][last].To == outage.Never
 	switch {
 	case holds && !open:
-		t[member] = append(t[member], Span{at, outage.Never})
+		t[member] = append(t[member], Span{From: at, To: outage.Never})
 	case !holds && open:
 		t[member][last].To = at
 	}

@@ -144,7 +144,7 @@ func TestWhenAMemberIsUnableToServe(t *testing.T) {
 		expect(t, tc.name+": could serve", strings.Join(r.state.effects[0].couldServe, " "), tc.couldServe)
 	}
 	for kill, want := range map[float64]bool{4.8: false, 4.9: true, 7: true, 8: false} {
-		got := killedIn([]time.Duration{seconds(kill)}, Span{seconds(5), seconds(8)})
+		got := killedIn([]time.Duration{seconds(kill)}, Span{From: seconds(5), To: seconds(8)})
 		expect(t, fmt.Sprint("silent from 5 to 8 s, and killed at ", kill), got, want)
 	}
 }

@@ -5,11 +5,12 @@ import (
 	"slices"
 	"time"
 
+	"github.com/reckon-bench/reckon/internal/run/span"
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
 // Span is a time interval. Its ends are since the run's epoch.
-type Span struct{ From, To time.Duration }
+type Span = span.Time
 
 // A Silence is a time in which a member did not answer.
 type Silence struct {
@@ -42,9 +43,9 @@ func (r *Reading) memberSilences(minOps int) map[string][]Silence {
 			switch {
 			case s.Length() <= r.Info.ElectionTimeout:
 			case s.Outage:
-				all[m.Name] = append(all[m.Name], Silence{Span: Span{s.From, s.To}})
+				all[m.Name] = append(all[m.Name], Silence{Span: Span{From: s.From, To: s.To}})
 			case s.Due >= minOps && (s.Possibly || s.Length() >= r.transit(m.Name, s.From, s.To)):
-				all[m.Name] = append(all[m.Name], Silence{Span{s.From, s.To}, s.Due})
+				all[m.Name] = append(all[m.Name], Silence{Span{From: s.From, To: s.To}, s.Due})
 			}
 		}
 	}
@@ -78,12 +79,12 @@ func (r *Reading) statusSilences() map[string][]Silence {
 		case e.Kind == history.Down && !down:
 			since[e.Subject] = e.At
 		case e.Kind == history.Up && down:
-			spans[e.Subject] = append(spans[e.Subject], Silence{Span: Span{from, e.At}})
+			spans[e.Subject] = append(spans[e.Subject], Silence{Span: Span{From: from, To: e.At}})
 			delete(since, e.Subject)
 		}
 	}
 	for node, from := range since {
-		spans[node] = append(spans[node], Silence{Span: Span{from, r.recordEnd}})
+		spans[node] = append(spans[node], Silence{Span: Span{From: from, To: r.recordEnd}})
 	}
 	return spans
 }

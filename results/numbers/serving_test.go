@@ -22,7 +22,7 @@ func TestUnexplainedSilences(t *testing.T) {
 			eventAt(6, history.NewDefragmented("n1", seconds(2), nil)), eventAt(-5, history.NewUp("n1")),
 			eventAt(at[0], history.NewDown("n1", errSilent)), eventAt(at[0]+0.5, history.NewDown("n1", errSilent)),
 			eventAt(at[1], history.NewUp("n1")))...)
-		expect(t, fmt.Sprint("unanswered in ", at), r.Unanswered()["n1"], []Span{{instant(at[0]), instant(at[1])}})
+		expect(t, fmt.Sprint("unanswered in ", at), r.Unanswered()["n1"], []Span{{From: instant(at[0]), To: instant(at[1])}})
 		expect(t, fmt.Sprint("unexplained in ", at), len(r.Silences()["n1"]) == 1, want)
 	}
 }
@@ -33,9 +33,9 @@ func TestSilencesOfAMemberThatIsAsked(t *testing.T) {
 		lost, next float64
 		want       []Silence
 	}{
-		{5, 7, []Silence{{Span{instant(5), instant(7)}, 0}}},
+		{5, 7, []Silence{{Span{From: instant(5), To: instant(7)}, 0}}},
 		{5, 6, nil},
-		{2, 7, []Silence{{Span{instant(5), instant(7)}, 3}}},
+		{2, 7, []Silence{{Span{From: instant(5), To: instant(7)}, 3}}},
 		{1, 7, nil},
 	} {
 		ops := slices.Concat(okWrite(0, 0.01), okWrite(4.99, 5), steady(lostWrite, 5.1, 5.1+tc.lost/10, 0.1, 0.1),

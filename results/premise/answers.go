@@ -8,27 +8,25 @@ import (
 	"slices"
 	"time"
 
+	"github.com/reckon-bench/reckon/internal/run/span"
 	"github.com/reckon-bench/reckon/internal/syntax/wording"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/link"
 )
 
-// A span is a time interval.
-type span struct{ from, to time.Duration }
-
 // spans is a list of spans, sorted by start. maxEnd[i] is the latest end among all[:i+1].
 type spans struct {
-	all    []span
+	all    []span.Time
 	maxEnd []time.Duration
 }
 
-func (s *spans) add(from, to time.Duration) { s.all = append(s.all, span{from, to}) }
+func (s *spans) add(from, to time.Duration) { s.all = append(s.all, span.Time{From: from, To: to}) }
 
 func (s *spans) sort() {
-	slices.SortFunc(s.all, func(a, b span) int { return cmp.Compare(a.from, b.from) })
+	slices.SortFunc(s.all, func(a, b span.Time) int { return cmp.Compare(a.From, b.From) })
 	last := time.Duration(math.MinInt64)
 	for _, x := range s.all {
-		last = max(last, x.to)
+		last = max(last, x.To)
 		s.maxEnd = append(s.maxEnd, last)
 	}
 }
@@ -38,8 +36,8 @@ func (s *spans) contains(o *history.Op) bool {
 	if s == nil {
 		return false
 	}
-	n, _ := slices.BinarySearchFunc(s.all, o.Call, func(x span, at time.Duration) int {
-		if x.from <= at {
+	n, _ := slices.BinarySearchFunc(s.all, o.Call, func(x span.Time, at time.Duration) int {
+		if x.From <= at {
 			return -1
 		}
 		return 1
@@ -127,7 +125,7 @@ func (x *reachability) addHolds(f *faultRecord) (effects []effect) {
 		undoes := func(end history.Event) bool { return end.Subject == e.Subject && end.State == e.State }
 		during := x.effectSpan(f, e, f.released, undoes)
 		addSpan(byMember, e.Subject, x.silentSpan(during))
-		effects = append(effects, effect{span: during, held: e.Subject})
+		effects = append(effects, effect{during: during, held: e.Subject})
 	}
 	return effects
 }
@@ -143,7 +141,7 @@ func (x *reachability) addOverlays(f *faultRecord) (effects []effect) {
 				addSpan(x.cut, p, x.silentSpan(during))
 			}
 			if s := f.overlay[p]; s.Cut == l.Cut && (l.Cut || s.String() == l.Shape) {
-				effects = append(effects, effect{span: during, path: p, shape: s})
+				effects = append(effects, effect{during: during, path: p, shape: s})
 			}
 		}
 	}
@@ -152,18 +150,18 @@ func (x *reachability) addOverlays(f *faultRecord) (effects []effect) {
 
 // silentSpan returns the part of an effect's span in which no response can have arrived. In a simulation, a response
 // can arrive at the very instant of the heal.
-func (r *validator) silentSpan(s span) span {
+func (r *validator) silentSpan(s span.Time) span.Time {
 	if r.plan.Simulated {
-		s.to--
+		s.To--
 	}
 	return s
 }
 
-func addSpan[K comparable](by map[K]*spans, key K, s span) {
+func addSpan[K comparable](by map[K]*spans, key K, s span.Time) {
 	if by[key] == nil {
 		by[key] = &spans{}
 	}
-	by[key].add(s.from, s.to)
+	by[key].add(s.From, s.To)
 }
 
 // maxPollTime is how long one poll of a member's status may take.
@@ -187,14 +185,14 @@ func (f *faultRecord) certainEnd(end history.Event, maxDelay time.Duration) time
 // effectSpan returns the span during which the effect certainly lasted. Its end is recorded only after it happened.
 func (r *validator) effectSpan(
 	f *faultRecord, begun history.Event, ends []history.Event, undoes func(history.Event) bool,
-) span {
+) span.Time {
 	to := r.done
 	for _, e := range ends {
 		if e.At >= begun.At && undoes(e) {
 			to = min(to, f.certainEnd(e, r.detectionDelay()))
 		}
 	}
-	return span{begun.At, to}
+	return span.Time{From: begun.At, To: to}
 }
 
 // findLeaderlessSpans finds the spans after a leader's death in which no other member can have led. Each ends one
@@ -205,7 +203,7 @@ func (x *reachability) findLeaderlessSpans() {
 	led := slices.DeleteFunc(x.eventsOf(history.Leads), func(e history.Event) bool { return e.Subject == "" })
 	for member, dead := range x.held[history.Dead] {
 		for _, s := range dead.all {
-			n := len(eventsUntil(led, s.from-1))
+			n := len(eventsUntil(led, s.From-1))
 			if n == 0 || led[n-1].Subject != member {
 				continue
 			}
@@ -213,7 +211,7 @@ func (x *reachability) findLeaderlessSpans() {
 			if n < len(led) {
 				until = x.silentSince(led[n])
 			}
-			x.leaderless.add(s.from, until-pollInterval)
+			x.leaderless.add(s.From, until-pollInterval)
 		}
 	}
 	x.leaderless.sort()

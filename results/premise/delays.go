@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/reckon-bench/reckon/internal/run/span"
 	"github.com/reckon-bench/reckon/reckon/expect"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/link"
@@ -15,10 +16,10 @@ const infiniteDelay = time.Duration(1 << 56)
 
 // An effect is a held member or an impaired path, with the span for which it certainly lasted.
 type effect struct {
-	span
-	held  string
-	path  link.Path
-	shape link.Shape
+	during span.Time
+	held   string
+	path   link.Path
+	shape  link.Shape
 }
 
 // delays gives the minimum delays between hosts. periods[i] applies between edges[i] and edges[i+1]. baseline has no
@@ -57,7 +58,7 @@ func (r *validator) newDelays(effects []effect) (d delays) {
 		}
 	}
 	for _, e := range effects {
-		d.edges = append(d.edges, e.from, e.to)
+		d.edges = append(d.edges, e.during.From, e.during.To)
 	}
 	slices.Sort(d.edges)
 	d.edges, d.baseline = slices.Compact(d.edges), n.period()
@@ -65,7 +66,7 @@ func (r *validator) newDelays(effects []effect) (d delays) {
 		d.periods = append(d.periods, n.period())
 	}
 	for _, e := range effects {
-		for i, _ := slices.BinarySearch(d.edges, e.from); d.edges[i] < e.to; i++ {
+		for i, _ := slices.BinarySearch(d.edges, e.during.From); d.edges[i] < e.during.To; i++ {
 			d.periods[i].addEffect(e)
 		}
 	}

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/reckon-bench/reckon/internal/run/span"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/plan"
@@ -104,7 +105,7 @@ func (r *validator) checkFaultQueue(queue []plan.Strike) {
 			due = min(due+cutDelay, r.loadEnd) // all faults are healed when the load ends
 			f.due = due
 			latest := max(due, idleAt, r.drainTimeFor(due)) + r.maxHealTime(s)
-			r.checkOnTime(s, "healed", f.healed[0].At, span{due, latest})
+			r.checkOnTime(s, "healed", f.healed[0].At, span.Time{From: due, To: latest})
 			idleAt = max(idleAt, f.healed[0].At)
 			continue
 		}
@@ -113,7 +114,7 @@ func (r *validator) checkFaultQueue(queue []plan.Strike) {
 			r.harnessDefect(Strikes, "fault %d (%s) first acted at %s, and was due at %s",
 				s.Index+1, s.Fault, r.loadTime(f.actedAt()), r.loadTime(triggered))
 		}
-		r.checkOnTime(s, "injected", at, span{triggered, r.injectionDeadline(s, max(triggered, idleAt))})
+		r.checkOnTime(s, "injected", at, span.Time{From: triggered, To: r.injectionDeadline(s, max(triggered, idleAt))})
 		cutDelay = 0
 		if s.Continues { // in records of earlier releases, this includes the delays of all cuts before it
 			cutDelay = max(triggered, at) - due
@@ -138,10 +139,10 @@ func (r *validator) checkSkipped(s plan.Strike, isLast bool, earliest time.Durat
 }
 
 // checkOnTime checks that the fault was injected or healed, as verb says, within the allowed span.
-func (r *validator) checkOnTime(s plan.Strike, verb string, at time.Duration, allowed span) {
-	if at < allowed.from || at > allowed.to {
+func (r *validator) checkOnTime(s plan.Strike, verb string, at time.Duration, allowed span.Time) {
+	if at < allowed.From || at > allowed.To {
 		r.harnessDefect(Strikes, "fault %d (%s) was %s at %s, due at %s and at the latest at %s",
-			s.Index+1, s.Fault, verb, r.loadTime(at), r.loadTime(allowed.from), r.loadTime(allowed.to))
+			s.Index+1, s.Fault, verb, r.loadTime(at), r.loadTime(allowed.From), r.loadTime(allowed.To))
 	}
 }
 

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/reckon-bench/reckon/internal/run/span"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/history"
 )
@@ -41,18 +42,18 @@ func (r *validator) checkTimes() {
 }
 
 // stageSpans returns the span within which the operations of each stage must lie.
-func (r *validator) stageSpans() map[history.Stage]span {
+func (r *validator) stageSpans() map[history.Stage]span.Time {
 	startOrDone := func(phase string) time.Duration {
 		if at, ok := r.phaseStart[phase]; ok {
 			return at
 		}
 		return r.done
 	}
-	return map[history.Stage]span{
-		history.Preload: {r.phaseStart["preload"], r.loadStart},
-		history.Load:    {r.loadStart, r.loadEnd + r.maxOpDuration()},
-		history.Final:   {startOrDone("final"), startOrDone("collect")},
-		history.Probing: {r.loadStart, r.probingEnd() + r.maxOpDuration()},
+	return map[history.Stage]span.Time{
+		history.Preload: {From: r.phaseStart["preload"], To: r.loadStart},
+		history.Load:    {From: r.loadStart, To: r.loadEnd + r.maxOpDuration()},
+		history.Final:   {From: startOrDone("final"), To: startOrDone("collect")},
+		history.Probing: {From: r.loadStart, To: r.probingEnd() + r.maxOpDuration()},
 	}
 }
 
@@ -67,7 +68,7 @@ func (r *validator) hasStoreRevisions() bool {
 }
 
 // checkOpTimes checks when the operation was due, was called and returned. It reports whether it found no defect.
-func (r *validator) checkOpTimes(o *history.Op, stage span) bool {
+func (r *validator) checkOpTimes(o *history.Op, stage span.Time) bool {
 	timeout := r.plan.Options.OpTimeout
 	if o.Stage != history.Load {
 		timeout = r.timeouts.FinalRead // the longest of reckon's own
@@ -80,9 +81,9 @@ func (r *validator) checkOpTimes(o *history.Op, stage span) bool {
 	case o.Return-o.Call > timeout+r.maxLateness() || (o.Stage != history.Load && o.Call-o.Due > r.maxOpDuration()):
 		// A frozen machine can cause this. A longer operation allows more orders, so it proves no violation by itself.
 		r.harnessDefect(Times, "an operation whose time-out is %v took %v: %s", timeout, o.Return-o.Due, o)
-	case o.Due < stage.from || o.Return > stage.to:
+	case o.Due < stage.From || o.Return > stage.To:
 		r.recordDefect(Times, "%s is an operation of the %s, from %s to %s, and was under way outside it",
-			o, o.Stage, r.loadTime(stage.from), r.loadTime(stage.to))
+			o, o.Stage, r.loadTime(stage.From), r.loadTime(stage.To))
 	default:
 		return true
 	}

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/reckon-bench/reckon/internal/result/replay"
+	"github.com/reckon-bench/reckon/internal/run/span"
 	"github.com/reckon-bench/reckon/internal/run/trait"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/link"
@@ -31,7 +32,7 @@ func (r Run) Unsent(path link.Path) (bytes []float64, counts []bool) {
 	})
 	for _, e := range r.events { // the record does not say on which paths connections were silenced
 		if e.Kind == history.Struck && trait.Has(e.Injection().Fault, trait.Silent) {
-			interruptions = append(interruptions, replay.Span{From: e.At - e.Injection().Took, To: e.At})
+			interruptions = append(interruptions, span.Time{From: e.At - e.Injection().Took, To: e.At})
 		}
 	}
 	for i, s := range interruptions {
@@ -39,7 +40,7 @@ func (r Run) Unsent(path link.Path) (bytes []float64, counts []bool) {
 	}
 	for i, sockets := range r.Traffic.Sockets {
 		at := r.instant(r.Traffic.To[i])
-		explains := func(s replay.Span) bool { return s.From <= at && at <= s.To }
+		explains := func(s span.Time) bool { return s.From <= at && at <= s.To }
 		bytes = append(bytes, float64(sockets[path].Unsent))
 		counts = append(counts, sockets != nil && !slices.ContainsFunc(interruptions, explains))
 	}

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/reckon-bench/reckon/internal/result/replay"
+	"github.com/reckon-bench/reckon/internal/run/span"
 	"github.com/reckon-bench/reckon/internal/run/traffic"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/results"
@@ -35,13 +36,10 @@ const MinPhase = 40 * time.Millisecond
 // A Phase is a part of the load, such as all injections of one fault.
 type Phase struct {
 	Name  string
-	Spans []Span // in order, and without overlaps
+	Spans []span.Seconds // in order, and without overlaps
 	// Latency returns what an fsync is compared with, in milliseconds. It is called only if a disk may be slow.
 	Latency func() float64
 }
-
-// A Span is an interval of the load.
-type Span struct{ From, To float64 }
 
 // Find returns the bottlenecks, each for the worst of the phases.
 func (r Run) Find(phases []Phase) results.Bottlenecks {

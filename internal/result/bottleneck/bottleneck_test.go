@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/reckon-bench/reckon/internal/result/replay"
+	"github.com/reckon-bench/reckon/internal/run/span"
 	"github.com/reckon-bench/reckon/internal/run/traffic"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/link"
@@ -45,7 +46,7 @@ func (r record) find() results.Bottlenecks {
 	slices.SortStableFunc(events, func(a, b history.Event) int { return cmp.Compare(a.At, b.At) })
 	phases := r.phases
 	if phases == nil {
-		phases = []Phase{phase("before", Span{0, 10}), phase("during", Span{10, 20}), phase("after", Span{20, 30})}
+		phases = []Phase{phase("before", span.Seconds{From: 0, To: 10}), phase("during", span.Seconds{From: 10, To: 20}), phase("after", span.Seconds{From: 20, To: 30})}
 	}
 	shape := link.Shape{Delay: 20 * time.Millisecond, Rate: r.rate}
 	links := link.Matrix{n1n2: shape, n1n2.Back(): shape, n1n3: shape, n1n3.Back(): shape}
@@ -53,7 +54,7 @@ func (r record) find() results.Bottlenecks {
 		Find(phases)
 }
 
-func phase(name string, spans ...Span) Phase {
+func phase(name string, spans ...span.Seconds) Phase {
 	return Phase{name, spans, func() float64 { return 100 }}
 }
 
@@ -182,7 +183,7 @@ func TestHealedPathCountsOnceItHasDeliveredForTwoSeconds(t *testing.T) {
 // All three limits are reached for two seconds in every ten. The windows begin between two samples.
 func TestRepeatedWindowsArePooled(t *testing.T) {
 	for _, offset := range []float64{0, 0.1, 0.4, 0.5, 0.9} {
-		windows := []Span{{1 + offset, 3 + offset}, {11 + offset, 13 + offset}, {21 + offset, 23 + offset}}
+		windows := []span.Seconds{{From: 1 + offset, To: 3 + offset}, {From: 11 + offset, To: 13 + offset}, {From: 21 + offset, To: 23 + offset}}
 		share := func(s int) float64 { // of the second before s that lies in a window
 			at := float64(s % 10)
 			return max(0, min(at, 3+offset)-max(at-1, 1+offset))
@@ -250,7 +251,7 @@ func TestSilencedConnectionsAreNoBacklog(t *testing.T) {
 	for fault, want := range map[string]float64{"drop-connections": 0, "lossy": 300} {
 		r := record{
 			events:    []history.Event{history.NewStruck(history.Injection{Fault: fault}).When(second(10.5))},
-			phases:    []Phase{phase("during", Span{10, 12})},
+			phases:    []Phase{phase("during", span.Seconds{From: 10, To: 12})},
 			delivered: func(int) map[link.Path]float64 { return map[link.Path]float64{n1n2: 100} },
 			sockets:   between(10, 12, map[link.Path]traffic.Sockets{n1n2: {Unsent: 300}}, nil),
 		}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/reckon-bench/reckon/internal/result/replay"
 	"github.com/reckon-bench/reckon/internal/run/flushtime"
+	"github.com/reckon-bench/reckon/internal/run/span"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/link"
 	"github.com/reckon-bench/reckon/reckon/stats"
@@ -64,13 +65,13 @@ func (r Run) FsyncIntervals() map[string][]FsyncInterval {
 // fsync that a pause has caught ends a moment after it, and the node counts all of that time.
 func PausedFunc(timeline *replay.Timeline) func(before, after history.Event) bool {
 	const moment = 500 * time.Millisecond
-	pauses := map[string][]replay.Span{}
+	pauses := map[string][]span.Time{}
 	return func(before, after history.Event) bool {
 		node := after.Subject
 		if _, known := pauses[node]; !known {
 			pauses[node] = timeline.Spans(func(s *replay.State) bool { return s.Holds(node, history.Paused) > 0 })
 		}
-		overlaps := func(s replay.Span) bool { return s.From < after.At && before.At-moment < s.To }
+		overlaps := func(s span.Time) bool { return s.From < after.At && before.At-moment < s.To }
 		return slices.ContainsFunc(pauses[node], overlaps)
 	}
 }

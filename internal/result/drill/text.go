@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/dustin/go-humanize/english"
+
 	"github.com/reckon-bench/reckon/internal/run/apprecord"
 )
 
@@ -87,8 +89,5 @@ func listNames(names []string, limit int) string {
 	if len(names) > limit {
 		names = append(slices.Clone(names[:limit]), fmt.Sprint(len(names)-limit, " more"))
 	}
-	if last := len(names) - 1; last > 0 {
-		return strings.Join(names[:last], ", ") + " and " + names[last]
-	}
-	return strings.Join(names, "")
+	return english.WordSeries(names, "and")
 }

@@ -9,6 +9,7 @@ import (
 	"sort"
 	"time"
 
+	"github.com/reckon-bench/reckon/internal/run/span"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/link"
 	"github.com/reckon-bench/reckon/reckon/outage"
@@ -50,17 +51,14 @@ func (t *Timeline) At(at time.Duration) *State {
 	return t.states[sort.Search(len(changes), func(i int) bool { return changes[i].Event.At > at })]
 }
 
-// A Span is an interval of time. One that the record does not end lasts until outage.Never.
-type Span struct{ From, To time.Duration }
-
-// Spans returns when the condition held, in order.
-func (t *Timeline) Spans(condition func(*State) bool) (all []Span) {
+// Spans returns when the condition held, in order. A span that the record does not end lasts until outage.Never.
+func (t *Timeline) Spans(condition func(*State) bool) (all []span.Time) {
 	held := false
 	for _, s := range t.Changes() {
 		holds := condition(s)
 		switch {
 		case holds && !held:
-			all = append(all, Span{s.Event.At, outage.Never})
+			all = append(all, span.Time{From: s.Event.At, To: outage.Never})
 		case held && !holds:
 			all[len(all)-1].To = s.Event.At
 		}

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/reckon-bench/reckon/internal/result/replay"
+	"github.com/reckon-bench/reckon/internal/run/span"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/link"
 	"github.com/reckon-bench/reckon/reckon/outage"
@@ -57,11 +58,11 @@ func TestNodeIsStoppedWhileAnyFaultHoldsIt(t *testing.T) {
 	slices.Reverse(events) // New orders them
 	timeline := replay.New(events, nil, false)
 	got := timeline.Spans(func(s *replay.State) bool { return s.Stopped("n1") })
-	if want := []replay.Span{{From: 2, To: 5}, {From: 8, To: outage.Never}}; !slices.Equal(got, want) {
+	if want := []span.Time{{From: 2, To: 5}, {From: 8, To: outage.Never}}; !slices.Equal(got, want) {
 		t.Errorf("stopped: got %v, want %v", got, want)
 	}
 	got = timeline.Spans(func(s *replay.State) bool { return s.Exited("n1") })
-	if want := []replay.Span{{From: 6, To: 7}}; !slices.Equal(got, want) {
+	if want := []span.Time{{From: 6, To: 7}}; !slices.Equal(got, want) {
 		t.Errorf("exited: got %v, want %v", got, want)
 	}
 }

@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/dustin/go-humanize/english"
+
 	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/results"
@@ -110,14 +112,10 @@ func DamagedFiles(k *results.Kibishii) string {
 
 // enumerate lists the first of total items: "30 and 41", or "1, 2, 3 and 7 more".
 func enumerate(first []string, total int) string {
-	last := len(first) - 1
-	switch {
-	case total > len(first):
+	if total > len(first) {
 		return fmt.Sprintf("%s and %d more", strings.Join(first, ", "), total-len(first))
-	case last < 1:
-		return strings.Join(first, "")
 	}
-	return strings.Join(first[:last], ", ") + " and " + first[last]
+	return english.WordSeries(first, "and")
 }
 
 // withoutQuotedOutput returns a check's explanation without any process output that it quotes. Quoted output is on

@@ -4,20 +4,15 @@ import (
 	"slices"
 	"time"
 
+	"github.com/reckon-bench/reckon/internal/run/span"
 	"github.com/reckon-bench/reckon/reckon/history"
 )
-
-// A Span is a stretch of time since the epoch.
-type Span struct{ From, To time.Duration }
-
-// Length returns how long the span lasts.
-func (s Span) Length() time.Duration { return s.To - s.From }
 
 // Stall returns the longest time in which the pass made no progress.
 //
 // The record has only its length. It lies in the longest gap between the pass's recorded steps. The steps that are not
 // recorded follow a recorded one closely, so the stall ends with that gap.
-func Stall(p *history.Pass) Span {
+func Stall(p *history.Pass) span.Time {
 	steps := []time.Duration{p.Call, max(p.Call, p.Return)}
 	for _, n := range p.Nodes {
 		for _, at := range []time.Duration{n.Started, n.Completed} {
@@ -27,17 +22,17 @@ func Stall(p *history.Pass) Span {
 		}
 	}
 	slices.Sort(steps)
-	gap := Span{p.Call, p.Call}
+	gap := span.Time{From: p.Call, To: p.Call}
 	for i, to := range steps[1:] {
 		if to-steps[i] > gap.Length() {
-			gap = Span{steps[i], to}
+			gap = span.Time{From: steps[i], To: to}
 		}
 	}
 	if wait := timeToFirstStart(p); wait >= p.Stood {
-		return Span{p.Call, p.Call + wait}
+		return span.Time{From: p.Call, To: p.Call + wait}
 	}
 	from := max(p.Call, gap.To-p.Stood)
-	return Span{from, from + p.Stood}
+	return span.Time{From: from, To: from + p.Stood}
 }
 
 // timeToFirstStart returns how long after its call the first worker began the pass, or 0 if none did.
@@ -71,13 +66,13 @@ func UsualWaitLimit(passes []Pass) time.Duration {
 
 // LongWaits returns the times before and after its work in which a worker's part waited for the store, if they were
 // longer than the limit. Old records lack the start or the length of the work, and so have fewer.
-func LongWaits(p *history.Pass, n *history.PassNode, limit time.Duration) (waits []Span) {
+func LongWaits(p *history.Pass, n *history.PassNode, limit time.Duration) (waits []span.Time) {
 	if n.Started == 0 {
 		return nil
 	}
-	waits = append(waits, Span{p.Call, n.Started})
+	waits = append(waits, span.Time{From: p.Call, To: n.Started})
 	if n.Worked > 0 {
-		waits = append(waits, Span{n.Started + n.Worked, n.Completed})
+		waits = append(waits, span.Time{From: n.Started + n.Worked, To: n.Completed})
 	}
-	return slices.DeleteFunc(waits, func(s Span) bool { return s.Length() <= limit })
+	return slices.DeleteFunc(waits, func(s span.Time) bool { return s.Length() <= limit })
 }

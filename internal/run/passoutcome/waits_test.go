@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/reckon-bench/reckon/internal/run/span"
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
@@ -15,14 +16,14 @@ func TestStallLiesWhereNothingHappened(t *testing.T) {
 		name  string
 		stood time.Duration
 		nodes nodes
-		want  Span
+		want  span.Time
 	}{
-		{"a worker starts late", 80, nodes{quick, {Started: 96, Completed: 98}}, Span{16, 96}},
-		{"a result comes late", 83, nodes{quick, {Started: 12, Completed: 98}}, Span{15, 98}},
-		{"a worker is lost", 85, nodes{quick, {}}, Span{15, 100}},
-		{"the command comes late", 50, nodes{{Started: 97}, {Started: 93}, {Started: 10}, {}}, Span{10, 93}},
-		{"no worker starts", 90, nil, Span{10, 100}},
-		{"a record without lengths", 0, nodes{{Completed: 50}}, Span{10, 10}},
+		{"a worker starts late", 80, nodes{quick, {Started: 96, Completed: 98}}, span.Time{From: 16, To: 96}},
+		{"a result comes late", 83, nodes{quick, {Started: 12, Completed: 98}}, span.Time{From: 15, To: 98}},
+		{"a worker is lost", 85, nodes{quick, {}}, span.Time{From: 15, To: 100}},
+		{"the command comes late", 50, nodes{{Started: 97}, {Started: 93}, {Started: 10}, {}}, span.Time{From: 10, To: 93}},
+		{"no worker starts", 90, nil, span.Time{From: 10, To: 100}},
+		{"a record without lengths", 0, nodes{{Completed: 50}}, span.Time{From: 10, To: 10}},
 	} {
 		if got := Stall(&history.Pass{Call: 10, Return: 100, Stood: tc.stood, Nodes: tc.nodes}); got != tc.want {
 			t.Errorf("%s: got %v, want %v", tc.name, got, tc.want)
@@ -35,13 +36,13 @@ func TestLongWaitsLeaveOutTheWork(t *testing.T) {
 	for _, tc := range []struct {
 		name string
 		node history.PassNode
-		want []Span
+		want []span.Time
 	}{
 		{"quick", history.PassNode{Started: 11 * s, Worked: 1, Completed: 12 * s}, nil},
 		{"long work", history.PassNode{Started: 11 * s, Worked: 9 * s, Completed: 20 * s}, nil},
 		{
 			"both waits", history.PassNode{Started: 13 * s, Worked: s, Completed: 20 * s},
-			[]Span{{10 * s, 13 * s}, {14 * s, 20 * s}},
+			[]span.Time{{From: 10 * s, To: 13 * s}, {From: 14 * s, To: 20 * s}},
 		},
 		{"the length of the work is unknown", history.PassNode{Started: 11 * s, Completed: 20 * s}, nil},
 		{"the start is unknown", history.PassNode{Worked: s, Completed: 20 * s}, nil},

@@ -3,7 +3,8 @@ package index
 import (
 	"fmt"
 	"slices"
-	"strings"
+
+	"github.com/dustin/go-humanize/english"
 
 	"github.com/reckon-bench/reckon/results/matrix"
 )
@@ -45,6 +46,5 @@ func describeShards(shards []matrix.Shard, state string) string {
 	if more := len(shards) - maxNamed; more > 0 {
 		names = append(names, fmt.Sprintf("%d more", more))
 	}
-	last := len(names) - 1
-	return fmt.Sprintf(" Shards %s and %s are %s.", strings.Join(names[:last], ", "), names[last], state)
+	return fmt.Sprintf(" Shards %s are %s.", english.WordSeries(names, "and"), state)
 }

@@ -1,0 +1,17 @@
+// Package span defines the span of time that all judging code uses.
+package span
+
+import "time"
+
+// Of is a span of time in some unit. Its user says whether the ends are included.
+type Of[T time.Duration | float64] struct{ From, To T }
+
+type (
+	// Time is a span whose ends count from the run's epoch.
+	Time = Of[time.Duration]
+	// Seconds is a span whose ends count from the start of the load.
+	Seconds = Of[float64]
+)
+
+// Length returns how long the span lasts.
+func (s Of[T]) Length() T { return s.To - s.From }
