@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/reckon-bench/reckon/internal/run/span"
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
@@ -49,7 +50,7 @@ type leaseChecker struct {
 	ledger     ledger
 	keyChanges map[string][]int64 // by leased key: the revisions of its changes in the change log
 	tenures    tenures
-	faults     []faultSpan
+	faults     []span.Time
 	grantTimes []time.Duration // when leases were requested, sorted
 	endTimes   []time.Duration // when they are known to have ended, sorted
 	lastCall   time.Duration   // the latest call of an operation that the store answered

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/reckon-bench/reckon/internal/run/span"
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
@@ -212,18 +213,15 @@ func (l *leaseChecker) latestArrival(o *history.Op) time.Duration {
 	}
 	at := o.Return
 	for _, f := range l.faults {
-		if f.injected <= o.Return && f.healed >= o.Call {
-			at = max(at, f.healed+f.healed-o.Call)
+		if f.From <= o.Return && f.To >= o.Call {
+			at = max(at, f.To+f.To-o.Call)
 		}
 	}
 	return at
 }
 
-// A faultSpan is the period during which an injected fault was in effect.
-type faultSpan struct{ injected, healed time.Duration }
-
 // faultSpans returns the spans of the faults that were healed. A span begins with the fault's first action.
-func faultSpans(events []history.Event) (all []faultSpan) {
+func faultSpans(events []history.Event) (all []span.Time) {
 	injected := map[int]time.Duration{}
 	for _, e := range events {
 		n, _ := e.Strike()
@@ -231,7 +229,7 @@ func faultSpans(events []history.Event) (all []faultSpan) {
 		case history.Struck:
 			injected[n] = e.At - e.Injection().Took
 		case history.Healed:
-			all = append(all, faultSpan{injected[n], e.At})
+			all = append(all, span.Time{From: injected[n], To: e.At})
 		}
 	}
 	return all

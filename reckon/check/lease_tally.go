@@ -191,8 +191,8 @@ func (l *leaseChecker) timeSinceFault(x *leaseRecord, at time.Duration) (shortes
 		latest = min(at, x.renewal.Call+x.ttl)
 	}
 	for _, f := range l.faults {
-		if f.injected <= latest && (shortest == 0 || at-f.injected < shortest) {
-			shortest = at - f.injected
+		if f.From <= latest && (shortest == 0 || at-f.From < shortest) {
+			shortest = at - f.From
 		}
 	}
 	return shortest

@@ -62,7 +62,7 @@ func snapshotRows(r run) []Row {
 		times = append(times, instant(at))
 	}
 	detail := "the restore lost " + wording.Count(l.Newer, "newer write")
-	return []Row{{Label: "snapshot saved", Value: joinFirst(times, maxListed), Detail: detail}}
+	return []Row{{Label: "snapshot saved", Value: wording.JoinFirst(times, maxListed), Detail: detail}}
 }
 
 func lateWriteRows(r run) []Row {

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/reckon-bench/reckon/internal/syntax/wording"
 	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/results"
 )
@@ -42,7 +43,7 @@ func kubernetesRows(r run) []Row {
 // countRow counts things that should not have happened, and names the first.
 func countRow(r run, label string, names []string) Row {
 	return Row{
-		Label: label, Value: amount.Count(len(names)), Detail: joinFirst(names, r.shownCount(len(names))),
+		Label: label, Value: amount.Count(len(names)), Detail: wording.JoinFirst(names, r.shownCount(len(names))),
 		Level: levelIf(len(names) > 0, Warning),
 	}
 }

@@ -152,7 +152,7 @@ func notAnsweringRows(r run) []Row {
 	if len(nodes) == 0 {
 		return nil
 	}
-	return []Row{{Label: "not answering", Value: joinFirst(nodes, r.shownCount(len(nodes)))}}
+	return []Row{{Label: "not answering", Value: wording.JoinFirst(nodes, r.shownCount(len(nodes)))}}
 }
 
 // keptAnsweringReads reports whether the node answered reads from its own state for most of its downtime.

@@ -37,7 +37,8 @@ directory of this placeholderPage, or open the matrix with <code>reckon serve</c
 </html>
 `
 
-// PlaceholderSuffices reports whether the run needs no report yet: its matrix draws on demand, it passed, and it has no plots.
+// PlaceholderSuffices reports whether the run needs no report yet: its matrix draws on demand, it passed, and it has no
+// plots.
 func PlaceholderSuffices(dir *results.Dir, plan results.PlanFile, s results.Summary) bool {
 	if !plan.Origin.ReportOnDemand || StatusOf(s.Verdict, s.Thresholds) != Valid {
 		return false

@@ -1,5 +1,7 @@
 package scorecard
 
+import "github.com/reckon-bench/reckon/internal/syntax/wording"
+
 func rejoinRows(r run) []Row {
 	j := r.Rejoin
 	if j == nil {
@@ -15,5 +17,5 @@ func notCheckedRows(r run) []Row {
 		return nil
 	}
 	nodes := r.Unsettled.NotChecked
-	return []Row{{"not checked", joinFirst(nodes, r.shownCount(len(nodes))), "no data was read at the end", Warning}}
+	return []Row{{"not checked", wording.JoinFirst(nodes, r.shownCount(len(nodes))), "no data was read at the end", Warning}}
 }

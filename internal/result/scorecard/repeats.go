@@ -129,7 +129,7 @@ func (g faultGroup) row(r run) Row {
 	}
 	detail := g.name(r)
 	if !whole.Control {
-		detail += ": " + joinFirst(details, shown)
+		detail += ": " + wording.JoinFirst(details, shown)
 	}
 	return Row{Label: "fault", Value: faultSpan(whole), Detail: joinDetails(detail, g.describeReclaimed(r))}
 }

@@ -185,14 +185,6 @@ func labelOf(name string) string {
 	return m.Printed
 }
 
-// joinFirst joins the first n items, and counts the rest: "n1, n2, n3 and 2 more".
-func joinFirst(items []string, n int) string {
-	if len(items) <= n {
-		return strings.Join(items, ", ")
-	}
-	return strings.Join(items[:n], ", ") + " and " + amount.Count(len(items)-n) + " more"
-}
-
 // joinDetails joins the parts that are not empty.
 func joinDetails(parts ...string) string {
 	return strings.Join(slices.DeleteFunc(parts, func(p string) bool { return p == "" }), ", ")

@@ -4,7 +4,7 @@ import (
 	"regexp"
 	"strings"
 
-	"github.com/reckon-bench/reckon/reckon/amount"
+	"github.com/reckon-bench/reckon/internal/syntax/wording"
 )
 
 // KindName names a fault without implying its target: leader is "kill", because it may be aimed at a follower.
@@ -43,18 +43,10 @@ func DescribeHosts(hosts []string, leader string) string {
 			role += "s"
 		}
 		if len(names) > 0 {
-			parts = append(parts, strings.TrimSpace(role+" "+listFirst(names)))
+			parts = append(parts, strings.TrimSpace(role+" "+wording.JoinFirst(names, 3)))
 		}
 	}
 	return strings.Join(parts, " and ")
-}
-
-func listFirst(hosts []string) string {
-	const shown = 3
-	if len(hosts) <= shown {
-		return strings.Join(hosts, ", ")
-	}
-	return strings.Join(hosts[:shown], ", ") + " and " + amount.Count(len(hosts)-shown) + " more"
 }
 
 // DescribeCut names the cut of one link, with the leader first: "leader n2 cut from follower n1".

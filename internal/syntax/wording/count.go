@@ -1,7 +1,12 @@
-// Package wording writes short text for people: counts with their nouns, and shortened labels.
+// Package wording writes short text for people: counts with their nouns, and shortened lists and labels.
 package wording
 
-import "strconv"
+import (
+	"strconv"
+	"strings"
+
+	"github.com/reckon-bench/reckon/reckon/amount"
+)
 
 // Count returns "1 run" or "3 runs". The noun must have a regular plural.
 func Count(n int, singular string) string {
@@ -9,4 +14,12 @@ func Count(n int, singular string) string {
 		return "1 " + singular
 	}
 	return strconv.Itoa(n) + " " + singular + "s"
+}
+
+// JoinFirst joins the first n items, and counts the rest: "n1, n2, n3 and 2 more".
+func JoinFirst(items []string, n int) string {
+	if len(items) <= n {
+		return strings.Join(items, ", ")
+	}
+	return strings.Join(items[:n], ", ") + " and " + amount.Count(len(items)-n) + " more"
 }
