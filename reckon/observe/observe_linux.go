@@ -115,7 +115,7 @@ func (s *Stay) steps() *conductor.Run {
 	return &conductor.Run{
 		Plan: s.Plan, Journal: s.journal, Aborter: s.aborter, Drivers: s.drivers,
 		Before: []func(context.Context) error{s.ready, s.preload}, During: s.watch,
-		MustStopRequests: s.unwelcome.Load, Settled: s.settled, NotServing: s.monitor.NotServing,
+		MustStopRequests: s.unwelcome.Load, Settled: s.settled, Monitor: s.monitor,
 		Reads: func() finals.Config {
 			return finals.Config{Without: s.absent, Dial: func(string) reckon.Dial { return s.dial(http2) }}
 		},

@@ -102,10 +102,14 @@ func (r *run) recordChanges(changes iter.Seq2[history.Change, error], skipRecord
 // logOwner returns the member whose name the changes are recorded under.
 func (r *run) logOwner() string { return cmp.Or(r.collector.member, r.plan.Members[0].Name) }
 
-// skipToRevision records the new changes, and makes collection resume after revision to.
-func (r *run) skipToRevision(changes iter.Seq2[history.Change, error], to int64) error {
-	r.collector.skipped.Store(to)
-	return r.recordChanges(changes, true)
+// A changeLog is the run's collector as an administrator.ChangeLog.
+type changeLog struct{ *run }
+
+func (l changeLog) Newest() int64 { return l.collector.newest.Load() }
+
+func (l changeLog) SkipTo(changes iter.Seq2[history.Change, error], to int64) error {
+	l.collector.skipped.Store(to)
+	return l.recordChanges(changes, true)
 }
 
 // collectChanges records all changes that are not recorded yet. The members have served since the load, so each has

@@ -49,11 +49,3 @@ func (r *run) prefill(ctx context.Context) (err error) {
 	}
 	return g.Wait()
 }
-
-// redactor returns the function that removes the user's data from a line of a member's log, or nil if there is none.
-func (r *run) redactor() func(line []byte) []byte {
-	if !r.plan.HasUserData() {
-		return nil
-	}
-	return r.plan.Can().Prefiller.Redact
-}

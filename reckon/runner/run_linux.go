@@ -9,12 +9,15 @@
 // # Where things are
 //
 //	run_linux.go        what the steps up to the load do
+//	cluster_linux.go    how the cluster is assembled, and where its events go
+//	faults_linux.go     how the nemesis reaches the cluster
 //	start_linux.go      the order in which members start
 //	maintain_linux.go   compaction and defragmentation during the load; state hashes
 //	settle_linux.go     when a cluster has settled
 //	account_linux.go    collecting the store's change history and final hashes (collect)
 //	workers_linux.go    workloads with processes of their own
 //	session_linux.go    the prompt; load_linux.go has its load
+//	extension_linux.go  where drills (application_linux.go) and Kubernetes (frontend_linux.go) attach
 //
 // The parts that they use are in reckon/internal: testbed (hosts, links and disks), cluster (members, and what
 // faults do to them), nemesis (fault scheduling), links (partitions and their verification), driverpool and
@@ -41,8 +44,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"sync"
-	"time"
 
 	"github.com/reckon-bench/reckon/internal/run/ability"
 	"github.com/reckon-bench/reckon/reckon"
@@ -59,7 +62,6 @@ import (
 	"github.com/reckon-bench/reckon/reckon/internal/journal"
 	"github.com/reckon-bench/reckon/reckon/internal/links"
 	"github.com/reckon-bench/reckon/reckon/internal/load"
-	"github.com/reckon-bench/reckon/reckon/internal/nemesis"
 	"github.com/reckon-bench/reckon/reckon/internal/testbed"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/reckon/seed"
@@ -100,13 +102,12 @@ func Run(ctx context.Context, p *plan.Plan, rec reckon.Recorder, watch func(Prog
 // newConductor returns the steps of a cluster that reckon starts.
 func (r *run) newConductor() *conductor.Run {
 	return &conductor.Run{
-		Plan: r.plan, Journal: r.journal, Aborter: r.aborter, Drivers: r.drivers,
+		Plan: r.plan, Journal: r.journal, Aborter: r.aborter, Drivers: r.drivers, Monitor: r.monitor,
 		Before: []func(context.Context) error{
-			r.build, r.probeLinks, r.observeApplication, r.start, r.awaitReady,
+			r.build, r.probeLinks, r.extension.prepare, r.start, r.awaitReady,
 			r.preferLeader, r.launchWorkers, r.preload, r.moveLeader,
 		},
-		During: r.injectFaults, Healed: r.recordLinks, Settled: r.awaitSettled, NotServing: r.monitor.NotServing,
-		Crashed: r.monitor.Crashed, Finish: r.finishWorkers,
+		During: r.injectFaults, Healed: r.recordLinks, Settled: r.awaitSettled, Finish: r.finishWorkers,
 		Reads:   func() finals.Config { return finals.Config{Dial: r.dial} },
 		Collect: r.collect,
 	}
@@ -152,6 +153,7 @@ type run struct {
 	drivers   *driverpool.Pool
 	workers   workers
 	collector changeCollector
+	extension extension
 
 	placementTerms uint64 // how many terms it took to transfer leadership before the load
 
@@ -178,9 +180,7 @@ func newRun(ctx context.Context, p *plan.Plan, rec reckon.Recorder, watch func(P
 		r.journal.Leaderless()
 	}
 	r.aborter.Journal = r.journal
-	r.bed = testbed.New(ctx, testbed.Config{
-		Plan: p, Clock: mono, Event: r.journal.Event, Fatal: r.aborter.Fatal, Log: rec.Log, Packets: &packets,
-	})
+	r.bed = testbed.New(ctx, testbed.Config{Plan: p, Clock: mono, Journal: bedJournal{r}, Packets: &packets})
 	r.monitor = clusterstate.NewMonitor(reckon.ServingOf(p.System), p.Options.FailureTimeout)
 	r.drivers = driverpool.New(driverpool.Config{
 		Plan: p, Epoch: mono.Epoch(), Hosts: r.bed.Hosts, Log: rec.Log,
@@ -188,9 +188,17 @@ func newRun(ctx context.Context, p *plan.Plan, rec reckon.Recorder, watch func(P
 	})
 	r.backgroundCtx, r.stop = context.WithCancel(context.WithoutCancel(ctx))
 	r.background.Go(func() { r.journal.Show(r.backgroundCtx, watch) })
+	r.extension = newExtension(r)
 	r.conductor = r.newConductor()
 	return r, ctx
 }
+
+// A bedJournal is the run as a testbed.Journal.
+type bedJournal struct{ *run }
+
+func (j bedJournal) Event(e history.Event)                   { j.journal.Event(e) }
+func (j bedJournal) Fatal(why error)                         { j.aborter.Fatal(why) }
+func (j bedJournal) Log(name string) (io.WriteCloser, error) { return j.journal.Recorder.Log(name) }
 
 // build creates the hosts and the links between them. Hosts get names because servers that look up their clients would
 // otherwise wait for the machine's name servers, which are unreachable.
@@ -221,8 +229,8 @@ func (r *run) probeLinks(ctx context.Context) error {
 	r.journal.Phase("probe")
 	r.prober = links.NewProber(r.journal.Clock, r.bed.Hosts)
 	r.verifier = links.NewVerifier(links.VerifierConfig{
-		Prober: r.prober, Net: r.bed.Net, Fabric: r.bed.Fabric, Event: r.journal.Event, Slack: r.plan.Bounds.Late,
-		RunCtx: r.backgroundCtx, Down: r.bed.Downs.Held,
+		Prober: r.prober, Net: r.bed.Net, Fabric: r.bed.Fabric, Journal: r.journal, Slack: r.plan.Bounds.Late,
+		RunCtx: r.backgroundCtx, Downs: &r.bed.Downs,
 	})
 	rng := seed.Stream(r.plan.Options.Seed, "probe")
 	return r.prober.Survey(ctx, r.bed.HostNames(), r.plan.Links, r.plan.Bounds.Late, rng, r.journal.Event)
@@ -261,38 +269,6 @@ func (r *run) startMembers(ctx context.Context) error {
 	return nil
 }
 
-// assembleCluster creates the cluster, its administrator and its detector. It starts no process.
-func (r *run) assembleCluster() {
-	var used []string
-	for _, h := range r.plan.Hosts {
-		if h.Role != "idle" {
-			used = append(used, h.Name)
-		}
-	}
-	logs := &detect.Logs{Create: r.journal.Log}
-	r.cluster = cluster.New(cluster.Config{
-		System: r.plan.System, Can: r.plan.Can(), Members: r.plan.Members, Monitor: r.monitor, Clock: r.journal.Clock,
-		ElectionTimeout: r.plan.Options.FailureTimeout, Bound: r.plan.Bounds.Settle,
-		Transfer: r.plan.Timeouts().Transfer,
-		Event:    r.recordEvent, Fatal: r.aborter.FatalAs, Log: logs.Open, Disks: r.bed.Disks, Harm: r.bed.Harm,
-		Links: links.New(links.Config{
-			Clock: r.journal.Clock, Event: r.recordEvent, Net: r.bed.Net, Verifier: r.verifier, Packets: r.bed.Packets,
-			Hosts: r.bed.Hosts, Used: used, Downs: &r.bed.Downs,
-		}),
-		Workers: r.workers.list, ServerTarget: r.frontendTarget, Application: r.workers.holder, Redact: r.redactor(),
-	})
-	r.administrator = administrator.New(administrator.Config{
-		Cluster: r.cluster, Next: r.plan.Next, Hosts: r.bed.Hosts,
-		Newest: r.collector.newest.Load, Skip: r.skipToRevision,
-		Certificates: r.drivers.Certificates, Clients: r.plan.Setting.Clients, Scratch: r.journal.Scratch,
-	})
-	r.detector = &detect.Detector{
-		System: r.plan.System, Members: r.plan.Members, Clock: r.journal.Clock, Dial: r.dial,
-		Ops:  r.journal.FinishedOps,
-		Logs: logs, Cluster: r.cluster, Monitor: r.monitor,
-	}
-}
-
 // dial returns the function that opens connections from the host.
 func (r *run) dial(host string) reckon.Dial { return r.bed.Hosts[host].Dial }
 
@@ -318,31 +294,6 @@ func (r *run) preload(ctx context.Context) error {
 	defer r.journal.ReportOps("preload", keys, "keys written")()
 	r.followChanges()
 	return blameMTU(r.plan.Links, r.drivers.Preload(ctx))
-}
-
-// injectFaults runs the nemesis during the load, together with the workers and periodic maintenance.
-func (r *run) injectFaults(ctx context.Context, start, end time.Duration) conductor.After {
-	r.bed.SampleTraffic(start, end)
-	workersDone := make(chan error, 1)
-	go func() { workersDone <- r.workers.run(ctx, r.aborter.Abort) }()
-	endMaintenance := r.startMaintenance(ctx)
-	n := r.newNemesis(start)
-	n.Run(ctx, end, r.plan.Strikes)
-	endMaintenance()
-	return conductor.After{Heal: n.Release, Wait: func() error { return <-workersDone }}
-}
-
-// newNemesis returns the nemesis of a load that begins at start.
-func (r *run) newNemesis(start time.Duration) *nemesis.Nemesis {
-	c := r.journal.Clock
-	return nemesis.New(nemesis.Config{
-		Clock: c, Start: start, Event: r.journal.Event, ElectionTimeout: r.plan.Options.FailureTimeout,
-		Bound:     r.plan.Bounds.Settle,
-		Wait:      func(ctx context.Context, until time.Duration) error { return clock.WaitUntil(ctx, c, until) },
-		EndsEarly: r.endsEarly,
-		Until:     r.awaitCondition, TakeSnapshot: r.cluster.TakeSnapshot,
-		Cluster: r.clusterForInjection, Undo: r.cluster.Undo,
-	})
 }
 
 // recordLinks records the links' counters at the end of the load.

@@ -7,20 +7,6 @@ import (
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
-// recordEvent records what the cluster or its links report. After a heal, members may serve again.
-func (r *run) recordEvent(e history.Event) {
-	if e.At == 0 {
-		e.At = r.journal.Clock.Now()
-	}
-	r.journal.Event(e)
-	for _, served := range r.monitor.Healed(e) {
-		r.journal.Event(served)
-	}
-	if e.Kind == history.Held || e.Kind == history.Released {
-		r.workers.notifyHold(e)
-	}
-}
-
 // awaitSettled waits until the cluster has settled.
 func (r *run) awaitSettled(ctx context.Context) (history.Event, error) {
 	since, leader, err := r.cluster.Settle(ctx)

@@ -93,28 +93,24 @@ func (r *run) workerLog(name string) (io.Writer, error) {
 	return log, nil
 }
 
-// holder returns the workers as a Holder, or nil if faults cannot kill or pause them.
-func (w *workers) holder() reckon.Holder {
+// Holder returns the workers as a Holder, or nil if faults cannot kill or pause them.
+func (w *workers) Holder() reckon.Holder {
 	h, _ := w.Workers.(reckon.Holder)
 	return h
 }
 
-// list returns every worker, for faults that affect them.
-func (w *workers) list() []reckon.Worker {
+// List returns every worker, for faults that affect them.
+func (w *workers) List() []reckon.Worker {
 	if l, ok := w.Workers.(ability.WorkerLister); ok {
 		return l.List()
 	}
 	return nil
 }
 
-// frontendTarget returns the frontend server that faults target instead of the member, and its Holder. The Holder is
-// nil if they target the member.
-func (r *run) frontendTarget(member string) (string, reckon.Holder) {
-	server := r.plan.Struck(member)
-	if holder, ok := r.workers.Workers.(reckon.Holder); ok && server != member {
-		return server, holder
-	}
-	return "", nil
+// faultWorkers are the run's workers as cluster.Workers.
+type faultWorkers struct {
+	*workers
+	extension
 }
 
 // notifyHold passes a member's Held or Released event on to the workers.

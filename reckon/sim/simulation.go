@@ -55,6 +55,7 @@ import (
 	"github.com/reckon-bench/reckon/internal/run/waits"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/reckon/internal/clusterstate"
 	"github.com/reckon-bench/reckon/reckon/internal/nemesis"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/reckon/sim/internal/cluster"
@@ -267,7 +268,7 @@ func (s *Simulation) loadAndStrike() error {
 			}
 			return ctx.Err()
 		},
-		Until: s.until, TakeSnapshot: s.Look, Cluster: s.As, Undo: s.Undo,
+		Target: faultTarget{s},
 	})
 	queues := nemesis.Queues(s.plan.Strikes)
 	for _, name := range slices.Sorted(maps.Keys(queues)) {
@@ -278,6 +279,15 @@ func (s *Simulation) loadAndStrike() error {
 	_ = s.Run(loop.Stop{Time: s.end}) // a failure is the loop's
 	cancel(nemesis.ErrLoadEnded)
 	return nil
+}
+
+// A faultTarget is a simulation as a nemesis.Target.
+type faultTarget struct{ *Simulation }
+
+func (t faultTarget) TakeSnapshot() *clusterstate.Snapshot { return t.Look() }
+
+func (t faultTarget) ViewFor(strike int, s *clusterstate.Snapshot) reckon.Cluster {
+	return t.As(strike, s)
 }
 
 // Now returns the virtual time; with it a Simulation is a clock.Clock.

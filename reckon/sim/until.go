@@ -14,8 +14,8 @@ import (
 // observeEvery is how often the members are observed for a condition that a strike waits for.
 const observeEvery = time.Millisecond
 
-// until waits for the condition, at most until bound, and returns what was seen of it.
-func (s *Simulation) until(ctx context.Context, c trigger.Condition, bound time.Duration) (why string, err error) {
+// AwaitCondition waits for the condition, at most until bound, and returns what was seen of it.
+func (s faultTarget) AwaitCondition(ctx context.Context, c trigger.Condition, bound time.Duration) (string, error) {
 	w := trigger.NewWatch(firstleader.Discount(c, s.placementTerms), s.observe())
 	for at := s.Now(); at <= bound; at += observeEvery {
 		cluster.Task(ctx).WaitUntil(min(at, s.end))

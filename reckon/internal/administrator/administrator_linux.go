@@ -12,7 +12,6 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/reckon-bench/reckon/internal/run/appstate"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/admin"
 	"github.com/reckon-bench/reckon/reckon/certificate"
@@ -28,16 +27,21 @@ import (
 type Config struct {
 	*cluster.Cluster // the administered cluster, which is unaware of the administrator
 
-	Next   reckon.System // the version that members are switched to; nil if there is none
-	Hosts  map[string]*host.Host
-	Newest func() int64 // the revision up to which the store's change history is recorded
-	// Skip records the changes that the recorded change history lacks, and resumes recording after revision to.
-	Skip func(changes iter.Seq2[history.Change, error], to int64) error
-	// Scratch returns a directory of the run for the administrator's own files.
-	Scratch func(name string) (string, error)
+	Next    reckon.System // the version that members are switched to; nil if there is none
+	Hosts   map[string]*host.Host
+	Changes ChangeLog
+	Journal reckon.Recorder // gives the directories for the administrator's own files
 	// Certificates are those of the run, and Clients the hosts that show them to members.
 	Certificates certificate.Store
 	Clients      []string
+}
+
+// A ChangeLog is the store's change history, as far as the run has recorded it.
+type ChangeLog interface {
+	// Newest returns the revision up to which it is recorded.
+	Newest() int64
+	// SkipTo records the changes that it lacks, and resumes recording after revision to.
+	SkipTo(changes iter.Seq2[history.Change, error], to int64) error
 }
 
 // An Administrator administers one run's members. It is safe for concurrent use.
@@ -119,15 +123,10 @@ func (a *Administrator) Do(ctx context.Context, s links.Strike, member string, s
 
 // perform performs the step. It returns what was observed, and the function that undoes the step.
 func (t task) perform(ctx context.Context, step admin.Step) (seen string, undo undoFunc, err error) {
-	if _, revokes := appstate.RevokedHost(step); revokes || step == appstate.RewriteKeys {
-		return t.administerApplication(ctx, step)
-	}
-	if appstate.IsRequestFault(string(step)) {
-		return t.interceptRequests(appstate.RequestFault(step))
+	if do := t.workloadStep(step); do != nil {
+		return do(ctx, step)
 	}
 	switch step {
-	case appstate.ChangeKeys:
-		return t.administerApplication(ctx, step)
 	case admin.Expire:
 		return t.expire(ctx)
 	case admin.ExpireClients:

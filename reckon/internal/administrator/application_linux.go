@@ -20,7 +20,7 @@ var errNoApplication = errors.New("the run has no application")
 
 // AppNode returns the node that the user's application depends on most.
 func (v view) AppNode() (string, error) {
-	app, ok := v.administrator.Application().(appstate.Target)
+	app, ok := v.administrator.Workers.Holder().(appstate.Target)
 	if !ok {
 		return "", errNoApplication
 	}
@@ -29,13 +29,13 @@ func (v view) AppNode() (string, error) {
 
 // SkipsFaults reports whether the faults on the user's application do nothing.
 func (v view) SkipsFaults() bool {
-	app, ok := v.administrator.Application().(appstate.Target)
+	app, ok := v.administrator.Workers.Holder().(appstate.Target)
 	return ok && app.SkipsFaults()
 }
 
 // InstanceHosts returns the hosts of the service's instances.
 func (v view) InstanceHosts(service string) []string {
-	if app, ok := v.administrator.Application().(ability.ServiceLocator); ok {
+	if app, ok := v.administrator.Workers.Holder().(ability.ServiceLocator); ok {
 		return app.InstanceHosts(service)
 	}
 	return nil
@@ -43,16 +43,28 @@ func (v view) InstanceHosts(service string) []string {
 
 // noteDropped tells the user's application, if there is one, which connections have gone silent.
 func (t task) noteDropped(paths []link.Path) {
-	if app, ok := t.Application().(appstate.Target); ok {
+	if app, ok := t.Workers.Holder().(appstate.Target); ok {
 		for _, p := range paths {
 			app.NoteDropped(p.From, p.To)
 		}
 	}
 }
 
+// workloadStep returns the function that performs a step on the user's application, or nil for any other step.
+func (t task) workloadStep(step admin.Step) func(context.Context, admin.Step) (string, undoFunc, error) {
+	_, revokes := appstate.RevokedHost(step)
+	if revokes || step == appstate.RewriteKeys || step == appstate.ChangeKeys {
+		return t.administerApplication
+	}
+	if appstate.IsRequestFault(string(step)) {
+		return t.interceptRequests
+	}
+	return nil
+}
+
 // administerApplication performs a step on the data of the user's application.
 func (t task) administerApplication(ctx context.Context, step admin.Step) (string, undoFunc, error) {
-	app, ok := t.Application().(appstate.Target)
+	app, ok := t.Workers.Holder().(appstate.Target)
 	if !ok {
 		return "", nil, errNoApplication
 	}
@@ -61,8 +73,9 @@ func (t task) administerApplication(ctx context.Context, step admin.Step) (strin
 }
 
 // interceptRequests begins a round of the fault, which the undo function ends.
-func (t task) interceptRequests(f appstate.RequestFault) (string, undoFunc, error) {
-	app, ok := t.Application().(appstate.Target)
+func (t task) interceptRequests(_ context.Context, step admin.Step) (string, undoFunc, error) {
+	f := appstate.RequestFault(step)
+	app, ok := t.Workers.Holder().(appstate.Target)
 	if !ok {
 		return "", nil, errNoApplication
 	}

@@ -27,7 +27,7 @@ type snapshot struct {
 
 // save takes a snapshot through the member.
 func (t task) save(ctx context.Context, system admin.System) (string, undoFunc, error) {
-	dir, err := t.Scratch("snapshots")
+	dir, err := t.Journal.Scratch("snapshots")
 	if err != nil {
 		return "", nil, err
 	}
@@ -73,7 +73,7 @@ func (t task) restore(system admin.System, bump int64) (string, undoFunc, error)
 		if !ok {
 			return "", nil, errors.New("this store's revision cannot be bumped")
 		}
-		if err := t.Skip(bumper.Saved(s.file), s.revision+bump); err != nil {
+		if err := t.Changes.SkipTo(bumper.Saved(s.file), s.revision+bump); err != nil {
 			return "", nil, err
 		}
 		c = bumper.Bumped(c, bump)

@@ -20,7 +20,7 @@ func (t task) compact(ctx context.Context, system admin.System) (string, undoFun
 		return "", nil, err
 	}
 	err = eventually(ctx, func() error {
-		if recorded := t.Newest(); recorded < st.Revision {
+		if recorded := t.Changes.Newest(); recorded < st.Revision {
 			return fmt.Errorf("compact the store: its account is recorded up to revision %d of %d",
 				recorded, st.Revision)
 		}
@@ -107,7 +107,7 @@ func (t task) fill(ctx context.Context, system admin.System) (string, undoFunc, 
 			system.Full(ctx, t.m, false, dial))
 	}
 	return "it answers that its space is used up", func(ctx context.Context) error {
-		if revision := t.Newest(); revision > reckon.FirstRevision {
+		if revision := t.Changes.Newest(); revision > reckon.FirstRevision {
 			if err := system.Compact(ctx, t.m, revision, dial); err != nil {
 				return fmt.Errorf("compact the store: %w", err)
 			}

@@ -51,7 +51,7 @@ func TestFilledAndKilled(t *testing.T) {
 // A member that lags raises its alarm after the heal: the cluster still knows then that it was filled on purpose.
 func TestAlarmAfterTheHeal(t *testing.T) {
 	o, store := operate(t, "n2"), &quota{}
-	o.System, o.Newest = store, func() int64 { return reckon.FirstRevision }
+	o.System, o.Changes = store, emptyLog{}
 	_, heal, err := task{o, unseen{}, o.member("n2")}.fill(t.Context(), store)
 	if err != nil {
 		t.Fatal(err)
@@ -108,3 +108,7 @@ func TestCompactionIsCountedByTheStore(t *testing.T) {
 		}
 	}
 }
+
+type emptyLog struct{ ChangeLog }
+
+func (emptyLog) Newest() int64 { return reckon.FirstRevision }

@@ -64,8 +64,7 @@ func newBed(t *testing.T, names ...string) *bed {
 	b.Cluster = New(Config{
 		Monitor: clusterstate.NewMonitor(reckon.Serving{}, 100*time.Millisecond),
 		System:  sleepers{}, Clock: since{time.Now()}, ElectionTimeout: 100 * time.Millisecond, Bound: 10 * time.Second,
-		Log:   func(string) (io.WriteCloser, error) { return nopCloser{io.Discard}, nil },
-		Event: record, Fatal: func(e history.Event, _ error) { record(e) },
+		Recorder: recordFunc(record),
 	})
 	for i, name := range names {
 		h, err := host.New(name)
@@ -80,6 +79,28 @@ func newBed(t *testing.T, names ...string) *bed {
 	t.Cleanup(b.Close)
 	return b
 }
+
+// A recordFunc is a Recorder that discards logs.
+type recordFunc func(history.Event)
+
+func (f recordFunc) Event(e history.Event)            { f(e) }
+func (f recordFunc) Fatal(e history.Event, _ error)   { f(e) }
+func (recordFunc) Log(string) (io.WriteCloser, error) { return nopCloser{io.Discard}, nil }
+
+// A harmFunc is a Harmer that applies any fault alike.
+type harmFunc func(Process) (end func() (string, error), seen string, err error)
+
+func (f harmFunc) Harm(p Process, _ reckon.Harm) (func() (string, error), string, error) { return f(p) }
+
+type fakeWorkers struct {
+	list    []reckon.Worker
+	holder  reckon.Holder
+	standIn string
+}
+
+func (w fakeWorkers) List() []reckon.Worker { return w.list }
+func (w fakeWorkers) Holder() reckon.Holder { return w.holder }
+func (w fakeWorkers) StandIn(string) string { return w.standIn }
 
 type nopCloser struct{ io.Writer }
 

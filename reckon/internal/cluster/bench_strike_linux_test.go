@@ -25,6 +25,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon/link/userspace"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/reckon/stats"
+	"github.com/reckon-bench/reckon/reckon/trigger"
 )
 
 func init() {
@@ -134,15 +135,25 @@ func strikeOften(b *testing.B, inject func(context.Context, reckon.Cluster) (rec
 	}
 	n := nemesis.New(nemesis.Config{
 		Clock: mono, Start: start, Event: record, ElectionTimeout: c.ElectionTimeout, Bound: c.Bound,
-		TakeSnapshot: c.TakeSnapshot, Undo: c.Undo,
-		Cluster: func(strike int, shown *clusterstate.Snapshot) reckon.Cluster { return c.ViewFor(strike, shown) },
-		Wait:    func(ctx context.Context, until time.Duration) error { return clock.WaitUntil(ctx, mono, until) },
+		Target: benchTarget{Cluster: c},
+		Wait:   func(ctx context.Context, until time.Duration) error { return clock.WaitUntil(ctx, mono, until) },
 	})
 	n.Run(b.Context(), start+benchCount*benchApart+time.Second, strikes)
 	if err := n.Release(context.Background()); err != nil {
 		b.Error(err)
 	}
 	return late
+}
+
+// A benchTarget is a nemesis.Target whose faults have no conditions.
+type benchTarget struct{ *Cluster }
+
+func (t benchTarget) ViewFor(strike int, s *clusterstate.Snapshot) reckon.Cluster {
+	return t.Cluster.ViewFor(strike, s)
+}
+
+func (benchTarget) AwaitCondition(context.Context, trigger.Condition, time.Duration) (string, error) {
+	return "", errors.ErrUnsupported
 }
 
 // benchCluster returns a cluster of three hosts with a victim each, and links between them.
@@ -178,10 +189,14 @@ func benchCluster(b *testing.B, c clock.Clock, record func(history.Event)) (clus
 	must(err)
 	cluster = New(Config{
 		Monitor: clusterstate.NewMonitor(reckon.Serving{}, time.Second),
-		System:  victims{}, Clock: c, ElectionTimeout: time.Second, Bound: time.Minute, Event: record,
-		Log:   func(string) (io.WriteCloser, error) { return nopCloser{io.Discard}, nil },
-		Fatal: func(_ history.Event, err error) { b.Error(err) },
-		Links: links.New(links.Config{Clock: c, Event: record, Net: net, Hosts: byName, Used: used, Downs: new(host.Holds)}),
+		System:  victims{}, Clock: c, ElectionTimeout: time.Second, Bound: time.Minute,
+		Recorder: recordFunc(func(e history.Event) {
+			if e.Kind == history.Ended || e.Kind == history.Harness {
+				b.Error(e)
+			}
+			record(e)
+		}),
+		Links: links.New(links.Config{Clock: c, Net: net, Hosts: byName, Used: used, Downs: new(host.Holds)}),
 	})
 	for i, h := range hosts {
 		must(cluster.Start(reckon.Member{Name: h.Name(), Addr: seats[i].Addr, Dir: b.TempDir()}, h))

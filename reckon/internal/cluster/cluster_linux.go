@@ -18,13 +18,13 @@ import (
 	"github.com/reckon-bench/reckon/reckon/host"
 	"github.com/reckon-bench/reckon/reckon/internal/clusterstate"
 	"github.com/reckon-bench/reckon/reckon/internal/links"
-	"github.com/reckon-bench/reckon/reckon/lastwords"
 	"github.com/reckon-bench/reckon/reckon/link"
 	"github.com/reckon-bench/reckon/reckon/volume"
 )
 
 // Config has what a cluster needs from the run.
 type Config struct {
+	Recorder
 	System          reckon.System
 	Can             reckon.SystemAbilities
 	Monitor         *clusterstate.Monitor // keeps what is observed of the members
@@ -33,33 +33,21 @@ type Config struct {
 	ElectionTimeout time.Duration
 	Bound           time.Duration // for a released node to answer again
 	Transfer        time.Duration // the timeout of one attempt to transfer leadership
-	Event           func(history.Event)
-	// Fatal is called with the event to record when the run cannot go on: a process ended that no
-	// fault had killed.
-	Fatal func(history.Event, error)
-	// Log opens the log of a process for appending.
-	Log func(name string) (io.WriteCloser, error)
-	// Redact removes the user's data from a line of a member's log; nil if members have none.
-	Redact func(line []byte) []byte
+	HasUserData     bool          // the members' logs must be redacted
 	// Disks are those of the members and workers that have one of their own.
-	Disks map[string]*volume.Volume
-	// Harm applies a node or disk fault to a member until end is called. stop kills the process, which is restarted
-	// afterwards. within sets the control groups, by their cgroup.procs files, in which the process starts from then
-	// on; without files it starts outside them. With files, and unless keepRunning is set, it also restarts the process
-	// at once. pid is the running process, which is already in its groups; 0 if it has ended.
-	Harm func(
-		member string, pid int, h reckon.Harm, log *lastwords.Log, stop func() error,
-		within func(files []string, keepRunning bool) (pid int, err error),
-	) (end func() (seen string, err error), seen string, err error)
-	// Links is nil if no fault changes the links.
-	Links *links.Links
-	// Workers returns the workers of the run's workloads.
-	Workers func() []reckon.Worker
-	// ServerTarget returns the server that faults kill or pause in place of the member, and its Holder.
-	// by is nil if there is no such server.
-	ServerTarget func(member string) (server string, by reckon.Holder)
-	// Application returns the Holder that controls the workload's processes on the client hosts, named by host.
-	Application func() reckon.Holder
+	Disks   map[string]*volume.Volume
+	Harmer  Harmer
+	Links   *links.Links // nil if no fault changes the links
+	Workers Workers      // nil if the run can have none
+}
+
+// A Recorder records what happens to a cluster. That of a run is in reckon/runner/cluster_linux.go.
+type Recorder interface {
+	Event(history.Event)
+	// Fatal is called with the event to record when the run cannot go on: a process ended that no fault had killed.
+	Fatal(history.Event, error)
+	// Log opens the log of a process for appending.
+	Log(name string) (io.WriteCloser, error)
 }
 
 // A Cluster is the system's processes, and what was observed of them.

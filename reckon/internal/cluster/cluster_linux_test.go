@@ -12,7 +12,6 @@ import (
 
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/internal/clusterstate"
-	"github.com/reckon-bench/reckon/reckon/lastwords"
 )
 
 // Whatever overlaps heals in any order: a node is dead, or paused, while anyone holds it so.
@@ -80,7 +79,7 @@ func TestNothingIsLeftAtARestart(t *testing.T) {
 	b := newBed(t, "n1")
 	n1 := b.find("n1")
 	n1.system = scripts{}
-	if err := errors.Join(n1.stop(), n1.ensureStarted()); err != nil {
+	if err := errors.Join(n1.Stop(), n1.ensureStarted()); err != nil {
 		t.Fatal(err)
 	}
 	<-n1.process.Done()
@@ -285,9 +284,9 @@ func TestAPauseIsLookedAt(t *testing.T) {
 // A harm that starts the process again leaves it as other strikes hold it.
 func TestAHarmedNodeStaysPaused(t *testing.T) {
 	b := newBed(t, "n1")
-	b.Harm = func(_ string, _ int, _ reckon.Harm, _ *lastwords.Log, stop func() error, _ func([]string, bool) (int, error)) (func() (string, error), string, error) {
-		return func() (string, error) { return "", stop() }, "", stop()
-	}
+	b.Harmer = harmFunc(func(p Process) (func() (string, error), string, error) {
+		return func() (string, error) { return "", p.Stop() }, "", p.Stop()
+	})
 	resume := b.hold(t, 0, reckon.Paused)
 	end, err := b.ViewFor(1, nil).Nodes()[0].(reckon.Harmable).Harm(t.Context(), reckon.Harm{Kind: reckon.DiskTrouble})
 	if err != nil {

@@ -9,7 +9,27 @@ import (
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/disk"
 	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/reckon/lastwords"
 )
+
+// A Harmer applies node and disk faults. In a run, it is the testbed.Testbed.
+type Harmer interface {
+	// Harm applies the fault until end is called. Both describe what they observed.
+	Harm(p Process, h reckon.Harm) (end func() (seen string, err error), seen string, err error)
+}
+
+// A Process is the process of a member, as a Harmer acts on it.
+type Process interface {
+	Name() string
+	PID() int
+	Log() *lastwords.Log
+	// Stop kills the process, which is restarted afterwards.
+	Stop() error
+	// SetCgroups sets the control groups, by their cgroup.procs files, in which the process starts from then on.
+	// Without files it starts outside them. With files, and unless keepRunning is set, it also restarts the process at
+	// once. pid is the running process, or 0 if it has ended.
+	SetCgroups(files []string, keepRunning bool) (pid int, err error)
+}
 
 var _ reckon.Harmable = nodeView{}
 
@@ -44,7 +64,7 @@ func (n *node) applyFault(h reckon.Harm) (end releaseFunc, seen string, err erro
 	}
 	n.activeFaults.Add(1)
 	n.hadFault.Store(true)
-	heal, seen, err := n.cluster.Harm(n.Name(), n.process.PID(), h, n.log, n.stop, n.setCgroups)
+	heal, seen, err := n.cluster.Harmer.Harm(n, h)
 	if err = errors.Join(err, n.ensureStarted()); err != nil {
 		n.activeFaults.Add(-1)
 		n.damaged.Delete(h.Disk)
@@ -60,8 +80,10 @@ func (n *node) applyFault(h reckon.Harm) (end releaseFunc, seen string, err erro
 	}, seen, nil
 }
 
-// stop kills the process. ensureStarted restarts it.
-func (n *node) stop() error {
+func (n *node) PID() int            { return n.process.PID() }
+func (n *node) Log() *lastwords.Log { return n.log }
+
+func (n *node) Stop() error {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	if n.hasExited() {
@@ -73,8 +95,7 @@ func (n *node) stop() error {
 	return err
 }
 
-// setCgroups sets the control groups in which the process starts. See Config.Harm.
-func (n *node) setCgroups(files []string, keepRunning bool) (pid int, err error) {
+func (n *node) SetCgroups(files []string, keepRunning bool) (pid int, err error) {
 	n.mu.Lock()
 	n.groups = files
 	if !n.hasExited() {
@@ -84,7 +105,7 @@ func (n *node) setCgroups(files []string, keepRunning bool) (pid int, err error)
 	if keepRunning || len(files) == 0 {
 		return pid, nil
 	}
-	if err := n.stop(); err != nil {
+	if err := n.Stop(); err != nil {
 		return 0, err
 	}
 	n.mu.Lock()

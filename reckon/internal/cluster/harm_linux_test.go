@@ -14,7 +14,6 @@ import (
 	"github.com/reckon-bench/reckon/reckon/disk"
 	"github.com/reckon-bench/reckon/reckon/internal/clusterstate"
 	"github.com/reckon-bench/reckon/reckon/internal/links"
-	"github.com/reckon-bench/reckon/reckon/lastwords"
 	"github.com/reckon-bench/reckon/reckon/link"
 )
 
@@ -23,11 +22,9 @@ const exited = "down n1 signal: aborted, after: "
 
 // harm applies a disk fault to n1 that does nothing, or fails with the error.
 func (b *bed) harm(t *testing.T, trouble disk.Trouble, fails error) (func(context.Context) error, error) {
-	b.Harm = func(
-		string, int, reckon.Harm, *lastwords.Log, func() error, func([]string, bool) (int, error),
-	) (func() (string, error), string, error) {
+	b.Harmer = harmFunc(func(Process) (func() (string, error), string, error) {
 		return func() (string, error) { return "mended", nil }, "harmed", fails
-	}
+	})
 	fault := reckon.Harm{Kind: reckon.DiskTrouble, Disk: trouble}
 	return b.ViewFor(0, nil).Nodes()[0].(reckon.Harmable).Harm(t.Context(), fault)
 }
@@ -130,11 +127,11 @@ func TestOnlyNewControlGroupsRestartAProcess(t *testing.T) {
 	n := newBed(t, "n1").find("n1")
 	first, missing := n.process.PID(), []string{filepath.Join(t.TempDir(), "cgroup.procs")}
 	for _, files := range [][]string{missing, nil} {
-		if pid, err := n.setCgroups(files, files != nil); pid != first || err != nil || n.hasExited() {
+		if pid, err := n.SetCgroups(files, files != nil); pid != first || err != nil || n.hasExited() {
 			t.Errorf("%v: got process %d, %v, want %d to keep running", files, pid, err, first)
 		}
 	}
-	if _, err := n.setCgroups(missing, false); !errors.Is(err, syscall.ENOENT) || !n.hasExited() {
+	if _, err := n.SetCgroups(missing, false); !errors.Is(err, syscall.ENOENT) || !n.hasExited() {
 		t.Errorf("got %v, want a restart that fails on the missing group", err)
 	}
 }
@@ -157,8 +154,7 @@ func TestHoldsOfOtherProcessesAreRecorded(t *testing.T) {
 		"api1": func(v *View) reckon.Node { return v.Nodes()[0] },
 	} {
 		v, log := newVirtual(time.Second, "n1"), &powerLog{}
-		v.Application = func() reckon.Holder { return log }
-		v.ServerTarget = func(string) (string, reckon.Holder) { return "api1", log }
+		v.Workers = fakeWorkers{holder: log, standIn: "api1"}
 		release, err := hold(v.ViewFor(0, nil)).Hold(t.Context(), reckon.Paused)
 		if err == nil {
 			err = release(t.Context())
@@ -180,7 +176,7 @@ func TestWhatIsLeftIsUndone(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	c.Links = links.New(links.Config{Clock: c.Clock, Event: c.Event, Net: net})
+	c.Links = links.New(links.Config{Clock: c.Clock, Net: net})
 	v := c.ViewFor(3, nil)
 	if _, err := v.Cut(t.Context(), []link.Path{{From: "n1", To: "n2"}}, reckon.Drop); err != nil {
 		t.Fatal(err)

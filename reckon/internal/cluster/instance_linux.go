@@ -19,7 +19,7 @@ var (
 
 // NextGenerate asks the workers: see ability.GenerateWatcher.
 func (v *View) NextGenerate(worker string) func(context.Context) error {
-	if w, ok := v.cluster.Application().(ability.GenerateWatcher); ok {
+	if w, ok := v.cluster.Workers.Holder().(ability.GenerateWatcher); ok {
 		return w.NextGenerate(worker)
 	}
 	return func(context.Context) error { return fmt.Errorf("%s reports no generate passes", worker) }
@@ -27,7 +27,7 @@ func (v *View) NextGenerate(worker string) func(context.Context) error {
 
 // AwaitWriting asks the workers: see ability.GenerateWatcher.
 func (v *View) AwaitWriting(ctx context.Context, worker string, limit time.Duration) {
-	if w, ok := v.cluster.Application().(ability.GenerateWatcher); ok {
+	if w, ok := v.cluster.Workers.Holder().(ability.GenerateWatcher); ok {
 		w.AwaitWriting(ctx, worker, limit)
 	}
 }
@@ -48,7 +48,7 @@ func (instanceView) State() reckon.State { return reckon.Running }
 func (instanceView) Ready(context.Context) error { return nil }
 
 func (i instanceView) Hold(_ context.Context, s reckon.State) (func(context.Context) error, error) {
-	holder := i.view.cluster.Application()
+	holder := i.view.cluster.Workers.Holder()
 	if holder == nil {
 		return nil, fmt.Errorf("hold %s: the workload has no process there that faults can hold", i.host)
 	}

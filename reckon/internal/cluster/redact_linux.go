@@ -7,10 +7,10 @@ import (
 
 // output returns the writer for the output of the node's next process.
 func (n *node) output() io.Writer {
-	if n.cluster.Redact == nil {
+	if !n.cluster.HasUserData {
 		return n.log
 	}
-	return &redactingWriter{to: n.log, redact: n.cluster.Redact}
+	return &redactingWriter{to: n.log, redact: n.cluster.Can.Prefiller.Redact}
 }
 
 // A redactingWriter redacts and forwards whole lines. It drops an unterminated last line, because the process may have

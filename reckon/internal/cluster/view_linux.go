@@ -68,6 +68,9 @@ func (v *View) FirstActionTime() (time.Duration, bool) {
 	return v.firstAction, v.hasActed
 }
 
+// Record records an event of the injection.
+func (v *View) Record(e history.Event) { v.cluster.Event(e) }
+
 // Verified records that the injection or its heal was observed on subject, which is "" for the links.
 func (v *View) Verified(end history.End, subject, seen string) {
 	v.cluster.Event(history.NewVerified(v.strike, end, subject, seen))
@@ -80,10 +83,10 @@ func (v *View) Enter(what string, undo func(context.Context) error) func(context
 
 // Workers returns the workers of all workloads, as targets of faults.
 func (v *View) Workers() (workers []reckon.Worker) {
-	if v.cluster.Config.Workers == nil {
+	if v.cluster.Workers == nil {
 		return nil
 	}
-	for _, w := range v.cluster.Config.Workers() {
+	for _, w := range v.cluster.Workers.List() {
 		workers = append(workers, workerView{w, v})
 	}
 	return workers
@@ -209,10 +212,9 @@ func (v nodeView) Hold(ctx context.Context, s reckon.State) (func(context.Contex
 		return nil, err
 	}
 	v.view.Begin()
-	if target := v.view.cluster.ServerTarget; target != nil {
-		server, holder := target(v.Name())
-		if holder != nil {
-			return v.view.holdServer(holder, server, s)
+	if workers := v.view.cluster.Workers; workers != nil {
+		if other := workers.StandIn(v.Name()); other != "" {
+			return v.view.holdServer(workers.Holder(), other, s)
 		}
 	}
 	grace := reckon.Grace

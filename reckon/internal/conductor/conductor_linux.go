@@ -33,6 +33,7 @@ type Run struct {
 	Journal *journal.Journal
 	Aborter *journal.Aborter
 	Drivers *driverpool.Pool
+	Monitor Monitor
 
 	// Before lists the steps that prepare the cluster, the drivers and the data, in order.
 	Before []func(context.Context) error
@@ -45,11 +46,6 @@ type Run struct {
 	// Settled waits until the cluster has settled, and returns the event that says so. An error means that it has
 	// not settled, or that the run was aborted.
 	Settled func(context.Context) (history.Event, error)
-	// NotServing returns the members that have not served since that time. If the cluster does not settle, the data of
-	// the others is still read.
-	NotServing func(since time.Duration) []string
-	// Crashed returns the members whose process has ended by itself. It is called only if Aborter has recorded that.
-	Crashed func() []string
 	// Finish lets the workers finish before the final reads. It is nil if there are no workers.
 	Finish func(context.Context) error
 	// Reads returns the configuration of the final reads; Final sets its Plan, Journal and Members.
@@ -59,6 +55,14 @@ type Run struct {
 
 	loaded  bool            // the load has begun
 	serving []reckon.Member // set by Settle
+}
+
+// A Monitor knows the state of the members. In a run, it is a clusterstate.Monitor.
+type Monitor interface {
+	// NotServing returns the members that have not served since that time.
+	NotServing(since time.Duration) []string
+	// Crashed returns the members whose process has ended by itself.
+	Crashed() []string
 }
 
 // After finishes the faults and other work that remain when the load ends. Both functions are required.
@@ -136,7 +140,7 @@ func (r *Run) steps(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	// An application is judged only on a settled cluster, but a majority is enough to verify files.
+	// Workers finish only on a settled cluster, but a majority is enough to verify files.
 	if r.Finish != nil && (settled || (r.Plan.Setting.HasTrees && r.isMajority(len(r.serving)))) {
 		if err := r.Finish(finishCtx); err != nil && settled {
 			return err
@@ -239,9 +243,9 @@ func (r *Run) isMajority(members int) bool { return 2*members > len(r.Plan.Membe
 func (r *Run) awaitSurvivors(begun time.Duration) {
 	deadline := time.Now().Add(begun + r.Plan.SettleTimeout() - r.Journal.Clock.Now())
 	for time.Now().Before(deadline) {
-		crashed := len(r.Crashed())
+		crashed := len(r.Monitor.Crashed())
 		survivors := len(r.Plan.Members) - crashed
-		if len(r.NotServing(begun)) <= crashed || !r.isMajority(survivors) || r.Aborter.Unrecoverable() {
+		if len(r.Monitor.NotServing(begun)) <= crashed || !r.isMajority(survivors) || r.Aborter.Unrecoverable() {
 			return
 		}
 		time.Sleep(waits.ProbeInterval / 10)
@@ -270,7 +274,7 @@ func (r *Run) stopObservers(run context.Context) error {
 
 // settleProgress returns a progress line that says what the run has been waiting for since begun.
 func (r *Run) settleProgress(begun time.Duration) string {
-	awaited := cmp.Or(strings.Join(r.NotServing(begun), ", "), "a stable leader")
+	awaited := cmp.Or(strings.Join(r.Monitor.NotServing(begun), ", "), "a stable leader")
 	waited := (r.Journal.Clock.Now() - begun).Round(time.Second)
 	return fmt.Sprintf("settle: waiting for %s, %v of at most %v", awaited, waited, r.Plan.SettleTimeout())
 }
@@ -278,7 +282,7 @@ func (r *Run) settleProgress(begun time.Duration) string {
 // giveUp returns the event for a cluster that has not settled since begun, and notes which members can still be read.
 func (r *Run) giveUp(begun time.Duration, why error) history.Event {
 	e := history.NewUnsettled(r.Plan.SettleTimeout(), why.Error())
-	missing := r.NotServing(begun)
+	missing := r.Monitor.NotServing(begun)
 	serving := slices.DeleteFunc(slices.Clone(r.Plan.Members), func(m reckon.Member) bool {
 		return slices.Contains(missing, m.Name)
 	})

@@ -86,10 +86,9 @@ func TestRunThatDoesNotSettle(t *testing.T) {
 					}
 					return history.Event{}, errors.New("a node does not serve")
 				},
-				Crashed:    func() []string { return c.crashed },
-				Finish:     func(context.Context) error { verified = true; return errors.New("a worker is missing") },
-				NotServing: func(time.Duration) []string { return c.missing },
-				Reads:      func() finals.Config { return finals.Config{Dial: func(string) reckon.Dial { return nil }} },
+				Monitor: fixedMonitor{c.missing, c.crashed},
+				Finish:  func(context.Context) error { verified = true; return errors.New("a worker is missing") },
+				Reads:   func() finals.Config { return finals.Config{Dial: func(string) reckon.Dial { return nil }} },
 				Collect: func(_ context.Context, serving []reckon.Member) error {
 					for _, m := range serving {
 						collected = append(collected, m.Name)
@@ -147,3 +146,8 @@ func TestInterruptEndsTheWaitForWatches(t *testing.T) {
 		t.Errorf("got %v and %v, want an interruption that names the watches", err, rec.all)
 	}
 }
+
+type fixedMonitor struct{ missing, crashed []string }
+
+func (m fixedMonitor) NotServing(time.Duration) []string { return m.missing }
+func (m fixedMonitor) Crashed() []string                 { return m.crashed }

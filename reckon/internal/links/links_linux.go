@@ -25,11 +25,13 @@ import (
 	"github.com/reckon-bench/reckon/reckon/link"
 )
 
-// A Strike is the fault injection for which the links are changed.
+// A Strike is the fault injection for which the links are changed. In a run, it is a cluster.View.
 type Strike interface {
 	Number() int
 	// Begin notes that the injection is about to act.
 	Begin()
+	// Record records an event of the injection.
+	Record(history.Event)
 	// Verified records that the injection or its heal was observed. subject is "" for the links.
 	Verified(end history.End, subject, seen string)
 	// Enter records in the ledger what the injection did, and returns the function that undoes it.
@@ -39,7 +41,6 @@ type Strike interface {
 // Config has what Links need from the run.
 type Config struct {
 	Clock    clock.Clock
-	Event    func(history.Event)
 	Net      *link.Net
 	Verifier *Verifier    // nil: nothing is verified
 	Packets  *capture.Set // marks packets sent into cuts; nil if nothing is captured
@@ -63,24 +64,21 @@ func (l *Links) Cut(
 	case reckon.Drop:
 		return l.applyOverlay(ctx, s, overlay, extraActions{})
 	case reckon.Reset:
-		return l.applyOverlay(ctx, s, overlay, extraActions{inject: func() (string, error) { return l.reset(overlay) }})
+		return l.applyOverlay(ctx, s, overlay, extraActions{reset: true})
 	case reckon.LinkDown:
 		name, err := l.isolatedHost(overlay)
 		if err != nil {
 			return nil, err
 		}
-		return l.applyOverlay(ctx, s, l.isolationOverlay(name), extraActions{
-			inject: func() (string, error) { return l.Downs.Down(l.Hosts[name]) },
-			heal:   func() (string, error) { return l.Downs.Up(l.Hosts[name]) },
-		})
+		return l.applyOverlay(ctx, s, l.isolationOverlay(name), extraActions{down: l.Hosts[name]})
 	}
 	return nil, fmt.Errorf("cut by %s: not known", mode)
 }
 
-// extraActions are what a cut does besides dropping packets, such as resetting connections or taking an interface down.
-// Each function returns what it observed.
+// extraActions are what a cut does besides dropping packets.
 type extraActions struct {
-	inject, heal func() (seen string, err error)
+	reset bool       // reset the connections on the cut paths
+	down  *host.Host // take this host's interface down; nil for none
 }
 
 // Degrade applies the overlay for the injection, and returns a function that removes it.
@@ -104,13 +102,17 @@ func (l *Links) applyOverlay(
 	}
 	l.Packets.Degraded(l.Net) // before connections are reset, whose last packets are lost too
 	seen := ""
-	if extra.inject != nil {
-		if seen, err = extra.inject(); err != nil {
-			undo := func() error { return heal(context.WithoutCancel(ctx)) }
-			return nil, errors.Join(err, l.Packets.Healed(l.Net, overlay, undo))
-		}
+	switch {
+	case extra.reset:
+		seen, err = l.reset(overlay)
+	case extra.down != nil:
+		seen, err = l.Downs.Down(extra.down)
 	}
-	l.Event(history.NewDegraded(s.Number(), overlay.Layers(), overlay.String()))
+	if err != nil {
+		undo := func() error { return heal(context.WithoutCancel(ctx)) }
+		return nil, errors.Join(err, l.Packets.Healed(l.Net, overlay, undo))
+	}
+	s.Record(history.NewDegraded(s.Number(), overlay.Layers(), overlay.String()))
 	if seen != "" {
 		s.Verified(history.EndStruck, "", seen)
 	}
@@ -127,18 +129,18 @@ func (l *Links) heal(
 ) error {
 	seen := ""
 	err := l.Packets.Healed(l.Net, overlay, func() (err error) {
-		if extra.heal != nil {
-			if seen, err = extra.heal(); err != nil {
+		if extra.down != nil {
+			if seen, err = l.Downs.Up(extra.down); err != nil {
 				return err
 			}
-			extra.heal = nil
+			extra.down = nil
 		}
 		return remove(ctx)
 	})
 	if err != nil {
 		return err
 	}
-	l.Event(history.NewRestored(s.Number(), overlay.Layers(), overlay.String()))
+	s.Record(history.NewRestored(s.Number(), overlay.Layers(), overlay.String()))
 	if seen != "" {
 		s.Verified(history.EndHealed, "", seen)
 	}

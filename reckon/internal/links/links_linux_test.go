@@ -39,13 +39,13 @@ func (l *lab) cut(i int, mode reckon.CutMode, paths ...link.Path) (heal func()) 
 // took records that strike i took effect and returns its heal.
 func (l *lab) took(i int, h func(context.Context) error) (heal func()) {
 	data := map[string]float64{"strike": float64(i)}
-	l.record(history.Event{Kind: history.Struck, Data: data})
+	l.Event(history.Event{Kind: history.Struck, Data: data})
 	return func() {
 		l.Helper()
 		if err := h(l.Context()); err != nil {
 			l.Fatal(err)
 		}
-		l.record(history.Event{Kind: history.Healed, Data: data})
+		l.Event(history.Event{Kind: history.Healed, Data: data})
 	}
 }
 

@@ -42,7 +42,7 @@ func (v *Verifier) probeOnce(overlay link.Matrix, cut, degraded []link.Path, s *
 	if len(cut) > 0 {
 		neighbours = v.neighbours(overlay, cut, m.links)
 	}
-	down := v.Down()
+	down := v.Downs.Held()
 	orders := v.orders(m, cut, degraded, neighbours)
 	all, err := v.Prober.Send(v.RunCtx, append(orders, oversizeOrders(m, degraded)...), trainGap)
 	if err != nil {
@@ -50,7 +50,7 @@ func (v *Verifier) probeOnce(overlay link.Matrix, cut, degraded []link.Path, s *
 	}
 	defer v.Prober.Forget(all)
 	trains, large := all[:len(orders)], all[len(orders):]
-	maps.Copy(down, v.Down()) // in case another injection took one down just now
+	maps.Copy(down, v.Downs.Held()) // in case another injection took one down just now
 	cuts, uncut := trains[:len(cut)], trains[len(cut):]
 	degradedTrains, controls := uncut[:len(degraded)], uncut[len(degraded):]
 	if err := v.awaitCutCounted(before, connectedTrains(cuts, down)); err != nil {

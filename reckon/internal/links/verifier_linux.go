@@ -12,18 +12,22 @@ import (
 
 	"github.com/reckon-bench/reckon/reckon/clock"
 	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/reckon/host"
 	"github.com/reckon-bench/reckon/reckon/link"
 )
 
+// A Journal records the results of a verifier. In a run, it is a journal.Journal.
+type Journal interface{ Event(history.Event) }
+
 // VerifierConfig has what a verifier needs from the run.
 type VerifierConfig struct {
-	Prober *Prober
-	Net    *link.Net
-	Fabric link.Fabric
-	Event  func(history.Event)
-	Slack  time.Duration          // extra delay that is allowed for a busy machine
-	RunCtx context.Context        // ends with the run; nothing is recorded after that
-	Down   func() map[string]bool // the hosts whose interface is held down: they send no probes
+	Prober  *Prober
+	Net     *link.Net
+	Fabric  link.Fabric
+	Journal Journal
+	Slack   time.Duration   // extra delay that is allowed for a busy machine
+	RunCtx  context.Context // ends with the run; nothing is recorded after that
+	Downs   *host.Holds     // the hosts whose interface is held down: they send no probes
 }
 
 // A Verifier verifies that overlays take effect, and that their removal does. A nil Verifier
@@ -155,9 +159,9 @@ func (v *Verifier) recordResult(strike int, end history.End, seen string, err er
 	switch {
 	case v.RunCtx.Err() != nil: // the run has ended
 	case err != nil:
-		v.Event(history.NewUnseen(strike, end, "links", err))
+		v.Journal.Event(history.NewUnseen(strike, end, "links", err))
 	default:
-		v.Event(history.NewVerified(strike, end, "links", seen))
+		v.Journal.Event(history.NewVerified(strike, end, "links", seen))
 	}
 }
 

@@ -50,8 +50,10 @@ type labStrike struct {
 func (s labStrike) Number() int { return s.number }
 func (labStrike) Begin()        {}
 
+func (s labStrike) Record(e history.Event) { s.lab.Event(e) }
+
 func (s labStrike) Verified(end history.End, subject, seen string) {
-	s.lab.record(history.NewVerified(s.number, end, subject, seen))
+	s.lab.Event(history.NewVerified(s.number, end, subject, seen))
 }
 
 func (labStrike) Enter(_ string, undo func(context.Context) error) func(context.Context) error {
@@ -115,18 +117,18 @@ func newLabOf(t *testing.T, plan link.Matrix, lie func(link.Path, link.Shape) li
 	life, end := context.WithCancel(context.Background())
 	var downs host.Holds
 	l.verifier = NewVerifier(VerifierConfig{
-		Prober: l.prober, Net: net, Fabric: f, Event: l.record, Slack: labSlack, RunCtx: life, Down: downs.Held,
+		Prober: l.prober, Net: net, Fabric: f, Journal: l, Slack: labSlack, RunCtx: life, Downs: &downs,
 	})
 	t.Cleanup(func() { end(); l.verifier.Wait() })
 	l.links = New(Config{
-		Clock: clock, Event: l.record, Net: net, Verifier: l.verifier, Hosts: by, Used: slices.Sorted(maps.Keys(by)), Downs: &downs,
+		Clock: clock, Net: net, Verifier: l.verifier, Hosts: by, Used: slices.Sorted(maps.Keys(by)), Downs: &downs,
 	})
 	return l
 }
 
 func honest(_ link.Path, s link.Shape) link.Shape { return s }
 
-func (l *lab) record(e history.Event) {
+func (l *lab) Event(e history.Event) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.h.Events = append(l.h.Events, e)
@@ -135,7 +137,7 @@ func (l *lab) record(e history.Event) {
 // survey probes all paths against the plan.
 func (l *lab) survey(plan link.Matrix) {
 	l.Helper()
-	if err := l.prober.Survey(l.Context(), []string{"n1", "n2", "n3"}, plan, labSlack, nil, l.record); err != nil {
+	if err := l.prober.Survey(l.Context(), []string{"n1", "n2", "n3"}, plan, labSlack, nil, l.Event); err != nil {
 		l.Fatal(err)
 	}
 }
@@ -192,7 +194,7 @@ func TestSurveyCountsItsProbesAndChecksTheMTU(t *testing.T) {
 		t.Errorf("got %v within %v, want 60 packets on 6 paths", got, took)
 	}
 	plan[path("n1", "n2")] = link.Shape{MTU: 499}
-	err := l.prober.Survey(t.Context(), []string{"n1", "n2"}, plan, labSlack, nil, l.record)
+	err := l.prober.Survey(t.Context(), []string{"n1", "n2"}, plan, labSlack, nil, l.Event)
 	if want := "packets of 500 bytes came through n1>n2, whose MTU is 499"; !strings.Contains(fmt.Sprint(err), want) {
 		t.Errorf("got %v, want %s", err, want)
 	}

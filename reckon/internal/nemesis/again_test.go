@@ -96,13 +96,11 @@ func inject(t *testing.T, s reckon.Strike, first, second *clusterstate.Snapshot,
 					recorded = e
 				}
 			},
-			TakeSnapshot: func() *clusterstate.Snapshot {
+			Target: nemesis.FakeTarget{View: on, Snapshot: func() *clusterstate.Snapshot {
 				now := next
 				next = second
 				return now
-			},
-			Cluster: func(_ int, shown *clusterstate.Snapshot) reckon.Cluster { return on(shown) },
-			Undo:    func(context.Context, int) string { return "" },
+			}},
 		})
 		n.Run(t.Context(), s.To+time.Second, []plan.Strike{{Strike: s}})
 		if err := n.Release(t.Context()); err != nil {

@@ -20,8 +20,8 @@ const (
 // An agenda decides which snapshot of the cluster each injection sees, and how long it is retried. It has no side
 // effects.
 type agenda struct {
-	timeout      time.Duration // election timeout
-	takeSnapshot func() *clusterstate.Snapshot
+	timeout time.Duration // election timeout
+	target  Target
 
 	mu        sync.Mutex
 	snapshots map[time.Duration]sharedSnapshot // by planned instant
@@ -44,7 +44,7 @@ func (a *agenda) snapshotFor(planned, due time.Duration) *clusterstate.Snapshot 
 	if a.snapshots == nil {
 		a.snapshots = map[time.Duration]sharedSnapshot{}
 	}
-	a.snapshots[planned] = sharedSnapshot{due, a.takeSnapshot()}
+	a.snapshots[planned] = sharedSnapshot{due, a.target.TakeSnapshot()}
 	return a.snapshots[planned].Snapshot
 }
 
@@ -52,7 +52,7 @@ func (a *agenda) snapshotFor(planned, due time.Duration) *clusterstate.Snapshot 
 // the obstacle may have passed. It keeps the leader of the earlier snapshot and that node's state, unless there was no
 // leader or it was already dead.
 func (a *agenda) snapshotAfter(earlier *clusterstate.Snapshot, err error) *clusterstate.Snapshot {
-	now := a.takeSnapshot()
+	now := a.target.TakeSnapshot()
 	leader := earlier.Leader()
 	if leader != "" && earlier.State(leader) != reckon.Dead && !errors.Is(err, reckon.ErrNoLeader) {
 		now.KeepLeader(earlier)

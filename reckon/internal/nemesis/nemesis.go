@@ -1,6 +1,6 @@
 // Package nemesis injects the faults of a plan. It injects each when it is due, retries those that do not take effect,
-// heals them, and records every step. It has no side effects other than through the functions that it is given, so the
-// same code serves real and simulated clusters.
+// heals them, and records every step. It has no side effects other than through its Config, so the same
+// code serves real and simulated clusters.
 package nemesis
 
 import (
@@ -20,27 +20,34 @@ import (
 	"github.com/reckon-bench/reckon/reckon/trigger"
 )
 
+// A Target is the cluster that a nemesis injects faults into. The real one is in reckon/runner/faults_linux.go.
+type Target interface {
+	TakeSnapshot() *clusterstate.Snapshot
+	// ViewFor returns the cluster for one injection, as the snapshot shows it. Actions on it are recorded under the
+	// injection's number.
+	ViewFor(strike int, snapshot *clusterstate.Snapshot) reckon.Cluster
+	// AwaitCondition waits for the condition of a fault, no later than bound, and returns what was observed.
+	AwaitCondition(ctx context.Context, c trigger.Condition, bound time.Duration) (why string, err error)
+	// Undo undoes everything that the injection still has in effect, and returns a description of it, "" for nothing.
+	Undo(ctx context.Context, strike int) string
+}
+
+// An EarlyEnder is a Target that may end the load once all queues are done.
+type EarlyEnder interface {
+	EndsEarly(ctx context.Context) bool
+}
+
 // Config has what a nemesis needs from the run.
 type Config struct {
-	Clock clock.Clock
+	Target Target
+	Clock  clock.Clock
 	// Wait returns at that instant of the clock, or with ctx's error when ctx ends earlier.
 	Wait  func(ctx context.Context, until time.Duration) error
 	Start time.Duration // of the load, on the clock
 	Event func(history.Event)
-	// Until waits for the condition, no later than bound, and returns what was observed. It may be nil if no injection
-	// of the plan has a condition.
-	Until func(ctx context.Context, c trigger.Condition, bound time.Duration) (why string, err error)
 	// ElectionTimeout is the store's election timeout. The retry interval is a fraction of it.
 	ElectionTimeout time.Duration
 	Bound           time.Duration // the time limit of one heal
-	TakeSnapshot    func() *clusterstate.Snapshot
-	// Cluster returns the cluster for one injection, as the snapshot shows it. Actions on it are recorded under the
-	// injection's number.
-	Cluster func(strike int, snapshot *clusterstate.Snapshot) reckon.Cluster
-	// Undo undoes everything that the injection still has in effect, and returns a description of it, "" for nothing.
-	Undo func(ctx context.Context, strike int) string
-	// EndsEarly, if not nil, is called when all queues are done. If it returns true, Run returns.
-	EndsEarly func(ctx context.Context) bool
 }
 
 // A Nemesis injects and heals the faults of a run. It runs their queues concurrently.
@@ -57,7 +64,7 @@ type Nemesis struct {
 
 // New returns a nemesis.
 func New(c Config) *Nemesis {
-	return &Nemesis{Config: c, agenda: agenda{timeout: c.ElectionTimeout, takeSnapshot: c.TakeSnapshot}}
+	return &Nemesis{Config: c, agenda: agenda{timeout: c.ElectionTimeout, target: c.Target}}
 }
 
 // An activeInjection is an injection that has not been healed.
@@ -86,12 +93,12 @@ func (n *Nemesis) Run(ctx context.Context, end time.Duration, strikes []plan.Str
 	for name, list := range lists {
 		n.queues[name].Go(func() { n.RunQueue(ctx, end, list) })
 	}
-	if n.EndsEarly != nil && len(strikes) > 0 {
+	if ender, ok := n.Target.(EarlyEnder); ok && len(strikes) > 0 {
 		go func() {
 			for _, queue := range n.queues {
 				queue.Wait()
 			}
-			if n.EndsEarly(ctx) {
+			if ender.EndsEarly(ctx) {
 				cancel(ErrLoadEnded)
 			}
 		}()
@@ -168,7 +175,7 @@ func (n *Nemesis) RunQueue(ctx context.Context, end time.Duration, strikes []pla
 // awaitTrigger waits for the injection's condition and returns when it held. If it does not hold in time, the injection
 // has missed, and so has the rest of its queue.
 func (n *Nemesis) awaitTrigger(ctx context.Context, s plan.Strike, due time.Duration) (at time.Duration, ok bool) {
-	why, err := n.Until(ctx, s.Once, due+s.Within)
+	why, err := n.Target.AwaitCondition(ctx, s.Once, due+s.Within)
 	switch cause := context.Cause(ctx); {
 	case err == nil:
 		at = n.Clock.Now()
@@ -204,7 +211,7 @@ func (n *Nemesis) inject(
 		n.Event(e)
 	}
 	for tries := 1; ; tries++ {
-		c := n.Cluster(s.Index, snapshot)
+		c := n.Target.ViewFor(s.Index, snapshot)
 		begun := n.Clock.Now()
 		if s.Rate > 0 {
 			begun = due // the load drivers have raised the rate on time
@@ -328,7 +335,7 @@ func (n *Nemesis) healContext(ctx context.Context, s plan.Strike) (context.Conte
 func (n *Nemesis) undoLeftovers(ctx context.Context, index int) string {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), n.Bound)
 	defer cancel()
-	return n.Undo(ctx, index)
+	return n.Target.Undo(ctx, index)
 }
 
 // Release heals all active faults, and then those that were about to take effect. It returns when no injection is in

@@ -56,9 +56,7 @@ func transcript(t *testing.T, end, cancelAt time.Duration, left map[int]string, 
 				b.WriteByte('\n')
 			},
 			ElectionTimeout: time.Second, Bound: time.Minute,
-			TakeSnapshot: func() *clusterstate.Snapshot { return clusterstate.NewSnapshot("", nil) },
-			Cluster:      func(int, *clusterstate.Snapshot) reckon.Cluster { return nil },
-			Undo:         func(_ context.Context, i int) string { return left[i] },
+			Target: FakeTarget{Left: left},
 		})
 		if cancelAt > 0 {
 			time.AfterFunc(cancelAt, cancel)
@@ -251,9 +249,7 @@ func TestHealsThatNeedEachOther(t *testing.T) {
 // later ones see the cluster anew. One that is tried again sees how the other nodes are by now, and
 // the same leader as before, unless it found none.
 func TestSnapshotsOfOneInstant(t *testing.T) {
-	a := agenda{timeout: time.Second, takeSnapshot: func() *clusterstate.Snapshot {
-		return clusterstate.NewSnapshot("", nil)
-	}}
+	a := agenda{timeout: time.Second, target: FakeTarget{}}
 	first, second := a.snapshotFor(3*time.Second, 5*time.Second), a.snapshotFor(3*time.Second, 5*time.Second+time.Millisecond)
 	if first != second {
 		t.Error("two strikes of one instant see different things")
@@ -268,16 +264,15 @@ func TestSnapshotsOfOneInstant(t *testing.T) {
 	var seen []string
 	n := New(Config{
 		Clock: since{time.Now()}, ElectionTimeout: time.Second, Bound: time.Minute, Event: func(history.Event) {},
-		Wait: func(context.Context, time.Duration) error { return nil }, Undo: func(context.Context, int) string { return "" },
-		TakeSnapshot: func() *clusterstate.Snapshot {
+		Wait: func(context.Context, time.Duration) error { return nil },
+		Target: FakeTarget{Snapshot: func() *clusterstate.Snapshot {
 			looks++
 			now := reckon.State((looks + 1) % 3)
 			return clusterstate.NewSnapshot(leads, map[string]reckon.State{"n1": now, "n2": now, "n3": now})
-		},
-		Cluster: func(_ int, s *clusterstate.Snapshot) reckon.Cluster {
+		}, View: func(s *clusterstate.Snapshot) reckon.Cluster {
 			seen = append(seen, fmt.Sprintf("%s leads %s, n3 %s", s.Leader(), s.State(s.Leader()), s.State("n3")))
 			return nil
-		},
+		}},
 	})
 	s := plan.Strike{Strike: reckon.Strike{From: 0, To: time.Minute, Inject: func(context.Context, reckon.Cluster) (reckon.Injection, error) {
 		if len(seen) < 4 {
@@ -314,10 +309,8 @@ func TestStrikesSayWhenTheyBegan(t *testing.T) {
 				time.Sleep(until - clock.Now())
 				return nil
 			},
-			Event:        func(e history.Event) { events = append(events, e) },
-			TakeSnapshot: func() *clusterstate.Snapshot { return clusterstate.NewSnapshot("", nil) },
-			Cluster:      func(int, *clusterstate.Snapshot) reckon.Cluster { c = &acting{}; return c },
-			Undo:         func(context.Context, int) string { return "" },
+			Event:  func(e history.Event) { events = append(events, e) },
+			Target: FakeTarget{View: func(*clusterstate.Snapshot) reckon.Cluster { c = &acting{}; return c }},
 		})
 		tries := 0
 		s := plan.Strike{Fault: "f", Queue: "f", Strike: reckon.Strike{From: time.Second, To: 9 * time.Second, Inject: func(context.Context, reckon.Cluster) (reckon.Injection, error) {

@@ -37,24 +37,25 @@ func TestConditions(t *testing.T) {
 				n := New(Config{
 					Clock: clock, ElectionTimeout: time.Second, Bound: time.Minute,
 					Wait: func(_ context.Context, until time.Duration) error { time.Sleep(until - clock.Now()); return nil },
-					Until: func(_ context.Context, _ trigger.Condition, bound time.Duration) (string, error) {
-						if clock.Now()+c.after > bound {
-							time.Sleep(bound - clock.Now())
-							return "", errors.New("nothing was seen")
-						}
-						time.Sleep(c.after)
-						leader = "n2"
-						return "n2 leads", nil
-					},
 					Event: func(e history.Event) {
 						if e.At == 0 {
 							e.At = clock.Now()
 						}
 						got = append(got, strings.TrimSpace(fmt.Sprint(e.At, " ", e.Kind, " ", e.Detail)))
 					},
-					TakeSnapshot: func() *clusterstate.Snapshot { return clusterstate.NewSnapshot(leader, nil) },
-					Cluster:      func(_ int, s *clusterstate.Snapshot) reckon.Cluster { return seeing{snapshot: s} },
-					Undo:         func(context.Context, int) string { return "" },
+					Target: FakeTarget{
+						Until: func(bound time.Duration) (string, error) {
+							if clock.Now()+c.after > bound {
+								time.Sleep(bound - clock.Now())
+								return "", errors.New("nothing was seen")
+							}
+							time.Sleep(c.after)
+							leader = "n2"
+							return "n2 leads", nil
+						},
+						Snapshot: func() *clusterstate.Snapshot { return clusterstate.NewSnapshot(leader, nil) },
+						View:     func(s *clusterstate.Snapshot) reckon.Cluster { return seeing{snapshot: s} },
+					},
 				})
 				inject := func(_ context.Context, c reckon.Cluster) (reckon.Injection, error) {
 					return reckon.Injection{Detail: "under " + c.(seeing).snapshot.Leader(), Heal: func(context.Context) error { return nil }}, nil

@@ -1,7 +1,6 @@
 package testbed
 
 import (
-	"io"
 	"maps"
 	"net"
 	"net/netip"
@@ -12,7 +11,6 @@ import (
 	"github.com/reckon-bench/reckon/internal/run/congestion"
 	"github.com/reckon-bench/reckon/internal/testing/testenv"
 	"github.com/reckon-bench/reckon/reckon"
-	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/host/hosttest"
 	"github.com/reckon-bench/reckon/reckon/link"
 	"github.com/reckon-bench/reckon/reckon/plan"
@@ -30,8 +28,7 @@ func twoNodes(t *testing.T, links, name string) *Testbed {
 		p.Members = append(p.Members, reckon.Member{Name: n, Addr: addr})
 	}
 	bed := New(t.Context(), Config{
-		Plan: p, Clock: sinceStart{time.Now()}, Event: func(history.Event) {}, Fatal: func(err error) { t.Error(err) },
-		Log: func(string) (io.WriteCloser, error) { return discard{io.Discard}, nil },
+		Plan: p, Clock: sinceStart{time.Now()}, Journal: testJournal{t},
 	})
 	t.Cleanup(func() { bed.Stop(); bed.Close() })
 	if err := bed.Build(t.Context()); err != nil {

@@ -14,7 +14,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon/cgroup"
 	"github.com/reckon-bench/reckon/reckon/disk"
 	"github.com/reckon-bench/reckon/reckon/history"
-	"github.com/reckon-bench/reckon/reckon/lastwords"
+	"github.com/reckon-bench/reckon/reckon/internal/cluster"
 	"github.com/reckon-bench/reckon/reckon/limits"
 	"github.com/reckon-bench/reckon/reckon/seed"
 	"github.com/reckon-bench/reckon/reckon/volume"
@@ -84,27 +84,23 @@ func (t *Testbed) createDisk(
 	return v.Dir(), nil
 }
 
-// Harm injects a node fault into a member: see cluster.Config.
-func (t *Testbed) Harm(
-	member string, pid int, h reckon.Harm, log *lastwords.Log, stop func() error,
-	setCgroups func(files []string, keepRunning bool) (int, error),
-) (end func() (string, error), seen string, err error) {
+// Harm applies a node or disk fault to a member. It implements cluster.Harmer.
+func (t *Testbed) Harm(p cluster.Process, h reckon.Harm) (end func() (string, error), seen string, err error) {
 	switch h.Kind {
 	case reckon.DiskTrouble:
-		return t.Disks[member].Suffer(h.Disk, stop)
+		return t.Disks[p.Name()].Suffer(h.Disk, p.Stop)
 	case reckon.LogUnread:
-		return log.Neglect(pid)
+		return p.Log().Neglect(p.PID())
 	case reckon.Starved:
-		return t.starve(member, pid, h.Only, setCgroups)
+		return t.starve(p, h.Only)
 	}
 	return nil, "", errors.New("only simulated nodes can suffer it")
 }
 
 // starve applies resource limits to the process. With a memory or I/O limit, the process is restarted in its control
 // group, like a container whose limits are lowered.
-func (t *Testbed) starve(
-	member string, pid int, l limits.Limits, setCgroups func(files []string, keepRunning bool) (int, error),
-) (end func() (string, error), seen string, err error) {
+func (t *Testbed) starve(p cluster.Process, l limits.Limits) (end func() (string, error), seen string, err error) {
+	member, pid := p.Name(), p.PID()
 	var device unix.Stat_t
 	if l.IO > 0 {
 		if err := unix.Stat(t.Disks[member].Dir(), &device); err != nil {
@@ -115,15 +111,15 @@ func (t *Testbed) starve(
 	prefix := ""
 	if l.Memory == 0 && l.IO == 0 {
 		if group, err = cgroup.Limit(pid, l, device.Dev); err == nil {
-			_, err = setCgroups(group.Files(), true)
+			_, err = p.SetCgroups(group.Files(), true)
 		}
 	} else if group, err = cgroup.New(l, device.Dev); err == nil {
 		prefix = "started again, "
-		if pid, err = setCgroups(group.Files(), false); err == nil {
+		if pid, err = p.SetCgroups(group.Files(), false); err == nil {
 			err = group.Has(pid)
 		}
 		if err != nil {
-			_, leaveErr := setCgroups(nil, true)
+			_, leaveErr := p.SetCgroups(nil, true)
 			err = errors.Join(err, leaveErr, group.Remove())
 		}
 	}
@@ -138,7 +134,7 @@ func (t *Testbed) starve(
 				t.Event(history.Event{Kind: accounting.UnreachedKind, Subject: member, Detail: resource})
 			}
 		}
-		lastPID, leaveErr := setCgroups(nil, true)
+		lastPID, leaveErr := p.SetCgroups(nil, true)
 		if lastPID != 0 && group.Lacks(lastPID) {
 			err = errors.Join(err,
 				fmt.Errorf("process %d of %s ran outside the control group with the limits", lastPID, member))

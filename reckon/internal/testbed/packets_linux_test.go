@@ -6,7 +6,6 @@ import (
 
 	"github.com/reckon-bench/reckon/reckon/capture"
 	"github.com/reckon-bench/reckon/reckon/clock"
-	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/link"
 )
 
@@ -30,7 +29,7 @@ func TestTheLastDropsAreAskedFor(t *testing.T) {
 		t.Fatal(err)
 	}
 	fabric, k := &asked{}, &capture.Capture{}
-	b := New(t.Context(), Config{Clock: clock.NewMonotonic(clock.Epoch()), Event: func(history.Event) {}, Packets: new(capture.Set)})
+	b := New(t.Context(), Config{Clock: clock.NewMonotonic(clock.Epoch()), Journal: testJournal{t}, Packets: new(capture.Set)})
 	b.Fabric, b.captured = Fabric{backend: fabric}, k
 	b.Packets.Add(k, links)
 	b.Stop()

@@ -45,6 +45,31 @@ type discard struct{ io.Writer }
 
 func (discard) Close() error { return nil }
 
+// A testJournal records nothing, and fails the test if the run cannot go on.
+type testJournal struct{ t *testing.T }
+
+func (testJournal) Event(history.Event)                {}
+func (j testJournal) Fatal(err error)                  { j.t.Error(err) }
+func (testJournal) Log(string) (io.WriteCloser, error) { return discard{io.Discard}, nil }
+
+type clusterRecorder struct{ testJournal }
+
+func (r clusterRecorder) Fatal(_ history.Event, err error) { r.t.Error(err) }
+
+// A fakeProcess is the process of n1, whose control groups a function sets.
+type fakeProcess struct {
+	cluster.Process
+	pid        int
+	setCgroups func(files []string, keepRunning bool) (int, error)
+}
+
+func (fakeProcess) Name() string { return "n1" }
+func (p fakeProcess) PID() int   { return p.pid }
+
+func (p fakeProcess) SetCgroups(files []string, keepRunning bool) (int, error) {
+	return p.setCgroups(files, keepRunning)
+}
+
 // starved returns a member that sleeps, and what starves it.
 func starved(t *testing.T) (n reckon.Node, starve func() (end func(context.Context) error)) {
 	t.Helper()
@@ -59,9 +84,7 @@ func starved(t *testing.T) (n reckon.Node, starve func() (end func(context.Conte
 	t.Cleanup(func() { n1.Close() })
 	c := cluster.New(cluster.Config{
 		System: sleeper{}, Clock: sinceStart{time.Now()}, ElectionTimeout: 100 * time.Millisecond, Bound: 10 * time.Second,
-		Log:   func(string) (io.WriteCloser, error) { return discard{io.Discard}, nil },
-		Event: func(history.Event) {}, Fatal: func(_ history.Event, err error) { t.Error(err) },
-		Harm:    (&Testbed{Config: Config{Event: func(history.Event) {}}}).Harm,
+		Recorder: clusterRecorder{testJournal{t}}, Harmer: &Testbed{Config: Config{Journal: testJournal{t}}},
 		Monitor: clusterstate.NewMonitor(reckon.Serving{}, 100*time.Millisecond),
 	})
 	if err := c.Start(reckon.Member{Name: "n1", Dir: t.TempDir()}, n1); err != nil {
@@ -136,7 +159,7 @@ func TestStarvedMemberStartedAgain(t *testing.T) {
 		}
 		return p
 	}
-	bed := &Testbed{Config: Config{Event: func(history.Event) {}}, Hosts: map[string]*host.Host{"n1": n1}}
+	bed := &Testbed{Config: Config{Journal: testJournal{t}}, Hosts: map[string]*host.Host{"n1": n1}}
 	for name, c := range map[string]struct {
 		again bool
 		want  string // in the error
@@ -147,13 +170,13 @@ func TestStarvedMemberStartedAgain(t *testing.T) {
 		first := start()
 		var starts []string // the groups in which it starts
 		runs := first.PID()
-		end, _, err := bed.starve("n1", first.PID(), limits.Limits{CPU: 0.5}, func(files []string, goesOn bool) (int, error) {
+		end, _, err := bed.starve(fakeProcess{pid: first.PID(), setCgroups: func(files []string, goesOn bool) (int, error) {
 			if !goesOn {
 				t.Errorf("%s: it is started again", name)
 			}
 			starts = files
 			return runs, nil
-		})
+		}}, limits.Limits{CPU: 0.5})
 		if err != nil || len(starts) == 0 {
 			t.Fatalf("%s: it starts in the groups %q: %v", name, starts, err)
 		}

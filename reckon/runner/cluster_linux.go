@@ -1,0 +1,63 @@
+package runner
+
+import (
+	"io"
+
+	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/reckon/internal/administrator"
+	"github.com/reckon-bench/reckon/reckon/internal/cluster"
+	"github.com/reckon-bench/reckon/reckon/internal/detect"
+	"github.com/reckon-bench/reckon/reckon/internal/links"
+)
+
+// assembleCluster creates the cluster, its administrator and its detector. It starts no process.
+func (r *run) assembleCluster() {
+	var used []string
+	for _, h := range r.plan.Hosts {
+		if h.Role != "idle" {
+			used = append(used, h.Name)
+		}
+	}
+	logs := &detect.Logs{Create: r.journal.Log}
+	r.cluster = cluster.New(cluster.Config{
+		System: r.plan.System, Can: r.plan.Can(), Members: r.plan.Members, Monitor: r.monitor, Clock: r.journal.Clock,
+		ElectionTimeout: r.plan.Options.FailureTimeout, Bound: r.plan.Bounds.Settle,
+		Transfer: r.plan.Timeouts().Transfer, HasUserData: r.plan.HasUserData(), Recorder: clusterRecorder{r, logs},
+		Disks: r.bed.Disks, Harmer: r.bed, Workers: faultWorkers{&r.workers, r.extension},
+		Links: links.New(links.Config{
+			Clock: r.journal.Clock, Net: r.bed.Net, Verifier: r.verifier, Packets: r.bed.Packets,
+			Hosts: r.bed.Hosts, Used: used, Downs: &r.bed.Downs,
+		}),
+	})
+	r.administrator = administrator.New(administrator.Config{
+		Cluster: r.cluster, Next: r.plan.Next, Hosts: r.bed.Hosts, Changes: changeLog{r}, Journal: r.journal.Recorder,
+		Certificates: r.drivers.Certificates, Clients: r.plan.Setting.Clients,
+	})
+	r.detector = &detect.Detector{
+		System: r.plan.System, Members: r.plan.Members, Clock: r.journal.Clock, Dial: r.dial,
+		Ops: r.journal.FinishedOps, Logs: logs, Cluster: r.cluster, Monitor: r.monitor,
+	}
+}
+
+// A clusterRecorder is the run as a cluster.Recorder.
+type clusterRecorder struct {
+	*run
+	logs *detect.Logs
+}
+
+// Event records what the cluster or its links report. After a heal, members may serve again.
+func (r clusterRecorder) Event(e history.Event) {
+	if e.At == 0 {
+		e.At = r.journal.Clock.Now()
+	}
+	r.journal.Event(e)
+	for _, served := range r.monitor.Healed(e) {
+		r.journal.Event(served)
+	}
+	if e.Kind == history.Held || e.Kind == history.Released {
+		r.workers.notifyHold(e)
+	}
+}
+
+func (r clusterRecorder) Fatal(e history.Event, why error)        { r.aborter.FatalAs(e, why) }
+func (r clusterRecorder) Log(name string) (io.WriteCloser, error) { return r.logs.Open(name) }

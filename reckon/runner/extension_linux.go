@@ -1,0 +1,32 @@
+package runner
+
+import (
+	"context"
+
+	"github.com/reckon-bench/reckon/internal/run/appstate"
+	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/internal/nemesis"
+)
+
+// An extension is what a kind of workload changes about a run's faults. Each embeds faultTarget, and replaces some of
+// its methods.
+type extension interface {
+	nemesis.Target
+	// prepare is called before the members start.
+	prepare(context.Context) error
+	// StandIn returns the process that faults kill or pause in place of the member, or "" if there is none.
+	StandIn(member string) string
+}
+
+// newExtension returns the extension of the run's workloads. At most one of them has processes of its own.
+func newExtension(r *run) extension {
+	for _, w := range r.plan.Workloads {
+		if observed, ok := w.Value.(appstate.Observed); ok {
+			return application{faultTarget{r}, observed}
+		}
+		if reckon.AbilitiesOfWorkload(w.Value).Shield != nil {
+			return frontends{faultTarget{r}}
+		}
+	}
+	return faultTarget{r}
+}

@@ -1,0 +1,56 @@
+package runner
+
+import (
+	"context"
+	"time"
+
+	"github.com/reckon-bench/reckon/internal/run/firstleader"
+	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/clock"
+	"github.com/reckon-bench/reckon/reckon/internal/clusterstate"
+	"github.com/reckon-bench/reckon/reckon/internal/conductor"
+	"github.com/reckon-bench/reckon/reckon/internal/nemesis"
+	"github.com/reckon-bench/reckon/reckon/trigger"
+)
+
+// injectFaults runs the nemesis during the load, together with the workers and periodic maintenance.
+func (r *run) injectFaults(ctx context.Context, start, end time.Duration) conductor.After {
+	r.bed.SampleTraffic(start, end)
+	workersDone := make(chan error, 1)
+	go func() { workersDone <- r.workers.run(ctx, r.aborter.Abort) }()
+	endMaintenance := r.startMaintenance(ctx)
+	n := r.newNemesis(start)
+	n.Run(ctx, end, r.plan.Strikes)
+	endMaintenance()
+	return conductor.After{Heal: n.Release, Wait: func() error { return <-workersDone }}
+}
+
+// newNemesis returns the nemesis of a load that begins at start.
+func (r *run) newNemesis(start time.Duration) *nemesis.Nemesis {
+	c := r.journal.Clock
+	return nemesis.New(nemesis.Config{
+		Clock: c, Start: start, Event: r.journal.Event, ElectionTimeout: r.plan.Options.FailureTimeout,
+		Bound:  r.plan.Bounds.Settle,
+		Wait:   func(ctx context.Context, until time.Duration) error { return clock.WaitUntil(ctx, c, until) },
+		Target: r.extension,
+	})
+}
+
+// A faultTarget is the run's cluster as a nemesis.Target. It is also the extension that adds nothing.
+type faultTarget struct{ *run }
+
+func (t faultTarget) TakeSnapshot() *clusterstate.Snapshot { return t.cluster.TakeSnapshot() }
+
+// ViewFor returns a cluster.View, to which the administrator adds its steps.
+func (t faultTarget) ViewFor(strike int, shown *clusterstate.Snapshot) reckon.Cluster {
+	return t.administrator.ViewFor(strike, shown)
+}
+
+func (t faultTarget) AwaitCondition(ctx context.Context, c trigger.Condition, bound time.Duration) (string, error) {
+	return t.detector.Until(ctx, firstleader.Discount(c, t.placementTerms), bound)
+}
+
+func (t faultTarget) Undo(ctx context.Context, strike int) string { return t.cluster.Undo(ctx, strike) }
+
+func (faultTarget) prepare(context.Context) error { return nil }
+func (faultTarget) StandIn(string) string         { return "" }
