@@ -170,7 +170,8 @@ func leaderTerms(probes []apprecord.Probe, end time.Duration) (claimed, proven [
 		if i+1 < len(probes) {
 			next = probes[i+1].Call
 		}
-		claimed, proven = append(claimed, Span{From: from, To: next}), append(proven, Span{From: from, To: probes[i].Call})
+		claimed = append(claimed, Span{From: from, To: next})
+		proven = append(proven, Span{From: from, To: probes[i].Call})
 	}
 	return claimed, proven
 }

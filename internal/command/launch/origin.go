@@ -52,8 +52,8 @@ func TrackFiles(fs *pflag.FlagSet) {
 	})
 }
 
-// CompleteOrigin adds to the origin the files that the parsed flags named, and those that planning opened. It keeps those
-// that the origin has.
+// CompleteOrigin adds to the origin the files that the parsed flags named, and those that planning opened. It keeps
+// those that the origin has.
 func CompleteOrigin(o parts.Origin, fs *pflag.FlagSet) parts.Origin {
 	files := map[string]parts.InputFile{}
 	given := parts.Flags{}
@@ -77,7 +77,8 @@ func CompleteOrigin(o parts.Origin, fs *pflag.FlagSet) parts.Origin {
 // maxHashedBytes leaves out snapshots, which are hashed when they are prepared.
 const maxHashedBytes = 32 << 20
 
-// describeFile returns the file of that name. It reports false for anything else, such as content that was given inline.
+// describeFile returns the file of that name. It reports false for anything else, such as content that was given
+// inline.
 func describeFile(name string) (parts.InputFile, bool) {
 	file := parts.InputFile{Name: name}
 	info, err := os.Stat(name)

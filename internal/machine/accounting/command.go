@@ -8,7 +8,8 @@ import (
 	"strings"
 )
 
-// CommandVariable names the environment variable with the ID of the command's first process. 0 turns the measurement off.
+// CommandVariable names the environment variable with the ID of the command's first process. 0 turns the measurement
+// off.
 const CommandVariable = "RECKON_COMMAND_PID"
 
 // InheritCommand returns the environment for a child. This process is the command's first, unless env names another.
@@ -36,8 +37,8 @@ func AttachCommand() {
 	}
 }
 
-// CommandTicks returns the command's CPU time so far, in the unit of /proc/stat. ok is false if it is not known. Calls must
-// not overlap.
+// CommandTicks returns the command's CPU time so far, in the unit of /proc/stat. ok is false if it is not known. Calls
+// must not overlap.
 func CommandTicks() (ticks float64, ok bool) {
 	if command == nil {
 		return 0, false

@@ -62,8 +62,8 @@ func StoreViolated(s results.Summary) bool {
 // IsPrivate reports whether the path is an entry of a run's directory that has private data.
 func IsPrivate(path string) bool { return privacyOf(path) != public }
 
-// RemovePrivate removes the private data of a run that has ended, also in --node-dirs. An application's data stays if the
-// run's summary has a violation by the store. The run need not exist.
+// RemovePrivate removes the private data of a run that has ended, also in --node-dirs. An application's data stays if
+// the run's summary has a violation by the store. The run need not exist.
 func RemovePrivate(run string) error {
 	if path := filepath.Join(run, results.ScratchDir); privacyOf(path) == private {
 		if err := removeWhileNodesExit(path); err != nil {

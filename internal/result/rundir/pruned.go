@@ -22,8 +22,9 @@ import (
 // ErrPruned is why a pruned run cannot be checked, summarised or drawn again.
 var ErrPruned = errors.New("its record is incomplete")
 
-// CheckRecord returns an error if the run is pruned, unless only unneeded files are short. The error wraps ErrPruned, and names the
-// file. A run without a summary is never pruned. Files that cannot be read are left to their readers to report.
+// CheckRecord returns an error if the run is pruned, unless only unneeded files are short. The error wraps ErrPruned,
+// and names the file. A run without a summary is never pruned. Files that cannot be read are left to their readers to
+// report.
 func CheckRecord(dir *results.Dir, unneeded ...string) error {
 	s, err := dir.ReadSummary() // if it is damaged too, the report has the last copy of the result
 	if errors.Is(err, fs.ErrNotExist) {

@@ -37,8 +37,8 @@ func (v View) sortedTexts() (texts []string) {
 	return texts
 }
 
-// NewView returns the view of a command's output. A failure such as "exit status 1" is one more line, because a file or an
-// entry may rightly be missing.
+// NewView returns the view of a command's output. A failure such as "exit status 1" is one more line, because a file or
+// an entry may rightly be missing.
 func NewView(output, failure string) (v View) {
 	for text := range strings.Lines(output) {
 		if l := newLine(strings.TrimSpace(text)); l.words != "" {

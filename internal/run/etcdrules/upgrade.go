@@ -17,9 +17,9 @@ import (
 // minimums has, by minor version, the patch that all members must run before an upgrade to the next minor.
 var minimums = map[string]string{"v3.5": "3.5.32", "v3.6": "3.6.11"}
 
-// UpgradeMinimum returns the version that etcd requires before an upgrade between these versions, such as "3.5.19" and "3.6".
-// It is "" if from is new enough or unknown, or if this is no upgrade to a later minor. A minor alone means its newest
-// patch.
+// UpgradeMinimum returns the version that etcd requires before an upgrade between these versions, such as "3.5.19" and
+// "3.6". It is "" if from is new enough or unknown, or if this is no upgrade to a later minor. A minor alone means its
+// newest patch.
 func UpgradeMinimum(from, to string) string {
 	minimum := minimums[semver.MajorMinor("v"+from)]
 	hasPatch := strings.Count(from, ".") >= 2

@@ -25,7 +25,8 @@ func RegionIndex(names []string, name string) int {
 	return slices.IndexFunc(names, func(n string) bool { return joined(n) == joined(name) })
 }
 
-// ResolveRegion returns the region's name as regionByHost spells it. It returns a host's name, or an unknown one, unchanged.
+// ResolveRegion returns the region's name as regionByHost spells it. It returns a host's name, or an unknown one,
+// unchanged.
 func ResolveRegion(regionByHost map[string]string, name string) string {
 	names := slices.Compact(slices.Sorted(maps.Values(regionByHost)))
 	if i := RegionIndex(names, name); i >= 0 && regionByHost[name] == "" {

@@ -51,8 +51,9 @@ func narrows(old, now link.Shape) bool {
 // maxBucketTime is the most tokens that the kernel's buckets collect.
 const maxBucketTime = time.Minute
 
-// gateOptions returns the options of the gate and of its bfifo, which together hold linklimit.QueueBytes. The bfifo's part
-// is small, because its packets leave at the new rate after a change, while those in the delay queue keep their time.
+// gateOptions returns the options of the gate and of its bfifo, which together hold linklimit.QueueBytes. The bfifo's
+// part is small, because its packets leave at the new rate after a change, while those in the delay queue keep their
+// time.
 func gateOptions(rate uint64) (class, fifo []byte) {
 	if rate == 0 {
 		return bucketOptions(unlimited, maxBucketTime), encodeUint32s(maxQueueLimit) // any later bucket starts full
