@@ -24,7 +24,7 @@ type Shield interface {
 	Instead(member string) string
 }
 
-// A Holder kills and pauses the servers of a Shield.
+// A Holder kills and pauses a workload's processes, such as the servers of a Shield.
 type Holder interface {
 	// Hold returns when the named server is in the state. Hold and release describe what they observed.
 	Hold(server string, s State) (seen string, release func() (seen string, err error), err error)

@@ -52,7 +52,7 @@ type checkerOutput struct {
 	outOfMemory bool
 }
 
-// runChecker checks, summarises and draws the run in a child process.
+// runChecker checks, summarises and draws the run in a child process, which runs Main.
 func runChecker(dir *results.Dir, hold []Hold) checkerOutput {
 	cmd := child.Command(Role, dir.Path())
 	var stderr strings.Builder

@@ -38,7 +38,7 @@ type Config struct {
 	Disks   map[string]*volume.Volume
 	Harmer  Harmer
 	Links   *links.Links // nil if no fault changes the links
-	Workers Workers      // nil if the run can have none
+	Workers Workers      // nil only in tests
 }
 
 // A Recorder records what happens to a cluster. That of a run is in reckon/runner/cluster_linux.go.

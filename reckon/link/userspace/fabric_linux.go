@@ -210,7 +210,8 @@ func (f *Fabric) Attach(ctx context.Context, ports []host.Port) error {
 	return nil
 }
 
-// Apply implements link.Fabric. Naming a host that is not attached is an error and changes nothing.
+// Apply implements link.Fabric. Naming a host that is not attached is an error and changes nothing. The switch is
+// another process, which applies the matrix in reshapePaths (port_linux.go).
 func (f *Fabric) Apply(ctx context.Context, m link.Matrix) error {
 	if len(m) == 0 {
 		return nil
