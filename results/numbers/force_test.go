@@ -150,7 +150,7 @@ func TestWhenAMemberIsUnableToServe(t *testing.T) {
 }
 
 func TestTimelineOfAMember(t *testing.T) {
-	f := &faultState{noMajority: memberSpans{"n1": {{10, 20}, {30, 40}}}}
+	f := &faultState{noMajority: memberSpans{"n1": {{From: 10, To: 20}, {From: 30, To: 40}}}}
 	expect(t, "between", f.noMajority.overlapping("n1", 20, 30), nil)
 	expect(t, "total", f.noMajority.totalWithin("n1", 15, 32), 7)
 	expect(t, "since the last span", f.timeSinceRejoin("n1", 15, 45), 5)
