@@ -16,8 +16,8 @@ import (
 	"time"
 
 	"github.com/reckon-bench/reckon/internal/machine/directory"
-	"github.com/reckon-bench/reckon/internal/machine/inputfile"
 	"github.com/reckon-bench/reckon/internal/machine/placement"
+	"github.com/reckon-bench/reckon/internal/run/withheld"
 	"github.com/reckon-bench/reckon/reckon/clock"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/parts"
@@ -272,7 +272,7 @@ func (d *Dir) Close() error {
 func (d *Dir) WritePlan(f PlanFile) error {
 	f.Flags = parts.Recorded(f.Flags)
 	if len(f.Origin.Withheld) > 0 {
-		if err := directory.ReplaceFile(d.Path(inputfile.PrivateFile), f.Origin.Withheld.Content(), 0o600); err != nil {
+		if err := directory.ReplaceFile(d.Path(withheld.File), f.Origin.Withheld.Content(), 0o600); err != nil {
 			return err
 		}
 	}
@@ -283,7 +283,7 @@ func (d *Dir) WritePlan(f PlanFile) error {
 func (d *Dir) ReadPlan() (PlanFile, error) {
 	f, err := readJSON(d, PlanName, planUpgrades)
 	if len(f.Origin.Withheld) > 0 {
-		content, _ := ReadRegular(d.Path(inputfile.PrivateFile)) // a published run has none
+		content, _ := ReadRegular(d.Path(withheld.File)) // a published run has none
 		f.Origin.Withheld.Fill(content)
 	}
 	return f, err

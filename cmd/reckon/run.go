@@ -19,10 +19,10 @@ import (
 	"github.com/reckon-bench/reckon/internal/command/launch"
 	"github.com/reckon-bench/reckon/internal/command/limits"
 	"github.com/reckon-bench/reckon/internal/command/screen"
-	"github.com/reckon-bench/reckon/internal/machine/inputfile"
 	"github.com/reckon-bench/reckon/internal/machine/placement"
 	"github.com/reckon-bench/reckon/internal/result/inputs"
 	"github.com/reckon-bench/reckon/internal/result/rundir"
+	"github.com/reckon-bench/reckon/internal/run/withheld"
 	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/reckon/child"
 	"github.com/reckon-bench/reckon/reckon/history"
@@ -249,6 +249,6 @@ func removeEmpty(dir *results.Dir) error {
 	if err := os.Remove(dir.Path(results.PlanName)); err != nil {
 		return err
 	}
-	_ = os.Remove(dir.Path(inputfile.PrivateFile)) // most runs have none
-	return os.Remove(dir.Path())                   // fails if anything else is there
+	_ = os.Remove(dir.Path(withheld.File)) // most runs have none
+	return os.Remove(dir.Path())           // fails if anything else is there
 }

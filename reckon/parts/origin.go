@@ -1,6 +1,6 @@
 package parts
 
-import "github.com/reckon-bench/reckon/internal/machine/inputfile"
+import "github.com/reckon-bench/reckon/internal/run/withheld"
 
 // An Origin says how a run was requested. It names the run in lists and figures, and does not change what is run.
 type Origin struct {
@@ -10,7 +10,7 @@ type Origin struct {
 	Inputs map[string]string `json:"inputs,omitempty"`
 	// Withheld has the inputs whose hashes plan.json lacks: those that may hold secrets, and those that are too large.
 	// It is nil if there are no inputs at all, and in the files of releases that withheld nothing.
-	Withheld inputfile.PrivateSums `json:"withheld,omitzero"`
+	Withheld withheld.Sums `json:"withheld,omitzero"`
 	// Directory is the working directory, if the absolute path of an input was made relative to it.
 	Directory string `json:"directory,omitempty"`
 	// Cell is true if the run's directory is in that of a matrix.

@@ -10,7 +10,7 @@ import (
 )
 
 // Span is a time interval. Its ends are since the run's epoch.
-type Span = span.Time
+type Span span.Time
 
 // A Silence is a time in which a member did not answer.
 type Silence struct {

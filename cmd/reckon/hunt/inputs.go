@@ -10,8 +10,8 @@ import (
 
 	"github.com/reckon-bench/reckon/internal/command/exit"
 	"github.com/reckon-bench/reckon/internal/command/launch"
-	"github.com/reckon-bench/reckon/internal/machine/inputfile"
 	"github.com/reckon-bench/reckon/internal/result/inputs"
+	"github.com/reckon-bench/reckon/internal/run/withheld"
 	"github.com/reckon-bench/reckon/reckon/parts"
 	"github.com/reckon-bench/reckon/results"
 )
@@ -50,7 +50,7 @@ func (c *huntLog) readInputs() (then results.PlanFile) {
 	if o.Withheld == nil { // 11a30fc6 did not say which inputs may hold secrets
 		o.Inputs, o.Withheld = nil, o.Inputs
 	}
-	text, _ = results.ReadRegular(filepath.Join(c.dir, inputfile.PrivateFile))
+	text, _ = results.ReadRegular(filepath.Join(c.dir, withheld.File))
 	o.Withheld.Fill(text)
 	return then
 }

@@ -1,5 +1,4 @@
-// Package inputfile lists the user's files that the current command has read. It keeps the hashes of those that may
-// hold secrets out of a run's record, because whoever has such a hash can test guesses of the secret against it.
+// Package inputfile lists the user's files that the current command has read.
 package inputfile
 
 import (

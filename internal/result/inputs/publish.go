@@ -13,7 +13,7 @@ import (
 	"sync"
 
 	"github.com/reckon-bench/reckon/internal/machine/directory"
-	"github.com/reckon-bench/reckon/internal/machine/inputfile"
+	"github.com/reckon-bench/reckon/internal/run/withheld"
 	"github.com/reckon-bench/reckon/results"
 )
 
@@ -109,11 +109,11 @@ func CopyWithheld(to, from string) error {
 }
 
 // SaveWithheld writes the directory's private file, unless there are no sums.
-func SaveWithheld(dir string, sums inputfile.PrivateSums) error {
+func SaveWithheld(dir string, sums withheld.Sums) error {
 	if len(sums) == 0 {
 		return nil
 	}
-	return directory.ReplaceFile(filepath.Join(dir, inputfile.PrivateFile), sums.Content(), 0o600)
+	return directory.ReplaceFile(filepath.Join(dir, withheld.File), sums.Content(), 0o600)
 }
 
 func readPlan(path string) (results.PlanFile, error) {

@@ -7,14 +7,14 @@ import (
 	"path/filepath"
 	"slices"
 
-	"github.com/reckon-bench/reckon/internal/machine/inputfile"
+	"github.com/reckon-bench/reckon/internal/run/withheld"
 	"github.com/reckon-bench/reckon/reckon/parts"
 )
 
 // Record adds those of the names that are regular files to the origin, and returns their keys. A file keeps the key
 // that it has, even if its path is spelled differently now. The hash of a file that was ever called secret is withheld.
 func Record(o *parts.Origin, public, secret []string) (keys []string) {
-	published, hidden := Sums{}, inputfile.PrivateSums{} // copies, because plans share their origin
+	published, hidden := Sums{}, withheld.Sums{} // copies, because plans share their origin
 	maps.Copy(published, o.Inputs)
 	maps.Copy(hidden, o.Withheld)
 	keyOf := keysByPath(*o)
@@ -88,7 +88,7 @@ func relativeToProject(o *parts.Origin, name string) string {
 
 // Join returns the origin with the inputs that only the other has. So an input keeps its first hash.
 func Join(o, other parts.Origin) parts.Origin {
-	published, hidden := Sums{}, inputfile.PrivateSums{}
+	published, hidden := Sums{}, withheld.Sums{}
 	for _, from := range []parts.Origin{other, o} {
 		maps.Copy(published, from.Inputs)
 		for name, sum := range from.Withheld {

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/reckon-bench/reckon/internal/machine/inputfile"
+	"github.com/reckon-bench/reckon/internal/run/withheld"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/results"
@@ -45,7 +45,7 @@ func TestOnlyTheProgramOfACommandIsPublic(t *testing.T) {
 		if got := slices.Collect(maps.Values(run.Origin.Inputs)); !slices.Equal(got, []string{sumOf("store")}) {
 			t.Errorf("%q: got the public inputs %v, want only the program", args, run.Origin.Inputs)
 		}
-		want := inputfile.PrivateSums{"password": sumOf("password"), ".env": sumOf(".env")}
+		want := withheld.Sums{"password": sumOf("password"), ".env": sumOf(".env")}
 		if !maps.Equal(run.Origin.Withheld, want) {
 			t.Errorf("%q: got the private inputs %v, want %v", args, run.Origin.Withheld, want)
 		}
@@ -90,6 +90,6 @@ func TestFilesThatCannotBeCheckedAreNamed(t *testing.T) {
 		wantStale(t, dir)
 	}
 	wantNamed("grown, large, removed")
-	write(t, "damaged", filepath.Join(dir, inputfile.PrivateFile))
+	write(t, "damaged", filepath.Join(dir, withheld.File))
 	wantNamed("grown, large, removed, small")
 }

@@ -10,8 +10,8 @@ import (
 	"regexp"
 	"strings"
 
-	"github.com/reckon-bench/reckon/internal/machine/inputfile"
 	"github.com/reckon-bench/reckon/internal/result/scorecard"
+	"github.com/reckon-bench/reckon/internal/run/withheld"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/archive"
 	"github.com/reckon-bench/reckon/results/matrix/index"
@@ -108,7 +108,7 @@ type export struct {
 }
 
 // unpublished are the parts of a run that are never published.
-var unpublished = map[string]bool{results.ScratchDir: true, "pcap": true, inputfile.PrivateFile: true}
+var unpublished = map[string]bool{results.ScratchDir: true, "pcap": true, withheld.File: true}
 
 // run copies a run, or its page and what belongs to it.
 func (e export) run(dir string) error {

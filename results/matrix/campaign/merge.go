@@ -11,10 +11,10 @@ import (
 	"strings"
 
 	"github.com/reckon-bench/reckon/internal/machine/directory"
-	"github.com/reckon-bench/reckon/internal/machine/inputfile"
 	"github.com/reckon-bench/reckon/internal/result/drilldir"
 	"github.com/reckon-bench/reckon/internal/result/inputs"
 	"github.com/reckon-bench/reckon/internal/result/rundir"
+	"github.com/reckon-bench/reckon/internal/run/withheld"
 	"github.com/reckon-bench/reckon/internal/syntax/wording"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/matrix"
@@ -270,7 +270,7 @@ func (d *Dir) copyRun(s *Dir, c *matrix.Cell) error {
 // copyRuns copies a run, or a directory of runs, without private data. Another user's private hashes cannot be read,
 // which is no error.
 func copyRuns(to, from string) error {
-	isPrivate := func(path string) bool { return rundir.IsPrivate(path) || filepath.Base(path) == inputfile.PrivateFile }
+	isPrivate := func(path string) bool { return rundir.IsPrivate(path) || filepath.Base(path) == withheld.File }
 	if err := directory.Copy(to, from, isPrivate); err != nil {
 		return err
 	}

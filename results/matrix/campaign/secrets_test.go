@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/reckon-bench/reckon/internal/machine/inputfile"
+	"github.com/reckon-bench/reckon/internal/run/withheld"
 	"github.com/reckon-bench/reckon/reckon/parts"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/matrix"
@@ -37,7 +37,7 @@ func TestMergeMovesOldHashesOfSecretsToPrivateFiles(t *testing.T) {
 	}
 	must(t, filepath.WalkDir(merged.Path(), func(path string, entry fs.DirEntry, err error) error {
 		text, _ := os.ReadFile(path) // a directory has none
-		if got, want := strings.Contains(string(text), secret), entry.Name() == inputfile.PrivateFile; got != want {
+		if got, want := strings.Contains(string(text), secret), entry.Name() == withheld.File; got != want {
 			t.Errorf("%s has the hash: got %t, want %t", path, got, want)
 		}
 		return err

@@ -1,4 +1,4 @@
-package inputfile
+package withheld
 
 import (
 	"encoding/json"
@@ -10,7 +10,7 @@ func FuzzSumsSurviveTheirTwoFiles(f *testing.F) {
 	f.Add([]byte(`[".env", "large"]`), []byte(`{".env": "ab", "other": "cd"}`))
 	f.Add([]byte(`[".env"]`), []byte(`{".env": 1`))
 	f.Fuzz(func(t *testing.T, names, content []byte) {
-		var want, got PrivateSums
+		var want, got Sums
 		if json.Unmarshal(names, &want) != nil {
 			return
 		}
