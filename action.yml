@@ -16,7 +16,7 @@ inputs:
       Set to regression to fail if a measure is worse than in earlier runs of this job, or to warning to fail a drill
       that has one. Shards ignore it.
   measure:
-    description: The measures to compare with earlier runs, separated by commas. By default, those with thresholds.
+    description: The measures to compare with earlier runs, separated by commas. They replace the default measures and those with thresholds.
   min-change:
     description: The change from earlier runs that is still no regression, such as 10%. The default is that of --min-change.
   accept:
