@@ -12,7 +12,6 @@ import (
 	"github.com/reckon-bench/reckon/internal/command/exit"
 	"github.com/reckon-bench/reckon/internal/command/screen"
 	"github.com/reckon-bench/reckon/internal/result/baseline"
-	"github.com/reckon-bench/reckon/internal/result/inputs"
 	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/reckon/flags"
 	"github.com/reckon-bench/reckon/reckon/history"
@@ -66,9 +65,6 @@ the cluster's revisions show how they differ.`,
 			dir, err := campaign.Merge(out, args)
 			if err != nil {
 				return err
-			}
-			if len(args) > 1 {
-				inputs.NoteMerged(os.Stderr, finishedRuns(dir))
 			}
 			if err := baseline.MarkReports(dir.Path(), dir.Index); err != nil { // removes the shards' own notices
 				return err

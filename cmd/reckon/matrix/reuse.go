@@ -10,15 +10,11 @@ import (
 
 // NoteReused prints what may have changed unnoticed since the finished cells were run. advice says how to repeat them.
 func NoteReused(dir *campaign.Dir, advice string) {
-	inputs.NoteReused(os.Stderr, finishedRuns(dir), advice)
-}
-
-// finishedRuns returns the directories of the finished cells.
-func finishedRuns(dir *campaign.Dir) (paths []string) {
+	var paths []string
 	for _, c := range dir.Index.Cells {
 		if c.State == index.Finished {
 			paths = append(paths, dir.Path(index.CellsDir, c.Name))
 		}
 	}
-	return paths
+	inputs.NoteReused(os.Stderr, paths, advice)
 }

@@ -256,8 +256,10 @@ func editedConfigs(runs []results.PlanFile) map[string]bool {
 	return edited
 }
 
-// uncompared returns the names of the files that several of the runs have, and in which Mixed would not notice an edit.
-func uncompared(runs []results.PlanFile) (names []string) {
+// Uncompared returns a sentence on the files that several of the runs have, and in which Mixed would not notice an edit.
+// It is empty if there are none.
+func Uncompared(runs []results.PlanFile) string {
+	var names []string
 	counts := map[string]int{}
 	for _, run := range runs {
 		sums := Recorded(run)
@@ -274,5 +276,9 @@ func uncompared(runs []results.PlanFile) (names []string) {
 			}
 		}
 	}
-	return slices.DeleteFunc(names, func(name string) bool { return counts[name] < 2 })
+	names = slices.DeleteFunc(names, func(name string) bool { return counts[name] < 2 })
+	if len(names) == 0 {
+		return ""
+	}
+	return fmt.Sprintf("The runs have no hash of %s. Make sure that all shards had the same version.", listOf(names))
 }

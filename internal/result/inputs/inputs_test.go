@@ -4,6 +4,7 @@ import (
 	"maps"
 	"os"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/reckon-bench/reckon/reckon"
@@ -70,12 +71,15 @@ func TestAMergeNamesTheFilesThatItCannotCompare(t *testing.T) {
 		maps.Copy(f.Origin.Withheld, private)
 		return Only(f)
 	}
-	got := uncompared([]results.PlanFile{
+	got := Uncompared([]results.PlanFile{
 		run(map[string]string{"app.sh": "", "kept.sh": "1", "once.sh": ""}),
 		run(map[string]string{"app.sh": "2", "kept.sh": "1"}),
 	})
-	if want := []string{"app.sh"}; !slices.Equal(got, want) {
-		t.Errorf("got %q, want %q", got, want)
+	if want := "The runs have no hash of app.sh. "; !strings.HasPrefix(got, want) {
+		t.Errorf("got %q, want it to begin with %q", got, want)
+	}
+	if got := Uncompared([]results.PlanFile{run(nil), run(nil)}); got != "" {
+		t.Errorf("with only comparable files: got %q, want nothing", got)
 	}
 }
 

@@ -10,7 +10,6 @@ import (
 	"github.com/reckon-bench/reckon/internal/syntax/wording"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/plan"
-	"github.com/reckon-bench/reckon/results"
 )
 
 // NewDirectoryAdvice is how most commands make their runs again.
@@ -49,19 +48,6 @@ func NoteUnchecked(w io.Writer, names []string, advice string) {
 	}
 	fmt.Fprintf(w, "note: reusing runs without checking %s (missing, above %d MiB, or without a stored hash). "+
 		"After a change, %s.\n", listOf(names), maxBytes>>20, advice)
-}
-
-// NoteMerged prints the files of which the runs in the directories may have had different versions, unnoticed.
-func NoteMerged(w io.Writer, paths []string) {
-	var runs []results.PlanFile
-	for _, path := range paths {
-		run, _ := readPlan(path) // a damaged run is reported where it is read
-		runs = append(runs, Only(run))
-	}
-	if names := uncompared(runs); len(names) > 0 {
-		fmt.Fprintf(w, "note: merging runs without checking %s (above %d MiB, or without a stored hash). "+
-			"Make sure that all shards had the same version.\n", listOf(names), maxBytes>>20)
-	}
 }
 
 func listOf(names []string) string {

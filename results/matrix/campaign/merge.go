@@ -71,7 +71,10 @@ func Merge(out string, paths []string) (*Dir, error) {
 			}
 		}
 	}
-	d.noteInputs()
+	runs := d.noteInputs()
+	if note := inputs.Uncompared(runs); note != "" && len(shards) > 1 {
+		d.Index.Note("%s", note)
+	}
 	d.noteConditions()
 	if err := drilldir.MergePlans(d.path, paths); err != nil {
 		return nil, err

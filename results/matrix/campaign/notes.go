@@ -18,9 +18,9 @@ import (
 // noteInputs replaces the notes on input files by what holds for the runs. A finished cell is described by its run,
 // since a file may have changed between the run and the cell's plan.
 // Cells of a merge have no plans, and their files may be on other machines: they keep the notes of their shards.
-func (d *Dir) noteInputs() {
+// It returns the inputs of the finished runs.
+func (d *Dir) noteInputs() (runs []results.PlanFile) {
 	var notes []string
-	var runs []results.PlanFile
 	outdated := map[string]bool{} // unless they still hold
 	if d.inputNotes != nil {
 		for _, note := range *d.inputNotes {
@@ -63,6 +63,7 @@ func (d *Dir) noteInputs() {
 		d.Index.Note("%s", note)
 	}
 	d.Index.Notes = slices.DeleteFunc(d.Index.Notes, func(note string) bool { return outdated[note] })
+	return runs
 }
 
 func notesOf(p *plan.Plan) []string { return append(preview.FlagWarnings(p), preview.InputNotes(p)...) }
