@@ -31,7 +31,8 @@ func warnOfEnvironments(w io.Writer, x *archive.Index) {
 		history.Printable(list))
 }
 
-// programVariables returns the names in the environment of the run's store. The index lists no run without a plan.
+// programVariables returns the names in the environment of the run's store, without those whose value is the path of
+// a file. The index lists no run without a plan.
 func programVariables(path string) []string {
 	dir, err := results.Open(path)
 	if err != nil {
@@ -40,5 +41,9 @@ func programVariables(path string) []string {
 	run, _ := dir.ReadPlan()
 	var description struct{ Environment map[string]string }
 	_ = json.Unmarshal([]byte(strings.Join(run.Flags["program"], "")), &description) // reckon wrote it
+	for file := range run.Origin.Withheld {
+		paths := []string{file, filepath.Join(run.Origin.Directory, file)}
+		maps.DeleteFunc(description.Environment, func(_, value string) bool { return slices.Contains(paths, value) })
+	}
 	return slices.Collect(maps.Keys(description.Environment))
 }
