@@ -109,8 +109,8 @@ func (in jobInputs) report(w io.Writer, embedded []embeddedFile) {
 			history.Printable(strings.Join(configs, ", ")))
 	}
 	if len(lacking) > 0 {
-		fmt.Fprintf(w, "warning: the job also needs %s; put each in the image, and name it by its absolute path\n",
-			history.Printable(strings.Join(lacking, ", ")))
+		fmt.Fprintf(w, "warning: the job also needs %s; put each in the image with any Compose file that uses it, "+
+			"and name them by absolute paths\n", history.Printable(strings.Join(lacking, ", ")))
 	}
 }
 

@@ -14,6 +14,7 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
+	"github.com/reckon-bench/reckon/internal/syntax/wording"
 	"github.com/reckon-bench/reckon/reckon/flags"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/text"
@@ -27,7 +28,7 @@ var jobFiles embed.FS
 // templates returns the job template of each scheduler. They are parsed on first use, because every process of a run
 // is this program, and would otherwise parse them at startup.
 var templates = sync.OnceValue(func() *template.Template {
-	funcs := template.FuncMap{"scalar": yamlScalar, "quote": results.Quote, "comment": oneLineComment}
+	funcs := template.FuncMap{"scalar": yamlScalar, "quote": results.Quote, "comment": oneLineComment, "count": wording.Count}
 	return template.Must(template.New("").Funcs(funcs).ParseFS(jobFiles, "*.tmpl"))
 })
 
