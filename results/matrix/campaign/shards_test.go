@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/matrix"
 	"github.com/reckon-bench/reckon/results/matrix/index"
 )
@@ -32,5 +33,27 @@ func TestTheHeadlineNamesIncompleteShards(t *testing.T) {
 	x.Settle()
 	if strings.Contains(x.Reason, "Shard") {
 		t.Errorf("with all cells finished: got %q, want no shard", x.Reason)
+	}
+}
+
+func TestAMergeOfShardsNotesFilesWithoutHashes(t *testing.T) {
+	var shards []string
+	for i := range 2 {
+		d := finished(t, filepath.Join(t.TempDir(), "m"), small, matrix.Shard{Index: i + 1, Of: 2})
+		for _, c := range d.Index.Cells {
+			run, err := results.Open(d.Path(index.CellsDir, c.Name))
+			must(t, err)
+			plan := d.readPlan(c.Name)
+			plan.Origin.Withheld = map[string]string{"app.sh": ""}
+			must(t, run.WritePlan(*plan))
+		}
+		shards = append(shards, d.Path())
+	}
+	for n, want := range map[int]bool{1: false, 2: true} {
+		merged, err := Merge(filepath.Join(t.TempDir(), "m"), shards[:n])
+		must(t, err)
+		if notes := strings.Join(merged.Index.Notes, "\n"); strings.Contains(notes, "no hash of app.sh") != want {
+			t.Errorf("%d shards: got the notes %q, want one on app.sh: %v", n, notes, want)
+		}
 	}
 }

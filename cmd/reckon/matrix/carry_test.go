@@ -1,0 +1,45 @@
+package matrix
+
+import (
+	"os"
+	"strings"
+	"testing"
+
+	"github.com/reckon-bench/reckon/internal/machine/inputfile"
+	"github.com/reckon-bench/reckon/results/matrix"
+)
+
+func TestAJobEmbedsTheConfigurationButNotItsEnvironmentFile(t *testing.T) {
+	t.Chdir(t.TempDir())
+	inputfile.ForgetOpened()
+	t.Cleanup(inputfile.ForgetOpened)
+	for name, text := range map[string]string{
+		"m.yaml":       "{system: etcd, topology: simple, workload: uniform, fault: none, flags: {etcd-config: compose.yaml}}",
+		"compose.yaml": "services: {etcd: {image: etcd, env_file: etcd.env}}",
+		"etcd.env":     "ETCD_SNAPSHOT_COUNT=5000",
+	} {
+		if err := os.WriteFile(name, []byte(text), 0o666); err != nil {
+			t.Fatal(err)
+		}
+	}
+	f, err := matrix.Read("m.yaml")
+	if err != nil {
+		t.Fatal(err)
+	}
+	cells, err := planCells(f)
+	if err != nil {
+		t.Fatal(err)
+	}
+	in := findJobInputs(f, cells)
+	embedded, err := in.embed()
+	if err != nil || len(embedded) != 1 || embedded[0].Path != "compose.yaml" {
+		t.Fatalf("embed: got %v, %v; want only compose.yaml", embedded, err)
+	}
+	var out strings.Builder
+	in.report(&out, embedded)
+	for _, want := range []string{"embeds the configuration compose.yaml,", "also needs etcd.env;"} {
+		if !strings.Contains(out.String(), want) {
+			t.Errorf("report: got %q, want it to have %q", out.String(), want)
+		}
+	}
+}
