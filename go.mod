@@ -2,7 +2,10 @@ module github.com/reckon-bench/reckon
 
 go 1.26.8
 
-ignore ./runs // where reckon shrink leaves tests that fail
+ignore (
+	./runs // where reckon shrink leaves tests that fail
+	./tree // where the manual generates files, some of which are named *.go
+)
 
 tool (
 	gotest.tools/gotestsum
