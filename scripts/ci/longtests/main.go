@@ -83,7 +83,8 @@ func readDeclarations(repository fs.FS) (all []declaration, err error) {
 		}
 		if entry.IsDir() && name != "." {
 			_, noModule := fs.Stat(repository, path.Join(name, "go.mod"))
-			if noModule == nil || slices.Contains([]string{".git", "runs", "testdata"}, entry.Name()) {
+			isIgnored := slices.Contains([]string{".git", "runs", "tree"}, name) // as by go.mod
+			if noModule == nil || isIgnored || entry.Name() == "testdata" {
 				return fs.SkipDir
 			}
 		}

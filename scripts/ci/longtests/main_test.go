@@ -26,6 +26,8 @@ func TestSelectsTheTestsThatReachShort(t *testing.T) {
 			func BenchmarkLong(b *testing.B) { fewer(1) }`,
 		"b/b_test.go":          `package b; func fewer() {}; func TestSameName(t *testing.T) { fewer() }`,
 		"a/testdata/c_test.go": `package c; func TestInTestdata(t *testing.T) { testing.Short() }`,
+		"tree/random.go":       "\xff",
+		"x/runs/e_test.go":     `package e; func TestInRuns(t *testing.T) { testing.Short() }`,
 		"other/go.mod":         `module other`,
 		"other/d_test.go":      `package d; func TestInOtherModule(t *testing.T) { testing.Short() }`,
 	}
@@ -42,7 +44,8 @@ func TestSelectsTheTestsThatReachShort(t *testing.T) {
 		got = append(got, d.dir+"."+d.name)
 	}
 	slices.Sort(got)
-	if want := []string{"a.FuzzOtherPackage", "a.TestDirect", "a.TestMethod", "a.TestVariable"}; !slices.Equal(got, want) {
+	want := []string{"a.FuzzOtherPackage", "a.TestDirect", "a.TestMethod", "a.TestVariable", "x/runs.TestInRuns"}
+	if !slices.Equal(got, want) {
 		t.Errorf("long tests: got %v, want %v", got, want)
 	}
 }

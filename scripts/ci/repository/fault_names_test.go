@@ -5,8 +5,7 @@ import (
 	"go/parser"
 	"go/token"
 	"go/types"
-	"io/fs"
-	"path/filepath"
+	"os"
 	"regexp"
 	"slices"
 	"strconv"
@@ -25,19 +24,17 @@ var namesFaults = regexp.MustCompile(`^(faults|scripts|examples|internal/run/tra
 // Code that decides asks for a fault's trait. A list of names misses the next fault, and soon differs from another list.
 func TestNoCodeTestsTheNameOfAFault(t *testing.T) {
 	files := 0
-	err := filepath.WalkDir(".", func(path string, d fs.DirEntry, err error) error {
-		name := filepath.ToSlash(path)
-		if err != nil || !strings.HasSuffix(name, ".go") || namesFaults.MatchString(name) {
-			return err
+	for _, name := range filesNotIgnored(t, os.DirFS(".")) {
+		if !strings.HasSuffix(name, ".go") || namesFaults.MatchString(name) {
+			continue
 		}
 		files++
-		for _, fault := range faultNamesIn(t, path, nil) {
+		for _, fault := range faultNamesIn(t, name, nil) {
 			t.Errorf("%s names the fault %s: ask for a trait of internal/run/trait", name, fault)
 		}
-		return nil
-	})
-	if err != nil || files < 100 {
-		t.Errorf("read %d files: %v", files, err)
+	}
+	if files < 100 {
+		t.Errorf("read %d files, want at least 100", files)
 	}
 }
 

@@ -163,10 +163,11 @@ func importsOf(t *testing.T, wanted func(name string) bool) map[string][]string 
 		if _, own := os.Stat(filepath.Join(file, "go.mod")); own == nil && file != "." {
 			return filepath.SkipDir // a module of its own
 		}
+		isOutput := slices.Contains([]string{"bin", "runs", "tree"}, file)
 		switch {
 		case err != nil:
 			return err
-		case d.IsDir() && name != "." && (strings.HasPrefix(name, ".") || name == "testdata" || file == "bin" || file == "runs"):
+		case d.IsDir() && name != "." && (strings.HasPrefix(name, ".") || name == "testdata" || isOutput):
 			return filepath.SkipDir
 		case d.IsDir() || !strings.HasSuffix(name, ".go") || strings.HasSuffix(name, "_test.go") || !wanted(name):
 			return nil
