@@ -6,30 +6,21 @@ import (
 	"testing"
 
 	"github.com/reckon-bench/reckon/internal/machine/inputfile"
-	"github.com/reckon-bench/reckon/results/matrix"
 )
 
 func TestAJobEmbedsTheConfigurationButNotItsEnvironmentFile(t *testing.T) {
 	t.Chdir(t.TempDir())
 	inputfile.ForgetOpened()
 	t.Cleanup(inputfile.ForgetOpened)
+	const file = "{system: etcd, topology: simple, workload: uniform, fault: none, flags: {etcd-config: compose.yaml}}"
 	for name, text := range map[string]string{
-		"m.yaml":       "{system: etcd, topology: simple, workload: uniform, fault: none, flags: {etcd-config: compose.yaml}}",
+		"m.yaml":       file,
 		"compose.yaml": "services: {etcd: {image: etcd, env_file: etcd.env}}",
 		"etcd.env":     "ETCD_SNAPSHOT_COUNT=5000",
 	} {
-		if err := os.WriteFile(name, []byte(text), 0o666); err != nil {
-			t.Fatal(err)
-		}
+		must(t, os.WriteFile(name, []byte(text), 0o666))
 	}
-	f, err := matrix.Read("m.yaml")
-	if err != nil {
-		t.Fatal(err)
-	}
-	cells, err := planCells(f)
-	if err != nil {
-		t.Fatal(err)
-	}
+	f, cells := plannedMatrix(t, "m.yaml")
 	in := findJobInputs(f, cells)
 	embedded, err := in.embed()
 	if err != nil || len(embedded) != 1 || embedded[0].Path != "compose.yaml" {

@@ -62,14 +62,7 @@ func TestFilesOfPods(t *testing.T) {
 	if err := errors.Join(os.Mkdir("sites", 0o777), os.WriteFile("sites/ours.csv", []byte(latencies), 0o666), os.WriteFile("m.yaml", []byte(text), 0o666)); err != nil {
 		t.Fatal(err)
 	}
-	f, err := matrix.Read("m.yaml")
-	if err != nil {
-		t.Fatal(err)
-	}
-	cells, err := planCells(f)
-	if err != nil {
-		t.Fatal(err)
-	}
+	f, cells := plannedMatrix(t, "m.yaml")
 	var out bytes.Buffer
 	pods := submission{Scheduler: "kubernetes", Shards: 1, Files: jobInputs{required: matrix.Files(cells)}}
 	if err := pods.write(&out, f, len(cells)); err != nil {

@@ -52,7 +52,13 @@ func TestDiskSpace(t *testing.T) {
 // exampleMatrix returns examples/matrix.yaml and its planned cells.
 func exampleMatrix(t *testing.T) (*matrix.File, []*matrix.Cell) {
 	t.Helper()
-	f, err := matrix.Read("../../../examples/matrix.yaml")
+	return plannedMatrix(t, "../../../examples/matrix.yaml")
+}
+
+// plannedMatrix returns the matrix in the file and its planned cells.
+func plannedMatrix(t *testing.T, path string) (*matrix.File, []*matrix.Cell) {
+	t.Helper()
+	f, err := matrix.Read(path)
 	if err != nil {
 		t.Fatal(err)
 	}

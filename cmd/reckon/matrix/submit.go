@@ -28,7 +28,9 @@ var jobFiles embed.FS
 // templates returns the job template of each scheduler. They are parsed on first use, because every process of a run
 // is this program, and would otherwise parse them at startup.
 var templates = sync.OnceValue(func() *template.Template {
-	funcs := template.FuncMap{"scalar": yamlScalar, "quote": results.Quote, "comment": oneLineComment, "count": wording.Count}
+	funcs := template.FuncMap{
+		"scalar": yamlScalar, "quote": results.Quote, "comment": oneLineComment, "count": wording.Count,
+	}
 	return template.Must(template.New("").Funcs(funcs).ParseFS(jobFiles, "*.tmpl"))
 })
 

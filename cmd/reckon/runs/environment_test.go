@@ -28,7 +28,8 @@ func TestOneWarningNamesThePublishedEnvironments(t *testing.T) {
 	if got := warningAfter("a", `{"command": ["store"]}`); got != "" {
 		t.Errorf("without an environment: got %q, want no warning", got)
 	}
-	if got := warningAfter("files", `{"environment": {"A_FILE": "/project/password", "B_FILE": "/etc/token"}}`); got != "" {
+	const onlyFiles = `{"environment": {"A_FILE": "/project/password", "B_FILE": "/etc/token"}}`
+	if got := warningAfter("files", onlyFiles); got != "" {
 		t.Errorf("with only the paths of files: got %q, want no warning", got)
 	}
 	warningAfter("b", `{"environment": {"PASSWORD": "planted"}}`)

@@ -256,8 +256,8 @@ func editedConfigs(runs []results.PlanFile) map[string]bool {
 	return edited
 }
 
-// Uncompared returns a sentence on the files that several of the runs have, and in which Mixed would not notice an edit.
-// It is empty if there are none.
+// Uncompared returns a sentence on the files that several of the runs have, and in which Mixed would not notice an
+// edit. It is empty if there are none.
 func Uncompared(runs []results.PlanFile) string {
 	var names []string
 	counts := map[string]int{}
