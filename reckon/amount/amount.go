@@ -118,7 +118,13 @@ func Difference(unit string, x float64) string {
 
 // Fixed formats a number with so many decimals, for a column whose heading has the unit, as that of
 // moments in seconds and of the delays of links, which differ by hundredths.
-func Fixed(x float64, decimals int) string { return grouped(strconv.FormatFloat(x, 'f', decimals, 64)) }
+func Fixed(x float64, decimals int) string {
+	s := strconv.FormatFloat(x, 'f', decimals, 64)
+	if strings.Trim(s, "-0.") == "" { // no negative zero
+		s = strings.TrimPrefix(s, "-")
+	}
+	return grouped(s)
+}
 
 // missing returns what stands for a number that is none.
 func missing(x float64) (s string, ok bool) {

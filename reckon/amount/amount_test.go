@@ -17,6 +17,7 @@ func TestNumbersHaveOneStyle(t *testing.T) {
 		{Size(999), "999 B"}, {Size(5_242_880), "5.2 MB"}, {Size(999_700), "1 MB"}, {Size(3e15), "3,000 TB"},
 		{Share(0.942), "94.2 %"}, {Share(0.98), "98 %"}, {Share(1), "100 %"}, {Share(0.99999), "99.9 %"}, {Share(0), "0 %"}, {Share(1e-9), "0.1 %"}, {Share(none), "-"},
 		{ShareCell(0.98), "98.0 %"}, {ShareCell(1), "100.0 %"},
+		{Fixed(-0.04, 1), "0.0"}, {Fixed(-0.06, 1), "-0.1"}, {Fixed(-0.4, 0), "0"}, {Fixed(-1000, 0), "-1,000"},
 		{In("ms", 1186), "1.19 s"}, {In("%", 94.24), "94.2 %"}, {In("/s", 199.8), "200/s"}, {In("", 2), "2"}, {In("/s", none), "-"}, {In("ms", never), "never"},
 		{Beside("ms", 1499.6, 1500), "1,499.6 ms"}, {Beside("ms", 1500, 1500), "1.50 s"}, {Beside("ms", 1200, 1500), "1.20 s"}, {Beside("", 1, 2), "1"},
 		{Difference("ms", 250), "+250 ms"}, {Difference("%", -2.5), "-2.5 %"}, {Difference("", 0), "0"}, {Difference("ms", never), "+inf"}, {Difference("ms", -never), "-inf"}, {Difference("ms", none), "-"},

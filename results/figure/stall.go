@@ -12,9 +12,11 @@ import (
 const stallLane = "stall"
 
 // A stallMark is a bracket over the workers' longest stall, with its length. It is drawn in the top lane.
+// The bracket is open if the stall outlasts the load, with which the time axis ends.
 type stallMark struct {
 	canvas.Span
 	label string
+	open  bool
 }
 
 // longestStall returns nil if the load had no pass.
@@ -24,7 +26,12 @@ func (v *view) longestStall() *stallMark {
 		return nil
 	}
 	from, ms := *k.StallFrom, *k.Standstill.All
-	return &stallMark{canvas.Span{From: from, To: from + ms/1e3}, "longest stall " + amount.Length(ms)}
+	m := &stallMark{Span: canvas.Span{From: from, To: from + ms/1e3}, label: "longest stall " + amount.Length(ms)}
+	m.open = m.To > v.end
+	if m.open {
+		m.label += ", past the load's end"
+	}
+	return m
 }
 
 func (m *stallMark) Plot(c draw.Canvas, p *plot.Plot) {
@@ -46,6 +53,10 @@ func (m *stallMark) Plot(c draw.Canvas, p *plot.Plot) {
 	c.StrokeLine2(line, x0, at, x1, at)
 	canvas.FillRect(c, canvas.White, left, at-half, left+width, at+half) // lines would cross the label
 	c.StrokeLine2(line, x0, at-half, x0, at+half)
-	c.StrokeLine2(line, x1, at-half, x1, at+half)
+	if m.open { // an arrowhead
+		c.StrokeLines(line, []vg.Point{{X: x1 - half, Y: at - half}, {X: x1, Y: at}, {X: x1 - half, Y: at + half}})
+	} else {
+		c.StrokeLine2(line, x1, at-half, x1, at+half)
+	}
 	c.FillText(font, vg.Point{X: left + labelPadding, Y: at + 0.6}, m.label)
 }

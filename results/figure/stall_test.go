@@ -55,3 +55,19 @@ func TestWaitAfterTheWorkShortensTheBar(t *testing.T) {
 		t.Errorf("got %v, want 3 to 4", got)
 	}
 }
+
+func TestStallPastTheLoadIsOpen(t *testing.T) {
+	for length, want := range map[time.Duration]bool{time.Second: false, time.Minute: true} {
+		h, info := killedLeader.Run()
+		call := resultstest.LoadAt + 5*time.Second
+		h.Passes = []history.Pass{{
+			Command: "generate", Stage: "load", Outcome: history.OK, Call: call, Return: call + length, Stood: length,
+			Nodes: []history.PassNode{{Node: "c1", State: "success", Completed: call + length}},
+		}}
+		v := viewOf(h, info)
+		labelled := strings.Contains(string(v.passes().SVG(canvas.Page)), ", past the load")
+		if open := v.longestStall().open; open != want || labelled != want {
+			t.Errorf("a stall of %v: got open=%v and labelled=%v, want %v", length, open, labelled, want)
+		}
+	}
+}
