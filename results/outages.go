@@ -34,7 +34,8 @@ import (
 //  12. A failover that had not ended when the load did has no length. A gap in only the reads or the writes of one
 //     client or region is not unclear. Workers that are stalled when the load ends are marked.
 //  13. An injection is also counted together with the time until its nodes serve again.
-const DefinitionsVersion = 13
+//  14. A worker's report that repeats its last one does not end a stall.
+const DefinitionsVersion = 14
 
 // A Gap is the longest outage of a set of operations. If there was none, it is the longest interval in which fewer than
 // half of the operations that became due were acknowledged.
