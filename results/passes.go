@@ -4,6 +4,10 @@ package results
 type Kibishii struct {
 	// Outcomes counts all passes. Summaries of earlier releases lack it.
 	Outcomes PassOutcomes `json:"outcomes,omitzero"`
+	// LoadOutcomes counts the passes that began during the load. Summaries of earlier releases lack it.
+	LoadOutcomes PassOutcomes `json:"load_outcomes,omitzero"`
+	// Targeted is true if a fault targeted a worker: its process, its disk, its files or its host alone.
+	Targeted bool `json:"targeted,omitempty"`
 	// Reasons say why passes failed or were incomplete. It has the first hundred reasons, in the order of time.
 	Reasons []PassReason `json:"reasons,omitempty"`
 	// Generate and Verify count the passes by their status in the store.

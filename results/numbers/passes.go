@@ -22,10 +22,13 @@ func (r *Reading) kibishii() *results.Kibishii {
 		return nil
 	}
 	k := &results.Kibishii{Damaged: []results.DamagedPath{}}
-	passes, counts := passoutcome.Of(r.H), map[passoutcome.Outcome]int{}
+	passes := passoutcome.Of(r.H)
 	for _, pass := range passes {
 		p := pass.Record
-		counts[pass.Outcome]++
+		countPass(&k.Outcomes, pass.Outcome)
+		if p.Stage == history.Load.String() && p.Call < r.LoadEnd { // that stage lasts until the last operation has ended
+			countPass(&k.LoadOutcomes, pass.Outcome)
+		}
 		r.addDamage(k, pass)
 		r.addReason(k, pass)
 		k.Retries += p.Retries
@@ -36,13 +39,33 @@ func (r *Reading) kibishii() *results.Kibishii {
 			countOutcome(&k.Generate, p.Outcome)
 		}
 	}
-	k.Outcomes = results.PassOutcomes{
-		Passed: counts[passoutcome.Passed], Incomplete: counts[passoutcome.Incomplete],
-		Failed: counts[passoutcome.Failed], Damaged: counts[passoutcome.Damaged],
-	}
+	k.Targeted = r.isWorkerTargeted()
 	countDistinctFiles(k, passes)
 	r.addPassTimes(k, passes)
 	return k
+}
+
+func countPass(c *results.PassOutcomes, o passoutcome.Outcome) {
+	switch o {
+	case passoutcome.Passed:
+		c.Passed++
+	case passoutcome.Incomplete:
+		c.Incomplete++
+	case passoutcome.Failed:
+		c.Failed++
+	case passoutcome.Damaged:
+		c.Damaged++
+	}
+}
+
+// isWorkerTargeted reports whether a fault acted on a worker, or cut off its host alone.
+func (r *Reading) isWorkerTargeted() bool {
+	faulted := passoutcome.FirstFaults(r.H)
+	return slices.ContainsFunc(r.Info.ClientsIn(r.H), func(host string) bool {
+		_, isFaulted := faulted[host]
+		isolates := func(k results.Strike) bool { return k.CutOff(host) && len(k.Did.Hosts) == 1 }
+		return isFaulted || slices.ContainsFunc(r.strikes, isolates)
+	})
 }
 
 func countOutcome(c *results.PassCount, o history.Outcome) {

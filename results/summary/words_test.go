@@ -91,7 +91,7 @@ func TestLostWritesComeFirst(t *testing.T) {
 	if want := "Durability violated: 2 acknowledged writes lost (keys 30 and 41)."; s.Reason != want {
 		t.Errorf("the reason is %q, want %q", s.Reason, want)
 	}
-	shows(t, s, "INVALID  "+s.Reason, "missed the SLO of ", "lost writes: 2 of 492")
+	shows(t, s, "INVALID  "+s.Reason, "Latency p50 ", "lost writes: 2 of 492")
 }
 
 // What a store lost within what it promises is said first, and is no violation.

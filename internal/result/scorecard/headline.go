@@ -12,26 +12,34 @@ import (
 )
 
 // maxHeadlineWords bounds the headline, with its status. The reason is cut to fit, but not below minReasonWords, or
-// minViolationWords for a violation. After that the last slots are left out. The rows have the whole text.
+// minViolationWords for a violation. After that slots are left out. The rows have the whole text.
 const (
 	maxHeadlineWords  = 40
 	minReasonWords    = 12
 	minViolationWords = 22
 )
 
+// A priority is the order in which slots get room.
+type priority int
+
+const (
+	essential priority = iota
+	important
+	optional // it gets only the room that the whole reason and the other slots leave
+)
+
 // slots are the parts of the headline that follow the reason.
 var slots = []struct {
-	text func(run) string // "" if the run has no such fact
-	// optional is true if the slot gets only the room that the whole reason and the other slots leave.
-	optional bool
+	text     func(run) string // "" if the run has no such fact
+	priority priority
 }{
-	{text: appSlot},
-	{text: outageSlot},
-	{text: stallSlot},
-	{text: unansweredSlot},
-	{text: missedSLOSlot, optional: true},
-	{text: lostWritesSlot},
-	{text: damagedFilesSlot},
+	{appSlot, essential},
+	{outageSlot, essential},
+	{unansweredSlot, essential},
+	{latencySlot, optional},
+	{passesSlot, important},
+	{lostWritesSlot, essential},
+	{damagedFilesSlot, essential},
 }
 
 // Answer returns the status and the headline as one line, for Summary.Answer.
@@ -43,9 +51,9 @@ func Answer(s results.Summary) string {
 func headline(r run) string {
 	reason, room := firstReason(r), maxHeadlineWords-1
 	sentences := make([]string, len(slots))
-	fill := func(optional bool, reserved int) {
+	fill := func(p priority, reserved int) {
 		for i, slot := range slots {
-			if slot.optional != optional {
+			if slot.priority != p {
 				continue
 			}
 			text := slot.text(r)
@@ -55,12 +63,13 @@ func headline(r run) string {
 		}
 	}
 	reasonWords := len(strings.Fields(reason))
+	minWords := minReasonWords
 	if c := firstViolation(r); c != nil && c.Brief != "" {
-		fill(false, min(reasonWords, minViolationWords))
-	} else {
-		fill(false, min(reasonWords, minReasonWords))
+		minWords = minViolationWords
 	}
-	fill(true, reasonWords)
+	fill(essential, min(reasonWords, minWords))
+	fill(important, min(reasonWords, minWords))
+	fill(optional, reasonWords)
 	return cmp.Or(strings.TrimSpace(firstWords(reason, room)+strings.Join(sentences, "")), "Outage not measured.")
 }
 
@@ -131,11 +140,18 @@ func unansweredSlot(r run) string {
 	return ""
 }
 
-func missedSLOSlot(r run) string {
-	if share := missedSLO(r); share != "" {
+// latencySlot returns the latency of the acknowledged operations, or how many missed an SLO that the user chose. The
+// default SLO follows the run's own median, so a worse network can lower the share that misses it.
+func latencySlot(r run) string {
+	if share := missedSLO(r); share != "" && r.Degradation.Basis == "flag" {
 		return share + " missed the SLO of " + amount.Length(r.Degradation.Limit)
 	}
-	return ""
+	q := r.Latency.All
+	mostlyUnanswered := r.Answers.All != nil && r.Answers.All.P50 == nil // the few answers would flatter the store
+	if q == nil || mostlyUnanswered {
+		return ""
+	}
+	return "Latency p50 " + amount.Length(q.P50) + ", p99 " + amount.Length(q.P99)
 }
 
 func lostWritesSlot(r run) string {
@@ -155,17 +171,19 @@ func lostWritesSlot(r run) string {
 	return ""
 }
 
+// damagedFilesSlot counts the damaged files. Beside operations, none is no news unless a fault targeted a worker.
 func damagedFilesSlot(r run) string {
-	if r.Kibishii == nil {
+	k := r.Kibishii
+	if k == nil || (r.Ops.Offered > 0 && !k.Targeted && k.DamagedFiles() == 0) {
 		return ""
 	}
 	isUndecided := func(c check.Result) bool {
 		return c.Verdict == check.Unknown && slices.Contains([]string{"kibishii", "filetree"}, verdict.CheckName(c))
 	}
-	if r.Unsettled != nil && r.Kibishii.DamagedFiles() == 0 && slices.ContainsFunc(r.Checks, isUndecided) {
+	if r.Unsettled != nil && k.DamagedFiles() == 0 && slices.ContainsFunc(r.Checks, isUndecided) {
 		return "Damaged files unknown"
 	}
-	return damagedFiles(r.Kibishii) + " files damaged"
+	return damagedFiles(k) + " files damaged"
 }
 
 // firstReason returns why the run did not pass, or "" if it did.

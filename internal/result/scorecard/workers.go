@@ -72,17 +72,29 @@ func stallRows(k *results.Kibishii) []Row {
 	return []Row{row}
 }
 
-// stallSlot returns the workers' longest stall. Beside operations, it is shown only if there was a fault.
-func stallSlot(r run) string {
+// passesSlot describes the passes of the load: "28 of 28 passes passed; longest stall 2.19 s".
+func passesSlot(r run) string {
 	k := r.Kibishii
-	if k == nil || k.Standstill.All == nil || (r.Ops.Offered > 0 && r.FaultFrom == nil && !k.StalledAtEnd) {
+	if k == nil {
 		return ""
 	}
-	slot := "Workers' longest stall " + amount.Length(*k.Standstill.All)
-	if k.StalledAtEnd {
-		slot += ", still stalled at the end"
+	o := k.LoadOutcomes
+	total := o.Passed + o.Incomplete + o.Failed + o.Damaged
+	passed := countOf(o.Passed, total) + " passes passed"
+	switch {
+	case k.Standstill.All == nil && total == 0:
+		return ""
+	case k.Standstill.All == nil: // all passes ended in the warm-up
+		return passed
 	}
-	return slot
+	stall := "longest stall " + amount.Length(*k.Standstill.All)
+	if k.StalledAtEnd {
+		stall += ", still stalled at the end"
+	}
+	if total == 0 { // a summary of an earlier release
+		return "Workers' " + stall
+	}
+	return passed + "; " + stall
 }
 
 // damagedFiles formats the damaged files beside all that were checked. Each file counts once.

@@ -27,7 +27,8 @@ type faultStory struct {
 
 const (
 	allAnswered = ` 0 of [\d,]+ operations unanswered\.`
-	noneMissed  = ` 0 % missed the SLO of `
+	noneMissed  = `missed SLO: 0 %`
+	someMissed  = `missed SLO: (0\.|[1-9])`
 	anyOutage   = `Longest|No clear`
 )
 
@@ -36,18 +37,18 @@ var tenCuts = []string{"duration=24s", "fault-at=2s", "fault-for=20s"}
 
 var mainFaults = []faultStory{
 	{
-		fault: "none", headline: `No outage\.` + allAnswered + noneMissed, never: anyOutage,
-		rows: []string{"fault: none"}, thresholds: []string{"part outage < 200ms"},
+		fault: "none", headline: `No outage\.` + allAnswered, never: anyOutage,
+		rows: []string{"fault: none", noneMissed}, thresholds: []string{"part outage < 200ms"},
 	},
 	{
-		fault: "leader", headline: `Longest outage [\d.]+ m?s \(leader LEADER killed\)`, never: noneMissed,
-		rows:       []string{`outage: .*all clients, from (5\.9|6\.\d) s`},
+		fault: "leader", headline: `Longest outage [\d.]+ m?s \(leader LEADER killed\)`, never: "No clear",
+		rows:       []string{`outage: .*all clients, from (5\.9|6\.\d) s`, someMissed},
 		thresholds: []string{"outage > 900ms", "member outage > 6s"},
 	},
 	{
 		fault: "partial-partition", headline: `No outage \(leader LEADER cut from follower WORST\)`,
-		never: anyOutage + "|" + allAnswered + "|" + noneMissed,
-		rows:  []string{`unanswered: .* of them through WORST`, `not answering: WORST`},
+		never: anyOutage + "|" + allAnswered,
+		rows:  []string{`unanswered: .* of them through WORST`, `not answering: WORST`, someMissed},
 		thresholds: []string{
 			"part outage < 200ms", "client outage < 300ms", "reads outage < 300ms", "writes outage < 300ms",
 			"errors > 1.5%", "member outage > 5.5s", // the cut outlasts the operations' timeout by a second
@@ -55,14 +56,14 @@ var mainFaults = []faultStory{
 	},
 	{
 		fault: "intermittent-partial", flags: tenCuts,
-		headline: `No outage \(10 cuts of 1 s\)`, never: anyOutage + "|" + noneMissed,
-		rows:       []string{`fault: 2.0 to 21.0 s, 10 cuts of 1 s: leader LEADER cut from follower WORST\n`},
+		headline: `No outage \(10 cuts of 1 s\)`, never: anyOutage,
+		rows:       []string{`fault: 2.0 to 21.0 s, 10 cuts of 1 s: leader LEADER cut from follower WORST\n`, someMissed},
 		thresholds: []string{"part outage < 200ms"},
 	},
 	{
 		fault: "intermittent-full", flags: tenCuts,
-		headline: `No outage \(10 cuts of 1 s\)`, never: anyOutage + "|" + noneMissed,
-		rows:       []string{`fault: 2.0 to 21.0 s, 10 cuts of 1 s: follower WORST cut off\n`},
+		headline: `No outage \(10 cuts of 1 s\)`, never: anyOutage,
+		rows:       []string{`fault: 2.0 to 21.0 s, 10 cuts of 1 s: follower WORST cut off\n`, someMissed},
 		thresholds: []string{"part outage < 200ms"},
 	},
 	{
@@ -84,8 +85,8 @@ var variedFaults = []faultStory{
 	},
 	{
 		fault: "partial-partition", flags: []string{"balance=pinned"},
-		headline: `Longest outage .* for data centre \d \(c\d\) `, never: noneMissed,
-		rows: []string{"one way, pinned clients, "}, thresholds: []string{"part outage > 5.5s"},
+		headline: `Longest outage .* for data centre \d \(c\d\) `, never: "No clear",
+		rows: []string{"one way, pinned clients, ", someMissed}, thresholds: []string{"part outage > 5.5s"},
 	},
 	{fault: "partial-partition", flags: []string{"rate=30"}, headline: "No outage", never: allAnswered},
 	{fault: "partial-partition", flags: []string{"number-clients=3"}, headline: "No outage", never: allAnswered},
@@ -133,7 +134,7 @@ func (story faultStory) check(t *testing.T, s results.Summary) {
 		}
 	}
 	expect(s.Answer, "^VALID  "+story.headline, true)
-	expect(s.Answer, `% missed the SLO of [\d.]+ s\. 0 of [\d,]+ acknowledged writes lost\.$`, true)
+	expect(s.Answer, `Latency p50 [\d.]+ m?s, p99 [\d.]+ m?s\. 0 of [\d,]+ acknowledged writes lost\.$`, true)
 	expect(s.Answer, story.never, false)
 	rows := rowText(scorecard.Of(s))
 	for _, pattern := range story.rows {

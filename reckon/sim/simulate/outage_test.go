@@ -213,6 +213,9 @@ func checkHeadline(t *testing.T, s results.Summary) {
 		}
 	}
 	measured, _, _ := strings.Cut(s.Answer, " violated: ") // the rest quotes Summary.Reason
+	if q := s.Latency.All; q != nil {                      // the table has the latency by phase
+		measured = strings.Replace(measured, "p50 "+amount.Length(q.P50)+", p99 "+amount.Length(q.P99), "", 1)
+	}
 	for _, number := range numberInText.FindAllString(measured, -1) {
 		if !slices.Contains(inRows, number) && number != strconv.Itoa(faults) {
 			t.Errorf("%s is in no row: %s\n%s", number, s.Answer, rowsOf(s))
