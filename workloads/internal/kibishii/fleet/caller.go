@@ -24,13 +24,16 @@ import (
 // contains the number of the operation and that of the call. So an attempt that was not answered can
 // be repeated until it is known whether one succeeded. If a caller dies, the operation continues and
 // ends by its deadline at the latest; a call with the same OpID and the same command follows that
-// operation instead of starting another.
+// operation instead of starting another. A call whose context ends withdraws its command, unless that has started.
 type Caller struct {
 	store store
 	grace time.Duration
 	// Watch, unless nil, is called whenever the state of an operation changes. It must not block. While the
 	// Caller has to wait, it is called once for each reason, with an Operation in which only Waiting is set.
 	Watch func(Operation)
+	// ExpectsRestarts makes it wait for a node to come back if all have lost their lease in an operation. Otherwise it
+	// fails the operation at once.
+	ExpectsRestarts bool
 
 	mu       sync.Mutex
 	lastOpID int64 // the last operation ID that it assigned
@@ -154,8 +157,14 @@ func (c *Caller) attempt(ctx context.Context, command Command) (Operation, error
 	if err == nil {
 		err = c.follow(bounded, s, o)
 	}
-	if err != nil && errors.Is(context.Cause(bounded), errDeadline) && o.OpID != "" {
+	switch {
+	case errors.Is(err, errNoNodes):
+		err = c.forceEnd(ctx, s, o, errNoNodes.Error())
+	case err != nil && errors.Is(context.Cause(bounded), errDeadline):
 		err = c.forceEnd(ctx, s, o, fmt.Sprintf("%v after the command", command.Timeout))
+	}
+	if err != nil && ctx.Err() != nil && o.Started.IsZero() {
+		err = o.withdraw(ctx, s, err)
 	}
 	o.Retries = s.retries.Load()
 	if err != nil {
@@ -289,7 +298,10 @@ func (c *Caller) applyNext(ctx context.Context, s store, w *watch, o *Operation,
 	if len(events) == 0 {
 		never := []clientv3.Cmp{createdAt(key, -1)}
 		_, err := s.txn(ctx, "write to etcd", never, []clientv3.Op{clientv3.OpPut(key, o.record)})
-		return err
+		if err != nil || c.ExpectsRestarts {
+			return err
+		}
+		return o.checkNodesLeft(ctx, s)
 	}
 	now := time.Now()
 	for _, e := range events {
@@ -303,6 +315,24 @@ func (c *Caller) applyNext(ctx context.Context, s store, w *watch, o *Operation,
 		snapshot := *o
 		snapshot.Nodes = slices.Clone(o.Nodes)
 		c.Watch(snapshot)
+	}
+	return nil
+}
+
+var errNoNodes = errors.New("no node is left")
+
+// checkNodesLeft returns errNoNodes if the operation has started and no node is registered, so that no aggregator can
+// end it. A command that has not started waits for the next node, and the caller says so.
+func (o *Operation) checkNodesLeft(ctx context.Context, s store) error {
+	resp, err := s.get(ctx, nodesPrefix, clientv3.WithPrefix(), clientv3.WithCountOnly())
+	switch {
+	case err != nil || resp.Count > 0:
+		return err
+	case len(o.Starting) > 0:
+		return errNoNodes
+	case !o.toldOfNoNodes:
+		o.toldOfNoNodes = true
+		s.waiting("no node is registered to start operation " + o.OpID)
 	}
 	return nil
 }

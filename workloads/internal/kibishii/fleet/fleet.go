@@ -37,12 +37,19 @@
 // each node has put a successful result and none has lost its lease before the end. The final transaction checks the
 // fences of up to 127 nodes, which is etcd's limit. Any further node may lose its lease unnoticed between the
 // aggregator's last update and the end. The deadline is measured by the aggregator's clock. After a takeover, it counts
-// from the start time recorded by the node that created the operation.
+// from the start time recorded by the node that created the operation. If no node is left to aggregate, the caller ends
+// the operation.
 //
 // A worker executes the values of the control key in order, one at a time. It skips a command that it has already
 // executed, or whose operation has ended or started without this node. So a value that is put twice is executed once.
 // If two commands have the same number, the operation fails, since the outcome of the first says nothing about the
 // second.
+//
+// # Failover
+//
+// A worker or a caller uses one member until that fails. An idle worker notices a member that is cut off when it renews
+// its lease, at most 3/8 of the lease later. It then waits 1 s for an answer, and moves to the next member. Slow links
+// lengthen that wait, and an overloaded etcd raises it to 5 s, for the caller too.
 //
 // # Restores
 //

@@ -30,26 +30,27 @@ const (
 // An Operation is the outcome of a Command as its caller observed it. All times are by the caller's
 // clock.
 type Operation struct {
-	OpID         string           `json:"op_id"`
-	Cmd          kibishii.Command `json:"cmd"`
-	Spec         kibishii.Spec    `json:"spec"`
-	Status       string           `json:"status"`                 // success or failed; running until it ends; unknown if its end was not observed
-	Put          time.Time        `json:"put"`                    // when the command was first sent to etcd
-	Acknowledged time.Time        `json:"acknowledged,omitzero"`  // when etcd acknowledged it
-	Started      time.Time        `json:"started,omitzero"`       // when a node had created the operation, as observed
-	Ended        time.Time        `json:"ended,omitzero"`         // when its key recorded the end
-	Starting     []string         `json:"starting"`               // the nodes present when it started, by the list in etcd; empty if that was not observed
-	Nodes        []NodeOutcome    `json:"nodes"`                  // those and any others that reported, by name
-	Retries      int64            `json:"retries"`                // how many of the caller's requests were repeated, and watches opened again
-	StoodStill   time.Duration    `json:"stood_still_ns"`         // see Operation.recordChange
-	Standing     Standing         `json:"standing"`               // the operation's key, as last seen
-	Error        string           `json:"error,omitempty"`        // why it is not a success, if the outcomes of the nodes do not show it
-	CommandRev   int64            `json:"command_revision"`       // the revision at which the command was stored; 0 if unknown
-	EndRev       int64            `json:"end_revision,omitempty"` // the revision at which the operation ended
-	Waiting      string           `json:"-"`                      // see Caller.Watch
-	lastChange   time.Time
-	applied      memory
-	record       string // the value of its key below commandsPrefix
+	OpID          string           `json:"op_id"`
+	Cmd           kibishii.Command `json:"cmd"`
+	Spec          kibishii.Spec    `json:"spec"`
+	Status        string           `json:"status"`                 // success or failed; running until it ends; unknown if its end was not observed
+	Put           time.Time        `json:"put"`                    // when the command was first sent to etcd
+	Acknowledged  time.Time        `json:"acknowledged,omitzero"`  // when etcd acknowledged it
+	Started       time.Time        `json:"started,omitzero"`       // when a node had created the operation, as observed
+	Ended         time.Time        `json:"ended,omitzero"`         // when its key recorded the end
+	Starting      []string         `json:"starting"`               // the nodes present when it started, by the list in etcd; empty if that was not observed
+	Nodes         []NodeOutcome    `json:"nodes"`                  // those and any others that reported, by name
+	Retries       int64            `json:"retries"`                // how many of the caller's requests were repeated, and watches opened again
+	StoodStill    time.Duration    `json:"stood_still_ns"`         // see Operation.recordChange
+	Standing      Standing         `json:"standing"`               // the operation's key, as last seen
+	Error         string           `json:"error,omitempty"`        // why it is not a success, if the outcomes of the nodes do not show it
+	CommandRev    int64            `json:"command_revision"`       // the revision at which the command was stored; 0 if unknown
+	EndRev        int64            `json:"end_revision,omitempty"` // the revision at which the operation ended
+	Waiting       string           `json:"-"`                      // see Caller.Watch
+	lastChange    time.Time
+	applied       memory
+	record        string // the value of its key below commandsPrefix
+	toldOfNoNodes bool
 }
 
 // A NodeOutcome is the outcome of an operation on one node.
@@ -76,11 +77,10 @@ func (o Operation) ExitStatus() int {
 	return 2
 }
 
-// recordChange records that a key of the operation has changed. StoodStill is the longest time between two
-// such changes, as the caller observed them, from the sending of the command to the end of
-// the operation. The keys are the operation's own and those of its statuses and results. A node
-// reports only every 10 s while it works, which counts too; so compare the value with that of
-// operations without a fault.
+// recordChange records that the operation has made progress: its own key has a new value, or a node has reported a
+// result or new counts. StoodStill is the longest time between two such changes, as the caller observed them, from the
+// sending of the command to the end of the operation. A node that works reports only every statusInterval, so
+// StoodStill may be longer or shorter than the true stall by that much.
 func (o *Operation) recordChange(now time.Time) {
 	o.StoodStill, o.lastChange = max(o.StoodStill, now.Sub(o.lastChange)), now
 }
@@ -91,6 +91,7 @@ func (o *Operation) apply(e *clientv3.Event, now time.Time) {
 	if e.Type != clientv3.EventTypePut {
 		return
 	}
+	progress := fingerprintOf(key, string(e.Kv.Value))
 	switch {
 	case key == opsPrefix+o.OpID:
 		o.applyStanding(e.Kv.Value, e.Kv.ModRevision, now)
@@ -104,13 +105,15 @@ func (o *Operation) apply(e *clientv3.Event, now time.Time) {
 			}
 		}
 	case strings.HasPrefix(key, statusPrefix+o.OpID+"/"):
-		o.applyReport(strings.TrimPrefix(key, statusPrefix+o.OpID+"/"), e.Kv.Value, now, false)
+		r := decodeReport(e.Kv.Value)
+		o.applyReport(strings.TrimPrefix(key, statusPrefix+o.OpID+"/"), r, now, false)
+		progress = fingerprintOf(key, r.counts())
 	case strings.HasPrefix(key, resultsPrefix+o.OpID+"/"):
-		o.applyReport(strings.TrimPrefix(key, resultsPrefix+o.OpID+"/"), e.Kv.Value, now, true)
+		o.applyReport(strings.TrimPrefix(key, resultsPrefix+o.OpID+"/"), decodeReport(e.Kv.Value), now, true)
 	default:
 		return
 	}
-	if !o.applied.add(fingerprintOf(key, e.Kv.ModRevision)) { // reading a key again does not end a stall
+	if !o.applied.add(progress) { // a node that is stuck still reports, and a key may be read again
 		o.recordChange(now)
 	}
 }
@@ -162,19 +165,30 @@ func splitNames(s string) []string {
 	return strings.Split(s, ",")
 }
 
+// decodeReport decodes a status or a result. One that cannot be decoded has that as its error.
+func decodeReport(value []byte) (r report) {
+	if err := json.Unmarshal(value, &r); err != nil {
+		r.Error = fmt.Sprintf("its result cannot be read: %v", err)
+	}
+	return r
+}
+
+// counts returns the numbers that grow while a node works.
+func (r report) counts() []int64 {
+	return []int64{
+		r.Bytes, r.GeneratedFiles, r.GeneratedDirs, r.LeftoverFiles, r.VerifiedFiles, r.VerifiedDirs,
+		r.MissingFiles, r.MissingDirs, r.CorruptedFiles, r.ExtraFiles,
+	}
+}
+
 // applyReport applies a status or a result.
-func (o *Operation) applyReport(name string, value []byte, now time.Time, isResult bool) {
+func (o *Operation) applyReport(name string, r report, now time.Time, isResult bool) {
 	n := o.node(name)
 	if n.Started.IsZero() {
 		n.Started = now
 	}
 	if !isResult && !n.Completed.IsZero() {
 		return
-	}
-	var r report
-	err := json.Unmarshal(value, &r)
-	if err != nil {
-		r.Error = fmt.Sprintf("its result cannot be read: %v", err)
 	}
 	n.Result, n.Retries = &r.Result, r.Retries
 	if !isResult {
