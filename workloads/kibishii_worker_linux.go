@@ -38,6 +38,7 @@ type workerHandle struct {
 	aggregated  bool          // it has been the aggregator
 	exited      bool          // it has ended, and its output has been read
 	killed      bool          // by a fault
+	crashed     bool          // it has ended by itself
 	currentOp   string        // its current operation, "" for none
 	currentPass string        // "generate 7"
 	writing     bool          // it is writing or syncing its tree
@@ -55,7 +56,7 @@ func newWorkerHandle(g *workerGroup, name string) *workerHandle {
 	h := &workerHandle{group: g, name: name, changed: make(chan struct{})}
 	h.supervisor = supervisor.New(supervisor.Config{
 		Name: "worker " + name, Owner: "worker " + name, Freeze: true, Start: h.startProcess,
-		Exited: func(supervisor.Exit) {}, // readOutput notices it
+		Exited: h.recordExit,
 		// Only the end of a kill starts a worker again.
 		Backoff: func(supervisor.Exit) (time.Duration, bool) { return math.MaxInt64, true },
 		Failed:  func(err error) { g.env.Event(history.NewHarness(err.Error())) },
@@ -65,6 +66,26 @@ func newWorkerHandle(g *workerGroup, name string) *workerHandle {
 
 // Name returns the name of the worker, which is also that of its host.
 func (h *workerHandle) Name() string { return h.name }
+
+func (h *workerHandle) logName() string { return h.group.workload + "-" + h.name }
+
+// recordExit records an exit that no fault caused. The run goes on, so that the store is still checked.
+func (h *workerHandle) recordExit(e supervisor.Exit) {
+	if e.ByFault {
+		return
+	}
+	h.group.env.Event(history.NewWorkerExited(h.name, fmt.Sprintf("%s; see logs/%s.log", e.Reason, h.logName())))
+	h.update(func() { h.crashed = true })
+	if len(h.group.survivors()) == 0 {
+		h.group.endPasses(errNoWorkers)
+	}
+}
+
+func (h *workerHandle) hasCrashed() bool {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	return h.crashed
+}
 
 // startProcess starts the worker's process. It keeps the tree of an earlier process, if there is one.
 func (h *workerHandle) startProcess() (reckon.Process, error) {
@@ -94,7 +115,7 @@ func (h *workerHandle) startProcess() (reckon.Process, error) {
 		return nil, fmt.Errorf("make a pipe: %w", err)
 	}
 	command := reckon.Command{Args: []string{workerRole, string(encoded)}}
-	process, err := h.group.env.Start(h.name, h.group.workload+"-"+h.name, command, stdout)
+	process, err := h.group.env.Start(h.name, h.logName(), command, stdout)
 	stdout.Close()
 	if err != nil {
 		out.Close()
@@ -103,7 +124,7 @@ func (h *workerHandle) startProcess() (reckon.Process, error) {
 	h.process, h.outputDone = process, make(chan struct{})
 	h.update(func() {
 		h.starts++
-		h.registered, h.exited, h.killed = false, false, false
+		h.registered, h.exited, h.killed, h.crashed = false, false, false, false
 	})
 	go h.readOutput(out, h.outputDone)
 	return process, nil

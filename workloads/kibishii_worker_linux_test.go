@@ -26,7 +26,7 @@ func newTestMember(t *testing.T, scripts ...string) (h *workerHandle, started fu
 	}
 	t.Cleanup(func() { on.Close() })
 	n := 0
-	h = newWorkerHandle(&workerGroup{workerConfig: workerConfig{lease: time.Second}, env: reckon.Env{
+	g := &workerGroup{workerConfig: workerConfig{lease: time.Second}, env: reckon.Env{
 		Event:   func(history.Event) {},
 		Scratch: func(string) (string, error) { return t.TempDir(), nil },
 		Start: func(_, _ string, _ reckon.Command, stdout io.Writer) (reckon.Process, error) {
@@ -34,7 +34,10 @@ func newTestMember(t *testing.T, scripts ...string) (h *workerHandle, started fu
 			n++
 			return on.Start(host.Command{Path: "/bin/sh", Args: []string{"sh", "-c", script}, Stdout: stdout})
 		},
-	}}, "c1")
+	}}
+	g.passCtx, g.endPasses = context.WithCancelCause(t.Context())
+	h = newWorkerHandle(g, "c1")
+	g.workers = []*workerHandle{h}
 	t.Cleanup(h.stop)
 	if err := h.supervisor.Start(); err != nil {
 		t.Fatal(err)
@@ -130,11 +133,34 @@ func TestWaitForAWorkersWrites(t *testing.T) {
 		works: time.Millisecond, // it waits for the store
 	} {
 		h, _ := newTestMember(t, script)
-		h.group.workers = []*workerHandle{h}
 		h.group.AwaitWriting(t.Context(), h.name, limit)
 		seen, _, err := h.Kill(t.Context())
 		if err != nil || strings.Contains(seen, "was writing") != (script != works) {
 			t.Errorf("%s: %s, %v", script, seen, err)
 		}
 	}
+}
+
+func TestOnlyAWorkerThatEndsByItselfIsRecorded(t *testing.T) {
+	h, _ := newTestMember(t, works, breaks)
+	g := h.group
+	g.workload = "kibishii"
+	requireNoError(t, h.Busy(t.Context()))
+	events := make(chan history.Event, 10)
+	g.env.Event = func(e history.Event) { events <- e }
+	_, restart, err := h.Kill(t.Context())
+	requireNoError(t, err)
+	if len(events) > 0 || len(g.survivors()) != 1 || g.passCtx.Err() != nil {
+		t.Fatalf("after a fault: got %d events and %d survivors, want 0 and 1", len(events), len(g.survivors()))
+	}
+	_, err = restart(t.Context())
+	requireNoError(t, err)
+	e := <-events
+	if want := "exit status 3; see logs/kibishii-c1.log"; e.Step != history.WorkerExited || e.Detail != want {
+		t.Errorf("got %+v, want an exit with %q", e, want)
+	}
+	<-g.passCtx.Done()
+	// The group has no caller, so a pass would panic.
+	requireNoError(t, g.Run(t.Context()))
+	requireNoError(t, g.Finish(t.Context()))
 }

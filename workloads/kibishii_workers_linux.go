@@ -52,10 +52,16 @@ type workerGroup struct {
 	workers []*workerHandle
 	copies  string // the directory for copies of damaged files
 
+	// passCtx is the context of all passes. It ends when every worker has ended by itself.
+	passCtx   context.Context
+	endPasses context.CancelCauseFunc
+
 	lastPass        atomic.Int32                  // the number of the last pass
 	allAcknowledged bool                          // all trees of that pass are acknowledged
 	trees           map[string]kibishii.PassRange // see fleet.Extensions; a damaged tree has no entry
 }
+
+var errNoWorkers = errors.New("every worker has ended by itself")
 
 // passTimeout is how long the caller waits beyond the timeout of a pass, and for the workers to register.
 const passTimeout = 30 * time.Second
@@ -75,6 +81,7 @@ func launchWorkers(ctx context.Context, config workerConfig, env reckon.Env) (re
 
 func newWorkerGroup(ctx context.Context, config workerConfig, env reckon.Env) (*workerGroup, error) {
 	g := &workerGroup{workerConfig: config, env: env, trees: map[string]kibishii.PassRange{}}
+	g.passCtx, g.endPasses = context.WithCancelCause(context.Background())
 	g.timeout = waits.Of(env.Setting, 0).Pass
 	for _, client := range env.Setting.Clients {
 		g.workers = append(g.workers, newWorkerHandle(g, client))
@@ -88,8 +95,11 @@ func newWorkerGroup(ctx context.Context, config workerConfig, env reckon.Env) (*
 		return g, err
 	}
 	store.Dial = env.Dial(callerHost)
-	g.caller, err = fleet.Call(ctx, store)
-	return g, err
+	if g.caller, err = fleet.Call(ctx, store); err != nil {
+		return g, err
+	}
+	g.caller.ExpectsRestarts = true // the time until a fault is healed is one stall
+	return g, nil
 }
 
 // workerEndpoints returns the endpoints that the host's worker uses, in the order in which it tries them. A worker
@@ -127,24 +137,33 @@ func (g *workerGroup) launch(ctx context.Context) error {
 	return g.awaitAll(ctx)
 }
 
-// awaitAll waits, for a bounded time, until all workers are registered.
+// survivors returns the workers that have not ended by themselves.
+func (g *workerGroup) survivors() []*workerHandle {
+	return slices.DeleteFunc(slices.Clone(g.workers), (*workerHandle).hasCrashed)
+}
+
+// awaitAll waits, for a bounded time, until all workers are registered that have not ended by themselves.
 func (g *workerGroup) awaitAll(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, max(passTimeout, 4*waits.Of(g.env.Setting, 0).Poll)+g.lease)
 	defer cancel()
-	_, err := g.caller.Await(ctx, len(g.workers))
+	names, err := g.caller.Await(ctx, len(g.survivors()))
+	if len(names) >= len(g.survivors()) { // one may have ended meanwhile
+		return nil
+	}
 	return err
 }
 
 // Run generates and verifies until ctx is done.
 func (g *workerGroup) Run(ctx context.Context) error {
-	for ctx.Err() == nil {
-		if err := g.generate(ctx, history.Load); err != nil {
+	isRunning := func() bool { return ctx.Err() == nil && g.passCtx.Err() == nil }
+	for isRunning() {
+		if err := g.generate(history.Load); err != nil {
 			return err
 		}
 		// Repeat a verify whose result was lost, because the next generate would overwrite any damage. After the
 		// load, Finish verifies.
-		for ended := false; !ended && ctx.Err() == nil; {
-			op, err := g.runPass(ctx, kibishii.CmdVerify, history.Load)
+		for ended := false; !ended && isRunning(); {
+			op, err := g.runPass(kibishii.CmdVerify, history.Load)
 			if err != nil {
 				return err
 			}
@@ -156,23 +175,26 @@ func (g *workerGroup) Run(ctx context.Context) error {
 
 // Finish verifies every tree. If one is not acknowledged as complete, all are generated again first.
 func (g *workerGroup) Finish(ctx context.Context) error {
+	if g.passCtx.Err() != nil { // the exits are on record, and the store can still be checked
+		return nil
+	}
 	if err := g.awaitAll(ctx); err != nil {
 		return err
 	}
 	if !g.allAcknowledged {
-		if err := g.generate(ctx, history.Final); err != nil {
+		if err := g.generate(history.Final); err != nil {
 			return err
 		}
 	}
-	_, err := g.runPass(ctx, kibishii.CmdVerify, history.Final)
+	_, err := g.runPass(kibishii.CmdVerify, history.Final)
 	return err
 }
 
 // generate generates all trees again, and then runs the pending accesses to those that succeeded.
-func (g *workerGroup) generate(ctx context.Context, stage history.Stage) error {
+func (g *workerGroup) generate(stage history.Stage) error {
 	pass := g.lastPass.Add(1)
 	g.allAcknowledged = false
-	op, err := g.runPass(ctx, kibishii.CmdGenerate, stage)
+	op, err := g.runPass(kibishii.CmdGenerate, stage)
 	if err != nil {
 		return err
 	}
@@ -196,10 +218,10 @@ func (g *workerGroup) findWorker(name string) *workerHandle {
 	return nil
 }
 
-// runPass runs one pass and records it. The pass continues if the load ends meanwhile; only its timeout stops it.
-func (g *workerGroup) runPass(ctx context.Context, cmd kibishii.Command, stage history.Stage) (fleet.Operation, error) {
+// runPass runs one pass and records it. The pass continues if the load ends meanwhile.
+func (g *workerGroup) runPass(cmd kibishii.Command, stage history.Stage) (fleet.Operation, error) {
 	// The workers' own deadline ends the operation; the caller waits a little longer to see that.
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), g.timeout+passTimeout)
+	ctx, cancel := context.WithTimeout(g.passCtx, g.timeout+passTimeout)
 	defer cancel()
 	spec := g.spec
 	spec.Pass = g.lastPass.Load()

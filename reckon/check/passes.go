@@ -25,16 +25,17 @@ import (
 //     again;
 //   - a worker that comes back finds that tree, or parts of later passes.
 //
-// It is Unknown if there was no pass, if none verified a tree, or if a tree could not be read. A pass that did not end
-// makes it Unknown if the run was cut short or the harness failed. If the run reached its final reads, the last verify
-// after settling must have succeeded on every acknowledged tree, or the result is Unknown too.
+// It is Unknown if there was no pass, if none verified a tree, or if a tree could not be read. It is also Unknown if a
+// worker ended by itself, or gave no result although no fault explains that. A pass that did not end makes it Unknown
+// if the run was cut short or the harness failed. If the run reached its final reads, the last verify after settling
+// must have succeeded on every acknowledged tree, or the result is Unknown too.
 func Passes(h *history.History) Result { return passes(h).withName("kibishii") }
 
 func passes(h *history.History) Result {
 	p := passChecker{
 		trees: map[string]tree{}, runs: map[string]int{},
 		leaseLost: map[string]bool{}, reportedDamage: map[string]bool{}, rebuilds: salvageEvents(h),
-		reliableUntil: reliableUntil(h),
+		reliableUntil: reliableUntil(h), faults: passoutcome.FaultsOf(h),
 	}
 	for _, e := range h.Events {
 		p.addEvent(e)
@@ -63,10 +64,12 @@ type passChecker struct {
 	leaseLost map[string]bool // by node and pass: the worker says that its lease ran out
 	// reportedDamage holds, by node and path, the damage that was already reported. Extra files stay from pass to pass.
 	reportedDamage map[string]bool
-	stopReason     string // why a pass may be unfinished although the protocol was followed
-	unsettled      bool   // the cluster did not settle
+	stopReason     string          // why a pass may be unfinished although the protocol was followed
+	unsettled      bool            // the cluster did not settle
+	exits          []history.Event // of workers that ended by themselves
 	rebuilds       []history.Event
 	reliableUntil  time.Duration
+	faults         passoutcome.HostFaults
 	violations     []string
 	undecided      []string      // why the verdict is Unknown
 	lastVerify     *history.Pass // the last verify after settling
@@ -101,6 +104,9 @@ func (p *passChecker) addEvent(e history.Event) {
 			p.runs[nodeKey(e.Subject, e.Pass)]++
 		case history.Lost:
 			p.leaseLost[nodeKey(e.Subject, e.Pass)] = true
+		case history.WorkerExited:
+			p.exits = append(p.exits, e)
+			p.undecided = append(p.undecided, "worker "+e.Subject+" ended by itself")
 		}
 	}
 }
@@ -115,6 +121,7 @@ func (p *passChecker) checkPass(pass passoutcome.Pass) {
 	p.checkNotLost(name, x)
 	p.checkLists(name, x)
 	p.checkWorkers(name, x)
+	p.checkLateWorkers(name, x)
 	for i := range x.Nodes {
 		n := &x.Nodes[i]
 		if pass.Parts[i] == passoutcome.Damaged && p.hasNewDamage(n) {
@@ -135,14 +142,14 @@ func (p *passChecker) checkPass(pass passoutcome.Pass) {
 // the running pass.
 func (p *passChecker) checkNotLost(name string, x *history.Pass) {
 	ended := x.Outcome != history.Unknown
-	during := func(e history.Event) bool { return x.Call <= e.At && e.At <= x.Return }
 	switch {
 	case ended && len(x.Starting) > 0:
 	case !ended && p.stopReason != "":
 		p.undecided = append(p.undecided, name+" was not seen to end, and "+p.stopReason)
 	case p.unsettled && x.Stage == history.Final.String():
 		p.undecided = append(p.undecided, name+" was lost in a cluster that had not settled")
-	case slices.ContainsFunc(p.rebuilds, during):
+	case p.isRebuiltDuring(x):
+	case len(p.exits) > 0 && p.exits[0].At <= x.Return: // no worker may have been left to start or end it
 	case x.Call > p.reliableUntil:
 		p.undecided = append(p.undecided, name+" was lost after the cluster was rebuilt from older data")
 	case ended:
@@ -150,6 +157,10 @@ func (p *passChecker) checkNotLost(name string, x *history.Pass) {
 	default:
 		p.violationf("%s did not end: %s", name, x.Error)
 	}
+}
+
+func (p *passChecker) isRebuiltDuring(x *history.Pass) bool {
+	return slices.ContainsFunc(p.rebuilds, func(e history.Event) bool { return x.Call <= e.At && e.At <= x.Return })
 }
 
 // reliableUntil returns until when the workers could see every command. It only limits the records of earlier releases,

@@ -29,8 +29,9 @@ type Pass struct {
 
 	Nodes   []PassNode `json:"nodes"`   // every node that started, or reported the operation, each once
 	Retries int        `json:"retries"` // of requests to the store that the caller had to repeat
-	// Stood is the longest stall of coordination: work was left, but no key of the operation changed. It
-	// counts from Call; earlier releases counted from when the store had acknowledged the command.
+	// Stood is the longest stall of coordination: work was left, but no key of the operation showed progress. It
+	// counts from Call. Earlier releases took any report for progress, and the first ones counted from when the store
+	// had acknowledged the command.
 	Stood time.Duration `json:"stood"`
 }
 
@@ -106,6 +107,14 @@ func (p *Pass) LastCompletion() time.Duration {
 		last = max(last, n.Completed)
 	}
 	return last
+}
+
+// WorkerExited is the Step of a Worked event without a pass: the worker's process ended by itself. Detail says how.
+const WorkerExited Step = "exited"
+
+// NewWorkerExited records that the worker's process ended, and that no fault caused it.
+func NewWorkerExited(worker, how string) Event {
+	return Event{Kind: Worked, Subject: worker, Detail: how, Step: WorkerExited}
 }
 
 // Reconciling marks a Worked event as that of a worker which finds its commands after a restore of the store.

@@ -60,11 +60,10 @@ func countPass(c *results.PassOutcomes, o passoutcome.Outcome) {
 
 // isWorkerTargeted reports whether a fault acted on a worker, or cut off its host alone.
 func (r *Reading) isWorkerTargeted() bool {
-	faulted := passoutcome.FirstFaults(r.H)
+	faults := passoutcome.FaultsOf(r.H)
 	return slices.ContainsFunc(r.Info.ClientsIn(r.H), func(host string) bool {
-		_, isFaulted := faulted[host]
 		isolates := func(k results.Strike) bool { return k.CutOff(host) && len(k.Did.Hosts) == 1 }
-		return isFaulted || slices.ContainsFunc(r.strikes, isolates)
+		return len(faults[host]) > 0 || slices.ContainsFunc(r.strikes, isolates)
 	})
 }
 

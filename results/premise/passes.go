@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/reckon-bench/reckon/internal/run/passoutcome"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/history"
 )
@@ -28,6 +29,10 @@ func (r *validator) checkPasses() {
 		}
 		return
 	}
+	faults := passoutcome.FaultsOf(r.history)
+	r.checkWorkerExits()
+	r.checkWriteErrors(faults)
+	r.checkPlantedDamage(faults)
 	byID, number := map[string]*history.Pass{}, int32(0)
 	var previous *history.Pass
 	for i := range r.history.Passes {
@@ -194,11 +199,16 @@ func (r *validator) checkWorkerReports(byID map[string]*history.Pass) {
 	began, finished := map[part]int{}, map[part]int{}
 	killed := map[part]bool{}    // a fault killed the worker, so it may have finished without reporting it
 	current := map[string]part{} // by worker: the part it reported last
+	exited := map[string]bool{}  // by worker: it ended by itself, with the same effect
 	for _, e := range r.history.Events {
 		if e.Kind == history.Verified && e.End == history.EndStruck {
 			killed[current[e.Subject]] = true
 		}
 		if e.Kind != history.Worked {
+			continue
+		}
+		if e.Step == history.WorkerExited {
+			exited[e.Subject] = true
 			continue
 		}
 		pass, key := byID[e.Pass], part{e.Subject, e.Pass}
@@ -227,7 +237,7 @@ func (r *validator) checkWorkerReports(byID map[string]*history.Pass) {
 	for id, pass := range byID {
 		for _, n := range pass.Nodes {
 			key := part{n.Node, id}
-			ended := finished[key] == 1 || (finished[key] == 0 && killed[key])
+			ended := finished[key] == 1 || (finished[key] == 0 && (killed[key] || exited[n.Node]))
 			if n.State == "success" && (began[key] != 1 || !ended) {
 				r.harnessDefect(Passes,
 					"worker %s succeeded in pass %s, and reported %d times that it began and %d times that it ended",

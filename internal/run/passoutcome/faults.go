@@ -1,28 +1,59 @@
 package passoutcome
 
 import (
+	"math"
+	"slices"
 	"time"
 
+	"github.com/reckon-bench/reckon/internal/run/span"
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
-// FirstFaults returns, by host, when a fault was first seen to act on its processes, disk or files. A command that a
-// user ran there counts as a fault. Faults of the network do not count, because they cannot reach a worker's files.
-func FirstFaults(h *history.History) map[string]time.Duration {
-	first := map[string]time.Duration{}
+// A HostFault is an injection that acted on a host's processes, disk or files, or a command that a user ran there.
+// Partitions and impairments are none, because they cannot reach a worker's files.
+type HostFault struct {
+	Strike int // the injection's number; -1 for a command
+	// Time lasts from when it may first have acted until its heal was observed. What a command did has no end.
+	span.Time
+}
+
+// HostFaults are the faults of a run, by host.
+type HostFaults map[string][]HostFault
+
+// FaultsOf returns the faults on the hosts of the run.
+func FaultsOf(h *history.History) HostFaults {
+	loadStart, _ := h.PhaseStart("load")
+	planned := map[int]time.Duration{} // an effect is recorded only some time after it began
 	for _, e := range h.Events {
-		at := e.At
-		switch {
-		case e.Kind == history.Typed:
-			took, _ := e.Typed()
-			at -= took
-		case e.Kind == history.Held, e.Kind == history.Verified && e.End == history.EndStruck:
-		default:
-			continue
-		}
-		if earlier, ok := first[e.Subject]; !ok || at < earlier {
-			first[e.Subject] = at
+		if e.Kind == history.Struck {
+			i := e.Injection()
+			planned[i.Strike] = loadStart + i.PlannedFrom
 		}
 	}
-	return first
+	all := HostFaults{}
+	for _, e := range h.Events {
+		switch e.Kind {
+		case history.Typed:
+			took, _ := e.Typed()
+			all.add(e.Subject, -1, e.At-took)
+		case history.Held, history.Verified:
+			n, _ := e.Strike()
+			i := slices.IndexFunc(all[e.Subject], func(f HostFault) bool { return f.Strike == n })
+			if i < 0 {
+				all.add(e.Subject, n, min(e.At, planned[n]))
+			} else if e.End == history.EndHealed {
+				all[e.Subject][i].To = e.At
+			}
+		}
+	}
+	return all
+}
+
+func (all HostFaults) add(host string, strike int, from time.Duration) {
+	all[host] = append(all[host], HostFault{strike, span.Time{From: from, To: math.MaxInt64}})
+}
+
+// During returns the faults on the host that were in effect at some time from one instant to the other.
+func (all HostFaults) During(host string, from, to time.Duration) []HostFault {
+	return slices.DeleteFunc(slices.Clone(all[host]), func(f HostFault) bool { return f.From > to || f.To < from })
 }

@@ -38,7 +38,7 @@ var builtIn = []Fault{
 
 	{"bad-sector", Disk, "make a sector of a follower's log unreadable", DiskErrors},
 	{"bit-rot", Disk, "flip a bit in a follower's log", DiskErrors},
-	{"corrupt-data", Disk, "damage the files that a worker has verified", Instant | Irreversible},
+	{"corrupt-data", Disk, "damage the files that a worker has verified", Instant | Irreversible | DamagesTree},
 	{"failing-disk", Disk, "fail requests to a follower's disk with EIO", DiskErrors},
 	{"full-disk", Disk, "fill a follower's disk", DiskErrors},
 	{"lost-flush", Disk, "ignore a follower's flushes, then cut its power", Irreversible},

@@ -60,6 +60,7 @@ const (
 	Silent                          // it ends connections without telling either end
 	Restores                        // it saves a snapshot, and later restores it
 	RevokesLeases                   // it revokes an application's leases
+	DamagesTree                     // it damages a worker's tree, which the next verify must find
 	Harmless                        // it only makes the effects of other faults visible
 	RunsCommand                     // it runs the command of --app-change
 	RandomTarget                    // without --fault-target, chance decides whether it hits the leader

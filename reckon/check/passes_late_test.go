@@ -1,0 +1,63 @@
+package check
+
+import (
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/reckon-bench/reckon/reckon/history"
+)
+
+func TestOnlyAFaultOnTheWorkerExplainsAMissingResult(t *testing.T) {
+	held := func(host string, from, to time.Duration) []history.Event {
+		return []history.Event{
+			history.NewHeld(0, host, history.Dead).When(from * time.Second),
+			history.NewStruck(history.Injection{PlannedFrom: from * time.Second}).When(from * time.Second),
+			history.NewVerified(0, history.EndHealed, host, "").When(to * time.Second),
+		}
+	}
+	rebuilt := func(at time.Duration) history.Event { return history.NewSalvaged("n1", 5).When(at * time.Second) }
+	reconciles := history.NewWorked("a", history.Finished, "1").Reconciling()
+	const hung = "worker a kept its lease, but gave no result of verify 1 (2) in time"
+	for name, tc := range map[string]struct {
+		events []history.Event
+		want   string // the reason for Unknown; "" for Valid
+	}{
+		"no fault":                      {nil, hung},
+		"a killed node":                 {held("n1", 5, 15), hung},
+		"another worker":                {held("b", 5, 15), hung},
+		"the worker, before the pass":   {held("a", 5, 9), hung},
+		"the worker, after the pass":    {held("a", 71, 75), hung},
+		"the worker, as the pass began": {held("a", 5, 15), ""},
+		"the worker, within the pass":   {held("a", 11, 12), ""},
+		"a command on its host":         {[]history.Event{history.NewTyped("a", "kill", 0, 0)}, ""},
+		"a rebuild in the pass":         {[]history.Event{rebuilt(20), reconciles}, ""},
+		"a rebuild before it":           {[]history.Event{rebuilt(5), reconciles}, hung},
+		"that in an earlier release":    {[]history.Event{rebuilt(5)}, ""},
+	} {
+		late := lostIn(pass("2", "verify", 1))
+		late.Call, late.Return, late.Nodes[0].State = 10*time.Second, 70*time.Second, "not completed"
+		passes := []history.Pass{pass("1", "generate", 1), late, atLast(pass("3", "verify", 1))}
+		got := Passes(&history.History{Passes: passes, Events: slices.Concat(worked(passes...), tc.events)})
+		want := Unknown
+		if tc.want == "" {
+			want = Valid
+		}
+		if got.Verdict != want || !strings.Contains(got.Detail, tc.want) {
+			t.Errorf("%s: got %s, want %s with %q", name, got, want, tc.want)
+		}
+	}
+}
+
+func TestWorkerThatEndedExcusesOnlyLaterPasses(t *testing.T) {
+	for exit, want := range map[time.Duration]Verdict{time.Second: Unknown, time.Minute: Invalid} {
+		passes := []history.Pass{pass("1", "generate", 1), pass("2", "verify", 1)}
+		passes[1].Outcome, passes[1].Return = history.Unknown, 2*time.Second
+		events := append(worked(passes...), history.NewWorkerExited("a", "exit status 2").When(exit))
+		got := Passes(&history.History{Passes: passes, Events: events})
+		if got.Verdict != want || (want == Unknown && got.Detail != "worker a ended by itself") {
+			t.Errorf("an exit at %v: got %s, want %s", exit, got, want)
+		}
+	}
+}
