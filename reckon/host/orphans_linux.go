@@ -8,6 +8,8 @@ import (
 	"sync"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/reckon-bench/reckon/internal/machine/tuning"
 )
 
 // ReapOrphans starts to reap the daemons that the kernel passes to this process, as the first of its namespace. A
@@ -51,7 +53,7 @@ type childSet struct {
 func (c *childSet) start(cmd *exec.Cmd) error {
 	c.starting.RLock()
 	defer c.starting.RUnlock()
-	if err := cmd.Start(); err != nil {
+	if err := tuning.Start(cmd); err != nil {
 		return err
 	}
 	c.pids.Store(cmd.Process.Pid, cmd)

@@ -18,6 +18,7 @@ import (
 
 	"github.com/HdrHistogram/hdrhistogram-go"
 
+	"github.com/reckon-bench/reckon/internal/machine/tuning"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/clock"
 	"github.com/reckon-bench/reckon/reckon/history"
@@ -92,7 +93,7 @@ func start(c Config) (*Program, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := p.cmd.Start(); err != nil {
+	if err := tuning.Start(p.cmd); err != nil {
 		return nil, err
 	}
 	p.in = in

@@ -11,6 +11,7 @@ import (
 	"github.com/containernetworking/plugins/pkg/ns"
 	"golang.org/x/sys/unix"
 
+	"github.com/reckon-bench/reckon/internal/machine/tuning"
 	"github.com/reckon-bench/reckon/reckon"
 )
 
@@ -18,7 +19,7 @@ import (
 // host, it enters that host's network namespace, which it finds through a socket.
 func startOnHost(ctx context.Context, cmd *exec.Cmd, address string, dial reckon.Dial) error {
 	if onHost(ctx, dial, address) {
-		return cmd.Start()
+		return tuning.Start(cmd)
 	}
 	namespace, err := namespaceOf(ctx, dial, address)
 	if err != nil {
@@ -30,7 +31,7 @@ func startOnHost(ctx context.Context, cmd *exec.Cmd, address string, dial reckon
 		return fmt.Errorf("enter the host for %s: %w", cmd.Args[0], err)
 	}
 	defer netNS.Close()
-	return netNS.Do(func(ns.NetNS) error { return cmd.Start() })
+	return netNS.Do(func(ns.NetNS) error { return tuning.Start(cmd) })
 }
 
 // namespaceOf returns the network namespace in which dial makes its sockets.
