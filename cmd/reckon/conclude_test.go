@@ -31,6 +31,7 @@ func TestInterruptWhileJudging(t *testing.T) {
 	judging()
 	dir := judgetest.Record(t, 1000)
 	interrupt()
+	interrupt() // as GNU timeout does
 	if s, err := judge.Conclude(dir); err != nil || s.Verdict != results.StatusValid {
 		t.Errorf("interrupted once: %s: %s, %v", s.Verdict, s.Reason, err)
 	}
@@ -39,10 +40,14 @@ func TestInterruptWhileJudging(t *testing.T) {
 		t.Error("the first interrupt ended it")
 	default:
 	}
-	interrupt()
-	select {
-	case <-ended:
-	case <-time.After(time.Minute):
-		t.Error("the second interrupt did not end it")
+	for deadline := time.After(time.Minute); ; {
+		interrupt() // the first ones may still count as copies
+		select {
+		case <-ended:
+			return
+		case <-deadline:
+			t.Fatal("the second interrupt did not end it")
+		case <-time.After(10 * time.Millisecond):
+		}
 	}
 }

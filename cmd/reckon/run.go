@@ -19,6 +19,7 @@ import (
 	"github.com/reckon-bench/reckon/internal/command/launch"
 	"github.com/reckon-bench/reckon/internal/command/limits"
 	"github.com/reckon-bench/reckon/internal/command/screen"
+	"github.com/reckon-bench/reckon/internal/machine/interrupt"
 	"github.com/reckon-bench/reckon/internal/machine/placement"
 	"github.com/reckon-bench/reckon/internal/result/inputs"
 	"github.com/reckon-bench/reckon/internal/result/rundir"
@@ -210,19 +211,13 @@ func catchInterrupts(quit func()) (startJudging, release func()) {
 		for len(signals) > 0 {
 			<-signals
 		}
+		explain := func() {
+			fmt.Fprintln(os.Stderr,
+				"the record is being checked and drawn; interrupt once more to leave that to reckon check")
+		}
 		go func() {
-			for i := 0; ; i++ {
-				select {
-				case <-released:
-					return
-				case <-signals:
-				}
-				if i > 0 {
-					quit()
-					return
-				}
-				fmt.Fprintln(os.Stderr,
-					"the record is being checked and drawn; interrupt once more to leave that to reckon check")
+			if interrupt.AwaitSecond(signals, released, explain) {
+				quit()
 			}
 		}()
 	}

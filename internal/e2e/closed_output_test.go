@@ -6,12 +6,14 @@ import (
 	"os/exec"
 	"path/filepath"
 	"strings"
+	"syscall"
 	"testing"
 
 	"github.com/reckon-bench/reckon/results"
 )
 
-// Ctrl-C ends the tee in "reckon ... 2>&1 | tee log" before reckon has cleaned up.
+// Ctrl-C ends the tee in "reckon ... 2>&1 | tee log" before reckon has cleaned up. GNU timeout sends a second signal
+// at once, which is the same interrupt.
 func TestInterruptWithClosedOutput(t *testing.T) {
 	needHosts(t)
 	t.Parallel()
@@ -28,12 +30,17 @@ func TestInterruptWithClosedOutput(t *testing.T) {
 	}
 	noError(t, output.Close())
 	noError(t, run.Process.Signal(os.Interrupt))
+	noError(t, run.Process.Signal(syscall.SIGTERM)) // the kernel would merge two of a kind
 	err = run.Wait()
 	if status := run.ProcessState.ExitCode(); status != 3 && status != 4 { // inconclusive on a busy machine
 		t.Errorf("the run ended with %v", err)
 	}
 	if _, err := os.Stat(filepath.Join(dir, results.ReportFile)); err != nil {
 		t.Error(err)
+	}
+	events, err := os.ReadFile(filepath.Join(dir, results.EventsFile))
+	if err != nil || !strings.Contains(string(events), `"kind":"phase","subject":"done"`) {
+		t.Errorf("the record lacks its end: %v", err)
 	}
 	if files := filesWith(t, dir, secret); len(files) > 0 {
 		t.Errorf("the secret is in %v", files)

@@ -117,14 +117,16 @@ func (c privateCase) run(t *testing.T, root string, args []string) string {
 			t.Fatalf("no node had the secret:\n%s", &output)
 		}
 	}
-	for _, signal := range map[string][]os.Signal{
-		"interrupt":      {os.Interrupt},
-		"two-interrupts": {os.Interrupt, unix.SIGTERM}, // the kernel would merge two of a kind
-		"kill":           {os.Kill},
-	}[c.ending] {
-		noError(t, process.Signal(signal))
+	switch c.ending {
+	case "interrupt", "two-interrupts":
+		noError(t, process.Signal(os.Interrupt))
+	case "kill":
+		noError(t, process.Kill())
 	}
 	for isRunning() {
+		if c.ending == "two-interrupts" { // those that follow at once count as the first
+			_ = process.Signal(os.Interrupt) // it may have ended
+		}
 		if fill != nil {
 			fill()
 		}

@@ -8,6 +8,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/reckon-bench/reckon/internal/machine/interrupt"
 	"github.com/reckon-bench/reckon/reckon/child"
 	"github.com/reckon-bench/reckon/results"
 )
@@ -21,15 +22,9 @@ func Interruptible() (ctx context.Context, stop func()) {
 	signals, stopped := make(chan os.Signal, 4), make(chan struct{})
 	signal.Notify(signals, child.Interrupts()...)
 	go func() {
-		for range 2 {
-			select {
-			case <-stopped:
-				return
-			case <-signals:
-				cancel()
-			}
+		if interrupt.AwaitSecond(signals, stopped, cancel) {
+			a.exit()
 		}
-		a.exit()
 	}()
 	return ctx, func() {
 		signal.Stop(signals)

@@ -6,23 +6,30 @@ import (
 	"os"
 	"path/filepath"
 	"testing"
+	"time"
 
 	"github.com/moby/sys/reexec"
 
+	"github.com/reckon-bench/reckon/internal/machine/interrupt"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/results"
 )
 
 const interruptedRole = "interrupted-series"
 
-// interruptedSeries makes one run that ignores interrupts. It prints each line of the run, and then interrupts itself.
+// interruptedSeries makes one run that ignores interrupts. It prints each line of the run, and from the first on
+// interrupts itself until it exits.
 func interruptedSeries() {
 	ctx, stop := Interruptible()
 	defer stop()
 	self, _ := os.FindProcess(os.Getpid())
 	Process{Args: []string{"hangs", os.Args[2]}, Dir: os.Args[1], Line: func(line string) {
 		fmt.Println(line)
-		_ = self.Signal(os.Interrupt)
+		go func() {
+			for range time.Tick(interrupt.Window / 10) {
+				_ = self.Signal(os.Interrupt)
+			}
+		}()
 	}}.Run(ctx)
 }
 

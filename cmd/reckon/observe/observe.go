@@ -23,6 +23,7 @@ import (
 	"github.com/reckon-bench/reckon/internal/command/launch"
 	"github.com/reckon-bench/reckon/internal/command/limits"
 	"github.com/reckon-bench/reckon/internal/command/screen"
+	"github.com/reckon-bench/reckon/internal/machine/interrupt"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/child"
 	"github.com/reckon-bench/reckon/reckon/flags"
@@ -279,19 +280,18 @@ func (c *observeCall) interruptible() (context.Context, func()) {
 	ctx, cancel := context.WithCancel(context.Background())
 	signals := make(chan os.Signal, 2)
 	signal.Notify(signals, child.Interrupts()...)
-	go func() {
-		for n := 0; ; n++ {
-			<-signals
-			cancel()
-			if n > 0 {
-				os.Exit(results.StatusUnknown.Exit())
-			}
-			leaving := "the keys end by themselves within two minutes, or two minutes after the last change of leader"
-			if c.fault.Undo != "" {
-				leaving += ", and --heal-cmd may not have run"
-			}
-			fmt.Fprintln(os.Stderr, "\nending the load; its record is checked then. Interrupt once more to leave at once: "+leaving)
+	endLoad := func() {
+		cancel()
+		leaving := "the keys end by themselves within two minutes, or two minutes after the last change of leader"
+		if c.fault.Undo != "" {
+			leaving += ", and --heal-cmd may not have run"
 		}
+		fmt.Fprintln(os.Stderr,
+			"\nending the load; its record is checked then. Interrupt once more to leave at once: "+leaving)
+	}
+	go func() {
+		interrupt.AwaitSecond(signals, nil, endLoad)
+		os.Exit(results.StatusUnknown.Exit())
 	}()
 	return ctx, func() { signal.Stop(signals); cancel() }
 }

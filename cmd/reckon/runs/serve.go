@@ -22,6 +22,7 @@ import (
 
 	"github.com/reckon-bench/reckon/internal/command/exit"
 	"github.com/reckon-bench/reckon/internal/command/screen"
+	"github.com/reckon-bench/reckon/internal/machine/interrupt"
 	"github.com/reckon-bench/reckon/reckon/child"
 	"github.com/reckon-bench/reckon/results/archive/site"
 )
@@ -75,7 +76,8 @@ this machine. Where --listen names another address, readers need a token: the on
 			}
 			ctx, stop := signal.NotifyContext(context.Background(), child.Interrupts()...)
 			defer stop()
-			context.AfterFunc(ctx, stop) // a second signal ends the process at once
+			// A second interrupt ends the process at once.
+			context.AfterFunc(ctx, func() { time.AfterFunc(interrupt.Window, stop) })
 			return serve(ctx, l, h)
 		},
 	}

@@ -11,6 +11,7 @@ import (
 	"runtime/debug"
 
 	"github.com/reckon-bench/reckon/internal/machine/accounting"
+	"github.com/reckon-bench/reckon/internal/machine/interrupt"
 	"github.com/reckon-bench/reckon/reckon/child"
 	"github.com/reckon-bench/reckon/reckon/host"
 	"github.com/reckon-bench/reckon/reckon/link/netem"
@@ -85,9 +86,7 @@ func runPlan(path string, interrupts <-chan os.Signal) error {
 	ctx, stop := context.WithCancel(context.Background())
 	defer stop()
 	go func() {
-		<-interrupts
-		stop()
-		<-interrupts // a second one ends the run at once
+		interrupt.AwaitSecond(interrupts, nil, stop) // which ends the run at once
 		_ = dir.Close()
 		os.Exit(Failed)
 	}()

@@ -14,6 +14,7 @@ import (
 	"github.com/reckon-bench/reckon/internal/command/launch"
 	"github.com/reckon-bench/reckon/internal/command/prompt"
 	"github.com/reckon-bench/reckon/internal/command/screen"
+	"github.com/reckon-bench/reckon/internal/machine/interrupt"
 	"github.com/reckon-bench/reckon/reckon/host"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/reckon/runner"
@@ -134,19 +135,19 @@ func (c *console) printNews() {
 // handleSignals handles Ctrl-C at a terminal by interrupting the command that runs, and keeps the
 // cluster. Any other signal ends everything, and a second one does so at once.
 func (c *console) handleSignals(signals <-chan os.Signal, stop func()) {
-	stopped := false
+	endings := make(chan os.Signal)
+	go func() {
+		interrupt.AwaitSecond(endings, nil, stop)
+		os.Exit(launch.Failed)
+	}()
 	for s := range signals {
 		c.mu.Lock()
-		interrupt := c.interrupt
+		interruptCommand := c.interrupt
 		c.mu.Unlock()
-		switch {
-		case s == unix.SIGINT && c.terminal != nil && interrupt != nil:
-			interrupt()
-		case stopped:
-			os.Exit(launch.Failed)
-		default:
-			stopped = true
-			stop()
+		if s == unix.SIGINT && c.terminal != nil && interruptCommand != nil {
+			interruptCommand()
+		} else {
+			endings <- s
 		}
 	}
 }
