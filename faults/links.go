@@ -277,11 +277,11 @@ func (r *resolver) targetAndFollower(ctx context.Context) (a, b string, err erro
 }
 
 func partialPartition(ctx context.Context, r *resolver) (string, []action, error) {
-	a, b, err := r.targetAndFollower(ctx)
+	detail, links, err := linkToFollower(ctx, r)
 	if err != nil {
 		return "", nil, err
 	}
-	return fmt.Sprintf("cut %s and %s from each other", a, b), r.cut(link.Cut([]string{a}, []string{b})), nil
+	return detail, r.cut(links), nil
 }
 
 func isolate(ctx context.Context, r *resolver) (string, []action, error) {

@@ -1,8 +1,6 @@
 package runner
 
 import (
-	"io"
-
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/internal/administrator"
 	"github.com/reckon-bench/reckon/reckon/internal/cluster"
@@ -22,7 +20,8 @@ func (r *run) assembleCluster() {
 	r.cluster = cluster.New(cluster.Config{
 		System: r.plan.System, Can: r.plan.Can(), Members: r.plan.Members, Monitor: r.monitor, Clock: r.journal.Clock,
 		ElectionTimeout: r.plan.Options.FailureTimeout, Bound: r.plan.Bounds.Settle,
-		Transfer: r.plan.Timeouts().Transfer, HasUserData: r.plan.HasUserData(), Recorder: clusterRecorder{r, logs},
+		Transfer: r.plan.Timeouts().Transfer, HasUserData: r.plan.HasUserData(),
+		Event: r.recordClusterEvent, Fatal: r.aborter.FatalAs, Log: logs.Open,
 		Disks: r.bed.Disks, Harmer: r.bed, Workers: faultWorkers{&r.workers, r.extension},
 		Links: links.New(links.Config{
 			Clock: r.journal.Clock, Net: r.bed.Net, Verifier: r.verifier, Packets: r.bed.Packets,
@@ -39,14 +38,8 @@ func (r *run) assembleCluster() {
 	}
 }
 
-// A clusterRecorder is the run as a cluster.Recorder.
-type clusterRecorder struct {
-	*run
-	logs *detect.Logs
-}
-
-// Event records what the cluster or its links report. After a heal, members may serve again.
-func (r clusterRecorder) Event(e history.Event) {
+// recordClusterEvent records what the cluster or its links report. After a heal, members may serve again.
+func (r *run) recordClusterEvent(e history.Event) {
 	if e.At == 0 {
 		e.At = r.journal.Clock.Now()
 	}
@@ -58,6 +51,3 @@ func (r clusterRecorder) Event(e history.Event) {
 		r.workers.notifyHold(e)
 	}
 }
-
-func (r clusterRecorder) Fatal(e history.Event, why error)        { r.aborter.FatalAs(e, why) }
-func (r clusterRecorder) Log(name string) (io.WriteCloser, error) { return r.logs.Open(name) }

@@ -12,7 +12,7 @@
 //	cluster_linux.go    how the cluster is assembled, and where its events go
 //	faults_linux.go     how the nemesis reaches the cluster
 //	start_linux.go      the order in which members start
-//	maintain_linux.go   compaction and defragmentation during the load; state hashes
+//	maintain_linux.go   compaction, defragmentation and state hashes during the load; final hashes
 //	settle_linux.go     when a cluster has settled
 //	account_linux.go    collecting the store's change history and final hashes (collect)
 //	workers_linux.go    workloads with processes of their own
@@ -44,7 +44,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"sync"
 
 	"github.com/reckon-bench/reckon/internal/run/ability"
@@ -163,6 +162,7 @@ type run struct {
 	administrator *administrator.Administrator
 	detector      *detect.Detector
 
+	runCtx        context.Context // ends when the run is interrupted or aborted
 	backgroundCtx context.Context // of background work
 	stop          context.CancelFunc
 	background    sync.WaitGroup
@@ -180,25 +180,21 @@ func newRun(ctx context.Context, p *plan.Plan, rec reckon.Recorder, watch func(P
 		r.journal.Leaderless()
 	}
 	r.aborter.Journal = r.journal
-	r.bed = testbed.New(ctx, testbed.Config{Plan: p, Clock: mono, Journal: bedJournal{r}, Packets: &packets})
+	r.bed = testbed.New(ctx, testbed.Config{
+		Plan: p, Clock: mono, Packets: &packets, Event: r.journal.Event, Fatal: r.aborter.Fatal, Log: rec.Log,
+	})
 	r.monitor = clusterstate.NewMonitor(reckon.ServingOf(p.System), p.Options.FailureTimeout)
 	r.drivers = driverpool.New(driverpool.Config{
 		Plan: p, Epoch: mono.Epoch(), Hosts: r.bed.Hosts, Log: rec.Log,
 		Sink: conductor.Sink{Journal: r.journal, Monitor: r.monitor},
 	})
+	r.runCtx = ctx
 	r.backgroundCtx, r.stop = context.WithCancel(context.WithoutCancel(ctx))
 	r.background.Go(func() { r.journal.Show(r.backgroundCtx, watch) })
 	r.extension = newExtension(r)
 	r.conductor = r.newConductor()
 	return r, ctx
 }
-
-// A bedJournal is the run as a testbed.Journal.
-type bedJournal struct{ *run }
-
-func (j bedJournal) Event(e history.Event)                   { j.journal.Event(e) }
-func (j bedJournal) Fatal(why error)                         { j.aborter.Fatal(why) }
-func (j bedJournal) Log(name string) (io.WriteCloser, error) { return j.journal.Recorder.Log(name) }
 
 // build creates the hosts and the links between them. Hosts get names because servers that look up their clients would
 // otherwise wait for the machine's name servers, which are unreachable.
@@ -229,7 +225,7 @@ func (r *run) probeLinks(ctx context.Context) error {
 	r.journal.Phase("probe")
 	r.prober = links.NewProber(r.journal.Clock, r.bed.Hosts)
 	r.verifier = links.NewVerifier(links.VerifierConfig{
-		Prober: r.prober, Net: r.bed.Net, Fabric: r.bed.Fabric, Journal: r.journal, Slack: r.plan.Bounds.Late,
+		Prober: r.prober, Net: r.bed.Net, Fabric: r.bed.Fabric, Event: r.journal.Event, Slack: r.plan.Bounds.Late,
 		RunCtx: r.backgroundCtx, Downs: &r.bed.Downs,
 	})
 	rng := seed.Stream(r.plan.Options.Seed, "probe")
@@ -318,8 +314,8 @@ func (r *run) finish(err error) error {
 		r.cluster.Verified()
 	}
 	r.stop()
-	r.verifier.Wait()
-	if r.prober != nil {
+	if r.prober != nil { // the run got as far as probeLinks
+		r.verifier.Wait()
 		r.prober.Close()
 	}
 	r.bed.Stop()

@@ -18,6 +18,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon/host"
 	"github.com/reckon-bench/reckon/reckon/host/hosttest"
 	"github.com/reckon-bench/reckon/reckon/internal/clusterstate"
+	"github.com/reckon-bench/reckon/reckon/internal/links"
 	"github.com/reckon-bench/reckon/reckon/plan"
 )
 
@@ -154,6 +155,7 @@ func neverSettles(t *testing.T, answers, want string) {
 		t.Fatal(err)
 	}
 	defer h.Close()
+	r.verifier = links.NewVerifier(links.VerifierConfig{})
 	r.assembleCluster()
 	if err := r.cluster.Start(reckon.Member{Name: "n1", Dir: t.TempDir()}, h); err != nil {
 		t.Fatal(err)

@@ -12,6 +12,7 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/reckon-bench/reckon/internal/run/appstate"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/admin"
 	"github.com/reckon-bench/reckon/reckon/certificate"
@@ -123,8 +124,11 @@ func (a *Administrator) Do(ctx context.Context, s links.Strike, member string, s
 
 // perform performs the step. It returns what was observed, and the function that undoes the step.
 func (t task) perform(ctx context.Context, step admin.Step) (seen string, undo undoFunc, err error) {
-	if do := t.workloadStep(step); do != nil {
-		return do(ctx, step)
+	if changesApplicationData(step) {
+		return t.administerApplication(ctx, step)
+	}
+	if appstate.IsRequestFault(string(step)) {
+		return t.interceptRequests(step)
 	}
 	switch step {
 	case admin.Expire:

@@ -28,12 +28,13 @@ func (unseen) Enter(_ string, undo undoFunc) undoFunc { return undo }
 
 func TestFailedHealIsRecordedAtOnce(t *testing.T) {
 	a := operate(t, "n1", "n2")
+	var last history.Event
+	a.Event = func(e history.Event) { last = e }
 	heal, err := a.Do(t.Context(), unseen{}, "n2", admin.Promote) // the store has no learners
 	if err != nil {
 		t.Fatal(err)
 	}
 	err = heal(t.Context())
-	last := a.Recorder.(*lastEvent).Load()
 	if err == nil || last.Kind != history.Missed || last.End != history.EndHealed || last.Subject != "n2" {
 		t.Errorf("the heal returned %v, and recorded %v", err, last)
 	}

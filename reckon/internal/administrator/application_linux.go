@@ -50,16 +50,10 @@ func (t task) noteDropped(paths []link.Path) {
 	}
 }
 
-// workloadStep returns the function that performs a step on the user's application, or nil for any other step.
-func (t task) workloadStep(step admin.Step) func(context.Context, admin.Step) (string, undoFunc, error) {
+// changesApplicationData reports whether the step acts on the keys or leases of the user's application.
+func changesApplicationData(step admin.Step) bool {
 	_, revokes := appstate.RevokedHost(step)
-	if revokes || step == appstate.RewriteKeys || step == appstate.ChangeKeys {
-		return t.administerApplication
-	}
-	if appstate.IsRequestFault(string(step)) {
-		return t.interceptRequests
-	}
-	return nil
+	return revokes || step == appstate.RewriteKeys || step == appstate.ChangeKeys
 }
 
 // administerApplication performs a step on the data of the user's application.
@@ -73,7 +67,7 @@ func (t task) administerApplication(ctx context.Context, step admin.Step) (strin
 }
 
 // interceptRequests begins a round of the fault, which the undo function ends.
-func (t task) interceptRequests(_ context.Context, step admin.Step) (string, undoFunc, error) {
+func (t task) interceptRequests(step admin.Step) (string, undoFunc, error) {
 	f := appstate.RequestFault(step)
 	app, ok := t.Workers.Holder().(appstate.Target)
 	if !ok {

@@ -4,7 +4,6 @@ import (
 	"context"
 	"crypto/tls"
 	"net/netip"
-	"sync/atomic"
 	"testing"
 	"time"
 
@@ -49,7 +48,7 @@ func operate(t *testing.T, running ...string) *Administrator {
 	}
 	c := cluster.New(cluster.Config{
 		Can: reckon.AbilitiesOf(dead{}), Members: []reckon.Member{{Name: "n1"}, {Name: "n2"}},
-		Monitor: monitor, Bound: 100 * time.Millisecond, Recorder: &lastEvent{},
+		Monitor: monitor, Bound: 100 * time.Millisecond, Event: func(history.Event) {},
 	})
 	t.Cleanup(c.Verified)
 	return New(Config{Cluster: c, Hosts: map[string]*host.Host{"n2": h}, Certificates: store})
@@ -98,11 +97,3 @@ func TestExpiredTwice(t *testing.T) {
 		}
 	}
 }
-
-// A lastEvent is a cluster.Recorder that keeps only the latest event.
-type lastEvent struct {
-	cluster.Recorder
-	atomic.Pointer[history.Event]
-}
-
-func (l *lastEvent) Event(e history.Event) { l.Store(&e) }

@@ -64,7 +64,7 @@ func newBed(t *testing.T, names ...string) *bed {
 	b.Cluster = New(Config{
 		Monitor: clusterstate.NewMonitor(reckon.Serving{}, 100*time.Millisecond),
 		System:  sleepers{}, Clock: since{time.Now()}, ElectionTimeout: 100 * time.Millisecond, Bound: 10 * time.Second,
-		Recorder: recordFunc(record),
+		Event: record, Fatal: func(e history.Event, _ error) { record(e) }, Log: discardLog, Workers: fakeWorkers{},
 	})
 	for i, name := range names {
 		h, err := host.New(name)
@@ -80,12 +80,7 @@ func newBed(t *testing.T, names ...string) *bed {
 	return b
 }
 
-// A recordFunc is a Recorder that discards logs.
-type recordFunc func(history.Event)
-
-func (f recordFunc) Event(e history.Event)            { f(e) }
-func (f recordFunc) Fatal(e history.Event, _ error)   { f(e) }
-func (recordFunc) Log(string) (io.WriteCloser, error) { return nopCloser{io.Discard}, nil }
+func discardLog(string) (io.WriteCloser, error) { return nopCloser{io.Discard}, nil }
 
 // A harmFunc is a Harmer that applies any fault alike.
 type harmFunc func(Process) (end func() (string, error), seen string, err error)

@@ -187,22 +187,25 @@ func benchCluster(b *testing.B, c clock.Clock, record func(history.Event)) (clus
 	}
 	net, err := link.NewNet(b.Context(), fabric, wires)
 	must(err)
+	runCtx, endRun := context.WithCancel(b.Context())
+	prober, downs := links.NewProber(c, byName), new(host.Holds)
+	verifier := links.NewVerifier(links.VerifierConfig{
+		Prober: prober, Net: net, Fabric: fabric, Event: record, Slack: time.Second, RunCtx: runCtx, Downs: downs,
+	})
 	cluster = New(Config{
 		Monitor: clusterstate.NewMonitor(reckon.Serving{}, time.Second),
-		System:  victims{}, Clock: c, ElectionTimeout: time.Second, Bound: time.Minute,
-		Recorder: recordFunc(func(e history.Event) {
-			if e.Kind == history.Ended || e.Kind == history.Harness {
-				b.Error(e)
-			}
-			record(e)
-		}),
-		Links: links.New(links.Config{Clock: c, Net: net, Hosts: byName, Used: used, Downs: new(host.Holds)}),
+		System:  victims{}, Clock: c, ElectionTimeout: time.Second, Bound: time.Minute, Workers: fakeWorkers{},
+		Event: record, Fatal: func(e history.Event, _ error) { b.Error(e) }, Log: discardLog,
+		Links: links.New(links.Config{Clock: c, Net: net, Verifier: verifier, Hosts: byName, Used: used, Downs: downs}),
 	})
 	for i, h := range hosts {
 		must(cluster.Start(reckon.Member{Name: h.Name(), Addr: seats[i].Addr, Dir: b.TempDir()}, h))
 	}
 	return cluster, func() {
 		cluster.Close()
+		endRun()
+		verifier.Wait()
+		prober.Close()
 		must(errors.Join(host.CloseAll(hosts), fabric.Close(), hub.Close()))
 	}
 }

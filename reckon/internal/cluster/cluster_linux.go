@@ -24,7 +24,6 @@ import (
 
 // Config has what a cluster needs from the run.
 type Config struct {
-	Recorder
 	System          reckon.System
 	Can             reckon.SystemAbilities
 	Monitor         *clusterstate.Monitor // keeps what is observed of the members
@@ -38,16 +37,13 @@ type Config struct {
 	Disks   map[string]*volume.Volume
 	Harmer  Harmer
 	Links   *links.Links // nil if no fault changes the links
-	Workers Workers      // nil only in tests
-}
+	Workers Workers
 
-// A Recorder records what happens to a cluster. That of a run is in reckon/runner/cluster_linux.go.
-type Recorder interface {
-	Event(history.Event)
+	Event func(history.Event)
 	// Fatal is called with the event to record when the run cannot go on: a process ended that no fault had killed.
-	Fatal(history.Event, error)
+	Fatal func(history.Event, error)
 	// Log opens the log of a process for appending.
-	Log(name string) (io.WriteCloser, error)
+	Log func(name string) (io.WriteCloser, error)
 }
 
 // A Cluster is the system's processes, and what was observed of them.

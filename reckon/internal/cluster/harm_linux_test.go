@@ -165,10 +165,14 @@ func TestHoldsOfOtherProcessesAreRecorded(t *testing.T) {
 	}
 }
 
-// idleFabric accepts every change.
+// idleFabric accepts every change, and counts nothing.
 type idleFabric struct{ link.Fabric }
 
 func (idleFabric) Apply(context.Context, link.Matrix) error { return nil }
+
+func (idleFabric) Counters(context.Context) (map[link.Path]link.Counters, error) {
+	return nil, errors.ErrUnsupported
+}
 
 func TestWhatIsLeftIsUndone(t *testing.T) {
 	c := newVirtual(time.Second)
@@ -176,7 +180,11 @@ func TestWhatIsLeftIsUndone(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	c.Links = links.New(links.Config{Clock: c.Clock, Net: net})
+	verifier := links.NewVerifier(links.VerifierConfig{
+		Prober: links.NewProber(c.Clock, nil), Net: net, Fabric: idleFabric{}, Event: c.Event, RunCtx: t.Context(),
+	})
+	defer verifier.Wait()
+	c.Links = links.New(links.Config{Clock: c.Clock, Net: net, Verifier: verifier})
 	v := c.ViewFor(3, nil)
 	if _, err := v.Cut(t.Context(), []link.Path{{From: "n1", To: "n2"}}, reckon.Drop); err != nil {
 		t.Fatal(err)

@@ -41,7 +41,7 @@ func newVirtual(electionTimeout time.Duration, names ...string) *virtual {
 	v.Cluster = New(Config{
 		System: virtualSystem{v: v}, Monitor: clusterstate.NewMonitor(reckon.Serving{}, electionTimeout),
 		Clock: since{time.Now()}, ElectionTimeout: electionTimeout, Bound: time.Minute,
-		Recorder: recordFunc(v.log),
+		Event: v.log, Fatal: func(e history.Event, _ error) { v.log(e) }, Log: discardLog, Workers: fakeWorkers{},
 	})
 	for _, name := range names {
 		v.Monitor.Add(name)

@@ -83,9 +83,6 @@ func (v *View) Enter(what string, undo func(context.Context) error) func(context
 
 // Workers returns the workers of all workloads, as targets of faults.
 func (v *View) Workers() (workers []reckon.Worker) {
-	if v.cluster.Workers == nil {
-		return nil
-	}
 	for _, w := range v.cluster.Workers.List() {
 		workers = append(workers, workerView{w, v})
 	}
@@ -212,10 +209,9 @@ func (v nodeView) Hold(ctx context.Context, s reckon.State) (func(context.Contex
 		return nil, err
 	}
 	v.view.Begin()
-	if workers := v.view.cluster.Workers; workers != nil {
-		if other := workers.StandIn(v.Name()); other != "" {
-			return v.view.holdServer(workers.Holder(), other, s)
-		}
+	workers := v.view.cluster.Workers
+	if other := workers.StandIn(v.Name()); other != "" {
+		return v.view.holdServer(workers.Holder(), other, s)
 	}
 	grace := reckon.Grace
 	if deadline, ok := ctx.Deadline(); ok {

@@ -42,9 +42,10 @@ func workerViewOf(w reckon.Worker) (*View, *[]string) {
 	var said []string
 	clock := since{time.Now()}
 	monitor := clusterstate.NewMonitor(reckon.Serving{}, 0)
-	c := New(Config{Monitor: monitor, Clock: clock, Bound: time.Minute, Workers: fakeWorkers{list: []reckon.Worker{w}}, Recorder: recordFunc(func(e history.Event) {
-		said = append(said, fmt.Sprintf("%v %s %s", clock.Now(), e.Kind, e.Detail))
-	})})
+	c := New(Config{
+		Monitor: monitor, Clock: clock, Bound: time.Minute, Workers: fakeWorkers{list: []reckon.Worker{w}},
+		Event: func(e history.Event) { said = append(said, fmt.Sprintf("%v %s %s", clock.Now(), e.Kind, e.Detail)) },
+	})
 	return c.ViewFor(0, nil), &said
 }
 

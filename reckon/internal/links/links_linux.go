@@ -42,7 +42,7 @@ type Strike interface {
 type Config struct {
 	Clock    clock.Clock
 	Net      *link.Net
-	Verifier *Verifier    // nil: nothing is verified
+	Verifier *Verifier
 	Packets  *capture.Set // marks packets sent into cuts; nil if nothing is captured
 	Hosts    map[string]*host.Host
 	Used     []string    // the hosts that are members or clients
@@ -95,9 +95,13 @@ func (l *Links) applyOverlay(
 	ctx context.Context, s Strike, overlay link.Matrix, extra extraActions,
 ) (func(context.Context) error, error) {
 	l.Verifier.AwaitHeals(ctx, overlay)
+	if ctx.Err() != nil { // the fabric would apply the overlay before it notices
+		return nil, context.Cause(ctx)
+	}
 	s.Begin()
 	heal, err := l.Net.Degrade(ctx, overlay)
 	if err != nil {
+		l.Verifier.countChange(overlay) // it may have been in effect for a moment, and have dropped probes
 		return nil, err
 	}
 	l.Packets.Degraded(l.Net) // before connections are reset, whose last packets are lost too
@@ -109,6 +113,7 @@ func (l *Links) applyOverlay(
 		seen, err = l.Downs.Down(extra.down)
 	}
 	if err != nil {
+		l.Verifier.countChange(overlay)
 		undo := func() error { return heal(context.WithoutCancel(ctx)) }
 		return nil, errors.Join(err, l.Packets.Healed(l.Net, overlay, undo))
 	}

@@ -11,6 +11,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"syscall"
 	"testing"
 	"time"
@@ -134,7 +135,7 @@ func TestCapturesMarkResets(t *testing.T) {
 		testenv.Skip(t, err)
 	}
 	l := newLabOf(t, wires, honest)
-	l.links.Verifier = nil // its probes are lost too
+	l.verifier.Fabric = uncounted{l.verifier.Fabric} // so that it sends no probes, which would be lost too
 	l.links.Packets = &capture.Set{}
 	f, err := os.Create(filepath.Join(t.TempDir(), "n1.pcapng"))
 	if err != nil {
@@ -158,6 +159,62 @@ func TestCapturesMarkResets(t *testing.T) {
 	if b, err := os.ReadFile(f.Name()); err != nil || !bytes.Contains(b, []byte("lost: n1>n2 is cut")) {
 		t.Errorf("no packet is marked, %v", err)
 	}
+}
+
+// uncounted is a fabric whose counters cannot be read.
+type uncounted struct{ link.Fabric }
+
+func (uncounted) Counters(context.Context) (map[link.Path]link.Counters, error) {
+	return nil, errors.ErrUnsupported
+}
+
+// The end of the load may cancel a cut while the heal of the one before it is being verified.
+func TestCancelledCutNeverReachesTheFabric(t *testing.T) {
+	t.Parallel()
+	var cuts atomic.Int32
+	l := newLabOf(t, wires, func(_ link.Path, s link.Shape) link.Shape {
+		if s.Cut {
+			cuts.Add(1)
+		}
+		return s
+	})
+	ctx, cancel := context.WithCancelCause(t.Context())
+	loadEnded := errors.New("the load ended")
+	cancel(loadEnded)
+	_, err := l.links.Cut(ctx, labStrike{l, 0}, []link.Path{n1n2}, reckon.Drop)
+	if !errors.Is(err, loadEnded) || cuts.Load() != 0 {
+		t.Errorf("got %v and %d cuts in the fabric, want %v and none", err, cuts.Load(), loadEnded)
+	}
+}
+
+// A cut that is cancelled while the fabric applies it may drop the probes of an earlier heal.
+func TestCutThatIsTakenBackCountsAsAChange(t *testing.T) {
+	t.Parallel()
+	ctx, cancel := context.WithCancel(t.Context())
+	defer cancel()
+	v := hostlessVerifier(t, link.Shape{})
+	var err error
+	if v.Net, err = link.NewNet(ctx, cancelledByCut{cancel: cancel}, link.Matrix{}); err != nil {
+		t.Fatal(err)
+	}
+	before := v.snapshot()
+	_, err = New(Config{Net: v.Net, Verifier: v}).Cut(ctx, labStrike{}, []link.Path{n1n2}, reckon.Drop)
+	if unchanged := v.unchangedSince(before, n1n2); err == nil || unchanged {
+		t.Errorf("got %v and unchanged %t, want an error and false", err, unchanged)
+	}
+}
+
+// cancelledByCut is a fabric whose caller gives up while it applies a cut of n1>n2.
+type cancelledByCut struct {
+	link.Fabric
+	cancel func()
+}
+
+func (f cancelledByCut) Apply(ctx context.Context, m link.Matrix) error {
+	if m[n1n2].Cut {
+		f.cancel()
+	}
+	return ctx.Err()
 }
 
 func isTimeout(err error) bool {

@@ -16,22 +16,18 @@ import (
 	"github.com/reckon-bench/reckon/reckon/link"
 )
 
-// A Journal records the results of a verifier. In a run, it is a journal.Journal.
-type Journal interface{ Event(history.Event) }
-
 // VerifierConfig has what a verifier needs from the run.
 type VerifierConfig struct {
-	Prober  *Prober
-	Net     *link.Net
-	Fabric  link.Fabric
-	Journal Journal
-	Slack   time.Duration   // extra delay that is allowed for a busy machine
-	RunCtx  context.Context // ends with the run; nothing is recorded after that
-	Downs   *host.Holds     // the hosts whose interface is held down: they send no probes
+	Prober *Prober
+	Net    *link.Net
+	Fabric link.Fabric
+	Event  func(history.Event)
+	Slack  time.Duration   // extra delay that is allowed for a busy machine
+	RunCtx context.Context // ends with the run; nothing is recorded after that
+	Downs  *host.Holds     // the hosts whose interface is held down: they send no probes
 }
 
-// A Verifier verifies that overlays take effect, and that their removal does. A nil Verifier
-// verifies nothing.
+// A Verifier verifies that overlays take effect, and that their removal does.
 type Verifier struct {
 	VerifierConfig
 
@@ -70,11 +66,8 @@ func newObservation(overlay link.Matrix) *Observation {
 func (o *Observation) markProbed() { o.once.Do(func() { close(o.probed) }) }
 
 // Close waits until the probes have reached the links, which takes a few milliseconds. The caller may then change the
-// links again. Close waits for at most maxProbeWait, and does nothing if o is nil.
+// links again. Close waits for at most maxProbeWait.
 func (o *Observation) Close(ctx context.Context, c clock.Clock) {
-	if o == nil {
-		return
-	}
 	t := time.NewTimer(maxProbeWait)
 	defer t.Stop()
 	select {
@@ -95,9 +88,6 @@ func (o *Observation) validUntil() time.Duration {
 
 // AwaitHeals waits until earlier heals have been observed on the links that the overlay is about to change.
 func (v *Verifier) AwaitHeals(ctx context.Context, overlay link.Matrix) {
-	if v == nil {
-		return
-	}
 	v.mu.Lock()
 	heals := slices.Clone(v.heals)
 	v.mu.Unlock()
@@ -112,18 +102,11 @@ func (v *Verifier) AwaitHeals(ctx context.Context, overlay link.Matrix) {
 }
 
 // Wait returns when nothing is being verified any more.
-func (v *Verifier) Wait() {
-	if v != nil {
-		v.watching.Wait()
-	}
-}
+func (v *Verifier) Wait() { v.watching.Wait() }
 
 // VerifyInjection checks in the background that the overlay is in effect, and records the result under the injection's
 // number.
 func (v *Verifier) VerifyInjection(strike int, overlay link.Matrix) *Observation {
-	if v == nil {
-		return nil
-	}
 	v.countChange(overlay)
 	o := newObservation(overlay)
 	v.watching.Go(func() {
@@ -136,9 +119,6 @@ func (v *Verifier) VerifyInjection(strike int, overlay link.Matrix) *Observation
 
 // VerifyHeal checks in the background that the overlay is gone, and records the result under the injection's number.
 func (v *Verifier) VerifyHeal(strike int, overlay link.Matrix) {
-	if v == nil {
-		return
-	}
 	v.countChange(overlay)
 	o := newObservation(overlay)
 	v.mu.Lock()
@@ -159,9 +139,9 @@ func (v *Verifier) recordResult(strike int, end history.End, seen string, err er
 	switch {
 	case v.RunCtx.Err() != nil: // the run has ended
 	case err != nil:
-		v.Journal.Event(history.NewUnseen(strike, end, "links", err))
+		v.Event(history.NewUnseen(strike, end, "links", err))
 	default:
-		v.Journal.Event(history.NewVerified(strike, end, "links", seen))
+		v.Event(history.NewVerified(strike, end, "links", seen))
 	}
 }
 

@@ -117,7 +117,7 @@ func newLabOf(t *testing.T, plan link.Matrix, lie func(link.Path, link.Shape) li
 	life, end := context.WithCancel(context.Background())
 	var downs host.Holds
 	l.verifier = NewVerifier(VerifierConfig{
-		Prober: l.prober, Net: net, Fabric: f, Journal: l, Slack: labSlack, RunCtx: life, Downs: &downs,
+		Prober: l.prober, Net: net, Fabric: f, Event: l.Event, Slack: labSlack, RunCtx: life, Downs: &downs,
 	})
 	t.Cleanup(func() { end(); l.verifier.Wait() })
 	l.links = New(Config{

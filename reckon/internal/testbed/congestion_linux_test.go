@@ -6,7 +6,6 @@ import (
 	"net/netip"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/reckon-bench/reckon/internal/run/congestion"
 	"github.com/reckon-bench/reckon/internal/testing/testenv"
@@ -27,9 +26,9 @@ func twoNodes(t *testing.T, links, name string) *Testbed {
 		p.Hosts = append(p.Hosts, plan.Host{Name: n, Addr: addr})
 		p.Members = append(p.Members, reckon.Member{Name: n, Addr: addr})
 	}
-	bed := New(t.Context(), Config{
-		Plan: p, Clock: sinceStart{time.Now()}, Journal: testJournal{t},
-	})
+	config := testConfig(t)
+	config.Plan = p
+	bed := New(t.Context(), config)
 	t.Cleanup(func() { bed.Stop(); bed.Close() })
 	if err := bed.Build(t.Context()); err != nil {
 		t.Fatal(err)

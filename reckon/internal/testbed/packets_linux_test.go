@@ -29,7 +29,10 @@ func TestTheLastDropsAreAskedFor(t *testing.T) {
 		t.Fatal(err)
 	}
 	fabric, k := &asked{}, &capture.Capture{}
-	b := New(t.Context(), Config{Clock: clock.NewMonotonic(clock.Epoch()), Journal: testJournal{t}, Packets: new(capture.Set)})
+	config := testConfig(t)
+	config.Clock = clock.NewMonotonic(clock.Epoch())
+	config.Packets = new(capture.Set)
+	b := New(t.Context(), config)
 	b.Fabric, b.captured = Fabric{backend: fabric}, k
 	b.Packets.Add(k, links)
 	b.Stop()

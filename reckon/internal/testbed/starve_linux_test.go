@@ -45,16 +45,17 @@ type discard struct{ io.Writer }
 
 func (discard) Close() error { return nil }
 
-// A testJournal records nothing, and fails the test if the run cannot go on.
-type testJournal struct{ t *testing.T }
+// testConfig returns a configuration that records nothing, and fails the test if the run cannot go on.
+func testConfig(t *testing.T) Config {
+	return Config{
+		Clock: sinceStart{time.Now()}, Event: func(history.Event) {}, Fatal: func(err error) { t.Error(err) },
+		Log: func(string) (io.WriteCloser, error) { return discard{io.Discard}, nil },
+	}
+}
 
-func (testJournal) Event(history.Event)                {}
-func (j testJournal) Fatal(err error)                  { j.t.Error(err) }
-func (testJournal) Log(string) (io.WriteCloser, error) { return discard{io.Discard}, nil }
+type noWorkers struct{ cluster.Workers }
 
-type clusterRecorder struct{ testJournal }
-
-func (r clusterRecorder) Fatal(_ history.Event, err error) { r.t.Error(err) }
+func (noWorkers) StandIn(string) string { return "" }
 
 // A fakeProcess is the process of n1, whose control groups a function sets.
 type fakeProcess struct {
@@ -82,9 +83,11 @@ func starved(t *testing.T) (n reckon.Node, starve func() (end func(context.Conte
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { n1.Close() })
+	bed := &Testbed{Config: testConfig(t)}
 	c := cluster.New(cluster.Config{
 		System: sleeper{}, Clock: sinceStart{time.Now()}, ElectionTimeout: 100 * time.Millisecond, Bound: 10 * time.Second,
-		Recorder: clusterRecorder{testJournal{t}}, Harmer: &Testbed{Config: Config{Journal: testJournal{t}}},
+		Event: bed.Event, Fatal: func(_ history.Event, err error) { t.Error(err) }, Log: bed.Log, Harmer: bed,
+		Workers: noWorkers{},
 		Monitor: clusterstate.NewMonitor(reckon.Serving{}, 100*time.Millisecond),
 	})
 	if err := c.Start(reckon.Member{Name: "n1", Dir: t.TempDir()}, n1); err != nil {
@@ -159,7 +162,7 @@ func TestStarvedMemberStartedAgain(t *testing.T) {
 		}
 		return p
 	}
-	bed := &Testbed{Config: Config{Journal: testJournal{t}}, Hosts: map[string]*host.Host{"n1": n1}}
+	bed := &Testbed{Config: testConfig(t), Hosts: map[string]*host.Host{"n1": n1}}
 	for name, c := range map[string]struct {
 		again bool
 		want  string // in the error

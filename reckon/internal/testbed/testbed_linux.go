@@ -21,21 +21,16 @@ import (
 	"github.com/reckon-bench/reckon/reckon/volume"
 )
 
-// A Journal records what happens to a testbed. That of a run is in reckon/runner/run_linux.go.
-type Journal interface {
-	Event(history.Event)
-	// Fatal is called when the links end by themselves, which invalidates everything that follows.
-	Fatal(error)
-	// Log opens the log of a process for appending.
-	Log(name string) (io.WriteCloser, error)
-}
-
 // Config has what a testbed needs from the run.
 type Config struct {
-	Plan  *plan.Plan
-	Clock clock.Clock
-	Journal
+	Plan    *plan.Plan
+	Clock   clock.Clock
 	Packets *capture.Set // the captures under way
+	Event   func(history.Event)
+	// Fatal is called when the links end by themselves, which invalidates everything that follows.
+	Fatal func(error)
+	// Log opens the log of a process for appending.
+	Log func(name string) (io.WriteCloser, error)
 }
 
 // A Testbed is hosts with links between them.
