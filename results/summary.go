@@ -81,6 +81,8 @@ type Summary struct {
 	Load     Load       `json:"load"`
 	// Defragmentations lists those made by --defrag-every. Those of the defrag fault are in Strikes.
 	Defragmentations []Defragmentation `json:"defragmentations,omitempty"`
+	// FailedMaintenance has an entry for each of --compact-every, --defrag-every and --hash-every of which a step failed.
+	FailedMaintenance []MaintenanceSteps `json:"failed_maintenance,omitempty"`
 	// Host is the contention on the machine, in percent: steal_pct, busy_pct, psi_cpu_pct, psi_io_pct and
 	// psi_memory_pct. other_cpu_pct is the CPU time that work outside the reckon command took. Under a CPU quota,
 	// cpu_quota is its size in cores, and throttled_pct the time for which it stopped the run.
@@ -251,6 +253,13 @@ type Defragmentation struct {
 	At     float64 `json:"at_s"`
 	Took   float64 `json:"took_ms"`
 	Failed string  `json:"failed,omitempty"` // the error, if it failed
+}
+
+// MaintenanceSteps counts the steps of one kind that ended during the load.
+type MaintenanceSteps struct {
+	Step   string `json:"step"` // compaction, defragmentation, or hash: that of one node
+	Tried  int    `json:"tried"`
+	Failed int    `json:"failed"`
 }
 
 // ServedAgain is when a node first responded to a client after a fault on it was healed.

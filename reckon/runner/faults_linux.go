@@ -18,11 +18,14 @@ func (r *run) injectFaults(ctx context.Context, start, end time.Duration) conduc
 	r.bed.SampleTraffic(start, end)
 	workersDone := make(chan error, 1)
 	go func() { workersDone <- r.workers.run(ctx, r.aborter.Abort) }()
-	endMaintenance := r.startMaintenance(ctx)
+	stopMaintenance, awaitMaintenance := r.startMaintenance(ctx)
 	n := r.newNemesis(start)
 	n.Run(ctx, end, r.plan.Strikes)
-	endMaintenance()
-	return conductor.After{Heal: n.Release, Wait: func() error { return <-workersDone }}
+	stopMaintenance()
+	return conductor.After{Heal: n.Release, Wait: func() error {
+		awaitMaintenance()
+		return <-workersDone
+	}}
 }
 
 // newNemesis returns the nemesis of a load that begins at start.

@@ -8,6 +8,7 @@ import (
 	"github.com/reckon-bench/reckon/internal/machine/accounting"
 	"github.com/reckon-bench/reckon/internal/run/apprecord"
 	"github.com/reckon-bench/reckon/internal/run/flushtime"
+	"github.com/reckon-bench/reckon/internal/run/maintenance"
 	"github.com/reckon-bench/reckon/internal/run/rejoin"
 	"github.com/reckon-bench/reckon/internal/run/repeat"
 	"github.com/reckon-bench/reckon/internal/run/traffic"
@@ -252,6 +253,8 @@ func (r *validator) hasValidSubject(e history.Event) bool {
 	case history.Phase, history.Struck, history.Triggered, history.Healed, history.Path, history.Probe,
 		repeat.SkippedKind:
 		return e.Subject != "" // other checks compare each subject with the plan
+	case maintenance.HashFailedKind:
+		return r.isMember(e.Subject) && r.plan.Options.HashEvery > 0
 	case history.Compacted:
 		return r.isMember(e.Subject) && r.plan.Options.CompactEvery > 0
 	case history.Noise, history.Probed, history.Degraded, history.Restored, history.Unsettled, traffic.Kind,

@@ -8,9 +8,9 @@ import (
 	"github.com/reckon-bench/reckon/reckon/plan"
 )
 
-// checkMaintenance checks the maintenance during the load. Compactions go through the first member, to revisions of the
-// change log that never decrease. Members are defragmented in turn and report their hashes. Each of these keeps its
-// planned interval, and happens only if planned.
+// checkMaintenance checks the maintenance during the load. Compactions go to revisions of the change log that never
+// decrease. Members are defragmented in turn and report their hashes. Each of these keeps its planned interval, and
+// happens only if planned.
 func (r *validator) checkMaintenance() {
 	r.checkIntervals(r.eventsOf(history.Compacted), r.plan.Options.CompactEvery)
 	r.checkIntervals(r.hashedDuringLoad(), r.plan.Options.HashEvery)
@@ -22,8 +22,7 @@ func (r *validator) checkMaintenance() {
 	for _, e := range r.eventsOf(history.Compacted) {
 		to := e.Data["revision"]
 		beyondLog := r.settled && to > newest
-		badRevision := to < last || to == reckon.FirstRevision || beyondLog
-		if e.Subject != r.plan.Members[0].Name || badRevision {
+		if to < last || to == reckon.FirstRevision || beyondLog {
 			r.harnessDefect(Upkeep,
 				"the store was compacted to revision %v through %s, after revision %v; its account ends at %v",
 				to, e.Subject, last, newest)
@@ -86,16 +85,17 @@ func (r *validator) checkIntervals(steps []history.Event, every time.Duration) {
 }
 
 // hashedDuringLoad returns the first hash of each round of hashes before the collect phase. The hashes of one round
-// have the same revision.
+// have the same revision. A node that was cut off may answer after later rounds.
 func (r *validator) hashedDuringLoad() (first []history.Event) {
 	collect, collected := r.history.PhaseStart("collect")
-	last := 0.
+	seen := map[float64]bool{}
 	for _, e := range r.eventsOf(history.Hash) {
 		if collected && e.At >= collect {
 			break
 		}
-		if revision := e.Data["revision"]; revision != last {
-			first, last = append(first, e), revision
+		if revision := e.Data["revision"]; !seen[revision] {
+			seen[revision] = true
+			first = append(first, e)
 		}
 	}
 	return first

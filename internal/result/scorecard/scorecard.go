@@ -91,6 +91,7 @@ var sections = []section{
 	{rows: backlogRows},
 	{rows: slowestDiskRows},
 	{rows: defragmentationRows},
+	{rows: failedMaintenanceRows},
 	{rows: peakRows},
 	{rows: lostWriteRows},
 	{rows: notCheckedRows},

@@ -1,0 +1,13 @@
+// Package maintenance has the event of a failed step of --hash-every. Compactions and defragmentations have their
+// errors in their own events.
+package maintenance
+
+import "github.com/reckon-bench/reckon/reckon/history"
+
+// HashFailedKind is the event of a node that was asked for its hash during the load, and gave none.
+const HashFailedKind history.EventKind = "hash-failed"
+
+// NewHashFailed returns an event of HashFailedKind.
+func NewHashFailed(node string, err error) history.Event {
+	return history.Event{Kind: HashFailedKind, Subject: node, Detail: err.Error()}
+}
