@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/reckon-bench/reckon/internal/run/trait"
+	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/numbers"
@@ -176,9 +177,31 @@ func (r reading) injectionDefects(s *results.Summary) []defect {
 					formatSeconds(faultLength(k, terminations[i], s.LoadEnd)),
 					formatSeconds(k.Planned[1]-k.Planned[0])),
 			})
+		case r.wasHealedLate(i, k):
+			d = append(d, defect{
+				tooBusy: true,
+				why: fmt.Sprintf("%s lasted %s s instead of %s s", name,
+					amount.Fixed(*k.Healed-*k.Acted, 2), formatSeconds(k.Planned[1]-k.Planned[0])),
+			})
 		}
 	}
 	return d
+}
+
+// wasHealedLate reports whether the i-th injection is a network fault that lasted over twice its plan, plus the
+// lateness that the links may have. Other heals may wait for the store. So may a later injection of the same queue,
+// which then delays the heal of one that it overlaps.
+func (r reading) wasHealedLate(i int, k results.Strike) bool {
+	if f, _ := trait.Lookup(k.Fault); f.Group != trait.Network || r.Info.LateBound == 0 || i >= len(r.Info.Planned) {
+		return false
+	}
+	planned := r.Info.Planned[i]
+	if *k.Healed-*k.Acted <= (2*(planned.To-planned.From) + r.Info.LateBound).Seconds() {
+		return false
+	}
+	return !slices.ContainsFunc(r.Info.Planned[i+1:], func(later numbers.Planned) bool {
+		return later.Queue == planned.Queue && later.From < planned.To
+	})
 }
 
 // terminations returns the numbers of the injections that sent SIGTERM.
