@@ -100,6 +100,7 @@ type model struct {
 	isDisrupting bool              // of the current injection
 	acting       overlap.Injection // what the current injection has done
 	injections   []overlap.Injection
+	tookLinkDown bool // an injection took an interface down
 }
 
 var (
@@ -265,7 +266,8 @@ func (m *model) Degrade(_ context.Context, overlay link.Matrix) (func(context.Co
 	}, nil
 }
 
-func (m *model) Cut(ctx context.Context, paths []link.Path, _ reckon.CutMode) (func(context.Context) error, error) {
+func (m *model) Cut(ctx context.Context, paths []link.Path, mode reckon.CutMode) (func(context.Context) error, error) {
+	m.tookLinkDown = m.tookLinkDown || mode == reckon.LinkDown
 	return m.Degrade(ctx, link.CutPaths(paths...))
 }
 

@@ -39,7 +39,7 @@ func FlagWarnings(p *plan.Plan) []string {
 			all = append(all, w.Warnings(afterWarmup)...)
 		}
 	}
-	all = slices.Concat(all, replacedLeaderWarnings(p), majorityWarnings(p))
+	all = slices.Concat(all, replacedLeaderWarnings(p), majorityWarnings(p), shortPauseWarnings(p), linkDownWarnings(p))
 	seen := map[string]bool{} // faults that share a flag warn alike
 	return slices.DeleteFunc(all, func(warning string) bool {
 		isRepeated := seen[warning]
@@ -49,14 +49,16 @@ func FlagWarnings(p *plan.Plan) []string {
 }
 
 // hasCombinedFaults reports whether the user listed several built-in faults that overlap. A single fault, such as
-// random, overlaps on purpose. A user's own fault may have side effects, so a run does not try it on the model.
+// random, overlaps on purpose.
 func hasCombinedFaults(p *plan.Plan) bool {
-	hasSeveral := len(p.Faults) > 1
-	for _, s := range p.Strikes {
-		if _, isBuiltIn := trait.Lookup(s.Fault); !isBuiltIn {
-			return false
-		}
-		hasSeveral = hasSeveral || s.Entry > 1
-	}
-	return hasSeveral && overlap.Any(p.Strikes)
+	hasSeveral := len(p.Faults) > 1 || slices.ContainsFunc(p.Strikes, func(s plan.Strike) bool { return s.Entry > 1 })
+	return hasSeveral && hasOnlyBuiltInFaults(p) && overlap.Any(p.Strikes)
+}
+
+// hasOnlyBuiltInFaults reports whether a run may try its faults on the model. A user's own fault may have side effects.
+func hasOnlyBuiltInFaults(p *plan.Plan) bool {
+	return !slices.ContainsFunc(p.Strikes, func(s plan.Strike) bool {
+		_, isBuiltIn := trait.Lookup(s.Fault)
+		return !isBuiltIn
+	})
 }

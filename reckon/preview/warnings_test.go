@@ -62,6 +62,16 @@ func TestWarningsBeforeARun(t *testing.T) {
 		{"intermittent-full,intermittent-partial --mtbf=10s", "only one cut"},
 		{"intermittent-full --mtbf=4s", ""},
 
+		{"intermittent-full --mtbf=100ms --link-latency=120ms", "no packet through, because the link's delay is 120ms"},
+		{"intermittent-partial --mtbf=120ms --link-latency=120ms", "no packet through"},
+		{"intermittent-partial --mtbf=121ms --link-latency=120ms", ""},
+		{"intermittent-full --mtbf=150ms --mtbf-jitter=50 --link-latency=120ms", "no packet through"},
+		{"timeline --faults=intermittent-full mtbf=50ms --link-latency=120ms", "no packet through"},
+		{"isolate --fault-for=900ms --fault-every=1s --link-latency=120ms", "no packet through"},
+		{"isolate --fault-for=800ms --fault-every=1s --link-latency=120ms", ""},
+		{"lossy --fault-for=900ms --fault-every=1s --link-latency=120ms", ""},
+		{"isolate --cut=link-down", ""},
+
 		{"leader --fault-at=5 --fault-at=5s", ""},
 		{"leader --fault-at=5 --fault-at=9 --fault-at=9s", `"9s" replaces "5"`},
 		{"leader --netem=delay 5ms --netem=loss 1%", "put all options into one line"},
