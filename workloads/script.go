@@ -257,8 +257,8 @@ func (w *script) Validate(s reckon.Setting) error {
 		nodes = append(nodes, op.Via)
 	}
 	for _, member := range nodes {
-		if member != "" && !slices.Contains(s.Nodes, member) {
-			return fmt.Errorf("--script: via %s: there is no such member; there are %s", member, strings.Join(s.Nodes, ", "))
+		if err := checkVia(member, s); err != nil {
+			return fmt.Errorf("--script: via %s: %w", member, err)
 		}
 	}
 	if parsed.end > s.Duration {
@@ -266,6 +266,20 @@ func (w *script) Validate(s reckon.Setting) error {
 			parsed.end, s.Duration, parsed.end.Round(time.Second)+time.Second)
 	}
 	return checkPatient(w.patient, s)
+}
+
+// checkVia returns an error if the script's client cannot use the node. "" is any node.
+func checkVia(node string, s reckon.Setting) error {
+	switch {
+	case node == "":
+		return nil
+	case !slices.Contains(s.Nodes, node):
+		return fmt.Errorf("there is no such member; there are %s", strings.Join(s.Nodes, ", "))
+	case s.Pinned && !s.Recorded && node != s.NodeOf(s.Clients[0]):
+		return fmt.Errorf("with this --balance, the client uses only %s; leave out via, or --balance",
+			s.NodeOf(s.Clients[0]))
+	}
+	return nil
 }
 
 func (w *script) Ops(_ reckon.Setting, client int, _ *rand.Rand) iter.Seq[reckon.Op] {

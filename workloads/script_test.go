@@ -105,6 +105,28 @@ func TestScriptsThatAreRefused(t *testing.T) {
 	}
 }
 
+func TestScriptRefusesANodeThatItsClientCannotUse(t *testing.T) {
+	for _, tc := range []struct {
+		text, pinnedNode string
+		recorded         bool
+		want             string
+	}{
+		{text: "put a; via n3: watch a", pinnedNode: "n2", want: "via n3: with this --balance, the client uses only n2"},
+		{text: "via n1: put a", pinnedNode: "n2", want: "only n2"},
+		{text: "via n2: put a", want: "only n1"}, // the nearest
+		{text: "via n1: put a", want: "<nil>"},
+		{text: "via n2: put a; put b; via n2: watch a", pinnedNode: "n2", want: "<nil>"},
+		{text: "put a; via n3: watch a", pinnedNode: "n2", recorded: true, want: "<nil>"},
+	} {
+		w, s := scriptOf(t, tc.text)
+		s.Pinned, s.PinnedNode, s.Recorded = true, tc.pinnedNode, tc.recorded
+		s.Nearest = map[string]string{"c1": "n1", "c2": "n2"}
+		if got := fmt.Sprint(w.(reckon.Validator).Validate(s)); !strings.Contains(got, tc.want) {
+			t.Errorf("%+v: got %s", tc, got)
+		}
+	}
+}
+
 func FuzzScript(f *testing.F) {
 	f.Add("put a 5 times; delete a; wait 2s; via n1: get a* at 3, put b; watch a from -1")
 	f.Fuzz(func(t *testing.T, text string) {
