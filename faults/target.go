@@ -249,7 +249,7 @@ func (r *resolver) liveNodes() []reckon.Node {
 }
 
 // followers returns the live nodes other than the leader and those in except. It returns an error if there are fewer
-// than minCount. If all clients use one of them, that is the first.
+// than minCount. Under --balance follower, the clients' node is the first.
 func (r *resolver) followers(ctx context.Context, minCount int, except ...reckon.Node) ([]reckon.Node, error) {
 	leader, err := r.liveLeader(ctx)
 	if err != nil {
@@ -259,6 +259,9 @@ func (r *resolver) followers(ctx context.Context, minCount int, except ...reckon
 	found := slices.DeleteFunc(r.liveNodes(), func(n reckon.Node) bool { return slices.Contains(excluded, n.Name()) })
 	if len(found) < minCount {
 		return nil, fmt.Errorf("%d live followers, want at least %d", len(found), minCount)
+	}
+	if r.setting.PinnedToLeader {
+		return inOrder(found, r.followerOrder), nil
 	}
 	return inOrder(found, slices.Concat([]string{r.setting.PinnedNode}, r.followerOrder)), nil
 }

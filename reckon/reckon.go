@@ -163,6 +163,8 @@ type Setting struct {
 	WorkerSeed uint64 `json:",omitempty"`
 	// PinnedNode is the member that all clients use under --balance leader or follower. It is empty otherwise.
 	PinnedNode string `json:",omitempty"`
+	// PinnedToLeader means that PinnedNode is the first leader. Otherwise faults prefer it when they choose a follower.
+	PinnedToLeader bool `json:",omitempty"`
 }
 
 // A Spike is a time in which each workload with the flag --rate sends Rate operations per second instead. From and To

@@ -69,6 +69,7 @@ func (p *Plan) pinToRole() error {
 		return fmt.Errorf("--balance %s: the first leader is left to an election; name it with --leader", role)
 	case role == firstleader.LeaderRole:
 		s.PinnedNode = p.FirstLeader
+		s.PinnedToLeader = true
 	default:
 		s.PinnedNode = firstleader.NearestFollower(*s, p.FirstLeader, s.Clients[0])
 	}

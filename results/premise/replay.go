@@ -62,10 +62,28 @@ type clusterView struct {
 	unready  bool
 }
 
-// replay injects the plan's faults into a model of the cluster, in the recorded order, and compares their effects with
-// the record. What an injection saw is not recorded and may be slightly stale, so replay tries every view that it may
-// have had.
+// replay checks that the faults had the effects that follow from the plan. Under --balance leader, earlier releases
+// took the clients' node for a fault's follower once it no longer led. Their records stay valid.
 func (r *validator) replay() {
+	known := len(r.violations)
+	r.replayPlan(r.plan)
+	if len(r.violations) == known || !r.plan.Setting.PinnedToLeader {
+		return
+	}
+	r.violations = r.violations[:known]
+	former := *r.plan
+	former.Setting.PinnedToLeader = false
+	r.replayPlan(&former)
+	if len(r.violations) > known {
+		r.violations = r.violations[:known]
+		r.replayPlan(r.plan) // so that the defects name today's choice
+	}
+}
+
+// replayPlan injects the plan's faults into a model of the cluster, in the recorded order, and compares their effects
+// with the record. What an injection saw is not recorded and may be slightly stale, so it tries every view that the
+// injection may have had.
+func (r *validator) replayPlan(p *plan.Plan) {
 	order := slices.DeleteFunc(slices.Clone(r.plan.Strikes), func(s plan.Strike) bool {
 		return !r.faults[s.Index].ranOnce()
 	})
@@ -73,7 +91,7 @@ func (r *validator) replay() {
 		return cmp.Compare(r.faults[a.Index].struck[0].At, r.faults[b.Index].struck[0].At)
 	})
 	var chosen []clusterView
-	m := newModel(r)
+	m := newModel(r, p)
 	for k, s := range order {
 		f := r.faults[s.Index]
 		recorded := fmt.Sprint(effectsOf(f.held, f.degraded))
@@ -84,7 +102,7 @@ func (r *validator) replay() {
 		likeliest, matched := "", false
 		for i, view := range slices.Concat(views, views) { // the first round accepts only effects that were observed
 			if i > 0 { // the wrong view changed state that faults share
-				m = newModel(r)
+				m = newModel(r, p)
 				for j, earlier := range order[:k] {
 					m.inject(earlier, chosen[j])
 				}
@@ -200,7 +218,7 @@ var (
 	_ reckon.Harmable            = modelNode{}
 )
 
-func newModel(r *validator) *model { return &model{r: r, strikes: r.plan.StrikesAnew()} }
+func newModel(r *validator, p *plan.Plan) *model { return &model{r: r, strikes: p.StrikesAnew()} }
 
 // inject injects the fault into the model and returns a description of its effects.
 func (m *model) inject(s plan.Strike, view clusterView) string {
