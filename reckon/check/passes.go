@@ -106,7 +106,7 @@ func (p *passChecker) addEvent(e history.Event) {
 			p.leaseLost[nodeKey(e.Subject, e.Pass)] = true
 		case history.WorkerExited:
 			p.exits = append(p.exits, e)
-			p.undecided = append(p.undecided, "worker "+e.Subject+" ended by itself")
+			p.undecided = append(p.undecided, "worker "+e.Subject+" ended by itself: "+e.Detail)
 		}
 	}
 }

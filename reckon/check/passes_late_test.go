@@ -56,7 +56,7 @@ func TestWorkerThatEndedExcusesOnlyLaterPasses(t *testing.T) {
 		passes[1].Outcome, passes[1].Return = history.Unknown, 2*time.Second
 		events := append(worked(passes...), history.NewWorkerExited("a", "exit status 2").When(exit))
 		got := Passes(&history.History{Passes: passes, Events: events})
-		if got.Verdict != want || (want == Unknown && got.Detail != "worker a ended by itself") {
+		if got.Verdict != want || (want == Unknown && got.Detail != "worker a ended by itself: exit status 2") {
 			t.Errorf("an exit at %v: got %s, want %s", exit, got, want)
 		}
 	}
