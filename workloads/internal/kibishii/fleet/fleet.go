@@ -1,6 +1,6 @@
 // Package fleet makes many workers generate and verify trees at a caller's command, coordinated by
 // etcd. It is the protocol of Kibishii, whose callers (shell scripts with etcdctl and jq) work
-// unchanged. docs/kibishii.md lists its keys and their JSON.
+// unchanged. deploy/kibishii/README.md lists its keys and their JSON.
 //
 // A worker with one root is the node <nodeID>. A worker with several roots is as many nodes, each
 // named <nodeID><basename(root)>, whose keys are created and deleted together. So the keys show which
