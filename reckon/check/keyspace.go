@@ -36,6 +36,7 @@ func newKeyspace() *keyspace { return &keyspace{cells: map[string]*cell{}} }
 type difference struct {
 	key           string
 	prefix        bool // the mismatch is in the number of keys with this prefix
+	misordered    bool // the keys of a range are in the wrong order, and got says how
 	got           string
 	want          string
 	expected      *cell      // the key in the model; nil if it never existed
@@ -357,6 +358,11 @@ func (k *keyspace) applyAction(a *history.Action, answer *history.Answer, i int3
 // compareAnswer compares the response to a get or a delete with the matching cells.
 func compareAnswer(k *keyspace, a *history.Action, answer *history.Answer, cells []*cell) *difference {
 	if a.Do == history.Get {
+		for n := 1; n < len(answer.Keys); n++ {
+			if key, before := answer.Keys[n].Key, answer.Keys[n-1].Key; key < before {
+				return &difference{key: key, misordered: true, got: "key " + key + " after key " + before}
+			}
+		}
 		want := cells
 		if a.Limit > 0 && int64(len(want)) > a.Limit {
 			want = want[:a.Limit]
@@ -389,5 +395,9 @@ func describeCell(c *cell) string {
 	if c == nil {
 		return "nothing"
 	}
-	return fmt.Sprintf("%s (revision %d, version %d, created at %d)", c.Value, c.Modified, c.Version, c.Created)
+	lease := ""
+	if c.Lease != 0 {
+		lease = fmt.Sprintf(", lease %x", c.Lease)
+	}
+	return fmt.Sprintf("%s (revision %d, version %d, created at %d%s)", c.Value, c.Modified, c.Version, c.Created, lease)
 }

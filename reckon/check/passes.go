@@ -150,6 +150,8 @@ func (p *passChecker) checkNotLost(name string, x *history.Pass) {
 		p.undecided = append(p.undecided, name+" was lost in a cluster that had not settled")
 	case p.isRebuiltDuring(x):
 	case len(p.exits) > 0 && p.exits[0].At <= x.Return: // no worker may have been left to start or end it
+	case !ended && p.unsettled: // the check recovers names the cause
+		p.undecided = append(p.undecided, name+" did not end, and the cluster did not recover")
 	case x.Call > p.reliableUntil:
 		p.undecided = append(p.undecided, name+" was lost after the cluster was rebuilt from older data")
 	case ended:

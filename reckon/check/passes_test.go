@@ -89,6 +89,9 @@ func TestPasses(t *testing.T) {
 				ps[1].Stage = history.Final.String()
 				return ps
 			}, want: Unknown, detail: "was lost in a cluster that had not settled"},
+		"a pass in a cluster that did not recover": {events: []history.Event{{Kind: history.Unsettled}},
+			change: func(ps []history.Pass) []history.Pass { ps[1].Outcome = history.Unknown; return ps },
+			want:   Unknown, detail: "verify 1 (2) did not end, and the cluster did not recover"},
 		"a member crashed": {events: []history.Event{{Kind: history.Ended, Subject: "n2"}}, change: func(ps []history.Pass) []history.Pass { ps[1].Outcome = history.Unknown; return ps }, want: Unknown,
 			detail: "verify 1 (2) was not seen to end, and n2 had ended by itself"},
 		"failure called success": {change: func(ps []history.Pass) []history.Pass { ps[0].Nodes[0].Error = "no space left"; return ps }, want: Invalid, detail: "generate 1 (1) counts a as successful, which failed: no space left"},

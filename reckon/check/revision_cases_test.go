@@ -41,6 +41,28 @@ func TestReadOfAnOlderRevision(t *testing.T) {
 	}
 }
 
+// An unanswered write of j could explain any answer about j, but not the order of a range.
+func TestAWrongRangeShowsWhatDiffers(t *testing.T) {
+	j := history.KV{Key: "j", Value: "b", Created: 3, Modified: 3, Version: 1}
+	k := history.KV{Key: "k", Value: "a", Created: 2, Modified: 2, Version: 1}
+	leased := k
+	leased.Lease = 0x1f
+	for want, keys := range map[string][]history.KV{
+		"answered its keys in the wrong order: key j after key k":              {k, j},
+		"answered a (revision 2, version 1, created at 2, lease 1f) for key k": {j, leased},
+	} {
+		h := withStoreRevisions(historyOf(t,
+			"c1/0 write k=a [1,2] ok @2; c1/0 write j=b [3,4] ok @3; c1/1 write j=c [5,6] unknown"))
+		txn := history.Txn{
+			Held: true, Then: []history.Action{{Do: history.Get, Prefix: true}},
+			Answers: []history.Answer{{Count: 2, Keys: keys}},
+		}
+		h.Ops = append(h.Ops, history.Op{Outcome: history.OK, Txn: &txn, Store: 3, Call: 9 * milli, Return: 10 * milli})
+		r := Revisions(h)
+		expectResult(t, want, &r, Invalid, want)
+	}
+}
+
 func TestRevisionsAgainstResponsesAndTheLog(t *testing.T) {
 	type edit = func(*history.History)
 	deletes := func(i int) edit { return func(h *history.History) { h.Ops[i].Delete = true } }
@@ -63,7 +85,9 @@ func TestRevisionsAgainstResponsesAndTheLog(t *testing.T) {
 		{"c1/0 write j= [3,4] ok @3", deletes(1), Invalid, "a key to delete"},
 		{"c1/1 write k=a [3,4] unknown; c1/0 read k -> a [5,6] ok @2 v1", nil, Valid, ""},
 		{"change k=x @2 v1", nil, Invalid, "own account has"},
-		{"change k=a @2 v2", nil, Invalid, "own account has"},
+		{"change k=a @2 v2", nil, Invalid, "own account has k=a at revision 2 as version 2 in place of 1"},
+		{"change k=a @2 v1", func(h *history.History) { h.Changes[0].Created = 1 }, Invalid,
+			"own account has k=a at revision 2 as created at revision 1 in place of 2"},
 		{"change j=a @2 v1", nil, Invalid, "own account has"},
 		{"change k= @2 deleted", nil, Invalid, "own account has"},
 		{logged + "c1/0 write k= [3,4] ok @3; change k= @3 deleted", deletes(1), Valid, ""},

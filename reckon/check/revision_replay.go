@@ -131,7 +131,7 @@ func (s *sweep) applyAndCompare(o *history.Op, p *place) *Result {
 	}
 	undecided := false
 	for d := compare(); d != nil; d = compare() {
-		if s.ledger.covers(p.revision) || !s.mayBeExplained(d, o) {
+		if d.misordered || s.ledger.covers(p.revision) || !s.mayBeExplained(d, o) {
 			return s.contradiction(o, p, d)
 		}
 		undecided = true
@@ -171,6 +171,10 @@ func (s *sweep) mayBeExplained(d *difference, o *history.Op) bool {
 // contradiction returns the violation for a response that revision order rules out. Its evidence includes the writes of
 // the expected value and of the returned value.
 func (s *sweep) contradiction(o *history.Op, p *place, d *difference) *Result {
+	if d.misordered {
+		return violation(fmt.Sprintf("%s answered its keys in the wrong order: %s", opName(o), d.got), *o).
+			withBrief("%s returned a range in the wrong order, at key %s", nodeOf(o), d.key)
+	}
 	ops := []history.Op{*o}
 	detail := fmt.Sprintf("%s answered %s for key %s at revision %d, where the order of revisions has %s",
 		opName(o), d.got, d.key, p.revision, d.want)
@@ -206,8 +210,12 @@ func (s *sweep) checkAgainstLedger(o *history.Op, p *place) *Result {
 	for ; s.unapplied.head != nil && s.unapplied.head.Revision == p.revision; n++ {
 		c := s.unapplied.head
 		if k := s.keys.cells[c.Key]; k == nil || k.Modified != p.revision || !matchesChange(k, c) {
-			return withBrief(violation(fmt.Sprintf("%s took effect at revision %d, but the store's own account has %v",
-				opName(o), p.revision, c), *o))
+			detail := fmt.Sprintf("%s took effect at revision %d, but the store's own account has %v",
+				opName(o), p.revision, c)
+			if k != nil && k.live && k.Modified == p.revision && !c.Deleted {
+				detail += differingCounts(c, &history.Change{Version: k.Version, Created: k.Created})
+			}
+			return withBrief(violation(detail, *o))
 		}
 		s.unapplied.move()
 	}
@@ -216,6 +224,18 @@ func (s *sweep) checkAgainstLedger(o *history.Op, p *place) *Result {
 			opName(o), count(len(s.keys.changed), "key"), p.revision, n), *o))
 	}
 	return nil
+}
+
+// differingCounts returns a clause with the version or the create revision of a change, if that differs from the
+// expected one. A change's text has neither, so two different changes could read alike. 0 means unknown.
+func differingCounts(got, want *history.Change) string {
+	switch {
+	case !equalIfKnown(got.Version, want.Version):
+		return fmt.Sprintf(" as version %d in place of %d", got.Version, want.Version)
+	case !equalIfKnown(got.Created, want.Created):
+		return fmt.Sprintf(" as created at revision %d in place of %d", got.Created, want.Created)
+	}
+	return ""
 }
 
 // matchesChange reports whether the model's key matches the logged change. Logs of earlier releases lack the create

@@ -223,7 +223,11 @@ func (s *stream) checkEvents(n *history.Notice) (problem string) {
 			s.next++
 		}
 		if s.next == len(log) || !sameChange(&log[s.next], c) {
-			return fmt.Sprintf("got %v, which is not in the store's own account there", c)
+			counts := ""
+			if s.next < len(log) && log[s.next].String() == c.String() {
+				counts = differingCounts(c, &log[s.next])
+			}
+			return fmt.Sprintf("got %v%s, which is not in the store's own account there", c, counts)
 		}
 		s.next++
 		s.last = c.Revision
