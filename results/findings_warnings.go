@@ -23,6 +23,7 @@ const (
 	DoubtNoEffect   Doubt = "ineffective-fault"    // a fault lacked the write on which it relies
 	DoubtRare       Doubt = "few-operations"       // too few operations to rule out an outage
 	DoubtTrouble    Doubt = "down-before-fault"    // service was down before any fault
+	DoubtNoElection Doubt = "no-election"          // a healthy majority elected no leader for a long time
 	DoubtNoBefore   Doubt = "no-time-before-fault" // there is no baseline from before the fault
 	DoubtPartOutage Doubt = "longer-part-outage"   // a limit on the outage of all clients hides a longer outage
 	DoubtRepeats    Doubt = "few-repeats"          // too few runs to tell a difference from chance
@@ -61,6 +62,7 @@ var warningTexts = []struct {
 	{DoubtNoEffect, "a fault may have had no effect, because no write came in time; raise --rate or --fault-for"},
 	{DoubtRare, "too few operations to rule out an outage"},
 	{DoubtTrouble, "down before any fault"},
+	{DoubtNoElection, "a healthy, connected majority had no leader for five election timeouts or more"},
 	{DoubtNoBefore, "too few operations before the fault to show what is usual"},
 	{DoubtPartOutage, "the longest outage exceeds the limit on the outage of all clients; 'part outage' covers it"},
 	{DoubtRepeats, "too few repeats to tell a difference from chance"},

@@ -40,6 +40,7 @@ func warnings(s *results.Summary, r reading, f results.Findings) []results.Doubt
 		add(results.DoubtTrouble, slices.ContainsFunc(f.Outages, func(d results.Downtime) bool {
 			return d.Scope != results.OfMember && d.Strike == nil && d.From < *s.FaultFrom
 		}))
+		add(results.DoubtNoElection, failedToElect(r, f.Outages))
 		noBaseline := s.Latency.Before == nil || s.Latency.Before.N < minBaselineOps
 		add(results.DoubtNoBefore, noBaseline && !plansNoBaseline(s))
 	}
