@@ -205,13 +205,20 @@ func (p *Proxy) LeaseGrant(ctx context.Context, r *pb.LeaseGrantRequest) (*pb.Le
 
 // LeaseRevoke revokes a lease.
 func (p *Proxy) LeaseRevoke(ctx context.Context, r *pb.LeaseRevokeRequest) (*pb.LeaseRevokeResponse, error) {
-	if p.tell(KeepRevoked, always) {
+	if p.lie == KeepRevoked && p.hasKeys(ctx, r.ID) && p.tell(KeepRevoked, always) {
 		go p.renew(context.WithoutCancel(ctx), r.ID)
 		p.mu.Lock()
 		defer p.mu.Unlock()
 		return &pb.LeaseRevokeResponse{Header: &pb.ResponseHeader{Revision: p.newest}}, nil
 	}
 	return p.ls.LeaseRevoke(ctx, r)
+}
+
+// hasKeys reports whether keys are attached to the lease. Keeping a lease without keys changes no answer that a client
+// gets. Most leases are such by the time of their revocation, because the holder of a lock first deletes its key.
+func (p *Proxy) hasKeys(ctx context.Context, id int64) bool {
+	resp, err := p.ls.LeaseTimeToLive(ctx, &pb.LeaseTimeToLiveRequest{ID: id, Keys: true})
+	return err == nil && len(resp.Keys) > 0
 }
 
 // renew keeps a lease alive until the server is gone.
