@@ -16,46 +16,75 @@ import (
 	"github.com/reckon-bench/reckon/results/series"
 )
 
-// A storeBug is a classic replication bug in testdata/planted.
+// A storeBug is a bug in testdata/planted, or a correct change there that serves as a control.
 type storeBug struct {
 	name string
 	// always is true if the bug leaves a proof whenever it acts. Others may act without changing an answer.
 	always bool
 	// rare is true if the bug may fail to act, or to change an answer, in all runs.
 	rare bool
+	// correct is true if the change is no bug, so that every run must be valid.
+	correct bool
+	// provenBy is a command whose run must be invalid.
+	provenBy string
+	// commands replaces ordinaryRuns.
+	commands []string
 }
 
 // noBug is the control.
 const noBug = "none"
 
-// storeBugs ends with four kinds of bug that Jepsen found in Redis-Raft.
 var storeBugs = []storeBug{
-	{name: noBug},
+	{name: noBug, correct: true},
 	{name: "reads-locally"},
 	{name: "sometimes-reads-locally"},
 	{name: "reads-before-applying", rare: true},
 	{name: "trusts-its-lease"}, // a correct design, unless the leader is paused
-	{name: "commits-with-a-minority"},
+	{name: "commits-with-a-minority", provenBy: leaderCutOff},
 	{name: "acknowledges-early"},
 	{name: "skips-puts", always: true},
 	{name: "rarely-skips-puts", always: true, rare: true},
+
+	// Jepsen found these kinds in Redis-Raft.
 	{name: "refuses-a-write-it-applied"}, // it may refuse only a probe, which no check follows
 	{name: "applies-a-write-twice"},      // or repeat one
 	{name: "empty-after-restart", always: true},
 	{name: "loses-data-on-failover", always: true},
+
+	// Only the workers and the collection of the history meet these.
+	{name: "restart-undeletes-keys", commands: []string{mainJob}, always: true},
+	{name: "range-omits-its-last-key", commands: []string{mainJob}, always: true},
+	{name: "new-leader-ends-leases", commands: []string{mainJob}, always: true},
+	{name: "watch-repeats-a-revision", commands: []string{mainJob, longHistory}, always: true},
+	{name: "watch-omits-the-newest-revision", commands: []string{mainJob}},
+
+	{name: "answers-in-batches", commands: []string{mainJob}, correct: true},
+	{name: "applies-slowly", commands: []string{mainJob}, correct: true},
+	{name: "rewords-errors", commands: []string{mainJob}, correct: true},
+	{name: "fails-fast", commands: []string{mainJob}, correct: true},
+	{name: "starts-slowly", commands: []string{mainJob}, correct: true},
 }
+
+const (
+	mainJob = "simple uniform,kibishii leader --number-clients 2 --rate 50"
+	// leaderCutOff has a client that stays with a leader which no longer reaches its majority.
+	leaderCutOff = "simple uniform one-way --balance pinned --number-clients 3 --rate 50"
+	// longHistory has more revisions than one watch collects.
+	longHistory = "simple uniform leader --rate 200"
+)
 
 // ordinaryRuns are commands under the main faults, without the system.
 var ordinaryRuns = []string{
 	"wan uniform none --balance pinned --rate 100",
 	"wan uniform leader --rate 50",
-	"simple uniform,kibishii leader --number-clients 2 --rate 50",
+	mainJob,
+	leaderCutOff,
 	"simple uniform intermittent-full --number-clients 2 --rate 50",
 	"simple uniform pause --number-clients 2 --rate 50",
 }
 
 // TestStoreBugs runs each ordinary command on etcd with each bug. No run may end inconclusive, because reckon would
-// then blame itself and repeat it. Each bug that is not rare must be noticed in some run, and the control in
+// then blame itself and repeat it. Each bug that is not rare must be noticed in some run, and a correct change in
 // none. The test logs the table of docs/evidence.md.
 // RECKON_STORE_BUGS is a pattern of the bugs (make test-store-bugs).
 func TestStoreBugs(t *testing.T) {
@@ -88,15 +117,19 @@ func TestStoreBugs(t *testing.T) {
 // runAll makes the ordinary runs with the bug, and returns its row of the table.
 func (b storeBug) runAll(t *testing.T, server string) (row string) {
 	counts, counted := map[results.Status]int{}, 0
-	for _, command := range ordinaryRuns {
+	commands := b.commands
+	if commands == nil {
+		commands = ordinaryRuns
+	}
+	for _, command := range commands {
 		s, acted := b.run(t, server, command)
 		t.Logf("%s (acted: %v)\n%s", command, acted, s.Answer)
 		switch {
 		case s.Verdict == results.StatusHarness:
 			t.Errorf("%s: got %s, want a verdict on the store: %q", command, s.Verdict.Word(), s.Harness)
-		case !acted && s.Verdict != results.StatusValid:
-			t.Errorf("%s: the bug did not act: got %s, want valid", command, s.Verdict)
-		case acted && b.always && s.Verdict != results.StatusInvalid:
+		case (b.correct || !acted) && s.Verdict != results.StatusValid:
+			t.Errorf("%s: no bug acted: got %s, want valid", command, s.Verdict)
+		case ((acted && b.always) || command == b.provenBy) && s.Verdict != results.StatusInvalid:
 			t.Errorf("%s: the bug acted: got %s, want invalid", command, s.Verdict)
 		}
 		if acted || b.name == noBug {
@@ -105,7 +138,7 @@ func (b storeBug) runAll(t *testing.T, server string) (row string) {
 		}
 	}
 	invalid, unknown := counts[results.StatusInvalid], counts[results.StatusUnknown]
-	if b.name != noBug && !b.rare && invalid+unknown == 0 {
+	if !b.correct && !b.rare && invalid+unknown == 0 {
 		t.Errorf("the bug acted in %d runs, and none noticed it", counted)
 	}
 	return fmt.Sprintf("| %s | %d | %d | %d | %d | %d |",
