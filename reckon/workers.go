@@ -70,6 +70,9 @@ type Env struct {
 	// Pass and Event add to the history. An event whose At is 0 gets the current time.
 	Pass  func(history.Pass)
 	Event func(history.Event)
+	// Answer adds a line to answers.jsonl, the record of the store's answers to the workers. It is nil if the run
+	// keeps none.
+	Answer func(line []byte)
 }
 
 // A Redirect sends connections for one IPv4 address and port to another.

@@ -37,6 +37,7 @@ type workerJob struct {
 	Lease     time.Duration
 	Tree      *fileTree // nil for Kibishii's files
 	Store     certificate.Store
+	Answers   *answerConfig // nil if they are not recorded
 }
 
 // storeConfig returns how the host's processes connect to the store. It includes TLS settings if the endpoints use
@@ -49,7 +50,8 @@ func storeConfig(endpoints []string, s certificate.Store, host string) (e fleet.
 	return e, err
 }
 
-// workerMain runs a worker until the process is killed. It logs to standard output, one JSON object per line.
+// workerMain runs a worker until the process is killed. It writes its log and etcd's answers to standard output, one
+// JSON object per line.
 func workerMain() {
 	var job workerJob
 	if err := json.Unmarshal([]byte(os.Args[1]), &job); err != nil {
@@ -61,6 +63,8 @@ func workerMain() {
 		fmt.Fprintln(os.Stderr, err)
 		os.Exit(1)
 	}
+	// The run reads standard output to its end, so a write fails only once the run is gone.
+	store.DialOptions = job.Answers.dialOptions(job.Node, func(line []byte) { _, _ = os.Stdout.Write(line) })
 	w := fleet.Worker{
 		Etcd: store, Node: job.Node, Roots: []string{job.Root}, Lease: job.Lease, Identity: true,
 		Content:  kibishiiContent,

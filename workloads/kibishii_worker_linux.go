@@ -2,6 +2,7 @@ package workloads
 
 import (
 	"bufio"
+	"bytes"
 	"context"
 	"encoding/json"
 	"errors"
@@ -15,6 +16,7 @@ import (
 	"time"
 
 	"github.com/reckon-bench/reckon/internal/run/ability"
+	"github.com/reckon-bench/reckon/internal/run/answers"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/workloads/internal/supervisor"
@@ -101,7 +103,7 @@ func (h *workerHandle) startProcess() (reckon.Process, error) {
 	}
 	job := workerJob{
 		Endpoints: workerEndpoints(h.group.env.Setting, h.name), Node: h.name, Root: h.tree, Lease: h.group.lease,
-		Store: h.group.env.Certificates, Copies: filepath.Join(h.group.copies, h.name),
+		Store: h.group.env.Certificates, Copies: filepath.Join(h.group.copies, h.name), Answers: h.group.answers,
 	}
 	if h.group.workerConfig.tree != nil {
 		job.Tree = h.group.workerConfig.tree(h.name)
@@ -140,19 +142,24 @@ type workerLogLine struct {
 	Lost    bool   `json:"lease_lost"`
 }
 
-// readOutput records the events in the worker's own output, which does not depend on the store. It closes outputDone
-// when the output ends.
+// readOutput records the events and the answers in the worker's own output, which does not depend on the store. It
+// closes outputDone when the output ends.
 func (h *workerHandle) readOutput(out io.ReadCloser, outputDone chan<- struct{}) {
 	defer close(outputDone)
 	defer h.update(func() { h.exited = true })
 	defer out.Close()
-	sc := bufio.NewScanner(out)
-	for sc.Scan() {
-		var line workerLogLine
-		if json.Unmarshal(sc.Bytes(), &line) != nil {
-			continue
+	lines := bufio.NewReader(out)
+	for {
+		text, err := lines.ReadBytes('\n')
+		if err != nil { // a kill may have cut the last line off
+			return
 		}
-		h.handleLogLine(line)
+		var line workerLogLine
+		if h.group.answers != nil && bytes.HasPrefix(text, []byte(answers.LinePrefix)) {
+			h.group.env.Answer(text)
+		} else if json.Unmarshal(text, &line) == nil {
+			h.handleLogLine(line)
+		}
 	}
 }
 

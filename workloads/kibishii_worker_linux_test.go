@@ -164,3 +164,17 @@ func TestOnlyAWorkerThatEndsByItselfIsRecorded(t *testing.T) {
 	requireNoError(t, g.Run(t.Context()))
 	requireNoError(t, g.Finish(t.Context()))
 }
+
+// An answer may be longer than a scanner's line, and a kill may cut the last one off.
+func TestAWorkersAnswersAreRecordedWhole(t *testing.T) {
+	long := `{"answer":"read","client":"` + strings.Repeat("c", 1<<17) + "\"}\n"
+	var recorded []string
+	h := newWorkerHandle(&workerGroup{answers: &answerConfig{}, env: reckon.Env{
+		Answer: func(line []byte) { recorded = append(recorded, string(line)) },
+	}}, "c1")
+	output := long + `{"msg":"registered"}` + "\n" + `{"answer":"re`
+	h.readOutput(io.NopCloser(strings.NewReader(output)), make(chan struct{}))
+	if len(recorded) != 1 || recorded[0] != long || !h.registered {
+		t.Errorf("got %d answers, and registered is %t; want the long answer, and true", len(recorded), h.registered)
+	}
+}

@@ -48,6 +48,8 @@ type workerGroup struct {
 	workerConfig
 	timeout time.Duration // of one operation
 	env     reckon.Env
+	answers *answerConfig // nil if they are not recorded
+	store   fleet.Etcd    // as the caller connects to it
 	caller  *fleet.Caller
 	workers []*workerHandle
 	copies  string // the directory for copies of damaged files
@@ -94,7 +96,10 @@ func newWorkerGroup(ctx context.Context, config workerConfig, env reckon.Env) (*
 	if g.copies, err = env.Scratch(passoutcome.CopiesDir); err != nil {
 		return g, err
 	}
+	g.answers = newAnswerConfig(env)
 	store.Dial = env.Dial(callerHost)
+	store.DialOptions = g.answers.dialOptions(callerName, env.Answer)
+	g.store = store
 	if g.caller, err = fleet.Call(ctx, store); err != nil {
 		return g, err
 	}
@@ -175,6 +180,9 @@ func (g *workerGroup) Run(ctx context.Context) error {
 
 // Finish verifies every tree. If one is not acknowledged as complete, all are generated again first.
 func (g *workerGroup) Finish(ctx context.Context) error {
+	if g.answers != nil {
+		defer listKeys(ctx, g.store, g.env.Setting)
+	}
 	if g.passCtx.Err() != nil { // the exits are on record, and the store can still be checked
 		return nil
 	}

@@ -15,6 +15,7 @@ import (
 	"github.com/reckon-bench/reckon/internal/command/exit"
 	"github.com/reckon-bench/reckon/internal/command/screen"
 	"github.com/reckon-bench/reckon/internal/result/rundir"
+	"github.com/reckon-bench/reckon/internal/run/answers"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/export"
@@ -72,7 +73,7 @@ func newExport() *cobra.Command {
 
 // recordedRun prepares the run in the directory for export. With all, that includes operations outside the load.
 func recordedRun(dir *results.Dir, all bool) (export.Run, error) {
-	if err := rundir.CheckRecord(dir, results.ChangesFile, results.PassesFile); err != nil {
+	if err := rundir.CheckRecord(dir, results.ChangesFile, results.PassesFile, answers.File); err != nil {
 		fmt.Fprintln(os.Stderr, "warning: the export may lack a part of the run, because", err)
 	}
 	events, err := dir.Events()

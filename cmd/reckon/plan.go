@@ -15,6 +15,7 @@ import (
 	"github.com/reckon-bench/reckon/internal/command/screen"
 	"github.com/reckon-bench/reckon/internal/result/conditions"
 	"github.com/reckon-bench/reckon/internal/run/ability"
+	"github.com/reckon-bench/reckon/internal/run/answers"
 	"github.com/reckon-bench/reckon/internal/syntax/wording"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/amount"
@@ -88,6 +89,9 @@ func printPlan(cmd *cobra.Command, p *plan.Plan, _ localFlags) error {
 	fmt.Fprintf(out, "\nChecks\n")
 	for _, c := range append(p.Checks(), p.OptionalChecks()...) {
 		fmt.Fprintf(out, "  %s\n", c.Name)
+	}
+	if answers.AreRecorded(p) {
+		fmt.Fprintf(out, "  %s\n", answers.CheckName)
 	}
 	return nil
 }

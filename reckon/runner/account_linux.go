@@ -11,6 +11,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/reckon-bench/reckon/internal/run/answers"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/clock"
 	"github.com/reckon-bench/reckon/reckon/history"
@@ -25,6 +26,8 @@ type changeCollector struct {
 	skipped atomic.Int64       // the store has no changes up to this revision, after a restore with a bump
 	stop    context.CancelFunc // stops collecting during the load; nil if members do not compact
 	stopped sync.WaitGroup
+
+	badWatch atomic.Pointer[answers.WatchError] // the first watch that was out of order during the load
 }
 
 // changePollInterval is how often members are asked for changes: etcd keeps them for a second at least.
@@ -41,8 +44,12 @@ func (r *run) followChanges() {
 	r.collector.stop = stop
 	for _, m := range r.plan.Members {
 		r.collector.stopped.Go(func() {
-			// Errors are ignored here: collectChanges reports any gap that remains.
-			clock.Every(ctx, changePollInterval, func() { _ = r.catchUpWith(ctx, f, m) })
+			clock.Every(ctx, changePollInterval, func() {
+				// Other errors are ignored here: collectChanges reports any gap that remains.
+				if bad, ok := errors.AsType[*answers.WatchError](r.catchUpWith(ctx, f, m)); ok && !bad.Stalled {
+					r.collector.badWatch.CompareAndSwap(nil, bad)
+				}
+			})
 		})
 	}
 }
@@ -55,6 +62,7 @@ func (r *run) catchUpWith(ctx context.Context, f reckon.Forgetter, m reckon.Memb
 }
 
 // catchUp records new changes from any of the members that has them. It succeeds if at least one member had them all.
+// Otherwise it waits for the first member without the timeout of a poll, which tells a stalled watch from a slow one.
 func (r *run) catchUp(ctx context.Context, f reckon.Forgetter, members []reckon.Member) error {
 	errs := make([]error, len(members))
 	for i, m := range members {
@@ -63,7 +71,11 @@ func (r *run) catchUp(ctx context.Context, f reckon.Forgetter, members []reckon.
 	if slices.Contains(errs, nil) {
 		return nil
 	}
-	return errors.Join(errs...)
+	if !errors.Is(errs[0], context.DeadlineExceeded) {
+		return errors.Join(errs...)
+	}
+	first := members[0]
+	return r.recordChanges(f.ChangesSince(ctx, first, r.collector.newest.Load(), r.bed.Hosts[first.Name].Dial), true)
 }
 
 // recordChanges records the changes, each revision completely or not at all. All members share one change history,
@@ -116,6 +128,9 @@ func (l changeLog) SkipTo(changes iter.Seq2[history.Change, error], to int64) er
 // all acknowledged writes. Only a copy that was read to its end gets a Collected event.
 func (r *run) collectChanges(ctx context.Context, h reckon.Historian, members []reckon.Member) error {
 	r.stopFollowing()
+	if bad := r.collector.badWatch.Load(); bad != nil {
+		return bad
+	}
 	first := members[0]
 	if r.collector.changes == 0 {
 		r.collector.member = first.Name
@@ -150,14 +165,18 @@ func (r *run) stopFollowing() {
 	}
 }
 
-// collect records the store's change history and the state hashes of the members that serve.
+// collect records the store's change history and the state hashes of the members that serve. A watch that fails to
+// deliver the history is the store's failure, so it is recorded, and is no error.
 func (r *run) collect(ctx context.Context, serving []reckon.Member) error {
 	if len(serving) == 0 {
 		return nil
 	}
 	r.journal.Phase("collect")
 	if h := r.plan.Can().Historian; h != nil {
-		if err := r.collectChanges(ctx, h, serving); err != nil {
+		err := r.collectChanges(ctx, h, serving)
+		if bad, ok := errors.AsType[*answers.WatchError](err); ok {
+			r.journal.Event(bad.Event())
+		} else if err != nil {
 			return err
 		}
 	}

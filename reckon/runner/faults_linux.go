@@ -24,6 +24,7 @@ func (r *run) injectFaults(ctx context.Context, start, end time.Duration) conduc
 	stopMaintenance()
 	return conductor.After{Heal: n.Release, Wait: func() error {
 		awaitMaintenance()
+		defer r.reportWorkers("drain")()
 		return <-workersDone
 	}}
 }

@@ -307,7 +307,7 @@ func (r *run) finish(err error) error {
 	defer r.aborter.Abort(nil)
 	r.stopFollowing()
 	r.monitor.End()
-	r.workers.stop()
+	answersErr := r.workers.stop()
 	r.bed.CloseClientDisks()
 	if r.cluster != nil {
 		r.cluster.Close()
@@ -322,7 +322,7 @@ func (r *run) finish(err error) error {
 	r.background.Wait()
 	r.drivers.Close()
 	r.journal.Done()
-	teardownErr := errors.Join(r.bed.EndCapture(), r.bed.Close())
+	teardownErr := errors.Join(answersErr, r.bed.EndCapture(), r.bed.Close())
 	if recordErr := r.journal.Err(); teardownErr != nil || recordErr != nil {
 		return errors.Join(recordErr, teardownErr)
 	}

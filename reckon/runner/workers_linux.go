@@ -2,12 +2,16 @@ package runner
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"net/netip"
+	"os"
 	"sync"
+	"time"
 
 	"github.com/reckon-bench/reckon/internal/run/ability"
+	"github.com/reckon-bench/reckon/internal/run/answers"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/firewall"
 	"github.com/reckon-bench/reckon/reckon/history"
@@ -19,6 +23,8 @@ type workers struct {
 	name           string
 	reckon.Workers        // nil before they are launched, and where no workload has any
 	leader         string // see promiseLeader
+
+	answers *answers.Recorder // nil if the store's answers to the workers are not recorded
 
 	mu   sync.Mutex
 	logs []io.Closer
@@ -33,11 +39,42 @@ func (r *run) launchWorkers(ctx context.Context) (err error) {
 		if err := r.bed.ClientDisks(w.Name, r.journal.Scratch); err != nil {
 			return err
 		}
+		if err := r.beginAnswers(); err != nil {
+			return err
+		}
 		if r.workers.Workers, err = w.Value.Launch(ctx, r.workerEnv()); err != nil {
+			r.collectAfterFailedLaunch(ctx)
 			return fmt.Errorf("start the workers of %s: %w", w.Name, err)
 		}
 	}
 	return nil
+}
+
+// beginAnswers begins the record of the store's answers to Kibishii's workers, if the run keeps one.
+func (r *run) beginAnswers() error {
+	dir, hasDirectory := r.journal.Recorder.(directoryRecorder)
+	if !hasDirectory || !answers.AreRecorded(r.plan) {
+		return nil
+	}
+	file, err := os.Create(dir.Path(answers.File))
+	if err != nil {
+		return fmt.Errorf("record the workers' answers: %w", err)
+	}
+	r.workers.answers = answers.NewRecorder(file)
+	return nil
+}
+
+// collectAfterFailedLaunch collects the store's history, so that its answers to the workers can be checked. A wrong
+// one may have kept them from starting.
+func (r *run) collectAfterFailedLaunch(launch context.Context) {
+	isInterrupted := errors.Is(launch.Err(), context.Canceled)
+	h := r.plan.Can().Historian
+	if r.workers.answers == nil || h == nil || isInterrupted {
+		return
+	}
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(launch), r.plan.Timeouts().FinalRead)
+	defer cancel()
+	_ = r.collectChanges(ctx, h, r.plan.Members) // the launch's error makes the run inconclusive
 }
 
 // workerEnv returns the environment in which the workers are launched.
@@ -47,6 +84,9 @@ func (r *run) workerEnv() reckon.Env {
 		Start: r.startWorker, Log: r.workerLog, Dial: r.dial, Leader: r.promiseLeader,
 		Redirect: func(host string, all []reckon.Redirect) error { return firewall.Redirect(r.bed.Hosts[host], all) },
 		Scratch:  r.journal.Scratch, Pass: r.journal.Pass, Event: r.journal.Event,
+	}
+	if r.workers.answers != nil {
+		e.Answer = r.workers.answers.Add
 	}
 	e.Addrs = map[string]netip.Addr{}
 	for _, h := range r.plan.Hosts {
@@ -139,18 +179,36 @@ func (r *run) finishWorkers(ctx context.Context) error {
 		return nil
 	}
 	r.journal.Phase("finish " + r.workers.name)
+	defer r.reportWorkers("finish")()
 	if err := r.workers.Finish(ctx); err != nil {
 		return fmt.Errorf("the workers of %s: %w", r.workers.name, err)
 	}
 	return nil
 }
 
-// stop ends the workers.
-func (w *workers) stop() {
+// reportWorkers shows that the step waits for the workers, until stop is called. On a dead cluster a pass lasts until
+// its timeout.
+func (r *run) reportWorkers(step string) (stop func()) {
+	begun := r.journal.Clock.Now()
+	return r.journal.Report(func() string {
+		waited := (r.journal.Clock.Now() - begun).Round(time.Second)
+		return fmt.Sprintf("%s: waiting for the workers of %s, %v so far", step, r.workers.name, waited)
+	})
+}
+
+// stop ends the workers. It returns an error if their answers could not be recorded.
+func (w *workers) stop() error {
 	if w.Workers != nil {
 		w.Stop()
 	}
 	for _, l := range w.logs {
 		_ = l.Close() // any write error has already been returned by Write
 	}
+	if w.answers == nil {
+		return nil
+	}
+	if err := w.answers.Close(); err != nil {
+		return fmt.Errorf("record the workers' answers: %w", err)
+	}
+	return nil
 }

@@ -163,7 +163,7 @@ func judge(path string, in io.Reader, out io.Writer) error {
 		}
 		checks = append(checks, c)
 	}
-	s, info := r.summarise(r.withInvariants(checks))
+	s, info := r.summarise(r.withRecordChecks(checks))
 	if err := enc.Encode(message{Summary: &s}); err != nil {
 		return err
 	}

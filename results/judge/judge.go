@@ -63,7 +63,7 @@ func Conclude(dir *results.Dir, hold ...Hold) (results.Summary, error) {
 		if err != nil {
 			return results.Summary{}, err
 		}
-		return r.conclude(r.withInvariants(output.verdicts(r.plan)), hold)
+		return r.conclude(r.withRecordChecks(output.verdicts(r.plan)), hold)
 	}
 	if output.last.NotWritten != "" {
 		return *output.summary, fmt.Errorf("%w: %s", ErrNotWritten, output.last.NotWritten)
@@ -92,7 +92,7 @@ func concludeHere(dir *results.Dir, hold []Hold) (results.Summary, error) {
 	ctx, cancel := context.WithTimeout(context.Background(), checkTimeout(dir))
 	defer cancel()
 	checks := slices.Collect(planResults(ctx, r.plan, r.history))
-	return r.conclude(r.withInvariants(checks), hold)
+	return r.conclude(r.withRecordChecks(checks), hold)
 }
 
 // Of summarises a history that is in memory, with verdicts that are known already. It applies the same validity
@@ -177,10 +177,11 @@ func readRecord(dir *results.Dir) (r record, err error) {
 	return r, err
 }
 
-// withInvariants adds the verdict of the simulator, which checked invariants at every step.
-func (r *record) withInvariants(checks []check.Result) []check.Result {
+// withRecordChecks adds the checks that follow from the record, and not from the plan. A simulated run gets the verdict
+// of the simulator, which checked invariants at every step.
+func (r *record) withRecordChecks(checks []check.Result) []check.Result {
 	if r.file.Backend != results.Simulated {
-		return checks
+		return append(checks, r.answerChecks()...)
 	}
 	return append(checks, check.Invariants(r.history))
 }

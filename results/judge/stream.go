@@ -27,7 +27,7 @@ func Stream(dir *results.Dir, hold ...Hold) (results.Summary, error) {
 	if err != nil {
 		return results.Summary{}, err
 	}
-	return r.conclude(r.withInvariants(checks), hold)
+	return r.conclude(r.withRecordChecks(checks), hold)
 }
 
 // stream returns the record as skim does, and the results of the plan's checks. Per-key checks use parts of size bytes.

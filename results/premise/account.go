@@ -19,7 +19,7 @@ func (r *validator) checkChangeLog() {
 	collected := r.eventsOf(history.Collected)
 	streamed := r.plan.Forgets() || r.plan.Observed || r.plan.Salvages() // also collected during the load
 
-	if r.partial && len(collected) == 0 { // the checks treat the changes as an unfinished copy
+	if (r.partial || r.badWatch) && len(collected) == 0 { // the checks treat the changes as an unfinished copy
 		return
 	}
 	if !r.plan.Setting.Historian || (!r.settled && !r.partial && !r.plan.Observed) {

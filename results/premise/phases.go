@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/reckon-bench/reckon/internal/machine/accounting"
+	"github.com/reckon-bench/reckon/internal/run/answers"
 	"github.com/reckon-bench/reckon/internal/run/apprecord"
 	"github.com/reckon-bench/reckon/internal/run/flushtime"
 	"github.com/reckon-bench/reckon/internal/run/maintenance"
@@ -234,7 +235,8 @@ func (r *validator) hasValidSubject(e history.Event) bool {
 	case history.Settled:
 		return r.isMember(e.Subject) || (e.Subject == "" && r.plan.Setting.Leaderless)
 	case history.Up, history.Down, history.Metrics, history.Hash, history.Collected, history.Served,
-		history.Defragmented, history.Salvaged, flushtime.Kind, accounting.UnreachedKind, rejoin.ProbeKind:
+		history.Defragmented, history.Salvaged, flushtime.Kind, accounting.UnreachedKind, rejoin.ProbeKind,
+		answers.WatchDisorderedKind, answers.WatchStalledKind:
 		return r.isMember(e.Subject)
 	case history.Leads:
 		return e.Subject == "" || r.isMember(e.Subject)

@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"github.com/reckon-bench/reckon/internal/result/replay"
+	"github.com/reckon-bench/reckon/internal/run/answers"
 	"github.com/reckon-bench/reckon/internal/run/apprecord"
 	"github.com/reckon-bench/reckon/internal/run/repeat"
 	"github.com/reckon-bench/reckon/internal/run/waits"
@@ -150,6 +151,7 @@ type validator struct {
 	settled    bool
 	endedEarly bool                     // a drill's scenario has ended its load
 	partial    bool                     // it did not settle, and the members that served were read as far as possible
+	badWatch   bool                     // the watch of the store's history failed, so that history is incomplete
 	waived     []string                 // members that did not serve, or had been down since before the run
 	phaseStart map[string]time.Duration // start of each phase
 	loadStart  time.Duration            // start of the load
@@ -211,6 +213,8 @@ func newValidator(p *plan.Plan, h *history.History) *validator {
 		case history.Unsettled:
 			_, r.partial = h.PhaseStart("final")
 			r.waived = e.Waived()
+		case answers.WatchDisorderedKind, answers.WatchStalledKind:
+			r.badWatch = true
 		case apprecord.Kind:
 			r.endedEarly = r.endedEarly || e.Step == apprecord.LoadEnded
 		case history.Phase:

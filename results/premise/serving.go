@@ -68,7 +68,7 @@ func (r *validator) checkServingKey(o *history.Op) {
 	if o.Kind != history.Write {
 		return
 	}
-	if o.Outcome == history.OK && r.settled && !r.inChangeLog(o) {
+	if o.Outcome == history.OK && r.settled && !r.badWatch && !r.inChangeLog(o) {
 		r.storeDefect(Serving, o.Via+" acknowledged a write that differs from the store's history",
 			"%s is not in the store's account as it was written", o)
 	}

@@ -21,7 +21,7 @@ func (r *validator) checkMaintenance() {
 	}
 	for _, e := range r.eventsOf(history.Compacted) {
 		to := e.Data["revision"]
-		beyondLog := r.settled && to > newest
+		beyondLog := r.settled && !r.badWatch && to > newest
 		if to < last || to == reckon.FirstRevision || beyondLog {
 			r.harnessDefect(Upkeep,
 				"the store was compacted to revision %v through %s, after revision %v; its account ends at %v",

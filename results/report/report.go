@@ -25,6 +25,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/reckon-bench/reckon/internal/run/answers"
 	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/history"
@@ -281,7 +282,7 @@ func existingFiles(d *results.Dir) []string {
 	var existing []string
 	for _, name := range []string{
 		results.SummaryFile, results.PlanName, results.OpsFile, results.EventsFile, results.ChangesFile,
-		results.PassesFile, results.LogsDir, results.PlotsDir,
+		results.PassesFile, answers.File, results.LogsDir, results.PlotsDir,
 	} {
 		if _, err := os.Stat(d.Path(name)); err == nil {
 			existing = append(existing, name)

@@ -11,6 +11,7 @@ import (
 	"github.com/reckon-bench/reckon/internal/result/conditions"
 	"github.com/reckon-bench/reckon/internal/result/rundir"
 	"github.com/reckon-bench/reckon/internal/run/ability"
+	"github.com/reckon-bench/reckon/internal/run/answers"
 	"github.com/reckon-bench/reckon/internal/run/congestion"
 	"github.com/reckon-bench/reckon/internal/run/overlap"
 	"github.com/reckon-bench/reckon/reckon"
@@ -24,7 +25,7 @@ import (
 // Read reads the record of a run, and what its plan says. It fails if operations, passes or events were lost since the
 // run was summarised.
 func Read(dir *results.Dir) (*history.History, Info, error) {
-	return readWhole(dir, results.ChangesFile, results.WatchesFile)
+	return readWhole(dir, results.ChangesFile, results.WatchesFile, answers.File)
 }
 
 // readWhole is Read, and accepts losses only in the unneeded files.
@@ -51,7 +52,7 @@ func Again(dir *results.Dir) (results.Summary, error) {
 	if err != nil {
 		return recorded, err
 	}
-	h, info, err := readWhole(dir)
+	h, info, err := readWhole(dir, answers.File)
 	if err != nil {
 		return recorded, err
 	}

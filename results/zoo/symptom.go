@@ -11,7 +11,7 @@ import (
 // A Symptom is how a bug appears in the result of a run.
 type Symptom struct {
 	Fault    string `yaml:"fault"`    // a fault that hit the leader
-	Evidence string `yaml:"evidence"` // a regular expression that matches the explanation of the bug's check
+	Evidence string `yaml:"evidence"` // a regular expression that matches the explanation of a failed check
 }
 
 // Resembles reports whether the run has the bug's symptom. That does not prove that the bug is its cause.
@@ -19,9 +19,12 @@ func (b Bug) Resembles(s results.Summary) bool {
 	if b.Symptom == nil {
 		return false
 	}
-	verdict, evidence := b.Judge(s)
+	evidence := regexp.MustCompile(b.Symptom.Evidence)
+	shown := slices.ContainsFunc(s.Checks, func(r check.Result) bool {
+		return r.Verdict == check.Invalid && evidence.MatchString(r.Detail)
+	})
 	injected := slices.ContainsFunc(s.Strikes, func(k results.Strike) bool {
 		return k.Fault == b.Symptom.Fault && k.TookLeader
 	})
-	return verdict == check.Invalid && injected && regexp.MustCompile(b.Symptom.Evidence).MatchString(evidence)
+	return shown && injected
 }

@@ -6,12 +6,13 @@ import (
 	"io"
 	"io/fs"
 
+	"github.com/reckon-bench/reckon/internal/run/answers"
 	"github.com/reckon-bench/reckon/results"
 )
 
 // recordFiles are the files whose lines a summary counts.
 var recordFiles = []string{
-	results.EventsFile, results.OpsFile, results.PassesFile, results.ChangesFile, results.WatchesFile,
+	results.EventsFile, results.OpsFile, results.PassesFile, results.ChangesFile, results.WatchesFile, answers.File,
 }
 
 // CountLines returns the number of lines of each file of the run's record. It omits a file that cannot be read.

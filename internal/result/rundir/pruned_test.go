@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/reckon-bench/reckon/internal/run/answers"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/results"
 )
@@ -34,7 +35,7 @@ func record(t *testing.T, killed bool) *results.Dir {
 		s.Captured = []results.Captured{{}}
 		s.Phases = append(s.Phases, results.PhaseAt{Name: "done"})
 	}
-	must(t, dir.Close(), dir.WriteSummary(s))
+	must(t, dir.Close(), dir.WriteSummary(s), dir.WriteFile(answers.File, []byte("{}\n{}\n{}\n")))
 	return dir
 }
 

@@ -27,6 +27,7 @@ type defect struct {
 // because the verdict of such a run is unknown at best.
 func (r reading) defects(s *results.Summary) []defect {
 	d := r.reportedDefects()
+	d = append(d, r.stalledWatchDefects(s)...)
 	d = append(d, r.recordDefects()...)
 	d = append(d, r.clockDefects()...)
 	d = append(d, ofLoad(r.idleDefects(s))...)

@@ -8,6 +8,7 @@ import (
 
 	"github.com/dustin/go-humanize/english"
 
+	"github.com/reckon-bench/reckon/internal/run/answers"
 	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/results"
@@ -24,7 +25,7 @@ var guarantees = map[string]string{
 	"durable": "Durability", "linearizable": "Linearizability", "replicas": "Agreement of replicas",
 	"recovers": "Recovery", "revisions": "Order of revisions", "watch": "Watch guarantee", "lease": "Lease guarantee",
 	"lock": "Mutual exclusion", "cycles": "Strict serializability", "sessions": "Session guarantee",
-	"converges": "Convergence",
+	"converges": "Convergence", answers.CollectionCheckName: "Watch guarantee",
 }
 
 // violations returns a sentence for each guarantee that the run violated. Several checks may find the same.
@@ -60,6 +61,8 @@ func Violation(s results.Summary, c check.Result) string {
 		}
 		wait := amount.Length(1e3 * s.Unsettled.Timeout)
 		return "Recovery violated: " + what + " within " + wait + " (--settle-timeout)."
+	case name == answers.CheckName: // it has several guarantees, so its brief names one
+		return c.Brief + "."
 	case c.StaleRead:
 		return "Stale read: " + c.Brief + "."
 	case c.Brief != "":

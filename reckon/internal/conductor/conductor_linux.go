@@ -140,14 +140,16 @@ func (r *Run) steps(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	var finishErr error
 	// Workers finish only on a settled cluster, but a majority is enough to verify files.
 	if r.Finish != nil && (settled || (r.Plan.Setting.HasTrees && r.isMajority(len(r.serving)))) {
-		if err := r.Finish(finishCtx); err != nil && settled {
-			return err
-		}
+		finishErr = r.Finish(finishCtx)
 	}
-	err = r.Final(ctx)
-	if settled || r.Aborter.Err() != nil {
+	err = r.Final(ctx) // also if the workers failed, because the store's history may show that it caused that
+	if settled {
+		return cmp.Or(finishErr, err)
+	}
+	if r.Aborter.Err() != nil {
 		return err
 	}
 	return nil // reads may fail on a cluster that has not settled, and the checks report the missing data

@@ -127,6 +127,29 @@ func TestRunThatDoesNotSettle(t *testing.T) {
 	}
 }
 
+// A wrong answer of the store may be why the workers failed, and only its history can show that.
+func TestHistoryIsCollectedAfterTheWorkersFail(t *testing.T) {
+	p := &plan.Plan{Members: []reckon.Member{{Name: "n1"}}}
+	p.System, p.Bounds.Settle, p.Bounds.Final = idleStore{}, time.Minute, time.Minute
+	missing := errors.New("a worker is missing")
+	collected := false
+	r := Run{
+		Plan: p, Drivers: driverpool.New(driverpool.Config{Plan: p}),
+		Journal: journal.New(&events{}, clock.NewMonotonic(clock.Epoch()), new(capture.Set), func(error) {}),
+		During: func(context.Context, time.Duration, time.Duration) After {
+			return After{Heal: func(context.Context) error { return nil }, Wait: func() error { return nil }}
+		},
+		Settled: func(context.Context) (history.Event, error) { return history.Event{Kind: history.Settled}, nil },
+		Finish:  func(context.Context) error { return missing },
+		Reads:   func() finals.Config { return finals.Config{Dial: func(string) reckon.Dial { return nil }} },
+		Collect: func(context.Context, []reckon.Member) error { collected = true; return nil },
+	}
+	r.Aborter = &journal.Aborter{Journal: r.Journal, Abort: func(error) {}}
+	if err := r.Execute(t.Context()); !errors.Is(err, missing) || !collected {
+		t.Errorf("got %v, and collected is %t; want the workers' error, and true", err, collected)
+	}
+}
+
 func TestInterruptEndsTheWaitForWatches(t *testing.T) {
 	p := &plan.Plan{Setting: reckon.Setting{Clients: []string{"c1"}, HasWatches: true}}
 	rec := &events{}

@@ -9,6 +9,7 @@ import (
 	"go.etcd.io/etcd/api/v3/mvccpb"
 	clientv3 "go.etcd.io/etcd/client/v3"
 
+	"github.com/reckon-bench/reckon/internal/run/answers"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/history"
 )
@@ -31,7 +32,8 @@ const (
 func (*etcd) Revisions() reckon.Revisions { return reckon.GlobalRevisions }
 
 // Changes yields the changes of all keys through the member, from the first revision to the newest acknowledged write.
-// The member may have to catch up first. Compacted history is an error.
+// The member may have to catch up first. Compacted history is an error. If a watch stalls or is out of order, the error
+// is an *answers.WatchError.
 func (e *etcd) Changes(ctx context.Context, m reckon.Member, dial reckon.Dial) iter.Seq2[history.Change, error] {
 	return e.streamChanges(ctx, m, 0, dial, func(ctx context.Context, c *clientv3.Client) error {
 		_, err := c.Get(ctx, history.ServingKey, clientv3.WithCountOnly()) // linearizable
@@ -115,18 +117,22 @@ func watchLimit(maxWatches int, size, revision int64) int {
 	return int(max(1, min(int64(maxWatches), watchBudget/max(bytesPerWatch, 1))))
 }
 
-// watch is a watch of all keys for revisions up to last.
+// watch is a watch of all keys for revisions from first to last.
 type watch struct {
-	last      int64
-	answers   clientv3.WatchChan
-	cancel    context.CancelFunc
-	revision  int64 // the newest that it has sent
-	mapChange func(history.Change, string) (history.Change, bool)
+	first, last int64
+	answers     clientv3.WatchChan
+	cancel      context.CancelFunc
+	revision    int64           // the newest that it has sent
+	keys        map[string]bool // those that it has sent of that revision
+	mapChange   func(history.Change, string) (history.Change, bool)
 }
 
 func openWatch(ctx context.Context, c *clientv3.Client, first, last int64) watch {
 	ctx, cancel := context.WithCancel(ctx)
-	return watch{last: last, cancel: cancel, answers: c.Watch(ctx, "\x00", clientv3.WithFromKey(), clientv3.WithRev(first))}
+	return watch{
+		first: first, last: last, cancel: cancel, revision: first - 1, keys: map[string]bool{},
+		answers: c.Watch(ctx, "\x00", clientv3.WithFromKey(), clientv3.WithRev(first)),
+	}
 }
 
 // drain yields the watch's changes and closes it. more is false if the consumer has stopped. The loop ends because
@@ -140,7 +146,9 @@ func (w *watch) drain(ctx context.Context, m reckon.Member, yield func(history.C
 		case <-ctx.Done():
 			return false, ctx.Err()
 		case <-stall.C:
-			return false, fmt.Errorf("nothing after revision %d for %v", w.revision, watchStallTimeout)
+			what := fmt.Sprintf("stopped at revision %d of %d, and stayed silent for %v",
+				w.revision, w.last, watchStallTimeout)
+			return false, &answers.WatchError{Node: m.Name, Stalled: true, What: what}
 		case answer, ok := <-w.answers:
 			if err := answer.Err(); err != nil {
 				return false, fmt.Errorf("after revision %d: %w", w.revision, err)
@@ -148,8 +156,11 @@ func (w *watch) drain(ctx context.Context, m reckon.Member, yield func(history.C
 			if !ok {
 				return false, fmt.Errorf("after revision %d: the watch was closed", w.revision)
 			}
-			if more, err := w.yieldEvents(answer.Events, m, yield); err != nil || !more {
-				return more, err
+			if what := w.advance(answer.Events); what != "" {
+				return false, &answers.WatchError{Node: m.Name, What: what}
+			}
+			if !w.yieldEvents(answer.Events, m, yield) {
+				return false, nil
 			}
 			stall.Reset(watchStallTimeout)
 		}
@@ -157,21 +168,39 @@ func (w *watch) drain(ctx context.Context, m reckon.Member, yield func(history.C
 	return true, nil
 }
 
-// yieldEvents yields the events up to the watch's last revision. Later ones belong to the next watch.
-func (w *watch) yieldEvents(
-	events []*clientv3.Event, m reckon.Member, yield func(history.Change) bool,
-) (more bool, err error) {
+// advance moves the watch past the events. If one is out of order, it returns what the watch did. None of the events
+// may then be recorded, or the checks would blame the writes. The text names no key, as that may be the user's.
+func (w *watch) advance(events []*clientv3.Event) (disorder string) {
 	for _, e := range events {
-		kv := e.Kv
-		w.revision = kv.ModRevision
-		if w.revision > w.last {
-			return true, nil
+		key, revision := string(e.Kv.Key), e.Kv.ModRevision
+		switch {
+		case revision < w.first:
+			return fmt.Sprintf("delivered revision %d, although it was to begin at %d", revision, w.first)
+		case revision < w.revision:
+			return fmt.Sprintf("delivered revision %d after revision %d", revision, w.revision)
+		case revision > w.revision:
+			w.revision = revision
+			clear(w.keys)
+		case w.keys[key]:
+			return fmt.Sprintf("delivered a change of revision %d twice", revision)
+		}
+		w.keys[key] = true
+	}
+	return ""
+}
+
+// yieldEvents yields the events up to the watch's last revision. Later ones belong to the next watch. It returns false
+// if the consumer has stopped.
+func (w *watch) yieldEvents(events []*clientv3.Event, m reckon.Member, yield func(history.Change) bool) (more bool) {
+	for _, e := range events {
+		if e.Kv.ModRevision > w.last {
+			break
 		}
 		c := changeFromEvent((*mvccpb.Event)(e))
 		c.Member = m.Name
-		if c, ours := w.mapChange(c, string(kv.Value)); ours && !yield(c) {
-			return false, nil
+		if c, ours := w.mapChange(c, string(e.Kv.Value)); ours && !yield(c) {
+			return false
 		}
 	}
-	return true, nil
+	return true
 }

@@ -33,6 +33,8 @@ type Etcd struct {
 	InOrder bool
 	// Dial opens connections; nil: from this process's own network.
 	Dial func(ctx context.Context, network, address string) (net.Conn, error)
+	// DialOptions are added to those of every connection.
+	DialOptions []grpc.DialOption
 }
 
 // Settings of a client's connections. A member that is paused or cut off keeps them open, so every
@@ -73,6 +75,7 @@ func (e Etcd) connect(ctx context.Context) (store, error) {
 			grpc.WithChainUnaryInterceptor(failFast, s.term.observe), grpc.WithChainStreamInterceptor(failStreamFast),
 		},
 	}
+	config.DialOptions = append(config.DialOptions, e.DialOptions...)
 	if e.Dial != nil {
 		dial := func(ctx context.Context, address string) (net.Conn, error) { return e.Dial(ctx, "tcp", address) }
 		config.DialOptions = append(config.DialOptions, grpc.WithContextDialer(dial))

@@ -1,0 +1,45 @@
+package judge
+
+import (
+	"errors"
+	"io/fs"
+	"os"
+
+	"github.com/reckon-bench/reckon/internal/run/answers"
+	"github.com/reckon-bench/reckon/reckon/check"
+	"github.com/reckon-bench/reckon/results"
+	"github.com/reckon-bench/reckon/results/recording"
+)
+
+// answerChecks returns the checks of what the store told its clients other than the load. It leaves out those that do
+// not apply to the record.
+func (r *record) answerChecks() (all []check.Result) {
+	if result, violated := answers.CheckCollection(r.history.Events); violated {
+		all = append(all, result)
+	}
+	if result, applies := r.checkWorkerAnswers(); applies {
+		all = append(all, result)
+	}
+	return all
+}
+
+// checkWorkerAnswers reads the record from its files, so it works in the same way if that does not fit in memory.
+func (r *record) checkWorkerAnswers() (result check.Result, applies bool) {
+	path := r.dir.Path(answers.File)
+	if _, err := os.Stat(path); errors.Is(err, fs.ErrNotExist) {
+		return result, false
+	}
+	files, err := recording.Open(r.dir)
+	if err != nil {
+		return check.Result{Name: answers.CheckName, Detail: "not decided: " + err.Error()}, true
+	}
+	each := func(do func(*answers.Answer)) error {
+		f, err := results.OpenRegular(path)
+		if err != nil {
+			return err
+		}
+		defer f.Close()
+		return answers.Each(f, do)
+	}
+	return answers.Check(answers.Input{Recording: files, Answers: each, OneClock: r.plan.OneClock()})
+}

@@ -1,0 +1,137 @@
+package judge
+
+import (
+	"errors"
+	"os"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/reckon-bench/reckon/internal/result/rundir"
+	"github.com/reckon-bench/reckon/internal/run/answers"
+	"github.com/reckon-bench/reckon/reckon/check"
+	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/results"
+)
+
+// summariseDir judges a run's directory without drawing it. edit, if not nil, changes the record that is in memory.
+func summariseDir(t *testing.T, dir *results.Dir, edit func(*history.History)) results.Summary {
+	t.Helper()
+	r, err := readRecord(dir)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if edit != nil {
+		edit(r.history)
+	}
+	s, _ := r.summarise(r.withRecordChecks(slices.Collect(planResults(t.Context(), r.plan, r.history))))
+	applyThresholds(&s, nil)
+	return s
+}
+
+func hasCheck(s results.Summary, name string) bool {
+	return slices.ContainsFunc(s.Checks, func(r check.Result) bool { return r.Name == name })
+}
+
+// The record "workers" is of unchanged etcd. Those of the history's watch have the bugs watch-repeats-a-revision and
+// watch-omits-the-newest-revision, and no workers.
+func TestWrongAnswersToWorkersAndToReckon(t *testing.T) {
+	const disagree = `^INVALID  Wrong read: n\d's answer and the store's history disagree on key /kibishii/`
+	for name, want := range map[string]string{
+		"workers":                  `^VALID`,
+		"restart-undeletes-keys":   disagree + `running/`,
+		"range-omits-its-last-key": disagree + `folder\.`,
+		"new-leader-ends-leases":   `^INVALID  Lease guarantee violated: key /kibishii/nodes/c1data was deleted .* after n1`,
+		"watch-repeats-a-revision": `^INVALID  Watch guarantee violated: n1 delivered revision 9 of key /kibishii/`,
+		"history-watch-repeats":    `^INVALID  Watch guarantee violated: n1's watch of the history delivered revision 6,`,
+		"history-watch-stalls":     `^UNKNOWN  n1 served, but its watch of the store's history stalled\.`,
+	} {
+		dir := copied(t, bugRecords+name)
+		s := summariseDir(t, dir, nil)
+		if !regexp.MustCompile(want).MatchString(s.Answer) {
+			t.Errorf("%s: got %q, want %s", name, s.Answer, want)
+		}
+		if got, want := hasCheck(s, answers.CheckName), !strings.HasPrefix(name, "history"); got != want {
+			t.Errorf("%s: the workers' answers were checked: got %t, want %t", name, got, want)
+		}
+		// Nothing else may be blamed, such as a write that an incomplete history lacks.
+		if found := len(s.Harness) + len(s.Findings.Violated); s.Verdict != results.StatusValid && found != 1 {
+			t.Errorf("%s: got %q and the failed checks %v, want one cause", name, s.Harness, s.Findings.Violated)
+		}
+		r, checks, err := stream(dir, partSize)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if streamed, _ := r.summarise(r.withRecordChecks(checks)); streamed.Verdict != s.Verdict {
+			t.Errorf("%s, streamed: got %s, want %s", name, streamed.Verdict, s.Verdict)
+		}
+	}
+}
+
+func TestAStalledWatchOnAStarvedMachineIsInconclusive(t *testing.T) {
+	s := summariseDir(t, copied(t, bugRecords+"history-watch-stalls"), func(h *history.History) {
+		load, _ := h.PhaseStart("load")
+		noise := history.NewNoise(map[string]float64{"busy_pct": 100, "psi_cpu_pct": 96, "other_cpu_pct": 91})
+		h.Events = append(h.Events, noise.When(load+time.Second))
+	})
+	if s.Verdict != results.StatusHarness || !s.TooBusy || len(s.StoreFindings) > 0 {
+		t.Errorf("got %s, with the findings %q; want inconclusive", s.Answer, s.StoreFindings)
+	}
+}
+
+// Without its answers, a record is like those of earlier releases. It cannot replace a summary that was made with them.
+func TestARecordWithoutAnswers(t *testing.T) {
+	dir := copied(t, bugRecords+"restart-undeletes-keys")
+	if err := errors.Join(dir.WriteSummary(summariseDir(t, dir, nil)), os.Remove(dir.Path(answers.File))); err != nil {
+		t.Fatal(err)
+	}
+	if s, err := Conclude(dir); !errors.Is(err, rundir.ErrPruned) || s.Verdict != results.StatusInvalid {
+		t.Errorf("got %s and %v, want the stored verdict, and an error", s.Verdict, err)
+	}
+	if s := summariseDir(t, dir, nil); s.Verdict != results.StatusValid || hasCheck(s, answers.CheckName) {
+		t.Errorf("got %s with the checks %v, want valid without %s", s.Verdict, s.Checks, answers.CheckName)
+	}
+}
+
+func TestAnEarlyEndOfAWorkersLeasePointsToTheKnownBug(t *testing.T) {
+	dir := copied(t, bugRecords+"new-leader-ends-leases")
+	s, p := summariseDir(t, dir, nil), subjectAt(t, dir.Path()).p
+	if notes := knownBugNotes(p, s); len(notes) > 0 {
+		t.Errorf("after a kill: got the notes %q, want none", notes)
+	}
+	s.Strikes[0].Fault = "pause"
+	if notes := strings.Join(knownBugNotes(p, s), "\n"); !strings.Contains(notes, "reckon zoo lease-resume") {
+		t.Errorf("after a pause: got the notes %q, want one on lease-resume", notes)
+	}
+}
+
+// In the record, two nodes elect nobody in the six seconds in which the leader is dead.
+func TestAMajorityThatElectsNobodyGetsAWarning(t *testing.T) {
+	add := func(after time.Duration, e history.Event) func(*history.History) {
+		return func(h *history.History) {
+			i := slices.IndexFunc(h.Events, func(e history.Event) bool { return e.Kind == history.Held })
+			h.Events = append(h.Events, e.When(h.Events[i].At+after))
+		}
+	}
+	for _, tc := range []struct {
+		name, record string
+		edit         func(*history.History)
+		want         bool
+	}{
+		{"as recorded", "elects-nobody", nil, true},
+		{"an ordinary failover", "workers", nil, false},
+		{"a leader after 4.5 s", "elects-nobody", add(4500*time.Millisecond, history.NewLeads("n2", 3)), false},
+		{"a leader after 5.5 s", "elects-nobody", add(5500*time.Millisecond, history.NewLeads("n2", 3)), true},
+		{"no majority", "elects-nobody", add(time.Second, history.NewHeld(0, "n2", history.Paused)), false},
+	} {
+		s := summariseDir(t, copied(t, bugRecords+tc.record), tc.edit)
+		if got := slices.Contains(s.Findings.Doubts, results.DoubtNoElection); got != tc.want {
+			t.Errorf("%s: got the warnings %v, want %s: %t", tc.name, s.Findings.Doubts, results.DoubtNoElection, tc.want)
+		}
+		if tc.edit == nil && s.Verdict != results.StatusValid {
+			t.Errorf("%s: got %s, want valid", tc.name, s.Answer)
+		}
+	}
+}
