@@ -15,6 +15,7 @@ import (
 	"github.com/reckon-bench/reckon/internal/command/exit"
 	"github.com/reckon-bench/reckon/internal/command/launch"
 	"github.com/reckon-bench/reckon/internal/command/screen"
+	"github.com/reckon-bench/reckon/internal/result/scorecard"
 	"github.com/reckon-bench/reckon/internal/result/verdict"
 	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/reckon/check"
@@ -119,6 +120,10 @@ func (a *attempts) retryInconclusive(location string, retries int, run func() er
 		}
 		if unreported {
 			fmt.Fprintln(os.Stderr, "reckon:", history.Printable(err.Error()))
+		}
+		if s, _ := series.Summary(a.dir); a.dir != "" && verdict.StandsWithoutReport(s) {
+			fmt.Fprintln(os.Stderr, "not repeated, as its summary has a result:", history.Printable(s.Reason))
+			return exit.Of(scorecard.StatusOf(s.Verdict, s.Thresholds).Outcome())
 		}
 		fmt.Fprintln(os.Stderr, "\ninconclusive: running it again")
 		if err := a.setAside(location); err != nil {

@@ -21,6 +21,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/reckon-bench/reckon/internal/result/verdict"
 	"github.com/reckon-bench/reckon/results"
 )
 
@@ -234,6 +235,9 @@ func (s *Series) runOnce(ctx context.Context, p Plan) (Run, error) {
 	r.Took = time.Since(r.Began)
 	sum, err := Summary(r.Dir)
 	_, reportErr := os.Stat(filepath.Join(r.Dir, results.ReportFile)) // it is written last
+	if verdict.StandsWithoutReport(sum) {
+		reportErr = nil
+	}
 	r.Summary = sum
 	switch {
 	case ctx.Err() != nil && (err != nil || reportErr != nil || !p.counts(sum)):

@@ -11,6 +11,7 @@ import (
 	"slices"
 
 	"github.com/reckon-bench/reckon/internal/result/rundir"
+	"github.com/reckon-bench/reckon/internal/result/verdict"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/matrix"
 	"github.com/reckon-bench/reckon/results/matrix/index"
@@ -116,13 +117,17 @@ func (d *Dir) survey() error {
 }
 
 // complete reports whether the cell's run was written to its end. The report is written last, but a pruned run needs
-// none.
+// none, and neither does one that failed.
 func (d *Dir) complete(name string) bool {
 	if d.has(name, results.ReportFile) {
 		return d.has(name, results.PlanName) && d.has(name, results.SummaryFile)
 	}
 	run, err := results.Open(d.Path(index.CellsDir, name))
-	return err == nil && d.has(name, results.PlanName) && rundir.CheckRecord(run) != nil
+	if err != nil || !d.has(name, results.PlanName) {
+		return false
+	}
+	s, err := run.ReadSummary()
+	return (err == nil && verdict.StandsWithoutReport(s)) || rundir.CheckRecord(run) != nil
 }
 
 // has reports whether the cell's run has the file, and that is not empty.

@@ -1,7 +1,6 @@
 package campaign
 
 import (
-	"bytes"
 	"context"
 	"fmt"
 	"os"
@@ -78,7 +77,7 @@ func TestInterruptedRuns(t *testing.T) {
 		want        index.State
 	}{
 		{"interrupted", unknown, true, true, false, index.Interrupted},
-		{"interrupted before its report", invalid, true, false, false, index.Interrupted},
+		{"interrupted before its report", invalid, true, false, false, index.Finished},
 		{"not drawn any more", valid, false, false, false, index.Interrupted},
 		{"just ended", valid, false, true, false, index.Finished},
 		{"invalid before", invalid, true, true, false, index.Finished},
@@ -94,13 +93,10 @@ func TestInterruptedRuns(t *testing.T) {
 			c.MustFail = tc.mustFail
 			s := invented(c)
 			s.Verdict, s.Interrupted = tc.verdict, tc.interrupted
-			record(t, d, c, s)
-			if !tc.report {
-				must(t, os.Remove(d.Path(index.CellsDir, c.Name, "report.html")))
-				for _, name := range []string{results.OpsFile, results.EventsFile} { // a pruned run needs no report
-					lines := bytes.Repeat([]byte("{}\n"), s.Ops.Offered)
-					must(t, os.WriteFile(d.Path(index.CellsDir, c.Name, name), lines, 0o666))
-				}
+			if tc.report {
+				record(t, d, c, s)
+			} else {
+				recordWithoutReport(t, d, c, s)
 			}
 			cancel()
 			return Exit{}

@@ -363,7 +363,8 @@ func (r *Revision) journal() (*journal, error) {
 	if err != nil {
 		return nil, err
 	}
-	for _, name := range figures {
+	// The reports go too, or they would speak for the new file if the session is killed before it writes its own.
+	for _, name := range append(figures, index.JUnitFile, index.SummaryFile, index.PageFile, index.CSVFile) {
 		out = append(out, move{name, filepath.Join(shelf, name)})
 	}
 	r.Index.Settle()

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"os"
+	"path/filepath"
 	"slices"
 	"time"
 
@@ -141,7 +142,8 @@ func outcome(c *index.Cell, run series.Run, err error) *index.Outcome {
 		o = index.Crashed("The run "+none.Why+".", none.Last)
 	} else {
 		o = index.Judge(c, run.Summary)
-		o.Report = true
+		_, err := os.Stat(filepath.Join(run.Dir, results.ReportFile))
+		o.Report = err == nil
 	}
 	o.Started, o.Took = run.Began.Round(time.Millisecond), seconds(run.Took)
 	return o
