@@ -13,6 +13,8 @@ FLAGS   ?= --number-clients 2 --duration 30s
 # costs a tenth of a first build, so it is compiled only if the linker keeps it, as with make build LDFLAGS=.
 NO_DWARF = -gcflags=all=-dwarf=false
 export CGO_ENABLED := 0
+# A clone may lie inside another project's workspace, such as etcd's.
+export GOWORK := off
 export GOFLAGS := -trimpath $(if $(filter -w,$(value LDFLAGS)),$(NO_DWARF)) $(filter-out -trimpath $(NO_DWARF),$(GOFLAGS))
 
 .DEFAULT_GOAL := help
@@ -64,7 +66,7 @@ lint: ## run gofmt, ShellCheck, go vet and staticcheck
 OWNER    = $(shell [ -z "$$SUDO_UID" ] || [ "$$(id -u)" != 0 ] || [ -O . ] || stat -c %u .)
 AS_OWNER = $(if $(OWNER),setpriv --reuid $(OWNER) --regid $(shell stat -c %g .) --init-groups \
 	env HOME="$(shell getent passwd $(OWNER) | cut -d : -f 6)")
-HAS_GO   = $(shell $(AS_OWNER) $(GO) list -m 2>/dev/null || true)
+HAS_GO   = $(shell GOWORK=off $(AS_OWNER) $(GO) list -m 2>/dev/null || true)
 
 PREFIX ?= /usr/local
 .PHONY: install

@@ -98,11 +98,14 @@ runs:
       shell: bash
       env:
         CGO_ENABLED: "0"
+        # The caller's settings are for its own module. An empty GOFLAGS would fall back to that of go env -w.
+        GOFLAGS: -trimpath -gcflags=all=-dwarf=false
+        GOWORK: "off"
         GOTOOLCHAIN: auto # the job's Go fetches the version that reckon needs
         RECKON: ${{ steps.prepare.outputs.reckon }}
         RELEASE: ${{ steps.prepare.outputs.release }}
       run: >-
-        go build -C "$GITHUB_ACTION_PATH" -trimpath -o "$RECKON"
+        go build -C "$GITHUB_ACTION_PATH" -o "$RECKON"
         -ldflags "-s -w -X github.com/reckon-bench/reckon/results/provenance.Release=$RELEASE" ./cmd/reckon
 
     - name: Cache reckon # now, because a job that fails saves no cache at its end

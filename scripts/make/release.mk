@@ -4,7 +4,7 @@ bin/NOTICES: go.mod scripts/release/notices $(wildcard topologies/regions*.csv)
 	mkdir -p bin && GO='$(GO)' scripts/release/notices >$@.part && mv $@.part $@
 
 PORTABLE = ./reckon ./reckon/history ./reckon/seed ./reckon/flags ./reckon/stats ./reckon/link ./reckon/check ./reckon/plan ./reckon/preview ./reckon/expect ./reckon/internal/clusterstate ./reckon/internal/nemesis ./reckon/internal/load
-PORTABLE += $(filter-out %/simulate %/atlas,$(shell $(GO) list ./reckon/sim/...)) # its commands also start real clusters
+PORTABLE += $(filter-out %/simulate %/atlas,$(shell GOWORK=off $(GO) list ./reckon/sim/...)) # its commands also start real clusters
 PORTABLE += $(addprefix ./workloads/data/,draw stream tree trace damage expect) $(addprefix ./workloads/internal/data/,codec config serve remote)
 .PHONY: cross
 cross: ## build for other architectures and operating systems
