@@ -43,6 +43,9 @@ func Print(out io.Writer, dir *campaign.Dir) error {
 	if retries := retriesToRepeat(x); retries > 0 {
 		fmt.Fprintf(out, "\nto repeat what is inconclusive: %s --retry-harness %d\n", resume, retries)
 	}
+	if b := x.Baseline; b != nil && b.AcceptCommand != "" {
+		fmt.Fprintf(out, "\nto accept the change: %s\n", b.AcceptCommand)
+	}
 	fmt.Fprintf(out, "\nreport: %s\n", screen.ReportPath(dir.Report()))
 	for _, name := range x.Figures {
 		if !slices.Contains(x.Hidden, name) {

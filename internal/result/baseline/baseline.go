@@ -1,12 +1,3 @@
-// Package baseline compares each configuration of a matrix with its results in earlier matrices, which it calls nights.
-//
-// Each measure of each configuration is a series of its own. A night's index records which series were worse or
-// better, and series.go decides from that which results are the baseline. wait.go joins nights that have too few runs.
-//
-// The baseline is moved by the minimum change, and two rank tests follow. The coarse one compares all runs, but ranks
-// the hits of a random target on the leader separately. The fine one compares runs whose fault hit the same role; if
-// the nodes differ, the leader and the target must match too. The stronger test decides, and is corrected for the
-// configurations that test the same measure. After a flagged night, the next one is tested without that correction.
 package baseline
 
 import (
@@ -52,15 +43,16 @@ func (c *comparer) compare(cells []*matrix.Cell) error {
 		thresholds[cell.Name] = cell.Limits()
 	}
 	var all []*series
-	for _, g := range c.current.Groups() {
-		if g.Cells[0].State == index.NotRun {
+	c.noteRemoved()
+	for _, now := range c.current.resultsInOrder() {
+		first := now.Cells[0]
+		if first.State == index.NotRun {
 			continue
 		}
-		now := c.current.resultNamed(g.Name, g.Cells[0].Words)
 		earlier := c.history(now)
 		c.load(now)
 		runs := c.sampleRuns(now, earlier)
-		tests, err := c.testsOf(g.Cells[0].Cell, runs, thresholds[g.Cells[0].Name])
+		tests, err := c.testsOf(first.Cell, runs, thresholds[first.Name])
 		if err != nil {
 			return err
 		}

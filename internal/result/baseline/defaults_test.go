@@ -205,6 +205,7 @@ func TestANightWithARegressionBeginsNoBaseline(t *testing.T) {
 	}
 	nights := letters{'o': onlyReportsErrors, 'O': together(onlyReportsErrors, slowDisk), 'e': errorsAt(7.4)}
 	story{"only p99 is repaired", limits("p99 < 9s"), "ooooOe", nights, "000011", ""}.check(&nightly{TB: t, seed: 1})
+	story{"a green night follows", limits("p99 < 9s"), "ooooOge", nights, "0000101", ""}.check(&nightly{TB: t, seed: 1})
 }
 
 func TestARegressionThatAReleaseGatedOutlastsTheNextUpgrade(t *testing.T) {

@@ -51,6 +51,14 @@ func (n *night) assignChanges() {
 	}
 }
 
+// resultsInOrder returns the night's results in the order of its file.
+func (n *night) resultsInOrder() (all []*result) {
+	for _, g := range n.Groups() {
+		all = append(all, n.resultNamed(g.Name, g.Cells[0].Words))
+	}
+	return all
+}
+
 // resultNamed returns the result of one of the night's own configurations.
 func (n *night) resultNamed(name string, words parts.Words) *result {
 	all := n.results[withoutAliases(words)]

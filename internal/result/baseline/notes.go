@@ -2,6 +2,7 @@ package baseline
 
 import (
 	"fmt"
+	"path/filepath"
 	"slices"
 
 	"github.com/reckon-bench/reckon/results"
@@ -20,6 +21,33 @@ func (c *comparer) note(text, subject string) {
 		i, c.remarks = len(c.remarks), append(c.remarks, remark{text, subject, map[string]bool{}})
 	}
 	c.remarks[i].subjects[subject] = true
+}
+
+// noteRemoved names the configurations that the last night of the same file had, and the current one lacks. Removing
+// a configuration ends its regression too. A shard always lacks some.
+func (c *comparer) noteRemoved() {
+	if c.current.Shard.Of > 1 {
+		return
+	}
+	for _, last := range slices.Backward(c.earlier) {
+		if last.Shard.Of > 1 || filepath.Base(last.File) != filepath.Base(c.current.File) {
+			continue
+		}
+		continued := map[*result]bool{}
+		for _, now := range c.current.resultsInOrder() {
+			continued[last.matchingResult(now)] = true
+		}
+		for _, r := range last.resultsInOrder() {
+			switch {
+			case continued[r]:
+			case r.hasRegression():
+				c.note("No longer in the matrix, after a regression in the last night", r.Name)
+			default:
+				c.note("No longer in the matrix", r.Name)
+			}
+		}
+		return
+	}
 }
 
 // noteUntested says why a gated series could not be tested, if so.

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/reckon-bench/reckon/internal/syntax/wording"
+	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/compare"
 	"github.com/reckon-bench/reckon/results/matrix/index"
 	"github.com/reckon-bench/reckon/results/measure"
@@ -54,6 +55,21 @@ func (c *comparer) record(all []*series, comparison *compare.Comparison) {
 	}
 	c.recordNights(all, regressed)
 	c.recordNotes(all, comparison)
+	if c.Gate && len(regressed) > 0 {
+		c.AcceptCommand = c.acceptCommand()
+	}
+}
+
+// acceptCommand returns the command that repeats the comparison with --accept.
+func (c *comparer) acceptCommand() string {
+	args := []string{"reckon matrix --resume", results.Quote(c.current.dir), "--baseline", results.Quote(c.Dir)}
+	for _, name := range c.Measures {
+		args = append(args, "--measure", results.Quote(name))
+	}
+	if c.MinChangeGiven {
+		args = append(args, fmt.Sprintf("--min-change %.6g%%", 100*c.MinChange))
+	}
+	return strings.Join(append(args, "--accept"), " ")
 }
 
 func (c *comparer) newChange(s *series, r compare.CellResult, comparison *compare.Comparison, gain bool) index.Change {

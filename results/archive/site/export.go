@@ -36,9 +36,10 @@ func (s *Site) Export(out string, records bool) error {
 	matrices := newSheet("Matrices", "matrices", true)
 	matrices.Matrices, matrices.Measure = x.Matrices, list.Measure
 	all := map[string]*sheet{list.Links.Runs: list, list.Links.Matrices: matrices}
+	h := historiesOf(x)
 	for _, m := range followed(x.Runs) {
 		p := newSheet("Over time", "trends", true)
-		p.trends(x, archive.Query{}, m)
+		p.trends(x, h, archive.Query{}, m)
 		all[p.Links.Trends(m)] = p
 	}
 	for name, p := range all {

@@ -42,7 +42,7 @@ func (s *Site) Handler() http.Handler {
 			x, err = x.With(m.Name)
 		}
 		if err == nil {
-			p.trends(x, q, m)
+			p.trends(x, historiesOf(x), q, m)
 		}
 		return err
 	}))

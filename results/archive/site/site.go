@@ -246,15 +246,17 @@ func numbers(values []float64) string {
 // trendsShown is how many configurations one page shows.
 const trendsShown = 60
 
-func (s *sheet) trends(x *archive.Index, q archive.Query, m measure.Measure) {
+func (s *sheet) trends(x *archive.Index, h histories, q archive.Query, m measure.Measure) {
 	s.Measure, s.Measures = m, followed(x.Runs)
-	chosen := q.Select(x.Runs)
+	chosen := h.follow(q.Select(x.Runs))
 	slices.SortStableFunc(chosen, func(a, b *archive.Run) int { return b.Started.Compare(a.Started) })
 	series := archive.SeriesOf(chosen, m)
 	s.All, s.More = len(series), max(0, len(series)-trendsShown)
 	var names []string
 	for _, one := range series[:len(series)-s.More] {
-		s.Trends = append(s.Trends, s.panel(one))
+		p := s.panel(one)
+		p.Edits = h.edits(one)
+		s.Trends = append(s.Trends, p)
 		names = append(names, one.Configuration)
 	}
 	common, short := usual(names)

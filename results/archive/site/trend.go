@@ -24,6 +24,7 @@ import (
 type panel struct {
 	Title, Said string
 	Changes     []change
+	Edits       []change // of the flags
 	SVG         template.HTML
 }
 

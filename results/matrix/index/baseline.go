@@ -39,6 +39,8 @@ type Baseline struct {
 	WithoutHistory int `json:"without_history,omitempty"`
 	// Needed lists the earlier matrices that the next comparison needs, by their paths below Dir.
 	Needed []string `json:"needed,omitzero"`
+	// AcceptCommand makes this result the new normal. It is set if a change has stopped the gate.
+	AcceptCommand string `json:"accept_command,omitempty"`
 }
 
 // A ChangeState is the outcome of testing one measure. It is empty in the matrices of older releases.

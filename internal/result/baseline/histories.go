@@ -1,0 +1,63 @@
+package baseline
+
+import (
+	"path"
+	"path/filepath"
+	"slices"
+
+	"github.com/reckon-bench/reckon/results/archive"
+	"github.com/reckon-bench/reckon/results/matrix/index"
+)
+
+// A Place is where the gate puts a run among the nights.
+type Place struct {
+	// Latest has the runs of the newest night in the same history. Their flags differ from the run's after an edit.
+	Latest []string
+	Failed bool // the gate failed the run's configuration in its night
+}
+
+// Histories returns the place of each run in the archive's matrices. All paths are relative to the archive's root.
+// Only a night that was compared with a baseline continues the histories of earlier ones.
+func Histories(x *archive.Index) map[string]Place {
+	if !slices.ContainsFunc(x.Matrices, func(m *archive.Matrix) bool { return m.Gated != "" }) {
+		return nil
+	}
+	places := map[string]Place{}
+	var heads []*result // the latest result of each history, the newest first
+	for _, m := range x.Matrices {
+		dir := filepath.Join(x.Root, m.Path)
+		stored, err := readIndex(dir)
+		if err != nil { // its runs keep their own configurations
+			continue
+		}
+		n := newNight(dir, stored)
+		n.path = m.Path
+		headOf := map[*result]*result{}
+		for _, head := range heads {
+			if r := n.matchingResult(head); r != nil && headOf[r] == nil && n.Simulated == head.night.Simulated {
+				headOf[r] = head
+			}
+		}
+		for _, r := range n.resultsInOrder() {
+			head := headOf[r]
+			if head == nil {
+				head = r
+			}
+			if head == r && n.Baseline != nil {
+				heads = append(heads, r)
+			}
+			place := Place{Latest: head.runPaths(), Failed: r.hasRegression() && n.Baseline.Gate}
+			for _, run := range r.runPaths() {
+				places[run] = place
+			}
+		}
+	}
+	return places
+}
+
+func (r *result) runPaths() (paths []string) {
+	for _, c := range r.Cells {
+		paths = append(paths, path.Join(r.night.path, index.CellsDir, c.Name))
+	}
+	return paths
+}
