@@ -1,5 +1,6 @@
 # 17 cells of examples/matrix.yaml in 4 pods of an Indexed Job:
 #
+#   kubectl delete job reckon-matrix reckon-matrix-merge --ignore-not-found --cascade=foreground
 #   reckon matrix examples/matrix.yaml --submit kubernetes --shards 4 | kubectl apply -f -
 #   kubectl wait --for=jsonpath='{.status.conditions[-1:].type}' --timeout=2h job/reckon-matrix
 #   kubectl patch job/reckon-matrix-merge -p '{"spec": {"suspend": false}}'
@@ -7,6 +8,9 @@
 # All pods mount one volume, in which each shard has a directory; the second job joins them in /runs/whole. The status of
 # a pod is that of its worst cell: 1, 3 and 4 are results, and are not tried again. A pod that was lost is, and repeats no
 # finished cell.
+#
+# A new job resumes an unfinished matrix, if its file, tag, seed and programs are the same. Otherwise it starts a new
+# one, and the old results move to /runs/earlier.
 apiVersion: v1
 kind: ConfigMap
 metadata:
@@ -77,6 +81,9 @@ spec:
           args: [matrix, /matrix/matrix.yaml, --resume, /runs/shard-$(JOB_COMPLETION_INDEX), --work-dir, /work]
           env:
             - {name: JOB_COMPLETIONS, value: "4"}
+            - name: JOB_UID
+              valueFrom: {fieldRef: {fieldPath: "metadata.labels['batch.kubernetes.io/controller-uid']"}}
+            - {name: RECKON_SUBMISSION, value: "b4d5dc9c161b51f5-$(JOB_UID)"}
           resources: # a cell keeps two cores busy, and measures nothing where others use them
             requests: {cpu: "2", memory: 2Gi}
             limits: {cpu: "2", memory: 4Gi}
@@ -111,6 +118,8 @@ spec:
         - name: reckon
           image: reckon
           args: [merge, /runs/shard-0, /runs/shard-1, /runs/shard-2, /runs/shard-3, --output, /runs/whole]
+          env:
+            - {name: RECKON_SUBMISSION, value: "b4d5dc9c161b51f5-"}
           volumeMounts:
             - {name: runs, mountPath: /runs}
       volumes:

@@ -5,8 +5,10 @@
 #
 # RUNS is a directory that all machines see, as they do this one and reckon. Cells run on the disk of their machine, in
 # $TMPDIR or /tmp, and their records are copied to RUNS. A cell keeps two cores busy, and measures nothing where others
-# use them. What a lost machine left unfinished is run again by running this again: finished cells are not repeated. The
-# job that joins the shards fails where one is missing, and where a cell is not valid.
+# use them. The job that joins the shards fails if one is missing, or if a cell is not valid.
+#
+# Running this again resumes an unfinished matrix, if its file, tag, seed and programs are the same. Otherwise it starts
+# a new one, and the old results move to $RUNS/earlier.
 set -eu
 command -v sbatch >/dev/null || { echo "there is no sbatch here: run this where jobs are submitted to Slurm" >&2; exit 2; }
 # quoted makes one word of its argument for the shell of a job.
@@ -20,18 +22,21 @@ logs=$(printf %s "$runs" | sed 's/%/%%/g') # Slurm fills in %a
 most=$(scontrol show config 2>/dev/null | sed -n 's/^MaxArraySize *= *//p')
 most=$((${most:-1001} - 1))
 [ $most -gt 0 ] || { echo "this Slurm takes no arrays of jobs (MaxArraySize)" >&2; exit 2; }
+# The jobs of an earlier submission may still be using RUNS.
+earlier=$(squeue --noheader --user="$(id -u)" --name=reckon-matrix-merge --format=:%i 2>/dev/null | tr -d '\n')
+submission=RECKON_SUBMISSION=b4d5dc9c161b51f5-$(date +%s)-$$-slurm
 jobs='' first=0 from=''
 while [ $first -lt 4 ]; do
 	tasks=$((4 - first))
 	[ $tasks -le $most ] || tasks=$most
 	shard="\$((SLURM_ARRAY_TASK_ID + $first))"
 	jobs=$jobs:$(sbatch --parsable --job-name=reckon-matrix --array="${SHARDS:-1-$tasks}" --ntasks=1 --cpus-per-task=2 --exclusive --requeue \
-		--output="$logs/shard-$from%a.log" --open-mode=append \
-		--wrap="exec reckon matrix $file --shard $shard/4 --work-dir \"\${TMPDIR:-/tmp}\" --resume $to/shard-$shard")
+		--output="$logs/shard-$from%a.log" --open-mode=append ${earlier:+"--dependency=afterany$earlier"} \
+		--wrap="exec env $submission reckon matrix $file --shard $shard/4 --work-dir \"\${TMPDIR:-/tmp}\" --resume $to/shard-$shard")
 	[ -z "${SHARDS:-}" ] || break
 	first=$((first + tasks))
 	from=$first+
 done
 joined=$(sbatch --parsable --job-name=reckon-matrix-merge --dependency="afterany$jobs" --ntasks=1 --output="$logs/merge.log" \
-	--wrap="rm -rf $to/whole && exec reckon merge $to/shard-*/ --output $to/whole")
+	--wrap="exec env $submission reckon merge $to/shard-*/ --output $to/whole")
 echo "array job ${jobs#:}, then job $joined: $runs/whole/index.html"

@@ -204,6 +204,9 @@ func (m *matrixCall) run(args []string) error {
 		return err
 	}
 	heap.Pace(judge.Garbage) // otherwise a large index would take twice its size
+	if err := m.joinSubmission(args); err != nil {
+		return err
+	}
 	switch {
 	case m.isResuming(args):
 		return m.resumeMatrix(args)
@@ -213,13 +216,9 @@ func (m *matrixCall) run(args []string) error {
 		return fmt.Errorf("matrix wants one file, for example: "+
 			"reckon matrix examples/matrix.yaml (reckon matrix --example prints it; %s has more)", manual.Examples)
 	}
-	f, err := matrix.Read(args[0])
+	f, err := m.readFile(args[0])
 	if err != nil {
 		return err
-	}
-	f.Simulated = m.simulate
-	if m.seed != nil {
-		f.Seed = *m.seed
 	}
 	cells, err := planCells(f)
 	if err == nil {
@@ -273,10 +272,20 @@ func (m *matrixCall) run(args []string) error {
 	dir.Index.SafeCells = m.safeCells
 	dir.Index.Tag, dir.Index.Baseline, dir.Index.FailOnWarning = m.tag, m.request, m.earlier.failOn == "warning"
 	dir.Index.Notes = append(dir.Index.Notes, warnings...)
-	if err := dir.Write(); err != nil { // a job that is killed still has a page, and resumes with these flags
-		return err
-	}
 	return Run(dir, m.Options, m.runner)
+}
+
+// readFile reads the file of a new matrix, and applies --simulate and --seed.
+func (m *matrixCall) readFile(path string) (*matrix.File, error) {
+	f, err := matrix.Read(path)
+	if err != nil {
+		return nil, err
+	}
+	f.Simulated = m.simulate
+	if m.seed != nil {
+		f.Seed = *m.seed
+	}
+	return f, nil
 }
 
 // thresholdWarnings returns the warnings about the thresholds of the planned cells, each once.

@@ -52,6 +52,9 @@ the cluster's revisions show how they differ.`,
 				}
 				return joinObservations(out, args)
 			}
+			if err := checkSubmissionBegan(out); err != nil {
+				return err
+			}
 			if request != nil {
 				first, err := campaign.Open(args[0])
 				if err == nil {

@@ -83,7 +83,14 @@ func checkSimulable(f *matrix.File, cells []*matrix.Cell) error {
 
 // Location returns runs/matrix-TIME, with a number appended where that is taken.
 func Location() string {
-	base := filepath.Join("runs", "matrix-"+time.Now().Format("20060102-150405"))
+	return unusedPath(filepath.Join("runs", "matrix-"+time.Now().Format(timeInName)))
+}
+
+// timeInName is the layout of a time in the name of a directory.
+const timeInName = "20060102-150405"
+
+// unusedPath returns base, with a number appended if that exists.
+func unusedPath(base string) string {
 	path := base
 	for i := 2; i < 100; i++ {
 		if _, err := os.Lstat(path); err != nil {

@@ -84,6 +84,12 @@ func (m *matrixCall) checkResumeFlags(x *index.Index, isEdited bool) error {
 		return fmt.Errorf("--resume %s: it was begun with seed %d and tag %q; leave out --seed and --tag",
 			m.resume, x.Seed, x.Tag)
 	case m.shard == "":
+		// Only a job that has a part of its own can mistake another part for it.
+		asked, from, ok, _ := matrix.ShardFromEnvironment(os.Getenv)
+		if ok && asked.Of > 1 && x.Shard.Of > 1 && asked != x.Shard {
+			return fmt.Errorf("--resume %s: it is shard %s, but %s asks for %s; "+
+				"give each job its own directory, or add --shard %[2]s", m.resume, x.Shard, from, asked)
+		}
 		return nil
 	}
 	asked, err := matrix.AskedShard(m.shard, os.Getenv, os.Stderr)

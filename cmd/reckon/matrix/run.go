@@ -58,9 +58,10 @@ func Run(dir *campaign.Dir, o campaign.Options, runner Runner) error {
 			"and what one does shows in the latencies of another (a cell keeps %d busy; at most --jobs %d here)\n",
 			o.Jobs, cores, coresPerCell, max(1, cores/coresPerCell))
 	}
-	if runner.KeepData {
-		dir.Index.KeepData = true
-		if err := dir.Write(); err != nil { // now, because reckon may be killed during its first cell
+	dir.Index.KeepData = dir.Index.KeepData || runner.KeepData
+	// If reckon is killed, the reports must say that cells are unfinished, and a resume must find the flags.
+	if runner.KeepData || dir.Index.Unfinished > 0 {
+		if err := dir.Write(); err != nil {
 			return exit.Harness(err)
 		}
 	}

@@ -12,6 +12,7 @@ import (
 	"sync"
 	"text/template"
 
+	"github.com/cespare/xxhash/v2"
 	"go.yaml.in/yaml/v3"
 
 	"github.com/reckon-bench/reckon/internal/syntax/wording"
@@ -68,8 +69,13 @@ func (j submission) write(w io.Writer, f *matrix.File, cells int) error {
 	}
 	return t.Execute(w, map[string]any{
 		"File": f.Name, "Text": string(decoded), "Name": jobName(f.Name), "Shards": j.Shards, "Cells": cells,
-		"Flags": j.Flags, "Carried": embedded,
+		"Flags": j.Flags, "Carried": embedded, "Digest": j.digest(f),
 	})
+}
+
+// digest identifies what the job runs. It begins the ID of each of its submissions.
+func (j submission) digest(f *matrix.File) string {
+	return fmt.Sprintf("%016x", xxhash.Sum64String(fmt.Sprint(f.Sum(), j.Shards, j.Flags)))
 }
 
 var nonAlphanumeric = regexp.MustCompile(`[^a-z0-9]+`)

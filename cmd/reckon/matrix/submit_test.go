@@ -35,6 +35,7 @@ echo >>"$ASKED"
 [ "$1" != matrix ] || for a; do last=$a; done
 [ "$1" != matrix ] || mkdir -p "$last"
 `,
+	"squeue":   "#!/bin/sh\n",
 	"scontrol": "#!/bin/sh\necho 'MaxArraySize            = 1001'\n",
 }
 

@@ -1,0 +1,34 @@
+package matrix
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/reckon-bench/reckon/results/matrix"
+	"github.com/reckon-bench/reckon/results/matrix/campaign"
+	"github.com/reckon-bench/reckon/results/matrix/index"
+)
+
+func TestAResumeReplacesGreenReportsBeforeItsFirstCell(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "m")
+	plantShard(t, path, matrix.Shard{}, 4, "")
+	d, err := campaign.Resume(path)
+	must(t, err)
+	must(t, d.Write())
+	must(t, os.RemoveAll(d.Path(index.CellsDir, d.Index.Cells[0].Name)))
+	d, err = campaign.Resume(path)
+	must(t, err)
+	// The session ends before its first cell, as if it was killed: it cannot set a crashed run aside.
+	must(t, os.WriteFile(d.Path(index.AsideDir), nil, 0o666))
+	d.Index.Cells[1].Outcome = index.Crashed("It was killed.", nil)
+	if err := Run(d, campaign.Options{Jobs: 1, RetryHarness: 1}, Runner{}); err == nil {
+		t.Fatal("the session did not end early")
+	}
+	summary, err := os.ReadFile(d.Path(index.SummaryFile))
+	must(t, err)
+	if strings.Contains(string(summary), "reckon matrix: VALID") {
+		t.Errorf("the summary is still green:\n%s", summary)
+	}
+}
