@@ -10,6 +10,15 @@
 // machine that drifts (it warms up, a neighbour becomes busy) does not show as a difference between
 // two columns.
 //
+// Adding cells does not change the seeds of the others. Unless the file sets a leader, the nodes lead in turn, and
+// each repeat has the same first leader in every row. With blocks and three nodes, a random target is the leader in
+// one of three repeats.
+//
+// A fault from "all" or "others" is left out if it fits no combination; if it fits only some, the file must exclude the
+// rest. With trials, those that plant damage are expected to fail. A flag that no cell takes is an error. A cell is not
+// run if its links are too slow for a leader or for reckon's clients, or if it has one node and balances to a follower.
+// The file is refused if a threshold, an expectation or a gate applies to such a cell.
+//
 // Below it, package index holds the outcomes of cells, package report renders an index for people
 // and for CI, and package campaign runs the cells and keeps the matrix's directory.
 package matrix

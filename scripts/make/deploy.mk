@@ -44,7 +44,7 @@ test-slurm: build ## run a sharded matrix on a real Slurm
 	scripts/ci/test-slurm
 
 .PHONY: test-manifests
-test-manifests: ## check deploy/, the workflows and action.yml
+test-manifests: build ## check deploy/, the workflows, action.yml and the CI recipes
 	cd deploy/test && $(GO) test -count 1 -skip '^TestServerTakesThem$$' .
 
 .PHONY: test-apiserver

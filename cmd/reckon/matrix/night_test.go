@@ -112,7 +112,8 @@ func TestASubmissionResumesOnlyTheSameUnfinishedNight(t *testing.T) {
 		left := append(namesIn(root, "shard-*"), namesIn(root, wholeDir)...)
 		earlier := namesIn(root, earlierDir, "*", "*")
 		if !slices.Equal(left, wantLeft) || !slices.Equal(earlier, wantEarlier) {
-			t.Errorf("%s: got %q in place and %q earlier, want %q and %q", tc.name, left, earlier, wantLeft, wantEarlier)
+			t.Errorf("%s: got %q in place and %q earlier, want %q and %q",
+				tc.name, left, earlier, wantLeft, wantEarlier)
 		}
 	}
 }

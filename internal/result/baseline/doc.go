@@ -24,8 +24,8 @@
 //
 //   - First: there is no history. The night passes, and begins the baseline.
 //   - Good: no other state applies. The night passes, and joins the baseline.
-//   - Waiting: it is far worse, but has too few runs or a young baseline. It passes, and is tested with the next nights.
-//     It joins the baseline if a good night follows, unless the baseline is young.
+//   - Waiting: it is far worse, but has too few runs or a young baseline. It passes, and is tested with the next
+//     nights. It joins the baseline if a good night follows, unless the baseline is young.
 //   - Suspect: it would be failed or unknown without the correction. It passes, and stays out of the baseline.
 //   - Failed: it is significantly worse. The exit status is 1, and it stays out.
 //   - Starved: it would be failed or unknown, but only with runs that other work starved. The status is 3, and it stays

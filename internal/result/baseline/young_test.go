@@ -48,7 +48,9 @@ func TestAFarWorseNightNeverJoinsAYoungBaseline(t *testing.T) {
 				if tc.isOneSeed {
 					s.seed = 1
 				}
-				s.run = func(repeat int, r *archive.Record) { setOutage(r, 1000*outages[letter][repeat-1]+float64(s.seed)) }
+				s.run = func(repeat int, r *archive.Record) {
+					setOutage(r, 1000*outages[letter][repeat-1]+float64(s.seed))
+				}
 			})
 		}
 		if got := outageOfTarget(x); got.Runs[0] != tc.want {
@@ -83,7 +85,7 @@ func BenchmarkNightlyGateInTheFirstWeek(b *testing.B) {
 	for _, repeats := range []int{5, 3} {
 		for good := 1; good <= 3; good++ {
 			healthy, doubled := firstWeekRates(b, 200, good, repeats)
-			b.Logf("%d repeats, after %d good nights: %.1f %% of good nights fail, and %.1f %% of those with a doubling",
+			b.Logf("%d repeats, after %d good nights: %.1f %% of good nights fail, and %.1f %% of doubled ones",
 				repeats, good, healthy.percent(), doubled.percent())
 			if healthy.percent() > 1.5 {
 				b.Error("want at most 1.5 % of good nights")

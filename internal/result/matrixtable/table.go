@@ -1,5 +1,12 @@
 // Package matrixtable builds the table that answers a matrix's question. It has a row for each kind of run, and a
 // column for each setting that varies and each measure. The page, summary.md and the terminal show it.
+//
+// A single random target has separate rows for leader and follower. Under the fault majority, the leader counts as hit
+// if it is on the smaller side. Under bridge, it does unless it is the bridge.
+//
+// The median of the longest outage is that of the runs with an outage or a failover, and the median of the downtime is
+// that of the runs with any. Other columns use all runs. The share that missed the SLO uses the strictest of the runs'
+// SLOs, whereas a threshold on it uses each run's own.
 package matrixtable
 
 import (

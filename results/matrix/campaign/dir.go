@@ -5,6 +5,11 @@
 //	d, err := campaign.Create(path, file, cells, shard, version)   // or Resume(path)
 //	err = d.Run(ctx, campaign.Options{Start: ...})                  // index.json as cells end, the rest at the end
 //
+// A resumed matrix keeps the faults and defaults that it began with, even in a later version of reckon. Its relative
+// paths refer to the directory in which it began. A revision keeps the seeds of its runs, but may rename their
+// directories. It sets aside runs whose input files or programs have changed, and the older runs of a matrix that
+// mixes versions of the simulator.
+//
 // The package starts no process: Options.Start runs a cell.
 package campaign
 

@@ -32,7 +32,9 @@ func TestAFailedRunCountsWithoutItsReport(t *testing.T) {
 		{"valid", func(*results.Summary) {}, false},
 		{"unknown", func(s *results.Summary) { s.Verdict = results.StatusUnknown }, false},
 		{"invalid", func(s *results.Summary) { s.Verdict = results.StatusInvalid }, true},
-		{"a missed threshold", func(s *results.Summary) { s.Thresholds = []check.Result{{Verdict: check.Invalid}} }, true},
+		{"a missed threshold", func(s *results.Summary) {
+			s.Thresholds = []check.Result{{Verdict: check.Invalid}}
+		}, true},
 		{"a finding", func(s *results.Summary) {
 			s.Verdict, s.StoreFindings = results.StatusUnknown, []string{"no leader"}
 		}, true},
