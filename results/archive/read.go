@@ -102,6 +102,7 @@ func Read(dir string) (r Record, err error) {
 	if err == nil && s.Definitions != results.DefinitionsVersion {
 		s, r.Outdated = summary.Again(d) // if it fails, it returns the stored summary
 		measure.Record(&s, r.Summary.Thresholds)
+		r.markShortStall(s.Kibishii)
 	}
 	r.Summary.Outcome = measure.From(s)
 	r.Summary.Findings = s.Findings
