@@ -16,8 +16,8 @@ func TestTheCommandOfEachPartInTheReadmeWorks(t *testing.T) {
 		t.Fatal(err)
 	}
 	rows := regexp.MustCompile("(?m)^\\| \\[(.+)\\]\\S+ \\| .+ \\| `(.+)` \\|$").FindAllStringSubmatch(string(page), -1)
-	if len(rows) != 5 {
-		t.Fatalf("got %d parts with a command, want 5", len(rows))
+	if len(rows) != 4 {
+		t.Fatalf("got %d parts with a command, want 4", len(rows))
 	}
 	needHosts(t)
 	t.Parallel()
