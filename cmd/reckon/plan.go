@@ -90,7 +90,7 @@ func printPlan(cmd *cobra.Command, p *plan.Plan, _ localFlags) error {
 	for _, c := range append(p.Checks(), p.OptionalChecks()...) {
 		fmt.Fprintf(out, "  %s\n", c.Name)
 	}
-	if answers.AreRecorded(p) {
+	if p.Setting.HasTrees {
 		fmt.Fprintf(out, "  %s\n", answers.CheckName)
 	}
 	return nil

@@ -50,10 +50,10 @@ func (r *run) launchWorkers(ctx context.Context) (err error) {
 	return nil
 }
 
-// beginAnswers begins the record of the store's answers to Kibishii's workers, if the run keeps one.
+// beginAnswers begins the record of the store's answers to Kibishii's workers, if the run has them.
 func (r *run) beginAnswers() error {
 	dir, hasDirectory := r.journal.Recorder.(directoryRecorder)
-	if !hasDirectory || !answers.AreRecorded(r.plan) {
+	if !hasDirectory || !r.plan.Setting.HasTrees {
 		return nil
 	}
 	file, err := os.Create(dir.Path(answers.File))

@@ -15,15 +15,10 @@ import (
 	"time"
 
 	"github.com/reckon-bench/reckon/reckon/history"
-	"github.com/reckon-bench/reckon/reckon/plan"
 )
 
 // File is the name of the record in a run's directory. It has a frame, a line for each answer, and another frame.
 const File = "answers.jsonl"
-
-// AreRecorded reports whether a run of the plan records answers. A run from a user's snapshot does not: the answers
-// could show the user's keys, and its history leaves out those of the workers.
-func AreRecorded(p *plan.Plan) bool { return p.Setting.HasTrees && !p.HasUserData() }
 
 // formatVersion is the version of the record.
 const formatVersion = 1
