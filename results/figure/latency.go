@@ -8,6 +8,7 @@ import (
 	"gonum.org/v1/plot/plotter"
 	"gonum.org/v1/plot/vg/draw"
 
+	"github.com/reckon-bench/reckon/internal/result/window"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/stats"
 	"github.com/reckon-bench/reckon/results/canvas"
@@ -43,25 +44,15 @@ func (v *view) latencySamples() (
 	return windows, missing, acked, unanswered
 }
 
-// latencyLines returns the median and the p99 of each window. Where most operations were unanswered, the few answers
-// could make a failing store look fast. Such a window has no median, and a p99 only if that is above the usual one.
+// latencyLines returns the median and the p99 of each window, without those that would flatter a failing store.
 func (v *view) latencyLines(windows [][]time.Duration, missing []int) (p50, p99 canvas.Steps) {
 	p50, p99 = v.quantileLines(windows)
-	var answered []float64 // the p99 of the other windows
+	answers := make([]window.Answers, len(windows))
 	for i, w := range windows {
-		if len(w) > 0 && missing[i] <= len(w) {
-			answered = append(answered, p99.Values[i])
-		}
+		answers[i] = window.Answers{Served: len(w), Unanswered: missing[i]}
 	}
-	usual := stats.Median(answered)
-	for i, w := range windows {
-		if missing[i] > len(w) {
-			p50.Values[i] = math.NaN()
-			if !(p99.Values[i] > usual) {
-				p99.Values[i] = math.NaN()
-			}
-		}
-	}
+	window.HideFlattering(p50.Values, answers, false)
+	window.HideFlattering(p99.Values, answers, true)
 	return p50, p99
 }
 
