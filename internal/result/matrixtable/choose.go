@@ -89,7 +89,7 @@ func chooseMeasures(x *index.Index, figures []plotspec.Spec, dir string) ([]Meas
 func hidesOutageOfAll(runs []*index.Cell) bool {
 	isOfAll := func(d results.Downtime) bool { return d.Scope == results.OfAll }
 	return slices.ContainsFunc(runs, func(c *index.Cell) bool {
-		return c.Conclusive() && headlineOutage(c).isPartial && slices.ContainsFunc(c.Findings().ClientOutages(), isOfAll)
+		return IsDrawn(c) && headlineOutage(c).isPartial && slices.ContainsFunc(c.Findings().ClientOutages(), isOfAll)
 	})
 }
 

@@ -15,6 +15,12 @@ import (
 	"github.com/reckon-bench/reckon/results/matrix/index"
 )
 
+// IsDrawn reports whether figures and the table show the run's numbers. Unlike a gate, they also take a run whose
+// verdict is unknown, such as one that did not recover, because leaving it out would flatter the system.
+func IsDrawn(c *index.Cell) bool {
+	return !lacksMetrics(c) && !c.Outcome.Uncounted && c.Outcome.Run != results.StatusHarness
+}
+
 // FigureCells returns what figures need to know about the cells of the matrix in dir.
 func FigureCells(x *index.Index, dir string) (all []plotspec.Cell) {
 	dir, _ = filepath.Abs(filepath.Join(dir, index.CellsDir)) // it fails only if the runs cannot be read either

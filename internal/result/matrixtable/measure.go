@@ -179,7 +179,7 @@ func (m Measure) Summarize(g *index.Group) Entry {
 		return Entry{Text: amount.Count(n.Passed) + " of " + amount.Count(n.Passed+n.Failed+n.Damaged+n.Incomplete)}
 	}
 	if !m.isViolation && m.Name != appExits {
-		return m.median(slices.DeleteFunc(slices.Clone(g.Cells), func(c *index.Cell) bool { return !c.Conclusive() }))
+		return m.median(slices.DeleteFunc(slices.Clone(g.Cells), func(c *index.Cell) bool { return !IsDrawn(c) }))
 	}
 	switch total := g.Total(m.Name); { // a median would hide what happened in one repeat
 	case math.IsNaN(total):

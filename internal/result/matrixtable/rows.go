@@ -38,7 +38,7 @@ func (s Section) String() string { return strings.TrimSpace(s.Topology + " " + s
 // roleHit returns the role that the run's fault hit. One role does not describe several targets.
 func roleHit(c *index.Cell) Role {
 	switch {
-	case !c.Conclusive() || c.Outcome.HitLeader == nil || c.Outcome.Injections-c.Outcome.LaterCuts > 1:
+	case !IsDrawn(c) || c.Outcome.HitLeader == nil || c.Outcome.Injections-c.Outcome.LaterCuts > 1:
 		return unknownRole
 	case *c.Outcome.HitLeader:
 		return leader

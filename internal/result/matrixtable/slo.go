@@ -11,7 +11,6 @@ import (
 
 	"github.com/reckon-bench/reckon/internal/plotspec"
 	"github.com/reckon-bench/reckon/reckon/amount"
-	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/archive"
 	"github.com/reckon-bench/reckon/results/matrix"
 	"github.com/reckon-bench/reckon/results/matrix/index"
@@ -55,9 +54,7 @@ func dependsOnSLO(m measure.Measure) bool { return m.ByLimit && m.Name != measur
 func ownSLO(c *index.Cell) float64 { return c.Outcome.Metrics.Value(measure.SLO) }
 
 // hasSLO reports whether the run has a limit, and measurements that figures draw.
-func hasSLO(c *index.Cell) bool {
-	return !lacksMetrics(c) && !c.Outcome.Uncounted && c.Outcome.Run != results.StatusHarness && ownSLO(c) > 0
-}
+func hasSLO(c *index.Cell) bool { return IsDrawn(c) && ownSLO(c) > 0 }
 
 // shareSLO returns the SLO of the matrix in dir. It sets Outcome.AtCommonSLO of the runs that had another.
 func shareSLO(x *index.Index, shown []Measure, dir string) (s SLO) {

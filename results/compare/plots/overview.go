@@ -133,7 +133,7 @@ func (o *overview) runNotes() (notes []string) {
 	var left index.Group
 	for _, g := range o.table.Configurations[o.first:o.end] {
 		repeats = append(repeats, len(g.Cells))
-		left.Cells = append(left.Cells, slices.DeleteFunc(slices.Clone(g.Cells), (*index.Cell).Conclusive)...)
+		left.Cells = append(left.Cells, slices.DeleteFunc(slices.Clone(g.Cells), matrixtable.IsDrawn)...)
 	}
 	notes = []string{"Each row is one run."}
 	if slices.Max(repeats) > 1 {

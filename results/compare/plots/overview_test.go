@@ -121,3 +121,35 @@ func TestOverviewHasTheStallAndAHiddenOutageOfAll(t *testing.T) {
 		t.Errorf("got %d lines of CSV, want %d", got, want)
 	}
 }
+
+func TestOverviewIncludesARunThatDidNotRecover(t *testing.T) {
+	for verdict, want := range map[results.Status]string{
+		results.StatusUnknown: ",p50,ms,20,10 20 900,", results.StatusHarness: ",p50,ms,15,10 20,",
+	} {
+		x := &index.Index{Cells: index.Cells([]*study.Cell{{Label: "a"}, {Label: "a"}, {Label: "a"}, {Label: "b"}})}
+		for i, c := range x.Cells {
+			s := results.Summary{Verdict: results.StatusValid, Ops: results.Ops{Offered: 900, OK: 900}, LoadEnd: 9}
+			s.Throughput.Offered = 100
+			s.Latency.All = &results.Quantiles{N: 900, P50: []float64{10, 20, 900, 5}[i], P99: 1000}
+			if i == 2 {
+				s.Verdict = verdict
+			}
+			c.State = index.Finished
+			c.Outcome = index.Judge(c, s)
+		}
+		dir := t.TempDir()
+		_, err := DrawOverview(matrixtable.New(x, nil, ""), nil, dir, false)
+		rows, rowsErr := os.ReadFile(filepath.Join(dir, "overview-rows.csv"))
+		caption, captionErr := os.ReadFile(filepath.Join(dir, "overview"+captionSuffix))
+		if err := errors.Join(err, rowsErr, captionErr); err != nil {
+			t.Fatal(err)
+		}
+		if !bytes.Contains(rows, []byte(want)) {
+			t.Errorf("%s: got the rows\n%s\nwant %q in them", verdict, rows, want)
+		}
+		got := bytes.Contains(caption, []byte("without numbers"))
+		if want := verdict == results.StatusHarness; got != want {
+			t.Errorf("%s: is named as left out: got %t, want %t", verdict, got, want)
+		}
+	}
+}

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/reckon-bench/reckon/internal/result/conditions"
+	"github.com/reckon-bench/reckon/internal/result/matrixtable"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/archive"
 	"github.com/reckon-bench/reckon/results/matrix/index"
@@ -24,7 +25,7 @@ func (d *Dir) noteConditions() {
 	for row, g := range groups {
 		for _, c := range g.Cells {
 			isWhole = isWhole && !c.Pending()
-			if c.Conclusive() {
+			if matrixtable.IsDrawn(c) {
 				dirs, rowOf = append(dirs, d.Path(index.CellsDir, c.Name)), append(rowOf, row)
 				outcomes = append(outcomes, c.Outcome)
 			}
