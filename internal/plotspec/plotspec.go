@@ -64,7 +64,8 @@ func (s *Spec) Bind(fs *pflag.FlagSet) {
 	fs.StringVar(&s.Title, "title", "", "a title above the figure")
 	fs.StringVar(&s.XLabel, "x-label", "", "the label of the x axis")
 	fs.BoolVar(&s.LogX, "log-x", false, "make the x axis logarithmic")
-	fs.Var(&s.XLimits, "x-limits", "the range of the x axis in its unit, such as 0:10")
+	fs.Var(&s.XLimits, "x-limits",
+		"the range of the x axis, such as 0:10: seconds for x time, and milliseconds for other times")
 	flags.SecondsVar(fs, &s.Window, "window", 0,
 		"with time on x: how long each value's window is, such as 500ms; 0 chooses it by the rate")
 	s.Y.bind(fs)
@@ -222,7 +223,7 @@ func (p *Panels) String() string {
 // Type implements pflag.Value.
 func (*Panels) Type() string { return "measures" }
 
-// Limits is the range of an axis, in the unit of its label.
+// Limits is the range of an axis, in the unit of its values. A label may show them in another.
 type Limits struct{ Low, High float64 }
 
 // Given reports whether the limits were set.

@@ -26,9 +26,10 @@ type YAxes struct {
 
 func (y *YAxes) bind(fs *pflag.FlagSet) {
 	fs.Var(funcValue{"string", "", y.addLabel}, "y-label",
-		"the label of a y axis; repeat it for the next panel, and give '' to skip one")
+		"the label of a y axis, whose unit of time converts it; repeat it for the next panel, and give '' to skip one")
 	fs.Var(funcValue{"low:high", "", y.addLimits}, "y-limits",
-		"the range of a y axis in its unit, such as 0:500; repeat it for the next panel, and give '' to skip one")
+		"the range of a y axis, such as 0:500, with times in milliseconds; "+
+			"repeat it for the next panel, and give '' to skip one")
 	fs.VarPF(funcValue{"bool", "false", y.setLog}, "log-y", "",
 		"make the first panel's y axis logarithmic; --log-y=2,3 names other panels").NoOptDefVal = "true"
 }

@@ -99,6 +99,15 @@ func (l *layout) setX(a *plot.Axis, x xScale) {
 		ticks = append(ticks, plot.Tick{Value: x.place(v), Label: l.tickLabel(x, i)})
 	}
 	a.Tick.Marker = ticks
+	q := l.xQuantity()
+	a.Label.Text = cmp.Or(l.XLabel, withUnit(q.name, cmp.Or(x.unit.Name, q.unit)))
+	if x.numeric && !allNumbers(x.values) && l.XLabel != "" && !strings.Contains(l.XLabel, x.unit.Name) {
+		a.Label.Text = withUnit(l.XLabel, x.unit.Name) // the values choose the unit of a size or a rate
+	}
+}
+
+// xQuantity returns how the x axis prints its argument or flag.
+func (l *layout) xQuantity() quantity {
 	q := quantityOf(l.X)
 	if l.X == nodeAxis && l.byRole() {
 		q.name = "role of the node"
@@ -106,10 +115,7 @@ func (l *layout) setX(a *plot.Axis, x xScale) {
 	if l.X == plotspec.NameAxis {
 		q.name = "configuration"
 	}
-	a.Label.Text = cmp.Or(l.XLabel, withUnit(q.name, cmp.Or(x.unit.Name, q.unit)))
-	if x.numeric && !allNumbers(x.values) && l.XLabel != "" && !strings.Contains(l.XLabel, x.unit.Name) {
-		a.Label.Text = withUnit(l.XLabel, x.unit.Name) // the values choose the unit of a size or a rate
-	}
+	return q
 }
 
 // setY sets the y axis of the next panel, whose values are those of the figures.
@@ -163,5 +169,7 @@ func (l *layout) setContinuousX(a *plot.Axis, low, high float64, label string) {
 	if l.XLimits.Given() {
 		a.Min, a.Max = l.XLimits.Low, l.XLimits.High
 	}
-	a.Label.Text = cmp.Or(l.XLabel, label)
+	label, perUnit := shownLabel(label, l.XLabel, a.Max)
+	a.Label.Text = label
+	convertTicks(a, perUnit)
 }

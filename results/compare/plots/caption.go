@@ -12,6 +12,7 @@ import (
 	"github.com/reckon-bench/reckon/internal/result/conditions"
 	"github.com/reckon-bench/reckon/internal/result/scorecard"
 	"github.com/reckon-bench/reckon/internal/run/traffic"
+	"github.com/reckon-bench/reckon/internal/syntax/wording"
 	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/results"
@@ -24,7 +25,9 @@ const captionSuffix = ".caption.txt"
 
 // caption returns what a paper must say about the figure, one sentence in each line. The first is its title.
 func (s *sheet) caption() string {
-	lines := []string{s.chart.Title + ".", s.setupText(), s.argumentsText(), s.faultsText()}
+	lines := []string{
+		s.chart.Title + ".", s.setupText(), s.linksText(), s.fabricText(), s.argumentsText(), s.faultsText(),
+	}
 	if !s.isOverview {
 		lines[0] = s.axesText()
 		lines = append(lines, s.runsText(), s.sloText())
@@ -85,6 +88,59 @@ func (s *sheet) setupText() string {
 	return "Setup: " + strings.Join(common, ", ") + "."
 }
 
+// linksText gives the latencies of each topology, if they differ and so are not in the setup.
+func (s *sheet) linksText() string {
+	var parts, ranges []string
+	for _, g := range groups(s.group.runs, []string{"topology"}) {
+		var ms []float64
+		for _, r := range g.runs {
+			if ends := r.Setup().LinkLatency; ends != nil {
+				ms = append(ms, ends[:]...)
+			}
+		}
+		if len(ms) > 0 {
+			ranges = append(ranges, scorecard.LengthRange([2]float64{slices.Min(ms), slices.Max(ms)}))
+			parts = append(parts, g.name+" "+ranges[len(ranges)-1])
+		}
+	}
+	if len(ranges) == 0 || strings.Contains(s.setupText(), "links "+ranges[0]) {
+		return ""
+	}
+	return "Links, one way: " + strings.Join(parts, "; ") + "."
+}
+
+// fabricNames has what a caption calls the values of --links.
+var fabricNames = map[string]string{
+	"netem": "tc netem", "userspace": "reckon's switch", "direct": "reckon's switch (direct)",
+}
+
+// fabricText names what carried the packets of the real runs. Simulated and observed runs have no fabric.
+func (s *sheet) fabricText() string {
+	runs := compare.WholeRuns(s.group.runs)
+	counts := map[string]int{}
+	for _, r := range runs {
+		if fabric := r.Conditions().Fabric; fabric != "" {
+			counts[cmp.Or(fabricNames[fabric], fabric)]++
+		}
+	}
+	var parts []string
+	for _, name := range slices.Sorted(maps.Keys(counts)) {
+		if counts[name] < len(runs) {
+			name += " in " + wording.Count(counts[name], "run")
+		}
+		parts = append(parts, name)
+	}
+	if len(parts) == 0 {
+		return ""
+	}
+	return "Fabric: " + strings.Join(parts, "; ") + "."
+}
+
+// faultLabel returns the user's name for a fault: its label, or else its argument.
+func (l *layout) faultLabel(fault string) string {
+	return cmp.Or(l.labels[labelKey{"fault", fault}], fault)
+}
+
 // setupFlags returns the flags that the run's setup names.
 func setupFlags(r compare.Run) map[string]string {
 	if flags := r.Setup().Flags; flags != nil {
@@ -134,8 +190,8 @@ func (s *sheet) faultsText() string {
 	details := map[string]string{}
 	for _, r := range s.group.runs {
 		for _, k := range r.Conditions().Strikes {
-			if kind := scorecard.FaultKind(k); k.TookEffect() && !k.Control && details[kind] == "" {
-				details[kind] = k.Detail
+			if name := s.faultLabel(k.Fault); k.TookEffect() && !k.Control && details[name] == "" {
+				details[name] = k.Detail
 			}
 		}
 	}

@@ -7,6 +7,7 @@ import (
 
 	"gonum.org/v1/plot"
 	"gonum.org/v1/plot/plotter"
+	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/draw"
 
 	"github.com/reckon-bench/reckon/internal/plotspec"
@@ -23,10 +24,11 @@ const cdfSteps = 1000
 
 // A distribution is what a CDF shows.
 type distribution struct {
-	population string // what is counted: "runs"
-	label      string // of the x axis
-	column     string // of the table
-	missing    string // what the runs lack if there are no values
+	of         measure.Measure // only its Quantity is set for the latencies of operations
+	population string          // what is counted: "runs"
+	label      string          // of the x axis
+	column     string          // of the table
+	missing    string          // what the runs lack if there are no values
 	// values returns the values of the runs, and how many of their operations were unanswered and so have none.
 	values func([]compare.Run) (values []float64, unanswered int, err error)
 }
@@ -36,7 +38,7 @@ func (s *sheet) distributionOf(p plotspec.Panel) distribution {
 	if len(p.Measures) == 0 {
 		return distribution{
 			population: "operations", label: "latency (ms)", column: "latency_ms",
-			missing: "acknowledged operations", values: readLatencies,
+			missing: "acknowledged operations", values: readLatencies, of: measure.Measure{Quantity: latencyQuantity},
 		}
 	}
 	m := p.Measures[0]
@@ -48,7 +50,7 @@ func (s *sheet) distributionOf(p plotspec.Panel) distribution {
 		s.chart.Notes = append(s.chart.Notes, "A run without an outage of all clients counts with its longest gap.")
 	}
 	d := distribution{
-		population: "runs", label: s.yLabel(p.Measures), column: m.Column(), missing: m.Called(),
+		of: m, population: "runs", label: s.yLabel(p.Measures), column: m.Column(), missing: m.Called(),
 		values: func(runs []compare.Run) ([]float64, int, error) { return measuredValues(runs, m), 0, nil },
 	}
 	if m.Short == measure.EachRecovery {
@@ -86,13 +88,14 @@ func (s *sheet) addCDF(d distribution) error {
 				}
 				if points := cdfPoints(values, unanswered); len(points) > 0 {
 					all = append(all, points...)
-					plots[c].Add(curve{points, s.curveStyle(i, k).lineStyle()})
+					s.addLatency(d.of, points[len(points)-1].X)
+					plots[c].Add(curve{points, s.curveStyle(i, k)})
 					s.addCDFRows(column, x, second, d.column, points)
 				}
 			}
 		}
 		if s.X != "" && len(all) > before {
-			keys = append(keys, s.curveStyle(i, 0).lineKey(s.seriesLabel(s.X, x)))
+			keys = append(keys, s.curveStyle(i, 0).key(s.seriesLabel(s.X, x)))
 		}
 	}
 	if len(all) == 0 {
@@ -128,11 +131,13 @@ func (s *sheet) setCDFAxes(plots []*plot.Plot, points plotter.XYs, label string)
 	}
 }
 
+// curveStyle returns a style that differs from the others in black and white too. Dashes repeat the colours, or else
+// symbols if the dashes stand for a second axis.
 func (s *sheet) curveStyle(x, second int) style {
 	if s.Color == "" {
-		second = x
+		return style{color: colours[x], dash: x, plain: true}
 	}
-	return style{color: colours[x], dash: second}
+	return style{color: colours[x], shape: x, dash: second, line: true}
 }
 
 func (s *sheet) addCDFRows(column *group, x, second, name string, points plotter.XYs) {
@@ -201,23 +206,30 @@ func readRun(path string) (*numbers.Reading, error) {
 // A curve draws a distribution function as steps, within the limits of the axes.
 type curve struct {
 	points plotter.XYs
-	style  draw.LineStyle
+	style  style
 }
 
 func (v curve) Plot(c draw.Canvas, p *plot.Plot) {
 	// Values below the axis, such as 0 on a logarithmic one, stand at its start.
-	steps := plotter.Line{XYs: plotter.XYs{{X: p.X.Min}}}
+	steps := plotter.XYs{{X: p.X.Min}}
 	for _, pt := range v.points {
 		if pt.X <= p.X.Max {
-			steps.XYs = append(steps.XYs, plotter.XY{X: max(pt.X, p.X.Min), Y: pt.Y})
+			steps = append(steps, plotter.XY{X: max(pt.X, p.X.Min), Y: pt.Y})
 		}
 	}
-	if last := steps.XYs[len(steps.XYs)-1]; last.Y < 100 {
-		steps.XYs = append(steps.XYs, plotter.XY{X: p.X.Max, Y: last.Y})
+	if last := steps[len(steps)-1]; last.Y < 100 {
+		steps = append(steps, plotter.XY{X: p.X.Max, Y: last.Y})
 	}
-	if steps.XYs[1].Y > 0 {
-		steps.XYs[0].X = steps.XYs[1].X // it begins at its first value
+	if steps[1].Y > 0 {
+		steps[0].X = steps[1].X // it begins at its first value
 	}
-	steps.StepStyle, steps.LineStyle = plotter.PostStep, v.style
-	steps.Plot(c, p)
+	x, y := p.Transforms(&c)
+	var line []vg.Point
+	for i, pt := range steps {
+		if i > 0 {
+			line = append(line, vg.Point{X: x(pt.X), Y: y(steps[i-1].Y)})
+		}
+		line = append(line, vg.Point{X: x(pt.X), Y: y(pt.Y)})
+	}
+	v.style.stroke(c, [][]vg.Point{line}, alongSteps)
 }

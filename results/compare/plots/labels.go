@@ -184,7 +184,8 @@ func (l *layout) tickLabel(x xScale, i int) string {
 		return l.blankLabel(l.runs, l.X)
 	}
 	if x.numeric {
-		return canvas.Number(x.place(x.values[i]))
+		_, perUnit := shownLabel(x.unit.Name, l.XLabel, 0)
+		return canvas.Number(x.place(x.values[i]) / perUnit)
 	}
 	width := vg.Length(110)
 	if l.X == conditions.TimelineFlag {

@@ -27,6 +27,7 @@ type layout struct {
 	groupAxes []string
 	runs      []compare.Run
 	absent    []plotspec.Cell // the cells without a run
+	copies    map[string]int  // how many identical simulated runs are left out, by the directory of the one that stays
 	faulted   bool            // some run had a fault
 	labels    map[labelKey]string
 	// xMeasure is the measure on x, if there is one. X is then the flag that varies along each curve.
@@ -46,6 +47,7 @@ func newLayout(runs []compare.Run, s plotspec.Spec) (*layout, error) {
 	if usesNames(s) {
 		runs, nameOrder = withNames(runs, s.Cells)
 	}
+	runs, copies := withoutIdentical(runs)
 	runs, err := selectRuns(runs, s.Where)
 	if err == nil {
 		runs, err = sliceRuns(runs, s)
@@ -53,7 +55,7 @@ func newLayout(runs []compare.Run, s plotspec.Spec) (*layout, error) {
 	if err != nil {
 		return nil, err
 	}
-	l := &layout{Spec: s, varying: varying(runs), faulted: hasFaults(runs), runs: runs, absent: absent}
+	l := &layout{Spec: s, varying: varying(runs), faulted: hasFaults(runs), runs: runs, absent: absent, copies: copies}
 	slices.SortStableFunc(l.varying[plotspec.NameAxis], func(a, b string) int { return nameOrder[a] - nameOrder[b] })
 	if len(runs) == 0 || (len(l.varying) == 0 && !l.OverTime() && !l.Has(plotspec.CDF)) {
 		return nil, ErrNothing

@@ -49,12 +49,10 @@ func (s *sheet) noteOmissions() {
 			runs := wording.Count(len(o.names), "run")
 			return fmt.Sprintf("Left out: %s of %s (%s).", runs, list, strings.Join(o.reasons, ", "))
 		}
-		list := strings.Join(names, "; ")
-		if more := len(names) - maxNamed; more > 0 {
-			s.explain(note(list))
-			list = fmt.Sprintf("%s; and %d more", strings.Join(names[:maxNamed], "; "), more)
+		if len(names) > maxNamed {
+			s.explain(note(strings.Join(names, "; ")))
 		}
-		s.chart.Notes = append(s.chart.Notes, note(list))
+		s.chart.Notes = append(s.chart.Notes, note(listSome(names)))
 	}
 	showsWholeRun := func(r compare.Run) bool {
 		return slices.ContainsFunc(s.measures(), func(m measure.Measure) bool { return isWholeRun(r, m) })

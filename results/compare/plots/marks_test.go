@@ -59,16 +59,17 @@ func TestPooledPointsWarnOfUnequalHits(t *testing.T) {
 			flags := map[string]string{"rate": []string{"10", "20"}[i/2], "fault-target": "random"}
 			return comparetest.Run{Flags: flags, TTR: []float64{900}, Edit: func(s *results.Summary) {
 				s.Setup = &results.Setup{Nodes: 3, FirstLeader: "n1"}
-				s.Strikes = []results.Strike{
-					{Fault: "leader", Struck: new(5.0), Troubled: []string{victim}, HarmedLeader: victim == "n1"},
+				hit := results.Strike{
+					Fault: "leader", Struck: new(5.0), Troubled: []string{victim}, HarmedLeader: victim == "n1",
 				}
+				s.Strikes = []results.Strike{hit, hit} // the hits of a single injection are drawn apart
 			}}
 		})})
 		if err != nil {
 			t.Fatal(err)
 		}
 		caption := sheetOf(t, side.Runs, "ttr").caption()
-		if got := strings.Contains(caption, "a random target was the leader"); got != want {
+		if got := strings.Contains(caption, "how often a random target was the leader"); got != want {
 			t.Errorf("victims %s: warns: got %t, want %t:\n%s", victims, got, want, caption)
 		}
 	}

@@ -1,7 +1,6 @@
 package plots
 
 import (
-	"fmt"
 	"math"
 	"slices"
 	"strings"
@@ -62,8 +61,8 @@ func (s *sheet) addMeasures(measures []measure.Measure) {
 	if !s.anyWithinLimits(all) {
 		s.emptyPanels++
 	}
-	s.noteMarks(all, plots[0])
-	s.addPanel(plots, s.showSeconds(plots, s.yLabel(measures)), s.seriesKeys(measures))
+	s.noteMarks(all, plots[0], s.yLabel(measures))
+	s.addPanel(plots, s.yLabel(measures), s.seriesKeys(measures))
 }
 
 // separate moves the i-th of n series along x, so that their intervals do not hide each other. On a numeric axis it
@@ -74,6 +73,9 @@ func (s *sheet) separate(d *dots, i, n int) {
 	switch {
 	case !d.x.numeric:
 		d.shift = steps * min(0.25, 0.7/float64(n))
+		if n > 1 && s.Color != "" && len(s.legendMeasures()) > 0 { // shapes then stand for measures, and not for colours
+			s.explain("At each value of x, the series stand in the order of the legend.")
+		}
 	case n > 1 && isRepeated && d.x.measured == nil:
 		d.offset = vg.Length(steps * min(4, 12/float64(n)))
 		s.explain("Series are shifted slightly along x, so that their intervals do not overlap.")
@@ -119,7 +121,7 @@ func (l *layout) styleIndex(m measure.Measure) int {
 
 // style returns the style of a colour's series of a measure in a panel. Dashes tell the panel's measures apart, or
 // shapes where there are no lines. A measure that is alone in its panel has solid lines, and shapes repeat its colours
-// for print in black and white. Lines over time have no shapes, so dashes do that there if they mean nothing else.
+// for print in black and white. Over time, dashes do that if they mean nothing else, and the lines need no shapes.
 func (l *layout) style(colour int, m measure.Measure, panel []measure.Measure) style {
 	k, alone := l.styleIndex(m), len(panel) == 1
 	s := style{color: colours[colour], shape: colour}
@@ -138,14 +140,15 @@ func (l *layout) style(colour int, m measure.Measure, panel []measure.Measure) s
 	case !alone:
 		s.dash = k % len(dashes)
 	}
-	s.line, s.plain = l.numericX(), l.OverTime()
+	s.line = l.numericX()
+	s.plain = l.OverTime() && (l.Color == "" || len(l.legendMeasures()) == 0)
 	return s
 }
 
 // nthStyle returns one of 36 styles that differ in colour, or else in dash and shape.
 func nthStyle(k int) style {
 	second := (k + k/mostColours) % mostColours
-	return style{color: colours[k%mostColours], dash: second, shape: second}
+	return style{color: colours[k%mostColours], dash: second, shape: second, plain: true}
 }
 
 // seriesKeys explains the measures of a panel, and in the first panel the colours.
@@ -193,10 +196,16 @@ func (s style) lineKey(text string) canvas.Key {
 	})}
 }
 
+// What a caption says about the two kinds of bars.
+const (
+	intervalSentence = "A bar with caps is the median's 95% interval."
+	rangeSentence    = "A bar without caps is the range of the runs, and no confidence interval."
+)
+
 const gapKey = "no outage of all clients: their longest gap"
 
-// noteMarks adds a key for each kind of mark that the figures have in the plot.
-func (s *sheet) noteMarks(all []*figure, in *plot.Plot) {
+// noteMarks adds a key for each kind of mark that the figures have in the plot, whose y axis has the usual label.
+func (s *sheet) noteMarks(all []*figure, in *plot.Plot, label string) {
 	grey := style{color: canvas.Dark}
 	arrow := func(c draw.Canvas, at vg.Point) { drawArrow(c, grey.color, at) }
 	for _, f := range all {
@@ -209,10 +218,12 @@ func (s *sheet) noteMarks(all []*figure, in *plot.Plot) {
 			}
 			s.fewRuns = s.fewRuns || !p.hasInterval()
 			if n > 1 {
-				text := "median and range"
+				text, sentence := "median and range", rangeSentence
 				if p.hasInterval() {
-					text = "median and 95% interval"
+					text, sentence = "median and 95% interval", intervalSentence
 				}
+				s.explain("A symbol is the median of its runs.")
+				s.explain(sentence)
 				s.addKey(text, func(c draw.Canvas, at vg.Point) {
 					drawBar(c, grey.color, at.X, at.Y-4.5, at.Y+4.5, p.hasInterval())
 					grey.mark(c, at, false)
@@ -225,18 +236,20 @@ func (s *sheet) noteMarks(all []*figure, in *plot.Plot) {
 				s.addKey("has a warning", func(c draw.Canvas, at vg.Point) { grey.mark(c, at, true) })
 			}
 			if p.isGap() {
+				s.explain("A ring marks the longest gap, where most runs had no outage of all clients.")
 				s.addKey(gapKey, func(c draw.Canvas, at vg.Point) { drawRing(c, grey.color, at) })
 			}
 			if f.measure.OmitsUnanswered {
 				s.latencies.add(p)
 			}
+			s.addLatency(f.measure, p.values[n-1])
 			if most := p.values[n-1]; f.measure.Format(most) == measure.NoAnswer {
 				s.latencies.anyNoAnswer = true
 				s.latencies.anyOwnLabel = s.latencies.anyOwnLabel || !p.omits()
 			} else if math.IsInf(most, 1) {
 				s.addKey("unbounded", arrow)
 			} else if most > in.Y.Max {
-				s.addKey(fmt.Sprintf("above %g", in.Y.Max), arrow)
+				s.addKey(s.aboveKey(label, in.Y.Max), arrow)
 			}
 		}
 	}

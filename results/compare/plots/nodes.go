@@ -203,7 +203,7 @@ func (l sampleLine) Plot(c draw.Canvas, p *plot.Plot) {
 	}
 	within := c
 	within.Min.X, within.Max.X = x(from), x(to)
-	c.StrokeLines(l.style.lineStyle(), within.ClipLinesX(lines...)...)
+	l.style.stroke(c, within.ClipLinesX(lines...), alongX)
 }
 
 // fitRevisions lets the next axis of revisions begin near the lowest one, because a store with data begins far above 0.

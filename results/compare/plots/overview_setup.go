@@ -1,6 +1,7 @@
 package plots
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"strconv"
@@ -11,6 +12,7 @@ import (
 	"github.com/reckon-bench/reckon/internal/syntax/wording"
 	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/results/canvas"
 	"github.com/reckon-bench/reckon/results/compare"
 )
 
@@ -59,22 +61,62 @@ func clientsText(r compare.Run) string {
 
 // timingNotes says how long the runs' load was, and in which part of it they had faults.
 func timingNotes(runs []compare.Run) (notes []string) {
-	var loads, times []float64
+	var loads []float64
 	for _, r := range runs {
 		if seconds, _ := compare.Size(valueOf(r, "duration")); seconds > 0 {
 			loads = append(loads, seconds)
-		}
-		for _, span := range faultSpans(r.Conditions().Strikes) {
-			times = append(times, span.From, span.To)
 		}
 	}
 	length := func(seconds float64) string { return amount.Length(1e3 * seconds) }
 	if len(loads) > 0 {
 		notes = append(notes, "Load: "+rangeText(loads, length)+".")
 	}
-	if len(times) > 0 {
-		from, to := amount.Fixed(slices.Min(times), 1), amount.Fixed(slices.Max(times), 1)
-		notes = append(notes, "Faults: from "+strings.TrimSuffix(from, ".0")+" to "+strings.TrimSuffix(to, ".0")+" s.")
+	var times, parts []string
+	faults := map[string][]string{} // by their time
+	for _, g := range groups(runs, []string{"fault"}) {
+		if when := faultTime(g.runs); when != "" {
+			if faults[when] == nil {
+				times = append(times, when)
+			}
+			faults[when] = append(faults[when], g.name)
+		}
+	}
+	slices.SortStableFunc(times, func(a, b string) int { return len(faults[b]) - len(faults[a]) })
+	named := 0
+	for i, when := range times {
+		if i > 0 { // the most common time needs no names
+			named += len(faults[when])
+			when = strings.Join(faults[when], " and ") + " " + when
+		}
+		parts = append(parts, when)
+	}
+	if named > maxNamed {
+		parts = []string{faultTime(runs)}
+	}
+	if len(parts) > 0 {
+		notes = append(notes, "Faults: "+strings.Join(parts, ", but ")+".")
 	}
 	return notes
+}
+
+// faultTime returns "from 5 to 13 s" if the faults of all runs begin and end together, and else "between 5 and 13 s".
+// It returns "" if there were none.
+func faultTime(runs []compare.Run) string {
+	var starts, ends []float64
+	for _, r := range runs {
+		if spans := faultSpans(r.Conditions().Strikes); len(spans) > 0 {
+			last := slices.MaxFunc(spans, func(a, b canvas.Span) int { return cmp.Compare(a.To, b.To) })
+			starts = append(starts, spans[0].From)
+			ends = append(ends, last.To)
+		}
+	}
+	if len(starts) == 0 {
+		return ""
+	}
+	text := func(seconds float64) string { return strings.TrimSuffix(amount.Fixed(seconds, 1), ".0") }
+	from, to := text(slices.Min(starts)), text(slices.Max(ends))
+	if from == text(slices.Max(starts)) && to == text(slices.Min(ends)) {
+		return "from " + from + " to " + to + " s"
+	}
+	return "between " + from + " and " + to + " s"
 }

@@ -1,5 +1,3 @@
-// Package plots draws a measure of many runs against what varies between them: one axis of their plans
-// on x, another as colour, and a figure for each combination of the rest.
 package plots
 
 import (

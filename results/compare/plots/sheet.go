@@ -34,6 +34,7 @@ type sheet struct {
 	warnings    []string
 	isOverview  bool
 	latencies   latencyPoints
+	slowest     float64        // the largest latency that is drawn, in milliseconds
 	fewRuns     bool           // some point has too few runs for an interval
 	emptyPanels int            // how many panels have no point within the limits of the axes
 	commonSLO   float64        // in milliseconds; 0 if each run keeps its own
@@ -66,11 +67,7 @@ func (l *layout) newSheet(g *group) (*sheet, error) {
 	}
 	s.shareSLO()
 	s.fillControls()
-	for _, v := range l.valuesOr(l.Columns) {
-		if runs := runsWith(s.group.runs, l.Columns, v); len(runs) > 0 {
-			s.columns = append(s.columns, &group{v, runs})
-		}
-	}
+	s.setRuns(s.group.runs)
 	s.chart = l.newChart()
 	s.chart.Name = l.fileName(g)
 	s.chart.Notes = compare.FigureNotes(s.group.runs)
@@ -79,13 +76,19 @@ func (l *layout) newSheet(g *group) (*sheet, error) {
 	s.noteUncertainValues()
 	s.explainRuns()
 	s.noteOmissions()
+	s.noteIdentical()
 	selection := conditions.WithTypedTimelines(g.name)
 	s.chart.Title = cmp.Or(l.Title, strings.TrimSuffix(l.Panels.String()+": "+selection, ": "))
-	if err := s.addPanels(); err != nil {
+	if s.OverTime() {
+		if err := s.readTraces(); err != nil {
+			return nil, err
+		}
+	}
+	if err := s.addShownPanels(); err != nil {
 		return nil, err
 	}
 	s.explainUnanswered()
-	s.shareAxes()
+	s.explainTimeout()
 	s.chart.Across = min(s.chart.Across, len(s.chart.Panels))
 	if s.NoLegend {
 		s.chart.Keys = nil
@@ -93,6 +96,24 @@ func (l *layout) newSheet(g *group) (*sheet, error) {
 	s.chart.Caption = strings.Join(
 		slices.Concat([]string{s.chart.Title + s.byX() + "."}, s.explanations, s.chart.Notes), " ")
 	return s, nil
+}
+
+// setRuns makes the runs those of the sheet, and divides them into its columns.
+func (s *sheet) setRuns(runs []compare.Run) {
+	s.group = &group{s.group.name, runs}
+	s.columns = nil
+	for _, v := range s.valuesOr(s.Columns) {
+		if own := runsWith(runs, s.Columns, v); len(own) > 0 {
+			s.columns = append(s.columns, &group{v, own})
+		}
+	}
+}
+
+// note adds a warning to the picture, once.
+func (s *sheet) note(sentence string) {
+	if !slices.Contains(s.chart.Notes, sentence) {
+		s.chart.Notes = append(s.chart.Notes, sentence)
+	}
 }
 
 // explain adds a sentence to the caption, once.
@@ -136,30 +157,7 @@ func (s *sheet) noteConditions() {
 	if warning := conditions.Caveat(rows); warning != "" {
 		s.chart.Notes = append(s.chart.Notes, "Warning: "+warning+".")
 	}
-	shares := leaderShares(rows)
-	if !s.isOverview && len(shares) > 0 && slices.Min(shares) < slices.Max(shares) { // the overview splits its rows
-		s.chart.Notes = append(s.chart.Notes, "Warning: the points differ in how often a random target was "+
-			"the leader: in "+rangeText(shares, amount.Share)+" of their runs.")
-	}
-}
-
-// leaderShares returns the share of the runs that hit the leader, for each configuration with a random target.
-func leaderShares(configurations [][]compare.Run) (shares []float64) {
-	for _, runs := range configurations {
-		var hits, known float64
-		for _, r := range runs {
-			if isHit, ok := r.Conditions().HitLeader(); ok {
-				known++
-				if isHit {
-					hits++
-				}
-			}
-		}
-		if known > 0 {
-			shares = append(shares, hits/known)
-		}
-	}
-	return shares
+	s.noteMachines()
 }
 
 // noteOtherSLO names the figure's SLO if its page has another. That happens if it shows only some of the runs.
@@ -183,12 +181,10 @@ func (s *sheet) noteUncertainValues() {
 }
 
 func (s *sheet) addPanels() error {
+	s.noteHits()
 	addMeasures := s.addMeasures
 	if s.OverTime() {
 		addMeasures = s.addOverTime
-		if err := s.readTraces(); err != nil {
-			return err
-		}
 	}
 	if s.Color != "" && len(s.legendMeasures()) > len(dashes) {
 		s.warnings = append(s.warnings, fmt.Sprintf(
@@ -213,6 +209,7 @@ func (s *sheet) addPanels() error {
 		s.addFaultLanes()
 		s.addLeaders()
 	}
+	s.shareAxes()
 	return nil
 }
 
@@ -277,7 +274,11 @@ func (s *sheet) newPlots() (all []*plot.Plot) {
 }
 
 func (s *sheet) addPanel(plots []*plot.Plot, y string, keys []canvas.Key) {
-	p := canvas.ChartPanel{Plot: plots[0], Beside: plots[1:], Y: cmp.Or(s.y.Label, y), Height: singleHeight}
+	label, perUnit := shownLabel(y, s.y.Label, plots[0].Y.Max)
+	for _, p := range plots {
+		convertTicks(&p.Y, perUnit)
+	}
+	p := canvas.ChartPanel{Plot: plots[0], Beside: plots[1:], Y: label, Height: singleHeight}
 	s.y.Label = "" // it is not that of the second panel of traffic
 	if s.Has(plotspec.Traffic) {
 		p.Height = trafficHeight

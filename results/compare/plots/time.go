@@ -6,7 +6,6 @@ import (
 	"image/color"
 	"math"
 	"slices"
-	"strconv"
 	"time"
 
 	"gonum.org/v1/plot"
@@ -54,6 +53,8 @@ type traceKey struct {
 type windowValue struct {
 	value float64 // NaN if there is none
 	omits bool    // the window's latencies leave out a notable share of operations
+	isFew bool    // most operations were unanswered
+	isMax bool    // too few operations were due for the quantile, so it is the slowest of them
 }
 
 // readTraces reads the record of each run once, for all panels.
@@ -129,6 +130,8 @@ func windowValues(m measure.Measure, windows []numbers.Window, edges window.Edge
 		return nil
 	}
 	name, quantile := m.Whole().Name, plotspec.Quantile(m)
+	all := make([]float64, len(windows))
+	answers := make([]window.Answers, len(windows))
 	for i, w := range windows {
 		v := math.NaN()
 		switch {
@@ -149,7 +152,17 @@ func windowValues(m measure.Measure, windows []numbers.Window, edges window.Edge
 		case len(w.Latencies) > 0:
 			v = numbers.Millis(stats.Quantile(stats.Ordered(w.Latencies), quantile))
 		}
-		values = append(values, windowValue{v, float64(w.Unanswered) > measure.NotableShare*float64(w.Due)})
+		all[i] = v
+		answers[i] = window.Answers{Served: w.Due - w.Unanswered, Unanswered: w.Unanswered}
+	}
+	if m.OmitsUnanswered {
+		window.HideFlattering(all, answers, quantile > 0.5)
+	}
+	for i, w := range windows {
+		omits := float64(w.Unanswered) > measure.NotableShare*float64(w.Due)
+		values = append(values, windowValue{
+			value: all[i], omits: omits, isFew: answers[i].AreFew(), isMax: w.Due < opsForQuantile(m),
+		})
 	}
 	return values
 }
@@ -192,7 +205,7 @@ func (l timeLine) Plot(c draw.Canvas, p *plot.Plot) {
 			canvas.Disc(c, l.style.color, line[0], radius, false)
 		}
 	}
-	c.StrokeLines(l.style.lineStyle(), lines...)
+	l.style.stroke(c, lines, alongX)
 	for _, span := range l.omits {
 		if from, to := max(span.From, p.X.Min), min(span.To, p.X.Max); from < to {
 			drawStrip(c, l.style.color, x(from), x(to), c.Max.Y-stripPitch*(vg.Length(l.row)+0.5))
@@ -206,87 +219,6 @@ const stripPitch = 1.5
 // drawStrip marks the windows in which a latency leaves out unanswered operations.
 func drawStrip(c draw.Canvas, col color.Color, from, to, y vg.Length) {
 	canvas.FillRect(c, canvas.Mix(col, 0.55), from, y-0.4*stripPitch, to, y+0.4*stripPitch)
-}
-
-// medianLine returns the median of the runs in each window, and adds it to the table. The runs have the same plan.
-func (s *sheet) medianLine(column *group, series string, m measure.Measure) (line timeLine) {
-	runs := runsWith(column.runs, s.Color, series)
-	var edges window.Edges // those of the longest load
-	for _, r := range runs {
-		if len(s.valuesOverTime(r, m)) > edges.Count() {
-			edges = s.traces[r.Dir].edges
-		}
-	}
-	for i := range edges.Count() {
-		var values []float64
-		omits := false
-		for _, r := range runs {
-			if own := s.valuesOverTime(r, m); i < len(own) {
-				values, omits = append(values, own[i].value), omits || own[i].omits
-			}
-		}
-		from, to := edges[i], edges[i+1]
-		median := math.NaN()
-		if values = slices.DeleteFunc(values, math.IsNaN); len(values) > 0 {
-			median = newPoint("", values).median
-		}
-		line.add(from, to, median)
-		if omits && m.OmitsUnanswered {
-			if n := len(line.omits); n == 0 || line.omits[n-1].To < from { // a new strip begins
-				line.omits = append(line.omits, canvas.Span{From: from})
-			}
-			line.omits[len(line.omits)-1].To = to
-		}
-		head := []string{"from_s", "to_s", "measure", "unit", "n", "median"}
-		row := []string{
-			decimal(from), decimal(to), m.Name, m.Unit, strconv.Itoa(len(values)), decimal(median),
-		}
-		if s.Color != "" {
-			head, row = append(head, s.Color), append(row, series)
-		}
-		hasFault := s.hasFault(column, from, to)
-		s.addRows("", column, len(head), append(head, "omits_unanswered", "fault"),
-			append(row, strconv.FormatBool(omits && m.OmitsUnanswered), strconv.FormatBool(hasFault)))
-	}
-	return line
-}
-
-// hasFault reports whether a run of the column had a fault between the two times, which are then shaded.
-func (s *sheet) hasFault(column *group, from, to float64) bool {
-	overlaps := func(span canvas.Span) bool { return span.From < to && span.To >= from }
-	return slices.ContainsFunc(column.runs, func(r compare.Run) bool {
-		return slices.ContainsFunc(s.traces[r.Dir].faults, overlaps)
-	})
-}
-
-// addOverTime adds a panel of measures over time, with a line for each configuration.
-func (s *sheet) addOverTime(measures []measure.Measure) {
-	plots := s.newTimePlots()
-	var all plotter.XYs
-	for c, column := range s.columns {
-		for i, series := range s.valuesOr(s.Color) {
-			for _, m := range measures {
-				line := s.medianLine(column, series, m)
-				line.style, line.row, all = s.style(i, m, measures), i, append(all, line.points...)
-				plots[c].Add(line)
-				if len(line.omits) > 0 {
-					s.addKey("strip at the top: "+omissionKey, func(c draw.Canvas, at vg.Point) {
-						drawStrip(c, canvas.Dark, at.X-5, at.X+5, at.Y)
-					})
-				}
-			}
-		}
-	}
-	if len(all) == 0 {
-		s.missing = append(s.missing, "operations")
-		return
-	}
-	for c, column := range s.columns {
-		s.markOutages(plots[c], column)
-	}
-	s.hasWindows = true
-	s.fitRevisions(plotspec.Kind(measures[0].Name), all)
-	s.addTimePanel(plots, all, math.Inf(1), s.yLabel(measures), s.seriesKeys(measures))
 }
 
 // addTimePanel adds the plots as a panel whose y axis covers the points within the limits of x, up to top.

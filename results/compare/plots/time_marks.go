@@ -9,6 +9,7 @@ import (
 
 	"github.com/reckon-bench/reckon/internal/plotspec"
 	"github.com/reckon-bench/reckon/internal/run/trait"
+	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/canvas"
 	"github.com/reckon-bench/reckon/results/compare"
 )
@@ -64,28 +65,37 @@ type painter func(draw.Canvas, *plot.Plot)
 
 func (paint painter) Plot(c draw.Canvas, p *plot.Plot) { paint(c, p) }
 
-// markOutages adds bars for the outages of each configuration with a single run, because wide windows hide them.
+// markOutages adds bars for the outages of all runs, because wide windows and medians hide them.
 func (s *sheet) markOutages(p *plot.Plot, column *group) {
 	axis := s.Color
 	if plotspec.IsSliceAxis(axis) { // the outages are those of the whole run
 		axis = ""
+	}
+	key := "outage"
+	if len(compare.WholeRuns(s.group.runs)) > len(groups(s.group.runs, []string{axis, s.Columns})) {
+		key += " in any run"
 	}
 	drawOutage := func(c draw.Canvas, col color.Color, from, to, y vg.Length) {
 		canvas.FillRect(c, col, from, y-1.2, max(to, from+0.8), y+1.2)
 	}
 	for i, series := range s.valuesOr(axis) {
 		runs := compare.WholeRuns(runsWith(column.runs, axis, series))
-		col := colours[i]
-		if len(runs) != 1 || runs[0].Findings.Away() == nil {
+		var outages []results.Downtime
+		for _, r := range runs {
+			outages = append(outages, r.Findings.ClientOutages()...)
+		}
+		if len(outages) == 0 {
 			continue
 		}
+		col := colours[i]
 		if axis == "" {
 			col = canvas.Dark
 		}
-		s.addKey("outage", func(c draw.Canvas, at vg.Point) { drawOutage(c, canvas.Dark, at.X-5, at.X+5, at.Y) })
+		s.explain("A bar at the bottom marks an " + key + ".")
+		s.addKey(key, func(c draw.Canvas, at vg.Point) { drawOutage(c, canvas.Dark, at.X-5, at.X+5, at.Y) })
 		p.Add(painter(func(c draw.Canvas, p *plot.Plot) {
 			x, _ := p.Transforms(&c)
-			for _, d := range runs[0].Findings.ClientOutages() {
+			for _, d := range outages {
 				if from, to := max(d.From, p.X.Min), min(d.To(), p.X.Max); from < to {
 					drawOutage(c, col, x(from), x(to), c.Min.Y+3*vg.Length(i+1))
 				}

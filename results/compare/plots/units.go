@@ -17,6 +17,13 @@ func amountOf(value string) float64 {
 	return amount
 }
 
+// isAmount reports whether the value is a number, a time, a size or a rate.
+func isAmount(value string) bool {
+	_, isNumber := compare.Size(value)
+	_, units := plotspec.ParseQuantity(value)
+	return isNumber || units != nil
+}
+
 // logSpread is the ratio of the largest size or rate to the smallest from which their axis is logarithmic.
 const logSpread = 50
 
@@ -55,7 +62,7 @@ func (l *layout) chooseUnit() {
 }
 
 // timeUnit returns seconds if the matrix file, or else the record, has a time on x in seconds or a larger unit. The
-// user's own label and limits are in milliseconds.
+// user's own limits are in milliseconds, and so is a label that names no other unit.
 func (l *layout) timeUnit() plotspec.Unit {
 	var times []string
 	for _, c := range l.Cells {

@@ -16,14 +16,17 @@ import (
 	"github.com/reckon-bench/reckon/results/numbers"
 )
 
-// A window is at least minWindowWidth points wide. It should hold enough operations for a rate, or for a p99. It
-// shrinks to minWindowOps so that it does not hide a fault.
+// A window is at least minWindowWidth points wide. It should hold enough operations for a rate, or for a latency. It
+// shrinks to minWindowOps so that it does not hide a fault. It grows until it holds the operations that a quantile
+// needs, if that leaves minQuantileWindows and hides no fault.
 const (
 	minWindowWidth = 0.35
 	minWindows     = 10
 	opsPerRate     = 50
 	opsPerLatency  = 100
 	minWindowOps   = 10
+
+	minQuantileWindows = 3
 )
 
 // maxGivenWindows bounds the windows of a run if the user sets their width.
@@ -77,6 +80,25 @@ func opRate(r compare.Run) float64 {
 	return max(rate, r.Values[plotspec.Throughput])
 }
 
+// measureRate returns the operations per second that the measure counts in a run or a slice.
+func measureRate(r compare.Run, m measure.Measure) float64 {
+	part, _ := findSlice(r, selectorFor(r, m))
+	seconds, _ := compare.Size(valueOf(r, "duration"))
+	if m.Selector() == (measure.Selector{}) || part.Answers.All == nil {
+		return opRate(r)
+	}
+	return float64(part.Answers.All.Sent) / seconds
+}
+
+// opsForQuantile returns how many operations a quantile needs so that it is not their maximum. It returns 0 for other
+// measures.
+func opsForQuantile(m measure.Measure) int {
+	if q := plotspec.Quantile(m); 0 < q && q < 1 {
+		return int(math.Round(1 / (1 - q)))
+	}
+	return 0
+}
+
 // windowWidth returns a round width that suits all runs of the sheet.
 func (s *sheet) windowWidth() time.Duration {
 	ops := float64(opsPerRate)
@@ -94,7 +116,18 @@ func (s *sheet) windowWidth() time.Duration {
 		rate := opRate(r)
 		forFaults := max(period/4, minWindowOps/rate) // a period has two windows even after rounding
 		least = max(least, seconds/maxWindows, min(seconds/minWindows, ops/rate, forFaults))
+		for _, m := range s.measures() {
+			needed := float64(opsForQuantile(m)) / measureRate(r, m)
+			if needed <= forFaults && roundWidth(needed).Seconds() <= seconds/minQuantileWindows {
+				least = max(least, needed)
+			}
+		}
 	}
+	return roundWidth(least)
+}
+
+// roundWidth returns the first of 100 ms, 200 ms, 500 ms, 1 s and so on that is at least so many seconds long.
+func roundWidth(least float64) time.Duration {
 	for decade := 100 * time.Millisecond; decade < time.Hour; decade *= 10 {
 		for _, width := range []time.Duration{decade, 2 * decade, 5 * decade} {
 			if width.Seconds() >= least {
