@@ -112,7 +112,7 @@ func readPairs(t *table.Table) (m regions, err error) {
 		what, unit = table.Heading(" " + head[column])
 		m.kind, rows = latencyKind(what), rows[1:]
 	}
-	if m.kind == "" && titleSaysOneWay(titles) {
+	if m.kind == "" && titleSaysOneWay(t, titles) {
 		m.kind = oneWay
 	}
 	if unit == "" {

@@ -46,7 +46,7 @@ func readRegions(t *table.Table) (m regions, err error) {
 		return m, err
 	}
 	what, _ := table.Heading(head.Cell(0))
-	if m.kind = latencyKind(what); m.kind == "" && titleSaysOneWay(t.Rows[:at]) {
+	if m.kind = latencyKind(what); m.kind == "" && titleSaysOneWay(t, t.Rows[:at]) {
 		m.kind = oneWay
 	}
 	units, err := m.columnUnits(t, at)
@@ -137,9 +137,9 @@ func parseUnitCell(cell string) string {
 	return ""
 }
 
-func titleSaysOneWay(titles []table.Row) bool {
+func titleSaysOneWay(t *table.Table, titles []table.Row) bool {
 	var text strings.Builder
-	for _, row := range titles {
+	for _, row := range slices.Concat(t.Captions, titles) {
 		for i := range row.Len() {
 			text.WriteString(row.Cell(i) + ",")
 		}

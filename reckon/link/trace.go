@@ -1,6 +1,7 @@
 package link
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -187,8 +188,13 @@ func delayColumn(t *table.Table) (column int, kind, unit string, below []table.R
 			return 0, "", "", nil, fmt.Errorf("line %d: %d columns, and none is called delay or rtt: "+
 				"want one delay a line, or a first row that names the columns", rows[0].Line, n)
 		}
+		kind = "one-way"
+		for _, caption := range t.Captions {
+			name, _ := table.Heading(caption.Cell(0))
+			kind = cmp.Or(delayKind(name), kind)
+		}
 		unit, err = t.Unit(nil, "latency", false)
-		return 0, "one-way", unit, rows, err
+		return 0, kind, unit, rows, err
 	}
 	columns := delayColumns(rows[head])
 	if len(columns) > 1 {

@@ -54,6 +54,7 @@ func TestTraceNotesAndErrors(t *testing.T) {
 		{"1h1ns\n", "must be from 0 to an hour"},
 		{"rtt,delay\n1,2\n", "2 columns of delays"},
 		{"rtt\n-\n", "no delay in it"},
+		{"## RTT\n\n| | |\n|-|-|\n| 1 | 40 |\n| 2 | 44 |\n", "2 columns, and none is called delay or rtt"},
 		{"percentile,rtt\n50,3\n99,20\n", "a table of percentiles"},
 	} {
 		trace, err := readTrace(strings.NewReader(tc.text))
@@ -64,6 +65,13 @@ func TestTraceNotesAndErrors(t *testing.T) {
 		if !strings.Contains(got, tc.want) {
 			t.Errorf("%.40q: got %s, want %s", tc.text, got, tc.want)
 		}
+	}
+}
+
+func TestAHeadingGivesAColumnWithoutANameItsDirection(t *testing.T) {
+	delays, kind, err := readDelayTable([]byte("## RTT (s)\n\n| |\n|-|\n| 2 |\n"))
+	if err != nil || kind != "rtt" || len(delays) != 1 || delays[0] != 1e9 {
+		t.Errorf("got %v ns as %q (%v), want one second as rtt", delays, kind, err)
 	}
 }
 

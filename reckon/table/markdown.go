@@ -29,42 +29,43 @@ func isMarkdown(content string) bool {
 	return strings.HasPrefix(strings.TrimSpace(content), pipe)
 }
 
-// readMarkdown adds the rows of a Markdown table. Each line of text above or below it becomes a title, because it may
-// state the unit.
+// readMarkdown adds the rows of a Markdown table, and the text that describes it as its captions.
 //
 // It splits the rows itself, because a Markdown parser silently drops the cells that have no heading.
 func (t *Table) readMarkdown(content string) error {
 	markup := parser.New()
-	var titles Table
-	line, delimiterLine := 0, 0
-	for text := range strings.Lines(content) {
-		line++
-		if isDelimiterRow(text) {
-			if delimiterLine > 0 && strings.Contains(text, "--") { // single dashes may be missing values
-				return fmt.Errorf("lines %d and %d are both below a header: want one Markdown table", delimiterLine, line)
+	var text captions
+	delimiterLine := 0
+	for _, l := range visibleLines(content) {
+		switch {
+		case isDelimiterRow(l.text):
+			if delimiterLine > 0 && strings.Contains(l.text, "--") { // single dashes may be missing values
+				return fmt.Errorf("lines %d and %d are both below a header: want one Markdown table",
+					delimiterLine, l.number)
 			}
-			delimiterLine = cmp.Or(delimiterLine, line)
-			continue
+			delimiterLine = cmp.Or(delimiterLine, l.number)
+		case l.isRow():
+			cells := splitAtPipes(l.text)
+			for i, cell := range cells {
+				cells[i] = plainText(markup, cell)
+			}
+			if err := t.addRow(l.number, cells); err != nil {
+				return err
+			}
+		case len(t.Rows) == 0:
+			text.addAbove(l)
+		default:
+			text.addBelow(l, plainText(markup, l.text))
 		}
-		if strings.Trim(text, "-=* \t\n") == "" { // a horizontal rule, or the underline of a heading
-			continue
-		}
-		text = strings.TrimLeft(text, "> \t")
-		part := t
-		if !strings.Contains(text, pipe) {
-			part = &titles
-			text = strings.TrimLeft(text, "#")
-		}
-		cells := splitAtPipes(text)
-		for i, cell := range cells {
-			cells[i] = plainText(markup, cell)
-		}
-		if err := part.addRow(line, cells); err != nil {
+	}
+	var described Table
+	for _, l := range text.lines {
+		if err := described.addRow(l.number, []string{plainText(markup, strings.TrimLeft(l.text, "#"))}); err != nil {
 			return err
 		}
 	}
+	t.Captions = described.Rows
 	t.leaveOutEmptyColumns()
-	t.Rows = append(titles.Rows, t.Rows...)
 	return t.checkCounter()
 }
 

@@ -27,6 +27,18 @@ func TestMarkdownForms(t *testing.T) {
 		"emphasis":       "| *rtt* | __a b__ | `c` |\n" + rule + "| **a b** | | **0.5** |\n| _c_ | 1,234.5 | |\n",
 		"links":          "| rtt | [a b](b.md) | [**c**](#c \"title\") |\n" + rule + body,
 		"HTML":           "| rtt | a<br>b | <b>c</b> |\n" + rule + "| a&nbsp;b | &nbsp; | 0\\.5 |\n| c | 1234.5 |\n",
+		"comment first":  "<!-- generated -->\n" + head + rule + body,
+		"hidden row":     head + rule + body + "<!--\n| d | 1 | 2 |\n-->\n",
+		"hidden table":   "<!--\n" + head + rule + body + "-->\n" + head + rule + body,
+		"comment inside": head + rule + strings.Replace(body, "\n", "\n<!-- | d | 1 | 2 | -->\n", 1),
+		"folded":         "<details>\n<summary>Links</summary>\n\n" + head + rule + body + "\n</details>\n",
+		"pipes in text":  "## a | b\n[x](y) | [z](w)\n\n" + head + rule + body + "\nUse `ping -c 4 HOST | tail -1`.\n",
+		"pipes in code":  head + rule + body + "\n```\nping HOST \\\n  | head | 4\n```\n",
+		"rule below":     head + rule + body + "---\n",
+		"list above":     "- 3 sites\n- 2024\n\n" + head + rule + body,
+		"in a list":      "- Links:\n\n  " + strings.ReplaceAll(head+rule+body, "\n", "\n  "),
+		"bare, in code":  "```\nrtt | a b | c\n---|---|---\na b | | 0.5\nc | 1,234.5\n```\nSee `a | b`.",
+		"bare, in parts": "rtt | a b | c\n---|---|---\na b | | 0.5\n\nc | 1,234.5\n\nUp | down.",
 		"decimal commas": head + rule + "| a b | | 0,5 |\n| c | 1.234,5 | |\n",
 	} {
 		if got, err := read(content); got != want || err != nil {
@@ -43,7 +55,7 @@ func TestMarkdownKeepsEveryCellInItsPlace(t *testing.T) {
 		"| x | a |\n" + rule + "| b \\| c | - |":           "x|a\nb | c|-",
 		"| x | a_b_c |\n" + rule + "| 1. *b* | 2 |":        "x|a_b_c\n1. b|2",
 		"| x | a |\n" + rule + "| b | 90<sup>1</sup> |":    "x|a\nb|90 1",
-		"## One-way, in *s*\n| x | a |\n" + rule + "Note.": "One-way, in s\nNote.\nx|a",
+		"## One-way, in *s*\n| x | a |\n" + rule + "Note.": "x|a",
 		"# | a\n-|-\n- | -\n7 | 1":                         "#|a\n7|1",
 		"# a | b\nx,a\nb,1":                                "x|a\nb|1",
 		"| x | a |\n" + rule + "\n| y | b |\n" + rule:      "error: lines 2 and 5 are both below a header",
@@ -58,6 +70,53 @@ func TestMarkdownKeepsEveryCellInItsPlace(t *testing.T) {
 			t.Errorf("%q: got %q, want %q", content, got, want)
 		}
 	}
+}
+
+func TestMarkdownCaptions(t *testing.T) {
+	const table = "| x | a |\n|---|---|\n| b | 1 |\n"
+	for _, tc := range []struct{ above, below, want string }{
+		{"## One-way, in *s*\n", "", "One-way, in s"},
+		{"RTT\n===\nIn seconds:\n\n", "", "RTT|In seconds:"},
+		{"# In s\nIntro\n## Disks\nIn us\n### SSD\n## Links\nOne-way\n", "", "In s|Links|One-way"},
+		{"Disks\n---\nIn us\n\nLinks\n---\n", "", "Links"},
+		{"<!-- in us -->\n```\n# in us\n```\n", "", ""},
+		{"", "Units: ms", "Units: ms"},
+		{"", "\n*All delays are one-way.*", "All delays are one-way."},
+		{"", "\nSource: ping\n\n(in μs)", "(in μs)"},
+		{"", "\nAll values are in seconds, and our disks in us.", "All values are in seconds,"},
+		{"", "\nTable 1: Our links in seconds", "Table 1: Our links in seconds"},
+		{"", "\nTable 2 has our disks in seconds.", ""},
+		{"", "\nOne-way delay is about half of this.", ""},
+		{"", "\nThese are not one-way.", ""},
+		{"", "\nLatency was back to normal in seconds.", ""},
+		{"", "\n## Disks\n\nUnits: us", ""},
+		{"", "\n## Units: us", ""},
+	} {
+		content := tc.above + table + tc.below
+		got, err := Read([]byte(content))
+		if err != nil {
+			t.Errorf("%q: %v", content, err)
+			continue
+		}
+		captions := strings.ReplaceAll(shown(&Table{Rows: got.Captions}), "\n", "|")
+		if captions != tc.want || shown(got) != "x|a\nb|1" {
+			t.Errorf("%q: got the captions %q and the rows %q, want %q", content, captions, shown(got), tc.want)
+		}
+	}
+}
+
+// FuzzMarkdownText holds that no text in another section changes a table's captions, and that none crashes the reader.
+func FuzzMarkdownText(f *testing.F) {
+	for _, text := range []string{"", "Units: us", "<!--", "```", "> - a\n\t\tb\n===", "a\n---", "[a]: b\n-"} {
+		f.Add(text)
+	}
+	f.Fuzz(func(t *testing.T, text string) {
+		_, _ = Read([]byte(text + "\n|-"))
+		table, err := Read([]byte("| x | a |\n|---|---|\n| b | 1 |\n\n## Other\n" + text))
+		if err == nil && len(table.Captions) > 0 {
+			t.Errorf("with the text %q: got the captions %v, want none", text, table.Captions)
+		}
+	})
 }
 
 // FuzzMarkdown holds that whatever one cell contains, the cells after it stay in their columns and on their lines.

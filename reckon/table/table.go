@@ -2,6 +2,12 @@
 // Cells are separated by commas, semicolons or tabs, or as in Markdown, in any encoding that package text reads.
 // Empty rows and columns, comments and the padding of cells are left out. What is ambiguous, and what is
 // no such table, is refused with its cause.
+//
+// Numbers may have any usual decimal sign. A unit may stand beside a number, in the header, or in a title such as
+// "Round trips in seconds", which may be a # comment.
+//
+// A Markdown file has one table. The headings that enclose it, and the text above it in its own section, may give a
+// unit or a direction. Below it, only a caption such as "Units: ms" may. Comments and all other text are ignored.
 package table
 
 import (
@@ -22,7 +28,9 @@ import (
 
 // A Table has the rows of a file, without those that are empty.
 type Table struct {
-	Rows     []Row
+	Rows []Row
+	// Captions has the text that describes a Markdown table, with each line as one cell. It is never the header.
+	Captions []Row
 	Encoding text.Encoding
 
 	comments  []Row // those above the first number, each as one cell
@@ -82,7 +90,6 @@ var others = []struct{ begin, is string }{
 	{"PK\x03\x04", "a spreadsheet's own file: save it as CSV"},
 	{"\xD0\xCF\x11\xE0", "a spreadsheet's own file: save it as CSV"},
 	{"\x1F\x8B", "compressed: unpack it first"},
-	{"<", "a web page: copy the table into a spreadsheet, and save that as CSV"},
 }
 
 func anotherKind(s string) error {
@@ -104,13 +111,17 @@ func Read(b []byte) (*Table, error) {
 		return nil, err
 	}
 	content := strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(string(decoded))
-	if err := anotherKind(strings.TrimSpace(content[:min(len(content), 1<<10)])); err != nil {
+	begin := strings.TrimSpace(content[:min(len(content), 1<<10)])
+	if err := anotherKind(begin); err != nil {
 		return nil, err
 	}
 	t := &Table{Encoding: encoding}
 	if isMarkdown(content) {
 		t.separator = '|'
 		return t, t.readMarkdown(content)
+	}
+	if strings.HasPrefix(begin, "<") {
+		return nil, errors.New("this is a web page: copy the table into a spreadsheet, and save that as CSV")
 	}
 	if first, rest, _ := strings.Cut(content, "\n"); len(first) == 5 && strings.HasPrefix(first, "sep=") { // for spreadsheets
 		t.separator, content = rune(first[4]), "\n"+rest

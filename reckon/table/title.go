@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"iter"
 	"regexp"
+	"slices"
 	"strings"
 )
 
@@ -40,9 +41,10 @@ func TitleUnit(titles []Row, column string, timed bool) (string, error) {
 	return found, nil
 }
 
-// Unit is like TitleUnit, but if the titles give no unit, it reads the comments above the table's numbers.
+// Unit is like TitleUnit for the titles and the table's captions. If they give no unit, it reads the comments above the
+// table's numbers.
 func (t *Table) Unit(titles []Row, column string, timed bool) (string, error) {
-	if unit, err := TitleUnit(titles, column, timed); unit != "" || err != nil {
+	if unit, err := TitleUnit(slices.Concat(t.Captions, titles), column, timed); unit != "" || err != nil {
 		return unit, err
 	}
 	return TitleUnit(t.comments, column, timed)
@@ -126,7 +128,8 @@ func (t *Table) CertainUnit(titles []Row) (unit string, ambiguous bool, err erro
 		}
 		return resolved
 	}
-	unit, err = (&Table{comments: resolve(t.comments)}).Unit(resolve(titles), "latency", false)
+	resolved := Table{Captions: resolve(t.Captions), comments: resolve(t.comments)}
+	unit, err = resolved.Unit(resolve(titles), "latency", false)
 	return unit, ambiguous && unit == "", err
 }
 

@@ -179,7 +179,8 @@ func findTimeColumn(t *table.Table, first int) (c timeColumn, err error) {
 		}
 		c.index = named[0]
 	}
-	for _, row := range above { // a first value such as "timeout" must not hide the header
+	// A first value such as "timeout" must not hide the header.
+	for _, row := range slices.Concat(t.Captions, above) {
 		name, unit := table.Heading(" " + row.Cell(c.index))
 		isHeading := !strings.Contains(strings.TrimSpace(name), " ") && timeHeading.MatchString(name)
 		if row.Line == head.Line || isHeading {
