@@ -64,7 +64,7 @@ var warningTexts = []struct {
 	{DoubtTrouble, "down before any fault"},
 	{DoubtNoElection, "a healthy, connected majority had no leader for five election timeouts or more"},
 	{DoubtNoBefore, "too few operations before the fault to show what is usual"},
-	{DoubtPartOutage, "the longest outage exceeds the limit on the outage of all clients; 'part outage' covers it"},
+	{DoubtPartOutage, "a limit on all clients together hides a longer outage of some; 'part outage' covers it"},
 	{DoubtRepeats, "too few repeats to tell a difference from chance"},
 }
 

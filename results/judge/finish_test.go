@@ -1,6 +1,8 @@
 package judge
 
 import (
+	"os"
+	"regexp"
 	"slices"
 	"testing"
 
@@ -11,11 +13,19 @@ import (
 )
 
 func TestChildAndCallerWriteTheSameSummary(t *testing.T) {
-	// The run's longest outage exceeds this limit, which calls for a warning.
+	// The outage of one client's reads exceeds this limit, which calls for a warning.
 	hold := []Hold{func(results.Summary) []check.Result {
 		return []check.Result{{Name: "longest outage < 1ms", Verdict: check.Valid}}
 	}}
 	dir := copied(t, simulated)
+	ops, err := os.ReadFile(dir.Path(results.OpsFile))
+	if err != nil {
+		t.Fatal(err)
+	}
+	answeredRead := regexp.MustCompile(`("stage":"load","client":"c2",.*"kind":"read",.*"outcome":)"ok"`)
+	if err := dir.WriteFile(results.OpsFile, answeredRead.ReplaceAll(ops, []byte(`$1"failed"`))); err != nil {
+		t.Fatal(err)
+	}
 	output := runChecker(dir, hold)
 	if !output.last.Drawn {
 		t.Fatalf("the checking process ended early: %s", output.why)

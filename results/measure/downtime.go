@@ -13,7 +13,7 @@ import (
 
 func downtimes() []Measure {
 	all := byPhase(Measure{
-		Name: Downtime, kind: kindOutage,
+		Name: Downtime, kind: kindOutage, ofWorstPart: true,
 		Doc: "total time of the listed outages and of shorter failovers, without overlaps",
 	}, downtime)
 	for i, m := range all {

@@ -1,5 +1,39 @@
 // Package measure is the table of the numbers of a run. Thresholds, figures, comparisons, matrix.csv, lists of runs
 // and trends all read it, so a new row is known to all of them.
+//
+// # Unanswered operations
+//
+// Quantiles are exact, by nearest rank. A plain latency such as p99 covers only acknowledged operations. It is
+// unbounded if the store stayed down and late answers would have decided it. A threshold on it is missed if the store
+// stayed down for reads or writes, or if more answers than its tail needed the final heal. Otherwise its result counts
+// the operations that were left out.
+//
+// "p99 all" and its siblings rank an unanswered operation above all others. A quantile that falls on one is NoAnswer,
+// which meets no upper limit and is inf in CSV files. Comparisons rank such runs by their unanswered share.
+//
+// # Outages
+//
+// The time to recover runs from a fault to the end of the outage that it caused, or from the heal if that caused it.
+// Without an outage, it is the longest gap until the next fault. If the load ends first, it is censored: it counts as
+// longer than any that was measured. The same goes for an outage and for the time degraded. The time degraded is
+// unknown if less than half of the operations were within SLO before the fault.
+//
+// The downtime and "part outage" leave out gaps that may have been outages, and other times without a leader or a
+// majority. A threshold is unknown if these times could change its result. Tables mark a value that they could double,
+// or raise by half a second. If the load ends without a majority, no upper limit is met on the outages of clients, the
+// delay of watches or the times of workers.
+//
+// A node's outage also counts the time in which it did not run, was cut off, or had no leader.
+//
+// # Phases
+//
+// An operation counts as during the faults if it overlaps the time from the first to the end of the last. A run without
+// a fault has only the phase before. Saving a snapshot for a restore is no fault. A store that was down before any
+// fault, or got fewer than 20 operations by then, shows no usual level. Links, backlogs and disks count with their
+// worst phase: before, between or after the faults, or all injections of one fault.
+//
+// A store that keeps up shows its offered rate as the throughput of every phase. A backlog counts when it is answered,
+// and not after the load.
 package measure
 
 import (
@@ -48,8 +82,12 @@ type Measure struct {
 	anyRun bool
 	// ofLoadPart: it is the longest gap of all operations, or of a part of them.
 	ofLoadPart bool
+	// ofWorstPart: it is an outage or a recovery that counts in full if only one client or node had it.
+	ofWorstPart bool
 	// ofReads: it is a gap of reads, which may need no majority.
 	ofReads bool
+	// ofWrites: it is a gap of writes.
+	ofWrites bool
 	// growsUntilEnd: it grows while the store has no majority, and stays finite if the load ends meanwhile.
 	growsUntilEnd bool
 	// needsLeader: it misses what happened since the last leader, so it is a lower bound if the load ends without one.

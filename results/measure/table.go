@@ -46,7 +46,7 @@ var outages = []Measure{
 	{
 		// A value per run, not per fault: the faults of one run share its cluster and its machine.
 		Name: TimeToRecover, Short: "ttr", kind: kindOutage, Compared: true, of: slowest,
-		Doc: "time to recover: from a fault to the end of its outage; the slowest of the run",
+		Doc: "time to recover: from a fault to the end of its outage of all clients; the slowest of the run",
 	},
 	{
 		Name: Unavailability, Former: formerUnavailability, Short: "outage", kind: kindOutage, Compared: true,
@@ -56,34 +56,34 @@ var outages = []Measure{
 	{
 		Name: PartOutage, Short: "part outage", kind: kindOutage, of: partOutage, ofLoadPart: true, growsUntilEnd: true,
 		Doc:     "longest outage of any client, region or kind of operation; else the longest gap",
-		Printed: "part outage", atMost: mostPartOutage,
+		Printed: "part outage", atMost: mostPartOutage, ofWorstPart: true,
 	},
 	{
-		Name: "longest outage of a client", Short: "client outage", kind: kindOutage, Compared: true,
+		Name: "longest outage of a client", Short: "client outage", kind: kindOutage, Compared: true, ofWorstPart: true,
 		Doc: "longest outage of a client; without one, its longest gap", ofLoadPart: true, growsUntilEnd: true,
 		of: func(o Outcome) (float64, int) { return longest(o.Outages.Clients, o.LoadEnd) },
 	},
 	{
 		Name: NodeOutage, Short: "member outage", Label: "longest outage of a node", kind: kindOutage,
-		Compared: true, of: nodeOutage,
+		Compared: true, of: nodeOutage, ofWorstPart: true,
 		Doc: "longest time for which a node did not answer, even if nothing was sent to it; else its longest gap",
 	},
 	{
 		Name: "longest outage of reads", Short: "reads outage", kind: kindOutage, ofReads: true,
-		Doc: "longest outage of reads; without one, their longest gap", ofLoadPart: true, growsUntilEnd: true,
+		Doc: "longest outage of all clients' reads; without one, their longest gap", ofLoadPart: true, growsUntilEnd: true,
 		of: func(o Outcome) (float64, int) { return gap(o.Outages.Reads, o.LoadEnd) },
 	},
 	{
-		Name: "longest outage of writes", Short: "writes outage", kind: kindOutage,
-		Doc: "longest outage of writes; without one, their longest gap", ofLoadPart: true, growsUntilEnd: true,
+		Name: "longest outage of writes", Short: "writes outage", kind: kindOutage, ofWrites: true,
+		Doc: "longest outage of all clients' writes; without one, their longest gap", ofLoadPart: true, growsUntilEnd: true,
 		of: func(o Outcome) (float64, int) { return gap(o.Outages.Writes, o.LoadEnd) },
 	},
 	{
 		Name: AfterHeal, Short: "after heal", kind: kindRecovery, Compared: true, of: afterHeal,
-		Doc: "time from the end of the fault until service resumed, if it was still down",
+		Doc: "time from the end of a fault to the end of its outage of all clients, if that lasted longer",
 	},
 	{
-		Name: rejoin, Label: "time to rejoin", Printed: rejoin, kind: kindRecovery, of: rejoinTime,
+		Name: rejoin, Label: "time to rejoin", Printed: rejoin, kind: kindRecovery, of: rejoinTime, ofWorstPart: true,
 		Doc:   "time from a heal until a node that was out of service serves steadily; the slowest of the run",
 		needs: "a fault that puts a node out of service", never: "a node did not serve again",
 	},

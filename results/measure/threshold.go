@@ -40,7 +40,7 @@ func ParseThreshold(text string) (t Threshold, err error) {
 	m := thresholdForm.FindStringSubmatch(text)
 	if m == nil {
 		return t, fmt.Errorf("threshold %q: want a measure, < or >, and a limit, "+
-			`as in "ttr < 2s", "ttr < 2 elections" or "unanswered < 1%%"`, text)
+			`as in "part outage < 5s", "ttr < 2 elections" or "unanswered < 1%%"`, text)
 	}
 	t.Text, t.Below, t.Equal = strings.Join(strings.Fields(text), " "), m[2][0] == '<', len(m[2]) > 1
 	if t.exact = m[2][0] == '='; t.exact {
@@ -140,7 +140,7 @@ func (t Threshold) judgeMissing(o Outcome) (check.Verdict, string) {
 	case t.Measure.OfWatches:
 		return check.Unknown, "no watch stream was to have an event"
 	case t.Measure.Name == AfterHeal && recovered:
-		return check.Valid, "service came back before the heal"
+		return check.Valid, "no outage of all clients lasted beyond the heal"
 	case o.FaultFrom == nil && !t.Measure.anyRun:
 		if t.Calm {
 			return check.Valid, "no fault was injected"
@@ -238,19 +238,18 @@ func (t Threshold) storedResult(s results.Summary) (check.Verdict, string) {
 	return check.Unknown, t.Measure.Title() + " was redefined since the run, whose operations are gone"
 }
 
-// Record stores the results of Hold in the summary. It adds a warning if the run met a limit on the outage of all
-// clients, although its longest outage exceeds that limit.
+// Record stores the results of Hold in the summary. It adds a warning if the run met a limit that counts all clients
+// together, although some clients, or only the reads or writes, were down for longer.
 func Record(s *results.Summary, held []check.Result) {
 	s.Thresholds = held
-	longest := s.Findings.Away()
-	if longest == nil || s.Setup == nil {
+	if s.Findings.Away() == nil || s.Setup == nil {
 		return
 	}
 	election := time.Duration(s.Setup.ElectionTimeout * float64(time.Millisecond))
 	hidesOutage := func(h check.Result) bool {
 		t, err := ParseThreshold(h.Name)
-		metOutageLimit := err == nil && h.Verdict == check.Valid && t.Measure.Name == Unavailability && t.Below
-		return metOutageLimit && longest.Length > t.limitFor(election)
+		isMet := err == nil && h.Verdict == check.Valid && t.Below
+		return isMet && t.Measure.hiddenOutage(s) > t.limitFor(election)
 	}
 	isStale := func(d results.Doubt) bool { return d == results.DoubtPartOutage } // of other thresholds
 	s.Findings.Doubts = slices.DeleteFunc(slices.Clone(s.Findings.Doubts), isStale)

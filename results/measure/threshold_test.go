@@ -65,7 +65,7 @@ func TestThresholds(t *testing.T) {
 		{"good during >= 60%", o, check.Valid, ""},
 		{"acknowledged > 0.98", o, check.Valid, "was 99 %"},
 		{"leader changes < 1", o, check.Valid, "was 0"},
-		{"after heal < 1s", o, check.Valid, "before the heal"},
+		{"after heal < 1s", o, check.Valid, "no outage of all clients lasted beyond the heal"},
 		{"after heal < 1s", both, check.Unknown, "did not come back from every fault"},
 		{"after heal < 1s", gone, check.Invalid, "service did not recover"},
 		{"after heal < 5999ms", gone, check.Invalid, "service did not recover"},

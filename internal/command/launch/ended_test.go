@@ -22,5 +22,9 @@ func TestEnded(t *testing.T) {
 		if got := describeResult(s); got != want {
 			t.Errorf("%s: %q, want %q", kind, got, want)
 		}
+		s.Findings.Outages = []results.Downtime{{Scope: results.OfRegion, Length: 14400}}
+		if got, want := describeResult(s), "valid, some clients were down for 14.4 s"; got != want {
+			t.Errorf("%s, with a region's outage: got %q, want %q", kind, got, want)
+		}
 	}
 }

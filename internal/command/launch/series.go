@@ -185,13 +185,16 @@ func List(s *series.Series, plans []series.Plan, called func(i int) string) (all
 	return all, err
 }
 
-// describeResult returns a run's result in a few words: "valid, recovered in 1.20 s". It reports no recovery for a fault that
-// caused no overall outage.
+// describeResult returns a run's result in a few words: "valid, recovered in 1.20 s". It reports no recovery for a
+// fault that caused no overall outage, and none at all if the longest outage was that of only some clients.
 func describeResult(s results.Summary) string {
 	if s.Verdict == results.StatusHarness {
 		return "inconclusive, and left out: " + history.Printable(strings.Join(s.Harness, "; "))
 	}
 	line := s.Verdict.String()
+	if d := s.Findings.Away(); d != nil && d.Scope != results.OfAll {
+		return line + ", some clients were down for " + s.Findings.Listed()
+	}
 	for i, ttr := range s.Unavailability.TTR {
 		switch {
 		case i < len(s.Unavailability.Recoveries) && s.Unavailability.Recoveries[i].Kind == results.RecoveredNoOutage:

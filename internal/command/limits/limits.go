@@ -28,7 +28,7 @@ type Limits struct {
 // Bind declares --threshold.
 func (l *Limits) Bind(fs *pflag.FlagSet) {
 	fs.StringArrayVar(&l.texts, "threshold", nil,
-		"a limit on a measure, such as 'ttr < 2s' or 'unanswered < 1%'. A miss gives exit status 1. "+
+		"a limit on a measure, such as 'part outage < 5s' or 'unanswered < 1%'. A miss gives exit status 1. "+
 			"Repeatable, and writes junit.xml. See reckon list measures")
 }
 

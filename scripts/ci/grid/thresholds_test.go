@@ -60,7 +60,7 @@ var scenarios = []scenario{
 	{faults: "stalled-disk target=all at=8s for=16s", writes: 16, stays: true},
 }
 
-// allowedPasses matches "LOAD: FAULTS: THRESHOLD" where docs/results.md explains the pass.
+// allowedPasses matches "LOAD: FAULTS: THRESHOLD" where the definitions of the measures explain the pass.
 var allowedPasses = regexp.MustCompile(strings.Join([]string{
 	// An outage needs ten operations, and this client sends one in 1.5 s.
 	`low rate: cut between=c1.* for=3s: ((part outage|client outage|downtime) < 2s|downtime during < [12]s)`,
@@ -137,11 +137,20 @@ func (s scenario) thresholdsToMeet(l load) []string {
 
 // run returns the results of all thresholds by their text.
 func (s scenario) run(t *testing.T, l load) map[string]check.Result {
+	thresholds := slices.Concat(limitsBetween(allTimes, 0, 60), sharesOfOneClient, l.sharesOfAllClients())
+	held := map[string]check.Result{}
+	for _, r := range s.simulate(t, l, thresholds).Thresholds {
+		held[r.Name] = r
+	}
+	return held
+}
+
+func (s scenario) simulate(t *testing.T, l load, thresholds []string) results.Summary {
 	args := []string{"none"}
 	if s.faults != "" {
 		args = []string{"--faults", s.faults}
 	}
-	for _, text := range slices.Concat(limitsBetween(allTimes, 0, 60), sharesOfOneClient, l.sharesOfAllClients()) {
+	for _, text := range thresholds {
 		args = append(args, "--threshold="+text)
 	}
 	const line = "simulate etcd %s --rate %g --duration 24s --leader n1 --max-key 9 --slo 1s --seed 1"
@@ -151,11 +160,7 @@ func (s scenario) run(t *testing.T, l load) map[string]check.Result {
 	must(t, err)
 	summary, err := dir.ReadSummary()
 	must(t, err)
-	held := map[string]check.Result{}
-	for _, r := range summary.Thresholds {
-		held[r.Name] = r
-	}
-	return held
+	return summary
 }
 
 func TestThresholdsFollowTheFaults(t *testing.T) {
