@@ -238,6 +238,8 @@ type checkRow struct {
 	Figure   *picture
 	Evidence []evidenceRow
 	More     int // operations of the evidence that the page does not list
+
+	OnlyMeasured bool // it cannot fail, so its verdict is not shown
 }
 
 type evidenceRow struct{ Process, What, Call, Return, Outcome, Member string }
@@ -248,6 +250,7 @@ func checkRows(s results.Summary, loadStart time.Duration, drawn []*drawing) []c
 	for i, c := range s.Checks {
 		r := checkRow{Result: c}
 		r.Name = verdict.CheckTitle(c.Name)
+		r.OnlyMeasured = verdict.OnlyMeasured(c)
 		if k := slices.IndexFunc(drawn, func(d *drawing) bool { return d.Check == i+1 }); k >= 0 {
 			r.Figure = newPicture(drawn[k])
 			r.Evidence = evidenceRows(c.Evidence, loadStart)

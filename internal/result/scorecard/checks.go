@@ -12,7 +12,7 @@ import (
 	"github.com/reckon-bench/reckon/results"
 )
 
-// checkRows shows all checks in one row, and then what each found that did not pass.
+// checkRows shows all checks that can fail in one row, and then what each found that did not pass.
 func checkRows(r run) []Row {
 	if len(r.Checks) == 0 {
 		return nil
@@ -21,7 +21,9 @@ func checkRows(r run) []Row {
 	var details []Row
 	for _, c := range r.Checks {
 		name := checkName(r.Checks, c)
-		marks = append(marks, checkMark(c)+" "+name)
+		if !verdict.OnlyMeasured(c) {
+			marks = append(marks, checkMark(c)+" "+name)
+		}
 		if r.verbose || c.Verdict != check.Valid {
 			details = append(details, checkRow(name, c))
 		}
@@ -70,6 +72,8 @@ func (r Row) UnbrokenValue() string {
 func checkRow(name string, c check.Result) Row {
 	row := Row{Label: name, Value: c.Verdict.String(), Detail: c.Detail}
 	switch {
+	case verdict.OnlyMeasured(c):
+		row.Value = "measured"
 	case c.Verdict == check.Valid:
 	case c.NotGuaranteed:
 		row.Value = "not promised"
