@@ -7,6 +7,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
@@ -17,6 +18,7 @@ import (
 	"github.com/reckon-bench/reckon/internal/result/rundir"
 	"github.com/reckon-bench/reckon/internal/run/answers"
 	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/export"
 	"github.com/reckon-bench/reckon/results/recording"
@@ -90,8 +92,9 @@ func recordedRun(dir *results.Dir, all bool) (export.Run, error) {
 	if run.Epoch, err = epochOf(dir, events); err != nil {
 		return run, err
 	}
+	mark := serializableMarker(dir)
 	run.Each = func(do func(*history.Op) error) error {
-		note, err := dir.EachOp(do)
+		note, err := dir.EachOp(func(o *history.Op) error { return do(mark(o)) })
 		if errors.Is(err, os.ErrNotExist) {
 			return fmt.Errorf("the run has no %s; sites and gates keep only summaries, so export the original run",
 				results.OpsFile)
@@ -113,6 +116,21 @@ func recordedRun(dir *results.Dir, all bool) (export.Run, error) {
 	return run, err
 }
 
+// serializableMarker returns a function that marks the reads of a run with --reads serializable, which its record does
+// not. It leaves the operations of other stores with local reads as they are, so that a checker can show their
+// staleness. A record without a readable plan stays as it is too.
+func serializableMarker(dir *results.Dir) func(*history.Op) *history.Op {
+	file, _ := dir.ReadPlan() // dir.Plan would fail if an input file is gone
+	var p plan.Plan
+	p.Setting.Eventual = slices.Contains(file.Flags["reads"], "serializable")
+	return func(o *history.Op) *history.Op {
+		if o.Verb != history.Data { // the flag does not change keep-alives
+			return o
+		}
+		return p.LocalRead(o)
+	}
+}
+
 // epochOf returns the wall-clock time of the record's epoch. For older records, which lack it, it returns the plan's
 // start time, which is a fraction of a second off.
 func epochOf(dir *results.Dir, events []history.Event) (time.Time, error) {
@@ -121,17 +139,17 @@ func epochOf(dir *results.Dir, events []history.Event) (time.Time, error) {
 			return epoch, nil
 		}
 	}
-	plan, err := dir.ReadPlan()
+	file, err := dir.ReadPlan()
 	if err != nil {
 		return time.Time{}, err
 	}
-	if plan.Started.IsZero() {
+	if file.Started.IsZero() {
 		return time.Time{}, errors.New("the record does not say when it was made")
 	}
 	fmt.Fprintln(os.Stderr,
 		"reckon: the record does not hold the wall clock's time of its epoch: "+
 			"times are shifted by some tenths of a second")
-	return plan.Started, nil
+	return file.Started, nil
 }
 
 // exportTo writes to the file, or to standard output if the path is empty. It leaves no partial

@@ -36,7 +36,7 @@ func writeEDN(w io.Writer, r Run) error {
 		}
 		if what := noRegister(o); what != "" {
 			return Unfit{Err: fmt.Errorf("the run has %s, but a Jepsen history can only hold reads and writes of "+
-				"single keys; export csv or parquet, or a run of uniform", what)}
+				"single keys; export csv or parquet, or a run of uniform with linearizable reads", what)}
 		}
 		if len(block) == cap(block) {
 			block = make([]history.Op, 0, 4096)
