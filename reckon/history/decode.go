@@ -244,6 +244,7 @@ func (e *Event) parseLegacyDetail() {
 		}
 		for i := range e.Overlay {
 			e.Overlay[i].parseLegacyShape()
+			e.Overlay[i].parseLegacyLoss()
 		}
 	case Worked:
 		if e.Step == "" {
@@ -259,6 +260,20 @@ func (e *Event) parseLegacyDetail() {
 // PredatesResets reports whether a simulated run's Verified event is from a release whose simulator recorded neither
 // resets nor interfaces that went down.
 func (e Event) PredatesResets() bool { return strings.HasSuffix(e.Detail, "paths do as the links say") }
+
+// parseLegacyLoss sets the Loss that old records have only in Shape. It reads only uncorrelated loss.
+func (l *Layer) parseLegacyLoss() {
+	if l.Loss != 0 {
+		return
+	}
+	for part := range strings.SplitSeq(l.Shape, ", ") {
+		text, isLoss := strings.CutPrefix(part, "loss ")
+		percent, err := strconv.ParseFloat(strings.TrimSuffix(text, "%"), 64)
+		if isLoss && err == nil && 0 < percent && percent <= 100 {
+			l.Loss = percent / 100
+		}
+	}
+}
 
 // parseLegacyShape sets the numbers that old records have only in Shape: "20ms ±5ms normal, loss 1%, rate 2 Mbit/s".
 // The text has four digits of a rate.

@@ -60,6 +60,7 @@ type Layer struct {
 	Jitter time.Duration `json:"jitter,omitempty"` // as in link.Shape
 	Rate   uint64        `json:"rate,omitempty"`   // the limit in bits per second; 0: none
 	Lossy  bool          `json:"lossy,omitempty"`  // it drops or corrupts packets at random, singly or in bursts
+	Loss   float64       `json:"loss,omitempty"`   // the share of those packets in the long run; 0 if it is not known
 }
 
 // EventKind determines the meaning of an event's other fields.

@@ -15,7 +15,7 @@ func TestFacts(t *testing.T) {
 	epoch := time.UnixMicro(1796008889375942)
 	injection := Injection{Strike: 2, Fault: "leader", Target: "killed n2", PlannedFrom: 3 * time.Second, PlannedTo: 6 * time.Second, Took: 781 * time.Microsecond, Tries: 1}
 	measured := Measurement{Path: "n1>n2", Shape: "20ms", Sent: 10, Lost: 1, Fewest: new(0), Most: new(2), Delay: &Delay{20.017, 20.153}, Bounds: &Range{19.8, 120}}
-	layers := []Layer{{From: "n1", To: "n2", Cut: true}, {From: "n2", To: "n1", Shape: "loss 30%", Lossy: true}}
+	layers := []Layer{{From: "n1", To: "n2", Cut: true}, {From: "n2", To: "n1", Shape: "loss 30%", Lossy: true, Loss: 0.3}}
 	traffic := Traffic{Packets: 9, Lost: 1, Cut: 2, Overflow: 3, Duplicated: 4, Corrupted: 5, Reordered: 6}
 	for _, c := range []struct {
 		event Event
@@ -31,7 +31,7 @@ func TestFacts(t *testing.T) {
 		{NewUnseen(0, EndHealed, "links", errors.New("2 probes were lost")), `{"at":0,"kind":"missed","subject":"links","detail":"healed, but 2 probes were lost","data":{"strike":0},"end":"healed"}`, func(e Event) any { return e.End }, EndHealed},
 		{NewHeld(0, "n2", Dead), `{"at":0,"kind":"held","subject":"n2","detail":"dead","data":{"strike":0},"state":"dead"}`, func(e Event) any { return e.State }, Dead},
 		{NewReleased(0, "n2", Paused), `{"at":0,"kind":"released","subject":"n2","detail":"paused","data":{"strike":0},"state":"paused"}`, func(e Event) any { return e.State }, Paused},
-		{NewDegraded(0, layers, "cut: n1>n2\nloss 30%: n2>n1"), `{"at":0,"kind":"degraded","detail":"cut: n1\u003en2\nloss 30%: n2\u003en1","data":{"strike":0},"overlay":[{"from":"n1","to":"n2","cut":true},{"from":"n2","to":"n1","shape":"loss 30%","lossy":true}]}`, func(e Event) any { return e.Overlay }, layers},
+		{NewDegraded(0, layers, "cut: n1>n2\nloss 30%: n2>n1"), `{"at":0,"kind":"degraded","detail":"cut: n1\u003en2\nloss 30%: n2\u003en1","data":{"strike":0},"overlay":[{"from":"n1","to":"n2","cut":true},{"from":"n2","to":"n1","shape":"loss 30%","lossy":true,"loss":0.3}]}`, func(e Event) any { return e.Overlay }, layers},
 		{NewServed(2, "n3", 14400*time.Millisecond), `{"at":0,"kind":"served","subject":"n3","data":{"after_s":14.4,"strike":2}}`, func(e Event) any { return e.After() }, 14400 * time.Millisecond},
 		{NewServing("n2", 3), `{"at":0,"kind":"settled","subject":"n2","data":{"members":3}}`, func(e Event) any { return e.Members() }, 3},
 		{NewUnsettled(10*time.Second, "no node leads"), `{"at":0,"kind":"unsettled","detail":"no node leads","data":{"bound_s":10}}`, func(e Event) any { return e.Bound() }, 10 * time.Second},
@@ -76,7 +76,7 @@ func TestFactsOfOldRecords(t *testing.T) {
 		`{"kind":"released","subject":"n2","detail":"dead"}`:               {Kind: Released, Subject: "n2", Detail: "dead", State: Dead},
 		`{"kind":"worked","subject":"c1","detail":"lost 17"}`:              {Kind: Worked, Subject: "c1", Detail: "lost 17", Step: Lost, Pass: "17"},
 		`{"kind":"worked","subject":"c1","detail":"gave up on 17"}`:        {Kind: Worked, Subject: "c1", Detail: "gave up on 17", Step: GaveUp, Pass: "17"},
-		`{"kind":"degraded","detail":"cut: n1>n2\nloss 30%: n2>n1 n3>n1"}`: {Kind: Degraded, Detail: "cut: n1>n2\nloss 30%: n2>n1 n3>n1", Overlay: []Layer{{From: "n1", To: "n2", Cut: true}, {From: "n2", To: "n1", Shape: "loss 30%", Lossy: true}, {From: "n3", To: "n1", Shape: "loss 30%", Lossy: true}}},
+		`{"kind":"degraded","detail":"cut: n1>n2\nloss 30%: n2>n1 n3>n1"}`: {Kind: Degraded, Detail: "cut: n1>n2\nloss 30%: n2>n1 n3>n1", Overlay: []Layer{{From: "n1", To: "n2", Cut: true}, {From: "n2", To: "n1", Shape: "loss 30%", Lossy: true, Loss: 0.3}, {From: "n3", To: "n1", Shape: "loss 30%", Lossy: true, Loss: 0.3}}},
 	} {
 		var got Event
 		must(t, json.Unmarshal([]byte(line), &got))

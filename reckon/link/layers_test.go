@@ -30,7 +30,13 @@ func TestLayersSayWhatTheTextSays(t *testing.T) {
 	slices.SortFunc(got, func(a, b history.Layer) int {
 		return cmp.Or(link.CompareHosts(a.From, b.From), link.CompareHosts(a.To, b.To))
 	})
-	if want := m.Layers(); len(want) != 8 || !slices.Equal(got, want) {
+	want := m.Layers()
+	burst := &want[slices.IndexFunc(want, func(l history.Layer) bool { return l.From == "n3" && l.To == "n4" })]
+	if got := burst.Loss; got < 0.166 || got > 0.167 {
+		t.Errorf("loss in bursts: got %v, want 1/6", got)
+	}
+	burst.Loss = 0 // it is not read from the text
+	if len(want) != 8 || !slices.Equal(got, want) {
 		t.Errorf("read of the text %+v\nrecorded %+v", got, want)
 	}
 }

@@ -132,6 +132,8 @@ func (m Matrix) Layers() []history.Layer {
 		if s := m[p]; !l.Cut {
 			l.Shape, l.Delay, l.Jitter, l.Rate = s.String(), s.Delay, s.Jitter, s.Rate
 			l.Lossy = s.Loss > 0 || s.Burst != Burst{} || s.Corrupt > 0
+			mean := s.Uncorrelated()
+			l.Loss = eitherProbability(eitherProbability(mean.Loss, mean.Corrupt), s.Burst.Loss())
 		}
 		layers = append(layers, l)
 	}

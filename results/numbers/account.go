@@ -14,11 +14,12 @@ import (
 func (r *Reading) Allowed() (*results.LateWrites, *results.StaleReads) {
 	var unknown, serializable []int
 	for i, o := range r.H.Rows() {
+		isSerializable := o.Serializable() || (r.Info.Raft && r.isLocalRead(o)) // only Raft orders all revisions
 		switch {
 		case o.Stage != history.Load:
 		case o.Outcome == history.Unknown:
 			unknown = append(unknown, i)
-		case o.Outcome == history.OK && o.Serializable() && o.Plain() && !o.Unobserved():
+		case o.Outcome == history.OK && isSerializable && o.Plain() && !o.Unobserved():
 			serializable = append(serializable, i)
 		}
 	}

@@ -17,7 +17,7 @@ type returnFinder struct {
 
 func (r *Reading) newReturnFinder(outages []results.Downtime) returnFinder {
 	f := returnFinder{
-		Reading: r, injections: r.injectionTimes(),
+		Reading: r, injections: r.injectionTimes(nil),
 		nodeDown: map[string][][2]float64{}, caused: map[int][]results.Downtime{},
 	}
 	for _, d := range outages {

@@ -37,8 +37,12 @@ func (e *episode) overlaps(at Span) bool {
 // AddFaultSlices adds a slice for each injection to a summary that has its findings. If there are several, it also
 // sets their Strike.Cost.
 //
+// An injection has the operations that overlap it, or an outage of clients that it caused. Those that already hung
+// before it do not count. The cuts and pauses of an intermittent fault are one injection.
+//
 // An injection whose node stays down after the heal gets a second slice, which includes that return. A return can cost
 // more than the fault did. But a harmless one would dilute the fault, so neither slice can replace the other.
+// Each measure takes the worse of the two.
 func (r *Reading) AddFaultSlices(s *results.Summary) {
 	if s.Answers.All == nil || r.FaultFrom < 0 {
 		return

@@ -122,7 +122,7 @@ func (r *Reading) countRoutes() (counts map[routeGroup]int, excess [3][]time.Dur
 
 // needsNoMajority reports whether a node may answer operation i without a round trip to a majority.
 func (r *Reading) needsNoMajority(i int, o *history.Row) bool {
-	if o.Serializable() || (o.Kind == history.Read && r.Info.LocalReads) {
+	if r.isLocalRead(o) {
 		return true
 	}
 	return !o.Plain() && r.H.At(i).Verb == history.KeepAlive

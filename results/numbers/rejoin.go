@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/reckon-bench/reckon/internal/result/replay"
 	"github.com/reckon-bench/reckon/internal/run/rejoin"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/link"
@@ -16,8 +17,11 @@ import (
 // rejoin returns the slowest return of a node after a heal, or nil if the record shows none. A node that never returned
 // is the slowest.
 func (r *Reading) rejoin() (slowest *results.Rejoin) {
-	faults := r.injectionTimes()
-	keptOut := r.keptOutSpans()
+	patience := max(time.Second, roundTripsPerAnswer*r.trips[0].length)
+	limits := r.linkLimits(patience)
+	faults := r.injectionTimes(limits.mildInjections(r.H.Events))
+	keptOut := r.keptOutSpans(func(*replay.State, string) bool { return false })
+	hindered := r.keptOutSpans(limits.hinders)
 	services := sync.OnceValue(r.nodeServices)
 	for _, node := range r.state.members {
 		heals := r.healsOf(node)
@@ -29,14 +33,15 @@ func (r *Reading) rejoin() (slowest *results.Rejoin) {
 			}
 			const rounding = time.Millisecond
 			wasKeptOut := keptOut.totalWithin(node, h.at-rounding, h.at) > 0
-			if !wasKeptOut && !((h.mayEndOutage || censored) && r.leftUnanswered(node, h)) {
+			mayHaveFailed := h.mayEndOutage || censored || r.Info.LocalReads // local reads go on while writes fail
+			if !wasKeptOut && !(mayHaveFailed && r.leftUnanswered(node, h)) {
 				continue
 			}
 			known := censored
 			if service := services()[node]; !censored && service != nil {
-				until, known = service.Steady(h.from, max(time.Second, roundTripsPerAnswer*r.trips[0].length), faults)
+				until, known = service.Steady(h.from, patience, faults)
 			}
-			j := &results.Rejoin{Node: node, Took: Millis(keptOut.longestGap(node, h.at, until)), Censored: censored}
+			j := &results.Rejoin{Node: node, Took: Millis(hindered.longestGap(node, h.at, until)), Censored: censored}
 			j.Crashed = censored && slices.ContainsFunc(r.H.Events, func(e history.Event) bool {
 				return e.Kind == history.Ended && e.Subject == node
 			})
@@ -48,10 +53,10 @@ func (r *Reading) rejoin() (slowest *results.Rejoin) {
 	return slowest
 }
 
-// injectionTimes returns when the injections that took effect first acted, in order.
-func (r *Reading) injectionTimes() (all []time.Duration) {
-	for _, k := range r.strikes {
-		if k.TookEffect() {
+// injectionTimes returns when the injections that took effect first acted, in order. It skips those in omitted.
+func (r *Reading) injectionTimes(omitted map[int]bool) (all []time.Duration) {
+	for i, k := range r.strikes {
+		if k.TookEffect() && !omitted[i] {
 			all = append(all, r.instantAt(*k.Acted))
 		}
 	}
@@ -107,6 +112,9 @@ func (r *Reading) nodeServices() map[string]*rejoin.Service {
 	probed := false
 	for _, node := range r.state.members {
 		all[node] = &rejoin.Service{}
+		if r.Info.LocalReads {
+			all[node].Writes = &rejoin.Service{}
+		}
 	}
 	for i, o := range r.H.Rows() {
 		_, via := r.H.Hosts(i)
@@ -115,11 +123,17 @@ func (r *Reading) nodeServices() map[string]*rejoin.Service {
 			continue
 		}
 		probed = probed || o.Stage == history.Probing
-		if o.Plain() || r.H.At(i).Lock == "" { // waiting for a lock is no stall
-			s.Requests = append(s.Requests, o.Call)
+		add := func(s *rejoin.Service) {
+			if o.Plain() || r.H.At(i).Lock == "" { // waiting for a lock is no stall
+				s.Requests = append(s.Requests, o.Call)
+			}
+			if gotAnswer(o) {
+				s.Answers = append(s.Answers, o.Return)
+			}
 		}
-		if gotAnswer(o) {
-			s.Answers = append(s.Answers, o.Return)
+		add(s)
+		if s.Writes != nil && !r.isLocalRead(o) {
+			add(s.Writes)
 		}
 	}
 	for _, e := range r.H.Events {
@@ -136,8 +150,7 @@ func (r *Reading) nodeServices() map[string]*rejoin.Service {
 		return nil
 	}
 	for _, s := range all {
-		slices.Sort(s.Requests)
-		slices.Sort(s.Answers)
+		s.Sort()
 	}
 	return all
 }
@@ -160,8 +173,8 @@ func (r *Reading) gaveUpOn(node string, healed time.Duration) (at time.Duration,
 }
 
 // keptOutSpans returns when faults kept each node from serving: it was stopped, or cut off from a majority, from all
-// clients or from the leader.
-func (r *Reading) keptOutSpans() memberSpans {
+// clients or from the leader. It adds the times in which isHindered holds.
+func (r *Reading) keptOutSpans(isHindered func(s *replay.State, node string) bool) memberSpans {
 	all, restarting := memberSpans{}, map[string]bool{}
 	for _, s := range r.timeline.Changes() {
 		at := s.Event.At
@@ -172,7 +185,7 @@ func (r *Reading) keptOutSpans() memberSpans {
 			// A node that has exited under a fault is restarted by the heal, which is a part of its return.
 			isHealed := s.Event.Kind == history.Released && s.Event.Subject == node
 			restarting[node] = s.Exited(node) && (restarting[node] || isHealed)
-			all.update(node, cutFromLeader || (isUnable && !restarting[node]), at)
+			all.update(node, cutFromLeader || (isUnable && !restarting[node]) || isHindered(s, node), at)
 		}
 	}
 	return all
@@ -188,9 +201,13 @@ func (r *Reading) leftUnanswered(node string, h nodeHeal) bool {
 	return slices.ContainsFunc(asked, func(o *history.Row) bool { return !gotAnswer(o) || o.Return > h.at })
 }
 
-// isSilent reports whether requests were sent to the node from that time on, and it answered none.
+// isSilent reports whether requests were sent to the node from that time on, and it answered none. Local reads
+// count only if nothing else was sent.
 func (r *Reading) isSilent(node string, from time.Duration) bool {
 	asked := r.sentTo(node, r.Since(from), forever)
+	if others := slices.DeleteFunc(slices.Clone(asked), r.isLocalRead); len(others) > 0 {
+		asked = others
+	}
 	return len(asked) > 0 && !slices.ContainsFunc(asked, gotAnswer)
 }
 

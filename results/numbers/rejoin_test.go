@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/reckon-bench/reckon/internal/run/rejoin"
+	"github.com/reckon-bench/reckon/internal/run/traffic"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/results"
 )
@@ -25,6 +26,15 @@ func TestRejoin(t *testing.T) {
 		path := []history.Layer{{From: "n2", To: "n1", Cut: cut}}
 		return fault(strike, from, to, history.NewDegraded(strike, path, ""), history.NewRestored(strike, path, ""))
 	}
+	shape := func(strike int, l history.Layer, from, to float64) events {
+		if l.From == "" {
+			l.From, l.To = "n2", "n1"
+		}
+		path := []history.Layer{l}
+		return fault(strike, from, to, history.NewDegraded(strike, path, ""), history.NewRestored(strike, path, ""))
+	}
+	loss := func(share float64) history.Layer { return history.Layer{Lossy: true, Loss: share} }
+	carried := events{{At: instant(4), Kind: traffic.Kind, Data: map[string]float64{"span_s": 1, "n2>n1": 10e3}}}
 	served := func(strike int, node string, healed, at float64) events {
 		return events{eventAt(at, history.NewServed(strike, node, seconds(at-healed)))}
 	}
@@ -35,6 +45,8 @@ func TestRejoin(t *testing.T) {
 		op := history.Op{Via: "n1", Outcome: history.OK, Return: seconds(end - call)}
 		return events{eventAt(end, rejoin.NewProbe(op))}
 	}
+	slowReturn := slices.Concat(stop(0, "n1", history.Dead, 5, 10), served(0, "n1", 10, 18.5))
+	slowly := func(ms float64) results.Rejoin { return results.Rejoin{Node: "n1", Took: ms} }
 	marked := events{eventAt(5, history.NewMarked(0, ""))}
 	killed := stop(0, "n1", history.Dead, 5, 10)
 	for _, c := range []struct {
@@ -57,6 +69,31 @@ func TestRejoin(t *testing.T) {
 			results.Rejoin{Node: "n1", Took: 1000}},
 		{"another fault hits it first", []events{killed, impair(1, true, 13, 15), served(0, "n1", 10, 16)}, nil,
 			results.Rejoin{Node: "n1", Took: 3000}},
+		{"a later severe loss", []events{slowReturn, shape(1, loss(0.25), 10, 18)}, nil, slowly(500)},
+		{"a later mild loss", []events{slowReturn, shape(1, loss(0.01), 10, 18)}, nil, slowly(8500)},
+		{"a later loss of unknown size", []events{slowReturn, shape(1, loss(0), 10, 18)}, nil, slowly(8500)},
+		{"two losses add up", []events{slowReturn, shape(1, loss(0.2), 10, 18), shape(2, loss(0.2), 11, 18)}, nil,
+			slowly(1000)},
+		{"a later long delay", []events{slowReturn, shape(1, history.Layer{Delay: seconds(2)}, 10, 18)}, nil,
+			slowly(500)},
+		{"a later short delay", []events{slowReturn, shape(1, history.Layer{Delay: seconds(0.2)}, 10, 18)}, nil,
+			slowly(8500)},
+		{"a later rate below the load's", []events{slowReturn, carried, shape(1, history.Layer{Rate: 70e3}, 10, 18)},
+			nil, slowly(500)},
+		{"a later rate above the load's", []events{slowReturn, carried, shape(1, history.Layer{Rate: 90e3}, 10, 18)},
+			nil, slowly(8500)},
+		{"a later loss from its client", []events{
+			slowReturn, shape(1, history.Layer{From: "c1", To: "n1", Loss: 0.8}, 10, 18),
+		}, nil, slowly(500)},
+		{"a later loss to another follower", []events{
+			slowReturn, shape(1, history.Layer{From: "n1", To: "n3", Loss: 0.8}, 10, 18),
+		}, nil, slowly(8500)},
+		{"a later loss between the leader and all others", []events{
+			stop(0, "n2", history.Paused, 5, 10), served(0, "n2", 10, 18.5), shape(1, loss(0.8), 10, 18),
+			shape(2, history.Layer{From: "n2", To: "n3", Loss: 0.8}, 12, 18),
+		}, nil, results.Rejoin{Node: "n2", Took: 2000}},
+		{"one answer, and then a mild loss", []events{killed, served(0, "n1", 10, 10.5), shape(1, loss(0.01), 11, 17)},
+			okRead(11, 19), slowly(9000)},
 		{"no majority yet", []events{
 			killed, stop(1, "n2", history.Dead, 5, 15), stop(2, "n3", history.Dead, 5, 18), served(0, "n1", 10, 17),
 		}, nil, results.Rejoin{Node: "n1", Took: 2000}},
@@ -114,5 +151,55 @@ func TestRejoin(t *testing.T) {
 		if got != c.want {
 			t.Errorf("%s: got %+v, want %+v", c.name, got, c.want)
 		}
+	}
+}
+
+// The links of n1 are healed at 10 s. It answers reads from its own state all along.
+func TestRejoinWithLocalReads(t *testing.T) {
+	reads := steady(okRead, 1, 20, 0.5, 0.1)
+	probes := withEdit(func(o *history.Op) { o.Stage = history.Probing }, okRead(10.2, 10.3), okRead(21, 21.1))
+	for _, tc := range []struct {
+		name   string
+		cut    bool
+		writes []history.Op
+		later  []history.Event
+		want   results.Rejoin
+	}{
+		{name: "writes return later", cut: true, want: results.Rejoin{Took: 1200},
+			writes: slices.Concat(lostWrite(9, 14), lostWrite(10.4, 15), steady(okWrite, 11.1, 20, 0.5, 0.1))},
+		{name: "after a loss", want: results.Rejoin{Took: 1200},
+			writes: slices.Concat(lostWrite(9, 14), lostWrite(10.4, 15), steady(okWrite, 11.1, 20, 0.5, 0.1))},
+		{name: "a write waits", cut: true, writes: slices.Concat(okWrite(9, 13), okWrite(18, 18.1)),
+			want: results.Rejoin{Took: 3000}},
+		{name: "no writes", cut: true, want: results.Rejoin{Took: 100}},
+		{name: "rare writes", cut: true, writes: okWrite(17, 17.1), want: results.Rejoin{Took: 100}},
+		{name: "a rare write fails", cut: true, writes: slices.Concat(lostWrite(13, 14), okWrite(17, 17.1)),
+			want: results.Rejoin{Took: 7100}},
+		{name: "under a later fault", cut: true, writes: slices.Concat(lostWrite(13, 14), okWrite(17, 17.1)),
+			later: []history.Event{
+				eventAt(12.5, history.NewHeld(1, "n3", history.Paused)),
+				eventAt(12.5, history.NewStruck(history.Injection{Strike: 1})),
+			}, want: results.Rejoin{Took: 100}},
+		{name: "writes never return", cut: true, writes: lostWrite(13, 14),
+			want: results.Rejoin{Took: 20000, Censored: true}},
+	} {
+		path := []history.Layer{{From: "n2", To: "n1", Cut: tc.cut}}
+		events := append(tc.later, eventAt(-1, history.NewLeads("n2", 1)),
+			eventAt(5, history.NewDegraded(0, path, "")), eventAt(5, history.NewStruck(history.Injection{})),
+			eventAt(10, history.NewRestored(0, path, "")), eventAt(10, history.NewHealed(0, "")))
+		info := Info{Clients: []string{"c1"}, LocalReads: true}
+		got := readingOf(info, slices.Concat(reads, probes, tc.writes), events...).rejoin()
+		tc.want.Node = "n1"
+		if got == nil || *got != tc.want {
+			t.Errorf("%s: got %+v, want %+v", tc.name, got, tc.want)
+		}
+	}
+}
+
+func TestLocalReadsEndNoSilence(t *testing.T) {
+	ops := slices.Concat(steady(okRead, 1, 22, 0.5, 0.1), okWrite(14, 15), okWrite(19, 23))
+	got := readingOf(Info{LocalReads: true}, ops).AroundEnd()
+	if got.Last != 15 || got.Next != 23 || got.Due != 1 {
+		t.Errorf("got %+v, want no answer from 15 to 23 s, and one operation due", got)
 	}
 }

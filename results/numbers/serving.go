@@ -97,6 +97,12 @@ func (r *Reading) kindOf(i int, o *history.Row) string {
 	return "writes"
 }
 
+// isLocalRead reports whether a member may have answered the operation from its own state. The record marks only the
+// reads for which a workload asked for that, and not those of a store that answers all reads so (see Plan.LocalRead).
+func (r *Reading) isLocalRead(o *history.Row) bool {
+	return o.Serializable() || (r.Info.LocalReads && o.Kind == history.Read)
+}
+
 // Ending holds the times of the answers around the end of the load, in seconds. Reads from a member's local state do
 // not count.
 type Ending struct {
@@ -110,11 +116,12 @@ type Ending struct {
 // AroundEnd returns the last answer before the end of the load, and the first answers after it.
 func (r *Reading) AroundEnd() Ending {
 	counts := func(o *history.Row) bool { return o.Stage == history.Load && !o.Serializable() }
+	needsMajority := func(o *history.Row) bool { return o.Stage == history.Load && !r.isLocalRead(o) }
 	end, lastAnswer := Ending{Through: map[[2]string]float64{}}, r.loadStart
 	for i, o := range r.H.Rows() {
 		at, probe := r.Since(o.Return), o.Stage == history.Probing && !r.Info.Fronted
 		switch {
-		case !counts(o) || !gotAnswer(o):
+		case !needsMajority(o) || !gotAnswer(o):
 		case o.Return < r.LoadEnd:
 			lastAnswer = max(lastAnswer, o.Return)
 		default:
@@ -133,7 +140,7 @@ func (r *Reading) AroundEnd() Ending {
 		}
 	}
 	for _, o := range r.H.Rows() {
-		if counts(o) && o.Due >= lastAnswer {
+		if needsMajority(o) && o.Due >= lastAnswer {
 			end.Due++
 		}
 	}

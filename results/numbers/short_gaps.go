@@ -110,7 +110,7 @@ func (r *Reading) answersWithin(spans [][2]float64) [][]float64 {
 	}
 	answers := make([][]float64, len(spans))
 	for _, o := range r.H.Rows() {
-		isLocal := o.Serializable() || (r.Info.LocalReads && o.Kind == history.Read)
+		isLocal := r.isLocalRead(o)
 		if o.Stage != history.Load || !gotAnswer(o) || isLocal {
 			continue
 		}

@@ -8,6 +8,10 @@ import (
 	"github.com/reckon-bench/reckon/results"
 )
 
+func (c *recount) isLocalRead(o *history.Op) bool {
+	return o.Serializable || (c.info.LocalReads && o.Kind == history.Read)
+}
+
 // allowed recounts late writes and stale serializable reads, by comparing pairs of operations.
 func (c *recount) allowed(f results.Findings) {
 	if slices.ContainsFunc(c.h.Events, func(e history.Event) bool { return e.Kind == history.Salvaged }) {
@@ -52,7 +56,8 @@ func (c *recount) allowed(f results.Findings) {
 		}
 		missed := false
 		for _, w := range changed[o.Key] {
-			if o.Serializable && o.Outcome == history.OK && o.Store > 0 && w.Revision > o.Store && w.Return < o.Call {
+			isSerializable := o.Serializable || (c.info.Raft && c.isLocalRead(o))
+			if isSerializable && o.Outcome == history.OK && o.Store > 0 && w.Revision > o.Store && w.Return < o.Call {
 				missed, oldest = true, max(oldest, o.Call-w.Return)
 			}
 		}

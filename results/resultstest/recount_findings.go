@@ -133,7 +133,7 @@ func (c *recount) afterLoad(said *results.LoadEnd) {
 	}
 	answers := []time.Duration{c.start, never}
 	for _, o := range c.load {
-		if replied(o) && !o.Serializable {
+		if replied(o) && !c.isLocalRead(o) {
 			answers = append(answers, o.Return)
 		}
 	}

@@ -149,6 +149,20 @@ func (s *State) Faults(p link.Path) (impairing, cutting int) {
 	return impairing, cutting
 }
 
+// Impairment returns the delay, the loss and the rate limit that all faults together add to the path.
+func (s *State) Impairment(p link.Path) history.Layer {
+	sum := history.Layer{From: p.From, To: p.To}
+	for _, o := range s.Overlays {
+		l := o.byPath[p]
+		sum.Delay += l.Delay
+		sum.Loss += l.Loss * (1 - sum.Loss)
+		if l.Rate > 0 {
+			sum.Rate = min(l.Rate, cmp.Or(sum.Rate, l.Rate))
+		}
+	}
+	return sum
+}
+
 // Shape returns the planned shape of the path with the delays, jitters, rates and cuts of faults. It lacks
 // their other impairments, such as loss.
 func (s *State) Shape(p link.Path) link.Shape {

@@ -28,7 +28,20 @@ func NewProbe(op history.Op) history.Event {
 }
 
 // A Service has the times at which one node was asked, and at which it answered. Steady needs them sorted.
-type Service struct{ Requests, Answers []time.Duration }
+type Service struct {
+	Requests, Answers []time.Duration
+	// Writes has only the writes, if the node answers reads from its own state. Otherwise it is nil.
+	Writes *Service
+}
+
+// Sort sorts the times.
+func (s *Service) Sort() {
+	slices.Sort(s.Requests)
+	slices.Sort(s.Answers)
+	if s.Writes != nil {
+		s.Writes.Sort()
+	}
+}
 
 // AddProbe adds the request of an event of ProbeKind.
 func (s *Service) AddProbe(e history.Event) {
@@ -43,12 +56,33 @@ func (s *Service) AddProbe(e history.Event) {
 // A flooded node may answer once and then fall silent. So an answer does not count if the node stalls on the next
 // request, or on any other within the patience. It stalls if it then answers nothing for longer than the patience,
 // whenever the clients give up. faults has the sorted times of all injections: a new one explains a stall.
+//
+// A node that answers reads from its own state must also serve writes steadily, if it was sent any at that time.
 func (s *Service) Steady(healed, patience time.Duration, faults []time.Duration) (at time.Duration, ok bool) {
+	at, ok = s.firstSteadyAnswer(healed, patience, faults)
+	if ok && s.Writes != nil && !s.Writes.wasIdle(at, patience, faults) {
+		written, _ := s.Writes.firstSteadyAnswer(healed, patience, faults)
+		at = max(at, written)
+	}
+	return at, ok
+}
+
+// wasIdle reports whether the requests say nothing about that time: none was waiting or came within the patience, and
+// the next one was answered promptly or followed a new fault. Its answer then only shows how rare requests are.
+func (s *Service) wasIdle(at, patience time.Duration, faults []time.Duration) bool {
+	calls, answers, later := from(s.Requests, at), from(s.Answers, at), from(faults, at)
+	if len(calls) == 0 || len(answers) == 0 || answers[0] < calls[0] || calls[0] <= at+patience {
+		return false
+	}
+	return answers[0] <= calls[0]+patience || (len(later) > 0 && later[0] <= calls[0]+patience)
+}
+
+func (s *Service) firstSteadyAnswer(healed, patience time.Duration, faults []time.Duration) (time.Duration, bool) {
 	answers := from(s.Answers, healed)
 	if len(answers) == 0 {
 		return 0, false
 	}
-	at = answers[0]
+	at := answers[0]
 	isNext := true
 	for _, call := range from(s.Requests, at) {
 		if call < at {

@@ -82,7 +82,7 @@ func drawLine(rng *rand.Rand) (l ordinaryLine) {
 		}
 	}
 	l.words, l.calm = "etcd "+pick(rng, "simple", "wan")+" uniform none", loss == 0 && entries == nil
-	switch pick(rng, "", "", "", "rate limit", "payload", "spike", "lock") {
+	switch pick(rng, "", "", "", "rate limit", "payload", "spike", "lock", "staged loss") {
 	case "rate limit":
 		kbit, payload := pick(rng, 300, 1000), pick(rng, 1000, 3000)
 		l.flags = append(l.flags, fmt.Sprintf("link-rate=%dkbit", kbit), fmt.Sprint("payload-size=", payload),
@@ -92,6 +92,11 @@ func drawLine(rng *rand.Rand) (l ordinaryLine) {
 		l.flags = append(l.flags, fmt.Sprint("payload-size=", pick(rng, 100, 2000)))
 	case "spike":
 		entries = append(entries, fmt.Sprintf("load-spike at=%ds for=3s spike-rate=80", pick(rng, 0, 5, duration-3)))
+	case "staged loss":
+		for _, at := range []int{3, 7} {
+			entries = append(entries, fmt.Sprintf("shape target=n1 loss=%d at=%ds for=4s", pick(rng, 1, 30, 80), at))
+		}
+		l.undisturbed, l.calm = false, false
 	case "lock":
 		l.flags = slices.DeleteFunc(l.flags, func(f string) bool { return strings.HasPrefix(f, "rate=") })
 		l.words, l.undisturbed = strings.Replace(l.words, "uniform", "lock", 1), false

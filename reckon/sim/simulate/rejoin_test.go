@@ -1,8 +1,13 @@
 package simulate
 
 import (
+	"fmt"
+	"math"
 	"math/rand/v2"
 	"testing"
+	"time"
+
+	"github.com/reckon-bench/reckon/reckon/history"
 )
 
 // A client gives up a connection that was cut for five seconds, whatever message waits in it. After the heal it dials
@@ -35,6 +40,37 @@ func TestNumbersOfAClientsOutageEndWithItsCut(t *testing.T) {
 					t.Errorf("%s, cut for %d s: got an outage of %v ms, want at most %v", workload, seconds, got, most)
 				}
 			}
+		}
+	})
+}
+
+// A second stage of severe loss is no part of a node's return. A mild one leaves the whole return to be counted.
+func TestNumbersOfRejoinUnderStagedLoss(t *testing.T) {
+	forSeeds(t, 2, func(t *testing.T, seed int, rng *rand.Rand) {
+		const firstHeal, secondHeal = 14, 34 // seconds
+		second := []int{pick(rng, 50, 80, 95), 1}[seed%2]
+		faults := fmt.Sprintf("faults=shape target=n2 loss=%d at=2s for=12s; shape target=n2 loss=%d at=14s for=20s",
+			pick(rng, 70, 90), second)
+		h, _, s := simulated(t, "etcd simple uniform timeline", seed, "leader=n1", "duration=50s", "rate=30", faults)
+		start, _ := h.PhaseStart("load")
+		firstAnswer, lastFailure := math.Inf(1), float64(secondHeal) // of n2, in seconds
+		for _, o := range h.Ops {
+			returned := (o.Return - start).Seconds()
+			switch {
+			case o.Via != "n2":
+			case o.Outcome != history.OK || o.Return-o.Call > time.Second:
+				lastFailure = max(lastFailure, returned)
+			case returned > firstHeal:
+				firstAnswer = min(firstAnswer, returned)
+			}
+		}
+		got := measureValue(t, s, "rejoin") / 1e3
+		const slack = 3 // seconds until the next probe is answered
+		if most := lastFailure - secondHeal + slack; second > 1 && got > most {
+			t.Errorf("%s: got a rejoin of %v s, want at most the %.1f s after the second stage", faults, got, most)
+		}
+		if least := firstAnswer - firstHeal - slack; second == 1 && got < least {
+			t.Errorf("%s: got a rejoin of %v s, want at least %.1f s", faults, got, least)
 		}
 	})
 }
