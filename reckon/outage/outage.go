@@ -15,16 +15,21 @@
 //	count             1     2     3       35  |  33 31 ... -35
 //
 // The stretch lasts from 1.00 to 1.35 s. Every answered operation is a stretch of its own, as long as its
-// latency. One is called an outage only if it is as long as the floor (see Service), if enough operations became due
-// in it to be sure, and if it was silent or lost them: slow is not down. Silence that the links' round trips
-// explain does not count (see Config).
+// latency. It is an outage only if it meets three conditions:
+//
+//   - It lasts half a second, and three times as long as any stretch before the first fault. An earlier stretch counts
+//     as at most 2 s, so that a slow start cannot hide outages.
+//   - Ten operations became due in it, and it lasts ten mean intervals between operations.
+//   - Nothing was acknowledged for half a second, or half of its operations failed: slow is not down. Silence that the
+//     links' round trips explain does not count (see Config).
 //
 // Clients may leave a member that does not answer. So a member is judged in another way: it is down from its last
 // answer to its next one, if it failed to answer in between.
 //
 // A client that spreads its operations over the members loses some while one member is down. These are left out of its
 // stretches as long as most members serve it, because only chance decides how many of them come in a row.
-// Likewise, several clients have no outage together while most of their members answer. Each keeps its own.
+// A client that sends most operations to that member does have an outage, and so does a closed loop, whose callers all
+// end up waiting for it. Several clients have no outage together while most of their members answer. Each keeps its own.
 //
 // Operations under a lock always count, because each uses several members. Time spent waiting for a lock is not
 // downtime. Reads that a member may answer from its own state are no service, and a stray answer does not end an
