@@ -9,7 +9,7 @@ import (
 	"github.com/reckon-bench/reckon/results/measure"
 )
 
-// In each system, some clients are down for 8 s or more, and for over 2 s after a heal. The others are served.
+// In each system, some clients are down for 8 s or more, while the others are served.
 var partlyDown = []struct {
 	load
 	faults string
@@ -31,7 +31,7 @@ func TestNoLimitHidesSomeClientsWithoutAWarning(t *testing.T) {
 			t.Parallel()
 			met := 0
 			for _, m := range measure.All() {
-				if !m.IsOutage() || m.Control || slices.Contains(notOfTheFault, m.Name) {
+				if !m.IsOutage() || m.Control || slices.Contains(otherSubjects, m.Name) {
 					continue
 				}
 				s := scenario{faults: system.faults}.simulate(t, system.load, []string{m.Name + " < 2s"})
@@ -50,5 +50,5 @@ func TestNoLimitHidesSomeClientsWithoutAWarning(t *testing.T) {
 	}
 }
 
-// notOfTheFault are the measures that rightly ignore an outage under a fault.
-var notOfTheFault = []string{"rejoin", "downtime after"}
+// otherSubjects are the measures of nodes, and of the time after the faults.
+var otherSubjects = []string{measure.NodeOutage, "rejoin", "downtime after"}
