@@ -34,9 +34,12 @@ func newList() *cobra.Command {
 			}
 			if full {
 				listFull(cmd.OutOrStdout(), selected)
-			} else {
-				listSummaries(cmd.OutOrStdout(), selected)
+				return nil
 			}
+			if len(args) == 0 {
+				listMainFaults(cmd.OutOrStdout())
+			}
+			listSummaries(cmd.OutOrStdout(), selected)
 			return nil
 		},
 	}
@@ -84,12 +87,24 @@ func isInGroup(w words.Word, name string) bool {
 	return g.Name == name || strings.HasPrefix(strings.ToLower(g.Title)+" ", name+" ")
 }
 
+// maxNameWidth limits the column of names. With more, the longest summaries would not fit into 80 columns.
+const maxNameWidth = 22
+
+// listMainFaults prints the faults to begin with. Their groups list them again.
+func listMainFaults(out io.Writer) {
+	fmt.Fprintln(out, "MAIN FAULTS")
+	for _, name := range trait.Main {
+		f, _ := trait.Lookup(name) // a test has each
+		fmt.Fprintf(out, "  %-*s  %s\n", maxNameWidth, name, f.Summary)
+	}
+	fmt.Fprintln(out)
+}
+
 // listSummaries prints one line for each argument, and faults by group.
 func listSummaries(out io.Writer, all []words.Word) {
-	const maxWidth = 22 // with more, the longest summaries would not fit into 80 columns
 	width := 0
 	for _, w := range all {
-		width = max(width, min(len(nameAndAliases(w)), maxWidth))
+		width = max(width, min(len(nameAndAliases(w)), maxNameWidth))
 	}
 	slices.SortStableFunc(all, func(a, b words.Word) int {
 		return slices.Index(trait.Groups, a.Group()) - slices.Index(trait.Groups, b.Group())
