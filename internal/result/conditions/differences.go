@@ -244,12 +244,24 @@ func Changed[R Run](earlier, current []R) string {
 		case d.isDrawn:
 			return d.name + " has changed"
 		default:
-			now := d.value(rows[1][0])
+			now := d.newValue(rows[0], rows[1])
 			then := slices.DeleteFunc(values, func(v string) bool { return v == now })
 			return fmt.Sprintf("%s was %s and is now %s", d.name, strings.Join(then, " or "), now)
 		}
 	}
 	return ""
+}
+
+// newValue returns a value of the current runs that the earlier ones lack, or else that of the first. The current runs
+// have several if a newer release resumed their matrix.
+func (d condition) newValue(earlier, current []Conditions) string {
+	for _, c := range current {
+		value := d.value(c)
+		if value != "" && !slices.ContainsFunc(earlier, func(e Conditions) bool { return d.value(e) == value }) {
+			return value
+		}
+	}
+	return d.value(current[0])
 }
 
 func conditionsOf[R Run](rows ...[]R) [][]Conditions {

@@ -202,6 +202,7 @@ func TestChanged(t *testing.T) {
 
 		{"simulated 0bbb9f19", "simulated", "the simulator's version was 1 and is now 3"},
 		{"simulated, simulated 2df476fc", "simulated", "the simulator's version was 2 and is now 3"},
+		{"simulated 0bbb9f19", "simulated 0bbb9f19, simulated", "the simulator's version was 1 and is now 3"}, // resumed
 		{"simulated", "simulated", ""},
 
 		{"0bbb9f19", "lossy", "the congestion control was bbr and is now cubic"},
