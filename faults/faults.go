@@ -5,7 +5,60 @@
 // each injection is due, and the run does the rest. All random choices are made when the list is built. An injection
 // then only looks up which node leads and which nodes are alive.
 //
-// Cuts between nodes leave the clients' paths alone; isolate and isolate-follower cut those too.
+// # Targets
+//
+// In partial-partition, intermittent-partial and flaky-link, the target replaces the leader, so both ends may be
+// followers. A follower is drawn at random, except under --balance follower, where it is the clients' node. Each
+// repetition of a fault, and each row of a trace, looks up leader and follower again. To stay on the same links, name
+// the nodes and set --leader. The intermittent faults keep the nodes of their first cut.
+//
+// refuse, reset and drop-connections can target client hosts with any workload. leader, pause and isolate can with an
+// application or workers, and some disk faults can with workers. app-node is the node with most of the application's
+// watches, or else of its keep-alives. It and the names of services also work in timelines and as ends of links.
+//
+// # Links
+//
+// Cuts between nodes leave the clients' paths alone; isolate and isolate-follower cut those too. slow-link delays both
+// directions, but only between nodes. shape with a target impairs only what that sends, also to clients.
+//
+// Of chosen links, a missing end stands for all remaining hosts, and random prefers a node that is not named otherwise.
+// In a list of faults that has cut or shape, only those two get the ends. A timeline gives each fault its own.
+//
+// # Sizes
+//
+// A loss, delay or count of 0 is a control: the run has the fault's phases and disks, but nothing is injected. Any
+// impairment replaces the fault's default, so lossy with --fault-latency 0 is a control too. --fault-loss 100 is a cut,
+// but a netem line refuses a loss of 100%.
+//
+// Impairments add to those of the link, except that jitter cannot be added to jitter, nor bursts to bursts. Of two
+// rates or MTUs, the lower applies. Packets above the MTU vanish without an ICMP message, so small requests pass while
+// large values and snapshots hang.
+//
+// The lengths that --mtbf-jitter gives come from the seed, so all rows of a matrix's block get the same cuts. Without
+// jitter, a slightly different --mtbf can reverse the ranking of two setups.
+//
+// Each row of a trace applies until the next, and a Mahimahi trace always repeats. For an instant fault, --fault-for
+// only sets the phase "during".
+//
+// # Processes
+//
+// The faults kill and leader-kill are recorded as leader. --signal term sends SIGTERM, and SIGKILL ten seconds later.
+//
+// A node that runs out of memory under starve cannot swap, and is restarted afterwards. With cgroup v1, starve does not
+// limit buffered writes.
+//
+// An exit that no fault explains makes the run invalid. The run is inconclusive if the process was killed from outside,
+// or ran out of disk or memory.
+//
+// # Connections
+//
+// drop-connections is verified by the sockets receiving no further segment. On a leader, it makes the followers elect
+// another, and etcd 3.7.5 takes about five seconds to let the old one rejoin. A watcher without keep-alives never
+// notices, nor does it after a power-cut. reckon's own client shares its host with an application, so a fault on that
+// also costs the client its connections until --client-timeout has passed.
+//
+// A node whose new connections are refused keeps serving, because Raft uses the existing ones. After a leader change,
+// it cannot forward keep-alives.
 package faults
 
 import (
