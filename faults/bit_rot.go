@@ -9,6 +9,8 @@ import (
 	"github.com/reckon-bench/reckon/reckon/flags"
 )
 
+// With --rot-byte 504 the flip can hit a record's length. etcd then discards the rest of its log as an unfinished
+// write, and later panics with "tocommit is out of range".
 func init() {
 	const maxOffset = 1 << 20 // exclusive
 	registerDiskFault(diskFault{

@@ -160,7 +160,8 @@ func (v *Volume) awaitUnstalled() error {
 }
 
 // On mounts the file system if the power is off, and returns what it observed. Data that was flushed before the power
-// cut must be there, and unflushed data must be gone.
+// cut must be there, and unflushed data must be gone. If the disk is stalled, On waits for up to five seconds. It then
+// returns an error, which makes the run inconclusive.
 func (v *Volume) On() (seen string, err error) {
 	if v == nil {
 		return "", nil

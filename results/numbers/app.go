@@ -113,7 +113,8 @@ func (r *Reading) appService(name string, instances []*appProbes) results.AppSer
 	return s
 }
 
-// appGap returns the longest gap in the instances' service. It treats their probes as the operations of a load.
+// appGap returns the longest gap in the instances' service. It treats their probes as the operations of a load. So a
+// gap is an outage only if it lasts for ten probes.
 func (r *Reading) appGap(w outage.Window, instances ...*appProbes) results.AppGap {
 	load := outage.NewLoad(outage.Config{})
 	for _, in := range instances {
@@ -156,7 +157,8 @@ func (r *Reading) appLeadership(instances []*appProbes, claimed, proven []Span) 
 
 // leaderTerms returns two periods for each series of successful probes. Both begin with the first answer. The claimed
 // one ends with the call of the next probe. The proven one ends with the call of the last successful probe, because an
-// instance may have formed its answer at any time between call and return.
+// instance may have formed its answer at any time between call and return. A frozen instance answers no probe, and so
+// does not count as a leader.
 func leaderTerms(probes []apprecord.Probe, end time.Duration) (claimed, proven []Span) {
 	for i := 0; i < len(probes); i++ {
 		if !probes[i].OK {

@@ -11,7 +11,8 @@ import (
 const (
 	// rateWindow is long enough that the burst of requests after a reconnect is no storm.
 	rateWindow = 5 * time.Second
-	// A storm has more than minStormRate requests a second, and stormFactor times the usual rate.
+	// A storm has more than minStormRate requests a second, and stormFactor times the usual rate. Requests that
+	// a node refuses for lack of a leader do not count, because etcd's Go client repeats them by itself.
 	minStormRate, stormFactor = 100, 10
 )
 

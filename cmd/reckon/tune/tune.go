@@ -168,7 +168,8 @@ func (t *tuner) simulate(ctx context.Context, trials []trial, shard matrix.Shard
 	}
 }
 
-// minRoundTrips is the shortest election timeout that etcd's tuning guide advises, in round trips.
+// minRoundTrips is the shortest election timeout that etcd's tuning guide advises, in round trips. Below that, a few
+// late packets can unseat a leader, and simulated links show this too rarely.
 const minRoundTrips = 10
 
 // plan validates the command line, copies the user's flags from p, and chooses the setups.

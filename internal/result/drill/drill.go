@@ -2,6 +2,13 @@
 //
 // A first run without a fault, the survey, shows what the application holds. [New] derives the scenarios from that.
 // A longer run without a fault, the control, shows what it gives up by itself.
+//
+// A scenario is inconclusive, and is repeated, if:
+//
+//   - one of its faults did not happen;
+//   - etcd itself did not recover, or stood still again and cost the application a key or a watch;
+//   - before the first fault, the application lacked something that it had in the survey;
+//   - neither a rule nor a probe could be checked.
 package drill
 
 import (

@@ -35,7 +35,8 @@ func newRequests(survey *plan.Plan, seen Observation) requests {
 }
 
 // requestScenario returns a scenario with two rounds of the fault. The first lasts while the application starts, and
-// the second while it recovers from the loss of its leases.
+// the second while it recovers from the loss of its leases. That reaches the code that registers again. An application
+// that does not recover from the first round has failed, and gets no second one.
 func requestScenario(name string, f appstate.RequestFault, quick func(application) bool) scenario {
 	return scenario{
 		name: name, requestFault: f, quick: quick,

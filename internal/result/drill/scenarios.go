@@ -57,7 +57,8 @@ var scenarios = []scenario{
 		t.write(writeAfter)
 	}},
 	{name: "lease-revoked", skip: withoutShortLeases, quick: always, schedule: func(a application, t *timeline) {
-		// An application learns of a revocation at its next keep-alive, so within its TTL.
+		// An application learns of a revocation at its next keep-alive, so within its TTL. The revocations are 4 s
+		// further apart than that.
 		for round := range 3 {
 			t.add(round*(a.ttl+4), 1, "revoke-leases")
 		}

@@ -1,5 +1,42 @@
 // Package appfacts derives facts about a user's application from the inputs of package appstate: what it holds, sends
 // and has been shown, and what it had before the faults. It is pure, and judges nothing.
+//
+// # Holdings
+//
+// A holding is a leased key or a watch. A survey goes on while the holdings change, from [MinSurvey] up to [MaxSurvey].
+// A holding must pass the same test in the survey and after a fault:
+//
+//   - It lasts for [DrillLasting], and its instance does not exit meanwhile.
+//   - The instance renews a key's lease, or keeps writing the key with new leases.
+//   - Successive watches of a range count as one, if the pause is at most [MaxPause].
+//
+// A single run has no survey. It expects what has lasted for three seconds at the first fault, and applies that shorter
+// test afterwards too.
+//
+// # Regular requests
+//
+// A kind of request is regular if an instance sends it three times in the survey, over at least [DrillLasting]. Reads
+// of locks do not count. If several instances read the same keys, as many must resume.
+//
+// # IDs in names
+//
+// A key may come back with other IDs in its name. An ID is a segment between slashes that was seen to vary. Its
+// spelling does not matter. It can vary in three ways:
+//
+//   - Between instances or starts: c1 has svc/red, and c2 has svc/blue.
+//   - Between successive leases: svc/red goes, and svc/green comes with a new lease.
+//   - Between siblings that are short-lived, or more than 16: jobs/a, jobs/b, jobs/c and so on.
+//
+// Within a run, a top directory is no ID, nor is a directory above a known ID. So locks/red cannot stand for svc/red.
+//
+// # Updates
+//
+// A change in a watched range must reach the instance, by an event or by a read. A read counts only for what it could
+// have returned. The count of a range shows no key, a read of keys alone shows no values, and a read with a filter
+// shows no deletions.
+//
+// An instance that only ever reads a part of its watched range needs only the changes of that part. If its first read
+// was dropped, it needs all keys. A program that reads a key after each watch event must retry if that read fails.
 package appfacts
 
 import (

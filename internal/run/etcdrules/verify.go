@@ -27,6 +27,7 @@ func BindVerify(fs *pflag.FlagSet, level *string) {
 }
 
 // WithVerifyVariable returns the flags of a run, with the level of the environment variable unless they have one.
+// The run thus records the variable as a flag, and reckon rerun repeats it.
 func WithVerifyVariable(system string, given map[string][]string) map[string][]string {
 	return withLevel(system, given, strings.ToLower(os.Getenv(VerifyVariable)))
 }

@@ -122,7 +122,8 @@ func (n *node) enterState(strike int, s reckon.State, grace time.Duration) (seen
 
 // silence freezes the process, stops its host from sending, and removes the host's connections. Otherwise the kernel
 // would close them as after a kill, and peers would notice at once or when power returns. That still happens if the
-// kernel lacks nf_tables or cannot reset connections.
+// kernel lacks nf_tables or cannot reset connections. With its connection removed, a peer learns of that only when it
+// sends after power has returned, and gets a reset.
 func (n *node) silence() error {
 	if err := n.process.Freeze(); err != nil {
 		return err

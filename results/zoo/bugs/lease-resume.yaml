@@ -1,3 +1,5 @@
+# To confirm the cause, add --etcd-flag log-level=debug. The resumed node logs "The member is active, skip checking
+# leadership", becomes a follower, and then applies its own lease_revoke requests.
 title: A paused leader revokes renewed leases when it resumes
 cause: >
   The fix for 15247 makes a leader confirm its leadership before it revokes expired leases. Since 3.5.16, it skips that

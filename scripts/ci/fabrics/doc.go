@@ -3,4 +3,7 @@
 //
 //	make test-netem      # the main job and every network fault under netem
 //	make test-fabrics    # the main faults under netem and under the switch, compared
+//
+// The comparison runs six faults on both topologies. It expects valid runs whose median latencies before the fault
+// agree within 5 %.
 package fabrics

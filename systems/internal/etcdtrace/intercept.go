@@ -69,7 +69,8 @@ func (i interceptor) unary(
 }
 
 // timeOut waits as a member does that has lost a message to or from its leader. An error that came at once would be
-// unrealistic, and etcd's client would repeat a read without telling the application.
+// unrealistic, and etcd's client would repeat a read without telling the application. The request ends at its
+// own deadline, or else with "request timed out" after etcd's timeout, which is 7 s by default.
 func (i interceptor) timeOut(ctx context.Context, c *call, a appstate.Answer) error {
 	i.trace.mu.Lock()
 	c.injection = a.Injection

@@ -17,6 +17,7 @@ import (
 const maxHeadStart = 5 * time.Second
 
 // A group is the instances of one service, or of the services that have the same Group. They elect one leader.
+// The first service by name starts first and usually leads, unless its dependencies make it wait.
 type group struct {
 	name      string
 	instances []*instance // in the order of their launches

@@ -7,6 +7,13 @@
 // index. It rises with every change that the member applies. It means nothing at another member,
 // which answers it as compacted: the API's own way of saying "list again". The lowest bit is left
 // free, since clients go on from a revision plus one.
+//
+// These commands of etcdctl also differ from etcd:
+//
+//   - del of a key always leaves a tombstone with a new revision, because another member may have the key.
+//   - snapshot save writes the current keys, for etcdutl snapshot restore.
+//   - member add makes the process at that address join with its data. It must be alone in a cluster of the same name.
+//   - endpoint hashkv hashes the member's whole state, so --cluster shows whether the members agree.
 package api
 
 import (

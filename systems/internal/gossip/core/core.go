@@ -9,7 +9,10 @@
 // Three things spread entries. A new entry is pushed to some random members, who push it on once.
 // Every tick a member reconciles with a random other, dead or alive (package recon): that finds
 // whatever pushes missed. And a member that joins, or lost part of its disk, reconciles before it
-// serves.
+// serves. One that lost part of its disk also takes a new identity.
+//
+// A member whose clock is off by more than --max-clock-offset uses the median of all clocks. A process
+// cannot join under the name of a live member at another address.
 //
 // Tombstones are collected by a durable stability cut (stability.go; Golding, TSAE, 1992).
 package core
