@@ -116,3 +116,19 @@ func TestOnlyProgressEndsAStall(t *testing.T) {
 		}
 	}
 }
+
+// A worker queues the latest command again whenever its watch is reopened. Its own deadline comes just before the
+// aggregator's, so it must not answer the second time with an error that blames a restore.
+func TestOverdueWorkerGivesNoResult(t *testing.T) {
+	c := newCluster(t, 1)
+	w := c.countingWorker("n1", c.etcd(), longLease) // it hangs in a generate
+	c.put(opsPrefix+"5", encode(Standing{Status: Running}))
+	c.put(runningPrefix+"5", "") // without a starting key, no aggregator ends the operation
+	for range 2 {
+		c.put(controlKey, Command{OpID: "5", Cmd: kibishii.CmdGenerate, Spec: small, Timeout: time.Second}.encode())
+	}
+	c.do(c.caller(), Command{Cmd: kibishii.CmdVerify, Spec: small}, Failed)
+	if got := c.value(resultsPrefix + "5/n1"); got != "" || w.generates.Load() > 1 {
+		t.Errorf("got the result %s after %d generates, want none after one", got, w.generates.Load())
+	}
+}

@@ -69,6 +69,9 @@ func (c *activeWorker) execute(ctx context.Context, s session, n *node, entry co
 	log = log.With("op", o.OpID, "cmd", o.Cmd, "pass", o.Spec.Pass)
 	skipReason, err := c.join(ctx, o)
 	seen := err == nil && n.seen.add(o.fingerprint())
+	if seen && skipReason == "" && n.overdue == o.createRevision { // the aggregator is about to end it
+		skipReason = errDeadline.Error()
+	}
 	if err != nil || skipReason != "" {
 		log.Info("passed over", "because", skipReason, "error", err)
 		return err
@@ -79,6 +82,9 @@ func (c *activeWorker) execute(ctx context.Context, s session, n *node, entry co
 	}
 	log.Info("begins")
 	err = c.runOperation(ctx, o, entry.seen.Add(o.Timeout))
+	if errors.Is(err, errDeadline) {
+		n.overdue = o.createRevision
+	}
 	log.Info("ended", "error", err, "lease_lost", errors.Is(err, ErrLeaseLost))
 	return err
 }

@@ -136,6 +136,7 @@ type node struct {
 	options         kibishii.Options
 	generatedIn     clientv3.LeaseID // of the session in which it last completed a generate
 	seen            memory           // the commands that it has carried out or skipped
+	overdue         int64            // the create revision of the last operation whose deadline it missed
 	last            lastResult
 }
 
