@@ -28,8 +28,8 @@ func (r *validator) checkWriteErrors(faults passoutcome.HostFaults) {
 				!passoutcome.HasDamage(&n)
 			if failedToWrite && !named[n.Node] && len(faults.During(n.Node, 0, pass.Return)) == 0 {
 				named[n.Node] = true
-				r.harnessDefect(Passes, "worker %s failed: %s (in generate %d, with no fault on its host or disk)",
-					n.Node, n.Error, pass.Number)
+				r.harnessDefect(Passes, "worker %s failed generate %d: %s; no fault touched its host or disk",
+					n.Node, pass.Number, n.Error)
 			}
 		}
 	}

@@ -83,7 +83,7 @@ func TestFailedPassesHaveACause(t *testing.T) {
 		}
 	)
 	const (
-		unexplained = "worker c2 failed: write file0: input/output error (in generate 2,"
+		unexplained = "worker c2 failed generate 2: write file0: input/output error;"
 		missed      = "worker c2 passed verify 1, although corrupt-data had damaged its tree"
 	)
 	fails := parts{succeeds, succeeds, writeError, refused, writeError} // first from 12 to 13 s
