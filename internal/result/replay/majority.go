@@ -6,11 +6,11 @@ import (
 	"github.com/reckon-bench/reckon/reckon/link"
 )
 
-// HasHealthyMajority reports whether it finds a majority of the nodes that run, and that no fault touches, neither on
-// their hosts nor on the paths among them. It drops the node with the most impaired paths until none is left, so it may
-// overlook a majority in an intricate partition.
+// HasHealthyMajority reports whether it finds a majority of the nodes that answer, and that no fault touches, neither
+// on their hosts nor on the paths among them. A restarted node does not count while it starts. It drops the node with
+// the most impaired paths until none is left, so it may overlook a majority in an intricate partition.
 func (s *State) HasHealthyMajority(nodes []string) bool {
-	healthy := slices.DeleteFunc(slices.Clone(nodes), func(node string) bool { return s.Exited(node) || s.isHeld(node) })
+	healthy := slices.DeleteFunc(slices.Clone(nodes), func(node string) bool { return s.down[node] || s.isHeld(node) })
 	for 2*len(healthy) > len(nodes) {
 		worst, most := 0, 0
 		for i, node := range healthy {

@@ -20,6 +20,7 @@ func TestHealthyMajority(t *testing.T) {
 		return history.NewDegraded(0, m.Layers(), "")
 	}
 	kill := func(node string) history.Event { return history.NewHeld(0, node, history.Dead) }
+	down := history.NewDown("n2", errors.New("killed"))
 	for _, tc := range []struct {
 		name, nodes string
 		events      []history.Event
@@ -29,7 +30,8 @@ func TestHealthyMajority(t *testing.T) {
 		{"one of three is dead", "n1 n2 n3", inOrder(kill("n1")), true},
 		{"two of four are dead", "n1 n2 n3 n4", inOrder(kill("n1"), kill("n2")), false},
 		{"a bad disk", "n1 n2 n3", inOrder(kill("n1"), history.NewHeld(1, "n2", history.BadSector)), false},
-		{"a node that starts", "n1 n2 n3", inOrder(kill("n1"), history.NewExited("n2", errors.New("killed"))), false},
+		{"a node that starts", "n1 n2 n3", inOrder(kill("n1"), down), false},
+		{"a node that has started", "n1 n2 n3", inOrder(kill("n1"), down, history.NewUp("n2")), true},
 		{"the last node is cut off", "n1 n2 n3", inOrder(impair("n3>n1 n3>n2")), true},
 		{"one path of the survivors", "n1 n2 n3", inOrder(kill("n1"), impair("n3>n2")), false},
 		{"a client's path", "n1 n2 n3", inOrder(kill("n1"), impair("c1>n2")), true},

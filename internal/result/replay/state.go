@@ -30,6 +30,7 @@ type State struct {
 	salvaged   bool // the cluster was rebuilt, and has had no leader since
 	holds      map[hold]int
 	exited     map[string]bool
+	down       map[string]bool // the nodes that do not answer requests for their status
 	planned    link.Matrix
 }
 
@@ -87,6 +88,7 @@ func (s State) after(e history.Event, leaderless bool) *State {
 			s.Rebuilt, s.salvaged = s.salvaged, false
 		}
 	case history.Up, history.Down:
+		s.down = with(s.down, e.Subject, e.Kind == history.Down)
 		if e.Kind == history.Up || e.Exited() {
 			s.exited = with(s.exited, e.Subject, e.Exited())
 		}
