@@ -277,3 +277,30 @@ func TestLinesDifferInMoreThanColour(t *testing.T) {
 		check("cdf by "+second, styles)
 	}
 }
+
+func TestWindowFitsTheSliceAndHidesNoFault(t *testing.T) {
+	for _, tc := range []struct {
+		name, panel string
+		faultsAt    []float64
+		want        time.Duration
+	}{
+		{"all operations", "p99", nil, time.Second},
+		{"a quarter of them", "p99 writes", nil, 5 * time.Second},
+		{"frequent faults", "p99.9", []float64{4, 8}, time.Second},
+	} {
+		runs := editedRuns(t, []string{"leader"}, func(_ int, s *results.Summary) {
+			s.Slices = []results.Slice{{Kind: "write"}}
+			s.Slices[0].Answers.All = &results.AnswerStats{Sent: 750}
+			for _, at := range tc.faultsAt {
+				s.Strikes = append(s.Strikes, results.Strike{Planned: [2]float64{at, at + 1}, Acted: &at, Struck: &at})
+			}
+		})
+		runs[0].Axes["--rate"] = "100"
+		runs[0].Axes["--duration"] = "30s"
+		s := &sheet{layout: &layout{Spec: plotspec.WithPanels(tc.panel)}, group: &group{}}
+		s.setRuns(runs)
+		if got := s.windowWidth(); got != tc.want {
+			t.Errorf("%s: got %v, want %v", tc.name, got, tc.want)
+		}
+	}
+}
