@@ -70,6 +70,7 @@ func TestWarningsBeforeARun(t *testing.T) {
 		{"isolate --fault-for=900ms --fault-every=1s --link-latency=120ms", "no packet through"},
 		{"isolate --fault-for=800ms --fault-every=1s --link-latency=120ms", ""},
 		{"lossy --fault-for=900ms --fault-every=1s --link-latency=120ms", ""},
+		{"timeline --faults=lossy at=1s for=900ms every=1s; cut between=c1,n1 at=5s for=9s --link-latency=120ms", ""},
 		{"isolate --cut=link-down", ""},
 
 		{"leader --fault-at=5 --fault-at=5s", ""},

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -113,9 +114,11 @@ func TestCompactionFollowsTheLeader(t *testing.T) {
 
 func TestHashesGoOnWithoutANodeThatIsCutOff(t *testing.T) {
 	healed := make(chan struct{})
+	var requestsToN1 atomic.Int32
 	r := newMaintainedRun(t, plan.Options{HashEvery: time.Millisecond}, func(ctx context.Context, node string) error {
 		switch node {
 		case "n1":
+			requestsToN1.Add(1)
 			select {
 			case <-healed:
 			case <-ctx.Done():
@@ -129,8 +132,22 @@ func TestHashesGoOnWithoutANodeThatIsCutOff(t *testing.T) {
 	r.start()
 	r.awaitEvents(3, history.Hash, "n3")
 	r.awaitEvents(3, maintenance.HashFailedKind, "n2")
+	if got := requestsToN1.Load(); got > 1 {
+		t.Errorf("got %d requests to n1, want no second one while the first waits", got)
+	}
 	close(healed)
 	r.awaitEvents(1, history.Hash, "n1")
+}
+
+func TestStepsFailWhileNoNodeAnswers(t *testing.T) {
+	r := newMaintainedRun(t, plan.Options{HashEvery: time.Millisecond}, func(context.Context, string) error {
+		return errors.New("refused")
+	})
+	for _, node := range r.plan.Setting.Nodes {
+		r.monitor.Killed(1, node)
+	}
+	r.start()
+	r.awaitEvents(2, maintenance.HashFailedKind, "n1")
 }
 
 func TestHealDoesNotWaitForADefragmentation(t *testing.T) {
