@@ -81,7 +81,7 @@ type Summary struct {
 	Load     Load       `json:"load"`
 	// Defragmentations lists those made by --defrag-every. Those of the defrag fault are in Strikes.
 	Defragmentations []Defragmentation `json:"defragmentations,omitempty"`
-	// FailedMaintenance has an entry for each of --compact-every, --defrag-every and --hash-every of which a step failed.
+	// FailedMaintenance has an entry for each of --compact-every, --defrag-every and --hash-every with a failed step.
 	FailedMaintenance []MaintenanceSteps `json:"failed_maintenance,omitempty"`
 	// Host is the contention on the machine, in percent: steal_pct, busy_pct, psi_cpu_pct, psi_io_pct and
 	// psi_memory_pct. other_cpu_pct is the CPU time that work outside the reckon command took. Under a CPU quota,

@@ -19,7 +19,8 @@ func TestSimulatedLinkDownIsWarnedOf(t *testing.T) {
 		{"isolate", plan.Flags{"cut": {"reset"}}, false},
 		{"isolate", plan.Flags{}, false},
 	} {
-		p, err := plan.Simulated(plan.Words{System: "etcd", Topology: "simple", Workload: "uniform", Fault: tc.fault}, tc.flags)
+		words := plan.Words{System: "etcd", Topology: "simple", Workload: "uniform", Fault: tc.fault}
+		p, err := plan.Simulated(words, tc.flags)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -2,7 +2,8 @@ package scorecard
 
 func failedMaintenanceRows(r run) (rows []Row) {
 	for _, m := range r.FailedMaintenance {
-		rows = append(rows, Row{Label: "maintenance", Value: countOf(m.Failed, m.Tried), Detail: m.Step + " steps failed"})
+		detail := m.Step + " steps failed"
+		rows = append(rows, Row{Label: "maintenance", Value: countOf(m.Failed, m.Tried), Detail: detail})
 	}
 	return rows
 }

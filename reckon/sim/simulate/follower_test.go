@@ -68,7 +68,8 @@ func TestRecordWithTheFormerFollowerStaysValid(t *testing.T) {
 			t.Fatalf("got a pause of %s, and today of %s; want another seed", node, today)
 		}
 		defects := fmt.Sprint(premise.Violated(pauseAfterElection(t, "leader", seed), h))
-		if got := strings.Contains(defects, "it does ["+today+" paused]"); got != wantDefect || (!got && defects != "[]") {
+		got := strings.Contains(defects, "it does ["+today+" paused]")
+		if got != wantDefect || (!got && defects != "[]") {
 			t.Errorf("a pause of %s: got the defects %s", node, defects)
 		}
 	}
