@@ -330,8 +330,8 @@ func (o *Operation) checkNodesLeft(ctx context.Context, s store) error {
 		return err
 	case len(o.Starting) > 0:
 		return errNoNodes
-	case !o.toldOfNoNodes:
-		o.toldOfNoNodes = true
+	case !o.saidNoNodes:
+		o.saidNoNodes = true
 		s.waiting("no node is registered to start operation " + o.OpID)
 	}
 	return nil

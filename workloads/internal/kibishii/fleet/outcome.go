@@ -30,27 +30,27 @@ const (
 // An Operation is the outcome of a Command as its caller observed it. All times are by the caller's
 // clock.
 type Operation struct {
-	OpID          string           `json:"op_id"`
-	Cmd           kibishii.Command `json:"cmd"`
-	Spec          kibishii.Spec    `json:"spec"`
-	Status        string           `json:"status"`                 // success or failed; running until it ends; unknown if its end was not observed
-	Put           time.Time        `json:"put"`                    // when the command was first sent to etcd
-	Acknowledged  time.Time        `json:"acknowledged,omitzero"`  // when etcd acknowledged it
-	Started       time.Time        `json:"started,omitzero"`       // when a node had created the operation, as observed
-	Ended         time.Time        `json:"ended,omitzero"`         // when its key recorded the end
-	Starting      []string         `json:"starting"`               // the nodes present when it started, by the list in etcd; empty if that was not observed
-	Nodes         []NodeOutcome    `json:"nodes"`                  // those and any others that reported, by name
-	Retries       int64            `json:"retries"`                // how many of the caller's requests were repeated, and watches opened again
-	StoodStill    time.Duration    `json:"stood_still_ns"`         // see Operation.recordChange
-	Standing      Standing         `json:"standing"`               // the operation's key, as last seen
-	Error         string           `json:"error,omitempty"`        // why it is not a success, if the outcomes of the nodes do not show it
-	CommandRev    int64            `json:"command_revision"`       // the revision at which the command was stored; 0 if unknown
-	EndRev        int64            `json:"end_revision,omitempty"` // the revision at which the operation ended
-	Waiting       string           `json:"-"`                      // see Caller.Watch
-	lastChange    time.Time
-	applied       memory
-	record        string // the value of its key below commandsPrefix
-	toldOfNoNodes bool
+	OpID         string           `json:"op_id"`
+	Cmd          kibishii.Command `json:"cmd"`
+	Spec         kibishii.Spec    `json:"spec"`
+	Status       string           `json:"status"`                 // success or failed; running until it ends; unknown if its end was not observed
+	Put          time.Time        `json:"put"`                    // when the command was first sent to etcd
+	Acknowledged time.Time        `json:"acknowledged,omitzero"`  // when etcd acknowledged it
+	Started      time.Time        `json:"started,omitzero"`       // when a node had created the operation, as observed
+	Ended        time.Time        `json:"ended,omitzero"`         // when its key recorded the end
+	Starting     []string         `json:"starting"`               // the nodes present when it started, by the list in etcd; empty if that was not observed
+	Nodes        []NodeOutcome    `json:"nodes"`                  // those and any others that reported, by name
+	Retries      int64            `json:"retries"`                // how many of the caller's requests were repeated, and watches opened again
+	StoodStill   time.Duration    `json:"stood_still_ns"`         // see Operation.recordChange
+	Standing     Standing         `json:"standing"`               // the operation's key, as last seen
+	Error        string           `json:"error,omitempty"`        // why it is not a success, if the outcomes of the nodes do not show it
+	CommandRev   int64            `json:"command_revision"`       // the revision at which the command was stored; 0 if unknown
+	EndRev       int64            `json:"end_revision,omitempty"` // the revision at which the operation ended
+	Waiting      string           `json:"-"`                      // see Caller.Watch
+	lastChange   time.Time
+	applied      memory
+	record       string // the value of its key below commandsPrefix
+	saidNoNodes  bool
 }
 
 // A NodeOutcome is the outcome of an operation on one node.
