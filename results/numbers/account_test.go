@@ -47,3 +47,28 @@ func TestLateWrites(t *testing.T) {
 		}
 	}
 }
+
+func TestStaleReadsCountWhetherMarkedOrNot(t *testing.T) {
+	for name, tc := range map[string]struct {
+		marked bool
+		info   numbers.Info
+		want   bool
+	}{
+		"marked":               {true, numbers.Info{Raft: true}, true},
+		"--reads serializable": {false, numbers.Info{Raft: true, LocalReads: true}, true},
+		"linearizable":         {false, numbers.Info{Raft: true}, false},
+		"another store":        {false, numbers.Info{LocalReads: true}, false},
+	} {
+		h := &history.History{
+			Ops: []history.Op{
+				{Kind: history.Write, Key: "k", Value: "new", Return: ms, Outcome: history.OK, Revision: 3, Store: 3},
+				{Key: "k", Call: 2 * ms, Return: 3 * ms, Outcome: history.OK, Store: 2, Serializable: tc.marked},
+			},
+			Events:  []history.Event{history.NewPhase("load")},
+			Changes: []history.Change{{Revision: 3, Key: "k", Value: "new"}},
+		}
+		if _, stale := numbers.NewReading(h, tc.info).Allowed(); (stale != nil) != tc.want {
+			t.Errorf("%s: got %+v, want a stale read: %t", name, stale, tc.want)
+		}
+	}
+}

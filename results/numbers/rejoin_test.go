@@ -171,6 +171,7 @@ func TestRejoinWithLocalReads(t *testing.T) {
 			writes: slices.Concat(lostWrite(9, 14), lostWrite(10.4, 15), steady(okWrite, 11.1, 20, 0.5, 0.1))},
 		{name: "a write waits", cut: true, writes: slices.Concat(okWrite(9, 13), okWrite(18, 18.1)),
 			want: results.Rejoin{Took: 3000}},
+		{name: "the first write comes soon", cut: true, writes: okWrite(10.8, 10.9), want: results.Rejoin{Took: 900}},
 		{name: "no writes", cut: true, want: results.Rejoin{Took: 100}},
 		{name: "rare writes", cut: true, writes: okWrite(17, 17.1), want: results.Rejoin{Took: 100}},
 		{name: "a rare write fails", cut: true, writes: slices.Concat(lostWrite(13, 14), okWrite(17, 17.1)),
