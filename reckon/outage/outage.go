@@ -29,7 +29,8 @@
 // A client that spreads its operations over the members loses some while one member is down. These are left out of its
 // stretches as long as most members serve it, because only chance decides how many of them come in a row.
 // A client that sends most operations to that member does have an outage, and so does a closed loop, whose callers all
-// end up waiting for it. Several clients have no outage together while most of their members answer. Each keeps its own.
+// end up waiting for it. Several clients have no outage together while most of their members answer.
+// Each keeps its own.
 //
 // Operations under a lock always count, because each uses several members. Time spent waiting for a lock is not
 // downtime. Reads that a member may answer from its own state are no service, and a stray answer does not end an

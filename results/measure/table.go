@@ -70,13 +70,15 @@ var outages = []Measure{
 	},
 	{
 		Name: "longest outage of reads", Short: "reads outage", kind: kindOutage, ofReads: true,
-		Doc: "longest outage of all clients' reads; without one, their longest gap", ofLoadPart: true, growsUntilEnd: true,
-		of: func(o Outcome) (float64, int) { return gap(o.Outages.Reads, o.LoadEnd) },
+		Doc:        "longest outage of all clients' reads; without one, their longest gap",
+		of:         func(o Outcome) (float64, int) { return gap(o.Outages.Reads, o.LoadEnd) },
+		ofLoadPart: true, growsUntilEnd: true,
 	},
 	{
 		Name: "longest outage of writes", Short: "writes outage", kind: kindOutage, ofWrites: true,
-		Doc: "longest outage of all clients' writes; without one, their longest gap", ofLoadPart: true, growsUntilEnd: true,
-		of: func(o Outcome) (float64, int) { return gap(o.Outages.Writes, o.LoadEnd) },
+		Doc:        "longest outage of all clients' writes; without one, their longest gap",
+		of:         func(o Outcome) (float64, int) { return gap(o.Outages.Writes, o.LoadEnd) },
+		ofLoadPart: true, growsUntilEnd: true,
 	},
 	{
 		Name: AfterHeal, Short: "after heal", kind: kindRecovery, Compared: true, of: afterHeal,

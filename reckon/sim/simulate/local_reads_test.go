@@ -89,7 +89,7 @@ func TestNumbersOfSerializableReads(t *testing.T) {
 				"fault-at=3s fault-for=%ds duration=25s",
 			pick(rng, "simple", "wan"), faults[seed%len(faults)], seed, pick(rng, 0.5, 0.8), 4+rng.IntN(5)))
 		if s.Rejoin == nil || s.Verdict != results.StatusValid {
-			t.Fatalf("got the rejoin %v in a run that is %v, want one in a valid run: %s", s.Rejoin, s.Verdict, s.Reason)
+			t.Fatalf("got the rejoin %v and the verdict %v, want one in a valid run: %s", s.Rejoin, s.Verdict, s.Reason)
 		}
 		start, _ := h.PhaseStart("load")
 		firstWrite := math.Inf(1) // in milliseconds after the heal
