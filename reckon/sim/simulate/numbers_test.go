@@ -317,7 +317,14 @@ func checkLostMajority(t *testing.T, s results.Summary, spans [][2]float64) (che
 			continue
 		}
 		checked++
-		if down := results.Overlap(at, s.Unavailability.Total().Outages...); down < 1e3*(at[1]-at[0]-1) {
+		total := s.Unavailability.Total()
+		down := results.Overlap(at, total.Outages...)
+		// Overload before the fault raises the minimum length of an outage. A gap just below that is only unclear.
+		const firstOperation = 100 // ms until one is due, at most
+		if total.Usual != nil && 1e3*(at[1]-at[0]) < *total.Usual+firstOperation {
+			down = max(down, results.Overlap(at, s.Outages.Unclear...))
+		}
+		if down < 1e3*(at[1]-at[0]-1) {
 			t.Errorf("without a majority from %v to %v s, got %v ms of outage, want all but a second",
 				at[0], at[1], down)
 		}
