@@ -5,6 +5,8 @@ import (
 	"strings"
 
 	"go.yaml.in/yaml/v3"
+
+	"github.com/reckon-bench/reckon/reckon/manual"
 )
 
 // refuseChaosMesh returns an error if any of the documents is a manifest of Chaos Mesh. A manifest cannot be
@@ -16,7 +18,7 @@ func refuseChaosMesh(docs []*yaml.Node) error {
 		}
 		if doc.Decode(&manifest) == nil && strings.HasPrefix(manifest.APIVersion, "chaos-mesh.org/") {
 			return errors.New("this is a Chaos Mesh manifest, not a timeline; " +
-				"docs/timelines.md lists the fault for each of its actions")
+				manual.Page("timelines.md") + " lists the fault for each of its actions")
 		}
 	}
 	return nil

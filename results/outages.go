@@ -35,6 +35,8 @@ import (
 //     client or region is not unclear. Workers that are stalled when the load ends are marked.
 //  13. An injection is also counted together with the time until its nodes serve again.
 //  14. A worker's report that repeats its last one does not end a stall.
+//     A node has rejoined only once it takes writes, if it reads locally. Time under a later severe impairment of its
+//     links does not count.
 const DefinitionsVersion = 14
 
 // A Gap is the longest outage of a set of operations. If there was none, it is the longest interval in which fewer than

@@ -11,7 +11,7 @@ import (
 // summarised with the version before. A version that is not listed may have changed everything.
 var redefined = map[int]func(Measure, Outcome) bool{
 	6: redefinedIn6, 7: redefinedIn7, 8: redefinedIn8, 9: redefinedIn9, 10: redefinedIn10, 11: redefinedIn11,
-	12: redefinedIn12, 13: redefinedIn13,
+	12: redefinedIn12, 13: redefinedIn13, 14: redefinedIn14,
 }
 
 func redefinedIn10(m Measure, o Outcome) bool {
@@ -208,4 +208,13 @@ func (m Measure) UnchangedSince(definitions int, o Outcome) bool {
 		}
 	}
 	return definitions <= results.DefinitionsVersion
+}
+
+func redefinedIn14(m Measure, o Outcome) bool {
+	if m.Name == rejoin {
+		mayShapeLinks := func(k results.Strike) bool { return k.Did == nil && k.Troubled == nil }
+		hasLocalReads := o.Outages.LocalReads && len(o.Strikes) > 0
+		return hasLocalReads || (len(o.Strikes) > 1 && slices.ContainsFunc(o.Strikes, mayShapeLinks))
+	}
+	return m.Name == Stall && o.Kibishii != nil
 }

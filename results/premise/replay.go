@@ -129,6 +129,9 @@ func (r *validator) replayPlan(p *plan.Plan) {
 	}
 }
 
+// lossRounding bounds the error of a loss that was read from a shape's text, which has four digits.
+const lossRounding = 1e-4
+
 // hasStrayNumbers reports whether a recorded layer has numbers that the injection did not give to a path of that shape.
 // Old records lack some numbers, and have rounded rates.
 func (m *model) hasStrayNumbers(l history.Layer) bool {
@@ -137,7 +140,8 @@ func (m *model) hasStrayNumbers(l history.Layer) bool {
 		want = m.layers[i]
 	}
 	strayDelay := (l.Delay != 0 || l.Jitter != 0) && (l.Delay != want.Delay || l.Jitter != want.Jitter)
-	return strayDelay || (l.Lossy && !want.Lossy) || (l.Rate > 0 && want.Rate == 0)
+	strayLoss := (l.Lossy && !want.Lossy) || l.Loss > want.Loss+lossRounding
+	return strayDelay || strayLoss || (l.Rate > 0 && want.Rate == 0)
 }
 
 // observedAll reports whether the fault has a Verified event for each of the subjects.

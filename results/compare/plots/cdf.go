@@ -46,7 +46,11 @@ func (s *sheet) distributionOf(p plotspec.Panel) distribution {
 	if m.OmitsUnanswered && slices.ContainsFunc(s.group.runs, omits) {
 		s.chart.Notes = append(s.chart.Notes, "A curve "+omissionKey+".")
 	}
-	if slices.ContainsFunc(s.group.runs, func(r compare.Run) bool { return isOnlyGap(r, m) }) {
+	isGap := func(r compare.Run) bool {
+		v, ok := r.Values[m.Name]
+		return ok && m.IsPooledGap(r.Findings, v)
+	}
+	if slices.ContainsFunc(s.group.runs, isGap) {
 		s.chart.Notes = append(s.chart.Notes, "A run without an outage of all clients counts with its longest gap.")
 	}
 	d := distribution{

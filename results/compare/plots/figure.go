@@ -71,23 +71,17 @@ func pointOf(x string, runs []compare.Run, m measure.Measure) (p point, ok bool)
 		if share > 0 && math.IsInf(v, 1) {
 			p.unanswered = append(p.unanswered, share)
 		}
-		if isOnlyGap(r, m) {
+		isGap := m.IsPooledGap(r.Findings, v)
+		if isGap {
+			p.gaps++
+		}
+		if isGap && m.Name == measure.Unavailability { // the tables of other measures have only numbers
 			p.none++
 		} else {
 			p.others = append(p.others, v)
 		}
 	}
 	return p, true
-}
-
-// isOnlyGap reports whether the measure is the outage of all clients, and the run had none. Its value is then their
-// longest gap, even if some of them were down.
-func isOnlyGap(r compare.Run, m measure.Measure) bool {
-	if m.Name != measure.Unavailability || r.Findings.Away() == nil {
-		return m.None(r.Findings)
-	}
-	isOfAll := func(d results.Downtime) bool { return d.Scope == results.OfAll }
-	return !math.IsInf(r.Values[m.Name], 1) && !slices.ContainsFunc(r.Findings.Outages, isOfAll)
 }
 
 // measuredValues returns the values of the runs that have the measure.

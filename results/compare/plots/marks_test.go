@@ -37,17 +37,23 @@ func TestOneNoteReplacesManyCrosses(t *testing.T) {
 }
 
 func TestGapBesideOneClientsOutageIsMarked(t *testing.T) {
-	m, err := measure.Find("outage")
-	if err != nil {
-		t.Fatal(err)
-	}
-	for scope, want := range map[results.Scope]bool{
-		results.OfClient: true, results.OfRegion: true, results.OfAll: false,
-	} {
-		r := compare.Run{Values: map[string]float64{m.Name: 42}}
-		r.Findings.Outages = []results.Downtime{{Scope: scope, Length: 4000}}
-		if p, _ := pointOf("", []compare.Run{r}, m); p.isGap() != want {
-			t.Errorf("an outage of %v: is a gap: got %t, want %t", scope, p.isGap(), want)
+	for _, name := range []string{"outage", "ttr", "reads outage", "writes outage"} {
+		m, err := measure.Find(name)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for scope, want := range map[results.Scope]bool{
+			results.OfClient: true, results.OfRegion: true, results.OfAll: false,
+		} {
+			r := compare.Run{Values: map[string]float64{m.Name: 42}}
+			r.Findings.Outages = []results.Downtime{{Scope: scope, Length: 4000}}
+			p, _ := pointOf("", []compare.Run{r}, m)
+			if p.isGap() != want {
+				t.Errorf("%s, an outage of %v: is a gap: got %t, want %t", name, scope, p.isGap(), want)
+			}
+			if name != "outage" && p.none > 0 {
+				t.Errorf("%s: got none in its table, want the number", name)
+			}
 		}
 	}
 }

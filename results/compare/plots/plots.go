@@ -288,7 +288,8 @@ type point struct {
 	doubtful  bool      // the measurements of some run are
 	wholeRun  bool      // its runs had no fault, so their values are of the whole run and not of the measure's phase
 	omitted   float64   // of a latency: the largest share of a run's operations that it leaves out
-	none      int       // how many runs had no outage, so that their value is only a gap
+	gaps      int       // how many runs had no outage of all clients, so that their value is only a gap
+	none      int       // how many of those its table lists as "none"
 	others    []float64 // the values of the other runs
 
 	// unanswered has the unanswered share of each run whose value is "no answer".
@@ -301,7 +302,7 @@ func (p point) omits() bool { return p.omitted > measure.NotableShare }
 func (p point) hasInterval() bool { return !math.IsNaN(p.low) }
 
 // isGap reports whether most runs had no outage, so that the median is a gap between answers.
-func (p point) isGap() bool { return 2*p.none > len(p.values) }
+func (p point) isGap() bool { return 2*p.gaps > len(p.values) }
 
 func newPoint(x string, values []float64) point {
 	slices.Sort(values)
