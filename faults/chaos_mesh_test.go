@@ -22,7 +22,7 @@ func TestChaosMeshManifestsAreRefused(t *testing.T) {
 		kill      = head + "kind: PodChaos\nspec: {mode: one, duration: 5s}\n"
 		schedule  = head + "kind: Schedule\nspec: {type: PodChaos, podChaos: {action: pod-kill, mode: one}}\n"
 		namespace = "apiVersion: v1\nkind: Namespace\n"
-		refusal   = "Chaos Mesh manifest, not a timeline; docs/timelines.md"
+		refusal   = "docs/timelines.md lists the fault for each of its actions"
 	)
 	for _, tc := range []struct {
 		documents []string
