@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/reckon-bench/reckon/results/archive"
+	"github.com/reckon-bench/reckon/results/matrix"
 	"github.com/reckon-bench/reckon/results/matrix/index"
 	"github.com/reckon-bench/reckon/results/measure"
 )
@@ -112,5 +113,16 @@ func TestARemovedConfigurationIsNamed(t *testing.T) {
 		if strings.Contains(says, "No longer") != (tc.want != "") || !strings.Contains(says, tc.want) {
 			t.Errorf("night %d: got the notes\n%s\nwant %q", w.count, says, tc.want)
 		}
+	}
+}
+
+func TestAShardIsNotTheLastNight(t *testing.T) {
+	t.Parallel()
+	w := &nightly{TB: t, seed: 1}
+	w.next(func(_ int, s *settings) { s.rates = "100, 200, 400" })
+	fewerRates := func(_ int, s *settings) { s.rates = "100, 200" }
+	w.next(fewerRates).Shard = matrix.Shard{Index: 1, Of: 2}
+	if says := describe(w.next(fewerRates)); !strings.Contains(says, "No longer in the matrix") {
+		t.Errorf("got\n%s\nwant a note on the configurations of the last whole night", says)
 	}
 }
