@@ -26,16 +26,16 @@ import (
 //   - a worker that comes back finds that tree, or parts of later passes.
 //
 // It is Unknown if there was no pass, if none verified a tree, or if a tree could not be read. It is also Unknown if a
-// worker ended by itself, or gave no result although no fault explains that. A pass that did not end makes it Unknown
-// if the run was cut short or the harness failed. If the run reached its final reads, the last verify after settling
-// must have succeeded on every acknowledged tree, or the result is Unknown too.
+// worker ended by itself, or if it gave no result or lost its lease although no fault explains that. A pass that did
+// not end makes it Unknown if the run was cut short or the harness failed. If the run reached its final reads, the last
+// verify after settling must have succeeded on every acknowledged tree, or the result is Unknown too.
 func Passes(h *history.History) Result { return passes(h).withName("kibishii") }
 
 func passes(h *history.History) Result {
 	p := passChecker{
 		trees: map[string]tree{}, runs: map[string]int{},
 		leaseLost: map[string]bool{}, reportedDamage: map[string]bool{}, rebuilds: salvageEvents(h),
-		reliableUntil: reliableUntil(h), faults: passoutcome.FaultsOf(h),
+		reliableUntil: reliableUntil(h), faults: passoutcome.FaultsOf(h), calmUntil: calmUntil(h),
 	}
 	for _, e := range h.Events {
 		p.addEvent(e)
@@ -69,6 +69,7 @@ type passChecker struct {
 	exits          []history.Event // of workers that ended by themselves
 	rebuilds       []history.Event
 	reliableUntil  time.Duration
+	calmUntil      time.Duration
 	faults         passoutcome.HostFaults
 	violations     []string
 	undecided      []string      // why the verdict is Unknown
@@ -122,6 +123,7 @@ func (p *passChecker) checkPass(pass passoutcome.Pass) {
 	p.checkLists(name, x)
 	p.checkWorkers(name, x)
 	p.checkLateWorkers(name, x)
+	p.checkLostLeases(name, x)
 	for i := range x.Nodes {
 		n := &x.Nodes[i]
 		if pass.Parts[i] == passoutcome.Damaged && p.hasNewDamage(n) {

@@ -50,6 +50,37 @@ func TestOnlyAFaultOnTheWorkerExplainsAMissingResult(t *testing.T) {
 	}
 }
 
+func TestALeaseThatIsLostBeforeAnyFaultIsUnknown(t *testing.T) {
+	links := func(t history.Traffic) history.Event { return history.NewLinks("userspace", "", t, nil) }
+	lossless := links(history.Traffic{Packets: 9, Cut: 1})
+	fault := func(from, to time.Duration) history.Event {
+		return history.NewStruck(history.Injection{Took: (to - from) * time.Second}).When(to * time.Second)
+	}
+	defragmented := history.NewDefragmented("n1", 20*time.Second, nil).When(25 * time.Second)
+	for name, tc := range map[string]struct {
+		events []history.Event
+		want   Verdict
+	}{
+		"no fault":                {[]history.Event{lossless}, Unknown},
+		"a later fault":           {[]history.Event{lossless, fault(21, 22)}, Unknown},
+		"an earlier fault":        {[]history.Event{lossless, fault(1, 2)}, Valid},
+		"a fault that takes long": {[]history.Event{lossless, fault(12, 30)}, Valid},
+		"a fault that failed":     {[]history.Event{lossless, {Kind: history.Missed, At: time.Minute}}, Valid},
+		"a defragmentation":       {[]history.Event{lossless, defragmented}, Valid},
+		"lossy links":             {[]history.Event{links(history.Traffic{Lost: 1})}, Valid},
+		"saturated links":         {[]history.Event{links(history.Traffic{Overflow: 1})}, Valid},
+		"links without a counter": {nil, Valid},
+	} {
+		lost := lostIn(pass("2", "verify", 1))
+		lost.Call, lost.Return = 10*time.Second, 20*time.Second
+		passes := []history.Pass{pass("1", "generate", 1), lost, atLast(pass("3", "verify", 1))}
+		got := Passes(&history.History{Passes: passes, Events: slices.Concat(worked(passes...), tc.events)})
+		if named := strings.HasPrefix(got.Detail, "worker a lost its lease"); got.Verdict != tc.want || named != (tc.want == Unknown) {
+			t.Errorf("%s: got %s, want %s", name, got, tc.want)
+		}
+	}
+}
+
 func TestWorkerThatEndedExcusesOnlyLaterPasses(t *testing.T) {
 	for exit, want := range map[time.Duration]Verdict{time.Second: Unknown, time.Minute: Invalid} {
 		passes := []history.Pass{pass("1", "generate", 1), pass("2", "verify", 1)}

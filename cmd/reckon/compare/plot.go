@@ -172,7 +172,8 @@ func checkDrawn(drawn plots.Drawn, spec plotspec.Spec) error {
 	case len(drawn.Paths) > 0:
 		return nil
 	case len(drawn.Excluded) > 0:
-		return errors.New("plot: nothing to draw: the limits exclude every point; widen --x-limits or --y-limits")
+		return errors.New("plot: nothing to draw: the limits exclude every point; widen --x-limits or --y-limits, " +
+			"which have the units of the CSV file")
 	case len(spec.Panels) > 0:
 		return fmt.Errorf("plot: nothing to draw: no run measured %s", strings.Join(drawn.Missing, ", "))
 	}
