@@ -145,6 +145,8 @@ func mutations(t *testing.T, v reflect.Value, path string, visited map[string]bo
 		add("is 0", func(r reflect.Value) { r.SetInt(0) })
 	case reflect.Uint64:
 		add("is off by +1000000", func(r reflect.Value) { r.SetUint(r.Uint() + 1_000_000) })
+	case reflect.Float64:
+		add("is off by +0.5", func(r reflect.Value) { r.SetFloat(r.Float() + 0.5) })
 	case reflect.Uint8:
 		for n := range uint64(3) {
 			add(fmt.Sprintf("is %d", n), func(r reflect.Value) { r.SetUint(n) })
