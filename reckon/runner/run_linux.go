@@ -314,8 +314,8 @@ func (r *run) finish(err error) error {
 		r.cluster.Verified()
 	}
 	r.stop()
-	if r.prober != nil { // the run got as far as probeLinks
-		r.verifier.Wait()
+	r.verifier.Wait()
+	if r.prober != nil {
 		r.prober.Close()
 	}
 	r.bed.Stop()

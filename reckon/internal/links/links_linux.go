@@ -42,7 +42,7 @@ type Strike interface {
 type Config struct {
 	Clock    clock.Clock
 	Net      *link.Net
-	Verifier *Verifier
+	Verifier *Verifier    // nil in a session at the prompt
 	Packets  *capture.Set // marks packets sent into cuts; nil if nothing is captured
 	Hosts    map[string]*host.Host
 	Used     []string    // the hosts that are members or clients

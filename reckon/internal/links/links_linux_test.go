@@ -344,3 +344,18 @@ func testSenderIsTold(t *testing.T, kind int, want string) {
 		t.Errorf("got %q", why)
 	}
 }
+
+// A session at the prompt has no verifier.
+func TestLinksWorkWithoutAVerifier(t *testing.T) {
+	net := hostlessVerifier(t, link.Shape{}).Net
+	links := New(Config{Clock: stopped{}, Net: net})
+	heal, err := links.Cut(t.Context(), labStrike{lab: &lab{}}, []link.Path{n1n2}, reckon.Drop)
+	if err == nil {
+		err = heal(t.Context())
+	}
+	if err != nil {
+		t.Error(err)
+	}
+	links.Verifier.countChange(link.CutPaths(n1n2))
+	links.Verifier.Wait()
+}

@@ -27,7 +27,8 @@ type VerifierConfig struct {
 	Downs  *host.Holds     // the hosts whose interface is held down: they send no probes
 }
 
-// A Verifier verifies that overlays take effect, and that their removal does.
+// A Verifier verifies that overlays take effect, and that their removal does. A session at the prompt has none,
+// so a nil Verifier verifies nothing.
 type Verifier struct {
 	VerifierConfig
 
@@ -66,8 +67,11 @@ func newObservation(overlay link.Matrix) *Observation {
 func (o *Observation) markProbed() { o.once.Do(func() { close(o.probed) }) }
 
 // Close waits until the probes have reached the links, which takes a few milliseconds. The caller may then change the
-// links again. Close waits for at most maxProbeWait.
+// links again. Close waits for at most maxProbeWait, and does nothing if o is nil.
 func (o *Observation) Close(ctx context.Context, c clock.Clock) {
+	if o == nil {
+		return
+	}
 	t := time.NewTimer(maxProbeWait)
 	defer t.Stop()
 	select {
@@ -88,6 +92,9 @@ func (o *Observation) validUntil() time.Duration {
 
 // AwaitHeals waits until earlier heals have been observed on the links that the overlay is about to change.
 func (v *Verifier) AwaitHeals(ctx context.Context, overlay link.Matrix) {
+	if v == nil {
+		return
+	}
 	v.mu.Lock()
 	heals := slices.Clone(v.heals)
 	v.mu.Unlock()
@@ -102,11 +109,18 @@ func (v *Verifier) AwaitHeals(ctx context.Context, overlay link.Matrix) {
 }
 
 // Wait returns when nothing is being verified any more.
-func (v *Verifier) Wait() { v.watching.Wait() }
+func (v *Verifier) Wait() {
+	if v != nil {
+		v.watching.Wait()
+	}
+}
 
 // VerifyInjection checks in the background that the overlay is in effect, and records the result under the injection's
 // number.
 func (v *Verifier) VerifyInjection(strike int, overlay link.Matrix) *Observation {
+	if v == nil {
+		return nil
+	}
 	v.countChange(overlay)
 	o := newObservation(overlay)
 	v.watching.Go(func() {
@@ -119,6 +133,9 @@ func (v *Verifier) VerifyInjection(strike int, overlay link.Matrix) *Observation
 
 // VerifyHeal checks in the background that the overlay is gone, and records the result under the injection's number.
 func (v *Verifier) VerifyHeal(strike int, overlay link.Matrix) {
+	if v == nil {
+		return
+	}
 	v.countChange(overlay)
 	o := newObservation(overlay)
 	v.mu.Lock()
@@ -147,6 +164,9 @@ func (v *Verifier) recordResult(strike int, end history.End, seen string, err er
 
 // countChange notes that the overlay's paths have changed, for unchangedSince.
 func (v *Verifier) countChange(overlay link.Matrix) {
+	if v == nil {
+		return
+	}
 	v.mu.Lock()
 	defer v.mu.Unlock()
 	for p := range overlay {
