@@ -356,6 +356,7 @@ var harmless = map[string]string{
 	"event:compacted (drop the first)":          ownDoing,
 	"event:compacted (drop all)":                ownDoing,
 	"event:compacted Data.revision":             "another revision between those before and after it; one that the store never reached is found",
+	"event:compacted Subject":                   "any node may carry out a compaction; a name that is no node's is found",
 	"event:defragmented (drop)":                 ownDoing,
 	"event:defragmented (drop all)":             ownDoing,
 	"event:defragmented Data.took_s":            "how long it took is for readers; more than the time-out is found",
