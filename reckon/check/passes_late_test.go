@@ -75,7 +75,8 @@ func TestALeaseThatIsLostBeforeAnyFaultIsUnknown(t *testing.T) {
 		lost.Call, lost.Return = 10*time.Second, 20*time.Second
 		passes := []history.Pass{pass("1", "generate", 1), lost, atLast(pass("3", "verify", 1))}
 		got := Passes(&history.History{Passes: passes, Events: slices.Concat(worked(passes...), tc.events)})
-		if named := strings.HasPrefix(got.Detail, "worker a lost its lease"); got.Verdict != tc.want || named != (tc.want == Unknown) {
+		named := strings.HasPrefix(got.Detail, "worker a lost its lease")
+		if got.Verdict != tc.want || named != (tc.want == Unknown) {
 			t.Errorf("%s: got %s, want %s", name, got, tc.want)
 		}
 	}

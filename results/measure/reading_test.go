@@ -151,7 +151,8 @@ func TestWorkersThatStayStalledMeetNoLimit(t *testing.T) {
 	expectVerdicts(t, s, check.Invalid, "stall < 10s")
 	expectVerdicts(t, s, check.Valid, "stall > 10s", "pass time before < 2s", "incomplete passes < 2")
 	s.Verdict = results.StatusValid
-	if got, want := scorecard.Answer(s), "2 of 3 passes passed; longest stall 17.0 s, still"; !strings.Contains(got, want) {
+	got, want := scorecard.Answer(s), "2 of 3 passes passed; longest stall 17.0 s, still"
+	if !strings.Contains(got, want) {
 		t.Errorf("got the headline %q, want %q in it", got, want)
 	}
 }

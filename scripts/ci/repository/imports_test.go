@@ -42,7 +42,8 @@ var exempt = []string{
 // pure are the packages that build on any operating system and touch none: neither os/exec nor
 // golang.org/x/sys is among their imports.
 var pure = strings.Fields("reckon reckon/admin reckon/manual reckon/amount reckon/certificate reckon/digraph reckon/disk reckon/limits reckon/registry reckon/history reckon/seed reckon/trigger reckon/flags reckon/text reckon/table reckon/stats reckon/delta reckon/link reckon/check reckon/parts reckon/plan " +
-	"internal/run/answers internal/run/rejoin internal/run/span internal/run/withheld internal/run/waits internal/run/linklimit internal/run/appfacts internal/run/apprules " +
+	"internal/run/answers internal/run/rejoin internal/run/span internal/run/withheld internal/run/waits " +
+	"internal/run/linklimit internal/run/appfacts internal/run/apprules " +
 	"internal/run/apprecord internal/run/appstate internal/machine/inputfile " +
 	"internal/syntax/flagsyntax " +
 	"internal/run/ability internal/run/flushtime internal/syntax/markdown internal/syntax/wording internal/run/overlap internal/run/passoutcome internal/run/traffic internal/syntax/yamlerr reckon/preview reckon/expect reckon/internal/clusterstate reckon/internal/correlated reckon/internal/nemesis reckon/internal/load " +

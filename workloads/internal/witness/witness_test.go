@@ -133,13 +133,16 @@ func TestStreams(t *testing.T) {
 		&pb.LeaseKeepAliveResponse{ID: 5},
 	}
 	w, lines := newWitness()
-	open := func(context.Context, *grpc.StreamDesc, *grpc.ClientConn, string, ...grpc.CallOption) (grpc.ClientStream, error) {
+	open := func(
+		context.Context, *grpc.StreamDesc, *grpc.ClientConn, string, ...grpc.CallOption,
+	) (grpc.ClientStream, error) {
 		return &scriptedStream{responses: responses}, nil
 	}
 	s, err := w.stream(t.Context(), nil, nil, "", open)
 	for _, key := range []string{"refused", "k"} {
 		create := &pb.WatchCreateRequest{Key: []byte(key), StartRevision: 8}
-		err = errors.Join(err, s.SendMsg(&pb.WatchRequest{RequestUnion: &pb.WatchRequest_CreateRequest{CreateRequest: create}}))
+		request := &pb.WatchRequest{RequestUnion: &pb.WatchRequest_CreateRequest{CreateRequest: create}}
+		err = errors.Join(err, s.SendMsg(request))
 	}
 	for _, r := range responses {
 		err = errors.Join(err, s.RecvMsg(r.ProtoReflect().New().Interface()))
