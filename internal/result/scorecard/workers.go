@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"path"
 	"slices"
+	"strings"
 
 	"github.com/reckon-bench/reckon/internal/run/passoutcome"
 	"github.com/reckon-bench/reckon/internal/syntax/wording"
@@ -31,17 +32,28 @@ func workerRows(r run) []Row {
 			Detail: fmt.Sprintf("up to 100 files a pass, and %d MiB a worker", passoutcome.MaxCopiedBytes>>20)})
 	}
 
-	o := k.ByOutcome()
-	others := o.Incomplete + o.Failed + o.Damaged
-	row := Row{Label: labelOf("passed passes"), Value: countOf(o.Passed, o.Passed+others)}
-	if others > 0 {
-		row.Level = Warning
-		row.Detail = fmt.Sprintf("%s incomplete, %s failed, %s damaged",
-			amount.Count(o.Incomplete), amount.Count(o.Failed), amount.Count(o.Damaged))
-	}
-	rows = append(rows, row)
-	return slices.Concat(rows, passReasonRows(r), stallRows(k))
+	return slices.Concat(rows, []Row{passesRow(k)}, passReasonRows(r), stallRows(k))
 }
+
+// passesRow counts all passes, and says how many of them the headline leaves out, such as the final verify.
+func passesRow(k *results.Kibishii) Row {
+	o := k.ByOutcome()
+	total := allPasses(o)
+	var details []string
+	if o.Passed < total {
+		details = append(details, fmt.Sprintf("%s incomplete, %s failed, %s damaged",
+			amount.Count(o.Incomplete), amount.Count(o.Failed), amount.Count(o.Damaged)))
+	}
+	if inLoad := allPasses(k.LoadOutcomes); 0 < inLoad && inLoad < total {
+		details = append(details, amount.Count(total-inLoad)+" began outside the load")
+	}
+	return Row{
+		Label: labelOf("passed passes"), Value: countOf(o.Passed, total), Detail: strings.Join(details, "; "),
+		Level: levelIf(o.Passed < total, Warning),
+	}
+}
+
+func allPasses(o results.PassOutcomes) int { return o.Passed + o.Incomplete + o.Failed + o.Damaged }
 
 // passReasonRows says why passes failed, and then why others were incomplete.
 func passReasonRows(r run) (rows []Row) {
@@ -79,7 +91,7 @@ func passesSlot(r run) string {
 		return ""
 	}
 	o := k.LoadOutcomes
-	total := o.Passed + o.Incomplete + o.Failed + o.Damaged
+	total := allPasses(o)
 	passed := countOf(o.Passed, total) + " passes passed"
 	switch {
 	case k.Standstill.All == nil && total == 0:

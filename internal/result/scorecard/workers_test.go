@@ -102,3 +102,23 @@ func TestWorkerRowsHaveTheStallAndTheReasons(t *testing.T) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }
+
+func TestPassesRowExplainsItsDifferenceFromTheHeadline(t *testing.T) {
+	type passes = results.PassOutcomes
+	for name, tc := range map[string]struct {
+		all, inLoad passes
+		want        string
+	}{
+		"a final verify":     {passes{Passed: 29}, passes{Passed: 28}, "1 began outside the load"},
+		"all in the load":    {passes{Passed: 28}, passes{Passed: 28}, ""},
+		"an earlier release": {passes{Passed: 29}, passes{}, ""},
+		"a failed pass": {
+			passes{Passed: 4, Failed: 1}, passes{Passed: 2, Failed: 1},
+			"0 incomplete, 1 failed, 0 damaged; 2 began outside the load",
+		},
+	} {
+		if got := passesRow(&results.Kibishii{Outcomes: tc.all, LoadOutcomes: tc.inLoad}).Detail; got != tc.want {
+			t.Errorf("%s: got %q, want %q", name, got, tc.want)
+		}
+	}
+}
