@@ -16,5 +16,5 @@ flags:
   write-ratio: 1
   link-latency: 0
 check: durable
-detected: {found: 4, runs: 4}
-clear: 4
+detected: {found: 3, runs: 3}
+clear: 1

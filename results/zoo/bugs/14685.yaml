@@ -19,5 +19,5 @@ flags:
   write-ratio: 1
   link-latency: 1ms
 check: durable
-detected: {found: 4, runs: 4}
-clear: 4
+detected: {found: 3, runs: 3}
+clear: 2

@@ -14,5 +14,5 @@ flags:
   leases: 50
   link-latency: 1ms
 check: lease
-detected: {found: 2, runs: 3}
-clear: 3
+detected: {found: 2, runs: 4}
+clear: 4

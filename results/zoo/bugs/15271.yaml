@@ -18,5 +18,5 @@ flags:
   etcd-flag: snapshot-count=100
   link-latency: 1ms
 check: watch
-detected: {found: 1, runs: 3}
-clear: 3
+detected: {found: 1, runs: 4}
+clear: 4

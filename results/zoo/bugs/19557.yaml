@@ -15,5 +15,5 @@ flags:
   rate: 30
   link-latency: 1ms
 check: recovers
-detected: {found: 2, runs: 2}
-clear: 2
+detected: {found: 3, runs: 3}
+clear: 3

@@ -17,5 +17,5 @@ flags:
   link-latency: 25ms
 check: lease
 symptom: {fault: pause, evidence: "nobody revoked the lease|and within its time to live"}
-detected: {found: 5, runs: 6}
+detected: {found: 6, runs: 6}
 clear: 6

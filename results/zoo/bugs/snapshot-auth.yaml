@@ -20,5 +20,5 @@ flags:
   write-ratio: 0.08
   link-latency: 1ms
 check: recovers
-detected: {found: 6, runs: 10}
-clear: 10
+detected: {found: 4, runs: 6}
+clear: 5

@@ -18,5 +18,5 @@ flags:
   write-ratio: 1
   link-latency: 1ms
 check: recovers
-detected: {found: 6, runs: 10}
-clear: 4
+detected: {found: 6, runs: 6}
+clear: 6

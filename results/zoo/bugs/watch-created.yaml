@@ -16,5 +16,5 @@ flags:
   duration: 11s
   link-latency: 0
 check: watch
-detected: {found: 1, runs: 9}
+detected: {found: 4, runs: 9}
 clear: 9
