@@ -3,17 +3,17 @@
 #
 #     reckon matrix examples/haoc21.yaml --result-location runs/haoc21
 #
-# The paper's "etcd" is etcd-no-pre-vote here. It sends 1,000 writes a second, and up to 30,000 in its last experiment.
-# The rates below are ones that two cores can hold. Raise them on a larger machine.
+# The paper's "etcd" is etcd-no-pre-vote here. The rates of the last three experiments are ones that suit two cores.
+# Raise them on a larger machine: the paper sends 1,000 writes a second on the WAN, and up to 30,000 in its sweep.
 system: [etcd-no-pre-vote, etcd]
 topology: simple
 workload: uniform
 fault: partial-partition
 flags:
   write-ratio: 1
-  rate: 150
+  rate: 1000
   duration: 24s
-  link-latency: 1ms # without any delay, the load generator's own lag would be a large part of the latency
+  link-latency: 0
   failure-timeout: 500ms
   etcd-flag: heartbeat-interval=100
   leader: n1
@@ -27,10 +27,13 @@ include:
     topology: wan
     fault: none
     flags: {number-nodes: 7, link-latency: 20ms, balance: pinned, rate: 35, warmup: 2s}
+  - system: etcd-no-pre-vote
+    fault: none
+    flags: {number-nodes: [3, 5, 7, 9], link-latency: 1ms, rate: 45, warmup: 1s, duration: 11s}
   # With an SLO as long as the timeout, goodput counts every answer that arrives during the load.
   - system: etcd-no-pre-vote
     fault: none
-    flags: {number-nodes: [3, 5, 7, 9], rate: [15, 30, 45], warmup: 1s, duration: 11s, slo: 5s}
+    flags: {rate: [1000, 2000, 4000, 6000, 8000, 10000, 12000], warmup: 1s, duration: 11s, slo: 5s}
 figures:
   - name: leader
     where: {fault: leader}
@@ -56,8 +59,8 @@ figures:
     panel: cdf
     log-x: true
   - name: latency-by-throughput
-    where: {topology: simple, fault: none}
+    where: {fault: none, slo: 5s}
     x: goodput
     x-label: achieved throughput (ops/s)
-    color: number-nodes
+    log-y: true
     panel: "p50,p90"
