@@ -33,7 +33,7 @@ include:
   # With an SLO as long as the timeout, goodput counts every answer that arrives during the load.
   - system: etcd-no-pre-vote
     fault: none
-    flags: {rate: [1000, 2000, 4000, 6000, 8000, 10000, 12000], warmup: 1s, duration: 11s, slo: 5s}
+    flags: {rate: [1000, 2000, 4000, 6000, 8000, 9000], warmup: 1s, duration: 11s, slo: 5s}
 figures:
   - name: leader
     where: {fault: leader}

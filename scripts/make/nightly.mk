@@ -47,9 +47,9 @@ test-twin: ## compare the simulator with recorded real runs of 40 lines
 	$(GO) run ./scripts/studies/twin/agreement compare
 
 .PHONY: test-fabrics
-test-fabrics: build ## compare netem with the switch under the main faults, in the lab (11 min)
+test-fabrics: build ## compare netem with the switch under the main faults, in the lab (20 min)
 	scripts/ci/lab -n
-	$(GO) test ./scripts/ci/fabrics -count 1 -v -run '^TestFabricsAgree$$' -timeout 90m -reckon "$(CURDIR)/bin/reckon"
+	$(GO) test ./scripts/ci/fabrics -count 1 -v -run '^TestFabricsAgree' -timeout 90m -reckon "$(CURDIR)/bin/reckon"
 
 .PHONY: test-root
 test-root: test ## run all of make test as root; CI runs it as a user

@@ -1,5 +1,5 @@
 # Three questions of operators. What does a rolling restart cost? What happens if the region with most nodes is lost?
-# How long is a client down if its node goes silent? docs/studies/scenarios.md has the results.
+# How long is a client down if its node goes silent? README.md beside this file has the results.
 #
 #     reckon matrix scripts/studies/operators/operators.yaml
 system: etcd
