@@ -102,7 +102,7 @@ func TestReadmeQuotesTheMainStudy(t *testing.T) {
 		fmt.Sprintf("stall for %.1f s when the leader is killed and for %.1f s without a fault",
 			kills.medianSeconds(t, stall), etcd.where("fault", "none").medianSeconds(t, stall)),
 	} {
-		if !strings.Contains(readme, want) {
+		if !strings.Contains(readme, " "+want) {
 			t.Errorf("README.md lacks %q, commas aside", want)
 		}
 	}
