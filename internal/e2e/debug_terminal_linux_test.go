@@ -27,7 +27,8 @@ func TestShellAtATerminal(t *testing.T) {
 	before := p.modes(t)
 
 	p.await("reckon> ")
-	p.write("n1 sh -c 'echo beg''ins; sleep 1000'\r")
+	// The process to interrupt prints the word itself, because dash loses a Ctrl-C that arrives while it starts one.
+	p.write("n1 sh -c 'echo beg''ins | cat - /dev/tty'\r")
 	p.await("begins\r\n")
 	p.write("\x03")
 	p.awaitPrompt()
