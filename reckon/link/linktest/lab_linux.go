@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/reckon-bench/reckon/internal/run/congestion"
+	"github.com/reckon-bench/reckon/internal/testing/testenv"
 	"github.com/reckon-bench/reckon/reckon/host"
 	"github.com/reckon-bench/reckon/reckon/link"
 )
@@ -22,6 +23,7 @@ const testSeed = 1
 
 // start starts the fabric and n hosts.
 func (l *Lab) start(seed uint64, n int) {
+	l.must("wait for an idle core", testenv.AwaitIdleLab())
 	var err error
 	l.hub, err = host.New("hub")
 	l.must("make the hub", err)

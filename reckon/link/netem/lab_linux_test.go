@@ -15,6 +15,7 @@ import (
 	"github.com/vishvananda/netlink"
 	"golang.org/x/sys/unix"
 
+	"github.com/reckon-bench/reckon/internal/testing/testenv"
 	"github.com/reckon-bench/reckon/reckon/host"
 	"github.com/reckon-bench/reckon/reckon/link"
 	"github.com/reckon-bench/reckon/reckon/link/netem"
@@ -40,6 +41,7 @@ func newLab(t *testing.T) *lab {
 	t.Helper()
 	need(t)
 	l := &lab{T: t}
+	l.must(testenv.AwaitIdleLab())
 	var err error
 	l.hub, err = host.New("hub")
 	l.must(err)
