@@ -19,6 +19,7 @@ import (
 	"github.com/reckon-bench/reckon/internal/command/commandtest"
 	"github.com/reckon-bench/reckon/internal/command/commandtest/newfault"
 	"github.com/reckon-bench/reckon/internal/machine/accounting"
+	"github.com/reckon-bench/reckon/internal/testing/testenv"
 	"github.com/reckon-bench/reckon/systems"
 	_ "github.com/reckon-bench/reckon/topologies"
 	_ "github.com/reckon-bench/reckon/workloads"
@@ -57,7 +58,7 @@ func (m withBinDir) Run() int {
 
 // buildCommand builds a static reckon into binDir.
 var buildCommand = sync.OnceValue(func() error {
-	if os.Getenv("RECKON_LAB") == "1" { // the lab has no Go: scripts/ci/lab -f bin/reckon test ./internal/e2e
+	if testenv.InLab() { // the lab has no Go: scripts/ci/lab -f bin/reckon test ./internal/e2e
 		return errors.Join(os.Symlink("/payload/reckon", filepath.Join(binDir, "reckon")),
 			os.Symlink("reckon", filepath.Join(binDir, systems.EtcdRole)))
 	}

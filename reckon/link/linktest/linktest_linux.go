@@ -3,10 +3,10 @@ package linktest
 import (
 	"context"
 	"fmt"
-	"os"
 	"testing"
 	"time"
 
+	"github.com/reckon-bench/reckon/internal/testing/testenv"
 	"github.com/reckon-bench/reckon/reckon/host"
 	"github.com/reckon-bench/reckon/reckon/host/hosttest"
 	"github.com/reckon-bench/reckon/reckon/link"
@@ -87,7 +87,7 @@ func Run(t *testing.T, s Setup) {
 }
 
 // exact reports whether this machine has virtual time, in which only the fabric takes time.
-var exact = os.Getenv("RECKON_LAB") == "1"
+var exact = testenv.InLab()
 
 // patience bounds every wait; it does not state how long anything should take.
 const patience = 30 * time.Second

@@ -2,9 +2,9 @@ package netem_test
 
 import (
 	"net/netip"
-	"os"
 	"testing"
 
+	"github.com/reckon-bench/reckon/internal/testing/testenv"
 	"github.com/reckon-bench/reckon/reckon/host"
 	"github.com/reckon-bench/reckon/reckon/host/hosttest"
 	"github.com/reckon-bench/reckon/reckon/link"
@@ -19,7 +19,7 @@ func need(t testing.TB) {
 	t.Helper()
 	hosttest.Need(t)
 	if err := netem.Available(); err != nil {
-		if os.Getenv("RECKON_LAB") == "1" {
+		if testenv.InLab() {
 			t.Fatal(err)
 		}
 		t.Skip(err)

@@ -1,14 +1,15 @@
 package netem_test
 
 import (
-	"os"
 	"testing"
 	"time"
+
+	"github.com/reckon-bench/reckon/internal/testing/testenv"
 )
 
 // Other work on the lab's only core would count as the delay of a packet.
 func TestALabStartsOnAnIdleCore(t *testing.T) {
-	if os.Getenv("RECKON_LAB") != "1" {
+	if !testenv.InLab() {
 		t.Skip("RECKON_LAB is not 1: only the lab waits for an idle core")
 	}
 	newLab(t) // the kernel's work after the boot must not stand in for the work below

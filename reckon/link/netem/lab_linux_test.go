@@ -6,7 +6,6 @@ import (
 	"errors"
 	"net"
 	"net/netip"
-	"os"
 	"slices"
 	"strings"
 	"testing"
@@ -164,7 +163,7 @@ func TestUniformAfterNormal(t *testing.T) {
 	}
 	slices.Sort(took)
 	first, last := took[0], took[len(took)-1]
-	late := last > 70*ms && os.Getenv("RECKON_LAB") == "1" // elsewhere a busy machine may read one late
+	late := last > 70*ms && testenv.InLab() // elsewhere a busy machine may read one late
 	if first < 40*ms || first > 42*ms || last < 58*ms || late {
 		t.Errorf("packets took %v to %v, want 40ms to 60ms", first, last)
 	}
@@ -172,7 +171,7 @@ func TestUniformAfterNormal(t *testing.T) {
 
 // In virtual time a round trip takes twice the delay, to a tenth of a millisecond.
 func TestRoundTripInTheLab(t *testing.T) {
-	if os.Getenv("RECKON_LAB") != "1" {
+	if !testenv.InLab() {
 		t.Skip("RECKON_LAB is not 1: only in virtual time is a delay that exact (scripts/ci/lab test ./link/netem)")
 	}
 	l := newLab(t)

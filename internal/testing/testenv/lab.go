@@ -8,13 +8,16 @@ import (
 	"time"
 )
 
+// InLab reports whether the test runs in the virtual machine of scripts/ci/lab, which has virtual time.
+func InLab() bool { return os.Getenv("RECKON_LAB") == "1" }
+
 // AwaitIdleLab waits until nothing else uses the lab's only core. Outside the lab it returns at once.
 //
 // A test that times single packets calls it first. The kernel is busy for about a second after it
 // boots, and removes the namespaces of the previous test in the background. Either can take the core
 // for a millisecond or more between reading the clock and sending a packet.
 func AwaitIdleLab() error {
-	if os.Getenv("RECKON_LAB") != "1" {
+	if !InLab() {
 		return nil
 	}
 	const (
@@ -28,9 +31,11 @@ func AwaitIdleLab() error {
 		if err != nil {
 			return err
 		}
-		if before, used = now, now-before; used < idle {
+		used = now - before
+		if used < idle {
 			return nil
 		}
+		before = now
 		time.Sleep(window)
 	}
 	return fmt.Errorf("after %v, tasks still ran for %v of %v", tries*window, used, window)
