@@ -31,7 +31,9 @@ func (h histories) follow(runs []*archive.Run) (followed []*archive.Run) {
 		run, place := *r, h.places[r.Path]
 		if i := slices.IndexFunc(place.Latest, func(path string) bool { return h.runs[path] != nil }); i >= 0 {
 			latest := h.runs[place.Latest[i]]
-			run.Words, run.Flags, run.Written = latest.Words, latest.Flags, latest.Written
+			run.Words = latest.Words
+			run.Flags = latest.Flags
+			run.Written = latest.Written
 		}
 		if place.Failed {
 			run.Outcome = results.StatusInvalid
