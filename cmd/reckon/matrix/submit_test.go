@@ -5,6 +5,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -103,6 +104,59 @@ func TestMoreShardsThanTasks(t *testing.T) {
 	for _, shard := range []string{"1/", "1000/", "1001/", "2000/", "2001/", "2300/"} {
 		if !strings.Contains(got, "[--shard]["+shard+"2300]") {
 			t.Errorf("shard %s2300 is not run:\n%s", shard, got)
+		}
+	}
+}
+
+// queueingSbatch logs its arguments and runs nothing. As in Slurm, an ID has its cluster only if one was asked for.
+const queueingSbatch = `#!/bin/sh
+echo "wait=${SBATCH_WAIT:-} $*" >>"$ASKED"
+case " $*" in *" ${REFUSED:-nothing}"*) exit 1 ;; esac
+echo "101${SLURM_CLUSTERS:+;${SLURM_CLUSTERS%%,*}}"
+case " $* " in *" --wait "*) exit "${JOB_STATUS:-0}" ;; esac
+`
+
+// The script is that of deploy/, which TestDeployedMatrix keeps up to date.
+func TestSlurmsVariables(t *testing.T) {
+	script, err := filepath.Abs("../../../deploy/slurm/matrix.sh")
+	if err != nil {
+		t.Fatal(err)
+	}
+	bin := t.TempDir()
+	for name, text := range map[string]string{
+		"sbatch": queueingSbatch, "scontrol": slurm["scontrol"],
+		"squeue": "#!/bin/sh\n[ -z \"$SLURM_CLUSTERS\" ] || printf 'CLUSTER: blue\\n:99\\n'\n",
+	} {
+		if err := os.WriteFile(filepath.Join(bin, name), []byte(text), 0o777); err != nil {
+			t.Fatal(err)
+		}
+	}
+	for _, tc := range []struct {
+		variables  string
+		asks, says string // regular expressions
+		status     int
+	}{
+		{"", `--array=1-4 .*\nwait= --parsable --job-name.*afterany:101 `, `^array job 101, then job 101: .*\n$`, 0},
+		{"SLURM_CLUSTERS=blue,green", `afterany:99 .*\n.*--clusters=blue .*afterany:101 `, `101, then job 101: `, 0},
+		{"SHARDS=2", `--array=2 `, `SHARDS=2 is set, so only that part of the 4 shards`, 0},
+		{"SBATCH_WAIT=1 JOB_STATUS=3", `^wait= --parsable --job-name.*\n.* --wait `, `see .*merge.log`, 3},
+		{"SBATCH_WAIT=1", ` --wait `, `ended before it had joined the shards`, 4},
+		{"SBATCH_WAIT=1 JOB_STATUS=1", ` --wait `, `ended before it had joined the shards`, 4},
+		{"SBATCH_WAIT=1 REFUSED=--array", `--array`, `^$`, 2},
+		{"SBATCH_WAIT=1 REFUSED=--wait", ` --wait `, `^$`, 2},
+		{"REFUSED=--array", `--array`, `^$`, 1},
+	} {
+		cmd := exec.Command("/bin/sh", script)
+		cmd.Dir = t.TempDir()
+		log := filepath.Join(cmd.Dir, "asked")
+		cmd.Env = append(strings.Fields(tc.variables), "PATH="+bin+":"+os.Getenv("PATH"), "ASKED="+log)
+		out, _ := cmd.CombinedOutput()
+		asked, err := os.ReadFile(log)
+		if err != nil || !regexp.MustCompile(tc.asks).Match(asked) {
+			t.Errorf("%q: sbatch got\n%s(%v), want %s", tc.variables, asked, err, tc.asks)
+		}
+		if got := cmd.ProcessState.ExitCode(); got != tc.status || !regexp.MustCompile(tc.says).Match(out) {
+			t.Errorf("%q: got the status %d and %q, want %d and %s", tc.variables, got, out, tc.status, tc.says)
 		}
 	}
 }
