@@ -197,6 +197,10 @@ func (r *runFlags) call(ctx context.Context, e fleet.Etcd, operation string, out
 		}
 	}
 	report, err := r.execute(ctx, c, out)
+	if report.Repeated {
+		fmt.Fprintf(os.Stderr, "note: this is the result of an earlier call with --op %s; nothing ran again\n",
+			report.OpID)
+	}
 	if r.json {
 		printJSON(out, report)
 	} else if !errors.Is(err, fleet.ErrOtherSeries) {

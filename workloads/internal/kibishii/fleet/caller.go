@@ -150,6 +150,7 @@ func (c *Caller) attempt(ctx context.Context, command Command) (Operation, error
 	}
 	o := &Operation{OpID: command.OpID, Cmd: command.Cmd, Spec: command.Spec, Status: Unknown, Put: time.Now()}
 	o.lastChange = o.Put
+	o.needsNodes = command.After != ""
 	s := c.store.withRetryCounter()
 	bounded, cancel := context.WithDeadlineCause(ctx, o.Put.Add(command.Timeout+c.grace), errDeadline)
 	defer cancel()
@@ -220,6 +221,7 @@ func (c *Caller) putCommand(ctx context.Context, s store, o *Operation, command 
 			if err == nil && (stored.Call == call || sameCommand) {
 				o.CommandRev = kv.CreateRevision
 				o.record = string(kv.Value)
+				o.Repeated = stored.Call != call
 				return nil
 			}
 		}
@@ -322,13 +324,14 @@ func (c *Caller) applyNext(ctx context.Context, s store, w *watch, o *Operation,
 var errNoNodes = errors.New("no node is left")
 
 // checkNodesLeft returns errNoNodes if the operation has started and no node is registered, so that no aggregator can
-// end it. A command that has not started waits for the next node, and the caller says so.
+// end it. A command that has not started waits for the next node, and the caller says so. One that needs the nodes of
+// an earlier operation does not wait.
 func (o *Operation) checkNodesLeft(ctx context.Context, s store) error {
 	resp, err := s.get(ctx, nodesPrefix, clientv3.WithPrefix(), clientv3.WithCountOnly())
 	switch {
 	case err != nil || resp.Count > 0:
 		return err
-	case len(o.Starting) > 0:
+	case len(o.Starting) > 0 || o.needsNodes:
 		return errNoNodes
 	case !o.saidNoNodes:
 		o.saidNoNodes = true

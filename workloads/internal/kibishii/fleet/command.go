@@ -38,6 +38,9 @@ type Extensions struct {
 	// last that it may have begun. A node then refuses to verify a pass that it did not complete. After it was away, it
 	// verifies its tree before it writes again.
 	Trees map[string]kibishii.PassRange `json:"trees,omitzero"`
+	// After names the operation of the same call that precedes this one. It stands in for Trees, whose size grows with
+	// the fleet: the nodes of that operation hold the previous pass. The caller does not wait for them if all have left.
+	After string `json:"after,omitempty"`
 }
 
 // control is the value of the control key. The first eight fields are the original's.

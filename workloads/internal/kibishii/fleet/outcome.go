@@ -51,6 +51,10 @@ type Operation struct {
 	applied      memory
 	record       string // the value of its key below commandsPrefix
 	saidNoNodes  bool
+	needsNodes   bool // it follows another operation, so it does not wait for the next node
+
+	// Repeated is true if an earlier call sent the command. The outcome is then that call's, and nothing ran again.
+	Repeated bool `json:"repeated,omitempty"`
 }
 
 // A NodeOutcome is the outcome of an operation on one node.

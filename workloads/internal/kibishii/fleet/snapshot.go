@@ -17,8 +17,9 @@ func (e *AbsentError) Error() string {
 
 // GeneratePasses generates count passes, from the command's on, and returns the last operation. It calls completed
 // after each of the others. No pass begins before all nodes have finished the last, so at any moment the trees hold at
-// most two passes. To keep that so, it stops when a pass fails or a node has left. Only the last keptPasses keep their
-// keys. With several passes, it returns ErrOtherSeries while another caller generates several.
+// most two passes. To keep that so, it stops when a pass fails or a node has left. A node that was restarted between
+// two passes verifies its tree first. Only the last keptPasses keep their keys. With several passes, it returns
+// ErrOtherSeries while another caller generates several.
 func (c *Caller) GeneratePasses(
 	ctx context.Context, command Command, count int, completed func(Operation),
 ) (Operation, error) {
@@ -51,6 +52,7 @@ func (c *Caller) GeneratePasses(
 // doAfter is Do for a command that needs all nodes of the previous operation.
 func (c *Caller) doAfter(ctx context.Context, previous Operation, command Command) (Operation, error) {
 	command.OpID = spareOpID()
+	command.After = previous.OpID
 	op, err := c.Do(ctx, command)
 	if gone := without(previous.NodeNames(), op.NodeNames()); err == nil && len(gone) > 0 {
 		err = &AbsentError{gone}

@@ -2,6 +2,7 @@ package fleet
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"slices"
@@ -43,9 +44,17 @@ func emptyResult() kibishii.Result {
 // found is nil if there was nothing to verify.
 func (c *activeWorker) recheck(ctx context.Context, o *operation) (found *kibishii.VerifyCounts, err error) {
 	held, known := o.Trees[o.node.name]
+	if o.After != "" {
+		held, known = kibishii.PassRange{Oldest: o.Spec.Pass - 1, Newest: o.Spec.Pass - 1}, true
+	}
 	upToDate := held.Oldest == o.Spec.Pass-1 && o.node.generatedIn == o.session.lease
 	if !known || upToDate {
 		return nil, nil
+	}
+	if o.After != "" {
+		if added, err := o.isAddedNode(ctx); added || err != nil {
+			return nil, err
+		}
 	}
 	spec, options := o.Spec, o.node.options
 	spec.Pass, options.Snapshot = held.Oldest, held.Newest > held.Oldest
@@ -58,6 +67,26 @@ func (c *activeWorker) recheck(ctx context.Context, o *operation) (found *kibish
 		err = fmt.Errorf("verify pass %d before overwriting it: %w", spec.Pass, err)
 	}
 	return &r.VerifyCounts, err
+}
+
+// isAddedNode reports whether the node has joined since the operation o.After, and all nodes of that one are still
+// there. If one is missing, this node may have its volume under a new name. The result is false if etcd has lost that
+// operation.
+func (o *operation) isAddedNode(ctx context.Context) (bool, error) {
+	resp, err := o.store.get(ctx, opsPrefix+o.After)
+	if err != nil || len(resp.Kvs) == 0 {
+		return false, err
+	}
+	var previous Standing
+	if json.Unmarshal(resp.Kvs[0].Value, &previous) != nil || previous.Status != Success {
+		return false, nil
+	}
+	earlier := splitNames(previous.NodesSuccessful)
+	if slices.Contains(earlier, o.node.name) {
+		return false, nil
+	}
+	present, err := o.startingNodes(ctx)
+	return err == nil && len(without(earlier, present)) == 0, err
 }
 
 // verify verifies the tree, and compares the fleet that it records with the operation's nodes.
