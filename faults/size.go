@@ -8,6 +8,7 @@ import (
 
 	"github.com/spf13/pflag"
 
+	"github.com/reckon-bench/reckon/internal/syntax/flagsyntax"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/link"
 )
@@ -72,6 +73,14 @@ func (v *givenValue) Set(s string) error {
 		return err
 	}
 	v.given, v.impairments.given = true, true
+	return nil
+}
+
+// SyntaxWarnings returns those of the wrapped value.
+func (v *givenValue) SyntaxWarnings() []string {
+	if w, ok := v.Value.(flagsyntax.SyntaxWarner); ok {
+		return w.SyntaxWarnings()
+	}
 	return nil
 }
 

@@ -63,6 +63,8 @@ type timelineEntry struct {
 	hasPlus     bool // as in at=+4s
 	replaced    []replacedValue
 	joinedFault string // see lineEntry
+
+	fileWarnings []string // about the files that its flags name
 }
 
 // setting returns the setting for the entry.

@@ -17,6 +17,7 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"github.com/reckon-bench/reckon/examples"
+	"github.com/reckon-bench/reckon/internal/syntax/flagsyntax"
 	"github.com/reckon-bench/reckon/internal/syntax/yamlerr"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/flags"
@@ -130,7 +131,7 @@ func readDocuments(text string) (docs []*yaml.Node, err error) {
 		case errors.Is(err, io.EOF):
 			return docs, nil
 		case err != nil:
-			if cause := yamlerr.Whitespace(text); cause != nil {
+			if cause := yamlerr.PasteError(text); cause != nil {
 				return nil, cause
 			}
 			return nil, fmt.Errorf("line %d: %s", firstInvalidLine(text), yamlPrefix.ReplaceAllString(err.Error(), ""))
@@ -296,6 +297,9 @@ func (e *timelineEntry) readFlags(w reckon.Word[reckon.Fault], n *yaml.Node) err
 			}
 			if err := fs.Set(name, v); err != nil {
 				return errorAt(given, fmt.Errorf("%s %s: %v", shortFlagName(name), v, unwrapFlagError(err)))
+			}
+			if w, ok := fs.Lookup(name).Value.(flagsyntax.SyntaxWarner); ok {
+				e.fileWarnings = append(e.fileWarnings, w.SyntaxWarnings()...)
 			}
 		}
 	}

@@ -1,6 +1,7 @@
 package faults
 
 import (
+	"cmp"
 	"encoding/csv"
 	"errors"
 	"fmt"
@@ -11,6 +12,7 @@ import (
 
 	"github.com/spf13/pflag"
 
+	"github.com/reckon-bench/reckon/internal/syntax/flagsyntax"
 	"github.com/reckon-bench/reckon/reckon/flags"
 	"github.com/reckon-bench/reckon/reckon/link"
 	"github.com/reckon-bench/reckon/reckon/table"
@@ -26,6 +28,8 @@ type linkTrace struct {
 	rows   []traceRow
 	period time.Duration        // after which the trace repeats; 0 if it does not
 	bare   map[string][]float64 // by column, the numbers above 0 that have no unit
+
+	fileWarnings []string // that the file may have been misread
 }
 
 // traceRow is the shape that links have from a given time on.
@@ -56,13 +60,42 @@ func (t *linkTrace) Set(s string) error {
 		return fmt.Errorf("want a file of times, latencies, losses and rates: %v", err)
 	}
 	trace, err := readTrace(read)
+	name := "--fault-trace"
 	if err == nil && !table.Inline(s) { // a recorded plan must still open
-		err = trace.checkBareNumbers()
+		name, err = s, trace.checkBareNumbers()
 	}
 	if err == nil {
 		*t = trace
+		t.fileWarnings = flagsyntax.InFile(name, t.fileWarnings)
 	}
-	return err
+	return read.Explain(err)
+}
+
+var _ flagsyntax.SyntaxWarner = (*linkTrace)(nil)
+
+// SyntaxWarnings reports that the file may have been misread.
+func (t *linkTrace) SyntaxWarnings() []string { return t.fileWarnings }
+
+// defaultUnits are those of bare numbers, by column.
+var defaultUnits = map[string]string{"time": "s", "latency": "ms", "jitter": "ms", "rate": "bit"}
+
+// textWarnings reports rows that were left out, and text in the file that contradicts how the rows were read.
+func textWarnings(from *table.Table, columns []traceColumn, rows []table.Row) []string {
+	all := from.RowWarnings()
+	for i, c := range columns {
+		isBare := func(r table.Row) bool {
+			x, err := strconv.ParseFloat(r.Cell(i), 64)
+			return err == nil && x > 0
+		}
+		if defaultUnits[c.name] != "" && !c.unitInHeader && slices.ContainsFunc(rows, isBare) {
+			all = append(all, from.UnitWarnings(c.name, true, c.name, cmp.Or(c.unit, defaultUnits[c.name]))...)
+		}
+		if c.name == "latency" {
+			const advice = "halve them if they are round trips, and remove that text"
+			all = append(all, from.DirectionWarnings(true, advice)...)
+		}
+	}
+	return all
 }
 
 func openTrace(s string) (*table.Table, error) {
@@ -169,6 +202,7 @@ func readTrace(from *table.Table) (t linkTrace, err error) {
 		_ = w.Write(cells)
 	}
 	w.Flush()
+	t.fileWarnings = textWarnings(from, columns, rows)
 	t.text = strings.ReplaceAll(strings.TrimSpace(text.String()), "\n", ";")
 	return t, nil
 }
@@ -193,7 +227,10 @@ func (t linkTrace) warnings() []string {
 }
 
 // A traceColumn is a column of a trace: the flag that it sets, and the unit of numbers that have none.
-type traceColumn struct{ name, unit string }
+type traceColumn struct {
+	name, unit   string
+	unitInHeader bool
+}
 
 func readTraceColumns(row table.Row) (all []traceColumn, err error) {
 	known := []string{"time"}
@@ -210,7 +247,7 @@ func readTraceColumns(row table.Row) (all []traceColumn, err error) {
 		if slices.ContainsFunc(all, func(c traceColumn) bool { return c.name == name }) {
 			return nil, fmt.Errorf("two columns of %s", name)
 		}
-		all = append(all, traceColumn{name, unit})
+		all = append(all, traceColumn{name, unit, unit != ""})
 	}
 	return all, nil
 }

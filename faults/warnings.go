@@ -125,8 +125,8 @@ func entryWarnings(index int, warnings ...string) (all []string) {
 
 var _ flagsyntax.SyntaxWarner = (*timeline)(nil)
 
-// SyntaxWarnings reports entries that became part of a comment or of another entry, keys that an entry has twice, and
-// times that seem to count from the previous entry.
+// SyntaxWarnings reports entries that became part of a comment or of another entry, keys that an entry has twice, times
+// that seem to count from the previous entry, and files that may have been misread.
 func (t *timeline) SyntaxWarnings() (all []string) {
 	if len(t.commented) > 0 {
 		const maxShown = 200 // characters
@@ -136,6 +136,7 @@ func (t *timeline) SyntaxWarnings() (all []string) {
 	}
 	var previous timelineEntry // at the time that the user meant
 	for i, e := range t.entries {
+		all = append(all, entryWarnings(i, e.fileWarnings...)...)
 		for _, r := range e.replaced {
 			all = append(all, entryWarnings(i, fmt.Sprintf("%s is given more than once, so %q replaces %q; "+
 				"for two faults, %s", r.key, r.last, r.lost, lineExample))...)

@@ -5,10 +5,12 @@ import (
 	"fmt"
 	"math"
 	"os"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
 
+	"github.com/reckon-bench/reckon/internal/syntax/flagsyntax"
 	"github.com/reckon-bench/reckon/reckon/stats"
 	"github.com/reckon-bench/reckon/reckon/table"
 	"github.com/reckon-bench/reckon/reckon/text"
@@ -27,6 +29,12 @@ type regions struct {
 	hasUnit bool
 	// ambiguousUnit is set if a title has the word "us", which may be microseconds or the country.
 	ambiguousUnit bool
+
+	textUnit     string // that the text around the table gives to bare numbers, or ""
+	usesTextUnit bool   // a time above 0 has no unit in its cell or its header
+	kindInHeader bool
+	// brokenCell is a spreadsheet's error with which a row began, if a time between two regions is missing.
+	brokenCell string
 }
 
 // The kinds of latency that a matrix may hold.
@@ -58,6 +66,9 @@ func (m regions) delay(from, to int, unit string) (time.Duration, error) {
 		return 0, fmt.Errorf("--wan-matrix: %q from %s to %s: %w", cell, m.names[from], m.names[to], err)
 	case from == to:
 		return 0, nil
+	case m.brokenCell != "":
+		return 0, fmt.Errorf("--wan-matrix has no time from %s to %s; a row that begins with the spreadsheet error %s "+
+			"was left out", m.names[from], m.names[to], m.brokenCell)
 	case !math.IsNaN(back):
 		return 0, fmt.Errorf("--wan-matrix has no time from %s to %s, only the reverse; give both directions, "+
 			"even if they are equal", m.names[from], m.names[to])
@@ -78,6 +89,9 @@ func (m regions) text() string {
 			}
 		}
 	}
+	if m.brokenCell != "" {
+		b.WriteString(";" + m.brokenCell)
+	}
 	return b.String()
 }
 
@@ -88,6 +102,10 @@ type matrixValue struct {
 	builtInName  string
 	encoding     text.Encoding
 	maybeSeconds bool // the file has no unit, and its times are very short
+
+	givenKind         *string  // --wan-unit
+	warnings          []string // that the file may have been misread
+	directionWarnings []string // likewise, unless --wan-unit is given
 }
 
 // noUnitComment ends the inline form of a file that may be in seconds. Other inline matrices are known to be in
@@ -126,12 +144,62 @@ func (v *matrixValue) Set(s string) error {
 	}
 	read, err := readRegions(t)
 	if err != nil {
-		return err
+		return t.Explain(err)
+	}
+	if len(t.BrokenRows) > 0 && read.lacksTimes() {
+		read.brokenCell = t.BrokenRows[0].Cell(0)
 	}
 	v.regions, v.builtInName, v.encoding = read, "", t.Encoding
 	v.maybeSeconds = v.looksLikeSeconds() && (!table.Inline(s) || strings.HasSuffix(s, noUnitComment))
 	v.ambiguousUnit = (v.ambiguousUnit && !v.hasUnit) || strings.HasSuffix(s, ambiguousUnitComment)
+	v.warnings, v.directionWarnings = nil, nil
+	if !table.Inline(s) {
+		v.checkText(s, t)
+	}
 	return nil
+}
+
+// checkText notes the rows of the file that were left out, and text that contradicts how it was read.
+func (v *matrixValue) checkText(file string, t *table.Table) {
+	warnings := t.RowWarnings()
+	if v.usesTextUnit && !v.ambiguousUnit { // assumptions reports the latter
+		warnings = append(warnings, t.UnitWarnings("latency", false, v.heading(), cmp.Or(v.textUnit, "ms"))...)
+	}
+	v.warnings = flagsyntax.InFile(file, warnings)
+	if !v.kindInHeader {
+		const advice = `write "rtt" or "one-way" in the table's header, or add --wan-unit`
+		v.directionWarnings = flagsyntax.InFile(file, t.DirectionWarnings(v.kind == oneWay, advice))
+	}
+}
+
+var _ flagsyntax.SyntaxWarner = (*matrixValue)(nil)
+
+// SyntaxWarnings reports that the file may have been misread.
+func (v *matrixValue) SyntaxWarnings() []string {
+	if v.givenKind != nil && *v.givenKind != "" {
+		return v.warnings
+	}
+	return slices.Concat(v.warnings, v.directionWarnings)
+}
+
+// heading returns what a header that states a unit should call the times.
+func (m regions) heading() string {
+	if m.kind == oneWay {
+		return oneWay
+	}
+	return roundTrips
+}
+
+// lacksTimes reports whether the time from some region to another is missing.
+func (m regions) lacksTimes() bool {
+	for from, row := range m.millis {
+		for to, ms := range row {
+			if from != to && math.IsNaN(ms) {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 // assumptions returns the age of a cloud's times, or a warning if the unit of a file's times is in doubt.
@@ -142,16 +210,12 @@ func (v *matrixValue) assumptions() []string {
 	if !v.maybeSeconds && !v.ambiguousUnit {
 		return nil
 	}
-	heading := roundTrips
-	if v.kind == oneWay {
-		heading = oneWay
-	}
 	reason, unit := "look like seconds", "s"
 	if !v.maybeSeconds {
 		reason, unit = `"us" in the title may mean microseconds`, "us"
 	}
 	return []string{fmt.Sprintf(`wan-matrix: warning: the times were read as milliseconds, but %s; `+
-		`write the unit in the header, "%s (%s)" or "%[2]s (ms)"`, reason, heading, unit)}
+		`write the unit in the header, "%s (%s)" or "%[2]s (ms)"`, reason, v.heading(), unit)}
 }
 
 func (v *matrixValue) setBuiltIn(name string) error {
@@ -160,7 +224,7 @@ func (v *matrixValue) setBuiltIn(name string) error {
 		return err
 	}
 	read, err := readRegions(t)
-	*v = matrixValue{regions: read, builtInName: name}
+	*v = matrixValue{regions: read, builtInName: name, givenKind: v.givenKind}
 	return err
 }
 

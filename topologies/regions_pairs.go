@@ -101,22 +101,19 @@ func readPairs(t *table.Table) (m regions, err error) {
 	}
 	start := firstFullRow(t.Rows)
 	titles, rows := t.Rows[:start], t.Rows[start:]
-	unit, column, width := "", 2, 3
+	what, unit, column, width := "", "", 2, 3
 	head := pairCells(rows)[0]
 	if areNamed || (!isPair(head) && !table.Missing(head[2])) {
 		if column, err = pairTimeColumn(head, from, to); err != nil {
 			return m, fmt.Errorf("line %d: %w", rows[0].Line, err)
 		}
 		width = len(head)
-		var what string
 		what, unit = table.Heading(" " + head[column])
-		m.kind, rows = latencyKind(what), rows[1:]
+		rows = rows[1:]
 	}
-	if m.kind == "" && titleSaysOneWay(t, titles) {
-		m.kind = oneWay
-	}
+	m.setKind(latencyKind(what), t, titles)
 	if unit == "" {
-		if unit, m.ambiguousUnit, err = t.CertainUnit(titles); err != nil {
+		if m.textUnit, m.ambiguousUnit, err = t.CertainUnit(titles); err != nil {
 			return m, err
 		}
 	}
@@ -145,7 +142,7 @@ func readPairs(t *table.Table) (m regions, err error) {
 		if len(m.names) > maxRegions {
 			return m, fmt.Errorf("line %d: more than %d regions", row.Line, maxRegions)
 		}
-		ms, hasUnit, err := parsePairTime(cells[column], unit)
+		ms, hasUnit, err := parsePairTime(m.withUnit(cells[column], unit))
 		if err != nil {
 			return m, fmt.Errorf("line %d: %q in a list of pairs: %w", row.Line, cells[column], err)
 		}
@@ -176,14 +173,11 @@ func pairTimeColumn(header []string, from, to int) (int, error) {
 	return columns[0], nil
 }
 
-// parsePairTime returns the milliseconds of a cell, whose number is in the unit unless it has its own.
-func parsePairTime(cell, unit string) (ms float64, hasUnit bool, err error) {
+// parsePairTime returns the milliseconds of a cell, and whether it has a unit.
+func parsePairTime(cell string) (ms float64, hasUnit bool, err error) {
 	_, parseErr := strconv.ParseFloat(cell, 64)
-	if parseErr == nil {
-		cell += unit
-	}
 	ms, err = parseMillis(cell)
-	return ms, parseErr != nil || unit != "", err
+	return ms, parseErr != nil, err
 }
 
 // fill builds the matrix from the latencies of the pairs of regions.

@@ -46,9 +46,7 @@ func readRegions(t *table.Table) (m regions, err error) {
 		return m, err
 	}
 	what, _ := table.Heading(head.Cell(0))
-	if m.kind = latencyKind(what); m.kind == "" && titleSaysOneWay(t, t.Rows[:at]) {
-		m.kind = oneWay
-	}
+	m.setKind(latencyKind(what), t, t.Rows[:at])
 	units, err := m.columnUnits(t, at)
 	if err != nil {
 		return m, err
@@ -107,8 +105,8 @@ func (m *regions) addRegions(head table.Row, rows []table.Row) (columnRegions, r
 	return columnRegions, rowRegions, nil
 }
 
-// columnUnits returns the unit of each column's bare numbers, or "" for none. A row of units below the
-// header overrides the first cell, which overrides the title.
+// columnUnits returns the unit that the table gives to each column's bare numbers, or "" for none. A row of units below
+// the header overrides the first cell. If the first cell has none, it sets textUnit.
 func (m *regions) columnUnits(t *table.Table, headAt int) (units []string, err error) {
 	titles, head, rows := t.Rows[:headAt], t.Rows[headAt], t.Rows[headAt+1:]
 	_, unit := table.Heading(head.Cell(0))
@@ -116,7 +114,7 @@ func (m *regions) columnUnits(t *table.Table, headAt int) (units []string, err e
 		unit = parseUnitCell(head.Cell(0))
 	}
 	if unit == "" {
-		if unit, m.ambiguousUnit, err = t.CertainUnit(titles); err != nil {
+		if m.textUnit, m.ambiguousUnit, err = t.CertainUnit(titles); err != nil {
 			return nil, err
 		}
 	}
@@ -135,6 +133,24 @@ func parseUnitCell(cell string) string {
 		return unit
 	}
 	return ""
+}
+
+// setKind sets the kind of latency that the header declares, or else the titles.
+func (m *regions) setKind(inHeader string, t *table.Table, titles []table.Row) {
+	m.kind, m.kindInHeader = inHeader, inHeader != ""
+	if inHeader == "" && titleSaysOneWay(t, titles) {
+		m.kind = oneWay
+	}
+}
+
+// withUnit returns the cell with a unit if it is a bare number: that of its header, or else of the text.
+func (m *regions) withUnit(cell, inHeader string) string {
+	x, err := strconv.ParseFloat(cell, 64)
+	if err != nil || table.Missing(cell) {
+		return cell
+	}
+	m.usesTextUnit = m.usesTextUnit || (inHeader == "" && x != 0)
+	return cell + cmp.Or(inHeader, m.textUnit)
 }
 
 func titleSaysOneWay(t *table.Table, titles []table.Row) bool {
@@ -171,8 +187,8 @@ func (m *regions) addRegion(name string, indexByName map[string]int) int {
 func (m *regions) addRow(row table.Row, from int, columns []int, units []string) error {
 	for i := 1; i < row.Len(); i++ {
 		cell := row.Cell(i)
-		if _, err := strconv.ParseFloat(cell, 64); err == nil && !table.Missing(cell) && i < len(units) {
-			cell += units[i]
+		if i < len(units) {
+			cell = m.withUnit(cell, units[i])
 		}
 		switch {
 		case table.Missing(cell):

@@ -46,6 +46,7 @@ func (w *wan) bind(fs *pflag.FlagSet) {
 	w.latency = fs.Lookup(linkPrefix + "latency")
 	w.number = nodeCountValue{Value: fs.Lookup(numberNodes).Value, places: &w.places}
 	fs.Lookup(numberNodes).Value = &w.number
+	w.matrix.givenKind = &w.unit
 	fs.Var(&w.matrix, "wan-matrix",
 		"latencies between regions, which replace --link-latency: aws, gcp, azure, public-cloud, or a file. "+
 			"That is a CSV or Markdown matrix in milliseconds whose first cell is rtt or one-way. "+

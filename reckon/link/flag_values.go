@@ -12,6 +12,7 @@ import (
 
 	"github.com/spf13/pflag"
 
+	"github.com/reckon-bench/reckon/internal/syntax/flagsyntax"
 	"github.com/reckon-bench/reckon/reckon/flags"
 )
 
@@ -219,8 +220,14 @@ func (v *distributionValue) Set(s string) error {
 		return fmt.Errorf("want uniform, normal, pareto, paretonormal or a file of delays, one a line: %w%s", err, hint)
 	}
 	v.delayTrace, err = readTrace(bytes.NewReader(text))
+	v.warnings = flagsyntax.InFile(s, v.warnings)
 	return err
 }
+
+var _ flagsyntax.SyntaxWarner = (*distributionValue)(nil)
+
+// SyntaxWarnings reports that the file may have been misread.
+func (v *distributionValue) SyntaxWarnings() []string { return v.warnings }
 
 // maxTraceFile bounds a file of delays, in bytes: maxTrace lines of some 16 characters.
 const maxTraceFile = maxTrace * 16

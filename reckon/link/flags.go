@@ -165,6 +165,9 @@ func (f *Flags) Validate() error {
 // Shape returns the shape with the latency that was given or, where none was, that of the file of
 // measured delays. Its error begins with the name of the part that is wrong.
 func (f *Flags) Shape() (Shape, error) {
+	if f.inNetem("loss") && f.bound["loss"].Changed { // a fault does not validate a total loss, which is a cut
+		return Shape{}, f.Validate()
+	}
 	latency := f.latency
 	switch {
 	case f.inNetem("latency"):

@@ -39,6 +39,7 @@ type delayTrace struct {
 	Distribution
 	mean, jitter time.Duration
 	notes        []string // what was read, for people
+	warnings     []string // that the file may have been misread; a plan does not record them here
 	measured     bool     // false for a distribution that was chosen by name
 	fromProbes   bool     // the delays are those of etcd's probes of its peers
 }
@@ -53,6 +54,7 @@ type measuredDelays struct {
 	lost   float64   // the share of pings without a reply
 
 	fromHistogram bool // the delays are quantiles, not samples
+	warnings      []string
 }
 
 // lossFlag is how notes name the flag for packet loss. Flags.Notes adds the flag's prefix.
@@ -77,6 +79,7 @@ func readTrace(r io.Reader) (t delayTrace, err error) {
 		return time.Duration(delays[int(q*float64(len(delays)-1))]).Round(time.Microsecond)
 	}
 	t = delayTrace{mean: time.Duration(math.Round(m)), measured: true, fromProbes: file.fromHistogram}
+	t.warnings = file.warnings
 	if unit >= 1 {
 		t.Distribution, t.jitter = traceDistribution(encode(parts, m, unit)), time.Duration(math.Round(unit))
 	}
@@ -127,8 +130,7 @@ func readDelays(r io.Reader) (m measuredDelays, err error) {
 	if pings, err := readPing(b); err != nil || pings.delays != nil {
 		return pings, err
 	}
-	m.delays, m.kind, err = readDelayTable(b)
-	if err == nil {
+	if m, err = readDelayTable(b); err == nil {
 		return m, nil
 	}
 	if decoded, _, _ := text.Decode(b); flushtime.IsMetrics(decoded) {
@@ -137,45 +139,69 @@ func readDelays(r io.Reader) (m measuredDelays, err error) {
 	return m, err
 }
 
-// readDelayTable returns the one-way delays in nanoseconds, and what the table holds: "one-way" or "rtt".
-func readDelayTable(b []byte) (delays []float64, kind string, err error) {
+// readDelayTable reads a file that has a table of delays.
+func readDelayTable(b []byte) (measuredDelays, error) {
 	t, err := table.Read(b)
 	if err != nil {
-		return nil, "", err
+		return measuredDelays{}, err
 	}
-	if len(t.Rows) == 0 {
-		return nil, "", errors.New("no delay in it")
-	}
-	column, kind, unit, rows, err := delayColumn(t)
-	if err != nil {
-		return nil, "", err
-	}
-	if err := t.Numbers(rows, func(i int) bool { return i != column }); err != nil {
-		return nil, "", err
-	}
-	share := map[string]float64{"one-way": 1, "rtt": 0.5}[kind]
-	for _, row := range rows {
-		if table.Missing(row.Cell(column)) || row.IsStatistic() {
-			continue
-		}
-		d, err := parseDelay(row.Cell(column), unit)
-		if err != nil {
-			return nil, "", fmt.Errorf("line %d: %w", row.Line, err)
-		}
-		if len(delays) == maxTrace {
-			return nil, "", fmt.Errorf("line %d: more than %d delays", row.Line, maxTrace)
-		}
-		delays = append(delays, d*share)
-	}
-	if len(delays) == 0 {
-		return nil, "", errors.New("no delay in it")
-	}
-	return delays, kind, nil
+	m, err := readDelayRows(t)
+	return m, t.Explain(err)
 }
 
-// delayColumn returns the column that holds the delays, their kind, their default unit, and the data rows. If there is
-// a header row, the data rows are those below it.
-func delayColumn(t *table.Table) (column int, kind, unit string, below []table.Row, err error) {
+func readDelayRows(t *table.Table) (m measuredDelays, err error) {
+	if len(t.Rows) == 0 {
+		return m, errors.New("no delay in it")
+	}
+	c, rows, err := findDelayColumn(t)
+	if err != nil {
+		return m, err
+	}
+	if err := t.Numbers(rows, func(i int) bool { return i != c.index }); err != nil {
+		return m, err
+	}
+	share := map[string]float64{"one-way": 1, "rtt": 0.5}[c.kind]
+	hasBareNumber := false
+	for _, row := range rows {
+		cell := row.Cell(c.index)
+		if table.Missing(cell) || row.IsStatistic() {
+			continue
+		}
+		d, err := parseDelay(cell, c.unit)
+		if err != nil {
+			return m, fmt.Errorf("line %d: %w", row.Line, err)
+		}
+		if len(m.delays) == maxTrace {
+			return m, fmt.Errorf("line %d: more than %d delays", row.Line, maxTrace)
+		}
+		m.delays = append(m.delays, d*share)
+		hasBareNumber = hasBareNumber || (d > 0 && !strings.HasSuffix(cell, "s"))
+	}
+	if len(m.delays) == 0 {
+		return m, errors.New("no delay in it")
+	}
+	m.kind, m.warnings = c.kind, t.RowWarnings()
+	if hasBareNumber && !c.unitInHeader {
+		m.warnings = append(m.warnings, t.UnitWarnings("latency", false, c.kind, cmp.Or(c.unit, "ms"))...)
+	}
+	if !c.kindInHeader {
+		const advice = `call the column "rtt" or "one-way"`
+		m.warnings = append(m.warnings, t.DirectionWarnings(c.kind == "one-way", advice)...)
+	}
+	return m, nil
+}
+
+// A delayColumn is the column of a table that holds the delays.
+type delayColumn struct {
+	index int
+	kind  string // "one-way" or "rtt"
+	unit  string // of bare numbers; "" if the file states none
+
+	kindInHeader, unitInHeader bool
+}
+
+// findDelayColumn returns the column and the data rows. If there is a header row, the data rows are those below it.
+func findDelayColumn(t *table.Table) (c delayColumn, below []table.Row, err error) {
 	rows := t.Rows
 	head := -1 // the last row that names delays: those above it are titles
 	for at, row := range rows[:min(len(rows), maxTitleRows)] {
@@ -185,29 +211,31 @@ func delayColumn(t *table.Table) (column int, kind, unit string, below []table.R
 	}
 	if head < 0 {
 		if n := rows[0].Len(); n > 1 {
-			return 0, "", "", nil, fmt.Errorf("line %d: %d columns, and none is called delay or rtt: "+
+			return c, nil, fmt.Errorf("line %d: %d columns, and none is called delay or rtt: "+
 				"want one delay a line, or a first row that names the columns", rows[0].Line, n)
 		}
-		kind = "one-way"
+		c.kind = "one-way"
 		for _, caption := range t.Captions {
 			name, _ := table.Heading(caption.Cell(0))
-			kind = cmp.Or(delayKind(name), kind)
+			c.kind = cmp.Or(delayKind(name), c.kind)
 		}
-		unit, err = t.Unit(nil, "latency", false)
-		return 0, kind, unit, rows, err
+		c.unit, err = t.Unit(nil, "latency", false)
+		return c, rows, err
 	}
 	columns := delayColumns(rows[head])
 	if len(columns) > 1 {
-		return 0, "", "", nil, fmt.Errorf("line %d: %d columns of delays: want one", rows[head].Line, len(columns))
+		return c, nil, fmt.Errorf("line %d: %d columns of delays: want one", rows[head].Line, len(columns))
 	}
 	if table.PercentileColumn(rows[head], rows[head+1:]) >= 0 {
-		return 0, "", "", nil, errors.New("this is a table of percentiles: want the measured delays, one a line")
+		return c, nil, errors.New("this is a table of percentiles: want the measured delays, one a line")
 	}
 	name, unit := table.Heading(rows[head].Cell(columns[0]))
+	c = delayColumn{index: columns[0], kind: delayKind(name), unit: unit, unitInHeader: unit != ""}
+	c.kindInHeader = c.kind == "rtt" || strings.HasPrefix(name, "one")
 	if unit == "" {
-		unit, err = t.Unit(rows[:head], "latency", rows[head].Len() > 1)
+		c.unit, err = t.Unit(rows[:head], "latency", rows[head].Len() > 1)
 	}
-	return columns[0], delayKind(name), unit, rows[head+1:], err
+	return c, rows[head+1:], err
 }
 
 // delayColumns returns the columns that the row names as delays.

@@ -69,9 +69,9 @@ func TestTraceNotesAndErrors(t *testing.T) {
 }
 
 func TestAHeadingGivesAColumnWithoutANameItsDirection(t *testing.T) {
-	delays, kind, err := readDelayTable([]byte("## RTT (s)\n\n| |\n|-|\n| 2 |\n"))
-	if err != nil || kind != "rtt" || len(delays) != 1 || delays[0] != 1e9 {
-		t.Errorf("got %v ns as %q (%v), want one second as rtt", delays, kind, err)
+	m, err := readDelayTable([]byte("## RTT (s)\n\n| |\n|-|\n| 2 |\n"))
+	if err != nil || m.kind != "rtt" || len(m.delays) != 1 || m.delays[0] != 1e9 {
+		t.Errorf("got %v ns as %q (%v), want one second as rtt", m.delays, m.kind, err)
 	}
 }
 

@@ -32,6 +32,11 @@ func FlagWarnings(p *plan.Plan) []string {
 	if w, ok := p.Topology.(ability.Warner); ok {
 		all = append(all, w.Warnings(p.Setting)...)
 	}
+	for _, workload := range p.Workloads {
+		if w, ok := workload.Value.(ability.Warner); ok {
+			all = append(all, w.Warnings(p.Setting)...)
+		}
+	}
 	afterWarmup := p.Setting
 	afterWarmup.Duration -= p.Options.Warmup
 	for _, f := range p.Faults {
@@ -40,6 +45,7 @@ func FlagWarnings(p *plan.Plan) []string {
 		}
 	}
 	all = slices.Concat(all, replacedLeaderWarnings(p), majorityWarnings(p), shortPauseWarnings(p), linkDownWarnings(p))
+	all = append(all, opTimeoutWarnings(p)...)
 	seen := map[string]bool{} // faults that share a flag warn alike
 	return slices.DeleteFunc(all, func(warning string) bool {
 		isRepeated := seen[warning]

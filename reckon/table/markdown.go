@@ -36,7 +36,8 @@ func (t *Table) readMarkdown(content string) error {
 	markup := parser.New()
 	var text captions
 	delimiterLine := 0
-	for _, l := range visibleLines(content) {
+	all := parseLines(content)
+	for _, l := range visibleLines(all) {
 		switch {
 		case isDelimiterRow(l.text):
 			if delimiterLine > 0 && strings.Contains(l.text, "--") { // single dashes may be missing values
@@ -53,20 +54,33 @@ func (t *Table) readMarkdown(content string) error {
 				return err
 			}
 		case len(t.Rows) == 0:
-			text.addAbove(l)
+			text.addAbove(l, plainText(markup, l.text))
 		default:
 			text.addBelow(l, plainText(markup, l.text))
 		}
 	}
 	var described Table
-	for _, l := range text.lines {
+	for _, l := range text.all() {
 		if err := described.addRow(l.number, []string{plainText(markup, strings.TrimLeft(l.text, "#"))}); err != nil {
 			return err
 		}
 	}
 	t.Captions = described.Rows
+	t.keepProse(all)
 	t.leaveOutEmptyColumns()
 	return t.checkCounter()
+}
+
+// keepProse keeps the lines that are not rows of the table.
+func (t *Table) keepProse(all []line) {
+	rows := t.Rows
+	for _, l := range all {
+		if len(rows) > 0 && rows[0].Line == l.number {
+			rows = rows[1:]
+		} else if l.text != "" {
+			t.prose = append(t.prose, Row{l.number, []string{l.text}})
+		}
+	}
 }
 
 // splitAtPipes returns the cells of a row. The pipe before the first cell is optional.

@@ -10,11 +10,35 @@ import (
 // sections that enclose it, the text above it in its own section, and captions below it.
 type captions struct {
 	lines        []line
-	sectionEnded bool // a heading has followed the table
+	remarks      []line // captions that also have an aside
+	sectionEnded bool   // a heading has followed the table
 }
 
-// addAbove takes a line of text above the table.
-func (c *captions) addAbove(l line) {
+// all returns the lines, and the remarks unless other text names another unit or direction.
+func (c *captions) all() []line {
+	all := slices.Concat(c.lines, c.remarks)
+	named := map[string]bool{}
+	var oneWay, roundTrip bool
+	for _, l := range all {
+		plain := emphasis.Replace(l.text)
+		for _, unit := range statedUnits(plain) {
+			named[unit] = true
+		}
+		oneWay = oneWay || oneWayWord.MatchString(plain)
+		roundTrip = roundTrip || roundTripWord.MatchString(plain)
+	}
+	if len(named) > 1 || (oneWay && roundTrip) {
+		return c.lines
+	}
+	return all
+}
+
+// addAbove takes a line of text above the table. plain is its text without markup.
+func (c *captions) addAbove(l line, plain string) {
+	// A page may have tables of several units, but only links have a direction.
+	if strings.Contains(singleSpaced(plain), wholePage) && oneWayWord.MatchString(plain) && !hasUnit(plain) {
+		c.addRemark(l, plain)
+	}
 	if l.headingLevel > 0 {
 		c.lines = slices.DeleteFunc(c.lines, func(earlier line) bool {
 			return earlier.headingLevel == 0 || earlier.headingLevel >= l.headingLevel
@@ -26,12 +50,35 @@ func (c *captions) addAbove(l line) {
 // addBelow takes a line of text below the table's first row. plain is its text without markup.
 func (c *captions) addBelow(l line, plain string) {
 	c.sectionEnded = c.sectionEnded || l.headingLevel > 0
-	if l.text = captionIn(plain); !c.sectionEnded && l.text != "" {
+	if c.sectionEnded {
+		return
+	}
+	if l.text = captionIn(plain); l.text != "" {
 		c.lines = append(c.lines, l)
+	} else {
+		c.addRemark(l, plain)
 	}
 }
 
+// addRemark takes a line that is a caption apart from its aside.
+func (c *captions) addRemark(l line, plain string) {
+	if l.text = captionIn(aside.ReplaceAllString(singleSpaced(plain), "")); l.text != "" {
+		c.remarks = append(c.remarks, l)
+	}
+}
+
+func hasUnit(text string) bool {
+	for range statedUnits(text) {
+		return true
+	}
+	return false
+}
+
+const wholePage = " on this page"
+
 var (
+	// aside matches what a caption may say beside what the numbers are: "Round trips between the racks, in µs".
+	aside = regexp.MustCompile(wholePage + `| between( the| our)? \pL+|^Measured with \pL+\. `)
 	// captionLabel matches the start of "Table 1: Round trips between our sites in seconds".
 	captionLabel = regexp.MustCompile(`(?i)^\W*(table|figure|caption)( [\d.]*\d)?[:.] `)
 	// captionWord matches the words, other than units, of a clause that only says what the numbers are.

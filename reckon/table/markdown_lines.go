@@ -45,10 +45,9 @@ func (l line) isRow() bool {
 
 // visibleLines returns the lines that may have rows or text about them. It leaves out comments, empty lines and rules,
 // and also code blocks if there is a table outside them.
-func visibleLines(content string) []line {
-	all := parseLines(content)
+func visibleLines(all []line) []line {
 	hasTable := slices.ContainsFunc(all, func(l line) bool { return l.block == inTable })
-	all = slices.DeleteFunc(all, func(l line) bool {
+	all = slices.DeleteFunc(slices.Clone(all), func(l line) bool {
 		return l.block == inComment || (l.block == inCode && hasTable) || strings.Trim(l.text, "-=* \t") == ""
 	})
 	if dashes := slices.IndexFunc(all, func(l line) bool { return isDelimiterRow(l.text) }); dashes > 0 {

@@ -111,7 +111,10 @@ func FuzzMarkdownText(f *testing.F) {
 		f.Add(text)
 	}
 	f.Fuzz(func(t *testing.T, text string) {
-		_, _ = Read([]byte(text + "\n|-"))
+		if above, err := Read([]byte(text + "\n|-")); err == nil {
+			above.UnitWarnings("latency", false, "rtt", "ms")
+			above.DirectionWarnings(false, "")
+		}
 		table, err := Read([]byte("| x | a |\n|---|---|\n| b | 1 |\n\n## Other\n" + text))
 		if err == nil && len(table.Captions) > 0 {
 			t.Errorf("with the text %q: got the captions %v, want none", text, table.Captions)

@@ -8,6 +8,7 @@
 //
 // A Markdown file has one table. The headings that enclose it, and the text above it in its own section, may give a
 // unit or a direction. Below it, only a caption such as "Units: ms" may. Comments and all other text are ignored.
+// Prose can be misread either way, so UnitWarnings and DirectionWarnings report text that contradicts the reading.
 package table
 
 import (
@@ -31,8 +32,11 @@ type Table struct {
 	Rows []Row
 	// Captions has the text that describes a Markdown table, with each line as one cell. It is never the header.
 	Captions []Row
-	Encoding text.Encoding
+	// BrokenRows begin with a spreadsheet's error such as #N/A, and have only that cell. They are not among Rows.
+	BrokenRows []Row
+	Encoding   text.Encoding
 
+	prose     []Row // all comments, and all lines around a Markdown table, each as one cell
 	comments  []Row // those above the first number, each as one cell
 	separator rune  // of cells; 0 in a table of one column
 	plain     bool  // numbers have decimal points, and nothing between thousands
@@ -179,7 +183,8 @@ func (t *Table) addRow(line int, cells []string) (err error) {
 	return nil
 }
 
-// keepComments keeps the comments above the first number, which may state its unit.
+// keepComments keeps the comments, of which those above the first number may state its unit. It also keeps the broken
+// rows, which look like comments.
 func (t *Table) keepComments(content string) {
 	first := slices.IndexFunc(t.Rows, Row.hasNumber)
 	if first < 0 { // the cells of a row may be separated by spaces
@@ -187,11 +192,22 @@ func (t *Table) keepComments(content string) {
 	}
 	n := 0
 	for line := range strings.Lines(content) {
-		if n++; first == len(t.Rows) || n >= t.Rows[first].Line {
-			return
+		n++
+		_, comment, ok := strings.Cut(line, "#")
+		if !ok {
+			continue
 		}
-		if _, comment, ok := strings.Cut(line, "#"); ok {
-			t.comments = append(t.comments, Row{n, []string{strings.Trim(comment, "# \t\n")}})
+		if t.separator == 0 { // read also takes a cell in quotes for a comment
+			line = strings.TrimLeft(strings.ReplaceAll(line, `"`, ""), " ")
+		}
+		if m := errorCell.FindStringSubmatch(line); m != nil {
+			t.BrokenRows = append(t.BrokenRows, Row{n, []string{m[1]}})
+			continue
+		}
+		row := Row{n, []string{strings.Trim(comment, "# \t\n")}}
+		t.prose = append(t.prose, row)
+		if first < len(t.Rows) && n < t.Rows[first].Line {
+			t.comments = append(t.comments, row)
 		}
 	}
 }
@@ -219,7 +235,7 @@ func (t *Table) leaveOutEmptyColumns() {
 
 // cleaned returns the cell with single spaces between its words, and accents as keyboards type them.
 func cleaned(cell string) (string, error) {
-	cell = norm.NFC.String(strings.Join(strings.Fields(cell), " "))
+	cell = norm.NFC.String(singleSpaced(cell))
 	for _, r := range cell {
 		if unicode.IsControl(r) {
 			return "", fmt.Errorf("%q: a cell must not contain control characters", cell)
@@ -227,6 +243,8 @@ func cleaned(cell string) (string, error) {
 	}
 	return cell, nil
 }
+
+func singleSpaced(s string) string { return strings.Join(strings.Fields(s), " ") }
 
 // Missing reports whether the cell says that there is no value.
 func Missing(cell string) bool {

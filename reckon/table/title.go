@@ -52,13 +52,30 @@ func (t *Table) Unit(titles []Row, column string, timed bool) (string, error) {
 
 // statedUnits yields each unit of a title with the text since the last one, in lower case. It leaves
 // out the unit of an amount, as in "over 60 seconds".
-func statedUnits(title string) iter.Seq2[string, string] {
+func statedUnits(title string) iter.Seq2[string, string] { return findUnits(title, false) }
+
+// namedUnits is like statedUnits, but also yields any word that can only be a unit, wherever it stands.
+func namedUnits(title string) iter.Seq2[string, string] { return findUnits(title, true) }
+
+const nanoseconds = "ns"
+
+var (
+	nanosecondWord = regexp.MustCompile(`^(ns|(?i:nsecs?|nanoseconds?))$`)
+	// timeUnitWord matches the units that are neither a place nor a letter.
+	timeUnitWord = regexp.MustCompile(`^([mµn]s$|(?i:.*sec))`)
+	amountLead   = regexp.MustCompile(`\d\s*$`)
+)
+
+func findUnits(title string, anywhere bool) iter.Seq2[string, string] {
 	title = strings.ReplaceAll(title, "μ", "µ")
 	return func(yield func(subject, unit string) bool) {
 		start := 0
 		for _, at := range titleWord.FindAllStringIndex(title, -1) {
 			word := title[at[0]:at[1]]
 			unit := units[strings.TrimSuffix(strings.ToLower(word), "/s")]
+			if anywhere && unit == "" && nanosecondWord.MatchString(word) {
+				unit = nanoseconds
+			}
 			if unit == "" {
 				continue
 			}
@@ -68,6 +85,9 @@ func statedUnits(title string) iter.Seq2[string, string] {
 				stated = stated && word == "us" && !isPlace(title[max(start, at[0]-maxContext):at[0]], title[at[1]:])
 			} else {
 				stated = stated || listLead.MatchString(before)
+			}
+			if anywhere && !stated {
+				stated = timeUnitWord.MatchString(word) && !amountLead.MatchString(before)
 			}
 			if !stated {
 				continue

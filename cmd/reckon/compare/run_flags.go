@@ -96,6 +96,9 @@ func (c *compareOptions) checkBeforeRuns(runs *pairedRuns) error {
 	if err != nil {
 		return err
 	}
+	if err := runs.checkSidesDiffer(a, b); err != nil {
+		return err
+	}
 	if err := compare.CheckPlans(a, b); err != nil && !c.force {
 		return err
 	}

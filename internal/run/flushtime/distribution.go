@@ -29,6 +29,8 @@ type bucket struct {
 type Distribution struct {
 	buckets    []bucket
 	perMillion bool // the counts are shares, because the source had only percentiles
+
+	warnings []string // about how its file was read
 }
 
 // perMillionSuffix follows each count that is a share.

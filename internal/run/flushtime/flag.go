@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"regexp"
 
+	"github.com/reckon-bench/reckon/internal/syntax/flagsyntax"
 	"github.com/reckon-bench/reckon/reckon/flags"
 )
 
@@ -31,5 +32,11 @@ func (d *Distribution) Set(s string) (err error) {
 		return fmt.Errorf("want a file of fsync times, or of etcd's metrics: %v", err)
 	}
 	*d, err = Read(file)
+	d.warnings = flagsyntax.InFile(s, d.warnings)
 	return err
 }
+
+var _ flagsyntax.SyntaxWarner = (*Distribution)(nil)
+
+// SyntaxWarnings reports that the file may have been misread.
+func (d *Distribution) SyntaxWarnings() []string { return d.warnings }

@@ -33,7 +33,8 @@ func Read(file []byte) (Distribution, error) {
 	if err != nil {
 		return Distribution{}, err
 	}
-	return readTable(t)
+	d, err := readTable(t)
+	return d, t.Explain(err)
 }
 
 // maxTitles bounds how many rows may precede the times.
@@ -75,6 +76,10 @@ func readTable(t *table.Table) (d Distribution, err error) {
 		return Distribution{}, fmt.Errorf("a bare number is milliseconds, so the median fsync would take %v; "+
 			`write the unit on each line, or in a first line such as "fsync (s)" or "fsync (us)"`, median)
 	}
+	d.warnings = t.RowWarnings()
+	if c.hasBareNumber && !c.unitInHeader {
+		d.warnings = append(d.warnings, t.UnitWarnings("latency", false, "fsync", cmp.Or(c.unit, "ms"))...)
+	}
 	return d, nil
 }
 
@@ -101,12 +106,16 @@ type timeColumn struct {
 	index       int
 	unit        string // of bare numbers; "" if the table states none
 	assumedUnit bool   // parse has taken a bare number for milliseconds
+
+	unitInHeader  bool
+	hasBareNumber bool // other than 0
 }
 
 func (c *timeColumn) parse(row table.Row) (time.Duration, error) {
 	cell := strings.ReplaceAll(row.Cell(c.index), " ", "")
 	if x, err := strconv.ParseFloat(cell, 64); err == nil {
 		cell, c.assumedUnit = strconv.FormatFloat(x, 'f', -1, 64)+cmp.Or(c.unit, "ms"), c.unit == ""
+		c.hasBareNumber = c.hasBareNumber || x != 0
 	}
 	d, err := time.ParseDuration(cell)
 	if err != nil || d < 0 || d > maxTime {
@@ -185,6 +194,7 @@ func findTimeColumn(t *table.Table, first int) (c timeColumn, err error) {
 		isHeading := !strings.Contains(strings.TrimSpace(name), " ") && timeHeading.MatchString(name)
 		if row.Line == head.Line || isHeading {
 			c.unit = cmp.Or(unit, c.unit)
+			c.unitInHeader = c.unitInHeader || (unit != "" && row.Line == head.Line)
 		}
 	}
 	if c.unit == "" {

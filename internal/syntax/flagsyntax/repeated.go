@@ -18,17 +18,31 @@ type SyntaxWarner interface {
 // annotation holds a flag's warnings. Unlike its value, that can still be found after others have wrapped the value.
 const annotation = "warnings"
 
-// TrackRepeats makes --netem and the flags that begin with --fault collect their warnings as they are set.
+// InFile returns the warnings with the name of the file that they are about.
+func InFile(name string, warnings []string) (all []string) {
+	for _, w := range warnings {
+		all = append(all, name+": "+w)
+	}
+	return all
+}
+
+// TrackRepeats makes flags collect their warnings as they are set: those of a SyntaxWarner, and for --netem and the
+// flags that begin with --fault, that a value replaces an earlier one.
 func TrackRepeats(fs *pflag.FlagSet) {
+	all := new([]*trackedValue)
 	fs.VisitAll(func(f *pflag.Flag) {
 		_, isList := f.Value.(pflag.SliceValue)
-		if isList || (f.Name != "netem" && !strings.HasPrefix(f.Name, "fault")) {
+		_, warns := f.Value.(SyntaxWarner)
+		isSingle := f.Name == "netem" || strings.HasPrefix(f.Name, "fault")
+		settlesWarning := f.Name == "wan-unit" // that of --wan-matrix about its direction
+		if isList || !(warns || isSingle || settlesWarning) {
 			return
 		}
 		if f.Annotations == nil {
 			f.Annotations = map[string][]string{} // now, so that copies of the flag share it
 		}
-		tracked := &trackedValue{Value: f.Value, flag: f}
+		tracked := &trackedValue{Value: f.Value, flag: f, isSingle: isSingle, all: all}
+		*all = append(*all, tracked)
 		if c, ok := f.Value.(chooser); ok {
 			f.Value = trackedChoice{tracked, c}
 		} else {
@@ -53,8 +67,11 @@ type trackedChoice struct {
 
 type trackedValue struct {
 	pflag.Value
-	flag    *pflag.Flag
-	earlier []argument
+	flag     *pflag.Flag
+	isSingle bool             // giving it twice is a mistake
+	all      *[]*trackedValue // of its set of flags
+	earlier  []argument
+	repeated []string // the warning that it was given twice
 }
 
 // An argument is a value as it was typed, and as the flag prints it: 60 and 1m0s.
@@ -64,18 +81,26 @@ func (v *trackedValue) Set(s string) error {
 	if err := v.Value.Set(s); err != nil {
 		return err
 	}
-	last := argument{s, v.String()}
-	var warnings []string
+	if v.isSingle {
+		v.noteRepeat(argument{s, v.String()})
+	}
+	for _, tracked := range *v.all { // one flag may settle the warning of another
+		warnings := slices.Clip(tracked.repeated)
+		if w, ok := tracked.Value.(SyntaxWarner); ok {
+			warnings = append(warnings, w.SyntaxWarnings()...)
+		}
+		tracked.flag.Annotations[annotation] = warnings
+	}
+	return nil
+}
+
+func (v *trackedValue) noteRepeat(last argument) {
+	v.repeated = nil
 	v.earlier = slices.DeleteFunc(v.earlier, func(a argument) bool { return a.canonical == last.canonical })
 	if len(v.earlier) > 0 {
-		warnings = append(warnings, warning(v.flag.Name, v.earlier, last))
-	}
-	if w, ok := v.Value.(SyntaxWarner); ok {
-		warnings = append(warnings, w.SyntaxWarnings()...)
+		v.repeated = []string{warning(v.flag.Name, v.earlier, last)}
 	}
 	v.earlier = append(v.earlier, last)
-	v.flag.Annotations[annotation] = warnings
-	return nil
 }
 
 // maxShown is how many characters of a value a warning quotes.

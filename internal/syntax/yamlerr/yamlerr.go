@@ -20,6 +20,7 @@ import (
 
 var (
 	tabIndent = regexp.MustCompile(`(?m)^ *\t[ \t]*[^\s#]`)
+	fence     = regexp.MustCompile("(?m)(^|\\A\\s+)(```|~~~)")
 	// bareSelector matches a measure such as p99{region=tokyo} that is neither in quotes nor in a comment.
 	bareSelector = regexp.MustCompile(`(?m)^(?:[^"'#\n]|"[^"\n]*"|'[^'\n]*')*\w\{\w+=`)
 	unknownField = regexp.MustCompile(`field (.+) not found in type .+`)
@@ -36,7 +37,7 @@ func Explain(text string, err error) error {
 		}
 		return errors.New(strings.Join(causes, "; "))
 	}
-	if cause := Whitespace(text); cause != nil {
+	if cause := PasteError(text); cause != nil {
 		return cause
 	}
 	message := strings.ReplaceAll(strings.TrimPrefix(err.Error(), "yaml: "), "\n", " ")
@@ -60,9 +61,13 @@ func UnknownKeys(kind string, rest []*yaml.Node, known []string) error {
 	return errors.New(strings.Join(causes, "; "))
 }
 
-// Whitespace returns an error if the text is indented with a tab. Call it only after a syntax error: a block of text
-// may begin a line with a tab.
-func Whitespace(text string) error {
+// PasteError returns an error if the text has a Markdown fence, or is indented with a tab. Call it only after a syntax
+// error: a block of text may have either.
+func PasteError(text string) error {
+	if at := fence.FindStringIndex(text); at != nil {
+		return fmt.Errorf("line %d is a Markdown code fence, %s; keep only the lines between the fences",
+			1+strings.Count(text[:at[1]], "\n"), text[at[1]-3:at[1]])
+	}
 	if at := tabIndent.FindStringIndex(text); at != nil {
 		return fmt.Errorf("line %d is indented with a tab; YAML needs spaces", 1+strings.Count(text[:at[0]], "\n"))
 	}

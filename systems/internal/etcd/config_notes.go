@@ -28,7 +28,8 @@ func (t *translation) warnings(nodes int) []string {
 		listNote("left out, since etcd "+version.Version+" has no such setting", t.unknown),
 		listNote("left out, since the simulator does not model it", slices.Compact(t.unmodelled)),
 		listNote("not read, but may hold further settings", t.config.Unread),
-		listNote("all nodes get the settings of its first member, but the others differ in", t.differingSettings()),
+		listNote("all nodes get the settings of its first member, unless you add --etcd-flag n3:NAME=VALUE; "+
+			"the others differ in", t.differingSettings()),
 		t.config.Warnings, t.sizeWarnings(nodes), t.versionWarnings(),
 	)
 }
@@ -48,7 +49,7 @@ func (t *translation) withFileName(notes ...[]string) (all []string) {
 	return all
 }
 
-// differingSettings returns the tuning in which the members of a Compose file differ.
+// differingSettings returns the tuning in which the members of the file differ.
 func (t *translation) differingSettings() []string {
 	names := map[string]bool{}
 	for _, other := range t.config.Others {

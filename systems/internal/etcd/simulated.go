@@ -52,6 +52,9 @@ func (e *etcd) Simulate(s reckon.Setting, c *invariant.Checker) (node.System, er
 			return nil, fmt.Errorf("--etcd-flag %s=%s: want a whole number", f.Name, f.Value)
 		}
 	}
+	if o.Heartbeat == s.ElectionTimeout/10 { // the default, so that equal stores have equal options
+		o.Heartbeat = 0
+	}
 	o.Log.SegmentSize = 64 << 20 // as etcd's
 	return raftkv.System(o), o.Validate()
 }

@@ -21,6 +21,7 @@ var (
 // have another name, and the flags of all commands count.
 func (p *parser) readCommands(commands [][]string) error {
 	hasEtcd := slices.ContainsFunc(commands, p.startsEtcd)
+	members := p.scriptMembers(commands, hasEtcd)
 	execStart := slices.IndexFunc(commands, func(words []string) bool { return isDirective(words, "ExecStart") })
 	for i, words := range commands {
 		if i == execStart {
@@ -30,6 +31,7 @@ func (p *parser) readCommands(commands [][]string) error {
 			return err
 		}
 	}
+	p.keepFirst(members)
 	return nil
 }
 

@@ -23,7 +23,7 @@ type Config struct {
 	Service  string    // its name in a Compose file
 	// Interpolated is set for a Compose file. Its values may come from secret variables, so errors must not show them.
 	Interpolated bool
-	// Others are the further members that a Compose file describes.
+	// Others are the further members that the file starts.
 	Others []Config
 	// Unread names files and variables that may hold further settings.
 	Unread []string
@@ -100,6 +100,10 @@ type parser struct {
 	found         Config    // all but the settings
 	ignored       []Setting // by etcd itself
 	isCompose     bool
+
+	ofOthers []Setting // those of a file with several members, of which the parser has only the first
+	// flagVariables are the variables whose flags count only for the command that has the variable as an argument.
+	flagVariables map[string]bool
 }
 
 func newParser(known *flag.FlagSet, around Surroundings) *parser {

@@ -229,6 +229,9 @@ func FuzzParse(f *testing.F) {
 	for _, file := range sameConfig {
 		f.Add([]byte(file))
 	}
+	for _, file := range severalMembers {
+		f.Add([]byte(file))
+	}
 	f.Fuzz(func(t *testing.T, file []byte) {
 		c, _ := Parse(file, knownFlags(), around)
 		for _, s := range c.Settings {

@@ -3,7 +3,6 @@ package etcdconfig
 import (
 	"flag"
 	"regexp"
-	"slices"
 	"strings"
 )
 
@@ -27,7 +26,7 @@ func (p *parser) missedFlags(text string) (missed []string) {
 	for _, m := range tuningMention.FindAllStringSubmatch(text, -1) {
 		mentioned[foldName(m[1])] = true
 	}
-	for _, s := range slices.Concat(p.fromVariables, p.fromFlags) {
+	for _, s := range p.allSettings() {
 		delete(mentioned, foldName(s.Name))
 	}
 	p.known.VisitAll(func(f *flag.Flag) {

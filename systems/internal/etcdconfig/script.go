@@ -89,7 +89,9 @@ func (p *parser) readWords(words []string, isList bool) error {
 		mayBeFlag := isList || strings.HasPrefix(word, "-")
 		isFlag := strings.HasPrefix(word, "--") || (mayBeFlag && (assigned || known))
 		if !isFlag || !flagName.MatchString(name) {
-			p.noteUndefined(word)
+			if err := p.readArgument(word); err != nil {
+				return err
+			}
 			continue
 		}
 		if !assigned {
@@ -104,13 +106,28 @@ func (p *parser) readWords(words []string, isList bool) error {
 	return nil
 }
 
-// noteUndefined notes an argument such as $EXTRA_ARGS that the file does not define.
-func (p *parser) noteUndefined(word string) {
-	name := strings.Trim(word, "${}()")
-	if _, defined := p.variables[name]; !defined && strings.HasPrefix(word, "$") && variableName.MatchString(name) {
+// readArgument reads an argument such as $EXTRA_ARGS if it is one of flagVariables, and notes it if it is undefined.
+func (p *parser) readArgument(word string) error {
+	name, isReference := wholeReference(word)
+	value, defined := p.variables[name]
+	switch {
+	case !isReference:
+	case !defined:
 		p.found.Unread = append(p.found.Unread, word)
+	case p.flagVariables[name] && holdsFlags(value):
+		delete(p.flagVariables, name) // its value may refer to itself
+		return p.readScript(value)
 	}
+	return nil
 }
+
+// wholeReference returns the name of the variable if the word is nothing but a reference to it.
+func wholeReference(word string) (name string, ok bool) {
+	name = strings.Trim(word, "${}()")
+	return name, strings.HasPrefix(word, "$") && variableName.MatchString(name)
+}
+
+func holdsFlags(value string) bool { return strings.HasPrefix(strings.TrimSpace(value), "--") }
 
 // isFlagValue reports whether the word after a flag is its value.
 func (p *parser) isFlagValue(name, next string) bool {
@@ -125,7 +142,10 @@ func (p *parser) isFlagValue(name, next string) bool {
 func (p *parser) define(name, value string) error {
 	value = p.expand(value)
 	p.variables[name] = value
-	if strings.HasPrefix(strings.TrimSpace(value), "--") {
+	if holdsFlags(value) {
+		if p.flagVariables[name] {
+			return nil
+		}
 		return p.readScript(value)
 	}
 	if rest, ok := strings.CutPrefix(name, "ETCD_"); ok {

@@ -19,19 +19,26 @@ import (
 // readYAML reads each document of the file.
 func (p *parser) readYAML(file []byte) error {
 	decoder := yaml.NewDecoder(bytes.NewReader(file))
+	var documents []any
 	for {
 		var document any
 		err := decoder.Decode(&document)
 		if err == io.EOF {
-			return nil
+			break
 		}
 		if err != nil {
 			return yamlerr.Explain(string(file), err)
 		}
+		documents = append(documents, document)
+	}
+	members := p.documentMembers(documents)
+	for _, document := range documents {
 		if err := p.readDocument(document); err != nil {
 			return err
 		}
 	}
+	p.keepFirst(members)
+	return nil
 }
 
 func (p *parser) readDocument(document any) error {
@@ -44,8 +51,8 @@ func (p *parser) readDocument(document any) error {
 		return p.readCompose(services)
 	}
 	isManifest := d["kind"] != nil || d["spec"] != nil
-	if c := etcdContainer(d); isManifest && c != nil {
-		return p.readContainer(c)
+	if all := etcdContainers(d); isManifest && len(all) > 0 {
+		return p.readContainer(all[0])
 	}
 	if lists := findSettingLists(nil, d); len(lists) > 0 {
 		return p.readSettingLists(lists)
@@ -95,6 +102,7 @@ var transportKey = regexp.MustCompile(`^(peer-)?((client-)?(cert|key)-file|trust
 
 // readOwnFile reads etcd's own file.
 func (p *parser) readOwnFile(file map[string]any) {
+	file = maps.Clone(file) // it may be read twice
 	delete(file, "version") // a flag of etcd, but a key only of other programs' files
 	for _, key := range slices.Sorted(maps.Keys(file)) {
 		if transportKey.MatchString(key) {
@@ -167,9 +175,9 @@ func scalar(value any) string {
 	return fmt.Sprint(value)
 }
 
-// etcdContainer returns the container of a manifest that runs etcd, or nil. The name etcd wins over an image of that
-// name, which a sidecar may have too.
-func etcdContainer(manifest any) map[string]any {
+// etcdContainers returns the containers of a manifest that run etcd. Within a pod, the name etcd wins over an image of
+// that name, which a sidecar may have too.
+func etcdContainers(manifest any) (all []map[string]any) {
 	var children []any
 	switch m := manifest.(type) {
 	case []any:
@@ -182,18 +190,19 @@ func etcdContainer(manifest any) map[string]any {
 		} {
 			for _, item := range containers {
 				if c, ok := item.(map[string]any); ok && matches(c) {
-					return c
+					all = append(all, c)
 				}
+			}
+			if len(all) > 0 {
+				return all
 			}
 		}
 		children = []any{m["items"], m["spec"], m["template"]}
 	}
 	for _, inner := range children {
-		if c := etcdContainer(inner); c != nil {
-			return c
-		}
+		all = append(all, etcdContainers(inner)...)
 	}
-	return nil
+	return all
 }
 
 // readContainer reads the variables and the command line of a container.

@@ -1,0 +1,64 @@
+package compare
+
+import (
+	"errors"
+	"maps"
+	"reflect"
+	"slices"
+
+	"github.com/reckon-bench/reckon/reckon/plan"
+	"github.com/reckon-bench/reckon/reckon/sim/store"
+)
+
+// checkSidesDiffer refuses sides that differ only in what the simulator leaves out of their configuration files. Their
+// comparison would find no difference, and pass any gate. a and b are the plans of the sides.
+func (r *pairedRuns) checkSidesDiffer(a, b *plan.Plan) error {
+	if !r.Simulated || r.Sides[0].String() == r.Sides[1].String() || !sameSimulation(a, b) {
+		return nil
+	}
+	if r.leavesOut(0, a) || r.leavesOut(1, b) {
+		return errors.New("--simulate: the sides differ only in settings that the simulator does not model; " +
+			"leave out --simulate to compare them on real clusters")
+	}
+	return nil
+}
+
+// leavesOut reports whether the side's simulated plan lacks a setting of its configuration file.
+func (r *pairedRuns) leavesOut(side int, simulated *plan.Plan) bool {
+	if simulated.Import == nil {
+		return false
+	}
+	actual, err := plan.New(r.arguments(side))
+	return err != nil || !maps.EqualFunc(actual.Import.FlagsBefore, simulated.Import.FlagsBefore, slices.Equal) ||
+		!slices.Equal(actual.Flags[storeFlags], simulated.Flags[storeFlags])
+}
+
+// storeFlags is the flag that has the store's own settings.
+const storeFlags = "etcd-flag"
+
+// sameSimulation reports whether the plans simulate the same. It compares the stores and not their flags, because a
+// file may spell out a default.
+func sameSimulation(a, b *plan.Plan) bool {
+	otherFlags := func(p *plan.Plan) plan.Flags {
+		flags := maps.Clone(p.Flags)
+		delete(flags, storeFlags)
+		delete(flags, "seed")
+		return flags
+	}
+	if a.Words != b.Words || !maps.EqualFunc(otherFlags(a), otherFlags(b), slices.Equal) {
+		return false
+	}
+	var stores []any
+	for _, p := range []*plan.Plan{a, b} {
+		system, ok := p.System.(store.Simulable)
+		if !ok {
+			return false
+		}
+		simulated, err := system.Simulate(p.Setting, nil)
+		if err != nil {
+			return false // checkSimulable reports it
+		}
+		stores = append(stores, simulated)
+	}
+	return reflect.DeepEqual(stores[0], stores[1])
+}
