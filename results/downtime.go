@@ -1,6 +1,9 @@
 package results
 
-import "github.com/reckon-bench/reckon/reckon/stats"
+import (
+	"github.com/reckon-bench/reckon/internal/run/span"
+	"github.com/reckon-bench/reckon/reckon/stats"
+)
 
 // A Downtime is one outage as reports show it: whom it affected, when, and what it is attributed to. An outage of only
 // some operations, such as one client's or the writes, is listed only if it lasted longer than the wider outage that it
@@ -127,4 +130,4 @@ func Overlap(in [2]float64, spans ...[2]float64) (ms float64) {
 }
 
 // JustThen is how many seconds a fault or an exit may be from the start of an outage and still coincide with it.
-const JustThen = 0.5
+const JustThen = span.MinOutageMillis / 1e3

@@ -86,4 +86,5 @@ const (
 	UnclearLeader Unclear = "no-leader"      // there was no leader or no majority for most of it
 	UnclearLost   Unclear = "many-failed"    // a tenth or more of its operations were never acknowledged
 	UnclearNone   Unclear = "no-answer"      // nothing was acknowledged, but too few operations were sent to be sure
+	UnclearPart   Unclear = "part-unclear"   // some clients, or the reads or writes, had a gap that may be an outage
 )

@@ -17,10 +17,12 @@ const (
 	DoubtAppUnused  Doubt = "app-never-connected"  // no instance of the application sent a request to etcd
 	DoubtAppRule    Doubt = "app-rule-broken"      // the application broke a rule that does not decide the verdict
 	DoubtAppUsage   Doubt = "app-leak-or-storm"    // it leaked watchers or leases, or flooded etcd with requests
-	DoubtStarved    Doubt = "starved"              // other work took most of the CPU time, and tasks had to wait
+	DoubtStarved    Doubt = "starved"              // disturbances that can excuse cover most of the load
+	DoubtDisturbed  Doubt = "disturbed"            // the load had disturbances, but was not starved
 	DoubtBusy       Doubt = "busy-machine"         // contention on the machine adds to the latencies
 	DoubtGenerator  Doubt = "late-generator"       // the load generator's lag is a large part of the latencies
 	DoubtNoEffect   Doubt = "ineffective-fault"    // a fault lacked the write on which it relies
+	DoubtFaultCmd   Doubt = "fault-cmd-running"    // --fault-cmd still ran when its fault was to end
 	DoubtRare       Doubt = "few-operations"       // too few operations to rule out an outage
 	DoubtTrouble    Doubt = "down-before-fault"    // service was down before any fault
 	DoubtNoElection Doubt = "no-election"          // a healthy majority elected no leader for a long time
@@ -51,6 +53,7 @@ var warningTexts = []struct {
 	{DoubtAppRule, "the application broke a rule; --app-rules makes that a failure"},
 	{DoubtAppUsage, "the application leaked watchers or leases, or flooded etcd with requests"},
 	{DoubtStarved, "other work starved the nodes"},
+	{DoubtDisturbed, "the run was disturbed"},
 	{DoubtBusy, "the machine was busy"},
 	{DoubtGenerator, "the load generator lagged"},
 	{DoubtSimulatedCongestionControl, "this congestion control was not simulated; make real runs"},
@@ -60,6 +63,7 @@ var warningTexts = []struct {
 	{DoubtSimulatedFlushes, "a real fsync usually flushes twice, so it would wait twice for the slow disk"},
 	{DoubtSimulatedLatency, "simulated latencies this short leave out the time of real CPUs and disks"},
 	{DoubtNoEffect, "a fault may have had no effect, because no write came in time; raise --rate or --fault-for"},
+	{DoubtFaultCmd, "--fault-cmd still ran when the fault ended, so it may have injected nothing"},
 	{DoubtRare, "too few operations to rule out an outage"},
 	{DoubtTrouble, "down before any fault"},
 	{DoubtNoElection, "a healthy, connected majority had no leader for five election timeouts or more"},
@@ -103,7 +107,7 @@ func (runs Doubts) String() string {
 // Measured reports whether the run's latencies and lengths are those of the store, as far as is known.
 func (f Findings) Measured() bool {
 	return !slices.ContainsFunc(f.Doubts, func(d Doubt) bool {
-		return d == DoubtBusy || d == DoubtGenerator || d == DoubtTrouble
+		return d == DoubtStarved || d == DoubtDisturbed || d == DoubtBusy || d == DoubtGenerator || d == DoubtTrouble
 	})
 }
 
@@ -114,5 +118,5 @@ func (f Findings) SimulatorWarnings() []Doubt {
 	})
 }
 
-// Starved reports whether work outside the reckon command starved the run's nodes of CPU time.
+// Starved reports whether work outside the reckon command disturbed most of the run's load.
 func (f Findings) Starved() bool { return slices.Contains(f.Doubts, DoubtStarved) }

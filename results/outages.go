@@ -37,7 +37,9 @@ import (
 //  14. A worker's report that repeats its last one does not end a stall.
 //     A node has rejoined only once it takes writes, if it reads locally. Time under a later severe impairment of its
 //     links does not count.
-const DefinitionsVersion = 14
+//  15. An operation that waits for a leader or for a restarted node at the end of a phase adds to the throughput of the
+//     next one. The requests of a client that is cut off do not count against its nodes.
+const DefinitionsVersion = 15
 
 // A Gap is the longest outage of a set of operations. If there was none, it is the longest interval in which fewer than
 // half of the operations that became due were acknowledged.

@@ -6,6 +6,8 @@ type Kibishii struct {
 	Outcomes PassOutcomes `json:"outcomes,omitzero"`
 	// LoadOutcomes counts the passes that began during the load. Summaries of earlier releases lack it.
 	LoadOutcomes PassOutcomes `json:"load_outcomes,omitzero"`
+	// WarmupOutcomes counts those of LoadOutcomes that ended in the warm-up. Summaries of earlier releases lack it.
+	WarmupOutcomes PassOutcomes `json:"warmup_outcomes,omitzero"`
 	// Targeted is true if a fault targeted a worker: its process, its disk, its files or its host alone.
 	Targeted bool `json:"targeted,omitempty"`
 	// Reasons say why passes failed or were incomplete. It has the first hundred reasons, in the order of time.
@@ -39,8 +41,8 @@ type Kibishii struct {
 	Time PassTimes `json:"time_ms"`
 	// Longest is the longest time from the call of a pass of the load to its result, whatever its outcome.
 	Longest ByPhase[*float64] `json:"longest_pass_ms,omitzero"`
-	// Standstill is the longest stall: a time without progress between the call of a pass of the load and its result.
-	// It is null if there was no pass.
+	// Standstill is the longest stall: a time between the call of a pass of the load and its result, in which the caller
+	// on c1 saw no progress. It is null if there was no pass.
 	Standstill ByPhase[*float64] `json:"longest_standstill_ms"`
 	// StallFrom is when the longest stall began. Summaries of earlier releases lack it.
 	StallFrom *float64 `json:"longest_stall_from_s,omitempty"`
@@ -65,6 +67,8 @@ type PassReason struct {
 	Why     string  `json:"why"`     // for people, such as "lost the lease: c3"
 	Passes  int     `json:"passes"`
 	From    float64 `json:"from_s"` // the call of the first
+	// Ended is when the result of the first was known. Summaries of earlier releases lack it.
+	Ended float64 `json:"ended_s,omitempty"`
 }
 
 // DamagedFiles returns DistinctDamaged. For a summary of an earlier release, it returns the number of damaged paths.

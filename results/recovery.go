@@ -3,6 +3,7 @@ package results
 // Rejoin is the longest time from a heal until a node that the fault had put out of service served steadily. The time
 // in which another fault kept the node out does not count.
 type Rejoin struct {
+	// Node is empty, and Took is 0, if a fault cut off some clients and no node had to rejoin.
 	Node string  `json:"node"`
 	Took float64 `json:"took_ms"`
 	// Censored is true if the node had not served again when the run stopped waiting. Took is then a lower bound.

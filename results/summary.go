@@ -36,11 +36,14 @@ type Summary struct {
 	// verdict.
 	Warnings []string `json:"warnings,omitempty"`
 	// TooBusy is true if the run is inconclusive only because the load generator or the links fell behind schedule,
-	// or because it missed a threshold while other work starved it.
+	// or because a disturbance of the machine explains what went wrong.
 	TooBusy bool `json:"too_busy,omitempty"`
 	// Thresholds has a result for each threshold on the command line, named by its text. It is valid if the run met the
 	// threshold.
 	Thresholds []check.Result `json:"thresholds,omitempty"`
+	// ReplacedThresholds has a result for each threshold that the run had before it was judged by others. They do not
+	// change the exit status.
+	ReplacedThresholds []check.Result `json:"replaced_thresholds,omitempty"`
 
 	Ops            Ops            `json:"ops"`
 	Writes         *Writes        `json:"acknowledged_writes,omitempty"` // absent unless a check tracked them
@@ -86,7 +89,10 @@ type Summary struct {
 	// Host is the contention on the machine, in percent: steal_pct, busy_pct, psi_cpu_pct, psi_io_pct and
 	// psi_memory_pct. other_cpu_pct is the CPU time that work outside the reckon command took. Under a CPU quota,
 	// cpu_quota is its size in cores, and throttled_pct the time for which it stopped the run.
+	// own_writes_mb_s and other_writes_mb_s are what the command and other work wrote to the disk, in MB/s.
 	Host map[string]Level `json:"host"`
+	// Disturbances lists the times of the load in which the machine was not available to the run, in the order of time.
+	Disturbances []Disturbance `json:"disturbances,omitempty"`
 	// Members has the metrics that the nodes reported, by node and by the system's own name for the metric.
 	Members map[string]map[string]Metric `json:"members"`
 	// Resources is the resource usage of the nodes. It is absent if they report no metrics.

@@ -190,7 +190,7 @@ func (k *controlPlane) Checks(s reckon.Setting) []reckon.Check {
 	return []reckon.Check{
 		replicas,
 		durable,
-		sharedCheck("watch", ifDecoded(check.Watch)),
+		sharedCheck("watch", ifDecoded(checkWatches)),
 		linearizableCheck(),
 	}
 }

@@ -11,7 +11,6 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/reckon-bench/reckon/reckon"
-	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/flags"
 	"github.com/reckon-bench/reckon/reckon/seed"
 	"github.com/reckon-bench/reckon/workloads/data/tree"
@@ -118,12 +117,13 @@ func (f *fileTreeWorkload) Tree(worker string, pass int32) (files, dirs, bytes i
 }
 
 // Checks verify that the passes kept the guarantees of the protocol.
-func (f *fileTreeWorkload) Checks(reckon.Setting) []reckon.Check {
-	return []reckon.Check{{Name: "filetree", Unobserved: true, Run: func(_ context.Context, h *reckon.History) check.Result {
-		r := check.Passes(h)
-		r.Name = "filetree"
-		return r
-	}}}
+func (f *fileTreeWorkload) Checks(s reckon.Setting) []reckon.Check {
+	return f.workerConfig().withLeaseFor(s, f.flags).checks(s)
+}
+
+// Warnings warns of a lease that is too short for the links.
+func (f *fileTreeWorkload) Warnings(s reckon.Setting) []string {
+	return f.workerConfig().withLeaseFor(s, f.flags).warnings(s)
 }
 
 // Launch starts a worker on every client host and waits until all are registered.

@@ -1,12 +1,15 @@
 package workloads
 
 import (
+	"strings"
 	"testing"
 	"time"
 
 	"github.com/spf13/pflag"
 
+	"github.com/reckon-bench/reckon/internal/run/ability"
 	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/link"
 )
 
@@ -23,6 +26,38 @@ func TestOnlyTheDefaultLeaseGrowsWithTheLinks(t *testing.T) {
 		setting := reckon.Setting{Links: link.Matrix{{From: "c1", To: "n1"}: {Delay: c.roundTrip}}}
 		if got := config.withLeaseFor(setting, fs).lease; got != c.want {
 			t.Errorf("%+v: got %v", c, got)
+		}
+	}
+}
+
+func TestTheLinksExplainTheLossOfALeaseThatIsTooShortForThem(t *testing.T) {
+	lost := &reckon.History{
+		Events: []history.Event{{Kind: history.Links}},
+		Passes: []history.Pass{{
+			Command: "generate", Outcome: history.Failed, Starting: []string{"c1"},
+			Nodes: []history.PassNode{{Node: "c1", State: "lost"}},
+		}},
+	}
+	setting := reckon.Setting{Links: link.Matrix{{From: "c1", To: "n1"}: {Delay: 300 * time.Millisecond}}}
+	for _, name := range []string{"kibishii", "filetree"} {
+		for lease, tooShort := range map[string]bool{"2s": true, "3s": true, "4s": false, "5s": false} {
+			fs := pflag.NewFlagSet("", pflag.ContinueOnError)
+			word, err := reckon.Workloads.Lookup(name)
+			if err != nil {
+				t.Fatal(err)
+			}
+			w := word.New(fs)
+			if err := fs.Set(name+"-lease", lease); err != nil {
+				t.Fatal(err)
+			}
+			warnings := strings.Join(w.(ability.Warner).Warnings(setting), "")
+			if got := strings.HasPrefix(warnings, "--"+name+"-lease "+lease+" is too short"); got != tooShort {
+				t.Errorf("%s with a lease of %s: got the warnings %q, want one: %v", name, lease, warnings, tooShort)
+			}
+			r := w.Checks(setting)[0].Run(t.Context(), lost)
+			if got := strings.Contains(r.Detail, "no fault explains"); got == tooShort || r.Name != name {
+				t.Errorf("%s with a lease of %s: got %v, want it explained: %v", name, lease, r, tooShort)
+			}
 		}
 	}
 }

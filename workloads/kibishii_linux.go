@@ -9,9 +9,8 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"github.com/reckon-bench/reckon/internal/run/waits"
+	"github.com/reckon-bench/reckon/internal/run/ability"
 	"github.com/reckon-bench/reckon/reckon"
-	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/flags"
 	"github.com/reckon-bench/reckon/workloads/internal/kibishii"
 )
@@ -46,6 +45,7 @@ type kibishiiWorkload struct {
 var (
 	_ reckon.Launcher  = (*kibishiiWorkload)(nil)
 	_ reckon.TreeSizer = (*kibishiiWorkload)(nil)
+	_ ability.Warner   = (*kibishiiWorkload)(nil)
 )
 
 // Validate returns an error for a store that workers cannot use, or a tree that cannot exist.
@@ -74,10 +74,13 @@ func (k *kibishiiWorkload) Tree(string, int32) (files, dirs, bytes int64) {
 }
 
 // Checks verify that the passes kept the guarantees of the protocol.
-func (k *kibishiiWorkload) Checks(reckon.Setting) []reckon.Check {
-	passes := historyCheck("kibishii", check.Passes)
-	passes.Unobserved = true
-	return []reckon.Check{passes}
+func (k *kibishiiWorkload) Checks(s reckon.Setting) []reckon.Check {
+	return k.workerConfig().withLeaseFor(s, k.flags).checks(s)
+}
+
+// Warnings warns of a lease that is too short for the links.
+func (k *kibishiiWorkload) Warnings(s reckon.Setting) []string {
+	return k.workerConfig().withLeaseFor(s, k.flags).warnings(s)
 }
 
 // Launch starts a worker on every client host and waits until all are registered.
@@ -87,12 +90,4 @@ func (k *kibishiiWorkload) Launch(ctx context.Context, env reckon.Env) (reckon.W
 
 func (k *kibishiiWorkload) workerConfig() workerConfig {
 	return workerConfig{workload: "kibishii", spec: k.spec, lease: k.lease}
-}
-
-// withLeaseFor raises the lease to what the links need, unless the user has set it.
-func (c workerConfig) withLeaseFor(s reckon.Setting, fs *pflag.FlagSet) workerConfig {
-	if need := waits.Of(s, 0).Lease; need > c.lease && !fs.Changed(c.workload+"-lease") {
-		c.lease = need
-	}
-	return c
 }

@@ -137,7 +137,7 @@ func (k *kubernetes) Final(reckon.Setting) iter.Seq[reckon.Op] {
 // Checks verify etcd's guarantees for revisions, watches and leases.
 func (k *kubernetes) Checks(s reckon.Setting) []reckon.Check {
 	return []reckon.Check{
-		sharedCheck("revisions", check.Revisions), sharedCheck("watch", check.Watch),
+		sharedCheck("revisions", check.Revisions), sharedCheck("watch", checkWatches),
 		sharedCheck("lease", func(h *reckon.History) check.Result {
 			return check.Lease(h, max(s.ElectionTimeout, s.SlowestElection))
 		}),

@@ -158,7 +158,7 @@ func (l *lease) Checks(s reckon.Setting) []reckon.Check {
 		sharedCheck("lease", func(h *reckon.History) check.Result {
 			return check.Lease(h, max(s.ElectionTimeout, s.SlowestElection))
 		}),
-		sharedCheck("watch", check.Watch),
+		sharedCheck("watch", checkWatches),
 		sharedCheck("revisions", check.Revisions),
 	}
 }

@@ -332,7 +332,7 @@ func (w *script) Checks(s reckon.Setting) []reckon.Check {
 	replicas.Whole = true
 	all := []reckon.Check{replicas, sharedCheck("revisions", check.Revisions)}
 	if len(w.Watches(s, 0)) > 0 {
-		all = append(all, sharedCheck("watch", check.Watch))
+		all = append(all, sharedCheck("watch", checkWatches))
 	}
 	return all
 }

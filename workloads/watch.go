@@ -4,15 +4,18 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/spf13/pflag"
 
 	"github.com/reckon-bench/reckon/internal/run/ability"
+	"github.com/reckon-bench/reckon/internal/run/trait"
 	"github.com/reckon-bench/reckon/internal/run/watchstart"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/flags"
+	"github.com/reckon-bench/reckon/reckon/history"
 )
 
 func init() {
@@ -107,5 +110,15 @@ func (w *watch) Checks(s reckon.Setting) []reckon.Check {
 	if w.streams == 0 {
 		return w.mixed.Checks(s)
 	}
-	return append(w.mixed.Checks(s), sharedCheck("watch", check.Watch))
+	return append(w.mixed.Checks(s), sharedCheck("watch", checkWatches))
+}
+
+// checkWatches runs check.Watch, which excuses a silent stream while a fault lasts. Connections that a fault has
+// silenced stay silent, so such a fault counts as never healed.
+func checkWatches(h *reckon.History) check.Result {
+	edited := *h
+	edited.Events = slices.DeleteFunc(slices.Clone(h.Events), func(e history.Event) bool {
+		return e.Kind == history.Healed && trait.Has(e.Subject, trait.Silent)
+	})
+	return check.Watch(&edited)
 }

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"time"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
@@ -16,7 +15,6 @@ import (
 	"github.com/reckon-bench/reckon/internal/plotspec"
 	"github.com/reckon-bench/reckon/internal/result/rundir"
 	"github.com/reckon-bench/reckon/internal/result/scorecard"
-	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/heap"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/results"
@@ -33,6 +31,8 @@ func newCheck() *cobra.Command {
 	c := &cobra.Command{
 		Use: "check DIR", Short: "Check a recorded run again; its verdict is the exit status", GroupID: groupRecords,
 		Long: "Check a recorded run again; its verdict is the exit status.\n\n" +
+			"The run keeps its thresholds. --threshold replaces them, also for later checks, and the summary keeps\n" +
+			"the replaced ones with their results.\n\n" +
 			"With --history FILE it judges what another program recorded. Formats:\n" + external.formats(),
 		Args: func(cmd *cobra.Command, args []string) error {
 			if external.file != "" {
@@ -81,9 +81,7 @@ func (c *recordCheck) run(path string) error {
 		return err
 	}
 	heap.Pace(judge.Garbage)
-	hasOwnThresholds := c.thresholds.Given()
-	c.thresholds.Recall(dir)
-	election, err := electionTimeout(dir, &c.thresholds, hasOwnThresholds)
+	holds, err := c.holds(dir)
 	if err != nil {
 		return err
 	}
@@ -92,30 +90,30 @@ func (c *recordCheck) run(path string) error {
 		return errors.New("--certificate needs the record in memory: leave --stream out")
 	case c.certificate && rundir.CheckRecord(dir) == nil:
 		certified := checkCertificate(dir, history.PrintableWriter(os.Stdout))
-		if !hasOwnThresholds {
+		if holds == nil {
 			return certified
 		}
-		judged := c.judge(dir, election, hasOwnThresholds)
+		judged := c.judge(dir, holds)
 		if status, _ := exit.Code(certified); status == results.StatusUnknown.Exit() { // any other failure is worse
 			return cmp.Or(judged, certified)
 		}
 		return cmp.Or(certified, judged)
 	}
-	return c.judge(dir, election, hasOwnThresholds)
+	return c.judge(dir, holds)
 }
 
 // judge runs the checks and the thresholds, and prints the result; the error has the exit status.
-func (c *recordCheck) judge(dir *results.Dir, election time.Duration, hasOwnThresholds bool) error {
+func (c *recordCheck) judge(dir *results.Dir, holds []judge.Hold) error {
 	conclude := judge.Conclude
 	if c.stream {
 		conclude = judge.Stream
 	}
-	summary, err := conclude(dir, c.thresholds.Hold(election))
+	summary, err := conclude(dir, holds...)
 	if errors.Is(err, judge.ErrNotWritten) { // a directory that is read-only, for example
 		status := exit.Of(scorecard.StatusOf(summary.Verdict, summary.Thresholds).Outcome())
 		if errors.Is(err, rundir.ErrPruned) {
 			err = fmt.Errorf("nothing was checked, and this is the run's stored result; %w", err)
-			if !hasOwnThresholds || c.certificate { // only thresholds can be decided without the record
+			if holds == nil || c.certificate { // only thresholds can be decided without the record
 				status = cmp.Or(status, exit.Of(results.StatusUnknown))
 			}
 		}
@@ -127,23 +125,25 @@ func (c *recordCheck) judge(dir *results.Dir, election time.Duration, hasOwnThre
 		return exit.Harness(err)
 	}
 	screen.Summary(os.Stdout, dir, summary, c.verbose)
+	if holds != nil && len(summary.ReplacedThresholds) > 0 {
+		fmt.Fprintln(os.Stderr, "note: --threshold has replaced the run's limits; "+
+			"summary.json keeps them and their results in replaced_thresholds")
+	}
 	return cmp.Or(exit.Of(summary.Verdict), limits.Report(dir, summary))
 }
 
-// electionTimeout returns the election timeout of the run's system, or 0 if there are no thresholds that could need it.
-// It also checks the thresholds against the plan, and prints their warnings if they are new.
-func electionTimeout(dir *results.Dir, thresholds *limits.Limits, areNew bool) (time.Duration, error) {
-	if all, err := thresholds.Parse(); err != nil || len(all) == 0 {
-		return 0, err
+// holds returns the thresholds of the command line, or nil if it has none. It checks them against the plan, and prints
+// their warnings.
+func (c *recordCheck) holds(dir *results.Dir) ([]judge.Hold, error) {
+	if all, err := c.thresholds.Parse(); err != nil || len(all) == 0 {
+		return nil, err
 	}
 	p, _, err := dir.Plan()
 	if err != nil {
-		return 0, exit.Harness(err)
+		return nil, exit.Harness(err)
 	}
-	if areNew {
-		thresholds.Warn(os.Stderr, p)
-	}
-	return p.Options.FailureTimeout, thresholds.Check(p)
+	c.thresholds.Warn(os.Stderr, p)
+	return []judge.Hold{c.thresholds.Hold(p.Options.FailureTimeout)}, c.thresholds.Check(p)
 }
 
 func newReport() *cobra.Command {
@@ -181,10 +181,16 @@ func writeReport(dir *results.Dir) error {
 	old, err := dir.ReadSummary()
 	if errors.Is(err, os.ErrNotExist) {
 		_, err = judge.Conclude(dir)
-	} else if err == nil {
-		err = judge.Redraw(dir, old.Checks, func(results.Summary) []check.Result { return old.Thresholds })
+		return err
 	}
-	return err
+	if err == nil {
+		err = judge.Redraw(dir, old.Checks)
+	}
+	if err != nil {
+		return err
+	}
+	s, err := dir.ReadSummary()
+	return cmp.Or(err, limits.WriteJUnit(dir, s))
 }
 
 func requireOneDir(cmd *cobra.Command, args []string) error {

@@ -455,7 +455,7 @@ func TestObserveMarksAlarmsAndLeases(t *testing.T) {
 	s.refused("the cluster has raised an alarm (NOSPACE of n1 m0)", nil, "--endpoints", all)
 	s.alarm(0, pb.AlarmRequest_DEACTIVATE)
 
-	run, cmd, out = s.begin("preload", "--duration", "6s")
+	run, cmd, out = s.begin("preload", "--duration", "6s", "--prefix", "/reckon/run/")
 	s.mark(0, run, "revoked the lease of its keys")
 	const stranger = "/reckon/run/stranger"
 	if _, err := s.owner.Put(s.soon(), stranger, "who moved in below the prefix"); err != nil {

@@ -67,8 +67,8 @@ type Result struct {
 	Verdict  Verdict      `json:"verdict"`
 	Detail   string       `json:"detail"`
 	Evidence []history.Op `json:"evidence,omitempty"`
-	// Brief says in one clause what the store did, with a node or a key. It is absent if there is no violation, or if
-	// Detail is as short.
+	// Brief says in one clause what the store did, with a node or a key. It is absent if the store did nothing
+	// wrong or suspicious, or if Detail is as short.
 	Brief string `json:"brief,omitempty"`
 	// StaleRead is true if the violation is a read that returned an older state than one that was known before its call.
 	StaleRead bool `json:"stale_read,omitempty"`

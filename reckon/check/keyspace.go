@@ -37,6 +37,7 @@ type difference struct {
 	key           string
 	prefix        bool // the mismatch is in the number of keys with this prefix
 	misordered    bool // the keys of a range are in the wrong order, and got says how
+	ofCondition   bool // a transaction reported the wrong branch
 	got           string
 	want          string
 	expected      *cell      // the key in the model; nil if it never existed
@@ -282,7 +283,9 @@ func lacksOperand(c history.Compare) bool { return c.Number == history.LastSeen 
 
 // conditionDifference returns the difference for a comparison whose reported result, got, contradicts the model.
 func (k *keyspace) conditionDifference(c *history.Compare, got string) *difference {
-	return &difference{key: c.Key, expected: copyCell(k.cells[c.Key]), got: got, want: describeCell(k.get(c.Key))}
+	return &difference{
+		key: c.Key, ofCondition: true, expected: copyCell(k.cells[c.Key]), got: got, want: describeCell(k.get(c.Key)),
+	}
 }
 
 // transact is apply for a transaction. If the response is known, it takes the same branch as the store did.

@@ -35,7 +35,7 @@ func passes(h *history.History) Result {
 	p := passChecker{
 		trees: map[string]tree{}, runs: map[string]int{},
 		leaseLost: map[string]bool{}, reportedDamage: map[string]bool{}, rebuilds: salvageEvents(h),
-		reliableUntil: reliableUntil(h), faults: passoutcome.FaultsOf(h), calmUntil: calmUntil(h),
+		reliableUntil: reliableUntil(h), causes: passoutcome.CausesOf(h),
 	}
 	for _, e := range h.Events {
 		p.addEvent(e)
@@ -69,8 +69,7 @@ type passChecker struct {
 	exits          []history.Event // of workers that ended by themselves
 	rebuilds       []history.Event
 	reliableUntil  time.Duration
-	calmUntil      time.Duration
-	faults         passoutcome.HostFaults
+	causes         passoutcome.Causes
 	violations     []string
 	undecided      []string      // why the verdict is Unknown
 	lastVerify     *history.Pass // the last verify after settling

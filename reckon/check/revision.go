@@ -226,12 +226,24 @@ func (s *sweep) collectDataOp(o *history.Op, i int32) *Result {
 	switch t := o.Txn; {
 	case o.Unobserved || o.Store == 0:
 		return validityFailure("an answer lacks the store's revision", *o)
+	case t != nil && hasAnswersOfOtherBranch(t):
+		return violation(opName(o)+" has the answers of the branch that the store said it had not taken", *o).
+			withBrief("%s: %s reported one branch, and answered for the other", wrongTransaction, nodeOf(o))
 	case t != nil && len(t.Answers) != len(t.Taken()):
 		return validityFailure("a transaction does not have one answer for each of its actions", *o)
 	case o.Kind == history.Write && !hasConsistentRevision(o):
 		return validityFailure("a write's revision is not the store's", *o)
 	}
 	return nil
+}
+
+// wrongTransaction begins the brief of a transaction that reported the wrong branch. Such a brief is a whole headline.
+const wrongTransaction = "Wrong transaction"
+
+// hasAnswersOfOtherBranch reports whether the number of answers fits only the branch that t was not said to take.
+func hasAnswersOfOtherBranch(t *history.Txn) bool {
+	other := len(t.Then) + len(t.Else) - len(t.Taken())
+	return len(t.If) > 0 && len(t.Answers) == other && other != len(t.Taken())
 }
 
 // markTouched notes which keys the operation may write.

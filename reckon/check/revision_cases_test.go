@@ -111,6 +111,57 @@ func TestRevisionsAgainstResponsesAndTheLog(t *testing.T) {
 	}
 }
 
+// The history has k=a at revision 2, and one more change at revision 3, which the second operation causes.
+func TestRevisionsNameTheAnswerThatWasWrong(t *testing.T) {
+	const denied = "n1 told c1 that its request changed nothing, but key k was "
+	const unrequested = "key k changed at revision 3, which no client requested"
+	deletion := history.Change{Key: "k", Revision: 3, Deleted: true}
+	write := history.Change{Key: "k", Revision: 3, Value: "b", Version: 2}
+	put := []history.Action{{Do: history.Put, Key: "k", Value: "b"}}
+	exists := []history.Compare{{Key: "k", What: history.VersionOf, Is: ">"}}
+	absent := []history.Compare{{Key: "k", What: history.VersionOf, Is: "="}}
+	deletes := func(key string, prefix bool) *history.Txn {
+		action := history.Action{Do: history.Delete, Key: key, Prefix: prefix}
+		return &history.Txn{Held: true, Then: []history.Action{action}, Answers: []history.Answer{{}}}
+	}
+	for name, tc := range map[string]struct {
+		op     history.Op
+		change history.Change
+		want   string
+	}{
+		"a deletion":          {history.Op{Key: "k", Delete: true, Store: 3}, deletion, denied + "deleted at revision 3"},
+		"in a transaction":    {history.Op{Txn: deletes("k", false), Store: 3}, deletion, denied + "deleted at revision 3"},
+		"of a prefix":         {history.Op{Txn: deletes("", true), Store: 3}, deletion, denied + "deleted at revision 3"},
+		"of another key":      {history.Op{Txn: deletes("j", false), Store: 3}, deletion, unrequested},
+		"at another revision": {history.Op{Key: "k", Delete: true, Store: 4}, deletion, unrequested},
+		"a put, no deletion":  {history.Op{Key: "k", Delete: true, Store: 3}, write, unrequested},
+		"a branch that it hid": {
+			history.Op{Txn: &history.Txn{If: exists, Then: put}, Store: 3}, write, denied + "written at revision 3",
+		},
+		"a false condition": {
+			history.Op{
+				Txn: &history.Txn{If: absent, Then: put, Held: true, Answers: []history.Answer{{}}}, Store: 3, Revision: 3,
+			},
+			write, "Wrong transaction: n1 reported the wrong branch for key k at revision 3",
+		},
+		"the answers of the other branch": {
+			history.Op{Txn: &history.Txn{If: absent, Then: put, Held: true}, Store: 2},
+			write, "Wrong transaction: n1 reported one branch, and answered for the other",
+		},
+		"the answers of neither branch": {
+			history.Op{Txn: &history.Txn{If: absent, Then: put, Held: true, Answers: make([]history.Answer, 2)}, Store: 2},
+			write, "",
+		},
+	} {
+		h := withStoreRevisions(historyOf(t, "c1/0 write k=a [1,2] ok @2; change k=a @2 v1"))
+		o := tc.op
+		o.Client, o.Member, o.Kind, o.Outcome = "c1", "n1", history.Write, history.OK
+		o.Call, o.Return = 3*milli, 4*milli
+		h.Ops, h.Changes = append(h.Ops, o), append(h.Changes, tc.change)
+		expectEqual(t, name, Revisions(h).Brief, tc.want)
+	}
+}
+
 func TestOneUnknownDeletionOfAPrefixExplainsOneRevision(t *testing.T) {
 	u := newUnackedWrites()
 	u.add(&history.Op{Txn: &history.Txn{Then: []history.Action{{Do: history.Delete, Key: "a", Prefix: true}}}}, 0)

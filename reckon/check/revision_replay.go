@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"iter"
 	"math"
+	"slices"
 	"strings"
 	"time"
 
@@ -193,6 +194,11 @@ func (s *sweep) contradiction(o *history.Op, p *place, d *difference) *Result {
 			detail += "; no client wrote that"
 		}
 	}
+	if d.ofCondition {
+		return violation(detail, ops...).
+			withBrief("%s: %s reported the wrong branch for key %s at revision %d",
+				wrongTransaction, nodeOf(o), d.key, p.revision)
+	}
 	return violation(detail, ops...).
 		withBrief("%s gave a wrong answer for key %s at revision %d", nodeOf(o), d.key, p.revision)
 }
@@ -291,6 +297,16 @@ func (s *sweep) applyOtherChanges(revision int64, claimed bool) *Result {
 
 // unrequestedChange returns the violation for a change that no client requested.
 func (s *sweep) unrequestedChange(c *history.Change, k *cell) *Result {
+	if o := s.deniedWrite(c); o != nil {
+		verb := "written"
+		if c.Deleted {
+			verb = "deleted"
+		}
+		return violation(fmt.Sprintf("%s was told at revision %d that it had changed nothing, "+
+			"but the store's own account has %v", opName(o), o.Store, c), *o).
+			withBrief("%s told %s that its request changed nothing, but key %s was %s at revision %d",
+				nodeOf(o), o.Client, c.Key, verb, c.Revision)
+	}
 	var ops []history.Op
 	detail := fmt.Sprintf("the store's own account has %v, which no client requested there", c)
 	if w := writerOf(s.in, c.Value); w != nil && !c.Deleted {
@@ -301,4 +317,28 @@ func (s *sweep) unrequestedChange(c *history.Change, k *cell) *Result {
 	}
 	return violation(detail, ops...).
 		withBrief("key %s changed at revision %d, which no client requested", c.Key, c.Revision)
+}
+
+// deniedWrite returns an operation that requested the change and was answered at its revision, or nil. No write has
+// claimed that revision, so the operation was told that it had changed nothing.
+func (s *sweep) deniedWrite(c *history.Change) *history.Op {
+	for i, o := range s.in.Ops() {
+		if isDataOp(o) && o.Outcome == history.OK && o.Store == c.Revision && requests(o, c) {
+			return opAt(s.in, i)
+		}
+	}
+	return nil
+}
+
+// requests reports whether the operation asks for the change, in either branch if it is a transaction.
+func requests(o *history.Op, c *history.Change) bool {
+	if o.Txn == nil {
+		return o.Delete && c.Deleted && o.Key == c.Key
+	}
+	return slices.ContainsFunc(slices.Concat(o.Txn.Then, o.Txn.Else), func(a history.Action) bool {
+		if c.Deleted {
+			return a.Do == history.Delete && (a.Key == c.Key || (a.Prefix && strings.HasPrefix(c.Key, a.Key)))
+		}
+		return a.Do == history.Put && a.Key == c.Key && history.Abridge(a.Value) == c.Value
+	})
 }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/reckon-bench/reckon/reckon/history"
 )
@@ -21,8 +22,8 @@ import (
 //	            below that follows
 //
 // It also checks that no event is below the requested revision, and that each event matches the change log. It is
-// Unknown if there is no change log, or if a stream did not catch up at the end. For a cluster that was rebuilt, pass
-// the whole history: see Watchers.
+// Unknown if there is no change log, if a stream fell silent on a member that served, or if a stream did not catch up
+// at the end. For a cluster that was rebuilt, pass the whole history: see Watchers.
 func Watch(h *history.History) Result {
 	w := watchChecker{ledgerHistory: withLedger(h), salvages: salvageEvents(h)}
 	return w.judge().withName("watch")
@@ -33,6 +34,8 @@ type watchChecker struct {
 	events   int
 	streams  int
 	behind   []string // streams that did not catch up
+	silent   *Result  // for the first stream that fell silent
+	service  *service // nil until it is needed
 	salvages []history.Event
 	noticed  Watchers
 }
@@ -61,6 +64,9 @@ func (w *watchChecker) judge() Result {
 	for _, name := range names {
 		s := stream{w: w, name: name, salvages: w.salvages}
 		for _, n := range notices[name] {
+			if w.silent == nil {
+				w.silent = s.checkSilence(n)
+			}
 			if problem := s.checkNotice(n); problem != "" {
 				detail := fmt.Sprintf("stream %s, %s: %s", name, formatDuration(n.At), problem)
 				brief := fmt.Sprintf("a watch of %q through %s %s",
@@ -78,6 +84,8 @@ func (w *watchChecker) judge() Result {
 	}
 	detail := fmt.Sprintf("%s got %s", count(w.streams, "stream"), count(w.events, "event"))
 	switch {
+	case w.silent != nil:
+		return *w.silent
 	case w.events == 0:
 		return nothingToJudge(detail)
 	case len(w.behind) > 0:
@@ -108,6 +116,9 @@ type stream struct {
 	confirmed     bool
 	values        []string // the values in a finding; their writes are the evidence
 	wrong         string   // what went wrong in a finding, for Result.Brief
+
+	openedAt    time.Duration   // when it was last opened
+	lastAdvance *history.Notice // its confirmation or its last events since then; nil if it is not open
 
 	salvages       []history.Event // the rebuilds that are still to come
 	createdAt      int64           // the store's revision when the stream was created, if it requested no revision
@@ -226,6 +237,9 @@ func (s *stream) checkEvents(n *history.Notice) (problem string) {
 			counts := ""
 			if s.next < len(log) && log[s.next].String() == c.String() {
 				counts = differingCounts(c, &log[s.next])
+			}
+			if c.Deleted && !slices.ContainsFunc(log, func(logged history.Change) bool { return sameChange(&logged, c) }) {
+				s.wrong = "got a deletion of key " + c.Key + " that the store's history lacks"
 			}
 			return fmt.Sprintf("got %v%s, which is not in the store's own account there", c, counts)
 		}

@@ -1,11 +1,20 @@
 package check
 
 import (
+	"slices"
 	"testing"
 	"time"
 
 	"github.com/reckon-bench/reckon/reckon/history"
 )
+
+func TestADeletionThatTheHistoryLacksIsNamed(t *testing.T) {
+	h := silentRun()
+	h.Changes = slices.Delete(slices.Clone(h.Changes), 0, 1)
+	h.Notices[2].Changes = []history.Change{{Key: "k", Revision: 2, Deleted: true}}
+	expectEqual(t, "brief", Watch(h).Brief,
+		`a watch of "k" through n2 got a deletion of key k that the store's history lacks`)
+}
 
 // A stream has everything once the store says so after the load; what changes when it is closed, as by leases that
 // expire, is not its business.

@@ -42,6 +42,7 @@ const (
 	isOverflow
 	isWrote
 	isNoLease
+	isAnswered
 )
 
 // Latency returns the operation's [Op.Latency].
@@ -52,9 +53,10 @@ func (r *Row) Serializable() bool { return r.flags&isSerializable != 0 }
 func (r *Row) Unobserved() bool   { return r.flags&isUnobserved != 0 }
 func (r *Row) Delete() bool       { return r.flags&isDelete != 0 }
 
-// Wrote and NoLease return the operation's [Op.Wrote] and [Op.NoLease].
-func (r *Row) Wrote() bool   { return r.flags&isWrote != 0 }
-func (r *Row) NoLease() bool { return r.flags&isNoLease != 0 }
+// Wrote, NoLease and Answered return the operation's [Op.Wrote], [Op.NoLease] and [Op.Answered].
+func (r *Row) Wrote() bool    { return r.flags&isWrote != 0 }
+func (r *Row) NoLease() bool  { return r.flags&isNoLease != 0 }
+func (r *Row) Answered() bool { return r.flags&isAnswered != 0 }
 
 // Plain reports whether the operation is a simple read or write of one key, without a transaction, lease or lock.
 func (r *Row) Plain() bool { return r.flags&isOverflow == 0 }
@@ -96,6 +98,9 @@ func (l *Log) add(o *Op, wrote bool) {
 	}
 	if o.NoLease() {
 		r.flags |= isNoLease
+	}
+	if o.Answered() {
+		r.flags |= isAnswered
 	}
 	if !l.pack(o, &r) {
 		r.flags |= isOverflow

@@ -156,6 +156,10 @@ func (o *Op) NoLease() bool {
 	return o.Outcome != OK && o.Lock == "" && strings.HasSuffix(o.Error, "requested lease not found")
 }
 
+// Answered reports whether the store served the operation. A refusal because a lease is gone counts, since it also
+// takes a leader.
+func (o *Op) Answered() bool { return o.Outcome == OK || o.NoLease() }
+
 // Changed reports whether a transaction that was answered changed any key.
 func (t *Txn) Changed() bool {
 	for n, a := range t.Taken() {

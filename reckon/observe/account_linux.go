@@ -18,11 +18,12 @@ import (
 type account struct {
 	mu      sync.Mutex
 	changes int
-	newest  int64  // the revision of the last change
-	missing string // what is missing from it
-	whole   bool   // the stream said at its end that there is nothing more
-	sealed  bool   // it has a write that was made after all others
+	newest  int64 // the revision of the last change
+	hasHole bool  // changes were compacted before the watch had them
+	whole   bool  // the stream said at its end that there is nothing more
+	sealed  bool  // it has a write that was made after all others
 
+	detour detour // moves the watch off a stalled member, before a compaction can overtake it
 	client reckon.Client
 	stop   context.CancelFunc
 	closed chan struct{}
@@ -30,7 +31,7 @@ type account struct {
 
 // begin opens the watch, and returns when it is open.
 func (a *account) begin(ctx context.Context, s *Stay) error {
-	client, err := s.guest.Dial(ctx, s.Plan.Members, s.dial(http2))
+	client, err := s.guest.Dial(ctx, s.Plan.Members, a.detour.wrap(s.dial(http2)))
 	if err != nil {
 		return err
 	}
@@ -67,7 +68,8 @@ func (s *Stay) narrator() string {
 	return s.members[max(0, slices.IndexFunc(s.members, func(m Member) bool { return m.Down == nil }))].Name
 }
 
-// take records the changes of a notice that are new.
+// take records the changes of a notice that are new. It records none after a hole: the checks allow for an account that
+// ends early, but they would take a hole for lost writes.
 func (a *account) take(s *Stay, n history.Notice) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -80,16 +82,20 @@ func (a *account) take(s *Stay, n history.Notice) {
 	default:
 		a.whole = false
 	}
-	if n.Compacted > 0 && a.missing == "" {
-		a.missing = fmt.Sprintf("the store was compacted up to revision %d before the watch of the run's keys had all changes", n.Compacted)
+	if n.Compacted > 0 && !a.hasHole && !a.sealed {
+		a.hasHole = true
+		s.journal.Event(history.NewHarness(fmt.Sprintf(
+			"the store was compacted up to revision %d before reckon had collected its history", n.Compacted)))
 	}
 	before := a.newest
 	for _, c := range n.Changes {
 		if c.Revision <= before {
 			continue
 		}
-		c.Member = s.narrator()
-		s.journal.Change(c)
+		if !a.hasHole {
+			c.Member = s.narrator()
+			s.journal.Change(c)
+		}
 		a.changes++
 		a.newest = max(a.newest, c.Revision)
 	}
@@ -115,12 +121,12 @@ const sealWithin = 10 * time.Second
 
 // seal makes one more write and waits until the watch has it, and with it everything before: a proxy does not pass on
 // questions about how far a stream is, and a member that has just failed does not answer them.
-func (a *account) seal(ctx context.Context) {
+func (a *account) seal(ctx context.Context, s *Stay) {
 	ctx, cancel := context.WithTimeout(ctx, sealWithin)
 	defer cancel()
 	write := reckon.Op{Kind: history.Write, Key: history.ServingKey, Value: "collect"}
 	done := a.client.Do(ctx, write)
-	for done.Outcome != history.OK && clock.Rest(ctx, 100*time.Millisecond) == nil {
+	for done.Outcome != history.OK && !s.readOnly.Load() && clock.Rest(ctx, 100*time.Millisecond) == nil {
 		done = a.client.Do(ctx, write)
 	}
 	for done.Outcome == history.OK && !a.sealed && clock.Rest(ctx, 10*time.Millisecond) == nil {
@@ -133,14 +139,16 @@ func (a *account) seal(ctx context.Context) {
 // collect closes the watch and records that the account is whole, if it is. Where the store takes no write any more, it
 // is not: what a watch delivered earlier does not show that the store still has it.
 func (a *account) collect(ctx context.Context, s *Stay) {
-	seals := slices.ContainsFunc(s.members, func(m Member) bool { return m.Front }) || !s.unwelcome.Load()
+	hasFront := slices.ContainsFunc(s.members, func(m Member) bool { return m.Front })
+	seals := !s.unwelcome.Load() || hasFront
 	if seals {
-		a.seal(ctx)
+		a.seal(ctx, s)
 	}
+	seals = seals && !s.readOnly.Load() // then it was reckon that refused the write
 	a.end()
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	if (a.sealed || a.whole && !seals) && a.missing == "" {
+	if (a.sealed || a.whole && !seals) && !a.hasHole {
 		s.journal.Event(history.NewFollowed(s.narrator(), a.changes, a.newest))
 	}
 }

@@ -39,7 +39,7 @@ func (s *Stay) unfit(v reckon.Vitals) string {
 		size, quota := float64(v.Size), float64(quota)
 		say := fmt.Sprintf("%s of its quota is used (%s of %s)", amount.Share(size/quota), amount.Size(size), amount.Size(quota))
 		if assumed {
-			say += "; that is etcd's default quota, as the member does not tell its own: give it by --quota-backend-bytes"
+			say += assumedQuotaHint
 		}
 		return say
 	}
@@ -68,47 +68,28 @@ func (s *Stay) called(id uint64) string {
 	return cmp.Or(s.names[id], fmt.Sprintf("member %x", id))
 }
 
-// guard cuts the load short where the cluster is no longer fit for a guest, or the guest too much for it.
-func (s *Stay) guard(ctx context.Context, start time.Duration) {
-	strain := strain{usual: s.usual, less: "a lower --rate"}
+// guardLoad cuts the load short if it slows the cluster down.
+func (s *Stay) guardLoad(ctx context.Context, start time.Duration) {
+	if s.Plan.Setting.InFlight > 0 {
+		s.guard(ctx, "a lower --in-flight", nil)
+		return
+	}
 	due, end := s.writes()
 	defer end()
-	waits := s.Plan.Setting.InFlight > 0 // callers for each answer: they ask for what is carried out
-	if waits {
-		strain.less = "a lower --in-flight"
-	}
-	last, changes, commits := start, s.account.count(), uint64(0)
-	quotas := map[int]int64{} // before 3.6 a status has none
-	for i, m := range s.members {
-		if m.Down == nil {
-			quotas[i] = m.Quota
-		}
-	}
+	s.guard(ctx, "a lower --rate", func(now time.Duration) uint64 { return due(now - start) })
+}
+
+// guard cuts the run short if its writes slow the cluster down. less says what to ask for instead. due returns how many
+// writes have become due since its last call. It is nil if each write waits for an earlier one.
+func (s *Stay) guard(ctx context.Context, less string, due func(now time.Duration) uint64) {
+	strain := strain{usual: s.usual, less: less}
+	last, changes, commits := s.journal.Clock.Now(), s.account.count(), uint64(0)
+	s.latencies.take() // those of an earlier phase
 	clock.Every(ctx, guardEvery, func() {
-		now := s.journal.Clock.Now()
-		w := window{length: now - last, median: s.latencies.take(), marked: s.marks.any()}
-		newest := uint64(0)
-		for i, m := range s.Plan.Members {
-			v, err := s.glance(ctx, m)
-			if err != nil {
-				continue // it may be down: that is what a fault is for
-			}
-			if _, known := quotas[i]; !known { // it was down when reckon came
-				if v, err = s.vitals(ctx, m); err != nil {
-					continue
-				}
-				quotas[i] = v.Quota
-			}
-			v.Quota = cmp.Or(v.Quota, quotas[i])
-			if why := s.unfit(v); why != "" {
-				s.cut("%s: %s", m.Name, why)
-				return
-			}
-			newest = max(newest, v.Commits)
-		}
-		ours := s.account.count()
-		if w.asked = ours - changes; !waits {
-			w.asked = due(now - start)
+		now, ours, newest := s.journal.Clock.Now(), s.account.count(), s.commits.Load()
+		w := window{length: now - last, median: s.latencies.take(), marked: s.marks.any(), asked: ours - changes}
+		if due != nil {
+			w.asked = due(now)
 		}
 		if all := newest - min(commits, newest); commits > 0 && all > ours-changes {
 			w.others = all - (ours - changes)
@@ -139,13 +120,6 @@ func (s *Stay) writes() (due func(until time.Duration) uint64, end func()) {
 	}, end
 }
 
-// glance asks the member how it is, and does not wait for one that is down.
-func (s *Stay) glance(ctx context.Context, m reckon.Member) (reckon.Vitals, error) {
-	ctx, cancel := context.WithTimeout(ctx, time.Second)
-	defer cancel()
-	return s.guest.Vitals(ctx, m, s.dial(http2))
-}
-
 // latencies are those of the load since somebody last asked for them.
 type latencies struct {
 	mu  sync.Mutex
@@ -156,6 +130,12 @@ func (l *latencies) add(more load.Latencies) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.all.Merge(more)
+}
+
+func (l *latencies) addOne(d time.Duration) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.all.Add(d)
 }
 
 // take returns their median.

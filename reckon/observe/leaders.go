@@ -14,6 +14,20 @@ type leaders struct {
 	mu     sync.Mutex
 	term   uint64 // the latest in which somebody is known to have led
 	unseen bool   // that member is not observed
+	last   claim  // the last that was recorded
+}
+
+// A claim says who leads which term.
+type claim struct {
+	member string
+	term   uint64
+}
+
+// forgetTerms makes the next leader count whatever its term is, because a restore starts the terms over.
+func (l *leaders) forgetTerms() {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.term = 0
 }
 
 // seen records the monitor's events, but not that an observed member leads or ceases to after another has taken over.
@@ -26,6 +40,7 @@ func (l *leaders) seen(events []history.Event) {
 				continue
 			}
 			l.term, l.unseen = max(l.term, e.Term()), false
+			l.last = claim{e.Subject, e.Term()}
 		}
 		l.record(e)
 	}
@@ -35,8 +50,12 @@ func (l *leaders) seen(events []history.Event) {
 func (l *leaders) told(member string, term uint64) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if term > l.term {
-		l.term, l.unseen = term, true
+	if term <= l.term {
+		return
+	}
+	l.term, l.unseen = term, true
+	if c := (claim{member, term}); c != l.last {
+		l.last = c
 		l.record(history.NewLeads(member, term))
 	}
 }

@@ -22,3 +22,16 @@ func TestLateNewsOfLeadersIsDropped(t *testing.T) {
 		t.Errorf("recorded %q, want %s", got, want)
 	}
 }
+
+func TestLeaderOfAnEarlierTermCountsAfterARestore(t *testing.T) {
+	var got []string
+	l := leaders{record: func(e history.Event) { got = append(got, fmt.Sprintf("%s:%d", e.Subject, e.Term())) }}
+	l.told("a", 5)
+	l.forgetTerms()
+	l.told("a", 5) // only one member had lost its data
+	l.forgetTerms()
+	l.told("b", 2)
+	if want := "a:5 b:2"; strings.Join(got, " ") != want {
+		t.Errorf("got %q, want %s", got, want)
+	}
+}

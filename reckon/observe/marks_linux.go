@@ -1,18 +1,13 @@
 package observe
 
 import (
-	"cmp"
 	"context"
 	"errors"
-	"io"
-	"os"
-	"os/exec"
 	"slices"
-	"strings"
 	"sync"
-	"syscall"
 	"time"
 
+	"github.com/reckon-bench/reckon/internal/run/faultcmd"
 	"github.com/reckon-bench/reckon/reckon/clock"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/internal/journal"
@@ -138,20 +133,16 @@ func (c Commands) run(ctx context.Context, s *Stay, start time.Duration) {
 	if err != nil {
 		return // the load has ended meanwhile
 	}
-	done := make(chan error, 1)
 	doing, stop := context.WithTimeout(ctx, c.For)
 	defer stop()
-	go func() { done <- s.shell(doing, c.Do) }()
-	select {
-	case err := <-done:
-		if err != nil {
-			s.journal.Event(history.NewMissed(number, name, "the command failed: "+err.Error()))
-		}
-		_ = clock.WaitUntil(ctx, s.journal.Clock, start+c.At+c.For)
-	case <-doing.Done(): // a command that lasts is the fault itself
-		stop()
-		<-done
+	switch err := s.shell(doing, c.Do); {
+	case err == nil:
+	case errors.Is(err, context.Cause(doing)): // it may be the fault itself
+		s.journal.Event(faultcmd.NewStillRunning(name))
+	default:
+		s.journal.Event(history.NewMissed(number, name, "the command failed: "+err.Error()))
 	}
+	_ = clock.WaitUntil(ctx, s.journal.Clock, start+c.At+c.For)
 	if c.Undo == "" { // what nobody undoes lasts until the members are back by themselves
 		for s.marks.felt(number) && clock.Rest(ctx, statusEvery) == nil {
 		}
@@ -164,7 +155,7 @@ func (c Commands) run(ctx context.Context, s *Stay, start time.Duration) {
 	undoing, end := context.WithTimeout(context.WithoutCancel(ctx), undoWithin)
 	defer end()
 	if err := s.shell(undoing, c.Undo); err != nil {
-		s.journal.Event(history.NewMissed(number, name, "what should undo it failed: "+cmp.Or(undoing.Err(), err).Error()))
+		s.journal.Event(history.NewMissed(number, name, "what should undo it failed: "+err.Error()))
 	}
 }
 
@@ -173,23 +164,3 @@ const longestName = 100
 
 // undoWithin bounds the command that undoes a fault.
 const undoWithin = 2 * time.Minute
-
-// shell runs the line, and keeps what it prints in logs/fault.log.
-func (s *Stay) shell(ctx context.Context, line string) error {
-	log, err := s.journal.Recorder.Log("fault") // a plain file, which a command may leave open
-	if err != nil {
-		return err
-	}
-	defer log.Close()
-	if _, err := io.WriteString(log, "$ "+line+"\n"); err != nil {
-		return err
-	}
-	cmd := exec.CommandContext(ctx, "/bin/sh", "-c", line)
-	cmd.Env = slices.DeleteFunc(os.Environ(), func(v string) bool { return strings.HasPrefix(v, "ETCDCTL_") })
-	// The file itself, not a pipe: what the shell leaves running in the background goes on writing to it.
-	cmd.Stdout, cmd.Stderr = log, log
-	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true} // so that what the shell started ends with it
-	cmd.Cancel = func() error { return syscall.Kill(-cmd.Process.Pid, syscall.SIGTERM) }
-	cmd.WaitDelay = 5 * time.Second
-	return cmd.Run()
-}

@@ -128,10 +128,11 @@ const (
 // sample asks every member for its status, and for its metrics where it has any, until ctx ends.
 func (s *Stay) sample(ctx context.Context) {
 	done := make(chan struct{})
-	for _, m := range s.Plan.Members {
+	for i, m := range s.Plan.Members {
 		go func() {
 			defer func() { done <- struct{}{} }()
-			ask := func() { s.ask(ctx, m) }
+			p := poll{member: m, last: s.members[i].Vitals, hasAnswered: s.members[i].Down == nil}
+			ask := func() { s.ask(ctx, &p) }
 			ask()
 			clock.Every(ctx, statusEvery, ask)
 		}()
@@ -156,7 +157,16 @@ func (s *Stay) statusPatience() time.Duration {
 	return max(s.Plan.Options.FailureTimeout/2, 2*statusEvery, 4*s.usual) // a write takes at least a round trip
 }
 
-func (s *Stay) ask(ctx context.Context, m reckon.Member) {
+// A poll is what the requests for one member's status remember.
+type poll struct {
+	member      reckon.Member
+	last        reckon.Vitals
+	hasAnswered bool
+}
+
+// ask asks the member for its status, in every phase of the run.
+func (s *Stay) ask(ctx context.Context, p *poll) {
+	m, sent := p.member, s.journal.Clock.Now()
 	sctx, cancel := context.WithTimeout(ctx, s.statusPatience())
 	defer cancel()
 	v, err := s.guest.Vitals(sctx, m, s.dial(http2))
@@ -166,14 +176,32 @@ func (s *Stay) ask(ctx context.Context, m reckon.Member) {
 	front := s.isFront(m.Name) || err == nil && s.turnsFront(m.Name, v.ID)
 	if front {
 		v.Status = leaderless(v.Status)
+	} else if err == nil && v.Commits < p.last.Commits { // it was restored, so terms may repeat
+		s.monitor.Anew()
+		s.leaders.forgetTerms()
 	}
 	events := s.monitor.Saw(s.journal.Clock.Now(), m.Name, v.Status, err)
+	s.account.detour.setStalled(m.Addr, err != nil && len(s.monitor.Answering()) > 0)
 	if front { // that a load balancer has turned to another member does not depose the first
 		events = slices.DeleteFunc(events, func(e history.Event) bool { return e.Kind == history.Leads })
 	}
 	s.leaders.seen(events)
 	if err == nil && !front {
 		s.told(v)
+	}
+	if err != nil {
+		return
+	}
+	if !p.hasAnswered && v.Quota == 0 { // before 3.6, a status has none
+		if p.last, err = s.vitals(ctx, m); err != nil {
+			return
+		}
+	}
+	v.Quota = cmp.Or(v.Quota, p.last.Quota)
+	p.last, p.hasAnswered = v, true
+	s.checkFitness(m.Name, v, sent)
+	if v.Commits > s.commits.Load() { // if two polls race, the next one corrects it
+		s.commits.Store(v.Commits)
 	}
 }
 

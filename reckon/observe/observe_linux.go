@@ -13,6 +13,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/reckon-bench/reckon/internal/run/ability"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/capture"
 	"github.com/reckon-bench/reckon/reckon/clock"
@@ -60,8 +61,13 @@ type Stay struct {
 	account   account
 	marks     marks
 	latencies latencies
-	lost      chan error // why keys went although the run went on
-	unwelcome atomic.Bool
+	budget    budget
+	commits   atomic.Uint64 // the most proposals that a member has reported
+	lost      chan error    // why keys went although the run went on
+
+	preloading atomic.Bool
+	unwelcome  atomic.Bool // the run was cut short for the cluster's sake
+	readOnly   atomic.Bool // and it must not write any more
 }
 
 // Run offers the plan's load and records what happens, until ctx ends or the load does. An error means
@@ -78,9 +84,19 @@ func (s *Stay) Run(ctx context.Context, rec reckon.Recorder, watch func(journal.
 	s.marks.journal, s.marks.silent = s.journal, s.monitor.Silent
 	s.drivers = driverpool.New(driverpool.Config{
 		Plan: s.Plan, Epoch: mono.Epoch(), Log: rec.Log,
-		Sink:         sink{conductor.Sink{Journal: s.journal, Monitor: s.monitor}, s},
-		RunInProcess: func(in io.Reader, out io.Writer) { driver.RunInProcess(in, out, s.Plan.Parts, s.dial(http2)) },
+		Sink: sink{conductor.Sink{Journal: s.journal, Monitor: s.monitor}, s},
+		RunInProcess: func(in io.Reader, out io.Writer) {
+			driver.RunInProcess(ctx, in, out, s.Plan.Parts, s.dial(http2))
+		},
 	})
+	if g, ok := s.guest.(ability.WriteLimiter); ok {
+		g.LimitWrites(s.admitWrite)
+	}
+	for _, m := range s.members {
+		if m.Down == nil {
+			s.checkFitness(m.Name, m.Vitals, 0)
+		}
+	}
 	life, stop := context.WithCancel(context.WithoutCancel(ctx))
 	var background sync.WaitGroup
 	s.journal.BeginBuild()
@@ -92,6 +108,7 @@ func (s *Stay) Run(ctx context.Context, rec reckon.Recorder, watch func(journal.
 		select {
 		case why := <-s.lost:
 			s.aborter.Fatal(why)
+			s.readRevision(context.WithoutCancel(ctx))
 		case <-life.Done():
 		}
 	})
@@ -110,12 +127,40 @@ func (s *Stay) Run(ctx context.Context, rec reckon.Recorder, watch func(journal.
 	return cmp.Or(s.journal.Err(), s.aborter.Cause(), err)
 }
 
+// interruptGrace is how long a run that was cut short waits for the cluster to settle, and then for the final reads.
+const interruptGrace = 5 * time.Second
+
+// readRevision records one more linearizable read, after the run's keys have disappeared. If its revision is lower than
+// that of earlier answers, the cluster has lost data, and no lease has expired.
+func (s *Stay) readRevision(ctx context.Context) {
+	ctx, cancel := context.WithTimeout(ctx, s.Patience)
+	defer cancel()
+	client, err := s.guest.Dial(ctx, s.Plan.Members, s.dial(http2))
+	if err != nil {
+		return // the run stays inconclusive
+	}
+	defer client.Close()
+	const unusedKey = "reckon/revision"
+	now := s.journal.Clock.Now()
+	read := client.Do(ctx, reckon.Op{
+		Stage: history.Final, Kind: history.Read, Client: s.narrator(), Due: now, Call: now,
+		Process: plan.AtOnce, // above those of the final reads
+		// A transaction with a condition is linearizable even with --reads serializable.
+		Txn: &history.Txn{
+			If:   []history.Compare{{Key: unusedKey, What: history.VersionOf, Is: "="}},
+			Then: []history.Action{{Do: history.Get, Key: unusedKey}},
+		},
+	})
+	read.Return = s.journal.Clock.Now()
+	s.journal.Op(read)
+}
+
 // steps returns those that are special to a cluster of others.
 func (s *Stay) steps() *conductor.Run {
 	return &conductor.Run{
 		Plan: s.Plan, Journal: s.journal, Aborter: s.aborter, Drivers: s.drivers,
 		Before: []func(context.Context) error{s.ready, s.preload}, During: s.watch,
-		MustStopRequests: s.unwelcome.Load, Settled: s.settled, Monitor: s.monitor,
+		MustStopRequests: s.unwelcome.Load, Grace: interruptGrace, Settled: s.settled, Monitor: s.monitor,
 		Reads: func() finals.Config {
 			return finals.Config{Without: s.absent, Dial: func(string) reckon.Dial { return s.dial(http2) }}
 		},
@@ -155,7 +200,15 @@ func (s *Stay) preload(ctx context.Context) error {
 	if err := s.account.begin(ctx, s); err != nil {
 		return err
 	}
-	return s.drivers.Preload(ctx)
+	s.preloading.Store(true)
+	defer s.preloading.Store(false)
+	guarding, stop := context.WithCancel(ctx)
+	var guard sync.WaitGroup
+	guard.Go(func() { s.guard(guarding, "a lower --max-key or --payload-size", nil) })
+	err := s.drivers.Preload(ctx)
+	stop()
+	guard.Wait()
+	return cmp.Or(ctx.Err(), err)
 }
 
 // watch looks after the cluster while people, or the commands that they gave, make faults.
@@ -163,7 +216,7 @@ func (s *Stay) watch(ctx context.Context, start, end time.Duration) conductor.Af
 	close(s.marks.begun)
 	loading, stop := context.WithCancel(ctx)
 	var meanwhile sync.WaitGroup
-	meanwhile.Go(func() { s.guard(loading, start) })
+	meanwhile.Go(func() { s.guardLoad(loading, start) })
 	meanwhile.Go(func() { s.Fault.run(loading, s, start) })
 	_ = clock.WaitUntil(loading, s.journal.Clock, end) // its error is that of ctx
 	stop()
@@ -181,7 +234,16 @@ func (s *Stay) watch(ctx context.Context, start, end time.Duration) conductor.Af
 // for a while.
 func (s *Stay) settled(ctx context.Context) (history.Event, error) {
 	begun := s.journal.Clock.Now()
-	if missing := s.await(ctx, func(v clusterstate.View) error { return v.Settled(s.journal.Clock.Now(), begun) }); missing != nil {
+	missing := s.await(ctx, func(v clusterstate.View) error {
+		if s.unwelcome.Load() { // ctx does not end if the run had been interrupted before
+			return nil
+		}
+		return v.Settled(s.journal.Clock.Now(), begun)
+	})
+	if s.unwelcome.Load() {
+		missing = context.Canceled
+	}
+	if missing != nil {
 		return history.Event{}, missing
 	}
 	s.absent = s.monitor.Absentees()

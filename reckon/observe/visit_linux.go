@@ -26,6 +26,9 @@ func Visit(ctx context.Context, c Config) (*Stay, error) {
 	if err := s.meet(ctx); err != nil {
 		return nil, err
 	}
+	if err := s.checkPreloadFits(); err != nil {
+		return nil, err
+	}
 	ctx, cancel := context.WithTimeout(ctx, 2*s.Patience)
 	defer cancel()
 	usual, err := g.Visit(ctx, c.Plan.Members, s.dial(http2))

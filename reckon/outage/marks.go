@@ -6,12 +6,12 @@ import (
 	"slices"
 	"time"
 
+	"github.com/reckon-bench/reckon/internal/run/span"
 	"github.com/reckon-bench/reckon/reckon/stats"
 )
 
-// minOutage is the shortest floor. It is also how long the count must stay below its last peak for a stretch to end,
-// because a shorter period of service is too short to get anything done.
-const minOutage = 500 * time.Millisecond
+// minOutage is the shortest floor. It is also how long the count must stay below its last peak for a stretch to end.
+const minOutage = span.MinOutageMillis * time.Millisecond
 
 // connectGrace is how long clients may take to get their first answer, before any fault.
 const connectGrace = time.Second

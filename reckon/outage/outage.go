@@ -217,7 +217,7 @@ func (l *Load) Add(o *history.Op) {
 	if o.Via != "" {
 		// An operation under a lock takes several requests, and only the last need have gone to this member.
 		opsFor(l.members, o.Via).byKind[classOf(o).kind()].add(requestOf(o), o.Lock != "")
-	} else if !gotAnswer(o) {
+	} else if !o.Answered() {
 		unsent := o.Kind == history.Write && o.Outcome == history.Failed
 		f := failure{due: o.Due + o.Waited, end: o.Return, lost: true, unsent: unsent}
 		l.unnamed.failures = append(l.unnamed.failures, f)
@@ -226,7 +226,7 @@ func (l *Load) Add(o *history.Op) {
 
 // requestOf returns the operation without its member. Waiting for other clients is not the store's time.
 func requestOf(o *history.Op) request {
-	return request{due: o.Due + o.Waited, end: o.Return, member: unknownMember, class: classOf(o), lost: !gotAnswer(o)}
+	return request{due: o.Due + o.Waited, end: o.Return, member: unknownMember, class: classOf(o), lost: !o.Answered()}
 }
 
 // memberNumber returns the number of the operation's member. Members are numbered from 0 as they first occur.
@@ -242,13 +242,9 @@ func (l *Load) memberNumber(o *history.Op) int32 {
 	return number
 }
 
-// gotAnswer reports whether the store served the operation. A refusal because a lease is gone counts, since it also
-// takes a leader.
-func gotAnswer(o *history.Op) bool { return o.Outcome == history.OK || o.NoLease() }
-
 // timedOutOnLock reports whether the operation failed after it spent four fifths of its time waiting for another
 // client's lock. Such a failure says nothing about the store.
-func timedOutOnLock(o *history.Op) bool { return !gotAnswer(o) && 5*o.Waited > 4*(o.Return-o.Due) }
+func timedOutOnLock(o *history.Op) bool { return !o.Answered() && 5*o.Waited > 4*(o.Return-o.Due) }
 
 // withoutLockWait removes the wait for a lock from an operation that stalled before that wait, for longer than after
 // it. The stall then counts when it happened, not when the operation left the lock's queue. Other operations are

@@ -26,6 +26,9 @@ func (p *Plan) Checks() (all []reckon.Check) {
 			if c.Name == "revisions" || c.Name == "lease" {
 				c = p.withLocalReads(c)
 			}
+			if c.Name == "durable" && p.Observed {
+				c = withoutReusedRevisions(c)
+			}
 			if len(p.Workloads) > 1 && !c.Whole {
 				c.Name = w.Name + " " + c.Name
 			}

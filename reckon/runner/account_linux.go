@@ -33,12 +33,12 @@ type changeCollector struct {
 // changePollInterval is how often members are asked for changes: etcd keeps them for a second at least.
 const changePollInterval = 200 * time.Millisecond
 
-// followChanges collects changes during the load if members compact. It polls each member separately, so that a dead
-// one delays no other.
-func (r *run) followChanges() {
+// followChanges collects changes in the background if members compact. It must precede the first write, which may be a
+// worker's. It polls each member separately, so that a dead one delays no other.
+func (r *run) followChanges(context.Context) error {
 	f := r.plan.Can().Forgetter
 	if f == nil || !r.plan.Forgets() {
-		return
+		return nil
 	}
 	ctx, stop := context.WithCancel(r.backgroundCtx)
 	r.collector.stop = stop
@@ -52,6 +52,7 @@ func (r *run) followChanges() {
 			})
 		})
 	}
+	return nil
 }
 
 // catchUpWith records the member's changes that are not recorded yet.

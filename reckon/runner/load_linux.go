@@ -30,6 +30,9 @@ func (s *Session) Load(ctx context.Context, p *plan.Plan) error {
 	if err := r.drivers.Ready(readyCtx); err != nil {
 		return err
 	}
+	if err := r.followChanges(ctx); err != nil {
+		return err
+	}
 	if err := r.preload(ctx); err != nil {
 		return fmt.Errorf("write what the load needs: %w", err)
 	}

@@ -104,7 +104,7 @@ func (r *run) newConductor() *conductor.Run {
 		Plan: r.plan, Journal: r.journal, Aborter: r.aborter, Drivers: r.drivers, Monitor: r.monitor,
 		Before: []func(context.Context) error{
 			r.build, r.probeLinks, r.extension.prepare, r.start, r.awaitReady,
-			r.preferLeader, r.launchWorkers, r.preload, r.moveLeader,
+			r.preferLeader, r.followChanges, r.launchWorkers, r.preload, r.moveLeader,
 		},
 		During: r.injectFaults, Healed: r.recordLinks, Settled: r.awaitSettled, Finish: r.finishWorkers,
 		Reads:   func() finals.Config { return finals.Config{Dial: r.dial} },
@@ -180,8 +180,13 @@ func newRun(ctx context.Context, p *plan.Plan, rec reckon.Recorder, watch func(P
 		r.journal.Leaderless()
 	}
 	r.aborter.Journal = r.journal
+	dataDirs := p.Options.NodeDirList()
+	if dir, ok := rec.(directoryRecorder); ok && dataDirs == nil {
+		dataDirs = []string{dir.Path()}
+	}
 	r.bed = testbed.New(ctx, testbed.Config{
 		Plan: p, Clock: mono, Packets: &packets, Event: r.journal.Event, Fatal: r.aborter.Fatal, Log: rec.Log,
+		DataDirs: dataDirs,
 	})
 	r.monitor = clusterstate.NewMonitor(reckon.ServingOf(p.System), p.Options.FailureTimeout)
 	r.drivers = driverpool.New(driverpool.Config{
@@ -288,7 +293,6 @@ func (r *run) preload(ctx context.Context) error {
 	r.journal.Phase("preload")
 	keys, _ := r.plan.PreloadSize()
 	defer r.journal.ReportOps("preload", keys, "keys written")()
-	r.followChanges()
 	return blameMTU(r.plan.Links, r.drivers.Preload(ctx))
 }
 

@@ -61,6 +61,7 @@ func (r *run) beginAnswers() error {
 		return fmt.Errorf("record the workers' answers: %w", err)
 	}
 	r.workers.answers = answers.NewRecorder(file)
+	r.journal.Answers = r.workers.answers
 	return nil
 }
 

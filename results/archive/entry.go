@@ -49,7 +49,7 @@ func runOf(r Record) *Run {
 	for _, m := range measures {
 		v, _ := r.Value(m)
 		run.Values = append(run.Values, v)
-		if r.isRedefined(m) {
+		if r.IsRedefined(m) {
 			run.Redefined = append(run.Redefined, m.Name)
 		}
 	}

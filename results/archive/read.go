@@ -69,10 +69,19 @@ type Summary struct {
 // Value returns the run's number, as measure.Measure.Of does.
 func (r *Record) Value(m measure.Measure) (v float64, few int) { return m.Of(r.Summary.Outcome) }
 
-// isRedefined reports whether today's definitions may give another value of the measure than the record has.
-func (r *Record) isRedefined(m measure.Measure) bool {
+// IsRedefined reports whether today's definitions may give another value of the measure than the record has.
+func (r *Record) IsRedefined(m measure.Measure) bool {
+	if errors.Is(r.Outdated, errShortStall) { // all other numbers were recomputed
+		return m.Name == measure.Stall
+	}
 	return r.Outdated != nil && !m.UnchangedSince(r.Summary.Definitions, r.Summary.Outcome)
 }
+
+// lastWithShortStalls is the last version of the definitions in which any report of a worker ended a stall. A record
+// has only the stall that its release measured, so recomputing does not correct it.
+const lastWithShortStalls = 13
+
+var errShortStall = errors.New("its record may have only a part of the workers' stall")
 
 // Read reads a run. Numbers by other definitions are computed anew from its operations, where it still has them, and
 // the verdict stays that of the time.
@@ -100,13 +109,26 @@ func Read(dir string) (r Record, err error) {
 	}
 	r.Summary.Links.Backend = s.Links.Backend
 	if err == nil && s.Definitions != results.DefinitionsVersion {
-		s, r.Outdated = summary.Again(d) // if it fails, it returns the stored summary
-		measure.Record(&s, r.Summary.Thresholds)
-		r.markShortStall(s.Kibishii)
+		s = r.recompute(d, s)
 	}
 	r.Summary.Outcome = measure.From(s)
 	r.Summary.Findings = s.Findings
 	return r, err
+}
+
+// recompute returns the summary by today's definitions. It sets Outdated if that, or a part of it, is impossible.
+func (r *Record) recompute(dir *results.Dir, stored results.Summary) (s results.Summary) {
+	s, r.Outdated = summary.Again(dir) // if it fails, it returns the stored summary
+	measure.Record(&s, stored.Thresholds)
+	if stored.Findings.Starved() && !s.Findings.Starved() { // gates have set the run aside before
+		s.Findings.Doubts = append(s.Findings.Doubts, results.DoubtStarved)
+	}
+	stall, _ := measure.Find(measure.Stall)
+	hasOldStall := r.Outdated == nil && stored.Definitions <= lastWithShortStalls
+	if hasOldStall && !stall.UnchangedSince(lastWithShortStalls, measure.From(s)) {
+		r.Outdated = errShortStall
+	}
+	return s
 }
 
 // whyNoSummary returns the possible reasons why the run in dir has no summary.

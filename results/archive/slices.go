@@ -20,7 +20,7 @@ func (r *Run) addSliced(from Record, m measure.Measure) {
 	sliced := map[string]float64{m.Name: v}
 	maps.Copy(sliced, r.Sliced)
 	r.Sliced = sliced
-	if from.isRedefined(m) {
+	if from.IsRedefined(m) {
 		r.Redefined = append(slices.Clip(r.Redefined), m.Name)
 	}
 }

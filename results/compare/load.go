@@ -54,6 +54,7 @@ type Run struct {
 	// redefined is nil unless the outcome is by other definitions. It names the measures that the run lacks for that.
 	redefined   map[string]bool
 	definitions int
+	outdated    error // as in archive.Record
 	// limit is within how many milliseconds an operation was good; 0 where none was offered.
 	limit float64
 	// offered is its load.
@@ -172,6 +173,7 @@ func runOf(dir string, from archive.Record, err error) (r Run, why string) {
 	r.outcome, r.definitions = new(out.Outcome), out.Definitions
 	if from.Outdated != nil {
 		r.redefined = map[string]bool{}
+		r.outdated = from.Outdated
 	}
 	r.setValues(measures...)
 	return r, ""

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/reckon-bench/reckon/results/archive"
 	"github.com/reckon-bench/reckon/results/measure"
 )
 
@@ -15,7 +16,14 @@ func (r *Run) lacksRedefined(m measure.Measure) bool {
 	if r.redefined == nil {
 		return false
 	}
-	return r.redefined[m.Name] || r.redefined[m.Whole().Name] || !m.UnchangedSince(r.definitions, *r.outcome)
+	return r.redefined[m.Name] || r.redefined[m.Whole().Name] || r.isRedefined(m)
+}
+
+// isRedefined applies the archive's rule for old values to the run's own outcome.
+func (r *Run) isRedefined(m measure.Measure) bool {
+	stored := archive.Summary{Definitions: r.definitions, Outcome: *r.outcome}
+	record := archive.Record{Outdated: r.outdated, Summary: stored}
+	return record.IsRedefined(m)
 }
 
 // dropRedefinedTogether removes a measure from all outdated runs of a plan if one of them lacks it. The runs that a new
@@ -32,7 +40,7 @@ func dropRedefinedTogether(runs []Run) {
 			byPlan[plan] = map[string]bool{}
 		}
 		for _, m := range measures {
-			if !m.UnchangedSince(r.definitions, *r.outcome) {
+			if r.isRedefined(m) {
 				byPlan[plan][m.Name] = true
 			}
 		}

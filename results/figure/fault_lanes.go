@@ -19,11 +19,14 @@ import (
 	"github.com/reckon-bench/reckon/results/summary"
 )
 
-// Bars that overlap get rows of their own, up to these limits. Further ones are drawn over earlier ones.
+// A lane takes up to this many rows to make room for labels. Only bars that overlap get further rows.
 const (
-	maxFaultRows  = 4
-	maxOutageRows = 2
+	faultLabelRows  = 4
+	outageLabelRows = 2
 )
+
+// maxBarRows bounds the rows of a lane. The bars that do not fit are counted in one more row.
+const maxBarRows = 10
 
 // axisWidth is about the length of the time axis on a page.
 const axisWidth = vg.Length(440)
@@ -44,16 +47,17 @@ type intervalRow struct {
 
 const faultLane = "faults"
 
-// faultPanel has a lane each for the faults, the outages that clients saw, and the crashes of nodes.
+// faultPanel has a lane each for the faults, the outages that clients saw, the crashes of nodes, and the disturbances
+// of the machine.
 func (v *view) faultPanel() *canvas.Panel {
 	var (
 		names []string
 		rows  intervalRows
 		read  []canvas.Readout
 	)
-	add := func(name string, bars []interval, maxRows int, fill, ink color.Color) {
+	add := func(name string, bars []interval, labelRows int, fill, ink color.Color) {
 		first := len(rows)
-		for _, row := range packRows(bars, v.end, maxRows) {
+		for _, row := range packRows(bars, v.end, labelRows) {
 			heading := unlabelledRepeats(row, v.end)
 			if heading != "" && name == faultLane {
 				rows = append(rows, intervalRow{canvas.White, canvas.Black, []interval{{0, v.end, []string{heading}}}})
@@ -73,9 +77,10 @@ func (v *view) faultPanel() *canvas.Panel {
 	if v.s.Warmup > 0 {
 		add("load", []interval{{0, v.s.Warmup, []string{"warm-up"}}}, 1, warmupShade, canvas.Black)
 	}
-	add(faultLane, v.faultIntervals(), maxFaultRows, canvas.Grey, canvas.White)
-	add("outages", outageIntervals(v.s), maxOutageRows, canvas.Vermilion, canvas.OnPale)
+	add(faultLane, v.faultIntervals(), faultLabelRows, canvas.Grey, canvas.White)
+	add("outages", outageIntervals(v.s), outageLabelRows, canvas.Vermilion, canvas.OnPale)
 	add("crashes", v.crashIntervals(), 1, canvas.Red, canvas.White)
+	add("machine", disturbanceIntervals(v.s), 1, canvas.Pale(canvas.Blue), canvas.Black)
 	if len(rows) == 0 {
 		return nil
 	}
@@ -124,6 +129,24 @@ func (v *view) crashIntervals() []interval {
 	return []interval{{slices.Min(times), slices.Max(times), []string{label, "crash"}}}
 }
 
+// disturbanceLabels name the causes of disturbances, the most detailed first.
+var disturbanceLabels = map[results.DisturbanceCause][]string{
+	results.DisturbedByCPU:        {"other work took the CPU", "CPU"},
+	results.DisturbedByDisk:       {"a disk was busy", "disk"},
+	results.DisturbedByStandstill: {"stood still"},
+}
+
+func disturbanceIntervals(s results.Summary) (bars []interval) {
+	for _, d := range s.Disturbances {
+		labels := disturbanceLabels[d.Cause]
+		if labels == nil { // of a later release
+			labels = []string{"disturbed"}
+		}
+		bars = append(bars, interval{d.Span[0], d.Span[1], labels})
+	}
+	return bars
+}
+
 // outageIntervals returns the outages of clients. The lanes of the nodes show those of single nodes.
 func outageIntervals(s results.Summary) (bars []interval) {
 	for _, d := range s.Findings.Outages {
@@ -148,8 +171,9 @@ func outageLength(ms float64, lasted bool) string {
 }
 
 // packRows puts each bar into the first row in which it covers no other bar or label. Repetitions of a fault stay in
-// one row and need no label each. If all maxRows rows are taken, a bar goes to the one whose last bar ends first.
-func packRows(bars []interval, axisEnd float64, maxRows int) (rows [][]interval) {
+// one row and need no label each. If labelRows rows are taken, a bar may take the room of a label. It never covers
+// another bar.
+func packRows(bars []interval, axisEnd float64, labelRows int) (rows [][]interval) {
 	last := func(row []interval) interval { return row[len(row)-1] }
 	labelEnd := func(b interval) float64 {
 		width := canvas.TextStyle(canvas.Black).Width(b.shortestLabel()) + 2*labelPadding
@@ -159,6 +183,7 @@ func packRows(bars []interval, axisEnd float64, maxRows int) (rows [][]interval)
 		return b.to
 	}
 	byStart := func(a, b interval) int { return cmp.Compare(a.from, b.from) }
+	var rest []interval
 	for _, b := range slices.SortedStableFunc(slices.Values(bars), byStart) {
 		i := slices.IndexFunc(rows, func(row []interval) bool {
 			return last(row).shortestLabel() == b.shortestLabel() && last(row).to <= b.from
@@ -166,20 +191,40 @@ func packRows(bars []interval, axisEnd float64, maxRows int) (rows [][]interval)
 		if i < 0 {
 			i = slices.IndexFunc(rows, func(row []interval) bool { return labelEnd(last(row)) <= b.from })
 		}
-		if i < 0 && len(rows) < maxRows {
-			i, rows = len(rows), append(rows, nil)
-		}
-		if i < 0 {
-			i = 0
+		if i < 0 && len(rows) >= labelRows {
 			for k, row := range rows {
-				if last(row).to < last(rows[i]).to {
+				if last(row).to <= b.from && (i < 0 || last(row).to < last(rows[i]).to) {
 					i = k
 				}
 			}
 		}
-		rows[i] = append(rows[i], b)
+		switch {
+		case i >= 0:
+			rows[i] = append(rows[i], b)
+		case len(rows) < maxBarRows:
+			rows = append(rows, []interval{b})
+		default:
+			rest = append(rest, b)
+		}
+	}
+	if len(rest) > 0 {
+		rows = append(rows, countOverlapping(rest))
 	}
 	return rows
+}
+
+// countOverlapping joins the sorted bars that overlap, and labels each group with its size: "3 more".
+func countOverlapping(bars []interval) (row []interval) {
+	n := 0
+	for _, b := range bars {
+		if len(row) == 0 || row[len(row)-1].to <= b.from {
+			row, n = append(row, b), 0
+		}
+		n++
+		group := &row[len(row)-1]
+		group.to, group.labels = max(group.to, b.to), []string{amount.Count(n) + " more"}
+	}
+	return row
 }
 
 // narrowAxisWidth is about the length of the time axis in a column of a paper.

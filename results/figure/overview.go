@@ -77,6 +77,9 @@ func (v *view) overviewCaption() string {
 	if len(v.changes) > 0 {
 		caption += " A dotted line marks a new leader."
 	}
+	if len(v.s.Disturbances) > 0 {
+		caption += " The lane “machine” shows when something outside the run disturbed it."
+	}
 	if v.s.Ops.Offered > 0 {
 		caption += " Each operation is drawn at the time it was due." + v.quantilesCaption()
 	}

@@ -1,6 +1,7 @@
 package figure
 
 import (
+	"fmt"
 	"math"
 	"math/rand/v2"
 	"slices"
@@ -45,6 +46,22 @@ func TestOverviewHasOneTimeAxis(t *testing.T) {
 		if n := strings.Count(svg, ">"+text+"</text>"); n == 0 || (n > 1 && text != "dead") {
 			t.Errorf("%q is there %d times", text, n)
 		}
+	}
+}
+
+func TestOverviewShowsDisturbancesOnItsTimeAxis(t *testing.T) {
+	v := viewOf(killedLeader.Run())
+	const label = ">other work took the CPU</text>"
+	if svg := string(v.overview().SVG(canvas.Page)); strings.Contains(svg, ">machine</text>") {
+		t.Error("an undisturbed run has the lane of the machine")
+	}
+	v.s.Disturbances = []results.Disturbance{{Cause: results.DisturbedByCPU, Span: [2]float64{11.9, 17.7}}}
+	svg := string(v.overview().SVG(canvas.Page))
+	if !strings.Contains(svg, ">machine</text>") || !strings.Contains(svg, label) {
+		t.Errorf("the overview lacks the lane of the machine, or %s", label)
+	}
+	if bars := disturbanceIntervals(v.s); len(bars) != 1 || bars[0].from != 11.9 || bars[0].to != 17.7 {
+		t.Errorf("got the bars %v, want one from 11.9 to 17.7 s", bars)
 	}
 }
 
@@ -95,20 +112,28 @@ func TestOverviewShowsDamagedPasses(t *testing.T) {
 	}
 }
 
-// No bar is lost, and none covers another while there are rows left.
+// Every bar is drawn or counted, and none covers another.
 func TestPackRows(t *testing.T) {
 	rng := rand.New(rand.NewPCG(1, 2))
 	names := []string{"leader", "pause", "intermittent-partial"}
 	for range 200 {
-		bars := make([]interval, rng.IntN(20))
+		bars := make([]interval, rng.IntN(120))
 		for i := range bars {
 			from := 30 * rng.Float64()
 			bars[i] = interval{from, from + 5*rng.Float64(), []string{names[rng.IntN(len(names))]}}
 		}
-		if rows := packRows(bars, 30, 2); len(rows) > 2 || len(slices.Concat(rows...)) != len(bars) {
-			t.Fatalf("%v in at most 2 rows: %v", bars, rows)
+		rows, shown := packRows(bars, 30, 2), 0
+		for _, b := range slices.Concat(rows...) {
+			var n int
+			if _, err := fmt.Sscanf(b.labels[0], "%d more", &n); err != nil {
+				n = 1
+			}
+			shown += n
 		}
-		for _, row := range packRows(bars, 30, len(bars)) {
+		if len(rows) > maxBarRows+1 || shown != len(bars) {
+			t.Fatalf("got %d of %d bars in %d rows: %v", shown, len(bars), len(rows), rows)
+		}
+		for _, row := range rows {
 			for i := 1; i < len(row); i++ {
 				if row[i].from < row[i-1].to {
 					t.Fatalf("%v covers %v", row[i], row[i-1])

@@ -14,7 +14,7 @@ import (
 // answerChecks returns the checks of what the store told its clients other than the load. It leaves out those that do
 // not apply to the record.
 func (r *record) answerChecks() (all []check.Result) {
-	if result, violated := answers.CheckCollection(r.history.Events); violated {
+	if result, violated := answers.CheckCollection(r.History.Events); violated {
 		all = append(all, result)
 	}
 	if result, applies := r.checkWorkerAnswers(); applies {
@@ -25,11 +25,11 @@ func (r *record) answerChecks() (all []check.Result) {
 
 // checkWorkerAnswers reads the record from its files, so it works in the same way if that does not fit in memory.
 func (r *record) checkWorkerAnswers() (result check.Result, applies bool) {
-	path := r.dir.Path(answers.File)
+	path := r.Dir.Path(answers.File)
 	if _, err := os.Stat(path); errors.Is(err, fs.ErrNotExist) {
 		return result, false
 	}
-	files, err := recording.Open(r.dir)
+	files, err := recording.Open(r.Dir)
 	if err != nil {
 		return check.Result{Name: answers.CheckName, Detail: "not decided: " + err.Error()}, true
 	}
@@ -41,5 +41,5 @@ func (r *record) checkWorkerAnswers() (result check.Result, applies bool) {
 		defer f.Close()
 		return answers.Each(f, do)
 	}
-	return answers.Check(answers.Input{Recording: files, Answers: each, OneClock: r.plan.OneClock()})
+	return answers.Check(answers.Input{Recording: files, Answers: each, OneClock: r.Plan.OneClock()})
 }

@@ -24,10 +24,9 @@ func summariseDir(t *testing.T, dir *results.Dir, edit func(*history.History)) r
 		t.Fatal(err)
 	}
 	if edit != nil {
-		edit(r.history)
+		edit(r.History)
 	}
-	s, _ := r.summarise(r.withRecordChecks(slices.Collect(planResults(t.Context(), r.plan, r.history))))
-	applyThresholds(&s, nil)
+	s, _ := r.summarise(r.withRecordChecks(slices.Collect(planResults(t.Context(), r.Plan, r.History))), nil)
 	return s
 }
 
@@ -64,20 +63,31 @@ func TestWrongAnswersToWorkersAndToReckon(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if streamed, _ := r.summarise(r.withRecordChecks(checks)); streamed.Verdict != s.Verdict {
+		if streamed, _ := r.summarise(r.withRecordChecks(checks), nil); streamed.Verdict != s.Verdict {
 			t.Errorf("%s, streamed: got %s, want %s", name, streamed.Verdict, s.Verdict)
 		}
 	}
 }
 
-func TestAStalledWatchOnAStarvedMachineIsInconclusive(t *testing.T) {
-	s := summariseDir(t, copied(t, bugRecords+"history-watch-stalls"), func(h *history.History) {
-		load, _ := h.PhaseStart("load")
-		noise := history.NewNoise(map[string]float64{"busy_pct": 100, "psi_cpu_pct": 96, "other_cpu_pct": 91})
-		h.Events = append(h.Events, noise.When(load+time.Second))
-	})
-	if s.Verdict != results.StatusHarness || !s.TooBusy || len(s.StoreFindings) > 0 {
-		t.Errorf("got %s, with the findings %q; want inconclusive", s.Answer, s.StoreFindings)
+// The watch is silent from about 3 to 33 s after the start of the load.
+func TestAStalledWatchIsInconclusiveOnlyIfADisturbanceCoversTheStall(t *testing.T) {
+	for _, tc := range []struct {
+		name, noise string
+		from, to    float64
+		want        results.Status
+	}{
+		{"the whole run", starvedNoise, -99, 99, results.StatusHarness},
+		{"only the stall", otherWrites, 5, 99, results.StatusHarness},
+		{"only the load", starvedNoise, -99, 5, results.StatusUnknown},
+		{"a part of the stall", starvedNoise, 20, 99, results.StatusUnknown},
+		{"unknown writes", diskNoise, -99, 99, results.StatusUnknown},
+	} {
+		dir := copied(t, bugRecords+"history-watch-stalls")
+		replaceNoise(t, dir, tc.noise, tc.from, tc.to)
+		s, excused := summariseDir(t, dir, nil), tc.want == results.StatusHarness
+		if s.Verdict != tc.want || s.TooBusy != excused || (len(s.StoreFindings) == 0) != excused {
+			t.Errorf("%s: got %s, with the findings %q; want %s", tc.name, s.Answer, s.StoreFindings, tc.want)
+		}
 	}
 }
 

@@ -33,21 +33,20 @@ const CheckTime = 5 * time.Minute
 // Garbage is the argument for heap.Pace in a process that judges a run.
 const Garbage = 64 << 20
 
-// A message is one output of the checking process. The process sends each verdict as it is reached, and then the
-// summary. After it has received the thresholds, it reports that it has written the summary and the report.
+// A message is one output of the checking process. The process sends each verdict as it is reached, and then a draft of
+// the summary. After it has received the thresholds' results, it writes the run's files and sends the final summary.
 type message struct {
 	Check      *check.Result    `json:"check,omitempty"`
-	Summary    *results.Summary `json:"summary,omitempty"`
-	Drawn      bool             `json:"drawn,omitempty"`
+	Draft      *results.Summary `json:"draft,omitempty"`
+	Final      *results.Summary `json:"final,omitempty"`
 	NotWritten string           `json:"not_written,omitempty"` // why
 }
 
 // A checkerOutput is what the checking process reported about a run.
 type checkerOutput struct {
-	checks  map[string]check.Result // by name
-	summary *results.Summary        // with its thresholds; nil if the process ended before that
-	last    message                 // the final message, if summary is not nil
-	why     string                  // why the process ended, if it ended early
+	checks map[string]check.Result // by name
+	last   message                 // the final message; zero if the process ended before that
+	why    string                  // why the process ended, if it ended early
 	// outOfMemory is set if it exceeded its memory limit.
 	outOfMemory bool
 }
@@ -69,7 +68,10 @@ func runChecker(dir *results.Dir, hold []Hold) checkerOutput {
 		defer close(readDone)
 		output.readMessages(json.NewDecoder(messages), func(s *results.Summary) {
 			close(checked)
-			held := applyThresholds(s, hold)
+			var held []check.Result // null tells the process to judge the stored thresholds
+			if len(hold) > 0 {
+				held = append([]check.Result{}, joinHolds(hold)(*s)...)
+			}
 			_ = json.NewEncoder(stdin).Encode(held) // it may have ended by now
 		})
 		_, _ = io.Copy(io.Discard, messages)
@@ -91,7 +93,7 @@ func runChecker(dir *results.Dir, hold []Hold) checkerOutput {
 }
 
 // readMessages reads the messages of the checking process until its output ends or is cut off.
-func (o *checkerOutput) readMessages(dec *json.Decoder, onSummary func(*results.Summary)) {
+func (o *checkerOutput) readMessages(dec *json.Decoder, onDraft func(*results.Summary)) {
 	for {
 		var m message
 		if dec.Decode(&m) != nil {
@@ -100,9 +102,8 @@ func (o *checkerOutput) readMessages(dec *json.Decoder, onSummary func(*results.
 		switch {
 		case m.Check != nil:
 			o.checks[m.Check.Name] = *m.Check
-		case m.Summary != nil:
-			o.summary = m.Summary
-			onSummary(o.summary)
+		case m.Draft != nil:
+			onDraft(m.Draft)
 		default:
 			o.last = m
 		}
@@ -129,12 +130,14 @@ func (o *checkerOutput) verdicts(p *plan.Plan) (all []check.Result) {
 // Main is the checking process: it judges the directory that is its argument, or follows a run that is
 // being recorded there.
 func Main() {
-	var err error
 	if len(os.Args) > 2 && os.Args[2] == followArg {
-		err = follow(context.Background(), os.Args[1], os.Stdout)
+		exitOnError(follow(context.Background(), os.Args[1], os.Stdout))
 	} else {
-		err = judge(os.Args[1], os.Stdin, os.Stdout)
+		exitOnError(judge(os.Args[1], os.Stdin, os.Stdout))
 	}
+}
+
+func exitOnError(err error) {
 	if err != nil {
 		fmt.Fprintln(os.Stderr, err)
 		os.Exit(1)
@@ -157,22 +160,22 @@ func judge(path string, in io.Reader, out io.Writer) error {
 	ctx, cancel := context.WithTimeout(context.Background(), checkTimeout(dir))
 	defer cancel()
 	var checks []check.Result
-	for c := range planResults(ctx, r.plan, r.history) {
+	for c := range planResults(ctx, r.Plan, r.History) {
 		if err := enc.Encode(message{Check: &c}); err != nil {
 			return err
 		}
 		checks = append(checks, c)
 	}
-	s, info := r.summarise(r.withRecordChecks(checks))
-	if err := enc.Encode(message{Summary: &s}); err != nil {
-		return err
+	askCaller := func(s results.Summary) (held []check.Result) {
+		exitOnError(enc.Encode(message{Draft: &s}))
+		exitOnError(json.NewDecoder(in).Decode(&held))
+		if held == nil {
+			return r.HoldAgain(r.Stored.Thresholds)(s)
+		}
+		return held
 	}
-	var held []check.Result
-	if err := json.NewDecoder(in).Decode(&held); err != nil {
-		return err
-	}
-	applyThresholds(&s, []Hold{func(results.Summary) []check.Result { return held }})
-	end := message{Drawn: true}
+	s, info := r.summarise(r.withRecordChecks(checks), askCaller)
+	end := message{Final: &s}
 	if err := r.draw(s, info); err != nil {
 		end.NotWritten = err.Error()
 	}

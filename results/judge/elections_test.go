@@ -15,7 +15,7 @@ func TestElectionsOutliveTheLogs(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	stored, _ := r.summarise(nil)
+	stored, _ := r.summarise(nil, nil)
 	stored.Elections = []results.Election{{Leader: "n1", Detection: 1000}}
 	older := stored
 	older.Definitions--
@@ -28,7 +28,10 @@ func TestElectionsOutliveTheLogs(t *testing.T) {
 		if err := dir.WriteSummary(tc.stored); err != nil {
 			t.Fatal(err)
 		}
-		if got, _ := r.summarise(nil); !slices.Equal(got.Elections, tc.want) {
+		if r, err = readRecord(dir); err != nil {
+			t.Fatal(err)
+		}
+		if got, _ := r.summarise(nil, nil); !slices.Equal(got.Elections, tc.want) {
 			t.Errorf("case %d: got %v, want %v", i, got.Elections, tc.want)
 		}
 	}

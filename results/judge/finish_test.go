@@ -27,10 +27,10 @@ func TestChildAndCallerWriteTheSameSummary(t *testing.T) {
 		t.Fatal(err)
 	}
 	output := runChecker(dir, hold)
-	if !output.last.Drawn {
+	if output.last.Final == nil {
 		t.Fatalf("the checking process ended early: %s", output.why)
 	}
-	if got := output.summary.Findings.Doubts; !slices.Contains(got, results.DoubtPartOutage) {
+	if got := output.last.Final.Findings.Doubts; !slices.Contains(got, results.DoubtPartOutage) {
 		t.Errorf("got the warnings %q, want %q", got, results.DoubtPartOutage)
 	}
 	ofChild := readAny(t, dir.Path(results.SummaryFile))

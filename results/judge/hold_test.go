@@ -3,9 +3,16 @@ package judge
 import (
 	"testing"
 
+	"github.com/reckon-bench/reckon/internal/result/recorded"
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/results"
+	"github.com/reckon-bench/reckon/results/summary"
 )
+
+// applyThresholds judges a summary by the holds, as if its record were gone.
+func applyThresholds(s *results.Summary, hold []Hold) {
+	*s, _ = summary.OfRecord(&recorded.Run{Stored: *s}, nil, joinHolds(hold))
+}
 
 func TestEveryHoldKeepsItsResult(t *testing.T) {
 	hold := func(all ...check.Result) Hold { return func(results.Summary) []check.Result { return all } }

@@ -17,17 +17,15 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 
+	"github.com/reckon-bench/reckon/internal/result/recorded"
 	"github.com/reckon-bench/reckon/internal/result/rundir"
-	"github.com/reckon-bench/reckon/internal/result/runlog"
 	"github.com/reckon-bench/reckon/internal/result/scorecard"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/measure"
-	"github.com/reckon-bench/reckon/results/premise"
 	"github.com/reckon-bench/reckon/results/report"
 	"github.com/reckon-bench/reckon/results/summary"
 )
@@ -43,6 +41,8 @@ type Hold func(results.Summary) []check.Result
 // record cannot be read, it returns no summary, and an error that does not wrap ErrNotWritten. A failed or undecided
 // check is not an error.
 //
+// The holds replace the run's stored thresholds. Without a hold, those are judged again.
+//
 // A run that has lost a part of its record keeps its files. Conclude returns its stored summary, judged by hold.
 func Conclude(dir *results.Dir, hold ...Hold) (results.Summary, error) {
 	if s, err := judgePruned(dir, hold); err != nil {
@@ -55,20 +55,21 @@ func Conclude(dir *results.Dir, hold ...Hold) (results.Summary, error) {
 		return concludeHere(dir, hold)
 	}
 	output := runChecker(dir, hold)
-	if output.outOfMemory {
+	switch {
+	case output.outOfMemory:
 		return Stream(dir, hold...)
+	case output.last.NotWritten != "":
+		return *output.last.Final, fmt.Errorf("%w: %s", ErrNotWritten, output.last.NotWritten)
+	case output.last.Final != nil:
+		return *output.last.Final, nil
 	}
-	if !output.last.Drawn {
-		r, err := readRecord(dir)
-		if err != nil {
-			return results.Summary{}, err
-		}
-		return r.conclude(r.withRecordChecks(output.verdicts(r.plan)), hold)
+	r, err := readRecord(dir)
+	if err != nil {
+		return results.Summary{}, err
 	}
-	if output.last.NotWritten != "" {
-		return *output.summary, fmt.Errorf("%w: %s", ErrNotWritten, output.last.NotWritten)
-	}
-	return *output.summary, nil
+	checks := output.verdicts(r.Plan)
+	r.KeepViolations(checks)
+	return r.conclude(r.withRecordChecks(checks), joinHolds(hold))
 }
 
 // judgePruned applies the thresholds to the stored summary of a pruned run, and returns it with an error that wraps
@@ -79,7 +80,7 @@ func judgePruned(dir *results.Dir, hold []Hold) (results.Summary, error) {
 		return results.Summary{}, nil
 	}
 	s, err := dir.ReadSummary()
-	applyThresholds(&s, hold)
+	s, _ = summary.OfRecord(&recorded.Run{Dir: dir, Stored: s}, nil, joinHolds(hold))
 	return s, cmp.Or(err, fmt.Errorf("%w: %w", ErrNotWritten, short))
 }
 
@@ -91,19 +92,18 @@ func concludeHere(dir *results.Dir, hold []Hold) (results.Summary, error) {
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), checkTimeout(dir))
 	defer cancel()
-	checks := slices.Collect(planResults(ctx, r.plan, r.history))
-	return r.conclude(r.withRecordChecks(checks), hold)
+	checks := slices.Collect(planResults(ctx, r.Plan, r.History))
+	return r.conclude(r.withRecordChecks(checks), joinHolds(hold))
 }
 
 // Of summarises a history that is in memory, with verdicts that are known already. It applies the same validity
 // checks as Conclude.
 func Of(p *plan.Plan, file results.PlanFile, h *reckon.History, checks []check.Result) results.Summary {
-	in := summary.InfoOfPlan(p, file, nil)
-	in.Premises = premise.Violated(p, h)
-	return summary.Of(h, in, checks)
+	s, _ := summary.OfRecord(&recorded.Run{Plan: p, File: file, History: h}, checks, nil)
+	return s
 }
 
-// Redraw summarises and draws a recorded run again, with verdicts that are known already.
+// Redraw summarises and draws a recorded run again, with verdicts that are known already. hold is as for Conclude.
 func Redraw(dir *results.Dir, checks []check.Result, hold ...Hold) error {
 	if _, err := judgePruned(dir, nil); err != nil {
 		return err
@@ -116,145 +116,82 @@ func Redraw(dir *results.Dir, checks []check.Result, hold ...Hold) error {
 	if err != nil {
 		return err
 	}
-	_, err = r.conclude(r.withKeptWrites(checks), hold)
+	_, err = r.conclude(r.withKeptWrites(checks), joinHolds(hold))
 	return err
 }
 
 // withKeptWrites adds the counts of kept writes to results that an earlier release recorded without them.
 func (r *record) withKeptWrites(checks []check.Result) []check.Result {
-	if len(r.plan.OptionalChecks()) > 0 { // an optional check counts nothing
+	if len(r.Plan.OptionalChecks()) > 0 { // an optional check counts nothing
 		return checks
 	}
 	checks = slices.Clone(checks)
 	for i := range checks {
 		c := &checks[i]
 		lacksCounts := c.Name == "revisions" && c.Verdict == check.Valid && c.Kept == nil
-		if lacksCounts && r.lines == nil {
-			c.Kept = check.KeptBy(r.history)
+		if lacksCounts && r.Streamed == nil {
+			c.Kept = check.KeptBy(r.History)
 		}
 	}
 	return checks
 }
 
+// A record is a recorded run that has a directory.
+type record struct{ recorded.Run }
+
+// readRecord reads the plan and the whole record into memory.
+func readRecord(dir *results.Dir) (record, error) {
+	r, err := recorded.Read(dir)
+	return record{r}, err
+}
+
+// withRecordChecks adds the checks that follow from the record, and not from the plan. A simulated run gets the verdict
+// of the simulator, which checked invariants at every step.
+func (r *record) withRecordChecks(checks []check.Result) []check.Result {
+	if r.File.Backend != results.Simulated {
+		return append(checks, r.answerChecks()...)
+	}
+	return append(checks, check.Invariants(r.History))
+}
+
+// summarise returns the summary of the record, given the verdicts, and the other information that the report needs.
+func (r *record) summarise(checks []check.Result, hold recorded.Hold) (results.Summary, summary.Info) {
+	r.Notes = append(r.Notes, ignoredConfigNotes(r.Dir, r.Plan)...)
+	s, info := summary.OfRecord(&r.Run, checks, hold)
+	s.Notes = slices.Insert(s.Notes, 0, knownBugNotes(r.Plan, s)...)
+	return s, info
+}
+
 // conclude summarises and draws the record, given the verdicts.
-func (r *record) conclude(checks []check.Result, hold []Hold) (results.Summary, error) {
-	s, info := r.summarise(checks)
-	applyThresholds(&s, hold)
+func (r *record) conclude(checks []check.Result, hold recorded.Hold) (results.Summary, error) {
+	s, info := r.summarise(checks, hold)
 	if err := r.draw(s, info); err != nil {
 		return s, fmt.Errorf("%w: %w", ErrNotWritten, err)
 	}
 	return s, nil
 }
 
-// planMismatchNotes returns a note if this version of reckon would plan the run differently, apart from bounds. The
-// validity checks cannot compare such a plan with the record.
-func planMismatchNotes(file results.PlanFile) (notes []string) {
-	parts := slices.DeleteFunc(slices.Clone(file.Others), func(part string) bool { return part == "bounds" })
-	if len(parts) == 0 {
-		return nil
-	}
-	differing := strings.Replace(strings.Join(parts, " and "), "strikes", "faults", 1)
-	return []string{fmt.Sprintf("judged by the plan of %s, which recorded the run: "+
-		"this version would plan other %s, so the validity checks were left out", file.Versions["reckon"], differing)}
-}
-
-// A record is a recorded run in memory.
-type record struct {
-	dir     *results.Dir
-	plan    *plan.Plan
-	file    results.PlanFile
-	history *reckon.History
-	notes   []string
-	lines   map[string]int // line counts by file; nil if the history holds the whole record
-}
-
-// readRecord reads the plan and the whole record into memory.
-func readRecord(dir *results.Dir) (r record, err error) {
-	r.dir = dir
-	if r.plan, r.file, err = dir.Plan(); err == nil {
-		r.history, r.notes, err = dir.Packed()
-	}
-	return r, err
-}
-
-// withRecordChecks adds the checks that follow from the record, and not from the plan. A simulated run gets the verdict
-// of the simulator, which checked invariants at every step.
-func (r *record) withRecordChecks(checks []check.Result) []check.Result {
-	if r.file.Backend != results.Simulated {
-		return append(checks, r.answerChecks()...)
-	}
-	return append(checks, check.Invariants(r.history))
-}
-
-// summarise returns the summary of the record, given the verdicts, and the other information that the report needs.
-func (r *record) summarise(checks []check.Result) (results.Summary, summary.Info) {
-	replanned := planMismatchNotes(r.file)
-	in := summary.InfoOf(r.dir, r.plan, r.file, slices.Concat(r.notes, ignoredConfigNotes(r.dir, r.plan), replanned))
-	in.Lines = r.lines
-	switch {
-	case replanned != nil:
-	case r.lines == nil:
-		in.Premises = premise.Violated(r.plan, r.history)
-	default:
-		in.Premises = premise.ViolatedByEvents(r.plan, r.history.Events)
-	}
-	r.history, in = summary.Session(r.history, in)
-	s := summary.Of(r.history, in, checks)
-	s.RecordLines = rundir.CountLines(r.dir)
-	s.Notes = slices.Insert(s.Notes, 0, knownBugNotes(r.plan, s)...)
-	logs := runlog.Open(r.dir, r.history.Events, in.UserData)
-	gap, _ := scorecard.FailoverGap(s)
-	s.Elections = logs.Failovers(s, gap)
-	stored, err := r.dir.ReadSummary()
-	if err == nil && keepsElections(stored, s) {
-		s.Elections = stored.Elections
-	}
-	if err == nil && r.lines != nil {
-		keepStoreFindings(&s, stored)
-	}
-	return s, in
-}
-
-// keepStoreFindings adds the stored findings about the store to the summary of a streamed record. Most of them need
-// the operations in memory, so streaming cannot refute them.
-func keepStoreFindings(s *results.Summary, stored results.Summary) {
-	for _, finding := range stored.StoreFindings {
-		if !slices.Contains(s.StoreFindings, finding) {
-			s.StoreFindings = append(s.StoreFindings, finding)
-			s.Harness = append(s.Harness, finding)
-		}
-	}
-	if s.Verdict == results.StatusValid && len(s.StoreFindings) > 0 {
-		s.Verdict, s.Reason = stored.Verdict, stored.Reason
-	}
-}
-
-// keepsElections reports whether the stored elections are as good as the new ones. They come from the nodes' logs,
-// which no verdict needs, and which may have been deleted or truncated since.
-func keepsElections(stored, s results.Summary) bool {
-	hasAll := stored.Definitions == s.Definitions && len(stored.Elections) >= len(s.Elections)
-	return stored.Unavailability.LongestGap == s.Unavailability.LongestGap && (hasAll || len(s.Elections) == 0)
-}
-
 // draw writes the summary and the report.
 func (r *record) draw(s results.Summary, in summary.Info) error {
-	if err := r.dir.WriteSummary(s); err != nil {
+	if err := r.Dir.WriteSummary(s); err != nil {
 		return err
 	}
-	if scorecard.PlaceholderSuffices(r.dir, r.file, s) {
-		return scorecard.WritePlaceholder(r.dir, s)
+	if scorecard.PlaceholderSuffices(r.Dir, r.File, s) {
+		return scorecard.WritePlaceholder(r.Dir, s)
 	}
-	return report.Render(r.dir, r.history, s, in)
+	return report.Render(r.Dir, r.History, s, in)
 }
 
-// applyThresholds finishes a summary: it judges the thresholds, and updates the warnings, the verdict and the headline.
-// Every summary that is written or returned passes through it. It returns what the holds reported.
-func applyThresholds(s *results.Summary, hold []Hold) (held []check.Result) {
-	for _, h := range hold {
-		held = append(held, h(*s)...)
-		measure.Record(s, slices.Clone(held))
+// joinHolds returns one hold that has the results of all, or nil if there is none.
+func joinHolds(all []Hold) recorded.Hold {
+	if len(all) == 0 {
+		return nil
 	}
-	excuseStarved(s)
-	s.Answer = summary.Sentences(*s)
-	return held
+	return func(s results.Summary) (held []check.Result) {
+		for _, hold := range all {
+			held = append(held, hold(s)...)
+			measure.Record(&s, held) // the next hold sees them
+		}
+		return held
+	}
 }

@@ -139,7 +139,11 @@ func TestTooLarge(t *testing.T) {
 	if err != nil || !slices.Contains(redrawn.Notes, skimmedNote) {
 		t.Errorf("%v; notes %q", err, redrawn.Notes)
 	}
-	same(t, want, redrawn)
+	failed.Thresholds = redrawn.Thresholds // the stored one is judged again, by a p99 of 5 ms
+	failed.Answer = summary.Sentences(failed)
+	if same(t, failed, redrawn); !strings.HasPrefix(redrawn.Answer, "FAILED") {
+		t.Errorf("got %q after drawing it again, want the threshold to stay missed", redrawn.Answer)
+	}
 	if _, err := os.Stat(dir.Path(results.ReportFile)); err != nil {
 		t.Error(err)
 	}

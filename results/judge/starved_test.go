@@ -1,14 +1,19 @@
 package judge
 
 import (
+	"bytes"
+	"cmp"
+	"encoding/json"
 	"fmt"
 	"os"
-	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/reckon-bench/reckon/internal/machine/accounting"
 	"github.com/reckon-bench/reckon/reckon/check"
+	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/measure"
 )
@@ -17,21 +22,61 @@ import (
 const (
 	starvedNoise = `"busy_pct":100,"psi_cpu_pct":96,"other_cpu_pct":91`
 	ownNoise     = `"busy_pct":100,"psi_cpu_pct":96,"other_cpu_pct":3`
+	lightNoise   = `"busy_pct":100,"psi_cpu_pct":96,"other_cpu_pct":80`
+	quietNoise   = `"busy_pct":25,"psi_cpu_pct":15,"other_cpu_pct":0`
+	diskNoise    = `"psi_io_pct":100,"other_cpu_pct":15`
+	otherWrites  = diskNoise + `,"own_writes_mb_s":1,"other_writes_mb_s":400`
+	ownWrites    = diskNoise + `,"own_writes_mb_s":400,"other_writes_mb_s":12`
 )
 
 // recordedWith returns a copy of a run with an outage of 1.1 s, in which every sample of the noise is as given.
 func recordedWith(t *testing.T, noise string) *results.Dir {
 	t.Helper()
 	dir := copied(t, "testdata/recorded/isolate")
-	events, err := os.ReadFile(dir.Path(results.EventsFile))
+	replaceNoise(t, dir, noise, -99, 99)
+	return dir
+}
+
+// replaceNoise gives the record the samples of a quiet machine, except for a burst. Its times are in seconds since the
+// start of the load. Every other sample of the burst is 40 ms late, unless it is lightNoise.
+func replaceNoise(t *testing.T, dir *results.Dir, noise string, from, to float64) {
+	t.Helper()
+	h, _, err := dir.Sparse()
 	if err != nil {
 		t.Fatal(err)
 	}
-	events = regexp.MustCompile(`("noise","data":\{)[^}]*`).ReplaceAll(events, []byte("${1}"+noise))
-	if err := os.WriteFile(dir.Path(results.EventsFile), events, 0o666); err != nil {
+	load, _ := h.PhaseStart("load")
+	end := h.Events[len(h.Events)-1].At
+	events := slices.DeleteFunc(h.Events, func(e history.Event) bool { return e.Kind == history.Noise })
+	for i := range int(end / accounting.SampleInterval) {
+		e, text := history.NewNoise(nil).When(time.Duration(i)*accounting.SampleInterval), quietNoise
+		if at := (e.At - load).Seconds(); from <= at && at <= to {
+			text = noise
+			if i%2 == 1 && noise != lightNoise {
+				e.At += 40 * time.Millisecond
+			}
+		}
+		if err := json.Unmarshal([]byte("{"+text+"}"), &e.Data); err != nil {
+			t.Fatal(err)
+		}
+		events = append(events, e)
+	}
+	slices.SortStableFunc(events, func(a, b history.Event) int { return cmp.Compare(a.At, b.At) })
+	writeLines(t, dir.Path(results.EventsFile), events)
+}
+
+// writeLines writes a file of a record.
+func writeLines[T any](t *testing.T, path string, items []T) {
+	t.Helper()
+	var lines bytes.Buffer
+	for i := range items {
+		if err := json.NewEncoder(&lines).Encode(&items[i]); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if err := os.WriteFile(path, lines.Bytes(), 0o666); err != nil {
 		t.Fatal(err)
 	}
-	return dir
 }
 
 func holdTo(thresholds ...string) Hold {
@@ -70,6 +115,10 @@ func TestOnlyOtherWorkExcusesOnlyMissesOfSpeed(t *testing.T) {
 		{"the store burns the CPU", ownNoise, valid, []string{missed}, "FAILED"},
 		{"the fault starve", `"busy_pct":25,"psi_cpu_pct":80,"other_cpu_pct":3`, valid, []string{missed}, "FAILED"},
 		{"one core of two", `"busy_pct":95,"psi_cpu_pct":50,"other_cpu_pct":50`, valid, []string{missed}, "FAILED"},
+		{"other work that delays nothing", lightNoise, valid, []string{missed}, "FAILED"},
+		{"other work floods the disk", otherWrites, valid, []string{missed}, "INCONCLUSIVE"},
+		{"the store floods the disk", ownWrites, valid, []string{missed}, "FAILED"},
+		{"somebody floods the disk", diskNoise, valid, []string{missed}, "FAILED"},
 		{"spare cores", `"busy_pct":75,"psi_cpu_pct":4,"other_cpu_pct":70`, valid, []string{missed}, "FAILED"},
 		{"an older release", `"busy_pct":100,"psi_cpu_pct":96`, valid, []string{missed}, "FAILED"},
 	} {
@@ -77,7 +126,7 @@ func TestOnlyOtherWorkExcusesOnlyMissesOfSpeed(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		s, _ := r.summarise([]check.Result{tc.check})
+		s, _ := r.summarise([]check.Result{tc.check}, nil)
 		s.Writes = &results.Writes{Followed: 100}
 		applyThresholds(&s, []Hold{holdTo(tc.thresholds...)})
 		if !strings.HasPrefix(s.Answer, tc.want+" ") || s.TooBusy != (tc.want == "INCONCLUSIVE") {
@@ -108,10 +157,10 @@ func TestARunThatStarvesItselfFailsOnABusyMachineToo(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		s, _ := r.summarise([]check.Result{{Name: "durable", Verdict: check.Valid}})
+		s, _ := r.summarise([]check.Result{{Name: "durable", Verdict: check.Valid}}, nil)
 		s.Thresholds = holdTo("outage < 500ms")(s)
 		tc.change(&s)
-		excuseStarved(&s)
+		applyThresholds(&s, nil)
 		failed := s.Thresholds[0].Verdict == check.Invalid
 		if s.Verdict != tc.want || failed != (tc.want == results.StatusValid) {
 			t.Errorf("%s: got %s and threshold %s, want %s", tc.name, s.Verdict, s.Thresholds[0].Verdict, tc.want)

@@ -4,8 +4,9 @@ import (
 	"context"
 	"iter"
 	"slices"
-	"strings"
 
+	"github.com/reckon-bench/reckon/internal/result/recorded"
+	"github.com/reckon-bench/reckon/internal/result/verdict"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/heap"
@@ -18,7 +19,8 @@ import (
 // Stream is like Conclude for a record that does not fit in memory. It reads the record several times and keeps only
 // those fields of an operation that the summary and the figures need. It checks the operations against the store's
 // revisions, which also decides the checks that follow from that one. Per-key checks that remain undecided run on one
-// part of the keys at a time. A check that needs the whole record at once is Unknown.
+// part of the keys at a time. A check that needs the whole record at once is Unknown, unless the stored summary has a
+// violation of it.
 func Stream(dir *results.Dir, hold ...Hold) (results.Summary, error) {
 	if s, err := judgePruned(dir, hold); err != nil {
 		return s, err
@@ -27,7 +29,7 @@ func Stream(dir *results.Dir, hold ...Hold) (results.Summary, error) {
 	if err != nil {
 		return results.Summary{}, err
 	}
-	return r.conclude(r.withRecordChecks(checks), hold)
+	return r.conclude(r.withRecordChecks(checks), joinHolds(hold))
 }
 
 // stream returns the record as skim does, and the results of the plan's checks. Per-key checks use parts of size bytes.
@@ -36,7 +38,7 @@ func stream(dir *results.Dir, size int64) (r record, all []check.Result, err err
 	if err != nil {
 		return r, nil, err
 	}
-	p := s.plan
+	p := s.Plan
 	revisions, complete := check.RevisionsOf(s)
 	if r, err = s.finish(); err != nil {
 		return r, nil, err
@@ -53,7 +55,7 @@ func stream(dir *results.Dir, size int64) (r record, all []check.Result, err err
 		result.Name, result.NotGuaranteed = c.Name, c.NotGuaranteed
 		all = append(all, result)
 	}
-	listed := slices.ContainsFunc(checks, func(c reckon.Check) bool { return baseName(c) == "revisions" })
+	listed := slices.ContainsFunc(all, func(r check.Result) bool { return verdict.CheckName(r) == "revisions" })
 	if !p.Salvages() {
 		ctx, cancel := context.WithTimeout(context.Background(), checkTimeout(dir))
 		defer cancel()
@@ -71,6 +73,7 @@ func stream(dir *results.Dir, size int64) (r record, all []check.Result, err err
 	case !listed && explains:
 		all = append(all, revisions)
 	}
+	r.KeepViolations(all)
 	return r, all, s.Err()
 }
 
@@ -96,26 +99,23 @@ func Certify(p *plan.Plan, h *history.History) (r check.Result, ops int, err err
 	return r, len(certificate), certificate.Verify(&timed)
 }
 
-// baseName returns the check's name without the workload prefix that it has in a run with several workloads.
-func baseName(c reckon.Check) string { return c.Name[strings.LastIndexByte(c.Name, ' ')+1:] }
-
 // streamedResult decides a check without the record in memory, or returns Unknown. revisions is the result of that
 // check, and complete says whether it saw the store's whole change history. sparse has the events and the operations
 // that the skimmer kept in full.
 func (s *skimmer) streamedResult(
 	c reckon.Check, revisions check.Result, complete bool, sparse *history.History,
 ) check.Result {
-	switch baseName(c) {
+	switch verdict.CheckName(check.Result{Name: c.Name}) {
 	case "revisions":
 		return revisions
 	case "cycles":
 		return check.AppendsOf(s.Recording)
 	case "lease":
-		return check.LeaseOf(s, s.plan.Setting.ElectionTimeout)
+		return check.LeaseOf(s, s.Plan.Setting.ElectionTimeout)
 	case "replicas", "recovers", "converges", "kibishii":
 		return c.Run(context.Background(), sparse)
 	case "linearizable":
-		r := impliedByRevisions(revisions, !s.plan.Setting.Eventual)
+		r := impliedByRevisions(revisions, !s.Plan.Setting.Eventual)
 		if r.Verdict == check.Valid {
 			r.Reads = &check.Reads{Answered: s.reads}
 		}
@@ -158,9 +158,9 @@ type skimmer struct {
 
 func newSkimmer(dir *results.Dir) (*skimmer, error) {
 	heap.Pace(Garbage)
-	s := &skimmer{record: record{dir: dir}, facts: newGlobalFacts()}
+	s := &skimmer{facts: newGlobalFacts()}
 	var err error
-	if s.plan, s.file, err = dir.Plan(); err == nil {
+	if s.Run, err = recorded.Open(dir); err == nil {
 		s.Recording, err = recording.Open(dir)
 	}
 	return s, err
@@ -174,7 +174,7 @@ func (s *skimmer) Ops() iter.Seq2[int32, *history.Op] {
 				s.next = i + 1
 				s.addOp(o)
 			}
-			if !yield(i, s.plan.LocalRead(o)) {
+			if !yield(i, s.Plan.LocalRead(o)) {
 				return
 			}
 		}
@@ -183,7 +183,7 @@ func (s *skimmer) Ops() iter.Seq2[int32, *history.Op] {
 }
 
 // OneClock tells the check of revisions whether the clients' clocks can differ.
-func (s *skimmer) OneClock() bool { return s.plan.OneClock() }
+func (s *skimmer) OneClock() bool { return s.Plan.OneClock() }
 
 // addOp keeps what is needed of an operation that is read for the first time.
 func (s *skimmer) addOp(o *history.Op) {
@@ -206,7 +206,9 @@ func (s *skimmer) finish() (record, error) {
 	}
 	h, notes := s.Sparse()
 	h.Log = &s.log
-	s.history, s.lines, s.notes = &h, s.Lines(), append(slices.Clone(notes), skimmedNote)
+	s.History = &h
+	s.Streamed = s.Recording.Lines()
+	s.Run.Notes = append(slices.Clone(notes), skimmedNote)
 	return s.record, s.Err()
 }
 

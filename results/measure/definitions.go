@@ -11,7 +11,7 @@ import (
 // summarised with the version before. A version that is not listed may have changed everything.
 var redefined = map[int]func(Measure, Outcome) bool{
 	6: redefinedIn6, 7: redefinedIn7, 8: redefinedIn8, 9: redefinedIn9, 10: redefinedIn10, 11: redefinedIn11,
-	12: redefinedIn12, 13: redefinedIn13, 14: redefinedIn14,
+	12: redefinedIn12, 13: redefinedIn13, 14: redefinedIn14, 15: redefinedIn15,
 }
 
 func redefinedIn10(m Measure, o Outcome) bool {
@@ -216,5 +216,12 @@ func redefinedIn14(m Measure, o Outcome) bool {
 		hasLocalReads := o.Outages.LocalReads && len(o.Strikes) > 0
 		return hasLocalReads || (len(o.Strikes) > 1 && slices.ContainsFunc(o.Strikes, mayShapeLinks))
 	}
-	return m.Name == Stall && o.Kibishii != nil
+	return m.Name == Stall && o.Kibishii != nil && mayHideStall(o.Kibishii)
+}
+
+// mayHideStall reports whether a stall may be too short, if it was measured when any report of a worker ended it. No
+// stall is longer than its pass, and it may always be short by the time between two reports.
+func mayHideStall(k *results.Kibishii) bool {
+	const reportInterval = 10_000 // milliseconds
+	return k.Longest.All == nil || k.Standstill.All == nil || *k.Longest.All-*k.Standstill.All > reportInterval
 }

@@ -54,7 +54,7 @@ func (o Outcome) certainDowntimes() []results.Downtime {
 // unclearGaps returns the times in which clients may have been down.
 func unclearGaps(s *results.Summary) [][2]float64 {
 	spans := slices.Clone(s.Outages.Unclear)
-	if g := s.Findings.Gap; g != nil && g.Unclear != "" {
+	if g := s.Findings.Gap; g != nil && g.Unclear != "" && g.Unclear != results.UnclearPart {
 		spans = append(spans, s.Unavailability.Gap)
 	}
 	if s.Outages.Unclear != nil {
@@ -101,7 +101,10 @@ func totalTime(o Outcome, p phase, all []results.Downtime) (ms float64) {
 
 // LeastDowntime returns the downtime up to the end of the load, and whether an outage had not ended by then.
 func (o Outcome) LeastDowntime() (ms float64, unfinished bool) {
-	return downtime(o.cutOff(), wholeLoad), math.IsInf(downtime(o, wholeLoad), 1)
+	if ms = downtime(o, wholeLoad); !math.IsInf(ms, 1) {
+		return ms, false
+	}
+	return downtime(o.cutOff(), wholeLoad), true
 }
 
 // Uncertainty says how much larger the run's value may be: "up to 6.20 s with unclear gaps". It returns "" if the

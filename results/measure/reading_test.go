@@ -184,6 +184,7 @@ func TestAnUnfinishedFailoverHasNoLength(t *testing.T) {
 		s.Unavailability.Failovers = [][2]float64{{*s.FaultFrom, *s.FaultFrom + 0.02}} // as definitions 11 had it
 		for _, m := range measure.All() {
 			want := ended || !strings.HasPrefix(m.Name, measure.Downtime) || m.Control
+			want = want && m.UnchangedSince(14, measure.From(s)) // 15 moves the throughput of a failover at the heal
 			if got := m.UnchangedSince(11, measure.From(s)); got != want {
 				t.Errorf("%s: %s: got unchanged since 11: %t, want %t", flags, m.Name, got, want)
 			}

@@ -29,16 +29,13 @@ func (r *Reading) worstNode(slo time.Duration) *results.NodeUnanswered {
 
 // Served reports whether operation i of the load, whose row is o, was answered. Errors, latencies, throughput, the SLO
 // and the figures all follow this decision. See results.AnswerStats.
-func (r *Reading) Served(i int, o *history.Row) bool { return gotAnswer(o) && !r.heldUpAtEnd(i, o) }
+func (r *Reading) Served(i int, o *history.Row) bool { return o.Answered() && !r.heldUpAtEnd(i, o) }
 
 // Acknowledged reports whether the operation was answered with success. Only such an operation has a latency and adds
 // to the throughput.
 func (r *Reading) Acknowledged(i int, o *history.Row) bool {
 	return o.Outcome == history.OK && !r.heldUpAtEnd(i, o)
 }
-
-// gotAnswer reports whether the operation was acknowledged at any time, or refused because its lease was gone.
-func gotAnswer(o *history.Row) bool { return o.Outcome == history.OK || o.NoLease() }
 
 // heldUpAtEnd reports whether the operation was still waiting in an outage when the load ended. The outage is one of
 // all clients, of its own client, or of its node. Without a majority, the wait may be too short to be an outage.

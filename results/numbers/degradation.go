@@ -33,11 +33,25 @@ func (r *Reading) withinSLO(i int, o *history.Row, limit time.Duration) bool {
 	return took <= limit && r.Served(i, o)
 }
 
+// countInShare adds operation i, whose row is o, to a share within SLO, unless it counts in none.
+func (r *Reading) countInShare(s *results.Share, i int, o *history.Row, limit time.Duration) {
+	if r.countsForSLO(o, limit) {
+		s.Offered++
+		if r.withinSLO(i, o, limit) {
+			s.Good++
+		}
+	}
+}
+
+func (r *Reading) countsForSLO(o *history.Row, limit time.Duration) bool {
+	return r.isMeasured(o) && !r.cancelledAtEnd(o, limit)
+}
+
 // sloOps yields the operations of the load that count towards the share within SLO.
 func (r *Reading) sloOps(limit time.Duration) iter.Seq2[int, *history.Row] {
 	return func(yield func(int, *history.Row) bool) {
 		for i, o := range r.H.Rows() {
-			if r.isMeasured(o) && !r.cancelledAtEnd(o, limit) && !yield(i, o) {
+			if r.countsForSLO(o, limit) && !yield(i, o) {
 				return
 			}
 		}
@@ -47,7 +61,7 @@ func (r *Reading) sloOps(limit time.Duration) iter.Seq2[int, *history.Row] {
 // cancelledAtEnd reports whether the operation was cancelled within the limit, because the load ended early.
 func (r *Reading) cancelledAtEnd(o *history.Row, limit time.Duration) bool {
 	early := r.LoadEnd < r.loadStart+r.Info.Duration-cancelMargin
-	cancelled := early && !gotAnswer(o) && (o.Return-r.LoadEnd).Abs() < cancelMargin
+	cancelled := early && !o.Answered() && (o.Return-r.LoadEnd).Abs() < cancelMargin
 	return cancelled && o.Latency() < limit
 }
 
@@ -104,16 +118,13 @@ func (r *Reading) baselineLimit() (limit time.Duration, basis string) {
 // BadSince counts the operations that were due at or after at, in seconds since the start of the load, and those among
 // them that missed an SLO of ms milliseconds.
 func (r *Reading) BadSince(at, ms float64) (bad, all int) {
-	limit := duration(ms / 1e3)
-	for i, o := range r.sloOps(limit) {
+	var share results.Share
+	for i, o := range r.H.Rows() {
 		if o.Due >= r.instantAt(at) {
-			all++
-			if !r.withinSLO(i, o, limit) {
-				bad++
-			}
+			r.countInShare(&share, i, o, duration(ms/1e3))
 		}
 	}
-	return bad, all
+	return share.Offered - share.Good, share.Offered
 }
 
 // outagesBeforeFault returns the outages that began more than half a floor before the first fault, or all outages if
@@ -137,13 +148,10 @@ func (r *Reading) degradation(limit time.Duration, basis string) *results.Degrad
 	for i, o := range r.sloOps(limit) {
 		anyOps = true
 		phase := r.phaseOf(o.Due, o.Return)
-		shares[phase].Offered++
+		r.countInShare(&shares[phase], i, o, limit)
 		switch {
-		case r.withinSLO(i, o, limit):
-			shares[phase].Good++
-			if phase == During && o.NoLease() {
-				d.RefusedDuring++
-			}
+		case phase == During && o.NoLease() && r.withinSLO(i, o, limit):
+			d.RefusedDuring++
 		case r.Served(i, o):
 		case phase == During:
 			d.UnansweredDuring++
@@ -181,10 +189,7 @@ func (r *Reading) addDegradedPeriod(d *results.Degradation, limit time.Duration)
 		if windows[k] == nil {
 			windows[k] = &results.Share{}
 		}
-		windows[k].Offered++
-		if r.withinSLO(i, o, limit) {
-			windows[k].Good++
-		}
+		r.countInShare(windows[k], i, o, limit)
 	}
 	baseline := r.baselineShare(before)
 	d.Lowest = new(stats.Round(baseline, 6))

@@ -6,14 +6,12 @@ import (
 	"slices"
 	"sort"
 
+	"github.com/reckon-bench/reckon/internal/run/span"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/link"
 	"github.com/reckon-bench/reckon/reckon/stats"
 	"github.com/reckon-bench/reckon/results"
 )
-
-// slowAnswer is how many seconds an operation must wait to count as unanswered in an outage.
-const slowAnswer = 0.5
 
 // Probed returns the members that answered the prober during at least the last half second of the outage, or nil if
 // none did. The prober only reads, so the result says nothing about writes.
@@ -27,7 +25,7 @@ func (r *Reading) Probed(d results.Downtime) *results.Answering {
 	for _, o := range r.H.In(history.Probing) {
 		switch at := r.Since(o.Call); {
 		case at < d.From || at >= d.To():
-		case o.Outcome == history.OK && Millis(o.Return-o.Call) < 1e3*slowAnswer:
+		case o.Outcome == history.OK && Millis(o.Return-o.Call) < span.MinOutageMillis:
 			probes = append(probes, *o)
 		default:
 			lastSlow[o.Via] = max(lastSlow[o.Via], at)
@@ -38,7 +36,7 @@ func (r *Reading) Probed(d results.Downtime) *results.Answering {
 	}
 	first := map[string]float64{} // by member: its first answer after that call
 	for _, o := range probes {
-		if at := r.Since(o.Return); r.Since(o.Call) > lastSlow[o.Via] && at <= d.To()-slowAnswer {
+		if at := r.Since(o.Return); r.Since(o.Call) > lastSlow[o.Via] && at <= d.To()-span.MinOutageMillis/1e3 {
 			first[o.Via] = min(cmp.Or(first[o.Via], at), at)
 		}
 	}
@@ -63,7 +61,7 @@ func (r *Reading) Unwritten(d results.Downtime) *[2]float64 {
 	sooner, later := map[string]bool{}, map[string]bool{} // members that left writes unanswered outside the outage
 	for _, i := range writes {
 		due := r.Since(r.H.Row(i).Due)
-		if due <= lastAck || due > nextAck-slowAnswer {
+		if due <= lastAck || due > nextAck-span.MinOutageMillis/1e3 {
 			continue
 		}
 		firstDue = min(firstDue, due)
@@ -76,7 +74,7 @@ func (r *Reading) Unwritten(d results.Downtime) *[2]float64 {
 			later[via] = true
 		}
 	}
-	beganSooner := firstDue <= d.From-slowAnswer
+	beganSooner := firstDue <= d.From-span.MinOutageMillis/1e3
 	endedLater := nextAck >= d.To()+1 && nextAck-firstDue >= d.Length/1e3+1
 	if (beganSooner && len(sooner) > 1) || (endedLater && len(later) > 1) { // else one member may explain it
 		return &[2]float64{firstDue, nextAck}
@@ -94,7 +92,7 @@ func (r *Reading) writesAround(instant float64) (writes []int, lastAck, nextAck 
 		}
 		writes = append(writes, i)
 		switch at := r.Since(o.Return); {
-		case !gotAnswer(o):
+		case !o.Answered():
 		case at < instant:
 			lastAck = max(lastAck, at)
 		default:
@@ -113,7 +111,7 @@ func (r *Reading) wasCutOff(host string, at float64) bool {
 func (r *Reading) Answered(d results.Downtime, kind string) (n int) {
 	for i, o := range r.H.Rows() {
 		within := o.Stage == history.Load && d.From <= r.Since(o.Due) && r.Since(o.Return) < d.To()
-		if within && gotAnswer(o) && r.kindOf(i, o) == kind {
+		if within && o.Answered() && r.kindOf(i, o) == kind {
 			n++
 		}
 	}
@@ -178,12 +176,12 @@ func (r *Reading) countUnanswered(member string, from, to float64) (n int) {
 }
 
 // sentTo returns the operations that were sent to the member and were due in [from, to), in the order of their due
-// times. The first call for a member indexes its operations.
+// times. It leaves out those that met a cut of their client. The first call for a member indexes its operations.
 func (r *Reading) sentTo(member string, from, to float64) []*history.Row {
 	ops, indexed := r.opsByMember[member]
 	if !indexed {
 		for i, o := range r.H.Rows() {
-			if _, via := r.H.Hosts(i); via == member {
+			if client, via := r.H.Hosts(i); via == member && !r.metClientCut(client, o.Due, o.Return) {
 				ops = append(ops, o)
 			}
 		}

@@ -28,7 +28,8 @@ type faultState struct {
 	active  map[int]*faultEffect // the faults that have acted, and whose heal has not begun
 
 	noMajority memberSpans // when each member was kept from a majority
-	unable     memberSpans // when each was kept from a majority or from all clients; members that exited count as stopped
+	keptOut    memberSpans // when each was kept from a majority or from all clients; an exit counts as a stop
+	cutClients memberSpans // by client; see recordCutClients
 }
 
 // memberSpans holds, by member, the sorted spans in which a condition held. The last span may end at outage.Never.
@@ -88,7 +89,7 @@ func (r *Reading) replayFaults() *faultState {
 		members: r.Info.NodesIn(r.H), clients: r.Info.ClientsIn(r.H), localReads: r.Info.LocalReads,
 		now: r.timeline.Initial(), lastDown: map[string]time.Duration{},
 		effects: map[int]*faultEffect{}, active: map[int]*faultEffect{},
-		noMajority: memberSpans{}, unable: memberSpans{},
+		noMajority: memberSpans{}, keptOut: memberSpans{}, cutClients: memberSpans{},
 	}
 	for _, next := range r.timeline.Changes() {
 		e := next.Event
@@ -165,9 +166,10 @@ func (f *faultState) recordState(at time.Duration) {
 	for _, m := range f.members {
 		f.noMajority.update(m, !f.canFollowLeader(m), at)
 		able := withExits.canFollowLeader(m) || (f.localReads && withExits.runs(m))
-		f.unable.update(m, !able || !f.reachable(m), at)
+		f.keptOut.update(m, !able || !f.reachable(m), at)
 	}
 	f.noMajority.update(wholeCluster, !f.anyMajority(), at)
+	f.recordCutClients(at)
 	bothRun := func(p link.Path) bool { return withExits.runs(p.From) && withExits.runs(p.To) }
 	for _, effect := range f.active {
 		if slices.ContainsFunc(effect.uncutPaths, bothRun) {

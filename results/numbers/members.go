@@ -6,6 +6,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/reckon-bench/reckon/internal/run/span"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/outage"
 	"github.com/reckon-bench/reckon/reckon/stats"
@@ -95,18 +96,15 @@ func addAbsence(s results.Summary, m *results.Part, i int, d *results.Downtime) 
 	d.KeptFor, d.Unasked, d.Unable = a.Kept, unaskedMillis(a, m.Unable), a.Unable
 	d.Unseen = stats.Round(1e3*(a.Widest[1]-a.Widest[0])-d.Length, 3)
 	// Reads were served if they worked for half a second, and for either a second or a notable share of the outage.
-	servedReads := a.NoReads < min(d.Length-500, max(results.AsGood*d.Length, d.Length-1000))
+	servedReads := a.NoReads < min(d.Length-span.MinOutageMillis, max(results.AsGood*d.Length, d.Length-1000))
 	if s.Outages.LocalReads && m.Reads != nil && servedReads {
 		d.Kind = "writes"
 	}
 	return a.Failed
 }
 
-// Thresholds for reporting an outage, in milliseconds.
-const (
-	minOutageMillis  = 500  // of one outage
-	minNotableMillis = 1000 // of the sum of several short ones
-)
+// minNotableMillis is the sum of several short outages from which they are reported.
+const minNotableMillis = 1000
 
 // singleKindOutages returns the member's outages that affected only reads or only writes. If members answer reads
 // locally, addAbsence separates the kinds instead.
@@ -142,7 +140,7 @@ func kindOutages(s results.Summary, m *results.Part, kind string, g, ofAll *resu
 		}
 		outside := d.Length - overlapSorted(at, known)
 		totalOutside += outside
-		if 2*outside >= d.Length || outside >= minOutageMillis {
+		if 2*outside >= d.Length || outside >= span.MinOutageMillis {
 			strikes().explain(s, &d, d.From+*g.Usual/1e3, *g.Usual)
 			all = append(all, d)
 			unlisted -= d.Length
@@ -231,5 +229,5 @@ func memberDown(s results.Summary, m results.Part) results.MemberDown {
 // Unprobed reports whether members received only operations under locks. Such an operation names only the member of its
 // last request, and a simulated run has no prober to make up for that.
 func Unprobed(s results.Summary) bool {
-	return s.Outages.LockWait >= minOutageMillis && s.Links.Backend == results.Simulated
+	return s.Outages.LockWait >= span.MinOutageMillis && s.Links.Backend == results.Simulated
 }

@@ -62,6 +62,7 @@ func (r *Reading) Numbers() results.Summary {
 	if r.FaultFrom >= 0 {
 		s.FaultFrom, s.FaultTo = new(r.Since(r.FaultFrom)), new(r.Since(r.faultTo))
 	}
+	s.Disturbances = r.disturbances()
 	r.addShortGaps(&s, service)
 	r.addLoadNumbers(&s, limit)
 	r.addLinksAlone(&s)

@@ -21,17 +21,6 @@ type partCounts struct {
 	withinSLO [3]results.Share // by phase
 }
 
-// add counts an operation. rated says whether it counts towards the share within SLO.
-func (c *partCounts) add(outcome history.Outcome, p phase, rated, withinSLO bool) {
-	countOp(&c.ops, outcome)
-	if rated {
-		c.withinSLO[p].Offered++
-	}
-	if rated && withinSLO {
-		c.withinSLO[p].Good++
-	}
-}
-
 // loadCounts holds the counts of all parts of the load.
 type loadCounts struct {
 	clients, members, regions       map[string]*partCounts
@@ -59,14 +48,17 @@ func (r *Reading) countLoad(limit time.Duration) *loadCounts {
 			counts.hasKeepAlives = counts.hasKeepAlives || op.Verb == history.KeepAlive
 		}
 		client, via := r.H.Hosts(i)
-		p, rated := r.phaseOf(o.Due, o.Return), r.isMeasured(o) && !r.cancelledAtEnd(o, limit)
-		withinSLO := r.withinSLO(i, o, limit)
-		countsFor(counts.clients, client).add(o.Outcome, p, rated, withinSLO)
+		count := func(byName map[string]*partCounts, name string) {
+			c := countsFor(byName, name)
+			countOp(&c.ops, o.Outcome)
+			r.countInShare(&c.withinSLO[r.phaseOf(o.Due, o.Return)], i, o, limit)
+		}
+		count(counts.clients, client)
 		if via != "" {
-			countsFor(counts.members, via).add(o.Outcome, p, rated, withinSLO)
+			count(counts.members, via)
 		}
 		if region := r.Info.Regions[client]; region != "" {
-			countsFor(counts.regions, region).add(o.Outcome, p, rated, withinSLO)
+			count(counts.regions, region)
 		}
 	}
 	return counts
@@ -84,15 +76,15 @@ func (r *Reading) outages(counts *loadCounts, service outage.Parts) results.Outa
 		for _, m := range r.Info.Used {
 			countsFor(counts.members, m) // list members that received nothing too
 		}
-		for m := range r.state.unable {
+		for m := range r.state.keptOut {
 			countsFor(counts.members, m) // and those that no client uses, if a fault kept them from serving
 		}
 	}
 	out.Reads, out.Writes = r.gap(service.All.Reads), r.gap(service.All.Writes)
 	out.Clients = r.parts(counts.clients, service.Clients)
-	out.Members = r.parts(counts.members, service.Members)
+	out.Members = r.parts(counts.members, r.serviceOfNodes())
 	out.Regions = r.parts(counts.regions, service.Regions)
-	r.addMemberAbsences(out.Members, service.Members)
+	r.addMemberAbsences(out.Members, r.serviceOfNodes())
 	out.NoMajority = r.spanSeconds(r.state.noMajority[wholeCluster])
 	out.Exits = r.exits()
 	out.LockWait, out.KeepAlives = Millis(counts.maxLockWait), counts.hasKeepAlives && !counts.hasReads
@@ -123,7 +115,7 @@ func (r *Reading) unableSpans() map[string][][2]float64 {
 				down = append(down, s.Span)
 			}
 		}
-		all[m] = unionSpans(r.Since(r.recordEnd), r.spanSeconds(r.state.unable[m]), leaderless, r.spanSeconds(down))
+		all[m] = unionSpans(r.Since(r.recordEnd), r.spanSeconds(r.state.keptOut[m]), leaderless, r.spanSeconds(down))
 	}
 	return all
 }

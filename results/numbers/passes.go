@@ -28,6 +28,9 @@ func (r *Reading) kibishii() *results.Kibishii {
 		countPass(&k.Outcomes, pass.Outcome)
 		if p.Stage == history.Load.String() && p.Call < r.LoadEnd { // that stage lasts until the last operation has ended
 			countPass(&k.LoadOutcomes, pass.Outcome)
+			if r.endedInWarmup(p) {
+				countPass(&k.WarmupOutcomes, pass.Outcome)
+			}
 		}
 		r.addDamage(k, pass)
 		r.addReason(k, pass)
@@ -43,6 +46,10 @@ func (r *Reading) kibishii() *results.Kibishii {
 	countDistinctFiles(k, passes)
 	r.addPassTimes(k, passes)
 	return k
+}
+
+func (r *Reading) endedInWarmup(p *history.Pass) bool {
+	return r.Info.Warmup > 0 && p.Return < r.measuredFrom()
 }
 
 func countPass(c *results.PassOutcomes, o passoutcome.Outcome) {
@@ -86,7 +93,8 @@ func (r *Reading) addReason(k *results.Kibishii, pass passoutcome.Pass) {
 		k.Reasons[i].Passes++
 	} else if pass.Reason != "" && len(k.Reasons) < maxPassReasons {
 		k.Reasons = append(k.Reasons, results.PassReason{
-			Outcome: outcome, Why: pass.Reason, Passes: 1, From: r.Since(pass.Record.Call),
+			Outcome: outcome, Why: pass.Reason, Passes: 1,
+			From: r.Since(pass.Record.Call), Ended: r.Since(pass.Record.Return),
 		})
 	}
 }
@@ -123,7 +131,7 @@ func (r *Reading) addPassTimes(k *results.Kibishii, passes []passoutcome.Pass) {
 	var longestStall time.Duration
 	for _, pass := range passes {
 		p := pass.Record
-		if p.Stage != history.Load.String() || (r.Info.Warmup > 0 && p.Return < r.measuredFrom()) {
+		if p.Stage != history.Load.String() || r.endedInWarmup(p) {
 			continue
 		}
 		phase := r.phaseOf(p.Call, p.Return)

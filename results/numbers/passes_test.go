@@ -22,6 +22,7 @@ func TestLoadOutcomesCountThePassesThatBeganDuringTheLoad(t *testing.T) {
 	}
 	k := r.kibishii()
 	expect(t, "of the load", k.LoadOutcomes, results.PassOutcomes{Passed: 1, Failed: 2})
+	expect(t, "of the warm-up", k.WarmupOutcomes, results.PassOutcomes{Passed: 1})
 	expect(t, "all", k.Outcomes, results.PassOutcomes{Passed: 3, Failed: 2})
 }
 

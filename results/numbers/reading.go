@@ -31,6 +31,7 @@ type Reading struct {
 	trips              []roundTrip
 	windows            *rateWindows              // set by tallyLoad
 	cachedService      *outage.Parts             // the cached result of service
+	cachedNodes        []outage.Part             // the cached result of serviceOfNodes
 	opsByMember        map[string][]*history.Row // the index of sentTo
 	FaultFrom, faultTo time.Duration             // since the epoch; -1 if no fault was injected
 }

@@ -9,20 +9,25 @@ import (
 
 	"github.com/reckon-bench/reckon/internal/result/replay"
 	"github.com/reckon-bench/reckon/internal/run/rejoin"
+	"github.com/reckon-bench/reckon/internal/run/span"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/link"
 	"github.com/reckon-bench/reckon/results"
 )
 
 // rejoin returns the slowest return of a node after a heal, or nil if the record shows none. A node that never returned
-// is the slowest.
+// is the slowest. If only clients had to return, it names no node.
 func (r *Reading) rejoin() (slowest *results.Rejoin) {
 	patience := max(time.Second, roundTripsPerAnswer*r.trips[0].length)
 	limits := r.linkLimits(patience)
 	faults := r.injectionTimes(limits.mildInjections(r.H.Events))
 	keptOut := r.keptOutSpans(func(*replay.State, string) bool { return false })
-	hindered := r.keptOutSpans(limits.hinders)
+	isUnreachable := r.askersAreCutOff()
+	hindered := r.keptOutSpans(func(s *replay.State, node string) bool {
+		return limits.hinders(s, node) || isUnreachable(node, s.Event.At)
+	})
 	services := sync.OnceValue(r.nodeServices)
+	anyOut := false
 	for _, node := range r.state.members {
 		heals := r.healsOf(node)
 		for i, h := range heals {
@@ -34,9 +39,11 @@ func (r *Reading) rejoin() (slowest *results.Rejoin) {
 			const rounding = time.Millisecond
 			wasKeptOut := keptOut.totalWithin(node, h.at-rounding, h.at) > 0
 			mayHaveFailed := h.mayEndOutage || censored || r.Info.LocalReads // local reads go on while writes fail
-			if !wasKeptOut && !(mayHaveFailed && r.leftUnanswered(node, h)) {
+			failedUnseen := censored && r.hadClientCut()                     // its only client may have been cut off
+			if !wasKeptOut && !failedUnseen && !(mayHaveFailed && r.leftUnanswered(node, h)) {
 				continue
 			}
+			anyOut = true
 			known := censored
 			if service := services()[node]; !censored && service != nil {
 				until, known = service.Steady(h.from, patience, faults)
@@ -49,6 +56,9 @@ func (r *Reading) rejoin() (slowest *results.Rejoin) {
 				slowest = j
 			}
 		}
+	}
+	if !anyOut && r.hadClientCut() {
+		return &results.Rejoin{}
 	}
 	return slowest
 }
@@ -117,17 +127,18 @@ func (r *Reading) nodeServices() map[string]*rejoin.Service {
 		}
 	}
 	for i, o := range r.H.Rows() {
-		_, via := r.H.Hosts(i)
+		client, via := r.H.Hosts(i)
 		s := all[via]
 		if s == nil || o.Serializable() || (o.Stage != history.Load && o.Stage != history.Probing) {
 			continue
 		}
 		probed = probed || o.Stage == history.Probing
+		mayStall := (o.Plain() || r.H.At(i).Lock == "") && !r.metClientCut(client, o.Due, o.Return)
 		add := func(s *rejoin.Service) {
-			if o.Plain() || r.H.At(i).Lock == "" { // waiting for a lock is no stall
+			if mayStall { // waiting for a lock, or for the client's links, is no stall
 				s.Requests = append(s.Requests, o.Call)
 			}
-			if gotAnswer(o) {
+			if o.Answered() {
 				s.Answers = append(s.Answers, o.Return)
 			}
 		}
@@ -181,11 +192,11 @@ func (r *Reading) keptOutSpans(isHindered func(s *replay.State, node string) boo
 		for _, node := range r.state.members {
 			path := link.Path{From: s.LastLeader, To: node}
 			cutFromLeader := !r.Info.Leaderless && (s.Shape(path).Cut || s.Shape(path.Back()).Cut)
-			isUnable := r.state.unable.totalWithin(node, at, at+1) > 0
+			isKeptOut := r.state.keptOut.totalWithin(node, at, at+1) > 0
 			// A node that has exited under a fault is restarted by the heal, which is a part of its return.
 			isHealed := s.Event.Kind == history.Released && s.Event.Subject == node
 			restarting[node] = s.Exited(node) && (restarting[node] || isHealed)
-			all.update(node, cutFromLeader || (isUnable && !restarting[node]) || isHindered(s, node), at)
+			all.update(node, cutFromLeader || (isKeptOut && !restarting[node]) || isHindered(s, node), at)
 		}
 	}
 	return all
@@ -197,8 +208,8 @@ func (r *Reading) leftUnanswered(node string, h nodeHeal) bool {
 	if h.strike >= len(r.strikes) || r.strikes[h.strike].Acted == nil {
 		return false
 	}
-	asked := r.sentTo(node, *r.strikes[h.strike].Acted, r.Since(h.at)-slowAnswer)
-	return slices.ContainsFunc(asked, func(o *history.Row) bool { return !gotAnswer(o) || o.Return > h.at })
+	asked := r.sentTo(node, *r.strikes[h.strike].Acted, r.Since(h.at)-span.MinOutageMillis/1e3)
+	return slices.ContainsFunc(asked, func(o *history.Row) bool { return !o.Answered() || o.Return > h.at })
 }
 
 // isSilent reports whether requests were sent to the node from that time on, and it answered none. Local reads
@@ -208,7 +219,7 @@ func (r *Reading) isSilent(node string, from time.Duration) bool {
 	if others := slices.DeleteFunc(slices.Clone(asked), r.isLocalRead); len(others) > 0 {
 		asked = others
 	}
-	return len(asked) > 0 && !slices.ContainsFunc(asked, gotAnswer)
+	return len(asked) > 0 && !slices.ContainsFunc(asked, (*history.Row).Answered)
 }
 
 // longestGap returns the longest time between from and to that lies in none of the member's spans.

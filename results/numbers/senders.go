@@ -3,6 +3,7 @@ package numbers
 import (
 	"slices"
 
+	"github.com/reckon-bench/reckon/internal/run/span"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/results"
 )
@@ -25,7 +26,8 @@ func (r *Reading) DropClientOutages(all []results.Downtime) []results.Downtime {
 		for _, client := range clients {
 			times := due[[2]string{client, d.Kind}]
 			// An operation that is due just before the end may be the one whose answer ends the outage.
-			if i, _ := slices.BinarySearch(times, d.From); i == len(times) || times[i] >= d.To()-slowAnswer {
+			i, _ := slices.BinarySearch(times, d.From)
+			if i == len(times) || times[i] >= d.To()-span.MinOutageMillis/1e3 {
 				continue
 			}
 			if !r.wasDownThroughout(client, d, byTime) {

@@ -33,7 +33,7 @@ func (r *Reading) Unanswered() map[string][]Span {
 // memberSilences is like Unanswered. It omits spans that are not outages, if they have fewer than minOps operations or
 // the links explain them.
 func (r *Reading) memberSilences(minOps int) map[string][]Silence {
-	members := r.service().Members
+	members := r.serviceOfNodes()
 	if len(members) == 0 {
 		return r.statusSilences()
 	}
@@ -54,20 +54,28 @@ func (r *Reading) memberSilences(minOps int) map[string][]Silence {
 
 // Silences returns, by member, the unexplained spans of the load in which it answered no client for longer than an
 // election timeout. A span is explained by a fault that was active or had ended less than an election timeout before,
-// or by a defragmentation.
+// by a defragmentation, or by clients that were still connecting.
 func (r *Reading) Silences() map[string][]Silence {
 	const minOps = 3
 	all, defragmentations := r.memberSilences(minOps), r.defragmentations()
 	for member, spans := range all {
 		all[member] = slices.DeleteFunc(spans, func(s Silence) bool {
 			underFault := r.FaultFrom >= 0 && s.From < r.faultTo+r.Info.ElectionTimeout && s.To > r.FaultFrom
-			explained := underFault ||
+			explained := underFault || r.wasConnecting(member, s.Span) ||
 				defragmentingMember(defragmentations, member, r.Since(s.From), r.Since(s.To)) != ""
 			inLoad := s.From >= r.loadStart && s.From < r.LoadEnd && s.To < r.recordEnd
 			return explained || !inLoad || s.To-s.From <= r.Info.ElectionTimeout
 		})
 	}
 	return all
+}
+
+// wasConnecting reports whether the span is the wait for the member's first answer, and all its requests were answered.
+// A connection takes several round trips of its own.
+func (r *Reading) wasConnecting(member string, s Span) bool {
+	asked := r.sentTo(member, r.Since(s.From), r.Since(s.To))
+	isLost := func(o *history.Row) bool { return !o.Answered() }
+	return s.From == r.loadStart && len(asked) > 0 && !slices.ContainsFunc(asked, isLost)
 }
 
 // statusSilences returns, by node, the spans in which it did not answer status requests.
@@ -121,7 +129,7 @@ func (r *Reading) AroundEnd() Ending {
 	for i, o := range r.H.Rows() {
 		at, probe := r.Since(o.Return), o.Stage == history.Probing && !r.Info.Fronted
 		switch {
-		case !needsMajority(o) || !gotAnswer(o):
+		case !needsMajority(o) || !o.Answered():
 		case o.Return < r.LoadEnd:
 			lastAnswer = max(lastAnswer, o.Return)
 		default:
@@ -133,7 +141,7 @@ func (r *Reading) AroundEnd() Ending {
 		_, via := r.H.Hosts(i)
 		for _, key := range [][2]string{{via, ""}, {via, r.kindOf(i, o)}} {
 			first := end.Through[key]
-			if gotAnswer(o) {
+			if o.Answered() {
 				first = min(cmp.Or(first, at), at)
 			}
 			end.Through[key] = first

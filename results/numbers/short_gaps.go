@@ -6,6 +6,7 @@ import (
 	"sync"
 
 	"github.com/reckon-bench/reckon/internal/result/failover"
+	"github.com/reckon-bench/reckon/internal/run/span"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/outage"
 	"github.com/reckon-bench/reckon/results"
@@ -65,7 +66,7 @@ func (r *Reading) unclearGaps(s *results.Summary, service outage.Parts) (spans [
 	certain = unionSpans(s.LoadEnd, certain)
 	lockTime := sync.OnceValue(r.LockTime)
 	for _, gap := range unclear {
-		if !gap.Possibly && Millis(gap.Length())-lockTime() < minOutageMillis {
+		if !gap.Possibly && Millis(gap.Length())-lockTime() < span.MinOutageMillis {
 			continue
 		}
 		at := r.span(gap)
@@ -111,7 +112,7 @@ func (r *Reading) answersWithin(spans [][2]float64) [][]float64 {
 	answers := make([][]float64, len(spans))
 	for _, o := range r.H.Rows() {
 		isLocal := r.isLocalRead(o)
-		if o.Stage != history.Load || !gotAnswer(o) || isLocal {
+		if o.Stage != history.Load || !o.Answered() || isLocal {
 			continue
 		}
 		returned := r.Since(o.Return)

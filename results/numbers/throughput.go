@@ -107,7 +107,7 @@ func (w *rateWindows) isPrompt(i int, o *history.Row) bool {
 	if !o.Plain() && w.r.H.At(i).Lock != "" {
 		took -= w.pause
 	}
-	return took <= w.limit+roundTripsPerAnswer*(now.length-trips[0].length) && gotAnswer(o)
+	return took <= w.limit+roundTripsPerAnswer*(now.length-trips[0].length) && o.Answered()
 }
 
 // countsIn returns the phase in which an acknowledged operation counts. ok is false in the warm-up and after the load.
@@ -122,10 +122,11 @@ func (w *rateWindows) countsIn(i int, o *history.Row) (p phase, ok bool) {
 	return p, p >= Before && p <= After
 }
 
-// waitedForHeal reports whether a fault kept the operation's node from serving it before the edge.
+// waitedForHeal reports whether the operation's node was unable to serve it at some time before the edge.
 func (w *rateWindows) waitedForHeal(i int, o *history.Row, edge time.Duration) bool {
 	_, via := w.r.H.Hosts(i)
-	return edge > w.edges[During] && w.r.state.unable.totalWithin(via, max(o.Due, w.edges[During]), edge) > 0
+	waited := [2]float64{w.r.Since(max(o.Due, w.edges[During])), w.r.Since(edge)}
+	return edge > w.edges[During] && overlapSorted(waited, w.r.unable[via]) > 0
 }
 
 // caughtByFault reports whether the operation was on its way through a store that kept up when the first fault acted.

@@ -14,21 +14,26 @@ import (
 // service returns the service of all clients and members. It caches the result.
 func (r *Reading) service() outage.Parts {
 	if r.cachedService == nil {
-		r.cachedService = new(r.judgeService(false))
+		r.cachedService = new(r.judgeService(func(*history.Op) bool { return true }))
 	}
 	return *r.cachedService
 }
 
 // WithLockWaits returns the outages of all clients together if waits for locks count as downtime, the longest first.
 func (r *Reading) WithLockWaits(s results.Summary) []results.Downtime {
-	all := DowntimesOf(s, results.OfAll, results.PartGap{Gap: r.gap(r.judgeService(true).All.Service)})
+	service := r.judgeService(func(o *history.Op) bool {
+		o.Waited = 0
+		return true
+	})
+	all := DowntimesOf(s, results.OfAll, results.PartGap{Gap: r.gap(service.All.Service)})
 	all = slices.DeleteFunc(all, func(d results.Downtime) bool { return d.Possibly })
 	slices.SortStableFunc(all, func(a, b results.Downtime) int { return cmp.Compare(b.Length, a.Length) })
 	return all
 }
 
-// judgeService returns the service of all parts. If countLockWaits is set, waiting for a lock counts as latency.
-func (r *Reading) judgeService(countLockWaits bool) outage.Parts {
+// judgeService returns the service of all parts. admit gets a copy of each operation, which it may change, and reports
+// whether it counts.
+func (r *Reading) judgeService(admit func(*history.Op) bool) outage.Parts {
 	w := outage.Window{Begin: min(r.measuredFrom(), r.LoadEnd), Fault: r.LoadEnd, End: r.LoadEnd}
 	if r.FaultFrom >= 0 {
 		w.Fault = r.FaultFrom
@@ -39,10 +44,9 @@ func (r *Reading) judgeService(countLockWaits bool) outage.Parts {
 	})
 	for _, stage := range []history.Stage{history.Load, history.Probing} {
 		for _, o := range r.H.In(stage) {
-			if countLockWaits {
-				o.Waited = 0 // o is a copy
+			if admit(o) {
+				load.Add(o)
 			}
-			load.Add(o)
 		}
 	}
 	if !r.Info.Fronted { // the server beside a dead member may use the others
@@ -219,7 +223,8 @@ func (r *Reading) slowGaps(kind string, service outage.Service) (gaps []results.
 	return gaps
 }
 
-// addDominantMembers sets Through on each outage in which nearly all operations were sent to one member.
+// addDominantMembers sets Through on each outage in which nearly all operations were sent to one member. A client
+// that waits for a dead member sends nothing, so operations that name no member do not count.
 func (r *Reading) addDominantMembers(outages []results.Outage) {
 	downtimes := make([]results.Downtime, len(outages))
 	for i, o := range outages {
@@ -229,6 +234,11 @@ func (r *Reading) addDominantMembers(outages []results.Outage) {
 		}
 	}
 	for i, shares := range r.sharesByMember(downtimes) {
+		named := 1 - shares[""]
+		delete(shares, "")
+		for member := range shares {
+			shares[member] /= named
+		}
 		outages[i].Through = dominantMember(shares)
 	}
 }

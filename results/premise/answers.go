@@ -98,7 +98,7 @@ func (r *validator) newReachability() *reachability {
 		withoutMajority: map[string]*loneAnswers{},
 	}
 	var effects []effect
-	for _, f := range r.faults {
+	for _, f := range inOrder(r.faults) {
 		effects = append(effects, x.addHolds(f)...)
 		effects = append(effects, x.addOverlays(f)...)
 	}

@@ -72,7 +72,7 @@ func (r *validator) checkObservedEnd(
 				s.Index+1, s.Fault, e.Subject, end, r.loadTime(e.At), r.loadTime(first), r.loadTime(deadline))
 		}
 	}
-	for subject := range earliest {
+	for subject := range inOrder(earliest) {
 		if !observed[subject] {
 			r.harnessDefect(Observed, "fault %d (%s): %q was not observed %s", s.Index+1, s.Fault, subject, end)
 		}
@@ -134,7 +134,7 @@ func (r *validator) checkKilledLeaders() {
 	if r.plan.Simulated { // a death is noticed only by the next poll
 		delay = max(delay, r.plan.Options.FailureTimeout/simulatedPolls)
 	}
-	for n, f := range r.faults {
+	for n, f := range inOrder(r.faults) {
 		for _, held := range f.held {
 			after := held.At + delay
 			released := slices.ContainsFunc(f.released, func(e history.Event) bool {
@@ -166,7 +166,7 @@ func (r *validator) checkLeaderChange(e, last history.Event, leaderOfTerm map[ui
 			"the second was seen at %s", r.loadTime(e.At))
 	case other == "" && !r.plan.Setting.Leaderless && term < r.newestTerm(max(e.At, last.At)):
 		// Only a term's first record counts. A cut-off leader may be seen again after a newer leader has died.
-		for newer, leader := range leaderOfTerm {
+		for newer, leader := range inOrder(leaderOfTerm) {
 			if newer > term {
 				r.harnessDefect(Leaders, "%s is recorded as leading term %d at %s, after %s had led term %d",
 					e.Subject, term, r.loadTime(e.At), leader, newer)
@@ -182,7 +182,7 @@ const recordingSkew = 500 * time.Millisecond
 
 // checkDeadStaySilent checks that a node that is held dead neither answers nor leads.
 func (r *validator) checkDeadStaySilent() {
-	for n, f := range r.faults {
+	for n, f := range inOrder(r.faults) {
 		for _, held := range f.held {
 			i := slices.IndexFunc(f.released, func(x history.Event) bool {
 				return x.Subject == held.Subject && x.State == history.Dead && x.At >= held.At
@@ -216,7 +216,7 @@ func (r *validator) checkSettledLeader() {
 	for _, s := range r.eventsOf(history.Settled) {
 		var leads history.Event
 		for _, e := range r.history.Events {
-			if e.At <= end && e.Kind == history.Leads {
+			if e.At <= s.At && e.Kind == history.Leads { // a later leader is no error of the record
 				leads = e
 			}
 		}

@@ -68,6 +68,7 @@ func TestLeadersAndPresenceAreConsistent(t *testing.T) {
 		{"a leader for less", leads(37.5, "n1", 3), "settled under n1"},
 		{"another leader in the end", leads(20, "n3", 3), `"n3" had led since`},
 		{"an election after settling", leads(41, "n3", 3), ""},
+		{"an election before the phase ends", leads(39.5, "n3", 3), ""},
 		{"settled as the phase ends", moving(history.Settled, "n1", 40), ""},
 		{"settled later", moving(history.Settled, "n1", 41), "settling ended at 30.000 s"},
 		{"a node serves and misses its status polls", down(39, "n3"), ""},

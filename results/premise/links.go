@@ -190,7 +190,7 @@ func (r *validator) checkTrafficTotal(e history.Event, sum history.Traffic) {
 // touched.
 func (r *validator) worstOverlays() (worst link.Matrix, touched map[link.Path]bool) {
 	worst, touched = link.Matrix{}, map[link.Path]bool{}
-	for _, f := range r.faults {
+	for _, f := range inOrder(r.faults) {
 		for p, s := range f.overlay {
 			touched[p] = true
 			// Then fails only for two jitters or two bursts. No counter depends on jitter, or on the kind of burst.
@@ -245,12 +245,12 @@ func (r *validator) checkPathCounters(p link.Path, t history.Traffic, worst link
 // checkCutCounters checks that every path that was probed to verify a cut counted cut packets. It is skipped if a fault
 // took an interface down, because nothing is sent then.
 func (r *validator) checkCutCounters(seen map[string]history.Traffic) {
-	for _, f := range r.faults {
+	for _, f := range inOrder(r.faults) {
 		if f.linkDown {
 			return
 		}
 	}
-	for n, f := range r.faults {
+	for n, f := range inOrder(r.faults) {
 		cut, _ := expect.Verified(f.overlay)
 		for _, p := range cut {
 			if seen[p.String()].Cut == 0 {

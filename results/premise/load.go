@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"iter"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -327,7 +328,7 @@ func (r *validator) checkPreload() {
 				}
 				retrying = true
 			}
-			for key := range unacknowledged {
+			for key := range inOrder(unacknowledged) {
 				if unacknowledged[key] {
 					r.recordDefect(Preload, "the first value of key %s was not acknowledged", key)
 				}
@@ -368,7 +369,8 @@ func (r *validator) checkFinalReads() {
 			}
 		}
 	}
-	for read := range planned {
+	byKey := func(a, b finalRead) int { return cmp.Or(cmp.Compare(a.key, b.key), cmp.Compare(a.member, b.member)) }
+	for _, read := range slices.SortedFunc(maps.Keys(planned), byKey) {
 		tries := reads[read]
 		slices.SortFunc(tries, func(x, y history.Op) int { return cmp.Compare(x.Call, y.Call) })
 		answered := slices.IndexFunc(tries, func(o history.Op) bool { return o.Outcome == history.OK })
@@ -383,7 +385,7 @@ func (r *validator) checkFinalReads() {
 				read.key, read.member, n)
 		}
 	}
-	for read := range reads {
+	for _, read := range slices.SortedFunc(maps.Keys(reads), byKey) {
 		if !planned[read] {
 			r.recordDefect(Final, "key %s was read through %s at the end, which the plan does not have",
 				read.key, read.member)

@@ -123,7 +123,7 @@ func (r *validator) checkPassLists(pass *history.Pass) {
 			r.harnessDefect(Passes, "pass %s lists %s, and has no part of it", pass.ID, name)
 		}
 	}
-	for name, n := range parts {
+	for name, n := range inOrder(parts) {
 		successful, completed := slices.Contains(pass.Successful, name), slices.Contains(pass.Completed, name)
 		switch {
 		case pass.Outcome == history.OK && (n.State != "success" || slices.Contains(pass.Failing, name)):
@@ -234,7 +234,7 @@ func (r *validator) checkWorkerReports(byID map[string]*history.Pass) {
 			r.harnessDefect(Passes, "worker %s reports %q of pass %s", e.Subject, e.Step, e.Pass)
 		}
 	}
-	for id, pass := range byID {
+	for id, pass := range inOrder(byID) {
 		for _, n := range pass.Nodes {
 			key := part{n.Node, id}
 			ended := finished[key] == 1 || (finished[key] == 0 && (killed[key] || exited[n.Node]))

@@ -139,7 +139,7 @@ func (r *validator) checkNumbers() {
 				r.harnessDefect(Numbers, "event %q of %q has %s %v, which counts nothing", e.Kind, e.Subject, name, v)
 			}
 		}
-		for name, v := range e.Data {
+		for name, v := range inOrder(e.Data) {
 			if math.IsNaN(v) || math.IsInf(v, 0) {
 				r.harnessDefect(Numbers, "event %q of %q has %s %v", e.Kind, e.Subject, name, v)
 			}
@@ -153,7 +153,7 @@ func (r *validator) checkPercentages(e history.Event) {
 	if e.Kind != history.Noise {
 		return
 	}
-	for name, v := range e.Sample() {
+	for name, v := range inOrder(e.Sample()) {
 		if strings.HasSuffix(name, "_pct") && (v < -1 || v > 101) {
 			r.harnessDefect(Numbers, "the machine's noise has %s %v", name, v)
 		}

@@ -12,6 +12,8 @@ package premise
 import (
 	"cmp"
 	"fmt"
+	"iter"
+	"maps"
 	"slices"
 	"time"
 
@@ -107,18 +109,27 @@ func Violated(p *plan.Plan, h *history.History) []Defect {
 	})...)
 }
 
-// ViolatedByEvents is like Violated for a record that is too large to hold in memory. It checks only the events, and
-// not operations, changes, watch messages or passes.
+// ViolatedWithoutOps is like Violated for a record that is too large to hold in memory. It checks only the events and
+// the passes, and not operations, changes or watch messages.
+func ViolatedWithoutOps(p *plan.Plan, h *history.History) []Defect {
+	return newValidator(p, &history.History{Events: h.Events, Passes: h.Passes}).checkEvents((*validator).checkPasses)
+}
+
+// ViolatedByEvents is like ViolatedWithoutOps, and leaves out the passes too.
 func ViolatedByEvents(p *plan.Plan, events []history.Event) []Defect {
-	r := newValidator(p, &history.History{Events: events})
-	if p.Observed || r.stopped {
+	return newValidator(p, &history.History{Events: events}).checkEvents()
+}
+
+// checkEvents runs the validity checks of the events, and then the others.
+func (r *validator) checkEvents(others ...func(*validator)) []Defect {
+	if r.plan.Observed || r.stopped {
 		return r.runChecks((*validator).checkNumbers)
 	}
 	return r.runChecks(slices.Concat([]func(*validator){
 		(*validator).checkPhases, (*validator).checkNumbers, (*validator).checkPlaces,
 		(*validator).checkInjections, (*validator).checkEffects, (*validator).checkObservations,
 		(*validator).checkRestarts, (*validator).checkLeaders,
-	}, r.linkChecks(), []func(*validator){(*validator).checkHashes, (*validator).checkMaintenance})...)
+	}, r.linkChecks(), []func(*validator){(*validator).checkHashes, (*validator).checkMaintenance}, others)...)
 }
 
 // linkChecks returns the checks of the links. Simulated links need none: they match the plan by construction and are
@@ -356,6 +367,17 @@ func (r *validator) checkExactlyOnce(n Name, what string, got, want []string) {
 	for _, g := range slices.Compact(got) {
 		if !slices.Contains(want, g) {
 			r.harnessDefect(n, "%s of %q is recorded, which the plan does not have", what, g)
+		}
+	}
+}
+
+// inOrder yields the map's entries in order of key, so that a record always gives the same defects.
+func inOrder[K cmp.Ordered, V any](m map[K]V) iter.Seq2[K, V] {
+	return func(yield func(K, V) bool) {
+		for _, k := range slices.Sorted(maps.Keys(m)) {
+			if !yield(k, m[k]) {
+				return
+			}
 		}
 	}
 }

@@ -1,6 +1,8 @@
 package premise
 
 import (
+	"cmp"
+	"maps"
 	"math"
 	"slices"
 	"time"
@@ -117,16 +119,17 @@ func (r *validator) checkRecoveries(answered map[time.Duration][]string, probed 
 		n, _ := e.Strike()
 		got[heal{n, e.Subject}]++
 	}
-	for h, times := range got {
-		if times > 1 {
+	byFault := func(a, b heal) int { return cmp.Or(cmp.Compare(a.strike, b.strike), cmp.Compare(a.member, b.member)) }
+	for _, h := range slices.SortedFunc(maps.Keys(got), byFault) {
+		if got[h] > 1 {
 			r.harnessDefect(Serving, "%s is recorded %d times as serving again after fault %d",
-				h.member, times, h.strike+1)
+				h.member, got[h], h.strike+1)
 		}
 	}
 	if !probed || !r.settled {
 		return
 	}
-	for n, f := range r.faults {
+	for n, f := range inOrder(r.faults) {
 		for _, e := range f.released {
 			// A server that was held in place of a member is not probed.
 			if r.isMember(e.Subject) && got[heal{n, e.Subject}] == 0 {

@@ -29,7 +29,7 @@ func (r *validator) checkInjections() {
 		}
 	}
 	r.replay() // the time that a heal may take depends on what the fault did
-	for _, list := range queues {
+	for _, list := range inOrder(queues) {
 		r.checkFaultQueue(list)
 	}
 }

@@ -32,8 +32,8 @@ func TestPasses(t *testing.T) {
 		t.Errorf("during: %+v, stood still %v", d, *k.Standstill.During)
 	}
 	wantReasons := []results.PassReason{
-		{Outcome: "failed", Why: "lost the lease: c2", Passes: 1, From: 12},
-		{Outcome: "incomplete", Why: "its end was not observed", Passes: 1, From: 25},
+		{Outcome: "failed", Why: "lost the lease: c2", Passes: 1, From: 12, Ended: 17.05},
+		{Outcome: "incomplete", Why: "its end was not observed", Passes: 1, From: 25, Ended: 29.05},
 	}
 	if !slices.Equal(k.Reasons, wantReasons) || *k.StallFrom != 12.1 {
 		t.Errorf("got the reasons %+v and a stall from %v s, want %+v and 12.1", k.Reasons, *k.StallFrom, wantReasons)

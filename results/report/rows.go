@@ -7,7 +7,6 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/reckon-bench/reckon/internal/machine/inherited"
 	"github.com/reckon-bench/reckon/internal/result/conditions"
 	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/reckon/link"
@@ -74,7 +73,7 @@ var hostNames = map[string]string{
 func hostRows(s results.Summary) []hostRow {
 	var rows []hostRow
 	for _, k := range slices.Sorted(maps.Keys(s.Host)) {
-		if k == inherited.QuotaKey { // no percentage; the machine's facts have it
+		if !strings.HasSuffix(k, "_pct") { // the table is in percent
 			continue
 		}
 		name := hostNames[k]

@@ -41,6 +41,7 @@ func newRecount(h *history.History, info summary.Info) *recount {
 	c.misrouted = c.findMisrouted()
 	c.served = c.servedTo("")
 	c.heldUp = c.findHeldUp()
+	c.cutClients = c.clientCuts() // only now, because it must change neither of these
 	c.limit = c.goodLimit()
 	return c
 }
@@ -54,6 +55,8 @@ type recount struct {
 	load      []*history.Op        // operations of the load
 	heldUp    map[*history.Op]bool // see findHeldUp
 	misrouted map[*history.Op]bool // see findMisrouted
+
+	cutClients map[string][]away // see clientCuts
 
 	start, end     time.Duration // of the load
 	faulty         bool

@@ -20,6 +20,9 @@ func (c *recount) unanswered(ops []*history.Op) (all []away, floor time.Duration
 	}
 	for i := range c.h.Ops {
 		o := &c.h.Ops[i]
+		if c.metClientCut(o) {
+			continue
+		}
 		sent := o.Kind == history.Read || o.Outcome == history.Unknown
 		if o.Via == "" && sent && !replied(o) && counts(o) {
 			m.nameless = append(m.nameless, turn(o))

@@ -63,7 +63,7 @@ func (c *recount) hitMinority(a away, wanted func(*history.Op) bool) bool {
 }
 
 func (c *recount) mayHaveBeenDown(member string, kind history.Kind, in away) bool {
-	all, _ := c.felt(func(o *history.Op) bool { return o.Via == member && servedAs(o) == kind })
+	all, _ := c.asClientsSaw().felt(func(o *history.Op) bool { return o.Via == member && servedAs(o) == kind })
 	return slices.ContainsFunc(all, func(a away) bool {
 		return (a.outage || a.possibly) && a.from < in.to && in.from < a.to
 	})

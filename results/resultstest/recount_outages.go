@@ -40,7 +40,9 @@ func (c *recount) felt(wanted func(*history.Op) bool) (all []away, floor time.Du
 		anywhere = *o
 		anywhere.Via = ""
 		if !wanted(&anywhere) {
-			member = append(member, o)
+			if !c.metClientCut(o) {
+				member = append(member, o)
+			}
 		} else if o.Stage == history.Load && !c.misrouted[o] {
 			load = append(load, asFelt(o))
 		}

@@ -64,7 +64,7 @@ func (c *recount) ratesByPhase(wanted func(*history.Op) bool, slo time.Duration)
 		struck, healed = min(max(c.start, c.struck), c.end), min(max(c.start, c.healed), c.end)
 	}
 	waitedForHeal := func(o *history.Op, edge time.Duration) bool {
-		return edge > struck && o.Via != "" && c.noMajority(max(o.Due, struck), edge, o.Via) > 0
+		return edge > struck && o.Via != "" && len(c.lacking(max(o.Due, struck), edge, o.Via)) > 0
 	}
 	served, by := map[*history.Op]bool{}, []int{}
 	for _, edge := range []time.Duration{struck, healed, c.end} {

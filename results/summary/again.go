@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/reckon-bench/reckon/internal/result/conditions"
+	"github.com/reckon-bench/reckon/internal/result/recorded"
 	"github.com/reckon-bench/reckon/internal/result/rundir"
 	"github.com/reckon-bench/reckon/internal/run/ability"
 	"github.com/reckon-bench/reckon/internal/run/answers"
@@ -25,11 +26,7 @@ import (
 // Read reads the record of a run, and what its plan says. It fails if operations, passes or events were lost since the
 // run was summarised.
 func Read(dir *results.Dir) (*history.History, Info, error) {
-	return readWhole(dir, results.ChangesFile, results.WatchesFile, answers.File)
-}
-
-// readWhole is Read, and accepts losses only in the unneeded files.
-func readWhole(dir *results.Dir, unneeded ...string) (*history.History, Info, error) {
+	unneeded := []string{results.ChangesFile, results.WatchesFile, answers.File}
 	if err := rundir.CheckRecord(dir, unneeded...); err != nil {
 		return nil, Info{}, fmt.Errorf("run %s: %w", filepath.Base(dir.Path()), err)
 	}
@@ -46,29 +43,23 @@ func readWhole(dir *results.Dir, unneeded ...string) (*history.History, Info, er
 }
 
 // Again recomputes the summary of a recorded run, keeping the recorded results of the checks. It is for summaries that
-// were written under older definitions of the numbers. It writes nothing, and fails if the record is incomplete.
+// were written under older definitions of the numbers. It writes nothing. If the record is incomplete, it returns the
+// stored summary and an error.
 func Again(dir *results.Dir) (results.Summary, error) {
-	recorded, err := dir.ReadSummary()
+	stored, err := dir.ReadSummary()
 	if err != nil {
-		return recorded, err
+		return stored, err
 	}
-	h, info, err := readWhole(dir, answers.File)
+	if err := rundir.CheckRecord(dir, answers.File); err != nil {
+		return stored, fmt.Errorf("run %s: %w", filepath.Base(dir.Path()), err)
+	}
+	r, err := recorded.Read(dir)
 	if err != nil {
-		return recorded, err
+		return stored, err
 	}
-	updated := Of(h, info, recorded.Checks)
-	updated.RecordLines = recorded.RecordLines
-	// Validity checks are not run here, so what they found is kept.
-	wasInconclusive := recorded.Verdict == results.StatusHarness && updated.Verdict != results.StatusHarness
-	if wasInconclusive {
-		updated.Findings.Doubts = slices.Insert(updated.Findings.Doubts, 0, results.DoubtHarness)
-	}
-	if wasInconclusive || len(recorded.StoreFindings) > 0 {
-		updated.Verdict, updated.Reason = recorded.Verdict, recorded.Reason
-		updated.Harness, updated.StoreFindings = recorded.Harness, recorded.StoreFindings
-		updated.Answer = Sentences(updated)
-	}
-	return updated, nil
+	r.Lines = stored.RecordLines // the workers' answers may be gone, because only a check needs them
+	s, _ := OfRecord(&r, stored.Checks, nil)
+	return s, nil
 }
 
 // usedMembers returns the members that any client uses.
@@ -92,9 +83,12 @@ func pinnedNodes(s reckon.Setting) map[string]string {
 }
 
 // InfoOf returns what the summary and the report need to know about a run's plan. notes are those from reading the
-// record.
+// record. dir may be nil.
 func InfoOf(dir *results.Dir, p *plan.Plan, f results.PlanFile, notes []string) Info {
 	in := InfoOfPlan(p, f, notes)
+	if dir == nil {
+		return in
+	}
 	if end := dir.RunnerEnd(); end != "" {
 		in.Defects = append(in.Defects, end)
 	}

@@ -6,6 +6,7 @@ import (
 	"math"
 	"slices"
 
+	"github.com/reckon-bench/reckon/internal/run/span"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/link"
 	"github.com/reckon-bench/reckon/reckon/stats"
@@ -29,14 +30,14 @@ func addOutageDetails(f *results.Findings, s *results.Summary, r reading) {
 
 // addLockWaits adds the longest wait for a lock, and the outages that there would be if such waits were downtime.
 func addLockWaits(f *results.Findings, s *results.Summary, r reading) {
-	if s.Outages.LockWait < minOutageMillis {
+	if s.Outages.LockWait < span.MinOutageMillis {
 		return
 	}
 	f.LockWait = s.Outages.LockWait
 	withWaits, without := r.WithLockWaits(*s), s.Unavailability.Total()
-	longer := len(withWaits) > 0 && withWaits[0].Length >= without.Length+minOutageMillis &&
+	longer := len(withWaits) > 0 && withWaits[0].Length >= without.Length+span.MinOutageMillis &&
 		totalLength(withWaits) >= without.Down
-	if longer || totalLength(withWaits) >= without.Down+2*minOutageMillis {
+	if longer || totalLength(withWaits) >= without.Down+2*span.MinOutageMillis {
 		f.WithWaits = withWaits
 		r.Misdirected(*s, withWaits)
 	}
@@ -135,7 +136,7 @@ func slowMedian(s *results.Summary, f results.Findings) float64 {
 		return *d.Late
 	case f.Away() != nil || len(Acted(*s)) > 1: // only for a single fault without an outage
 	case l.Before == nil || l.During == nil:
-	case l.During.P50 >= max(3*l.Before.P50, minOutageMillis/2):
+	case l.During.P50 >= max(3*l.Before.P50, span.MinOutageMillis/2):
 		return l.During.P50
 	}
 	return 0

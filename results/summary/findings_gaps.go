@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/reckon-bench/reckon/internal/run/span"
 	"github.com/reckon-bench/reckon/reckon/stats"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/numbers"
@@ -11,9 +12,6 @@ import (
 
 // minLostShare is the share of unacknowledged operations at which a gap is more than just slow.
 const minLostShare = 0.1
-
-// minOutageMillis is the shortest wait that can be an outage.
-const minOutageMillis = 500
 
 // minEvidenceOps is how many operations it takes to show that the store did, or did not, serve in some interval.
 const minEvidenceOps = 3
@@ -38,14 +36,28 @@ func longestGap(s *results.Summary, r reading) *results.LongestGap {
 	if mostlyLeaderless && (g.Unclear == "" || g.Unclear == results.UnclearUsual) {
 		g.Length, g.Unclear, g.Strike = total.Length, results.UnclearLeader, faultThatTookLeader(s, total.At)
 	}
+	if g.Unclear == "" && s.Outages.WorstOff().Gap == nil && hasUnclearPart(s, g) {
+		g.Unclear = results.UnclearPart
+	}
 	return g
+}
+
+// hasUnclearPart reports whether some clients may have been down for as long as an outage.
+// If g is measured from a fault, earlier gaps do not count.
+func hasUnclearPart(s *results.Summary, g *results.LongestGap) bool {
+	return slices.ContainsFunc(s.Outages.Unclear, func(at [2]float64) bool {
+		if g.Strike != nil && at[1] <= *s.Strikes[*g.Strike].Acted {
+			return false
+		}
+		return 1e3*(at[1]-at[0]) >= span.MinOutageMillis
+	})
 }
 
 // unclearReason returns why a gap of that many milliseconds may have been an outage, or "" if it was none.
 func unclearReason(s *results.Summary, r reading, length float64, at [2]float64) results.Unclear {
 	usual := s.Unavailability.Usual
 	withoutLocks := length - r.LockTime()
-	isLossy := func(g results.SlowGap) bool { return g.Lost >= minLostShare && g.Length() >= 2*minOutageMillis }
+	isLossy := func(g results.SlowGap) bool { return g.Lost >= minLostShare && g.Length() >= 2*span.MinOutageMillis }
 	switch {
 	case s.Ops.OK == 0: // nothing was acknowledged, but an outage takes ten operations
 		return results.UnclearNone
@@ -57,7 +69,7 @@ func unclearReason(s *results.Summary, r reading, length float64, at [2]float64)
 		return results.UnclearRare
 	case r.LinksExplain(at):
 		return ""
-	case withoutLocks >= minOutageMillis && usual != nil && length < *usual: // else it was slow, and not down
+	case withoutLocks >= span.MinOutageMillis && usual != nil && length < *usual: // else it was slow, and not down
 		return results.UnclearUsual
 	}
 	return ""
@@ -97,7 +109,7 @@ func shortGaps(s *results.Summary, f results.Findings) (all []results.SlowGap) {
 	}
 	for _, g := range s.Unavailability.Slow {
 		coversHalf := func(at [2]float64) bool { return 2*results.Overlap(g.At, at) >= g.Length() }
-		if g.Length() >= 2*minOutageMillis && !slices.ContainsFunc(reported, coversHalf) {
+		if g.Length() >= 2*span.MinOutageMillis && !slices.ContainsFunc(reported, coversHalf) {
 			all = append(all, g)
 		}
 	}

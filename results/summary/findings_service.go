@@ -3,6 +3,7 @@ package summary
 import (
 	"slices"
 
+	"github.com/reckon-bench/reckon/internal/run/span"
 	"github.com/reckon-bench/reckon/reckon/stats"
 	"github.com/reckon-bench/reckon/results"
 )
@@ -65,7 +66,7 @@ func addDegradedAfter(service *results.DegradedService, s *results.Summary, r re
 		return
 	}
 	service.After, service.Until = &after.Ratio, *d.To
-	missesAtEnd, _ := r.BadSince(min(*d.To, s.LoadEnd-minOutageMillis/1e3), d.Limit)
+	missesAtEnd, _ := r.BadSince(min(*d.To, s.LoadEnd-span.MinOutageMillis/1e3), d.Limit)
 	service.Lasted = *d.To > s.LoadEnd-1 && missesAtEnd > 0
 	if slices.Contains(f.Doubts, results.DoubtShort) { // the last operations had no time to miss the SLO
 		service.Lasted = *d.To > s.LoadEnd-1-d.Limit/1e3
@@ -165,7 +166,7 @@ func stillServed(s *results.Summary, r reading, f results.Findings) string {
 	}
 	outage := f.Outages[i]
 	wasServed := func(kind string, gap *results.Gap) bool {
-		shortGap := gap != nil && gap.Length < min(minOutageMillis, outage.Length/2)
+		shortGap := gap != nil && gap.Length < min(span.MinOutageMillis, outage.Length/2)
 		hadOutage := slices.ContainsFunc(f.Outages, func(d results.Downtime) bool {
 			return d.Scope != results.OfMember && d.Kind == kind
 		})

@@ -4,6 +4,9 @@ import (
 	"slices"
 
 	"github.com/reckon-bench/reckon/internal/result/verdict"
+	"github.com/reckon-bench/reckon/internal/run/faultcmd"
+	"github.com/reckon-bench/reckon/internal/run/span"
+	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/results"
 )
 
@@ -21,7 +24,7 @@ func warnings(s *results.Summary, r reading, f results.Findings) []results.Doubt
 	incomplete := verdict.LacksDriverReport(r.Reading) || (len(f.Violated) > 0 && s.Verdict != results.StatusInvalid)
 	add(results.DoubtHarness, s.Verdict == results.StatusHarness)
 	add(results.DoubtRecord, s.Verdict != results.StatusHarness && incomplete)
-	cutShort := s.Ops.Offered > 0 && s.LoadEnd < s.Duration-minOutageMillis/1e3
+	cutShort := s.Ops.Offered > 0 && s.LoadEnd < s.Duration-span.MinOutageMillis/1e3
 	add(results.DoubtShort, cutShort && !slices.Contains(all, results.DoubtRecord))
 	if s.App != nil && s.App.Observed != nil {
 		o := s.App.Observed
@@ -30,11 +33,16 @@ func warnings(s *results.Summary, r reading, f results.Findings) []results.Doubt
 		add(results.DoubtAppUsage, o.Watchers.Leaks || o.Leases.Leaks || o.Storm)
 	}
 	overload := verdict.Overload(s)
-	for _, d := range []results.Doubt{results.DoubtStarved, results.DoubtBusy, results.DoubtGenerator} {
+	for _, d := range []results.Doubt{
+		results.DoubtStarved, results.DoubtDisturbed, results.DoubtBusy, results.DoubtGenerator,
+	} {
 		add(d, overload[d] != "")
 	}
 	all = append(all, simulatorWarnings(s, r)...)
 	add(results.DoubtNoEffect, slices.ContainsFunc(s.Strikes, func(k results.Strike) bool { return k.Ineffective }))
+	add(results.DoubtFaultCmd, slices.ContainsFunc(r.H.Events, func(e history.Event) bool {
+		return e.Kind == faultcmd.StillRunningKind
+	}))
 	add(results.DoubtRare, f.Gap != nil && f.Gap.Unclear == results.UnclearRare)
 	if s.FaultFrom != nil && s.Ops.Offered > 0 {
 		add(results.DoubtTrouble, slices.ContainsFunc(f.Outages, func(d results.Downtime) bool {

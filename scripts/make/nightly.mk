@@ -31,7 +31,7 @@ test-app: ## detect three bugs planted in an application (10 min)
 # BUGS is a regular expression that selects the bugs.
 BUGS ?= .
 .PHONY: test-store-bugs
-test-store-bugs: ## plant replication bugs in etcd, and expect no run to be inconclusive (20 min)
+test-store-bugs: ## plant replication bugs in etcd, and expect no run to be inconclusive (25 min)
 	RECKON_STORE_BUGS="$(BUGS)" $(GO) test ./internal/e2e -count 1 -v -parallel 2 -run '^TestStoreBugs$$' -timeout 60m
 
 .PHONY: test-host-rate
@@ -41,6 +41,10 @@ test-host-rate: ## measure --host-rate with three, five and nine nodes
 .PHONY: test-bottlenecks
 test-bottlenecks: ## plant twenty limits, and expect their rows; expect none in healthy runs (10 min)
 	$(GO) test ./internal/e2e -count 1 -v -parallel 1 -run '^TestBottleneck' -timeout 60m -all-bottlenecks
+
+.PHONY: test-bursts
+test-bursts: ## overload the CPUs and the disk beside runs; expect no warning in quiet ones (7 min, on an idle machine)
+	$(GO) test ./internal/e2e -count 1 -v -parallel 1 -run '^TestAlone' -timeout 30m -alone
 
 .PHONY: test-twin
 test-twin: ## compare the simulator with recorded real runs of 40 lines
@@ -100,7 +104,7 @@ release-verdicts: build ## compare today's verdicts with those of each release (
 	GO='$(GO)' scripts/release/verdicts bin/reckon
 
 .PHONY: upgrade-rehearsal
-upgrade-rehearsal: build ## continue the gates, sites and trees of the two latest releases with today's build (12 min)
+upgrade-rehearsal: build ## continue the gates, sites and trees of the two latest releases with today's build (18 min)
 	GO='$(GO)' scripts/release/rehearsal bin/reckon
 	$(GO) test ./cmd/reckon -count 1 -run '^TestDamagedFiles' -all-files
 	$(GO) test ./workloads/internal/data/codec -count 1 -run '^TestEncodersAreUnchanged$$' -all-encoders

@@ -251,6 +251,11 @@ func replaceThresholds(c *matrix.Cell, path string) error {
 	} else if slices.EqualFunc(former.Thresholds, limits, isSame) {
 		return nil
 	}
+	// The matrix's file defines the thresholds, so a revised run keeps no former ones as replaced.
+	former.Thresholds = nil
+	if err := run.WriteSummary(former); err != nil {
+		return err
+	}
 	return judge.Redraw(run, former.Checks, func(s results.Summary) []check.Result {
 		return measure.Hold(limits, s, c.ElectionTimeout())
 	})

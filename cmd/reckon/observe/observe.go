@@ -81,7 +81,7 @@ It never compacts, defragments, moves leaders or changes members. Workloads: ` +
 
 func (c *observeCall) bind(fs *pflag.FlagSet) {
 	c.access.BindAll(c.ownFlags)
-	c.ownFlags.StringVar(&c.prefix, "prefix", "", "what all keys of the run begin with; nothing else may be there (default /reckon/RUN/)")
+	c.ownFlags.StringVar(&c.prefix, "prefix", "", "what all keys of the run begin with; nothing else may be there (default below /reckon/)")
 	c.ownFlags.StringVar(&c.fault.Do, "fault-cmd", "", "a command that breaks something; its output is kept")
 	c.ownFlags.StringVar(&c.fault.Undo, "heal-cmd", "", "a command that repairs it; it also runs where the load is cut short")
 	flags.SecondsVar(c.ownFlags, &c.fault.At, "fault-at", 0,
@@ -232,11 +232,12 @@ func (c *observeCall) connect(
 	ctx context.Context, p *plan.Plan, dir *results.Dir, cluster access.Cluster, endpoints []access.Endpoint,
 ) (*observe.Stay, error) {
 	if c.prefix == "" {
-		run := filepath.Base(dir.Path())
-		if c.location == "" { // runs that begin in the same second on several machines have the same name
-			run += fmt.Sprintf("-%08x", rand.Uint32())
+		// Other runs may have a directory of the same name, so the prefix gets a random part.
+		separator := "-"
+		if c.location != "" {
+			separator = "/" // the user knows the name in advance, and may have a role for only that prefix
 		}
-		c.prefix = "/reckon/" + run + "/"
+		c.prefix = fmt.Sprintf("/reckon/%s%s%08x/", filepath.Base(dir.Path()), separator, rand.Uint32())
 	}
 	config := observe.Config{
 		Plan: p, Fault: c.fault, Patience: cluster.Patience, Quota: c.quota,

@@ -20,6 +20,7 @@ import (
 	"github.com/reckon-bench/reckon/internal/command/exit"
 	"github.com/reckon-bench/reckon/internal/command/launch"
 	"github.com/reckon-bench/reckon/internal/run/flushtime"
+	"github.com/reckon-bench/reckon/internal/syntax/flagsyntax"
 	"github.com/reckon-bench/reckon/internal/syntax/wording"
 	"github.com/reckon-bench/reckon/reckon/child"
 	"github.com/reckon-bench/reckon/reckon/flags"
@@ -65,6 +66,7 @@ func (o *Options) Bind(fs *pflag.FlagSet) {
 	flags.Former(fs, "confirm", "repeats")
 	fs.StringVar(&o.shard, "shard", "all", "i/n: make the i-th of n parts of the runs")
 	fs.BoolVar(&o.dryRun, "dry-run", false, "print how many runs there are, and how long they take")
+	flagsyntax.TrackRepeats(fs)
 }
 
 // A tuner runs one study.

@@ -105,26 +105,29 @@ func (l *Limits) Hold(election time.Duration) judge.Hold {
 // Report writes junit.xml for a run with thresholds. If a threshold was missed or its result is unknown, the error
 // carries the matching exit status. It is nil if all thresholds were met or there are none.
 func Report(dir *results.Dir, s results.Summary) error {
-	if len(s.Thresholds) == 0 {
-		return nil
+	if err := WriteJUnit(dir, s); err != nil {
+		return exit.Harness(err)
 	}
 	worst := check.Valid
 	for _, t := range s.Thresholds {
 		worst = worst.Worst(t.Verdict)
 	}
-	f, err := dir.ReadPlan()
-	if err != nil {
-		return exit.Harness(err)
+	return exit.Verdict(worst)
+}
+
+// WriteJUnit writes junit.xml for a run with thresholds, unless the run is a cell. A matrix has its own junit.xml,
+// and knows whether the cell had to fail.
+func WriteJUnit(dir *results.Dir, s results.Summary) error {
+	if len(s.Thresholds) == 0 {
+		return nil
 	}
-	if f.Origin.Cell { // the matrix has the junit.xml, and knows whether the cell had to fail
-		return exit.Verdict(worst)
+	f, err := dir.ReadPlan()
+	if err != nil || f.Origin.Cell {
+		return err
 	}
 	b, err := report.SingleJUnit(s, f.Started)
-	if err == nil {
-		err = dir.WriteFile(index.JUnitFile, b)
-	}
 	if err != nil {
-		return exit.Harness(err)
+		return err
 	}
-	return exit.Verdict(worst)
+	return dir.WriteFile(index.JUnitFile, b)
 }

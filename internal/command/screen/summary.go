@@ -35,7 +35,7 @@ func Result(out io.Writer, s results.Summary, verbose bool) {
 	if verbose {
 		p.print(scorecard.Verbose(s))
 	} else {
-		p.print(scorecard.Of(s))
+		p.print(scorecard.Brief(s))
 	}
 }
 

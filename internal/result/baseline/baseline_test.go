@@ -308,6 +308,7 @@ func TestStarvedRunsAndTheGate(t *testing.T) {
 		{"worse", func(s *settings) { s.starvedRuns, s.timeout = 5, 3 }, results.StatusHarness},
 		{"worse in one other run", func(s *settings) { s.starvedRuns, s.timeout = 4, 3 }, results.StatusHarness},
 		{"worse in four other runs", func(s *settings) { s.starvedRuns, s.timeout = 1, 3 }, results.StatusInvalid},
+		{"worse, with a burst in every run", func(s *settings) { s.disturbed, s.timeout = true, 3 }, results.StatusInvalid},
 		{"worse and accepted", func(s *settings) { starve(s); tripleTimeout(s); accept(s) }, results.StatusHarness},
 		{
 			"worse without a gate", func(s *settings) { s.starvedRuns, s.timeout, s.request.Gate = 5, 3, false },

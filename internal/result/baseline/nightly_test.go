@@ -61,6 +61,7 @@ type settings struct {
 	run         func(int, *archive.Record) // changes every run, given its repeat
 	lossy       bool                       // the target has loss
 	starvedRuns int                        // how many of the target's runs are starved
+	disturbed   bool                       // every run has a short burst of other work
 	outcome     func(*index.Outcome)       // changes the outcome of the target's first run
 	stored      func(*index.Change)        // changes what the night stores, as an older release would have
 
@@ -240,6 +241,9 @@ func (w *nightly) record(s settings, cell *index.Cell, isTarget bool) (r archive
 	}
 	if isTarget && cell.Repeat <= s.starvedRuns {
 		r.Summary.Findings.Doubts = []results.Doubt{results.DoubtStarved}
+	}
+	if s.disturbed {
+		r.Summary.Findings.Doubts = []results.Doubt{results.DoubtDisturbed}
 	}
 	draw := s.numbers
 	if s.loop != "" && cell.Words.Fault == "none" {

@@ -136,8 +136,8 @@ func machineWarnings(x *index.Index) string {
 	for _, c := range x.Cells {
 		all.Add(c.Findings().Doubts)
 	}
-	const starved, busy = results.DoubtStarved, results.DoubtBusy
-	return results.Doubts{starved: all[starved], busy: all[busy]}.String()
+	const starved, disturbed, busy = results.DoubtStarved, results.DoubtDisturbed, results.DoubtBusy
+	return results.Doubts{starved: all[starved], disturbed: all[disturbed], busy: all[busy]}.String()
 }
 
 // newResult returns what the index knows of the cell.

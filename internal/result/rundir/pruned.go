@@ -14,6 +14,7 @@ import (
 	"os"
 	"slices"
 
+	"github.com/reckon-bench/reckon/internal/run/answers"
 	"github.com/reckon-bench/reckon/internal/syntax/wording"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/results"
@@ -34,28 +35,27 @@ func CheckRecord(dir *results.Dir, unneeded ...string) error {
 	if err != nil {
 		return nil
 	}
-	written := history.Counts{Ops: s.Ops.Offered} // all that is known of a run that was killed
-	unseen := len(s.Phases) + len(s.Captured)     // the last phase is "done", and only captures follow it
+	written := map[string]int{results.OpsFile: s.Ops.Offered} // all that is known of a run that was killed
+	unseen := len(s.Phases) + len(s.Captured)                 // the last phase is "done", and only captures follow it
 	for _, e := range events {
 		if e.Kind == history.Phase || e.Kind == history.Captured {
 			unseen--
 		}
 		if counts, ok := e.Done(); ok {
-			written = counts
+			written = map[string]int{
+				results.OpsFile: counts.Ops, results.PassesFile: counts.Passes, results.ChangesFile: counts.Changes,
+				results.WatchesFile: counts.Notices, answers.File: answers.LinesWritten(e),
+			}
 		}
 	}
 	if unseen > 0 || (len(events) == 0 && hasNoLines(dir.Path(results.OpsFile))) {
 		return shortFileError(dir, results.EventsFile)
 	}
-	writtenLines := map[string]int{
-		results.OpsFile: written.Ops, results.PassesFile: written.Passes,
-		results.ChangesFile: written.Changes, results.WatchesFile: written.Notices,
-	}
 	for _, name := range recordFiles {
 		if slices.Contains(unneeded, name) {
 			continue
 		}
-		if err := checkLines(dir, name, writtenLines[name], s); err != nil {
+		if err := checkLines(dir, name, written[name], s); err != nil {
 			return err
 		}
 	}

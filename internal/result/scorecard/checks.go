@@ -101,6 +101,14 @@ func thresholdRows(r run) (rows []Row) {
 		}
 		rows = append(rows, row)
 	}
+	for _, t := range r.ReplacedThresholds {
+		if t.Verdict == check.Invalid {
+			rows = append(rows, Row{
+				Label: "replaced limit", Value: thresholdWord(t.Verdict),
+				Detail: t.Name + ": " + t.Detail, Level: Warning,
+			})
+		}
+	}
 	return rows
 }
 
@@ -143,6 +151,7 @@ func warningRows(r run) (rows []Row) {
 	for _, d := range r.Findings.Doubts {
 		switch {
 		case d == results.DoubtHarness, d == results.DoubtGenerator && r.TooBusy: // the status and its reason say so
+		case d == results.DoubtBusy && r.brief && repeatsDisturbance(r):
 		case evidence[d] != "":
 			warn(d.Words() + ": " + evidence[d])
 		default:
@@ -151,6 +160,11 @@ func warningRows(r run) (rows []Row) {
 	}
 	if kind := r.Findings.Rare; kind != "" {
 		warn("too few " + kind + " to rule out a longer outage of " + kind)
+	}
+	for _, t := range r.Thresholds {
+		if neededPassesOutsideLoad(r, t) {
+			warn("only passes outside the load met " + t.Name)
+		}
 	}
 	for _, k := range r.Strikes {
 		if len(k.StillDown) > 0 {

@@ -33,10 +33,7 @@ func lostWriteRows(r run) []Row {
 	case results.QuorumLost:
 		lost.Detail = "with the disks of a majority"
 	}
-	if preload := r.Stages.Preload.Writes - r.Stages.Preload.Idle; preload > 0 {
-		lost.Detail = joinDetails(lost.Detail,
-			"the preload wrote "+amount.Count(preload)+", the load "+amount.Count(acknowledged-preload))
-	}
+	lost.Detail = joinDetails(lost.Detail, writers(r))
 	rows := []Row{lost}
 	if acknowledged > l.Of {
 		rows = append(rows, Row{Label: "not followed", Value: countOf(acknowledged-l.Of, acknowledged),
@@ -50,6 +47,31 @@ func lostWriteRows(r run) []Row {
 		rows = append(rows, Row{"lost revocations", amount.Count(l.Revocations), "of leases", Warning})
 	}
 	return rows
+}
+
+// writers says which stage made the acknowledged writes, and how many of them also count as unanswered.
+func writers(r run) string {
+	preload := r.Stages.Preload.Writes - r.Stages.Preload.Idle
+	load := r.Stages.Writes() - preload
+	var ofPreload string
+	if preload > 0 {
+		ofPreload = "the preload wrote " + amount.Count(preload)
+	}
+	switch late := min(lateAcks(r), load); {
+	case late > 0:
+		return joinDetails(ofPreload, countOf(late, load)+" writes of the load were acknowledged only after its end")
+	case preload > 0:
+		return ofPreload + ", the load " + amount.Count(load)
+	}
+	return ""
+}
+
+// lateAcks counts the writes that an outage held up until the load had ended.
+func lateAcks(r run) int {
+	if r.Answers.Writes == nil {
+		return 0
+	}
+	return r.Answers.Writes.HeldUp
 }
 
 func snapshotRows(r run) []Row {

@@ -9,6 +9,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/results"
+	"github.com/reckon-bench/reckon/results/measure"
 )
 
 // maxHeadlineWords bounds the headline, with its status. The reason is cut to fit, but not below minReasonWords, or
@@ -73,50 +74,90 @@ func headline(r run) string {
 	return cmp.Or(strings.TrimSpace(firstWords(reason, room)+strings.Join(sentences, "")), "Outage not measured.")
 }
 
-// outageSlot returns the longest outage with the faults: "Longest outage 1.21 s (leader n2 killed)".
+// outageSlot returns the longest outage with the faults: "Longest outage 1.21 s (leader n2 killed)". It adds the
+// downtime if that is much longer.
 func outageSlot(r run) string {
 	var slot string
+	var longest float64
 	d := r.Findings.Away()
 	part, failed := failedOutage(r)
 	switch {
 	case r.Ops.Offered == 0:
 		return ""
 	case failed:
+		longest = part.Length
 		slot = "Longest outage " + amount.Length(part.Length) + " for " + firstWords(partName(r, part), maxNameWords)
 	case d == nil && r.Findings.NoOutage() == results.NoOutageText:
 		slot = "No outage"
 	case d == nil:
 		slot = "No clear outage"
 	default:
+		longest = d.Length
 		slot = "Longest outage " + outageLength(*d)
 		if whose := Whose(*r.Summary, *d); whose != "" {
 			slot += " for " + firstWords(whose, maxNameWords)
 		}
 	}
 	if gap, _ := FailoverGap(*r.Summary); gap != nil {
+		longest = gap.Length
 		slot += ", failover " + amount.Length(gap.Length)
 	}
 	if r.App != nil {
 		slot = "Store: " + strings.ToLower(slot[:1]) + slot[1:]
 	}
+	if faults := faultsBeside(r, d, failed); faults != "" {
+		slot += " (" + faults + ")"
+	}
+	return joinDetails(slot, notableDowntime(r, longest))
+}
+
+// faultsBeside names the faults beside the longest outage d, which may be nil. ofOtherPart says that the headline
+// shows the outage of another part of the load.
+func faultsBeside(r run, d *results.Downtime, ofOtherPart bool) string {
 	switch groups := faultGroups(r); {
 	case len(groups) == 0:
-		return slot
+		return ""
 	case d != nil && r.FaultFrom != nil && d.To() < *r.FaultFrom:
-		return slot + " (before any fault)"
+		return "before any fault"
+	case d != nil && r.FaultFrom != nil && beganBefore(r, *d, *r.FaultFrom):
+		return "began before any fault"
 	case len(groups) == 1:
-		return slot + " (" + groups[0].name(r) + ")"
-	case d != nil && !failed && hasOneCause(r, *d):
-		return slot + " (" + causeName(r, *d) + ")"
+		return groups[0].name(r)
+	case d != nil && !ofOtherPart && hasOneCause(r, *d):
+		return causeName(r, *d)
 	default:
-		return slot + " (" + amount.Count(len(groups)) + " faults)"
+		return amount.Count(len(groups)) + " faults"
 	}
+}
+
+// beganBefore reports whether the outage began too early for a fault at that time to have caused it. A fault's outage
+// begins with the operations that were in flight.
+func beganBefore(r run, d results.Downtime, at float64) bool {
+	inFlight := results.JustThen
+	if usual := r.Latency.Before; usual != nil {
+		inFlight += usual.P50 / 1e3
+	}
+	return d.From < at-inFlight
+}
+
+// notableDowntime returns the downtime if it is half as long again as the longest outage or failover, and a second
+// longer. longest is in milliseconds.
+func notableDowntime(r run, longest float64) string {
+	ms, unfinished := measure.From(*r.Summary).LeastDowntime()
+	if ms >= max(1.5*longest, longest+1000) {
+		return "downtime " + markedLength(ms, unfinished, false)
+	}
+	return ""
 }
 
 // hasOneCause reports whether one injection is a more likely cause of the outage than anything else.
 func hasOneCause(r run, d results.Downtime) bool {
 	hasRival := d.Amid || d.Typed != nil || d.Tried != nil || d.Defragmenting != ""
-	return d.Strike != nil && r.Strikes[*d.Strike].TookEffect() && !hasRival
+	if d.Strike == nil || hasRival {
+		return false
+	}
+	k := r.Strikes[*d.Strike]
+	return k.TookEffect() && !beganBefore(r, d, *cmp.Or(k.Acted, k.Struck))
 }
 
 // causeName names the injection to which the outage is attributed.
@@ -203,16 +244,12 @@ func firstReason(r run) string {
 	return r.Reason
 }
 
-// firstViolation returns the check that the headline of an invalid run describes: "durable" if it failed, or else the
-// first that did. It returns nil if the run is not invalid.
+// firstViolation returns the check that the headline of an invalid run describes, or nil if the run is not invalid.
 func firstViolation(r run) *check.Result {
 	if r.Verdict != results.StatusInvalid {
 		return nil
 	}
-	if i := slices.IndexFunc(r.Checks, isViolation); i >= 0 {
-		return cmp.Or(failedCheck(r, "durable"), &r.Checks[i])
-	}
-	return nil
+	return verdict.MostDirectViolation(r.Checks)
 }
 
 // failedCheck returns the check of that name if it found a violation, or nil.

@@ -25,11 +25,45 @@ func unansweredRows(r run) []Row {
 		return nil
 	}
 	row := Row{Label: labelOf(measure.Unanswered), Value: countOf(a.Unanswered, a.Sent), Detail: "operations"}
-	if worst := r.Answers.WorstNode; worst != nil {
+	if worst := suspectNode(r); worst != nil {
 		row.Detail += ", " + amount.Count(worst.Unanswered) + " of them through " + worst.Node
 	}
 	return []Row{row}
 }
+
+// suspectNode returns the node that most unanswered operations went through, if it was down for twice as long as any
+// other. Healthy nodes also lose the writes that they forward to a lost leader. If no node was down, the operations
+// may have been lost on their clients' links.
+func suspectNode(r run) *results.NodeUnanswered {
+	worst := r.Answers.WorstNode
+	if worst == nil {
+		return nil
+	}
+	var own, others float64
+	for _, m := range nodesDown(run{Summary: r.Summary}) {
+		if m.Member == worst.Node {
+			own = m.Length
+		} else {
+			others = max(others, m.Length)
+		}
+	}
+	if own+others > 0 {
+		if own < 2*others {
+			return nil
+		}
+		return worst
+	}
+	hitsOthers := func(k results.Strike) bool {
+		return k.TookLeader || (k.Clients && !slices.Contains(k.LinksOf, worst.Node))
+	}
+	if worst.Unanswered < minSuspectOps || slices.ContainsFunc(r.Strikes, hitsOthers) {
+		return nil
+	}
+	return worst
+}
+
+// minSuspectOps is how many unanswered operations it takes to name a node that was never down.
+const minSuspectOps = 10
 
 // missedSLO returns the share of all operations that were not within SLO, or "" if it was not measured.
 func missedSLO(r run) string {

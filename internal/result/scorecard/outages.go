@@ -2,6 +2,7 @@ package scorecard
 
 import (
 	"cmp"
+	"math"
 	"slices"
 	"strings"
 
@@ -23,13 +24,20 @@ func outageRows(r run) (rows []Row) {
 		if r.Findings.NoOutage() != results.NoOutageText {
 			row.Value = uncertainMark
 		}
+		if c := results.Worst(r.Outages.Clients); c != nil && isUnclearForPart(r) && c.Length > LongestGap(*r.Summary) {
+			row.Detail += ", but " + amount.Length(c.Length) + " for " + c.Place()
+		}
 		rows = append(rows, row)
 	}
 	ofClients := slices.DeleteFunc(slices.Clone(r.Findings.Outages), isOfNode)
 	return append(rows, listRows(r, "outages", ofClients, func(d results.Downtime) Row { return outageRow(r, d) })...)
 }
 
-// downtimeRows adds up several outages and failovers. It also shows a downtime that unclear gaps leave open.
+func isUnclearForPart(r run) bool {
+	return r.Findings.Gap != nil && r.Findings.Gap.Unclear == results.UnclearPart
+}
+
+// downtimeRows shows the union of several outages and failovers. It also shows a downtime that unclear gaps leave open.
 func downtimeRows(r run) []Row {
 	outages := len(r.Findings.ClientOutages())
 	failovers := len(failover.Short(r.Unavailability, r.Leaders.List, r.Strikes))
@@ -72,6 +80,7 @@ func outageRow(r run, d results.Downtime) Row {
 	if r.verbose {
 		row.Detail = joinDetails(row.Detail, FaultsOf(*r.Summary, d))
 	}
+	row.Detail = joinDetails(row.Detail, disturbanceMark(r, d.Span()))
 	return row
 }
 
@@ -137,7 +146,7 @@ func slowGapRows(r run) (rows []Row) {
 // notAnsweringRows shows for how long each node did not answer in total, whether or not its process ran.
 func notAnsweringRows(r run) []Row {
 	var nodes []string
-	for _, m := range r.Findings.Members {
+	for _, m := range nodesDown(r) {
 		name := m.Member
 		if keptAnsweringReads(r, m) {
 			name += " (writes)"
@@ -152,7 +161,51 @@ func notAnsweringRows(r run) []Row {
 	if len(nodes) == 0 {
 		return nil
 	}
-	return []Row{{Label: "not answering", Value: wording.JoinFirst(nodes, r.shownCount(len(nodes)))}}
+	row := Row{Label: "not answering", Value: wording.JoinFirst(nodes, r.shownCount(len(nodes)))}
+	if slices.ContainsFunc(r.Strikes, func(k results.Strike) bool { return cutsAllClients(r, k) }) {
+		row.Detail = "includes the time in which all clients were cut off"
+	}
+	return []Row{row}
+}
+
+// nodesDown returns the nodes that did not answer. Unless the card is verbose, it omits those that were only silent
+// while a client reconnected.
+func nodesDown(r run) []results.MemberDown {
+	return slices.DeleteFunc(slices.Clone(r.Findings.Members), func(down results.MemberDown) bool {
+		i := slices.IndexFunc(r.Outages.Members, func(p results.Part) bool { return p.Name == down.Member })
+		if r.verbose || i < 0 || len(r.Outages.Members[i].Unable) > 0 {
+			return false
+		}
+		gaps := slices.Concat(r.Outages.Members[i].Outages, r.Outages.Members[i].Possible)
+		return len(gaps) > 0 && !slices.ContainsFunc(gaps, func(at [2]float64) bool { return !isReconnect(r, at) })
+	})
+}
+
+// isReconnect reports whether the time is the rest of the outage of a client that was cut off. TCP doubles its pauses,
+// so it resumes after a cut within about the length of that cut.
+func isReconnect(r run, at [2]float64) bool {
+	return slices.ContainsFunc(r.Findings.Outages, func(d results.Downtime) bool {
+		if d.Scope != results.OfClient || d.Strike == nil || d.Lasted || at[1] > d.To()+results.JustThen {
+			return false
+		}
+		k := r.Strikes[*d.Strike]
+		if !k.CutOff(d.Of) || k.Healed == nil {
+			return false
+		}
+		return *k.Healed-results.JustThen <= at[0] && at[1]-*k.Healed <= *k.Healed-*k.Acted
+	})
+}
+
+// cutsAllClients reports whether the injection separated exactly the clients from all nodes.
+func cutsAllClients(r run, k results.Strike) bool {
+	var clients []string
+	for _, c := range r.Outages.Clients {
+		clients = append(clients, c.Name)
+	}
+	if k.Did == nil || k.Did.Rest != "all others" {
+		return false
+	}
+	return slices.Equal(k.Did.Hosts, clients) || slices.Equal(k.Did.From, clients)
 }
 
 // keptAnsweringReads reports whether the node answered reads from its own state for most of its downtime.
@@ -197,6 +250,9 @@ func leaderChangeRows(r run) []Row {
 	m, _ := measure.Find("election rounds") // a test has this row
 	if rounds, _ := m.Of(measure.From(*r.Summary)); rounds > float64(*r.Findings.Changes) {
 		row.Detail = "in " + wording.Count(int(rounds), "election round")
+	}
+	if late := r.Leaders.ChangesBetween(r.LoadEnd, math.Inf(1)); late > 0 {
+		row.Detail = joinDetails(row.Detail, amount.Count(late)+" after the load")
 	}
 	return []Row{row}
 }

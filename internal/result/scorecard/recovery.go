@@ -4,7 +4,7 @@ import "github.com/reckon-bench/reckon/internal/syntax/wording"
 
 func rejoinRows(r run) []Row {
 	j := r.Rejoin
-	if j == nil {
+	if j == nil || j.Node == "" {
 		return nil
 	}
 	return []Row{{labelOf("rejoin"), markedLength(j.Took, j.Censored, false), j.Node + ", after the heal",

@@ -2,9 +2,9 @@
 //
 //	card := scorecard.Of(summary)
 //
-// The terminal and the report print the same card. A row reads one value of the summary and knows no other row, so
-// rows cannot contradict each other. To show a new fact, write a function that returns its rows, and add it to
-// sections. The package explains no causes: the overview figure shows what happened when.
+// The report prints the whole card, and the terminal a [Brief] one. A row reads one value of the summary and knows no
+// other row, so rows cannot contradict each other. To show a new fact, write a function that returns its rows, and add
+// it to sections. The package explains no causes: the overview figure shows what happened when.
 //
 // A placeholder stands in for a report that is drawn on demand. It has the report's name, so links always work.
 package scorecard
@@ -120,13 +120,14 @@ var sections = []section{
 type run struct {
 	*results.Summary
 	verbose bool
+	brief   bool
 }
 
 // Of returns the scorecard of a run. Lists show their worst entries and a count. Failures and warnings are all shown.
-func Of(s results.Summary) Card { return build(run{&s, false}) }
+func Of(s results.Summary) Card { return build(run{Summary: &s}) }
 
 // Verbose returns the scorecard with all faults, outages and errors, and the details of the checks.
-func Verbose(s results.Summary) Card { return build(run{&s, true}) }
+func Verbose(s results.Summary) Card { return build(run{Summary: &s, verbose: true}) }
 
 func build(r run) Card {
 	c := Card{Status: StatusOf(r.Verdict, r.Thresholds), Headline: headline(r), Phases: phaseTable(r)}

@@ -45,6 +45,19 @@ func thresholdReason(r run) string {
 	return reason + ": " + finding + "."
 }
 
+// neededPassesOutsideLoad reports whether the run met a threshold on passed passes that those of the load alone miss.
+func neededPassesOutsideLoad(r run, t check.Result) bool {
+	parsed, err := measure.ParseThreshold(t.Name)
+	isMet := err == nil && t.Verdict == check.Valid && parsed.Measure.Name == measure.PassedPasses
+	if !isMet || r.Kibishii == nil || allPasses(r.Kibishii.LoadOutcomes) == 0 { // older summaries lack these
+		return false
+	}
+	o := measure.From(*r.Summary)
+	o.Kibishii = &results.Kibishii{Outcomes: r.Kibishii.LoadOutcomes}
+	verdict, _ := parsed.Hold(o, 0)
+	return verdict == check.Invalid
+}
+
 // missedBy returns the part of the load that missed a threshold on a longest outage.
 func missedBy(r run, t check.Result) (part results.PartGap, ok bool) {
 	parsed, err := measure.ParseThreshold(t.Name)

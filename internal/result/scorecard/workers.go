@@ -32,7 +32,7 @@ func workerRows(r run) []Row {
 			Detail: fmt.Sprintf("up to 100 files a pass, and %d MiB a worker", passoutcome.MaxCopiedBytes>>20)})
 	}
 
-	return slices.Concat(rows, []Row{passesRow(k)}, passReasonRows(r), stallRows(k))
+	return slices.Concat(rows, []Row{passesRow(k)}, passReasonRows(r), stallRows(r))
 }
 
 // passesRow counts all passes, and says how many of them the headline leaves out, such as the final verify.
@@ -46,6 +46,9 @@ func passesRow(k *results.Kibishii) Row {
 	}
 	if inLoad := allPasses(k.LoadOutcomes); 0 < inLoad && inLoad < total {
 		details = append(details, amount.Count(total-inLoad)+" began outside the load")
+	}
+	if inWarmup := allPasses(k.WarmupOutcomes); inWarmup > 0 {
+		details = append(details, amount.Count(inWarmup)+" ended in the warm-up")
 	}
 	return Row{
 		Label: labelOf("passed passes"), Value: countOf(o.Passed, total), Detail: strings.Join(details, "; "),
@@ -62,7 +65,7 @@ func passReasonRows(r run) (rows []Row) {
 		isOther := func(x results.PassReason) bool { return x.Outcome != outcome.String() }
 		reasons := slices.DeleteFunc(slices.Clone(r.Kibishii.Reasons), isOther)
 		for _, x := range reasons[:r.shownCount(len(reasons))] {
-			detail := text.Line(x.Why, maxQuoted) + ", from " + instant(x.From)
+			detail := joinDetails(text.Line(x.Why, maxQuoted), firstEnd(x))
 			rows = append(rows, Row{label, amount.Count(x.Passes), detail, Warning})
 		}
 		if left := len(reasons) - r.shownCount(len(reasons)); left > 0 {
@@ -72,31 +75,52 @@ func passReasonRows(r run) (rows []Row) {
 	return rows
 }
 
-// stallRows shows the workers' longest stall. Summaries of earlier releases lack its start.
-func stallRows(k *results.Kibishii) []Row {
+// firstEnd says when the first of the passes ended. Its call may be long before the fault that made it fail.
+func firstEnd(x results.PassReason) string {
+	switch {
+	case x.Ended == 0: // a summary of an earlier release
+		return ""
+	case x.Passes > 1:
+		return "the first ended at " + instant(x.Ended)
+	}
+	return "ended at " + instant(x.Ended)
+}
+
+// stallRows shows the longest stall of the job. Workers may have gone on while their caller could not see it. The stall
+// is dated by its end, because it begins with the last progress before its cause. Older summaries lack its time.
+func stallRows(r run) []Row {
+	k := r.Kibishii
 	if k.Standstill.All == nil {
 		return nil
 	}
-	row := Row{Label: labelOf("stall"), Value: amount.Length(*k.Standstill.All), Detail: "of the workers"}
-	if k.StallFrom != nil {
-		row.Detail += ", from " + instant(*k.StallFrom)
+	row := Row{Label: labelOf("stall"), Value: amount.Length(*k.Standstill.All)}
+	row.Detail = "of the job, as its caller on c1 saw it"
+	if at, ok := stallSpan(k); ok {
+		row.Detail = joinDetails(row.Detail, "until "+instant(at[1]), disturbanceMark(r, at))
 	}
 	return []Row{row}
 }
 
-// passesSlot describes the passes of the load: "28 of 28 passes passed; longest stall 2.19 s".
+// stallSpan returns when the longest stall began and ended, if that is known.
+func stallSpan(k *results.Kibishii) (at [2]float64, ok bool) {
+	if k.StallFrom == nil || k.Standstill.All == nil {
+		return at, false
+	}
+	return [2]float64{*k.StallFrom, *k.StallFrom + *k.Standstill.All/1e3}, true
+}
+
+// passesSlot describes the passes of the load after its warm-up: "28 of 28 passes passed; longest stall 2.19 s".
 func passesSlot(r run) string {
 	k := r.Kibishii
 	if k == nil {
 		return ""
 	}
-	o := k.LoadOutcomes
-	total := allPasses(o)
-	passed := countOf(o.Passed, total) + " passes passed"
+	total := allPasses(k.LoadOutcomes) - allPasses(k.WarmupOutcomes)
+	passed := countOf(k.LoadOutcomes.Passed-k.WarmupOutcomes.Passed, total) + " passes passed"
 	switch {
 	case k.Standstill.All == nil && total == 0:
 		return ""
-	case k.Standstill.All == nil: // all passes ended in the warm-up
+	case k.Standstill.All == nil: // all passes ended in the warm-up, which older summaries do not count
 		return passed
 	}
 	stall := "longest stall " + amount.Length(*k.Standstill.All)

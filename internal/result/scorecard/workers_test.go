@@ -52,7 +52,11 @@ func TestHeadlineHasLatencyAndPasses(t *testing.T) {
 			"0 of 7 passes passed; longest stall 2.19 s. " + lost,
 		},
 		"passes only in the warm-up": {func(s *summary) { s.Kibishii.Standstill.All = nil }, "28 passes passed. " + lost},
-		"no pass in the load":        {func(s *summary) { s.Kibishii = &results.Kibishii{} }, latency + lost},
+		"a warm-up": {
+			func(s *summary) { s.Kibishii.WarmupOutcomes.Passed = 3 },
+			"25 of 25 passes passed; longest stall 2.19 s. " + lost,
+		},
+		"no pass in the load": {func(s *summary) { s.Kibishii = &results.Kibishii{} }, latency + lost},
 		"an earlier release": {
 			func(s *summary) { s.Kibishii.LoadOutcomes.Passed = 0 }, latency + "Workers' longest stall 2.19 s. " + lost,
 		},
@@ -85,18 +89,20 @@ func TestWorkerRowsHaveTheStallAndTheReasons(t *testing.T) {
 		}
 		return all
 	}
-	if got, want := rows(), []string{"longest stall|9.10 s|of the workers"}; !slices.Equal(got, want) {
+	const stall = "longest stall|9.10 s|of the job, as its caller on c1 saw it"
+	if got, want := rows(), []string{stall}; !slices.Equal(got, want) {
 		t.Errorf("an old summary: got %q, want %q", got, want)
 	}
 	k.StallFrom = new(3.42)
-	k.Reasons = []results.PassReason{{Outcome: "incomplete", Why: "absent: c3", Passes: 10, From: 8.6}}
+	k.Reasons = []results.PassReason{{Outcome: "incomplete", Why: "absent: c3", Passes: 10, From: 8, Ended: 8.6}}
 	for i := range 5 {
 		k.Reasons = append(k.Reasons, results.PassReason{Outcome: "failed", Why: fmt.Sprint("error ", i), Passes: 1})
 	}
+	k.Reasons[1].Ended = 5.2 // the others are as in an old summary
 	want := []string{
-		"  failed|1|error 0, from 0.0 s", "  failed|1|error 1, from 0.0 s", "  failed|1|error 2, from 0.0 s",
-		"  failed||2 more reasons", "  incomplete|10|absent: c3, from 8.6 s",
-		"longest stall|9.10 s|of the workers, from 3.4 s",
+		"  failed|1|error 0, ended at 5.2 s", "  failed|1|error 1", "  failed|1|error 2",
+		"  failed||2 more reasons", "  incomplete|10|absent: c3, the first ended at 8.6 s",
+		stall + ", until 12.5 s",
 	}
 	if got := rows(); !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)

@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/reckon-bench/reckon/internal/run/answers"
 	"github.com/reckon-bench/reckon/internal/run/trait"
 	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/reckon/history"
@@ -79,7 +80,9 @@ func (r reading) reportedDefects() []defect {
 func (r reading) recordDefects() []defect {
 	var d []defect
 	for _, why := range r.Info.Defects {
-		d = append(d, defect{why: why, inRecord: true})
+		if !r.wasRolledBack() {
+			d = append(d, defect{why: why, inRecord: true})
+		}
 	}
 	for _, e := range r.H.Events {
 		written, ok := e.Done()
@@ -94,6 +97,7 @@ func (r reading) recordDefects() []defect {
 			{results.ChangesFile, written.Changes, len(r.H.Changes)},
 			{results.PassesFile, written.Passes, len(r.H.Passes)},
 			{results.WatchesFile, written.Notices, len(r.H.Notices)},
+			{answers.File, answers.LinesWritten(e), answers.LinesWritten(e)}, // only Info.Lines can differ
 		} {
 			if n, counted := r.Info.Lines[f.file]; counted {
 				f.have = n
@@ -101,7 +105,8 @@ func (r reading) recordDefects() []defect {
 			if f.written >= 0 && f.written != f.have {
 				d = append(d, defect{
 					why: fmt.Sprintf("%s is not what was recorded: it holds %d lines, %d were written",
-						f.file, f.have, f.written), inRecord: true,
+						f.file, f.have, f.written),
+					inRecord: f.file != answers.File, // its only check notices a loss, and no other depends on it
 				})
 			}
 		}

@@ -5,6 +5,8 @@ import (
 	"strings"
 
 	"github.com/reckon-bench/reckon/internal/machine/inherited"
+	"github.com/reckon-bench/reckon/internal/result/disturbance"
+	"github.com/reckon-bench/reckon/internal/run/span"
 	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/results"
 )
@@ -12,8 +14,13 @@ import (
 // Overload returns the warnings about a machine or a load generator that was too busy, each with its evidence.
 func Overload(s *results.Summary) map[results.Doubt]string {
 	evidence := map[results.Doubt]string{}
-	if isStarved(s) {
+	switch {
+	case disturbance.Cover(s.Disturbances, span.Seconds{To: s.LoadEnd}):
+		evidence[results.DoubtStarved] = disturbance.Describe(s.Disturbances)
+	case s.Findings.Starved(): // an earlier release judged it by the mean
 		evidence[results.DoubtStarved] = fmt.Sprintf("it took %.0f %% of the CPU time", s.Host["other_cpu_pct"].Mean)
+	case len(s.Disturbances) > 0:
+		evidence[results.DoubtDisturbed] = disturbance.Describe(s.Disturbances)
 	}
 	if why := overloadSigns(s); len(why) > 0 {
 		evidence[results.DoubtBusy] = strings.Join(why, ", ")
@@ -30,13 +37,6 @@ const (
 	minBusyPercent     = 90 // of all CPU time
 	minStealPercent    = 10 // taken by the hypervisor
 	minPressurePercent = 40 // of the time some task waited for a CPU
-)
-
-// The levels of a starved machine, in percent. A single busy program takes half of two cores, but it leaves the nodes a
-// core, so they wait much less.
-const (
-	minStarvedPercent = 75 // of the time some task waited for a CPU
-	minOtherPercent   = 40 // of all CPU time, taken by work outside the reckon command
 )
 
 // maxLagShare is the share of the median latency that the generator's lag may reach at p99 without a warning.
@@ -62,23 +62,10 @@ func overloadSigns(s *results.Summary) (why []string) {
 	return why
 }
 
-// isStarved reports whether tasks usually waited for a CPU, and work outside the reckon command was a main cause.
-func isStarved(s *results.Summary) bool {
-	pressure, measured := s.Host["psi_cpu_pct"]
-	waited := pressure.Mean >= minStarvedPercent
-	if !measured || ExhaustedQuota(s) != "" { // a throttled task waits on an idle machine too
-		waited = s.Host["busy_pct"].Mean >= minBusyPercent
-	}
-	return waited && s.Host["other_cpu_pct"].Mean >= minOtherPercent
-}
-
-// minThrottledPercent is the share of a CPU quota's periods that must end throttled for it to count as a cause of delay.
-const minThrottledPercent = 10
-
 // ExhaustedQuota names the CPU quota that held the run back, as in "the CPU quota of 0.5 cores". It returns "" if there
 // was none, or if it was ample.
 func ExhaustedQuota(s *results.Summary) string {
-	if s.Host["throttled_pct"].Mean < minThrottledPercent {
+	if s.Host["throttled_pct"].Mean < disturbance.MinThrottledPercent {
 		return ""
 	}
 	return fmt.Sprintf("the CPU quota of %.3g cores", s.Host[inherited.QuotaKey].Mean)

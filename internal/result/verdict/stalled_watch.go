@@ -6,14 +6,15 @@ import (
 )
 
 // stalledWatchDefects returns a defect if a node served, but its watch did not deliver the store's history. That is a
-// finding about the store, unless other work starved the nodes.
+// finding about the store, unless disturbances cover the stall.
 func (r reading) stalledWatchDefects(s *results.Summary) (d []defect) {
 	for _, e := range r.H.Events {
-		switch {
-		case e.Kind != answers.WatchStalledKind:
-		case isStarved(s):
-			d = append(d, defect{why: results.DoubtStarved.Words() + ", and " + e.Detail, tooBusy: true})
-		default:
+		if e.Kind != answers.WatchStalledKind {
+			continue
+		}
+		if during := r.covering(r.disturbances(s), e.At-answers.WatchStallTimeout, e.At); during != "" {
+			d = append(d, defect{why: e.Detail + ", while " + during, tooBusy: true})
+		} else {
 			d = append(d, defect{why: e.Detail, finding: e.Subject + " served, but its watch of the store's history stalled"})
 		}
 	}

@@ -46,6 +46,9 @@ func Decide(s *results.Summary, record *numbers.Reading) {
 		defects = r.drillDefects(s, defects)
 	}
 	findings, defects := splitFindings(defects)
+	if len(findings) == 0 && len(CheckNames(s.Checks, check.Invalid)) == 0 { // a retry must not hide those
+		defects = append(defects, r.dropoutDefects(s)...)
+	}
 	s.Harness = []string{}
 	incomplete := r.isTruncated()
 	for _, d := range defects {
@@ -93,10 +96,13 @@ func Decide(s *results.Summary, record *numbers.Reading) {
 		s.Reason = "Nothing was checked."
 	case len(unknown) > 0:
 		s.Verdict = results.StatusUnknown
-		s.Reason = "Not decided: " + checkTitles(unknown) + "."
+		s.Reason = undecidedReason(s.Checks, unknown)
 	default:
 		s.Verdict = results.StatusValid
 		s.Reason = r.validReason(s)
+	}
+	if cause := r.interruptionCause(); cause != "" && s.Verdict == results.StatusHarness {
+		s.Notes = append(s.Notes, "the run was cut short"+cause)
 	}
 }
 
@@ -132,11 +138,11 @@ func hasAllowedAnomaly(c check.Result) bool {
 // injectionClause returns the end of a valid run's reason, after "all checks passed". It says which planned faults were
 // injected.
 func injectionClause(strikes []results.Strike) string {
-	skipped := 0
+	withoutTarget := 0
 	stopped := 0
 	for _, k := range strikes {
 		if k.Nothing {
-			skipped++
+			withoutTarget++
 		}
 		if k.Stopped {
 			stopped++
@@ -147,17 +153,17 @@ func injectionClause(strikes []results.Strike) string {
 			stopped, len(strikes))
 	}
 	verb := "were"
-	if skipped == 1 {
+	if withoutTarget == 1 {
 		verb = "was"
 	}
-	switch skipped {
+	switch withoutTarget {
 	case 0:
 		return ", and every planned fault was injected, observed and healed."
 	case len(strikes):
 		return "; all planned faults were skipped."
 	}
 	return fmt.Sprintf("; %d of %d planned faults %s skipped, and all others were injected, observed and healed.",
-		skipped, len(strikes), verb)
+		withoutTarget, len(strikes), verb)
 }
 
 // interruptionCause returns the recorded cause of the interruption in parentheses, or "" if there is none.

@@ -78,3 +78,16 @@ func TestStatusFollowsFromWhoCanCauseADefect(t *testing.T) {
 		}
 	}
 }
+
+func TestAnInconclusiveRunSaysWhyItWasCutShort(t *testing.T) {
+	const why = "n3: further writes could use more than 80 % of its quota"
+	h := &history.History{Events: []history.Event{
+		history.NewPhase("load"), {Kind: history.Interrupted, Detail: why}, history.NewHarness("a driver died"),
+	}}
+	r := numbers.NewReading(h, numbers.Info{Duration: time.Second})
+	s := r.Numbers()
+	Decide(&s, r)
+	if s.Verdict != results.StatusHarness || !strings.Contains(strings.Join(s.Notes, "\n"), why) {
+		t.Errorf("got %s with the notes %q, want an inconclusive run that names the quota", s.Verdict, s.Notes)
+	}
+}

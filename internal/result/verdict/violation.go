@@ -42,6 +42,48 @@ func violations(s results.Summary) string {
 	return strings.Join(sentences, " ")
 }
 
+// MostDirectViolation returns the failed check with the most direct evidence, or nil if none failed.
+//
+// One bug often fails many checks, because most of them trust the answers and one node's history. So a check that shows
+// those to be wrong comes before the checks that rely on them.
+func MostDirectViolation(checks []check.Result) *check.Result {
+	failed := func(c check.Result) bool { return c.Verdict == check.Invalid && !c.NotGuaranteed }
+	named := func(name string) func(check.Result) bool {
+		return func(c check.Result) bool { return CheckName(c) == name }
+	}
+	// A finding without operations as evidence is one of the history alone.
+	showsDamage := func(c check.Result) bool {
+		return CheckName(c) == "durable" && (c.Missing != nil || len(c.Evidence) == 0)
+	}
+	// The history came through a watch too. If watches are wrong, these checks may fail only because of that.
+	historyChecks := []string{"revisions", "lease", "lock"}
+	watchFailed := slices.ContainsFunc(checks, func(c check.Result) bool { return failed(c) && CheckName(c) == "watch" })
+	for _, isDirect := range []func(check.Result) bool{
+		showsDamage,
+		named("replicas"),     // the history may be that of a node that has diverged
+		answers.IsWrongBranch, // an acknowledged write may be one that the store never made
+		named("durable"),
+		func(c check.Result) bool { return !watchFailed || !slices.Contains(historyChecks, CheckName(c)) },
+	} {
+		for i, c := range checks {
+			if failed(c) && isDirect(c) {
+				return &checks[i]
+			}
+		}
+	}
+	return nil
+}
+
+// silentWatchReason returns the reason of a run whose watch check is unknown because a node's watch fell silent, or "".
+func silentWatchReason(checks []check.Result) string {
+	for _, c := range checks {
+		if isUndecided(c) && CheckName(c) == "watch" && c.Brief != "" {
+			return c.Brief + "."
+		}
+	}
+	return ""
+}
+
 // Violation returns one sentence that names the damage which an invalid check found.
 func Violation(s results.Summary, c check.Result) string {
 	name := CheckName(c)
@@ -61,7 +103,7 @@ func Violation(s results.Summary, c check.Result) string {
 		}
 		wait := amount.Length(1e3 * s.Unsettled.Timeout)
 		return "Recovery violated: " + what + " within " + wait + " (--settle-timeout)."
-	case name == answers.CheckName: // it has several guarantees, so its brief names one
+	case name == answers.CheckName, answers.IsWrongBranch(c): // the brief names the guarantee
 		return c.Brief + "."
 	case c.StaleRead:
 		return "Stale read: " + c.Brief + "."

@@ -1,6 +1,11 @@
 package verdict
 
-import "testing"
+import (
+	"testing"
+
+	"github.com/reckon-bench/reckon/reckon/check"
+	"github.com/reckon-bench/reckon/reckon/history"
+)
 
 // A reason is read at a glance: what a process printed is left to the check's own line.
 func TestSentenceQuotesNothing(t *testing.T) {
@@ -12,6 +17,49 @@ func TestSentenceQuotesNothing(t *testing.T) {
 	} {
 		if got := withoutQuotedOutput(detail); got != want {
 			t.Errorf("%q: got %q, want %q", detail, got, want)
+		}
+	}
+}
+
+func TestMostDirectViolation(t *testing.T) {
+	failed := func(name string) check.Result {
+		return check.Result{Name: name, Verdict: check.Invalid, Evidence: []history.Op{{Key: "k"}}}
+	}
+	lost, wiped, control := failed("uniform durable"), failed("wiped durable"), failed("replicas")
+	lost.Missing = &check.Missing{Writes: 1}
+	wiped.Evidence = nil
+	control.NotGuaranteed = true
+	wrongBranch := failed("worker-answers")
+	wrongBranch.Brief = "Wrong transaction: n2 reported success"
+	for want, checks := range map[string][]check.Result{
+		"uniform durable":  {failed("replicas"), lost},
+		"wiped durable":    {failed("replicas"), wiped},
+		"uniform replicas": {failed("revisions"), failed("durable"), failed("uniform replicas")},
+		"durable":          {control, failed("linearizable"), failed("durable")},
+		"worker-answers":   {failed("durable"), wrongBranch},
+		"read durable":     {failed("worker-answers"), failed("read durable")},
+		"lost-update":      {failed("lost-update"), failed("linearizable"), failed("watch")},
+		"watch":            {{Name: "replicas"}, failed("revisions"), failed("watch")},
+		"lease":            {failed("lease"), failed("lock")},
+	} {
+		if got := MostDirectViolation(checks); got == nil || got.Name != want {
+			t.Errorf("got %v, want %s", got, want)
+		}
+	}
+	if got := MostDirectViolation([]check.Result{control}); got != nil {
+		t.Errorf("only a control failed: got %v, want nil", got)
+	}
+}
+
+// A failure to recover keeps its brief when it is excused.
+func TestASilentWatchIsTheReasonOfAnUnknownRun(t *testing.T) {
+	for want, c := range map[string]check.Result{
+		"n2 stalled.":            {Name: "lease watch", Brief: "n2 stalled"},
+		"Not decided: watch.":    {Name: "watch"},
+		"Not decided: recovers.": {Name: "recovers", Brief: "n2 crashed"},
+	} {
+		if got := undecidedReason([]check.Result{c}, []string{c.Name}); got != want {
+			t.Errorf("got %q, want %q", got, want)
 		}
 	}
 }

@@ -54,6 +54,16 @@ type Answer struct {
 	Watch  int64         `json:"watch,omitempty"` // its number in its stream
 	Lease  int64         `json:"lease,omitempty"`
 	TTL    int64         `json:"ttl,omitempty"` // in seconds
+	// If has the conditions of a transaction, and Held is true if etcd said that all of them held. If is empty in the
+	// records of earlier releases, and if the check cannot evaluate one of the conditions.
+	If   []Condition `json:"if,omitempty"`
+	Held bool        `json:"held,omitempty"`
+}
+
+// A Condition compares each key from Key up to End, as in a Range. Its Value is abridged, like those of the history.
+type Condition struct {
+	history.Compare
+	End string `json:"end,omitempty"`
 }
 
 // LinePrefix is how every encoded answer begins. It tells a worker's answers from the rest of its output.
@@ -95,6 +105,7 @@ type Recorder struct {
 	file    io.WriteCloser
 	out     *bufio.Writer // it keeps its first error
 	answers int
+	lines   int // set by Close
 }
 
 // NewRecorder begins a record in the file.
@@ -119,7 +130,27 @@ func (r *Recorder) Close() error {
 	_ = json.NewEncoder(r.out).Encode(frame{Answers: &r.answers}) // Flush reports errors
 	err := errors.Join(r.out.Flush(), r.file.Close())
 	r.out.Reset(io.Discard)
+	r.lines = r.answers + 2 // and the frames
 	return err
+}
+
+// linesKey is the field of a run's last event that has the number of lines of File.
+const linesKey = "answers"
+
+// AddLines adds the number of lines of a closed record to the run's last event. A nil Recorder adds nothing.
+func (r *Recorder) AddLines(done history.Event) {
+	if r != nil {
+		done.Data[linesKey] = float64(r.lines)
+	}
+}
+
+// LinesWritten returns how many lines the run wrote to File, according to its last event. It returns -1 if that does
+// not say.
+func LinesWritten(done history.Event) int {
+	if n, ok := done.Data[linesKey]; ok {
+		return int(n)
+	}
+	return -1
 }
 
 // Each calls do for each answer of the record, in order. It fails if the record has lost or gained lines, because a

@@ -109,6 +109,8 @@ type difference struct {
 	key    string
 	answer string // what the answer has of the key
 	stored string // what the history has
+	// isExtraDeletion is true if the answer has a deletion that the history lacks.
+	isExtraDeletion bool
 }
 
 func byName(a, b history.Change) int     { return strings.Compare(a.Key, b.Key) }
@@ -116,17 +118,28 @@ func byRevision(a, b history.Change) int { return cmp.Compare(a.Revision, b.Revi
 
 // compareKeys returns the first difference between an answer and the history, or nil. Both are sorted by order.
 func compareKeys(got []Key, want []history.Change, order func(a, b history.Change) int) *difference {
-	for i := range max(len(got), len(want)) {
-		switch {
-		case i >= len(want) || (i < len(got) && order(got[i].Change, want[i]) < 0):
-			return &difference{got[i].Key, describeChange(got[i].Change), "nothing"}
-		case i >= len(got) || order(got[i].Change, want[i]) > 0 || got[i].Key != want[i].Key:
-			return &difference{want[i].Key, "nothing", describeChange(want[i])}
-		case got[i].Change != want[i]:
-			return &difference{want[i].Key, describeChange(got[i].Change), describeChange(want[i])}
-		}
+	i := 0
+	for i < len(got) && i < len(want) && got[i].Change == want[i] {
+		i++
 	}
-	return nil
+	got, want = got[i:], want[i:]
+	// The changes of one revision are in no order of keys, so a change's counterpart need not be the next one.
+	matches := func(k Key, c history.Change) bool { return k.Key == c.Key && order(k.Change, c) == 0 }
+	isExtra := len(got) > 0 && !slices.ContainsFunc(want, func(c history.Change) bool { return matches(got[0], c) })
+	isMissing := len(want) > 0 && !slices.ContainsFunc(got, func(k Key) bool { return matches(k, want[0]) })
+	switch {
+	case isMissing && (!isExtra || order(got[0].Change, want[0]) >= 0):
+		return &difference{key: want[0].Key, answer: "nothing", stored: describeChange(want[0])}
+	case isExtra:
+		return &difference{
+			key: got[0].Key, answer: describeChange(got[0].Change), stored: "nothing", isExtraDeletion: got[0].Deleted,
+		}
+	case len(got) == 0:
+		return nil
+	case got[0].Key != want[0].Key:
+		return &difference{key: want[0].Key, answer: "it after key " + got[0].Key, stored: "it before"}
+	}
+	return &difference{key: want[0].Key, answer: describeChange(got[0].Change), stored: describeChange(want[0])}
 }
 
 // describeChange returns all fields of a change but its key, so that two different changes never read alike.
@@ -139,9 +152,12 @@ func describeChange(c history.Change) string {
 
 // violation returns the violation for a difference in a. noun names the kind of answer, and what describes the request.
 func (d *difference) violation(g guarantee, a *Answer, noun, what string) violation {
+	brief := fmt.Sprintf("%s's %s and the store's history disagree on key %s", nodeOf(a), noun, d.key)
+	if d.isExtraDeletion {
+		brief = fmt.Sprintf("%s's %s has a deletion of key %s that the store's history lacks", nodeOf(a), noun, d.key)
+	}
 	return violation{
-		guarantee: g, at: a.Return,
-		brief: fmt.Sprintf("%s's %s and the store's history disagree on key %s", nodeOf(a), noun, d.key),
+		guarantee: g, at: a.Return, brief: brief,
 		detail: fmt.Sprintf("%s: for key %s, the %s has %s, and the store's history has %s",
 			what, d.key, noun, d.answer, d.stored),
 	}

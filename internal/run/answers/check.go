@@ -26,6 +26,7 @@ type Input struct {
 // Check compares etcd's answers to the workers with the store's history:
 //
 //   - A read returned exactly the keys and values at its revision, in order. A put is in the history at its revision.
+//   - A transaction succeeded exactly if its conditions held.
 //   - No read or write has a revision below one that any client had got before its call.
 //   - A watch delivered exactly the events of its range, in order and once, up to its last event or progress notice.
 //   - A lease that nobody revoked did not end before its TTL had passed since its last acknowledged renewal was sent.
@@ -71,6 +72,9 @@ type checker struct {
 }
 
 func (c *checker) checkAnswer(a *Answer) {
+	if !c.checkConditions(a) {
+		return // the rest of the answer describes a branch that etcd may not have taken
+	}
 	switch a.Kind {
 	case Read:
 		c.checkRead(a)
@@ -87,6 +91,7 @@ type guarantee string
 
 const (
 	readsAreRight  guarantee = "Wrong read"
+	branchIsRight  guarantee = "Wrong transaction"
 	readsAreFresh  guarantee = "Stale read"
 	writesAreKept  guarantee = "Durability violated"
 	watchesAreKept guarantee = "Watch guarantee violated"

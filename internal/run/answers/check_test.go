@@ -214,6 +214,16 @@ func TestCheck(t *testing.T) {
 			want: "Watch guarantee violated: n2's watch" + disagree + keyB,
 		},
 		{
+			name: "a deletion that the history lacks",
+			answers: onStream(1, created(4, 0),
+				events(edited(b6, func(k *Key) { k.Revision = 5 }), a5)),
+			want: "Watch guarantee violated: n2's watch has a deletion of key " + keyB + " that the store's history lacks",
+		},
+		{
+			name: "a transaction in another order", answers: onStream(1, created(2, 0), events(a3, b3)),
+			want: "Watch guarantee violated: n2's watch" + disagree + keyB,
+		},
+		{
 			name: "an early notice", answers: onStream(1, created(4, 0), progress(5)),
 			want: "Watch guarantee violated: n2's watch" + disagree + keyA,
 		},

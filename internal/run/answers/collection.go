@@ -1,6 +1,8 @@
 package answers
 
 import (
+	"time"
+
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/history"
 )
@@ -13,6 +15,9 @@ const (
 	WatchDisorderedKind history.EventKind = "watch-disordered"
 	WatchStalledKind    history.EventKind = "watch-stalled"
 )
+
+// WatchStallTimeout bounds how long a node may take to send the next part of its history.
+const WatchStallTimeout = 30 * time.Second
 
 // A WatchError says that a node answered, but that its watch did not deliver the store's history. The history then
 // stays incomplete.

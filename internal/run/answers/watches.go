@@ -2,6 +2,8 @@ package answers
 
 import (
 	"fmt"
+	"maps"
+	"slices"
 	"time"
 )
 
@@ -38,9 +40,9 @@ func (c *checker) checkWatch(a *Answer) {
 	case a.Kind == Events && len(a.Keys) > 0 && stream[a.Watch] != nil:
 		c.checkEvents(a, stream[a.Watch])
 	case a.Kind == Progress:
-		for number, w := range stream {
+		for _, number := range slices.Sorted(maps.Keys(stream)) {
 			if a.Watch == number || a.Watch == AllWatches {
-				c.checkDelivered(a, w, a.Store)
+				c.checkDelivered(a, stream[number], a.Store)
 			}
 		}
 	}

@@ -3,6 +3,10 @@ package span
 
 import "time"
 
+// MinOutageMillis is the length of the shortest outage. A shorter period of service is also too short to get anything
+// done, and a shorter wait does not count as unanswered.
+const MinOutageMillis = 500
+
 // Of is a span of time in some unit. Its user says whether the ends are included.
 type Of[T time.Duration | float64] struct{ From, To T }
 

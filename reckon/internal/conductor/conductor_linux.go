@@ -43,6 +43,8 @@ type Run struct {
 	Healed func(context.Context)
 	// MustStopRequests, if not nil, reports whether the run must stop sending requests to the cluster.
 	MustStopRequests func() bool
+	// Grace, if not 0, limits the wait for the cluster and the final reads, each by itself, once the run is cut short.
+	Grace time.Duration
 	// Settled waits until the cluster has settled, and returns the event that says so. An error means that it has
 	// not settled, or that the run was aborted.
 	Settled func(context.Context) (history.Event, error)
@@ -53,8 +55,9 @@ type Run struct {
 	// Collect fetches the store's own history. serving has the members whose data can be read; it may be empty.
 	Collect func(ctx context.Context, serving []reckon.Member) error
 
-	loaded  bool            // the load has begun
-	serving []reckon.Member // set by Settle
+	loaded        bool            // the load has begun
+	serving       []reckon.Member // set by Settle
+	settleTimeout time.Duration   // set by Settle
 }
 
 // A Monitor knows the state of the members. In a run, it is a clusterstate.Monitor.
@@ -145,11 +148,16 @@ func (r *Run) steps(ctx context.Context) error {
 	if r.Finish != nil && (settled || (r.Plan.Setting.HasTrees && r.isMajority(len(r.serving)))) {
 		finishErr = r.Finish(finishCtx)
 	}
-	err = r.Final(ctx) // also if the workers failed, because the store's history may show that it caused that
+	finalCtx, stopFinal := context.WithCancel(ctx)
+	defer stopFinal()
+	if r.Grace > 0 {
+		defer context.AfterFunc(runCtx, func() { time.AfterFunc(r.Grace, stopFinal) })()
+	}
+	err = r.Final(finalCtx) // also if the workers failed, because the store's history may show that it caused that
 	if settled {
 		return cmp.Or(finishErr, err)
 	}
-	if r.Aborter.Err() != nil {
+	if r.Aborter.Err() != nil || errors.Is(err, context.Canceled) {
 		return err
 	}
 	return nil // reads may fail on a cluster that has not settled, and the checks report the missing data
@@ -200,10 +208,13 @@ func (r *Run) Settle(ctx context.Context) (settled bool, err error) { return r.s
 func (r *Run) settle(ctx, run context.Context) (settled bool, err error) {
 	r.Journal.Phase("settle")
 	begun := r.Journal.Clock.Now()
-	timeout := r.Plan.SettleTimeout()
+	r.settleTimeout = r.Plan.SettleTimeout()
+	if r.Grace > 0 && run.Err() != nil {
+		r.settleTimeout = min(r.settleTimeout, r.Grace)
+	}
 	stopReport := r.Journal.Report(func() string { return r.settleProgress(begun) })
 	defer stopReport()
-	settleCtx, cancel := context.WithTimeout(ctx, timeout)
+	settleCtx, cancel := context.WithTimeout(ctx, r.settleTimeout)
 	defer cancel()
 	died := func(err error) {
 		r.Aborter.Fatal(err)
@@ -278,12 +289,12 @@ func (r *Run) stopObservers(run context.Context) error {
 func (r *Run) settleProgress(begun time.Duration) string {
 	awaited := cmp.Or(strings.Join(r.Monitor.NotServing(begun), ", "), "a stable leader")
 	waited := (r.Journal.Clock.Now() - begun).Round(time.Second)
-	return fmt.Sprintf("settle: waiting for %s, %v of at most %v", awaited, waited, r.Plan.SettleTimeout())
+	return fmt.Sprintf("settle: waiting for %s, %v of at most %v", awaited, waited, r.settleTimeout)
 }
 
 // giveUp returns the event for a cluster that has not settled since begun, and notes which members can still be read.
 func (r *Run) giveUp(begun time.Duration, why error) history.Event {
-	e := history.NewUnsettled(r.Plan.SettleTimeout(), why.Error())
+	e := history.NewUnsettled(r.settleTimeout, why.Error())
 	missing := r.Monitor.NotServing(begun)
 	serving := slices.DeleteFunc(slices.Clone(r.Plan.Members), func(m reckon.Member) bool {
 		return slices.Contains(missing, m.Name)

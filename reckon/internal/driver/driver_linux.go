@@ -75,16 +75,16 @@ func drive(in io.Reader, out *lineWriter) error {
 	}
 	p.Use(j.Prepared)
 	reckon.Trust(p.System, j.Certificates, j.name())
-	return serveCommands(commands, j, p, new(net.Dialer).DialContext, out)
+	return serveCommands(context.Background(), commands, j, p, new(net.Dialer).DialContext, out)
 }
 
 // RunInProcess runs a load driver in this process, for a run that has no hosts of its own. It takes the same commands
-// as Main and connects to members with dial.
-func RunInProcess(in io.Reader, out io.Writer, p plan.Parts, dial reckon.Dial) {
+// as Main and connects to members with dial. Nobody can kill it, so its preload stops when run ends.
+func RunInProcess(run context.Context, in io.Reader, out io.Writer, p plan.Parts, dial reckon.Dial) {
 	w := newLineWriter(out)
 	commands, j, err := readJob(in)
 	if err == nil {
-		err = serveCommands(commands, j, p, dial, w)
+		err = serveCommands(run, commands, j, p, dial, w)
 	}
 	if err != nil {
 		w.fail(err)
@@ -101,8 +101,10 @@ func readJob(in io.Reader) (commands <-chan string, j Job, err error) {
 }
 
 // serveCommands connects the job's client and executes commands until the input ends or a command fails.
-func serveCommands(commands <-chan string, j Job, p plan.Parts, dial reckon.Dial, out *lineWriter) error {
-	ctx, cancel := context.WithCancel(context.Background())
+func serveCommands(
+	run context.Context, commands <-chan string, j Job, p plan.Parts, dial reckon.Dial, out *lineWriter,
+) error {
+	ctx, cancel := context.WithCancel(context.WithoutCancel(run))
 	defer cancel()
 	client, members, err := connect(ctx, j, p, dial)
 	if err != nil {
@@ -111,6 +113,7 @@ func serveCommands(commands <-chan string, j Job, p plan.Parts, dial reckon.Dial
 	defer client.Close()
 	d := newDriver(p, j, members, client, out)
 	d.dial = dial
+	d.cutShort = run.Done()
 	defer func() {
 		if d.external != nil {
 			d.external.Close()
@@ -210,6 +213,7 @@ type driver struct {
 
 	timeouts      waits.Timeouts
 	prober        *serveprobe.Prober // probes whether members serve
+	cutShort      <-chan struct{}    // closed if the preload is to stop
 	stopLoad      func()
 	stopObservers func() // stops the prober and the watch streams
 
@@ -221,8 +225,14 @@ type driver struct {
 	progress load.Progress // since the last progress line
 }
 
-// preload writes the keys that must exist before the load.
+// preloadDrain is how long a preload that stops early waits for its writes in flight, before it cancels them.
+const preloadDrain = time.Second
+
+// preload writes the keys that must exist before the load. Every write that it sent is on record, even if it fails.
 func (d *driver) preload(ctx context.Context) error {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	var writes sync.WaitGroup
 	ended := make(chan reckon.Op, plan.AtOnce)
 	write := func(op reckon.Op) {
 		opCtx, cancel := context.WithTimeout(ctx, d.timeouts.Preload)
@@ -239,23 +249,28 @@ func (d *driver) preload(ctx context.Context) error {
 	defer flushes.Stop()
 	next := func() (op reckon.Op, err error) {
 		select {
+		case <-d.cutShort:
+			return op, context.Canceled
+		case op = <-ended:
+		}
+		select {
 		case <-flushes.C:
 			err = d.out.flush()
 		default:
 		}
-		return <-ended, err
+		return op, err
 	}
 	p := load.Preload{
 		Parts: d.parts, Setting: d.job.Setting, Client: d.job.Client, Clock: d.clock,
 		Stall: d.job.PreloadStall, Limit: d.job.PreloadLimit,
-		Send:  func(op reckon.Op) { go write(op) },
+		Send:  func(op reckon.Op) { writes.Go(func() { write(op) }) },
 		Next:  next,
 		Pause: func(until time.Duration) { _ = clock.WaitUntil(ctx, d.clock, until) }, // if ctx ends, writes fail
 	}
-	if err := p.Run(); err != nil {
-		return err
-	}
-	return d.out.flush()
+	err := p.Run()
+	defer time.AfterFunc(preloadDrain, cancel).Stop()
+	writes.Wait()
+	return cmp.Or(err, d.out.flush())
 }
 
 // load sends the load from start on and then writes its report. If the client ended by itself, the report has an error:

@@ -2,7 +2,9 @@
 package finals
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"time"
@@ -53,6 +55,9 @@ func (c Config) readMember(ctx context.Context, m reckon.Member) error {
 	g.SetLimit(plan.AtOnce)
 	var ps load.Processes
 	for op := range c.Plan.Finals(c.Plan.Setting) {
+		if errors.Is(ctx.Err(), context.Canceled) { // after a timeout, the remaining reads are recorded as failed
+			return cmp.Or(g.Wait(), ctx.Err())
+		}
 		op.Client = m.Name
 		g.Go(func() error { return c.readWithRetries(ctx, client, &ps, op) })
 	}

@@ -9,6 +9,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/reckon-bench/reckon/internal/run/answers"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/capture"
 	"github.com/reckon-bench/reckon/reckon/clock"
@@ -24,7 +25,8 @@ type Journal struct {
 	packets  *capture.Set // running packet captures, which also receive the events
 	failed   func(error)  // called once, when something cannot be recorded
 
-	ops, changes, passes, notices atomic.Int64 // recorded
+	ops, changes, passes, notices atomic.Int64      // recorded
+	Answers                       *answers.Recorder // of the workers; nil if there are none
 
 	mu      sync.Mutex
 	failure error // the first error of the recorder
@@ -94,10 +96,12 @@ func (j *Journal) Progress(p load.Progress) { j.progress.add(p) }
 // Done records how much was recorded, so that a reader notices if part of the record is missing.
 func (j *Journal) Done() {
 	j.progress.setPhase("done")
-	j.Event(history.NewDone(history.Counts{
+	done := history.NewDone(history.Counts{
 		Ops: int(j.ops.Load()), Changes: int(j.changes.Load()), Passes: int(j.passes.Load()),
 		Notices: int(j.notices.Load()),
-	}))
+	})
+	j.Answers.AddLines(done)
+	j.Event(done)
 }
 
 // noteError stores the recorder's first error and passes it to j.failed.

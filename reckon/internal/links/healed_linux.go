@@ -52,7 +52,7 @@ func (v *Verifier) probeHealed(paths []link.Path, s *Observation) (seen string, 
 		return slices.DeleteFunc(ps, func(p link.Path) bool { return !slices.Contains(uncut, p) })
 	}
 	orders := v.orders(m, nil, onlyUncut(degraded), onlyUncut(cut))
-	all, err := v.Prober.Send(v.RunCtx, append(orders, healedMTUOrders(m, overlay, onlyUncut(degraded))...), trainGap)
+	all, err := v.send(append(orders, healedMTUOrders(m, overlay, onlyUncut(degraded))...))
 	if err != nil {
 		return "", nil, err
 	}

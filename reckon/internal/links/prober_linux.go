@@ -167,9 +167,9 @@ type Order struct {
 	Size int // of each, as in Train
 }
 
-// Send sends the probes in rounds, one on each path, and returns when all have been sent. The
-// caller must pass the trains to Forget.
-func (p *Prober) Send(ctx context.Context, orders []Order, gap time.Duration) (trains []*Train, err error) {
+// Send sends the probes in rounds, one on each path, with a gap after each batch of rounds. It returns when all have
+// been sent. The caller must pass the trains to Forget.
+func (p *Prober) Send(ctx context.Context, orders []Order, gap time.Duration, batch int) (trains []*Train, err error) {
 	sockets := make([]*net.UDPConn, len(orders))
 	ids := make([]uint32, len(orders))
 	p.mu.Lock()
@@ -203,6 +203,9 @@ func (p *Prober) Send(ctx context.Context, orders []Order, gap time.Duration) (t
 		}
 		if !more {
 			return trains, nil
+		}
+		if (round+1)%batch != 0 {
+			continue
 		}
 		if err := clock.Rest(ctx, gap); err != nil {
 			p.Forget(trains)

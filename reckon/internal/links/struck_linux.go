@@ -44,7 +44,7 @@ func (v *Verifier) probeOnce(overlay link.Matrix, cut, degraded []link.Path, s *
 	}
 	down := v.Downs.Held()
 	orders := v.orders(m, cut, degraded, neighbours)
-	all, err := v.Prober.Send(v.RunCtx, append(orders, oversizeOrders(m, degraded)...), trainGap)
+	all, err := v.send(append(orders, oversizeOrders(m, degraded)...))
 	if err != nil {
 		return "", err
 	}

@@ -67,7 +67,7 @@ func (p *Prober) survey(
 			orders = append(orders, Order{Path: path, N: expect.TooLarge, Size: mtu + 1})
 		}
 	}
-	trains, err := p.Send(ctx, orders, probeGap)
+	trains, err := p.Send(ctx, orders, probeGap, 1)
 	if err != nil {
 		return 0, err
 	}

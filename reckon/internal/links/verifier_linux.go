@@ -47,9 +47,20 @@ const (
 	controlPaths    = 4                      // how many paths next to the cut ones are probed as controls
 	verifyTries     = 5                      // attempts, if other injections keep changing the same paths
 	trainGap        = 500 * time.Microsecond // between the probes of a path
+	maxTrainGaps    = 10                     // a longer train is sent in batches
 	maxProbeWait    = 2 * time.Second        // for probes to reach the links before those change again
 	counterInterval = time.Millisecond       // between readings of the counters
 )
+
+// send sends the probes. The next change of the links waits for them, so a long train takes no more gaps than a short
+// one. Otherwise the 200 probes that measure a loss of 1 % would outlast a short fault.
+func (v *Verifier) send(orders []Order) ([]*Train, error) {
+	batch := 1
+	for _, o := range orders {
+		batch = max(batch, (o.N+maxTrainGaps-1)/maxTrainGaps)
+	}
+	return v.Prober.Send(v.RunCtx, orders, trainGap, batch)
+}
 
 // An Observation is an overlay, or its removal, that is being verified.
 type Observation struct {

@@ -12,10 +12,8 @@ import (
 	"github.com/reckon-bench/reckon/internal/machine/inherited"
 	"github.com/reckon-bench/reckon/reckon/clock"
 	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/reckon/stats"
 )
-
-// noiseInterval is how often the machine's noise is sampled.
-const noiseInterval = 250 * time.Millisecond
 
 // SampleNoise records the machine's activity until ctx ends: CPU time stolen by the hypervisor (see proc(5)), busy time
 // over all CPUs, the part of it that is not this command's, and the share of time in which some task waited for CPU,
@@ -23,12 +21,21 @@ const noiseInterval = 250 * time.Millisecond
 //
 // Under a CPU quota, it also records the quota and how often it was used up. The pressure is then that of the limited
 // control group, if the kernel has it.
-func SampleNoise(ctx context.Context, event func(history.Event)) {
-	quota := inherited.CPUQuota()
-	last := readNoise(quota)
-	clock.Every(ctx, noiseInterval, func() {
-		now := readNoise(quota)
-		if data := now.percentagesSince(last); len(data) > 0 {
+//
+// It also records what this command and other work wrote to the disks that hold dataDirs.
+func SampleNoise(ctx context.Context, event func(history.Event), dataDirs ...string) {
+	quota, disks := inherited.CPUQuota(), accounting.DisksOf(dataDirs)
+	var ledger accounting.WriteLedger
+	last := readNoise(quota, disks)
+	clock.Every(ctx, accounting.SampleInterval, func() {
+		now := readNoise(quota, disks)
+		data := now.percentagesSince(last)
+		own, other, known := ledger.Split(last.writes, now.writes)
+		if micros := float64(now.at.Sub(last.at).Microseconds()); known && micros > 0 {
+			data[accounting.OwnWritesKey] = stats.Round(own/micros, 3)
+			data[accounting.OtherWritesKey] = stats.Round(other/micros, 3)
+		}
+		if len(data) > 0 {
 			event(history.NewNoise(data))
 		}
 		last = now
@@ -44,18 +51,20 @@ type noise struct {
 	// to the nodes. own is the jiffies of this command.
 	competing, own float64
 	ownKnown       bool
+	writes         accounting.Writes
 
 	quota     float64 // cores; 0 if there is none
 	throttled time.Duration
 }
 
 // readNoise reads the counters. quota may be nil.
-func readNoise(quota *inherited.Quota) noise {
+func readNoise(quota *inherited.Quota, disks []string) noise {
 	n := noise{at: time.Now(), pressure: map[string]float64{}}
 	if b, err := os.ReadFile("/proc/stat"); err == nil {
 		n.readStat(string(b))
 	}
 	n.own, n.ownKnown = accounting.CommandTicks()
+	n.writes = accounting.ReadWrites(disks)
 	for _, resource := range []string{"cpu", "io", "memory"} {
 		var text string
 		if quota != nil {

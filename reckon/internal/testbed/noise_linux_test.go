@@ -4,6 +4,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/reckon-bench/reckon/internal/machine/accounting"
 )
 
 func TestOtherWorkIsWhatTheCommandDidNotUse(t *testing.T) {
@@ -38,7 +40,7 @@ func TestThrottlingIsAShareOfTheTime(t *testing.T) {
 		t.Errorf("got %v, want 30 %% throttled by a quota of 0.5", got)
 	}
 	// A percentage above 100 makes a run inconclusive.
-	now = noise{at: last.at.Add(noiseInterval), quota: 4, throttled: now.throttled}
+	now = noise{at: last.at.Add(accounting.SampleInterval), quota: 4, throttled: now.throttled}
 	for name, v := range now.percentagesSince(last) {
 		if strings.HasSuffix(name, "_pct") && v > 100 {
 			t.Errorf("three periods of a quota of four cores: got %s %v, want at most 100", name, v)

@@ -31,6 +31,8 @@ type Config struct {
 	Fatal func(error)
 	// Log opens the log of a process for appending.
 	Log func(name string) (io.WriteCloser, error)
+	// DataDirs are directories on the file systems that hold the nodes' data.
+	DataDirs []string
 }
 
 // A Testbed is hosts with links between them.
@@ -105,7 +107,7 @@ func (t *Testbed) Build(ctx context.Context) (err error) {
 	if t.Net, err = link.NewNet(ctx, t.Fabric, t.Plan.Links); err != nil {
 		return fmt.Errorf("shape the links: %w", err)
 	}
-	t.background.Go(func() { SampleNoise(t.life, t.Event) })
+	t.background.Go(func() { SampleNoise(t.life, t.Event, t.DataDirs...) })
 	t.background.Go(t.watchLinks)
 	return t.pinNodes(cpus)
 }

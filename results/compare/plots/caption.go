@@ -26,7 +26,8 @@ const captionSuffix = ".caption.txt"
 // caption returns what a paper must say about the figure, one sentence in each line. The first is its title.
 func (s *sheet) caption() string {
 	lines := []string{
-		s.chart.Title + ".", s.setupText(), s.linksText(), s.fabricText(), s.argumentsText(), s.faultsText(),
+		s.chart.Title + ".", s.setupText(), s.linksText(), s.fabricText(), s.clientText(),
+		s.argumentsText(), s.faultsText(),
 	}
 	if !s.isOverview {
 		lines[0] = s.axesText()
@@ -134,6 +135,27 @@ func (s *sheet) fabricText() string {
 		return ""
 	}
 	return "Fabric: " + strings.Join(parts, "; ") + "."
+}
+
+// clientText says that reckon's etcd client is tuned, if any run used it. An application's outage may be longer.
+func (s *sheet) clientText() string {
+	runs := compare.WholeRuns(s.group.runs)
+	tuned := slices.DeleteFunc(slices.Clone(runs), func(r compare.Run) bool { return !usesTunedClient(r) })
+	if len(tuned) == 0 {
+		return ""
+	}
+	subject := "Client"
+	if len(tuned) < len(runs) {
+		subject += " in " + wording.Count(len(tuned), "run")
+	}
+	return subject + ": reckon's own, which is tuned to reconnect sooner than etcd's Go client does by default."
+}
+
+// usesTunedClient reports whether the run is real, and reached its store through reckon's etcd client. Every variant of
+// etcd has the flag --client-keepalive. gossip serves etcd's API to the same client.
+func usesTunedClient(r compare.Run) bool {
+	hasEtcdAPI := valueOf(r, "client-keepalive") != "" || valueOf(r, "system") == "gossip"
+	return hasEtcdAPI && valueOf(r, "client-cmd") == "" && r.Conditions().Simulator == 0
 }
 
 // faultLabel returns the user's name for a fault: its label, or else its argument.

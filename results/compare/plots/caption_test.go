@@ -50,6 +50,44 @@ func TestCaptionNamesTheFabric(t *testing.T) {
 	}
 }
 
+func TestCaptionSaysThatTheClientIsTuned(t *testing.T) {
+	type setup struct{ system, backend, keepalive, clientCmd string }
+	etcd := setup{"etcd", "netem", "10s", ""}
+	simulated := setup{"etcd", results.Simulated, "10s", ""}
+	usersClient := setup{"etcd", "netem", "10s", "python3 client.py"}
+	for _, tc := range []struct {
+		name   string
+		setups []setup
+		want   string // the subject of the line
+	}{
+		{"real", []setup{etcd}, "Client"},
+		{"another build without pings", []setup{{"etcd@bin/etcd", "userspace", "0s", ""}}, "Client"},
+		{"observed", []setup{{"etcd", results.Elsewhere, "10s", ""}}, "Client"},
+		{"gossip", []setup{{"gossip", "netem", "", ""}}, "Client"},
+		{"simulated", []setup{simulated}, ""},
+		{"the user's client", []setup{usersClient}, ""},
+		{"another store", []setup{{"program", "netem", "", ""}}, ""},
+		{"mixed", []setup{etcd, usersClient}, "Client in 1 run"},
+	} {
+		dir := comparetest.Side(t, t.TempDir(), "m", 2, func(i int) comparetest.Run {
+			c := tc.setups[i%len(tc.setups)]
+			return comparetest.Run{
+				System: c.system, Fault: []string{"leader", "pause"}[i], TTR: []float64{900},
+				Flags: map[string]string{"client-keepalive": c.keepalive, "client-cmd": c.clientCmd},
+				Edit:  func(s *results.Summary) { s.Links.Backend = c.backend },
+			}
+		})
+		side, err := compare.Load([]string{dir})
+		if err != nil {
+			t.Fatal(err)
+		}
+		caption := sheetWith(t, side.Runs, "--panel=ttr", "--x=fault").caption()
+		if got, _, _ := strings.Cut(lineWith(caption, "tuned to reconnect"), ":"); got != tc.want {
+			t.Errorf("%s: got a line about %q, want %q in\n%s", tc.name, got, tc.want, caption)
+		}
+	}
+}
+
 func TestCaptionHasTheUsersFaultsAndEachTopologysLinks(t *testing.T) {
 	for wan, want := range map[[2]float64]string{
 		{5, 40}:  "Links, one way: star 20.0 ms; wan 5.00 ms to 40.0 ms.",

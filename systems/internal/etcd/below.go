@@ -13,6 +13,7 @@ import (
 	"google.golang.org/grpc/status"
 	"google.golang.org/protobuf/proto"
 
+	"github.com/reckon-bench/reckon/internal/run/ability"
 	"github.com/reckon-bench/reckon/reckon"
 )
 
@@ -26,6 +27,7 @@ type guest struct {
 	tokens tokens
 	// permanent is set if the cluster ends with the run, so that keys need no lease of the guest's.
 	permanent bool
+	admit     ability.AdmitWrite // nil if writes are not limited
 }
 
 // allowedMethods are the RPCs that a guest may call. None of them compacts, defragments, moves a leader or changes a
@@ -74,8 +76,10 @@ func (g *guest) unary(
 	if err != nil {
 		return err
 	}
-	err = g.tokens.callWithToken(ctx, cc, method, func(ctx context.Context) error {
-		return invoke(ctx, method, rewritten, reply, cc, options...)
+	err = g.sendIfAdmitted(ctx, rewritten, func() error {
+		return g.tokens.callWithToken(ctx, cc, method, func(ctx context.Context) error {
+			return invoke(ctx, method, rewritten, reply, cc, options...)
+		})
 	})
 	if err == nil {
 		g.leases.trackResponse(rewritten, reply)

@@ -24,8 +24,6 @@ const (
 	watchesAhead = 32
 	// watchBudget is how many bytes the open watches may hold in memory together. A single watch may exceed it.
 	watchBudget = 64 << 20
-	// watchStallTimeout bounds how long etcd may take to send the next part of its history.
-	watchStallTimeout = 30 * time.Second
 )
 
 // Revisions are global: etcd counts the changes of all keys (mvcc).
@@ -139,7 +137,7 @@ func openWatch(ctx context.Context, c *clientv3.Client, first, last int64) watch
 // every revision after the first has a change.
 func (w *watch) drain(ctx context.Context, m reckon.Member, yield func(history.Change) bool) (more bool, err error) {
 	defer w.cancel()
-	stall := time.NewTimer(watchStallTimeout)
+	stall := time.NewTimer(answers.WatchStallTimeout)
 	defer stall.Stop()
 	for w.last > 1 && w.revision < w.last {
 		select {
@@ -147,7 +145,7 @@ func (w *watch) drain(ctx context.Context, m reckon.Member, yield func(history.C
 			return false, ctx.Err()
 		case <-stall.C:
 			what := fmt.Sprintf("stopped at revision %d of %d, and stayed silent for %v",
-				w.revision, w.last, watchStallTimeout)
+				w.revision, w.last, answers.WatchStallTimeout)
 			return false, &answers.WatchError{Node: m.Name, Stalled: true, What: what}
 		case answer, ok := <-w.answers:
 			if err := answer.Err(); err != nil {
@@ -162,7 +160,7 @@ func (w *watch) drain(ctx context.Context, m reckon.Member, yield func(history.C
 			if !w.yieldEvents(answer.Events, m, yield) {
 				return false, nil
 			}
-			stall.Reset(watchStallTimeout)
+			stall.Reset(answers.WatchStallTimeout)
 		}
 	}
 	return true, nil

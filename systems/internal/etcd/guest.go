@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net"
 	"slices"
 	"strings"
 	"time"
@@ -109,6 +110,9 @@ func (v *externalCluster) Visit(
 	if err := v.checkRemoval(ctx); err != nil {
 		return 0, err
 	}
+	if err := v.claimPrefix(ctx); err != nil {
+		return 0, err
+	}
 	// If the user may not register the run, only its leases clean up after it.
 	_ = v.registration.register(ctx, v, members, dial)
 	var latencies []time.Duration
@@ -125,6 +129,23 @@ func (v *externalCluster) Visit(
 	}
 	slices.Sort(latencies)
 	return latencies[len(latencies)/2], nil
+}
+
+// ownerKey exists below the prefix for as long as the run lasts.
+const ownerKey = "reckon/owner"
+
+// claimPrefix returns an error if another run, which began at the same time, found the prefix empty too and was faster.
+func (v *externalCluster) claimPrefix(ctx context.Context) error {
+	g := v.etcd.users.guest
+	unclaimed := clientv3.Compare(clientv3.CreateRevision(ownerKey), "=", 0)
+	resp, err := v.client.Txn(ctx).If(unclaimed).Then(clientv3.OpPut(ownerKey, "")).Commit()
+	if err != nil {
+		return g.explainRefusal("write", err)
+	}
+	if !resp.Succeeded {
+		return fmt.Errorf("--prefix %s: another run uses it; choose an unused prefix", g.access.Prefix)
+	}
+	return nil
 }
 
 // checkRemoval returns an error if the run could not remove its keys again. kine, for one, accepts writes, but neither
@@ -160,12 +181,14 @@ func (g *guest) explainRefusal(what string, err error) error {
 	return fmt.Errorf("%s a key below %s: %w", what, g.access.Prefix, err)
 }
 
-// explainAccessError returns a clearer error if credentials are missing or wrong, or if the server is not etcd.
-// Otherwise it returns nil.
+// explainAccessError returns a clearer error if credentials are missing or wrong, or if the server is silent or not
+// etcd. Otherwise it returns nil.
 func (g *guest) explainAccessError(err error) error {
 	text := messageOf(err)
 	notGRPC := strings.Contains(text, "reading server preface") && !strings.Contains(text, "remote error")
 	switch {
+	case notGRPC && strings.Contains(text, net.ErrClosed.Error()): // gRPC gave up, as it does on a paused member
+		return fmt.Errorf("it accepts connections, but sends nothing: %w", context.DeadlineExceeded)
 	case text == rpctypes.ErrorDesc(rpctypes.ErrGRPCUserEmpty):
 		return errors.New("the cluster requires authentication: give --user and a password, as for etcdctl")
 	case text == rpctypes.ErrorDesc(rpctypes.ErrGRPCAuthFailed):

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"os"
+	"regexp"
 	"strconv"
 	"strings"
 	"sync"
@@ -52,13 +53,18 @@ type heartbeat struct {
 	idle     time.Duration // since its last renewal; 0 unless the run is on this machine
 }
 
-// runName returns the name of the run with that prefix, or "" unless the prefix is directly under defaultPrefix.
+// randomPart matches the element that makes a default prefix unique, at the start of a text.
+var randomPart = regexp.MustCompile(`^[0-9a-f]{8}/`)
+
+// runName returns the name of the run with that prefix. It returns "" unless the prefix is directly under
+// defaultPrefix, or is such a prefix and a randomPart.
 func runName(prefix string) string {
 	run, ok := strings.CutPrefix(prefix, defaultPrefix)
-	if run = strings.TrimSuffix(run, "/"); !ok || run == "" || strings.Contains(run, "/") {
+	name, rest, _ := strings.Cut(run, "/")
+	if !ok || name == "" || rest != randomPart.FindString(rest) {
 		return ""
 	}
-	return run
+	return strings.TrimSuffix(run, "/")
 }
 
 // register writes this run's heartbeat key and reads those of other runs. An error means that the user lacks
@@ -169,7 +175,8 @@ func (t *runRegistration) leave(ctx context.Context) {
 	}
 }
 
-// sweep revokes the leases of the run's keys. A key without a lease is not the run's.
+// sweep revokes the leases of the run's keys. A key without a lease is not the run's. Nor is one below a
+// randomPart: it belongs to a run whose directory has this run's name.
 func (t *runRegistration) sweep(ctx context.Context, run string, heartbeatLease clientv3.LeaseID) {
 	left, err := t.client.Get(ctx, run+"/", clientv3.WithPrefix()) // with WithKeysOnly, etcd 3.7 omits the leases
 	if err != nil {
@@ -177,7 +184,8 @@ func (t *runRegistration) sweep(ctx context.Context, run string, heartbeatLease 
 	}
 	keys := map[clientv3.LeaseID]int{}
 	for _, kv := range left.Kvs {
-		if kv.Lease != 0 {
+		isNested := randomPart.Match(kv.Key[len(run)+1:])
+		if kv.Lease != 0 && !isNested {
 			keys[clientv3.LeaseID(kv.Lease)]++
 		}
 	}

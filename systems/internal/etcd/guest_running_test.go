@@ -35,7 +35,10 @@ func TestOver(t *testing.T) {
 
 // Only runs with the prefix that they get by default are listed: with one of their own, people may not be allowed more.
 func TestTenant(t *testing.T) {
-	for prefix, want := range map[string]string{"/reckon/x/": "x", "/reckon/": "", "/reckon/x/y/": "", "/elsewhere/x/": "", "/reckonx/": ""} {
+	for prefix, want := range map[string]string{
+		"/reckon/x/": "x", "/reckon/x/0123abcd/": "x/0123abcd",
+		"/reckon/": "", "/reckon/x/y/": "", "/reckon/x/0123abcd/y/": "", "/elsewhere/x/": "", "/reckonx/": "",
+	} {
 		if got := runName(prefix); got != want {
 			t.Errorf("%s: %q, want %q", prefix, got, want)
 		}

@@ -2,6 +2,7 @@
 package witness
 
 import (
+	"cmp"
 	"context"
 	"net/netip"
 	"slices"
@@ -79,6 +80,8 @@ func unaryAnswer(request, response any) (a answers.Answer, ok bool) {
 // txnAnswer converts the branch that a transaction took.
 func txnAnswer(q *pb.TxnRequest, r *pb.TxnResponse) (a answers.Answer, ok bool) {
 	a = answers.Answer{Kind: answers.Read, Store: r.GetHeader().GetRevision()}
+	a.If = conditionsOf(q)
+	a.Held = len(a.If) > 0 && r.Succeeded
 	branch := q.Failure
 	if r.Succeeded {
 		branch = q.Success
@@ -106,6 +109,34 @@ func txnAnswer(q *pb.TxnRequest, r *pb.TxnResponse) (a answers.Answer, ok bool) 
 	}
 	isSerializable := func(op *pb.RequestOp) bool { return op.GetRequestRange().GetSerializable() }
 	return a, !slices.ContainsFunc(branch, isSerializable)
+}
+
+// The comparisons that the check can evaluate.
+var (
+	targets = map[pb.Compare_CompareTarget]history.What{
+		pb.Compare_VERSION: history.VersionOf, pb.Compare_CREATE: history.CreatedOf,
+		pb.Compare_MOD: history.ModifiedOf, pb.Compare_VALUE: history.ValueOf,
+	}
+	operators = map[pb.Compare_CompareResult]string{
+		pb.Compare_EQUAL: "=", pb.Compare_NOT_EQUAL: "!=", pb.Compare_LESS: "<", pb.Compare_GREATER: ">",
+	}
+)
+
+// conditionsOf returns the transaction's conditions, or none if the check cannot evaluate one. The history has no
+// leases, and its abridged values have no order.
+func conditionsOf(q *pb.TxnRequest) (all []answers.Condition) {
+	for _, c := range q.Compare {
+		what, is := targets[c.Target], operators[c.Result]
+		ordersValues := what == history.ValueOf && (is == "<" || is == ">")
+		if what == "" || ordersValues {
+			return nil
+		}
+		all = append(all, answers.Condition{End: string(c.RangeEnd), Compare: history.Compare{
+			Key: string(c.Key), What: what, Is: is, Value: history.Abridge(string(c.GetValue())),
+			Number: cmp.Or(c.GetVersion(), c.GetCreateRevision(), c.GetModRevision()),
+		}})
+	}
+	return all
 }
 
 // readRange returns the range that was read, or none if the request has options that the check does not model.

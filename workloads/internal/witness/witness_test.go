@@ -11,6 +11,7 @@ import (
 
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 	"go.etcd.io/etcd/api/v3/mvccpb"
+	clientv3 "go.etcd.io/etcd/client/v3"
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/peer"
 	"google.golang.org/protobuf/proto"
@@ -56,6 +57,15 @@ func TestRequests(t *testing.T) {
 		Success: []*pb.RequestOp{get(&pb.RangeRequest{Key: key}), put},
 		Failure: []*pb.RequestOp{get(&pb.RangeRequest{Key: key})},
 	}
+	when := func(all ...clientv3.Cmp) *pb.TxnRequest {
+		q := new(pb.TxnRequest)
+		for _, c := range all {
+			q.Compare = append(q.Compare, c.GetCompare())
+		}
+		return q
+	}
+	absent := clientv3.Compare(clientv3.CreateRevision("k"), "=", 0)
+	held := &pb.TxnResponse{Header: header, Succeeded: true}
 	for _, tc := range []struct {
 		name              string
 		request, response any // a nil response fails the attempt
@@ -83,6 +93,22 @@ func TestRequests(t *testing.T) {
 			"a serializable transaction", &pb.TxnRequest{Failure: []*pb.RequestOp{get(&pb.RangeRequest{Serializable: true})}},
 			&pb.TxnResponse{Header: header}, "",
 		},
+		{
+			"conditions that held",
+			when(clientv3.Compare(clientv3.CreateRevision("k"), "=", 7), clientv3.Compare(clientv3.Version("k"), ">", 1)), held,
+			line("read", `"store":9,"if":[{"key":"k","what":"created","is":"=","number":7},`+
+				`{"key":"k","what":"version","is":"\u003e","number":1}],"held":true`),
+		},
+		{
+			"conditions that failed",
+			when(clientv3.Compare(clientv3.ModRevision("k").WithPrefix(), "<", 8),
+				clientv3.Compare(clientv3.Value("k"), "!=", "v")),
+			&pb.TxnResponse{Header: header},
+			line("read", `"store":9,"if":[{"key":"k","what":"modified","is":"\u003c","number":8,"end":"l"},`+
+				`{"key":"k","what":"value","is":"!=","value":"v"}]`),
+		},
+		{"a lease", when(absent, clientv3.Compare(clientv3.LeaseValue("k"), "=", 5)), held, line("read", `"store":9`)},
+		{"ordered values", when(absent, clientv3.Compare(clientv3.Value("k"), "<", "v")), held, line("read", `"store":9`)},
 		{"a deletion", &pb.TxnRequest{Success: []*pb.RequestOp{remove}}, removed(1), line("wrote", `"store":9`)},
 		{"nothing to delete", &pb.TxnRequest{Success: []*pb.RequestOp{remove}}, removed(0), line("read", `"store":9`)},
 		{"a grant", &pb.LeaseGrantRequest{}, &pb.LeaseGrantResponse{ID: 5, TTL: 2}, line("renewed", `"lease":5,"ttl":2`)},

@@ -1,0 +1,122 @@
+package accounting
+
+import (
+	"os"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+)
+
+// SampleInterval is how often a run samples the machine.
+const SampleInterval = 250 * time.Millisecond
+
+// The keys of the writes to the disk in a sample of the machine, in MB/s.
+const (
+	OwnWritesKey   = "own_writes_mb_s"
+	OtherWritesKey = "other_writes_mb_s"
+)
+
+// Writes is a reading of the counters of written bytes.
+type Writes struct {
+	Disk  float64 // that the disks have written
+	Dirty float64 // that wait in the page cache now, for any disk
+	Busy  bool    // the disks have requests in flight
+	// Own are those of the command's processes. They count when they enter the page cache, long before the disk's do.
+	Own   float64
+	Known bool
+}
+
+// ReadWrites reads the counters for the disks of those names. It must follow a call of CommandTicks, and must not
+// overlap one.
+func ReadWrites(disks []string) (w Writes) {
+	if command == nil {
+		return w
+	}
+	stats, errStats := os.ReadFile("/proc/diskstats")
+	memory, errMemory := os.ReadFile("/proc/meminfo")
+	w.Disk, w.Busy = diskCounters(string(stats), disks)
+	w.Dirty = 1024 * (fieldAfter(string(memory), "Dirty:") + fieldAfter(string(memory), "Writeback:"))
+	w.Own, w.Known = command.writtenBytes() // last, so that it includes all that the others do
+	w.Known = w.Known && errStats == nil && errMemory == nil && disks != nil
+	return w
+}
+
+// diskCounters returns how many bytes the disks have written, and whether they have requests in flight. stats is the
+// content of /proc/diskstats; see the kernel's Documentation/admin-guide/iostats.rst.
+func diskCounters(stats string, disks []string) (bytes float64, busy bool) {
+	const name, sectorsWritten, inFlight, sectorSize = 2, 9, 11, 512
+	for line := range strings.Lines(stats) {
+		if fields := strings.Fields(line); len(fields) > inFlight && slices.Contains(disks, fields[name]) {
+			sectors, _ := strconv.ParseUint(fields[sectorsWritten], 10, 64) // the kernel writes numbers
+			bytes += float64(sectors) * sectorSize
+			busy = busy || fields[inFlight] != "0"
+		}
+	}
+	return bytes, busy
+}
+
+// fieldAfter returns the number that follows the label in a file of /proc, or 0.
+func fieldAfter(text, label string) float64 {
+	fields := strings.Fields(text)
+	i := slices.Index(fields, label)
+	if i < 0 || i+1 == len(fields) {
+		return 0
+	}
+	n, _ := strconv.ParseUint(fields[i+1], 10, 64) // the kernel writes numbers
+	return float64(n)
+}
+
+// writtenBytes returns what the processes of the last scan have written, with the children that they have waited for.
+// ok is false if a process that may be a node keeps that secret, as those of another user namespace do.
+func (t *tree) writtenBytes() (sum float64, ok bool) {
+	for pid, inside := range t.inside {
+		if !inside {
+			continue
+		}
+		text, err := t.proc.ReadFile(strconv.Itoa(pid) + "/io")
+		if err != nil && !t.isAncestor(pid) {
+			return 0, false
+		}
+		sum += fieldAfter(string(text), "write_bytes:")
+	}
+	return sum, t.inside[t.root]
+}
+
+// isAncestor reports whether this process descends from that one.
+func (t *tree) isAncestor(pid int) bool {
+	self, _ := t.proc.Readlink("self")
+	next, _ := strconv.Atoi(self) // 0 if there is no link
+	for range len(t.inside) {     // a reused ID must not cause an endless loop
+		if next, _ = t.stat(next); next == pid || next == 0 {
+			break
+		}
+	}
+	return next == pid
+}
+
+// A WriteLedger tells the command's writes to a disk from those of other work. Its zero value is ready for use.
+type WriteLedger struct {
+	submitted float64 // the last known Writes.Own
+	pending   float64 // bytes of the command that may not have reached the disk yet
+}
+
+// Split divides the bytes that the disk wrote between two readings. In doubt they are the command's, so that a store
+// is never excused by its own writes. ok is false if they cannot be divided.
+func (l *WriteLedger) Split(last, now Writes) (own, other float64, ok bool) {
+	if !now.Known {
+		return 0, 0, false
+	}
+	written, added := now.Disk-last.Disk, now.Own-l.submitted
+	l.submitted = now.Own
+	if written < 0 || added < 0 { // the sum can fall when a process ends
+		l.pending = max(l.pending, now.Dirty)
+		return 0, 0, false
+	}
+	own = min(written, l.pending+added)
+	l.pending += added - own
+	if !now.Busy { // deleted files never reach the disk; but direct writes in flight are not dirty either
+		l.pending = min(l.pending, now.Dirty+added)
+	}
+	return own, written - own, true
+}

@@ -1,0 +1,47 @@
+// Package recorded holds a run that is being judged, however its record was read.
+//
+// One rule covers what cannot be checked again: it keeps its stored result. stored.go has that rule.
+package recorded
+
+import (
+	"github.com/reckon-bench/reckon/internal/result/rundir"
+	"github.com/reckon-bench/reckon/reckon/check"
+	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/reckon/plan"
+	"github.com/reckon-bench/reckon/results"
+)
+
+// A Run is what a summary is made of.
+type Run struct {
+	Dir     *results.Dir // nil if the run exists only in memory
+	Plan    *plan.Plan
+	File    results.PlanFile
+	History *history.History // nil if the record is incomplete
+	Notes   []string         // from reading the record
+	// Streamed has the line counts by file if History has only a brief form of the operations. It is nil otherwise.
+	Streamed map[string]int
+	Lines    map[string]int  // as in results.Summary.RecordLines
+	Stored   results.Summary // zero if the run has no summary that can be read
+}
+
+// A Hold checks a summary against thresholds, and returns a result for each.
+type Hold = func(results.Summary) []check.Result
+
+// Open reads the plan and the stored summary, and counts the record's lines.
+func Open(dir *results.Dir) (r Run, err error) {
+	r = Run{Dir: dir, Lines: rundir.CountLines(dir)}
+	if stored, err := dir.ReadSummary(); err == nil {
+		r.Stored = stored
+	}
+	r.Plan, r.File, err = dir.Plan()
+	return r, err
+}
+
+// Read is Open, and also reads the whole record into memory.
+func Read(dir *results.Dir) (Run, error) {
+	r, err := Open(dir)
+	if err == nil {
+		r.History, r.Notes, err = dir.Packed()
+	}
+	return r, err
+}

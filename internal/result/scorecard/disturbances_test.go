@@ -1,0 +1,41 @@
+package scorecard
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/reckon-bench/reckon/results"
+)
+
+// The outages last from 10 to 11.2 s and from 14 to 15 s, and the stall from 13 to 15.19 s.
+func TestRowsThatOverlapADisturbanceAreMarked(t *testing.T) {
+	for at, want := range map[[2]float64][]string{
+		{2, 10}:       nil,
+		{11, 12}:      {"outage 1.20 s"},
+		{11.15, 13.5}: {"longest stall 2.19 s"},
+		{12, 18}:      {"outage 1.00 s", "longest stall 2.19 s"},
+		{16, 18}:      nil,
+	} {
+		s := mainJob()
+		s.Findings.Outages = []results.Downtime{
+			{Scope: results.OfAll, From: 10, Length: 1200}, {Scope: results.OfAll, From: 14, Length: 1000},
+		}
+		s.Unavailability.LongestGap, s.Kibishii.StallFrom = 1200, new(13.0)
+		s.Disturbances = []results.Disturbance{{Cause: results.DisturbedByCPU, Span: at}}
+		s.Findings.Doubts = []results.Doubt{results.DoubtDisturbed, results.DoubtBusy}
+		var got []string
+		warnings := 0
+		for _, row := range Brief(s).Rows {
+			if strings.HasSuffix(row.Detail, "overlaps a disturbance") {
+				got = append(got, row.Label+" "+row.Value)
+			}
+			if row.Label == "warning" {
+				warnings++
+			}
+		}
+		if !slices.Equal(got, want) || warnings != 1 {
+			t.Errorf("a disturbance in %v: got marks on %q and %d warnings, want %q and 1", at, got, warnings, want)
+		}
+	}
+}

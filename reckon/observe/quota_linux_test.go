@@ -1,0 +1,42 @@
+package observe
+
+import (
+	"context"
+	"errors"
+	"testing"
+
+	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/reckon/internal/journal"
+)
+
+// The member has room for 8000 bytes, and a write of 3000 that no poll shows yet may have used most of that.
+func TestWriteWithoutRoom(t *testing.T) {
+	for name, tc := range map[string]struct {
+		preloading bool
+		bytes      int
+		want       error // context.Canceled if it waits
+	}{
+		"fits":                      {false, 500, nil},
+		"the load stops":            {false, 3000, errReadOnly},
+		"the preload waits":         {true, 3000, context.Canceled},
+		"the preload can never fit": {true, 5000, errReadOnly},
+	} {
+		s := recordedStay(&memoryRecord{})
+		var cause error
+		s.aborter = &journal.Aborter{Abort: func(why error) { cause = why }}
+		s.preloading.Store(tc.preloading)
+		s.checkFitness("n1", reckon.Vitals{Quota: 10_000}, 0)
+		ctx, cancel := context.WithCancel(t.Context())
+		cancel()
+		done, err := s.admitWrite(ctx, 3000)
+		if err != nil {
+			t.Fatal(err)
+		}
+		done(history.OK)
+		_, err = s.admitWrite(ctx, tc.bytes)
+		if stops := errors.Is(tc.want, errReadOnly); !errors.Is(err, tc.want) || (cause != nil) != stops {
+			t.Errorf("%s: got error %v and the run's end %v, want error %v", name, err, cause, tc.want)
+		}
+	}
+}

@@ -1,0 +1,48 @@
+package judge
+
+import (
+	"regexp"
+	"slices"
+	"testing"
+
+	"github.com/reckon-bench/reckon/internal/result/verdict"
+	"github.com/reckon-bench/reckon/internal/run/trait"
+	"github.com/reckon-bench/reckon/reckon/check"
+	"github.com/reckon-bench/reckon/reckon/history"
+)
+
+// The record "conditions" is of unchanged etcd, with two workers that compete for keys.
+func TestWrongConditionsAndSilentWatches(t *testing.T) {
+	for name, want := range map[string]string{
+		"conditions":                     `^VALID`,
+		"create-revision-always-matches": `^INVALID  Wrong transaction: n2 reported success, although .* /kibishii/folder`,
+		"watch-stalls-after-election":    `^UNKNOWN  n2 served, but its watch delivered nothing for 14\.2 s\. Longest`,
+	} {
+		s := summariseDir(t, copied(t, bugRecords+name), nil)
+		if !regexp.MustCompile(want).MatchString(s.Answer) || len(s.Harness) > 0 {
+			t.Errorf("%s: got %q with the defects %q, want %s", name, s.Answer, s.Harness, want)
+		}
+	}
+}
+
+// Each fault is injected and healed early in the silence.
+func TestOnlyAFaultThatDropsConnectionsExcusesALastingSilence(t *testing.T) {
+	s := subjectAt(t, bugRecords+"watch-stalls-after-election")
+	isHeal := func(e history.Event) bool { return e.Kind == history.Healed }
+	restart := s.honest.Events[slices.IndexFunc(s.honest.Events, isHeal)].At
+	for _, fault := range append(trait.FaultsWith(trait.Silent), "reset", "move-leader", "partial-partition") {
+		h := s.history(t)
+		h.Events = append(h.Events,
+			history.NewStruck(history.Injection{Strike: 1, Fault: fault}).When(restart),
+			history.NewHealed(1, fault).When(restart))
+		want := check.Unknown
+		if trait.Has(fault, trait.Silent) {
+			want = check.Valid
+		}
+		checks := slices.Collect(planResults(t.Context(), s.p, h.Packed()))
+		isWatch := func(c check.Result) bool { return verdict.CheckName(c) == "watch" }
+		if got := checks[slices.IndexFunc(checks, isWatch)]; got.Verdict != want {
+			t.Errorf("%s: got %v, want %s", fault, got, want)
+		}
+	}
+}

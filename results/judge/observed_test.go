@@ -1,0 +1,53 @@
+package judge
+
+import (
+	"os"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/reckon-bench/reckon/results"
+)
+
+// observedRecords has runs of reckon observe on one node of real etcd, without their metrics.
+const observedRecords = "testdata/observed/etcd/"
+
+func TestVerdictsOfObservedRuns(t *testing.T) {
+	const keysGone = `^INCONCLUSIVE .*keys disappeared`
+	for _, tc := range []struct {
+		record       string
+		serializable bool // the reads after the restore are marked as such, so they may be old
+		want         string
+	}{
+		{"restored-before", false, `^INVALID `},
+		{"restored-before", true, keysGone},
+		{"lease-revoked", false, keysGone},
+		{"restored-midway", false, `^INVALID .* revision `},
+		{"compacted", false, `^INCONCLUSIVE .*compacted up to revision \d+`},
+		{"hung", false, `^VALID `},
+	} {
+		dir := copied(t, observedRecords+tc.record)
+		if tc.serializable {
+			ops, err := os.ReadFile(dir.Path(results.OpsFile))
+			if err == nil {
+				marked := strings.ReplaceAll(string(ops), `"store":1}`, `"store":1,"serializable":true}`)
+				err = os.WriteFile(dir.Path(results.OpsFile), []byte(marked), 0o666)
+			}
+			if err != nil {
+				t.Fatal(err)
+			}
+		}
+		s, err := Conclude(dir)
+		if err != nil || !regexp.MustCompile(tc.want).MatchString(s.Answer) {
+			t.Errorf("%+v: got %q and error %v", tc, s.Answer, err)
+		}
+		hung := tc.record == "hung"
+		if got := s.Findings.Lost; (got != nil) != hung {
+			t.Errorf("%s: got the lost writes %+v, want a count: %v", tc.record, got, hung)
+		}
+		if got := slices.Contains(s.Findings.Doubts, results.DoubtFaultCmd); got != hung {
+			t.Errorf("%s: got a warning about the command: %v, want %v", tc.record, got, hung)
+		}
+	}
+}

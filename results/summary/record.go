@@ -1,0 +1,66 @@
+package summary
+
+import (
+	"maps"
+	"slices"
+
+	"github.com/reckon-bench/reckon/internal/result/recorded"
+	"github.com/reckon-bench/reckon/internal/result/runlog"
+	"github.com/reckon-bench/reckon/internal/result/scorecard"
+	"github.com/reckon-bench/reckon/internal/run/answers"
+	"github.com/reckon-bench/reckon/reckon/check"
+	"github.com/reckon-bench/reckon/results"
+	"github.com/reckon-bench/reckon/results/measure"
+)
+
+// OfRecord makes the summary of a run, given the results of its checks. Every way of judging a run ends here; programs
+// call Again or package judge. It writes nothing, and also returns what the report needs.
+//
+// If hold is nil, the run is judged by its stored thresholds. A run without a history keeps its stored numbers.
+func OfRecord(r *recorded.Run, checks []check.Result, hold recorded.Hold) (results.Summary, Info) {
+	if r.History == nil {
+		s := r.Stored
+		judgeThresholds(r.Dir, &s, hold)
+		return s, Info{}
+	}
+	defects, notes := r.Defects()
+	in := InfoOf(r.Dir, r.Plan, r.File, slices.Concat(r.Notes, notes))
+	in.Premises = defects
+	in.Lines = map[string]int{}
+	if n, ok := r.Lines[answers.File]; ok { // no history holds that file
+		in.Lines[answers.File] = n
+	}
+	maps.Copy(in.Lines, r.Streamed)
+	r.History, in = Session(r.History, in)
+	s := Of(r.History, in, checks)
+	s.RecordLines = r.Lines
+	if r.Dir != nil {
+		gap, _ := scorecard.FailoverGap(s)
+		s.Elections = runlog.Open(r.Dir, r.History.Events, in.UserData).Failovers(s, gap)
+	}
+	r.KeepNumbers(&s)
+	if hold == nil {
+		hold = r.HoldAgain(r.Stored.Thresholds)
+	}
+	replaced := s
+	judgeThresholds(r.Dir, &s, hold)
+	former := slices.Concat(r.Stored.ReplacedThresholds, r.Stored.Thresholds)
+	former = slices.DeleteFunc(former, func(t check.Result) bool {
+		return slices.ContainsFunc(s.Thresholds, func(held check.Result) bool { return held.Name == t.Name })
+	})
+	if len(former) > 0 {
+		judgeThresholds(r.Dir, &replaced, r.HoldAgain(former))
+		s.ReplacedThresholds = replaced.Thresholds
+	}
+	return s, in
+}
+
+// judgeThresholds finishes a summary: it judges the thresholds, and updates the warnings, the verdict and the headline.
+// If hold is nil, the thresholds keep their results.
+func judgeThresholds(dir *results.Dir, s *results.Summary, hold recorded.Hold) {
+	if hold != nil {
+		measure.Record(s, hold(*s))
+	}
+	excuseStarved(dir, s)
+	s.Answer = Sentences(*s)
+}

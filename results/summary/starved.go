@@ -1,0 +1,74 @@
+package summary
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/reckon-bench/reckon/internal/result/disturbance"
+	"github.com/reckon-bench/reckon/internal/result/verdict"
+	"github.com/reckon-bench/reckon/reckon/check"
+	"github.com/reckon-bench/reckon/results"
+	"github.com/reckon-bench/reckon/results/measure"
+)
+
+// excuseStarved makes a valid run inconclusive if it missed only thresholds on time or availability, and only because
+// of its disturbances. A threshold is excused if the rest of the record in dir meets it, or if the run was starved,
+// which leaves too little of it. One that the links or the faults rule out is never excused. An excused threshold is
+// unknown, also if another one fails the run.
+func excuseStarved(dir *results.Dir, s *results.Summary) {
+	excusing, starved := disturbance.Excusing(s.Disturbances), s.Findings.Starved()
+	hasEvidence := starved || (excusing != nil && dir != nil)
+	if s.Verdict != results.StatusValid || !hasEvidence || s.Setup == nil || verdict.StarvesItself(s) {
+		return
+	}
+	election := time.Duration(s.Setup.ElectionTimeout * float64(time.Millisecond))
+	restMeets := judgeRest(dir, *s, election)
+	excused, first, failed := slices.Clone(s.Thresholds), "", false
+	for i, held := range excused {
+		if held.Verdict == check.Unknown { // it may have been excused before, and the run is now summarised again
+			held = measure.HoldTo(held.Name, *s, election)
+		}
+		if held.Verdict != check.Invalid {
+			continue
+		}
+		t, err := measure.ParseThreshold(held.Name)
+		mayBeExcused := err == nil && t.Measure.DependsOnSpeed() && !t.Unattainable(measure.From(*s), election)
+		if mayBeExcused && (starved || restMeets(t)) {
+			held.Verdict = check.Unknown
+			first = cmp.Or(first, held.Name)
+		} else {
+			failed = true
+		}
+		excused[i] = held
+	}
+	s.Thresholds = excused
+	if failed || first == "" {
+		return
+	}
+	why := first + " was missed only while " + results.DoubtDisturbed.Words() // the warning says when
+	if starved {
+		why = results.DoubtStarved.Words() + ", so missing " + first + " says nothing about the store"
+	}
+	s.Harness, s.TooBusy = []string{why}, true
+	s.Verdict, s.Reason = results.StatusHarness, "Inconclusive: "+why+"."
+	s.Findings.Doubts = slices.Concat([]results.Doubt{results.DoubtHarness}, s.Findings.Doubts)
+}
+
+// judgeRest returns a function that reports whether the run meets a threshold outside its disturbances. It reads the
+// record only when it is called. A record that cannot be read meets nothing.
+func judgeRest(dir *results.Dir, s results.Summary, election time.Duration) func(measure.Threshold) bool {
+	outcomes := map[bool]measure.Outcome{} // by whether they have the measures of watches
+	return func(t measure.Threshold) bool {
+		rest, known := outcomes[t.Measure.OfWatches]
+		if !known {
+			var err error
+			if rest, err = undisturbedOutcome(dir, s, t.Measure.OfWatches); err != nil {
+				return false
+			}
+			outcomes[t.Measure.OfWatches] = rest
+		}
+		result, _ := t.Hold(rest, election)
+		return result == check.Valid
+	}
+}
