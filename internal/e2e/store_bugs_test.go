@@ -29,6 +29,11 @@ type storeBug struct {
 	provenBy string
 	// commands replaces ordinaryRuns.
 	commands []string
+	// cell is the fault of a cell of examples/branch.yaml. The bug must act there, and the cell must be invalid. It
+	// replaces ordinaryRuns too.
+	cell string
+	// suspected is true if the bug leaves no proof, so that its cell must be unknown and name the node.
+	suspected bool
 }
 
 // noBug is the control.
@@ -57,6 +62,14 @@ var storeBugs = []storeBug{
 	{name: "new-leader-ends-leases", commands: []string{mainJob}, always: true},
 	{name: "watch-repeats-a-revision", commands: []string{mainJob, longHistory}, always: true},
 	{name: "watch-omits-the-newest-revision", commands: []string{mainJob}},
+
+	// Only the faults and flags of examples/branch.yaml bring these out, except the first.
+	{name: "create-revision-always-matches", cell: "leader", commands: []string{mainJob}, always: true},
+	{name: "watch-stalls-after-election", cell: "leader", suspected: true},
+	{name: "reads-locally-after-timeout", cell: "partial-partition"},
+	{name: "watch-reports-progress-early", cell: "partial-partition"},
+	{name: "watch-misses-a-snapshot", cell: "partial-partition"},
+	{name: "watch-skips-a-compaction", cell: "partial-partition"},
 
 	{name: "answers-in-batches", commands: []string{mainJob}, correct: true},
 	{name: "applies-slowly", commands: []string{mainJob}, correct: true},
@@ -112,17 +125,29 @@ func TestStoreBugs(t *testing.T) {
 			rows.Store(b.name, b.runAll(t, server))
 		})
 	}
+	for name, changes := range branchControls {
+		if regexp.MustCompile(pattern).MatchString(name) {
+			t.Run(name, func(t *testing.T) {
+				t.Parallel()
+				checkBranchIsValid(t, server, changes)
+			})
+		}
+	}
 }
 
 // runAll makes the ordinary runs with the bug, and returns its row of the table.
 func (b storeBug) runAll(t *testing.T, server string) (row string) {
 	counts, counted := map[results.Status]int{}, 0
 	commands := b.commands
-	if commands == nil {
+	if b.cell != "" {
+		counts[b.runCell(t, server)]++
+		counted++
+	} else if commands == nil {
 		commands = ordinaryRuns
 	}
 	for _, command := range commands {
-		s, acted := b.run(t, server, command)
+		args := strings.Fields(command + " --duration=12s --seed=1")
+		s, acted := b.run(t, append([]string{"etcd@" + server}, args...))
 		t.Logf("%s (acted: %v)\n%s", command, acted, s.Answer)
 		switch {
 		case s.Verdict == results.StatusHarness:
@@ -146,21 +171,20 @@ func (b storeBug) runAll(t *testing.T, server string) (row string) {
 }
 
 // run makes one run, which is repeated only if the machine was too busy. It reports whether the bug acted in it.
-func (b storeBug) run(t *testing.T, server, command string) (s results.Summary, acted bool) {
+func (b storeBug) run(t *testing.T, args []string) (s results.Summary, acted bool) {
 	dir := filepath.Join(t.TempDir(), "run")
 	var out []byte
 	var notesDir string
 	resultstest.Real(t.Logf, dir, false, func() int {
 		notesDir = t.TempDir()
-		args := slices.Concat([]string{"etcd@" + server}, strings.Fields(command))
-		cmd := exec.Command(commandLink(t), append(args, "--duration=12s", "--seed=1", "--result-location", dir)...)
+		cmd := exec.Command(commandLink(t), append(args, "--result-location", dir)...)
 		cmd.Env = plantedEnvironment(notesDir, b.name)
 		out, _ = cmd.CombinedOutput() // the summary has the result
 		return cmd.ProcessState.ExitCode()
 	})
 	s, err := series.Summary(dir)
 	if err != nil {
-		t.Fatalf("%s: %v\n%s", command, err, out)
+		t.Fatalf("%s: %v\n%s", args, err, out)
 	}
 	notes, _ := os.ReadFile(filepath.Join(notesDir, "notes")) // missing if the bug never acted
 	return s, len(notes) > 0
