@@ -126,7 +126,10 @@ func takes(cmd *cobra.Command, flag string) bool {
 func manual(t *testing.T) map[string]string {
 	t.Helper()
 	pages := map[string]string{}
-	for _, pattern := range []string{"*.md", "docs/*.md", "docs/*/*.md", "faults/*.md", "cmd/reckon/*/*.md", "deploy/*/*.md", "examples/*/*.md", "examples/*/*/*.md"} {
+	for _, pattern := range []string{
+		"*.md", "docs/*.md", "docs/*/*.md", "faults/*.md", "cmd/reckon/*/*.md", "deploy/*/*.md", "examples/*/*.md",
+		"examples/*/*/*.md", "scripts/*.md",
+	} {
 		found, err := filepath.Glob(filepath.Join("../..", pattern))
 		if err != nil {
 			t.Fatal(err)

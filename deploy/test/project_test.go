@@ -40,15 +40,19 @@ exec "$BUILT_RECKON" "$@"`,
 	"tools/sudo":     `exec "$@"`,
 	"tools/scontrol": "",
 	"tools/squeue":   "",
-	"tools/sbatch": `for a; do
-	case $a in --array=*) tasks=$(seq "${a##*-}") ;; --wrap=*) wrap=${a#--wrap=} ;; esac
+	// sbatch only queues its job, unless it must wait. Like Slurm's, it then exits with 0 if the job was cancelled.
+	"tools/sbatch": `wait=$SBATCH_WAIT
+for a; do
+	case $a in --array=*) tasks=$(seq "${a##*-}") ;; --wrap=*) wrap=${a#--wrap=} ;; --wait) wait=1 ;; esac
 done
-for task in $tasks; do
+for task in ${tasks:-merge}; do
 	case " $LOST_SHARDS " in *" $task "*) continue ;; esac
-	SLURM_ARRAY_TASK_ID=$task sh -c "$wrap" >&2
-done
-[ -n "$tasks" ] || { sh -c "$wrap" >&2; echo $? >"$PROJECT/merge-status"; }
-echo 7`,
+	printf '(SLURM_ARRAY_TASK_ID=%s; %s)\n' "$task" "$wrap"
+done >>"$PROJECT/queue"
+echo 7
+[ -n "$wait" ] || exit 0
+mv "$PROJECT/queue" "$PROJECT/running"
+sh "$PROJECT/running" >&2`,
 }
 
 // launcher is cmd/reckon of the stand-in repository. It notes its version.

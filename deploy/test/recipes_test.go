@@ -116,6 +116,62 @@ func TestSchedulersRunAnUnchangedNightAgain(t *testing.T) {
 	}
 }
 
+func TestSlurmNeverGatesTheNightBefore(t *testing.T) {
+	p := newProject(t, true)
+	p.commit("1s", "")
+	for i, night := range []struct {
+		name, before, lost string
+		want               int
+	}{
+		{"a good night", "", "", 0},
+		{"all jobs are cancelled", "", "1 2 3 4 merge", 4},
+		{"the file is refused", "echo 'repeats: many' >nightly.yaml", "", 2},
+	} {
+		p.beginNight(i + 1)
+		p.shell(night.before)
+		t.Setenv("LOST_SHARDS", night.lost)
+		status := runSlurm(p)
+		if gated, _ := os.ReadDir(p.path("etcd", "nights")); status != night.want || len(gated) != 1 {
+			t.Fatalf("%s: got the status %d and the gated nights %v, want %d and only the first",
+				night.name, status, gated, night.want)
+		}
+	}
+}
+
+func TestSlurmGatesANightThatMissesAThreshold(t *testing.T) {
+	p := newProject(t, true)
+	p.commit("1s", "part outage < 1ms")
+	p.beginNight(1)
+	status := runSlurm(p)
+	if _, err := os.Stat(p.path("etcd", "junit.xml")); status != 1 || err != nil {
+		t.Errorf("got the status %d and %v, want 1 and the night's junit.xml", status, err)
+	}
+}
+
+// GitHub gives the pull request of a fork neither variables nor secrets.
+func TestWorkflowsOfPullRequestsHaveTheirOwnValues(t *testing.T) {
+	pages, err := filepath.Glob("../../docs/*.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	workflows := 0
+	for _, page := range pages {
+		text, err := os.ReadFile(page)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, workflow := range regexp.MustCompile("(?s)\non: pull_request\n.*?```").FindAllString(string(text), -1) {
+			workflows++
+			if used := regexp.MustCompile(`\b(vars|secrets)\.\w+`).FindString(workflow); used != "" {
+				t.Errorf("%s: a workflow for pull requests uses %s", page, used)
+			}
+		}
+	}
+	if workflows == 0 {
+		t.Error("the manual has no workflow for pull requests")
+	}
+}
+
 func TestTheScriptAcceptsAndDeletesOldNights(t *testing.T) {
 	p := newProject(t, true)
 	p.commit("1s", "")
@@ -150,8 +206,13 @@ func TestThePullRequestRecipeFailsASlowerBranch(t *testing.T) {
 	p.beginNight(1)
 	t.Setenv("GITHUB_BASE_REF", "main")
 	p.shell(`echo 'etcd --failure-timeout 2s' >etcd.txt && git commit -qam slower`)
+	job := parseWorkflow(p, "A pull request")["recovery"]
+	filledIn := strings.NewReplacer("https://github.com/OWNER/reckon", p.path("source"), "COMMIT", "v2")
+	for _, name := range []string{"RECKON", "RECKON_VERSION"} {
+		t.Setenv(name, filledIn.Replace(job.Env[name]))
+	}
 	status := 0
-	for _, s := range parseWorkflow(p, "A pull request")["recovery"].Steps {
+	for _, s := range job.Steps {
 		if s.Run != "" && status == 0 {
 			status = p.shell(s.Run)
 		}
@@ -265,6 +326,7 @@ func runGitLab(p *project) (status int) {
 
 type workflowJob struct {
 	Strategy struct{ Matrix struct{ Shard []int } }
+	Env      map[string]string
 	Steps    []step
 }
 
@@ -308,17 +370,8 @@ func runGitHub(p *project) (status int) {
 	return cmp.Or(run(jobs["merge"], 0), status)
 }
 
-// runSlurm returns the status of the merge, or else that of the gate, which the page runs after it.
-func runSlurm(p *project) int {
-	p.write("merge-status", "9")
-	status := p.shell(block(p.t, "Slurm", "sh"))
-	merged, err := strconv.Atoi(strings.TrimSpace(p.read("merge-status")))
-	p.check(err)
-	if status != 0 || merged != 0 {
-		return cmp.Or(status, merged)
-	}
-	return p.shell(regexp.MustCompile(`(?m)^    (.*)$`).FindStringSubmatch(section(p.t, "ci.md", "Slurm"))[1])
-}
+// runSlurm goes on after a failed command, as cron and a login shell do.
+func runSlurm(p *project) int { return p.shell("set +e\n" + block(p.t, "Slurm", "sh")) }
 
 func runKubernetes(p *project) int {
 	p.t.Setenv("IMAGE", "registry.example/reckon:1")

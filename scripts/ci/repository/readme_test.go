@@ -5,6 +5,7 @@ import (
 	"encoding/csv"
 	"fmt"
 	"os"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -70,40 +71,77 @@ func (s study) sum(t *testing.T, columns ...string) (total int) {
 	return total
 }
 
+// numbersOf returns the numbers of a text in order, without their thousands separators.
+func numbersOf(text string) []string {
+	return regexp.MustCompile(`\b\d+(\.\d+)?\b`).FindAllString(strings.ReplaceAll(text, ",", ""), -1)
+}
+
+// quotes reports whether one paragraph or bullet of the page has all the numbers, in any order and with any words.
+func quotes(page, numbers string) bool {
+	return slices.ContainsFunc(regexp.MustCompile(`\n\n|\n- `).Split(page, -1), func(paragraph string) bool {
+		left := numbersOf(paragraph)
+		for _, n := range numbersOf(numbers) {
+			i := slices.Index(left, n)
+			if i < 0 {
+				return false
+			}
+			left = slices.Delete(left, i, i+1)
+		}
+		return true
+	})
+}
+
+func TestQuotesIgnoresWordsButNotNumbers(t *testing.T) {
+	for page, want := range map[string]bool{
+		"2,091 passes took 1.6 s, and 1.6 s.":     true,
+		"In 1.6 or 1.6 s,\nwe made 2091.":         true,
+		"2,091 passes took 1.6 s, and 1.7 s.":     false,
+		"2,091 passes took 1.6 s, and 11.6 s.":    false,
+		"- 2,091 passes\n- took 1.6 s, and 1.6 s": false,
+	} {
+		if got := quotes(page, "2091 1.6 1.6"); got != want {
+			t.Errorf("%q: got %t, want %t", page, got, want)
+		}
+	}
+}
+
 func TestReadmeQuotesTheMainStudy(t *testing.T) {
 	all := readStudy(t, "docs/studies/main-faults.csv")
 	etcd := all.where("system", "etcd")
 	kills := etcd.where("fault", "leader")
 	partitions := []string{"partial-partition", "intermittent-partial", "intermittent-full"}
 	cuts := etcd.where("fault", partitions...)
-	var missed []float64 // the medians of the rows
+	var missed, rejoins []float64 // the medians of the rows
 	for _, topology := range []string{"star", "wan"} {
 		for _, fault := range partitions {
 			row := cuts.where("topology", topology).where("fault", fault)
 			missed = append(missed, stats.Median(row.numbers(t, "missed_slo_%")))
+			rejoins = append(rejoins, row.medianSeconds(t, "rejoin_ms"))
 		}
 	}
 	const outage, stall = "longest_outage_ms", "longest_stall_ms"
+	longest := func(s study, column string) float64 { return slices.Max(s.numbers(t, column)) / 1000 }
 
-	text, err := os.ReadFile("README.md")
+	readme, err := os.ReadFile("README.md")
 	if err != nil {
 		t.Fatal(err)
 	}
-	readme := strings.Join(strings.Fields(strings.ReplaceAll(string(text), ",", "")), " ")
 	for _, want := range []string{
 		fmt.Sprintf("%d of %d runs were valid", len(all.where("verdict", "valid")), len(all)),
-		fmt.Sprintf("for %.1f s on the star and %.1f s on the WAN",
-			kills.where("topology", "star").medianSeconds(t, outage), kills.where("topology", "wan").medianSeconds(t, outage)),
-		fmt.Sprintf("longest of these %d outages took %.1f s", len(kills), slices.Max(kills.numbers(t, outage))/1000),
-		fmt.Sprintf("an outage in %d of %d runs", len(cuts)-len(cuts.where("downtime_ms", "0")), len(cuts)),
-		fmt.Sprintf("%.0f to %.0f %% of a run's requests", slices.Min(missed), slices.Max(missed)),
-		fmt.Sprintf("passed %d of %d passes", all.sum(t, "passed_passes"),
-			all.sum(t, "passed_passes", "failed_passes", "incomplete_passes", "damaged_passes")),
-		fmt.Sprintf("stall for %.1f s when the leader is killed and for %.1f s without a fault",
+		fmt.Sprintf("median outages of %.1f s and %.1f s, and the longest of %d took %.1f s",
+			kills.where("topology", "star").medianSeconds(t, outage),
+			kills.where("topology", "wan").medianSeconds(t, outage), len(kills), longest(kills, outage)),
+		fmt.Sprintf("an outage in %d of %d partitions, and %.0f to %.0f %% missed the SLO",
+			len(cuts)-len(cuts.where("downtime_ms", "0")), len(cuts), slices.Min(missed), slices.Max(missed)),
+		fmt.Sprintf("median rejoins of %.1f to %.1f s, and the longest %.1f s and %.1f s",
+			slices.Min(rejoins), slices.Max(rejoins),
+			longest(cuts.where("fault", "partial-partition"), "rejoin_ms"), longest(cuts, "rejoin_ms")),
+		fmt.Sprintf("%d of %d passes passed, with median stalls of %.1f s and %.1f s", all.sum(t, "passed_passes"),
+			all.sum(t, "passed_passes", "failed_passes", "incomplete_passes", "damaged_passes"),
 			kills.medianSeconds(t, stall), etcd.where("fault", "none").medianSeconds(t, stall)),
 	} {
-		if !strings.Contains(readme, " "+want) {
-			t.Errorf("README.md lacks %q, commas aside", want)
+		if !quotes(string(readme), want) {
+			t.Errorf("no paragraph or bullet of README.md has the numbers of %q", want)
 		}
 	}
 }
