@@ -39,7 +39,8 @@ import (
 //     links does not count.
 //  15. An operation that waits for a leader or for a restarted node at the end of a phase adds to the throughput of the
 //     next one. The requests of a client that is cut off do not count against its nodes.
-const DefinitionsVersion = 15
+//  16. A failover begins with the fault that ended that leader's service.
+const DefinitionsVersion = 16
 
 // A Gap is the longest outage of a set of operations. If there was none, it is the longest interval in which fewer than
 // half of the operations that became due were acknowledged.

@@ -11,7 +11,7 @@ import (
 // summarised with the version before. A version that is not listed may have changed everything.
 var redefined = map[int]func(Measure, Outcome) bool{
 	6: redefinedIn6, 7: redefinedIn7, 8: redefinedIn8, 9: redefinedIn9, 10: redefinedIn10, 11: redefinedIn11,
-	12: redefinedIn12, 13: redefinedIn13, 14: redefinedIn14, 15: redefinedIn15,
+	12: redefinedIn12, 13: redefinedIn13, 14: redefinedIn14, 15: redefinedIn15, 16: redefinedIn16,
 }
 
 func redefinedIn10(m Measure, o Outcome) bool {

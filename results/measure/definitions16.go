@@ -1,0 +1,3 @@
+package measure
+
+func redefinedIn16(Measure, Outcome) bool { return false }
