@@ -63,7 +63,7 @@ func printCells(out io.Writer, x *index.Index) {
 	}
 	for _, c := range x.Cells {
 		if c.State == index.Finished && !c.Passed() {
-			fmt.Fprintf(w, "  %s\t%s\t%s\n", c.Word(), c.Name, c.Outcome.Reason)
+			fmt.Fprintf(w, "  %s\t%s\t%s\n", c.Word(), c.Name, c.Outcome.Cause())
 		}
 	}
 	w.Flush()

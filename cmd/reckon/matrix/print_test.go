@@ -5,8 +5,11 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/reckon-bench/reckon/reckon/check"
+	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/matrix"
 	"github.com/reckon-bench/reckon/results/matrix/campaign"
+	"github.com/reckon-bench/reckon/results/matrix/index"
 )
 
 // The command that goes on with a matrix is printed for a shell.
@@ -22,6 +25,21 @@ func TestCommandThatGoesOn(t *testing.T) {
 	var out strings.Builder
 	if Print(&out, dir); !strings.Contains(out.String(), "reckon matrix --resume '"+location+"'\n") {
 		t.Errorf("it prints\n%s", out.String())
+	}
+}
+
+func TestAFailedCellShowsWhatItsCheckFound(t *testing.T) {
+	_, cells := exampleMatrix(t)
+	x := &index.Index{Cells: index.Cells(cells[:1])}
+	const line = "panic: failed to recover v3 backend from snapshot"
+	crash := check.Result{Name: "crashes", Verdict: check.Invalid, Detail: "n2 exited: " + line}
+	s := results.Summary{Verdict: results.StatusInvalid, Reason: "n2 crashed.", Checks: []check.Result{crash}}
+	x.Cells[0].State = index.Finished
+	x.Cells[0].Outcome = index.Judge(x.Cells[0], s)
+	var out strings.Builder
+	printCells(&out, x)
+	if want := "n2 crashed. n2 exited: " + line; !strings.Contains(out.String(), want) {
+		t.Errorf("got %q, want %q in it", out.String(), want)
 	}
 }
 
