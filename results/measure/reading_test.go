@@ -171,20 +171,29 @@ func TestOnlyAllOperationsOfAClientMakeAnUnclearGap(t *testing.T) {
 }
 
 func TestAnUnfinishedFailoverHasNoLength(t *testing.T) {
-	for flags, ended := range map[string]bool{
-		"fault-at=5.7s fault-for=100ms":                                      false,
-		"fault-at=5.7s fault-for=100ms rate=5":                               false,
-		"fault-at=5.8s fault-for=100ms failure-timeout=200ms":                false,
-		"fault-at=3s fault-for=100ms failure-timeout=100ms link-latency=1ms": true,
+	// 12 leaves out the unfinished failover, and 15 moves the throughput of a failover at the heal.
+	const (
+		aroundHeal = "throughput during, throughput after, goodput during, goodput after"
+		unfinished = "downtime, downtime during, downtime after, throughput, goodput, " + aroundHeal
+	)
+	for _, tc := range []struct {
+		flags     string
+		ended     bool
+		redefined string
+	}{
+		{"fault-at=5.7s fault-for=100ms", false, unfinished},
+		{"fault-at=5.7s fault-for=100ms rate=5", false, unfinished},
+		{"fault-at=5.8s fault-for=100ms failure-timeout=200ms", false, unfinished},
+		{"fault-at=3s fault-for=100ms failure-timeout=100ms link-latency=1ms", true, aroundHeal},
 	} {
+		flags, ended := tc.flags, tc.ended
 		s := simulated("etcd simple uniform leader max-key=9 duration=6s " + flags).summarise(t)
 		if gap, _ := scorecard.FailoverGap(s); (gap != nil) != ended {
 			t.Errorf("%s: got the failover %+v, want one: %t", flags, gap, ended)
 		}
 		s.Unavailability.Failovers = [][2]float64{{*s.FaultFrom, *s.FaultFrom + 0.02}} // as definitions 11 had it
 		for _, m := range measure.All() {
-			want := ended || !strings.HasPrefix(m.Name, measure.Downtime) || m.Control
-			want = want && m.UnchangedSince(14, measure.From(s)) // 15 moves the throughput of a failover at the heal
+			want := !slices.Contains(strings.Split(tc.redefined, ", "), m.Name)
 			if got := m.UnchangedSince(11, measure.From(s)); got != want {
 				t.Errorf("%s: %s: got unchanged since 11: %t, want %t", flags, m.Name, got, want)
 			}
