@@ -115,6 +115,9 @@ type Part struct {
 	// Unable lists the intervals (from, to) in which a node was not running, could reach no majority or no client, or
 	// there was no leader.
 	Unable [][2]float64 `json:"unable_s,omitempty"`
+	// CutOff lists the intervals (from, to) in which faults left a client no node, while another client reached one. Its
+	// requests then do not count against the nodes.
+	CutOff [][2]float64 `json:"cut_off_s,omitempty"`
 
 	Reads  *Gap            `json:"reads"`  // null if no read was sent
 	Writes *Gap            `json:"writes"` // null if no write was sent

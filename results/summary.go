@@ -182,6 +182,9 @@ type Strike struct {
 	StillDown []string `json:"still_down,omitempty"`
 	// TookLeader is true if it killed or paused the leader, or cut it off from a majority.
 	TookLeader bool `json:"took_leader"`
+	// LeaderBack is when the leader that it took had a majority again, because another fault ended. It is absent if
+	// that did not happen before its own heal.
+	LeaderBack *float64 `json:"leader_back_s,omitempty"`
 	// HarmedLeader is true if it gave the leader a disk or process fault without stopping it.
 	HarmedLeader bool `json:"harmed_leader,omitempty"`
 	// Felled is when a node that it affected exited, leaving the cluster without a majority or a leader.

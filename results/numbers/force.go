@@ -70,6 +70,8 @@ type faultEffect struct {
 	acted          bool          // it acted on a member or a link
 	emptyOverlay   bool          // it recorded an overlay without paths
 	tookLeader     bool          // it separated the leader from a majority
+	takenLeader    string        // that leader, until it has a majority again
+	leaderBackAt   time.Duration // when it had one again, before the heal began; 0: never
 	clockOnly      bool          // it only set a clock
 	hitClients     bool          // it acted on the links of clients
 	hitLeader      bool          // it hit the leader's disk or process; a wrong clock does not count
@@ -130,6 +132,8 @@ func (r *Reading) replayFaultEvent(f *faultState, i int, next *replay.State) {
 	f.now = next
 	if hadLeader && hadMajority && !f.hasMajority(leader) {
 		effect.tookLeader = true
+		effect.takenLeader = leader
+		effect.leaderBackAt = 0
 	}
 	if hadMajority && !f.anyMajority() {
 		effect.tookMajority = true
@@ -160,7 +164,7 @@ func (f *faultState) applyExitOrReturn(next *replay.State) {
 }
 
 // recordState adds the current state to the spans. An active fault stops being redundant once both ends of one of
-// its own paths run.
+// its own paths run, and stops keeping the leader once that has a majority.
 func (f *faultState) recordState(at time.Duration) {
 	withExits := f.withExits()
 	for _, m := range f.members {
@@ -174,6 +178,10 @@ func (f *faultState) recordState(at time.Duration) {
 	for _, effect := range f.active {
 		if slices.ContainsFunc(effect.uncutPaths, bothRun) {
 			effect.redundant = false
+		}
+		if withExits.hasMajority(effect.takenLeader) {
+			effect.takenLeader = ""
+			effect.leaderBackAt = at
 		}
 	}
 }

@@ -82,6 +82,9 @@ func (r *Reading) outages(counts *loadCounts, service outage.Parts) results.Outa
 	}
 	out.Reads, out.Writes = r.gap(service.All.Reads), r.gap(service.All.Writes)
 	out.Clients = r.parts(counts.clients, service.Clients)
+	for i, c := range out.Clients {
+		out.Clients[i].CutOff = r.spanSeconds(r.state.cutClients[c.Name])
+	}
 	out.Members = r.parts(counts.members, r.serviceOfNodes())
 	out.Regions = r.parts(counts.regions, service.Regions)
 	r.addMemberAbsences(out.Members, r.serviceOfNodes())

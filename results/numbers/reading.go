@@ -102,6 +102,9 @@ func (r *Reading) addFaultEffects() {
 		s.TookLeader, s.TookMajority, s.HarmedLeader = effect.tookLeader, effect.tookMajority, effect.hitLeader
 		s.Redundant, s.Clock, s.Clients = effect.redundant, effect.clockOnly, effect.hitClients
 		s.Nothing = effect.emptyOverlay && !effect.acted
+		if effect.leaderBackAt > 0 {
+			s.LeaderBack = new(r.Since(effect.leaderBackAt))
+		}
 		if effect.exitedAt > 0 {
 			s.Felled = new(r.Since(effect.exitedAt))
 		}

@@ -38,8 +38,7 @@ func Observed(leaders []results.Leadership, strikes []results.Strike) (all []Fai
 			lost = max(0, leaders[i-1].At)
 		}
 		for ; len(faults) > 0 && *faults[0].Struck < next.At; faults = faults[1:] {
-			// A leader outlasts a fault that ends well before the election.
-			if k := faults[0]; k.Healed == nil || *k.Healed+results.JustThen >= lost {
+			if k := faults[0]; !endedWellBefore(cmp.Or(k.LeaderBack, k.Healed), lost) {
 				lost = min(lost, *k.Struck)
 			}
 		}
@@ -50,6 +49,11 @@ func Observed(leaders []results.Leadership, strikes []results.Strike) (all []Fai
 		last = next
 	}
 	return all
+}
+
+// endedWellBefore reports whether a leader outlasted a fault that kept it until end. A nil end stands for never.
+func endedWellBefore(end *float64, lost float64) bool {
+	return end != nil && *end+results.JustThen < lost
 }
 
 // Short returns the failovers outside the outages of all clients, in order of time. Each is the longest gap in which
@@ -77,7 +81,9 @@ func Short(u results.Unavailability, leaders []results.Leadership, strikes []res
 	consider(u.Gap, successor(leaders, u.Gap, false), results.Strike{})
 	for i, r := range u.Recoveries {
 		if r.Gap != nil && r.Kind != results.NotRecovered && i < len(strikes) {
-			consider(*r.Gap, successor(leaders, *r.Gap, strikes[i].TookLeader), strikes[i])
+			k := strikes[i]
+			k.TookLeader = k.TookLeader && !endedWellBefore(k.LeaderBack, r.Gap[0])
+			consider(*r.Gap, successor(leaders, *r.Gap, k.TookLeader), k)
 		}
 	}
 	for _, gap := range u.Failovers {

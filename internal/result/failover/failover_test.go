@@ -58,6 +58,23 @@ func TestAGapIsAFailoverOnlyIfALostLeaderWasReplaced(t *testing.T) {
 	}
 }
 
+func TestALeaderOutlastsAFaultUnderWhichItRegainsItsMajority(t *testing.T) {
+	leaders := []results.Leadership{first, nobody, second}
+	gap := [2]float64{3.5, 4}
+	u := results.Unavailability{Recoveries: []results.Recovery{{Gap: &gap}}}
+	for back, from := range map[float64]float64{1.1: 3.5, 3.2: 1} {
+		strikes := faultOnLeader(1, 9)
+		strikes[0].LeaderBack = &back
+		want := []Failover{{from, 4, "n2"}}
+		if got := Observed(leaders, strikes); !slices.Equal(got, want) {
+			t.Errorf("back at %v s: observed %v, want %v", back, got, want)
+		}
+		if got := Short(u, leaders, strikes); !slices.Equal(got, want) {
+			t.Errorf("back at %v s: got %v, want %v", back, got, want)
+		}
+	}
+}
+
 func TestEachShortFailoverCountsOnce(t *testing.T) {
 	leaders := []results.Leadership{first, nobody, second, {At: 6}, {At: 7, Node: "n3"}}
 	u := results.Unavailability{Gap: [2]float64{3.6, 3.9}, Failovers: [][2]float64{{3.4, 3.9}, {6, 6.25}}}
