@@ -9,6 +9,7 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
+	"github.com/reckon-bench/reckon/internal/plotspec"
 	"github.com/reckon-bench/reckon/results/measure"
 )
 
@@ -119,6 +120,32 @@ func (f *File) overriddenThresholds(cells []*Cell) (warnings []string) {
 			warnings = append(warnings, fmt.Sprintf("threshold %q on line %d applies to no cell, as the last limit "+
 				"on a measure wins; move it below the others", t.Text, t.where.line))
 		}
+	}
+	return warnings
+}
+
+// thresholdsWithoutFault returns a warning for each threshold on the effects of a fault that applies only to cells
+// without one. Such a cell is a control, and meets any limit on a phase that it lacks.
+func (f *File) thresholdsWithoutFault(cells []*Cell) (warnings []string) {
+	for _, t := range f.thresholds {
+		whole, isOfPhase := plotspec.WholeRun(t.Measure, "none")
+		if !isOfPhase && !slices.Contains([]string{"ttr", "after heal", "rejoin"}, t.Measure.Called()) {
+			continue
+		}
+		hasLimit := func(c *Cell) bool {
+			isSame := func(limit measure.Threshold) bool { return limit.Text == t.Text }
+			return t.where.matches(c) && slices.ContainsFunc(c.limits, isSame)
+		}
+		hasLimitAndFault := func(c *Cell) bool { return c.Words.Fault != "none" && hasLimit(c) }
+		if !slices.ContainsFunc(cells, hasLimit) || slices.ContainsFunc(cells, hasLimitAndFault) {
+			continue
+		}
+		text := fmt.Sprintf("threshold %q on line %d limits nothing, as none of its runs has a fault",
+			t.Text, t.where.line)
+		if isOfPhase {
+			text += "; for the whole run, limit " + whole.Called()
+		}
+		warnings = append(warnings, text)
 	}
 	return warnings
 }
