@@ -3,6 +3,7 @@ package plotspec
 import (
 	"strings"
 
+	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/results/measure"
 )
 
@@ -31,4 +32,13 @@ func WholeRun(m measure.Measure, fault string) (whole measure.Measure, ok bool) 
 		return m, false
 	}
 	return whole, true
+}
+
+// WithSLO returns the label of a measure that was judged by another SLO than a run's own, in milliseconds: "missed SLO
+// of 200 ms" or "goodput at SLO 200 ms".
+func WithSLO(label string, ms float64) string {
+	if before, after, ok := strings.Cut(label, "SLO"); ok && !strings.HasPrefix(after, "{") {
+		return before + "SLO of " + amount.Length(ms) + after
+	}
+	return label + " at SLO " + amount.Length(ms)
 }

@@ -60,7 +60,7 @@ func TestJudge(t *testing.T) {
 		if len(out) != 1 || out[0].At[0] < 3.9 || out[0].At[0] > 4.2 || out[0].At[1] < 6.9 || out[0].At[1] > 7.3 || out[0].After != "cut zone b" {
 			t.Errorf("outages of zone-b: %+v, want one from 4 to 7 s", out)
 		}
-		want := fmt.Sprintf("VALID  Longest outage %.2f s for zone-b. 0 of 200 acknowledged writes lost.",
+		want := fmt.Sprintf("VALID  Outage %.2f s for zone-b. 0 of 200 acknowledged writes lost.",
 			out[0].At[1]-out[0].At[0])
 		if j.Answer != want {
 			t.Errorf("the answer is %s", j.Answer)

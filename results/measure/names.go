@@ -3,6 +3,7 @@ package measure
 import (
 	"cmp"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -62,6 +63,9 @@ var indexByName = func() map[string]int {
 
 // nearestMeasures has the rows of the scorecard that are no measures, but resemble one.
 var nearestMeasures = map[string]string{
+	"partial outage":   "part outage",
+	"worst outage":     "part outage",
+	"slo misses":       "missed SLO{fault=*}",
 	"failover":         "ttr",
 	"recovery":         "ttr",
 	"not answering":    "member outage",
@@ -86,9 +90,12 @@ var rowsWithoutMeasure = []string{
 	"late writes", "lock wait", "late expiry", "false expiries", "lost revocations", "vacant lease", "slowest rollout",
 }
 
-// nearestToColumn returns the measure of a heading that a table extended: "p50, tokyo" or "missed slo (own slo)".
+// sloInHeading matches what a table or a figure adds to a label to say which SLO it uses.
+var sloInHeading = regexp.MustCompile(` \(own slo\)| (of|at slo) [0-9.,]+ \S?s\b`)
+
+// nearestToColumn returns the measure of a heading that a table extended: "p50, tokyo" or "missed slo of 200 ms".
 func nearestToColumn(heading string) (Measure, bool) {
-	whole, slice, isSliced := strings.Cut(strings.TrimSuffix(heading, " (own slo)"), ", ")
+	whole, slice, isSliced := strings.Cut(sloInHeading.ReplaceAllString(heading, ""), ", ")
 	i, isKnown := indexByName[whole]
 	if _, isList := indexByName[slice]; !isKnown || isList {
 		return Measure{}, false
@@ -125,8 +132,7 @@ func (m Measure) Called() string {
 	return m.Name
 }
 
-// Title returns the name for sentences and tables. For people, the "longest outage" is that of the headline, which may
-// be a single client's. Files keep that name for the outage of all clients.
+// Title returns the name for sentences and tables. It says of the "longest outage" that it is that of all clients.
 func (m Measure) Title() string {
 	switch {
 	case m.Name == Unavailability:

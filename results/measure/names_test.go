@@ -3,6 +3,7 @@ package measure_test
 import (
 	"fmt"
 	"math"
+	"math/rand/v2"
 	"regexp"
 	"slices"
 	"strings"
@@ -52,6 +53,11 @@ func TestThresholdsByLabel(t *testing.T) {
 		"p99 during, c2 < 1s":             `the nearest is "p99{client=c2} during"`,
 		"p50, worst node < 1s":            `the nearest is "p50{node=*}"`,
 		"missed SLO (own SLO) < 1%":       `the nearest is "missed SLO"`,
+		"missed SLO of 200 ms < 1%":       `the nearest is "missed SLO"`,
+		"goodput at SLO 1.00 s > 1":       `the nearest is "goodput"`,
+		"partial outage < 1s":             `the nearest is "part outage"`,
+		"worst outage < 1s":               `the nearest is "part outage"`,
+		"SLO misses < 1%":                 `the nearest is "missed SLO{fault=*}"`,
 		"p50, p99 < 1s":                   "unknown measure",
 		"late writes < 1":                 `the row "late writes" is not a measure`,
 		"failover < 1s":                   `the nearest is "ttr"`,
@@ -76,22 +82,42 @@ func TestThresholdsByLabel(t *testing.T) {
 
 // labelExceptions has the labels of numbers that do not name their measure, nor are refused with the nearest one.
 var labelExceptions = map[string]string{
-	"longest outage": "the column includes single clients, unlike the released measure",
-	"fault":          "it says when the fault was in effect",
-	"lag in p99":     "it describes the load generator, and not the store",
+	"late writes": "no measure resembles it",
+	"fault":       "it says when the fault was in effect",
+	"lag in p99":  "it describes the load generator, and not the store",
 }
 
 // A printedNumber is a value of a scorecard or a table, with the name that its labels spell.
 type printedNumber struct{ name, value string }
 
+// headlineNumbers finds the value beside each name of a measure that a headline has.
+var headlineNumbers = map[string]*regexp.Regexp{
+	"longest outage": regexp.MustCompile(`(?i)longest outage ([\d.]+ m?s)`),
+	"downtime":       regexp.MustCompile(`downtime ([\d.]+ m?s)`),
+	"passes passed":  regexp.MustCompile(`(\d+) of \d+ passes passed`),
+	"longest stall":  regexp.MustCompile(`longest stall ([\d.]+ m?s)`),
+}
+
+// generatedRuns returns runs with one or two faults that hit all clients, or only some of them.
+func generatedRuns() (all []*record) {
+	rng := rand.New(rand.NewPCG(1, 0))
+	pick := func(from ...string) string { return from[rng.IntN(len(from))] }
+	for i, fault := range []string{
+		"leader", "isolate", "partial-partition", "cut-region", "cut between=c1,nodes", "kill-n kill-n=2",
+	} {
+		for _, balance := range []string{"", "balance=pinned"} {
+			line := fmt.Sprintf("%s wan duration=12s seed=%d %s", pick("etcd", "etcd-no-pre-vote"), i+1, balance)
+			all = append(all, runWithFaults(line, fault+" at=2s for=4s"+pick("", "; pause at=9s for=1s")))
+		}
+	}
+	return all
+}
+
 // cardNumbers returns the numbers of the verbose card. Of a list, it returns the first entry, which is the worst.
 func cardNumbers(s results.Summary) (all []printedNumber) {
 	card := scorecard.Verbose(s)
 	for _, row := range card.Rows {
-		n := printedNumber{row.Label, row.Value}
-		if n.name == "outage" && !strings.HasPrefix(row.Detail, "all clients") {
-			continue // the measure is that of all clients
-		}
+		n := printedNumber{strings.TrimSpace(row.Label), row.Value}
 		if part, whole, isCount := strings.Cut(strings.ReplaceAll(n.value, ",", ""), " of "); isCount {
 			n.value = part
 			var a, b float64
@@ -101,6 +127,11 @@ func cardNumbers(s results.Summary) (all []printedNumber) {
 		}
 		if !slices.ContainsFunc(all, func(other printedNumber) bool { return other.name == n.name }) {
 			all = append(all, n)
+		}
+	}
+	for name, pattern := range headlineNumbers {
+		if found := pattern.FindStringSubmatch(card.Headline); found != nil {
+			all = append(all, printedNumber{name, found[1]})
 		}
 	}
 	for _, row := range card.Phases.Rows {
@@ -128,14 +159,15 @@ func tableNumbers(s results.Summary) (all []printedNumber) {
 func TestWhatIsPrintedCanBeTyped(t *testing.T) {
 	plain := strings.NewReplacer(",", "", "/s", "", "†", "", "*", "", "§", "", "?", "")
 	isNumber, nearest := regexp.MustCompile(`^\d`), regexp.MustCompile(`the nearest is "(.*)"`)
+	numbered := regexp.MustCompile(` \d+$`)
 	compared := map[string]bool{}
-	for _, r := range []*record{
+	for _, r := range append([]*record{
 		etcdFailover, flaps, aboveRate, leasesRefused, etcdWatchers, distantGossip, damagedWorkers, greedyNodes,
 		brokenControlPlane, splitApp,
-	} {
+	}, generatedRuns()...) {
 		s := r.summarise(t)
 		for _, n := range slices.Concat(cardNumbers(s), tableNumbers(s)) {
-			if !isNumber.MatchString(n.value) || labelExceptions[n.name] != "" {
+			if !isNumber.MatchString(n.value) || labelExceptions[numbered.ReplaceAllString(n.name, "")] != "" {
 				continue
 			}
 			m, err := measure.Find(n.name)
@@ -152,6 +184,9 @@ func TestWhatIsPrintedCanBeTyped(t *testing.T) {
 				continue
 			}
 			compared[n.name] = true
+			if strings.HasSuffix(n.value, "*") && n.name == "longest outage" {
+				continue // it is marked as no outage, but the longest gap after the fault
+			}
 			if got := m.Format(v); plain.Replace(got) != plain.Replace(n.value) {
 				t.Errorf("%s: got %s, want the printed %s", n.name, got, n.value)
 			}

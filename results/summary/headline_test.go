@@ -157,7 +157,7 @@ func TestReadsAwayLaterThanWrites(t *testing.T) {
 	}
 	s := scenario{length: at(40), from: at(9), to: at(30), every: 5 * ms, answered: away}.run()
 	recounted(t, s)
-	shows(t, s, "Longest outage 21.0 s for writes", "outage: 1.67 s, all clients, from 19.9 s")
+	shows(t, s, "Outage 21.0 s for writes", "outage: 1.67 s, all clients, from 19.9 s")
 }
 
 // Where members answer reads alone and a client only reads, it is not writes that were down for it.
@@ -170,7 +170,7 @@ func TestNoWritesWereDown(t *testing.T) {
 			return 4 * ms, o.Client != "c2" || !within(o, 10, 20)
 		},
 	}.run()
-	shows(t, s, "Longest outage 10.0 s for c2")
+	shows(t, s, "Outage 10.0 s for c2")
 }
 
 // Ten operations make an outage; where fewer were offered, and none was answered, nothing is said of how long.

@@ -248,7 +248,7 @@ func TestOutageOfAPinnedClient(t *testing.T) {
 	if *s.Unavailability.TTR[0] > 20 || s.Unavailability.Recoveries[0].Kind != results.RecoveredNoOutage {
 		t.Errorf("%+v", s.Unavailability)
 	}
-	shows(t, s, "Longest outage 13.3 s for c2", "recovery: 14.0 ms")
+	shows(t, s, "Outage 13.3 s for c2", "recovery: 14.0 ms")
 }
 
 // Through n2 nothing is acknowledged for 4.43 s, ending 1.7 s after the heal.
@@ -290,7 +290,7 @@ func TestOutageOfWrites(t *testing.T) {
 	recounted(t, s)
 	near(t, "writes", s.Outages.Writes.Length, 8700)
 	near(t, "reads", s.Outages.Reads.Length, 50)
-	shows(t, s, "Longest outage 8.6", " s for writes")
+	shows(t, s, "Outage 8.6", " s for writes")
 }
 
 // Reads that are away at another time do not come back from the outage of writes.
@@ -300,7 +300,7 @@ func TestOutagesOfWritesAndThenOfReads(t *testing.T) {
 		return 4 * ms, !(writes && o.Kind == history.Write || reads && o.Kind == history.Read)
 	}}.run()
 	recounted(t, s)
-	shows(t, s, "Longest outage 9.0", " s for writes", "outage: 7.00 s, reads, from 22.0 s")
+	shows(t, s, "Outage 9.0", " s for writes", "outage: 7.00 s, reads, from 22.0 s")
 }
 
 func TestSeveralOutagesOfWrites(t *testing.T) {
@@ -309,7 +309,7 @@ func TestSeveralOutagesOfWrites(t *testing.T) {
 		return 4 * ms, !away || o.Kind == history.Read
 	}}.run()
 	recounted(t, s)
-	shows(t, s, "Longest outage 9.0", " s for writes", "outage: 7.0")
+	shows(t, s, "Outage 9.0", " s for writes", "outage: 7.0")
 }
 
 // Nearly half of the operations are answered: chance decides how many outages that makes, and their length.
@@ -319,7 +319,7 @@ func TestHalfServed(t *testing.T) {
 		return 4 * ms, o.Due < 10*time.Second || o.Due >= 20*time.Second || rng.Float64() < 0.46
 	}}.run()
 	recounted(t, s)
-	shows(t, s, "Longest outage ")
+	shows(t, s, "Outage ")
 }
 
 // Operations that hang as the load ends are answered 3.99 s later: the gap ends where the load does.

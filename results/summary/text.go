@@ -21,7 +21,7 @@ func Name(s results.Summary, d results.Downtime) string { return scorecard.Whose
 func Place(s results.Summary, d results.Downtime) string { return scorecard.Place(s, d) }
 
 // When returns when an outage began: "from 10.0 s".
-func When(_ results.Summary, d results.Downtime) string { return scorecard.When(d) }
+func When(s results.Summary, d results.Downtime) string { return scorecard.When(s, d) }
 
 // Faults names the faults that overlap an outage or precede it: "faults 3, 5". It returns "" if the run has only one.
 func Faults(s results.Summary, d results.Downtime) string { return scorecard.FaultsOf(s, d) }

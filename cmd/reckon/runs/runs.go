@@ -58,12 +58,13 @@ func newRuns(group string) *cobra.Command {
 
   verdict       the run's result; "failed" means that it missed a threshold
   found         damaged files, what was lost, stale or late, and missed thresholds
-  outage, for   the longest outage, and who had it
+  worst outage  the outage in the run's headline, which may be that of only some clients
+  for           who had it
   missed SLO    the share of operations that were unanswered or too slow, and the run's own limit
   p99           † marks one that leaves out over 1 % of the operations, as they were unanswered
   what differs  flags and versions that not all listed runs have`,
 		Example: `  reckon runs
-  reckon runs --word leader --since 2026-12-01 --sort outage
+  reckon runs --word leader --since 2026-12-01 --sort 'part outage'
   reckon runs runs/nightly --verdict invalid --json`,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			dir, err := directoryArg(args)
@@ -107,7 +108,7 @@ func printTable(out io.Writer, dir string, x *archive.Index, all []*archive.Run,
 		shown = all[:min(limit, len(all))]
 	}
 	w := screen.Table(out,
-		"began", "run", "verdict", "found", "outage", "for", "missed SLO", "p99", "what differs", "directory")
+		"began", "run", "verdict", "found", "worst outage", "for", "missed SLO", "p99", "what differs", "directory")
 	differ := archive.Differences(shown)
 	for i, r := range shown {
 		n := r.Shown()

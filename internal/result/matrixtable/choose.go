@@ -8,6 +8,7 @@ import (
 
 	"github.com/reckon-bench/reckon/internal/plotspec"
 	"github.com/reckon-bench/reckon/internal/result/conditions"
+	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/archive"
 	"github.com/reckon-bench/reckon/results/matrix/index"
@@ -28,6 +29,27 @@ const appExits = "app exits"
 
 // HeadlineOutage names the longest outage of a run's headline. Only tables have this measure.
 const HeadlineOutage = "headline outage"
+
+var headlineMeasure = Measure{Measure: measure.Measure{Name: HeadlineOutage, Unit: "ms"}, Heading: "longest outage"}
+
+// shownOutage returns the outage that every table has. "longest outage" names the measure of all clients, so it heads
+// the outages of the headlines only if they all are that measure.
+func shownOutage(runs []*index.Cell) Measure {
+	isOfPart := func(c *index.Cell) bool {
+		d := c.Findings().Away()
+		if d == nil || lacksMetrics(c) {
+			return false
+		}
+		// For a store with local reads, the outage of all clients is that of their writes.
+		ofAll := *cmp.Or(c.Outcome.Metrics.Unavailability, &d.Length)
+		return d.Scope != results.OfAll || (d.Kind != "" && amount.Length(d.Length) != amount.Length(ofAll))
+	}
+	if !slices.ContainsFunc(runs, isOfPart) {
+		return headlineMeasure
+	}
+	m, _ := measure.Find(measure.PartOutage) // it is built in
+	return Measure{Measure: m, Heading: m.Label}
+}
 
 // Stall names the workers' longest stall.
 const Stall = "stall"
@@ -63,7 +85,7 @@ func chooseMeasures(x *index.Index, figures []plotspec.Spec, dir string) ([]Meas
 		ch.addNamed(x.Baseline.Measures...)
 	}
 	named := len(ch.chosen)
-	ch.add(measure.Measure{Name: HeadlineOutage, Unit: "ms"}, "longest outage")
+	ch.addColumn(shownOutage(x.Cells))
 	if hidesOutageOfAll(x.Cells) {
 		ch.addNamed(measure.Unavailability)
 	}
@@ -117,6 +139,7 @@ func withSLO(chosen []Measure, slo SLO) (all []Measure) {
 			m.Heading += " (own SLO)"
 		case dependsOnSLO(m.Measure):
 			m.commonSLO = slo.Common()
+			m.Heading = plotspec.WithSLO(m.Heading, m.commonSLO)
 		}
 		if !slices.ContainsFunc(all, m.isSame) {
 			all = append(all, m)
@@ -216,7 +239,17 @@ func (ch *chooser) addColumn(m Measure) {
 			whole, _ := plotspec.WholeRun(m.Measure, c.Words.Fault)
 			m.sliced[runMeasure{c, m.Name}], _ = m.Of(*outcome)
 			m.sliced[runMeasure{c, whole.Name}], _ = whole.Of(*outcome)
-			m.sliced[runMeasure{c, measure.Errors}] = 100 * m.UnansweredShare(*outcome) // for its mark
+		}
+	}
+	isOfKind := strings.HasSuffix(m.Name, " reads") || strings.HasSuffix(m.Name, " writes")
+	if m.OmitsUnanswered && (m.sliced != nil || isOfKind) {
+		m.omitted = map[runMeasure]float64{}
+		for c, outcome := range ch.readOutcomes() {
+			if outcome.Answers.All != nil { // else the run could not be read
+				whole, _ := plotspec.WholeRun(m.Measure, c.Words.Fault)
+				m.omitted[runMeasure{c, m.Name}] = 100 * m.UnansweredShare(*outcome)
+				m.omitted[runMeasure{c, whole.Name}] = 100 * whole.UnansweredShare(*outcome)
+			}
 		}
 	}
 	ch.chosen = append(ch.chosen, m)

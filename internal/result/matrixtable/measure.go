@@ -21,6 +21,7 @@ type Measure struct {
 	isViolation bool
 	faulted     bool                   // some run of the matrix had a fault
 	sliced      map[runMeasure]float64 // nil if the index has the measure
+	omitted     map[runMeasure]float64 // the unanswered percentage of a latency's operations, if the index lacks it
 	keepsOwnSLO bool                   // it depends on the SLO, and a threshold judged it
 	commonSLO   float64                // in milliseconds; 0 if the runs' own limits apply
 }
@@ -287,8 +288,11 @@ func (m Measure) marks(runs []*index.Cell) string {
 			}
 		}
 		if m.OmitsUnanswered && !lacksMetrics(c) {
-			omits = cmp.Or(omits, measure.OmissionMark(c.Outcome.Metrics.Value(errors)),
-				measure.OmissionMark(m.sliced[runMeasure{c, measure.Errors}]))
+			percent, isOwn := m.omitted[runMeasure{c, shown.Name}]
+			if !isOwn {
+				percent = c.Outcome.Metrics.Value(errors)
+			}
+			omits = cmp.Or(omits, measure.OmissionMark(percent))
 		}
 		if !lacksMetrics(c) && slices.Contains(c.Outcome.Metrics.Uncertain, shown.Name) {
 			uncertain = uncertainMark

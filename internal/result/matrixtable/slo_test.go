@@ -61,7 +61,7 @@ func TestMissedSLOKeepsTheCommonSLOBesideAThreshold(t *testing.T) {
 
 func TestThresholdKeepsTheSLOThatItJudged(t *testing.T) {
 	for cachedLimit, want := range map[float64]string{
-		1000: "fault | within SLO | within SLO (own SLO) | missed SLO\n" +
+		1000: "fault | within SLO of 1.00 s | within SLO (own SLO) | missed SLO of 1.00 s\n" +
 			"none | 90 % | 90 % | 10 %\nleader | 70 % | 95 % | 30 %",
 		1500: "fault | within SLO | missed SLO\nnone | 90 % | 10 %\nleader | 95 % | 5 %", // a stale cache
 	} {

@@ -6,7 +6,6 @@ import (
 
 	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/results"
-	"github.com/reckon-bench/reckon/results/measure"
 )
 
 // missedShare returns the share of an injection's operations that missed the SLO, or -1 if it has none.
@@ -43,13 +42,14 @@ func worstGroups(r run, groups []faultGroup) []faultGroup {
 }
 
 // costRows shows what clients saw under the group's worst injection. A run with a single injection has no such row.
+// Its label is its own, because "missed SLO" is the share of the whole run.
 func (g faultGroup) costRows(r run) []Row {
 	worst := g.worstInjection(r)
 	c := worst.Cost
 	if c == nil {
 		return nil
 	}
-	row := Row{Label: nestedPrefix + labelOf(measure.MissedSLO), Value: uncertainMark, Detail: "no operations"}
+	row := Row{Label: nestedPrefix + "SLO misses", Value: uncertainMark, Detail: "no operations"}
 	if c.Sent > 0 {
 		row.Value = amount.Share(missedShare(c))
 		row.Detail = countOf(c.Missed, c.Sent) + " operations, " + amount.Count(c.Unanswered) + " unanswered"

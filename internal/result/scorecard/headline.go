@@ -74,19 +74,16 @@ func headline(r run) string {
 	return cmp.Or(strings.TrimSpace(firstWords(reason, room)+strings.Join(sentences, "")), "Outage not measured.")
 }
 
-// outageSlot returns the longest outage with the faults: "Longest outage 1.21 s (leader n2 killed)". It adds the
-// downtime if that is much longer.
+// outageSlot returns the longest outage with the faults: "Longest outage 1.21 s (leader n2 killed)". That is the name
+// of a measure of all clients, so an outage of only some reads "Outage 11.7 s for c2". It adds the downtime if that is
+// much longer.
 func outageSlot(r run) string {
 	var slot string
 	var longest float64
 	d := r.Findings.Away()
-	part, failed := failedOutage(r)
 	switch {
 	case r.Ops.Offered == 0:
 		return ""
-	case failed:
-		longest = part.Length
-		slot = "Longest outage " + amount.Length(part.Length) + " for " + firstWords(partName(r, part), maxNameWords)
 	case d == nil && r.Findings.NoOutage() == results.NoOutageText:
 		slot = "No outage"
 	case d == nil:
@@ -95,7 +92,7 @@ func outageSlot(r run) string {
 		longest = d.Length
 		slot = "Longest outage " + outageLength(*d)
 		if whose := Whose(*r.Summary, *d); whose != "" {
-			slot += " for " + firstWords(whose, maxNameWords)
+			slot = "Outage " + outageLength(*d) + " for " + firstWords(whose, maxNameWords)
 		}
 	}
 	if gap, _ := FailoverGap(*r.Summary); gap != nil {
@@ -105,15 +102,14 @@ func outageSlot(r run) string {
 	if r.App != nil {
 		slot = "Store: " + strings.ToLower(slot[:1]) + slot[1:]
 	}
-	if faults := faultsBeside(r, d, failed); faults != "" {
+	if faults := faultsBeside(r, d); faults != "" {
 		slot += " (" + faults + ")"
 	}
 	return joinDetails(slot, notableDowntime(r, longest))
 }
 
-// faultsBeside names the faults beside the longest outage d, which may be nil. ofOtherPart says that the headline
-// shows the outage of another part of the load.
-func faultsBeside(r run, d *results.Downtime, ofOtherPart bool) string {
+// faultsBeside names the faults beside the longest outage d, which may be nil.
+func faultsBeside(r run, d *results.Downtime) string {
 	switch groups := faultGroups(r); {
 	case len(groups) == 0:
 		return ""
@@ -123,7 +119,7 @@ func faultsBeside(r run, d *results.Downtime, ofOtherPart bool) string {
 		return "began before any fault"
 	case len(groups) == 1:
 		return groups[0].name(r)
-	case d != nil && !ofOtherPart && hasOneCause(r, *d):
+	case d != nil && hasOneCause(r, *d):
 		return causeName(r, *d)
 	default:
 		return amount.Count(len(groups)) + " faults"

@@ -74,9 +74,14 @@ func nodeOutageRows(r run) (rows []Row) {
 
 func isOfNode(d results.Downtime) bool { return d.Scope == results.OfMember }
 
+// outageRow shows one outage. "outage" is the name of a measure of all clients, so that of a part has another label.
 func outageRow(r run, d results.Downtime) Row {
-	row := Row{Label: "outage", Value: outageLength(d)}
-	row.Detail = joinDetails(cmp.Or(Whose(*r.Summary, d), "all clients"), When(d))
+	row := Row{Label: "outage", Value: outageLength(d), Detail: "all clients"}
+	if whose := Whose(*r.Summary, d); whose != "" {
+		row.Label = "partial outage"
+		row.Detail = whose
+	}
+	row.Detail = joinDetails(row.Detail, When(*r.Summary, d))
 	if r.verbose {
 		row.Detail = joinDetails(row.Detail, FaultsOf(*r.Summary, d))
 	}
@@ -105,8 +110,20 @@ func LongestGap(s results.Summary) float64 {
 	return s.Unavailability.LongestGap
 }
 
-// When returns when an outage began: "from 10.0 s".
-func When(d results.Downtime) string { return "from " + instant(d.From) }
+// When returns when an outage began: "from 10.0 s". One that precedes its fault only by the operations that were then
+// in flight begins with that fault.
+func When(s results.Summary, d results.Downtime) string {
+	from := d.From
+	if d.Strike != nil && *d.Strike < len(s.Strikes) && s.Strikes[*d.Strike].Acted != nil {
+		acted := *s.Strikes[*d.Strike].Acted
+		usual := s.Latency.Before
+		wasInFlight := usual == nil || 1e3*(acted-d.From) <= usual.Max
+		if wasInFlight && !beganBefore(run{Summary: &s}, d, acted) {
+			from = max(from, acted)
+		}
+	}
+	return "from " + instant(from)
+}
 
 // Whose returns whose outage it was: "writes", "c2", "writes of london (c3)" or "through n2". It returns "" for all
 // operations of all clients.
@@ -184,16 +201,27 @@ func nodesDown(r run) []results.MemberDown {
 // isReconnect reports whether the time is the rest of the outage of a client that was cut off. TCP doubles its pauses,
 // so it resumes after a cut within about the length of that cut.
 func isReconnect(r run, at [2]float64) bool {
+	followsCut := func(cut [2]float64) bool { return cut[1]-results.JustThen <= at[0] && at[1]-cut[1] <= cut[1]-cut[0] }
 	return slices.ContainsFunc(r.Findings.Outages, func(d results.Downtime) bool {
-		if d.Scope != results.OfClient || d.Strike == nil || d.Lasted || at[1] > d.To()+results.JustThen {
-			return false
-		}
-		k := r.Strikes[*d.Strike]
-		if !k.CutOff(d.Of) || k.Healed == nil {
-			return false
-		}
-		return *k.Healed-results.JustThen <= at[0] && at[1]-*k.Healed <= *k.Healed-*k.Acted
+		includesTime := d.Scope == results.OfClient && !d.Lasted && at[1] <= d.To()+results.JustThen
+		return includesTime && slices.ContainsFunc(clientCuts(r, d), followsCut)
 	})
+}
+
+// clientCuts returns the times in which the client of the outage was cut off: from every node, which is what the
+// measures of nodes leave out, or on the smaller side of a partition.
+func clientCuts(r run, d results.Downtime) (cuts [][2]float64) {
+	for _, c := range r.Outages.Clients {
+		if c.Name == d.Of {
+			cuts = slices.Clone(c.CutOff)
+		}
+	}
+	if d.Strike != nil {
+		if k := r.Strikes[*d.Strike]; k.CutOff(d.Of) && k.Healed != nil {
+			cuts = append(cuts, [2]float64{*k.Acted, *k.Healed})
+		}
+	}
+	return cuts
 }
 
 // cutsAllClients reports whether the injection separated exactly the clients from all nodes.

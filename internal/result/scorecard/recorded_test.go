@@ -103,7 +103,7 @@ func TestRowsAgreeWithRealRecords(t *testing.T) {
 		"only-client-cut":     {`not answering .* all clients were cut off`, `through n`},
 		"kill-pinned":         {`longest stall +13\.4 s +of the job, as its caller on c1`, `of the workers`},
 		"no-majority":         {`(?s)1 after the load.*44 of 44 writes .* only after its end`, `through n`},
-		"slow-links":          {`1 of 1 passes passed`, `did not answer`},
+		"slow-links":          {`2 of 2 passes passed`, `did not answer`},
 		"slow-nodes":          {`throughput +[\d.]+ +[01](\.\d+)? `, `waiting for`},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -29,10 +29,17 @@ func thresholdReason(r run) string {
 		return ""
 	}
 	reason := "Threshold " + t.Name + " " + thresholdWord(t.Verdict)
-	if _, inSlot := failedOutage(r); inSlot {
-		return reason + "."
-	}
-	if part, ok := missedBy(r, *t); ok {
+	part, isOfPart := missedBy(r, *t)
+	listed := r.Findings.Away()
+	switch {
+	case !isOfPart:
+	case listed != nil && part.Outage() && amount.Length(part.Length) == amount.Length(listed.Length):
+		return reason + "." // the next slot has the number
+	case listed != nil && part.Outage() && part.Length > listed.Length:
+		// The part only noticed a little later that the listed outage was over, so it is not worth naming.
+		parsed, _ := measure.ParseThreshold(t.Name) // missedBy has read it
+		return reason + ": " + parsed.Measure.Called() + " was " + amount.Length(part.Length) + "."
+	default:
 		noun := "a gap"
 		if part.Outage() {
 			noun = "an outage"
@@ -65,18 +72,6 @@ func missedBy(r run, t check.Result) (part results.PartGap, ok bool) {
 		return part, false
 	}
 	return parsed.Measure.Source(measure.From(*r.Summary))
-}
-
-// failedOutage returns the part whose outage failed the run, unless a listed outage is longer. The list itself omits a
-// part that was down only a little longer than all clients.
-func failedOutage(r run) (part results.PartGap, ok bool) {
-	t, listed := decidingThreshold(r), r.Findings.Away()
-	if t == nil || listed == nil {
-		return part, false
-	}
-	const rounding = 0.002 // ms
-	part, ok = missedBy(r, *t)
-	return part, ok && part.Outage() && part.Length+rounding >= listed.Length
 }
 
 // partName is like Whose, and also names all clients. It omits "reads" or "writes" if the card shows the same outage

@@ -35,7 +35,7 @@ func workerRows(r run) []Row {
 	return slices.Concat(rows, []Row{passesRow(k)}, passReasonRows(r), stallRows(r))
 }
 
-// passesRow counts all passes, and says how many of them the headline leaves out, such as the final verify.
+// passesRow counts all passes, and says how many of them were not measured, such as the final verify.
 func passesRow(k *results.Kibishii) Row {
 	o := k.ByOutcome()
 	total := allPasses(o)
@@ -109,28 +109,26 @@ func stallSpan(k *results.Kibishii) (at [2]float64, ok bool) {
 	return [2]float64{*k.StallFrom, *k.StallFrom + *k.Standstill.All/1e3}, true
 }
 
-// passesSlot describes the passes of the load after its warm-up: "28 of 28 passes passed; longest stall 2.19 s".
+// passesSlot counts all passes, as the measure and the row do: "28 of 28 passes passed; longest stall 2.19 s".
 func passesSlot(r run) string {
 	k := r.Kibishii
-	if k == nil {
+	if k == nil || (k.Standstill.All == nil && allPasses(k.LoadOutcomes) == 0) {
 		return ""
 	}
-	total := allPasses(k.LoadOutcomes) - allPasses(k.WarmupOutcomes)
-	passed := countOf(k.LoadOutcomes.Passed-k.WarmupOutcomes.Passed, total) + " passes passed"
-	switch {
-	case k.Standstill.All == nil && total == 0:
-		return ""
-	case k.Standstill.All == nil: // all passes ended in the warm-up, which older summaries do not count
-		return passed
+	slot := countOf(k.ByOutcome().Passed, allPasses(k.ByOutcome())) + " passes passed"
+	switch inLoad, inWarmup := k.LoadOutcomes, k.WarmupOutcomes; {
+	case k.ByOutcome().Passed > 0 && inLoad.Passed == 0 && allPasses(inLoad) > 0:
+		slot += ", none in the load"
+	case inWarmup.Passed > 0:
+		slot += ", " + amount.Count(inWarmup.Passed) + " in the warm-up"
 	}
-	stall := "longest stall " + amount.Length(*k.Standstill.All)
+	if k.Standstill.All != nil {
+		slot += "; longest stall " + amount.Length(*k.Standstill.All)
+	}
 	if k.StalledAtEnd {
-		stall += ", still stalled at the end"
+		slot += ", still stalled at the end"
 	}
-	if total == 0 { // a summary of an earlier release
-		return "Workers' " + stall
-	}
-	return passed + "; " + stall
+	return slot
 }
 
 // damagedFiles formats the damaged files beside all that were checked. Each file counts once.

@@ -27,7 +27,7 @@ func TestHeadlineHasLatencyAndPasses(t *testing.T) {
 	const (
 		unanswered = "70 of 3,000 operations unanswered. "
 		latency    = "Latency p50 122 ms, p99 960 ms. "
-		passes     = "28 of 28 passes passed; longest stall 2.19 s. "
+		passes     = "29 of 29 passes passed; longest stall 2.19 s. "
 		lost       = "0 of 1,595 acknowledged writes lost."
 	)
 	type summary = results.Summary
@@ -48,17 +48,20 @@ func TestHeadlineHasLatencyAndPasses(t *testing.T) {
 			"VALID  " + passes + "0 of 40 files damaged.",
 		},
 		"no pass passed": {
-			func(s *summary) { s.Kibishii.LoadOutcomes = results.PassOutcomes{Incomplete: 4, Failed: 2, Damaged: 1} },
-			"0 of 7 passes passed; longest stall 2.19 s. " + lost,
+			func(s *summary) {
+				s.Kibishii.LoadOutcomes = results.PassOutcomes{Incomplete: 4, Failed: 2, Damaged: 1}
+				s.Kibishii.Outcomes = results.PassOutcomes{Passed: 1, Incomplete: 4, Failed: 2, Damaged: 1}
+			},
+			"1 of 8 passes passed, none in the load; longest stall 2.19 s. " + lost,
 		},
-		"passes only in the warm-up": {func(s *summary) { s.Kibishii.Standstill.All = nil }, "28 passes passed. " + lost},
+		"passes only in the warm-up": {func(s *summary) { s.Kibishii.Standstill.All = nil }, "29 passes passed. " + lost},
 		"a warm-up": {
 			func(s *summary) { s.Kibishii.WarmupOutcomes.Passed = 3 },
-			"25 of 25 passes passed; longest stall 2.19 s. " + lost,
+			"29 of 29 passes passed, 3 in the warm-up; longest stall 2.19 s. " + lost,
 		},
 		"no pass in the load": {func(s *summary) { s.Kibishii = &results.Kibishii{} }, latency + lost},
 		"an earlier release": {
-			func(s *summary) { s.Kibishii.LoadOutcomes.Passed = 0 }, latency + "Workers' longest stall 2.19 s. " + lost,
+			func(s *summary) { s.Kibishii.LoadOutcomes.Passed = 0 }, latency + passes + lost,
 		},
 		"a long reason leaves no room for the latency": {
 			func(s *summary) { s.Verdict, s.Reason = results.StatusUnknown, strings.Repeat("why ", 30) },
@@ -109,7 +112,7 @@ func TestWorkerRowsHaveTheStallAndTheReasons(t *testing.T) {
 	}
 }
 
-func TestPassesRowExplainsItsDifferenceFromTheHeadline(t *testing.T) {
+func TestPassesRowNamesThoseOutsideTheLoad(t *testing.T) {
 	type passes = results.PassOutcomes
 	for name, tc := range map[string]struct {
 		all, inLoad passes

@@ -85,7 +85,7 @@ var variedFaults = []faultStory{
 	},
 	{
 		fault: "partial-partition", flags: []string{"balance=pinned"},
-		headline: `Longest outage .* for data centre \d \(c\d\) `, never: "No clear",
+		headline: `Outage .* for data centre \d \(c\d\) `, never: "No clear",
 		rows: []string{"one way, pinned clients, ", someMissed}, thresholds: []string{"part outage > 5.5s"},
 	},
 	{fault: "partial-partition", flags: []string{"rate=30"}, headline: "No outage", never: allAnswered},
@@ -149,7 +149,7 @@ func (story faultStory) check(t *testing.T, s results.Summary) {
 	checkHeadline(t, s)
 }
 
-func TestAMissedThresholdNamesOneLongestOutage(t *testing.T) {
+func TestAMissedThresholdNamesItsOutage(t *testing.T) {
 	for _, fault := range []string{"none", "leader", "partial-partition", "isolate"} {
 		_, _, s := simulated(t, "etcd wan uniform "+fault, 1, "duration=18s", "balance=pinned")
 		for _, name := range []string{"part outage", "outage", "client outage", "reads outage", "writes outage"} {
@@ -159,16 +159,12 @@ func TestAMissedThresholdNamesOneLongestOutage(t *testing.T) {
 			}
 			s.Thresholds = []check.Result{measure.HoldTo(name+" < 1ms", s, time.Second)}
 			value, _ := m.Of(measure.From(s))
-			headline, want := scorecard.Answer(s), 1
-			if fault == "none" {
-				want = 0
-			}
-			named := strings.Count(strings.ToLower(headline), "longest outage")
-			if named != want || !strings.Contains(headline, m.Format(value)+" for ") {
+			headline := scorecard.Answer(s)
+			// With pinned clients, the longest outage is that of one client, which must not have the name of all.
+			hasValue := strings.Contains(headline, m.Format(value)+" for ") ||
+				strings.Contains(headline, name+" was "+m.Format(value))
+			if strings.Contains(strings.ToLower(headline), "longest outage") || !hasValue {
 				t.Errorf("%s, %s is %s: %s", fault, name, m.Format(value), headline)
-			}
-			if name == "part outage" && want == 1 && !strings.Contains(headline, "Longest outage "+m.Format(value)) {
-				t.Errorf("%s: the longest outage is not %s: %s", fault, m.Format(value), headline)
 			}
 		}
 	}

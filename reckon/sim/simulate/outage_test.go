@@ -89,7 +89,7 @@ func TestHeadline(t *testing.T) {
 		{"a lossy link", "etcd wan uniform lossy", []string{"duration=30s", "seed=3"}, []string{"No outage"}},
 		{"reads come back, and writes do not", "gossip simple uniform timeline",
 			[]string{"faults=restart-all at=3s for=5s; kill-n kill-n=2 at=3s", "ack=majority", "duration=12s", "link-latency=1ms"},
-			[]string{"Longest outage ≥9", "for writes"}},
+			[]string{"Outage ≥9", "for writes"}},
 		{"clients that wait for each other's locks", "etcd simple lock none", []string{"duration=30s"}, []string{"No outage"}},
 	} {
 		t.Run(c.what, func(t *testing.T) {

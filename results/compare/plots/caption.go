@@ -45,7 +45,20 @@ func (s *sheet) caption() string {
 			lines = append(lines, note)
 		}
 	}
+	if files := s.drawnFiles(); len(files) > 0 {
+		lines = append(lines, "The numbers as drawn are in "+strings.Join(files, " and ")+".")
+	}
 	return history.Printable(strings.Join(lines, "\n")) + "\n"
+}
+
+// drawnFiles returns the names of the CSV files that have what the usual ones pool or lack.
+func (s *sheet) drawnFiles() (names []string) {
+	for _, suffix := range slices.Sorted(maps.Keys(s.tables)) {
+		if strings.HasSuffix(suffix, drawnSuffix) {
+			names = append(names, s.chart.Name+suffix+".csv")
+		}
+	}
+	return names
 }
 
 // axesText says what is drawn against what.

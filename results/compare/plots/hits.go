@@ -61,7 +61,7 @@ func (l *layout) splitByHit(runs []compare.Run) (_ []compare.Run, isSplit bool) 
 	if axis == nil || !slices.ContainsFunc(runs, func(r compare.Run) bool { return hitOf(r) != "" }) {
 		return runs, false
 	}
-	source := cmp.Or(*axis, "fault")
+	source := l.hitSource()
 	names := l.varying[source]
 	if names == nil {
 		names = []string{valueOf(runs[0], source)}
@@ -93,6 +93,20 @@ func (l *layout) splitByHit(runs []compare.Run) (_ []compare.Run, isSplit bool) 
 	l.labels = labels
 	l.varying[hitAxis] = values
 	return split, true
+}
+
+// hitSource returns the axis that hitAxis replaces. The layout must have one to split.
+func (l *layout) hitSource() string { return cmp.Or(*l.axisToSplit(), "fault") }
+
+// withHitColumn returns the table with two columns in place of hitAxis: the source axis, and "hit".
+func withHitColumn(table [][]string, source string) [][]string {
+	i := slices.Index(table[0], hitAxis)
+	all := [][]string{slices.Concat(table[0][:i], []string{source, "hit"}, table[0][i+1:])}
+	for _, row := range table[1:] {
+		end := strings.LastIndex(row[i], "\n")
+		all = append(all, slices.Concat(row[:i], []string{row[i][:end], row[i][end+1:]}, row[i+1:]))
+	}
+	return all
 }
 
 func withHit(label, hit string) string {

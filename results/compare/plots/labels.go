@@ -207,13 +207,13 @@ func (l *layout) measureLabel(m measure.Measure) string {
 }
 
 // yLabel returns the label of an axis that the measures share.
-func (l *layout) yLabel(all []measure.Measure) string {
+func (s *sheet) yLabel(all []measure.Measure) string {
 	unit, _ := all[0].Axis(0) // one unit for a quantity, however large its values are
 	if len(all) == 1 {
-		return withUnit(l.measureLabel(all[0]), unit)
+		return withUnit(s.withSLO(s.measureLabel(all[0]), all), unit)
 	}
 	if slices.ContainsFunc(all, func(m measure.Measure) bool { return m.Quantity != all[0].Quantity }) {
-		return cmp.Or(unit, "count")
+		return s.withSLO(cmp.Or(unit, "count"), all)
 	}
-	return withUnit(all[0].Quantity, unit)
+	return withUnit(s.withSLO(all[0].Quantity, all), unit)
 }

@@ -21,6 +21,7 @@ import (
 	"github.com/reckon-bench/reckon/results/canvas"
 	"github.com/reckon-bench/reckon/results/compare"
 	"github.com/reckon-bench/reckon/results/matrix/index"
+	"github.com/reckon-bench/reckon/results/measure"
 )
 
 // Limits of the overview: the configurations of one part, and the characters and lines of a row's label.
@@ -38,6 +39,7 @@ type overview struct {
 	rows       []int // their indexes in the table
 	lanes      []lane
 	panel      canvas.ChartPanel
+	drawn      []string // the measures of the columns
 	remarks    []string // what stands beside the numbers, and may need a legend
 }
 
@@ -83,18 +85,23 @@ func (o *overview) hasClosedLoop() bool { return slices.ContainsFunc(o.group.run
 
 func (o *overview) layOut() {
 	o.addLanes()
-	o.tables = map[string][][]string{"": o.configurationTable(), "-rows": o.rowTable()}
+	o.tables = map[string][][]string{"": o.configurationTable(), "-rows": o.rowTable(o.tableColumns(measure.MissedSLO))}
 	o.addNumbers("Latency of answers,\np50 to p99", "p50", "p99")
 	if o.hasClosedLoop() {
 		o.addNumbers("Throughput", plotspec.Throughput)
 	}
 	o.addMissedSLO()
-	o.addNumbers("Longest outage", matrixtable.HeadlineOutage)
+	heading := "Longest outage"
+	if o.table.Outage != matrixtable.HeadlineOutage {
+		heading += "\nof any part"
+	}
+	o.addNumbers(heading, o.table.Outage)
 	if o.table.HidesOutageOfAll {
 		o.addNumbers("Outage of\nall clients", "outage")
 	}
 	o.addNumbers("Workers' longest\nstall", matrixtable.Stall)
 	o.addOutcomes()
+	o.addDrawnTable()
 	o.panel.Beside[len(o.panel.Beside)-1].Add(painter(o.drawHeadings))
 	o.panel.Plot = o.panel.Beside[0]
 	o.panel.Beside = o.panel.Beside[1:]

@@ -51,6 +51,7 @@ func (o *overview) addNumbers(heading string, names ...string) {
 	if first == nil {
 		return
 	}
+	o.drawn = append(o.drawn, names...)
 	low, high := valueRange(columns...)
 	isLog := len(names) > 1 && high > 0
 	unit, scale := first.Axis(2 * high) // in seconds from 1 s on, as four digits need too much room
@@ -158,6 +159,7 @@ func (o *overview) addMissedSLO() {
 	if missed.Measure == nil || unanswered.Measure == nil {
 		return
 	}
+	o.drawn = append(o.drawn, measure.Errors, measure.MissedSLO)
 	heading := "Missed the SLO\nof " + amount.Length(o.table.SLO.Common())
 	if o.table.SLO.Common() == 0 {
 		heading = "Missed the run's\nown SLO"

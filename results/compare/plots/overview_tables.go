@@ -34,8 +34,11 @@ func (o *overview) tableColumns(further ...string) (all []matrixtable.Column) {
 	}
 	for _, name := range slices.Concat(names, []string{matrixtable.HeadlineOutage, measure.Errors}, further) {
 		c := o.table.ColumnOf(name)
-		if name == measure.Errors { // scripts know it by this name
+		switch { // scripts know them by these names
+		case name == measure.Errors:
 			c.Heading = name
+		case name == measure.MissedSLO && c.Measure != nil:
+			c.Heading = c.Measure.Printed
 		}
 		all = append(all, c)
 	}
@@ -62,10 +65,29 @@ func (o *overview) configurationTable() [][]string {
 	return table
 }
 
-// rowTable returns the numbers of the rows as they are drawn. slo_ms is empty if each run keeps its own.
-func (o *overview) rowTable() [][]string {
+// addDrawnTable adds a table of all that is drawn, if overview-rows.csv lacks a column. Scripts rely on the kinds of
+// rows in that file, so it cannot gain one.
+func (o *overview) addDrawnTable() {
+	written := o.tableColumns(measure.MissedSLO)
+	var columns []matrixtable.Column
+	isComplete := true
+	for _, name := range o.drawn {
+		c := o.table.ColumnOf(name)
+		if c.Measure == nil {
+			continue
+		}
+		isSame := func(other matrixtable.Column) bool { return other.Measure.Name == c.Measure.Name }
+		isComplete = isComplete && slices.ContainsFunc(written, isSame)
+		columns = append(columns, c)
+	}
+	if !isComplete {
+		o.tables[drawnSuffix] = o.rowTable(columns)
+	}
+}
+
+// rowTable returns the columns' numbers for each row of the figure. slo_ms is empty if each run keeps its own.
+func (o *overview) rowTable(columns []matrixtable.Column) [][]string {
 	table := [][]string{append([]string{"configuration", "hit", "runs", "slo_ms"}, valueColumns...)}
-	columns := o.tableColumns(measure.MissedSLO)
 	slo := ""
 	if o.table.SLO.Common() > 0 {
 		slo = decimal(o.table.SLO.Common())

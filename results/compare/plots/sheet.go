@@ -38,6 +38,8 @@ type sheet struct {
 	fewRuns     bool           // some point has too few runs for an interval
 	emptyPanels int            // how many panels have no point within the limits of the axes
 	commonSLO   float64        // in milliseconds; 0 if each run keeps its own
+	replacesSLO bool           // some run has another SLO than commonSLO
+	overruled   []float64      // the other SLOs that the user set, in milliseconds
 	y           plotspec.YAxis // the settings of the panel that is added next
 
 	// explanations are sentences for the caption. Only warnings, which are the chart's notes, stand inside the figure.
@@ -72,7 +74,7 @@ func (l *layout) newSheet(g *group) (*sheet, error) {
 	s.chart.Name = l.fileName(g)
 	s.chart.Notes = compare.FigureNotes(s.group.runs)
 	s.noteConditions()
-	s.noteOtherSLO()
+	s.noteSLO()
 	s.noteUncertainValues()
 	s.explainRuns()
 	s.noteOmissions()
@@ -160,16 +162,6 @@ func (s *sheet) noteConditions() {
 	s.noteMachines()
 }
 
-// noteOtherSLO names the figure's SLO if its page has another. That happens if it shows only some of the runs.
-func (s *sheet) noteOtherSLO() {
-	own := amount.Length(s.commonSLO)
-	ofPage := amount.Length(s.PageSLO)
-	if s.commonSLO > 0 && s.PageSLO > 0 && own != ofPage {
-		s.chart.Notes = append(s.chart.Notes,
-			"These runs have an SLO of "+own+", and the matrix's table has "+ofPage+".")
-	}
-}
-
 // noteUncertainValues warns if unclear gaps may make a value of the figure larger.
 func (s *sheet) noteUncertainValues() {
 	for _, m := range s.measures() {
@@ -211,27 +203,6 @@ func (s *sheet) addPanels() error {
 	}
 	s.shareAxes()
 	return nil
-}
-
-// shareSLO judges all runs of the sheet by one SLO, if it shows a measure that depends on that. Runs keep their own
-// limits if the SLO is an axis of the figure.
-func (s *sheet) shareSLO() {
-	dependsOnSLO := func(m measure.Measure) bool { return m.ByLimit && m.Name != measure.SLO }
-	if s.isUsed("slo") || !slices.ContainsFunc(s.measures(), dependsOnSLO) {
-		return
-	}
-	runs := s.group.runs
-	// The sheets of one figure stand side by side on a page, so each gets a run with the page's SLO.
-	hasPageSLO := func(r compare.Run) bool { return r.Values[measure.SLO] == s.PageSLO }
-	if i := slices.IndexFunc(s.runs, hasPageSLO); s.PageSLO > 0 && i >= 0 {
-		runs = slices.Concat(runs, s.runs[i:i+1])
-	}
-	runs, limit, warning := compare.WithCommonSLO(runs)
-	s.group = &group{s.group.name, runs[:len(s.group.runs)]}
-	s.commonSLO = limit
-	if warning != "" {
-		s.warnings = append(s.warnings, warning)
-	}
 }
 
 // fileName returns the name of the group's files. Of figures with the same usual name, the last one keeps it, and the

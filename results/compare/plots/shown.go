@@ -10,8 +10,12 @@ import (
 	"github.com/reckon-bench/reckon/results/compare"
 )
 
+// drawnSuffix ends the name of a table that has the points as they are drawn, where the usual table differs.
+const drawnSuffix = "-drawn"
+
 // addShownPanels adds the panels as a reader needs them: in the order of the matrix file, and with hits on the leader
 // apart from those on followers. Scripts rely on the rows of the tables, so these keep the layout's order and points.
+// Split points get tables of their own.
 func (s *sheet) addShownPanels() error {
 	plain := *s
 	shown := *s.layout
@@ -31,6 +35,11 @@ func (s *sheet) addShownPanels() error {
 	s.setRuns(runs)
 	s.tables = map[string][][]string{}
 	err := s.addPanels()
+	if isSplit {
+		for suffix, table := range s.tables {
+			plain.tables[suffix+drawnSuffix] = withHitColumn(table, plain.hitSource())
+		}
+	}
 	s.layout = plain.layout
 	s.group = plain.group
 	s.tables = plain.tables

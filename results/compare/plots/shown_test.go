@@ -122,6 +122,19 @@ func TestHitsAreDrawnApart(t *testing.T) {
 		if got := s.caption(); !strings.Contains(got, tc.sentence) || strings.Count(got, "the leader") != 1 {
 			t.Errorf("%s: got the caption %q, want only %q about the leader", tc.name, got, tc.sentence)
 		}
+		drawn := s.tables[drawnSuffix]
+		if isSplit := tc.sentence == apart; isSplit != (drawn != nil) ||
+			isSplit != strings.Contains(s.caption(), s.chart.Name+"-drawn.csv") {
+			t.Errorf("%s: got the drawn table %v, and the caption %q", tc.name, drawn, s.caption())
+		} else if isSplit {
+			want := map[string]string{"": "100 500 900", leaderHit: "900", followerHit: "100 500"}
+			for i, hit := range cells(drawn, "hit") {
+				fault, numbers := cells(drawn, "fault")[i], cells(drawn, "numbers")[i]
+				if numbers != want[hit] || (fault == "slow-disk") != (hit != "") {
+					t.Errorf("%s: got the drawn row %q, want the runs %s", tc.name, drawn[i+1], want[hit])
+				}
+			}
+		}
 		for _, numbers := range cells(s.tables[""], "numbers") {
 			if numbers != "100 500 900" {
 				t.Errorf("%s: got the runs %q in the table, want all three", tc.name, numbers)

@@ -382,7 +382,10 @@ func (d *Dir) figureFiles() (own, others []string, err error) {
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, nil, err
 	}
-	suffixes := []string{".svg", ".pdf", ".png", ".csv", ".caption.txt", "-traffic.csv", "-leaders.csv", "-passes.csv"}
+	suffixes := []string{
+		".svg", ".pdf", ".png", ".csv", ".caption.txt", "-traffic.csv", "-leaders.csv", "-passes.csv", "-drawn.csv",
+		"-passes-drawn.csv",
+	}
 	for _, e := range entries {
 		path := filepath.Join(results.PlotsDir, e.Name())
 		if slices.ContainsFunc(suffixes, func(suffix string) bool {

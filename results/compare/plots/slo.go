@@ -1,0 +1,78 @@
+package plots
+
+import (
+	"slices"
+
+	"github.com/reckon-bench/reckon/internal/plotspec"
+	"github.com/reckon-bench/reckon/reckon/amount"
+	"github.com/reckon-bench/reckon/results/compare"
+	"github.com/reckon-bench/reckon/results/measure"
+)
+
+// sloAxis is the flag that sets a run's SLO.
+const sloAxis = "slo"
+
+func dependsOnSLO(m measure.Measure) bool { return m.ByLimit && m.Name != measure.SLO }
+
+// shareSLO judges all runs of the sheet by one SLO, if it shows a measure that depends on that. The sheets of a figure
+// stand side by side, so it is the strictest of all their runs. Runs keep their own if the SLO is an axis of the
+// figure, and sheets do if it tells them apart.
+func (s *sheet) shareSLO() {
+	if s.isUsed(sloAxis) || !slices.ContainsFunc(s.measures(), dependsOnSLO) {
+		return
+	}
+	own := s.group.runs
+	peers := s.runs
+	if slices.Contains(s.groupAxes, sloAxis) {
+		peers = runsWith(peers, sloAxis, valueOf(own[0], sloAxis))
+	}
+	runs, limit, warning := compare.WithCommonSLO(slices.Concat(own, strictestRun(peers)))
+	for _, r := range own {
+		if ms := r.Values[measure.SLO]; ms > limit {
+			s.replacesSLO = true
+			if valueOf(r, sloAxis) != "" {
+				s.overruled = append(s.overruled, ms)
+			}
+		}
+	}
+	s.group = &group{s.group.name, runs[:len(own)]}
+	s.commonSLO = limit
+	if warning != "" {
+		s.warnings = append(s.warnings, warning)
+	}
+}
+
+// strictestRun returns the run with the lowest SLO, or none if no run has one.
+func strictestRun(runs []compare.Run) (strictest []compare.Run) {
+	for i, r := range runs {
+		if ms := r.Values[measure.SLO]; ms > 0 && (strictest == nil || ms < strictest[0].Values[measure.SLO]) {
+			strictest = runs[i : i+1]
+		}
+	}
+	return strictest
+}
+
+// withSLO returns the label of an axis of the measures. It names the SLO if that is not every run's own.
+func (s *sheet) withSLO(label string, measures []measure.Measure) string {
+	if !s.replacesSLO || !slices.ContainsFunc(measures, dependsOnSLO) {
+		return label
+	}
+	label = plotspec.WithSLO(label, s.commonSLO)
+	if len(s.overruled) > 0 {
+		label += ", not " + rangeText(s.overruled, amount.Length)
+	}
+	return label
+}
+
+// noteSLO says if the figure replaces an SLO that the user set, or if its page has another. The latter happens if it
+// shows only some of the runs.
+func (s *sheet) noteSLO() {
+	own := amount.Length(s.commonSLO)
+	if len(s.overruled) > 0 {
+		s.note("All runs are judged by an SLO of " + own + ", although some set " +
+			rangeText(s.overruled, amount.Length) + ".")
+	}
+	if ofPage := amount.Length(s.PageSLO); s.commonSLO > 0 && s.PageSLO > 0 && own != ofPage {
+		s.note("These runs have an SLO of " + own + ", and the matrix's table has " + ofPage + ".")
+	}
+}
