@@ -42,7 +42,7 @@ require (
 	github.com/moby/sys/user v0.5.1
 	github.com/parquet-go/parquet-go v0.34.1
 	github.com/peterh/liner v1.2.3
-	github.com/pierrec/lz4/v4 v4.2.0
+	github.com/pierrec/lz4/v4 v4.2.1
 	github.com/prometheus/client_golang v1.25.0
 	github.com/prometheus/client_model v0.6.3
 	github.com/prometheus/common v0.75.0

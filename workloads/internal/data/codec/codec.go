@@ -166,7 +166,11 @@ func (c Codec) Calibrate(ratio float64) (draw.Rate, error) {
 	if ratio == 1 {
 		return 0, nil
 	}
-	maxRatio, err := c.Measure(2 * draw.One)
+	measure := c.Measure
+	if c.hasStoredSizes() {
+		measure = lz4Sizes.ratio
+	}
+	maxRatio, err := measure(2 * draw.One)
 	if err != nil {
 		return 0, err
 	}
@@ -174,8 +178,11 @@ func (c Codec) Calibrate(ratio float64) (draw.Rate, error) {
 		return 0, fmt.Errorf("compression ratio %v: must be at most %.1f, what %v reaches, "+
 			"as 16 bytes of every 4 KiB stay random", ratio, maxRatio, c)
 	}
-	return bisect(ratio, c.Measure)
+	return bisect(ratio, measure)
 }
+
+// hasStoredSizes reports whether the codec is calibrated with lz4Sizes, and not with today's encoder.
+func (c Codec) hasStoredSizes() bool { return c.Name == "lz4" && c.Level > 1 }
 
 // CalibrateEntropy is Calibrate for an entropy above 0 and at most 8, in bits a byte.
 func CalibrateEntropy(bits float64) (draw.Rate, error) {

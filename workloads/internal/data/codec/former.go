@@ -12,14 +12,15 @@ func (c Codec) FormerRedundancy(ratio float64) (redundancy draw.Rate, ok bool) {
 	if ratio <= 1 || ratio > Sample/float64(sizes[steps-1]) {
 		return 0, false
 	}
-	redundancy, err := bisect(ratio, func(r draw.Rate) (float64, error) {
-		return Sample / float64(sizes[r/step-1]), nil
-	})
+	redundancy, err := bisect(ratio, sizes.ratio)
 	return redundancy, err == nil
 }
 
 // sampleSizes holds the sample's compressed size in bytes, at a redundancy of one step, two steps and so on.
 type sampleSizes [steps]int32
+
+// ratio is Codec.Measure for a redundancy that is a multiple of step.
+func (s *sampleSizes) ratio(r draw.Rate) (float64, error) { return Sample / float64(s[r/step-1]), nil }
 
 // formerSizes returns the measurements of the encoder that those releases used for a level of zstd.
 func formerSizes(level int) *sampleSizes {

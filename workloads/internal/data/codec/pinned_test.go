@@ -58,6 +58,22 @@ func TestEncodersAreUnchanged(t *testing.T) {
 	}
 }
 
+// The stored sizes must give the release's redundancies, and still fit today's encoder.
+func TestStoredSizesCalibrateLZ4(t *testing.T) {
+	for level := 2; level <= 9; level++ {
+		c := Codec{"lz4", level}
+		for ratio, want := range map[float64]draw.Rate{2: 1184570312, 10: 1881835937} {
+			got, err := c.Calibrate(ratio)
+			if got != want || err != nil {
+				t.Errorf("%v at %v: got the redundancy %d, %v; want %d", c, ratio, got, err, want)
+			}
+			if reached, err := c.Measure(got); math.Abs(reached/ratio-1) > 0.02 || err != nil {
+				t.Errorf("%v: got the ratio %v, %v; want %v within 2 %%", c, reached, err, ratio)
+			}
+		}
+	}
+}
+
 func TestFormerRedundanciesAreThoseOfTheRelease(t *testing.T) {
 	checkPinned(t, "former.txt", func(c Codec, ratio float64) (uint64, error) {
 		redundancy, _ := c.FormerRedundancy(ratio)
