@@ -25,11 +25,13 @@ const (
 // The levels of a disturbance, in percent. A single busy program takes half of two cores, but it leaves the nodes a
 // core, so they wait much less.
 const (
-	minBusyPercent    = 90 // of all CPU time
 	minCPUWaitPercent = 75 // of the time some task waited for a CPU
 	minOtherPercent   = 40 // of all CPU time, taken by work outside the reckon command
 	minWaitPercent    = 50 // of the time some task waited for a disk, or for memory
 )
+
+// MinBusyPercent is the share of all CPU time from which processes wait for a CPU.
+const MinBusyPercent = 90
 
 // MinThrottledPercent is the share of the time for which a CPU quota must stop a run to count as a cause of delay.
 const MinThrottledPercent = 10
@@ -77,7 +79,7 @@ func (s sample) suggests(cause results.DisturbanceCause, injections []results.St
 	if !measured {
 		return false
 	}
-	isFull := series{s}.waitedForCPU() || s.values[busy] >= minBusyPercent
+	isFull := series{s}.waitedForCPU() || s.values[busy] >= MinBusyPercent
 	waitedForDisk := s.values[diskPressure] >= minWaitPercent
 	isFlooded := s.values[ownWrites] >= minFloodRate
 	switch cause {
@@ -119,7 +121,7 @@ func (s series) waitedForCPU() bool {
 		return pressure >= minCPUWaitPercent
 	}
 	used, _ := s.mean(busy) // a throttled task waits on an idle machine too
-	return used >= minBusyPercent
+	return used >= MinBusyPercent
 }
 
 // hasFewOwnWrites reports whether at most a small share of the writes is known to be the command's.

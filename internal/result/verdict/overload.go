@@ -34,7 +34,6 @@ func Overload(s *results.Summary) map[results.Doubt]string {
 // The mean load of the machine, in percent, at which a run gets a warning. At these levels processes wait for a
 // CPU, so the machine causes part of the latency.
 const (
-	minBusyPercent     = 90 // of all CPU time
 	minStealPercent    = 10 // taken by the hypervisor
 	minPressurePercent = 40 // of the time some task waited for a CPU
 )
@@ -51,7 +50,7 @@ func overloadSigns(s *results.Summary) (why []string) {
 		name, what string
 		from       float64
 	}{
-		{"busy_pct", "its CPUs were busy %.0f %% of the time", minBusyPercent},
+		{"busy_pct", "its CPUs were busy %.0f %% of the time", disturbance.MinBusyPercent},
 		{"steal_pct", "the hypervisor took %.0f %% of the time", minStealPercent},
 		{"psi_cpu_pct", "some task waited for a CPU %.0f %% of the time", minPressurePercent},
 	} {
