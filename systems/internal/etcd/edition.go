@@ -161,8 +161,8 @@ func (e *etcd) Version() (string, error) {
 	return fmt.Sprintf("etcd %s, %s", v, e.path()), nil
 }
 
-// versionLine is how etcd's answer begins when it is asked for its version.
-var versionLine = regexp.MustCompile(`^etcd Version: (\S+)`)
+// versionLine matches etcd's answer when it is asked for its version. A build may print other lines first.
+var versionLine = regexp.MustCompile(`(?m)^etcd Version: (\S+)`)
 
 // etcdVersion returns the version that the program reports. The error says why it is not an etcd.
 func etcdVersion(ctx context.Context, path string) (string, error) {
@@ -204,7 +204,7 @@ func runProgram(ctx context.Context, path string, args ...string) (string, error
 }
 
 // undefinedFlag is the message with which Go's flag package reports an unknown flag.
-var undefinedFlag = regexp.MustCompile(`^flag provided but not defined: -+(\S+)`)
+var undefinedFlag = regexp.MustCompile(`(?m)^flag provided but not defined: -+(\S+)`)
 
 // probeFlags has the program parse its command line, followed by --version so that it exits at once. An unknown flag is
 // tried again under its other name, or reported as an error.

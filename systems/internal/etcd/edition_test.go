@@ -394,3 +394,13 @@ func TestFormerFlagBecomesAFeatureGate(t *testing.T) {
 		t.Errorf("%q, %v", args, err)
 	}
 }
+
+func TestABuildMayPrintOtherLinesFirst(t *testing.T) {
+	const warn = "echo 'warning: GOCOVERDIR not set' >&2; "
+	if got, err := etcdVersion(t.Context(), script(t, warn+"echo 'etcd Version: 3.7.5'")); got != "3.7.5" || err != nil {
+		t.Errorf("got the version %q and %v, want 3.7.5", got, err)
+	}
+	if m := undefinedFlag.FindStringSubmatch("debug\nflag provided but not defined: -x\n"); m == nil || m[1] != "x" {
+		t.Errorf("got the unknown flag %q, want x", m)
+	}
+}
