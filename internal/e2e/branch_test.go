@@ -1,6 +1,7 @@
 package e2e_test
 
 import (
+	"cmp"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -20,6 +21,8 @@ var branchControls = map[string][]string{
 	"branch-correct-changes": {
 		"hands-over-leadership", "reads-through-the-log", "ends-watch-streams", "refuses-without-leader", "extends-leases",
 	},
+	"branch-slow-compactions": {"compacts-slowly"},
+	"branch-slow-snapshots":   {"installs-snapshots-slowly"},
 }
 
 // branchFile writes examples/branch.yaml with the server as its system, as a user would. It returns the path.
@@ -50,9 +53,9 @@ func (b storeBug) runCell(t *testing.T, server string) results.Status {
 	if err == nil {
 		err = f.Plan(cells)
 	}
-	i := slices.IndexFunc(cells, func(c *matrix.Cell) bool { return c.Words.Fault == b.cell })
+	i := slices.IndexFunc(cells, func(c *matrix.Cell) bool { return cmp.Or(c.Label, c.Words.Fault) == b.cell })
 	if err != nil || i < 0 {
-		t.Fatalf("got no cell with the fault %s: %v", b.cell, err)
+		t.Fatalf("got no cell %s: %v", b.cell, err)
 	}
 	s, acted := b.run(t, cells[i].Arguments())
 	t.Logf("%s (acted: %v)\n%s", cells[i].Name, acted, s.Answer)

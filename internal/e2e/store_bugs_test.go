@@ -29,8 +29,8 @@ type storeBug struct {
 	provenBy string
 	// commands replaces ordinaryRuns.
 	commands []string
-	// cell is the fault of a cell of examples/branch.yaml. The bug must act there, and the cell must be invalid. It
-	// replaces ordinaryRuns too.
+	// cell is the name of a cell of examples/branch.yaml, or its fault if it has no name. The bug must act there, and
+	// the cell must be invalid. It replaces ordinaryRuns too.
 	cell string
 	// suspected is true if the bug leaves no proof, so that its cell must be unknown and name the node.
 	suspected bool
@@ -70,6 +70,15 @@ var storeBugs = []storeBug{
 	{name: "watch-reports-progress-early", cell: "partial-partition"},
 	{name: "watch-misses-a-snapshot", cell: "partial-partition"},
 	{name: "watch-skips-a-compaction", cell: "partial-partition"},
+	{name: "compaction-drops-a-deletion", cell: "compacted-deletion"}, // etcd's issue 18089
+	{name: "snapshot-is-not-renamed", cell: "restarts"},
+	{name: "snapshot-precedes-commit", cell: "restarts"},
+	{name: "watch-rewinds-after-snapshot", cell: "uncompacted"}, // etcd's issue 15271
+	{name: "revokes-silently-after-snapshot", cell: "uncompacted"},
+	{name: "watch-ends-with-its-first-batch", cell: "uncompacted"},
+
+	// No other workload shows that the cluster served while the leases should have ended.
+	{name: "leases-never-expire", commands: []string{leasesAlone}, provenBy: leasesAlone},
 
 	{name: "answers-in-batches", commands: []string{mainJob}, correct: true},
 	{name: "applies-slowly", commands: []string{mainJob}, correct: true},
@@ -84,6 +93,7 @@ const (
 	leaderCutOff = "simple uniform one-way --balance pinned --number-clients 3 --rate 50"
 	// longHistory has more revisions than one watch collects.
 	longHistory = "simple uniform leader --rate 200"
+	leasesAlone = "simple lease none --lease-ttl 2s"
 )
 
 // ordinaryRuns are commands under the main faults, without the system.
