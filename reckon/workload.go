@@ -36,6 +36,8 @@ type Check struct {
 	// ByKey means that Run checks each key independently, so a long history can be passed to it in parts.
 	ByKey bool
 	Run   func(ctx context.Context, h *History) check.Result
+	// RunStreamed is Run for a record that does not fit in memory. It may be nil.
+	RunStreamed func(check.Recording) check.Result
 }
 
 // ClosedLoop is a Workload that supports closed-loop load: each caller waits for a response before it sends its next

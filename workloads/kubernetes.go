@@ -138,8 +138,6 @@ func (k *kubernetes) Final(reckon.Setting) iter.Seq[reckon.Op] {
 func (k *kubernetes) Checks(s reckon.Setting) []reckon.Check {
 	return []reckon.Check{
 		sharedCheck("revisions", check.Revisions), sharedCheck("watch", checkWatches),
-		sharedCheck("lease", func(h *reckon.History) check.Result {
-			return check.Lease(h, max(s.ElectionTimeout, s.SlowestElection))
-		}),
+		leaseCheck(s),
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"io/fs"
 	"os"
 
+	"github.com/reckon-bench/reckon/internal/result/divergence"
 	"github.com/reckon-bench/reckon/internal/run/answers"
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/results"
@@ -18,6 +19,9 @@ func (r *record) answerChecks() (all []check.Result) {
 		all = append(all, result)
 	}
 	if result, applies := r.checkWorkerAnswers(); applies {
+		if result.Verdict == check.Invalid && divergence.SplicedLog(r.Plan, r.History) { // it compares the answers with the log
+			result = splicedResult(result)
+		}
 		all = append(all, result)
 	}
 	return all

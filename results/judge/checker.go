@@ -14,6 +14,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/reckon-bench/reckon/internal/result/divergence"
+	"github.com/reckon-bench/reckon/internal/result/verdict"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/child"
@@ -110,18 +112,19 @@ func (o *checkerOutput) readMessages(dec *json.Decoder, onDraft func(*results.Su
 	}
 }
 
-// verdicts returns the results of the plan's checks. A check that reached no verdict is Unknown, with the reason.
-func (o *checkerOutput) verdicts(p *plan.Plan) (all []check.Result) {
-	for _, c := range p.Checks() {
-		r, ok := o.checks[c.Name]
-		if !ok {
-			r = check.Result{Name: c.Name, NotGuaranteed: c.NotGuaranteed, Detail: "not decided: " + o.why}
+// verdicts returns the results of the record's checks. A check that reached no verdict keeps a stored violation.
+// Otherwise it is Unknown, with the reason, or left out if it is optional.
+func (o *checkerOutput) verdicts(r *record) (all []check.Result) {
+	required := r.Plan.Checks()
+	for i, c := range slices.Concat(required, r.Plan.OptionalChecks()) {
+		result, reached := o.checks[c.Name]
+		if !reached {
+			result = r.orStoredViolation(check.Result{
+				Name: c.Name, NotGuaranteed: c.NotGuaranteed, Detail: "not decided: " + o.why,
+			})
 		}
-		all = append(all, r)
-	}
-	for _, c := range p.OptionalChecks() {
-		if r, ok := o.checks[c.Name]; ok {
-			all = append(all, r)
+		if i < len(required) || result.Verdict != check.Unknown {
+			all = append(all, result)
 		}
 	}
 	return all
@@ -160,7 +163,7 @@ func judge(path string, in io.Reader, out io.Writer) error {
 	ctx, cancel := context.WithTimeout(context.Background(), checkTimeout(dir))
 	defer cancel()
 	var checks []check.Result
-	for c := range planResults(ctx, r.Plan, r.History) {
+	for c := range r.results(ctx) {
 		if err := enc.Encode(message{Check: &c}); err != nil {
 			return err
 		}
@@ -182,11 +185,40 @@ func judge(path string, in io.Reader, out io.Writer) error {
 	return enc.Encode(end)
 }
 
+// results is planResults for a record that may have been judged before. A check that runs out of time keeps a stored
+// violation.
+func (r *record) results(ctx context.Context) iter.Seq[check.Result] {
+	return func(yield func(check.Result) bool) {
+		for result := range planResults(ctx, r.Plan, r.History) {
+			if ctx.Err() != nil {
+				result = r.orStoredViolation(result)
+			}
+			if !yield(result) {
+				return
+			}
+		}
+	}
+}
+
+// orStoredViolation returns the stored violation of a check that had too little memory or time, or else its result.
+// If the change log is spliced, an earlier release may have stored false findings, and replicas decides the run.
+func (r *record) orStoredViolation(result check.Result) check.Result {
+	one := []check.Result{result}
+	if verdict.CheckName(result) == "replicas" || !divergence.SplicedLog(r.Plan, r.History) {
+		r.KeepViolations(one)
+	}
+	return one[0]
+}
+
 // planResults yields the results of the plan's checks, and then those of its optional checks that were decided.
 func planResults(ctx context.Context, p *plan.Plan, h *reckon.History) iter.Seq[check.Result] {
 	return func(yield func(check.Result) bool) {
 		required := p.Checks()
-		for i, r := range runChecks(ctx, slices.Concat(required, p.OptionalChecks()), h) {
+		checks := slices.Concat(required, p.OptionalChecks())
+		if divergence.SplicedLog(p, h) {
+			checks = distrustChangeLog(checks)
+		}
+		for i, r := range runChecks(ctx, checks, h) {
 			isListed := i < len(required) || r.Verdict != check.Unknown
 			if isListed && !yield(r) {
 				return

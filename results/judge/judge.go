@@ -67,9 +67,7 @@ func Conclude(dir *results.Dir, hold ...Hold) (results.Summary, error) {
 	if err != nil {
 		return results.Summary{}, err
 	}
-	checks := output.verdicts(r.Plan)
-	r.KeepViolations(checks)
-	return r.conclude(r.withRecordChecks(checks), joinHolds(hold))
+	return r.conclude(r.withRecordChecks(output.verdicts(&r)), joinHolds(hold))
 }
 
 // judgePruned applies the thresholds to the stored summary of a pruned run, and returns it with an error that wraps
@@ -92,7 +90,7 @@ func concludeHere(dir *results.Dir, hold []Hold) (results.Summary, error) {
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), checkTimeout(dir))
 	defer cancel()
-	checks := slices.Collect(planResults(ctx, r.Plan, r.History))
+	checks := slices.Collect(r.results(ctx))
 	return r.conclude(r.withRecordChecks(checks), joinHolds(hold))
 }
 

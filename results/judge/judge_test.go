@@ -12,8 +12,10 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/moby/sys/reexec"
 
+	"github.com/reckon-bench/reckon/internal/result/recorded"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/check"
+	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/judge/judgetest"
@@ -89,7 +91,7 @@ func TestChecksThatDoNotFinish(t *testing.T) {
 		t.Fatal(err)
 	}
 	j := runChecker(dir, nil)
-	for _, r := range j.verdicts(p) {
+	for _, r := range j.verdicts(&record{recorded.Run{Plan: p, History: &history.History{}}}) {
 		if r.Verdict != check.Unknown || r.Detail == "" {
 			t.Errorf("without a checking process: %v", r)
 		}

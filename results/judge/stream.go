@@ -5,6 +5,7 @@ import (
 	"iter"
 	"slices"
 
+	"github.com/reckon-bench/reckon/internal/result/divergence"
 	"github.com/reckon-bench/reckon/internal/result/recorded"
 	"github.com/reckon-bench/reckon/internal/result/verdict"
 	"github.com/reckon-bench/reckon/reckon"
@@ -46,10 +47,21 @@ func stream(dir *results.Dir, size int64) (r record, all []check.Result, err err
 	if p.Salvages() {
 		revisions, complete = revisionsAfterRebuild, false
 	}
+	spliced := divergence.SplicedLog(p, r.History)
+	if spliced {
+		revisions = unlessSpliced(revisions, func() check.Result {
+			again, _ := check.RevisionsOf(logless{s})
+			return again
+		})
+		complete = false
+	}
 	sparse, _ := s.Sparse()
 	sparse.Ops = s.fullOps
 
 	checks := p.Checks()
+	if spliced {
+		checks = distrustChangeLog(checks)
+	}
 	for _, c := range checks {
 		result := s.streamedResult(c, revisions, complete, &sparse)
 		result.Name, result.NotGuaranteed = c.Name, c.NotGuaranteed
@@ -73,7 +85,9 @@ func stream(dir *results.Dir, size int64) (r record, all []check.Result, err err
 	case !listed && explains:
 		all = append(all, revisions)
 	}
-	r.KeepViolations(all)
+	for i := range all {
+		all[i] = r.orStoredViolation(all[i])
+	}
 	return r, all, s.Err()
 }
 
@@ -110,8 +124,6 @@ func (s *skimmer) streamedResult(
 		return revisions
 	case "cycles":
 		return check.AppendsOf(s.Recording)
-	case "lease":
-		return check.LeaseOf(s, s.Plan.Setting.ElectionTimeout)
 	case "replicas", "recovers", "converges", "kibishii":
 		return c.Run(context.Background(), sparse)
 	case "linearizable":
@@ -126,6 +138,9 @@ func (s *skimmer) streamedResult(
 			r.Kept = revisions.Kept
 		}
 		return r
+	}
+	if c.RunStreamed != nil && !s.Plan.Salvages() { // only Run excuses what a rebuild lost
+		return c.RunStreamed(s)
 	}
 	return check.Result{Detail: "needs all of the record at once, in memory"}
 }

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/reckon-bench/reckon/internal/result/divergence"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/history"
@@ -60,7 +61,7 @@ func (r *validator) checkChangeLog() {
 			r.recordDefect(Account, mismatch, e.Subject, e.Changes(), at, len(r.history.Changes), newest)
 		}
 	}
-	if r.plan.Setting.Revisions == reckon.GlobalRevisions {
+	if r.plan.Setting.Revisions == reckon.GlobalRevisions && !divergence.SplicedLog(r.plan, r.history) {
 		r.checkRevisionOrder()
 		r.checkVersions()
 		r.checkMaxRevision(revisionAfterBump(r.eventsOf(history.Salvaged), newest))

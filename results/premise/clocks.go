@@ -3,6 +3,7 @@ package premise
 import (
 	"time"
 
+	"github.com/reckon-bench/reckon/internal/result/divergence"
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/history"
 )
@@ -17,7 +18,8 @@ func (r *validator) checkClocks() {
 		r.recordDefect(Clocks, "they disagree: %s had returned %v before %s was called, which wrote that",
 			read, write.Call-read.Return, write)
 	}
-	if len(r.history.Notices) > 0 && len(r.eventsOf(history.Salvaged)) == 0 { // a salvaged cluster reuses revisions
+	reusesRevisions := len(r.eventsOf(history.Salvaged)) > 0 || divergence.Proven(r.plan, r.history)
+	if len(r.history.Notices) > 0 && !reusesRevisions {
 		r.checkEarlyNotices()
 	}
 }

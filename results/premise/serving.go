@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/reckon-bench/reckon/internal/result/divergence"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/history"
 )
@@ -97,9 +98,9 @@ func (r *validator) checkFinalProbes(answered map[string]map[history.Kind]bool) 
 	}
 }
 
-// inChangeLog reports whether the change log has the write. It returns true for a store that keeps no log.
+// inChangeLog reports whether the change log has the write. It returns true if there is no log to rely on.
 func (r *validator) inChangeLog(o *history.Op) bool {
-	if len(r.history.Changes) == 0 {
+	if len(r.history.Changes) == 0 || divergence.SplicedLog(r.plan, r.history) {
 		return true
 	}
 	return slices.ContainsFunc(r.history.Changes, func(c history.Change) bool {

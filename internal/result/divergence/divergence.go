@@ -1,0 +1,19 @@
+// Package divergence tells whether the nodes of a run held different data, which makes parts of its record unreliable.
+package divergence
+
+import (
+	"github.com/reckon-bench/reckon/reckon/check"
+	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/reckon/plan"
+)
+
+// SplicedLog reports whether the change log was collected from several nodes whose data differs. Such a log is the
+// history of none of them. A real store that compacts has its log collected from all nodes during the load.
+func SplicedLog(p *plan.Plan, h *history.History) bool {
+	return p.Forgets() && !p.Simulated && Proven(p, h)
+}
+
+// Proven reports whether nodes reported different hashes for one revision.
+func Proven(p *plan.Plan, h *history.History) bool {
+	return check.Replicas(h, p.Setting.Nodes).Verdict == check.Invalid
+}

@@ -1,0 +1,117 @@
+package judge
+
+import (
+	"context"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/reckon-bench/reckon/internal/result/verdict"
+	"github.com/reckon-bench/reckon/reckon/check"
+	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/results"
+)
+
+// In this record, n2 keeps the keys of revoked leases after a snapshot. No write is lost, and n1 is healthy.
+const splicedRecord = bugRecords + "diverges-while-compacting"
+
+func checkNamed(t *testing.T, checks []check.Result, name string) *check.Result {
+	t.Helper()
+	i := slices.IndexFunc(checks, func(c check.Result) bool { return verdict.CheckName(c) == name })
+	if i < 0 {
+		t.Fatalf("got no check %s in %v", name, checks)
+	}
+	return &checks[i]
+}
+
+func TestASplicedHistoryAccusesOnlyTheNodeThatDiffers(t *testing.T) {
+	dir := copied(t, splicedRecord)
+	inMemory := summariseDir(t, dir, nil)
+	r, checks, err := stream(dir, partSize)
+	streamed, err := r.store(checks, err)
+	if err != nil {
+		t.Fatal(err)
+	}
+	const want = "INVALID  Agreement of replicas violated: the data of n2 differs from that of n1 and n3"
+	for way, s := range map[string]results.Summary{"in memory": inMemory, "streamed": streamed} {
+		if !strings.HasPrefix(s.Answer, want) || len(s.Harness) > 0 {
+			t.Errorf("%s: got %q with the defects %q, want %s", way, s.Answer, s.Harness, want)
+		}
+		for _, c := range s.Checks {
+			citesLog := strings.Contains(c.Detail, "n1's") || strings.Contains(c.Detail, "own account")
+			if c.Verdict == check.Invalid && (citesLog || c.Missing != nil) {
+				t.Errorf("%s: got %v, want no finding that rests on the history", way, c)
+			}
+		}
+		if c := checkNamed(t, s.Checks, "revisions"); c.Verdict != check.Invalid {
+			t.Errorf("%s: got %v, want the violation that the answers show", way, c)
+		}
+	}
+}
+
+func TestFinalReadsShowALossBesideASplicedHistory(t *testing.T) {
+	s := summariseDir(t, copied(t, splicedRecord), func(h *history.History) {
+		*h = *h.Unpacked()
+		first := h.Ops[slices.IndexFunc(h.Ops, func(o history.Op) bool { return o.Key == "3" && o.Wrote() })]
+		for i := range h.Ops {
+			if o := &h.Ops[i]; o.Stage == history.Final && o.Key == "3" {
+				o.Value, o.Revision, o.Version = first.Value, first.Revision, 1
+			}
+		}
+	})
+	if c := checkNamed(t, s.Checks, "durable"); c.Missing == nil || !slices.Equal(c.Missing.Keys, []string{"3"}) {
+		t.Errorf("got %v with the loss %v, want lost writes of key 3 alone", c, c.Missing)
+	}
+}
+
+func TestAFalseChangeLogCountsOnlyIfTheNodesAgree(t *testing.T) {
+	for agree, want := range map[bool]check.Verdict{true: check.Invalid, false: check.Unknown} {
+		s := summariseDir(t, copied(t, splicedRecord), func(h *history.History) {
+			if agree {
+				h.Events = slices.DeleteFunc(h.Events, func(e history.Event) bool {
+					return e.Kind == history.Hash && e.Subject == "n2"
+				})
+			}
+			watched := slices.IndexFunc(h.Changes, func(c history.Change) bool { return strings.HasPrefix(c.Key, "lease/") })
+			h.Changes[watched].Value = "other"
+		})
+		if c := checkNamed(t, s.Checks, "watch"); c.Verdict != want {
+			t.Errorf("nodes agree: %t: got %v, want %s", agree, c, want)
+		}
+	}
+}
+
+func TestACheckWithoutTimeKeepsItsStoredViolation(t *testing.T) {
+	dir := copied(t, bugRecords+"reads-locally")
+	if err := dir.WriteSummary(summariseDir(t, dir, nil)); err != nil {
+		t.Fatal(err)
+	}
+	r, err := readRecord(dir)
+	if err != nil {
+		t.Fatal(err)
+	}
+	ended, cancel := context.WithCancel(t.Context())
+	cancel()
+	fresh := slices.Collect(planResults(ended, r.Plan, r.History))
+	if c := checkNamed(t, fresh, "linearizable"); c.Verdict != check.Unknown {
+		t.Fatalf("without time or a stored result: got %v, want unknown", c)
+	}
+	if c := checkNamed(t, slices.Collect(r.results(ended)), "linearizable"); c.Verdict != check.Invalid {
+		t.Errorf("out of time: got %v, want the stored violation", c)
+	}
+	killed := checkerOutput{why: "killed"}
+	for _, name := range []string{"linearizable", "revisions"} { // the second is optional
+		if c := checkNamed(t, killed.verdicts(&r), name); c.Verdict != check.Invalid {
+			t.Errorf("killed: got %v, want the stored violation", c)
+		}
+	}
+}
+
+func TestLeasesAreCheckedAlikeInMemoryAndStreamed(t *testing.T) {
+	dir := copied(t, "testdata/kinds/lease")
+	want := checkNamed(t, summariseDir(t, dir, nil).Checks, "lease")
+	_, checks, err := stream(dir, partSize)
+	if got := checkNamed(t, checks, "lease"); err != nil || got.String() != want.String() || got.Verdict != check.Valid {
+		t.Errorf("streamed: got %v and %v, want %v", got, err, want)
+	}
+}

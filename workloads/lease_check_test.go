@@ -1,0 +1,37 @@
+package workloads
+
+import (
+	"testing"
+	"time"
+
+	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/check"
+	"github.com/reckon-bench/reckon/results"
+	"github.com/reckon-bench/reckon/results/recording"
+)
+
+func TestBothWaysOfCheckingLeasesTakeTheSlowestElection(t *testing.T) {
+	dir, err := results.Open("../results/judge/testdata/kinds/lease")
+	if err != nil {
+		t.Fatal(err)
+	}
+	h, _, err := dir.History()
+	if err != nil {
+		t.Fatal(err)
+	}
+	in, err := recording.Open(dir)
+	if err != nil {
+		t.Fatal(err)
+	}
+	h = h.Unpacked()
+	const fast, slow = -time.Hour, 7 * time.Second // no lease ends within the first one's bound
+	if r := check.Lease(h, fast); r.Verdict != check.Invalid {
+		t.Fatalf("with the fast election: got %v, want a violation", r)
+	}
+	c := leaseCheck(reckon.Setting{ElectionTimeout: fast, SlowestElection: slow})
+	for way, r := range map[string]check.Result{"in memory": c.Run(t.Context(), h), "streamed": c.RunStreamed(in)} {
+		if r.Verdict != check.Valid {
+			t.Errorf("%s: got %v, want valid", way, r)
+		}
+	}
+}
