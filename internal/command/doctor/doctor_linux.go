@@ -148,6 +148,9 @@ func Main() {
 	}
 }
 
+// ifbDevices follows advice to load the module ifb.
+const ifbDevices = " (ifb can leave two devices on the host)"
+
 // probes lists the capabilities to test. Each Detail is the text for success; an error replaces it.
 var probes = []struct {
 	Finding
@@ -163,15 +166,17 @@ var probes = []struct {
 	}, tryPacketSocket},
 	{Finding{
 		What: reckon.KernelLinks, Detail: "the kernel emulates links itself",
-		Cost: "links add some tens of microseconds", Mend: "sudo modprobe -a sch_netem sch_htb cls_u32",
+		Cost: "links add some tens of microseconds",
+		Mend: "sudo modprobe -a sch_netem sch_htb cls_u32 (Red Hat has netem in kernel-modules-extra)",
 	}, netem.Available},
 	{Finding{
 		What: PathRates, Detail: "netem can limit the rate of a link",
-		Cost: "--links auto does not take netem", Mend: "sudo modprobe -a ifb sch_ingress act_mirred",
+		Cost: "--links auto does not take netem",
+		Mend: "sudo modprobe -a ifb sch_ingress act_mirred" + ifbDevices,
 	}, netem.CanLimitPaths},
 	{Finding{
 		What: HostRates, Detail: "netem can limit the rate of a host",
-		Cost: "--links auto does not take netem for --host-rate", Mend: "sudo modprobe -a ifb act_police",
+		Cost: "--links auto does not take netem for --host-rate", Mend: "sudo modprobe -a ifb act_police" + ifbDevices,
 	}, netem.CanLimitHosts},
 	{Finding{
 		What: reckon.DirectLinks, Detail: "the kernel carries packets between hosts whose link has no delay or loss",

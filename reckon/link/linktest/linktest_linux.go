@@ -64,7 +64,7 @@ func Rules() []Rule {
 	var all []Rule
 	groups := [][]Rule{
 		wireRules, timeRules, chanceRules, correlationRules, rateRules, hostRateRules, evenFlowRules(), changeRules,
-		endRules,
+		busyRules, endRules,
 	}
 	for _, rules := range groups {
 		all = append(all, rules...)

@@ -87,8 +87,8 @@ func probeKernel() (kernel, error) {
 	}
 	defer t.close()
 	if k.seeded, err = probeQueues(h, t); err != nil {
-		return k, fmt.Errorf("%w: %s %w; modprobe -a sch_netem sch_htb cls_u32, or run a kernel that has them; "+
-			"--links userspace works without", ErrUnavailable, k.name, err)
+		return k, fmt.Errorf("%w: %s %w; modprobe -a sch_netem sch_htb cls_u32, or run a kernel that has them "+
+			"(Red Hat has netem in kernel-modules-extra); --links userspace works without", ErrUnavailable, k.name, err)
 	}
 	return k, nil
 }
