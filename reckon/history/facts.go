@@ -130,6 +130,16 @@ func NewVerified(strike int, end End, subject, seen string) Event {
 	return Event{Kind: Verified, Subject: subject, Detail: detail, Data: strikeData(strike), End: end}
 }
 
+// NewTooShort is NewVerified for an injection that ended before its effect could be observed.
+func NewTooShort(strike int, end End, subject, seen string) Event {
+	e := NewVerified(strike, end, subject, seen)
+	e.Data["too_short"] = 1
+	return e
+}
+
+// TooShort reports whether the event is one of NewTooShort.
+func (e Event) TooShort() bool { return e.Kind == Verified && e.Data["too_short"] == 1 }
+
 // Reclaimed is what a compaction or a defragmentation removed from a member's database.
 type Reclaimed struct {
 	Revisions *int64 `json:"revisions,omitempty"` // by a compaction

@@ -151,13 +151,16 @@ func (r *Reading) readInjections() []results.Strike {
 		if strikes[i].Control { // it has no effect to observe
 			*v = verification{struck: true, healed: strikes[i].Healed != nil}
 		}
-		strikes[i].Verified = v.struck && v.healed && strikes[i].Missed == ""
+		strikes[i].Verified = v.struck && v.healed && !v.tooShort && strikes[i].Missed == ""
 	}
 	return strikes
 }
 
 // verification records whether a fault's injection and its heal were observed.
-type verification struct{ struck, healed bool }
+type verification struct {
+	struck, healed bool
+	tooShort       bool // it ended before the observation could tell
+}
 
 // Observed reports whether the fault with that number was observed in effect, and whether its heal was observed.
 func (r *Reading) Observed(strike int) (struck, healed bool) {
@@ -206,6 +209,7 @@ func (r *Reading) addFaultEvent(e history.Event, s *results.Strike, v *verificat
 		s.Seen = append(s.Seen, fmt.Sprintf("%.3f s: %s", r.Since(e.At), e.Detail))
 		s.Reclaimed = cmp.Or(e.Reclaimed(), s.Reclaimed)
 		v.struck = v.struck || e.End == history.EndStruck
+		v.tooShort = v.tooShort || e.TooShort()
 		v.healed = v.healed || e.End == history.EndHealed
 	}
 }

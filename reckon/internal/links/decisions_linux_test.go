@@ -3,6 +3,7 @@ package links
 import (
 	"context"
 	"encoding/binary"
+	"errors"
 	"fmt"
 	"hash/crc32"
 	"slices"
@@ -75,10 +76,10 @@ func TestJudgementsDependOnLaterChanges(t *testing.T) {
 	type judgement func(*Verifier, linkSnapshot, *Train) (string, error)
 	var (
 		control judgement = func(v *Verifier, m linkSnapshot, t *Train) (string, error) {
-			return v.checkControlsPass(m, []*Train{t})
+			return v.checkControlsPass(m, []*Train{t}, map[*Train]bool{t: true})
 		}
 		large judgement = func(v *Verifier, m linkSnapshot, t *Train) (string, error) {
-			return v.checkLargePass(m, []*Train{t})
+			return v.checkLargePass(m, []*Train{t}, map[*Train]bool{t: true})
 		}
 		oversize judgement = func(v *Verifier, m linkSnapshot, t *Train) (string, error) {
 			return v.checkOversizeDropped(m, []*Train{t}, v.unchangedFor(m, []*Train{t}))
@@ -130,6 +131,36 @@ func TestJudgementsDependOnLaterChanges(t *testing.T) {
 		}
 		if got := outcome(tc.judge(v, m, train)); got != tc.want {
 			t.Errorf("row %d: got %q, want %q", i, got, tc.want)
+		}
+	}
+}
+
+// Packets under way outlast every change but a cut, even the heal of their own fault.
+func TestOnlyACutExcusesLostProbes(t *testing.T) {
+	for _, later := range []link.Shape{{Delay: ms}, {Loss: 0.5}, {Rate: 1e6}, {Duplicate: 0.5}, {Cut: true}} {
+		for _, wasAccepted := range []bool{true, false} {
+			v := hostlessVerifier(t, link.Shape{Delay: 20 * ms})
+			m, trains := v.snapshot(), []*Train{newTrain(n1n2, 10)}
+			v.countChange(link.Matrix{n1n2: later})
+			unchanged := map[*Train]bool{trains[0]: wasAccepted}
+			errs := map[string]error{}
+			_, errs["shape"] = v.matchesPlan(m, trains, unchanged)
+			_, errs["control"] = v.checkControlsPass(m, trains, unchanged)
+			_, errs["large packets"] = v.checkLargePass(m, trains, unchanged)
+			_, errs["heal of a cut"] = v.isHealed(m, trains[0], true, wasAccepted, unchanged)
+			_, errs["heal of a shape"] = v.isHealed(m, trains[0], false, wasAccepted, unchanged)
+			for name, err := range errs {
+				got := err != nil && !errors.Is(err, errTooSoon)
+				if want := wasAccepted && !later.Cut; got != want {
+					t.Errorf("%s, then %v, accepted %v: got %v, want a mismatch: %v", name, later, wasAccepted, err, want)
+				}
+			}
+			if got := v.lostAllToCuts(m, trains); got != later.Cut {
+				t.Errorf("then %v: got too short %v, want %v", later, got, later.Cut)
+			}
+			if v.lostAllToCuts(m, append(trains, newTrain(n1n2, 10, 20*ms))) {
+				t.Errorf("then %v: got too short, although a probe arrived", later)
+			}
 		}
 	}
 }

@@ -85,7 +85,7 @@ func (v *Verifier) probeHealed(paths []link.Path, s *Observation) (seen string, 
 	if err != nil {
 		return "", nil, err
 	}
-	largeSeen, err := v.checkLargePass(m, large)
+	largeSeen, err := v.checkLargePass(m, large, unchanged)
 	if err != nil {
 		return "", nil, err
 	}
@@ -97,7 +97,7 @@ func (v *Verifier) probeHealed(paths []link.Path, s *Observation) (seen string, 
 			return "", nil, err
 		case !ok:
 			unseen = append(unseen, t.Path)
-		case len(delays) > 0 || v.unchangedSince(m, t.Path):
+		case len(delays) > 0 || !v.cutSince(m, t.Path):
 			passed = append(passed, t)
 		default:
 			maybeCut = append(maybeCut, t)
@@ -118,9 +118,9 @@ func (v *Verifier) isHealed(m linkSnapshot, t *Train, wasCut, entered bool, unch
 		return err == nil, err
 	}
 	switch {
-	case len(delays) > 0, !v.unchangedSince(m, t.Path) && entered: // the next cut dropped packets on their way
+	case len(delays) > 0, v.cutSince(m, t.Path) && entered: // the next cut dropped packets on their way
 		return true, nil
-	case !v.unchangedSince(m, t.Path):
+	case v.cutSince(m, t.Path), !unchanged[t]:
 		return false, nil
 	}
 	return false, fmt.Errorf("none of %d probes came through %s, which is no longer cut", sent, t.Path)

@@ -62,8 +62,7 @@ func (v *Verifier) matchesPlan(m linkSnapshot, trains []*Train, unchanged map[*T
 	for _, t := range trains {
 		s := m.links[t.Path]
 		sent, delays := v.Prober.Account(t)
-		// A later cut may have dropped packets in flight.
-		cut := v.Net.Links()[t.Path].Cut || (len(delays) < sent && !v.unchangedSince(m, t.Path))
+		cut := len(delays) < sent && v.cutSince(m, t.Path)
 		switch mismatch := shapeMismatch(s, sent, delays, v.Slack); {
 		case mismatch != "" && unchanged[t] && (!cut || s.Cut):
 			return "", fmt.Errorf("%s, which is to be %s, %s", t.Path, s, mismatch)
@@ -113,13 +112,13 @@ func mismatchAllowingLoss(s link.Shape, sent int, delays []time.Duration, slack 
 }
 
 // checkControlsPass returns an error if no packet of a train arrived on a path that is not cut.
-func (v *Verifier) checkControlsPass(m linkSnapshot, trains []*Train) (string, error) {
+func (v *Verifier) checkControlsPass(m linkSnapshot, trains []*Train, unchanged map[*Train]bool) (string, error) {
 	var through []*Train
 	for _, t := range trains {
 		sent, delays := v.Prober.Account(t)
 		if len(delays) > 0 {
 			through = append(through, t)
-		} else if v.unchangedSince(m, t.Path) {
+		} else if unchanged[t] && !v.cutSince(m, t.Path) {
 			return "", fmt.Errorf("none of %d probes came through %s, which is not cut", sent, t.Path)
 		}
 	}

@@ -49,12 +49,12 @@ func healedMTUOrders(m linkSnapshot, overlay link.Matrix, paths []link.Path) (or
 	return orders
 }
 
-// checkLargePass returns an error if none of a train's large packets arrived on a path that has not changed since m.
-func (v *Verifier) checkLargePass(m linkSnapshot, large []*Train) (string, error) {
+// checkLargePass returns an error if none of a train's large packets arrived on a path that should have passed them.
+func (v *Verifier) checkLargePass(m linkSnapshot, large []*Train, unchanged map[*Train]bool) (string, error) {
 	var through []*Train
 	for _, t := range large {
 		sent, delays := v.Prober.Account(t)
-		if len(delays) == 0 && v.unchangedSince(m, t.Path) {
+		if len(delays) == 0 && unchanged[t] && !v.cutSince(m, t.Path) {
 			return "", fmt.Errorf("none of %d packets of %d bytes came through %s, which lets them pass again",
 				sent, t.Size, t.Path)
 		}

@@ -88,9 +88,22 @@ func (v *Verifier) probeOnce(overlay link.Matrix, cut, degraded []link.Path, s *
 	if err != nil {
 		return "", err
 	}
-	controlsSeen, err := v.checkControlsPass(m, controls)
+	controlsSeen, err := v.checkControlsPass(m, controls, unchanged)
+	if err == nil && len(cuts) == 0 && v.lostAllToCuts(m, degradedTrains) {
+		err = errTooShort
+	}
 	findings := []string{cutSeen, degradedSeen, largeSeen, controlsSeen}
 	return strings.Join(slices.DeleteFunc(findings, func(s string) bool { return s == "" }), "; "), err
+}
+
+// lostAllToCuts reports whether no probe of the trains arrived, and a later cut may be the reason.
+func (v *Verifier) lostAllToCuts(m linkSnapshot, trains []*Train) bool {
+	hasArrivals := func(t *Train) bool {
+		_, delays := v.Prober.Account(t)
+		return len(delays) > 0
+	}
+	wasCutLater := func(t *Train) bool { return !m.links[t.Path].Cut && v.cutSince(m, t.Path) }
+	return !slices.ContainsFunc(trains, hasArrivals) && slices.ContainsFunc(trains, wasCutLater)
 }
 
 // cutProbes is how many probes are sent on a path that lets none through.

@@ -35,12 +35,13 @@ type Verifier struct {
 	watching sync.WaitGroup
 	mu       sync.Mutex
 	changes  map[link.Path]int // how often each path was changed by an injection or its heal
+	cuts     map[link.Path]int // how many of those changes began or ended a cut
 	heals    []*Observation    // removals that have not been observed yet
 }
 
 // NewVerifier returns a verifier.
 func NewVerifier(c VerifierConfig) *Verifier {
-	return &Verifier{VerifierConfig: c, changes: map[link.Path]int{}}
+	return &Verifier{VerifierConfig: c, changes: map[link.Path]int{}, cuts: map[link.Path]int{}}
 }
 
 const (
@@ -166,6 +167,8 @@ func (v *Verifier) VerifyHeal(strike int, overlay link.Matrix) {
 func (v *Verifier) recordResult(strike int, end history.End, seen string, err error) {
 	switch {
 	case v.RunCtx.Err() != nil: // the run has ended
+	case errors.Is(err, errTooShort):
+		v.Event(history.NewTooShort(strike, end, "links", err.Error()+": "+seen))
 	case err != nil:
 		v.Event(history.NewUnseen(strike, end, "links", err))
 	default:
@@ -173,15 +176,18 @@ func (v *Verifier) recordResult(strike int, end history.End, seen string, err er
 	}
 }
 
-// countChange notes that the overlay's paths have changed, for unchangedSince.
+// countChange notes that the overlay's paths have changed, for unchangedSince and cutSince.
 func (v *Verifier) countChange(overlay link.Matrix) {
 	if v == nil {
 		return
 	}
 	v.mu.Lock()
 	defer v.mu.Unlock()
-	for p := range overlay {
+	for p, s := range overlay {
 		v.changes[p]++
+		if s.Cut {
+			v.cuts[p]++
+		}
 	}
 }
 
@@ -189,13 +195,14 @@ func (v *Verifier) countChange(overlay link.Matrix) {
 type linkSnapshot struct {
 	links   link.Matrix
 	changes map[link.Path]int
+	cuts    map[link.Path]int
 }
 
 func (v *Verifier) snapshot() linkSnapshot {
 	v.mu.Lock()
-	changes := maps.Clone(v.changes)
+	changes, cuts := maps.Clone(v.changes), maps.Clone(v.cuts)
 	v.mu.Unlock()
-	return linkSnapshot{v.Net.Links(), changes}
+	return linkSnapshot{v.Net.Links(), changes, cuts}
 }
 
 // unchangedSince reports whether the path has not changed since m was taken.
@@ -205,6 +212,18 @@ func (v *Verifier) unchangedSince(m linkSnapshot, p link.Path) bool {
 	v.mu.Unlock()
 	return n == m.changes[p] && v.Net.Links()[p] == m.links[p]
 }
+
+// cutSince reports whether the path was cut at any time since m was taken. No other change drops packets that are under
+// way.
+func (v *Verifier) cutSince(m linkSnapshot, p link.Path) bool {
+	isCut := v.Net.Links()[p].Cut // read first: a cut is counted after it begins, and before it ends
+	v.mu.Lock()
+	defer v.mu.Unlock()
+	return isCut || v.cuts[p] != m.cuts[p]
+}
+
+// errTooShort means that a later cut dropped all probes of an injection. That says nothing against the links.
+var errTooShort = errors.New("too short to tell")
 
 // errTooSoon is the reason why a path could not be verified.
 var errTooSoon = errors.New("it could not be verified: other faults changed the same links again too soon")

@@ -382,9 +382,7 @@ func (l *lab) allSeen() {
 	}
 }
 
-// A degraded link that is cut while probes are on their way, and healed below the cut, has been
-// seen to be degraded: what the cut took says nothing against it, and what arrived must be as late
-// as it was to be.
+// A cut that drops all probes of a degraded link says nothing against it. The fault was too short to tell.
 func TestACutOverProbesOnTheirWay(t *testing.T) {
 	t.Parallel()
 	p := path("n1", "n2")
@@ -393,7 +391,7 @@ func TestACutOverProbesOnTheirWay(t *testing.T) {
 		l := newLabOf(t, wires, honest)
 		l.survey(wires)
 		before := l.packets(p)
-		straighten := l.strike(0, link.Matrix{p: {Delay: 400 * ms}})
+		straighten := l.strike(0, link.Matrix{p: {Delay: 2 * time.Second}})
 		for l.packets(p) < before+10 { // of its probes; they are on their way for as long
 			time.Sleep(ms)
 		}
@@ -402,7 +400,11 @@ func TestACutOverProbesOnTheirWay(t *testing.T) {
 		straighten()
 		l.verifier.Wait()
 		mend()
-		l.allSeen()
+		why, strikes := l.verdict()
+		saysSo := strings.Contains(fmt.Sprint(strikes[0].Seen), "too short to tell")
+		if len(why) > 0 || strikes[0].Verified || !saysSo || !strikes[1].Verified {
+			t.Errorf("got the defects %q and %+v, want none, and only the cut verified", why, strikes)
+		}
 	})
 }
 
