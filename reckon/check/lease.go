@@ -30,7 +30,8 @@ func LeaseOf(in Recording, election time.Duration) Result {
 		in: in, election: election,
 		byID: map[int64]*leaseRecord{}, deletions: map[string]deletion{}, keyChanges: map[string][]int64{},
 	}
-	l.ledger, l.tenures, l.faults = readLedger(in), tenuresOf(in), faultSpans(withoutSkipped(in.Events()))
+	l.ledger, l.faults = readLedger(in), faultSpans(withoutSkipped(in.Events()))
+	l.tenures, l.logged = tenuresOf(in, hasCurrentRevision), tenuresOf(in, wentThroughLog)
 	l.collect()
 	l.indexLifetimes()
 	r := l.judge()
@@ -50,6 +51,7 @@ type leaseChecker struct {
 	ledger     ledger
 	keyChanges map[string][]int64 // by leased key: the revisions of its changes in the change log
 	tenures    tenures
+	logged     tenures // the same, with only the witnesses that went through the log
 	faults     []span.Time
 	grantTimes []time.Duration // when leases were requested, sorted
 	endTimes   []time.Duration // when they are known to have ended, sorted
@@ -159,15 +161,16 @@ func (l *leaseChecker) slack() time.Duration { return 5*time.Second + 3*l.electi
 const revokedPerSecond = 750
 
 // overdueWitness returns an operation that was called after the lease must have expired, but ran before the key was
-// deleted. It returns nil if there is none.
+// deleted. It returns nil if there is none. Only an operation that went through the log is a witness. On a slow link, a
+// revocation that was proposed on time waits behind earlier writes. Later writes wait behind it, but reads do not.
 func (l *leaseChecker) overdueWitness(x *leaseRecord, put *history.Op) *history.Op {
 	next := l.nextChange(put)
 	if next == 0 {
 		return nil
 	}
 	granted := l.latestGrantTime(x, put)
-	for i := range l.tenures {
-		t := &l.tenures[i]
+	for i := range l.logged {
+		t := &l.logged[i]
 		since := max(x.lastArrival, t.from, granted)
 		if t.to <= since {
 			continue

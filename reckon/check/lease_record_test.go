@@ -178,7 +178,7 @@ func TestOverdueLease(t *testing.T) {
 	for call, want := range map[time.Duration]Verdict{deadline: Valid, deadline + 1: Invalid} {
 		l, x := checkerWithDeletion(0), renewedLease()
 		l.grantTimes, l.endTimes = make([]time.Duration, 800), make([]time.Duration, 50)
-		l.tenures = tenures{{to: time.Hour, witnesses: []*history.Op{{Store: 9, Call: call}}}}
+		l.logged = tenures{{to: time.Hour, witnesses: []*history.Op{{Store: 9, Call: call}}}}
 		expectResult(t, call, l.checkKey(x, x.puts[0]), want, "")
 	}
 }
@@ -317,8 +317,8 @@ func TestTenureKeepsTheLatestCallOfEachRevision(t *testing.T) {
 	}
 	h.Events = append(h.Events, history.NewLeaderless().When(6*time.Second))
 	h.Ops = append(h.Ops, history.Op{Outcome: history.OK, Store: 4, Call: 7 * time.Second, Return: 8 * time.Second})
-	expectEqual(t, "without a leader", tenuresOf(inMemory{h})[2].witnesses, nil)
-	expectEqual(t, "before an election", tenuresOf(inMemory{h})[0].witnesses, []*history.Op{&h.Ops[0]})
+	expectEqual(t, "without a leader", tenuresOf(inMemory{h}, hasCurrentRevision)[2].witnesses, nil)
+	expectEqual(t, "before an election", tenuresOf(inMemory{h}, hasCurrentRevision)[0].witnesses, []*history.Op{&h.Ops[0]})
 }
 
 // The span is from 10 to 20 s.

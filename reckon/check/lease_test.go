@@ -84,6 +84,30 @@ func TestLeaseEnds(t *testing.T) {
 	}
 }
 
+// A revocation may wait in the log for a long time. Reads pass it meanwhile, but later entries do not.
+func TestOnlyTheLogProvesALeaseOverdue(t *testing.T) {
+	const late = 20 * time.Second
+	for _, tc := range []struct {
+		op   history.Op
+		want Verdict
+	}{
+		{history.Op{Kind: history.Read, Key: "other"}, Valid},
+		{history.Op{Kind: history.Write, Txn: &history.Txn{}}, Valid},
+		{history.Op{Kind: history.Write, Verb: history.KeepAlive, Lease: 7}, Valid},
+		{history.Op{Kind: history.Write, Key: "other"}, Invalid},
+		{history.Op{Kind: history.Write, Verb: history.Grant, Lease: 7, TTL: 4}, Invalid},
+		{history.Op{Kind: history.Write, Verb: history.Revoke, Lease: 7}, Invalid},
+	} {
+		h := leasing{leases: 1, busy: [2]time.Duration{0, 30 * time.Second}, went: 30 * time.Second}.history()
+		o := tc.op
+		o.Client, o.Outcome, o.Store, o.Call, o.Return = "c2", history.OK, 2, late, late+time.Millisecond
+		h.Ops = append(h.Ops, o)
+		if r := Lease(h, time.Second); r.Verdict != tc.want {
+			t.Errorf("%+v: got %v, want %v", tc.op, r, tc.want)
+		}
+	}
+}
+
 // A session whose key goes before its client leaves has ended although the client lived. That is no violation once
 // its time to live has passed, and is counted from the fault that came before.
 func TestSessionsThatEnd(t *testing.T) {

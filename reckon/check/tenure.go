@@ -23,8 +23,8 @@ type tenures []tenure
 // leaderDetectionLag is how long a member may be leader before that is observed.
 const leaderDetectionLag = time.Second
 
-// tenuresOf returns the run's tenures, each with the operations that certainly ran within it.
-func tenuresOf(in Recording) tenures {
+// tenuresOf returns the run's tenures, each with the operations that isWitness accepts and that certainly ran within it.
+func tenuresOf(in Recording, isWitness func(*history.Op) bool) tenures {
 	all := tenures{{}}
 	for _, e := range in.Events() {
 		if e.Kind == history.Leads {
@@ -34,7 +34,7 @@ func tenuresOf(in Recording) tenures {
 	}
 	all[len(all)-1].to = time.Duration(afterAll)
 	for _, o := range in.Ops() {
-		if !hasCurrentRevision(o) {
+		if !isWitness(o) {
 			continue
 		}
 		i, found := slices.BinarySearchFunc(all, o.Call, func(t tenure, at time.Duration) int {
@@ -53,6 +53,12 @@ func tenuresOf(in Recording) tenures {
 // hasCurrentRevision reports whether the operation's answer has a revision that was current after its call.
 func hasCurrentRevision(o *history.Op) bool {
 	return o.Outcome == history.OK && o.Store != 0 && !answeredLocally(o)
+}
+
+// wentThroughLog reports whether the operation has a current revision, and was an entry in the store's log. etcd
+// answers a transaction that changed nothing like a read, if neither of its branches writes.
+func wentThroughLog(o *history.Op) bool {
+	return hasCurrentRevision(o) && (o.Wrote() || o.Verb == history.Grant || o.Verb == history.Revoke)
 }
 
 // addOp adds o as a witness, unless a witness with the same or a lower store revision was called at the same time or
