@@ -60,3 +60,27 @@ func TestForwardedKeepAliveIsNotRedirected(t *testing.T) {
 		t.Error("no keep-alive was sent before the election")
 	}
 }
+
+// A forwarded keep-alive is sent once. Copies that a lossy link delivered late would renew a lease that must end.
+func TestForwardedKeepAliveRenewsOnce(t *testing.T) {
+	for _, run := range []struct {
+		arguments string
+		flags     plan.Flags
+	}{
+		{"etcd simple uniform,lease intermittent-partial", plan.Flags{
+			"link-loss": {"5"}, "leases": {"100"}, "duration": {"45s"}, "seed": {"236"},
+		}},
+		{"etcd simple watch,lease flaky-link", plan.Flags{
+			"block": {"1.1"}, "duration": {"45s"}, "fault-at": {"5s"}, "fault-for": {"15s"}, "number-clients": {"2"},
+			"prefer-leader": {"n1"}, "rate": {"20"}, "seed": {"2987646652"},
+		}},
+	} {
+		s, err := carry(t, planOf(t, run.arguments, run.flags))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if r := check.Lease(&s.History, time.Second); r.Verdict != check.Valid {
+			t.Errorf("%s: got %v, want a valid run", run.arguments, r)
+		}
+	}
+}

@@ -39,8 +39,9 @@ type Conditions struct {
 	// Asked has what the user's flags say about a condition. Runs that differ in it differ on purpose.
 	Asked struct{ CongestionControl, Fabric, Disk, Leader, Target string }
 
-	fault string // the argument
-	hit   hit
+	fault           string // the argument
+	sendsKeepAlives bool   // in the simulator
+	hit             hit
 	// cannotFixTarget means that a node as --fault-target would be refused, or would change what a fault tests.
 	cannotFixTarget bool
 }
@@ -92,6 +93,9 @@ func OfRecord(f results.PlanFile, setup *results.Setup, strikes []results.Strike
 	switch {
 	case f.Backend == results.Simulated || f.Versions["system"] == results.Simulated:
 		c.Simulator = simversion.Recorded(f.Versions)
+		c.sendsKeepAlives = slices.ContainsFunc(strings.Split(f.Words.Workload, ","), func(workload string) bool {
+			return workload == "lease" || workload == "lock"
+		})
 		c.CongestionControl = congestion.Default
 		if c.Simulator == simversion.WithoutCUBIC {
 			c.CongestionControl = NoCongestionControl

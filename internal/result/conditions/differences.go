@@ -42,7 +42,12 @@ func inAny(has func(Conditions) bool) func([]Conditions) bool {
 
 var all = []condition{
 	{
-		name: "the simulator's version", restarts: always,
+		name: "the simulator's version",
+		restarts: func(then, now Conditions) bool {
+			// If the first runs have one version, a resumed matrix may still have another.
+			return then.Simulator == now.Simulator ||
+				!simversion.SameResults(then.Simulator, now.Simulator, now.sendsKeepAlives)
+		},
 		value:   func(c Conditions) string { return strings.TrimPrefix(strconv.Itoa(c.Simulator), "0") },
 		asked:   func(Conditions) string { return "" },
 		matters: inAny(func(c Conditions) bool { return c.Simulator > 0 }),

@@ -4,10 +4,16 @@ package simversion
 import "strconv"
 
 // Current rises with each release in which a seed gives other results. TestFingerprint in reckon/sim enforces that.
-const Current = 6
+const Current = 7
 
 // WithoutCUBIC is the version that has no congestion control.
 const WithoutCUBIC = 1
+
+// SameResults reports whether two versions give a run the same results. Version 7 differs from 6 only in how a node
+// forwards keep-alives.
+func SameResults(a, b int, sendsKeepAlives bool) bool {
+	return a == b || (min(a, b) == 6 && max(a, b) == 7 && !sendsKeepAlives)
+}
 
 // Key is the name under which plan.json has the version, among its versions.
 const Key = "simulator"
