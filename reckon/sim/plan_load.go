@@ -104,20 +104,27 @@ func (s *Simulation) collect() error {
 	return nil
 }
 
-// recordAccount records the first serving member's account of its past, and those members' hashes at one
-// revision, if they reach one: of a system whose revisions are the cluster's.
+// recordAccount records the changes of the first serving member that is not behind, and all those members' hashes at
+// one revision, if they reach one. It does nothing unless the system's revisions are the cluster's.
 func (s *Simulation) recordAccount() {
 	if s.plan.Setting.Revisions == reckon.LocalRevisions {
 		return
 	}
 	s.Until(s.Loop.Now()+s.plan.Bounds.Settle, func() bool { return world.Agreed(s.checked) })
+	// On slow links, a member may still lack changes that the final reads through others returned.
+	furthest, newest := 0, int64(0)
+	for i, n := range s.checked {
+		if m := world.Member(n); m != nil && m.Status().Revision > newest {
+			furthest, newest = i, m.Status().Revision
+		}
+	}
 	for i, n := range s.checked {
 		m := world.Member(n)
 		if m == nil {
 			continue
 		}
 		st := m.Status()
-		if i == 0 && s.plan.Setting.Historian {
+		if i == furthest && s.plan.Setting.Historian {
 			changes := 0
 			for c := range m.Changes() {
 				c.Value, c.Member = history.Abridge(c.Value), n.Name
