@@ -69,19 +69,6 @@ func (p *Plan) OptionalChecks() []reckon.Check {
 // program reports its own times.
 func (p *Plan) OneClock() bool { return p.Options.ClientCmd == "" }
 
-// checkRecovers runs check.Recovers. For an observed cluster a failure is Unknown, because the user's fault may still
-// be in effect.
-func (p *Plan) checkRecovers(_ context.Context, h *reckon.History) check.Result {
-	r := check.Recovers(h)
-	if p.Observed && r.Verdict == check.Invalid {
-		_, missing, _ := strings.Cut(r.Detail, ": ")
-		r.Verdict = check.Unknown
-		r.Detail = "the cluster did not recover after the load; reckon cannot tell whether your fault has ended: " +
-			missing
-	}
-	return r
-}
-
 // comparesHashes reports whether the members' final state hashes must be equal, whatever the workloads are. In a shared
 // store they need not be, because others may write or compact meanwhile.
 func (p *Plan) comparesHashes() bool {

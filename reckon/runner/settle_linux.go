@@ -9,10 +9,9 @@ import (
 
 // awaitSettled waits until the cluster has settled.
 func (r *run) awaitSettled(ctx context.Context) (history.Event, error) {
+	stopSampling := r.bed.SampleWait() // it shows whether a node waits for its links
 	since, leader, err := r.cluster.Settle(ctx)
-	if err != nil {
-		r.bed.RecordBacklog() // it shows whether a node waits for its links
-	}
+	stopSampling()
 	if !errors.Is(err, context.Canceled) { // an interrupt does not wait for the last heals to be observed
 		r.cluster.Verified()
 		r.verifier.Wait()

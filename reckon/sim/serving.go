@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"github.com/reckon-bench/reckon/internal/run/rejoin"
-	"github.com/reckon-bench/reckon/internal/run/traffic"
 	"github.com/reckon-bench/reckon/internal/run/waits"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/history"
@@ -126,6 +125,7 @@ func (s *Simulation) noteOutcome(op history.Op) {
 func (s *Simulation) settle() error {
 	begun, timeout, serving := s.Loop.Now(), s.plan.SettleTimeout(), reckon.ServingOf(s.plan.System)
 	s.service.settling = true
+	s.sampleWait(timeout)
 	for _, n := range s.Nodes {
 		s.startProbes(n)
 	}
@@ -140,7 +140,6 @@ func (s *Simulation) settle() error {
 		if len(missing) > 0 {
 			why = clusterstate.NotReady{Node: missing[0], Missing: "a read through it alone is not answered"}.Error()
 		}
-		s.Event(traffic.NewBacklog(s.Loop.Now(), s.socketsSince(s.Network.Sockets(), nil)))
 		unsettled := history.NewUnsettled(timeout, why).Without(missing...)
 		s.checked = slices.DeleteFunc(slices.Clone(s.Nodes), func(n *node.Node) bool {
 			return slices.Contains(missing, n.Name)

@@ -1,6 +1,8 @@
 package sim
 
 import (
+	"time"
+
 	"github.com/reckon-bench/reckon/internal/run/traffic"
 	"github.com/reckon-bench/reckon/reckon/link"
 	"github.com/reckon-bench/reckon/reckon/sim/internal/loop"
@@ -22,6 +24,21 @@ func (s *Simulation) sampleTraffic() {
 			last, sockets = now, s.Network.Sockets()
 			s.Event(traffic.NewBacklog(now.At, s.socketsSince(sockets, earlier)))
 		}
+	})
+}
+
+// sampleWait records the paths' TCP backlog until the wait for the cluster to settle is over.
+func (s *Simulation) sampleWait(timeout time.Duration) {
+	interval, sockets := traffic.WaitInterval(timeout), s.Network.Sockets()
+	due := s.Loop.Now() + interval
+	s.Loop.AfterEach(func(loop.Event) {
+		if s.service.Over() || s.Loop.Now() < due {
+			return
+		}
+		earlier := sockets
+		sockets = s.Network.Sockets()
+		due += interval
+		s.Event(traffic.NewBacklog(s.Loop.Now(), s.socketsSince(sockets, earlier)))
 	})
 }
 

@@ -71,9 +71,9 @@ test-sweep: build ## run etcd with thirty combinations of common features (20 mi
 	$(GO) test ./scripts/ci/sweep -count 1 -v -run '^TestReal$$' -timeout 90m -reckon "$(CURDIR)/bin/reckon"
 
 .PHONY: test-healthy
-test-healthy: build ## expect a healthy etcd to pass on any links; SEEDS=40 runs are drawn (25 min)
+test-healthy: build ## expect a healthy etcd to pass on any links; SEEDS=40 real and 2,000 new simulated runs are drawn (30 min)
 	$(GO) test ./scripts/ci/sweep -count 1 -v -run '^TestHealthy' -timeout 180m -reckon "$(CURDIR)/bin/reckon" \
-		-seeds $(or $(SEEDS),40)
+		-seeds $(or $(SEEDS),40) -cells 2000 -first-seed $(SEED)
 
 .PHONY: test-grid
 test-grid: build ## expect thresholds, the gate and compare to stop simulated broken systems

@@ -11,7 +11,7 @@ import (
 )
 
 // BacklogKind is the event of one sample of TCP's state. It has the same At as a sample of the traffic, or is from
-// when a cluster failed to settle. For each path with unsent bytes,
+// the wait for the cluster to settle. For each path with unsent bytes,
 // Data has the fields of Sockets, under keys such as "n1>n2 unsent".
 const BacklogKind history.EventKind = "backlog"
 

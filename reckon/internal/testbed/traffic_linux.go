@@ -2,6 +2,7 @@ package testbed
 
 import (
 	"context"
+	"sync"
 	"time"
 
 	"github.com/reckon-bench/reckon/internal/run/traffic"
@@ -49,14 +50,28 @@ func (t *Testbed) SampleTraffic(start, end time.Duration) {
 	})
 }
 
-// RecordBacklog records what waits in the paths' TCP sockets now, if the kernel tells.
-func (t *Testbed) RecordBacklog() {
-	sockets, err := t.newSocketSampler()
-	if err != nil {
-		return
-	}
-	defer sockets.close()
-	if paths, err := sockets.sample(); err == nil {
-		t.Event(traffic.NewBacklog(t.Clock.Now(), paths))
+// SampleWait records in the background what waits in the paths' TCP sockets, if the kernel tells. It is for the wait
+// until the cluster settles. stop ends it, and returns after the last sample.
+func (t *Testbed) SampleWait() (stop func()) {
+	ctx, cancel := context.WithCancel(t.life)
+	var sampling sync.WaitGroup
+	sampling.Go(func() {
+		sockets, err := t.newSocketSampler()
+		if err != nil {
+			return
+		}
+		defer sockets.close()
+		start, interval := t.Clock.Now(), traffic.WaitInterval(t.Plan.SettleTimeout())
+		for due := start; clock.Rest(ctx, due-t.Clock.Now()) == nil; {
+			// The first sample only reads the counters.
+			if paths, err := sockets.sample(); err == nil && due > start {
+				t.Event(traffic.NewBacklog(t.Clock.Now(), paths))
+			}
+			due = start + (t.Clock.Now() - start).Round(interval) + interval
+		}
+	})
+	return func() {
+		cancel()
+		sampling.Wait()
 	}
 }

@@ -89,8 +89,8 @@ func (r row) command() (plan.Words, []string) {
 // or a rate limit, the leader's path to each missing node is backlogged, and the other nodes' data is valid.
 func expectFlood(t *testing.T, p *plan.Plan, h *history.History, s results.Summary) {
 	t.Helper()
-	if s.Unsettled == nil || len(s.Unsettled.NotServing) == 0 || s.Verdict != results.StatusInvalid {
-		t.Fatalf("got %s, want a node that does not return", s.Answer)
+	if s.Unsettled == nil || len(s.Unsettled.NotServing) == 0 || s.Verdict != results.StatusUnknown {
+		t.Fatalf("got %s, want an undecided run with a node that does not return", s.Answer)
 	}
 	// The last two samples are from the end of the load and of the wait. etcd drops its backlog now and then.
 	samples := slices.DeleteFunc(slices.Clone(h.Events), func(e history.Event) bool {

@@ -1,0 +1,67 @@
+package plan
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/reckon-bench/reckon/internal/run/traffic"
+	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/check"
+	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/reckon/link"
+)
+
+func TestAnObservedClusterThatDoesNotRecoverIsUnknown(t *testing.T) {
+	h := &reckon.History{Events: []history.Event{history.NewEnded("n1", "exit status 2")}}
+	for observed, want := range map[bool]check.Verdict{false: check.Invalid, true: check.Unknown} {
+		p := &Plan{Parts: Parts{Observed: observed}}
+		if got := p.checkRecovers(t.Context(), h); got.Verdict != want {
+			t.Errorf("observed %v: got %+v, want %v", observed, got, want)
+		}
+	}
+}
+
+func TestOnlyABacklogOfItsOwnExcusesANode(t *testing.T) {
+	const wait = 20 * time.Second
+	toN3, lossy := link.Path{From: "n1", To: "n3"}, link.Shape{Loss: 0.02}
+	for _, tc := range []struct {
+		name       string
+		backlogged link.Path
+		shape      link.Shape
+		hostRate   uint64
+		notServing string
+		crashed    bool
+		want       check.Verdict
+	}{
+		{name: "loss", backlogged: toN3, shape: lossy, notServing: "n3"},
+		{name: "from the node", backlogged: toN3.Back(), shape: lossy, notServing: "n3"},
+		{name: "a rate", backlogged: toN3, shape: link.Shape{Rate: 1e6}, notServing: "n3"},
+		{name: "bursts", backlogged: toN3, shape: link.Shape{Burst: link.Burst{P: 0.1, R: 0.5}}, notServing: "n3"},
+		{name: "corruption", backlogged: toN3, shape: link.Shape{Corrupt: 0.02}, notServing: "n3"},
+		{name: "the host's rate", backlogged: toN3, hostRate: 1e6, notServing: "n3"},
+		{name: "no node serves", backlogged: toN3, shape: lossy, notServing: "n1 n2 n3"},
+		{name: "no leader stays", backlogged: toN3, shape: lossy},
+		{name: "only delay", backlogged: toN3, shape: link.Shape{Delay: time.Second}, notServing: "n3", want: check.Invalid},
+		{name: "another node", backlogged: toN3, shape: lossy, notServing: "n2", want: check.Invalid},
+		{name: "one of two nodes", backlogged: toN3, shape: lossy, notServing: "n2 n3"},
+		{name: "a crash", backlogged: toN3, shape: lossy, notServing: "n3", crashed: true, want: check.Invalid},
+	} {
+		p := &Plan{Links: link.Matrix{tc.backlogged: tc.shape}}
+		p.Options.HostRate = tc.hostRate
+		h := &reckon.History{Events: []history.Event{history.NewPhase("settle")}}
+		for at := time.Duration(0); at < wait; at += traffic.WaitInterval(wait) {
+			sockets := map[link.Path]traffic.Sockets{tc.backlogged: {Unsent: 1e6, Segments: 50, Retransmitted: 1}}
+			h.Events = append(h.Events, traffic.NewBacklog(at, sockets))
+		}
+		if tc.crashed {
+			h.Events = append(h.Events, history.NewEnded("n3", "exit status 2").When(wait))
+		}
+		h.Events = append(h.Events, history.NewUnsettled(wait, "").Without(strings.Fields(tc.notServing)...).When(wait))
+		got := p.checkRecovers(t.Context(), h)
+		advises := strings.Contains(got.Detail, tc.backlogged.String()) && strings.Contains(got.Detail, "--settle-timeout")
+		if got.Verdict != tc.want || advises != (tc.want == check.Unknown) {
+			t.Errorf("%s: got %v, want %v", tc.name, got, tc.want)
+		}
+	}
+}
