@@ -22,6 +22,10 @@ func TestSimulatedSidesMustDifferInWhatIsSimulated(t *testing.T) {
 		{"", tls + "pre-vote: false\n", false},
 		{quota + "election-timeout: 3000\n", quota + "election-timeout: 2000\n", false},
 		{"", "election-timeout: 1000\n", false}, // nothing is left out, so it is a control
+		{quota, quota, false},
+		{tls, tls, false},
+		{quota + "max-txn-ops: 200\n", "# reordered\nmax-txn-ops: 200\n" + quota, false},
+		{quota, "quota-backend-bytes: 1073741824\n", true},
 		{"", quota, true},
 		{quota, "", true},
 		{"", tls, true},
