@@ -60,6 +60,8 @@ type Summary struct {
 	Harness     []string         `json:"harness"`
 	Findings    results.Findings `json:"findings"`
 	Thresholds  []check.Result   `json:"thresholds"`
+	// Disturbances are as in results.Summary.
+	Disturbances []results.Disturbance `json:"disturbances,omitempty"`
 	measure.Outcome
 	Links struct {
 		Backend string `json:"backend"`
@@ -113,6 +115,7 @@ func Read(dir string) (r Record, err error) {
 	}
 	r.Summary.Outcome = measure.From(s)
 	r.Summary.Findings = s.Findings
+	r.Summary.Disturbances = s.Disturbances
 	return r, err
 }
 

@@ -54,31 +54,37 @@ func match(a, b Side, force bool) (*Comparison, error) {
 	if err := checkDisjoint(a, b); err != nil {
 		return nil, err
 	}
-	for name, s := range map[string]Side{"A": a, "B": b} {
-		if len(s.Runs) == 0 {
-			lost := name == "B" && len(a.Runs) > 0 && account(a).noneInvalid() && account(b).excludedInvalid() > 0
-			return nil, ErrNoResult{name, s.Left, lost}
-		}
+	if len(a.Runs) == 0 {
+		return nil, ErrNoResult{Side: "A", Left: a.Left}
 	}
-	named := nameFiles(slices.Concat(a.Runs, b.Runs), false) // pair folds what configuration files set
-	named = alignCongestionControls(named)
+	if len(b.Runs) == 0 {
+		return nil, noResultOfB(a, b)
+	}
+	a.excluded, b.excluded = nameExcluded(a, b)
+	named := nameAxes(slices.Concat(a.Runs, b.Runs))
 	a.Runs, b.Runs = named[:len(a.Runs)], named[len(a.Runs):]
 	p := pair(a.Runs, b.Runs)
+	if whole := pair(a.allRuns(), b.allRuns()); whole.checkComparable() == nil && len(whole.cells) >= len(p.cells) {
+		p = whole // it knows the cells that have lost all their runs
+	}
 	if err := p.checkComparable(); err != nil && !force {
 		return nil, err
 	}
 	c := &Comparison{A: account(a), B: account(b), Differ: slices.Concat(p.compared, p.mixed), Level: stats.Level}
 	c.labelSides()
-	var lone []string
-	c.Cells, lone = p.cellsOf(a.Runs, b.Runs)
+	var lone []*Cell
+	c.Cells, lone = p.cellsOf(a, b)
 	c.Axes = p.cells
 	if len(c.Cells) == 0 {
 		return nil, errors.New("compare: A and B have no cell in common")
 	}
-	for _, name := range lone {
-		c.Notes = append(c.Notes, fmt.Sprintf("only one side has runs of %s: left out", name))
+	for _, cell := range lone {
+		if len(cell.Runs[0])+len(cell.Runs[1]) > 0 {
+			c.Notes = append(c.Notes, fmt.Sprintf("only one side has runs of %s: left out", cell.Name))
+		}
 	}
-	c.Violations = c.violations()
+	c.Violations = c.violations(lone)
+	c.Undecided = c.undecided(lone, force)
 	c.noteSimulated(a.Runs, b.Runs)
 	if slices.ContainsFunc(named, func(r Run) bool { return r.Conditions().ClosedLoop }) {
 		c.Notes = append(c.Notes, "a closed loop hides latency: it sends next to nothing while the store is stalled")
@@ -96,12 +102,36 @@ func match(a, b Side, force bool) (*Comparison, error) {
 	return c, nil
 }
 
+// nameAxes returns the runs with the axes on which they are paired. pair folds what configuration files set.
+func nameAxes(runs []Run) []Run { return alignCongestionControls(nameFiles(runs, false)) }
+
+// nameExcluded returns the excluded runs of both sides, with axes like those of the others.
+func nameExcluded(a, b Side) (ofA, ofB []Run) {
+	named := nameAxes(slices.Concat(a.Runs, b.Runs, a.excluded, b.excluded))[len(a.Runs)+len(b.Runs):]
+	return named[:len(a.excluded)], named[len(a.excluded):]
+}
+
+func (s Side) allRuns() []Run { return slices.Concat(s.Runs, s.excluded) }
+
+// noResultOfB returns the error for a side B without a conclusive run, with what its runs show all the same.
+func noResultOfB(a, b Side) ErrNoResult {
+	runs := (&Cell{Runs: [2][]Run{a.Runs}, excluded: [2][]Run{a.excluded, b.excluded}}).judgedRuns()
+	isOnlyBInvalid := account(a).noneInvalid() && account(b).excludedInvalid() > 0
+	return ErrNoResult{
+		Side: "B", Left: b.Left,
+		Violates:  isOnlyBInvalid || len(worseChecks(runs, 1)) > 0,
+		Undecided: tallyOf(runs, isUndecided).isWorse(1),
+	}
+}
+
 // ErrNoResult reports that none of a side's runs is conclusive.
 type ErrNoResult struct {
 	Side string
 	Left []Left
-	// Violates: the side is B, and some of its runs are invalid, which no run of A is.
+	// Violates: the side is B, and it violates guarantees that A keeps.
 	Violates bool
+	// Undecided: the side is B, and its runs are undecided more often than those of A.
+	Undecided bool
 }
 
 func (e ErrNoResult) Error() string {
@@ -258,6 +288,9 @@ func forEachParallel(all []*Result, do func(*Result)) {
 // collectValues takes the values of the measure from the cell's runs.
 func (r *Result) collectValues(c *Cell, blocks design) {
 	sameLoad := r.of.IsThroughput() && !c.comparesLoads()
+	isMeasured := func(run Run) bool { _, ok := run.Values[r.Measure]; return ok }
+	// A test of nothing but zeros would only take power from the others.
+	isWanted := r.named || slices.ContainsFunc(c.Runs[0], isMeasured) || slices.ContainsFunc(c.Runs[1], isMeasured)
 	for side, s := range []*Sample{&r.A, &r.B} {
 		for i, run := range c.Runs[side] {
 			hidesEnd := 0.0
@@ -265,9 +298,9 @@ func (r *Result) collectValues(c *Cell, blocks design) {
 				hidesEnd = 1
 			}
 			r.hidesEnd[side] = append(r.hidesEnd[side], hidesEnd)
-			v, ok := run.Values[r.Measure]
+			v, ok := run.Value(r.Measure)
 			switch {
-			case !ok:
+			case !ok || !isWanted:
 				s.Missing++
 				if few := run.Few[r.Measure]; few > 0 {
 					s.Few++
@@ -276,6 +309,9 @@ func (r *Result) collectValues(c *Cell, blocks design) {
 				continue
 			case math.IsInf(v, 1):
 				s.Never++
+			}
+			if side == 1 && run.isDisturbed(r.of) {
+				r.disturbedRuns = append(r.disturbedRuns, s.N)
 			}
 			s.N++
 			if v == 0 && slices.Contains(run.Uncertain, r.Measure) {

@@ -31,6 +31,8 @@ type Comparison struct {
 	Regression bool `json:"regression"`
 	// Violations has a sentence for each cell in which B violates guarantees that A keeps, or more often than A.
 	Violations []string `json:"violations,omitempty"`
+	// Undecided has a sentence for each cell in which B is undecided more often than A, or a side has no conclusive run.
+	Undecided []string `json:"undecided,omitempty"`
 	// Doubts are those of any run, and whether the repeats are too few to show any difference.
 	Doubts  []results.Doubt `json:"doubts,omitempty"`
 	Notes   []string        `json:"notes"`
@@ -58,6 +60,8 @@ type Cell struct {
 	Only []measure.Measure `json:"-"`
 	// Gate is nil unless A is the history of B.
 	Gate *Gate `json:"-"`
+
+	excluded [2][]Run // the runs whose measurements do not count
 }
 
 // A Family is a set of measures whose P values are corrected together.
@@ -105,6 +109,8 @@ type Result struct {
 	Unknown bool `json:"unknown,omitempty"`
 	// Suspect is set if the result would be Unknown in a comparison of one cell.
 	Suspect bool `json:"-"`
+	// Disturbed is set if the result is Unknown only through runs whose values other work may have caused.
+	Disturbed bool `json:"-"`
 	// BySeed is absent unless both sides have one run of each seed: of the same seeds, or in the lab.
 	BySeed *BySeed `json:"by_seed,omitempty"`
 
@@ -122,6 +128,7 @@ type Result struct {
 	unanswered     [2][]float64 // Run.Unanswered for each of Values
 	uncertainZeros [2]int       // how many of Values are 0 only if unclear gaps were no outages
 	hidesEnd       [2][]float64 // for each run, 1 if it leaves out that service was down at the end, else 0
+	disturbedRuns  []int        // the indexes of the values of B that other work may have caused
 	slo            float64      // the common limit of the cell's runs, in milliseconds
 	servedAll      [2][]bool    // for each of Values, whether it is a throughput that kept up with the load
 

@@ -61,6 +61,10 @@ type Run struct {
 	offered offeredLoad
 	// Findings are what it showed.
 	Findings results.Findings
+	// disturbances are those of its load.
+	disturbances []results.Disturbance
+	// unfinished is set if it was interrupted, or has no readable summary.
+	unfinished bool
 	// Kibishii has its verification passes; nil without such a workload.
 	Kibishii *results.Kibishii
 	// began is when the run began, by which copies of it are found.
@@ -75,6 +79,8 @@ type Side struct {
 	Runs []Run
 	// Left are the inconclusive runs, each with the reason.
 	Left []Left
+
+	excluded []Run // those of Left whose plan is known; they have no measures
 }
 
 // Left is a directory that was left out.
@@ -113,11 +119,18 @@ func loadAndShrink(paths []string, shrink func(*Run)) (Side, error) {
 		}
 		if why == "" {
 			shrink(&run)
+		} else if r.Plan.Words.System != "" {
+			run = newRun(dir, r)
+			run.Findings.Violated = r.Summary.Findings.Violated
+			run.unfinished = err != nil || r.Summary.Interrupted
 		}
 		return reading{run, why}
 	}) {
 		if r.why != "" {
 			s.Left = append(s.Left, Left{dirs[i], r.why, r.run.Verdict})
+			if r.run.plan != nil {
+				s.excluded = append(s.excluded, r.run)
+			}
 			continue
 		}
 		s.Runs = append(s.Runs, r.run)
@@ -170,6 +183,7 @@ func runOf(dir string, from archive.Record, err error) (r Run, why string) {
 	}
 	r.Recoveries = recoveries(out.Unavailability)
 	r.Findings = out.Findings
+	r.disturbances = out.Disturbances
 	r.outcome, r.definitions = new(out.Outcome), out.Definitions
 	if from.Outdated != nil {
 		r.redefined = map[string]bool{}
@@ -205,6 +219,17 @@ func LoadPasses(dirs []string) []Run {
 		return newRun(dir, from)
 	})
 	return slices.DeleteFunc(runs, func(r Run) bool { return r.Kibishii == nil })
+}
+
+// Value returns the named measure as comparisons and gates rank it, and reports whether the run has a value. A run
+// that recovered before the heal has no recovery after it, which ranks as 0.
+func (r Run) Value(name string) (float64, bool) {
+	if v, ok := r.Values[name]; ok || name != measure.AfterHeal {
+		return v, ok
+	}
+	m, _ := measure.Find(name)
+	ttr, hadFault := r.Values[measure.TimeToRecover]
+	return 0, hadFault && !math.IsInf(ttr, 1) && !r.lacksRedefined(m)
 }
 
 // measures returns all measures that the run may have a value of.

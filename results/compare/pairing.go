@@ -126,27 +126,35 @@ func (p pairing) checkComparable() error {
 		"%s (--force compares them anyway)", strings.Join(parts, "; "))
 }
 
-// cellsOf returns the runs of both sides in their cells, in order, and the names of cells that only
-// one side has.
-func (p *pairing) cellsOf(a, b []Run) (cells []*Cell, lone []string) {
+// cellsOf returns the runs of both sides in their cells, in order. The lone cells lack conclusive runs on a side.
+func (p *pairing) cellsOf(a, b Side) (cells, lone []*Cell) {
 	by := map[string]*Cell{}
-	for side, runs := range [][]Run{a, b} {
-		for _, r := range runs {
-			key := make([]string, len(p.cells))
-			for i, name := range p.cells {
-				key[i] = r.Axes[name]
-			}
-			id := strings.Join(key, "\x00")
-			if by[id] == nil {
-				by[id] = &Cell{Values: key}
-			}
-			by[id].Runs[side] = append(by[id].Runs[side], r)
+	cellOf := func(r Run) *Cell {
+		key := make([]string, len(p.cells))
+		for i, name := range p.cells {
+			key[i] = r.Axes[name]
+		}
+		id := strings.Join(key, "\x00")
+		if by[id] == nil {
+			by[id] = &Cell{Values: key}
+		}
+		return by[id]
+	}
+	for side, s := range []Side{a, b} {
+		for _, r := range s.Runs {
+			c := cellOf(r)
+			c.Runs[side] = append(c.Runs[side], r)
+		}
+		for _, r := range s.excluded {
+			c := cellOf(r)
+			c.excluded[side] = append(c.excluded[side], r)
 		}
 	}
 	all := slices.SortedFunc(maps.Values(by), func(x, y *Cell) int { return slices.CompareFunc(x.Values, y.Values, Natural) })
 	for _, c := range all {
 		if len(c.Runs[0]) == 0 || len(c.Runs[1]) == 0 {
-			lone = append(lone, c.name(p.cells))
+			c.Name = c.name(p.cells)
+			lone = append(lone, c)
 			continue
 		}
 		cells = append(cells, c)
@@ -242,7 +250,7 @@ func (c *Cell) bySeed(measure string) *BySeed {
 			}
 			seen[r.Seed], lab = true, lab && r.lab
 			seeds[side] = append(seeds[side], r.Seed)
-			if v, ok := r.Values[measure]; ok {
+			if v, ok := r.Value(measure); ok {
 				values[side][r.Seed] = v
 			}
 		}

@@ -127,9 +127,12 @@ func canBeSignificant(a, b, tests int) bool {
 }
 
 // Blind explains why finding no regression proves nothing: some cell has too few runs to show any difference, however
-// large, or a result is Unknown. It considers the named primary measures, or all of them if none are named.
-// It returns "" if neither is the case.
+// large, a result is Unknown, or runs are Undecided. It considers the named primary measures, or all of them if none are
+// named. It returns "" if none of that is the case.
 func (c *Comparison) Blind(named ...measure.Measure) string {
+	if len(c.Undecided) > 0 {
+		return strings.Join(c.Undecided, "; ")
+	}
 	tests := c.Families[Primary]
 	for _, cell := range c.Cells {
 		sees, most := false, [2]int{}
@@ -142,6 +145,8 @@ func (c *Comparison) Blind(named ...measure.Measure) string {
 			}
 			if canBeSignificant(r.A.N, r.B.N, tests) {
 				sees = true
+			} else if len(named) > 0 && (r.A.N == 0) != (r.B.N == 0) { // more runs would not help
+				return cell.prefixed(strings.TrimSuffix(r.Sentence, "."))
 			} else if len(named) > 0 {
 				return c.tooFewRunsText(r.Title(), [2]int{r.A.N, r.B.N})
 			}
@@ -257,6 +262,9 @@ func (c *Comparison) printHeader(out io.Writer) {
 	}
 	for _, v := range c.Violations {
 		fmt.Fprintf(out, "worse: %s\n", v)
+	}
+	for _, u := range c.Undecided {
+		fmt.Fprintf(out, "unknown: %s\n", u)
 	}
 	for _, n := range c.Notes {
 		fmt.Fprintf(out, "note: %s\n", n)

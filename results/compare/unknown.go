@@ -11,26 +11,25 @@ import (
 // cells is the number of cells with a test of its family. The measures of one cell show the same events, so the
 // evidence is corrected for cells, not for measures. A gate has a cell for each measure.
 func (r *Result) markUnknown(cells int) {
+	if r.wasWorse() {
+		cells = 1
+	}
+	level := stats.Level / float64(cells)
 	reason, p := r.misleadingValues()
 	switch {
 	case reason == "":
-		reason, p = r.rareLongOutages()
+		r.markWorstRuns(level)
+		return
 	case r.gate == nil && r.named: // the question that was asked has no answer
 		p = 0
 	case r.gate == nil && r.of.OmitsUnanswered: // the unanswered operations are compared too
 		p = 1
 	}
-	if reason == "" {
-		return
-	}
-	if r.wasWorse() {
-		cells = 1
-	}
 	r.Differs = false
 	r.Regression = false
 	r.NotComparable = reason
 	r.Suspect = p <= stats.Level
-	r.Unknown = p <= stats.Level/float64(cells)
+	r.Unknown = p <= level
 }
 
 // misleadingValues says why the values do not show how the store did, or returns "". Equal sides would give that
@@ -71,36 +70,6 @@ func (r *Result) uncertainMedian() (reason string, p float64) {
 		isUncertain[side] = append(make([]float64, len(r.Values[side])-n), slices.Repeat([]float64{1}, n)...)
 	}
 	return reason, stats.MannWhitney(isUncertain[0], isUncertain[1]).P
-}
-
-// minLongOutage is in milliseconds. Shorter gaps often double by chance.
-const minLongOutage = 1000
-
-// rareLongOutages says that several outages of B are far longer than any of A, or returns "". The rank tests miss that
-// while the other runs are as before. p is the probability that the worst runs of equal sides are all of B.
-func (r *Result) rareLongOutages() (reason string, p float64) {
-	if !r.of.IsOutage() || r.Regression {
-		return "", 1
-	}
-	limit := max(2*slices.Max(r.Values[0]), minLongOutage)
-	long := 0
-	p = 1
-	for _, block := range r.tests[0].blocks(r.Values) { // a gate compares hits on the leader only with each other
-		remaining := len(block[1])
-		for _, v := range block[1] {
-			if v > limit {
-				p *= float64(remaining) / float64(len(block[0])+remaining)
-				remaining--
-				long++
-			}
-		}
-	}
-	// If all are long, the rank tests lack only runs.
-	if long < 2 || long == r.B.N || p > stats.Level {
-		return "", 1
-	}
-	return fmt.Sprintf("%d of %s of %s took over twice as long as any of %s",
-		long, runCountText(r.B.N), r.sideName(1), r.sideName(0)), p
 }
 
 // cellsTesting returns the number of cells with a test of the family.

@@ -39,7 +39,8 @@ func TestSeveralFarLongerOutagesPassNoGate(t *testing.T) {
 		"three may be chance":      {1500, 8000, 3, 1, false},
 		"so may four in two cells": {1500, 8000, 4, 2, false},
 		"but not five":             {1500, 8000, 5, 2, true},
-		"less than twice as long":  {1500, 2900, 4, 1, false},
+		"half as long again":       {1500, 2300, 4, 1, true},
+		"less than that":           {1500, 2200, 4, 1, false},
 		"gaps below a second":      {50, 900, 4, 1, false},
 	} {
 		var a []float64

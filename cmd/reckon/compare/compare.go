@@ -65,7 +65,7 @@ func (c *compareOptions) bind(fs *pflag.FlagSet) {
 		"(reckon list measures): its p-value is not corrected for the other measures; repeatable")
 	fs.StringVar(&c.failOn, "fail-on", "", "regression: exit status 1 if a measure is worse in B than in A "+
 		"(with --measure, if a primary one is), or if B violates guarantees that A keeps; "+
-		"4 if there are too few runs, or a measure cannot be compared")
+		"4 if there are too few runs, B has more undecided ones, or a measure cannot be compared")
 	fs.StringVar(&c.detect, "detect", "", "with --fail-on: exit status 4 if a change for the worse by so much, "+
 		"as in 20ms or 5%, might have been missed in a primary measure")
 	fs.BoolVar(&c.force, "force", false, "compare runs of different plans: the cells that both sides have")
@@ -245,9 +245,13 @@ func (c *compareOptions) compare(a, b []string) error {
 	var none compare.ErrNoResult
 	if errors.As(err, &none) {
 		if c.failOn != "" && none.Violates {
-			fmt.Fprintln(os.Stderr, "--fail-on regression: runs of B are invalid, and none of A;",
+			fmt.Fprintln(os.Stderr, "--fail-on regression: runs of B violate guarantees that A keeps;",
 				history.Printable(err.Error()))
 			return exit.Status(1)
+		}
+		if c.failOn != "" && none.Undecided {
+			fmt.Fprintln(os.Stderr, "--fail-on regression: unknown:", history.Printable(err.Error()))
+			return exit.Status(results.StatusUnknown.Exit())
 		}
 		return exit.Harness(err)
 	}

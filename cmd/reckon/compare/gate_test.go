@@ -1,10 +1,13 @@
 package compare
 
 import (
+	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"github.com/reckon-bench/reckon/internal/command/exit"
+	"github.com/reckon-bench/reckon/internal/result/comparepage"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/compare/comparetest"
 )
@@ -27,6 +30,29 @@ func TestGate(t *testing.T) {
 				t.Errorf("%s, --fail-on %q: exit status %d, want %d", filepath.Base(b), gate, got, want)
 			}
 		}
+	}
+}
+
+func TestGateOnUndecidedRuns(t *testing.T) {
+	side := func(undecided int, findings ...string) []string {
+		return []string{comparetest.Side(t, t.TempDir(), "runs", 6, func(i int) comparetest.Run {
+			return comparetest.Run{TTR: []float64{1000 + float64(i)}, Edit: func(s *results.Summary) {
+				if i < undecided {
+					s.Verdict, s.Harness = results.StatusUnknown, findings
+				}
+			}}
+		})}
+	}
+	out := filepath.Join(t.TempDir(), "out")
+	for name, b := range map[string][]string{"one is undecided": side(1), "none counts": side(6, "two leaders")} {
+		c := compareOptions{failOn: "regression", out: out, measures: []string{"ttr"}}
+		if got, _ := exit.Code(c.compare(side(0), b)); got != 4 {
+			t.Errorf("%s: got the exit status %d, want 4", name, got)
+		}
+	}
+	page, err := os.ReadFile(filepath.Join(out, comparepage.File))
+	if want := "1 of 6 runs of B are undecided"; err != nil || !strings.Contains(string(page), want) {
+		t.Errorf("the page does not say %q: %v", want, err)
 	}
 }
 
