@@ -68,6 +68,7 @@ func (c *comparer) compare(cells []*matrix.Cell) error {
 	if anyPooled {
 		comparison = compareSeries(all)
 	}
+	markDrifts(all)
 	markStarved(all)
 	c.record(all, comparison)
 	return nil
@@ -110,7 +111,7 @@ func markStarved(all []*series) {
 	compare.CompareCells(cells)
 	for i, s := range all {
 		r := cells[i].Result(s.measure.Name)
-		isConfirmed := r != nil && (r.Regression || (r.Unknown && s.cell.Result(s.measure.Name).Unknown))
+		isConfirmed := r != nil && (r.Regression || (r.Unknown && !r.Disturbed && s.cell.Result(s.measure.Name).Unknown))
 		s.starved = mayBeStarved(s) && (!s.hasUnstarvedRuns() || !isConfirmed)
 	}
 }

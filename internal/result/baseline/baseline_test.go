@@ -118,11 +118,11 @@ var histories = []history{
 	{
 		"one lucky run does not end a regression",
 		[]adjustment{{11, 60, tripleTimeout}, {14, 14, luckyFirstRun}}, [][2]int{{11, 13}, {15, 60}},
-		map[int][]string{14: {"Cannot compare", "2 of 3 runs of this matrix took over twice"}, 15: {outageRuns(10)}},
+		map[int][]string{14: {"Cannot compare", "2 of 3 runs of this matrix were far worse"}, 15: {outageRuns(10)}},
 	},
 	{
 		"nor does it end a smaller one",
-		[]adjustment{{11, 20, func(s *settings) { s.timeout = 2 }}, {14, 14, luckyFirstRun}},
+		[]adjustment{{11, 20, func(s *settings) { s.timeout, s.noise = 1.45, 0.01 }}, {14, 14, luckyFirstRun}},
 		[][2]int{{11, 13}, {15, 20}},
 		map[int][]string{14: {"cannot tell in 1 of 36", "still looks worse since c11"}, 15: {outageRuns(10)}},
 	},

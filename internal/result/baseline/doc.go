@@ -15,8 +15,13 @@
 // Beyond the minimum change, unanswered and missed SLO must rise by a percentage point, and stall by 2 s. With
 // --measure, only missed SLO keeps this margin. Gaps that are no outage count only under a fault.
 //
-// A series cannot be compared if several outages, but not all, last over a second and twice as long as any earlier one.
-// Neither can one whose new runs mostly have unclear gaps and no downtime, unless most earlier runs have them too.
+// A series cannot be compared if several of its runs, but not all, are far worse than nearly all earlier ones, by
+// Fisher's exact test. Far worse is 1.5 times as bad, plus the margins above. This applies to outages of over a second,
+// unanswered, missed SLO and stall. Nor can a series be compared if its new runs mostly have unclear gaps and no
+// downtime, unless most earlier runs have them too.
+//
+// A gated series also fails if it is worse than its first ten good nights, provided that its latest ten good nights
+// are significantly worse than those too. drift.go has these rules.
 //
 // # States
 //
@@ -29,7 +34,7 @@
 //   - Suspect: it would be failed or unknown without the correction. It passes, and stays out of the baseline.
 //   - Failed: it is significantly worse. The exit status is 1, and it stays out.
 //   - Starved: it would be failed or unknown, but only with runs that other work starved. The status is 3, and it stays
-//     out. The same holds if all runs of all nights were starved.
+//     out. The same holds if all runs of all nights were starved, or if disturbances may explain its far worse runs.
 //   - Unknown: it cannot be compared. The status is 4, and it stays out.
 //   - Accepted: --accept begins a new baseline with this night, and with the similar nights before it.
 //

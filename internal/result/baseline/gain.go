@@ -14,6 +14,7 @@ func (s *series) addGain(r *result, nth int) {
 	}
 	if s.gains = append(s.gains, r); nth >= index.LastingGain {
 		s.good, s.gains = s.gains, nil
+		s.levelSince = s.good[0].night.Started
 	}
 }
 

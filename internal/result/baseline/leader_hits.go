@@ -47,5 +47,6 @@ func (t test) hidesFailover(run compare.Run) bool {
 func inheritedByLeaderHits(ofAllRuns index.Change) index.Change {
 	ofAllRuns.BetterFor = 0
 	ofAllRuns.Waiting = false
+	ofAllRuns.FirstNights = nil
 	return ofAllRuns
 }

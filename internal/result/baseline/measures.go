@@ -132,8 +132,8 @@ func (t test) countsAsZero(run compare.Run) bool {
 	if _, measured := run.Values[t.measure.Name]; measured {
 		return t.ignoresGaps && run.Findings.Away() == nil
 	}
-	ttr, hadFault := run.Values[measure.TimeToRecover]
-	return t.measure.Name == measure.AfterHeal && hadFault && !math.IsInf(ttr, 1)
+	_, ranksAsZero := run.Value(t.measure.Name)
+	return ranksAsZero
 }
 
 // margin returns by how much a value must differ from the usual one to count as a change.

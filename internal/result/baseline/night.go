@@ -35,13 +35,18 @@ func newNight(dir string, x *index.Index) *night {
 	return n
 }
 
+// changes returns what the night's own comparison found.
+func (n *night) changes() []index.Change {
+	if n.Baseline == nil {
+		return nil
+	}
+	return n.Baseline.Changes
+}
+
 // assignChanges gives each result what the night's own comparison found in it.
 func (n *night) assignChanges() {
-	if n.Baseline == nil {
-		return
-	}
 	changes := map[string][]index.Change{}
-	for _, c := range n.Baseline.Changes {
+	for _, c := range n.changes() {
 		changes[c.Configuration] = append(changes[c.Configuration], c)
 	}
 	for _, all := range n.results {

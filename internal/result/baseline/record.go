@@ -30,6 +30,7 @@ func (c *comparer) record(all []*series, comparison *compare.Comparison) {
 	moreErrors := withMoreErrors(all)
 	for _, r := range comparison.Ranked() {
 		s := byCell[r.Cell]
+		r.Result = cmp.Or(s.drift, r.Result)
 		change := c.newChange(s, r, comparison, !moreErrors[s.now.Group] && s.isGain(r.Result))
 		c.Changes = append(c.Changes, change)
 		if change.Regression {
@@ -77,6 +78,7 @@ func (c *comparer) newChange(s *series, r compare.CellResult, comparison *compar
 		Configuration: r.Cell.Name, Measure: s.title(), MeasureName: s.measure.Name, Cell: s.worstCell(),
 		Advisory: s.advisory, Runs: [2]int{r.A.N, r.B.N}, Medians: r.Medians(), Difference: r.ChangeText(),
 		Conclusion: comparison.Conclusion(r.Result), State: index.ChangePassed, LeaderHits: s.leaderHits,
+		FirstNights: s.referenceNights(), Drift: s.drift != nil,
 	}
 	if rest, ok := strings.CutPrefix(change.Measure, measure.Unanswered); ok { // scripts select it as "errors"
 		change.Label, change.Measure = change.Measure, measure.Errors+rest
@@ -94,11 +96,15 @@ func (c *comparer) newChange(s *series, r compare.CellResult, comparison *compar
 	}
 	unresolved := stillWorse || r.NotComparable != ""
 	suspect := r.Suspect || (looksWorse && s.standsOut(r.Result))
+	staysWorse := s.stillDrifted || (unresolved && len(s.pending) > 0)
 	switch {
 	case (r.Regression || r.Unknown) && s.starved:
 		change.State = index.ChangeStarved
 		change.Conclusion += ", but starved"
-	case c.Accept && (r.Differs || suspect || gain || (s.waits && !s.starved) || (unresolved && len(s.pending) > 0)):
+	case r.Disturbed:
+		change.State = index.ChangeStarved
+		change.Conclusion = r.NotComparable + ", but disturbed"
+	case c.Accept && (r.Differs || suspect || gain || (s.waits && !s.starved) || staysWorse):
 		change.State = index.ChangeAccepted
 		change.Conclusion += ", accepted"
 	case r.Regression:
@@ -126,6 +132,9 @@ func (c *comparer) newChange(s *series, r compare.CellResult, comparison *compar
 	case unresolved || !comparison.CanDiffer(r.Result):
 		change.State = index.ChangeUndecided
 		change.Ordinary = !unresolved
+	}
+	if s.drift != nil {
+		change.Conclusion += "; a slow drift from the good nights since " + s.reference[0].night.label()
 	}
 	if len(s.pooled) > 0 {
 		change.Conclusion += "; tested with " + wording.Count(len(s.pooled), "earlier night")
@@ -156,7 +165,7 @@ func (s *series) worstCell() (name string) {
 // none, it uses the latest result of all series.
 func (c *comparer) recordDifferences(worse, all []*series) {
 	for _, s := range worse {
-		c.addDifferences(s.good[len(s.good)-1], s.now)
+		c.addDifferences(latest(s.comparedWith(), 1)[0], s.now)
 	}
 	if len(worse) > 0 {
 		return
@@ -184,12 +193,16 @@ func (c *comparer) addDifferences(before, now *result) {
 
 // recordNights lists the nights that must be kept, and counts those that the headline speaks of.
 func (c *comparer) recordNights(all, regressed []*series) {
-	needed := goodNightsOf(all)
-	c.Matrices, c.Needed = cmp.Or(len(goodNightsOf(regressed)), len(needed)), []string{}
+	c.Matrices, c.Needed = cmp.Or(countComparedNights(regressed), countComparedNights(all)), []string{}
+	needed := map[*night]bool{}
+	for _, n := range c.untestedReferences() {
+		needed[n] = true
+	}
 	for _, s := range all {
 		lastFlagged := latest(s.pendingWith(isFlagged), 1)
 		lastWorse := latest(s.pendingWith(index.Change.IsWorse), 1)
-		for _, r := range slices.Concat(lastFlagged, lastWorse, s.waitingOrWorse(), s.witnesses, s.gains) {
+		kept := slices.Concat(s.good, s.reference, lastFlagged, lastWorse, s.waitingOrWorse(), s.witnesses, s.gains)
+		for _, r := range kept {
 			needed[r.night] = true
 		}
 	}
@@ -200,12 +213,12 @@ func (c *comparer) recordNights(all, regressed []*series) {
 	}
 }
 
-func goodNightsOf(all []*series) map[*night]bool {
-	good := map[*night]bool{}
+func countComparedNights(all []*series) int {
+	nights := map[*night]bool{}
 	for _, s := range all {
-		for _, r := range s.good {
-			good[r.night] = true
+		for _, r := range s.comparedWith() {
+			nights[r.night] = true
 		}
 	}
-	return good
+	return len(nights)
 }

@@ -24,9 +24,10 @@ func outageOfTarget(x *index.Index) (found index.Change) {
 
 func TestAFarWorseNightNeverJoinsAYoungBaseline(t *testing.T) {
 	t.Parallel()
-	// Each list has the outages of a night's runs, in seconds. No test can tell w from g.
+	// Each list has the outages of a night's runs, in seconds. No rank test can tell w or m from g.
 	outages := map[rune][]float64{
 		'g': {1.1, 1.2, 1.3, 1.4, 3}, 'w': {1.25, 2.4, 2.5, 2.6, 2.7}, 'n': {1.15, 1.25, 1.6, 1.7, 2.8},
+		'm': {1.15, 1.25, 2.4, 2.5, 2.6},
 	}
 	for _, tc := range []struct {
 		name, nights string
@@ -39,7 +40,7 @@ func TestAFarWorseNightNeverJoinsAYoungBaseline(t *testing.T) {
 		{"nor after a repair", "gwgg", false, 10},
 		{"nor does a luckier night after it", "gwnw", false, 5},
 		{"nights with one seed count once", "ggggwwgw", true, 5},
-		{"a mature baseline takes in what no test can tell apart", "gggwg", false, 20},
+		{"a mature baseline takes in what no test can tell apart", "gggmg", false, 20},
 	} {
 		w := &nightly{TB: t, seed: 1}
 		var x *index.Index

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/reckon-bench/reckon/internal/syntax/wording"
 	"github.com/reckon-bench/reckon/results"
@@ -25,7 +26,7 @@ type Baseline struct {
 	Changes     []Change `json:"changes"`     // regressions first, then what else is worse, improvements, and the rest
 	Differences []string `json:"differences"` // in the setup; see DifferencesTitle
 	Notes       []string `json:"notes"`
-	// Starved counts the gated measures that were worse, but only with runs that other work starved.
+	// Starved counts the gated measures that were worse, but only with runs that other work starved or disturbed.
 	Starved int `json:"starved,omitempty"`
 	// AlwaysStarved counts the configurations that have no baseline, because all runs of all their nights were starved.
 	AlwaysStarved int `json:"always_starved,omitempty"`
@@ -95,6 +96,10 @@ type Change struct {
 	// WorseFor counts the results in a row that were worse, up to this one or the one before. Since names the first.
 	WorseFor int    `json:"worse_for,omitempty"`
 	Since    string `json:"since,omitempty"`
+	// FirstNights has the starts of the first good matrices, against which a gated measure is tested for a slow drift.
+	FirstNights []time.Time `json:"first_nights,omitempty"`
+	// Drift is set if the measure is worse only than those. Runs and Medians then describe them.
+	Drift bool `json:"drift,omitempty"`
 	// Trend is set if the measure is worse.
 	Trend *Trend `json:"-"`
 }
