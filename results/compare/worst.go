@@ -60,10 +60,13 @@ func (r *Result) testWorstRuns(b []float64) (count int, p float64) {
 			continue
 		}
 		n, chance := r.testLimit(blocks, limit)
-		if n == r.B.N && !slices.ContainsFunc(r.Values[0], func(a float64) bool { return !r.isFarWorse(limit, a) }) {
+		isBeyondA := r.isFarWorse(limit, slices.Max(r.Values[0]))
+		if n == r.B.N && isBeyondA {
 			return 0, 1 // all runs are far worse, so the rank tests lack only runs
 		}
-		if n >= 2 && n < r.B.N && chance < p {
+		// Chance often gives two of three runs a split vote, as it did some of A.
+		isSeveral := n >= 2 && (isBeyondA || r.B.N > 3)
+		if isSeveral && n < r.B.N && chance < p {
 			count, p = n, chance
 		}
 	}

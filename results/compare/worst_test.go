@@ -31,6 +31,16 @@ func TestFisherPCountsTheWaysToDealTheBadRuns(t *testing.T) {
 	}
 }
 
+func TestTwoOfThreeRunsMustBeBeyondAllOfA(t *testing.T) {
+	for worst, want := range map[float64]bool{1500: true, 4000: false} {
+		cell := outageCell(append(slices.Repeat([]float64{1500}, 40), worst), []float64{1000, 4000, 4000})
+		CompareCells([]*Cell{cell})
+		if got := cell.Result(measure.TimeToRecover).Suspect; got != want {
+			t.Errorf("A up to %v: got suspect=%t, want %t", worst, got, want)
+		}
+	}
+}
+
 func TestTheWorstRunsOfEachMeasure(t *testing.T) {
 	const none, suspect, unknown, disturbed = "none", "suspect", "unknown", "disturbed"
 	type span = [2]float64
