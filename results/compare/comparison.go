@@ -109,7 +109,8 @@ type Result struct {
 	Unknown bool `json:"unknown,omitempty"`
 	// Suspect is set if the result would be Unknown in a comparison of one cell.
 	Suspect bool `json:"-"`
-	// Disturbed is set if the result is Unknown only through runs whose values other work may have caused.
+	// Disturbed is set if the result is Unknown, or a gate's Regression, only through runs whose values other work may
+	// have caused.
 	Disturbed bool `json:"-"`
 	// BySeed is absent unless both sides have one run of each seed: of the same seeds, or in the lab.
 	BySeed *BySeed `json:"by_seed,omitempty"`

@@ -25,7 +25,11 @@ const (
 // of significance.
 func (r *Result) markWorstRuns(level float64) {
 	isTested := r.of.IsOutage() || r.of.LeastChange > 0 // a busy machine doubles most other measures
-	if !isTested || r.Regression {
+	if !isTested {
+		return
+	}
+	if r.Regression {
+		r.Disturbed = r.gate != nil && r.areUndisturbedRunsUsual()
 		return
 	}
 	count, p := r.testWorstRuns(r.Values[1])
@@ -48,6 +52,21 @@ func (r *Result) undisturbedValues() []float64 {
 		values[i] = 0
 	}
 	return values
+}
+
+// areUndisturbedRunsUsual reports whether B has disturbed runs and others, and the median of the others is within the
+// gate's minimum change.
+func (r *Result) areUndisturbedRunsUsual() bool {
+	var others []float64
+	for i, v := range r.Values[1] {
+		if !slices.Contains(r.disturbedRuns, i) {
+			others = append(others, v)
+		}
+	}
+	if len(others) == 0 || len(others) == r.B.N {
+		return false
+	}
+	return stats.Median(others) <= float64(r.A.Median)*(1+r.gate.MinChange)+r.gate.MinAmount
 }
 
 // testWorstRuns tries each of b, the values of B, as the limit of a bad run. For the limit with the smallest p, it

@@ -41,6 +41,28 @@ func TestTwoOfThreeRunsMustBeBeyondAllOfA(t *testing.T) {
 	}
 }
 
+func TestARegressionIsDisturbedOnlyIfItsOtherRunsAreUsual(t *testing.T) {
+	m, err := measure.Find(measure.TimeToRecover)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, tc := range []struct {
+		other     float64
+		disturbed int
+		want      bool
+	}{{1600, 5, true}, {1700, 5, false}, {4000, 6, false}, {1600, 0, false}} {
+		cell := outageCell(slices.Repeat([]float64{1500}, 20), append(slices.Repeat([]float64{4000}, 5), tc.other))
+		cell.Only, cell.Gate = []measure.Measure{m}, &Gate{Family: Primary, MinChange: 0.1}
+		for i := range tc.disturbed {
+			cell.Runs[1][i].disturbances = []results.Disturbance{{Excuses: true}}
+		}
+		CompareCells([]*Cell{cell})
+		if r := cell.Results[0]; !r.Regression || r.Disturbed != tc.want {
+			t.Errorf("%+v: got regression=%t and disturbed=%t", tc, r.Regression, r.Disturbed)
+		}
+	}
+}
+
 func TestTheWorstRunsOfEachMeasure(t *testing.T) {
 	const none, suspect, unknown, disturbed = "none", "suspect", "unknown", "disturbed"
 	type span = [2]float64

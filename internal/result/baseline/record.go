@@ -103,7 +103,7 @@ func (c *comparer) newChange(s *series, r compare.CellResult, comparison *compar
 		change.Conclusion += ", but starved"
 	case r.Disturbed:
 		change.State = index.ChangeStarved
-		change.Conclusion = r.NotComparable + ", but disturbed"
+		change.Conclusion = cmp.Or(r.NotComparable, change.Conclusion) + ", but disturbed"
 	case c.Accept && (r.Differs || suspect || gain || (s.waits && !s.starved) || staysWorse):
 		change.State = index.ChangeAccepted
 		change.Conclusion += ", accepted"
