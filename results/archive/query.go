@@ -85,9 +85,10 @@ func day(name, text string) (time.Time, error) {
 	return t, nil
 }
 
-// Select returns the runs that the query wants, in its order. To sort by a slice, they must come from Index.With.
+// Select returns the runs that the query wants, in its order, and without copies. To sort by a slice, they must come
+// from Index.With.
 func (q Query) Select(all []*Run) (some []*Run) {
-	for _, r := range all {
+	for _, r := range withoutCopies(all) {
 		if q.wants(r) {
 			some = append(some, r)
 		}

@@ -34,7 +34,7 @@ func (s *Site) Export(out string, records bool) error {
 	list := newSheet("Runs", "runs", true)
 	list.list(x, archive.Query{}, 0)
 	matrices := newSheet("Matrices", "matrices", true)
-	matrices.Matrices, matrices.Measure = x.Matrices, list.Measure
+	matrices.Matrices, matrices.Measure = wholeMatrices(x), list.Measure
 	all := map[string]*sheet{list.Links.Runs: list, list.Links.Matrices: matrices}
 	h := historiesOf(x)
 	for _, m := range followed(x.Runs) {

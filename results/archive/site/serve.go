@@ -29,7 +29,7 @@ func (s *Site) Handler() http.Handler {
 		return nil
 	}))
 	mux.HandleFunc("GET /matrices", s.shown("Matrices", "matrices", func(p *sheet, x *archive.Index, _ archive.Query) error {
-		p.Matrices, p.Measure = x.Matrices, defaultTrend(x)
+		p.Matrices, p.Measure = wholeMatrices(x), defaultTrend(x)
 		return nil
 	}))
 	mux.HandleFunc("GET /trends", s.shown("Over time", "trends", func(p *sheet, x *archive.Index, q archive.Query) error {

@@ -186,8 +186,8 @@ const perPage = 100
 func (s *sheet) list(x *archive.Index, q archive.Query, part int) {
 	all := q.Select(x.Runs)
 	s.Measures, s.Measure = followed(x.Runs), defaultTrend(x)
-	s.All, s.Found, s.Left = len(x.Runs), len(all), x.Left
-	s.Matrices = latestMatrices(x.Matrices)
+	s.All, s.Found, s.Left = len(archive.Query{}.Select(x.Runs)), len(all), x.Left
+	s.Matrices = latestMatrices(wholeMatrices(x))
 	if !s.Static {
 		parts := (len(all) + perPage - 1) / perPage
 		part = max(1, min(part, parts))
