@@ -34,6 +34,7 @@ func Judge(c *Cell, s results.Summary) *Outcome {
 		election = time.Duration(s.Setup.ElectionTimeout * float64(time.Millisecond))
 	}
 	if held := measure.Hold(c.Limits(), s, election); len(held) > 0 {
+		keepExcuses(held, c.ThresholdArguments(), s)
 		o.hold(thresholdCheck(held))
 		measure.Record(&s, held)
 		o.Findings.Doubts = s.Findings.Doubts
@@ -46,6 +47,22 @@ func Judge(c *Cell, s results.Summary) *Outcome {
 		o.reverse()
 	}
 	return o
+}
+
+// keepExcuses makes each missed threshold unknown that the run excused by its disturbances, which takes its record.
+// arguments has the flag that gave each threshold to the run.
+func keepExcuses(held []check.Result, arguments []string, s results.Summary) {
+	if len(s.Disturbances) == 0 && !s.Findings.Starved() {
+		return
+	}
+	for i := range held {
+		isExcused := func(t check.Result) bool {
+			return "--threshold="+t.Name == arguments[i] && t.Verdict == check.Unknown
+		}
+		if held[i].Verdict == check.Invalid && slices.ContainsFunc(s.Thresholds, isExcused) {
+			held[i].Verdict = check.Unknown
+		}
+	}
 }
 
 // hold takes the result of the thresholds into the outcome. The verdict stays as it is: it is about

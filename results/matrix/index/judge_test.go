@@ -45,3 +45,25 @@ func TestCauseIsNoCheckWithoutAGuarantee(t *testing.T) {
 		}
 	}
 }
+
+func TestACellKeepsTheExcuseOfItsRun(t *testing.T) {
+	s := ran(results.StatusValid, 100, ptr(5000.0))
+	c := planned(t, "[ttr < 1s]", false)
+	starved := []results.Doubt{results.DoubtStarved}
+	for _, tc := range []struct {
+		stored check.Result
+		doubts []results.Doubt
+		want   Thresholds
+	}{
+		{check.Result{Name: "ttr < 1s", Verdict: check.Unknown}, starved, ThresholdsUnknown},
+		{check.Result{Name: "ttr < 1s", Verdict: check.Invalid}, starved, ThresholdMissed},
+		{check.Result{Name: "ttr < 2s", Verdict: check.Unknown}, starved, ThresholdMissed},
+		{check.Result{Name: "ttr < 1s", Verdict: check.Unknown}, nil, ThresholdMissed},
+	} {
+		s.Thresholds = []check.Result{tc.stored}
+		s.Findings.Doubts = tc.doubts
+		if got := Judge(c, s).Thresholds; got != tc.want {
+			t.Errorf("%+v: got %s", tc, got)
+		}
+	}
+}

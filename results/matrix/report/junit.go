@@ -110,7 +110,7 @@ func rerunLines(c *index.Cell) (lines []string) {
 	if c.Simulated {
 		command = append(command, c.Command())
 	}
-	for _, argument := range c.Arguments() {
+	for _, argument := range slices.Concat(c.Arguments(), c.ThresholdArguments()) {
 		command = append(command, results.Quote(argument))
 	}
 	return append(lines, "record: "+index.CellsDir+"/"+c.Name, "rerun: "+strings.Join(command, " "))
