@@ -60,7 +60,8 @@ type Cell struct {
 	onDemand bool
 	defaults plan.Flags // those of its matrix that have changed since that was begun
 
-	computedZeros []string // the flags whose number of nodes came out as 0
+	computedZeros []string   // the flags whose number of nodes came out as 0
+	byRegions     plan.Flags // what its numbers of nodes would be if it took the regions of the file
 }
 
 // ReportOnDemand reports whether the cell's run is drawn only if it does not pass.
@@ -183,27 +184,35 @@ func (f *File) Cells() ([]*Cell, error) {
 		return nil, err
 	}
 	var all []*Cell
-	seen, filter := map[string]bool{}, newFlagFilter()
-	for _, b := range products {
+	productOf := map[string]int{} // by a cell's key
+	filter := newFlagFilter()
+	var left omissions
+	for i, b := range products {
 		if b.size() > maxCells-len(all) {
 			return nil, f.tooMany(b)
 		}
 		for c := range b.cells() {
 			if !b.include && f.excluded(c, used) {
+				left.addExcluded(f, c, filter)
 				continue
 			}
 			stripped := filter.strip(c)
 			k := c.key()
-			if seen[k] && stripped { // it differed only in a flag that it does not take
+			first, seen := productOf[k]
+			if seen && len(stripped) > 0 { // it differed only in a flag that it does not take
+				if b.include && first != i {
+					left.addIncluded(b, c, stripped)
+				}
 				continue
 			}
-			if seen[k] {
+			if seen {
 				return nil, fmt.Errorf("%s:%d: include: the matrix already has the cell %s", f.Name, b.line, k)
 			}
-			seen[k] = true
+			productOf[k] = i
 			all = append(all, c)
 		}
 	}
+	f.notes = append(f.notes, left.notes(f, productOf)...)
 	filter.restoreUntaken()
 	for i, hit := range used {
 		if !hit {
@@ -317,7 +326,7 @@ func (f *File) mark(all []*Cell) {
 
 // number sets the cells' numbers, names, seeds and places in the shuffled order.
 func (f *File) number(all []*Cell) {
-	varied := Dimensions(all)
+	varied := namingDimensions(all)
 	width := len(fmt.Sprint(len(all)))
 	order := seed.Stream(f.Seed, "matrix order").Perm(len(all))
 	for i, c := range all {

@@ -2,10 +2,13 @@ package matrix
 
 import (
 	"fmt"
+	"maps"
+	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/plan"
 )
 
 // Values of a flag that wants a number of nodes, and that depend on how many the cell has.
@@ -28,10 +31,19 @@ func (c *Cell) depend() {
 			continue
 		}
 		text, ok := c.Value(nodesFlag)
-		if list, placed := c.Value(regionsFlag); !ok && placed {
+		list, placed := c.Value(regionsFlag)
+		switch {
+		case ok:
+		case !placed:
+			text = defaultNodes()
+		case declaredFlags(c.Words)[regionsFlag]:
 			text = strconv.Itoa(listed(list))
-		} else if !ok {
-			text = reckon.Topologies.Words()[0].Flags().Lookup(nodesFlag).DefValue
+		default: // the regions are those of the file's other cells
+			text = defaultNodes()
+			if c.byRegions == nil {
+				c.byRegions = plan.Flags{}
+			}
+			c.byRegions[name] = value{strconv.Itoa(number(listed(list)))}
 		}
 		if n, err := strconv.Atoi(text); err == nil { // else the plan refuses it
 			c.Flags[name] = value{strconv.Itoa(number(n))}
@@ -50,6 +62,26 @@ func (c *Cell) checkComputedZeros() error {
 		}
 	}
 	return nil
+}
+
+func defaultNodes() string { return reckon.Topologies.Words()[0].Flags().Lookup(nodesFlag).DefValue }
+
+// namingDimensions returns the dimensions by which the cells' directories are named. A number of nodes that differs
+// only because a cell takes no regions is none, so that names are the same in every release.
+func namingDimensions(all []*Cell) []Dimension {
+	all = slices.Clone(all)
+	for i, c := range all {
+		if c.byRegions == nil {
+			continue
+		}
+		all[i] = &Cell{Words: c.Words, Flags: maps.Clone(c.Flags)}
+		for name, v := range c.byRegions {
+			if c.Flags[name] != nil {
+				all[i].Flags[name] = v
+			}
+		}
+	}
+	return Dimensions(all)
 }
 
 func listed(regions string) int { return strings.Count(regions, ",") + 1 }
@@ -76,7 +108,7 @@ func (f *File) dependentValues(name, v string) []string {
 	for _, list := range f.values(regionsFlag) {
 		all = append(all, strconv.Itoa(number(listed(list))))
 	}
-	for _, text := range f.values(nodesFlag) {
+	for _, text := range append(f.values(nodesFlag), defaultNodes()) {
 		if n, err := strconv.Atoi(text); err == nil {
 			all = append(all, strconv.Itoa(number(n)))
 		}

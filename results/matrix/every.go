@@ -4,10 +4,12 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/spf13/pflag"
 
 	"github.com/reckon-bench/reckon/internal/run/trait"
+	"github.com/reckon-bench/reckon/internal/syntax/wording"
 	"github.com/reckon-bench/reckon/reckon"
 )
 
@@ -45,6 +47,7 @@ func (f *File) namedFaults() map[string]bool {
 // that match a cell of such a word.
 func (f *File) expand(used []bool) (products []product, err error) {
 	f.notes = nil
+	f.setWarnings = nil
 	if f.basis.Faults == nil && f.hasFaultSet() {
 		f.basis.Faults = registeredFaults()
 	}
@@ -62,9 +65,14 @@ func (f *File) expand(used []bool) (products []product, err error) {
 		for _, r := range words.refused {
 			f.notes = append(f.notes, fmt.Sprintf("%s:%d: fault: %s leaves out %s", f.Name, a.line, a.set, r))
 		}
+		if len(words.blocked) > 0 {
+			f.setWarnings = append(f.setWarnings, fmt.Sprintf("%s:%d: fault: %s leaves out %s that cannot take %s; "+
+				"move that under include, with the faults that it is for", f.Name, a.line, a.set,
+				wording.Count(len(words.blocked), "fault"), strings.Join(sortedKeys(words.blockers), " or ")))
+		}
 		values := slices.Concat(a.values, words.fit)
 		if len(values) == 0 && len(words.trials) == 0 {
-			why := append(words.refused, "the file names every fault itself")[0]
+			why := slices.Concat(words.refused, words.blocked, []string{"the file names every fault itself"})[0]
 			return nil, fmt.Errorf("%s:%d: fault: %s: no fault is left: %s", f.Name, a.line, a.set, why)
 		}
 		if len(values) > 0 {
@@ -80,11 +88,15 @@ type brought struct {
 	fit     []value   // those that it suits
 	trials  []product // those that run with their own trial, or in some cells only
 	refused []string  // those that are left out, and why
+	// blocked is like refused, for those that only lack flags that the file sets. blockers are these flags.
+	blocked  []string
+	blockers map[string]bool
 }
 
 // words returns the words that the axis adds to its values.
 func (f *File) words(b product, a axis, exclude func(*Cell) bool) (all brought) {
 	named := f.namedFaults()
+	all.blockers = map[string]bool{}
 	for _, name := range registeredFaults() {
 		v := value{name}
 		if a.set == otherWords && named[name] || slices.ContainsFunc(a.values, func(w value) bool { return w.String() == name }) {
@@ -115,9 +127,36 @@ func (f *File) words(b product, a axis, exclude func(*Cell) bool) (all brought) 
 				continue
 			}
 		}
-		all.refused = append(all.refused, fmt.Sprintf("%s: %v", name, err))
+		why := fmt.Sprintf("%s: %v", name, err)
+		if rest, foreign := one.withoutForeignFlags(); len(foreign) > 0 && rest.refuse(exclude) == nil {
+			all.blocked = append(all.blocked, why)
+			for _, flag := range foreign {
+				all.blockers[flag] = true
+			}
+			continue
+		}
+		all.refused = append(all.refused, why)
 	}
 	return all
+}
+
+// withoutForeignFlags returns the product without the flags that none of its cells takes, and their names.
+func (b product) withoutForeignFlags() (rest product, foreign []string) {
+	b.repeats = 1
+	filter := newFlagFilter()
+	for c := range b.cells() {
+		filter.strip(c)
+	}
+	rest = b
+	rest.axes = nil
+	for _, a := range b.axes {
+		if isWord(a.name) || filter.taken[a.name] {
+			rest.axes = append(rest.axes, a)
+		} else {
+			foreign = append(foreign, a.name)
+		}
+	}
+	return rest, foreign
 }
 
 // plannable returns a product for each combination of values that can be planned, and the first error of the others.

@@ -10,6 +10,7 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"github.com/reckon-bench/reckon/internal/plotspec"
+	"github.com/reckon-bench/reckon/internal/result/limitwarning"
 	"github.com/reckon-bench/reckon/results/measure"
 )
 
@@ -106,22 +107,35 @@ func (f *File) limits(c *Cell) []measure.Threshold {
 	return out
 }
 
-// overriddenThresholds returns a warning for each threshold with a where that later ones replace in all its cells.
+// overriddenThresholds returns a warning for each threshold that later ones replace in all its cells.
 func (f *File) overriddenThresholds(cells []*Cell) (warnings []string) {
-	for i, t := range f.thresholds {
-		if len(t.where.terms) == 0 || !slices.ContainsFunc(cells, t.where.matches) {
+	for _, t := range f.thresholds {
+		if !slices.ContainsFunc(cells, t.where.matches) || slices.ContainsFunc(cells, t.appliesTo) {
 			continue
 		}
-		applies := func(c *Cell) bool {
-			replaces := func(later Threshold) bool { return later.where.matches(c) && later.key() == t.key() }
-			return t.where.matches(c) && !slices.ContainsFunc(f.thresholds[i+1:], replaces)
+		advice := "move it below the others"
+		if len(t.where.terms) == 0 { // it would then replace them
+			advice = "keep only one limit on " + t.Measure.Title()
 		}
-		if !slices.ContainsFunc(cells, applies) {
-			warnings = append(warnings, fmt.Sprintf("threshold %q on line %d applies to no cell, as the last limit "+
-				"on a measure wins; move it below the others", t.Text, t.where.line))
-		}
+		warnings = append(warnings, fmt.Sprintf("threshold %q on line %d applies to no cell, as the last limit "+
+			"on a measure wins; %s", t.Text, t.where.line, advice))
 	}
 	return warnings
+}
+
+// appliesTo reports whether the threshold selects the cell, and no other limit replaces it there.
+func (t Threshold) appliesTo(c *Cell) bool {
+	isSame := func(limit measure.Threshold) bool { return limit.Text == t.Text }
+	return t.where.matches(c) && slices.ContainsFunc(c.limits, isSame)
+}
+
+// thresholdWarnings returns the ways in which the planned cells' thresholds may not mean what they seem to, each once.
+func thresholdWarnings(cells []*Cell) (all []string) {
+	for _, c := range cells {
+		all = append(all, limitwarning.All(c.limits, c.plan)...)
+	}
+	slices.Sort(all)
+	return slices.Compact(all)
 }
 
 // thresholdsWithoutFault returns a warning for each threshold on the effects of a fault that applies only to cells
@@ -132,12 +146,8 @@ func (f *File) thresholdsWithoutFault(cells []*Cell) (warnings []string) {
 		if !isOfPhase && !slices.Contains([]string{"ttr", "after heal", "rejoin"}, t.Measure.Called()) {
 			continue
 		}
-		hasLimit := func(c *Cell) bool {
-			isSame := func(limit measure.Threshold) bool { return limit.Text == t.Text }
-			return t.where.matches(c) && slices.ContainsFunc(c.limits, isSame)
-		}
-		hasLimitAndFault := func(c *Cell) bool { return c.Words.Fault != "none" && hasLimit(c) }
-		if !slices.ContainsFunc(cells, hasLimit) || slices.ContainsFunc(cells, hasLimitAndFault) {
+		hasLimitAndFault := func(c *Cell) bool { return c.Words.Fault != "none" && t.appliesTo(c) }
+		if !slices.ContainsFunc(cells, t.appliesTo) || slices.ContainsFunc(cells, hasLimitAndFault) {
 			continue
 		}
 		text := fmt.Sprintf("threshold %q on line %d limits nothing, as none of its runs has a fault",

@@ -20,9 +20,6 @@ import (
 	"github.com/reckon-bench/reckon/results/measure"
 )
 
-// leftOutNote begins each note on a figure that the file lists, and that was not drawn or not whole.
-const leftOutNote = "Left out: "
-
 // latencyPanel has the latencies of the default figures.
 const latencyPanel = "p50,p99"
 
@@ -41,7 +38,6 @@ func drawFigures(dir *campaign.Dir) []string {
 	x.Undrawn = 0
 	x.Hidden = nil
 	x.Unlinked = nil
-	x.Notes = slices.DeleteFunc(x.Notes, func(note string) bool { return strings.HasPrefix(note, leftOutNote) })
 	listed := dir.File().Figures()
 	isDrill := drilldir.IsDrill(x) // the default figures would show reckon's own light load
 	if isDrill && len(listed) == 0 {
@@ -109,7 +105,7 @@ func (d figureDrawer) drawListed(listed []plotspec.Spec) (names []string) {
 		warnings = append(warnings, drawn.Warnings...)
 	}
 	for _, text := range leftOut {
-		d.dir.Index.Note("%s%s.", leftOutNote, history.Printable(text))
+		d.dir.Index.NoteRuns("Left out: " + history.Printable(text) + ".")
 	}
 	slices.Sort(warnings)
 	plots.Drawn{Warnings: slices.Compact(warnings)}.Report(os.Stderr)

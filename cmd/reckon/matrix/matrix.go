@@ -16,7 +16,6 @@ import (
 
 	"github.com/reckon-bench/reckon/examples"
 	"github.com/reckon-bench/reckon/internal/command/launch"
-	"github.com/reckon-bench/reckon/internal/command/limits"
 	"github.com/reckon-bench/reckon/internal/command/screen"
 	"github.com/reckon-bench/reckon/internal/result/inputs"
 	"github.com/reckon-bench/reckon/reckon/heap"
@@ -189,13 +188,13 @@ func (m *matrixCall) validateFlags() (err error) {
 }
 
 // isResuming reports whether an existing matrix continues. With a file, --resume starts a new matrix if its directory
-// does not exist yet.
+// does not exist yet, or if the matrix was killed before it had an index.
 func (m *matrixCall) isResuming(args []string) bool {
 	if m.resume == "" {
 		return false
 	}
 	_, err := os.Lstat(m.resume)
-	return len(args) != 1 || err == nil
+	return len(args) != 1 || (err == nil && abortedStart(m.resume) == nil)
 }
 
 // run reads the file, plans every cell and runs those of this shard.
@@ -229,10 +228,6 @@ func (m *matrixCall) run(args []string) error {
 		return err
 	}
 	printNotes(f, slices.Concat(f.Notes(), leaderNotes(f, cells)))
-	warnings := thresholdWarnings(cells)
-	for _, w := range warnings {
-		fmt.Fprintln(os.Stderr, "warning:", history.Printable(w))
-	}
 	if w := plannedDifferences(cells); w != "" {
 		fmt.Fprintln(os.Stderr, "warning:", history.Printable(w))
 	}
@@ -260,6 +255,11 @@ func (m *matrixCall) run(args []string) error {
 	if location == "" {
 		location = Location()
 	}
+	for _, path := range abortedStart(m.resume) {
+		if err := os.Remove(path); err != nil {
+			return fmt.Errorf("--resume: %w", err)
+		}
+	}
 	dir, err := campaign.Create(location, f, cells, shard, provenance.Versions()["reckon"])
 	if err != nil {
 		return err
@@ -271,7 +271,6 @@ func (m *matrixCall) run(args []string) error {
 	defer unlock()
 	dir.Index.SafeCells = m.safeCells
 	dir.Index.Tag, dir.Index.Baseline, dir.Index.FailOnWarning = m.tag, m.request, m.earlier.failOn == "warning"
-	dir.Index.Notes = append(dir.Index.Notes, warnings...)
 	return Run(dir, m.Options, m.runner)
 }
 
@@ -286,15 +285,6 @@ func (m *matrixCall) readFile(path string) (*matrix.File, error) {
 		f.Seed = *m.seed
 	}
 	return f, nil
-}
-
-// thresholdWarnings returns the warnings about the thresholds of the planned cells, each once.
-func thresholdWarnings(cells []*matrix.Cell) (all []string) {
-	for _, c := range cells {
-		all = append(all, limits.Warnings(c.Limits(), c.Plan())...)
-	}
-	slices.Sort(all)
-	return slices.Compact(all)
 }
 
 // planCells lists and plans the file's cells. It prints a notice if that is slow.

@@ -49,8 +49,13 @@ func (m *matrixCall) resumeMatrix(args []string) error {
 		}
 	}
 	isEdited := f != nil && (dir.File() == nil || f.Sum() != dir.Index.Sum)
-	if !isEdited {
-		dir, err = reopen(m.resume, m.runner.KeepData || m.dryRun)
+	switch {
+	case isEdited:
+	case m.dryRun:
+		enterDirectory(dir.Index)
+		dir, err = campaign.Preview(dir.Path())
+	default:
+		dir, err = reopen(m.resume, m.runner.KeepData)
 	}
 	if err != nil {
 		return err
@@ -169,11 +174,13 @@ func (m *matrixCall) revise(dir *campaign.Dir, f *matrix.File) error {
 		return r.Kept[c] != "" || hasCrashed
 	})
 	printRevision(len(runnable)-len(added), len(added), r.SetAside)
-	for _, w := range slices.Concat(r.Warnings, thresholdWarnings(cells)) {
+	for _, w := range r.Warnings {
 		fmt.Fprintln(os.Stderr, "warning:", history.Printable(w))
 	}
-	if m.dryRun {
+	if m.dryRun || len(added) == 0 { // else they are printed before the runs
 		printNotes(f, nil)
+	}
+	if m.dryRun {
 		return nil
 	}
 	if !m.runner.KeepData && !dir.Index.KeepData {
@@ -252,11 +259,16 @@ func replaceThresholds(c *matrix.Cell, path string) error {
 		return nil
 	}
 	// The matrix's file defines the thresholds, so a revised run keeps no former ones as replaced.
-	former.Thresholds = nil
-	if err := run.WriteSummary(former); err != nil {
+	bare := former
+	bare.Thresholds = nil
+	if err := run.WriteSummary(bare); err != nil {
 		return err
 	}
-	return judge.Redraw(run, former.Checks, func(s results.Summary) []check.Result {
+	err = judge.Redraw(run, former.Checks, func(s results.Summary) []check.Result {
 		return measure.Hold(limits, s, c.ElectionTimeout())
 	})
+	if err != nil { // the summary must agree with the report that stays
+		return errors.Join(err, run.WriteSummary(former))
+	}
+	return nil
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/reckon-bench/reckon/internal/command/exit"
+	"github.com/reckon-bench/reckon/internal/result/limitwarning"
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/results"
@@ -69,7 +70,7 @@ func (l *Limits) Prepare(out io.Writer, p *plan.Plan) error {
 // Warn prints the warnings about the thresholds. It prints none if one of them cannot be read.
 func (l *Limits) Warn(out io.Writer, p *plan.Plan) {
 	all, _ := l.Parse()
-	for _, w := range Warnings(all, p) {
+	for _, w := range limitwarning.All(all, p) {
 		fmt.Fprintln(out, "warning:", w)
 	}
 }

@@ -14,8 +14,8 @@ import (
 // editAdvice says how to begin a revision.
 const editAdvice = "edit the matrix file (a comment is enough), and name it beside --resume"
 
-// noteConditions adds a warning if the rows of the matrix differ in more than its file varies. It also notes
-// which runs hit the leader by chance.
+// noteConditions begins the notes on the runs again, with a warning if the rows of the matrix differ in more than its
+// file varies. It also notes which runs hit the leader by chance.
 func (d *Dir) noteConditions() {
 	groups := d.Index.Groups()
 	var dirs []string
@@ -55,12 +55,20 @@ func (d *Dir) noteConditions() {
 	case len(leases) > 1:
 		warning += ". To run the older cells again, " + editAdvice
 	}
-	d.Index.Notes = slices.DeleteFunc(d.Index.Notes, func(note string) bool { // that of a part
-		return strings.HasPrefix(note, "Warning: "+conditions.WarningStart)
-	})
+	d.Index.Notes = slices.DeleteFunc(d.Index.Notes, d.isRunNote)
+	d.Index.RunNotes = nil
 	if warning != "" {
-		d.Index.Note("Warning: %s.", warning)
+		d.Index.NoteRuns("Warning: " + warning + ".")
 	}
+}
+
+// isRunNote reports whether the note is derived from the set of runs. The index of an earlier release does not list
+// those, so they are known by their beginning.
+func (d *Dir) isRunNote(note string) bool {
+	if d.Index.RunNotes != nil {
+		return slices.Contains(d.Index.RunNotes, note)
+	}
+	return strings.HasPrefix(note, "Left out: ") || strings.HasPrefix(note, "Warning: "+conditions.WarningStart)
 }
 
 // countInjections counts the injections that took effect, and those of them that continued an intermittent fault.

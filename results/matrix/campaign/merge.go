@@ -158,7 +158,8 @@ type merging struct {
 func (m *merging) index(cells []*matrix.Cell) (*index.Index, error) {
 	first := m.shards[0]
 	x := *first.Index
-	x.Shard, x.Notes, x.Took, x.Interrupted = matrix.Shard{}, notes(first.file), 0, false
+	x.Shard, x.Notes, x.Took, x.Interrupted = matrix.Shard{}, m.commonNotes(), 0, false
+	x.RunNotes = nil
 	x.KeepData, x.OtherCells = false, nil
 	x.Figures, x.Undrawn, x.Baseline = nil, 0, nil // those of a shard have its runs alone, and are not copied
 	for _, s := range m.shards {
@@ -217,17 +218,33 @@ func (m *merging) head(x *index.Index, s *Dir) {
 	if s.Index.Reckon != first.Index.Reckon {
 		x.Note("%s was run by reckon %s, %s by %s", filepath.Base(first.path), first.Index.Reckon, filepath.Base(s.path), s.Index.Reckon)
 	}
-	for _, n := range s.Index.Notes {
-		lacksIt := func(other *Dir) bool { return !slices.Contains(other.Index.Notes, n) }
-		redacted := inputs.RedactNotes([]byte(n), s.Path(index.CellsDir))
-		switch {
-		case slices.Contains(notes(first.file), n): // those of the file are there already
-		case !slices.ContainsFunc(m.shards, lacksIt):
-			x.Note("%s", redacted)
-		default:
-			x.Note("%s: %s", filepath.Base(s.path), redacted)
+	for _, n := range s.lastingNotes() {
+		if !slices.Contains(x.Notes, n) {
+			x.Note("%s: %s", filepath.Base(s.path), n)
 		}
 	}
+}
+
+// commonNotes returns the notes that all shards have, in their order, and those of the file. The cells of a merge have
+// no plans, since their files may be on other machines, so the notes on those come from the shards.
+func (m *merging) commonNotes() []string {
+	common := m.shards[0].lastingNotes()
+	for _, s := range m.shards[1:] {
+		own := s.lastingNotes()
+		common = slices.DeleteFunc(common, func(n string) bool { return !slices.Contains(own, n) })
+	}
+	isCommon := func(n string) bool { return slices.Contains(common, n) }
+	return append(slices.DeleteFunc(notes(m.shards[0].file), isCommon), common...)
+}
+
+// lastingNotes returns the shard's notes that still hold in a merge, without secrets.
+func (d *Dir) lastingNotes() (all []string) {
+	for _, n := range d.Index.Notes {
+		if !d.isRunNote(n) {
+			all = append(all, string(inputs.RedactNotes([]byte(n), d.Path(index.CellsDir))))
+		}
+	}
+	return all
 }
 
 // cell takes in a cell of a shard.

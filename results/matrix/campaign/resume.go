@@ -184,6 +184,26 @@ func (d *Dir) plan() error {
 // adopted, and one whose record is incomplete is set aside. Cells are planned in the working
 // directory, which should be Index.Directory, as paths in the file may be relative.
 func Resume(path string) (*Dir, error) {
+	d, err := resume(path, func(d *Dir, cell string) error {
+		_, err := d.series().SetAside(cell)
+		return err
+	})
+	if err != nil {
+		return nil, err
+	}
+	if err := d.makeDirs(); err != nil {
+		return nil, fmt.Errorf("open matrix directory: %w", err)
+	}
+	return d, d.writeIndex()
+}
+
+// Preview returns the matrix as Resume would, but changes no file. Its cells must not be run.
+func Preview(path string) (*Dir, error) {
+	return resume(path, func(*Dir, string) error { return nil })
+}
+
+// resume brings the index up to date. It calls setAside for each cell that has yet to be run.
+func resume(path string, setAside func(d *Dir, cell string) error) (*Dir, error) {
 	d, err := Open(path)
 	if err != nil {
 		return nil, err
@@ -191,10 +211,8 @@ func Resume(path string) (*Dir, error) {
 	if err := d.plan(); err != nil {
 		return nil, err
 	}
-	if err := d.makeDirs(); err != nil {
-		return nil, fmt.Errorf("open matrix directory: %w", err)
-	}
 	d.Index.Interrupted, d.Index.Notes = false, notes(d.file)
+	d.Index.RunNotes = nil
 	for _, c := range d.Index.Cells {
 		if c.State == index.Finished {
 			if c.Outcome.Metrics != nil && !d.byRun(c) { // an earlier version may have had other definitions
@@ -206,7 +224,7 @@ func Resume(path string) (*Dir, error) {
 		if d.finishByRun(c) {
 			continue
 		}
-		if _, err := d.series().SetAside(c.Name); err != nil {
+		if err := setAside(d, c.Name); err != nil {
 			return nil, err
 		}
 		c.State = index.Waiting
@@ -215,7 +233,8 @@ func Resume(path string) (*Dir, error) {
 		return nil, err
 	}
 	d.noteInputs()
-	return d, d.writeIndex()
+	d.Index.Settle()
+	return d, nil
 }
 
 // finishByRun finishes the cell if it has a complete run, and reports whether it has.

@@ -158,6 +158,9 @@ type Index struct {
 	Doubts      results.Doubts         `json:"doubts,omitempty"`  // of how many runs each is
 	Unfinished  int                    `json:"unfinished"`
 	Notes       []string               `json:"notes"`
+	// RunNotes are those of Notes that describe the runs of this index together, such as a figure that lacks some.
+	// Whoever changes the set of runs derives them again.
+	RunNotes []string `json:"run_notes,omitempty"`
 
 	Figures    []string           `json:"figures,omitempty"`          // SVG files in the matrix's directory
 	Hidden     []string           `json:"hidden_figures,omitempty"`   // those of Figures that the page does not show
@@ -347,6 +350,14 @@ func (x *Index) Worst() results.Status {
 		}
 	}
 	return worst
+}
+
+// NoteRuns adds a note that is also one of RunNotes.
+func (x *Index) NoteRuns(note string) {
+	x.Note("%s", note)
+	if !slices.Contains(x.RunNotes, note) {
+		x.RunNotes = append(x.RunNotes, note)
+	}
 }
 
 // Note adds a note, unless the index has it.

@@ -1,4 +1,5 @@
-package limits
+// Package limitwarning finds the thresholds of a planned run that may mislead. Runs and matrices share it.
+package limitwarning
 
 import (
 	"fmt"
@@ -10,8 +11,8 @@ import (
 	"github.com/reckon-bench/reckon/results/measure"
 )
 
-// Warnings returns the ways in which the thresholds of a planned run may not mean what they seem to.
-func Warnings(thresholds []measure.Threshold, p *plan.Plan) (all []string) {
+// All returns the ways in which the thresholds of a planned run may not mean what they seem to.
+func All(thresholds []measure.Threshold, p *plan.Plan) (all []string) {
 	limitsEachFault := slices.ContainsFunc(thresholds, func(t measure.Threshold) bool {
 		return t.Measure.Selector().Label == results.ByFault
 	})

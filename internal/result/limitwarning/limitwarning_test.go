@@ -1,9 +1,12 @@
-package limits
+package limitwarning_test
 
 import (
 	"strings"
 	"testing"
 
+	"github.com/spf13/pflag"
+
+	"github.com/reckon-bench/reckon/internal/command/limits"
 	"github.com/reckon-bench/reckon/reckon/plan"
 
 	_ "github.com/reckon-bench/reckon/faults"
@@ -35,8 +38,16 @@ func TestAThresholdThatPoolsFaultsGetsAWarning(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
+		var l limits.Limits
+		fs := pflag.NewFlagSet("", pflag.ContinueOnError)
+		l.Bind(fs)
+		for text := range strings.SplitSeq(tc.thresholds, ";") {
+			if err := fs.Set("threshold", text); err != nil {
+				t.Fatal(err)
+			}
+		}
 		var out strings.Builder
-		if err := (&Limits{texts: strings.Split(tc.thresholds, ";")}).Prepare(&out, p); err != nil {
+		if err := l.Prepare(&out, p); err != nil {
 			t.Fatal(err)
 		}
 		if _, got, _ := strings.Cut(strings.TrimSpace(out.String()), "to limit each, use "); got != tc.advice {
