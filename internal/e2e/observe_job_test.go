@@ -165,7 +165,7 @@ func TestObserveJob(t *testing.T) {
 		if math.Abs(b.Ahead-float64(ahead.Milliseconds())) > b.Doubt+50 { // wall clocks are slewed
 			t.Errorf("a clock that is ahead by %v is said to be by %v ms, give or take %v", ahead, b.Ahead, b.Doubt)
 		}
-		c.says(both.Answer, "Longest outage ", ". 0 of ", " acknowledged writes lost")
+		c.says(both.Answer, "Outage ", " for zone-b", ". 0 of ", " acknowledged writes lost")
 	}
 }
 
