@@ -21,7 +21,7 @@ func TestOtherWorkIsWhatTheCommandDidNotUse(t *testing.T) {
 		{"checks at a lower priority", "cpu 10 80 10 0 0 0 0 0", 100, 0},
 	} {
 		now := noise{own: tc.own, ownKnown: true}
-		now.readStat(tc.stat)
+		now.readStat(tc.stat, nil)
 		if got, ok := now.percentagesSince(noise{ownKnown: true})["other_cpu_pct"]; !ok || got != tc.want {
 			t.Errorf("%s: got %v, %v, want %v", tc.name, got, ok, tc.want)
 		}
@@ -29,6 +29,17 @@ func TestOtherWorkIsWhatTheCommandDidNotUse(t *testing.T) {
 			if got, ok := now.percentagesSince(last)["other_cpu_pct"]; ok {
 				t.Errorf("%s, after %+v: got %v, want no value", tc.name, last, got)
 			}
+		}
+	}
+}
+
+func TestOtherWorkCountsOnlyOnTheCommandsCPUs(t *testing.T) {
+	const stat = "cpu  210 0 0 90 0 0 0 0\ncpu0 10 0 0 90 0 0 0 0\ncpu1 100 0 0 0 0 0 0 0\ncpu2 100 0 0 0 0 0 0 0\nintr 7\n"
+	for allowed, want := range map[int]int{0: 0, 1: 90, 7: 66} {
+		now := noise{own: 10, ownKnown: true}
+		now.readStat(stat, func(cpu int) bool { return cpu == allowed })
+		if got := now.percentagesSince(noise{ownKnown: true})["other_cpu_pct"]; int(got) != want {
+			t.Errorf("on CPU %d: got %v, want %d", allowed, got, want)
 		}
 	}
 }
