@@ -2,6 +2,7 @@ package e2e_test
 
 import (
 	"context"
+	"errors"
 	"flag"
 	"fmt"
 	"io/fs"
@@ -130,6 +131,63 @@ func TestAloneALaterBurstDoesNotExcuseARegression(t *testing.T) {
 	got := attempts[results.StatusValid].Findings.Doubts
 	if status != 1 || !slices.Contains(got, results.DoubtDisturbed) {
 		t.Errorf("got status %d and the warnings %q, want 1 and %q", status, got, results.DoubtDisturbed)
+	}
+}
+
+// steadyWork keeps every core busy with three programs, for longer than the load.
+func steadyWork(t *testing.T) func() {
+	return burst(t, 3*runtime.NumCPU(), strings.Replace(burnCPU, "timeout 3", "timeout 10", 1))
+}
+
+func TestAloneSteadyWorkExcusesLatencyButNoOutage(t *testing.T) {
+	needWholeMachine(t)
+	for want, line := range map[int]string{
+		3: "none --link-latency=2ms --threshold=p99<15ms",
+		1: "leader --failure-timeout=3s --fault-at=1s --fault-for=7s --threshold=outage<2.5s",
+	} {
+		t.Run(line[:4], func(t *testing.T) {
+			args := strings.Fields("etcd simple uniform " + line + " --duration=9s --retry-harness=0")
+			if status, _ := runBeside(t, loadBegins, steadyWork(t), args...); status != want {
+				t.Errorf("got status %d, want %d", status, want)
+			}
+		})
+	}
+}
+
+func TestAloneASteadyWriterDoesNotExcuseARegression(t *testing.T) {
+	needWholeMachine(t)
+	const syncs = `exec timeout 10 sh -c 'while dd if=/dev/zero of="$0" bs=4k count=999 status=none %s; do :; done' "$0"`
+	status, _ := runBeside(t, loadBegins, burst(t, 3, fmt.Sprintf(syncs, "oflag=dsync")), "etcd", "simple", "uniform",
+		"leader", "--failure-timeout=3s", "--fault-at=1s", "--fault-for=7s", "--duration=9s", "--threshold=outage<2.5s")
+	if status != 1 {
+		t.Errorf("got status %d, want 1", status)
+	}
+}
+
+// Root makes this run as the user nobody, and so in a user namespace.
+func TestAloneAnOrdinaryUserKnowsWhoseWritesReachTheDisk(t *testing.T) {
+	needWholeMachine(t)
+	home, err := os.MkdirTemp("", "reckon-user-") // the parent of t.TempDir is private
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { os.RemoveAll(home) })
+	binary, err := os.ReadFile(commandLink(t))
+	program, dir := filepath.Join(home, "reckon"), filepath.Join(home, "run")
+	if err := errors.Join(err, os.Chmod(home, 0o777), os.WriteFile(program, binary, 0o777)); err != nil {
+		t.Fatal(err)
+	}
+	cmd := exec.CommandContext(t.Context(), program,
+		"etcd", "simple", "uniform", "none", "--duration=3s", "--result-location", dir)
+	cmd.Dir, cmd.Env = home, slices.Concat(os.Environ(), measureOtherWork, []string{"HOME=" + home, "TMPDIR=" + home})
+	if os.Geteuid() == 0 {
+		cmd.SysProcAttr = &syscall.SysProcAttr{Credential: &syscall.Credential{Uid: 65534, Gid: 65534}}
+	}
+	if out, err := cmd.CombinedOutput(); err != nil {
+		t.Fatalf("%v\n%s", err, out)
+	}
+	if host := commandtest.SummaryIn(t, dir).Host; host[accounting.OwnWritesKey].Max == 0 {
+		t.Errorf("got the levels %v, want the command's writes among them", host)
 	}
 }
 

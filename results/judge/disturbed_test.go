@@ -123,7 +123,7 @@ func TestABurstExcusesOnlyWhatItOverlaps(t *testing.T) {
 		{"CPU, during its last part", starvedNoise, "outage < 500ms", 4.2, 6, "FAILED"},
 		{"CPU, during the election", starvedNoise, "leader changes = 0", 3, 5, "INCONCLUSIVE"},
 		{"CPU, after the election", starvedNoise, "leader changes = 0", 6, 8, "FAILED"},
-		{"other writes, during the outage", otherWrites, "outage < 500ms", 3, 5, "INCONCLUSIVE"},
+		{"other writes that slow no fsync", otherWrites, "outage < 500ms", 3, 5, "FAILED"},
 		{"other writes, after it", otherWrites, "outage < 500ms", 6, 8, "FAILED"},
 		{"the store's writes", ownWrites, "outage < 500ms", 3, 5, "FAILED"},
 		{"unknown writes", diskNoise, "outage < 500ms", 3, 5, "FAILED"},
@@ -132,6 +132,30 @@ func TestABurstExcusesOnlyWhatItOverlaps(t *testing.T) {
 		replaceNoise(t, dir, tc.noise, tc.from, tc.to)
 		if s := heldTo(dir, summariseDir(t, dir, nil), tc.threshold); status(s) != tc.want {
 			t.Errorf("%s: got %q with %v, want %s", tc.name, s.Answer, s.Disturbances, tc.want)
+		}
+	}
+}
+
+// The real flood lasts from 5 to 9 s. Its record does not say who wrote, so the test supplies that.
+func TestOtherWritesCountOnlyWhileFsyncsAreSlow(t *testing.T) {
+	withoutMetrics := func(h *history.History) {
+		h.Events = slices.DeleteFunc(h.Events, func(e history.Event) bool { return e.Kind == history.Metrics })
+	}
+	for _, tc := range []struct {
+		name     string
+		from, to float64
+		edit     func(*history.History)
+		want     bool
+	}{
+		{"during the flood", 5.2, 9, nil, true},
+		{"before it", 0.5, 3.5, nil, false},
+		{"a store that reports no fsyncs", 0.5, 3.5, withoutMetrics, true},
+	} {
+		dir := disturbedRecord(t, "disk-direct4")
+		replaceNoise(t, dir, otherWrites, tc.from, tc.to)
+		got := summariseDir(t, dir, tc.edit).Disturbances
+		if excuses := len(got) == 1 && got[0].Excuses; excuses != tc.want {
+			t.Errorf("%s: got %v, want one that excuses: %t", tc.name, got, tc.want)
 		}
 	}
 }

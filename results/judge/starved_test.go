@@ -22,7 +22,7 @@ import (
 const (
 	starvedNoise = `"busy_pct":100,"psi_cpu_pct":96,"other_cpu_pct":91`
 	ownNoise     = `"busy_pct":100,"psi_cpu_pct":96,"other_cpu_pct":3`
-	lightNoise   = `"busy_pct":100,"psi_cpu_pct":96,"other_cpu_pct":80`
+	steadyNoise  = `"busy_pct":100,"psi_cpu_pct":96,"other_cpu_pct":90` // it delays no sample
 	quietNoise   = `"busy_pct":25,"psi_cpu_pct":15,"other_cpu_pct":0`
 	diskNoise    = `"psi_io_pct":100,"other_cpu_pct":15`
 	otherWrites  = diskNoise + `,"own_writes_mb_s":1,"other_writes_mb_s":400`
@@ -38,7 +38,7 @@ func recordedWith(t *testing.T, noise string) *results.Dir {
 }
 
 // replaceNoise gives the record the samples of a quiet machine, except for a burst. Its times are in seconds since the
-// start of the load. Every other sample of the burst is 40 ms late, unless it is lightNoise.
+// start of the load. Every other sample of the burst is 40 ms late, unless it is steadyNoise.
 func replaceNoise(t *testing.T, dir *results.Dir, noise string, from, to float64) {
 	t.Helper()
 	h, _, err := dir.Sparse()
@@ -52,7 +52,7 @@ func replaceNoise(t *testing.T, dir *results.Dir, noise string, from, to float64
 		e, text := history.NewNoise(nil).When(time.Duration(i)*accounting.SampleInterval), quietNoise
 		if at := (e.At - load).Seconds(); from <= at && at <= to {
 			text = noise
-			if i%2 == 1 && noise != lightNoise {
+			if i%2 == 1 && noise != steadyNoise {
 				e.At += 40 * time.Millisecond
 			}
 		}
@@ -99,15 +99,17 @@ func TestOnlyOtherWorkExcusesOnlyMissesOfSpeed(t *testing.T) {
 		want        string
 	}{
 		{"a time", starvedNoise, valid, []string{met, missed}, "INCONCLUSIVE"},
-		{"a share", starvedNoise, valid, []string{"good > 99.9%"}, "INCONCLUSIVE"},
-		{"a rate", starvedNoise, valid, []string{"throughput > 1000000"}, "INCONCLUSIVE"},
-		{"a slice", starvedNoise, valid, []string{"max{node=n1} < 200ms"}, "INCONCLUSIVE"},
+		{"a latency", steadyNoise, valid, []string{met, "p99 < 200ms"}, "INCONCLUSIVE"},
+		{"an outage too", steadyNoise, valid, []string{"p99 < 200ms", missed}, "FAILED"},
+		{"a share", steadyNoise, valid, []string{"good > 99.9%"}, "INCONCLUSIVE"},
+		{"a rate", steadyNoise, valid, []string{"throughput > 1000000"}, "INCONCLUSIVE"},
+		{"a slice", steadyNoise, valid, []string{"max{node=n1} < 200ms"}, "INCONCLUSIVE"},
 		{"less than the links allow", starvedNoise, valid, []string{missed, "p50 < 1ms"}, "FAILED"},
-		{"a slice below its links", starvedNoise, valid, []string{"p50{node=n1} < 1ms"}, "FAILED"},
+		{"a slice below its links", steadyNoise, valid, []string{"p50{node=n1} < 1ms"}, "FAILED"},
 		{"elections", starvedNoise, valid, []string{"leader changes = 0"}, "INCONCLUSIVE"},
 		{"no pressure figures", `"busy_pct":100,"other_cpu_pct":91`, valid, []string{missed}, "INCONCLUSIVE"},
 		{"a load average of 14", `"psi_cpu_pct":95,"other_cpu_pct":57`, valid, []string{missed}, "INCONCLUSIVE"},
-		{"no threshold", starvedNoise, valid, nil, "VALID"},
+		{"no threshold", steadyNoise, valid, nil, "VALID"},
 		{"a threshold that is met", starvedNoise, valid, []string{met}, "VALID"},
 		{"a threshold that is not measured", starvedNoise, valid, []string{"watch p99 < 1s"}, "UNKNOWN"},
 		{"a count of writes too", starvedNoise, valid, []string{missed, missedCount}, "FAILED"},
@@ -115,8 +117,8 @@ func TestOnlyOtherWorkExcusesOnlyMissesOfSpeed(t *testing.T) {
 		{"the store burns the CPU", ownNoise, valid, []string{missed}, "FAILED"},
 		{"the fault starve", `"busy_pct":25,"psi_cpu_pct":80,"other_cpu_pct":3`, valid, []string{missed}, "FAILED"},
 		{"one core of two", `"busy_pct":95,"psi_cpu_pct":50,"other_cpu_pct":50`, valid, []string{missed}, "FAILED"},
-		{"other work that delays nothing", lightNoise, valid, []string{missed}, "FAILED"},
-		{"other work floods the disk", otherWrites, valid, []string{missed}, "INCONCLUSIVE"},
+		{"other work that delays nothing", steadyNoise, valid, []string{missed}, "FAILED"},
+		{"other writes beside fast fsyncs", otherWrites, valid, []string{missed}, "FAILED"},
 		{"the store floods the disk", ownWrites, valid, []string{missed}, "FAILED"},
 		{"somebody floods the disk", diskNoise, valid, []string{missed}, "FAILED"},
 		{"spare cores", `"busy_pct":75,"psi_cpu_pct":4,"other_cpu_pct":70`, valid, []string{missed}, "FAILED"},

@@ -14,11 +14,14 @@ import (
 
 // excuseStarved makes a valid run inconclusive if it missed only thresholds on time or availability, and only because
 // of its disturbances. A threshold is excused if the rest of the record in dir meets it, or if the run was starved,
-// which leaves too little of it. One that the links or the faults rule out is never excused. An excused threshold is
-// unknown, also if another one fails the run.
+// which leaves too little of it. Other work that fills the machine excuses those on latency and throughput too. One
+// that the links or the faults rule out is never excused. An excused threshold is unknown, also if another one fails
+// the run.
 func excuseStarved(dir *results.Dir, s *results.Summary) {
 	excusing, starved := disturbance.Excusing(s.Disturbances), s.Findings.Starved()
-	hasEvidence := starved || (excusing != nil && dir != nil)
+	isFull := disturbance.FillsMachine(s.Host)
+	hasRest := excusing != nil && dir != nil
+	hasEvidence := starved || isFull || hasRest
 	if s.Verdict != results.StatusValid || !hasEvidence || s.Setup == nil || verdict.StarvesItself(s) {
 		return
 	}
@@ -34,7 +37,8 @@ func excuseStarved(dir *results.Dir, s *results.Summary) {
 		}
 		t, err := measure.ParseThreshold(held.Name)
 		mayBeExcused := err == nil && t.Measure.DependsOnSpeed() && !t.Unattainable(measure.From(*s), election)
-		if mayBeExcused && (starved || restMeets(t)) {
+		isSlowed := isFull && suffersFromSteadyWork(t.Measure)
+		if mayBeExcused && (starved || isSlowed || (hasRest && restMeets(t))) {
 			held.Verdict = check.Unknown
 			first = cmp.Or(first, held.Name)
 		} else {
@@ -49,10 +53,18 @@ func excuseStarved(dir *results.Dir, s *results.Summary) {
 	why := first + " was missed only while " + results.DoubtDisturbed.Words() // the warning says when
 	if starved {
 		why = results.DoubtStarved.Words() + ", so missing " + first + " says nothing about the store"
+	} else if isFull {
+		why = "other work filled the CPUs, so missing " + first + " says nothing about the store"
 	}
 	s.Harness, s.TooBusy = []string{why}, true
 	s.Verdict, s.Reason = results.StatusHarness, "Inconclusive: "+why+"."
 	s.Findings.Doubts = slices.Concat([]results.Doubt{results.DoubtHarness}, s.Findings.Doubts)
+}
+
+// suffersFromSteadyWork reports whether the measure is a latency, a share within the SLO's latency, or a throughput.
+func suffersFromSteadyWork(m measure.Measure) bool {
+	isLatency := m.Quantity == "latency" || (m.OfWatches && m.Unit == "ms")
+	return isLatency || (m.ByLimit && m.Unit == "%") || m.IsThroughput()
 }
 
 // judgeRest returns a function that reports whether the run meets a threshold outside its disturbances. It reads the

@@ -83,13 +83,33 @@ func (r Run) slowestDisk(phases []Phase) (worst *results.SlowestDisk) {
 		for _, p := range phases {
 			ms, ok := medianOverTime(intervals[node], p)
 			ms = stats.Round(ms, 3)
-			full := ms >= minSlowFsync && ms >= slowFsyncShare*p.Latency()
+			full := isSlowFsync(ms, p)
 			if ok && (worst == nil || isWorse(full, ms, worst.Full, worst.Fsync)) {
 				worst = &results.SlowestDisk{Node: node, Phase: p.Name, Fsync: ms, Full: full}
 			}
 		}
 	}
 	return worst
+}
+
+func isSlowFsync(ms float64, p Phase) bool {
+	return ms >= minSlowFsync && ms >= slowFsyncShare*p.Latency()
+}
+
+// FastFsyncsFunc returns a function that reports whether nodes reported fsyncs during a phase, and none of them had a
+// slow disk.
+func (r Run) FastFsyncsFunc() func(Phase) bool {
+	intervals := r.FsyncIntervals()
+	return func(p Phase) (reported bool) {
+		for _, ofNode := range intervals {
+			ms, ok := medianOverTime(ofNode, p)
+			if ok && isSlowFsync(ms, p) {
+				return false
+			}
+			reported = reported || ok
+		}
+		return reported
+	}
 }
 
 // medianOverTime returns the latency that was not exceeded for half of the phase. Counting fsyncs instead would hide

@@ -35,7 +35,11 @@ func Find(events []history.Event, loadStart time.Duration, injections []results.
 	for _, cause := range []results.DisturbanceCause{
 		results.DisturbedByCPU, results.DisturbedByStandstill, results.DisturbedByDisk,
 	} {
-		for first, end := range samples.stretches(func(s sample) bool { return s.suggests(cause, injections) }) {
+		matches := func(s sample) bool { return !s.lacksMemory() && s.suggests(cause, injections) }
+		for first, end := range samples.stretches(matches) {
+			if cause == results.DisturbedByCPU && samples.isOwnBurst(first, end) {
+				continue
+			}
 			d, ok := samples[first:end].confirm(cause)
 			for i := first; ok && i < end; i++ {
 				owners[i] = cmp.Or(owners[i], &d)

@@ -64,6 +64,7 @@ func brief(all []results.Disturbance) string {
 
 func TestFindNeedsEvidenceThatTheStoreCannotCause(t *testing.T) {
 	late := step{4, 300, cpuBurst}
+	idle, neighbour := with(quiet, values{busy: 5}), with(quiet, values{busy: 58, otherCPU: 50})
 	for _, tc := range []struct {
 		name  string
 		steps []step
@@ -85,6 +86,13 @@ func TestFindNeedsEvidenceThatTheStoreCannotCause(t *testing.T) {
 			{2, 250, writes(0, 300)}, {4, 250, with(writes(0, 300), values{otherCPU: 60, busy: 100})},
 			{2, 250, writes(0, 300)},
 		}, "disk 1-3"},
+		{"the store's burst beside a neighbour", []step{
+			{8, 250, neighbour}, {8, 300, with(cpuBurst, values{otherCPU: 52})},
+		}, ""},
+		{"another burst beside it", []step{{8, 250, neighbour}, late}, "cpu 3-4.2"},
+		{"both begin at once", []step{{4, 250, idle}, {4, 300, with(cpuBurst, values{otherCPU: 45})}}, "cpu 2-3.2"},
+		{"the kernel frees memory", []step{{8, 300, with(cpuBurst, values{memoryPressure: 95})}}, ""},
+		{"it swaps", []step{{8, 250, with(writes(1, 200), values{memoryPressure: 95})}}, ""},
 		{"the kernel writes for the store", []step{{8, 300, with(cpuBurst, values{ownWrites: 900})}}, ""},
 		{"a quota beside other work", []step{{8, 300, with(cpuBurst, values{throttled: 90, busy: 67})}}, ""},
 
@@ -107,6 +115,27 @@ func TestFindNeedsEvidenceThatTheStoreCannotCause(t *testing.T) {
 	} {
 		if got := brief(Find(samples(tc.steps...), 0, nil)); got != tc.want {
 			t.Errorf("%s: got %q, want %q", tc.name, got, tc.want)
+		}
+	}
+}
+
+func TestWhatFillsTheMachine(t *testing.T) {
+	for name, tc := range map[string]struct {
+		means values
+		want  bool
+	}{
+		"other work":      {cpuBurst, true},
+		"the store":       {ownCPU, false},
+		"one core of two": {with(cpuBurst, values{cpuPressure: 50, otherCPU: 50}), false},
+		"swapping":        {with(cpuBurst, values{memoryPressure: 95}), false},
+		"no samples":      {nil, false},
+	} {
+		host := map[string]results.Level{}
+		for key, mean := range tc.means {
+			host[key] = results.Level{Mean: mean}
+		}
+		if got := FillsMachine(host); got != tc.want {
+			t.Errorf("%s: got %t, want %t", name, got, tc.want)
 		}
 	}
 }

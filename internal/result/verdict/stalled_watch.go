@@ -12,7 +12,7 @@ func (r reading) stalledWatchDefects(s *results.Summary) (d []defect) {
 		if e.Kind != answers.WatchStalledKind {
 			continue
 		}
-		if during := r.covering(r.disturbances(s), e.At-answers.WatchStallTimeout, e.At); during != "" {
+		if during := r.covering(r.AllDisturbances(), e.At-answers.WatchStallTimeout, e.At); during != "" {
 			d = append(d, defect{why: e.Detail + ", while " + during, tooBusy: true})
 		} else {
 			d = append(d, defect{why: e.Detail, finding: e.Subject + " served, but its watch of the store's history stalled"})

@@ -10,12 +10,6 @@ import (
 	"github.com/reckon-bench/reckon/results"
 )
 
-// disturbances returns those of the whole run. The summary has only those of the load.
-func (r reading) disturbances(s *results.Summary) []results.Disturbance {
-	loadStart, _ := r.H.PhaseStart("load")
-	return disturbance.Find(r.H.Events, loadStart, s.Strikes)
-}
-
 // covering describes the disturbances that cover the time between two instants. It returns "" if they do not cover it.
 func (r reading) covering(all []results.Disturbance, from, to time.Duration) string {
 	at := span.Seconds{From: r.Since(from), To: r.Since(to)}

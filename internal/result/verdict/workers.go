@@ -43,7 +43,7 @@ func (r reading) dropoutDefects(s *results.Summary) []defect {
 		slices.ContainsFunc(r.H.Events, isExit) || s.Interrupted || StarvesItself(s) {
 		return nil
 	}
-	causes, all := passoutcome.CausesOf(r.H), r.disturbances(s)
+	causes, all := passoutcome.CausesOf(r.H), r.AllDisturbances()
 	var d []defect
 	for _, pass := range passoutcome.Of(r.H) {
 		p := pass.Record

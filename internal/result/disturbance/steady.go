@@ -1,0 +1,33 @@
+package disturbance
+
+import (
+	"github.com/reckon-bench/reckon/internal/run/span"
+	"github.com/reckon-bench/reckon/results"
+)
+
+// FillsMachine reports whether other work filled the CPUs on average over the load, of which host has the levels. That
+// slows every operation a little, even if it never delays a sample.
+func FillsMachine(host map[string]results.Level) bool {
+	load := sample{span.Seconds{To: 1}, map[string]float64{}}
+	for key, level := range host {
+		load.values[key] = level.Mean
+	}
+	return !load.lacksMemory() && load.suggests(results.DisturbedByCPU, nil) && series{load}.waitedForCPU()
+}
+
+// lacksMemory reports whether tasks waited for memory. The kernel's threads that free it count as other work, although
+// the store may have used it up.
+func (s sample) lacksMemory() bool { return s.values[memoryPressure] >= minWaitPercent }
+
+// isOwnBurst reports whether the samples from first to end are a burst of the command itself beside steady other work:
+// that work was there just before, and the command's share of the CPUs rose by more than its share did.
+func (s series) isOwnBurst(first, end int) bool {
+	shares := func(of series) (own, other float64) {
+		used, _ := of.mean(busy)
+		other, _ = of.mean(otherCPU)
+		return used - other, other
+	}
+	ownBefore, otherBefore := shares(s[max(0, first-maxLull-1):first])
+	own, other := shares(s[first:end])
+	return otherBefore >= minOtherPercent && own-ownBefore > other-otherBefore
+}
