@@ -127,8 +127,8 @@ func canBeSignificant(a, b, tests int) bool {
 }
 
 // Blind explains why finding no regression proves nothing: some cell has too few runs to show any difference, however
-// large, a result is Unknown, or runs are Undecided. It considers the named primary measures, or all of them if none are
-// named. It returns "" if none of that is the case.
+// large, a result is Unknown, or runs are Undecided. It considers the named primary measures, or all of them if none
+// are named. It returns "" if none of that is the case.
 func (c *Comparison) Blind(named ...measure.Measure) string {
 	if len(c.Undecided) > 0 {
 		return strings.Join(c.Undecided, "; ")

@@ -64,7 +64,8 @@ func isUndecided(r Run) bool {
 	return !isDecided && !r.unfinished
 }
 
-// violations returns a sentence for each cell in which B is more often invalid than A, or else fails a check more often.
+// violations returns a sentence for each cell in which B is more often invalid than A, or else fails a check more
+// often.
 func (c *Comparison) violations(lone []*Cell) (all []string) {
 	excluded := c.B.excludedInvalid()
 	areExcludedNew := excluded > 0 && c.A.noneInvalid()

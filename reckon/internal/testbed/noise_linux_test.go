@@ -34,7 +34,8 @@ func TestOtherWorkIsWhatTheCommandDidNotUse(t *testing.T) {
 }
 
 func TestOtherWorkCountsOnlyOnTheCommandsCPUs(t *testing.T) {
-	const stat = "cpu  210 0 0 90 0 0 0 0\ncpu0 10 0 0 90 0 0 0 0\ncpu1 100 0 0 0 0 0 0 0\ncpu2 100 0 0 0 0 0 0 0\nintr 7\n"
+	const stat = "cpu  210 0 0 90 0 0 0 0\ncpu0 10 0 0 90 0 0 0 0\n" +
+		"cpu1 100 0 0 0 0 0 0 0\ncpu2 100 0 0 0 0 0 0 0\nintr 7\n"
 	for allowed, want := range map[int]int{0: 0, 1: 90, 7: 66} {
 		now := noise{own: 10, ownKnown: true}
 		now.readStat(stat, func(cpu int) bool { return cpu == allowed })
