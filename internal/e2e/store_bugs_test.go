@@ -80,6 +80,9 @@ var storeBugs = []storeBug{
 	// No other workload shows that the cluster served while the leases should have ended.
 	{name: "leases-never-expire", commands: []string{leasesAlone}, provenBy: leasesAlone},
 
+	// Lossy links do not excuse a node that stands still.
+	{name: "deadlocks", commands: []string{lossyLinks + "1", lossyLinks + "2", lossyLinks + "10"}, always: true},
+
 	{name: "answers-in-batches", commands: []string{mainJob}, correct: true},
 	{name: "applies-slowly", commands: []string{mainJob}, correct: true},
 	{name: "rewords-errors", commands: []string{mainJob}, correct: true},
@@ -94,6 +97,7 @@ const (
 	// longHistory has more revisions than one watch collects.
 	longHistory = "simple uniform leader --rate 200"
 	leasesAlone = "simple lease none --lease-ttl 2s"
+	lossyLinks  = "simple uniform none --leader n1 --max-key 20 --rate 50 --link-loss "
 )
 
 // ordinaryRuns are commands under the main faults, without the system.
