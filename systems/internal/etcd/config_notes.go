@@ -30,8 +30,32 @@ func (t *translation) warnings(nodes int) []string {
 		listNote("not read, but may hold further settings", t.config.Unread),
 		listNote("all nodes get the settings of its first member, unless you add --etcd-flag n3:NAME=VALUE; "+
 			"the others differ in", t.differingSettings()),
-		t.config.Warnings, t.sizeWarnings(nodes), t.versionWarnings(),
+		listNote("left out, since none of its members gets it", t.unusedTuning()),
+		t.config.Warnings, t.tlsWarnings(), t.sizeWarnings(nodes), t.versionWarnings(),
 	)
+}
+
+// unusedTuning returns the tuning that the file gives to none of its members.
+func (t *translation) unusedTuning() []string {
+	return slices.DeleteFunc(slices.Clone(t.config.Unused), func(name string) bool { return !t.isTuning(name) })
+}
+
+// variableScheme matches a list of URLs of which one begins with a variable.
+var variableScheme = regexp.MustCompile(`(^|,)\s*(http)?\$`)
+
+// tlsWarnings warns if the run has no TLS for clients or peers, although the file may give them TLS.
+func (t *translation) tlsWarnings() []string {
+	if t.simulated || t.tlsGiven {
+		return nil
+	}
+	for _, side := range []struct{ prefix, urls string }{{"", "listen-client-urls"}, {"peer-", "listen-peer-urls"}} {
+		on, _ := t.hasTLS(side.prefix, side.urls)
+		if !on && t.hasCertificates(side.prefix) && variableScheme.MatchString(t.config.Value(side.urls)) {
+			return []string{"reckon cannot tell whether " + side.urls + " has TLS, because it begins with a variable; " +
+				"if it has, add --tls " + clientsTLS + ", " + peersTLS + " or " + allTLS}
+		}
+	}
+	return nil
 }
 
 // listNote returns one note that lists the items, or none without items.

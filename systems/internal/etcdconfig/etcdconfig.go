@@ -29,6 +29,8 @@ type Config struct {
 	Unread []string
 	// Missed names flags to which the text seems to give a value, in a place that Parse does not understand.
 	Missed []string
+	// Unused names settings that the file has, but gives to none of its members.
+	Unused []string
 	// Warnings are for the user, and have no values of settings.
 	Warnings []string
 
@@ -84,6 +86,7 @@ func Parse(file []byte, known *flag.FlagSet, around Surroundings) (Config, error
 		return Config{}, err
 	}
 	c := p.config()
+	c.Unused = p.unusedSettings(c)
 	if !p.isCompose { // its other services have settings of their own
 		c.Missed = p.missedFlags(string(file))
 	}
@@ -102,6 +105,7 @@ type parser struct {
 	isCompose     bool
 
 	ofOthers []Setting // those of a file with several members, of which the parser has only the first
+	splits   int       // how often the parser has kept the first of several members
 	// flagVariables are the variables whose flags count only for the command that has the variable as an argument.
 	flagVariables map[string]bool
 }

@@ -20,16 +20,47 @@ func (p *parser) keepFirst(members []*parser) {
 	}
 	all := p.allSettings()
 	*p = *members[0]
-	p.ofOthers = all
 	for _, m := range members[1:] {
 		p.found.Others = append(p.found.Others, m.config())
-		p.ofOthers = append(p.ofOthers, m.allSettings()...)
+		all = append(all, m.allSettings()...)
 	}
+	p.ofOthers = firstOfEach(all)
+	p.splits++
 }
 
 // allSettings returns every setting that has been read, whichever member has it.
 func (p *parser) allSettings() []Setting {
 	return slices.Concat(p.fromVariables, p.fromFlags, p.ofOthers)
+}
+
+// firstOfEach keeps one setting of each name, if possible one with a value. Without that, the list would multiply with
+// each level of nested shells.
+func firstOfEach(all []Setting) (first []Setting) {
+	index := map[string]int{}
+	for _, s := range all {
+		if i, seen := index[s.Name]; !seen {
+			index[s.Name], first = len(first), append(first, s)
+		} else if first[i].Value == "" {
+			first[i] = s
+		}
+	}
+	return first
+}
+
+// unusedSettings returns the names to which the file gives a value that no member of c gets.
+func (p *parser) unusedSettings(c Config) (names []string) {
+	used := map[string]bool{}
+	for _, m := range append([]Config{c}, c.Others...) {
+		for _, s := range m.Settings {
+			used[s.Name] = true
+		}
+	}
+	for _, s := range p.ofOthers {
+		if s.Value != "" && !used[s.Name] {
+			names = append(names, s.Name)
+		}
+	}
+	return names
 }
 
 // clone returns a parser that goes on from the same state.
@@ -72,8 +103,12 @@ func (p *parser) scriptMembers(commands [][]string, hasEtcd bool) (members []*pa
 	shared := p.clone()
 	shared.flagVariables = referencedVariables(starts)
 	byIdentity, examined := map[string]*parser{}, 0
-	for _, words := range commands {
+	for _, words := range inCallOrder(commands, mayStart) {
 		if !mayStart(words) {
+			if len(members) == 1 && len(words) > 0 && killCommand.MatchString(words[0]) { // it ran only for a setup
+				members = nil
+				clear(byIdentity)
+			}
 			_ = shared.readCommand(words, hasEtcd)
 			continue
 		}
@@ -87,8 +122,8 @@ func (p *parser) scriptMembers(commands [][]string, hasEtcd bool) (members []*pa
 		}
 		identity := m.identity(words, examined)
 		if earlier := byIdentity[identity]; earlier != nil { // it is started again
-			earlier.fromVariables = append(earlier.fromVariables, m.fromVariables...)
-			earlier.fromFlags = append(earlier.fromFlags, m.fromFlags...)
+			earlier.fromVariables = append(earlier.fromVariables, m.fromVariables[len(p.fromVariables):]...)
+			earlier.fromFlags = append(earlier.fromFlags, m.fromFlags[len(p.fromFlags):]...)
 			continue
 		}
 		byIdentity[identity], members = m, append(members, m)
@@ -96,9 +131,39 @@ func (p *parser) scriptMembers(commands [][]string, hasEtcd bool) (members []*pa
 	return members
 }
 
+// inCallOrder moves each function that starts a member down to the next start outside of functions, or to the end. A
+// function is called after it is defined, so it also gets the variables that are set below it.
+func inCallOrder(commands [][]string, mayStart func([]string) bool) (ordered [][]string) {
+	var block, functions [][]string
+	depth := 0
+	for _, words := range commands {
+		block = append(block, words)
+		if slices.Contains(words, "{") || slices.ContainsFunc(words, functionStart.MatchString) {
+			depth++
+		}
+		if depth > 0 && slices.Contains(words, "}") {
+			depth--
+		}
+		switch {
+		case depth > 0:
+			continue
+		case !slices.ContainsFunc(block, mayStart):
+			ordered = append(ordered, block...)
+		case len(block) > 1:
+			functions = append(functions, block...)
+		default:
+			ordered, functions = append(append(ordered, functions...), words), nil
+		}
+		block = nil
+	}
+	return slices.Concat(ordered, functions, block)
+}
+
 var (
-	helpOption = regexp.MustCompile(`^--?(version|help|h)$`)
-	nameOption = regexp.MustCompile(`^--name(=|$)`)
+	functionStart = regexp.MustCompile(`\(\)\{$`)
+	killCommand   = regexp.MustCompile(`^(p?kill|killall)$`)
+	helpOption    = regexp.MustCompile(`^--?(version|help|h)$`)
+	nameOption    = regexp.MustCompile(`^--name(=|$)`)
 )
 
 // mayStartMember reports whether the command may start a member. If no command runs etcd, the program has another
@@ -120,7 +185,7 @@ func (p *parser) mayStartMember(words []string, hasEtcd bool) bool {
 // wasStarted reports whether the command that the parser has just read starts a member, and does not merely name etcd
 // as "docker rm etcd" does. before has not read the command.
 func (p *parser) wasStarted(words []string, before *parser, hasEtcd bool) bool {
-	if len(p.ofOthers) > len(before.ofOthers) { // a nested script, which starts several
+	if p.splits > before.splits { // a nested script, which starts several
 		return true
 	}
 	own := p.settingsSince(before)
@@ -177,7 +242,7 @@ func (p *parser) documentMembers(documents []any) (members []*parser) {
 	}
 	for _, read := range starts[:min(len(starts), maxStarts)] {
 		m := shared.clone()
-		if read(m) == nil && (len(m.ofOthers) > len(shared.ofOthers) || m.settingsSince(shared) > 0) {
+		if read(m) == nil && (m.splits > shared.splits || m.settingsSince(shared) > 0) {
 			members = append(members, m)
 		}
 	}

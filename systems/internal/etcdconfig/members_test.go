@@ -2,6 +2,7 @@ package etcdconfig
 
 import (
 	"fmt"
+	"runtime"
 	"strings"
 	"testing"
 )
@@ -99,5 +100,57 @@ func TestOnlySoManyMembersAreExamined(t *testing.T) {
 			t.Errorf("%q: got %d others, the unread %q and %v, want %d and a note",
 				member, len(c.Others), c.Unread, err, maxStarts-1)
 		}
+	}
+}
+
+func TestFunctionsGetTheVariablesThatAreSetBeforeTheirCalls(t *testing.T) {
+	const a, b, export = "a() {\netcd --name a\n}\n", "b(){\netcd --name b --max-wals 9\n}\n", "export ETCD_SNAPSHOT_COUNT=5\n"
+	for file, want := range map[string]string{
+		a + b + export + "a & b":                                    "/5 9/5",
+		a + export + b + "a & b":                                    "/5 9/5",
+		"ETCD_SNAPSHOT_COUNT=1\n" + a + b + export + "a & b":        "/5 9/5",
+		a + export + "a &\netcd --name b --max-wals 9":              "/5 9/5",
+		"etcd --name a &\n" + b + export + "b":                      "/ 9/5",
+		"f() {\n" + export + "}\nf\netcd --name a &\netcd --name b": "/5 /5",
+	} {
+		if got := memberValues(t, file); got != want {
+			t.Errorf("%q: got %q, want %q", file, got, want)
+		}
+	}
+}
+
+func TestAStartThatIsKilledAtOnceIsNoMember(t *testing.T) {
+	const setup, a, b = "etcd --data-dir d &\n", "etcd --name a --max-wals 1 &\n", "etcd --name b --max-wals 9 &\n"
+	for file, want := range map[string]string{
+		setup + "kill $!\n" + a:        "1/",
+		setup + "pkill etcd\n" + a + b: "1/ 9/",
+		a + b + "kill $!\n" + setup:    "1/ 9/ /",
+		setup + "sleep 1\n" + a:        "/ 1/",
+	} {
+		if got := memberValues(t, file); got != want {
+			t.Errorf("%q: got %q, want %q", file, got, want)
+		}
+	}
+}
+
+func TestSettingsThatNoMemberGetsAreListed(t *testing.T) {
+	const file = "etcd --max-wals 1 &\netcd --max-wals 2 &\nexport ETCD_SNAPSHOT_COUNT=5 ETCD_MAX_WALS=3 ETCD_NAME="
+	if c, err := Parse([]byte(file), knownFlags(), around); err != nil || fmt.Sprint(c.Unused) != "[snapshot-count]" {
+		t.Errorf("got %q and %v, want snapshot-count", c.Unused, err)
+	}
+}
+
+func TestNestedShellsTakeLittleMemory(t *testing.T) {
+	script := "etcd --name a --max-wals 1; etcd --name b"
+	for range 5 {
+		quoted := "'" + strings.ReplaceAll(script, "'", `'"'"'`) + "'"
+		script = "sh -c " + quoted + "; sh -c " + quoted
+	}
+	var before, after runtime.MemStats
+	runtime.ReadMemStats(&before)
+	got := memberValues(t, script)
+	runtime.ReadMemStats(&after)
+	if mb := (after.TotalAlloc - before.TotalAlloc) >> 20; !strings.HasPrefix(got, "1/ /") || mb > 100 {
+		t.Errorf("got the members %.20q with %d MiB, want two with at most 100 MiB", got, mb)
 	}
 }
