@@ -44,11 +44,14 @@ const (
 	unspecified = "unsaid" // the first cell says neither
 )
 
+// kindWith returns what the links take the numbers for. unit is as for delay.
+func (m regions) kindWith(unit string) string { return cmp.Or(unit, m.kind, roundTrips) }
+
 // delay returns the one-way delay between two regions. unit is rtt or one-way; if it is empty, the matrix decides.
 // Within a region the delay is 0 unless the matrix has a value.
 func (m regions) delay(from, to int, unit string) (time.Duration, error) {
 	share := 1.
-	switch cmp.Or(unit, m.kind, roundTrips) {
+	switch m.kindWith(unit) {
 	case roundTrips:
 		share = 0.5
 	case oneWay:
@@ -168,7 +171,11 @@ func (v *matrixValue) checkText(file string, t *table.Table) {
 	v.warnings = flagsyntax.InFile(file, warnings)
 	if !v.kindInHeader {
 		const advice = `write "rtt" or "one-way" in the table's header, or add --wan-unit`
-		v.directionWarnings = flagsyntax.InFile(file, t.DirectionWarnings(v.kind == oneWay, advice))
+		warnings := t.DirectionWarnings(v.kind == oneWay, advice)
+		if warnings == nil && v.kind == oneWay {
+			warnings = t.OneWayWarnings(advice)
+		}
+		v.directionWarnings = flagsyntax.InFile(file, warnings)
 	}
 }
 
@@ -176,10 +183,18 @@ var _ flagsyntax.SyntaxWarner = (*matrixValue)(nil)
 
 // SyntaxWarnings reports that the file may have been misread.
 func (v *matrixValue) SyntaxWarnings() []string {
-	if v.givenKind != nil && *v.givenKind != "" {
+	if v.givenUnit() != "" {
 		return v.warnings
 	}
 	return slices.Concat(v.warnings, v.directionWarnings)
+}
+
+// givenUnit returns the value of --wan-unit, or "".
+func (v *matrixValue) givenUnit() string {
+	if v.givenKind == nil {
+		return ""
+	}
+	return *v.givenKind
 }
 
 // heading returns what a header that states a unit should call the times.
@@ -245,7 +260,7 @@ func (v *matrixValue) Notes() []string {
 	note := fmt.Sprintf("wan-matrix: %d regions", cmp.Or(len(measured), len(v.names)))
 	if highest > 0 {
 		what := map[string]string{oneWay: "delays", unspecified: "times"}
-		note += fmt.Sprintf(", %s of %v to %v ms", cmp.Or(what[v.kind], "round trips"), roundMillis(lowest),
+		note += fmt.Sprintf(", %s of %v to %v ms", cmp.Or(what[v.kindWith(v.givenUnit())], "round trips"), roundMillis(lowest),
 			roundMillis(highest))
 	}
 	if v.encoding == text.Windows1252 {

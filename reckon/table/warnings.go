@@ -12,9 +12,9 @@ import (
 // maxQuoted is how many characters of a line a warning quotes.
 const maxQuoted = 200
 
-// UnitWarnings returns a warning if any text in the file gives the column another unit than the one that was used. Call
-// it only if the column has bare numbers and no unit in its header. column and timed are as for TitleUnit, and heading
-// is what the advice calls the column.
+// UnitWarnings returns a warning if any text in the file gives the column another unit than the one that was used, or
+// if text outside the table has made latencies anything but milliseconds. Call it only if the column has bare numbers
+// and no unit in its header. column and timed are as for TitleUnit, and heading is what the advice calls the column.
 func (t *Table) UnitWarnings(column string, timed bool, heading, used string) []string {
 	for l := range t.textLines() {
 		for subject, unit := range namedUnits(singleSpaced(emphasis.Replace(l.Cell(0)))) {
@@ -27,6 +27,17 @@ func (t *Table) UnitWarnings(column string, timed bool, heading, used string) []
 				advice = fmt.Sprintf("write the unit after each number, as in 90%s or 90%s", unit, used)
 			}
 			return []string{contradiction(l, "the numbers were read as "+used, advice)}
+		}
+	}
+	if timed || used == "ms" {
+		return nil
+	}
+	for _, l := range t.prose {
+		for _, unit := range namedUnits(singleSpaced(emphasis.Replace(l.Cell(0)))) {
+			if unit == used {
+				advice := fmt.Sprintf(`write the unit in the table's header, "%s (%s)" or "%[1]s (ms)"`, heading, used)
+				return []string{inference(l, used, advice)}
+			}
 		}
 	}
 	return nil
@@ -51,6 +62,23 @@ func (t *Table) DirectionWarnings(usedOneWay bool, advice string) []string {
 		}
 	}
 	return nil
+}
+
+// OneWayWarnings returns a warning with the advice if text outside the table says "one-way". Call it only if text has
+// made the numbers one-way delays, and they would otherwise be round trips.
+func (t *Table) OneWayWarnings(advice string) []string {
+	for _, l := range t.prose {
+		if oneWayWord.MatchString(emphasis.Replace(l.Cell(0))) {
+			return []string{inference(l, "one-way delays", advice)}
+		}
+	}
+	return nil
+}
+
+// inference returns the warning that a line outside the table has decided how it was read. It may be about other times.
+func inference(l Row, reading, advice string) string {
+	return fmt.Sprintf("line %d says %q, so the numbers were read as %s; %s",
+		l.Line, text.Line(l.Cell(0), maxQuoted), reading, advice)
 }
 
 func contradiction(l Row, reading, advice string) string {
