@@ -1,6 +1,8 @@
 package summary
 
 import (
+	"slices"
+
 	"github.com/reckon-bench/reckon/internal/result/verdict"
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/history"
@@ -26,7 +28,7 @@ func Of(h *history.History, info Info, checks []check.Result) results.Summary {
 	s.Notes = append(s.Notes, r.silenceNotes(faultQualifier(&s), s.Outages.LockWait > 0)...)
 	s.Notes = append(s.Notes, shortenedGraceNotes(s.Strikes)...)
 	s.Notes = append(s.Notes, r.limitNotes()...)
-	s.Warnings = info.Warnings
+	s.Warnings = slices.Concat(info.Warnings, lateEndWarnings(s.Strikes))
 	if l := lostWrites(&s); l != nil {
 		s.Writes = &results.Writes{Followed: l.Of, Lost: l.N}
 	}

@@ -1,0 +1,37 @@
+package summary
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/reckon-bench/reckon/results"
+)
+
+func TestALateEndIsNamedOnlyIfItMadeFaultsOverlap(t *testing.T) {
+	const warning = "fault 1 ended 2.00 s later than planned, so it overlapped fault 2"
+	for _, tc := range []struct {
+		name string
+		edit func(late, next *results.Strike)
+		want string
+	}{
+		{"overlap", func(_, _ *results.Strike) {}, warning},
+		{"back to back", func(_, next *results.Strike) { next.Planned[0] = 10 }, warning},
+		{"on time", func(late, _ *results.Strike) { late.Healed = new(10.01) }, ""},
+		{"never healed", func(late, _ *results.Strike) { late.Healed = nil }, ""},
+		{"triggered", func(late, _ *results.Strike) { late.Triggered = new(7.) }, ""},
+		{"marked", func(late, _ *results.Strike) { late.Marked = true }, ""},
+		{"planned overlap", func(_, next *results.Strike) { next.Planned[0] = 9 }, ""},
+		{"the next one waited", func(_, next *results.Strike) { next.Struck = new(11.99) }, ""},
+		{"not injected", func(_, next *results.Strike) { next.Struck = nil }, ""},
+		{"a preparation", func(_, next *results.Strike) { next.Prepares = true }, ""},
+	} {
+		all := []results.Strike{
+			{Planned: [2]float64{5, 10}, Struck: new(5.), Healed: new(12.)},
+			{Planned: [2]float64{10.5, 20}, Struck: new(10.5), Healed: new(20.)},
+		}
+		tc.edit(&all[0], &all[1])
+		if got := strings.Join(lateEndWarnings(all), "\n"); got != tc.want {
+			t.Errorf("%s: got %q, want %q", tc.name, got, tc.want)
+		}
+	}
+}
