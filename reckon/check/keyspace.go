@@ -9,6 +9,7 @@ import (
 
 	"github.com/tidwall/btree"
 
+	"github.com/reckon-bench/reckon/internal/run/condition"
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
@@ -202,15 +203,7 @@ func (k *keyspace) holds(c *history.Compare) bool {
 	} else {
 		sign = cmp.Compare(comparedNumber(kv, c.What), c.Number)
 	}
-	switch c.Is {
-	case "=":
-		return sign == 0
-	case "!=":
-		return sign != 0
-	case "<":
-		return sign < 0
-	}
-	return sign > 0
+	return condition.Holds(c.Is, sign)
 }
 
 // comparedNumber returns the field of kv that what selects: the modification revision, the create revision or the

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/reckon-bench/reckon/internal/run/condition"
 	"github.com/reckon-bench/reckon/internal/syntax/wording"
 	"github.com/reckon-bench/reckon/reckon/check"
 )
@@ -91,7 +92,7 @@ type guarantee string
 
 const (
 	readsAreRight  guarantee = "Wrong read"
-	branchIsRight  guarantee = "Wrong transaction"
+	branchIsRight  guarantee = condition.WrongBranch
 	readsAreFresh  guarantee = "Stale read"
 	writesAreKept  guarantee = "Durability violated"
 	watchesAreKept guarantee = "Watch guarantee violated"

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/reckon-bench/reckon/internal/run/condition"
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/history"
 )
@@ -61,13 +62,5 @@ func (x Condition) holdsFor(k history.Change) bool {
 	case history.ModifiedOf:
 		sign = cmp.Compare(k.Revision, x.Number)
 	}
-	switch x.Is {
-	case "=":
-		return sign == 0
-	case "!=":
-		return sign != 0
-	case "<":
-		return sign < 0
-	}
-	return sign > 0
+	return condition.Holds(x.Is, sign)
 }
