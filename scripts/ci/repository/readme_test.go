@@ -76,9 +76,25 @@ func numbersOf(text string) []string {
 	return regexp.MustCompile(`\b\d+(\.\d+)?\b`).FindAllString(strings.ReplaceAll(text, ",", ""), -1)
 }
 
+// share matches a count and its total, as in "0 of 54".
+var share = regexp.MustCompile(`\b(\d[\d,]*)\s+of\s+(\d[\d,]*\b)`)
+
+// sharesOf returns the counts with their totals, as in "0/54".
+func sharesOf(text string) (all []string) {
+	for _, m := range share.FindAllStringSubmatch(text, -1) {
+		all = append(all, strings.ReplaceAll(m[1]+"/"+m[2], ",", ""))
+	}
+	return all
+}
+
 // quotes reports whether one paragraph or bullet of the page has all the numbers, in any order and with any words.
+// A count must stand before its total.
 func quotes(page, numbers string) bool {
 	return slices.ContainsFunc(regexp.MustCompile(`\n\n|\n- `).Split(page, -1), func(paragraph string) bool {
+		shares := sharesOf(paragraph)
+		if slices.ContainsFunc(sharesOf(numbers), func(s string) bool { return !slices.Contains(shares, s) }) {
+			return false
+		}
 		left := numbersOf(paragraph)
 		for _, n := range numbersOf(numbers) {
 			i := slices.Index(left, n)
@@ -100,6 +116,14 @@ func TestQuotesIgnoresWordsButNotNumbers(t *testing.T) {
 		"- 2,091 passes\n- took 1.6 s, and 1.6 s": false,
 	} {
 		if got := quotes(page, "2091 1.6 1.6"); got != want {
+			t.Errorf("%q: got %t, want %t", page, got, want)
+		}
+	}
+}
+
+func TestQuotesKeepsACountBeforeItsTotal(t *testing.T) {
+	for page, want := range map[string]bool{"in 0 of\n54 runs": true, "in 54 of 0 runs": false} {
+		if got := quotes(page, "0 of 54 partitions"); got != want {
 			t.Errorf("%q: got %t, want %t", page, got, want)
 		}
 	}
