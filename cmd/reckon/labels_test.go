@@ -2,6 +2,7 @@ package main
 
 import (
 	"encoding/json"
+	"os"
 	"os/exec"
 	"slices"
 	"strings"
@@ -68,6 +69,22 @@ func TestPlotRedrawsTheNumbersOfAMatrix(t *testing.T) {
 	}
 	if !strings.Contains(studyFile(t, dir, "plots/overview-rows.csv"), ",missed SLO,") {
 		t.Error("overview-rows.csv lacks its rows of the missed SLO")
+	}
+
+	// Without their operations, the slower runs can only be shown by their own SLO.
+	for _, c := range dir.Index.Cells {
+		if err := os.Remove(dir.Path("cells", c.Name, "ops.jsonl")); err != nil {
+			t.Fatal(err)
+		}
+	}
+	cmd = exec.Command("reckon", "plot", dir.Path(),
+		"--name=g", "--x=number-nodes", "--color=fault", "--panel=missed SLO")
+	if printed, err := cmd.CombinedOutput(); err != nil {
+		t.Fatalf("%v: %s", err, printed)
+	}
+	got := studyFile(t, dir, "plots/g-link-latency-100ms.svg")
+	if !strings.Contains(got, "missed SLO of ") || strings.Contains(got, "missed SLO of 1.00 s") {
+		t.Error("the sheet of runs without operations does not name its own SLO")
 	}
 }
 

@@ -39,6 +39,7 @@ type sheet struct {
 	emptyPanels int            // how many panels have no point within the limits of the axes
 	commonSLO   float64        // in milliseconds; 0 if each run keeps its own
 	replacesSLO bool           // some run has another SLO than commonSLO
+	otherSLO    float64        // the figure's stricter SLO, if the runs cannot be judged by it; in milliseconds
 	overruled   []float64      // the other SLOs that the user set, in milliseconds
 	y           plotspec.YAxis // the settings of the panel that is added next
 

@@ -16,7 +16,7 @@ func dependsOnSLO(m measure.Measure) bool { return m.ByLimit && m.Name != measur
 
 // shareSLO judges all runs of the sheet by one SLO, if it shows a measure that depends on that. The sheets of a figure
 // stand side by side, so it is the strictest of all their runs. Runs keep their own if the SLO is an axis of the
-// figure, and sheets do if it tells them apart.
+// figure. Sheets do if it tells them apart, or if their runs cannot be judged again.
 func (s *sheet) shareSLO() {
 	if s.isUsed(sloAxis) || !slices.ContainsFunc(s.measures(), dependsOnSLO) {
 		return
@@ -27,6 +27,11 @@ func (s *sheet) shareSLO() {
 		peers = runsWith(peers, sloAxis, valueOf(own[0], sloAxis))
 	}
 	runs, limit, warning := compare.WithCommonSLO(slices.Concat(own, strictestRun(peers)))
+	hasLimit := func(r compare.Run) bool { return r.Values[measure.SLO] == limit }
+	if warning != "" && !slices.ContainsFunc(own, hasLimit) {
+		s.otherSLO = limit
+		runs, limit, warning = compare.WithCommonSLO(own)
+	}
 	for _, r := range own {
 		if ms := r.Values[measure.SLO]; ms > limit {
 			s.replacesSLO = true
@@ -52,9 +57,10 @@ func strictestRun(runs []compare.Run) (strictest []compare.Run) {
 	return strictest
 }
 
-// withSLO returns the label of an axis of the measures. It names the SLO if that is not every run's own.
+// withSLO returns the label of an axis of the measures. It names the SLO if that is not every run's own, or
+// not that of the other sheets.
 func (s *sheet) withSLO(label string, measures []measure.Measure) string {
-	if !s.replacesSLO || !slices.ContainsFunc(measures, dependsOnSLO) {
+	if (!s.replacesSLO && s.otherSLO == 0) || !slices.ContainsFunc(measures, dependsOnSLO) {
 		return label
 	}
 	label = plotspec.WithSLO(label, s.commonSLO)
@@ -64,15 +70,18 @@ func (s *sheet) withSLO(label string, measures []measure.Measure) string {
 	return label
 }
 
-// noteSLO says if the figure replaces an SLO that the user set, or if its page has another. The latter happens if it
-// shows only some of the runs.
+// noteSLO says if the figure replaces an SLO that the user set, or if its other sheets or its page have another.
+// The page does if the figure shows only some of the runs.
 func (s *sheet) noteSLO() {
 	own := amount.Length(s.commonSLO)
 	if len(s.overruled) > 0 {
 		s.note("All runs are judged by an SLO of " + own + ", although some set " +
 			rangeText(s.overruled, amount.Length) + ".")
 	}
-	if ofPage := amount.Length(s.PageSLO); s.commonSLO > 0 && s.PageSLO > 0 && own != ofPage {
+	if s.otherSLO > 0 {
+		s.note("These runs cannot be judged again, so they keep an SLO of " + own + ". Others have " +
+			amount.Length(s.otherSLO) + ".")
+	} else if ofPage := amount.Length(s.PageSLO); s.commonSLO > 0 && s.PageSLO > 0 && own != ofPage {
 		s.note("These runs have an SLO of " + own + ", and the matrix's table has " + ofPage + ".")
 	}
 }
