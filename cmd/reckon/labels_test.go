@@ -30,8 +30,8 @@ func TestOverviewOfPartialOutagesShowsPartOutage(t *testing.T) {
 			value      float64
 		}{
 			{"overview-rows", "longest outage", c.Findings().Away().Length},
-			{"overview-drawn", measure.PartOutage, c.Outcome.Metrics.Value(measure.PartOutage)},
-			{"overview-drawn", "outage of all clients", c.Outcome.Metrics.Value(measure.Unavailability)},
+			{"overview_drawn", measure.PartOutage, c.Outcome.Metrics.Value(measure.PartOutage)},
+			{"overview_drawn", "outage of all clients", c.Outcome.Metrics.Value(measure.Unavailability)},
 		} {
 			rows := figureRows(t, dir, want.file)
 			i := slices.IndexFunc(rows, func(r figureRow) bool {
@@ -42,8 +42,8 @@ func TestOverviewOfPartialOutagesShowsPartOutage(t *testing.T) {
 			}
 		}
 	}
-	if got := studyFile(t, dir, "plots/overview.caption.txt"); !strings.Contains(got, "overview-drawn.csv") {
-		t.Errorf("got the caption %q, want it to name overview-drawn.csv", got)
+	if got := studyFile(t, dir, "plots/overview.caption.txt"); !strings.Contains(got, "overview_drawn.csv") {
+		t.Errorf("got the caption %q, want it to name overview_drawn.csv", got)
 	}
 }
 

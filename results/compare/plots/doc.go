@@ -11,7 +11,7 @@
 // The picture has names in the order of the matrix file, and numbers by size. If a single fault had a random target, it
 // draws hits on the leader and on followers apart: on the axis that names the faults, or else in colours. Where neither
 // has room, and over time, a note says that they are pooled. The usual CSV files are neither reordered nor split,
-// and NAME-drawn.csv has the split points.
+// and NAME_drawn.csv has the split points.
 //
 // An axis of time takes the unit that the user's label names, and stays in milliseconds if that names none. Without a
 // label, it is in seconds if it goes beyond one. A flag's times on x have the unit of the matrix file, unless the axis

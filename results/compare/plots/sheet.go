@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -327,6 +328,11 @@ func (s *sheet) write(dir string, safeCells bool) (string, error) {
 		}
 		if err := compare.WriteTable(path+suffix+".csv", table[0], table[1:]); err != nil {
 			return "", fmt.Errorf("plot: %w", err)
+		}
+		if s.tables[suffix+drawnSuffix] == nil { // an earlier figure of this name may have had one
+			if err := os.Remove(path + suffix + drawnSuffix + ".csv"); err != nil && !errors.Is(err, os.ErrNotExist) {
+				return "", fmt.Errorf("plot: %w", err)
+			}
 		}
 	}
 	return path + ".svg", nil

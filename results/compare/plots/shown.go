@@ -10,8 +10,9 @@ import (
 	"github.com/reckon-bench/reckon/results/compare"
 )
 
-// drawnSuffix ends the name of a table that has the points as they are drawn, where the usual table differs.
-const drawnSuffix = "-drawn"
+// drawnSuffix ends the name of a table that has the points as they are drawn, where the usual table differs. The
+// name of a figure cannot end like that, because fileSafe replaces underscores.
+const drawnSuffix = "_drawn"
 
 // addShownPanels adds the panels as a reader needs them: in the order of the matrix file, and with hits on the leader
 // apart from those on followers. Scripts rely on the rows of the tables, so these keep the layout's order and points.

@@ -2,6 +2,8 @@ package plots
 
 import (
 	"fmt"
+	"io/fs"
+	"os"
 	"slices"
 	"strings"
 	"testing"
@@ -124,7 +126,7 @@ func TestHitsAreDrawnApart(t *testing.T) {
 		}
 		drawn := s.tables[drawnSuffix]
 		if isSplit := tc.sentence == apart; isSplit != (drawn != nil) ||
-			isSplit != strings.Contains(s.caption(), s.chart.Name+"-drawn.csv") {
+			isSplit != strings.Contains(s.caption(), s.chart.Name+"_drawn.csv") {
 			t.Errorf("%s: got the drawn table %v, and the caption %q", tc.name, drawn, s.caption())
 		} else if isSplit {
 			want := map[string]string{"": "100 500 900", leaderHit: "900", followerHit: "100 500"}
@@ -140,5 +142,40 @@ func TestHitsAreDrawnApart(t *testing.T) {
 				t.Errorf("%s: got the runs %q in the table, want all three", tc.name, numbers)
 			}
 		}
+	}
+}
+
+// drawNamed draws a figure of the time to recover against x, and returns the names of the directory's CSV files.
+func drawNamed(t *testing.T, runs []compare.Run, name, x, out string) []string {
+	t.Helper()
+	spec := plotspec.WithPanels("ttr")
+	spec.Name, spec.X, spec.Color = name, x, "system"
+	if _, err := DrawFigures(runs, []plotspec.Spec{spec}, out); err != nil {
+		t.Fatal(err)
+	}
+	names, err := fs.Glob(os.DirFS(out), "*.csv")
+	if err != nil {
+		t.Fatal(err)
+	}
+	return names
+}
+
+func TestDrawnTableIsNoFileOfAnotherFigure(t *testing.T) {
+	runs := runsWith(randomHits(t, 1, "slow-disk", "leader"), "rate", "10")
+	out := t.TempDir()
+	drawNamed(t, runs, "f"+drawnSuffix, "fault", out)
+	if got := drawNamed(t, runs, "f", "fault", out); len(got) != 4 {
+		t.Errorf("got %q, want two tables for each figure", got)
+	}
+}
+
+func TestRedrawRemovesAnOutdatedDrawnTable(t *testing.T) {
+	runs := randomHits(t, 1, "slow-disk", "leader")
+	out := t.TempDir()
+	if got := drawNamed(t, runsWith(runs, "rate", "10"), "f", "fault", out); len(got) != 2 {
+		t.Fatalf("got %q, want a pooled and a split table", got)
+	}
+	if got := drawNamed(t, runsWith(runs, "fault", "slow-disk"), "f", "rate", out); len(got) != 1 {
+		t.Errorf("got %q, want only f.csv", got)
 	}
 }

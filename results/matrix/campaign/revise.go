@@ -384,8 +384,8 @@ func (d *Dir) figureFiles() (own, others []string, err error) {
 		return nil, nil, err
 	}
 	suffixes := []string{
-		".svg", ".pdf", ".png", ".csv", ".caption.txt", "-traffic.csv", "-leaders.csv", "-passes.csv", "-drawn.csv",
-		"-passes-drawn.csv",
+		".svg", ".pdf", ".png", ".csv", ".caption.txt", "-traffic.csv", "-leaders.csv", "-passes.csv", "_drawn.csv",
+		"-passes_drawn.csv",
 	}
 	for _, e := range entries {
 		path := filepath.Join(results.PlotsDir, e.Name())
