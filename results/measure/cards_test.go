@@ -3,6 +3,7 @@ package measure_test
 import (
 	"fmt"
 	"math"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -105,12 +106,13 @@ func TestHeadlineOfALeaderKillSpeaksOfAllClients(t *testing.T) {
 			v, _ := mustFind(t, name).Of(measure.From(s))
 			return mustFind(t, name).Format(v)
 		}
-		want := "missed. Longest outage " + format("outage") + " (leader"
+		reason := "missed"
 		if format("part outage") != format("outage") {
 			differed = true
-			want = "missed: part outage was " + format("part outage") + strings.TrimPrefix(want, "missed")
+			reason += ": an outage of " + format("part outage") + ` for (reads|writes|[^.]+ \(c\d\))`
 		}
-		if got := scorecard.Answer(s); !strings.Contains(got, want) {
+		want := reason + `\. Longest outage ` + format("outage") + ` \(leader`
+		if got := scorecard.Answer(s); !regexp.MustCompile(want).MatchString(got) {
 			t.Errorf("seed %d: got %q, want %q in it", seed+1, got, want)
 		}
 	}

@@ -35,10 +35,6 @@ func thresholdReason(r run) string {
 	case !isOfPart:
 	case listed != nil && part.Outage() && amount.Length(part.Length) == amount.Length(listed.Length):
 		return reason + "." // the next slot has the number
-	case listed != nil && part.Outage() && part.Length > listed.Length:
-		// The part only noticed a little later that the listed outage was over, so it is not worth naming.
-		parsed, _ := measure.ParseThreshold(t.Name) // missedBy has read it
-		return reason + ": " + parsed.Measure.Called() + " was " + amount.Length(part.Length) + "."
 	default:
 		noun := "a gap"
 		if part.Outage() {
