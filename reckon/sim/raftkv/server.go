@@ -291,7 +291,7 @@ func (v *Server) envelope(m *raftpb.Message) *envelope {
 func (v *Server) Status() node.Status {
 	return node.Status{
 		Serves: v.lead != raft.None, Leads: v.leads, Term: v.hard.GetTerm(),
-		Revision: v.store.Revision(), Hash: uint32(v.store.Hash() ^ v.store.Hash()>>32),
+		Revision: v.store.Revision(), Hash: uint32(v.store.ChangesHash() ^ v.store.ChangesHash()>>32),
 	}
 }
 

@@ -48,9 +48,13 @@ func (s *Store) Revision() int64 { return s.revision }
 // Bytes returns how large the store's past is.
 func (s *Store) Bytes() int { return s.tape.before(s.past).end }
 
+// ChangesHash returns the hash of all changes of keys. Unlike Hash, it is the same wherever the revision is, because
+// grants and compactions get no revision.
+func (s *Store) ChangesHash() uint64 { return s.tape.before(s.past).hash }
+
 // Hash returns the hash of all of the state.
 func (s *Store) Hash() uint64 {
-	return s.tape.before(s.past).hash ^ s.granted ^ uint64(s.compacted)*0xff51afd7ed558ccd
+	return s.ChangesHash() ^ s.granted ^ uint64(s.compacted)*0xff51afd7ed558ccd
 }
 
 // Put gives the key a value, and returns the revision. A lease that does not exist is an error.
