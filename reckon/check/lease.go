@@ -58,10 +58,13 @@ type leaseChecker struct {
 	lastCall   time.Duration   // the latest call of an operation that the store answered
 	loadEnd    time.Duration   // afterAll if none is recorded
 	ungranted  int             // refusals for leases whose grant had not been acknowledged
+
+	hasUnansweredWrite bool // the log may have had a backlog
 }
 
 func (l *leaseChecker) judge() Result {
 	var t leaseTally
+	suspect := "" // a key that only reads show to be overdue, although no backlog explains that
 	for _, x := range l.leases {
 		puts := l.effectivePuts(x)
 		if x.renewal == nil || (x.renewal.Outcome != history.OK && len(puts) == 0) {
@@ -73,9 +76,17 @@ func (l *leaseChecker) judge() Result {
 				return *r
 			}
 			l.tallyKey(&t, x, put)
+			if !l.hasUnansweredWrite && !x.session && l.overdueWitness(l.tenures, x, put) != nil {
+				suspect = put.Key
+			}
 		}
 	}
-	return t.result(l.ungranted)
+	r := t.result(l.ungranted)
+	if suspect != "" {
+		r.Verdict = Unknown
+		r.Detail = fmt.Sprintf("a read shows that key %s outlived its lease, but no later write proves it", suspect)
+	}
+	return r
 }
 
 // checkKey checks the key that put attached to the lease. It returns nil if no guarantee was violated.
@@ -94,7 +105,7 @@ func (l *leaseChecker) checkKey(x *leaseRecord, put *history.Op) *Result {
 			put.Key, formatDuration(d.at-x.renewal.Call), x.id, x.ttl, d.revision), *put, *x.renewal).
 			withBrief(deletedEarly, put.Key)
 	}
-	if o := l.overdueWitness(x, put); !x.session && o != nil {
+	if o := l.overdueWitness(l.logged, x, put); !x.session && o != nil {
 		return violation(fmt.Sprintf("lease %x was renewed last for %v, "+
 			"and by revision %d its key %s was still there %s later, when %s was called",
 			x.id, x.ttl, o.Store, put.Key, formatDuration(o.Call-x.lastArrival), opName(o)), *put, *x.renewal, *o).
@@ -161,16 +172,16 @@ func (l *leaseChecker) slack() time.Duration { return 5*time.Second + 3*l.electi
 const revokedPerSecond = 750
 
 // overdueWitness returns an operation that was called after the lease must have expired, but ran before the key was
-// deleted. It returns nil if there is none. Only an operation that went through the log is a witness. On a slow link, a
-// revocation that was proposed on time waits behind earlier writes. Later writes wait behind it, but reads do not.
-func (l *leaseChecker) overdueWitness(x *leaseRecord, put *history.Op) *history.Op {
+// deleted. It returns nil if the tenures have none. Only an operation that went through the log is proof. On a slow link,
+// a revocation that was proposed on time waits behind earlier writes. Later writes wait behind it, but reads do not.
+func (l *leaseChecker) overdueWitness(in tenures, x *leaseRecord, put *history.Op) *history.Op {
 	next := l.nextChange(put)
 	if next == 0 {
 		return nil
 	}
 	granted := l.latestGrantTime(x, put)
-	for i := range l.logged {
-		t := &l.logged[i]
+	for i := range in {
+		t := &in[i]
 		since := max(x.lastArrival, t.from, granted)
 		if t.to <= since {
 			continue

@@ -71,6 +71,9 @@ func (l *leaseChecker) collectOp(o *history.Op) {
 	if o.Outcome == history.OK {
 		l.lastCall = max(l.lastCall, o.Call)
 	}
+	if o.Outcome == history.Unknown && o.Kind == history.Write {
+		l.hasUnansweredWrite = true
+	}
 	if o.NoLease() {
 		if x := l.byID[o.Lease]; x == nil || x.firstAck == 0 || x.firstAck > o.Call {
 			l.ungranted++

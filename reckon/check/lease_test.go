@@ -91,8 +91,8 @@ func TestOnlyTheLogProvesALeaseOverdue(t *testing.T) {
 		op   history.Op
 		want Verdict
 	}{
-		{history.Op{Kind: history.Read, Key: "other"}, Valid},
-		{history.Op{Kind: history.Write, Txn: &history.Txn{}}, Valid},
+		{history.Op{Kind: history.Read, Key: "other"}, Unknown},
+		{history.Op{Kind: history.Write, Txn: &history.Txn{}}, Unknown},
 		{history.Op{Kind: history.Write, Verb: history.KeepAlive, Lease: 7}, Valid},
 		{history.Op{Kind: history.Write, Key: "other"}, Invalid},
 		{history.Op{Kind: history.Write, Verb: history.Grant, Lease: 7, TTL: 4}, Invalid},
@@ -104,6 +104,14 @@ func TestOnlyTheLogProvesALeaseOverdue(t *testing.T) {
 		h.Ops = append(h.Ops, o)
 		if r := Lease(h, time.Second); r.Verdict != tc.want {
 			t.Errorf("%+v: got %v, want %v", tc.op, r, tc.want)
+		}
+		h.Ops = append(h.Ops, history.Op{Client: "c3", Kind: history.Write, Key: "waits", Call: time.Second, Return: late})
+		want := tc.want
+		if want == Unknown {
+			want = Valid
+		}
+		if r := Lease(h, time.Second); r.Verdict != want {
+			t.Errorf("%+v behind a backlog: got %v, want %v", tc.op, r, want)
 		}
 	}
 }
