@@ -267,6 +267,21 @@ func TestSpoiledTimesAreInNoSeries(t *testing.T) {
 	}
 }
 
+// A run whose node was still catching up is undecided, and probably the slowest.
+func TestUndecidedRunsAreInTheirSeries(t *testing.T) {
+	t.Setenv("XDG_CACHE_HOME", t.TempDir())
+	root := t.TempDir()
+	for i, verdict := range []results.Status{results.StatusValid, results.StatusUnknown, results.StatusHarness} {
+		r := comparetest.Run{Started: day0.AddDate(0, 0, i), Verdict: verdict, TTR: []float64{1000}}
+		r.Write(t, filepath.Join(root, fmt.Sprint(i)))
+	}
+	m, err := measure.Find("ttr")
+	must(t, err)
+	if s := SeriesOf(open(t, root).Runs, m); len(s) != 1 || len(s[0].Points) != 2 || s[0].Points[1].Runs[0].Path != "1" {
+		t.Errorf("got %+v, want the valid and the undecided run", s)
+	}
+}
+
 // What was simulated says nothing of how the real thing changed.
 func TestSimulatedRunsAreASeriesOfTheirOwn(t *testing.T) {
 	r := Run{Words: []string{"etcd", "simple", "uniform", "leader"}, Version: "etcd 3.7.3"}

@@ -45,8 +45,10 @@ func SeriesOf(all []*Run, m measure.Measure) []*Series {
 	by := map[string]*Series{}
 	var series []*Series
 	for _, r := range slices.Backward(all) { // the oldest first
-		isDecided := r.Verdict == results.StatusValid || r.Verdict == results.StatusInvalid
-		if math.IsNaN(r.Value(m.Name)) || r.Uncounted || slices.Contains(r.Redefined, m.Name) || !isDecided {
+		// An undecided run may be one that did not recover. Leaving it out would flatter the system.
+		isDrawn := r.Verdict == results.StatusValid || r.Verdict == results.StatusInvalid ||
+			r.Verdict == results.StatusUnknown
+		if math.IsNaN(r.Value(m.Name)) || r.Uncounted || slices.Contains(r.Redefined, m.Name) || !isDrawn {
 			continue
 		}
 		name := r.Configuration()
