@@ -121,8 +121,8 @@ func (o *Options) Bind(fs *pflag.FlagSet) {
 		"the latency limit for an operation to count as within SLO (default: ten times the median before the "+
 			"fault, and at least one election timeout)")
 	flags.MaybeSecondsVar(fs, &o.SettleTimeout, "settle-timeout",
-		"how long to wait after the load until every node serves; the run is invalid if one does not (default: "+
-			"30s and 20 election timeouts, and longer with initial data or on very slow links)")
+		"how long to wait after the load until every node serves; the run does not pass if one does not "+
+			"(default: 30s and 20 election timeouts, and longer with initial data or on very slow links)")
 	flags.IntervalVar(fs, &o.CompactEvery, "compact-every",
 		"how often to compact the store during the load, up to the revision of the previous interval; 0: "+
 			"never")

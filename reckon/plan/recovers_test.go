@@ -32,6 +32,7 @@ func TestOnlyABacklogOfItsOwnExcusesANode(t *testing.T) {
 		hostRate   uint64
 		notServing string
 		crashed    bool
+		isUnread   bool
 		want       check.Verdict
 	}{
 		{name: "loss", backlogged: toN3, shape: lossy, notServing: "n3"},
@@ -44,14 +45,18 @@ func TestOnlyABacklogOfItsOwnExcusesANode(t *testing.T) {
 		{name: "no leader stays", backlogged: toN3, shape: lossy},
 		{name: "only delay", backlogged: toN3, shape: link.Shape{Delay: time.Second}, notServing: "n3", want: check.Invalid},
 		{name: "another node", backlogged: toN3, shape: lossy, notServing: "n2", want: check.Invalid},
-		{name: "one of two nodes", backlogged: toN3, shape: lossy, notServing: "n2 n3"},
+		{name: "one of two nodes", backlogged: toN3, shape: lossy, notServing: "n2 n3", want: check.Invalid},
+		{name: "it does not read", backlogged: toN3, shape: lossy, notServing: "n3", isUnread: true, want: check.Invalid},
 		{name: "a crash", backlogged: toN3, shape: lossy, notServing: "n3", crashed: true, want: check.Invalid},
 	} {
 		p := &Plan{Links: link.Matrix{tc.backlogged: tc.shape}}
+		p.Setting.Nodes = []string{"n1", "n2", "n3"}
 		p.Options.HostRate = tc.hostRate
 		h := &reckon.History{Events: []history.Event{history.NewPhase("settle")}}
 		for at := time.Duration(0); at < wait; at += traffic.WaitInterval(wait) {
-			sockets := map[link.Path]traffic.Sockets{tc.backlogged: {Unsent: 1e6, Segments: 50, Retransmitted: 1}}
+			sockets := map[link.Path]traffic.Sockets{
+				tc.backlogged: {Unsent: 1e6, Segments: 50, Retransmitted: 1, IsUnread: tc.isUnread},
+			}
 			h.Events = append(h.Events, traffic.NewBacklog(at, sockets))
 		}
 		if tc.crashed {

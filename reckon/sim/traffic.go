@@ -1,11 +1,13 @@
 package sim
 
 import (
+	"slices"
 	"time"
 
 	"github.com/reckon-bench/reckon/internal/run/traffic"
 	"github.com/reckon-bench/reckon/reckon/link"
 	"github.com/reckon-bench/reckon/reckon/sim/internal/loop"
+	"github.com/reckon-bench/reckon/reckon/sim/node"
 )
 
 // sampleTraffic records what each path delivers, and its TCP backlog, until the load ends. It schedules no events,
@@ -49,6 +51,7 @@ func (s *Simulation) socketsSince(now, earlier map[link.Path]traffic.Sockets) ma
 		if _, planned := s.plan.Links[path]; planned {
 			x.Segments -= earlier[path].Segments
 			x.Retransmitted -= earlier[path].Retransmitted
+			x.IsUnread = slices.ContainsFunc(s.Nodes, func(n *node.Node) bool { return n.Name == path.To && n.Frozen() })
 			since[path] = x
 		}
 	}

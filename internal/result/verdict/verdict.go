@@ -96,7 +96,7 @@ func Decide(s *results.Summary, record *numbers.Reading) {
 		s.Reason = "Nothing was checked."
 	case len(unknown) > 0:
 		s.Verdict = results.StatusUnknown
-		s.Reason = undecidedReason(s.Checks, unknown)
+		s.Reason = undecidedReason(s.Checks, unknown, s.Unsettled != nil)
 	default:
 		s.Verdict = results.StatusValid
 		s.Reason = r.validReason(s)

@@ -58,7 +58,7 @@ func TestASilentWatchIsTheReasonOfAnUnknownRun(t *testing.T) {
 		"Not decided: watch.":    {Name: "watch"},
 		"Not decided: recovers.": {Name: "recovers", Brief: "n2 crashed"},
 	} {
-		if got := undecidedReason([]check.Result{c}, []string{c.Name}); got != want {
+		if got := undecidedReason([]check.Result{c}, []string{c.Name}, false); got != want {
 			t.Errorf("got %q, want %q", got, want)
 		}
 	}

@@ -19,14 +19,15 @@ func isOfWorkers(c check.Result) bool {
 func isUndecided(c check.Result) bool { return c.Verdict == check.Unknown && !c.NotGuaranteed }
 
 // undecidedReason returns the reason of a run in which the named checks are undecided. The workers' check has many
-// possible causes, so it adds the first.
-func undecidedReason(checks []check.Result, names []string) string {
+// possible causes, so it adds the first. So it does for a cluster that did not settle.
+func undecidedReason(checks []check.Result, names []string, isUnsettled bool) string {
 	if reason := silentWatchReason(checks); reason != "" {
 		return reason
 	}
 	reason := "Not decided: " + checkTitles(names)
 	for _, c := range checks {
-		if isUndecided(c) && isOfWorkers(c) && c.Detail != "" {
+		hasCause := isOfWorkers(c) || (isUnsettled && CheckName(c) == "recovers")
+		if isUndecided(c) && hasCause && c.Detail != "" {
 			cause, _, _ := strings.Cut(c.Detail, "; ")
 			return reason + "; " + cause + "."
 		}

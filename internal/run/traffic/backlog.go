@@ -20,6 +20,8 @@ const (
 	segmentsSuffix      = " segments"
 	retransmittedSuffix = " retransmitted"
 
+	unreadSuffix = " unread" // follows a host, and has 1 if any path to it IsUnread
+
 	fullBufferKey = "full_send_buffer" // has the FullBuffer of any path
 )
 
@@ -29,6 +31,7 @@ type Sockets struct {
 	Segments      uint64 // segments with data that they sent since the previous sample, with retransmissions
 	Retransmitted uint64 // those of Segments that were retransmissions
 	FullBuffer    uint64 // the bytes of a send buffer below root's, if it held one of them back since then
+	IsUnread      bool   // the receiving program has not read all that has arrived
 }
 
 // NewBacklog returns the event for the state of the paths' sockets.
@@ -37,6 +40,9 @@ func NewBacklog(at time.Duration, paths map[link.Path]Sockets) history.Event {
 	for path, s := range paths {
 		if s.FullBuffer > 0 {
 			e.Data[fullBufferKey] = float64(s.FullBuffer)
+		}
+		if s.IsUnread {
+			e.Data[path.To+unreadSuffix] = 1
 		}
 		if s.Unsent > 0 {
 			name := path.String()

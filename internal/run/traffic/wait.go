@@ -16,16 +16,27 @@ const waitSamples = 20
 // WaitInterval returns how often to sample TCP's state during a wait for the cluster that may take that long.
 func WaitInterval(timeout time.Duration) time.Duration { return timeout / waitSamples }
 
-// CatchingUp reports whether one of the selected paths had unsent bytes and kept sending, in most samples of the wait
-// that ended with the event unsettled. The path may differ between samples, as the leader may; the last one is
-// returned. A missing sample counts as one without a backlog, so this never holds for releases that took none.
-func CatchingUp(h *history.History, unsettled history.Event, selects func(link.Path) bool) (last link.Path, ok bool) {
+// A Wait has the samples of TCP's state from a wait for the cluster to settle.
+type Wait []history.Event
+
+// ReadWait returns the samples of the wait that ended with the event unsettled.
+func ReadWait(h *history.History, unsettled history.Event) (w Wait) {
 	start, _ := h.PhaseStart("settle")
-	samples := 0
 	for _, e := range h.Events {
-		if e.Kind != BacklogKind || e.At <= start || e.At > unsettled.At {
-			continue
+		if e.Kind == BacklogKind && start < e.At && e.At <= unsettled.At {
+			w = append(w, e)
 		}
+	}
+	return w
+}
+
+// IsMost reports whether that many samples are most of a whole wait's. Releases that took only one never have enough.
+func IsMost(samples int) bool { return 2*samples > waitSamples }
+
+// CatchingUp counts the samples in which one of the selected paths had unsent bytes and kept sending. The path may
+// differ between samples, as the leader may. last is the fullest path of the last such sample.
+func (w Wait) CatchingUp(selects func(link.Path) bool) (samples int, last link.Path) {
+	for _, e := range w {
 		paths := readBacklog(e)
 		maps.DeleteFunc(paths, func(path link.Path, s Sockets) bool {
 			return !selects(path) || s.Segments <= s.Retransmitted
@@ -37,5 +48,15 @@ func CatchingUp(h *history.History, unsettled history.Event, selects func(link.P
 			})
 		}
 	}
-	return last, 2*samples > waitSamples
+	return samples, last
+}
+
+// Unread counts the samples in which the host's programs had not read all that had arrived.
+func (w Wait) Unread(host string) (samples int) {
+	for _, e := range w {
+		if e.Data[host+unreadSuffix] > 0 {
+			samples++
+		}
+	}
+	return samples
 }

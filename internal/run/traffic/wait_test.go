@@ -10,6 +10,7 @@ import (
 
 func TestAPathCatchesUpIfItKeepsSendingItsBacklog(t *testing.T) {
 	const start, wait = time.Minute, 40 * time.Second
+	anyPath := func(link.Path) bool { return true }
 	sending := Sockets{Unsent: 1, Segments: 3, Retransmitted: 2}
 	for _, tc := range []struct {
 		name    string
@@ -33,8 +34,8 @@ func TestAPathCatchesUpIfItKeepsSendingItsBacklog(t *testing.T) {
 			paths := map[link.Path]Sockets{{From: leader, To: "n2"}: tc.sockets}
 			h.Events = append(h.Events, NewBacklog(tc.from+(i+1)*WaitInterval(wait), paths))
 		}
-		_, got := CatchingUp(h, history.NewUnsettled(wait, "").When(start+wait), func(link.Path) bool { return true })
-		if got != tc.want {
+		samples, _ := ReadWait(h, history.NewUnsettled(wait, "").When(start+wait)).CatchingUp(anyPath)
+		if got := IsMost(samples); got != tc.want {
 			t.Errorf("%s: got %v, want %v", tc.name, got, tc.want)
 		}
 	}

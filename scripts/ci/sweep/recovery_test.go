@@ -51,7 +51,7 @@ func TestDataIsCheckedWithoutTheNodeThatNeverReturns(t *testing.T) {
 		p, h := simulateLine(t, flooded+node)
 		s := summarise(t, p, h)
 		expectFlood(t, p, h, s)
-		const reason = "Not decided: recovers."
+		reason := "Not decided: recovers; " + node + " did not serve within 5s"
 		if !strings.Contains(s.Answer, reason) || !strings.Contains(s.Answer, " 0 of ") {
 			t.Errorf("got the headline %q, want %q and the lost writes", s.Answer, reason)
 		}

@@ -41,9 +41,13 @@ func drawSlowLinks(seed int) string {
 }
 
 func TestHealthyOnSlowLinksIsNeverInvalid(t *testing.T) {
-	// In these, no leader stays, the backlog moves to a new leader, the first node stays behind, and a second node
-	// waits for the slow one.
-	seeds := []int{107, 2525, 2328, 2527}
+	seeds := []int{
+		107,    // no leader stays
+		2525,   // the backlog moves to a new leader
+		2328,   // the first node stays behind
+		2527,   // a second node waits for the slow one
+		501985, // at the same revision, one node lacks a grant
+	}
 	for i := range *slowCells {
 		seeds = append(seeds, *firstSlowSeed+i)
 	}
@@ -66,7 +70,10 @@ func TestHealthyOnSlowLinksIsNeverInvalid(t *testing.T) {
 // A node that stands still for ever is the store's bug, however lossy its links are.
 func TestDeadlockOnLossyLinksIsInvalid(t *testing.T) {
 	for _, loss := range []int{1, 2, 10} {
-		for seed, flags := range []string{"", "--payload-size=4000", "--number-nodes=5 --link-rate=2mbit", "--leader=n2"} {
+		for seed, flags := range []string{
+			"", "--payload-size=4000", "--number-nodes=5 --link-rate=2mbit", "--leader=n2",
+			"--leader=n1 --rate=100 --payload-size=10000 --link-latency=100ms", // its backlog outlasts the wait
+		} {
 			line := fmt.Sprintf("uniform none simple --duration=10s --rate=30 --max-key=20 --link-loss=%d --seed=%d %s",
 				loss, seed+1, flags)
 			p := simulatedPlan(t, row{line})
@@ -87,7 +94,7 @@ func TestDeadlockOnLossyLinksIsInvalid(t *testing.T) {
 			}
 			got := summarise(t, p, s.History.Unpacked())
 			s.Close()
-			if got.Verdict != results.StatusInvalid || !strings.Contains(got.Answer, "n2 did not serve") {
+			if got.Verdict != results.StatusInvalid || got.Unsettled == nil || !slices.Contains(got.Unsettled.NotServing, "n2") {
 				t.Errorf("%s: got %s, want an invalid run in which n2 did not serve", line, got.Answer)
 			}
 		}
@@ -103,8 +110,8 @@ func TestNodeThatCatchesUpIsUnknown(t *testing.T) {
 	p, h := simulateLine(t, line)
 	s := summarise(t, p, h)
 	expectFlood(t, p, h, s)
-	if !strings.Contains(fmt.Sprint(s.Checks), "raise --settle-timeout") || s.Latency.All == nil {
-		t.Errorf("got %v, want the advice to wait longer, and the run's numbers", s.Checks)
+	if !strings.Contains(s.Reason, "raise --settle-timeout") || s.Latency.All == nil {
+		t.Errorf("got %s, want the advice to wait longer, and the run's numbers", s.Answer)
 	}
 	if got := simulatedSummary(t, line+" --settle-timeout=1h"); got.Verdict != results.StatusValid {
 		t.Errorf("with a longer wait: got %s, want a valid run", got.Answer)

@@ -92,15 +92,15 @@ func expectFlood(t *testing.T, p *plan.Plan, h *history.History, s results.Summa
 	if s.Unsettled == nil || len(s.Unsettled.NotServing) == 0 || s.Verdict != results.StatusUnknown {
 		t.Fatalf("got %s, want an undecided run with a node that does not return", s.Answer)
 	}
-	// The last two samples are from the end of the load and of the wait. etcd drops its backlog now and then.
-	samples := slices.DeleteFunc(slices.Clone(h.Events), func(e history.Event) bool {
-		return e.Kind != traffic.BacklogKind
-	})
-	samples = samples[len(samples)-2:]
+	settleStart, _ := h.PhaseStart("settle")
 	for _, node := range s.Unsettled.NotServing {
 		path := link.Path{From: s.Leaders.Leading(s.LoadEnd), To: node}
-		key := path.String() + " unsent"
-		shape, unsent := p.Links[path], max(samples[0].Data[key], samples[1].Data[key])
+		shape, unsent := p.Links[path], 0.0
+		for _, e := range h.Events {
+			if e.Kind == traffic.BacklogKind && e.At > settleStart { // etcd drops its backlog now and then
+				unsent = max(unsent, e.Data[path.String()+" unsent"])
+			}
+		}
 		if (shape.Loss == 0 && shape.Rate == 0) || unsent == 0 {
 			t.Errorf("%s does not return, although %s (%v) has %.0f unsent bytes", node, path, shape, unsent)
 		}
