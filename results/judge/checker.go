@@ -201,10 +201,12 @@ func (r *record) results(ctx context.Context) iter.Seq[check.Result] {
 }
 
 // orStoredViolation returns the stored violation of a check that had too little memory or time, or else its result.
-// If the change log is spliced, an earlier release may have stored false findings, and replicas decides the run.
+// Earlier releases trusted a spliced change log, so of their findings it then keeps only those that never need the log.
 func (r *record) orStoredViolation(result check.Result) check.Result {
 	one := []check.Result{result}
-	if verdict.CheckName(result) == "replicas" || !divergence.SplicedLog(r.Plan, r.History) {
+	const distrustedSince = 16 // the version of the definitions
+	needsNoLog := slices.Contains([]string{"replicas", "linearizable", "recovers"}, verdict.CheckName(result))
+	if needsNoLog || r.Stored.Definitions >= distrustedSince || !divergence.SplicedLog(r.Plan, r.History) {
 		r.KeepViolations(one)
 	}
 	return one[0]

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/reckon-bench/reckon/internal/result/verdict"
+	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/results"
@@ -50,7 +51,8 @@ func TestASplicedHistoryAccusesOnlyTheNodeThatDiffers(t *testing.T) {
 }
 
 func TestFinalReadsShowALossBesideASplicedHistory(t *testing.T) {
-	s := summariseDir(t, copied(t, splicedRecord), func(h *history.History) {
+	dir := copied(t, splicedRecord)
+	s := summariseDir(t, dir, func(h *history.History) {
 		*h = *h.Unpacked()
 		first := h.Ops[slices.IndexFunc(h.Ops, func(o history.Op) bool { return o.Key == "3" && o.Wrote() })]
 		for i := range h.Ops {
@@ -61,6 +63,22 @@ func TestFinalReadsShowALossBesideASplicedHistory(t *testing.T) {
 	})
 	if c := checkNamed(t, s.Checks, "durable"); c.Missing == nil || !slices.Equal(c.Missing.Keys, []string{"3"}) {
 		t.Errorf("got %v with the loss %v, want lost writes of key 3 alone", c, c.Missing)
+	}
+	// Streaming decides neither check, and an earlier release's loss may rest on the history.
+	for definitions, durable := range map[int]check.Verdict{s.Definitions: check.Invalid, 15: check.Unknown} {
+		s.Definitions = definitions
+		if err := dir.WriteSummary(s); err != nil {
+			t.Fatal(err)
+		}
+		_, checks, err := stream(dir, partSize)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for name, want := range map[string]check.Verdict{"durable": durable, "linearizable": check.Invalid} {
+			if c := checkNamed(t, checks, name); c.Verdict != want {
+				t.Errorf("streamed after definitions %d: got %v, want %s", definitions, c, want)
+			}
+		}
 	}
 }
 
@@ -113,5 +131,21 @@ func TestLeasesAreCheckedAlikeInMemoryAndStreamed(t *testing.T) {
 	_, checks, err := stream(dir, partSize)
 	if got := checkNamed(t, checks, "lease"); err != nil || got.String() != want.String() || got.Verdict != check.Valid {
 		t.Errorf("streamed: got %v and %v, want %v", got, err, want)
+	}
+}
+
+// A restore undoes revocations, which a streamed check of leases would blame on the store.
+func TestAWorkloadsCheckIsNotStreamedAfterARebuild(t *testing.T) {
+	c := reckon.Check{
+		Name: "lease", RunStreamed: func(check.Recording) check.Result { return check.Result{Verdict: check.Invalid} },
+	}
+	for name, want := range map[string]check.Verdict{"none": check.Invalid, "restore": check.Unknown} {
+		s, err := newSkimmer(copied(t, bugRecords+name))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := s.streamedResult(c, check.Result{}, false, nil); got.Verdict != want {
+			t.Errorf("%s: got %v, want %s", name, got, want)
+		}
 	}
 }
