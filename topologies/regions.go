@@ -260,8 +260,8 @@ func (v *matrixValue) Notes() []string {
 	note := fmt.Sprintf("wan-matrix: %d regions", cmp.Or(len(measured), len(v.names)))
 	if highest > 0 {
 		what := map[string]string{oneWay: "delays", unspecified: "times"}
-		note += fmt.Sprintf(", %s of %v to %v ms", cmp.Or(what[v.kindWith(v.givenUnit())], "round trips"), roundMillis(lowest),
-			roundMillis(highest))
+		note += fmt.Sprintf(", %s of %v to %v ms", cmp.Or(what[v.kindWith(v.givenUnit())], "round trips"),
+			roundMillis(lowest), roundMillis(highest))
 	}
 	if v.encoding == text.Windows1252 {
 		note += fmt.Sprintf("; the file was read as %s", v.encoding)

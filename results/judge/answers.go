@@ -19,7 +19,8 @@ func (r *record) answerChecks() (all []check.Result) {
 		all = append(all, result)
 	}
 	if result, applies := r.checkWorkerAnswers(); applies {
-		if result.Verdict == check.Invalid && divergence.SplicedLog(r.Plan, r.History) { // it compares the answers with the log
+		// The check compares the answers with the change log.
+		if result.Verdict == check.Invalid && divergence.SplicedLog(r.Plan, r.History) {
 			result = splicedResult(result)
 		}
 		all = append(all, result)

@@ -53,7 +53,8 @@ func unlessSpliced(r check.Result, withoutLog func() check.Result) check.Result 
 
 // splicedResult replaces a violation that rests on a spliced change log.
 func splicedResult(r check.Result) check.Result {
-	return check.Result{Name: r.Name, Detail: "the store's history was collected from several nodes, whose data differs"}
+	const why = "the store's history was collected from several nodes, whose data differs"
+	return check.Result{Name: r.Name, Detail: why}
 }
 
 func withoutCollection(events []history.Event) []history.Event {

@@ -90,8 +90,8 @@ func TestAFalseChangeLogCountsOnlyIfTheNodesAgree(t *testing.T) {
 					return e.Kind == history.Hash && e.Subject == "n2"
 				})
 			}
-			watched := slices.IndexFunc(h.Changes, func(c history.Change) bool { return strings.HasPrefix(c.Key, "lease/") })
-			h.Changes[watched].Value = "other"
+			isWatched := func(c history.Change) bool { return strings.HasPrefix(c.Key, "lease/") }
+			h.Changes[slices.IndexFunc(h.Changes, isWatched)].Value = "other"
 		})
 		if c := checkNamed(t, s.Checks, "watch"); c.Verdict != want {
 			t.Errorf("nodes agree: %t: got %v, want %s", agree, c, want)
@@ -129,7 +129,8 @@ func TestLeasesAreCheckedAlikeInMemoryAndStreamed(t *testing.T) {
 	dir := copied(t, "testdata/kinds/lease")
 	want := checkNamed(t, summariseDir(t, dir, nil).Checks, "lease")
 	_, checks, err := stream(dir, partSize)
-	if got := checkNamed(t, checks, "lease"); err != nil || got.String() != want.String() || got.Verdict != check.Valid {
+	got := checkNamed(t, checks, "lease")
+	if err != nil || got.String() != want.String() || got.Verdict != check.Valid {
 		t.Errorf("streamed: got %v and %v, want %v", got, err, want)
 	}
 }

@@ -18,9 +18,9 @@ func TestLostWritesComeFromTheCheckThatKnowsMost(t *testing.T) {
 		checks []check.Result
 		want   *results.LostWrites
 	}{
-		"no check follows writes": {[]check.Result{{Name: "watch", Verdict: check.Valid}}, nil},
-		"undecided":               {[]check.Result{{Name: "durable", Kept: &check.Kept{Writes: 5}}}, nil},
-		"an earlier release":      {[]check.Result{{Name: "uniform durable", Verdict: check.Valid}}, &results.LostWrites{}},
+		"none follows writes": {[]check.Result{{Name: "watch", Verdict: check.Valid}}, nil},
+		"undecided":           {[]check.Result{{Name: "durable", Kept: &check.Kept{Writes: 5}}}, nil},
+		"an old summary":      {[]check.Result{{Name: "uniform durable", Verdict: check.Valid}}, &results.LostWrites{}},
 		"the most writes": {
 			[]check.Result{kept(check.Kept{Writes: 3}), kept(check.Kept{Writes: 9}), kept(check.Kept{Writes: 4})},
 			&results.LostWrites{Of: 9},
@@ -46,7 +46,9 @@ func TestOnlyAFailedCheckOfTheNameIsViolated(t *testing.T) {
 		{Name: "uniform durable", Verdict: check.Invalid}, {Name: "watch"}, {Name: "lease", Verdict: check.Valid},
 		{Name: "p99 < 1s", Verdict: check.Invalid},
 	}}
-	for name, want := range map[string]bool{"durable": true, "watch": false, "lease": false, "p99 < 1s": true, "1s": false} {
+	for name, want := range map[string]bool{
+		"durable": true, "watch": false, "lease": false, "p99 < 1s": true, "1s": false,
+	} {
 		if _, got := Violated(s, name); got != want {
 			t.Errorf("%s: got %t, want %t", name, got, want)
 		}

@@ -104,7 +104,8 @@ func TestOnlySoManyMembersAreExamined(t *testing.T) {
 }
 
 func TestFunctionsGetTheVariablesThatAreSetBeforeTheirCalls(t *testing.T) {
-	const a, b, export = "a() {\netcd --name a\n}\n", "b(){\netcd --name b --max-wals 9\n}\n", "export ETCD_SNAPSHOT_COUNT=5\n"
+	const a, b = "a() {\netcd --name a\n}\n", "b(){\netcd --name b --max-wals 9\n}\n"
+	const export = "export ETCD_SNAPSHOT_COUNT=5\n"
 	for file, want := range map[string]string{
 		a + b + export + "a & b":                                    "/5 9/5",
 		a + export + b + "a & b":                                    "/5 9/5",
