@@ -3,6 +3,7 @@ package site
 import (
 	"slices"
 
+	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/archive"
 )
 
@@ -20,14 +21,36 @@ func latestMatrices(newestFirst []*archive.Matrix) (shown []*archive.Matrix) {
 	return shown
 }
 
-// wholeMatrices returns the matrices without those whose runs are all in another, as those of merged shards are.
+// wholeMatrices returns the matrices without those whose runs are all in another, as those of merged shards are. A
+// shard stays if it has a result that its merge lacks.
 func wholeMatrices(x *archive.Index) []*archive.Matrix {
-	isCopy := map[string]bool{}
-	for _, r := range x.Runs {
-		isCopy[r.Matrix] = true
+	byPath := map[string]*archive.Matrix{}
+	for _, m := range x.Matrices {
+		byPath[m.Path] = m
 	}
+	type runKey struct {
+		started int64
+		seed    uint64
+	}
+	listedIn := map[runKey]*archive.Matrix{}
+	isNeeded := map[string]bool{} // by the path of a matrix that has runs
 	for _, r := range (archive.Query{}).Select(x.Runs) {
-		delete(isCopy, r.Matrix)
+		listedIn[runKey{r.Started.UnixNano(), r.Seed}] = byPath[r.Matrix]
+		isNeeded[r.Matrix] = true
 	}
-	return slices.DeleteFunc(slices.Clone(x.Matrices), func(m *archive.Matrix) bool { return isCopy[m.Path] })
+	for _, r := range x.Runs {
+		own := byPath[r.Matrix]
+		merge := listedIn[runKey{r.Started.UnixNano(), r.Seed}]
+		isNeeded[r.Matrix] = isNeeded[r.Matrix] || own == nil || merge == nil || hasOwnResult(own, merge)
+	}
+	return slices.DeleteFunc(slices.Clone(x.Matrices), func(m *archive.Matrix) bool {
+		needed, hasRuns := isNeeded[m.Path]
+		return hasRuns && !needed
+	})
+}
+
+// hasOwnResult reports whether only the shard was compared with a baseline, or only the merge passed.
+func hasOwnResult(shard, merge *archive.Matrix) bool {
+	return (shard.Gated != "" && merge.Gated == "") ||
+		(shard.Outcome != results.StatusValid && merge.Outcome == results.StatusValid)
 }
