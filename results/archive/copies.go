@@ -6,15 +6,16 @@ import (
 )
 
 // withoutCopies returns each run of a matrix once. Of a run in a shard and in a merge, it keeps the one in the matrix
-// with more runs, or else the first.
+// with more runs, or else the first. A copy that other thresholds judge otherwise stays.
 func withoutCopies(all []*Run) []*Run {
 	type identity struct {
 		started       int64
 		seed          uint64
 		configuration string
+		status        string
 	}
 	identify := func(r *Run) identity {
-		return identity{r.Started.UnixNano(), r.Seed, fmt.Sprint(r.Words, r.Flags)}
+		return identity{r.Started.UnixNano(), r.Seed, fmt.Sprint(r.Words, r.Flags), r.Status()}
 	}
 	sizes := map[string]int{}
 	for _, r := range all {

@@ -4,6 +4,8 @@ import (
 	"slices"
 	"testing"
 	"time"
+
+	"github.com/reckon-bench/reckon/results"
 )
 
 func TestARunOfAShardAndItsMergeIsListedOnce(t *testing.T) {
@@ -17,5 +19,17 @@ func TestARunOfAShardAndItsMergeIsListedOnce(t *testing.T) {
 	want := []string{"all/a", "all/b", "next/a", "/a"}
 	if got := paths(Query{}.Select(all)); !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+func TestACopyThatWasJudgedOtherwiseIsListed(t *testing.T) {
+	run := func(matrix string, outcome results.Status) *Run {
+		return &Run{
+			Path: matrix, Matrix: matrix, Started: time.Unix(1, 0), Verdict: results.StatusValid, Outcome: outcome,
+		}
+	}
+	all := []*Run{run("lax", results.StatusValid), run("strict", results.StatusInvalid)}
+	if got := paths(Query{Verdict: "failed"}.Select(all)); !slices.Equal(got, []string{"strict"}) {
+		t.Errorf("got the failed runs %q, want that of the strict matrix", got)
 	}
 }

@@ -129,7 +129,7 @@ func printTable(out io.Writer, dir string, x *archive.Index, all []*archive.Run,
 		}
 	}
 	if len(all) == 0 {
-		fmt.Fprintf(out, "none of %s\n", wording.Count(len(x.Runs), "run"))
+		fmt.Fprintf(out, "none of %s\n", wording.Count(len(archive.Query{}.Select(x.Runs)), "run"))
 	}
 	printSkipped(x)
 }
