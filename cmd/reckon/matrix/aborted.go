@@ -3,34 +3,30 @@ package matrix
 import (
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 
 	"github.com/reckon-bench/reckon/results/matrix/index"
 )
 
-// abortedStart returns what a matrix left that was killed before it wrote its first index: the entries of dir, and
-// then dir itself. It returns nil if dir holds anything else, or cannot be read.
-func abortedStart(dir string) (paths []string) {
+// isAbortedStart reports whether dir is a directory with nothing but what a matrix writes before its first index.
+func isAbortedStart(dir string) bool {
 	entries, err := os.ReadDir(dir)
 	if err != nil {
-		return nil
+		return false
 	}
-	for _, e := range slices.Backward(entries) { // the file goes first, so that a second kill leaves such a start too
-		path := filepath.Join(dir, e.Name())
+	for _, e := range entries {
 		switch name := e.Name(); {
 		case name == index.CellsDir || name == index.LogsDir:
-			if inside, err := os.ReadDir(path); err != nil || len(inside) > 0 {
-				return nil
+			if inside, err := os.ReadDir(filepath.Join(dir, name)); err != nil || len(inside) > 0 {
+				return false
 			}
 		case name == index.MatrixFile:
 			if !isDirectory(filepath.Join(dir, index.LogsDir)) { // a matrix makes that first, so the file is the user's
-				return nil
+				return false
 			}
 		case !strings.HasPrefix(name, ".new-"): // a file that was being written
-			return nil
+			return false
 		}
-		paths = append(paths, path)
 	}
-	return append(paths, dir)
+	return true
 }

@@ -194,7 +194,7 @@ func (m *matrixCall) isResuming(args []string) bool {
 		return false
 	}
 	_, err := os.Lstat(m.resume)
-	return len(args) != 1 || (err == nil && abortedStart(m.resume) == nil)
+	return len(args) != 1 || (err == nil && !isAbortedStart(m.resume))
 }
 
 // run reads the file, plans every cell and runs those of this shard.
@@ -255,12 +255,11 @@ func (m *matrixCall) run(args []string) error {
 	if location == "" {
 		location = Location()
 	}
-	for _, path := range abortedStart(m.resume) {
-		if err := os.Remove(path); err != nil {
-			return fmt.Errorf("--resume: %w", err)
-		}
+	create := campaign.Create
+	if location == m.resume && isAbortedStart(location) {
+		create = campaign.CreateIn
 	}
-	dir, err := campaign.Create(location, f, cells, shard, provenance.Versions()["reckon"])
+	dir, err := create(location, f, cells, shard, provenance.Versions()["reckon"])
 	if err != nil {
 		return err
 	}

@@ -67,6 +67,30 @@ func (d *Dir) Report() string { return d.Path(index.PageFile) }
 // Create makes the directory of a new matrix, or of a shard of it, for planned cells; reckon is the
 // version that begins it. It refuses a directory that exists.
 func Create(path string, f *matrix.File, cells []*matrix.Cell, shard matrix.Shard, reckon string) (*Dir, error) {
+	return create(path, f, newIndex(f, cells, shard, reckon))
+}
+
+// CreateIn is Create in a directory that exists. It refuses one that has an index, or the text of another file.
+func CreateIn(path string, f *matrix.File, cells []*matrix.Cell, shard matrix.Shard, reckon string) (*Dir, error) {
+	abs, err := filepath.Abs(path)
+	if err != nil {
+		return nil, fmt.Errorf("create matrix directory: %w", err)
+	}
+	d := &Dir{path: abs, made: abs, file: f, Index: newIndex(f, cells, shard, reckon)}
+	if _, err := os.Lstat(d.Path(index.IndexFile)); err == nil {
+		return nil, fmt.Errorf("start a matrix in %s: it has one already", path)
+	}
+	text, err := results.ReadRegular(d.Path(index.MatrixFile))
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return nil, fmt.Errorf("start a matrix in %s: %w", path, err)
+	}
+	if err == nil && !bytes.Equal(text, f.Text) {
+		return nil, fmt.Errorf("start a matrix in %s: it has another %s; name a new directory", path, index.MatrixFile)
+	}
+	return d, d.writeStart()
+}
+
+func newIndex(f *matrix.File, cells []*matrix.Cell, shard matrix.Shard, reckon string) *index.Index {
 	x := &index.Index{
 		Version: index.Version, File: f.Name, Sum: f.Sum(), Seed: f.Seed, Shard: shard, All: len(cells), Reckon: reckon,
 		Simulated: f.Simulated, Basis: f.Basis(),
@@ -75,7 +99,7 @@ func Create(path string, f *matrix.File, cells []*matrix.Cell, shard matrix.Shar
 	}
 	keepShard(x)
 	x.Directory, _ = os.Getwd() // without it, relative paths refer to the directory in which the matrix is resumed
-	return create(path, f, x)
+	return x
 }
 
 // keepShard moves the cells of other shards to x.OtherCells.
@@ -114,13 +138,18 @@ func create(path string, f *matrix.File, x *index.Index) (*Dir, error) {
 	} else if err != nil {
 		return nil, fmt.Errorf("create matrix directory: %w", err)
 	}
+	return d, d.writeStart()
+}
+
+// writeStart writes what a matrix has before its first run. The index comes last.
+func (d *Dir) writeStart() error {
 	if err := d.makeDirs(); err != nil {
-		return nil, fmt.Errorf("create matrix directory: %w", err)
+		return fmt.Errorf("create matrix directory: %w", err)
 	}
-	if err := results.WriteFile(d.Path(index.MatrixFile), f.Text); err != nil {
-		return nil, err
+	if err := results.WriteFile(d.Path(index.MatrixFile), d.file.Text); err != nil {
+		return err
 	}
-	return d, d.writeIndex()
+	return d.writeIndex()
 }
 
 // makeDirs makes the directories that runs need, unless they exist.
