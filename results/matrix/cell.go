@@ -187,11 +187,15 @@ func (f *File) Cells() ([]*Cell, error) {
 	productOf := map[string]int{} // by a cell's key
 	filter := newFlagFilter()
 	var left omissions
+	var recounted []*Cell // files for earlier releases may name these by the count of other cells' regions
 	for i, b := range products {
 		if b.size() > maxCells-len(all) {
 			return nil, f.tooMany(b)
 		}
 		for c := range b.cells() {
+			if c.byRegions != nil {
+				recounted = append(recounted, countedByRegions([]*Cell{c})...)
+			}
 			if !b.include && f.excluded(c, used) {
 				left.addExcluded(f, c, filter)
 				continue
@@ -215,7 +219,7 @@ func (f *File) Cells() ([]*Cell, error) {
 	f.notes = append(f.notes, left.notes(f, productOf)...)
 	filter.restoreUntaken()
 	for i, hit := range used {
-		if !hit {
+		if !hit && !slices.ContainsFunc(recounted, f.exclude[i].matches) {
 			return nil, fmt.Errorf("%s:%d: exclude: no cell matches %s", f.Name, f.exclude[i].line, f.exclude[i])
 		}
 	}
@@ -223,7 +227,7 @@ func (f *File) Cells() ([]*Cell, error) {
 		return nil, fmt.Errorf("%s: every cell is excluded", f.Name)
 	}
 	for _, w := range f.wheres() {
-		if !slices.ContainsFunc(all, w.matches) {
+		if !slices.ContainsFunc(all, w.matches) && !slices.ContainsFunc(recounted, w.matches) {
 			return nil, fmt.Errorf("%s:%d: %s: no cell matches %s", f.Name, w.line, w.what, w)
 		}
 	}

@@ -69,19 +69,26 @@ func defaultNodes() string { return reckon.Topologies.Words()[0].Flags().Lookup(
 // namingDimensions returns the dimensions by which the cells' directories are named. A number of nodes that differs
 // only because a cell takes no regions is none, so that names are the same in every release.
 func namingDimensions(all []*Cell) []Dimension {
+	return Dimensions(countedByRegions(all))
+}
+
+// countedByRegions returns the cells with the numbers of nodes that they would have if all took the file's regions.
+func countedByRegions(all []*Cell) []*Cell {
 	all = slices.Clone(all)
 	for i, c := range all {
 		if c.byRegions == nil {
 			continue
 		}
-		all[i] = &Cell{Words: c.Words, Flags: maps.Clone(c.Flags)}
+		counted := *c
+		counted.Flags = maps.Clone(c.Flags)
+		all[i] = &counted
 		for name, v := range c.byRegions {
 			if c.Flags[name] != nil {
 				all[i].Flags[name] = v
 			}
 		}
 	}
-	return Dimensions(all)
+	return all
 }
 
 func listed(regions string) int { return strings.Count(regions, ",") + 1 }

@@ -116,3 +116,16 @@ func TestACellBesideACorrectedOneKeepsItsNameAndSeed(t *testing.T) {
 		t.Errorf("got %s with seed %d, want %s with %d", got[1].Name, got[1].Seed, want[1].Name, want[1].Seed)
 	}
 }
+
+func TestAFileMayNameTheCellThatCountedOtherRegions(t *testing.T) {
+	const keys = "topology: [star, wan], fault: kill-n, " +
+		"flags: {kill-n: minority, wan-regions: ['a,b,c', 'a,b,c,d,e'], link-latency: 5ms}, "
+	for _, entry := range []string{
+		"exclude: [{topology: star, kill-n: 2}]",
+		"thresholds: [{where: {topology: star, kill-n: 2}, limits: p99 < 9s}]",
+	} {
+		if _, cells := plannedFile(t, keys+entry); len(cells) != 3 {
+			t.Errorf("%s: got %d cells, want one star and two WANs", entry, len(cells))
+		}
+	}
+}
