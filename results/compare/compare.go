@@ -208,8 +208,8 @@ func (c *Comparison) computeResults(primary []measure.Measure) {
 			if r.gate != nil {
 				r.Family = r.gate.Family
 			}
-			r.collectValues(cell, blocks)
-			r.BySeed = cell.bySeed(m.Name)
+			r.chooseValues(cell, blocks)
+			r.BySeed = cell.bySeed(r.valueOf)
 			if r.A.N+r.B.N+r.A.Few+r.B.Few == 0 {
 				continue // no run has it: without a fault there is no "during"
 			}
@@ -288,9 +288,6 @@ func forEachParallel(all []*Result, do func(*Result)) {
 // collectValues takes the values of the measure from the cell's runs.
 func (r *Result) collectValues(c *Cell, blocks design) {
 	sameLoad := r.of.IsThroughput() && !c.comparesLoads()
-	isMeasured := func(run Run) bool { _, ok := run.Values[r.Measure]; return ok }
-	// A test of nothing but zeros would only take power from the others.
-	isWanted := r.named || slices.ContainsFunc(c.Runs[0], isMeasured) || slices.ContainsFunc(c.Runs[1], isMeasured)
 	for side, s := range []*Sample{&r.A, &r.B} {
 		for i, run := range c.Runs[side] {
 			hidesEnd := 0.0
@@ -298,9 +295,9 @@ func (r *Result) collectValues(c *Cell, blocks design) {
 				hidesEnd = 1
 			}
 			r.hidesEnd[side] = append(r.hidesEnd[side], hidesEnd)
-			v, ok := run.Value(r.Measure)
+			v, ok := r.valueOf(run)
 			switch {
-			case !ok || !isWanted:
+			case !ok:
 				s.Missing++
 				if few := run.Few[r.Measure]; few > 0 {
 					s.Few++
@@ -310,8 +307,8 @@ func (r *Result) collectValues(c *Cell, blocks design) {
 			case math.IsInf(v, 1):
 				s.Never++
 			}
-			if side == 1 && run.isDisturbed(r.of) {
-				r.disturbedRuns = append(r.disturbedRuns, s.N)
+			if side == 1 {
+				r.excused = append(r.excused, run.excusedAmount(r.of))
 			}
 			s.N++
 			if v == 0 && slices.Contains(run.Uncertain, r.Measure) {

@@ -129,12 +129,13 @@ type Result struct {
 	unanswered     [2][]float64 // Run.Unanswered for each of Values
 	uncertainZeros [2]int       // how many of Values are 0 only if unclear gaps were no outages
 	hidesEnd       [2][]float64 // for each run, 1 if it leaves out that service was down at the end, else 0
-	disturbedRuns  []int        // the indexes of the values of B that other work may have caused
+	excused        []float64    // for each value of B, how much of it other work may have caused
 	slo            float64      // the common limit of the cell's runs, in milliseconds
 	servedAll      [2][]bool    // for each of Values, whether it is a throughput that kept up with the load
 
 	gate           *Gate // that of its cell
 	named          bool  // the caller chose it as a primary measure
+	ranksZeros     bool  // see chooseValues
 	hidden         bool  // see hideOutages
 	belowMinChange bool  // the sides differ, but by less than the minimum change
 }

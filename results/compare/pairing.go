@@ -237,7 +237,7 @@ func inLab(dir string) bool {
 
 // bySeed compares the runs with equal seeds. It returns nil unless each side has one run of a seed,
 // and both have the same seeds or were made in the lab.
-func (c *Cell) bySeed(measure string) *BySeed {
+func (c *Cell) bySeed(valueOf func(Run) (float64, bool)) *BySeed {
 	var values [2]map[uint64]float64
 	var seeds [2][]uint64
 	lab := true
@@ -250,7 +250,7 @@ func (c *Cell) bySeed(measure string) *BySeed {
 			}
 			seen[r.Seed], lab = true, lab && r.lab
 			seeds[side] = append(seeds[side], r.Seed)
-			if v, ok := r.Value(measure); ok {
+			if v, ok := valueOf(r); ok {
 				values[side][r.Seed] = v
 			}
 		}

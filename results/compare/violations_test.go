@@ -123,6 +123,14 @@ func TestRecoveryBeforeTheHealRanksAsZero(t *testing.T) {
 	}
 	before := recovers(results.Recovery{Kind: results.RecoveredInFault})
 	after := recovers(results.Recovery{Kind: results.RecoveredAfterHeal, AfterHeal: new(900.0)})
+	inSome := func(n int, ms float64) plannedSide { // the other runs recover before the heal
+		return plannedSide{edit: func(i int, s *results.Summary) {
+			before.edit(i, s)
+			if i < n {
+				s.Unavailability.Recoveries[0] = results.Recovery{Kind: results.RecoveredAfterHeal, AfterHeal: &ms}
+			}
+		}}
+	}
 	withoutFault := inRuns(12, func(s *results.Summary) { s.Unavailability = results.Unavailability{} })
 	for name, tc := range map[string]struct {
 		a, b plannedSide
@@ -130,7 +138,12 @@ func TestRecoveryBeforeTheHealRanksAsZero(t *testing.T) {
 	}{
 		"B needs the heal":  {before, after, 1},
 		"A needs it":        {after, before, 0},
-		"neither does":      {before, before, 0},
+		"neither does":      {before, before, 4},
+		"B takes longer":    {inSome(6, 100), inSome(6, 900), 1},
+		"in fewer runs":     {inSome(8, 100), inSome(5, 900), 1},
+		"in one more run":   {inSome(6, 900), inSome(7, 900), 0},
+		"in all runs":       {inSome(4, 900), after, 1},
+		"but briefly":       {inSome(2, 2000), after, 1},
 		"B has no recovery": {after, withoutFault, 4},
 	} {
 		if got, text := gateStatus(t, tc.a.load(t), tc.b.load(t), "after heal"); got != tc.want {

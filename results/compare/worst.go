@@ -29,7 +29,7 @@ func (r *Result) markWorstRuns(level float64) {
 		return
 	}
 	if r.Regression {
-		r.Disturbed = r.gate != nil && r.areUndisturbedRunsUsual()
+		r.Disturbed = r.gate != nil && r.isExplainedByDisturbances()
 		return
 	}
 	count, p := r.testWorstRuns(r.Values[1])
@@ -45,28 +45,29 @@ func (r *Result) markWorstRuns(level float64) {
 		count, runCountText(r.B.N), r.sideName(1), r.sideName(0))
 }
 
-// undisturbedValues returns the values of B, with 0 for the runs whose value other work may have caused.
+// undisturbedValues returns the values of B, without what other work may have caused.
 func (r *Result) undisturbedValues() []float64 {
 	values := slices.Clone(r.Values[1])
-	for _, i := range r.disturbedRuns {
-		values[i] = 0
+	for i, amount := range r.excused {
+		values[i] = max(0, values[i]-amount)
 	}
 	return values
 }
 
-// areUndisturbedRunsUsual reports whether B has disturbed runs and others, and the median of the others is within the
-// gate's minimum change.
-func (r *Result) areUndisturbedRunsUsual() bool {
-	var others []float64
-	for i, v := range r.Values[1] {
-		if !slices.Contains(r.disturbedRuns, i) {
+// isExplainedByDisturbances reports whether B has disturbed runs and others, and both kinds are usual apart from what
+// other work may have caused. They are if their median is within the gate's minimum change.
+func (r *Result) isExplainedByDisturbances() bool {
+	var disturbed, others []float64
+	for i, v := range r.undisturbedValues() {
+		if r.excused[i] > 0 {
+			disturbed = append(disturbed, v)
+		} else {
 			others = append(others, v)
 		}
 	}
-	if len(others) == 0 || len(others) == r.B.N {
-		return false
-	}
-	return stats.Median(others) <= float64(r.A.Median)*(1+r.gate.MinChange)+r.gate.MinAmount
+	limit := float64(r.A.Median)*(1+r.gate.MinChange) + r.gate.MinAmount
+	areUsual := func(values []float64) bool { return len(values) > 0 && stats.Median(values) <= limit }
+	return areUsual(disturbed) && areUsual(others)
 }
 
 // testWorstRuns tries each of b, the values of B, as the limit of a bad run. For the limit with the smallest p, it
@@ -133,15 +134,24 @@ func countFunc[T any](all []T, matches func(T) bool) (n int) {
 	return n
 }
 
-// isDisturbed reports whether other work may have caused the run's value: it overlaps the longest outage. A run without
-// an outage does not say when it suffered, and operations miss the SLO at any time, so then every disturbance counts.
-func (r Run) isDisturbed(m measure.Measure) bool {
-	outages := r.Findings.ClientOutages()
-	return slices.ContainsFunc(disturbance.Excusing(r.disturbances), func(d results.Disturbance) bool {
-		if len(outages) == 0 || m.ByLimit {
-			return true
-		}
-		longest := outages[0]
-		return results.Overlap(d.Span, [2]float64{longest.From, longest.From + longest.Length/1e3}) > 0
-	})
+// excusedAmount returns how much of the run's value other work may have caused, in the measure's unit. That is the
+// time for which it overlaps the longest outage, or that time's share of the phase. A run without an outage does not
+// say when it suffered, and operations miss the SLO at any time, so then every disturbance counts.
+func (r Run) excusedAmount(m measure.Measure) float64 {
+	excusing := disturbance.Excusing(r.disturbances)
+	if len(excusing) == 0 {
+		return 0
+	}
+	suffered := [2]float64{0, math.Inf(1)}
+	if outages := r.Findings.ClientOutages(); len(outages) > 0 && !m.ByLimit {
+		suffered = [2]float64{outages[0].From, outages[0].From + outages[0].Length/1e3}
+	}
+	var millis float64
+	for _, d := range excusing {
+		millis += results.Overlap(d.Span, suffered)
+	}
+	if m.Unit != "%" || millis == 0 {
+		return millis
+	}
+	return 100 * millis / 1e3 / m.PhaseSeconds(*r.outcome)
 }

@@ -49,12 +49,16 @@ func TestARegressionIsDisturbedOnlyIfItsOtherRunsAreUsual(t *testing.T) {
 	for _, tc := range []struct {
 		other     float64
 		disturbed int
+		seconds   float64
 		want      bool
-	}{{1600, 5, true}, {1700, 5, false}, {4000, 6, false}, {1600, 0, false}} {
+	}{
+		{1600, 5, 2.5, true}, {1700, 5, 2.5, false}, {4000, 6, 2.5, false}, {1600, 0, 2.5, false},
+		{1600, 5, 2, false}, {1600, 5, 0.1, false},
+	} {
 		cell := outageCell(slices.Repeat([]float64{1500}, 20), append(slices.Repeat([]float64{4000}, 5), tc.other))
 		cell.Only, cell.Gate = []measure.Measure{m}, &Gate{Family: Primary, MinChange: 0.1}
 		for i := range tc.disturbed {
-			cell.Runs[1][i].disturbances = []results.Disturbance{{Excuses: true}}
+			cell.Runs[1][i].disturbances = []results.Disturbance{{Span: [2]float64{0, tc.seconds}, Excuses: true}}
 		}
 		CompareCells([]*Cell{cell})
 		if r := cell.Results[0]; !r.Regression || r.Disturbed != tc.want {
@@ -83,10 +87,13 @@ func TestTheWorstRunsOfEachMeasure(t *testing.T) {
 		{"stalls", "stall", 2000, 5100, 0, nil, unknown},
 		{"shorter stalls", "stall", 2000, 4900, 0, nil, none},
 		{"latency", "p50", 1500, 9000, 0, nil, none},
-		{"a burst in the outage", "ttr", 1500, 4000, 0, &span{11, 15}, disturbed},
-		{"weak evidence in a burst", "ttr", 1500, 4000, 4, &span{11, 15}, none},
+		{"a burst in the outage", "ttr", 1500, 4000, 0, &span{10, 15}, disturbed},
+		{"too little of it", "ttr", 1500, 4000, 0, &span{11.9, 15}, unknown},
+		{"weak evidence in a burst", "ttr", 1500, 4000, 4, &span{10, 15}, none},
 		{"a burst after it", "ttr", 1500, 4000, 0, &span{12, 15}, unknown},
 		{"which costs the SLO", "missed SLO", 2, 14, 0, &span{12, 15}, disturbed},
+		{"but not so much of it", "missed SLO", 2, 14, 0, &span{12, 13}, unknown},
+		{"unless the phase is short", "missed SLO during", 2, 14, 0, &span{12, 13}, disturbed},
 	} {
 		m, err := measure.Find(tc.measure)
 		if err != nil {
@@ -96,6 +103,7 @@ func TestTheWorstRunsOfEachMeasure(t *testing.T) {
 		bad := runs(3, tc.bad)
 		for i := 0; tc.burst != nil && i < len(bad); i++ {
 			bad[i].Findings.Outages = []results.Downtime{{Scope: results.OfAll, From: 10, Length: 2000}}
+			bad[i].outcome = &measure.Outcome{FaultFrom: new(10.0), FaultTo: new(15.0), LoadEnd: 25}
 			bad[i].disturbances = []results.Disturbance{{Span: *tc.burst, Excuses: true}}
 		}
 		a := append(runs(40-tc.badInA, tc.usual), runs(tc.badInA, tc.bad)...)

@@ -29,6 +29,15 @@ func rates() []Measure {
 	return slices.Concat(throughputs, goodputs, errors)
 }
 
+// PhaseSeconds returns the length of the phase whose operations the measure counts. For other measures, it is that of
+// the load after the warm-up.
+func (m Measure) PhaseSeconds(o Outcome) float64 {
+	if m.selects == nil {
+		return wholeLoad.seconds(o)
+	}
+	return m.selects.phase.seconds(o)
+}
+
 func throughput(p phase) func(Outcome) (float64, int) {
 	return func(o Outcome) (float64, int) {
 		if o.isOfFault() && o.Throughput.Goodput == nil { // it is too short for a rate

@@ -101,7 +101,7 @@ func (c *comparer) newChange(s *series, r compare.CellResult, comparison *compar
 	case (r.Regression || r.Unknown) && s.starved:
 		change.State = index.ChangeStarved
 		change.Conclusion += ", but starved"
-	case r.Disturbed:
+	case r.Disturbed && !c.Accept:
 		change.State = index.ChangeStarved
 		change.Conclusion = cmp.Or(r.NotComparable, change.Conclusion) + ", but disturbed"
 	case c.Accept && (r.Differs || suspect || gain || (s.waits && !s.starved) || staysWorse):

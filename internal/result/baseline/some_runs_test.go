@@ -97,9 +97,10 @@ func TestANightWithSomeFarWorseRunsStaysOut(t *testing.T) {
 		{"missed SLO", "missed SLO during", missed(0.1), missed(14), nothing, 4},
 		{"outages", "part outage", outage(1500), outage(2400), nothing, 4},
 		{"below the minimum change", "part outage", outage(1500), outage(2400), largeMinChange, 0},
-		{"in bursts", "part outage", outage(1500), outage(2400), burstAt(2, 3), 3},
+		{"in bursts", "part outage", outage(1500), outage(2400), burstAt(1, 3), 3},
+		{"which began too late", "part outage", outage(1500), outage(2400), burstAt(2.3, 3), 4},
 		{"after which bursts came", "part outage", outage(1500), outage(2400), burstAt(3, 3), 4},
-		{"one of them in a burst", "part outage", outage(1500), outage(2400), burstAt(2, 1), 4},
+		{"one of them in a burst", "part outage", outage(1500), outage(2400), burstAt(1, 1), 4},
 		{"beside what may be the store's writes", "part outage", outage(1500), outage(2400), ownWrites, 4},
 		{"operations miss the SLO in any burst", "missed SLO during", missed(0.1), missed(14), burstAt(20, 3), 3},
 	} {
@@ -125,6 +126,24 @@ func TestANightWithSomeFarWorseRunsStaysOut(t *testing.T) {
 		stayedOut := slices.ContainsFunc(x.Baseline.Changes, func(c index.Change) bool { return c.Runs[0] == 25 })
 		if stayedOut != (tc.want != 0) || x.Worst().Exit() != 0 {
 			t.Errorf("%s: the bad nights stayed out: %t; the next one says\n%s", tc.name, stayedOut, describe(x))
+		}
+	}
+}
+
+func TestADisturbedNightCanBeAccepted(t *testing.T) {
+	t.Parallel()
+	for _, badRuns := range []int{3, 4} {
+		w := &nightly{TB: t, seed: 1}
+		bad := inFirstRuns(badRuns, func(r *archive.Record) { setOutage(r, 4000); addBurst(r, 0) })
+		next := func(adjust func(*settings)) int {
+			return w.next(func(_ int, s *settings) { s.targetOnly, s.repeats = true, 5; adjust(s) }).Worst().Exit()
+		}
+		for range 8 {
+			next(together())
+		}
+		got := [2]int{next(bad), next(together(bad, func(s *settings) { s.request.Accept = true }))}
+		if got != [2]int{3, 0} {
+			t.Errorf("%d bad runs: got the statuses %v, want 3, and 0 with --accept", badRuns, got)
 		}
 	}
 }
