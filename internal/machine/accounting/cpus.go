@@ -1,8 +1,11 @@
 package accounting
 
 import (
+	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/reckon-bench/reckon/internal/machine/placement"
 )
 
 // CommandCPUs returns a function that reports whether the command may use the CPU of that number. It returns nil if
@@ -12,10 +15,15 @@ func CommandCPUs() func(cpu int) bool {
 		return nil
 	}
 	status, _ := command.proc.ReadFile(strconv.Itoa(command.root) + "/status") // without it, there is no list
-	return allowedCPUs(string(status))
+	isAllowed := allowedCPUs(string(status))
+	if isAllowed == nil {
+		return nil
+	}
+	assigned := placement.Available() // the first process leaves the CPUs that nodes have to themselves
+	return func(cpu int) bool { return isAllowed(cpu) || slices.Contains(assigned, cpu) }
 }
 
-// allowedCPUs is CommandCPUs for a process's status; see proc_pid_status(5). Its mask has groups of eight hexadecimal
+// allowedCPUs reads the mask in a process's status; see proc_pid_status(5). It has groups of eight hexadecimal
 // digits, the highest CPU first.
 func allowedCPUs(status string) func(cpu int) bool {
 	_, rest, found := strings.Cut(status, "\nCpus_allowed:")

@@ -1,8 +1,12 @@
 package accounting
 
 import (
+	"errors"
+	"os"
 	"slices"
 	"testing"
+
+	"github.com/reckon-bench/reckon/internal/machine/placement"
 )
 
 func TestTheMaskNamesTheAllowedCPUs(t *testing.T) {
@@ -20,6 +24,26 @@ func TestTheMaskNamesTheAllowedCPUs(t *testing.T) {
 	}
 	if allowedCPUs("") != nil {
 		t.Error("got CPUs without a status")
+	}
+}
+
+// With --node-cpus, the first process has left the CPUs of the nodes.
+func TestTheCommandHasTheCPUsOfItsNodes(t *testing.T) {
+	proc, err := os.OpenRoot(t.TempDir())
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer proc.Close()
+	status := []byte("Name:\treckon\nCpus_allowed:\t1\n")
+	if err := errors.Join(proc.Mkdir("7", 0o777), proc.WriteFile("7/status", status, 0o666)); err != nil {
+		t.Fatal(err)
+	}
+	defer func(former *tree) { command = former }(command)
+	command = &tree{proc: proc, root: 7}
+	t.Setenv(placement.Variable, "1,2")
+	mayUse := CommandCPUs()
+	if got := [...]bool{mayUse(0), mayUse(1), mayUse(2), mayUse(3)}; got != [...]bool{true, true, true, false} {
+		t.Errorf("got %v for the first four CPUs, want the first three", got)
 	}
 }
 
