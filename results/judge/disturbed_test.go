@@ -44,9 +44,9 @@ func disturbedRecord(t *testing.T, name string) *results.Dir {
 	return dir
 }
 
-// heldTo returns a copy of the summary that is judged by the threshold.
-func heldTo(dir *results.Dir, s results.Summary, threshold string) results.Summary {
-	s, _ = summary.OfRecord(&recorded.Run{Dir: dir, Stored: s}, nil, holdTo(threshold))
+// heldTo returns a copy of the summary that is judged by the thresholds.
+func heldTo(dir *results.Dir, s results.Summary, thresholds ...string) results.Summary {
+	s, _ = summary.OfRecord(&recorded.Run{Dir: dir, Stored: s}, nil, holdTo(thresholds...))
 	return s
 }
 
@@ -156,6 +156,56 @@ func TestOtherWritesCountOnlyWhileFsyncsAreSlow(t *testing.T) {
 		got := summariseDir(t, dir, tc.edit).Disturbances
 		if excuses := len(got) == 1 && got[0].Excuses; excuses != tc.want {
 			t.Errorf("%s: got %v, want one that excuses: %t", tc.name, got, tc.want)
+		}
+	}
+}
+
+func TestAFloodBesideASteadyWriterStillExcuses(t *testing.T) {
+	dir := disturbedRecord(t, "disk-direct4")
+	replaceNoise(t, dir, otherWrites, -99, 99)
+	s := heldTo(dir, summariseDir(t, dir, nil), "part outage < 2s")
+	all := s.Disturbances
+	if status(s) != "INCONCLUSIVE" || len(all) == 0 || all[0].Span[0] < 3.5 || all[len(all)-1].Span[1] > 11 {
+		t.Errorf("got %q with %v, want INCONCLUSIVE, and disturbances only around 5 to 9 s", s.Answer, all)
+	}
+}
+
+// The slowest operations begin with the outage, at 3 s.
+func TestSteadyWorkExcusesOnlyWhileItFillsTheCPUs(t *testing.T) {
+	neighbour := map[string]float64{"busy_pct": 58, "psi_cpu_pct": 10, "other_cpu_pct": 50}
+	ownBurst := map[string]float64{"busy_pct": 100, "psi_cpu_pct": 100, "other_cpu_pct": 45}
+	full := map[string]float64{"busy_pct": 100, "psi_cpu_pct": 100, "other_cpu_pct": 90}
+	quiet := map[string]float64{"busy_pct": 25, "psi_cpu_pct": 60, "other_cpu_pct": 0}
+	for _, tc := range []struct {
+		name           string
+		usual, between map[string]float64
+		from, to       float64
+		want           string
+	}{
+		{"throughout", full, full, 0, 0, "INCONCLUSIVE"},
+		{"quiet before the outage", full, quiet, 0, 2, "INCONCLUSIVE"},
+		{"quiet during it", full, quiet, 2.5, 4.6, "FAILED"},
+		{"the run's own burst", ownBurst, neighbour, -99, 1.5, "FAILED"},
+	} {
+		dir := recordedWith(t, steadyNoise)
+		h, _, err := dir.Sparse()
+		if err != nil {
+			t.Fatal(err)
+		}
+		load, _ := h.PhaseStart("load")
+		for i, e := range h.Events {
+			if e.Kind != history.Noise {
+				continue
+			}
+			values := tc.usual
+			if at := (e.At - load).Seconds(); tc.from < at && at < tc.to {
+				values = tc.between
+			}
+			h.Events[i] = history.NewNoise(values).When(e.At)
+		}
+		writeLines(t, dir.Path(results.EventsFile), h.Events)
+		if s := heldTo(dir, summariseDir(t, dir, nil), "max < 900ms"); status(s) != tc.want {
+			t.Errorf("%s: got %q, want %s", tc.name, s.Answer, tc.want)
 		}
 	}
 }

@@ -124,13 +124,14 @@ func TestOnlyOtherWorkExcusesOnlyMissesOfSpeed(t *testing.T) {
 		{"spare cores", `"busy_pct":75,"psi_cpu_pct":4,"other_cpu_pct":70`, valid, []string{missed}, "FAILED"},
 		{"an older release", `"busy_pct":100,"psi_cpu_pct":96`, valid, []string{missed}, "FAILED"},
 	} {
-		r, err := readRecord(recordedWith(t, tc.noise))
+		dir := recordedWith(t, tc.noise)
+		r, err := readRecord(dir)
 		if err != nil {
 			t.Fatal(err)
 		}
 		s, _ := r.summarise([]check.Result{tc.check}, nil)
 		s.Writes = &results.Writes{Followed: 100}
-		applyThresholds(&s, []Hold{holdTo(tc.thresholds...)})
+		s = heldTo(dir, s, tc.thresholds...)
 		if !strings.HasPrefix(s.Answer, tc.want+" ") || s.TooBusy != (tc.want == "INCONCLUSIVE") {
 			t.Errorf("%s: got %q, too busy: %v, want %s", tc.name, s.Answer, s.TooBusy, tc.want)
 		}

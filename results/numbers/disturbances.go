@@ -26,14 +26,23 @@ func (r *Reading) AllDisturbances() []results.Disturbance {
 	if !r.Loaded || !slices.ContainsFunc(all, isOtherWrites) {
 		return all
 	}
-	hasFastFsyncs := bottleneck.Read(r.H, r.timeline, r.Info.HostRate).FastFsyncsFunc()
-	writeLatency := r.writeLatencyFunc()
-	return slices.DeleteFunc(all, func(d results.Disturbance) bool {
-		start := r.Since(r.measuredFrom())
-		measured := []span.Seconds{{From: max(start, d.Span[0]), To: max(start, d.Span[1])}}
-		return isOtherWrites(d) && hasFastFsyncs(bottleneck.Phase{
-			Spans:   []span.Seconds{{From: d.Span[0], To: d.Span[1]}},
-			Latency: func() float64 { return Millis(writeLatency(measured)) },
-		})
-	})
+	slowFsyncs := bottleneck.Read(r.H, r.timeline, r.Info.HostRate).SlowFsyncsFunc()
+	writeLatency, start := r.writeLatencyFunc(), r.Since(r.measuredFrom())
+	var kept []results.Disturbance
+	for _, d := range all {
+		if !isOtherWrites(d) {
+			kept = append(kept, d)
+			continue
+		}
+		latency := writeLatency([]span.Seconds{{From: max(start, d.Span[0]), To: max(start, d.Span[1])}})
+		var parts [][2]float64
+		for _, at := range slowFsyncs(span.Seconds{From: d.Span[0], To: d.Span[1]}, Millis(latency)) {
+			parts = append(parts, [2]float64{at.From, at.To})
+		}
+		for _, part := range unionWithin(d.Span, parts) {
+			d.Span = part
+			kept = append(kept, d)
+		}
+	}
+	return kept
 }

@@ -9,10 +9,15 @@ import (
 )
 
 // unionSpans returns the times between 0 and the end that lie in any of the spans, in order.
-func unionSpans(end float64, spans ...[][2]float64) (all [][2]float64) {
+func unionSpans(end float64, spans ...[][2]float64) [][2]float64 {
+	return unionWithin([2]float64{0, end}, spans...)
+}
+
+// unionWithin returns the times within the bounds that lie in any of the spans, in order.
+func unionWithin(bounds [2]float64, spans ...[][2]float64) (all [][2]float64) {
 	earlier := func(a, b [2]float64) int { return cmp.Compare(a[0], b[0]) }
 	for _, at := range slices.SortedFunc(slices.Values(slices.Concat(spans...)), earlier) {
-		switch last, from, to := len(all)-1, max(0, at[0]), min(end, at[1]); {
+		switch last, from, to := len(all)-1, max(bounds[0], at[0]), min(bounds[1], at[1]); {
 		case to <= from:
 		case last >= 0 && from <= all[last][1]:
 			all[last][1] = max(all[last][1], to)

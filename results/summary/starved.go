@@ -14,19 +14,23 @@ import (
 
 // excuseStarved makes a valid run inconclusive if it missed only thresholds on time or availability, and only because
 // of its disturbances. A threshold is excused if the rest of the record in dir meets it, or if the run was starved,
-// which leaves too little of it. Other work that fills the machine excuses those on latency and throughput too. One
-// that the links or the faults rule out is never excused. An excused threshold is unknown, also if another one fails
-// the run.
+// which leaves too little of it. Other work that fills the machine excuses those on latency and throughput too,
+// unless the time without it misses them. One that the links or the faults rule out is never excused. An excused
+// threshold is unknown, also if another one fails the run.
 func excuseStarved(dir *results.Dir, s *results.Summary) {
 	excusing, starved := disturbance.Excusing(s.Disturbances), s.Findings.Starved()
 	isFull := disturbance.FillsMachine(s.Host)
-	hasRest := excusing != nil && dir != nil
+	hasRest := excusing != nil
 	hasEvidence := starved || isFull || hasRest
 	if s.Verdict != results.StatusValid || !hasEvidence || s.Setup == nil || verdict.StarvesItself(s) {
 		return
 	}
 	election := time.Duration(s.Setup.ElectionTimeout * float64(time.Millisecond))
-	restMeets := judgeRest(dir, *s, election)
+	judge := judgeRest(dir, *s, election)
+	restMeets := func(t measure.Threshold) bool { return hasRest && judge(t, false) == check.Valid }
+	isSlowed := func(t measure.Threshold) bool {
+		return isFull && suffersFromSteadyWork(t.Measure) && judge(t, true) != check.Invalid
+	}
 	excused, first, failed := slices.Clone(s.Thresholds), "", false
 	for i, held := range excused {
 		if held.Verdict == check.Unknown { // it may have been excused before, and the run is now summarised again
@@ -37,8 +41,7 @@ func excuseStarved(dir *results.Dir, s *results.Summary) {
 		}
 		t, err := measure.ParseThreshold(held.Name)
 		mayBeExcused := err == nil && t.Measure.DependsOnSpeed() && !t.Unattainable(measure.From(*s), election)
-		isSlowed := isFull && suffersFromSteadyWork(t.Measure)
-		if mayBeExcused && (starved || isSlowed || (hasRest && restMeets(t))) {
+		if mayBeExcused && (starved || isSlowed(t) || restMeets(t)) {
 			held.Verdict = check.Unknown
 			first = cmp.Or(first, held.Name)
 		} else {
@@ -67,20 +70,29 @@ func suffersFromSteadyWork(m measure.Measure) bool {
 	return isLatency || (m.ByLimit && m.Unit == "%") || m.IsThroughput()
 }
 
-// judgeRest returns a function that reports whether the run meets a threshold outside its disturbances. It reads the
-// record only when it is called. A record that cannot be read meets nothing.
-func judgeRest(dir *results.Dir, s results.Summary, election time.Duration) func(measure.Threshold) bool {
-	outcomes := map[bool]measure.Outcome{} // by whether they have the measures of watches
-	return func(t measure.Threshold) bool {
-		rest, known := outcomes[t.Measure.OfWatches]
+// judgeRest returns a function that judges a threshold outside the run's disturbances, or outside steady work. It reads
+// the record only when it is called. A record that cannot be read misses every threshold.
+func judgeRest(
+	dir *results.Dir, s results.Summary, election time.Duration,
+) func(t measure.Threshold, withoutSteadyWork bool) check.Verdict {
+	outcomes := map[restKind]measure.Outcome{}
+	return func(t measure.Threshold, withoutSteadyWork bool) check.Verdict {
+		if dir == nil {
+			return check.Invalid
+		}
+		kind := restKind{withoutSteadyWork, t.Measure.OfWatches}
+		rest, known := outcomes[kind]
 		if !known {
 			var err error
-			if rest, err = undisturbedOutcome(dir, s, t.Measure.OfWatches); err != nil {
-				return false
+			if rest, err = undisturbedOutcome(dir, s, kind); err != nil {
+				return check.Invalid
 			}
-			outcomes[t.Measure.OfWatches] = rest
+			outcomes[kind] = rest
+		}
+		if withoutSteadyWork && rest.Ops.Offered == 0 {
+			return check.Unknown
 		}
 		result, _ := t.Hold(rest, election)
-		return result == check.Valid
+		return result
 	}
 }

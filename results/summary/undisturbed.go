@@ -17,10 +17,15 @@ import (
 	"github.com/reckon-bench/reckon/results/recording"
 )
 
-// undisturbedOutcome returns the outcome of the run without the disturbances that can excuse. It streams the record
-// itself, so the result does not depend on how the run is judged. Measures of watches need more memory, and are left
-// out unless withWatches is set.
-func undisturbedOutcome(dir *results.Dir, s results.Summary, withWatches bool) (o measure.Outcome, err error) {
+// A restKind says which part of a run is measured.
+type restKind struct {
+	withoutSteadyWork bool // it lacks the times in which other work filled the CPUs, rather than the disturbances
+	withWatches       bool // their measures need more memory
+}
+
+// undisturbedOutcome returns the outcome of the run without the times that can excuse. It is empty if steady work
+// leaves no time. It streams the record itself, so the result does not depend on how the run is judged.
+func undisturbedOutcome(dir *results.Dir, s results.Summary, kind restKind) (o measure.Outcome, err error) {
 	if err := rundir.CheckRecord(dir, answers.File); err != nil {
 		return o, err
 	}
@@ -33,12 +38,18 @@ func undisturbedOutcome(dir *results.Dir, s results.Summary, withWatches bool) (
 		return o, err
 	}
 	sparse, _ := rec.Sparse()
-	if withWatches {
+	if kind.withWatches {
 		sparse.Notices, sparse.Changes = copies(rec.Notices()), copies(rec.Changes())
 	}
 	h, in := Session(&sparse, InfoOfPlan(p, file, nil))
 	load, _ := h.PhaseStart("load")
 	excusing := disturbance.Excusing(s.Disturbances)
+	if kind.withoutSteadyWork {
+		excusing = disturbance.OfLoad(disturbance.FindSteadyWork(h.Events, load), s.LoadEnd)
+		if !disturbance.LeaveTime(excusing, s.LoadEnd) {
+			return o, rec.Err()
+		}
+	}
 	cuts := newCuts(excusing, load)
 	rest := Of(cuts.history(h, rec.Ops()), cuts.info(in, load), s.Checks)
 	for _, d := range excusing { // the record cannot do without these events

@@ -96,20 +96,38 @@ func isSlowFsync(ms float64, p Phase) bool {
 	return ms >= minSlowFsync && ms >= slowFsyncShare*p.Latency()
 }
 
-// FastFsyncsFunc returns a function that reports whether nodes reported fsyncs during a phase, and none of them had a
-// slow disk.
-func (r Run) FastFsyncsFunc() func(Phase) bool {
+// SlowFsyncsFunc returns a function that gives the parts of a time in which a disk may have been slow. They may
+// overlap. latency is that of the writes during it. The whole time counts if a disk was usually slow, or if no node
+// reported an fsync.
+func (r Run) SlowFsyncsFunc() func(at span.Seconds, latency float64) []span.Seconds {
 	intervals := r.FsyncIntervals()
-	return func(p Phase) (reported bool) {
+	return func(at span.Seconds, latency float64) []span.Seconds {
+		p := Phase{Spans: []span.Seconds{at}, Latency: func() float64 { return latency }}
+		var slow []span.Seconds
+		reported := false
 		for _, ofNode := range intervals {
 			ms, ok := medianOverTime(ofNode, p)
 			if ok && isSlowFsync(ms, p) {
-				return false
+				return p.Spans
 			}
 			reported = reported || ok
+			for _, in := range overlapping(ofNode, at) {
+				if isSlowFsync(in.Mean, p) {
+					slow = append(slow, span.Seconds{From: max(in.From, at.From), To: min(in.To, at.To)})
+				}
+			}
 		}
-		return reported
+		if !reported {
+			return p.Spans
+		}
+		return slow
 	}
+}
+
+// overlapping returns the intervals that overlap the time.
+func overlapping(intervals []FsyncInterval, at span.Seconds) []FsyncInterval {
+	intervals = intervals[sort.Search(len(intervals), func(i int) bool { return intervals[i].To > at.From }):]
+	return intervals[:sort.Search(len(intervals), func(i int) bool { return intervals[i].From >= at.To })]
 }
 
 // medianOverTime returns the latency that was not exceeded for half of the phase. Counting fsyncs instead would hide
@@ -119,11 +137,7 @@ func medianOverTime(intervals []FsyncInterval, p Phase) (ms float64, ok bool) {
 	var parts []part
 	var total, seen float64
 	for _, s := range p.Spans {
-		first := sort.Search(len(intervals), func(i int) bool { return intervals[i].To > s.From })
-		for _, in := range intervals[first:] {
-			if in.From >= s.To {
-				break
-			}
+		for _, in := range overlapping(intervals, s) {
 			if overlap := min(in.To, s.To) - max(in.From, s.From); overlap > 0 {
 				// An interval that reaches beyond the span counts less, as its mean includes other fsyncs.
 				weight := overlap * overlap / (in.To - in.From)

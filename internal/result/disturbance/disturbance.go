@@ -32,15 +32,20 @@ func Find(events []history.Event, loadStart time.Duration, injections []results.
 	samples := samplesOf(events, loadStart)
 	owners := make([]*results.Disturbance, len(samples))
 	// One program can cause several kinds at once. The first kind that is confirmed gets the sample.
-	for _, cause := range []results.DisturbanceCause{
-		results.DisturbedByCPU, results.DisturbedByStandstill, results.DisturbedByDisk,
+	for _, kind := range []struct {
+		cause       results.DisturbanceCause
+		lacksMemory bool // the writes may then be the store's swapping
+	}{
+		{results.DisturbedByCPU, false}, {results.DisturbedByStandstill, false},
+		{results.DisturbedByDisk, false}, {results.DisturbedByDisk, true},
 	} {
-		matches := func(s sample) bool { return !s.lacksMemory() && s.suggests(cause, injections) }
+		matches := func(s sample) bool { return s.lacksMemory() == kind.lacksMemory && s.suggests(kind.cause, injections) }
 		for first, end := range samples.stretches(matches) {
-			if cause == results.DisturbedByCPU && samples.isOwnBurst(first, end) {
-				continue
+			d, ok := samples[first:end].confirm(kind.cause)
+			d.Excuses = d.Excuses && !kind.lacksMemory
+			if kind.cause == results.DisturbedByCPU {
+				ok = ok && slices.ContainsFunc(samples[first:end], sample.isLate) && !samples.isOwnBurst(first, end)
 			}
-			d, ok := samples[first:end].confirm(cause)
 			for i := first; ok && i < end; i++ {
 				owners[i] = cmp.Or(owners[i], &d)
 			}
@@ -87,7 +92,7 @@ func (s series) confirm(cause results.DisturbanceCause) (d results.Disturbance, 
 	switch cause {
 	case results.DisturbedByCPU:
 		d.Percent, _ = s.mean(otherCPU)
-		ok = d.Percent >= minOtherPercent && s.waitedForCPU() && slices.ContainsFunc(s, sample.isLate)
+		ok = d.Percent >= minOtherPercent && s.waitedForCPU()
 	case results.DisturbedByDisk:
 		d.Percent, _ = s.mean(diskPressure)
 		rate, known := s.mean(otherWrites)
@@ -118,6 +123,14 @@ func OfLoad(all []results.Disturbance, loadEnd float64) (within []results.Distur
 		return Excusing(within)
 	}
 	return within
+}
+
+// LeaveTime reports whether the disturbances of a load of that many seconds leave more of it than a short lull.
+func LeaveTime(ofLoad []results.Disturbance, loadEnd float64) bool {
+	for _, d := range ofLoad {
+		loadEnd -= Length(d)
+	}
+	return loadEnd >= minLength
 }
 
 // Length returns the length of the disturbance in seconds.

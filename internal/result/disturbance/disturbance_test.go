@@ -92,7 +92,7 @@ func TestFindNeedsEvidenceThatTheStoreCannotCause(t *testing.T) {
 		{"another burst beside it", []step{{8, 250, neighbour}, late}, "cpu 3-4.2"},
 		{"both begin at once", []step{{4, 250, idle}, {4, 300, with(cpuBurst, values{otherCPU: 45})}}, "cpu 2-3.2"},
 		{"the kernel frees memory", []step{{8, 300, with(cpuBurst, values{memoryPressure: 95})}}, ""},
-		{"it swaps", []step{{8, 250, with(writes(1, 200), values{memoryPressure: 95})}}, ""},
+		{"it swaps", []step{{8, 250, with(writes(1, 200), values{memoryPressure: 95})}}, "disk 1-3?"},
 		{"the kernel writes for the store", []step{{8, 300, with(cpuBurst, values{ownWrites: 900})}}, ""},
 		{"a quota beside other work", []step{{8, 300, with(cpuBurst, values{throttled: 90, busy: 67})}}, ""},
 
@@ -115,6 +115,38 @@ func TestFindNeedsEvidenceThatTheStoreCannotCause(t *testing.T) {
 	} {
 		if got := brief(Find(samples(tc.steps...), 0, nil)); got != tc.want {
 			t.Errorf("%s: got %q, want %q", tc.name, got, tc.want)
+		}
+	}
+}
+
+func TestTheStartOfTheLoadIsNoBurstOfTheStore(t *testing.T) {
+	neighbour := step{8, 250, with(quiet, values{busy: 85, otherCPU: 80})}
+	events := samples(neighbour, step{8, 300, with(cpuBurst, values{otherCPU: 72})})
+	for loadStart, want := range map[time.Duration]string{3 * time.Second: "cpu 0-2.4", 0: ""} {
+		if got := brief(Find(events, loadStart, nil)); got != want {
+			t.Errorf("a load from %v: got %q, want %q", loadStart, got, want)
+		}
+	}
+}
+
+func TestSteadyWorkNeedsNoLateSample(t *testing.T) {
+	full, neighbour := step{8, 250, cpuBurst}, step{4, 250, with(quiet, values{busy: 58, otherCPU: 50})}
+	for _, tc := range []struct {
+		name       string
+		steps      []step
+		want       string
+		leavesTime bool // of a load of four seconds
+	}{
+		{"throughout", []step{full, full}, "cpu 0-4", false},
+		{"nearly", []step{{2, 250, quiet}, full, full}, "cpu 0.5-4", false},
+		{"a pause", []step{full, {3, 250, quiet}, full}, "cpu 0-2, cpu 2.75-4", true},
+		{"one core of two", []step{{16, 250, with(cpuBurst, values{cpuPressure: 50, otherCPU: 50})}}, "", true},
+		{"the store's burst", []step{neighbour, {12, 250, with(cpuBurst, values{otherCPU: 45})}}, "", true},
+		{"swapping", []step{{16, 250, with(cpuBurst, values{memoryPressure: 95})}}, "", true},
+	} {
+		all := OfLoad(FindSteadyWork(samples(tc.steps...), time.Second), 4)
+		if got, leavesTime := brief(all), LeaveTime(all, 4); got != tc.want || leavesTime != tc.leavesTime {
+			t.Errorf("%s: got %q and leaves time: %t, want %q and %t", tc.name, got, leavesTime, tc.want, tc.leavesTime)
 		}
 	}
 }

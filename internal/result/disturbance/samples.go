@@ -86,9 +86,9 @@ func (s sample) suggests(cause results.DisturbanceCause, injections []results.St
 	case results.DisturbedByCPU:
 		return isFull && other >= minOtherPercent && !isFlooded
 	case results.DisturbedByStandstill:
-		// The store can stop the sampler too, if it takes all of the CPU, the disk, the memory or the quota.
+		// The store can stop the sampler too, if it takes all of the CPU, the disk or the quota.
 		mayBeStore := (isFull && other < minOtherPercent) || waitedForDisk || isFlooded ||
-			s.values[memoryPressure] >= minWaitPercent || s.values[throttled] >= MinThrottledPercent
+			s.values[throttled] >= MinThrottledPercent
 		return s.Length() >= minLength && !mayBeStore
 	}
 	isNodeFault := func(k results.Strike) bool { return len(k.Troubled) > 0 && (k.InForce(s.From) || k.InForce(s.To)) }

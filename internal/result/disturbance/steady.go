@@ -1,7 +1,11 @@
 package disturbance
 
 import (
+	"slices"
+	"time"
+
 	"github.com/reckon-bench/reckon/internal/run/span"
+	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/results"
 )
 
@@ -13,6 +17,18 @@ func FillsMachine(host map[string]results.Level) bool {
 		load.values[key] = level.Mean
 	}
 	return !load.lacksMemory() && load.suggests(results.DisturbedByCPU, nil) && series{load}.waitedForCPU()
+}
+
+// FindSteadyWork returns the times in which other work filled the CPUs, whether or not it delayed a sample.
+func FindSteadyWork(events []history.Event, loadStart time.Duration) (all []results.Disturbance) {
+	samples := samplesOf(events, loadStart)
+	isFull := func(s sample) bool { return !s.lacksMemory() && s.suggests(results.DisturbedByCPU, nil) }
+	for first, end := range samples.stretches(isFull) {
+		if d, ok := samples[first:end].confirm(results.DisturbedByCPU); ok && !samples.isOwnBurst(first, end) {
+			all = append(all, d)
+		}
+	}
+	return all
 }
 
 // lacksMemory reports whether tasks waited for memory. The kernel's threads that free it count as other work, although
@@ -27,7 +43,9 @@ func (s series) isOwnBurst(first, end int) bool {
 		other, _ = of.mean(otherCPU)
 		return used - other, other
 	}
-	ownBefore, otherBefore := shares(s[max(0, first-maxLull-1):first])
+	precedesLoad := func(x sample) bool { return x.From < 0 } // the command's share always rises as the load begins
+	before := slices.DeleteFunc(slices.Clone(s[max(0, first-maxLull-1):first]), precedesLoad)
+	ownBefore, otherBefore := shares(before)
 	own, other := shares(s[first:end])
 	return otherBefore >= minOtherPercent && own-ownBefore > other-otherBefore
 }
