@@ -21,7 +21,13 @@ var (
 // have another name, and the flags of all commands count.
 func (p *parser) readCommands(commands [][]string) error {
 	hasEtcd := slices.ContainsFunc(commands, p.startsEtcd)
-	members := p.scriptMembers(commands, hasEtcd)
+	members, steps := p.scriptMembers(commands, hasEtcd)
+	if len(members) > 1 { // so that the file's values are those that the members may get
+		commands = nil
+		for _, s := range steps {
+			commands = append(commands, s.words)
+		}
+	}
 	execStart := slices.IndexFunc(commands, func(words []string) bool { return isDirective(words, "ExecStart") })
 	for i, words := range commands {
 		if i == execStart {

@@ -29,7 +29,7 @@ type Config struct {
 	Unread []string
 	// Missed names flags to which the text seems to give a value, in a place that Parse does not understand.
 	Missed []string
-	// Unused names settings that the file has, but gives to none of its members.
+	// Unused names settings to which a file with several starts gives a value that none of its members gets.
 	Unused []string
 	// Warnings are for the user, and have no values of settings.
 	Warnings []string
@@ -106,6 +106,7 @@ type parser struct {
 
 	ofOthers []Setting // those of a file with several members, of which the parser has only the first
 	splits   int       // how often the parser has kept the first of several members
+	isSetup  bool      // the start only prepares a member, and is stopped before that starts
 	// flagVariables are the variables whose flags count only for the command that has the variable as an argument.
 	flagVariables map[string]bool
 }

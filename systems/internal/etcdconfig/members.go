@@ -13,18 +13,20 @@ import (
 // maxStarts bounds the commands or containers that are examined, because each needs a copy of the parser.
 const maxStarts = 100
 
-// keepFirst makes the first of several members the file's own. With fewer than two, the whole file is one member.
+// keepFirst makes the first of several members the file's own. Setup starts are no members. With fewer than two starts,
+// the whole file is one member.
 func (p *parser) keepFirst(members []*parser) {
 	if len(members) < 2 {
 		return
 	}
 	all := p.allSettings()
+	members = slices.DeleteFunc(members, func(m *parser) bool { return m.isSetup })
 	*p = *members[0]
 	for _, m := range members[1:] {
 		p.found.Others = append(p.found.Others, m.config())
 		all = append(all, m.allSettings()...)
 	}
-	p.ofOthers = firstOfEach(all)
+	p.ofOthers = distinct(all)
 	p.splits++
 }
 
@@ -33,15 +35,13 @@ func (p *parser) allSettings() []Setting {
 	return slices.Concat(p.fromVariables, p.fromFlags, p.ofOthers)
 }
 
-// firstOfEach keeps one setting of each name, if possible one with a value. Without that, the list would multiply with
-// each level of nested shells.
-func firstOfEach(all []Setting) (first []Setting) {
-	index := map[string]int{}
+// distinct leaves out repeated settings. Without that, the list would multiply with each level of nested shells.
+func distinct(all []Setting) (first []Setting) {
+	seen := map[Setting]bool{}
 	for _, s := range all {
-		if i, seen := index[s.Name]; !seen {
-			index[s.Name], first = len(first), append(first, s)
-		} else if first[i].Value == "" {
-			first[i] = s
+		if !seen[s] {
+			seen[s] = true
+			first = append(first, s)
 		}
 	}
 	return first
@@ -49,18 +49,19 @@ func firstOfEach(all []Setting) (first []Setting) {
 
 // unusedSettings returns the names to which the file gives a value that no member of c gets.
 func (p *parser) unusedSettings(c Config) (names []string) {
-	used := map[string]bool{}
+	used := map[Setting]bool{}
 	for _, m := range append([]Config{c}, c.Others...) {
 		for _, s := range m.Settings {
-			used[s.Name] = true
+			used[s] = true
 		}
 	}
 	for _, s := range p.ofOthers {
-		if s.Value != "" && !used[s.Name] {
+		if s.Value != "" && !used[s] {
 			names = append(names, s.Name)
 		}
 	}
-	return names
+	slices.Sort(names)
+	return slices.Compact(names)
 }
 
 // clone returns a parser that goes on from the same state.
@@ -92,78 +93,61 @@ func noteUnexamined(members []*parser) {
 	}
 }
 
-// scriptMembers returns a parser for each member that the commands start. Each has read the member's own commands, and
-// those before them that start none. It leaves errors to the reading of the whole script.
-func (p *parser) scriptMembers(commands [][]string, hasEtcd bool) (members []*parser) {
+// scriptMembers returns a parser for each member that the commands start, in the order of the text, and the commands in
+// the order in which they run. Each parser has read the member's own commands, and those that run before them and start
+// none. It leaves errors to the reading of the whole script.
+func (p *parser) scriptMembers(commands [][]string, hasEtcd bool) (members []*parser, steps []step) {
 	mayStart := func(words []string) bool { return p.mayStartMember(words, hasEtcd) }
 	starts := slices.DeleteFunc(slices.Clone(commands), func(words []string) bool { return !mayStart(words) })
 	if len(starts) < 2 {
-		return nil
+		return nil, nil
 	}
 	shared := p.clone()
 	shared.flagVariables = referencedVariables(starts)
-	byIdentity, examined := map[string]*parser{}, 0
-	for _, words := range inCallOrder(commands, mayStart) {
-		if !mayStart(words) {
-			if len(members) == 1 && len(words) > 0 && killCommand.MatchString(words[0]) { // it ran only for a setup
-				members = nil
-				clear(byIdentity)
-			}
-			_ = shared.readCommand(words, hasEtcd)
+	steps = inCallOrder(commands, mayStart)
+	byIdentity, positions := map[string]*parser{}, map[*parser]int{}
+	var setups []*parser
+	examined, afterStart := 0, 0
+	for i, s := range steps {
+		if !mayStart(s.words) {
+			_ = shared.readCommand(s.words, hasEtcd)
 			continue
 		}
 		if examined++; examined > maxStarts {
-			noteUnexamined(members)
 			break
 		}
 		m := shared.clone()
-		if m.readCommand(words, hasEtcd) != nil || !m.wasStarted(words, shared, hasEtcd) {
+		if m.readCommand(s.words, hasEtcd) != nil || !m.wasStarted(s.words, shared, hasEtcd) {
 			continue
 		}
-		identity := m.identity(words, examined)
+		sinceStart := steps[afterStart:i]
+		afterStart = i + 1
+		identity := m.identity(s.words, examined)
 		if earlier := byIdentity[identity]; earlier != nil { // it is started again
 			earlier.fromVariables = append(earlier.fromVariables, m.fromVariables[len(p.fromVariables):]...)
 			earlier.fromFlags = append(earlier.fromFlags, m.fromFlags[len(p.fromFlags):]...)
+			positions[earlier] = min(positions[earlier], s.position)
 			continue
+		}
+		if len(members) == 1 && members[0].isSetupFor(m) && stopsEtcd(sinceStart) {
+			members[0].isSetup = true
+			setups = append(setups, members[0])
+			members = nil
+			clear(byIdentity)
 		}
 		byIdentity[identity], members = m, append(members, m)
+		positions[m] = s.position
 	}
-	return members
-}
-
-// inCallOrder moves each function that starts a member down to the next start outside of functions, or to the end. A
-// function is called after it is defined, so it also gets the variables that are set below it.
-func inCallOrder(commands [][]string, mayStart func([]string) bool) (ordered [][]string) {
-	var block, functions [][]string
-	depth := 0
-	for _, words := range commands {
-		block = append(block, words)
-		if slices.Contains(words, "{") || slices.ContainsFunc(words, functionStart.MatchString) {
-			depth++
-		}
-		if depth > 0 && slices.Contains(words, "}") {
-			depth--
-		}
-		switch {
-		case depth > 0:
-			continue
-		case !slices.ContainsFunc(block, mayStart):
-			ordered = append(ordered, block...)
-		case len(block) > 1:
-			functions = append(functions, block...)
-		default:
-			ordered, functions = append(append(ordered, functions...), words), nil
-		}
-		block = nil
+	slices.SortFunc(members, func(a, b *parser) int { return positions[a] - positions[b] })
+	if examined > maxStarts {
+		noteUnexamined(members)
 	}
-	return slices.Concat(ordered, functions, block)
+	return append(members, setups...), steps
 }
 
 var (
-	functionStart = regexp.MustCompile(`\(\)\{$`)
-	killCommand   = regexp.MustCompile(`^(p?kill|killall)$`)
-	helpOption    = regexp.MustCompile(`^--?(version|help|h)$`)
-	nameOption    = regexp.MustCompile(`^--name(=|$)`)
+	helpOption = regexp.MustCompile(`^--?(version|help|h)$`)
+	nameOption = regexp.MustCompile(`^--name(=|$)`)
 )
 
 // mayStartMember reports whether the command may start a member. If no command runs etcd, the program has another

@@ -135,7 +135,7 @@ func TestAStartThatIsKilledAtOnceIsNoMember(t *testing.T) {
 }
 
 func TestSettingsThatNoMemberGetsAreListed(t *testing.T) {
-	const file = "etcd --max-wals 1 &\netcd --max-wals 2 &\nexport ETCD_SNAPSHOT_COUNT=5 ETCD_MAX_WALS=3 ETCD_NAME="
+	const file = "etcd --max-wals 1 &\netcd --max-wals 2 &\nexport ETCD_SNAPSHOT_COUNT=5 ETCD_MAX_WALS=2 ETCD_NAME="
 	if c, err := Parse([]byte(file), knownFlags(), around); err != nil || fmt.Sprint(c.Unused) != "[snapshot-count]" {
 		t.Errorf("got %q and %v, want snapshot-count", c.Unused, err)
 	}
