@@ -9,6 +9,8 @@ import (
 
 	"go.etcd.io/etcd/api/v3/version"
 	"golang.org/x/mod/semver"
+
+	"github.com/reckon-bench/reckon/systems/internal/etcdconfig"
 )
 
 // notes says what became of the settings that the run has in some form.
@@ -36,12 +38,31 @@ func (t *translation) warnings(nodes int) []string {
 }
 
 // unusedTuning returns the tuning that the file gives to none of its members.
-func (t *translation) unusedTuning() []string {
-	return slices.DeleteFunc(slices.Clone(t.config.Unused), func(name string) bool { return !t.isTuning(name) })
+func (t *translation) unusedTuning() (all []string) {
+	for _, name := range t.config.Unused {
+		has := func(c etcdconfig.Config) bool { return c.Value(name) != "" }
+		switch {
+		case !t.isTuning(name):
+		case has(t.config) || slices.ContainsFunc(t.config.Others, has):
+			all = append(all, "another value of "+name)
+		default:
+			all = append(all, name)
+		}
+	}
+	return all
 }
 
-// variableScheme matches a list of URLs of which one begins with a variable.
-var variableScheme = regexp.MustCompile(`(^|,)\s*(http)?\$`)
+var (
+	// variableURL matches a list of URLs of which one begins with a variable of a shell or of a template.
+	variableURL = regexp.MustCompile(`(^|,)\s*[$\x60{<%@]`)
+	// plainScheme matches each scheme that is written out, in a list of URLs.
+	plainScheme = regexp.MustCompile(`(?i)(^|[,\s"'\[])(http|unix)s?://`)
+)
+
+// hasVariableScheme reports whether the scheme of one of the URLs is filled in later.
+func hasVariableScheme(urls string) bool {
+	return variableURL.MatchString(urls) || strings.Count(urls, "://") > len(plainScheme.FindAllString(urls, -1))
+}
 
 // tlsWarnings warns if the run has no TLS for clients or peers, although the file may give them TLS.
 func (t *translation) tlsWarnings() []string {
@@ -50,7 +71,7 @@ func (t *translation) tlsWarnings() []string {
 	}
 	for _, side := range []struct{ prefix, urls string }{{"", "listen-client-urls"}, {"peer-", "listen-peer-urls"}} {
 		on, _ := t.hasTLS(side.prefix, side.urls)
-		if !on && t.hasCertificates(side.prefix) && variableScheme.MatchString(t.config.Value(side.urls)) {
+		if !on && t.hasCertificates(side.prefix) && hasVariableScheme(t.config.Value(side.urls)) {
 			return []string{"reckon cannot tell whether " + side.urls + " has TLS, " +
 				"because it begins with a variable; if it has, add --tls " + clientsTLS + ", " + peersTLS + " or " + allTLS}
 		}
