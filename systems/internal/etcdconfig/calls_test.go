@@ -95,6 +95,8 @@ func TestValuesThatNoMemberGetsAreListed(t *testing.T) {
 	for file, want := range map[string]string{
 		"etcd --max-wals 1 &\netcd --max-wals 1 &\nexport ETCD_MAX_WALS=3":       "[max-wals]",
 		"etcd --max-wals 1 &\nkill $!\netcd --max-wals 2":                        "[max-wals]",
+		"if x; then etcd --max-wals 1; else etcd --max-wals 1; fi":               "[]",
+		"ETCD_MAX_WALS=1\n{ etcd; } &\nETCD_MAX_WALS=2\n{ etcd; } &":             "[max-wals]",
 		"etcd --snapshot-count 1 &\nkill $!\netcd --max-wals 2":                  "[snapshot-count]",
 		"etcd --max-wals 1 &\netcd --max-wals 2":                                 "[]",
 		"f() {\netcd --max-wals ${N:-7}\n}\nN=1\nf\netcd --max-wals 2":           "[]",

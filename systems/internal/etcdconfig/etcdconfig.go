@@ -29,7 +29,7 @@ type Config struct {
 	Unread []string
 	// Missed names flags to which the text seems to give a value, in a place that Parse does not understand.
 	Missed []string
-	// Unused names settings to which a file with several starts gives a value that none of its members gets.
+	// Unused names settings to which the file gives a value that none of its members gets.
 	Unused []string
 	// Warnings are for the user, and have no values of settings.
 	Warnings []string

@@ -55,7 +55,7 @@ func (p *parser) unusedSettings(c Config) (names []string) {
 			used[s] = true
 		}
 	}
-	for _, s := range p.ofOthers {
+	for _, s := range p.allSettings() {
 		if s.Value != "" && !used[s] {
 			names = append(names, s.Name)
 		}
