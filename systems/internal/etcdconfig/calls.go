@@ -1,6 +1,7 @@
 package etcdconfig
 
 import (
+	"math"
 	"regexp"
 	"slices"
 	"strings"
@@ -16,10 +17,16 @@ var (
 	mentionOnly = regexp.MustCompile(`^(echo|printf|trap|export)$`)
 )
 
+// noStart is the position of the topmost start among commands that have none.
+const noStart = math.MaxInt
+
 // A step is a command of a script.
 type step struct {
 	words    []string
 	position int // in the text, counted in commands
+	// scope is the position of the topmost start of the call to which the step belongs, or 0. The step's variables do
+	// not reach starts above that, because the call may run in a subshell.
+	scope int
 	// definitionOf is set if the step stands where a function without a visible call is defined. It may never run.
 	definitionOf *function
 }
@@ -100,25 +107,45 @@ func functionLength(commands [][]string) int {
 	return len(commands)
 }
 
-func (o *callOrder) run(s step, isRepeat bool) {
-	if !isRepeat || (!o.mayStart(s.words) && scriptIndex(s.words) < 0) { // nested scripts would multiply
-		o.steps = append(o.steps, s)
+// run adds the step and its calls, and returns the position of the topmost start among them.
+func (o *callOrder) run(s step, isRepeat bool) (top int) {
+	top = noStart
+	isStart, at := o.mayStart(s.words), len(o.steps)
+	if isRepeat && (isStart || scriptIndex(s.words) >= 0) { // nested scripts would multiply
+		s.words = nil
+	} else if isStart {
+		top = s.position
 	}
+	o.steps = append(o.steps, s)
 	for _, f := range o.callees(s.words) {
-		o.call(f)
+		top = min(top, o.call(f))
 	}
+	if top != noStart {
+		o.steps[at].scope = top
+	}
+	return top
 }
 
-func (o *callOrder) call(f *function) {
+// call adds the function's steps, and returns the position of the topmost start among them.
+func (o *callOrder) call(f *function) (top int) {
+	top = noStart
 	if f.isRunning || f.calls == maxCalls {
-		return
+		return top
 	}
 	f.calls++
 	f.isRunning = true
+	var own []int
 	for _, s := range f.body {
-		o.run(s, f.calls > 1)
+		own = append(own, len(o.steps))
+		top = min(top, o.run(s, f.calls > 1))
 	}
 	f.isRunning = false
+	for _, i := range own {
+		if top != noStart && o.steps[i].scope == 0 {
+			o.steps[i].scope = top
+		}
+	}
+	return top
 }
 
 // callees returns the functions that the command names, also as the argument of a program such as retry.

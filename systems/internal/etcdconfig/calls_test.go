@@ -107,3 +107,15 @@ func TestValuesThatNoMemberGetsAreListed(t *testing.T) {
 		}
 	}
 }
+
+func TestVariablesOfACallDoNotReachAMemberAboveIt(t *testing.T) {
+	const f, set = "f() {\netcd --name a\n}\n", "export ETCD_MAX_WALS=9\n"
+	for file, want := range map[string]string{
+		f + "g() {\n" + set + "etcd --name b\n}\ng &\nf &":      "/ 9/",
+		f + "g() {\netcd --name b\n}\nETCD_MAX_WALS=9 g &\nf &": "/ 9/",
+		f + "g() {\n" + set + "etcd --name b &\nf\n}\ng":        "9/ 9/",
+		f + "g() {\netcd --name b\n}\n" + set + "g &\nf &":      "9/ 9/",
+	} {
+		checkMembers(t, file, want)
+	}
+}

@@ -102,8 +102,9 @@ func (p *parser) scriptMembers(commands [][]string, hasEtcd bool) (members []*pa
 	if len(starts) < 2 {
 		return nil, nil
 	}
-	shared := p.clone()
-	shared.flagVariables = referencedVariables(starts)
+	initial := p.clone()
+	initial.flagVariables = referencedVariables(starts)
+	shared := initial.clone()
 	steps = inCallOrder(commands, mayStart)
 	byIdentity, positions := map[string]*parser{}, map[*parser]int{}
 	var setups []*parser
@@ -116,8 +117,18 @@ func (p *parser) scriptMembers(commands [][]string, hasEtcd bool) (members []*pa
 		if examined++; examined > maxStarts {
 			break
 		}
-		m := shared.clone()
-		if m.readCommand(s.words, hasEtcd) != nil || !m.wasStarted(s.words, shared, hasEtcd) {
+		before := shared
+		isHidden := func(other step) bool { return other.scope > s.position }
+		if slices.ContainsFunc(steps[:i], isHidden) {
+			before = initial.clone()
+			for _, other := range steps[:i] {
+				if !isHidden(other) && !mayStart(other.words) {
+					_ = before.readCommand(other.words, hasEtcd)
+				}
+			}
+		}
+		m := before.clone()
+		if m.readCommand(s.words, hasEtcd) != nil || !m.wasStarted(s.words, before, hasEtcd) {
 			continue
 		}
 		sinceStart := steps[afterStart:i]
