@@ -54,12 +54,12 @@ func TestTextThatContradictsTheReadingOfATableIsQuoted(t *testing.T) {
 	const elsewhere = "\n## Notes\n\nAll numbers are microseconds.\n"
 	header := func(table, old, cell string) string { return strings.Replace(table, old, cell, 1) }
 	for _, tc := range []struct{ flag, content, reading, warning string }{
-		{wan, sitesTable + "\nAll delays are one-way.\n", oneWay, ""},
-		{wan, "# Network\n\nAll delays on this page are one-way.\n\n## Production\n\n" + sitesTable, oneWay, ""},
-		{wan, sitesTable + "\n*One-way delay between our sites*\n", oneWay, ""},
-		{wan, sitesTable + "\nRound trips between the racks, in microseconds.\n", micro, ""},
-		{wan, sitesTable + "\nRound\u00a0trips\u00a0between\u00a0racks,\u00a0in\u00a0µs.\n", micro, ""},
-		{disk, fsyncsTable + "\nMeasured with fio. Times are in microseconds.\n", "median of 90µs", ""},
+		{wan, sitesTable + "\nAll delays are one-way.\n", oneWay, "read as one-way"},
+		{wan, "# Network\n\nAll delays on this page are one-way.\n\n## Production\n\n" + sitesTable, oneWay, "read as one-way"},
+		{wan, sitesTable + "\n*One-way delay between our sites*\n", oneWay, "read as one-way"},
+		{wan, sitesTable + "\nRound trips between the racks, in microseconds.\n", micro, "read as us"},
+		{wan, sitesTable + "\nRound\u00a0trips\u00a0between\u00a0racks,\u00a0in\u00a0µs.\n", micro, "read as us"},
+		{disk, fsyncsTable + "\nMeasured with fio. Times are in microseconds.\n", "median of 90µs", "read as us"},
 
 		// A nearer caption wins over a remark.
 		{wan, "RTT in ms\n\n" + sitesTable + "\nRound trips between the racks, in µs.\n", roundTrips, "line 8 says"},
