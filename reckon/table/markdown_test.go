@@ -139,3 +139,23 @@ func FuzzMarkdown(f *testing.F) {
 		}
 	})
 }
+
+func TestOnlyAnUnusualUnitFromProseGetsAWarning(t *testing.T) {
+	for _, tc := range []struct {
+		caption, used string
+		timed, want   bool
+	}{
+		{"Round trips in microseconds.", "us", false, true},
+		{"Round trips in milliseconds.", "ms", false, false},
+		{"Times in seconds.", "s", true, false},
+	} {
+		table, err := Read([]byte("| x | a |\n|---|---|\n| b | 1 |\n\n" + tc.caption + "\n"))
+		if err != nil {
+			t.Fatal(err)
+		}
+		got := strings.Join(table.UnitWarnings("latency", tc.timed, "rtt", tc.used), "\n")
+		if strings.Contains(got, tc.caption) != tc.want {
+			t.Errorf("%q: got %q, want a warning that quotes it: %v", tc.caption, got, tc.want)
+		}
+	}
+}
