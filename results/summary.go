@@ -31,7 +31,10 @@ type Summary struct {
 	Harness []string       `json:"harness"` // the failed validity checks; if there are any, the numbers do not count
 	// StoreFindings repeats the entries of Harness that only the store can cause. They do not make a run inconclusive.
 	StoreFindings []string `json:"store_findings,omitempty"`
-	Notes         []string `json:"notes"` // remarks that do not change the verdict
+	// Defects has what the comparison of the record with its plan found. It is kept for a later check that cannot
+	// repeat the comparison; Harness says what counts. It is absent in the summaries of earlier releases.
+	Defects []Defect `json:"defects,omitzero"`
+	Notes   []string `json:"notes"` // remarks that do not change the verdict
 	// Warnings say how the run differs from what its arguments and flags seem to ask for. They do not change the
 	// verdict.
 	Warnings []string `json:"warnings,omitempty"`
@@ -122,6 +125,16 @@ type Summary struct {
 	// RecordLines has the number of lines that each file of the record had when this summary was made. It is absent in
 	// the summaries of earlier releases.
 	RecordLines map[string]int `json:"record_lines,omitempty"`
+}
+
+// A Defect is a way in which a record differs from its plan.
+type Defect struct {
+	Check string `json:"check"` // the name of the validity check
+	Why   string `json:"why"`   // one line, for people
+	// DamagedRecord is true if operations may be missing from the record, or differ from what clients did.
+	DamagedRecord bool `json:"damaged_record,omitempty"`
+	// Finding says in one clause what the store did. It is absent unless only the store can cause the defect.
+	Finding string `json:"finding,omitempty"`
 }
 
 // Ops counts the operations of the load. Offered is the total, and equals OK + Failed + Unknown.

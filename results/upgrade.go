@@ -2,6 +2,7 @@ package results
 
 import (
 	"maps"
+	"strings"
 
 	"github.com/reckon-bench/reckon/internal/run/congestion"
 	"github.com/reckon-bench/reckon/internal/run/simversion"
@@ -40,6 +41,14 @@ var summaryUpgrades = []func(*Summary){
 	func(s *Summary) { // 2df476fc had the first leader only in the list of leaders.
 		if s.Definitions <= 8 && s.Setup != nil {
 			s.Setup.FirstLeader = s.Leaders.At(0)
+		}
+	},
+	func(s *Summary) { // 09fad971 named a wrong branch only in the brief. It also had no list of defects.
+		if s.Defects != nil {
+			return
+		}
+		for i, c := range s.Checks {
+			s.Checks[i].WrongBranch = strings.HasPrefix(c.Brief, "Wrong transaction:")
 		}
 	},
 }

@@ -41,3 +41,21 @@ func TestOlderPlansGetTheDefaultsOfNewerFlags(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyAnOlderSummaryNamesAWrongBranchInItsBrief(t *testing.T) {
+	d := newDir(t.TempDir())
+	const wrong = `"brief": "Wrong transaction: n2 reported success"`
+	for text, want := range map[string]bool{
+		`{"checks": [{` + wrong + `}]}`:                                    true,
+		`{"checks": [{"brief": "Wrong read: n2 left out a key"}]}`:         false,
+		`{"defects": [], "checks": [{` + wrong + `}]}`:                     false,
+		`{"defects": [], "checks": [{"wrong_branch": true, "brief": ""}]}`: true,
+	} {
+		if err := d.WriteFile(SummaryFile, []byte(text)); err != nil {
+			t.Fatal(err)
+		}
+		if s, err := d.ReadSummary(); err != nil || s.Checks[0].WrongBranch != want {
+			t.Errorf("%s: got %+v and %v, want a wrong branch: %t", text, s.Checks, err, want)
+		}
+	}
+}

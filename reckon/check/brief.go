@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 
+	"github.com/reckon-bench/reckon/internal/run/condition"
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
@@ -11,6 +12,12 @@ import (
 func (r *Result) withBrief(format string, args ...any) *Result {
 	r.Brief = fmt.Sprintf(format, args...)
 	return r
+}
+
+// withWrongBranch is withBrief for a transaction that reported the wrong branch.
+func (r *Result) withWrongBranch(format string, args ...any) *Result {
+	r.WrongBranch = true
+	return r.withBrief(condition.WrongBranch+": "+format, args...)
 }
 
 // withBrief sets what becomes Result.Brief, and returns f.

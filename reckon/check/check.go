@@ -72,6 +72,8 @@ type Result struct {
 	Brief string `json:"brief,omitempty"`
 	// StaleRead is true if the violation is a read that returned an older state than one that was known before its call.
 	StaleRead bool `json:"stale_read,omitempty"`
+	// WrongBranch is true if Brief describes a transaction that reported another branch than its conditions select.
+	WrongBranch bool `json:"wrong_branch,omitempty"`
 	// Missing lists the acknowledged writes that the store lost; nil where it lost none, or the check
 	// does not look for them.
 	Missing *Missing `json:"missing,omitempty"`

@@ -7,7 +7,6 @@ import (
 	"math"
 	"slices"
 
-	"github.com/reckon-bench/reckon/internal/run/condition"
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
@@ -229,7 +228,7 @@ func (s *sweep) collectDataOp(o *history.Op, i int32) *Result {
 		return validityFailure("an answer lacks the store's revision", *o)
 	case t != nil && hasAnswersOfOtherBranch(t):
 		return violation(opName(o)+" has the answers of the branch that the store said it had not taken", *o).
-			withBrief("%s: %s reported one branch, and answered for the other", condition.WrongBranch, nodeOf(o))
+			withWrongBranch("%s reported one branch, and answered for the other", nodeOf(o))
 	case t != nil && len(t.Answers) != len(t.Taken()):
 		return validityFailure("a transaction does not have one answer for each of its actions", *o)
 	case o.Kind == history.Write && !hasConsistentRevision(o):

@@ -2,6 +2,7 @@ package check
 
 import (
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -158,7 +159,9 @@ func TestRevisionsNameTheAnswerThatWasWrong(t *testing.T) {
 		o.Client, o.Member, o.Kind, o.Outcome = "c1", "n1", history.Write, history.OK
 		o.Call, o.Return = 3*milli, 4*milli
 		h.Ops, h.Changes = append(h.Ops, o), append(h.Changes, tc.change)
-		expectEqual(t, name, Revisions(h).Brief, tc.want)
+		got := Revisions(h)
+		expectEqual(t, name, got.Brief, tc.want)
+		expectEqual(t, name+": WrongBranch", got.WrongBranch, strings.HasPrefix(tc.want, "Wrong transaction"))
 	}
 }
 

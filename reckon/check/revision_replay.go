@@ -8,7 +8,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/reckon-bench/reckon/internal/run/condition"
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
@@ -197,8 +196,7 @@ func (s *sweep) contradiction(o *history.Op, p *place, d *difference) *Result {
 	}
 	if d.ofCondition {
 		return violation(detail, ops...).
-			withBrief("%s: %s reported the wrong branch for key %s at revision %d",
-				condition.WrongBranch, nodeOf(o), d.key, p.revision)
+			withWrongBranch("%s reported the wrong branch for key %s at revision %d", nodeOf(o), d.key, p.revision)
 	}
 	return violation(detail, ops...).
 		withBrief("%s gave a wrong answer for key %s at revision %d", nodeOf(o), d.key, p.revision)

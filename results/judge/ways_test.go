@@ -37,6 +37,14 @@ var ways = map[string]way{
 		r, err := skim(dir)
 		return r.store(stored.Checks, err)
 	},
+	"Stream with an older summary": func(dir *results.Dir, stored results.Summary) (results.Summary, error) {
+		stored.Defects = nil
+		if err := dir.WriteSummary(stored); err != nil {
+			return stored, err
+		}
+		r, checks, err := stream(dir, partSize)
+		return r.store(checks, err)
+	},
 	"Redraw by another release": func(dir *results.Dir, stored results.Summary) (results.Summary, error) {
 		r, err := readRecord(dir)
 		r.File.Others = []string{"strikes"}

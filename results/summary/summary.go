@@ -3,6 +3,7 @@ package summary
 import (
 	"slices"
 
+	"github.com/reckon-bench/reckon/internal/result/recorded"
 	"github.com/reckon-bench/reckon/internal/result/verdict"
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/history"
@@ -24,6 +25,7 @@ func Of(h *history.History, info Info, checks []check.Result) results.Summary {
 	s := r.Numbers()
 	addClosedLoop(&s, info)
 	s.Checks = append([]check.Result{}, checks...) // [] in JSON, not null
+	s.Defects = recorded.EncodeDefects(info.Premises)
 	s.Notes = append([]string{}, info.Notes...)
 	s.Notes = append(s.Notes, r.silenceNotes(faultQualifier(&s), s.Outages.LockWait > 0)...)
 	s.Notes = append(s.Notes, shortenedGraceNotes(s.Strikes)...)

@@ -1,6 +1,7 @@
 // Package recorded holds a run that is being judged, however its record was read.
 //
-// One rule covers what cannot be checked again: it keeps its stored result. stored.go has that rule.
+// One rule covers what cannot be checked again: it keeps its stored result. stored.go and defects.go have that
+// rule.
 package recorded
 
 import (

@@ -51,6 +51,7 @@ func MostDirectViolation(checks []check.Result) *check.Result {
 	named := func(name string) func(check.Result) bool {
 		return func(c check.Result) bool { return CheckName(c) == name }
 	}
+	isWrongBranch := func(c check.Result) bool { return c.WrongBranch }
 	// A finding without operations as evidence is one of the history alone.
 	showsDamage := func(c check.Result) bool {
 		return CheckName(c) == "durable" && (c.Missing != nil || len(c.Evidence) == 0)
@@ -60,8 +61,8 @@ func MostDirectViolation(checks []check.Result) *check.Result {
 	watchFailed := slices.ContainsFunc(checks, func(c check.Result) bool { return failed(c) && CheckName(c) == "watch" })
 	for _, isDirect := range []func(check.Result) bool{
 		showsDamage,
-		named("replicas"),     // the history may be that of a node that has diverged
-		answers.IsWrongBranch, // an acknowledged write may be one that the store never made
+		named("replicas"), // the history may be that of a node that has diverged
+		isWrongBranch,     // an acknowledged write may be one that the store never made
 		named("durable"),
 		func(c check.Result) bool { return !watchFailed || !slices.Contains(historyChecks, CheckName(c)) },
 	} {
@@ -103,7 +104,7 @@ func Violation(s results.Summary, c check.Result) string {
 		}
 		wait := amount.Length(1e3 * s.Unsettled.Timeout)
 		return "Recovery violated: " + what + " within " + wait + " (--settle-timeout)."
-	case name == answers.CheckName, answers.IsWrongBranch(c): // the brief names the guarantee
+	case name == answers.CheckName, c.WrongBranch: // the brief names the guarantee
 		return c.Brief + "."
 	case c.StaleRead:
 		return "Stale read: " + c.Brief + "."

@@ -30,7 +30,7 @@ func TestMostDirectViolation(t *testing.T) {
 	wiped.Evidence = nil
 	control.NotGuaranteed = true
 	wrongBranch := failed("worker-answers")
-	wrongBranch.Brief = "Wrong transaction: n2 reported success"
+	wrongBranch.WrongBranch = true
 	for want, checks := range map[string][]check.Result{
 		"uniform durable":  {failed("replicas"), lost},
 		"wiped durable":    {failed("replicas"), wiped},

@@ -137,6 +137,7 @@ func (c *checker) result() check.Result {
 	}
 	r.Verdict = check.Invalid
 	_, r.StaleRead = c.violations[readsAreFresh]
+	r.WrongBranch = all[0].guarantee == branchIsRight
 	r.Brief = string(all[0].guarantee) + ": " + all[0].brief
 	r.Detail = strings.Join(details, "; ")
 	return r

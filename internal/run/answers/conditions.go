@@ -4,10 +4,8 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/reckon-bench/reckon/internal/run/condition"
-	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
@@ -33,11 +31,6 @@ func (c *checker) checkConditions(a *Answer) bool {
 	c.add(violation{branchIsRight, a.Return, brief,
 		fmt.Sprintf("for a transaction of %s, %s at revision %d: %s", a.Client, brief, revision, x.Compare)})
 	return false
-}
-
-// IsWrongBranch reports whether the violation that r describes is a transaction's outcome.
-func IsWrongBranch(r check.Result) bool {
-	return strings.HasPrefix(r.Brief, string(branchIsRight)+":")
 }
 
 // holds reports whether the condition holds for all its keys at the revision. If there are none, etcd compares with

@@ -73,7 +73,7 @@ func TestAWrongBranchIsNotCalledALostWrite(t *testing.T) {
 	txn := at(1, Answer{Kind: Wrote, Store: 4, Held: true, Keys: []Key{{Change: history.Change{Key: keyA}}}})
 	txn.If = []Condition{{Compare: history.Compare{Key: keyA, What: history.CreatedOf, Is: "="}}}
 	r := run{changes: exampleHistory, answers: []Answer{read(0.1, 1, allKeys), txn}}
-	if got, _ := r.checkFile(r.encode(t)); !IsWrongBranch(got) {
+	if got, _ := r.checkFile(r.encode(t)); !got.WrongBranch {
 		t.Errorf("got %q, want a wrong transaction", got.Brief)
 	}
 }

@@ -1,0 +1,72 @@
+package recorded
+
+import (
+	"encoding/json"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/reckon-bench/reckon/reckon/check"
+	"github.com/reckon-bench/reckon/results"
+	"github.com/reckon-bench/reckon/results/premise"
+)
+
+// keptDefects returns the defects of a run that has the summary, and whose validity checks cannot be repeated.
+func keptDefects(t *testing.T, s results.Summary) []premise.Defect {
+	t.Helper()
+	r := Run{File: results.PlanFile{Others: []string{"strikes"}}}
+	text, err := json.Marshal(s)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := json.Unmarshal(text, &r.Stored); err != nil {
+		t.Fatal(err)
+	}
+	all, _ := r.Defects()
+	return all
+}
+
+func TestStoredDefectsDoNotDependOnText(t *testing.T) {
+	for _, want := range [][]premise.Defect{
+		nil,
+		{{Premise: premise.Final, Why: "key 3 was not read", Record: true}},
+		{{Premise: premise.Answers, Why: "too early: by 1 s", Finding: "n1: an impossible answer"}},
+		{{Premise: premise.Clients, Why: "c2 sent nothing", Record: true}, {Premise: premise.Strikes, Why: "late"}},
+	} {
+		s := results.Summary{Defects: EncodeDefects(want), Harness: []string{"probes: text for people"}}
+		if diff := cmp.Diff(want, keptDefects(t, s)); diff != "" {
+			t.Errorf("(-stored, +read):\n%s", diff)
+		}
+	}
+}
+
+func TestOlderSummariesKeepTheirDefects(t *testing.T) {
+	const late, finding = "strikes: fault 1 was late: by 6 s", "leaders: two nodes led in term 3: n1 and n2"
+	violated := []check.Result{{Name: "durable", Verdict: check.Invalid}}
+	for _, tc := range []struct {
+		name    string
+		summary results.Summary
+		want    []premise.Defect
+	}{
+		{"none", results.Summary{Harness: []string{"the load generator lagged: by 1 s"}}, nil},
+		{
+			"beside a violation",
+			results.Summary{Verdict: results.StatusInvalid, Checks: violated, Harness: []string{late}},
+			[]premise.Defect{{Premise: premise.Strikes, Why: "fault 1 was late: by 6 s"}},
+		},
+		{
+			"one that overrode a violation",
+			results.Summary{Verdict: results.StatusHarness, Checks: violated, Harness: []string{"final: key 3"}},
+			[]premise.Defect{{Premise: premise.Final, Why: "key 3", Record: true}},
+		},
+		{
+			"a finding",
+			results.Summary{Harness: []string{finding}, StoreFindings: []string{finding}},
+			[]premise.Defect{{Premise: premise.Leaders, Finding: "two nodes led in term 3", Why: "n1 and n2"}},
+		},
+	} {
+		if diff := cmp.Diff(tc.want, keptDefects(t, tc.summary)); diff != "" {
+			t.Errorf("%s (-want, +got):\n%s", tc.name, diff)
+		}
+	}
+}
