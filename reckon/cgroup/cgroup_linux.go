@@ -276,48 +276,6 @@ func groupOf(pid int, h hierarchy) (string, error) {
 	return "", errors.New("the process is in no control group")
 }
 
-// enterTime bounds how long a process that was started may take to enter its group.
-const enterTime = 5 * time.Second
-
-// Has waits until the kernel lists the process in each part of the group, whose process it is from then on.
-func (g *Group) Has(pid int) (err error) {
-	if err := Entered(g.Files(), pid); err != nil {
-		return err
-	}
-	g.pid = pid
-	g.begun, err = g.usage()
-	return err
-}
-
-// Entered waits until the kernel lists the process in each part of the group with these files (see
-// [Group.Files]), or it has ended.
-func Entered(files []string, pid int) error {
-	for deadline := time.Now().Add(enterTime); ; time.Sleep(time.Millisecond) {
-		n, err := listed(files, pid)
-		if err != nil || n == len(files) {
-			return nil // a process that has ended is not in /proc
-		}
-		if time.Now().After(deadline) {
-			return fmt.Errorf("the kernel lists process %d in %d of %d groups", pid, n, len(files))
-		}
-	}
-}
-
-// listed returns in how many parts of the group with these files the kernel lists the process.
-func listed(files []string, pid int) (parts int, err error) {
-	text, err := os.ReadFile(fmt.Sprintf("/proc/%d/cgroup", pid))
-	if len(files) == 0 {
-		return 0, err
-	}
-	return strings.Count(string(text), "/"+filepath.Base(filepath.Dir(files[0]))+"\n"), err
-}
-
-// Lacks reports whether the process runs outside the group, or a part of it.
-func (g *Group) Lacks(pid int) bool {
-	n, err := listed(g.Files(), pid)
-	return err == nil && n < len(g.parts)
-}
-
 // removeTime bounds how long a process that has ended may still be in its group.
 const removeTime = 5 * time.Second
 

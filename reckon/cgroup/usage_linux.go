@@ -67,16 +67,11 @@ func (g *Group) Kept() (seen string, err error) {
 
 func (g *Group) usage() (u usage, err error) {
 	u.at = time.Now()
-	stat, err := os.ReadFile(fmt.Sprintf("/proc/%d/stat", g.pid))
+	fields, err := readStat(g.pid)
 	if err != nil {
 		return u, err
 	}
-	// Fields 14 and 15 of proc_pid_stat(5), in hundredths of a second; the second is a name in brackets.
-	fields := strings.Fields(string(stat[strings.LastIndexByte(string(stat), ')')+1:]))
-	if len(fields) < 13 {
-		return u, fmt.Errorf("/proc/%d/stat has %d fields", g.pid, len(fields))
-	}
-	for _, f := range fields[11:13] {
+	for _, f := range []string{fields[userTimeField], fields[systemTimeField]} { // in hundredths of a second
 		ticks, _ := strconv.ParseInt(f, 10, 64) // the kernel writes numbers
 		u.cpu += time.Duration(ticks) * 10 * time.Millisecond
 	}
@@ -90,4 +85,20 @@ func (g *Group) usage() (u usage, err error) {
 	}
 	u.disk[0], u.disk[1] = accounting.Cgroup(g.Files()).Transferred(g.device)
 	return u, nil
+}
+
+// These index the result of readStat. In proc_pid_stat(5) they are the fields 9, 14 and 15.
+const flagsField, userTimeField, systemTimeField = 6, 11, 12
+
+// readStat returns the fields of /proc/PID/stat that follow the name of the process, which may contain any character.
+func readStat(pid int) ([]string, error) {
+	stat, err := os.ReadFile(fmt.Sprintf("/proc/%d/stat", pid))
+	if err != nil {
+		return nil, err
+	}
+	fields := strings.Fields(string(stat[strings.LastIndexByte(string(stat), ')')+1:]))
+	if len(fields) <= systemTimeField {
+		return nil, fmt.Errorf("/proc/%d/stat has %d fields", pid, len(fields))
+	}
+	return fields, nil
 }

@@ -1,0 +1,70 @@
+package cgroup
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"strconv"
+	"strings"
+	"time"
+)
+
+// enterTime bounds how long a process that was started may take to enter its group.
+const enterTime = 5 * time.Second
+
+// Has waits until the kernel lists the process in each part of the group, whose process it is from then on.
+func (g *Group) Has(pid int) (err error) {
+	if err := Entered(g.Files(), pid); err != nil {
+		return err
+	}
+	g.pid = pid
+	g.begun, err = g.usage()
+	return err
+}
+
+// Entered waits until the kernel lists the process in each part of the group with these files (see
+// [Group.Files]), or it has ended.
+func Entered(files []string, pid int) error {
+	for deadline := time.Now().Add(enterTime); ; time.Sleep(time.Millisecond) {
+		n, err := listed(files, pid)
+		if err != nil || n == len(files) {
+			return nil // a process that has ended is not in /proc
+		}
+		if time.Now().After(deadline) {
+			return fmt.Errorf("the kernel lists process %d in %d of %d groups", pid, n, len(files))
+		}
+	}
+}
+
+// listed returns in how many parts of the group with these files the kernel lists the process.
+func listed(files []string, pid int) (parts int, err error) {
+	text, err := os.ReadFile(fmt.Sprintf("/proc/%d/cgroup", pid))
+	if len(files) == 0 {
+		return 0, err
+	}
+	return strings.Count(string(text), "/"+filepath.Base(filepath.Dir(files[0]))+"\n"), err
+}
+
+// Lacks reports whether the process runs outside the group, or a part of it.
+//
+// Version 1 lists a thread that is exiting in no group. The main thread also exits when another one calls exec, and is
+// replaced by that thread. A replacement between the two reads of one look is the reason for a second look.
+func (g *Group) Lacks(pid int) bool {
+	for range 2 {
+		if n, err := listed(g.Files(), pid); err != nil || n >= len(g.parts) || isExiting(pid) {
+			return false
+		}
+	}
+	return true
+}
+
+// isExiting reports whether the main thread of the process has begun to exit, or is gone.
+func isExiting(pid int) bool {
+	const exiting = 0x4 // PF_EXITING
+	fields, err := readStat(pid)
+	if err != nil {
+		return true
+	}
+	flags, _ := strconv.ParseUint(fields[flagsField], 10, 64) // the kernel writes numbers
+	return flags&exiting != 0
+}
