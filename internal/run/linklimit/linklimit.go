@@ -44,11 +44,27 @@ type packet struct {
 
 // HasRoom reports whether a packet that arrives now fits into the queue.
 func (q *Queue) HasRoom(now time.Duration, bytes int, rate uint64) bool {
+	q.removeSent(now)
+	return q.bytes+bytes <= QueueBytes(rate)
+}
+
+func (q *Queue) removeSent(now time.Duration) {
 	for len(q.packets) > 0 && q.packets[0].sent <= now {
 		q.bytes -= q.packets[0].bytes
 		q.packets = q.packets[1:]
 	}
-	return q.bytes+bytes <= QueueBytes(rate)
+}
+
+// SpeedUp counts the waiting packets as sent at the rate from now on, unless their own rate sends them sooner. It
+// returns how long it then takes until the queue is empty.
+func (q *Queue) SpeedUp(now time.Duration, rate uint64) time.Duration {
+	q.removeSent(now)
+	end := now
+	for i, p := range q.packets {
+		end = min(p.sent, end+TransmissionTime(p.bytes, rate))
+		q.packets[i].sent = end
+	}
+	return end - now
 }
 
 // Add queues a packet that arrives now. Packets that already wait keep the rate that they were added with.

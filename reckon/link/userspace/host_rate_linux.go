@@ -27,7 +27,7 @@ func (f *Fabric) LimitHosts(ctx context.Context, rate uint64) error {
 func (s *vswitch) limitHosts(rate uint64) {
 	for _, p := range s.ports {
 		p.card = newPath(link.Path{From: p.Name, To: linklimit.AllPaths}, p.index, s.seed)
-		p.card.reshape(link.Shape{Rate: rate})
+		p.card.reshape(link.Shape{Rate: rate}, s.clock.now())
 		s.delaying++
 	}
 	s.setRealtime(s.delaying > 0)

@@ -97,7 +97,7 @@ func (s *vswitch) reshapePaths(m link.Matrix) error {
 	for name, shape := range m {
 		p := s.path(s.byName[name.From], s.byName[name.To])
 		before := p.queuesPackets()
-		p.reshape(shape)
+		p.reshape(shape, s.clock.now())
 		s.delaying += btoi(p.queuesPackets()) - btoi(before)
 		cuts = cuts || shape.Cut
 	}

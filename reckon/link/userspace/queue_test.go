@@ -116,7 +116,7 @@ func testPath(s link.Shape) *path {
 
 func pathOf(name link.Path, s link.Shape) *path {
 	p := newPath(name, 0, 1)
-	p.reshape(s)
+	p.reshape(s, 0)
 	return p
 }
 
@@ -132,11 +132,11 @@ func TestDueWithoutJitter(t *testing.T) {
 			t.Errorf("arrived at %d, due at %d, want %d", tt.arrival, got, tt.want)
 		}
 	}
-	p.reshape(link.Shape{Delay: 10})
+	p.reshape(link.Shape{Delay: 10}, 0)
 	if got, _ := p.dueTime(190, 1500); got != 210 {
 		t.Errorf("the same shape again: due at %d, want 210", got)
 	}
-	p.reshape(link.Shape{Delay: 1}) // what is under way holds nobody back
+	p.reshape(link.Shape{Delay: 1}, 0) // what is under way holds nobody back
 	if got, _ := p.dueTime(190, 1500); got != 191 {
 		t.Errorf("another shape: due at %d, want 191", got)
 	}
