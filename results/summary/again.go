@@ -142,9 +142,6 @@ func planNotes(p *plan.Plan, f results.PlanFile) (notes []string) {
 	if t, ok := p.Topology.(ability.Assumer); ok {
 		notes = append(notes, t.Assumptions()...)
 	}
-	if p.Import != nil {
-		notes = append(notes, p.Import.Warnings...)
-	}
 	if p.Setting.InFlight > 0 {
 		notes = append(notes, omissionNote(p.Setting.InFlight))
 	}

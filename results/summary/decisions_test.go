@@ -54,3 +54,15 @@ func TestOnlyAFailedCheckOfTheNameIsViolated(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyLongDelaysOfLeasesAreFindings(t *testing.T) {
+	for ms, want := range map[float64]results.EndedLeases{
+		2999: {N: 1, Of: 9},
+		3000: {N: 1, Of: 9, Outlived: 3000, Overdue: 3000, Remain: 2},
+	} {
+		got := endedLeases(&check.Leases{Ended: 1, Kept: 9, Outlived: ms, Overdue: ms, Remain: 2})
+		if diff := cmp.Diff(want, *got); diff != "" {
+			t.Errorf("%v ms (-want, +got):\n%s", ms, diff)
+		}
+	}
+}

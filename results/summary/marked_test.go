@@ -23,3 +23,19 @@ func TestStillDownAfterAMarkedEnd(t *testing.T) {
 		t.Errorf("want n2 and n3 still down: %+v", s.Strikes)
 	}
 }
+
+func TestMarkedFaultsBecomeThePlan(t *testing.T) {
+	h := &history.History{Events: []history.Event{
+		{At: at(2), Kind: history.Phase, Subject: "load"},
+		history.NewMarked(0, "reboot").When(at(5)),
+		history.NewMarked(1, "upgrade").When(at(6)),
+		history.NewUnmarked(0, "reboot").When(at(9)),
+	}}
+	want := []summary.Planned{
+		{Fault: "reboot", Name: "marked", From: at(3), To: at(7)},
+		{Fault: "upgrade", Name: "marked", From: at(4), To: at(30)}, // its end was never marked
+	}
+	if _, in := summary.Session(h, summary.Info{Elsewhere: true, Duration: at(30)}); !slices.Equal(in.Planned, want) {
+		t.Errorf("got %+v, want %+v", in.Planned, want)
+	}
+}

@@ -24,3 +24,50 @@ func TestStarvationExcusesOnlyLimitsOnSpeed(t *testing.T) {
 		}
 	}
 }
+
+func TestADisturbanceExcusesOnlyWhatTheRestOfTheRunMeets(t *testing.T) {
+	const outage, neverMet = "outage < 1s", "p50 < 115ms"
+	during, before := [2]float64{1.3, 2.7}, [2]float64{0.2, 0.9}
+	for _, tc := range []struct {
+		name       string
+		at         [2]float64
+		excuses    bool
+		checks     []check.Result
+		thresholds []string
+		want       results.Status
+		wantHeld   string
+	}{
+		{"during the outage", during, true, passed, []string{outage}, results.StatusHarness, outage + " unknown"},
+		{"before it", before, true, passed, []string{outage}, results.StatusValid, outage + " invalid"},
+		{"the store may have caused it", during, false, passed, []string{outage}, results.StatusValid, outage + " invalid"},
+		{"a violation", during, true, violated, []string{outage}, results.StatusInvalid, outage + " invalid"},
+		{
+			"the rest misses another limit", during, true, passed, []string{outage, neverMet},
+			results.StatusValid, outage + " unknown, " + neverMet + " invalid",
+		},
+	} {
+		r := readRecord(t, failoverRecord)
+		s, _ := OfRecord(r, tc.checks, holdTo(tc.thresholds...))
+		s.Disturbances = []results.Disturbance{{Cause: results.DisturbedByCPU, Span: tc.at, Excuses: tc.excuses}}
+		for range 2 { // a run may be judged again
+			excuseStarved(r.Dir, &s)
+			if got := verdictsOf(s.Thresholds); s.Verdict != tc.want || got != tc.wantHeld {
+				t.Errorf("%s: got %s with %s, want %s with %s", tc.name, s.Verdict, got, tc.want, tc.wantHeld)
+			}
+		}
+	}
+}
+
+func TestARecordThatCannotBeReadExcusesNothing(t *testing.T) {
+	r := readRecord(t, failoverRecord)
+	s, _ := OfRecord(r, passed, holdTo("outage < 1s"))
+	s.Disturbances = []results.Disturbance{{Cause: results.DisturbedByCPU, Span: [2]float64{1.3, 2.7}, Excuses: true}}
+	must(t, r.Dir.WriteSummary(s))
+	must(t, r.Dir.WriteFile(results.OpsFile, nil))
+	for _, dir := range []*results.Dir{r.Dir, nil} {
+		excuseStarved(dir, &s)
+		if s.Verdict != results.StatusValid || s.Thresholds[0].Verdict != check.Invalid {
+			t.Errorf("got %s with %s, want a missed threshold", s.Verdict, verdictsOf(s.Thresholds))
+		}
+	}
+}
