@@ -1,0 +1,2 @@
+election-timeout: 1000
+auto-compaction-retention: "1"

@@ -1,0 +1,3 @@
+- {fault: leader, target: n1, at: 5s, for: 5s, with: {signal: term}}
+- {fault: leader, target: n2, at: 5s, for: 15s, with: {signal: term}}
+- {fault: leader, target: n3, at: 10500ms, for: 9s}
