@@ -119,3 +119,20 @@ func TestVariablesOfACallDoNotReachAMemberAboveIt(t *testing.T) {
 		checkMembers(t, file, want)
 	}
 }
+
+func TestAnUnsetVariableReachesNoLaterMember(t *testing.T) {
+	const set, unset = "export ETCD_MAX_WALS=9\n", "unset ETCD_MAX_WALS\n"
+	const a, b = "etcd --name a &\n", "etcd --name b &\n"
+	for file, want := range map[string]string{
+		"f() {\n" + a + "}\n" + set + unset + "f\n" + b: "/ /",
+		set + a + unset + b:                             "9/ /",
+		set + a + b + unset:                             "9/ 9/",
+		set + a + unset:                                 "9/",
+		unset + set + a + b:                             "9/ 9/",
+		set + "unset ETCD_NAME\n" + a + b:               "9/ 9/",
+		set + "cleanup() {\n" + unset + "}\n" + a + b:   "9/ 9/",
+		"N=1\nunset N\netcd --max-wals ${N-7} &\n" + b:  "7/ /",
+	} {
+		checkMembers(t, file, want)
+	}
+}

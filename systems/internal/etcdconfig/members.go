@@ -111,7 +111,7 @@ func (p *parser) scriptMembers(commands [][]string, hasEtcd bool) (members []*pa
 	examined, afterStart := 0, 0
 	for i, s := range steps {
 		if !mayStart(s.words) {
-			_ = shared.readCommand(s.words, hasEtcd)
+			shared.readStep(s, hasEtcd)
 			continue
 		}
 		if examined++; examined > maxStarts {
@@ -123,7 +123,7 @@ func (p *parser) scriptMembers(commands [][]string, hasEtcd bool) (members []*pa
 			before = initial.clone()
 			for _, other := range steps[:i] {
 				if !isHidden(other) && !mayStart(other.words) {
-					_ = before.readCommand(other.words, hasEtcd)
+					before.readStep(other, hasEtcd)
 				}
 			}
 		}
@@ -154,6 +154,21 @@ func (p *parser) scriptMembers(commands [][]string, hasEtcd bool) (members []*pa
 		noteUnexamined(members)
 	}
 	return append(members, setups...), steps
+}
+
+// readStep reads a command that starts no member. Only here does unset count, because only here is it known which
+// starts follow it.
+func (p *parser) readStep(s step, hasEtcd bool) {
+	if slices.Index(s.words, "unset") != 0 || s.definitionOf != nil {
+		_ = p.readCommand(s.words, hasEtcd)
+		return
+	}
+	for _, name := range s.words[1:] {
+		if _, isSet := p.variables[name]; isSet {
+			_ = p.define(name, "")
+			delete(p.variables, name)
+		}
+	}
 }
 
 var (
