@@ -14,6 +14,7 @@ import (
 	"github.com/reckon-bench/reckon/internal/command/shell"
 	"github.com/reckon-bench/reckon/reckon/host"
 	"github.com/reckon-bench/reckon/reckon/plan"
+	"github.com/reckon-bench/reckon/reckon/preview"
 	"github.com/reckon-bench/reckon/results"
 )
 
@@ -32,7 +33,7 @@ func runDebug(p *plan.Plan, l localFlags) error {
 		return exit.Harness(err)
 	}
 	fmt.Fprintf(os.Stderr, "seed %d  %s  %s\n", p.Options.Seed, p.Words, dir)
-	printNotes(p.ImportNotes)
+	printNotes(preview.InputNotes(p))
 	status, err := runShellIsolated(dir)
 	defer l.finishUserData(dir)
 	if t != nil {

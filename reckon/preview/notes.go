@@ -36,11 +36,14 @@ func Notes(p *plan.Plan) (all []string) {
 // InputNotes returns the part of Notes on how the links and the system's configuration were read, and on the size of a
 // simulation.
 func InputNotes(p *plan.Plan) []string {
-	var topology []string
+	var topology, config []string
 	if n, ok := p.Topology.(ability.Noter); ok {
 		topology = n.Notes()
 	}
-	return slices.Concat(topology, p.ImportNotes, simulationNotes(p))
+	if p.Import != nil {
+		config = p.Import.Notes
+	}
+	return slices.Concat(topology, config, simulationNotes(p))
 }
 
 // simulationNotes warns of a simulation that needs much memory. See docs/performance.md for the measurement.

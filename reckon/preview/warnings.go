@@ -29,6 +29,9 @@ func Warnings(p *plan.Plan) []string {
 // summary repeats them, whereas its scorecard derives those of Warnings from the record.
 func FlagWarnings(p *plan.Plan) []string {
 	all := slices.Concat(p.Origin.Warnings, balanceWarnings(p))
+	if p.Import != nil {
+		all = append(all, p.Import.Warnings...)
+	}
 	if w, ok := p.Topology.(ability.Warner); ok {
 		all = append(all, w.Warnings(p.Setting)...)
 	}

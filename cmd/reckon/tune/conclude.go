@@ -40,7 +40,10 @@ func (t *tuner) conclude(out, progress io.Writer) error {
 	printTable(out, rows)
 	fmt.Fprint(out, screen.Fit(conclusion, screen.Columns(out)))
 	text := markdownTable(rows) + conclusion
-	for _, note := range t.notes { // they were printed at the start
+	for _, warning := range t.planWarnings { // these and the notes were printed at the start
+		text += "\nWarning: " + markdown.Text(warning) + "\n"
+	}
+	for _, note := range t.notes {
 		text += "\nNote: " + markdown.Text(note) + "\n"
 	}
 	f := figure(all)

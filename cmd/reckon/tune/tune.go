@@ -81,6 +81,8 @@ type tuner struct {
 	floor    time.Duration  // below which no election timeout is advised
 	fullCalm map[Setup]bool // with quick: the settings that get all of calm
 	record   *study.Record
+
+	planWarnings []string // about the user's flags and files
 }
 
 // ReservedFlags are set by the study, so the user may not give them.
@@ -201,6 +203,7 @@ func (t *tuner) plan(p *plan.Plan) error {
 // takeFlags copies the user's flags. Of a configuration file, it leaves out the settings that the study varies.
 func (t *tuner) takeFlags(p *plan.Plan) error {
 	t.notes = preview.InputNotes(p)
+	t.planWarnings = preview.FlagWarnings(p)
 	var withoutFile plan.Flags
 	if p.Import != nil {
 		withoutFile = p.Import.FlagsBefore
