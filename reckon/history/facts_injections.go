@@ -1,0 +1,203 @@
+package history
+
+import "time"
+
+// This file has the events of fault injections and their heals.
+
+// An Injection describes a fault injection that took effect.
+type Injection struct {
+	Strike                 int // the injection's number, counted from 0 across all faults
+	Fault                  string
+	Target                 string        // for people: "killed n2"
+	PlannedFrom, PlannedTo time.Duration // since the start of the load
+	// Took is the time from its first action until it was in effect.
+	Took  time.Duration
+	Tries int
+	Rate  float64 // the operations per second to which it raises the load; 0 for other faults
+	// Ineffective is true if a condition on which the fault relies did not hold.
+	Ineffective bool
+	Control     bool // the fault's size is 0, so nothing was done
+}
+
+// NewStruck records that an injection took effect.
+func NewStruck(i Injection) Event {
+	e := Event{Kind: Struck, Subject: i.Fault, Detail: i.Target, Data: data{
+		"strike": float64(i.Strike), "planned_from": i.PlannedFrom.Seconds(),
+		"planned_to": i.PlannedTo.Seconds(), "tries": float64(i.Tries), "took_s": i.Took.Seconds(),
+	}}
+	if i.Rate > 0 {
+		e.Data["rate_per_s"] = i.Rate
+	}
+	if i.Ineffective {
+		e.Data["ineffective"] = 1
+	}
+	if i.Control {
+		e.Data["control"] = 1
+	}
+	return e
+}
+
+// Injection returns the facts of a Struck event. Took is 0 in older records, which do not have it.
+func (e Event) Injection() Injection {
+	n, _ := e.Strike()
+	return Injection{
+		Strike: n, Fault: e.Subject, Target: e.Detail, Tries: int(e.Data["tries"]),
+		PlannedFrom: seconds(e.Data["planned_from"]), PlannedTo: seconds(e.Data["planned_to"]),
+		Took: max(0, seconds(e.Data["took_s"])), Rate: e.Data["rate_per_s"], Ineffective: e.Data["ineffective"] > 0,
+		Control: e.Data["control"] > 0,
+	}
+}
+
+// maxStrike bounds injection numbers. A higher number means that the record is damaged.
+const maxStrike = 1 << 20
+
+// Strike returns the number of the injection that the event belongs to, and whether it has one.
+func (e Event) Strike() (int, bool) {
+	n, ok := e.Data["strike"]
+	if !ok || n < 0 || n >= maxStrike {
+		return 0, false
+	}
+	return int(n), true
+}
+
+func strikeData(n int) data { return data{"strike": float64(n)} }
+
+// NewTriggered records that the condition that the injection waited for held. why says how that was observed.
+func NewTriggered(strike int, fault, why string) Event {
+	return Event{Kind: Triggered, Subject: fault, Detail: why, Data: strikeData(strike)}
+}
+
+// NewHealed records that the injection was healed.
+func NewHealed(strike int, fault string) Event {
+	return Event{Kind: Healed, Subject: fault, Data: strikeData(strike)}
+}
+
+// NewVerified records that an end of the injection was observed. subject is a node, a worker, "links", or "" for links
+// that the injector observed itself. seen describes the observation.
+func NewVerified(strike int, end End, subject, seen string) Event {
+	detail := string(end) + ": " + seen
+	return Event{Kind: Verified, Subject: subject, Detail: detail, Data: strikeData(strike), End: end}
+}
+
+// NewTooShort is NewVerified for an injection that ended before its effect could be observed.
+func NewTooShort(strike int, end End, subject, seen string) Event {
+	e := NewVerified(strike, end, subject, seen)
+	e.Data["too_short"] = 1
+	return e
+}
+
+// TooShort reports whether the event is one of NewTooShort.
+func (e Event) TooShort() bool { return e.Kind == Verified && e.Data["too_short"] == 1 }
+
+// Reclaimed is what a compaction or a defragmentation removed from a member's database.
+type Reclaimed struct {
+	Revisions *int64 `json:"revisions,omitempty"` // by a compaction
+	Bytes     *int64 `json:"bytes,omitempty"`     // by a defragmentation
+}
+
+// WithReclaimed adds to a Verified event what the injection reclaimed.
+func (e Event) WithReclaimed(r Reclaimed) Event {
+	if r.Revisions != nil {
+		e.Data["reclaimed_revisions"] = float64(*r.Revisions)
+	}
+	if r.Bytes != nil {
+		e.Data["reclaimed_bytes"] = float64(*r.Bytes)
+	}
+	return e
+}
+
+// Reclaimed returns what WithReclaimed added, or nil.
+func (e Event) Reclaimed() *Reclaimed {
+	if n, ok := e.Data["reclaimed_revisions"]; ok {
+		return &Reclaimed{Revisions: new(int64(n))}
+	}
+	if n, ok := e.Data["reclaimed_bytes"]; ok {
+		return &Reclaimed{Bytes: new(int64(n))}
+	}
+	return nil
+}
+
+// NewMissed records that the injection, or its healing, did not take effect.
+func NewMissed(strike int, fault, why string) Event {
+	return Event{Kind: Missed, Subject: fault, Detail: why, Data: strikeData(strike)}
+}
+
+// Attempted adds to a Missed event how long ago the failed injection began to act.
+func (e Event) Attempted(ago time.Duration) Event {
+	e.Data["took_s"] = ago.Seconds()
+	return e
+}
+
+// Attempt returns the time that Attempted added to a Missed event; 0 if the injection did nothing.
+func (e Event) Attempt() time.Duration { return max(0, seconds(e.Data["took_s"])) }
+
+// NewStopped records that the injection was skipped because a member that it needs did not serve.
+func NewStopped(strike int, fault, why string) Event {
+	e := NewMissed(strike, fault, why)
+	e.Data["stopped"] = 1
+	return e
+}
+
+// Stopped reports whether a Missed event comes from NewStopped.
+func (e Event) Stopped() bool { return e.Data["stopped"] == 1 }
+
+// NewUnseen records that the injection acted on the subject, but its effect was not observed.
+func NewUnseen(strike int, end End, subject string, why error) Event {
+	e := NewMissed(strike, subject, string(end)+", but "+why.Error())
+	e.End = end
+	return e
+}
+
+// NewHeld records that the injection put the node into the state.
+func NewHeld(strike int, node string, s State) Event {
+	return Event{Kind: Held, Subject: node, Detail: string(s), Data: strikeData(strike), State: s}
+}
+
+// NewTerminated records that the injection ended the node's process with SIGTERM, and keeps it dead.
+func NewTerminated(strike int, node string) Event {
+	e := NewHeld(strike, node, Dead)
+	e.Data["terminated"] = 1
+	return e
+}
+
+// Terminated reports whether the process of a Held event was ended by SIGTERM.
+func (e Event) Terminated() bool { return e.Data["terminated"] == 1 }
+
+// NewUnpowered records that the injection cut the node's power, and keeps it dead.
+func NewUnpowered(strike int, node string) Event {
+	e := NewHeld(strike, node, Dead)
+	e.Data["power_cut"] = 1
+	return e
+}
+
+// Unpowered reports whether the node of a Held event lost its power.
+func (e Event) Unpowered() bool { return e.Data["power_cut"] == 1 }
+
+// NewReleased records that the injection released the node.
+func NewReleased(strike int, node string, s State) Event {
+	e := NewHeld(strike, node, s)
+	e.Kind = Released
+	return e
+}
+
+// NewDegraded records that the injection applied an overlay to the links. text describes the overlay.
+func NewDegraded(strike int, overlay []Layer, text string) Event {
+	return Event{Kind: Degraded, Detail: text, Data: strikeData(strike), Overlay: overlay}
+}
+
+// NewRestored records that the injection removed the overlay.
+func NewRestored(strike int, overlay []Layer, text string) Event {
+	e := NewDegraded(strike, overlay, text)
+	e.Kind = Restored
+	return e
+}
+
+// NewServed records that a node that the injection affected answers clients again. after counts from the healing.
+func NewServed(strike int, node string, after time.Duration) Event {
+	e := Event{Kind: Served, Subject: node, Data: strikeData(strike)}
+	e.Data["after_s"] = after.Seconds()
+	return e
+}
+
+// After returns the time from the healing until the node of a Served event answered clients again.
+func (e Event) After() time.Duration { return seconds(e.Data["after_s"]) }
