@@ -172,8 +172,9 @@ func (l *leaseChecker) slack() time.Duration { return 5*time.Second + 3*l.electi
 const revokedPerSecond = 750
 
 // overdueWitness returns an operation that was called after the lease must have expired, but ran before the key was
-// deleted. It returns nil if the tenures have none. Only an operation that went through the log is proof. On a slow link,
-// a revocation that was proposed on time waits behind earlier writes. Later writes wait behind it, but reads do not.
+// deleted. It returns nil if the tenures have none. Only an operation that went through the log is proof. On a slow
+// link, a revocation that was proposed on time waits behind earlier writes. Later writes wait behind it, but reads do
+// not.
 func (l *leaseChecker) overdueWitness(in tenures, x *leaseRecord, put *history.Op) *history.Op {
 	next := l.nextChange(put)
 	if next == 0 {

@@ -84,7 +84,7 @@ func match(a, b Side, force bool) (*Comparison, error) {
 		}
 	}
 	c.Violations = c.violations(lone)
-	c.Undecided = c.undecided(lone, force)
+	c.Undecided = c.undecidedReasons(lone, force)
 	c.noteSimulated(a.Runs, b.Runs)
 	if slices.ContainsFunc(named, func(r Run) bool { return r.Conditions().ClosedLoop }) {
 		c.Notes = append(c.Notes, "a closed loop hides latency: it sends next to nothing while the store is stalled")

@@ -146,7 +146,7 @@ func (c *Comparison) Blind(named ...measure.Measure) string {
 			if canBeSignificant(r.A.N, r.B.N, tests) {
 				sees = true
 			} else if len(named) > 0 && (r.A.N == 0) != (r.B.N == 0) { // more runs would not help
-				return cell.prefixed(strings.TrimSuffix(r.Sentence, "."))
+				return cell.withName(strings.TrimSuffix(r.Sentence, "."))
 			} else if len(named) > 0 {
 				return c.tooFewRunsText(r.Title(), [2]int{r.A.N, r.B.N})
 			}

@@ -38,8 +38,8 @@ func (t tally) text(predicate string) string {
 		t.with[1], runCountText(t.of[1]), predicate, t.with[0], t.of[0])
 }
 
-// prefixed returns the text after the cell's name, if it has one.
-func (c *Cell) prefixed(text string) string {
+// withName returns the text after the cell's name, if it has one.
+func (c *Cell) withName(text string) string {
 	if c.Name == "" {
 		return text
 	}
@@ -72,10 +72,10 @@ func (c *Comparison) violations(lone []*Cell) (all []string) {
 	for _, cell := range slices.Concat(c.Cells, lone) {
 		judged := cell.judgedRuns()
 		if t := tallyOf(cell.Runs, isInvalid); t.isWorse(len(c.Cells)) {
-			all = append(all, cell.prefixed(t.text("are invalid")))
+			all = append(all, cell.withName(t.text("are invalid")))
 		} else if !areExcludedNew {
 			for _, text := range worseChecks(judged, len(c.Cells)) {
-				all = append(all, cell.prefixed(text))
+				all = append(all, cell.withName(text))
 			}
 		}
 	}
@@ -105,22 +105,23 @@ func worseChecks(runs [2][]Run, cells int) (all []string) {
 	return all
 }
 
-// undecided returns a sentence for each cell in which B is more often undecided than A, or which has lost a side. The
-// lone cells have conclusive runs on one side at most. A forced comparison may lack the cells that B never ran.
-func (c *Comparison) undecided(lone []*Cell, force bool) (all []string) {
+// undecidedReasons returns a sentence for each cell in which B is more often undecided than A, or which has lost a
+// side. The lone cells have conclusive runs on one side at most. A forced comparison may lack the cells that B never
+// ran.
+func (c *Comparison) undecidedReasons(lone []*Cell, force bool) (all []string) {
 	for _, cell := range c.Cells {
 		runs := cell.judgedRuns()
 		if t := tallyOf(runs, isUndecided); t.isWorse(len(c.Cells)) {
 			named := slices.DeleteFunc(runs[1], func(r Run) bool { return !isUndecided(r) })
-			all = append(all, cell.prefixed(t.text("are undecided")+listOfDirs(named)))
+			all = append(all, cell.withName(t.text("are undecided")+listOfDirs(named)))
 		}
 	}
 	for _, cell := range lone {
 		switch {
 		case len(cell.Runs[1]) == 0 && (len(cell.excluded[1]) > 0 || (len(cell.Runs[0]) > 0 && !force)):
-			all = append(all, cell.prefixed("B has no conclusive run"+listOfDirs(cell.excluded[1])))
+			all = append(all, cell.withName("B has no conclusive run"+listOfDirs(cell.excluded[1])))
 		case len(cell.Runs[1]) > 0 && len(cell.excluded[0]) > 0:
-			all = append(all, cell.prefixed("A has no conclusive run"+listOfDirs(cell.excluded[0])))
+			all = append(all, cell.withName("A has no conclusive run"+listOfDirs(cell.excluded[0])))
 		}
 	}
 	return all

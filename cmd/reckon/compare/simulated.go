@@ -44,7 +44,9 @@ func (r *pairedRuns) sameRealRuns() bool {
 func samePlans(a, b *plan.Plan, ignored ...string) bool {
 	compared := func(p *plan.Plan) plan.Flags {
 		flags := maps.Clone(p.Flags)
-		maps.DeleteFunc(flags, func(name string, _ []string) bool { return name == "seed" || slices.Contains(ignored, name) })
+		maps.DeleteFunc(flags, func(name string, _ []string) bool {
+			return name == "seed" || slices.Contains(ignored, name)
+		})
 		return flags
 	}
 	return a.Words == b.Words && maps.EqualFunc(compared(a), compared(b), slices.Equal)

@@ -39,7 +39,9 @@ func Find(events []history.Event, loadStart time.Duration, injections []results.
 		{results.DisturbedByCPU, false}, {results.DisturbedByStandstill, false},
 		{results.DisturbedByDisk, false}, {results.DisturbedByDisk, true},
 	} {
-		matches := func(s sample) bool { return s.lacksMemory() == kind.lacksMemory && s.suggests(kind.cause, injections) }
+		matches := func(s sample) bool {
+			return s.lacksMemory() == kind.lacksMemory && s.suggests(kind.cause, injections)
+		}
 		for first, end := range samples.stretches(matches) {
 			d, ok := samples[first:end].confirm(kind.cause)
 			d.Excuses = d.Excuses && !kind.lacksMemory

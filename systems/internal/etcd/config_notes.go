@@ -72,8 +72,8 @@ func (t *translation) tlsWarnings() []string {
 	for _, side := range []struct{ prefix, urls string }{{"", "listen-client-urls"}, {"peer-", "listen-peer-urls"}} {
 		on, _ := t.hasTLS(side.prefix, side.urls)
 		if !on && t.hasCertificates(side.prefix) && hasVariableScheme(t.config.Value(side.urls)) {
-			return []string{"reckon cannot tell whether " + side.urls + " has TLS, " +
-				"because it begins with a variable; if it has, add --tls " + clientsTLS + ", " + peersTLS + " or " + allTLS}
+			return []string{"reckon cannot tell whether " + side.urls + " has TLS, because it begins with a variable; " +
+				"if it has, add --tls " + clientsTLS + ", " + peersTLS + " or " + allTLS}
 		}
 	}
 	return nil
