@@ -72,6 +72,7 @@ func TestTheVerdictOfARecord(t *testing.T) {
 		hasDefects bool
 	}{
 		{"passed", intact, passed, results.StatusValid, false},
+		{"only in memory", func(r *recorded.Run) { r.Dir = nil }, passed, results.StatusValid, false},
 		{"violated", intact, violated, results.StatusInvalid, false},
 		{"undecided", intact, []check.Result{{Name: "durable"}}, results.StatusUnknown, false},
 		{"unchecked", intact, nil, results.StatusUnknown, false},

@@ -1,9 +1,16 @@
 package summary
 
 import (
+	"cmp"
+	"encoding/json"
+	"slices"
+	"strings"
 	"testing"
 
+	"github.com/reckon-bench/reckon/internal/machine/accounting"
+	"github.com/reckon-bench/reckon/internal/result/recorded"
 	"github.com/reckon-bench/reckon/reckon/check"
+	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/results"
 )
 
@@ -68,6 +75,41 @@ func TestARecordThatCannotBeReadExcusesNothing(t *testing.T) {
 		excuseStarved(dir, &s)
 		if s.Verdict != results.StatusValid || s.Thresholds[0].Verdict != check.Invalid {
 			t.Errorf("got %s with %s, want a missed threshold", s.Verdict, verdictsOf(s.Thresholds))
+		}
+	}
+}
+
+// besideSteadyWork returns a real run with an outage, in which other work filled the CPUs and delayed no sample.
+func besideSteadyWork(t *testing.T) *recorded.Run {
+	t.Helper()
+	r := readRecord(t, "recorded/isolate")
+	end := r.History.Events[len(r.History.Events)-1].At
+	events := slices.DeleteFunc(r.History.Events, func(e history.Event) bool { return e.Kind == history.Noise })
+	for at := accounting.SampleInterval; at < end; at += accounting.SampleInterval {
+		noise := map[string]float64{"busy_pct": 100, "psi_cpu_pct": 96, "other_cpu_pct": 90}
+		events = append(events, history.NewNoise(noise).When(at))
+	}
+	slices.SortStableFunc(events, func(a, b history.Event) int { return cmp.Compare(a.At, b.At) })
+	var lines strings.Builder
+	for _, e := range events {
+		must(t, json.NewEncoder(&lines).Encode(e))
+	}
+	must(t, r.Dir.WriteFile(results.EventsFile, []byte(lines.String())))
+	r.History.Events = events
+	return r
+}
+
+func TestSteadyWorkExcusesLatencyButNoOutage(t *testing.T) {
+	r := besideSteadyWork(t)
+	for limit, want := range map[string]string{
+		"p99 < 200ms":       "INCONCLUSIVE  Reason: other work filled the CPUs",
+		"throughput > 1000": "INCONCLUSIVE  Reason: other work filled the CPUs",
+		"outage < 500ms":    "FAILED",
+		"p50 < 1ms":         "FAILED", // the links rule it out
+		"p99 < 1m":          "VALID",
+	} {
+		if s, _ := OfRecord(r, passed, holdTo(limit)); !strings.HasPrefix(s.Answer, want) {
+			t.Errorf("%s: got %q, want %s", limit, s.Answer, want)
 		}
 	}
 }
