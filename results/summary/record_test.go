@@ -11,6 +11,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/reckon-bench/reckon/internal/result/recorded"
+	"github.com/reckon-bench/reckon/internal/run/answers"
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/results"
@@ -64,6 +65,11 @@ func TestTheVerdictOfARecord(t *testing.T) {
 		r.History.Events[i].At += time.Minute
 	}
 	lostLine := func(r *recorded.Run) { r.Streamed = map[string]int{results.OpsFile: r.History.Len() - 1} }
+	lostAnswers := func(r *recorded.Run) {
+		done := r.History.Events[len(r.History.Events)-1]
+		done.Data["answers"] = 3
+		r.Lines[answers.File] = 2
+	}
 	for _, tc := range []struct {
 		name       string
 		edit       func(*recorded.Run)
@@ -78,6 +84,7 @@ func TestTheVerdictOfARecord(t *testing.T) {
 		{"unchecked", intact, nil, results.StatusUnknown, false},
 		{"a late heal", lateHeal, passed, results.StatusHarness, true},
 		{"a late heal hides no violation", lateHeal, violated, results.StatusInvalid, true},
+		{"lost answers of workers", lostAnswers, passed, results.StatusHarness, false},
 		{"a lost operation may explain a violation", lostLine, violated, results.StatusHarness, false},
 	} {
 		r := readRecord(t, failoverRecord)

@@ -79,3 +79,18 @@ func TestTheRestOfARunHasAClockThatStoodStillInTheCuts(t *testing.T) {
 		}
 	}
 }
+
+func TestTheRestOfARunLacksOnlyThePassesWithinACut(t *testing.T) {
+	c := newCuts([]results.Disturbance{{Span: [2]float64{10, 20}}}, 0)
+	var h history.History
+	for _, at := range [][2]time.Duration{{1, 5}, {8, 12}, {12, 18}, {18, 25}, {5, 25}} {
+		h.Passes = append(h.Passes, history.Pass{Call: at[0] * time.Second, Return: at[1] * time.Second})
+	}
+	var got [][2]float64
+	for _, p := range c.history(&h, func(func(int32, *history.Op) bool) {}).Passes {
+		got = append(got, [2]float64{p.Call.Seconds(), p.Return.Seconds()})
+	}
+	if want := [][2]float64{{1, 5}, {8, 10}, {10, 15}, {5, 15}}; !slices.Equal(got, want) {
+		t.Errorf("got %v, want %v", got, want)
+	}
+}
