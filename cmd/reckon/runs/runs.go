@@ -45,7 +45,7 @@ var fieldUsage = map[string]string{
 	"since":   "only runs since this day, e.g. 2026-12-31",
 	"until":   "only runs until this day",
 	"flag":    "only runs with these flags, e.g. rate or rate=1000",
-	"sort":    "verdict, or a measure such as ttr, outage or \"p99 during\": the worst first (default: the newest first)",
+	"sort":    "verdict, or a measure such as ttr or \"part outage\": the worst first (default: the newest first)",
 }
 
 func newRuns(group string) *cobra.Command {
