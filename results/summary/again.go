@@ -142,6 +142,9 @@ func planNotes(p *plan.Plan, f results.PlanFile) (notes []string) {
 	if t, ok := p.Topology.(ability.Assumer); ok {
 		notes = append(notes, t.Assumptions()...)
 	}
+	if p.Import != nil { // they are warnings too, but scripts may read them here
+		notes = append(notes, p.Import.Warnings...)
+	}
 	if p.Setting.InFlight > 0 {
 		notes = append(notes, omissionNote(p.Setting.InFlight))
 	}

@@ -220,7 +220,9 @@ func plannedTime(seconds float64) time.Duration { return time.Duration(seconds *
 
 func noteRows(r run) (rows []Row) {
 	for _, note := range r.Notes {
-		rows = append(rows, Row{Label: "note", Detail: note})
+		if !slices.Contains(r.Warnings, note) {
+			rows = append(rows, Row{Label: "note", Detail: note})
+		}
 	}
 	return rows
 }
