@@ -59,13 +59,14 @@ var (
 		"kill $!", "sudo kill $!", "/bin/kill -9 $!", "kill -s TERM %1", "pid=$!\nkill -SIGINT \"${pid}\"",
 		"sudo pkill etcd", "killall -q etcd", "kill $(pidof etcd)", "kill $(cat /run/etcd.pid)", "kill $(jobs -p)",
 		"etcd_stop", "stop_etcd", "halt() {\nkill $!\n}\nhalt", "halt() { kill $!; }\nhalt", "if x; then kill $!; fi",
-		"echo $! >/run/pid\nkill $(cat /run/pid)",
+		"echo $! >/run/pid\nkill $(cat /run/pid)", "pid=$!\ntail -f log &\nkill $pid",
 	}
 	nonStops = []string{
 		"sleep 1", "pkill -HUP haproxy", "pkill haproxy", "pkill etcdctl", "kill $(lsof -ti:22379)", "kill $OLD",
 		"kill -0 $! || exit 1", "kill -0 $!", "kill -s HUP $!", "pkill -STOP etcd", "echo kill $!",
 		"cleanup() {\nkill $(jobs -p)\n}\ntrap cleanup EXIT", "trap 'kill $!' EXIT",
 		"ready || { kill $!; exit 1; }", ";;\nstop)\npkill etcd\n;;\nother)", "else\npkill etcd",
+		"tail -f log &\nkill $!", "tail -f log &\npid=$!\nkill $pid", "tail -f log &\necho $! >pid\nkill $(cat pid)",
 	}
 )
 

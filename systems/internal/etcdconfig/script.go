@@ -37,7 +37,7 @@ func (p *parser) readScript(script string) error {
 }
 
 // splitCommands splits text into commands and words as a shell does, without expanding anything. A line that begins
-// with a dash continues the command, as in a list of flags.
+// with a dash continues the command, as in a list of flags. The & after a background job is a command of its own.
 func splitCommands(script string) (commands [][]string, err error) {
 	ended := true
 	for _, at := range token.FindAllStringIndex(script, -1) {
@@ -45,7 +45,10 @@ func splitCommands(script string) (commands [][]string, err error) {
 		switch {
 		case word == `"` || word == "'":
 			return nil, fmt.Errorf("line %d: a quote is not closed", 1+strings.Count(script[:at[0]], "\n"))
-		case slices.Contains([]string{"", "\n", "&&", "||", "|", "&"}, word):
+		case word == "&":
+			commands = append(commands, []string{word})
+			ended = true
+		case slices.Contains([]string{"", "\n", "&&", "||", "|"}, word):
 			ended = true
 		case word[0] != '#' && strings.TrimSpace(word) != `\`:
 			word = quoted.ReplaceAllStringFunc(word, unquote)

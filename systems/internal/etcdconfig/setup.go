@@ -13,7 +13,7 @@ var (
 	// otherSignal matches the arguments of a kill whose signal does not end etcd.
 	otherSignal = regexp.MustCompile(`(?i)(^| )(-|-s |--signal[= ])(SIG)?(0|HUP|USR[12]|STOP|CONT)( |$)`)
 	// etcdProcess matches an argument of a kill that stands for the shell's job, or for etcd by its name.
-	etcdProcess = regexp.MustCompile(`^(\$!|%[1%+]?|\$\(jobs|(.*/)?etcd(\.pid)?[)\x60]?)$`)
+	etcdProcess = regexp.MustCompile(`^(%[1%+]?|\$\(jobs|(.*/)?etcd(\.pid)?[)\x60]?)$`)
 	// stopHelper matches a function of another file that stops etcd, such as Bitnami's etcd_stop.
 	stopHelper = regexp.MustCompile(`^(etcd_stop|stop_etcd)$`)
 )
@@ -27,7 +27,8 @@ func (p *parser) isSetupFor(next *parser) bool {
 
 // stopsEtcd reports whether the commands that follow a start end its process, in the branch that has the start.
 func stopsEtcd(steps []step) bool {
-	holdsPID := map[string]bool{} // variables and files
+	holdsPID := map[string]bool{"!": true} // variables and files
+	jobs := 0                              // the first is etcd
 	isEtcd := func(word string) bool { return etcdProcess.MatchString(word) || holdsPID[strings.Trim(word, "${})`")] }
 	for i, s := range steps {
 		words := s.words
@@ -36,9 +37,12 @@ func stopsEtcd(steps []step) bool {
 		}
 		last := words[len(words)-1]
 		if name, ok := strings.CutSuffix(last, "=$!"); ok {
-			holdsPID[name] = true
+			holdsPID[name] = holdsPID["!"]
 		} else if words[0] == "echo" && slices.Contains(words, "$!") {
-			holdsPID[strings.TrimLeft(last, ">")] = true
+			holdsPID[strings.TrimLeft(last, ">")] = holdsPID["!"]
+		} else if words[0] == "&" {
+			jobs++
+			holdsPID["!"] = jobs == 1
 		}
 		at := slices.IndexFunc(words, killProgram.MatchString)
 		isKill := at >= 0 && slices.ContainsFunc(words[at+1:], isEtcd) &&
