@@ -33,6 +33,7 @@ func (t *translation) warnings(nodes int) []string {
 		listNote("all nodes get the settings of its first member, unless you add --etcd-flag n3:NAME=VALUE; "+
 			"the others differ in", t.differingSettings()),
 		listNote("left out, since none of its members gets it", t.unusedTuning()),
+		listNote("kept, although the script may unset it before etcd starts", t.unsetTuning()),
 		t.config.Warnings, t.tlsWarnings(), t.sizeWarnings(nodes), t.versionWarnings(),
 	)
 }
@@ -50,6 +51,11 @@ func (t *translation) unusedTuning() (all []string) {
 		}
 	}
 	return all
+}
+
+// unsetTuning returns the tuning whose variables the file unsets.
+func (t *translation) unsetTuning() []string {
+	return slices.DeleteFunc(slices.Clone(t.config.Unset), func(name string) bool { return !t.isTuning(name) })
 }
 
 var (

@@ -1,6 +1,7 @@
 package etcd
 
 import (
+	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
@@ -50,6 +51,16 @@ func TestUnusedTuningIsNamed(t *testing.T) {
 	} {
 		if _, got, _ := strings.Cut(scriptWarnings(t, members+export), "none of its members gets it: "); got != want {
 			t.Errorf("%s: got %q, want %q", export, got, want)
+		}
+	}
+}
+
+func TestTuningThatMayBeUnsetIsNamed(t *testing.T) {
+	const script = "export ETCD_MAX_WALS=9 ETCD_DATA_DIR=/d\nunset %s\netcd --name a\n"
+	for variable, want := range map[string]string{"ETCD_MAX_WALS": "max-wals", "ETCD_DATA_DIR": ""} {
+		warnings := scriptWarnings(t, fmt.Sprintf(script, variable))
+		if _, got, _ := strings.Cut(warnings, "may unset it before etcd starts: "); got != want {
+			t.Errorf("%s: got %q, want %q", variable, got, want)
 		}
 	}
 }

@@ -121,19 +121,23 @@ func TestVariablesOfACallDoNotReachAMemberAboveIt(t *testing.T) {
 	}
 }
 
-func TestAnUnsetVariableReachesNoLaterMember(t *testing.T) {
+func TestAnUnsetIsListedAndChangesNoValue(t *testing.T) {
 	const set, unset = "export ETCD_MAX_WALS=9\n", "unset ETCD_MAX_WALS\n"
 	const a, b = "etcd --name a &\n", "etcd --name b &\n"
 	for file, want := range map[string]string{
-		"f() {\n" + a + "}\n" + set + unset + "f\n" + b: "/ /",
-		set + a + unset + b:                             "9/ /",
-		set + a + b + unset:                             "9/ 9/",
-		set + a + unset:                                 "9/",
-		unset + set + a + b:                             "9/ 9/",
-		set + "unset ETCD_NAME\n" + a + b:               "9/ 9/",
-		set + "cleanup() {\n" + unset + "}\n" + a + b:   "9/ 9/",
-		"N=1\nunset N\netcd --max-wals ${N-7} &\n" + b:  "7/ /",
+		set + unset + a: "[max-wals]",
+		"f() {\n" + a + "}\n" + set + unset + "f\n" + b:   "[max-wals]",
+		set + "if x; then " + unset + "fi\n" + a + b:      "[max-wals]",
+		set + "[ -n \"$X\" ] && " + unset + unset + a + b: "[max-wals]",
+		set + a + b + unset:                               "[]",
+		unset + set + a + b:                               "[]",
+		set + "unset ETCD_NAME MAX_WALS\n" + a + b:        "[]",
 	} {
-		checkMembers(t, file, want)
+		known := knownFlags()
+		known.String("name", "", "")
+		c, err := Parse([]byte(file), known, around)
+		if err != nil || c.Value("max-wals") != "9" || fmt.Sprint(c.Unset) != want {
+			t.Errorf("%q: got %v, %q and %v; want 9 and %s", file, c.Settings, c.Unset, err, want)
+		}
 	}
 }

@@ -46,6 +46,7 @@ func (p *parser) readCommand(words []string, onlyEtcd bool) error {
 		return nil
 	}
 	p.noteIncludes(words)
+	p.noteUnset(words)
 	if at := p.etcdIndex(words); at >= 0 {
 		if err := p.readVariables(words[:at]); err != nil {
 			return err
@@ -88,6 +89,20 @@ func (p *parser) noteIncludes(words []string) {
 		}
 		if path != "" && (key == "EnvironmentFile" || key == "--env-file") {
 			p.found.Unread = append(p.found.Unread, strings.TrimPrefix(path, "-")) // the dash makes it optional
+		}
+	}
+}
+
+// noteUnset notes the settings whose variables the command unsets, if the file has defined them so far.
+func (p *parser) noteUnset(words []string) {
+	at := slices.Index(words, "unset")
+	if at < 0 {
+		return
+	}
+	for _, variable := range words[at+1:] {
+		name, isSetting := settingName(variable)
+		if isSetting && p.variables[variable] != "" && !slices.Contains(p.found.Unset, name) {
+			p.found.Unset = append(p.found.Unset, name)
 		}
 	}
 }

@@ -31,6 +31,8 @@ type Config struct {
 	Missed []string
 	// Unused names settings to which the file gives a value that none of its members gets.
 	Unused []string
+	// Unset names settings whose variables the script unsets. They keep their values, as that command may never run.
+	Unset []string
 	// Warnings are for the user, and have no values of settings.
 	Warnings []string
 

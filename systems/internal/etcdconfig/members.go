@@ -71,6 +71,7 @@ func (p *parser) clone() *parser {
 	c.fromVariables, c.fromFlags = slices.Clip(p.fromVariables), slices.Clip(p.fromFlags)
 	c.ofOthers, c.ignored = slices.Clip(p.ofOthers), slices.Clip(p.ignored)
 	c.found.Others, c.found.Unread = slices.Clip(p.found.Others), slices.Clip(p.found.Unread)
+	c.found.Unset = slices.Clip(p.found.Unset)
 	c.found.Warnings, c.found.sources = slices.Clip(p.found.Warnings), maps.Clone(p.found.sources)
 	return &c
 }
@@ -111,7 +112,7 @@ func (p *parser) scriptMembers(commands [][]string, hasEtcd bool) (members []*pa
 	examined, afterStart := 0, 0
 	for i, s := range steps {
 		if !mayStart(s.words) {
-			shared.readStep(s, hasEtcd)
+			_ = shared.readCommand(s.words, hasEtcd)
 			continue
 		}
 		if examined++; examined > maxStarts {
@@ -123,7 +124,7 @@ func (p *parser) scriptMembers(commands [][]string, hasEtcd bool) (members []*pa
 			before = initial.clone()
 			for _, other := range steps[:i] {
 				if !isHidden(other) && !mayStart(other.words) {
-					before.readStep(other, hasEtcd)
+					_ = before.readCommand(other.words, hasEtcd)
 				}
 			}
 		}
@@ -154,21 +155,6 @@ func (p *parser) scriptMembers(commands [][]string, hasEtcd bool) (members []*pa
 		noteUnexamined(members)
 	}
 	return append(members, setups...), steps
-}
-
-// readStep reads a command that starts no member. Only here does unset count, because only here is it known which
-// starts follow it.
-func (p *parser) readStep(s step, hasEtcd bool) {
-	if slices.Index(s.words, "unset") != 0 || s.definitionOf != nil {
-		_ = p.readCommand(s.words, hasEtcd)
-		return
-	}
-	for _, name := range s.words[1:] {
-		if _, isSet := p.variables[name]; isSet {
-			_ = p.define(name, "")
-			delete(p.variables, name)
-		}
-	}
 }
 
 var (

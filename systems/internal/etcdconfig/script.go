@@ -151,11 +151,16 @@ func (p *parser) define(name, value string) error {
 		}
 		return p.readScript(value)
 	}
-	if rest, ok := strings.CutPrefix(name, "ETCD_"); ok {
-		flag := strings.ToLower(strings.ReplaceAll(rest, "_", "-"))
+	if flag, ok := settingName(name); ok {
 		p.fromVariables = append(p.fromVariables, Setting{flag, value})
 	}
 	return nil
+}
+
+// settingName returns the name of the setting that a variable such as ETCD_MAX_WALS gives.
+func settingName(variable string) (name string, ok bool) {
+	rest, ok := strings.CutPrefix(variable, "ETCD_")
+	return strings.ToLower(strings.ReplaceAll(rest, "_", "-")), ok
 }
 
 // expand replaces the variables that the file has defined so far. A value that itself has a reference is not
