@@ -131,8 +131,6 @@ type Summary struct {
 type Defect struct {
 	Check string `json:"check"` // the name of the validity check
 	Why   string `json:"why"`   // one line, for people
-	// DamagedRecord is true if operations may be missing from the record, or differ from what clients did.
-	DamagedRecord bool `json:"damaged_record,omitempty"`
 	// Finding says in one clause what the store did. It is absent unless only the store can cause the defect.
 	Finding string `json:"finding,omitempty"`
 }

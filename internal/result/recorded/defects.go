@@ -39,42 +39,42 @@ func (r *Run) Defects() (all []premise.Defect, notes []string) {
 	return merged, notes
 }
 
-// EncodeDefects returns the defects as a summary stores them. It never returns nil, which marks an older summary.
+// EncodeDefects returns the defects as a summary stores them. The result is never nil, because nil marks an older
+// summary.
 func EncodeDefects(defects []premise.Defect) []results.Defect {
 	all := []results.Defect{}
 	for _, d := range defects {
-		all = append(all, results.Defect{
-			Check: string(d.Premise), Why: d.Why, DamagedRecord: d.Record, Finding: d.Finding,
-		})
+		all = append(all, results.Defect{Check: string(d.Premise), Why: d.Why, Finding: d.Finding})
 	}
 	return all
 }
 
-// storedDefects returns what the validity check found when the summary was made.
+// storedDefects returns what the validity check found when the summary was made. A defect counts as damage to the
+// record only if it overrode a violation then. The record may have been completed since, and show a real one now.
 func storedDefects(s results.Summary, name premise.Name) (all []premise.Defect) {
-	if s.Defects == nil {
-		return parseOldDefects(s, name)
+	stored := s.Defects
+	if stored == nil {
+		stored = parseOldDefects(s)
 	}
-	for _, d := range s.Defects {
-		if d.Check == string(name) {
-			all = append(all, premise.Defect{Premise: name, Why: d.Why, Record: d.DamagedRecord, Finding: d.Finding})
-		}
-	}
-	return all
-}
-
-// parseOldDefects is storedDefects for the summaries of 09fad971 and earlier releases, which have only text.
-func parseOldDefects(s results.Summary, name premise.Name) (all []premise.Defect) {
 	// Only a damaged record makes a run with a violation inconclusive.
 	isDamaged := s.Verdict == results.StatusHarness && len(verdict.CheckNames(s.Checks, check.Invalid)) > 0
-	for _, text := range s.Harness {
-		if why, ok := strings.CutPrefix(text, string(name)+": "); ok {
-			d := premise.Defect{Premise: name, Why: why, Record: isDamaged}
-			if slices.Contains(s.StoreFindings, text) {
-				d.Finding, d.Why, _ = strings.Cut(why, ": ")
-			}
-			all = append(all, d)
+	for _, d := range stored {
+		if d.Check == string(name) {
+			all = append(all, premise.Defect{Premise: name, Why: d.Why, Record: isDamaged, Finding: d.Finding})
 		}
+	}
+	return all
+}
+
+// parseOldDefects reads the defects from the text of a summary of 09fad971 or an earlier release.
+func parseOldDefects(s results.Summary) (all []results.Defect) {
+	for _, text := range s.Harness {
+		var d results.Defect
+		d.Check, d.Why, _ = strings.Cut(text, ": ")
+		if slices.Contains(s.StoreFindings, text) {
+			d.Finding, d.Why, _ = strings.Cut(d.Why, ": ")
+		}
+		all = append(all, d)
 	}
 	return all
 }

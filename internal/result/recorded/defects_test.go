@@ -29,13 +29,27 @@ func keptDefects(t *testing.T, s results.Summary) []premise.Defect {
 func TestStoredDefectsDoNotDependOnText(t *testing.T) {
 	for _, want := range [][]premise.Defect{
 		nil,
-		{{Premise: premise.Final, Why: "key 3 was not read", Record: true}},
+		{{Premise: premise.Final, Why: "key 3 was not read"}},
 		{{Premise: premise.Answers, Why: "too early: by 1 s", Finding: "n1: an impossible answer"}},
-		{{Premise: premise.Clients, Why: "c2 sent nothing", Record: true}, {Premise: premise.Strikes, Why: "late"}},
+		{{Premise: premise.Clients, Why: "c2 sent nothing"}, {Premise: premise.Strikes, Why: "late"}},
 	} {
 		s := results.Summary{Defects: EncodeDefects(want), Harness: []string{"probes: text for people"}}
 		if diff := cmp.Diff(want, keptDefects(t, s)); diff != "" {
 			t.Errorf("(-stored, +read):\n%s", diff)
+		}
+	}
+}
+
+// An unfinished copy of a run is inconclusive. That must not excuse a violation which the whole record shows.
+func TestStoredDamageOverridesOnlyAViolationThatItOverrodeBefore(t *testing.T) {
+	damage := premise.Defect{Premise: premise.Clients, Why: "c1 sent nothing", Record: true}
+	for stored, want := range map[check.Verdict]bool{check.Invalid: true, check.Unknown: false, check.Valid: false} {
+		got := keptDefects(t, results.Summary{
+			Verdict: results.StatusHarness, Defects: EncodeDefects([]premise.Defect{damage}),
+			Checks: []check.Result{{Name: "durable", Verdict: stored}},
+		})
+		if len(got) != 1 || got[0].Record != want {
+			t.Errorf("beside a check that was %s: got %+v, want damage: %t", stored, got, want)
 		}
 	}
 }
