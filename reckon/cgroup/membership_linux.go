@@ -48,7 +48,7 @@ func listed(files []string, pid int) (parts int, err error) {
 // Lacks reports whether the process runs outside the group, or a part of it.
 //
 // Version 1 lists a thread that is exiting in no group. The main thread also exits when another one calls exec, and is
-// replaced by that thread. A replacement between the two reads of one look is the reason for a second look.
+// replaced by that thread. Lacks checks twice, because that may happen between its reads of the group and of the flags.
 func (g *Group) Lacks(pid int) bool {
 	for range 2 {
 		if n, err := listed(g.Files(), pid); err != nil || n >= len(g.parts) || isExiting(pid) {

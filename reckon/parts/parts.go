@@ -70,7 +70,8 @@ type Parts struct {
 	Observed bool
 	// Recorded means that the parts are rebuilt from a recorded run.
 	Recorded bool
-	// Import is nil unless flags came from a configuration file. ImportNotes are its notes and warnings.
+	// Import is nil unless flags came from a configuration file. ImportNotes are its notes and warnings,
+	// which reckon itself reads from Import.
 	Import      *Import
 	ImportNotes []string
 

@@ -55,9 +55,9 @@ func (q *Queue) removeSent(now time.Duration) {
 	}
 }
 
-// SpeedUp counts the waiting packets as sent at the rate from now on, unless their own rate sends them sooner. It
+// Recount counts the waiting packets as sent at the rate from now on, unless their own rate sends them sooner. It
 // returns how long it then takes until the queue is empty.
-func (q *Queue) SpeedUp(now time.Duration, rate uint64) time.Duration {
+func (q *Queue) Recount(now time.Duration, rate uint64) time.Duration {
 	q.removeSent(now)
 	end := now
 	for i, p := range q.packets {
