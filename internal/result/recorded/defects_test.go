@@ -2,13 +2,20 @@ package recorded
 
 import (
 	"encoding/json"
+	"slices"
 	"testing"
+	"time"
 
 	"github.com/google/go-cmp/cmp"
 
+	_ "github.com/reckon-bench/reckon/faults"
 	"github.com/reckon-bench/reckon/reckon/check"
+	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/premise"
+	_ "github.com/reckon-bench/reckon/systems"
+	_ "github.com/reckon-bench/reckon/topologies"
+	_ "github.com/reckon-bench/reckon/workloads"
 )
 
 // keptDefects returns the defects of a run that has the summary, and whose validity checks cannot be repeated.
@@ -82,5 +89,30 @@ func TestOlderSummariesKeepTheirDefects(t *testing.T) {
 		if diff := cmp.Diff(tc.want, keptDefects(t, tc.summary)); diff != "" {
 			t.Errorf("%s (-want, +got):\n%s", tc.name, diff)
 		}
+	}
+}
+
+func TestAStoredDefectReplacesOnlyTodaysOfItsName(t *testing.T) {
+	dir, err := results.Open("../../../results/judge/testdata/simulated/leader")
+	if err != nil {
+		t.Fatal(err)
+	}
+	r, err := Read(dir)
+	if err != nil {
+		t.Fatal(err)
+	}
+	r.Streamed = map[string]int{}
+	isHeal := func(e history.Event) bool { return e.Kind == history.Healed }
+	r.History.Events[slices.IndexFunc(r.History.Events, isHeal)].At += time.Minute
+	today, _ := r.Defects()
+	if len(today) == 0 {
+		t.Fatal("a late heal is no defect")
+	}
+	stored := premise.Defect{Premise: today[0].Premise, Why: "stored"}
+	r.Stored.Defects = EncodeDefects([]premise.Defect{stored})
+	others := slices.DeleteFunc(today, func(d premise.Defect) bool { return d.Premise == stored.Premise })
+	got, _ := r.Defects()
+	if diff := cmp.Diff(append([]premise.Defect{stored}, others...), got); diff != "" {
+		t.Errorf("(-want, +got):\n%s", diff)
 	}
 }
