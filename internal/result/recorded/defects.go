@@ -27,16 +27,24 @@ func (r *Run) Defects() (all []premise.Defect, notes []string) {
 	}
 	// Several validity checks read both events and operations, so a stored defect outweighs today's of its name.
 	var merged []premise.Defect
+	stored := storedDefects(r.Stored)
 	for _, name := range premise.Names {
-		stored := storedDefects(r.Stored, name)
-		merged = append(merged, stored...)
-		for _, d := range all {
-			if d.Premise == name && stored == nil {
-				merged = append(merged, d)
-			}
+		named := defectsNamed(stored, name)
+		if named == nil {
+			named = defectsNamed(all, name)
 		}
+		merged = append(merged, named...)
 	}
 	return merged, notes
+}
+
+func defectsNamed(all []premise.Defect, name premise.Name) (named []premise.Defect) {
+	for _, d := range all {
+		if d.Premise == name {
+			named = append(named, d)
+		}
+	}
+	return named
 }
 
 // EncodeDefects returns the defects as a summary stores them. The result is never nil, because nil marks an older
@@ -49,9 +57,9 @@ func EncodeDefects(defects []premise.Defect) []results.Defect {
 	return all
 }
 
-// storedDefects returns what the validity check found when the summary was made. A defect counts as damage to the
+// storedDefects returns what the validity checks found when the summary was made. A defect counts as damage to the
 // record only if it overrode a violation then. The record may have been completed since, and show a real one now.
-func storedDefects(s results.Summary, name premise.Name) (all []premise.Defect) {
+func storedDefects(s results.Summary) (all []premise.Defect) {
 	stored := s.Defects
 	if stored == nil {
 		stored = parseOldDefects(s)
@@ -59,14 +67,15 @@ func storedDefects(s results.Summary, name premise.Name) (all []premise.Defect) 
 	// Only a damaged record makes a run with a violation inconclusive.
 	isDamaged := s.Verdict == results.StatusHarness && len(verdict.CheckNames(s.Checks, check.Invalid)) > 0
 	for _, d := range stored {
-		if d.Check == string(name) {
-			all = append(all, premise.Defect{Premise: name, Why: d.Why, Record: isDamaged, Finding: d.Finding})
-		}
+		all = append(all, premise.Defect{
+			Premise: premise.Name(d.Check), Why: d.Why, Record: isDamaged, Finding: d.Finding,
+		})
 	}
 	return all
 }
 
-// parseOldDefects reads the defects from the text of a summary of 09fad971 or an earlier release.
+// parseOldDefects reads the defects from the text of a summary of 09fad971 or an earlier release. Text that no
+// validity check wrote gives a defect whose Check is none of premise.Names.
 func parseOldDefects(s results.Summary) (all []results.Defect) {
 	for _, text := range s.Harness {
 		var d results.Defect
