@@ -26,7 +26,7 @@ func (g *Group) Has(pid int) (err error) {
 // [Group.Files]), or it has ended.
 func Entered(files []string, pid int) error {
 	for deadline := time.Now().Add(enterTime); ; time.Sleep(time.Millisecond) {
-		n, err := listed(files, pid)
+		n, err := countListedParts(files, pid)
 		if err != nil || n == len(files) {
 			return nil // a process that has ended is not in /proc
 		}
@@ -36,8 +36,8 @@ func Entered(files []string, pid int) error {
 	}
 }
 
-// listed returns in how many parts of the group with these files the kernel lists the process.
-func listed(files []string, pid int) (parts int, err error) {
+// countListedParts returns in how many parts of the group with these files the kernel lists the process.
+func countListedParts(files []string, pid int) (parts int, err error) {
 	text, err := os.ReadFile(fmt.Sprintf("/proc/%d/cgroup", pid))
 	if len(files) == 0 {
 		return 0, err
@@ -51,7 +51,7 @@ func listed(files []string, pid int) (parts int, err error) {
 // replaced by that thread. Lacks checks twice, because that may happen between its reads of the group and of the flags.
 func (g *Group) Lacks(pid int) bool {
 	for range 2 {
-		if n, err := listed(g.Files(), pid); err != nil || n >= len(g.parts) || isExiting(pid) {
+		if n, err := countListedParts(g.Files(), pid); err != nil || n >= len(g.parts) || isExiting(pid) {
 			return false
 		}
 	}

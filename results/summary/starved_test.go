@@ -46,7 +46,7 @@ func TestADisturbanceExcusesOnlyWhatTheRestOfTheRunMeets(t *testing.T) {
 	}{
 		{"during the outage", during, true, passed, []string{outage}, results.StatusHarness, outage + " unknown"},
 		{"before it", before, true, passed, []string{outage}, results.StatusValid, outage + " invalid"},
-		{"the store may have caused it", during, false, passed, []string{outage}, results.StatusValid, outage + " invalid"},
+		{"perhaps the store's", during, false, passed, []string{outage}, results.StatusValid, outage + " invalid"},
 		{"a violation", during, true, violated, []string{outage}, results.StatusInvalid, outage + " invalid"},
 		{
 			"the rest misses another limit", during, true, passed, []string{outage, neverMet},
