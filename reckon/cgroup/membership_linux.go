@@ -4,9 +4,10 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"strconv"
 	"strings"
 	"time"
+
+	"github.com/prometheus/procfs"
 )
 
 // enterTime bounds how long a process that was started may take to enter its group.
@@ -61,10 +62,10 @@ func (g *Group) Lacks(pid int) bool {
 // isExiting reports whether the main thread of the process has begun to exit, or is gone.
 func isExiting(pid int) bool {
 	const exiting = 0x4 // PF_EXITING
-	fields, err := readStat(pid)
+	process, err := procfs.NewProc(pid)
 	if err != nil {
 		return true
 	}
-	flags, _ := strconv.ParseUint(fields[flagsField], 10, 64) // the kernel writes numbers
-	return flags&exiting != 0
+	stat, err := process.Stat()
+	return err != nil || stat.Flags&exiting != 0
 }

@@ -4,11 +4,10 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"os"
-	"strconv"
 	"strings"
 	"time"
 
+	"github.com/prometheus/procfs"
 	"golang.org/x/sys/unix"
 
 	"github.com/reckon-bench/reckon/internal/machine/accounting"
@@ -67,38 +66,20 @@ func (g *Group) Kept() (seen string, err error) {
 
 func (g *Group) usage() (u usage, err error) {
 	u.at = time.Now()
-	fields, err := readStat(g.pid)
+	process, err := procfs.NewProc(g.pid)
 	if err != nil {
 		return u, err
 	}
-	for _, f := range []string{fields[userTimeField], fields[systemTimeField]} { // in hundredths of a second
-		ticks, _ := strconv.ParseInt(f, 10, 64) // the kernel writes numbers
-		u.cpu += time.Duration(ticks) * 10 * time.Millisecond
-	}
-	status, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", g.pid))
+	stat, err := process.Stat()
 	if err != nil {
 		return u, err
 	}
-	if _, after, ok := strings.Cut(string(status), "RssAnon:"); ok { // a process that is ending has none
-		kilobytes, _ := strconv.ParseUint(strings.Fields(after)[0], 10, 64)
-		u.memory = kilobytes << 10
+	status, err := process.NewStatus()
+	if err != nil {
+		return u, err
 	}
+	u.cpu = time.Duration(stat.UTime+stat.STime) * 10 * time.Millisecond // in hundredths of a second
+	u.memory = status.RssAnon
 	u.disk[0], u.disk[1] = accounting.Cgroup(g.Files()).Transferred(g.device)
 	return u, nil
-}
-
-// These index the result of readStat. In proc_pid_stat(5) they are the fields 9, 14 and 15.
-const flagsField, userTimeField, systemTimeField = 6, 11, 12
-
-// readStat returns the fields of /proc/PID/stat that follow the name of the process, which may contain any character.
-func readStat(pid int) ([]string, error) {
-	stat, err := os.ReadFile(fmt.Sprintf("/proc/%d/stat", pid))
-	if err != nil {
-		return nil, err
-	}
-	fields := strings.Fields(string(stat[strings.LastIndexByte(string(stat), ')')+1:]))
-	if len(fields) <= systemTimeField {
-		return nil, fmt.Errorf("/proc/%d/stat has %d fields", pid, len(fields))
-	}
-	return fields, nil
 }

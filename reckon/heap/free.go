@@ -5,16 +5,16 @@ import (
 	"os"
 	"strconv"
 	"strings"
+
+	"github.com/prometheus/procfs"
 )
 
 // Free returns how many bytes of memory processes can still take, as far as the system says.
 func Free() uint64 {
 	free := uint64(math.MaxUint64)
-	if b, err := os.ReadFile("/proc/meminfo"); err == nil {
-		_, rest, _ := strings.Cut(string(b), "MemAvailable:")
-		kilobytes, _, _ := strings.Cut(strings.TrimSpace(rest), " ")
-		if n, err := strconv.ParseUint(kilobytes, 10, 54); err == nil {
-			free = n << 10
+	if proc, err := procfs.NewDefaultFS(); err == nil {
+		if memory, err := proc.Meminfo(); err == nil && memory.MemAvailableBytes != nil {
+			free = *memory.MemAvailableBytes
 		}
 	}
 	if b, err := os.ReadFile("/sys/fs/cgroup/memory.max"); err == nil { // that of a container

@@ -4,9 +4,9 @@ import (
 	"os"
 	"os/exec"
 	"os/signal"
-	"strconv"
 	"sync"
 
+	"github.com/prometheus/procfs"
 	"golang.org/x/sys/unix"
 
 	"github.com/reckon-bench/reckon/internal/machine/tuning"
@@ -29,15 +29,13 @@ func ReapOrphans() {
 }
 
 func reapEndedOrphans() {
-	self, err := readProcStat("/proc/self")
-	if err != nil {
-		return
-	}
-	for _, pid := range processIDs() {
-		s, err := readProcStat("/proc/" + strconv.Itoa(pid))
-		mayBeOwn := s.session == self.session && (s.group == self.group || s.group == pid)
-		if err == nil && s.state == 'Z' && s.parent == os.Getpid() && !mayBeOwn {
-			children.reapOrphan(pid)
+	session, _ := unix.Getsid(0)      // it cannot fail for the caller
+	processes, _ := procfs.AllProcs() // without /proc, none is found
+	for _, process := range processes {
+		s, err := process.Stat()
+		mayBeOwn := s.Session == session && (s.PGRP == unix.Getpgrp() || s.PGRP == process.PID)
+		if err == nil && s.State == "Z" && s.PPID == os.Getpid() && !mayBeOwn {
+			children.reapOrphan(process.PID)
 		}
 	}
 }

@@ -11,6 +11,7 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/prometheus/procfs"
 	"golang.org/x/sys/unix"
 
 	"github.com/reckon-bench/reckon/reckon"
@@ -300,7 +301,7 @@ func (p *Process) Freeze() error {
 	if err := p.signal(unix.SIGSTOP); err != nil {
 		return err
 	}
-	still := map[string]bool{}
+	still := map[int]bool{}
 	for deadline := time.Now().Add(freezeTime); ; {
 		states, err := p.states()
 		if err != nil {
@@ -339,16 +340,15 @@ func (p *Process) Threads() (all, stopped int, err error) {
 
 // states returns the state of each of the process's threads (proc(5)): R runs, T is stopped, D waits in the
 // kernel and cannot be interrupted.
-func (p *Process) states() (map[string]byte, error) {
-	dir := fmt.Sprintf("/proc/%d/task", p.PID())
-	tasks, err := os.ReadDir(dir)
+func (p *Process) states() (map[int]byte, error) {
+	threads, err := procfs.AllThreads(p.PID())
 	if err != nil {
 		return nil, err
 	}
-	all := map[string]byte{}
-	for _, t := range tasks {
-		if s, err := readProcStat(dir + "/" + t.Name()); err == nil { // else it has ended in the meantime
-			all[t.Name()] = s.state
+	all := map[int]byte{}
+	for _, thread := range threads {
+		if s, err := thread.Stat(); err == nil { // else it has ended in the meantime
+			all[thread.PID] = s.State[0]
 		}
 	}
 	return all, nil

@@ -4,52 +4,12 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"strconv"
-	"strings"
 	"syscall"
 	"time"
 
+	"github.com/prometheus/procfs"
 	"golang.org/x/sys/unix"
 )
-
-// procStat holds fields of /proc/PID/stat (proc(5)). See Process.states for the values of state.
-type procStat struct {
-	state                  byte
-	parent, group, session int
-}
-
-// readProcStat reads the stat file in the /proc directory of a process or a thread.
-func readProcStat(dir string) (s procStat, err error) {
-	text, err := os.ReadFile(dir + "/stat")
-	if err != nil {
-		return s, err
-	}
-	nameEnd := strings.LastIndex(string(text), ")") // the name may contain any character
-	fields := strings.Fields(string(text[nameEnd+1:]))
-	if len(fields) < 4 {
-		return s, errors.New("not a process's state")
-	}
-	s.state = fields[0][0]
-	if s.parent, err = strconv.Atoi(fields[1]); err != nil {
-		return s, err
-	}
-	if s.group, err = strconv.Atoi(fields[2]); err != nil {
-		return s, err
-	}
-	s.session, err = strconv.Atoi(fields[3])
-	return s, err
-}
-
-// processIDs returns the ID of every process in /proc.
-func processIDs() (all []int) {
-	proc, _ := os.ReadDir("/proc") // on an error, use the entries that were read
-	for _, entry := range proc {
-		if pid, err := strconv.Atoi(entry.Name()); err == nil {
-			all = append(all, pid)
-		}
-	}
-	return all
-}
 
 // strays returns the state, by PID, of every process on the host except p, the other started processes and their
 // descendants. That leaves what p started, even after p has exited, including daemons and other processes with their
@@ -62,31 +22,32 @@ func (p *Process) strays() map[int]byte {
 		others[other.PID()] = other != p
 	}
 	h.mu.Unlock()
-	here := map[int]procStat{}
-	for _, pid := range processIDs() {
-		if at, err := os.Readlink(fmt.Sprintf("/proc/%d/ns/net", pid)); err != nil || at != h.namespace {
+	here := map[int]procfs.ProcStat{}
+	processes, _ := procfs.AllProcs() // without /proc, none is found
+	for _, process := range processes {
+		if at, err := os.Readlink(fmt.Sprintf("/proc/%d/ns/net", process.PID)); err != nil || at != h.namespace {
 			continue // or it has ended
 		}
-		if s, err := readProcStat("/proc/" + strconv.Itoa(pid)); err == nil {
-			here[pid] = s
+		if s, err := process.Stat(); err == nil {
+			here[process.PID] = s
 		}
 	}
 	all := map[int]byte{}
 	for pid, s := range here {
 		if pid != p.PID() && !descendsFrom(here, pid, others) {
-			all[pid] = s.state
+			all[pid] = s.State[0]
 		}
 	}
 	return all
 }
 
 // descendsFrom reports whether the process or one of its ancestors is among roots, or in the process group of one.
-func descendsFrom(here map[int]procStat, pid int, roots map[int]bool) bool {
+func descendsFrom(here map[int]procfs.ProcStat, pid int, roots map[int]bool) bool {
 	for s, ok := here[pid]; ok; s, ok = here[pid] {
-		if roots[pid] || roots[s.group] {
+		if roots[pid] || roots[s.PGRP] {
 			return true
 		}
-		pid = s.parent
+		pid = s.PPID
 	}
 	return false
 }

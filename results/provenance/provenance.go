@@ -11,6 +11,7 @@ import (
 	"runtime/debug"
 	"strings"
 
+	"github.com/prometheus/procfs"
 	"go.etcd.io/etcd/api/v3/version"
 
 	"github.com/reckon-bench/reckon/internal/run/congestion"
@@ -51,10 +52,9 @@ func Machine(dir string) map[string]string {
 	if os.Geteuid() == 0 {
 		m["user"] = "root"
 	}
-	if b, err := os.ReadFile("/proc/meminfo"); err == nil {
-		if _, rest, ok := strings.Cut(string(b), "MemTotal:"); ok {
-			line, _, _ := strings.Cut(rest, "\n")
-			m["memory"] = strings.TrimSpace(line)
+	if proc, err := procfs.NewDefaultFS(); err == nil {
+		if memory, err := proc.Meminfo(); err == nil && memory.MemTotal != nil {
+			m["memory"] = fmt.Sprintf("%d kB", *memory.MemTotal)
 		}
 	}
 	if b, err := os.ReadFile("/proc/cpuinfo"); err == nil {

@@ -1,11 +1,14 @@
 package accounting
 
 import (
-	"bytes"
+	"errors"
+	"fmt"
 	"os"
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/prometheus/procfs"
 )
 
 // CommandVariable names the environment variable with the ID of the command's first process. 0 turns the measurement
@@ -32,9 +35,7 @@ func AttachCommand() {
 	if pid <= 0 {
 		return
 	}
-	if proc, err := os.OpenRoot("/proc"); err == nil {
-		command = &tree{proc: proc, root: pid}
-	}
+	command, _ = openTree("/proc", pid) // without /proc, nothing is measured
 }
 
 // CommandTicks returns the command's CPU time so far, in the unit of /proc/stat. ok is false if it is not known. Calls
@@ -48,23 +49,35 @@ func CommandTicks() (ticks float64, ok bool) {
 
 // A tree is a process and its descendants.
 type tree struct {
-	proc *os.Root
+	dir  *os.File // keeps proc reachable after another /proc is mounted over it
+	proc procfs.FS
 	root int
 	// inside says for each process of the last scan whether it is in the tree, so that the others are read only once.
 	inside map[int]bool
 }
 
+// openTree returns the tree of the process root, as the proc file system at path shows it.
+func openTree(path string, root int) (*tree, error) {
+	dir, err := os.Open(path)
+	if err != nil {
+		return nil, err
+	}
+	proc, err := procfs.NewFS(fmt.Sprintf("/proc/self/fd/%d", dir.Fd()))
+	if err != nil {
+		return nil, errors.Join(err, dir.Close())
+	}
+	return &tree{dir: dir, proc: proc, root: root}, nil
+}
+
 func (t *tree) ticks() (sum float64, ok bool) {
-	dir, err := t.proc.Open(".")
+	all, err := t.proc.AllProcs()
 	if err != nil {
 		return 0, false
 	}
-	defer dir.Close()
-	names, _ := dir.Readdirnames(-1) // on an error, use those that were read
-	inside := make(map[int]bool, len(names))
-	for _, name := range names {
-		if pid, err := strconv.Atoi(name); err == nil && t.contains(pid, inside) {
-			_, ticks := t.stat(pid)
+	inside := make(map[int]bool, len(all))
+	for _, p := range all {
+		if t.contains(p.PID, inside) {
+			_, ticks := t.stat(p.PID)
 			sum += ticks
 		}
 	}
@@ -90,16 +103,15 @@ func (t *tree) contains(pid int, scan map[int]bool) bool {
 // stat returns the process's parent, and its CPU time with that of the children it has waited for. Both are 0 if the
 // process has ended.
 func (t *tree) stat(pid int) (parent int, ticks float64) {
-	const ppid, utime, cstime = 1, 11, 14 // counted from the field after the name; see proc_pid_stat(5)
-	text, _ := t.proc.ReadFile(strconv.Itoa(pid) + "/stat")
-	fields := strings.Fields(string(text[bytes.LastIndexByte(text, ')')+1:]))
-	if len(fields) <= cstime {
-		return 0, 0
+	s, _ := readProcess(t, pid, procfs.Proc.Stat)
+	return s.PPID, float64(s.UTime+s.STime) + float64(s.CUTime+s.CSTime)
+}
+
+// readProcess reads one of the files of a process. It returns the zero value with an error.
+func readProcess[T any](t *tree, pid int, read func(procfs.Proc) (T, error)) (zero T, err error) {
+	p, err := t.proc.Proc(pid)
+	if err != nil {
+		return zero, err
 	}
-	parent, _ = strconv.Atoi(fields[ppid]) // the kernel writes numbers
-	for _, field := range fields[utime : cstime+1] {
-		n, _ := strconv.ParseFloat(field, 64)
-		ticks += n
-	}
-	return parent, ticks
+	return read(p)
 }

@@ -7,26 +7,38 @@ import (
 	"path/filepath"
 	"runtime"
 	"slices"
+	"strings"
 	"testing"
 )
 
-func TestTicksCountTheWholeTreeAndNothingElse(t *testing.T) {
-	dir := t.TempDir()
-	proc, err := os.OpenRoot(dir)
+// testTree returns the tree of root in a directory that has the form of /proc.
+func testTree(t *testing.T, dir string, root int) *tree {
+	t.Helper()
+	processes, err := openTree(dir, root)
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer proc.Close()
-	// set gives the process these ticks in each of utime, stime, cutime and cstime.
+	t.Cleanup(func() { processes.dir.Close() })
+	return processes
+}
+
+// statLine returns /proc/PID/stat of a process with these ticks in each of utime, stime, cutime and cstime.
+func statLine(pid, parent, ticks int) string {
+	return fmt.Sprintf("%d (a) 7 (b) S %d 0 0 0 -1 0 9 9 9 9 %[3]d %[3]d %[3]d %[3]d", pid, parent, ticks) +
+		strings.Repeat(" 0", 35) + "\n"
+}
+
+func TestTicksCountTheWholeTreeAndNothingElse(t *testing.T) {
+	dir := t.TempDir()
 	set := func(pid, parent, ticks int) {
-		stat := fmt.Sprintf("%d (a) 7 (b) S %d 0 0 0 -1 0 9 9 9 9 %[3]d %[3]d %[3]d %[3]d 20 0\n", pid, parent, ticks)
+		stat := statLine(pid, parent, ticks)
 		folder := filepath.Join(dir, fmt.Sprint(pid))
 		err := errors.Join(os.MkdirAll(folder, 0o777), os.WriteFile(folder+"/stat", []byte(stat), 0o666))
 		if err != nil {
 			t.Fatal(err)
 		}
 	}
-	matrix := &tree{proc: proc, root: 50}
+	matrix := testTree(t, dir, 50)
 	for _, step := range []struct {
 		name   string
 		change func()

@@ -2,8 +2,8 @@ package accounting
 
 import (
 	"slices"
-	"strconv"
-	"strings"
+
+	"github.com/prometheus/procfs"
 
 	"github.com/reckon-bench/reckon/internal/machine/placement"
 )
@@ -14,30 +14,11 @@ func CommandCPUs() func(cpu int) bool {
 	if command == nil {
 		return nil
 	}
-	status, _ := command.proc.ReadFile(strconv.Itoa(command.root) + "/status") // without it, there is no list
-	isAllowed := allowedCPUs(string(status))
-	if isAllowed == nil {
+	status, _ := readProcess(command, command.root, procfs.Proc.NewStatus) // without it, there is no list
+	allowed := status.CpusAllowedList
+	if len(allowed) == 0 {
 		return nil
 	}
 	assigned := placement.Available() // the first process leaves the CPUs that nodes have to themselves
-	return func(cpu int) bool { return isAllowed(cpu) || slices.Contains(assigned, cpu) }
-}
-
-// allowedCPUs reads the mask in a process's status; see proc_pid_status(5). It has groups of eight hexadecimal
-// digits, the highest CPU first.
-func allowedCPUs(status string) func(cpu int) bool {
-	_, rest, found := strings.Cut(status, "\nCpus_allowed:")
-	if !found {
-		return nil
-	}
-	line, _, _ := strings.Cut(rest, "\n")
-	mask := strings.ReplaceAll(strings.TrimSpace(line), ",", "")
-	return func(cpu int) bool {
-		i := len(mask) - 1 - cpu/4
-		if cpu < 0 || i < 0 {
-			return false
-		}
-		digit, _ := strconv.ParseUint(mask[i:i+1], 16, 8) // the kernel writes digits
-		return digit>>(cpu%4)&1 == 1
-	}
+	return func(cpu int) bool { return slices.Contains(allowed, uint64(cpu)) || slices.Contains(assigned, cpu) }
 }

@@ -1,7 +1,9 @@
 package inherited
 
 import (
+	"os"
 	"slices"
+	"strings"
 	"testing"
 	"testing/fstest"
 	"time"
@@ -80,11 +82,17 @@ func TestQuota(t *testing.T) {
 }
 
 func TestPressureIsThatOfTheLimitedGroup(t *testing.T) {
-	q := quotaIn(machine("0::/pod/a\n", mountV2, map[string]string{
-		"pod/cpu.max": "1000 100000", "pod/io.pressure": "some total=7", "pod/a/io.pressure": "some total=1",
-	}))
-	if got, want := q.Pressure("io"), "some total=7\n"; got != want {
-		t.Errorf("got %q, want %q", got, want)
+	q := quotaIn(machine("0::/pod/a\n", mountV2, map[string]string{"pod/cpu.max": "1000 100000", "pod/a/cpu.max": "max 1"}))
+	if !strings.HasSuffix(q.dir, "/pod") {
+		t.Errorf("got the group %s, want pod", q.dir)
+	}
+	q.dir = t.TempDir()
+	const text = "some avg10=0.00 avg60=0.00 avg300=0.00 total=7\nfull avg10=0.00 avg60=0.00 avg300=0.00 total=1\n"
+	if err := os.WriteFile(q.dir+"/io.pressure", []byte(text), 0o666); err != nil {
+		t.Fatal(err)
+	}
+	if io, cpu := q.Pressure("io").Some, q.Pressure("cpu").Some; io == nil || io.Total != 7 || cpu != nil {
+		t.Errorf("got %+v for io and %+v for cpu, want a total of 7 and nothing", io, cpu)
 	}
 }
 

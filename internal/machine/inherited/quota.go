@@ -8,6 +8,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/prometheus/procfs"
 )
 
 // A Quota is the limit that a control group of version 1 or 2 puts on the CPU time of this process and its children,
@@ -94,8 +96,13 @@ func (q *Quota) Throttled() time.Duration {
 	return 0
 }
 
-// Pressure returns the text of the group's pressure file for cpu, io or memory. It returns "" for version 1, which has
-// none.
-func (q *Quota) Pressure(resource string) string {
-	return readFile(q.root, q.dir, resource+".pressure")
+// Pressure returns the group's pressure stall information for cpu, io or memory. It is empty for version 1.
+func (q *Quota) Pressure(resource string) procfs.PSIStats {
+	group, err := procfs.NewFS(path.Join("/", q.dir))
+	if err != nil {
+		return procfs.PSIStats{}
+	}
+	// procfs looks in a folder "pressure". A group has files of the same format at its top.
+	stats, _ := group.PSIStatsForResource("../" + resource + ".pressure")
+	return stats
 }

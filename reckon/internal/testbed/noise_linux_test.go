@@ -1,12 +1,44 @@
 package testbed
 
 import (
+	"os"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/prometheus/procfs"
+
 	"github.com/reckon-bench/reckon/internal/machine/accounting"
 )
+
+// parseStat reads text as the content of /proc/stat.
+func parseStat(t *testing.T, text string) procfs.Stat {
+	t.Helper()
+	dir := t.TempDir()
+	if err := os.WriteFile(dir+"/stat", []byte(text), 0o666); err != nil {
+		t.Fatal(err)
+	}
+	proc, err := procfs.NewFS(dir)
+	if err != nil {
+		t.Fatal(err)
+	}
+	stat, err := proc.Stat()
+	if err != nil {
+		t.Fatal(err)
+	}
+	return stat
+}
+
+func TestStealCountsEveryCPUOfTheCommand(t *testing.T) {
+	const stat = "cpu  60 0 0 180 0 0 0 60\ncpu0 20 0 0 30 0 0 0 50\ncpu1 20 0 0 70 0 0 0 10\ncpu2 20 0 0 80 0 0 0 0\n"
+	for cpus, want := range map[int]float64{1: 50, 2: 30, 3: 20} {
+		var now noise
+		now.addCPUs(parseStat(t, stat), func(cpu int) bool { return cpu < cpus })
+		if got := now.percentagesSince(noise{})["steal_pct"]; got != want {
+			t.Errorf("%d CPUs: got steal_pct %v, want %v", cpus, got, want)
+		}
+	}
+}
 
 func TestOtherWorkIsWhatTheCommandDidNotUse(t *testing.T) {
 	for _, tc := range []struct {
@@ -21,7 +53,7 @@ func TestOtherWorkIsWhatTheCommandDidNotUse(t *testing.T) {
 		{"checks at a lower priority", "cpu 10 80 10 0 0 0 0 0", 100, 0},
 	} {
 		now := noise{own: tc.own, ownKnown: true}
-		now.readStat(tc.stat, nil)
+		now.addCPUs(parseStat(t, tc.stat), nil)
 		if got, ok := now.percentagesSince(noise{ownKnown: true})["other_cpu_pct"]; !ok || got != tc.want {
 			t.Errorf("%s: got %v, %v, want %v", tc.name, got, ok, tc.want)
 		}
@@ -38,7 +70,7 @@ func TestOtherWorkCountsOnlyOnTheCommandsCPUs(t *testing.T) {
 		"cpu1 100 0 0 0 0 0 0 0\ncpu2 100 0 0 0 0 0 0 0\nintr 7\n"
 	for allowed, want := range map[int]int{0: 0, 1: 90, 7: 66} {
 		now := noise{own: 10, ownKnown: true}
-		now.readStat(stat, func(cpu int) bool { return cpu == allowed })
+		now.addCPUs(parseStat(t, stat), func(cpu int) bool { return cpu == allowed })
 		if got := now.percentagesSince(noise{ownKnown: true})["other_cpu_pct"]; int(got) != want {
 			t.Errorf("on CPU %d: got %v, want %d", allowed, got, want)
 		}

@@ -5,11 +5,11 @@ import (
 	"os"
 	"runtime"
 	"slices"
-	"strconv"
 	"strings"
 	"testing"
 	"text/tabwriter"
 
+	"github.com/prometheus/procfs"
 	"golang.org/x/sys/unix"
 
 	"github.com/reckon-bench/reckon/reckon/host/hosttest"
@@ -124,14 +124,11 @@ func (t *table) String() string {
 type cpuTime struct{ all, busy, ours float64 }
 
 func cpu() (c cpuTime) {
-	b, _ := os.ReadFile("/proc/stat")
-	line, _, _ := strings.Cut(string(b), "\n")
-	for i, field := range strings.Fields(line)[1:9] { // user nice system idle iowait irq softirq steal
-		ticks, _ := strconv.ParseFloat(field, 64)
-		c.all += ticks / 100 // USER_HZ
-		if i != 3 && i != 4 {
-			c.busy += ticks / 100
-		}
+	if proc, err := procfs.NewDefaultFS(); err == nil {
+		stat, _ := proc.Stat() // all zero on an error
+		t := stat.CPUTotal
+		c.busy = t.User + t.Nice + t.System + t.IRQ + t.SoftIRQ + t.Steal
+		c.all = c.busy + t.Idle + t.Iowait
 	}
 	for _, who := range []int{unix.RUSAGE_SELF, unix.RUSAGE_CHILDREN} {
 		var u unix.Rusage
