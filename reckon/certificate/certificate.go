@@ -21,6 +21,8 @@ import (
 	"os"
 	"path/filepath"
 	"time"
+
+	"github.com/reckon-bench/reckon/internal/machine/directory"
 )
 
 // lifetime is how long before and after its making a certificate is valid: far more than any clock
@@ -132,10 +134,7 @@ func (s Store) replace(used string, by ...string) error {
 		}
 		all = append(all, c...)
 	}
-	if err := os.WriteFile(used+".next", all, 0o644); err != nil { // any user of a container may need it
-		return fmt.Errorf("replace %s: %w", used, err)
-	}
-	return os.Rename(used+".next", used)
+	return directory.ReplaceFile(used, all, 0o644) // any user of a container may need it
 }
 
 // Config returns the settings of a client on the host. It reads its certificate at each handshake, as

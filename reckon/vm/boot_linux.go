@@ -141,19 +141,12 @@ func remember(path string, b booted) error {
 	if err := os.WriteFile(consoleOf(path), b.console, 0o644); err != nil {
 		return err
 	}
-	f, err := os.CreateTemp(filepath.Dir(path), "new-")
-	if err != nil {
-		return err
-	}
-	_, err = b.state.Seek(0, io.SeekStart)
+	_, err := b.state.Seek(0, io.SeekStart)
 	if err == nil {
-		_, err = io.Copy(f, b.state)
-	}
-	if err = errors.Join(err, f.Close()); err == nil {
-		err = os.Rename(f.Name(), path)
+		err = directory.ReplaceFrom(path, b.state, 0o600)
 	}
 	if err != nil {
-		return errors.Join(err, os.Remove(f.Name()), os.Remove(consoleOf(path)))
+		return errors.Join(err, os.Remove(consoleOf(path)))
 	}
 	return forget(filepath.Dir(path))
 }

@@ -1,7 +1,6 @@
 package disk
 
 import (
-	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -69,17 +68,8 @@ func (l Label) write(dir string) error {
 	if err != nil {
 		return fmt.Errorf("write label: %w", err)
 	}
-	path := filepath.Join(dir, LabelName)
-	f, err := os.OpenFile(path+".new", os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o644)
-	if err != nil {
-		return fmt.Errorf("write label: %w", err)
-	}
-	_, err = f.Write(append(text, '\n'))
-	if err := cmp.Or(err, f.Sync(), f.Close()); err != nil {
-		return fmt.Errorf("write label: %w", err)
-	}
-	if err := os.Rename(path+".new", path); err != nil {
-		return fmt.Errorf("write label: %w", err)
+	if err := directory.ReplaceSynced(filepath.Join(dir, LabelName), append(text, '\n'), 0o644); err != nil {
+		return err
 	}
 	if err := syncDirectory(dir); err != nil {
 		return fmt.Errorf("write label: %w", err)

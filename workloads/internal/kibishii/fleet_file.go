@@ -1,7 +1,6 @@
 package kibishii
 
 import (
-	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -10,13 +9,14 @@ import (
 	"path/filepath"
 	"slices"
 
+	"github.com/reckon-bench/reckon/internal/machine/directory"
 	"github.com/reckon-bench/reckon/reckon/flags"
 )
 
 const (
 	// FleetFile, in a tree's root, names all nodes that generated the pass together. Trees have none by default.
 	FleetFile    = ".kibishii-fleet.json"
-	newFleetFile = FleetFile + ".new"
+	newFleetFile = FleetFile + directory.DraftSuffix
 
 	fleetFormat   = 1
 	maxFleetBytes = 4 << 20 // more than a value in etcd holds
@@ -74,17 +74,13 @@ func WriteFleet(root string, nodes []string) error {
 }
 
 func replaceFleet(root string, nodes []string) error {
-	path, temporary := filepath.Join(root, FleetFile), filepath.Join(root, newFleetFile)
+	path := filepath.Join(root, FleetFile)
 	if len(nodes) == 0 {
 		return os.Remove(path)
 	}
-	_ = os.Remove(temporary) // if it stays, the next call fails
-	f, err := os.OpenFile(temporary, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o666)
+	text, err := json.Marshal(fleetRecord{fleetFormat, nodes})
 	if err != nil {
 		return err
 	}
-	if err := cmp.Or(json.NewEncoder(f).Encode(fleetRecord{fleetFormat, nodes}), f.Sync(), f.Close()); err != nil {
-		return err
-	}
-	return os.Rename(temporary, path)
+	return directory.ReplaceSynced(path, append(text, '\n'), 0o666)
 }
