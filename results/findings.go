@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/reckon-bench/reckon/internal/syntax/wording"
 	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/reckon/check"
 )
@@ -134,7 +135,7 @@ func (f Findings) Brief() string {
 	var items []string
 	add := func(n int, noun, outcome string) {
 		if n > 0 {
-			items = append(items, amount.Count(n)+" "+plural(noun, n)+" "+outcome)
+			items = append(items, wording.Count(n, noun)+" "+outcome)
 		}
 	}
 	if f.Lost != nil {
@@ -164,11 +165,3 @@ func (f Findings) Brief() string {
 
 // LateFrom is the delay, in milliseconds, from which a watch event is reported as late.
 const LateFrom = 500
-
-// plural returns the noun in the form that follows the number n.
-func plural(noun string, n int) string {
-	if n == 1 {
-		return noun
-	}
-	return noun + "s"
-}

@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"github.com/reckon-bench/reckon/internal/syntax/wording"
 )
 
 // A Doubt is a warning: a reason why a run's results may be wrong, or not caused by the store.
@@ -98,7 +100,7 @@ func (runs Doubts) String() string {
 	var items []string
 	for _, d := range warningTexts {
 		if n := runs[d.Doubt]; n > 0 && d.Doubt != DoubtHarness {
-			items = append(items, fmt.Sprintf("%s (%d %s)", d.words, n, plural("run", n)))
+			items = append(items, fmt.Sprintf("%s (%s)", d.words, wording.Count(n, "run")))
 		}
 	}
 	return strings.Join(items, ", ")

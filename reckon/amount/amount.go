@@ -160,3 +160,6 @@ func grouped(s string) string {
 	}
 	return whole
 }
+
+// Millis returns d in milliseconds, to the microsecond, as files for programs have it.
+func Millis(d time.Duration) float64 { return float64(d.Microseconds()) / 1e3 }

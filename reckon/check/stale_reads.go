@@ -6,6 +6,7 @@ import (
 	"sort"
 	"time"
 
+	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
@@ -24,7 +25,7 @@ func StaleReads(h *history.History) *Reads {
 	h = h.Unpacked()
 	r := &Reads{Answered: answeredReads(h)}
 	EachStale(h, func(_ *history.Op, old time.Duration) {
-		r.Stale, r.Oldest = r.Stale+1, max(r.Oldest, float64(old.Microseconds())/1e3)
+		r.Stale, r.Oldest = r.Stale+1, max(r.Oldest, amount.Millis(old))
 	})
 	return r
 }

@@ -11,6 +11,7 @@ import (
 	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/draw"
 
+	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/reckon/stats"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/canvas"
@@ -113,4 +114,4 @@ func (q quantileCurve) Plot(c draw.Canvas, p *plot.Plot) {
 }
 
 // ms returns d in milliseconds, but at least a microsecond, because a log axis has no 0.
-func ms(d time.Duration) float64 { return max(numbers.Millis(d), 0.001) }
+func ms(d time.Duration) float64 { return max(amount.Millis(d), 0.001) }

@@ -9,10 +9,10 @@ import (
 	"gonum.org/v1/plot/vg/draw"
 
 	"github.com/reckon-bench/reckon/internal/result/window"
+	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/stats"
 	"github.com/reckon-bench/reckon/results/canvas"
-	"github.com/reckon-bench/reckon/results/numbers"
 )
 
 // maxScatterPoints is the most operations that are drawn as points. More are drawn as a density.
@@ -138,7 +138,7 @@ func (v *view) quantileLines(windows [][]time.Duration) (p50, p99 canvas.Steps) 
 			if len(windows[i]) == 0 {
 				return math.NaN()
 			}
-			return max(numbers.Millis(stats.Quantile(windows[i], q)), 0.001)
+			return max(amount.Millis(stats.Quantile(windows[i], q)), 0.001)
 		})
 	}
 	p50 = canvas.Steps{Series: series(0.5), Style: draw.LineStyle{Color: canvas.Blue, Width: 1.2}}

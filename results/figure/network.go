@@ -11,7 +11,6 @@ import (
 	"github.com/reckon-bench/reckon/reckon/link"
 	"github.com/reckon-bench/reckon/reckon/stats"
 	"github.com/reckon-bench/reckon/results/canvas"
-	"github.com/reckon-bench/reckon/results/numbers"
 	"github.com/reckon-bench/reckon/results/summary"
 )
 
@@ -95,9 +94,9 @@ func delaysBetween(info summary.Info, a, b string) []time.Duration {
 func delayRange(delays []time.Duration) string {
 	format := func(d time.Duration) string {
 		if d >= 10*time.Millisecond && len(delays) > 1 {
-			return amount.Fixed(numbers.Millis(d), 0) // so that it fits on a line
+			return amount.Fixed(amount.Millis(d), 0) // so that it fits on a line
 		}
-		return canvas.Number(stats.Round(numbers.Millis(d), 3))
+		return canvas.Number(stats.Round(amount.Millis(d), 3))
 	}
 	return strings.Join(slices.Compact([]string{format(slices.Min(delays)), format(slices.Max(delays))}), "–")
 }

@@ -6,8 +6,8 @@ import (
 
 	"gonum.org/v1/plot/plotter"
 
+	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/results/canvas"
-	"github.com/reckon-bench/reckon/results/numbers"
 )
 
 // watchers draws how late watch streams received events.
@@ -23,7 +23,7 @@ func (v *view) watchers() *canvas.Figure {
 		if d.Acked > v.LoadEnd {
 			continue
 		}
-		ms := max(numbers.Millis(d.Late), 0.01) // a log axis has no 0
+		ms := max(amount.Millis(d.Late), 0.01) // a log axis has no 0
 		events = append(events, plotter.XY{X: v.Since(d.Acked), Y: ms})
 		lo, hi = min(lo, ms), max(hi, ms)
 		if b, ok := v.quantiles.indexAt(d.Acked); ok {

@@ -12,6 +12,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/outage"
 	"github.com/reckon-bench/reckon/results"
@@ -189,7 +190,7 @@ func judge(runs []*run) (*Joint, error) {
 	}
 	parts := load.Parts(w)
 	say := func(s outage.Service) Service {
-		out := Service{Longest: millis(s.Longest.Length()), Down: millis(s.Down()), Outages: []Outage{}}
+		out := Service{Longest: amount.Millis(s.Longest.Length()), Down: amount.Millis(s.Down()), Outages: []Outage{}}
 		for _, o := range s.Outages {
 			x := Outage{At: [2]float64{(o.From - w.Begin).Seconds(), (o.To - w.Begin).Seconds()}, Open: o.Open}
 			if c := outage.CauseOf(o.From, faults, s.Floor); c.Fault >= 0 {
@@ -203,7 +204,7 @@ func judge(runs []*run) (*Joint, error) {
 	j.From = runs[0].epoch().Add(w.Begin)
 	for _, r := range runs {
 		machine := r.epoch().Sub(runs[0].epoch()) + r.ahead.By // a run's own clock begins with it
-		p := Part{Name: r.name, Verdict: r.sum.Verdict, Ahead: millis(machine), Doubt: millis(r.ahead.Doubt)}
+		p := Part{Name: r.name, Verdict: r.sum.Verdict, Ahead: amount.Millis(machine), Doubt: amount.Millis(r.ahead.Doubt)}
 		if r.sum.Writes != nil {
 			p.Writes = *r.sum.Writes
 		}
@@ -226,8 +227,6 @@ func (r *run) epoch() (at time.Time) {
 	}
 	return at
 }
-
-func millis(d time.Duration) float64 { return float64(d.Microseconds()) / 1e3 }
 
 // marked returns what people marked in any of the runs, in the order of time, and what they called it.
 func marked(runs []*run) (faults []outage.Fault, names []string) {

@@ -5,6 +5,7 @@ import (
 	"sort"
 	"time"
 
+	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/results"
 )
@@ -117,7 +118,7 @@ func (r *Reading) staleReads(byKey changesByKey, reads []int) *results.StaleRead
 			}
 		}
 		if oldest > 0 {
-			stale.N, stale.Oldest = stale.N+1, max(stale.Oldest, Millis(oldest))
+			stale.N, stale.Oldest = stale.N+1, max(stale.Oldest, amount.Millis(oldest))
 		}
 	}
 	if stale.N == 0 {

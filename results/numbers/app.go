@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/reckon-bench/reckon/internal/run/apprecord"
+	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/outage"
 	"github.com/reckon-bench/reckon/results"
@@ -133,7 +134,7 @@ func (r *Reading) appGap(w outage.Window, instances ...*appProbes) results.AppGa
 	}
 	gap := load.Parts(w).All.Longest
 	return results.AppGap{
-		At: r.Since(max(gap.From, w.Begin)), Length: Millis(gap.Length()), Outage: gap.Outage, Unfinished: gap.Open,
+		At: r.Since(max(gap.From, w.Begin)), Length: amount.Millis(gap.Length()), Outage: gap.Outage, Unfinished: gap.Open,
 	}
 }
 
@@ -149,8 +150,8 @@ func (r *Reading) appLeadership(instances []*appProbes, claimed, proven []Span) 
 	}
 	overlaps := coveredBy(2, proven, Span{From: r.loadStart, To: known.To})
 	return &results.AppLeadership{
-		None:     Millis(max(0, known.To-known.From) - totalLength(coveredBy(1, claimed, known))),
-		Several:  Millis(totalLength(overlaps)),
+		None:     amount.Millis(max(0, known.To-known.From) - totalLength(coveredBy(1, claimed, known))),
+		Several:  amount.Millis(totalLength(overlaps)),
 		Overlaps: r.periodSeconds(overlaps),
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/reckon-bench/reckon/internal/run/apprecord"
+	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/results"
 )
@@ -45,13 +46,13 @@ func (r *Reading) appObserved() *results.AppObserved {
 			samples = append(samples, usageSample{apprecord.UsageOf(e), e.At})
 		case apprecord.RuleKept, apprecord.RuleBroken, apprecord.RuleWarned, apprecord.RuleUnchecked:
 			f := apprecord.FindingOf(e)
-			o.Rules, o.UpdateDelay = append(o.Rules, appRule(f)), max(o.UpdateDelay, Millis(f.Delay))
+			o.Rules, o.UpdateDelay = append(o.Rules, appRule(f)), max(o.UpdateDelay, amount.Millis(f.Delay))
 		}
 	}
 	if len(o.Rules) == 0 || len(samples) == 0 {
 		return nil
 	}
-	o.Unregistered, o.StillUnregistered = Millis(unregisteredTime(samples)), samples[len(samples)-1].MissingKeys > 0
+	o.Unregistered, o.StillUnregistered = amount.Millis(unregisteredTime(samples)), samples[len(samples)-1].MissingKeys > 0
 	before, after := samples[baseline], samples[len(samples)-1]
 	o.Watchers = results.AppCount{Before: before.Watchers, After: after.Watchers}
 	o.Leases = results.AppCount{Before: before.Leases, After: after.Leases}

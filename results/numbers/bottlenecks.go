@@ -9,6 +9,7 @@ import (
 
 	"github.com/reckon-bench/reckon/internal/result/bottleneck"
 	"github.com/reckon-bench/reckon/internal/run/span"
+	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/stats"
 	"github.com/reckon-bench/reckon/results"
@@ -31,7 +32,7 @@ func (r *Reading) bottlenecks(s *results.Summary) results.Bottlenecks {
 		if length < bottleneck.MinPhase.Seconds() {
 			return
 		}
-		p.Latency = sync.OnceValue(func() float64 { return Millis(writeLatency(p.Spans)) })
+		p.Latency = sync.OnceValue(func() float64 { return amount.Millis(writeLatency(p.Spans)) })
 		phases = append(phases, p)
 	}
 	if s.FaultFrom == nil {

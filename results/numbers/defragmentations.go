@@ -1,13 +1,16 @@
 package numbers
 
-import "github.com/reckon-bench/reckon/results"
+import (
+	"github.com/reckon-bench/reckon/reckon/amount"
+	"github.com/reckon-bench/reckon/results"
+)
 
 // defragmentations returns the defragmentations that --defrag-every ran, in order.
 func (r *Reading) defragmentations() (all []results.Defragmentation) {
 	for _, e := range r.H.Events {
 		if d, ok := e.Defragmentation(); ok {
 			all = append(all, results.Defragmentation{
-				Member: d.Member, At: r.Since(d.From), Took: Millis(d.To - d.From), Failed: d.Failed,
+				Member: d.Member, At: r.Since(d.From), Took: amount.Millis(d.To - d.From), Failed: d.Failed,
 			})
 		}
 	}

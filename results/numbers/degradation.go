@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/outage"
 	"github.com/reckon-bench/reckon/reckon/stats"
@@ -141,7 +142,7 @@ func (r *Reading) outagesBeforeFault() (all []outage.Stretch) {
 
 // degradation returns the share of operations within SLO, and when that share was lower than before the fault.
 func (r *Reading) degradation(limit time.Duration, basis string) *results.Degradation {
-	d := &results.Degradation{Limit: Millis(limit), Basis: basis}
+	d := &results.Degradation{Limit: amount.Millis(limit), Basis: basis}
 	var shares [3]results.Share
 	anyOps := false
 	unanswered := map[string]int{}

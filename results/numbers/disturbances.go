@@ -6,6 +6,7 @@ import (
 	"github.com/reckon-bench/reckon/internal/result/bottleneck"
 	"github.com/reckon-bench/reckon/internal/result/disturbance"
 	"github.com/reckon-bench/reckon/internal/run/span"
+	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/results"
 )
 
@@ -36,7 +37,7 @@ func (r *Reading) AllDisturbances() []results.Disturbance {
 		}
 		latency := writeLatency([]span.Seconds{{From: max(start, d.Span[0]), To: max(start, d.Span[1])}})
 		var parts [][2]float64
-		for _, at := range slowFsyncs(span.Seconds{From: d.Span[0], To: d.Span[1]}, Millis(latency)) {
+		for _, at := range slowFsyncs(span.Seconds{From: d.Span[0], To: d.Span[1]}, amount.Millis(latency)) {
 			parts = append(parts, [2]float64{at.From, at.To})
 		}
 		for _, part := range unionWithin(d.Span, parts) {

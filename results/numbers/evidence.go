@@ -7,6 +7,7 @@ import (
 	"sort"
 
 	"github.com/reckon-bench/reckon/internal/run/span"
+	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/link"
 	"github.com/reckon-bench/reckon/reckon/stats"
@@ -25,7 +26,7 @@ func (r *Reading) Probed(d results.Downtime) *results.Answering {
 	for _, o := range r.H.In(history.Probing) {
 		switch at := r.Since(o.Call); {
 		case at < d.From || at >= d.To():
-		case o.Outcome == history.OK && Millis(o.Return-o.Call) < span.MinOutageMillis:
+		case o.Outcome == history.OK && amount.Millis(o.Return-o.Call) < span.MinOutageMillis:
 			probes = append(probes, *o)
 		default:
 			lastSlow[o.Via] = max(lastSlow[o.Via], at)

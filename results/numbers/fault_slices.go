@@ -6,6 +6,7 @@ import (
 	"sort"
 	"time"
 
+	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/stats"
 	"github.com/reckon-bench/reckon/results"
@@ -202,7 +203,7 @@ func (r *Reading) faultSlice(e *episode) results.Slice {
 	t.sort()
 	s := results.Slice{Label: results.ByFault, Name: r.strikes[e.strikes[0]].Fault, WithReturn: e.hasReturn}
 	s.Answers.All = t.answerStats()
-	s.Latency.All = quantiles(t.latencies, Millis)
+	s.Latency.All = quantiles(t.latencies, amount.Millis)
 	s.Good.All = r.sharesByPhase([3]results.Share{During: t.share()}).All
 	var length time.Duration
 	for _, at := range e.times {

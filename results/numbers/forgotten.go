@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/link"
@@ -23,7 +24,7 @@ func (r *Reading) PlaceStale(stale *results.StaleReads) {
 			stale.Before, oldestBefore = stale.Before+1, max(oldestBefore, age)
 		}
 	})
-	stale.OldestBefore = Millis(oldestBefore)
+	stale.OldestBefore = amount.Millis(oldestBefore)
 }
 
 // LostRevocations counts the acknowledged lease revocations that were lost because the cluster was rebuilt from an

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/outage"
 	"github.com/reckon-bench/reckon/reckon/stats"
@@ -31,7 +32,7 @@ func (r *Reading) kubernetes() *results.Kubernetes {
 		case e.Step == history.Taken:
 			t := results.Tenure{
 				Component: e.Subject, Node: e.Detail, At: r.Since(e.At),
-				Vacant: Millis(e.Vacant()), Overlap: Millis(r.leaseOverlap(last[e.Subject], e)),
+				Vacant: amount.Millis(e.Vacant()), Overlap: amount.Millis(r.leaseOverlap(last[e.Subject], e)),
 			}
 			last[e.Subject] = e
 			if !beforeLoad {
@@ -42,7 +43,7 @@ func (r *Reading) kubernetes() *results.Kubernetes {
 			p := r.phaseOf(e.At-e.Took(), e.At)
 			took[p] = append(took[p], e.Took())
 		case e.Step == history.GaveUp && e.Took() > 0:
-			k.Unfinished = Millis(e.Took())
+			k.Unfinished = amount.Millis(e.Took())
 		case e.Step == history.GaveUp:
 			k.Unwell = e.Detail
 		case e.Step == history.Evicted:

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/reckon-bench/reckon/internal/run/linklimit"
+	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/link"
 	"github.com/reckon-bench/reckon/reckon/stats"
@@ -64,7 +65,7 @@ func (r *Reading) plannedPath(name string) *results.LinkPath {
 	}
 	s := r.Info.Links[path]
 	p.Shape, p.Jittered = s.String(), s.Jitter > 0
-	p.Planned = new(Millis(s.Delay))
+	p.Planned = new(amount.Millis(s.Delay))
 	p.PlannedLoss = new(stats.Round(1-(1-s.Uncorrelated().Loss)*(1-s.Burst.Loss()), 6))
 	return p
 }

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/reckon-bench/reckon/internal/result/replay"
+	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/stats"
 	"github.com/reckon-bench/reckon/results"
@@ -52,7 +53,7 @@ func (r *Reading) addLinksAlone(s *results.Summary) {
 		for _, i := range selected {
 			for _, p := range []phase{groups[i].phase, whole} {
 				if seen[p] += sizes[i]; found[p] == nil && 2*seen[p] >= totals[p] {
-					found[p] = new(Millis(groups[i].latency))
+					found[p] = new(amount.Millis(groups[i].latency))
 				}
 			}
 		}
@@ -71,7 +72,7 @@ func medianMillis(samples []time.Duration) *float64 {
 	if len(samples) == 0 {
 		return nil
 	}
-	return new(Millis(stats.Quantile(stats.Ordered(samples), 0.5)))
+	return new(amount.Millis(stats.Quantile(stats.Ordered(samples), 0.5)))
 }
 
 // countRoutes groups the operations that have a latency, and that went through a known node. It also returns the excess

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/reckon-bench/reckon/internal/run/span"
+	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/outage"
 	"github.com/reckon-bench/reckon/reckon/stats"
@@ -34,12 +35,12 @@ func (r *Reading) absences(member outage.Part, unable, readGaps [][2]float64) (a
 		from, to := r.instantAt(at[0]), r.instantAt(at[1])
 		noReads := 0.0
 		if readGaps != nil { // it answers none while it is unable to serve
-			noReads = stats.Round(overlapSorted(r.span(o), readGaps)+1e3*(at[1]-at[0])-Millis(o.Length()), 3)
+			noReads = stats.Round(overlapSorted(r.span(o), readGaps)+1e3*(at[1]-at[0])-amount.Millis(o.Length()), 3)
 		}
 		all = append(all, results.Absence{
-			From: at[0], To: at[1], Widest: widest, Failed: r.Since(o.Failed), Unasked: Millis(o.Unasked),
-			Kept:   Millis(r.state.noMajority.totalWithin(member.Name, from, to)),
-			After:  Millis(r.state.timeSinceRejoin(member.Name, from, to)),
+			From: at[0], To: at[1], Widest: widest, Failed: r.Since(o.Failed), Unasked: amount.Millis(o.Unasked),
+			Kept:   amount.Millis(r.state.noMajority.totalWithin(member.Name, from, to)),
+			After:  amount.Millis(r.state.timeSinceRejoin(member.Name, from, to)),
 			Unable: overlapSorted(at, unable), NoReads: noReads,
 		})
 		if o.Unasked > 0 {

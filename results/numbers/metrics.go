@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/stats"
 	"github.com/reckon-bench/reckon/results"
@@ -73,7 +74,7 @@ func (r *Reading) generatorLag() results.Load {
 	}
 	if len(withLag) > 0 {
 		p99 := func(samples []time.Duration) time.Duration { return stats.Quantile(stats.Ordered(samples), 0.99) }
-		l.InP99 = new(Millis(p99(withLag) - p99(withoutLag)))
+		l.InP99 = new(amount.Millis(p99(withLag) - p99(withoutLag)))
 	}
 	if q := quantiles(lags, Micros); q != nil {
 		l.Lag = &results.Lateness{P50: q.P50, P99: q.P99, Max: q.Max}

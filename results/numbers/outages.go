@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/reckon-bench/reckon/internal/run/trait"
+	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/link"
 	"github.com/reckon-bench/reckon/reckon/outage"
@@ -90,7 +91,7 @@ func (r *Reading) outages(counts *loadCounts, service outage.Parts) results.Outa
 	r.addMemberAbsences(out.Members, r.serviceOfNodes())
 	out.NoMajority = r.spanSeconds(r.state.noMajority[wholeCluster])
 	out.Exits = r.exits()
-	out.LockWait, out.KeepAlives = Millis(counts.maxLockWait), counts.hasKeepAlives && !counts.hasReads
+	out.LockWait, out.KeepAlives = amount.Millis(counts.maxLockWait), counts.hasKeepAlives && !counts.hasReads
 	return out
 }
 
@@ -99,7 +100,7 @@ func (r *Reading) addMemberAbsences(members []results.Part, service []outage.Par
 	readGaps := r.readGaps(service)
 	for i := range members {
 		m := &members[i]
-		m.Kept = Millis(r.state.noMajority.totalWithin(m.Name, r.instantAt(m.At[0]), r.instantAt(m.At[1])))
+		m.Kept = amount.Millis(r.state.noMajority.totalWithin(m.Name, r.instantAt(m.At[0]), r.instantAt(m.At[1])))
 		m.Unable = spansFrom(r.Info.Warmup.Seconds(), r.unable[m.Name])
 		if j := slices.IndexFunc(service, func(p outage.Part) bool { return p.Name == m.Name }); j >= 0 {
 			m.Absences = r.absences(service[j], m.Unable, readGaps[m.Name])
@@ -309,7 +310,7 @@ func (r *Reading) errorCounts() []results.ErrorCount {
 		}
 		o := r.H.At(i)
 		k := kind{cmp.Or(strings.TrimPrefix(o.Error, "through "+o.Via+": "), "no reason given"), o.Outcome.String()}
-		ms := Millis(o.Latency())
+		ms := amount.Millis(o.Latency())
 		if counts[k] == nil {
 			counts[k] = &results.ErrorCount{
 				Text: k.text, Outcome: k.outcome, Via: map[string]int{}, Served: o.NoLease(),

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/reckon-bench/reckon/internal/run/passoutcome"
+	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/stats"
 	"github.com/reckon-bench/reckon/results"
@@ -155,7 +156,7 @@ func longestByPhase(times [3][]time.Duration) results.ByPhase[*float64] {
 		if len(times) == 0 {
 			return nil
 		}
-		ms := Millis(slices.Max(times))
+		ms := amount.Millis(slices.Max(times))
 		return &ms
 	}
 	return results.ByPhase[*float64]{
@@ -178,6 +179,6 @@ func passTime(took []time.Duration) *results.PassTime {
 	}
 	slices.Sort(took)
 	return &results.PassTime{
-		N: len(took), P50: Millis(stats.Quantile(took, 0.5)), Max: Millis(stats.Quantile(took, 1)),
+		N: len(took), P50: amount.Millis(stats.Quantile(took, 0.5)), Max: amount.Millis(stats.Quantile(took, 1)),
 	}
 }

@@ -147,8 +147,5 @@ func (r *Reading) instantAt(seconds float64) time.Duration {
 // Seconds returns d in seconds, to the microsecond.
 func Seconds(d time.Duration) float64 { return float64(d.Microseconds()) / 1e6 }
 
-// Millis returns d in milliseconds, to the microsecond.
-func Millis(d time.Duration) float64 { return float64(d.Microseconds()) / 1e3 }
-
 // Micros returns d in microseconds.
 func Micros(d time.Duration) float64 { return float64(d.Nanoseconds()) / 1e3 }

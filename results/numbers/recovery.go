@@ -5,6 +5,7 @@ import (
 	"sort"
 	"time"
 
+	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/outage"
 	"github.com/reckon-bench/reckon/results"
@@ -104,7 +105,7 @@ func (r *Reading) recovery(
 		cause = healed
 	}
 	rec = results.Recovery{
-		Kind: results.RecoveredInFault, Gap: new(r.span(f.Stretch)), Took: new(Millis(f.took)),
+		Kind: results.RecoveredInFault, Gap: new(r.span(f.Stretch)), Took: new(amount.Millis(f.took)),
 		Prolonged: !f.caused && f.Outage,
 	}
 	switch {
@@ -113,11 +114,11 @@ func (r *Reading) recovery(
 		rec.Kind = results.NotRecovered
 		return rec, nil, true
 	case !f.Outage:
-		rec.Kind, rec.Took = results.RecoveredNoOutage, new(Millis(f.Length()))
+		rec.Kind, rec.Took = results.RecoveredNoOutage, new(amount.Millis(f.Length()))
 	case f.byHeal:
 		rec.Kind, rec.AfterHeal = results.RecoveredFromHeal, rec.Took // which may have begun long after the heal
 	case f.To > healed && !r.recoveredWithoutHeal(k, f.To, effect):
-		rec.Kind, rec.AfterHeal = results.RecoveredAfterHeal, new(Millis(f.To-healed))
+		rec.Kind, rec.AfterHeal = results.RecoveredAfterHeal, new(amount.Millis(f.To-healed))
 	}
 	return rec, rec.Took, false
 }
@@ -161,7 +162,7 @@ func (r *Reading) serviceAroundHeal(parts outage.Parts, l results.Leaders) (inFa
 	}
 	stretch := func(s outage.Stretch, from, to time.Duration, changes int) *results.Stretch {
 		return &results.Stretch{
-			LongestGap: Millis(s.Length()), Lasted: s.Open && s.Length() > r.Info.ElectionTimeout, Changes: changes,
+			LongestGap: amount.Millis(s.Length()), Lasted: s.Open && s.Length() > r.Info.ElectionTimeout, Changes: changes,
 			Unasked: s.Length() == 0 && !r.anyOpDue(from, to),
 		}
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/reckon-bench/reckon/internal/result/replay"
 	"github.com/reckon-bench/reckon/internal/run/rejoin"
 	"github.com/reckon-bench/reckon/internal/run/span"
+	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/link"
 	"github.com/reckon-bench/reckon/results"
@@ -48,7 +49,7 @@ func (r *Reading) rejoin() (slowest *results.Rejoin) {
 			if service := services()[node]; !censored && service != nil {
 				until, known = service.Steady(h.from, patience, faults)
 			}
-			j := &results.Rejoin{Node: node, Took: Millis(hindered.longestGap(node, h.at, until)), Censored: censored}
+			j := &results.Rejoin{Node: node, Took: amount.Millis(hindered.longestGap(node, h.at, until)), Censored: censored}
 			j.Crashed = censored && slices.ContainsFunc(r.H.Events, func(e history.Event) bool {
 				return e.Kind == history.Ended && e.Subject == node
 			})

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/reckon-bench/reckon/internal/result/bottleneck"
+	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/stats"
 	"github.com/reckon-bench/reckon/results"
@@ -38,7 +39,7 @@ func (r *Reading) resources(members map[string]map[string]results.Metric) *resul
 	for _, increases := range r.counterIncreases() {
 		if seconds, ok := increases[metricCPU]; ok {
 			cpu += duration(seconds)
-			usage.CPUTime = new(Millis(cpu))
+			usage.CPUTime = new(amount.Millis(cpu))
 		}
 		if seconds, ok := foldHistograms(increases)[metricFsyncP99]; ok {
 			raise(&usage.FsyncP99, stats.Round(1e3*seconds, 3))

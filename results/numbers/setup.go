@@ -9,6 +9,7 @@ import (
 	"github.com/reckon-bench/reckon/internal/run/congestion"
 	"github.com/reckon-bench/reckon/internal/run/traffic"
 	"github.com/reckon-bench/reckon/internal/syntax/flagsyntax"
+	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/link"
 	"github.com/reckon-bench/reckon/results"
@@ -17,15 +18,15 @@ import (
 // Setup returns the part of the plan that a summary repeats.
 func (i Info) Setup() results.Setup {
 	s := i.Conditions.Setup
-	s.Nodes, s.ElectionTimeout = len(i.Nodes), Millis(i.ElectionTimeout)
+	s.Nodes, s.ElectionTimeout = len(i.Nodes), amount.Millis(i.ElectionTimeout)
 	s.Version, _, _ = strings.Cut(i.Fact("Versions", "system"), ", ") // the rest says where its binary is from
 	s.NoPreVote = len(i.Words) > 0 && strings.HasPrefix(i.Words[0], "etcd-no-pre-vote")
 	var delays []float64
 	impairments := map[string]bool{}
 	for path, shape := range i.Links {
 		if slices.Contains(i.Nodes, path.From) && (s.Nodes == 1 || slices.Contains(i.Nodes, path.To)) {
-			delays = append(delays, Millis(shape.Delay))
-			s.LinkJitter = max(s.LinkJitter, Millis(shape.Jitter))
+			delays = append(delays, amount.Millis(shape.Delay))
+			s.LinkJitter = max(s.LinkJitter, amount.Millis(shape.Jitter))
 			shape.Delay, shape.Jitter, shape.Distribution, shape.Correlation.Jitter = 0, 0, link.Uniform, 0
 			if shape != (link.Shape{}) {
 				impairments[shape.String()] = true
@@ -66,7 +67,7 @@ func (r *Reading) setup() results.Setup {
 	if idle := r.Info.Conditions.Keepalive; links.cut && idle != "" {
 		flags["client-keepalive"] = idle
 	}
-	s.LossOrRateLimit, s.LockPause = links.lossOrRate, Millis(r.lockPause())
+	s.LossOrRateLimit, s.LockPause = links.lossOrRate, amount.Millis(r.lockPause())
 	if r.Info.Conditions.SendBuffer > 0 {
 		s.PeakInFlight = max(s.Payload, r.peakBytesWithin(2*links.delay))
 	}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/reckon-bench/reckon/internal/result/failover"
 	"github.com/reckon-bench/reckon/internal/run/span"
+	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/outage"
 	"github.com/reckon-bench/reckon/results"
@@ -66,7 +67,7 @@ func (r *Reading) unclearGaps(s *results.Summary, service outage.Parts) (spans [
 	certain = unionSpans(s.LoadEnd, certain)
 	lockTime := sync.OnceValue(r.LockTime)
 	for _, gap := range unclear {
-		if !gap.Possibly && Millis(gap.Length())-lockTime() < span.MinOutageMillis {
+		if !gap.Possibly && amount.Millis(gap.Length())-lockTime() < span.MinOutageMillis {
 			continue
 		}
 		at := r.span(gap)

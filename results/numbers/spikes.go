@@ -41,7 +41,7 @@ func (r *Reading) verifySpikes() {
 		s := &r.strikes[in.Strike]
 		s.Verified = raised && s.Healed != nil && s.Missed == ""
 		s.Seen = append(s.Seen, fmt.Sprintf("%.3f s: %s operations were sent in %s",
-			in.PlannedTo.Seconds(), amount.Count(sent[i]), amount.Length(Millis(length))))
+			in.PlannedTo.Seconds(), amount.Count(sent[i]), amount.Length(amount.Millis(length))))
 		r.verifications[in.Strike] = &verification{struck: raised, healed: raised}
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/stats"
 	"github.com/reckon-bench/reckon/results"
@@ -114,7 +115,7 @@ func (t tally) answerStats() *results.AnswerStats {
 	}
 	q := func(p float64) *float64 {
 		if d := stats.Quantile(all, p); d != noAnswer {
-			return new(Millis(d))
+			return new(amount.Millis(d))
 		}
 		return nil
 	}
@@ -134,8 +135,8 @@ func (r *Reading) numbersOf(phases [3]tally) results.Slice {
 	all := before.plus(during).plus(after)
 	return results.Slice{
 		Latency: results.ByPhase[*results.Quantiles]{
-			All: quantiles(all.latencies, Millis), Before: quantiles(before.latencies, Millis),
-			During: quantiles(during.latencies, Millis), After: quantiles(after.latencies, Millis),
+			All: quantiles(all.latencies, amount.Millis), Before: quantiles(before.latencies, amount.Millis),
+			During: quantiles(during.latencies, amount.Millis), After: quantiles(after.latencies, amount.Millis),
 		},
 		Answers: results.ByPhase[*results.AnswerStats]{
 			All: all.answerStats(), Before: before.answerStats(), During: during.answerStats(),

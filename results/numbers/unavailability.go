@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/outage"
 	"github.com/reckon-bench/reckon/reckon/stats"
@@ -78,7 +79,7 @@ func (r *Reading) LockTime() float64 {
 	if took == nil {
 		return 0
 	}
-	return Millis(stats.Quantile(stats.Ordered(took), 0.5))
+	return amount.Millis(stats.Quantile(stats.Ordered(took), 0.5))
 }
 
 // Rare returns "writes" or "reads" if that kind had no outage but was too rare to tell: its minimum outage length is
@@ -109,8 +110,8 @@ func (r *Reading) gap(s outage.Service) *results.Gap {
 		return nil
 	}
 	g := &results.Gap{
-		Length: Millis(s.Longest.Length()), At: r.span(s.Longest), Lasted: s.Longest.Open,
-		Usual: new(Millis(s.Floor)), Down: Millis(s.Down()), Outages: [][2]float64{},
+		Length: amount.Millis(s.Longest.Length()), At: r.span(s.Longest), Lasted: s.Longest.Open,
+		Usual: new(amount.Millis(s.Floor)), Down: amount.Millis(s.Down()), Outages: [][2]float64{},
 	}
 	for _, o := range s.Outages {
 		g.Outages = append(g.Outages, r.span(o))
@@ -124,7 +125,7 @@ func (r *Reading) gap(s outage.Service) *results.Gap {
 	for _, o := range slices.Concat(s.Outages, s.Possible) {
 		if o.Idle+o.Unseen > 0 {
 			g.Pauses = append(g.Pauses, results.Pause{
-				From: r.Since(o.From), In: Millis(o.Idle), Before: Millis(o.Unseen),
+				From: r.Since(o.From), In: amount.Millis(o.Idle), Before: amount.Millis(o.Unseen),
 			})
 		}
 	}
@@ -164,7 +165,7 @@ func (r *Reading) slowMedian(all outage.Service) *float64 {
 		return nil
 	}
 	took = stats.Ordered(took)
-	return new(Millis(stats.Quantile(took, 0.5)))
+	return new(amount.Millis(stats.Quantile(took, 0.5)))
 }
 
 // quickOpRatio limits the quick operations of a slow store to one in this many.

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/results"
 )
@@ -176,13 +177,13 @@ func (r *Reading) watchDelays() *results.Watching {
 		worst.Member = r.waitedOn(worst)
 	}
 	w.Worst = results.LateStream{
-		Stream: worst.Stream, Member: worst.Member, Late: Millis(worst.Late), At: r.Since(worst.Acked),
+		Stream: worst.Stream, Member: worst.Member, Late: amount.Millis(worst.Late), At: r.Since(worst.Acked),
 	}
 	w.Late = results.ByPhase[*results.Quantiles]{
-		All:    quantiles(slices.Concat(byPhase[:]...), Millis),
-		Before: quantiles(byPhase[Before], Millis),
-		During: quantiles(byPhase[During], Millis),
-		After:  quantiles(byPhase[After], Millis),
+		All:    quantiles(slices.Concat(byPhase[:]...), amount.Millis),
+		Before: quantiles(byPhase[Before], amount.Millis),
+		During: quantiles(byPhase[During], amount.Millis),
+		After:  quantiles(byPhase[After], amount.Millis),
 	}
 	return w
 }

@@ -3,9 +3,9 @@ package premise
 import (
 	"math"
 	"slices"
-	"time"
 
 	"github.com/reckon-bench/reckon/internal/run/linklimit"
+	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/reckon/expect"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/link"
@@ -66,15 +66,13 @@ func (r *validator) checkInPhase(n Name, e history.Event, from, to string) {
 	}
 }
 
-func millis(d time.Duration) float64 { return float64(d.Microseconds()) / 1e3 }
-
 // boundToleranceMillis is how far a recorded bound on a delay may be from the recomputed one, because of rounding.
 const boundToleranceMillis = 0.0015
 
 // checkProbe compares what was measured on a path with its planned impairments.
 func (r *validator) checkProbe(e history.Event, s link.Shape, sent int) {
 	m, want := e.Measurement(), expect.Of(s, sent, r.plan.Bounds.Late)
-	floor, ceiling := millis(want.Floor), millis(want.Ceiling)
+	floor, ceiling := amount.Millis(want.Floor), amount.Millis(want.Ceiling)
 	differ := func(a, b float64) bool { return math.Abs(a-b) > boundToleranceMillis }
 	outside := func(v, low, high float64) bool { return v < low || v > high }
 	switch {
@@ -89,7 +87,7 @@ func (r *validator) checkProbe(e history.Event, s link.Shape, sent int) {
 		r.harnessDefect(Probes, "%d of %d probes came through %s, and their delay is recorded: %v",
 			m.Sent-m.Lost, m.Sent, m.Path, m.Delay != nil)
 	case m.Delay != nil && (outside(m.Delay.P50, floor, ceiling) ||
-		outside(m.Delay.P99, m.Delay.P50, millis(want.Ceiling+r.maxLateness()))):
+		outside(m.Delay.P99, m.Delay.P50, amount.Millis(want.Ceiling+r.maxLateness()))):
 		r.harnessDefect(Probes,
 			"path %s, planned %s, delays by %.3f ms, and by %.3f ms at p99; expected are %.3f to %.3f ms",
 			m.Path, s, m.Delay.P50, m.Delay.P99, floor, ceiling)

@@ -32,7 +32,7 @@ func (r reading) silenceNotes(qualifier string, hasLocks bool) (notes []string) 
 			count = fmt.Sprintf("%d times, at the longest ", n)
 		}
 		note := fmt.Sprintf("%s did not answer %sfor %s from %.2f s on, with no %sfault active",
-			node, count, amount.Length(numbers.Millis(longest.To-longest.From)), r.Since(longest.From), qualifier)
+			node, count, amount.Length(amount.Millis(longest.To-longest.From)), r.Since(longest.From), qualifier)
 		if longest.Few > 0 {
 			note += fmt.Sprintf("; %d operations were sent to it, too few to be sure of an outage", longest.Few)
 		}

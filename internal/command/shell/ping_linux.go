@@ -16,6 +16,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/reckon-bench/reckon/internal/command/exit"
+	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/reckon/flags"
 )
 
@@ -184,10 +185,8 @@ func (p *pinger) recordReply(out io.Writer, r reply, took time.Duration) {
 		p.received[r.seq] = true
 		p.min, p.max, p.sum = min(p.min, took), max(p.max, took), p.sum+took
 	}
-	fmt.Fprintf(out, "%d bytes from %s: icmp_seq=%d time=%.3g ms%s\n", r.bytes, r.from, r.seq, milliseconds(took), again)
+	fmt.Fprintf(out, "%d bytes from %s: icmp_seq=%d time=%.3g ms%s\n", r.bytes, r.from, r.seq, amount.Millis(took), again)
 }
-
-func milliseconds(d time.Duration) float64 { return float64(d) / float64(time.Millisecond) }
 
 func (p *pinger) summarise(out io.Writer) error {
 	n := len(p.received)
@@ -196,6 +195,6 @@ func (p *pinger) summarise(out io.Writer) error {
 	if n == 0 {
 		return exit.Status(1)
 	}
-	fmt.Fprintf(out, "rtt min/avg/max = %.3f/%.3f/%.3f ms\n", milliseconds(p.min), milliseconds(p.sum)/float64(n), milliseconds(p.max))
+	fmt.Fprintf(out, "rtt min/avg/max = %.3f/%.3f/%.3f ms\n", amount.Millis(p.min), amount.Millis(p.sum)/float64(n), amount.Millis(p.max))
 	return nil
 }

@@ -2,18 +2,17 @@
 package wording
 
 import (
-	"strconv"
 	"strings"
 
 	"github.com/reckon-bench/reckon/reckon/amount"
 )
 
-// Count returns "1 run" or "3 runs". The noun must have a regular plural.
+// Count returns "1 run" or "1,200 runs". The noun must have a regular plural.
 func Count(n int, singular string) string {
 	if n == 1 {
 		return "1 " + singular
 	}
-	return strconv.Itoa(n) + " " + singular + "s"
+	return amount.Count(n) + " " + singular + "s"
 }
 
 // JoinFirst joins the first n items, and counts the rest: "n1, n2, n3 and 2 more".

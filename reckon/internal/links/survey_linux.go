@@ -6,8 +6,8 @@ import (
 	"math/rand/v2"
 	"time"
 
+	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/reckon/expect"
-
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/link"
 	"github.com/reckon-bench/reckon/reckon/stats"
@@ -98,16 +98,15 @@ func (p *Prober) survey(
 
 // probeEvent returns the event with a path's measurement and the range that its shape allows.
 func probeEvent(path link.Path, s link.Shape, sent int, delays []time.Duration, slack time.Duration) history.Event {
-	ms := func(d time.Duration) float64 { return float64(d.Microseconds()) / 1e3 }
 	e := expect.Of(s, sent, slack)
 	m := history.Measurement{
 		Path: path.String(), Shape: s.String(), Sent: sent, Lost: sent - len(delays), Fewest: &e.Fewest, Most: &e.Most,
 	}
 	if len(delays) > 0 {
-		m.Delay = &history.Delay{P50: ms(stats.Quantile(delays, 0.5)), P99: ms(stats.Quantile(delays, 0.99))}
+		m.Delay = &history.Delay{P50: amount.Millis(stats.Quantile(delays, 0.5)), P99: amount.Millis(stats.Quantile(delays, 0.99))}
 	}
 	if !s.Cut {
-		m.Bounds = &history.Range{From: ms(e.Floor), To: ms(e.Ceiling)}
+		m.Bounds = &history.Range{From: amount.Millis(e.Floor), To: amount.Millis(e.Ceiling)}
 	}
 	return history.NewProbe(m)
 }

@@ -11,6 +11,7 @@ import (
 	"gonum.org/v1/plot/vg/draw"
 
 	"github.com/reckon-bench/reckon/internal/plotspec"
+	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/canvas"
 	"github.com/reckon-bench/reckon/results/compare"
@@ -183,7 +184,7 @@ func readLatencies(runs []compare.Run) (ms []float64, unanswered int, err error)
 		slice, _ := findSlice(r, r.Slice) // the run was divided by its own slices
 		byPhase, _ := reading.LatenciesOf(slice)
 		for _, d := range slices.Concat(byPhase[:]...) {
-			ms = append(ms, max(numbers.Millis(d), 0.001))
+			ms = append(ms, max(amount.Millis(d), 0.001))
 		}
 		for _, part := range r.Slices() { // the whole load has only the slices of its kinds
 			if part.Label == slice.Label && part.Name == slice.Name && part.Kind != "" && part.Answers.All != nil {

@@ -148,9 +148,9 @@ func windowValues(m measure.Measure, windows []numbers.Window, edges window.Edge
 			for _, latency := range w.Latencies {
 				sum += latency
 			}
-			v = numbers.Millis(sum / time.Duration(len(w.Latencies)))
+			v = amount.Millis(sum / time.Duration(len(w.Latencies)))
 		case len(w.Latencies) > 0:
-			v = numbers.Millis(stats.Quantile(stats.Ordered(w.Latencies), quantile))
+			v = amount.Millis(stats.Quantile(stats.Ordered(w.Latencies), quantile))
 		}
 		all[i] = v
 		answers[i] = window.Answers{Served: w.Due - w.Unanswered, Unanswered: w.Unanswered}
