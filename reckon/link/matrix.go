@@ -7,8 +7,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"text/tabwriter"
 
+	"github.com/reckon-bench/reckon/internal/syntax/columns"
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
@@ -148,26 +148,20 @@ const maxTableHosts = 12
 // say) share a row, whose own column has the shape between them.
 func (m Matrix) Table() string {
 	groups := m.groups()
-	var b strings.Builder
-	w := tabwriter.NewWriter(&b, 0, 8, 2, ' ', 0)
-	fmt.Fprint(w, "from\\to")
-	for _, g := range groups {
-		fmt.Fprint(w, "\t", hostRange(g))
-	}
-	fmt.Fprintln(w)
+	rows := [][]string{{`from\to`}}
 	for _, from := range groups {
-		fmt.Fprint(w, hostRange(from))
+		rows[0] = append(rows[0], hostRange(from))
+		row := []string{hostRange(from)}
 		for _, to := range groups {
 			cell := "-"
 			if a, b := from[0], to[len(to)-1]; a != b { // within a group: from its first host to its last
 				cell = m[Path{a, b}].String()
 			}
-			fmt.Fprint(w, "\t", cell)
+			row = append(row, cell)
 		}
-		fmt.Fprintln(w)
+		rows = append(rows, row)
 	}
-	w.Flush() // to a strings.Builder
-	return b.String()
+	return columns.Text(rows)
 }
 
 // groups returns the matrix's hosts in order: one by one, or grouped by equivalence if there are

@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"text/tabwriter"
 
+	"github.com/reckon-bench/reckon/internal/syntax/columns"
 	"github.com/reckon-bench/reckon/reckon/link"
 )
 
@@ -26,27 +26,16 @@ const maxUngroupedNodes = 9
 // Clients on whose paths there is no overlay are left out.
 func (r Reachability) String() string {
 	groups := r.groups()
-	var b strings.Builder
-	w := tabwriter.NewWriter(&b, 0, 8, 2, ' ', 0)
-	fmt.Fprint(w, "from\\to")
-	for _, to := range groups {
-		fmt.Fprint(w, "\t", groupName(to))
-	}
-	fmt.Fprintln(w)
+	rows := [][]string{{`from\to`}}
 	for _, from := range groups {
-		fmt.Fprint(w, groupName(from))
+		rows[0] = append(rows[0], groupName(from))
+		row := []string{groupName(from)}
 		for _, to := range groups {
-			fmt.Fprint(w, "\t", r.cell(from, to))
+			row = append(row, r.cell(from, to))
 		}
-		fmt.Fprint(w, "\t", r.state(from[0]))
-		fmt.Fprintln(w)
+		rows = append(rows, append(row, r.state(from[0])))
 	}
-	w.Flush() // to a strings.Builder
-	lines := strings.Split(strings.TrimRight(b.String(), "\n"), "\n")
-	for i := range lines {
-		lines[i] = strings.TrimRight(lines[i], " ")
-	}
-	return strings.Join(lines, "\n") + "\n"
+	return columns.Text(rows)
 }
 
 // cell returns the sign for packets between two groups: from the first host of one to the last of

@@ -4,9 +4,9 @@ import (
 	"fmt"
 	"io"
 	"strings"
-	"text/tabwriter"
 	"unicode/utf8"
 
+	"github.com/reckon-bench/reckon/internal/syntax/columns"
 	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/reckon/history"
 )
@@ -16,7 +16,7 @@ func (c *Comparison) Table(out io.Writer) {
 	out = history.PrintableWriter(out) // runs come from anywhere
 	c.printHeader(out)
 	fmt.Fprintln(out)
-	w := tabwriter.NewWriter(out, 0, 0, 2, ' ', tabwriter.AlignRight)
+	w := columns.Right(out)
 	longest := 0 // names stand at the left, numbers at the right
 	for _, cell := range c.Cells {
 		longest = max(longest, utf8.RuneCountInString(cell.Name)+1)

@@ -7,8 +7,8 @@ import (
 	"slices"
 	"sort"
 	"strings"
-	"text/tabwriter"
 
+	"github.com/reckon-bench/reckon/internal/syntax/columns"
 	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/stats"
@@ -277,7 +277,7 @@ func (c *Comparison) cellText(out io.Writer, cell *Cell) {
 	if cell.Name != "" {
 		fmt.Fprintf(out, "%s\n", cell.Name)
 	}
-	w := tabwriter.NewWriter(out, 0, 0, 2, ' ', tabwriter.AlignRight)
+	w := columns.Right(out)
 	fmt.Fprintf(w, "measure\tA\tB\tshift\t95 %% interval\tp\tcorrected\tdetectable\t\n")
 	for _, r := range cell.shown() {
 		fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\t\n",

@@ -4,14 +4,14 @@ import (
 	"fmt"
 	"io"
 	"math"
-	"text/tabwriter"
 
+	"github.com/reckon-bench/reckon/internal/syntax/columns"
 	"github.com/reckon-bench/reckon/reckon/amount"
 )
 
 // Print writes the table that people read: a line a measure, with the interval of each real quantile.
 func Print(out io.Writer, rows []Row) {
-	w := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
+	w := columns.Left(out)
 	fmt.Fprintf(w, "\tsimulated\t\treal, with %.0f %% intervals\t\t\n", 100*Certain)
 	fmt.Fprintf(w, "\tmedian\tp90\tmedian\tp90\tmedian\tp90\n")
 	for _, r := range rows {

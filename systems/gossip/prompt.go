@@ -10,13 +10,13 @@ import (
 	"net/http"
 	"net/url"
 	"strings"
-	"text/tabwriter"
 	"time"
 
 	clientv3 "go.etcd.io/etcd/client/v3"
 	"go.uber.org/zap"
 
 	"github.com/reckon-bench/reckon/internal/command/prompt"
+	"github.com/reckon-bench/reckon/internal/syntax/columns"
 	"github.com/reckon-bench/reckon/systems/internal/gossip"
 )
 
@@ -164,7 +164,7 @@ func (c *client) show(ctx context.Context, _ []string) error {
 	}
 	fmt.Fprintf(c.out, "%s of cluster %s %s\nkeys %d, deletions not collected yet %d, digest %s\n",
 		s.Name, s.Cluster, ready, s.Keys, s.Tombstones, s.Digest)
-	w := tabwriter.NewWriter(c.out, 0, 0, 2, ' ', 0)
+	w := columns.Left(c.out)
 	fmt.Fprintln(w, "MEMBER\tPEERS AT\tCLIENTS AT\tSTATE\tHEARD OF")
 	for _, m := range s.Members {
 		state, heard := m.State, ""

@@ -3,10 +3,10 @@ package data
 import (
 	"encoding/json"
 	"fmt"
-	"text/tabwriter"
 
 	"github.com/spf13/cobra"
 
+	"github.com/reckon-bench/reckon/internal/syntax/columns"
 	"github.com/reckon-bench/reckon/workloads/data/draw"
 	"github.com/reckon-bench/reckon/workloads/data/show"
 	"github.com/reckon-bench/reckon/workloads/data/tree"
@@ -94,7 +94,7 @@ func computeStats(h config.Host, generation int, measured map[draw.Rate]map[stri
 // printStats prints a table of all hosts and generations. It shows compression, holes and duplication for the
 // first host only, because hosts usually differ only in their seed.
 func printStats(cmd *cobra.Command, all []hostStats) error {
-	w := tabwriter.NewWriter(cmd.OutOrStdout(), 0, 0, 2, ' ', tabwriter.AlignRight)
+	w := columns.Right(cmd.OutOrStdout())
 	fmt.Fprintln(w, "host\tseed\tgeneration\tdirectories\tnames\tsymbolic links\tfiles\tbytes\t")
 	var sum int64
 	for _, s := range all {

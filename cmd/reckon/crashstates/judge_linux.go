@@ -10,12 +10,12 @@ import (
 	"os/signal"
 	"slices"
 	"strconv"
-	"text/tabwriter"
 	"time"
 
 	"github.com/moby/sys/reexec"
 
 	"github.com/reckon-bench/reckon/internal/command/exit"
+	"github.com/reckon-bench/reckon/internal/syntax/columns"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/blockdev"
 	"github.com/reckon-bench/reckon/reckon/child"
@@ -197,7 +197,7 @@ func printResults(w io.Writer, done []crash.Result, path string, seed uint64, s 
 	}
 	fmt.Fprintf(w, "%d writes and %d flushes of the disk; %d writes of clients were acknowledged\n\n",
 		len(s.Requests)-flushes, flushes, acknowledged)
-	out := tabwriter.NewWriter(w, 0, 0, 2, ' ', 0)
+	out := columns.Left(w)
 	fmt.Fprintln(out, "writes since the last flush that reached the disk\timages\t"+
 		"all acknowledged writes there\tsome missing\tdoes not start")
 	for _, class := range crash.Classes {

@@ -4,10 +4,10 @@ import (
 	"io"
 	"slices"
 	"strings"
-	"text/tabwriter"
 
 	"github.com/mattn/go-runewidth"
 
+	"github.com/reckon-bench/reckon/internal/syntax/columns"
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
@@ -44,13 +44,13 @@ func (t *TableWriter) Write(b []byte) (int, error) { return t.text.Write(b) }
 func (t *TableWriter) AddRow(cells ...string) { t.text.WriteString(strings.Join(cells, "\t") + "\n") }
 
 // ColumnGap separates two columns.
-const ColumnGap = "  "
+const ColumnGap = columns.Gap
 
 // Flush prints the table. Call it once.
 func (t *TableWriter) Flush() error {
 	text, width := history.Printable(t.text.String()), Columns(t.out)
 	var aligned strings.Builder
-	w := tabwriter.NewWriter(&aligned, 0, 8, len(ColumnGap), ' ', 0)
+	w := columns.Left(&aligned)
 	_, _ = io.WriteString(w, text) // writing to a builder never fails
 	_ = w.Flush()
 	lines := strings.Split(aligned.String(), "\n")

@@ -7,11 +7,11 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"text/tabwriter"
 
 	"github.com/prometheus/procfs"
 	"golang.org/x/sys/unix"
 
+	"github.com/reckon-bench/reckon/internal/syntax/columns"
 	"github.com/reckon-bench/reckon/reckon/host/hosttest"
 )
 
@@ -104,7 +104,7 @@ func (t *table) lab() *Lab {
 
 func (t *table) String() string {
 	var b strings.Builder
-	w := tabwriter.NewWriter(&b, 0, 8, 2, ' ', 0)
+	w := columns.Left(&b)
 	fmt.Fprintln(w, "what\ttarget\treached\tmet\tCPU taken by others")
 	for _, r := range t.rows {
 		mark := "yes"

@@ -7,8 +7,8 @@ import (
 	"slices"
 	"strings"
 	"sync"
-	"text/tabwriter"
 
+	"github.com/reckon-bench/reckon/internal/syntax/columns"
 	"github.com/reckon-bench/reckon/reckon/sim/internal/face"
 	"github.com/reckon-bench/reckon/reckon/sim/internal/scenario"
 	"github.com/reckon-bench/reckon/reckon/sim/internal/world"
@@ -86,7 +86,7 @@ func (t *Tally) Never(g Group) []string {
 // Print prints a table of what was reached, and the names of what never was.
 func (t *Tally) Print(out io.Writer) {
 	fmt.Fprintf(out, "reached: how often, and in how many of %d seeds\n", t.Runs)
-	w := tabwriter.NewWriter(out, 0, 8, 2, ' ', tabwriter.AlignRight)
+	w := columns.Right(out)
 	row := func(name string, cells ...Reach) {
 		fmt.Fprintf(w, "  %-40s\t", name)
 		for _, r := range cells {

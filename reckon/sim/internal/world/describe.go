@@ -3,14 +3,14 @@ package world
 import (
 	"fmt"
 	"io"
-	"text/tabwriter"
 
+	"github.com/reckon-bench/reckon/internal/syntax/columns"
 	"github.com/reckon-bench/reckon/reckon/link"
 )
 
 // Describe prints the state of every node, disk, path and client.
 func (w *World) Describe(out io.Writer) {
-	t := tabwriter.NewWriter(out, 0, 8, 2, ' ', 0)
+	t := columns.Left(out)
 	fmt.Fprintln(t, "node\tstate\tstarts\tevents\tserves\tleads\tterm\trevision\tlog in memory\trequests\tclock off by")
 	for _, n := range w.Nodes {
 		state := n.State().String()
