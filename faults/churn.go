@@ -181,11 +181,7 @@ func (f *churn) checkImpairments(s reckon.Setting) error {
 // duplicates and those in rootOnly.
 func (f *churn) Requires() (all []reckon.Requirement) {
 	for _, e := range f.candidates {
-		r, ok := e.fault.(reckon.Requirer)
-		if !ok {
-			continue
-		}
-		for _, need := range r.Requires() {
+		for _, need := range requirementsOf(e.fault) {
 			if !isRootOnly(need) && !slices.Contains(all, need) {
 				all = append(all, need)
 			}

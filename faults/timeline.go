@@ -136,11 +136,7 @@ func (t *timeline) checkSingleVersion() error {
 // Requires returns what the entries require, each named by its place in the file.
 func (t *timeline) Requires() (all []reckon.Requirement) {
 	for i, e := range t.entries {
-		r, ok := e.fault.(reckon.Requirer)
-		if !ok {
-			continue
-		}
-		for _, need := range r.Requires() {
+		for _, need := range requirementsOf(e.fault) {
 			need.By = fmt.Sprintf("--faults, entry %d, %s: %s", i+1, e.Word, need.By)
 			need.Target = e.Target
 			all = append(all, need)
@@ -269,4 +265,12 @@ func (t *timeline) Strikes(s reckon.Setting, _ *rand.Rand) (all []reckon.Strike)
 	}
 	slices.SortStableFunc(all, func(a, b reckon.Strike) int { return cmp.Compare(a.From, b.From) })
 	return all
+}
+
+// requirementsOf returns what a fault requires, if it says so.
+func requirementsOf(f reckon.Fault) []reckon.Requirement {
+	if r, ok := f.(reckon.Requirer); ok {
+		return r.Requires()
+	}
+	return nil
 }

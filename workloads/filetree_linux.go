@@ -1,7 +1,6 @@
 package workloads
 
 import (
-	"context"
 	"fmt"
 	"iter"
 	"math/rand/v2"
@@ -23,7 +22,8 @@ func init() {
 		Doc: "a worker on each client host generates a file system, changes it repeatedly, and verifies each " +
 			"generation. The workers coordinate through the store",
 		New: func(fs *pflag.FlagSet) reckon.Workload {
-			f := &fileTreeWorkload{flags: fs}
+			f := &fileTreeWorkload{}
+			f.workerWorkload = workerWorkload{flags: fs, config: f.workerConfig}
 			fs.StringVar(&f.parameters, "filetree", "",
 				"parameters of the trees, as reckon data has them, e.g. size=64MiB,files=1000,change_rate=0.1")
 			fs.IntVar(&f.generations, "filetree-generations", 50,
@@ -37,7 +37,7 @@ func init() {
 
 // fileTreeWorkload is the workload of workers with trees that go through generations.
 type fileTreeWorkload struct {
-	flags       *pflag.FlagSet
+	workerWorkload
 	parameters  string
 	generations int
 	lease       time.Duration
@@ -114,21 +114,6 @@ func (f *fileTreeWorkload) Tree(worker string, pass int32) (files, dirs, bytes i
 	}
 	t := v.Totals()
 	return t.Files, t.Directories, t.Bytes
-}
-
-// Checks verify that the passes kept the guarantees of the protocol.
-func (f *fileTreeWorkload) Checks(s reckon.Setting) []reckon.Check {
-	return f.workerConfig().withLeaseFor(s, f.flags).checks(s)
-}
-
-// Warnings warns of a lease that is too short for the links.
-func (f *fileTreeWorkload) Warnings(s reckon.Setting) []string {
-	return f.workerConfig().withLeaseFor(s, f.flags).warnings(s)
-}
-
-// Launch starts a worker on every client host and waits until all are registered.
-func (f *fileTreeWorkload) Launch(ctx context.Context, env reckon.Env) (reckon.Workers, error) {
-	return launchWorkers(ctx, f.workerConfig().withLeaseFor(env.Setting, f.flags), env)
 }
 
 func (f *fileTreeWorkload) workerConfig() workerConfig {

@@ -1,7 +1,6 @@
 package workloads
 
 import (
-	"context"
 	"fmt"
 	"iter"
 	"math/rand/v2"
@@ -21,7 +20,8 @@ func init() {
 		Doc: "a worker on every client host generates a tree of self-verifying files and verifies it, over and " +
 			"over; the workers coordinate through the store",
 		New: func(fs *pflag.FlagSet) reckon.Workload {
-			k := &kibishiiWorkload{flags: fs}
+			k := &kibishiiWorkload{}
+			k.workerWorkload = workerWorkload{flags: fs, config: k.workerConfig}
 			fs.IntVar(&k.spec.Levels, "kibishii-levels", 2, "levels of directories of each worker's tree")
 			fs.IntVar(&k.spec.Dirs, "kibishii-dirs", 4, "directories in each directory above the last level")
 			fs.IntVar(&k.spec.Files, "kibishii-files", 8, "files in each directory")
@@ -37,7 +37,7 @@ func init() {
 
 // kibishiiWorkload runs a Kibishii worker on every client host.
 type kibishiiWorkload struct {
-	flags *pflag.FlagSet
+	workerWorkload
 	spec  kibishii.Spec
 	lease time.Duration
 }
@@ -71,21 +71,6 @@ func (k *kibishiiWorkload) Ops(reckon.Setting, int, *rand.Rand) iter.Seq[reckon.
 func (k *kibishiiWorkload) Tree(string, int32) (files, dirs, bytes int64) {
 	size := k.spec.Size()
 	return size.Files, size.Dirs, size.Bytes
-}
-
-// Checks verify that the passes kept the guarantees of the protocol.
-func (k *kibishiiWorkload) Checks(s reckon.Setting) []reckon.Check {
-	return k.workerConfig().withLeaseFor(s, k.flags).checks(s)
-}
-
-// Warnings warns of a lease that is too short for the links.
-func (k *kibishiiWorkload) Warnings(s reckon.Setting) []string {
-	return k.workerConfig().withLeaseFor(s, k.flags).warnings(s)
-}
-
-// Launch starts a worker on every client host and waits until all are registered.
-func (k *kibishiiWorkload) Launch(ctx context.Context, env reckon.Env) (reckon.Workers, error) {
-	return launchWorkers(ctx, k.workerConfig().withLeaseFor(env.Setting, k.flags), env)
 }
 
 func (k *kibishiiWorkload) workerConfig() workerConfig {

@@ -74,10 +74,12 @@ func (m *merkle) snapshot() *tree {
 
 func (m *merkle) View() View { return m.snapshot() }
 
-func (m *merkle) Opening(int) []byte { return (&treeFinder{todo: []node{{0, 0}}}).Query() }
+func (m *merkle) Opening(int) []byte {
+	return (&treeFinder{descent: descent[node]{todo: []node{{0, 0}}}}).Query()
+}
 
 func (m *merkle) Find(int) Finder {
-	return &treeFinder{local: m.snapshot(), todo: []node{{0, 0}}}
+	return &treeFinder{local: m.snapshot(), descent: descent[node]{todo: []node{{0, 0}}}}
 }
 
 // node is the place of a digest.
@@ -108,30 +110,21 @@ func (t *tree) Answer(query []byte) ([]byte, error) {
 }
 
 type treeFinder struct {
-	local                 *tree
-	todo, asked           []node
-	onlyRemote, onlyLocal []uint64
+	descent[node]
+	local *tree
 }
 
 func (f *treeFinder) Query() []byte {
-	if len(f.todo) == 0 {
-		return nil
-	}
-	n := min(len(f.todo), maxNodesPerQuery)
-	f.asked, f.todo = f.todo[:n:n], f.todo[n:]
-	b := codec.AppendUint(nil, uint64(n))
-	for _, at := range f.asked {
-		b = codec.AppendUint(codec.AppendUint(b, at.level), at.index)
-	}
-	return b
+	return f.query(maxNodesPerQuery, func(b []byte, at node) []byte {
+		return codec.AppendUint(codec.AppendUint(b, at.level), at.index)
+	})
 }
 
 func (f *treeFinder) Answered(answer []byte) error {
 	r := codec.NewReader(answer)
 	for _, at := range f.asked {
 		if at.level == levels {
-			remote, local := compare(r.IDs(), f.local.leaves[at.index])
-			f.onlyRemote, f.onlyLocal = append(f.onlyRemote, remote...), append(f.onlyLocal, local...)
+			f.addDifference(r.IDs(), f.local.leaves[at.index])
 			continue
 		}
 		for child := at.index << bitsPerLevel; child < (at.index+1)<<bitsPerLevel; child++ {
@@ -146,5 +139,3 @@ func (f *treeFinder) Answered(answer []byte) error {
 	}
 	return nil
 }
-
-func (f *treeFinder) Difference() (remote, local []uint64) { return f.onlyRemote, f.onlyLocal }

@@ -24,7 +24,7 @@ func (r *rangeIndex) Remove(id uint64) { delete(r.ids, id) }
 func (r *rangeIndex) View() View       { return rangeView(sortedIDs(r.ids)) }
 
 func (r *rangeIndex) Opening(int) []byte {
-	return (&rangeFinder{todo: []span{{0, 1<<64 - 1}}}).Query()
+	return (&rangeFinder{descent: descent[span]{todo: []span{{0, 1<<64 - 1}}}}).Query()
 }
 
 func (r *rangeIndex) Find(int) Finder {
@@ -88,23 +88,14 @@ func (v rangeView) Answer(query []byte) ([]byte, error) {
 }
 
 type rangeFinder struct {
-	local                 []uint64
-	todo                  []span
-	asked                 []span // those that the last query asked for
-	onlyRemote, onlyLocal []uint64
+	descent[span]
+	local []uint64
 }
 
 func (f *rangeFinder) Query() []byte {
-	if len(f.todo) == 0 {
-		return nil
-	}
-	n := min(len(f.todo), maxRangesPerQuery)
-	f.asked, f.todo = f.todo[:n:n], f.todo[n:]
-	b := codec.AppendUint(nil, uint64(n))
-	for _, s := range f.asked {
-		b = codec.AppendUint64(codec.AppendUint64(b, s.low), s.high)
-	}
-	return b
+	return f.query(maxRangesPerQuery, func(b []byte, s span) []byte {
+		return codec.AppendUint64(codec.AppendUint64(b, s.low), s.high)
+	})
 }
 
 func (f *rangeFinder) Answered(answer []byte) error {
@@ -112,8 +103,7 @@ func (f *rangeFinder) Answered(answer []byte) error {
 	for _, s := range f.asked {
 		mine := idsBetween(f.local, s.low, s.high)
 		if r.Bool() {
-			remote, local := compare(r.IDs(), mine)
-			f.onlyRemote, f.onlyLocal = append(f.onlyRemote, remote...), append(f.onlyLocal, local...)
+			f.addDifference(r.IDs(), mine)
 			continue
 		}
 		if s.low == s.high {
@@ -133,5 +123,3 @@ func (f *rangeFinder) Answered(answer []byte) error {
 	}
 	return nil
 }
-
-func (f *rangeFinder) Difference() (remote, local []uint64) { return f.onlyRemote, f.onlyLocal }
