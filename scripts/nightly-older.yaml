@@ -65,7 +65,6 @@ expect:
     - fault: [lost-flush, restore-empty]
 thresholds:
   - where: {fault: none}
-    max_unavailability_ms: 3000
-    min_ok_ratio: 0.9
+    limits: ["outage <= 3s", "acknowledged >= 90%"]
   - where: {fault: [leader, pause, isolate]}
-    max_ttr_ms: 5000
+    limits: ["ttr <= 5s"]

@@ -80,10 +80,9 @@ expect:
 # So wide that a busy machine does not exceed them, but an etcd that does not recover does.
 thresholds:
   - where: {fault: none, system: etcd}
-    max_unavailability_ms: 3000
-    min_ok_ratio: 0.9
+    limits: ["outage <= 3s", "acknowledged >= 90%"]
   - where: {fault: [leader, pause, isolate], system: etcd}
-    max_ttr_ms: 5000
+    limits: ["ttr <= 5s"]
   - where: {workload: "uniform,kibishii", fault: [leader, partial-partition]}
     limits: ["stall < 8s", "failed passes = 0"]
   - where: {workload: "uniform,kibishii", fault: kill-worker}
