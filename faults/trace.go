@@ -59,7 +59,7 @@ func (t *linkTrace) Set(s string) error {
 	if err != nil {
 		return fmt.Errorf("want a file of times, latencies, losses and rates: %v", err)
 	}
-	trace, err := readTrace(read)
+	trace, err := ReadTrace(read)
 	name := "--fault-trace"
 	if err == nil && !table.Inline(s) { // a recorded plan must still open
 		name, err = s, trace.checkBareNumbers()
@@ -129,8 +129,8 @@ func toUTF8(b []byte) ([]byte, error) {
 	return b, err
 }
 
-// readTraceHeader finds the row that names the columns. It returns the columns, and the rows below it.
-func readTraceHeader(from *table.Table) (columns []traceColumn, rows []table.Row, err error) {
+// ReadTraceHeader finds the row that names the columns. It returns the columns, and the rows below it.
+func ReadTraceHeader(from *table.Table) (columns []traceColumn, rows []table.Row, err error) {
 	head := slices.IndexFunc(from.Rows, func(r table.Row) bool {
 		for i := range r.Len() {
 			if name, _ := table.Heading(r.Cell(i)); name == "time" {
@@ -142,7 +142,7 @@ func readTraceHeader(from *table.Table) (columns []traceColumn, rows []table.Row
 	if head < 0 || head+1 == len(from.Rows) || from.Rows[head].Len() < 2 {
 		return nil, nil, errors.New("want a first row such as time,latency,loss,rate, and at least one more")
 	}
-	if columns, err = readTraceColumns(from.Rows[head]); err != nil {
+	if columns, err = ReadTraceColumns(from.Rows[head]); err != nil {
 		return nil, nil, fmt.Errorf("line %d: %v", from.Rows[head].Line, err)
 	}
 	for i, c := range columns {
@@ -155,8 +155,8 @@ func readTraceHeader(from *table.Table) (columns []traceColumn, rows []table.Row
 	return columns, from.Rows[head+1:], nil
 }
 
-func readTrace(from *table.Table) (t linkTrace, err error) {
-	columns, rows, err := readTraceHeader(from)
+func ReadTrace(from *table.Table) (t linkTrace, err error) {
+	columns, rows, err := ReadTraceHeader(from)
 	if err != nil {
 		return t, err
 	}
@@ -176,7 +176,7 @@ func readTrace(from *table.Table) (t linkTrace, err error) {
 	}
 	_ = w.Write(names) // writing to memory cannot fail
 	for i, r := range rows {
-		row, cells, err := readTraceRow(columns, r)
+		row, cells, err := ReadTraceRow(columns, r)
 		isFirst := len(t.rows) == 0
 		wrongStart := isFirst && row.at != 0
 		tooSoon := !isFirst && row.at-t.rows[len(t.rows)-1].at < minTraceSpan
@@ -232,7 +232,7 @@ type traceColumn struct {
 	unitInHeader bool
 }
 
-func readTraceColumns(row table.Row) (all []traceColumn, err error) {
+func ReadTraceColumns(row table.Row) (all []traceColumn, err error) {
 	known := []string{"time"}
 	link.NewFlags(0).Set.VisitAll(func(f *pflag.Flag) { known = append(known, f.Name) })
 	slices.Sort(known)
@@ -252,8 +252,8 @@ func readTraceColumns(row table.Row) (all []traceColumn, err error) {
 	return all, nil
 }
 
-// readTraceRow reads a row, and returns its cells with their units as well.
-func readTraceRow(columns []traceColumn, r table.Row) (row traceRow, cells []string, err error) {
+// ReadTraceRow reads a row, and returns its cells with their units as well.
+func ReadTraceRow(columns []traceColumn, r table.Row) (row traceRow, cells []string, err error) {
 	if r.Len() > len(columns) {
 		return row, nil, fmt.Errorf("%d cells for %d columns", r.Len(), len(columns))
 	}

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/reckon-bench/reckon/internal/command/screen"
+	"github.com/reckon-bench/reckon/internal/result/matrixtable"
 	"github.com/reckon-bench/reckon/internal/result/scorecard"
 	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/reckon/check"
@@ -91,7 +92,7 @@ func placesOf(t *testing.T, root string, dir *results.Dir, s results.Summary) ma
 	cell.Outcome = index.Judge(cell, s)
 	x := &index.Index{Cells: []*index.Cell{cell}}
 	x.Settle()
-	for _, f := range report.Files() {
+	for _, f := range report.Files(matrixtable.New(x, nil, "")) {
 		keep(f.Name)(f.Render(x))
 	}
 

@@ -33,8 +33,13 @@ func TestClientWhoseClockIsOff(t *testing.T) {
 		for name, judge := range checks {
 			h := load.history(seed)
 			if name != "revisions" {
-				h = h.Registers()
-				h.Ops = slices.DeleteFunc(slices.Clone(h.Ops), func(o history.Op) bool { return o.Kind == history.Read && o.Outcome != history.OK })
+				var registers []history.Op
+				for _, at := range h.RegisterPlaces() {
+					if o := h.At(int(at)); o.Kind != history.Read || o.Outcome == history.OK {
+						registers = append(registers, o)
+					}
+				}
+				h.Log, h.Ops = nil, registers
 			}
 			ahead(h, time.Second)
 			if r := judge(h); r.Verdict == Invalid {

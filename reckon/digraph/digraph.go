@@ -30,9 +30,6 @@ func arc(nodes, from, to int) uint32 {
 // New returns the graph in which no message arrives.
 func New(nodes int) Graph { return Graph{Nodes: nodes} }
 
-// Complete returns the graph in which all messages arrive.
-func Complete(nodes int) Graph { return Graph{nodes, 1<<(nodes*(nodes-1)) - 1} }
-
 // Has reports whether messages from one node to another arrive.
 func (g Graph) Has(from, to int) bool { return from != to && g.Arcs&arc(g.Nodes, from, to) != 0 }
 

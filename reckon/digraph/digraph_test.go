@@ -76,7 +76,7 @@ func pow(a, b int) int {
 }
 
 func drawn(rng *rand.Rand, nodes int) digraph.Graph {
-	return digraph.Graph{Nodes: nodes, Arcs: rng.Uint32() & digraph.Complete(nodes).Arcs}
+	return digraph.Graph{Nodes: nodes, Arcs: rng.Uint32() & (1<<(nodes*(nodes-1)) - 1)}
 }
 
 func TestCanonicalFormIsThatOfEveryRenaming(t *testing.T) {

@@ -11,7 +11,7 @@ import (
 	"golang.org/x/term"
 )
 
-// First reports whether this process is the first of a PID namespace that Isolate did not make, as
+// First reports whether this process is the first of a PID namespace that RunIsolated did not make, as
 // the first process of a container is.
 func First() bool { return os.Getpid() == 1 && !Isolated() }
 

@@ -29,18 +29,13 @@ var ErrNotPermitted = errors.New("not permitted")
 // to it means that it has settled, and handles signals.
 const lifelineEnv = "RECKON_LIFELINE"
 
-// Isolate prepares the command to start as the first process of a private tree: in PID, IPC, UTS, mount and
+// isolate prepares the command to start as the first process of a private tree: in PID, IPC, UTS, mount and
 // network namespaces of its own, and, where this process is not privileged, in a user namespace in
 // which the present user is root. The command gets a process group of its own, so Ctrl-C reaches
 // only the caller. It dies with the thread that starts it, which RunIsolated keeps alive. The
 // command must call Settle first.
-func Isolate(cmd *exec.Cmd) error {
-	ours, theirs, err := isolate(cmd)
-	lifelines = append(lifelines, ours, theirs) // also keeps theirs from the garbage collector until cmd starts
-	return err
-}
-
-// isolate is like Isolate, but returns both ends of the lifeline. ours must stay open for as long as the command should
+//
+// It returns both ends of the lifeline. ours must stay open for as long as the command should
 // live, and theirs until the command has started.
 func isolate(cmd *exec.Cmd) (ours, theirs *os.File, err error) {
 	attr := cmd.SysProcAttr
@@ -59,9 +54,6 @@ func isolate(cmd *exec.Cmd) (ours, theirs *os.File, err error) {
 	}
 	return addLifeline(cmd)
 }
-
-// lifelines stay open for the life of this process.
-var lifelines []*os.File
 
 // addLifeline gives the command one end of a socket, theirs, as a second line of defence besides the
 // parent-death signal.
@@ -150,7 +142,7 @@ func runIsolated(cmd *exec.Cmd, subordinateIDs bool) error {
 	return err
 }
 
-// Isolated reports whether Isolate prepared this process and Settle has not been called yet.
+// Isolated reports whether RunIsolated started this process and Settle has not been called yet.
 func Isolated() bool { return os.Getenv(lifelineEnv) != "" }
 
 // Settle completes the setup of an isolated process from inside: mounts become private, /proc shows

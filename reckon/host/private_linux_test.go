@@ -242,9 +242,11 @@ func TestLifeline(t *testing.T) {
 	}
 	defer r.Close()
 	cmd.Stdout, cmd.Stderr = w, os.Stderr
-	if err := host.Isolate(cmd); err != nil {
+	ours, theirs, err := host.Isolate(cmd)
+	if err != nil {
 		t.Fatal(err)
 	}
+	defer theirs.Close()
 	cmd.SysProcAttr.Pdeathsig = syscall.Signal(0)
 	if err := cmd.Start(); err != nil {
 		t.Fatal(err)
@@ -254,7 +256,7 @@ func TestLifeline(t *testing.T) {
 	if line, err := out.ReadString('\n'); err != nil || line != "up 1\n" {
 		t.Fatalf("the runner said %q, %v", line, err)
 	}
-	host.CutLifelines()
+	ours.Close() // as this process's death would
 	if _, err := io.ReadAll(out); err != nil {
 		t.Fatal(err)
 	}

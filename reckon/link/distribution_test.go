@@ -2,6 +2,7 @@ package link_test
 
 import (
 	"fmt"
+	"io"
 	"math"
 	"math/rand/v2"
 	"os"
@@ -85,7 +86,7 @@ func TestReadTrace(t *testing.T) {
 		{"many", many(1000), 49950 * time.Microsecond, 28866 * time.Microsecond},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
-			d, mean, jitter, err := link.ReadTrace(strings.NewReader(tt.text))
+			d, mean, jitter, err := readParts(strings.NewReader(tt.text))
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -119,7 +120,7 @@ func TestReadTraceRefuses(t *testing.T) {
 		"", "# nothing\n", "percentile,rtt\n50,3\n99,20\n",
 		"ten\n", "-1\n5\n", "NaN\n", "2h\n1\n", "1,10\n2,12\n3,11\n",
 	} {
-		if d, _, _, err := link.ReadTrace(strings.NewReader(text)); err == nil {
+		if d, _, _, err := readParts(strings.NewReader(text)); err == nil {
 			t.Errorf("%q is the trace %q", text, d)
 		} else {
 			t.Log(err)
@@ -129,7 +130,7 @@ func TestReadTraceRefuses(t *testing.T) {
 
 // The first line may say that the delays are round trips.
 func TestReadTraceOfRoundTrips(t *testing.T) {
-	one, mean, jitter, err := link.ReadTrace(strings.NewReader("10\n20\n"))
+	one, mean, jitter, err := readParts(strings.NewReader("10\n20\n"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -138,7 +139,7 @@ func TestReadTraceOfRoundTrips(t *testing.T) {
 		"host,rtt\na,20\nb,40\nTotal,60\n",
 		"# delays in seconds\n0.01\n0.02\n", "# in microseconds\nrtt\n20000\n40000\n",
 	} {
-		if d, m, j, err := link.ReadTrace(strings.NewReader(text)); err != nil || d != one || m != mean || j != jitter {
+		if d, m, j, err := readParts(strings.NewReader(text)); err != nil || d != one || m != mean || j != jitter {
 			t.Errorf("%q: %v ± %v, %v; want %v ± %v", text, m, j, err, mean, jitter)
 		}
 	}
@@ -166,4 +167,10 @@ func TestNotesOfATrace(t *testing.T) {
 	if got := f.Notes(); !slices.Equal(got, want) {
 		t.Errorf("%q", got)
 	}
+}
+
+// readParts returns the fields of the trace that most tests look at.
+func readParts(r io.Reader) (d link.Distribution, mean, jitter time.Duration, err error) {
+	t, err := link.ReadTrace(r)
+	return t.Distribution, t.Mean, t.Jitter, err
 }

@@ -189,7 +189,7 @@ func (v *burstValue) Set(s string) error {
 
 // distributionValue is the distribution of the latency: a name, or a file of measured delays. A file also sets the
 // latency and the jitter.
-type distributionValue struct{ delayTrace }
+type distributionValue struct{ DelayTrace }
 
 func (v *distributionValue) Type() string { return "uniform|normal|pareto|FILE" }
 
@@ -199,7 +199,7 @@ func (v *distributionValue) String() string {
 	if !v.measured {
 		return v.Distribution.String()
 	}
-	trace := fmt.Sprintf("%s@%v±%v", cmp.Or(string(v.Distribution), tracePrefix), v.mean, v.jitter)
+	trace := fmt.Sprintf("%s@%v±%v", cmp.Or(string(v.Distribution), tracePrefix), v.Mean, v.Jitter)
 	return strings.Join(append([]string{trace}, v.notes...), "; ")
 }
 
@@ -209,7 +209,7 @@ func (v *distributionValue) Set(s string) error {
 		*v = distributionValue{}
 		return nil
 	case namedTables[d] != nil:
-		*v = distributionValue{delayTrace{Distribution: d}}
+		*v = distributionValue{DelayTrace{Distribution: d}}
 		return nil
 	case strings.HasPrefix(s, "trace:"):
 		return v.setRecorded(s)
@@ -219,7 +219,7 @@ func (v *distributionValue) Set(s string) error {
 		hint := flags.DidYouMean(s, []string{"uniform", "normal", "pareto", "paretonormal"})
 		return fmt.Errorf("want uniform, normal, pareto, paretonormal or a file of delays, one a line: %w%s", err, hint)
 	}
-	v.delayTrace, err = readTrace(bytes.NewReader(text))
+	v.DelayTrace, err = ReadTrace(bytes.NewReader(text))
 	v.warnings = flagsyntax.InFile(s, v.warnings)
 	return err
 }
@@ -247,7 +247,7 @@ func (v *distributionValue) setRecorded(s string) error {
 	if err := errors.Join(err, jerr, d.Validate()); !ok || err != nil || !consistent {
 		return errors.New("not a trace that a plan recorded")
 	}
-	*v = distributionValue{delayTrace{Distribution: d, mean: m, jitter: j, measured: true}}
+	*v = distributionValue{DelayTrace{Distribution: d, Mean: m, Jitter: j, measured: true}}
 	if hasNotes {
 		v.notes = strings.Split(notes, "; ")
 		v.fromProbes = strings.HasPrefix(notes, probesSource)

@@ -173,7 +173,7 @@ func (f *Flags) Shape() (Shape, error) {
 	case f.inNetem("latency"):
 		latency = f.netem.shape.Delay
 	case f.spread.measured && !f.LatencyGiven():
-		latency = f.spread.mean
+		latency = f.spread.Mean
 	}
 	return f.ShapeAt(latency)
 }
@@ -196,8 +196,8 @@ func (f *Flags) ShapeAt(latency time.Duration) (Shape, error) {
 // assemble returns the shape that the flags and the netem line describe, without checking it.
 func (f *Flags) assemble(latency time.Duration) Shape {
 	jitter := f.jitter.forLatency(latency)
-	if !f.isSet("jitter") && f.spread.jitter != 0 {
-		jitter = f.spread.jitter
+	if !f.isSet("jitter") && f.spread.Jitter != 0 {
+		jitter = f.spread.Jitter
 	}
 	line := f.netem.shape // what it sets is zero in the flags, or Validate refuses them
 	return Shape{

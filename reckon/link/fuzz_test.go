@@ -17,7 +17,7 @@ func FuzzTrace(f *testing.F) {
 		f.Add([]byte(text))
 	}
 	f.Fuzz(func(t *testing.T, text []byte) {
-		d, mean, jitter, err := link.ReadTrace(bytes.NewReader(text))
+		d, mean, jitter, err := readParts(bytes.NewReader(text))
 		if err != nil {
 			return
 		}

@@ -9,7 +9,7 @@ import (
 
 // A scenario file holds its links as text, also if their delays were measured.
 func TestMeasuredDelaysCanBeReadBack(t *testing.T) {
-	d, mean, jitter, err := link.ReadTrace(strings.NewReader("10\n20\n40\n"))
+	d, mean, jitter, err := readParts(strings.NewReader("10\n20\n40\n"))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -37,12 +37,12 @@ rtt min/avg/max/mdev = 30.5/40.0/49.5/9.5 ms
 		"German": "64 Bytes von 192.0.2.1: icmp_seq=1 ttl=60 Zeit=39,5 ms\n" +
 			"64 Bytes von 192.0.2.1: icmp_seq=2 ttl=60 Zeit=40,5 ms\n",
 	} {
-		if _, mean, _, err := link.ReadTrace(strings.NewReader(output)); err != nil || mean != 20*time.Millisecond {
+		if _, mean, _, err := readParts(strings.NewReader(output)); err != nil || mean != 20*time.Millisecond {
 			t.Errorf("%s: a mean of %v one way, %v", name, mean, err)
 		}
 	}
 	quiet := "PING db (192.0.2.1) 56(84) bytes of data.\nrtt min/avg/max/mdev = 30.5/40.0/49.5/9.5 ms\n"
-	if _, _, _, err := link.ReadTrace(strings.NewReader(quiet)); err == nil || !strings.Contains(err.Error(), "-q") {
+	if _, _, _, err := readParts(strings.NewReader(quiet)); err == nil || !strings.Contains(err.Error(), "-q") {
 		t.Errorf("a summary alone: %v", err)
 	}
 }

@@ -27,10 +27,10 @@ func TestHistogramOfRoundTripsIsHalved(t *testing.T) {
 		"Windows":     "\ufeff" + strings.ReplaceAll(one, "\n", "\r\n"),
 	} {
 		const mean = (0.9*4800 + 0.1*9600) * time.Microsecond // of the buckets' middles
-		got, err := readTrace(strings.NewReader(file))
-		if err != nil || got.mean.Round(time.Microsecond) != mean ||
+		got, err := ReadTrace(strings.NewReader(file))
+		if err != nil || got.Mean.Round(time.Microsecond) != mean ||
 			len(got.notes) != 1 || !strings.Contains(got.notes[0], "from 3.2ms to 12.8ms") {
-			t.Errorf("%s: a mean of %v, %q, %v", name, got.mean, got.notes, err)
+			t.Errorf("%s: a mean of %v, %q, %v", name, got.Mean, got.notes, err)
 		}
 	}
 	for file, want := range map[string]string{
@@ -38,7 +38,7 @@ func TestHistogramOfRoundTripsIsHalved(t *testing.T) {
 		peerHistogram("a", 0, 0, 0, 0): "no round trip",
 		"etcd_server_has_leader 1\n":   "no etcd_network_peer_round_trip",
 	} {
-		if _, err := readTrace(strings.NewReader(file)); err == nil || !strings.Contains(err.Error(), want) {
+		if _, err := ReadTrace(strings.NewReader(file)); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: %v, expected %q", file, err, want)
 		}
 	}

@@ -19,25 +19,10 @@ import (
 // maxTrace bounds the number of delays in a trace.
 const maxTrace = 1 << 20
 
-// ReadTrace reads measured delays: the output of ping, or one delay per line, in milliseconds ("12.3") or with a unit
-// ("12.3ms", "900us"). The first line may say what they are: "one-way", the default, or "rtt" for round trips, which
-// are halved. In a table, that heading selects the column. Empty lines are ignored, and so is text after #, except for
-// a unit above the delays. A path with the returned distribution, mean and jitter has delays like those measured: the
-// sorted delays are divided into 128 equal parts, and the mean of each is kept.
-//
-// It also reads etcd's /metrics, of which it takes the histogram of round trips to peers.
-//
-// The jitter is the standard deviation of those means, or more if a tail is so long that a deviate
-// (at most 4) could not reach it. If all delays are equal, the jitter is 0 and the distribution is Uniform.
-func ReadTrace(r io.Reader) (d Distribution, mean, jitter time.Duration, err error) {
-	t, err := readTrace(r)
-	return t.Distribution, t.mean, t.jitter, err
-}
-
-// delayTrace is a distribution of measured delays, with their mean and jitter.
-type delayTrace struct {
+// DelayTrace is a distribution of measured delays, with their mean and jitter.
+type DelayTrace struct {
 	Distribution
-	mean, jitter time.Duration
+	Mean, Jitter time.Duration
 	notes        []string // what was read, for people
 	warnings     []string // that the file may have been misread; a plan does not record them here
 	measured     bool     // false for a distribution that was chosen by name
@@ -60,8 +45,17 @@ type measuredDelays struct {
 // lossFlag is how notes name the flag for packet loss. Flags.Notes adds the flag's prefix.
 const lossFlag = "--loss"
 
-// readTrace is ReadTrace with notes on what was read.
-func readTrace(r io.Reader) (t delayTrace, err error) {
+// ReadTrace reads measured delays: the output of ping, or one delay per line, in milliseconds ("12.3") or with a unit
+// ("12.3ms", "900us"). The first line may say what they are: "one-way", the default, or "rtt" for round trips, which
+// are halved. In a table, that heading selects the column. Empty lines are ignored, and so is text after #, except for
+// a unit above the delays. A path with the returned distribution, mean and jitter has delays like those measured: the
+// sorted delays are divided into 128 equal parts, and the mean of each is kept.
+//
+// It also reads etcd's /metrics, of which it takes the histogram of round trips to peers.
+//
+// The jitter is the standard deviation of those means, or more if a tail is so long that a deviate
+// (at most 4) could not reach it. If all delays are equal, the jitter is 0 and the distribution is Uniform.
+func ReadTrace(r io.Reader) (t DelayTrace, err error) {
 	file, err := readDelays(r)
 	if err != nil {
 		return t, fmt.Errorf("read a trace of delays: %w", err)
@@ -78,10 +72,10 @@ func readTrace(r io.Reader) (t delayTrace, err error) {
 	quantile := func(q float64) time.Duration {
 		return time.Duration(delays[int(q*float64(len(delays)-1))]).Round(time.Microsecond)
 	}
-	t = delayTrace{mean: time.Duration(math.Round(m)), measured: true, fromProbes: file.fromHistogram}
+	t = DelayTrace{Mean: time.Duration(math.Round(m)), measured: true, fromProbes: file.fromHistogram}
 	t.warnings = file.warnings
 	if unit >= 1 {
-		t.Distribution, t.jitter = traceDistribution(encode(parts, m, unit)), time.Duration(math.Round(unit))
+		t.Distribution, t.Jitter = traceDistribution(encode(parts, m, unit)), time.Duration(math.Round(unit))
 	}
 	source := fmt.Sprintf("%d delays", len(delays))
 	if file.fromHistogram {
@@ -98,7 +92,7 @@ func readTrace(r io.Reader) (t delayTrace, err error) {
 		t.notes = append(t.notes, fmt.Sprintf("%.3g%% of the pings were lost, but only their delays are used: "+
 			"%s %.3g loses as many round trips", 100*file.lost, lossFlag, 100*(1-math.Sqrt(1-file.lost))))
 	}
-	if ascending && t.jitter > 0 {
+	if ascending && t.Jitter > 0 {
 		t.notes = append(t.notes,
 			"the delays stand in ascending order: are they the times at which something was measured?")
 	}

@@ -22,7 +22,8 @@ func TestTraceMeanAndJitter(t *testing.T) {
 		{strings.Repeat("138\n", 127) + "10\n", 137 * ms, longTail, -32767, 258},
 		{"time,delay (us)\n1,300\n2,-\n3,100\n", 200 * time.Microsecond, 100 * time.Microsecond, -Scale, Scale},
 	} {
-		d, mean, jitter, err := ReadTrace(strings.NewReader(tc.text))
+		trace, err := ReadTrace(strings.NewReader(tc.text))
+		d, mean, jitter := trace.Distribution, trace.Mean, trace.Jitter
 		if err != nil || mean != tc.mean || jitter != tc.jitter {
 			t.Errorf("%.20q: got %v ± %v, %v, want %v ± %v", tc.text, mean, jitter, err, tc.mean, tc.jitter)
 			continue
@@ -57,7 +58,7 @@ func TestTraceNotesAndErrors(t *testing.T) {
 		{"## RTT\n\n| | |\n|-|-|\n| 1 | 40 |\n| 2 | 44 |\n", "2 columns, and none is called delay or rtt"},
 		{"percentile,rtt\n50,3\n99,20\n", "a table of percentiles"},
 	} {
-		trace, err := readTrace(strings.NewReader(tc.text))
+		trace, err := ReadTrace(strings.NewReader(tc.text))
 		got := fmt.Sprint(err)
 		if err == nil {
 			got = fmt.Sprint(trace.notes[1:])

@@ -72,7 +72,7 @@ func (s Shape) Words() string {
 	f := NewFlags(0)
 	f.latency, f.jitter.time, f.spread.Distribution = s.Delay, s.Jitter, s.Distribution
 	if s.Distribution.String() == strings.TrimSuffix(tracePrefix, ":") { // such a table has its own latency and jitter
-		f.spread.delayTrace = delayTrace{Distribution: s.Distribution, mean: s.Delay, jitter: s.Jitter, measured: true}
+		f.spread.DelayTrace = DelayTrace{Distribution: s.Distribution, Mean: s.Delay, Jitter: s.Jitter, measured: true}
 	}
 	f.loss, f.duplicate, f.corrupt, f.reorder = s.Loss, s.Duplicate, s.Corrupt, s.Reorder
 	f.correlation = correlationValue(s.Correlation)

@@ -87,7 +87,7 @@ func stores(h *history.History) bool {
 func porcupines(t *testing.T, h *history.History) check.Verdict {
 	t.Helper()
 	var all foreign.History
-	for _, o := range h.Registers().Ops {
+	for _, o := range registerOps(h) {
 		if o.Outcome == history.Failed || o.Kind == history.Read && o.Outcome != history.OK {
 			continue
 		}
@@ -106,7 +106,7 @@ func porcupines(t *testing.T, h *history.History) check.Verdict {
 // stale has a read of a register answer what an earlier read of it did, although a write between the
 // two had been acknowledged. The history is changed.
 func stale(h *history.History) bool {
-	registers := h.Registers().Ops
+	registers := registerOps(h)
 	for _, r := range slices.Backward(registers) {
 		for _, old := range registers {
 			if r.Kind != history.Read || r.Outcome != history.OK || r.Serializable || old.Kind != history.Read || old.Key != r.Key || old.Version == 0 {
@@ -400,4 +400,12 @@ func TestFollow(t *testing.T) {
 	case <-time.After(5 * time.Minute): // it has the lowest priority
 		t.Error("nothing was found")
 	}
+}
+
+// registerOps returns the operations on the history's registers.
+func registerOps(h *history.History) (ops []history.Op) {
+	for _, at := range h.RegisterPlaces() {
+		ops = append(ops, h.At(int(at)))
+	}
+	return ops
 }

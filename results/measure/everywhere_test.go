@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/reckon-bench/reckon/internal/plotspec"
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/archive"
@@ -230,7 +231,8 @@ func TestEveryMeasureEverywhere(t *testing.T) {
 // plotted draws the measure, and returns the median of the figure's first point.
 func plotted(t *testing.T, runs []compare.Run, m measure.Measure) string {
 	t.Helper()
-	paths, err := plots.Draw(runs, plots.Axes{}, []measure.Measure{m}, t.TempDir())
+	drawn, err := plots.DrawFigures(runs, plots.EachMeasure(plotspec.Spec{}, []measure.Measure{m}), t.TempDir())
+	paths := drawn.Paths
 	if err != nil || len(paths) != 1 {
 		t.Fatalf("figures %v: %v", paths, err)
 	}

@@ -105,7 +105,7 @@ func TestNumbersByPhase(t *testing.T) {
 	expect(t, "latencies of reads", len(byKind[history.Read]), 3)
 	bad, all := r.BadSince(8, 1000)
 	expect(t, "bad since 8 s", [2]int{bad, all}, [2]int{2, 6})
-	expect(t, "windows", r.Windows(seconds(9), time.Second), []Window{
+	expect(t, "windows", r.WindowsOf(results.Slice{}, seconds(9), time.Second), []Window{
 		{
 			Acknowledged: 3, WithinSLO: 3, Due: 6, Unanswered: 1, MissedSLO: 2,
 			Latencies: []time.Duration{1e9, 5e8, 1e9, 2e9},

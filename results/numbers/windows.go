@@ -16,12 +16,7 @@ type Window struct {
 	MissedSLO               int             // operations that were due in it, and were unanswered or too slow
 }
 
-// Windows divides the load after its warm-up into intervals of the width. It leaves out an incomplete last interval.
-func (r *Reading) Windows(width, slo time.Duration) []Window {
-	return r.WindowsOf(results.Slice{}, width, slo)
-}
-
-// WindowsOf is Windows for the operations of a slice.
+// WindowsOf divides a slice's load after the warm-up into intervals of the width. It leaves out an incomplete last one.
 func (r *Reading) WindowsOf(s results.Slice, width, slo time.Duration) []Window {
 	index := func(t time.Duration) (int, bool) { return int((t - r.measuredFrom()) / width), t >= r.measuredFrom() }
 	return r.countWindows(s, slo, int(max(0, (r.LoadEnd-r.measuredFrom())/width)), index, nil)

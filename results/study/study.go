@@ -58,20 +58,8 @@ type Record struct {
 // files are the names of a record's files.
 const files = "runs-*.tsv"
 
-// Read reads the record in a directory, which may not exist. It has only the runs of its latest simulator.
+// Read reads the record in a directory, which may not exist. It leaves out the runs of earlier simulators.
 func Read(dir string, form Form) (*Record, error) {
-	for version := simulator; ; version-- {
-		if r, err := readVersion(dir, form, version); err != nil || len(r.Done) > 0 || len(r.stale) == 0 {
-			return r, err
-		}
-	}
-}
-
-// ReadCurrent is Read for a study that is to go on. It leaves out the runs of earlier simulators.
-func ReadCurrent(dir string, form Form) (*Record, error) { return readVersion(dir, form, simulator) }
-
-// readVersion reads the runs of that version of the simulator, and notes the files of earlier ones.
-func readVersion(dir string, form Form, version int) (*Record, error) {
 	r := &Record{Done: map[string]string{}, whole: map[string]int64{}}
 	for _, name := range directory.Glob(dir, files) {
 		b, err := os.ReadFile(name)
@@ -79,7 +67,7 @@ func readVersion(dir string, form Form, version int) (*Record, error) {
 			return nil, err
 		}
 		b = b[:bytes.LastIndexByte(b, '\n')+1] // the last line may have been cut short
-		for earlier := lastUnnamedSimulator; earlier < version; earlier++ {
+		for earlier := lastUnnamedSimulator; earlier < simulator; earlier++ {
 			if bytes.HasPrefix(b, []byte(form.head(earlier))) {
 				r.stale = append(r.stale, filepath.Base(name))
 				b = nil
@@ -88,7 +76,7 @@ func readVersion(dir string, form Form, version int) (*Record, error) {
 		if strings.HasPrefix(form.head(simulator), string(b)) {
 			continue // it has no runs
 		}
-		rest, ok := strings.CutPrefix(string(b), form.head(version))
+		rest, ok := strings.CutPrefix(string(b), form.head(simulator))
 		if !ok {
 			first, _, _ := strings.Cut(string(b), "\n")
 			return nil, fmt.Errorf("%s belongs to another study: %s", name, strings.TrimPrefix(first, "# "))
@@ -109,7 +97,7 @@ func readVersion(dir string, form Form, version int) (*Record, error) {
 
 // Open reads the record, and opens it for the shard's runs. It sets aside the files of earlier simulators, and says so.
 func Open(dir string, form Form, shard matrix.Shard) (*Record, error) {
-	r, err := ReadCurrent(dir, form)
+	r, err := Read(dir, form)
 	if err != nil {
 		return nil, err
 	}

@@ -60,8 +60,8 @@ func TestRunsOfEarlierSimulatorsAreSetAside(t *testing.T) {
 		{3, 0, 0}, {3, 1, 0}, {4, 0, 1}, {4, 1, 1}, {6, 0, 2},
 	} {
 		simulator = step.version
-		if r, err := Read(dir, form); err != nil || len(r.Done) != min(1, step.wantDone+step.wantAside) {
-			t.Errorf("%+v: read %v and %v, want the stored run", step, r, err)
+		if r, err := Read(dir, form); err != nil || len(r.Done) != step.wantDone {
+			t.Errorf("%+v: read %v and %v, want only the runs of this simulator", step, r, err)
 		}
 		r, err := Open(dir, form, matrix.Shard{})
 		if err != nil {

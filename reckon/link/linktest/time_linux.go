@@ -74,9 +74,9 @@ func (l *Lab) spreads(s link.Shape) {
 
 // jitterOfTrace tests a distribution with two peaks, which no formula has.
 func jitterOfTrace(l *Lab) {
-	d, mean, jitter, err := link.ReadTrace(strings.NewReader(strings.Repeat("80\n90\n100\n", 30) + strings.Repeat("240\n250\n", 10)))
+	t, err := link.ReadTrace(strings.NewReader(strings.Repeat("80\n90\n100\n", 30) + strings.Repeat("240\n250\n", 10)))
 	l.must("read a trace", err)
-	l.spreads(link.Shape{Delay: mean, Jitter: jitter, Distribution: d})
+	l.spreads(link.Shape{Delay: t.Mean, Jitter: t.Jitter, Distribution: t.Distribution})
 }
 
 func keepsOrder(l *Lab) {

@@ -112,7 +112,7 @@ type record struct {
 
 // read reads the record in the directory, which may not exist.
 func read(dir string, s Study) (*record, error) {
-	return typed(s, func() (*study.Record, error) { return study.ReadCurrent(dir, s.form()) })
+	return typed(s, func() (*study.Record, error) { return study.Read(dir, s.form()) })
 }
 
 // open reads the record, and opens it to add runs of the shard.

@@ -15,9 +15,9 @@ import (
 
 // A figure is one measure of a group.
 type figure struct {
-	axes    Axes
-	measure measure.Measure
-	series  []series
+	x, color string // the axes
+	measure  measure.Measure
+	series   []series
 }
 
 // A series is the points of one colour.
@@ -28,16 +28,16 @@ type series struct {
 }
 
 // newFigure returns the figure; nil where no run has the measure.
-func newFigure(g *group, a Axes, m measure.Measure, varying map[string][]string) *figure {
-	f := &figure{axes: a, measure: m}
-	colours := varying[a.Colour]
-	if a.Colour == "" {
+func newFigure(g *group, x, color string, m measure.Measure, varying map[string][]string) *figure {
+	f := &figure{x: x, color: color, measure: m}
+	colours := varying[color]
+	if color == "" {
 		colours = []string{""}
 	}
 	for _, c := range colours {
 		s := series{value: c}
-		for _, x := range withBlank(varying[a.X]) {
-			if p, ok := pointOf(x, runsWith(runsWith(g.runs, a.Colour, c), a.X, x), m); ok {
+		for _, value := range withBlank(varying[x]) {
+			if p, ok := pointOf(value, runsWith(runsWith(g.runs, color, c), x, value), m); ok {
 				s.points = append(s.points, p)
 			}
 		}
@@ -118,7 +118,7 @@ func (f *figure) hasFiniteValue() bool {
 
 // table returns a row for each point.
 func (f *figure) table() (head []string, rows [][]string) {
-	head = []string{f.axes.X, f.axes.Colour, "measure", "unit", "n", "never", "median", "low", "high"}
+	head = []string{f.x, f.color, "measure", "unit", "n", "never", "median", "low", "high"}
 	for _, s := range f.series {
 		for _, p := range s.points {
 			never := 0
@@ -131,7 +131,7 @@ func (f *figure) table() (head []string, rows [][]string) {
 				decimal(p.median), decimal(p.low), decimal(p.high)})
 		}
 	}
-	if f.axes.Colour == "" { // a column without a name, and empty
+	if f.color == "" { // a column without a name, and empty
 		head = slices.Delete(head, 1, 2)
 		for i := range rows {
 			rows[i] = slices.Delete(rows[i], 1, 2)

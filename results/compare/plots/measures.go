@@ -23,7 +23,7 @@ func (s *sheet) addMeasures(measures []measure.Measure) {
 	plots := s.newPlots()
 	for i, column := range s.columns {
 		for k, m := range measures {
-			f := newFigure(column, Axes{X: s.X, Colour: s.Color}, m, s.varying)
+			f := newFigure(column, s.X, s.Color, m, s.varying)
 			if f == nil {
 				continue
 			}

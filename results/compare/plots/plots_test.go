@@ -2,6 +2,7 @@ package plots
 
 import (
 	"encoding/csv"
+	"errors"
 	"flag"
 	"image/color"
 	"math"
@@ -17,6 +18,7 @@ import (
 	"gonum.org/v1/plot/vg/draw"
 	"gonum.org/v1/plot/vg/recorder"
 
+	"github.com/reckon-bench/reckon/internal/plotspec"
 	"github.com/reckon-bench/reckon/reckon/stats"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/canvas"
@@ -55,7 +57,7 @@ func TestFigures(t *testing.T) {
 		out = *pictures
 	}
 	ttr, _ := measure.Find("ttr")
-	paths, err := Draw(all, Axes{}, []measure.Measure{ttr}, out)
+	paths, err := drawEach(all, plotspec.Spec{}, []measure.Measure{ttr}, out)
 	if err != nil || len(paths) != 1 || filepath.Base(paths[0]) != "ttr-by-failure-timeout.svg" {
 		t.Fatalf("%v, %v", paths, err)
 	}
@@ -79,12 +81,12 @@ func TestFigures(t *testing.T) {
 			t.Errorf("%v: median of %v is %s", row, values, want)
 		}
 	}
-	for axes, want := range map[*Axes]string{{X: "rate"}: `the runs do not vary in "rate"; they do in failure-timeout, system`, {Colour: "sistem"}: `did you mean "system"`, {X: "system", Colour: "system"}: "is both"} {
-		if _, err := Draw(all, *axes, []measure.Measure{ttr}, out); err == nil || !strings.Contains(err.Error(), want) {
+	for axes, want := range map[*plotspec.Spec]string{{X: "rate"}: `the runs do not vary in "rate"; they do in failure-timeout, system`, {Color: "sistem"}: `did you mean "system"`, {X: "system", Color: "system"}: "is both"} {
+		if _, err := drawEach(all, *axes, []measure.Measure{ttr}, out); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%+v: %v", axes, err)
 		}
 	}
-	if _, err := Draw(all[:1], Axes{}, nil, out); err != ErrNothing {
+	if _, err := drawEach(all[:1], plotspec.Spec{}, []measure.Measure{ttr}, out); !errors.Is(err, ErrNothing) {
 		t.Errorf("one run: %v", err)
 	}
 }
@@ -112,7 +114,7 @@ func TestVersionsAreNotMixed(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		paths, err := Draw(s.Runs, Axes{X: "failure-timeout", Colour: "rate"}, []measure.Measure{ttr}, t.TempDir())
+		paths, err := drawEach(s.Runs, plotspec.Spec{X: "failure-timeout", Color: "rate"}, []measure.Measure{ttr}, t.TempDir())
 		if err != nil || len(paths) != figures {
 			t.Fatalf("%d figures, want %d: %q, %v", len(paths), figures, paths, err)
 		}
@@ -198,7 +200,7 @@ func TestDoubtfulPointsAreHollow(t *testing.T) {
 	all[0].Findings.Doubts = []results.Doubt{results.DoubtBusy}
 	ttr, _ := measure.Find("ttr")
 	const x = "--failure-timeout"
-	f := newFigure(&group{runs: all}, Axes{X: x}, ttr, map[string][]string{x: {"250ms", "500ms", "1s"}})
+	f := newFigure(&group{runs: all}, x, "", ttr, map[string][]string{x: {"250ms", "500ms", "1s"}})
 	for _, p := range f.series[0].points {
 		if p.doubtful != (p.x == all[0].Axes[x]) {
 			t.Errorf("%s is doubtful: %v", p.x, p.doubtful)
@@ -259,4 +261,10 @@ func TestSafeCells(t *testing.T) {
 			}
 		}
 	}
+}
+
+// drawEach draws a figure of each measure, and returns the paths of the SVG files.
+func drawEach(runs []compare.Run, s plotspec.Spec, measures []measure.Measure, out string) ([]string, error) {
+	drawn, err := DrawFigures(runs, EachMeasure(s, measures), out)
+	return drawn.Paths, err
 }

@@ -84,7 +84,7 @@ func (l *layout) newSheet(g *group) (*sheet, error) {
 	selection := conditions.WithTypedTimelines(g.name)
 	s.chart.Title = cmp.Or(l.Title, strings.TrimSuffix(l.Panels.String()+": "+selection, ": "))
 	if s.OverTime() {
-		if err := s.readTraces(); err != nil {
+		if err := s.ReadTraces(); err != nil {
 			return nil, err
 		}
 	}

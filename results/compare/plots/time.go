@@ -57,8 +57,8 @@ type windowValue struct {
 	isMax bool    // too few operations were due for the quantile, so it is the slowest of them
 }
 
-// readTraces reads the record of each run once, for all panels.
-func (s *sheet) readTraces() error {
+// ReadTraces reads the record of each run once, for all panels.
+func (s *sheet) ReadTraces() error {
 	s.window, s.traces = cmp.Or(s.Window, s.windowWidth()), map[string]trace{}
 	divide := s.sharedWindows()
 	var reading *numbers.Reading

@@ -215,7 +215,7 @@ func (d *Dir) Write() error {
 	if r := drilldir.Report(d.path, d.Index); r != nil {
 		files = report.DrillFiles(r)
 	} else {
-		files = report.FilesWith(matrixtable.New(d.Index, d.file.Figures(), d.path))
+		files = report.Files(matrixtable.New(d.Index, d.file.Figures(), d.path))
 	}
 	for _, f := range files {
 		b, err := f.Render(d.Index)

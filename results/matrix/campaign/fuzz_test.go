@@ -5,6 +5,7 @@ import (
 	"path/filepath"
 	"testing"
 
+	"github.com/reckon-bench/reckon/internal/result/matrixtable"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/matrix"
 	"github.com/reckon-bench/reckon/results/matrix/index"
@@ -37,8 +38,8 @@ func FuzzIndex(f *testing.F) {
 		if len(got.Index.Cells) > 0 && got.Index.Verdict == results.StatusValid {
 			t.Fatalf("no cell was run, and %q is valid", text)
 		}
-		for _, draw := range []func(*index.Index) ([]byte, error){report.CSV, report.JUnit, report.Markdown} {
-			if _, err := draw(got.Index); err != nil {
+		for _, file := range report.Files(matrixtable.New(got.Index, nil, "")) {
+			if _, err := file.Render(got.Index); err != nil {
 				t.Fatal(err)
 			}
 		}

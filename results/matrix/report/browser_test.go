@@ -61,7 +61,7 @@ func varied() *index.Index {
 
 func TestThePageInABrowser(t *testing.T) {
 	b := pagetest.Start(t)
-	page, err := Page(varied())
+	page, err := plainPage(varied())
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -17,12 +17,8 @@ const (
 	summaryConfigurations = 300
 )
 
-// Markdown returns summary.md, for the page on which a CI service shows a job: the verdict, the
+// markdownWith returns summary.md, for the page on which a CI service shows a job: the verdict, the
 // cells that are not valid with their reasons, and a line for each configuration.
-func Markdown(x *index.Index) ([]byte, error) {
-	return markdownWith(x, matrixtable.New(x, nil, "")), nil
-}
-
 func markdownWith(x *index.Index, t *matrixtable.Table) []byte {
 	var b bytes.Buffer
 	fmt.Fprintf(&b, "## reckon matrix: %s\n\n%s %s, seed %d, %v.\n",

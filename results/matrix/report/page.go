@@ -122,9 +122,7 @@ const (
 // maxListed is the largest number of runs that the page shows one by one, and of rows in any table.
 const maxListed = 1000
 
-// Page returns index.html: a single file that links only to the runs and files beside it.
-func Page(x *index.Index) ([]byte, error) { return pageWith(x, matrixtable.New(x, nil, "")) }
-
+// pageWith returns index.html: a single file that links only to the runs and files beside it.
 func pageWith(x *index.Index, t *matrixtable.Table) ([]byte, error) {
 	s := sheet{
 		X: x, Usual: x.Usual(), Title: title(x), Meaning: pageMeanings[x.Worst()], Tiles: pageTiles(x),

@@ -13,15 +13,8 @@ type File struct {
 	Render func(*index.Index) ([]byte, error)
 }
 
-// Files returns all renderings.
-func Files() []File {
-	return []File{
-		{index.CSVFile, CSV}, {index.JUnitFile, JUnit}, {index.SummaryFile, Markdown}, {index.PageFile, Page},
-	}
-}
-
-// FilesWith is like Files, with a table that also has the measures of the matrix file's figures.
-func FilesWith(t *matrixtable.Table) []File {
+// Files returns all renderings. Those for people show the table.
+func Files(t *matrixtable.Table) []File {
 	return []File{
 		{index.CSVFile, CSV}, {index.JUnitFile, JUnit},
 		{index.SummaryFile, func(x *index.Index) ([]byte, error) { return markdownWith(x, t), nil }},

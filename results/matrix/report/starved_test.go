@@ -53,7 +53,7 @@ func TestCellsThatDidNotPassComeFirst(t *testing.T) {
 	x := varied()
 	x.Notes = []string{"a note of the matrix"}
 	x.Baseline = &index.Baseline{Gate: true, Matrices: 3, Notes: []string{"a note of the gate"}}
-	for name, render := range map[string]func(*index.Index) ([]byte, error){"page": Page, "summary": Markdown} {
+	for name, render := range map[string]func(*index.Index) ([]byte, error){"page": plainPage, "summary": plainMarkdown} {
 		text, err := render(x)
 		if err != nil {
 			t.Fatal(err)

@@ -18,6 +18,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/reckon-bench/reckon/internal/plotspec"
 	"github.com/reckon-bench/reckon/internal/syntax/markdown"
 	"github.com/reckon-bench/reckon/internal/syntax/wording"
 	"github.com/reckon-bench/reckon/reckon/amount"
@@ -350,9 +351,10 @@ func drawOutages(trials []trial) ([]byte, error) {
 		return nil, err
 	}
 	defer os.RemoveAll(dir)
-	paths, err := plots.Draw(runs, plots.Axes{X: "system", Colour: "fault"}, []measure.Measure{m}, dir)
+	specs := plots.EachMeasure(plotspec.Spec{X: "system", Color: "fault"}, []measure.Measure{m})
+	drawn, err := plots.DrawFigures(runs, specs, dir)
 	if err != nil {
 		return nil, err
 	}
-	return os.ReadFile(filepath.Clean(paths[0]))
+	return os.ReadFile(filepath.Clean(drawn.Paths[0]))
 }
