@@ -2,7 +2,10 @@ package main
 
 import (
 	"fmt"
+	"maps"
+	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -20,14 +23,19 @@ var inputWords = map[string]plan.Words{
 	"faults":            {Topology: "simple", Fault: "timeline"},
 }
 
-// Every later version must accept the files in testdata/surface/inputs, and plan the same runs. Each folder there has
-// the name of the flag or command that reads its files. Add files, but never change or remove one.
-func TestSurfaceOfInputs(t *testing.T) {
+// inputPlans has what each input file plans, by its name.
+type inputPlans map[string]string
+
+func (s inputPlans) add(name, plan string) { s[name] = plan }
+
+// The files in testdata/surface/inputs plan the runs that inputs.txt lists. Each folder there has the name of the flag
+// or command that reads its files. A file that plans another run needs a step in the changelog.
+func TestInputFilesKeepTheirPlans(t *testing.T) {
 	paths, err := filepath.Glob(filepath.Join(surfaceDir, "inputs", "*", "*"))
 	if err != nil {
 		t.Fatal(err)
 	}
-	s := surface{}
+	s := inputPlans{}
 	for _, path := range paths {
 		reader := filepath.Base(filepath.Dir(path))
 		name := reader + " " + filepath.Base(path)
@@ -40,11 +48,30 @@ func TestSurfaceOfInputs(t *testing.T) {
 			t.Fatalf("%s is refused: %v", name, err)
 		}
 	}
-	compareSurface(t, "inputs.txt", s)
+	var got []string
+	for _, name := range slices.Sorted(maps.Keys(s)) {
+		got = append(got, name+"\t"+s[name]+"\n")
+	}
+	path := filepath.Join(surfaceDir, "inputs.txt")
+	if *update {
+		if err := os.WriteFile(path, []byte(strings.Join(got, "")), 0o666); err != nil {
+			t.Fatal(err)
+		}
+	}
+	recorded, err := os.ReadFile(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for want := range strings.Lines(string(recorded)) {
+		if !slices.Contains(got, want) {
+			name, plan, _ := strings.Cut(want, "\t")
+			t.Errorf("%s: got %s, want %s", name, s[name], plan)
+		}
+	}
 }
 
 // addFlagFile adds the system, the flags, a link and the times of the faults that follow from the flag's file.
-func (s surface) addFlagFile(name, flag, path string) error {
+func (s inputPlans) addFlagFile(name, flag, path string) error {
 	w := inputWords[flag]
 	w.System, w.Workload = "etcd", "uniform"
 	flags := plan.Flags{flag: {path}}
@@ -78,7 +105,7 @@ func (s surface) addFlagFile(name, flag, path string) error {
 }
 
 // addMatrixFile adds the name and the arguments of each cell, on which resuming depends.
-func (s surface) addMatrixFile(name, path string) error {
+func (s inputPlans) addMatrixFile(name, path string) error {
 	f, err := matrix.Read(path)
 	if err != nil {
 		return err

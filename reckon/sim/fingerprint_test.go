@@ -18,7 +18,7 @@ var update = flag.Bool("update", false, "rewrite the fingerprint")
 
 const (
 	fingerprintFile = "testdata/fingerprint.txt"
-	releasedFile    = "testdata/fingerprint-released.txt" // make surface copies it at a release
+	releasedFile    = "testdata/fingerprint-released.txt" // a copy that is made at each release
 )
 
 // fingerprintLoadVersion keeps the operations fixed. A change of the load has a version of its own.
@@ -105,10 +105,7 @@ func TestFingerprint(t *testing.T) {
 	}
 }
 
-func TestSurfaceOfTheSimulator(t *testing.T) {
-	if *update {
-		writeLines(t, releasedFile, readLines(t, fingerprintFile))
-	}
+func TestVersionRisesAtMostOncePerRelease(t *testing.T) {
 	var released int
 	if _, err := fmt.Sscanf(readLines(t, releasedFile)[0], "version %d", &released); err != nil {
 		t.Fatal(err)

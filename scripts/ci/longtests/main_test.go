@@ -67,7 +67,7 @@ func TestNoLongTestIsLeftOut(t *testing.T) {
 	integrations := regexp.MustCompile(string(definition[1]))
 	for _, d := range longTests(all) {
 		strayIntegration := integrations.MatchString(d.name) && d.dir != "internal/e2e"
-		straySurface := strings.HasPrefix(d.name, "TestSurface") && d.dir != "cmd/reckon" && d.dir != "reckon/sim"
+		straySurface := strings.HasPrefix(d.name, "TestSurface") && d.dir != "cmd/reckon"
 		if strayIntegration || straySurface {
 			t.Errorf("no tier runs %s of %s in full; want another name", d.name, d.dir)
 		}
