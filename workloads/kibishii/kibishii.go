@@ -98,8 +98,8 @@ func newTreeCommand(operation kibishii.Command) *cobra.Command {
 	var asJSON bool
 	cmd := &cobra.Command{
 		Use: string(operation) + " ROOT", Short: "Generate a tree of files below ROOT, which must exist",
-		Long: "Generate a tree of files below ROOT, which must exist, over what is there. At the end all of it " +
-			"is on the disk.\n" + exitStatusHelp,
+		Long: "Generate a tree of files below ROOT, which must exist. At the end all of it is on the disk.\n" +
+			"It replaces an earlier tree, but no other files.\n" + exitStatusHelp,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if len(args) != 1 {
 				return exit.Usage(fmt.Errorf("kibishii %s: want one root directory, and got %d", operation, len(args)))
@@ -112,6 +112,11 @@ func newTreeCommand(operation kibishii.Command) *cobra.Command {
 			}
 			if err := o.Validate(s); err != nil {
 				return exit.Usage(err)
+			}
+			if operation == kibishii.CmdGenerate {
+				if err := kibishii.CheckReplaceable(args[0], s); err != nil {
+					return exit.Usage(err)
+				}
 			}
 			return runTree(cmd, operation, args[0], s, o, asJSON)
 		},

@@ -9,6 +9,9 @@ import (
 	"sync"
 )
 
+// textPrefix begins the text of every block.
+const textPrefix = "iGeekTest-"
+
 // blockCount returns the number of blocks in a file. The Spec must have files.
 func (s Spec) blockCount() int64 { return s.Length / s.BlockSize }
 
@@ -104,7 +107,7 @@ func (g *generator) chunk(offset int64, n int) []byte {
 func (g *generator) startBlock(n int64) {
 	g.n, g.at = n, 0
 	g.head = header(g.spec, n)
-	g.pattern = append(g.pattern[:0], "iGeekTest-"...)
+	g.pattern = append(g.pattern[:0], textPrefix...)
 	g.pattern = strconv.AppendInt(g.pattern, int64(g.spec.Pass), 10)
 	g.pattern = append(g.pattern, '-')
 	g.pattern = strconv.AppendInt(g.pattern, n, 10)
