@@ -5,12 +5,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
-	"maps"
 	"os"
 	"regexp"
 	"slices"
-	"strings"
 
 	"github.com/reckon-bench/reckon/workloads/data/damage"
 	"github.com/reckon-bench/reckon/workloads/data/disk"
@@ -151,26 +148,15 @@ func checkPlacement(present, configured []treeDir, lost map[string]string) error
 	return nil
 }
 
-// warnOfGenerations warns if the hosts are at different generations. One may be an old copy, but hosts can also be
-// advanced separately.
-func warnOfGenerations(w io.Writer, places []treeDir, generations []int) {
-	const maxNamed = 5
-	hosts := map[int][]string{}
-	for i, g := range generations {
-		hosts[g] = append(hosts[g], damage.Printable(places[i].Name))
-	}
-	if len(hosts) < 2 {
-		return
-	}
-	var groups []string
-	for _, g := range slices.Sorted(maps.Keys(hosts)) {
-		names := hosts[g]
-		list := strings.Join(names[:min(len(names), maxNamed)], ", ")
-		if len(names) > maxNamed {
-			list += fmt.Sprintf(" and %d more", len(names)-maxNamed)
+// newestGeneration returns the generation that all hosts should have. A host that is behind may be an old copy.
+func newestGeneration(places []treeDir, labels []disk.Label) (newest int, err error) {
+	for i, l := range labels {
+		if l.Writing >= 0 {
+			return 0, fmt.Errorf("verify %s: generation %d is incomplete; "+
+				"finish it with the command that began it, or give --generation, "+
+				"or --snapshot-of if this is a snapshot", places[i].dir, l.Writing)
 		}
-		groups = append(groups, fmt.Sprintf("%d (%s)", g, list))
+		newest = max(newest, l.Generation)
 	}
-	fmt.Fprintf(w, "warning: the hosts are at different generations: %s; to fail an old copy, give --generation %d\n",
-		strings.Join(groups, ", "), slices.Max(generations))
+	return newest, nil
 }

@@ -46,7 +46,8 @@ func TestRestoresOfSeveralHosts(t *testing.T) {
 		{"a single tree, selected", single, "--host=host2", 0, "", ": ok"},
 		{"a single tree of another host", single, "--host=host1", 1, "", "tree of host2"},
 		{"another host's snapshot", single, "--host=host1 --snapshot-of=gone", 2, "", "gone"}, // its origin decides
-		{"stale", stale, "", 0, "123", `^warning: .* 0 \(host2\), 1 \(host1, host3\); .*--generation 1`},
+		{"stale", stale, "", 1, "13", `host2: its label has generation 0, but another host has 1`},
+		{"stale, alone", stale, "--host=host2", 0, "2", "^/"},
 		{"stale, with a generation", stale, "--generation=1", 1, "13", "^/"},
 		{"empty label", ": >host1/$L", "", 1, "23", "host1: .*label is damaged"},
 		{"empty label, configured", ": >host1/$L", config, 1, "23", "label is damaged"},

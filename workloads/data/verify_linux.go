@@ -67,7 +67,7 @@ without one, --config says it, or flags.
 	fs := cmd.Flags()
 	v.source.bind(fs)
 	bindOptions(fs, &v.options)
-	fs.IntVar(&v.generation, "generation", 0, "the generation that should be there (default the label's)")
+	fs.IntVar(&v.generation, "generation", 0, "the generation that should be there (default the newest label's)")
 	fs.BoolVar(&v.options.AllowExtra, "allow-extra", false,
 		"files and directories that no generation has are no damage")
 	fs.BoolVar(&v.options.Cached, "cached", false, "read through the page cache, which can hide damage on the device")
@@ -90,33 +90,30 @@ func (v *verification) run(cmd *cobra.Command, dir string) (bool, error) {
 		return v.verifySnapshot(cmd, places, labels)
 	}
 	trees := make([]*tree.Tree, len(places))
-	generations := make([]int, len(places))
-	for i, l := range labels {
-		generations[i] = l.Generation
-		if v.flagChanged("generation") {
-			generations[i] = v.generation
-		} else if l.Writing >= 0 {
-			return false, fmt.Errorf("verify %s: generation %d is incomplete; "+
-				"finish it with the command that began it, or give --generation, "+
-				"or --snapshot-of if this is a snapshot", places[i].dir, l.Writing)
+	generation := v.generation
+	if !v.flagChanged("generation") {
+		if generation, err = newestGeneration(places, labels); err != nil {
+			return false, err
 		}
-		if trees[i], err = tree.New(l.Spec, max(generations[i], l.Generation, 0)); err != nil {
-			return false, fmt.Errorf("verify %s: %w", places[i].dir, err)
-		}
-	}
-	warnOfGenerations(cmd.ErrOrStderr(), places, generations)
-	lostGeneration := v.generation
-	if len(generations) > 0 {
-		lostGeneration = generations[0]
 	}
 	ok := len(v.lost) == 0
+	for i, l := range labels {
+		if trees[i], err = tree.New(l.Spec, max(generation, l.Generation, 0)); err != nil {
+			return false, fmt.Errorf("verify %s: %w", places[i].dir, err)
+		}
+		if l.Generation < generation && !v.flagChanged("generation") {
+			ok = false
+			fmt.Fprintf(cmd.ErrOrStderr(), "%s: its label has generation %d, but another host has %d; "+
+				"to verify it alone, give --host\n", damage.Printable(places[i].dir), l.Generation, generation)
+		}
+	}
 	for _, name := range slices.SortedFunc(maps.Keys(v.lost), compareHosts) {
-		if err := v.printLost(cmd.OutOrStdout(), filepath.Join(dir, name), v.lost[name], lostGeneration); err != nil {
+		if err := v.printLost(cmd.OutOrStdout(), filepath.Join(dir, name), v.lost[name], generation); err != nil {
 			return false, err
 		}
 	}
 	for i, p := range places {
-		view, err := trees[i].At(generations[i])
+		view, err := trees[i].At(generation)
 		if err != nil {
 			return false, err
 		}
