@@ -309,9 +309,15 @@ func (s *sheet) addRows(suffix string, column *group, n int, head []string, rows
 // write writes the chart as SVG, PDF and PNG, its tables as CSV, and its caption. It returns the path of the SVG file.
 func (s *sheet) write(dir string, safeCells bool) (string, error) {
 	path := filepath.Join(dir, s.chart.Name)
+	if err := s.checkReplaceable(path); err != nil {
+		return "", err
+	}
 	for _, kind := range []string{"svg", "pdf", "png"} {
 		b, err := s.chart.Draw(kind)
-		if err = errors.Join(err, results.WriteFile(path+"."+kind, b)); err != nil {
+		if err == nil {
+			err = results.WriteFile(path+"."+kind, b)
+		}
+		if err != nil {
 			return "", fmt.Errorf("plot: %w", err)
 		}
 	}
@@ -319,11 +325,9 @@ func (s *sheet) write(dir string, safeCells bool) (string, error) {
 		return "", fmt.Errorf("plot: %w", err)
 	}
 	for suffix, table := range s.tables {
-		for _, row := range table {
-			for i, cell := range row {
-				if safeCells || !isSignedValue(cell) {
-					row[i] = text.Cell(cell)
-				}
+		if safeCells {
+			for i, row := range table {
+				table[i] = text.Cells(row)
 			}
 		}
 		if err := compare.WriteTable(path+suffix+".csv", table[0], table[1:]); err != nil {
@@ -338,9 +342,21 @@ func (s *sheet) write(dir string, safeCells bool) (string, error) {
 	return path + ".svg", nil
 }
 
-// isSignedValue reports whether the text is a flag's value such as -5s or --fast. Scripts look for those in tables, so
-// they get no apostrophe unless the user asks for it.
-func isSignedValue(cell string) bool {
-	_, isQuantity := compare.Size(cell)
-	return isQuantity || strings.HasPrefix(cell, "--")
+// checkReplaceable returns an error if writing the figure would replace a file that belongs to no figure of reckon.
+// path has no extension.
+func (s *sheet) checkReplaceable(path string) error {
+	if svg, _ := results.ReadRegular(path + ".svg"); canvas.IsOwnSVG(svg) {
+		return nil
+	}
+	suffixes := []string{".svg", ".pdf", ".png", captionSuffix}
+	for _, table := range slices.Sorted(maps.Keys(s.tables)) {
+		suffixes = append(suffixes, table+".csv", table+drawnSuffix+".csv")
+	}
+	for _, suffix := range suffixes {
+		if _, err := os.Lstat(path + suffix); err == nil {
+			return fmt.Errorf("plot: %s exists, and belongs to no figure of reckon; "+
+				"remove it, or choose another --name or --output", path+suffix)
+		}
+	}
+	return nil
 }
