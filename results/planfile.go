@@ -13,6 +13,7 @@ import (
 	"github.com/reckon-bench/reckon/internal/run/firstleader"
 	"github.com/reckon-bench/reckon/internal/run/simversion"
 	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/parts"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/results/provenance"
@@ -58,6 +59,8 @@ type PlanFile struct {
 	Origin parts.Origin `json:"origin,omitzero"`
 	// AttemptWarnings name the earlier, inconclusive attempts of the command that found something wrong with the store.
 	AttemptWarnings []string `json:"attempt_warnings,omitempty"`
+	// Thresholds are those of the summary, without their results. They are nil in runs of earlier releases.
+	Thresholds []check.Result `json:"thresholds,omitzero"`
 	Derived
 
 	// Others are the parts of Derived that this version of reckon would derive differently from the
@@ -121,6 +124,7 @@ func NewPlanFile(p *plan.Plan, dir string) PlanFile {
 		Versions: provenance.Versions(), Machine: describeMachine(p, dir), Import: p.Import, Derived: derive(p),
 		LoadVersion: ability.LoadVersion, Origin: p.Origin,
 	}
+	f.SetThresholds(nil)
 	f.FirstLeader = p.FirstLeader
 	f.PreferLeader = p.Options.PreferLeader
 	f.Block = p.Options.Block

@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/reckon-bench/reckon/internal/command/draft"
 	"github.com/reckon-bench/reckon/internal/command/exit"
 	"github.com/reckon-bench/reckon/internal/command/limits"
 	"github.com/reckon-bench/reckon/internal/command/screen"
@@ -31,8 +32,8 @@ func newCheck() *cobra.Command {
 	c := &cobra.Command{
 		Use: "check DIR", Short: "Check a recorded run again; its verdict is the exit status", GroupID: groupRecords,
 		Long: "Check a recorded run again; its verdict is the exit status.\n\n" +
-			"The run keeps its thresholds. --threshold replaces them, also for later checks, and the summary keeps\n" +
-			"the replaced ones with their results.\n\n" +
+			"The run keeps its thresholds. --threshold tries others in their place, and stores nothing.\n" +
+			"Only the first check of a run with --record-only stores them.\n\n" +
 			"With --history FILE it judges what another program recorded. Formats:\n" + external.formats(),
 		Args: func(cmd *cobra.Command, args []string) error {
 			if external.file != "" {
@@ -108,7 +109,19 @@ func (c *recordCheck) judge(dir *results.Dir, holds []judge.Hold) error {
 	if c.stream {
 		conclude = judge.Stream
 	}
-	summary, err := conclude(dir, holds...)
+	var summary results.Summary
+	var err error
+	isTrial := holds != nil && hasResultOrThresholds(dir)
+	if isTrial {
+		summary, err = conclude(dir.WithDraft(results.Discard), holds...)
+	} else {
+		err = draft.Update(dir, func(dir *results.Dir) (err error) {
+			if summary, err = conclude(dir, holds...); err != nil {
+				return err
+			}
+			return limits.WriteJUnit(dir, summary)
+		})
+	}
 	if errors.Is(err, judge.ErrNotWritten) { // a directory that is read-only, for example
 		status := exit.Of(scorecard.StatusOf(summary.Verdict, summary.Thresholds).Outcome())
 		if errors.Is(err, rundir.ErrPruned) {
@@ -124,12 +137,19 @@ func (c *recordCheck) judge(dir *results.Dir, holds []judge.Hold) error {
 	if err != nil {
 		return exit.Harness(err)
 	}
-	screen.Summary(os.Stdout, dir, summary, c.verbose)
-	if holds != nil && len(summary.ReplacedThresholds) > 0 {
-		fmt.Fprintln(os.Stderr, "note: --threshold has replaced the run's limits; "+
-			"summary.json keeps them and their results in replaced_thresholds")
+	if isTrial {
+		screen.Result(os.Stdout, summary, c.verbose)
+		fmt.Fprintln(os.Stderr, "note: nothing was stored; the run keeps its own thresholds and its result")
+	} else {
+		screen.Summary(os.Stdout, dir, summary, c.verbose)
 	}
-	return cmp.Or(exit.Of(summary.Verdict), limits.Report(dir, summary))
+	return cmp.Or(exit.Of(summary.Verdict), exit.Of(scorecard.StatusOf(summary.Verdict, summary.Thresholds).Outcome()))
+}
+
+// hasResultOrThresholds reports whether the run has anything that other thresholds would replace.
+func hasResultOrThresholds(dir *results.Dir) bool {
+	stored, _ := dir.ReadThresholds() // the check reports the error
+	return len(stored) > 0 || dir.Has(results.SummaryFile)
 }
 
 // holds returns the thresholds of the command line, or nil if it has none. It checks them against the plan, and prints
@@ -158,7 +178,7 @@ func newReport() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			if err := writeReport(dir); err != nil {
+			if err := draft.Update(dir, writeReport); err != nil {
 				return exit.Harness(err)
 			}
 			fmt.Println(dir.Path("report.html"))

@@ -37,6 +37,9 @@ func TestRecordsThatMemoryDoesNotHold(t *testing.T) {
 		if got := cmd.ProcessState.ExitCode(); got != c.status {
 			t.Errorf("reckon %s: exit status %d, want %d\n%s", c.command, got, c.status, out)
 		}
+		if strings.Contains(c.command, "--threshold") { // it stores nothing
+			continue
+		}
 		notes := strings.Join(commandtest.SummaryIn(t, filepath.Join(dir, args[1])).Notes, "\n")
 		if !strings.Contains(notes, "without holding all of it in memory") {
 			t.Errorf("reckon %s: notes %q", c.command, notes)

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"io"
 	"os"
 	"path/filepath"
 	"slices"
@@ -13,6 +12,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/reckon-bench/reckon/internal/command/draft"
 	"github.com/reckon-bench/reckon/internal/command/exit"
 	"github.com/reckon-bench/reckon/internal/command/screen"
 	"github.com/reckon-bench/reckon/internal/result/rundir"
@@ -158,15 +158,13 @@ func exportTo(path, format string, run export.Run) error {
 	if path == "" {
 		return exportError(export.Write(screen.Data(os.Stdout), format, run))
 	}
-	f, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o666)
-	if err != nil {
-		return fmt.Errorf("export: %w", err)
-	}
-	err = errors.Join(export.Write(io.Writer(f), format, run), f.Close())
-	if err != nil {
-		err = errors.Join(err, os.Remove(path))
-	}
-	return exportError(err)
+	return draft.Create(path, func(path string) error {
+		f, err := os.Create(path)
+		if err != nil {
+			return fmt.Errorf("export: %w", err)
+		}
+		return exportError(errors.Join(export.Write(f, format, run), f.Close()))
+	})
 }
 
 // exportError marks err as a harness error, unless it says that the format cannot express the record. Another format

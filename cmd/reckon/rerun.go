@@ -35,7 +35,9 @@ func newRerun() *cobra.Command {
 			plan.Origin = file.Origin
 			plan.Origin.Cell, plan.Origin.ReportOnDemand, plan.Origin.Tag = false, false, ""
 			if !l.record && !l.debug {
-				l.limits.Recall(dir)
+				if err := l.limits.Recall(dir); err != nil {
+					return err
+				}
 			}
 			if err := l.limits.Prepare(cmd.ErrOrStderr(), plan); err != nil {
 				return err

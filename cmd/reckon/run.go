@@ -57,6 +57,7 @@ func runPlan(_ *cobra.Command, p *plan.Plan, l localFlags) error {
 	}
 	commandFiles := inputs.AddCommandFiles(p)
 	file := results.NewPlanFile(p, dir.Path())
+	l.limits.AddTo(&file)
 	if l.attempts != nil {
 		l.attempts.dir = dir.Path()
 		file.AttemptWarnings = l.attempts.warnings

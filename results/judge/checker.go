@@ -51,11 +51,15 @@ type checkerOutput struct {
 	why    string                  // why the process ended, if it ended early
 	// outOfMemory is set if it exceeded its memory limit.
 	outOfMemory bool
+	timedOut    bool
 }
+
+// draftArg precedes the directory's draft among the arguments of the checking process.
+const draftArg = "draft"
 
 // runChecker checks, summarises and draws the run in a child process, which runs Main.
 func runChecker(dir *results.Dir, hold []Hold) checkerOutput {
-	cmd := child.Command(Role, dir.Path())
+	cmd := child.Command(Role, dir.Path(), draftArg, dir.Draft())
 	var stderr strings.Builder
 	cmd.Stderr = &stderr
 	messages, stdout := io.Pipe()
@@ -83,6 +87,7 @@ func runChecker(dir *results.Dir, hold []Hold) checkerOutput {
 		case <-ended:
 		case <-checked:
 		case <-time.After(checkTimeout(dir) + 10*time.Second):
+			output.timedOut = true
 			_ = cmd.Process.Kill() // it may have ended by now
 		}
 	})
@@ -133,10 +138,10 @@ func (o *checkerOutput) verdicts(r *record) (all []check.Result) {
 // Main is the checking process: it judges the directory that is its argument, or follows a run that is
 // being recorded there.
 func Main() {
-	if len(os.Args) > 2 && os.Args[2] == followArg {
+	if os.Args[2] == followArg {
 		exitOnError(follow(context.Background(), os.Args[1], os.Stdout))
 	} else {
-		exitOnError(judge(os.Args[1], os.Stdin, os.Stdout))
+		exitOnError(judge(os.Args[1], os.Args[3], os.Stdin, os.Stdout))
 	}
 }
 
@@ -148,14 +153,14 @@ func exitOnError(err error) {
 }
 
 // judge checks the run at path, writes messages to out, and reads the thresholds' results from in.
-func judge(path string, in io.Reader, out io.Writer) error {
+func judge(path, draft string, in io.Reader, out io.Writer) error {
 	dir, err := results.Open(path)
 	if err != nil {
 		return err
 	}
 	heap.Pace(Garbage)
 	go boundMemory()
-	r, err := readRecord(dir)
+	r, err := readRecord(dir.WithDraft(draft))
 	if err != nil {
 		return err
 	}

@@ -41,7 +41,8 @@ type Hold func(results.Summary) []check.Result
 // record cannot be read, it returns no summary, and an error that does not wrap ErrNotWritten. A failed or undecided
 // check is not an error.
 //
-// The holds replace the run's stored thresholds. Without a hold, those are judged again.
+// The holds replace the run's stored thresholds. Without a hold, those are judged again. To try other thresholds and
+// write nothing, pass dir.WithDraft(results.Discard).
 //
 // A run that has lost a part of its record keeps its files. Conclude returns its stored summary, judged by hold.
 func Conclude(dir *results.Dir, hold ...Hold) (results.Summary, error) {
@@ -66,6 +67,10 @@ func Conclude(dir *results.Dir, hold ...Hold) (results.Summary, error) {
 	r, err := readRecord(dir)
 	if err != nil {
 		return results.Summary{}, err
+	}
+	// Unless the checks ran out of time, the machine has failed. That is no result, and must replace none.
+	if !output.timedOut && (len(output.checks) == 0 || dir.Has(results.SummaryFile)) {
+		return results.Summary{}, fmt.Errorf("run the checks: %s", output.why)
 	}
 	return r.conclude(r.withRecordChecks(output.verdicts(&r)), joinHolds(hold))
 }
@@ -171,6 +176,12 @@ func (r *record) conclude(checks []check.Result, hold recorded.Hold) (results.Su
 
 // draw writes the summary and the report.
 func (r *record) draw(s results.Summary, in summary.Info) error {
+	if r.Dir.Draft() == results.Discard {
+		return nil
+	}
+	if err := r.Dir.KeepThresholds(s.Thresholds); err != nil {
+		return err
+	}
 	if err := r.Dir.WriteSummary(s); err != nil {
 		return err
 	}

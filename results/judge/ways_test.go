@@ -192,30 +192,21 @@ func verdictsOf(all []check.Result) string {
 	return strings.Join(texts, ", ")
 }
 
-func TestReplacedThresholdsKeepTheirResults(t *testing.T) {
+func TestThresholdsThatAnEarlierReleaseReplacedStayInTheReport(t *testing.T) {
 	t.Setenv("RECKON_TEST_FIGURES", "svg")
-	const missed, met = "p50 < 1us", "p50 < 1m"
 	dir := copied(t, simulated)
-	for _, step := range []struct {
-		hold           []Hold
-		want, replaced string
-	}{
-		{[]Hold{holdTo(missed)}, missed + " invalid", ""},
-		{[]Hold{holdTo(met)}, met + " valid", missed + " invalid"},
-		{nil, met + " valid", missed + " invalid"},
-		{[]Hold{holdTo()}, "", missed + " invalid, " + met + " valid"},
-		{[]Hold{holdTo(missed)}, missed + " invalid", met + " valid"},
-	} {
-		s, err := Conclude(dir, step.hold...)
-		got, replaced := verdictsOf(s.Thresholds), verdictsOf(s.ReplacedThresholds)
-		if err != nil || got != step.want || replaced != step.replaced {
-			t.Fatalf("got %q, replacing %q, and %v; want %q, replacing %q", got, replaced, err, step.want, step.replaced)
-		}
-		page, err := os.ReadFile(dir.Path(results.ReportFile))
-		want := strings.Contains(replaced, missed)
-		if err != nil || strings.Contains(string(page), "replaced limit") != want {
-			t.Errorf("replacing %q: the report must show a missed limit: %t; %v", replaced, want, err)
-		}
+	old := summariseDir(t, dir, nil)
+	old.ReplacedThresholds = []check.Result{{Name: "p50 < 1us", Verdict: check.Invalid}}
+	if err := dir.WriteSummary(old); err != nil {
+		t.Fatal(err)
+	}
+	s, err := Conclude(dir, holdTo("p50 < 1m"))
+	if got, want := verdictsOf(s.ReplacedThresholds), "p50 < 1us invalid"; err != nil || got != want {
+		t.Fatalf("got %q and %v, want %q", got, err, want)
+	}
+	page, err := os.ReadFile(dir.Path(results.ReportFile))
+	if err != nil || !strings.Contains(string(page), "replaced limit") {
+		t.Errorf("the report does not show the missed limit: %v", err)
 	}
 }
 

@@ -96,22 +96,22 @@ func TestTheVerdictOfARecord(t *testing.T) {
 	}
 }
 
-func TestEachJudgementKeepsTheThresholdsBeforeIt(t *testing.T) {
+func TestStoredThresholdsApplyUnlessOthersAreGiven(t *testing.T) {
 	const missed, met = "outage < 1s", "outage < 2s"
 	r := readRecord(t, failoverRecord)
 	for i, step := range []struct {
-		hold                   recorded.Hold
-		status, held, replaced string
+		hold         recorded.Hold
+		status, held string
 	}{
-		{holdTo(missed), "FAILED", missed + " invalid", ""},
-		{nil, "FAILED", missed + " invalid", ""},
-		{holdTo(met), "VALID", met + " valid", missed + " invalid"},
-		{holdTo(missed, met), "FAILED", missed + " invalid, " + met + " valid", ""},
+		{holdTo(missed), "FAILED", missed + " invalid"},
+		{nil, "FAILED", missed + " invalid"},
+		{holdTo(met), "VALID", met + " valid"},
+		{holdTo(missed, met), "FAILED", missed + " invalid, " + met + " valid"},
 	} {
 		r.Stored, _ = OfRecord(r, passed, step.hold)
 		status, _, _ := strings.Cut(r.Stored.Answer, " ")
-		got := []string{status, verdictsOf(r.Stored.Thresholds), verdictsOf(r.Stored.ReplacedThresholds)}
-		if want := []string{step.status, step.held, step.replaced}; !slices.Equal(got, want) {
+		got := []string{status, verdictsOf(r.Stored.Thresholds)}
+		if want := []string{step.status, step.held}; !slices.Equal(got, want) {
 			t.Fatalf("step %d: got %q, want %q", i, got, want)
 		}
 	}

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/reckon-bench/reckon/internal/command/draft"
 	"github.com/reckon-bench/reckon/internal/plotspec"
 	"github.com/reckon-bench/reckon/internal/result/drilldir"
 	"github.com/reckon-bench/reckon/internal/result/matrixtable"
@@ -29,12 +30,26 @@ type figureDrawer struct {
 	runs  []compare.Run
 	cells []plotspec.Cell
 	table *matrixtable.Table
+
+	diskErr *error // set if a figure could not be written
 }
 
 // drawFigures draws the figures that the file lists, and then the overview. If it lists none, the curves of a sweep
-// follow the overview. It returns their paths below the matrix's directory, in the order of the page.
-func drawFigures(dir *campaign.Dir) []string {
-	x := dir.Index
+// follow the overview. It returns their paths below the matrix's directory, in the order of the page. A figure that
+// fails is left out; the error is that of a full disk.
+func drawFigures(dir *campaign.Dir) (names []string, err error) {
+	names = figureDrawer{dir: dir, diskErr: &err}.drawAll()
+	return names, err
+}
+
+func (d figureDrawer) noteDiskError(err error) {
+	if draft.IsDiskError(err) {
+		*d.diskErr = err
+	}
+}
+
+func (d figureDrawer) drawAll() []string {
+	dir, x := d.dir, d.dir.Index
 	x.Undrawn = 0
 	x.Hidden = nil
 	x.Unlinked = nil
@@ -43,7 +58,7 @@ func drawFigures(dir *campaign.Dir) []string {
 	if isDrill && len(listed) == 0 {
 		return nil
 	}
-	d := figureDrawer{dir: dir, table: matrixtable.New(x, listed, dir.Path())}
+	d.table = matrixtable.New(x, listed, dir.Path())
 	d.runs = loadRuns(dir, listed)
 	d.cells = matrixtable.FigureCells(x, dir.Path())
 	if len(listed) == 0 {
@@ -83,6 +98,7 @@ func (d figureDrawer) draw(specs ...plotspec.Spec) (plots.Drawn, error) {
 		specs[i].PageSLO = d.table.SLO.Common()
 	}
 	drawn, err := drawAll(d.runs, specs, d.dir.Path(results.PlotsDir))
+	d.noteDiskError(err)
 	x.Undrawn = max(x.Undrawn, drawn.Undrawn)
 	x.Hidden = append(x.Hidden, figureNames(drawn.Hidden)...)
 	return drawn, err
@@ -135,6 +151,7 @@ func describeLeftOut(name string, drawn plots.Drawn, err error) (all []string) {
 
 func (d figureDrawer) drawOverview() []string {
 	paths, err := plots.DrawOverview(d.table, d.runs, d.dir.Path(results.PlotsDir), d.dir.Index.SafeCells)
+	d.noteDiskError(err)
 	printFigureError(err)
 	return figureNames(paths)
 }

@@ -77,7 +77,10 @@ func Run(dir *campaign.Dir, o campaign.Options, runner Runner) error {
 		return runner.Run(ctx, c.Cell, dir, log, func(line string) { watch.Line(c, line) })
 	}
 	o.Watch = watch.Turn
-	o.Draw = func() []string { return drawFigures(dir) }
+	o.Draw = func() []string {
+		names, _ := drawFigures(dir) // it has noted what is missing, and --resume draws that
+		return names
+	}
 	err := dir.Run(ctx, o)
 	watch.Close()
 	rundir.PrintPrivate(os.Stderr, dir.Path())

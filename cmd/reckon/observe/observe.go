@@ -149,6 +149,7 @@ func (c *observeCall) run(cmd *cobra.Command, args []string) error {
 		return errors.Join(err, os.Remove(dir.Path())) // nothing is in it yet
 	}
 	file := results.NewPlanFile(p, dir.Path())
+	c.limits.AddTo(&file)
 	file.Backend = results.Elsewhere
 	file.Command = c.commandLine(cmd, args, p)
 	file.Observed = describeCluster(c.prefix, session.Members())

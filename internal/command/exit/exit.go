@@ -40,8 +40,14 @@ type statusError struct {
 
 func (e statusError) Unwrap() error { return e.error }
 
-// Harness marks the error as one of the harness, not of the user: exit status 3. Nil stays nil.
-func Harness(err error) error { return withStatus(HarnessStatus, err) }
+// Harness marks the error as one of the harness, not of the user: exit status 3. Nil and ErrInterrupted stay
+// as they are.
+func Harness(err error) error {
+	if err == ErrInterrupted {
+		return err
+	}
+	return withStatus(HarnessStatus, err)
+}
 
 // Usage marks the error as wrong usage of a command whose exit status 2 means something else: 64.
 // Nil stays nil.

@@ -78,16 +78,22 @@ func (l *Limits) Warn(out io.Writer, p *plan.Plan) {
 // Given reports whether there is any threshold. Nil Limits have none.
 func (l *Limits) Given() bool { return l != nil && len(l.texts) > 0 }
 
-// Recall loads the thresholds from the run's existing summary if the command line has none.
-func (l *Limits) Recall(dir *results.Dir) {
-	if s, err := dir.ReadSummary(); err == nil && len(l.texts) == 0 { // no summary means no thresholds
-		for _, t := range s.Thresholds {
-			l.texts = append(l.texts, t.Name)
-		}
-		file, _ := dir.ReadPlan() // the caller reports an unreadable plan
-		l.Control = file.Origin.Control
+// Recall loads the run's stored thresholds if the command line has none.
+func (l *Limits) Recall(dir *results.Dir) error {
+	if len(l.texts) > 0 {
+		return nil
 	}
+	stored, err := dir.ReadThresholds()
+	for _, t := range stored {
+		l.texts = append(l.texts, t.Name)
+	}
+	file, _ := dir.ReadPlan() // the caller reports an unreadable plan
+	l.Control = file.Origin.Control
+	return err
 }
+
+// AddTo records the thresholds in the plan's file, so that a run that is killed keeps them.
+func (l *Limits) AddTo(file *results.PlanFile) { file.SetThresholds(l.Hold(0)(results.Summary{})) }
 
 // Hold returns a function that checks a run against the thresholds. election is the system's election timeout.
 func (l *Limits) Hold(election time.Duration) judge.Hold {

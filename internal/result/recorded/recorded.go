@@ -22,7 +22,7 @@ type Run struct {
 	// Streamed has the line counts by file if History has only a brief form of the operations. It is nil otherwise.
 	Streamed map[string]int
 	Lines    map[string]int  // as in results.Summary.RecordLines
-	Stored   results.Summary // zero if the run has no summary that can be read
+	Stored   results.Summary // only its thresholds, if the run has no summary that can be read
 }
 
 // A Hold checks a summary against thresholds, and returns a result for each.
@@ -31,10 +31,14 @@ type Hold = func(results.Summary) []check.Result
 // Open reads the plan and the stored summary, and counts the record's lines.
 func Open(dir *results.Dir) (r Run, err error) {
 	r = Run{Dir: dir, Lines: rundir.CountLines(dir)}
+	if r.Plan, r.File, err = dir.Plan(); err != nil {
+		return r, err
+	}
 	if stored, err := dir.ReadSummary(); err == nil {
 		r.Stored = stored
+		return r, nil
 	}
-	r.Plan, r.File, err = dir.Plan()
+	r.Stored.Thresholds, err = dir.ReadThresholds()
 	return r, err
 }
 

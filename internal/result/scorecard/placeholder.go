@@ -40,11 +40,7 @@ directory of this placeholderPage, or open the matrix with <code>reckon serve</c
 // PlaceholderSuffices reports whether the run needs no report yet: its matrix draws on demand, it passed, and it has no
 // plots.
 func PlaceholderSuffices(dir *results.Dir, plan results.PlanFile, s results.Summary) bool {
-	if !plan.Origin.ReportOnDemand || StatusOf(s.Verdict, s.Thresholds) != Valid {
-		return false
-	}
-	_, err := os.Lstat(dir.Path(results.PlotsDir))
-	return err != nil
+	return plan.Origin.ReportOnDemand && StatusOf(s.Verdict, s.Thresholds) == Valid && !dir.Has(results.PlotsDir)
 }
 
 // WritePlaceholder writes the placeholder of the run.

@@ -133,7 +133,7 @@ func simulateOne(p *plan.Plan, o Options) error {
 		return err
 	}
 	heap.Pace(judge.Garbage)
-	dir, went, err := recordOne(p, o.Location)
+	dir, went, err := recordOne(p, o)
 	if err != nil {
 		return err
 	}
@@ -158,16 +158,18 @@ func simulateOne(p *plan.Plan, o Options) error {
 
 // recordOne simulates the plan, records the run, and returns the result in a few words. It releases the
 // simulation's memory when it returns. An interrupted run leaves no directory.
-func recordOne(p *plan.Plan, location string) (dir *results.Dir, went string, err error) {
+func recordOne(p *plan.Plan, o Options) (dir *results.Dir, went string, err error) {
 	s, err := sim.New(p)
 	if err != nil {
 		return nil, "", err
 	}
 	defer s.Close()
-	if dir, err = launch.Create(p, location); err != nil {
+	if dir, err = launch.Create(p, o.Location); err != nil {
 		return nil, "", err
 	}
-	if err := dir.WritePlan(results.NewSimulatedFile(p, dir.Path())); err != nil {
+	file := results.NewSimulatedFile(p, dir.Path())
+	o.Limits.AddTo(&file)
+	if err := dir.WritePlan(file); err != nil {
 		return nil, "", exit.Harness(err)
 	}
 	ctx, stop := signal.NotifyContext(context.Background(), child.Interrupts()...)

@@ -82,6 +82,13 @@ func Merge(out string, paths []string) (*Dir, error) {
 	return d, d.Write()
 }
 
+// Renamed tells d that its directory has another path now.
+func (d *Dir) Renamed(path string) (err error) {
+	d.path, err = filepath.Abs(path)
+	d.made = d.path
+	return err
+}
+
 // joinLists returns the cells of the whole matrix, given those that each shard knows of. A shard's own cell is
 // preferred, since it may have kept another seed.
 func joinLists(shards []*Dir, lists [][]*matrix.Cell) ([]*matrix.Cell, error) {
