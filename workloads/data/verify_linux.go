@@ -104,7 +104,7 @@ func (v *verification) run(cmd *cobra.Command, dir string) (bool, error) {
 		if l.Generation < generation && !v.flagChanged("generation") {
 			ok = false
 			fmt.Fprintf(cmd.ErrOrStderr(), "%s: its label has generation %d, but another host has %d; "+
-				"to verify it alone, give --host\n", damage.Printable(places[i].dir), l.Generation, generation)
+				"to verify it alone, give --host\n", damage.Printable(places[i].Name), l.Generation, generation)
 		}
 	}
 	for _, name := range slices.SortedFunc(maps.Keys(v.lost), compareHosts) {
