@@ -50,7 +50,7 @@ func judgeBothWays(t *testing.T, p *plan.Plan) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	dir, _, err := recordOne(p, filepath.Join(t.TempDir(), "run"))
+	dir, _, err := recordOne(p, Options{Location: filepath.Join(t.TempDir(), "run")})
 	if err != nil {
 		t.Fatal(err)
 	}
