@@ -48,17 +48,14 @@ func (t *timeline) Set(s string) error {
 	isFile := namesFile(s)
 	if isFile {
 		var err error
-		if text, err = examples.ReadFile(s, maxTimelineBytes); err == nil {
-			text, err = toUTF8(text)
-		}
-		if err != nil {
+		if text, err = examples.ReadFile(s, maxTimelineBytes); err != nil {
 			return fmt.Errorf("want a YAML file of faults: %v; or %s", err, lineExample)
 		}
 	}
 	if len(text) > maxTimelineBytes {
 		return fmt.Errorf("longer than %d bytes", maxTimelineBytes)
 	}
-	entries, err := yamlerr.ReadPasted(s, text, readTimeline)
+	entries, err := yamlerr.Read(text, readTimeline)
 	if err != nil {
 		return err
 	}

@@ -59,7 +59,7 @@ func (t *linkTrace) Set(s string) error {
 	if err != nil {
 		return fmt.Errorf("want a file of times, latencies, losses and rates: %v", err)
 	}
-	trace, err := ReadTrace(read)
+	trace, err := readTrace(read)
 	name := "--fault-trace"
 	if err == nil && !table.Inline(s) { // a recorded plan must still open
 		name, err = s, trace.checkBareNumbers()
@@ -107,7 +107,7 @@ func openTrace(s string) (*table.Table, error) {
 		if err != nil {
 			return nil, err
 		}
-		decoded, err := toUTF8(b)
+		decoded, err := text.Decode(b)
 		if err != nil || !isMahimahi(string(decoded)) {
 			return table.Read(b)
 		}
@@ -123,14 +123,8 @@ func openTrace(s string) (*table.Table, error) {
 	return table.Open(s, 0)
 }
 
-// toUTF8 returns the text of a file in UTF-8.
-func toUTF8(b []byte) ([]byte, error) {
-	b, _, err := text.Decode(b)
-	return b, err
-}
-
-// ReadTraceHeader finds the row that names the columns. It returns the columns, and the rows below it.
-func ReadTraceHeader(from *table.Table) (columns []traceColumn, rows []table.Row, err error) {
+// readTraceHeader finds the row that names the columns. It returns the columns, and the rows below it.
+func readTraceHeader(from *table.Table) (columns []traceColumn, rows []table.Row, err error) {
 	head := slices.IndexFunc(from.Rows, func(r table.Row) bool {
 		for i := range r.Len() {
 			if name, _ := table.Heading(r.Cell(i)); name == "time" {
@@ -142,7 +136,7 @@ func ReadTraceHeader(from *table.Table) (columns []traceColumn, rows []table.Row
 	if head < 0 || head+1 == len(from.Rows) || from.Rows[head].Len() < 2 {
 		return nil, nil, errors.New("want a first row such as time,latency,loss,rate, and at least one more")
 	}
-	if columns, err = ReadTraceColumns(from.Rows[head]); err != nil {
+	if columns, err = readTraceColumns(from.Rows[head]); err != nil {
 		return nil, nil, fmt.Errorf("line %d: %v", from.Rows[head].Line, err)
 	}
 	for i, c := range columns {
@@ -155,8 +149,8 @@ func ReadTraceHeader(from *table.Table) (columns []traceColumn, rows []table.Row
 	return columns, from.Rows[head+1:], nil
 }
 
-func ReadTrace(from *table.Table) (t linkTrace, err error) {
-	columns, rows, err := ReadTraceHeader(from)
+func readTrace(from *table.Table) (t linkTrace, err error) {
+	columns, rows, err := readTraceHeader(from)
 	if err != nil {
 		return t, err
 	}
@@ -176,7 +170,7 @@ func ReadTrace(from *table.Table) (t linkTrace, err error) {
 	}
 	_ = w.Write(names) // writing to memory cannot fail
 	for i, r := range rows {
-		row, cells, err := ReadTraceRow(columns, r)
+		row, cells, err := readTraceRow(columns, r)
 		isFirst := len(t.rows) == 0
 		wrongStart := isFirst && row.at != 0
 		tooSoon := !isFirst && row.at-t.rows[len(t.rows)-1].at < minTraceSpan
@@ -232,7 +226,7 @@ type traceColumn struct {
 	unitInHeader bool
 }
 
-func ReadTraceColumns(row table.Row) (all []traceColumn, err error) {
+func readTraceColumns(row table.Row) (all []traceColumn, err error) {
 	known := []string{"time"}
 	link.NewFlags(0).Set.VisitAll(func(f *pflag.Flag) { known = append(known, f.Name) })
 	slices.Sort(known)
@@ -252,8 +246,8 @@ func ReadTraceColumns(row table.Row) (all []traceColumn, err error) {
 	return all, nil
 }
 
-// ReadTraceRow reads a row, and returns its cells with their units as well.
-func ReadTraceRow(columns []traceColumn, r table.Row) (row traceRow, cells []string, err error) {
+// readTraceRow reads a row, and returns its cells with their units as well.
+func readTraceRow(columns []traceColumn, r table.Row) (row traceRow, cells []string, err error) {
 	if r.Len() > len(columns) {
 		return row, nil, fmt.Errorf("%d cells for %d columns", r.Len(), len(columns))
 	}

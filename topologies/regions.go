@@ -13,7 +13,6 @@ import (
 	"github.com/reckon-bench/reckon/internal/syntax/flagsyntax"
 	"github.com/reckon-bench/reckon/reckon/stats"
 	"github.com/reckon-bench/reckon/reckon/table"
-	"github.com/reckon-bench/reckon/reckon/text"
 )
 
 // regions holds the latencies between named regions.
@@ -103,7 +102,6 @@ func (m regions) text() string {
 type matrixValue struct {
 	regions
 	builtInName  string
-	encoding     text.Encoding
 	maybeSeconds bool // the file has no unit, and its times are very short
 
 	givenKind         *string  // --wan-unit
@@ -152,7 +150,7 @@ func (v *matrixValue) Set(s string) error {
 	if len(t.BrokenRows) > 0 && read.lacksTimes() {
 		read.brokenCell = t.BrokenRows[0].Cell(0)
 	}
-	v.regions, v.builtInName, v.encoding = read, "", t.Encoding
+	v.regions, v.builtInName = read, ""
 	v.maybeSeconds = v.looksLikeSeconds() && (!table.Inline(s) || strings.HasSuffix(s, noUnitComment))
 	v.ambiguousUnit = (v.ambiguousUnit && !v.hasUnit) || strings.HasSuffix(s, ambiguousUnitComment)
 	v.warnings, v.directionWarnings = nil, nil
@@ -262,9 +260,6 @@ func (v *matrixValue) Notes() []string {
 		what := map[string]string{oneWay: "delays", unspecified: "times"}
 		note += fmt.Sprintf(", %s of %v to %v ms", cmp.Or(what[v.kindWith(v.givenUnit())], "round trips"),
 			roundMillis(lowest), roundMillis(highest))
-	}
-	if v.encoding == text.Windows1252 {
-		note += fmt.Sprintf("; the file was read as %s", v.encoding)
 	}
 	return []string{note}
 }

@@ -24,7 +24,7 @@ var (
 
 // readPing reads the replies in the output of ping. It returns no delays, and no error, for another kind of file.
 func readPing(file []byte) (m measuredDelays, err error) {
-	decoded, _, err := text.Decode(file)
+	decoded, err := text.Decode(file)
 	if err != nil {
 		return m, nil // the reader of tables says what the file is
 	}

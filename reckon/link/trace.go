@@ -127,7 +127,7 @@ func readDelays(r io.Reader) (m measuredDelays, err error) {
 	if m, err = readDelayTable(b); err == nil {
 		return m, nil
 	}
-	if decoded, _, _ := text.Decode(b); flushtime.IsMetrics(decoded) {
+	if decoded, _ := text.Decode(b); flushtime.IsMetrics(decoded) {
 		return readRoundTrips(string(decoded))
 	}
 	return m, err

@@ -34,7 +34,6 @@ type Table struct {
 	Captions []Row
 	// BrokenRows begin with a spreadsheet's error such as #N/A, and have only that cell. They are not among Rows.
 	BrokenRows []Row
-	Encoding   text.Encoding
 
 	prose     []Row // all comments, and all lines around a Markdown table, each as one cell
 	comments  []Row // those above the first number, each as one cell
@@ -70,7 +69,7 @@ func (r Row) hasNumber() bool {
 // have it, a table on one line, with ; for the ends of its rows, commas and decimal points.
 func Open(value string, limit int64) (*Table, error) {
 	if Inline(value) {
-		t := &Table{separator: ',', plain: true, Encoding: text.UTF8}
+		t := &Table{separator: ',', plain: true}
 		return t, t.read(strings.ReplaceAll(value, ";", "\n"))
 	}
 	b, err := flags.ReadFile(value, limit)
@@ -110,7 +109,7 @@ func Read(b []byte) (*Table, error) {
 	if err := anotherKind(string(b[:min(len(b), 8)])); err != nil {
 		return nil, err
 	}
-	decoded, encoding, err := text.Decode(b)
+	decoded, err := text.Decode(b)
 	if err != nil {
 		return nil, err
 	}
@@ -119,7 +118,7 @@ func Read(b []byte) (*Table, error) {
 	if err := anotherKind(begin); err != nil {
 		return nil, err
 	}
-	t := &Table{Encoding: encoding}
+	t := &Table{}
 	if isMarkdown(content) {
 		t.separator = '|'
 		return t, t.readMarkdown(content)

@@ -103,7 +103,7 @@ func TestOtherKinds(t *testing.T) {
 		"<table><tr>":        "a web page",
 		"a,\"b\nc":           "line 2: ",
 		"a,\x1b[32mb":        "control characters",
-		"a,М\xEE\xF1":        "partly UTF-8",
+		"a,М\xEE\xF1":        "line 1 has the byte 0xEE",
 	} {
 		if got, err := read(given); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q is %q, %v; want %s", given, got, err, want)

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 	"testing/iotest"
+	"unicode/utf8"
 
 	"golang.org/x/text/encoding"
 	"golang.org/x/text/encoding/charmap"
@@ -21,48 +22,39 @@ func encoded(t *testing.T, e encoding.Encoding, s string) string {
 	return out
 }
 
-func TestEncodings(t *testing.T) {
-	const table = "rtt,São Paulo,Zürich\r\nSão Paulo,—,201\r\n"
-	little, big := unicode.UTF16(unicode.LittleEndian, unicode.IgnoreBOM), unicode.UTF16(unicode.BigEndian, unicode.IgnoreBOM)
-	for _, c := range []struct {
-		given string
-		want  Encoding
-	}{
-		{table, UTF8},
-		{"\uFEFF" + table, UTF8},
-		{encoded(t, little, table), UTF16},
-		{encoded(t, big, table), UTF16},
-		{encoded(t, little, "\uFEFF"+table), UTF16},
-		{encoded(t, big, "\uFEFF"+table), UTF16},
-		{encoded(t, charmap.Windows1252, table), Windows1252},
-	} {
-		got, how, err := Decode([]byte(c.given))
-		if string(got) != table || how != c.want || err != nil {
-			t.Errorf("%q is %q in %s, %v; want %s", c.given, got, how, err, c.want)
-		}
-		slow, err := io.ReadAll(NewReader(iotest.OneByteReader(strings.NewReader(c.given))))
-		if string(slow) != table || err != nil {
-			t.Errorf("%q byte by byte is %q, %v", c.given, slow, err)
-		}
-	}
-	for _, short := range []string{"", "a", "ab", "é"} {
-		if got, how, err := Decode([]byte(short)); string(got) != short || how != UTF8 || err != nil {
-			t.Errorf("%q is %q in %s, %v", short, got, how, err)
+var (
+	littleEndian = unicode.UTF16(unicode.LittleEndian, unicode.IgnoreBOM)
+	bigEndian    = unicode.UTF16(unicode.BigEndian, unicode.IgnoreBOM)
+)
+
+func TestAByteOrderMarkSaysTheEncoding(t *testing.T) {
+	for _, want := range []string{"", "a", "é", "rtt,São Paulo,Zürich\r\nSão Paulo,—,201\r\n", strings.Repeat("北\n", 5000)} {
+		marked := "\uFEFF" + want
+		for _, given := range []string{want, marked, encoded(t, littleEndian, marked), encoded(t, bigEndian, marked)} {
+			if got, err := Decode([]byte(given)); string(got) != want || err != nil {
+				t.Errorf("%.40q: got %.40q, %v", given, got, err)
+			}
+			slow, err := io.ReadAll(NewReader(iotest.OneByteReader(strings.NewReader(given))))
+			if string(slow) != want || err != nil {
+				t.Errorf("%.40q, byte by byte: got %.40q, %v", given, slow, err)
+			}
 		}
 	}
 }
 
-// Text of another code page is refused instead of being read as other letters.
-func TestOtherCodePages(t *testing.T) {
+func TestOtherEncodingsAreRefusedWithTheLineAndTheByte(t *testing.T) {
 	for given, want := range map[string]string{
-		encoded(t, charmap.Windows1251, "rtt,a\nМосква,1\n"):       "line 2: the text is neither UTF-8 nor Windows-1252",
-		encoded(t, charmap.Windows1253, "Αθήνα"):                   "line 1: the text is neither",
-		encoded(t, simplifiedchinese.GBK, "a\n\n北京"):               "line 3: the text is neither",
-		encoded(t, charmap.CodePage850, "Zürich"):                  "line 1: the text is neither",
-		"a: Zürich\nb: " + encoded(t, charmap.Windows1252, "Genè"): "line 2: the text is partly UTF-8",
+		encoded(t, charmap.Windows1252, "rtt,a\nZürich,1\n"): "line 2 has the byte 0xFC",
+		encoded(t, charmap.Windows1251, "rtt,a\nМосква,1\n"): "line 2 has the byte 0xCC",
+		encoded(t, simplifiedchinese.GBK, "a\n\n北京"):         "line 3 has the byte 0xB1",
+		encoded(t, littleEndian, "rtt"):                      "line 1 has the byte 0x00",
+		encoded(t, bigEndian, "rtt"):                         "line 1 has the byte 0x00",
+		"\uFEFFZürich\nGen\xE8":                              "line 2 has the byte 0xE8",
+		strings.Repeat("é\n", 9000) + "\xE8ve":               "line 9001 has the byte 0xE8",
 	} {
-		if got, _, err := Decode([]byte(given)); err == nil || !strings.HasPrefix(err.Error(), want) {
-			t.Errorf("%q is %q, %v; want %s", given, got, err, want)
+		_, err := Decode([]byte(given))
+		if err == nil || !strings.HasPrefix(err.Error(), want) || !strings.Contains(err.Error(), "save it as UTF-8") {
+			t.Errorf("%.40q: got %v, want %s", given, err, want)
 		}
 	}
 }
@@ -73,18 +65,12 @@ func FuzzDecode(f *testing.F) {
 		f.Add([]byte(s))
 	}
 	f.Fuzz(func(t *testing.T, b []byte) {
-		one, how, err := Decode(b)
-		if err != nil {
+		one, err := Decode(b)
+		if err != nil || strings.HasPrefix(string(one), "\uFEFF") {
 			return
 		}
-		if string(one) != strings.ToValidUTF8(string(one), "\uFFFD") {
-			t.Fatalf("%q is %q", b, one)
-		}
-		if strings.ContainsAny(string(one[:min(3, len(one))]), "\x00\uFEFF") {
-			return // begins as no text does
-		}
-		if again, _, err := Decode(one); err != nil || string(again) != string(one) {
-			t.Fatalf("%q in %s is %q, which is %q, %v", b, how, one, again, err)
+		if again, err := Decode(one); err != nil || !utf8.Valid(one) || string(again) != string(one) {
+			t.Fatalf("%q is %q, which is %q, %v", b, one, again, err)
 		}
 	})
 }

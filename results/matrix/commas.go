@@ -9,13 +9,15 @@ import (
 	"go.yaml.in/yaml/v3"
 )
 
-// commaWarnings says how each list below n was read that has commas both with and without a space. The writer of
-// [100, 2,500] may have meant two values.
-func commaWarnings(file string, n *yaml.Node) (all []string) {
+// checkCommas refuses a list below n that has commas both with and without a space. The writer of [100, 2,500] may have
+// meant two values.
+func checkCommas(file string, n *yaml.Node) error {
 	var values []string
 	var isTight []bool
 	for i, item := range n.Content {
-		all = append(all, commaWarnings(file, item)...)
+		if err := checkCommas(file, item); err != nil {
+			return err
+		}
 		if n.Kind != yaml.SequenceNode || item.Kind != yaml.ScalarNode {
 			continue
 		}
@@ -26,8 +28,8 @@ func commaWarnings(file string, n *yaml.Node) (all []string) {
 		}
 	}
 	if slices.Contains(isTight, true) && slices.Contains(isTight, false) {
-		all = append(all, fmt.Sprintf("%s:%d: warning: every comma separates two values, so the list was read as [%s]",
-			file, n.Line, strings.Join(values, ", ")))
+		return fmt.Errorf("%s:%d: only some commas of the list have a space after them; write [%s] for %d values, "+
+			"or put quotes around a value that has a comma", file, n.Line, strings.Join(values, ", "), len(values))
 	}
-	return all
+	return nil
 }

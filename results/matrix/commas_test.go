@@ -4,12 +4,16 @@ import (
 	"strings"
 	"testing"
 
+	"golang.org/x/text/encoding"
+	"golang.org/x/text/encoding/charmap"
+	"golang.org/x/text/encoding/unicode"
+
 	"github.com/reckon-bench/reckon/results/matrix"
 )
 
-func TestListsWithMixedCommasSayHowTheyWereRead(t *testing.T) {
+func TestListsWithMixedCommasAreRefusedUnlessStored(t *testing.T) {
 	for flags, want := range map[string]string{
-		"rate: [100, 2,500]":                     "m.yaml:2: warning: every comma separates two values",
+		"rate: [100, 2,500]":                     "m.yaml:2: only some commas",
 		"rate: [1,000, 2,500]":                   "[1, 000, 2, 500]",
 		"rate: [100,\n 2,500]":                   "[100, 2, 500]",
 		"link-latency: [1,5ms, 20ms]":            "[1, 5ms, 20ms]",
@@ -22,12 +26,33 @@ func TestListsWithMixedCommasSayHowTheyWereRead(t *testing.T) {
 		"wan-regions: [[a,b,c], [d,e,f], [g,h]]": "",
 	} {
 		text := "{system: etcd, topology: wan, workload: uniform, fault: none,\n flags: {" + flags + "}}"
-		f, err := matrix.Parse("m.yaml", []byte(text))
-		if err != nil {
-			t.Fatal(err)
+		_, err := matrix.Parse("m.yaml", []byte(text))
+		if (err == nil) != (want == "") || (err != nil && !strings.Contains(err.Error(), want)) {
+			t.Errorf("%s: got %v, want %q", flags, err, want)
 		}
-		if got := strings.Join(f.Notes(), "\n"); !strings.Contains(got, want) || (got == "") != (want == "") {
-			t.Errorf("%s: got %q, want %q", flags, got, want)
+		if _, err := matrix.ParseStored("m.yaml", []byte(text)); err != nil {
+			t.Errorf("%s, as stored: %v", flags, err)
+		}
+	}
+}
+
+func TestOnlyAStoredFileMayHaveAFormerEncoding(t *testing.T) {
+	const text = "{system: etcd, topology: wan, workload: uniform, fault: none, flags: {client-regions: zürich}}"
+	for _, e := range []encoding.Encoding{
+		charmap.Windows1252,
+		unicode.UTF16(unicode.LittleEndian, unicode.IgnoreBOM), unicode.UTF16(unicode.BigEndian, unicode.IgnoreBOM),
+	} {
+		content, _ := e.NewEncoder().Bytes([]byte(text))
+		if _, err := matrix.Parse("m.yaml", content); err == nil || !strings.Contains(err.Error(), "save it as UTF-8") {
+			t.Errorf("%v: got %v, want a refusal", e, err)
+		}
+		f, err := matrix.ParseStored("m.yaml", content)
+		if err != nil {
+			t.Fatalf("%v, as stored: %v", e, err)
+		}
+		cells, err := f.Cells()
+		if err != nil || cells[0].Flags["client-regions"][0] != "zürich" || string(f.Text) != string(content) {
+			t.Errorf("%v, as stored: got %v, %v and the text %q", e, cells, err, f.Text)
 		}
 	}
 }

@@ -19,6 +19,9 @@ import (
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/reckon/text"
 	"go.yaml.in/yaml/v3"
+	"golang.org/x/text/encoding"
+	"golang.org/x/text/encoding/charmap"
+	"golang.org/x/text/encoding/unicode"
 )
 
 // Read reads a matrix file. Its errors name the file, the line and what is allowed.
@@ -48,20 +51,45 @@ const maxRepeats = 10_000
 // Parse parses the text of a matrix file; its errors name the file as name. It plans nothing, so
 // words and flags are checked no further than that the flags exist.
 func Parse(name string, content []byte) (*File, error) {
-	return yamlerr.ReadPasted(name, content, func(content []byte) (*File, error) { return parseFile(name, content) })
+	n, err := document(name, content)
+	if err == nil {
+		err = checkCommas(name, n)
+	}
+	var f *File
+	if err == nil {
+		f, err = parseFile(name, content, n)
+	}
+	return f, yamlerr.WithSpaces(err, content)
 }
 
-func parseFile(name string, content []byte) (*File, error) {
-	n, err := document(name, content)
+// ParseStored is Parse for the copy in a matrix's directory, which may be a file that only an earlier release accepted.
+func ParseStored(name string, content []byte) (*File, error) {
+	n, err := document(name, storedText(content))
 	if err != nil {
 		return nil, err
 	}
+	return parseFile(name, content, n)
+}
+
+// storedText converts the encodings that earlier releases detected: Windows-1252, and UTF-16 without a mark.
+func storedText(content []byte) []byte {
+	if _, err := text.Decode(content); err == nil {
+		return content
+	}
+	var from encoding.Encoding = charmap.Windows1252
+	if zero := bytes.IndexByte(content, 0); zero >= 0 {
+		from = unicode.UTF16(zero%2 == 1, unicode.IgnoreBOM) // true is little-endian
+	}
+	decoded, _ := from.NewDecoder().Bytes(content) // both replace what they cannot decode
+	return decoded
+}
+
+func parseFile(name string, content []byte, n *yaml.Node) (*File, error) {
 	p := &parser{name: name}
 	f := &File{Name: name, Text: content, Seed: 1}
 	if p.file(f, n); p.err != nil {
 		return nil, p.err
 	}
-	f.warnings = commaWarnings(name, n)
 	f.basis = Basis{Defaults: map[string]plan.Flags{}, FileSeed: f.Seed, RotatesLeaders: true, WorkersInBlocks: true}
 	// A file that gates or pairs its runs keeps the draws that it was written for.
 	f.basis.Blocks = f.pair == "" && len(f.thresholds) == 0 && len(f.invalid) == 0
@@ -73,7 +101,7 @@ func parseFile(name string, content []byte) (*File, error) {
 
 // document returns the one document of a file.
 func document(name string, content []byte) (*yaml.Node, error) {
-	decoded, _, err := text.Decode(content)
+	decoded, err := text.Decode(content)
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", name, err)
 	}

@@ -58,7 +58,8 @@ func ReadSpace(path string) (*Space, error) {
 
 // ParseSpace is to ReadSpace what Parse is to Read.
 func ParseSpace(name string, content []byte) (*Space, error) {
-	return yamlerr.ReadPasted(name, content, func(content []byte) (*Space, error) { return parseSpace(name, content) })
+	s, err := parseSpace(name, content)
+	return s, yamlerr.WithSpaces(err, content)
 }
 
 func parseSpace(name string, content []byte) (*Space, error) {

@@ -56,7 +56,7 @@ func (j submission) write(w io.Writer, f *matrix.File, cells int) error {
 	case j.Shards < 1 || j.Shards > cells:
 		return fmt.Errorf("--shards %d: must be from 1 to the number of cells, which is %d", j.Shards, cells)
 	}
-	decoded, _, err := text.Decode(f.Text)
+	decoded, err := text.Decode(f.Text)
 	if err != nil {
 		return fmt.Errorf("%s: %w", f.Name, err)
 	}

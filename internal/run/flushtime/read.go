@@ -20,7 +20,7 @@ var sampleLine = regexp.MustCompile(`(?m)(^|\r)\s*(# (HELP|TYPE) )?(etcd|go|grpc
 
 // Read reads the content of a file: etcd's metrics, fio's output, or a table of times or percentiles.
 func Read(file []byte) (Distribution, error) {
-	switch decoded, _, err := text.Decode(file); {
+	switch decoded, err := text.Decode(file); {
 	case err != nil: // the reader of tables says what the file is
 	case fioJSON.Match(decoded):
 		return readFioJSON(decoded)

@@ -1,16 +1,14 @@
-// Package yamlerr explains the errors of the YAML decoder in terms of the file, without Go's types. It also recovers
-// from those that no-break spaces cause.
+// Package yamlerr explains the errors of the YAML decoder in terms of the file, without Go's types. It also names the
+// no-break spaces that cause some of them.
 package yamlerr
 
 import (
-	"bytes"
 	"errors"
 	"fmt"
-	"os"
 	"regexp"
 	"slices"
 	"strings"
-	"sync"
+	"unicode/utf8"
 
 	"go.yaml.in/yaml/v3"
 
@@ -119,53 +117,37 @@ func describeType(name string) string {
 // NoBreakSpaces are common in text that was copied from a web page. YAML and shells take them for letters.
 const NoBreakSpaces = "\u00a0\u2007\u202f"
 
-var (
-	noBreakSpace = regexp.MustCompile("[" + NoBreakSpaces + "]")
-	// spacing matches a quoted value, or the spaces of YAML's syntax: indentation, and those around a value.
-	spacing = regexp.MustCompile(`(?m)"(?:[^"\\\n]|\\.)*"|'[^'\n]*'|^[\pZ-]+|[:,\[{]\pZ+|\pZ+(?:[#\]}\r]|$)`)
-	// announced has the names for which ReadPasted has printed its note.
-	announced sync.Map
-)
+var noBreakSpace = regexp.MustCompile("(?m)^[^#\n]*?([" + NoBreakSpaces + "])")
 
-// Respace replaces no-break spaces where YAML needs spaces, and reports whether there were any. A line that has such
-// a space and no ordinary one had all its spaces converted, so it also gets back those within its values.
-func Respace(content []byte) (respaced []byte, changed bool) {
-	decoded, _, err := text.Decode(content)
-	for line := range bytes.Lines(decoded) {
-		repaired := respaceSyntax(line)
-		if len(repaired) != len(line) && !bytes.ContainsRune(line, ' ') {
-			repaired = noBreakSpace.ReplaceAll(line, []byte(" "))
-		}
-		respaced = append(respaced, repaired...)
+// NoBreakSpace returns the first line that has a no-break space outside a comment, and what to tell the user. The line
+// is 0 if there is none.
+func NoBreakSpace(text string) (line int, cause string) {
+	at := noBreakSpace.FindStringSubmatchIndex(text)
+	if at == nil {
+		return 0, ""
 	}
-	return respaced, err == nil && len(respaced) != len(decoded)
+	space, _ := utf8.DecodeRuneInString(text[at[2]:])
+	return 1 + strings.Count(text[:at[0]], "\n"),
+		fmt.Sprintf("a no-break space, %U, counts as a letter; replace each with an ordinary space", space)
 }
 
-func respaceSyntax(line []byte) []byte {
-	return spacing.ReplaceAllFunc(line, func(match []byte) []byte {
-		if match[0] == '"' || match[0] == '\'' {
-			return match
-		}
-		return noBreakSpace.ReplaceAll(match, []byte(" "))
-	})
+// WithSpaces adds the file's first no-break space to an error about it, because that is the likely cause.
+func WithSpaces(err error, content []byte) error {
+	if err == nil || strings.Contains(err.Error(), "a no-break space, ") {
+		return err
+	}
+	decoded, _ := text.Decode(content) // else err says so
+	if line, cause := NoBreakSpace(string(decoded)); line > 0 {
+		return fmt.Errorf("%w; line %d: %s", err, line, cause)
+	}
+	return err
 }
 
-// Respaced returns the note for a file that was accepted only after Respace.
-func Respaced(name string) string { return name + " has no-break spaces, which were read as spaces" }
-
-// ReadPasted parses a file's content. If that fails, it tries the result of Respace, and says so once on stderr.
-func ReadPasted[T any](name string, content []byte, parse func([]byte) (T, error)) (T, error) {
-	value, err := parse(content)
+// Read returns what parse makes of a file's text.
+func Read[T any](content []byte, parse func([]byte) (T, error)) (value T, err error) {
+	decoded, err := text.Decode(content)
 	if err == nil {
-		return value, nil
+		value, err = parse(decoded)
 	}
-	if respaced, changed := Respace(content); changed {
-		value, err = parse(respaced)
-	}
-	if err == nil {
-		if _, again := announced.LoadOrStore(name, true); !again {
-			fmt.Fprintln(os.Stderr, "note:", Respaced(name))
-		}
-	}
-	return value, err
+	return value, WithSpaces(err, content)
 }

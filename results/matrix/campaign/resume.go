@@ -76,7 +76,7 @@ func (d *Dir) readFile() error {
 	if err != nil {
 		return fmt.Errorf("open matrix directory: %w", err)
 	}
-	if d.file, err = matrix.Parse(d.Index.File, text); err != nil {
+	if d.file, err = matrix.ParseStored(d.Index.File, text); err != nil {
 		return fmt.Errorf("open matrix directory %s: %w", d, err)
 	}
 	d.file.Simulated, d.file.Seed = d.Index.Simulated, d.Index.Seed

@@ -71,7 +71,7 @@ type Surroundings struct {
 
 // Parse reads a file of any of these kinds. known has etcd's flags, whose types say how a value is written.
 func Parse(file []byte, known *flag.FlagSet, around Surroundings) (Config, error) {
-	file, _, err := text.Decode(file)
+	file, err := text.Decode(file)
 	if err != nil {
 		return Config{}, err
 	}

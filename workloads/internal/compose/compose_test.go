@@ -328,20 +328,13 @@ func FuzzLoad(f *testing.F) {
 	})
 }
 
-func TestAPastedFileIsReadInItsOwnDirectory(t *testing.T) {
-	const text = withEtcd + "  migrate:\n    build: .\n    command: ${NAME}\n    env_file: web.env\n"
-	var loaded []string
-	for i, text := range []string{text, strings.ReplaceAll(text, " ", "\u00a0")} {
-		p, _, err := load(t, text, nil, ".env", "NAME=shop", "web.env", "A=1")
-		if err != nil {
-			t.Fatal(err)
+func TestAPastedFileIsRefusedWithItsCause(t *testing.T) {
+	for text, want := range map[string]string{
+		"services:\n\u00a0\u00a0etcd: {image: etcd}\n": "line 2: a no-break space, U+00A0",
+		"# Z\xFCrich\n" + withEtcd:                     "line 1 has the byte 0xFC",
+	} {
+		if _, _, err := load(t, text, nil); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%q: got %v, want %s", text, err, want)
 		}
-		if got := strings.Count(fmt.Sprint(*p), "compose.yaml has no-break spaces"); got != i {
-			t.Errorf("got %d notes, want %d", got, i)
-		}
-		loaded = append(loaded, fmt.Sprint(p.Services))
-	}
-	if loaded[1] != loaded[0] {
-		t.Errorf("got %s, want %s", loaded[1], loaded[0])
 	}
 }

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -19,50 +18,34 @@ import (
 
 	"github.com/reckon-bench/reckon/internal/syntax/yamlerr"
 	"github.com/reckon-bench/reckon/reckon/flags"
+	"github.com/reckon-bench/reckon/reckon/text"
 )
 
 // parse reads the files as Compose does, with the variables of the environment and of .env.
 func parse(ctx context.Context, c Config, in *interpolations) (file *types.Project, warnings []string, err error) {
-	respaced := map[int][]byte{}
-	for i, path := range c.Files {
+	var contents [][]byte
+	for _, path := range c.Files {
 		content, err := flags.ReadFile(path, maxFileBytes)
+		if err == nil {
+			_, err = text.Decode(content)
+		}
 		if err != nil {
 			return nil, nil, fmt.Errorf("want a Compose file: %w", err)
 		}
-		if content, changed := yamlerr.Respace(content); changed {
-			respaced[i] = content
-		}
+		contents = append(contents, content)
 	}
-	warnings = collectWarnings(func() { file, err = loadProject(ctx, c, c.Files, in) })
-	if err != nil && len(respaced) > 0 {
-		warnings = collectWarnings(func() { file, err = loadRespaced(ctx, c, respaced, in) })
+	warnings = collectWarnings(func() { file, err = loadProject(ctx, c, in) })
+	if err == nil {
+		return file, warnings, nil
 	}
-	if err != nil {
-		return nil, nil, errors.New(strings.Join(strings.Fields(in.hideInParserError(err.Error())), " "))
+	err = errors.New(strings.Join(strings.Fields(in.hideInParserError(err.Error())), " "))
+	for _, content := range contents {
+		err = yamlerr.WithSpaces(err, content)
 	}
-	return file, warnings, nil
+	return nil, nil, err
 }
 
-// loadRespaced loads the project with other contents for some files, by their index. The parser takes only paths.
-func loadRespaced(ctx context.Context, c Config, contents map[int][]byte, in *interpolations) (*types.Project, error) {
-	dir, err := os.MkdirTemp("", "reckon-compose-")
-	if err != nil {
-		return nil, err
-	}
-	defer os.RemoveAll(dir)
-	paths := slices.Clone(c.Files)
-	for i, content := range contents {
-		logrus.Warn(yamlerr.Respaced(paths[i]))
-		paths[i] = filepath.Join(dir, fmt.Sprint(i+1, "-", filepath.Base(paths[i])))
-		if err := os.WriteFile(paths[i], content, 0o600); err != nil {
-			return nil, err
-		}
-	}
-	return loadProject(ctx, c, paths, in)
-}
-
-// loadProject loads the files at the paths, which are c.Files or copies of them.
-func loadProject(ctx context.Context, c Config, paths []string, in *interpolations) (_ *types.Project, err error) {
+func loadProject(ctx context.Context, c Config, in *interpolations) (_ *types.Project, err error) {
 	defer func() { // the parser asserts the types of some values before it has validated them
 		if cause := recover(); cause != nil {
 			err = fmt.Errorf("not a valid Compose file: %v", cause)
@@ -78,7 +61,7 @@ func loadProject(ctx context.Context, c Config, paths []string, in *interpolatio
 			guard.install(o.Interpolate)
 		}
 	})
-	options, err := cli.NewProjectOptions(paths, hooks, cli.WithWorkingDirectory(filepath.Dir(c.Files[0])),
+	options, err := cli.NewProjectOptions(c.Files, hooks, cli.WithWorkingDirectory(filepath.Dir(c.Files[0])),
 		cli.WithoutEnvironmentResolution, cli.WithOsEnv, cli.WithEnvFiles(), cli.WithDotEnv, cli.WithDefaultProfiles())
 	if err != nil {
 		return nil, err
@@ -87,7 +70,6 @@ func loadProject(ctx context.Context, c Config, paths []string, in *interpolatio
 	if err != nil {
 		return nil, cmp.Or(guard.err, err)
 	}
-	file.ComposeFiles = c.Files
 	if file, err = file.WithServicesEnabled(c.Services...); err != nil { // naming a service enables its profiles
 		return nil, err
 	}

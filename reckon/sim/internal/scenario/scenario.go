@@ -129,7 +129,7 @@ func Read(r io.Reader) (s Scenario, err error) {
 	if len(text) > maxFileBytes {
 		return s, fmt.Errorf("longer than %d bytes", maxFileBytes)
 	}
-	return yamlerr.ReadPasted("the scenario", text, decode)
+	return yamlerr.Read(text, decode)
 }
 
 func decode(text []byte) (s Scenario, err error) {
