@@ -137,7 +137,7 @@ func hasTooManySpans(s reckon.Setting, t *linkTrace) bool {
 var _ ability.Noter = (*customLinkFault)(nil)
 
 func (f *customLinkFault) Notes() []string {
-	return append(f.impairments.notes(), f.trace.warnings()...)
+	return f.impairments.notes()
 }
 
 func (f *customLinkFault) Requires() []reckon.Requirement { return cutRequirements(f.mode) }

@@ -29,7 +29,7 @@ type linkTrace struct {
 	period time.Duration        // after which the trace repeats; 0 if it does not
 	bare   map[string][]float64 // by column, the numbers above 0 that have no unit
 
-	fileWarnings []string // that the file may have been misread
+	fileWarnings []string // of rows that were left out
 }
 
 // traceRow is the shape that links have from a given time on.
@@ -73,29 +73,24 @@ func (t *linkTrace) Set(s string) error {
 
 var _ flagsyntax.SyntaxWarner = (*linkTrace)(nil)
 
-// SyntaxWarnings reports that the file may have been misread.
+// SyntaxWarnings reports rows of the file that were left out.
 func (t *linkTrace) SyntaxWarnings() []string { return t.fileWarnings }
 
 // defaultUnits are those of bare numbers, by column.
 var defaultUnits = map[string]string{"time": "s", "latency": "ms", "jitter": "ms", "rate": "bit"}
 
-// textWarnings reports rows that were left out, and text in the file that contradicts how the rows were read.
-func textWarnings(from *table.Table, columns []traceColumn, rows []table.Row) []string {
-	all := from.RowWarnings()
-	for i, c := range columns {
-		isBare := func(r table.Row) bool {
-			x, err := strconv.ParseFloat(r.Cell(i), 64)
-			return err == nil && x > 0
+// checkOtherLines returns an error if text in the file contradicts a unit or the direction that the header leaves open.
+func (t linkTrace) checkOtherLines(from *table.Table, header table.Row, columns []traceColumn) (err error) {
+	for _, c := range columns {
+		if unit := defaultUnits[c.name]; unit != "" && len(t.bare[c.name]) > 0 {
+			err = cmp.Or(err, from.CheckUnit(header, header.Cell(c.index), c.name, unit))
 		}
-		if defaultUnits[c.name] != "" && !c.unitInHeader && slices.ContainsFunc(rows, isBare) {
-			all = append(all, from.UnitWarnings(c.name, true, c.name, cmp.Or(c.unit, defaultUnits[c.name]))...)
-		}
-		if c.name == "latency" {
-			const advice = "halve them if they are round trips, and remove that text"
-			all = append(all, from.DirectionWarnings(true, advice)...)
+		if c.name == "latency" && !c.isOneWay {
+			const advice = `call the column "one-way" in its header, and halve any round trips`
+			err = cmp.Or(err, from.CheckDirection(header, true, advice))
 		}
 	}
-	return all
+	return err
 }
 
 func openTrace(s string) (*table.Table, error) {
@@ -123,43 +118,39 @@ func openTrace(s string) (*table.Table, error) {
 	return table.Open(s, 0)
 }
 
-// readTraceHeader finds the row that names the columns. It returns the columns, and the rows below it.
-func readTraceHeader(from *table.Table) (columns []traceColumn, rows []table.Row, err error) {
+// findTraceHeader returns the row that names the columns, and the rows below it.
+func findTraceHeader(from *table.Table) (header table.Row, rows []table.Row, err error) {
 	head := slices.IndexFunc(from.Rows, func(r table.Row) bool {
 		for i := range r.Len() {
-			if name, _ := table.Heading(r.Cell(i)); name == "time" {
+			if r.Len() > 1 && newTraceColumn(r, i).name == "time" {
 				return true
 			}
 		}
 		return false
 	})
-	if head < 0 || head+1 == len(from.Rows) || from.Rows[head].Len() < 2 {
-		return nil, nil, errors.New("want a first row such as time,latency,loss,rate, and at least one more")
+	if head < 0 || head+1 == len(from.Rows) {
+		return header, nil, errors.New("want a first row such as time,latency,loss,rate, and at least one more")
 	}
-	if columns, err = readTraceColumns(from.Rows[head]); err != nil {
-		return nil, nil, fmt.Errorf("line %d: %v", from.Rows[head].Line, err)
-	}
-	for i, c := range columns {
-		if c.unit == "" {
-			if columns[i].unit, err = from.Unit(from.Rows[:head], c.name, true); err != nil {
-				return nil, nil, err
-			}
-		}
-	}
-	return columns, from.Rows[head+1:], nil
+	return from.Rows[head], from.Rows[head+1:], nil
 }
 
 func readTrace(from *table.Table) (t linkTrace, err error) {
-	columns, rows, err := readTraceHeader(from)
+	header, rows, err := findTraceHeader(from)
 	if err != nil {
 		return t, err
+	}
+	columns, err := readTraceColumns(header, rows)
+	if err != nil {
+		return t, fmt.Errorf("line %d: %v", header.Line, err)
 	}
 	t.bare = map[string][]float64{}
 	if len(rows) > maxTraceRows {
 		return t, fmt.Errorf("more than %d rows", maxTraceRows)
 	}
-	isBurst := func(i int) bool { return i < len(columns) && columns[i].name == "burst" }
-	if err := from.Numbers(rows, isBurst); err != nil {
+	isText := func(i int) bool {
+		return !slices.ContainsFunc(columns, func(c traceColumn) bool { return c.index == i && c.name != "burst" })
+	}
+	if err := from.Numbers(rows, isText); err != nil {
 		return t, err
 	}
 	var text strings.Builder
@@ -170,7 +161,7 @@ func readTrace(from *table.Table) (t linkTrace, err error) {
 	}
 	_ = w.Write(names) // writing to memory cannot fail
 	for i, r := range rows {
-		row, cells, err := readTraceRow(columns, r)
+		row, cells, err := readTraceRow(columns, header.Len(), r)
 		isFirst := len(t.rows) == 0
 		wrongStart := isFirst && row.at != 0
 		tooSoon := !isFirst && row.at-t.rows[len(t.rows)-1].at < minTraceSpan
@@ -196,65 +187,92 @@ func readTrace(from *table.Table) (t linkTrace, err error) {
 		_ = w.Write(cells)
 	}
 	w.Flush()
-	t.fileWarnings = textWarnings(from, columns, rows)
+	t.fileWarnings = from.RowWarnings()
 	t.text = strings.ReplaceAll(strings.TrimSpace(text.String()), "\n", ";")
-	return t, nil
+	return t, t.checkOtherLines(from, header, columns)
 }
 
-// checkBareNumbers refuses rates that give an absurd link in their default unit.
+// checkBareNumbers refuses rates and latencies that give an absurd link in their default unit.
 func (t linkTrace) checkBareNumbers() error {
 	const absurdRate = 1000 // bit/s, at which a full packet takes 12 s
 	if rates := t.bare["rate"]; len(rates) > 0 && slices.Max(rates) <= absurdRate {
 		return fmt.Errorf(`a bare rate is bits a second, so the link would carry at most %v bit/s: `+
 			`write the unit, as in %[1]vmbit, or call the column "rate (mbit)"`, slices.Max(rates))
 	}
-	return nil
-}
-
-// warnings returns a warning if the unit of the latencies is in doubt.
-func (t linkTrace) warnings() []string {
 	if delays := t.bare["latency"]; len(delays) > 0 && table.LookLikeSeconds(slices.Min(delays), slices.Max(delays)) {
-		return []string{fmt.Sprintf(`fault-trace: warning: a bare latency is milliseconds, so at most %v ms is added; `+
-			`write the unit, as in %[1]vs, or call the column "latency (s)"`, slices.Max(delays))}
+		return errors.New(`the latencies have no unit, and look like seconds; ` +
+			`call the column "latency (s)" or "latency (ms)"`)
 	}
 	return nil
 }
 
 // A traceColumn is a column of a trace: the flag that it sets, and the unit of numbers that have none.
 type traceColumn struct {
-	name, unit   string
-	unitInHeader bool
+	index      int
+	name, unit string
+	isOneWay   bool // its heading says so
 }
 
-func readTraceColumns(row table.Row) (all []traceColumn, err error) {
+func newTraceColumn(header table.Row, index int) traceColumn {
+	name, unit := table.Heading(" " + header.Cell(index))
+	c := traceColumn{index: index, name: strings.TrimSpace(name), unit: unit}
+	switch {
+	case c.name == "t" || (c.name == "" && unit == "s"):
+		c.name = "time"
+	case c.name == "delay":
+		c.name = "latency"
+	case c.name == "one-way":
+		c.name, c.isOneWay = "latency", true
+	}
+	return c
+}
+
+// readTraceColumns returns the columns, without those of remarks.
+func readTraceColumns(header table.Row, rows []table.Row) (all []traceColumn, err error) {
 	known := []string{"time"}
 	link.NewFlags(0).Set.VisitAll(func(f *pflag.Flag) { known = append(known, f.Name) })
 	slices.Sort(known)
-	for i := range row.Len() {
-		name, unit := table.Heading(row.Cell(i))
-		if name == "delay" {
-			name = "latency"
+	for i := range header.Len() {
+		c := newTraceColumn(header, i)
+		switch {
+		case slices.ContainsFunc(all, func(other traceColumn) bool { return other.name == c.name }):
+			return nil, fmt.Errorf("two columns of %s", c.name)
+		case slices.Contains(known, c.name):
+			all = append(all, c)
+		case flags.Nearest(c.name, []string{"distribution"}) != "" || isNumeric(rows, i): // only its values are names
+			return nil, flags.Suggest("column", cmp.Or(c.name, header.Cell(i)), known)
 		}
-		if !slices.Contains(known, name) {
-			return nil, flags.Suggest("column", name, known)
-		}
-		if slices.ContainsFunc(all, func(c traceColumn) bool { return c.name == name }) {
-			return nil, fmt.Errorf("two columns of %s", name)
-		}
-		all = append(all, traceColumn{name, unit, unit != ""})
+	}
+	if len(all) < 2 {
+		return nil, errors.New("want a column such as latency, loss or rate beside the time")
 	}
 	return all, nil
 }
 
+// isNumeric reports whether at least half of the column's values begin as numbers do, and are not sentences.
+func isNumeric(rows []table.Row, column int) bool {
+	numbers, others := 0, 0
+	for _, r := range rows {
+		switch cell := r.Cell(column); {
+		case table.Missing(cell) || cell == repeatMarker:
+		case table.IsQuantity(cell) || (strings.IndexAny(cell, "0123456789") == 0 && !strings.Contains(cell, " ")):
+			numbers++
+		default:
+			others++
+		}
+	}
+	return numbers > 0 && numbers >= others
+}
+
 // readTraceRow reads a row, and returns its cells with their units as well.
-func readTraceRow(columns []traceColumn, r table.Row) (row traceRow, cells []string, err error) {
-	if r.Len() > len(columns) {
-		return row, nil, fmt.Errorf("%d cells for %d columns", r.Len(), len(columns))
+func readTraceRow(columns []traceColumn, width int, r table.Row) (row traceRow, cells []string, err error) {
+	if r.Len() > width {
+		return row, nil, fmt.Errorf("%d cells for %d columns", r.Len(), width)
 	}
 	parts := link.NewFlags(0)
 	cells = make([]string, len(columns))
 	for i, c := range columns {
-		value := strings.ReplaceAll(r.Cell(i), " ", "")
+		value := strings.ReplaceAll(r.Cell(c.index), " ", "")
 		if table.Missing(value) && c.name != "time" {
 			continue
 		}

@@ -34,8 +34,8 @@ func TestTraces(t *testing.T) {
 		"time,latency,loss\n0s,40ms,0\n4s,300ms,2.5\n",
 		"\uFEFFTime, Delay, Loss\r\n0, 40, 0\r\n4, 300, 2.5%\r\n",
 		"Uplink;;\n;;\nTime (ms);Latency (s);Loss %\n0;0,04;0\n4000;0,3;2,5\n",
-		"Time in ms; latency in seconds\ntime,latency,loss\n0,0.04,0\n4000,0.3,2.5\n",
-		"Measured in seconds\ntime,latency,loss\n0,40,0\n4,300,2.5\n",
+		"sec,delay_ms,loss_pct\n0,40,0\n4,300,2.5\n",
+		"t_s,note,latency,loss,weather\n0,\"calm, dry\",40,0,\n4,2 cells down,300,2.5,rain\n",
 		"loss\ttime\tlatency\n-\t0\t40\n2.5\t4\t300\n",
 	} {
 		trace, err := traceOf(t, text)
@@ -53,17 +53,17 @@ func TestTraces(t *testing.T) {
 func TestTraceWithBareNumbers(t *testing.T) {
 	for text, want := range map[string]string{
 		"time,rate\n0,20\n4,1\n":                  `write the unit, as in 20mbit, or call the column "rate (mbit)"`,
-		"time,latency\n0,0.04\n4,0.3\n":           "0s 40µs; 4s 300µs<nil> [fault-trace: warning",
+		"time,latency\n0,0.04\n4,0.3\n":           `call the column "latency (s)" or "latency (ms)"`,
 		"time,rate (mbit)\n0,20\n4,1\n":           "0s rate 20 Mbit/s; 4s rate 1 Mbit/s",
-		"Rates in Mbit/s\ntime,rate\n0,20\n4,1\n": "0s rate 20 Mbit/s; 4s rate 1 Mbit/s",
+		"Rates in Mbit/s\ntime,rate\n0,20\n4,1\n": `line 1 says "Rates in Mbit/s"`,
 		"time,rate\n0,2000000\n4,500\n":           "0s rate 2 Mbit/s; 4s rate 500 bit/s",
 	} {
 		trace, err := traceOf(t, text)
-		if got := fmt.Sprint(spans(trace, 10*time.Second), err, trace.warnings()); !strings.Contains(got, want) {
+		if got := fmt.Sprint(spans(trace, 10*time.Second), err); !strings.Contains(got, want) {
 			t.Errorf("%q: %s, want %s", text, got, want)
 		}
 	}
-	if err := new(linkTrace).Set("time,rate;0,20"); err != nil {
+	if err := new(linkTrace).Set("time,rate,latency;0,20,0.04"); err != nil {
 		t.Errorf("the trace of a recorded plan: %v", err)
 	}
 }
@@ -129,20 +129,25 @@ func TestTraceSpans(t *testing.T) {
 
 func TestInvalidTraces(t *testing.T) {
 	for text, want := range map[string]string{
-		"time,latency\n":                     "and at least one more",
-		"time\n0\n":                          "want a first row",
-		"latency,loss\n1,2\n":                "want a first row",
-		"time,delay,latency\n0,1,1\n":        "two columns of latency",
-		"time,latency\n1,5\n":                "line 2: the first time must be 0",
-		"time,latency\n0,5\n2,6\n2.499,7\n":  "line 4: the first time must be 0, and each at least 500ms",
-		"time,latency\n0,repeat\n":           `line 2: "repeat" is only allowed`,
-		"time,latency\n0,5\n1,repeat\n2,6\n": `line 3: "repeat" is only allowed`,
-		"time,latency\n0,5,6\n":              "3 cells for 2 columns",
-		"time,latency\n,5\n":                 "line 2: time",
-		"time,corrupt\n0,100\n":              "would fail its checksum",
-		"time,latency,jitter\n0,1ms,2ms\n":   "must not exceed the latency",
-		"time,rate\n0,1000\n":                "at most 1000 bit/s",
-		fmt.Sprint(24*60*60*1000+1, "\n"):    "line 1: longer than a day",
+		"time,latency\n":                      "and at least one more",
+		"time\n0\n":                           "want a first row",
+		"latency,loss\n1,2\n":                 "want a first row",
+		"time,delay,latency\n0,1,1\n":         "two columns of latency",
+		"time,latency,signal\n0,5,-70\n":      `unknown column "signal"`,
+		"time,loss,latncy\n0,5,40ms\n":        `did you mean "latency"`,
+		"time,loss,speed\n0,5,2mb\n":          `unknown column "speed"`,
+		"time,loss,distributon\n0,5,normal\n": `did you mean "distribution"`,
+		"time,note\n0,calm\n":                 "want a column such as latency",
+		"time,latency\n1,5\n":                 "line 2: the first time must be 0",
+		"time,latency\n0,5\n2,6\n2.499,7\n":   "line 4: the first time must be 0, and each at least 500ms",
+		"time,latency\n0,repeat\n":            `line 2: "repeat" is only allowed`,
+		"time,latency\n0,5\n1,repeat\n2,6\n":  `line 3: "repeat" is only allowed`,
+		"time,latency\n0,5,6\n":               "3 cells for 2 columns",
+		"time,latency\n,5\n":                  "line 2: time",
+		"time,corrupt\n0,100\n":               "would fail its checksum",
+		"time,latency,jitter\n0,1ms,2ms\n":    "must not exceed the latency",
+		"time,rate\n0,1000\n":                 "at most 1000 bit/s",
+		fmt.Sprint(24*60*60*1000+1, "\n"):     "line 1: longer than a day",
 	} {
 		if _, err := traceOf(t, text); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: got %v, want %s", text, err, want)

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"math"
 	"os"
-	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -24,14 +23,10 @@ type regions struct {
 	millis [][]float64
 	// invalid holds the cells that are not valid times. Such a cell is an error only if it is used.
 	invalid map[[2]int]string
-	// hasUnit is set if the table states the unit of a time.
-	hasUnit bool
-	// ambiguousUnit is set if a title has the word "us", which may be microseconds or the country.
-	ambiguousUnit bool
-
-	textUnit     string // that the text around the table gives to bare numbers, or ""
-	usesTextUnit bool   // a time above 0 has no unit in its cell or its header
-	kindInHeader bool
+	// assumesUnit is set if a time above 0 has no unit in its cell or its header.
+	assumesUnit bool
+	// directionErr quotes a line that says "one-way", if the header gives no direction. --wan-unit settles it.
+	directionErr error
 	// brokenCell is a spreadsheet's error with which a row began, if a time between two regions is missing.
 	brokenCell string
 }
@@ -49,6 +44,9 @@ func (m regions) kindWith(unit string) string { return cmp.Or(unit, m.kind, roun
 // delay returns the one-way delay between two regions. unit is rtt or one-way; if it is empty, the matrix decides.
 // Within a region the delay is 0 unless the matrix has a value.
 func (m regions) delay(from, to int, unit string) (time.Duration, error) {
+	if unit == "" && m.directionErr != nil {
+		return 0, m.directionErr
+	}
 	share := 1.
 	switch m.kindWith(unit) {
 	case roundTrips:
@@ -98,23 +96,15 @@ func (m regions) text() string {
 }
 
 // matrixValue is the value of --wan-matrix: a built-in name, a file name, or an inline matrix with ";" between rows.
-// It never prints a file name, so that a recorded plan can be rebuilt without the file.
+// It prints the matrix and not the file's name, so that a recorded plan can be rebuilt without the file.
 type matrixValue struct {
 	regions
-	builtInName  string
-	maybeSeconds bool // the file has no unit, and its times are very short
+	builtInName string
+	file        string
 
-	givenKind         *string  // --wan-unit
-	warnings          []string // that the file may have been misread
-	directionWarnings []string // likewise, unless --wan-unit is given
+	givenKind *string  // --wan-unit
+	warnings  []string // of rows that were left out
 }
-
-// noUnitComment ends the inline form of a file that may be in seconds. Other inline matrices are known to be in
-// milliseconds.
-const noUnitComment = ";# no unit"
-
-// ambiguousUnitComment ends the inline form of a file that may be in microseconds.
-const ambiguousUnitComment = ";# ambiguous unit"
 
 func (v *matrixValue) Type() string { return publicCloud + "|FILE" }
 
@@ -122,11 +112,8 @@ func (v *matrixValue) String() string {
 	if v.builtInName != "" || v.names == nil {
 		return v.builtInName
 	}
-	if v.maybeSeconds {
-		return v.text() + noUnitComment
-	}
-	if v.ambiguousUnit {
-		return v.text() + ambiguousUnitComment
+	if v.directionErr != nil && v.givenUnit() == "" { // no plan will be made, and its error must quote the file
+		return v.file
 	}
 	return v.text()
 }
@@ -150,42 +137,24 @@ func (v *matrixValue) Set(s string) error {
 	if len(t.BrokenRows) > 0 && read.lacksTimes() {
 		read.brokenCell = t.BrokenRows[0].Cell(0)
 	}
-	v.regions, v.builtInName = read, ""
-	v.maybeSeconds = v.looksLikeSeconds() && (!table.Inline(s) || strings.HasSuffix(s, noUnitComment))
-	v.ambiguousUnit = (v.ambiguousUnit && !v.hasUnit) || strings.HasSuffix(s, ambiguousUnitComment)
-	v.warnings, v.directionWarnings = nil, nil
+	if !table.Inline(s) && read.looksLikeSeconds() { // a recorded plan must still open
+		return fmt.Errorf(`the times have no unit, and look like seconds; write "%s (s)" or "%[1]s (ms)" in the header`,
+			read.heading())
+	}
+	if read.directionErr != nil {
+		read.directionErr = fmt.Errorf("--wan-matrix %s: %w", s, read.directionErr)
+	}
+	*v = matrixValue{regions: read, file: s, givenKind: v.givenKind}
 	if !table.Inline(s) {
-		v.checkText(s, t)
+		v.warnings = flagsyntax.InFile(s, t.RowWarnings())
 	}
 	return nil
 }
 
-// checkText notes the rows of the file that were left out, and text that contradicts how it was read.
-func (v *matrixValue) checkText(file string, t *table.Table) {
-	warnings := t.RowWarnings()
-	if v.usesTextUnit && !v.ambiguousUnit { // assumptions reports the latter
-		warnings = append(warnings, t.UnitWarnings("latency", false, v.heading(), cmp.Or(v.textUnit, "ms"))...)
-	}
-	v.warnings = flagsyntax.InFile(file, warnings)
-	if !v.kindInHeader {
-		const advice = `write "rtt" or "one-way" in the table's header, or add --wan-unit`
-		warnings := t.DirectionWarnings(v.kind == oneWay, advice)
-		if warnings == nil && v.kind == oneWay {
-			warnings = t.OneWayWarnings(advice)
-		}
-		v.directionWarnings = flagsyntax.InFile(file, warnings)
-	}
-}
-
 var _ flagsyntax.SyntaxWarner = (*matrixValue)(nil)
 
-// SyntaxWarnings reports that the file may have been misread.
-func (v *matrixValue) SyntaxWarnings() []string {
-	if v.givenUnit() != "" {
-		return v.warnings
-	}
-	return slices.Concat(v.warnings, v.directionWarnings)
-}
+// SyntaxWarnings reports rows of the file that were left out.
+func (v *matrixValue) SyntaxWarnings() []string { return v.warnings }
 
 // givenUnit returns the value of --wan-unit, or "".
 func (v *matrixValue) givenUnit() string {
@@ -215,20 +184,12 @@ func (m regions) lacksTimes() bool {
 	return false
 }
 
-// assumptions returns the age of a cloud's times, or a warning if the unit of a file's times is in doubt.
+// assumptions returns the age of a cloud's times.
 func (v *matrixValue) assumptions() []string {
 	if year, isCloud := measuredIn[v.builtInName]; isCloud {
 		return []string{fmt.Sprintf("wan-matrix: the round trips of %s were measured in %d", v.builtInName, year)}
 	}
-	if !v.maybeSeconds && !v.ambiguousUnit {
-		return nil
-	}
-	reason, unit := "look like seconds", "s"
-	if !v.maybeSeconds {
-		reason, unit = `"us" in the title may mean microseconds`, "us"
-	}
-	return []string{fmt.Sprintf(`wan-matrix: warning: the times were read as milliseconds, but %s; `+
-		`write the unit in the header, "%s (%s)" or "%[2]s (ms)"`, reason, v.heading(), unit)}
+	return nil
 }
 
 func (v *matrixValue) setBuiltIn(name string) error {

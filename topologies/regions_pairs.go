@@ -6,7 +6,6 @@ import (
 	"math"
 	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/reckon-bench/reckon/internal/syntax/flagsyntax"
@@ -68,7 +67,7 @@ func isMatrixRow(cells []string) bool { return isTimeOrMissing(cells[1]) }
 
 func isTimeOrMissing(cell string) bool {
 	_, err := parseMillis(strings.Replace(cell, ",", ".", 1))
-	return err == nil || table.Missing(cell)
+	return err == nil || table.Missing(cell) || upperBound.MatchString(cell)
 }
 
 // isPair reports whether the row has two names and then a time, perhaps behind other columns.
@@ -100,23 +99,20 @@ func readPairs(t *table.Table) (m regions, err error) {
 		from, to = 0, 1
 	}
 	start := firstFullRow(t.Rows)
-	titles, rows := t.Rows[:start], t.Rows[start:]
-	what, unit, column, width := "", "", 2, 3
+	rows := t.Rows[start:]
+	header := table.Row{Line: rows[0].Line} // the titles are above it
+	heading, column, width := "", 2, 3
 	head := pairCells(rows)[0]
 	if areNamed || (!isPair(head) && !table.Missing(head[2])) {
 		if column, err = pairTimeColumn(head, from, to); err != nil {
 			return m, fmt.Errorf("line %d: %w", rows[0].Line, err)
 		}
 		width = len(head)
-		what, unit = table.Heading(" " + head[column])
+		heading = head[column]
 		rows = rows[1:]
 	}
-	m.setKind(latencyKind(what), t, titles)
-	if unit == "" {
-		if m.textUnit, m.ambiguousUnit, err = t.CertainUnit(titles); err != nil {
-			return m, err
-		}
-	}
+	what, unit := table.Heading(" " + heading)
+	m.kind = latencyKind(strings.TrimSpace(what))
 	spaced := isSpaced(rows)
 	if err := t.Numbers(rows, func(i int) bool { return spaced || i != column }); err != nil {
 		return m, err
@@ -128,7 +124,8 @@ func readPairs(t *table.Table) (m regions, err error) {
 		if isMisshapen || flagsyntax.CleanRegion(cells[from]) == "" || flagsyntax.CleanRegion(cells[to]) == "" {
 			return m, fmt.Errorf("line %d: this is a list of pairs: want two regions and one time a line", row.Line)
 		}
-		if column >= len(cells) || table.Missing(cells[column]) {
+		if column >= len(cells) || table.Missing(cells[column]) ||
+			(cells[from] == cells[to] && upperBound.MatchString(cells[column])) {
 			continue
 		}
 		var pair [2]int
@@ -142,17 +139,17 @@ func readPairs(t *table.Table) (m regions, err error) {
 		if len(m.names) > maxRegions {
 			return m, fmt.Errorf("line %d: more than %d regions", row.Line, maxRegions)
 		}
-		ms, hasUnit, err := parsePairTime(m.withUnit(cells[column], unit))
+		ms, err := parseMillis(m.withUnit(cells[column], unit))
 		if err != nil {
 			return m, fmt.Errorf("line %d: %q in a list of pairs: %w", row.Line, cells[column], err)
 		}
 		if before, twice := times[pair]; twice && before != ms {
 			return m, fmt.Errorf("line %d: a second time from %s to %s: want one", row.Line, cells[from], cells[to])
 		}
-		times[pair], m.hasUnit = ms, m.hasUnit || hasUnit
+		times[pair] = ms
 	}
 	m.fill(times)
-	return m, nil
+	return m, m.checkOtherLines(t, header, heading)
 }
 
 // latencyHeading matches the name of a column of times.
@@ -171,13 +168,6 @@ func pairTimeColumn(header []string, from, to int) (int, error) {
 		return 0, errors.New("this is a list of pairs with several columns: want exactly one called rtt or one-way")
 	}
 	return columns[0], nil
-}
-
-// parsePairTime returns the milliseconds of a cell, and whether it has a unit.
-func parsePairTime(cell string) (ms float64, hasUnit bool, err error) {
-	_, parseErr := strconv.ParseFloat(cell, 64)
-	ms, err = parseMillis(cell)
-	return ms, parseErr != nil, err
 }
 
 // fill builds the matrix from the latencies of the pairs of regions.

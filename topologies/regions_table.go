@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"math"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -46,11 +47,8 @@ func readRegions(t *table.Table) (m regions, err error) {
 		return m, err
 	}
 	what, _ := table.Heading(head.Cell(0))
-	m.setKind(latencyKind(what), t, t.Rows[:at])
-	units, err := m.columnUnits(t, at)
-	if err != nil {
-		return m, err
-	}
+	m.kind = latencyKind(what)
+	units := columnUnits(head, rows)
 	columnRegions, rowRegions, err := m.addRegions(head, rows)
 	if err != nil {
 		return m, err
@@ -67,7 +65,19 @@ func readRegions(t *table.Table) (m regions, err error) {
 			return m, fmt.Errorf("line %d: %w", row.Line, err)
 		}
 	}
-	return m, nil
+	return m, m.checkOtherLines(t, head, head.Cell(0))
+}
+
+// checkOtherLines returns an error if the text around the table contradicts the unit that is assumed. It keeps a
+// contradiction of the direction in directionErr.
+func (m *regions) checkOtherLines(t *table.Table, header table.Row, heading string) error {
+	if m.kind == "" {
+		m.directionErr = t.CheckDirection(header, false, "write rtt or one-way in its header, or add --wan-unit")
+	}
+	if !m.assumesUnit {
+		return nil
+	}
+	return t.CheckUnit(header, heading, m.heading(), "ms")
 }
 
 // addRegions adds the regions that the columns and rows name. It returns the index of the region of each, or -1.
@@ -106,25 +116,19 @@ func (m *regions) addRegions(head table.Row, rows []table.Row) (columnRegions, r
 }
 
 // columnUnits returns the unit that the table gives to each column's bare numbers, or "" for none. A row of units below
-// the header overrides the first cell. If the first cell has none, it sets textUnit.
-func (m *regions) columnUnits(t *table.Table, headAt int) (units []string, err error) {
-	titles, head, rows := t.Rows[:headAt], t.Rows[headAt], t.Rows[headAt+1:]
+// the header overrides the first cell.
+func columnUnits(head table.Row, rows []table.Row) []string {
 	_, unit := table.Heading(head.Cell(0))
 	if unit == "" {
 		unit = parseUnitCell(head.Cell(0))
 	}
-	if unit == "" {
-		if m.textUnit, m.ambiguousUnit, err = t.CertainUnit(titles); err != nil {
-			return nil, err
-		}
-	}
-	units = slices.Repeat([]string{unit}, head.Len())
+	units := slices.Repeat([]string{unit}, head.Len())
 	if len(rows) > 0 && rows[0].Cell(0) == "" {
 		for i := range units {
 			units[i] = cmp.Or(parseUnitCell(rows[0].Cell(i)), unit)
 		}
 	}
-	return units, nil
+	return units
 }
 
 // parseUnitCell returns the unit of a cell that has nothing else, such as "ms" or "(s)".
@@ -135,32 +139,14 @@ func parseUnitCell(cell string) string {
 	return ""
 }
 
-// setKind sets the kind of latency that the header declares, or else the titles.
-func (m *regions) setKind(inHeader string, t *table.Table, titles []table.Row) {
-	m.kind, m.kindInHeader = inHeader, inHeader != ""
-	if inHeader == "" && titleSaysOneWay(t, titles) {
-		m.kind = oneWay
-	}
-}
-
-// withUnit returns the cell with a unit if it is a bare number: that of its header, or else of the text.
+// withUnit returns the cell with the unit of its header, if it is a bare number.
 func (m *regions) withUnit(cell, inHeader string) string {
 	x, err := strconv.ParseFloat(cell, 64)
 	if err != nil || table.Missing(cell) {
 		return cell
 	}
-	m.usesTextUnit = m.usesTextUnit || (inHeader == "" && x != 0)
-	return cell + cmp.Or(inHeader, m.textUnit)
-}
-
-func titleSaysOneWay(t *table.Table, titles []table.Row) bool {
-	var text strings.Builder
-	for _, row := range slices.Concat(t.Captions, titles) {
-		for i := range row.Len() {
-			text.WriteString(row.Cell(i) + ",")
-		}
-	}
-	return latencyKind(text.String()) == oneWay
+	m.assumesUnit = m.assumesUnit || (inHeader == "" && x != 0)
+	return cell + inHeader
 }
 
 // looksLikeSeconds reports whether the table has no unit, and times that are very short as milliseconds.
@@ -173,7 +159,7 @@ func (m regions) looksLikeSeconds() bool {
 			}
 		}
 	}
-	return !m.hasUnit && table.LookLikeSeconds(lowest, highest)
+	return m.assumesUnit && table.LookLikeSeconds(lowest, highest)
 }
 
 // addRegion adds a region and returns its index.
@@ -202,18 +188,21 @@ func (m *regions) addRow(row table.Row, from int, columns []int, units []string)
 			return fmt.Errorf("%s has no region above it: %s", cell, matrixFormatHint)
 		}
 		to := columns[i]
+		if to == from && upperBound.MatchString(cell) {
+			continue
+		}
 		ms, err := parseMillis(cell)
 		if err != nil {
 			m.invalid[[2]int{from, to}] = separators.Replace(cell)
 			continue
 		}
 		m.millis[from][to] = ms
-		if _, err := strconv.ParseFloat(cell, 64); err != nil {
-			m.hasUnit = true
-		}
 	}
 	return nil
 }
+
+// upperBound matches a cell such as <1. On the diagonal it says that the time is too short to matter.
+var upperBound = regexp.MustCompile(`^(<=?|≤) ?\d`)
 
 // separators masks the characters that separate cells in a recorded plan.
 var separators = strings.NewReplacer(",", "?", ";", "?", `"`, "?", "#", "?")

@@ -28,8 +28,8 @@ type inputPlans map[string]string
 
 func (s inputPlans) add(name, plan string) { s[name] = plan }
 
-// The files in testdata/surface/inputs plan the runs that inputs.txt lists. Each folder there has the name of the flag
-// or command that reads its files. A file that plans another run needs a step in the changelog.
+// The files in testdata/surface/inputs give the plans or refusals that inputs.txt lists. Each folder there has the name
+// of the flag or command that reads its files. A file that plans another run needs a step in the changelog.
 func TestInputFilesKeepTheirPlans(t *testing.T) {
 	paths, err := filepath.Glob(filepath.Join(surfaceDir, "inputs", "*", "*"))
 	if err != nil {
@@ -45,7 +45,7 @@ func TestInputFilesKeepTheirPlans(t *testing.T) {
 			err = s.addFlagFile(name, reader, path)
 		}
 		if err != nil {
-			t.Fatalf("%s is refused: %v", name, err)
+			s.add(name, "refused: "+strings.ReplaceAll(err.Error(), filepath.Dir(path)+"/", ""))
 		}
 	}
 	var got []string

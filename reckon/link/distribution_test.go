@@ -135,9 +135,10 @@ func TestReadTraceOfRoundTrips(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, text := range []string{"one-way\n10\n20\n", "# measured by ping\nrtt\n20ms\n40\n", "\uFEFFrtt\r\n20\r\n40\r\n",
-		"Round trips in seconds\n0.02\n0.04\n", "Delays in seconds\nrtt\n0.02\n0.04\n", "Time in seconds\ntime,rtt\n0,20\n1,40\n",
+		"Round trips in seconds\n0.02\n0.04\n", "Delays in seconds\nrtt (s)\n0.02\n0.04\n",
+		"time (s),rtt\n0,20\n1,40\n",
 		"host,rtt\na,20\nb,40\nTotal,60\n",
-		"# delays in seconds\n0.01\n0.02\n", "# in microseconds\nrtt\n20000\n40000\n",
+		"# delays in ms\n10\n20\n", "rtt_ns\n2e7\n4e7\n",
 	} {
 		if d, m, j, err := readParts(strings.NewReader(text)); err != nil || d != one || m != mean || j != jitter {
 			t.Errorf("%q: %v ± %v, %v; want %v ± %v", text, m, j, err, mean, jitter)

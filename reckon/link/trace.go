@@ -1,7 +1,6 @@
 package link
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -24,7 +23,7 @@ type DelayTrace struct {
 	Distribution
 	Mean, Jitter time.Duration
 	notes        []string // what was read, for people
-	warnings     []string // that the file may have been misread; a plan does not record them here
+	warnings     []string // of rows that were left out; a plan does not record them here
 	measured     bool     // false for a distribution that was chosen by name
 	fromProbes   bool     // the delays are those of etcd's probes of its peers
 }
@@ -47,8 +46,8 @@ const lossFlag = "--loss"
 
 // ReadTrace reads measured delays: the output of ping, or one delay per line, in milliseconds ("12.3") or with a unit
 // ("12.3ms", "900us"). The first line may say what they are: "one-way", the default, or "rtt" for round trips, which
-// are halved. In a table, that heading selects the column. Empty lines are ignored, and so is text after #, except for
-// a unit above the delays. A path with the returned distribution, mean and jitter has delays like those measured: the
+// are halved. In a table, that heading selects the column. Empty lines are ignored, and so is text after #, unless it
+// contradicts the reading. A path with the returned distribution, mean and jitter has delays like those measured: the
 // sorted delays are divided into 128 equal parts, and the mean of each is kept.
 //
 // It also reads etcd's /metrics, of which it takes the histogram of round trips to peers.
@@ -175,14 +174,13 @@ func readDelayRows(t *table.Table) (m measuredDelays, err error) {
 		return m, errors.New("no delay in it")
 	}
 	m.kind, m.warnings = c.kind, t.RowWarnings()
-	if hasBareNumber && !c.unitInHeader {
-		m.warnings = append(m.warnings, t.UnitWarnings("latency", false, c.kind, cmp.Or(c.unit, "ms"))...)
+	if hasBareNumber && c.unit == "" {
+		err = t.CheckUnit(c.header, c.header.Cell(c.index), c.kind, "ms")
 	}
-	if !c.kindInHeader {
-		const advice = `call the column "rtt" or "one-way"`
-		m.warnings = append(m.warnings, t.DirectionWarnings(c.kind == "one-way", advice)...)
+	if err == nil && !c.kindInHeader {
+		err = t.CheckDirection(c.header, true, `call the column "rtt" or "one-way" in its header`)
 	}
-	return m, nil
+	return m, err
 }
 
 // A delayColumn is the column of a table that holds the delays.
@@ -191,7 +189,8 @@ type delayColumn struct {
 	kind  string // "one-way" or "rtt"
 	unit  string // of bare numbers; "" if the file states none
 
-	kindInHeader, unitInHeader bool
+	header       table.Row // empty if the file has none
+	kindInHeader bool
 }
 
 // findDelayColumn returns the column and the data rows. If there is a header row, the data rows are those below it.
@@ -208,13 +207,7 @@ func findDelayColumn(t *table.Table) (c delayColumn, below []table.Row, err erro
 			return c, nil, fmt.Errorf("line %d: %d columns, and none is called delay or rtt: "+
 				"want one delay a line, or a first row that names the columns", rows[0].Line, n)
 		}
-		c.kind = "one-way"
-		for _, caption := range t.Captions {
-			name, _ := table.Heading(caption.Cell(0))
-			c.kind = cmp.Or(delayKind(name), c.kind)
-		}
-		c.unit, err = t.Unit(nil, "latency", false)
-		return c, rows, err
+		return delayColumn{kind: "one-way"}, rows, nil
 	}
 	columns := delayColumns(rows[head])
 	if len(columns) > 1 {
@@ -224,12 +217,9 @@ func findDelayColumn(t *table.Table) (c delayColumn, below []table.Row, err erro
 		return c, nil, errors.New("this is a table of percentiles: want the measured delays, one a line")
 	}
 	name, unit := table.Heading(rows[head].Cell(columns[0]))
-	c = delayColumn{index: columns[0], kind: delayKind(name), unit: unit, unitInHeader: unit != ""}
+	c = delayColumn{index: columns[0], kind: delayKind(name), unit: unit, header: rows[head]}
 	c.kindInHeader = c.kind == "rtt" || strings.HasPrefix(name, "one")
-	if unit == "" {
-		c.unit, err = t.Unit(rows[:head], "latency", rows[head].Len() > 1)
-	}
-	return c, rows[head+1:], err
+	return c, rows[head+1:], nil
 }
 
 // delayColumns returns the columns that the row names as delays.
@@ -260,7 +250,7 @@ const maxTitleRows = 20
 func parseDelay(text, unit string) (float64, error) {
 	ns := 0.
 	if x, err := strconv.ParseFloat(text, 64); err == nil {
-		ns = x * map[string]float64{"": 1e6, "ms": 1e6, "s": 1e9, "us": 1e3}[unit]
+		ns = x * map[string]float64{"": 1e6, "ms": 1e6, "s": 1e9, "us": 1e3, "ns": 1}[unit]
 	} else if d, err := time.ParseDuration(strings.ReplaceAll(text, " ", "")); err == nil {
 		ns = float64(d)
 	} else {

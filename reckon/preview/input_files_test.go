@@ -48,74 +48,68 @@ const (
 	traceTable  = "| time | latency |\n|---|---|\n| 0 | 90 |\n| 4 | 30 |\n"
 )
 
-func TestTextThatContradictsTheReadingOfATableIsQuoted(t *testing.T) {
+func TestOnlyATableItselfStatesItsUnitAndDirection(t *testing.T) {
 	const wan, disk, delays, trace = "wan-matrix", "disk-distribution", "link-distribution", "fault-trace"
-	const roundTrips, oneWay, micro = "round trips of 90 to", "delays of 90 to", "round trips of 0.09 to"
+	const roundTrips, oneWay = "round trips of 90 to", "delays of 90 to"
 	const elsewhere = "\n## Notes\n\nAll numbers are microseconds.\n"
 	header := func(table, old, cell string) string { return strings.Replace(table, old, cell, 1) }
-	for _, tc := range []struct{ flag, content, reading, warning string }{
-		{wan, sitesTable + "\nAll delays are one-way.\n", oneWay, "read as one-way"},
-		{wan, "# Network\n\nAll delays on this page are one-way.\n\n## Production\n\n" + sitesTable, oneWay, "read as one-way"},
-		{wan, sitesTable + "\n*One-way delay between our sites*\n", oneWay, "read as one-way"},
-		{wan, sitesTable + "\nRound trips between the racks, in microseconds.\n", micro, "read as us"},
-		{wan, sitesTable + "\nRound\u00a0trips\u00a0between\u00a0racks,\u00a0in\u00a0µs.\n", micro, "read as us"},
-		{disk, fsyncsTable + "\nMeasured with fio. Times are in microseconds.\n", "median of 90µs", "read as us"},
-
-		// A nearer caption wins over a remark.
-		{wan, "RTT in ms\n\n" + sitesTable + "\nRound trips between the racks, in µs.\n", roundTrips, "line 8 says"},
-		{wan, "One-way\n\n" + sitesTable + "\nRound trips between the sites.\n", oneWay, "read as one-way delays"},
-		{wan, "# N\nAll times on this page are in µs.\n## Links\n" + sitesTable, roundTrips, `"rtt (us)"`},
-
-		{wan, sitesTable + elsewhere, roundTrips, `page: line 8 says "All numbers are microseconds.", but`},
-		{wan, sitesTable + "\nWe took these in *seconds*.\n", roundTrips, `"rtt (s)" or "rtt (ms)"`},
-		{wan, sitesTable + "\nWe took these in nanoseconds.\n", roundTrips, "as in 90ns or 90ms"},
-		{wan, sitesTable + "\nWe took these in\u00a0us.\n", roundTrips, `"rtt (us)"`},
-		{wan, "<!-- in us -->\n" + sitesTable, roundTrips, "line 1 says"},
-		{wan, sitesTable + "\nOne-way delay is about half of this.\n", roundTrips, "read as round trips; write"},
-		{wan, "In µs:\n\n" + sitesTable + "\nOur dashboards show ms.\n", micro, "read as us"},
-		{wan, pairsTable + elsewhere, roundTrips, "read as ms"},
-		{wan, pairsTable + "\nEach is one way only.\n", roundTrips, "read as round trips"},
-		{wan, "# one-way delays\n,a,b\na,,90\nb,90,\n", roundTrips, `line 1 says "one-way delays"`},
-		{wan, ",a,b\na,,90\nb,90,\nAll in seconds\n", roundTrips, `line 4 says "All in seconds"`},
-		{disk, fsyncsTable + elsewhere, "median of 90ms", `"fsync (us)" or "fsync (ms)"`},
-		{"faults", fsyncsTable + elsewhere, "median of 90ms", "--faults, entry 1: "},
-		{delays, delaysTable + elsewhere, "median of 90ms", `"one-way (us)" or "one-way (ms)"`},
-		{delays, "Round trips to Oslo\n\n" + delaysTable, "median of 90ms", `call the column "rtt"`},
-		{"fault-distribution", delaysTable + elsewhere, "median of 90ms", "read as ms"},
-		{trace, traceTable + elsewhere, "0,90;4,30", `"latency (us)" or "latency (ms)"`},
-		{trace, traceTable + "\nFrom our RTT log.\n", "0,90;4,30", "halve them"},
+	for _, tc := range []struct{ flag, content, want string }{
+		// A line that contradicts a default is quoted in the refusal.
+		{wan, "The backup link is one-way.\n\n" + sitesTable, `line 1 says "The backup link is one-way.", but`},
+		{wan, sitesTable + "\n*One way delay between our sites*\n", "or add --wan-unit"},
+		{wan, sitesTable + elsewhere, `line 8 says "All numbers are microseconds.", but`},
+		{wan, sitesTable + "\nRound\u00a0trips,\u00a0in\u00a0µs.\n", `"rtt (ms)" or "rtt (us)"`},
+		{wan, sitesTable + "\nWe took these in *seconds*.\n", `"rtt (ms)" or "rtt (s)"`},
+		{wan, sitesTable + "\nWe took these in nanoseconds.\n", `"rtt (ms)" or "rtt (ns)"`},
+		{wan, "<!-- in us -->\n" + sitesTable, "line 1 says"},
+		{wan, header(sitesTable, "| |", "| rtt, microseconds each |"), "line 1 says"},
+		{wan, pairsTable + elsewhere, "line 8 says"},
+		{wan, pairsTable + "\nEach is one way only.\n", "line 6 says"},
+		{wan, "# one-way delays\n,a,b\na,,90\nb,90,\n", `line 1 says "one-way delays"`},
+		{wan, "3 sites, in seconds\n,a,b\na,,9\nb,9,\n", `line 1 says "3 sites, in seconds"`},
+		{wan, ",a,b\na,,90\nb,90,\nAll in seconds\n", `line 4 says "All in seconds"`},
+		{disk, fsyncsTable + elsewhere, `"fsync (ms)" or "fsync (us)"`},
+		{"faults", fsyncsTable + elsewhere, "line 8 says"},
+		{delays, delaysTable + elsewhere, `"one-way (ms)" or "one-way (us)"`},
+		{delays, "Round trips to Oslo\n\n" + delaysTable, `call the column "rtt"`},
+		{"fault-distribution", delaysTable + elsewhere, "line 8 says"},
+		{trace, traceTable + elsewhere, `"time (s)" or "time (us)"`},
+		{trace, header(traceTable, "time", "t_s") + elsewhere, `"latency (ms)" or "latency (us)"`},
+		{trace, traceTable + "\nFrom our RTT log.\n", "halve any round trips"},
 
 		// What the table itself states is certain.
-		{wan, header(sitesTable, "| |", "| rtt (ms) |") + elsewhere + "One-way.", roundTrips, ""},
-		{wan, strings.ReplaceAll(sitesTable, "90", "90 ms") + elsewhere, roundTrips, ""},
-		{wan, header(sitesTable, "| a | 0", "| | ms | ms |\n| a | 0") + elsewhere, roundTrips, ""},
-		{wan, header(pairsTable, "| |", "| one-way (ms) |") + elsewhere + "RTT.", oneWay, ""},
-		{disk, header(fsyncsTable, "fsync", "fsync (ms)") + elsewhere, "median of 90ms", ""},
-		{disk, "90ms\n# in µs\n90ms\n", "median of 90ms", ""},
-		{delays, header(delaysTable, "delay", "one-way (ms)") + elsewhere + "RTT.", "median of 90ms", ""},
-		{delays, header(delaysTable, "delay", "rtt (ms)") + "\nNot one-way.", "median of 45ms", ""},
-		{delays, strings.ReplaceAll(delaysTable, "90", "90ms") + elsewhere, "median of 90ms", ""},
-		{trace, header(traceTable, "latency", "latency (ms)") + elsewhere, "0,90ms", ""},
+		{wan, header(sitesTable, "| |", "| rtt (ms) |") + elsewhere + "One-way.", roundTrips},
+		{wan, header(sitesTable, "| |", "| rtt (us) |") + "\nIn ms.", "round trips of 0.09 to"},
+		{wan, strings.ReplaceAll(sitesTable, "90", "90 ms") + elsewhere, roundTrips},
+		{wan, header(sitesTable, "| a | 0", "| | ms | ms |\n| a | 0") + elsewhere, roundTrips},
+		{wan, header(pairsTable, "| |", "| one-way (ms) |") + elsewhere + "RTT.", oneWay},
+		{disk, header(fsyncsTable, "fsync", "fsync (ms)") + elsewhere, "median of 90ms"},
+		{disk, header(fsyncsTable, "fsync", "fsync (ns)"), "median of 90ns"},
+		{disk, "90ms\n# in µs\n90ms\n", "median of 90ms"},
+		{delays, header(delaysTable, "delay", "one-way (ms)") + elsewhere + "RTT.", "median of 90ms"},
+		{delays, header(delaysTable, "delay", "rtt (ms)") + "\nNot one-way.", "median of 45ms"},
+		{delays, strings.ReplaceAll(delaysTable, "90", "90ms") + elsewhere, "median of 90ms"},
+		{trace, header(traceTable, "time | latency", "time (s) | one-way (ms)") + elsewhere + "RTT.", "0s,90ms"},
 
-		// Amounts, places and other quantities name no unit of the table.
-		{wan, sitesTable + "\nWe pinged for 60 seconds, from sites in us and eu. Ask us.\n", roundTrips, ""},
-		{wan, sitesTable + "\nThe ping, in ms, ran hourly.\n\nThe timeout is in seconds.\n", roundTrips, ""},
-		{trace, traceTable + "\nWe logged the time in seconds, and the latency in ms.\n", "0,90;4,30", ""},
+		// Amounts, the defaults themselves and harmless extras change nothing.
+		{wan, sitesTable + "\nWe pinged for 60 seconds, from sites in the US. Ask us.\n", roundTrips},
+		{wan, "# Round trips in ms\n" + sitesTable, roundTrips},
+		{wan, strings.ReplaceAll(sitesTable, "| 0 |", "| <1 |"), roundTrips},
+		{wan, "rtt,a,b\na,< 1 ms,90\nb,90,≤1\n", roundTrips},
+		{wan, "rtt,a,b\na,,<1\nb,90,\n", `"<1" from a to b`},
+		{wan, "| site | racks |\n|---|---|\n| a | 4 |\n\n" + sitesTable, roundTrips},
 	} {
-		reading, warnings := readInput(t, tc.flag, tc.content, nil)
-		if !strings.Contains(reading, tc.reading) || !strings.Contains(warnings, tc.warning) ||
-			(tc.warning == "" && warnings != "") {
-			t.Errorf("--%s %q: got %s with the warnings %q, want %q and %q",
-				tc.flag, tc.content, reading, warnings, tc.reading, tc.warning)
+		if got, _ := readInput(t, tc.flag, tc.content, nil); !strings.Contains(got, tc.want) {
+			t.Errorf("--%s %q: got %s, want %q", tc.flag, tc.content, got, tc.want)
 		}
 	}
 }
 
 func TestWanUnitSettlesTheDirection(t *testing.T) {
-	for _, unit := range []string{"rtt", "one-way"} {
-		_, got := readInput(t, "wan-matrix", sitesTable+"\nNot one-way.\n", plan.Flags{"wan-unit": {unit}})
-		if got != "" {
-			t.Errorf("--wan-unit %s: got %q, want no warning", unit, got)
+	for unit, want := range map[string]string{"rtt": "round trips of 90 to", "one-way": "delays of 90 to"} {
+		got, warnings := readInput(t, "wan-matrix", sitesTable+"\nNot one-way.\n", plan.Flags{"wan-unit": {unit}})
+		if !strings.Contains(got, want) || warnings != "" {
+			t.Errorf("--wan-unit %s: got %s and the warnings %q, want %s", unit, got, warnings, want)
 		}
 	}
 }

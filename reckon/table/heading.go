@@ -9,7 +9,9 @@ import (
 var units = map[string]string{
 	"ms": "ms", "msec": "ms", "milliseconds": "ms", "s": "s", "sec": "s", "seconds": "s", "us": "us", "µs": "us", "microseconds": "us",
 	"millisecond": "ms", "msecs": "ms", "secs": "s", "microsecond": "us", "usec": "us", "usecs": "us",
-	"%": "%", "percent": "%",
+	"ns": "ns", "nsec": "ns", "nsecs": "ns", "nanosecond": "ns", "nanoseconds": "ns",
+	"µsec": "us", "millis": "ms", "micros": "us",
+	"%": "%", "percent": "%", "pct": "%",
 	"bit": "bit", "kbit": "kbit", "mbit": "mbit", "gbit": "gbit",
 	"bps": "bit", "kbps": "kbit", "mbps": "mbit", "gbps": "gbit",
 }
@@ -24,4 +26,16 @@ func Heading(cell string) (name, unit string) {
 		return strings.TrimSuffix(m[1]+m[4], " in"), units[m[2]+m[5]]
 	}
 	return cell, ""
+}
+
+// IsQuantity reports whether the cell is a number, perhaps with a unit.
+func IsQuantity(cell string) bool {
+	n, ok := parse(cell)
+	return ok && (n.unit == "" || n.plainUnit() != "")
+}
+
+// plainUnit returns the number's unit as flags accept it, or "" if it has no known one.
+func (n number) plainUnit() string {
+	_, unit := Heading(" " + n.unit)
+	return unit
 }

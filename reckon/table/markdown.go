@@ -1,8 +1,9 @@
 package table
 
 import (
-	"cmp"
 	"fmt"
+	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/yuin/goldmark/v2/ast"
@@ -29,46 +30,68 @@ func isMarkdown(content string) bool {
 	return strings.HasPrefix(strings.TrimSpace(content), pipe)
 }
 
-// readMarkdown adds the rows of a Markdown table, and the text that describes it as its captions.
+// readMarkdown adds the rows of the page's table of times.
 //
 // It splits the rows itself, because a Markdown parser silently drops the cells that have no heading.
 func (t *Table) readMarkdown(content string) error {
 	markup := parser.New()
-	var text captions
-	delimiterLine := 0
+	tables, hasHeader := []*Table{{}}, false
 	all := parseLines(content)
 	for _, l := range visibleLines(all) {
-		switch {
-		case isDelimiterRow(l.text):
-			if delimiterLine > 0 && strings.Contains(l.text, "--") { // single dashes may be missing values
-				return fmt.Errorf("lines %d and %d are both below a header: want one Markdown table",
-					delimiterLine, l.number)
-			}
-			delimiterLine = cmp.Or(delimiterLine, l.number)
-		case l.isRow():
-			cells := splitAtPipes(l.text)
-			for i, cell := range cells {
-				cells[i] = plainText(markup, cell)
-			}
-			if err := t.addRow(l.number, cells); err != nil {
-				return err
-			}
-		case len(t.Rows) == 0:
-			text.addAbove(l, plainText(markup, l.text))
-		default:
-			text.addBelow(l, plainText(markup, l.text))
+		if isDelimiterRow(l.text) || !l.isRow() {
+			continue
 		}
-	}
-	var described Table
-	for _, l := range text.all() {
-		if err := described.addRow(l.number, []string{plainText(markup, strings.TrimLeft(l.text, "#"))}); err != nil {
+		if l.isHeader && hasHeader {
+			tables = append(tables, &Table{})
+		}
+		hasHeader = hasHeader || l.isHeader
+		cells := splitAtPipes(l.text)
+		for i, cell := range cells {
+			cells[i] = plainText(markup, cell)
+		}
+		if err := tables[len(tables)-1].addRow(l.number, cells); err != nil {
 			return err
 		}
 	}
-	t.Captions = described.Rows
+	for _, isWanted := range []func(*Table) bool{(*Table).hasNumbers, (*Table).hasTimes} {
+		if kept := slices.DeleteFunc(slices.Clone(tables), func(t *Table) bool { return !isWanted(t) }); len(kept) > 0 {
+			tables = kept
+		}
+	}
+	if len(tables) > 1 && tables[0].hasNumbers() {
+		return fmt.Errorf("lines %d and %d both begin a table that may have the times; copy one into a file of its own",
+			tables[0].Rows[0].Line, tables[1].Rows[0].Line)
+	}
+	t.Rows = tables[0].Rows
 	t.keepProse(all)
 	t.leaveOutEmptyColumns()
 	return t.checkCounter()
+}
+
+func (t *Table) hasNumbers() bool {
+	return slices.ContainsFunc(t.Rows, func(r Row) bool { return slices.ContainsFunc(r.cells, IsQuantity) })
+}
+
+// timeHeading matches the headings by which a reader finds times.
+var timeHeading = regexp.MustCompile(`(?i)rtt|round.?trip|one.?way|latenc|delay|sync|flush|duration|^(time|from|src)\b`)
+
+// hasTimes reports whether the header or a cell speaks of times, or the table is a matrix.
+func (t *Table) hasTimes() bool {
+	hasTimeUnit := func(cell string) bool {
+		_, unit := Heading(cell)
+		if n, ok := parse(cell); ok {
+			unit = n.plainUnit()
+		}
+		return strings.HasSuffix(unit, "s")
+	}
+	for i, row := range t.Rows {
+		isMatrixRow := i > 0 && row.Cell(0) != "" && slices.Contains(t.Rows[0].cells[1:], row.Cell(0))
+		namesTimes := i == 0 && slices.ContainsFunc(row.cells, timeHeading.MatchString)
+		if isMatrixRow || namesTimes || slices.ContainsFunc(row.cells, hasTimeUnit) {
+			return true
+		}
+	}
+	return false
 }
 
 // keepProse keeps the lines that are not rows of the table.

@@ -11,11 +11,10 @@ import (
 
 // A line is a line of a Markdown file, without its indentation and the marks of a quotation.
 type line struct {
-	number       int
-	text         string
-	block        block
-	headingLevel int  // 0 unless it is a heading
-	isHeader     bool // the dashes below a header follow it
+	number   int
+	text     string
+	block    block
+	isHeader bool // the dashes below a header follow it
 }
 
 // A block is the kind of Markdown block to which a line belongs.
@@ -43,15 +42,19 @@ func (l line) isRow() bool {
 	})
 }
 
-// visibleLines returns the lines that may have rows or text about them. It leaves out comments, empty lines and rules,
+// visibleLines returns the lines that may have rows. It leaves out comments, empty lines and rules,
 // and also code blocks if there is a table outside them.
 func visibleLines(all []line) []line {
 	hasTable := slices.ContainsFunc(all, func(l line) bool { return l.block == inTable })
 	all = slices.DeleteFunc(slices.Clone(all), func(l line) bool {
 		return l.block == inComment || (l.block == inCode && hasTable) || strings.Trim(l.text, "-=* \t") == ""
 	})
-	if dashes := slices.IndexFunc(all, func(l line) bool { return isDelimiterRow(l.text) }); dashes > 0 {
-		all[dashes-1].isHeader = true
+	isFirst := true // in later rows, single dashes may be missing values
+	for i, l := range all {
+		if i > 0 && isDelimiterRow(l.text) && (isFirst || strings.Contains(l.text, "--")) {
+			all[i-1].isHeader = true
+			isFirst = false
+		}
 	}
 	return all
 }
@@ -81,9 +84,7 @@ func parseLines(content string) (all []line) {
 		case *ast.Paragraph:
 			markTable(linesOf(node.Source()))
 		case *ast.Heading: // a rule directly below a table makes it a heading
-			if lines := linesOf(node.Source()); !markTable(lines) && len(lines) > 0 {
-				lines[0].headingLevel = node.Level
-			}
+			markTable(linesOf(node.Source()))
 		case *ast.CodeBlock:
 			setBlock(linesOf(node.Value.Segments()), inCode)
 		case *ast.HTMLBlock:
@@ -96,16 +97,16 @@ func parseLines(content string) (all []line) {
 	return all
 }
 
-// markTable marks the table in a paragraph, and reports whether there is one. As on GitHub, it runs from the line above
-// the dashes to the end. goldmark's own extension is not used, because it fills every row up to the header's width, so
-// that a small file could exhaust the memory.
-func markTable(paragraph []line) bool {
+// markTable marks the table in a paragraph. As on GitHub, it runs from the line above the dashes to the end. goldmark's
+// own extension is not used, because it fills every row up to the header's width, so that a small file could exhaust
+// the memory.
+func markTable(paragraph []line) {
 	dashes := slices.IndexFunc(paragraph, func(l line) bool { return isDelimiterRow(l.text) })
 	if dashes < 1 {
-		return false
+		return
 	}
 	setBlock(paragraph[dashes-1:], inTable)
-	return true
+	paragraph[dashes-1].isHeader = true
 }
 
 func setBlock(lines []line, b block) {

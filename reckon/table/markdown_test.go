@@ -58,7 +58,6 @@ func TestMarkdownKeepsEveryCellInItsPlace(t *testing.T) {
 		"## One-way, in *s*\n| x | a |\n" + rule + "Note.": "x|a",
 		"# | a\n-|-\n- | -\n7 | 1":                         "#|a\n7|1",
 		"# a | b\nx,a\nb,1":                                "x|a\nb|1",
-		"| x | a |\n" + rule + "\n| y | b |\n" + rule:      "error: lines 2 and 5 are both below a header",
 		"| x | a |\n" + rule + "| b | 1,234 |":             "error: line 3: cells are separated by |, and 1,234 is ambiguous",
 		"| x | a |\n" + rule + "| b | &#27; |":             "error: line 3: ",
 	} {
@@ -72,52 +71,41 @@ func TestMarkdownKeepsEveryCellInItsPlace(t *testing.T) {
 	}
 }
 
-func TestMarkdownCaptions(t *testing.T) {
-	const table = "| x | a |\n|---|---|\n| b | 1 |\n"
-	for _, tc := range []struct{ above, below, want string }{
-		{"## One-way, in *s*\n", "", "One-way, in s"},
-		{"RTT\n===\nIn seconds:\n\n", "", "RTT|In seconds:"},
-		{"# In s\nIntro\n## Disks\nIn us\n### SSD\n## Links\nOne-way\n", "", "In s|Links|One-way"},
-		{"Disks\n---\nIn us\n\nLinks\n---\n", "", "Links"},
-		{"<!-- in us -->\n```\n# in us\n```\n", "", ""},
-		{"", "Units: ms", "Units: ms"},
-		{"", "\n*All delays are one-way.*", "All delays are one-way."},
-		{"", "\nSource: ping\n\n(in μs)", "(in μs)"},
-		{"", "\nAll values are in seconds, and our disks in us.", "All values are in seconds,"},
-		{"", "\nTable 1: Our links in seconds", "Table 1: Our links in seconds"},
-		{"", "\nTable 2 has our disks in seconds.", ""},
-		{"", "\nOne-way delay is about half of this.", ""},
-		{"", "\nThese are not one-way.", ""},
-		{"", "\nLatency was back to normal in seconds.", ""},
-		{"", "\n## Disks\n\nUnits: us", ""},
-		{"", "\n## Units: us", ""},
+func TestTablesWithoutTimesAreLeftOut(t *testing.T) {
+	const rule = "|-|-|\n"
+	for times, want := range map[string]string{
+		"| | a |\n" + rule + "| a | 1 |\n":        "|a\na|1",
+		"| n | rtt |\n" + rule + "| b | 1 |\n":    "n|rtt\nb|1",
+		"| n | x |\n" + rule + "| b | 1 ms |\n":   "n|x\nb|1ms",
+		"| n | x (us) |\n" + rule + "| b | 1 |\n": "n|x (us)\nb|1",
 	} {
-		content := tc.above + table + tc.below
-		got, err := Read([]byte(content))
-		if err != nil {
-			t.Errorf("%q: %v", content, err)
-			continue
+		for _, other := range []string{
+			"| site | owner |\n" + rule + "| us | Ada |\n", "| site | racks |\n|---|---|\n| a | 1,234 |\n",
+			"| term | latency |\n" + rule + "| slow | high |\n",
+		} {
+			for _, page := range []string{times + "\n" + other, other + "\n## Links\n" + times} {
+				if got, err := read(page); got != want || err != nil {
+					t.Errorf("%q: got %q, %v, want %q", page, got, err, want)
+				}
+			}
 		}
-		captions := strings.ReplaceAll(shown(&Table{Rows: got.Captions}), "\n", "|")
-		if captions != tc.want || shown(got) != "x|a\nb|1" {
-			t.Errorf("%q: got the captions %q and the rows %q, want %q", content, captions, shown(got), tc.want)
+		if got, err := read(times + "\n" + times); err == nil || !strings.HasPrefix(err.Error(), "lines 1 and 5 both") {
+			t.Errorf("%q twice: got %q, %v, want a refusal", times, got, err)
 		}
 	}
 }
 
-// FuzzMarkdownText holds that no text in another section changes a table's captions, and that none crashes the reader.
+// FuzzMarkdownText holds that no text around a table crashes the reader.
 func FuzzMarkdownText(f *testing.F) {
 	for _, text := range []string{"", "Units: us", "<!--", "```", "> - a\n\t\tb\n===", "a\n---", "[a]: b\n-"} {
 		f.Add(text)
 	}
 	f.Fuzz(func(t *testing.T, text string) {
-		if above, err := Read([]byte(text + "\n|-")); err == nil {
-			above.UnitWarnings("latency", false, "rtt", "ms")
-			above.DirectionWarnings(false, "")
-		}
-		table, err := Read([]byte("| x | a |\n|---|---|\n| b | 1 |\n\n## Other\n" + text))
-		if err == nil && len(table.Captions) > 0 {
-			t.Errorf("with the text %q: got the captions %v, want none", text, table.Captions)
+		for _, page := range []string{text + "\n|-", "| x | a |\n|---|---|\n| b | 1 |\n\n" + text} {
+			if table, err := Read([]byte(page)); err == nil {
+				_ = table.CheckUnit(Row{}, "", "rtt", "ms")
+				_ = table.CheckDirection(Row{}, false, "")
+			}
 		}
 	})
 }
@@ -138,24 +126,4 @@ func FuzzMarkdown(f *testing.F) {
 			t.Errorf("with the cell %q: got %v, want 7 and 8 in their places", cell, rows)
 		}
 	})
-}
-
-func TestOnlyAnUnusualUnitFromProseGetsAWarning(t *testing.T) {
-	for _, tc := range []struct {
-		caption, used string
-		timed, want   bool
-	}{
-		{"Round trips in microseconds.", "us", false, true},
-		{"Round trips in milliseconds.", "ms", false, false},
-		{"Times in seconds.", "s", true, false},
-	} {
-		table, err := Read([]byte("| x | a |\n|---|---|\n| b | 1 |\n\n" + tc.caption + "\n"))
-		if err != nil {
-			t.Fatal(err)
-		}
-		got := strings.Join(table.UnitWarnings("latency", tc.timed, "rtt", tc.used), "\n")
-		if strings.Contains(got, tc.caption) != tc.want {
-			t.Errorf("%q: got %q, want a warning that quotes it: %v", tc.caption, got, tc.want)
-		}
-	}
 }

@@ -3,12 +3,9 @@
 // Empty rows and columns, comments and the padding of cells are left out. What is ambiguous, and what is
 // no such table, is refused with its cause.
 //
-// Numbers may have any usual decimal sign. A unit may stand beside a number, in the header, or in a title such as
-// "Round trips in seconds", which may be a # comment.
-//
-// A Markdown file has one table. The headings that enclose it, and the text above it in its own section, may give a
-// unit or a direction. Below it, only a caption such as "Units: ms" may. Comments and all other text are ignored.
-// Prose can be misread either way, so UnitWarnings and DirectionWarnings report text that contradicts the reading.
+// Numbers may have any usual decimal sign. Only the header and the cells state a unit or a direction. Titles, comments
+// and the text around a Markdown table state nothing, but CheckUnit and CheckDirection refuse a table that they
+// contradict.
 package table
 
 import (
@@ -30,13 +27,10 @@ import (
 // A Table has the rows of a file, without those that are empty.
 type Table struct {
 	Rows []Row
-	// Captions has the text that describes a Markdown table, with each line as one cell. It is never the header.
-	Captions []Row
 	// BrokenRows begin with a spreadsheet's error such as #N/A, and have only that cell. They are not among Rows.
 	BrokenRows []Row
 
 	prose     []Row // all comments, and all lines around a Markdown table, each as one cell
-	comments  []Row // those above the first number, each as one cell
 	separator rune  // of cells; 0 in a table of one column
 	plain     bool  // numbers have decimal points, and nothing between thousands
 }
@@ -182,13 +176,8 @@ func (t *Table) addRow(line int, cells []string) (err error) {
 	return nil
 }
 
-// keepComments keeps the comments, of which those above the first number may state its unit. It also keeps the broken
-// rows, which look like comments.
+// keepComments keeps the comments, and the broken rows, which look like comments.
 func (t *Table) keepComments(content string) {
-	first := slices.IndexFunc(t.Rows, Row.hasNumber)
-	if first < 0 { // the cells of a row may be separated by spaces
-		first = 0
-	}
 	n := 0
 	for line := range strings.Lines(content) {
 		n++
@@ -203,11 +192,7 @@ func (t *Table) keepComments(content string) {
 			t.BrokenRows = append(t.BrokenRows, Row{n, []string{m[1]}})
 			continue
 		}
-		row := Row{n, []string{strings.Trim(comment, "# \t\n")}}
-		t.prose = append(t.prose, row)
-		if first < len(t.Rows) && n < t.Rows[first].Line {
-			t.comments = append(t.comments, row)
-		}
+		t.prose = append(t.prose, Row{n, []string{strings.Trim(comment, "# \t\n")}})
 	}
 }
 

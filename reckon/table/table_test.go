@@ -122,56 +122,19 @@ func TestHeadings(t *testing.T) {
 	}
 }
 
-func TestTitleUnit(t *testing.T) {
-	for title, want := range map[string]string{ // of time, latency and rate
-		"Round trips in seconds, measured in May": ",s,",
-		"RTT [µs]":                    ",us,",
-		"between hosts (us)":          ",us,",
-		"latency in us":               ",us,",
-		"Unit: milliseconds":          ",ms,",
-		"Time in ms, delay (s), Mbps": "ms,s,mbit",
-		"All in seconds":              "s,,",
-		"Ping over 60 seconds":        ",,",
-		"Probe interval in seconds":   ",,",
-		"regions in us and eu":        ",,",
-		"RTT in us and eu":            ",,",
-		"our sites (us, india)":       ",,",
-		"RTT between regions in us":   ",us,",
-		"Latency in US":               ",,",
-		"Latency in us-east: eu, us":  ",,",
-		"Bob's pings, measured by us": ",,",
+func TestNamedUnits(t *testing.T) {
+	for line, want := range map[string]string{
+		"Round trips in seconds, measured in May": "s",
+		"RTT [µs], p99 μs, micro-seconds":         "us us us",
+		"between hosts (us), in us, rtt_us":       "us us us",
+		"Time in ms, delay (s), Mbps, kbit/s":     "ms s mbit kbit",
+		"NANOSECONDS":                             "ns",
+		"Ping over 60 seconds, 0.5 s or 3ms":      "",
+		"Latency in US, in us-east: eu, us":       "",
+		"Bob's second ping, a bit late. Ask us.":  "",
 	} {
-		var got []string
-		for _, column := range []string{"time", "latency", "rate"} {
-			unit, err := TitleUnit([]Row{{1, []string{title}}}, column, true)
-			if err != nil {
-				t.Fatal(err)
-			}
-			got = append(got, unit)
-		}
-		if strings.Join(got, ",") != want {
-			t.Errorf("%q gives %q, want %s", title, got, want)
-		}
-	}
-}
-
-func TestUnitInAComment(t *testing.T) {
-	for content, want := range map[string]string{
-		"# delays in seconds\n0.01\n":           "s",
-		"## µs\n900\n":                          "us",
-		"rtt\n# in seconds\n0.01\n":             "s",
-		"rtt # in seconds\n0.01\n":              "s",
-		"# RTT in microseconds\na b 900\n":      "us",
-		"# raw data in us\nRTT in seconds\n1\n": "s",
-		"# ping over 60 seconds\n10\n":          "",
-		"10\n# total in seconds\n12\n":          "",
-	} {
-		table, err := Read([]byte(content))
-		if err != nil {
-			t.Fatal(err)
-		}
-		if got, err := table.Unit(table.Rows[:1], "latency", false); got != want || err != nil {
-			t.Errorf("%q gives %q, %v; want %q", content, got, err, want)
+		if got := strings.Join(namedUnits(line), " "); got != want {
+			t.Errorf("%q: got %q, want %q", line, got, want)
 		}
 	}
 }

@@ -28,7 +28,8 @@ var (
 )
 
 func TestAByteOrderMarkSaysTheEncoding(t *testing.T) {
-	for _, want := range []string{"", "a", "é", "rtt,São Paulo,Zürich\r\nSão Paulo,—,201\r\n", strings.Repeat("北\n", 5000)} {
+	const table = "rtt,São Paulo,Zürich\r\nSão Paulo,—,201\r\n"
+	for _, want := range []string{"", "a", "é", table, strings.Repeat("北\n", 5000)} {
 		marked := "\uFEFF" + want
 		for _, given := range []string{want, marked, encoded(t, littleEndian, marked), encoded(t, bigEndian, marked)} {
 			if got, err := Decode([]byte(given)); string(got) != want || err != nil {

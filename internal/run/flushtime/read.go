@@ -72,14 +72,20 @@ func readTable(t *table.Table) (d Distribution, err error) {
 	if err != nil {
 		return d, err
 	}
+	if c.assumedUnit {
+		header := table.Row{}
+		if first > 0 {
+			header = t.Rows[first-1]
+		}
+		if err := t.CheckUnit(header, header.Cell(c.index), "fsync", "ms"); err != nil {
+			return Distribution{}, err
+		}
+	}
 	if median := d.Quantile(0.5); c.assumedUnit && (median < 50*time.Microsecond || median > time.Second) {
 		return Distribution{}, fmt.Errorf("a bare number is milliseconds, so the median fsync would take %v; "+
 			`write the unit on each line, or in a first line such as "fsync (s)" or "fsync (us)"`, median)
 	}
 	d.warnings = t.RowWarnings()
-	if c.hasBareNumber && !c.unitInHeader {
-		d.warnings = append(d.warnings, t.UnitWarnings("latency", false, "fsync", cmp.Or(c.unit, "ms"))...)
-	}
 	return d, nil
 }
 
@@ -106,16 +112,13 @@ type timeColumn struct {
 	index       int
 	unit        string // of bare numbers; "" if the table states none
 	assumedUnit bool   // parse has taken a bare number for milliseconds
-
-	unitInHeader  bool
-	hasBareNumber bool // other than 0
 }
 
 func (c *timeColumn) parse(row table.Row) (time.Duration, error) {
 	cell := strings.ReplaceAll(row.Cell(c.index), " ", "")
 	if x, err := strconv.ParseFloat(cell, 64); err == nil {
-		cell, c.assumedUnit = strconv.FormatFloat(x, 'f', -1, 64)+cmp.Or(c.unit, "ms"), c.unit == ""
-		c.hasBareNumber = c.hasBareNumber || x != 0
+		cell = strconv.FormatFloat(x, 'f', -1, 64) + cmp.Or(c.unit, "ms")
+		c.assumedUnit = c.assumedUnit || (c.unit == "" && x != 0)
 	}
 	d, err := time.ParseDuration(cell)
 	if err != nil || d < 0 || d > maxTime {
@@ -164,7 +167,7 @@ func hasNumber(row table.Row) bool {
 	return false
 }
 
-// findTimeColumn returns which column has the times, and the unit that the lines above the first time give to them.
+// findTimeColumn returns which column has the times, and the unit that its heading gives to them.
 func findTimeColumn(t *table.Table, first int) (c timeColumn, err error) {
 	above, rows := t.Rows[:first], t.Rows[first:]
 	var head table.Row
@@ -189,18 +192,14 @@ func findTimeColumn(t *table.Table, first int) (c timeColumn, err error) {
 		c.index = named[0]
 	}
 	// A first value such as "timeout" must not hide the header.
-	for _, row := range slices.Concat(t.Captions, above) {
+	for _, row := range above {
 		name, unit := table.Heading(" " + row.Cell(c.index))
 		isHeading := !strings.Contains(strings.TrimSpace(name), " ") && timeHeading.MatchString(name)
 		if row.Line == head.Line || isHeading {
 			c.unit = cmp.Or(unit, c.unit)
-			c.unitInHeader = c.unitInHeader || (unit != "" && row.Line == head.Line)
 		}
 	}
-	if c.unit == "" {
-		c.unit, err = t.Unit(above, "latency", false)
-	}
-	return c, err
+	return c, nil
 }
 
 // bucketsPerDoubling makes a bucket at most 19 % wide, and gives the bounds of etcd's own buckets to some of them.
