@@ -13,6 +13,7 @@ import (
 	"github.com/reckon-bench/reckon/internal/machine/rootfs"
 	"github.com/reckon-bench/reckon/internal/run/ability"
 	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/parts"
 	"github.com/reckon-bench/reckon/workloads/internal/app"
 	"github.com/reckon-bench/reckon/workloads/internal/compose"
 )
@@ -89,6 +90,23 @@ func (a *application) HostCounts() (nodes, clients int, err error) {
 	return nodes, a.hostsNeeded(p), nil
 }
 
+// StoreServices returns the services that the cluster replaces. HostCounts reports a file that cannot be loaded.
+func (a *application) StoreServices() (all []parts.StoreService) {
+	if !a.compose.isSet() {
+		return nil
+	}
+	p, err := a.project()
+	if err != nil {
+		return nil
+	}
+	for _, e := range p.Etcd {
+		all = append(all, parts.StoreService{
+			File: p.File, Name: e.Name, Image: e.Image, Command: e.Command, Env: e.Env,
+		})
+	}
+	return all
+}
+
 // unpackImages returns the root directory of each image of the Compose file.
 func (a *application) unpackImages(ctx context.Context, progress io.Writer) (map[string]string, error) {
 	p, err := a.project()
@@ -118,7 +136,7 @@ func (a *application) Notes() []string {
 
 var _ ability.ConfigAdvisor = (*application)(nil)
 
-// ConfigAdvice lists the settings of the Compose file that need --etcd-config.
+// ConfigAdvice lists the settings of the file's etcd, for a run that applies none because they include no tuning.
 func (a *application) ConfigAdvice() []string {
 	if a.compose.loaded == nil {
 		return nil

@@ -10,9 +10,26 @@ import (
 // A FlagImporter is a system with a flag that names a file of other flags, as --etcd-config does.
 type FlagImporter interface {
 	// ImportFlags returns the system's name and all flags, with those of the file in place of that flag. The import
-	// is nil if no file was given. The run has that many nodes, and is real or simulated.
-	ImportFlags(given Flags, nodes int, simulated bool) (system string, all Flags, _ *Import, _ error)
+	// is nil if there is no file.
+	ImportFlags(given Flags, into ImportTarget) (system string, all Flags, _ *Import, _ error)
 }
+
+// An ImportTarget is the run as it would be without the file.
+type ImportTarget struct {
+	Nodes     int // 0 if the topology has no flag for that
+	Simulated bool
+	// Services returns the containers that the cluster replaces. It may be nil.
+	Services func() []StoreService
+}
+
+// A StoreService is a container of the store in a workload's file, as with --compose.
+type StoreService struct {
+	File, Name, Image string
+	Command, Env      []string
+}
+
+// storeReplacer is a workload whose file has containers of the store.
+type storeReplacer interface{ StoreServices() []StoreService }
 
 // An Import says what a configuration file contributed to a run.
 type Import struct {
@@ -51,8 +68,14 @@ func assembleImported(w Words, given Flags, simulated bool) (Parts, error) {
 	if err != nil || !ok {
 		return before, err
 	}
-	nodes, _ := strconv.Atoi(strings.Join(before.Flags["number-nodes"], "")) // 0 for a topology without that flag
-	system, all, imported, err := importer.ImportFlags(given, nodes, simulated)
+	target := ImportTarget{Simulated: simulated}
+	target.Nodes, _ = strconv.Atoi(strings.Join(before.Flags["number-nodes"], ""))
+	for _, workload := range before.Workloads {
+		if r, ok := workload.Value.(storeReplacer); ok {
+			target.Services = r.StoreServices
+		}
+	}
+	system, all, imported, err := importer.ImportFlags(given, target)
 	if err != nil || imported == nil {
 		return before, err
 	}

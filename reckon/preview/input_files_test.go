@@ -84,7 +84,7 @@ func TestOnlyATableItselfStatesItsUnitAndDirection(t *testing.T) {
 		{wan, header(sitesTable, "| a | 0", "| | ms | ms |\n| a | 0") + elsewhere, roundTrips},
 		{wan, header(pairsTable, "| |", "| one-way (ms) |") + elsewhere + "RTT.", oneWay},
 		{disk, header(fsyncsTable, "fsync", "fsync (ms)") + elsewhere, "median of 90ms"},
-		{disk, header(fsyncsTable, "fsync", "fsync (ns)"), "median of 90ns"},
+		{disk, "fsync (ns)\n90000\n", "median of 90µs"},
 		{disk, "90ms\n# in µs\n90ms\n", "median of 90ms"},
 		{delays, header(delaysTable, "delay", "one-way (ms)") + elsewhere + "RTT.", "median of 90ms"},
 		{delays, header(delaysTable, "delay", "rtt (ms)") + "\nNot one-way.", "median of 45ms"},

@@ -20,7 +20,7 @@ func (t *Table) CheckUnit(header Row, heading, name, assumed string) error {
 				continue
 			}
 			return contradiction(line, content, fmt.Sprintf(`the table gives no unit; `+
-				`call the column "%s (%s)" or "%[1]s (%[3]s)" in its header`, name, assumed, unit))
+				`write "%s (%s)" or "%[1]s (%[3]s)" in its header`, name, assumed, unit))
 		}
 	}
 	return nil

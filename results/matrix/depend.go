@@ -54,6 +54,22 @@ func (c *Cell) depend() {
 	}
 }
 
+// checkNodeCount returns an error if a file gave the planned cell more nodes than its numbers were computed for.
+func (f *File) checkNodeCount(c *Cell) error {
+	if c.plan.Import == nil || c.plan.Import.FlagsBefore[nodesFlag] == nil {
+		return nil
+	}
+	isDependent := func(v value) bool { return dependent[v.String()] != nil }
+	for _, name := range sortedKeys(c.Flags) {
+		hasDependent := func(b product) bool { a, _ := b.axis(name); return slices.ContainsFunc(a.values, isDependent) }
+		if wantsNumber(name) && slices.ContainsFunc(f.products, hasDependent) {
+			return fmt.Errorf("--%s depends on the number of nodes, which %s sets; add %s: %d to the flags",
+				name, c.plan.Import.File, nodesFlag, len(c.plan.Setting.Nodes))
+		}
+	}
+	return nil
+}
+
 // checkComputedZeros returns an error if a number of nodes came out as 0. Only a 0 that the user wrote is a control.
 func (c *Cell) checkComputedZeros() error {
 	for _, name := range c.computedZeros {

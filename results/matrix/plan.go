@@ -1,6 +1,7 @@
 package matrix
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"runtime"
@@ -83,7 +84,7 @@ func (f *File) Plan(cells []*Cell) error {
 	for i, c := range cells {
 		c.NotRun, c.Refusal = "", ""
 		if errs[i] == nil {
-			errs[i] = measure.CheckThresholds(c.limits, c.plan.Setting)
+			errs[i] = cmp.Or(f.checkNodeCount(c), measure.CheckThresholds(c.limits, c.plan.Setting))
 		} else if why := skipReason(errs[i]); why != "" && isAnyPlanned && len(c.limits) == 0 && !c.MustFail {
 			c.NotRun, c.Refusal = why, errs[i].Error()
 			skipped[i], errs[i] = fmt.Errorf("not run: %w", errs[i]), nil

@@ -46,7 +46,7 @@ func findJobInputs(f *matrix.File, cells []*matrix.Cell) jobInputs {
 			continue
 		}
 		seen[p] = true
-		if p.Import != nil {
+		if p.Import != nil && p.Import.Flag != "compose" { // a Compose file is among the required ones
 			in.configs = append(in.configs, p.Import.File)
 		}
 		_, program, _ := strings.Cut(c.Words.System, "@")

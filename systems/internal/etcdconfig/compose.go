@@ -2,128 +2,134 @@ package etcdconfig
 
 import (
 	"errors"
-	"fmt"
-	"io/fs"
+	"flag"
 	"maps"
 	"regexp"
 	"slices"
 	"strings"
 
-	"github.com/compose-spec/compose-go/v2/dotenv"
+	"github.com/reckon-bench/reckon/reckon/parts"
 )
+
+// FromServices is Parse for the etcd services of a Compose project that has been loaded.
+func FromServices(all []parts.StoreService, known *flag.FlagSet, around Surroundings) (Config, error) {
+	r := newReader(known, around)
+	for _, s := range all {
+		in := func(texts []string) (words []word) {
+			for _, text := range texts {
+				words = append(words, word{text, place{file: "service " + s.Name}})
+			}
+			return words
+		}
+		r.addService(s.Name, s.Image, variables{}.with(in(s.Env)...), in(s.Command))
+	}
+	return r.result()
+}
+
+func (r *reader) addService(name, image string, env variables, command []word) {
+	r.config.Interpolated = true
+	r.searched += joined(command) + "\n" // other services have settings of their own
+	for _, v := range env {
+		r.searched += v.name + "=" + v.text + "\n"
+	}
+	r.addContainer(name, image, env, command)
+}
+
+// addContainer adds the member that a container runs.
+func (r *reader) addContainer(name, image string, env variables, command []word) {
+	starts := r.readProcess(env, command)
+	starts[0].image = image
+	r.addMember(name, starts)
+}
 
 // A composeFile reads the services of a Compose file.
 type composeFile struct {
-	host *parser // has the variables that Compose interpolates: those of .env and of the environment
+	*reader
+	host variables // those that Compose interpolates: of .env and of the environment
 }
 
-// readCompose reads the services that are members of etcd. The first by name gives the settings.
-func (p *parser) readCompose(services map[string]any) error {
-	f := composeFile{host: newParser(p.known, p.around)}
-	variables, err := f.readEnvFile(".env", false)
-	if err != nil {
-		return err
-	}
-	for _, v := range append(variables, p.around.Environ...) {
+// readCompose adds the services that are members of etcd, in order of name.
+func (r *reader) readCompose(services map[string]any) {
+	f := composeFile{reader: r, host: r.readEnvFile(word{text: ".env"}, true, nil)}
+	r.searched, r.config.Absent = "", nil
+	for _, v := range r.around.Environ {
 		name, value, _ := strings.Cut(v, "=")
-		f.host.variables[name] = value
+		f.host = append(f.host, variable{name, word{text: value}})
 	}
 	for _, name := range slices.Sorted(maps.Keys(services)) {
 		service, _ := services[name].(map[string]any)
-		switch member, err := f.readService(name, service); {
-		case err != nil:
-			return fmt.Errorf("service %s: %w", name, err)
-		case member == nil:
-		case p.isCompose:
-			p.found.Others = append(p.found.Others, member.config())
-		default:
-			*p = *member
+		image, command := f.interpolate(scalar(service["image"])), f.command(service)
+		if !r.isMember(name, image, command) {
+			continue
 		}
+		if service["extends"] != nil {
+			r.fail(r.locate("extends")[0].place, "%s extends a service; give the output of docker compose config", name)
+		}
+		r.addService(name, image, f.environment(service), command)
 	}
-	if !p.isCompose {
-		return errors.New("none of its services runs etcd; give the file that has it, or the output of " +
+	if len(r.config.Members) == 0 && r.err == nil {
+		r.err = errors.New("none of its services runs etcd; give the file that has it, or the output of " +
 			"docker compose config")
 	}
-	return nil
 }
 
-// readService returns the parser that has read the service, or nil if the service is not a member of etcd.
-func (f composeFile) readService(name string, service map[string]any) (*parser, error) {
-	p := newParser(f.host.known, f.host.around)
-	p.isCompose, p.found.Service, p.found.Image = true, name, f.interpolate(scalar(service["image"]))
-	command, err := f.command(service)
-	if !p.isMember(name, command) {
-		return nil, nil
-	}
-	if err != nil {
-		return nil, err
-	}
-	if service["extends"] != nil {
-		return nil, errors.New("it extends another service; give the output of docker compose config")
-	}
-	variables, err := f.environment(service)
-	if err != nil {
-		return nil, err
-	}
-	if err := p.readVariables(variables); err != nil {
-		return nil, err
-	}
-	if err := p.readCommand(command, false); err != nil {
-		return nil, err
-	}
-	p.found.Missed = p.missedFlags(fmt.Sprint(service))
-	return p, nil
-}
-
-var (
-	etcdProxy = regexp.MustCompile(`\b(grpc-proxy|gateway) start\b`)
-	etcdTool  = regexp.MustCompile(`\betcd[cu]tl\b`)
-)
-
-// isMember reports whether a service with the parser's image runs a member. Its name counts only if it has no image.
-func (p *parser) isMember(name string, command []string) bool {
-	switch line := strings.Join(command, " "); {
-	case etcdProxy.MatchString(line):
-		return false
-	case p.startsEtcd(command):
+// isMember reports whether a container runs a member. Its name counts only if it has no image.
+func (r *reader) isMember(name, image string, command []word) bool {
+	trial := newReader(r.known, r.around) // the errors of other programs' commands do not count
+	switch {
+	case slices.ContainsFunc(trial.readCommand(nil, command), func(s start) bool { return !s.isImplied }):
 		return true
-	case etcdTool.MatchString(line):
+	case otherCommand.MatchString(" " + joined(command)):
 		return false
-	case p.found.Image == "":
+	case image == "":
 		return strings.TrimRight(name, "-_0123456789") == "etcd"
 	}
-	return etcdProgram.MatchString(p.found.Image)
+	return etcdProgram.MatchString(image)
 }
 
-// interpolate replaces variables as Compose does, where $$ is a dollar sign. Undefined variables stay.
+// composeReference matches $$, $NAME, ${NAME} and ${NAME:-default}.
+var composeReference = regexp.MustCompile(`\$(?:\$|(\w+)|\{(\w+)(?:(:?)([-?])([^{}]*))?\})`)
+
+// interpolate replaces variables as Compose does. Undefined variables stay.
 func (f composeFile) interpolate(text string) string {
-	parts := strings.Split(text, "$$")
-	for i, part := range parts {
-		parts[i] = f.host.expand(part)
+	return composeReference.ReplaceAllStringFunc(text, func(ref string) string {
+		m := composeReference.FindStringSubmatch(ref)
+		value, ok := f.host.lookup(m[1] + m[2])
+		switch isUnset := !ok || (value == "" && m[3] == ":"); {
+		case ref == "$$":
+			return "$"
+		case isUnset && m[4] == "-":
+			return m[5]
+		case !ok:
+			return ref
+		}
+		return value
+	})
+}
+
+// words returns the items of a list, or a single value, interpolated.
+func (f composeFile) words(value any) []word {
+	all := f.locate(items(value)...)
+	for i, w := range all {
+		all[i].text = f.interpolate(w.text)
 	}
-	return strings.Join(parts, "$")
+	return all
 }
 
 // command returns the service's entry point and command.
-func (f composeFile) command(service map[string]any) (words []string, err error) {
+func (f composeFile) command(service map[string]any) (command []word) {
 	for _, key := range []string{"entrypoint", "command"} {
-		if line, ok := service[key].(string); ok {
-			lines, err := splitCommands(f.interpolate(line))
-			if err != nil {
-				return nil, fmt.Errorf("%s: %w", key, err)
-			}
-			words = append(words, slices.Concat(lines...)...)
-			continue
+		words := f.words(service[key])
+		if _, isLine := service[key].(string); isLine {
+			words = f.splitArguments(words[0])
 		}
-		for _, word := range items(service[key]) {
-			words = append(words, f.interpolate(word))
-		}
+		command = append(command, words...)
 	}
-	return words, nil
+	return command
 }
 
-// environment returns the service's variables as name=value. Later ones override earlier ones.
-func (f composeFile) environment(service map[string]any) (all []string, err error) {
+// environment returns the service's variables.
+func (f composeFile) environment(service map[string]any) (all variables) {
 	files, _ := service["env_file"].([]any)
 	if path, ok := service["env_file"].(string); ok {
 		files = []any{path}
@@ -133,39 +139,13 @@ func (f composeFile) environment(service map[string]any) (all []string, err erro
 		if !isPath {
 			path = scalar(child(file, "path"))
 		}
-		variables, err := f.readEnvFile(f.interpolate(path), scalar(child(file, "required")) != "false")
-		if err != nil {
-			return nil, err
+		all = append(all, f.readEnvFile(f.words(path)[0], scalar(child(file, "required")) == "false", f.host)...)
+	}
+	for _, w := range f.words(service["environment"]) {
+		if value, ok := f.host.lookup(w.text); ok { // it is passed through
+			w.text += "=" + value
 		}
-		all = append(all, variables...)
+		all = all.with(w)
 	}
-	for _, v := range items(service["environment"]) {
-		if !strings.Contains(v, "=") { // it is passed through
-			v += "=${" + v + "-}"
-		}
-		all = append(all, f.interpolate(v))
-	}
-	return all, nil
-}
-
-// readEnvFile returns the variables of a file as name=value.
-func (f composeFile) readEnvFile(path string, required bool) (all []string, err error) {
-	content, err := f.host.around.ReadFile(path)
-	if errors.Is(err, fs.ErrNotExist) && !required {
-		return nil, nil
-	}
-	if err != nil {
-		return nil, fmt.Errorf("%s: %w", path, err)
-	}
-	variables, err := dotenv.ParseWithLookup(strings.NewReader(string(content)), func(name string) (string, bool) {
-		value, ok := f.host.variables[name]
-		return value, ok
-	})
-	if err != nil { // its text may quote a password
-		return nil, fmt.Errorf("%s: want lines such as NAME=value", path)
-	}
-	for _, name := range slices.Sorted(maps.Keys(variables)) {
-		all = append(all, name+"="+variables[name])
-	}
-	return all, nil
+	return all
 }

@@ -1,182 +1,252 @@
 package etcdconfig
 
 import (
-	"fmt"
+	"errors"
 	"regexp"
 	"slices"
 	"strings"
 
-	"github.com/reckon-bench/reckon/internal/syntax/yamlerr"
+	"mvdan.cc/sh/v3/syntax"
 )
 
-var (
-	// token matches a comment, a continued line, the end of a line, or a word with its quoted parts. A quote that
-	// matches none of these is never closed.
-	token = regexp.MustCompile(`#.*|\\[ \t]*\n|\n|(?:[^\s"'\\]|\\\S|"(?:[^"\\]|\\[\s\S])*"|'[^']*')+|["']`)
-	// quoted matches the parts of a word that a shell would unquote.
-	quoted = regexp.MustCompile(`"(?:[^"\\]|\\[\s\S])*"|'[^']*'|\\\S`)
-	// spacedAssignment matches "name = value", which systemd and INI files allow.
-	spacedAssignment = regexp.MustCompile(`(?m)^([ \t]*[\w-]+)[ \t]+=[ \t]*`)
-	// unitText matches the comments of a systemd unit that begin with a semicolon, and its free text.
-	unitText = regexp.MustCompile(`(?m)^[ \t]*(;|Description=).*`)
+// A script has the assignments and the commands of a shell script, in the order of its text.
+type script struct {
+	*reader
+	assignments map[string][]*assignment
+	names       []string // of the variables, in the order of their first assignments
+	commands    []command
+	functions   map[string]*scope
+	values      map[*assignment]string // those that have been computed
 
-	variableName = regexp.MustCompile(`^[A-Z_][A-Z0-9_]*$`)
-	flagName     = regexp.MustCompile(`^[a-z][a-z0-9-]*$`)
-	// reference matches $NAME, ${NAME} and ${NAME:-default} of shells, and $(NAME) of Kubernetes.
-	reference = regexp.MustCompile(`\$(?:(\w+)|\((\w+)\)|\{(\w+)(?:(:?)([-=?])([^{}]*))?\})`)
-)
-
-// readScript reads variables and flags as a shell script, an environment file or a systemd unit has them.
-func (p *parser) readScript(script string) error {
-	script = unitText.ReplaceAllString(script, "")
-	commands, err := splitCommands(spacedAssignment.ReplaceAllString(script, "$1="))
-	if err != nil {
-		return err
-	}
-	return p.readCommands(commands)
+	count int // of positions
+	group int // of the current adjacent top-level assignments, from 1
 }
 
-// splitCommands splits text into commands and words as a shell does, without expanding anything. A line that begins
-// with a dash continues the command, as in a list of flags. The & after a background job is a command of its own.
-func splitCommands(script string) (commands [][]string, err error) {
-	ended := true
-	for _, at := range token.FindAllStringIndex(script, -1) {
-		word, ends := strings.CutSuffix(script[at[0]:at[1]], ";")
-		switch {
-		case word == `"` || word == "'":
-			return nil, fmt.Errorf("line %d: a quote is not closed", 1+strings.Count(script[:at[0]], "\n"))
-		case word == "&":
-			commands = append(commands, []string{word})
-			ended = true
-		case slices.Contains([]string{"", "\n", "&&", "||", "|"}, word):
-			ended = true
-		case word[0] != '#' && strings.TrimSpace(word) != `\`:
-			word = quoted.ReplaceAllStringFunc(word, unquote)
-			if len(commands) == 0 || (ended && !strings.HasPrefix(word, "-")) {
-				commands = append(commands, nil)
-			}
-			if last := len(commands) - 1; word != "-" { // which marks an item of a YAML list
-				commands[last] = append(commands[last], word)
-			}
-			ended = ends
+// A position says where in a script a command or an assignment stands.
+type position struct {
+	source        word // the text of the script or file
+	place         place
+	index         int
+	group         int // 0 unless it is a top-level assignment
+	isConditional bool
+	inFunction    bool
+	scopes        []*scope // from the outermost
+}
+
+// A scope is the body of a function, or a subshell.
+type scope struct{ isSubshell, startsEtcd bool }
+
+type command struct {
+	position
+	call     *syntax.CallExpr
+	heredocs []*syntax.Word
+}
+
+// spacedAssignment matches "name = value", which environment files and INI files allow.
+var spacedAssignment = regexp.MustCompile(`(?m)^([ \t]*[\w-]+)[ \t]+=[ \t]*`)
+
+// readScript returns the starts of a script, an environment file or a list of flags. It also returns the text without
+// the commands of other programs.
+func (r *reader) readScript(source word, env variables) (starts []start, ownText string) {
+	s := &script{
+		reader: r, group: 1,
+		assignments: map[string][]*assignment{}, functions: map[string]*scope{},
+		values: map[*assignment]string{},
+	}
+	for _, v := range env {
+		s.add(v.name, &assignment{position: position{place: v.place, group: s.group}, text: v.text})
+	}
+	if r.mayNest(source.place) {
+		s.collectFile(source, position{}, true)
+	}
+	s.markScopes()
+	return s.readCommands(source)
+}
+
+// collectFile parses a script, and collects its statements.
+func (s *script) collectFile(source word, at position, isTopLevel bool) {
+	s.checkSpaces(source)
+	source.text = spacedAssignment.ReplaceAllString(source.text, "$1=")
+	file, err := syntax.NewParser().Parse(strings.NewReader(source.text), "")
+	if parse, ok := errors.AsType[syntax.ParseError](err); ok {
+		s.fail(source.down(int(parse.Pos.Line())-1), "not valid in a shell script: %s", parse.Text)
+		return
+	} else if err != nil {
+		s.fail(source.place, "not valid in a shell script: %v", err)
+		return
+	}
+	at.source = source
+	for _, stmt := range file.Stmts {
+		at.group = 0
+		if isTopLevel && onlyAssigns(stmt.Cmd) {
+			at.group = s.group
+		} else if isTopLevel {
+			s.group++
 		}
+		s.collect(stmt, at)
 	}
-	return commands, nil
 }
 
-func unquote(part string) string {
-	if part[0] == '\\' {
-		return part[1:]
+func onlyAssigns(cmd syntax.Command) bool {
+	if call, ok := cmd.(*syntax.CallExpr); ok {
+		return len(call.Args) == 0 || slices.Contains([]string{".", "source", ":"}, call.Args[0].Lit())
 	}
-	return strings.ReplaceAll(part[1:len(part)-1], "\\\n", "")
+	_, isDeclaration := cmd.(*syntax.DeclClause)
+	return isDeclaration
 }
 
-// readWords takes the variables and flags among the words. In a list of settings, flags need no dashes.
-func (p *parser) readWords(words []string, isList bool) error {
-	const pasted = "etcd's command or variables have a no-break space, which does not separate arguments; " +
-		"settings beside it are lost until you replace it with a space"
-	if strings.ContainsAny(strings.Join(words, ""), yamlerr.NoBreakSpaces) && !slices.Contains(p.found.Warnings, pasted) {
-		p.found.Warnings = append(p.found.Warnings, pasted)
-	}
-	for i := 0; i < len(words); i++ {
-		word := strings.TrimPrefix(words[i], "Environment=")
-		name, value, assigned := strings.Cut(word, "=")
-		if assigned && variableName.MatchString(name) {
-			if err := p.define(name, value); err != nil {
-				return err
-			}
-			continue
+// next returns the position of a node below at.
+func (s *script) next(node syntax.Node, at position) position {
+	s.count++
+	at.index, at.place = s.count, at.source.down(int(node.Pos().Line())-1)
+	return at
+}
+
+// collect collects the assignments and commands in a node.
+func (s *script) collect(node syntax.Node, at position) {
+	enter := func(isSubshell bool) { at.scopes = append(slices.Clip(at.scopes), &scope{isSubshell: isSubshell}) }
+	switch n := node.(type) {
+	case *syntax.Stmt:
+		if call, ok := n.Cmd.(*syntax.CallExpr); ok {
+			s.collectCall(command{position: s.next(n, at), call: call}, n.Redirs)
+		} else if n.Background {
+			enter(true)
 		}
-		name = strings.TrimLeft(name, "-")
-		known := p.lookup(name) != nil
-		mayBeFlag := isList || strings.HasPrefix(word, "-")
-		isFlag := strings.HasPrefix(word, "--") || (mayBeFlag && (assigned || known))
-		if !isFlag || !flagName.MatchString(name) {
-			if err := p.readArgument(word); err != nil {
-				return err
-			}
-			continue
+	case *syntax.DeclClause:
+		s.addAssigns(n.Args, at)
+	case *syntax.ParamExp:
+		if n.Exp != nil && (n.Exp.Op == syntax.AssignUnset || n.Exp.Op == syntax.AssignUnsetOrNull) {
+			whole := &syntax.Word{Parts: []syntax.WordPart{n}}
+			s.add(n.Param.Value, &assignment{position: s.next(n, at), words: []*syntax.Word{whole}})
 		}
-		if !assigned {
-			value = "true"
-			if i+1 < len(words) && p.isFlagValue(name, words[i+1]) {
-				i++
-				value = words[i]
-			}
+	case *syntax.WordIter:
+		s.add(n.Name.Value, &assignment{position: s.next(n, at), text: "${" + n.Name.Value + "}"})
+	case *syntax.IfClause, *syntax.CaseClause:
+		at.isConditional = true
+	case *syntax.BinaryCmd:
+		if n.Op == syntax.AndStmt || n.Op == syntax.OrStmt {
+			s.collect(n.X, at)
+			at.isConditional = true
+			s.collect(n.Y, at)
+			return
 		}
-		p.fromFlags = append(p.fromFlags, Setting{name, p.expand(value)})
+	case *syntax.FuncDecl:
+		at.inFunction = true
+		enter(false)
+		s.functions[n.Name.Value] = at.scopes[len(at.scopes)-1]
+	case *syntax.Subshell, *syntax.CmdSubst:
+		at.group = 0
+		enter(true)
 	}
-	return nil
-}
-
-// readArgument reads an argument such as $EXTRA_ARGS if it is one of flagVariables, and notes it if it is undefined.
-func (p *parser) readArgument(word string) error {
-	name, isReference := wholeReference(word)
-	value, defined := p.variables[name]
-	switch {
-	case !isReference:
-	case !defined:
-		p.found.Unread = append(p.found.Unread, word)
-	case p.flagVariables[name] && holdsFlags(value):
-		delete(p.flagVariables, name) // its value may refer to itself
-		return p.readScript(value)
-	}
-	return nil
-}
-
-// wholeReference returns the name of the variable if the word is nothing but a reference to it.
-func wholeReference(word string) (name string, ok bool) {
-	name = strings.Trim(word, "${}()")
-	return name, strings.HasPrefix(word, "$") && variableName.MatchString(name)
-}
-
-func holdsFlags(value string) bool { return strings.HasPrefix(strings.TrimSpace(value), "--") }
-
-// isFlagValue reports whether the word after a flag is its value.
-func (p *parser) isFlagValue(name, next string) bool {
-	known := p.lookup(name) != nil || name == "config-file" // which only etcd's main package declares
-	if _, isBool := p.flagValue(name).(bool); isBool || !known {
-		return next == "true" || next == "false"
-	}
-	return !strings.HasPrefix(next, "--")
-}
-
-// define reads a variable: one of etcd's own, or one that holds flags, such as DAEMON_ARGS.
-func (p *parser) define(name, value string) error {
-	value = p.expand(value)
-	p.variables[name] = value
-	if holdsFlags(value) {
-		if p.flagVariables[name] {
-			return nil
+	syntax.Walk(node, func(child syntax.Node) bool {
+		if child != nil && child != node {
+			s.collect(child, at)
 		}
-		return p.readScript(value)
-	}
-	if flag, ok := settingName(name); ok {
-		p.fromVariables = append(p.fromVariables, Setting{flag, value})
-	}
-	return nil
-}
-
-// settingName returns the name of the setting that a variable such as ETCD_MAX_WALS gives.
-func settingName(variable string) (name string, ok bool) {
-	rest, ok := strings.CutPrefix(variable, "ETCD_")
-	return strings.ToLower(strings.ReplaceAll(rest, "_", "-")), ok
-}
-
-// expand replaces the variables that the file has defined so far. A value that itself has a reference is not
-// inserted, and neither is a long one, so that a small file cannot grow without bounds.
-func (p *parser) expand(value string) string {
-	const maxInserted = 256 // bytes
-	return reference.ReplaceAllStringFunc(value, func(ref string) string {
-		m := reference.FindStringSubmatch(ref)
-		v, ok := p.variables[m[1]+m[2]+m[3]]
-		isUnset, hasDefault := !ok || (v == "" && m[4] == ":"), m[5] == "-" || m[5] == "="
-		if isUnset && hasDefault {
-			return m[6]
-		}
-		if !ok || len(v) > maxInserted || strings.Contains(v, "$") {
-			return ref
-		}
-		return v
+		return child == node
 	})
+}
+
+// collectCall collects a simple command, or the assignments that it makes.
+func (s *script) collectCall(c command, redirects []*syntax.Redirect) {
+	if len(c.call.Args) == 0 {
+		s.addAssigns(c.call.Assigns, c.position)
+		return
+	}
+	switch program, arguments := c.call.Args[0].Lit(), c.call.Args[1:]; {
+	case program == "unset" || program == "read":
+		for _, name := range arguments {
+			a := &assignment{position: c.position, unsets: program == "unset"}
+			if !a.unsets {
+				a.text = "${" + name.Lit() + "}"
+			}
+			s.add(name.Lit(), a)
+		}
+	case (program == "." || program == "source") && len(arguments) > 0:
+		path := word{s.expand(arguments[0].Parts, c.position), c.place}
+		if content, ok := s.readFile(path, c.isConditional); ok {
+			s.collectFile(word{content, place{path.text, 1}}, c.position, c.group > 0)
+		}
+	default:
+		for _, r := range redirects {
+			if r.Hdoc != nil {
+				c.heredocs = append(c.heredocs, r.Hdoc)
+			}
+		}
+		s.commands = append(s.commands, c)
+	}
+}
+
+// functionOf returns the body of the function that a command calls, or nil.
+func (s *script) functionOf(c command) *scope { return s.functions[c.call.Args[0].Lit()] }
+
+// markScopes notes which scopes start etcd. It also adds the assignments before calls of functions, which hold only
+// during those calls.
+func (s *script) markScopes() {
+	for _, c := range s.commands {
+		if s.functionOf(c) != nil {
+			c.scopes = append(slices.Clip(c.scopes), &scope{isSubshell: true})
+			s.addAssigns(c.call.Assigns, c.position)
+		} else if s.etcdIndex(s.arguments(c)) >= 0 {
+			for _, scope := range c.scopes {
+				scope.startsEtcd = true
+			}
+		}
+	}
+	clear(s.values)
+}
+
+// readCommands returns what readScript does.
+func (s *script) readCommands(source word) (starts []start, ownText string) {
+	lines := strings.Split(source.text, "\n")
+	var list []word        // flags on lines of their own
+	var prefixes variables // of other commands
+	for i := 0; i < len(s.commands); i++ {
+		c := s.commands[i]
+		words := s.arguments(c)
+		if s.isFlagLine(words) {
+			list, prefixes = append(list, words...), append(prefixes, s.prefixes(c)...)
+			continue
+		}
+		for s.etcdIndex(words) >= 0 && i+1 < len(s.commands) && s.isFlagLine(s.arguments(s.commands[i+1])) {
+			i++
+			words = append(words, s.arguments(s.commands[i])...)
+		}
+		found := s.startsOf(c, words)
+		starts, prefixes = append(starts, found...), append(prefixes, s.prefixes(c)...)
+		isOther := len(found) == 0 && s.functionOf(c) == nil && scriptIndex(words) < 0
+		if isOther && c.source.place == source.place {
+			clear(lines[min(len(lines), int(c.call.Pos().Line())-1):min(len(lines), int(c.call.End().Line()))])
+		}
+	}
+	if len(starts) > 0 && len(list) == 0 {
+		return starts, strings.Join(lines, "\n")
+	}
+	env := append(s.environment(position{index: s.count + 1}), prefixes...)
+	return append(starts, s.impliedStart(env, s.readArguments(list, true))), source.text
+}
+
+// startsOf returns the starts of a command, and those of a systemd unit that it writes.
+func (s *script) startsOf(c command, words []word) (starts []start) {
+	for _, heredoc := range c.heredocs {
+		if content := s.expand(heredoc.Parts, c.position); isUnit(content) {
+			starts = append(starts, s.readUnit(word{content, s.next(heredoc, c.position).place})...)
+		}
+	}
+	if f := s.functionOf(c); f != nil && f.startsEtcd && slices.ContainsFunc(texts(words), s.isEtcdFlag) {
+		return append(starts, start{flags: s.readArguments(words[1:], false), place: c.place}) // it may pass them on
+	}
+	if s.etcdIndex(words) >= 0 || scriptIndex(words) >= 0 {
+		starts = append(starts, s.readCommand(append(s.environment(c.position), s.prefixes(c)...), words)...)
+	}
+	return slices.DeleteFunc(starts, func(s start) bool { return s.isImplied })
+}
+
+// isFlagLine reports whether a line has flags in place of a command.
+func (r *reader) isFlagLine(words []word) bool {
+	if len(words) == 0 {
+		return false
+	}
+	name, _, assigned := cutFlag(words[0].text)
+	isKnown := r.lookup(name) != nil && strings.Contains(name, "-") // logger is also a program
+	return strings.HasPrefix(words[0].text, "-") || isKnown || (assigned && flagName.MatchString(name))
 }

@@ -1,7 +1,6 @@
 package etcdconfig
 
 import (
-	"bytes"
 	"fmt"
 	"io"
 	"maps"
@@ -16,51 +15,48 @@ import (
 	"github.com/reckon-bench/reckon/internal/syntax/yamlerr"
 )
 
-// readYAML reads each document of the file.
-func (p *parser) readYAML(file []byte) error {
-	decoder := yaml.NewDecoder(bytes.NewReader(file))
-	var documents []any
-	for {
+// readYAML reads each document of the file. If one has containers, only those count.
+func (r *reader) readYAML() {
+	r.searched = r.text
+	decoder := yaml.NewDecoder(strings.NewReader(r.text))
+	var starts []start
+	for r.err == nil {
 		var document any
-		err := decoder.Decode(&document)
-		if err == io.EOF {
+		if err := decoder.Decode(&document); err == io.EOF {
 			break
+		} else if err != nil {
+			r.err = yamlerr.Explain(r.text, err)
+			return
 		}
-		if err != nil {
-			return yamlerr.Explain(string(file), err)
-		}
-		documents = append(documents, document)
+		starts = append(starts, r.readDocument(document)...)
 	}
-	members := p.documentMembers(documents)
-	for _, document := range documents {
-		if err := p.readDocument(document); err != nil {
-			return err
-		}
+	if len(r.config.Members) == 0 {
+		r.addMember("", starts)
 	}
-	p.keepFirst(members)
-	return nil
 }
 
-func (p *parser) readDocument(document any) error {
+// readDocument adds the members of a document with containers, and returns the starts of any other.
+func (r *reader) readDocument(document any) []start {
 	d, isMapping := document.(map[string]any)
 	if !isMapping {
-		return p.readCommand(items(document), false)
+		return r.readProcess(nil, r.locate(items(document)...))
 	}
 	isRKE := child(d, "services", "etcd", "extra_args") != nil || child(d, "services", "etcd", "extra_env") != nil
 	if services, ok := d["services"].(map[string]any); ok && !isRKE {
-		return p.readCompose(services)
+		r.readCompose(services)
+		return nil
 	}
 	isManifest := d["kind"] != nil || d["spec"] != nil
-	if all := etcdContainers(d); isManifest && len(all) > 0 {
-		return p.readContainer(all[0])
+	if isManifest {
+		r.readManifest(d, "")
 	}
-	if lists := findSettingLists(nil, d); len(lists) > 0 {
-		return p.readSettingLists(lists)
+	if len(r.config.Members) > 0 {
+		return nil
 	}
-	if !isManifest {
-		p.readOwnFile(d)
+	if starts := r.readSettingLists(d); len(starts) > 0 || isManifest {
+		return starts
 	}
-	return nil
+	return []start{r.readOwnFile(d)}
 }
 
 // child returns the value below the keys, or nil.
@@ -101,16 +97,15 @@ func items(value any) (words []string) {
 var transportKey = regexp.MustCompile(`^(peer-)?((client-)?(cert|key)-file|trusted-ca-file|client-cert-auth|auto-tls)$`)
 
 // readOwnFile reads etcd's own file.
-func (p *parser) readOwnFile(file map[string]any) {
-	file = maps.Clone(file) // it may be read twice
+func (r *reader) readOwnFile(file map[string]any) start {
 	delete(file, "version") // a flag of etcd, but a key only of other programs' files
 	for _, key := range slices.Sorted(maps.Keys(file)) {
 		if transportKey.MatchString(key) {
-			p.ignored = append(p.ignored, Setting{Name: key})
+			r.config.Ignored = append(r.config.Ignored, key)
 			delete(file, key)
 		}
 	}
-	p.readSection("", file)
+	return start{flags: r.readSection("", file)}
 }
 
 // keyToFlag corrects the keys of etcd's file that are spelled unlike their flags.
@@ -123,26 +118,28 @@ var sectionPrefixes = map[string]string{
 	"socket-options":            "socket-",
 }
 
-// readSection reads the keys of etcd's own file, or of one of its sections.
-func (p *parser) readSection(prefix string, section map[string]any) {
-	for _, key := range slices.Sorted(maps.Keys(section)) {
-		inner, nested := section[key].(map[string]any)
-		switch innerPrefix, known := sectionPrefixes[key]; {
+// readSection returns the keys of etcd's own file, or of one of its sections, as flags.
+func (r *reader) readSection(prefix string, section map[string]any) (flags []Setting) {
+	for _, key := range r.locate(slices.Sorted(maps.Keys(section))...) {
+		r.checkSpaces(key)
+		inner, nested := section[key.text].(map[string]any)
+		switch innerPrefix, known := sectionPrefixes[key.text]; {
 		case nested && known:
-			p.readSection(innerPrefix, inner)
+			flags = append(flags, r.readSection(innerPrefix, inner)...)
 		case nested:
-			p.readSection(prefix+key+"-", inner)
+			flags = append(flags, r.readSection(prefix+key.text+"-", inner)...)
 		default:
-			name := keyToFlag.Replace(prefix + key)
-			p.fromFlags = append(p.fromFlags, Setting{name, p.asFlag(name, section[key])})
+			name := keyToFlag.Replace(prefix + key.text)
+			flags = append(flags, r.newSetting(name, word{r.asFlag(name, section[key.text]), key.place}))
 		}
 	}
+	return flags
 }
 
 // asFlag returns a value of etcd's file as a command line has it.
-func (p *parser) asFlag(name string, value any) string {
+func (r *reader) asFlag(name string, value any) string {
 	s := scalar(value)
-	switch p.flagValue(name).(type) {
+	switch r.flagValue(name).(type) {
 	case time.Duration: // the file counts nanoseconds
 		if n, err := strconv.ParseInt(s, 10, 64); err == nil {
 			return time.Duration(n).String()
@@ -173,74 +170,4 @@ func scalar(value any) string {
 		return strings.Join(items, ",")
 	}
 	return fmt.Sprint(value)
-}
-
-// etcdContainers returns the containers of a manifest that run etcd. Within a pod, the name etcd wins over an image of
-// that name, which a sidecar may have too.
-func etcdContainers(manifest any) (all []map[string]any) {
-	var children []any
-	switch m := manifest.(type) {
-	case []any:
-		children = m
-	case map[string]any:
-		containers, _ := m["containers"].([]any)
-		for _, matches := range []func(c map[string]any) bool{
-			func(c map[string]any) bool { return c["name"] == "etcd" },
-			func(c map[string]any) bool { return strings.Contains(scalar(c["image"]), "etcd") },
-		} {
-			for _, item := range containers {
-				if c, ok := item.(map[string]any); ok && matches(c) {
-					all = append(all, c)
-				}
-			}
-			if len(all) > 0 {
-				return all
-			}
-		}
-		children = []any{m["items"], m["spec"], m["template"]}
-	}
-	for _, inner := range children {
-		all = append(all, etcdContainers(inner)...)
-	}
-	return all
-}
-
-// readContainer reads the variables and the command line of a container.
-func (p *parser) readContainer(c map[string]any) error {
-	p.found.Image = scalar(c["image"])
-	if err := p.readEnv(c["env"]); err != nil {
-		return err
-	}
-	if c["envFrom"] != nil {
-		p.found.Unread = append(p.found.Unread, "envFrom")
-	}
-	return p.readCommand(slices.Concat(items(c["command"]), items(c["args"])), false)
-}
-
-// readEnv reads a mapping or a list of variables.
-func (p *parser) readEnv(env any) error {
-	list, _ := env.([]any)
-	for i, word := range items(env) {
-		name, value, _ := strings.Cut(word, "=")
-		if list != nil && child(list[i], "valueFrom") != nil {
-			p.found.sources[name] = describeSource(child(list[i], "valueFrom"))
-			delete(p.variables, name)
-			value = "$(" + name + ")" // which stays undefined
-		}
-		if err := p.define(name, value); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-func describeSource(valueFrom any) string {
-	kind, ref := "ConfigMap", child(valueFrom, "configMapKeyRef")
-	if ref == nil {
-		kind, ref = "Secret", child(valueFrom, "secretKeyRef")
-	}
-	if ref == nil {
-		return "the running pod"
-	}
-	return fmt.Sprintf("the key %q of the %s %q", scalar(child(ref, "key")), kind, scalar(child(ref, "name")))
 }

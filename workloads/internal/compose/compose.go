@@ -33,10 +33,11 @@ type Config struct {
 // A Project is a translated Compose file.
 type Project struct {
 	Name     string
+	File     string    // the first, relative to the working directory if it is below that
 	Services []Service // in order of name
 	Etcd     []Etcd    // in order of name
 	Notes    []string  // what was ignored, and the parser's warnings
-	// ConfigAdvice has notes on the settings of etcd that only --etcd-config applies.
+	// ConfigAdvice has notes on the settings of etcd, for a run that does not import them.
 	ConfigAdvice []string
 }
 
@@ -99,7 +100,7 @@ func Load(ctx context.Context, c Config) (*Project, error) {
 	if file, err = selectServices(file, c.Services, replaced); err != nil {
 		return nil, err
 	}
-	p := &Project{Name: file.Name, Notes: warnings}
+	p := &Project{Name: file.Name, File: shortPath(file.ComposeFiles[0]), Notes: warnings}
 	var refusals []string
 	for _, name := range file.ServiceNames() {
 		var reasons []string

@@ -248,7 +248,7 @@ func TestStartTimeFollowsTheLongestChain(t *testing.T) {
 }
 
 func TestDroppedSettingsGetANote(t *testing.T) {
-	p, dir, err := load(t, `services:
+	p, _, err := load(t, `services:
   etcd:
     image: etcd
     command: sh -c 'etcd --name $$(hostname --short) --max-txn-ops=9 & etcdctl --user root put a b'
@@ -267,7 +267,7 @@ secrets: {key: {file: data/member}}`, nil, "data/member", "")
 		t.Fatal(err)
 	}
 	want := []string{
-		"service etcd: --compose does not apply --max-txn-ops, ETCD_ROOT_PASSWORD; --etcd-config " + dir,
+		"service etcd: --compose does not apply --max-txn-ops, ETCD_ROOT_PASSWORD",
 		"service etcd: the cluster starts without the data",
 		"service tls: left out",
 		"service web: ignored required: false, host-gateway, the options of tmpfs, the owner and mode of secrets",

@@ -19,6 +19,9 @@ type Etcd struct {
 	Aliases     []string
 	ClientPorts []uint16 // on which it serves clients without TLS
 	Ports       []Port
+
+	Image        string
+	Command, Env []string // they may hold secrets
 }
 
 // memberPort is the port on which the cluster's nodes serve clients.
@@ -36,11 +39,13 @@ func (p *Project) addEtcd(file *types.Project, s types.ServiceConfig, replaced [
 		p.note(s.Name, "left out, because it is an etcd with TLS that no service names")
 		return nil
 	}
-	p.Etcd = append(p.Etcd, Etcd{Name: s.Name, Aliases: aliases(s), ClientPorts: ports, Ports: publishedPorts(s)})
+	p.Etcd = append(p.Etcd, Etcd{
+		Name: s.Name, Aliases: aliases(s), ClientPorts: ports, Ports: publishedPorts(s),
+		Image: s.Image, Command: slices.Concat(s.Entrypoint, s.Command), Env: environment(s),
+	})
 	if names := otherSettings(s); len(names) > 0 {
-		p.ConfigAdvice = append(p.ConfigAdvice, fmt.Sprintf(
-			"service %s: --compose does not apply %s; --etcd-config %s applies etcd's settings",
-			s.Name, strings.Join(names, ", "), shortPath(file.ComposeFiles[0])))
+		p.ConfigAdvice = append(p.ConfigAdvice,
+			fmt.Sprintf("service %s: --compose does not apply %s", s.Name, strings.Join(names, ", ")))
 	}
 	if slices.ContainsFunc(s.Volumes, holdsData) {
 		p.note(s.Name, "the cluster starts without the data in its bind mount, while other services see theirs")

@@ -1,0 +1,1 @@
+initial-cluster: a=http://a:2380,b=http://b:2380,c=http://c:2380,d=http://d:2380,e=http://e:2380

@@ -1,0 +1,3 @@
+cluster:
+  etcd:
+    image: registry.example/etcd:v3.4.16
