@@ -35,6 +35,18 @@ func (c *comparer) selectReference(s *series, now *result, earlier []*result) {
 	}
 }
 
+// lastAccept returns when the latest accepted night of the current file, or of one of the results, began. An accept
+// also covers changes that were too small to be significant, and configurations that had no result in its night.
+func (c *comparer) lastAccept(earlier []*result) time.Time {
+	for _, n := range slices.Backward(c.earlier) {
+		isOfNight := func(r *result) bool { return r.night == n }
+		if n.isAccepted() && (n.hasSameFile(c.current) || slices.ContainsFunc(earlier, isOfNight)) {
+			return n.Started
+		}
+	}
+	return time.Time{}
+}
+
 // recordedReference returns when the nights of the latest recorded reference began. Older releases recorded none.
 func (s *series) recordedReference() []time.Time {
 	for _, r := range slices.Backward(s.recent) {

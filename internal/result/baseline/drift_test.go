@@ -107,6 +107,25 @@ func TestAnAcceptedDriftBeginsANewReference(t *testing.T) {
 	}
 }
 
+// The accepted step is too small to be significant, but the drift before it adds to it.
+func TestEveryAcceptBeginsANewReference(t *testing.T) {
+	t.Parallel()
+	for name, night := range map[string]func(*settings){
+		"unchanged":    accept,
+		"inconclusive": together(accept, func(s *settings) { s.targetInconclusive = true }),
+	} {
+		t.Run(name, func(t *testing.T) {
+			h := newDriftHistory(t, adjustment{30, 30, night})
+			h.expect(1, 31, 0)
+			if got := h.last.Baseline.Changes[0].Runs[0]; got < 29*3 {
+				t.Errorf("got %d runs in the baseline, want those of all earlier nights", got)
+			}
+			h.expect(32, 62, 0)
+			h.expect(82, 85, 1)
+		})
+	}
+}
+
 func TestADriftIsAcceptedAfterLaterNightsFailed(t *testing.T) {
 	t.Parallel()
 	h := newDriftHistory(t)

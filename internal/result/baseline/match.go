@@ -67,7 +67,7 @@ func (n *night) assignAxes() {
 // definingFlags returns the flags in which two results must agree. If the matrix files have the same name, those are
 // only the axes: editing a flag that all cells with these arguments share does not begin a new history.
 func definingFlags(a, b *result) (names []string) {
-	if filepath.Base(a.night.File) != filepath.Base(b.night.File) {
+	if !a.night.hasSameFile(b.night) {
 		return slices.AppendSeq(slices.Collect(maps.Keys(a.Cells[0].Flags)), maps.Keys(b.Cells[0].Flags))
 	}
 	for _, axes := range [][]matrix.Dimension{a.axes, b.axes} {

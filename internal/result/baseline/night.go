@@ -35,6 +35,13 @@ func newNight(dir string, x *index.Index) *night {
 	return n
 }
 
+func (n *night) isAccepted() bool { return n.Baseline != nil && n.Baseline.Accept }
+
+// hasSameFile reports whether both nights ran a matrix file of the same name.
+func (n *night) hasSameFile(other *night) bool {
+	return filepath.Base(n.File) == filepath.Base(other.File)
+}
+
 // changes returns what the night's own comparison found.
 func (n *night) changes() []index.Change {
 	if n.Baseline == nil {

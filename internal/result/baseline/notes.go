@@ -2,7 +2,6 @@ package baseline
 
 import (
 	"fmt"
-	"path/filepath"
 	"slices"
 
 	"github.com/reckon-bench/reckon/results"
@@ -30,7 +29,7 @@ func (c *comparer) noteRemoved() {
 		return
 	}
 	for _, last := range slices.Backward(c.earlier) {
-		if last.Shard.Of > 1 || filepath.Base(last.File) != filepath.Base(c.current.File) {
+		if last.Shard.Of > 1 || !last.hasSameFile(c.current) {
 			continue
 		}
 		continued := map[*result]bool{}

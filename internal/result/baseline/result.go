@@ -47,9 +47,8 @@ func (c *comparer) history(now *result) (all []*result) {
 			continue
 		}
 		var fresh []*index.Cell
-		accepted := n.Baseline != nil && n.Baseline.Accept
 		for _, cell := range r.Cells {
-			r.failed = r.failed || (cell.Worst() == results.StatusInvalid && !accepted)
+			r.failed = r.failed || (cell.Worst() == results.StatusInvalid && !n.isAccepted())
 			if !cell.Conclusive() {
 				continue
 			}
