@@ -49,7 +49,11 @@ func (c *comparer) compare(cells []*matrix.Cell) error {
 		if first.State == index.NotRun {
 			continue
 		}
-		earlier := c.history(now)
+		matches, isUnpaired := c.matches(now)
+		if isUnpaired {
+			c.Unpaired = append(c.Unpaired, now.Name)
+		}
+		earlier := conclusiveResults(matches)
 		c.load(now)
 		runs := c.sampleRuns(now, earlier)
 		tests, err := c.testsOf(first.Cell, runs, thresholds[first.Name])

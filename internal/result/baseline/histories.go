@@ -23,7 +23,7 @@ func Histories(x *archive.Index) map[string]Place {
 		return nil
 	}
 	places := map[string]Place{}
-	var heads []*result // the latest result of each history, the newest first
+	var lineages []*lineage // one for each history, the newest first
 	for _, m := range x.Matrices {
 		dir := filepath.Join(x.Root, m.Path)
 		stored, err := readIndex(dir)
@@ -33,9 +33,12 @@ func Histories(x *archive.Index) map[string]Place {
 		n := newNight(dir, stored)
 		n.path = m.Path
 		headOf := map[*result]*result{}
-		for _, head := range heads {
-			if r := n.matchingResult(head); r != nil && headOf[r] == nil && n.Simulated == head.night.Simulated {
-				headOf[r] = head
+		for _, l := range lineages {
+			if n.Simulated != l.head.night.Simulated {
+				continue
+			}
+			if r := l.step(n); r != nil && headOf[r] == nil {
+				headOf[r] = l.head
 			}
 		}
 		for _, r := range n.resultsInOrder() {
@@ -44,7 +47,7 @@ func Histories(x *archive.Index) map[string]Place {
 				head = r
 			}
 			if head == r && n.Baseline != nil {
-				heads = append(heads, r)
+				lineages = append(lineages, newLineage(r))
 			}
 			place := Place{Latest: head.runPaths(), Failed: r.hasRegression() && n.Baseline.Gate}
 			for _, run := range r.runPaths() {

@@ -13,10 +13,11 @@ import (
 	"github.com/reckon-bench/reckon/results/matrix/index"
 )
 
-// matchingResult returns the night's result with the configuration of a current one, or nil. A result whose flags are
-// written alike wins over one that differs only in spelling out a default.
-func (n *night) matchingResult(now *result) *result {
+// matchingResult returns the night's result with that system and otherwise the configuration of a current one, or nil.
+// A result whose flags are written alike wins over one that differs only in spelling out a default.
+func (n *night) matchingResult(now *result, system string) *result {
 	words := now.Cells[0].Words
+	words.System = system
 	candidates := n.results[withoutAliases(words)]
 	usesAlias := func(r *result) bool { return r.Cells[0].Words != words }
 	if slices.ContainsFunc(candidates, usesAlias) { // a file may have both spellings

@@ -22,6 +22,7 @@ type night struct {
 	dir     string
 	path    string                    // of an earlier night, below the directory of --baseline
 	results map[parts.Words][]*result // by withoutAliases
+	whole   *night                    // see withAllShards
 }
 
 func newNight(dir string, x *index.Index) *night {
@@ -148,7 +149,8 @@ func readIndex(dir string) (*index.Index, error) {
 	if err := json.Unmarshal(content, x); err != nil {
 		return nil, err
 	}
-	if slices.ContainsFunc(x.Cells, func(c *index.Cell) bool { return c == nil || c.Cell == nil }) {
+	if slices.ContainsFunc(x.Cells, func(c *index.Cell) bool { return c == nil || c.Cell == nil }) ||
+		slices.Contains(x.OtherCells, nil) {
 		return nil, errors.New("its index has an empty cell")
 	}
 	return x, nil

@@ -67,7 +67,10 @@ type settings struct {
 
 	storedBaseline func(*index.Baseline) // is like stored, for the whole comparison
 	limits         string                // the file's thresholds, if not the usual ones
-	flags          string                // further flags of a matrix that is targetOnly
+	systems        string                // the file's systems, if not etcd
+	file           string                // the file's name, if not the usual one
+	shard          matrix.Shard
+	flags          string // further flags of a matrix that is targetOnly
 
 	hasMedian      bool // the runs have a p50, which most tests spare themselves
 	killed         bool // the night ends before its comparison
@@ -144,6 +147,9 @@ func (w *nightly) cells(s settings) []*matrix.Cell {
 	if s.targetOnly {
 		text = fmt.Sprintf(targetText, s.flags, s.repeats, s.limits)
 	}
+	if s.systems != "" {
+		text = strings.Replace(text, "system: etcd", "system: ["+s.systems+"]", 1)
+	}
 	if w.parsed[text] == nil {
 		f, err := matrix.Parse("nightly.yaml", []byte(text))
 		w.must(err)
@@ -156,9 +162,17 @@ func (w *nightly) cells(s settings) []*matrix.Cell {
 
 func (w *nightly) newNight(s settings, cells []*matrix.Cell) *night {
 	x := &index.Index{
-		Version: index.Version, File: "nightly.yaml", Tag: fmt.Sprint("c", w.count), Simulated: s.simulated,
-		Started: time.Date(2027, 1, w.count, 2, 0, 0, 0, time.UTC), Baseline: &s.request,
-		Dimensions: matrix.Dimensions(cells), Cells: index.Cells(cells),
+		Version: index.Version, File: cmp.Or(s.file, "nightly.yaml"), Tag: fmt.Sprint("c", w.count),
+		Simulated: s.simulated,
+		Started:   time.Date(2027, 1, w.count, 2, 0, 0, 0, time.UTC), Baseline: &s.request,
+		Dimensions: matrix.Dimensions(cells), Shard: s.shard,
+	}
+	for _, cell := range cells {
+		if s.shard.Has(cell) {
+			x.Cells = append(x.Cells, index.Cells([]*matrix.Cell{cell})...)
+		} else {
+			x.OtherCells = append(x.OtherCells, cell)
+		}
 	}
 	n := newNight(filepath.Join(w.root, x.Tag), x)
 	n.path = x.Tag

@@ -56,7 +56,7 @@ func (c *comparer) record(all []*series, comparison *compare.Comparison) {
 	}
 	c.recordNights(all, regressed)
 	c.recordNotes(all, comparison)
-	if c.Gate && len(regressed) > 0 {
+	if c.Gate && len(regressed)+len(c.Unpaired) > 0 {
 		c.AcceptCommand = c.acceptCommand()
 	}
 }

@@ -33,22 +33,18 @@ type result struct {
 	unreadable bool
 }
 
-// history returns the configuration's earlier results that have conclusive runs, the oldest first. A copy of a run, as
+// conclusiveResults returns those of a configuration's earlier results that have conclusive runs. A copy of a run, as
 // in a shard and its merged matrix, is no further evidence.
-func (c *comparer) history(now *result) (all []*result) {
+func conclusiveResults(matches []*result) (all []*result) {
 	type identity struct {
 		seed    uint64
 		started int64
 	}
 	seen := map[identity]bool{}
-	for _, n := range c.earlier {
-		r := n.matchingResult(now)
-		if r == nil {
-			continue
-		}
+	for _, r := range matches {
 		var fresh []*index.Cell
 		for _, cell := range r.Cells {
-			r.failed = r.failed || (cell.Worst() == results.StatusInvalid && !n.isAccepted())
+			r.failed = r.failed || (cell.Worst() == results.StatusInvalid && !r.night.isAccepted())
 			if !cell.Conclusive() {
 				continue
 			}
@@ -69,10 +65,14 @@ func (c *comparer) history(now *result) (all []*result) {
 
 // beganHistoryAfter reports whether the result's own gate took it for a new configuration. 11a30fc6 did so after more
 // kinds of edits, which nobody could therefore accept. Later releases count their new baselines in WithoutHistory.
+// Up to b2770565, they also began one for each new version of a system.
 func (r *result) beganHistoryAfter(previous *result) bool {
 	a, b := previous.Cells[0], r.Cells[0]
+	if r.night.Baseline == nil || len(r.changes) > 0 {
+		return false
+	}
 	isEdited := a.Words != b.Words || !maps.EqualFunc(a.Flags, b.Flags, slices.Equal)
-	return isEdited && r.night.Baseline != nil && r.night.Baseline.WithoutHistory == 0 && len(r.changes) == 0
+	return a.Words.System != b.Words.System || (isEdited && r.night.Baseline.WithoutHistory == 0)
 }
 
 // leftUngated reports whether the result's own gate had the default measures of its release, and these lacked the

@@ -36,6 +36,9 @@ type Baseline struct {
 	Unusable []string `json:"unusable,omitempty"`
 	// Unmeasured lists the gated measures that no run has, or that a configuration had in all earlier runs only.
 	Unmeasured []string `json:"unmeasured,omitempty"`
+	// Unpaired lists the configurations whose version of the system is new, while more or fewer versions have vanished.
+	// It is unknown whose history they continue, until a matrix is accepted.
+	Unpaired []string `json:"unpaired,omitempty"`
 	// WithoutHistory counts the configurations that begin a baseline. They pass, as a first matrix does.
 	WithoutHistory int `json:"without_history,omitempty"`
 	// Needed lists the earlier matrices that the next comparison needs, by their paths below Dir.
@@ -145,10 +148,14 @@ func (b *Baseline) Status() results.Status {
 		return results.StatusInvalid
 	case b.Inconclusive():
 		return results.StatusHarness
-	case b != nil && b.Gate && (len(b.Unmeasured)+len(b.NeedSLO) > 0 || slices.ContainsFunc(b.Changes, isUnknown)):
+	case b != nil && b.Gate && b.hasUnknown():
 		return results.StatusUnknown
 	}
 	return results.StatusValid
+}
+
+func (b *Baseline) hasUnknown() bool {
+	return len(b.Unmeasured)+len(b.NeedSLO)+len(b.Unpaired) > 0 || slices.ContainsFunc(b.Changes, isUnknown)
 }
 
 func isUnknown(c Change) bool { return c.Unknown }
@@ -208,7 +215,7 @@ func (b *Baseline) remarks() (text string) {
 		list(" Worse: %s.", regressed)
 		text += " Worst: " + b.Changes[worst].inConfiguration() + "."
 	}
-	text += unknownText(unknown)
+	text += unknownText(unknown) + unpairedText(b.Unpaired)
 	list(" Gated, but not measured: %s.", b.Unmeasured)
 	list(" Cannot compare %s, as each run had its own SLO; set slo in the file.", b.NeedSLO)
 	if b.AlwaysStarved > 0 {
@@ -242,6 +249,19 @@ func unknownText(unknown []Change) string {
 		subject += fmt.Sprintf(" and %d more", len(unknown)-1)
 	}
 	return fmt.Sprintf(" Cannot compare %s: %s. If that is intended, use --accept.", subject, unknown[0].Conclusion)
+}
+
+// unpairedText returns a remark on the configurations, or "" if there are none.
+func unpairedText(names []string) string {
+	if len(names) == 0 {
+		return ""
+	}
+	subject := names[0]
+	if len(names) > 1 {
+		subject += fmt.Sprintf(" and %d more", len(names)-1)
+	}
+	return " Cannot tell which earlier version to compare with " + subject +
+		". Replace versions one for one, or use --accept."
 }
 
 func (b *Baseline) gatedCount() (n int) {
