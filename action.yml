@@ -13,12 +13,12 @@ inputs:
     description: The artifacts of shards to merge in place of running a matrix, such as shard-*.
   fail-on:
     description: >-
-      Set to regression to fail if a measure is worse than in earlier runs of this job, or to warning to fail a drill
-      that has one. Shards ignore it.
+      By default, a matrix fails if a measure is worse than in earlier runs of this job. Set to never to only report
+      that, or to warning to fail a drill that has one. Shards ignore it.
   measure:
     description: The measures to compare with earlier runs, separated by commas. They replace the default measures and those with thresholds.
   min-change:
-    description: The change from earlier runs that is still no regression, such as 10%. The default is that of --min-change.
+    description: The change from earlier runs that is still no regression, by default 10%.
   accept:
     description: Set to true for one run, to make its results the new normal.
   name:

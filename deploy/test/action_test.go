@@ -102,7 +102,7 @@ func checkHistory(t *testing.T, h *hub) {
 		h.check(os.RemoveAll(filepath.Join(h.artifacts, "night")))
 		j := h.run(map[string]string{
 			"matrix": writeMatrix(h, latency, 4), "flags": "--simulate", "name": "night",
-			"fail-on": "regression", "measure": "p50", "min-change": "10%", "accept": accept,
+			"measure": "p50", "accept": accept,
 		})
 		if j.status != status || !strings.Contains(j.summary(), says) {
 			t.Errorf("night %d ended with %d, want %d and %q:\n%s", h.runNumber, j.status, status, says, j.summary())

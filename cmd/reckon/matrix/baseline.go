@@ -33,20 +33,21 @@ type baselineFlags struct {
 }
 
 // defaultMinChange is the default of --min-change.
-const defaultMinChange = "1%"
+const defaultMinChange = "10%"
 
 func (b *baselineFlags) bind(fs *pflag.FlagSet) {
-	fs.StringVar(&b.dir, "baseline", "", "compare each configuration with the earlier matrices in this directory")
+	fs.StringVar(&b.dir, "baseline", "",
+		"compare each configuration with the earlier matrices in this directory, and fail if it got worse")
 	fs.StringSliceVar(&b.measures, "measure", nil,
 		"with --baseline: the measure to test; repeatable "+
 			"(default: those with thresholds, part outage and unanswered; also the throughput of a closed loop, "+
 			"outage for pinned clients, and stall for workers alone)")
 	fs.StringVar(&b.failOn, "fail-on", "",
 		"regression: exit status 1 if a measure is worse than in --baseline, and 4 if it cannot be compared; "+
-			"warning: 1 if a saved drill has a warning")
+			"never: only report that; warning: 1 if a saved drill has a warning "+
+			"(default: regression with --baseline, except for a drill)")
 	fs.StringVar(&b.minChange, "min-change", "",
-		"with --baseline: ignore changes up to this `percentage` of the earlier values "+
-			"(default "+defaultMinChange+", and 10% for a throughput that is gated by default)")
+		"with --baseline: ignore changes up to this `percentage` of the earlier values (default "+defaultMinChange+")")
 	fs.BoolVar(&b.accept, "accept", false,
 		"with --baseline: make what has changed the new normal, and do not fail on it")
 }
@@ -54,9 +55,9 @@ func (b *baselineFlags) bind(fs *pflag.FlagSet) {
 // request returns the comparison that the flags ask for, without results. It returns nil if they ask for none.
 func (b *baselineFlags) request() (*index.Baseline, error) {
 	switch {
-	case b.failOn != "" && b.failOn != "regression" && b.failOn != "warning":
-		return nil, fmt.Errorf("--fail-on %s: want regression or warning", b.failOn)
-	case b.dir == "" && (b.failOn == "regression" || len(b.measures) > 0):
+	case !slices.Contains([]string{"", "regression", "never", "warning"}, b.failOn):
+		return nil, fmt.Errorf("--fail-on %s: want regression, never or warning", b.failOn)
+	case b.dir == "" && (b.failOn == "regression" || b.failOn == "never" || len(b.measures) > 0):
 		return nil, errors.New("--fail-on and --measure need --baseline DIR")
 	case b.dir == "" && (b.accept || b.minChange != ""):
 		return nil, errors.New("--accept and --min-change need --baseline DIR")
@@ -77,8 +78,8 @@ func (b *baselineFlags) request() (*index.Baseline, error) {
 	}
 	dir, err := filepath.Abs(b.dir)
 	return &index.Baseline{
-		Dir: dir, Measures: b.measures, Gate: b.failOn == "regression", MinChange: minChange, Accept: b.accept,
-		MinChangeGiven: b.minChange != "",
+		Dir: dir, Measures: b.measures, Accept: b.accept, MinChange: minChange, MinChangeGiven: b.minChange != "",
+		Gate: b.failOn == "regression" || b.failOn == "", GateByDefault: b.failOn == "",
 	}, err
 }
 
@@ -93,10 +94,11 @@ func (b *baselineFlags) setFailOnWarning(x *index.Index) error {
 	return nil
 }
 
-// checkGate returns an error if a gate applies to cells that are not run, since it would pass them unseen.
+// checkGate returns an error if --fail-on regression applies to cells that are not run, since it would pass them
+// unseen.
 func checkGate(request *index.Baseline, cells []*index.Cell) error {
 	i := slices.IndexFunc(cells, func(c *index.Cell) bool { return c.NotRun != "" })
-	if request == nil || !request.Gate || i < 0 {
+	if request == nil || !request.Gate || request.GateByDefault || i < 0 {
 		return nil
 	}
 	return fmt.Errorf("--fail-on regression: cell %s cannot be run: %s", cells[i].Name, cells[i].Refusal)
@@ -143,6 +145,9 @@ func parseMinChange(text string) (float64, error) {
 func compareWithBaseline(dir *campaign.Dir) error {
 	if dir.Index.Baseline == nil {
 		return nil
+	}
+	if b := dir.Index.Baseline; b.GateByDefault && drilldir.IsDrill(dir.Index) { // it measures no times
+		b.Gate = false
 	}
 	cells, err := dir.File().Cells()
 	if err == nil {

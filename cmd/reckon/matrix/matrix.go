@@ -70,7 +70,7 @@ The exit status is that of the worst cell: invalid 1, inconclusive 3, unknown or
   reckon matrix matrix.yaml --simulate           a draft in virtual time, without root
   reckon matrix --resume runs/matrix-TIME        go on after an interruption
   reckon matrix matrix.yaml --resume DIR         after an edit: keep the runs that are unchanged
-  reckon matrix nightly.yaml --baseline runs     what got worse since the earlier matrices in runs
+  reckon matrix nightly.yaml --baseline runs     fail if it is worse than the earlier ones in runs
   reckon matrix nightly.yaml --shard 2/4         a quarter of it; reckon merge joins them
   reckon matrix nightly.yaml --submit slurm --shards 20 | sh`,
 		Args: cobra.ArbitraryArgs, // checked below, so that the error can give an example

@@ -32,7 +32,7 @@ func newComparer(n *night) *comparer {
 	b := n.Baseline
 	n.Baseline = &index.Baseline{
 		Dir: b.Dir, Measures: b.Measures, Gate: b.Gate, MinChange: b.MinChange, Accept: b.Accept,
-		MinChangeGiven: b.MinChangeGiven,
+		GateByDefault: b.GateByDefault, MinChangeGiven: b.MinChangeGiven,
 	}
 	return &comparer{Baseline: n.Baseline, current: n}
 }

@@ -50,7 +50,7 @@ func (t test) titleWith(measureTitle string) string {
 var reported = []string{"p50", "p99", measure.Errors}
 
 // minThroughputChange is the least change of a throughput that is gated by default. A closed loop runs as fast as the
-// machine allows, which differs a little from night to night.
+// machine allows, which differs a little from night to night. Stored matrices may have a smaller default.
 const minThroughputChange = 0.1
 
 // defaultMeasures returns the names of the measures that a configuration with these runs is gated on.

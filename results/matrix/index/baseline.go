@@ -18,6 +18,8 @@ type Baseline struct {
 	Gate      bool     `json:"fail_on_regression"`
 	MinChange float64  `json:"min_change,omitempty"` // a share from 0 to 1
 	Accept    bool     `json:"accept,omitempty"`
+	// GateByDefault is set if --fail-on was not given. The matrix may then have cells that are not run.
+	GateByDefault bool `json:"fail_by_default,omitempty"`
 	// MinChangeGiven is set if MinChange is not the default, but the user's.
 	MinChangeGiven bool `json:"min_change_given,omitempty"`
 

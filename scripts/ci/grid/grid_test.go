@@ -52,7 +52,7 @@ func runMatrix(t *testing.T, dir, text string, seed int, flags ...string) (passe
 func runNights(t *testing.T, dir, text string, first, last int, measure string) (passed bool, output string) {
 	t.Helper()
 	for night := first; night <= last; night++ {
-		flags := append(gateFlags(measure), "--baseline=.", "--min-change=10%")
+		flags := append(gateFlags(measure), "--baseline=.")
 		if passed, output = runMatrix(t, dir, text, night, flags...); !passed {
 			break
 		}
