@@ -13,6 +13,8 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"github.com/reckon-bench/reckon/internal/result/disturbance"
+	"github.com/reckon-bench/reckon/internal/result/verdict"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/parts"
@@ -62,6 +64,8 @@ type Summary struct {
 	Thresholds  []check.Result   `json:"thresholds"`
 	// Disturbances are as in results.Summary.
 	Disturbances []results.Disturbance `json:"disturbances,omitempty"`
+	// Slowed reports that other work filled the CPUs during the load, and that the nodes alone would not have.
+	Slowed bool `json:"-"`
 	measure.Outcome
 	Links struct {
 		Backend string `json:"backend"`
@@ -116,6 +120,7 @@ func Read(dir string) (r Record, err error) {
 	r.Summary.Outcome = measure.From(s)
 	r.Summary.Findings = s.Findings
 	r.Summary.Disturbances = s.Disturbances
+	r.Summary.Slowed = disturbance.FillsMachine(s.Host) && !verdict.StarvesItself(&s)
 	return r, err
 }
 

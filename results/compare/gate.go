@@ -17,6 +17,8 @@ type Gate struct {
 	MinChange float64
 	// MinAmount is added to that share, in the unit of the measure. A share alone ignores nothing if A is 0.
 	MinAmount float64
+	// TestsUnanswered is set if another test gates the unanswered operations. A latency then need not show their rise.
+	TestsUnanswered bool
 	// WasWorse is set if the previous comparison found a regression. The test of whether it lasts was then not picked
 	// from many, so it needs no correction.
 	WasWorse bool

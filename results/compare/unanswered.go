@@ -29,6 +29,8 @@ func (r *Result) flatteredLatency() (reason string, p float64) {
 	favoured := 1
 	if r.Regression {
 		favoured = 0
+	} else if r.gate != nil && r.gate.TestsUnanswered {
+		return "", 1
 	}
 	own, other := r.unanswered[favoured], r.unanswered[1-favoured]
 	if !r.of.OmitsUnanswered || stats.Median(own)-stats.Median(other) <= measure.NotableShare {

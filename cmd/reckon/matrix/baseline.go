@@ -40,7 +40,7 @@ func (b *baselineFlags) bind(fs *pflag.FlagSet) {
 		"compare each configuration with the earlier matrices in this directory, and fail if it got worse")
 	fs.StringSliceVar(&b.measures, "measure", nil,
 		"with --baseline: the measure to test; repeatable "+
-			"(default: those with thresholds, part outage and unanswered; also the throughput of a closed loop, "+
+			"(default: those with thresholds, part outage, unanswered and p50; also the throughput of a closed loop, "+
 			"outage for pinned clients, and stall for workers alone)")
 	fs.StringVar(&b.failOn, "fail-on", "",
 		"regression: exit status 1 if a measure is worse than in --baseline, and 4 if it cannot be compared; "+

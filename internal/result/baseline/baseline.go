@@ -101,30 +101,36 @@ func compareSeries(all []*series) *compare.Comparison {
 
 // markStarved marks the series that have starved runs tonight, unless their other runs are enough to stop the gate.
 func markStarved(all []*series) {
-	mayBeStarved := func(s *series) bool {
-		return s.measure.DependsOnSpeed() && slices.ContainsFunc(s.now.runs, isStarved)
-	}
+	mayBeStarved := func(s *series) bool { return slices.ContainsFunc(s.now.runs, s.isExcused) }
 	if !slices.ContainsFunc(all, mayBeStarved) {
 		return
 	}
 	cells := make([]*compare.Cell, len(all))
 	for i, s := range all {
 		cells[i] = s.newCell()
-		cells[i].Runs[1] = slices.DeleteFunc(slices.Clone(s.sides[1]), isStarved)
+		cells[i].Runs[1] = slices.DeleteFunc(slices.Clone(s.sides[1]), s.isExcused)
 	}
 	compare.CompareCells(cells)
 	for i, s := range all {
 		r := cells[i].Result(s.measure.Name)
 		isConfirmed := r != nil && (r.Regression || (r.Unknown && !r.Disturbed && s.cell.Result(s.measure.Name).Unknown))
-		s.starved = mayBeStarved(s) && (!s.hasUnstarvedRuns() || !isConfirmed)
+		hasOtherRuns := slices.ContainsFunc(s.now.runs, func(run compare.Run) bool { return !s.isExcused(run) })
+		s.starved = mayBeStarved(s) && (!hasOtherRuns || !isConfirmed)
 	}
+}
+
+// isExcused reports whether other work may have made the run's value worse. Steady work slows every operation without
+// starving the run. Some runners always have it, so it does not keep a night from being accepted.
+func (s *series) isExcused(run compare.Run) bool {
+	isSlowed := run.Slowed && s.measure.Quantity == "latency" && !s.now.night.isAccepted()
+	return (isStarved(run) && s.measure.DependsOnSpeed()) || isSlowed
 }
 
 // newCell returns the series' baseline and its current runs as the sides of a comparison.
 func (s *series) newCell() *compare.Cell {
 	gate := &compare.Gate{
 		Family: s.family(), MinChange: s.minChange, MinAmount: s.minAmount,
-		WasWorse: len(s.pendingWith(isFlagged)) > 0,
+		TestsUnanswered: s.besideUnanswered, WasWorse: len(s.pendingWith(isFlagged)) > 0,
 	}
 	return &compare.Cell{Name: s.now.Name, Runs: s.sides, Only: []measure.Measure{s.measure}, Gate: gate}
 }

@@ -250,9 +250,13 @@ var histories = []history{
 }
 
 var upgrade = history{
-	"the definitions change", []adjustment{{1, 10, func(s *settings) { s.definitions = 5 }}, {11, 60, tripleTimeout}},
+	"the definitions change",
+	[]adjustment{
+		{1, 10, func(s *settings) { s.definitions = 5 }}, {1, 12, func(s *settings) { s.median = 30 }},
+		{11, 60, tripleTimeout},
+	},
 	[][2]int{{11, 60}},
-	map[int][]string{11: {"in 1 of 33", "Warning: the earlier results cannot be used for longest outage of any part."}},
+	map[int][]string{11: {"in 1 of 45", "Warning: the earlier results cannot be used for longest outage of any part."}},
 }
 
 // describe returns what a night's pages say, with the rows of the target alone.

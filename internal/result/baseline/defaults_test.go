@@ -93,7 +93,6 @@ func TestWhatIsGatedByDefault(t *testing.T) {
 	t.Parallel()
 	worse := func(change ...func(*settings)) letters { return letters{'w': together(change...)} }
 	slower := worse(func(s *settings) { s.change = func(v *numbers) { v.p99 *= 2 } })
-	withMedian := func(s *settings) { s.hasMedian = true }
 	workers := together(dropLoad, stalls(200))
 	for _, st := range []story{
 		{
@@ -102,8 +101,8 @@ func TestWhatIsGatedByDefault(t *testing.T) {
 		},
 		{"errors beside it", limits("lost writes = 0"), "gggw", worse(errorsAt(9)), "0001", "Worse: unanswered "},
 		{"--measure replaces them", gating("p99"), "gggw", worse(tripleTimeout), "0000", ""},
-		{"latency is reported", withMedian, "gggw", slower, "0000", "Worse, but not gated: p50, p99."},
-		{"or has a limit", together(withMedian, limits("p50 < 5s")), "gggw", slower, "0001", "not gated: p99."},
+		{"p99 is reported", nil, "gggw", slower, "0000", "Worse, but not gated: p99."},
+		{"or has a limit", limits("p99 < 5s"), "gggw", slower, "0001", "Worse: p99 "},
 		{"stray errors", together(limits("errors < 9%"), errorsAt(0.1)), "gggw", worse(errorsAt(0.5)), "0000", "below"},
 		{
 			"pinned clients", clientStaysDown("pinned"), "gggw", worse(tripleTimeout), "0001",

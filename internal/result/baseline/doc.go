@@ -13,7 +13,8 @@
 // client's node.
 //
 // Beyond the minimum change, unanswered and missed SLO must rise by a percentage point, and stall by 2 s. With
-// --measure, only missed SLO keeps this margin. Gaps that are no outage count only under a fault.
+// --measure, only missed SLO keeps this margin. The p50 of real runs must rise by 5 ms, unless it is named. Gaps
+// that are no outage count only under a fault.
 //
 // A series cannot be compared if several of its runs, but not all, are far worse than nearly all earlier ones, by
 // Fisher's exact test. Far worse is 1.5 times as bad, plus the margins above. This applies to outages of over a second,
@@ -35,6 +36,7 @@
 //   - Failed: it is significantly worse. The exit status is 1, and it stays out.
 //   - Starved: it would be failed or unknown, but only with runs that other work starved. The status is 3, and it stays
 //     out. The same holds if all runs of all nights were starved, or if disturbances may explain its far worse runs.
+//     For a latency, steady work that fills the CPUs counts too.
 //   - Unknown: it cannot be compared. The status is 4, and it stays out.
 //   - Accepted: --accept begins a new baseline with this night, and with the similar nights before it.
 //
@@ -44,6 +46,10 @@
 // that failed a check or a threshold, unless that was expected or accepted. A significant gain becomes the baseline
 // after five nights in a row on the usual kind of machine, unless unanswered rose. A default measure that an upgrade
 // adds begins its baseline at the last night without a regression.
+//
+// # Versions
+//
+// A configuration keeps its history if its file replaces the version of its system. lineage.go has these rules.
 //
 // # Runs without a record
 //

@@ -104,6 +104,7 @@ func errorRates(t testing.TB, seeds int, adjust func(*rand.Rand, *settings)) (go
 			x := w.next(func(_ int, s *settings) {
 				s.rates, s.repeats = "200", 5
 				s.timeout, s.missing, s.request.Accept = n.timeout, n.missing, n.accept
+				noisyMedian(w, s)
 				adjust(rng, s)
 				last = *s
 			})

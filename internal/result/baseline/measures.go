@@ -20,6 +20,8 @@ type test struct {
 	named     bool    // --measure or a threshold names it
 	isDefault bool    // it is gated even if nothing names it
 	advisory  bool    // it is only reported
+	// besideUnanswered: see compare.Gate.TestsUnanswered.
+	besideUnanswered bool
 	// ignoresGaps makes the measure 0 in a run without an outage. Without a fault, the longest gap is only noise.
 	ignoresGaps bool
 	// leaderHits keeps only the runs in which the leader was hit; see hidesFailover.
@@ -45,9 +47,14 @@ func (t test) titleWith(measureTitle string) string {
 	return measureTitle
 }
 
-// reported are the measures that are advisory unless something gates them. No latency is gated by default, because a
-// busy runner doubles it.
-var reported = []string{"p50", "p99", measure.Errors}
+const medianLatency = "p50"
+
+// reported are the measures that are advisory unless something gates them. A short burst of other work doubles p99.
+var reported = []string{medianLatency, "p99", measure.Errors}
+
+// medianLatencyMargin is by how many milliseconds the median latency of real runs must rise beyond the minimum change,
+// unless something names it. Other work adds a few milliseconds, whatever the links' latency; see docs/gate.md.
+const medianLatencyMargin = 5
 
 // minThroughputChange is the least change of a throughput that is gated by default. A closed loop runs as fast as the
 // machine allows, which differs a little from night to night. Stored matrices may have a smaller default.
@@ -58,7 +65,7 @@ func defaultMeasures(cell *matrix.Cell, runs []compare.Run) []string {
 	if compare.HasWorkersAlone(runs) {
 		return []string{measure.Stall}
 	}
-	names := []string{measure.PartOutage, measure.Errors}
+	names := []string{measure.PartOutage, measure.Errors, medianLatency}
 	if conditions.IsClosedLoop(cell.Flags) {
 		names = append(names, "throughput")
 	}
@@ -97,6 +104,10 @@ func (c *comparer) testsOf(cell *matrix.Cell, runs []compare.Run, limits []measu
 		if hasDefaults || m.ByLimit { // a few operations miss the SLO in any run
 			t.minAmount = m.LeastChange
 		}
+		if m.Name == medianLatency && t.isDefault && !t.named && !c.current.Simulated {
+			t.minAmount = medianLatencyMargin
+		}
+		t.besideUnanswered = slices.Contains(defaults, measure.Errors) && !t.named
 		if m.IsThroughput() && !t.named && !c.MinChangeGiven {
 			t.minChange = max(t.minChange, minThroughputChange)
 		}

@@ -72,10 +72,10 @@ type settings struct {
 	shard          matrix.Shard
 	flags          string // further flags of a matrix that is targetOnly
 
-	hasMedian      bool // the runs have a p50, which most tests spare themselves
-	killed         bool // the night ends before its comparison
-	unfinishedRuns int  // of each configuration
-	targetOnly     bool // the matrix has no other configuration
+	median         float64 // the night's p50 in milliseconds, if the runs have one; most tests spare themselves that
+	killed         bool    // the night ends before its comparison
+	unfinishedRuns int     // of each configuration
+	targetOnly     bool    // the matrix has no other configuration
 
 	simulated, missing, targetInconclusive, notCompared bool
 }
@@ -191,7 +191,7 @@ func (w *nightly) newNight(s settings, cells []*matrix.Cell) *night {
 		}
 		dir, record := filepath.Join(n.dir, index.CellsDir, cell.Name), w.record(s, cell, isTarget)
 		w.must(r.add(dir, record))
-		if !s.hasMedian {
+		if s.median == 0 {
 			delete(r.runs[len(r.runs)-1].Values, "p50")
 		}
 		w.write(dir, results.PlanName, record.Plan)
@@ -263,7 +263,8 @@ func (w *nightly) record(s settings, cell *index.Cell, isTarget bool) (r archive
 	if s.loop != "" && cell.Words.Fault == "none" {
 		draw = s.calmNumbers
 	}
-	v := draw(rand.New(rand.NewPCG(w.seed, r.Plan.Seed)), rate, isTarget)
+	rng := rand.New(rand.NewPCG(w.seed, r.Plan.Seed))
+	v := draw(rng, rate, isTarget)
 	const sent = 100_000_000 // so many that shares of errors do not tie
 	o := &r.Summary
 	o.Definitions, o.Verdict, o.Ops.Offered = s.definitions, results.StatusValid, sent
@@ -275,7 +276,7 @@ func (w *nightly) record(s settings, cell *index.Cell, isTarget bool) (r archive
 	if s.loop != "" {
 		r.Plan.Flags["arrival-process"], o.Throughput.OK = []string{s.loop}, v.throughput
 	}
-	o.Latency.All = &results.Quantiles{N: sent, P50: v.p99 / 2, P99: v.p99}
+	o.Latency.All = &results.Quantiles{N: sent, P50: s.median * (1 + s.noise*rng.NormFloat64()), P99: v.p99}
 	o.Answers.All = &results.AnswerStats{Sent: sent, Unanswered: int(v.errorPercent / 100 * sent)}
 	o.Answers.After = &results.AnswerStats{Sent: int(10 * rate)}
 	o.Throughput.Offered, o.Throughput.After = rate, new(rate+v.backlog)

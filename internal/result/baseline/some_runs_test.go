@@ -169,7 +169,7 @@ func BenchmarkNightlyGateWithBursts(b *testing.B) {
 	for seed := range uint64(200) {
 		w, rng := &nightly{TB: b, seed: seed}, rand.New(rand.NewPCG(seed, 1))
 		for night := range 30 {
-			if x := w.next(func(_ int, s *settings) { bursts(rng, s) }); night >= goodNights {
+			if x := w.next(func(_ int, s *settings) { bursts(rng, s); noisyMedian(w, s) }); night >= goodNights {
 				blamed.count(blamesTheStore(x))
 				inconclusive.count(x.Baseline.Status() == results.StatusHarness)
 			}

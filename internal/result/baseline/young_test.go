@@ -67,6 +67,7 @@ func firstWeekRates(t testing.TB, seeds, good, repeats int) (healthy, doubled ra
 		next := func(w *nightly, timeout float64) *index.Index {
 			return w.next(func(_ int, s *settings) {
 				s.rates, s.repeats, s.draw, s.timeout = "200", repeats, drawElection, timeout
+				noisyMedian(w, s)
 			})
 		}
 		w := &nightly{TB: t, seed: rand.New(rand.NewPCG(seed, uint64(good))).Uint64()}
