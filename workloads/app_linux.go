@@ -254,7 +254,7 @@ func (a *application) parseProbe(text string, locate func(*reckon.Command) error
 func (a *application) Checks(s reckon.Setting) []reckon.Check {
 	recovers := sharedCheck(apprecord.CheckName, apprecord.Check)
 	recovers.Unobserved, recovers.Packed = true, true
-	return slices.Concat([]reckon.Check{recovers}, a.rules.checks(), a.uniform.Checks(s))
+	return slices.Concat([]reckon.Check{recovers}, a.rules.checks(s), a.uniform.Checks(s))
 }
 
 // Launch starts the instances.

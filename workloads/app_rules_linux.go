@@ -17,11 +17,11 @@ import (
 
 // appRules is the part of the workload app that judges it from etcd's side.
 type appRules struct {
-	decide  bool
-	ignored []string
-	request string
-	drill   drillFlag
-	source  appstate.Source
+	deciding app.Deciding
+	ignored  []string
+	request  string
+	drill    drillFlag
+	source   appstate.Source
 }
 
 var _ appstate.Observed = (*application)(nil)
@@ -33,8 +33,9 @@ func (a *application) ObserveAt(s appstate.Source) { a.rules.source = s }
 func (*application) IsOwnKey(key string) bool { return strings.HasPrefix(key, appLoadPrefix) }
 
 func (r *appRules) bind(fs *pflag.FlagSet) {
-	flags.BoolVar(fs, &r.decide, "app-rules", false,
-		"fail the run if the application breaks a rule of reckon drill; otherwise only warn")
+	r.deciding = app.BasicRules
+	fs.VarPF(&r.deciding, "app-rules", "", "fail the run if the application breaks any rule of reckon drill; "+
+		"basic fails it for registrations and leader, and false only warns").NoOptDefVal = string(app.AllRules)
 	fs.StringSliceVar(&r.ignored, "app-ignore", nil,
 		"what not to check: a rule such as watches, or a key prefix such as locks/ or 'tmp-*'")
 	fs.StringVar(&r.request, "app-request", "",
@@ -56,7 +57,7 @@ func (r *appRules) validate(s reckon.Setting) error {
 	if r.drill.mode == appstate.Scenario && len(s.Clients) < 2 {
 		return errors.New("--app-drill: the light load needs a client host of its own; add one with --number-clients")
 	}
-	if r.decide && !s.Administered {
+	if r.deciding == app.AllRules && !s.Administered {
 		return errors.New("--app-rules: this system does not show what an application holds; use etcd")
 	}
 	return nil
@@ -68,7 +69,7 @@ func isKeyPrefix(name string) bool {
 }
 
 func (r *appRules) config() app.Rules {
-	c := app.Rules{Source: r.source, Decide: r.decide}
+	c := app.Rules{Source: r.source, Deciding: r.deciding}
 	c.Tracking.Mode, c.Tracking.Expected = r.drill.mode, r.drill.expected
 	c.Tracking.OnlyKind = appstate.RequestKind(r.request)
 	for _, name := range r.ignored {
@@ -81,12 +82,16 @@ func (r *appRules) config() app.Rules {
 	return c
 }
 
-// checks returns the check of the rules, if they decide the verdict.
-func (r *appRules) checks() []reckon.Check {
-	if !r.decide {
+// checks returns the check of the rules, if any decide the verdict.
+func (r *appRules) checks(s reckon.Setting) []reckon.Check {
+	run := apprecord.CheckRules
+	switch {
+	case r.deciding == app.NoRules, r.deciding == app.BasicRules && !s.Administered:
 		return nil
+	case r.deciding == app.BasicRules:
+		run = apprecord.CheckBasicRules
 	}
-	c := sharedCheck(apprecord.RulesCheckName, apprecord.CheckRules)
+	c := sharedCheck(apprecord.RulesCheckName, run)
 	c.Unobserved, c.Packed = true, true
 	return []reckon.Check{c}
 }

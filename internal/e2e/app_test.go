@@ -97,6 +97,9 @@ func wantAppVerdict(t *testing.T, s results.Summary, want check.Verdict) {
 		t.Fatalf("%s, want %s: %s %v %v", s.Verdict, wantStatus, s.Reason, s.Harness, s.Checks)
 	}
 	for _, c := range s.Checks {
+		if c.Name == apprecord.RulesCheckName && want == check.Invalid { // an instance that is down breaks them too
+			continue
+		}
 		if ofApp := c.Name == apprecord.CheckName; (ofApp && c.Verdict != want) || (!ofApp && c.Verdict != check.Valid) {
 			t.Errorf("check %v", c)
 		}
@@ -168,7 +171,7 @@ func TestCommandProbeFailsWhileTheInstanceIsDead(t *testing.T) {
 	t.Parallel()
 	needHosts(t)
 	s := recorded(t, appCommand("leader", "--fault-target", "c2", "--fault-at", "1s", "--fault-for", "4s",
-		"--app", "sleep 600", "--app-probe", "true", "--app-probe-interval", "200ms"))
+		"--app", "sleep 600", "--app-rules=false", "--app-probe", "true", "--app-probe-interval", "200ms"))
 	wantAppVerdict(t, s, check.Valid)
 	if c2 := s.App.Services[0].Instances[1]; !c2.Longest.Outage {
 		t.Errorf("want an outage: %+v", c2)
@@ -193,8 +196,8 @@ func TestDaemonsOfAnAppAreReaped(t *testing.T) {
 	start := `sh -c 'pid=$(setsid sh -c "sleep 0.2 >/dev/null & echo \$!"); ` +
 		`leader=$(timeout 9 sleep 0.2 >/dev/null & echo $!); ` + // of a process group
 		`while [ -e /proc/$pid ] || [ -e /proc/$leader ]; do sleep 0.1; done; touch ` + ready + `; exec sleep 600'`
-	wantAppVerdict(t, recorded(t, appCommand("none", "--duration", "2s", "--app", start, "--app-probe", "test -e "+ready)),
-		check.Valid)
+	wantAppVerdict(t, recorded(t, appCommand("none", "--duration", "2s", "--app", start, "--app-rules=false",
+		"--app-probe", "test -e "+ready)), check.Valid)
 }
 
 func TestAppInRoot(t *testing.T) {

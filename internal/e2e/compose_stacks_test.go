@@ -75,13 +75,14 @@ func (s stack) command(args ...string) *exec.Cmd {
 	return cmd
 }
 
-// run makes a short run without a fault, in place of the last one.
+// run makes a short run without a fault, in place of the last one. Most services do not use etcd.
 func (s stack) run(flags ...string) (output string, status int) {
 	if err := os.RemoveAll(s.home + "/run"); err != nil {
 		s.Fatal(err)
 	}
 	cmd := s.command(slices.Concat([]string{"bash", "machine.sh", s.account, commandLink(s.T)},
-		strings.Fields("etcd simple app none --duration 1s --link-latency 1ms --result-location ../run"), flags)...)
+		strings.Fields("etcd simple app none --app-rules=false --duration 1s --link-latency 1ms"),
+		[]string{"--result-location", "../run"}, flags)...)
 	out, _ := cmd.CombinedOutput() // the status is returned
 	return string(out), cmd.ProcessState.ExitCode()
 }

@@ -49,8 +49,9 @@ func TestNeverConnectedComesFirst(t *testing.T) {
 		never + "did not lead":  {"--app", "sleep 600", "--app-leader", "false"},
 		never + "exited":        {"--app", "false"},
 
-		"reckon: app-setup on c1 failed":  {"--app", "sleep 600", "--app-setup", "false"},
-		"reckon: app on c1 was not ready": {"--app", "etcdctl watch a", "--app-probe", "false"},
+		"reckon: app on c1 did not connect to etcd": {"--app", "sleep 600", "--app-setup", "etcdctl put a b"},
+		"reckon: app-setup on c1 failed":            {"--app", "sleep 600", "--app-setup", "false"},
+		"reckon: app on c1 was not ready":           {"--app", "etcdctl watch a", "--app-probe", "false"},
 	} {
 		command := appCommand("none", append(flags, "--number-clients", "1", "--app-ready-timeout", "6s")...)
 		wantOutput(t, append(command, filepath.Join(t.TempDir(), "run")), exit.UsageStatus, pattern)

@@ -178,10 +178,25 @@ func wantNoValues(t *testing.T, dir string) {
 	}
 }
 
-func TestRulesOnlyWarnWithoutTheirFlag(t *testing.T) {
+// loseRegistration returns the summary of a run whose application does not register again.
+func loseRegistration(t *testing.T, flags ...string) results.Summary {
+	return recorded(t, appCommand("revoke-leases", slices.Concat(serviceFlags(t, "--ttl 6 --bug registers-once"),
+		[]string{"--app-recovery-timeout", "2s", "--app-ignore", "leader"}, flags)...))
+}
+
+// The fault comes before the first keep-alive would, if the load began at once.
+func TestALostRegistrationFailsByDefault(t *testing.T) {
 	t.Parallel()
-	s := recorded(t, appCommand("revoke-leases", append(serviceFlags(t, "--ttl 6 --bug registers-once"),
-		"--fault-at", "8s", "--duration", "14s", "--app-recovery-timeout", "2s", "--app-ignore", "leader")...))
+	s := loseRegistration(t, "--fault-at", "1s", "--duration", "4s")
+	i := slices.IndexFunc(s.Checks, func(c check.Result) bool { return c.Verdict == check.Invalid })
+	if s.Verdict != results.StatusInvalid || s.Checks[i].Name != "app-rules" {
+		t.Errorf("got %s and %v, want that app-rules fails", s.Verdict, s.Checks)
+	}
+}
+
+func TestRulesOnlyWarnIfTheyAreTurnedOff(t *testing.T) {
+	t.Parallel()
+	s := loseRegistration(t, "--fault-at", "8s", "--duration", "14s", "--app-rules=false")
 	wantAppVerdict(t, s, check.Valid)
 	if o := s.App.Observed; !o.Rule("registrations").IsBroken() || o.Rule("leader").IsBroken() {
 		t.Errorf("%+v", o.Rules)

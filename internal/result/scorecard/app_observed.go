@@ -39,7 +39,7 @@ func appObservedRows(r run) []Row {
 func appRuleRows(r run) (rows []Row) {
 	broken := Warning
 	if slices.ContainsFunc(r.Checks, func(c check.Result) bool {
-		return verdict.CheckName(c) == apprecord.RulesCheckName
+		return verdict.CheckName(c) == apprecord.RulesCheckName && c.Verdict != check.Valid
 	}) {
 		broken = Failure
 	}

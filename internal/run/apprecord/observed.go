@@ -32,7 +32,7 @@ const (
 	Reopened = history.Step("reopened")
 	// Unprobed says that the instance has no probe, so its Probed events only show that its process runs.
 	Unprobed = history.Step("not probed")
-	// Measured says that later probes and exits count in no measure. The run only waits for rules that warn.
+	// Measured says that later probes and exits count in no measure. The run only waits for the rules.
 	Measured = history.Step("measured")
 )
 

@@ -1,6 +1,7 @@
 package apprecord
 
 import (
+	"slices"
 	"strings"
 	"time"
 
@@ -100,12 +101,20 @@ func FindingOf(e history.Event) Finding {
 const RulesCheckName = "app-rules"
 
 // CheckRules judges whether the application used etcd, and broke no rule.
-func CheckRules(h *history.History) check.Result {
+func CheckRules(h *history.History) check.Result { return checkRules(h, Rules(), true) }
+
+// CheckBasicRules judges only the rules that need no control run. It passes an application that was not seen to use
+// etcd, because only the built-in etcd shows plain reads and writes.
+func CheckBasicRules(h *history.History) check.Result {
+	return checkRules(h, []Rule{Registrations, Leader}, false)
+}
+
+func checkRules(h *history.History, deciding []Rule, mustUseEtcd bool) check.Result {
 	result := func(v check.Verdict, detail string) check.Result {
 		return check.Result{Name: RulesCheckName, Verdict: v, Detail: detail}
 	}
 	var failures, outcomes []string
-	usedEtcd := false
+	usedEtcd, judged := false, 0
 	for _, e := range h.Events {
 		if e.Kind != Kind {
 			continue
@@ -113,18 +122,23 @@ func CheckRules(h *history.History) check.Result {
 		switch e.Step {
 		case Connected, Registered, Watching:
 			usedEtcd = true
-		case RuleBroken:
-			failures = append(failures, e.Detail)
-		case RuleKept, RuleWarned, RuleUnchecked:
+		case RuleBroken, RuleKept, RuleWarned, RuleUnchecked:
+			judged++
+			if !slices.Contains(deciding, Rule(e.Subject)) {
+				continue
+			}
 			outcomes = append(outcomes, e.Subject+" "+string(e.Step))
+			if e.Step == RuleBroken {
+				failures = append(failures, e.Detail)
+			}
 		}
 	}
 	switch {
 	case len(failures) > 0:
 		return result(check.Invalid, strings.Join(failures, "; "))
-	case len(outcomes) < commonRules:
+	case judged < commonRules:
 		return result(check.Unknown, "the run ended before the rules were judged")
-	case !usedEtcd:
+	case mustUseEtcd && !usedEtcd:
 		return result(check.Unknown, "no instance was seen to use etcd")
 	}
 	return result(check.Valid, strings.Join(outcomes, ", "))

@@ -15,6 +15,9 @@ import (
 // maxAnswerWait bounds the wait for snapshots of a cluster that has settled, beyond the time to recover.
 const maxAnswerWait = 35 * time.Second
 
+// maxUnseenWait is how long the load waits for the first leased key or watch of an application that may have none.
+const maxUnseenWait = 3 * time.Second
+
 // lastingInstances returns the instances that are no jobs.
 func (a *Application) lastingInstances() []*instance {
 	return slices.DeleteFunc(slices.Clone(a.instances), func(in *instance) bool { return in.isJob() })
@@ -39,7 +42,7 @@ func (a *Application) observe(ctx context.Context) (err error) {
 	if inDrill {
 		a.env.Event(apprecord.New(apprecord.Drilled, apprecord.Whole, ""))
 	}
-	if a.config.Rules.Decide || inDrill {
+	if a.config.Rules.Deciding != NoRules || inDrill {
 		err = a.awaitSteady(ctx)
 	}
 	a.takeInitialViews(ctx)
@@ -48,16 +51,20 @@ func (a *Application) observe(ctx context.Context) (err error) {
 }
 
 // awaitSteady waits until it is clear which of the application's keys and watches last. It gives up before ctx ends.
-// An application that does not use etcd is an error.
+// An application that does not use etcd is an error, unless the basic rules decide and etcd may not show its requests.
 func (a *Application) awaitSteady(ctx context.Context) error {
 	start := a.env.Clock.Now()
 	limit := a.config.Ready + appfacts.SteadyBound(a.config.Rules.Tracking)
 	if deadline, ok := ctx.Deadline(); ok {
 		limit = min(limit, time.Until(deadline)-time.Second)
 	}
+	mayBeUnseen := a.config.Rules.Deciding == BasicRules && a.observer.TraceDir == ""
 	return pollEvery(ctx, snapshotInterval, func() (steady bool, err error) {
 		now, inUse := a.env.Clock.Now(), false
 		a.observer.withTracker(func(t *apprules.Judge) { inUse, steady = t.IsInUse(), t.IsSteady() })
+		if !inUse && mayBeUnseen {
+			return now > start+min(limit, maxUnseenWait), nil
+		}
 		if !inUse && now > start+min(limit, a.config.Ready) {
 			return false, a.unusedError(now - start)
 		}
@@ -136,7 +143,7 @@ func (a *Application) awaitRules(ctx context.Context, settled time.Duration) err
 	if o == nil {
 		return nil
 	}
-	if !a.config.Rules.Decide {
+	if a.config.Rules.Deciding != AllRules {
 		a.env.Event(apprecord.New(apprecord.Measured, apprecord.Whole, ""))
 	}
 	o.tell(appstate.Input{Kind: appstate.ClusterSettled, From: settled})
@@ -148,7 +155,7 @@ func (a *Application) awaitRules(ctx context.Context, settled time.Duration) err
 			switch {
 			case o.traceErr != nil:
 				err = o.traceErr
-			case t.IsDecided(), allExited && t.CanJudge(), overdue && !a.config.Rules.Decide:
+			case t.IsDecided(), allExited && t.CanJudge(), overdue && a.config.Rules.Deciding != AllRules:
 				done = true
 				o.feedTracker(appstate.Input{Kind: appstate.WaitEnded})
 			case overdue:
