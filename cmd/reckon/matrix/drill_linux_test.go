@@ -72,3 +72,18 @@ func TestDrillCannotPassWithoutAnUnsupportedScenario(t *testing.T) {
 		}
 	}
 }
+
+func TestADrillIsGatedOnlyOnRequest(t *testing.T) {
+	t.Parallel()
+	for failOn, want := range map[string]bool{"": false, "warning": false, "regression": true} {
+		dir := finishedDrill(t, results.StatusValid, nil)
+		request, err := (&baselineFlags{dir: t.TempDir(), failOn: failOn}).request()
+		if err != nil {
+			t.Fatal(err)
+		}
+		dir.Index.Baseline = request
+		if err := compareWithBaseline(dir); err != nil || dir.Index.Baseline.Gate != want {
+			t.Errorf("--fail-on %q: got a gate: %t (%v), want %t", failOn, dir.Index.Baseline.Gate, err, want)
+		}
+	}
+}
