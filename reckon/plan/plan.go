@@ -9,6 +9,7 @@ import (
 	"maps"
 	"net/netip"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/reckon-bench/reckon/internal/run/ability"
@@ -90,6 +91,10 @@ func Again(w Words, effective Flags, given []string, simulated bool) (*Plan, err
 		recorded := effective
 		effective = Flags{congestion.Flag: {congestion.Host}}
 		maps.Copy(effective, recorded)
+	}
+	if effective["app-rules"] == nil && slices.Contains(strings.Split(w.Workload, ","), "app") { // likewise
+		effective = maps.Clone(effective)
+		effective["app-rules"] = []string{"false"}
 	}
 	assembled, err := parts.AssembleAgain(w, effective, given)
 	if err != nil {
