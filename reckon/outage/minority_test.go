@@ -9,9 +9,12 @@ import (
 )
 
 // pinnedLoad has three clients of one region, each with its own member. c1 sends two thirds of the operations, and
-// loses those from 10 to 12 s. change may adjust any operation.
-func pinnedLoad(c Config, change func(i int, o *history.Op)) Parts {
+// loses those from 10 to 12 s. change may adjust any operation. Then c1's operations are dealt to that many clients.
+func pinnedLoad(c Config, clients int, change func(i int, o *history.Op)) Parts {
 	c.Regions = map[string]string{"c1": "a", "c2": "a", "c3": "a"}
+	for i := range clients {
+		c.Regions[fmt.Sprint("c", 10+i)] = "a"
+	}
 	load := NewLoad(c)
 	for i := range 3000 {
 		host := []int{1, 1, 2, 1, 1, 3}[i%6]
@@ -25,6 +28,9 @@ func pinnedLoad(c Config, change func(i int, o *history.Op)) Parts {
 			o.Outcome = history.Unknown
 		}
 		change(i, &o)
+		if host == 1 {
+			o.Client = fmt.Sprint("c", 10+i%clients)
+		}
 		load.Add(&o)
 	}
 	return load.Parts(Window{Fault: 10 * time.Second, End: 30 * time.Second})
@@ -72,15 +78,49 @@ func TestClientsHaveNoOutageTogetherWhileMostMembersAnswer(t *testing.T) {
 			}
 		}, true},
 	} {
-		p := pinnedLoad(tc.config, tc.change)
+		p := pinnedLoad(tc.config, 29, tc.change) // each of them sends too little for an outage of its own
 		for _, group := range []Part{p.All, p.Regions[0]} {
 			if got := len(group.Writes.Outages) > 0; got != tc.want || (!tc.want && len(group.Outages) > 0) {
 				t.Errorf("%s: got the outages %v and of writes %v, want any: %t",
 					name, group.Outages, group.Writes.Outages, tc.want)
 			}
 		}
-		if len(p.Clients[0].Outages) != 1 {
-			t.Errorf("%s: got the outages %v of c1, want one", name, p.Clients[0].Outages)
+	}
+}
+
+func TestAServedClientEndsTheOutageOfAll(t *testing.T) {
+	fail := func(client string, from, to int) func(int, *history.Op) {
+		return func(_ int, o *history.Op) {
+			if (o.Client == client || o.Client == "c2") && between(o, from, to) {
+				o.Outcome = history.Unknown
+			}
+		}
+	}
+	for name, tc := range map[string]struct {
+		change func(int, *history.Op)
+		want   time.Duration // the outage of all
+	}{
+		"one client is down":          {func(int, *history.Op) {}, 0},
+		"two clients are down":        {fail("c2", 10, 12), 0},
+		"all clients are down":        {fail("c3", 10, 12), 2 * time.Second},
+		"two clients recover earlier": {fail("c3", 10, 11), time.Second},
+		"a third fails throughout": {func(i int, o *history.Op) {
+			fail("c2", 10, 12)(i, o)
+			if o.Client == "c3" && between(o, 10, 12) && i%18 == 5 {
+				o.Outcome = history.Unknown
+			}
+		}, 2 * time.Second},
+	} {
+		p := pinnedLoad(Config{}, 1, tc.change)
+		var got time.Duration
+		for _, s := range p.All.Outages {
+			got += s.Length()
+		}
+		if (got - tc.want).Abs() > tc.want/3 {
+			t.Errorf("%s: got the outages %v of all, want about %v", name, p.All.Outages, tc.want)
+		}
+		if busiest := p.Clients[len(p.Clients)-1]; len(busiest.Outages) != 1 {
+			t.Errorf("%s: got the outages %v of %s, want one", name, busiest.Outages, busiest.Name)
 		}
 	}
 }

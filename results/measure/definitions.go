@@ -12,6 +12,9 @@ import (
 var redefined = map[int]func(Measure, Outcome) bool{
 	6: redefinedIn6, 7: redefinedIn7, 8: redefinedIn8, 9: redefinedIn9, 10: redefinedIn10, 11: redefinedIn11,
 	12: redefinedIn12, 13: redefinedIn13, 14: redefinedIn14, 15: redefinedIn15, 16: redefinedIn16,
+	// Version 17 only shortened some outages of all clients. An earlier value is an upper bound, and a gate is better
+	// off with it than without a history.
+	17: func(Measure, Outcome) bool { return false },
 }
 
 func redefinedIn10(m Measure, o Outcome) bool {
