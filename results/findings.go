@@ -95,6 +95,11 @@ func (f Findings) Away() *Downtime {
 	return nil
 }
 
+// EndsInOutage reports whether the load ended during an outage of clients. The longest is then only a lower bound.
+func (f Findings) EndsInOutage() bool {
+	return slices.ContainsFunc(f.Outages, func(d Downtime) bool { return d.isOfClients() && d.Lasted })
+}
+
 // ClientOutages returns the certain outages that clients had, the longest first.
 func (f Findings) ClientOutages() []Downtime {
 	return slices.DeleteFunc(slices.Clone(f.Outages), func(d Downtime) bool { return !d.isOfClients() })
@@ -119,7 +124,7 @@ const NoOutageText = "none"
 // "none (gap 130 ms)". It returns "" if no operation was sent, and for a summary without findings.
 func (f Findings) Listed() string {
 	switch d := f.Away(); {
-	case d != nil && d.Lasted:
+	case f.EndsInOutage():
 		return amount.Length(d.Length) + ", not over"
 	case d != nil:
 		return amount.Length(d.Length)

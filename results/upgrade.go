@@ -51,4 +51,5 @@ var summaryUpgrades = []func(*Summary){
 			s.Checks[i].WrongBranch = strings.HasPrefix(c.Brief, "Wrong transaction:")
 		}
 	},
+	upgradeThresholds,
 }

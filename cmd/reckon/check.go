@@ -162,7 +162,6 @@ func (c *recordCheck) holds(dir *results.Dir) ([]judge.Hold, error) {
 	if err != nil {
 		return nil, exit.Harness(err)
 	}
-	c.thresholds.Warn(os.Stderr, p)
 	return []judge.Hold{c.thresholds.Hold(p.Options.FailureTimeout)}, c.thresholds.Check(p)
 }
 

@@ -123,7 +123,7 @@ func checkOverviewEqualsTable(t *testing.T, dir *campaign.Dir) {
 	lines := strings.Split(summary, "\n|") // the shared values, two lines of headings, and the rows
 	for csvName, name := range map[string]string{
 		"p50": "p50", "p99": "p99", "errors": "errors", "missed SLO": measure.MissedSLO,
-		"longest outage": matrixtable.HeadlineOutage,
+		"longest outage": measure.Outage,
 	} {
 		rows := slices.DeleteFunc(slices.Clone(drawn), func(r figureRow) bool { return r["measure"] != csvName })
 		entries := table.ColumnOf(name).Entries

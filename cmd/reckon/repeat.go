@@ -212,7 +212,7 @@ func printRepeats(out io.Writer, p *plan.Plan, all []results.Summary) error {
 func printMedians(out io.Writer, conclusive []results.Summary) error {
 	w := screen.Table(out)
 	fmt.Fprintln(w, "\tmedian\t95 % interval")
-	for _, name := range []string{measure.TimeToRecover, measure.Unavailability} {
+	for _, name := range []string{measure.TimeToRecover, measure.Outage} {
 		m, err := measure.Find(name)
 		if err != nil {
 			return exit.Harness(err)

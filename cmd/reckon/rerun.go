@@ -39,7 +39,7 @@ func newRerun() *cobra.Command {
 					return err
 				}
 			}
-			if err := l.limits.Prepare(cmd.ErrOrStderr(), plan); err != nil {
+			if err := l.limits.Check(plan); err != nil {
 				return err
 			}
 			inputs.WarnOfOtherLoad(cmd.ErrOrStderr(), file)

@@ -187,7 +187,7 @@ func acceptRunArgs(cmd *cobra.Command, runFlags *pflag.FlagSet, newPlan planner,
 		p.Origin = launch.CompleteOrigin(l.origin, cmd.Flags())
 		p.Origin.Warnings = append(p.Origin.Warnings, flagsyntax.Warnings(cmd.Flags())...)
 		l.limits.Control = p.Origin.Control
-		if err := l.limits.Prepare(cmd.ErrOrStderr(), p); err != nil {
+		if err := l.limits.Check(p); err != nil {
 			return err
 		}
 		return do(cmd, p, l)

@@ -87,9 +87,9 @@ func TestAWholeAMergedAndAResumedMatrixAgree(t *testing.T) {
 		rng := rand.New(rand.NewPCG(seed, 0))
 		pick := func(from ...string) string { return from[rng.IntN(len(from))] }
 		r := newMatrixRoot(t, fmt.Sprintf("seed: %d, reports: on-demand, fault: [none, %s], "+
-			"flags: {duration: 4s, fault-at: 1s, rate: 20, max-key: 5, number-nodes: [3, 5]}, "+
+			"flags: {duration: 4s, fault-at: 1s, rate: 20, slo: 1s, max-key: 5, number-nodes: [3, 5]}, "+
 			"thresholds: [missed SLO < 99%%, %s], figures: [{name: f, x: number-nodes, color: fault, panel: p50}%s]",
-			seed+1, pick("leader", "kill-n", "isolate"), pick("p50 < 9s", "p50 < 1ms, p50 < 9s"),
+			seed+1, pick("leader", "kill-n", "isolate"), pick("p50 < 9s", "p50 < 8s, p50 < 9s"),
 			pick("", ", {name: g, panel: watch p50}")))
 		r.run(0, "matrix m.yaml --simulate --result-location whole")
 		for i := 1; i <= 3; i++ {

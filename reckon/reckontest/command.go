@@ -127,9 +127,6 @@ func (r *request) testCommand(t testing.TB) results.Summary {
 	if o.Stop || r.replays { // these leave a run's directory
 		o.Location = newLocation(t)
 	}
-	if r.Plan != nil {
-		r.limits.Warn(t.Output(), r.Plan)
-	}
 	verdict := r.verdictOf(t, r.execute(t.Output(), o))
 	if verdict != results.StatusValid {
 		t.Errorf("reckon %s: exit status %d; the output above says why", strings.Join(r.args, " "), verdict.Exit())

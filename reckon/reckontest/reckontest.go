@@ -145,7 +145,8 @@ func named(p *plan.Plan, name string) (string, error) {
 		if err != nil {
 			return "", err
 		}
-		return t.Text, measure.CheckThresholds([]measure.Threshold{t}, p.Setting)
+		all := []measure.Threshold{t}
+		return t.Text, cmp.Or(measure.CheckThresholds(all, p.Setting), measure.CheckUnambiguous(all, p.Options.SLO != nil))
 	}
 	var all []string
 	for _, c := range p.Checks() {
@@ -262,7 +263,6 @@ func once(t testing.TB, args []string) (results.Summary, *results.Dir) {
 	} else if !hasMain { // a child process checks the record
 		t.Fatal(withoutMain)
 	}
-	p.limits.Warn(t.Output(), p.Plan)
 	if p.options.BreakAt != "" {
 		p.inspect(t)
 	} else {

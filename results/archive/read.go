@@ -127,7 +127,7 @@ func Read(dir string) (r Record, err error) {
 // recompute returns the summary by today's definitions. It sets Outdated if that, or a part of it, is impossible.
 func (r *Record) recompute(dir *results.Dir, stored results.Summary) (s results.Summary) {
 	s, r.Outdated = summary.Again(dir) // if it fails, it returns the stored summary
-	measure.Record(&s, stored.Thresholds)
+	s.Thresholds = stored.Thresholds
 	if stored.Findings.Starved() && !s.Findings.Starved() { // gates have set the run aside before
 		s.Findings.Doubts = append(s.Findings.Doubts, results.DoubtStarved)
 	}

@@ -258,7 +258,7 @@ func (r *Run) Shown() Shown {
 		found = strings.TrimPrefix(found+", missed a threshold of the matrix", ", ")
 	}
 	return Shown{
-		cmp.Or(found, "-"), cmp.Or(r.Longest, amount.Length(r.Value(measure.Unavailability))) + mark,
+		cmp.Or(found, "-"), cmp.Or(r.Longest, amount.Length(r.Value(measure.Outage))) + mark,
 		cmp.Or(r.Worse, "-"), r.withSLO(share),
 		amount.Length(r.Value("p99")) + measure.OmissionMark(r.Value(measure.Errors)),
 	}

@@ -3,7 +3,6 @@ package judge
 import (
 	"os"
 	"regexp"
-	"slices"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -13,10 +12,7 @@ import (
 )
 
 func TestChildAndCallerWriteTheSameSummary(t *testing.T) {
-	// The outage of one client's reads exceeds this limit, which calls for a warning.
-	hold := []Hold{func(results.Summary) []check.Result {
-		return []check.Result{{Name: "longest outage < 1ms", Verdict: check.Valid}}
-	}}
+	hold := []Hold{holdTo("outage < 1ms")} // the outage of one client's reads misses it
 	dir := copied(t, simulated)
 	ops, err := os.ReadFile(dir.Path(results.OpsFile))
 	if err != nil {
@@ -30,19 +26,14 @@ func TestChildAndCallerWriteTheSameSummary(t *testing.T) {
 	if output.last.Final == nil {
 		t.Fatalf("the checking process ended early: %s", output.why)
 	}
-	if got := output.last.Final.Findings.Doubts; !slices.Contains(got, results.DoubtPartOutage) {
-		t.Errorf("got the warnings %q, want %q", got, results.DoubtPartOutage)
+	if got := output.last.Final.Thresholds; len(got) != 1 || got[0].Verdict != check.Invalid {
+		t.Errorf("got the thresholds %+v, want one that is missed", got)
 	}
 	ofChild := readAny(t, dir.Path(results.SummaryFile))
-	s, err := concludeHere(dir, hold)
-	if err != nil {
+	if _, err := concludeHere(dir, hold); err != nil {
 		t.Fatal(err)
 	}
 	if diff := cmp.Diff(ofChild, readAny(t, dir.Path(results.SummaryFile))); diff != "" {
 		t.Errorf("written by the child (-), and by the caller (+):\n%s", diff)
-	}
-	applyThresholds(&s, []Hold{holdTo("p50 < 1m")})
-	if got := s.Findings.Doubts; slices.Contains(got, results.DoubtPartOutage) {
-		t.Errorf("with another threshold: got the warnings %q, want none about the former one", got)
 	}
 }

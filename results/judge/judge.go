@@ -25,7 +25,6 @@ import (
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/results"
-	"github.com/reckon-bench/reckon/results/measure"
 	"github.com/reckon-bench/reckon/results/report"
 	"github.com/reckon-bench/reckon/results/summary"
 )
@@ -199,7 +198,7 @@ func joinHolds(all []Hold) recorded.Hold {
 	return func(s results.Summary) (held []check.Result) {
 		for _, hold := range all {
 			held = append(held, hold(s)...)
-			measure.Record(&s, held) // the next hold sees them
+			s.Thresholds = held // the next hold sees them
 		}
 		return held
 	}

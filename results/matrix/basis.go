@@ -32,6 +32,8 @@ type Basis struct {
 	Blocks bool `json:"blocks,omitempty"`
 	// WorkersInBlocks means that blocks, if there are any, also choose the nodes that workers use first.
 	WorkersInBlocks bool `json:"workers_in_blocks,omitempty"`
+	// StrictThresholds is false for a matrix of an earlier release, whose thresholds keep their meaning.
+	StrictThresholds bool `json:"strict_thresholds,omitempty"`
 }
 
 // formerDefaults has the value that a flag had, in effect, for matrices whose Basis lacks it. A new flag needs a row
@@ -79,6 +81,7 @@ func (f *File) Continue(b *Basis, stored []*Cell, total int) {
 	f.basis.RotatesLeaders = b != nil && b.RotatesLeaders
 	f.basis.Blocks = b != nil && b.Blocks
 	f.basis.WorkersInBlocks = b != nil && b.WorkersInBlocks
+	f.basis.StrictThresholds = b != nil && b.StrictThresholds
 	kept := fmt.Sprintf("The matrix began with blocks: %t. Begin a new one to change that.", f.basis.Blocks)
 	if f.wantsBlocks != nil && *f.wantsBlocks != f.basis.Blocks && !slices.Contains(f.warnings, kept) {
 		f.warnings = append(f.warnings, kept)

@@ -231,6 +231,9 @@ func (f *File) Cells() ([]*Cell, error) {
 			return nil, fmt.Errorf("%s:%d: %s: no cell matches %s", f.Name, w.line, w.what, w)
 		}
 	}
+	if err := f.checkThresholdsHaveFaults(all); err != nil {
+		return nil, err
+	}
 	f.mark(all)
 	f.number(all)
 	return all, nil

@@ -231,13 +231,12 @@ const knownCells = `
 2 8-memory-liar-simple-uniform-none-number-nodes=3-r2 652613623
 `
 
-// Of several thresholds for one metric the last that matches applies.
-func TestLastThresholdCounts(t *testing.T) {
+func TestTheNarrowestThresholdCounts(t *testing.T) {
 	_, cells := parsed(t, small+`
 thresholds:
-  - {max_ttr_ms: 100, min_ok_ratio: 0.9}
-  - {where: {system: memory}, max_ttr_ms: 200}
-  - {where: {system: memory, number-nodes: [3]}, max_ttr_ms: 50}
+  - {max_degraded_ms: 100, min_ok_ratio: 0.9}
+  - {where: {system: memory}, max_degraded_ms: 200}
+  - {where: {system: memory, number-nodes: [3]}, max_degraded_ms: 50}
 `)
 	for _, c := range cells {
 		want := 100.0

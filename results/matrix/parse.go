@@ -10,6 +10,11 @@ import (
 	"strconv"
 	"strings"
 
+	"go.yaml.in/yaml/v3"
+	"golang.org/x/text/encoding"
+	"golang.org/x/text/encoding/charmap"
+	"golang.org/x/text/encoding/unicode"
+
 	"github.com/reckon-bench/reckon/examples"
 	"github.com/reckon-bench/reckon/internal/run/block"
 	"github.com/reckon-bench/reckon/internal/run/firstleader"
@@ -18,10 +23,6 @@ import (
 	"github.com/reckon-bench/reckon/reckon/flags"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/reckon/text"
-	"go.yaml.in/yaml/v3"
-	"golang.org/x/text/encoding"
-	"golang.org/x/text/encoding/charmap"
-	"golang.org/x/text/encoding/unicode"
 )
 
 // Read reads a matrix file. Its errors name the file, the line and what is allowed.
@@ -91,6 +92,7 @@ func parseFile(name string, content []byte, n *yaml.Node) (*File, error) {
 		return nil, p.err
 	}
 	f.basis = Basis{Defaults: map[string]plan.Flags{}, FileSeed: f.Seed, RotatesLeaders: true, WorkersInBlocks: true}
+	f.basis.StrictThresholds = true
 	// A file that gates or pairs its runs keeps the draws that it was written for.
 	f.basis.Blocks = f.pair == "" && len(f.thresholds) == 0 && len(f.invalid) == 0
 	if f.wantsBlocks != nil {

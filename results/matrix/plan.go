@@ -14,7 +14,6 @@ import (
 	"github.com/reckon-bench/reckon/internal/run/firstleader"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/reckon/preview"
-	"github.com/reckon-bench/reckon/results/measure"
 )
 
 // refusalsShown is how many different refusals one error lists.
@@ -84,7 +83,7 @@ func (f *File) Plan(cells []*Cell) error {
 	for i, c := range cells {
 		c.NotRun, c.Refusal = "", ""
 		if errs[i] == nil {
-			errs[i] = cmp.Or(f.checkNodeCount(c), measure.CheckThresholds(c.limits, c.plan.Setting))
+			errs[i] = cmp.Or(f.checkNodeCount(c), f.checkCellThresholds(c))
 		} else if why := skipReason(errs[i]); why != "" && isAnyPlanned && len(c.limits) == 0 && !c.MustFail {
 			c.NotRun, c.Refusal = why, errs[i].Error()
 			skipped[i], errs[i] = fmt.Errorf("not run: %w", errs[i]), nil
@@ -95,8 +94,7 @@ func (f *File) Plan(cells []*Cell) error {
 	}
 	f.assignRepeats(cells)
 	f.noteInputs(cells)
-	f.planWarnings = slices.Concat(f.setWarnings, planWarnings(cells),
-		f.overriddenThresholds(cells), f.thresholdsWithoutFault(cells), thresholdWarnings(cells))
+	f.planWarnings = slices.Concat(f.setWarnings, planWarnings(cells), f.overriddenThresholds(cells))
 	for _, line := range f.describeRefusals(cells, skipped) {
 		f.addNote(line)
 	}

@@ -3,26 +3,23 @@ package matrix
 import (
 	"fmt"
 	"math"
-	"slices"
 	"strconv"
-	"strings"
 
 	"go.yaml.in/yaml/v3"
 
-	"github.com/reckon-bench/reckon/internal/plotspec"
-	"github.com/reckon-bench/reckon/internal/result/limitwarning"
 	"github.com/reckon-bench/reckon/results/measure"
 )
 
 // former are the keys that limits had before any measure could have one, and what they stand for.
 var former = map[string]string{
-	"max_ttr_ms": "ttr <= %sms", "max_unavailability_ms": "outage <= %sms", "max_client_outage_ms": "client outage <= %sms",
-	"max_endpoint_outage_ms": "member outage <= %sms", "max_degraded_ms": "degraded <= %sms",
+	"max_ttr_ms": "ttr <= %sms", "max_unavailability_ms": "outage of all clients <= %sms",
+	"max_client_outage_ms": "client outage <= %sms", "max_endpoint_outage_ms": "member outage <= %sms",
+	"max_degraded_ms":       "degraded <= %sms",
 	"min_good_ratio_during": "good during >= %s", "min_ok_ratio": "acknowledged >= %s",
 }
 
-// A Threshold is a limit on one number of a run. Of several for one measure the last that matches a
-// cell applies, so that a rule comes first and its exceptions after it.
+// A Threshold is a limit on one number of a run. Of those on one measure that match a cell, all with the
+// narrowest where apply. If several are the narrowest because they merely overlap, the last one's where decides.
 type Threshold struct {
 	measure.Threshold
 	where where
@@ -90,87 +87,6 @@ func (p *parser) limits(n *yaml.Node) (all []Threshold) {
 		all[i].where = w
 	}
 	return all
-}
-
-// limits returns the thresholds that apply to the cell, in order of measure.
-func (f *File) limits(c *Cell) []measure.Threshold {
-	last := map[string]Threshold{}
-	for _, t := range f.thresholds {
-		if t.where.matches(c) {
-			last[t.key()] = t
-		}
-	}
-	var out []measure.Threshold
-	for _, m := range sortedKeys(last) {
-		out = append(out, last[m].Threshold)
-	}
-	return out
-}
-
-// overriddenThresholds returns a warning for each threshold that later ones replace in all its cells.
-func (f *File) overriddenThresholds(cells []*Cell) (warnings []string) {
-	for _, t := range f.thresholds {
-		if !slices.ContainsFunc(cells, t.where.matches) || slices.ContainsFunc(cells, t.appliesTo) {
-			continue
-		}
-		advice := "move it below the others"
-		if len(t.where.terms) == 0 { // it would then replace them
-			advice = "keep only one limit on " + t.Measure.Title()
-		}
-		warnings = append(warnings, fmt.Sprintf("threshold %q on line %d applies to no cell, as the last limit "+
-			"on a measure wins; %s", t.Text, t.where.line, advice))
-	}
-	return warnings
-}
-
-// appliesTo reports whether the threshold selects the cell, and no other limit replaces it there.
-func (t Threshold) appliesTo(c *Cell) bool {
-	isSame := func(limit measure.Threshold) bool { return limit.Text == t.Text }
-	return t.where.matches(c) && slices.ContainsFunc(c.limits, isSame)
-}
-
-// thresholdWarnings returns the ways in which the planned cells' thresholds may not mean what they seem to, each once.
-func thresholdWarnings(cells []*Cell) (all []string) {
-	for _, c := range cells {
-		all = append(all, limitwarning.All(c.limits, c.plan)...)
-	}
-	slices.Sort(all)
-	return slices.Compact(all)
-}
-
-// thresholdsWithoutFault returns a warning for each threshold on the effects of a fault that applies only to cells
-// without one. Such a cell is a control, and meets any limit on a phase that it lacks.
-func (f *File) thresholdsWithoutFault(cells []*Cell) (warnings []string) {
-	for _, t := range f.thresholds {
-		whole, isOfPhase := plotspec.WholeRun(t.Measure, "none")
-		if !isOfPhase && !slices.Contains([]string{"ttr", "after heal", "rejoin"}, t.Measure.Called()) {
-			continue
-		}
-		hasLimitAndFault := func(c *Cell) bool { return c.Words.Fault != "none" && t.appliesTo(c) }
-		if !slices.ContainsFunc(cells, t.appliesTo) || slices.ContainsFunc(cells, hasLimitAndFault) {
-			continue
-		}
-		text := fmt.Sprintf("threshold %q on line %d limits nothing, as none of its runs has a fault",
-			t.Text, t.where.line)
-		if isOfPhase {
-			text += "; for the whole run, limit " + whole.Called()
-		}
-		warnings = append(warnings, text)
-	}
-	return warnings
-}
-
-// ThresholdArguments returns the cell's thresholds as flags of its run.
-func (c *Cell) ThresholdArguments() (args []string) {
-	for _, t := range c.limits {
-		rule := t.Text
-		if key, value, _ := strings.Cut(rule, " "); former[key] != "" {
-			limit, _ := strconv.ParseFloat(value, 64) // it was parsed with the file
-			rule = formerRule(key, limit)
-		}
-		args = append(args, "--threshold="+rule)
-	}
-	return args
 }
 
 // IsControl reports whether the cell has no fault, and has thresholds in a matrix with faults.

@@ -32,6 +32,18 @@ func (w where) matches(c *Cell) bool {
 	return true
 }
 
+// within reports whether other matches every cell that w can match.
+func (w where) within(other where) bool {
+	for _, o := range other.terms {
+		isOutside := func(value string) bool { return !slices.Contains(o.any, value) }
+		implies := func(t term) bool { return t.name == o.name && !slices.ContainsFunc(t.any, isOutside) }
+		if !slices.ContainsFunc(w.terms, implies) {
+			return false
+		}
+	}
+	return true
+}
+
 func (w where) String() string {
 	var parts []string
 	for _, t := range w.terms {

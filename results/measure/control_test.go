@@ -25,7 +25,8 @@ func separates(threshold string, good *record, worse ...*record) control {
 // controls has a row for each measure. The records are in records_test.go.
 var controls = slices.Concat(phaseControls(), observedAppControls(), []control{
 	separates("ttr < 2s", failsOver, stalls, dies),
-	separates("outage < 2s", failsOver, stalls, dies),
+	separates("outage < 2s", failsOver, stalls, losesClient, refusesWrites, dies),
+	separates("outage of all clients < 2s", failsOver, stalls, dies),
 	separates("part outage < 2s", failsOver, losesClient, dies),
 	separates("client outage < 2s", failsOver, losesClient, dies),
 	separates("member outage < 12s", failsOver, dies),
@@ -35,9 +36,9 @@ var controls = slices.Concat(phaseControls(), observedAppControls(), []control{
 	separates("rejoin < 3s", etcdFailover, floodedFollower),
 	separates("degraded < 3s", failsOver, stalls, dies),
 	separates("slo < 2s", healthy, slow),
-	separates("p99 < 3s", failsOver, refusesWrites, dies),
+	separates("p99 < 3s (value only)", failsOver, refusesWrites, dies),
 	separates("p99 before < 100ms", dies, diesEarly),
-	separates("p99 during < 100ms", diesLate, dies),
+	separates("p99 during < 100ms (value only)", diesLate, dies),
 	separates("p99 reads < 100ms", refusesWrites, dies),
 	separates("acknowledged > 90%", failsOver, losesClient, dies),
 

@@ -22,7 +22,7 @@ func redefinedIn11(m Measure, o Outcome) bool {
 		switch {
 		case isDowntime:
 			return results.Overlap(m.within.span(o), d.Span()) > 0 && addsDowntime(o, d)
-		case m.Name == PartOutage:
+		case m.Name == PartOutage, m.ofListed:
 			return longestClientOutage(o) < comparableLength(d) && decides(m, o, d)
 		case m.Short == "reads outage", m.Short == "writes outage":
 			return ofAll && m.Short == d.Kind+" outage" && mayShrink && decides(m, o, d)

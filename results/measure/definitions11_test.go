@@ -68,7 +68,8 @@ func TestMeasuresRedefinedIn11(t *testing.T) {
 		tc.change(&o)
 		var got []string
 		for _, name := range []string{
-			"ttr", "outage", "part outage", "client outage", "reads outage", "writes outage", "downtime", "errors",
+			"ttr", "outage of all clients", "part outage", "client outage", "reads outage", "writes outage", "downtime",
+			"errors",
 		} {
 			if m, err := Find(name); err != nil || !m.UnchangedSince(10, o) {
 				got = append(got, name)

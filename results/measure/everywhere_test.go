@@ -28,7 +28,7 @@ import (
 // fill gives the summary a value of every measure, each a different one, and returns them by the measures' short names.
 func fill(s *results.Summary) map[string]float64 {
 	want := map[string]float64{
-		"ttr": 1100, "outage": 1200, "part outage": 1500, "client outage": 1300, "member outage": 1600,
+		"ttr": 1100, "outage": 1000, "outage of all clients": 1200, "part outage": 1500, "client outage": 1300, "member outage": 1600,
 		"reads outage": 1400, "writes outage": 1500, "after heal": 700, "degraded": 2000,
 		"good before": 87.5, "good during": 25, "good after": 75, "good": 62.5,
 		"missed slo before": 12.5, "missed slo during": 75, "missed slo after": 25, "missed slo": 37.5,
@@ -204,7 +204,7 @@ func TestEveryMeasureEverywhere(t *testing.T) {
 			for sign, verdict := range map[string]check.Verdict{
 				"<=": check.Valid, ">=": check.Valid, "<": check.Invalid, ">": check.Invalid,
 			} {
-				limit := fmt.Sprint(m.Called(), " ", sign, " ", text, m.Unit)
+				limit := fmt.Sprint(m.Called(), " ", sign, " ", text, m.Unit, results.ValueOnly)
 				if got := measure.HoldTo(limit, summary, time.Second); got.Verdict != verdict {
 					t.Errorf("%s is %v: %s", limit, got.Verdict, got.Detail)
 				}

@@ -7,7 +7,9 @@ import (
 	"math"
 	"slices"
 	"strings"
+	"time"
 
+	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/results"
 )
 
@@ -23,7 +25,7 @@ var errFaultSelector = errors.New("fault takes only *, without a phase or anothe
 func (m Measure) checkFaultSelector(s Selector) error {
 	switch {
 	case m.kind == kindLinksAlone:
-		return fmt.Errorf("%s is not measured by fault; %s are", m.Called(), slicedMeasures)
+		return fmt.Errorf("%s is not measured by fault; %s are", m.Called(), opsMeasures)
 	case s.Name != anyName || s.Kind != "" || *m.selects != opSet{phase: wholeLoad}:
 		return fmt.Errorf("%s: %w", m.Called(), errFaultSelector)
 	}
@@ -38,6 +40,27 @@ func (m Measure) ByFault() string {
 		return ""
 	}
 	return name + WorstFault
+}
+
+// holdEachFault judges a threshold on the phase "during" by each injection that has enough operations. That phase also
+// has the healthy time between faults.
+func (t Threshold) holdEachFault(o Outcome, election time.Duration) (check.Verdict, string) {
+	name := t.Measure.ByFault()
+	if name == "" {
+		return check.Valid, ""
+	}
+	t.Measure, _ = Find(name) // ByFault has found it
+	o.Slices = slices.DeleteFunc(slices.Clone(o.Slices), func(s results.Slice) bool {
+		if s.Label != results.ByFault {
+			return false
+		}
+		v, _ := t.Measure.whole.of(o.narrowedTo(&s))
+		return math.IsNaN(v)
+	})
+	if len(t.Measure.slicesOf(o)) == 0 {
+		return check.Valid, ""
+	}
+	return t.holdSlices(o, election)
 }
 
 // isOfFault reports whether the outcome is narrowed to an injection.
@@ -81,7 +104,7 @@ func faultKeys() []func(Outcome) float64 {
 		},
 	}
 	for _, m := range all {
-		if m.selects != nil && *m.selects == ops {
+		if m.selects != nil && *m.selects == ops && !m.ofListed {
 			keys = append(keys, func(o Outcome) float64 {
 				v, _ := m.of(o)
 				return v

@@ -84,7 +84,7 @@ func TestThresholdsOnTheWorstInjection(t *testing.T) {
 	}{
 		{ // a third of the operations go to the follower that is cut off
 			run:     runWithFaults("etcd simple", twoPartitions),
-			met:     "good during > 85%; missed SLO{fault=*} < 35%; goodput{fault=*} > 18; p50{fault=*} < 1s",
+			met:     "good during > 85% (value only); missed SLO{fault=*} < 35%; goodput{fault=*} > 18; p50{fault=*} < 1s",
 			missed:  "good{fault=*} > 85%; unanswered{fault=*} < 10%; goodput{fault=*} > 25; p90 all{fault=*} < 1s",
 			unknown: "p99.9{fault=*} < 9s",
 		},

@@ -104,7 +104,7 @@ func latencies() (all []Measure) {
 				Name: s.name + p.name, Label: s.short + " latency" + p.label, kind: kindLatency,
 				Control: p.index == 0, Compared: s.compared && p.name != "", anyRun: !s.compared && !p.needsFault(),
 				ops: ops, ofAnswered: ops, OmitsUnanswered: true, tail: s.tail, isQuantile: s.ofAll != nil,
-				of: s.inPhase(p),
+				of: s.inPhase(p), ofAll: s.ofAll,
 			}
 			m.Printed = "latency " + s.short + p.name
 			if s.short != s.name {
@@ -119,7 +119,7 @@ func latencies() (all []Measure) {
 			all = append(all, Measure{
 				Name: s.name + " of " + kind + "s", Short: s.short + " " + kind + "s", Label: s.short + " " + kind + " latency",
 				Printed: "latency " + s.short + " " + kind + "s", kind: kindLatency, anyRun: true,
-				of:  s.ofKind(kind),
+				of: s.ofKind(kind), ofAll: s.ofAll,
 				ops: ops, ofAnswered: ops, OmitsUnanswered: true, tail: s.tail, isQuantile: s.ofAll != nil,
 			})
 		}

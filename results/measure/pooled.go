@@ -1,9 +1,13 @@
 package measure
 
 import (
-	"math"
+	"fmt"
 	"slices"
+	"strings"
+	"time"
 
+	"github.com/reckon-bench/reckon/reckon/amount"
+	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/results"
 )
 
@@ -16,37 +20,66 @@ func (m Measure) concerns(d results.Downtime) bool {
 	return !(m.ofReads && d.Kind == "writes") && !(m.ofWrites && d.Kind == "reads")
 }
 
-// hiddenOutage returns the measure's value in milliseconds for the worst outage that it leaves out by pooling, or 0 if
-// there is none. It is +Inf for an outage that had not ended when the load did.
-func (m Measure) hiddenOutage(s *results.Summary) (ms float64) {
-	if !m.poolsClients() {
-		return 0
+// holdEachClient judges a threshold on a time of all clients together by the outages of some. It leaves out those that
+// another threshold limits. The outage of all clients says in its name what it counts.
+func (t Threshold) holdEachClient(o Outcome, election time.Duration) (verdict check.Verdict, reason string) {
+	verdict = check.Valid
+	if !t.Measure.poolsClients() || t.Measure.Name == Unavailability {
+		return verdict, ""
 	}
-	for _, d := range s.Findings.ClientOutages() {
-		isCounted := d.Scope == results.OfAll && (d.Kind == "" || m.ofReads || m.ofWrites)
-		switch {
-		case isCounted || !m.concerns(d):
+	limit := t.limitFor(election)
+	for _, d := range o.feltOutages() {
+		ms, isHidden := t.Measure.hiddenTime(o, d)
+		if !isHidden || slices.ContainsFunc(t.beside, func(other Threshold) bool { return other.limitsOutage(o, d) }) {
+			continue
+		}
+		subject := t.Measure.Title() + " of " + strings.Join(strings.Fields(d.Kind+" "+d.Of), " of ")
+		switch value := amount.Beside("ms", ms, limit); {
+		case !t.keeps(ms, limit):
+			return check.Invalid, fmt.Sprintf("%s was %s, the limit is %s; limit outage if that is acceptable",
+				subject, value, amount.Beside("ms", limit, ms))
 		case d.Lasted:
-			return math.Inf(1)
-		case m.kind != kindRecovery:
-			ms = max(ms, d.Length)
-		case d.Strike != nil && *d.Strike < len(s.Strikes) && s.Strikes[*d.Strike].Healed != nil:
-			ms = max(ms, 1e3*(d.To()-*s.Strikes[*d.Strike].Healed))
+			verdict = check.Unknown
+			reason = fmt.Sprintf("%s was more than %s, as it had not ended when the load did", subject, value)
 		}
 	}
-	return ms
+	return verdict, reason
 }
 
-// IsPooledGap reports whether the measure counts all clients together, and the run had no such outage. Its value v is
-// then their longest gap, even if some of them were down.
-func (m Measure) IsPooledGap(f results.Findings, v float64) bool {
-	if !m.poolsClients() || math.IsInf(v, 1) {
+// hiddenTime returns the measure's value in milliseconds for those who had the outage. isHidden is false if the measure
+// counts that outage already, or has nothing to do with it.
+func (m Measure) hiddenTime(o Outcome, d results.Downtime) (ms float64, isHidden bool) {
+	isCounted := d.Scope == results.OfAll && (d.Kind == "" || m.ofReads || m.ofWrites)
+	switch {
+	case isCounted || !m.concerns(d):
+		return 0, false
+	case m.ofReads || m.ofWrites:
+		return d.Length, true
+	case o.FaultFrom == nil || d.To() <= *o.FaultFrom:
+		return 0, false
+	case m.kind != kindRecovery:
+		return d.Length, true
+	case d.Strike == nil || *d.Strike >= len(o.Strikes) || o.Strikes[*d.Strike].Healed == nil:
+		return 0, false
+	}
+	return max(0, 1e3*(d.To()-*o.Strikes[*d.Strike].Healed)), true
+}
+
+// limitsOutage reports whether the threshold is an upper limit on a measure that counts this outage.
+func (t Threshold) limitsOutage(o Outcome, d results.Downtime) bool {
+	m := t.Measure
+	feels := func(slice Outcome) bool {
+		return slices.ContainsFunc(slice.feltOutages(), func(felt results.Downtime) bool {
+			return felt.Span() == d.Span() && felt.Of == d.Of && felt.Kind == d.Kind
+		})
+	}
+	switch {
+	case !t.Below || m.kind != kindOutage || !m.ofWorstPart || m.Name == NodeOutage:
 		return false
+	case m.whole != nil:
+		return slices.ContainsFunc(m.slicesOf(o), feels)
+	case m.within != nil: // the downtime of a phase
+		return results.Overlap(m.within.span(o), d.Span()) >= d.Length/2
 	}
-	if f.Away() == nil {
-		return f.Gap != nil && f.NoOutage() == results.NoOutageText
-	}
-	return !slices.ContainsFunc(f.Outages, func(d results.Downtime) bool {
-		return d.Scope == results.OfAll && m.concerns(d)
-	})
+	return true
 }

@@ -161,8 +161,8 @@ func TestOnlyAllOperationsOfAClientMakeAnUnclearGap(t *testing.T) {
 	const load = " max-key=9 duration=12s "
 	cut := simulated("etcd simple uniform cut" + load + "number-clients=30 fault-from=c1 fault-to=nodes fault-for=2s")
 	s := cut.summarise(t)
-	expectVerdicts(t, s, check.Unknown, "part outage < 1s", "downtime < 1s")
-	expectVerdicts(t, s, check.Valid, "part outage < 5s", "outage < 1s")
+	expectVerdicts(t, s, check.Unknown, "outage < 1s", "part outage < 1s", "downtime < 1s")
+	expectVerdicts(t, s, check.Valid, "part outage < 5s", "outage < 5s", "outage of all clients < 1s")
 	for _, seed := range []string{"1", "2", "3"} {
 		flags := load + "number-clients=10 fault-for=8s seed=" + seed
 		served := simulated("etcd simple uniform partial-partition" + flags)

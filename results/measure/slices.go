@@ -32,20 +32,24 @@ func (m Measure) Whole() Measure {
 	return m
 }
 
-// slicedMeasures names the measures that take a selector.
-const slicedMeasures = "latencies, throughput, goodput, unanswered, missed SLO and good"
+// opsMeasures names the measures that take every selector.
+const opsMeasures = "latencies, throughput, goodput, unanswered, missed SLO and good"
 
 // Select returns the measure of a slice. Its value is computed by the measure's own code, from the slice's numbers.
 func (m Measure) Select(s Selector) (Measure, error) {
 	if m.selects == nil {
-		return m, fmt.Errorf("%s is not measured by region, client, node, kind or fault; %s are",
-			m.Called(), slicedMeasures)
+		return m, fmt.Errorf("%s is not measured by region, client, node, kind or fault; outage, %s are",
+			m.Called(), opsMeasures)
 	}
 	own, whole := m.Selector(), m.Whole()
 	if (own.Kind != "" && s.Kind != "") || (own.Label != "" && s.Label != "") {
 		return m, fmt.Errorf("%s is already of one slice, so it cannot be divided further", m.Called())
 	}
 	s = Selector{cmp.Or(s.Label, own.Label), cmp.Or(s.Name, own.Name), cmp.Or(s.Kind, own.Kind)}
+	if m.ofListed && !slices.Contains([]results.SliceLabel{"", results.ByRegion, results.ByClient}, s.Label) {
+		return m, fmt.Errorf("%s is measured by region, client and kind; for nodes use member outage, and for faults ttr",
+			m.Called())
+	}
 	if s.Label == results.ByFault {
 		if err := m.checkFaultSelector(s); err != nil {
 			return m, err
@@ -71,6 +75,15 @@ func (m Measure) forSlice(s Selector) Measure {
 			return whole.of(worst)
 		}
 		return math.NaN(), 0
+	}
+	if whole.atMost != nil {
+		m.atMost = func(o Outcome) float64 {
+			most, _ := m.of(o)
+			for _, slice := range m.slicesOf(o) {
+				most = max(most, whole.atMost(slice))
+			}
+			return most
+		}
 	}
 	return m
 }
@@ -153,7 +166,7 @@ func (t Threshold) holdSlices(o Outcome, election time.Duration) (verdict check.
 	all := m.slicesOf(o)
 	if m.selector.Label == results.ByFault && o.FaultFrom == nil {
 		t.Measure, _ = Find(m.whole.Name + " during") // a run without a fault lacks both alike
-		return t.Hold(o, election)
+		return t.holdWhole(o, election)
 	}
 	if len(all) == 0 {
 		return t.judgeMissing(o)
@@ -168,7 +181,7 @@ func (t Threshold) holdSlices(o Outcome, election time.Duration) (verdict check.
 		if one.slice.WithReturn {
 			t.Measure.Name += " and its node's return"
 		}
-		if v, why := t.Hold(one, election); i == 0 || verdict.Worst(v) != verdict {
+		if v, why := t.holdWhole(one, election); i == 0 || verdict.Worst(v) != verdict {
 			verdict, reason = v, why
 		}
 	}

@@ -26,7 +26,9 @@ type Threshold struct {
 	// Calm lets a run without a fault pass a limit on the effects of faults. Such a run is the control for others.
 	Calm bool
 
-	exact bool // the number must equal the limit; Below and Equal are set too
+	exact     bool        // the number must equal the limit; Below and Equal are set too
+	valueOnly bool        // see results.ValueOnly
+	beside    []Threshold // the run's other thresholds, which may limit what this one leaves out
 }
 
 // limitForm matches a number as reckon prints it, such as 1,586 or 1e-05.
@@ -35,18 +37,23 @@ const limitForm = `(?:[1-9][0-9]{0,2}(?:,[0-9]{3})+(?:\.[0-9]+)?|[0-9.]+(?:e-[0-
 var thresholdForm = regexp.MustCompile(
 	`^\s*((?:[^<>={]|\{[^<>}]*\}?)+?)\s*(<=|>=|<|>|==?)\s*(` + limitForm + `)\s*([a-zA-Zµ%/]*)\s*$`)
 
+// headlineWords matches the name that the headline has for Outage. In files it is the key of Unavailability.
+var headlineWords = regexp.MustCompile(`(?i)^longest\s+outage\s*(\{|$)`)
+
 // ParseThreshold reads a threshold. Its error says what is allowed.
 func ParseThreshold(text string) (t Threshold, err error) {
-	m := thresholdForm.FindStringSubmatch(text)
+	rule, valueOnly := strings.CutSuffix(text, results.ValueOnly)
+	t.valueOnly = valueOnly
+	m := thresholdForm.FindStringSubmatch(rule)
 	if m == nil {
 		return t, fmt.Errorf("threshold %q: want a measure, < or >, and a limit, "+
-			`as in "part outage < 5s", "ttr < 2 elections" or "unanswered < 1%%"`, text)
+			`as in "outage < 5s", "ttr < 2 elections" or "unanswered < 1%%"`, text)
 	}
 	t.Text, t.Below, t.Equal = strings.Join(strings.Fields(text), " "), m[2][0] == '<', len(m[2]) > 1
 	if t.exact = m[2][0] == '='; t.exact {
 		t.Below, t.Equal = true, true
 	}
-	if t.Measure, err = Find(m[1]); err != nil {
+	if t.Measure, err = Find(headlineWords.ReplaceAllString(m[1], Outage+"$1")); err != nil {
 		return t, fmt.Errorf("threshold %q: %w", text, err)
 	}
 	if t.Limit, err = strconv.ParseFloat(strings.ReplaceAll(m[3], ",", ""), 64); err != nil {
@@ -77,7 +84,7 @@ func (t *Threshold) scale(unit string) error {
 	factor, ok := allowed[unit]
 	if !ok {
 		want := map[string]string{
-			"ms": "a length such as 2s or 300ms, or 2 elections (timeouts)", "%": "a share from 0 to 1, or 60%",
+			"ms": "a length such as 2s or 300ms, or 2 elections (timeouts)", "%": "a share such as 60%",
 			"/s": "a rate such as 100 ops/s", "MB": "a size such as 200MB or 2GiB", "": "a number",
 		}[t.Measure.Unit]
 		return fmt.Errorf("threshold %q: the limit of %s must be %s", t.Text, t.Measure.Title(), want)
@@ -85,7 +92,7 @@ func (t *Threshold) scale(unit string) error {
 	t.Limit *= factor
 	t.Elections = strings.HasPrefix(unit, "election")
 	if t.Measure.Unit == "%" && t.Limit > 100 {
-		return fmt.Errorf("threshold %q: a share is from 0 to 1, or from 0%% to 100%%", t.Text)
+		return fmt.Errorf("threshold %q: a share is from 0%% to 100%%, and needs its percent sign", t.Text)
 	}
 	return nil
 }
@@ -93,6 +100,32 @@ func (t *Threshold) scale(unit string) error {
 // Hold judges a run by the threshold, and returns the verdict with its reason. election is the system's election
 // timeout. The verdict is Unknown if the run did not measure enough to decide.
 func (t Threshold) Hold(o Outcome, election time.Duration) (check.Verdict, string) {
+	verdict, reason := t.holdWhole(o, election)
+	if verdict == check.Invalid || t.valueOnly || !t.limitsWorse() || (t.Elections && election <= 0) {
+		return verdict, reason
+	}
+	for _, rule := range []func(Outcome, time.Duration) (check.Verdict, string){t.holdEachClient, t.holdEachFault} {
+		if v, why := rule(o, election); verdict.Worst(v) != verdict {
+			verdict, reason = v, why
+		}
+	}
+	return verdict, reason
+}
+
+// MissesByValue reports whether the measure's own value misses the threshold.
+func (t Threshold) MissesByValue(o Outcome, election time.Duration) bool {
+	v, _ := t.Measure.Of(o)
+	return !t.keeps(v, t.limitFor(election))
+}
+
+// IsValueOnly reports whether the threshold ends in [results.ValueOnly].
+func (t Threshold) IsValueOnly() bool { return t.valueOnly }
+
+// limitsWorse reports whether a worse value misses the threshold. One on the other side expects damage.
+func (t Threshold) limitsWorse() bool { return t.Below != t.Measure.Higher }
+
+// holdWhole is Hold without a look at single clients and faults.
+func (t Threshold) holdWhole(o Outcome, election time.Duration) (check.Verdict, string) {
 	if t.Measure.whole != nil {
 		return t.holdSlices(o, election)
 	}
@@ -178,13 +211,15 @@ func (t Threshold) judgeValue(o Outcome, r Reading, limit float64) (check.Verdic
 	if open := t.Measure.undecided; open != nil && t.keeps(v, limit) != t.keeps(v+open(o), limit) {
 		return check.Unknown, fmt.Sprintf("%s, and %s more did not end", detail, amount.In(unit, open(o)))
 	}
-	switch {
+	switch hidden := t.hiddenByUnanswered(o, limit); {
 	case t.keeps(v, limit) != t.keeps(r.most, limit):
 		return check.Unknown, fmt.Sprintf("%s was %s, but %s; the limit is %s", t.Measure.Title(),
 			amount.Beside(unit, v, limit), upperBoundText(r.most, amount.Beside(unit, r.most, limit)),
 			amount.Beside(unit, limit, v))
 	case !t.keeps(v, limit):
 		return check.Invalid, detail
+	case hidden != "":
+		return check.Invalid, hidden
 	case t.Below && r.bound == cutShort:
 		return check.Unknown, r.why + "; " + detail
 	}
@@ -203,6 +238,7 @@ func (t Threshold) keeps(v, limit float64) bool {
 // inconclusive or was interrupted, or it failed a validity check.
 func Hold(all []Threshold, s results.Summary, election time.Duration) (held []check.Result) {
 	for _, t := range all {
+		t.beside = slices.Concat(t.beside, all)
 		h := check.Result{Name: t.Text}
 		h.Detail = fmt.Sprintf("the run's verdict is %s, so its measurements do not count", s.Verdict.Word())
 		switch {
@@ -231,43 +267,34 @@ func (t Threshold) storedResult(s results.Summary) (check.Verdict, string) {
 		then, err := ParseThreshold(held.Name)
 		isSameSide := then.Below == t.Below && then.Equal == t.Equal && then.exact == t.exact
 		isSameLimit := then.Limit == t.Limit && then.Elections == t.Elections
-		if err == nil && then.Measure.Name == t.Measure.Name && isSameSide && isSameLimit {
+		if err == nil && then.Measure.Name == t.Measure.Name && isSameSide && isSameLimit && then.valueOnly == t.valueOnly {
 			return held.Verdict, held.Detail
 		}
 	}
 	return check.Unknown, t.Measure.Title() + " was redefined since the run, whose operations are gone"
 }
 
-// Record stores the results of Hold in the summary. It adds a warning if the run met a limit that counts all clients
-// together, although some clients, or only the reads or writes, were down for longer.
-func Record(s *results.Summary, held []check.Result) {
-	s.Thresholds = held
-	if s.Findings.Away() == nil || s.Setup == nil {
-		return
+// Beside returns the threshold as one of a run that also has these.
+func (t Threshold) Beside(held []check.Result) Threshold {
+	t.beside = nil
+	for _, h := range held {
+		if other, err := ParseThreshold(h.Name); err == nil { // a program may have defined its own
+			t.beside = append(t.beside, other)
+		}
 	}
-	election := time.Duration(s.Setup.ElectionTimeout * float64(time.Millisecond))
-	hidesOutage := func(h check.Result) bool {
-		t, err := ParseThreshold(h.Name)
-		isMet := err == nil && h.Verdict == check.Valid && t.Below
-		return isMet && t.Measure.hiddenOutage(s) > t.limitFor(election)
-	}
-	isStale := func(d results.Doubt) bool { return d == results.DoubtPartOutage } // of other thresholds
-	s.Findings.Doubts = slices.DeleteFunc(slices.Clone(s.Findings.Doubts), isStale)
-	if slices.ContainsFunc(held, hidesOutage) {
-		s.Findings.Doubts = append(s.Findings.Doubts, results.DoubtPartOutage)
-	}
+	return t
 }
 
 // IsThreshold reports whether a text that names a check or a threshold is the latter.
 func IsThreshold(text string) bool { return strings.ContainsAny(text, "<>=") }
 
-// HoldTo is Hold for the text of one threshold. The result is Unknown where that cannot be read.
+// HoldTo is Hold for the text of one threshold, beside the run's own. The result is Unknown where that cannot be read.
 func HoldTo(text string, s results.Summary, election time.Duration) check.Result {
 	t, err := ParseThreshold(text)
 	if err != nil {
 		return check.Result{Name: text, Detail: err.Error()}
 	}
-	return Hold([]Threshold{t}, s, election)[0]
+	return Hold([]Threshold{t.Beside(s.Thresholds)}, s, election)[0]
 }
 
 // AsCheck returns the summary with one more check, of that name, if the name is a threshold.

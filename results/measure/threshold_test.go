@@ -57,7 +57,8 @@ func TestThresholds(t *testing.T) {
 		{"outage < 1s", never, check.Invalid, "did not recover"},
 		{"outage < 5s", never, check.Unknown, "more than 1.40 s"},
 		{"ttr > 60m", never, check.Valid, "did not recover"},
-		{"outage < 1s", shut, check.Valid, "was 40.6 ms"},
+		{"outage of all clients < 1s", shut, check.Valid, "was 40.6 ms"},
+		{"outage < 1s", shut, check.Invalid, "was 3.30 s"},
 		{"part outage < 1s", shut, check.Invalid, "was 3.30 s"},
 		{"ttr < 1ms", calm, check.Unknown, "no fault was injected"},
 		{"acknowledged > 0.98", calm, check.Valid, "was 99 %"},
@@ -102,7 +103,7 @@ func TestThresholds(t *testing.T) {
 	}
 	for text, want := range map[string]string{
 		"": "want a measure", "ttr": "want a measure", "ttr = 2s": "= only works for counts", "speed < 2": `unknown measure "speed"`, "ttr < 2": "a length such as 2s",
-		"ttr < 2 parsecs": "a length such as 2s", "good during > 60": "a share is from 0 to 1", "leader changes < 2s": "must be a number", "ttr < 1.2.3s": "is not a number", "outag < 1s": `did you mean "outage"`,
+		"ttr < 2 parsecs": "a length such as 2s", "good during > 60": "needs its percent sign", "leader changes < 2s": "must be a number", "ttr < 1.2.3s": "is not a number", "outag < 1s": `did you mean "outage"`,
 	} {
 		if _, err := ParseThreshold(text); err == nil || !strings.Contains(err.Error(), want) || strings.Contains(err.Error(), "\n") {
 			t.Errorf("%q: %v, want %q", text, err, want)

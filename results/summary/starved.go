@@ -40,6 +40,7 @@ func excuseStarved(dir *results.Dir, s *results.Summary) {
 			continue
 		}
 		t, err := measure.ParseThreshold(held.Name)
+		t = t.Beside(s.Thresholds)
 		mayBeExcused := err == nil && t.Measure.DependsOnSpeed() && !t.Unattainable(measure.From(*s), election)
 		if mayBeExcused && (starved || isSlowed(t) || restMeets(t)) {
 			held.Verdict = check.Unknown

@@ -60,7 +60,7 @@ is a cell, which is run in a directory of its own, in an order that the file's s
   fault: [none, leader]
   flags: {duration: 10s, number-nodes: [3, 5]}
   repeats: 5
-  thresholds: ["part outage < 5s"]
+  thresholds: ["outage < 5s"]
 
 ` + manual.Page("matrix") + ` describes the rest.
 The exit status is that of the worst cell: invalid 1, inconclusive 3, unknown or not finished 4, valid 0.`,

@@ -129,7 +129,7 @@ func (s *Screen) cellLine(c *index.Cell) string {
 	parts := []string{fmt.Sprintf("%-8s %s", strings.ToUpper(c.Word()), c.Name)}
 	if m := o.Metrics; m != nil {
 		if m.Censored {
-			parts = append(parts, "never recovered")
+			parts = append(parts, "the load ended during an outage")
 		}
 		alone := &index.Index{Cells: []*index.Cell{c}, Baseline: s.dir.Index.Baseline}
 		for _, m := range matrixtable.New(alone, s.dir.File().Figures(), s.dir.Path()).Measures {

@@ -23,9 +23,9 @@ func TestLineOfACell(t *testing.T) {
 		LongestGap: 6000, Lasted: true, Usual: new(500.0), TTR: []*float64{nil}, Censored: []bool{true},
 	}
 	for keys, want := range map[string]string{
-		"repeats: 1":                              "never recovered  longest outage ≥ 6.00 s",
+		"repeats: 1":                              "the load ended during an outage  outage ≥ 6.00 s",
 		"flags: {arrival-process: closed}":        "6.00 s  throughput 44/s",
-		"figures: [{name: f, panel: throughput}]": "never recovered  throughput 44/s  longest outage",
+		"figures: [{name: f, panel: throughput}]": "the load ended during an outage  throughput 44/s  outage",
 	} {
 		text := "{system: etcd, topology: simple, workload: uniform, fault: leader, " + keys + "}"
 		f, err := matrix.Parse("m.yaml", []byte(text))

@@ -129,7 +129,7 @@ func (c *observeCall) run(cmd *cobra.Command, args []string) error {
 	if err != nil {
 		return err
 	}
-	if err := c.limits.Prepare(cmd.ErrOrStderr(), p); err != nil {
+	if err := c.limits.Check(p); err != nil {
 		return err
 	}
 	if err := c.resolveFaultTimes(cmd.Flags(), p.Options.Duration); err != nil {

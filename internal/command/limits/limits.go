@@ -3,13 +3,11 @@ package limits
 
 import (
 	"fmt"
-	"io"
 	"time"
 
 	"github.com/spf13/pflag"
 
 	"github.com/reckon-bench/reckon/internal/command/exit"
-	"github.com/reckon-bench/reckon/internal/result/limitwarning"
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/results"
@@ -21,7 +19,8 @@ import (
 
 // Limits are the thresholds of a command line.
 type Limits struct {
-	texts []string
+	texts    []string
+	isStored bool // they are those of a recorded run, which today's refusals do not concern
 	// Control lets a run without a fault meet thresholds on the effects of faults.
 	Control bool
 }
@@ -29,7 +28,7 @@ type Limits struct {
 // Bind declares --threshold.
 func (l *Limits) Bind(fs *pflag.FlagSet) {
 	fs.StringArrayVar(&l.texts, "threshold", nil,
-		"a limit on a measure, such as 'part outage < 5s' or 'unanswered < 1%'. A miss gives exit status 1. "+
+		"a limit on a measure, such as 'outage < 5s' or 'unanswered < 1%'. A miss gives exit status 1. "+
 			"Repeatable, and writes junit.xml. See reckon list measures")
 }
 
@@ -46,33 +45,21 @@ func (l *Limits) Parse() (all []measure.Threshold, err error) {
 	return all, nil
 }
 
-// Check returns an error if a threshold cannot be read, or selects a region, client or node that the plan lacks.
+// Check returns an error if a threshold cannot be read, is ambiguous, or selects a region, client or node that the plan
+// lacks. A matrix decides which thresholds of its cells are ambiguous.
 func (l *Limits) Check(p *plan.Plan) error {
 	all, err := l.Parse()
 	if err != nil {
 		return err
 	}
-	if err := measure.CheckThresholds(all, p.Setting); err != nil {
+	err = measure.CheckThresholds(all, p.Setting)
+	if err == nil && !l.isStored && !p.Origin.Cell {
+		err = measure.CheckUnambiguous(all, p.Options.SLO != nil)
+	}
+	if err != nil {
 		return fmt.Errorf("--%w", err)
 	}
 	return nil
-}
-
-// Prepare is Check, and also prints the warnings about the thresholds. A matrix prints those of its cells itself.
-func (l *Limits) Prepare(out io.Writer, p *plan.Plan) error {
-	if err := l.Check(p); err != nil || p.Origin.Cell {
-		return err
-	}
-	l.Warn(out, p)
-	return nil
-}
-
-// Warn prints the warnings about the thresholds. It prints none if one of them cannot be read.
-func (l *Limits) Warn(out io.Writer, p *plan.Plan) {
-	all, _ := l.Parse()
-	for _, w := range limitwarning.All(all, p) {
-		fmt.Fprintln(out, "warning:", w)
-	}
 }
 
 // Given reports whether there is any threshold. Nil Limits have none.
@@ -89,6 +76,7 @@ func (l *Limits) Recall(dir *results.Dir) error {
 	}
 	file, _ := dir.ReadPlan() // the caller reports an unreadable plan
 	l.Control = file.Origin.Control
+	l.isStored = true
 	return err
 }
 

@@ -8,7 +8,6 @@ import (
 
 	"github.com/reckon-bench/reckon/internal/plotspec"
 	"github.com/reckon-bench/reckon/internal/result/conditions"
-	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/archive"
 	"github.com/reckon-bench/reckon/results/matrix/index"
@@ -26,30 +25,6 @@ var (
 )
 
 const appExits = "app exits"
-
-// HeadlineOutage names the longest outage of a run's headline. Only tables have this measure.
-const HeadlineOutage = "headline outage"
-
-var headlineMeasure = Measure{Measure: measure.Measure{Name: HeadlineOutage, Unit: "ms"}, Heading: "longest outage"}
-
-// shownOutage returns the outage that every table has. "longest outage" names the measure of all clients, so it heads
-// the outages of the headlines only if they all are that measure.
-func shownOutage(runs []*index.Cell) Measure {
-	isOfPart := func(c *index.Cell) bool {
-		d := c.Findings().Away()
-		if d == nil || lacksMetrics(c) {
-			return false
-		}
-		// For a store with local reads, the outage of all clients is that of their writes.
-		ofAll := *cmp.Or(c.Outcome.Metrics.Unavailability, &d.Length)
-		return d.Scope != results.OfAll || (d.Kind != "" && amount.Length(d.Length) != amount.Length(ofAll))
-	}
-	if !slices.ContainsFunc(runs, isOfPart) {
-		return headlineMeasure
-	}
-	m, _ := measure.Find(measure.PartOutage) // it is built in
-	return Measure{Measure: m, Heading: m.Label}
-}
 
 // Stall names the workers' longest stall.
 const Stall = "stall"
@@ -85,7 +60,7 @@ func chooseMeasures(x *index.Index, figures []plotspec.Spec, dir string) ([]Meas
 		ch.addNamed(x.Baseline.Measures...)
 	}
 	named := len(ch.chosen)
-	ch.addColumn(shownOutage(x.Cells))
+	ch.addNamed(measure.Outage)
 	if hidesOutageOfAll(x.Cells) {
 		ch.addNamed(measure.Unavailability)
 	}

@@ -74,7 +74,7 @@ func (m Measure) ownValue(c *index.Cell) float64 {
 	switch {
 	case lacksMetrics(c):
 		return math.NaN()
-	case m.Name == HeadlineOutage:
+	case m.Name == measure.Outage: // the index of an earlier release has it only in its findings
 		return headlineOutage(c).number
 	case m.commonSLO > 0 && ownSLO(c) != m.commonSLO:
 		if number, ok := c.Outcome.AtCommonSLO[m.Name]; ok {
@@ -102,7 +102,7 @@ func headlineOutage(c *index.Cell) value {
 	switch f := c.Findings(); {
 	case f.Away() != nil:
 		d := f.Away()
-		return value{run: c, number: d.Length, atLeast: d.Lasted, isPartial: d.Scope != results.OfAll}
+		return value{run: c, number: d.Length, atLeast: f.EndsInOutage(), isPartial: d.Scope != results.OfAll}
 	case f.Gap != nil && !lacksMetrics(c):
 		return value{run: c, number: f.Gap.Length, isGap: true}
 	}
@@ -110,7 +110,7 @@ func headlineOutage(c *index.Cell) value {
 }
 
 func (m Measure) valueOf(c *index.Cell) value {
-	if m.Name == HeadlineOutage {
+	if m.Name == measure.Outage {
 		return headlineOutage(c)
 	}
 	v := value{run: c, number: m.Value(c)}
@@ -156,8 +156,8 @@ func (m Measure) formatNumber(v value) string {
 		return atLeastMark + " " + m.Format(v.number)
 	case v.isGap:
 		return m.Format(v.number) + gapMark
-	case math.IsInf(v.number, 1) && m.Quantity == "time": // below "app unregistered", "never" would mean the opposite
-		return "not recovered"
+	case math.IsInf(v.number, 1) && m.Quantity == "time": // it had not ended when the load did
+		return "not over"
 	}
 	return m.Format(v.number)
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/matrix"
 	"github.com/reckon-bench/reckon/results/matrix/index"
+	"github.com/reckon-bench/reckon/results/measure"
 )
 
 func TestRowDescribesOneKindOfRun(t *testing.T) {
@@ -41,7 +42,7 @@ func TestRowDescribesOneKindOfRun(t *testing.T) {
 		}
 		table := New(x, nil, "")
 		var got []string
-		for i, e := range table.ColumnOf(HeadlineOutage).Entries {
+		for i, e := range table.ColumnOf(measure.Outage).Entries {
 			got = append(got, table.Rows[i].Label+" = "+e.String())
 		}
 		if !slices.Equal(got, tc.want) {
@@ -94,14 +95,14 @@ func TestOutagesOfSomeClientsAreMarked(t *testing.T) {
 	allToEnd := results.Downtime{Scope: results.OfAll, From: 9, Length: 1000, Lasted: true}
 	oneToEnd := results.Downtime{Scope: results.OfRegion, Of: "a", From: 6, Length: 4000, Lasted: true}
 	for want, outages := range map[string][]results.Downtime{
-		"1.00 s | 1.00 s":            {all},
-		"4.00 s§ | 4.00 s§":          {one},
-		"4.00 s§ | 5.00 s§":          {one, all},
-		"≥ 4.00 s§ | not recovered§": {oneToEnd, all},
-		"≥ 4.00 s§ | not recovered":  {oneToEnd, allToEnd},
+		"1.00 s | 1.00 s":       {all},
+		"4.00 s§ | 4.00 s§":     {one},
+		"4.00 s§ | 5.00 s§":     {one, all},
+		"≥ 4.00 s§ | not over§": {oneToEnd, all},
+		"≥ 4.00 s§ | not over":  {oneToEnd, allToEnd},
 	} {
 		table := tableOf(t, "fault: leader", func(_ int, s *results.Summary) { s.Findings.Outages = outages })
-		got := table.ColumnOf(HeadlineOutage).Entries[0].Text + " | " + table.ColumnOf("downtime").Entries[0].Text
+		got := table.ColumnOf(measure.Outage).Entries[0].Text + " | " + table.ColumnOf("downtime").Entries[0].Text
 		if got != want {
 			t.Errorf("longest outage and downtime: got %q, want %q", got, want)
 		}
@@ -150,7 +151,7 @@ func TestShortFailoversCountInTheMedian(t *testing.T) {
 				addOutage(s, 521)
 			}
 		})
-		if got := table.ColumnOf(HeadlineOutage).Entries[0].String(); got != want {
+		if got := table.ColumnOf(measure.Outage).Entries[0].String(); got != want {
 			t.Errorf("%s: got %q, want %q", runs, got, want)
 		}
 	}
@@ -175,7 +176,7 @@ func TestOutageOfAllShowsIfALongerOneHidesIt(t *testing.T) {
 			addOutage(s, all.Length)
 			s.Findings.Outages = tc.outages
 		})
-		got := strings.Join(table.ColumnOf("outage").texts(), "")
+		got := strings.Join(table.ColumnOf("outage of all clients").texts(), "")
 		if got != tc.want || table.HidesOutageOfAll != (tc.want != "") {
 			t.Errorf("%+v: got %q and hidden %v, want %q", tc.outages, got, table.HidesOutageOfAll, tc.want)
 		}

@@ -32,8 +32,6 @@ type Table struct {
 	// Measures are those that any run has, including the shared ones.
 	Measures []Measure
 	SLO      SLO
-	// Outage names the measure of the outages that every table has: HeadlineOutage, or else part outage.
-	Outage string
 	// HidesOutageOfAll is true if the longest outage of some clients hides a shorter one of all. That is then a measure.
 	HidesOutageOfAll bool
 	// Usual has the values that the rows' labels leave out, because nearly all have them.
@@ -77,7 +75,6 @@ func (e Entry) String() string {
 // the measures of a region, client or node, and those under a common SLO. If dir is empty, it does without them.
 func New(x *index.Index, figures []plotspec.Spec, dir string) *Table {
 	t := &Table{Configurations: x.Groups(), HidesOutageOfAll: hidesOutageOfAll(x.Cells)}
-	t.Outage = shownOutage(x.Cells).Called()
 	if len(t.Configurations) == 0 {
 		return t
 	}
@@ -209,13 +206,10 @@ func (t *Table) Intro() []string {
 }
 
 // ColumnOf returns the column of one of the table's measures, even if all rows share its value. It has no Measure if
-// no run has that one. It uses the table's SLO. HeadlineOutage has a column even if the table shows part outage.
+// no run has that one. It uses the table's SLO.
 func (t *Table) ColumnOf(name string) (c Column) {
 	all := t.Measures
 	isNamed := func(m Measure) bool { return m.Called() == name && !m.keepsOwnSLO }
-	if t.Outage != HeadlineOutage {
-		all = append(slices.Clip(all), headlineMeasure)
-	}
 	if i := slices.IndexFunc(all, isNamed); i >= 0 {
 		c = t.newColumn(all[i].Heading, all[i].Summarize)
 		c.Measure = &all[i]

@@ -11,11 +11,11 @@ import (
 	"strings"
 	"testing"
 
+	_ "github.com/reckon-bench/reckon/faults"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/matrix"
 	"github.com/reckon-bench/reckon/results/matrix/index"
-
-	_ "github.com/reckon-bench/reckon/faults"
+	"github.com/reckon-bench/reckon/results/measure"
 	_ "github.com/reckon-bench/reckon/systems"
 	_ "github.com/reckon-bench/reckon/topologies"
 	_ "github.com/reckon-bench/reckon/workloads"
@@ -108,10 +108,10 @@ func (t *Table) text() string {
 func TestColumnsAnswerTheQuestion(t *testing.T) {
 	const (
 		rates                = "flags: {rate: [10, 20], duration: 5s}"
-		calm                 = "longest outage none; downtime 0 ms; leader changes 0"
+		calm                 = "outage none; downtime 0 ms; leader changes 0"
 		plain                = "In every row: 1 valid; " + calm + "; unanswered 0 %.\n"
 		speed, first, second = "p50 | p99 | throughput", "10.0 ms | 100 ms | 120/s", "20.0 ms | 200 ms | 60/s"
-		all                  = "longest outage | downtime | leader changes | unanswered | " + speed
+		all                  = "outage | downtime | leader changes | unanswered | " + speed
 	)
 	// before and after return the table with further columns beside those of speed.
 	before := func(heading, a, b string) string {
@@ -128,7 +128,7 @@ func TestColumnsAnswerTheQuestion(t *testing.T) {
 	}{
 		{"no fault", "fault: none, " + rates, nil, nil, plain + before("rate", "10", "20")},
 		{"a fault", "fault: leader, " + rates, withOutages, nil, "In every row: 1 valid; leader changes 0.\n" +
-			before("rate | longest outage | downtime | unanswered", "10 | 1.00 s | 1.00 s | 0.5 %", "20 | 2.00 s | 2.00 s | 1 %")},
+			before("rate | outage | downtime | unanswered", "10 | 1.00 s | 1.00 s | 0.5 %", "20 | 2.00 s | 2.00 s | 1 %")},
 		{"a closed loop", "fault: slow-disk, flags: {arrival-process: closed, in-flight: [1, 2]}", nil, nil,
 			plain + before("in-flight", "1", "2")},
 		{"one configuration", "fault: none, repeats: 3", nil, nil, "Runs: 3 valid.\n" + all +
@@ -140,7 +140,7 @@ func TestColumnsAnswerTheQuestion(t *testing.T) {
 				"20 | 20.0 ms | 200 ms | 60/s | 1 failed"},
 		{"no outage, but many errors", "fault: leader, figures: [{name: f, panel: [outage, p50]}], " + rates,
 			func(n int, s *results.Summary) { s.Answers.All.Unanswered = 250 * n }, nil,
-			"In every row: 1 valid; outage of all clients none; " + calm + ".\n" +
+			"In every row: 1 valid; " + calm + ".\n" +
 				"rate | p50 | p99 | unanswered | throughput\n" +
 				"10 | 10.0 ms | 100 ms | 0 % | 120/s\n20 | 20.0 ms† | 200 ms† | 25 % | 60/s"},
 		{"a measure that no run has", `fault: none, figures: [{name: f, panel: "p50,p50 during"}], ` + rates, nil, nil,
@@ -187,11 +187,11 @@ func TestNarrowTerminalKeepsLatency(t *testing.T) {
 		width int
 		want  string
 	}{
-		{"flags: {rate: [10, 20]}", 71, "rate,longest outage,downtime,unanswered,p50,p99,throughput"},
-		{"flags: {rate: [10, 20]}", 70, "rate,longest outage,downtime,unanswered,p50,p99"},
-		{"flags: {rate: [10, 20]}", 10, "rate,longest outage,p50,p99"},
-		{"flags: {rate: [10, 20]}, thresholds: [downtime < 9s]", 10, "rate,downtime,longest outage,p50,p99"},
-		{"flags: {arrival-process: closed, in-flight: [1, 2]}", 10, "in-flight,longest outage,p50,p99,throughput"},
+		{"flags: {rate: [10, 20]}", 71, "rate,outage,downtime,unanswered,p50,p99,throughput"},
+		{"flags: {rate: [10, 20]}", 70, "rate,outage,downtime,unanswered,p50,p99"},
+		{"flags: {rate: [10, 20]}", 10, "rate,outage,p50,p99"},
+		{"flags: {rate: [10, 20]}, thresholds: [downtime < 9s]", 10, "rate,downtime,outage,p50,p99"},
+		{"flags: {arrival-process: closed, in-flight: [1, 2]}", 10, "in-flight,outage,p50,p99,throughput"},
 	} {
 		table := tableOf(t, "fault: leader, "+tc.keys, withOutages)
 		table.Narrow(tc.width, 2)
@@ -208,7 +208,7 @@ func TestRareValuesShow(t *testing.T) {
 			s.Rejoin = &results.Rejoin{Took: 1500}
 		}
 	}, "rejoin")
-	for _, name := range []string{HeadlineOutage, "downtime", "rejoin"} {
+	for _, name := range []string{measure.Outage, "downtime", "rejoin"} {
 		if got := table.ColumnOf(name).Entries[0].String(); got != "1.50 s in 1 of 3" {
 			t.Errorf("%s: got %q, want 1.50 s in 1 of 3", name, got)
 		}
@@ -269,7 +269,7 @@ func TestOutagesOfRepeats(t *testing.T) {
 		"1.20 s (900 ms to ≥ 6.00 s)":          {unended, outage(900), outage(1200)},
 		"≥ 3.60 s (1.20 s to ≥ 6.00 s)":        {unended, outage(1200)},
 	} {
-		for _, name := range []string{"outage", "part outage", HeadlineOutage} {
+		for _, name := range []string{"outage of all clients", "part outage", measure.Outage} {
 			keys := fmt.Sprint("fault: leader, repeats: ", len(all))
 			table := tableOf(t, keys, func(n int, s *results.Summary) { all[n](s) }, name)
 			if got := table.Row(0, true)[0]; got != want {
@@ -301,7 +301,7 @@ func TestApplicationAlwaysShows(t *testing.T) {
 	}, "ttr")
 	table.Columns = table.Columns[7:] // after those of every table
 	const want = "Runs: 3 valid.\napp outage | instance outage | app unregistered | app exits\n" +
-		"3.00 s (2.00 s to 4.00 s) | 3.00 s (2.00 s to 4.00 s) | not recovered | 3 in total"
+		"3.00 s (2.00 s to 4.00 s) | 3.00 s (2.00 s to 4.00 s) | not over | 3 in total"
 	if got := table.text(); got != want {
 		t.Errorf("got\n%s\nwant\n%s", got, want)
 	}

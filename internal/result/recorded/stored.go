@@ -40,7 +40,7 @@ func (r *Run) HoldAgain(stored []check.Result) Hold {
 		for i := range held {
 			if t, err := measure.ParseThreshold(held[i].Name); err == nil {
 				t.Calm = r.File.Origin.Control
-				held[i] = measure.Hold([]measure.Threshold{t}, s, r.Plan.Options.FailureTimeout)[0]
+				held[i] = measure.Hold([]measure.Threshold{t.Beside(stored)}, s, r.Plan.Options.FailureTimeout)[0]
 			}
 		}
 		return held

@@ -74,9 +74,8 @@ func headline(r run) string {
 	return cmp.Or(strings.TrimSpace(firstWords(reason, room)+strings.Join(sentences, "")), "Outage not measured.")
 }
 
-// outageSlot returns the longest outage with the faults: "Longest outage 1.21 s (leader n2 killed)". That is the name
-// of a measure of all clients, so an outage of only some reads "Outage 11.7 s for c2". It adds the downtime if that is
-// much longer.
+// outageSlot returns the longest outage with the faults: "Longest outage 1.21 s (leader n2 killed)", or
+// "Outage 11.7 s for c2" if only some clients had it. It adds the downtime if that is much longer.
 func outageSlot(r run) string {
 	var slot string
 	var longest float64
@@ -90,9 +89,10 @@ func outageSlot(r run) string {
 		slot = "No clear outage"
 	default:
 		longest = d.Length
-		slot = "Longest outage " + outageLength(*d)
+		length := markedLength(d.Length, r.Findings.EndsInOutage(), false)
+		slot = "Longest outage " + length
 		if whose := Whose(*r.Summary, *d); whose != "" {
-			slot = "Outage " + outageLength(*d) + " for " + firstWords(whose, maxNameWords)
+			slot = "Outage " + length + " for " + firstWords(whose, maxNameWords)
 		}
 	}
 	if gap, _ := FailoverGap(*r.Summary); gap != nil {

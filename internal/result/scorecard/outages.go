@@ -74,12 +74,11 @@ func nodeOutageRows(r run) (rows []Row) {
 
 func isOfNode(d results.Downtime) bool { return d.Scope == results.OfMember }
 
-// outageRow shows one outage. "outage" is the name of a measure of all clients, so that of a part has another label.
+// outageRow shows one outage.
 func outageRow(r run, d results.Downtime) Row {
-	row := Row{Label: "outage", Value: outageLength(d), Detail: "all clients"}
-	if whose := Whose(*r.Summary, d); whose != "" {
-		row.Label = "partial outage"
-		row.Detail = whose
+	row := Row{Label: measure.Outage, Value: outageLength(d), Detail: cmp.Or(Whose(*r.Summary, d), "all clients")}
+	if isOfNode(d) {
+		row.Label = "node outage"
 	}
 	row.Detail = joinDetails(row.Detail, When(*r.Summary, d))
 	if r.verbose {

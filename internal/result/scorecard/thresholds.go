@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/reckon/check"
@@ -32,6 +33,8 @@ func thresholdReason(r run) string {
 	part, isOfPart := missedBy(r, *t)
 	listed := r.Findings.Away()
 	switch {
+	case listed != nil && missesOutage(*t):
+		return reason + "." // the next slot has the number
 	case !isOfPart:
 	case listed != nil && part.Outage() && amount.Length(part.Length) == amount.Length(listed.Length):
 		return reason + "." // the next slot has the number
@@ -67,7 +70,21 @@ func missedBy(r run, t check.Result) (part results.PartGap, ok bool) {
 	if err != nil || t.Verdict != check.Invalid {
 		return part, false
 	}
-	return parsed.Measure.Source(measure.From(*r.Summary))
+	o := measure.From(*r.Summary)
+	var election time.Duration
+	if r.Setup != nil {
+		election = time.Duration(r.Setup.ElectionTimeout * float64(time.Millisecond))
+	}
+	if !parsed.MissesByValue(o, election) { // only some clients missed it
+		return part, false
+	}
+	return parsed.Measure.Source(o)
+}
+
+// missesOutage reports whether the threshold is a missed one on the headline's outage.
+func missesOutage(t check.Result) bool {
+	parsed, err := measure.ParseThreshold(t.Name)
+	return err == nil && t.Verdict == check.Invalid && parsed.Measure.Name == measure.Outage
 }
 
 // partName is like Whose, and also names all clients. It omits "reads" or "writes" if the card shows the same outage

@@ -46,7 +46,7 @@ func newTally(out io.Writer, want uint64) *tally {
 
 // tallied are the measures whose distribution over the runs is printed.
 var tallied = slices.DeleteFunc(measure.All(), func(m measure.Measure) bool {
-	names := []string{measure.TimeToRecover, measure.Unavailability, measure.PartOutage, measure.Errors}
+	names := []string{measure.TimeToRecover, measure.Outage, measure.Errors}
 	return !slices.Contains(names, m.Name)
 })
 

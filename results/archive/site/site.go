@@ -145,13 +145,16 @@ func newSheet(title, here string, static bool) *sheet {
 
 // alwaysFollowed are the measures that have a page of trends even if no run has them.
 var alwaysFollowed = []string{
-	"ttr", "outage", "part outage", "member outage", "good during", "p50 before", "p99 before", "p99 during", "throughput",
+	"ttr", "outage", "member outage", "good during", "p50 before", "p99 before", "p99 during", "throughput",
 }
 
 // followed returns the measures that pages offer: those of alwaysFollowed, and all that one of the runs has.
 func followed(runs []*archive.Run) (all []measure.Measure) {
 	for i, m := range measure.All() {
-		has := func(r *archive.Run) bool { return i < len(r.Values) && !math.IsNaN(r.Values[i]) }
+		has := func(r *archive.Run) bool {
+			isHidden := m.Name == measure.PartOutage && limitsOf(r, m) == nil // it is nearly the outage
+			return i < len(r.Values) && !math.IsNaN(r.Values[i]) && !isHidden
+		}
 		if slices.Contains(alwaysFollowed, m.Called()) || slices.ContainsFunc(runs, has) {
 			all = append(all, m)
 		}

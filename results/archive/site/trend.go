@@ -114,7 +114,7 @@ func (s *sheet) hadNone(pt archive.Point) bool {
 			none++
 		}
 	}
-	return s.Measure.Name == measure.Unavailability && 2*none > len(pt.Runs)
+	return (s.Measure.Name == measure.Outage || s.Measure.Name == measure.Unavailability) && 2*none > len(pt.Runs)
 }
 
 // valueText returns the point's value for people: "1.20 s" or "none (gap 210 ms)".

@@ -49,10 +49,10 @@ func (s *sheet) distributionOf(p plotspec.Panel) distribution {
 	}
 	isGap := func(r compare.Run) bool {
 		v, ok := r.Values[m.Name]
-		return ok && m.IsPooledGap(r.Findings, v)
+		return ok && m.IsGap(r.Findings, v)
 	}
 	if slices.ContainsFunc(s.group.runs, isGap) {
-		s.chart.Notes = append(s.chart.Notes, "A run without an outage of all clients counts with its longest gap.")
+		s.chart.Notes = append(s.chart.Notes, "A run without such an outage counts with its longest gap.")
 	}
 	d := distribution{
 		of: m, population: "runs", label: s.yLabel(p.Measures), column: m.Column(), missing: m.Called(),

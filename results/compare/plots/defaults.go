@@ -22,7 +22,7 @@ func Defaults(runs []compare.Run) (all []plotspec.Spec) {
 	// Scripts expect these files whether or not the faults caused an outage this time.
 	if hasFaults(runs) {
 		add(measure.TimeToRecover)
-		add(measure.Unavailability)
+		add(measure.Outage)
 		add(measure.GoodDuring)
 	}
 	if countPasses(runs) != (passCounts{}) {

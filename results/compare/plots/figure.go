@@ -71,11 +71,11 @@ func pointOf(x string, runs []compare.Run, m measure.Measure) (p point, ok bool)
 		if share > 0 && math.IsInf(v, 1) {
 			p.unanswered = append(p.unanswered, share)
 		}
-		isGap := m.IsPooledGap(r.Findings, v)
+		isGap := m.IsGap(r.Findings, v)
 		if isGap {
 			p.gaps++
 		}
-		if isGap && m.Name == measure.Unavailability { // the tables of other measures have only numbers
+		if isGap && (m.Whole().Name == measure.Outage || m.Name == measure.Unavailability) { // the tables of other measures have only numbers
 			p.none++
 		} else {
 			p.others = append(p.others, v)

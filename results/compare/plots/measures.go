@@ -202,7 +202,7 @@ const (
 	rangeSentence    = "A bar without caps is the range of the runs, and no confidence interval."
 )
 
-const gapKey = "no outage of all clients: their longest gap"
+const gapKey = "no outage: the longest gap"
 
 // noteMarks adds a key for each kind of mark that the figures have in the plot, whose y axis has the usual label.
 func (s *sheet) noteMarks(all []*figure, in *plot.Plot, label string) {
@@ -236,7 +236,7 @@ func (s *sheet) noteMarks(all []*figure, in *plot.Plot, label string) {
 				s.addKey("has a warning", func(c draw.Canvas, at vg.Point) { grey.mark(c, at, true) })
 			}
 			if p.isGap() {
-				s.explain("A ring marks the longest gap, where most runs had no outage of all clients.")
+				s.explain("A ring marks the longest gap, where most runs had no such outage.")
 				s.addKey(gapKey, func(c draw.Canvas, at vg.Point) { drawRing(c, grey.color, at) })
 			}
 			if f.measure.OmitsUnanswered {

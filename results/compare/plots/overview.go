@@ -91,13 +91,9 @@ func (o *overview) layOut() {
 		o.addNumbers("Throughput", plotspec.Throughput)
 	}
 	o.addMissedSLO()
-	heading := "Longest outage"
-	if o.table.Outage != matrixtable.HeadlineOutage {
-		heading += "\nof any part"
-	}
-	o.addNumbers(heading, o.table.Outage)
+	o.addNumbers("Outage", measure.Outage)
 	if o.table.HidesOutageOfAll {
-		o.addNumbers("Outage of\nall clients", "outage")
+		o.addNumbers("Outage of\nall clients", "outage of all clients")
 	}
 	o.addNumbers("Workers' longest\nstall", matrixtable.Stall)
 	o.addOutcomes()

@@ -32,9 +32,11 @@ func (o *overview) tableColumns(further ...string) (all []matrixtable.Column) {
 	if o.hasClosedLoop() {
 		names = append(names, plotspec.Throughput)
 	}
-	for _, name := range slices.Concat(names, []string{matrixtable.HeadlineOutage, measure.Errors}, further) {
+	for _, name := range slices.Concat(names, []string{measure.Outage, measure.Errors}, further) {
 		c := o.table.ColumnOf(name)
 		switch { // scripts know them by these names
+		case name == measure.Outage:
+			c.Heading = "longest outage"
 		case name == measure.Errors:
 			c.Heading = name
 		case name == measure.MissedSLO && c.Measure != nil:

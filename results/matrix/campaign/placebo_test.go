@@ -16,6 +16,7 @@ import (
 	"github.com/reckon-bench/reckon/results/judge"
 	"github.com/reckon-bench/reckon/results/matrix"
 	"github.com/reckon-bench/reckon/results/matrix/index"
+	"github.com/reckon-bench/reckon/results/measure"
 )
 
 // planOfCommand plans the cell's printed command.
@@ -130,7 +131,7 @@ func simulatePlacebo(t *testing.T, keys, flags string) map[string][]matrixtable.
 	}
 	table := matrixtable.New(d.Index, nil, d.Path())
 	shown := map[string][]matrixtable.Entry{}
-	for _, c := range append(table.Columns, table.ColumnOf(matrixtable.HeadlineOutage)) {
+	for _, c := range append(table.Columns, table.ColumnOf(measure.Outage)) {
 		shown[c.Heading] = c.Entries
 	}
 	return shown

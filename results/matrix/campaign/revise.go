@@ -56,6 +56,7 @@ func (d *Dir) Adapt(f *matrix.File) {
 	}
 	f.Simulated = d.Index.Simulated
 	f.Continue(d.Index.Basis, d.storedCells(), d.Index.All)
+	f.ReviseThresholds(d.file)
 }
 
 // A Revision is the change of a matrix to another file. Nothing is changed before Apply.

@@ -36,8 +36,7 @@ func Judge(c *Cell, s results.Summary) *Outcome {
 	if held := measure.Hold(c.Limits(), s, election); len(held) > 0 {
 		keepExcuses(held, c.ThresholdArguments(), s)
 		o.hold(thresholdCheck(held))
-		measure.Record(&s, held)
-		o.Findings.Doubts = s.Findings.Doubts
+		s.Thresholds = held
 		o.Answer = scorecard.Answer(s)
 	}
 	if s.Interrupted && s.Verdict == results.StatusInvalid {

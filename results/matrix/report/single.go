@@ -1,7 +1,6 @@
 package report
 
 import (
-	"slices"
 	"strings"
 	"time"
 
@@ -9,7 +8,6 @@ import (
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/junit"
-	"github.com/reckon-bench/reckon/results/measure"
 )
 
 // SingleJUnit returns junit.xml for a run without a matrix: a test case for the run itself, for each of
@@ -42,16 +40,6 @@ func SingleJUnit(s results.Summary, started time.Time) ([]byte, error) {
 	}
 	for _, t := range s.Thresholds {
 		add("threshold "+t.Name, t.Verdict, t.Detail)
-		if hidesPartOutage(s, t) {
-			text := t.Detail + "\nwarning: " + results.DoubtPartOutage.Words()
-			u.Cases[len(u.Cases)-1].Output = &junit.Output{Text: history.Printable(text)}
-		}
 	}
 	return u.Marshal()
-}
-
-// hidesPartOutage reports whether the threshold is one for which the run has the warning about some clients' outage.
-func hidesPartOutage(s results.Summary, threshold check.Result) bool {
-	measure.Record(&s, []check.Result{threshold})
-	return slices.Contains(s.Findings.Doubts, results.DoubtPartOutage)
 }

@@ -5,7 +5,6 @@ import (
 	"testing"
 
 	"github.com/reckon-bench/reckon/reckon/check"
-	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/measure"
 )
 
@@ -23,32 +22,24 @@ var partlyDown = []struct {
 
 const twoSites = "wan uniform --wan-regions site1,site1,site1,site2,site2 --balance pinned --link-latency 5ms"
 
-// Each limit gets a run of its own, because one warning covers all limits of a run.
-func TestNoLimitHidesSomeClientsWithoutAWarning(t *testing.T) {
+// Each limit gets a run of its own, because one limit can cover what another leaves out.
+func TestNoLimitHidesSomeClients(t *testing.T) {
 	needBinary(t)
 	for _, system := range partlyDown {
 		t.Run(system.name, func(t *testing.T) {
 			t.Parallel()
-			met := 0
 			for _, m := range measure.All() {
 				if !m.IsOutage() || m.Control || slices.Contains(otherSubjects, m.Name) {
 					continue
 				}
-				s := scenario{faults: system.faults}.simulate(t, system.load, []string{m.Name + " < 2s"})
-				if s.Thresholds[0].Verdict != check.Valid {
-					continue
+				s := scenario{faults: system.faults}.simulate(t, system.load, []string{m.Called() + " < 2s"})
+				if s.Thresholds[0].Verdict == check.Valid {
+					t.Errorf("got %+v, want it missed or unknown", s.Thresholds[0])
 				}
-				met++
-				if !slices.Contains(s.Findings.Doubts, results.DoubtPartOutage) {
-					t.Errorf("got %+v without a warning", s.Thresholds[0])
-				}
-			}
-			if met == 0 {
-				t.Error("no limit was met, want a system in which only some clients are down")
 			}
 		})
 	}
 }
 
-// otherSubjects are the measures of nodes, and of the time after the faults.
-var otherSubjects = []string{measure.NodeOutage, "rejoin", "downtime after"}
+// otherSubjects are the measures of nodes, of the time after the faults, and of all clients by name.
+var otherSubjects = []string{measure.NodeOutage, "rejoin", "downtime after", measure.AfterHeal, measure.Unavailability}

@@ -63,8 +63,8 @@ var scenarios = []scenario{
 // allowedPasses matches "LOAD: FAULTS: THRESHOLD" where the definitions of the measures explain the pass.
 var allowedPasses = regexp.MustCompile(strings.Join([]string{
 	// An outage needs ten operations, and this client sends one in 1.5 s.
-	`low rate: cut between=c1.* for=3s: ((part outage|client outage|downtime) < 2s|downtime during < [12]s)`,
-	`low rate: cut between=c1.* for=16s: (part outage|client outage|degraded) < 60s`,
+	`low rate: cut between=c1.* for=3s: ((outage|part outage|client outage|downtime) < 2s|downtime during < [12]s)`,
+	`low rate: cut between=c1.* for=16s: (outage|part outage|client outage|degraded) < 60s`,
 	// These latencies leave out unanswered operations, and only one client is down.
 	`watch: cut between=c1.* for=16s: (p99|p99 during|p99 writes|max) < [12]s`,
 	`watch: cut between=c1.* for=8s: p99 writes < 2s`,
@@ -72,12 +72,12 @@ var allowedPasses = regexp.MustCompile(strings.Join([]string{
 
 // Lists of measures.
 const (
-	ofAllClients   = "ttr,outage,reads outage,writes outage"
+	ofAllClients   = "ttr,outage of all clients,reads outage,writes outage"
 	totals         = "downtime,downtime during"
 	ofAnswered     = "p99,p99 during,max,p99 writes,p99{client=*}"
 	withUnanswered = "p99 all,max all,p90 all{client=*} during"
 	allTimes       = ofAllClients + "," + totals + "," + ofAnswered + "," + withUnanswered +
-		",part outage,client outage,degraded,member outage"
+		",outage,part outage,client outage,degraded,member outage"
 )
 
 // limitsBetween returns thresholds on the measures, with limits from least to most seconds.
@@ -111,7 +111,7 @@ func (s scenario) broken(l load) []string {
 	}
 	anyPart := max(s.all, s.one, s.writes)
 	all := slices.Concat(
-		down(ofAllClients, s.all), down("client outage", max(s.all, s.one)), down("part outage", anyPart),
+		down(ofAllClients, s.all), down("client outage", max(s.all, s.one)), down("outage,part outage", anyPart),
 		down(totals, max(anyPart, s.total)), limitsBetween("max all", 0, max(anyPart, s.latency)-1))
 	if anyPart > 2 {
 		all = append(all, down("degraded", anyPart)...)

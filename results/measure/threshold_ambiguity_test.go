@@ -6,15 +6,15 @@ import (
 	"time"
 )
 
-func TestThresholdsThatFlatterGetAWarning(t *testing.T) {
+func TestAmbiguousThresholdsAreRefused(t *testing.T) {
 	for _, c := range []struct {
 		text string
 		slo  time.Duration
 		want string
 	}{
-		{"errors < 1", 0, "1 means 100 %; write 100% or 1%"},
-		{"errors during<=0.07", 0, "0.07 means 7 %"},
-		{"good > 0.95", time.Second, "0.95 means 95 %"},
+		{"errors < 1", 0, "write 100% or 1%"},
+		{"errors during<=0.07", 0, "write 7% or 0.07%"},
+		{"good > 0.95", time.Second, "write 95% or"},
 		{"errors < 1 %", 0, ""},
 		{"errors <= 0", 0, ""},
 		{"errors = 0", 0, ""},
@@ -24,13 +24,16 @@ func TestThresholdsThatFlatterGetAWarning(t *testing.T) {
 		{"degraded < 2s", 0, "default SLO"},
 		{"good during > 95%", time.Second, ""},
 		{"slo < 2s", 0, ""},
-		{"p99 < 1,500s", 0, "read as 1500 s"},
-		{"ttr < 1,500 elections", 0, "read as 1500 elections"},
+		{"p99 < 1,500s", 0, "write 1.500s or 1500s"},
+		{"ttr < 1,500 elections", 0, "write 1.500elections or 1500elections"},
 		{"p99{node=n1,kind=read} < 1.5s", 0, ""},
 		{"throughput > 1,500", 0, ""},
 	} {
 		threshold, err := ParseThreshold(c.text)
-		got := strings.Join(threshold.Warnings(c.slo > 0), "\n")
+		got := ""
+		if refusal := CheckUnambiguous([]Threshold{threshold}, c.slo > 0); refusal != nil {
+			got = refusal.Error()
+		}
 		if err != nil || !strings.Contains(got, c.want) || (got == "") != (c.want == "") {
 			t.Errorf("%s with an SLO of %v: %q, %v; want %q", c.text, c.slo, got, err, c.want)
 		}
