@@ -9,7 +9,7 @@ blocks: true # the same leaders and targets in every row
 include:
   - {fault: kill-n, flags: {fault-target: follower}}
 thresholds:
-  - part outage < 5s
+  - outage < 5s
   - unanswered < 15%
   - {where: {fault: none}, limits: ["unanswered < 1%", "p99 < 1s"]}
 reports: on-demand # draw only the runs that do not pass

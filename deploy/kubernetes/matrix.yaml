@@ -34,10 +34,10 @@ data:
 
     # Without a fault no outage may last longer than a second; with one, service must recover within five seconds.
     thresholds:
-      - part outage <= 1s
+      - outage <= 1s
       - acknowledged >= 99%
       - where: {fault: leader}
-        limits: ["ttr <= 5s", "part outage <= 5s", "acknowledged >= 70%"]
+        limits: ["ttr <= 5s", "outage <= 5s", "acknowledged >= 70%"]
 
     # A server that lies, to test that the checks still detect it.
     include:

@@ -56,7 +56,7 @@ func TestEveryRecipeFailsOnItsSecondNight(t *testing.T) {
 		{"GitLab", runGitLab, "", gated, true},
 		{"GitHub", runGitHub, "", gated, true},
 		{"Slurm", runSlurm, "", gated, false},
-		{"Kubernetes", runKubernetes, "part outage < 4s", "Thresholds missed", false},
+		{"Kubernetes", runKubernetes, "outage < 4s", "Thresholds missed", false},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			p := newProject(t, !tc.buildsReckon)
@@ -140,7 +140,7 @@ func TestSlurmNeverGatesTheNightBefore(t *testing.T) {
 
 func TestSlurmGatesANightThatMissesAThreshold(t *testing.T) {
 	p := newProject(t, true)
-	p.commit("1s", "part outage < 1ms")
+	p.commit("1s", "outage < 1ms")
 	p.beginNight(1)
 	status := runSlurm(p)
 	if _, err := os.Stat(p.path("etcd", "junit.xml")); status != 1 || err != nil {
