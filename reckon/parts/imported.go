@@ -1,6 +1,7 @@
 package parts
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"strconv"
@@ -75,11 +76,15 @@ func assembleImported(w Words, given Flags, simulated bool) (Parts, error) {
 			target.Services = r.StoreServices
 		}
 	}
-	system, all, imported, err := importer.ImportFlags(given, target)
+	system, all, imported, err := importRecorded(given)
+	if err == nil && imported == nil {
+		system, all, imported, err = importer.ImportFlags(given, target)
+	}
 	if err != nil || imported == nil {
 		return before, err
 	}
 	name, argument, hasArgument := strings.Cut(w.System, "@")
+	system = cmp.Or(system, name)
 	if system != name {
 		imported.SystemBefore = name
 	}

@@ -175,6 +175,7 @@ func (d *Dir) plan() error {
 	if err != nil {
 		return err
 	}
+	d.keepReadings(all)
 	err = d.file.Plan(all)
 	d.Index.Basis = d.file.Basis()
 	return err
