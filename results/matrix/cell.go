@@ -54,6 +54,8 @@ type Cell struct {
 	// version is known.
 	System string `json:"system,omitempty"`
 
+	Readings Readings `json:"-"` // set when a matrix of an earlier release is resumed
+
 	plan     *plan.Plan
 	election time.Duration // of the cell's run, where the cell is not planned
 	limits   []measure.Threshold
@@ -134,6 +136,7 @@ func (c *Cell) runFlags() plan.Flags {
 	flags := plan.Flags{}
 	maps.Copy(flags, c.defaults)
 	maps.Copy(flags, c.Flags)
+	maps.Copy(flags, c.Readings.Flags)
 	return flags
 }
 

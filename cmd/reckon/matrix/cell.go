@@ -64,6 +64,8 @@ func (r Runner) process(c *matrix.Cell, dir string, log io.Writer, say func(line
 	args := append(append([]string{c.Command()}, c.Arguments()...), "--result-location="+dir)
 	args = append(args, c.ThresholdArguments()...)
 	args = append(args, launch.OriginArgument(parts.Origin{
+		Files: c.Readings.Files,
+
 		Cell: true, Control: c.IsControl(), Tag: r.tag, Inputs: inputs.Named(c.Flags),
 		ReportOnDemand: c.ReportOnDemand(),
 	}))
