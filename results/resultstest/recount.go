@@ -36,7 +36,7 @@ func Recount(h *history.History, info summary.Info, s results.Summary) []string 
 }
 
 func newRecount(h *history.History, info summary.Info) *recount {
-	c := &recount{h: h, info: info}
+	c := &recount{h: h, info: info, ownOutages: map[partOfKind][]away{}}
 	c.instants()
 	c.misrouted = c.findMisrouted()
 	c.served = c.servedTo("")
@@ -56,7 +56,8 @@ type recount struct {
 	heldUp    map[*history.Op]bool // see findHeldUp
 	misrouted map[*history.Op]bool // see findMisrouted
 
-	cutClients map[string][]away // see clientCuts
+	cutClients map[string][]away     // see clientCuts
+	ownOutages map[partOfKind][]away // see outagesOf
 
 	start, end     time.Duration // of the load
 	faulty         bool

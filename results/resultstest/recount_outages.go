@@ -50,9 +50,10 @@ func (c *recount) felt(wanted func(*history.Op) bool) (all []away, floor time.Du
 	if len(member) > 0 {
 		return c.unanswered(member)
 	}
-	all, floor = c.underserved(load)
+	clients := c.clientsOf(wanted)
+	all, floor = c.underserved(load, c.servedAnswers(clients))
 	for i, a := range all {
-		all[i].outage = a.outage && !c.hitMinority(a, wanted)
+		all[i].outage = a.outage && !c.hitMinority(a, wanted) && !c.sparedSome(a, clients)
 	}
 	return all, floor
 }
@@ -84,7 +85,8 @@ func asFelt(o *history.Op) *history.Op {
 func turn(o *history.Op) time.Duration { return o.Due + o.Waited }
 
 // underserved is felt for a part of the load. It goes by the sum of all steps so far, not by a count that begins anew.
-func (c *recount) underserved(ops []*history.Op) (all []away, floor time.Duration) {
+// No time lasts beyond the answers at the instants in cuts.
+func (c *recount) underserved(ops []*history.Op, cuts map[time.Duration]bool) (all []away, floor time.Duration) {
 	var steps []step
 	first := c.end
 	for _, o := range ops {
@@ -108,7 +110,14 @@ func (c *recount) underserved(ops []*history.Op) (all []away, floor time.Duratio
 			steps = steps[1:]
 		}
 	}
-	all, floor = times(steps, c.end), c.floor(steps, first, c.calm())
+	floor = c.floor(steps, first, c.calm())
+	from := 0
+	for i, s := range steps {
+		isLastAnswer := s.by < 0 && (i+1 == len(steps) || steps[i+1] != s)
+		if (isLastAnswer && cuts[s.at]) || i+1 == len(steps) {
+			all, from = append(all, times(steps[from:i+1], c.end)...), i+1
+		}
+	}
 	for i := range all {
 		if all[i].length() >= floor {
 			c.convict(&all[i], ops)
