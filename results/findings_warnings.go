@@ -29,7 +29,6 @@ const (
 	DoubtTrouble    Doubt = "down-before-fault"    // service was down before any fault
 	DoubtNoElection Doubt = "no-election"          // a healthy majority elected no leader for a long time
 	DoubtNoBefore   Doubt = "no-time-before-fault" // there is no baseline from before the fault
-	DoubtPartOutage Doubt = "longer-part-outage"   // only in older summaries: their limit on all clients hid a longer outage
 	DoubtRepeats    Doubt = "few-repeats"          // too few runs to tell a difference from chance
 )
 
@@ -70,7 +69,6 @@ var warningTexts = []struct {
 	{DoubtTrouble, "down before any fault"},
 	{DoubtNoElection, "a healthy, connected majority had no leader for five election timeouts or more"},
 	{DoubtNoBefore, "too few operations before the fault to show what is usual"},
-	{DoubtPartOutage, "a limit on all clients together hides a longer outage of some"},
 	{DoubtRepeats, "too few repeats to tell a difference from chance"},
 }
 

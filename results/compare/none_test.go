@@ -11,7 +11,7 @@ import (
 )
 
 func TestRowsOnOutagesNeedAFaultOrAnOutage(t *testing.T) {
-	outage, _ := measure.Find("outage")
+	outage, _ := measure.Find("outage of all clients")
 	down := func(s *results.Summary) { s.Findings.Outages = []results.Downtime{{Length: 900}} }
 	for name, c := range map[string]struct {
 		b       comparetest.Run // A has a gap of 30 ms, and a p50 of 20 ms

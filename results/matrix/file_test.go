@@ -251,7 +251,7 @@ thresholds:
 
 // What people write: yes for true, one entry without a list, and regions that say how many nodes there are.
 func TestFilesAsPeopleWriteThem(t *testing.T) {
-	_, cells := parsed(t, "# caf\xe9\r\n"+`
+	_, cells := parsed(t, "# café\r\n"+`
 system: etcd
 topology: wan
 workload: uniform

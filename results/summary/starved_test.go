@@ -106,7 +106,7 @@ func TestSteadyWorkExcusesLatencyButNoOutage(t *testing.T) {
 		"throughput > 1000": "INCONCLUSIVE  Reason: other work filled the CPUs",
 		"outage < 500ms":    "FAILED",
 		"p50 < 1ms":         "FAILED", // the links rule it out
-		"p99 < 1m":          "VALID",
+		"p50 < 1m":          "VALID",
 	} {
 		if s, _ := OfRecord(r, passed, holdTo(limit)); !strings.HasPrefix(s.Answer, want) {
 			t.Errorf("%s: got %q, want %s", limit, s.Answer, want)

@@ -187,8 +187,8 @@ func TestNarrowTerminalKeepsLatency(t *testing.T) {
 		width int
 		want  string
 	}{
-		{"flags: {rate: [10, 20]}", 71, "rate,outage,downtime,unanswered,p50,p99,throughput"},
-		{"flags: {rate: [10, 20]}", 70, "rate,outage,downtime,unanswered,p50,p99"},
+		{"flags: {rate: [10, 20]}", 63, "rate,outage,downtime,unanswered,p50,p99,throughput"},
+		{"flags: {rate: [10, 20]}", 62, "rate,outage,downtime,unanswered,p50,p99"},
 		{"flags: {rate: [10, 20]}", 10, "rate,outage,p50,p99"},
 		{"flags: {rate: [10, 20]}, thresholds: [downtime < 9s]", 10, "rate,downtime,outage,p50,p99"},
 		{"flags: {arrival-process: closed, in-flight: [1, 2]}", 10, "in-flight,outage,p50,p99,throughput"},

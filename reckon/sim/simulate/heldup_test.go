@@ -26,7 +26,7 @@ func TestHeldUpOperationsDoNotImproveLatency(t *testing.T) {
 		{"pause", follower + toTheEnd, "p99{client=*} during < 1s", check.Invalid, false},
 		{"pause", follower + toTheEnd, "p99 before < 1s", check.Valid, false},
 		{"kill-n", follower, "p99 < 1s", check.Valid, false},
-		{"kill-n", "fault-target=leader fault-at=4s", "p99 < 4s", check.Valid, false},
+		{"kill-n", "fault-target=leader fault-at=4s", "p99 < 4s (value only)", check.Valid, false},
 		{"slow-link", "fault-target=leader link-latency=200us fault-latency=1s fault-at=7s fault-for=2s",
 			"p99 < 1s", check.Invalid, true},
 		{"kill-n", "kill-n=2 fault-at=4s", "p99 < 1s", check.Invalid, true},

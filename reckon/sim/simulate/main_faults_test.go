@@ -152,7 +152,7 @@ func (story faultStory) check(t *testing.T, s results.Summary) {
 func TestAMissedThresholdNamesItsOutage(t *testing.T) {
 	for _, fault := range []string{"none", "leader", "partial-partition", "isolate"} {
 		_, _, s := simulated(t, "etcd wan uniform "+fault, 1, "duration=18s", "balance=pinned")
-		for _, name := range []string{"part outage", "outage", "client outage", "reads outage", "writes outage"} {
+		for _, name := range []string{"part outage", "outage of all clients", "client outage", "reads outage", "writes outage"} {
 			m, err := measure.Find(name)
 			if err != nil {
 				t.Fatal(err)

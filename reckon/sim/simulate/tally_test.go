@@ -81,11 +81,8 @@ func TestManySeedsShowTheOutageOfOneClient(t *testing.T) {
 	var out bytes.Buffer
 	c.print(&out, p)
 	_, _, s := simulated(t, "etcd wan uniform partial-partition", 1, "duration=18s", "balance=pinned")
-	longest := 0.0
-	for _, part := range s.Outages.Parts() {
-		longest = max(longest, part.Length)
-	}
-	if want := "any part  p50 " + amount.Length(longest); longest < 5500 || !strings.Contains(out.String(), want) {
+	longest := s.Findings.Away().Length
+	if want := "outage p50 " + amount.Length(longest); longest < 5500 || !strings.Contains(singleSpaced(&out), want) {
 		t.Errorf("no %q in\n%s", want, &out)
 	}
 }
@@ -98,11 +95,11 @@ func TestSeedsThatWereNotSimulated(t *testing.T) {
 		c.fail(seed, io.ErrUnexpectedEOF)
 	}
 	for seed := range uint64(9) {
-		c.add(outcome{seed: 11 + seed, status: results.StatusValid, values: map[string]float64{measure.PartOutage: 30}})
+		c.add(outcome{seed: 11 + seed, status: results.StatusValid, values: map[string]float64{measure.Outage: 30}})
 	}
 	var out bytes.Buffer
 	c.print(&out, p)
-	if s := out.String(); !strings.Contains(s, "any part  p50 30.0 ms") || strings.Contains(s, "time to recover") ||
+	if s := singleSpaced(&out); !strings.Contains(s, "outage p50 30.0 ms") || strings.Contains(s, "time to recover") ||
 		strings.Contains(s, "probability") || !strings.Contains(s, "--replay 0 ") {
 		t.Errorf("%s", s)
 	}
@@ -121,3 +118,5 @@ func TestSeedsThatWereInterrupted(t *testing.T) {
 		t.Errorf("interrupted: %v, %d runs, bad %t", err, c.runs, c.bad())
 	}
 }
+
+func singleSpaced(out *bytes.Buffer) string { return strings.Join(strings.Fields(out.String()), " ") }

@@ -37,7 +37,7 @@ func TestOneNoteReplacesManyCrosses(t *testing.T) {
 }
 
 func TestGapBesideOneClientsOutageIsMarked(t *testing.T) {
-	for _, name := range []string{"outage", "ttr", "reads outage", "writes outage"} {
+	for _, name := range []string{"outage of all clients", "ttr", "reads outage", "writes outage"} {
 		m, err := measure.Find(name)
 		if err != nil {
 			t.Fatal(err)
@@ -51,7 +51,7 @@ func TestGapBesideOneClientsOutageIsMarked(t *testing.T) {
 			if p.isGap() != want {
 				t.Errorf("%s, an outage of %v: is a gap: got %t, want %t", name, scope, p.isGap(), want)
 			}
-			if name != "outage" && p.none > 0 {
+			if name != "outage of all clients" && p.none > 0 {
 				t.Errorf("%s: got none in its table, want the number", name)
 			}
 		}

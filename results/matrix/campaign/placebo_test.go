@@ -149,14 +149,14 @@ func TestTheTableOfAPlaceboStudyShowsTheSameOutages(t *testing.T) {
 		keys := fmt.Sprintf("topology: %s, fault: %s, seed: %d", []string{"wan", "simple"}[i%2], fault, i)
 		shown := simulatePlacebo(t, keys, "duration: 9s, balance: pinned")
 		var isLong [2][]bool
-		for row, e := range shown["longest outage"] {
-			half := 2 * row / len(shown["longest outage"])
+		for row, e := range shown["outage"] {
+			half := 2 * row / len(shown["outage"])
 			for _, ms := range e.Values {
 				isLong[half] = append(isLong[half], ms > 1000)
 			}
 		}
 		if len(isLong[0]) != 3 || !slices.Equal(isLong[0], isLong[1]) {
-			t.Errorf("%s: got the outages %v, want over a second in the same repeats", keys, shown["longest outage"])
+			t.Errorf("%s: got the outages %v, want over a second in the same repeats", keys, shown["outage"])
 		}
 		var want []matrixtable.Entry
 		if fault == "kill-n" {

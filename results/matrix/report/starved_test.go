@@ -6,7 +6,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/matrix"
 	"github.com/reckon-bench/reckon/results/matrix/index"
@@ -63,19 +62,6 @@ func TestCellsThatDidNotPassComeFirst(t *testing.T) {
 			if strings.Contains(before, later) || !strings.Contains(after, later) {
 				t.Errorf("%s: got %q before the heading Not passed or nowhere, want it after", name, later)
 			}
-		}
-	}
-}
-
-func TestJUnitWarnsAtTheThresholdThatHidesAnOutage(t *testing.T) {
-	s := results.Summary{Verdict: results.StatusValid, Setup: &results.Setup{}}
-	s.Findings.Outages = []results.Downtime{{Scope: results.OfClient, Of: "c2", Length: 11700}}
-	for threshold, want := range map[string]bool{"longest outage < 2s": true, "outage < 20s": false, "p99 < 2s": false} {
-		s.Thresholds = []check.Result{{Name: threshold, Verdict: check.Valid}}
-		text, err := SingleJUnit(s, time.Time{})
-		_, testCase, _ := bytes.Cut(text, []byte(`name="threshold `))
-		if got := bytes.Contains(testCase, []byte("warning: a limit on all clients")); err != nil || got != want {
-			t.Errorf("%s: got %s and %v, want a warning: %t", threshold, testCase, err, want)
 		}
 	}
 }
