@@ -40,8 +40,8 @@ func (b *baselineFlags) bind(fs *pflag.FlagSet) {
 		"compare each configuration with the earlier matrices in this directory, and fail if it got worse")
 	fs.StringSliceVar(&b.measures, "measure", nil,
 		"with --baseline: the measure to test; repeatable "+
-			"(default: those with thresholds, part outage, unanswered and p50; also the throughput of a closed loop, "+
-			"outage for pinned clients, and stall for workers alone)")
+			"(default: those with thresholds, outage, unanswered and p50; also the throughput of a closed loop, "+
+			"and stall for workers alone)")
 	fs.StringVar(&b.failOn, "fail-on", "",
 		"regression: exit status 1 if a measure is worse than in --baseline, and 4 if it cannot be compared; "+
 			"never: only report that; warning: 1 if a saved drill has a warning "+

@@ -74,7 +74,7 @@ func gating(name string) func(*settings) {
 
 // outageRuns is what describe says if the baseline of the target's outage has that many nights.
 func outageRuns(nights int) string {
-	return fmt.Sprintf("%d runs: longest outage of any part", 3*nights)
+	return fmt.Sprintf("%d runs: outage", 3*nights)
 }
 
 var histories = []history{
@@ -97,7 +97,7 @@ var histories = []history{
 		"an accepted regression, and another",
 		[]adjustment{{11, 60, tripleTimeout}, {20, 20, accept}, {25, 60, func(s *settings) { s.timeout = 6 }}},
 		[][2]int{{11, 19}, {25, 60}},
-		map[int][]string{20: {"new normal: longest outage of any part."}, 21: {"60 runs: p99"}, 60: {"3s, now 6s"}},
+		map[int][]string{20: {"new normal: outage."}, 21: {"60 runs: p99"}, 60: {"3s, now 6s"}},
 	},
 	{
 		"a partial repair is accepted",
@@ -139,7 +139,7 @@ var histories = []history{
 	},
 	{"a slow disk", []adjustment{{11, 60, slowDisk}}, [][2]int{{11, 60}}, map[int][]string{60: {"in 2 of 36"}}},
 	{
-		"a slow disk that nothing gates", []adjustment{{1, 60, gating("part outage")}, {11, 60, slowDisk}}, nil,
+		"a slow disk that nothing gates", []adjustment{{1, 60, gating("outage")}, {11, 60, slowDisk}}, nil,
 		map[int][]string{11: {"36 valid. Worse, but not gated: p99, unanswered."}, 60: {"not gated: p99, unanswered."}},
 	},
 	{
@@ -176,7 +176,7 @@ var histories = []history{
 	},
 	{
 		"another measure is gated during a regression",
-		[]adjustment{{1, 20, gating("p99")}, {21, 60, gating("part outage")}, {11, 60, tripleTimeout}, {11, 60, slowDisk}},
+		[]adjustment{{1, 20, gating("p99")}, {21, 60, gating("outage")}, {11, 60, tripleTimeout}, {11, 60, slowDisk}},
 		[][2]int{{11, 60}}, map[int][]string{21: {outageRuns(10), "1s, now 3s"}, 60: {outageRuns(10)}},
 	},
 	{
@@ -193,7 +193,7 @@ var histories = []history{
 	},
 	{
 		"the state of an older release is found by its title",
-		[]adjustment{{1, 60, gating("outage")}, {1, 12, storeByTitle}, {11, 60, tripleTimeout}},
+		[]adjustment{{1, 60, gating("outage of all clients")}, {1, 12, storeByTitle}, {11, 60, tripleTimeout}},
 		[][2]int{{11, 60}}, map[int][]string{13: {"30 runs: outage of all clients", "since c11"}},
 	},
 	{
@@ -206,7 +206,7 @@ var histories = []history{
 	},
 	{
 		"a regression on the second night", []adjustment{{1, 60, fiveRepeats}, {2, 60, tripleTimeout}},
-		[][2]int{{3, 60}}, map[int][]string{2: {"the next result decides"}, 3: {"5 runs: longest", "since c2"}},
+		[][2]int{{3, 60}}, map[int][]string{2: {"the next result decides"}, 3: {"5 runs: outage", "since c2"}},
 	},
 	{
 		"a result that missed a threshold is no baseline", []adjustment{{5, 10, missThreshold}}, nil,
@@ -226,7 +226,7 @@ var histories = []history{
 	{
 		"a gain of five nights is lost",
 		[]adjustment{{1, 60, fiveRepeats}, {11, 15, halveTimeout}}, [][2]int{{16, 60}},
-		map[int][]string{14: {"gain 4 of 5"}, 15: {"A lasting gain is the new normal"}, 60: {"25 runs: longest", "c16"}},
+		map[int][]string{14: {"gain 4 of 5"}, 15: {"A lasting gain is the new normal"}, 60: {"25 runs: outage", "c16"}},
 	},
 	{"a gain of four nights", []adjustment{{11, 14, halveTimeout}}, nil, map[int][]string{15: {outageRuns(10)}}},
 	{
@@ -236,7 +236,7 @@ var histories = []history{
 	{
 		"a gain with more errors is lost",
 		[]adjustment{
-			{1, 60, gating("part outage")}, {11, 17, halveTimeout},
+			{1, 60, gating("outage")}, {11, 17, halveTimeout},
 			{11, 17, func(s *settings) { s.change = func(v *numbers) { v.errorPercent += 20 } }},
 		},
 		nil, nil,
@@ -256,7 +256,7 @@ var upgrade = history{
 		{11, 60, tripleTimeout},
 	},
 	[][2]int{{11, 60}},
-	map[int][]string{11: {"in 1 of 45", "Warning: the earlier results cannot be used for longest outage of any part."}},
+	map[int][]string{11: {"in 1 of 45", "Warning: the earlier results cannot be used for outage."}},
 }
 
 // describe returns what a night's pages say, with the rows of the target alone.
@@ -326,7 +326,7 @@ func TestStarvedRunsAndTheGate(t *testing.T) {
 			t.Errorf("%s: got %s, want %s\n%s", tc.name, got, tc.want, describe(x))
 		}
 		next := describe(w.next(func(_ int, s *settings) { fiveRepeats(s) }))
-		if want := "50 runs: longest outage"; !strings.Contains(next, want) {
+		if want := "50 runs: outage"; !strings.Contains(next, want) {
 			t.Errorf("%s: the next night does not say %q:\n%s", tc.name, want, next)
 		}
 	}
@@ -397,7 +397,7 @@ func TestShardsBesideTheirMergedMatrixDoNotCount(t *testing.T) {
 func TestUnansweredIsStoredAsErrors(t *testing.T) {
 	w := &nightly{TB: t, seed: 1}
 	history{}.check(w, 1)
-	changes := w.next(func(_ int, s *settings) { gating("part outage")(s) }).Baseline.Changes
+	changes := w.next(func(_ int, s *settings) { gating("outage")(s) }).Baseline.Changes
 	isErrors := func(c index.Change) bool { return c.Measure == "errors" && c.Title() == "unanswered" }
 	if !slices.ContainsFunc(changes, isErrors) {
 		t.Errorf("got %+v, want the measure errors with the title unanswered", changes)

@@ -72,6 +72,8 @@ func clientStaysDown(balance string) func(*settings) {
 		gap := results.Gap{Length: 1e4, Usual: new(500.0), Outages: [][2]float64{{10, 20}}}
 		r.Summary.Setup.Balance = balance
 		r.Summary.Outages.Clients = []results.Part{{Name: "c1", Gap: gap}}
+		down := results.Downtime{Scope: results.OfClient, Of: "c1", From: 10, Length: gap.Length}
+		r.Summary.Findings.Outages = slices.Insert(r.Summary.Findings.Outages, 0, down)
 	})
 }
 
@@ -108,6 +110,11 @@ func TestWhatIsGatedByDefault(t *testing.T) {
 			"pinned clients", clientStaysDown("pinned"), "gggw", worse(tripleTimeout), "0001",
 			"Worse: outage of all clients ",
 		},
+		{
+			"also with --measure", together(clientStaysDown("pinned"), gating("outage")), "gggw", worse(tripleTimeout),
+			"0001", "Worse: outage of all clients ",
+		},
+		{"on something else", together(clientStaysDown("pinned"), gating("p99")), "gggw", worse(tripleTimeout), "0000", ""},
 		{"other clients", clientStaysDown("sticky"), "gggw", worse(tripleTimeout), "0000", ""},
 		{"workers alone", workers, "gggw", worse(stalls(3000)), "0001", "Worse: longest stall "},
 		{"they stall a little", workers, "gggw", worse(stalls(1500)), "0000", "below the minimum change"},
@@ -115,10 +122,10 @@ func TestWhatIsGatedByDefault(t *testing.T) {
 		{"with --measure", together(workers, gating("stall")), "gggw", worse(stalls(1500)), "0001", ""},
 		{"workers beside a load", stalls(200), "gggw", worse(stalls(3000)), "0000", ""},
 		{"a longer gap", gapsOf(200), "gggw", worse(gapsOf(380)), "0001", "Worse: longest gap "},
-		{"a gap becomes an outage", gapsOf(200), "gggw", worse(tripleTimeout), "0001", "of any part none (gap "},
+		{"a gap becomes an outage", gapsOf(200), "gggw", worse(tripleTimeout), "0001", "outage none (gap "},
 		{
 			"the worst comes first", nil, "gggw", worse(errorsAt(4), func(s *settings) { s.timeout = 9 }), "0001",
-			"Worse: longest outage of any part, unanswered. Worst: longest outage of any part ",
+			"Worse: outage, unanswered. Worst: outage ",
 		},
 	} {
 		st.check(&nightly{TB: t, seed: 1})
@@ -128,7 +135,7 @@ func TestWhatIsGatedByDefault(t *testing.T) {
 func TestAddedThresholdsNeverWeakenTheGate(t *testing.T) {
 	t.Parallel()
 	pool := []string{
-		"lost writes = 0", "stale reads = 0", "p99 < 60s", "p50 < 60s", "part outage < 60s", "outage < 60s",
+		"lost writes = 0", "stale reads = 0", "p99 < 60s", "p50 < 60s", "outage < 60s", "outage of all clients < 60s",
 		"errors < 50%", "throughput after > 1", "member outage < 60s", "leader changes < 9", "ttr < 60s",
 	}
 	// conclusion returns the test of the target's outage, which triples after three nights of three repeats.
@@ -144,7 +151,7 @@ func TestAddedThresholdsNeverWeakenTheGate(t *testing.T) {
 			})
 		}
 		for _, c := range x.Baseline.Changes {
-			if c.Regression && c.MeasureName == measure.PartOutage && strings.HasSuffix(c.Configuration, " leader") {
+			if c.Regression && c.MeasureName == measure.Outage && strings.HasSuffix(c.Configuration, " leader") {
 				return c.Conclusion
 			}
 		}
@@ -164,7 +171,7 @@ func TestAddedThresholdsNeverWeakenTheGate(t *testing.T) {
 // ungated stores a night as the releases did in which a threshold replaced the default measures.
 func ungated(s *settings) {
 	s.storedBaseline = func(b *index.Baseline) {
-		isOutage := func(c index.Change) bool { return c.MeasureName == measure.PartOutage }
+		isOutage := func(c index.Change) bool { return c.MeasureName == measure.Outage }
 		b.Changes = slices.DeleteFunc(b.Changes, isOutage)
 		for i := range b.Changes {
 			b.Changes[i].Advisory, b.Changes[i].Regression = true, false
@@ -191,6 +198,39 @@ func TestANewDefaultBeginsItsBaselineAtTheLastNight(t *testing.T) {
 	} {
 		st.always, st.letters = limits("lost writes = 0"), nights
 		st.check(&nightly{TB: t, seed: 1})
+	}
+}
+
+// storedAs stores the night's outage under the name of another measure, as b2770565 did.
+func storedAs(name string) func(*settings) {
+	return func(s *settings) {
+		s.stored = func(c *index.Change) {
+			if c.MeasureName == measure.Outage {
+				c.MeasureName = name
+			}
+		}
+	}
+}
+
+func TestOutageContinuesTheHistoryOfItsPredecessors(t *testing.T) {
+	t.Parallel()
+	for name, always := range map[string]func(*settings){measure.PartOutage: nil, measure.Unavailability: gating("outage")} {
+		old := storedAs(name)
+		nights := letters{
+			'o': old, 'O': together(old, tripleTimeout), 'A': together(old, tripleTimeout, accept), 'w': tripleTimeout,
+		}
+		for _, st := range []story{
+			{name: "worse with the upgrade", nights: "oooow", want: "00001"},
+			{name: "worse since before it", nights: "ooooOOww", want: "00001111", says: "since c5"},
+			{name: "accepted before it", nights: "ooooOAww", want: "00001000"},
+		} {
+			st.name, st.always, st.letters = name+": "+st.name, always, nights
+			w := &nightly{TB: t, seed: 1}
+			st.check(w)
+			if got := outageOfTarget(w.kept[len(w.kept)-1].Index); got.Runs[0] < 15 {
+				t.Errorf("%s: got %+v, want a baseline of at least three nights", st.name, got)
+			}
+		}
 	}
 }
 

@@ -27,7 +27,7 @@ func (h *driftHistory) runUntil(last int) {
 	for h.count < last {
 		h.last = h.next(func(n int, s *settings) {
 			s.targetOnly, s.noise, s.timeout = true, 0.01, 1+0.003*float64(n)
-			s.request.Measures = []string{"part outage"}
+			s.request.Measures = []string{"outage"}
 			for _, a := range h.adjust {
 				if a.from <= n && n <= a.to {
 					a.do(s)
@@ -205,7 +205,7 @@ func TestALostReferenceBeginsAgain(t *testing.T) {
 			for _, n := range h.kept[:referenceSize] {
 				r := n.resultsInOrder()[0]
 				r.outdated = true
-				delete(r.runs[0].Values, measure.PartOutage)
+				delete(r.runs[0].Values, measure.Outage)
 			}
 		},
 	} {

@@ -11,6 +11,7 @@ import (
 
 // gapTitles has the measures whose value is the longest gap in a run without an outage, and what they are then called.
 var gapTitles = map[string]string{
+	measure.Outage:         "longest gap",
 	measure.PartOutage:     "longest gap",
 	measure.Unavailability: "longest gap of all clients",
 }
@@ -39,7 +40,7 @@ func (s *series) describeGaps(change *index.Change, r *compare.Result) {
 
 // areMostlyGaps reports whether most of the runs had no outage that the measure counts.
 func (s *series) areMostlyGaps(runs []compare.Run) bool {
-	counts := func(d results.Downtime) bool { return s.measure.Name == measure.PartOutage || d.Scope == results.OfAll }
+	counts := func(d results.Downtime) bool { return isOfAnyClients(s.measure) || d.Scope == results.OfAll }
 	gaps := 0
 	for _, run := range runs {
 		if !slices.ContainsFunc(run.Findings.ClientOutages(), counts) {

@@ -92,7 +92,7 @@ func (r rate) percent() float64 { return 100 * float64(r.failed) / float64(r.of)
 func errorRates(t testing.TB, seeds int, adjust func(*rand.Rand, *settings)) (good, doubled rate) {
 	var last settings
 	flagsTarget := func(c index.Change) bool {
-		name := measure.PartOutage
+		name := measure.Outage
 		if last.loop == "closed" {
 			name = "throughput"
 		}

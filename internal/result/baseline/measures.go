@@ -60,26 +60,33 @@ const medianLatencyMargin = 5
 // machine allows, which differs a little from night to night. Stored matrices may have a smaller default.
 const minThroughputChange = 0.1
 
-// defaultMeasures returns the names of the measures that a configuration with these runs is gated on.
+// defaultMeasures returns the names of the measures that a configuration with these runs is gated on by default.
 func defaultMeasures(cell *matrix.Cell, runs []compare.Run) []string {
 	if compare.HasWorkersAlone(runs) {
 		return []string{measure.Stall}
 	}
-	names := []string{measure.PartOutage, measure.Errors, medianLatency}
+	names := []string{measure.Outage, measure.Errors, medianLatency}
 	if conditions.IsClosedLoop(cell.Flags) {
 		names = append(names, "throughput")
 	}
-	// A pinned client is down for as long as its node, which hides a longer failover.
-	if cell.Words.Fault != "none" && len(runs) > 0 && clientPolicy(runs[0]).Pinned() {
-		names = append(names, measure.Unavailability)
-	}
 	return names
+}
+
+// isOutage reports whether the name is one of the measure outage.
+func isOutage(name string) bool {
+	m, err := measure.Find(name)
+	return err == nil && m.Name == measure.Outage
+}
+
+// isOfAnyClients reports whether the measure is a longest outage that counts even if only some clients had it.
+func isOfAnyClients(m measure.Measure) bool {
+	return m.Whole().Name == measure.Outage || m.Name == measure.PartOutage
 }
 
 func clientPolicy(run compare.Run) parts.Options { return parts.Options{Balance: run.Setup().Balance} }
 
 // testsOf returns the tests of a cell with runs like these. Gated are the measures of --measure, or else those with
-// thresholds and the default ones.
+// thresholds and the default ones. A gate on the outage of pinned clients also has that of all clients.
 func (c *comparer) testsOf(cell *matrix.Cell, runs []compare.Run, limits []measure.Threshold) (all []test, _ error) {
 	named, hasDefaults := c.Measures, len(c.Measures) == 0
 	var defaults []string
@@ -88,6 +95,11 @@ func (c *comparer) testsOf(cell *matrix.Cell, runs []compare.Run, limits []measu
 		for _, t := range limits {
 			named = append(named, t.Measure.Title())
 		}
+	}
+	// A pinned client is down for as long as its node, which hides a longer failover.
+	isPinned := cell.Words.Fault != "none" && len(runs) > 0 && clientPolicy(runs[0]).Pinned()
+	if isPinned && slices.ContainsFunc(slices.Concat(named, defaults), isOutage) {
+		defaults = append(defaults, measure.Unavailability)
 	}
 	for i, name := range slices.Concat(named, defaults, reported) {
 		if name == measure.Errors && i >= len(named) {
@@ -100,7 +112,7 @@ func (c *comparer) testsOf(cell *matrix.Cell, runs []compare.Run, limits []measu
 		t := test{measure: m, minChange: c.MinChange, named: i < len(named)}
 		t.isDefault = slices.Contains(defaults, m.Name)
 		t.advisory = !t.named && !t.isDefault
-		t.ignoresGaps = t.isDefault && m.Name == measure.PartOutage && cell.Words.Fault == "none"
+		t.ignoresGaps = hasDefaults && isOfAnyClients(m) && cell.Words.Fault == "none"
 		if hasDefaults || m.ByLimit { // a few operations miss the SLO in any run
 			t.minAmount = m.LeastChange
 		}

@@ -17,10 +17,11 @@ func TestDefaultGate(t *testing.T) {
 		want          results.Status
 		says          string
 	}{
-		{"gaps are no outages", "uniform", unchanged, unchanged, results.StatusValid, "any part none, now none"},
+		{"gaps are no outages", "uniform", unchanged, unchanged, results.StatusValid, "outage none, now none"},
 		{"nor if they are starved", "uniform", unchanged, starve, results.StatusValid, "No regression"},
-		{"outages count", "uniform", unchanged, slower(2), results.StatusInvalid, "any part none, now 2."},
-		{"a named measure keeps its gaps", "uniform", gating("part outage"), unchanged, results.StatusInvalid, "now 5"},
+		{"nor for part outage", "uniform", limits("part outage < 5s"), unchanged, results.StatusValid, "any part none"},
+		{"outages count", "uniform", unchanged, slower(2), results.StatusInvalid, "outage none, now 2."},
+		{"a named measure keeps its gaps", "uniform", gating("outage"), unchanged, results.StatusInvalid, "now 5"},
 		{"an unchanged closed loop", "closed", unchanged, unchanged, results.StatusValid, "throughput 200/s"},
 		{"half the throughput", "closed", unchanged, slower(2), results.StatusInvalid, "throughput 200/s, now 100/s"},
 		{"5 % less", "closed", unchanged, slower(1.05), results.StatusValid, "below the minimum change"},

@@ -34,10 +34,10 @@ const (
 flags: {rate: [%s]}, repeats: %d, thresholds: [%s]}`
 	targetText = `{system: etcd, topology: simple, workload: uniform, fault: leader, flags: {rate: 200, %s},
 repeats: %d, thresholds: [%s]}`
-	usualLimits = "part outage < 5s, p99 < 5s, errors < 15%"
-	// ungatedText has no thresholds. Its target is the cell without a fault, in an open or a closed loop.
+	usualLimits = "outage < 5s, p99 < 5s, errors < 15%"
+	// ungatedText has no thresholds by default. Its target is the cell without a fault, in an open or a closed loop.
 	ungatedText = `{system: etcd, topology: simple, workload: uniform, fault: [none, leader],
-flags: {rate: [%s], arrival-process: LOOP}, repeats: %d}`
+flags: {rate: [%s], arrival-process: LOOP}, repeats: %d, thresholds: [%s]}`
 )
 
 // numbers are what a synthetic run measures.
@@ -142,7 +142,7 @@ func (w *nightly) next(adjust func(night int, s *settings)) *index.Index {
 func (w *nightly) cells(s settings) []*matrix.Cell {
 	text := fmt.Sprintf(matrixText, s.rates, s.repeats, cmp.Or(s.limits, usualLimits))
 	if s.loop != "" {
-		text = fmt.Sprintf(strings.Replace(ungatedText, "LOOP", s.loop, 1), s.rates, s.repeats)
+		text = fmt.Sprintf(strings.Replace(ungatedText, "LOOP", s.loop, 1), s.rates, s.repeats, s.limits)
 	}
 	if s.targetOnly {
 		text = fmt.Sprintf(targetText, s.flags, s.repeats, s.limits)
@@ -286,6 +286,7 @@ func (w *nightly) record(s settings, cell *index.Cell, isTarget bool) (r archive
 	if s.run != nil {
 		s.run(cell.Repeat, &r)
 	}
+	o.Downtimes = o.Findings.Outages
 	if s.definitions != results.DefinitionsVersion {
 		r.Outdated = errors.New("no operations")
 	}

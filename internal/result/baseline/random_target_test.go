@@ -54,7 +54,7 @@ func (c cluster) night(w *nightly, st stretch, minChange float64) *index.Index {
 		s.targetOnly = true
 		s.repeats = c.repeats
 		s.request.MinChange = minChange
-		s.request.Measures = []string{"p99", "part outage"}
+		s.request.Measures = []string{"p99", "outage"}
 		s.run = func(repeat int, r *archive.Record) {
 			leader := leaders[repeat%nodes]
 			if st.leader > 0 {
@@ -138,6 +138,7 @@ func TestKillsOfThePinnedNodeHideNoLongerFailover(t *testing.T) {
 					r.Plan.Words.Fault = "leader"
 					r.Summary.Strikes[0].Fault = "leader"
 					r.Summary.Setup.NodesDiffer = true
+					r.Summary.Setup.Balance = "pinned"
 					r.Summary.Setup.PinnedNodes = &[]string{"n1"}
 					setOutage(r, drawElection(rng, timeout).outage)
 					if repeat%3 == 0 {
@@ -165,7 +166,7 @@ func TestFewPlaceboNightsFail(t *testing.T) {
 
 func BenchmarkNightlyGateOnPlacebos(b *testing.B) { checkPlacebos(b, 200) }
 
-// checkPlacebos plays histories of 25 unchanged nights, with the default of --min-change.
+// checkPlacebos plays histories of 25 unchanged nights, with a minimum change of only 1 %.
 func checkPlacebos(t testing.TB, histories int) {
 	clusters := []cluster{{threeSites, true, 3}, {fiveSites, true, 3}, {fiveSites, true, 5}, {threeSites, false, 5}}
 	var placebos rate

@@ -117,9 +117,10 @@ func (r *result) add(dir string, record archive.Record) error {
 
 // change returns what the night's own comparison found in the test. It is zero if the measure was not tested.
 func (r *result) change(t test) (found index.Change) {
+	name := r.testedName(t.measure)
 	for _, c := range r.changes {
 		switch {
-		case measureName(c) != t.measure.Name:
+		case measureName(c) != name:
 		case c.LeaderHits == t.leaderHits:
 			return c
 		case t.leaderHits:
@@ -127,6 +128,25 @@ func (r *result) change(t test) (found index.Change) {
 		}
 	}
 	return found
+}
+
+// testedName returns the name under which the night tested the measure. In place of outage, releases up to b2770565
+// tested part outage by default, and the outage of all clients for --measure outage. Their states and references carry
+// over, while the values come from the runs.
+func (r *result) testedName(m measure.Measure) string {
+	if m.Name != measure.Outage || len(r.changes) == 0 {
+		return m.Name
+	}
+	names := []string{measure.Outage, measure.PartOutage}
+	if len(r.night.Baseline.Measures) > 0 {
+		names = append(names, measure.Unavailability)
+	}
+	for _, name := range names {
+		if slices.ContainsFunc(r.changes, func(c index.Change) bool { return measureName(c) == name }) {
+			return name
+		}
+	}
+	return m.Name
 }
 
 // measureName returns the stable name of a change's measure. Older releases stored only the title, which was the name

@@ -18,7 +18,7 @@ var failoverLevels = map[byte]float64{'u': 1, 'n': 1.4, 'W': 1.6, 'L': 3, 'X': 9
 func failoverNight(w *nightly, name string) *index.Index {
 	x := w.next(func(_ int, s *settings) {
 		s.targetOnly = true
-		s.request.Measures = []string{"part outage"}
+		s.request.Measures = []string{"outage"}
 		s.request.Accept = strings.Contains(name, "a")
 		s.notCompared = strings.Contains(name, "?")
 		s.targetInconclusive = strings.Contains(name, "i")
@@ -76,7 +76,7 @@ func leaderHitsOf(x *index.Index) (found index.Change) {
 func TestWaitingNights(t *testing.T) {
 	t.Parallel()
 	const (
-		waits  = "waits for more runs: longest outage of any part (leader hit)."
+		waits  = "waits for more runs: outage (leader hit)."
 		fails  = "Worse: "
 		passes = "No regression"
 	)

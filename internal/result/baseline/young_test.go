@@ -15,7 +15,7 @@ import (
 // outageOfTarget returns the night's change of the outage under the fault leader.
 func outageOfTarget(x *index.Index) (found index.Change) {
 	for _, c := range x.Baseline.Changes {
-		if c.MeasureName == measure.PartOutage && strings.HasSuffix(c.Configuration, " leader") {
+		if c.MeasureName == measure.Outage && strings.HasSuffix(c.Configuration, " leader") {
 			found = c
 		}
 	}
