@@ -29,27 +29,20 @@ func newFlagFilter() *flagFilter {
 
 // strip removes the flags that the cell does not take, and returns them.
 func (f *flagFilter) strip(c *Cell) plan.Flags {
-	removed := f.removeUntaken(c)
-	for name := range c.Flags {
-		f.taken[name] = true
-	}
-	if len(removed) > 0 {
-		f.stripped = append(f.stripped, strippedCell{c, removed})
-	}
-	return removed
-}
-
-// removeUntaken is strip for a cell that is not part of the matrix.
-func (f *flagFilter) removeUntaken(c *Cell) plan.Flags {
 	if f.declared[c.Words] == nil {
 		f.declared[c.Words] = declaredFlags(c.Words)
 	}
 	removed, takesTarget := plan.Flags{}, c.takesTarget()
 	for name, values := range c.Flags {
-		if !f.declared[c.Words][name] || (name == targetFlag && !takesTarget) {
-			removed[name] = values
-			delete(c.Flags, name)
+		if f.declared[c.Words][name] && (name != targetFlag || takesTarget) {
+			f.taken[name] = true
+			continue
 		}
+		removed[name] = values
+		delete(c.Flags, name)
+	}
+	if len(removed) > 0 {
+		f.stripped = append(f.stripped, strippedCell{c, removed})
 	}
 	return removed
 }

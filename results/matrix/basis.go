@@ -57,21 +57,6 @@ var earlierFaults = []string{
 	"load-spike",
 }
 
-// checkFitsFaultSet returns an error for a cell that `all` and `others` do not bring, although it can be planned.
-// Releases refused these flags, so files that were written for them would gain cells.
-func (c *Cell) checkFitsFaultSet() error {
-	var flag string
-	switch fault := c.Words.Fault; {
-	case fault == "shape" && value(c.Flags[targetFlag]).String() != "":
-		flag = "--" + targetFlag
-	case fault == "intermittent-full" && value(c.Flags["cut"]).String() == reckon.LinkDown.String():
-		flag = "--cut " + reckon.LinkDown.String()
-	default:
-		return nil
-	}
-	return fmt.Errorf("it takes %s only if the file names it, as in fault: [all, %s]", flag, c.Words.Fault)
-}
-
 // Basis returns the basis of the cells that the file has planned.
 func (f *File) Basis() *Basis { return new(f.basis) }
 
@@ -116,6 +101,9 @@ func (f *File) cellsAround(stored []*Cell, total int) []*Cell {
 	return listed
 }
 
+const keptCellsWarning = "The matrix keeps the cells with which it began. Its file gives other ones today, " +
+	"as a dry run without --resume shows."
+
 // Restore is Cells for a stored matrix of total cells, whose file this is. It returns the stored cells themselves, with
 // their thresholds, in the order of the file. If some are not stored, it adds them, provided that the file still gives
 // the same list.
@@ -127,6 +115,9 @@ func (f *File) Restore(b *Basis, stored []*Cell, total int) ([]*Cell, error) {
 	all := f.cellsAround(stored, total)
 	if all == nil {
 		all = slices.Clone(stored)
+		if !slices.Contains(f.warnings, keptCellsWarning) {
+			f.warnings = append(f.warnings, keptCellsWarning)
+		}
 	} else {
 		for _, c := range stored {
 			c.MustFail, all[c.Number-1] = all[c.Number-1].MustFail, c

@@ -187,11 +187,11 @@ func (f *File) Cells() ([]*Cell, error) {
 		return nil, err
 	}
 	var all []*Cell
-	productOf := map[string]int{} // by a cell's key
+	seen := map[string]bool{} // by a cell's key
 	filter := newFlagFilter()
-	var left omissions
+	entries := make([]entryRuns, len(f.products))
 	var recounted []*Cell // files for earlier releases may name these by the count of other cells' regions
-	for i, b := range products {
+	for _, b := range products {
 		if b.size() > maxCells-len(all) {
 			return nil, f.tooMany(b)
 		}
@@ -199,27 +199,23 @@ func (f *File) Cells() ([]*Cell, error) {
 			if c.byRegions != nil {
 				recounted = append(recounted, countedByRegions([]*Cell{c})...)
 			}
-			if !b.include && f.excluded(c, used) {
-				left.addExcluded(f, c, filter)
-				continue
-			}
-			stripped := filter.strip(c)
-			k := c.key()
-			first, seen := productOf[k]
-			if seen && len(stripped) > 0 { // it differed only in a flag that it does not take
-				if b.include && first != i {
-					left.addIncluded(b, c, stripped)
-				}
-				continue
-			}
-			if seen {
+			removed := filter.strip(c)
+			switch k := c.key(); {
+			case !b.include && f.excluded(c, removed, used):
+			case !seen[k]:
+				seen[k] = true
+				entries[b.entry].added++
+				all = append(all, c)
+			case len(removed) > 0: // it differed only in a flag that it does not take
+				entries[b.entry].duplicate = strippedCell{c, removed}
+			default:
 				return nil, fmt.Errorf("%s:%d: include: the matrix already has the cell %s", f.Name, b.line, k)
 			}
-			productOf[k] = i
-			all = append(all, c)
 		}
 	}
-	f.notes = append(f.notes, left.notes(f, productOf)...)
+	if err := f.checkEntries(entries); err != nil {
+		return nil, err
+	}
 	filter.restoreUntaken()
 	for i, hit := range used {
 		if !hit && !slices.ContainsFunc(recounted, f.exclude[i].matches) {
@@ -244,16 +240,6 @@ func (f *File) Cells() ([]*Cell, error) {
 
 func (f *File) tooMany(b product) error {
 	return fmt.Errorf("%s:%d: more than %d cells", f.Name, b.line, maxCells)
-}
-
-// excluded reports whether an exclusion matches the cell, and marks each that does as used.
-func (f *File) excluded(c *Cell, used []bool) (hit bool) {
-	for i, w := range f.exclude {
-		if w.matches(c) {
-			used[i], hit = true, true
-		}
-	}
-	return hit
 }
 
 // size returns how many cells the product has; above maxCells it may return less than that, but more

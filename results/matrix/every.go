@@ -4,13 +4,12 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/spf13/pflag"
 
 	"github.com/reckon-bench/reckon/internal/run/trait"
-	"github.com/reckon-bench/reckon/internal/syntax/wording"
 	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/plan"
 )
 
 // Values of the fault axis that stand for registered words instead of naming one.
@@ -47,12 +46,12 @@ func (f *File) namedFaults() map[string]bool {
 // that match a cell of such a word.
 func (f *File) expand(used []bool) (products []product, err error) {
 	f.notes = nil
-	f.setWarnings = nil
 	if f.basis.Faults == nil && f.hasFaultSet() {
 		f.basis.Faults = registeredFaults()
 	}
-	for _, b := range f.products {
+	for i, b := range f.products {
 		b.simulated = f.Simulated
+		b.entry = i
 		a, _ := b.axis("fault")
 		if a.set == "" {
 			products = append(products, b)
@@ -61,18 +60,15 @@ func (f *File) expand(used []bool) (products []product, err error) {
 		if b.with(axis{name: "fault", values: []value{{"none"}}}).size() > maxCells {
 			return nil, f.tooMany(b)
 		}
-		words := f.words(b, a, func(c *Cell) bool { return !b.include && f.excluded(c, used) })
+		words := f.words(b, a, func(c *Cell, removed plan.Flags) bool {
+			return !b.include && f.excluded(c, removed, used)
+		})
 		for _, r := range words.refused {
 			f.notes = append(f.notes, fmt.Sprintf("%s:%d: fault: %s leaves out %s", f.Name, a.line, a.set, r))
 		}
-		if len(words.blocked) > 0 {
-			f.setWarnings = append(f.setWarnings, fmt.Sprintf("%s:%d: fault: %s leaves out %s that cannot take %s; "+
-				"move that under include, with the faults that it is for", f.Name, a.line, a.set,
-				wording.Count(len(words.blocked), "fault"), strings.Join(sortedKeys(words.blockers), " or ")))
-		}
 		values := slices.Concat(a.values, words.fit)
 		if len(values) == 0 && len(words.trials) == 0 {
-			why := slices.Concat(words.refused, words.blocked, []string{"the file names every fault itself"})[0]
+			why := slices.Concat(words.refused, []string{"the file names every fault itself"})[0]
 			return nil, fmt.Errorf("%s:%d: fault: %s: no fault is left: %s", f.Name, a.line, a.set, why)
 		}
 		if len(values) > 0 {
@@ -88,15 +84,14 @@ type brought struct {
 	fit     []value   // those that it suits
 	trials  []product // those that run with their own trial, or in some cells only
 	refused []string  // those that are left out, and why
-	// blocked is like refused, for those that only lack flags that the file sets. blockers are these flags.
-	blocked  []string
-	blockers map[string]bool
 }
 
+// An exclusion reports whether a cell is left out. removed has the file's flags that the cell does not take.
+type exclusion func(c *Cell, removed plan.Flags) bool
+
 // words returns the words that the axis adds to its values.
-func (f *File) words(b product, a axis, exclude func(*Cell) bool) (all brought) {
+func (f *File) words(b product, a axis, exclude exclusion) (all brought) {
 	named := f.namedFaults()
-	all.blockers = map[string]bool{}
 	for _, name := range registeredFaults() {
 		v := value{name}
 		if a.set == otherWords && named[name] || slices.ContainsFunc(a.values, func(w value) bool { return w.String() == name }) {
@@ -127,40 +122,13 @@ func (f *File) words(b product, a axis, exclude func(*Cell) bool) (all brought) 
 				continue
 			}
 		}
-		why := fmt.Sprintf("%s: %v", name, err)
-		if rest, foreign := one.withoutForeignFlags(); len(foreign) > 0 && rest.refuse(exclude) == nil {
-			all.blocked = append(all.blocked, why)
-			for _, flag := range foreign {
-				all.blockers[flag] = true
-			}
-			continue
-		}
-		all.refused = append(all.refused, why)
+		all.refused = append(all.refused, fmt.Sprintf("%s: %v", name, err))
 	}
 	return all
 }
 
-// withoutForeignFlags returns the product without the flags that none of its cells takes, and their names.
-func (b product) withoutForeignFlags() (rest product, foreign []string) {
-	b.repeats = 1
-	filter := newFlagFilter()
-	for c := range b.cells() {
-		filter.strip(c)
-	}
-	rest = b
-	rest.axes = nil
-	for _, a := range b.axes {
-		if isWord(a.name) || filter.taken[a.name] {
-			rest.axes = append(rest.axes, a)
-		} else {
-			foreign = append(foreign, a.name)
-		}
-	}
-	return rest, foreign
-}
-
 // plannable returns a product for each combination of values that can be planned, and the first error of the others.
-func (b product) plannable(exclude func(*Cell) bool) (fit []product, first error) {
+func (b product) plannable(exclude exclusion) (fit []product, first error) {
 	i := slices.IndexFunc(b.axes, func(a axis) bool { return len(a.values) > 1 })
 	if i < 0 {
 		if err := b.refuse(exclude); err != nil {
@@ -210,14 +178,15 @@ func (b product) with(a axis) product {
 }
 
 // refuse returns nil where some cell of the product can be planned, or where all are excluded; else
-// the planner's first error.
-func (b product) refuse(exclude func(*Cell) bool) (first error) {
+// the planner's first error. Each cell gets only the flags that it takes.
+func (b product) refuse(exclude exclusion) (first error) {
 	b.repeats = 1
+	filter := newFlagFilter()
 	for c := range b.cells() {
-		if exclude(c) {
+		if exclude(c, filter.strip(c)) {
 			continue
 		}
-		err := cmp.Or(c.makePlan(), c.checkFitsFaultSet())
+		err := c.makePlan()
 		if err == nil {
 			return nil
 		}

@@ -258,17 +258,14 @@ func checkTakesNewFault(t *testing.T, file string, want ...string) {
 	}
 }
 
-// A release refused these combinations, and so left them out of `all`.
-func TestAllGainsNoCellsFromNewlyAcceptedFlags(t *testing.T) {
+func TestAllHasTheFaultsThatTakeItsFlags(t *testing.T) {
 	for flags, fault := range map[string]string{
 		"{fault-target: leader, fault-latency: 50ms}": "shape",
 		"{cut: link-down}":                            "intermittent-full",
 	} {
-		for faults, want := range map[string]bool{"all": false, "[all, " + fault + "]": true} {
-			_, cells := parsed(t, "system: etcd\ntopology: simple\nworkload: uniform\nfault: "+faults+"\nflags: "+flags)
-			if got := slices.Contains(faultsOf(cells), fault); got != want {
-				t.Errorf("fault: %s with %s has %s: got %v, want %v", faults, flags, fault, got, want)
-			}
+		_, cells := parsed(t, "system: etcd\ntopology: simple\nworkload: uniform\nfault: all\nflags: "+flags)
+		if got := faultsOf(cells); !slices.Contains(got, fault) || !slices.Contains(got, "none") {
+			t.Errorf("with %s: got %q, want %s and none among them", flags, got, fault)
 		}
 	}
 }

@@ -54,7 +54,7 @@ type File struct {
 	invalid      []where  // cells that are expected to be invalid
 	notes        []string // see Notes
 	planWarnings []string
-	setWarnings  []string // about `all` and `others`; Plan adds them to planWarnings
+	setWarnings  []string
 	warnings     []string // about the file's text
 	onDemand     bool     // runs that pass are not drawn
 	pair         string   // the word or flag in which cells may differ that have the same seed; "" for none
@@ -81,6 +81,7 @@ type product struct {
 	trials    bool   // a word that `all` or `others` brings runs with its own trial where it cannot run as the product says
 	invalid   bool   // every cell must be invalid: it is the trial of a fault that plants damage
 	include   bool   // it is one that the file includes, to which exclusions do not apply
+	entry     int    // the index of the file's product that it is, or that it was expanded from
 	line      int
 	simulated bool // its cells run in virtual time
 }

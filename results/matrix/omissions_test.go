@@ -30,49 +30,91 @@ func plannedFile(t *testing.T, keys string) (*matrix.File, []*matrix.Cell) {
 	return f, cells
 }
 
-func TestCellsThatAreLeftOutGetANote(t *testing.T) {
-	const (
-		three    = "fault: [none, leader, kill-n], "
-		excluded = "m.yaml:1: exclude also leaves out cells that do not take kill-n: "
-	)
-	for _, tc := range []struct {
-		keys  string
-		cells int
-		note  string
-	}{
-		{three + "flags: {kill-n: 2, number-nodes: [3, 5]}, exclude: [{kill-n: 2, number-nodes: 3}]", 3,
-			excluded + "etcd star uniform none, etcd star uniform leader; " +
-				"to keep them, name the arguments in the entry"},
-		{three + "flags: {kill-n: [1, 2], number-nodes: [3, 5]}, exclude: [{kill-n: 2, number-nodes: 3}]", 7, ""},
-		{three + "flags: {kill-n: 1, rate: [10, 20]}, exclude: [{fault: kill-n, kill-n: 1, rate: 10}]", 5, ""},
-		{three + "flags: {kill-n: 1, rate: [10, 20]}, exclude: [{kill-n: 1, rate: 10}, {rate: 10}]", 3, ""},
-		{three + "repeats: 2,\ninclude: [{name: 50%, fault: leader, flags: {kill-n: 1}},\n" +
-			"{fault: kill-n, flags: {kill-n: 1}}]", 8,
-			"m.yaml:2: include: 50% adds no run of etcd star uniform leader, which does not take kill-n, " +
-				"and is otherwise in the matrix already"},
-		{three + "include: [{fault: leader, flags: {kill-n: 1}}, {fault: kill-n, flags: {kill-n: 1}}]", 4,
-			"m.yaml:1: include: the entry adds no run of etcd star uniform leader, which does not take kill-n, " +
-				"and is otherwise in the matrix already"},
-		{"fault: kill-n, flags: {kill-n: [1, 2], number-nodes: 5}, include: [{fault: pause}]", 3, ""},
+func TestEntriesApplyAFlagOnlyToCellsThatTakeIt(t *testing.T) {
+	const three = "fault: [none, leader, kill-n], "
+	for _, tc := range []struct{ keys, want string }{
+		{three + "flags: {kill-n: 2, number-nodes: [3, 5]}, exclude: [{kill-n: 2, number-nodes: 3}]",
+			"none none leader leader kill-n"},
+		{three + "flags: {kill-n: [1, 2], number-nodes: [3, 5]}, exclude: [{kill-n: 2, number-nodes: 3}]",
+			"none none leader leader kill-n kill-n kill-n"},
+		{three + "flags: {kill-n: 1, rate: [10, 20]}, exclude: [{kill-n: 1, rate: 10}, {rate: 10}]",
+			"none leader kill-n"},
+		{three + "flags: {kill-n: 1}, exclude: [{kill-n: 1}]", "none leader"},
+		{three + "flags: {kill-n: [1, 2], number-nodes: 5}, exclude: [{fault: leader, kill-n: 2}]",
+			"none leader kill-n kill-n"},
+		{three + "include: [{fault: [leader, kill-n], flags: {kill-n: 1}}]", "none leader kill-n kill-n"},
+		{three + "flags: {kill-n: 1}, include: [{fault: leader, repeats: 2}]", "none leader kill-n leader"},
+		{"fault: kill-n, flags: {kill-n: [1, 2], number-nodes: 5}, include: [{fault: pause}]", "kill-n kill-n pause"},
 	} {
 		f, cells := plannedFile(t, "topology: star, "+tc.keys)
-		if got := strings.Join(f.Notes(), "\n"); got != tc.note || len(cells) != tc.cells {
-			t.Errorf("%s: got %d cells and %q, want %d and %q", tc.keys, len(cells), got, tc.cells, tc.note)
+		var faults []string
+		for _, c := range cells {
+			faults = append(faults, c.Words.Fault)
+		}
+		if got := strings.Join(faults, " "); got != tc.want || len(f.Notes()) > 0 {
+			t.Errorf("%s: got %q and the notes %q, want %q and none", tc.keys, got, f.Notes(), tc.want)
 		}
 	}
 }
 
-func TestAFlagThatShrinksAllGetsOneWarning(t *testing.T) {
-	whole, all := plannedFile(t, "topology: star, fault: all")
-	f, cells := plannedFile(t, "topology: star, fault: all, flags: {mtbf: 2s}")
-	isAdvice := func(text string) bool { return strings.Contains(text, "under include") }
-	if slices.ContainsFunc(whole.Notes(), isAdvice) {
-		t.Errorf("without a flag: got %q, want no advice", whole.Notes())
+func TestEntriesWithoutEffectAreRefused(t *testing.T) {
+	for keys, want := range map[string]string{
+		"include: [{fault: kill-n, flags: {kill-n: 1}}, {name: two, fault: leader, flags: {kill-n: 2}}]": "m.yaml:1: " +
+			"include: two adds no run, because etcd star uniform leader does not take kill-n",
+		"include: [{fault: leader, flags: {mtbf: 2s}}]":             "the entry adds no run",
+		"flags: {kill-n: 1}, include: [{fault: leader}]":            "the entry adds no run",
+		"flags: {kill-n: 1}, exclude: [{fault: leader, kill-n: 1}]": "exclude: no cell matches",
+	} {
+		text := "{system: etcd, topology: star, workload: uniform, fault: [leader, kill-n], " + keys + "}"
+		f, err := matrix.Parse("m.yaml", []byte(text))
+		if err == nil {
+			_, err = f.Cells()
+		}
+		if err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%s: got %v, want %q", keys, err, want)
+		}
 	}
-	want := fmt.Sprintf("m.yaml:1: fault: all leaves out %d faults that cannot take mtbf; "+
-		"move that under include, with the faults that it is for", len(all)-len(cells))
-	if !slices.Contains(f.PlanWarnings(), want) || len(f.Notes()) > len(whole.Notes())+1 {
-		t.Errorf("got the notes %q, want only one more: %q", f.Notes(), want)
+}
+
+func TestAFlagDoesNotShrinkAll(t *testing.T) {
+	_, all := plannedFile(t, "topology: star, fault: all")
+	_, cells := plannedFile(t, "topology: star, fault: all, flags: {mtbf: [1s, 2s]}")
+	for _, want := range all {
+		var got []string
+		for _, c := range cells {
+			if mtbf, _ := c.Value("mtbf"); c.Words == want.Words {
+				got = append(got, mtbf)
+			}
+		}
+		values := []string{""}
+		if _, takesFlag := want.Plan().Flags["mtbf"]; takesFlag {
+			values = []string{"1s", "2s"}
+		}
+		if !slices.Equal(got, values) {
+			t.Errorf("%s: got cells with mtbf %q, want %q", want.Words, got, values)
+		}
+	}
+}
+
+// Earlier releases left out more cells, or accepted an entry that is now refused.
+func TestStoredMatrixKeepsItsCellsUnderOtherRules(t *testing.T) {
+	const head = "topology: star, flags: {mtbf: 2s}, "
+	for text, began := range map[string]string{
+		"fault: all": "fault: [intermittent-full, intermittent-partial]",
+		"fault: [leader, intermittent-full], include: {fault: leader}": "fault: [leader, intermittent-full]",
+	} {
+		former, stored := plannedFile(t, head+began)
+		f, err := matrix.Parse("m.yaml", []byte("{system: etcd, workload: uniform, "+head+text+"}"))
+		if err != nil {
+			t.Fatal(err)
+		}
+		f.Simulated = true
+		got, err := f.Restore(former.Basis(), stored, len(stored))
+		notes := strings.Join(f.Notes(), "\n")
+		if err != nil || !slices.Equal(got, stored) || !strings.Contains(notes, "keeps the cells with which it began") {
+			t.Errorf("%s: got %d cells, %v and the notes %.200q, want the stored ones and a note",
+				text, len(got), err, notes)
+		}
 	}
 }
 
