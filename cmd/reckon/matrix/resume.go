@@ -11,6 +11,7 @@ import (
 
 	"github.com/reckon-bench/reckon/internal/command/exit"
 	"github.com/reckon-bench/reckon/internal/command/screen"
+	"github.com/reckon-bench/reckon/internal/result/drilldir"
 	"github.com/reckon-bench/reckon/internal/result/rundir"
 	"github.com/reckon-bench/reckon/internal/result/scorecard"
 	"github.com/reckon-bench/reckon/internal/syntax/wording"
@@ -25,7 +26,7 @@ import (
 )
 
 // resumeMatrix continues a matrix in the shard that it was started with. If a file is named and differs from the
-// matrix's own, it revises the matrix first.
+// matrix's own, it revises the matrix first. It also repeats the runs whose inputs have changed.
 func (m *matrixCall) resumeMatrix(args []string) error {
 	switch {
 	case len(args) > 1:
@@ -67,11 +68,46 @@ func (m *matrixCall) resumeMatrix(args []string) error {
 		if err := m.revise(dir, f); err != nil || m.dryRun {
 			return err
 		}
-		if dir, err = campaign.Resume(dir.Path()); err != nil {
-			return err
+		return m.continueRevised(dir)
+	}
+	// A finished matrix may only be redrawn or accepted, which must not cost its runs.
+	wantsPresentInputs := dir.HasWork(m.RetryHarness) || (f != nil && !m.earlier.accept)
+	if wantsPresentInputs && !drilldir.IsDrill(dir.Index) {
+		if r := dir.ReviseOutdated(); r.SetAside > 0 {
+			return m.repeatOutdated(dir, r)
 		}
-	} else if f != nil {
+	}
+	if f != nil {
 		printRevision(countFinished(dir.Index.Cells), dir.Index.Unfinished, 0)
+	}
+	return m.continueMatrix(dir)
+}
+
+// repeatOutdated sets aside the runs whose inputs have changed, and continues. With --dry-run it only counts them.
+func (m *matrixCall) repeatOutdated(dir *campaign.Dir, r *campaign.Revision) error {
+	printRevision(countFinished(r.Index.Cells), dir.Index.Unfinished+r.SetAside, r.SetAside)
+	printRevisionWarnings(r)
+	if m.dryRun {
+		return nil
+	}
+	// First, so that the matrix stays as it is if the runs cannot be made.
+	if err := checkGate(cmp.Or(m.request, r.Index.Baseline), r.Index.Cells); err != nil {
+		return err
+	}
+	if err := Prepare(r.Index.Cells, m.Jobs); err != nil {
+		return err
+	}
+	if err := r.Apply(); err != nil {
+		return exit.Harness(err)
+	}
+	return m.continueRevised(dir)
+}
+
+// continueRevised continues the matrix after a revision has been applied to its directory.
+func (m *matrixCall) continueRevised(dir *campaign.Dir) error {
+	dir, err := campaign.Resume(dir.Path())
+	if err != nil {
+		return err
 	}
 	return m.continueMatrix(dir)
 }
@@ -150,6 +186,12 @@ func printRevision(kept, added, setAside int) {
 	fmt.Printf("keeps %s, adds %d, sets aside %d\n", wording.Count(kept, "run"), added, setAside)
 }
 
+func printRevisionWarnings(r *campaign.Revision) {
+	for _, w := range r.Warnings {
+		fmt.Fprintln(os.Stderr, "warning:", history.Printable(w))
+	}
+}
+
 // revise changes the matrix to the edited file. With --dry-run it only says what that would do.
 func (m *matrixCall) revise(dir *campaign.Dir, f *matrix.File) error {
 	enterDirectory(dir.Index)
@@ -174,9 +216,7 @@ func (m *matrixCall) revise(dir *campaign.Dir, f *matrix.File) error {
 		return r.Kept[c] != "" || hasCrashed
 	})
 	printRevision(len(runnable)-len(added), len(added), r.SetAside)
-	for _, w := range r.Warnings {
-		fmt.Fprintln(os.Stderr, "warning:", history.Printable(w))
-	}
+	printRevisionWarnings(r)
 	if m.dryRun || len(added) == 0 { // else they are printed before the runs
 		printNotes(f, nil)
 	}

@@ -49,7 +49,7 @@ func (d *Dir) noteInputs() (runs []results.PlanFile) {
 		var sums inputs.Sums
 		if run != nil {
 			sums = inputs.Recorded(*run)
-			for _, name := range now.ChangedFor(*run, c.Plan()) {
+			for _, name := range outdatedInputs(now, *run, c.Plan()) {
 				changed[name]++
 			}
 		}
@@ -97,7 +97,7 @@ func hasOtherInputs(run results.PlanFile, p *plan.Plan) bool {
 
 // changeWarnings returns a warning for each file, given the number of runs that had another version of it.
 func (d *Dir) changeWarnings(changed map[string]int) (all []string) {
-	advice := editAdvice
+	advice := "name the matrix file beside --resume"
 	if _, err := os.Lstat(d.Path(drilldir.File)); err == nil {
 		advice = "begin a new drill"
 	}

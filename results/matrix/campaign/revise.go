@@ -230,7 +230,7 @@ func (r *Revision) usable(former []*formerCell) map[string][]*formerCell {
 	for _, c := range former {
 		var names []string
 		if c.run != nil {
-			names = now.ChangedFor(*c.run, c.asWritten.Plan())
+			names = changedInputs(now, *c.run, c.asWritten.Plan())
 		}
 		for _, name := range names {
 			if c.dir == "" {
@@ -241,10 +241,7 @@ func (r *Revision) usable(former []*formerCell) map[string][]*formerCell {
 			all[key] = append(all[key], c)
 		}
 	}
-	for _, name := range slices.Sorted(maps.Keys(changed)) {
-		r.Warnings = append(r.Warnings,
-			fmt.Sprintf("%s has changed; that sets aside %s", name, wording.Count(changed[name], "run")))
-	}
+	r.warnOfChanges(changed)
 	return all
 }
 

@@ -72,10 +72,10 @@ func (d *Dir) series() *series.Series {
 
 // reopen has a finished cell run again whose verdict is harness, unless it was tried often enough.
 func (d *Dir) reopen(c *index.Cell, retries int) error {
-	o := c.Outcome
-	if c.State != index.Finished || o.Verdict != results.StatusHarness || len(o.Attempts) >= retries {
+	if !mayRetry(c, retries) {
 		return nil
 	}
+	o := c.Outcome
 	where, err := d.series().SetAside(c.Name)
 	if err != nil {
 		return err
@@ -83,6 +83,11 @@ func (d *Dir) reopen(c *index.Cell, retries int) error {
 	c.Attempts = append(o.Attempts, d.attempt(o, where))
 	c.State, c.Outcome = index.Waiting, nil
 	return d.saveProgress()
+}
+
+// mayRetry reports whether the cell is finished and inconclusive, and has a retry left.
+func mayRetry(c *index.Cell, retries int) bool {
+	return c.State == index.Finished && c.Outcome.Verdict == results.StatusHarness && len(c.Outcome.Attempts) < retries
 }
 
 // attempt describes a run that was set aside in where.
