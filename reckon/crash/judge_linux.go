@@ -179,7 +179,7 @@ func (w *worker) try(ctx context.Context, x Image, path string) (r Result, err e
 	c := system.Command(m, []reckon.Member{m})
 	p, err := w.host.Start(host.Command{
 		Path: c.Path, Args: c.Args, Env: c.Env, User: c.User, Root: c.Root, Shared: c.Shared,
-		Dir: m.Dir, Stdout: last, Stderr: last,
+		Unset: c.Unset, Dir: m.Dir, Stdout: last, Stderr: last,
 	})
 	if err != nil {
 		return r, errors.Join(err, v.Close())

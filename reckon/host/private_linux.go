@@ -9,6 +9,7 @@ import (
 	"os/exec"
 	"os/signal"
 	"runtime"
+	"slices"
 	"strconv"
 	"strings"
 	"syscall"
@@ -154,6 +155,7 @@ func Settle() error {
 		return fmt.Errorf("settle: %w", err)
 	}
 	awaitIDMaps()
+	unsetProxies()
 	if err := unix.Mount("", "/", "", unix.MS_REC|unix.MS_PRIVATE, ""); err != nil {
 		return explain(fmt.Errorf("settle: make mounts private: %w", err))
 	}
@@ -169,6 +171,18 @@ func Settle() error {
 		return fmt.Errorf("settle: %w", err)
 	}
 	return limitConnectionTables()
+}
+
+// proxyVariables name a web proxy, in lower or upper case.
+var proxyVariables = []string{"http_proxy", "https_proxy", "all_proxy", "grpc_proxy"}
+
+// unsetProxies keeps the tree's processes from sending their requests to a proxy. The tree has no route to one.
+func unsetProxies() {
+	for _, v := range os.Environ() {
+		if name, _, _ := strings.Cut(v, "="); slices.Contains(proxyVariables, strings.ToLower(name)) {
+			_ = os.Unsetenv(name) // it never fails on Linux
+		}
+	}
 }
 
 // limitConnectionTables gives hosts made from now on a small table of TCP connections each, instead

@@ -8,6 +8,7 @@ import (
 	"os"
 	"os/exec"
 	"slices"
+	"strings"
 	"syscall"
 	"time"
 
@@ -22,6 +23,7 @@ type Command struct {
 	Path   string   // "" runs this program again, under the name Args[0] (see moby/sys/reexec)
 	Args   []string // Args[0] is the program's name
 	Env    []string // added to this process's environment
+	Unset  []string // names of this process's variables that the command does not inherit
 	User   string   // USER or USER:GROUP, as names or numbers; "" is this process's user. See runAs
 	Dir    string   // "" is this process's directory
 	Stdin  io.Reader
@@ -185,7 +187,10 @@ func (c Command) cmd() (*exec.Cmd, error) {
 	}
 	env := []string{}
 	if c.Root == "" {
-		env = os.Environ()
+		env = slices.DeleteFunc(os.Environ(), func(v string) bool {
+			name, _, _ := strings.Cut(v, "=")
+			return slices.Contains(c.Unset, name)
+		})
 	}
 	return &exec.Cmd{
 		Path:        path,

@@ -24,7 +24,7 @@ const (
 )
 
 // tuningPrefixes match the variables that change how Go's runtime, gRPC or etcd's failpoints behave. ETCD_* is not
-// among them, because the system etcd refuses those.
+// among them, because etcd's members do not inherit those.
 var tuningPrefixes = []string{"GOGC=", "GOMAXPROCS=", "GOMEMLIMIT=", "GODEBUG=", "GOFAIL_", "GRPC_GO_"}
 
 // Environment returns those of the NAME=VALUE pairs that can change a result, sorted.

@@ -34,7 +34,7 @@ func (n *node) start() error {
 	output := n.output()
 	command := host.Command{
 		Path: cmd.Path, Args: cmd.Args, Env: cmd.Env, User: cmd.User, Root: cmd.Root, Shared: cmd.Shared,
-		Dir: n.member.Dir, Stdout: output, Stderr: output, Main: true,
+		Unset: cmd.Unset, Dir: n.member.Dir, Stdout: output, Stderr: output, Main: true,
 	}
 	if len(n.groups) > 0 {
 		args, opened, err := cgroup.Enter(n.groups, cmd.Path, cmd.Args)

@@ -192,6 +192,7 @@ func runProgram(ctx context.Context, path string, args ...string) (string, error
 	defer cancel()
 	cmd := exec.CommandContext(ctx, path, args...)
 	cmd.Args[0] = Role // under this name, reckon's own binary acts as etcd
+	cmd.Env = slices.DeleteFunc(os.Environ(), isHidden)
 	// It may be a script whose children hold its output open: all of them end with it.
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
 	cmd.Cancel = func() error { return syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL) }

@@ -115,7 +115,7 @@ func (e *etcd) Command(m reckon.Member, peers []reckon.Member) reckon.Command {
 	if e.verify != "" {
 		env = append(env, etcdrules.VerifyVariable+"="+e.verify)
 	}
-	return reckon.Command{Path: e.path(), Args: args, Env: env}
+	return reckon.Command{Path: e.path(), Args: args, Env: env, Unset: hiddenVariables(os.Environ())}
 }
 
 // commandFlags returns reckon's flags and the user's, which override them. Feature gates add up.
@@ -245,19 +245,6 @@ func (e *etcd) checkElectionTimeout() error {
 func looksLikeMilliseconds(d time.Duration) bool {
 	meant := d / 1000
 	return d%time.Second == 0 && meant >= 100*time.Millisecond && meant <= maxElectionTimeout
-}
-
-// checkEnviron returns an error for environment variables that etcd would read as flags. etcd exits if one conflicts
-// with its command line, and any other would be missing from the record of the run.
-func checkEnviron(environ []string) error {
-	for _, v := range environ {
-		name, _, _ := strings.Cut(v, "=")
-		if strings.HasPrefix(name, "ETCD_") && name != "ETCD_UNSUPPORTED_ARCH" && name != etcdrules.VerifyVariable {
-			return fmt.Errorf("the environment variable %s would configure etcd without being recorded: unset it, "+
-				"and use --etcd-flag or --etcd-config", name)
-		}
-	}
-	return nil
 }
 
 // validateFlag returns an error if etcd does not know the flag or rejects its value.

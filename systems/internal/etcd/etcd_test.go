@@ -24,6 +24,11 @@ func TestEnvironmentThatEtcdWouldRead(t *testing.T) {
 		{"PATH=/bin", false},
 		{"ETCDCTL_API=3", false},
 		{"ETCD_UNSUPPORTED_ARCH=riscv64", false},
+		{"ETCD_PORT=tcp://10.96.0.7:2379", false},
+		{"ETCD_METRICS_SERVICE_HOST=10.96.0.7", false},
+		{"ETCD_VERSION=3.5.21", false},
+		{"ETCD_CONFIG_FILE=etcd.yml", true},
+		{"ETCD_EXPERIMENTAL_INITIAL_CORRUPT_CHECK=true", true},
 		{"ETCD_NAME=x", true},
 		{"ETCD_SNAPSHOT_COUNT=5", true},
 	} {
