@@ -121,7 +121,7 @@ const (
 	Up   EventKind = "up"
 	Down EventKind = "down"
 	// Noise: one sample of the host machine's activity. Data holds "steal_pct", "busy_pct", "other_cpu_pct",
-	// "psi_cpu_pct", "psi_io_pct" and "psi_memory_pct" over the time since the last sample.
+	// "niced_cpu_pct", "psi_cpu_pct", "psi_io_pct" and "psi_memory_pct" over the time since the last sample.
 	Noise EventKind = "noise"
 	// Metrics: one sample of member Subject's own metrics, by the names that the system gives them.
 	Metrics EventKind = "metrics"

@@ -67,7 +67,7 @@ var hostNames = map[string]string{
 	"steal_pct": "taken by the hypervisor (steal)", "busy_pct": "CPU busy",
 	"psi_cpu_pct": "CPU pressure (PSI some)", "psi_io_pct": "I/O pressure (PSI some)",
 	"psi_memory_pct": "memory pressure (PSI some)", "other_cpu_pct": "CPU taken by other work",
-	"throttled_pct": "throttled by the CPU quota",
+	"niced_cpu_pct": "CPU taken by other, niced work", "throttled_pct": "throttled by the CPU quota",
 }
 
 func hostRows(s results.Summary) []hostRow {

@@ -29,7 +29,7 @@ const (
 // Find returns the disturbances of the whole run, in the order of time. They do not overlap. Their times count from
 // loadStart, as those of the injections do.
 func Find(events []history.Event, loadStart time.Duration, injections []results.Strike) (all []results.Disturbance) {
-	samples := samplesOf(events, loadStart)
+	samples := samplesOf(events, loadStart).withNicedWork()
 	owners := make([]*results.Disturbance, len(samples))
 	// One program can cause several kinds at once. The first kind that is confirmed gets the sample.
 	for _, kind := range []struct {

@@ -25,6 +25,7 @@ var (
 	quiet    = values{busy: 25, cpuPressure: 15, diskPressure: 3, otherCPU: 0}
 	cpuBurst = with(quiet, values{busy: 100, cpuPressure: 100, otherCPU: 85})
 	ownCPU   = with(cpuBurst, values{otherCPU: 3})
+	niced    = with(ownCPU, values{nicedCPU: 85})
 	busyDisk = with(quiet, values{diskPressure: 100})
 )
 
@@ -73,6 +74,10 @@ func TestFindNeedsEvidenceThatTheStoreCannotCause(t *testing.T) {
 		{"a quiet machine", nil, ""},
 		{"a burst", []step{late}, "cpu 1-2.2"},
 		{"a burst that delays nothing", []step{{16, 255, cpuBurst}}, ""},
+		{"niced work that yields", []step{{16, 250, niced}}, ""},
+		{"niced work of another session", []step{{4, 250, niced}, {1, 300, niced}, {4, 250, niced}}, "cpu 1-3.3"},
+		{"one late sample beside niced work", []step{{40, 250, niced}, {1, 300, niced}, {40, 250, niced}}, "cpu 9-13.3"},
+		{"the store burns the CPU beside it", []step{{8, 300, with(ownCPU, values{nicedCPU: 10})}}, ""},
 		{"a short burst", []step{{2, 300, cpuBurst}}, ""},
 		{"one busy core of two", []step{{8, 300, with(cpuBurst, values{cpuPressure: 50, otherCPU: 50})}}, ""},
 		{"the store burns the CPU", []step{{8, 300, ownCPU}}, ""},
@@ -142,6 +147,7 @@ func TestSteadyWorkNeedsNoLateSample(t *testing.T) {
 		{"a pause", []step{full, {3, 250, quiet}, full}, "cpu 0-2, cpu 2.75-4", true},
 		{"one core of two", []step{{16, 250, with(cpuBurst, values{cpuPressure: 50, otherCPU: 50})}}, "", true},
 		{"the store's burst", []step{neighbour, {12, 250, with(cpuBurst, values{otherCPU: 45})}}, "", true},
+		{"niced work", []step{{16, 250, niced}}, "", true},
 		{"swapping", []step{{16, 250, with(cpuBurst, values{memoryPressure: 95})}}, "", true},
 	} {
 		all := OfLoad(FindSteadyWork(samples(tc.steps...), time.Second), 4)

@@ -1,6 +1,7 @@
 package disturbance
 
 import (
+	"maps"
 	"slices"
 	"time"
 
@@ -14,6 +15,7 @@ import (
 const (
 	busy           = "busy_pct"
 	otherCPU       = "other_cpu_pct"
+	nicedCPU       = "niced_cpu_pct"
 	throttled      = "throttled_pct"
 	cpuPressure    = "psi_cpu_pct"
 	diskPressure   = "psi_io_pct"
@@ -71,6 +73,23 @@ func samplesOf(events []history.Event, loadStart time.Duration) (all series) {
 		}
 	}
 	return all[min(1, len(all)):]
+}
+
+// nicedReach is for how many samples before and after a late one niced work counts.
+const nicedReach = 8
+
+// withNicedWork returns the samples with niced work as a part of the other work, wherever the sampler was late nearby.
+// Niced work yields to the nodes only within their scheduling group, and nothing else shows whether it did.
+func (s series) withNicedWork() series {
+	all := slices.Clone(s)
+	for i, x := range s {
+		nearby := s[max(0, i-nicedReach):min(len(s), i+nicedReach+1)]
+		if x.values[nicedCPU] > 0 && slices.ContainsFunc(nearby, sample.isLate) {
+			all[i].values = maps.Clone(x.values)
+			all[i].values[otherCPU] += x.values[nicedCPU]
+		}
+	}
+	return all
 }
 
 // suggests reports whether the sample may be a part of a disturbance with that cause.

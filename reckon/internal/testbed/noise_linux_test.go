@@ -65,6 +65,16 @@ func TestOtherWorkIsWhatTheCommandDidNotUse(t *testing.T) {
 	}
 }
 
+func TestNicedWorkIsWhatTheCommandDidNotUse(t *testing.T) {
+	for own, want := range map[float64]float64{5: 80, 20: 80, 50: 50, 100: 0, 110: 0} {
+		now := noise{own: own, ownKnown: true}
+		now.addCPUs(parseStat(t, "cpu 10 80 10 0 0 0 0 0"), nil)
+		if got := now.percentagesSince(noise{ownKnown: true})["niced_cpu_pct"]; got != want {
+			t.Errorf("with %v ticks of its own: got %v, want %v", own, got, want)
+		}
+	}
+}
+
 func TestOtherWorkCountsOnlyOnTheCommandsCPUs(t *testing.T) {
 	const stat = "cpu  210 0 0 90 0 0 0 0\ncpu0 10 0 0 90 0 0 0 0\n" +
 		"cpu1 100 0 0 0 0 0 0 0\ncpu2 100 0 0 0 0 0 0 0\nintr 7\n"
