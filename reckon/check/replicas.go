@@ -32,9 +32,12 @@ func replicas(h *history.History, members []string) Result {
 		})
 	}
 	// Earlier reports say nothing of the end.
-	if n := len(reports); n > 0 && len(asked) > 1 && reports[n-1].hasAll(asked) {
-		detail := who + " agree at " + reports[n-1].String()
-		if earlier := countCompared(reports[:n-1]); earlier > 0 {
+	last := slices.IndexFunc(reports, func(at revisionHashes) bool {
+		return at.revision == reports[len(reports)-1].revision && at.hasAll(asked)
+	})
+	if last >= 0 && len(asked) > 1 {
+		detail := who + " agree at " + reports[last].String()
+		if earlier := countCompared(reports[:last]); earlier > 0 {
 			detail += fmt.Sprintf("; members also agreed at %s", count(earlier, "earlier revision"))
 		}
 		return Result{Verdict: Valid, Detail: detail}
@@ -64,6 +67,10 @@ func whyNotComparable(reports []revisionHashes, members []string) string {
 	if len(silent) > 0 {
 		return fmt.Sprintf("no hash from %s (%d of %d members)", strings.Join(silent, ", "), len(silent), len(members))
 	}
+	if n := len(reports); n > 1 && reports[n-2].revision == reports[n-1].revision {
+		return fmt.Sprintf("the members had compacted differently far, so their hashes of revision %d cannot be compared",
+			reports[n-1].revision)
+	}
 	var all []string
 	for _, at := range reports {
 		if len(at.members()) == len(members) {
@@ -74,10 +81,13 @@ func whyNotComparable(reports []revisionHashes, members []string) string {
 	return "the members told hashes of different revisions only: " + strings.Join(all, "; ")
 }
 
-// revisionHashes are the hashes that members reported of one revision.
+// A hashScope is the range of revisions that a hash covers. Hashes of different scopes cannot be compared.
+type hashScope struct{ revision, compacted int64 }
+
+// revisionHashes are the hashes that members reported of one scope.
 type revisionHashes struct {
-	revision int64
-	hashes   []memberHash // by member, then hash, without repetition
+	hashScope
+	hashes []memberHash // by member, then hash, without repetition
 }
 
 type memberHash struct {
@@ -85,24 +95,27 @@ type memberHash struct {
 	hash   uint32
 }
 
-// hashesByRevision gathers what the members reported, by revision.
+// hashesByRevision gathers what the members reported, by revision and then by compact revision.
 func hashesByRevision(h *history.History, members []string) []revisionHashes {
-	byRevision := make(map[int64][]memberHash)
+	byScope := make(map[hashScope][]memberHash)
 	for _, e := range h.Events {
 		revision, hash, ok := e.Hash()
 		if !ok || !slices.Contains(members, e.Subject) {
 			continue
 		}
-		byRevision[revision] = append(byRevision[revision], memberHash{e.Subject, hash})
+		scope := hashScope{revision, e.CompactRevision()}
+		byScope[scope] = append(byScope[scope], memberHash{e.Subject, hash})
 	}
 	var all []revisionHashes
-	for revision, hashes := range byRevision {
+	for scope, hashes := range byScope {
 		slices.SortFunc(hashes, func(a, b memberHash) int {
 			return cmp.Or(strings.Compare(a.member, b.member), cmp.Compare(a.hash, b.hash))
 		})
-		all = append(all, revisionHashes{revision, slices.Compact(hashes)})
+		all = append(all, revisionHashes{scope, slices.Compact(hashes)})
 	}
-	slices.SortFunc(all, func(a, b revisionHashes) int { return cmp.Compare(a.revision, b.revision) })
+	slices.SortFunc(all, func(a, b revisionHashes) int {
+		return cmp.Or(cmp.Compare(a.revision, b.revision), cmp.Compare(a.compacted, b.compacted))
+	})
 	return all
 }
 

@@ -1,6 +1,7 @@
 package history
 
 import (
+	"maps"
 	"math"
 	"time"
 )
@@ -132,6 +133,16 @@ func (e Event) Hash() (revision int64, hash uint32, ok bool) {
 	complete := hasRevision && hasHash && isUint32
 	return int64(r), uint32(h), e.Kind == Hash && complete
 }
+
+// WithCompactRevision returns the Hash event of a member that had compacted up to the revision.
+func (e Event) WithCompactRevision(revision int64) Event {
+	e.Data = maps.Clone(e.Data)
+	e.Data["compacted"] = float64(revision)
+	return e
+}
+
+// CompactRevision returns the revision up to which the member of a Hash event had compacted; 0 if none is recorded.
+func (e Event) CompactRevision() int64 { return int64(e.Data["compacted"]) }
 
 // NewCollected records that the member's change history has been collected completely.
 func NewCollected(member string, changes int, newest int64) Event {

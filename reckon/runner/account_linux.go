@@ -11,6 +11,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/reckon-bench/reckon/internal/run/ability"
 	"github.com/reckon-bench/reckon/internal/run/answers"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/clock"
@@ -33,26 +34,46 @@ type changeCollector struct {
 // changePollInterval is how often members are asked for changes: etcd keeps them for a second at least.
 const changePollInterval = 200 * time.Millisecond
 
-// followChanges collects changes in the background if members compact. It must precede the first write, which may be a
-// worker's. It polls each member separately, so that a dead one delays no other.
+// followChanges collects changes in the background if members may compact. It must precede the first write, which may
+// be a worker's. It asks each member separately, so that a dead one delays no other.
 func (r *run) followChanges(context.Context) error {
 	f := r.plan.Can().Forgetter
-	if f == nil || !r.plan.Forgets() {
+	if f == nil || !r.plan.CollectsDuringLoad() {
 		return nil
 	}
 	ctx, stop := context.WithCancel(r.backgroundCtx)
 	r.collector.stop = stop
 	for _, m := range r.plan.Members {
+		ask := func() {
+			// Other errors are ignored here: collectChanges reports any gap that remains.
+			if bad, ok := errors.AsType[*answers.WatchError](r.followMember(ctx, f, m)); ok && !bad.Stalled {
+				r.collector.badWatch.CompareAndSwap(nil, bad)
+			}
+		}
 		r.collector.stopped.Go(func() {
-			clock.Every(ctx, changePollInterval, func() {
-				// Other errors are ignored here: collectChanges reports any gap that remains.
-				if bad, ok := errors.AsType[*answers.WatchError](r.catchUpWith(ctx, f, m)); ok && !bad.Stalled {
-					r.collector.badWatch.CompareAndSwap(nil, bad)
-				}
-			})
+			ask()
+			clock.Every(ctx, changePollInterval, ask)
 		})
 	}
 	return nil
+}
+
+// storeOfApplication returns the system if the run has an application that may compact it.
+func (r *run) storeOfApplication() (s ability.CompactedByClients, ok bool) {
+	s, ok = r.plan.System.(ability.CompactedByClients)
+	return s, ok && r.plan.Setting.HasApp
+}
+
+// followMember records the member's new changes. An application may compact its own write at once, so there it goes on
+// until the member is lost.
+func (r *run) followMember(ctx context.Context, f reckon.Forgetter, m reckon.Member) error {
+	s, ok := r.storeOfApplication()
+	if !ok {
+		return r.catchUpWith(ctx, f, m)
+	}
+	return s.FollowChanges(ctx, m, r.collector.newest.Load(), r.bed.Hosts[m.Name].Dial, func(changes []history.Change) {
+		r.recordRevisions(changes, true)
+	})
 }
 
 // catchUpWith records the member's changes that are not recorded yet.
@@ -84,32 +105,34 @@ func (r *run) catchUp(ctx context.Context, f reckon.Forgetter, members []reckon.
 // has already supplied.
 func (r *run) recordChanges(changes iter.Seq2[history.Change, error], skipRecorded bool) error {
 	var pending []history.Change // of one revision
-	flush := func() {
-		r.collector.mu.Lock()
-		defer r.collector.mu.Unlock()
-		recorded := r.collector.newest.Load()
-		for _, c := range pending {
-			if skipRecorded && c.Revision <= recorded {
-				break
-			}
-			r.journal.Change(c)
-			r.collector.changes++
-			r.collector.newest.Store(max(r.collector.newest.Load(), c.Revision))
-		}
-		pending = pending[:0]
-	}
 	for c, err := range changes {
 		if err != nil {
 			return err
 		}
-		c.Member = r.logOwner()
 		if len(pending) > 0 && pending[0].Revision != c.Revision {
-			flush()
+			r.recordRevisions(pending, skipRecorded)
+			pending = pending[:0]
 		}
 		pending = append(pending, c)
 	}
-	flush()
+	r.recordRevisions(pending, skipRecorded)
 	return nil
+}
+
+// recordRevisions is recordChanges for the changes of whole revisions.
+func (r *run) recordRevisions(changes []history.Change, skipRecorded bool) {
+	r.collector.mu.Lock()
+	defer r.collector.mu.Unlock()
+	recorded := r.collector.newest.Load()
+	for _, c := range changes {
+		if skipRecorded && c.Revision <= recorded {
+			continue
+		}
+		c.Member = r.logOwner()
+		r.journal.Change(c)
+		r.collector.changes++
+		r.collector.newest.Store(max(r.collector.newest.Load(), c.Revision))
+	}
 }
 
 // logOwner returns the member whose name the changes are recorded under.

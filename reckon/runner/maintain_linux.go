@@ -197,13 +197,25 @@ func (r *run) hashAt(ctx context.Context, members []reckon.Member, revision int6
 	var g errgroup.Group
 	for _, m := range members {
 		g.Go(func() error {
-			got, hash, err := r.plan.Can().Hasher.Hash(ctx, m, revision, r.bed.Hosts[m.Name].Dial)
+			e, err := r.hashEvent(ctx, m, revision)
 			if err != nil {
 				return fmt.Errorf("ask %s for its hash at revision %d: %w", m.Name, revision, err)
 			}
-			r.journal.Event(history.NewHash(m.Name, got, hash))
+			r.journal.Event(e)
 			return nil
 		})
 	}
 	return g.Wait()
+}
+
+// hashEvent asks the member for its state hash at the revision. Only an application compacts while hashes are taken.
+// Without one, a member with another compact revision has diverged, and its hash must count.
+func (r *run) hashEvent(ctx context.Context, m reckon.Member, revision int64) (history.Event, error) {
+	dial := r.bed.Hosts[m.Name].Dial
+	if s, ok := r.storeOfApplication(); ok {
+		h, err := s.HashState(ctx, m, revision, dial)
+		return history.NewHash(m.Name, h.Revision, h.Hash).WithCompactRevision(h.Compacted), err
+	}
+	at, hash, err := r.plan.Can().Hasher.Hash(ctx, m, revision, dial)
+	return history.NewHash(m.Name, at, hash), err
 }

@@ -18,7 +18,7 @@ import (
 // may share a revision, as those of a transaction do.
 func (r *validator) checkChangeLog() {
 	collected := r.eventsOf(history.Collected)
-	streamed := r.plan.Forgets() || r.plan.Observed || r.plan.Salvages() // also collected during the load
+	streamed := r.plan.CollectsDuringLoad() || r.plan.Observed || r.plan.Salvages() // also collected during the load
 
 	if (r.partial || r.badWatch) && len(collected) == 0 { // the checks treat the changes as an unfinished copy
 		return
@@ -54,6 +54,7 @@ func (r *validator) checkChangeLog() {
 		at := int64(e.Data["revision"])
 		switch complete := e.Changes() == len(r.history.Changes); {
 		case complete && at == newest:
+		case complete && newest == 0 && at == r.initialRevision(): // nobody wrote to the store
 		case complete && r.plan.Simulated: // there the revision is the member's own
 			r.storeDefect(Account, e.Subject+"'s history does not end at its revision", mismatch,
 				e.Subject, e.Changes(), at, len(r.history.Changes), newest)
@@ -64,8 +65,16 @@ func (r *validator) checkChangeLog() {
 	if r.plan.Setting.Revisions == reckon.GlobalRevisions && !divergence.SplicedLog(r.plan, r.history) {
 		r.checkRevisionOrder()
 		r.checkVersions()
-		r.checkMaxRevision(revisionAfterBump(r.eventsOf(history.Salvaged), newest))
+		r.checkMaxRevision(revisionAfterBump(r.eventsOf(history.Salvaged), max(newest, r.initialRevision())))
 	}
+}
+
+// initialRevision returns the store's revision before the run's first write.
+func (r *validator) initialRevision() int64 {
+	if d := r.plan.Dataset(); d != nil {
+		return d.Revision
+	}
+	return reckon.FirstRevision
 }
 
 // logDefect records a change that contradicts itself or the changes before it.
@@ -76,10 +85,7 @@ func (r *validator) logDefect(c *history.Change, format string, args ...any) {
 
 // checkRevisionOrder checks that the change log is in revision order. It applies to stores with global revisions.
 func (r *validator) checkRevisionOrder() {
-	last, rebuilds := int64(reckon.FirstRevision), r.eventsOf(history.Salvaged)
-	if d := r.plan.Dataset(); d != nil {
-		last = d.Revision
-	}
+	last, rebuilds := r.initialRevision(), r.eventsOf(history.Salvaged)
 	seen := map[string]bool{} // the keys that changed at the last revision
 	for i := range r.history.Changes {
 		c := &r.history.Changes[i]

@@ -79,10 +79,10 @@ func (r *validator) checkWatchStream(client string, planned reckon.Watch, notice
 	}
 }
 
-// mayCompact reports whether anything may discard old revisions: the run, a rebuild of the cluster, other users of a
-// shared store, or a server in front of it.
+// mayCompact reports whether anything may discard old revisions: the run, a rebuild of the cluster, an application,
+// other users of a shared store, or a server in front of it.
 func (r *validator) mayCompact() bool {
-	return r.plan.Forgets() || r.plan.Salvages() || r.plan.Setting.Shared || r.plan.Front() != nil
+	return r.plan.CollectsDuringLoad() || r.plan.Salvages() || r.plan.Setting.Shared || r.plan.Front() != nil
 }
 
 // nextRevision returns the next revision that a stream needs after it has received the notice.

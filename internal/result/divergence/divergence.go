@@ -8,9 +8,9 @@ import (
 )
 
 // SplicedLog reports whether the change log was collected from several nodes whose data differs. Such a log is the
-// history of none of them. A real store that compacts has its log collected from all nodes during the load.
+// history of none of them. A real store that may compact has its log collected from all nodes during the load.
 func SplicedLog(p *plan.Plan, h *history.History) bool {
-	return p.Forgets() && !p.Simulated && Proven(p, h)
+	return p.CollectsDuringLoad() && !p.Simulated && Proven(p, h)
 }
 
 // Proven reports whether nodes reported different hashes for one revision.

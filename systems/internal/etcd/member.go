@@ -1,6 +1,7 @@
 package etcd
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -100,11 +101,13 @@ func (e *etcd) Status(ctx context.Context, m reckon.Member, dial reckon.Dial) (r
 }
 
 func statusOf(resp *pb.StatusResponse) reckon.Status {
-	full := ""
+	full, quota := "", "its quota"
+	if resp.DbSizeQuota > 0 { // etcd reports it since 3.6
+		quota = fmt.Sprintf("its quota of %d bytes", resp.DbSizeQuota)
+	}
 	for _, alarm := range resp.Errors {
 		if strings.Contains(alarm, pb.AlarmType_NOSPACE.String()) {
-			full = fmt.Sprintf("its store has reached its quota of %d bytes (etcd's alarm NOSPACE; "+
-				"--etcd-flag quota-backend-bytes sets it)", resp.DbSizeQuota)
+			full = "its store has reached " + quota + " (etcd's alarm NOSPACE; --etcd-flag quota-backend-bytes sets it)"
 		}
 	}
 	return reckon.Status{
@@ -132,15 +135,23 @@ func askStatus(ctx context.Context, m reckon.Member, c *memberConn, err error) (
 	return resp, nil
 }
 
-// Hash returns the member's HashKV over all keys, versions and values up to the revision. It waits until the member has
-// applied the revision. Hashes are comparable only if members have compacted equally far, so with auto-compaction it
-// first compacts up to the revision.
+// Hash implements reckon.Hasher.
 func (e *etcd) Hash(
 	ctx context.Context, m reckon.Member, revision int64, dial reckon.Dial,
 ) (at int64, hash uint32, err error) {
+	h, err := e.HashState(ctx, m, revision, dial)
+	return h.Revision, h.Hash, err
+}
+
+// HashState returns the member's HashKV over all keys, versions and values up to the revision. It waits until the member
+// has applied the revision. Hashes are comparable only if members have compacted equally far, so with auto-compaction
+// it first compacts up to the revision.
+func (e *etcd) HashState(
+	ctx context.Context, m reckon.Member, revision int64, dial reckon.Dial,
+) (h ability.StateHash, err error) {
 	c, err := e.conn(m, dial)
 	if err != nil {
-		return 0, 0, fmt.Errorf("hash %s: %w", m.Name, err)
+		return h, fmt.Errorf("hash %s: %w", m.Name, err)
 	}
 	requested := revision
 	compacted := e.autoCompacts() && revision != 0
@@ -149,29 +160,26 @@ func (e *etcd) Hash(
 		// makes it compute a new one.
 		requested = 0
 		if err := compact(ctx, c, revision); err != nil {
-			return 0, 0, fmt.Errorf("compact %s up to revision %d: %w", m.Name, revision, err)
+			return h, fmt.Errorf("compact %s up to revision %d: %w", m.Name, revision, err)
 		}
 	}
 	for start := time.Now(); ; {
 		resp, err := pb.NewMaintenanceClient(c).HashKV(ctx, &pb.HashKVRequest{Revision: requested})
 		behind := err == nil && compacted && (resp.CompactRevision != revision || resp.Header.Revision != revision)
 		if err == nil && !behind {
-			at = resp.Header.Revision // the store's newest; etcd up to 3.5 says nothing more exact
-			if revision != 0 {
-				at = revision
-			}
-			return at, resp.Hash, nil
+			at := cmp.Or(revision, resp.Header.Revision) // the store's newest; etcd up to 3.5 says nothing more exact
+			return ability.StateHash{Revision: at, Compacted: max(0, resp.CompactRevision), Hash: resp.Hash}, nil
 		}
 		if !behind && !errors.Is(rpctypes.Error(err), rpctypes.ErrFutureRev) {
-			return 0, 0, fmt.Errorf("hash %s at revision %d: %w", m.Name, revision, err)
+			return h, fmt.Errorf("hash %s at revision %d: %w", m.Name, revision, err)
 		}
 		if time.Since(start) > hashTimeout {
-			return 0, 0, fmt.Errorf("hash %s: it has not had revision %d for %v, and other members have it",
+			return h, fmt.Errorf("hash %s: it has not had revision %d for %v, and other members have it",
 				m.Name, revision, hashTimeout)
 		}
 		select {
 		case <-ctx.Done():
-			return 0, 0, fmt.Errorf("hash %s: it has not applied revision %d: %w", m.Name, revision, ctx.Err())
+			return h, fmt.Errorf("hash %s: it has not applied revision %d: %w", m.Name, revision, ctx.Err())
 		case <-time.After(hashRetryDelay):
 		}
 	}
