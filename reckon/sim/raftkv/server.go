@@ -32,7 +32,7 @@ type Server struct {
 	lessor  kv.Lessor
 
 	applied      uint64
-	replayTo     uint64 // what was committed at the start
+	replayTo     uint64 // the index that it must apply before it answers reads
 	installed    int    // snapshots of a leader
 	confState    *raftpb.ConfState
 	snapshotAt   uint64 // index of the newest snapshot
@@ -141,6 +141,11 @@ func (v *Server) restore(c *wal.Contents) (err error) {
 	v.replayTo = v.hard.GetCommit()
 	if v.system.Defect == SkipReplay {
 		v.applied = max(v.applied, v.replayTo)
+	}
+	// A power cut can lower the commit index, and the raft of a lone voter grants reads before it has committed in its
+	// new term. etcd serves only once it has applied a proposal of its own, and so its whole log.
+	if len(v.confState.Voters) == 1 {
+		v.replayTo, _ = v.storage.LastIndex() // never fails
 	}
 	return nil
 }

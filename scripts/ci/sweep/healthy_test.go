@@ -62,6 +62,9 @@ func drawHealthy(seed int) (line string, canSimulate bool) {
 			workload += ",kibishii"
 		}
 	}
+	if rng.IntN(5) == 0 {
+		flags += " --write-ratio=0"
+	}
 	line = strings.Join(append([]string{workload, fault, "simple", flags}, realOnly...), " ")
 	return line, realOnly == nil && workload == "uniform"
 }

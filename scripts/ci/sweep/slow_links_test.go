@@ -15,7 +15,7 @@ import (
 )
 
 var (
-	slowCells     = flag.Int("cells", 8, "how many simulated runs on lossy or limited links are drawn")
+	slowCells     = flag.Int("cells", 8, "how many simulated runs are drawn, on slow links and with disk faults")
 	firstSlowSeed = flag.Int("first-seed", 1, "the seed of the first of them")
 )
 
