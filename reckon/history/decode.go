@@ -53,7 +53,7 @@ func (d *opDecoder) fastOp(line []byte, o *Op) bool {
 	r.object(func(name []byte) {
 		switch string(name) {
 		case "stage":
-			stage = readEnum(&r, &o.Stage, Load, Preload, Final, Probing)
+			stage = readEnum(&r, &o.Stage, Load, Preload, Final, Probing, Retry)
 		case "kind":
 			kind = readEnum(&r, &o.Kind, Read, Write)
 		case "outcome":

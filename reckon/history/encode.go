@@ -173,7 +173,7 @@ func (o *Op) UnmarshalJSON(b []byte) error {
 		Lock: j.Lock, LockMissed: j.LockMissed, Paused: j.Paused, Waited: j.Waited, Queued: j.Queued, Lapsed: j.Lapsed,
 	}
 	var stageOK, kindOK, outcomeOK, verbOK bool
-	o.Stage, stageOK = parseEnum(j.Stage, Load, Preload, Final, Probing)
+	o.Stage, stageOK = parseEnum(j.Stage, Load, Preload, Final, Probing, Retry)
 	o.Kind, kindOK = parseEnum(j.Kind, Read, Write)
 	o.Outcome, outcomeOK = parseEnum(j.Outcome, Unknown, OK, Failed)
 	o.Verb, verbOK = parseEnum(cmp.Or(j.Verb, Data.String()), Data, Grant, KeepAlive, Revoke)

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/reckon-bench/reckon/internal/run/keepalive"
 	"github.com/reckon-bench/reckon/internal/run/waits"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/history"
@@ -19,16 +20,34 @@ import (
 
 // offerPlan has each client offer the operations that it would in a real run of the plan.
 func (s *Simulation) offerPlan() {
+	failover := keepalive.FailoverOf(s.plan.Setting)
 	for i, name := range s.plan.Setting.Clients {
 		s.offered[name] = 0
 		s.Offer(load.Merge(s.plan.Streams(s.plan.Setting, i)), s.end, world.Content, func(op history.Op) {
 			s.offered[name]++
+			answered := false
 			s.Begin(i, -1, op, func(done history.Op) {
+				answered = answered || done.Answered()
 				s.ended++
 				s.noteOutcome(done)
 			})
+			s.scheduleRetries(i, op, failover, failover.Retries(&op), &answered)
 		})
 	}
+}
+
+// scheduleRetries has client c repeat the operation up to that many times, while no attempt is answered.
+func (s *Simulation) scheduleRetries(c int, op history.Op, f keepalive.Failover, retries int, answered *bool) {
+	if retries == 0 || op.Due+f.Wait >= s.end {
+		return
+	}
+	next := f.Next(op)
+	s.Loop.At(next.Due, loop.Label{Kind: loop.Scenario, Subject: loop.Nobody, Content: world.Content(next)}, func() {
+		if !*answered {
+			s.Begin(c, -1, next, func(done history.Op) { *answered = *answered || done.Answered() })
+			s.scheduleRetries(c, next, f, retries-1, answered)
+		}
+	})
 }
 
 // watchPlan opens the workloads' watch streams, each at its time. They stay open until s.resting.

@@ -125,6 +125,7 @@ func (r *validator) checkClients() {
 		r.checkClientOps(c, got, planned)
 	}
 	r.checkDriverReports(byClient)
+	r.checkRetries()
 }
 
 // firstTasks yields the first n tasks.

@@ -52,6 +52,7 @@ func (r *validator) stageSpans() map[history.Stage]span.Time {
 	return map[history.Stage]span.Time{
 		history.Preload: {From: r.phaseStart["preload"], To: r.loadStart},
 		history.Load:    {From: r.loadStart, To: r.loadEnd + r.maxOpDuration()},
+		history.Retry:   {From: r.loadStart, To: r.loadEnd + r.maxOpDuration()},
 		history.Final:   {From: startOrDone("final"), To: startOrDone("collect")},
 		history.Probing: {From: r.loadStart, To: r.probingEnd() + r.maxOpDuration()},
 	}
@@ -158,7 +159,7 @@ func isSingleKeyOp(o *history.Op) bool { return o.Txn == nil && o.Verb == histor
 func extendedFieldError(o *history.Op) string {
 	plain := isSingleKeyOp(o) && !o.Serializable && o.Lease == 0 && o.Lock == ""
 	switch {
-	case o.Stage != history.Load && !plain:
+	case o.Stage != history.Load && o.Stage != history.Retry && !plain:
 		return "is no plain read or write, which is all that there is besides the load"
 	case o.Verb != history.Data && !isWellFormedLeaseOp(o):
 		return "is about a lease, and has more or less than one"

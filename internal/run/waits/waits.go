@@ -50,10 +50,8 @@ type Timeouts struct {
 // Of returns the timeouts of a run. hostRate is the limit of every host in bits per second, or 0.
 func Of(s reckon.Setting, hostRate uint64) Timeouts {
 	t := Timeouts{Rate: hostRate / uint64(max(1, len(s.Nodes)))} // a leader divides it among the nodes
-	var trip time.Duration
-	for path, there := range s.Links {
-		back := s.Links[path.Back()]
-		trip = max(trip, there.Delay+there.Jitter+back.Delay+back.Jitter)
+	trip := RoundTrip(s)
+	for _, there := range s.Links {
 		if there.Rate > 0 && (t.Rate == 0 || there.Rate < t.Rate) {
 			t.Rate = there.Rate
 		}
@@ -73,6 +71,15 @@ func Of(s reckon.Setting, hostRate uint64) Timeouts {
 	t.Pass = (s.Duration + 30*time.Second + 20*max(s.ElectionTimeout, answerTrips*trip)).Round(time.Second)
 	t.Lease = (margin * (handshakeTrips + answerTrips) * trip).Truncate(time.Second)
 	return t
+}
+
+// RoundTrip returns the longest round trip between two hosts, with its jitter.
+func RoundTrip(s reckon.Setting) (trip time.Duration) {
+	for path, there := range s.Links {
+		back := s.Links[path.Back()]
+		trip = max(trip, there.Delay+there.Jitter+back.Delay+back.Jitter)
+	}
+	return trip
 }
 
 // SendTime returns four times what the slowest link takes for that many bytes, or 0 if no link has a rate.

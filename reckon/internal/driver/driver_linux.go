@@ -19,6 +19,7 @@ import (
 	"github.com/moby/sys/reexec"
 
 	"github.com/reckon-bench/reckon/internal/run/ability"
+	"github.com/reckon-bench/reckon/internal/run/keepalive"
 	"github.com/reckon-bench/reckon/internal/run/waits"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/child"
@@ -295,6 +296,7 @@ func (d *driver) sendLoad(ctx context.Context, start time.Duration) Report {
 		Name: d.job.name(), Client: d.client, Clock: d.clock, Wait: clock.Waiter(d.clock), Record: d.record,
 		Timeout: d.job.Setting.OpTimeout, InFlight: plan.MaxInFlight,
 		Index: d.job.Client, Clients: len(d.job.Setting.Clients), Processes: &d.processes,
+		Failover: keepalive.FailoverOf(d.job.Setting),
 	})
 	ops := load.Merge(d.parts.Streams(d.job.Setting, d.job.Client))
 	end := start + d.job.Setting.Duration

@@ -18,6 +18,9 @@ const progressEvery = 250 * time.Millisecond
 // the operation shows whether its member serves.
 func (d *driver) record(op reckon.Op) {
 	d.out.op(op)
+	if op.Stage == history.Retry {
+		return
+	}
 	if d.parts.Front() == nil { // a server in front of the store may succeed or fail for its own reasons
 		d.prober.Saw(op)
 	}

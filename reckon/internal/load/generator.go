@@ -11,6 +11,7 @@ import (
 
 	"github.com/HdrHistogram/hdrhistogram-go"
 
+	"github.com/reckon-bench/reckon/internal/run/keepalive"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/clock"
 	"github.com/reckon-bench/reckon/reckon/history"
@@ -29,6 +30,7 @@ type Config struct {
 	Index     int             // of this client, from 0
 	Clients   int             // number of clients
 	Processes *Processes      // shared with whatever else this client does in the run
+	Failover  keepalive.Failover
 }
 
 // A Generator sends one client's operations when they are due, whether or not earlier ones have finished. A store that
@@ -51,14 +53,14 @@ func (n InFlightLimitError) Error() string {
 
 // Offer sends ops as an open-loop load. An operation whose Due is d is sent at start+d, unless that is at or after end.
 // Offer returns when every operation sent has been recorded with its outcome. lag is how late operations were sent, in
-// nanoseconds.
+// nanoseconds. Retries count for neither result.
 func (g *Generator) Offer(
 	ctx context.Context, ops iter.Seq[reckon.Op], start, end time.Duration,
 ) (offered int, lag *hdrhistogram.Histogram, err error) {
 	lag = NewLag()
 	w := workerPool{do: func(t task) { g.do(ctx, t) }}
 	defer w.close()
-	for op := range ops {
+	for op, answered := range withRetries(ops, g.Failover) {
 		op.Due += start
 		if op.Due >= end {
 			break
@@ -67,11 +69,16 @@ func (g *Generator) Offer(
 		if ctx.Err() != nil {
 			break
 		}
+		if answered != nil && answered.Load() {
+			continue
+		}
 		op.Client = g.Name
 		p, n := g.Processes.Begin(&op, g.Clock, g.Index, g.Clients)
-		AddLag(lag, op)
-		offered++
-		w.start(task{op, p})
+		if op.Stage != history.Retry {
+			AddLag(lag, op)
+			offered++
+		}
+		w.start(task{op, p, answered})
 		if n >= g.InFlight {
 			err = InFlightLimitError(n)
 			break
@@ -145,7 +152,7 @@ func (l *closedLoop) beginNext(ctx context.Context) (task, bool) {
 	slot, _ := l.Processes.Begin(&op, l.Clock, l.Index, l.Clients)
 	AddLag(l.lag, op)
 	l.offered++
-	return task{op, slot}, true
+	return task{op: op, slot: slot}, true
 }
 
 // close ends the load, and returns how many operations were sent.
@@ -172,6 +179,9 @@ func (g *Generator) do(ctx context.Context, t task) history.Outcome {
 	ctx, cancel := context.WithTimeout(ctx, g.Timeout)
 	defer cancel()
 	done := g.Client.Do(ctx, t.op)
+	if t.answered != nil && done.Answered() { // before its Return is read, so that no retry is due after that
+		t.answered.Store(true)
+	}
 	g.Processes.End(t.slot, done, g.Clock, g.Record)
 	return done.Outcome
 }

@@ -2,6 +2,7 @@ package load
 
 import (
 	"sync"
+	"sync/atomic"
 
 	"github.com/reckon-bench/reckon/reckon"
 )
@@ -19,8 +20,9 @@ type workerPool struct {
 
 // A task is an operation that is due, and the slot of its logical process.
 type task struct {
-	op   reckon.Op
-	slot int
+	op       reckon.Op
+	slot     int
+	answered *atomic.Bool // see withRetries
 }
 
 // start begins the task and does not wait for it.

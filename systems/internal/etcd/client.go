@@ -169,7 +169,7 @@ func (c *etcdClient) Do(ctx context.Context, op reckon.Op) reckon.Op {
 		op.Via = ""
 		return one.Do(ctx, op)
 	}
-	if op.Stage == history.Load {
+	if op.Stage == history.Load || op.Stage == history.Retry {
 		ctx = context.WithValue(ctx, loadKey{}, true)
 	}
 	if op.Lock != "" {
