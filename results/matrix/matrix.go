@@ -54,7 +54,6 @@ type File struct {
 	invalid      []where  // cells that are expected to be invalid
 	notes        []string // see Notes
 	planWarnings []string
-	setWarnings  []string
 	warnings     []string // about the file's text
 	onDemand     bool     // runs that pass are not drawn
 	pair         string   // the word or flag in which cells may differ that have the same seed; "" for none

@@ -94,7 +94,7 @@ func (f *File) Plan(cells []*Cell) error {
 	}
 	f.assignRepeats(cells)
 	f.noteInputs(cells)
-	f.planWarnings = slices.Concat(f.setWarnings, planWarnings(cells), f.overriddenThresholds(cells))
+	f.planWarnings = slices.Concat(planWarnings(cells), f.overriddenThresholds(cells))
 	for _, line := range f.describeRefusals(cells, skipped) {
 		f.addNote(line)
 	}
