@@ -86,6 +86,7 @@ func TestRefusals(t *testing.T) {
 		"0.004\n0.005\n":                 `"fsync (s)"`,
 		"4000\n5000\n":                   `"fsync (us)"`,
 		"# fsync in microseconds\n400\n": `line 1 says "fsync in microseconds"`,
+		"percentile\n50\n99\n":           "without times",
 		"4\nslow\n":                      "line 2",
 		"4\n-1\n":                        "line 2",
 		"4\n2h\n":                        "line 2",

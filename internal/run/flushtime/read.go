@@ -61,7 +61,9 @@ func readTable(t *table.Table) (d Distribution, err error) {
 	if err := t.Numbers(rows, func(i int) bool { return i != c.index }); err != nil {
 		return d, err
 	}
-	if labels := table.PercentileColumn(t.Rows[max(0, first-1)], rows); labels >= 0 && labels != c.index {
+	if labels := table.PercentileColumn(t.Rows[max(0, first-1)], rows); labels == c.index {
+		err = errors.New("it has percentiles without times; want the columns percentile and fsync")
+	} else if labels >= 0 {
 		d, err = c.readPercentiles(rows, labels)
 	} else if first > 0 && hasCounts(t.Rows[first-1], rows) {
 		err = errors.New("this is a histogram with a column of counts; want one time a line, " +

@@ -10,7 +10,7 @@ import (
 var (
 	// etcdProgram matches etcd's path or image.
 	etcdProgram = regexp.MustCompile(`^([^=\s]*/)?(etcd(-amd64|-arm64|\.exe|[-_]v?\d[\d.]*)?|[\w-]+-etcd)` +
-		`([:@][^/\s]*)?$`)
+		`([:@][^/\s]+)?$`)
 	// otherCommand matches a command that may have etcd's name or flags, but starts no member.
 	otherCommand = regexp.MustCompile(`^(echo|printf) |(^|[ /])etcd[cu]tl( |$)| (grpc-proxy|gateway) start\b|` +
 		` --(version|help)( |$)`)

@@ -254,6 +254,9 @@ func TestErrorsNameTheLine(t *testing.T) {
 		"\netcd --name a\u00a0--max-wals 3":                    "line 2: a no-break space, U+00A0",
 		"name: a\n\u00a0max-wals: 3":                           "line 2: a no-break space, U+00A0",
 		"# Z\xFCrich\netcd":                                    "line 1 has the byte 0xFC",
+		"\n```sh\netcd --max-wals 3\n```":                      "line 2: a Markdown code fence",
+		"$ helm get values a\netcd:\n  args: []":               "line 2: this looks like YAML",
+		"\netcd --name <NAME> --peer-auto-tls":                 "line 2: a shell takes <NAME> for redirections",
 		". self.sh":                                            "line 1 of self.sh: more than 500 scripts",
 		`A='sh -c "$A"'; sh -c "$A"`:                           "line 1: more than 500 scripts",
 	} {
@@ -277,6 +280,9 @@ func TestNothingIsDroppedSilently(t *testing.T) {
 		"snapshot-catch-up-entries: 7":                    "snapshot-catchup-entries=7",
 		"[Service]\nETCD_MAX_WALS=\"3\"\nExecStart=etcd":  "max-wals=3",
 
+		"etcd --name a\nssh b 'etcd --max-wals 5'":         "max-wals=" + unread,
+		"CMD etcd --name a\nENV ETCD_MAX_WALS=5":           "max-wals=" + unread,
+		"cat <<END\nETCD_MAX_WALS=5 $0\nEND\netcd":         "max-wals=" + unread,
 		"kind: Store\nspec: {maxWals: 5}":                  "max-wals=" + unread,
 		"f() { g \"$@\"; }; g() { etcd; }\nf --max-wals 5": "max-wals=" + unread,
 		"ExecStart=etcd --name a\n  --max-wals=5":          "max-wals=" + unread,

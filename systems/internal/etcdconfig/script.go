@@ -66,6 +66,10 @@ func (r *reader) readScript(source word, env variables) (starts []start, ownText
 // collectFile parses a script, and collects its statements.
 func (s *script) collectFile(source word, at position, isTopLevel bool) {
 	s.checkSpaces(source)
+	if before, _, isFenced := strings.Cut("\n"+source.text, "\n```"); isFenced {
+		fence := source.down(strings.Count(before, "\n"))
+		s.fail(fence, "a Markdown code fence; keep only the lines between the fences")
+	}
 	source.text = spacedAssignment.ReplaceAllString(source.text, "$1=")
 	file, err := syntax.NewParser().Parse(strings.NewReader(source.text), "")
 	if parse, ok := errors.AsType[syntax.ParseError](err); ok {
@@ -166,8 +170,13 @@ func (s *script) collectCall(c command, redirects []*syntax.Redirect) {
 		if content, ok := s.readFile(path, c.isConditional); ok {
 			s.collectFile(word{content, place{path.text, 1}}, c.position, c.group > 0)
 		}
+	case len(program) > 1 && strings.HasSuffix(program, ":"):
+		s.fail(c.place, "this looks like YAML, but the file does not begin so; remove the lines above the YAML")
 	default:
 		for _, r := range redirects {
+			if strings.HasPrefix(r.Word.Lit(), "--") {
+				s.fail(c.place, "a shell takes <NAME> for redirections, which hide %s; write a value", r.Word.Lit())
+			}
 			if r.Hdoc != nil {
 				c.heredocs = append(c.heredocs, r.Hdoc)
 			}
@@ -213,8 +222,8 @@ func (s *script) readCommands(source word) (starts []start, ownText string) {
 		}
 		found := s.startsOf(c, words)
 		starts, prefixes = append(starts, found...), append(prefixes, s.prefixes(c)...)
-		isOther := len(found) == 0 && s.functionOf(c) == nil && scriptIndex(words) < 0
-		if isOther && c.source.place == source.place {
+		mayPassOn := s.functionOf(c) != nil || slices.ContainsFunc(texts(words), quotesEtcd.MatchString)
+		if len(found) == 0 && !mayPassOn && c.source.place == source.place {
 			clear(lines[min(len(lines), int(c.call.Pos().Line())-1):min(len(lines), int(c.call.End().Line()))])
 		}
 	}
@@ -225,20 +234,32 @@ func (s *script) readCommands(source word) (starts []start, ownText string) {
 	return append(starts, s.impliedStart(env, s.readArguments(list, true))), source.text
 }
 
-// startsOf returns the starts of a command, and those of a systemd unit that it writes.
+// quotesEtcd matches text that has a variable of etcd or its command, such as an argument of ssh.
+var quotesEtcd = regexp.MustCompile(`ETCD_\w+=|\b(etcd|k3s|rke2)\s+(\\\s+)?(-|server)`)
+
+var envFile = regexp.MustCompile(`\A(\s*(#.*|(export )?\w+=("[^"]*"|'[^']*'|\S*))[ \t]*\n)*\s*\z`)
+
+// startsOf returns the starts of a command, and those of a unit or an environment file that it writes.
 func (s *script) startsOf(c command, words []word) (starts []start) {
 	for _, heredoc := range c.heredocs {
-		if content := s.expand(heredoc.Parts, c.position); isUnit(content) {
-			starts = append(starts, s.readUnit(word{content, s.next(heredoc, c.position).place})...)
+		file := word{s.expand(heredoc.Parts, c.position), s.next(heredoc, c.position).place}
+		switch {
+		case !quotesEtcd.MatchString(file.text):
+		case isUnit(file.text):
+			starts = append(starts, s.readUnit(file)...)
+		case envFile.MatchString(file.text): // other text may be a usage message
+			written, _ := s.readScript(file, nil)
+			starts = append(starts, written...)
 		}
 	}
 	if f := s.functionOf(c); f != nil && f.startsEtcd && slices.ContainsFunc(texts(words), s.isEtcdFlag) {
 		return append(starts, start{flags: s.readArguments(words[1:], false), place: c.place}) // it may pass them on
 	}
-	if s.etcdIndex(words) >= 0 || scriptIndex(words) >= 0 {
-		starts = append(starts, s.readCommand(append(s.environment(c.position), s.prefixes(c)...), words)...)
+	if s.etcdIndex(words) < 0 && scriptIndex(words) < 0 {
+		return starts
 	}
-	return slices.DeleteFunc(starts, func(s start) bool { return s.isImplied })
+	own := s.readCommand(append(s.environment(c.position), s.prefixes(c)...), words)
+	return append(starts, slices.DeleteFunc(own, func(s start) bool { return s.isImplied })...)
 }
 
 // isFlagLine reports whether a line has flags in place of a command.

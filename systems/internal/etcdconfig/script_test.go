@@ -36,6 +36,8 @@ var certainScripts = []string{
 	"[Service]\nEnvironmentFile=three.env\nEnvironment=ETCD_MAX_WALS=1",
 	"# /lib/systemd/system/three.service\n[Service]\nEnvironmentFile=-%p.env",
 	"f() { etcd \"$@\"; }\nf --max-wals 3",
+	"ExecStart=/bin/etcd --name <NAME> --data-dir {{ d | default('/d') }} --max-wals 3",
+	"cat >etcd.env <<END\nETCD_MAX_WALS=3\nEND\ncat >api.service <<END\n[Service]\nEnvironmentFile=/gone\nEND",
 	"curl x | sh -s - server --etcd-arg max-wals=3 --snapshot-count 5",
 }
 
@@ -65,6 +67,8 @@ var openScripts = map[string]string{
 	"etcd --max-wals 1 &\nkill $!\netcd --max-wals 3":          "it has different values on line 1 and line 3",
 	"ExecStart=etcd --max-wals 1\nExecStart=etcd --max-wals 3": "it has different values on line 1 and line 2",
 	"f() { etcd --max-wals 1 \"$@\"; }\nf --max-wals 3":        "it has different values on line 1 and line 2",
+
+	"cat >d.conf <<END\nEnvironment=ETCD_MAX_WALS=1\nEND\netcd --max-wals 3": "on line 2 and line 4",
 
 	"name: a\nmax-wals: 1\n---\nname: b":                       "it is set on line 2, but not for the member",
 	"etcd --name a --max-wals 3 &\netcd --name b":              "on line 1, but not for the member on line 2",

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/coreos/go-systemd/v22/unit"
-	"github.com/mattn/go-shellwords"
+	"github.com/google/shlex"
 )
 
 var (
@@ -97,9 +97,9 @@ func (r *reader) parseUnit(source word) (directives variables) {
 
 // splitArguments splits a command that no shell runs, and removes its quotes.
 func (r *reader) splitArguments(command word) (words []word) {
-	all, err := shellwords.Parse(strings.ReplaceAll(command.text, "\\\n", " "))
+	all, err := shlex.Split(strings.ReplaceAll(command.text, "\\\n", " "))
 	if err != nil {
-		r.fail(command.place, "a quote or a parenthesis is not closed")
+		r.fail(command.place, "a quote is not closed")
 	}
 	for _, text := range all {
 		words = append(words, word{text, command.place})
