@@ -16,16 +16,29 @@ func (h History) register(p Promise, limit time.Duration) (Verdict, error) {
 		begins = "; registers begin with " + p.Initial
 	}
 	h = slices.DeleteFunc(slices.Clone(h), func(o Op) bool { return o.Failed })
-	s := newSearch(h.needed(p.Initial))
-	s.whole = true
-	switch s.run(p.Initial, limit) {
+	decide := h.searchOrder
+	if h.readsIdentifyWrites(p.Initial) {
+		decide = h.constructOrder
+	}
+	switch verdict, proof := decide(p.Initial, limit); verdict {
 	case check.Invalid:
-		proof := h.upTo(s.proof())
 		return Verdict{check.Invalid, fmt.Sprintf("not linearizable: %.200v contradicts what came before%s", proof[len(proof)-1], begins), proof}, nil
 	case check.Unknown:
 		return Verdict{Detail: "no order was found within the limits of time and memory (1 GB), nor that there is none"}, nil
 	}
 	return Verdict{check.Valid, fmt.Sprintf("%s linearizable%s", operations(len(h)), begins), nil}, nil
+}
+
+// searchOrder decides any history of a register, but may take exponential time. The last operation of the proof
+// contradicts the others.
+func (h History) searchOrder(initial string, limit time.Duration) (_ check.Verdict, proof History) {
+	s := newSearch(h.needed(initial))
+	s.whole = true
+	verdict := s.run(initial, limit)
+	if verdict == check.Invalid {
+		proof = h.upTo(s.proof())
+	}
+	return verdict, proof
 }
 
 func operations(n int) string {
