@@ -33,9 +33,10 @@ func (s *simple) Layout() (reckon.Layout, error) {
 	}
 	l := reckon.Layout{
 		Nodes: numberedNames("n", s.nodes), Clients: numberedNames("c", s.clients),
-		Links: link.Matrix{}, Nearest: map[string]string{},
+		Nearest: map[string]string{},
 	}
 	hosts := append(append([]string{}, l.Nodes...), l.Clients...)
+	l.Links = make(link.Matrix, len(hosts)*(len(hosts)-1))
 	for _, a := range hosts {
 		for _, b := range hosts {
 			if a != b {

@@ -2,6 +2,7 @@ package link
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -57,13 +58,26 @@ func CutPaths(paths ...Path) Matrix {
 
 // Validate returns an error that names a path with an impossible shape, if there is one.
 func (m Matrix) Validate() error {
-	for _, p := range m.Paths() {
+	var (
+		first    Path // of those in error, so that the message is always the same
+		firstErr error
+		valid    Shape // most paths share a shape
+	)
+	for p, s := range m {
+		var err error
 		if p.From == p.To {
-			return fmt.Errorf("path %s: a host has no path to itself", p)
+			err = errors.New("a host has no path to itself")
+		} else if s != valid {
+			err = s.Validate()
 		}
-		if err := m[p].Validate(); err != nil {
-			return fmt.Errorf("path %s: %w", p, err)
+		if err == nil {
+			valid = s
+		} else if firstErr == nil || comparePaths(p, first) < 0 {
+			first, firstErr = p, err
 		}
+	}
+	if firstErr != nil {
+		return fmt.Errorf("path %s: %w", first, firstErr)
 	}
 	return nil
 }
@@ -84,10 +98,12 @@ func (m Matrix) Paths() []Path {
 	for p := range m {
 		ps = append(ps, p)
 	}
-	slices.SortFunc(ps, func(a, b Path) int {
-		return cmp.Or(CompareHosts(a.From, b.From), CompareHosts(a.To, b.To))
-	})
+	slices.SortFunc(ps, comparePaths)
 	return ps
+}
+
+func comparePaths(a, b Path) int {
+	return cmp.Or(CompareHosts(a.From, b.From), CompareHosts(a.To, b.To))
 }
 
 // CompareHosts orders host names by prefix and then by number: c1, c2, c10, n1.
@@ -167,40 +183,60 @@ func (m Matrix) Table() string {
 // groups returns the matrix's hosts in order: one by one, or grouped by equivalence if there are
 // too many.
 func (m Matrix) groups() (groups [][]string) {
-	seen := map[string]bool{}
-	for p := range m {
-		seen[p.From], seen[p.To] = true, true
-	}
-	hosts := slices.SortedFunc(maps.Keys(seen), CompareHosts)
-next:
-	for _, h := range hosts {
+	hosts, shapes := m.numberShapes()
+	var firsts []int // the first host of each group
+	for h, name := range hosts {
+		i := -1
 		if len(hosts) > maxTableHosts {
-			for i, g := range groups {
-				if m.equivalent(h, g[0], hosts) {
-					groups[i] = append(g, h)
-					continue next
-				}
-			}
+			i = slices.IndexFunc(firsts, func(first int) bool { return shapes.equivalent(h, first) })
 		}
-		groups = append(groups, []string{h})
+		if i < 0 {
+			firsts = append(firsts, h)
+			groups = append(groups, []string{name})
+		} else {
+			groups[i] = append(groups[i], name)
+		}
 	}
 	return groups
 }
 
-// equivalent reports whether exchanging a and b would leave the matrix unchanged.
-func (m Matrix) equivalent(a, b string, hosts []string) bool {
-	if m[Path{a, b}] != m[Path{b, a}] {
-		return false
+// shapeNumbers has a number for the shape from each host to each other, which is equal for equal shapes. With hundreds
+// of hosts, it is much faster to compare than a Matrix.
+type shapeNumbers [][]int
+
+// numberShapes returns the hosts in order, and their shapes by their places in that order.
+func (m Matrix) numberShapes() (hosts []string, shapes shapeNumbers) {
+	place := map[string]int{}
+	for p := range m {
+		place[p.From], place[p.To] = 0, 0
 	}
-	for _, c := range hosts {
-		if c == a || c == b {
-			continue
+	hosts = slices.SortedFunc(maps.Keys(place), CompareHosts)
+	for i, h := range hosts {
+		place[h] = i
+		shapes = append(shapes, make([]int, len(hosts)))
+	}
+	numbers := map[Shape]int{{}: 0}
+	last, number := Shape{}, 0 // comparing a shape is faster than hashing it
+	for p, s := range m {
+		if s != last {
+			if _, ok := numbers[s]; !ok {
+				numbers[s] = len(numbers)
+			}
+			last, number = s, numbers[s]
 		}
-		if m[Path{a, c}] != m[Path{b, c}] || m[Path{c, a}] != m[Path{c, b}] {
+		shapes[place[p.From]][place[p.To]] = number
+	}
+	return hosts, shapes
+}
+
+// equivalent reports whether exchanging hosts a and b would leave the shapes unchanged.
+func (s shapeNumbers) equivalent(a, b int) bool {
+	for c := range s {
+		if c != a && c != b && (s[a][c] != s[b][c] || s[c][a] != s[c][b]) {
 			return false
 		}
 	}
-	return true
+	return s[a][b] == s[b][a]
 }
 
 // hostRange abbreviates a list of hosts: "c1-c7,n1".

@@ -71,6 +71,25 @@ func TestTable(t *testing.T) {
 	}
 }
 
+func TestValidateNamesTheFirstWrongPath(t *testing.T) {
+	m := mesh(12)
+	if err := m.Validate(); err != nil {
+		t.Fatal(err)
+	}
+	m[Path{"n11", "n11"}] = m[Path{"n1", "n2"}]
+	if err := m.Validate(); err == nil || !strings.Contains(err.Error(), "n11>n11: a host has no path to itself") {
+		t.Errorf("got %v, want an error about n11", err)
+	}
+	for _, from := range []string{"n10", "n2", "n3"} {
+		m[Path{from, "n1"}] = Shape{Loss: 2}
+	}
+	for range 20 { // each time the map has another order
+		if err := m.Validate(); err == nil || !strings.HasPrefix(err.Error(), "path n2>n1:") {
+			t.Fatalf("got %v, want an error about n2>n1", err)
+		}
+	}
+}
+
 func TestPerfectAndLossy(t *testing.T) {
 	for _, tc := range []struct {
 		s              Shape
