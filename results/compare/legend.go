@@ -37,3 +37,11 @@ func Legends(values []string) []string {
 		}
 	}
 }
+
+// Legend returns Legends(values)[i]. Only the label of a path depends on the other values, so the rest are fast.
+func Legend(values []string, i int) string {
+	if typed := conditions.WithTypedTimelines(values[i]); !pathPattern.MatchString(typed) {
+		return typed
+	}
+	return Legends(values)[i]
+}

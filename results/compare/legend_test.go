@@ -18,5 +18,10 @@ func TestLegends(t *testing.T) {
 		if got := Legends(c.values); !slices.Equal(got, c.want) {
 			t.Errorf("%q: %q, want %q", c.values, got, c.want)
 		}
+		for i, want := range c.want {
+			if got := Legend(c.values, i); got != want {
+				t.Errorf("%q, value %d: got %q, want %q", c.values, i, got, want)
+			}
+		}
 	}
 }

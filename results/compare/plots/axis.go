@@ -72,7 +72,21 @@ func (x xScale) place(value string) float64 {
 
 // present returns those of an axis's values that some run has.
 func present(runs []compare.Run, axis string, values []string) []string {
-	return slices.DeleteFunc(slices.Clone(values), func(v string) bool { return len(runsWith(runs, axis, v)) == 0 })
+	has := map[string]bool{}
+	for i := range runs {
+		has[valueOf(runs[i], axis)] = true
+	}
+	return slices.DeleteFunc(slices.Clone(values), func(v string) bool { return !has[v] })
+}
+
+// runsByValue returns the result of runsWith for every value, in one pass.
+func runsByValue(runs []compare.Run, axis string) map[string][]compare.Run {
+	byValue := map[string][]compare.Run{}
+	for _, r := range runs {
+		v := valueOf(r, axis)
+		byValue[v] = append(byValue[v], r)
+	}
+	return byValue
 }
 
 // setX sets a plot's x axis, with a tick for each value.

@@ -153,7 +153,7 @@ func (l *layout) seriesLabel(axis, value string) string {
 		return l.blankLabel(l.runs, axis)
 	}
 	if i := slices.Index(l.varying[axis], value); i >= 0 {
-		value = compare.Legends(l.varying[axis])[i]
+		value = compare.Legend(l.varying[axis], i)
 	}
 	q := quantityOf(axis)
 	switch {

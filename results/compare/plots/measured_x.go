@@ -11,9 +11,10 @@ import (
 // stands at the median of its runs. Without a finite median, it stands beyond the axis.
 func (s *sheet) measuredScale(runs []compare.Run) xScale {
 	x := xScale{numeric: true, measured: map[string]float64{}}
+	byValue := runsByValue(runs, s.X)
 	for _, v := range withBlank(s.varying[s.X]) {
 		x.measured[v] = math.Inf(1)
-		if values := measuredValues(runsWith(runs, s.X, v), *s.xMeasure); len(values) > 0 {
+		if values := measuredValues(byValue[v], *s.xMeasure); len(values) > 0 {
 			x.measured[v] = newPoint(v, values).median
 		}
 	}
