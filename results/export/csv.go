@@ -25,14 +25,7 @@ func writeCSV(w io.Writer, r Run) error {
 		return err
 	}
 	err := r.each(func(o *history.Op) error {
-		decimals := func(x float64, n int) string { return strconv.FormatFloat(x, 'f', n, 64) }
-		row := []string{
-			o.Stage.String(), o.Client, strconv.Itoa(o.Process), o.Kind.String(), o.Key, o.Value,
-			r.Epoch.Add(o.Due).UTC().Format(time.RFC3339Nano),
-			decimals(r.since(o.Due), 9), decimals(r.since(o.Call), 9), decimals(r.since(o.Return), 9), decimals(o.Latency().Seconds()*1e3, 6),
-			o.Outcome.String(), o.Error, observed(o.Revision), observed(o.Version), o.Member, strconv.FormatBool(o.Unobserved), o.Via,
-			strconv.FormatBool(o.Delete), verbOf(o), observed(o.Lease), strconv.FormatBool(o.Serializable), txnOf(o),
-		}
+		row := r.csvFields(o)
 		if r.SafeCells {
 			row = text.Cells(row)
 		}
@@ -43,6 +36,20 @@ func writeCSV(w io.Writer, r Run) error {
 	}
 	c.Flush()
 	return c.Error()
+}
+
+// csvFields returns the operation's fields in the order of header.
+func (r Run) csvFields(o *history.Op) []string {
+	decimals := func(x float64, n int) string { return strconv.FormatFloat(x, 'f', n, 64) }
+	return []string{
+		o.Stage.String(), o.Client, strconv.Itoa(o.Process), o.Kind.String(), o.Key, o.Value,
+		r.Epoch.Add(o.Due).UTC().Format(time.RFC3339Nano),
+		decimals(r.since(o.Due), 9), decimals(r.since(o.Call), 9), decimals(r.since(o.Return), 9),
+		decimals(o.Latency().Seconds()*1e3, 6),
+		o.Outcome.String(), o.Error, observed(o.Revision), observed(o.Version), o.Member,
+		strconv.FormatBool(o.Unobserved), o.Via,
+		strconv.FormatBool(o.Delete), verbOf(o), observed(o.Lease), strconv.FormatBool(o.Serializable), txnOf(o),
+	}
 }
 
 // observed returns the number; "" where the store did not report one.

@@ -4,14 +4,16 @@
 //
 //	err := export.Write(w, "csv", run)
 //
-// It adds nothing to the record but times in the format's units. It leaves out no operation of the
-// stages asked for, except reads whose answer is not known in formats that cannot express them.
+// It adds nothing to a run's record but times in the format's units. The table of a matrix also describes each cell,
+// and says how each operation counts. No operation of the stages asked for is left out, except reads whose answer is
+// not known in formats that cannot express them.
 package export
 
 import (
 	"bufio"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 	"time"
 
@@ -119,16 +121,15 @@ func find(name string) (format, error) {
 // each calls do with the operations of the stages asked for, and of those that a format adds.
 func (r Run) each(do func(*history.Op) error, also ...history.Stage) error {
 	return r.Each(func(o *history.Op) error {
-		wanted := r.All || o.Stage == history.Load
-		for _, s := range also {
-			wanted = wanted || o.Stage == s
-		}
-		if !wanted {
+		if !r.includes(o.Stage) && !slices.Contains(also, o.Stage) {
 			return nil
 		}
 		return do(o)
 	})
 }
+
+// includes reports whether the stage was asked for.
+func (r Run) includes(s history.Stage) bool { return r.All || s == history.Load }
 
 // unix returns the instant in Unix seconds.
 func (r Run) unix(at time.Duration) float64 {

@@ -40,9 +40,13 @@ type row struct {
 // rowGroup is how many rows are held in memory before they are written: some tens of megabytes.
 const rowGroup = 100_000
 
+func parquetOptions() []parquet.WriterOption {
+	return []parquet.WriterOption{parquet.MaxRowsPerRowGroup(rowGroup), parquet.Compression(&zstd.Codec{})}
+}
+
 // writeParquet writes a row for each operation.
 func writeParquet(w io.Writer, r Run) error {
-	p := parquet.NewGenericWriter[row](w, parquet.MaxRowsPerRowGroup(rowGroup), parquet.Compression(&zstd.Codec{}))
+	p := parquet.NewGenericWriter[row](w, parquetOptions()...)
 	batch := make([]row, 0, 1000)
 	flush := func() error {
 		_, err := p.Write(batch)
@@ -50,13 +54,7 @@ func writeParquet(w io.Writer, r Run) error {
 		return err
 	}
 	err := r.each(func(o *history.Op) error {
-		batch = append(batch, row{
-			Stage: o.Stage.String(), Client: o.Client, Process: int64(o.Process), Kind: o.Kind.String(), Key: o.Key, Value: o.Value,
-			Due: r.Epoch.Add(o.Due).UnixNano(), DueS: r.since(o.Due), CallS: r.since(o.Call), ReturnS: r.since(o.Return),
-			Latency: o.Latency().Seconds() * 1e3, Outcome: o.Outcome.String(), Error: o.Error,
-			Revision: o.Revision, Version: o.Version, Member: o.Member, Untold: o.Unobserved, Via: o.Via,
-			Delete: o.Delete, Verb: verbOf(o), Lease: o.Lease, Local: o.Serializable, Txn: txnOf(o),
-		})
+		batch = append(batch, r.parquetRow(o))
 		if len(batch) < cap(batch) {
 			return nil
 		}
@@ -69,4 +67,15 @@ func writeParquet(w io.Writer, r Run) error {
 		return err
 	}
 	return p.Close()
+}
+
+func (r Run) parquetRow(o *history.Op) row {
+	return row{
+		Stage: o.Stage.String(), Client: o.Client, Process: int64(o.Process), Kind: o.Kind.String(),
+		Key: o.Key, Value: o.Value,
+		Due: r.Epoch.Add(o.Due).UnixNano(), DueS: r.since(o.Due), CallS: r.since(o.Call), ReturnS: r.since(o.Return),
+		Latency: o.Latency().Seconds() * 1e3, Outcome: o.Outcome.String(), Error: o.Error,
+		Revision: o.Revision, Version: o.Version, Member: o.Member, Untold: o.Unobserved, Via: o.Via,
+		Delete: o.Delete, Verb: verbOf(o), Lease: o.Lease, Local: o.Serializable, Txn: txnOf(o),
+	}
 }

@@ -3,7 +3,6 @@ package report
 import (
 	"bytes"
 	"encoding/csv"
-	"maps"
 	"math"
 	"slices"
 	"strconv"
@@ -21,7 +20,7 @@ import (
 func CSV(x *index.Index) ([]byte, error) {
 	var b bytes.Buffer
 	w := csv.NewWriter(&b)
-	flags := flagsSet(x.Cells)
+	flags := x.Flags()
 	head := columns(flags)
 	hasColumn := func(m measure.Measure) bool { return slices.Contains(head, m.Column()) }
 	measures := slices.DeleteFunc(measure.InColumnOrder(), hasColumn)
@@ -73,17 +72,6 @@ func columns(flags []string) []string {
 	}
 	return append(head, "client_gap_ms", "member_gap_ms", "reads_gap_ms", "writes_gap_ms", "good_ratio_during", "degraded_ms", "after_heal_ms", "thresholds",
 		"followed_writes", "lost_writes", "answered_reads", "stale_reads", "recovers", "simulated")
-}
-
-// flagsSet returns the flags that any of the cells sets, in order of name.
-func flagsSet(cells []*index.Cell) []string {
-	set := map[string]bool{}
-	for _, c := range cells {
-		for f := range c.Flags {
-			set[f] = true
-		}
-	}
-	return slices.Sorted(maps.Keys(set))
 }
 
 // row returns the fields of a cell.
