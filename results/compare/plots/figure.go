@@ -36,8 +36,9 @@ func newFigure(g *group, x, color string, m measure.Measure, varying map[string]
 	}
 	for _, c := range colours {
 		s := series{value: c}
+		byValue := runsByValue(runsWith(g.runs, color, c), x)
 		for _, value := range withBlank(varying[x]) {
-			if p, ok := pointOf(value, runsWith(runsWith(g.runs, color, c), x, value), m); ok {
+			if p, ok := pointOf(value, byValue[value], m); ok {
 				s.points = append(s.points, p)
 			}
 		}
