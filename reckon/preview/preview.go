@@ -37,7 +37,20 @@ type Preview struct {
 // and then the first one that does. It touches nothing real.
 func Of(p *plan.Plan) []Preview {
 	var all []Preview
-	replay(p, p.StrikesAnew(), func(m *model, from, to time.Duration) { all = m.recordState(all, from, to) })
+	places := map[string]int{} // the index in all of each state
+	replay(p, p.StrikesAnew(), func(m *model, from, to time.Duration) {
+		if (len(m.details) == 0 && len(m.errors) == 0) || from == to {
+			return
+		}
+		now := m.preview(from, to)
+		key := fmt.Sprintf("%q %q %s", now.Details, now.Errors, now)
+		if i, ok := places[key]; ok {
+			all[i].Times++
+			return
+		}
+		places[key] = len(all)
+		all = append(all, now)
+	})
 	return all
 }
 
@@ -64,23 +77,13 @@ func replay(p *plan.Plan, strikes []plan.Strike, visit func(m *model, from, to t
 	return m
 }
 
-// recordState appends the current state to all, or counts it again if it is already there.
-func (m *model) recordState(all []Preview, from, to time.Duration) []Preview {
+// preview returns the current state.
+func (m *model) preview(from, to time.Duration) Preview {
 	now := Preview{Reachability: m.reachability(), From: from, To: to, Times: 1, Errors: m.errors, Quorum: m.quorum()}
 	for _, i := range slices.Sorted(maps.Keys(m.details)) {
 		now.Details = append(now.Details, m.details[i])
 	}
-	if (len(now.Details) == 0 && len(now.Errors) == 0) || from == to {
-		return all
-	}
-	i := slices.IndexFunc(all, func(x Preview) bool {
-		return x.String() == now.String() && slices.Equal(x.Details, now.Details) && slices.Equal(x.Errors, now.Errors)
-	})
-	if i < 0 {
-		return append(all, now)
-	}
-	all[i].Times++
-	return all
+	return now
 }
 
 // A model is a Cluster without processes, hosts and links.
