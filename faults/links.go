@@ -309,11 +309,14 @@ func detach(ctx context.Context, r *resolver) (string, []action, error) {
 // allHosts returns every host of the run. It includes those that the system does not use, because a host whose
 // interface is down cannot reach them either.
 func allHosts(s reckon.Setting) []string {
-	all := slices.Concat(s.Nodes, s.Clients)
-	for p := range s.Links {
-		all = append(all, p.From, p.To)
+	all := map[string]bool{}
+	for _, h := range slices.Concat(s.Nodes, s.Clients) {
+		all[h] = true
 	}
-	return slices.Compact(sortedHosts(all))
+	for p := range s.Links {
+		all[p.From], all[p.To] = true, true
+	}
+	return slices.SortedFunc(maps.Keys(all), link.CompareHosts)
 }
 
 func oneWay(ctx context.Context, r *resolver) (string, []action, error) {

@@ -76,8 +76,10 @@ func Of(s reckon.Setting, hostRate uint64) Timeouts {
 // RoundTrip returns the longest round trip between two hosts, with its jitter.
 func RoundTrip(s reckon.Setting) (trip time.Duration) {
 	for path, there := range s.Links {
-		back := s.Links[path.Back()]
-		trip = max(trip, there.Delay+there.Jitter+back.Delay+back.Jitter)
+		if oneWay := there.Delay + there.Jitter; 2*oneWay > trip { // a longer round trip has such a direction
+			back := s.Links[path.Back()]
+			trip = max(trip, oneWay+back.Delay+back.Jitter)
+		}
 	}
 	return trip
 }
