@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"path/filepath"
 	"slices"
@@ -38,7 +39,7 @@ func newExport() *cobra.Command {
 		Short:   "Write a run for other programs: JSON, CSV, Parquet, OpenMetrics, a Jepsen history",
 		GroupID: groupRecords,
 		Long: "Write the operations of a recorded run for other programs, to standard output or a file. " +
-			"Formats:\n" + export.Describe(),
+			"A matrix becomes one table, as csv or parquet. Formats:\n" + export.Describe(),
 		Example: "  reckon export runs/latest --format parquet -o ops.parquet",
 		Args:    requireOneDir, RunE: func(_ *cobra.Command, args []string) error {
 			format = cmp.Or(format, formatByExtension[strings.ToLower(filepath.Ext(out))])
@@ -51,6 +52,9 @@ func newExport() *cobra.Command {
 			if safe && format != "csv" {
 				return fmt.Errorf("--safe-cells only applies to --format csv, not to %s", format)
 			}
+			if isMatrixDir(args[0]) {
+				return exportMatrix(args[0], out, format, all, safe)
+			}
 			dir, err := results.Open(args[0])
 			if err != nil {
 				return err
@@ -60,7 +64,7 @@ func newExport() *cobra.Command {
 				return exit.Harness(err)
 			}
 			run.SafeCells = safe
-			return exportTo(out, format, run)
+			return exportTo(out, func(w io.Writer) error { return export.Write(w, format, run) })
 		},
 	}
 	cmd.Flags().StringVar(&format, "format", "",
@@ -154,16 +158,16 @@ func epochOf(dir *results.Dir, events []history.Event) (time.Time, error) {
 
 // exportTo writes to the file, or to standard output if the path is empty. It leaves no partial
 // file.
-func exportTo(path, format string, run export.Run) error {
+func exportTo(path string, write func(io.Writer) error) error {
 	if path == "" {
-		return exportError(export.Write(screen.Data(os.Stdout), format, run))
+		return exportError(write(screen.Data(os.Stdout)))
 	}
 	return draft.Create(path, func(path string) error {
 		f, err := os.Create(path)
 		if err != nil {
 			return fmt.Errorf("export: %w", err)
 		}
-		return exportError(errors.Join(export.Write(f, format, run), f.Close()))
+		return exportError(errors.Join(write(f), f.Close()))
 	})
 }
 
