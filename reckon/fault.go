@@ -34,6 +34,9 @@ type Strike struct {
 	Prepares bool
 	// Continues means that results count it together with its line's previous injection and the pause between them.
 	Continues bool
+	// Replaces means that it takes over the links from its line's previous injection, which ends as it begins. They
+	// change from one to the other with no heal between.
+	Replaces bool
 	// Rate, if above 0, makes it a [Spike] of that rate. The workloads carry that out, so Inject has nothing to do.
 	Rate float64
 	// Joins names the line that the injection moves to if its fault waits for a condition, so that it is delayed

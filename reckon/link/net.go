@@ -8,6 +8,8 @@ import (
 	"slices"
 	"sync"
 	"time"
+
+	"github.com/reckon-bench/reckon/reckon/internal/handover"
 )
 
 // A Net is a fabric with its baseline and the overlays in effect. It is safe for concurrent use.
@@ -16,7 +18,8 @@ type Net struct {
 	baseline Matrix
 
 	mu       sync.Mutex
-	overlays []*overlay // in the order in which they were applied
+	overlays []*overlay    // in the order in which they were applied
+	stale    map[Path]bool // the paths on which the fabric still has an overlay that was removed
 }
 
 type overlay struct{ m Matrix }
@@ -29,7 +32,7 @@ func NewNet(ctx context.Context, f Fabric, baseline Matrix) (*Net, error) {
 	if err := f.Apply(ctx, baseline); err != nil {
 		return nil, fmt.Errorf("apply the baseline: %w", err)
 	}
-	return &Net{fabric: f, baseline: maps.Clone(baseline)}, nil
+	return &Net{fabric: f, baseline: maps.Clone(baseline), stale: map[Path]bool{}}, nil
 }
 
 // Degrade applies the overlay to the links and returns once it is in effect. heal removes it; after
@@ -50,20 +53,38 @@ func (n *Net) Degrade(ctx context.Context, m Matrix) (heal func(context.Context)
 		n.remove(o)
 		return nil, errors.Join(err, n.restore(ctx, o.m))
 	}
-	healed := false
-	return func(ctx context.Context) error {
+	return func(ctx context.Context) error { return n.heal(ctx, o) }, nil
+}
+
+// heal removes the overlay. In a handover, the fabric keeps it until the next overlay is applied to the same paths.
+func (n *Net) heal(ctx context.Context, o *overlay) error {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	if slices.Contains(n.overlays, o) {
+		n.remove(o)
+		for p := range o.m {
+			n.stale[p] = true
+		}
+	}
+	later := func(ctx context.Context) error {
 		n.mu.Lock()
 		defer n.mu.Unlock()
-		if healed {
-			return nil
-		}
-		n.remove(o)
-		if err := n.refresh(ctx, o.m); err != nil {
-			return err // calling heal again retries
-		}
-		healed = true
+		return n.refreshStale(ctx, o.m)
+	}
+	if handover.Defer(ctx, later) {
 		return nil
-	}, nil
+	}
+	return n.refreshStale(ctx, o.m) // calling heal again retries
+}
+
+// refreshStale refreshes those of the paths that are stale.
+func (n *Net) refreshStale(ctx context.Context, paths Matrix) error {
+	stale := maps.Clone(paths)
+	maps.DeleteFunc(stale, func(p Path, _ Shape) bool { return !n.stale[p] })
+	if len(stale) == 0 {
+		return nil
+	}
+	return n.refresh(ctx, stale)
 }
 
 // restoreTimeout bounds the attempt to undo a failed change.
@@ -97,7 +118,13 @@ func (n *Net) refresh(ctx context.Context, changed Matrix) error {
 	if err != nil {
 		return err
 	}
-	return n.fabric.Apply(ctx, diff)
+	if err := n.fabric.Apply(ctx, diff); err != nil {
+		return err
+	}
+	for p := range diff {
+		delete(n.stale, p)
+	}
+	return nil
 }
 
 // currentShapes returns the current shape of each path in the matrix, or the zero shape if nothing impairs it.

@@ -30,6 +30,27 @@ func TransmissionTime(bytes int, rate uint64) time.Duration {
 	return time.Duration(float64(bytes) * 8 * float64(time.Second) / float64(rate))
 }
 
+// A Drain speeds up the packets that wait in a queue when its rate rises or ends. Rates are in bits a second, and 0
+// means no limit.
+type Drain struct {
+	From     time.Duration // when a packet arrives that does not have to wait; earlier ones have left the queue
+	Old, New uint64
+}
+
+// IsFaster reports whether there was a queue, and it now drains faster.
+func (d Drain) IsFaster() bool { return d.Old > 0 && (d.New == 0 || d.New > d.Old) }
+
+// Arrival returns when a packet arrives that would have arrived at t. No packet overtakes another.
+func (d Drain) Arrival(t time.Duration) time.Duration {
+	switch {
+	case t <= d.From:
+		return t
+	case d.New == 0:
+		return d.From
+	}
+	return d.From + time.Duration(float64(t-d.From)*float64(d.Old)/float64(d.New))
+}
+
 // A Queue counts the bytes that wait for a rate. It reads no clock: times are from any fixed origin. The zero Queue is
 // empty.
 type Queue struct {
@@ -55,16 +76,12 @@ func (q *Queue) removeSent(now time.Duration) {
 	}
 }
 
-// Recount counts the waiting packets as sent at the rate from now on, unless their own rate sends them sooner. It
-// returns how long it then takes until the queue is empty.
-func (q *Queue) Recount(now time.Duration, rate uint64) time.Duration {
-	q.removeSent(now)
-	end := now
+// Drain makes the waiting packets leave at the new rate from now on.
+func (q *Queue) Drain(now time.Duration, d Drain) {
+	d.From = now // the queue knows no delay
 	for i, p := range q.packets {
-		end = min(p.sent, end+TransmissionTime(p.bytes, rate))
-		q.packets[i].sent = end
+		q.packets[i].sent = d.Arrival(p.sent)
 	}
-	return end - now
 }
 
 // Add queues a packet that arrives now. Packets that already wait keep the rate that they were added with.

@@ -4,7 +4,7 @@ package simversion
 import "strconv"
 
 // Current rises with each release in which a seed gives other results. TestFingerprint in reckon/sim enforces that.
-const Current = 7
+const Current = 8
 
 // WithoutCUBIC is the version that has no congestion control.
 const WithoutCUBIC = 1

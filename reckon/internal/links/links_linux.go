@@ -22,6 +22,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon/clock"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/host"
+	"github.com/reckon-bench/reckon/reckon/internal/handover"
 	"github.com/reckon-bench/reckon/reckon/link"
 )
 
@@ -149,7 +150,7 @@ func (l *Links) heal(
 	if seen != "" {
 		s.Verified(history.EndHealed, "", seen)
 	}
-	l.Verifier.VerifyHeal(s.Number(), overlay)
+	handover.After(ctx, func() { l.Verifier.VerifyHeal(s.Number(), overlay) })
 	return nil
 }
 

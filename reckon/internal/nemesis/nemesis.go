@@ -122,7 +122,10 @@ func (n *Nemesis) RunQueue(ctx context.Context, end time.Duration, strikes []pla
 	var cutDelay time.Duration      // of the latest injection, if it continued an intermittent fault
 	hasBegun := false               // an injection of the current series has taken effect
 	isPastEnd := false              // the latest step was left to the end of the load
-	for _, e := range plan.Ends(strikes) {
+	ends := plan.Ends(strikes)
+	rows := &succession{nemesis: n}
+	defer rows.finish(ctx)
+	for i, e := range ends {
 		if !e.Heal && e.Strike.Punctual {
 			shift = waited
 		}
@@ -157,10 +160,10 @@ func (n *Nemesis) RunQueue(ctx context.Context, end time.Duration, strikes []pla
 			due = at
 		}
 		if e.Heal {
-			_ = n.heal(ctx, e.Strike.Index) // an error has been recorded as a miss
+			rows.heal(ctx, e, ends[i+1:])
 			continue
 		}
-		at, ok := n.inject(ctx, e.Strike, due, maySkip)
+		at, ok := n.inject(ctx, rows.finishing(e.Strike), due, maySkip)
 		cutDelay = 0
 		hasBegun = ok || isLaterCut
 		switch {

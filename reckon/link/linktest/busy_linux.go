@@ -22,7 +22,7 @@ var busyRules = []Rule{
 		func(l *Lab) { changeBusyPath(l, func(s *link.Shape) { s.Delay += 100 * time.Millisecond }) },
 	},
 	{"a path with a full queue is free as soon as its rate ends", "a fault would outlast its heal", healSlowRate},
-	{"a rate holds across the heals between a trace's rows", "a trace would carry more than its rate", rateAcrossHeals},
+	{"a rate holds from one row of a trace to the next", "a trace would carry more than its rate", rateAcrossRows},
 }
 
 // changeBusyPath changes a path and restores it, while packets are under way on it and on the paths that share a host
@@ -75,16 +75,16 @@ func healSlowRate(l *Lab) {
 	}
 }
 
-func rateAcrossHeals(l *Lab) {
+func rateAcrossRows(l *Lab) {
 	const rows, perRow, bytes = 4, 6, 1000
 	s := link.Shape{Rate: 200_000}
 	l.start(testSeed, 2)
 	f := l.flow(there)
 	f.size = bytes - 28
 	for range rows {
+		s.Rate += 1000
 		l.shape(s)
 		f.send(perRow)
-		l.shape(link.Shape{})
 	}
 	for i := range rows * perRow {
 		a := f.receive()

@@ -83,7 +83,7 @@ func changeKeepsQueued(l *Lab) {
 			l.fail("number %d arrived as %+v, want it after %v", i, a, slow.Delay)
 		}
 	}
-	// Packets that wait for the slow wire keep waiting, and later ones queue behind them.
+	// Later packets queue behind those that wait for the slow wire.
 	s := link.Shape{Rate: 1_000_000}
 	f.size = 1222
 	l.shape(s)

@@ -5,6 +5,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"github.com/reckon-bench/reckon/internal/run/linklimit"
 	"github.com/reckon-bench/reckon/reckon/host"
 	"github.com/reckon-bench/reckon/reckon/link"
 )
@@ -94,12 +95,18 @@ func (s *vswitch) reshapePaths(m link.Matrix) error {
 		}
 	}
 	cuts := false
+	drains := map[*path]linklimit.Drain{}
 	for name, shape := range m {
 		p := s.path(s.byName[name.From], s.byName[name.To])
 		before := p.queuesPackets()
-		p.reshape(shape, s.clock.now())
+		if drain := p.reshape(shape, s.clock.now()); drain.IsFaster() {
+			drains[p] = drain
+		}
 		s.delaying += btoi(p.queuesPackets()) - btoi(before)
 		cuts = cuts || shape.Cut
+	}
+	if len(drains) > 0 {
+		s.queue.drain(drains)
 	}
 	if cuts {
 		s.dropCut()

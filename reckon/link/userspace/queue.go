@@ -1,5 +1,11 @@
 package userspace
 
+import (
+	"time"
+
+	"github.com/reckon-bench/reckon/internal/run/linklimit"
+)
+
 // A packet is a frame under way. It belongs to the queue until it is delivered or dropped.
 type packet struct {
 	path  *path  // whose queue holds it
@@ -57,7 +63,21 @@ func (q *queue) remove(drop func(*packet) bool) {
 	}
 	clear(q.heap[len(kept):])
 	q.heap = kept
-	for i := len(kept)/2 - 1; i >= 0; i-- {
+	q.rebuild()
+}
+
+// drain gives the packets of those paths their earlier times.
+func (q *queue) drain(drains map[*path]linklimit.Drain) {
+	for i, e := range q.heap {
+		if d, ok := drains[e.path]; ok {
+			q.heap[i].due = int64(d.Arrival(time.Duration(e.due)))
+		}
+	}
+	q.rebuild()
+}
+
+func (q *queue) rebuild() {
+	for i := len(q.heap)/2 - 1; i >= 0; i-- {
 		q.down(i)
 	}
 }

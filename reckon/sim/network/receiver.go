@@ -90,12 +90,18 @@ func (s *stream) transmitAck(a ack) {
 
 // loseAcks drops the acknowledgements that are made after the time, as a path was cut.
 func (s *stream) loseAcks(after time.Duration) {
+	s.cancelAcks(after)
+	s.dropEnd = s.segments.end
+	s.setWake()
+}
+
+// cancelAcks removes the acknowledgements that are made after the time.
+func (s *stream) cancelAcks(after time.Duration) {
 	for range s.acks.len() {
 		a := *s.acks.front()
 		if s.acks.pop(); a.made <= after {
 			*s.acks.push() = a
 		}
 	}
-	s.delayed.made, s.dropEnd = never, s.segments.end
-	s.setWake()
+	s.delayed.made = never
 }

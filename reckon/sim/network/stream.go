@@ -58,7 +58,7 @@ type stream struct {
 
 	gap     int           // the number of the first segment that has no copy on its way
 	arrived time.Duration // when all segments before the gap have arrived
-	cuts    int           // how often the path was cut
+	cuts    int           // how often the path was cut or drained
 
 	redialAt time.Duration // when the receiver, which has closed the connection, next dials; else 0
 	wakeAt   time.Duration // the time of the next event, or never

@@ -12,6 +12,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/internal/clusterstate"
+	"github.com/reckon-bench/reckon/reckon/internal/handover"
 	"github.com/reckon-bench/reckon/reckon/internal/nemesis"
 	"github.com/reckon-bench/reckon/reckon/link"
 	"github.com/reckon-bench/reckon/reckon/sim/disk"
@@ -206,7 +207,7 @@ func (v *view) Degrade(ctx context.Context, overlay link.Matrix) (func(context.C
 			f()
 		}
 		v.s.Event(history.NewRestored(v.strike, overlay.Layers(), overlay.String()))
-		v.verify(history.EndHealed, overlay)
+		handover.After(ctx, func() { v.verify(history.EndHealed, overlay) })
 		return nil
 	}), nil
 }

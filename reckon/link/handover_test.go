@@ -1,0 +1,48 @@
+package link
+
+import (
+	"context"
+	"errors"
+	"maps"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/reckon-bench/reckon/reckon/internal/handover"
+)
+
+// A logFabric notes each change.
+type logFabric struct {
+	Fabric
+	changes []Matrix
+}
+
+func (f *logFabric) Apply(_ context.Context, m Matrix) error {
+	f.changes = append(f.changes, m)
+	return nil
+}
+
+func TestAHandoverChangesAPathOnlyOnce(t *testing.T) {
+	kept, left := Path{From: "a", To: "b"}, Path{From: "a", To: "c"}
+	first, second := Shape{Rate: 200_000}, Shape{Delay: time.Second}
+	fabric := new(logFabric)
+	n, err := NewNet(t.Context(), fabric, Matrix{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	heal, err := n.Degrade(t.Context(), Matrix{kept: first, left: first})
+	if err != nil {
+		t.Fatal(err)
+	}
+	fabric.changes = nil
+
+	var h handover.Handover
+	healErr := heal(h.Begin(t.Context()))
+	_, err = n.Degrade(t.Context(), Matrix{kept: second})
+	if err := errors.Join(healErr, err, h.Finish(t.Context())); err != nil {
+		t.Fatal(err)
+	}
+	if want := []Matrix{{kept: second}, {left: {}}}; !slices.EqualFunc(fabric.changes, want, maps.Equal) {
+		t.Errorf("got the changes %v, want %v", fabric.changes, want)
+	}
+}
