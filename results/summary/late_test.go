@@ -16,6 +16,9 @@ func TestALateEndIsNamedOnlyIfItMadeFaultsOverlap(t *testing.T) {
 	}{
 		{"overlap", func(_, _ *results.Strike) {}, warning},
 		{"back to back", func(_, next *results.Strike) { next.Planned[0] = 10 }, warning},
+		{"a late exit, which decides the verdict", func(late, _ *results.Strike) {
+			late.Acted, late.Did = new(3.), &results.Deed{Did: results.Terminated}
+		}, ""},
 		{"on time", func(late, _ *results.Strike) { late.Healed = new(10.01) }, ""},
 		{"never healed", func(late, _ *results.Strike) { late.Healed = nil }, ""},
 		{"triggered", func(late, _ *results.Strike) { late.Triggered = new(7.) }, ""},

@@ -33,6 +33,7 @@ func (r reading) defects(s *results.Summary) []defect {
 	d = append(d, r.clockDefects()...)
 	d = append(d, ofLoad(r.idleDefects(s))...)
 	d = append(d, r.injectionDefects(s)...)
+	d = append(d, lateExitDefects(s)...)
 	d = append(d, ofLoad(r.driverDefects(s))...)
 	d = append(d, r.loadDefects(s)...)
 	d = append(d, r.linkDefects(s)...)
