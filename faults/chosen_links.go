@@ -11,6 +11,7 @@ import (
 
 	"github.com/spf13/pflag"
 
+	"github.com/reckon-bench/reckon/internal/run/ability"
 	"github.com/reckon-bench/reckon/internal/syntax/flagsyntax"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/flags"
@@ -21,6 +22,22 @@ import (
 type chosenLinks struct {
 	between, from, to []string
 	bothWays          bool // also affect the paths in the other direction
+
+	sparesNodes bool // a missing end leaves out the hosts of the other, even if those are all nodes
+}
+
+var _ ability.VersionedPlan = (*chosenLinks)(nil)
+
+func (f *chosenLinks) UseFirstPlanVersion() { f.sparesNodes = true }
+
+// hasAllNodesAlone reports whether one end names every node, and the other is missing. That stands for every host
+// then, because the remaining hosts would be only the clients.
+func (f *chosenLinks) hasAllNodesAlone(s reckon.Setting) bool {
+	names := slices.Concat(f.from, f.to)
+	isUnnamed := func(node string) bool { return !slices.Contains(names, node) }
+	hasAllNodes := slices.Contains(names, allNodes) || !slices.ContainsFunc(s.Nodes, isUnnamed)
+	hasBothEnds := len(f.from) > 0 && len(f.to) > 0
+	return hasAllNodes && !hasBothEnds && len(s.Nodes) > 1 && !f.sparesNodes
 }
 
 // given reports whether any of the flags is set.
@@ -189,6 +206,9 @@ func (f *chosenLinks) describeLinks(s reckon.Setting, hosts [][]string) string {
 		return "between " + joinNames(phrases)
 	}
 	rest := namePhrases[restOf(f.names())]
+	if f.hasAllNodesAlone(s) {
+		rest = "every host"
+	}
 	senders, receivers := phrases[:len(f.from)], phrases[len(f.from):]
 	switch {
 	case len(senders) == 0:
@@ -251,13 +271,17 @@ func linksBetween(groups [][]string) link.Matrix {
 }
 
 // directedLinks returns the paths from the senders to the receivers. If the flags name only one of the two sides, the
-// other consists of all remaining hosts.
+// other consists of all remaining hosts, except as hasAllNodesAlone says.
 func (f *chosenLinks) directedLinks(s reckon.Setting, senders, receivers []string) link.Matrix {
+	rest := hostsExcept(s, slices.Concat(senders, receivers))
+	if f.hasAllNodesAlone(s) {
+		rest = allHosts(s)
+	}
 	if len(f.from) == 0 {
-		senders = hostsExcept(s, receivers)
+		senders = rest
 	}
 	if len(f.to) == 0 {
-		receivers = hostsExcept(s, senders)
+		receivers = rest
 	}
 	m := link.Matrix{}
 	for _, a := range senders {

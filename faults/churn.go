@@ -14,7 +14,6 @@ import (
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/disk"
 	"github.com/reckon-bench/reckon/reckon/flags"
-	"github.com/reckon-bench/reckon/reckon/link"
 )
 
 // churn injects faults in a random order, as Jepsen mixes its nemeses. They are drawn by the seed and listed in the
@@ -50,6 +49,32 @@ func (f *churn) Candidates() (names []string) {
 		names = append(names, c.name)
 	}
 	return names
+}
+
+var _ ability.VersionedPlan = (*churn)(nil)
+
+func (f *churn) UseFirstPlanVersion() {
+	for _, c := range f.candidates {
+		ability.UseFirstPlanVersion(c.fault)
+	}
+}
+
+var _ ability.Noter = (*churn)(nil)
+
+// Notes returns those of the faults that it draws from, each once.
+func (f *churn) Notes() (all []string) {
+	for _, c := range f.candidates {
+		n, ok := c.fault.(ability.Noter)
+		if !ok {
+			continue
+		}
+		for _, note := range n.Notes() {
+			if !slices.Contains(all, note) {
+				all = append(all, note)
+			}
+		}
+	}
+	return all
 }
 
 // namedFault is a fault with its registered name.
@@ -168,8 +193,8 @@ func (f *churn) checkImpairments(s reckon.Setting) error {
 		if !ok || !l.degrades {
 			continue
 		}
-		if added, err := l.impairments.shape(link.Shape{}); err == nil { // otherwise it is not drawn
-			if err := checkAddable(s, link.Cut(s.Nodes, s.Nodes).Paths(), added); err != nil {
+		if m, err := l.overlay(s, nodePaths(s)); err == nil && len(m) > 0 { // otherwise it is not drawn
+			if err := checkAddable(s, m.Paths(), m[m.Paths()[0]]); err != nil {
 				return err
 			}
 		}

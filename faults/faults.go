@@ -21,14 +21,15 @@
 // Cuts between nodes leave the clients' paths alone; isolate and isolate-follower cut those too. slow-link delays both
 // directions, but only between nodes. shape with a target impairs only what that sends, also to clients.
 //
-// Of chosen links, a missing end stands for all remaining hosts, and random prefers a node that is not named otherwise.
+// Of chosen links, a missing end stands for all remaining hosts, or for every host if the other end has all nodes.
+// random prefers a node that is not named otherwise.
 // In a list of faults that has cut or shape, only those two get the ends. A timeline gives each fault its own.
 //
 // # Sizes
 //
-// A loss, delay or count of 0 is a control: the run has the fault's phases and disks, but nothing is injected. Any
-// impairment replaces the fault's default, so lossy with --fault-latency 0 is a control too. --fault-loss 100 is a cut,
-// but a netem line refuses a loss of 100%.
+// A loss, delay or count of 0 is a control: the run has the fault's phases and disks, but nothing is injected.
+// --fault-loss 100 is a cut, but a netem line refuses a loss of 100%. lossy and flaky-link keep their loss unless a
+// loss or a burst is given, and slow-link keeps its delay unless a latency or a file of delays is.
 //
 // Impairments add to those of the link, except that jitter cannot be added to jitter, nor bursts to bursts. Of two
 // rates or MTUs, the lower applies. Packets above the MTU vanish without an ICMP message, so small requests pass while

@@ -34,8 +34,8 @@ type linkFault struct {
 	slows    bool // it degrades by delay, and not by loss
 	isolates bool // it cuts hosts off from all others, so an interface may go down
 
-	// validate checks further conditions. It may be nil.
-	validate func(s reckon.Setting) error
+	loss float64 // the share of packets that it loses by default
+
 	// apply returns the description of the injection and its actions.
 	apply func(context.Context, *resolver) (string, []action, error)
 }
@@ -137,7 +137,7 @@ var linkFaults = []linkFault{
 		doc:    "30% of the packets between the leader and one follower are lost, both ways",
 		source: "the 2020 Cloudflare outage",
 		plan:   "lose 30% of the packets between WHO and one follower", role: roleLeader, accepts: ability.OneNode,
-		minNodes: 2, why: "so that there is a follower", degrades: true, apply: flakyLink,
+		minNodes: 2, why: "so that there is a follower", degrades: true, loss: 0.3, apply: flakyLink,
 	},
 	{
 		name:   "slow-link",
@@ -145,15 +145,14 @@ var linkFaults = []linkFault{
 		source: "chaos-mesh",
 		plan:   "make the links of WHO to the other nodes ten times as slow",
 		role:   roleLeader, accepts: ability.AnyNodes,
-		minNodes: 2, why: "so that there is another", degrades: true, slows: true,
-		validate: requireLatency, apply: slowLink,
+		minNodes: 2, why: "so that there is another", degrades: true, slows: true, apply: slowLink,
 	},
 	{
 		name:   "lossy",
 		doc:    "10% of the packets between the leader and the other nodes are lost, both ways",
 		source: "chaos-mesh",
 		plan:   "lose 10% of the packets between WHO and the other nodes", role: roleLeader, accepts: ability.AnyNodes,
-		minNodes: 2, why: "so that there is another", degrades: true, apply: lossy,
+		minNodes: 2, why: "so that there is another", degrades: true, loss: 0.1, apply: lossy,
 	},
 }
 
@@ -196,11 +195,8 @@ func (f *configuredLinkFault) Validate(s reckon.Setting) error {
 		minNodes = max(minNodes, 3) // the target may be a follower, and needs another
 	}
 	errs := []error{validateTarget(s, f.Targets()), requireNodes(s, minNodes, f.maxNodes, f.why)}
-	if f.validate != nil && !f.impairments.given {
-		errs = append(errs, f.validate(s))
-	}
 	if f.degrades {
-		errs = append(errs, f.impairments.validate(s, link.Cut(s.Nodes, s.Nodes).Paths()))
+		errs = append(errs, f.validateImpairments(s))
 	}
 	if !f.isolates {
 		errs = append(errs, rejectLinkDown(f.mode))
@@ -227,9 +223,13 @@ func (f *configuredLinkFault) Requires() []reckon.Requirement { return cutRequir
 func (*configuredLinkFault) HealsItself() bool { return true }
 
 func (f *configuredLinkFault) hasExtremeSize() bool {
-	s, _ := f.impairments.shape(link.Shape{})
-	return s.Cut || f.impairments.isControl()
+	s, _ := f.impairments.shape(f.ownShape(sampleDelay))
+	return s.Cut || f.impairments.isControl(f.ownShape(sampleDelay))
 }
+
+var _ ability.VersionedPlan = (*configuredLinkFault)(nil)
+
+func (f *configuredLinkFault) UseFirstPlanVersion() { f.impairments.useFirstPlanVersion() }
 
 // Trial returns test settings with enough nodes for the fault. The default is enough for most.
 func (f *configuredLinkFault) Trial() reckon.Trial {
@@ -241,17 +241,17 @@ func (f *configuredLinkFault) Trial() reckon.Trial {
 
 func (f *configuredLinkFault) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.Strike {
 	from, to := middleThird(s)
-	if f.impairments.isControl() {
+	if f.impairments.isControl(f.ownShape(sampleDelay)) {
 		return controlStrikes(from, to)
 	}
 	tgt := drawTarget(s, f.role, rng)
 	name := tgt.describe(f.plan)
 	if f.impairments.given {
-		shape, _ := f.impairments.shape(link.Shape{}) // has been validated
-		name = fmt.Sprintf("add to links of %s: %v", describeRole(tgt.role), shape)
+		m, _ := f.overlay(s, nodePaths(s)) // has been validated
+		name = fmt.Sprintf("add to links of %s: %s", describeRole(tgt.role), describeOverlay(m))
 	}
 	apply := func(ctx context.Context, c reckon.Cluster) (reckon.Injection, error) {
-		detail, acts, err := f.apply(ctx, tgt.resolveIn(c).withCutMode(f.mode).withImpairments(&f.impairments))
+		detail, acts, err := f.apply(ctx, tgt.resolveIn(c).withCutMode(f.mode).withFault(f))
 		if err != nil {
 			return reckon.Injection{}, err
 		}

@@ -5,6 +5,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
+	"slices"
+	"time"
 
 	"github.com/spf13/pflag"
 
@@ -14,10 +17,32 @@ import (
 )
 
 // impairments holds the flags that say how a fault degrades links. They are the flags of links, with the prefix
-// "fault-". If none is given, the fault uses its own default.
+// "fault-". The fault keeps its own delay or loss, unless that impairment is given.
 type impairments struct {
 	parts *link.Flags
 	given bool
+
+	replacesDefault bool // any impairment replaces the fault's own
+}
+
+func (imp *impairments) useFirstPlanVersion() {
+	imp.replacesDefault = true
+	if imp.parts != nil { // a fault that only cuts has none
+		imp.parts.UseFirstPlanVersion()
+	}
+}
+
+// withDefault returns the flags, with the fault's own impairments in place of those that were not given.
+func (imp *impairments) withDefault(own link.Shape) *link.Flags {
+	// The flags do not know that they were given if churn shares them among its faults.
+	isGiven := func(name string) bool { return imp.parts.Set.Lookup(name).Value.String() != "" }
+	if imp.replacesDefault || isGiven("latency") {
+		own.Delay = 0
+	}
+	if imp.replacesDefault || isGiven("loss") || isGiven("burst") {
+		own.Loss = 0
+	}
+	return imp.parts.WithDefaults(own)
 }
 
 // bind declares the flags. Each prints as empty until it is given, so that only given flags are recorded.
@@ -85,8 +110,8 @@ func (v *givenValue) SyntaxWarnings() []string {
 }
 
 // isControl reports whether the impairments are 0 on purpose, as opposed to a share of no latency.
-func (imp *impairments) isControl() bool {
-	s, err := imp.shape(link.Shape{})
+func (imp *impairments) isControl(own link.Shape) bool {
+	s, err := imp.shape(own)
 	return imp.given && imp.parts.ZeroGiven() && err == nil && s == link.Shape{}
 }
 
@@ -102,15 +127,17 @@ func validShape(parts *link.Flags) (link.Shape, error) {
 	return s, parts.Validate()
 }
 
-// shape returns the impairments that were given, or fallback if none were. It returns an error if they are invalid or
-// would change nothing by accident.
-func (imp *impairments) shape(fallback link.Shape) (link.Shape, error) {
+// shape returns the impairments that were given, together with the fault's own delay or loss. It returns an error if
+// they are invalid or would change nothing by accident.
+func (imp *impairments) shape(own link.Shape) (link.Shape, error) {
 	if !imp.given {
-		return fallback, nil
+		return own, nil
 	}
-	s, err := validShape(imp.parts)
-	if err == nil && s == (link.Shape{}) && !imp.parts.ZeroGiven() {
-		err = errors.New("latency, loss and all other impairments are 0, so the fault would have no effect; " +
+	s, err := validShape(imp.withDefault(own))
+	typed, typedErr := validShape(imp.parts)
+	addsNothing := typedErr == nil && typed == link.Shape{} && (s == own || s == link.Shape{})
+	if err == nil && addsNothing && !imp.parts.ZeroGiven() {
+		err = errors.New("latency, loss and all other impairments are 0, so the flags would have no effect; " +
 			"set one above 0")
 	}
 	if err != nil {
@@ -149,60 +176,110 @@ func checkAnyPathAccepts(links link.Matrix, paths []link.Path, added link.Shape)
 	return err
 }
 
+// slowdown is the latency added to a slow link, in multiples of its baseline.
+const slowdown = 9
+
+// ownShape returns what the fault adds to a path with that delay if no impairment is given.
+func (f *linkFault) ownShape(delay time.Duration) link.Shape {
+	if f.slows {
+		return link.Shape{Delay: slowdown * delay}
+	}
+	return link.Shape{Loss: f.loss}
+}
+
+// sampleDelay stands for the delay of a path where it only matters that there is one.
+const sampleDelay = time.Second
+
+// keepsSlowdown reports whether the delay that the fault adds depends on that of the path.
+func (f *configuredLinkFault) keepsSlowdown() bool {
+	short, _ := f.impairments.shape(f.ownShape(sampleDelay))
+	long, _ := f.impairments.shape(f.ownShape(2 * sampleDelay))
+	return short.Delay != long.Delay
+}
+
+// overlay returns what the fault adds to each of the paths.
+func (f *configuredLinkFault) overlay(s reckon.Setting, paths []link.Path) (m link.Matrix, err error) {
+	m = link.Matrix{}
+	for _, p := range paths {
+		if m[p], err = f.impairments.shape(f.ownShape(s.Links[p].Delay)); err != nil {
+			return nil, err
+		}
+	}
+	return m, nil
+}
+
+// nodePaths returns the paths between all nodes.
+func nodePaths(s reckon.Setting) []link.Path { return link.Cut(s.Nodes, s.Nodes).Paths() }
+
+// validateImpairments returns an error if the impairments do not suit the links between the nodes.
+func (f *configuredLinkFault) validateImpairments(s reckon.Setting) error {
+	if f.keepsSlowdown() {
+		if err := requireLatency(s); err != nil {
+			return err
+		}
+	}
+	m, err := f.overlay(s, nodePaths(s))
+	if err != nil || len(m) == 0 {
+		return err
+	}
+	return checkAddable(s, m.Paths(), m[m.Paths()[0]]) // they differ only in delay
+}
+
+// describeOverlay returns the impairments of the paths, or their range if their delays differ.
+func describeOverlay(m link.Matrix) string {
+	shapes := slices.SortedFunc(maps.Values(m), func(a, b link.Shape) int { return cmp.Compare(a.Delay, b.Delay) })
+	shortest, longest := shapes[0], shapes[len(shapes)-1]
+	if shortest == longest {
+		return shortest.String()
+	}
+	return fmt.Sprintf("from %v up to %v", shortest, longest)
+}
+
 func flakyLink(ctx context.Context, r *resolver) (string, []action, error) {
 	a, b, err := r.targetAndFollower(ctx)
 	if err != nil {
 		return "", nil, err
 	}
-	p := link.Path{From: a, To: b}
-	s, err := r.impairments.shape(link.Shape{Loss: 0.3})
-	detail := fmt.Sprintf("lost 30%% of the packets between %s and %s", a, b)
-	if r.impairments.given {
-		detail = fmt.Sprintf("added to the link between %s and %s: %v", a, b, s)
+	m, err := r.fault.overlay(r.setting, link.Cut([]string{a}, []string{b}).Paths())
+	if err != nil {
+		return "", nil, err
 	}
-	return detail, []action{degrade(r, link.Matrix{p: s, p.Back(): s})}, err
+	detail := fmt.Sprintf("lost 30%% of the packets between %s and %s", a, b)
+	if r.fault.impairments.given {
+		detail = fmt.Sprintf("added to the link between %s and %s: %s", a, b, describeOverlay(m))
+	}
+	return detail, []action{degrade(r, m)}, nil
 }
 
 func lossy(ctx context.Context, r *resolver) (string, []action, error) {
-	return r.degradeTargetLinks(ctx, "lost 10%% of the packets between %s and the other nodes",
-		func(link.Path) link.Shape { return link.Shape{Loss: 0.1} })
+	return r.degradeTargetLinks(ctx, "lost 10%% of the packets between %s and the other nodes")
 }
 
-// slowdown is the latency added to a slow link, in multiples of its baseline.
-const slowdown = 9
-
 func slowLink(ctx context.Context, r *resolver) (string, []action, error) {
-	return r.degradeTargetLinks(ctx, "made the links between %s and the other nodes ten times as slow",
-		func(p link.Path) link.Shape {
-			return link.Shape{Delay: slowdown * r.setting.Links[p].Delay}
-		})
+	return r.degradeTargetLinks(ctx, "made the links between %s and the other nodes ten times as slow")
 }
 
 // degradeTargetLinks degrades the links between the target and the other nodes, in both directions.
-func (r *resolver) degradeTargetLinks(
-	ctx context.Context, detail string, shape func(link.Path) link.Shape,
-) (string, []action, error) {
+func (r *resolver) degradeTargetLinks(ctx context.Context, detail string) (string, []action, error) {
 	nodes, err := r.targetNodes(ctx)
+	if err != nil {
+		return "", nil, err
+	}
+	m, err := r.fault.overlay(r.setting, link.Cut(nodeNames(nodes), nodeNames(r.Nodes())).Paths())
 	if err != nil {
 		return "", nil, err
 	}
 	who := joinNodes(nodes)
 	detail = fmt.Sprintf(detail, who)
-	m := link.Matrix{}
-	for p := range link.Cut(nodeNames(nodes), nodeNames(r.Nodes())) {
-		if m[p], err = r.impairments.shape(shape(p)); err != nil {
-			return "", nil, err
-		}
-		if r.impairments.given {
-			detail = fmt.Sprintf("added to the links between %s and the other nodes: %v", who, m[p])
-		}
+	if r.fault.impairments.given {
+		detail = fmt.Sprintf("added to the links between %s and the other nodes: %s", who, describeOverlay(m))
 	}
 	return detail, []action{degrade(r, m)}, nil
 }
 
 // requireLatency refuses links that have no latency to multiply.
 func requireLatency(s reckon.Setting) error {
-	for _, p := range link.Cut(s.Nodes, s.Nodes).Paths() {
+	for _, p := range nodePaths(s) {
 		if d := s.Links[p].Delay; d == 0 {
 			return fmt.Errorf("the path %s has no latency to multiply by ten; set --link-latency above 0", p)
 		}

@@ -205,9 +205,9 @@ type resolver struct {
 	reckon.Cluster
 	target
 	mode        reckon.CutMode
-	impairments *impairments
-	leader      reckon.Node // nil until it is asked for
-	appNodeName string      // "" until it is asked for
+	fault       *configuredLinkFault // if it is one of linkFaults
+	leader      reckon.Node          // nil until it is asked for
+	appNodeName string               // "" until it is asked for
 }
 
 func (r *resolver) withCutMode(mode reckon.CutMode) *resolver {
@@ -215,8 +215,8 @@ func (r *resolver) withCutMode(mode reckon.CutMode) *resolver {
 	return r
 }
 
-func (r *resolver) withImpairments(imp *impairments) *resolver {
-	r.impairments = imp
+func (r *resolver) withFault(f *configuredLinkFault) *resolver {
+	r.fault = f
 	return r
 }
 

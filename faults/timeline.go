@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/spf13/pflag"
@@ -40,7 +41,19 @@ func init() {
 // timeline is both a fault and the value of --faults.
 type timeline struct {
 	entries   []timelineEntry
+	values    []string // each value of the flag, as String prints it
 	commented []string // the faults that comments hide, for a warning
+
+	ignoresPlus bool // at=+4s is accepted, and means at=4s
+}
+
+var _ ability.VersionedPlan = (*timeline)(nil)
+
+func (t *timeline) UseFirstPlanVersion() {
+	t.ignoresPlus = true
+	for _, e := range t.entries {
+		ability.UseFirstPlanVersion(e.fault)
+	}
 }
 
 // timelineEntry is one entry of a timeline, as a plan records it.
@@ -59,7 +72,7 @@ type timelineEntry struct {
 	when                      trigger.Condition
 	fault                     reckon.Fault
 
-	// How it was typed, for warnings.
+	// How it was typed.
 	hasPlus     bool // as in at=+4s
 	replaced    []replacedValue
 	joinedFault string // see lineEntry
@@ -100,6 +113,9 @@ func (t *timeline) Validate(s reckon.Setting) error {
 	if len(t.entries) == 0 {
 		return errors.New("no timeline file is given; use --faults FILE.yaml in place of the fault argument")
 	}
+	if err := t.checkRelativeTimes(); err != nil {
+		return err
+	}
 	total := 0
 	for i, e := range t.entries {
 		injections, err := e.validate(s, i)
@@ -115,6 +131,40 @@ func (t *timeline) Validate(s reckon.Setting) error {
 		return nil
 	}
 	return t.checkSingleVersion()
+}
+
+// checkRelativeTimes returns an error for times such as at=+4s that seem to count from the previous entry. It names the
+// time to write for each.
+func (t *timeline) checkRelativeTimes() error {
+	var advice []string
+	var previous timelineEntry // at the time that the user meant
+	for i, e := range t.entries {
+		if e.hasPlus && i > 0 {
+			meant, text := previous.timeAfter(*e.at)
+			advice = append(advice, fmt.Sprintf("in entry %d, %s", i+1, text))
+			e.at = meant
+		}
+		previous = e
+	}
+	if len(advice) == 0 || t.ignoresPlus {
+		return nil
+	}
+	return errors.New("at counts from the start of the load, so it takes no +; " + strings.Join(advice, "; "))
+}
+
+// timeAfter returns the time that lies gap after the entry, and advice on how to write it. The time is nil if the entry
+// has none.
+func (e timelineEntry) timeAfter(gap time.Duration) (at *time.Duration, advice string) {
+	if e.at == nil {
+		return nil, "write the whole time, without +"
+	}
+	at = new(*e.at + gap)
+	edge := "begins"
+	if e.length != nil {
+		*at += *e.length
+		edge = "ends"
+	}
+	return at, fmt.Sprintf("write at=%v to begin %v after the previous entry %s", *at, gap, edge)
 }
 
 // checkSingleVersion returns an error if entries switch nodes to different versions. A run prepares only one.
@@ -220,7 +270,8 @@ var _ ability.Timeline = (*timeline)(nil)
 
 func (t *timeline) Entry(position int) ability.TimelineEntry {
 	e := t.entries[position-1]
-	return ability.TimelineEntry{Target: e.Target, HasLength: e.length != nil}
+	_, draws := e.fault.(ability.Drawer)
+	return ability.TimelineEntry{Target: e.Target, HasLength: e.length != nil, Draws: draws}
 }
 
 var _ repeat.Composite = (*timeline)(nil)

@@ -1,6 +1,7 @@
 package faults
 
 import (
+	"fmt"
 	"os"
 	"strings"
 	"testing"
@@ -99,14 +100,25 @@ func TestSyntaxWarnings(t *testing.T) {
 		{"leader at=4s; leader at=4s", ""},
 		{"leader at=2s at=9s", `entry 1: at is given more than once, so "9s" replaces "2s"`},
 		{"pause; lossy loss=1 loss=2", "entry 2: loss is given more than once"},
-		{"leader at=4s for=3s; leader at=+4s for=3s", "write at=11s to begin 4s after that entry ends"},
-		{"leader at=4s for=3s; leader at=+4s for=3s; pause at=+1s", "write at=15s"},
-		{"[{fault: leader, at: 4}, {fault: pause, at: +4}]", "write at=8s to begin 4s after that entry begins"},
-		{"leader; pause at=+4s", "without +"},
 	} {
 		got := strings.Join(mustRead(t, tc.line).SyntaxWarnings(), "\n")
 		if !strings.Contains(got, tc.want) || (got == "") != (tc.want == "") {
 			t.Errorf("%s: got %q, want %q", tc.line, got, tc.want)
+		}
+	}
+}
+
+func TestATimeWithAPlusIsRefusedWithTheTimeToWrite(t *testing.T) {
+	for line, want := range map[string]string{
+		"leader at=+4s": "<nil>",
+		"leader at=4s for=3s; leader at=+4s for=3s":               "write at=11s to begin 4s after",
+		"leader at=4s for=3s; leader at=+4s for=3s; pause at=+1s": "in entry 3, write at=15s",
+		"[{fault: leader, at: 4}, {fault: pause, at: +4}]":        "at=8s to begin 4s after the previous entry begins",
+		"leader; pause at=+4s":                                    "without +",
+	} {
+		read := mustRead(t, mustRead(t, line).String()) // as the command passes it to the plan
+		if got := fmt.Sprint(read.checkRelativeTimes()); !strings.Contains(got, want) {
+			t.Errorf("%s: got %s, want %s", line, got, want)
 		}
 	}
 }
@@ -122,6 +134,6 @@ func FuzzTimelineLines(f *testing.F) {
 		if err == nil && len(entries) == 0 {
 			t.Errorf("%q: got neither entries nor an error", text)
 		}
-		(&timeline{entries, commentedFaults(text)}).SyntaxWarnings()
+		(&timeline{entries: entries, commented: commentedFaults(text)}).SyntaxWarnings()
 	})
 }

@@ -257,14 +257,7 @@ func TestValidationLimits(t *testing.T) {
 
 func TestWarnings(t *testing.T) {
 	for line, want := range map[string]string{
-		"slow-link":                      "[]",
-		"slow-link --fault-latency=1ms":  "[]",
-		"slow-link --fault-rate=1mbit":   "[]",
-		"slow-link --fault-loss=1":       "[slow-link adds no delay",
-		"lossy --fault-loss=1":           "[]",
-		"lossy --fault-burst=1,25":       "[]",
-		"lossy --fault-corrupt=1":        "[]",
-		"lossy --fault-latency=1ms":      "[lossy adds no packet loss",
+		"slow-link --fault-loss=1":       "[]",
 		"power-cut":                      "[]",
 		"power-cut --every=2s":           "[]",
 		"power-cut --every=1998ms":       "[power-cut lasts 999ms, half its interval, instead of --power-off 1s",
@@ -274,17 +267,8 @@ func TestWarnings(t *testing.T) {
 		"intermittent-full --for=10s --mtbf=5s":     "[with --mtbf 5s, an intermittent fault of 10s makes only one cut",
 		"intermittent-full --for=1s --every=3s":     "[]",
 
-		"cut --fault-from=nodes":  "[--fault-from nodes alone spares the links between nodes; add --fault-to nodes,",
-		"cut --fault-to=n1,n2,n3": "[--fault-to n1,n2,n3 alone spares the links between nodes; add --fault-from",
-
-		"cut --fault-from=n1,n2":                    "[]",
-		"cut --fault-between=nodes":                 "[]",
-		"cut --fault-from=nodes --nodes=1":          "[]",
-		"cut --fault-from=nodes --fault-to=clients": "[]",
-		"timeline --faults=reset from=nodes":        "[--faults, entry 1: from=nodes alone spares",
-
-		"power-cut --every=1s --power-cuts=1":                    "[]",
-		"timeline --faults=pause at=1s; lossy latency=1ms at=2s": "[--faults, entry 2: lossy adds no packet loss",
+		"power-cut --every=1s --power-cuts=1":                     "[]",
+		"timeline --faults=pause at=1s; power-cut at=2s every=1s": "[--faults, entry 2: power-cut lasts 500ms",
 	} {
 		f, s := validLine(t, line)
 		if got := fmt.Sprint(f.(ability.Warner).Warnings(s)); !strings.HasPrefix(got, want) {
@@ -296,6 +280,8 @@ func TestWarnings(t *testing.T) {
 func TestNotes(t *testing.T) {
 	for line, want := range map[string]string{
 		"slow-disk": "[]",
+		"churn --fault-netem=loss 1% limit 9": "" +
+			"[fault-netem: limit 9 is ignored: queues are as long as delay and rate need]",
 		"slow-disk --disk-distribution=" + file(t, "1ms\n2ms\n5ms\n"): "[disk-distribution: ",
 		"timeline --faults=pause at=1s; lossy netem='loss 1% limit 9'": "" +
 			"[faults, entry 2, fault-netem: limit 9 is ignored",

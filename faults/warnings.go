@@ -2,19 +2,16 @@ package faults
 
 import (
 	"fmt"
-	"slices"
-	"strings"
 	"time"
 
 	"github.com/reckon-bench/reckon/internal/run/ability"
 	"github.com/reckon-bench/reckon/internal/syntax/flagsyntax"
 	"github.com/reckon-bench/reckon/reckon"
-	"github.com/reckon-bench/reckon/reckon/link"
 	"github.com/reckon-bench/reckon/reckon/text"
 )
 
 var _ = []ability.Warner{
-	(*configuredLinkFault)(nil), (*powerCut)(nil), (*intermittent)(nil), (*chosenLinks)(nil), (*timeline)(nil),
+	(*configuredLinkFault)(nil), (*powerCut)(nil), (*intermittent)(nil), (*customLinkFault)(nil), (*timeline)(nil),
 }
 
 // A spelling returns a flag with its value as the user must type it.
@@ -29,25 +26,7 @@ type spellingWarner interface {
 }
 
 // Warnings reports impairments that differ from what they seem to be.
-func (f *configuredLinkFault) Warnings(reckon.Setting) []string {
-	return append(f.impairments.warnings(), f.replacedImpairmentWarnings()...)
-}
-
-// replacedImpairmentWarnings reports impairments that replace the one after which the fault is named.
-func (f *configuredLinkFault) replacedImpairmentWarnings() []string {
-	if !f.impairments.given || f.hasExtremeSize() {
-		return nil
-	}
-	s, _ := f.impairments.shape(link.Shape{}) // has been validated
-	const why = "because the impairments that you gave replace its own"
-	switch {
-	case f.slows && s.Delay == 0 && s.Rate == 0:
-		return []string{f.name + " adds no delay, " + why + "; add --fault-latency"}
-	case !f.slows && s.Loss == 0 && s.Burst == (link.Burst{}) && s.Corrupt == 0:
-		return []string{f.name + " adds no packet loss, " + why + "; add --fault-loss"}
-	}
-	return nil
-}
+func (f *configuredLinkFault) Warnings(reckon.Setting) []string { return f.impairments.warnings() }
 
 // Warnings reports that repeating shortens the cut. A repetition lasts at most half its interval by default.
 func (f *powerCut) Warnings(s reckon.Setting) []string {
@@ -75,32 +54,8 @@ func (f *intermittent) spelledWarnings(s reckon.Setting, spell spelling) []strin
 		spell("mtbf", f.mtbf.String()), (to - from).Round(time.Millisecond), advice)}
 }
 
-// Warnings reports that one end has all nodes and the other is not given, which leaves only the clients for it.
-func (f *chosenLinks) Warnings(s reckon.Setting) []string { return f.spelledWarnings(s, asFlag) }
-
-func (f *chosenLinks) spelledWarnings(s reckon.Setting, spell spelling) []string {
-	names := slices.Concat(f.from, f.to)
-	isUnnamed := func(node string) bool { return !slices.Contains(names, node) }
-	hasAllNodes := slices.Contains(names, allNodes) || !slices.ContainsFunc(s.Nodes, isUnnamed)
-	hasBothEnds := len(f.from) > 0 && len(f.to) > 0
-	if !hasAllNodes || hasBothEnds || len(s.Nodes) < 2 {
-		return nil
-	}
-	given, missing := "fault-from", "fault-to"
-	if len(f.from) == 0 {
-		given, missing = missing, given
-	}
-	return []string{fmt.Sprintf("%s alone spares the links between nodes; "+
-		"add %s to include them, or %s if you mean that",
-		spell(given, strings.Join(names, ",")), spell(missing, "nodes,clients"), spell(missing, allClients))}
-}
-
-// Warnings returns those of the ends and of the impairments.
-func (f *customLinkFault) Warnings(s reckon.Setting) []string { return f.spelledWarnings(s, asFlag) }
-
-func (f *customLinkFault) spelledWarnings(s reckon.Setting, spell spelling) []string {
-	return append(f.chosenLinks.spelledWarnings(s, spell), f.impairments.warnings()...)
-}
+// Warnings reports impairments that differ from what they seem to be.
+func (f *customLinkFault) Warnings(reckon.Setting) []string { return f.impairments.warnings() }
 
 // Warnings returns those of the entries, each labelled with its position in the file.
 func (t *timeline) Warnings(s reckon.Setting) (all []string) {
@@ -125,8 +80,8 @@ func entryWarnings(index int, warnings ...string) (all []string) {
 
 var _ flagsyntax.SyntaxWarner = (*timeline)(nil)
 
-// SyntaxWarnings reports entries that became part of a comment or of another entry, keys that an entry has twice, times
-// that seem to count from the previous entry, and files that may have been misread.
+// SyntaxWarnings reports entries that became part of a comment or of another entry, keys that an entry has twice, and
+// files that may have been misread.
 func (t *timeline) SyntaxWarnings() (all []string) {
 	if len(t.commented) > 0 {
 		const maxShown = 200 // characters
@@ -134,7 +89,6 @@ func (t *timeline) SyntaxWarnings() (all []string) {
 			"remove it, or keep YAML from joining the lines with \"faults: |\"",
 			text.Line(joinNames(t.commented), maxShown)))
 	}
-	var previous timelineEntry // at the time that the user meant
 	for i, e := range t.entries {
 		all = append(all, entryWarnings(i, e.fileWarnings...)...)
 		for _, r := range e.replaced {
@@ -145,28 +99,6 @@ func (t *timeline) SyntaxWarnings() (all []string) {
 			all = append(all, entryWarnings(i, fmt.Sprintf("the line that begins with %[1]s continues %[2]s; "+
 				"write \"; %[1]s\" for a second fault, or %[1]s=true for the switch", e.joinedFault, e.Word))...)
 		}
-		if e.hasPlus && i > 0 {
-			meant, advice := previous.timeAfter(*e.at)
-			all = append(all, entryWarnings(i, fmt.Sprintf("at=+%v counts from the start of the load, "+
-				"not from entry %d; %s", *e.at, i, advice))...)
-			e.at = meant
-		}
-		previous = e
 	}
 	return all
-}
-
-// timeAfter returns the time that lies gap after the entry, and advice on how to write it. The time is nil if the entry
-// has none.
-func (e timelineEntry) timeAfter(gap time.Duration) (at *time.Duration, advice string) {
-	if e.at == nil {
-		return nil, "write the whole time, without +"
-	}
-	at = new(*e.at + gap)
-	edge := "begins"
-	if e.length != nil {
-		*at += *e.length
-		edge = "ends"
-	}
-	return at, fmt.Sprintf("write at=%v to begin %v after that entry %s", *at, gap, edge)
 }

@@ -2,7 +2,6 @@ package topologies
 
 import (
 	"embed"
-	"slices"
 	"sync"
 
 	"github.com/reckon-bench/reckon/internal/syntax/flagsyntax"
@@ -46,12 +45,13 @@ var builtInRegions = sync.OnceValue(func() map[string][]string {
 	return all
 })
 
-// cloudWith returns the cloud whose matrix has all the regions, or "".
-func cloudWith(regions []string) string {
-	for _, cloud := range clouds {
-		isMissing := func(name string) bool { return flagsyntax.RegionIndex(builtInRegions()[cloud], name) < 0 }
-		if !slices.ContainsFunc(regions, isMissing) {
-			return cloud
+// cloudOf returns the cloud whose matrix has the first of the regions that any has, or "". No two clouds share a name.
+func cloudOf(regions []string) string {
+	for _, name := range regions {
+		for _, cloud := range clouds {
+			if flagsyntax.RegionIndex(builtInRegions()[cloud], name) >= 0 {
+				return cloud
+			}
 		}
 	}
 	return ""

@@ -1,6 +1,7 @@
 package topologies_test
 
 import (
+	"maps"
 	"os"
 	"regexp"
 	"strings"
@@ -56,22 +57,19 @@ func TestCloudMatricesFitTheGlobe(t *testing.T) {
 	}
 }
 
-func TestRegionsOfACloudKeepTheirMeaningAndGetAdvice(t *testing.T) {
-	for regions, want := range map[string]string{
-		"us-east-1,eu-west-1,ap-northeast-1": "aws",
-		"us-east1,us-east1,europe-west1":     "gcp",
-		"EastUS,westeurope,japaneast":        "azure",
-		"us-east-1,europe-west1,japaneast":   "",
-		"dc1,dc2,dc3":                        "",
+func TestRegionsOfACloudGetItsRoundTrips(t *testing.T) {
+	for regions, same := range map[string]string{
+		"us-east-1,eu-west-1,ap-northeast-1":    "--wan-matrix aws",
+		"us-east1,us-east1,europe-west1":        "--wan-matrix gcp",
+		"EastUS,westeurope,japaneast":           "--wan-matrix azure",
+		"us-east-1,eu-west-1 --link-loss 1":     "--wan-matrix aws",
+		"dc1,dc2,dc3":                           "--link-latency 20ms",
+		"us-east-1,eu-west-1 --link-latency 1s": "--link-latency 1s",
 	} {
-		l, notes := wanWith(t, "--wan-regions "+regions)
-		if got := l.Links[link.Path{From: "n1", To: "n3"}].Delay; got != 20*time.Millisecond {
-			t.Errorf("%s: got a delay of %v, want 20ms", regions, got)
-		}
-		if _, got, _ := strings.Cut(notes, "--wan-matrix "); got != want {
-			t.Errorf("%s: got the notes %q, want advice of %q", regions, notes, want)
-		} else if want != "" {
-			wanWith(t, "--wan-regions "+regions+" --wan-matrix "+want)
+		got, _ := wanWith(t, "--wan-regions "+regions)
+		want, _ := wanWith(t, "--wan-regions "+regions+" "+same)
+		if !maps.Equal(got.Links, want.Links) {
+			t.Errorf("%s: got the links %v, want those of %s", regions, got.Links, same)
 		}
 	}
 }

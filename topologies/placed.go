@@ -1,6 +1,7 @@
 package topologies
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"regexp"
@@ -66,7 +67,7 @@ func (w *wan) Contradiction() error {
 func (w *wan) nodeRegions() (m regions, places []int, err error) {
 	if m = w.customRegions(); m.names == nil && w.matrix.names == nil && len(w.places) > 0 {
 		w.isMatrixImplied = true
-		if err := w.matrix.Set(publicCloud); err != nil {
+		if err := w.matrix.setBuiltIn(cmp.Or(w.impliedCloud(), publicCloud)); err != nil {
 			return m, nil, err
 		}
 	}
@@ -103,6 +104,17 @@ func (w *wan) nodeRegions() (m regions, places []int, err error) {
 	return m, places, nil
 }
 
+// impliedCloud returns the cloud whose round trips the regions get without --wan-matrix, or "" if they are not a
+// cloud's or have a latency.
+func (w *wan) impliedCloud() string {
+	shape, _ := w.shape()                                                // Layout reports the error
+	hasLatency := w.link.LatencyGiven() || shape.Delay != defaultLatency // a file of delays sets it too
+	if hasLatency || w.isFirstPlanVersion || slices.ContainsFunc(w.places, isPublicRegion) {
+		return ""
+	}
+	return cloudOf(w.places)
+}
+
 // latencyConflict returns the error for --link-latency with regions of the built-in matrix, or misspellings of them.
 func (w *wan) latencyConflict() error {
 	for _, name := range w.places {
@@ -118,6 +130,9 @@ func (w *wan) latencyConflict() error {
 // unknownRegion returns the error for a region that the matrix lacks.
 func (w *wan) unknownRegion(name string, known []string) error {
 	switch matrix := w.matrix.builtInName; {
+	case slices.Contains(clouds, matrix) && w.isMatrixImplied:
+		return fmt.Errorf("some regions are of %s, which has no times for %q; "+
+			"give --link-latency or --wan-matrix FILE, or use %s", matrix, name, strings.Join(known, ", "))
 	case slices.Contains(clouds, matrix): // a similar name is another place: ap-northeast-2 is Seoul, and 1 is Tokyo
 		return fmt.Errorf("--wan-matrix %s has no times for %q; give a file that has, or one of %s",
 			matrix, name, strings.Join(known, ", "))
@@ -141,7 +156,7 @@ func (w *wan) customRegions() (custom regions) {
 	names := w.places
 	if w.link.LatencyGiven() {
 		names = slices.Concat(names, slices.DeleteFunc(slices.Clone(w.clientRegions), w.isMistakenClientRegion))
-	} else if slices.ContainsFunc(names, isPublicRegion) {
+	} else if slices.ContainsFunc(names, isPublicRegion) || w.impliedCloud() != "" {
 		return regions{}
 	}
 	if !slices.ContainsFunc(names, func(name string) bool { return !isPublicRegion(name) }) {

@@ -37,25 +37,31 @@ func TestRegionsWithALinkLatency(t *testing.T) {
 	}
 }
 
-func TestAUnitWithoutAMatrixGetsAWarning(t *testing.T) {
-	const halved = "round trips take 132ms; for round trips of 66ms, leave it out and write --link-latency 33ms"
+func TestRegionsThatTheirCloudLacksAreRefused(t *testing.T) {
+	for _, regions := range []string{"us-east-1,europe-west1", "office,us-east-1", "us-east-1,ap-northeast-2"} {
+		_, err := parseWAN(t, "--wan-regions="+regions).Layout()
+		if !strings.Contains(fmt.Sprint(err), "give --link-latency or --wan-matrix") {
+			t.Errorf("%s: got %v, want a refusal", regions, err)
+		}
+	}
+}
+
+func TestRoundTripsWithoutAMatrixAreRefused(t *testing.T) {
+	const halved = "would take 132ms; for round trips of 66ms, leave it out and write --link-latency 33ms"
+	const accepted = "<nil>"
 	for line, want := range map[string]string{
 		"--wan-unit=rtt --link-latency=66ms":                     halved,
 		"--wan-unit=rtt --link-latency=66ms --wan-regions=a,b,c": halved,
 		"--wan-unit=rtt":                                   "take 40ms; for round trips of 20ms, leave it out and halve",
-		"--wan-unit=rtt --link-latency=0":                  "[]",
-		"--wan-unit=one-way --link-latency=66ms":           "[]",
-		"--wan-unit=rtt --wan-matrix=public-cloud":         "[]",
-		"--wan-unit=rtt --wan-regions=tokyo,london,dallas": "[]",
-		"--link-latency=66ms":                              "[]",
+		"--wan-unit=rtt --link-latency=0":                  accepted,
+		"--wan-unit=one-way --link-latency=66ms":           accepted,
+		"--wan-unit=rtt --wan-matrix=public-cloud":         accepted,
+		"--wan-unit=rtt --wan-regions=tokyo,london,dallas": accepted,
+		"--wan-unit=rtt --wan-regions=us-east-1,eu-west-1": accepted,
+		"--link-latency=66ms":                              accepted,
 	} {
-		w := parseWAN(t, line)
-		l, err := w.Layout()
-		if got := fmt.Sprint(w.Warnings(reckon.Setting{})); err != nil || !strings.Contains(got, want) {
-			t.Errorf("%s: got %s (%v), want %s", line, got, err, want)
-		}
-		if got := l.Links[link.Path{From: "n1", To: "n2"}].Delay; want == halved && got.String() != "66ms" {
-			t.Errorf("%s: got a delay of %v, want 66ms", line, got)
+		if _, err := parseWAN(t, line).Layout(); !strings.Contains(fmt.Sprint(err), want) {
+			t.Errorf("%s: got %v, want %s", line, err, want)
 		}
 	}
 }

@@ -17,6 +17,8 @@ import (
 type commonFlags struct {
 	nodes, clients int
 	link           *link.Flags
+
+	isFirstPlanVersion bool
 }
 
 const (
@@ -47,6 +49,13 @@ func (f *commonFlags) validate(clients int) error {
 		return fmt.Errorf("%d nodes and %d clients: at most %d hosts", f.nodes, clients, maxHosts)
 	}
 	return asFlagError(f.link.Validate())
+}
+
+var _ ability.VersionedPlan = (*commonFlags)(nil)
+
+func (f *commonFlags) UseFirstPlanVersion() {
+	f.isFirstPlanVersion = true
+	f.link.UseFirstPlanVersion()
 }
 
 var _ ability.Noter = (*commonFlags)(nil)

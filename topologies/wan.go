@@ -82,33 +82,30 @@ func (w *wan) customRegionNotes() []string {
 	if len(custom.names) < 2 || err != nil {
 		return nil
 	}
-	note := fmt.Sprintf("wan-regions: %s are names of your own, %v apart one way (--link-latency)",
-		strings.Join(custom.names, ", "), shape.Delay)
-	if cloud := cloudWith(custom.names); cloud != "" && !w.link.LatencyGiven() {
-		note += "; for their measured distances, add --wan-matrix " + cloud
-	}
-	return []string{note}
+	return []string{fmt.Sprintf("wan-regions: %s are names of your own, %v apart one way (--link-latency)",
+		strings.Join(custom.names, ", "), shape.Delay)}
 }
 
 var _ ability.Warner = (*wan)(nil)
 
 // Warnings reports flags that plan other delays than they seem to.
 func (w *wan) Warnings(s reckon.Setting) []string {
-	return slices.Concat(w.commonFlags.Warnings(s), w.unusedUnitWarnings(), w.unusedDistanceWarnings())
+	return append(w.commonFlags.Warnings(s), w.unusedDistanceWarnings()...)
 }
 
-// unusedUnitWarnings reports that --wan-unit rtt does not turn the links' delay into a round trip.
-func (w *wan) unusedUnitWarnings() []string {
+// checkUnit returns an error for --wan-unit rtt without a matrix, as it does not turn the links' delay into a round
+// trip.
+func (w *wan) checkUnit() error {
 	shape, err := w.shape()
-	if w.unit != roundTrips || w.matrix.names != nil || err != nil || shape.Delay == 0 {
+	if w.unit != roundTrips || w.matrix.names != nil || err != nil || shape.Delay == 0 || w.isFirstPlanVersion {
 		return nil
 	}
 	advice := "halve the delay"
 	if w.latency.Changed {
 		advice = fmt.Sprintf("write --%s %v", w.latency.Name, shape.Delay/2)
 	}
-	return []string{fmt.Sprintf("--wan-unit rtt applies only to --wan-matrix, so round trips take %v; "+
-		"for round trips of %v, leave it out and %s", 2*shape.Delay, shape.Delay, advice)}
+	return fmt.Errorf("--wan-unit rtt applies only to --wan-matrix, so round trips would take %v; "+
+		"for round trips of %v, leave it out and %s", 2*shape.Delay, shape.Delay, advice)
 }
 
 // unusedDistanceWarnings reports regions of the built-in matrix that are taken for the user's own.
@@ -136,7 +133,7 @@ func (w *wan) Layout() (reckon.Layout, error) {
 		return reckon.Layout{}, err
 	}
 	m, places, err := w.nodeRegions()
-	if err != nil {
+	if err := cmp.Or(err, w.checkUnit()); err != nil {
 		return reckon.Layout{}, err
 	}
 	places = w.addClientRegions(m, places)

@@ -186,6 +186,9 @@ func acceptRunArgs(cmd *cobra.Command, runFlags *pflag.FlagSet, newPlan planner,
 		}
 		p.Origin = launch.CompleteOrigin(l.origin, cmd.Flags())
 		p.Origin.Warnings = append(p.Origin.Warnings, flagsyntax.Warnings(cmd.Flags())...)
+		if err := launch.CheckOverlaps(p, cmd.Flags()); err != nil {
+			return err
+		}
 		l.limits.Control = p.Origin.Control
 		if err := l.limits.Check(p); err != nil {
 			return err

@@ -23,7 +23,7 @@ func newTune(runFlags *pflag.FlagSet) *cobra.Command {
 	bindOwnFlags(cmd, o.Bind)
 	ofFault := []string{"fault-target", "fault-every", "fault-when", "fault-within"} // the trials have their own faults
 	omitRunFlags(cmd, runFlags, slices.Concat(tune.ReservedFlags, ofFault, unsimulatedFlags)...)
-	acceptRunArgs(cmd, runFlags, plan.Simulated, func(cmd *cobra.Command, p *plan.Plan, l localFlags) error {
+	acceptRunArgs(cmd, runFlags, plan.Approximated, func(cmd *cobra.Command, p *plan.Plan, l localFlags) error {
 		screen.PlanWarnings(cmd.ErrOrStderr(), p)
 		return o.Run(cmd.OutOrStdout(), cmd.ErrOrStderr(), p, l.location)
 	})

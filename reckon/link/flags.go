@@ -92,11 +92,35 @@ func (f *Flags) BindNetem(fs *pflag.FlagSet, name string) {
 		", or a whole tc qdisc line. It applies to each direction")
 }
 
+// UseFirstPlanVersion makes the netem line mean what it did in the first plan version, which ignored the rates of other
+// queues.
+func (f *Flags) UseFirstPlanVersion() {
+	for i := range f.netem.shapers {
+		f.netem.shapers[i].rate = 0
+	}
+}
+
+// lowerRate returns the lower of two rates, of which 0 means no limit.
+func lowerRate(a, b uint64) uint64 { return min(cmp.Or(a, b), cmp.Or(b, a)) }
+
 // inNetem reports whether the netem line sets the part.
 func (f *Flags) inNetem(part string) bool { return slices.Contains(f.netem.parts, part) }
 
 // isSet reports whether the part was set on the command line, even if to its default.
 func (f *Flags) isSet(part string) bool { return f.bound[part].Changed || f.inNetem(part) }
+
+// WithDefaults returns a copy that has the delay of s unless a latency is set, and its loss unless a loss or a burst
+// is.
+func (f *Flags) WithDefaults(s Shape) *Flags {
+	with := *f
+	if f.latency == 0 && !f.LatencyGiven() {
+		with.latency = s.Delay
+	}
+	if f.loss == 0 && !f.isSet("loss") && !f.isSet("burst") {
+		with.loss = s.Loss
+	}
+	return &with
+}
 
 // LatencyGiven reports whether the latency was set.
 func (f *Flags) LatencyGiven() bool { return f.isSet("latency") }
@@ -120,8 +144,8 @@ func (f *Flags) Notes() (all []string) {
 		}
 	}
 	add(f.bound["distribution"].Name, f.spread.notes)
-	add(f.netemFlag, f.netem.notes)
-	if f.netem.shape.Rate > 0 {
+	add(f.netemFlag, append(f.netem.shaperNotes(), f.netem.notes...))
+	if f.netem.shape.Rate > 0 || f.netem.shaperRate() > 0 {
 		add(f.netemFlag, []string{"its rate applies to each pair of hosts; --host-rate limits all that a host sends"})
 	}
 	flag := f.bound["correlation"].Name
@@ -206,6 +230,6 @@ func (f *Flags) assemble(latency time.Duration) Shape {
 		Loss:         cmp.Or(line.Loss, f.loss), Burst: cmp.Or(line.Burst, Burst(f.burst)),
 		Duplicate: cmp.Or(line.Duplicate, f.duplicate), Corrupt: cmp.Or(line.Corrupt, f.corrupt),
 		Reorder: cmp.Or(line.Reorder, f.reorder), Correlation: cmp.Or(line.Correlation, Correlation(f.correlation)),
-		Rate: cmp.Or(line.Rate, uint64(f.rate)), MTU: int(f.mtu),
+		Rate: lowerRate(cmp.Or(line.Rate, uint64(f.rate)), f.netem.shaperRate()), MTU: int(f.mtu),
 	}
 }

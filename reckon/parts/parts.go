@@ -123,6 +123,7 @@ func assemble(w Words, flags Flags, given []string) (Parts, error) {
 	p := Parts{Words: w, Given: given}
 	a := &assembler{flags: flags, given: given, effective: Flags{}}
 	a.declare("", p.Options.Bind)
+	a.isFirstPlanVersion = p.Options.PlanVersion == ability.FirstPlanVersion
 	p.Options.Duration += p.Options.Warmup
 	p.System = buildOne(a, &reckon.Systems, w.System)
 	p.Words.System = canonicalName(&reckon.Systems, w.System)
@@ -144,6 +145,11 @@ func assemble(w Words, flags Flags, given []string) (Parts, error) {
 	}
 	p.Flags = a.effective
 	p.Origin.Warnings = a.warnings
+	for _, hidden := range []string{ability.PlanVersionFlag, ability.AllowOverlapFlag} {
+		if !slices.Contains(given, hidden) {
+			delete(p.Flags, hidden)
+		}
+	}
 	return p, cmp.Or(a.errs...)
 }
 
@@ -154,12 +160,20 @@ type assembler struct {
 	effective Flags    // every declared flag, with its values if it has any
 	warnings  []string // about how the values were typed
 	errs      []error
+
+	isFirstPlanVersion bool
 }
 
 // declare declares the flags of one argument and sets their values.
 func (a *assembler) declare(name string, declare func(*pflag.FlagSet)) {
 	fs := pflag.NewFlagSet(name, pflag.ContinueOnError)
 	declare(fs)
+	a.setAll(fs)
+	a.record(fs)
+}
+
+// setAll sets the values of the flags.
+func (a *assembler) setAll(fs *pflag.FlagSet) {
 	flagsyntax.TrackRepeats(fs)
 	fs.VisitAll(func(f *pflag.Flag) {
 		for _, v := range a.flags[f.Name] {
@@ -169,7 +183,10 @@ func (a *assembler) declare(name string, declare func(*pflag.FlagSet)) {
 		}
 	})
 	a.warnings = append(a.warnings, flagsyntax.Warnings(fs)...)
-	// A second pass, because setting one flag may change another.
+}
+
+// record notes the values of the flags. All must be set by then, because setting one may change another.
+func (a *assembler) record(fs *pflag.FlagSet) {
 	fs.VisitAll(func(f *pflag.Flag) { a.effective[f.Name] = FlagValues(f) })
 }
 
@@ -221,7 +238,13 @@ func buildOne[T any](a *assembler, c *reckon.Catalogue[T], name string) (value T
 		a.errs = append(a.errs, err)
 		return value
 	}
-	a.declare(name, func(fs *pflag.FlagSet) { value = w.New(fs) })
+	fs := pflag.NewFlagSet(name, pflag.ContinueOnError)
+	value = w.New(fs)
+	a.setAll(fs)
+	if a.isFirstPlanVersion {
+		ability.UseFirstPlanVersion(value)
+	}
+	a.record(fs)
 	return value
 }
 

@@ -68,6 +68,21 @@ func New(w Words, given Flags) (*Plan, error) {
 
 // Simulated is New for a simulated cluster. If the simulator refuses the run, the error says whether a real one works.
 func Simulated(w Words, given Flags) (*Plan, error) {
+	p, err := Approximated(w, given)
+	if err != nil {
+		return nil, err
+	}
+	name := p.Options.CongestionControl
+	if congestion.IsSimulated(name) || p.Options.PlanVersion == ability.FirstPlanVersion {
+		return p, nil
+	}
+	_, realErr := New(w, given)
+	return nil, ability.WithRealRun(fmt.Errorf("--%s %s: the simulator has only CUBIC", congestion.Flag, name), realErr)
+}
+
+// Approximated is Simulated for a simulation that accompanies real runs. It accepts any congestion control, and
+// simulates CUBIC.
+func Approximated(w Words, given Flags) (*Plan, error) {
 	p, err := newSimulated(w, given)
 	if err != nil {
 		_, realErr := New(w, given)

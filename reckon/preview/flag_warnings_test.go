@@ -24,17 +24,7 @@ func TestFlagsThatTakeAwayAFaultsEffectAreWarnedOf(t *testing.T) {
 		want  string // "" for no warning
 	}{
 		{"lossy", plan.Flags{}, ""},
-		{"lossy", plan.Flags{"fault-latency": {"50ms"}}, "add --fault-loss"},
-		{"lossy", plan.Flags{"fault-netem": {"delay 50ms"}}, "add --fault-loss"},
-		{"lossy", plan.Flags{"fault-netem": {"delay 50ms"}, "fault-loss": {"1"}}, ""},
-		{"lossy", plan.Flags{"fault-burst": {"1,30"}}, ""},
-		{"flaky-link", plan.Flags{"fault-rate": {"1mbit"}}, "add --fault-loss"},
-		{"slow-link", plan.Flags{"fault-loss": {"1"}}, "add --fault-latency"},
-		{"slow-link", plan.Flags{"fault-loss": {"1"}, "fault-latency": {"50ms"}}, ""},
-		{"slow-link", plan.Flags{"fault-rate": {"1mbit"}}, ""},
-		{"leader,lossy", plan.Flags{"fault-latency": {"50ms"}}, "add --fault-loss"},
 		{"isolate", plan.Flags{}, ""},
-		{"timeline", plan.Flags{"faults": {"pause at=1s; lossy fault-latency=50ms"}}, "entry 2: lossy adds no"},
 		{"timeline", plan.Flags{"faults": {"power-cut power-off=8s every=10s"}}, "entry 1: power-cut lasts 5s"},
 	} {
 		p, err := planOfFault(c.fault, c.flags)

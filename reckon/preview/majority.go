@@ -11,36 +11,47 @@ import (
 	"github.com/reckon-bench/reckon/reckon/plan"
 )
 
-// majorityWarnings warns if the cluster loses its majority only because entries of a timeline have their default
-// length. It compares the plan with one in which those entries end before the next one begins.
+// majorityWarnings returns the text of checkMajority for a plan that CheckOverlaps may have let pass.
 func majorityWarnings(p *plan.Plan) []string {
-	if p.Setting.Leaderless || p.Options.FaultFor != nil || !hasCombinedFaults(p) {
+	if !hasCombinedFaults(p) {
 		return nil
 	}
-	strikes := timedStrikes(p)
+	if err := checkMajority(p, timedStrikes, 0); err != nil {
+		return []string{err.Error()}
+	}
+	return nil
+}
+
+// checkMajority returns an error if the cluster loses its majority only because entries of a timeline have their
+// default length. It compares the injections with ones in which those entries end before the next one begins.
+func checkMajority(p *plan.Plan, strikesOf func(*plan.Plan) []plan.Strike, favourite int) (err error) {
+	if p.Setting.Leaderless || p.Options.FaultFor != nil {
+		return nil
+	}
+	strikes := strikesOf(p)
 	shortened := shortenDefaults(p, strikes)
 	if len(shortened) == 0 {
 		return nil
 	}
 	keepsMajority := map[time.Duration]bool{}
-	replay(p, strikes, func(m *model, from, _ time.Duration) { keepsMajority[from] = m.leader() != "" })
-
-	var warnings []string
-	replay(p, timedStrikes(p), func(m *model, from, _ time.Duration) {
-		if warnings != nil || !keepsMajority[from] || m.leader() != "" {
+	replayElecting(p, favourite, strikes, func(m *model, from, _ time.Duration) {
+		keepsMajority[from] = m.leader() != ""
+	})
+	replayElecting(p, favourite, strikesOf(p), func(m *model, from, _ time.Duration) {
+		if err != nil || !keepsMajority[from] || m.leader() != "" {
 			return
 		}
 		for _, index := range slices.Sorted(maps.Keys(m.disrupts)) {
 			if s, ok := shortened[index]; ok && m.disrupts[index] && s.From < from {
-				warnings = []string{fmt.Sprintf("--faults, entry %d: %s lasts %v by default, "+
+				err = fmt.Errorf("--faults, entry %d: %s lasts %v by default, "+
 					"so the faults overlap and the majority is lost at %v; give the entries a length, such as for=%v",
 					s.Entry, s.Fault, (s.To - s.From).Round(time.Millisecond), from.Round(time.Millisecond),
-					max((from-s.From)/2, time.Millisecond).Round(time.Millisecond))}
+					max((from-s.From)/2, time.Millisecond).Round(time.Millisecond))
 				return
 			}
 		}
 	})
-	return warnings
+	return err
 }
 
 // timedStrikes plans the injections again, in order of time. It leaves out the queues that wait for a condition.

@@ -25,25 +25,25 @@ func Notes(p *plan.Plan) (all []string) {
 			all = append(all, n.Notes()...)
 		}
 	}
-	for _, f := range p.Faults {
-		if n, ok := f.Value.(ability.Noter); ok {
-			all = append(all, n.Notes()...)
-		}
-	}
 	return slices.Concat(InputNotes(p), all, datasetNotes(p), upgradeNotes(p), bandwidthNotes(p), hostRateNotes(p))
 }
 
-// InputNotes returns the part of Notes on how the links and the system's configuration were read, and on the size of a
-// simulation.
+// InputNotes returns the part of Notes on how the links, the faults and the system's configuration were read, and on
+// the size of a simulation.
 func InputNotes(p *plan.Plan) []string {
-	var topology, config []string
+	var topology, faults, config []string
 	if n, ok := p.Topology.(ability.Noter); ok {
 		topology = n.Notes()
+	}
+	for _, f := range p.Faults {
+		if n, ok := f.Value.(ability.Noter); ok {
+			faults = append(faults, n.Notes()...)
+		}
 	}
 	if p.Import != nil {
 		config = p.Import.Notes
 	}
-	return slices.Concat(topology, config, simulationNotes(p))
+	return slices.Concat(topology, faults, config, simulationNotes(p))
 }
 
 // simulationNotes warns of a simulation that needs much memory. See docs/performance.md for the measurement.

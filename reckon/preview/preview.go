@@ -56,8 +56,16 @@ func Of(p *plan.Plan) []Preview {
 
 // replay injects and heals the faults in a new model, and calls visit for each state between two instants.
 func replay(p *plan.Plan, strikes []plan.Strike, visit func(m *model, from, to time.Duration)) *model {
+	return replayElecting(p, 0, strikes, visit)
+}
+
+// replayElecting is replay with elections that prefer the member of that index, and then those after it.
+func replayElecting(
+	p *plan.Plan, favourite int, strikes []plan.Strike, visit func(m *model, from, to time.Duration),
+) *model {
 	m := &model{
-		plan: p, lastLeader: p.FirstLeader, holds: map[string]map[reckon.State]int{},
+		candidates: slices.Concat(p.Members[favourite:], p.Members[:favourite]),
+		plan:       p, lastLeader: p.FirstLeader, holds: map[string]map[reckon.State]int{},
 		healing: map[int]func(context.Context) error{}, details: map[int]string{}, disrupts: map[int]bool{},
 	}
 	ends := plan.Ends(strikes)
@@ -94,6 +102,7 @@ type model struct {
 	frozenLeader string                  // the leader before the injections of this instant
 	states       map[string]reckon.State // before the injections of this instant; nil until the first
 	lastLeader   string                  // the most recent leader
+	candidates   []reckon.Member         // in the order in which they win an election
 
 	healing  map[int]func(context.Context) error // by index of the injection
 	details  map[int]string                      // by index of the injection, while it is in effect
@@ -138,7 +147,8 @@ func (m *model) applyEnd(e plan.End) {
 	in, err := e.Strike.Inject(context.Background(), m)
 	if err != nil {
 		m.recordError(e.Strike, err)
-		m.injections = append(m.injections, overlap.Injection{Fault: e.Strike.Fault}) // advice must not drop it
+		failed := overlap.Injection{Fault: e.Strike.Fault, Entry: e.Strike.Entry}
+		m.injections = append(m.injections, failed) // advice must not drop it
 		return
 	}
 	m.healing[e.Strike.Index], m.details[e.Strike.Index] = in.Heal, in.Detail
@@ -162,7 +172,7 @@ func (m *model) leader() string {
 	if m.lastLeader != "" && m.electable(m.lastLeader) {
 		return m.lastLeader
 	}
-	for _, x := range m.plan.Members {
+	for _, x := range m.candidates {
 		if m.electable(x.Name) {
 			m.lastLeader = x.Name
 			return m.lastLeader

@@ -13,6 +13,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/reckon-bench/reckon/internal/command/exit"
+	"github.com/reckon-bench/reckon/internal/command/launch"
 	"github.com/reckon-bench/reckon/internal/command/limits"
 	"github.com/reckon-bench/reckon/internal/command/words"
 	"github.com/reckon-bench/reckon/internal/syntax/flagsyntax"
@@ -85,7 +86,7 @@ func (r *request) planRun(newPlan func(plan.Words, plan.Flags) (*plan.Plan, erro
 		return err
 	}
 	r.Origin.Warnings = append(r.Origin.Warnings, flagsyntax.Warnings(fs)...)
-	return r.limits.Check(r.Plan)
+	return cmp.Or(launch.CheckOverlaps(r.Plan, fs), r.limits.Check(r.Plan))
 }
 
 // isSingleRun reports whether the command line asks for one run and its summary.

@@ -73,6 +73,13 @@ func TestEveryNumericFlagSweepsFromZero(t *testing.T) {
 			}
 			// These still inject something at 0: other faults, a delay, or a clock that is set to the right time.
 			drawsOthers := (w.Name == "churn" || w.Name == "random") && f.Name != "random-count"
+			own := map[string]string{"lossy": "fault-loss", "flaky-link": "fault-loss", "slow-link": "fault-latency"}
+			if keepsOwn := own[w.Name] != "" && own[w.Name] != f.Name; keepsOwn {
+				if isControl(cells[1].Plan()) {
+					t.Errorf("%s with --%s 0 injects nothing, want its own impairment", w.Name, f.Name)
+				}
+				return
+			}
 			if drawsOthers || strings.Contains(sizes, ": 10ms") || f.Name == "clock-by" {
 				return
 			}

@@ -61,7 +61,7 @@ func TestLineFileAndMatrixGiveTheSamePlan(t *testing.T) {
 		return ofFlag(path)
 	}
 	ofMatrix := func(value string) *plan.Plan {
-		f, cells := parsed(t, timelineMatrix+value)
+		f, cells := parsed(t, timelineMatrix+value+"\n  allow-overlap: true")
 		must(t, f.Plan(cells))
 		if len(cells) != 1 {
 			t.Fatalf("%s: got %d cells, want 1", value, len(cells))
@@ -136,10 +136,7 @@ func TestFaultsImplyTheFaultTimeline(t *testing.T) {
 
 func TestPlanWarningsComeOnce(t *testing.T) {
 	for _, tc := range []struct{ value, want string }{
-		{"[[leader at=2s, pause at=9s, isolate at=15s]]", "--faults 'leader at=2s; pause at=9s; isolate at=15s'"},
-		{"[[leader at=2s, pause at=9s]]", "write --faults 'leader at=2s; pause at=9s'"},
-		{"[{fault: pause, at: 1, for: 1}, {fault: pause, at: +4}]", "write at=6s"},
-		{"leader at=10s; leader at=20s", "the majority is lost"},
+		{"leader at=2s at=9s", "at is given more than once"},
 		// Each node leads in one of the three repeats.
 		{"leader; pause at=20s target=n1", "pause tests nothing"},
 		{"leader; pause at=20s target=n2", "pause tests nothing"},

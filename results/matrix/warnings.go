@@ -40,6 +40,20 @@ func planWarnings(cells []*Cell) (all []string) {
 	return all
 }
 
+// checkOverlaps returns an error for the first cell of each configuration whose faults get in each other's way. A drill
+// chooses its own faults.
+func checkOverlaps(cells []*Cell) []error {
+	errs := make([]error, len(cells))
+	isChecked := map[*plan.Plan]bool{} // repeats share their plan
+	for i, c := range cells {
+		if c.plan != nil && !isChecked[c.plan] && c.Flags["app-drill"] == nil {
+			isChecked[c.plan] = true
+			errs[i] = preview.CheckOverlapsOfSeries(c.plan)
+		}
+	}
+	return errs
+}
+
 // planWithOwnTargets returns the cell's plan with the first leader and the random choices that its run will have.
 func (c *Cell) planWithOwnTargets() *plan.Plan {
 	own := c.plan.Parts

@@ -81,9 +81,9 @@ func (t Try) asCase() simplify.Case {
 // Arguments returns those with which reckon makes the run.
 func (t Try) Arguments() []string {
 	if t.Simulated {
-		return append([]string{"simulate"}, t.asCase().Arguments()...)
+		return append([]string{"simulate"}, t.asCase().Accepted(plan.Simulated).Arguments()...)
 	}
-	return t.asCase().Arguments()
+	return t.asCase().Accepted(plan.New).Arguments()
 }
 
 // Plan returns the run's plan, or why reckon refuses it.

@@ -98,6 +98,18 @@ func TestRunsFitTheirArea(t *testing.T) {
 	}
 }
 
+func TestTheCommandOfARunWithAHiddenFaultIsAccepted(t *testing.T) {
+	for at, want := range map[time.Duration]bool{time.Second: true, 5 * time.Second: false} {
+		try := play(t, parsed(t, nil), 1, newIn("pause"))[0]
+		try.Faults = []Fault{
+			{Entry: "leader", At: time.Second, For: 2 * time.Second}, {Entry: "pause", At: at, For: time.Second},
+		}
+		if _, err := try.Plan(); err != nil || slices.Contains(try.Arguments(), "--allow-overlap=true") != want {
+			t.Errorf("got the arguments %q and %v, want --allow-overlap: %t", try.Arguments(), err, want)
+		}
+	}
+}
+
 // A search that is stopped after every run makes the same runs as one that is not.
 func TestContinues(t *testing.T) {
 	arguments := func(all []Try) (lines []string) {

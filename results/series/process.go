@@ -89,6 +89,9 @@ func (p Process) Run(ctx context.Context) Exit {
 	return out.exit(err, late)
 }
 
+// MemberVariable is set in the environment of a run that is part of a series.
+const MemberVariable = "RECKON_IN_SERIES"
+
 // execute runs reckon with the arguments, in a process of the pool or in one of its own.
 func (p Process) execute(ctx context.Context, args []string, out io.Writer, watch batch.Watcher) error {
 	if p.Pool != nil {
@@ -96,7 +99,7 @@ func (p Process) execute(ctx context.Context, args []string, out io.Writer, watc
 	}
 	run := func(cmd *exec.Cmd) error {
 		cmd.Stdout, cmd.Stderr = out, out
-		cmd.Env = accounting.InheritCommand(jobEnvironment(ctx))
+		cmd.Env = append(accounting.InheritCommand(jobEnvironment(ctx)), MemberVariable+"=1")
 		return child.Run(cmd, func(ended <-chan struct{}) { watch(cmd.Process, ended) })
 	}
 	err := run(child.Command("reckon", args...))

@@ -10,8 +10,10 @@ import (
 	"strings"
 	"time"
 
+	"github.com/reckon-bench/reckon/internal/run/ability"
 	"github.com/reckon-bench/reckon/reckon/delta"
 	"github.com/reckon-bench/reckon/reckon/plan"
+	"github.com/reckon-bench/reckon/reckon/preview"
 )
 
 // A Case is a run as it is called: its words, and the flags that are given.
@@ -40,6 +42,15 @@ func (c Case) Arguments() []string {
 		}
 	}
 	return args
+}
+
+// Accepted returns the case with the flag that allows its faults to overlap, if a user who types it needs that.
+// newPlan is plan.New or plan.Simulated.
+func (c Case) Accepted(newPlan func(plan.Words, plan.Flags) (*plan.Plan, error)) Case {
+	if p, err := newPlan(c.Words, c.Flags); err == nil && preview.CheckOverlaps(p) != nil {
+		return c.with(ability.AllowOverlapFlag, "true")
+	}
+	return c
 }
 
 const duration = "duration"

@@ -1,6 +1,7 @@
 package compare
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"os"
@@ -96,7 +97,8 @@ func (c *compareOptions) checkBeforeRuns(runs *pairedRuns) error {
 	if err != nil {
 		return err
 	}
-	if err := runs.checkSidesDiffer(a, b); err != nil {
+	err = cmp.Or(preview.CheckOverlapsOfSeries(a), preview.CheckOverlapsOfSeries(b), runs.checkSidesDiffer(a, b))
+	if err != nil {
 		return err
 	}
 	if err := compare.CheckPlans(a, b); err != nil && !c.force {

@@ -126,7 +126,7 @@ func (t *tuner) summarise(ctx context.Context, r trial) (sum results.Summary, er
 		duration = r.killRunDuration()
 	}
 	w, f := t.runSpec(r.Setup, r.killLeader, r.seed, duration)
-	p, err := plan.Simulated(w, f)
+	p, err := plan.Approximated(w, f)
 	if err != nil {
 		return sum, err
 	}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/spf13/pflag"
 
+	"github.com/reckon-bench/reckon/internal/run/ability"
 	"github.com/reckon-bench/reckon/internal/run/block"
 	"github.com/reckon-bench/reckon/internal/run/firstleader"
 	"github.com/reckon-bench/reckon/reckon"
@@ -20,7 +21,7 @@ import (
 // or how long reckon waits for the cluster. Results name the seed elsewhere.
 var incidental = []string{
 	"seed", firstleader.Flag, block.Flag, "pcap", "pcap-limit", "record-disks", "client-ready", "settle-timeout",
-	"app-ready-timeout", "app-drill", "app-ignore", "app-rules",
+	"app-ready-timeout", "app-drill", "app-ignore", "app-rules", ability.PlanVersionFlag, ability.AllowOverlapFlag,
 }
 
 // maxValueLength bounds a value such as a script or a timeline. plan.json has all of it.

@@ -48,6 +48,9 @@ func Validate(name string) error {
 	return nil
 }
 
+// IsSimulated reports whether the simulator's TCP can stand for the congestion control.
+func IsSimulated(name string) bool { return name == Default || name == Host }
+
 // Recorded returns the congestion control that the hosts of a real run had, from the flags, the given flags and the
 // machine of its plan.json. The name is never Host, and is "" if the record does not say. isDefault reports whether
 // the user left the choice to reckon or to the machine.

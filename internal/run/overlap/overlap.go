@@ -56,15 +56,56 @@ func Warnings(all []Injection, warmup time.Duration) (warnings []string) {
 			found[i].to = in.To
 		}
 	}
-	isPair := len(total) == 2 && !slices.ContainsFunc(all, func(in Injection) bool { return in.Entry > 0 })
 	for _, m := range found {
-		advice := "give each fault its own at and for in --faults"
-		if isPair {
-			advice = m.separatingFlags(warmup)
-		}
-		warnings = append(warnings, m.warning(total[m.fault])+" To separate them: "+advice)
+		warnings = append(warnings, m.warning(total[m.fault])+" To separate them: "+m.advice(all, warmup))
 	}
 	return warnings
+}
+
+// A Source is what the user typed to get some injections: a fault of a list, or an entry of a timeline.
+type Source struct {
+	Fault string
+	Entry int
+}
+
+// Useless returns an error for each source of which no injection tests anything.
+func Useless(all []Injection, warmup time.Duration) map[Source]error {
+	kills := killsByNode(all)
+	found, isUseful := map[Source]masking{}, map[Source]bool{}
+	for _, in := range all {
+		source := Source{in.Fault, in.Entry}
+		killer, masked := kills.maskingKill(in)
+		switch m, isKnown := found[source]; {
+		case !masked:
+			isUseful[source] = true
+		case !isKnown:
+			found[source] = masking{fault: in.Fault, killer: killer, from: in.From, to: in.To}
+		case m.killer.From == killer.From:
+			m.to = in.To
+			found[source] = m
+		}
+	}
+	errs := map[Source]error{}
+	for source, m := range found {
+		if isUseful[source] {
+			continue
+		}
+		errs[source] = fmt.Errorf("%s tests nothing: fault %q keeps its target down throughout; to separate them: %s",
+			m.fault, m.killer.Fault, m.advice(all, warmup))
+		if source.Entry > 0 {
+			errs[source] = fmt.Errorf("--faults, entry %d: %w", source.Entry, errs[source])
+		}
+	}
+	return errs
+}
+
+// advice returns how to run the two faults one after the other. If the run has only those, these are the flags.
+func (m masking) advice(all []Injection, warmup time.Duration) string {
+	isOther := func(in Injection) bool { return in.Entry > 0 || (in.Fault != m.fault && in.Fault != m.killer.Fault) }
+	if m.fault == m.killer.Fault || slices.ContainsFunc(all, isOther) {
+		return "give each fault its own at and for in --faults"
+	}
+	return m.separatingFlags(warmup)
 }
 
 // warning returns the sentence about the masking. total is the number of the fault's injections.

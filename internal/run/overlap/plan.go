@@ -1,6 +1,8 @@
 package overlap
 
 import (
+	"slices"
+
 	"github.com/reckon-bench/reckon/internal/run/ability"
 	"github.com/reckon-bench/reckon/internal/run/trait"
 	"github.com/reckon-bench/reckon/reckon/plan"
@@ -25,6 +27,23 @@ func EntryOf(p *plan.Plan, s plan.Strike) (entry ability.TimelineEntry, ok bool)
 		}
 	}
 	return entry, false
+}
+
+// IsDrawn reports whether the injection comes from a fault such as churn, which drew it at random.
+func IsDrawn(p *plan.Plan, s plan.Strike) bool {
+	if entry, ok := EntryOf(p, s); ok {
+		return entry.Draws
+	}
+	return s.Word != ""
+}
+
+// Allow adds to the plan the flag with which its command is not refused for its overlapping faults.
+func Allow(p *plan.Plan) {
+	if !slices.Contains(p.Given, ability.AllowOverlapFlag) {
+		p.Given = slices.Sorted(slices.Values(append(slices.Clone(p.Given), ability.AllowOverlapFlag)))
+	}
+	p.Options.AllowOverlap = true
+	p.Flags[ability.AllowOverlapFlag] = []string{"true"}
 }
 
 // TargetOf returns the target that the user gave the injection's fault, or "".

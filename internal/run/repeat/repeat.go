@@ -32,6 +32,12 @@ type Composite interface {
 	RepeatsItsParts()
 }
 
+// Stretcher is a fault that may need longer than its default length.
+type Stretcher interface {
+	// Stretch returns the length that it needs in place of that default.
+	Stretch(time.Duration) time.Duration
+}
+
 // A Wait is the condition that the first injection waits for, if any.
 type Wait struct {
 	When   trigger.Condition
@@ -137,7 +143,7 @@ func errTooLong(length time.Duration) error {
 }
 
 // withDefaultWindow fills in what the user left out of the first repetition. It starts at the fault's own time, and has
-// the fault's own length, but at most half the interval.
+// the fault's own length, but at most half the interval, unless it is a Stretcher.
 func withDefaultWindow(f reckon.Fault, s reckon.Setting) (reckon.Setting, error) {
 	unmoved := s
 	unmoved.FaultAt = nil
@@ -156,6 +162,9 @@ func withDefaultWindow(f reckon.Fault, s reckon.Setting) (reckon.Setting, error)
 		return s, errors.New("this fault lasts until the load ends; give it a length with --fault-for, " +
 			"or with for in a timeline")
 	case to-from > half:
+		if stretcher, ok := f.(Stretcher); ok {
+			half = stretcher.Stretch(half)
+		}
 		s.FaultFor = &half
 	}
 	if v, ok := f.(reckon.Validator); ok {

@@ -2,7 +2,7 @@
 //
 //	alias.go      the other names of some flags of a run
 //	region.go     any spelling of a region's name, such as "East US" for eastus
-//	repeated.go   flags of faults that are typed twice; the last value wins, which people do not expect of a list
+//	repeated.go   flags of faults that are typed twice; both values count, or the last one wins with a warning
 //	timeline.go   a timeline that is written as lines, such as "leader at=5s; pause at=20s # a comment"
 package flagsyntax
 

@@ -26,6 +26,29 @@ func InFile(name string, warnings []string) (all []string) {
 	return all
 }
 
+// Accumulating has the flags of faults whose values all count if they are given more than once.
+var Accumulating = []string{"faults", "fault-target"}
+
+// A List is a comma-separated value. Each use of its flag adds the names that earlier ones lack.
+type List string
+
+func (l *List) Type() string   { return "string" }
+func (l *List) String() string { return string(*l) }
+
+func (l *List) Set(s string) error {
+	if *l == "" {
+		*l = List(s)
+		return nil
+	}
+	earlier := strings.Split(strings.ReplaceAll(string(*l), " ", ""), ",")
+	for name := range strings.SplitSeq(s, ",") {
+		if name = strings.TrimSpace(name); name != "" && !slices.Contains(earlier, name) {
+			*l += List("," + name)
+		}
+	}
+	return nil
+}
+
 // TrackRepeats makes flags collect their warnings as they are set: those of a SyntaxWarner, and for --netem and the
 // flags that begin with --fault, that a value replaces an earlier one.
 func TrackRepeats(fs *pflag.FlagSet) {
@@ -33,7 +56,7 @@ func TrackRepeats(fs *pflag.FlagSet) {
 	fs.VisitAll(func(f *pflag.Flag) {
 		_, isList := f.Value.(pflag.SliceValue)
 		_, warns := f.Value.(SyntaxWarner)
-		isSingle := f.Name == "netem" || strings.HasPrefix(f.Name, "fault")
+		isSingle := f.Name == "netem" || (strings.HasPrefix(f.Name, "fault") && !slices.Contains(Accumulating, f.Name))
 		settlesWarning := f.Name == "wan-unit" // that of --wan-matrix about its direction
 		if isList || !(warns || isSingle || settlesWarning) {
 			return
@@ -110,11 +133,9 @@ const maxShown = 200
 func warning(flag string, lost []argument, last argument) string {
 	advice := "for several faults, write a timeline such as --faults 'leader at=5s for=5s; pause at=20s for=5s'"
 	switch flag {
-	case "faults":
-		advice = joinAdvice(append(slices.Clone(lost), last))
 	case "netem", "fault-netem":
 		advice = fmt.Sprintf("put all options into one line, such as --%s 'delay 80ms loss 1%%'", flag)
-	case "fault-target", "fault-from", "fault-to":
+	case "fault-from", "fault-to":
 		advice = fmt.Sprintf("for several hosts, write a list such as --%s n1,n2", flag)
 	}
 	replaced := fmt.Sprintf("%q", text.Line(lost[0].typed, maxShown))
@@ -123,17 +144,4 @@ func warning(flag string, lost []argument, last argument) string {
 	}
 	return fmt.Sprintf("--%s is given more than once, so %q replaces %s; %s",
 		flag, text.Line(last.typed, maxShown), replaced, advice)
-}
-
-// joinAdvice says how to make one schedule of several.
-func joinAdvice(schedules []argument) string {
-	var lines []string
-	for _, s := range schedules {
-		mayBeFile := !strings.Contains(s.typed, "=")
-		if mayBeFile || len(s.typed) > maxShown || strings.ContainsAny(s.typed, "\n'{") {
-			return "put all entries into one file, or separate them with semicolons"
-		}
-		lines = append(lines, strings.TrimRight(s.typed, "; "))
-	}
-	return fmt.Sprintf("for all of them, write --faults '%s'", strings.Join(lines, "; "))
 }

@@ -38,9 +38,8 @@ func TestAReplacedInjectionEndsAfterTheFirstAttemptOfTheNext(t *testing.T) {
 				return reckon.Injection{Heal: heal}, nil
 			}
 			from := time.Duration(i) * time.Second
-			return plan.Strike{
-				Strike: reckon.Strike{From: from, To: from + time.Second, Replaces: tc.replaces && i > 0, Inject: inject},
-			}
+			s := reckon.Strike{From: from, To: from + time.Second, Replaces: tc.replaces && i > 0, Inject: inject}
+			return plan.Strike{Strike: s}
 		}
 		transcript(t, time.Minute, 0, nil, row(0, 0), row(1, tc.failures))
 		if got := strings.Join(steps, ", "); got != tc.want {

@@ -18,7 +18,7 @@ func TestSimulatorWarnings(t *testing.T) {
 		{"leader", []string{"duration=9s"}, ""},
 		{"none", []string{"link-loss=2"}, ""},
 		{"none", []string{"congestion-control=host"}, ""},
-		{"none", []string{"congestion-control=bbr"}, results.DoubtSimulatedCongestionControl},
+		{"none", []string{"congestion-control=bbr", "plan-version=1"}, results.DoubtSimulatedCongestionControl},
 		{"none", []string{"rate=800"}, ""},
 		{"none", []string{"rate=800", "number-nodes=5"}, results.DoubtSimulatedCPU},
 		{"load-spike", []string{"spike-rate=2000"}, results.DoubtSimulatedCPU},
