@@ -8,10 +8,12 @@ import (
 	"math/rand/v2"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/spf13/pflag"
 
 	"github.com/reckon-bench/reckon/internal/run/ability"
+	"github.com/reckon-bench/reckon/internal/run/repeat"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/link"
 )
@@ -52,6 +54,50 @@ type customLinkFault struct {
 	mode        reckon.CutMode
 	impairments impairments
 	trace       linkTrace
+
+	cutsTraceShort bool // the fault keeps its default length, even if rows of the trace are lost
+}
+
+var _ ability.VersionedPlan = (*customLinkFault)(nil)
+
+func (f *customLinkFault) UseFirstPlanVersion() {
+	f.chosenLinks.UseFirstPlanVersion()
+	f.impairments.useFirstPlanVersion()
+	f.cutsTraceShort = true
+}
+
+var _ repeat.Stretcher = (*customLinkFault)(nil)
+
+// Stretch returns the length that plays all rows of the trace, if the default length does not.
+func (f *customLinkFault) Stretch(length time.Duration) time.Duration {
+	if f.cutsTraceShort {
+		return length
+	}
+	return f.trace.lengthForAllRows(length)
+}
+
+// window returns when the fault begins and ends.
+func (f *customLinkFault) window(s reckon.Setting) (from, to time.Duration) {
+	from, to = middleThird(s)
+	if s.FaultFor != nil {
+		return from, to
+	}
+	return from, from + f.Stretch(to-from)
+}
+
+// checkTraceFits returns an error if the load ends before all rows of the trace have played.
+func (f *customLinkFault) checkTraceFits(s reckon.Setting) error {
+	from, to := f.window(s)
+	if _, usualEnd := middleThird(s); to == usualEnd || to <= s.Duration {
+		return nil
+	}
+	needed := to
+	if s.FaultAt == nil { // the start moves with the duration
+		needed = (to - from) * 3 / 2
+	}
+	return fmt.Errorf("--fault-trace: its rows last %v from %v on, but the load ends at %v; "+
+		"write --duration %v, or play a part of it with --fault-for",
+		to-from, from.Round(time.Millisecond), s.Duration, (needed + time.Second - 1).Truncate(time.Second))
 }
 
 // Targets returns none for cut, because isolate, one-way and detach-follower each cut a node in their own way.
@@ -63,7 +109,8 @@ func (f *customLinkFault) Targets() ability.Targets {
 }
 
 func (f *customLinkFault) Validate(s reckon.Setting) error {
-	if err := cmp.Or(f.checkLinks(s), f.checkFlags(s), rejectLinkDown(f.mode)); err != nil || f.cuts {
+	err := cmp.Or(f.checkLinks(s), f.checkFlags(s), f.checkTraceFits(s), rejectLinkDown(f.mode))
+	if err != nil || f.cuts {
 		return err
 	}
 	paths := pathsFrom(s, s.Nodes)
@@ -112,12 +159,12 @@ func (f *customLinkFault) resolve(ctx context.Context, r *resolver) ([]link.Path
 
 // checkFlags returns an error for impairments that are missing or contradict each other.
 func (f *customLinkFault) checkFlags(s reckon.Setting) error {
+	from, to := f.window(s)
 	switch {
 	case f.impairments.given && len(f.trace.rows) > 0:
 		return errors.New("--fault-trace already sets the impairments; leave out --fault-latency, " +
 			"--fault-loss and the like")
-	case hasTooManySpans(s, &f.trace):
-		from, to := middleThird(s)
+	case len(f.trace.spansWithin(from, to)) > maxTraceSpans:
 		return fmt.Errorf("--fault-trace: it changes more than %d times in the %v of the fault: want fewer rows, "+
 			"or a shorter --fault-for", maxTraceSpans, to-from)
 	case !f.cuts && !f.impairments.given && len(f.trace.rows) == 0:
@@ -126,12 +173,6 @@ func (f *customLinkFault) checkFlags(s reckon.Setting) error {
 			"or a netem line in --fault-netem; --netem describes the links throughout the run")
 	}
 	return nil
-}
-
-// hasTooManySpans reports whether the trace has more than maxTraceSpans spans within the fault's window.
-func hasTooManySpans(s reckon.Setting, t *linkTrace) bool {
-	from, to := middleThird(s)
-	return len(t.spansWithin(from, to)) > maxTraceSpans
 }
 
 var _ ability.Noter = (*customLinkFault)(nil)
@@ -152,12 +193,12 @@ func (f *customLinkFault) Trial() reckon.Trial {
 }
 
 func (f *customLinkFault) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.Strike {
-	from, to := middleThird(s)
-	if f.impairments.isControl() {
+	from, to := f.window(s)
+	if f.impairments.isControl(link.Shape{}) {
 		return controlStrikes(from, to)
 	}
 	tgt := drawTarget(s, roleLeader, rng)
-	shape, _ := f.impairments.shape(link.Shape{Cut: true}) // has been validated
+	shape, _ := f.impairments.shape(link.Shape{}) // has been validated
 	spans := []traceSpan{{from, to, shape}}
 	if len(f.trace.rows) > 0 {
 		spans = f.trace.spansWithin(from, to)
@@ -167,7 +208,7 @@ func (f *customLinkFault) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.Str
 		planned = f.describePlanned(s)
 	}
 	var all []reckon.Strike
-	for _, span := range spans {
+	for i, span := range spans {
 		plan := "cut the links " + planned
 		if !f.cuts && !span.shape.Cut {
 			plan = fmt.Sprintf("add to the links %s: %v", planned, span.shape)
@@ -186,7 +227,8 @@ func (f *customLinkFault) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.Str
 			}
 			return inject(ctx, fmt.Sprintf("added to the links %s: %v", where, span.shape), degrade(c, m))
 		}
-		all = append(all, reckon.Strike{From: span.from, To: span.to, Name: plan, Inject: apply})
+		replaces := i > 0 && spans[i-1].to == span.from
+		all = append(all, reckon.Strike{From: span.from, To: span.to, Name: plan, Replaces: replaces, Inject: apply})
 	}
 	return all
 }

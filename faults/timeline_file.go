@@ -32,7 +32,13 @@ func (t *timeline) String() string {
 	if len(t.entries) == 0 {
 		return ""
 	}
-	b, err := json.Marshal(t.entries)
+	entries := slices.Clone(t.entries)
+	for i, e := range entries {
+		if e.hasPlus && i > 0 && !t.ignoresPlus { // the plan is made from this text, and must refuse it
+			entries[i].At = "+" + e.At
+		}
+	}
+	b, err := json.Marshal(entries)
 	if err != nil {
 		panic(err) // entries hold only strings
 	}
@@ -42,7 +48,7 @@ func (t *timeline) String() string {
 // maxTimelineBytes is the maximum size of a timeline.
 const maxTimelineBytes = 1 << 20
 
-// Set accepts a file's name, or the content of one. An existing file wins.
+// Set adds the entries of a file, or of its content. An existing file wins. A value that was given before adds nothing.
 func (t *timeline) Set(s string) error {
 	text := []byte(s)
 	isFile := namesFile(s)
@@ -59,9 +65,14 @@ func (t *timeline) Set(s string) error {
 	if err != nil {
 		return err
 	}
-	*t = timeline{entries: entries}
+	value := (&timeline{entries: entries}).String()
+	if slices.Contains(t.values, value) {
+		return nil
+	}
+	t.values = append(t.values, value)
+	t.entries = append(t.entries, entries...)
 	if !isFile {
-		t.commented = commentedFaults(s)
+		t.commented = append(t.commented, commentedFaults(s)...)
 	}
 	return nil
 }

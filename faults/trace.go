@@ -310,6 +310,16 @@ func (t *linkTrace) shapes() (all []link.Shape) {
 	return all
 }
 
+// lengthForAllRows returns the length, if all rows play within it or the trace repeats. Otherwise it returns the length
+// in which the last row lasts as long as the one before.
+func (t *linkTrace) lengthForAllRows(length time.Duration) time.Duration {
+	n := len(t.rows)
+	if n < 2 || t.period > 0 || t.rows[n-1].at+minTraceSpan <= length {
+		return length
+	}
+	return 2*t.rows[n-1].at - t.rows[n-2].at
+}
+
 // spansWithin returns the spans of the trace in the window [from, to). It stops after maxTraceSpans+1 spans.
 func (t *linkTrace) spansWithin(from, to time.Duration) (all []traceSpan) {
 	if len(t.rows) == 0 {

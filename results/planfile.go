@@ -41,6 +41,8 @@ type PlanFile struct {
 	Session  bool              `json:"session,omitempty"` // at a prompt: the faults are those that people injected
 	// LoadVersion is the version of the rules by which operations follow from the seed.
 	LoadVersion int `json:"load_version,omitempty"`
+	// PlanVersion is the version of the rules by which the plan follows from the flags. It is absent for version 1.
+	PlanVersion int `json:"plan_version,omitempty"`
 	// FirstLeader is the node that was to lead when the load began. It is absent if an election was to decide, and in
 	// runs of earlier releases.
 	FirstLeader string `json:"first_leader,omitempty"`
@@ -128,9 +130,11 @@ func NewPlanFile(p *plan.Plan, dir string) PlanFile {
 	f.FirstLeader = p.FirstLeader
 	f.PreferLeader = p.Options.PreferLeader
 	f.Block = p.Options.Block
-	ofRepeat := func(name string) bool { return name == firstleader.Flag || name == block.Flag }
-	f.Given = slices.DeleteFunc(slices.Clone(p.Given), ofRepeat)
-	maps.DeleteFunc(f.Flags, func(name string, _ []string) bool { return ofRepeat(name) })
+	if p.Options.PlanVersion != ability.FirstPlanVersion {
+		f.PlanVersion = p.Options.PlanVersion
+	}
+	f.Given = slices.DeleteFunc(slices.Clone(p.Given), isOutsideExperiment)
+	maps.DeleteFunc(f.Flags, func(name string, _ []string) bool { return isOutsideExperiment(name) })
 	switch system, err := p.SystemVersion(); {
 	case err != nil:
 		f.Versions["system"] = err.Error() // if it does not run either, its last lines say why
@@ -138,6 +142,12 @@ func NewPlanFile(p *plan.Plan, dir string) PlanFile {
 		f.Versions["system"] = system
 	}
 	return f
+}
+
+// isOutsideExperiment reports whether runs of one experiment may differ in the flag. Flags and Given leave it out.
+func isOutsideExperiment(flag string) bool {
+	return slices.Contains(
+		[]string{firstleader.Flag, block.Flag, ability.PlanVersionFlag, ability.AllowOverlapFlag}, flag)
 }
 
 // derive returns what follows from the plan's arguments and flags, in the form of plan.json.

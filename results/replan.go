@@ -78,7 +78,7 @@ func (d *Dir) Plan() (*plan.Plan, PlanFile, error) {
 }
 
 // PlanAgain returns the plan for another run of the recorded words and flags, as this version of
-// reckon makes it.
+// reckon makes it. The flags mean what they did in the run's plan version.
 func (d *Dir) PlanAgain() (*plan.Plan, PlanFile, error) {
 	p, f, err := d.rebuild()
 	if err != nil {
@@ -99,7 +99,23 @@ func (d *Dir) PlanAgain() (*plan.Plan, PlanFile, error) {
 	if slices.Contains(p.Flags[congestion.Flag], congestion.Host) {
 		p.Given = withName(p.Given, congestion.Flag)
 	}
+	if version := p.Options.PlanVersion; version != ability.PlanVersion {
+		p.Flags[ability.PlanVersionFlag] = []string{strconv.Itoa(version)}
+		p.Given = withName(p.Given, ability.PlanVersionFlag)
+	}
 	return p, f, nil
+}
+
+// HasFormerMeaning reports whether the run's arguments and flags give other links or faults today than in its plan
+// version.
+func (f PlanFile) HasFormerMeaning() bool {
+	if f.PlanVersion == ability.PlanVersion {
+		return false
+	}
+	then, thenErr := f.rebuildPlan()
+	f.PlanVersion = ability.PlanVersion
+	now, err := f.rebuildPlan()
+	return thenErr == nil && (err != nil || !reflect.DeepEqual(derive(then), derive(now)))
 }
 
 // electedLeader returns the node that led when the load began, or "" if neither the summary nor the record says.
@@ -155,7 +171,10 @@ func (f PlanFile) rebuildPlan() (*plan.Plan, error) {
 	if f.PreferLeader != "" && slices.ContainsFunc(f.Flags["balance"], firstleader.IsRole) { // the clients follow it
 		f.addFlag(firstleader.Flag, f.PreferLeader)
 	}
-	return plan.Again(f.Words, f.Flags, f.Given, f.Backend == Simulated)
+	// It is not given, so that the plan's flags stay those of the file.
+	flags := plan.Flags{ability.PlanVersionFlag: {strconv.Itoa(cmp.Or(f.PlanVersion, ability.FirstPlanVersion))}}
+	maps.Copy(flags, f.Flags)
+	return plan.Again(f.Words, flags, f.Given, f.Backend == Simulated)
 }
 
 // addFlag adds a given flag, without changing other copies of the file.

@@ -38,7 +38,7 @@ type Basis struct {
 
 // formerDefaults has the value that a flag had, in effect, for matrices whose Basis lacks it. A new flag needs a row
 // if its default changes what a run does.
-var formerDefaults = plan.Flags{"congestion-control": {"host"}, "app-rules": {"false"}}
+var formerDefaults = plan.Flags{"congestion-control": {"host"}, "app-rules": {"false"}, "plan-version": {"1"}}
 
 // earlierFaults has the faults that each release added, the oldest first. It ends with the last release that recorded
 // no Basis, so it never grows.

@@ -10,8 +10,10 @@ import (
 
 	"github.com/spf13/pflag"
 
+	"github.com/reckon-bench/reckon/internal/run/ability"
 	"github.com/reckon-bench/reckon/internal/run/block"
 	"github.com/reckon-bench/reckon/internal/run/firstleader"
+	"github.com/reckon-bench/reckon/internal/syntax/flagsyntax"
 	"github.com/reckon-bench/reckon/reckon/flags"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/reckon/seed"
@@ -137,6 +139,13 @@ func (c *Cell) runFlags() plan.Flags {
 	maps.Copy(flags, c.defaults)
 	maps.Copy(flags, c.Flags)
 	maps.Copy(flags, c.Readings.Flags)
+	if slices.Contains(flags[ability.PlanVersionFlag], fmt.Sprint(ability.FirstPlanVersion)) {
+		for _, name := range flagsyntax.Accumulating { // only the last value counted
+			if n := len(flags[name]); n > 1 {
+				flags[name] = flags[name][n-1:]
+			}
+		}
+	}
 	return flags
 }
 

@@ -93,6 +93,9 @@ func (f *File) Plan(cells []*Cell) error {
 		return errors.New(strings.Join(lines, "\n"))
 	}
 	f.assignRepeats(cells)
+	if lines := f.describeRefusals(cells, checkOverlaps(cells)); len(lines) > 0 {
+		return errors.New(strings.Join(lines, "\n"))
+	}
 	f.noteInputs(cells)
 	f.planWarnings = slices.Concat(planWarnings(cells), f.overriddenThresholds(cells))
 	for _, line := range f.describeRefusals(cells, skipped) {

@@ -17,6 +17,7 @@ import (
 	"github.com/reckon-bench/reckon/internal/command/launch"
 	"github.com/reckon-bench/reckon/internal/command/screen"
 	"github.com/reckon-bench/reckon/internal/result/inputs"
+	"github.com/reckon-bench/reckon/internal/run/ability"
 	"github.com/reckon-bench/reckon/internal/run/block"
 	"github.com/reckon-bench/reckon/internal/run/firstleader"
 	"github.com/reckon-bench/reckon/internal/syntax/wording"
@@ -151,6 +152,9 @@ func shrink(path, location, name string, budget time.Duration) error {
 	if file.Block != "" {
 		original.Flags[block.Flag] = []string{file.Block}
 	}
+	if version := p.Flags[ability.PlanVersionFlag]; version != nil {
+		original.Flags[ability.PlanVersionFlag] = version
+	}
 	return launch.Series(h.Series, func(ctx context.Context) error { return h.reduce(ctx, original) })
 }
 
@@ -199,6 +203,8 @@ func (h *shrinker) reduce(ctx context.Context, c simplify.Case) error {
 	if h.err != nil {
 		return h.err
 	}
+	isUnchanged := slices.Equal(small.Arguments(), c.Arguments())
+	small = small.Accepted(h.planner())
 	drawing, test, err := h.writeRepro(small)
 	if err != nil {
 		return exit.Harness(err)
@@ -208,7 +214,7 @@ func (h *shrinker) reduce(ctx context.Context, c simplify.Case) error {
 		args = h.Command(h.seededArgs(small, h.lastFailedSeed))
 	}
 	args = h.withThreshold(args)
-	if slices.Equal(small.Arguments(), c.Arguments()) {
+	if isUnchanged {
 		fmt.Println("\nnothing was reduced: no simpler plan failed")
 	}
 	fmt.Printf("\n%s\nthe last run that failed: %s\nits drawing: %s\n", h.resultText(args), h.lastFailedDir, drawing)
@@ -274,12 +280,14 @@ func (h *shrinker) withThreshold(args []string) []string {
 	return args
 }
 
-func (h *shrinker) newPlan(c simplify.Case) (*plan.Plan, error) {
+func (h *shrinker) planner() func(plan.Words, plan.Flags) (*plan.Plan, error) {
 	if h.simulated {
-		return plan.Simulated(c.Words, c.Flags)
+		return plan.Simulated
 	}
-	return plan.New(c.Words, c.Flags)
+	return plan.New
 }
+
+func (h *shrinker) newPlan(c simplify.Case) (*plan.Plan, error) { return h.planner()(c.Words, c.Flags) }
 
 // isDeterministic reports whether a seed always gives the same run.
 func (h *shrinker) isDeterministic() bool { return h.Lab || h.simulated }

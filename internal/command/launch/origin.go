@@ -13,6 +13,7 @@ import (
 
 	"github.com/reckon-bench/reckon/internal/machine/inputfile"
 	"github.com/reckon-bench/reckon/internal/result/inputs"
+	"github.com/reckon-bench/reckon/internal/syntax/flagsyntax"
 	"github.com/reckon-bench/reckon/reckon/parts"
 )
 
@@ -33,11 +34,17 @@ func OriginArgument(o parts.Origin) string {
 // fileValue remembers the argument of a flag that replaces a file's name by its content.
 type fileValue struct {
 	pflag.Value
-	argument string
+	argument           string // "" if the value has several parts
+	accumulates, isSet bool
 }
 
 func (v *fileValue) Set(s string) error {
-	v.argument = s
+	if v.accumulates && v.isSet && s != v.argument {
+		v.argument = ""
+	} else {
+		v.argument = s
+	}
+	v.isSet = true
 	return v.Value.Set(s)
 }
 
@@ -47,7 +54,7 @@ func TrackFiles(fs *pflag.FlagSet) {
 		_, isList := f.Value.(pflag.SliceValue)
 		takesFile := strings.HasSuffix(strings.ToLower(f.Value.Type()), "file") || f.Name == "etcd-config"
 		if takesFile && !isList {
-			f.Value = &fileValue{Value: f.Value}
+			f.Value = &fileValue{Value: f.Value, accumulates: slices.Contains(flagsyntax.Accumulating, f.Name)}
 		}
 	})
 }

@@ -76,10 +76,16 @@ func claimLocked(location string, command []string) error {
 	return cmp.Or(SetAsideStale(location, "*"), SetAsideStale(location, "*/*"))
 }
 
-// SetAsideStale sets aside the finished runs whose files, programs or simulator have changed since, and says so. The
-// pattern matches their directories below location.
+// SetAsideStale sets aside the finished runs whose files, programs, simulator or meaning have changed since, and says
+// so. The pattern matches their directories below location.
 func SetAsideStale(location, pattern string) error {
-	return SetAsideChanged(location, pattern, inputs.Sums{}.Stale)
+	now := inputs.Sums{}
+	return SetAsideChanged(location, pattern, func(run results.PlanFile) []string {
+		if run.HasFormerMeaning() {
+			return append(now.Stale(run), "the meaning of the command")
+		}
+		return now.Stale(run)
+	})
 }
 
 // SetAsideChanged is SetAsideStale, given the function that names what has changed since a run.

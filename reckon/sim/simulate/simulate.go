@@ -221,7 +221,7 @@ type outcome struct {
 func Seeded(p *plan.Plan, seed uint64) (*plan.Plan, error) {
 	c := simplify.Given(p.Words, p.Flags, p.Given)
 	c.Flags["seed"] = []string{strconv.FormatUint(seed, 10)}
-	seeded, err := plan.Simulated(c.Words, c.Flags)
+	seeded, err := plan.Approximated(c.Words, c.Flags)
 	if err == nil {
 		seeded.SetImport(p.Import)
 	}
