@@ -10,7 +10,7 @@ import (
 	"github.com/reckon-bench/reckon/results/archive"
 )
 
-// histories lets trends follow the gate, which keeps a configuration's history when its flags are edited.
+// histories lets trends follow the gate, which keeps a configuration's history when its file is edited.
 type histories struct {
 	places map[string]baseline.Place
 	runs   map[string]*archive.Run // as they were recorded, by their paths
@@ -43,9 +43,12 @@ func (h histories) follow(runs []*archive.Run) (followed []*archive.Run) {
 	return followed
 }
 
-// edits describes each point of the series whose flags differ from those of the point before.
+// edits describes each point of the series whose arguments or flags differ from those of the point before.
 func (h histories) edits(one *archive.Series) (all []change) {
-	flagsAt := func(i int) []string { return h.runs[one.Points[i].Runs[0].Path].NamedFlags() }
+	flagsAt := func(i int) []string {
+		run := h.runs[one.Points[i].Runs[0].Path]
+		return slices.Concat(run.Words, run.NamedFlags())
+	}
 	for i := 1; i < len(one.Points); i++ {
 		before, after := onlyIn(flagsAt(i-1), flagsAt(i)), onlyIn(flagsAt(i), flagsAt(i-1))
 		if before != after {
