@@ -68,7 +68,7 @@ func whyNotComparable(reports []revisionHashes, members []string) string {
 		return fmt.Sprintf("no hash from %s (%d of %d members)", strings.Join(silent, ", "), len(silent), len(members))
 	}
 	if n := len(reports); n > 1 && reports[n-2].revision == reports[n-1].revision {
-		return fmt.Sprintf("the members had compacted differently far, so their hashes of revision %d cannot be compared",
+		return fmt.Sprintf("the hashes of revision %d have different compact revisions, so they cannot be compared",
 			reports[n-1].revision)
 	}
 	var all []string

@@ -19,7 +19,9 @@ func TestOnlyHashesOfOneCompactRevisionAreCompared(t *testing.T) {
 		"a compaction between two hashes": {events{hash("n1", 6, 0, 1), hash("n2", 6, 5, 2), end1, end2}, Valid},
 		"one at the last revision":        {events{hash("n1", 9, 3, 1), end1, end2, hash("n2", 9, 8, 2)}, Valid},
 		"different data":                  {events{hash("n1", 6, 5, 1), hash("n2", 6, 5, 2), end1, end2}, Invalid},
-		"nothing to compare at the end":   {events{hash("n1", 6, 5, 1), hash("n2", 6, 5, 1), end1, hash("n2", 9, 8, 7)}, Unknown},
+		"nothing to compare at the end": {
+			events{hash("n1", 6, 5, 1), hash("n2", 6, 5, 1), end1, hash("n2", 9, 8, 7)}, Unknown,
+		},
 	} {
 		if got := Replicas(&history.History{Events: tc.events}, []string{"n1", "n2"}); got.Verdict != tc.want {
 			t.Errorf("%s: got %v, want %v", name, got, tc.want)

@@ -143,9 +143,9 @@ func (e *etcd) Hash(
 	return h.Revision, h.Hash, err
 }
 
-// HashState returns the member's HashKV over all keys, versions and values up to the revision. It waits until the member
-// has applied the revision. Hashes are comparable only if members have compacted equally far, so with auto-compaction
-// it first compacts up to the revision.
+// HashState returns the member's HashKV over all keys, versions and values up to the revision. It waits until the
+// member has applied the revision. Hashes are comparable only if members have compacted equally far, so with
+// auto-compaction it first compacts up to the revision.
 func (e *etcd) HashState(
 	ctx context.Context, m reckon.Member, revision int64, dial reckon.Dial,
 ) (h ability.StateHash, err error) {
