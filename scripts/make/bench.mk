@@ -33,6 +33,10 @@ bench-scale: build ## measure start-up (beside BASELINE, another reckon), large 
 	$(GO) test -run '^$$' -bench '^BenchmarkStart$$' -benchtime 1x -timeout 15m ./cmd/reckon/overhead -repeats=5 $(if $(BASELINE),-baseline=$(abspath $(BASELINE))) -doc=$(CURDIR)/docs/performance.md
 	$(GO) test -run '^$$' -bench '^Benchmark(Scale|Records)$$' -benchtime 1x -timeout 30m ./cmd/reckon/overhead -repeats=1 -links=userspace -doc=$(CURDIR)/docs/performance.md
 
+.PHONY: bench-growth
+bench-growth: build ## measure how the CPU time of commands grows with their input (3 min)
+	$(GO) test -run '^$$' -bench '^BenchmarkGrowth$$' -benchtime 1x -timeout 20m ./cmd/reckon/overhead -repeats=3 -doc=$(CURDIR)/docs/performance.md
+
 .PHONY: bench-shards
 bench-shards: build ## measure a matrix's overhead, its shards, and 10,000 simulated cells (beside BASELINE, another reckon; 10 min, 5 GB of disk)
 	$(GO) test -run '^$$' -bench '^Benchmark(Shards|Drafts)$$' -benchtime 1x -timeout 30m ./cmd/reckon/overhead -cells=10000 $(if $(BASELINE),-baseline=$(abspath $(BASELINE))) -doc=$(CURDIR)/docs/performance.md
