@@ -104,7 +104,8 @@ func TestExportOfAMatrixGivesItsNumbers(t *testing.T) {
 	expect(0, "", "export", "m", "--all", "-o", "ops.csv")
 
 	ops, cells := readNamedRows(t, filepath.Join(dir, "ops.csv")), readNamedRows(t, filepath.Join(dir, "m/matrix.csv"))
-	if !slices.ContainsFunc(ops, func(o map[string]string) bool { return o["outcome"] == "ok" && o["unanswered"] == "true" }) {
+	isHeldUp := func(o map[string]string) bool { return o["outcome"] == "ok" && o["unanswered"] == "true" }
+	if !slices.ContainsFunc(ops, isHeldUp) {
 		t.Error("no operation was held up when the load ended")
 	}
 	for _, cell := range cells {
@@ -112,7 +113,7 @@ func TestExportOfAMatrixGivesItsNumbers(t *testing.T) {
 		if len(own) == 0 {
 			t.Fatalf("%s has no operations", cell["name"])
 		}
-		for _, column := range []string{"system", "topology", "workload", "fault", "faults", "rate", "repeat", "seed", "run_verdict"} {
+		for _, column := range strings.Fields("system topology workload fault faults rate repeat seed run_verdict") {
 			if got, ok := own[0][column]; !ok || got != cell[column] {
 				t.Errorf("%s, %s: got %q, want %q", cell["name"], column, got, cell[column])
 			}

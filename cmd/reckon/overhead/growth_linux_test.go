@@ -28,7 +28,8 @@ var growthCases = []growthCase{
 	{"matrix --resume", "cells", 400, withSweep("matrix --resume SWEEP")},
 	{"plot", "cells", 400, withSweep("plot SWEEP --output plots")},
 	{"plan", "distinct fault states", 1000, func(_ *testing.B, _ string, n int) string {
-		return fmt.Sprintf("plan etcd simple uniform ring --nodes 7 --fault-at 1s --fault-every 10s --duration %ds", 10*n)
+		return "plan etcd simple uniform ring --nodes 7 --fault-at 1s --fault-every 10s " +
+			fmt.Sprintf("--duration %ds", 10*n)
 	}},
 	{"plan", "clients", 500, func(_ *testing.B, _ string, n int) string {
 		return fmt.Sprint("plan etcd simple uniform leader --clients ", n)
@@ -57,12 +58,14 @@ func BenchmarkGrowth(b *testing.B) {
 				fmt.Sprintf("%.2f", large), fmt.Sprintf("%.2f", tenth), fmt.Sprintf("%.1f", large/tenth),
 			})
 			if large > maxGrowth*tenth {
-				b.Errorf("%s with %s: got %.1f times the CPU time, want at most %d", c.command, input, large/tenth, maxGrowth)
+				b.Errorf("%s with %s: got %.1f times the CPU time, want at most %d",
+					c.command, input, large/tenth, maxGrowth)
 			}
 		}
 	}
 	b.ReportMetric(0, "ns/op")
-	publish(b, "growth", table([]string{"command", "input", "CPU, s", "CPU for a tenth, s", "ratio"}, rows)+"\n"+machine())
+	head := []string{"command", "input", "CPU, s", "CPU for a tenth, s", "ratio"}
+	publish(b, "growth", table(head, rows)+"\n"+machine())
 }
 
 // leastCPU returns the least CPU time of -repeats runs of the command, for an input of size n.
