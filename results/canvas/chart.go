@@ -49,6 +49,7 @@ type ChartPanel struct {
 	Legend   []Key
 	Beside   []*plot.Plot // further columns, which share the y axis of Plot
 	Headings []string     // of the columns
+	OwnX     bool         // it labels its x axis, because the panel below has another
 }
 
 // A Key explains one mark.

@@ -126,7 +126,8 @@ func (g *grid) fitPanels() {
 func (g *grid) fitPanel(i int) fittedPanel {
 	p := fittedPanel{ChartPanel: g.Panels[i]}
 	p.height = vg.Length(p.Height) * g.cell.stretch
-	width, hasPanelBelow := g.columnWidth(1+len(p.Beside)), g.Across > 0 && i+g.Across < len(g.Panels)
+	width := g.columnWidth(1 + len(p.Beside))
+	isLabelledBelow := g.Across > 0 && i+g.Across < len(g.Panels) && !p.OwnX
 	for column, shared := range append([]*plot.Plot{p.Plot}, p.Beside...) {
 		own := *shared
 		own.X.Label.Text = ""
@@ -134,7 +135,7 @@ func (g *grid) fitPanel(i int) fittedPanel {
 		if g.Across > 0 {
 			g.dropped = slices.Concat(g.dropped, fitX(&own.X, width, g.cell.left), fitY(&own.Y, p.height))
 		}
-		if hasPanelBelow {
+		if isLabelledBelow {
 			HideLabels(&own.X)
 		}
 		if column > 0 {
@@ -142,7 +143,7 @@ func (g *grid) fitPanel(i int) fittedPanel {
 		}
 		p.plots = append(p.plots, &own)
 	}
-	if !hasPanelBelow {
+	if !isLabelledBelow {
 		p.x, _ = wrapToWidth(p.Plot.X.Label.Text, TextSize, g.cell.width-4)
 	}
 	p.axis = axisSizes(p.plots[0]).Y
