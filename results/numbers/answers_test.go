@@ -108,7 +108,7 @@ func TestNumbersByPhase(t *testing.T) {
 	expect(t, "windows", r.WindowsOf(results.Slice{}, seconds(9), time.Second), []Window{
 		{
 			Acknowledged: 3, WithinSLO: 3, Due: 6, Unanswered: 1, MissedSLO: 2,
-			Latencies: []time.Duration{1e9, 5e8, 1e9, 2e9},
+			Latencies: []time.Duration{1e9, 5e8, 1e9, 2e9}, Refusals: []time.Duration{25e7},
 		},
 		{Acknowledged: 2, WithinSLO: 1, Due: 2, Unanswered: 1, MissedSLO: 1, Latencies: []time.Duration{5e8}},
 	})

@@ -12,6 +12,7 @@ import (
 type Window struct {
 	Acknowledged, WithinSLO int             // operations whose answers arrived in it
 	Latencies               []time.Duration // of the acknowledged operations that were due in it
+	Refusals                []time.Duration // the latencies of the other answered operations that were due in it
 	Due, Unanswered         int             // operations that were due in it, and those of them that were not served
 	MissedSLO               int             // operations that were due in it, and were unanswered or too slow
 }
@@ -49,14 +50,17 @@ func (r *Reading) countWindows(
 		if !r.withinSLO(i, o, slo) && !r.cancelledAtEnd(o, slo) {
 			due.MissedSLO++
 		}
-		if !r.Served(i, o) {
-			due.Unanswered++
-		} else if r.Acknowledged(i, o) {
+		switch {
+		case r.Acknowledged(i, o):
 			due.Latencies = append(due.Latencies, o.Latency())
 			answered.Acknowledged++
 			if r.withinSLO(i, o, slo) {
 				answered.WithinSLO++
 			}
+		case r.Served(i, o):
+			due.Refusals = append(due.Refusals, o.Latency())
+		case !r.cancelledAtEnd(o, slo):
+			due.Unanswered++
 		}
 	}
 	return all
