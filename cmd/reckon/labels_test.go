@@ -26,14 +26,13 @@ func TestOverviewOfPartialOutagesShowsPartOutage(t *testing.T) {
 	}
 	for _, c := range dir.Index.Cells {
 		for _, want := range []struct {
-			file, name string
-			value      float64
+			name  string
+			value float64
 		}{
-			{"overview-rows", "longest outage", c.Findings().Away().Length},
-			{"overview_drawn", measure.PartOutage, c.Outcome.Metrics.Value(measure.PartOutage)},
-			{"overview_drawn", "outage of all clients", c.Outcome.Metrics.Value(measure.Unavailability)},
+			{"longest outage", c.Findings().Away().Length},
+			{"outage of all clients", c.Outcome.Metrics.Value(measure.Unavailability)},
 		} {
-			rows := figureRows(t, dir, want.file)
+			rows := figureRows(t, dir, "overview")
 			i := slices.IndexFunc(rows, func(r figureRow) bool {
 				return r["measure"] == want.name && r["configuration"] == c.Words.Fault
 			})
@@ -41,9 +40,6 @@ func TestOverviewOfPartialOutagesShowsPartOutage(t *testing.T) {
 				t.Errorf("%s: got %v, want %+v", c.Words.Fault, rows, want)
 			}
 		}
-	}
-	if got := studyFile(t, dir, "plots/overview.caption.txt"); !strings.Contains(got, "overview_drawn.csv") {
-		t.Errorf("got the caption %q, want it to name overview_drawn.csv", got)
 	}
 }
 
@@ -67,8 +63,8 @@ func TestPlotRedrawsTheNumbersOfAMatrix(t *testing.T) {
 			t.Errorf("%s does not name the common SLO", name)
 		}
 	}
-	if !strings.Contains(studyFile(t, dir, "plots/overview-rows.csv"), ",missed SLO,") {
-		t.Error("overview-rows.csv lacks its rows of the missed SLO")
+	if !strings.Contains(studyFile(t, dir, "plots/overview.csv"), ",missed SLO,") {
+		t.Error("overview.csv lacks its rows of the missed SLO")
 	}
 
 	// Without their operations, the slower runs can only be shown by their own SLO.

@@ -170,7 +170,8 @@ func TestPageHasOneSLOAndNamesWhatItLeavesOut(t *testing.T) {
 	expect(index.SummaryFile, "| 80ms | "+amount.Share(share)+" |")
 	expect(index.SummaryFile, "| "+amount.Share(1-share)+" |")
 	expect("plots/good.csv", fmt.Sprintf("\n80ms,good operations,%%,1,0,%v,", stats.Round(100*share, 3)))
-	expect("plots/overview-rows.csv", fmt.Sprintf("=80ms,,1,1000,missed SLO,%%,%v,", stats.Round(100-100*share, 3)))
+	expect("plots/overview.csv", fmt.Sprintf("=80ms,missed SLO,%%,%v,", stats.Round(100-100*share, 3)))
+	expect("plots/overview.csv", " %,,1,1000\n")
 	expect("plots/far.caption.txt", "the matrix's table has 1.00 s")
 	for _, page := range []string{index.SummaryFile, index.PageFile} {
 		expect(page, "SLO: 1.00 s for all runs")

@@ -82,7 +82,7 @@ func figureValues(t *testing.T, table string) (values []float64) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	column := slices.IndexFunc(rows[0], func(h string) bool { return h == "numbers" || h == "longest_outage_ms" })
+	column := slices.IndexFunc(rows[0], func(h string) bool { return h == "numbers" || strings.HasSuffix(h, "outage_ms") })
 	for _, row := range rows[1:] {
 		for text := range strings.FieldsSeq(row[column]) {
 			v, err := strconv.ParseFloat(text, 64)

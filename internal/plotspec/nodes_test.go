@@ -1,6 +1,7 @@
 package plotspec
 
 import (
+	"errors"
 	"fmt"
 	"strings"
 	"testing"
@@ -21,9 +22,21 @@ func TestWhatCanBeDrawnOverTime(t *testing.T) {
 		{"time", "", "peak memory,database size", "a panel of its own"},
 		{"time", "", "cpu,memory", "a panel of its own"},
 		{"time", "", "missed SLO during", "has one value for a whole run"},
+		{"time", "region", "p99 all", ""},
+		{"time", "", "p50 all writes", ""},
+		{"time", "", "p99 all during", "has one value for a whole run"},
+		{"time", "system", "p99;cdf;outage;verification", ""},
+		{"", "", "cpu;ttr", ""},
+		{"time", "", "goodput;p99,ttr", "ttr has one value for a whole run"},
+		{"time", "", "cdf;verification", "a cdf panel has no time on x"},
+		{"time", "node", "cpu;cdf", "all panels must have time on x"},
+		{"rate", "", "cdf;cdf", "at most one cdf"},
 	} {
 		s := Spec{X: tc.x, Color: tc.color}
-		err := s.Panels.Set(tc.panel)
+		var err error
+		for panel := range strings.SplitSeq(tc.panel, ";") {
+			err = errors.Join(err, s.Panels.Set(panel))
+		}
 		if err == nil {
 			err = s.Check()
 		}

@@ -67,6 +67,8 @@ func (s Spec) checkSliceAxis() error {
 		return fmt.Errorf("traffic and verification panels cannot be divided by %s", label)
 	case s.HasNodePanel() && label != results.ByNode:
 		return fmt.Errorf("the metrics of nodes cannot be divided by %s, only by node", label)
+	case s.HasNodePanel() && slices.ContainsFunc(s.Panels, func(p Panel) bool { return !p.CanShowTime() }):
+		return errors.New("beside the metrics of each node, all panels must have time on x")
 	}
 	for _, m := range s.Measures() {
 		if _, err := m.Select(measure.Selector{Label: label}); err != nil {

@@ -91,7 +91,7 @@ func (p *parser) cdfOf(s plotspec.Spec, n *yaml.Node) plotspec.Spec {
 	m, err := s.FindMeasure(p.text(n, "measure"))
 	if err != nil {
 		p.fail(n, "measure: %v", err)
-	} else if len(s.Panels) != 1 || !s.Has(plotspec.CDF) {
+	} else if !s.Has(plotspec.CDF) {
 		p.fail(n, "measure: it needs panel: cdf; for other figures, name the measure under panel")
 	}
 	return s.CDFOf(m)

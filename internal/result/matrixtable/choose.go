@@ -134,7 +134,8 @@ func (ch *chooser) anyRunHas(violation string) bool {
 }
 
 func (ch *chooser) addFigure(f plotspec.Spec) {
-	if f.Has(plotspec.CDF) && len(f.Measures()) == 0 { // it shows the latencies of operations
+	showsLatencies := func(p plotspec.Panel) bool { return p.Kind == plotspec.CDF && len(p.Measures) == 0 }
+	if slices.ContainsFunc(f.Panels, showsLatencies) {
 		ch.addNamed("p50", "p99")
 	}
 	for _, m := range f.Measures() {

@@ -45,41 +45,32 @@ func (s *sheet) caption() string {
 			lines = append(lines, note)
 		}
 	}
-	if files := s.drawnFiles(); len(files) > 0 {
-		lines = append(lines, "The numbers as drawn are in "+strings.Join(files, " and ")+".")
-	}
 	return history.Printable(strings.Join(lines, "\n")) + "\n"
-}
-
-// drawnFiles returns the names of the CSV files that have what the usual ones pool or lack.
-func (s *sheet) drawnFiles() (names []string) {
-	for _, suffix := range slices.Sorted(maps.Keys(s.tables)) {
-		if strings.HasSuffix(suffix, drawnSuffix) {
-			names = append(names, s.chart.Name+suffix+".csv")
-		}
-	}
-	return names
 }
 
 // axesText says what is drawn against what.
 func (s *sheet) axesText() string {
-	var labels []string
-	x := ""
-	for _, p := range s.chart.Panels {
+	var parts, labels []string
+	for i, p := range s.chart.Panels {
 		label := p.Y
 		if g := traffic.Group(label); g == traffic.BetweenNodes || g == traffic.WithClients {
 			label = "traffic of " + label
 		}
-		labels, x = append(labels, label), p.Plot.X.Label.Text
+		labels = append(labels, label)
+		if x := p.Plot.X.Label.Text; i+1 == len(s.chart.Panels) || s.chart.Panels[i+1].Plot.X.Label.Text != x {
+			parts = append(parts, strings.Join(labels, ", ")+" against "+x)
+			labels = nil
+		}
 	}
+	text := strings.Join(parts, "; ")
 	selection := conditions.WithTypedTimelines(s.group.name)
 	for _, name := range slices.Sorted(maps.Keys(s.Where)) {
 		selection += ", " + name + " " + strings.Join(s.Where[name], " or ")
 	}
 	if selection != "" {
-		x += ", for " + strings.TrimPrefix(selection, ", ")
+		text += ", for " + strings.TrimPrefix(selection, ", ")
 	}
-	title := []rune(strings.Join(labels, ", ") + " against " + x + ".")
+	title := []rune(text + ".")
 	if !unicode.IsDigit(title[1]) { // p99 keeps its case
 		title[0] = unicode.ToUpper(title[0])
 	}

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"math"
 	"slices"
+	"sort"
 
 	"gonum.org/v1/plot"
 	"gonum.org/v1/plot/plotter"
@@ -30,8 +31,14 @@ type distribution struct {
 	label      string          // of the x axis
 	column     string          // of the table
 	missing    string          // what the runs lack if there are no values
-	// values returns the values of the runs, and how many of their operations were unanswered and so have none.
-	values func([]compare.Run) (values []float64, unanswered int, err error)
+	// samples returns a sample for each run if each has a distribution of its own, or else one for all.
+	samples func([]compare.Run) ([]sample, error)
+}
+
+// A sample is the values of a distribution. Unanswered operations have none, and count as larger than all.
+type sample struct {
+	values     []float64
+	unanswered int
 }
 
 // distributionOf returns the distribution of the panel's measure over runs, or else that of the operations' latencies.
@@ -39,7 +46,7 @@ func (s *sheet) distributionOf(p plotspec.Panel) distribution {
 	if len(p.Measures) == 0 {
 		return distribution{
 			population: "operations", label: "latency (ms)", column: "latency_ms",
-			missing: "acknowledged operations", values: readLatencies, of: measure.Measure{Quantity: latencyQuantity},
+			missing: "acknowledged operations", samples: readLatencies, of: measure.Measure{Quantity: latencyQuantity},
 		}
 	}
 	m := p.Measures[0]
@@ -56,66 +63,109 @@ func (s *sheet) distributionOf(p plotspec.Panel) distribution {
 	}
 	d := distribution{
 		of: m, population: "runs", label: s.yLabel(p.Measures), column: m.Column(), missing: m.Called(),
-		values: func(runs []compare.Run) ([]float64, int, error) { return measuredValues(runs, m), 0, nil },
+		samples: func(runs []compare.Run) ([]sample, error) { return []sample{{values: measuredValues(runs, m)}}, nil },
 	}
 	if m.Short == measure.EachRecovery {
 		d.population = "injections"
-		d.values = eachRecovery
+		d.samples = eachRecovery
 	}
 	return d
 }
 
-func eachRecovery(runs []compare.Run) (ms []float64, _ int, _ error) {
+func eachRecovery(runs []compare.Run) ([]sample, error) {
+	var ms []float64
 	for _, r := range runs {
 		if _, isCurrent := r.Values[measure.TimeToRecover]; isCurrent {
 			ms = append(ms, r.Recoveries...)
 		}
 	}
-	return ms, 0, nil
+	return []sample{{values: ms}}, nil
 }
 
-// addCDF adds a panel with the distribution of each configuration, over all its runs. Colours stand for the values of
-// x, and dashes for those of the second axis.
+// curveAxes returns what the colours and the dashes of a CDF stand for. Beside other panels, it has their colours.
+func (l *layout) curveAxes() (colour, dash string) {
+	switch {
+	case l.OnlyCDF():
+		return l.X, l.Color
+	case l.X == plotspec.Time || l.X == l.Color:
+		return l.Color, ""
+	}
+	return l.Color, l.X
+}
+
+// addCDF adds a panel with the distribution of each configuration over all its runs.
 func (s *sheet) addCDF(d distribution) error {
 	plots := s.newPlots()
-	var keys []canvas.Key
+	colourAxis, dashAxis := s.curveAxes()
 	var all plotter.XYs
-	for i, x := range s.valuesOr(s.X) {
-		before := len(all)
-		for k, second := range s.valuesOr(s.Color) {
+	curves := make([][]plot.Plotter, len(plots))
+	for i, colour := range s.valuesOr(colourAxis) {
+		for k, dash := range s.valuesOr(dashAxis) {
 			for c, column := range s.columns {
-				values, unanswered, err := d.values(runsWith(runsWith(column.runs, s.X, x), s.Color, second))
+				samples, err := d.samples(runsWith(runsWith(column.runs, colourAxis, colour), dashAxis, dash))
 				if err != nil {
 					return err
 				}
-				if unanswered > 0 {
+				pooled := poolSamples(samples)
+				if pooled.unanswered > 0 {
 					s.explain("A curve ends below 100% by the share of operations that were unanswered.")
 				}
-				if points := cdfPoints(values, unanswered); len(points) > 0 {
-					all = append(all, points...)
-					s.addLatency(d.of, points[len(points)-1].X)
-					plots[c].Add(curve{points, s.curveStyle(i, k)})
-					s.addCDFRows(column, x, second, d.column, points)
+				points := cdfPoints(pooled)
+				if len(points) == 0 {
+					continue
 				}
+				all = append(all, points...)
+				s.addLatency(d.of, points[len(points)-1].X)
+				curves[c] = append(curves[c], curve{points, s.curveStyle(i, k)})
+				steps := rangeOfSamples(samples, points)
+				if len(samples) > 1 {
+					plots[c].Add(band{steps, s.curveStyle(i, k)})
+					s.explainCDFBand()
+				}
+				s.addCDFRows(column, colour, dash, d.column, points, steps)
 			}
-		}
-		if s.X != "" && len(all) > before {
-			keys = append(keys, s.curveStyle(i, 0).key(s.seriesLabel(s.X, x)))
 		}
 	}
 	if len(all) == 0 {
 		s.missing = append(s.missing, d.missing)
 		return nil
 	}
-	for k, second := range s.varying[s.Color] {
-		keys = append(keys, style{color: canvas.Dark, dash: k}.lineKey(s.seriesLabel(s.Color, second)))
+	for c, p := range plots {
+		p.Add(curves[c]...) // above all bands
 	}
 	s.setCDFAxes(plots, all, d.label)
 	if slices.ContainsFunc(all, func(p plotter.XY) bool { return math.IsInf(p.X, 1) }) {
 		s.explain("A curve that ends below 100% has unbounded " + d.population + ".")
 	}
-	s.addPanel(plots, d.population+" (%)", keys)
+	s.addPanel(plots, d.population+" (%)", s.cdfKeys())
 	return nil
+}
+
+func (s *sheet) explainCDFBand() {
+	s.hasBands = true
+	s.explain("A curve pools the operations of its runs, and its band covers the curves of the single runs.")
+	if !s.isBesideTime { // else the key of the lines has a band
+		s.addKey("range of the runs", style{color: canvas.Dark}.drawBandKey)
+	}
+}
+
+// curveKeys explains the colours of a CDF.
+func (s *sheet) curveKeys() []canvas.Key {
+	axis, _ := s.curveAxes()
+	return s.keysOf(axis, func(i int) style { return s.curveStyle(i, 0) })
+}
+
+// cdfKeys explains what the legend of the figure does not: the dashes, and the colours if shapes stand for measures
+// there.
+func (s *sheet) cdfKeys() (keys []canvas.Key) {
+	if len(s.legendMeasures()) > 0 && !s.numericX() && len(s.chart.Panels) > 0 {
+		keys = s.curveKeys()
+	}
+	_, axis := s.curveAxes()
+	for k, value := range s.varying[axis] {
+		keys = append(keys, style{color: canvas.Dark, dash: k}.lineKey(s.seriesLabel(axis, value)))
+	}
+	return keys
 }
 
 // setCDFAxes makes the axes cover the finite points.
@@ -137,62 +187,108 @@ func (s *sheet) setCDFAxes(plots []*plot.Plot, points plotter.XYs, label string)
 }
 
 // curveStyle returns a style that differs from the others in black and white too. Dashes repeat the colours, or else
-// symbols if the dashes stand for a second axis.
-func (s *sheet) curveStyle(x, second int) style {
-	if s.Color == "" {
-		return style{color: colours[x], dash: x, plain: true}
+// symbols if the dashes stand for a second axis or the figure's legend has symbols.
+func (s *sheet) curveStyle(colour, dash int) style {
+	switch {
+	case s.X == plotspec.Time:
+		return s.seriesStyle(colour)
+	case s.OnlyCDF() && s.Color == "":
+		return style{color: colours[colour], dash: colour, pattern: colour, plain: true}
+	case s.Color == "":
+		return style{color: s.seriesStyle(0).color, dash: dash, pattern: dash, plain: true}
 	}
-	return style{color: colours[x], shape: x, dash: second, line: true}
+	return style{color: colours[colour], shape: colour, dash: dash, pattern: colour, line: true}
 }
 
-func (s *sheet) addCDFRows(column *group, x, second, name string, points plotter.XYs) {
+// addCDFRows adds a curve and its band to the table. It has a file of its own beside other panels.
+func (s *sheet) addCDFRows(column *group, colour, dash, name string, points plotter.XYs, steps []rangeStep) {
+	colourAxis, dashAxis := s.curveAxes()
 	var head, first []string
-	if s.X != "" {
-		head, first = []string{s.X}, []string{x}
+	if colourAxis != "" {
+		head, first = []string{colourAxis}, []string{colour}
 	}
-	if s.Color != "" {
-		head, first = append(head, s.Color), append(first, second)
+	if dashAxis != "" {
+		head, first = append(head, dashAxis), append(first, dash)
 	}
 	var rows [][]string
-	for _, p := range points {
-		rows = append(rows, append(slices.Clone(first), decimal(p.X), decimal(p.Y)))
+	for i, p := range points {
+		cells := []string{decimal(p.X), decimal(p.Y), decimal(steps[i].lowest), decimal(steps[i].highest)}
+		rows = append(rows, slices.Concat(first, cells))
 	}
 	head = append(head, name, "percent")
-	s.addRows("", column, len(head), head, rows...)
+	table := "-cdf"
+	if s.OnlyCDF() {
+		table = ""
+	}
+	s.addRows(table, column, len(head), append(head, "min", "max"), rows...)
 }
 
-// cdfPoints returns the percentage of the values, on y, that are at most x. It sorts them. Unanswered operations
-// count as larger than all.
-func cdfPoints(values []float64, unanswered int) (points plotter.XYs) {
-	slices.Sort(values)
-	for i, v := range values {
-		if i == 0 || (i+1)*cdfSteps/len(values) > i*cdfSteps/len(values) {
-			points = append(points, plotter.XY{X: v, Y: 100 * float64(i+1) / float64(len(values)+unanswered)})
+// poolSamples sorts the samples, and returns their union.
+func poolSamples(samples []sample) (all sample) {
+	for _, one := range samples {
+		slices.Sort(one.values)
+		all.values = append(all.values, one.values...)
+		all.unanswered += one.unanswered
+	}
+	slices.Sort(all.values)
+	return all
+}
+
+// percent returns the share of n values in the sample.
+func (s sample) percent(n int) float64 { return 100 * float64(n) / float64(len(s.values)+s.unanswered) }
+
+// cdfPoints returns the percentage of a sorted sample, on y, that is at most x.
+func cdfPoints(s sample) (points plotter.XYs) {
+	for i, v := range s.values {
+		if i == 0 || (i+1)*cdfSteps/len(s.values) > i*cdfSteps/len(s.values) {
+			points = append(points, plotter.XY{X: v, Y: s.percent(i + 1)})
 		}
 	}
 	return points
 }
 
-// readLatencies returns the latencies that the runs' summaries count, in milliseconds, and the number of unanswered
-// operations.
-func readLatencies(runs []compare.Run) (ms []float64, unanswered int, err error) {
+// rangeOfSamples returns the lowest and the highest percentage of any sorted sample, from each point to the next.
+func rangeOfSamples(samples []sample, points plotter.XYs) []rangeStep {
+	steps := make([]rangeStep, len(points))
+	for i, p := range points {
+		step := rangeStep{Span: canvas.Span{From: p.X, To: math.Inf(1)}, runs: len(samples), lowest: 100}
+		if i+1 < len(points) {
+			step.To = points[i+1].X
+		}
+		for _, s := range samples {
+			percent := s.percent(sort.Search(len(s.values), func(k int) bool { return s.values[k] > p.X }))
+			step.lowest = min(step.lowest, percent)
+			step.highest = max(step.highest, percent)
+		}
+		steps[i] = step
+	}
+	return steps
+}
+
+// readLatencies returns the operations that the summary counts for each run that has any. Latencies are in
+// milliseconds.
+func readLatencies(runs []compare.Run) (all []sample, err error) {
 	for _, r := range runs {
 		reading, err := readRun(r.Dir)
 		if err != nil {
-			return nil, 0, fmt.Errorf("plot: read latencies: %w", err)
+			return nil, fmt.Errorf("plot: read latencies: %w", err)
 		}
 		slice, _ := findSlice(r, r.Slice) // the run was divided by its own slices
 		byPhase, _ := reading.LatenciesOf(slice)
+		var one sample
 		for _, d := range slices.Concat(byPhase[:]...) {
-			ms = append(ms, max(amount.Millis(d), 0.001))
+			one.values = append(one.values, max(amount.Millis(d), 0.001))
 		}
 		for _, part := range r.Slices() { // the whole load has only the slices of its kinds
 			if part.Label == slice.Label && part.Name == slice.Name && part.Kind != "" && part.Answers.All != nil {
-				unanswered += part.Answers.All.Unanswered
+				one.unanswered += part.Answers.All.Unanswered
 			}
 		}
+		if len(one.values)+one.unanswered > 0 {
+			all = append(all, one)
+		}
 	}
-	return ms, unanswered, nil
+	return all, nil
 }
 
 // readRun reads the whole record of a run.

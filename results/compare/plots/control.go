@@ -11,13 +11,13 @@ import (
 
 // fillControls gives the runs without a fault the values of their whole run, for measures of a fault's phases.
 func (s *sheet) fillControls() {
-	if !s.faulted || s.OverTime() {
+	if !s.faulted {
 		return
 	}
 	runs := slices.Clone(s.group.runs)
 	for i := range runs {
 		r := &runs[i]
-		for _, m := range s.measures() {
+		for _, m := range s.runMeasures() {
 			whole, isControl := plotspec.WholeRun(m, r.Axes["fault"])
 			if _, has := r.Values[m.Name]; isControl && !has {
 				r.Values, r.Few = withCopy(r.Values, whole.Name, m.Name), withCopy(r.Few, whole.Name, m.Name)
@@ -64,7 +64,7 @@ func (l *layout) addBlankValues() {
 	}
 	add(l.Color, true)
 	add(l.Columns, false)
-	if l.Has(plotspec.CDF) || l.Has(plotspec.Verification) {
+	if !l.OverTime() && (l.Has(plotspec.CDF) || l.Has(plotspec.Verification)) {
 		add(l.X, l.Has(plotspec.CDF))
 	}
 }

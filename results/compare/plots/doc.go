@@ -10,8 +10,7 @@
 //
 // The picture has names in the order of the matrix file, and numbers by size. If a single fault had a random target, it
 // draws hits on the leader and on followers apart: on the axis that names the faults, or else in colours. Where neither
-// has room, and over time, a note says that they are pooled. The usual CSV files are neither reordered nor split,
-// and NAME_drawn.csv has the split points.
+// has room, and over time, a note says that they are pooled. The CSV files have the same order and points.
 //
 // An axis of time takes the unit that the user's label names, and stays in milliseconds if that names none. Without a
 // label, it is in seconds if it goes beyond one. A flag's times on x have the unit of the matrix file, unless the axis
@@ -28,11 +27,19 @@
 // the user gives a width, all windows have exactly that length.
 //
 // Goodput and throughput count an operation when its answer arrived. The other measures count it when it was due, or
-// when a fault caught it in flight. Where most operations were unanswered, a run's latency follows the rule of its own
-// figures, [window.HideFlattering]. Where most runs lack a latency for that reason, the median is blank too.
+// when a fault caught it in flight. A latency is "no answer" if that quantile of all operations is unanswered, and a
+// mean if the median is. "No answer" ranks above all latencies in the median and the range of the runs.
 //
 // If the runs have several faults, a panel names them. If each configuration has one run and there was an election, a
 // last panel shows which node led. A diamond marks each election, even if the same node won it.
+//
+// # Panels of different kinds
+//
+// Each panel has the x axis of its kind, and neighbours in a column share theirs if it is the same. A figure with
+// verification also has the inconclusive runs that have passes, but its other panels leave them out.
+//
+// A CDF of latencies pools the operations of a configuration's runs. Its band reaches from the lowest to the highest
+// share that a single run has at each latency.
 //
 // # Nodes and traffic
 //

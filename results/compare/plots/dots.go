@@ -14,7 +14,7 @@ import (
 	"github.com/reckon-bench/reckon/results/canvas"
 )
 
-// Colours, dashes and shapes tell series apart, also in black and white.
+// Colours, dashes, shapes and hatchings tell series apart, also in black and white.
 var (
 	colours = [mostColours]color.Color{
 		canvas.Blue, canvas.Vermilion, canvas.Green, canvas.Purple, canvas.Orange, canvas.Dark,
@@ -34,6 +34,7 @@ var (
 type style struct {
 	color       color.Color
 	shape, dash int
+	pattern     int  // of its bands and bars: an index of hatchings
 	line        bool // its medians are joined
 	plain       bool // it is a line without symbols
 }

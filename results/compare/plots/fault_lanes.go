@@ -1,7 +1,6 @@
 package plots
 
 import (
-	"image/color"
 	"math"
 	"slices"
 
@@ -67,7 +66,7 @@ func laneHeight(rows int) float64 { return faultNameHeight + faultRowHeight*floa
 type faultBar struct {
 	canvas.Span
 	lane, row int
-	color     color.Color
+	style     style
 }
 
 // faultBars returns the injections of the column's runs.
@@ -76,13 +75,13 @@ func (s *sheet) faultBars(column *group, lanes []string) (bars []faultBar) {
 	for _, r := range compare.WholeRuns(column.runs) {
 		t := s.traces[r.Dir]
 		for i, span := range t.faults {
-			bar := faultBar{Span: span, lane: slices.Index(lanes, t.faultNames[i]), color: canvas.Grey}
+			bar := faultBar{Span: span, lane: slices.Index(lanes, t.faultNames[i]), style: style{color: canvas.Grey}}
 			if bar.lane < 0 {
 				bar.lane = len(lanes) - 1
 			}
 			if s.leaderColor() != "" {
 				bar.row = max(0, slices.Index(series, valueOf(r, s.Color)))
-				bar.color = colours[bar.row]
+				bar.style = barStyle(bar.row)
 			}
 			bars = append(bars, bar)
 		}
@@ -110,7 +109,8 @@ func (l faultLanes) Plot(c draw.Canvas, p *plot.Plot) {
 			continue
 		}
 		top := faultNameHeight + faultRowHeight*float64(b.row)
-		canvas.FillRect(c, b.color, x(from), y(b.lane, top+0.7*faultRowHeight), max(x(to), x(from)+0.8), y(b.lane, top))
+		bottom := top + 0.7*faultRowHeight
+		b.style.fillBar(c, rectangle(x(from), y(b.lane, bottom), max(x(to), x(from)+0.8), y(b.lane, top)))
 		first[b.lane] = min(first[b.lane], from)
 	}
 	style := canvas.TextStyle(canvas.Black)

@@ -132,7 +132,7 @@ func (f *figure) table() (head []string, rows [][]string) {
 				decimal(p.median), decimal(p.low), decimal(p.high)})
 		}
 	}
-	if f.color == "" { // a column without a name, and empty
+	if f.color == "" || f.color == f.x { // the column would be empty, or a copy
 		head = slices.Delete(head, 1, 2)
 		for i := range rows {
 			rows[i] = slices.Delete(rows[i], 1, 2)

@@ -12,7 +12,7 @@ import (
 	"github.com/reckon-bench/reckon/results/compare"
 )
 
-// hitAxis replaces the axis that names the faults, in the picture only. Its values also say whom a fault hit.
+// hitAxis replaces the axis that names the faults. Its values also say whom a fault hit.
 const hitAxis = "fault and hit"
 
 // What a fault with a random target hit.
@@ -82,13 +82,17 @@ func (l *layout) splitByHit(runs []compare.Run) (_ []compare.Run, isSplit bool) 
 			}
 		}
 	}
-	if needsColours := axis == &l.Color || l.Has(plotspec.CDF); needsColours && len(values) > mostColours {
+	needsColours := *axis == l.Color || l.Has(plotspec.CDF)
+	if needsColours && len(values) > mostColours {
 		return runs, false
 	}
-	if axis == &l.X && !l.Has(plotspec.CDF) {
+	if axis == &l.X && !l.OnlyCDF() {
 		l.XLabel = cmp.Or(l.XLabel, l.xQuantity().name)
 	}
 	maps.Copy(labels, l.labels)
+	if l.Color == l.X && l.X != "" {
+		l.Color = hitAxis
+	}
 	*axis = hitAxis
 	l.labels = labels
 	l.varying[hitAxis] = values
@@ -98,13 +102,13 @@ func (l *layout) splitByHit(runs []compare.Run) (_ []compare.Run, isSplit bool) 
 // hitSource returns the axis that hitAxis replaces. The layout must have one to split.
 func (l *layout) hitSource() string { return cmp.Or(*l.axisToSplit(), "fault") }
 
-// withHitColumn returns the table with two columns in place of hitAxis: the source axis, and "hit".
+// withHitColumn returns the table with the source axis in place of hitAxis, and a last column "hit".
 func withHitColumn(table [][]string, source string) [][]string {
 	i := slices.Index(table[0], hitAxis)
-	all := [][]string{slices.Concat(table[0][:i], []string{source, "hit"}, table[0][i+1:])}
+	all := [][]string{slices.Concat(table[0][:i], []string{source}, table[0][i+1:], []string{"hit"})}
 	for _, row := range table[1:] {
 		end := strings.LastIndex(row[i], "\n")
-		all = append(all, slices.Concat(row[:i], []string{row[i][:end], row[i][end+1:]}, row[i+1:]))
+		all = append(all, slices.Concat(row[:i], []string{row[i][:end]}, row[i+1:], []string{row[i][end+1:]}))
 	}
 	return all
 }

@@ -33,6 +33,8 @@ type layout struct {
 	// xMeasure is the measure on x, if there is one. X is then the flag that varies along each curve.
 	xMeasure *measure.Measure
 	xUnit    plotspec.Unit // zero unless the values of X are times, sizes or rates
+	// isBesideTime marks the layout of a panel that has no time on x, in a figure over time.
+	isBesideTime bool
 }
 
 func newLayout(runs []compare.Run, s plotspec.Spec) (*layout, error) {
@@ -57,7 +59,7 @@ func newLayout(runs []compare.Run, s plotspec.Spec) (*layout, error) {
 	}
 	l := &layout{Spec: s, varying: varying(runs), faulted: hasFaults(runs), runs: runs, absent: absent, copies: copies}
 	slices.SortStableFunc(l.varying[plotspec.NameAxis], func(a, b string) int { return nameOrder[a] - nameOrder[b] })
-	if len(runs) == 0 || (len(l.varying) == 0 && !l.OverTime() && !l.Has(plotspec.CDF)) {
+	if len(runs) == 0 || (len(l.varying) == 0 && !l.OverTime() && !l.OnlyCDF()) {
 		return nil, ErrNothing
 	}
 	names, axes := slices.Sorted(maps.Keys(l.varying)), []*string{&l.X, &l.Color, &l.Columns}
@@ -80,12 +82,6 @@ func newLayout(runs []compare.Run, s plotspec.Spec) (*layout, error) {
 		return slices.Contains(companions, axis) || l.labelsExplain(runs, axis) || l.namesExplain(axis)
 	})
 	l.chooseAxes(names)
-	if l.X == "" && l.Has(plotspec.CDF) { // its colours stand for the values of X
-		l.X, l.Color = l.Color, ""
-	}
-	if l.X == "" && plotspec.IsSliceAxis(l.Color) { // nothing else varies
-		l.X, l.Color = l.Color, ""
-	}
 	l.chooseUnit()
 	l.chooseWidth()
 	if err := l.checkAxes(); err != nil {
@@ -137,6 +133,29 @@ func (l *layout) measures() (all []measure.Measure) {
 	return all
 }
 
+// timeMeasures returns the measures that have a value for each window, if the figure is over time.
+func (l *layout) timeMeasures() (all []measure.Measure) {
+	for _, p := range l.Panels {
+		if p.CanShowTime() {
+			all = append(all, p.Measures...)
+		}
+	}
+	return all
+}
+
+// runMeasures returns the measures of which the figure shows one value for each run.
+func (l *layout) runMeasures() (all []measure.Measure) {
+	if !l.OverTime() {
+		return l.measures()
+	}
+	for _, p := range l.Panels {
+		if !p.CanShowTime() {
+			all = append(all, p.Measures...)
+		}
+	}
+	return all
+}
+
 // byX returns the end of the figure's name, such as " by rate".
 func (l *layout) byX() string {
 	switch {
@@ -148,9 +167,13 @@ func (l *layout) byX() string {
 	return " by " + l.X
 }
 
-// numericX reports whether the values of x stand at their size. Bars stand side by side, even for numbers.
+// numericX reports whether the values of x stand at their size. Bars and colours stand side by side, even for numbers.
 func (l *layout) numericX() bool {
-	return (l.xUnit.Name != "" || allNumbers(l.varying[l.X])) && !l.Has(plotspec.Verification)
+	if l.X == plotspec.Time {
+		return true
+	}
+	isOfColours := l.X != "" && l.X == l.Color
+	return (l.xUnit.Name != "" || allNumbers(l.varying[l.X])) && !l.Has(plotspec.Verification) && !isOfColours
 }
 
 // valuesOr returns the values of an axis, or one empty value where the figure does not have that axis.
@@ -192,9 +215,21 @@ func (l *layout) chooseAxes(names []string) {
 			return allNumbers(l.varying[name])
 		})
 	}
-	if l.Color == "" && !bars && !l.Has(plotspec.Traffic) {
+	if l.Color == "" && (!bars || l.OverTime()) && !l.Has(plotspec.Traffic) {
 		l.Color = best(mostColours, func(name string) bool { return name == "system" })
 	}
+	switch {
+	case l.X != "":
+	case l.canColourX():
+		l.X = l.Color
+	case l.OnlyCDF() || plotspec.IsSliceAxis(l.Color):
+		l.X, l.Color = l.Color, ""
+	}
+}
+
+// canColourX reports whether x and the colours may stand for the same, because not all panels have points along x.
+func (l *layout) canColourX() bool {
+	return l.Has(plotspec.Verification) || (l.Has(plotspec.CDF) && !l.OnlyCDF())
 }
 
 func (l *layout) checkAxes() error {
@@ -203,12 +238,12 @@ func (l *layout) checkAxes() error {
 	switch {
 	case l.xMeasure != nil && (cdf || l.Has(plotspec.Verification)):
 		return fmt.Errorf("plot: with the measure %s on x, all panels must show measures", l.xMeasure.Called())
-	case l.X == "" && !cdf:
+	case l.X == "" && !l.OnlyCDF():
 		return errors.New("plot: no varying argument or flag is left for the x axis; leave out colour or columns")
 	case len(l.varying[l.Color]) > mostColours:
 		return fmt.Errorf("plot: %s has %d values, and at most %d colours can be told apart: put it on x",
 			l.Color, len(l.varying[l.Color]), mostColours)
-	case l.X != "" && l.X == l.Color:
+	case l.X != "" && l.X == l.Color && !l.canColourX():
 		return fmt.Errorf("plot: %s is both x and colour", l.X)
 	case l.Columns != "" && (l.Columns == l.X || l.Columns == l.Color):
 		return fmt.Errorf("plot: %s is both columns and x or colour", l.Columns)
@@ -220,11 +255,11 @@ func (l *layout) checkAxes() error {
 	case cdf && len(l.varying[l.X]) > mostColours:
 		return fmt.Errorf("plot: %s has %d values, and a cdf can tell at most %d apart: name fewer runs",
 			l.X, len(l.varying[l.X]), mostColours)
-	case cdf || l.xMeasure != nil:
+	case l.OnlyCDF() || l.xMeasure != nil:
 		return nil
-	case (l.LogX || l.XLimits.Given()) && !l.numericX():
+	case ((l.LogX && !cdf) || l.XLimits.Given()) && !l.numericX():
 		return fmt.Errorf("plot: log-x and x-limits need numbers on x and no bars; x is %s", l.X)
-	case l.LogX && slices.ContainsFunc(l.varying[l.X], notPositive):
+	case l.LogX && l.numericX() && slices.ContainsFunc(l.varying[l.X], notPositive):
 		return fmt.Errorf("plot: a logarithmic axis cannot show %s 0; leave out log-x", l.X)
 	}
 	return nil

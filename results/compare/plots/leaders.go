@@ -1,7 +1,6 @@
 package plots
 
 import (
-	"image/color"
 	"slices"
 	"strconv"
 
@@ -63,9 +62,9 @@ func (s *sheet) addLeaders() {
 	for c, column := range s.columns {
 		for _, r := range compare.WholeRuns(column.runs) {
 			row := max(0, slices.Index(series, valueOf(r, s.Color)))
-			lanes := leaderLanes{s.traces[r.Dir].leaders, nodes, colours[row], row, len(series)}
+			lanes := leaderLanes{s.traces[r.Dir].leaders, nodes, barStyle(row), row, len(series)}
 			if s.leaderColor() == "" { // colours stand for measures, hosts or slices
-				lanes.color = canvas.Grey
+				lanes.style = style{color: canvas.Grey}
 			}
 			plots[c].Add(lanes)
 			s.describeLeaders(column, series[row], lanes.spans)
@@ -112,7 +111,7 @@ func drawElection(c draw.Canvas, at vg.Point) {
 type leaderLanes struct {
 	spans     []leaderSpan
 	nodes     []string // from the top down
-	color     color.Color
+	style     style
 	row, rows int
 }
 
@@ -125,7 +124,7 @@ func (l leaderLanes) Plot(c draw.Canvas, p *plot.Plot) {
 		}
 		top := float64(len(l.nodes)-slices.Index(l.nodes, span.node)) - 0.5
 		middle := y(top - (float64(l.row)+0.5)/float64(l.rows))
-		canvas.FillRect(c, l.color, x(from), middle-1.2, x(to), middle+1.2)
+		l.style.fillBar(c, rectangle(x(from), middle-1.2, x(to), middle+1.2))
 		if span.elected && from == span.From {
 			defer drawElection(c, vg.Point{X: x(from), Y: middle}) // above all bars
 		}

@@ -97,12 +97,9 @@ func (s *sheet) omissions() (all []omission) {
 	}
 	add("no colour is left", s.namesOf(func(r compare.Run) bool {
 		lacks := func(axis string) bool { return !slices.Contains(s.valuesOr(axis), valueOf(r, axis)) }
-		return lacks(s.Color) || (s.Has(plotspec.CDF) && lacks(s.X))
+		return lacks(s.Color) || (s.Has(plotspec.CDF) && !s.OverTime() && lacks(s.X))
 	}))
-	if s.OverTime() { // it reads the operations, and not the runs' values
-		return all
-	}
-	for _, m := range s.measures() {
+	for _, m := range s.runMeasures() {
 		lacksValue := func(r compare.Run) bool { _, ok := r.Values[m.Name]; return !ok }
 		hasTooFew := func(r compare.Run) bool { return r.Few[m.Name] > 0 }
 		add("too few operations for "+m.Called(), s.namesOf(hasTooFew))
@@ -120,7 +117,7 @@ func (s *sheet) namesOf(selected func(compare.Run) bool) (names []string) {
 			continue
 		}
 		var parts []string
-		for _, axis := range []string{s.Columns, s.Color, s.X} {
+		for _, axis := range slices.Compact([]string{s.Columns, s.Color, s.X}) {
 			if value := valueOf(r, axis); value != "" {
 				parts = append(parts, s.seriesLabel(axis, value))
 			}

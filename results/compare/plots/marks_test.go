@@ -104,8 +104,7 @@ func TestOverviewSaysWhatItsNumbersDoNot(t *testing.T) {
 			">no p99<": 1, ">unbounded<": 1, ">no answer<": 1, "1 missed a threshold": 1, ">1 of 1 runs<": 3,
 			">failed<": 0, ">§<": 3, "threshold unknown in 1": 1,
 		},
-		"overview.csv":      {"\nslow,failed runs,,1,": 1, ",4.00 s\n": 3},
-		"overview-rows.csv": {"\nslow,,1,,valid runs,,1,": 1, ",4.00 s§\n": 3},
+		"overview.csv": {"\nslow,valid runs,,1,,,,1,\n": 1, ",4.00 s§,": 3},
 	} {
 		content, err := os.ReadFile(out + "/" + file)
 		if err != nil {

@@ -9,6 +9,7 @@ import (
 	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/draw"
 
+	"github.com/reckon-bench/reckon/internal/plotspec"
 	"github.com/reckon-bench/reckon/results/canvas"
 	"github.com/reckon-bench/reckon/results/measure"
 )
@@ -20,6 +21,10 @@ func (s *sheet) addMeasures(measures []measure.Measure) {
 		return
 	}
 	var all []*figure
+	table := ""
+	if s.isBesideTime { // the usual table has the windows
+		table = "-measures"
+	}
 	plots := s.newPlots()
 	for i, column := range s.columns {
 		for k, m := range measures {
@@ -30,7 +35,7 @@ func (s *sheet) addMeasures(measures []measure.Measure) {
 			all = append(all, f)
 			head, rows := f.table()
 			head = s.placeSeries(f, column, head, rows)
-			s.addRows("", column, len(head), slices.Concat(head, markColumns), f.withMarks(rows)...)
+			s.addRows(table, column, len(head), slices.Concat(head, markColumns), f.withMarks(rows)...)
 			for _, one := range f.series {
 				colour := max(0, slices.Index(s.varying[s.Color], one.value))
 				d := dots{series: one, style: s.style(colour, m, measures), row: colour*len(measures) + k}
@@ -62,7 +67,7 @@ func (s *sheet) addMeasures(measures []measure.Measure) {
 		s.emptyPanels++
 	}
 	s.noteMarks(all, plots[0], s.yLabel(measures))
-	s.addPanel(plots, s.yLabel(measures), s.seriesKeys(measures))
+	s.addPanel(plots, s.yLabel(measures), s.measureKeys(measures))
 }
 
 // separate moves the i-th of n series along x, so that their intervals do not hide each other. On a numeric axis it
@@ -124,13 +129,13 @@ func (l *layout) styleIndex(m measure.Measure) int {
 // for print in black and white. Over time, dashes do that if they mean nothing else, and the lines need no shapes.
 func (l *layout) style(colour int, m measure.Measure, panel []measure.Measure) style {
 	k, alone := l.styleIndex(m), len(panel) == 1
-	s := style{color: colours[colour], shape: colour}
+	s := style{color: colours[colour], shape: colour, pattern: colour}
 	switch {
 	case l.Color == "" && alone:
 		s.color = nthStyle(k).color
 	case l.Color == "":
 		s = nthStyle(k)
-	case len(l.legendMeasures()) == 0 && l.OverTime():
+	case len(l.legendMeasures()) == 0 && l.X == plotspec.Time:
 		s.dash = colour
 	case len(l.legendMeasures()) > 0 && !l.numericX():
 		s.shape = 0
@@ -141,27 +146,20 @@ func (l *layout) style(colour int, m measure.Measure, panel []measure.Measure) s
 		s.dash = k % len(dashes)
 	}
 	s.line = l.numericX()
-	s.plain = l.OverTime() && (l.Color == "" || len(l.legendMeasures()) == 0)
+	s.plain = l.X == plotspec.Time && (l.Color == "" || len(l.legendMeasures()) == 0)
 	return s
 }
 
 // nthStyle returns one of 36 styles that differ in colour, or else in dash and shape.
 func nthStyle(k int) style {
 	second := (k + k/mostColours) % mostColours
-	return style{color: colours[k%mostColours], dash: second, shape: second, plain: true}
+	return style{color: colours[k%mostColours], dash: second, shape: second, pattern: k % mostColours, plain: true}
 }
 
-// seriesKeys explains the measures of a panel, and in the first panel the colours.
-func (s *sheet) seriesKeys(measures []measure.Measure) (keys []canvas.Key) {
-	if len(s.chart.Panels) == 0 {
-		for i, v := range s.varying[s.Color] {
-			if len(runsWith(s.group.runs, s.Color, v)) > 0 {
-				keys = append(keys, s.style(i, measures[0], measures).key(s.seriesLabel(s.Color, v)))
-			}
-		}
-	}
+// measureKeys explains the measures of a panel, if it has several.
+func (s *sheet) measureKeys(measures []measure.Measure) (keys []canvas.Key) {
 	if len(measures) == 1 {
-		return keys
+		return nil
 	}
 	for _, m := range measures {
 		st, text := s.style(0, m, measures), s.measureKey(m)

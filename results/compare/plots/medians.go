@@ -2,7 +2,6 @@ package plots
 
 import (
 	"fmt"
-	"image/color"
 	"math"
 	"slices"
 	"strconv"
@@ -22,10 +21,9 @@ import (
 
 // A pooledWindow has the values of a configuration's runs in one window.
 type pooledWindow struct {
-	canvas.Span
-	runs                    int     // how many have a value
-	median, lowest, highest float64 // NaN if none has; the median also if most lack it for lack of answers
-	omits                   bool    // a latency leaves out a notable share of some run's operations
+	rangeStep
+	median float64 // NaN if no run has a value
+	omits  bool    // a latency leaves out a notable share of some run's operations
 }
 
 // poolWindows returns the measure of the runs in each window. The runs have the same plan.
@@ -38,25 +36,19 @@ func (s *sheet) poolWindows(runs []compare.Run, m measure.Measure) (all []pooled
 	}
 	for i := range edges.Count() {
 		none := math.NaN()
-		w := pooledWindow{Span: canvas.Span{From: edges[i], To: edges[i+1]}, median: none, lowest: none, highest: none}
+		w := pooledWindow{median: none}
+		w.rangeStep = rangeStep{Span: canvas.Span{From: edges[i], To: edges[i+1]}, lowest: none, highest: none}
 		var values []float64
-		silent := 0 // the runs that have no value for lack of answers
 		for _, r := range runs {
 			if own := s.valuesOverTime(r, m); i < len(own) {
 				values = append(values, own[i].value)
-				w.omits = w.omits || (own[i].omits && m.OmitsUnanswered)
-				if own[i].isFew && math.IsNaN(own[i].value) {
-					silent++
-				}
+				w.omits = w.omits || own[i].omits
 			}
 		}
 		if values = slices.DeleteFunc(values, math.IsNaN); len(values) > 0 {
 			w.runs = len(values)
 			w.median = newPoint("", values).median
 			w.lowest, w.highest = slices.Min(values), slices.Max(values)
-		}
-		if silent > w.runs { // the median would be that of the runs that did best
-			w.median = none
 		}
 		all = append(all, w)
 	}
@@ -76,40 +68,6 @@ func medianLine(windows []pooledWindow) (line timeLine) {
 		line.omits[len(line.omits)-1].To = w.To
 	}
 	return line
-}
-
-// A band fills each window from its lowest to its highest value.
-type band struct {
-	windows []pooledWindow
-	color   color.Color
-}
-
-// bandColor is transparent, so that the bands of several series show through each other.
-func bandColor(c color.Color) color.Color {
-	pale := color.NRGBAModel.Convert(c).(color.NRGBA)
-	pale.A = 56
-	return pale
-}
-
-func (b band) Plot(c draw.Canvas, p *plot.Plot) {
-	x, toY := p.Transforms(&c)
-	y := func(v float64) vg.Length { return toY(min(max(v, p.Y.Min), p.Y.Max)) }
-	var upper, lower []vg.Point
-	fill := func() { // one polygon, because neighbouring rectangles would show seams
-		slices.Reverse(lower)
-		c.FillPolygon(bandColor(b.color), append(upper, lower...))
-		upper, lower = nil, nil
-	}
-	for _, w := range b.windows {
-		from, to := max(w.From, p.X.Min), min(w.To, p.X.Max)
-		if w.runs == 0 || from >= to {
-			fill()
-			continue
-		}
-		upper = append(upper, vg.Point{X: x(from), Y: y(w.highest)}, vg.Point{X: x(to), Y: y(w.highest)})
-		lower = append(lower, vg.Point{X: x(from), Y: y(w.lowest)}, vg.Point{X: x(to), Y: y(w.lowest)})
-	}
-	fill()
 }
 
 // addWindowRows adds the windows of a series to the table. The last columns repeat the column's and the colour's value,
@@ -163,13 +121,16 @@ func (s *sheet) addOverTime(measures []measure.Measure) {
 				line.style = s.style(i, m, measures)
 				line.row = i
 				lines = append(lines, line)
-				if len(runs) > 1 {
-					plots[c].Add(band{windows, line.style.color})
-				}
+				spread := band{style: line.style}
 				for k, w := range windows {
-					centre := line.points[k].X
-					all = append(all, plotter.XY{X: centre, Y: w.lowest}, plotter.XY{X: centre, Y: w.highest})
+					spread.steps = append(spread.steps, w.rangeStep)
+					for _, v := range []float64{w.lowest, w.median, w.highest} {
+						all = append(all, plotter.XY{X: line.points[k].X, Y: v})
+					}
 					s.addLatency(m, w.highest)
+				}
+				if len(runs) > 1 {
+					plots[c].Add(spread)
 				}
 				s.explainLine(runs, line)
 			}
@@ -188,16 +149,18 @@ func (s *sheet) addOverTime(measures []measure.Measure) {
 	}
 	s.hasWindows = true
 	s.fitRevisions(plotspec.Kind(measures[0].Name), all)
-	s.addTimePanel(plots, all, math.Inf(1), s.yLabel(measures), s.seriesKeys(measures))
+	s.addTimePanel(plots, all, math.Inf(1), s.yLabel(measures), s.measureKeys(measures))
 }
 
 // explainLine adds the keys, sentences and notes that the line of these runs needs.
 func (s *sheet) explainLine(runs []compare.Run, line timeLine) {
 	if len(runs) > 1 {
 		s.explain("A line is the median of its runs, and its band reaches from their lowest to their highest value.")
+		s.hasBands = true
 		s.addKey("median and range of the runs", func(c draw.Canvas, at vg.Point) {
-			canvas.FillRect(c, bandColor(canvas.Blue), at.X-5, at.Y-3.5, at.X+5, at.Y+3.5)
-			c.StrokeLine2(nthStyle(0).lineStyle(), at.X-5, at.Y, at.X+5, at.Y)
+			grey := style{color: canvas.Dark}
+			grey.drawBandKey(c, at)
+			c.StrokeLine2(grey.lineStyle(), at.X-6, at.Y, at.X+6, at.Y)
 		})
 	}
 	if faultsDiffer(runs, s.window.Seconds()/2) {
@@ -208,7 +171,9 @@ func (s *sheet) explainLine(runs []compare.Run, line timeLine) {
 		s.addKey("strip at the top: "+omissionKey, func(c draw.Canvas, at vg.Point) {
 			drawStrip(c, canvas.Dark, at.X-5, at.X+5, at.Y)
 		})
-		s.explain("Where most operations were unanswered, only a tail latency above the usual one is drawn.")
+		if s.Color != "" {
+			s.explain("From the top down, the strips have the order of the legend.")
+		}
 	}
 }
 

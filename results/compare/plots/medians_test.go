@@ -57,10 +57,11 @@ func windowOf(answered int, latency time.Duration) numbers.Window {
 	}
 }
 
-// A shape is a filled area of a panel, with its corners in the units of the axes.
+// A shape is a filled area or a line of a panel, with its corners in the units of the axes.
 type shape struct {
 	color   color.Color
 	corners []vg.Point
+	isLine  bool
 }
 
 // covers reports whether the shape reaches from one time to the other.
@@ -70,7 +71,7 @@ func (s shape) covers(from, to float64) bool {
 	return slices.ContainsFunc(s.corners, isBefore) && slices.ContainsFunc(s.corners, isAfter)
 }
 
-// shapesOf returns the filled areas of the first panel.
+// shapesOf returns the filled areas and the lines of the first panel.
 func shapesOf(s *sheet) (all []shape) {
 	p := s.chart.Panels[0].Plot
 	var drawn recorder.Canvas
@@ -78,19 +79,25 @@ func shapesOf(s *sheet) (all []shape) {
 	p.Draw(c)
 	area := p.DataCanvas(c)
 	var current color.Color
+	add := func(path vg.Path, isLine bool) {
+		one := shape{color: current, isLine: isLine}
+		for _, part := range path {
+			if at := part.Pos.Sub(area.Min); part.Type != vg.CloseComp {
+				one.corners = append(one.corners, vg.Point{
+					X: at.X / area.Size().X * vg.Length(p.X.Max), Y: at.Y / area.Size().Y * vg.Length(p.Y.Max),
+				})
+			}
+		}
+		all = append(all, one)
+	}
 	for _, action := range drawn.Actions {
 		switch action := action.(type) {
 		case *recorder.SetColor:
 			current = action.Color
 		case *recorder.Fill:
-			one := shape{color: current}
-			for _, part := range action.Path[:len(action.Path)-1] { // the last one closes it
-				at := part.Pos.Sub(area.Min)
-				one.corners = append(one.corners, vg.Point{
-					X: at.X / area.Size().X * vg.Length(p.X.Max), Y: at.Y / area.Size().Y * vg.Length(p.Y.Max),
-				})
-			}
-			all = append(all, one)
+			add(action.Path, false)
+		case *recorder.Stroke:
+			add(action.Path, true)
 		}
 	}
 	return all
@@ -117,7 +124,7 @@ func TestNoRunsOutageIsInvisible(t *testing.T) {
 			outage := r.Findings.Outages[0]
 			own := colours[i%len(s.valuesOr(s.Color))]
 			isBar := func(one shape) bool {
-				return (one.color == own || one.color == canvas.Dark) && one.covers(outage.From, outage.To())
+				return !one.isLine && (one.color == own || one.color == canvas.Dark) && one.covers(outage.From, outage.To())
 			}
 			if !slices.ContainsFunc(drawn, isBar) {
 				t.Errorf("seed %d, %s: no bar marks the outage of run %d from %.1f s", seed, panel, i, outage.From)
@@ -127,7 +134,7 @@ func TestNoRunsOutageIsInvisible(t *testing.T) {
 					return math.Abs(float64(p.X)-float64(at)) < 1e-6 && float64(p.Y) <= float64(w.WithinSLO)+1e-6
 				}
 				isBand := func(one shape) bool {
-					return one.color == bandColor(own) && slices.ContainsFunc(one.corners, reaches)
+					return one.color == bandInk(own) && slices.ContainsFunc(one.corners, reaches)
 				}
 				if panel == "goodput" && !slices.ContainsFunc(drawn, isBand) {
 					t.Errorf("seed %d: no band reaches the %d ops/s of run %d at %d s", seed, w.WithinSLO, i, at)
@@ -139,19 +146,29 @@ func TestNoRunsOutageIsInvisible(t *testing.T) {
 
 func TestFewFastAnswersAreNoRecovery(t *testing.T) {
 	usual, fast, slow := windowOf(100, 2*time.Second), windowOf(10, time.Second), windowOf(10, 3*time.Second)
+	varied := numbers.Window{
+		Due: 5, Unanswered: 2, Latencies: []time.Duration{2e9, 1e9}, Refusals: []time.Duration{3e9},
+	}
 	for _, tc := range []struct {
 		name, panel string
 		last        []numbers.Window // of each run, after a usual one
 		want        string           // the median, the lowest and the highest value
 	}{
-		{"fast tail", "p99", []numbers.Window{fast}, "  "},
-		{"slow tail", "p99", []numbers.Window{slow}, "3000 3000 3000"},
-		{"slow median", "p50", []numbers.Window{slow}, "  "},
-		{"slow mean", "mean", []numbers.Window{slow}, "  "},
-		{"half are answered", "p99", []numbers.Window{windowOf(50, time.Second)}, "1000 1000 1000"},
+		{"fast tail", "p99", []numbers.Window{fast}, "inf inf inf"},
+		{"slow tail", "p99", []numbers.Window{slow}, "inf inf inf"},
+		{"slow median", "p50", []numbers.Window{slow}, "inf inf inf"},
+		{"slow mean", "mean", []numbers.Window{slow}, "inf inf inf"},
+		{"a third is lost", "p99", []numbers.Window{windowOf(67, time.Second)}, "inf inf inf"},
+		{"two are lost", "p99", []numbers.Window{windowOf(98, time.Second)}, "inf inf inf"},
+		{"one is lost", "p99", []numbers.Window{windowOf(99, time.Second)}, "1000 1000 1000"},
+		{"one is lost", "max", []numbers.Window{windowOf(99, time.Second)}, "inf inf inf"},
+		{"half are answered", "p50", []numbers.Window{windowOf(50, time.Second)}, "1000 1000 1000"},
+		{"of the answered", "p50", []numbers.Window{varied}, "1000 1000 1000"},
+		{"of all", "p50 all", []numbers.Window{varied}, "3000 3000 3000"},
+		{"of all", "p90 all", []numbers.Window{varied}, "inf inf inf"},
 		{"a rate", "goodput", []numbers.Window{fast}, "10 10 10"},
-		{"one run of three", "p99", []numbers.Window{fast, usual, slow}, "2500 2000 3000"},
-		{"two runs of three", "p99", []numbers.Window{fast, usual, fast}, " 2000 2000"},
+		{"one run of three", "p99", []numbers.Window{fast, usual, usual}, "2000 2000 inf"},
+		{"two runs of three", "p99", []numbers.Window{fast, usual, fast}, "inf 2000 inf"},
 	} {
 		var windows [][]numbers.Window
 		for _, w := range tc.last {
@@ -161,7 +178,26 @@ func TestFewFastAnswersAreNoRecovery(t *testing.T) {
 		table := plantedSheet(t, runs, tc.panel, windows).tables[""]
 		got := strings.Join([]string{cells(table, "median")[1], cells(table, "min")[1], cells(table, "max")[1]}, " ")
 		if got != tc.want {
-			t.Errorf("%s: got %q, want %q", tc.name, got, tc.want)
+			t.Errorf("%s, %s: got %q, want %q", tc.name, tc.panel, got, tc.want)
+		}
+	}
+}
+
+func TestNoAnswerIsDrawnAboveEveryLatency(t *testing.T) {
+	for answered, wantLevel := range map[int]bool{100: false, 67: true} {
+		windows := [][]numbers.Window{{windowOf(100, 5*time.Second), windowOf(answered, time.Second)}}
+		s := plantedSheet(t, sweepRuns("leader"), "p99", windows)
+		y := s.chart.Panels[0].Plot.Y
+		ticks := y.Tick.Marker.Ticks(y.Min, y.Max)
+		last := ticks[len(ticks)-1]
+		if got := last.Label == "no answer"; got != wantLevel {
+			t.Errorf("%d answers: has the level: got %t, want %t", answered, got, wantLevel)
+		}
+		drawn := shapesOf(s)
+		line := drawn[slices.IndexFunc(drawn, func(one shape) bool { return one.isLine && one.color == colours[0] })]
+		end := float64(line.corners[3].Y) / y.Max
+		if got := end > y.Norm(y.Max) && math.Abs(end-y.Norm(last.Value)) < 1e-6; got != wantLevel {
+			t.Errorf("%d answers: the line ends at the level: got %t, want %t", answered, got, wantLevel)
 		}
 	}
 }
@@ -239,7 +275,7 @@ func TestSeriesOverTimeDifferInGreyAndHaveTheirOwnColumn(t *testing.T) {
 		t.Errorf("got the series %v, want %v", got, want)
 	}
 	for _, own := range colours[:3] {
-		if !slices.ContainsFunc(shapesOf(s), func(one shape) bool { return one.color == own }) {
+		if !slices.ContainsFunc(shapesOf(s), func(one shape) bool { return one.color == own && !one.isLine }) {
 			t.Errorf("the line in %v has no symbols", own)
 		}
 	}
@@ -269,7 +305,7 @@ func TestLinesDifferInMoreThanColour(t *testing.T) {
 		check(panel, styles)
 	}
 	for second, values := range map[string]int{"": 1, "topology": mostColours} {
-		s := &sheet{layout: &layout{Spec: plotspec.Spec{X: "fault", Color: second}}}
+		s := &sheet{layout: &layout{Spec: specOf(t, plotspec.Spec{X: "fault", Color: second}, "cdf")}}
 		var styles []style
 		for i := range mostColours * values {
 			styles = append(styles, s.curveStyle(i%mostColours, i/mostColours))

@@ -99,7 +99,7 @@ func (s *sheet) addNodeSamples(kind plotspec.Kind) {
 			for _, node := range s.shownNodes(r, kind) {
 				st := s.nodeStyle(slices.Index(nodes, node))
 				if s.Color != "" {
-					st = s.style(slices.Index(s.varying[s.Color], valueOf(r, s.Color)), measure.Measure{}, lonePanel)
+					st = s.seriesStyle(slices.Index(s.varying[s.Color], valueOf(r, s.Color)))
 				}
 				line, load := s.linesOf(r, kind)[node], s.traces[r.Dir].measured
 				plots[c].Add(metric.plotter(line, load, st))
@@ -108,7 +108,7 @@ func (s *sheet) addNodeSamples(kind plotspec.Kind) {
 		}
 		s.markOutages(plots[c], column)
 	}
-	keys := s.seriesKeys(lonePanel)
+	var keys []canvas.Key
 	if s.SliceAxis() == "" && !s.hasNodeKeys {
 		for k, node := range nodes {
 			keys = append(keys, s.nodeStyle(k).lineKey(node))

@@ -85,7 +85,6 @@ func (o *overview) hasClosedLoop() bool { return slices.ContainsFunc(o.group.run
 
 func (o *overview) layOut() {
 	o.addLanes()
-	o.tables = map[string][][]string{"": o.configurationTable(), "-rows": o.rowTable(o.tableColumns(measure.MissedSLO))}
 	o.addNumbers("Latency of answers,\np50 to p99", "p50", "p99")
 	if o.hasClosedLoop() {
 		o.addNumbers("Throughput", plotspec.Throughput)
@@ -97,7 +96,7 @@ func (o *overview) layOut() {
 	}
 	o.addNumbers("Workers' longest\nstall", matrixtable.Stall)
 	o.addOutcomes()
-	o.addDrawnTable()
+	o.tables = map[string][][]string{"": o.drawnTable()}
 	o.panel.Beside[len(o.panel.Beside)-1].Add(painter(o.drawHeadings))
 	o.panel.Plot = o.panel.Beside[0]
 	o.panel.Beside = o.panel.Beside[1:]

@@ -229,12 +229,12 @@ type tally struct {
 	names  []string // of the counts
 }
 
-func newTally(g *index.Group, countRuns func(*index.Group) passCounts) tally {
+func newTally(g *index.Group) tally {
 	passes := newPassCounts(matrixtable.Passes(g))
 	if passes.total() > 0 {
 		return tally{passes, "passes", []string{"passed", "failed", "damaged", "incomplete"}}
 	}
-	return tally{countRuns(g), "runs", []string{"valid", "failed", "invalid", "undecided"}}
+	return tally{countChecks(g), "runs", []string{"valid", "failed", "invalid", "undecided"}}
 }
 
 func (t tally) String() string {
@@ -247,12 +247,12 @@ func (o *overview) addOutcomes() {
 	font := canvas.TextStyle(canvas.Black)
 	var room vg.Length
 	for _, row := range o.rows {
-		t := newTally(o.table.Rows[row].Group, countChecks)
+		t := newTally(o.table.Rows[row].Group)
 		tallies[row] = t
 		room = max(room, font.Width(t.String())+3)
 		for k, name := range t.names {
 			if t.passCounts[k] > 0 {
-				o.addKey(name, outcomeKey(k, name).Swatch.DrawSwatch)
+				o.addKey(name, outcomeSwatch(k, nil))
 			}
 		}
 	}
@@ -264,7 +264,7 @@ func (o *overview) addOutcomes() {
 			if n > 0 {
 				share := vg.Length(n) / vg.Length(t.total())
 				left := max(c.Min.X, right-max(share*width, 1.5)) // one pass among thousands stays visible
-				drawOutcome(c, k, left, y-3, right, y+3)
+				drawOutcome(c, k, nil, rectangle(left, y-3, right, y+3))
 				right = left
 			}
 		}

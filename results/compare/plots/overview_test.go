@@ -84,7 +84,6 @@ func TestARunIsInvalidByItsOwnVerdictOrItsCells(t *testing.T) {
 	}
 }
 
-// Scripts rely on the rows of the CSV files, so only the figure gains the columns.
 func TestOverviewHasTheStallAndAHiddenOutageOfAll(t *testing.T) {
 	draw := func(hasBoth bool) (svg []byte, csvLines int) {
 		x := &index.Index{Cells: index.Cells([]*study.Cell{{Label: "a"}, {Label: "b"}})}
@@ -103,21 +102,20 @@ func TestOverviewHasTheStallAndAHiddenOutageOfAll(t *testing.T) {
 		dir := t.TempDir()
 		_, err := DrawOverview(matrixtable.New(x, nil, ""), nil, dir, false)
 		svg, svgErr := os.ReadFile(filepath.Join(dir, "overview.svg"))
-		pooled, pooledErr := os.ReadFile(filepath.Join(dir, "overview.csv"))
-		rows, rowsErr := os.ReadFile(filepath.Join(dir, "overview-rows.csv"))
-		if err := errors.Join(err, svgErr, pooledErr, rowsErr); err != nil {
+		rows, rowsErr := os.ReadFile(filepath.Join(dir, "overview.csv"))
+		if err := errors.Join(err, svgErr, rowsErr); err != nil {
 			t.Fatal(err)
 		}
-		return svg, bytes.Count(append(pooled, rows...), []byte("\n"))
+		return svg, bytes.Count(rows, []byte("\n"))
 	}
-	plain, want := draw(false)
+	plain, lines := draw(false)
 	full, got := draw(true)
 	for _, heading := range []string{">stall (s)<", ">all clients (s)<"} {
 		if bytes.Contains(plain, []byte(heading)) || !bytes.Contains(full, []byte(heading)) {
 			t.Errorf("want %q only if the runs have it", heading)
 		}
 	}
-	if got != want {
+	if want := lines + 2*2; got != want { // two rows gain two columns
 		t.Errorf("got %d lines of CSV, want %d", got, want)
 	}
 }
@@ -139,7 +137,7 @@ func TestOverviewIncludesARunThatDidNotRecover(t *testing.T) {
 		}
 		dir := t.TempDir()
 		_, err := DrawOverview(matrixtable.New(x, nil, ""), nil, dir, false)
-		rows, rowsErr := os.ReadFile(filepath.Join(dir, "overview-rows.csv"))
+		rows, rowsErr := os.ReadFile(filepath.Join(dir, "overview.csv"))
 		caption, captionErr := os.ReadFile(filepath.Join(dir, "overview"+captionSuffix))
 		if err := errors.Join(err, rowsErr, captionErr); err != nil {
 			t.Fatal(err)

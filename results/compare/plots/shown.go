@@ -10,40 +10,27 @@ import (
 	"github.com/reckon-bench/reckon/results/compare"
 )
 
-// drawnSuffix ends the name of a table that has the points as they are drawn, where the usual table differs. The
-// name of a figure cannot end like that, because fileSafe replaces underscores.
+// drawnSuffix ends the name of a second table that earlier releases wrote. A redraw removes it, as it would be outdated.
 const drawnSuffix = "_drawn"
 
 // addShownPanels adds the panels as a reader needs them: in the order of the matrix file, and with hits on the leader
-// apart from those on followers. Scripts rely on the rows of the tables, so these keep the layout's order and points.
-// Split points get tables of their own.
+// apart from those on followers.
 func (s *sheet) addShownPanels() error {
-	plain := *s
-	shown := *s.layout
+	plain, pooled := s.layout, s.group
+	shown := *plain
 	shown.varying = maps.Clone(s.varying)
-	isReordered := shown.followFile()
-	runs, isSplit := shown.splitByHit(s.group.runs)
-	if !isReordered && !isSplit {
-		return s.addPanels()
-	}
-	plain.explanations = nil // they must not share the sheet's arrays
-	plain.warnings = nil
-	plain.chart.Notes = nil
-	if err := plain.addPanels(); err != nil {
-		return err
-	}
+	shown.followFile()
+	runs, isSplit := shown.splitByHit(pooled.runs)
 	s.layout = &shown
 	s.setRuns(runs)
-	s.tables = map[string][][]string{}
 	err := s.addPanels()
 	if isSplit {
 		for suffix, table := range s.tables {
-			plain.tables[suffix+drawnSuffix] = withHitColumn(table, plain.hitSource())
+			s.tables[suffix] = withHitColumn(table, plain.hitSource())
 		}
 	}
-	s.layout = plain.layout
-	s.group = plain.group
-	s.tables = plain.tables
+	s.layout = plain // the caption names its axes
+	s.setRuns(pooled.runs)
 	return err
 }
 
@@ -73,8 +60,7 @@ func fileRanks(runs []compare.Run, cells []plotspec.Cell, axis string) map[strin
 }
 
 // followFile sorts the names on x, of colours and of columns as the matrix file has them. Numbers stay sorted by size.
-// It reports whether an order has changed.
-func (l *layout) followFile() (changed bool) {
+func (l *layout) followFile() {
 	for _, axis := range []string{l.X, l.Color, l.Columns} {
 		isName := func(v string) bool { return v != "" && !isAmount(v) }
 		if !slices.ContainsFunc(l.varying[axis], isName) {
@@ -88,8 +74,6 @@ func (l *layout) followFile() (changed bool) {
 			return math.MaxInt
 		}
 		byRank := func(a, b string) int { return cmp.Compare(rank(a), rank(b)) }
-		changed = changed || !slices.IsSortedFunc(l.varying[axis], byRank)
 		l.varying[axis] = slices.SortedStableFunc(slices.Values(l.varying[axis]), byRank)
 	}
-	return changed
 }

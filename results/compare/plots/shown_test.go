@@ -2,8 +2,6 @@ package plots
 
 import (
 	"fmt"
-	"io/fs"
-	"os"
 	"slices"
 	"strings"
 	"testing"
@@ -29,7 +27,7 @@ func shownNames(s *sheet) string {
 	}, " | ")
 }
 
-func TestPictureFollowsTheFileAndTableDoesNot(t *testing.T) {
+func TestPictureAndTableFollowTheFile(t *testing.T) {
 	var lines []string
 	var planned []plotspec.Cell
 	for _, topology := range []string{"wan", "star"} {
@@ -61,8 +59,8 @@ func TestPictureFollowsTheFileAndTableDoesNot(t *testing.T) {
 		if got := shownNames(s); got != tc.want {
 			t.Errorf("x %s: got %q, want %q", tc.x, got, tc.want)
 		}
-		if got, want := s.tables[""], draw(nil).tables[""]; !slices.EqualFunc(got, want, slices.Equal) {
-			t.Errorf("x %s: got the table %v, want %v", tc.x, got, want)
+		if got := cells(s.tables[""], "fault")[0] + " " + cells(s.tables[""], "topology")[0]; got != "pause wan" {
+			t.Errorf("x %s: the table begins with %q, want pause wan", tc.x, got)
 		}
 	}
 }
@@ -124,58 +122,20 @@ func TestHitsAreDrawnApart(t *testing.T) {
 		if got := s.caption(); !strings.Contains(got, tc.sentence) || strings.Count(got, "the leader") != 1 {
 			t.Errorf("%s: got the caption %q, want only %q about the leader", tc.name, got, tc.sentence)
 		}
-		drawn := s.tables[drawnSuffix]
-		if isSplit := tc.sentence == apart; isSplit != (drawn != nil) ||
-			isSplit != strings.Contains(s.caption(), s.chart.Name+"_drawn.csv") {
-			t.Errorf("%s: got the drawn table %v, and the caption %q", tc.name, drawn, s.caption())
-		} else if isSplit {
-			want := map[string]string{"": "100 500 900", leaderHit: "900", followerHit: "100 500"}
-			for i, hit := range cells(drawn, "hit") {
-				fault, numbers := cells(drawn, "fault")[i], cells(drawn, "numbers")[i]
-				if numbers != want[hit] || (fault == "slow-disk") != (hit != "") {
-					t.Errorf("%s: got the drawn row %q, want the runs %s", tc.name, drawn[i+1], want[hit])
-				}
+		table := s.tables[""]
+		isSplit := slices.Contains(table[0], "hit")
+		if len(s.tables) != 1 || isSplit != (tc.sentence == apart) {
+			t.Fatalf("%s: got the tables %v, want one, with hits if they are drawn apart", tc.name, s.tables)
+		}
+		want := map[string]string{"": "100 500 900", leaderHit: "900", followerHit: "100 500"}
+		for i, numbers := range cells(table, "numbers") {
+			hit := ""
+			if isSplit {
+				hit = cells(table, "hit")[i]
+			}
+			if numbers != want[hit] || (isSplit && (cells(table, "fault")[i] == "slow-disk") != (hit != "")) {
+				t.Errorf("%s: got the row %q, want the runs %s", tc.name, table[i+1], want[hit])
 			}
 		}
-		for _, numbers := range cells(s.tables[""], "numbers") {
-			if numbers != "100 500 900" {
-				t.Errorf("%s: got the runs %q in the table, want all three", tc.name, numbers)
-			}
-		}
-	}
-}
-
-// drawNamed draws a figure of the time to recover against x, and returns the names of the directory's CSV files.
-func drawNamed(t *testing.T, runs []compare.Run, name, x, out string) []string {
-	t.Helper()
-	spec := plotspec.WithPanels("ttr")
-	spec.Name, spec.X, spec.Color = name, x, "system"
-	if _, err := DrawFigures(runs, []plotspec.Spec{spec}, out); err != nil {
-		t.Fatal(err)
-	}
-	names, err := fs.Glob(os.DirFS(out), "*.csv")
-	if err != nil {
-		t.Fatal(err)
-	}
-	return names
-}
-
-func TestDrawnTableIsNoFileOfAnotherFigure(t *testing.T) {
-	runs := runsWith(randomHits(t, 1, "slow-disk", "leader"), "rate", "10")
-	out := t.TempDir()
-	drawNamed(t, runs, "f"+drawnSuffix, "fault", out)
-	if got := drawNamed(t, runs, "f", "fault", out); len(got) != 4 {
-		t.Errorf("got %q, want two tables for each figure", got)
-	}
-}
-
-func TestRedrawRemovesAnOutdatedDrawnTable(t *testing.T) {
-	runs := randomHits(t, 1, "slow-disk", "leader")
-	out := t.TempDir()
-	if got := drawNamed(t, runsWith(runs, "rate", "10"), "f", "fault", out); len(got) != 2 {
-		t.Fatalf("got %q, want a pooled and a split table", got)
-	}
-	if got := drawNamed(t, runsWith(runs, "fault", "slow-disk"), "f", "rate", out); len(got) != 1 {
-		t.Errorf("got %q, want only f.csv", got)
 	}
 }

@@ -51,14 +51,14 @@ type traceKey struct {
 
 // A windowValue is a measure in one window.
 type windowValue struct {
-	value float64 // NaN if there is none
-	omits bool    // the window's latencies leave out a notable share of operations
-	isFew bool    // most operations were unanswered
+	value float64 // NaN if there is none, and +Inf for "no answer"
+	omits bool    // it is a latency that leaves out a notable share of operations
 	isMax bool    // too few operations were due for the quantile, so it is the slowest of them
 }
 
 // ReadTraces reads the record of each run once, for all panels.
 func (s *sheet) ReadTraces() error {
+	defer s.narrowTo(s.Panels[slices.IndexFunc(s.Panels, s.ShowsTime)])()
 	s.window, s.traces = cmp.Or(s.Window, s.windowWidth()), map[string]trace{}
 	divide := s.sharedWindows()
 	var reading *numbers.Reading
@@ -74,7 +74,7 @@ func (s *sheet) ReadTraces() error {
 			}
 			s.traces[r.Dir], s.xEnd = t, max(s.xEnd, reading.Since(reading.LoadEnd))
 		}
-		for _, m := range s.measures() {
+		for _, m := range s.timeMeasures() {
 			key := traceKey{selectorFor(r, m), m.Name}
 			if slice, ok := findSlice(r, key.slice); ok {
 				slo := time.Duration(s.sloOf(r) * float64(time.Millisecond))
@@ -129,42 +129,53 @@ func windowValues(m measure.Measure, windows []numbers.Window, edges window.Edge
 	if !slices.ContainsFunc(windows, func(w numbers.Window) bool { return w.Due > 0 }) {
 		return nil
 	}
-	name, quantile := m.Whole().Name, plotspec.Quantile(m)
-	all := make([]float64, len(windows))
-	answers := make([]window.Answers, len(windows))
 	for i, w := range windows {
-		v := math.NaN()
-		switch {
-		case name == plotspec.Goodput:
-			v = float64(w.WithinSLO) / edges.Length(i)
-		case name == plotspec.Throughput:
-			v = float64(w.Acknowledged) / edges.Length(i)
-		case name == plotspec.Errors:
-			v = 100 * float64(w.Unanswered) / float64(w.Due)
-		case name == measure.MissedSLO:
-			v = 100 * float64(w.MissedSLO) / float64(w.Due)
-		case name == plotspec.Mean && len(w.Latencies) > 0:
-			var sum time.Duration
-			for _, latency := range w.Latencies {
-				sum += latency
-			}
-			v = amount.Millis(sum / time.Duration(len(w.Latencies)))
-		case len(w.Latencies) > 0:
-			v = amount.Millis(stats.Quantile(stats.Ordered(w.Latencies), quantile))
+		v := windowValue{isMax: w.Due < opsForQuantile(m)}
+		switch m.Whole().Name {
+		case plotspec.Goodput:
+			v.value = float64(w.WithinSLO) / edges.Length(i)
+		case plotspec.Throughput:
+			v.value = float64(w.Acknowledged) / edges.Length(i)
+		case plotspec.Errors:
+			v.value = 100 * float64(w.Unanswered) / float64(w.Due)
+		case measure.MissedSLO:
+			v.value = 100 * float64(w.MissedSLO) / float64(w.Due)
+		default:
+			v.value = windowLatency(m, w)
+			v.omits = m.OmitsUnanswered && !math.IsInf(v.value, 1) &&
+				float64(w.Unanswered) > measure.NotableShare*float64(w.Due)
 		}
-		all[i] = v
-		answers[i] = window.Answers{Served: w.Due - w.Unanswered, Unanswered: w.Unanswered}
-	}
-	if m.OmitsUnanswered {
-		window.HideFlattering(all, answers, quantile > 0.5)
-	}
-	for i, w := range windows {
-		omits := float64(w.Unanswered) > measure.NotableShare*float64(w.Due)
-		values = append(values, windowValue{
-			value: all[i], omits: omits, isFew: answers[i].AreFew(), isMax: w.Due < opsForQuantile(m),
-		})
+		values = append(values, v)
 	}
 	return values
+}
+
+// windowLatency returns a latency measure in milliseconds, or NaN if the window has none. It returns +Inf if the
+// quantile of all operations falls on an unanswered one, because the answered ones would make a failing store look
+// fast. The mean follows the median in that.
+func windowLatency(m measure.Measure, w numbers.Window) float64 {
+	const unanswered = time.Duration(math.MaxInt64)
+	quantile := plotspec.Quantile(m)
+	all := stats.Ordered(slices.Concat(w.Latencies, w.Refusals))
+	all = append(all, slices.Repeat([]time.Duration{unanswered}, w.Unanswered)...)
+	if len(all) == 0 {
+		return math.NaN()
+	}
+	switch ofAll := stats.Quantile(all, cmp.Or(quantile, 0.5)); {
+	case ofAll == unanswered:
+		return math.Inf(1)
+	case !m.OmitsUnanswered:
+		return amount.Millis(ofAll)
+	case len(w.Latencies) == 0:
+		return math.NaN()
+	case quantile > 0:
+		return amount.Millis(stats.Quantile(stats.Ordered(w.Latencies), quantile))
+	}
+	var sum time.Duration
+	for _, latency := range w.Latencies {
+		sum += latency
+	}
+	return amount.Millis(sum / time.Duration(len(w.Latencies)))
 }
 
 // A timeLine draws values over time as steps, within the limits of the axes. A line through the centres of the windows
@@ -192,11 +203,11 @@ func (l timeLine) Plot(c draw.Canvas, p *plot.Plot) {
 			lines = append(lines, nil)
 			continue
 		}
-		level := y(min(max(pt.Y, p.Y.Min), p.Y.Max))
+		level := y(clampY(p, pt.Y))
 		last := len(lines) - 1
 		lines[last] = append(lines[last], vg.Point{X: x(from), Y: level}, vg.Point{X: x(to), Y: level})
-		if pt.Y > p.Y.Max {
-			drawArrow(c, l.style.color, vg.Point{X: x((from + to) / 2), Y: c.Max.Y - 1.5})
+		if pt.Y > clampY(p, pt.Y) {
+			drawArrow(c, l.style.color, vg.Point{X: x((from + to) / 2), Y: level - 1.5})
 		}
 	}
 	const radius = 0.8
@@ -222,18 +233,26 @@ func drawStrip(c draw.Canvas, col color.Color, from, to, y vg.Length) {
 }
 
 // addTimePanel adds the plots as a panel whose y axis covers the points within the limits of x, up to top.
+// Points at +Inf get the level "no answer".
 func (s *sheet) addTimePanel(plots []*plot.Plot, points plotter.XYs, top float64, label string, keys []canvas.Key) {
 	least, low, high := math.Inf(1), math.Inf(1), 0.0
 	for _, pt := range points {
-		if math.IsNaN(pt.Y) || !s.XLimits.Overlap(pt.X, pt.X) {
+		if math.IsNaN(pt.Y) || math.IsInf(pt.Y, 1) || !s.XLimits.Overlap(pt.X, pt.X) {
 			continue
 		}
 		if least = min(least, pt.Y); pt.Y > 0 {
 			low, high = min(low, pt.Y), max(high, pt.Y)
 		}
 	}
+	hasNoAnswer := slices.ContainsFunc(points, func(pt plotter.XY) bool { return math.IsInf(pt.Y, 1) })
 	for _, p := range plots {
 		s.scaleY(&p.Y, least, min(low, top), min(high, top))
+		if hasNoAnswer {
+			addNoAnswerLevel(p)
+		}
+	}
+	if hasNoAnswer {
+		s.explain(`At "no answer", the window's quantile falls on an unanswered operation.`)
 	}
 	if high > plots[0].Y.Max {
 		s.addKey("above the axis", func(c draw.Canvas, at vg.Point) { drawArrow(c, canvas.Dark, at) })

@@ -1,8 +1,6 @@
 package plots
 
 import (
-	"image/color"
-
 	"gonum.org/v1/plot"
 	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/draw"
@@ -31,7 +29,7 @@ func (s *sheet) newTimePlots() (all []*plot.Plot) {
 		all = append(all, p)
 		if len(spans) > 0 {
 			s.addKey(label, func(c draw.Canvas, at vg.Point) {
-				canvas.FillRect(c, faultColor, at.X-5, at.Y-3.5, at.X+5, at.Y+3.5)
+				drawFault(c, at.X-5, at.Y-3.5, at.X+5, at.Y+2.5)
 			})
 			s.addKey("injection", drawInjection)
 		}
@@ -39,7 +37,11 @@ func (s *sheet) newTimePlots() (all []*plot.Plot) {
 	return all
 }
 
-var faultColor = canvas.Mix(canvas.Black, 0.09)
+// drawFault shades the time of a fault. The bar above the shade stays visible where bands cover it.
+func drawFault(c draw.Canvas, left, bottom, right, top vg.Length) {
+	canvas.FillRect(c, canvas.Mix(canvas.Black, 0.07), left, bottom, right, top)
+	canvas.FillRect(c, canvas.Grey, left, top, right, top+1)
+}
 
 // faultShade draws spans, and marks their starts above the data, which the edges of canvas.Bands would hide.
 type faultShade []canvas.Span
@@ -48,7 +50,7 @@ func (spans faultShade) Plot(c draw.Canvas, p *plot.Plot) {
 	x, _ := p.Transforms(&c)
 	for _, span := range spans {
 		if from, to := x(max(span.From, p.X.Min)), x(min(span.To, p.X.Max)); from <= to {
-			canvas.FillRect(c, faultColor, from, c.Min.Y, max(to, from+0.8), c.Max.Y)
+			drawFault(c, from, c.Min.Y, max(to, from+0.8), c.Max.Y)
 		}
 		if p.X.Min <= span.From && span.From <= p.X.Max {
 			drawInjection(c, vg.Point{X: x(span.From), Y: c.Max.Y + 2})
@@ -75,9 +77,10 @@ func (s *sheet) markOutages(p *plot.Plot, column *group) {
 	if len(compare.WholeRuns(s.group.runs)) > len(groups(s.group.runs, []string{axis, s.Columns})) {
 		key += " in any run"
 	}
-	drawOutage := func(c draw.Canvas, col color.Color, from, to, y vg.Length) {
-		canvas.FillRect(c, col, from, y-1.2, max(to, from+0.8), y+1.2)
+	drawOutage := func(c draw.Canvas, st style, from, to, y vg.Length) {
+		st.fillBar(c, rectangle(from, y-1.2, max(to, from+0.8), y+1.2))
 	}
+	dark := style{color: canvas.Dark}
 	for i, series := range s.valuesOr(axis) {
 		runs := compare.WholeRuns(runsWith(column.runs, axis, series))
 		var outages []results.Downtime
@@ -87,17 +90,17 @@ func (s *sheet) markOutages(p *plot.Plot, column *group) {
 		if len(outages) == 0 {
 			continue
 		}
-		col := colours[i]
+		st := barStyle(i)
 		if axis == "" {
-			col = canvas.Dark
+			st = dark
 		}
 		s.explain("A bar at the bottom marks an " + key + ".")
-		s.addKey(key, func(c draw.Canvas, at vg.Point) { drawOutage(c, canvas.Dark, at.X-5, at.X+5, at.Y) })
+		s.addKey(key, func(c draw.Canvas, at vg.Point) { drawOutage(c, dark, at.X-5, at.X+5, at.Y) })
 		p.Add(painter(func(c draw.Canvas, p *plot.Plot) {
 			x, _ := p.Transforms(&c)
 			for _, d := range outages {
 				if from, to := max(d.From, p.X.Min), min(d.To(), p.X.Max); from < to {
-					drawOutage(c, col, x(from), x(to), c.Min.Y+3*vg.Length(i+1))
+					drawOutage(c, st, x(from), x(to), c.Min.Y+3*vg.Length(i+1))
 				}
 			}
 		}))

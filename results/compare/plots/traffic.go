@@ -22,10 +22,18 @@ func (s *sheet) keepFirstRuns() {
 	s.group = kept
 }
 
+// trafficOf returns the traffic of the column's run. It is empty if that run has only passes.
+func (s *sheet) trafficOf(column *group) traffic.Timeline {
+	if len(column.runs) == 0 {
+		return traffic.Timeline{}
+	}
+	return s.traces[column.runs[0].Dir].traffic
+}
+
 // addTraffic adds a panel with the traffic between nodes, and one with that of clients.
 func (s *sheet) addTraffic() {
 	for _, column := range s.columns {
-		line := s.traces[column.runs[0].Dir].traffic
+		line := s.trafficOf(column)
 		if len(line.Rates) == 0 {
 			s.missing = append(s.missing, "traffic")
 			continue
@@ -60,7 +68,7 @@ func (s *sheet) addPairs(g traffic.Group, firstStyle int) int {
 	var all plotter.XYs
 	top := 0.0
 	for c, column := range s.columns {
-		timeline := s.traces[column.runs[0].Dir].traffic
+		timeline := s.trafficOf(column)
 		pairs := timeline.Pairs(g, mostColours)
 		if len(pairs) > 0 {
 			top = max(top, traffic.AxisTop(pairs))

@@ -36,7 +36,7 @@ func (l *layout) chooseUnit() {
 		}
 		return
 	}
-	if l.xMeasure != nil || l.Has(plotspec.CDF) || l.Has(plotspec.Verification) { // x does not place the values
+	if l.xMeasure != nil || l.OnlyCDF() || l.Has(plotspec.Verification) { // x does not place the values
 		return
 	}
 	var amounts []float64

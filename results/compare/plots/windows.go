@@ -102,7 +102,7 @@ func opsForQuantile(m measure.Measure) int {
 // windowWidth returns a round width that suits all runs of the sheet.
 func (s *sheet) windowWidth() time.Duration {
 	ops := float64(opsPerRate)
-	if slices.ContainsFunc(s.measures(), func(m measure.Measure) bool { return plotspec.Quantile(m) > 0 }) {
+	if slices.ContainsFunc(s.timeMeasures(), func(m measure.Measure) bool { return plotspec.Quantile(m) > 0 }) {
 		ops = opsPerLatency
 	}
 	period := math.Inf(1)
@@ -116,7 +116,7 @@ func (s *sheet) windowWidth() time.Duration {
 		rate := opRate(r)
 		forFaults := max(period/4, minWindowOps/rate) // a period has two windows even after rounding
 		least = max(least, seconds/maxWindows, min(seconds/minWindows, ops/rate, forFaults))
-		for _, m := range s.measures() {
+		for _, m := range s.timeMeasures() {
 			needed := float64(opsForQuantile(m)) / measureRate(r, m)
 			if needed <= forFaults && roundWidth(needed).Seconds() <= seconds/minQuantileWindows {
 				least = max(least, needed)
