@@ -38,6 +38,16 @@ func TestBandOfACDFCoversTheRunsAndNoMore(t *testing.T) {
 	}
 }
 
+func TestBandIncludesTheCurveAtEqualValues(t *testing.T) {
+	samples := []sample{{values: []float64{1, 1, 1}}, {values: []float64{1, 1, 2}}}
+	points := cdfPoints(poolSamples(samples))
+	for i, step := range rangeOfSamples(samples, points) {
+		if y := points[i].Y; y < step.lowest || y > step.highest {
+			t.Errorf("the curve is at %v, outside %+v", y, step)
+		}
+	}
+}
+
 func TestOnlyRepeatsGiveACDFABand(t *testing.T) {
 	one := realRuns(t, recordedRelease)
 	for n := 1; n <= 2; n++ {
