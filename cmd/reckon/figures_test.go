@@ -118,7 +118,7 @@ func checkFigureFiles(t *testing.T, dir *campaign.Dir, want int) {
 func checkOverviewEqualsTable(t *testing.T, dir *campaign.Dir) {
 	t.Helper()
 	table := matrixtable.New(dir.Index, dir.File().Figures(), dir.Path())
-	drawn := figureRows(t, dir, "overview-rows")
+	drawn := figureRows(t, dir, "overview")
 	_, summary, _ := strings.Cut(studyFile(t, dir, index.SummaryFile), "### Results")
 	lines := strings.Split(summary, "\n|") // the shared values, two lines of headings, and the rows
 	for csvName, name := range map[string]string{

@@ -53,6 +53,7 @@ type sheet struct {
 	xEnd   float64 // the end of the longest load, in seconds
 
 	hasWindows  bool // a panel has a value for each window
+	hasBands    bool // a panel shows the range of the runs as a band
 	hasNodeKeys bool // a panel's legend names the nodes
 }
 
@@ -174,39 +175,6 @@ func (s *sheet) noteUncertainValues() {
 	}
 }
 
-func (s *sheet) addPanels() error {
-	s.noteHits()
-	addMeasures := s.addMeasures
-	if s.OverTime() {
-		addMeasures = s.addOverTime
-	}
-	if s.Color != "" && len(s.legendMeasures()) > len(dashes) {
-		s.warnings = append(s.warnings, fmt.Sprintf(
-			"with colours for %s, only %d measures can be told apart in a figure; split it", s.Color, len(dashes)))
-	}
-	for i, p := range s.Panels {
-		s.y = s.Y.Of(i, len(s.Panels))
-		switch p.Kind {
-		case plotspec.Measures:
-			addMeasures(p.Measures)
-		case plotspec.Traffic:
-			s.addTraffic()
-		case plotspec.Verification:
-			s.addVerification()
-		case plotspec.CDF:
-			return s.addCDF(s.distributionOf(p)) // it is the only panel
-		default:
-			s.addNodeMetric(p.Kind)
-		}
-	}
-	if s.y = (plotspec.YAxis{}); s.OverTime() && len(s.chart.Panels) > s.emptyPanels {
-		s.addFaultLanes()
-		s.addLeaders()
-	}
-	s.shareAxes()
-	return nil
-}
-
 // fileName returns the name of the group's files. Of figures with the same usual name, the last one keeps it, and the
 // others get a hash.
 func (l *layout) fileName(g *group) string {
@@ -267,27 +235,6 @@ func (s *sheet) addPanel(plots []*plot.Plot, y string, keys []canvas.Key) {
 		}
 	}
 	s.chart.Panels = append(s.chart.Panels, p)
-}
-
-// shareAxes gives all plots the same x axis.
-func (s *sheet) shareAxes() {
-	x := s.xScale(s.group.runs)
-	for _, panel := range s.chart.Panels {
-		for _, p := range append([]*plot.Plot{panel.Plot}, panel.Beside...) {
-			switch {
-			case s.OverTime():
-				s.setContinuousX(&p.X, 0, s.xEnd, "time (s)")
-			case s.xMeasure != nil:
-				low, high := s.measuredRange()
-				s.setContinuousX(&p.X, low, 1.05*high, s.yLabel([]measure.Measure{*s.xMeasure}))
-			case !s.Has(plotspec.CDF):
-				s.setX(&p.X, x)
-				if x.firstInvalid > 0 {
-					p.Add(divider(float64(x.firstInvalid) - 0.5))
-				}
-			}
-		}
-	}
 }
 
 // addRows adds rows to a table. The column's value follows their first n cells, because scripts may count on that.

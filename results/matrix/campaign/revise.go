@@ -382,8 +382,9 @@ func (d *Dir) figureFiles() (own, others []string, err error) {
 		return nil, nil, err
 	}
 	suffixes := []string{
-		".svg", ".pdf", ".png", ".csv", ".caption.txt", "-traffic.csv", "-leaders.csv", "-passes.csv", "_drawn.csv",
-		"-passes_drawn.csv",
+		".svg", ".pdf", ".png", ".csv", ".caption.txt", "-traffic.csv", "-leaders.csv", "-passes.csv", "-nodes.csv",
+		"-cdf.csv", "-measures.csv",
+		"_drawn.csv", "-passes_drawn.csv", "-rows.csv", // of earlier releases
 	}
 	for _, e := range entries {
 		path := filepath.Join(results.PlotsDir, e.Name())
