@@ -12,6 +12,7 @@ import (
 	"github.com/reckon-bench/reckon/internal/run/block"
 	"github.com/reckon-bench/reckon/internal/run/firstleader"
 	"github.com/reckon-bench/reckon/internal/run/simversion"
+	"github.com/reckon-bench/reckon/internal/run/withheld"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/parts"
@@ -68,6 +69,10 @@ type PlanFile struct {
 	// Others are the parts of Derived that this version of reckon would derive differently from the
 	// words and flags of another version's run. The record is judged by what is in the file.
 	Others []string `json:"-"`
+	// Secrets has the real values of what is masked in Flags and Command, if the run has its private file.
+	Secrets withheld.Secrets `json:"-"`
+	// ExposesSecrets reports that an earlier release has recorded secrets in the run's other files.
+	ExposesSecrets bool `json:"-"`
 }
 
 // Simulated is the Backend of a run that was simulated in virtual time.
@@ -118,13 +123,16 @@ func NewSimulatedFile(p *plan.Plan, dir string) PlanFile {
 	return f
 }
 
-// NewPlanFile returns the file of a plan that is about to run in dir, on this machine.
+// NewPlanFile returns the file of a plan that is about to run in dir, on this machine. It masks the secrets.
 func NewPlanFile(p *plan.Plan, dir string) PlanFile {
+	secrets := withheld.WithNumbers(p.Origin.Masks, p.Flags)
+	masked := *p
+	masked.Flags = secrets.MaskFlags(p.Flags)
 	f := PlanFile{
-		Format: CurrentFormat, Command: CommandLine(p), Started: time.Now(), Words: p.Words,
-		Flags: maps.Clone(p.Flags), Seed: p.Options.Seed, Backend: p.Options.Links, Prepared: p.Prepared,
+		Format: CurrentFormat, Command: CommandLine(&masked), Started: time.Now(), Words: p.Words,
+		Flags: masked.Flags, Seed: p.Options.Seed, Backend: p.Options.Links, Prepared: p.Prepared,
 		Versions: provenance.Versions(), Machine: describeMachine(p, dir), Import: p.Import, Derived: derive(p),
-		LoadVersion: ability.LoadVersion, Origin: p.Origin,
+		LoadVersion: ability.LoadVersion, Origin: p.Origin, Secrets: secrets,
 	}
 	f.SetThresholds(nil)
 	f.FirstLeader = p.FirstLeader

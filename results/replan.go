@@ -51,9 +51,14 @@ func (f *Format) UnmarshalJSON(b []byte) error {
 
 // Plan returns the plan against which the record is checked. It is built from the arguments and flags, but takes
 // hosts, injections and bounds from plan.json, because another version of reckon may have derived them differently. If
-// this version wrote them and they differ, the file was edited, and Plan returns an error.
-func (d *Dir) Plan() (*plan.Plan, PlanFile, error) {
-	p, f, err := d.rebuild()
+// this version wrote them and they differ, the file was edited, and Plan returns an error. Secrets stay masked.
+func (d *Dir) Plan() (*plan.Plan, PlanFile, error) { return d.recordedPlan(false) }
+
+// PlanWithSecrets is Plan with the real secrets, for starting the run's processes. It needs the private file.
+func (d *Dir) PlanWithSecrets() (*plan.Plan, PlanFile, error) { return d.recordedPlan(true) }
+
+func (d *Dir) recordedPlan(withSecrets bool) (*plan.Plan, PlanFile, error) {
+	p, f, err := d.rebuild(withSecrets)
 	if err != nil {
 		return nil, f, err
 	}
@@ -78,9 +83,10 @@ func (d *Dir) Plan() (*plan.Plan, PlanFile, error) {
 }
 
 // PlanAgain returns the plan for another run of the recorded words and flags, as this version of
-// reckon makes it. The flags mean what they did in the run's plan version.
+// reckon makes it. The flags mean what they did in the run's plan version. It has the real secrets, and so needs
+// the private file.
 func (d *Dir) PlanAgain() (*plan.Plan, PlanFile, error) {
-	p, f, err := d.rebuild()
+	p, f, err := d.rebuild(true)
 	if err != nil {
 		return nil, f, err
 	}
@@ -134,8 +140,11 @@ func (d *Dir) electedLeader() (node string) {
 }
 
 // rebuild returns the plan that this version of reckon makes of the recorded arguments and flags.
-func (d *Dir) rebuild() (*plan.Plan, PlanFile, error) {
+func (d *Dir) rebuild(withSecrets bool) (*plan.Plan, PlanFile, error) {
 	f, err := d.ReadPlan()
+	if err == nil && withSecrets {
+		err = d.reveal(&f)
+	}
 	if err != nil {
 		return nil, f, err
 	}

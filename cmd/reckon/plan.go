@@ -16,6 +16,7 @@ import (
 	"github.com/reckon-bench/reckon/internal/result/conditions"
 	"github.com/reckon-bench/reckon/internal/run/ability"
 	"github.com/reckon-bench/reckon/internal/run/answers"
+	"github.com/reckon-bench/reckon/internal/run/withheld"
 	"github.com/reckon-bench/reckon/internal/syntax/wording"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/amount"
@@ -156,7 +157,8 @@ func printFlags(out io.Writer, p *plan.Plan) {
 		if f.Given {
 			mark = "*"
 		}
-		fmt.Fprintf(w, " %s--%s\t%s\n", mark, f.Name, conditions.WithTypedTimelines(f.Value))
+		value := withheld.Secrets{}.Mask(f.Name, f.Value)
+		fmt.Fprintf(w, " %s--%s\t%s\n", mark, f.Name, conditions.WithTypedTimelines(value))
 	}
 	w.Flush()
 }

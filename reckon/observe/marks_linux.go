@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/reckon-bench/reckon/internal/run/faultcmd"
+	"github.com/reckon-bench/reckon/internal/run/withheld"
 	"github.com/reckon-bench/reckon/reckon/clock"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/internal/journal"
@@ -128,7 +129,7 @@ func (c Commands) run(ctx context.Context, s *Stay, start time.Duration) {
 	if c.Do == "" || clock.WaitUntil(ctx, s.journal.Clock, start+c.At) != nil {
 		return
 	}
-	name := text.Line(c.Do, longestName) // the log has all of it
+	name := text.Line(withheld.MaskLine(c.Do), longestName) // the log has all of it
 	number, err := s.marks.begin(name)
 	if err != nil {
 		return // the load has ended meanwhile

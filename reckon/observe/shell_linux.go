@@ -11,6 +11,8 @@ import (
 	"strings"
 	"syscall"
 	"time"
+
+	"github.com/reckon-bench/reckon/internal/run/withheld"
 )
 
 // killAfter is how long a command may take to exit after SIGTERM.
@@ -22,18 +24,22 @@ var errNeedsTerminal = errors.New("it stopped to read the terminal, as for a pas
 // background of reckon's terminal, so that sudo's ticket is still valid. If it stops to use that terminal, it is ended,
 // and the error is errNeedsTerminal.
 func (s *Stay) shell(ctx context.Context, line string) error {
-	log, err := s.journal.Recorder.Log("fault") // a plain file, which a command may leave open
+	log, err := s.journal.Recorder.Log("fault")
 	if err != nil {
 		return err
 	}
 	defer log.Close()
-	if _, err := io.WriteString(log, "$ "+line+"\n"); err != nil {
+	if _, err := io.WriteString(log, "$ "+withheld.MaskLine(line)+"\n"); err != nil {
 		return err
 	}
 	cmd := exec.Command("/bin/sh", "-c", line)
 	cmd.Env = slices.DeleteFunc(os.Environ(), func(v string) bool { return strings.HasPrefix(v, "ETCDCTL_") })
 	// The file itself, not a pipe: what the shell leaves running in the background goes on writing to it.
-	cmd.Stdout, cmd.Stderr = log, log
+	cmd.Stdout = log
+	if filtered, ok := log.(interface{ File() *os.File }); ok {
+		cmd.Stdout = filtered.File()
+	}
+	cmd.Stderr = cmd.Stdout
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true} // so that what the shell started ends with it
 	if err := cmd.Start(); err != nil {
 		return err

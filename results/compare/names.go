@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/reckon-bench/reckon/internal/result/conditions"
+	"github.com/reckon-bench/reckon/internal/run/withheld"
 	"github.com/reckon-bench/reckon/internal/syntax/flagsyntax"
 	"github.com/reckon-bench/reckon/reckon/parts"
 	"github.com/reckon-bench/reckon/results"
@@ -111,7 +112,11 @@ func (r Run) config() conditions.Config {
 
 // content returns a text that identifies what was in the flag's file.
 func (r Run) content(flag string) string {
-	return cmp.Or(recordedNotes.ReplaceAllString(strings.Join(r.plan.Flags[flag], " "), "$1"), r.fileHash(flag))
+	recorded := strings.Join(r.plan.Flags[flag], " ")
+	if withheld.IsMasked(flag, recorded) { // two files may differ only in a secret
+		recorded += r.plan.Origin.Files[flag].Name
+	}
+	return cmp.Or(recordedNotes.ReplaceAllString(recorded, "$1"), r.fileHash(flag))
 }
 
 // fileHash returns the hash of the flag's file, or "" if that is unknown. It may be private, so it must not be shown.

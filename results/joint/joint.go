@@ -12,6 +12,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/reckon-bench/reckon/internal/machine/directory"
+	"github.com/reckon-bench/reckon/internal/run/withheld"
 	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/outage"
@@ -103,8 +105,9 @@ func Join(out string, paths []string) (*Joint, error) {
 	if err := os.Mkdir(out, 0o777); err != nil {
 		return nil, fmt.Errorf("merge: %w", err)
 	}
+	isPrivate := func(path string) bool { return filepath.Base(path) == withheld.File } // nothing repeats these runs
 	for i, r := range runs {
-		if err := os.CopyFS(filepath.Join(out, r.name), os.DirFS(paths[i])); err != nil {
+		if err := directory.Copy(filepath.Join(out, r.name), paths[i], isPrivate); err != nil {
 			return nil, fmt.Errorf("merge: copy %s: %w", paths[i], err)
 		}
 	}

@@ -120,7 +120,7 @@ type usageError struct{ error }
 
 // loadSubject returns the store whose disk was recorded, and the start and end of the load.
 func loadSubject(dir *results.Dir) (s *crash.Subject, from, to time.Time, err error) {
-	p, _, err := dir.Plan()
+	p, _, err := dir.PlanWithSecrets()
 	if err != nil {
 		return nil, from, to, err
 	}
@@ -165,7 +165,7 @@ func loadSubject(dir *results.Dir) (s *crash.Subject, from, to time.Time, err er
 // systemFactory returns a function that creates a new instance of the run's system.
 func systemFactory(dir *results.Dir) func() (reckon.System, error) {
 	return func() (reckon.System, error) {
-		p, _, err := dir.Plan()
+		p, _, err := dir.PlanWithSecrets()
 		if err != nil {
 			return nil, err
 		}

@@ -11,6 +11,8 @@ import (
 	"time"
 
 	"github.com/reckon-bench/reckon/internal/command/exit"
+	"github.com/reckon-bench/reckon/internal/command/launch"
+	"github.com/reckon-bench/reckon/internal/run/withheld"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/novelty"
@@ -72,13 +74,17 @@ type huntLog struct {
 }
 
 // openHunt resumes the hunt in the directory, or starts one. It fails if another command started the hunt there.
-func openHunt(location, command string, run results.PlanFile) (*huntLog, error) {
-	head := "# reckon " + command + "\n"
+func openHunt(location string, args []string, run results.PlanFile) (*huntLog, error) {
+	head := "# reckon " + shellJoin(withheld.Secrets{}.MaskArguments(args)) + "\n"
+	unmasked := "# reckon " + shellJoin(args) + "\n" // as earlier releases wrote it
 	if text, err := os.ReadFile(filepath.Join(location, seedsName)); err == nil {
 		first, _, isWhole := strings.Cut(string(text), "\n")
-		if isWhole && strings.HasPrefix(first, "#") && first+"\n" != head {
+		if isWhole && strings.HasPrefix(first, "#") && first+"\n" != head && first+"\n" != unmasked {
 			return nil, fmt.Errorf("--result-location %s: has another hunt, of %s", location, strings.TrimPrefix(first, "# "))
 		}
+	}
+	if err := launch.CheckSameSecrets(location, run.Secrets); err != nil {
+		return nil, err
 	}
 	if err := results.MkdirAll(location); err != nil {
 		return nil, exit.Harness(err)

@@ -95,7 +95,7 @@ func (h *Hunt) Run(p *plan.Plan, location string) error {
 	}
 	defer unlock()
 	given := simplify.Given(p.Words, p.Flags, p.Given)
-	c, err := openHunt(location, shellJoin(given.Arguments()), inputs.Only(results.NewPlanFile(p, location)))
+	c, err := openHunt(location, given.Arguments(), inputs.Only(results.NewPlanFile(p, location)))
 	if err != nil {
 		return err
 	}

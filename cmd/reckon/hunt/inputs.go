@@ -67,7 +67,7 @@ func (c *huntLog) addInputs(path string) error {
 // saveInputs writes the file, with more inputs. An input keeps its first hash, so an edit during the hunt is a change.
 func (c *huntLog) saveInputs(more parts.Origin) error {
 	c.madeWith.Origin = inputs.Join(c.madeWith.Origin, more)
-	if err := inputs.SaveWithheld(c.dir, c.madeWith.Origin.Withheld); err != nil {
+	if err := results.WritePrivate(c.dir, c.madeWith.Origin.Withheld, c.madeWith.Secrets); err != nil {
 		return err
 	}
 	text, err := json.Marshal(c.madeWith)

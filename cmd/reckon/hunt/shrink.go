@@ -20,6 +20,7 @@ import (
 	"github.com/reckon-bench/reckon/internal/run/ability"
 	"github.com/reckon-bench/reckon/internal/run/block"
 	"github.com/reckon-bench/reckon/internal/run/firstleader"
+	"github.com/reckon-bench/reckon/internal/run/withheld"
 	"github.com/reckon-bench/reckon/internal/syntax/wording"
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/flags"
@@ -213,7 +214,7 @@ func (h *shrinker) reduce(ctx context.Context, c simplify.Case) error {
 	if h.isDeterministic() {
 		args = h.Command(h.seededArgs(small, h.lastFailedSeed))
 	}
-	args = h.withThreshold(args)
+	args = withheld.Secrets{}.MaskArguments(h.withThreshold(args))
 	if isUnchanged {
 		fmt.Println("\nnothing was reduced: no simpler plan failed")
 	}
@@ -256,7 +257,7 @@ func (h *shrinker) fails(ctx context.Context, c simplify.Case) bool {
 			return false
 		}
 		if h.failsWithSeed(ctx, c, h.firstSeed+uint64(n)) {
-			fmt.Fprintf(os.Stderr, "run %d fails: %s\n", h.runs, shellJoin(c.Arguments()))
+			fmt.Fprintf(os.Stderr, "run %d fails: %s\n", h.runs, shellJoin(withheld.Secrets{}.MaskArguments(c.Arguments())))
 			return true
 		}
 	}

@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/reckon-bench/reckon/internal/command/launch"
+	"github.com/reckon-bench/reckon/internal/run/withheld"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/reckon/vm"
 	"github.com/reckon-bench/reckon/results"
@@ -114,7 +115,8 @@ func newRecord(m vm.Machine, o Options) (Record, error) {
 	version, err := vm.Version()
 	return Record{
 		Seed: m.Seed, Program: fmt.Sprintf("%x", sha256.Sum256(m.Program)), Kernel: m.Kernel.Release, Files: m.Kernel.Digest,
-		QEMU: version, Machine: m.Arguments(), Arguments: m.Args, Suite: o.Suite, Memory: o.Memory,
+		QEMU: version, Machine: m.Arguments(), Suite: o.Suite, Memory: o.Memory,
+		Arguments: withheld.Secrets{}.MaskArguments(m.Args),
 	}, err
 }
 

@@ -41,7 +41,7 @@ func Replay(recorded *results.Dir, o Options) error {
 	if err != nil {
 		return err
 	}
-	m.Args = old.Arguments
+	m.Args = file.Secrets.RevealArguments(old.Arguments)
 	now, err := newRecord(m, o)
 	if err != nil {
 		return err

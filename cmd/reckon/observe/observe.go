@@ -24,6 +24,7 @@ import (
 	"github.com/reckon-bench/reckon/internal/command/limits"
 	"github.com/reckon-bench/reckon/internal/command/screen"
 	"github.com/reckon-bench/reckon/internal/machine/interrupt"
+	"github.com/reckon-bench/reckon/internal/run/withheld"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/child"
 	"github.com/reckon-bench/reckon/reckon/flags"
@@ -151,7 +152,7 @@ func (c *observeCall) run(cmd *cobra.Command, args []string) error {
 	file := results.NewPlanFile(p, dir.Path())
 	c.limits.AddTo(&file)
 	file.Backend = results.Elsewhere
-	file.Command = c.commandLine(cmd, args, p)
+	file.Command = c.commandLine(cmd, args, p, file.Secrets)
 	file.Observed = describeCluster(c.prefix, session.Members())
 	file.Versions["system"] = versions(session.Members())
 	if err := dir.WritePlan(file); err != nil {
@@ -298,8 +299,9 @@ func (c *observeCall) interruptible() (context.Context, func()) {
 	return ctx, func() { signal.Stop(signals); cancel() }
 }
 
-// commandLine returns the command that repeats this observation, without passwords or tokens.
-func (c *observeCall) commandLine(cmd *cobra.Command, args []string, p *plan.Plan) string {
+// commandLine returns the command that repeats this observation, without passwords or tokens. It adds those of
+// the user's commands to secrets.
+func (c *observeCall) commandLine(cmd *cobra.Command, args []string, p *plan.Plan, secrets withheld.Secrets) string {
 	line := append([]string{"reckon", "observe"}, args...)
 	cmd.Flags().Visit(func(f *pflag.Flag) {
 		switch f.Name {
@@ -314,7 +316,7 @@ func (c *observeCall) commandLine(cmd *cobra.Command, args []string, p *plan.Pla
 			if f.Name == "user" {
 				v, _, _ = strings.Cut(v, ":")
 			}
-			line = append(line, "--"+f.Name+"="+results.Quote(v))
+			line = append(line, "--"+f.Name+"="+results.Quote(secrets.Mask(f.Name, v)))
 		}
 	})
 	if !cmd.Flags().Changed("seed") {

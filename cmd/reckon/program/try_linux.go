@@ -53,7 +53,7 @@ func try(ctx context.Context, path string) error {
 		return err
 	}
 	defer dir.Close()
-	p, _, err := dir.Plan()
+	p, _, err := dir.PlanWithSecrets()
 	if err != nil {
 		return err
 	}

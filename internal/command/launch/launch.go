@@ -18,6 +18,7 @@ import (
 
 	"github.com/reckon-bench/reckon/internal/command/doctor"
 	"github.com/reckon-bench/reckon/internal/command/exit"
+	"github.com/reckon-bench/reckon/internal/run/withheld"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/child"
 	"github.com/reckon-bench/reckon/reckon/host"
@@ -43,6 +44,9 @@ func Ready(p *plan.Plan, lab bool) error { return ReadyForJobs(p, lab, 1) }
 
 // ReadyForJobs is Ready for that many runs at a time.
 func ReadyForJobs(p *plan.Plan, lab bool, jobs int) error {
+	if _, err := (withheld.Secrets{}).Reveal(p.Flags); err != nil { // the command was copied from a result
+		return fmt.Errorf("%w; put it in place of its mask", err)
+	}
 	if err := cmp.Or(inheritImport(p), CheckLinks(p)); err != nil {
 		return err
 	}

@@ -13,6 +13,7 @@ import (
 
 	"github.com/reckon-bench/reckon/internal/machine/inputfile"
 	"github.com/reckon-bench/reckon/internal/result/inputs"
+	"github.com/reckon-bench/reckon/internal/run/withheld"
 	"github.com/reckon-bench/reckon/internal/syntax/flagsyntax"
 	"github.com/reckon-bench/reckon/reckon/parts"
 )
@@ -76,6 +77,11 @@ func CompleteOrigin(o parts.Origin, fs *pflag.FlagSet) parts.Origin {
 		o.Files = files
 	}
 	public, secret := inputfile.Opened()
+	for flag, file := range files {
+		if withheld.HasSecret(flag, fs.Lookup(flag).Value.String()) {
+			secret = append(secret, file.Name)
+		}
+	}
 	secret = slices.AppendSeq(secret, maps.Keys(o.Withheld)) // OriginArgument passes only their names
 	inputs.Record(&o, append(public, inputs.FileValues(given)...), secret)
 	return o

@@ -12,6 +12,7 @@ import (
 
 	"github.com/reckon-bench/reckon/internal/machine/accounting"
 	"github.com/reckon-bench/reckon/internal/machine/interrupt"
+	"github.com/reckon-bench/reckon/internal/run/withheld"
 	"github.com/reckon-bench/reckon/reckon/child"
 	"github.com/reckon-bench/reckon/reckon/host"
 	"github.com/reckon-bench/reckon/reckon/link/netem"
@@ -45,7 +46,7 @@ func Main() {
 	if err == nil {
 		return
 	}
-	fmt.Fprintln(os.Stderr, err)
+	fmt.Fprintln(os.Stderr, withheld.NewFilter(results.ReadSecrets(os.Args[1])).Redact(err.Error()))
 	switch {
 	case Forbidden(err):
 		os.Exit(NotPermitted)
@@ -74,7 +75,7 @@ func runPlan(path string, interrupts <-chan os.Signal) error {
 		return err
 	}
 	defer dir.Close()
-	plan, _, err := dir.Plan()
+	plan, _, err := dir.PlanWithSecrets()
 	if err != nil {
 		return err
 	}

@@ -17,6 +17,7 @@ import (
 	"github.com/reckon-bench/reckon/internal/result/inputs"
 	"github.com/reckon-bench/reckon/internal/result/rundir"
 	"github.com/reckon-bench/reckon/internal/result/verdict"
+	"github.com/reckon-bench/reckon/internal/run/withheld"
 	"github.com/reckon-bench/reckon/internal/syntax/wording"
 	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/reckon/history"
@@ -62,18 +63,33 @@ func Claim(location string, command []string, shard matrix.Shard) (unlock func()
 }
 
 func claimLocked(location string, command []string) error {
-	text := "reckon " + strings.Join(command, " ") + "\n"
+	secrets := withheld.Secrets{}
+	text := "reckon " + strings.Join(secrets.MaskArguments(command), " ") + "\n"
+	unmasked := "reckon " + strings.Join(command, " ") + "\n" // as earlier releases wrote it
 	path := filepath.Join(location, commandFile)
 	switch there, err := os.ReadFile(path); {
 	case errors.Is(err, os.ErrNotExist):
-		return exit.Harness(results.WriteFile(path, []byte(text)))
+		return exit.Harness(cmp.Or(results.WriteFile(path, []byte(text)), results.WritePrivate(location, nil, secrets)))
 	case err != nil:
 		return exit.Harness(err)
-	case string(there) != text:
+	case string(there) != text && string(there) != unmasked:
 		return fmt.Errorf("--result-location %s: it holds runs of another plan; choose another directory, "+
 			"or repeat that plan: %s", location, history.Printable(strings.TrimSpace(string(there))))
 	}
+	if err := CheckSameSecrets(location, secrets); err != nil {
+		return err
+	}
 	return cmp.Or(SetAsideStale(location, "*"), SetAsideStale(location, "*/*"))
+}
+
+// CheckSameSecrets returns an error if the runs in the location were made with other secrets. What looks like one may
+// decide what a program does, as in --shard-key.
+func CheckSameSecrets(location string, secrets withheld.Secrets) error {
+	if flags := secrets.Changed(results.ReadSecrets(location)); len(flags) > 0 {
+		return fmt.Errorf("--result-location %s: its runs had another secret in --%s; choose another directory",
+			location, flags[0])
+	}
+	return nil
 }
 
 // SetAsideStale sets aside the finished runs whose files, programs, simulator or meaning have changed since, and says

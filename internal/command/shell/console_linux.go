@@ -55,7 +55,7 @@ func run(path string) (failed bool, err error) {
 		return false, err
 	}
 	defer dir.Close()
-	plan, _, err := dir.Plan()
+	plan, _, err := dir.PlanWithSecrets()
 	if err != nil {
 		return false, err
 	}

@@ -83,7 +83,7 @@ func (l *loadAtPrompt) command(s *Shell) prompt.Command {
 // begin rebuilds the session's plan with the rate, and starts sending and recording its load.
 func (l *loadAtPrompt) begin(ctx context.Context, rate string) error {
 	dir := l.console.dir
-	f, err := dir.ReadPlan()
+	_, f, err := dir.PlanWithSecrets()
 	if err != nil {
 		return err
 	}

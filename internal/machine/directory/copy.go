@@ -10,8 +10,8 @@ import (
 )
 
 // Copy copies the directory from to the directory to, and overwrites no file. If skip is not nil, it leaves out the
-// directories for whose path skip returns true. Symbolic links below from are copied as links.
-func Copy(to, from string, skip func(dir string) bool) error {
+// files and directories for whose path skip returns true. Symbolic links below from are copied as links.
+func Copy(to, from string, skip func(path string) bool) error {
 	if err := os.MkdirAll(to, 0o777); err != nil {
 		return err
 	}
@@ -20,8 +20,11 @@ func Copy(to, from string, skip func(dir string) bool) error {
 			return err
 		}
 		source := filepath.Join(from, name)
-		if entry.IsDir() && skip != nil && skip(source) {
-			return fs.SkipDir
+		if skip != nil && skip(source) {
+			if entry.IsDir() {
+				return fs.SkipDir
+			}
+			return nil
 		}
 		info, err := entry.Info()
 		if err != nil {

@@ -181,7 +181,7 @@ func (now Sums) ChangedFor(run results.PlanFile, p *plan.Plan) []string {
 func Only(run results.PlanFile) results.PlanFile {
 	part := results.PlanFile{
 		Versions: run.Versions, Origin: run.Origin, Prepared: run.Prepared, Started: run.Started,
-		Words: run.Words, LoadVersion: run.LoadVersion,
+		Words: run.Words, LoadVersion: run.LoadVersion, Secrets: run.Secrets,
 		Flags: plan.Flags{"from-snapshot": run.Flags["from-snapshot"]},
 	}
 	if run.Import != nil {

@@ -13,7 +13,6 @@ import (
 	"sync"
 
 	"github.com/reckon-bench/reckon/internal/machine/directory"
-	"github.com/reckon-bench/reckon/internal/run/withheld"
 	"github.com/reckon-bench/reckon/results"
 )
 
@@ -88,10 +87,10 @@ func RedactPlan(text []byte, runDir string) ([]byte, error) {
 	return text, nil
 }
 
-// CopyWithheld completes the copy of a run: it gets the hashes of secrets in its private file, and nowhere else.
+// CopyWithheld completes the copy of a run: it gets its secrets and their hashes in its private file, and nowhere else.
 func CopyWithheld(to, from string) error {
 	run, err := readPlan(from)
-	if err != nil || len(run.Origin.Withheld) == 0 {
+	if err != nil {
 		return nil // a run may have crashed before it wrote its plan
 	}
 	path := filepath.Join(to, results.PlanName)
@@ -100,20 +99,12 @@ func CopyWithheld(to, from string) error {
 		text, err = RedactPlan(text, from)
 	}
 	if err == nil {
-		err = SaveWithheld(to, run.Origin.Withheld)
+		err = results.WritePrivate(to, run.Origin.Withheld, results.ReadSecrets(from))
 	}
 	if err != nil {
 		return err
 	}
 	return results.WriteFile(path, text)
-}
-
-// SaveWithheld writes the directory's private file, unless there are no sums.
-func SaveWithheld(dir string, sums withheld.Sums) error {
-	if len(sums) == 0 {
-		return nil
-	}
-	return directory.ReplaceFile(filepath.Join(dir, withheld.File), sums.Content(), 0o600)
 }
 
 func readPlan(path string) (results.PlanFile, error) {

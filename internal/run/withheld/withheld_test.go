@@ -21,7 +21,7 @@ func FuzzSumsSurviveTheirTwoFiles(f *testing.F) {
 			t.Errorf("with hashes, got the JSON %s, want %s", after, before)
 		}
 		err := json.Unmarshal(after, &got)
-		got.Fill(want.Content())
+		got.Fill(Content(want, nil))
 		if err != nil || !maps.Equal(got, want) {
 			t.Errorf("got %v and %v, want %v", got, err, want)
 		}

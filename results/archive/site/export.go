@@ -51,8 +51,17 @@ func (s *Site) Export(out string, records bool) error {
 			return fmt.Errorf("write the site: %w", err)
 		}
 	}
-	return s.copy(x, out, records)
+	if err := s.copy(x, out, records); err != nil {
+		return err
+	}
+	if err := redactSecrets(x, out); err != nil {
+		return fmt.Errorf("write the site: %w", err)
+	}
+	return nil
 }
+
+// runsDir is the directory of a site that has the runs and matrices.
+const runsDir = "run"
 
 // copy copies the files of runs and matrices.
 func (s *Site) copy(x *archive.Index, out string, records bool) error {
@@ -61,7 +70,7 @@ func (s *Site) copy(x *archive.Index, out string, records bool) error {
 		return fmt.Errorf("write the site: %w", err)
 	}
 	defer root.Close()
-	e := export{root, filepath.Join(out, "run"), records}
+	e := export{root, filepath.Join(out, runsDir), records}
 	for _, r := range x.Runs {
 		err := e.run(r.Path)
 		if err == nil {

@@ -1,0 +1,117 @@
+package results
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"io"
+	"maps"
+	"os"
+	"path/filepath"
+
+	"github.com/mattn/go-shellwords"
+
+	"github.com/reckon-bench/reckon/internal/machine/directory"
+	"github.com/reckon-bench/reckon/internal/run/withheld"
+)
+
+// ReadSecrets returns the secrets in the directory's private file. A published directory has none.
+func ReadSecrets(dir string) withheld.Secrets {
+	content, _ := ReadRegular(filepath.Join(dir, withheld.File))
+	return withheld.ParseSecrets(content)
+}
+
+// WritePrivate writes the directory's private file, unless there is nothing to keep in it.
+func WritePrivate(dir string, sums withheld.Sums, secrets withheld.Secrets) error {
+	if len(sums)+len(secrets) == 0 {
+		return nil
+	}
+	return directory.ReplaceFile(filepath.Join(dir, withheld.File), withheld.Content(sums, secrets), 0o600)
+}
+
+// readPrivate completes the plan with what the private file has. It masks the secrets that earlier releases recorded.
+func (d *Dir) readPrivate(f *PlanFile) {
+	content, _ := ReadRegular(d.Path(withheld.File)) // a published run has none
+	f.Origin.Withheld.Fill(content)
+	f.Secrets = withheld.ParseSecrets(content)
+
+	exposed := withheld.Secrets{}
+	exposed.MaskFlags(f.Flags)
+	if f.Observed != nil { // only its command line has the commands
+		args, _ := shellwords.Parse(f.Command) // reckon quoted it
+		exposed.MaskArguments(args)
+	}
+	if len(exposed) == 0 {
+		return
+	}
+	if f.Origin.Cell { // the masks must tell it from the other cells
+		index, _ := ReadRegular(d.Path("..", "..", "index.json"))
+		exposed = withheld.InIndex(index)
+	}
+	f.Flags = exposed.MaskFlags(f.Flags)
+	f.Command = withheld.NewFilter(exposed).RedactNamed(f.Command)
+	maps.Copy(f.Secrets, exposed)
+	f.ExposesSecrets = true
+	if values := f.Flags["program"]; len(values) == 1 && withheld.IsMasked("program", values[0]) {
+		withholdFile(f, "program")
+	}
+}
+
+// reveal gives the flags their real values, which only making a run needs.
+func (d *Dir) reveal(f *PlanFile) (err error) {
+	if f.Flags, err = f.Secrets.Reveal(f.Flags); err != nil {
+		return fmt.Errorf("%w: only %s of the original run has it; restore that file, "+
+			"or put the secret into the command in %s and run that", err, withheld.File, d.Path(PlanName))
+	}
+	return nil
+}
+
+// newFilter returns the filter for the run's secrets.
+func (d *Dir) newFilter() *withheld.Filter { return withheld.NewFilter(ReadSecrets(d.path)) }
+
+// A filteredLog hides secrets in what is written to it. hideSecretsInLogs finds those that span two writes.
+type filteredLog struct {
+	file   *os.File
+	filter *withheld.Filter
+}
+
+func (l filteredLog) Write(p []byte) (int, error) { return l.file.Write(l.filter.Hide(p)) }
+
+func (l filteredLog) Close() error { return l.file.Close() }
+
+// File returns the log itself, for a process that may outlive the run. Its secrets are hidden when the run ends.
+func (l filteredLog) File() *os.File { return l.file }
+
+// hideSecretsInLogs overwrites the secrets in the logs.
+func (d *Dir) hideSecretsInLogs() error {
+	var errs []error
+	for _, path := range directory.Glob(d.Path(LogsDir), "*.log") {
+		if d.filter().Longest() > 0 {
+			errs = append(errs, HideSecrets(path, d.filter()))
+		}
+	}
+	return errors.Join(errs...)
+}
+
+// HideSecrets overwrites the filter's secrets in a log.
+func HideSecrets(path string, filter *withheld.Filter) error {
+	const chunkBytes = 1 << 20
+	f, err := os.OpenFile(path, os.O_RDWR, 0)
+	if err != nil {
+		return err
+	}
+	chunk := make([]byte, chunkBytes+filter.Longest()) // chunks overlap
+	for at := int64(0); err == nil; at += chunkBytes {
+		var n int
+		n, err = f.ReadAt(chunk, at)
+		if hidden := filter.Hide(chunk[:n]); !bytes.Equal(hidden, chunk[:n]) {
+			if _, writeErr := f.WriteAt(hidden, at); writeErr != nil {
+				err = writeErr
+			}
+		}
+	}
+	if err == io.EOF {
+		err = nil
+	}
+	return errors.Join(err, f.Close())
+}
