@@ -147,7 +147,7 @@ func NewPlanFile(p *plan.Plan, dir string) PlanFile {
 	case err != nil:
 		f.Versions["system"] = err.Error() // if it does not run either, its last lines say why
 	case system != "":
-		f.Versions["system"] = system
+		f.Versions["system"] = withheld.NewFilter(secrets).RedactNamed(system) // that of a program has its settings
 	}
 	return f
 }

@@ -49,7 +49,11 @@ func (d *Dir) readPrivate(f *PlanFile) {
 		exposed = withheld.InIndex(index)
 	}
 	f.Flags = exposed.MaskFlags(f.Flags)
-	f.Command = withheld.NewFilter(exposed).RedactNamed(f.Command)
+	filter := withheld.NewFilter(exposed)
+	f.Command = filter.RedactNamed(f.Command)
+	if system, ok := f.Versions["system"]; ok {
+		f.Versions["system"] = filter.RedactNamed(system)
+	}
 	maps.Copy(f.Secrets, exposed)
 	f.ExposesSecrets = true
 	if values := f.Flags["program"]; len(values) == 1 && withheld.IsMasked("program", values[0]) {

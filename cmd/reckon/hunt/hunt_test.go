@@ -172,7 +172,7 @@ func TestGoingOn(t *testing.T) {
 	}
 	runs := []outcome{{4, "invalid", novelty.Try{Seed: 4}}, {5, "valid", novelty.Try{Seed: 4, At: 2 * time.Second, For: 1500 * time.Millisecond}}}
 	for range 2 {
-		c, err := openHunt(dir, "etcd simple uniform churn", results.PlanFile{})
+		c, err := openHunt(dir, strings.Fields("etcd simple uniform churn"), results.PlanFile{})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -196,7 +196,7 @@ func TestGoingOn(t *testing.T) {
 
 func TestHuntBelongsToTheOwner(t *testing.T) {
 	location := filepath.Join(ownertest.Home(t), "runs", "one")
-	c, err := openHunt(location, "etcd simple uniform churn", results.PlanFile{})
+	c, err := openHunt(location, strings.Fields("etcd simple uniform churn"), results.PlanFile{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -209,12 +209,13 @@ func TestHuntBelongsToTheOwner(t *testing.T) {
 // A hunt does not go on with another's runs.
 func TestAnotherHunt(t *testing.T) {
 	dir := t.TempDir()
-	c, err := openHunt(dir, "etcd simple uniform churn", results.PlanFile{})
+	c, err := openHunt(dir, strings.Fields("etcd simple uniform churn"), results.PlanFile{})
 	if err != nil {
 		t.Fatal(err)
 	}
 	c.close()
-	if _, err := openHunt(dir, "memory simple uniform none", results.PlanFile{}); err == nil || !strings.Contains(err.Error(), "has another hunt, of reckon etcd simple uniform churn") {
+	_, err = openHunt(dir, strings.Fields("memory simple uniform none"), results.PlanFile{})
+	if err == nil || !strings.Contains(err.Error(), "has another hunt, of reckon etcd simple uniform churn") {
 		t.Error(err)
 	}
 }
@@ -254,7 +255,7 @@ func TestHuntBeginsAgainWithAnotherProgram(t *testing.T) {
 		}
 		var run results.PlanFile
 		run.Origin.Inputs = inputs.Named(map[string][]string{"client-cmd": {program}})
-		c, err := openHunt(dir, "etcd simple uniform churn", run)
+		c, err := openHunt(dir, strings.Fields("etcd simple uniform churn"), run)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -280,7 +281,8 @@ func TestHuntRemembersTheFilesOfRemovedRuns(t *testing.T) {
 		if err := os.WriteFile(script, []byte(text), 0o666); err != nil {
 			t.Fatal(err)
 		}
-		c, err := openHunt(dir, "program simple uniform none", results.PlanFile{Started: time.Unix(int64(i), 0)})
+		file := results.PlanFile{Started: time.Unix(int64(i), 0)}
+		c, err := openHunt(dir, strings.Fields("program simple uniform none"), file)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -3,6 +3,7 @@ package hunt
 import (
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"github.com/reckon-bench/reckon/internal/run/ability"
@@ -19,7 +20,7 @@ func TestOlderHuntsOfLeasesBeginAgain(t *testing.T) {
 		}
 		run := results.PlanFile{Words: parts.Words{Workload: workload}, LoadVersion: ability.LoadVersion}
 		for call := range 2 {
-			c, err := openHunt(dir, "etcd simple "+workload+" churn", run)
+			c, err := openHunt(dir, strings.Fields("etcd simple "+workload+" churn"), run)
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -9,6 +9,7 @@ import (
 	"os/signal"
 	"runtime"
 	"runtime/debug"
+	"slices"
 
 	"github.com/reckon-bench/reckon/internal/machine/accounting"
 	"github.com/reckon-bench/reckon/internal/machine/interrupt"
@@ -42,11 +43,12 @@ func Main() {
 	// PID 1 of a namespace gets only the signals that it handles, and none of those may end it.
 	interrupts := make(chan os.Signal, 2)
 	signal.Notify(interrupts, child.Interrupts()...)
-	err := runPlan(os.Args[1], interrupts)
+	filter := withheld.NewFilter(results.ReadSecrets(os.Args[1])) // messages quote what programs have printed
+	err := runPlan(os.Args[1], filter, interrupts)
 	if err == nil {
 		return
 	}
-	fmt.Fprintln(os.Stderr, withheld.NewFilter(results.ReadSecrets(os.Args[1])).Redact(err.Error()))
+	fmt.Fprintln(os.Stderr, filter.Redact(err.Error()))
 	switch {
 	case Forbidden(err):
 		os.Exit(NotPermitted)
@@ -64,7 +66,7 @@ func Forbidden(err error) bool {
 	return errors.Is(err, host.ErrNotPermitted) || errors.Is(err, netem.ErrUnavailable)
 }
 
-func runPlan(path string, interrupts <-chan os.Signal) error {
+func runPlan(path string, filter *withheld.Filter, interrupts <-chan os.Signal) error {
 	accounting.AttachCommand()
 	if err := host.Settle(); err != nil {
 		return err
@@ -93,6 +95,10 @@ func runPlan(path string, interrupts <-chan os.Signal) error {
 	}()
 	progress := json.NewEncoder(os.Stdout)
 	err = runner.Run(ctx, plan, Packets{dir}, func(p runner.Progress) {
+		p.Notes = slices.Clone(p.Notes)
+		for i, note := range p.Notes {
+			p.Notes[i] = filter.Redact(note)
+		}
 		_ = progress.Encode(p) // a run goes on if nobody watches
 	})
 	if cerr := dir.Close(); cerr != nil {

@@ -1,0 +1,46 @@
+package results
+
+import (
+	"errors"
+	"io"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/reckon-bench/reckon/internal/run/withheld"
+)
+
+func TestLogsHideSecretsThatSpanWrites(t *testing.T) {
+	const secret = "planted-token"
+	dir, err := Create(filepath.Join(t.TempDir(), "run"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	secrets := withheld.Secrets{}
+	secrets.Mask("app", "TOKEN="+secret+" ./server")
+	if err := dir.WritePlan(PlanFile{Secrets: secrets}); err != nil {
+		t.Fatal(err)
+	}
+	log, err := dir.Log("app")
+	if err != nil {
+		t.Fatal(err)
+	}
+	hidden := strings.Repeat("*", len(secret))
+	filler := strings.Repeat(".", 1<<20-len(secret)-4) // the second secret also spans two chunks
+	for _, text := range []string{secret, filler, secret[:4], secret[4:]} {
+		if _, err := io.WriteString(log, text); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if got, _ := os.ReadFile(dir.Path(LogsDir, "app.log")); !strings.HasPrefix(string(got), hidden) {
+		t.Errorf("before the run's end: got %.20q, want %q", got, hidden)
+	}
+	if err := errors.Join(log.Close(), dir.Close()); err != nil {
+		t.Fatal(err)
+	}
+	if got, _ := os.ReadFile(dir.Path(LogsDir, "app.log")); string(got) != hidden+filler+hidden {
+		t.Errorf("got %d bytes that end with %q, want %d and %q",
+			len(got), got[max(0, len(got)-20):], len(hidden+filler+hidden), hidden)
+	}
+}
