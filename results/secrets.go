@@ -91,14 +91,14 @@ func (d *Dir) hideSecretsInLogs() error {
 	var errs []error
 	for _, path := range directory.Glob(d.Path(LogsDir), "*.log") {
 		if d.filter().Longest() > 0 {
-			errs = append(errs, HideSecrets(path, d.filter()))
+			errs = append(errs, hideSecrets(path, d.filter()))
 		}
 	}
 	return errors.Join(errs...)
 }
 
-// HideSecrets overwrites the filter's secrets in a log.
-func HideSecrets(path string, filter *withheld.Filter) error {
+// hideSecrets overwrites the filter's secrets in a log.
+func hideSecrets(path string, filter *withheld.Filter) error {
 	const chunkBytes = 1 << 20
 	f, err := os.OpenFile(path, os.O_RDWR, 0)
 	if err != nil {

@@ -257,7 +257,8 @@ func (h *shrinker) fails(ctx context.Context, c simplify.Case) bool {
 			return false
 		}
 		if h.failsWithSeed(ctx, c, h.firstSeed+uint64(n)) {
-			fmt.Fprintf(os.Stderr, "run %d fails: %s\n", h.runs, shellJoin(withheld.Secrets{}.MaskArguments(c.Arguments())))
+			args := withheld.Secrets{}.MaskArguments(c.Arguments())
+			fmt.Fprintf(os.Stderr, "run %d fails: %s\n", h.runs, shellJoin(args))
 			return true
 		}
 	}

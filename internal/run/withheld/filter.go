@@ -130,3 +130,15 @@ func (f *Filter) Hide(log []byte) []byte {
 	}
 	return log
 }
+
+// HideAll is Redact with asterisks that keep the length. It is much slower than Hide.
+func (f *Filter) HideAll(log string) string {
+	hidden := []byte(log)
+	for _, r := range slices.Concat(f.named, f.bare) {
+		for _, m := range r.pattern.FindAllSubmatchIndex(hidden, -1) {
+			from, to := m[3], m[4]
+			copy(hidden[from:to], bytes.Repeat([]byte{'*'}, to-from))
+		}
+	}
+	return string(hidden)
+}

@@ -128,8 +128,9 @@ func WithNumbers(args []string, plain Flags) Secrets {
 	s := Secrets{}
 	for _, arg := range args {
 		flag, masked := splitKey(arg)
+		unnumbered := maskPattern.ReplaceAllString(masked, mask)
 		for _, value := range plain[flag] {
-			if HasSecret(flag, value) && replaceInFlag(flag, value, maskWith(1)) == maskPattern.ReplaceAllString(masked, mask) {
+			if HasSecret(flag, value) && replaceInFlag(flag, value, maskWith(1)) == unnumbered {
 				s[arg] = value
 			}
 		}
@@ -137,7 +138,7 @@ func WithNumbers(args []string, plain Flags) Secrets {
 	return s
 }
 
-// Reveal returns a copy of the flags with their real values. If one is unknown, it stays masked, and the error names it.
+// Reveal returns a copy of the flags with their real values. An unknown one stays masked, and the error names it.
 func (s Secrets) Reveal(flags Flags) (revealed Flags, err error) {
 	revealed = maps.Clone(flags)
 	for _, flag := range slices.Sorted(maps.Keys(flags)) {

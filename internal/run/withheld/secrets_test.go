@@ -26,7 +26,8 @@ var commands = []struct{ flag, value string }{
 	{"fault-cmd", `etcdctl --user root:«x» --user=a:«y» --user 'b:«z z»' --user c defrag`},
 	{"client-cmd", `ETCDCTL_USER=root:«x» ./client`},
 	{"program-set", `db_password=«it's a b»`},
-	{"program", `{"settings":{"token":"«s»"},"command":["db","--password","«a b»","--key=«c d»","--user","u:«e»"],` +
+	{"program", `{"settings":{"token":"«s»"},` +
+		`"command":["db","--password","«a b»","--key=«c d»","--user","u:«e»"],` +
 		`"environment":{"DB_PASSWORD":"«f\"g»","OPTS":"-Dkey=«h» -Xmx1g","URL":"db://u:«i»@h"},` +
 		`"client":["sh","-c","TOKEN=«j» ./client"],"target":"{addr}:1"}`},
 
@@ -69,7 +70,8 @@ func TestValuesThatDifferOnlyInASecretStayApart(t *testing.T) {
 	if !reflect.DeepEqual(masked, want) {
 		t.Fatalf("got %q, want %q", masked, want)
 	}
-	if got := WithNumbers(Numbered(masked), Flags{"app": {"KEY=b ./x"}}).Mask("app", "KEY=b ./x"); got != want["app"][1] {
+	ofRun := WithNumbers(Numbered(masked), Flags{"app": {"KEY=b ./x"}})
+	if got := ofRun.Mask("app", "KEY=b ./x"); got != want["app"][1] {
 		t.Errorf("the cell's own run: got %s, want %s", got, want["app"][1])
 	}
 	old := InIndex([]byte(`{"cells": [{"number": 2, "flags": {"app": ["KEY=b ./x"]}}],
@@ -111,6 +113,10 @@ func TestLogsLoseLongSecretsAndKeepTheirLength(t *testing.T) {
 	got, want := NewFilter(s).Hide([]byte("1234567, eight by, xabcdefghx")), "1234567, ********, x********x"
 	if string(got) != want {
 		t.Errorf("got %s, want %s", got, want)
+	}
+	const named, hidden = "1234567 KEY=1234567-r1 TOKEN=eight_by", "1234567 KEY=*******-r1 TOKEN=********"
+	if got := NewFilter(s).HideAll(named); got != hidden {
+		t.Errorf("got %s, want %s", got, hidden)
 	}
 }
 

@@ -76,19 +76,15 @@ func redactSecrets(x *archive.Index, out string) error {
 
 // redactFile masks the secrets in a file. A figure that had one loses its PDF and PNG files, which cannot be edited.
 func redactFile(path string, filter *withheld.Filter) error {
+	redact := filter.Redact
 	switch filepath.Ext(path) {
 	case ".pdf", ".png":
 		return nil
-	case ".log":
-		if err := results.HideSecrets(path, filter); err != nil {
-			return err
-		}
-		if filepath.Base(path) != "fault.log" { // that one also quotes the commands of reckon observe
-			return nil
-		}
+	case ".log": // it may quote a command, or the name of a cell's directory
+		redact = filter.HideAll
 	}
 	text, err := os.ReadFile(path)
-	redacted := filter.Redact(string(text))
+	redacted := redact(string(text))
 	if err != nil || redacted == string(text) {
 		return err
 	}
