@@ -30,6 +30,7 @@ import (
 	"strings"
 
 	"github.com/reckon-bench/reckon/internal/plotspec"
+	"github.com/reckon-bench/reckon/internal/run/withheld"
 )
 
 // Kinds returns the kinds of a run's four words, in order.
@@ -44,6 +45,10 @@ type File struct {
 	Seed uint64
 	// Simulated has the cells run in virtual time. It is set before Cells is called.
 	Simulated bool
+	// Secrets has the real values of the commands that Masked has masked.
+	Secrets withheld.Secrets
+
+	unmaskedSum string // of the text before Masked
 
 	basis        Basis
 	products     []product // the file's own product first, then those that it includes

@@ -51,7 +51,9 @@ func (c *control) await(ctx context.Context) error {
 	}
 	if c.begun.CompareAndSwap(false, true) {
 		defer c.progress.track(controlDir, c.progress.controlEstimate())()
-		c.finish(runControl(ctx, *c.drill.Control, c.dir))
+		run := *c.drill.Control
+		run.Flags, _ = results.ReadSecrets(filepath.Dir(c.dir)).Reveal(run.Flags) // the scenario has had the same
+		c.finish(runControl(ctx, run, c.dir))
 	}
 	select {
 	case <-c.done:

@@ -14,6 +14,7 @@ import (
 
 	"github.com/reckon-bench/reckon/internal/command/launch"
 	"github.com/reckon-bench/reckon/internal/result/drill"
+	"github.com/reckon-bench/reckon/internal/run/withheld"
 	"github.com/reckon-bench/reckon/reckon/flags"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/manual"
@@ -171,7 +172,7 @@ func repeatCommand(config drill.Config) string {
 	if config.System != defaultSystem {
 		command = append(command, quoteArgument(config.System))
 	}
-	for _, arg := range config.Flags.Arguments() {
+	for _, arg := range (withheld.Secrets{}).MaskArguments(config.Flags.Arguments()) {
 		command = append(command, quoteArgument(arg))
 	}
 	return strings.Join(command, " ")

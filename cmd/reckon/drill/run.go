@@ -15,6 +15,7 @@ import (
 	"github.com/reckon-bench/reckon/internal/result/drilldir"
 	"github.com/reckon-bench/reckon/internal/result/rundir"
 	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/matrix"
 	"github.com/reckon-bench/reckon/results/matrix/campaign"
 	"github.com/reckon-bench/reckon/results/matrix/index"
@@ -64,6 +65,9 @@ func defaultLocation() string {
 
 func createDirectory(location string, d *drill.Drill, shard matrix.Shard) (*campaign.Dir, error) {
 	f, err := matrix.Parse("drill", d.Matrix)
+	if err == nil {
+		f, err = f.Masked()
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -79,7 +83,10 @@ func createDirectory(location string, d *drill.Drill, shard matrix.Shard) (*camp
 		return nil, err
 	}
 	dir.Index.Notes = append(dir.Index.Notes, d.Notes()...)
-	return dir, drilldir.WritePlan(dir.Path(), d)
+	if d.Control != nil {
+		d.Control.Flags = f.Secrets.MaskFlags(d.Control.Flags)
+	}
+	return dir, errors.Join(results.WritePrivate(dir.Path(), nil, f.Secrets), drilldir.WritePlan(dir.Path(), d))
 }
 
 func (c *call) resumeDrill() error {
@@ -113,6 +120,9 @@ func (c *call) runScenarios(dir *campaign.Dir, d *drill.Drill) error {
 	dir.Index.KeepData = dir.Index.KeepData || c.keepData
 	dir.Index.FailOnWarning = dir.Index.FailOnWarning || c.failOn != ""
 	runner := matrixcmd.Runner{KeepData: dir.Index.KeepData}
+	if err := runner.JoinSecrets(dir); err != nil {
+		return err
+	}
 	progress := startProgress(history.PrintableWriter(os.Stderr), d, dir.Index, c.options.Jobs)
 	defer context.AfterFunc(ctx, progress.announceInterrupt)()
 	control := openControl(d, dir.Path(controlDir), progress)

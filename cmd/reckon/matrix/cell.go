@@ -12,6 +12,7 @@ import (
 	"github.com/reckon-bench/reckon/internal/command/launch"
 	"github.com/reckon-bench/reckon/internal/machine/batch"
 	"github.com/reckon-bench/reckon/internal/result/inputs"
+	"github.com/reckon-bench/reckon/internal/run/withheld"
 	"github.com/reckon-bench/reckon/reckon/parts"
 	"github.com/reckon-bench/reckon/results/judge"
 	"github.com/reckon-bench/reckon/results/matrix"
@@ -21,10 +22,11 @@ import (
 
 // A Runner runs the cells of a matrix, each in a child process.
 type Runner struct {
-	KeepData bool        // keep the data of nodes and workers of every run
-	WorkDir  string      // if set, cells run here, and their records are then copied to the matrix
-	tag      string      // of the matrix
-	drafts   *batch.Pool // if not nil, it runs the cells that are drawn on demand
+	KeepData bool             // keep the data of nodes and workers of every run
+	WorkDir  string           // if set, cells run here, and their records are then copied to the matrix
+	Secrets  withheld.Secrets // of the cells' masked commands; see JoinSecrets
+	tag      string           // of the matrix
+	drafts   *batch.Pool      // if not nil, it runs the cells that are drawn on demand
 }
 
 // reportTime is the time allowed for the steps of a cell that have no timeout of their own, such as drawing its report.
@@ -61,13 +63,14 @@ func (r Runner) Run(ctx context.Context, c *matrix.Cell, dir, log string, say fu
 
 // process returns the process that runs the cell in dir.
 func (r Runner) process(c *matrix.Cell, dir string, log io.Writer, say func(line string)) series.Process {
-	args := append(append([]string{c.Command()}, c.Arguments()...), "--result-location="+dir)
+	args, masks, _ := c.RunArguments(r.Secrets) // the run refuses a secret that is still masked
+	args = append(append([]string{c.Command()}, args...), "--result-location="+dir)
 	args = append(args, c.ThresholdArguments()...)
 	args = append(args, launch.OriginArgument(parts.Origin{
 		Files: c.Readings.Files,
 
 		Cell: true, Control: c.IsControl(), Tag: r.tag, Inputs: inputs.Named(c.Flags),
-		ReportOnDemand: c.ReportOnDemand(),
+		ReportOnDemand: c.ReportOnDemand(), Masks: masks,
 	}))
 	if r.KeepData {
 		args = append(args, "--keep-data")

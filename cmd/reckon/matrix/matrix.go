@@ -232,6 +232,9 @@ func (m *matrixCall) run(args []string) error {
 		fmt.Fprintln(os.Stderr, "warning:", history.Printable(w))
 	}
 	if m.submit.Scheduler != "" {
+		if err := m.submit.checkNoSecretIsEmbedded(f, cells); err != nil {
+			return err
+		}
 		m.submit.Flags = m.forwardedFlags()
 		m.submit.Files = findJobInputs(f, cells)
 		return m.submit.write(os.Stdout, f, len(cells))
@@ -275,7 +278,7 @@ func (m *matrixCall) run(args []string) error {
 
 // readFile reads the file of a new matrix, and applies --simulate and --seed.
 func (m *matrixCall) readFile(path string) (*matrix.File, error) {
-	f, err := matrix.Read(path)
+	f, err := m.readMasked(path)
 	if err != nil {
 		return nil, err
 	}

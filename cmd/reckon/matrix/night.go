@@ -171,7 +171,7 @@ func (r nightRequest) difference(shard *campaign.Dir, now inputs.Sums) string {
 	switch x := shard.Index; {
 	case x.Tag != r.tag:
 		return "had another tag"
-	case x.Sum != r.file.Sum():
+	case !r.file.IsFileOf(x.Sum, results.ReadSecrets(shard.Path())):
 		return "had another file"
 	case x.Seed != r.file.Seed || x.Simulated != r.file.Simulated || max(1, x.Shard.Of) != r.shards:
 		return "had another --seed, --simulate or --shards"

@@ -45,11 +45,11 @@ func (m *matrixCall) resumeMatrix(args []string) error {
 	}
 	var f *matrix.File
 	if len(args) == 1 {
-		if f, err = matrix.Read(args[0]); err != nil {
+		if f, err = m.readMasked(args[0]); err != nil {
 			return err
 		}
 	}
-	isEdited := f != nil && (dir.File() == nil || f.Sum() != dir.Index.Sum)
+	isEdited := f != nil && (dir.File() == nil || !f.IsFileOf(dir.Index.Sum, results.ReadSecrets(dir.Path())))
 	switch {
 	case isEdited:
 	case m.dryRun:

@@ -52,6 +52,9 @@ const coresPerCell = 2
 
 // Run runs the unfinished cells with the runner, and prints the result. The caller must hold the directory's Lock.
 func Run(dir *campaign.Dir, o campaign.Options, runner Runner) error {
+	if err := runner.JoinSecrets(dir); err != nil {
+		return err
+	}
 	measuresLatency := !dir.Index.Simulated && !drilldir.IsDrill(dir.Index)
 	if cores := runtime.NumCPU(); o.Jobs > 1 && o.Jobs*coresPerCell > cores && measuresLatency {
 		fmt.Fprintf(os.Stderr, "warning: --jobs %d on %d cores: cells share cores, "+

@@ -108,6 +108,9 @@ func (c *comparer) readEarlier() error {
 			c.note("Left out, as they ended before their comparison; --resume finishes them", m.Path)
 			c.skippedNights = true
 		case x.Simulated == c.current.Simulated:
+			if !c.current.ExposesSecrets() { // else an earlier release began it too
+				x.MaskSecrets()
+			}
 			n := newNight(dir, x)
 			n.path = m.Path
 			c.earlier = append(c.earlier, n)

@@ -50,6 +50,10 @@ func Merge(out string, paths []string) (*Dir, error) {
 		d.judgeAgain()
 		shards, lists = append(shards, d), append(lists, cells)
 	}
+	secrets, err := joinSecrets(shards)
+	if err != nil {
+		return nil, err
+	}
 	m := merging{shards: shards, from: map[string]*Dir{}, done: map[string]*index.Cell{}, exact: map[string]string{}, versions: map[string][]string{}}
 	cells, err := joinLists(shards, lists)
 	if err != nil {
@@ -61,6 +65,9 @@ func Merge(out string, paths []string) (*Dir, error) {
 	}
 	x.SafeCells = slices.ContainsFunc(shards, func(s *Dir) bool { return s.Index.SafeCells })
 	d, err := create(out, shards[0].file, x)
+	if err == nil {
+		err = results.WritePrivate(d.path, nil, secrets)
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -87,6 +94,19 @@ func (d *Dir) Renamed(path string) (err error) {
 	d.path, err = filepath.Abs(path)
 	d.made = d.path
 	return err
+}
+
+// joinSecrets returns the secrets of those shards that have their private file.
+func joinSecrets(shards []*Dir) (withheld.Secrets, error) {
+	all := withheld.Secrets{}
+	for _, s := range shards {
+		secrets := results.ReadSecrets(s.path)
+		if flags := all.Changed(secrets); len(flags) > 0 {
+			return nil, fmt.Errorf("merge: %s had another secret in --%s than the shards before it", s, flags[0])
+		}
+		maps.Copy(all, secrets)
+	}
+	return all, nil
 }
 
 // joinLists returns the cells of the whole matrix, given those that each shard knows of. A shard's own cell is

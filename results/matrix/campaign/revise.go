@@ -17,6 +17,7 @@ import (
 	"github.com/reckon-bench/reckon/internal/result/inputs"
 	"github.com/reckon-bench/reckon/internal/run/ability"
 	"github.com/reckon-bench/reckon/internal/run/simversion"
+	"github.com/reckon-bench/reckon/internal/run/withheld"
 	"github.com/reckon-bench/reckon/internal/syntax/wording"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/matrix"
@@ -148,6 +149,7 @@ func (d *Dir) formerCells(basis *matrix.Basis) (all []*formerCell, err error) {
 	}
 	var toPlan []*matrix.Cell
 	for _, in := range dirs {
+		exposed := withheld.Secrets{} // an earlier release stored them unmasked
 		for _, c := range in.Index.Cells {
 			if !filepath.IsLocal(c.Name) || filepath.Base(c.Name) != c.Name {
 				return nil, fmt.Errorf("the index of %s has a cell named %q", in, c.Name)
@@ -159,6 +161,7 @@ func (d *Dir) formerCells(basis *matrix.Basis) (all []*formerCell, err error) {
 			if in == d || one.run != nil {
 				unpinned := *c.Cell // as the new cells are
 				unpinned.System = ""
+				unpinned.Flags = exposed.MaskFlags(unpinned.Flags)
 				one.asWritten = &unpinned
 				all, toPlan = append(all, one), append(toPlan, &unpinned)
 			}
@@ -231,6 +234,9 @@ func (r *Revision) usable(former []*formerCell) map[string][]*formerCell {
 		var names []string
 		if c.run != nil {
 			names = changedInputs(now, *c.run, c.asWritten.Plan())
+			for _, flag := range r.file.Secrets.Changed(c.run.Secrets) {
+				names = append(names, "the secret in --"+flag)
+			}
 		}
 		for _, name := range names {
 			if c.dir == "" {
