@@ -195,7 +195,7 @@ func TestTheScriptAcceptsAndDeletesOldNights(t *testing.T) {
 			t.Errorf("got %d directories, want the latest 30 nights, the good one and the notes", len(kept))
 		}
 	}
-	for _, file := range []string{"junit.xml", "reckon-site/trends-part-outage.html"} {
+	for _, file := range []string{"junit.xml", "reckon-site/trends-outage.html"} {
 		p.read("etcd", file)
 	}
 }
