@@ -281,8 +281,8 @@ func TestHuntRemembersTheFilesOfRemovedRuns(t *testing.T) {
 		if err := os.WriteFile(script, []byte(text), 0o666); err != nil {
 			t.Fatal(err)
 		}
-		file := results.PlanFile{Started: time.Unix(int64(i), 0)}
-		c, err := openHunt(dir, strings.Fields("program simple uniform none"), file)
+		begun := results.PlanFile{Started: time.Unix(int64(i), 0)}
+		c, err := openHunt(dir, strings.Fields("program simple uniform none"), begun)
 		if err != nil {
 			t.Fatal(err)
 		}
