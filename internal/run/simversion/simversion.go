@@ -9,10 +9,15 @@ const Current = 8
 // WithoutCUBIC is the version that has no congestion control.
 const WithoutCUBIC = 1
 
-// SameResults reports whether two versions give a run the same results. Version 7 differs from 6 only in how a node
-// forwards keep-alives.
-func SameResults(a, b int, sendsKeepAlives bool) bool {
-	return a == b || (min(a, b) == 6 && max(a, b) == 7 && !sendsKeepAlives)
+// Comparable reports whether a gate can test the runs of one version against those of the other. Version 7 differs from
+// 6 only in how a node forwards keep-alives. Version 8 only shortens some recoveries, so a gate is better off with the
+// earlier runs than without a history.
+func Comparable(a, b int, sendsKeepAlives bool) bool {
+	oldest := 6
+	if sendsKeepAlives {
+		oldest = 7
+	}
+	return a == b || (min(a, b) >= oldest && max(a, b) <= 8)
 }
 
 // Key is the name under which plan.json has the version, among its versions.
