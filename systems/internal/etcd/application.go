@@ -128,9 +128,13 @@ func listLeases(ctx context.Context, c *memberConn, q appstate.Query) ([]int64, 
 	return ids, slices.DeleteFunc(leases, func(l appstate.Lease) bool { return l.Remaining < 0 }), err
 }
 
-// CountWatchers returns how many watchers the member has.
+// CountWatchers returns how many watchers the member has, apart from that of FollowChanges.
 func (e *etcd) CountWatchers(ctx context.Context, m reckon.Member, dial reckon.Dial) (int, error) {
+	_, wasFollowed := e.followed.Load(m.Name)
 	n, err := e.Measure(ctx, m, "etcd_debugging_mvcc_watcher_total", dial)
+	if _, isFollowed := e.followed.Load(m.Name); wasFollowed && isFollowed { // too low a count would end a watch
+		n--
+	}
 	return max(0, int(n)), err
 }
 

@@ -12,6 +12,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/spf13/pflag"
@@ -67,7 +68,8 @@ type etcd struct {
 	intercepts      bool   // members ask the run whether to fail a request
 	mapChange       func(history.Change, string) (history.Change, bool)
 
-	conns memberConns
+	conns    memberConns
+	followed sync.Map // the names of the members on which FollowChanges has its watch open
 }
 
 func newEtcd(fs *pflag.FlagSet, word string, preVote bool, ed edition) *etcd {

@@ -32,6 +32,8 @@ func (e *etcd) FollowChanges(
 	defer client.Close()
 	w := openWatch(ctx, client, max(after, e.dataset().Revision, reckon.FirstRevision)+1, math.MaxInt64)
 	w.mapChange = e.ownChange
+	e.followed.Store(m.Name, true) // openWatch returns once the member has created the watch
+	defer e.followed.Delete(m.Name)
 	go func() { // a member that is shutting down refuses new calls, and would wait for the watch to end
 		client.ActiveConnection().WaitForStateChange(ctx, connectivity.Ready)
 		cancel()
