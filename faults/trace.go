@@ -311,11 +311,14 @@ func (t *linkTrace) shapes() (all []link.Shape) {
 }
 
 // lengthForAllRows returns the length, if all rows play within it or the trace repeats. Otherwise it returns the length
-// in which the last row lasts as long as the one before.
+// in which the last row lasts as long as the one before. A last row without impairments only marks the end.
 func (t *linkTrace) lengthForAllRows(length time.Duration) time.Duration {
 	n := len(t.rows)
 	if n < 2 || t.period > 0 || t.rows[n-1].at+minTraceSpan <= length {
 		return length
+	}
+	if t.rows[n-1].shape == (link.Shape{}) {
+		return max(length, t.rows[n-1].at)
 	}
 	return 2*t.rows[n-1].at - t.rows[n-2].at
 }

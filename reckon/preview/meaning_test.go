@@ -76,6 +76,7 @@ func TestFlagsMeanWhatWasTypedAndStoredPlansKeepTheirMeaning(t *testing.T) {
 		{trace + " --duration=30s", "refused: fault shape: --fault-trace: its rows last 22s from 10s on, " +
 			"but the load ends at 30s; write --duration 33s", "20ms; 10s-20s loss 1%"},
 		{trace, "20ms; 20s-32s loss 1%; 32s-37s loss 60%; 37s-40s loss 2%", same},
+		{trace + ";20,0 --fault-at=39s", "20ms; 39s-51s loss 1%; 51s-56s loss 60%; 56s-59s loss 2%", same},
 		{trace + " --fault-for=5s", "20ms; 20s-25s loss 1%", same},
 		{trace + ";20,repeat --duration=30s", "20ms; 10s-20s loss 1%", same},
 		{trace + " --fault-at=0 --fault-every=24s", "20ms; 0s-12s loss 1%; 12s-17s loss 60%; 17s-22s loss 2%",
