@@ -214,7 +214,10 @@ func nodePaths(s reckon.Setting) []link.Path { return link.Cut(s.Nodes, s.Nodes)
 // validateImpairments returns an error if the impairments do not suit the links between the nodes.
 func (f *configuredLinkFault) validateImpairments(s reckon.Setting) error {
 	if f.keepsSlowdown() {
-		if err := requireLatency(s); err != nil {
+		switch err := requireLatency(s); {
+		case err != nil && f.impairments.given:
+			return fmt.Errorf("%w, or give --fault-latency, which may be 0", err)
+		case err != nil:
 			return err
 		}
 	}

@@ -63,7 +63,8 @@ func TestFlagsMeanWhatWasTypedAndStoredPlansKeepTheirMeaning(t *testing.T) {
 			"refused: fault slow-link: --fault-latency"},
 		{"simple slow-link --fault-latency=5ms", "20ms; 20s-40s 5ms", same},
 		{"simple slow-link --fault-latency=0", "20ms", same},
-		{"simple slow-link --fault-loss=1 --link-latency=0", "refused: fault slow-link: the path",
+		{"simple slow-link --fault-loss=1 --link-latency=0", "refused: fault slow-link: the path n1>n2 has no " +
+			"latency to multiply by ten; set --link-latency above 0, or give --fault-latency",
 			"wire; 20s-40s loss 1%"},
 		{"simple timeline --faults=lossy latency=5ms", "20ms; 20s-40s 5ms, loss 10%", "20ms; 20s-40s 5ms"},
 
