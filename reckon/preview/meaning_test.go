@@ -116,6 +116,8 @@ func TestOnlyTypedFaultsThatHideEachOtherAreRefused(t *testing.T) {
 		"timeline --faults=leader at=5s; leader at=10s":                                 "the majority is lost at 10s",
 		"timeline --faults=pause at=1s for=1s; leader at=5s for=9s; pause at=5s for=1s": "entry 3: pause tests nothing",
 
+		"timeline --faults=leader at=5s for=9s target=n2; pause at=6s for=1s target=n2": "entry 2: pause tests nothing",
+
 		"leader,partial-partition --allow-overlap=true":                       accepted,
 		"leader,isolate-follower":                                             accepted,
 		"timeline --faults=leader at=5s for=9s; pause at=5s for=1s every=20s": accepted,
