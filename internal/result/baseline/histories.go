@@ -24,20 +24,14 @@ func Histories(x *archive.Index) map[string]Place {
 	}
 	places := map[string]Place{}
 	var lineages []*lineage // one for each history, the newest first
-	for _, m := range x.Matrices {
-		dir := filepath.Join(x.Root, m.Path)
-		stored, err := readIndex(dir)
-		if err != nil { // its runs keep their own configurations
-			continue
-		}
-		n := newNight(dir, stored)
-		n.path = m.Path
+	nights := readNights(x)
+	for i, n := range nights {
 		headOf := map[*result]*result{}
 		for _, l := range lineages {
 			if n.Simulated != l.head.night.Simulated {
 				continue
 			}
-			if r := l.step(n); r != nil && headOf[r] == nil {
+			if r := l.step(n, nights[i+1:]); r != nil && headOf[r] == nil {
 				headOf[r] = l.head
 			}
 		}
@@ -56,6 +50,21 @@ func Histories(x *archive.Index) map[string]Place {
 		}
 	}
 	return places
+}
+
+// readNights returns the archive's matrices, the newest first.
+func readNights(x *archive.Index) (nights []*night) {
+	for _, m := range x.Matrices {
+		dir := filepath.Join(x.Root, m.Path)
+		stored, err := readIndex(dir)
+		if err != nil { // its runs keep their own configurations
+			continue
+		}
+		n := newNight(dir, stored)
+		n.path = m.Path
+		nights = append(nights, n)
+	}
+	return nights
 }
 
 func (r *result) runPaths() (paths []string) {

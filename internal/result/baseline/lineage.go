@@ -20,10 +20,11 @@ func newLineage(head *result) *lineage {
 	return &lineage{head: head, system: head.Cells[0].Words.System, later: head.night}
 }
 
-// step returns the configuration's result in n, or nil. The nights must come in order, the newest first.
+// step returns the configuration's result in n, or nil. The nights must come in order, the newest first. older
+// has the nights before n.
 //
 // The versions that only one of two nights has are paired in the order of their file, if they are equally many.
-func (l *lineage) step(n *night) *result {
+func (l *lineage) step(n *night, older []*night) *result {
 	l.isUnpaired = false
 	if r := n.matchingResult(l.head, l.system); r != nil {
 		if n.hasSameFile(l.later) {
@@ -40,6 +41,8 @@ func (l *lineage) step(n *night) *result {
 	switch {
 	case i < 0 || len(then) == 0: // another shard has it, or the night lacks the configuration
 		return nil
+	case slices.ContainsFunc(older, l.ranIn): // the versions take turns, or this one is a rollback
+		return nil
 	case len(vanished) == len(added):
 		l.system = vanished[i]
 	default:
@@ -47,6 +50,11 @@ func (l *lineage) step(n *night) *result {
 	}
 	l.later = n
 	return n.matchingResult(l.head, l.system)
+}
+
+// ranIn reports whether n is a night of the same file that has the configuration with the lineage's present system.
+func (l *lineage) ranIn(n *night) bool {
+	return n.Simulated == l.later.Simulated && n.hasSameFile(l.later) && n.matchingResult(l.head, l.system) != nil
 }
 
 func without(all, others []string) []string {
@@ -94,8 +102,8 @@ func (n *night) withAllShards() *night {
 func (c *comparer) matches(now *result) (all []*result, isUnpaired bool) {
 	l := newLineage(now)
 	isDecided := c.Accept
-	for _, n := range slices.Backward(c.earlier) {
-		r := l.step(n)
+	for i, n := range slices.Backward(c.earlier) {
+		r := l.step(n, c.earlier[:i])
 		if r != nil {
 			all = append(all, r)
 		}

@@ -108,3 +108,19 @@ func TestShardsPairTheVersionsOfTheirWholeFile(t *testing.T) {
 		}
 	}
 }
+
+// Two jobs may share a directory and the name of their file, as in 3.5/nightly.yaml and 3.6/nightly.yaml.
+func TestVersionsThatTakeTurnsStayApart(t *testing.T) {
+	t.Parallel()
+	w := &nightly{TB: t, seed: 1}
+	var x *index.Index
+	for _, name := range []string{"a", "b", "a", "b", "a"} {
+		x = w.next(func(_ int, s *settings) {
+			s.targetOnly, s.repeats = true, 1
+			versions(name)(s)
+		})
+	}
+	if changes := x.Baseline.Changes; len(changes) == 0 || changes[0].Runs[0] != 2 {
+		t.Errorf("got %+v, want a comparison with the 2 earlier runs of etcd@a", changes)
+	}
+}

@@ -34,7 +34,7 @@ func (c *comparer) noteRemoved() {
 		}
 		continued := map[*result]bool{}
 		for _, now := range c.current.resultsInOrder() {
-			continued[newLineage(now).step(last)] = true
+			continued[newLineage(now).step(last, nil)] = true
 		}
 		for _, r := range last.resultsInOrder() {
 			switch {
