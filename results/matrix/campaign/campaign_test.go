@@ -374,3 +374,16 @@ func TestMergeKnowsTheElectionTimeout(t *testing.T) {
 		}
 	}
 }
+
+func TestMergeKeepsTodaysThresholdsBesideAnOlderShard(t *testing.T) {
+	root := t.TempDir()
+	older := finished(t, filepath.Join(root, "1"), small, matrix.Shard{Index: 1, Of: 2})
+	newer := finished(t, filepath.Join(root, "2"), small, matrix.Shard{Index: 2, Of: 2})
+	older.Index.Basis.StrictThresholds = false
+	must(t, older.Write())
+	joined, err := Merge(filepath.Join(root, "joined"), []string{older.Path(), newer.Path()})
+	must(t, err)
+	if !joined.Index.Basis.StrictThresholds {
+		t.Error("got the older shard's rules for thresholds, want today's")
+	}
+}

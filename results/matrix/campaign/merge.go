@@ -54,6 +54,9 @@ func Merge(out string, paths []string) (*Dir, error) {
 	if err != nil {
 		return nil, err
 	}
+	if err := unifyThresholds(shards, lists); err != nil {
+		return nil, err
+	}
 	m := merging{shards: shards, from: map[string]*Dir{}, done: map[string]*index.Cell{}, exact: map[string]string{}, versions: map[string][]string{}}
 	cells, err := joinLists(shards, lists)
 	if err != nil {
@@ -87,6 +90,26 @@ func Merge(out string, paths []string) (*Dir, error) {
 		return nil, err
 	}
 	return d, d.Write()
+}
+
+// unifyThresholds judges all shards by today's rules for thresholds, if one of them was begun with these. The merged
+// matrix has only one basis, and an older one would turn that shard's misses into passes. lists has each shard's cells.
+func unifyThresholds(shards []*Dir, lists [][]*matrix.Cell) (err error) {
+	isStrict := func(d *Dir) bool { return d.Index.Basis.StrictThresholds }
+	if !slices.ContainsFunc(shards, isStrict) {
+		return nil
+	}
+	for i, d := range shards {
+		if isStrict(d) {
+			continue
+		}
+		d.Index.Basis.StrictThresholds = true
+		if lists[i], err = d.cells(); err != nil {
+			return err
+		}
+		d.judgeAgain()
+	}
+	return nil
 }
 
 // Renamed tells d that its directory has another path now.
