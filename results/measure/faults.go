@@ -43,9 +43,16 @@ func (m Measure) ByFault() string {
 }
 
 // holdEachFault judges a threshold on the phase "during" by each injection that has enough operations. That phase also
-// has the healthy time between faults.
+// has the healthy time between faults. Injections have no slices, but if all their operations together miss a limit, so
+// does their worst region, client or kind.
 func (t Threshold) holdEachFault(o Outcome, election time.Duration) (check.Verdict, string) {
-	name := t.Measure.ByFault()
+	m := t.Measure
+	if s := m.selector; s.Label != results.ByNode && (s.Label == "" || s.Name == anyName) {
+		if s.Kind == "" || s.Kind == anyName {
+			m = m.Whole()
+		}
+	}
+	name := m.ByFault()
 	if name == "" {
 		return check.Valid, ""
 	}

@@ -83,6 +83,7 @@ func TestALimitDuringFaultsHoldsForEach(t *testing.T) {
 	expectFirst(t, twoFaults, map[string]check.Verdict{
 		"missed SLO during < 15%": missed, "good during > 85%": missed, "p90 all during < 500ms": missed,
 		"missed SLO during < 15% (value only)": met, "missed SLO during < 95%": met, "missed SLO < 15%": met,
+		"missed SLO{client=*} during < 15%": missed, "missed SLO{kind=*} during < 15%": missed,
 		"missed SLO during > 1%": met, "downtime during < 9s": met,
 		"p99.9 during < 1m; unanswered < 50%": met, // no injection has a thousand operations
 	})
