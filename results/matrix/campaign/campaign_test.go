@@ -287,6 +287,19 @@ func TestJUnit(t *testing.T) {
 	}
 }
 
+// A command line refuses the share that an older key stands for.
+func TestJUnitRerunsTheRecordOfAnOlderKey(t *testing.T) {
+	const text = "{system: memory, topology: simple, workload: uniform, fault: leader, thresholds: {min_ok_ratio: 0.9}}"
+	d, _ := run(t, text, Options{Jobs: 1}, func(*index.Cell, int) *results.Summary {
+		return new(ran(results.StatusValid, 50, ptr(1.0)))
+	})
+	b, err := os.ReadFile(d.Path(index.JUnitFile))
+	must(t, err)
+	if want := "rerun: reckon rerun cells/"; !strings.Contains(string(b), want) {
+		t.Errorf("got\n%s\nwant %q", b, want)
+	}
+}
+
 // Every link of the page leads to something, and it fetches nothing from elsewhere.
 func TestPageLinks(t *testing.T) {
 	linksOf(t, interrupted(t))

@@ -12,6 +12,7 @@ import (
 	"github.com/reckon-bench/reckon/results/junit"
 	"github.com/reckon-bench/reckon/results/matrix"
 	"github.com/reckon-bench/reckon/results/matrix/index"
+	"github.com/reckon-bench/reckon/results/measure"
 )
 
 // JUnit returns junit.xml. An invalid cell is a failure. A harness or unknown verdict is an error,
@@ -113,7 +114,20 @@ func rerunLines(c *index.Cell) (lines []string) {
 	for _, argument := range slices.Concat(c.Arguments(), c.ThresholdArguments()) {
 		command = append(command, results.Quote(argument))
 	}
-	return append(lines, "record: "+index.CellsDir+"/"+c.Name, "rerun: "+strings.Join(command, " "))
+	record := index.CellsDir + "/" + c.Name
+	if hasAmbiguousThreshold(c) {
+		command = []string{"reckon", "rerun", results.Quote(record)}
+	}
+	return append(lines, "record: "+record, "rerun: "+strings.Join(command, " "))
+}
+
+// hasAmbiguousThreshold reports whether a command line would refuse one of the cell's thresholds. An older key such as
+// min_ok_ratio gives these, and so does the matrix of an earlier release.
+func hasAmbiguousThreshold(c *index.Cell) bool {
+	return slices.ContainsFunc(c.ThresholdArguments(), func(argument string) bool {
+		t, err := measure.ParseThreshold(strings.TrimPrefix(argument, "--threshold="))
+		return err == nil && measure.CheckUnambiguous([]measure.Threshold{t}, c.Flags["slo"] != nil) != nil
+	})
 }
 
 // unflagged has the columns of a table without flags.
