@@ -29,6 +29,7 @@ var around = Surroundings{
 		".env":      {Data: []byte("TIMEOUT=1s\nSUITES=A,B\n")},
 		"etcd.env":  {Data: []byte("ETCD_SNAPSHOT_COUNT=1\nETCD_PEER_AUTO_TLS=true\n")},
 		"three.env": {Data: []byte("\ufeff; tuning\r\nETCD_MAX_WALS=\"3\"\r\n")},
+		"flags.env": {Data: []byte("OPTS=--name=a \\\n  --max-wals=3\n")},
 		"lib.sh":    {Data: []byte("WALS=3\n")},
 		"self.sh":   {Data: []byte(". self.sh\n")},
 	}.ReadFile,

@@ -35,6 +35,8 @@ var certainScripts = []string{
 	"docker run --env-file three.env example/etcd",
 	"[Service]\nEnvironmentFile=three.env\nEnvironment=ETCD_MAX_WALS=1",
 	"# /lib/systemd/system/three.service\n[Service]\nEnvironmentFile=-%p.env",
+	"[Service]\n#ExecStart=etcd \\\n#  --max-wals 1\nExecStart=etcd \\\n#  --name a \\\n  --max-wals 3",
+	"[Service]\nEnvironmentFile=flags.env\nExecStart=etcd $OPTS",
 	"f() { etcd \"$@\"; }\nf --max-wals 3",
 	"ExecStart=/bin/etcd --name <NAME> --data-dir {{ d | default('/d') }} --max-wals 3",
 	"cat >etcd.env <<END\nETCD_MAX_WALS=3\nEND\ncat >api.service <<END\n[Service]\nEnvironmentFile=/gone\nEND",

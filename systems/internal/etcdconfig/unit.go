@@ -72,8 +72,10 @@ func (r *reader) readUnit(source word) (starts []start) {
 
 // parseUnit returns the directives of a unit, or of an excerpt without its section's heading.
 func (r *reader) parseUnit(source word) (directives variables) {
-	// The parser would end a value at a comment. A backslash alone keeps the numbers of the lines.
-	content := continuation.ReplaceAllStringFunc(source.text, func(end string) string {
+	// The parser would continue a comment that ends in a backslash, which systemd does not.
+	content := unitComment.ReplaceAllString(source.text, "#")
+	// It would also end a value at a comment. A backslash alone keeps the numbers of the lines.
+	content = continuation.ReplaceAllStringFunc(content, func(end string) string {
 		return strings.Repeat("\\\n", strings.Count(end, "\n"))
 	})
 	lines := strings.SplitAfter(content, "\n")

@@ -97,11 +97,15 @@ func (r *reader) readFile(path word, isOptional bool) (string, bool) {
 	return decoded, err == nil
 }
 
+// continuedList matches the end of a line whose flags or URLs go on in the next, as systemd allows.
+var continuedList = regexp.MustCompile(`([ \t,])\\\n`)
+
 // readEnvFile returns the variables of an environment file. Its values may refer to those of outer.
 func (r *reader) readEnvFile(path word, isOptional bool, outer variables) (all variables) {
 	content, _ := r.readFile(path, isOptional)
 	content = unitComment.ReplaceAllString(content, "")
 	r.checkSpaces(word{content, place{path.text, 1}})
+	content = continuedList.ReplaceAllString(content, "$1")
 	values, err := dotenv.ParseWithLookup(strings.NewReader(content), outer.lookup)
 	if err != nil { // its text may quote a password
 		r.fail(path.place, "%s: want lines such as NAME=value", path.text)
