@@ -27,7 +27,7 @@ func (t *Table) CheckUnit(header Row, heading, name, assumed string) error {
 }
 
 var (
-	oneWayWord    = regexp.MustCompile(`(?i)(^|\PL)one\PL?way(\PL|$)`)
+	oneWayWord    = regexp.MustCompile(`(?i)(^|\PL)one\PL?way`)
 	roundTripWord = regexp.MustCompile(`(?i)(^|\PL)(rtts?(\PL|$)|round\PL?trip)`)
 )
 
@@ -73,6 +73,10 @@ func (t *Table) otherLines(header Row, heading string) iter.Seq2[int, string] {
 // token matches a word, a number, or a sign that may stand before a unit.
 var token = regexp.MustCompile(`[\pL\d]+(?:['’/.-][\pL\d]+)*|[(\[:,_|]`)
 
+// beforeMicroseconds matches the tokens after which "us" is a unit. Elsewhere it is a pronoun or a place.
+var beforeMicroseconds = regexp.MustCompile(
+	`^(in|[(\[:_]|(rtt|(round-?)?trip|one-?way|ping|delay|latenc(y|ie)|jitter|f(data)?sync|time|value|unit)s?,?|are)$`)
+
 // namedUnits returns the units of time and of rate in a line. It leaves out that of an amount, as in "for 60 seconds".
 func namedUnits(line string) (all []string) {
 	before := ""
@@ -82,11 +86,15 @@ func namedUnits(line string) (all []string) {
 		switch {
 		case unit == "" || unit == "%" || unit == "bit" || strings.IndexAny(before, "0123456789") == 0:
 		case word == "S" || word == "US":
-		case folded == "us" && !slices.Contains([]string{"in", "(", "[", ":", "_"}, before): // also a pronoun
+		case folded == "us" && !beforeMicroseconds.MatchString(before):
 		default:
 			all = append(all, unit)
 		}
-		before = strings.ToLower(word)
+		if word == "," && strings.IndexAny(before, "0123456789") != 0 {
+			before += word // "RTT, us" has a unit, and "eu, us" has none
+		} else {
+			before = strings.ToLower(word)
+		}
 	}
 	return all
 }

@@ -128,6 +128,7 @@ func TestNamedUnits(t *testing.T) {
 		"RTT [µs], p99 μs, micro-seconds":         "us us us",
 		"between hosts (us), in us, rtt_us":       "us us us",
 		"Time in ms, delay (s), Mbps, kbit/s":     "ms s mbit kbit",
+		"RTT us; latency, us; unit=us":            "us us us",
 		"NANOSECONDS":                             "ns",
 		"Ping over 60 seconds, 0.5 s or 3ms":      "",
 		"Latency in US, in us-east: eu, us":       "",
@@ -136,6 +137,16 @@ func TestNamedUnits(t *testing.T) {
 		if got := strings.Join(namedUnits(line), " "); got != want {
 			t.Errorf("%q: got %q, want %q", line, got, want)
 		}
+	}
+}
+
+func TestOneWayInAColumnNameContradictsRoundTrips(t *testing.T) {
+	table, err := Read([]byte("# OneWayDelay\n,a,b\na,0,9\nb,9,0\n"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := table.CheckDirection(table.Rows[0], false, ""); err == nil {
+		t.Error("got no error, want one that quotes the comment")
 	}
 }
 
