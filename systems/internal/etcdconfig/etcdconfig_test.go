@@ -284,6 +284,7 @@ func TestNothingIsDroppedSilently(t *testing.T) {
 		"etcd --name a\nssh b 'etcd --max-wals 5'":         "max-wals=" + unread,
 		"CMD etcd --name a\nENV ETCD_MAX_WALS=5":           "max-wals=" + unread,
 		"cat <<END\nETCD_MAX_WALS=5 $0\nEND\netcd":         "max-wals=" + unread,
+		"\nset -- --max-wals 5\netcd --name a \"$@\"":      "max-wals=" + unread,
 		"kind: Store\nspec: {maxWals: 5}":                  "max-wals=" + unread,
 		"f() { g \"$@\"; }; g() { etcd; }\nf --max-wals 5": "max-wals=" + unread,
 		"ExecStart=etcd --name a\n  --max-wals=5":          "max-wals=" + unread,

@@ -223,7 +223,8 @@ func (s *script) readCommands(source word) (starts []start, ownText string) {
 		found := s.startsOf(c, words)
 		starts, prefixes = append(starts, found...), append(prefixes, s.prefixes(c)...)
 		mayPassOn := s.functionOf(c) != nil || slices.ContainsFunc(texts(words), quotesEtcd.MatchString)
-		if len(found) == 0 && !mayPassOn && c.source.place == source.place {
+		setsArguments := c.call.Args[0].Lit() == "set" // which etcd may get as "$@"
+		if len(found) == 0 && !mayPassOn && !setsArguments && c.source.place == source.place {
 			clear(lines[min(len(lines), int(c.call.Pos().Line())-1):min(len(lines), int(c.call.End().Line()))])
 		}
 	}
@@ -237,7 +238,7 @@ func (s *script) readCommands(source word) (starts []start, ownText string) {
 // quotesEtcd matches text that has a variable of etcd or its command, such as an argument of ssh.
 var quotesEtcd = regexp.MustCompile(`ETCD_\w+=|\b(etcd|k3s|rke2)\s+(\\\s+)?(-|server)`)
 
-var envFile = regexp.MustCompile(`\A(\s*(#.*|(export )?\w+=("[^"]*"|'[^']*'|\S*))[ \t]*\n)*\s*\z`)
+var envFile = regexp.MustCompile(`\A(\s*(#.*|(export )?\w+=("[^"]*"|'[^']*'|\S*)([ \t]+#.*)?)[ \t]*\n)*\s*\z`)
 
 // startsOf returns the starts of a command, and those of a unit or an environment file that it writes.
 func (s *script) startsOf(c command, words []word) (starts []start) {

@@ -40,6 +40,7 @@ var certainScripts = []string{
 	"f() { etcd \"$@\"; }\nf --max-wals 3",
 	"ExecStart=/bin/etcd --name <NAME> --data-dir {{ d | default('/d') }} --max-wals 3",
 	"cat >etcd.env <<END\nETCD_MAX_WALS=3\nEND\ncat >api.service <<END\n[Service]\nEnvironmentFile=/gone\nEND",
+	"cat >etcd.env <<END\nETCD_MAX_WALS=3 # few\nEND",
 	"curl x | sh -s - server --etcd-arg max-wals=3 --snapshot-count 5",
 }
 
