@@ -76,15 +76,26 @@ func (r *reader) readCompose(services map[string]any) {
 // isMember reports whether a container runs a member. Its name counts only if it has no image.
 func (r *reader) isMember(name, image string, command []word) bool {
 	trial := newReader(r.known, r.around) // the errors of other programs' commands do not count
+	hasEtcdName := strings.TrimRight(name, "-_0123456789") == "etcd"
 	switch {
+	case !hasEtcdName && !etcdProgram.MatchString(image) && hasEtcdAsValue(command):
+		return false
 	case slices.ContainsFunc(trial.readCommand(nil, command), func(s start) bool { return !s.isImplied }):
 		return true
 	case otherCommand.MatchString(" " + joined(command)):
 		return false
 	case image == "":
-		return strings.TrimRight(name, "-_0123456789") == "etcd"
+		return hasEtcdName
 	}
 	return etcdProgram.MatchString(image)
+}
+
+var longOption = regexp.MustCompile(`^--?[a-z][a-z.-]+$`)
+
+// hasEtcdAsValue reports whether a command first names etcd as the value of an option, as in "confd -backend etcd".
+func hasEtcdAsValue(command []word) bool {
+	at := slices.IndexFunc(command, func(w word) bool { return etcdProgram.MatchString(w.text) })
+	return at > 1 && command[at].text == "etcd" && longOption.MatchString(command[at-1].text)
 }
 
 // composeReference matches $$, $NAME, ${NAME} and ${NAME:-default}.

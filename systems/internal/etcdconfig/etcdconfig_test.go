@@ -303,6 +303,7 @@ func TestEachContainerKeepsItsOwnSettings(t *testing.T) {
 	others := []string{
 		pod("Job", "env: [{name: ETCD_MAX_WALS, value: 4}]"), "kind: Service",
 		pod("Pod", "command: [etcd, grpc-proxy, start, --data-dir=/p]"),
+		"{kind: Pod, spec: {containers: [{image: app, command: [app, --store, etcd, --name, a]}]}}",
 		pod("Pod", "command: [etcdutl, defrag, --data-dir=/d]"),
 		"{kind: Pod, spec: {containers: [{image: example/etcd-exporter}]}}",
 	}
