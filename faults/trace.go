@@ -253,9 +253,11 @@ func readTraceColumns(header table.Row, rows []table.Row) (all []traceColumn, er
 func isNumeric(rows []table.Row, column int) bool {
 	numbers, others := 0, 0
 	for _, r := range rows {
-		switch cell := r.Cell(column); {
+		cell := r.Cell(column)
+		isSentence := strings.Contains(cell, " ") && !strings.HasSuffix(cell, "/s") // "10 MB/s" is none
+		switch {
 		case table.Missing(cell) || cell == repeatMarker:
-		case table.IsQuantity(cell) || (strings.IndexAny(cell, "0123456789") == 0 && !strings.Contains(cell, " ")):
+		case table.IsQuantity(cell) || (strings.IndexAny(cell, "0123456789") == 0 && !isSentence):
 			numbers++
 		default:
 			others++

@@ -136,6 +136,7 @@ func TestInvalidTraces(t *testing.T) {
 		"time,latency,signal\n0,5,-70\n":      `unknown column "signal"`,
 		"time,loss,latncy\n0,5,40ms\n":        `did you mean "latency"`,
 		"time,loss,speed\n0,5,2mb\n":          `unknown column "speed"`,
+		"time,loss,speed\n0,5,2 MB/s\n":       `unknown column "speed"`,
 		"time,loss,distributon\n0,5,normal\n": `did you mean "distribution"`,
 		"time,note\n0,calm\n":                 "want a column such as latency",
 		"time,latency\n1,5\n":                 "line 2: the first time must be 0",
