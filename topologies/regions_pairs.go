@@ -148,6 +148,9 @@ func readPairs(t *table.Table) (m regions, err error) {
 		}
 		times[pair] = ms
 	}
+	if len(times) == 0 {
+		return m, fmt.Errorf("line %d: this list of pairs has no times: want two regions and one time a line", header.Line)
+	}
 	m.fill(times)
 	return m, m.checkOtherLines(t, header, heading)
 }
