@@ -14,6 +14,7 @@ import (
 // FromServices is Parse for the etcd services of a Compose project that has been loaded.
 func FromServices(all []parts.StoreService, known *flag.FlagSet, around Surroundings) (Config, error) {
 	r := newReader(known, around)
+	r.sourcesAreOptional = true
 	for _, s := range all {
 		in := func(texts []string) (words []word) {
 			for _, text := range texts {

@@ -75,6 +75,8 @@ type reader struct {
 	config Config
 	err    error
 
+	sourcesAreOptional bool // the files that scripts source are in an image
+
 	open     map[string]Setting // the variables whose values the file leaves open, by name
 	seen     map[string]bool    // the settings that have been read, by foldName
 	searched string             // the text in which a setting that has not been read is an error

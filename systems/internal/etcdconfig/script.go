@@ -167,7 +167,7 @@ func (s *script) collectCall(c command, redirects []*syntax.Redirect) {
 		}
 	case (program == "." || program == "source") && len(arguments) > 0:
 		path := word{s.expand(arguments[0].Parts, c.position), c.place}
-		if content, ok := s.readFile(path, c.isConditional); ok {
+		if content, ok := s.readFile(path, c.isConditional || s.sourcesAreOptional); ok {
 			s.collectFile(word{content, place{path.text, 1}}, c.position, c.group > 0)
 		}
 	case len(program) > 1 && strings.HasSuffix(program, ":"):

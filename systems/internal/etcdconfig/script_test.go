@@ -3,6 +3,8 @@ package etcdconfig
 import (
 	"strings"
 	"testing"
+
+	"github.com/reckon-bench/reckon/reckon/parts"
 )
 
 // certainScripts give max-wals the value 3, whatever they run.
@@ -99,6 +101,13 @@ func TestASettingThatDependsOnWhatRunsHasAProblem(t *testing.T) {
 		} else if got := c.Members[0].Setting("max-wals").Problem; !strings.Contains(got, want) {
 			t.Errorf("%q: got the problem %q, want %q", file, got, want)
 		}
+	}
+}
+
+func TestAServiceMaySourceAFileOfItsImage(t *testing.T) {
+	service := parts.StoreService{Name: "etcd", Command: []string{"sh", "-c", ". /scripts/env.sh; exec etcd --name a"}}
+	if c, err := FromServices([]parts.StoreService{service}, knownFlags(), around); err != nil || len(c.Absent) != 1 {
+		t.Errorf("got the absent files %q and the error %v, want one file and no error", c.Absent, err)
 	}
 }
 
