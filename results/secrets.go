@@ -2,12 +2,14 @@ package results
 
 import (
 	"bytes"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
 	"maps"
 	"os"
 	"path/filepath"
+	"regexp"
 
 	"github.com/mattn/go-shellwords"
 
@@ -72,6 +74,40 @@ func (d *Dir) reveal(f *PlanFile) (err error) {
 
 // newFilter returns the filter for the run's secrets.
 func (d *Dir) newFilter() *withheld.Filter { return withheld.NewFilter(ReadSecrets(d.path)) }
+
+// newErrorFilter returns the filter for the secrets of a user's client, or nil if it has none. The errors of reckon's
+// own clients stay as they are, because checks read them.
+func (d *Dir) newErrorFilter() *withheld.Filter {
+	secrets := ReadSecrets(d.path).Of("client-cmd", "program", "program-set")
+	if len(secrets) == 0 {
+		return nil
+	}
+	return withheld.NewFilter(secrets)
+}
+
+const errorName = `,"error":`
+
+var errorField = regexp.MustCompile(errorName + `"(?:[^"\\]|\\.)*"`)
+
+// redactErrors masks the secrets in the errors of encoded operations.
+func (d *Dir) redactErrors(lines []byte) []byte {
+	filter := d.errorFilter()
+	if filter == nil {
+		return lines
+	}
+	return errorField.ReplaceAllFunc(lines, func(field []byte) []byte {
+		var text string
+		if json.Unmarshal(field[len(errorName):], &text) != nil {
+			return field
+		}
+		redacted := filter.Redact(text)
+		if redacted == text {
+			return field
+		}
+		encoded, _ := json.Marshal(redacted) // it is a string
+		return append([]byte(errorName), encoded...)
+	})
+}
 
 // A filteredLog hides secrets in what is written to it. hideSecretsInLogs finds those that span two writes.
 type filteredLog struct {

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/reckon-bench/reckon/internal/run/withheld"
+	"github.com/reckon-bench/reckon/reckon/history"
 )
 
 func TestLogsHideSecretsThatSpanWrites(t *testing.T) {
@@ -42,5 +43,25 @@ func TestLogsHideSecretsThatSpanWrites(t *testing.T) {
 	if got, _ := os.ReadFile(dir.Path(LogsDir, "app.log")); string(got) != hidden+filler+hidden {
 		t.Errorf("got %d bytes that end with %q, want %d and %q",
 			len(got), got[max(0, len(got)-20):], len(hidden+filler+hidden), hidden)
+	}
+}
+
+func TestErrorsOfOperationsLoseSecrets(t *testing.T) {
+	dir, err := Create(filepath.Join(t.TempDir(), "run"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	secrets := withheld.Secrets{}
+	secrets.Mask("client-cmd", "./client db://me:planted-url@db")
+	if err := dir.WritePlan(PlanFile{Secrets: secrets}); err != nil {
+		t.Fatal(err)
+	}
+	op := history.Op{Kind: history.Read, Outcome: history.Failed, Error: `connect "db://me:planted-url@db": refused`}
+	if err := errors.Join(dir.Op(op), dir.Ops(op.AppendJSON(nil)), dir.Close()); err != nil {
+		t.Fatal(err)
+	}
+	const want = `"error":"connect \"db://me:REDACTED@db\": refused"`
+	if got, _ := os.ReadFile(dir.Path(OpsFile)); strings.Count(string(got), want) != 2 {
+		t.Errorf("got %s, want %s twice", got, want)
 	}
 }

@@ -170,6 +170,17 @@ func (s Secrets) RevealArguments(args []string) []string {
 	return revealed
 }
 
+// Of returns the secrets of those flags.
+func (s Secrets) Of(flags ...string) Secrets {
+	some := Secrets{}
+	for key, plain := range s {
+		if flag, _ := splitKey(key); slices.Contains(flags, flag) {
+			some[key] = plain
+		}
+	}
+	return some
+}
+
 // Changed returns the flags that have the same mask in both, but another secret.
 func (s Secrets) Changed(other Secrets) (flags []string) {
 	for key, plain := range s {
