@@ -41,16 +41,21 @@ func NewFilter(all ...Secrets) *Filter {
 		return cmp.Or(len(b.value)-len(a.value), cmp.Compare(a.value, b.value), cmp.Compare(a.lead, b.lead))
 	}
 	f := new(Filter)
+	var shortened []rule
 	for _, s := range slices.SortedFunc(maps.Keys(masks), longestFirst) {
 		name := strings.TrimLeft(lastName.FindString(strings.TrimRight(s.lead, " \t=:/\\\"'")), "-")
 		value := escapedPattern(s.value)
-		named := `(` + escapedPattern(name) + `(?:` + escape + `|[^A-Za-z0-9])+?)` + value + `($|[^A-Za-z0-9])`
-		f.named = append(f.named, rule{regexp.MustCompile(named), masks[s]})
+		lead := `(` + escapedPattern(name) + `(?:` + escape + `|[^A-Za-z0-9])+?)`
+		f.named = append(f.named, rule{regexp.MustCompile(lead + value + `($|[^A-Za-z0-9])`), masks[s]})
+		// Summaries shorten a long command, and may cut it in the middle of a secret.
+		beginning := escapedPattern(string([]rune(s.value)[:1])) + `[^\s"<…]*`
+		shortened = append(shortened, rule{regexp.MustCompile(lead + beginning + `(…)`), masks[s]})
 		if len(s.value) >= minBareBytes {
 			f.bare = append(f.bare, rule{regexp.MustCompile(`()` + value + `()`), masks[s]})
 			f.long = append(f.long, []byte(s.value))
 		}
 	}
+	f.named = append(f.named, shortened...)
 	return f
 }
 

@@ -107,6 +107,19 @@ func TestFilterFindsASecretInEveryFormat(t *testing.T) {
 	}
 }
 
+func TestFilterFindsAShortenedSecret(t *testing.T) {
+	s := Secrets{}
+	s.Mask("app", "./x --api-token=planted-0123456789 --fast")
+	for text, want := range map[string]string{
+		`"app": "./x --api-token=planted-0123…",`:        `"app": "./x --api-token=REDACTED…",`,
+		`"app": "./x --api-token=planted-0123456789 -…"`: `"app": "./x --api-token=REDACTED -…"`,
+	} {
+		if got := NewFilter(s).Redact(text); got != want {
+			t.Errorf("got %s, want %s", got, want)
+		}
+	}
+}
+
 func TestLogsLoseLongSecretsAndKeepTheirLength(t *testing.T) {
 	s := Secrets{}
 	s.Mask("fault-cmd", `KEY=1234567 TOKEN=eight\ by ssh h 'SECRET=abcdefgh ./restart'`)
