@@ -9,6 +9,7 @@ import (
 	"strconv"
 
 	"github.com/reckon-bench/reckon/internal/command/screen"
+	"github.com/reckon-bench/reckon/internal/run/withheld"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/export"
@@ -37,6 +38,8 @@ func exportMatrix(path, out, format string, all, safeCells bool) error {
 	if len(cells) == 0 {
 		return fmt.Errorf("export %s: the matrix has no conclusive run", path)
 	}
+	stored, _ := results.ReadRegular(dir.Path(index.IndexFile)) // Open has read it
+	exposed := withheld.NewFilter(withheld.InIndex(stored))     // an earlier release stored secrets unmasked
 	flags := dir.Index.Flags()
 	table := export.Matrix{Columns: cellColumns(flags), SafeCells: safeCells}
 	table.Each = func(do func(export.Cell) error) error {
@@ -46,7 +49,9 @@ func exportMatrix(path, out, format string, all, safeCells bool) error {
 				return fmt.Errorf("cell %s: %w", c.Name, err)
 			}
 			cell.Run.All = all
-			cell.Values = cellValues(c, flags)
+			for _, value := range cellValues(c, flags) {
+				cell.Values = append(cell.Values, exposed.RedactNamed(value))
+			}
 			if err := do(cell); err != nil {
 				return err
 			}
