@@ -142,7 +142,10 @@ func parseMinChange(text string) (float64, error) {
 }
 
 // compareWithBaseline makes the comparison that the index asks for, if any, and writes the matrix's files again.
-func compareWithBaseline(dir *campaign.Dir) error {
+func compareWithBaseline(dir *campaign.Dir) error { return compareDraft(dir, dir.Path()) }
+
+// compareDraft is compareWithBaseline for a directory that will be renamed to the absolute path final.
+func compareDraft(dir *campaign.Dir, final string) error {
 	if dir.Index.Baseline == nil {
 		return nil
 	}
@@ -151,7 +154,7 @@ func compareWithBaseline(dir *campaign.Dir) error {
 	}
 	cells, err := dir.File().Cells()
 	if err == nil {
-		err = baseline.Compare(dir.Path(), dir.Index, cells)
+		err = baseline.CompareDraft(dir.Path(), final, dir.Index, cells)
 	}
 	return exit.Harness(errors.Join(err, baseline.MarkReports(dir.Path(), dir.Index), dir.Write()))
 }

@@ -11,7 +11,14 @@ import (
 
 // Compare sets the results in x.Baseline, for the matrix in dir. cells are those of its file, with their thresholds.
 func Compare(dir string, x *index.Index, cells []*matrix.Cell) error {
-	c := newComparer(newNight(dir, x))
+	return CompareDraft(dir, dir, x, cells)
+}
+
+// CompareDraft is Compare for a matrix that is in dir now, and will be renamed to final.
+func CompareDraft(dir, final string, x *index.Index, cells []*matrix.Cell) error {
+	current := newNight(dir, x)
+	current.shownDir = final
+	c := newComparer(current)
 	if err := c.readEarlier(); err != nil {
 		return err
 	}

@@ -93,6 +93,7 @@ func (n *night) withAllShards() *night {
 		x.Cells = append(index.Cells(n.OtherCells), n.Cells...)
 		slices.SortFunc(x.Cells, func(a, b *index.Cell) int { return a.Number - b.Number })
 		n.whole = newNight(n.dir, &x)
+		n.whole.shownDir = n.shownDir
 	}
 	return n.whole
 }

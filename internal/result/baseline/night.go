@@ -19,14 +19,15 @@ import (
 // A night is one run of a matrix file.
 type night struct {
 	*index.Index
-	dir     string
-	path    string                    // of an earlier night, below the directory of --baseline
-	results map[parts.Words][]*result // by withoutAliases
-	whole   *night                    // see withAllShards
+	dir      string
+	shownDir string                    // dir, or what it will be renamed to
+	path     string                    // of an earlier night, below the directory of --baseline
+	results  map[parts.Words][]*result // by withoutAliases
+	whole    *night                    // see withAllShards
 }
 
 func newNight(dir string, x *index.Index) *night {
-	n := &night{Index: x, dir: dir, results: map[parts.Words][]*result{}}
+	n := &night{Index: x, dir: dir, shownDir: dir, results: map[parts.Words][]*result{}}
 	for _, g := range x.Groups() {
 		words := withoutAliases(g.Cells[0].Words)
 		n.results[words] = append(n.results[words], &result{Group: g, night: n})
@@ -80,7 +81,7 @@ func (n *night) resultNamed(name string, words parts.Words) *result {
 
 // label names the night for people: "1a2b3c4 of 2026-12-29".
 func (n *night) label() string {
-	return cmp.Or(n.Tag, filepath.Base(n.dir)) + " of " + n.Started.Format(time.DateOnly)
+	return cmp.Or(n.Tag, filepath.Base(n.shownDir)) + " of " + n.Started.Format(time.DateOnly)
 }
 
 // readEarlier reads the matrices that began before the current one, and are real or simulated as it is.

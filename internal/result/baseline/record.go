@@ -63,7 +63,7 @@ func (c *comparer) record(all []*series, comparison *compare.Comparison) {
 
 // acceptCommand returns the command that repeats the comparison with --accept.
 func (c *comparer) acceptCommand() string {
-	args := []string{"reckon matrix --resume", results.Quote(c.current.dir), "--baseline", results.Quote(c.Dir)}
+	args := []string{"reckon matrix --resume", results.Quote(c.current.shownDir), "--baseline", results.Quote(c.Dir)}
 	for _, name := range c.Measures {
 		args = append(args, "--measure", results.Quote(name))
 	}
