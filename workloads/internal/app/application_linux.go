@@ -120,16 +120,17 @@ func (a *Application) Finish(ctx context.Context) error {
 		return fmt.Errorf("wait for the application to serve: %w", err)
 	}
 	for _, in := range down {
-		why := fmt.Sprintf("did not serve within %v after the cluster had settled: %s",
-			a.config.Recovery, in.notServingReason())
+		why := fmt.Sprintf("did not serve within %v after the cluster had settled", a.config.Recovery)
+		detail := ": " + in.notServingReason() // a probe may quote a secret, and only events are masked
 		if in.supervisor.Finished() {
 			last, _ := in.lastExit()
+			detail = ""
 			why = fmt.Sprintf("exited (%s) and was not restarted", last.Reason)
 			if last.Success && in.service.MayFinish {
 				why += " (if it is a job, let a service depend on it with service_completed_successfully)"
 			}
 		}
-		a.env.Event(apprecord.New(apprecord.GaveUp, in.name, why))
+		a.env.Event(apprecord.New(apprecord.GaveUp, in.name, why+detail))
 		a.noteNotServing(in, why)
 	}
 	if err := a.awaitRules(ctx, settled); err != nil {
