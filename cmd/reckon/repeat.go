@@ -99,7 +99,7 @@ func addRepeatFlags(cmd *cobra.Command) planAction {
 		if !cmd.Flags().Changed("retry-harness") {
 			r.retries = series.Usual
 		}
-		return runRepeats(p, l.location, r.repeats, r.retries, extraArgs)
+		return runRepeats(p, l, r.repeats, r.retries, extraArgs)
 	}
 }
 
@@ -153,7 +153,8 @@ func (a *attempts) setAside(location string) error {
 }
 
 // runRepeats runs the plan the given number of times and prints statistics of the runs.
-func runRepeats(p *plan.Plan, location string, repeats, retries int, extraArgs []string) error {
+func runRepeats(p *plan.Plan, l localFlags, repeats, retries int, extraArgs []string) error {
+	location := l.location
 	if err := launch.Claimable(location); err != nil {
 		return err
 	}
@@ -181,6 +182,11 @@ func runRepeats(p *plan.Plan, location string, repeats, retries int, extraArgs [
 	all, err := launch.List(s, plans, nil)
 	if err != nil {
 		return err
+	}
+	for i, run := range all {
+		if run.Definitions != results.DefinitionsVersion { // an earlier release judged it by other rules
+			all[i].Thresholds = l.limits.Hold(p.Options.FailureTimeout)(run)
+		}
 	}
 	err = printRepeats(os.Stdout, p, all)
 	for _, run := range plans {
