@@ -96,7 +96,7 @@ func TestRepeatsHaveMedians(t *testing.T) {
 			}
 		}
 	}
-	said(0, "etcd simple uniform leader, seeds 3 to 9: 7 valid", "time to recover 1.30 s 1.10 s to 1.60 s", "outage of all clients 1.40 s 1.20 s to 1.70 s")
+	said(0, "etcd simple uniform leader, seeds 3 to 9: 7 valid", "time to recover 1.30 s 1.10 s to 1.60 s", "outage 1.40 s 1.20 s to 1.70 s")
 	all = append(all, took(9000, results.StatusHarness))
 	said(3, "7 valid, 1 inconclusive (left out)", "time to recover 1.30 s")
 	all[0].Thresholds = []check.Result{{Name: "ttr < 1s", Verdict: check.Invalid}}

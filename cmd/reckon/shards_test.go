@@ -88,7 +88,8 @@ func TestAWholeAMergedAndAResumedMatrixAgree(t *testing.T) {
 		pick := func(from ...string) string { return from[rng.IntN(len(from))] }
 		r := newMatrixRoot(t, fmt.Sprintf("seed: %d, reports: on-demand, fault: [none, %s], "+
 			"flags: {duration: 4s, fault-at: 1s, rate: 20, slo: 1s, max-key: 5, number-nodes: [3, 5]}, "+
-			"thresholds: [missed SLO < 99%%, %s], figures: [{name: f, x: number-nodes, color: fault, panel: p50}%s]",
+			"thresholds: [{where: {fault: none}, limits: missed SLO < 98%%}, "+
+			"{where: {number-nodes: [3, 5]}, limits: missed SLO < 99%%}, %s], figures: [{name: f, x: number-nodes, color: fault, panel: p50}%s]",
 			seed+1, pick("leader", "kill-n", "isolate"), pick("p50 < 9s", "p50 < 8s, p50 < 9s"),
 			pick("", ", {name: g, panel: watch p50}")))
 		r.run(0, "matrix m.yaml --simulate --result-location whole")
@@ -104,8 +105,8 @@ func TestAWholeAMergedAndAResumedMatrixAgree(t *testing.T) {
 		}
 		r.run(0, "matrix --resume resumed")
 		whole, wantNotes := r.files("whole"), r.open("whole").Index.Notes
-		if !strings.Contains(strings.Join(wantNotes, " "), "default SLO") {
-			t.Errorf("seed %d: got the notes %q, want the warning about the SLO", seed, wantNotes)
+		if !strings.Contains(strings.Join(wantNotes, " "), "applies to no cell") {
+			t.Errorf("seed %d: got the notes %q, want the warning about a threshold", seed, wantNotes)
 		}
 		for _, name := range []string{"merged", "resumed"} {
 			if got := r.open(name).Index.Notes; !slices.Equal(got, wantNotes) {

@@ -60,8 +60,9 @@ func TestSizesAreRecordedAsNumbers(t *testing.T) {
 
 func TestParsedValuesDecideOnAControl(t *testing.T) {
 	for args, want := range map[string]string{
-		"netem=loss 0% limit 1000": "as a control", "netem=delay 0ms seed 7": "as a control",
-		"loss=0": "as a control", "jitter=0": "as a control", "latency=0;jitter=10%": "as a control",
+		"netem=loss 0% limit 1000": "as a control", "netem=delay 0ms loss 0% seed 7": "as a control",
+		"loss=0": "as a control", "loss=0;jitter=0": "as a control", "loss=0;latency=0;jitter=10%": "as a control",
+		"jitter=0":                 "loss 10%",
 		"netem=loss 1% limit 1000": "loss 1%", "loss=0;latency=5": "5ms",
 		"netem=limit 1000": "nothing is done", "jitter=10%": "no effect",
 	} {
