@@ -83,7 +83,7 @@ spec:
             - {name: JOB_COMPLETIONS, value: "4"}
             - name: JOB_UID
               valueFrom: {fieldRef: {fieldPath: "metadata.labels['batch.kubernetes.io/controller-uid']"}}
-            - {name: RECKON_SUBMISSION, value: "b4d5dc9c161b51f5-$(JOB_UID)"}
+            - {name: RECKON_SUBMISSION, value: "014941d82c80ebbc-$(JOB_UID)"}
           resources: # a cell keeps two cores busy, and measures nothing where others use them
             requests: {cpu: "2", memory: 2Gi}
             limits: {cpu: "2", memory: 4Gi}
@@ -119,7 +119,7 @@ spec:
           image: reckon
           args: [merge, /runs/shard-0, /runs/shard-1, /runs/shard-2, /runs/shard-3, --output, /runs/whole]
           env:
-            - {name: RECKON_SUBMISSION, value: "b4d5dc9c161b51f5-"}
+            - {name: RECKON_SUBMISSION, value: "014941d82c80ebbc-"}
           volumeMounts:
             - {name: runs, mountPath: /runs}
       volumes:

@@ -27,7 +27,7 @@ most=$((${most:-1001} - 1))
 [ $most -gt 0 ] || { echo "this Slurm takes no arrays of jobs (MaxArraySize)" >&2; exit 2; }
 # The jobs of an earlier submission may still be using RUNS.
 earlier=$(squeue --noheader --user="$(id -u)" --name=reckon-matrix-merge --format=:%i 2>/dev/null | grep '^:' | tr -d '\n')
-submission=RECKON_SUBMISSION=b4d5dc9c161b51f5-$(date +%s)-$$-slurm
+submission=RECKON_SUBMISSION=014941d82c80ebbc-$(date +%s)-$$-slurm
 [ -z "${SHARDS:-}" ] || echo "SHARDS=$SHARDS is set, so only that part of the 4 shards is submitted" >&2
 wait=${SBATCH_WAIT:+--wait}
 refused=${wait:+2} # sbatch refuses a job with 1, which a caller that waits would take for a failed matrix

@@ -23,6 +23,8 @@ import (
 type rawRecord struct {
 	events []history.Event
 	ops    []history.Op
+	// unanswered holds when each operation of the load that got no answer was due.
+	unanswered []time.Duration
 }
 
 func readRawRecord(t *testing.T, path string) (r rawRecord) {
@@ -40,6 +42,8 @@ func readRawRecord(t *testing.T, path string) (r rawRecord) {
 	if _, err := dir.EachOp(func(o *history.Op) error {
 		if o.Stage == history.Load && o.Outcome == history.OK {
 			r.ops = append(r.ops, history.Op{Due: o.Due - start, Return: o.Return - start})
+		} else if o.Stage == history.Load {
+			r.unanswered = append(r.unanswered, o.Due-start)
 		}
 		return nil
 	}); err != nil {
@@ -104,7 +108,12 @@ func TestFiguresMatchTheRecords(t *testing.T) {
 			return o.Return/time.Second == 2 && o.Return-o.Due <= 100*time.Millisecond
 		})))
 	}
-	inOutage := runs[0].latencies(func(o history.Op) bool { return o.Due/time.Second == 4 })
+	slowestIn := func(second time.Duration) float64 {
+		if slices.ContainsFunc(runs[0].unanswered, func(due time.Duration) bool { return due/time.Second == second }) {
+			return math.Inf(1)
+		}
+		return slices.Max(runs[0].latencies(func(o history.Op) bool { return o.Due/time.Second == second }))
+	}
 	sample := runs[0].events[slices.IndexFunc(runs[0].events, func(e history.Event) bool { return e.Kind == "traffic" })]
 	for _, c := range []struct {
 		file, column, row string
@@ -112,14 +121,15 @@ func TestFiguresMatchTheRecords(t *testing.T) {
 	}{
 		{"time", "median", "measure=goodput from_s=2 to_s=3 rate=200", goodput(runs[0])},
 		{"time", "median", "measure=goodput from_s=2 to_s=3 rate=100", (goodput(runs[1]) + goodput(runs[2])) / 2},
-		{"time", "median", "unit=ms from_s=4 rate=200", slices.Max(inOutage)},
+		{"time", "median", "unit=ms from_s=2 rate=200", slowestIn(2)},
+		{"time", "median", "unit=ms from_s=4 rate=200", slowestIn(4)}, // in the outage
 		{"hosts-traffic", "kb_per_s", "path=c1>n2", sample.Data["c1>n2"] / 1000 / sample.At.Seconds()},
 		{"curve", "x_throughput_per_s", "rate=200", float64(len(runs[0].ops)) / 10},
 		{"curve", "median", "rate=200", slowest(runs[0])},
 		{"runs", "max_latency_ms", "percent=50", min(slowest(runs[1]), slowest(runs[2]))},
 	} {
 		got := tableValue(t, filepath.Join(root, c.file+".csv"), c.column, strings.Fields(c.row))
-		if c.want == 0 || math.Abs(got-c.want) > 0.002 {
+		if c.want == 0 || got != c.want && !(math.Abs(got-c.want) <= 0.002) {
 			t.Errorf("%+v: the figure has %v", c, got)
 		}
 	}

@@ -69,10 +69,10 @@ func TestTraceNotesAndErrors(t *testing.T) {
 	}
 }
 
-func TestAHeadingGivesAColumnWithoutANameItsDirection(t *testing.T) {
+func TestAUnitOnlyInTheHeadingIsRefused(t *testing.T) {
 	m, err := readDelayTable([]byte("## RTT (s)\n\n| |\n|-|\n| 2 |\n"))
-	if err != nil || m.kind != "rtt" || len(m.delays) != 1 || m.delays[0] != 1e9 {
-		t.Errorf("got %v ns as %q (%v), want one second as rtt", m.delays, m.kind, err)
+	if err == nil || !strings.Contains(err.Error(), `line 1 says "## RTT (s)", but the table gives no unit`) {
+		t.Errorf("got %v ns as %q (%v), want a refusal that quotes the heading", m.delays, m.kind, err)
 	}
 }
 

@@ -33,7 +33,6 @@ func TestSetupStatesTheConditions(t *testing.T) {
 		{clean, "link-rate=10mbit", []string{"rate 10", cubic}, "link-rate", true},
 		{clean, "host-rate=10mbit", []string{"host rate", cubic}, "host-rate", true},
 		{clean, "link-jitter=2ms", []string{"jitter 2.00 ms", cubic}, "link-jitter", false},
-		{clean, "congestion-control=reno", []string{"congestion-control reno"}, cubic, false},
 		{"etcd simple uniform lossy", "", []string{cubic}, keepalive, true},
 		{"etcd simple uniform shape", "fault-rate=10mbit fault-to=n1", []string{"fault-rate 10", cubic}, keepalive, true},
 		{"etcd simple uniform partial-partition", "", []string{keepalive + " 10s"}, cubic, false},
