@@ -115,12 +115,17 @@ func (c *recordCheck) judge(dir *results.Dir, holds []judge.Hold) error {
 	if isTrial {
 		summary, err = conclude(dir.WithDraft(results.Discard), holds...)
 	} else {
+		var isJudged bool
 		err = draft.Update(dir, func(dir *results.Dir) (err error) {
 			if summary, err = conclude(dir, holds...); err != nil {
 				return err
 			}
+			isJudged = true
 			return limits.WriteJUnit(dir, summary)
 		})
+		if err != nil && !errors.Is(err, exit.ErrInterrupted) && isJudged {
+			err = fmt.Errorf("%w: %w", judge.ErrNotWritten, err)
+		}
 	}
 	if errors.Is(err, judge.ErrNotWritten) { // a directory that is read-only, for example
 		status := exit.Of(scorecard.StatusOf(summary.Verdict, summary.Thresholds).Outcome())
