@@ -65,3 +65,16 @@ func TestErrorsOfOperationsLoseSecrets(t *testing.T) {
 		t.Errorf("got %s, want %s twice", got, want)
 	}
 }
+
+// Earlier releases recorded the commands of reckon observe as they were typed, and only in the command line.
+func TestAnObservedRunOfAnEarlierReleaseLosesItsSecrets(t *testing.T) {
+	dir, err := Create(filepath.Join(t.TempDir(), "run"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	f := PlanFile{Command: "reckon observe --fault-cmd='TOKEN=planted-token ./break'", Observed: &Observed{}}
+	dir.readPrivate(&f)
+	if strings.Contains(f.Command, "planted-token") || !strings.Contains(f.Command, "./break") || !f.ExposesSecrets {
+		t.Errorf("got %q, and that it exposes secrets: %v; want the command without its token", f.Command, f.ExposesSecrets)
+	}
+}
