@@ -101,7 +101,8 @@ func readPairs(t *table.Table) (m regions, err error) {
 	start := firstFullRow(t.Rows)
 	rows := t.Rows[start:]
 	header := table.Row{Line: rows[0].Line} // the titles are above it
-	heading, column, width := "", 2, 3
+	var heading string
+	column, width := 2, 3
 	head := pairCells(rows)[0]
 	if areNamed || (!isPair(head) && !table.Missing(head[2])) {
 		if column, err = pairTimeColumn(head, from, to); err != nil {

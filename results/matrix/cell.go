@@ -210,7 +210,7 @@ func (f *File) Cells() ([]*Cell, error) {
 			}
 			removed := filter.strip(c)
 			switch k := c.key(); {
-			case !b.include && f.excluded(c, removed, used):
+			case !b.include && f.matchExcludes(c, removed, used):
 			case !seen[k]:
 				seen[k] = true
 				entries[b.entry].added++

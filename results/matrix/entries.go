@@ -10,9 +10,9 @@ import (
 	"github.com/reckon-bench/reckon/reckon/plan"
 )
 
-// excluded reports whether an entry of exclude matches the cell, and marks each that does as used. removed has the
-// file's flags that the cell does not take. An entry that names one of those does not match.
-func (f *File) excluded(c *Cell, removed plan.Flags, used []bool) (hit bool) {
+// matchExcludes reports whether an entry of exclude matches the cell, and marks each that does as used. removed has
+// the file's flags that the cell does not take. An entry that names one of those does not match.
+func (f *File) matchExcludes(c *Cell, removed plan.Flags, used []bool) (hit bool) {
 	for i, w := range f.exclude {
 		if w.matches(c) {
 			used[i], hit = true, true

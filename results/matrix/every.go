@@ -61,7 +61,7 @@ func (f *File) expand(used []bool) (products []product, err error) {
 			return nil, f.tooMany(b)
 		}
 		words := f.words(b, a, func(c *Cell, removed plan.Flags) bool {
-			return !b.include && f.excluded(c, removed, used)
+			return !b.include && f.matchExcludes(c, removed, used)
 		})
 		for _, r := range words.refused {
 			f.notes = append(f.notes, fmt.Sprintf("%s:%d: fault: %s leaves out %s", f.Name, a.line, a.set, r))

@@ -60,8 +60,8 @@ func (s opScope) includes(other opScope) bool {
 		(s.label == "" || (s.label == other.label && s.name == other.name))
 }
 
-// unanswered counts the scope's unanswered operations.
-func (s opScope) unanswered(o Outcome) int {
+// countUnanswered counts the scope's unanswered operations.
+func (s opScope) countUnanswered(o Outcome) int {
 	selector := Selector{s.label, s.name, s.kind}
 	answers := in(s.phase, o.Answers.ByPhase())
 	if selector != (Selector{}) {
@@ -112,7 +112,7 @@ func (t Threshold) limitedUnanswered(o Outcome) (n int) {
 		case own.includes(scope) && !o.isOfFault():
 			by := division{scope.label, scope.kind != "", scope.phase != wholeLoad}
 			counted[scope] = true
-			sums[by] += scope.unanswered(o)
+			sums[by] += scope.countUnanswered(o)
 			n = max(n, sums[by])
 		}
 	}

@@ -35,7 +35,7 @@ func texts(words []word) (all []string) {
 	return all
 }
 
-func joined(words []word) string { return strings.Join(texts(words), " ") }
+func joinWords(words []word) string { return strings.Join(texts(words), " ") }
 
 // fields splits a value at its spaces, as a shell does with a variable that is not in quotes.
 func fields(value word) (words []word) {
@@ -101,7 +101,7 @@ func (r *reader) readCommand(env variables, command []word) []start {
 
 // environmentAfter returns the variables that a program gets from the command before it, such as env or docker run.
 func (r *reader) environmentAfter(outer variables, before []word) variables {
-	if !containerRun.MatchString(joined(before) + " ") {
+	if !containerRun.MatchString(joinWords(before) + " ") {
 		return outer.with(before...)
 	}
 	var fromFiles, own variables
@@ -136,7 +136,7 @@ func scriptIndex(command []word) int {
 
 // etcdIndex returns the index of the argument after which etcd's own begin, or -1 for another command.
 func (r *reader) etcdIndex(command []word) int {
-	all, line := texts(command), joined(command)
+	all, line := texts(command), joinWords(command)
 	switch {
 	case len(all) == 0 || otherCommand.MatchString(line):
 		return -1

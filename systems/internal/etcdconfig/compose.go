@@ -29,7 +29,7 @@ func FromServices(all []parts.StoreService, known *flag.FlagSet, around Surround
 
 func (r *reader) addService(name, image string, env variables, command []word) {
 	r.config.Interpolated = true
-	r.searched += joined(command) + "\n" // other services have settings of their own
+	r.searched += joinWords(command) + "\n" // other services have settings of their own
 	for _, v := range env {
 		r.searched += v.name + "=" + v.text + "\n"
 	}
@@ -83,7 +83,7 @@ func (r *reader) isMember(name, image string, command []word) bool {
 		return false
 	case slices.ContainsFunc(trial.readCommand(nil, command), func(s start) bool { return !s.isImplied }):
 		return true
-	case otherCommand.MatchString(" " + joined(command)):
+	case otherCommand.MatchString(" " + joinWords(command)):
 		return false
 	case image == "":
 		return hasEtcdName

@@ -119,7 +119,9 @@ func (r *reader) readSettingLists(document map[string]any) (starts []start) {
 			}
 		}
 		s := r.impliedStart(env, r.readArguments(expandInPod(env, arguments), true))
-		s.image, s.name, s.place = image, cluster, place{file: cluster}
+		s.image = image
+		s.name = cluster
+		s.place = place{file: cluster}
 		starts = append(starts, s)
 	}
 	if len(read) > 0 {
