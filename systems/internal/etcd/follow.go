@@ -2,9 +2,11 @@ package etcd
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"math"
 
+	"google.golang.org/grpc"
 	"google.golang.org/grpc/connectivity"
 
 	"github.com/reckon-bench/reckon/internal/run/ability"
@@ -30,6 +32,9 @@ func (e *etcd) FollowChanges(
 		return err
 	}
 	defer client.Close()
+	if err := awaitReady(ctx, client.ActiveConnection()); err != nil {
+		return fmt.Errorf("follow the changes of %s: %w", m.Name, err)
+	}
 	w := openWatch(ctx, client, max(after, e.dataset().Revision, reckon.FirstRevision)+1, math.MaxInt64)
 	w.mapChange = e.ownChange
 	e.followed.Store(m.Name, true) // openWatch returns once the member has created the watch
@@ -53,4 +58,19 @@ func (e *etcd) FollowChanges(
 		record(changes)
 	}
 	return ctx.Err()
+}
+
+// awaitReady waits until the connection reports that it is ready. An answered call does not show that, because gRPC
+// sends calls a moment before it changes the state.
+func awaitReady(ctx context.Context, conn *grpc.ClientConn) error {
+	for state := conn.GetState(); state != connectivity.Ready; state = conn.GetState() {
+		if state == connectivity.TransientFailure {
+			return errors.New("the connection failed")
+		}
+		conn.Connect()
+		if !conn.WaitForStateChange(ctx, state) {
+			return ctx.Err()
+		}
+	}
+	return nil
 }
