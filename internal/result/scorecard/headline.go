@@ -12,12 +12,13 @@ import (
 	"github.com/reckon-bench/reckon/results/measure"
 )
 
-// maxHeadlineWords bounds the headline, with its status. The reason is cut to fit, but not below minReasonWords, or
-// minViolationWords for a violation. After that slots are left out. The rows have the whole text.
+// maxHeadlineWords bounds the headline, with its status. A reason of up to wholeReasonWords is never cut, because its
+// advice comes last. A longer one is cut to fit, but not below minReasonWords, or wholeReasonWords for a violation. After
+// that slots are left out. The rows have the whole text.
 const (
-	maxHeadlineWords  = 40
-	minReasonWords    = 12
-	minViolationWords = 22
+	maxHeadlineWords = 40
+	minReasonWords   = 12
+	wholeReasonWords = 22
 )
 
 // A priority is the order in which slots get room.
@@ -65,8 +66,8 @@ func headline(r run) string {
 	}
 	reasonWords := len(strings.Fields(reason))
 	minWords := minReasonWords
-	if c := firstViolation(r); c != nil && c.Brief != "" {
-		minWords = minViolationWords
+	if c := firstViolation(r); reasonWords <= wholeReasonWords || (c != nil && c.Brief != "") {
+		minWords = wholeReasonWords
 	}
 	fill(essential, min(reasonWords, minWords))
 	fill(important, min(reasonWords, minWords))

@@ -67,6 +67,10 @@ func TestHeadlineHasLatencyAndPasses(t *testing.T) {
 			func(s *summary) { s.Verdict, s.Reason = results.StatusUnknown, strings.Repeat("why ", 30) },
 			unanswered + passes + lost,
 		},
+		"a reason of one sentence keeps its advice": {
+			func(s *summary) { s.Verdict, s.Reason = results.StatusUnknown, strings.Repeat("why ", 21)+"advice." },
+			"advice. No outage. " + unanswered + lost,
+		},
 		"the passes give way to lost writes and files": {
 			func(s *summary) {
 				s.Verdict, s.Reason = results.StatusUnknown, strings.Repeat("why ", 30)

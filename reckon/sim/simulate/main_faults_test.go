@@ -161,7 +161,7 @@ func TestAMissedThresholdNamesItsOutage(t *testing.T) {
 			value, _ := m.Of(measure.From(s))
 			headline := scorecard.Answer(s)
 			// With pinned clients, the longest outage is that of one client, which must not have the name of all.
-			hasValue := strings.Contains(headline, m.Format(value)+" for")
+			hasValue := strings.Contains(headline, m.Format(value)+" for ")
 			if strings.Contains(strings.ToLower(headline), "longest outage") || !hasValue {
 				t.Errorf("%s, %s is %s: %s", fault, name, m.Format(value), headline)
 			}
