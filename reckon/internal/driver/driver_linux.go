@@ -254,6 +254,7 @@ func (d *driver) preload(ctx context.Context) error {
 			return op, context.Canceled
 		case op = <-ended:
 		}
+		d.countPreloaded(op.Outcome)
 		select {
 		case <-flushes.C:
 			err = d.out.flush()
@@ -268,7 +269,9 @@ func (d *driver) preload(ctx context.Context) error {
 		Next:  next,
 		Pause: func(until time.Duration) { _ = clock.WaitUntil(ctx, d.clock, until) }, // if ctx ends, writes fail
 	}
+	stopProgress := d.reportEvery(progressEvery)
 	err := p.Run()
+	stopProgress()
 	defer time.AfterFunc(preloadDrain, cancel).Stop()
 	writes.Wait()
 	return cmp.Or(err, d.out.flush())

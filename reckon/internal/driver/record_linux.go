@@ -42,6 +42,15 @@ func (d *driver) countProgress(outcome history.Outcome, latency time.Duration) {
 	}
 }
 
+// countPreloaded adds a write of the preload to the progress, if it was acknowledged.
+func (d *driver) countPreloaded(outcome history.Outcome) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if outcome == history.OK {
+		d.progress.Preloaded++
+	}
+}
+
 // reportEvery reports the progress until stop is called, which returns when the last report has
 // been written.
 func (d *driver) reportEvery(interval time.Duration) (stop func()) {

@@ -26,6 +26,7 @@ type Journal struct {
 	failed   func(error)  // called once, when something cannot be recorded
 
 	ops, changes, passes, notices atomic.Int64      // recorded
+	acknowledged                  atomic.Int64      // writes of the preload, and operations of the runner itself
 	Answers                       *answers.Recorder // of the workers; nil if there are none
 
 	mu      sync.Mutex
@@ -75,6 +76,9 @@ func (j *Journal) Notices(lines []byte) {
 // Op records one operation.
 func (j *Journal) Op(op reckon.Op) {
 	j.ops.Add(1)
+	if op.Outcome == history.OK {
+		j.acknowledged.Add(1)
+	}
 	j.noteError(j.Recorder.Op(op))
 }
 
@@ -91,7 +95,10 @@ func (j *Journal) Pass(p history.Pass) {
 }
 
 // Progress shows what a load driver reports.
-func (j *Journal) Progress(p load.Progress) { j.progress.add(p) }
+func (j *Journal) Progress(p load.Progress) {
+	j.acknowledged.Add(int64(p.Preloaded))
+	j.progress.add(p)
+}
 
 // Done records how much was recorded, so that a reader notices if part of the record is missing.
 func (j *Journal) Done() {

@@ -12,6 +12,13 @@ import (
 // reportEvery is the time between two lines about a long step.
 const reportEvery = 5 * time.Second
 
+// Note shows one line of progress.
+func (j *Journal) Note(format string, args ...any) {
+	j.progress.mu.Lock()
+	defer j.progress.mu.Unlock()
+	j.progress.note(j.Clock.Now(), format, args...)
+}
+
 // Report shows a line of progress every few seconds until stop is called. A short step shows none.
 func (j *Journal) Report(line func() string) (stop func()) {
 	ctx, cancel := context.WithCancel(context.Background())
@@ -23,20 +30,17 @@ func (j *Journal) Report(line func() string) (stop func()) {
 				return
 			case <-time.After(reportEvery):
 			}
-			text := line()
-			j.progress.mu.Lock()
-			j.progress.note(j.Clock.Now(), "%s", text)
-			j.progress.mu.Unlock()
+			j.Note("%s", line())
 		}
 	})
 	return func() { cancel(); reporting.Wait() }
 }
 
-// ReportOps is Report for a step that records total operations. what names them, such as "keys written".
+// ReportOps is Report for a step that needs total acknowledged operations. what names them, such as "keys written".
 func (j *Journal) ReportOps(step string, total int, what string) (stop func()) {
-	before := j.ops.Load()
+	before := j.acknowledged.Load()
 	return j.Report(func() string {
-		done := min(int(j.ops.Load()-before), total) // an operation may be tried again
+		done := int(j.acknowledged.Load() - before)
 		return fmt.Sprintf("%s: %s of %s %s", step, amount.Count(done), amount.Count(total), what)
 	})
 }

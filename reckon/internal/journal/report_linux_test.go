@@ -7,14 +7,16 @@ import (
 	"time"
 
 	"github.com/reckon-bench/reckon/reckon/clock"
+	"github.com/reckon-bench/reckon/reckon/internal/load"
 )
 
 func TestALongStepShowsItsProgress(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		j := &Journal{Clock: clock.NewMonotonic(clock.Epoch())}
-		j.ops.Add(7) // of an earlier step
+		j.Progress(load.Progress{Preloaded: 7}) // of an earlier step
 		stop := j.ReportOps("preload", 1_000_000, "keys written")
-		j.ops.Add(153_253)
+		j.ops.Add(200_000) // with the unanswered attempts
+		j.Progress(load.Progress{Preloaded: 153_253})
 		time.Sleep(reportEvery * 3 / 2)
 		stop()
 		notes := j.progress.takeSnapshot(0).Notes

@@ -15,6 +15,7 @@ import (
 type Progress struct {
 	OK, Failed, Unknown int
 	Latencies           Latencies // of the acknowledged operations
+	Preloaded           int       // acknowledged writes of the preload
 }
 
 // Latencies counts latencies in microseconds. The zero value is empty and ready.
