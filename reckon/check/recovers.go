@@ -1,6 +1,7 @@
 package check
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -32,8 +33,13 @@ func recovers(h *history.History) Result {
 	if ended := eventOf(h, history.Ended); ended != nil {
 		return judgeExit(h, ended)
 	}
-	if unsettled := eventOf(h, history.Unsettled); unsettled != nil {
-		return judgeUnsettled(h, unsettled)
+	if lifted := eventOf(h, history.Lifted); lifted != nil && lifted.Detail == "" {
+		first := cmp.Or(eventOf(h, history.Unsettled), lifted)
+		return Result{Detail: StillCatchingUp(*first, lifted.Subject) +
+			", and the cluster settled once loss and rate limits were lifted"}
+	}
+	if wait := lastVainWait(h); wait != nil {
+		return judgeUnsettled(h, wait)
 	}
 	settled := eventOf(h, history.Settled)
 	if missing := missingProbeEvidence(h, settled); missing != "" {
@@ -83,6 +89,21 @@ func startedUnhealed(h *history.History, ended *history.Event) bool {
 	return false
 }
 
+// StillCatchingUp explains an Unsettled event by the backlog on a path, and says what to do.
+func StillCatchingUp(unsettled history.Event, path string) string {
+	what := "no leader stayed"
+	if nodes := unsettled.Waived(); len(nodes) > 0 {
+		what = strings.Join(nodes, ", ") + " did not serve"
+	}
+	return fmt.Sprintf("%s within %v: raise --settle-timeout; the slow link %s still had a backlog",
+		what, unsettled.Bound(), path)
+}
+
+// lastVainWait returns the event of the last wait for a cluster that did not settle on its planned links, or nil.
+func lastVainWait(h *history.History) *history.Event {
+	return cmp.Or(eventOf(h, history.Lifted), eventOf(h, history.Unsettled))
+}
+
 // judgeUnsettled returns the result for a run whose cluster did not settle within the bound.
 func judgeUnsettled(h *history.History, unsettled *history.Event) Result {
 	var r Result
@@ -99,6 +120,10 @@ func judgeUnsettled(h *history.History, unsettled *history.Event) Result {
 	case stalled > 0:
 		r.Detail = fmt.Sprintf("the machine was so busy that the harness itself stood still for %s while it waited: %s",
 			formatDuration(stalled), unsettled.Detail)
+	case unsettled.Kind == history.Lifted:
+		r.Verdict = Invalid
+		r.Detail = fmt.Sprintf("%v after the links' loss and rate limits were lifted, with every fault healed: %s",
+			unsettled.Bound(), unsettled.Detail)
 	default:
 		r.Verdict = Invalid
 		r.Detail = fmt.Sprintf("%v after the load, with every process running and every fault healed: %s",
@@ -125,7 +150,7 @@ func recoveredDetail(h *history.History, settled *history.Event) string {
 // SettlingStall returns how long the machine stalled the harness while it waited in vain for the cluster to settle. It
 // returns 0 if the cluster settled, or if the stall took at most a third of the allowed time.
 func SettlingStall(h *history.History) time.Duration {
-	if unsettled := eventOf(h, history.Unsettled); unsettled != nil {
+	if unsettled := lastVainWait(h); unsettled != nil {
 		if stalled := stallTime(h, unsettled.At); 3*stalled > unsettled.Bound() {
 			return stalled
 		}
@@ -142,7 +167,7 @@ func stallTime(h *history.History, until time.Duration) (sum time.Duration) {
 		return 0
 	}
 	for _, e := range h.Events {
-		isSample := e.Kind == history.Noise || e.Kind == history.Unsettled
+		isSample := e.Kind == history.Noise || e.Kind == history.Unsettled || e.Kind == history.Lifted
 		if !isSample || e.At <= last || e.At > until {
 			continue
 		}

@@ -26,7 +26,7 @@ func replicas(h *history.History, members []string) Result {
 		return Result{Verdict: Valid, Detail: "there is only one member, " + members[0]}
 	}
 	who, asked := "all members", members
-	if e := eventOf(h, history.Unsettled); e != nil {
+	if e := lastVainWait(h); e != nil && len(e.Waived()) > 0 {
 		who, asked = "the members that served", slices.DeleteFunc(slices.Clone(members), func(m string) bool {
 			return slices.Contains(e.Waived(), m)
 		})

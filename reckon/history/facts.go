@@ -73,7 +73,13 @@ func NewUnsettled(bound time.Duration, missing string) Event {
 	return Event{Kind: Unsettled, Detail: missing, Data: data{"bound_s": bound.Seconds()}}
 }
 
-// Bound returns how long the cluster of an Unsettled event had to become stable.
+// NewLifted records the end of a second wait for the cluster, on links without loss and rate limits. missing is "" if
+// the cluster settled within the bound.
+func NewLifted(backlogged string, bound time.Duration, missing string) Event {
+	return Event{Kind: Lifted, Subject: backlogged, Detail: missing, Data: data{"bound_s": bound.Seconds()}}
+}
+
+// Bound returns how long the cluster of an Unsettled or Lifted event had to become stable.
 func (e Event) Bound() time.Duration { return seconds(e.Data["bound_s"]) }
 
 // NewEnded records that the node's process ended by itself.

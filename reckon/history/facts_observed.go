@@ -39,7 +39,7 @@ func NewAbsent(node string, why error) Event {
 }
 
 // Without adds to a Settled event the members that were not waited for, because they were down before the run began.
-// It adds to an Unsettled event those that did not serve.
+// It adds to an Unsettled or Lifted event those that did not serve.
 func (e Event) Without(absent ...string) Event { return e.withMarks("without ", absent) }
 
 // Waived returns the members that Without added to the event.

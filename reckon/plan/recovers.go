@@ -2,7 +2,6 @@ package plan
 
 import (
 	"context"
-	"fmt"
 	"slices"
 	"strings"
 
@@ -28,26 +27,40 @@ func (p *Plan) checkRecovers(_ context.Context, h *reckon.History) check.Result 
 		return r
 	}
 	i := slices.IndexFunc(h.Events, func(e history.Event) bool { return e.Kind == history.Unsettled })
-	hasCrash := slices.ContainsFunc(h.Events, func(e history.Event) bool { return e.Kind == history.Ended })
-	if i < 0 || hasCrash {
+	isDecided := slices.ContainsFunc(h.Events, func(e history.Event) bool {
+		return e.Kind == history.Ended || e.Kind == history.Lifted
+	})
+	if i < 0 || isDecided {
 		return r
 	}
-	notServing := h.Events[i].Waived()
-	if path, found := p.catchUpPath(traffic.ReadWait(h, h.Events[i]), notServing); found {
-		what := "no leader stayed"
-		if len(notServing) > 0 {
-			what = strings.Join(notServing, ", ") + " did not serve"
-		}
-		r.Verdict = check.Unknown
-		r.Detail = fmt.Sprintf("%s within %v, but the slow link %s still had a backlog: raise --settle-timeout",
-			what, p.SettleTimeout(), path)
+	// The run was interrupted in its second wait, or its release made none. TCP keeps delivering to a process that
+	// stands still, so a backlog alone excuses only nodes that read.
+	wait, notServing := traffic.ReadWait(h, h.Events[i]), h.Events[i].Waived()
+	standsStill := slices.ContainsFunc(notServing, func(node string) bool { return traffic.IsMost(wait.Unread(node)) })
+	if path, found := p.CatchUpPath(wait, notServing); found && !standsStill {
+		r.Verdict, r.Detail = check.Unknown, check.StillCatchingUp(h.Events[i], path.String())
 	}
 	return r
 }
 
-// catchUpPath returns a lossy or limited path whose backlog explains why the cluster did not settle. It leads to or from
-// a node that did not serve. If all nodes served but no leader stayed, any path counts.
-func (p *Plan) catchUpPath(wait traffic.Wait, notServing []string) (path link.Path, found bool) {
+// LiftedLinks returns the links without their loss and rate limits. They keep their delays.
+func (p *Plan) LiftedLinks() link.Matrix {
+	lifted := link.Matrix{}
+	for path, s := range p.Links {
+		lifted[path] = withoutLossOrRate(s)
+	}
+	return lifted
+}
+
+func withoutLossOrRate(s link.Shape) link.Shape {
+	s.Loss, s.Burst, s.Corrupt, s.Rate = 0, link.Burst{}, 0, 0
+	s.Correlation.Loss, s.Correlation.Corrupt = 0, 0
+	return s
+}
+
+// CatchUpPath returns a lossy or limited path whose backlog may explain why the cluster did not settle. It leads to or
+// from a node that did not serve. If all nodes served but no leader stayed, any path counts.
+func (p *Plan) CatchUpPath(wait traffic.Wait, notServing []string) (path link.Path, found bool) {
 	slowPathsOf := func(nodes ...string) func(link.Path) bool {
 		return func(x link.Path) bool {
 			isTheirs := len(nodes) == 0 || slices.Contains(nodes, x.From) || slices.Contains(nodes, x.To)
@@ -55,12 +68,9 @@ func (p *Plan) catchUpPath(wait traffic.Wait, notServing []string) (path link.Pa
 		}
 	}
 	for _, node := range notServing {
-		// TCP keeps delivering to a process that stands still, until its buffers are full.
-		standsStill := traffic.IsMost(wait.Unread(node))
 		// While some nodes serve, the backlog of one node cannot hold up another.
 		ownSamples, _ := wait.CatchingUp(slowPathsOf(node))
-		hasNoReason := ownSamples == 0 && len(notServing) < len(p.Setting.Nodes)
-		if standsStill || hasNoReason {
+		if ownSamples == 0 && len(notServing) < len(p.Setting.Nodes) {
 			return link.Path{}, false
 		}
 	}
@@ -70,6 +80,5 @@ func (p *Plan) catchUpPath(wait traffic.Wait, notServing []string) (path link.Pa
 
 // isLossyOrLimited reports whether the path loses packets or has a rate when no fault is in effect.
 func (p *Plan) isLossyOrLimited(path link.Path) bool {
-	s := p.Links[path]
-	return s.Loss > 0 || s.Burst != (link.Burst{}) || s.Corrupt > 0 || s.Rate > 0 || p.Options.HostRate > 0
+	return p.Links[path] != withoutLossOrRate(p.Links[path]) || p.Options.HostRate > 0
 }

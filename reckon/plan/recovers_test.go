@@ -1,6 +1,7 @@
 package plan
 
 import (
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -68,5 +69,44 @@ func TestOnlyABacklogOfItsOwnExcusesANode(t *testing.T) {
 		if got.Verdict != tc.want || advises != (tc.want == check.Unknown) {
 			t.Errorf("%s: got %v, want %v", tc.name, got, tc.want)
 		}
+	}
+}
+
+func TestASecondWaitDecidesWhatABacklogLeftOpen(t *testing.T) {
+	const wait = 20 * time.Second
+	toN3 := link.Path{From: "n1", To: "n3"}
+	p := &Plan{Links: link.Matrix{toN3: {Loss: 0.02}}}
+	p.Setting.Nodes = []string{"n1", "n2", "n3"}
+	for missing, want := range map[string]check.Verdict{"": check.Unknown, "n3 does not serve": check.Invalid} {
+		h := &reckon.History{Events: []history.Event{history.NewPhase("settle")}}
+		for at := time.Duration(0); at < wait; at += traffic.WaitInterval(wait) {
+			sockets := map[link.Path]traffic.Sockets{toN3: {Unsent: 1e6, Segments: 50}}
+			h.Events = append(h.Events, traffic.NewBacklog(at, sockets))
+		}
+		h.Events = append(h.Events, history.NewUnsettled(wait, "n3 does not serve").Without("n3").When(wait),
+			history.NewLifted(toN3.String(), wait, missing).When(2*wait))
+		if got := p.checkRecovers(t.Context(), h); got.Verdict != want || !strings.Contains(got.Detail, "lifted") {
+			t.Errorf("missing %q: got %v, want %v", missing, got, want)
+		}
+	}
+}
+
+func TestLiftedLinksKeepTheirDelay(t *testing.T) {
+	path, kept := link.Path{From: "n1", To: "n2"}, link.Shape{Delay: time.Second, Jitter: time.Millisecond, MTU: 1400}
+	slow := kept
+	slow.Loss, slow.Correlation.Loss, slow.Corrupt, slow.Rate, slow.Burst = 0.1, 0.5, 0.1, 1e6, link.Burst{P: 0.1, R: 0.5}
+	if got := (&Plan{Links: link.Matrix{path: slow}}).LiftedLinks()[path]; got != kept {
+		t.Errorf("got %v, want %v", got, kept)
+	}
+}
+
+// A restarted etcd reads from no client until it has caught up.
+func TestANodeThatDoesNotReadGetsASecondWait(t *testing.T) {
+	toN3 := link.Path{From: "n1", To: "n3"}
+	p := &Plan{Links: link.Matrix{toN3: {Rate: 1e6}}}
+	p.Setting.Nodes = []string{"n1", "n2", "n3"}
+	sample := traffic.NewBacklog(0, map[link.Path]traffic.Sockets{toN3: {Unsent: 1e5, Segments: 90, IsUnread: true}})
+	if got, found := p.CatchUpPath(slices.Repeat(traffic.Wait{sample}, 19), []string{"n3"}); !found || got != toN3 {
+		t.Errorf("got %v and %v, want %v", got, found, toN3)
 	}
 }

@@ -54,6 +54,7 @@ func (s *Session) EndLoad(ctx context.Context) (healed string, err error) {
 	defer cancel()
 	healed = r.cluster.Undo(healCtx, clusterstate.ByHand)
 	r.recordLinks(healCtx)
+	r.conductor.Lift = nil // the session goes on with its links
 	if settled, err := r.conductor.Settle(ctx); err != nil || !settled {
 		return healed, errors.Join(err, fmt.Errorf("the cluster did not settle within %v", r.plan.SettleTimeout()))
 	}

@@ -47,6 +47,7 @@ import (
 	"sync"
 
 	"github.com/reckon-bench/reckon/internal/run/ability"
+	"github.com/reckon-bench/reckon/internal/run/traffic"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/capture"
 	"github.com/reckon-bench/reckon/reckon/clock"
@@ -106,7 +107,8 @@ func (r *run) newConductor() *conductor.Run {
 			r.build, r.probeLinks, r.extension.prepare, r.start, r.awaitReady,
 			r.preferLeader, r.followChanges, r.launchWorkers, r.preload, r.moveLeader,
 		},
-		During: r.injectFaults, Healed: r.recordLinks, Settled: r.awaitSettled, Finish: r.finishWorkers,
+		During: r.injectFaults, Healed: r.recordLinks, Settled: r.awaitSettled, Lift: r.liftLinks,
+		Finish:  r.finishWorkers,
 		Reads:   func() finals.Config { return finals.Config{Dial: r.dial} },
 		Collect: r.collect,
 	}
@@ -154,7 +156,8 @@ type run struct {
 	collector changeCollector
 	extension extension
 
-	placementTerms uint64 // how many terms it took to transfer leadership before the load
+	placementTerms uint64       // how many terms it took to transfer leadership before the load
+	waitSamples    traffic.Wait // of the last wait for the cluster to settle
 
 	// Each of these may depend on those above it, but on none below it.
 	monitor       *clusterstate.Monitor

@@ -1,10 +1,12 @@
 package sim
 
 import (
+	"context"
 	"slices"
 	"time"
 
 	"github.com/reckon-bench/reckon/internal/run/rejoin"
+	"github.com/reckon-bench/reckon/internal/run/traffic"
 	"github.com/reckon-bench/reckon/internal/run/waits"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/history"
@@ -21,6 +23,7 @@ type service struct {
 	nodes        map[string]*probedNode
 	leadingSince time.Duration
 	settling     bool
+	waitSamples  traffic.Wait // of the wait for the cluster to settle
 }
 
 type probedNode struct {
@@ -123,35 +126,55 @@ func (s *Simulation) noteOutcome(op history.Op) {
 // settle waits until the cluster has settled; then the watch streams catch up, and end. If it does not settle, the run
 // goes on with the nodes that serve, as a real one does.
 func (s *Simulation) settle() error {
-	begun, timeout, serving := s.Loop.Now(), s.plan.SettleTimeout(), reckon.ServingOf(s.plan.System)
+	timeout, serving := s.plan.SettleTimeout(), reckon.ServingOf(s.plan.System)
 	s.service.settling = true
 	s.sampleWait(timeout)
 	for _, n := range s.Nodes {
 		s.startProbes(n)
 	}
-	s.settled = s.answersUnderOneLeader(begun + timeout)
-	s.service.End()
-	if s.settled {
-		s.checked = s.Nodes
-		world.AgreeSince(s.World, serving, s.steadySince(serving))
-	} else {
-		missing := s.service.NotServing(begun)
-		why := "no leader stayed"
-		if len(missing) > 0 {
-			why = clusterstate.NotReady{Node: missing[0], Missing: "a read through it alone is not answered"}.Error()
+	why, missing := s.awaitSettled(timeout)
+	s.settled, s.checked = why == "", s.Nodes
+	outcome := history.NewUnsettled(timeout, why).Without(missing...)
+	if path, found := s.plan.CatchUpPath(s.service.waitSamples, missing); found && !s.settled && s.Loop.Failure() == nil {
+		s.Event(outcome)
+		s.Network.LimitHosts(0)
+		if err := s.Network.Apply(context.Background(), s.plan.LiftedLinks()); err != nil {
+			return s.endWith(history.NewHarness(err.Error()))
 		}
-		unsettled := history.NewUnsettled(timeout, why).Without(missing...)
+		why, missing = s.awaitSettled(s.plan.LiftedTimeout())
+		outcome = history.NewLifted(path.String(), s.plan.LiftedTimeout(), why).Without(missing...)
+	}
+	s.service.End()
+	switch {
+	case s.settled:
+		world.AgreeSince(s.World, serving, s.steadySince(serving))
+	case why == "":
+		s.Event(outcome)
+		_ = s.Run(loop.Stop{Time: s.Loop.Now() + serving.Agree}) // a failure is the loop's
+	default:
 		s.checked = slices.DeleteFunc(slices.Clone(s.Nodes), func(n *node.Node) bool {
 			return slices.Contains(missing, n.Name)
 		})
 		if s.Loop.Failure() != nil || !clusterstate.CanCheckData(serving, len(s.checked)) {
-			return s.endWith(unsettled)
+			return s.endWith(outcome)
 		}
-		s.Event(unsettled)
+		s.Event(outcome)
 	}
 	s.resting = true
 	s.Until(s.Loop.Now()+s.plan.Bounds.Settle, func() bool { return s.streams == 0 })
 	return nil
+}
+
+// awaitSettled waits until the cluster has settled. If it does not, it returns why, and the nodes that did not serve.
+func (s *Simulation) awaitSettled(timeout time.Duration) (why string, missing []string) {
+	begun := s.Loop.Now()
+	if s.answersUnderOneLeader(begun + timeout) {
+		return "", nil
+	}
+	if missing = s.service.NotServing(begun); len(missing) == 0 {
+		return "no leader stayed", nil
+	}
+	return clusterstate.NotReady{Node: missing[0], Missing: "a read through it alone is not answered"}.Error(), missing
 }
 
 // answersUnderOneLeader waits until a leader has stayed, and every member has answered in its term. It reports whether

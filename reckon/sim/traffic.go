@@ -40,7 +40,9 @@ func (s *Simulation) sampleWait(timeout time.Duration) {
 		earlier := sockets
 		sockets = s.Network.Sockets()
 		due += interval
-		s.Event(traffic.NewBacklog(s.Loop.Now(), s.socketsSince(sockets, earlier)))
+		sample := traffic.NewBacklog(s.Loop.Now(), s.socketsSince(sockets, earlier))
+		s.service.waitSamples = append(s.service.waitSamples, sample)
+		s.Event(sample)
 	})
 }
 

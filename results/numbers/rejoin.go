@@ -239,13 +239,20 @@ func (r *Reading) unsettledCluster() *results.Unsettled {
 	}
 	e := r.H.Events[i]
 	u := &results.Unsettled{Timeout: Seconds(e.Bound()), NotServing: e.Waived(), NotChecked: r.state.members}
-	if _, read := r.H.PhaseStart("final"); read {
-		u.NotChecked = u.NotServing
-	}
+	unread := u.NotServing
 	for _, e := range r.H.Events {
-		if e.Kind == history.Ended {
+		switch e.Kind {
+		case history.Ended:
 			u.Crashed = append(u.Crashed, e.Subject)
+		case history.Lifted:
+			unread = e.Waived()
+			if e.Detail != "" {
+				u.Timeout, u.NotServing = u.Timeout+Seconds(e.Bound()), unread
+			}
 		}
+	}
+	if _, read := r.H.PhaseStart("final"); read {
+		u.NotChecked = unread
 	}
 	return u
 }

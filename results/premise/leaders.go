@@ -235,4 +235,10 @@ func (r *validator) checkSettledLeader() {
 			r.harnessDefect(Leaders, "the cluster had %v to settle; the plan has %v", e.Bound(), r.plan.SettleTimeout())
 		}
 	}
+	for _, e := range r.eventsOf(history.Lifted) {
+		if e.Bound() != r.plan.LiftedTimeout() || len(r.eventsOf(history.Unsettled)) == 0 {
+			r.harnessDefect(Leaders, "the cluster had %v more to settle; the plan has %v, after a first wait in vain",
+				e.Bound(), r.plan.LiftedTimeout())
+		}
+	}
 }

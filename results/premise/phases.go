@@ -50,7 +50,7 @@ func (r *validator) checkPhases() {
 			r.loadTime(r.phaseStart["drain"]), r.plan.Options.Duration)
 	}
 	lastPhase := r.done - max(r.phaseStart["collect"], r.phaseStart["settle"])
-	if allowed := r.plan.Bounds.Final + max(r.plan.Bounds.Settle, r.plan.SettleTimeout()); lastPhase > allowed {
+	if allowed := r.plan.Bounds.Final + r.plan.SettleTimeout() + r.plan.LiftedTimeout(); lastPhase > allowed {
 		r.harnessDefect(Phases, "the run ended %v after its last phase began; it has %v",
 			lastPhase, allowed)
 	}
@@ -250,7 +250,7 @@ func (r *validator) hasValidSubject(e history.Event) bool {
 		return slices.ContainsFunc(r.plan.Hosts, func(h plan.Host) bool { return h.Name == e.Subject })
 	case apprecord.Kind:
 		return r.plan.Setting.HasApp && e.Subject != ""
-	case history.Links, history.Felt:
+	case history.Links, history.Felt, history.Lifted:
 		return e.Subject != ""
 	case history.Phase, history.Struck, history.Triggered, history.Healed, history.Path, history.Probe,
 		repeat.SkippedKind:

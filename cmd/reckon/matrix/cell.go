@@ -87,5 +87,5 @@ func cellTimeout(c *matrix.Cell) time.Duration {
 	p := c.Plan()
 	setup := p.LaunchBound() + p.PreloadLimit()
 	load := p.Options.Duration + p.Options.OpTimeout
-	return setup + load + max(p.Bounds.Settle, p.SettleTimeout()) + p.Bounds.Final + judge.CheckTime + reportTime
+	return setup + load + p.SettleTimeout() + p.LiftedTimeout() + p.Bounds.Final + judge.CheckTime + reportTime
 }

@@ -61,7 +61,7 @@ type FlagSharer interface {
 type HostLimiter interface {
 	// LimitHosts gives every attached host one queue, which sends that many bits a second. It is as long as that of a
 	// path with the same rate. Packets enter their path, and its counters, when they leave the queue. It may be called
-	// only once.
+	// only once, and then once with 0, which lifts the limit.
 	LimitHosts(ctx context.Context, rate uint64) error
 }
 

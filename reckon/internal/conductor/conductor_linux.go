@@ -48,6 +48,9 @@ type Run struct {
 	// Settled waits until the cluster has settled, and returns the event that says so. An error means that it has
 	// not settled, or that the run was aborted.
 	Settled func(context.Context) (history.Event, error)
+	// Lift, if not nil, is called if the cluster did not settle. If a backlog can explain that, it lifts the links' loss
+	// and rate limits, and returns the path of the backlog. Otherwise it returns "".
+	Lift func(ctx context.Context, notServing []string) (backlogged string, err error)
 	// Finish lets the workers finish before the final reads. It is nil if there are no workers.
 	Finish func(context.Context) error
 	// Reads returns the configuration of the final reads; Final sets its Plan, Journal and Members.
@@ -57,7 +60,7 @@ type Run struct {
 
 	loaded        bool            // the load has begun
 	serving       []reckon.Member // set by Settle
-	settleTimeout time.Duration   // set by Settle
+	settledLifted bool            // the cluster settled, but only after Lift
 }
 
 // A Monitor knows the state of the members. In a run, it is a clusterstate.Monitor.
@@ -127,7 +130,7 @@ func (r *Run) steps(ctx context.Context) error {
 	if runCtx.Err() != nil {
 		settleCtx = ctx
 	}
-	deadline := time.Now().Add(max(r.Plan.Bounds.Settle, r.Plan.SettleTimeout()) + plan.CollectBound)
+	deadline := time.Now().Add(r.Plan.SettleTimeout() + r.Plan.LiftedTimeout() + plan.CollectBound)
 	finishCtx, cancel := context.WithDeadline(ctx, deadline)
 	defer cancel()
 	if r.Healed != nil {
@@ -145,7 +148,7 @@ func (r *Run) steps(ctx context.Context) error {
 	}
 	var finishErr error
 	// Workers finish only on a settled cluster, but a majority is enough to verify files.
-	if r.Finish != nil && (settled || (r.Plan.Setting.HasTrees && r.isMajority(len(r.serving)))) {
+	if r.Finish != nil && (settled || r.settledLifted || (r.Plan.Setting.HasTrees && r.isMajority(len(r.serving)))) {
 		finishErr = r.Finish(finishCtx)
 	}
 	finalCtx, stopFinal := context.WithCancel(ctx)
@@ -207,38 +210,30 @@ func (r *Run) Settle(ctx context.Context) (settled bool, err error) { return r.s
 // settle is Settle. run is the context of the whole run, which may have ended during the load.
 func (r *Run) settle(ctx, run context.Context) (settled bool, err error) {
 	r.Journal.Phase("settle")
-	begun := r.Journal.Clock.Now()
-	r.settleTimeout = r.Plan.SettleTimeout()
+	timeout := r.Plan.SettleTimeout()
 	if r.Grace > 0 && run.Err() != nil {
-		r.settleTimeout = min(r.settleTimeout, r.Grace)
+		timeout = min(timeout, r.Grace)
 	}
-	stopReport := r.Journal.Report(func() string { return r.settleProgress(begun) })
-	defer stopReport()
-	settleCtx, cancel := context.WithTimeout(ctx, r.settleTimeout)
+	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	died := func(err error) {
 		r.Aborter.Fatal(err)
 		cancel()
 	}
-	if err := r.Drivers.Settle(settleCtx, died); err != nil {
+	if err := r.Drivers.Settle(ctx, died); err != nil {
 		return false, err
 	}
-	outcome, err := r.Settled(settleCtx)
-	switch {
-	case err == nil:
-		r.serving = r.Plan.Members
-	case r.Aborter.Err() != nil && !r.Aborter.Unrecoverable():
-		r.awaitSurvivors(begun)
-		r.Journal.Event(r.giveUp(begun, errors.New("a node has crashed")))
-	case r.Aborter.Err() != nil || settleCtx.Err() == nil:
-		return false, fmt.Errorf("settle: %w", err)
-	case ctx.Err() != nil:
-		return false, fmt.Errorf("settle: %w", ctx.Err())
-	default:
-		r.Journal.Event(r.giveUp(begun, err))
+	outcome, err := r.await(ctx, timeout)
+	if err != nil {
+		return false, err
 	}
-	stopReport()
-	settled = err == nil
+	settled = outcome.Kind == history.Settled
+	if !settled {
+		r.Journal.Event(outcome)
+		if err := r.awaitLifted(ctx, outcome.Waived()); err != nil {
+			return false, err
+		}
+	}
 	if len(r.serving) > 0 {
 		if err := r.stopObservers(run); err != nil {
 			return false, err
@@ -248,6 +243,50 @@ func (r *Run) settle(ctx, run context.Context) (settled bool, err error) {
 		r.Journal.Event(outcome)
 	}
 	return settled, nil
+}
+
+// await waits until the cluster has settled, notes which members can be read, and returns the event Settled or
+// Unsettled.
+func (r *Run) await(ctx context.Context, timeout time.Duration) (history.Event, error) {
+	begun := r.Journal.Clock.Now()
+	defer r.Journal.Report(func() string { return r.settleProgress(begun, timeout) })()
+	waitCtx, cancel := context.WithTimeout(ctx, timeout)
+	defer cancel()
+	outcome, err := r.Settled(waitCtx)
+	switch {
+	case err == nil:
+		r.serving = r.Plan.Members
+		return outcome, nil
+	case r.Aborter.Err() != nil && !r.Aborter.Unrecoverable():
+		r.awaitSurvivors(begun)
+		return r.giveUp(begun, timeout, errors.New("a node has crashed")), nil
+	case r.Aborter.Err() != nil || waitCtx.Err() == nil:
+		return outcome, fmt.Errorf("settle: %w", err)
+	case ctx.Err() != nil:
+		return outcome, fmt.Errorf("settle: %w", ctx.Err())
+	}
+	return r.giveUp(begun, timeout, err), nil
+}
+
+// awaitLifted tells a node that is catching up over slow links from one that is stuck. If a backlog can explain why the
+// cluster did not settle, it waits once more on links without loss and rate limits.
+func (r *Run) awaitLifted(ctx context.Context, notServing []string) error {
+	if r.Lift == nil || r.Aborter.Err() != nil {
+		return nil
+	}
+	path, err := r.Lift(ctx, notServing)
+	if path == "" || err != nil {
+		return err
+	}
+	r.Journal.Note("settle: %s has a backlog, so the links' loss and rate limits are lifted", path)
+	timeout := r.Plan.LiftedTimeout()
+	outcome, err := r.await(ctx, timeout)
+	if err != nil {
+		return err
+	}
+	r.settledLifted = outcome.Kind == history.Settled
+	r.Journal.Event(history.NewLifted(path, timeout, outcome.Detail).Without(outcome.Waived()...))
+	return nil
 }
 
 func (r *Run) isMajority(members int) bool { return 2*members > len(r.Plan.Members) }
@@ -286,19 +325,20 @@ func (r *Run) stopObservers(run context.Context) error {
 }
 
 // settleProgress returns a progress line that says what the run has been waiting for since begun.
-func (r *Run) settleProgress(begun time.Duration) string {
+func (r *Run) settleProgress(begun, timeout time.Duration) string {
 	awaited := cmp.Or(strings.Join(r.Monitor.NotServing(begun), ", "), "a stable leader")
 	waited := (r.Journal.Clock.Now() - begun).Round(time.Second)
-	return fmt.Sprintf("settle: waiting for %s, %v of at most %v", awaited, waited, r.settleTimeout)
+	return fmt.Sprintf("settle: waiting for %s, %v of at most %v", awaited, waited, timeout)
 }
 
 // giveUp returns the event for a cluster that has not settled since begun, and notes which members can still be read.
-func (r *Run) giveUp(begun time.Duration, why error) history.Event {
-	e := history.NewUnsettled(r.settleTimeout, why.Error())
+func (r *Run) giveUp(begun, timeout time.Duration, why error) history.Event {
+	e := history.NewUnsettled(timeout, why.Error())
 	missing := r.Monitor.NotServing(begun)
 	serving := slices.DeleteFunc(slices.Clone(r.Plan.Members), func(m reckon.Member) bool {
 		return slices.Contains(missing, m.Name)
 	})
+	r.serving = nil
 	if clusterstate.CanCheckData(reckon.ServingOf(r.Plan.System), len(serving)) {
 		r.serving = serving
 	}

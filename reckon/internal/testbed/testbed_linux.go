@@ -112,6 +112,16 @@ func (t *Testbed) Build(ctx context.Context) (err error) {
 	return t.pinNodes(cpus)
 }
 
+// LiftLinks removes the links' loss and rate limits for the rest of the run. No fault may be in effect.
+func (t *Testbed) LiftLinks(ctx context.Context) error {
+	if t.Plan.Options.HostRate > 0 {
+		if err := t.Fabric.LimitHosts(ctx, 0); err != nil {
+			return err
+		}
+	}
+	return t.Fabric.Apply(ctx, t.Plan.LiftedLinks())
+}
+
 // watchLinks reports links that end by themselves.
 func (t *Testbed) watchLinks() {
 	select {

@@ -51,10 +51,11 @@ func (t *Testbed) SampleTraffic(start, end time.Duration) {
 }
 
 // SampleWait records in the background what waits in the paths' TCP sockets, if the kernel tells. It is for the wait
-// until the cluster settles. stop ends it, and returns after the last sample.
-func (t *Testbed) SampleWait() (stop func()) {
+// until the cluster settles. stop ends it, and returns the samples.
+func (t *Testbed) SampleWait() (stop func() traffic.Wait) {
 	ctx, cancel := context.WithCancel(t.life)
 	var sampling sync.WaitGroup
+	var samples traffic.Wait
 	sampling.Go(func() {
 		sockets, err := t.newSocketSampler()
 		if err != nil {
@@ -65,13 +66,16 @@ func (t *Testbed) SampleWait() (stop func()) {
 		for due := start; clock.Rest(ctx, due-t.Clock.Now()) == nil; {
 			// The first sample only reads the counters.
 			if paths, err := sockets.sample(); err == nil && due > start {
-				t.Event(traffic.NewBacklog(t.Clock.Now(), paths))
+				sample := traffic.NewBacklog(t.Clock.Now(), paths)
+				samples = append(samples, sample)
+				t.Event(sample)
 			}
 			due = start + (t.Clock.Now() - start).Round(interval) + interval
 		}
 	})
-	return func() {
+	return func() traffic.Wait {
 		cancel()
 		sampling.Wait()
+		return samples
 	}
 }

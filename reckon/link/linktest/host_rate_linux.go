@@ -12,6 +12,7 @@ import (
 var hostRateRules = []Rule{
 	{"a host's paths share its rate", "a leader's bandwidth would grow with its cluster", sharedRate},
 	{"probes bypass a host's full queue", "overload would look like a faulty link", hostQueue},
+	{"a host's rate can be lifted", "a node that is catching up would be taken for stuck", liftedHostRate},
 }
 
 // startLimited starts n hosts with the rate, and reports whether the fabric can limit hosts.
@@ -65,5 +66,20 @@ func hostQueue(l *Lab) {
 	probes.receive()
 	if c := l.counters()[there]; c.Packets != 1 || c.Overflow != 0 {
 		l.fail("the path counts %+v, want only the probe", c)
+	}
+}
+
+func liftedHostRate(l *Lab) {
+	if !l.startLimited(2, 8) { // a byte a second
+		return
+	}
+	ctx, cancel := l.ctx()
+	defer cancel()
+	l.must("lift the hosts' limit", l.fabric.(ability.HostLimiter).LimitHosts(ctx, 0))
+	f := l.flow(there)
+	f.send(1)
+	f.receive()
+	if c := l.counters()[there]; c.Packets != 1 {
+		l.fail("the path counts %+v, want one packet", c)
 	}
 }

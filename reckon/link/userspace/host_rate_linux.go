@@ -17,7 +17,7 @@ var _ ability.HostLimiter = (*Fabric)(nil)
 // LimitHosts makes all that an attached host sends pass one queue of that many bits a second, before it enters its
 // path. Counters lists what that queue drops as a path to linklimit.AllPaths.
 func (f *Fabric) LimitHosts(ctx context.Context, rate uint64) error {
-	if _, err := f.roundTrip(ctx, request{HostRate: rate}); err != nil {
+	if _, err := f.roundTrip(ctx, request{HostRate: &rate}); err != nil {
 		return fmt.Errorf("limit the hosts' rate: %w", err)
 	}
 	return nil
@@ -26,9 +26,11 @@ func (f *Fabric) LimitHosts(ctx context.Context, rate uint64) error {
 // limitHosts gives each port a card: a path that has only a rate, and leads into the host's other paths.
 func (s *vswitch) limitHosts(rate uint64) {
 	for _, p := range s.ports {
-		p.card = newPath(link.Path{From: p.Name, To: linklimit.AllPaths}, p.index, s.seed)
+		if p.card == nil {
+			p.card = newPath(link.Path{From: p.Name, To: linklimit.AllPaths}, p.index, s.seed)
+			s.delaying++
+		}
 		p.card.reshape(link.Shape{Rate: rate}, s.clock.now())
-		s.delaying++
 	}
 	s.setRealtime(s.delaying > 0)
 }

@@ -12,7 +12,7 @@ type request struct {
 	ID       uint64      `json:"id"`
 	Attach   []host.Port `json:"attach,omitempty"`
 	Apply    link.Matrix `json:"apply,omitempty"`
-	HostRate uint64      `json:"host_rate,omitempty"`
+	HostRate *uint64     `json:"host_rate,omitempty"`
 	Counters bool        `json:"counters,omitempty"`
 	Lateness bool        `json:"lateness,omitempty"`
 	Drops    bool        `json:"drops,omitempty"`

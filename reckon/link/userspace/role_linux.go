@@ -90,8 +90,8 @@ func (s *vswitch) answer(q request, a *reply) {
 		err = s.attach(q.Attach)
 	case q.Apply != nil:
 		err = s.reshapePaths(q.Apply)
-	case q.HostRate > 0:
-		s.limitHosts(q.HostRate)
+	case q.HostRate != nil:
+		s.limitHosts(*q.HostRate)
 	case q.Counters:
 		a.Counters = s.counters()
 	case q.Lateness:

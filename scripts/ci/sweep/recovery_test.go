@@ -42,29 +42,58 @@ func cloneRecord(h *history.History) *history.History {
 	}
 }
 
-// flooded is a run in which the node does not return from its restart.
+// flooded is a run in which the node does not return from its restart, until the links' rate limits are lifted.
 const flooded = "uniform leader simple --link-rate=1mbit --payload-size=1000 --max-key=20 --duration=12s " +
 	"--settle-timeout=5s --leader="
 
-func TestDataIsCheckedWithoutTheNodeThatNeverReturns(t *testing.T) {
+func TestDataIsCheckedOnTheNodeThatReturnsOnLiftedLinks(t *testing.T) {
 	for _, node := range []string{"n1", "n3"} { // the changes usually come from n1
 		p, h := simulateLine(t, flooded+node)
 		s := summarise(t, p, h)
 		expectFlood(t, p, h, s)
-		reason := "Not decided: recovers; " + node + " did not serve within 5s"
+		if len(s.Unsettled.NotChecked) > 0 {
+			t.Errorf("got the unchecked nodes %v, want none", s.Unsettled.NotChecked)
+		}
+		reason := "Not decided: recovers; " + node + " did not serve within 5s: raise --settle-timeout."
 		if !strings.Contains(s.Answer, reason) || !strings.Contains(s.Answer, " 0 of ") {
 			t.Errorf("got the headline %q, want %q and the lost writes", s.Answer, reason)
 		}
 		if s.Rejoin == nil || s.Rejoin.Node != node || !s.Rejoin.Censored || s.Rejoin.Took < 9000 {
 			t.Errorf("got rejoin %+v, want at least 9 s for %s", s.Rejoin, node)
 		}
-		for name, lose := range map[string]func(*history.History){"a write": loseWrite, "the tail": loseTail} {
-			damaged := cloneRecord(h)
-			lose(damaged)
-			s := summarise(t, p, damaged)
-			if s.Verdict != results.StatusInvalid || s.Writes == nil || s.Writes.Lost == 0 {
-				t.Errorf("without %s, the store loses %s: got %s", node, name, s.Answer)
-			}
+		expectLossesFound(t, p, h)
+	}
+}
+
+// The node's backlog excuses it in the first wait. It then stands still, as if the backlog never ended.
+func TestNodeThatDoesNotReturnOnLiftedLinksIsInvalid(t *testing.T) {
+	for i, node := range []string{"n1", "n2", "n3"} {
+		p := simulatedPlan(t, row{flooded + node})
+		h := simulateFrozen(t, p, i, func(h *history.History) bool {
+			return slices.ContainsFunc(h.Events, func(e history.Event) bool { return e.Kind == history.Unsettled })
+		})
+		s := summarise(t, p, h)
+		u := s.Unsettled
+		if s.Verdict != results.StatusInvalid || u == nil || !strings.Contains(s.Answer, node+" did not serve") {
+			t.Fatalf("got %s, want an invalid run in which %s did not serve", s.Answer, node)
+		}
+		waited := (p.SettleTimeout() + p.LiftedTimeout()).Seconds()
+		if u.Timeout != waited || !slices.Equal(u.NotChecked, []string{node}) || len(s.Harness) > 0 {
+			t.Errorf("got %+v and %q, want %v s and only %s unchecked", u, s.Harness, waited, node)
+		}
+		expectLossesFound(t, p, h)
+	}
+}
+
+// expectLossesFound expects the checks to count the lost writes in damaged copies of the record.
+func expectLossesFound(t *testing.T, p *plan.Plan, h *history.History) {
+	t.Helper()
+	for name, lose := range map[string]func(*history.History){"a write": loseWrite, "the tail": loseTail} {
+		damaged := cloneRecord(h)
+		lose(damaged)
+		s := summarise(t, p, damaged)
+		if s.Verdict != results.StatusInvalid || s.Writes == nil || s.Writes.Lost == 0 {
+			t.Errorf("the store loses %s: got %s", name, s.Answer)
 		}
 	}
 }

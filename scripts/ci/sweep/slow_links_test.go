@@ -10,6 +10,7 @@ import (
 
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/reckon/sim"
 	"github.com/reckon-bench/reckon/results"
 )
@@ -77,28 +78,36 @@ func TestDeadlockOnLossyLinksIsInvalid(t *testing.T) {
 			line := fmt.Sprintf("uniform none simple --duration=10s --rate=30 --max-key=20 --link-loss=%d --seed=%d %s",
 				loss, seed+1, flags)
 			p := simulatedPlan(t, row{line})
-			s, err := sim.New(p)
-			if err != nil {
-				t.Fatal(err)
-			}
-			isFrozen := false
-			freezeInDrain := func() {
-				if _, isDraining := s.History.PhaseStart("drain"); isDraining && !isFrozen {
-					isFrozen = true
-					s.Nodes[1].Freeze()
-				}
-			}
-			afterEach(s.Loop.AfterEach, freezeInDrain)
-			if err := s.Carry(); err != nil {
-				t.Fatal(err)
-			}
-			got := summarise(t, p, s.History.Unpacked())
-			s.Close()
+			got := summarise(t, p, simulateFrozen(t, p, 1, func(h *history.History) bool {
+				_, isDraining := h.PhaseStart("drain")
+				return isDraining
+			}))
 			if got.Verdict != results.StatusInvalid || got.Unsettled == nil || !slices.Contains(got.Unsettled.NotServing, "n2") {
 				t.Errorf("%s: got %s, want an invalid run in which n2 did not serve", line, got.Answer)
 			}
 		}
 	}
+}
+
+// simulateFrozen simulates the plan, and freezes the node for ever once the record satisfies isDue.
+func simulateFrozen(t *testing.T, p *plan.Plan, node int, isDue func(*history.History) bool) *history.History {
+	t.Helper()
+	s, err := sim.New(p)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer s.Close()
+	isFrozen := false
+	afterEach(s.Loop.AfterEach, func() {
+		if !isFrozen && isDue(&s.History) {
+			isFrozen = true
+			s.Nodes[node].Freeze()
+		}
+	})
+	if err := s.Carry(); err != nil {
+		t.Fatal(err)
+	}
+	return s.History.Unpacked()
 }
 
 // afterEach has f called after each event of a simulation. The events' type is internal to the simulator.
