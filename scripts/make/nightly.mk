@@ -31,7 +31,7 @@ test-app: ## detect three bugs planted in an application (10 min)
 # BUGS is a regular expression that selects the bugs.
 BUGS ?= .
 .PHONY: test-store-bugs
-test-store-bugs: ## plant replication bugs in etcd, and expect no run to be inconclusive (40 min)
+test-store-bugs: ## plant replication bugs in etcd, and expect no run to be inconclusive (45 min)
 	RECKON_STORE_BUGS="$(BUGS)" $(GO) test ./internal/e2e -count 1 -v -parallel 2 -run '^TestStoreBugs$$' -timeout 60m
 
 .PHONY: test-host-rate
