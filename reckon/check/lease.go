@@ -21,7 +21,7 @@ import (
 // A key counts as deleted once a stream got its deletion or, since a stream may be cut off, once any response had that
 // revision. Lease also measures how long leases outlive their time to live. It counts sessions that ended although
 // their client was alive or kept renewing them. That is no violation, because the client may have been unable to reach
-// the store. The result is Unknown if no lease ended.
+// the store. The result is Unknown if no lease ended, or if a node that serves fails every keep-alive.
 func Lease(h *history.History, election time.Duration) Result { return LeaseOf(inMemory{h}, election) }
 
 // LeaseOf is Lease for a recording that need not be in memory.
@@ -35,6 +35,10 @@ func LeaseOf(in Recording, election time.Duration) Result {
 	l.collect()
 	l.indexLifetimes()
 	r := l.judge()
+	if node, detail := l.renewals.stuckNode(in.Events()); node != "" && r.Verdict != Invalid {
+		r.Verdict, r.Detail = Unknown, detail
+		r.Brief = node + " acknowledged writes, but failed every keep-alive"
+	}
 	if err := in.Err(); err != nil {
 		r = Result{Detail: err.Error()}
 	}
@@ -58,6 +62,7 @@ type leaseChecker struct {
 	lastCall   time.Duration   // the latest call of an operation that the store answered
 	loadEnd    time.Duration   // afterAll if none is recorded
 	ungranted  int             // refusals for leases whose grant had not been acknowledged
+	renewals   nodeRenewals
 
 	hasUnansweredWrite bool // the log may have had a backlog
 }

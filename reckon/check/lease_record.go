@@ -59,6 +59,7 @@ func (l *leaseChecker) collect() {
 	for _, o := range l.in.Ops() {
 		finals.observe(o, l.ledger.member)
 		l.collectOp(o)
+		l.renewals.add(o)
 	}
 	l.ledger.setCompleteness(l.in.Events(), finals)
 	l.collectWatchedDeletions()

@@ -75,10 +75,11 @@ func MostDirectViolation(checks []check.Result) *check.Result {
 	return nil
 }
 
-// silentWatchReason returns the reason of a run whose watch check is unknown because a node's watch fell silent, or "".
-func silentWatchReason(checks []check.Result) string {
+// stuckNodeReason returns the reason of a run that is unknown because a node's watch fell silent or it failed every
+// keep-alive, or "".
+func stuckNodeReason(checks []check.Result) string {
 	for _, c := range checks {
-		if isUndecided(c) && CheckName(c) == "watch" && c.Brief != "" {
+		if name := CheckName(c); isUndecided(c) && (name == "watch" || name == "lease") && c.Brief != "" {
 			return c.Brief + "."
 		}
 	}

@@ -52,9 +52,10 @@ func TestMostDirectViolation(t *testing.T) {
 }
 
 // A failure to recover keeps its brief when it is excused.
-func TestASilentWatchIsTheReasonOfAnUnknownRun(t *testing.T) {
+func TestAStuckNodeIsTheReasonOfAnUnknownRun(t *testing.T) {
 	for want, c := range map[string]check.Result{
 		"n2 stalled.":            {Name: "lease watch", Brief: "n2 stalled"},
+		"n3 renewed nothing.":    {Name: "lease", Brief: "n3 renewed nothing"},
 		"Not decided: watch.":    {Name: "watch"},
 		"Not decided: recovers.": {Name: "recovers", Brief: "n2 crashed"},
 	} {

@@ -21,7 +21,7 @@ func isUndecided(c check.Result) bool { return c.Verdict == check.Unknown && !c.
 // undecidedReason returns the reason of a run in which the named checks are undecided. The workers' check has many
 // possible causes, so it adds the first. So it does for a cluster that did not settle.
 func undecidedReason(checks []check.Result, names []string, isUnsettled bool) string {
-	if reason := silentWatchReason(checks); reason != "" {
+	if reason := stuckNodeReason(checks); reason != "" {
 		return reason
 	}
 	reason := "Not decided: " + checkTitles(names)
