@@ -29,7 +29,9 @@ func (s *Simulation) offerPlan() {
 			s.Begin(i, -1, op, func(done history.Op) {
 				answered = answered || done.Answered()
 				s.ended++
-				s.noteOutcome(done)
+				if done.Verb != history.KeepAlive { // a node that does not serve may still pass it on
+					s.noteOutcome(done)
+				}
 			})
 			s.scheduleRetries(i, op, failover, failover.Retries(&op), &answered)
 		})

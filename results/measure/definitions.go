@@ -12,9 +12,15 @@ import (
 var redefined = map[int]func(Measure, Outcome) bool{
 	6: redefinedIn6, 7: redefinedIn7, 8: redefinedIn8, 9: redefinedIn9, 10: redefinedIn10, 11: redefinedIn11,
 	12: redefinedIn12, 13: redefinedIn13, 14: redefinedIn14, 15: redefinedIn15, 16: redefinedIn16,
-	// Version 17 only shortened some outages of all clients. An earlier value is an upper bound, and a gate is better
-	// off with it than without a history.
-	17: func(Measure, Outcome) bool { return false },
+	17: redefinedIn17,
+}
+
+// redefinedIn17 covers the measures that took a keep-alive for a node's service. Version 17 also shortened some outages
+// of all clients. An earlier value of those is an upper bound, and a gate is better off with it than without a history.
+func redefinedIn17(m Measure, o Outcome) bool {
+	// An injection counts until its nodes serve again, and a node's slice depends on whether it served at the end.
+	byNodes := []results.SliceLabel{results.ByFault, results.ByNode, results.ByRole}
+	return o.hasKeepAlives && (m.Name == NodeOutage || m.Name == rejoin || slices.Contains(byNodes, m.selector.Label))
 }
 
 func redefinedIn10(m Measure, o Outcome) bool {

@@ -6,7 +6,6 @@ import (
 
 	"github.com/reckon-bench/reckon/internal/run/span"
 	"github.com/reckon-bench/reckon/reckon/history"
-	"github.com/reckon-bench/reckon/reckon/outage"
 )
 
 // A client that a fault cuts off gets no answer from any node. That is an outage of the client, and says nothing about
@@ -51,18 +50,4 @@ func (r *Reading) askersAreCutOff() func(node string, at time.Duration) bool {
 		isLinked := func(client string) bool { return r.state.cutClients.totalWithin(client, at, at+1) == 0 }
 		return askers[node] != nil && !slices.ContainsFunc(askers[node], isLinked)
 	}
-}
-
-// serviceOfNodes returns the service through each node, without the requests that met a cut of their client. It caches
-// the result.
-func (r *Reading) serviceOfNodes() []outage.Part {
-	if !r.hadClientCut() {
-		return r.service().Members
-	}
-	if r.cachedNodes == nil {
-		r.cachedNodes = r.judgeService(func(o *history.Op) bool {
-			return !r.metClientCut(o.Client, o.Due, o.Return)
-		}).Members
-	}
-	return r.cachedNodes
 }

@@ -177,12 +177,14 @@ func (r *Reading) countUnanswered(member string, from, to float64) (n int) {
 }
 
 // sentTo returns the operations that were sent to the member and were due in [from, to), in the order of their due
-// times. It leaves out those that met a cut of their client. The first call for a member indexes its operations.
+// times. It leaves out keep-alives, and those that met a cut of their client. The first call for a member indexes its
+// operations.
 func (r *Reading) sentTo(member string, from, to float64) []*history.Row {
 	ops, indexed := r.opsByMember[member]
 	if !indexed {
 		for i, o := range r.H.Rows() {
-			if client, via := r.H.Hosts(i); via == member && !r.metClientCut(client, o.Due, o.Return) {
+			client, via := r.H.Hosts(i)
+			if via == member && !r.isKeepAlive(i, o) && !r.metClientCut(client, o.Due, o.Return) {
 				ops = append(ops, o)
 			}
 		}

@@ -123,10 +123,7 @@ func (r *Reading) countRoutes() (counts map[routeGroup]int, excess [3][]time.Dur
 
 // needsNoMajority reports whether a node may answer operation i without a round trip to a majority.
 func (r *Reading) needsNoMajority(i int, o *history.Row) bool {
-	if r.isLocalRead(o) {
-		return true
-	}
-	return !o.Plain() && r.H.At(i).Verb == history.KeepAlive
+	return r.isLocalRead(o) || r.isKeepAlive(i, o)
 }
 
 func (r *Reading) inSlice(g routeGroup, s *results.Slice) bool {

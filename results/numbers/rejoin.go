@@ -130,7 +130,8 @@ func (r *Reading) nodeServices() map[string]*rejoin.Service {
 	for i, o := range r.H.Rows() {
 		client, via := r.H.Hosts(i)
 		s := all[via]
-		if s == nil || o.Serializable() || (o.Stage != history.Load && o.Stage != history.Probing) {
+		counts := o.Stage == history.Load || o.Stage == history.Probing
+		if s == nil || !counts || o.Serializable() || r.isKeepAlive(i, o) {
 			continue
 		}
 		probed = probed || o.Stage == history.Probing

@@ -7,6 +7,7 @@ import (
 
 	"github.com/reckon-bench/reckon/internal/run/span"
 	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/reckon/outage"
 )
 
 // Span is a time interval. Its ends are since the run's epoch.
@@ -16,6 +17,38 @@ type Span span.Time
 type Silence struct {
 	Span
 	Few int // the number of requests, if they were too few to show an outage; else 0
+}
+
+// serviceOfNodes returns the service through each node. Keep-alives do not count, nor do requests that met a cut of
+// their client. It caches the result.
+func (r *Reading) serviceOfNodes() []outage.Part {
+	switch {
+	case r.cachedNodes != nil:
+	case r.hadClientCut() || r.hasKeepAlives():
+		load := r.newLoad()
+		load.SkipKeepAlives = true
+		r.cachedNodes = r.judgeService(load, func(o *history.Op) bool {
+			return !r.metClientCut(o.Client, o.Due, o.Return)
+		}).Members
+	default:
+		r.cachedNodes = r.service().Members
+	}
+	return r.cachedNodes
+}
+
+// isKeepAlive reports whether operation i, whose row is o, is a keep-alive. That is no service of its node: a follower
+// only passes it on, and can do so while it answers nothing else.
+func (r *Reading) isKeepAlive(i int, o *history.Row) bool {
+	return !o.Plain() && r.H.At(i).Verb == history.KeepAlive
+}
+
+func (r *Reading) hasKeepAlives() bool {
+	for i, o := range r.H.Rows() {
+		if r.isKeepAlive(i, o) {
+			return true
+		}
+	}
+	return false
 }
 
 // Unanswered returns, by member, the spans longer than an election timeout in which it answered no client. If no
@@ -99,7 +132,7 @@ func (r *Reading) statusSilences() map[string][]Silence {
 
 // kindOf returns whether operation i, whose row is o, counts among the "reads" or the "writes".
 func (r *Reading) kindOf(i int, o *history.Row) string {
-	if o.Kind == history.Read || (!o.Plain() && r.H.At(i).Verb == history.KeepAlive) {
+	if o.Kind == history.Read || r.isKeepAlive(i, o) {
 		return "reads"
 	}
 	return "writes"
@@ -117,7 +150,7 @@ type Ending struct {
 	Last, Next float64 // before the end, and after it; 0 for none
 	Due        int     // operations that became due from Last on
 	// Through has the first answer after the end, to the load or the prober, by member and kind: "reads", "writes", and
-	// "" for both. It is 0 where all operations failed, and absent where there were none.
+	// "" for both. It is 0 where all operations failed, and absent where there were none. Keep-alives do not count.
 	Through map[[2]string]float64
 }
 
@@ -135,7 +168,7 @@ func (r *Reading) AroundEnd() Ending {
 		default:
 			end.Next = min(cmp.Or(end.Next, at), at)
 		}
-		if o.Return < r.LoadEnd || (!counts(o) && !probe) {
+		if o.Return < r.LoadEnd || (!counts(o) && !probe) || r.isKeepAlive(i, o) {
 			continue
 		}
 		_, via := r.H.Hosts(i)

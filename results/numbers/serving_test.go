@@ -52,7 +52,7 @@ func TestAnswersAroundTheEnd(t *testing.T) {
 			inStage(history.Final, okRead(21, 22))),
 	)
 	want := Ending{Last: 18, Next: 20, Due: 4, Through: map[[2]string]float64{
-		{"n1", ""}: 20, {"n1", "reads"}: 20, {"n1", "writes"}: 22, {"n2", ""}: 0, {"n2", "writes"}: 0,
+		{"n1", ""}: 22, {"n1", "writes"}: 22, {"n2", ""}: 0, {"n2", "writes"}: 0,
 		{"n3", ""}: 23, {"n3", "reads"}: 23,
 	}}
 	if got := readingOf(Info{}, ops).AroundEnd(); !reflect.DeepEqual(got, want) {

@@ -15,14 +15,14 @@ import (
 // service returns the service of all clients and members. It caches the result.
 func (r *Reading) service() outage.Parts {
 	if r.cachedService == nil {
-		r.cachedService = new(r.judgeService(func(*history.Op) bool { return true }))
+		r.cachedService = new(r.judgeService(r.newLoad(), func(*history.Op) bool { return true }))
 	}
 	return *r.cachedService
 }
 
 // WithLockWaits returns the outages of all clients together if waits for locks count as downtime, the longest first.
 func (r *Reading) WithLockWaits(s results.Summary) []results.Downtime {
-	service := r.judgeService(func(o *history.Op) bool {
+	service := r.judgeService(r.newLoad(), func(o *history.Op) bool {
 		o.Waited = 0
 		return true
 	})
@@ -32,17 +32,20 @@ func (r *Reading) WithLockWaits(s results.Summary) []results.Downtime {
 	return all
 }
 
-// judgeService returns the service of all parts. admit gets a copy of each operation, which it may change, and reports
-// whether it counts.
-func (r *Reading) judgeService(admit func(*history.Op) bool) outage.Parts {
+func (r *Reading) newLoad() *outage.Load {
+	return outage.NewLoad(outage.Config{
+		Regions: r.Info.Regions, LocalReads: r.Info.LocalReads, Closed: r.Info.InFlight > 0, Fronted: r.Info.Fronted,
+		Transit: r.transit,
+	})
+}
+
+// judgeService fills an empty load, and returns the service of all parts. admit gets a copy of each operation, which it
+// may change, and reports whether it counts.
+func (r *Reading) judgeService(load *outage.Load, admit func(*history.Op) bool) outage.Parts {
 	w := outage.Window{Begin: min(r.measuredFrom(), r.LoadEnd), Fault: r.LoadEnd, End: r.LoadEnd}
 	if r.FaultFrom >= 0 {
 		w.Fault = r.FaultFrom
 	}
-	load := outage.NewLoad(outage.Config{
-		Regions: r.Info.Regions, LocalReads: r.Info.LocalReads, Closed: r.Info.InFlight > 0, Fronted: r.Info.Fronted,
-		Transit: r.transit,
-	})
 	for _, stage := range []history.Stage{history.Load, history.Probing} {
 		for _, o := range r.H.In(stage) {
 			if admit(o) {

@@ -41,7 +41,8 @@ func newRecount(h *history.History, info summary.Info) *recount {
 	c.misrouted = c.findMisrouted()
 	c.served = c.servedTo("")
 	c.heldUp = c.findHeldUp()
-	c.cutClients = c.clientCuts() // only now, because it must change neither of these
+	c.cutClients = c.clientCuts()
+	c.judgesNodes = true // only now, because it must change none of these
 	c.limit = c.goodLimit()
 	return c
 }
@@ -58,6 +59,8 @@ type recount struct {
 
 	cutClients map[string][]away     // see clientCuts
 	ownOutages map[partOfKind][]away // see outagesOf
+
+	judgesNodes bool // see missesNode
 
 	start, end     time.Duration // of the load
 	faulty         bool

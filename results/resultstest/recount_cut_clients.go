@@ -47,10 +47,15 @@ func (c *recount) metClientCut(o *history.Op) bool {
 	})
 }
 
-// asClientsSaw returns a recount in which the requests of a client that is cut off count against their nodes. The
-// outages of clients are derived from that.
+// missesNode reports whether the operation says nothing about the service of its node.
+func (c *recount) missesNode(o *history.Op) bool {
+	return c.judgesNodes && (o.Verb == history.KeepAlive || c.metClientCut(o))
+}
+
+// asClientsSaw returns a recount in which all requests count for their nodes. The outages of clients are derived from
+// that.
 func (c *recount) asClientsSaw() *recount {
 	all := *c
-	all.cutClients = nil
+	all.judgesNodes = false
 	return &all
 }

@@ -150,7 +150,8 @@ func (c *recount) afterLoad(said *results.LoadEnd) {
 		for i := range c.h.Ops {
 			o := &c.h.Ops[i]
 			kind := m.Kind == "" || (m.Kind == "reads") == (servedAs(o) == history.Read)
-			if counts(o) && replied(o) && kind && (o.Stage == history.Load || !c.info.Fronted) && o.Via == m.Member && o.Return >= c.end {
+			showsNode := o.Via == m.Member && o.Verb != history.KeepAlive && (o.Stage == history.Load || !c.info.Fronted)
+			if counts(o) && replied(o) && kind && showsNode && o.Return >= c.end {
 				first = min(first, o.Return)
 			}
 		}
@@ -185,7 +186,7 @@ func (c *recount) unasked(d results.Downtime) {
 		o := &c.h.Ops[i]
 		kind := o.Kind == history.Write || !c.s.Outages.LocalReads
 		asks := o.Via == d.Of || o.Via == "" && !replied(o) && o.Stage == history.Load
-		if at := c.seconds(turn(o)); counts(o) && kind && asks && d.From < at && at < d.To() {
+		if at := c.seconds(turn(o)); counts(o) && !c.missesNode(o) && kind && asks && d.From < at && at < d.To() {
 			times = append(times, at)
 		}
 	}
@@ -203,7 +204,9 @@ func (c *recount) unsent(d results.Downtime) {
 	if d.Unsent == 0 {
 		return
 	}
-	writes := slices.DeleteFunc(slices.Clone(c.h.Ops), func(o history.Op) bool { return o.Via != d.Of || o.Kind != history.Write })
+	writes := slices.DeleteFunc(slices.Clone(c.h.Ops), func(o history.Op) bool {
+		return o.Via != d.Of || servedAs(&o) != history.Write
+	})
 	quiet := func(from float64) bool {
 		to := from + d.Unsent/1e3 - 1e-5
 		return d.From <= from && to <= d.To() &&
@@ -301,7 +304,8 @@ func (c *recount) failing(d results.Downtime) float64 {
 	}
 	for i := range c.h.Ops {
 		o := &c.h.Ops[i]
-		if at := c.seconds(turn(o)); inVain(o) && o.Via == d.Of && !o.Serializable && at >= from {
+		showsNode := o.Via == d.Of && !o.Serializable && o.Verb != history.KeepAlive
+		if at := c.seconds(turn(o)); inVain(o) && showsNode && at >= from {
 			first = min(first, at+o.Queued.Seconds()+0.5, c.seconds(o.Return)) // it was served before it waited
 		}
 	}

@@ -20,11 +20,11 @@ func (c *recount) unanswered(ops []*history.Op) (all []away, floor time.Duration
 	}
 	for i := range c.h.Ops {
 		o := &c.h.Ops[i]
-		if c.metClientCut(o) {
+		if c.judgesNodes && c.metClientCut(o) {
 			continue
 		}
 		sent := o.Kind == history.Read || o.Outcome == history.Unknown
-		if o.Via == "" && sent && !replied(o) && counts(o) {
+		if o.Via == "" && sent && !replied(o) && counts(o) && !c.missesNode(o) {
 			m.nameless = append(m.nameless, turn(o))
 		}
 		if o.Via == ops[0].Via && !mine[o] && counts(o) && replied(o) {

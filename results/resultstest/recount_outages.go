@@ -40,7 +40,7 @@ func (c *recount) felt(wanted func(*history.Op) bool) (all []away, floor time.Du
 		anywhere = *o
 		anywhere.Via = ""
 		if !wanted(&anywhere) {
-			if !c.metClientCut(o) {
+			if !c.missesNode(o) {
 				member = append(member, o)
 			}
 		} else if o.Stage == history.Load && !c.misrouted[o] {

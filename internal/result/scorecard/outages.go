@@ -128,7 +128,7 @@ func When(s results.Summary, d results.Downtime) string {
 // operations of all clients.
 func Whose(s results.Summary, d results.Downtime) string {
 	kind := d.Kind
-	if kind == "reads" && s.Outages.KeepAlives {
+	if kind == "reads" && s.Outages.KeepAlives && !isOfNode(d) { // a node is judged by the prober's reads
 		kind = "keep-alives"
 	}
 	switch {

@@ -104,9 +104,9 @@ func (p *Prober) Connect(ctx context.Context, await func(reckon.Client)) {
 }
 
 // Saw takes a finished load operation. It reports the outcome if it has changed, and otherwise at intervals.
-// Serializable reads are ignored, as a member answers them from its own state.
+// Serializable reads are ignored, as a member answers them from its own state. So are keep-alives, which it passes on.
 func (p *Prober) Saw(op reckon.Op) {
-	if op.Via != "" && !op.Serializable && p.shouldReport(op) {
+	if op.Via != "" && !op.Serializable && op.Verb != history.KeepAlive && p.shouldReport(op) {
 		p.Answer(clusterstate.AnswerOf(op))
 	}
 }

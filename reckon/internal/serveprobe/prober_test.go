@@ -237,6 +237,15 @@ func TestNobodyAsksWhatTheLoadTells(t *testing.T) {
 	})
 }
 
+func TestKeepAlivesDoNotReplaceProbes(t *testing.T) {
+	var answers int
+	p := New(Config{Answer: func(clusterstate.Answer) { answers++ }})
+	p.Saw(reckon.Op{Via: "n1", Kind: history.Write, Verb: history.KeepAlive, Outcome: history.OK, Return: 1})
+	if _, busy := p.lastLoadOp["n1"]; busy || answers > 0 {
+		t.Errorf("after a keep-alive: got %d answers and busy %t, want none and false", answers, busy)
+	}
+}
+
 // Of the load what is new is passed on at once, and the same again only now and then; what was sent
 // before others that have been answered says nothing when it is given up.
 func TestWhatIsPassedOn(t *testing.T) {

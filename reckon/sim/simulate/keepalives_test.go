@@ -1,0 +1,41 @@
+package simulate
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/results"
+	"github.com/reckon-bench/reckon/results/resultstest"
+)
+
+// Without its keep-alives, a load of leases sends a node only a few requests per second.
+func TestLeasesAloneBlameNoHealthyNode(t *testing.T) {
+	for _, tc := range []struct{ fault, flags, down string }{
+		{"none", "", ""},
+		{"none", "link-latency=200ms", ""},
+		{"pause", "fault-target=n2", "n2"},
+		{"isolate", "fault-target=n2", "n2"},
+		{"leader", "fault-target=n3 balance=pinned number-clients=3", "n3"},
+	} {
+		flags := strings.Fields("duration=24s leader=n1 " + tc.flags)
+		h, info, s := simulated(t, "etcd simple lease "+tc.fault, 1, flags...)
+		var down []string
+		for _, m := range s.Findings.Members {
+			down = append(down, m.Member)
+		}
+		if s.Verdict != results.StatusValid || strings.Join(down, " ") != tc.down {
+			t.Errorf("%+v: got %q with the nodes %q down", tc, s.Answer, down)
+		}
+		for _, wrong := range resultstest.Recount(h, info, s) {
+			t.Errorf("%+v: %s", tc, wrong)
+		}
+		for _, e := range h.Events {
+			isItsKeepAlive := func(o history.Op) bool { return o.Verb == history.KeepAlive && o.Return == e.At }
+			if e.Kind == history.Served && slices.ContainsFunc(h.Ops, isItsKeepAlive) {
+				t.Errorf("%+v: %s is recorded as serving again by a keep-alive", tc, e.Subject)
+			}
+		}
+	}
+}

@@ -1,0 +1,55 @@
+package numbers
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/results"
+)
+
+func asKeepAlives(ops []history.Op) []history.Op {
+	return withEdit(func(o *history.Op) { o.Kind, o.Verb = history.Write, history.KeepAlive }, ops)
+}
+
+// n1 is paused from 5 to 10 s, and then answers one probe. It passes keep-alives on from then on.
+func TestKeepAlivesAreNoServiceOfANode(t *testing.T) {
+	before := slices.Concat(steady(okWrite, 0, 5, 0.25, 0.01), steady(lostWrite, 5, 10, 0.25, 1),
+		inStage(history.Probing, okRead(10, 10.1)), asKeepAlives(steady(okWrite, 10, 22, 0.25, 0.01)))
+	events := slices.Concat(leading(-1, "n2", 1), faultEvents(0, 5, 10, pausing("n1")))
+	const paused = 4.76 // its last answer before the pause
+	for _, tc := range []struct {
+		name   string
+		ops    []history.Op
+		rejoin float64 // milliseconds
+		down   spanList
+		back   float64 // its first answer after the load
+	}{
+		{"it serves", steady(okWrite, 10.25, 21, 0.25, 0.01), 100, spanList{{paused, 10.1}}, 20.01},
+		{"it serves rare writes", steady(okWrite, 11, 22, 2, 0.01), 100, spanList{{paused, 10.1}}, 21.01},
+		{"it serves, but loses some keep-alives",
+			slices.Concat(steady(okWrite, 11, 22, 2, 0.01), asKeepAlives(steady(lostWrite, 11.1, 20, 0.1, 1))),
+			100, spanList{{paused, 10.1}}, 21.01},
+		{"it serves only after the load",
+			slices.Concat(steady(lostWrite, 10.25, 20, 0.25, 1), inStage(history.Probing, okRead(26, 26.5))),
+			16500, spanList{{paused, 10.1}, {10.1, 20}}, 26.5},
+	} {
+		r := readingOf(Info{Clients: []string{"c1"}}, slices.Concat(before, tc.ops), events...)
+		expect(t, tc.name+": rejoin", r.rejoin(), &results.Rejoin{Node: "n1", Took: tc.rejoin})
+		expect(t, tc.name+": outages", r.gap(r.serviceOfNodes()[0].Service).Outages, tc.down)
+		expect(t, tc.name+": back", r.AroundEnd().Through[[2]string{"n1", ""}], tc.back)
+	}
+}
+
+// n1 gets a write every two seconds, and the one at 10 s fails.
+func TestKeepAlivesBoundTheSilenceOfAnIdleNode(t *testing.T) {
+	ops := slices.Concat(steady(okWrite, 0, 10, 2, 0.01), lostWrite(10, 10.75), steady(okWrite, 12, 20, 2, 0.01),
+		asKeepAlives(steady(okWrite, 0.1, 20.1, 0.25, 0.01)))
+	r := readingOf(Info{}, ops)
+	expect(t, "possible outages", r.gap(r.serviceOfNodes()[0].Service).Possible, spanList{{9.86, 10.86}})
+}
+
+func TestANodeThatOnlyPassesKeepAlivesOnIsSilent(t *testing.T) {
+	ops := slices.Concat(lostWrite(11, 12), asKeepAlives(okWrite(13, 13.1)))
+	expect(t, "silent", readingOf(Info{}, ops).isSilent("n1", instant(10)), true)
+}
