@@ -34,7 +34,7 @@ WORKDIR /src
 COPY go.mod go.sum ./
 RUN go mod download
 COPY . .
-RUN CGO_ENABLED=0 go build -trimpath -ldflags "-s -w -X github.com/reckon-bench/reckon/results/provenance.Release=${VERSION}" -o /built/bin/reckon ./cmd/reckon \
+RUN CGO_ENABLED=0 go build -trimpath -ldflags "-s -w -X github.com/reckon-bench/reckon/results.Release=${VERSION}" -o /built/bin/reckon ./cmd/reckon \
     && tar -c --exclude=examples/raftkv/raftkv examples | tar -x --no-same-owner -C /built \
     && cp LICENSE /built/ && bash scripts/release/notices >/built/NOTICES
 

@@ -106,7 +106,7 @@ runs:
         RELEASE: ${{ steps.prepare.outputs.release }}
       run: >-
         go build -C "$GITHUB_ACTION_PATH" -o "$RECKON"
-        -ldflags "-s -w -X github.com/reckon-bench/reckon/results/provenance.Release=$RELEASE" ./cmd/reckon
+        -ldflags "-s -w -X github.com/reckon-bench/reckon/results.Release=$RELEASE" ./cmd/reckon
 
     - name: Cache reckon # now, because a job that fails saves no cache at its end
       if: ${{ steps.cache.outputs.cache-hit != 'true' }}

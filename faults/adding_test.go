@@ -41,7 +41,7 @@ func TestAddingAFault(t *testing.T) {
 		}
 		overlay.Replace[here] = write(name[1], block)
 	}
-	const tablePath = "../internal/run/trait/table.go"
+	const tablePath = "../reckon/plan/trait/table.go"
 	table, err := os.ReadFile(tablePath)
 	absoluteTable, absErr := filepath.Abs(tablePath)
 	if err != nil || absErr != nil {

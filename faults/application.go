@@ -11,10 +11,8 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"github.com/reckon-bench/reckon/internal/run/ability"
-	"github.com/reckon-bench/reckon/internal/run/appstate"
 	"github.com/reckon-bench/reckon/reckon"
-	"github.com/reckon-bench/reckon/reckon/admin"
+	"github.com/reckon-bench/reckon/reckon/apprecord"
 )
 
 func init() {
@@ -24,7 +22,7 @@ func init() {
 		Source: "etcdctl lease revoke; a long pause of the application",
 		New: func(*pflag.FlagSet) reckon.Fault {
 			return &appDataFault{
-				step: appstate.RevokeLeases, trialApp: "etcdctl lock trial sleep 3600",
+				step: apprecord.RevokeLeases, trialApp: "etcdctl lock trial sleep 3600",
 				plan: "revoke the application's leases", detail: "revoked the application's leases",
 			}
 		},
@@ -36,7 +34,7 @@ func init() {
 		Source: "a configuration that changes during an outage",
 		New: func(*pflag.FlagSet) reckon.Fault {
 			return &appDataFault{
-				step: appstate.RewriteKeys, trialApp: "etcdctl watch --prefix trial/",
+				step: apprecord.RewriteKeys, trialApp: "etcdctl watch --prefix trial/",
 				plan: "write watched keys again", detail: "wrote watched keys again",
 			}
 		},
@@ -45,16 +43,16 @@ func init() {
 
 // appDataFault changes what the user's application has in the store.
 type appDataFault struct {
-	step         admin.Step
+	step         reckon.AdminStep
 	plan, detail string
 	trialApp     string
 }
 
 func (*appDataFault) Only() reckon.ClusterKind { return reckon.RealOnly }
 
-func (f *appDataFault) Targets() ability.Targets {
-	if f.step == appstate.RevokeLeases {
-		return ability.ClientTarget
+func (f *appDataFault) Targets() reckon.Targets {
+	if f.step == apprecord.RevokeLeases {
+		return reckon.ClientTarget
 	}
 	return 0
 }
@@ -63,7 +61,7 @@ func (f *appDataFault) Validate(s reckon.Setting) error {
 	if err := cmp.Or(s.Suffers(f), f.checkTarget(s), checkAdminSupport(s), requireApp(s)); err != nil {
 		return err
 	}
-	if f.step == appstate.RewriteKeys && !s.Traced && !s.Recorded {
+	if f.step == apprecord.RewriteKeys && !s.Traced && !s.Recorded {
 		return errors.New("it needs to see what the application watches, which only the built-in etcd reports; " +
 			"use the system etcd")
 	}
@@ -80,7 +78,7 @@ func requireApp(s reckon.Setting) error {
 // checkTarget allows revoke-leases to affect only the instances on some hosts.
 func (f *appDataFault) checkTarget(s reckon.Setting) error {
 	switch {
-	case s.Target == "" || f.step != appstate.RevokeLeases:
+	case s.Target == "" || f.step != apprecord.RevokeLeases:
 		return requireNoTarget(s)
 	case !listsClients(s):
 		return fmt.Errorf("--fault-target %s: want the host of an instance, such as c1, or no target", s.Target)
@@ -97,27 +95,27 @@ func (f *appDataFault) Trial() reckon.Trial {
 
 func (f *appDataFault) Strikes(s reckon.Setting, _ *rand.Rand) []reckon.Strike {
 	from, to := instantWindow(s)
-	steps := []admin.Step{f.step}
+	steps := []reckon.AdminStep{f.step}
 	where := ""
-	if f.step == appstate.RevokeLeases && listsClients(s) {
+	if f.step == apprecord.RevokeLeases && listsClients(s) {
 		steps = nil
 		where = " on " + describeRole(s.Target)
 		for _, host := range targetNames(s.Target) {
-			steps = append(steps, appstate.RevokeLeasesOf(host))
+			steps = append(steps, apprecord.RevokeLeasesOf(host))
 		}
 	}
 	return []reckon.Strike{{From: from, To: to, Name: f.plan + where, Inject: appInjection(f.detail+where, steps...)}}
 }
 
 // appInjection returns an Inject function that performs the steps on the application.
-func appInjection(detail string, steps ...admin.Step) func(context.Context, reckon.Cluster) (reckon.Injection, error) {
+func appInjection(detail string, steps ...reckon.AdminStep) func(context.Context, reckon.Cluster) (reckon.Injection, error) {
 	return func(ctx context.Context, c reckon.Cluster) (reckon.Injection, error) {
 		leader, err := c.Leader(ctx)
 		if err != nil {
 			return reckon.Injection{}, err
 		}
 		injection, err := inject(ctx, detail, adminActions(c, leader, steps...)...)
-		if app, ok := c.(appstate.FaultSkipper); ok && app.SkipsFaults() {
+		if app, ok := c.(apprecord.FaultSkipper); ok && app.SkipsFaults() {
 			injection.Detail = "skipped, because the application has not recovered from the faults at its start"
 		}
 		return injection, err
@@ -130,7 +128,7 @@ const roleAppNode = "app-node"
 // appNode returns the node that roleAppNode stands for. It asks only once, because the fault makes clients move. In a
 // preview, where no application runs, it is a random node.
 func (r *resolver) appNode() (_ reckon.Node, err error) {
-	if finder, ok := r.Cluster.(appstate.NodeFinder); ok && r.appNodeName == "" {
+	if finder, ok := r.Cluster.(apprecord.NodeFinder); ok && r.appNodeName == "" {
 		if r.appNodeName, err = finder.AppNode(); err != nil {
 			return nil, err
 		}
@@ -164,7 +162,7 @@ func (r *resolver) instanceHosts(name string) []string {
 	if !isService(r.setting, name) {
 		return targetNames(name)
 	}
-	if locator, ok := r.Cluster.(ability.ServiceLocator); ok {
+	if locator, ok := r.Cluster.(reckon.ServiceLocator); ok {
 		return locator.InstanceHosts(name)
 	}
 	return r.setting.Services[name]

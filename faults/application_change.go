@@ -3,8 +3,8 @@ package faults
 import (
 	"github.com/spf13/pflag"
 
-	"github.com/reckon-bench/reckon/internal/run/appstate"
 	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/apprecord"
 )
 
 func init() {
@@ -15,7 +15,7 @@ func init() {
 		Source: "a peer that leaves during an outage",
 		New: func(*pflag.FlagSet) reckon.Fault {
 			return &changeKeys{appDataFault{
-				step: appstate.ChangeKeys, trialApp: "etcdctl watch --prefix trial/",
+				step: apprecord.ChangeKeys, trialApp: "etcdctl watch --prefix trial/",
 				plan: "run --app-change", detail: "ran --app-change",
 			}}
 		},

@@ -1,6 +1,6 @@
 package faults
 
-import "github.com/reckon-bench/reckon/reckon/disk"
+import "github.com/reckon-bench/reckon/reckon"
 
 func init() {
 	registerDiskFault(diskFault{
@@ -9,6 +9,6 @@ func init() {
 			"that sector",
 		source: "latent sector errors (Bairavasundaram et al., SIGMETRICS'07)",
 		role:   roleFollower, plan: "make a sector of the log of WHO unreadable, and start it again",
-		Trouble: disk.Trouble{Kind: disk.BadSector},
+		DiskFault: reckon.DiskFault{Kind: reckon.DiskBadSector},
 	})
 }

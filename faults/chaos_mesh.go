@@ -6,7 +6,7 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
-	"github.com/reckon-bench/reckon/reckon/manual"
+	"github.com/reckon-bench/reckon/reckon/lib/human"
 )
 
 // refuseChaosMesh returns an error if any of the documents is a manifest of Chaos Mesh. A manifest cannot be
@@ -18,7 +18,7 @@ func refuseChaosMesh(docs []*yaml.Node) error {
 		}
 		if doc.Decode(&manifest) == nil && strings.HasPrefix(manifest.APIVersion, "chaos-mesh.org/") {
 			return errors.New("this is a Chaos Mesh manifest, not a timeline; " +
-				manual.Page("timelines") + " lists the fault for each of its actions")
+				human.ManualPage("timelines") + " lists the fault for each of its actions")
 		}
 	}
 	return nil

@@ -11,8 +11,6 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"github.com/reckon-bench/reckon/internal/run/ability"
-	"github.com/reckon-bench/reckon/internal/syntax/flagsyntax"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/flags"
 	"github.com/reckon-bench/reckon/reckon/link"
@@ -26,7 +24,7 @@ type chosenLinks struct {
 	sparesNodes bool // a missing end leaves out the hosts of the other, even if those are all nodes
 }
 
-var _ ability.VersionedPlan = (*chosenLinks)(nil)
+var _ reckon.VersionedPlan = (*chosenLinks)(nil)
 
 func (f *chosenLinks) UseFirstPlanVersion() { f.sparesNodes = true }
 
@@ -128,7 +126,7 @@ func resolveRegion(s reckon.Setting, name string) string {
 	if s.Services[name] != nil {
 		return name
 	}
-	return flagsyntax.ResolveRegion(s.Regions, name)
+	return flags.ResolveRegion(s.Regions, name)
 }
 
 // checkEnds returns an error if the flags select no hosts, or contradict each other.

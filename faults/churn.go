@@ -9,11 +9,9 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"github.com/reckon-bench/reckon/internal/run/ability"
-	"github.com/reckon-bench/reckon/internal/run/trait"
 	"github.com/reckon-bench/reckon/reckon"
-	"github.com/reckon-bench/reckon/reckon/disk"
 	"github.com/reckon-bench/reckon/reckon/flags"
+	"github.com/reckon-bench/reckon/reckon/plan/trait"
 )
 
 // churn injects faults in a random order, as Jepsen mixes its nemeses. They are drawn by the seed and listed in the
@@ -41,7 +39,7 @@ type churn struct {
 	candidates []namedFault
 }
 
-var _ ability.Drawer = (*churn)(nil)
+var _ reckon.Drawer = (*churn)(nil)
 
 // Candidates returns the names of the faults that churn draws from.
 func (f *churn) Candidates() (names []string) {
@@ -51,20 +49,20 @@ func (f *churn) Candidates() (names []string) {
 	return names
 }
 
-var _ ability.VersionedPlan = (*churn)(nil)
+var _ reckon.VersionedPlan = (*churn)(nil)
 
 func (f *churn) UseFirstPlanVersion() {
 	for _, c := range f.candidates {
-		ability.UseFirstPlanVersion(c.fault)
+		reckon.UseFirstPlanVersion(c.fault)
 	}
 }
 
-var _ ability.Noter = (*churn)(nil)
+var _ reckon.Noter = (*churn)(nil)
 
 // Notes returns those of the faults that it draws from, each once.
 func (f *churn) Notes() (all []string) {
 	for _, c := range f.candidates {
-		n, ok := c.fault.(ability.Noter)
+		n, ok := c.fault.(reckon.Noter)
 		if !ok {
 			continue
 		}
@@ -136,10 +134,10 @@ func (e namedFault) needsRoot() bool {
 
 // eligibleFaults returns the faults that are valid in the setting of a slot.
 func (f *churn) eligibleFaults(s reckon.Setting) (all []namedFault) {
-	s.Disk = cmp.Or(s.Disk, disk.Dir)
+	s.Disk = cmp.Or(s.Disk, reckon.DiskDir)
 	s.Recorded = true // so that a recorded run draws the same faults
 	for _, e := range f.candidates {
-		if !s.Simulated && s.Disk == disk.Dir && e.needsRoot() {
+		if !s.Simulated && s.Disk == reckon.DiskDir && e.needsRoot() {
 			continue
 		}
 		if sized, ok := e.fault.(sizedFault); ok && sized.hasExtremeSize() {

@@ -10,7 +10,6 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"github.com/reckon-bench/reckon/internal/run/ability"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/link"
 )
@@ -18,7 +17,7 @@ import (
 // connectionFault affects TCP connections rather than packets: those of its target, or those on chosen links.
 type connectionFault struct {
 	name, doc, source string
-	action            ability.ConnectionAction
+	action            reckon.ConnectionAction
 	plan, detail      string // describe the injection in the plan and in the record, up to the hosts
 	preposition       string // precedes a target
 	requires          string
@@ -30,14 +29,14 @@ var connectionFaults = []connectionFault{
 		name:   "refuse",
 		doc:    "new connections to the leader, or between chosen hosts, are refused, while existing ones continue",
 		source: "exhausted file descriptors; a firewall's new rule; broken DNS (patroni/patroni#3335)",
-		action: ability.Refuse, requires: reckon.Refusals,
+		action: reckon.RefuseConnections, requires: reckon.Refusals,
 		plan: "refuse new connections ", detail: "refused new connections ", preposition: "to ",
 	},
 	{
 		name:   "reset",
 		doc:    "every connection of the leader, or between chosen hosts, is reset",
 		source: "a restarted load balancer or firewall",
-		action: ability.Reset, requires: reckon.ConnectionResets,
+		action: reckon.ResetConnections, requires: reckon.ConnectionResets,
 		plan: "reset the connections ", detail: "reset the connections ", preposition: "of ",
 	},
 	{
@@ -45,7 +44,7 @@ var connectionFaults = []connectionFault{
 		doc: "every connection of the leader, or between chosen hosts, goes silent for good. " +
 			"Neither end is told, and new connections work",
 		source: "a NAT or load balancer that forgets connections (cortexproject/cortex#2278, Shopify/toxiproxy#209)",
-		action: ability.Drop, requires: reckon.Refusals,
+		action: reckon.DropConnections, requires: reckon.Refusals,
 		plan: "drop the connections ", detail: "dropped the connections ", preposition: "of ",
 	},
 }
@@ -69,7 +68,7 @@ func (f *connectionFault) Requires() []reckon.Requirement {
 	return []reckon.Requirement{{Name: f.requires, By: "fault " + f.name}}
 }
 
-var _ ability.FlagSharer = (*connectionFault)(nil)
+var _ reckon.FlagSharer = (*connectionFault)(nil)
 
 // ShareFlagsWith leaves the chosen links to cut and shape, which cannot do without them.
 func (f *connectionFault) ShareFlagsWith(faults []string) {
@@ -78,7 +77,7 @@ func (f *connectionFault) ShareFlagsWith(faults []string) {
 	}
 }
 
-func (*connectionFault) Targets() ability.Targets { return ability.AnyNodes | ability.ClientTarget }
+func (*connectionFault) Targets() reckon.Targets { return reckon.AnyNodes | reckon.ClientTarget }
 
 func (f *connectionFault) Validate(s reckon.Setting) error {
 	if err := s.Suffers(f); err != nil {
@@ -112,7 +111,7 @@ func targetsClientHosts(s reckon.Setting) bool {
 
 func (f *connectionFault) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.Strike {
 	from, to := instantWindow(s)
-	if f.action == ability.Refuse {
+	if f.action == reckon.RefuseConnections {
 		from, to = middleThird(s)
 	}
 	tgt := drawTarget(s, roleLeader, rng)
@@ -121,7 +120,7 @@ func (f *connectionFault) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.Str
 		planned = f.describePlanned(s)
 	}
 	apply := func(ctx context.Context, c reckon.Cluster) (reckon.Injection, error) {
-		cluster, ok := c.(ability.ConnectionCluster)
+		cluster, ok := c.(reckon.ConnectionCluster)
 		if !ok {
 			return reckon.Injection{}, errors.New("this cluster has no TCP connections")
 		}
@@ -136,8 +135,8 @@ func (f *connectionFault) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.Str
 }
 
 // resolve returns the connections that the fault affects now, and a description of them.
-func (f *connectionFault) resolve(ctx context.Context, r *resolver) (ability.ConnectionFault, string, error) {
-	fault := ability.ConnectionFault{Action: f.action}
+func (f *connectionFault) resolve(ctx context.Context, r *resolver) (reckon.ConnectionFault, string, error) {
+	fault := reckon.ConnectionFault{Action: f.action}
 	if f.given() {
 		paths, where, err := f.resolveEnds(ctx, r)
 		fault.Paths = paths

@@ -10,7 +10,6 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"github.com/reckon-bench/reckon/internal/run/ability"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/link"
 )
@@ -68,7 +67,7 @@ func (f *constrained) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.Strike 
 		hub = follower
 		detail := fmt.Sprintf("cut %s from %s", hub, leader)
 		in, err := inject(ctx, detail, cut(c, link.Cut([]string{hub}, []string{leader}).Paths(), f.mode))
-		if w, ok := c.(ability.WriteWatcher); ok && s.Revisions == reckon.GlobalRevisions {
+		if w, ok := c.(reckon.WriteWatcher); ok && s.Revisions == reckon.GlobalRevisions {
 			awaitWrite = w.WatchWrites(longestRoundTrip(s)) // an earlier write may have reached the follower
 		}
 		return in, err

@@ -13,27 +13,27 @@ var defects = []struct {
 	tests map[string][]string // by file
 }{
 	{"the variant without pre-vote was started with the same flags as the plain one", map[string][]string{
-		"systems/internal/etcd/etcd_test.go": {"TestPreVoteDiffers"},
+		"systems/etcd/etcd_test.go": {"TestPreVoteDiffers"},
 	}},
 	{"intermittent faults injected nothing, or never healed, and the run looked healthy", map[string][]string{
-		"reckon/internal/links/flapping_linux_test.go": {"TestFlappingIsVerified", "TestFlappingUnderLoadIsVerified", "TestFlappingThatNeverHeals"},
+		"reckon/runner/cluster/links_flapping_linux_test.go": {"TestFlappingIsVerified", "TestFlappingUnderLoadIsVerified", "TestFlappingThatNeverHeals"},
 	}},
 	{"a fault that raised an error was recorded as a normal run", map[string][]string{
-		"reckon/internal/nemesis/nemesis_test.go": {"TestStrikes"},
-		"results/summary/summary_test.go":         {"TestSummary"},
+		"reckon/runner/nemesis/nemesis_test.go": {"TestStrikes"},
+		"results/judge/summary/summary_test.go": {"TestSummary"},
 	}},
 	{"a crashed run exited with status 0", map[string][]string{
-		"results/status_test.go":          {"TestStatus"},
-		"results/summary/summary_test.go": {"TestSummaryOfNothing"},
-		"cmd/reckon/main_test.go":         {"TestScripts"},
+		"results/status_test.go":                {"TestStatus"},
+		"results/judge/summary/summary_test.go": {"TestSummaryOfNothing"},
+		"cmd/reckon/main_test.go":               {"TestScripts"},
 	}},
 	{"operations that were still hanging at the end vanished from the results", map[string][]string{
-		"reckon/internal/load/generator_test.go": {"TestEveryOperationEndsOnce"},
-		"results/summary/summary_test.go":        {"TestSummary"},
+		"reckon/runner/load/generator_test.go":  {"TestEveryOperationEndsOnce"},
+		"results/judge/summary/summary_test.go": {"TestSummary"},
 	}},
 	{"latency counted failed operations, and started at the send and not when the operation was due", map[string][]string{
-		"results/summary/summary_test.go":        {"TestSummary"},
-		"reckon/internal/load/generator_test.go": {"TestArrivalsDoNotWaitForAStalledStore"},
+		"results/judge/summary/summary_test.go": {"TestSummary"},
+		"reckon/runner/load/generator_test.go":  {"TestArrivalsDoNotWaitForAStalledStore"},
 	}},
 	{"no key, value, revision, fault time, leader, seed or version in the results", map[string][]string{
 		"reckon/history/encode_test.go": {"TestOpLinesRoundTrip"},
@@ -41,7 +41,7 @@ var defects = []struct {
 		"cmd/reckon/words_test.go":      {"TestCommandLineMakesTheSamePlan"},
 	}},
 	{"packets were dropped in the sender's OUTPUT chain, so that the sender got an error", map[string][]string{
-		"reckon/internal/links/links_linux_test.go": {"TestCutWhichTheSenderIsToldOfIsFoundOut"},
+		"reckon/runner/cluster/links_linux_test.go": {"TestCutWhichTheSenderIsToldOfIsFoundOut"},
 	}},
 	{"the log of a killed node was truncated by its restart", map[string][]string{
 		"results/dir_test.go": {"TestLogIsAppendedTo"},
@@ -52,17 +52,17 @@ var defects = []struct {
 		"reckon/link/userspace/fabric_linux_test.go": {"TestFullQueueOverflows"},
 	}},
 	{"a blackhole let writes through (etcd#17737)", map[string][]string{
-		"reckon/internal/links/verify_linux_test.go": {"TestStrikesThatLieAreFoundOut", "TestCutsTooMuch"},
+		"reckon/runner/cluster/links_verify_linux_test.go": {"TestStrikesThatLieAreFoundOut", "TestCutsTooMuch"},
 	}},
 	{"seeds came from the clock", map[string][]string{
-		"workloads/uniform_test.go": {"TestSameSeedSameLoad"},
-		"faults/faults_test.go":     {"TestTranscripts"},
-		"reckon/seed/seed_test.go":  {"TestStreamsAreTheirOwn"},
+		"workloads/uniform_test.go":    {"TestSameSeedSameLoad"},
+		"faults/faults_test.go":        {"TestTranscripts"},
+		"reckon/lib/seed/seed_test.go": {"TestStreamsAreTheirOwn"},
 	}},
 	{"cleaning up killed processes by name, and deleted other people's logs", map[string][]string{
-		"reckon/host/private_linux_test.go": {"TestKillOfTheOutermostEndsEverything"},
-		"internal/e2e/leftovers_test.go":    {"TestKillLeavesNothing"},
-		"results/dir_test.go":               {"TestCreateRefusesAnExistingDirectory"},
+		"reckon/machine/host/private_linux_test.go": {"TestKillOfTheOutermostEndsEverything"},
+		"cmd/reckon/e2e/leftovers_test.go":          {"TestKillLeavesNothing"},
+		"results/dir_test.go":                       {"TestCreateRefusesAnExistingDirectory"},
 	}},
 }
 

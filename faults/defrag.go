@@ -10,9 +10,7 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"github.com/reckon-bench/reckon/internal/run/ability"
 	"github.com/reckon-bench/reckon/reckon"
-	"github.com/reckon-bench/reckon/reckon/admin"
 )
 
 // A node serves no requests while it is defragmented, so operators defragment only one at a time.
@@ -34,7 +32,7 @@ type defrag struct{ order string }
 
 func (*defrag) Only() reckon.ClusterKind { return reckon.RealOnly }
 
-func (*defrag) Targets() ability.Targets { return ability.OneNode | ability.AllTarget }
+func (*defrag) Targets() reckon.Targets { return reckon.OneNode | reckon.AllTarget }
 
 func (f *defrag) Validate(s reckon.Setting) error {
 	errs := []error{s.Suffers(f), checkAdminSupport(s)}
@@ -81,5 +79,5 @@ func defragment(ctx context.Context, c reckon.Cluster, name string) (reckon.Inje
 		return reckon.Injection{}, err
 	}
 	i := slices.IndexFunc(c.Nodes(), func(n reckon.Node) bool { return n.Name() == name })
-	return inject(ctx, "defragmented "+name, adminActions(c, c.Nodes()[i], admin.Defragment)...)
+	return inject(ctx, "defragmented "+name, adminActions(c, c.Nodes()[i], reckon.AdminDefragment)...)
 }

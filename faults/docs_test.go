@@ -12,10 +12,10 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"github.com/reckon-bench/reckon/internal/run/trait"
-	"github.com/reckon-bench/reckon/internal/syntax/markdown"
 	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/lib/human"
 	"github.com/reckon-bench/reckon/reckon/link"
+	"github.com/reckon-bench/reckon/reckon/plan/trait"
 )
 
 const (
@@ -55,7 +55,7 @@ func rewriting() bool { return flag.Lookup("rewrite").Value.String() == "true" }
 func tables(rows map[string][]string) string {
 	var b strings.Builder
 	for _, g := range trait.Groups {
-		table := markdown.NewTable("fault", "what", "needs and takes")
+		table := human.NewMarkdownTable("fault", "what", "needs and takes")
 		for _, name := range slices.Sorted(maps.Keys(rows)) {
 			if f, _ := trait.Lookup(name); f.Group == g {
 				table.AddRow(rows[name]...)
@@ -100,7 +100,7 @@ func rows(t *testing.T) map[string][]string {
 		if trait.Has(w.Name, trait.Instant) {
 			w.Doc += " *(instant)*"
 		}
-		all[w.Name] = []string{markdown.Code(w.Name), w.Doc, strings.Join(takes, ", ")}
+		all[w.Name] = []string{human.MarkdownCode(w.Name), w.Doc, strings.Join(takes, ", ")}
 	}
 	return all
 }

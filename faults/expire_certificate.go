@@ -8,9 +8,7 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"github.com/reckon-bench/reckon/internal/run/ability"
 	"github.com/reckon-bench/reckon/reckon"
-	"github.com/reckon-bench/reckon/reckon/admin"
 	"github.com/reckon-bench/reckon/reckon/flags"
 )
 
@@ -44,7 +42,7 @@ type expireCertificate struct{ of string }
 
 func (*expireCertificate) Only() reckon.ClusterKind { return reckon.RealOnly }
 
-func (*expireCertificate) Targets() ability.Targets { return ability.AnyNodes }
+func (*expireCertificate) Targets() reckon.Targets { return reckon.AnyNodes }
 
 func (f *expireCertificate) Validate(s reckon.Setting) error {
 	errs := []error{s.Suffers(f), validateTarget(s, f.Targets())}
@@ -79,14 +77,14 @@ func (f *expireCertificate) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.S
 		if f.of != ofClients {
 			detail = "expired the certificate of " + joinNodes(nodes)
 			for _, n := range nodes {
-				acts = append(acts, adminActions(c, n, admin.Expire)...)
+				acts = append(acts, adminActions(c, n, reckon.AdminExpire)...)
 			}
 		}
 		if f.of == ofBoth {
 			detail += " and of all clients"
 		}
 		if f.of != ofMembers {
-			acts = append(acts, adminActions(c, nodes[0], admin.ExpireClients)...)
+			acts = append(acts, adminActions(c, nodes[0], reckon.AdminExpireClients)...)
 		}
 		return inject(ctx, detail, acts...)
 	}

@@ -3,7 +3,7 @@ package faults
 import (
 	"github.com/spf13/pflag"
 
-	"github.com/reckon-bench/reckon/reckon/disk"
+	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/flags"
 )
 
@@ -14,9 +14,9 @@ func init() {
 			"--disk-share how many fail",
 		source: "fsync failures (Rebello et al., ATC'20)",
 		role:   roleFollower, plan: "let requests to the disk of WHO fail",
-		Trouble: disk.Trouble{Kind: disk.Failing},
-		flags: func(fs *pflag.FlagSet, t *disk.Trouble) {
-			flags.ChoiceVar(fs, (*string)(&t.On), "disk-fails", string(disk.Flushes), disk.Requests,
+		DiskFault: reckon.DiskFault{Kind: reckon.DiskFailing},
+		flags: func(fs *pflag.FlagSet, t *reckon.DiskFault) {
+			flags.ChoiceVar(fs, (*string)(&t.On), "disk-fails", string(reckon.DiskFlushes), reckon.DiskRequests,
 				"which requests to a failing disk fail")
 			flags.PercentVar(fs, &t.Share, "disk-share", 1, "percentage of the requests in --disk-fails that fail")
 		},

@@ -7,9 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/reckon-bench/reckon/internal/run/ability"
 	"github.com/reckon-bench/reckon/reckon"
-	"github.com/reckon-bench/reckon/reckon/admin"
 	"github.com/reckon-bench/reckon/reckon/link"
 )
 
@@ -163,7 +161,7 @@ func (c *cluster) MoveLeader(_ context.Context, to reckon.Node) (func(context.Co
 	return func(context.Context) error { return nil }, nil
 }
 
-func (c *cluster) Administer(_ context.Context, n reckon.Node, s admin.Step) (func(context.Context) error, error) {
+func (c *cluster) Administer(_ context.Context, n reckon.Node, s reckon.AdminStep) (func(context.Context) error, error) {
 	if err := c.try("have "+n.Name(), string(s)); err != nil {
 		return nil, err
 	}
@@ -177,7 +175,7 @@ func (n node) Harm(_ context.Context, h reckon.Harm) (func(context.Context) erro
 	return func(context.Context) error { return n.c.try("mend "+n.name, h.String()) }, nil
 }
 
-func (c *cluster) BreakConnections(_ context.Context, f ability.ConnectionFault) (func(context.Context) error, error) {
+func (c *cluster) BreakConnections(_ context.Context, f reckon.ConnectionFault) (func(context.Context) error, error) {
 	heal := func(context.Context) error { return c.try("heal", f.Subject()) }
 	return heal, c.try(string(f.Action), fmt.Sprint(f.Paths))
 }

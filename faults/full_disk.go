@@ -1,6 +1,6 @@
 package faults
 
-import "github.com/reckon-bench/reckon/reckon/disk"
+import "github.com/reckon-bench/reckon/reckon"
 
 func init() {
 	registerDiskFault(diskFault{
@@ -8,6 +8,6 @@ func init() {
 		doc:    "a follower's disk is full (ENOSPC), because reckon fills the free space with a file",
 		source: "etcd's documentation (out of disk space); Jepsen and chaos-mesh have it too",
 		role:   roleFollower, plan: "fill the disk of WHO", hitsWorkers: true,
-		Trouble: disk.Trouble{Kind: disk.Full},
+		DiskFault: reckon.DiskFault{Kind: reckon.DiskFull},
 	})
 }

@@ -8,7 +8,6 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"github.com/reckon-bench/reckon/internal/run/ability"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/flags"
 )
@@ -35,7 +34,7 @@ func newNodeFault(h nodeFault) func(*pflag.FlagSet) reckon.Fault {
 
 func (*nodeFault) Only() reckon.ClusterKind { return reckon.SimulatedOnly }
 
-func (*nodeFault) Targets() ability.Targets { return ability.AnyNodes }
+func (*nodeFault) Targets() reckon.Targets { return reckon.AnyNodes }
 
 func (h *nodeFault) Validate(s reckon.Setting) error {
 	errs := []error{s.Suffers(h), validateTarget(s, h.Targets())}

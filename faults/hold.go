@@ -7,7 +7,6 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"github.com/reckon-bench/reckon/internal/run/ability"
 	"github.com/reckon-bench/reckon/reckon"
 )
 
@@ -39,7 +38,7 @@ func stateVerbs(s reckon.State) (verb, pastTense string) {
 	return "kill", "killed"
 }
 
-func (*hold) Targets() ability.Targets { return ability.AnyNodes | ability.ClientTarget }
+func (*hold) Targets() reckon.Targets { return reckon.AnyNodes | reckon.ClientTarget }
 
 func (h *hold) Validate(s reckon.Setting) error {
 	if targetsClient(s) {

@@ -11,12 +11,11 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"github.com/reckon-bench/reckon/internal/run/ability"
-	"github.com/reckon-bench/reckon/internal/run/repeat"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/flags"
+	"github.com/reckon-bench/reckon/reckon/lib/seed"
 	"github.com/reckon-bench/reckon/reckon/link"
-	"github.com/reckon-bench/reckon/reckon/seed"
+	"github.com/reckon-bench/reckon/reckon/plan"
 )
 
 // These faults model a flapping link (Cloudflare, "A Byzantine failure in the real world", 2020). Each time it comes
@@ -74,7 +73,7 @@ func newIntermittent(f intermittent) func(*pflag.FlagSet) reckon.Fault {
 // minMTBF limits the number of injections in a window.
 const minMTBF = 10 * time.Millisecond
 
-func (*intermittent) Targets() ability.Targets { return ability.OneNode }
+func (*intermittent) Targets() reckon.Targets { return reckon.OneNode }
 
 func (f *intermittent) Validate(s reckon.Setting) error {
 	minNodes, why := 3, "so that the others are a majority"
@@ -103,14 +102,14 @@ func (f *intermittent) Requires() []reckon.Requirement { return cutRequirements(
 
 func (*intermittent) HealsItself() bool { return true }
 
-var _ ability.InjectionCounter = (*intermittent)(nil)
+var _ reckon.InjectionCounter = (*intermittent)(nil)
 
 // Injections returns the length of the list that Strikes would return. With jitter, it estimates a number that is far
 // above the limit.
 func (f *intermittent) Injections(s reckon.Setting) int {
 	from, to := middleThird(s)
 	regular := int((to-from-1)/max(f.mtbf, minMTBF)/2) + 1 // Validate may not have run yet
-	if f.jitter == 0 || regular > 2*repeat.MaxInjections {
+	if f.jitter == 0 || regular > 2*plan.MaxRepeatInjections {
 		return regular
 	}
 	n := 0

@@ -8,7 +8,6 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"github.com/reckon-bench/reckon/internal/run/ability"
 	"github.com/reckon-bench/reckon/reckon"
 )
 
@@ -35,7 +34,7 @@ type killN struct {
 	signal reckon.State
 }
 
-func (*killN) Targets() ability.Targets { return ability.OneNode }
+func (*killN) Targets() reckon.Targets { return reckon.OneNode }
 
 func (f *killN) Validate(s reckon.Setting) error {
 	if f.n < 0 || f.n > len(s.Nodes) {

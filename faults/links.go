@@ -12,7 +12,6 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"github.com/reckon-bench/reckon/internal/run/ability"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/link"
 )
@@ -25,7 +24,7 @@ type linkFault struct {
 	// plan describes the injection in the plan; WHO stands for its target.
 	plan    string
 	role    string // the default target; "" if it has none
-	accepts ability.Targets
+	accepts reckon.Targets
 	// minNodes and maxNodes bound the number of nodes (0: no bound); why gives the reason.
 	minNodes, maxNodes int
 	why                string
@@ -49,7 +48,7 @@ var linkFaults = []linkFault{
 		name:   "partial-partition",
 		doc:    "the leader and one follower are cut from each other, both ways; all else stays connected",
 		source: "NEAT (OSDI'18), Nifty (OSDI'20)",
-		plan:   "cut WHO and one follower from each other", role: roleLeader, accepts: ability.OneNode,
+		plan:   "cut WHO and one follower from each other", role: roleLeader, accepts: reckon.OneNode,
 		minNodes: 2, why: "so that there is a follower", apply: partialPartition,
 	},
 	{ // NEAT's complete partition of one node.
@@ -57,7 +56,7 @@ var linkFaults = []linkFault{
 		doc:    "the leader is cut from every node and client",
 		source: "NEAT: complete partition",
 		plan:   "cut WHO from every node and client", role: roleLeader,
-		accepts:  ability.AnyNodes | ability.ClientTarget,
+		accepts:  reckon.AnyNodes | reckon.ClientTarget,
 		minNodes: 2, why: "so that there is another", isolates: true, apply: isolate,
 	},
 	{
@@ -78,14 +77,14 @@ var linkFaults = []linkFault{
 		name:   "one-way",
 		doc:    "the leader's packets to the other nodes are lost; theirs arrive",
 		source: "NEAT: simplex partition",
-		plan:   "lose the packets of WHO to the other nodes", role: roleLeader, accepts: ability.AnyNodes,
+		plan:   "lose the packets of WHO to the other nodes", role: roleLeader, accepts: reckon.AnyNodes,
 		minNodes: 2, why: "so that there is another", apply: oneWay,
 	},
 	{
 		name:   "one-way-in",
 		doc:    "the other nodes' packets to the leader are lost; its own arrive",
 		source: "NEAT: simplex partition",
-		plan:   "lose the packets of the other nodes to WHO", role: roleLeader, accepts: ability.AnyNodes,
+		plan:   "lose the packets of the other nodes to WHO", role: roleLeader, accepts: reckon.AnyNodes,
 		minNodes: 2, why: "so that there is another", apply: oneWayIn,
 	},
 	{ // Jepsen's partition-random-halves, always with a majority on one side.
@@ -106,7 +105,7 @@ var linkFaults = []linkFault{
 		name:   "bridge",
 		doc:    "the nodes are split into two halves that are connected only through one node, drawn at random",
 		source: "Jepsen's bridge; NEAT: partial partition",
-		plan:   "cut two random halves from each other that meet in WHO", role: roleRandom, accepts: ability.OneNode,
+		plan:   "cut two random halves from each other that meet in WHO", role: roleRandom, accepts: reckon.OneNode,
 		minNodes: 3, why: "so that there is somebody on either side", apply: bridge,
 	},
 	{ // OmniPaxos, section 2, published for five nodes. With more, the hub is still the only one that sees a majority.
@@ -136,7 +135,7 @@ var linkFaults = []linkFault{
 		name:   "flaky-link",
 		doc:    "30% of the packets between the leader and one follower are lost, both ways",
 		source: "the 2020 Cloudflare outage",
-		plan:   "lose 30% of the packets between WHO and one follower", role: roleLeader, accepts: ability.OneNode,
+		plan:   "lose 30% of the packets between WHO and one follower", role: roleLeader, accepts: reckon.OneNode,
 		minNodes: 2, why: "so that there is a follower", degrades: true, loss: 0.3, apply: flakyLink,
 	},
 	{
@@ -144,14 +143,14 @@ var linkFaults = []linkFault{
 		doc:    "the latency between the leader and the other nodes is ten times as high",
 		source: "chaos-mesh",
 		plan:   "make the links of WHO to the other nodes ten times as slow",
-		role:   roleLeader, accepts: ability.AnyNodes,
+		role:   roleLeader, accepts: reckon.AnyNodes,
 		minNodes: 2, why: "so that there is another", degrades: true, slows: true, apply: slowLink,
 	},
 	{
 		name:   "lossy",
 		doc:    "10% of the packets between the leader and the other nodes are lost, both ways",
 		source: "chaos-mesh",
-		plan:   "lose 10% of the packets between WHO and the other nodes", role: roleLeader, accepts: ability.AnyNodes,
+		plan:   "lose 10% of the packets between WHO and the other nodes", role: roleLeader, accepts: reckon.AnyNodes,
 		minNodes: 2, why: "so that there is another", degrades: true, loss: 0.1, apply: lossy,
 	},
 }
@@ -182,16 +181,16 @@ type configuredLinkFault struct {
 	impairments impairments
 }
 
-func (f *configuredLinkFault) Targets() ability.Targets { return f.accepts }
+func (f *configuredLinkFault) Targets() reckon.Targets { return f.accepts }
 
 func (f *configuredLinkFault) Isolates() bool { return f.isolates }
 
 func (f *configuredLinkFault) Validate(s reckon.Setting) error {
-	if f.accepts&ability.ClientTarget != 0 && targetsClient(s) {
+	if f.accepts&reckon.ClientTarget != 0 && targetsClient(s) {
 		return nil
 	}
 	minNodes := f.minNodes
-	if f.accepts == ability.OneNode && s.Target != "" && s.Target != roleLeader {
+	if f.accepts == reckon.OneNode && s.Target != "" && s.Target != roleLeader {
 		minNodes = max(minNodes, 3) // the target may be a follower, and needs another
 	}
 	errs := []error{validateTarget(s, f.Targets()), requireNodes(s, minNodes, f.maxNodes, f.why)}
@@ -214,7 +213,7 @@ func rejectLinkDown(mode reckon.CutMode) error {
 	return nil
 }
 
-var _ ability.Noter = (*configuredLinkFault)(nil)
+var _ reckon.Noter = (*configuredLinkFault)(nil)
 
 func (f *configuredLinkFault) Notes() []string { return f.impairments.notes() }
 
@@ -227,7 +226,7 @@ func (f *configuredLinkFault) hasExtremeSize() bool {
 	return s.Cut || f.impairments.isControl(f.ownShape(sampleDelay))
 }
 
-var _ ability.VersionedPlan = (*configuredLinkFault)(nil)
+var _ reckon.VersionedPlan = (*configuredLinkFault)(nil)
 
 func (f *configuredLinkFault) UseFirstPlanVersion() { f.impairments.useFirstPlanVersion() }
 

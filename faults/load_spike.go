@@ -10,7 +10,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/reckon-bench/reckon/reckon"
-	"github.com/reckon-bench/reckon/reckon/amount"
+	"github.com/reckon-bench/reckon/reckon/lib/human"
 )
 
 func init() {
@@ -53,7 +53,7 @@ func (f *loadSpike) Validate(s reckon.Setting) error {
 
 func (f *loadSpike) Strikes(s reckon.Setting, _ *rand.Rand) []reckon.Strike {
 	from, to := middleThird(s)
-	rates := fmt.Sprintf("the load from %s to %s ops/s", amount.Number(s.Rate), amount.Number(f.rateIn(s)))
+	rates := fmt.Sprintf("the load from %s to %s ops/s", human.Number(s.Rate), human.Number(f.rateIn(s)))
 	mark := func(ctx context.Context, _ reckon.Cluster) (reckon.Injection, error) {
 		return inject(ctx, "raised "+rates)
 	}

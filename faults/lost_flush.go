@@ -9,9 +9,7 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"github.com/reckon-bench/reckon/internal/run/ability"
 	"github.com/reckon-bench/reckon/reckon"
-	"github.com/reckon-bench/reckon/reckon/disk"
 )
 
 // Some disks acknowledge a flush but keep the data in their cache. This goes unnoticed until the power fails.
@@ -30,18 +28,20 @@ const lostFlushName = "lost-flush"
 
 type lostFlush struct{}
 
-func (lostFlush) Requires() []reckon.Requirement { return diskRequirements(lostFlushName, disk.Block) }
+func (lostFlush) Requires() []reckon.Requirement {
+	return diskRequirements(lostFlushName, reckon.DiskBlock)
+}
 
 // Trial expects an invalid run: etcd does not survive it.
 func (lostFlush) Trial() reckon.Trial { return reckon.Trial{Invalid: true} }
 
-func (lostFlush) Targets() ability.Targets { return ability.OneNode | ability.ClientTarget }
+func (lostFlush) Targets() reckon.Targets { return reckon.OneNode | reckon.ClientTarget }
 
 func (f lostFlush) Validate(s reckon.Setting) error {
 	if targetsWorker(s) {
 		return nil
 	}
-	return cmp.Or(validateTarget(s, f.Targets()), requireDisk(s, disk.Block), requireFollower(s))
+	return cmp.Or(validateTarget(s, f.Targets()), requireDisk(s, reckon.DiskBlock), requireFollower(s))
 }
 
 func (lostFlush) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.Strike {
@@ -56,9 +56,9 @@ func (lostFlush) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.Strike {
 		}
 		faulty = nodeNames(nodes)
 		awaitLosses = nil
-		lying := reckon.Harm{Kind: reckon.DiskTrouble, Disk: disk.Trouble{Kind: disk.Lying}}
+		lying := reckon.Harm{Kind: reckon.DiskTrouble, Disk: reckon.DiskFault{Kind: reckon.DiskLying}}
 		in, err := inject(ctx, "the disk of "+joinNodes(nodes)+" loses flushes", nodeFaultActions(nodes, lying)...)
-		if w, ok := c.(ability.GenerateWatcher); ok && targetsWorker(s) { // only a completed generate must survive
+		if w, ok := c.(reckon.GenerateWatcher); ok && targetsWorker(s) { // only a completed generate must survive
 			for _, host := range faulty {
 				awaitLosses = append(awaitLosses, w.NextGenerate(host))
 			}

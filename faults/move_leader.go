@@ -9,7 +9,6 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"github.com/reckon-bench/reckon/internal/run/ability"
 	"github.com/reckon-bench/reckon/reckon"
 )
 
@@ -25,7 +24,7 @@ func init() {
 
 type leaderTransfer struct{}
 
-func (leaderTransfer) Targets() ability.Targets { return ability.NodeTarget }
+func (leaderTransfer) Targets() reckon.Targets { return reckon.NodeTarget }
 
 func (f leaderTransfer) Validate(s reckon.Setting) error {
 	if s.Target == roleLeader {

@@ -10,9 +10,7 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"github.com/reckon-bench/reckon/internal/run/ability"
 	"github.com/reckon-bench/reckon/reckon"
-	"github.com/reckon-bench/reckon/reckon/disk"
 	"github.com/reckon-bench/reckon/reckon/flags"
 )
 
@@ -40,14 +38,14 @@ type powerCut struct {
 }
 
 func (*powerCut) Requires() []reckon.Requirement {
-	return diskRequirements("power-cut", disk.FS)
+	return diskRequirements("power-cut", reckon.DiskFS)
 }
 
 func (*powerCut) HealsItself() bool { return true }
 
 func (f *powerCut) hasExtremeSize() bool { return f.times.isControl() }
 
-func (*powerCut) Targets() ability.Targets { return ability.AnyNodes | ability.ClientTarget }
+func (*powerCut) Targets() reckon.Targets { return reckon.AnyNodes | reckon.ClientTarget }
 
 func (f *powerCut) Validate(s reckon.Setting) error {
 	from, to := f.window(s)
@@ -61,7 +59,7 @@ func (f *powerCut) Validate(s reckon.Setting) error {
 	if targetsWorker(s) {
 		return nil
 	}
-	return cmp.Or(validateTarget(s, f.Targets()), requireDisk(s, disk.FS))
+	return cmp.Or(validateTarget(s, f.Targets()), requireDisk(s, reckon.DiskFS))
 }
 
 // window returns the period in which the power cuts happen.
@@ -104,7 +102,7 @@ func (f *powerCut) injection(s reckon.Setting, tgt target, from, to time.Duratio
 		if err != nil {
 			return reckon.Injection{}, err
 		}
-		if w, ok := c.(ability.GenerateWatcher); ok && targetsWorker(s) {
+		if w, ok := c.(reckon.GenerateWatcher); ok && targetsWorker(s) {
 			w.AwaitWriting(ctx, nodes[0].Name(), f.maxWaitForWrites(s))
 			if err := ctx.Err(); err != nil {
 				return reckon.Injection{}, err
@@ -123,11 +121,11 @@ func (f *powerCut) maxWaitForWrites(s reckon.Setting) time.Duration {
 }
 
 // requireDisk returns an error if the nodes' disks lack the features of the given kind.
-func requireDisk(s reckon.Setting, kind disk.Kind) error {
+func requireDisk(s reckon.Setting, kind reckon.DiskKind) error {
 	if s.Simulated || s.Disk == "" || s.Disk.Covers(kind) {
 		return nil
 	}
-	if kind == disk.FS {
+	if kind == reckon.DiskFS {
 		return errors.New("--disk dir: this fault needs a separate file system for each node; use --disk fs or auto")
 	}
 	return fmt.Errorf("--disk %s: this fault needs an emulated block device for each node; use --disk block or auto",

@@ -6,14 +6,13 @@ import (
 	"testing"
 	"time"
 
-	"github.com/reckon-bench/reckon/internal/run/ability"
 	"github.com/reckon-bench/reckon/reckon"
 )
 
 // idleWorker is a cluster and its only worker, which never writes.
 type idleWorker struct {
 	reckon.Cluster
-	ability.GenerateWatcher
+	reckon.GenerateWatcher
 	waited      time.Duration
 	waits, cuts int
 }

@@ -11,7 +11,6 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"github.com/reckon-bench/reckon/internal/syntax/flagsyntax"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/flags"
 	"github.com/reckon-bench/reckon/reckon/link"
@@ -66,7 +65,7 @@ func (f *region) Validate(s reckon.Setting) error {
 			known[region] = true
 		}
 	}
-	if f.name != "" && !known[flagsyntax.ResolveRegion(s.Regions, f.name)] {
+	if f.name != "" && !known[flags.ResolveRegion(s.Regions, f.name)] {
 		return flags.Suggest("--fault-region", f.name, slices.Sorted(maps.Keys(known)))
 	}
 	errs := []error{refuseTarget(s, "choose a region with --fault-region"), rejectLinkDown(f.mode)}
@@ -94,7 +93,7 @@ func (f *region) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.Strike {
 		plan = "cut " + where + " from all others"
 	}
 	apply := func(ctx context.Context, c reckon.Cluster) (reckon.Injection, error) {
-		name := flagsyntax.ResolveRegion(s.Regions, f.name)
+		name := flags.ResolveRegion(s.Regions, f.name)
 		if name == "" {
 			leader, err := c.Leader(ctx)
 			if err != nil {

@@ -7,35 +7,34 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"github.com/reckon-bench/reckon/internal/run/appstate"
 	"github.com/reckon-bench/reckon/reckon"
-	"github.com/reckon-bench/reckon/reckon/admin"
+	"github.com/reckon-bench/reckon/reckon/apprecord"
 )
 
 // requestFault affects the first request of each kind that the user's application sends in its window.
 type requestFault struct {
-	name         appstate.RequestFault
+	name         apprecord.RequestFault
 	doc, source  string
 	plan, detail string
 }
 
 var requestFaults = []requestFault{
 	{
-		name:   appstate.DropRequests,
+		name:   apprecord.DropRequests,
 		doc:    "the first request of each kind from your application is not applied, and times out",
 		source: "a proposal that is lost on its way to etcd's leader",
 		plan:   "drop the application's first request of each kind",
 		detail: "dropping the first request of each kind",
 	},
 	{
-		name:   appstate.DropReplies,
+		name:   apprecord.DropReplies,
 		doc:    "the first write of each kind from your application is applied, but times out",
 		source: "a node that loses its leader after it has forwarded a proposal",
 		plan:   "drop the reply to the application's first write of each kind",
 		detail: "dropping the reply to the first write of each kind",
 	},
 	{
-		name: appstate.WatchGap,
+		name: apprecord.WatchGap,
 		doc: "a key that your application has read is written again, with the same value, " +
 			"just before its first watch of each kind opens",
 		source: "a configuration that changes while the application starts",
@@ -74,7 +73,7 @@ func (requestFault) Trial() reckon.Trial {
 
 func (f requestFault) Strikes(s reckon.Setting, _ *rand.Rand) []reckon.Strike {
 	from, to := middleThird(s)
-	apply := appInjection(f.detail, admin.Step(f.name))
+	apply := appInjection(f.detail, reckon.AdminStep(f.name))
 	// The heal waits until the last request has timed out.
 	return []reckon.Strike{{From: from, To: to, Patient: true, Name: f.plan, Inject: apply}}
 }

@@ -11,7 +11,6 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/reckon-bench/reckon/reckon"
-	"github.com/reckon-bench/reckon/reckon/admin"
 	"github.com/reckon-bench/reckon/reckon/flags"
 )
 
@@ -74,12 +73,12 @@ func (f *restoreSnapshot) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.Str
 		if err != nil {
 			return reckon.Injection{}, err
 		}
-		return inject(ctx, "saved a snapshot through "+n.Name(), adminActions(c, n, admin.Save)...)
+		return inject(ctx, "saved a snapshot through "+n.Name(), adminActions(c, n, reckon.AdminSave)...)
 	}
 	restore := func(ctx context.Context, c reckon.Cluster) (reckon.Injection, error) {
 		acts := holdAll(c, c.Nodes(), reckon.Dead)
 		for _, n := range c.Nodes() {
-			acts = append(acts, adminActions(c, n, admin.RestoreBumped(f.bump))...)
+			acts = append(acts, adminActions(c, n, reckon.AdminRestoreBumped(f.bump))...)
 		}
 		return inject(ctx, "lost "+joinNodes(c.Nodes())+" with their disks", acts...)
 	}

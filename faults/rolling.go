@@ -12,7 +12,6 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/reckon-bench/reckon/reckon"
-	"github.com/reckon-bench/reckon/reckon/admin"
 	"github.com/reckon-bench/reckon/reckon/flags"
 )
 
@@ -37,10 +36,10 @@ func init() {
 type rolling struct {
 	signal reckon.State
 	order  string
-	move   bool         // the leader hands over first
-	steps  []admin.Step // performed on each node before it is ended; undone once it runs again
-	noWait bool         // do not wait until the other nodes respond
-	to     string       // the version that a step switches to; "" is reckon's own
+	move   bool               // the leader hands over first
+	steps  []reckon.AdminStep // performed on each node before it is ended; undone once it runs again
+	noWait bool               // do not wait until the other nodes respond
+	to     string             // the version that a step switches to; "" is reckon's own
 }
 
 func (r *rolling) Validate(s reckon.Setting) error {
@@ -152,7 +151,7 @@ func (r *rolling) stopNode(
 	var others []reckon.Node
 	if !r.noWait {
 		wait := awaitOthers
-		if slices.Contains(r.steps, admin.Switch) {
+		if slices.Contains(r.steps, reckon.AdminSwitch) {
 			wait = awaitQuorum
 		}
 		var err error
@@ -178,7 +177,7 @@ func (r *rolling) stopNode(
 		}
 	}
 	switch {
-	case slices.Contains(r.steps, admin.Switch):
+	case slices.Contains(r.steps, reckon.AdminSwitch):
 		detail += ", to run " + r.targetVersion()
 	case len(r.steps) > 0:
 		detail += ", then " + string(r.steps[0])

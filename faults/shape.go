@@ -12,10 +12,9 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"github.com/reckon-bench/reckon/internal/run/ability"
-	"github.com/reckon-bench/reckon/internal/run/repeat"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/link"
+	"github.com/reckon-bench/reckon/reckon/plan"
 )
 
 // shape and cut affect links that the user chooses, like netem, pumba and chaos-mesh.
@@ -58,7 +57,7 @@ type customLinkFault struct {
 	cutsTraceShort bool // the fault keeps its default length, even if rows of the trace are lost
 }
 
-var _ ability.VersionedPlan = (*customLinkFault)(nil)
+var _ reckon.VersionedPlan = (*customLinkFault)(nil)
 
 func (f *customLinkFault) UseFirstPlanVersion() {
 	f.chosenLinks.UseFirstPlanVersion()
@@ -66,7 +65,7 @@ func (f *customLinkFault) UseFirstPlanVersion() {
 	f.cutsTraceShort = true
 }
 
-var _ repeat.Stretcher = (*customLinkFault)(nil)
+var _ plan.RepeatStretcher = (*customLinkFault)(nil)
 
 // Stretch returns the length that plays all rows of the trace, if the default length does not.
 func (f *customLinkFault) Stretch(length time.Duration) time.Duration {
@@ -101,11 +100,11 @@ func (f *customLinkFault) checkTraceFits(s reckon.Setting) error {
 }
 
 // Targets returns none for cut, because isolate, one-way and detach-follower each cut a node in their own way.
-func (f *customLinkFault) Targets() ability.Targets {
+func (f *customLinkFault) Targets() reckon.Targets {
 	if f.cuts {
 		return 0
 	}
-	return ability.AnyNodes
+	return reckon.AnyNodes
 }
 
 func (f *customLinkFault) Validate(s reckon.Setting) error {
@@ -175,7 +174,7 @@ func (f *customLinkFault) checkFlags(s reckon.Setting) error {
 	return nil
 }
 
-var _ ability.Noter = (*customLinkFault)(nil)
+var _ reckon.Noter = (*customLinkFault)(nil)
 
 func (f *customLinkFault) Notes() []string {
 	return f.impairments.notes()

@@ -11,8 +11,8 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"github.com/reckon-bench/reckon/internal/syntax/flagsyntax"
 	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/flags"
 	"github.com/reckon-bench/reckon/reckon/link"
 )
 
@@ -103,7 +103,7 @@ func (v *givenValue) Set(s string) error {
 
 // SyntaxWarnings returns those of the wrapped value.
 func (v *givenValue) SyntaxWarnings() []string {
-	if w, ok := v.Value.(flagsyntax.SyntaxWarner); ok {
+	if w, ok := v.Value.(flags.SyntaxWarner); ok {
 		return w.SyntaxWarnings()
 	}
 	return nil

@@ -7,10 +7,9 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"github.com/reckon-bench/reckon/internal/run/ability"
-	"github.com/reckon-bench/reckon/internal/run/flushtime"
-	"github.com/reckon-bench/reckon/reckon/disk"
+	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/flags"
+	"github.com/reckon-bench/reckon/reckon/lib/flushtime"
 )
 
 // Slow disks are the commonest complaint of etcd's operators.
@@ -21,8 +20,8 @@ func init() {
 			"--disk-spread. With --disk-distribution, each fsync of the log takes a measured time instead",
 		source: "etcd's documentation (slow disks); fail-slow hardware (Gunawi et al., FAST'18)",
 		role:   roleLeader, plan: "make the disk of WHO slow", hitsWorkers: true,
-		Trouble: disk.Trouble{Kind: disk.Slow},
-		flags: func(fs *pflag.FlagSet, t *disk.Trouble) {
+		DiskFault: reckon.DiskFault{Kind: reckon.DiskSlow},
+		flags: func(fs *pflag.FlagSet, t *reckon.DiskFault) {
 			flags.SecondsVar(fs, &t.Delay, "disk-delay", 100*time.Millisecond,
 				"how much longer each flush of a slow disk takes; a real fsync usually flushes twice, "+
 					"and a simulated one once")
@@ -31,7 +30,7 @@ func init() {
 			measured := &distributionValue{trouble: t, flags: fs}
 			fs.Var(measured, "disk-distribution", "in place of --disk-delay, "+flushtime.Usage)
 		},
-		check: func(t disk.Trouble) error {
+		check: func(t reckon.DiskFault) error {
 			if t.Times != "" {
 				if t.Delay != 0 || t.Spread != 0 {
 					return errors.New("--disk-distribution cannot be combined with --disk-delay or --disk-spread")
@@ -55,7 +54,7 @@ func init() {
 // distributionValue is the value of --disk-distribution. Setting it clears the default of --disk-delay.
 type distributionValue struct {
 	flushtime.Distribution
-	trouble *disk.Trouble
+	trouble *reckon.DiskFault
 	flags   *pflag.FlagSet
 }
 
@@ -70,7 +69,7 @@ func (v *distributionValue) Set(s string) error {
 	return nil
 }
 
-var _ ability.Noter = (*diskFault)(nil)
+var _ reckon.Noter = (*diskFault)(nil)
 
 // Notes says what was read from a file of fsync times.
 func (f *diskFault) Notes() []string {

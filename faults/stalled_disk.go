@@ -1,6 +1,6 @@
 package faults
 
-import "github.com/reckon-bench/reckon/reckon/disk"
+import "github.com/reckon-bench/reckon/reckon"
 
 func init() {
 	registerDiskFault(diskFault{
@@ -9,6 +9,6 @@ func init() {
 			"killed then",
 		source: "hung storage, as after the loss of a path to a network disk; fail-slow hardware (Gunawi et al., FAST'18)",
 		role:   roleLeader, plan: "let the disk of WHO stall",
-		Trouble: disk.Trouble{Kind: disk.Stalled},
+		DiskFault: reckon.DiskFault{Kind: reckon.DiskStalled},
 	})
 }

@@ -7,11 +7,8 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"github.com/reckon-bench/reckon/internal/run/ability"
 	"github.com/reckon-bench/reckon/reckon"
-	"github.com/reckon-bench/reckon/reckon/disk"
 	"github.com/reckon-bench/reckon/reckon/flags"
-	"github.com/reckon-bench/reckon/reckon/limits"
 )
 
 // A process gets too few resources, as with a noisy neighbour or a limit that is too low.
@@ -36,7 +33,7 @@ func init() {
 
 const starveName = "starve"
 
-type starve struct{ limits.Limits }
+type starve struct{ reckon.Limits }
 
 func (*starve) HealsItself() bool { return true }
 
@@ -45,7 +42,7 @@ func (*starve) Only() reckon.ClusterKind { return reckon.RealOnly }
 func (f *starve) Requires() []reckon.Requirement {
 	all := []reckon.Requirement{{Name: reckon.ControlGroups, By: "fault " + starveName}}
 	if f.IO > 0 {
-		all = append(all, diskRequirements("starve with --starve-io", disk.FS)...)
+		all = append(all, diskRequirements("starve with --starve-io", reckon.DiskFS)...)
 	}
 	return all
 }
@@ -53,19 +50,19 @@ func (f *starve) Requires() []reckon.Requirement {
 // minMemoryBytes is the memory that a program needs to run at all.
 const minMemoryBytes = 4 << 20
 
-func (*starve) Targets() ability.Targets { return ability.AnyNodes }
+func (*starve) Targets() reckon.Targets { return reckon.AnyNodes }
 
 func (f *starve) Validate(s reckon.Setting) error {
 	errs := []error{s.Suffers(f), validateTarget(s, f.Targets())}
 	switch {
-	case f.Limits == limits.Limits{}:
+	case f.Limits == reckon.Limits{}:
 		errs = append(errs, errors.New("no limit is set; set --starve-cpu, --starve-memory or --starve-io above 0"))
 	case f.CPU > 0 && f.CPU < 0.01:
 		errs = append(errs, errors.New("--starve-cpu: want at least 1, the least that the kernel allows, or 0"))
 	case f.Memory > 0 && f.Memory < minMemoryBytes:
 		errs = append(errs, errors.New("--starve-memory: want at least "+flags.Size(minMemoryBytes)))
 	case f.IO > 0:
-		errs = append(errs, requireDisk(s, disk.FS))
+		errs = append(errs, requireDisk(s, reckon.DiskFS))
 	}
 	return cmp.Or(errs...)
 }

@@ -9,7 +9,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/reckon-bench/reckon/internal/run/ability"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/flags"
 )
@@ -68,7 +67,7 @@ func requireNoTarget(s reckon.Setting) error { return validateTarget(s, 0) }
 
 // validateTarget returns an error for a target that is unknown, that is no node, or that stands for more nodes than
 // the fault accepts.
-func validateTarget(s reckon.Setting, accepted ability.Targets) error {
+func validateTarget(s reckon.Setting, accepted reckon.Targets) error {
 	if s.Target == "" {
 		return nil
 	}
@@ -91,7 +90,7 @@ func validateTarget(s reckon.Setting, accepted ability.Targets) error {
 	switch {
 	case accepted == 0:
 		return fmt.Errorf("target %s: %w", s.Target, errNoTarget)
-	case accepted&(ability.GroupTarget|ability.AllTarget) == 0 && isGroup(s.Target):
+	case accepted&(reckon.GroupTarget|reckon.AllTarget) == 0 && isGroup(s.Target):
 		one := slices.DeleteFunc(slices.Concat(roles, s.Nodes), isGroup)
 		return fmt.Errorf("target %s: this fault affects one node; want %s", s.Target, strings.Join(one, ", "))
 	case s.Target == roleFollowers, s.Target == roleFollower && !s.Recorded:
@@ -288,7 +287,7 @@ func (r *resolver) targetNodes(ctx context.Context) ([]reckon.Node, error) {
 		return []reckon.Node{n}, err
 	}
 	var nodes []reckon.Node
-	if c, ok := r.Cluster.(ability.InstanceCluster); ok && targetsClient(r.setting) {
+	if c, ok := r.Cluster.(reckon.InstanceCluster); ok && targetsClient(r.setting) {
 		for _, host := range r.instanceHosts(r.role) {
 			nodes = append(nodes, c.Instance(host))
 		}

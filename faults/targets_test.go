@@ -3,9 +3,8 @@ package faults_test
 import (
 	"testing"
 
-	"github.com/reckon-bench/reckon/internal/run/ability"
-	"github.com/reckon-bench/reckon/internal/run/trait"
 	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/plan/trait"
 )
 
 func TestFaultsAcceptExactlyTheTargetsThatTheyDeclare(t *testing.T) {
@@ -14,10 +13,10 @@ func TestFaultsAcceptExactlyTheTargetsThatTheyDeclare(t *testing.T) {
 			continue
 		}
 		accepts := acceptor(w)
-		for target, kind := range map[string]ability.Targets{
-			"leader": ability.LeaderTarget, "all": ability.AllTarget, "c1": ability.ClientTarget,
-			"follower": ability.NodeTarget, "random": ability.NodeTarget, "n2": ability.NodeTarget,
-			"followers": ability.GroupTarget, "majority": ability.GroupTarget, "n2,n3": ability.GroupTarget,
+		for target, kind := range map[string]reckon.Targets{
+			"leader": reckon.LeaderTarget, "all": reckon.AllTarget, "c1": reckon.ClientTarget,
+			"follower": reckon.NodeTarget, "random": reckon.NodeTarget, "n2": reckon.NodeTarget,
+			"followers": reckon.GroupTarget, "majority": reckon.GroupTarget, "n2,n3": reckon.GroupTarget,
 		} {
 			got := accepts(3, target) || accepts(5, target)
 			if want := trait.TargetsOf(w.Name)&kind != 0; got != want {

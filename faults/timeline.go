@@ -11,13 +11,10 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"github.com/reckon-bench/reckon/internal/run/ability"
-	"github.com/reckon-bench/reckon/internal/run/repeat"
 	"github.com/reckon-bench/reckon/reckon"
-	"github.com/reckon-bench/reckon/reckon/admin"
-	"github.com/reckon-bench/reckon/reckon/amount"
-	"github.com/reckon-bench/reckon/reckon/seed"
-	"github.com/reckon-bench/reckon/reckon/trigger"
+	"github.com/reckon-bench/reckon/reckon/lib/human"
+	"github.com/reckon-bench/reckon/reckon/lib/seed"
+	"github.com/reckon-bench/reckon/reckon/plan"
 )
 
 // timelineName is the name of the fault that --faults describes.
@@ -47,12 +44,12 @@ type timeline struct {
 	ignoresPlus bool // at=+4s is accepted, and means at=4s
 }
 
-var _ ability.VersionedPlan = (*timeline)(nil)
+var _ reckon.VersionedPlan = (*timeline)(nil)
 
 func (t *timeline) UseFirstPlanVersion() {
 	t.ignoresPlus = true
 	for _, e := range t.entries {
-		ability.UseFirstPlanVersion(e.fault)
+		reckon.UseFirstPlanVersion(e.fault)
 	}
 }
 
@@ -69,7 +66,7 @@ type timelineEntry struct {
 	With   map[string]string `json:"with,omitempty"` // every flag of the fault
 
 	at, length, every, within *time.Duration
-	when                      trigger.Condition
+	when                      reckon.Trigger
 	fault                     reckon.Fault
 
 	// How it was typed.
@@ -99,7 +96,7 @@ func (e timelineEntry) setting(s reckon.Setting) reckon.Setting {
 // not change earlier ones.
 func (e timelineEntry) injections(s reckon.Setting, index int) ([]reckon.Strike, error) {
 	rng := seed.Stream(s.Seed, fmt.Sprintf("fault %s %d %s", timelineName, index, e.Word))
-	all, err := repeat.Strikes(e.Word, e.fault, e.setting(s), repeat.Wait{When: e.when, Within: e.within}, rng)
+	all, err := plan.RepeatedStrikes(e.Word, e.fault, e.setting(s), plan.RepeatWait{When: e.when, Within: e.within}, rng)
 	if err != nil || e.when.None() {
 		return all, err
 	}
@@ -122,9 +119,9 @@ func (t *timeline) Validate(s reckon.Setting) error {
 		if err != nil {
 			return fmt.Errorf("entry %d, %s: %w", i+1, e.Word, err)
 		}
-		if total += injections; total > repeat.MaxInjections && !s.Recorded {
+		if total += injections; total > plan.MaxRepeatInjections && !s.Recorded {
 			return fmt.Errorf("the first %d entries need %s injections: want at most %s",
-				i+1, amount.Count(total), amount.Count(repeat.MaxInjections))
+				i+1, human.Count(total), human.Count(plan.MaxRepeatInjections))
 		}
 	}
 	if s.Recorded {
@@ -171,7 +168,7 @@ func (e timelineEntry) timeAfter(gap time.Duration) (at *time.Duration, advice s
 func (t *timeline) checkSingleVersion() error {
 	to, _ := t.To()
 	for i, e := range t.entries {
-		u, ok := e.fault.(admin.Upgrader)
+		u, ok := e.fault.(reckon.AdminUpgrader)
 		if !ok {
 			continue
 		}
@@ -195,12 +192,12 @@ func (t *timeline) Requires() (all []reckon.Requirement) {
 	return all
 }
 
-var _ ability.Noter = (*timeline)(nil)
+var _ reckon.Noter = (*timeline)(nil)
 
 // Notes returns the notes of the entries, each labelled with its position in the file.
 func (t *timeline) Notes() (all []string) {
 	for i, e := range t.entries {
-		if n, ok := e.fault.(ability.Noter); ok {
+		if n, ok := e.fault.(reckon.Noter); ok {
 			for _, note := range n.Notes() {
 				all = append(all, fmt.Sprintf("faults, entry %d, %s", i+1, note))
 			}
@@ -210,9 +207,9 @@ func (t *timeline) Notes() (all []string) {
 }
 
 // upgrader returns the fault of the first entry that switches nodes to another version, or nil.
-func (t *timeline) upgrader() admin.Upgrader {
+func (t *timeline) upgrader() reckon.AdminUpgrader {
 	for _, e := range t.entries {
-		if u, ok := e.fault.(admin.Upgrader); ok {
+		if u, ok := e.fault.(reckon.AdminUpgrader); ok {
 			return u
 		}
 	}
@@ -236,7 +233,7 @@ func (t *timeline) Lowers() bool {
 // Compacts reports whether an entry compacts the store.
 func (t *timeline) Compacts() bool {
 	return slices.ContainsFunc(t.entries, func(e timelineEntry) bool {
-		c, ok := e.fault.(admin.Compacter)
+		c, ok := e.fault.(reckon.AdminCompacter)
 		return ok && c.Compacts()
 	})
 }
@@ -244,7 +241,7 @@ func (t *timeline) Compacts() bool {
 // Salvages reports whether an entry rebuilds the cluster from a survivor or a snapshot.
 func (t *timeline) Salvages() bool {
 	return slices.ContainsFunc(t.entries, func(e timelineEntry) bool {
-		s, ok := e.fault.(admin.Salvager)
+		s, ok := e.fault.(reckon.AdminSalvager)
 		return ok && s.Salvages()
 	})
 }
@@ -266,15 +263,15 @@ func (e timelineEntry) validate(s reckon.Setting, index int) (int, error) {
 	return len(strikes), err
 }
 
-var _ ability.Timeline = (*timeline)(nil)
+var _ reckon.Timeline = (*timeline)(nil)
 
-func (t *timeline) Entry(position int) ability.TimelineEntry {
+func (t *timeline) Entry(position int) reckon.TimelineEntry {
 	e := t.entries[position-1]
-	_, draws := e.fault.(ability.Drawer)
-	return ability.TimelineEntry{Target: e.Target, HasLength: e.length != nil, Draws: draws}
+	_, draws := e.fault.(reckon.Drawer)
+	return reckon.TimelineEntry{Target: e.Target, HasLength: e.length != nil, Draws: draws}
 }
 
-var _ repeat.Composite = (*timeline)(nil)
+var _ plan.RepeatComposite = (*timeline)(nil)
 
 func (*timeline) RepeatsItsParts() {}
 
@@ -285,12 +282,12 @@ func (*timeline) Trial() reckon.Trial {
 		"{fault: leader, at: 3s, for: 2s}, {fault: pause, at: 3s, for: 1s, target: follower, when: leader-change}]"}}}
 }
 
-var _ ability.InjectionCounter = (*timeline)(nil)
+var _ reckon.InjectionCounter = (*timeline)(nil)
 
 // Injections returns the number of injections of those entries that can count theirs without building them.
 func (t *timeline) Injections(s reckon.Setting) (n int) {
 	for _, e := range t.entries {
-		if counter, ok := e.fault.(ability.InjectionCounter); ok {
+		if counter, ok := e.fault.(reckon.InjectionCounter); ok {
 			n += counter.Injections(e.setting(s))
 		}
 	}

@@ -17,11 +17,9 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"github.com/reckon-bench/reckon/examples"
-	"github.com/reckon-bench/reckon/internal/syntax/flagsyntax"
-	"github.com/reckon-bench/reckon/internal/syntax/yamlerr"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/flags"
-	"github.com/reckon-bench/reckon/reckon/trigger"
+	"github.com/reckon-bench/reckon/reckon/lib/input"
 )
 
 func (*timeline) Type() string { return "FILE" }
@@ -61,7 +59,7 @@ func (t *timeline) Set(s string) error {
 	if len(text) > maxTimelineBytes {
 		return fmt.Errorf("longer than %d bytes", maxTimelineBytes)
 	}
-	entries, err := yamlerr.Read(text, readTimeline)
+	entries, err := input.ReadYamlerr(text, readTimeline)
 	if err != nil {
 		return err
 	}
@@ -139,7 +137,7 @@ func readDocuments(text string) (docs []*yaml.Node, err error) {
 		case errors.Is(err, io.EOF):
 			return docs, nil
 		case err != nil:
-			if cause := yamlerr.PasteError(text); cause != nil {
+			if cause := input.PasteError(text); cause != nil {
 				return nil, cause
 			}
 			return nil, fmt.Errorf("line %d: %s", firstInvalidLine(text), yamlPrefix.ReplaceAllString(err.Error(), ""))
@@ -271,7 +269,7 @@ func (e *timelineEntry) readCondition(when, within *yaml.Node) (err error) {
 	if err != nil {
 		return err
 	}
-	if e.when, err = trigger.Parse(text); err != nil {
+	if e.when, err = reckon.ParseTrigger(text); err != nil {
 		return errorAt(when, fmt.Errorf("when %s: %v", text, err))
 	}
 	e.When = e.when.String()
@@ -306,7 +304,7 @@ func (e *timelineEntry) readFlags(w reckon.Word[reckon.Fault], n *yaml.Node) err
 			if err := fs.Set(name, v); err != nil {
 				return errorAt(given, fmt.Errorf("%s %s: %v", shortFlagName(name), v, unwrapFlagError(err)))
 			}
-			if w, ok := fs.Lookup(name).Value.(flagsyntax.SyntaxWarner); ok {
+			if w, ok := fs.Lookup(name).Value.(flags.SyntaxWarner); ok {
 				e.fileWarnings = append(e.fileWarnings, w.SyntaxWarnings()...)
 			}
 		}
@@ -377,7 +375,7 @@ func readMapping(n *yaml.Node, kind string, known []string) (map[string]*yaml.No
 		case !slices.Contains(known, key.Value) && len(known) == 0:
 			return nil, errorAt(key, fmt.Errorf("unknown %s %q; it has none", kind, key.Value))
 		case !slices.Contains(known, key.Value):
-			return nil, errorAt(key, yamlerr.UnknownKeys(kind, n.Content[i:], known))
+			return nil, errorAt(key, input.UnknownKeys(kind, n.Content[i:], known))
 		case out[key.Value] != nil:
 			return nil, errorAt(key, fmt.Errorf("%s %q is given twice", kind, key.Value))
 		}

@@ -9,7 +9,6 @@ import (
 	"github.com/spf13/pflag"
 	"go.yaml.in/yaml/v3"
 
-	"github.com/reckon-bench/reckon/internal/syntax/flagsyntax"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/flags"
 )
@@ -56,7 +55,7 @@ type segment struct {
 func splitSegments(text string) (all []segment) {
 	next := segment{startsEntry: true}
 	line := 1
-	for _, token := range flagsyntax.TimelineTokens(text + "\n") {
+	for _, token := range flags.TimelineTokens(text + "\n") {
 		switch token[0] {
 		case '#':
 		case ';', '\n':
@@ -112,8 +111,8 @@ func isFaultName(word string) bool {
 // commentedFaults returns the faults of the entries that follow other text in a comment, as they do after YAML has
 // joined lines. An entry with which a comment begins was disabled on purpose.
 func commentedFaults(text string) (names []string) {
-	for _, token := range flagsyntax.TimelineTokens(text) {
-		if !flagsyntax.IsComment(token) {
+	for _, token := range flags.TimelineTokens(text) {
+		if !flags.IsComment(token) {
 			continue
 		}
 		words := strings.Fields(strings.TrimLeft(token, "#; "))

@@ -11,10 +11,9 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/reckon-bench/reckon/internal/run/ability"
 	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/lib/seed"
 	"github.com/reckon-bench/reckon/reckon/link"
-	"github.com/reckon-bench/reckon/reckon/seed"
 )
 
 // watchedCluster also notes what faults wait for, and the deadlines of their holds.
@@ -113,7 +112,7 @@ func TestTimelineNumbersAndCountsItsEntries(t *testing.T) {
 	if !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
 	}
-	if got := f.(ability.InjectionCounter).Injections(s); got != 2 {
+	if got := f.(reckon.InjectionCounter).Injections(s); got != 2 {
 		t.Errorf("counted %d injections, want the 2 of intermittent-full", got)
 	}
 }

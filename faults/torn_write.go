@@ -8,9 +8,7 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"github.com/reckon-bench/reckon/internal/run/ability"
 	"github.com/reckon-bench/reckon/reckon"
-	"github.com/reckon-bench/reckon/reckon/disk"
 )
 
 // A power cut does not always lose all unflushed data. The disk may have written any part of it in any order, including
@@ -29,14 +27,16 @@ const tornWriteName = "torn-write"
 
 type tornWrite struct{}
 
-func (tornWrite) Requires() []reckon.Requirement { return diskRequirements(tornWriteName, disk.Block) }
+func (tornWrite) Requires() []reckon.Requirement {
+	return diskRequirements(tornWriteName, reckon.DiskBlock)
+}
 
 func (tornWrite) HealsItself() bool { return true }
 
-func (tornWrite) Targets() ability.Targets { return ability.AnyNodes }
+func (tornWrite) Targets() reckon.Targets { return reckon.AnyNodes }
 
 func (f tornWrite) Validate(s reckon.Setting) error {
-	return cmp.Or(validateTarget(s, f.Targets()), requireDisk(s, disk.Block))
+	return cmp.Or(validateTarget(s, f.Targets()), requireDisk(s, reckon.DiskBlock))
 }
 
 func (tornWrite) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.Strike {
@@ -47,7 +47,7 @@ func (tornWrite) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.Strike {
 		if err != nil {
 			return reckon.Injection{}, err
 		}
-		acts := nodeFaultActions(nodes, reckon.Harm{Kind: reckon.DiskTrouble, Disk: disk.Trouble{Kind: disk.Tearing}})
+		acts := nodeFaultActions(nodes, reckon.Harm{Kind: reckon.DiskTrouble, Disk: reckon.DiskFault{Kind: reckon.DiskTearing}})
 		acts = append(acts, holdAll(c, nodes, reckon.PowerOff)...)
 		return inject(ctx, "cut the power of "+joinNodes(nodes)+", with torn writes", acts...)
 	}

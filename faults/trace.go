@@ -12,11 +12,10 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"github.com/reckon-bench/reckon/internal/syntax/flagsyntax"
 	"github.com/reckon-bench/reckon/reckon/flags"
+	"github.com/reckon-bench/reckon/reckon/lib/human"
+	"github.com/reckon-bench/reckon/reckon/lib/input"
 	"github.com/reckon-bench/reckon/reckon/link"
-	"github.com/reckon-bench/reckon/reckon/table"
-	"github.com/reckon-bench/reckon/reckon/text"
 )
 
 // A linkTrace is the value of --fault-trace, and describes how links vary over time. It is read from a Mahimahi trace
@@ -61,17 +60,17 @@ func (t *linkTrace) Set(s string) error {
 	}
 	trace, err := readTrace(read)
 	name := "--fault-trace"
-	if err == nil && !table.Inline(s) { // a recorded plan must still open
+	if err == nil && !input.Inline(s) { // a recorded plan must still open
 		name, err = s, trace.checkBareNumbers()
 	}
 	if err == nil {
 		*t = trace
-		t.fileWarnings = flagsyntax.InFile(name, t.fileWarnings)
+		t.fileWarnings = flags.InFile(name, t.fileWarnings)
 	}
 	return read.Explain(err)
 }
 
-var _ flagsyntax.SyntaxWarner = (*linkTrace)(nil)
+var _ flags.SyntaxWarner = (*linkTrace)(nil)
 
 // SyntaxWarnings reports rows of the file that were left out.
 func (t *linkTrace) SyntaxWarnings() []string { return t.fileWarnings }
@@ -80,7 +79,7 @@ func (t *linkTrace) SyntaxWarnings() []string { return t.fileWarnings }
 var defaultUnits = map[string]string{"time": "s", "latency": "ms", "jitter": "ms", "rate": "bit"}
 
 // checkOtherLines returns an error if text in the file contradicts a unit or the direction that the header leaves open.
-func (t linkTrace) checkOtherLines(from *table.Table, header table.Row, columns []traceColumn) (err error) {
+func (t linkTrace) checkOtherLines(from *input.Table, header input.Row, columns []traceColumn) (err error) {
 	for _, c := range columns {
 		if unit := defaultUnits[c.name]; unit != "" && len(t.bare[c.name]) > 0 {
 			err = cmp.Or(err, from.CheckUnit(header, header.Cell(c.index), c.name, unit))
@@ -93,18 +92,18 @@ func (t linkTrace) checkOtherLines(from *table.Table, header table.Row, columns 
 	return err
 }
 
-func openTrace(s string) (*table.Table, error) {
+func openTrace(s string) (*input.Table, error) {
 	var content string
-	if table.Inline(s) {
+	if input.Inline(s) {
 		content = strings.ReplaceAll(s, ";", "\n")
 	} else {
 		b, err := flags.ReadFile(s, maxTraceBytes)
 		if err != nil {
 			return nil, err
 		}
-		decoded, err := text.Decode(b)
+		decoded, err := human.DecodeText(b)
 		if err != nil || !isMahimahi(string(decoded)) {
-			return table.Read(b)
+			return input.Read(b)
 		}
 		content = string(decoded)
 	}
@@ -115,12 +114,12 @@ func openTrace(s string) (*table.Table, error) {
 		}
 		s = strings.Join(rows, ";")
 	}
-	return table.Open(s, 0)
+	return input.Open(s, 0)
 }
 
 // findTraceHeader returns the row that names the columns, and the rows below it.
-func findTraceHeader(from *table.Table) (header table.Row, rows []table.Row, err error) {
-	head := slices.IndexFunc(from.Rows, func(r table.Row) bool {
+func findTraceHeader(from *input.Table) (header input.Row, rows []input.Row, err error) {
+	head := slices.IndexFunc(from.Rows, func(r input.Row) bool {
 		for i := range r.Len() {
 			if r.Len() > 1 && newTraceColumn(r, i).name == "time" {
 				return true
@@ -134,7 +133,7 @@ func findTraceHeader(from *table.Table) (header table.Row, rows []table.Row, err
 	return from.Rows[head], from.Rows[head+1:], nil
 }
 
-func readTrace(from *table.Table) (t linkTrace, err error) {
+func readTrace(from *input.Table) (t linkTrace, err error) {
 	header, rows, err := findTraceHeader(from)
 	if err != nil {
 		return t, err
@@ -199,7 +198,7 @@ func (t linkTrace) checkBareNumbers() error {
 		return fmt.Errorf(`a bare rate is bits a second, so the link would carry at most %v bit/s: `+
 			`write the unit, as in %[1]vmbit, or call the column "rate (mbit)"`, slices.Max(rates))
 	}
-	if delays := t.bare["latency"]; len(delays) > 0 && table.LookLikeSeconds(slices.Min(delays), slices.Max(delays)) {
+	if delays := t.bare["latency"]; len(delays) > 0 && input.LookLikeSeconds(slices.Min(delays), slices.Max(delays)) {
 		return errors.New(`the latencies have no unit, and look like seconds; ` +
 			`call the column "latency (s)" or "latency (ms)"`)
 	}
@@ -213,8 +212,8 @@ type traceColumn struct {
 	isOneWay   bool // its heading says so
 }
 
-func newTraceColumn(header table.Row, index int) traceColumn {
-	name, unit := table.Heading(" " + header.Cell(index))
+func newTraceColumn(header input.Row, index int) traceColumn {
+	name, unit := input.Heading(" " + header.Cell(index))
 	c := traceColumn{index: index, name: strings.TrimSpace(name), unit: unit}
 	switch {
 	case c.name == "t" || (c.name == "" && unit == "s"):
@@ -228,7 +227,7 @@ func newTraceColumn(header table.Row, index int) traceColumn {
 }
 
 // readTraceColumns returns the columns, without those of remarks.
-func readTraceColumns(header table.Row, rows []table.Row) (all []traceColumn, err error) {
+func readTraceColumns(header input.Row, rows []input.Row) (all []traceColumn, err error) {
 	known := []string{"time"}
 	link.NewFlags(0).Set.VisitAll(func(f *pflag.Flag) { known = append(known, f.Name) })
 	slices.Sort(known)
@@ -250,14 +249,14 @@ func readTraceColumns(header table.Row, rows []table.Row) (all []traceColumn, er
 }
 
 // isNumeric reports whether at least half of the column's values begin as numbers do, and are not sentences.
-func isNumeric(rows []table.Row, column int) bool {
+func isNumeric(rows []input.Row, column int) bool {
 	numbers, others := 0, 0
 	for _, r := range rows {
 		cell := r.Cell(column)
 		isSentence := strings.Contains(cell, " ") && !strings.HasSuffix(cell, "/s") // "10 MB/s" is none
 		switch {
-		case table.Missing(cell) || cell == repeatMarker:
-		case table.IsQuantity(cell) || (strings.IndexAny(cell, "0123456789") == 0 && !isSentence):
+		case input.Missing(cell) || cell == repeatMarker:
+		case input.IsQuantity(cell) || (strings.IndexAny(cell, "0123456789") == 0 && !isSentence):
 			numbers++
 		default:
 			others++
@@ -267,7 +266,7 @@ func isNumeric(rows []table.Row, column int) bool {
 }
 
 // readTraceRow reads a row, and returns its cells with their units as well.
-func readTraceRow(columns []traceColumn, width int, r table.Row) (row traceRow, cells []string, err error) {
+func readTraceRow(columns []traceColumn, width int, r input.Row) (row traceRow, cells []string, err error) {
 	if r.Len() > width {
 		return row, nil, fmt.Errorf("%d cells for %d columns", r.Len(), width)
 	}
@@ -275,7 +274,7 @@ func readTraceRow(columns []traceColumn, width int, r table.Row) (row traceRow, 
 	cells = make([]string, len(columns))
 	for i, c := range columns {
 		value := strings.ReplaceAll(r.Cell(c.index), " ", "")
-		if table.Missing(value) && c.name != "time" {
+		if input.Missing(value) && c.name != "time" {
 			continue
 		}
 		if _, err := strconv.ParseFloat(value, 64); err == nil {

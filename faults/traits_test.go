@@ -9,10 +9,9 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"github.com/reckon-bench/reckon/internal/run/trait"
 	"github.com/reckon-bench/reckon/reckon"
-	"github.com/reckon-bench/reckon/reckon/disk"
-	"github.com/reckon-bench/reckon/reckon/seed"
+	"github.com/reckon-bench/reckon/reckon/lib/seed"
+	"github.com/reckon-bench/reckon/reckon/plan/trait"
 )
 
 func newFaultOf(w reckon.Word[reckon.Fault]) reckon.Fault {
@@ -22,7 +21,7 @@ func newFaultOf(w reckon.Word[reckon.Fault]) reckon.Fault {
 func TestEveryFaultHasARow(t *testing.T) {
 	for _, w := range reckon.Faults.Words() {
 		if f, ok := trait.Lookup(w.Name); !ok || f.Summary == "" || len(f.Summary) > 54 {
-			t.Errorf("%s needs a row in internal/run/trait/table.go, with a summary of at most 54 characters", w.Name)
+			t.Errorf("%s needs a row in reckon/plan/trait/table.go, with a summary of at most 54 characters", w.Name)
 		}
 	}
 	for _, name := range trait.FaultsWith(^trait.Trait(0)) {
@@ -42,14 +41,14 @@ func TestDrawsOfStoredRunsAreKept(t *testing.T) {
 		}
 		for i := range 24 {
 			s := setting([]int{3, 5}[i%2], 10*time.Minute)
-			s.Simulated, s.Disk = i%3 == 0 || name == "random", []disk.Kind{"", disk.FS, disk.Block}[i/8]
+			s.Simulated, s.Disk = i%3 == 0 || name == "random", []reckon.DiskKind{"", reckon.DiskFS, reckon.DiskBlock}[i/8]
 			for _, k := range newFaultOf(w).Strikes(s, seed.Stream(uint64(i), name)) {
 				fmt.Fprintln(digest, k.Word, k.From, k.To)
 			}
 		}
 	}
 	if got, want := fmt.Sprintf("%.8x", digest.Sum(nil)), "0d0a3227c7fd9082"; got != want {
-		t.Errorf("digest of the draws: got %s, want %s; a new fault needs a row in internal/run/trait/table.go, "+
+		t.Errorf("digest of the draws: got %s, want %s; a new fault needs a row in reckon/plan/trait/table.go, "+
 			"and must not join the list of drawn faults", got, want)
 	}
 }

@@ -8,21 +8,19 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"github.com/reckon-bench/reckon/internal/run/ability"
 	"github.com/reckon-bench/reckon/reckon"
-	"github.com/reckon-bench/reckon/reckon/disk"
 )
 
 // diskFault is a fault of a node's disk during the middle third of the load. If the node's process exits meanwhile, it
 // is restarted when the disk is healed.
 type diskFault struct {
-	disk.Trouble
+	reckon.DiskFault
 	name, doc, source string
 	role              string // the default target
 	plan              string // describes the injection in the plan; WHO stands for its target
 	hitsWorkers       bool   // a worker can be its target
-	flags             func(*pflag.FlagSet, *disk.Trouble)
-	check             func(disk.Trouble) error
+	flags             func(*pflag.FlagSet, *reckon.DiskFault)
+	check             func(reckon.DiskFault) error
 }
 
 func registerDiskFault(template diskFault) {
@@ -31,7 +29,7 @@ func registerDiskFault(template diskFault) {
 		New: func(fs *pflag.FlagSet) reckon.Fault {
 			f := template
 			if f.flags != nil {
-				f.flags(fs, &f.Trouble)
+				f.flags(fs, &f.DiskFault)
 			}
 			return &f
 		},
@@ -39,8 +37,8 @@ func registerDiskFault(template diskFault) {
 }
 
 // diskRequirements returns the requirements of a fault that needs disks of the given kind.
-func diskRequirements(faultName string, kind disk.Kind) []reckon.Requirement {
-	need := map[disk.Kind]string{disk.FS: reckon.OwnDisks, disk.Block: reckon.BlockDisks}
+func diskRequirements(faultName string, kind reckon.DiskKind) []reckon.Requirement {
+	need := map[reckon.DiskKind]string{reckon.DiskFS: reckon.OwnDisks, reckon.DiskBlock: reckon.BlockDisks}
 	return []reckon.Requirement{{Name: need[kind], By: "fault " + faultName}}
 }
 
@@ -48,11 +46,11 @@ func (f *diskFault) Requires() []reckon.Requirement { return diskRequirements(f.
 
 func (*diskFault) HealsItself() bool { return true }
 
-func (f *diskFault) Targets() ability.Targets {
+func (f *diskFault) Targets() reckon.Targets {
 	if f.hitsWorkers {
-		return ability.AnyNodes | ability.ClientTarget
+		return reckon.AnyNodes | reckon.ClientTarget
 	}
-	return ability.AnyNodes
+	return reckon.AnyNodes
 }
 
 func (f *diskFault) Validate(s reckon.Setting) error {
@@ -68,13 +66,13 @@ func (f *diskFault) Validate(s reckon.Setting) error {
 		errs = append(errs, errors.New("--disk-distribution: real runs support it for etcd only; want --disk-delay"))
 	}
 	if f.check != nil {
-		errs = append(errs, f.check(f.Trouble))
+		errs = append(errs, f.check(f.DiskFault))
 	}
 	return cmp.Or(errs...)
 }
 
 func (f *diskFault) hasExtremeSize() bool {
-	return (f.Kind == disk.Slow && f.Delay == 0 && f.Times == "") || (f.Kind == disk.Failing && f.Share == 0)
+	return (f.Kind == reckon.DiskSlow && f.Delay == 0 && f.Times == "") || (f.Kind == reckon.DiskFailing && f.Share == 0)
 }
 
 func (f *diskFault) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.Strike {
@@ -82,7 +80,7 @@ func (f *diskFault) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.Strike {
 		return controlStrikes(middleThird(s))
 	}
 	h := nodeFault{
-		Harm: reckon.Harm{Kind: reckon.DiskTrouble, Disk: f.Trouble}, role: f.role, plan: f.plan, window: middleThird,
+		Harm: reckon.Harm{Kind: reckon.DiskTrouble, Disk: f.DiskFault}, role: f.role, plan: f.plan, window: middleThird,
 	}
 	return h.Strikes(s, rng)
 }

@@ -10,7 +10,6 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/reckon-bench/reckon/reckon"
-	"github.com/reckon-bench/reckon/reckon/admin"
 )
 
 // The nodes change their version in turn, as operators do it: they get SIGTERM, followers first, and the leader hands
@@ -33,7 +32,7 @@ func init() {
 			Name: row.name, Doc: row.doc, Source: row.source,
 			New: func(fs *pflag.FlagSet) reckon.Fault {
 				restart := rolling{
-					signal: reckon.Terminated, order: followersFirst, move: true, steps: []admin.Step{admin.Switch},
+					signal: reckon.Terminated, order: followersFirst, move: true, steps: []reckon.AdminStep{reckon.AdminSwitch},
 				}
 				f := &upgrade{rolling: restart, down: row.down}
 				fs.StringVar(&f.to, "to-version", "", "the version to which members are switched, "+
@@ -49,7 +48,7 @@ type upgrade struct {
 	down bool
 }
 
-var _ admin.Upgrader = (*upgrade)(nil)
+var _ reckon.AdminUpgrader = (*upgrade)(nil)
 
 func (*upgrade) HealsItself() bool { return false } // unlike rolling, the members do not go back
 
@@ -98,7 +97,7 @@ func (f *upgrade) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.Strike {
 		if err != nil {
 			return reckon.Injection{}, err
 		}
-		return inject(ctx, "allowed a downgrade", adminActions(c, leader, admin.Lower)...)
+		return inject(ctx, "allowed a downgrade", adminActions(c, leader, reckon.AdminLower)...)
 	}
 	allow := reckon.Strike{From: max(0, from-downgradeLeadTime), To: from, Name: "allow a downgrade", Inject: apply}
 	return append([]reckon.Strike{allow}, all...)

@@ -10,9 +10,7 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"github.com/reckon-bench/reckon/internal/run/ability"
 	"github.com/reckon-bench/reckon/reckon"
-	"github.com/reckon-bench/reckon/reckon/disk"
 )
 
 // features change a setting, by name.
@@ -57,7 +55,7 @@ func parseLine(t *testing.T, line string) (reckon.Fault, reckon.Setting, error) 
 		case "target":
 			s.Target = value
 		case "disk":
-			s.Disk = disk.Kind(value)
+			s.Disk = reckon.DiskKind(value)
 		case "regions":
 			s.Regions = map[string]string{}
 			for i, region := range strings.Split(value, ",") {
@@ -271,7 +269,7 @@ func TestWarnings(t *testing.T) {
 		"timeline --faults=pause at=1s; power-cut at=2s every=1s": "[--faults, entry 2: power-cut lasts 500ms",
 	} {
 		f, s := validLine(t, line)
-		if got := fmt.Sprint(f.(ability.Warner).Warnings(s)); !strings.HasPrefix(got, want) {
+		if got := fmt.Sprint(f.(reckon.Warner).Warnings(s)); !strings.HasPrefix(got, want) {
 			t.Errorf("%s: got %s, want %s", line, got, want)
 		}
 	}
@@ -287,7 +285,7 @@ func TestNotes(t *testing.T) {
 			"[faults, entry 2, fault-netem: limit 9 is ignored",
 	} {
 		f, _ := validLine(t, line)
-		if got := fmt.Sprint(f.(ability.Noter).Notes()); !strings.HasPrefix(got, want) {
+		if got := fmt.Sprint(f.(reckon.Noter).Notes()); !strings.HasPrefix(got, want) {
 			t.Errorf("%s: got %s, want %s", line, got, want)
 		}
 	}

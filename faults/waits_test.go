@@ -10,9 +10,8 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/lib/seed"
 	"github.com/reckon-bench/reckon/reckon/link"
-	"github.com/reckon-bench/reckon/reckon/seed"
-	"github.com/reckon-bench/reckon/reckon/trigger"
 )
 
 // made returns the fault of the word with these flags, "name=value".
@@ -33,7 +32,7 @@ func made(t *testing.T, word string, given ...string) reckon.Fault {
 	return f
 }
 
-func condition(t *testing.T, text string) (c trigger.Condition) {
+func condition(t *testing.T, text string) (c reckon.Trigger) {
 	t.Helper()
 	if err := c.Set(text); err != nil {
 		t.Fatal(err)
@@ -48,15 +47,15 @@ func TestWhatWaits(t *testing.T) {
 	many, change := condition(t, "ops > 500"), condition(t, "leader-change")
 	for _, c := range []struct {
 		fault reckon.Fault
-		want  map[string]trigger.Condition // by a part of the strike's name
+		want  map[string]reckon.Trigger // by a part of the strike's name
 	}{
 		{made(t, "timeline", "faults=leader at=10s for=5s when=leader-change within=7s; pause at=5s for=5s"),
-			map[string]trigger.Condition{"kill": change, "stop": many}},
-		{made(t, "lose-quorum"), map[string]trigger.Condition{"(1 of 2)": many, "(2 of 2)": many, "make a new cluster": {}}},
+			map[string]reckon.Trigger{"kill": change, "stop": many}},
+		{made(t, "lose-quorum"), map[string]reckon.Trigger{"(1 of 2)": many, "(2 of 2)": many, "make a new cluster": {}}},
 		{made(t, "timeline", "faults=lose-quorum at=20s for=20s"),
-			map[string]trigger.Condition{"(1 of 2)": many, "(2 of 2)": many, "make a new cluster": {}}},
+			map[string]reckon.Trigger{"(1 of 2)": many, "(2 of 2)": many, "make a new cluster": {}}},
 		{made(t, "timeline", "faults=lose-quorum at=20s for=20s when=leader-change"),
-			map[string]trigger.Condition{"(1 of 2)": change, "(2 of 2)": change, "make a new cluster": {}}},
+			map[string]reckon.Trigger{"(1 of 2)": change, "(2 of 2)": change, "make a new cluster": {}}},
 	} {
 		strikes, err := reckon.Once(many, nil, c.fault.Strikes(s, rand.New(rand.NewPCG(1, 1))), s.Duration)
 		if err != nil {

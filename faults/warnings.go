@@ -4,13 +4,12 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/reckon-bench/reckon/internal/run/ability"
-	"github.com/reckon-bench/reckon/internal/syntax/flagsyntax"
 	"github.com/reckon-bench/reckon/reckon"
-	"github.com/reckon-bench/reckon/reckon/text"
+	"github.com/reckon-bench/reckon/reckon/flags"
+	"github.com/reckon-bench/reckon/reckon/lib/human"
 )
 
-var _ = []ability.Warner{
+var _ = []reckon.Warner{
 	(*configuredLinkFault)(nil), (*powerCut)(nil), (*intermittent)(nil), (*customLinkFault)(nil), (*timeline)(nil),
 }
 
@@ -63,7 +62,7 @@ func (t *timeline) Warnings(s reckon.Setting) (all []string) {
 		switch w := e.fault.(type) {
 		case spellingWarner:
 			all = append(all, entryWarnings(i, w.spelledWarnings(e.setting(s), asKey)...)...)
-		case ability.Warner:
+		case reckon.Warner:
 			all = append(all, entryWarnings(i, w.Warnings(e.setting(s))...)...)
 		}
 	}
@@ -78,7 +77,7 @@ func entryWarnings(index int, warnings ...string) (all []string) {
 	return all
 }
 
-var _ flagsyntax.SyntaxWarner = (*timeline)(nil)
+var _ flags.SyntaxWarner = (*timeline)(nil)
 
 // SyntaxWarnings reports entries that became part of a comment or of another entry, keys that an entry has twice, and
 // files that may have been misread.
@@ -87,7 +86,7 @@ func (t *timeline) SyntaxWarnings() (all []string) {
 		const maxShown = 200 // characters
 		all = append(all, fmt.Sprintf("--faults: a comment hides %s, because it lasts to the end of its line; "+
 			"remove it, or keep YAML from joining the lines with \"faults: |\"",
-			text.Line(joinNames(t.commented), maxShown)))
+			human.Line(joinNames(t.commented), maxShown)))
 	}
 	for i, e := range t.entries {
 		all = append(all, entryWarnings(i, e.fileWarnings...)...)

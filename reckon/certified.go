@@ -1,6 +1,6 @@
 package reckon
 
-import "github.com/reckon-bench/reckon/reckon/certificate"
+import "github.com/reckon-bench/reckon/reckon/lib/certificate"
 
 // Certified is a System that supports TLS.
 type Certified interface {

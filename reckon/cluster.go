@@ -6,8 +6,6 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/reckon-bench/reckon/reckon/disk"
-	"github.com/reckon-bench/reckon/reckon/limits"
 	"github.com/reckon-bench/reckon/reckon/link"
 )
 
@@ -73,8 +71,8 @@ type Harmable interface {
 type Harm struct {
 	Kind HarmKind
 	By   time.Duration // how much a clock is moved; 0 for other kinds
-	Disk disk.Trouble  // the disk fault, for DiskTrouble
-	Only limits.Limits // the resource limits, for Starved
+	Disk DiskFault     // the disk fault, for DiskTrouble
+	Only Limits        // the resource limits, for Starved
 }
 
 func (h Harm) String() string {
@@ -94,7 +92,7 @@ type HarmKind string
 
 // The kinds of node faults. Starved and LogUnread need real nodes. Those after DiskTrouble need simulated ones.
 const (
-	Starved      HarmKind = limits.Prefix   // its process gets little of the machine
+	Starved      HarmKind = LimitsPrefix    // its process gets little of the machine
 	LogUnread    HarmKind = "unread log"    // nobody reads what it writes to its log
 	DiskTrouble  HarmKind = "disk"          // something is wrong with its disk
 	ClockSkew    HarmKind = "clock skew"    // its clock is wrong from the first moment on

@@ -8,8 +8,6 @@ import (
 	"time"
 
 	"github.com/spf13/pflag"
-
-	"github.com/reckon-bench/reckon/reckon/trigger"
 )
 
 // A Fault plans what to inject and when. Only the Inject functions that it returns have side effects.
@@ -48,7 +46,7 @@ type Strike struct {
 	// minutes.
 	Patient bool
 	// Once is a condition to wait for when the injection is due. The wait delays the rest of its line.
-	Once   trigger.Condition
+	Once   Trigger
 	Within time.Duration // the longest wait for Once or, without one, for a condition within Inject
 	// Inject returns when the fault is in effect. It may wait for conditions but never sleeps: repetitions and delays
 	// belong in the list of injections. If it fails, it must undo what it did. It is then retried for a bounded time.
@@ -58,7 +56,7 @@ type Strike struct {
 // Once makes the first injection of each line wait for the condition, unless it already has one. within limits the
 // wait. The default limit is the time from the end of the line to the end of the load. If the line ends with the load,
 // it is half the length of the first injection.
-func Once(c trigger.Condition, within *time.Duration, strikes []Strike, load time.Duration) ([]Strike, error) {
+func Once(c Trigger, within *time.Duration, strikes []Strike, load time.Duration) ([]Strike, error) {
 	lineEnd, seenLine := map[string]time.Duration{}, map[string]bool{}
 	for i, s := range strikes {
 		if s.Joins != "" {

@@ -97,7 +97,6 @@ import (
 	"cmp"
 	"time"
 
-	"github.com/reckon-bench/reckon/reckon/disk"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/link"
 )
@@ -134,7 +133,7 @@ type Setting struct {
 	Leaderless      bool              // it has no leader, so faults that target one pick a member by the seed
 	Simulated       bool              // the cluster is simulated
 	Shared          bool              // others use the store as well: its revisions have gaps, and its hashes are not the run's
-	Disk            disk.Kind         // of the members, as --disk says; "": whichever the faults need
+	Disk            DiskKind          // of the members, as --disk says; "": whichever the faults need
 	HasWorkers      bool              // a workload has workers of its own
 	HasWatches      bool              // a workload keeps watch streams open
 	HasApp          bool              // the workers are the instances of a user's application, which faults can target

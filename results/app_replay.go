@@ -7,17 +7,17 @@ import (
 	"io/fs"
 	"slices"
 
-	"github.com/reckon-bench/reckon/internal/run/apprules"
-	"github.com/reckon-bench/reckon/internal/run/appstate"
+	"github.com/reckon-bench/reckon/reckon/apprecord"
+	"github.com/reckon-bench/reckon/reckon/apprecord/rules"
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
 // replayApplication replaces what the run concluded about its application with what follows from the application's
 // record. A run without a complete record keeps its stored findings.
 func (d *Dir) replayApplication(events []history.Event, notes *[]string) ([]history.Event, error) {
-	f, err := OpenRegular(d.Path(appstate.RecordFile))
-	if errors.Is(err, fs.ErrNotExist) && slices.ContainsFunc(events, apprules.IsDerived) {
-		f, err = OpenRegular(d.Path(ScratchDir, appstate.ScratchName, appstate.RecordFile))
+	f, err := OpenRegular(d.Path(apprecord.RecordFile))
+	if errors.Is(err, fs.ErrNotExist) && slices.ContainsFunc(events, rules.IsDerived) {
+		f, err = OpenRegular(d.Path(ScratchDir, apprecord.ScratchName, apprecord.RecordFile))
 	}
 	if errors.Is(err, fs.ErrNotExist) {
 		return events, nil
@@ -25,15 +25,15 @@ func (d *Dir) replayApplication(events []history.Event, notes *[]string) ([]hist
 		return nil, fmt.Errorf("read history: %w", err)
 	}
 	defer f.Close()
-	_, derived, err := apprules.Replay(f)
-	if errors.Is(err, appstate.ErrIncomplete) {
-		*notes = append(*notes, fmt.Sprintf("%s was not replayed: %v", appstate.RecordFile, err))
+	_, derived, err := rules.Replay(f)
+	if errors.Is(err, apprecord.ErrIncomplete) {
+		*notes = append(*notes, fmt.Sprintf("%s was not replayed: %v", apprecord.RecordFile, err))
 		return events, nil
 	} else if err != nil {
 		return nil, fmt.Errorf("read history: %s: %w", f.Name(), err)
 	}
-	events = slices.DeleteFunc(events, apprules.IsDerived)
-	events = slices.Concat(events, derived, appstate.JudgeViews(events))
+	events = slices.DeleteFunc(events, rules.IsDerived)
+	events = slices.Concat(events, derived, apprecord.JudgeViews(events))
 	slices.SortStableFunc(events, func(a, b history.Event) int { return cmp.Compare(a.At, b.At) })
 	return events, nil
 }

@@ -8,15 +8,14 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/reckon-bench/reckon/internal/run/apprecord"
-	"github.com/reckon-bench/reckon/internal/run/appstate"
+	"github.com/reckon-bench/reckon/reckon/apprecord"
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
 func TestFindingsComeFromTheApplicationsRecord(t *testing.T) {
 	var record bytes.Buffer
-	r := appstate.NewRecorder(&record, appstate.Config{})
-	r.Add(appstate.Input{At: 1, Kind: appstate.WaitEnded})
+	r := apprecord.NewRecorder(&record, apprecord.Config{})
+	r.Add(apprecord.Input{At: 1, Kind: apprecord.WaitEnded})
 	r.Close()
 	whole := record.Bytes()
 	for name, c := range map[string]struct {
@@ -25,10 +24,10 @@ func TestFindingsComeFromTheApplicationsRecord(t *testing.T) {
 		replayed bool
 		notes    int
 	}{
-		"recorded":            {appstate.RecordFile, whole, true, 0},
-		"kept with user data": {filepath.Join(ScratchDir, appstate.ScratchName, appstate.RecordFile), whole, true, 0},
+		"recorded":            {apprecord.RecordFile, whole, true, 0},
+		"kept with user data": {filepath.Join(ScratchDir, apprecord.ScratchName, apprecord.RecordFile), whole, true, 0},
 		"an older run":        {"other", nil, false, 0},
-		"cut off":             {appstate.RecordFile, whole[:20], false, 1},
+		"cut off":             {apprecord.RecordFile, whole[:20], false, 1},
 	} {
 		d := newDir(t.TempDir())
 		stored := apprecord.Watches.Judge(apprecord.Problem{What: "stored"})

@@ -1,8 +1,8 @@
 package results
 
 import (
-	"github.com/reckon-bench/reckon/internal/run/span"
-	"github.com/reckon-bench/reckon/reckon/stats"
+	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/reckon/lib/stats"
 )
 
 // A Downtime is one outage as reports show it: whom it affected, when, and what it is attributed to. An outage of only
@@ -130,4 +130,4 @@ func Overlap(in [2]float64, spans ...[2]float64) (ms float64) {
 }
 
 // JustThen is how many seconds a fault or an exit may be from the start of an outage and still coincide with it.
-const JustThen = span.MinOutageMillis / 1e3
+const JustThen = history.MinOutageMillis / 1e3

@@ -4,9 +4,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/reckon-bench/reckon/internal/syntax/wording"
-	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/reckon/check"
+	"github.com/reckon-bench/reckon/reckon/lib/human"
 )
 
 // Findings holds the conclusions of a run as structured data. Package summary derives them once, and the scorecard and
@@ -125,11 +124,11 @@ const NoOutageText = "none"
 func (f Findings) Listed() string {
 	switch d := f.Away(); {
 	case f.EndsInOutage():
-		return amount.Length(d.Length) + ", not over"
+		return human.Length(d.Length) + ", not over"
 	case d != nil:
-		return amount.Length(d.Length)
+		return human.Length(d.Length)
 	case f.Gap != nil:
-		return f.NoOutage() + " (gap " + amount.Length(f.Gap.Length) + ")"
+		return f.NoOutage() + " (gap " + human.Length(f.Gap.Length) + ")"
 	}
 	return ""
 }
@@ -140,7 +139,7 @@ func (f Findings) Brief() string {
 	var items []string
 	add := func(n int, noun, outcome string) {
 		if n > 0 {
-			items = append(items, wording.Count(n, noun)+" "+outcome)
+			items = append(items, human.CountOf(n, noun)+" "+outcome)
 		}
 	}
 	if f.Lost != nil {
@@ -159,7 +158,7 @@ func (f Findings) Brief() string {
 	if f.Events != nil {
 		add(f.Events.Missing, "event", "missing")
 		if f.Events.Latest >= LateFrom {
-			items = append(items, "events "+amount.Length(f.Events.Latest)+" late")
+			items = append(items, "events "+human.Length(f.Events.Latest)+" late")
 		}
 	}
 	if f.Degraded != nil && f.Degraded.Lasted {

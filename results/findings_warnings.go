@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/reckon-bench/reckon/internal/syntax/wording"
+	"github.com/reckon-bench/reckon/reckon/lib/human"
 )
 
 // A Doubt is a warning: a reason why a run's results may be wrong, or not caused by the store.
@@ -98,7 +98,7 @@ func (runs Doubts) String() string {
 	var items []string
 	for _, d := range warningTexts {
 		if n := runs[d.Doubt]; n > 0 && d.Doubt != DoubtHarness {
-			items = append(items, fmt.Sprintf("%s (%s)", d.words, wording.Count(n, "run")))
+			items = append(items, fmt.Sprintf("%s (%s)", d.words, human.CountOf(n, "run")))
 		}
 	}
 	return strings.Join(items, ", ")

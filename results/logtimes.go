@@ -6,13 +6,13 @@ import (
 	"io"
 	"os"
 
-	"github.com/reckon-bench/reckon/internal/run/ability"
+	"github.com/reckon-bench/reckon/reckon"
 )
 
 // LogTimesSuffix ends the name of the file beside a log that says when its bytes arrived.
 const LogTimesSuffix = ".times"
 
-var _ ability.LogTimer = (*Dir)(nil)
+var _ reckon.LogTimer = (*Dir)(nil)
 
 // LogTimes opens logs/NAME.times for appending, and returns the size of logs/NAME.log. Call Log first.
 func (d *Dir) LogTimes(name string) (times io.WriteCloser, logSize int64, err error) {

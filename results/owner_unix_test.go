@@ -6,11 +6,11 @@ import (
 	"path/filepath"
 	"testing"
 
-	"github.com/reckon-bench/reckon/results/owner/ownertest"
+	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 )
 
 func TestGiveBackGivesRootsFilesToTheOwner(t *testing.T) {
-	d, err := Create(filepath.Join(ownertest.Home(t), "runs", "one"))
+	d, err := Create(filepath.Join(testenv.ForeignHome(t), "runs", "one"))
 	must(t, err)
 	must(t, d.WritePlan(PlanFile{}))
 	must(t, d.Op(op(1)))

@@ -8,16 +8,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/reckon-bench/reckon/internal/run/ability"
-	"github.com/reckon-bench/reckon/internal/run/block"
-	"github.com/reckon-bench/reckon/internal/run/firstleader"
-	"github.com/reckon-bench/reckon/internal/run/simversion"
-	"github.com/reckon-bench/reckon/internal/run/withheld"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/check"
-	"github.com/reckon-bench/reckon/reckon/parts"
 	"github.com/reckon-bench/reckon/reckon/plan"
-	"github.com/reckon-bench/reckon/results/provenance"
 )
 
 // PlanName is the file of a run's directory that holds its plan. A directory without one is no run.
@@ -57,9 +50,9 @@ type PlanFile struct {
 	// Observed is where the cluster ran that was observed; nil of a run with one of its own.
 	Observed *Observed `json:"observed,omitempty"`
 	// Import is the configuration file from which some of the flags came, or nil.
-	Import *parts.Import `json:"import,omitempty"`
+	Import *plan.Import `json:"import,omitempty"`
 	// Origin is absent if the run named no file and is no cell of a matrix.
-	Origin parts.Origin `json:"origin,omitzero"`
+	Origin plan.Origin `json:"origin,omitzero"`
 	// AttemptWarnings name the earlier, inconclusive attempts of the command that found something wrong with the store.
 	AttemptWarnings []string `json:"attempt_warnings,omitempty"`
 	// Thresholds are those of the summary, without their results. They are nil in runs of earlier releases.
@@ -70,7 +63,7 @@ type PlanFile struct {
 	// words and flags of another version's run. The record is judged by what is in the file.
 	Others []string `json:"-"`
 	// Secrets has the real values of what is masked in Flags and Command, if the run has its private file.
-	Secrets withheld.Secrets `json:"-"`
+	Secrets plan.WithheldSecrets `json:"-"`
 	// ExposesSecrets reports that an earlier release has recorded secrets in the run's other files.
 	ExposesSecrets bool `json:"-"`
 }
@@ -119,26 +112,26 @@ func NewSimulatedFile(p *plan.Plan, dir string) PlanFile {
 	f := NewPlanFile(p, dir)
 	f.Command = strings.Replace(f.Command, "reckon ", "reckon simulate ", 1)
 	f.Backend, f.Versions["system"] = Simulated, Simulated
-	f.Versions[simversion.Key] = strconv.Itoa(simversion.Current)
+	f.Versions[plan.SimVersionKey] = strconv.Itoa(plan.SimVersion)
 	return f
 }
 
 // NewPlanFile returns the file of a plan that is about to run in dir, on this machine. It masks the secrets.
 func NewPlanFile(p *plan.Plan, dir string) PlanFile {
-	secrets := withheld.WithNumbers(p.Origin.Masks, p.Flags)
+	secrets := plan.WithheldWithNumbers(p.Origin.Masks, p.Flags)
 	masked := *p
 	masked.Flags = secrets.MaskFlags(p.Flags)
 	f := PlanFile{
 		Format: CurrentFormat, Command: CommandLine(&masked), Started: time.Now(), Words: p.Words,
 		Flags: masked.Flags, Seed: p.Options.Seed, Backend: p.Options.Links, Prepared: p.Prepared,
-		Versions: provenance.Versions(), Machine: describeMachine(p, dir), Import: p.Import, Derived: derive(p),
-		LoadVersion: ability.LoadVersion, Origin: p.Origin, Secrets: secrets,
+		Versions: ThisVersions(), Machine: describeMachine(p, dir), Import: p.Import, Derived: derive(p),
+		LoadVersion: reckon.LoadVersion, Origin: p.Origin, Secrets: secrets,
 	}
 	f.SetThresholds(nil)
 	f.FirstLeader = p.FirstLeader
 	f.PreferLeader = p.Options.PreferLeader
 	f.Block = p.Options.Block
-	if p.Options.PlanVersion != ability.FirstPlanVersion {
+	if p.Options.PlanVersion != reckon.FirstPlanVersion {
 		f.PlanVersion = p.Options.PlanVersion
 	}
 	f.Given = slices.DeleteFunc(slices.Clone(p.Given), isOutsideExperiment)
@@ -147,7 +140,7 @@ func NewPlanFile(p *plan.Plan, dir string) PlanFile {
 	case err != nil:
 		f.Versions["system"] = err.Error() // if it does not run either, its last lines say why
 	case system != "":
-		f.Versions["system"] = withheld.NewFilter(secrets).RedactNamed(system) // that of a program has its settings
+		f.Versions["system"] = plan.NewWithheldFilter(secrets).RedactNamed(system) // that of a program has its settings
 	}
 	return f
 }
@@ -155,7 +148,7 @@ func NewPlanFile(p *plan.Plan, dir string) PlanFile {
 // isOutsideExperiment reports whether runs of one experiment may differ in the flag. Flags and Given leave it out.
 func isOutsideExperiment(flag string) bool {
 	return slices.Contains(
-		[]string{firstleader.Flag, block.Flag, ability.PlanVersionFlag, ability.AllowOverlapFlag}, flag)
+		[]string{plan.LeaderFlag, plan.BlockFlag, reckon.PlanVersionFlag, reckon.AllowOverlapFlag}, flag)
 }
 
 // derive returns what follows from the plan's arguments and flags, in the form of plan.json.

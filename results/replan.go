@@ -12,14 +12,10 @@ import (
 	"strings"
 	"time"
 
-	"github.com/reckon-bench/reckon/internal/run/ability"
-	"github.com/reckon-bench/reckon/internal/run/block"
-	"github.com/reckon-bench/reckon/internal/run/congestion"
-	"github.com/reckon-bench/reckon/internal/run/firstleader"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/reckon/link"
 	"github.com/reckon-bench/reckon/reckon/plan"
-	"github.com/reckon-bench/reckon/results/provenance"
 )
 
 // A Format is the version of a run's directory: of plan.json and of every file beside it.
@@ -33,7 +29,7 @@ type newerFormatError int
 
 func (n newerFormatError) Error() string {
 	return fmt.Sprintf("its format is %d, and this reckon (%s) reads formats up to %d: use a newer reckon",
-		int(n), provenance.Versions()["reckon"], CurrentFormat)
+		int(n), ThisVersions()["reckon"], CurrentFormat)
 }
 
 // UnmarshalJSON refuses a format that is newer than this reckon.
@@ -72,7 +68,7 @@ func (d *Dir) recordedPlan(withSecrets bool) (*plan.Plan, PlanFile, error) {
 	}
 	p.FirstLeader = f.FirstLeader
 	for _, w := range p.Workloads {
-		if load, ok := w.Value.(ability.VersionedLoad); ok {
+		if load, ok := w.Value.(reckon.VersionedLoad); ok {
 			load.UseLoadVersion(f.LoadVersion)
 		}
 	}
@@ -94,20 +90,20 @@ func (d *Dir) PlanAgain() (*plan.Plan, PlanFile, error) {
 		if f.Backend != Simulated { // a simulated election repeats itself
 			f.FirstLeader = d.electedLeader()
 		}
-		f.PreferLeader = cmp.Or(f.FirstLeader, firstleader.Any)
+		f.PreferLeader = cmp.Or(f.FirstLeader, plan.AnyLeader)
 	}
 	if preferred := f.PreferLeader; preferred != "" {
-		p.Options.PreferLeader, p.Flags[firstleader.Flag] = preferred, []string{preferred}
+		p.Options.PreferLeader, p.Flags[plan.LeaderFlag] = preferred, []string{preferred}
 		p.FirstLeader = f.FirstLeader
-		p.Given = withName(p.Given, firstleader.Flag)
+		p.Given = withName(p.Given, plan.LeaderFlag)
 	}
 	// A command line has only the given flags. Without this one, it would not repeat a run from before the flag existed.
-	if slices.Contains(p.Flags[congestion.Flag], congestion.Host) {
-		p.Given = withName(p.Given, congestion.Flag)
+	if slices.Contains(p.Flags[link.CongestionFlag], link.CongestionHost) {
+		p.Given = withName(p.Given, link.CongestionFlag)
 	}
-	if version := p.Options.PlanVersion; version != ability.PlanVersion {
-		p.Flags[ability.PlanVersionFlag] = []string{strconv.Itoa(version)}
-		p.Given = withName(p.Given, ability.PlanVersionFlag)
+	if version := p.Options.PlanVersion; version != reckon.PlanVersion {
+		p.Flags[reckon.PlanVersionFlag] = []string{strconv.Itoa(version)}
+		p.Given = withName(p.Given, reckon.PlanVersionFlag)
 	}
 	return p, f, nil
 }
@@ -115,11 +111,11 @@ func (d *Dir) PlanAgain() (*plan.Plan, PlanFile, error) {
 // HasFormerMeaning reports whether the run's arguments and flags give other links or faults today than in its plan
 // version.
 func (f PlanFile) HasFormerMeaning() bool {
-	if f.PlanVersion == ability.PlanVersion {
+	if f.PlanVersion == reckon.PlanVersion {
 		return false
 	}
 	then, thenErr := f.rebuildPlan()
-	f.PlanVersion = ability.PlanVersion
+	f.PlanVersion = reckon.PlanVersion
 	now, err := f.rebuildPlan()
 	return thenErr == nil && (err != nil || !reflect.DeepEqual(derive(then), derive(now)))
 }
@@ -162,7 +158,7 @@ func (d *Dir) rebuild(withSecrets bool) (*plan.Plan, PlanFile, error) {
 	changed := slices.DeleteFunc(slices.Clone(f.Others), func(part string) bool {
 		return part == "bounds" && f.Format == 0 // format 0 had other bounds
 	})
-	if len(changed) > 0 && f.Versions["reckon"] == provenance.Versions()["reckon"] {
+	if len(changed) > 0 && f.Versions["reckon"] == ThisVersions()["reckon"] {
 		return nil, f, fmt.Errorf("plan of %s: its %s do not follow from its arguments and flags: "+
 			"they were changed by hand", d, strings.Replace(strings.Join(changed, " and "), "strikes", "faults", 1))
 	}
@@ -175,13 +171,13 @@ func (f PlanFile) rebuildPlan() (*plan.Plan, error) {
 		return plan.Observed(f.Words, f.Flags, f.Given, true)
 	}
 	if f.Block != "" {
-		f.addFlag(block.Flag, f.Block)
+		f.addFlag(plan.BlockFlag, f.Block)
 	}
-	if f.PreferLeader != "" && slices.ContainsFunc(f.Flags["balance"], firstleader.IsRole) { // the clients follow it
-		f.addFlag(firstleader.Flag, f.PreferLeader)
+	if f.PreferLeader != "" && slices.ContainsFunc(f.Flags["balance"], plan.IsLeaderRole) { // the clients follow it
+		f.addFlag(plan.LeaderFlag, f.PreferLeader)
 	}
 	// It is not given, so that the plan's flags stay those of the file.
-	flags := plan.Flags{ability.PlanVersionFlag: {strconv.Itoa(cmp.Or(f.PlanVersion, ability.FirstPlanVersion))}}
+	flags := plan.Flags{reckon.PlanVersionFlag: {strconv.Itoa(cmp.Or(f.PlanVersion, reckon.FirstPlanVersion))}}
 	maps.Copy(flags, f.Flags)
 	return plan.Again(f.Words, flags, f.Given, f.Backend == Simulated)
 }

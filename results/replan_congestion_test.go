@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/reckon-bench/reckon/internal/run/congestion"
+	"github.com/reckon-bench/reckon/reckon/link"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/results"
 )
@@ -23,7 +23,7 @@ func TestStoredRunsKeepTheirCongestionControl(t *testing.T) {
 		t.Run(tc.name, func(t *testing.T) {
 			flags := plan.Flags{}
 			if tc.given != "" {
-				flags[congestion.Flag] = []string{tc.given}
+				flags[link.CongestionFlag] = []string{tc.given}
 			}
 			p, err := plan.New(plan.Words{System: "memory", Topology: "simple", Workload: "uniform", Fault: "none"}, flags)
 			if err != nil {
@@ -39,7 +39,7 @@ func TestStoredRunsKeepTheirCongestionControl(t *testing.T) {
 				file = results.NewSimulatedFile(p, dir.Path())
 			}
 			if tc.old {
-				delete(file.Flags, congestion.Flag)
+				delete(file.Flags, link.CongestionFlag)
 			}
 			if err := dir.WritePlan(file); err != nil {
 				t.Fatal(err)

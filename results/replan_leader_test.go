@@ -6,7 +6,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/reckon-bench/reckon/internal/run/firstleader"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/results"
@@ -38,7 +37,7 @@ func TestStoredRunsKeepTheirFirstLeader(t *testing.T) {
 		t.Run(tc.name, func(t *testing.T) {
 			flags := plan.Flags{"seed": {"2"}}
 			if tc.preferred != "" {
-				flags[firstleader.Flag] = []string{tc.preferred}
+				flags[plan.LeaderFlag] = []string{tc.preferred}
 			}
 			p, err := plan.New(plan.Words{System: "etcd", Topology: "wan", Workload: "uniform", Fault: "none"}, flags)
 			if err != nil {
@@ -50,7 +49,7 @@ func TestStoredRunsKeepTheirFirstLeader(t *testing.T) {
 			}
 			defer dir.Close()
 			file := results.NewPlanFile(p, dir.Path())
-			if _, isFlag := file.Flags[firstleader.Flag]; isFlag || slices.Contains(file.Given, firstleader.Flag) {
+			if _, isFlag := file.Flags[plan.LeaderFlag]; isFlag || slices.Contains(file.Given, plan.LeaderFlag) {
 				t.Errorf("the preference is among the recorded flags, where it would be an axis")
 			}
 			if tc.simulated {
@@ -74,7 +73,7 @@ func TestStoredRunsKeepTheirFirstLeader(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			_, rest, _ := strings.Cut(results.CommandLine(again), "--"+firstleader.Flag+"=")
+			_, rest, _ := strings.Cut(results.CommandLine(again), "--"+plan.LeaderFlag+"=")
 			if inLine, _, _ := strings.Cut(rest, " "); again.FirstLeader != tc.wantAgain || inLine != tc.inLine {
 				t.Errorf("again: got %q, and %q in the command line; want %q and %q",
 					again.FirstLeader, inLine, tc.wantAgain, tc.inLine)
@@ -85,7 +84,7 @@ func TestStoredRunsKeepTheirFirstLeader(t *testing.T) {
 
 func TestClientsOfARoleKeepTheirNode(t *testing.T) {
 	for balance, want := range map[string]string{"leader": "n2", "follower": "n3"} {
-		for flag, value := range map[string]string{firstleader.Flag: "n2", "seed": "2", "leader": "n2", "block": "1.2"} {
+		for flag, value := range map[string]string{plan.LeaderFlag: "n2", "seed": "2", "leader": "n2", "block": "1.2"} {
 			words := plan.Words{System: "etcd", Topology: "simple", Workload: "uniform", Fault: "none"}
 			p, err := plan.New(words, plan.Flags{"balance": {balance}, flag: {value}})
 			if err != nil {

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/reckon-bench/reckon/internal/run/ability"
+	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/results"
 )
@@ -12,7 +12,7 @@ import (
 func TestStoredRunsKeepTheirPlanVersion(t *testing.T) {
 	for version, wantRate := range map[string]bool{"1": false, "2": true} {
 		p, err := plan.New(plan.Words{System: "memory", Topology: "simple", Workload: "uniform", Fault: "none"},
-			plan.Flags{ability.PlanVersionFlag: {version}, "netem": {"qdisc tbf rate 1mbit qdisc netem delay 1ms"}})
+			plan.Flags{reckon.PlanVersionFlag: {version}, "netem": {"qdisc tbf rate 1mbit qdisc netem delay 1ms"}})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -32,7 +32,7 @@ func TestStoredRunsKeepTheirPlanVersion(t *testing.T) {
 		}
 		hasRate := strings.Contains(again.Links.String(), "rate")
 		namesVersion := strings.Contains(results.CommandLine(again), "--plan-version=1")
-		if hasRate != wantRate || namesVersion == wantRate || file.Flags[ability.PlanVersionFlag] != nil {
+		if hasRate != wantRate || namesVersion == wantRate || file.Flags[reckon.PlanVersionFlag] != nil {
 			t.Errorf("version %s: got the links %v, the command %s, and the flags %v",
 				version, again.Links, results.CommandLine(again), file.Flags)
 		}
@@ -45,7 +45,7 @@ func TestOnlyARunWhoseFlagsMeanSomethingElseHasAFormerMeaning(t *testing.T) {
 		want             bool
 	}{{"1", "us-east-1,eu-west-1", true}, {"1", "a,b", false}, {"2", "us-east-1,eu-west-1", false}} {
 		p, err := plan.New(plan.Words{System: "memory", Topology: "wan", Workload: "uniform", Fault: "none"},
-			plan.Flags{ability.PlanVersionFlag: {tc.version}, "wan-regions": {tc.regions}})
+			plan.Flags{reckon.PlanVersionFlag: {tc.version}, "wan-regions": {tc.regions}})
 		if err != nil {
 			t.Fatal(err)
 		}

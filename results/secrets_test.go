@@ -8,8 +8,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/reckon-bench/reckon/internal/run/withheld"
 	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/reckon/plan"
 )
 
 func TestLogsHideSecretsThatSpanWrites(t *testing.T) {
@@ -18,7 +18,7 @@ func TestLogsHideSecretsThatSpanWrites(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	secrets := withheld.Secrets{}
+	secrets := plan.WithheldSecrets{}
 	secrets.Mask("app", "TOKEN="+secret+" ./server")
 	if err := dir.WritePlan(PlanFile{Secrets: secrets}); err != nil {
 		t.Fatal(err)
@@ -51,7 +51,7 @@ func TestErrorsOfOperationsLoseSecrets(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	secrets := withheld.Secrets{}
+	secrets := plan.WithheldSecrets{}
 	secrets.Mask("client-cmd", "./client db://me:planted-url@db")
 	if err := dir.WritePlan(PlanFile{Secrets: secrets}); err != nil {
 		t.Fatal(err)

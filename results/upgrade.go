@@ -4,21 +4,20 @@ import (
 	"maps"
 	"strings"
 
-	"github.com/reckon-bench/reckon/internal/run/congestion"
-	"github.com/reckon-bench/reckon/internal/run/simversion"
-	"github.com/reckon-bench/reckon/reckon/parts"
+	"github.com/reckon-bench/reckon/reckon/link"
+	"github.com/reckon-bench/reckon/reckon/plan"
 )
 
 // planUpgrades bring a plan.json of any release into today's form, the oldest first. ReadPlan applies them in memory.
 // Each names the last release that wrote the old form, and leaves later forms alone.
 var planUpgrades = []func(*PlanFile){
 	// 50e335c had only the former names of flags.
-	func(f *PlanFile) { f.Flags, f.Given = parts.Today(f.Flags, f.Given) },
+	func(f *PlanFile) { f.Flags, f.Given = plan.Today(f.Flags, f.Given) },
 	func(f *PlanFile) { // 2df476fc did not name its simulator. It added the flag with version 2.
 		if f.Backend == Simulated {
-			versions := map[string]string{simversion.Key: "1"}
-			if f.Flags[congestion.Flag] != nil {
-				versions[simversion.Key] = "2"
+			versions := map[string]string{plan.SimVersionKey: "1"}
+			if f.Flags[link.CongestionFlag] != nil {
+				versions[plan.SimVersionKey] = "2"
 			}
 			maps.Copy(versions, f.Versions)
 			f.Versions = versions

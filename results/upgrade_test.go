@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"testing"
 
-	"github.com/reckon-bench/reckon/internal/run/simversion"
+	"github.com/reckon-bench/reckon/reckon/plan"
 )
 
 func TestEverySimulatedPlanHasItsVersion(t *testing.T) {
@@ -19,7 +19,7 @@ func TestEverySimulatedPlanHasItsVersion(t *testing.T) {
 		if err := d.WriteFile(PlanName, []byte(text)); err != nil {
 			t.Fatal(err)
 		}
-		if f, err := d.ReadPlan(); err != nil || f.Versions[simversion.Key] != want {
+		if f, err := d.ReadPlan(); err != nil || f.Versions[plan.SimVersionKey] != want {
 			t.Errorf("%s: got %v and %v, want version %q", text, f.Versions, err, want)
 		}
 	}

@@ -4,7 +4,7 @@ import (
 	"embed"
 	"sync"
 
-	"github.com/reckon-bench/reckon/internal/syntax/flagsyntax"
+	"github.com/reckon-bench/reckon/reckon/flags"
 )
 
 // publicCloud names the built-in matrix that --wan-regions uses without --wan-matrix.
@@ -49,7 +49,7 @@ var builtInRegions = sync.OnceValue(func() map[string][]string {
 func cloudOf(regions []string) string {
 	for _, name := range regions {
 		for _, cloud := range clouds {
-			if flagsyntax.RegionIndex(builtInRegions()[cloud], name) >= 0 {
+			if flags.RegionIndex(builtInRegions()[cloud], name) >= 0 {
 				return cloud
 			}
 		}

@@ -10,7 +10,6 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"github.com/reckon-bench/reckon/internal/run/ability"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/link"
 )
@@ -28,7 +27,7 @@ func wanWith(t *testing.T, args string) (reckon.Layout, string) {
 	if err != nil {
 		t.Fatalf("%s: %v", args, err)
 	}
-	return l, strings.Join(topology.(ability.Noter).Notes(), "\n")
+	return l, strings.Join(topology.(reckon.Noter).Notes(), "\n")
 }
 
 // The first three regions of each cloud are in the eastern United States, in western Europe, and in Tokyo.

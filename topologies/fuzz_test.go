@@ -3,7 +3,7 @@ package topologies
 import (
 	"testing"
 
-	"github.com/reckon-bench/reckon/reckon/table"
+	"github.com/reckon-bench/reckon/reckon/lib/input"
 )
 
 // FuzzRegions reads tables of times between regions: what is taken is recorded so that it reads as
@@ -17,7 +17,7 @@ func FuzzRegions(f *testing.F) {
 		f.Add([]byte(text))
 	}
 	f.Fuzz(func(t *testing.T, text []byte) {
-		read, err := table.Read(text)
+		read, err := input.Read(text)
 		if err != nil {
 			return
 		}

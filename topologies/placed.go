@@ -11,7 +11,6 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"github.com/reckon-bench/reckon/internal/syntax/flagsyntax"
 	"github.com/reckon-bench/reckon/reckon/flags"
 )
 
@@ -92,7 +91,7 @@ func (w *wan) nodeRegions() (m regions, places []int, err error) {
 			"one), or lower --number-nodes", flag, len(names), w.nodes)
 	}
 	for _, name := range names[:w.nodes] {
-		i := flagsyntax.RegionIndex(m.names, name)
+		i := flags.RegionIndex(m.names, name)
 		switch {
 		case i < 0:
 			return m, nil, fmt.Errorf("--wan-regions: %w", w.unknownRegion(name, m.names))
@@ -136,7 +135,7 @@ func (w *wan) unknownRegion(name string, known []string) error {
 	case slices.Contains(clouds, matrix): // a similar name is another place: ap-northeast-2 is Seoul, and 1 is Tokyo
 		return fmt.Errorf("--wan-matrix %s has no times for %q; give a file that has, or one of %s",
 			matrix, name, strings.Join(known, ", "))
-	case matrix == publicCloud && flags.Nearest(flagsyntax.FoldRegion(name), known) == "":
+	case matrix == publicCloud && flags.Nearest(flags.FoldRegion(name), known) == "":
 		return fmt.Errorf("%w; or name all regions yourself, as in dc1,dc1,dc2, or add --link-latency",
 			flags.Suggest("region", name, known))
 	}
@@ -164,7 +163,7 @@ func (w *wan) customRegions() (custom regions) {
 	}
 	for _, name := range names {
 		if !containsRegion(custom.names, name) {
-			custom.names = append(custom.names, flagsyntax.CleanRegion(name))
+			custom.names = append(custom.names, flags.CleanRegion(name))
 		}
 	}
 	return custom
@@ -174,7 +173,7 @@ func isPublicRegion(name string) bool { return containsRegion(builtInRegions()[p
 
 // isMisspeltPublicRegion reports whether the name is empty, or nearly that of a public cloud region.
 func isMisspeltPublicRegion(name string) bool {
-	folded := flagsyntax.FoldRegion(name)
+	folded := flags.FoldRegion(name)
 	return folded == "" || (!isPublicRegion(name) && flags.Nearest(folded, builtInRegions()[publicCloud]) != "")
 }
 
@@ -187,11 +186,11 @@ func (w *wan) isMistakenClientRegion(name string) bool {
 	if isPublicRegion(name) {
 		return false
 	}
-	stem := func(name string) string { return seriesSuffix.ReplaceAllString(flagsyntax.FoldRegion(name), "") }
+	stem := func(name string) string { return seriesSuffix.ReplaceAllString(flags.FoldRegion(name), "") }
 	var stems []string
 	for _, place := range w.places {
 		stems = append(stems, stem(place))
 	}
 	isNearPlace := !slices.Contains(stems, stem(name)) && flags.Nearest(stem(name), stems) != ""
-	return isNearPlace || isMisspeltPublicRegion(name) || hostName.MatchString(flagsyntax.CleanRegion(name))
+	return isNearPlace || isMisspeltPublicRegion(name) || hostName.MatchString(flags.CleanRegion(name))
 }

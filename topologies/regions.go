@@ -9,9 +9,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/reckon-bench/reckon/internal/syntax/flagsyntax"
-	"github.com/reckon-bench/reckon/reckon/stats"
-	"github.com/reckon-bench/reckon/reckon/table"
+	"github.com/reckon-bench/reckon/reckon/flags"
+	"github.com/reckon-bench/reckon/reckon/lib/input"
+	"github.com/reckon-bench/reckon/reckon/lib/stats"
 )
 
 // regions holds the latencies between named regions.
@@ -125,7 +125,7 @@ func (v *matrixValue) Set(s string) error {
 	if name := strings.ToLower(s); s == publicCloud || (builtInCSV(name) != nil && !isFile) {
 		return v.setBuiltIn(name)
 	}
-	t, err := table.Open(s, maxMatrixBytes)
+	t, err := input.Open(s, maxMatrixBytes)
 	if err != nil {
 		return fmt.Errorf("want %s, %s or a CSV or Markdown file of times between regions: %w",
 			publicCloud, strings.Join(clouds, ", "), err)
@@ -137,7 +137,7 @@ func (v *matrixValue) Set(s string) error {
 	if len(t.BrokenRows) > 0 && read.lacksTimes() {
 		read.brokenCell = t.BrokenRows[0].Cell(0)
 	}
-	if !table.Inline(s) && read.looksLikeSeconds() { // a recorded plan must still open
+	if !input.Inline(s) && read.looksLikeSeconds() { // a recorded plan must still open
 		return fmt.Errorf(`the times have no unit, and look like seconds; write "%s (s)" or "%[1]s (ms)" in the header`,
 			read.heading())
 	}
@@ -145,13 +145,13 @@ func (v *matrixValue) Set(s string) error {
 		read.directionErr = fmt.Errorf("--wan-matrix %s: %w", s, read.directionErr)
 	}
 	*v = matrixValue{regions: read, file: s, givenKind: v.givenKind}
-	if !table.Inline(s) {
-		v.warnings = flagsyntax.InFile(s, t.RowWarnings())
+	if !input.Inline(s) {
+		v.warnings = flags.InFile(s, t.RowWarnings())
 	}
 	return nil
 }
 
-var _ flagsyntax.SyntaxWarner = (*matrixValue)(nil)
+var _ flags.SyntaxWarner = (*matrixValue)(nil)
 
 // SyntaxWarnings reports rows of the file that were left out.
 func (v *matrixValue) SyntaxWarnings() []string { return v.warnings }
@@ -193,7 +193,7 @@ func (v *matrixValue) assumptions() []string {
 }
 
 func (v *matrixValue) setBuiltIn(name string) error {
-	t, err := table.Read(builtInCSV(name))
+	t, err := input.Read(builtInCSV(name))
 	if err != nil {
 		return err
 	}

@@ -8,12 +8,12 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/reckon-bench/reckon/internal/syntax/flagsyntax"
-	"github.com/reckon-bench/reckon/reckon/table"
+	"github.com/reckon-bench/reckon/reckon/flags"
+	"github.com/reckon-bench/reckon/reckon/lib/input"
 )
 
 // pairCells returns the cells of each row, which are its words if the table has no other separator.
-func pairCells(rows []table.Row) (all [][]string) {
+func pairCells(rows []input.Row) (all [][]string) {
 	spaced := isSpaced(rows)
 	for _, row := range rows {
 		cells := make([]string, max(row.Len(), 3))
@@ -29,8 +29,8 @@ func pairCells(rows []table.Row) (all [][]string) {
 }
 
 // isSpaced reports whether only spaces separate the cells. The table then has a single column.
-func isSpaced(rows []table.Row) bool {
-	return !slices.ContainsFunc(rows, func(r table.Row) bool { return r.Len() > 1 })
+func isSpaced(rows []input.Row) bool {
+	return !slices.ContainsFunc(rows, func(r input.Row) bool { return r.Len() > 1 })
 }
 
 // The headings of the columns of regions, such as "From", "src" or "target_region".
@@ -40,12 +40,12 @@ var (
 )
 
 // firstFullRow returns the index of the first row below the titles, or -1.
-func firstFullRow(rows []table.Row) int {
+func firstFullRow(rows []input.Row) int {
 	return slices.IndexFunc(pairCells(rows), func(cells []string) bool { return cells[len(cells)-1] != "" })
 }
 
 // namedRegionColumns returns the columns that a header calls from and to, and whether there is such a header.
-func namedRegionColumns(rows []table.Row) (from, to int, ok bool) {
+func namedRegionColumns(rows []input.Row) (from, to int, ok bool) {
 	start := firstFullRow(rows)
 	if start < 0 {
 		return 0, 0, false
@@ -67,7 +67,7 @@ func isMatrixRow(cells []string) bool { return isTimeOrMissing(cells[1]) }
 
 func isTimeOrMissing(cell string) bool {
 	_, err := parseMillis(strings.Replace(cell, ",", ".", 1))
-	return err == nil || table.Missing(cell) || upperBound.MatchString(cell)
+	return err == nil || input.Missing(cell) || upperBound.MatchString(cell)
 }
 
 // isPair reports whether the row has two names and then a time, perhaps behind other columns.
@@ -76,7 +76,7 @@ func isPair(cells []string) bool {
 }
 
 // isPairList reports whether the rows are pairs with a time, such as "paris tokyo 221", and not a matrix.
-func isPairList(rows []table.Row) bool {
+func isPairList(rows []input.Row) bool {
 	if _, _, ok := namedRegionColumns(rows); ok {
 		return true
 	}
@@ -93,18 +93,18 @@ func isPairList(rows []table.Row) bool {
 
 // readPairs reads a list of pairs. A header above the times says what they are, as the first cell of a matrix does.
 // A round trip that is listed once holds for both directions.
-func readPairs(t *table.Table) (m regions, err error) {
+func readPairs(t *input.Table) (m regions, err error) {
 	from, to, areNamed := namedRegionColumns(t.Rows)
 	if !areNamed {
 		from, to = 0, 1
 	}
 	start := firstFullRow(t.Rows)
 	rows := t.Rows[start:]
-	header := table.Row{Line: rows[0].Line} // the titles are above it
+	header := input.Row{Line: rows[0].Line} // the titles are above it
 	var heading string
 	column, width := 2, 3
 	head := pairCells(rows)[0]
-	if areNamed || (!isPair(head) && !table.Missing(head[2])) {
+	if areNamed || (!isPair(head) && !input.Missing(head[2])) {
 		if column, err = pairTimeColumn(head, from, to); err != nil {
 			return m, fmt.Errorf("line %d: %w", rows[0].Line, err)
 		}
@@ -112,7 +112,7 @@ func readPairs(t *table.Table) (m regions, err error) {
 		heading = head[column]
 		rows = rows[1:]
 	}
-	what, unit := table.Heading(" " + heading)
+	what, unit := input.Heading(" " + heading)
 	m.kind = latencyKind(strings.TrimSpace(what))
 	spaced := isSpaced(rows)
 	if err := t.Numbers(rows, func(i int) bool { return spaced || i != column }); err != nil {
@@ -122,19 +122,19 @@ func readPairs(t *table.Table) (m regions, err error) {
 	for n, cells := range pairCells(rows) {
 		row := rows[n]
 		isMisshapen := len(cells) > width || len(cells) <= max(from, to)
-		if isMisshapen || flagsyntax.CleanRegion(cells[from]) == "" || flagsyntax.CleanRegion(cells[to]) == "" {
+		if isMisshapen || flags.CleanRegion(cells[from]) == "" || flags.CleanRegion(cells[to]) == "" {
 			return m, fmt.Errorf("line %d: this is a list of pairs: want two regions and one time a line", row.Line)
 		}
-		if column >= len(cells) || table.Missing(cells[column]) ||
+		if column >= len(cells) || input.Missing(cells[column]) ||
 			(cells[from] == cells[to] && upperBound.MatchString(cells[column])) {
 			continue
 		}
 		var pair [2]int
 		for i, name := range []string{cells[from], cells[to]} {
 			known := false
-			pair[i], known = indexByName[flagsyntax.FoldRegion(name)]
+			pair[i], known = indexByName[flags.FoldRegion(name)]
 			if !known {
-				pair[i] = m.addRegion(flagsyntax.CleanRegion(name), indexByName)
+				pair[i] = m.addRegion(flags.CleanRegion(name), indexByName)
 			}
 		}
 		if len(m.names) > maxRegions {

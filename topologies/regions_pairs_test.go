@@ -9,7 +9,6 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"github.com/reckon-bench/reckon/internal/run/ability"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/link"
 )
@@ -29,7 +28,7 @@ func TestListsOfPairs(t *testing.T) {
 		l, err := topology.Layout()
 		there := link.Path{From: "n1", To: "n2"}
 		got = fmt.Sprint(l.Links[there].Delay, l.Links[there.Back()].Delay, err)
-		got += fmt.Sprint(topology.(ability.Assumer).Assumptions())
+		got += fmt.Sprint(topology.(reckon.Assumer).Assumptions())
 		return got, fs.Lookup("wan-matrix").Value.String()
 	}
 	for text, want := range map[string]string{

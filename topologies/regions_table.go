@@ -11,8 +11,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/reckon-bench/reckon/internal/syntax/flagsyntax"
-	"github.com/reckon-bench/reckon/reckon/table"
+	"github.com/reckon-bench/reckon/reckon/flags"
+	"github.com/reckon-bench/reckon/reckon/lib/input"
 )
 
 // Limits of a table of regions: a file's bytes, and its regions.
@@ -31,7 +31,7 @@ const matrixFormatHint = "want the regions in the first row and in the first col
 // milliseconds from the row's region to the column's. The first cell is "rtt" or empty for round trips, or "one-way",
 // in which case the two directions may differ. Titles and notes around the table are ignored, and a region may lack its
 // row or its column.
-func readRegions(t *table.Table) (m regions, err error) {
+func readRegions(t *input.Table) (m regions, err error) {
 	if len(t.Rows) == 0 {
 		return m, errors.New("empty: want a line of region names, and a line for each region")
 	}
@@ -46,7 +46,7 @@ func readRegions(t *table.Table) (m regions, err error) {
 	if err := t.Numbers(rows, func(column int) bool { return column == 0 }); err != nil {
 		return m, err
 	}
-	what, _ := table.Heading(head.Cell(0))
+	what, _ := input.Heading(head.Cell(0))
 	m.kind = latencyKind(what)
 	units := columnUnits(head, rows)
 	columnRegions, rowRegions, err := m.addRegions(head, rows)
@@ -70,7 +70,7 @@ func readRegions(t *table.Table) (m regions, err error) {
 
 // checkOtherLines returns an error if the text around the table contradicts the unit that is assumed. It keeps a
 // contradiction of the direction in directionErr.
-func (m *regions) checkOtherLines(t *table.Table, header table.Row, heading string) error {
+func (m *regions) checkOtherLines(t *input.Table, header input.Row, heading string) error {
 	if m.kind == "" {
 		m.directionErr = t.CheckDirection(header, false, "write rtt or one-way in its header, or add --wan-unit")
 	}
@@ -81,16 +81,16 @@ func (m *regions) checkOtherLines(t *table.Table, header table.Row, heading stri
 }
 
 // addRegions adds the regions that the columns and rows name. It returns the index of the region of each, or -1.
-func (m *regions) addRegions(head table.Row, rows []table.Row) (columnRegions, rowRegions []int, err error) {
+func (m *regions) addRegions(head input.Row, rows []input.Row) (columnRegions, rowRegions []int, err error) {
 	columnRegions = make([]int, head.Len())
 	indexByName := map[string]int{}
 	for i := 1; i < head.Len(); i++ {
-		name := flagsyntax.CleanRegion(head.Cell(i))
+		name := flags.CleanRegion(head.Cell(i))
 		columnRegions[i] = -1
 		if name == "" {
 			continue
 		}
-		if _, twice := indexByName[flagsyntax.FoldRegion(name)]; twice {
+		if _, twice := indexByName[flags.FoldRegion(name)]; twice {
 			return nil, nil, fmt.Errorf("region %s has two columns", name)
 		}
 		columnRegions[i] = m.addRegion(name, indexByName)
@@ -98,12 +98,12 @@ func (m *regions) addRegions(head table.Row, rows []table.Row) (columnRegions, r
 	seen := map[int]bool{}
 	rowRegions = make([]int, len(rows))
 	for i, row := range rows {
-		name := flagsyntax.CleanRegion(row.Cell(0))
+		name := flags.CleanRegion(row.Cell(0))
 		rowRegions[i] = -1
 		if name == "" {
 			continue // units, below the names
 		}
-		index, known := indexByName[flagsyntax.FoldRegion(name)]
+		index, known := indexByName[flags.FoldRegion(name)]
 		if !known {
 			index = m.addRegion(name, indexByName)
 		}
@@ -117,8 +117,8 @@ func (m *regions) addRegions(head table.Row, rows []table.Row) (columnRegions, r
 
 // columnUnits returns the unit that the table gives to each column's bare numbers, or "" for none. A row of units below
 // the header overrides the first cell.
-func columnUnits(head table.Row, rows []table.Row) []string {
-	_, unit := table.Heading(head.Cell(0))
+func columnUnits(head input.Row, rows []input.Row) []string {
+	_, unit := input.Heading(head.Cell(0))
 	if unit == "" {
 		unit = parseUnitCell(head.Cell(0))
 	}
@@ -133,7 +133,7 @@ func columnUnits(head table.Row, rows []table.Row) []string {
 
 // parseUnitCell returns the unit of a cell that has nothing else, such as "ms" or "(s)".
 func parseUnitCell(cell string) string {
-	if name, unit := table.Heading(" " + cell); name == "" {
+	if name, unit := input.Heading(" " + cell); name == "" {
 		return unit
 	}
 	return ""
@@ -142,7 +142,7 @@ func parseUnitCell(cell string) string {
 // withUnit returns the cell with the unit of its header, if it is a bare number.
 func (m *regions) withUnit(cell, inHeader string) string {
 	x, err := strconv.ParseFloat(cell, 64)
-	if err != nil || table.Missing(cell) {
+	if err != nil || input.Missing(cell) {
 		return cell
 	}
 	m.assumesUnit = m.assumesUnit || (inHeader == "" && x != 0)
@@ -159,25 +159,25 @@ func (m regions) looksLikeSeconds() bool {
 			}
 		}
 	}
-	return m.assumesUnit && table.LookLikeSeconds(lowest, highest)
+	return m.assumesUnit && input.LookLikeSeconds(lowest, highest)
 }
 
 // addRegion adds a region and returns its index.
 func (m *regions) addRegion(name string, indexByName map[string]int) int {
 	m.names = append(m.names, name)
-	indexByName[flagsyntax.FoldRegion(name)] = len(m.names) - 1
+	indexByName[flags.FoldRegion(name)] = len(m.names) - 1
 	return len(m.names) - 1
 }
 
 // addRow adds the times of a row, in the unit of their column where they have none.
-func (m *regions) addRow(row table.Row, from int, columns []int, units []string) error {
+func (m *regions) addRow(row input.Row, from int, columns []int, units []string) error {
 	for i := 1; i < row.Len(); i++ {
 		cell := row.Cell(i)
 		if i < len(units) {
 			cell = m.withUnit(cell, units[i])
 		}
 		switch {
-		case table.Missing(cell):
+		case input.Missing(cell):
 			continue
 		case from < 0:
 			if _, err := parseMillis(cell); err == nil {
@@ -223,14 +223,14 @@ func parseMillis(cell string) (float64, error) {
 
 // findHeaderRow returns the index of the header: the first row that names a region which also has its own row further
 // down. Titles and group headings may precede it.
-func findHeaderRow(rows []table.Row) (int, error) {
+func findHeaderRow(rows []input.Row) (int, error) {
 	last := map[string]int{} // the last row that begins with the name
 	for i, row := range rows {
-		last[flagsyntax.FoldRegion(row.Cell(0))] = i
+		last[flags.FoldRegion(row.Cell(0))] = i
 	}
 	for i, row := range rows {
 		for c := 1; c < row.Len(); c++ {
-			if name := flagsyntax.FoldRegion(row.Cell(c)); name != "" && last[name] > i {
+			if name := flags.FoldRegion(row.Cell(c)); name != "" && last[name] > i {
 				return i, nil
 			}
 		}
@@ -256,5 +256,5 @@ func latencyKind(cell string) string {
 
 // containsRegion reports whether names has the region, in any case.
 func containsRegion(names []string, name string) bool {
-	return slices.ContainsFunc(names, func(n string) bool { return flagsyntax.FoldRegion(n) == flagsyntax.FoldRegion(name) })
+	return slices.ContainsFunc(names, func(n string) bool { return flags.FoldRegion(n) == flags.FoldRegion(name) })
 }

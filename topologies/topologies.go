@@ -8,7 +8,6 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"github.com/reckon-bench/reckon/internal/run/ability"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/link"
 )
@@ -51,19 +50,19 @@ func (f *commonFlags) validate(clients int) error {
 	return asFlagError(f.link.Validate())
 }
 
-var _ ability.VersionedPlan = (*commonFlags)(nil)
+var _ reckon.VersionedPlan = (*commonFlags)(nil)
 
 func (f *commonFlags) UseFirstPlanVersion() {
 	f.isFirstPlanVersion = true
 	f.link.UseFirstPlanVersion()
 }
 
-var _ ability.Noter = (*commonFlags)(nil)
+var _ reckon.Noter = (*commonFlags)(nil)
 
 // Notes returns what was read from a file of delays or a netem line.
 func (f *commonFlags) Notes() []string { return f.link.Notes() }
 
-var _ ability.Warner = (*commonFlags)(nil)
+var _ reckon.Warner = (*commonFlags)(nil)
 
 // Warnings reports a file of delays that misrepresents its links.
 func (f *commonFlags) Warnings(reckon.Setting) []string { return f.link.Warnings() }

@@ -11,7 +11,6 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/spf13/pflag"
 
-	"github.com/reckon-bench/reckon/internal/run/ability"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/link"
 	_ "github.com/reckon-bench/reckon/topologies"
@@ -226,7 +225,7 @@ func TestNotesOfATable(t *testing.T) {
 	if err := fs.Set("wan-matrix", "rtt,a,b,c;a,,3,100;b,3.5,,342;c,100,341.25,;Total,1,900,2"); err != nil {
 		t.Fatal(err)
 	}
-	if got := wan.(ability.Noter).Notes(); len(got) != 1 || got[0] != "wan-matrix: 3 regions, round trips of 3 to 342 ms" {
+	if got := wan.(reckon.Noter).Notes(); len(got) != 1 || got[0] != "wan-matrix: 3 regions, round trips of 3 to 342 ms" {
 		t.Errorf("%q", got)
 	}
 }

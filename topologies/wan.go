@@ -9,8 +9,6 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"github.com/reckon-bench/reckon/internal/run/ability"
-	"github.com/reckon-bench/reckon/internal/syntax/flagsyntax"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/flags"
 	"github.com/reckon-bench/reckon/reckon/link"
@@ -63,14 +61,14 @@ func (w *wan) bind(fs *pflag.FlagSet) {
 		"put c1, c2, ... into the regions in turn; --compose turns this on, so that replicas are in different regions")
 }
 
-var _ ability.Noter = (*wan)(nil)
+var _ reckon.Noter = (*wan)(nil)
 
 // Notes returns what was read from files, and the latency assumed between user-defined regions.
 func (w *wan) Notes() []string {
 	return slices.Concat(w.commonFlags.Notes(), w.matrix.Notes(), w.Assumptions())
 }
 
-var _ ability.Assumer = (*wan)(nil)
+var _ reckon.Assumer = (*wan)(nil)
 
 // Assumptions returns notes on what the user did not state. A run's summary repeats them.
 func (w *wan) Assumptions() []string { return append(w.matrix.assumptions(), w.customRegionNotes()...) }
@@ -86,7 +84,7 @@ func (w *wan) customRegionNotes() []string {
 		strings.Join(custom.names, ", "), shape.Delay)}
 }
 
-var _ ability.Warner = (*wan)(nil)
+var _ reckon.Warner = (*wan)(nil)
 
 // Warnings reports flags that plan other delays than they seem to.
 func (w *wan) Warnings(s reckon.Setting) []string {
@@ -200,7 +198,7 @@ func spreadCentres(names []string, centres []int, n int) []int {
 // addClientRegions appends a data centre for each region of the matrix that has clients but no node.
 func (w *wan) addClientRegions(m regions, places []int) []int {
 	for _, name := range w.clientRegions {
-		if i := flagsyntax.RegionIndex(m.names, name); i >= 0 && !slices.Contains(places, i) {
+		if i := flags.RegionIndex(m.names, name); i >= 0 && !slices.Contains(places, i) {
 			places = append(places, i)
 		}
 	}
@@ -227,7 +225,7 @@ func (w *wan) clientCentres(m regions, names []string) (centres []int, err error
 	}
 	var chosen []string
 	for _, name := range w.clientRegions {
-		i := flagsyntax.RegionIndex(known, name)
+		i := flags.RegionIndex(known, name)
 		if i < 0 {
 			return nil, fmt.Errorf("--client-regions: %w", flags.Suggest("region", name, known))
 		}

@@ -10,12 +10,11 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"github.com/reckon-bench/reckon/internal/machine/rootfs"
-	"github.com/reckon-bench/reckon/internal/run/ability"
 	"github.com/reckon-bench/reckon/reckon"
-	"github.com/reckon-bench/reckon/reckon/parts"
-	"github.com/reckon-bench/reckon/workloads/internal/app"
-	"github.com/reckon-bench/reckon/workloads/internal/compose"
+	"github.com/reckon-bench/reckon/reckon/machine/rootfs"
+	"github.com/reckon-bench/reckon/reckon/plan"
+	"github.com/reckon-bench/reckon/workloads/app"
+	"github.com/reckon-bench/reckon/workloads/app/compose"
 )
 
 // composeFile is the part of the workload app that comes from --compose. A plan records only the files' paths, because
@@ -91,7 +90,7 @@ func (a *application) HostCounts() (nodes, clients int, err error) {
 }
 
 // StoreServices returns the services that the cluster replaces. HostCounts reports a file that cannot be loaded.
-func (a *application) StoreServices() (all []parts.StoreService) {
+func (a *application) StoreServices() (all []plan.StoreService) {
 	if !a.compose.isSet() {
 		return nil
 	}
@@ -100,7 +99,7 @@ func (a *application) StoreServices() (all []parts.StoreService) {
 		return nil
 	}
 	for _, e := range p.Etcd {
-		all = append(all, parts.StoreService{
+		all = append(all, plan.StoreService{
 			File: p.File, Name: e.Name, Image: e.Image, Command: e.Command, Env: e.Env,
 		})
 	}
@@ -124,7 +123,7 @@ func (a *application) unpackImages(ctx context.Context, progress io.Writer) (map
 	return roots, nil
 }
 
-var _ ability.Noter = (*application)(nil)
+var _ reckon.Noter = (*application)(nil)
 
 // Notes lists the settings of the Compose file that the run ignores.
 func (a *application) Notes() []string {
@@ -134,7 +133,7 @@ func (a *application) Notes() []string {
 	return a.compose.loaded.Notes
 }
 
-var _ ability.ConfigAdvisor = (*application)(nil)
+var _ reckon.ConfigAdvisor = (*application)(nil)
 
 // ConfigAdvice lists the settings of the file's etcd, for a run that applies none because they include no tuning.
 func (a *application) ConfigAdvice() []string {
@@ -144,7 +143,7 @@ func (a *application) ConfigAdvice() []string {
 	return a.compose.loaded.ConfigAdvice
 }
 
-var _ ability.ServiceLister = (*application)(nil)
+var _ reckon.ServiceLister = (*application)(nil)
 
 // ServiceTable returns a row for each service of the Compose file: its name, its hosts and its probe.
 func (a *application) ServiceTable(s reckon.Setting) (rows [][]string) {

@@ -8,8 +8,8 @@ import (
 
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/flags"
-	"github.com/reckon-bench/reckon/workloads/internal/app"
-	"github.com/reckon-bench/reckon/workloads/internal/compose"
+	"github.com/reckon-bench/reckon/workloads/app"
+	"github.com/reckon-bench/reckon/workloads/app/compose"
 )
 
 // planCompose builds the application from the Compose file and the flags that add to it.

@@ -8,12 +8,12 @@ import (
 	"os"
 	"slices"
 
-	"github.com/reckon-bench/reckon/internal/machine/rootfs"
 	"github.com/reckon-bench/reckon/reckon"
-	"github.com/reckon-bench/reckon/reckon/certificate"
-	"github.com/reckon-bench/reckon/reckon/host"
-	"github.com/reckon-bench/reckon/workloads/internal/app"
-	"github.com/reckon-bench/reckon/workloads/internal/compose"
+	"github.com/reckon-bench/reckon/reckon/lib/certificate"
+	"github.com/reckon-bench/reckon/reckon/machine/host"
+	"github.com/reckon-bench/reckon/reckon/machine/rootfs"
+	"github.com/reckon-bench/reckon/workloads/app"
+	"github.com/reckon-bench/reckon/workloads/app/compose"
 )
 
 // A containerPlan is an application that runs in containers, before their file systems exist. It comes from --compose,

@@ -1,8 +1,8 @@
 package workloads
 
 import (
-	"github.com/reckon-bench/reckon/internal/run/appstate"
 	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/apprecord"
 )
 
 // drillLoadRate is the light load of a drill, in operations a second. It measures no outage of etcd, and several
@@ -11,30 +11,30 @@ const drillLoadRate = 10
 
 // drillFlag is the value of --app-drill.
 type drillFlag struct {
-	mode     appstate.Mode
-	expected appstate.Expectations
+	mode     apprecord.Mode
+	expected apprecord.Expectations
 	load     *uniform // the light load, which a drill makes lighter
 }
 
 func (*drillFlag) Type() string { return "HOLDINGS" }
 
 func (f *drillFlag) String() string {
-	if f.mode == appstate.Scenario {
+	if f.mode == apprecord.Scenario {
 		return f.expected.String()
 	}
 	return string(f.mode)
 }
 
 func (f *drillFlag) Set(text string) error {
-	f.mode, f.expected, f.load.rate = appstate.Mode(text), appstate.Expectations{}, drillLoadRate
+	f.mode, f.expected, f.load.rate = apprecord.Mode(text), apprecord.Expectations{}, drillLoadRate
 	switch f.mode {
-	case appstate.SingleRun:
+	case apprecord.SingleRun:
 		f.load.rate = appLoadRate
 		return nil
-	case appstate.Survey:
+	case apprecord.Survey:
 		return nil
 	}
-	f.mode = appstate.Scenario
+	f.mode = apprecord.Scenario
 	return f.expected.UnmarshalText([]byte(text))
 }
 
@@ -42,7 +42,7 @@ func (f *drillFlag) Set(text string) error {
 // last client host to itself, so that etcd's revision goes on growing while an instance is cut off.
 func (a *application) splitClients(s reckon.Setting) (instances, load reckon.Setting) {
 	instances, load = s, s
-	if last := len(s.Clients) - 1; a.rules.drill.mode == appstate.Scenario && last > 0 {
+	if last := len(s.Clients) - 1; a.rules.drill.mode == apprecord.Scenario && last > 0 {
 		instances.Clients, load.Clients = s.Clients[:last], s.Clients[last:]
 	}
 	return instances, load

@@ -10,15 +10,13 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"github.com/reckon-bench/reckon/internal/machine/rootfs"
-	"github.com/reckon-bench/reckon/internal/run/ability"
-	"github.com/reckon-bench/reckon/internal/run/appfacts"
-	"github.com/reckon-bench/reckon/internal/run/apprecord"
-	"github.com/reckon-bench/reckon/internal/run/appstate"
 	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/apprecord"
+	"github.com/reckon-bench/reckon/reckon/apprecord/rules"
 	"github.com/reckon-bench/reckon/reckon/flags"
-	"github.com/reckon-bench/reckon/workloads/internal/app"
-	"github.com/reckon-bench/reckon/workloads/internal/compose"
+	"github.com/reckon-bench/reckon/reckon/machine/rootfs"
+	"github.com/reckon-bench/reckon/workloads/app"
+	"github.com/reckon-bench/reckon/workloads/app/compose"
 )
 
 func init() {
@@ -87,24 +85,24 @@ func newApplication(fs *pflag.FlagSet) *application {
 	return a
 }
 
-var _ ability.Application = (*application)(nil)
+var _ reckon.Application = (*application)(nil)
 
 // IsApplication tells the plan that the workers are a user's application.
 func (*application) IsApplication() {}
 
-var _ ability.CommandRunner = (*application)(nil)
+var _ reckon.CommandRunner = (*application)(nil)
 
 // UserCommands returns the commands that the flags give.
 func (a *application) UserCommands([]reckon.Member) [][]string {
 	return [][]string{{a.command}, {a.setup}, {a.probe}, {a.leader}, {a.view}, {a.change}}
 }
 
-var _ ability.SlowStarter = (*application)(nil)
+var _ reckon.SlowStarter = (*application)(nil)
 
 // StartTime returns how long the instances may take to start, and in a drill to acquire their holdings.
 func (a *application) StartTime() time.Duration {
-	if tracking := a.rules.config().Tracking; tracking.Mode != appstate.SingleRun {
-		return a.readyTime() + appfacts.SteadyBound(tracking)
+	if tracking := a.rules.config().Tracking; tracking.Mode != apprecord.SingleRun {
+		return a.readyTime() + rules.SteadyBound(tracking)
 	}
 	return a.readyTime()
 }

@@ -9,10 +9,10 @@ import (
 	"path"
 	"strings"
 
-	"github.com/reckon-bench/reckon/internal/machine/rootfs"
 	"github.com/reckon-bench/reckon/reckon"
-	"github.com/reckon-bench/reckon/workloads/internal/app"
-	"github.com/reckon-bench/reckon/workloads/internal/compose"
+	"github.com/reckon-bench/reckon/reckon/machine/rootfs"
+	"github.com/reckon-bench/reckon/workloads/app"
+	"github.com/reckon-bench/reckon/workloads/app/compose"
 )
 
 var _ reckon.Preparer = (*application)(nil)

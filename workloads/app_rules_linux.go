@@ -8,11 +8,10 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"github.com/reckon-bench/reckon/internal/run/apprecord"
-	"github.com/reckon-bench/reckon/internal/run/appstate"
 	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/apprecord"
 	"github.com/reckon-bench/reckon/reckon/flags"
-	"github.com/reckon-bench/reckon/workloads/internal/app"
+	"github.com/reckon-bench/reckon/workloads/app"
 )
 
 // appRules is the part of the workload app that judges it from etcd's side.
@@ -21,13 +20,13 @@ type appRules struct {
 	ignored  []string
 	request  string
 	drill    drillFlag
-	source   appstate.Source
+	source   apprecord.Source
 }
 
-var _ appstate.Observed = (*application)(nil)
+var _ apprecord.Observed = (*application)(nil)
 
 // ObserveAt sets where the application is observed.
-func (a *application) ObserveAt(s appstate.Source) { a.rules.source = s }
+func (a *application) ObserveAt(s apprecord.Source) { a.rules.source = s }
 
 // IsOwnKey reports whether the key is one of the light load.
 func (*application) IsOwnKey(key string) bool { return strings.HasPrefix(key, appLoadPrefix) }
@@ -51,10 +50,10 @@ func (r *appRules) validate(s reckon.Setting) error {
 				flags.Suggest("rule", name, apprecord.Rules()))
 		}
 	}
-	if err := appstate.RequestKind(r.request).Validate(); r.request != "" && err != nil {
+	if err := apprecord.RequestKind(r.request).Validate(); r.request != "" && err != nil {
 		return fmt.Errorf("--app-request %q: %w", r.request, err)
 	}
-	if r.drill.mode == appstate.Scenario && len(s.Clients) < 2 {
+	if r.drill.mode == apprecord.Scenario && len(s.Clients) < 2 {
 		return errors.New("--app-drill: the light load needs a client host of its own; add one with --number-clients")
 	}
 	if r.deciding == app.AllRules && !s.Administered {
@@ -71,7 +70,7 @@ func isKeyPrefix(name string) bool {
 func (r *appRules) config() app.Rules {
 	c := app.Rules{Source: r.source, Deciding: r.deciding}
 	c.Tracking.Mode, c.Tracking.Expected = r.drill.mode, r.drill.expected
-	c.Tracking.OnlyKind = appstate.RequestKind(r.request)
+	c.Tracking.OnlyKind = apprecord.RequestKind(r.request)
 	for _, name := range r.ignored {
 		if isKeyPrefix(name) {
 			c.Tracking.IgnoredPrefixes = append(c.Tracking.IgnoredPrefixes, strings.TrimSuffix(name, "*"))

@@ -1,25 +1,24 @@
 package workloads
 
 import (
-	"github.com/reckon-bench/reckon/internal/run/ability"
-	"github.com/reckon-bench/reckon/internal/run/appstate"
 	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/apprecord"
 )
 
-var _ ability.ServicePlacer = (*application)(nil)
+var _ reckon.ServicePlacer = (*application)(nil)
 
 // ServiceHosts returns the hosts of each Compose service, and of "app" for --app. Until the run, the
 // instance that holds the lock is taken to be on the first host.
 func (a *application) ServiceHosts(s reckon.Setting) map[string][]string {
 	if !a.compose.isSet() {
 		instances, _ := a.splitClients(s)
-		return map[string][]string{"app": instances.Clients, appstate.LockHolder: s.Clients[:min(1, len(s.Clients))]}
+		return map[string][]string{"app": instances.Clients, apprecord.LockHolder: s.Clients[:min(1, len(s.Clients))]}
 	}
 	if len(s.Endpoints) == 0 {
 		return nil
 	}
 	c, _ := a.planCompose(s) // Validate reports the error
-	hosts := map[string][]string{appstate.LockHolder: s.Clients[:min(1, len(s.Clients))]}
+	hosts := map[string][]string{apprecord.LockHolder: s.Clients[:min(1, len(s.Clients))]}
 	for _, service := range c.services {
 		if !service.Job {
 			hosts[service.Name] = service.Hosts

@@ -5,9 +5,9 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"github.com/reckon-bench/reckon/internal/run/apprecord"
 	"github.com/reckon-bench/reckon/reckon"
-	"github.com/reckon-bench/reckon/workloads/internal/app"
+	"github.com/reckon-bench/reckon/reckon/apprecord"
+	"github.com/reckon-bench/reckon/workloads/app"
 )
 
 func (a *application) bindView(fs *pflag.FlagSet) {

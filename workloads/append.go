@@ -11,7 +11,6 @@ import (
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/history"
-	"github.com/reckon-bench/reckon/workloads/internal/pace"
 )
 
 func init() {
@@ -47,14 +46,14 @@ func (a *appendWorkload) Validate(s reckon.Setting) error {
 	switch {
 	case !(a.rate > 0 && a.rate <= 1e6):
 		return fmt.Errorf("--rate %v: must be above 0 and at most 1,000,000", a.rate)
-	case pace.New(s, a.rate).Arrivals() > maxAppendTxns:
+	case newPace(s, a.rate).Arrivals() > maxAppendTxns:
 		return fmt.Errorf("--rate %v for %v: at most %d transactions", a.rate, s.Duration, maxAppendTxns)
 	}
 	return nil
 }
 
 func (a *appendWorkload) Ops(s reckon.Setting, client int, rng *rand.Rand) iter.Seq[reckon.Op] {
-	p := pace.New(s, a.rate)
+	p := newPace(s, a.rate)
 	return func(yield func(reckon.Op) bool) {
 		for n := client; ; n += len(s.Clients) {
 			first := rng.IntN(listsPerGroup)

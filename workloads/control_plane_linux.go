@@ -17,10 +17,9 @@ import (
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/flags"
-	"github.com/reckon-bench/reckon/reckon/heap"
 	"github.com/reckon-bench/reckon/reckon/history"
-	"github.com/reckon-bench/reckon/workloads/internal/kube"
-	"github.com/reckon-bench/reckon/workloads/internal/pace"
+	"github.com/reckon-bench/reckon/reckon/machine/proc"
+	"github.com/reckon-bench/reckon/workloads/kube"
 )
 
 func init() {
@@ -99,7 +98,7 @@ func (k *controlPlane) Validate(s reckon.Setting) error {
 
 // Prepare finds or builds the components.
 func (k *controlPlane) Prepare(ctx context.Context, progress io.Writer) (*reckon.Prepared, error) {
-	if err := kube.Fits(k.members, heap.Free()); err != nil {
+	if err := kube.Fits(k.members, proc.FreeHeap()); err != nil {
 		return nil, err
 	}
 	return k.edition.Prepare(ctx, k.Flags, progress)
@@ -130,7 +129,7 @@ func (k *controlPlane) preloadValues() int { return reckon.PreloadAttempts * k.o
 
 // Ops creates, updates and reads objects, evenly spaced.
 func (k *controlPlane) Ops(s reckon.Setting, client int, rng *rand.Rand) iter.Seq[reckon.Op] {
-	p := pace.New(s, k.rate)
+	p := newPace(s, k.rate)
 	return func(yield func(reckon.Op) bool) {
 		for n := client; ; n += len(s.Clients) {
 			op := reckon.Op{Stage: history.Load, Due: p.Due(n), Key: objectKey(rng.IntN(k.objects))}
@@ -165,7 +164,7 @@ func (k *controlPlane) Preload(s reckon.Setting, client, attempt int) iter.Seq[r
 // Final reads every object, including those that the load tried to create.
 func (k *controlPlane) Final(s reckon.Setting) iter.Seq[reckon.Op] {
 	return func(yield func(reckon.Op) bool) {
-		p := pace.New(s, k.rate)
+		p := newPace(s, k.rate)
 		createdAt := func(n int) time.Duration { return p.Due((n-k.objects)*createEvery + createEvery - 1) }
 		for n := 0; n < k.objects || createdAt(n) < s.Duration; n++ {
 			if !yield(reckon.Op{Stage: history.Final, Kind: history.Read, Key: objectKey(n)}) {

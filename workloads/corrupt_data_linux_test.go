@@ -12,11 +12,11 @@ import (
 
 	_ "github.com/reckon-bench/reckon/faults"
 	"github.com/reckon-bench/reckon/reckon"
-	"github.com/reckon-bench/reckon/reckon/seed"
+	"github.com/reckon-bench/reckon/reckon/lib/seed"
 	"github.com/reckon-bench/reckon/workloads/data/disk"
-	"github.com/reckon-bench/reckon/workloads/data/draw"
+	"github.com/reckon-bench/reckon/workloads/data/stream"
 	"github.com/reckon-bench/reckon/workloads/data/tree"
-	"github.com/reckon-bench/reckon/workloads/internal/kibishii"
+	"github.com/reckon-bench/reckon/workloads/kibishii"
 )
 
 // crew is a cluster of which a fault sees only the workers.
@@ -89,7 +89,7 @@ func proving(t *testing.T, w *resting) (verify func() []kibishii.Damage) {
 // naming gives the worker a tree whose bytes name their origin, and returns how to verify it.
 func naming(t *testing.T, w *resting, number uint64) (verify func() []kibishii.Damage) {
 	o := disk.Options{NoOwners: true}
-	tr, err := tree.New(tree.Spec{Seed: number, Size: 400_000, Files: 9, Directories: 2, Fanout: 2, Change: draw.One / 10}, 2)
+	tr, err := tree.New(tree.Spec{Seed: number, Size: 400_000, Files: 9, Directories: 2, Fanout: 2, Change: stream.DrawOne / 10}, 2)
 	if err != nil {
 		t.Fatal(err)
 	}

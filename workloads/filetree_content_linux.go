@@ -14,7 +14,7 @@ import (
 	"github.com/reckon-bench/reckon/workloads/data/damage"
 	"github.com/reckon-bench/reckon/workloads/data/disk"
 	"github.com/reckon-bench/reckon/workloads/data/tree"
-	"github.com/reckon-bench/reckon/workloads/internal/kibishii"
+	"github.com/reckon-bench/reckon/workloads/kibishii"
 )
 
 // A fileTree is the content of one worker. Pass 1 generates a tree, and each later pass advances it by one generation.

@@ -7,7 +7,7 @@ import (
 
 	"github.com/reckon-bench/reckon/workloads/data/damage"
 	"github.com/reckon-bench/reckon/workloads/data/tree"
-	"github.com/reckon-bench/reckon/workloads/internal/kibishii"
+	"github.com/reckon-bench/reckon/workloads/kibishii"
 )
 
 // A file with two damages counts once, also when the list of damaged files is full.

@@ -10,7 +10,7 @@ import (
 
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/history"
-	"github.com/reckon-bench/reckon/reckon/seed"
+	"github.com/reckon-bench/reckon/reckon/lib/seed"
 )
 
 // readRanks returns the sorted keys of all reads. With byAge, it returns how many writes ago each key was written.

@@ -8,11 +8,10 @@ import (
 
 	"google.golang.org/grpc"
 
-	"github.com/reckon-bench/reckon/internal/run/waits"
 	"github.com/reckon-bench/reckon/reckon"
-	"github.com/reckon-bench/reckon/reckon/clock"
-	"github.com/reckon-bench/reckon/workloads/internal/kibishii/fleet"
-	"github.com/reckon-bench/reckon/workloads/internal/witness"
+	"github.com/reckon-bench/reckon/reckon/lib/clock"
+	"github.com/reckon-bench/reckon/reckon/plan"
+	"github.com/reckon-bench/reckon/workloads/kibishii/fleet"
 )
 
 // answerConfig is what a process needs to record etcd's answers to it.
@@ -39,7 +38,7 @@ func (c *answerConfig) dialOptions(client string, record func(line []byte)) []gr
 	if c == nil {
 		return nil
 	}
-	w := witness.Witness{Client: client, Nodes: c.Nodes, Now: clock.NewMonotonic(c.Epoch).Now, Record: record}
+	w := Witness{Client: client, Nodes: c.Nodes, Now: clock.NewMonotonic(c.Epoch).Now, Record: record}
 	return w.DialOptions()
 }
 
@@ -49,7 +48,7 @@ const callerName = "caller"
 // listKeys lists the workers' keys once through each node, for the record of answers. A node that does not serve is
 // left out: the check recovers reports it, and the check of the answers counts the listings.
 func listKeys(ctx context.Context, store fleet.Etcd, s reckon.Setting) {
-	ctx, cancel := context.WithTimeout(ctx, waits.Of(s, 0).FinalRead)
+	ctx, cancel := context.WithTimeout(ctx, plan.TimeoutsOf(s, 0).FinalRead)
 	defer cancel()
 	var all sync.WaitGroup
 	for _, endpoint := range s.Endpoints {

@@ -7,8 +7,8 @@ import (
 	"os"
 	"path/filepath"
 
-	"github.com/reckon-bench/reckon/workloads/internal/kibishii"
-	"github.com/reckon-bench/reckon/workloads/internal/kibishii/fleet"
+	"github.com/reckon-bench/reckon/workloads/kibishii"
+	"github.com/reckon-bench/reckon/workloads/kibishii/fleet"
 )
 
 // keepDamagedFiles returns content that copies damaged files into dir before it reports them, so that no later pass can

@@ -7,7 +7,7 @@ import (
 	"path/filepath"
 	"testing"
 
-	"github.com/reckon-bench/reckon/workloads/internal/kibishii"
+	"github.com/reckon-bench/reckon/workloads/kibishii"
 )
 
 func TestFirstDamageIsKeptUpToTheLimit(t *testing.T) {

@@ -6,13 +6,12 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/reckon-bench/reckon/internal/run/ability"
 	"github.com/reckon-bench/reckon/reckon"
 )
 
 var (
-	_ reckon.Holder           = (*workerGroup)(nil)
-	_ ability.GenerateWatcher = (*workerGroup)(nil)
+	_ reckon.Holder          = (*workerGroup)(nil)
+	_ reckon.GenerateWatcher = (*workerGroup)(nil)
 )
 
 // Hold kills or pauses the worker on the client host.
@@ -24,7 +23,7 @@ func (g *workerGroup) Hold(client string, s reckon.State) (seen string, release 
 	return h.hold(s)
 }
 
-// NextGenerate implements ability.GenerateWatcher.
+// NextGenerate implements reckon.GenerateWatcher.
 func (g *workerGroup) NextGenerate(worker string) func(context.Context) error {
 	h, begun := g.findWorker(worker), g.lastPass.Load()
 	return func(ctx context.Context) error {
@@ -32,7 +31,7 @@ func (g *workerGroup) NextGenerate(worker string) func(context.Context) error {
 	}
 }
 
-// AwaitWriting implements ability.GenerateWatcher.
+// AwaitWriting implements reckon.GenerateWatcher.
 func (g *workerGroup) AwaitWriting(ctx context.Context, worker string, limit time.Duration) {
 	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()

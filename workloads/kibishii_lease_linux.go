@@ -7,21 +7,23 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"github.com/reckon-bench/reckon/internal/run/waits"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/reckon/plan"
 )
 
 // withLeaseFor raises the lease to what the links need, unless the user has set it.
 func (c workerConfig) withLeaseFor(s reckon.Setting, fs *pflag.FlagSet) workerConfig {
 	if c.isLeaseTooShort(s) && !fs.Changed(c.workload+"-lease") {
-		c.lease = waits.Of(s, 0).Lease
+		c.lease = plan.TimeoutsOf(s, 0).Lease
 	}
 	return c
 }
 
-func (c workerConfig) isLeaseTooShort(s reckon.Setting) bool { return c.lease < waits.Of(s, 0).Lease }
+func (c workerConfig) isLeaseTooShort(s reckon.Setting) bool {
+	return c.lease < plan.TimeoutsOf(s, 0).Lease
+}
 
 // warnings warns of a lease that is too short for the links.
 func (c workerConfig) warnings(s reckon.Setting) []string {
@@ -29,7 +31,7 @@ func (c workerConfig) warnings(s reckon.Setting) []string {
 		return nil
 	}
 	return []string{fmt.Sprintf("--%s-lease %v is too short for these links, so workers may lose their leases "+
-		"without a fault; use at least %v", c.workload, c.lease, waits.Of(s, 0).Lease)}
+		"without a fault; use at least %v", c.workload, c.lease, plan.TimeoutsOf(s, 0).Lease)}
 }
 
 // checks returns the check that the passes kept the guarantees of the protocol.

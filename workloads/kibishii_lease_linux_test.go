@@ -7,7 +7,6 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"github.com/reckon-bench/reckon/internal/run/ability"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/link"
@@ -50,7 +49,7 @@ func TestTheLinksExplainTheLossOfALeaseThatIsTooShortForThem(t *testing.T) {
 			if err := fs.Set(name+"-lease", lease); err != nil {
 				t.Fatal(err)
 			}
-			warnings := strings.Join(w.(ability.Warner).Warnings(setting), "")
+			warnings := strings.Join(w.(reckon.Warner).Warnings(setting), "")
 			if got := strings.HasPrefix(warnings, "--"+name+"-lease "+lease+" is too short"); got != tooShort {
 				t.Errorf("%s with a lease of %s: got the warnings %q, want one: %v", name, lease, warnings, tooShort)
 			}

@@ -8,10 +8,9 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"github.com/reckon-bench/reckon/internal/run/ability"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/flags"
-	"github.com/reckon-bench/reckon/workloads/internal/kibishii"
+	"github.com/reckon-bench/reckon/workloads/kibishii"
 )
 
 func init() {
@@ -45,7 +44,7 @@ type kibishiiWorkload struct {
 var (
 	_ reckon.Launcher  = (*kibishiiWorkload)(nil)
 	_ reckon.TreeSizer = (*kibishiiWorkload)(nil)
-	_ ability.Warner   = (*kibishiiWorkload)(nil)
+	_ reckon.Warner    = (*kibishiiWorkload)(nil)
 )
 
 // Validate returns an error for a store that workers cannot use, or a tree that cannot exist.

@@ -14,10 +14,10 @@ import (
 	"github.com/moby/sys/reexec"
 	"golang.org/x/sys/unix"
 
-	"github.com/reckon-bench/reckon/internal/run/passoutcome"
-	"github.com/reckon-bench/reckon/reckon/certificate"
-	"github.com/reckon-bench/reckon/workloads/internal/kibishii"
-	"github.com/reckon-bench/reckon/workloads/internal/kibishii/fleet"
+	"github.com/reckon-bench/reckon/reckon/check"
+	"github.com/reckon-bench/reckon/reckon/lib/certificate"
+	"github.com/reckon-bench/reckon/workloads/kibishii"
+	"github.com/reckon-bench/reckon/workloads/kibishii/fleet"
 )
 
 // workerRole is the name under which reckon's binary is one of Kibishii's workers in a run.
@@ -75,7 +75,7 @@ func workerMain() {
 	if job.Tree != nil {
 		w.Identity, w.Content = false, job.Tree.runCommand
 	}
-	w.Content = announceWrites(keepDamagedFiles(w.Content, job.Copies, passoutcome.MaxCopiedBytes, w.Log), w.Log)
+	w.Content = announceWrites(keepDamagedFiles(w.Content, job.Copies, check.MaxCopiedBytes, w.Log), w.Log)
 	if err := w.Run(context.Background()); err != nil {
 		fmt.Fprintln(os.Stderr, err)
 		os.Exit(1)

@@ -15,9 +15,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/reckon-bench/reckon/internal/run/ability"
-	"github.com/reckon-bench/reckon/internal/run/answers"
 	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/check/answers"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/workloads/internal/supervisor"
 )
@@ -91,7 +90,7 @@ func (h *workerHandle) hasCrashed() bool {
 
 // startProcess starts the worker's process. It keeps the tree of an earlier process, if there is one.
 func (h *workerHandle) startProcess() (reckon.Process, error) {
-	dir, err := h.group.env.Scratch(ability.WorkerScratch(h.group.workload, h.name))
+	dir, err := h.group.env.Scratch(reckon.WorkerScratch(h.group.workload, h.name))
 	if err != nil {
 		return nil, err
 	}

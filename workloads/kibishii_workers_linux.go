@@ -12,14 +12,13 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/reckon-bench/reckon/internal/run/ability"
-	"github.com/reckon-bench/reckon/internal/run/passoutcome"
-	"github.com/reckon-bench/reckon/internal/run/waits"
 	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/history"
-	"github.com/reckon-bench/reckon/reckon/seed"
-	"github.com/reckon-bench/reckon/workloads/internal/kibishii"
-	"github.com/reckon-bench/reckon/workloads/internal/kibishii/fleet"
+	"github.com/reckon-bench/reckon/reckon/lib/seed"
+	"github.com/reckon-bench/reckon/reckon/plan"
+	"github.com/reckon-bench/reckon/workloads/kibishii"
+	"github.com/reckon-bench/reckon/workloads/kibishii/fleet"
 )
 
 // workerConfig describes what the workers of a workload generate and verify.
@@ -84,7 +83,7 @@ func launchWorkers(ctx context.Context, config workerConfig, env reckon.Env) (re
 func newWorkerGroup(ctx context.Context, config workerConfig, env reckon.Env) (*workerGroup, error) {
 	g := &workerGroup{workerConfig: config, env: env, trees: map[string]kibishii.PassRange{}}
 	g.passCtx, g.endPasses = context.WithCancelCause(context.Background())
-	g.timeout = waits.Of(env.Setting, 0).Pass
+	g.timeout = plan.TimeoutsOf(env.Setting, 0).Pass
 	for _, client := range env.Setting.Clients {
 		g.workers = append(g.workers, newWorkerHandle(g, client))
 	}
@@ -93,7 +92,7 @@ func newWorkerGroup(ctx context.Context, config workerConfig, env reckon.Env) (*
 	if err != nil {
 		return g, err
 	}
-	if g.copies, err = env.Scratch(passoutcome.CopiesDir); err != nil {
+	if g.copies, err = env.Scratch(check.CopiesDir); err != nil {
 		return g, err
 	}
 	g.answers = newAnswerConfig(env)
@@ -149,7 +148,7 @@ func (g *workerGroup) survivors() []*workerHandle {
 
 // awaitAll waits, for a bounded time, until all workers are registered that have not ended by themselves.
 func (g *workerGroup) awaitAll(ctx context.Context) error {
-	ctx, cancel := context.WithTimeout(ctx, max(passTimeout, 4*waits.Of(g.env.Setting, 0).Poll)+g.lease)
+	ctx, cancel := context.WithTimeout(ctx, max(passTimeout, 4*plan.TimeoutsOf(g.env.Setting, 0).Poll)+g.lease)
 	defer cancel()
 	names, err := g.caller.Await(ctx, len(g.survivors()))
 	if len(names) >= len(g.survivors()) { // one may have ended meanwhile
@@ -257,7 +256,7 @@ func (g *workerGroup) trackTrees(p *history.Pass) {
 	for _, n := range nodes {
 		held, known := g.trees[n.Node]
 		switch {
-		case passoutcome.HasDamage(&n): // it is on record, and the next generate may overwrite it
+		case check.HasDamage(&n): // it is on record, and the next generate may overwrite it
 			g.allAcknowledged = false
 			delete(g.trees, n.Node)
 		case p.Command != string(kibishii.CmdGenerate):
@@ -366,7 +365,7 @@ func (g *workerGroup) nodeRecord(n fleet.NodeOutcome) history.PassNode {
 // runTime converts a time of the wall clock to the run's clock.
 func (g *workerGroup) runTime(t time.Time) time.Duration { return g.env.Clock.Now() - time.Since(t) }
 
-var _ ability.WorkerLister = (*workerGroup)(nil)
+var _ reckon.WorkerLister = (*workerGroup)(nil)
 
 // List returns the workers, for faults.
 func (g *workerGroup) List() (all []reckon.Worker) {

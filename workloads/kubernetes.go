@@ -12,7 +12,6 @@ import (
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/history"
-	"github.com/reckon-bench/reckon/workloads/internal/pace"
 )
 
 func init() {
@@ -68,7 +67,7 @@ func (k *kubernetes) Validate(reckon.Setting) error {
 }
 
 func (k *kubernetes) Ops(s reckon.Setting, client int, rng *rand.Rand) iter.Seq[reckon.Op] {
-	p := pace.New(s, k.rate)
+	p := newPace(s, k.rate)
 	return func(yield func(reckon.Op) bool) {
 		leased := -1 // the period whose lease was granted
 		for n := client; ; n += len(s.Clients) {

@@ -10,7 +10,6 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"github.com/reckon-bench/reckon/internal/run/ability"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/flags"
@@ -23,7 +22,7 @@ func init() {
 		Doc: "leases that are kept alive through each node in turn, then revoked or left to expire. With --balance " +
 			"sticky, etcd's own client keeps them alive as sessions",
 		New: func(fs *pflag.FlagSet) reckon.Workload {
-			l := &lease{loadVersion: ability.LoadVersion}
+			l := &lease{loadVersion: reckon.LoadVersion}
 			fs.IntVar(&l.count, "leases", 20, "leases that are kept alive at once, of all clients together")
 			flags.SecondsVar(fs, &l.ttl, "lease-ttl", 4*time.Second, "time to live of each lease, in whole seconds")
 			return l
@@ -40,7 +39,7 @@ type lease struct {
 	loadVersion int
 }
 
-// UseLoadVersion implements ability.VersionedLoad.
+// UseLoadVersion implements reckon.VersionedLoad.
 func (l *lease) UseLoadVersion(version int) { l.loadVersion = version }
 
 const (
@@ -88,7 +87,7 @@ func (l *lease) grantTime(n int) time.Duration {
 	turn, first := time.Duration(n/l.count), n%l.count
 	at := time.Duration(first) * l.ttl / time.Duration(l.count)
 	switch {
-	case l.loadVersion < ability.SteadyLeasesVersion: // all places waited for the next wave
+	case l.loadVersion < reckon.SteadyLeasesVersion: // all places waited for the next wave
 		return at + turn*((renewals+4)*l.ttl/3)
 	case turn > 0:
 		return at + l.lifetime(first) + (turn-1)*l.lifetime(n)

@@ -7,7 +7,6 @@ import (
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/results"
-	"github.com/reckon-bench/reckon/results/recording"
 )
 
 func TestBothWaysOfCheckingLeasesTakeTheSlowestElection(t *testing.T) {
@@ -19,7 +18,7 @@ func TestBothWaysOfCheckingLeasesTakeTheSlowestElection(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	in, err := recording.Open(dir)
+	in, err := results.OpenRecording(dir)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -16,7 +16,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/history"
-	"github.com/reckon-bench/reckon/reckon/manual"
+	"github.com/reckon-bench/reckon/reckon/lib/human"
 )
 
 func init() {
@@ -27,7 +27,7 @@ func init() {
 			s := &script{}
 			fs.StringVar(&s.text, "script", "",
 				"operations, one a line or separated by semicolons: put KEY [VALUE], get KEY, delete KEY, watch "+
-					"KEY, wait 2s; see "+manual.Page("load"))
+					"KEY, wait 2s; see "+human.ManualPage("load"))
 			patientVar(fs, &s.patient)
 			return s
 		},

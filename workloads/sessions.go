@@ -11,7 +11,6 @@ import (
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/history"
-	"github.com/reckon-bench/reckon/workloads/internal/pace"
 )
 
 func init() {
@@ -60,13 +59,13 @@ func (w *sessions) Validate(s reckon.Setting) error {
 
 // turnsPerClient returns how many turns a client begins during the load.
 func (w *sessions) turnsPerClient(s reckon.Setting) int {
-	return int(pace.New(s, w.rate).Arrivals()/float64(opsPerTurn*max(len(s.Clients), 1))) + 1
+	return int(newPace(s, w.rate).Arrivals()/float64(opsPerTurn*max(len(s.Clients), 1))) + 1
 }
 
 func ownKey(client, n int) string { return fmt.Sprintf("d%d-%d", client, n) }
 
 func (w *sessions) Ops(s reckon.Setting, client int, rng *rand.Rand) iter.Seq[reckon.Op] {
-	p := pace.New(s, w.rate)
+	p := newPace(s, w.rate)
 	return func(yield func(reckon.Op) bool) {
 		shared := ""
 		for seq := 0; ; seq++ {

@@ -12,7 +12,6 @@ import (
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/history"
-	"github.com/reckon-bench/reckon/workloads/internal/pace"
 )
 
 func init() {
@@ -52,7 +51,7 @@ func (w *set) Validate(s reckon.Setting) error {
 
 // elements returns how many elements are added during the load.
 func (w *set) elements(s reckon.Setting) int {
-	p := pace.New(s, w.rate)
+	p := newPace(s, w.rate)
 	n := int(p.Arrivals()/2) + 1
 	for n > 0 && p.Due(2*(n-1)) >= s.Duration {
 		n--
@@ -63,7 +62,7 @@ func (w *set) elements(s reckon.Setting) int {
 func elementKey(n int) string { return "e" + strconv.Itoa(n) }
 
 func (w *set) Ops(s reckon.Setting, client int, rng *rand.Rand) iter.Seq[reckon.Op] {
-	p := pace.New(s, w.rate)
+	p := newPace(s, w.rate)
 	return func(yield func(reckon.Op) bool) {
 		for n := client; ; n += len(s.Clients) {
 			op := reckon.Op{Stage: history.Load, Due: p.Due(n)}

@@ -12,14 +12,12 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"github.com/reckon-bench/reckon/internal/run/ability"
 	"github.com/reckon-bench/reckon/reckon"
-	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/flags"
 	"github.com/reckon-bench/reckon/reckon/history"
-	"github.com/reckon-bench/reckon/reckon/seed"
-	"github.com/reckon-bench/reckon/workloads/internal/pace"
+	"github.com/reckon-bench/reckon/reckon/lib/human"
+	"github.com/reckon-bench/reckon/reckon/lib/seed"
 )
 
 func init() {
@@ -85,7 +83,7 @@ func (u *uniform) Validate(s reckon.Setting) error {
 	validCallers := u.callers >= 1 && u.callers <= maxCallers && u.callers == math.Trunc(u.callers)
 	switch {
 	case u.arrivalProcess == closedLoop && !validCallers:
-		return fmt.Errorf("--in-flight %v: must be a whole number from 1 to %s", u.callers, amount.Count(maxCallers))
+		return fmt.Errorf("--in-flight %v: must be a whole number from 1 to %s", u.callers, human.Count(maxCallers))
 	case !(u.rate > 0 && u.rate <= maxRate):
 		return fmt.Errorf("--rate %v: must be above 0 and at most 1,000,000", u.rate)
 	case !(u.writeRatio >= 0 && u.writeRatio <= 1):
@@ -122,7 +120,7 @@ func (u *uniform) uniqueValuesNeeded(s reckon.Setting, perArrival float64) float
 	if u.arrivalProcess == closedLoop {
 		rate = maxRate
 	}
-	n := pace.New(s, rate).Arrivals()
+	n := newPace(s, rate).Arrivals()
 	return perArrival*(n+10*math.Sqrt(n)+float64(len(s.Clients))) + float64(u.preloadValueIndex(reckon.PreloadAttempts, 0))
 }
 
@@ -161,14 +159,14 @@ func (u *uniform) arrivals(s reckon.Setting, client int, rng *rand.Rand) iter.Se
 	}
 }
 
-var _ ability.VersionedLoad = (*uniform)(nil)
+var _ reckon.VersionedLoad = (*uniform)(nil)
 
-// UseLoadVersion implements ability.VersionedLoad.
+// UseLoadVersion implements reckon.VersionedLoad.
 func (u *uniform) UseLoadVersion(version int) { u.keys.countsArrivals = version < 1 }
 
 // drawArrivals yields the arrivals of one of several independent clients.
 func (u *uniform) drawArrivals(s reckon.Setting, client, clients int, rng *rand.Rand) iter.Seq[arrival] {
-	p := pace.New(s, u.rate)
+	p := newPace(s, u.rate)
 	return func(yield func(arrival) bool) {
 		newest := -1   // stands for the highest key, which is preloaded last
 		var at float64 // the due time in seconds, if the rate were constant

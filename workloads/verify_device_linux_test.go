@@ -9,12 +9,12 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/reckon-bench/reckon/internal/testing/testenv"
-	"github.com/reckon-bench/reckon/reckon/host/hosttest"
-	disks "github.com/reckon-bench/reckon/reckon/volume"
+	"github.com/reckon-bench/reckon/reckon/machine/hosttest"
+	"github.com/reckon-bench/reckon/reckon/machine/testenv"
+	disks "github.com/reckon-bench/reckon/reckon/machine/volume"
 	"github.com/reckon-bench/reckon/workloads/data/tree"
-	"github.com/reckon-bench/reckon/workloads/internal/kibishii"
-	"github.com/reckon-bench/reckon/workloads/internal/kibishii/fleet"
+	"github.com/reckon-bench/reckon/workloads/kibishii"
+	"github.com/reckon-bench/reckon/workloads/kibishii/fleet"
 )
 
 func requireNoError(t *testing.T, err error) {

@@ -9,13 +9,12 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"github.com/reckon-bench/reckon/internal/run/ability"
-	"github.com/reckon-bench/reckon/internal/run/trait"
-	"github.com/reckon-bench/reckon/internal/run/watchstart"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/flags"
 	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/reckon/plan"
+	"github.com/reckon-bench/reckon/reckon/plan/trait"
 )
 
 func init() {
@@ -24,7 +23,7 @@ func init() {
 		Doc: "the operations of mixed, and watch streams on their keys from now, from the past and from the " +
 			"future, some of which move between members",
 		New: func(fs *pflag.FlagSet) reckon.Workload {
-			w := &watch{mixed: newMixed(fs, "w"), loadVersion: ability.LoadVersion}
+			w := &watch{mixed: newMixed(fs, "w"), loadVersion: reckon.LoadVersion}
 			fs.IntVar(&w.streams, "watchers", 10, "watch streams, of all clients together")
 			flags.SecondsVar(fs, &w.move, "watch-move", 5*time.Second,
 				"how often half of the watch streams move to the next node")
@@ -49,7 +48,7 @@ type watch struct {
 	loadVersion int
 }
 
-// UseLoadVersion implements ability.VersionedLoad.
+// UseLoadVersion implements reckon.VersionedLoad.
 func (w *watch) UseLoadVersion(version int) {
 	w.mixed.UseLoadVersion(version)
 	w.loadVersion = version
@@ -89,9 +88,9 @@ func checkPatient(patient bool, s reckon.Setting) error {
 
 // Watches returns the client's share of the streams.
 func (w *watch) Watches(s reckon.Setting, client int) (all []reckon.Watch) {
-	starts := watchstart.Layout{Streams: w.streams, Clients: len(s.Clients), LoadVersion: w.loadVersion}.Starts()
+	starts := plan.WatchLayout{Streams: w.streams, Clients: len(s.Clients), LoadVersion: w.loadVersion}.Starts()
 	for i := client; i < w.streams; i += len(s.Clients) {
-		from := []int64{watchstart.Past: -200, watchstart.Future: 200}[starts[i]] // relative to the current revision
+		from := []int64{plan.WatchPast: -200, plan.WatchFuture: 200}[starts[i]] // relative to the current revision
 		stream := reckon.Watch{Key: w.prefix, Prefix: true, First: i, From: from, Progress: w.progress, Patient: w.patient}
 		if i%4 == 3 {
 			stream.Key = w.groupPrefix(0)

@@ -120,7 +120,7 @@ jobs:
       - uses: actions/cache@v5
         with:
           path: ~/.cache/reckon/kubernetes
-          key: kubernetes-${{ runner.arch }}-${{ steps.go.outputs.go-version }}-${{ hashFiles('workloads/internal/kube/build.go') }}
+          key: kubernetes-${{ runner.arch }}-${{ steps.go.outputs.go-version }}-${{ hashFiles('workloads/kube/build.go') }}
       - name: Run it, as root
         run: sudo env "PATH=$PATH" "HOME=$HOME" "LIMIT=$LIMIT" .ci/run test-kubernetes
 

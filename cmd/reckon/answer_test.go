@@ -13,19 +13,18 @@ import (
 	"testing"
 	"time"
 
-	"github.com/reckon-bench/reckon/internal/command/screen"
-	"github.com/reckon-bench/reckon/internal/result/matrixtable"
-	"github.com/reckon-bench/reckon/internal/result/scorecard"
-	"github.com/reckon-bench/reckon/reckon/amount"
-	"github.com/reckon-bench/reckon/reckon/check"
+	"github.com/reckon-bench/reckon/cmd/reckon/cli"
+	reckoncheck "github.com/reckon-bench/reckon/reckon/check"
+	"github.com/reckon-bench/reckon/reckon/lib/human"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/results"
-	"github.com/reckon-bench/reckon/results/archive/site"
-	"github.com/reckon-bench/reckon/results/compare"
 	"github.com/reckon-bench/reckon/results/judge"
-	"github.com/reckon-bench/reckon/results/matrix"
-	"github.com/reckon-bench/reckon/results/matrix/index"
-	"github.com/reckon-bench/reckon/results/matrix/report"
+	"github.com/reckon-bench/reckon/results/show/scorecard"
+	"github.com/reckon-bench/reckon/results/study/compare"
+	"github.com/reckon-bench/reckon/results/study/matrix"
+	"github.com/reckon-bench/reckon/results/study/matrix/index"
+	"github.com/reckon-bench/reckon/results/study/matrix/report"
+	"github.com/reckon-bench/reckon/results/study/site"
 )
 
 // TestOneAnswer: everything that shows a run shows the same answer, or a part of it. The run had an outage on a busy
@@ -38,9 +37,9 @@ func TestOneAnswer(t *testing.T) {
 	}
 	dir, err := results.Open(path)
 	if err == nil {
-		err = judge.Redraw(dir, []check.Result{
-			{Name: "durable", Verdict: check.Valid, Kept: &check.Kept{Writes: 726, WithQuorum: 225}},
-			{Name: "linearizable", Verdict: check.Valid, Reads: &check.Reads{Answered: 700, Stale: 113, Oldest: 3400}},
+		err = judge.Redraw(dir, []reckoncheck.Result{
+			{Name: "durable", Verdict: reckoncheck.Valid, Kept: &reckoncheck.Kept{Writes: 726, WithQuorum: 225}},
+			{Name: "linearizable", Verdict: reckoncheck.Valid, Reads: &reckoncheck.Reads{Answered: 700, Stale: 113, Oldest: 3400}},
 		})
 	}
 	if err != nil {
@@ -51,7 +50,7 @@ func TestOneAnswer(t *testing.T) {
 		t.Fatalf("%v: %s, with %+v", err, s.Reason, s.Findings)
 	}
 	const found, doubt = "225 writes lost, 113 reads stale", "the machine was busy"
-	outage, shown := amount.Length(s.Findings.Away().Length), placesOf(t, root, dir, s)
+	outage, shown := human.Length(s.Findings.Away().Length), placesOf(t, root, dir, s)
 	headline := scorecard.Of(s).Headline
 	whole, listed := []string{headline, "225 of 951", "113 of 700", outage, doubt}, []string{found, outage, doubt}
 	for place, want := range map[string][]string{
@@ -83,7 +82,7 @@ func placesOf(t *testing.T, root string, dir *results.Dir, s results.Summary) ma
 		}
 	}
 	var terminal, compared bytes.Buffer
-	screen.Result(&terminal, s, false)
+	cli.Result(&terminal, s, false)
 	keep("terminal")(terminal.Bytes(), nil)
 	keep("report")(os.ReadFile(dir.Path(results.ReportFile)))
 	keep("junit.xml of a run")(report.SingleJUnit(s, time.Time{}))
@@ -92,7 +91,7 @@ func placesOf(t *testing.T, root string, dir *results.Dir, s results.Summary) ma
 	cell.Outcome = index.Judge(cell, s)
 	x := &index.Index{Cells: []*index.Cell{cell}}
 	x.Settle()
-	for _, f := range report.Files(matrixtable.New(x, nil, "")) {
+	for _, f := range report.Files(report.NewTable(x, nil, "")) {
 		keep(f.Name)(f.Render(x))
 	}
 

@@ -9,18 +9,15 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/reckon-bench/reckon/internal/command/draft"
-	"github.com/reckon-bench/reckon/internal/command/exit"
-	"github.com/reckon-bench/reckon/internal/command/limits"
-	"github.com/reckon-bench/reckon/internal/command/screen"
-	"github.com/reckon-bench/reckon/internal/plotspec"
-	"github.com/reckon-bench/reckon/internal/result/rundir"
-	"github.com/reckon-bench/reckon/internal/result/scorecard"
-	"github.com/reckon-bench/reckon/reckon/heap"
+	"github.com/reckon-bench/reckon/cmd/reckon/cli"
+	"github.com/reckon-bench/reckon/cmd/reckon/cli/launch"
 	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/reckon/machine/proc"
 	"github.com/reckon-bench/reckon/results"
-	"github.com/reckon-bench/reckon/results/canvas"
 	"github.com/reckon-bench/reckon/results/judge"
+	"github.com/reckon-bench/reckon/results/show/canvas"
+	"github.com/reckon-bench/reckon/results/show/scorecard"
+	"github.com/reckon-bench/reckon/results/study/plotspec"
 )
 
 // historyOnlyFlags are the flags of reckon check that need --history.
@@ -61,13 +58,13 @@ func newCheck() *cobra.Command {
 // A recordCheck is reckon check DIR: it judges a run that reckon recorded.
 type recordCheck struct {
 	certificate, stream, verbose bool
-	thresholds                   limits.Limits
+	thresholds                   launch.Thresholds
 }
 
 // bind declares the flags of the check.
 func (c *recordCheck) bind(fs *pflag.FlagSet) {
 	c.thresholds.Bind(fs)
-	screen.BindVerbose(fs, &c.verbose)
+	cli.BindVerbose(fs, &c.verbose)
 	fs.BoolVar(&c.certificate, "certificate", false,
 		"find the order of operations that explains all answers, and verify it by a second, simpler program")
 	fs.BoolVar(&c.stream, "stream", false,
@@ -81,7 +78,7 @@ func (c *recordCheck) run(path string) error {
 	if err != nil {
 		return err
 	}
-	heap.Pace(judge.Garbage)
+	proc.PaceHeap(judge.Garbage)
 	holds, err := c.holds(dir)
 	if err != nil {
 		return err
@@ -89,13 +86,13 @@ func (c *recordCheck) run(path string) error {
 	switch {
 	case c.certificate && c.stream:
 		return errors.New("--certificate needs the record in memory: leave --stream out")
-	case c.certificate && rundir.CheckRecord(dir) == nil:
+	case c.certificate && results.CheckRecord(dir) == nil:
 		certified := checkCertificate(dir, history.PrintableWriter(os.Stdout))
 		if holds == nil {
 			return certified
 		}
 		judged := c.judge(dir, holds)
-		if status, _ := exit.Code(certified); status == results.StatusUnknown.Exit() { // any other failure is worse
+		if status, _ := cli.ExitCode(certified); status == results.StatusUnknown.Exit() { // any other failure is worse
 			return cmp.Or(judged, certified)
 		}
 		return cmp.Or(certified, judged)
@@ -116,39 +113,39 @@ func (c *recordCheck) judge(dir *results.Dir, holds []judge.Hold) error {
 		summary, err = conclude(dir.WithDraft(results.Discard), holds...)
 	} else {
 		var isJudged bool
-		err = draft.Update(dir, func(dir *results.Dir) (err error) {
+		err = cli.UpdateWhole(dir, func(dir *results.Dir) (err error) {
 			if summary, err = conclude(dir, holds...); err != nil {
 				return err
 			}
 			isJudged = true
-			return limits.WriteJUnit(dir, summary)
+			return launch.WriteJUnit(dir, summary)
 		})
-		if err != nil && !errors.Is(err, exit.ErrInterrupted) && isJudged {
+		if err != nil && !errors.Is(err, cli.ErrInterrupted) && isJudged {
 			err = fmt.Errorf("%w: %w", judge.ErrNotWritten, err)
 		}
 	}
 	if errors.Is(err, judge.ErrNotWritten) { // a directory that is read-only, for example
-		status := exit.Of(scorecard.StatusOf(summary.Verdict, summary.Thresholds).Outcome())
-		if errors.Is(err, rundir.ErrPruned) {
+		status := cli.StatusOf(scorecard.StatusOf(summary.Verdict, summary.Thresholds).Outcome())
+		if errors.Is(err, results.ErrPruned) {
 			err = fmt.Errorf("nothing was checked, and this is the run's stored result; %w", err)
 			if holds == nil || c.certificate { // only thresholds can be decided without the record
-				status = cmp.Or(status, exit.Of(results.StatusUnknown))
+				status = cmp.Or(status, cli.StatusOf(results.StatusUnknown))
 			}
 		}
-		screen.Result(os.Stdout, summary, c.verbose)
+		cli.Result(os.Stdout, summary, c.verbose)
 		fmt.Fprintln(os.Stderr, "reckon:", history.Printable(err.Error()))
 		return status
 	}
 	if err != nil {
-		return exit.Harness(err)
+		return cli.HarnessError(err)
 	}
 	if isTrial {
-		screen.Result(os.Stdout, summary, c.verbose)
+		cli.Result(os.Stdout, summary, c.verbose)
 		fmt.Fprintln(os.Stderr, "note: nothing was stored; the run keeps its own thresholds and its result")
 	} else {
-		screen.Summary(os.Stdout, dir, summary, c.verbose)
+		cli.Summary(os.Stdout, dir, summary, c.verbose)
 	}
-	return cmp.Or(exit.Of(summary.Verdict), exit.Of(scorecard.StatusOf(summary.Verdict, summary.Thresholds).Outcome()))
+	return cmp.Or(cli.StatusOf(summary.Verdict), cli.StatusOf(scorecard.StatusOf(summary.Verdict, summary.Thresholds).Outcome()))
 }
 
 // hasResultOrThresholds reports whether the run has anything that other thresholds would replace.
@@ -165,7 +162,7 @@ func (c *recordCheck) holds(dir *results.Dir) ([]judge.Hold, error) {
 	}
 	p, _, err := dir.Plan()
 	if err != nil {
-		return nil, exit.Harness(err)
+		return nil, cli.HarnessError(err)
 	}
 	return []judge.Hold{c.thresholds.Hold(p.Options.FailureTimeout)}, c.thresholds.Check(p)
 }
@@ -182,8 +179,8 @@ func newReport() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			if err := draft.Update(dir, writeReport); err != nil {
-				return exit.Harness(err)
+			if err := cli.UpdateWhole(dir, writeReport); err != nil {
+				return cli.HarnessError(err)
 			}
 			fmt.Println(dir.Path("report.html"))
 			return nil
@@ -195,7 +192,7 @@ func newReport() *cobra.Command {
 
 // writeReport summarises and draws the run again. A pruned run keeps its summary, and its report if it has one.
 func writeReport(dir *results.Dir) error {
-	if err := rundir.CheckRecord(dir); err != nil {
+	if err := results.CheckRecord(dir); err != nil {
 		fmt.Fprintf(os.Stderr, "note: the run keeps its stored result: %v\n", err)
 		return scorecard.WriteStored(dir)
 	}
@@ -214,7 +211,7 @@ func writeReport(dir *results.Dir) error {
 		return err
 	}
 	s, err := dir.ReadSummary()
-	return cmp.Or(err, limits.WriteJUnit(dir, s))
+	return cmp.Or(err, launch.WriteJUnit(dir, s))
 }
 
 func requireOneDir(cmd *cobra.Command, args []string) error {

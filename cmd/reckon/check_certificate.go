@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"io"
 
-	"github.com/reckon-bench/reckon/internal/command/exit"
-	"github.com/reckon-bench/reckon/reckon/check"
+	"github.com/reckon-bench/reckon/cmd/reckon/cli"
+	reckoncheck "github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/judge"
 )
@@ -14,20 +14,20 @@ import (
 func checkCertificate(dir *results.Dir, w io.Writer) error {
 	h, notes, err := dir.History()
 	if err != nil {
-		return exit.Harness(err)
+		return cli.HarnessError(err)
 	}
 	printNotes(notes)
 	p, _, err := dir.Plan()
 	if err != nil {
-		return exit.Harness(err)
+		return cli.HarnessError(err)
 	}
 	r, ops, err := judge.Certify(p, h)
 	fmt.Fprintf(w, "%v\n", r)
-	if r.Verdict != check.Valid {
-		return exit.Verdict(r.Verdict)
+	if r.Verdict != reckoncheck.Valid {
+		return cli.VerdictError(r.Verdict)
 	}
 	if err != nil {
-		return exit.Harness(fmt.Errorf("the certificate does not hold: %w", err))
+		return cli.HarnessError(fmt.Errorf("the certificate does not hold: %w", err))
 	}
 	fmt.Fprintf(w, "certificate: an order of %d operations explains all answers, as a second program found as well\n",
 		ops)

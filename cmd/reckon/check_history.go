@@ -8,13 +8,13 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"github.com/reckon-bench/reckon/internal/command/exit"
-	"github.com/reckon-bench/reckon/internal/machine/directory"
-	"github.com/reckon-bench/reckon/reckon/check"
+	"github.com/reckon-bench/reckon/cmd/reckon/cli"
+	reckoncheck "github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/flags"
 	"github.com/reckon-bench/reckon/reckon/history"
-	"github.com/reckon-bench/reckon/results/foreign"
-	"github.com/reckon-bench/reckon/results/robustness"
+	"github.com/reckon-bench/reckon/reckon/machine/files"
+	"github.com/reckon-bench/reckon/results/judge/foreign"
+	"github.com/reckon-bench/reckon/results/show/export"
 )
 
 // A historyCheck is reckon check --history: it judges what another program recorded.
@@ -66,17 +66,17 @@ const robustnessFormat = "etcd-robustness"
 // checkRobustness judges the operations of etcd's robustness tests: those of a file, or of all clients of a
 // report's directory.
 func (f *historyCheck) checkRobustness(w io.Writer) error {
-	paths := directory.Glob(f.file, "client-*/operations.json")
+	paths := files.Glob(f.file, "client-*/operations.json")
 	if len(paths) == 0 {
 		paths = []string{f.file}
 	}
 	var h history.History
 	for _, path := range paths {
-		if err := readHistory(path, func(r io.Reader) error { return robustness.Read(r, &h) }); err != nil {
+		if err := readHistory(path, func(r io.Reader) error { return export.ReadRobustness(r, &h) }); err != nil {
 			return err
 		}
 	}
-	r := check.Revisions(&h)
+	r := reckoncheck.Revisions(&h)
 	fmt.Fprintf(w, "%s: %s\n", r.Verdict, r.Detail)
 	for i, o := range r.Evidence {
 		if i == 0 {
@@ -84,7 +84,7 @@ func (f *historyCheck) checkRobustness(w io.Writer) error {
 		}
 		fmt.Fprintln(w, " ", o)
 	}
-	return exit.Verdict(r.Verdict)
+	return cli.VerdictError(r.Verdict)
 }
 
 // validate returns an error for arguments and flags that cannot be combined with --history. recorded is whether a flag
@@ -139,5 +139,5 @@ func (f *historyCheck) run(w io.Writer) error {
 			fmt.Fprintln(w, " ", o)
 		}
 	}
-	return exit.Verdict(v.Verdict)
+	return cli.VerdictError(v.Verdict)
 }

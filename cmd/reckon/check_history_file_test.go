@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/reckon-bench/reckon/results/foreign"
+	"github.com/reckon-bench/reckon/results/judge/foreign"
 )
 
 func TestCompressedHistories(t *testing.T) {

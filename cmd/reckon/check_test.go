@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/reckon-bench/reckon/internal/command/commandtest"
+	"github.com/reckon-bench/reckon/cmd/reckon/cli/clitest"
 )
 
 // A record that memory does not hold is checked and reported as any other, with the same exit status, also that of
@@ -40,7 +40,7 @@ func TestRecordsThatMemoryDoesNotHold(t *testing.T) {
 		if strings.Contains(c.command, "--threshold") { // it stores nothing
 			continue
 		}
-		notes := strings.Join(commandtest.SummaryIn(t, filepath.Join(dir, args[1])).Notes, "\n")
+		notes := strings.Join(clitest.SummaryIn(t, filepath.Join(dir, args[1])).Notes, "\n")
 		if !strings.Contains(notes, "without holding all of it in memory") {
 			t.Errorf("reckon %s: notes %q", c.command, notes)
 		}

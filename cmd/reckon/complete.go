@@ -7,11 +7,11 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/reckon-bench/reckon/internal/command/words"
+	"github.com/reckon-bench/reckon/cmd/reckon/cli"
 	"github.com/reckon-bench/reckon/reckon/flags"
-	"github.com/reckon-bench/reckon/reckon/parts"
-	"github.com/reckon-bench/reckon/results/export"
-	"github.com/reckon-bench/reckon/results/measure"
+	"github.com/reckon-bench/reckon/reckon/plan"
+	"github.com/reckon-bench/reckon/results/judge/measure"
+	"github.com/reckon-bench/reckon/results/show/export"
 )
 
 // xShorthand names a flag that stands in for --x during completion.
@@ -54,14 +54,14 @@ func prepareCompletion(root *cobra.Command, args []string) {
 
 // hideInapplicable hides the flags that only apply to arguments that are not on the line.
 func hideInapplicable(cmd *cobra.Command, line []string) {
-	applicable := parts.OptionFlags()
+	applicable := plan.OptionFlags()
 	named := namedArguments(cmd, line)
 	for _, w := range named {
 		applicable.AddFlagSet(w.Flags)
 	}
 	hasFault := slices.ContainsFunc(named, isFault)
 	newRunFlags().VisitAll(func(f *pflag.Flag) {
-		replacesFault := f.Name == words.FaultsFlag && !hasFault
+		replacesFault := f.Name == cli.FaultsFlag && !hasFault
 		if applicable.Lookup(f.Name) == nil && !replacesFault {
 			hideFlags(cmd, f.Name)
 		}

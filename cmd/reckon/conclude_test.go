@@ -7,9 +7,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/reckon-bench/reckon/reckon/reckontest/judgetest"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/judge"
-	"github.com/reckon-bench/reckon/results/judge/judgetest"
 )
 
 // What was recorded is judged although somebody interrupts that; the second time is meant.

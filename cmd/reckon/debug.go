@@ -9,12 +9,12 @@ import (
 	"github.com/moby/sys/reexec"
 	"golang.org/x/term"
 
-	"github.com/reckon-bench/reckon/internal/command/exit"
-	"github.com/reckon-bench/reckon/internal/command/launch"
-	"github.com/reckon-bench/reckon/internal/command/shell"
-	"github.com/reckon-bench/reckon/reckon/host"
+	"github.com/reckon-bench/reckon/cmd/reckon/cli"
+	"github.com/reckon-bench/reckon/cmd/reckon/cli/launch"
+	"github.com/reckon-bench/reckon/cmd/reckon/cli/shell"
+	"github.com/reckon-bench/reckon/reckon/machine/host"
 	"github.com/reckon-bench/reckon/reckon/plan"
-	"github.com/reckon-bench/reckon/reckon/preview"
+	"github.com/reckon-bench/reckon/reckon/plan/preview"
 	"github.com/reckon-bench/reckon/results"
 )
 
@@ -30,7 +30,7 @@ func runDebug(p *plan.Plan, l localFlags) error {
 		return err
 	}
 	if err := dir.WritePlan(results.NewPlanFile(p, dir.Path())); err != nil {
-		return exit.Harness(err)
+		return cli.HarnessError(err)
 	}
 	fmt.Fprintf(os.Stderr, "seed %d  %s  %s\n", p.Options.Seed, p.Words, dir)
 	printNotes(preview.InputNotes(p))
@@ -51,9 +51,9 @@ func runDebug(p *plan.Plan, l localFlags) error {
 	case launch.Refused(err):
 		return err
 	case err != nil:
-		return exit.Harness(err)
+		return cli.HarnessError(err)
 	case status != 0:
-		return exit.Status(status)
+		return cli.ExitStatus(status)
 	}
 	launch.PrintPackets(os.Stderr, dir)
 	return nil

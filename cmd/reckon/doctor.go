@@ -7,9 +7,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/reckon-bench/reckon/internal/command/doctor"
-	"github.com/reckon-bench/reckon/internal/command/exit"
-	"github.com/reckon-bench/reckon/internal/command/screen"
+	"github.com/reckon-bench/reckon/cmd/reckon/cli"
+	"github.com/reckon-bench/reckon/cmd/reckon/cli/launch"
 )
 
 func newDoctor() *cobra.Command {
@@ -17,7 +16,7 @@ func newDoctor() *cobra.Command {
 		Use: "doctor", Short: "Check what this machine supports, and how to fix what is missing", GroupID: groupStart,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			found, err := doctor.Examine()
+			found, err := launch.Examine()
 			if err != nil {
 				return err
 			}
@@ -28,8 +27,8 @@ func newDoctor() *cobra.Command {
 
 // printFindings prints what the machine supports. The error is the exit status of a machine that
 // cannot run reckon, the same as that of a run which is refused there.
-func printFindings(out io.Writer, all []doctor.Finding) error {
-	cannotRun := slices.ContainsFunc(all, func(f doctor.Finding) bool { return f.Needed && !f.OK })
+func printFindings(out io.Writer, all []launch.Finding) error {
+	cannotRun := slices.ContainsFunc(all, func(f launch.Finding) bool { return f.Needed && !f.OK })
 	if cannotRun {
 		fmt.Fprint(out, "This machine cannot run real clusters as it is: see \"fix\" below.\n\n")
 	} else {
@@ -39,18 +38,18 @@ func printFindings(out io.Writer, all []doctor.Finding) error {
 		label := fmt.Sprintf("%-22s ", f.What)
 		switch {
 		case f.OK:
-			screen.Line(out, "yes  "+label, f.Detail)
+			cli.Line(out, "yes  "+label, f.Detail)
 		case f.Needed:
-			screen.Line(out, "no   "+label, f.Detail)
-			screen.Line(out, "     cost: ", f.Cost)
-			screen.Line(out, "     fix:  ", f.Mend)
+			cli.Line(out, "no   "+label, f.Detail)
+			cli.Line(out, "     cost: ", f.Cost)
+			cli.Line(out, "     fix:  ", f.Mend)
 		default: // a run that needs it is refused with the Detail
-			screen.Line(out, "no   "+label, f.Cost+"; fix: "+f.Mend)
+			cli.Line(out, "no   "+label, f.Cost+"; fix: "+f.Mend)
 		}
 	}
 	if cannotRun {
-		fmt.Fprintln(out, "\nMeanwhile,", doctor.SimulationHint())
-		return exit.Status(exit.UsageStatus)
+		fmt.Fprintln(out, "\nMeanwhile,", launch.SimulationHint())
+		return cli.ExitStatus(cli.UsageStatus)
 	}
 	return nil
 }

@@ -12,9 +12,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/reckon-bench/reckon/internal/command/commandtest"
-	"github.com/reckon-bench/reckon/internal/command/doctor"
-	"github.com/reckon-bench/reckon/internal/command/exit"
+	"github.com/reckon-bench/reckon/cmd/reckon/cli"
+	"github.com/reckon-bench/reckon/cmd/reckon/cli/clitest"
+	"github.com/reckon-bench/reckon/cmd/reckon/cli/launch"
 	"github.com/reckon-bench/reckon/reckon"
 )
 
@@ -30,7 +30,7 @@ func TestDoctorStatus(t *testing.T) {
 		{"something that not every run needs is missing", false, false, 0},
 		{"what every run needs is missing", false, true, 2},
 	} {
-		got, _ := exit.Code(printFindings(io.Discard, []doctor.Finding{{What: "namespaces", OK: c.ok, Needed: c.needed}}))
+		got, _ := cli.ExitCode(printFindings(io.Discard, []launch.Finding{{What: "namespaces", OK: c.ok, Needed: c.needed}}))
 		if got != c.want {
 			t.Errorf("%s: exit status %d, want %d", c.name, got, c.want)
 		}
@@ -41,11 +41,11 @@ func TestDoctorShowsRawErrorsOnlyIfNothingRuns(t *testing.T) {
 	for needed, want := range map[bool]string{
 		false: "no   netem                  slower links; fix: modprobe\n",
 		true: "no   netem                  ENOENT\n     cost: slower links\n     fix:  modprobe\n\nMeanwhile, " +
-			doctor.SimulationHint() + "\n",
+			launch.SimulationHint() + "\n",
 	} {
 		var out strings.Builder
-		f := doctor.Finding{What: "netem", Needed: needed, Detail: "ENOENT", Cost: "slower links", Mend: "modprobe"}
-		_ = printFindings(&out, []doctor.Finding{f}) // TestDoctorStatus checks the error
+		f := launch.Finding{What: "netem", Needed: needed, Detail: "ENOENT", Cost: "slower links", Mend: "modprobe"}
+		_ = printFindings(&out, []launch.Finding{f}) // TestDoctorStatus checks the error
 		if _, got, _ := strings.Cut(out.String(), "\n\n"); got != want {
 			t.Errorf("needed %v: got %q, want %q", needed, got, want)
 		}
@@ -59,16 +59,16 @@ func TestPlanNamesTheFabricThatAutoTakes(t *testing.T) {
 		want                 string
 	}{
 		{"", true, true, "netem"},
-		{doctor.HostRates, false, false, "netem"},
-		{doctor.HostRates, true, true, "userspace: netem cannot"},
-		{doctor.PathRates, false, false, "userspace: netem cannot"},
-		{doctor.PathRates, true, false, "direct"},
+		{launch.HostRates, false, false, "netem"},
+		{launch.HostRates, true, true, "userspace: netem cannot"},
+		{launch.PathRates, false, false, "userspace: netem cannot"},
+		{launch.PathRates, true, false, "direct"},
 		{reckon.KernelLinks, true, false, "direct"},
 		{reckon.KernelLinks, true, true, "userspace: this machine has no netem"},
 	} {
-		var found []doctor.Finding
-		for _, what := range []string{reckon.KernelLinks, doctor.PathRates, doctor.HostRates, reckon.DirectLinks} {
-			found = append(found, doctor.Finding{What: what, OK: what != tc.missing})
+		var found []launch.Finding
+		for _, what := range []string{reckon.KernelLinks, launch.PathRates, launch.HostRates, reckon.DirectLinks} {
+			found = append(found, launch.Finding{What: what, OK: what != tc.missing})
 		}
 		if got := autoLinks(found, tc.perfect, tc.limitsHosts); !strings.HasPrefix(got, tc.want) {
 			t.Errorf("%+v: got %q", tc, got)
@@ -79,8 +79,8 @@ func TestPlanNamesTheFabricThatAutoTakes(t *testing.T) {
 // Whoever needs one thing waits for no other to be tried.
 func TestOnlyWhatIsAskedForIsTried(t *testing.T) {
 	t.Parallel()
-	commandtest.NeedHosts(t)
-	found, err := doctor.Examine(reckon.KernelLinks)
+	clitest.NeedHosts(t)
+	found, err := launch.Examine(reckon.KernelLinks)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -96,7 +96,7 @@ func TestOnlyWhatIsAskedForIsTried(t *testing.T) {
 // An interrupted look at the machine says nothing about it, and leaves nothing behind.
 func TestInterruptedDoctor(t *testing.T) {
 	t.Parallel()
-	commandtest.NeedHosts(t)
+	clitest.NeedHosts(t)
 	for _, args := range [][]string{{"doctor"}, {"matrix", filepath.Join("..", "..", "examples", "matrix.yaml"), "--result-location", filepath.Join(t.TempDir(), "m")}} {
 		var out strings.Builder
 		cmd := exec.Command(commandLink(t), args...)

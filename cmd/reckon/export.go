@@ -13,16 +13,12 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/reckon-bench/reckon/internal/command/draft"
-	"github.com/reckon-bench/reckon/internal/command/exit"
-	"github.com/reckon-bench/reckon/internal/command/screen"
-	"github.com/reckon-bench/reckon/internal/result/rundir"
-	"github.com/reckon-bench/reckon/internal/run/answers"
+	"github.com/reckon-bench/reckon/cmd/reckon/cli"
+	"github.com/reckon-bench/reckon/reckon/check/answers"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/results"
-	"github.com/reckon-bench/reckon/results/export"
-	"github.com/reckon-bench/reckon/results/recording"
+	"github.com/reckon-bench/reckon/results/show/export"
 )
 
 var formatByExtension = map[string]string{
@@ -61,7 +57,7 @@ func newExport() *cobra.Command {
 			}
 			run, err := recordedRun(dir, all)
 			if err != nil {
-				return exit.Harness(err)
+				return cli.HarnessError(err)
 			}
 			run.SafeCells = safe
 			return exportTo(out, func(w io.Writer) error { return export.Write(w, format, run) })
@@ -79,7 +75,7 @@ func newExport() *cobra.Command {
 
 // recordedRun prepares the run in the directory for export. With all, that includes operations outside the load.
 func recordedRun(dir *results.Dir, all bool) (export.Run, error) {
-	if err := rundir.CheckRecord(dir, results.ChangesFile, results.PassesFile, answers.File); err != nil {
+	if err := results.CheckRecord(dir, results.ChangesFile, results.PassesFile, answers.File); err != nil {
 		fmt.Fprintln(os.Stderr, "warning: the export may lack a part of the run, because", err)
 	}
 	events, err := dir.Events()
@@ -108,7 +104,7 @@ func recordedRun(dir *results.Dir, all bool) (export.Run, error) {
 		}
 		return err
 	}
-	rec, err := recording.Open(dir)
+	rec, err := results.OpenRecording(dir)
 	run.Notices = func(do func(*history.Notice) error) error {
 		for n := range rec.Notices() {
 			if err := do(n); err != nil {
@@ -160,9 +156,9 @@ func epochOf(dir *results.Dir, events []history.Event) (time.Time, error) {
 // file.
 func exportTo(path string, write func(io.Writer) error) error {
 	if path == "" {
-		return exportError(write(screen.Data(os.Stdout)))
+		return exportError(write(cli.Data(os.Stdout)))
 	}
-	return draft.Create(path, func(path string) error {
+	return cli.CreateWhole(path, func(path string) error {
 		f, err := os.Create(path)
 		if err != nil {
 			return fmt.Errorf("export: %w", err)
@@ -177,5 +173,5 @@ func exportError(err error) error {
 	if errors.As(err, new(export.Unfit)) {
 		return err
 	}
-	return exit.Harness(err)
+	return cli.HarnessError(err)
 }

@@ -8,16 +8,16 @@ import (
 	"slices"
 	"strconv"
 
-	"github.com/reckon-bench/reckon/internal/command/screen"
-	"github.com/reckon-bench/reckon/internal/run/withheld"
+	"github.com/reckon-bench/reckon/cmd/reckon/cli"
 	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/results"
-	"github.com/reckon-bench/reckon/results/export"
-	"github.com/reckon-bench/reckon/results/matrix"
-	"github.com/reckon-bench/reckon/results/matrix/campaign"
-	"github.com/reckon-bench/reckon/results/matrix/index"
-	"github.com/reckon-bench/reckon/results/numbers"
-	"github.com/reckon-bench/reckon/results/summary"
+	"github.com/reckon-bench/reckon/results/judge/numbers"
+	"github.com/reckon-bench/reckon/results/judge/summary"
+	"github.com/reckon-bench/reckon/results/show/export"
+	"github.com/reckon-bench/reckon/results/study/matrix"
+	"github.com/reckon-bench/reckon/results/study/matrix/campaign"
+	"github.com/reckon-bench/reckon/results/study/matrix/index"
 )
 
 func isMatrixDir(path string) bool {
@@ -38,8 +38,8 @@ func exportMatrix(path, out, format string, all, safeCells bool) error {
 	if len(cells) == 0 {
 		return fmt.Errorf("export %s: the matrix has no conclusive run", path)
 	}
-	stored, _ := results.ReadRegular(dir.Path(index.IndexFile)) // Open has read it
-	exposed := withheld.NewFilter(withheld.InIndex(stored))     // an earlier release stored secrets unmasked
+	stored, _ := results.ReadRegular(dir.Path(index.IndexFile))     // Open has read it
+	exposed := plan.NewWithheldFilter(plan.WithheldInIndex(stored)) // an earlier release stored secrets unmasked
 	flags := dir.Index.Flags()
 	table := export.Matrix{Columns: cellColumns(flags), SafeCells: safeCells}
 	table.Each = func(do func(export.Cell) error) error {
@@ -69,7 +69,7 @@ func conclusiveCells(x *index.Index) (cells []*index.Cell) {
 		case c.Conclusive():
 			cells = append(cells, c)
 		case c.State == index.Finished:
-			screen.Line(os.Stderr, "warning: ", c.Name+" is left out, because its measurements do not count: "+
+			cli.Line(os.Stderr, "warning: ", c.Name+" is left out, because its measurements do not count: "+
 				c.Outcome.Reason)
 		case c.Pending():
 			unfinished++

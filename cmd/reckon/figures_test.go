@@ -13,10 +13,10 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/reckon-bench/reckon/internal/result/matrixtable"
-	"github.com/reckon-bench/reckon/results/matrix/campaign"
-	"github.com/reckon-bench/reckon/results/matrix/index"
-	"github.com/reckon-bench/reckon/results/measure"
+	"github.com/reckon-bench/reckon/results/judge/measure"
+	"github.com/reckon-bench/reckon/results/study/matrix/campaign"
+	"github.com/reckon-bench/reckon/results/study/matrix/index"
+	"github.com/reckon-bench/reckon/results/study/matrix/report"
 )
 
 // A figureRow is a row of a figure's CSV file, by column.
@@ -117,7 +117,7 @@ func checkFigureFiles(t *testing.T, dir *campaign.Dir, want int) {
 // checkOverviewEqualsTable looks up each drawn median in the table, and in its row of summary.md.
 func checkOverviewEqualsTable(t *testing.T, dir *campaign.Dir) {
 	t.Helper()
-	table := matrixtable.New(dir.Index, dir.File().Figures(), dir.Path())
+	table := report.NewTable(dir.Index, dir.File().Figures(), dir.Path())
 	drawn := figureRows(t, dir, "overview")
 	_, summary, _ := strings.Cut(studyFile(t, dir, index.SummaryFile), "### Results")
 	lines := strings.Split(summary, "\n|") // the shared values, two lines of headings, and the rows

@@ -10,7 +10,7 @@ import (
 	"testing"
 
 	"github.com/reckon-bench/reckon/results"
-	"github.com/reckon-bench/reckon/results/matrix/index"
+	"github.com/reckon-bench/reckon/results/study/matrix/index"
 )
 
 // A release has an archive in testdata/half-finished, with a matrix of `fault: all` and two shards of `fault: others`.

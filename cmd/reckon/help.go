@@ -11,15 +11,13 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/reckon-bench/reckon/internal/command/screen"
-	"github.com/reckon-bench/reckon/internal/command/words"
-	"github.com/reckon-bench/reckon/internal/run/ability"
-	"github.com/reckon-bench/reckon/internal/run/trait"
-	"github.com/reckon-bench/reckon/internal/syntax/flagsyntax"
+	"github.com/reckon-bench/reckon/cmd/reckon/cli"
+	"github.com/reckon-bench/reckon/cmd/reckon/simulate"
+	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/flags"
-	"github.com/reckon-bench/reckon/reckon/parts"
-	"github.com/reckon-bench/reckon/reckon/sim/simulate"
-	"github.com/reckon-bench/reckon/results/canvas"
+	"github.com/reckon-bench/reckon/reckon/plan"
+	"github.com/reckon-bench/reckon/reckon/plan/trait"
+	"github.com/reckon-bench/reckon/results/show/canvas"
 )
 
 // helpAll is the flag that makes help list the rarely needed flags too.
@@ -28,7 +26,7 @@ const helpAll = "help-all"
 // commonFlags are the flags that most people need, in the order in which help shows them.
 var commonFlags = []string{
 	"number-nodes", "number-clients", "link-latency", "link-loss", "duration", "rate", "failure-timeout",
-	"fault-target", "fault-at", "fault-for", words.FaultsFlag, "threshold", "repeats", "seed",
+	"fault-target", "fault-at", "fault-for", cli.FaultsFlag, "threshold", "repeats", "seed",
 }
 
 // helpWidth is the number of columns at which the descriptions of flags are wrapped, unless the terminal is narrower.
@@ -44,7 +42,7 @@ func fitHelp(cmd *cobra.Command) {
 		out := c.OutOrStdout()
 		defer c.SetOut(out)
 		var text strings.Builder
-		c.SetOut(screen.Sized{Writer: &text, Columns: screen.Columns(out)})
+		c.SetOut(cli.Sized{Writer: &text, Columns: cli.Columns(out)})
 		printHelp(c, args)
 		const boolHint = "[=true|false]" // pflag adds it to every switch
 		printFitted(out, strings.ReplaceAll(text.String(), boolHint, strings.Repeat(" ", len(boolHint))))
@@ -52,7 +50,7 @@ func fitHelp(cmd *cobra.Command) {
 }
 
 // printFitted prints text within the width of the terminal.
-func printFitted(out io.Writer, text string) { fmt.Fprint(out, screen.Fit(text, screen.Columns(out))) }
+func printFitted(out io.Writer, text string) { fmt.Fprint(out, cli.Fit(text, cli.Columns(out))) }
 
 // help prints what the command is for, the common flags, and the flags of the arguments before -h.
 func help(cmd *cobra.Command, args []string) {
@@ -69,15 +67,15 @@ func help(cmd *cobra.Command, args []string) {
 			shown[f.Name] = true
 		}
 	})
-	fmt.Fprintf(out, "\nCommon flags:\n%s", shown.usages(words.Narrow(commonFlagsOf(cmd, named), named)))
+	fmt.Fprintf(out, "\nCommon flags:\n%s", shown.usages(cli.NarrowFlags(commonFlagsOf(cmd, named), named)))
 	for _, w := range named {
-		fmt.Fprintf(out, "\n%s%s", describe(out, w), shown.usages(words.Narrow(w.Flags, named)))
+		fmt.Fprintf(out, "\n%s%s", describe(out, w), shown.usages(cli.NarrowFlags(w.Flags, named)))
 	}
 	if own := shown.usages(ownFlags(cmd)); own != "" {
 		fmt.Fprintf(out, "\nFlags of this command:\n%s", own)
 	}
 	before := len(shown)
-	rest := shown.usages(words.Narrow(parts.OptionFlags(), named))
+	rest := shown.usages(cli.NarrowFlags(plan.OptionFlags(), named))
 	if slices.Contains(args, "--"+helpAll) {
 		fmt.Fprintf(out, "\nOther flags of every run:\n%s", rest)
 	} else {
@@ -105,8 +103,8 @@ func printUsage(out io.Writer, cmd *cobra.Command) {
 }
 
 // describe returns the full description of an argument, with its source, for printing to out.
-func describe(out io.Writer, w words.Word) string {
-	width := min(helpWidth, cmp.Or(screen.Columns(out), helpWidth))
+func describe(out io.Writer, w cli.Word) string {
+	width := min(helpWidth, cmp.Or(cli.Columns(out), helpWidth))
 	var b strings.Builder
 	fmt.Fprintf(&b, "%s %s:\n", w.Kind, nameAndAliases(w))
 	texts := []string{w.Doc}
@@ -144,10 +142,10 @@ func positional(cmd *cobra.Command, args []string) (found []string) {
 
 // namedArguments returns the systems, topologies, workloads and faults on the line. Flags that the line's other flags
 // make meaningless are left out of them.
-func namedArguments(cmd *cobra.Command, args []string) (named []words.Word) {
+func namedArguments(cmd *cobra.Command, args []string) (named []cli.Word) {
 	line := positional(cmd, args)
 	given := slices.DeleteFunc(slices.Clone(args), func(a string) bool { return a == "-h" || a == "--help" })
-	for _, w := range words.All() {
+	for _, w := range cli.AllWords() {
 		if !w.In(line) {
 			continue
 		}
@@ -156,7 +154,7 @@ func namedArguments(cmd *cobra.Command, args []string) (named []words.Word) {
 		_ = all.Parse(given) // a wrong value must not prevent help
 		w.Flags = pflag.NewFlagSet(w.Name, pflag.ContinueOnError)
 		all.VisitAll(func(f *pflag.Flag) {
-			if p, ok := f.Value.(ability.ConditionalFlag); !ok || p.Applies() {
+			if p, ok := f.Value.(reckon.ConditionalFlag); !ok || p.Applies() {
 				w.Flags.AddFlag(f)
 			}
 		})
@@ -165,13 +163,13 @@ func namedArguments(cmd *cobra.Command, args []string) (named []words.Word) {
 	return named
 }
 
-func isFault(w words.Word) bool { return w.Kind == "fault" }
+func isFault(w cli.Word) bool { return w.Kind == "fault" }
 
 // commonFlagsOf returns the common flags that the command takes. Once a whole run is named, it leaves out those that
 // the run does not take.
-func commonFlagsOf(cmd *cobra.Command, named []words.Word) *pflag.FlagSet {
+func commonFlagsOf(cmd *cobra.Command, named []cli.Word) *pflag.FlagSet {
 	available := ownFlags(cmd)
-	available.AddFlagSet(parts.OptionFlags())
+	available.AddFlagSet(plan.OptionFlags())
 	for _, w := range named {
 		available.AddFlagSet(w.Flags)
 	}
@@ -221,7 +219,7 @@ func (choiceValue) Type() string { return "name" }
 
 // flagUsage returns the description of a flag of a run, with its alias.
 func flagUsage(f *pflag.Flag) string {
-	for _, a := range flagsyntax.Aliases {
+	for _, a := range flags.Aliases {
 		switch {
 		case a.Flag == f.Name && a.Unit != "":
 			return fmt.Sprintf("%s; also --%s, where a bare number is %s", f.Usage, a.Name, a.Unit)
@@ -235,7 +233,7 @@ func flagUsage(f *pflag.Flag) string {
 // ownFlags returns the flags of the command that are not part of a run's plan.
 func ownFlags(cmd *cobra.Command) *pflag.FlagSet {
 	ofRuns, own := pflag.NewFlagSet("", pflag.ContinueOnError), pflag.NewFlagSet("", pflag.ContinueOnError)
-	words.AddFlags(ofRuns)
+	cli.AddWordFlags(ofRuns)
 	cmd.Flags().VisitAll(func(f *pflag.Flag) {
 		builtIn := f.Name == "help" || f.Name == "version" || f.Name == helpAll
 		if ofRuns.Lookup(f.Name) == nil && !builtIn {
@@ -388,7 +386,7 @@ func helpTopics(root *cobra.Command) []string {
 			topics = append(topics, c.Name())
 		}
 	}
-	for _, w := range words.All() {
+	for _, w := range cli.AllWords() {
 		topics = append(topics, w.Name)
 	}
 	return topics
@@ -406,7 +404,7 @@ func explainArguments(root *cobra.Command, args []string) error {
 	named := namedArguments(root, args)
 	for _, w := range named {
 		fmt.Fprintf(out, "%s\n", describe(out, w))
-		usages := shown.usages(words.Narrow(w.Flags, named))
+		usages := shown.usages(cli.NarrowFlags(w.Flags, named))
 		if usages != "" {
 			printFitted(out, "Flags:\n"+usages+"\n")
 		}
@@ -416,7 +414,7 @@ func explainArguments(root *cobra.Command, args []string) error {
 		for _, name := range []string{"fault-at", "fault-for", "fault-target"} {
 			placement.AddFlag(root.Flags().Lookup(name))
 		}
-		printFitted(out, "When and where:\n"+shown.usages(words.Narrow(placement, named)))
+		printFitted(out, "When and where:\n"+shown.usages(cli.NarrowFlags(placement, named)))
 	}
 	return nil
 }

@@ -10,11 +10,10 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"github.com/reckon-bench/reckon/internal/command/words"
-	"github.com/reckon-bench/reckon/internal/run/trait"
+	"github.com/reckon-bench/reckon/cmd/reckon/cli"
 	"github.com/reckon-bench/reckon/reckon"
-	"github.com/reckon-bench/reckon/reckon/parts"
 	"github.com/reckon-bench/reckon/reckon/plan"
+	"github.com/reckon-bench/reckon/reckon/plan/trait"
 )
 
 func TestHelpOffersWhatAFaultTakes(t *testing.T) {
@@ -42,8 +41,8 @@ func TestHelpOffersWhatAFaultTakes(t *testing.T) {
 			continue
 		}
 		checked++
-		fs.AddFlagSet(parts.OptionFlags())
-		shown := words.Narrow(fs, []words.Word{{Kind: "fault", Name: fault.Name}})
+		fs.AddFlagSet(plan.OptionFlags())
+		shown := cli.NarrowFlags(fs, []cli.Word{{Kind: "fault", Name: fault.Name}})
 		candidates := map[string]string{"cut": "reset link-down", "fault-target": "leader follower all n2,n3"}
 		for flag, values := range candidates {
 			f := shown.Lookup(flag)

@@ -8,7 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/reckon-bench/reckon/internal/command/words"
+	"github.com/reckon-bench/reckon/cmd/reckon/cli"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/flags"
 	"github.com/reckon-bench/reckon/results"
@@ -19,7 +19,7 @@ var argumentKinds = []string{"system", "topology", "workload", "fault"}
 
 // kindsOf returns the kinds of argument that have this name, or a name in this comma list.
 func kindsOf(arg string) (kinds []string) {
-	for _, w := range words.All() {
+	for _, w := range cli.AllWords() {
 		if w.In([]string{arg}) {
 			kinds = append(kinds, w.Kind)
 		}

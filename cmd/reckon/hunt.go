@@ -4,8 +4,8 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/reckon-bench/reckon/cmd/reckon/cli"
 	"github.com/reckon-bench/reckon/cmd/reckon/hunt"
-	"github.com/reckon-bench/reckon/internal/command/screen"
 	"github.com/reckon-bench/reckon/reckon/plan"
 )
 
@@ -19,7 +19,7 @@ func newHunt(runFlags *pflag.FlagSet) *cobra.Command {
 	bindOwnFlags(cmd, h.Bind)
 	omitRunFlags(cmd, runFlags, "seed")
 	acceptRunArgs(cmd, runFlags, plan.New, func(_ *cobra.Command, p *plan.Plan, l localFlags) error {
-		screen.PlanWarnings(cmd.ErrOrStderr(), p)
+		cli.PlanWarnings(cmd.ErrOrStderr(), p)
 		return h.Run(p, l.location)
 	})
 	adaptForStudy(cmd, "runs/TIME-hunt")

@@ -8,13 +8,13 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/reckon-bench/reckon/internal/plotspec"
-	"github.com/reckon-bench/reckon/internal/result/matrixtable"
-	"github.com/reckon-bench/reckon/reckon/amount"
+	"github.com/reckon-bench/reckon/reckon/lib/human"
 	"github.com/reckon-bench/reckon/results"
-	"github.com/reckon-bench/reckon/results/matrix/campaign"
-	"github.com/reckon-bench/reckon/results/matrix/index"
-	"github.com/reckon-bench/reckon/results/measure"
+	"github.com/reckon-bench/reckon/results/judge/measure"
+	"github.com/reckon-bench/reckon/results/study/matrix/campaign"
+	"github.com/reckon-bench/reckon/results/study/matrix/index"
+	"github.com/reckon-bench/reckon/results/study/matrix/report"
+	"github.com/reckon-bench/reckon/results/study/plotspec"
 )
 
 func TestOverviewOfPartialOutagesShowsPartOutage(t *testing.T) {
@@ -36,7 +36,7 @@ func TestOverviewOfPartialOutagesShowsPartOutage(t *testing.T) {
 			i := slices.IndexFunc(rows, func(r figureRow) bool {
 				return r["measure"] == want.name && r["configuration"] == c.Words.Fault
 			})
-			if i < 0 || amount.Length(rows[i].number(t, "value")) != amount.Length(want.value) {
+			if i < 0 || human.Length(rows[i].number(t, "value")) != human.Length(want.value) {
 				t.Errorf("%s: got %v, want %+v", c.Words.Fault, rows, want)
 			}
 		}
@@ -91,7 +91,7 @@ func TestTablesMarkALatencyByItsOwnOperations(t *testing.T) {
 		"balance: pinned}")
 	figure := plotspec.WithPanels("p50 writes", "p50 reads", "p50{region=x}", "p50{region=z}")
 	differs := false
-	for _, m := range matrixtable.New(dir.Index, []plotspec.Spec{figure}, dir.Path()).Measures {
+	for _, m := range report.NewTable(dir.Index, []plotspec.Spec{figure}, dir.Path()).Measures {
 		for _, c := range dir.Index.Cells {
 			want := m.OmitsUnanswered && m.UnansweredShare(cellOutcome(t, dir, c)) > measure.NotableShare
 			if got := m.Text(c); strings.Contains(got, "†") != want {

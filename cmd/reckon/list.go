@@ -10,12 +10,12 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/reckon-bench/reckon/internal/command/words"
-	"github.com/reckon-bench/reckon/internal/run/trait"
+	"github.com/reckon-bench/reckon/cmd/reckon/cli"
 	"github.com/reckon-bench/reckon/reckon/flags"
-	"github.com/reckon-bench/reckon/reckon/parts"
-	"github.com/reckon-bench/reckon/results/canvas"
-	"github.com/reckon-bench/reckon/results/measure"
+	"github.com/reckon-bench/reckon/reckon/plan"
+	"github.com/reckon-bench/reckon/reckon/plan/trait"
+	"github.com/reckon-bench/reckon/results/judge/measure"
+	"github.com/reckon-bench/reckon/results/show/canvas"
 )
 
 func newList() *cobra.Command {
@@ -63,12 +63,12 @@ func listTopics() []string {
 }
 
 // selectArguments returns the arguments of the kind, group or name in args, or all of them.
-func selectArguments(args []string) ([]words.Word, error) {
+func selectArguments(args []string) ([]cli.Word, error) {
 	if len(args) == 0 {
-		return words.All(), nil
+		return cli.AllWords(), nil
 	}
 	topic := args[0]
-	selected := slices.DeleteFunc(words.All(), func(w words.Word) bool {
+	selected := slices.DeleteFunc(cli.AllWords(), func(w cli.Word) bool {
 		ofKind := w.Kind == topic || w.Kind == kinds[topic]
 		return !isInGroup(w, topic) && !ofKind && !w.In(args)
 	})
@@ -79,7 +79,7 @@ func selectArguments(args []string) ([]words.Word, error) {
 }
 
 // isInGroup reports whether w is a fault whose group has that name, or a title that begins with it.
-func isInGroup(w words.Word, name string) bool {
+func isInGroup(w cli.Word, name string) bool {
 	if !isFault(w) {
 		return false
 	}
@@ -101,12 +101,12 @@ func listMainFaults(out io.Writer) {
 }
 
 // listSummaries prints one line for each argument, and faults by group.
-func listSummaries(out io.Writer, all []words.Word) {
+func listSummaries(out io.Writer, all []cli.Word) {
 	width := 0
 	for _, w := range all {
 		width = max(width, min(len(nameAndAliases(w)), maxNameWidth))
 	}
-	slices.SortStableFunc(all, func(a, b words.Word) int {
+	slices.SortStableFunc(all, func(a, b cli.Word) int {
 		return slices.Index(trait.Groups, a.Group()) - slices.Index(trait.Groups, b.Group())
 	})
 	last := ""
@@ -175,7 +175,7 @@ func listMeasures(w io.Writer) {
 }
 
 // listFull prints the arguments with their full descriptions and flags, and the flags that every run takes.
-func listFull(w io.Writer, all []words.Word) {
+func listFull(w io.Writer, all []cli.Word) {
 	widest := map[string]int{} // by kind
 	for _, x := range all {
 		widest[x.Kind] = max(widest[x.Kind], len(nameAndAliases(x)))
@@ -193,19 +193,19 @@ func listFull(w io.Writer, all []words.Word) {
 		if len(x.Forms) > 0 {
 			texts = append(texts, "to run a different one: "+strings.Join(x.Forms, " or "))
 		}
-		printParagraphs(w, nameAndAliases(x), widest[kind], append(texts, words.FlagNames(x.Flags))...)
+		printParagraphs(w, nameAndAliases(x), widest[kind], append(texts, cli.FlagNames(x.Flags))...)
 	}
-	general := parts.OptionFlags()
+	general := plan.OptionFlags()
 	new(localFlags).bind(general)
 	fmt.Fprint(w, "\nEVERY RUN\n")
-	printParagraphs(w, "", 0, words.FlagNames(general))
+	printParagraphs(w, "", 0, cli.FlagNames(general))
 	fmt.Fprint(w,
 		"\nWorkloads and faults may be comma lists: "+
 			"the workloads run together, and the\nfaults are injected together. "+
 			"reckon list measures lists what a run measures.\n")
 }
 
-func nameAndAliases(x words.Word) string {
+func nameAndAliases(x cli.Word) string {
 	return strings.Join(append([]string{x.Name}, x.Aliases...), ", ")
 }
 

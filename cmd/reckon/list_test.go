@@ -6,26 +6,26 @@ import (
 	"testing"
 	"unicode/utf8"
 
-	"github.com/reckon-bench/reckon/internal/command/words"
-	"github.com/reckon-bench/reckon/results/measure"
+	"github.com/reckon-bench/reckon/cmd/reckon/cli"
+	"github.com/reckon-bench/reckon/results/judge/measure"
 )
 
 // The list fits a terminal, and has every word with all that is said of it.
 func TestListFitsATerminal(t *testing.T) {
 	var out strings.Builder
-	listFull(&out, words.All())
+	listFull(&out, cli.AllWords())
 	for line := range strings.Lines(out.String()) {
 		if utf8.RuneCountInString(strings.TrimRight(line, "\n")) > 80 {
 			t.Errorf("more than 80 columns: %s", line)
 		}
 	}
 	all := strings.Join(strings.Fields(out.String()), " ")
-	for _, x := range words.All() {
+	for _, x := range cli.AllWords() {
 		entry := nameAndAliases(x) + " " + x.Doc
 		if len(x.Forms) > 0 {
 			entry += " to run a different one: " + strings.Join(x.Forms, " or ")
 		}
-		if entry = strings.TrimSpace(entry + " " + words.FlagNames(x.Flags)); !strings.Contains(all, entry) {
+		if entry = strings.TrimSpace(entry + " " + cli.FlagNames(x.Flags)); !strings.Contains(all, entry) {
 			t.Errorf("not in the list: %s", entry)
 		}
 	}
@@ -55,7 +55,7 @@ func TestListMeasures(t *testing.T) {
 
 func TestListHasOneLinePerArgument(t *testing.T) {
 	var out strings.Builder
-	listSummaries(&out, words.All())
+	listSummaries(&out, cli.AllWords())
 	items := 0
 	for line := range strings.Lines(out.String()) {
 		if utf8.RuneCountInString(strings.TrimRight(line, "\n")) > 80 {
@@ -65,7 +65,7 @@ func TestListHasOneLinePerArgument(t *testing.T) {
 			items++
 		}
 	}
-	if want := len(words.All()); items != want {
+	if want := len(cli.AllWords()); items != want {
 		t.Errorf("%d lines for %d arguments", items, want)
 	}
 }

@@ -11,14 +11,13 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/reckon-bench/reckon/internal/command/exit"
-	"github.com/reckon-bench/reckon/internal/result/runlog"
+	"github.com/reckon-bench/reckon/cmd/reckon/cli"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/results"
 )
 
 func newLogs() *cobra.Command {
-	from, to := runlog.Beginning, runlog.End
+	from, to := results.LogBeginning, results.LogEnd
 	cmd := &cobra.Command{
 		Use: "logs DIR", Short: "Print a run's logs and faults on one time axis", GroupID: groupRead,
 		Long: `logs merges the logs of a run's nodes and applications with its faults. Times are seconds since the load
@@ -59,27 +58,27 @@ func printLogs(path string, from, to time.Duration) error {
 	}
 	p, _, err := dir.Plan()
 	if err != nil {
-		return exit.Harness(err)
+		return cli.HarnessError(err)
 	}
 	events, err := dir.Events()
 	if err != nil {
-		return exit.Harness(err)
+		return cli.HarnessError(err)
 	}
-	logs := runlog.Open(dir, events, p.HasUserData())
+	logs := results.OpenLogs(dir, events, p.HasUserData())
 	if len(logs.Sources()) == 0 {
 		printNotes([]string{"the run has only events; simulated and observed nodes leave no logs"})
 	}
-	width := len(runlog.Reckon)
+	width := len(results.LogReckon)
 	for _, source := range logs.Sources() {
 		width = max(width, len(source))
 	}
 	out := bufio.NewWriter(history.PrintableWriter(os.Stdout))
-	for line := range runlog.Fold(logs.Lines(from, to)) {
+	for line := range results.LogFold(logs.Lines(from, to)) {
 		_, err := fmt.Fprintf(out, "%8s  %-*s  %-5s  %s\n",
-			line.Time(), width, line.Source, line.Level, line.Text(runlog.MaxLineBytes))
+			line.Time(), width, line.Source, line.Level, line.Text(results.MaxLogLineBytes))
 		if err != nil {
 			break // Flush returns it
 		}
 	}
-	return exit.Harness(cmp.Or(out.Flush(), logs.Err()))
+	return cli.HarnessError(cmp.Or(out.Flush(), logs.Err()))
 }

@@ -16,16 +16,15 @@ import (
 	"github.com/moby/sys/reexec"
 	"github.com/spf13/cobra"
 
+	"github.com/reckon-bench/reckon/cmd/reckon/cli"
+	"github.com/reckon-bench/reckon/cmd/reckon/cli/shell"
+	_ "github.com/reckon-bench/reckon/cmd/reckon/firstgc"
 	_ "github.com/reckon-bench/reckon/faults"
-	"github.com/reckon-bench/reckon/internal/command/exit"
-	"github.com/reckon-bench/reckon/internal/command/screen"
-	"github.com/reckon-bench/reckon/internal/command/shell"
-	"github.com/reckon-bench/reckon/internal/machine/batch"
-	_ "github.com/reckon-bench/reckon/internal/machine/firstgc"
-	"github.com/reckon-bench/reckon/internal/machine/inputfile"
+	"github.com/reckon-bench/reckon/reckon/flags"
 	"github.com/reckon-bench/reckon/reckon/history"
-	"github.com/reckon-bench/reckon/reckon/host"
-	"github.com/reckon-bench/reckon/reckon/vm/guest"
+	"github.com/reckon-bench/reckon/reckon/lab"
+	"github.com/reckon-bench/reckon/reckon/machine/batch"
+	"github.com/reckon-bench/reckon/reckon/machine/host"
 	_ "github.com/reckon-bench/reckon/systems"
 	_ "github.com/reckon-bench/reckon/systems/etcdserver"
 	_ "github.com/reckon-bench/reckon/topologies"
@@ -35,7 +34,7 @@ import (
 func init() {
 	reexec.Register(shell.Role, shell.Main)
 	reexec.Register(shell.PingRole, shell.PingMain)
-	reexec.Register(guest.Role, guest.Main)
+	reexec.Register(lab.GuestRole, lab.GuestMain)
 	reexec.Register(batch.Role, func() { os.Exit(batch.Serve(Main)) })
 	reexec.Register(batch.LongRole, func() { os.Exit(batch.ServeLong(Main)) })
 }
@@ -60,7 +59,7 @@ func main() {
 		status, err := host.Init()
 		if err != nil {
 			fmt.Fprintln(os.Stderr, "reckon:", err)
-			os.Exit(exit.HarnessStatus)
+			os.Exit(cli.HarnessStatus)
 		}
 		os.Exit(status)
 	}
@@ -70,13 +69,13 @@ func main() {
 // Main runs the command and returns its exit status: 0 valid, 1 invalid, 2 usage, 3 inconclusive, 4 unknown.
 func Main(args []string) int {
 	cobra.EnableCommandSorting = false // help lists them in the order of use
-	inputfile.ForgetOpened()
+	flags.ForgetOpened()
 	root := newRoot()
 	prepareCompletion(root, args)
-	root.SetOut(screen.Data(os.Stdout))
-	root.SetErr(screen.Data(os.Stderr))
+	root.SetOut(cli.Data(os.Stdout))
+	root.SetErr(cli.Data(os.Stderr))
 	err := executeLine(root, args)
-	status, unreported := exit.Code(err)
+	status, unreported := cli.ExitCode(err)
 	if unreported {
 		fmt.Fprintln(os.Stderr, "reckon:", history.Printable(err.Error()))
 	}
@@ -90,7 +89,7 @@ func executeLine(root *cobra.Command, args []string) error {
 	root.SetArgs(args)
 	cmd, err := root.ExecuteC()
 	if output := cmd.Flags().Lookup("output"); output != nil && output.Value.String() != "" {
-		screen.WarnIfTransient(os.Stderr, output.Value.String())
+		cli.WarnIfTransient(os.Stderr, output.Value.String())
 	}
 	return explainFlagError(cmd, args, err)
 }

@@ -8,7 +8,7 @@ import (
 
 	"github.com/rogpeppe/go-internal/testscript"
 
-	"github.com/reckon-bench/reckon/internal/command/commandtest"
+	"github.com/reckon-bench/reckon/cmd/reckon/cli/clitest"
 )
 
 var update = flag.Bool("update", false, "rewrite the golden files of the scripts")
@@ -19,11 +19,11 @@ func TestMain(m *testing.M) {
 	}
 	testscript.Main(m, map[string]func(){
 		"reckon":       func() { os.Exit(Main(os.Args[1:])) },
-		"interrupting": commandtest.Interrupting,
+		"interrupting": clitest.Interrupting,
 	})
 }
 
-// TestScripts runs testdata/script/*.txtar. Scripts that start a cluster are in internal/e2e.
+// TestScripts runs testdata/script/*.txtar. Scripts that start a cluster are in cmd/reckon/e2e.
 func TestScripts(t *testing.T) { runScripts(t, "testdata/script") }
 
 func TestLongScripts(t *testing.T) {
@@ -35,7 +35,7 @@ func TestLongScripts(t *testing.T) {
 
 func runScripts(t *testing.T, dir string) {
 	t.Parallel()
-	p := commandtest.ScriptParams(t)
+	p := clitest.ScriptParams(t)
 	p.Dir = dir
 	p.UpdateScripts = *update
 	p.Cmds["cdf"] = wantCDF

@@ -6,7 +6,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/cobra/doc"
 
-	"github.com/reckon-bench/reckon/results/provenance"
+	"github.com/reckon-bench/reckon/results"
 )
 
 // newMan returns the command that make install uses: it writes a manual page for every command.
@@ -23,7 +23,7 @@ func newMan() *cobra.Command {
 			root.Long += "\n\n" + exitStatuses
 			root.DisableAutoGenTag = true // with SOURCE_DATE_EPOCH, the same version writes the same pages
 			header := &doc.GenManHeader{
-				Title: "RECKON", Section: "1", Source: "reckon " + provenance.Release, Manual: "reckon",
+				Title: "RECKON", Section: "1", Source: "reckon " + results.Release, Manual: "reckon",
 			}
 			return doc.GenManTree(root, header, args[0])
 		},

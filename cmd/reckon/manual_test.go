@@ -11,7 +11,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/reckon-bench/reckon/internal/command/words"
+	"github.com/reckon-bench/reckon/cmd/reckon/cli"
 )
 
 // What the manual names is there: the pages and headings that it links to, the files of the
@@ -82,7 +82,7 @@ func TestTheManualsCommandsTakeTheirFlags(t *testing.T) {
 	root := newRoot()
 	root.InitDefaultHelpCmd()
 	kinds := map[string]bool{}
-	for _, w := range words.All() {
+	for _, w := range cli.AllWords() {
 		kinds[w.Name] = true
 		for _, a := range w.Aliases {
 			kinds[a] = true
@@ -118,7 +118,7 @@ func TestTheManualsCommandsTakeTheirFlags(t *testing.T) {
 // takes reports whether the command, or the words that follow it, understand the flag.
 func takes(cmd *cobra.Command, flag string) bool {
 	known := pflag.NewFlagSet("", pflag.ContinueOnError)
-	words.AddFlags(known)
+	cli.AddWordFlags(known)
 	return flag == "help" || cmd.Flags().Lookup(flag) != nil || cmd.InheritedFlags().Lookup(flag) != nil || !cmd.HasParent() && known.Lookup(flag) != nil
 }
 

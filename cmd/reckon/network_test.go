@@ -10,7 +10,6 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"github.com/reckon-bench/reckon/internal/run/etcdrules"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/plan"
 )
@@ -76,19 +75,19 @@ func TestEtcdsAssertionsAreRepeatedFromTheRecord(t *testing.T) {
 		{system: "etcd", hunt: true, flag: "none", want: "ETCD_VERIFY=none"},
 		{system: "memory", hunt: true, environment: "all"},
 	} {
-		t.Setenv(etcdrules.VerifyVariable, c.environment)
+		t.Setenv(plan.EtcdVerifyVariable, c.environment)
 		flags := plan.Flags{}
 		if c.flag != "" {
 			flags["etcd-verify"] = []string{c.flag}
 		}
 		if c.hunt {
-			flags = etcdrules.WithVerifyAll(c.system, flags)
+			flags = plan.EtcdWithVerifyAll(c.system, flags)
 		}
 		p, err := plan.New(plan.Words{System: c.system, Topology: "simple", Workload: "uniform", Fault: "none"}, flags)
 		if err != nil {
 			t.Fatal(err)
 		}
-		t.Setenv(etcdrules.VerifyVariable, "")
+		t.Setenv(plan.EtcdVerifyVariable, "")
 		if p, err = plan.Again(p.Words, p.Flags, p.Given, false); err != nil {
 			t.Fatal(err)
 		}

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/reckon-bench/reckon/internal/command/commandtest/newfault"
+	"github.com/reckon-bench/reckon/cmd/reckon/cli/clitest/newfault"
 )
 
 // A fault that has just been registered needs no other file: the tests that ask something of every

@@ -17,7 +17,7 @@ import (
 
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/plan"
-	"github.com/reckon-bench/reckon/results/matrix"
+	"github.com/reckon-bench/reckon/results/study/matrix"
 )
 
 // The matrix of every night, and that of the older versions of etcd.

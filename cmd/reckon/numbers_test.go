@@ -9,18 +9,18 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"github.com/reckon-bench/reckon/internal/command/words"
+	"github.com/reckon-bench/reckon/cmd/reckon/cli"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/reckon/sim"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/judge"
-	"github.com/reckon-bench/reckon/results/matrix"
-	"github.com/reckon-bench/reckon/results/matrix/index"
-	"github.com/reckon-bench/reckon/results/matrix/report"
+	"github.com/reckon-bench/reckon/results/judge/summary"
 	"github.com/reckon-bench/reckon/results/resultstest"
-	"github.com/reckon-bench/reckon/results/summary"
+	"github.com/reckon-bench/reckon/results/study/matrix"
+	"github.com/reckon-bench/reckon/results/study/matrix/index"
+	"github.com/reckon-bench/reckon/results/study/matrix/report"
 )
 
 // TestNumbersOfEveryFault works every number and finding of summary.json out again from the raw operations, on a
@@ -31,7 +31,7 @@ func TestNumbersOfEveryFault(t *testing.T) {
 	}
 	t.Parallel()
 	for _, w := range reckon.RealFaults() {
-		if w.Name == "kill-worker" || w.Name == "corrupt-data" || w.Name == words.ScheduleFault() {
+		if w.Name == "kill-worker" || w.Name == "corrupt-data" || w.Name == cli.ScheduleFault() {
 			continue // the first two need workers, which cannot be simulated; the last is faults of a file
 		}
 		t.Run(w.Name, func(t *testing.T) {

@@ -13,12 +13,12 @@ import (
 	"testing"
 	"time"
 
-	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/reckon/history"
-	"github.com/reckon-bench/reckon/reckon/stats"
+	"github.com/reckon-bench/reckon/reckon/lib/human"
+	"github.com/reckon-bench/reckon/reckon/lib/stats"
 	"github.com/reckon-bench/reckon/results"
-	"github.com/reckon-bench/reckon/results/matrix/campaign"
-	"github.com/reckon-bench/reckon/results/matrix/index"
+	"github.com/reckon-bench/reckon/results/study/matrix/campaign"
+	"github.com/reckon-bench/reckon/results/study/matrix/index"
 )
 
 // simulateStudy simulates a matrix with these further keys, and returns its directory.
@@ -70,7 +70,7 @@ func TestTableOverviewAndHeadlinesAgree(t *testing.T) {
 			t.Fatal(err)
 		}
 		fault := c.Words.Fault
-		outage := amount.Length(drawn[fault+" longest outage"])
+		outage := human.Length(drawn[fault+" longest outage"])
 		headline := "Longest outage " + outage
 		if drawn[fault+" longest outage"] == 0 {
 			outage = "none"
@@ -82,7 +82,7 @@ func TestTableOverviewAndHeadlinesAgree(t *testing.T) {
 			t.Errorf("%s: the overview has %s, the table %q, and the headline %q", fault, outage, row, s.Answer)
 		}
 		for name, want := range map[string]float64{"p50": s.Latency.All.P50, "p99": s.Latency.All.P99} {
-			if got := drawn[fault+" "+name]; math.Abs(got-want) > 1e-3 || !strings.Contains(row, amount.Length(want)) {
+			if got := drawn[fault+" "+name]; math.Abs(got-want) > 1e-3 || !strings.Contains(row, human.Length(want)) {
 				t.Errorf("%s: the run's %s is %v, the overview has %v, and the table %q", fault, name, want, got, row)
 			}
 		}
@@ -167,8 +167,8 @@ func TestPageHasOneSLOAndNamesWhatItLeavesOut(t *testing.T) {
 	if own := far.Outcome.Metrics.Value("good operations"); own < 100*share+1 {
 		t.Fatalf("%v %% met the run's own SLO, want clearly more than the %v %% within 1 s", own, 100*share)
 	}
-	expect(index.SummaryFile, "| 80ms | "+amount.Share(share)+" |")
-	expect(index.SummaryFile, "| "+amount.Share(1-share)+" |")
+	expect(index.SummaryFile, "| 80ms | "+human.Share(share)+" |")
+	expect(index.SummaryFile, "| "+human.Share(1-share)+" |")
 	expect("plots/good.csv", fmt.Sprintf("\n80ms,good operations,%%,1,0,%v,", stats.Round(100*share, 3)))
 	expect("plots/overview.csv", fmt.Sprintf("=80ms,missed SLO,%%,%v,", stats.Round(100-100*share, 3)))
 	expect("plots/overview.csv", " %,,1,1000\n")

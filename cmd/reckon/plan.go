@@ -10,32 +10,28 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/reckon-bench/reckon/internal/command/doctor"
-	"github.com/reckon-bench/reckon/internal/command/launch"
-	"github.com/reckon-bench/reckon/internal/command/screen"
-	"github.com/reckon-bench/reckon/internal/result/conditions"
-	"github.com/reckon-bench/reckon/internal/run/ability"
-	"github.com/reckon-bench/reckon/internal/run/answers"
-	"github.com/reckon-bench/reckon/internal/run/withheld"
-	"github.com/reckon-bench/reckon/internal/syntax/wording"
+	"github.com/reckon-bench/reckon/cmd/reckon/cli"
+	"github.com/reckon-bench/reckon/cmd/reckon/cli/launch"
 	"github.com/reckon-bench/reckon/reckon"
-	"github.com/reckon-bench/reckon/reckon/amount"
+	"github.com/reckon-bench/reckon/reckon/check/answers"
+	"github.com/reckon-bench/reckon/reckon/lib/human"
 	"github.com/reckon-bench/reckon/reckon/plan"
-	"github.com/reckon-bench/reckon/reckon/preview"
+	"github.com/reckon-bench/reckon/reckon/plan/preview"
 	"github.com/reckon-bench/reckon/results"
+	"github.com/reckon-bench/reckon/results/judge/conditions"
 )
 
 // autoLinks returns what --links auto selects on the examined machine, in a few words. perfect is true if no link of
 // the plan has delay or loss.
-func autoLinks(found []doctor.Finding, perfect, limitsHosts bool) string {
-	hasNetem := doctor.Has(found, reckon.KernelLinks)
-	hasRates := doctor.Has(found, doctor.PathRates) && (!limitsHosts || doctor.Has(found, doctor.HostRates))
+func autoLinks(found []launch.Finding, perfect, limitsHosts bool) string {
+	hasNetem := launch.MachineHas(found, reckon.KernelLinks)
+	hasRates := launch.MachineHas(found, launch.PathRates) && (!limitsHosts || launch.MachineHas(found, launch.HostRates))
 	switch {
-	case slices.ContainsFunc(found, func(f doctor.Finding) bool { return f.Needed && !f.OK }):
+	case slices.ContainsFunc(found, func(f launch.Finding) bool { return f.Needed && !f.OK }):
 		return "nothing: this machine cannot run reckon (see reckon doctor)"
 	case hasNetem && hasRates:
 		return "netem on this machine"
-	case perfect && !limitsHosts && doctor.Has(found, reckon.DirectLinks):
+	case perfect && !limitsHosts && launch.MachineHas(found, reckon.DirectLinks):
 		return "direct on this machine, as no link has delay or loss"
 	case hasNetem:
 		return "userspace: netem cannot limit rates here (see reckon doctor)"
@@ -51,17 +47,17 @@ func printPlan(cmd *cobra.Command, p *plan.Plan, _ localFlags) error {
 	if err := cmp.Or(launch.CheckVolumeSize(p), launch.CheckLinks(p)); err != nil {
 		return err
 	}
-	p.Use(p.Prepared)                          // for the bounds
-	out := screen.Printable(cmd.OutOrStdout()) // files of regions and faults come from anywhere
+	p.Use(p.Prepared)                       // for the bounds
+	out := cli.Printable(cmd.OutOrStdout()) // files of regions and faults come from anywhere
 	fmt.Fprintf(out, "seed %d  %s\n", p.Options.Seed, p.Words)
 	printHosts(out, p)
 	printServices(out, p)
 	fmt.Fprintf(out, "\nLinks, one way\n%s", indent(p.Links.Table()))
 	for _, n := range preview.Notes(p) {
-		screen.Line(out, "note: ", n)
+		cli.Line(out, "note: ", n)
 	}
 	if p.Options.Links == "auto" { // not part of the plan, which is the same on every machine
-		found, err := doctor.Examine(reckon.KernelLinks, doctor.PathRates, doctor.HostRates, reckon.DirectLinks)
+		found, err := launch.Examine(reckon.KernelLinks, launch.PathRates, launch.HostRates, reckon.DirectLinks)
 		if err != nil {
 			return err
 		}
@@ -72,17 +68,17 @@ func printPlan(cmd *cobra.Command, p *plan.Plan, _ localFlags) error {
 		fmt.Fprintln(cmd.ErrOrStderr(), "--links auto takes", choice)
 	}
 	if err := launch.CheckCongestionControl(p); err != nil { // the machine of the run may have it
-		screen.Line(cmd.ErrOrStderr(), "warning: ", err.Error())
+		cli.Line(cmd.ErrOrStderr(), "warning: ", err.Error())
 	}
 	printTimeline(out, p)
 
 	task := fmt.Sprintf("trying %d faults on a model of %d hosts", len(p.Strikes), len(p.Hosts))
-	done := screen.Announce(cmd.ErrOrStderr(), screen.Patience, task)
+	done := cli.Announce(cmd.ErrOrStderr(), cli.Patience, task)
 	scenes := preview.Of(p)
 	done()
 	printPreview(out, p, scenes)
 	for _, warning := range append(preview.FlagWarnings(p), preview.Warnings(p)...) {
-		screen.Line(out, "warning: ", warning)
+		cli.Line(out, "warning: ", warning)
 	}
 
 	printBounds(out, p)
@@ -100,7 +96,7 @@ func printPlan(cmd *cobra.Command, p *plan.Plan, _ localFlags) error {
 // printHosts prints each host with its address, role and region.
 func printHosts(out io.Writer, p *plan.Plan) {
 	fmt.Fprintf(out, "\nHosts\n")
-	w := screen.Table(out)
+	w := cli.Table(out)
 	for _, h := range p.Hosts {
 		fmt.Fprintf(w, "  %s\t%s\t%s", h.Name, h.Addr, h.Role)
 		if region := p.Setting.Regions[h.Name]; region != "" {
@@ -114,10 +110,10 @@ func printHosts(out io.Writer, p *plan.Plan) {
 // printTimeline prints the phases and the faults in order of time.
 func printTimeline(out io.Writer, p *plan.Plan) {
 	fmt.Fprintf(out, "\nTimeline, from the start of the load\n")
-	w := screen.Table(out)
+	w := cli.Table(out)
 	if keys, bytes := p.PreloadSize(); keys > 0 {
 		fmt.Fprintf(w, "  before\t\tpreload: %s keys are written, %s of values\n",
-			amount.Count(keys), amount.Size(float64(bytes)))
+			human.Count(keys), human.Size(float64(bytes)))
 	}
 	if p.FirstLeader != "" {
 		fmt.Fprintf(w, "  before\t\t%s becomes the leader\n", p.FirstLeader)
@@ -132,7 +128,7 @@ func printTimeline(out io.Writer, p *plan.Plan) {
 	fmt.Fprintf(w, "  %v\t\tload ends; every fault is healed, and the cluster settles within %v\n",
 		p.Options.Duration, p.SettleTimeout())
 	if keys := p.FinalKeys(); keys > 0 {
-		fmt.Fprintf(w, "  after\t\tfinal reads: %s keys are read through each node\n", amount.Count(keys))
+		fmt.Fprintf(w, "  after\t\tfinal reads: %s keys are read through each node\n", human.Count(keys))
 	}
 	w.Flush()
 }
@@ -140,7 +136,7 @@ func printTimeline(out io.Writer, p *plan.Plan) {
 // printBounds prints the limits on the harness's own errors.
 func printBounds(out io.Writer, p *plan.Plan) {
 	fmt.Fprintf(out, "\nBounds, beyond which the run is inconclusive\n")
-	w := screen.Table(out)
+	w := cli.Table(out)
 	for _, b := range results.BoundsOf(p) {
 		value, _, _ := strings.Cut(b.Value, " (") // plan.json also has the rule that gives it
 		fmt.Fprintf(w, "  %s\t%s\n", b.Name, value)
@@ -151,13 +147,13 @@ func printBounds(out io.Writer, p *plan.Plan) {
 // printFlags prints every flag that has a value, and marks those that the user set.
 func printFlags(out io.Writer, p *plan.Plan) {
 	fmt.Fprintf(out, "\nFlags (* given)\n")
-	w := screen.Table(out)
+	w := cli.Table(out)
 	for _, f := range p.Effective() {
 		mark := " "
 		if f.Given {
 			mark = "*"
 		}
-		value := withheld.Secrets{}.Mask(f.Name, f.Value)
+		value := plan.WithheldSecrets{}.Mask(f.Name, f.Value)
 		fmt.Fprintf(w, " %s--%s\t%s\n", mark, f.Name, conditions.WithTypedTimelines(value))
 	}
 	w.Flush()
@@ -167,7 +163,7 @@ func printFlags(out io.Writer, p *plan.Plan) {
 func printServices(out io.Writer, p *plan.Plan) {
 	var rows [][]string
 	for _, w := range p.Workloads {
-		if lister, ok := w.Value.(ability.ServiceLister); ok {
+		if lister, ok := w.Value.(reckon.ServiceLister); ok {
 			rows = append(rows, lister.ServiceTable(p.Setting)...)
 		}
 	}
@@ -175,7 +171,7 @@ func printServices(out io.Writer, p *plan.Plan) {
 		return
 	}
 	fmt.Fprintf(out, "\nServices\n")
-	table := screen.Table(out)
+	table := cli.Table(out)
 	for _, row := range rows {
 		fmt.Fprintf(table, "  %s\t%s\t%s\n", row[0], row[1], strings.Join(strings.Fields(row[2]), " "))
 	}
@@ -192,7 +188,7 @@ func faultRows(all []plan.Strike) (rows []plan.Strike) {
 		row := all[0]
 		if n > 2 {
 			row.Name = fmt.Sprintf("%s, for %v; and %s, the last at %v",
-				row.Name, round(row.To-row.From), wording.Count(n-1, "more time"), round(all[n-1].From))
+				row.Name, round(row.To-row.From), human.CountOf(n-1, "more time"), round(all[n-1].From))
 			row.To = all[n-1].To
 			rows, all = append(rows, row), all[n:]
 			continue

@@ -12,11 +12,11 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/reckon-bench/reckon/internal/command/words"
-	"github.com/reckon-bench/reckon/internal/syntax/markdown"
+	"github.com/reckon-bench/reckon/cmd/reckon/cli"
 	"github.com/reckon-bench/reckon/reckon/flags"
-	"github.com/reckon-bench/reckon/reckon/parts"
-	"github.com/reckon-bench/reckon/results/measure"
+	"github.com/reckon-bench/reckon/reckon/lib/human"
+	"github.com/reckon-bench/reckon/reckon/plan"
+	"github.com/reckon-bench/reckon/results/judge/measure"
 )
 
 // TestReference compares the generated tables of the manual with the code. With -update it writes them.
@@ -51,8 +51,8 @@ func checkGenerated(t *testing.T, page, part, want string) {
 func argumentTables() string {
 	var b strings.Builder
 	for _, kind := range []string{"system", "topology", "workload"} {
-		table := markdown.NewTable(kind, "description")
-		for _, w := range words.All() {
+		table := human.NewMarkdownTable(kind, "description")
+		for _, w := range cli.AllWords() {
 			if w.Kind == kind {
 				table.AddRow(codeList(slices.Concat([]string{w.Name}, w.Aliases, w.Forms)), tableCell(w.Doc))
 			}
@@ -65,10 +65,10 @@ func argumentTables() string {
 // flagTables returns the common flags, the other flags of every run, and the flags of each kind of argument.
 func flagTables() string {
 	root := newRoot()
-	every := parts.OptionFlags()
+	every := plan.OptionFlags()
 	every.AddFlagSet(ownFlags(root))
 	byKind, takers := map[string]*pflag.FlagSet{}, map[string][]string{}
-	for _, w := range words.All() {
+	for _, w := range cli.AllWords() {
 		byKind[w.Kind] = cmp.Or(byKind[w.Kind], pflag.NewFlagSet(w.Kind, pflag.ContinueOnError))
 		byKind[w.Kind].AddFlagSet(w.Flags)
 		w.Flags.VisitAll(func(f *pflag.Flag) {
@@ -82,7 +82,7 @@ func flagTables() string {
 	shown := shownFlags{}
 	links := byKind["topology"]
 	table := func(title string, fs *pflag.FlagSet, takers map[string][]string) {
-		t := markdown.NewTable("flag", "meaning", "default")
+		t := human.NewMarkdownTable("flag", "meaning", "default")
 		fs.VisitAll(func(f *pflag.Flag) {
 			if !f.Hidden && !shown[f.Name] {
 				shown[f.Name] = true
@@ -126,7 +126,7 @@ func flagRow(f *pflag.Flag, takers []string) []string {
 	if m := describedDefault.FindStringSubmatch(f.Usage); m != nil {
 		described.Usage, value = strings.TrimSuffix(f.Usage, m[0]), tableCell(m[1])
 	} else if !slices.Contains([]string{"", "[]", "false", "0", "0s", "0B"}, f.DefValue) {
-		value = markdown.Code(f.DefValue)
+		value = human.MarkdownCode(f.DefValue)
 	}
 	meaning := tableCell(flagUsage(&described))
 	if c, ok := f.Value.(flags.Chooser); ok {
@@ -138,14 +138,14 @@ func flagRow(f *pflag.Flag, takers []string) []string {
 	} else if len(takers) > 0 {
 		meaning += ". For " + codeList(takers)
 	}
-	return []string{markdown.Code("--" + f.Name), meaning, value}
+	return []string{human.MarkdownCode("--" + f.Name), meaning, value}
 }
 
 // codeList returns the names as code spans, separated by commas.
 func codeList(names []string) string {
 	var spans []string
 	for _, name := range names {
-		spans = append(spans, markdown.Code(name))
+		spans = append(spans, human.MarkdownCode(name))
 	}
 	return strings.Join(spans, ", ")
 }
@@ -155,19 +155,19 @@ var latencyVariant = regexp.MustCompile(` (before|during|after|reads|writes)$`)
 
 func measureTables() string {
 	var groups []string
-	tables := map[string]*markdown.Table{}
+	tables := map[string]*human.MarkdownTable{}
 	for _, m := range measure.All() {
 		if strings.HasPrefix(m.Group, "latency") && latencyVariant.MatchString(m.Called()) {
 			continue
 		}
 		if tables[m.Group] == nil {
 			groups = append(groups, m.Group)
-			tables[m.Group] = markdown.NewTable("measure", "unit", "meaning", "CSV column")
+			tables[m.Group] = human.NewMarkdownTable("measure", "unit", "meaning", "CSV column")
 		}
 		unit, _ := m.Axis(0)
 		name, meaning := measureEntry(m)
 		tables[m.Group].AddRow(
-			markdown.Code(name), cmp.Or(unit, "count"), tableCell(meaning), markdown.Code(m.Column()))
+			human.MarkdownCode(name), cmp.Or(unit, "count"), tableCell(meaning), human.MarkdownCode(m.Column()))
 	}
 	var b strings.Builder
 	for _, group := range groups {
@@ -180,7 +180,7 @@ var flagInText = regexp.MustCompile(`(^|[ (])(--[a-z][a-z-]*)`)
 
 // tableCell returns help text as Markdown.
 func tableCell(text string) string {
-	text = markdown.Text(strings.ReplaceAll(text, "`", ""))
+	text = human.MarkdownText(strings.ReplaceAll(text, "`", ""))
 	return flagInText.ReplaceAllString(text, "$1`$2`")
 }
 
@@ -214,7 +214,7 @@ func TestHelpUsesOrdinaryTerms(t *testing.T) {
 	root := newRoot()
 	visit(root)
 	check("reckon help all", overview(root, true))
-	for _, w := range words.All() {
+	for _, w := range cli.AllWords() {
 		check(w.Kind+" "+w.Name, w.Doc, w.Summary(), w.Source)
 	}
 	for _, m := range measure.All() {

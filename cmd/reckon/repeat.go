@@ -12,23 +12,21 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/reckon-bench/reckon/internal/command/exit"
-	"github.com/reckon-bench/reckon/internal/command/launch"
-	"github.com/reckon-bench/reckon/internal/command/screen"
-	"github.com/reckon-bench/reckon/internal/result/scorecard"
-	"github.com/reckon-bench/reckon/internal/result/verdict"
-	"github.com/reckon-bench/reckon/reckon/amount"
-	"github.com/reckon-bench/reckon/reckon/check"
+	"github.com/reckon-bench/reckon/cmd/reckon/cli"
+	"github.com/reckon-bench/reckon/cmd/reckon/cli/launch"
+	reckoncheck "github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/history"
-	"github.com/reckon-bench/reckon/reckon/parts"
+	"github.com/reckon-bench/reckon/reckon/lib/human"
+	"github.com/reckon-bench/reckon/reckon/lib/stats"
 	"github.com/reckon-bench/reckon/reckon/plan"
-	"github.com/reckon-bench/reckon/reckon/preview"
-	"github.com/reckon-bench/reckon/reckon/stats"
+	"github.com/reckon-bench/reckon/reckon/plan/preview"
+	"github.com/reckon-bench/reckon/reckon/plan/simplify"
 	"github.com/reckon-bench/reckon/results"
-	"github.com/reckon-bench/reckon/results/matrix"
-	"github.com/reckon-bench/reckon/results/measure"
-	"github.com/reckon-bench/reckon/results/series"
-	"github.com/reckon-bench/reckon/results/simplify"
+	"github.com/reckon-bench/reckon/results/judge/measure"
+	"github.com/reckon-bench/reckon/results/judge/verdict"
+	"github.com/reckon-bench/reckon/results/show/scorecard"
+	"github.com/reckon-bench/reckon/results/study/matrix"
+	"github.com/reckon-bench/reckon/results/study/series"
 )
 
 // maxRepeats bounds how often a plan is run: the summaries are held in memory.
@@ -83,7 +81,7 @@ func addRepeatFlags(cmd *cobra.Command) planAction {
 		if err := r.validate(cmd, l); err != nil {
 			return err
 		}
-		screen.PlanWarnings(cmd.ErrOrStderr(), p)
+		cli.PlanWarnings(cmd.ErrOrStderr(), p)
 		if !cmd.Flags().Changed("repeats") {
 			l.attempts = &attempts{}
 			return l.attempts.retryInconclusive(l.location, r.retries, func() error { return runPlan(cmd, p, l) })
@@ -91,7 +89,7 @@ func addRepeatFlags(cmd *cobra.Command) planAction {
 		var extraArgs []string // flags that are not part of the plan
 		for _, name := range []string{"keep-data", "threshold"} {
 			if f := cmd.Flags().Lookup(name); f.Changed {
-				for _, v := range parts.FlagValues(f) {
+				for _, v := range plan.FlagValues(f) {
 					extraArgs = append(extraArgs, "--"+name+"="+v)
 				}
 			}
@@ -114,8 +112,8 @@ type attempts struct {
 func (a *attempts) retryInconclusive(location string, retries int, run func() error) error {
 	for ; ; retries-- {
 		err := run()
-		status, unreported := exit.Code(err)
-		if status != exit.HarnessStatus || retries == 0 {
+		status, unreported := cli.ExitCode(err)
+		if status != cli.HarnessStatus || retries == 0 {
 			return err
 		}
 		if unreported {
@@ -123,11 +121,11 @@ func (a *attempts) retryInconclusive(location string, retries int, run func() er
 		}
 		if s, _ := series.Summary(a.dir); a.dir != "" && verdict.StandsWithoutReport(s) {
 			fmt.Fprintln(os.Stderr, "not repeated, as its summary has a result:", history.Printable(s.Reason))
-			return exit.Of(scorecard.StatusOf(s.Verdict, s.Thresholds).Outcome())
+			return cli.StatusOf(scorecard.StatusOf(s.Verdict, s.Thresholds).Outcome())
 		}
 		fmt.Fprintln(os.Stderr, "\ninconclusive: running it again")
 		if err := a.setAside(location); err != nil {
-			return exit.Harness(err)
+			return cli.HarnessError(err)
 		}
 	}
 }
@@ -191,7 +189,7 @@ func runRepeats(p *plan.Plan, l localFlags, repeats, retries int, extraArgs []st
 	err = printRepeats(os.Stdout, p, all)
 	for _, run := range plans {
 		for _, w := range series.AttemptWarnings(filepath.Join(s.Location, run.Name)) {
-			screen.Line(os.Stdout, "warning: ", w)
+			cli.Line(os.Stdout, "warning: ", w)
 		}
 	}
 	fmt.Printf("\nruns: %s\n", s.Location)
@@ -211,17 +209,17 @@ func printRepeats(out io.Writer, p *plan.Plan, all []results.Summary) error {
 	if missed > 0 {
 		fmt.Fprintf(out, "\nThresholds missed: %d.\n", missed)
 	}
-	return exit.Of(worst)
+	return cli.StatusOf(worst)
 }
 
 // printMedians prints the medians of the time to recover and of the longest outage, with their confidence intervals.
 func printMedians(out io.Writer, conclusive []results.Summary) error {
-	w := screen.Table(out)
+	w := cli.Table(out)
 	fmt.Fprintln(w, "\tmedian\t95 % interval")
 	for _, name := range []string{measure.TimeToRecover, measure.Outage} {
 		m, err := measure.Find(name)
 		if err != nil {
-			return exit.Harness(err)
+			return cli.HarnessError(err)
 		}
 		var values []float64
 		for _, s := range conclusive {
@@ -233,10 +231,10 @@ func printMedians(out io.Writer, conclusive []results.Summary) error {
 		slices.Sort(values)
 		interval := "-"
 		if k := stats.MedianRank(len(values)); k > 0 {
-			interval = amount.In(m.Unit, values[k-1]) + " to " + amount.In(m.Unit, values[len(values)-k])
+			interval = human.In(m.Unit, values[k-1]) + " to " + human.In(m.Unit, values[len(values)-k])
 		}
 		if len(values) > 0 {
-			fmt.Fprintf(w, "%s\t%s\t%s\n", m.Title(), amount.In(m.Unit, stats.QuantileSorted(values, 0.5)), interval)
+			fmt.Fprintf(w, "%s\t%s\t%s\n", m.Title(), human.In(m.Unit, stats.QuantileSorted(values, 0.5)), interval)
 		}
 	}
 	w.Flush()
@@ -255,10 +253,10 @@ func worstOutcome(all []results.Summary) (worst results.Status, missed int) {
 		worst = worst.Worst(s.Verdict)
 		for _, t := range s.Thresholds {
 			switch t.Verdict {
-			case check.Invalid:
+			case reckoncheck.Invalid:
 				worst = worst.Worst(results.StatusInvalid)
 				missed++
-			case check.Unknown:
+			case reckoncheck.Unknown:
 				worst = worst.Worst(results.StatusUnknown)
 			}
 		}

@@ -8,8 +8,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/reckon-bench/reckon/internal/command/exit"
-	"github.com/reckon-bench/reckon/reckon/check"
+	"github.com/reckon-bench/reckon/cmd/reckon/cli"
+	reckoncheck "github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/results"
 )
@@ -24,19 +24,19 @@ func TestRetried(t *testing.T) {
 			t.Fatal(err)
 		}
 		if made < 3 {
-			return exit.Status(exit.HarnessStatus)
+			return cli.ExitStatus(cli.HarnessStatus)
 		}
-		return exit.Status(1)
+		return cli.ExitStatus(1)
 	}
-	if status, _ := exit.Code(new(attempts).retryInconclusive(dir, 5, run)); status != 1 || made != 3 {
+	if status, _ := cli.ExitCode(new(attempts).retryInconclusive(dir, 5, run)); status != 1 || made != 3 {
 		t.Errorf("exit status %d after %d runs, want 1 after 3", status, made)
 	}
 	if aside, err := os.ReadDir(filepath.Join(filepath.Dir(dir), "aside", "run")); err != nil || len(aside) != 2 {
 		t.Errorf("set aside: %v, %v", aside, err)
 	}
 	made = 0
-	if status, _ := exit.Code(new(attempts).retryInconclusive("", 1, func() error { made++; return exit.Status(exit.HarnessStatus) })); status != exit.HarnessStatus || made != 2 {
-		t.Errorf("exit status %d after %d runs, want %d after 2", status, made, exit.HarnessStatus)
+	if status, _ := cli.ExitCode(new(attempts).retryInconclusive("", 1, func() error { made++; return cli.ExitStatus(cli.HarnessStatus) })); status != cli.HarnessStatus || made != 2 {
+		t.Errorf("exit status %d after %d runs, want %d after 2", status, made, cli.HarnessStatus)
 	}
 }
 
@@ -53,7 +53,7 @@ func TestRetryRemembersAFailedCheck(t *testing.T) {
 			a.dir = cmp.Or(location, filepath.Join(parent, fmt.Sprint("run-", made)))
 			s := results.Summary{Verdict: results.StatusHarness}
 			if made == 0 {
-				s.Checks = []check.Result{{Name: "durable", Verdict: check.Invalid}}
+				s.Checks = []reckoncheck.Result{{Name: "durable", Verdict: reckoncheck.Invalid}}
 			}
 			made++
 			dir, err := results.Create(a.dir)
@@ -61,7 +61,7 @@ func TestRetryRemembersAFailedCheck(t *testing.T) {
 				return err
 			}
 			return cmp.Or[error](dir.WritePlan(results.PlanFile{}), dir.WriteSummary(s),
-				exit.Status(exit.HarnessStatus))
+				cli.ExitStatus(cli.HarnessStatus))
 		})
 		if made != 3 || len(a.warnings) != 1 || !strings.HasSuffix(a.warnings[0], "failed durable; see "+want) {
 			t.Errorf("got %q after %d runs (%v), want one warning with %s", a.warnings, made, err, want)
@@ -86,7 +86,7 @@ func TestRepeatsHaveMedians(t *testing.T) {
 	said := func(want int, lines ...string) {
 		t.Helper()
 		var out strings.Builder
-		if status, _ := exit.Code(printRepeats(&out, p, all)); status != want {
+		if status, _ := cli.ExitCode(printRepeats(&out, p, all)); status != want {
 			t.Errorf("exit status %d, want %d", status, want)
 		}
 		text := strings.Join(strings.Fields(out.String()), " ")
@@ -99,7 +99,7 @@ func TestRepeatsHaveMedians(t *testing.T) {
 	said(0, "etcd simple uniform leader, seeds 3 to 9: 7 valid", "time to recover 1.30 s 1.10 s to 1.60 s", "outage 1.40 s 1.20 s to 1.70 s")
 	all = append(all, took(9000, results.StatusHarness))
 	said(3, "7 valid, 1 inconclusive (left out)", "time to recover 1.30 s")
-	all[0].Thresholds = []check.Result{{Name: "ttr < 1s", Verdict: check.Invalid}}
+	all[0].Thresholds = []reckoncheck.Result{{Name: "ttr < 1s", Verdict: reckoncheck.Invalid}}
 	said(1, "Thresholds missed: 1.")
 	all = all[:3]
 	said(1, "time to recover 1.30 s -", "takes at least 6 runs")

@@ -6,11 +6,11 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/reckon-bench/reckon/internal/command/screen"
-	"github.com/reckon-bench/reckon/internal/result/inputs"
+	"github.com/reckon-bench/reckon/cmd/reckon/cli"
+	"github.com/reckon-bench/reckon/cmd/reckon/simulate"
 	"github.com/reckon-bench/reckon/reckon/plan"
-	"github.com/reckon-bench/reckon/reckon/sim/simulate"
 	"github.com/reckon-bench/reckon/results"
+	"github.com/reckon-bench/reckon/results/judge/conditions"
 )
 
 func newRerun() *cobra.Command {
@@ -42,7 +42,7 @@ func newRerun() *cobra.Command {
 			if err := l.limits.Check(plan); err != nil {
 				return err
 			}
-			inputs.WarnOfOtherLoad(cmd.ErrOrStderr(), file)
+			conditions.WarnOfOtherLoad(cmd.ErrOrStderr(), file)
 			for _, part := range file.Others {
 				if part != "bounds" { // which only say when a run is inconclusive
 					fmt.Fprintf(os.Stderr, "note: this version of reckon plans other %s than %s did\n",
@@ -57,7 +57,7 @@ func newRerun() *cobra.Command {
 					"note: %s was made in a virtual machine, and this runs its plan on this machine's own kernel; "+
 						"to repeat it exactly: reckon lab replay %s\n", dir, results.Quote(dir.Path()))
 			}
-			screen.PlanWarnings(cmd.ErrOrStderr(), plan)
+			cli.PlanWarnings(cmd.ErrOrStderr(), plan)
 			return runPlan(cmd, plan, l)
 		},
 	}

@@ -12,7 +12,7 @@ import (
 	"testing"
 
 	"github.com/reckon-bench/reckon/reckon/history"
-	"github.com/reckon-bench/reckon/results/export"
+	"github.com/reckon-bench/reckon/results/show/export"
 )
 
 // docs/files.md names, in the section of each file, every key, event and column that the file

@@ -7,28 +7,23 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/reckon-bench/reckon/cmd/reckon/cli"
+	"github.com/reckon-bench/reckon/cmd/reckon/cli/launch"
 	"github.com/reckon-bench/reckon/cmd/reckon/compare"
 	"github.com/reckon-bench/reckon/cmd/reckon/crashstates"
+	"github.com/reckon-bench/reckon/cmd/reckon/data"
 	"github.com/reckon-bench/reckon/cmd/reckon/drill"
+	"github.com/reckon-bench/reckon/cmd/reckon/gossip"
 	"github.com/reckon-bench/reckon/cmd/reckon/hunt"
+	"github.com/reckon-bench/reckon/cmd/reckon/kibishii"
 	"github.com/reckon-bench/reckon/cmd/reckon/matrix"
 	"github.com/reckon-bench/reckon/cmd/reckon/observe"
-	"github.com/reckon-bench/reckon/cmd/reckon/program"
 	"github.com/reckon-bench/reckon/cmd/reckon/runs"
-	"github.com/reckon-bench/reckon/cmd/reckon/zoo"
-	"github.com/reckon-bench/reckon/internal/command/launch"
-	"github.com/reckon-bench/reckon/internal/command/limits"
-	"github.com/reckon-bench/reckon/internal/command/screen"
-	"github.com/reckon-bench/reckon/internal/command/words"
-	"github.com/reckon-bench/reckon/internal/syntax/flagsyntax"
-	"github.com/reckon-bench/reckon/reckon/parts"
+	"github.com/reckon-bench/reckon/cmd/reckon/simulate"
+	"github.com/reckon-bench/reckon/cmd/reckon/simulate/atlas"
+	"github.com/reckon-bench/reckon/reckon/flags"
 	"github.com/reckon-bench/reckon/reckon/plan"
-	"github.com/reckon-bench/reckon/reckon/sim/atlas"
-	"github.com/reckon-bench/reckon/reckon/sim/simulate"
-	"github.com/reckon-bench/reckon/results/provenance"
-	"github.com/reckon-bench/reckon/systems/gossip"
-	"github.com/reckon-bench/reckon/workloads/data"
-	"github.com/reckon-bench/reckon/workloads/kibishii"
+	"github.com/reckon-bench/reckon/results"
 )
 
 const (
@@ -54,7 +49,7 @@ faults. It records every operation, verifies the record, and draws it.`,
   reckon etcd wan uniform kill-n --kill-n 2 --number-nodes 5 --repeats 10
   reckon etcd simple uniform,kibishii intermittent-full --number-clients 2
   reckon etcd wan uniform --faults 'leader at=10s for=5s; lossy at=30s for=9s'`,
-		Version:       provenance.Versions()["reckon"],
+		Version:       results.ThisVersions()["reckon"],
 		SilenceErrors: true, SilenceUsage: true,
 		CompletionOptions: cobra.CompletionOptions{HiddenDefaultCmd: false},
 	}
@@ -83,13 +78,13 @@ faults. It records every operation, verifies the record, and draws it.`,
 	root.AddCommand(runsCmds[0], newReport(), newLogs(), compare.New(groupRead), newRerun())
 	root.AddCommand(matrix.New(groupMany), compare.NewPlot(groupMany), newSimulate(runFlags))
 	root.AddCommand(newHunt(runFlags), hunt.NewSearch(groupBugs), hunt.NewShrink(groupBugs))
-	root.AddCommand(zoo.New(groupBugs)...)
+	root.AddCommand(hunt.NewZoo(groupBugs)...)
 	root.AddCommand(crashstates.New(groupBugs), newLab(runFlags), newTwin(runFlags), newTune(runFlags))
 	root.AddCommand(atlas.New(groupVirtual))
 	root.AddCommand(newCheck(), newExport(), observe.NewMark(groupRecords))
 	root.AddCommand(runsCmds[1:]...)
 	root.AddCommand(matrix.NewMerge(groupRecords), data.New(groupData), kibishii.New(groupData))
-	root.AddCommand(alsoAsSystem(gossip.New(groupData), runFlags), alsoAsSystem(program.New(groupData), runFlags))
+	root.AddCommand(alsoAsSystem(gossip.New(groupData), runFlags), alsoAsSystem(newProgram(groupData), runFlags))
 	root.AddCommand(newVersion(), newMan())
 	root.SetHelpCommand(newHelp())
 	root.SetHelpCommandGroupID(groupAbout)
@@ -105,15 +100,15 @@ type localFlags struct {
 	keepData bool
 	record   bool
 	debug    bool
-	limits   limits.Limits
-	origin   parts.Origin
+	limits   launch.Thresholds
+	origin   plan.Origin
 	attempts *attempts // nil unless the run may be repeated
 }
 
 func (l *localFlags) bind(fs *pflag.FlagSet) {
 	l.limits.Bind(fs)
 	launch.BindOrigin(fs, &l.origin)
-	screen.BindVerbose(fs, &l.verbose)
+	cli.BindVerbose(fs, &l.verbose)
 	fs.StringVar(&l.location, "result-location", "",
 		"the run's directory, which must not exist (default runs/TIME-ARGUMENTS)")
 	fs.BoolVar(&l.keepData, "keep-data", false,
@@ -139,7 +134,7 @@ func (l *localFlags) validate() error {
 // newRunFlags returns the flags of all systems, topologies, workloads and faults.
 func newRunFlags() *pflag.FlagSet {
 	fs := pflag.NewFlagSet("", pflag.ContinueOnError)
-	words.AddFlags(fs)
+	cli.AddWordFlags(fs)
 	launch.TrackFiles(fs)
 	return fs
 }
@@ -156,13 +151,13 @@ func acceptRunArgs(cmd *cobra.Command, runFlags *pflag.FlagSet, newPlan planner,
 	var l localFlags
 	l.bind(cmd.Flags())
 	cmd.Flags().AddFlagSet(runFlags)
-	flagsyntax.AddAliases(cmd.Flags())
+	flags.AddAliases(cmd.Flags())
 	cmd.Flags().BoolFunc(helpAll, "as --help, with every flag", func(string) error {
 		return cmd.Flags().Set("help", "true")
 	})
 	hideFlags(cmd, helpAll)
 	cmd.Args = cobra.ArbitraryArgs // checked below, where the error can give an example
-	cmd.ValidArgsFunction = words.Complete
+	cmd.ValidArgsFunction = cli.CompleteWords
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		if len(args) == 0 && cmd.Flags().NFlag() == 0 && !cmd.HasParent() {
 			return cmd.Help()
@@ -170,14 +165,14 @@ func acceptRunArgs(cmd *cobra.Command, runFlags *pflag.FlagSet, newPlan planner,
 		if err := refusedFlag(cmd); err != nil {
 			return err
 		}
-		runArgs, err := words.Parse(cmd, args)
+		runArgs, err := cli.ParseWords(cmd, args)
 		if err != nil {
 			return cmp.Or(argumentsHint(cmd, args), err)
 		}
 		if err := l.validate(); err != nil {
 			return err
 		}
-		done := screen.Announce(cmd.ErrOrStderr(), screen.Patience,
+		done := cli.Announce(cmd.ErrOrStderr(), cli.Patience,
 			"planning "+runArgs.String()+": many hosts or faults take a while")
 		p, err := newPlan(runArgs, givenRunFlags(cmd.Flags()))
 		done()
@@ -185,7 +180,7 @@ func acceptRunArgs(cmd *cobra.Command, runFlags *pflag.FlagSet, newPlan planner,
 			return cmp.Or(argumentsHint(cmd, args), err)
 		}
 		p.Origin = launch.CompleteOrigin(l.origin, cmd.Flags())
-		p.Origin.Warnings = append(p.Origin.Warnings, flagsyntax.Warnings(cmd.Flags())...)
+		p.Origin.Warnings = append(p.Origin.Warnings, flags.SyntaxWarnings(cmd.Flags())...)
 		if err := launch.CheckOverlaps(p, cmd.Flags()); err != nil {
 			return err
 		}
@@ -210,7 +205,7 @@ func acceptRunArgs(cmd *cobra.Command, runFlags *pflag.FlagSet, newPlan planner,
 func givenRunFlags(fs *pflag.FlagSet) plan.Flags {
 	local := pflag.NewFlagSet("", pflag.ContinueOnError)
 	new(localFlags).bind(local)
-	return words.GivenFlags(fs, func(f *pflag.Flag) bool {
+	return cli.GivenFlags(fs, func(f *pflag.Flag) bool {
 		isHelp := f.Name == "help" || f.Name == helpAll
 		return isHelp || local.Lookup(f.Name) != nil || f.Annotations[simulate.NotOfTheRun] != nil
 	})

@@ -14,28 +14,22 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/reckon-bench/reckon/internal/command/doctor"
-	"github.com/reckon-bench/reckon/internal/command/exit"
-	"github.com/reckon-bench/reckon/internal/command/launch"
-	"github.com/reckon-bench/reckon/internal/command/limits"
-	"github.com/reckon-bench/reckon/internal/command/screen"
-	"github.com/reckon-bench/reckon/internal/machine/interrupt"
-	"github.com/reckon-bench/reckon/internal/machine/placement"
-	"github.com/reckon-bench/reckon/internal/result/inputs"
-	"github.com/reckon-bench/reckon/internal/result/rundir"
-	"github.com/reckon-bench/reckon/internal/run/withheld"
-	"github.com/reckon-bench/reckon/reckon/amount"
-	"github.com/reckon-bench/reckon/reckon/child"
+	"github.com/reckon-bench/reckon/cmd/reckon/cli"
+	"github.com/reckon-bench/reckon/cmd/reckon/cli/launch"
 	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/reckon/lib/human"
+	"github.com/reckon-bench/reckon/reckon/machine/proc"
+	"github.com/reckon-bench/reckon/reckon/machine/resources"
 	"github.com/reckon-bench/reckon/reckon/plan"
-	"github.com/reckon-bench/reckon/reckon/preview"
+	"github.com/reckon-bench/reckon/reckon/plan/preview"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/judge"
+	"github.com/reckon-bench/reckon/results/judge/conditions"
 )
 
 // runPlan runs the plan in a new directory, checks and draws the record, and prints the result.
 func runPlan(_ *cobra.Command, p *plan.Plan, l localFlags) error {
-	child.SurviveClosedOutput()
+	proc.SurviveClosedOutput()
 	if err := launch.CheckUnused(l.location, "a run never overwrites another"); err != nil {
 		return err
 	}
@@ -55,7 +49,7 @@ func runPlan(_ *cobra.Command, p *plan.Plan, l localFlags) error {
 	if err != nil {
 		return err
 	}
-	commandFiles := inputs.AddCommandFiles(p)
+	commandFiles := conditions.AddCommandFiles(p)
 	file := results.NewPlanFile(p, dir.Path())
 	l.limits.AddTo(&file)
 	if l.attempts != nil {
@@ -63,7 +57,7 @@ func runPlan(_ *cobra.Command, p *plan.Plan, l localFlags) error {
 		file.AttemptWarnings = l.attempts.warnings
 	}
 	if err := dir.WritePlan(file); err != nil {
-		return exit.Harness(err)
+		return cli.HarnessError(err)
 	}
 	restoreLatest := results.KeepLatest(dir.Path())
 	if l.location == "" {
@@ -79,7 +73,7 @@ func runPlan(_ *cobra.Command, p *plan.Plan, l localFlags) error {
 	defer l.finishUserData(dir)
 	runErr := launch.Run(dir, !l.record && p.Setting.InFlight == 0) // a closed loop leaves no CPU time for checks
 	if !l.keepData && !p.Setting.HasApp {                           // an application's data waits for the verdict
-		runErr = errors.Join(runErr, rundir.RemovePrivate(dir.Path()))
+		runErr = errors.Join(runErr, results.RemovePrivate(dir.Path()))
 	}
 	startJudging()
 	if errors.As(runErr, new(launch.SettingsError)) { // the run made the directory, and has measured nothing
@@ -90,7 +84,7 @@ func runPlan(_ *cobra.Command, p *plan.Plan, l localFlags) error {
 		return errors.Join(runErr, dir.RemoveScratch(), os.RemoveAll(dir.Path()), restoreLatest())
 	}
 	if launch.Refused(runErr) {
-		runErr = fmt.Errorf("%w; %s", runErr, doctor.SimulationHint())
+		runErr = fmt.Errorf("%w; %s", runErr, launch.SimulationHint())
 		return errors.Join(runErr, dir.RemoveScratch(), removeEmpty(dir), restoreLatest())
 	}
 	if runErr != nil {
@@ -110,11 +104,11 @@ func runPlan(_ *cobra.Command, p *plan.Plan, l localFlags) error {
 // finishUserData removes the run's private data, and names what is kept. Call it however the run ends.
 func (l localFlags) finishUserData(dir *results.Dir) {
 	if !l.keepData {
-		if err := rundir.RemovePrivate(dir.Path()); err != nil {
+		if err := results.RemovePrivate(dir.Path()); err != nil {
 			fmt.Fprintln(os.Stderr, "warning:", history.Printable(err.Error()))
 		}
 	}
-	rundir.PrintPrivate(os.Stderr, dir.Path())
+	results.PrintPrivate(os.Stderr, dir.Path())
 }
 
 // finishChecked checks and draws the record, removes the data that is not needed, and prints the result. The error has
@@ -122,29 +116,29 @@ func (l localFlags) finishUserData(dir *results.Dir) {
 func (l localFlags) finishChecked(p *plan.Plan, dir *results.Dir, runErr error) error {
 	summary, err := judge.Conclude(dir, l.limits.Hold(p.Options.FailureTimeout))
 	if err != nil {
-		return exit.Harness(fmt.Errorf("%w\nThe record is kept: once this is fixed, run reckon check %s",
+		return cli.HarnessError(fmt.Errorf("%w\nThe record is kept: once this is fixed, run reckon check %s",
 			errors.Join(runErr, err), results.Quote(dir.Path())))
 	}
 	if (!dataIsEvidence(summary, p.Setting.HasApp) || interruptedBeforeLoad(dir)) && !l.keepData {
 		if err := dir.RemoveScratch(); err != nil {
-			return exit.Harness(err)
+			return cli.HarnessError(err)
 		}
 	}
 	if err := dir.GiveBack(); err != nil {
-		return exit.Harness(err)
+		return cli.HarnessError(err)
 	}
-	screen.Summary(os.Stdout, dir, summary, l.verbose)
+	cli.Summary(os.Stdout, dir, summary, l.verbose)
 	launch.PrintPackets(os.Stdout, dir)
 	reason, scratch := "as a check did not pass", dir.Path(results.ScratchDir)
 	if l.keepData {
 		reason = "as asked"
 	}
-	for _, path := range append(placement.Folders(scratch), scratch) {
+	for _, path := range append(resources.Folders(scratch), scratch) {
 		if size := diskUsage(path); size > 0 {
-			fmt.Printf("data:   %s (%s; kept, %s)\n", path, amount.Size(float64(size)), reason)
+			fmt.Printf("data:   %s (%s; kept, %s)\n", path, human.Size(float64(size)), reason)
 		}
 	}
-	return cmp.Or(exit.Of(summary.Verdict), limits.Report(dir, summary), exit.Harness(dir.GiveBack()))
+	return cmp.Or(cli.StatusOf(summary.Verdict), launch.ReportThresholds(dir, summary), cli.HarnessError(dir.GiveBack()))
 }
 
 func printNotes(notes []string) {
@@ -160,7 +154,7 @@ func dataIsEvidence(s results.Summary, hasApp bool) bool {
 	if s.Verdict != results.StatusHarness && !hasApp {
 		return s.Verdict != results.StatusValid
 	}
-	return rundir.StoreViolated(s)
+	return results.StoreViolated(s)
 }
 
 // interruptedBeforeLoad reports whether the run was interrupted while it was set up. Its data is then no evidence.
@@ -175,28 +169,28 @@ func interruptedBeforeLoad(dir *results.Dir) bool {
 func (l localFlags) finishRecordOnly(dir *results.Dir, runErr error) error {
 	if !l.keepData {
 		if err := dir.RemoveScratch(); err != nil {
-			return exit.Harness(err)
+			return cli.HarnessError(err)
 		}
 	}
 	if err := dir.GiveBack(); err != nil {
-		return exit.Harness(err)
+		return cli.HarnessError(err)
 	}
 	fmt.Printf("recorded in %s; reckon check %s checks and draws it\n", dir, results.Quote(dir.Path()))
-	return cmp.Or(exit.Harness(runErr), earlyEndError(dir))
+	return cmp.Or(cli.HarnessError(runErr), earlyEndError(dir))
 }
 
 // earlyEndError returns an error, with the exit status, if the record shows that the run was interrupted or failed.
 func earlyEndError(dir *results.Dir) error {
 	events, err := dir.Events()
 	if err != nil {
-		return exit.Harness(err)
+		return cli.HarnessError(err)
 	}
 	for _, e := range events {
 		switch e.Kind {
 		case history.Interrupted:
-			return exit.ErrInterrupted
+			return cli.ErrInterrupted
 		case history.Harness:
-			return exit.Harness(errors.New(strings.TrimSpace(e.Subject + " " + e.Detail)))
+			return cli.HarnessError(errors.New(strings.TrimSpace(e.Subject + " " + e.Detail)))
 		}
 	}
 	return nil
@@ -207,7 +201,7 @@ func earlyEndError(dir *results.Dir) error {
 // calls quit.
 func catchInterrupts(quit func()) (startJudging, release func()) {
 	signals, released := make(chan os.Signal, 8), make(chan struct{})
-	signal.Notify(signals, child.Interrupts()...)
+	signal.Notify(signals, proc.Interrupts()...)
 	startJudging = func() {
 		for len(signals) > 0 {
 			<-signals
@@ -217,7 +211,7 @@ func catchInterrupts(quit func()) (startJudging, release func()) {
 				"the record is being checked and drawn; interrupt once more to leave that to reckon check")
 		}
 		go func() {
-			if interrupt.AwaitSecond(signals, released, explain) {
+			if proc.AwaitSecondInterrupt(signals, released, explain) {
 				quit()
 			}
 		}()
@@ -245,6 +239,6 @@ func removeEmpty(dir *results.Dir) error {
 	if err := os.Remove(dir.Path(results.PlanName)); err != nil {
 		return err
 	}
-	_ = os.Remove(dir.Path(withheld.File)) // most runs have none
-	return os.Remove(dir.Path())           // fails if anything else is there
+	_ = os.Remove(dir.Path(plan.WithheldFile)) // most runs have none
+	return os.Remove(dir.Path())               // fails if anything else is there
 }

@@ -6,17 +6,17 @@ import (
 	"path/filepath"
 	"testing"
 
-	"github.com/reckon-bench/reckon/internal/command/exit"
-	"github.com/reckon-bench/reckon/reckon/check"
+	"github.com/reckon-bench/reckon/cmd/reckon/cli"
+	reckoncheck "github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/results"
 )
 
 // Data of nodes are kept as evidence, and not where the harness spoiled the run.
 func TestWhatIsEvidence(t *testing.T) {
-	broken := []check.Result{{Name: "durable", Verdict: check.Invalid}}
-	appDown := []check.Result{{Name: "app-recovers", Verdict: check.Invalid}}
-	undecided := []check.Result{{Name: "durable", Verdict: check.Unknown}}
+	broken := []reckoncheck.Result{{Name: "durable", Verdict: reckoncheck.Invalid}}
+	appDown := []reckoncheck.Result{{Name: "app-recovers", Verdict: reckoncheck.Invalid}}
+	undecided := []reckoncheck.Result{{Name: "durable", Verdict: reckoncheck.Unknown}}
 	for _, c := range []struct {
 		s    results.Summary
 		want bool
@@ -55,7 +55,7 @@ func TestRecordOnlySaysHowTheRunEnded(t *testing.T) {
 		if err := errors.Join(dir.Event(c.event), dir.Close()); err != nil {
 			t.Fatal(err)
 		}
-		if status, _ := exit.Code(localFlags{record: true}.finishRecordOnly(dir, c.runErr)); status != c.status {
+		if status, _ := cli.ExitCode(localFlags{record: true}.finishRecordOnly(dir, c.runErr)); status != c.status {
 			t.Errorf("%v, %v: exit status %d, want %d", c.runErr, c.event, status, c.status)
 		}
 	}

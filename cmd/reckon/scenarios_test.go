@@ -10,7 +10,7 @@ import (
 	"testing"
 
 	"github.com/reckon-bench/reckon/reckon"
-	"github.com/reckon-bench/reckon/results/matrix"
+	"github.com/reckon-bench/reckon/results/study/matrix"
 )
 
 const studies = "../../scripts/studies/"

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/reckon-bench/reckon/reckon/plan"
-	"github.com/reckon-bench/reckon/reckon/preview"
+	"github.com/reckon-bench/reckon/reckon/plan/preview"
 )
 
 func TestEveryFlagFindsARegionByAnySpelling(t *testing.T) {

@@ -18,9 +18,9 @@ import (
 	"github.com/parquet-go/parquet-go"
 
 	"github.com/reckon-bench/reckon/results"
-	"github.com/reckon-bench/reckon/results/export"
-	"github.com/reckon-bench/reckon/results/matrix"
-	"github.com/reckon-bench/reckon/results/matrix/index"
+	"github.com/reckon-bench/reckon/results/show/export"
+	"github.com/reckon-bench/reckon/results/study/matrix"
+	"github.com/reckon-bench/reckon/results/study/matrix/index"
 )
 
 // surfaceOfFiles has the keys and columns of all files that reckon writes for programs: of simulated

@@ -10,7 +10,7 @@ import (
 	"testing"
 
 	"github.com/reckon-bench/reckon/reckon/plan"
-	"github.com/reckon-bench/reckon/results/matrix"
+	"github.com/reckon-bench/reckon/results/study/matrix"
 )
 
 // inputWords has the topology and the fault with which the files of each flag are planned.

@@ -11,8 +11,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/reckon-bench/reckon/internal/result/matrixtable"
-	"github.com/reckon-bench/reckon/results/matrix/campaign"
+	"github.com/reckon-bench/reckon/results/study/matrix/campaign"
+	"github.com/reckon-bench/reckon/results/study/matrix/report"
 )
 
 // Every run that a matrix's table counts is in its figure with the same value, or the figure names it as left out.
@@ -104,7 +104,7 @@ func tableValues(t *testing.T, path, leftOut string) (values []float64) {
 		t.Fatal(err)
 	}
 	figures := dir.File().Figures()
-	m := matrixtable.New(dir.Index, figures, path).ColumnOf(figures[0].Measures()[0].Called()).Measure
+	m := report.NewTable(dir.Index, figures, path).ColumnOf(figures[0].Measures()[0].Called()).Measure
 	for _, c := range dir.Index.Cells {
 		if v := m.Value(c); !math.IsNaN(v) {
 			values = append(values, math.Round(1e3*v)/1e3)

@@ -6,8 +6,8 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/reckon-bench/reckon/cmd/reckon/tune"
-	"github.com/reckon-bench/reckon/internal/command/screen"
+	"github.com/reckon-bench/reckon/cmd/reckon/cli"
+	"github.com/reckon-bench/reckon/cmd/reckon/simulate/tune"
 	"github.com/reckon-bench/reckon/reckon/plan"
 )
 
@@ -24,7 +24,7 @@ func newTune(runFlags *pflag.FlagSet) *cobra.Command {
 	ofFault := []string{"fault-target", "fault-every", "fault-when", "fault-within"} // the trials have their own faults
 	omitRunFlags(cmd, runFlags, slices.Concat(tune.ReservedFlags, ofFault, unsimulatedFlags)...)
 	acceptRunArgs(cmd, runFlags, plan.Approximated, func(cmd *cobra.Command, p *plan.Plan, l localFlags) error {
-		screen.PlanWarnings(cmd.ErrOrStderr(), p)
+		cli.PlanWarnings(cmd.ErrOrStderr(), p)
 		return o.Run(cmd.OutOrStdout(), cmd.ErrOrStderr(), p, l.location)
 	})
 	adaptForStudy(cmd, "runs/TIME-tune")

@@ -4,8 +4,8 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/reckon-bench/reckon/cmd/reckon/twin"
-	"github.com/reckon-bench/reckon/internal/command/screen"
+	"github.com/reckon-bench/reckon/cmd/reckon/cli"
+	"github.com/reckon-bench/reckon/cmd/reckon/simulate/twin"
 	"github.com/reckon-bench/reckon/reckon/plan"
 )
 
@@ -18,7 +18,7 @@ func newTwin(runFlags *pflag.FlagSet) *cobra.Command {
 	bindOwnFlags(cmd, o.Bind)
 	omitRunFlags(cmd, runFlags, unsimulatedFlags...)
 	acceptRunArgs(cmd, runFlags, plan.New, func(_ *cobra.Command, p *plan.Plan, l localFlags) error {
-		screen.PlanWarnings(cmd.ErrOrStderr(), p)
+		cli.PlanWarnings(cmd.ErrOrStderr(), p)
 		o.Location = l.location
 		return o.Run(p)
 	})

@@ -7,16 +7,16 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/reckon-bench/reckon/internal/command/screen"
-	"github.com/reckon-bench/reckon/results/provenance"
+	"github.com/reckon-bench/reckon/cmd/reckon/cli"
+	"github.com/reckon-bench/reckon/results"
 )
 
 func newVersion() *cobra.Command {
 	return &cobra.Command{
 		Use: "version", Short: "Print the versions that results depend on", GroupID: groupAbout, Args: cobra.NoArgs,
 		Run: func(cmd *cobra.Command, _ []string) {
-			v := provenance.Versions()
-			w := screen.Table(cmd.OutOrStdout())
+			v := results.ThisVersions()
+			w := cli.Table(cmd.OutOrStdout())
 			defer w.Flush()
 			for _, name := range slices.Sorted(maps.Keys(v)) {
 				fmt.Fprintf(w, "%s\t%s\n", name, v[name])

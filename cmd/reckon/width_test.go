@@ -10,10 +10,10 @@ import (
 	"github.com/mattn/go-runewidth"
 	"github.com/spf13/cobra"
 
-	"github.com/reckon-bench/reckon/internal/command/doctor"
-	"github.com/reckon-bench/reckon/internal/command/screen"
+	"github.com/reckon-bench/reckon/cmd/reckon/cli"
+	"github.com/reckon-bench/reckon/cmd/reckon/cli/launch"
 	"github.com/reckon-bench/reckon/reckon"
-	"github.com/reckon-bench/reckon/results/compare/comparetest"
+	"github.com/reckon-bench/reckon/results/resultstest"
 )
 
 // printedAt returns what the command prints to a terminal of the width, or to a pipe if that is 0.
@@ -21,7 +21,7 @@ func printedAt(t *testing.T, width int, args ...string) string {
 	t.Helper()
 	var out strings.Builder
 	root := newRoot()
-	root.SetOut(screen.Sized{Writer: &out, Columns: width})
+	root.SetOut(cli.Sized{Writer: &out, Columns: width})
 	root.SetArgs(args)
 	if err := root.Execute(); err != nil {
 		t.Fatalf("reckon %s: %v", strings.Join(args, " "), err)
@@ -72,7 +72,7 @@ func TestTheFirstScreenNeedsNoWrapping(t *testing.T) {
 func TestListsFitTheTerminal(t *testing.T) {
 	t.Setenv("XDG_CACHE_HOME", t.TempDir())
 	runs := t.TempDir()
-	comparetest.Run{Started: time.Now(), Gap: 1200, P50: 20, Rate: 90}.Write(t, filepath.Join(runs, "one"))
+	resultstest.ComparedRun{Started: time.Now(), Gap: 1200, P50: 20, Rate: 90}.Write(t, filepath.Join(runs, "one"))
 	for _, args := range [][]string{{"zoo"}, {"runs", runs}} {
 		fitted := printedAt(t, 80, args...)
 		expectFit(t, args[0], fitted)
@@ -87,9 +87,9 @@ func TestListsFitTheTerminal(t *testing.T) {
 
 func TestFindingsFitTheTerminal(t *testing.T) {
 	long := strings.Repeat("the kernel has no such queue; ", 9)
-	found := []doctor.Finding{{What: reckon.KernelLinks, Detail: long, Cost: long, Mend: long}}
+	found := []launch.Finding{{What: reckon.KernelLinks, Detail: long, Cost: long, Mend: long}}
 	var out strings.Builder
-	if err := printFindings(screen.Sized{Writer: &out, Columns: 80}, found); err != nil {
+	if err := printFindings(cli.Sized{Writer: &out, Columns: 80}, found); err != nil {
 		t.Fatal(err)
 	}
 	expectFit(t, "doctor", out.String())

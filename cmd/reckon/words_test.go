@@ -7,11 +7,10 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"github.com/reckon-bench/reckon/reckon/parts"
 	"github.com/reckon-bench/reckon/reckon/plan"
-	"github.com/reckon-bench/reckon/reckon/preview"
+	"github.com/reckon-bench/reckon/reckon/plan/preview"
 
-	"github.com/reckon-bench/reckon/internal/command/words"
+	"github.com/reckon-bench/reckon/cmd/reckon/cli"
 	"github.com/reckon-bench/reckon/results"
 )
 
@@ -31,17 +30,17 @@ func TestFlagsOfOneNameMeanTheSame(t *testing.T) {
 			}
 		})
 	}
-	see("every run", parts.OptionFlags())
-	for _, w := range words.All() {
+	see("every run", plan.OptionFlags())
+	for _, w := range cli.AllWords() {
 		see(w.Kind+" "+w.Name, w.Flags)
 	}
 }
 
 func TestWordsAreDocumented(t *testing.T) {
-	if len(words.All()) == 0 {
+	if len(cli.AllWords()) == 0 {
 		t.Fatal("no words")
 	}
-	for _, w := range words.All() {
+	for _, w := range cli.AllWords() {
 		if w.Doc == "" || strings.HasSuffix(w.Doc, ".") {
 			t.Errorf("%s %s: doc %q: want one sentence without a full stop", w.Kind, w.Name, w.Doc)
 		}

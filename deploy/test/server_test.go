@@ -64,7 +64,7 @@ func start(t *testing.T, path string, args ...string) {
 func serve(t *testing.T) *rest.Config {
 	t.Helper()
 	dir := t.TempDir()
-	build := exec.Command("go", "run", "./workloads/internal/kube/built") // into reckon's cache, once
+	build := exec.Command("go", "run", "./workloads/kube/built") // into reckon's cache, once
 	build.Dir, build.Stderr = "../..", os.Stderr
 	out, err := build.Output()
 	if err != nil {

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 
-	"github.com/reckon-bench/reckon/internal/run/condition"
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
@@ -17,7 +16,7 @@ func (r *Result) withBrief(format string, args ...any) *Result {
 // withWrongBranch is withBrief for a transaction that reported the wrong branch.
 func (r *Result) withWrongBranch(format string, args ...any) *Result {
 	r.WrongBranch = true
-	return r.withBrief(condition.WrongBranch+": "+format, args...)
+	return r.withBrief(WrongBranch+": "+format, args...)
 }
 
 // withBrief sets what becomes Result.Brief, and returns f.

@@ -5,8 +5,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/reckon/lib/human"
 )
 
 // durable implements Durable. The result has no name.
@@ -62,7 +62,7 @@ func (r *record) durableDetail(logs []*memberLog) string {
 	a := logs[0]
 	if r.unknown > 0 {
 		detail += fmt.Sprintf("; %s of %s writes of unknown outcome took effect",
-			amount.Count(a.matched-r.acked), amount.Count(r.unknown))
+			human.Count(a.matched-r.acked), human.Count(r.unknown))
 	}
 	members := make(map[string]bool)
 	var finals, unanswered int

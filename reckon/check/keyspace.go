@@ -9,7 +9,6 @@ import (
 
 	"github.com/tidwall/btree"
 
-	"github.com/reckon-bench/reckon/internal/run/condition"
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
@@ -203,7 +202,7 @@ func (k *keyspace) holds(c *history.Compare) bool {
 	} else {
 		sign = cmp.Compare(comparedNumber(kv, c.What), c.Number)
 	}
-	return condition.Holds(c.Is, sign)
+	return ConditionHolds(c.Is, sign)
 }
 
 // comparedNumber returns the field of kv that what selects: the modification revision, the create revision or the

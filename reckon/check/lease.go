@@ -5,7 +5,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/reckon-bench/reckon/internal/run/span"
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
@@ -56,7 +55,7 @@ type leaseChecker struct {
 	keyChanges map[string][]int64 // by leased key: the revisions of its changes in the change log
 	tenures    tenures
 	logged     tenures // the same, with only the witnesses that went through the log
-	faults     []span.Time
+	faults     []history.Span
 	grantTimes []time.Duration // when leases were requested, sorted
 	endTimes   []time.Duration // when they are known to have ended, sorted
 	lastCall   time.Duration   // the latest call of an operation that the store answered

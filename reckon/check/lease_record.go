@@ -5,7 +5,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/reckon-bench/reckon/internal/run/span"
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
@@ -225,7 +224,7 @@ func (l *leaseChecker) latestArrival(o *history.Op) time.Duration {
 }
 
 // faultSpans returns the spans of the faults that were healed. A span begins with the fault's first action.
-func faultSpans(events []history.Event) (all []span.Time) {
+func faultSpans(events []history.Event) (all []history.Span) {
 	injected := map[int]time.Duration{}
 	for _, e := range events {
 		n, _ := e.Strike()
@@ -233,7 +232,7 @@ func faultSpans(events []history.Event) (all []span.Time) {
 		case history.Struck:
 			injected[n] = e.At - e.Injection().Took
 		case history.Healed:
-			all = append(all, span.Time{From: injected[n], To: e.At})
+			all = append(all, history.Span{From: injected[n], To: e.At})
 		}
 	}
 	return all

@@ -5,7 +5,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/reckon-bench/reckon/internal/run/span"
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
@@ -86,7 +85,7 @@ func TestHowALeaseEnded(t *testing.T) {
 		{"given up after a refusal", revokedBy(op{Call: 108, Lapsed: 3}, 103), 0, leaseTally{earlyEnds: list{13}}},
 	} {
 		l, x := checkerWithDeletion(tc.deleted), renewedLease()
-		l.faults = []span.Time{{From: 110}, {From: 90}, {From: 111}}
+		l.faults = []history.Span{{From: 110}, {From: 90}, {From: 111}}
 		tc.edit(x)
 		var got leaseTally
 		l.tallyLease(&got, x, x.puts)
@@ -205,12 +204,12 @@ func TestLatestArrivalOfARequest(t *testing.T) {
 		outcome  history.Outcome
 		want     time.Duration
 	}{{110, 130, history.Unknown, 160}, {111, 130, history.Unknown, 110}, {90, 130, history.OK, 110}} {
-		l := leaseChecker{faults: []span.Time{{From: tc.from, To: tc.to}}}
+		l := leaseChecker{faults: []history.Span{{From: tc.from, To: tc.to}}}
 		expectEqual(t, tc, l.latestArrival(&history.Op{Outcome: tc.outcome, Call: 100, Return: 110}), tc.want)
 	}
 	events := faultBetween(0, 5*time.Second, 9*time.Second)
 	events[0].Data["took_s"] = 2
-	expectEqual(t, "span", faultSpans(events), []span.Time{{From: 3 * time.Second, To: 9 * time.Second}})
+	expectEqual(t, "span", faultSpans(events), []history.Span{{From: 3 * time.Second, To: 9 * time.Second}})
 }
 
 // c1 renews the lease, and a keep-alive that takes 1 is refused.

@@ -6,8 +6,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/reckon/lib/human"
 )
 
 // leaseTally holds the measurements of leases that violate no guarantee.
@@ -36,12 +36,12 @@ func (t leaseTally) result(ungranted int) Result {
 	if len(outlived) > 0 {
 		slices.Sort(outlived)
 		longest := max(0, outlived[len(outlived)-1])
-		leases.Outlived = amount.Millis(longest)
+		leases.Outlived = human.Millis(longest)
 		detail += fmt.Sprintf(", which outlived their time to live by %s (median) and at most %s",
 			formatDuration(max(0, outlived[len(outlived)/2])), formatDuration(longest))
 	}
 	if len(remain) > 0 {
-		leases.Remain, leases.Overdue = len(remain), amount.Millis(slices.Max(remain))
+		leases.Remain, leases.Overdue = len(remain), human.Millis(slices.Max(remain))
 		leases.Outlived = max(leases.Outlived, leases.Overdue)
 		detail += fmt.Sprintf("; %d had outlived it by up to %s at the last answer",
 			len(remain), formatDuration(slices.Max(remain)))
@@ -56,14 +56,14 @@ func (t leaseTally) result(ungranted int) Result {
 	if t.ambiguous > 0 {
 		detail += fmt.Sprintf("; %d more may have been revoked or have expired", t.ambiguous)
 	}
-	if amount.Millis(t.maxAmbiguous) > leases.Outlived {
-		leases.Outlived = amount.Millis(t.maxAmbiguous)
+	if human.Millis(t.maxAmbiguous) > leases.Outlived {
+		leases.Outlived = human.Millis(t.maxAmbiguous)
 		detail += ", up to " + formatDuration(t.maxAmbiguous) + " after their time to live"
 	}
 	if len(early) > 0 {
 		detail += fmt.Sprintf("; %s ended although the client lived", count(len(early), "session"))
 		if first, last := slices.Min(early), slices.Max(early); first > 0 {
-			leases.First, leases.Last = amount.Millis(first), amount.Millis(last)
+			leases.First, leases.Last = human.Millis(first), human.Millis(last)
 			bounds := slices.Compact([]string{formatDuration(first), formatDuration(last)})
 			detail += ", " + strings.Join(bounds, " to ") + " after the start of the preceding fault"
 		}

@@ -7,7 +7,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/reckon-bench/reckon/internal/run/span"
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
@@ -78,7 +77,7 @@ func (n *nodeRenewals) stuckNode(events []history.Event) (node, detail string) {
 		var enoughAt time.Duration // when seconds reached the minimum
 		for _, at := range slices.Sorted(maps.Keys(n.byNode[node])) {
 			s := n.byNode[node][at]
-			overlaps := func(f span.Time) bool { return f.From < at+time.Second && at < f.To }
+			overlaps := func(f history.Span) bool { return f.From < at+time.Second && at < f.To }
 			served := s.wrote && !s.lostWrite && s.slowestWrite <= prompt
 			if s.renewed {
 				beganSince := func(start time.Duration) bool { return enoughAt <= start && start < at+time.Second }
@@ -104,9 +103,9 @@ func (n *nodeRenewals) stuckNode(events []history.Event) (node, detail string) {
 
 // keepAliveFaults returns when each fault began, and the spans in which faults may fail keep-alives but not writes. The
 // two use different connections. Only a fault that just kills or pauses nodes cannot affect one and spare the other.
-func keepAliveFaults(events []history.Event) (starts []time.Duration, excused []span.Time) {
+func keepAliveFaults(events []history.Event) (starts []time.Duration, excused []history.Span) {
 	type fault struct {
-		span.Time
+		history.Span
 		struck, stops, doesMore bool
 	}
 	faults := map[int]fault{}
@@ -137,7 +136,7 @@ func keepAliveFaults(events []history.Event) (starts []time.Duration, excused []
 		}
 		starts = append(starts, f.From)
 		if f.doesMore || !f.stops {
-			excused = append(excused, span.Time{From: f.From, To: cmp.Or(f.To, time.Duration(afterAll))})
+			excused = append(excused, history.Span{From: f.From, To: cmp.Or(f.To, time.Duration(afterAll))})
 		}
 	}
 	return starts, excused

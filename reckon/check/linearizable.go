@@ -10,8 +10,8 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/reckon/lib/human"
 )
 
 func (b Bounds) orDefault() Bounds {
@@ -185,5 +185,5 @@ func (r *record) summarise(ctx context.Context, all []judgement) Result {
 			context.Cause(ctx), unjudged, count(len(all), "key"))}
 	}
 	return Result{Verdict: Valid, Detail: fmt.Sprintf("%s, %s answered, %s acknowledged, %s unknown",
-		count(len(all), "key"), count(r.reads, "read"), count(r.acked, "write"), amount.Count(r.unknown))}
+		count(len(all), "key"), count(r.reads, "read"), count(r.acked, "write"), human.Count(r.unknown))}
 }

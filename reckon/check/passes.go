@@ -9,7 +9,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/reckon-bench/reckon/internal/run/passoutcome"
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
@@ -35,12 +34,12 @@ func passes(h *history.History) Result {
 	p := passChecker{
 		trees: map[string]tree{}, runs: map[string]int{},
 		leaseLost: map[string]bool{}, reportedDamage: map[string]bool{}, rebuilds: salvageEvents(h),
-		reliableUntil: reliableUntil(h), causes: passoutcome.CausesOf(h),
+		reliableUntil: reliableUntil(h), causes: PassCausesOf(h),
 	}
 	for _, e := range h.Events {
 		p.addEvent(e)
 	}
-	for _, x := range passoutcome.Of(h) {
+	for _, x := range PassOutcomeOf(h) {
 		p.checkPass(x)
 	}
 	p.checkLastVerify(h)
@@ -69,12 +68,12 @@ type passChecker struct {
 	exits          []history.Event // of workers that ended by themselves
 	rebuilds       []history.Event
 	reliableUntil  time.Duration
-	causes         passoutcome.Causes
+	causes         PassCauses
 	violations     []string
 	undecided      []string      // why the verdict is Unknown
 	lastVerify     *history.Pass // the last verify after settling
 
-	outcomes     [passoutcome.Damaged + 1]int
+	outcomes     [Damaged + 1]int
 	verified     int   // verify passes in which every worker that took part succeeded
 	files, bytes int64 // verified
 }
@@ -115,7 +114,7 @@ func (p *passChecker) violationf(format string, args ...any) {
 	p.violations = append(p.violations, fmt.Sprintf(format, args...))
 }
 
-func (p *passChecker) checkPass(pass passoutcome.Pass) {
+func (p *passChecker) checkPass(pass JudgedPass) {
 	x := pass.Record
 	name := fmt.Sprintf("%s %d (%s)", x.Command, x.Number, x.ID)
 	p.checkNotLost(name, x)
@@ -125,7 +124,7 @@ func (p *passChecker) checkPass(pass passoutcome.Pass) {
 	p.checkLostLeases(name, x)
 	for i := range x.Nodes {
 		n := &x.Nodes[i]
-		if pass.Parts[i] == passoutcome.Damaged && p.hasNewDamage(n) {
+		if pass.Parts[i] == Damaged && p.hasNewDamage(n) {
 			p.violationf("%s: the tree of %s was acknowledged, and is damaged: %s", name, n.Node, describeDamage(n))
 		}
 		p.checkNode(name, x, n)
@@ -235,7 +234,7 @@ func (p *passChecker) checkNode(name string, x *history.Pass, n *history.PassNod
 		}
 		return
 	}
-	damaged := passoutcome.HasDamage(n)
+	damaged := HasDamage(n)
 	generated, acknowledged := p.trees[n.Node]
 	acknowledged = acknowledged && generated.number == x.Number
 	switch {
@@ -321,8 +320,8 @@ func countPasses(n int) string {
 }
 
 func (p *passChecker) summary() string {
-	s := countPasses(p.outcomes[passoutcome.Passed]) + " passed"
-	for _, o := range []passoutcome.Outcome{passoutcome.Incomplete, passoutcome.Failed} {
+	s := countPasses(p.outcomes[Passed]) + " passed"
+	for _, o := range []PassOutcome{Incomplete, Failed} {
 		if p.outcomes[o] > 0 {
 			s += fmt.Sprintf(", %d %s", p.outcomes[o], o)
 		}

@@ -7,8 +7,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/reckon/lib/human"
 )
 
 // A record is a history of registers, indexed for checking. An operation is identified by its index in places.
@@ -236,7 +236,7 @@ func count(n int, noun string) string {
 	if n == 1 {
 		return "1 " + noun
 	}
-	return amount.Count(n) + " " + noun + "s"
+	return human.Count(n) + " " + noun + "s"
 }
 
 func affectedSuffix(n, keys int) string { return fmt.Sprintf(" (%d of %d keys are affected)", n, keys) }

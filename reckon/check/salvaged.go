@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/reckon/lib/human"
 )
 
 // AfterSalvage runs a check on a history in which the cluster was rebuilt from one member or a snapshot (events of kind
@@ -60,7 +60,7 @@ func afterSalvage(
 	}
 	if r.Kept != nil && r.Verdict == Valid && lost > 0 {
 		r.Kept.WithQuorum = lost
-		writes := amount.Count(lost) + " acknowledged writes were"
+		writes := human.Count(lost) + " acknowledged writes were"
 		if lost == 1 {
 			writes = "1 acknowledged write was"
 		}

@@ -6,7 +6,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/reckon-bench/reckon/internal/run/span"
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
@@ -26,14 +25,14 @@ func (s *stream) checkSilence(n *history.Notice) *Result {
 		last := s.lastAdvance
 		s.lastAdvance = nil
 		if last != nil {
-			return s.judgeSilence(n.Member, span.Time{From: last.At, To: n.At})
+			return s.judgeSilence(n.Member, history.Span{From: last.At, To: n.At})
 		}
 	}
 	return nil
 }
 
 // judgeSilence returns an Unknown result if the member owed the stream an event for too much of the silence.
-func (s *stream) judgeSilence(member string, silence span.Time) *Result {
+func (s *stream) judgeSilence(member string, silence history.Span) *Result {
 	if silence.Length() < maxSilence || len(s.w.salvages) > 0 { // a rebuild gives out revisions twice
 		return nil
 	}
@@ -48,7 +47,7 @@ func (s *stream) judgeSilence(member string, silence span.Time) *Result {
 	client, _, _ := strings.Cut(s.name, "/")
 	r := route{client, member}
 	served := s.w.service.timeServed(r, owed.Revision, silence)
-	if served < maxSilence || mayBeBroken(s.w.h.Events, r, span.Time{From: s.openedAt, To: silence.To}) {
+	if served < maxSilence || mayBeBroken(s.w.h.Events, r, history.Span{From: s.openedAt, To: silence.To}) {
 		return nil
 	}
 	length := formatDuration(silence.Length())
@@ -65,7 +64,7 @@ type route struct{ client, member string }
 // mayBeBroken reports whether a connection on the route may have been silent for a reason other than the store. Its
 // member may have died without closing it. Or the link dropped packets, after which TCP can wait for many seconds.
 // open is the time in which the stream was open.
-func mayBeBroken(events []history.Event, r route, open span.Time) bool {
+func mayBeBroken(events []history.Event, r route, open history.Span) bool {
 	return slices.ContainsFunc(events, func(e history.Event) bool {
 		switch e.Kind {
 		case history.Held:
@@ -84,7 +83,7 @@ func mayBeBroken(events []history.Event, r route, open span.Time) bool {
 type service struct {
 	// newest has the highest revision that was answered on a route, by the second of the run.
 	newest map[route]map[time.Duration]int64
-	faults []span.Time
+	faults []history.Span
 }
 
 func readService(h *history.History) *service {
@@ -104,9 +103,9 @@ func readService(h *history.History) *service {
 
 // timeServed adds up the whole seconds of the span in which the member answered at the revision or a newer one, and
 // no fault could delay a watch. So time in which the member or the whole machine stood still does not count.
-func (s *service) timeServed(r route, revision int64, within span.Time) (served time.Duration) {
+func (s *service) timeServed(r route, revision int64, within history.Span) (served time.Duration) {
 	for from := within.From.Truncate(time.Second) + time.Second; from+time.Second <= within.To; from += time.Second {
-		overlaps := func(f span.Time) bool { return f.From < from+time.Second && f.To > from }
+		overlaps := func(f history.Span) bool { return f.From < from+time.Second && f.To > from }
 		if s.newest[r][from] >= revision && !slices.ContainsFunc(s.faults, overlaps) {
 			served += time.Second
 		}
@@ -116,15 +115,15 @@ func (s *service) timeServed(r route, revision int64, within span.Time) (served 
 
 // delayingFaults returns the spans of the faults that may delay a watch on a member that serves: all but kills. A
 // fault that was not healed has no end.
-func delayingFaults(events []history.Event) (all []span.Time) {
-	spans, kills := map[int]span.Time{}, map[int]bool{}
+func delayingFaults(events []history.Event) (all []history.Span) {
+	spans, kills := map[int]history.Span{}, map[int]bool{}
 	for _, e := range events {
 		n, _ := e.Strike()
 		switch {
 		case e.Kind == history.Struck:
-			spans[n] = span.Time{From: e.At - e.Injection().Took, To: time.Duration(afterAll)}
+			spans[n] = history.Span{From: e.At - e.Injection().Took, To: time.Duration(afterAll)}
 		case e.Kind == history.Healed:
-			spans[n] = span.Time{From: spans[n].From, To: e.At}
+			spans[n] = history.Span{From: spans[n].From, To: e.At}
 		case e.Kind == history.Held && e.State == history.Dead && !e.Unpowered():
 			kills[n] = true
 		}

@@ -6,8 +6,8 @@ import (
 	"sort"
 	"time"
 
-	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/reckon/lib/human"
 )
 
 // answeredReads counts the answered reads of the load.
@@ -25,7 +25,7 @@ func StaleReads(h *history.History) *Reads {
 	h = h.Unpacked()
 	r := &Reads{Answered: answeredReads(h)}
 	EachStale(h, func(_ *history.Op, old time.Duration) {
-		r.Stale, r.Oldest = r.Stale+1, max(r.Oldest, amount.Millis(old))
+		r.Stale, r.Oldest = r.Stale+1, max(r.Oldest, human.Millis(old))
 	})
 	return r
 }

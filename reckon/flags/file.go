@@ -9,8 +9,7 @@ import (
 	"strings"
 	"syscall"
 
-	"github.com/reckon-bench/reckon/internal/machine/inputfile"
-	"github.com/reckon-bench/reckon/reckon/manual"
+	"github.com/reckon-bench/reckon/reckon/lib/human"
 )
 
 // ReadFile reads a file that a user named. It may be a pipe, such as the shell's <(command). A FIFO without a writer
@@ -19,13 +18,13 @@ import (
 func ReadFile(path string, limit int64) ([]byte, error) {
 	f, err := os.OpenFile(path, os.O_RDONLY|syscall.O_NONBLOCK, 0) // a FIFO without a writer is empty
 	if errors.Is(err, os.ErrNotExist) && strings.HasPrefix(filepath.ToSlash(filepath.Clean(path)), "examples/") {
-		return nil, fmt.Errorf("%w; the examples are at %s", withoutPath(err), manual.Examples)
+		return nil, fmt.Errorf("%w; the examples are at %s", withoutPath(err), human.ExamplesPage)
 	}
 	if err != nil {
 		return nil, withoutPath(err)
 	}
 	defer f.Close()
-	inputfile.NoteOpened(path)
+	NoteOpened(path)
 	text, err := io.ReadAll(io.LimitReader(f, limit+1))
 	if err != nil {
 		return nil, withoutPath(err)

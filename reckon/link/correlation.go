@@ -6,8 +6,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-
-	"github.com/reckon-bench/reckon/reckon/internal/correlated"
 )
 
 // Correlation has netem's correlation for each random part of a shape, from 0 to 1: the weight of the last random
@@ -36,7 +34,7 @@ func (s *Shape) chances() [4]chance {
 }
 
 // share returns the long-run share of packets that are affected.
-func (c chance) share() float64 { return correlated.Share(*c.probability, *c.correlation) }
+func (c chance) share() float64 { return CorrelatedShare(*c.probability, *c.correlation) }
 
 // Uncorrelated returns the shape without correlation that loses, duplicates, corrupts and reorders as many packets in
 // the long run.

@@ -12,7 +12,6 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"github.com/reckon-bench/reckon/internal/syntax/flagsyntax"
 	"github.com/reckon-bench/reckon/reckon/flags"
 )
 
@@ -220,11 +219,11 @@ func (v *distributionValue) Set(s string) error {
 		return fmt.Errorf("want uniform, normal, pareto, paretonormal or a file of delays, one a line: %w%s", err, hint)
 	}
 	v.DelayTrace, err = ReadTrace(bytes.NewReader(text))
-	v.warnings = flagsyntax.InFile(s, v.warnings)
+	v.warnings = flags.InFile(s, v.warnings)
 	return err
 }
 
-var _ flagsyntax.SyntaxWarner = (*distributionValue)(nil)
+var _ flags.SyntaxWarner = (*distributionValue)(nil)
 
 // SyntaxWarnings reports that the file may have been misread.
 func (v *distributionValue) SyntaxWarnings() []string { return v.warnings }

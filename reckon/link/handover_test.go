@@ -7,8 +7,6 @@ import (
 	"slices"
 	"testing"
 	"time"
-
-	"github.com/reckon-bench/reckon/reckon/internal/handover"
 )
 
 // A logFabric notes each change.
@@ -36,7 +34,7 @@ func TestAHandoverChangesAPathOnlyOnce(t *testing.T) {
 	}
 	fabric.changes = nil
 
-	var h handover.Handover
+	var h Handover
 	healErr := heal(h.Begin(t.Context()))
 	_, err = n.Degrade(t.Context(), Matrix{kept: second})
 	if err := errors.Join(healErr, err, h.Finish(t.Context())); err != nil {

@@ -9,8 +9,8 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/reckon-bench/reckon/internal/syntax/columns"
 	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/reckon/lib/human"
 )
 
 // A Matrix gives paths their shapes. A path that it does not name is a perfect wire in a baseline,
@@ -177,7 +177,7 @@ func (m Matrix) Table() string {
 		}
 		rows = append(rows, row)
 	}
-	return columns.Text(rows)
+	return human.Columns(rows)
 }
 
 // groups returns the matrix's hosts in order: one by one, or grouped by equivalence if there are

@@ -8,8 +8,6 @@ import (
 	"slices"
 	"sync"
 	"time"
-
-	"github.com/reckon-bench/reckon/reckon/internal/handover"
 )
 
 // A Net is a fabric with its baseline and the overlays in effect. It is safe for concurrent use.
@@ -71,7 +69,7 @@ func (n *Net) heal(ctx context.Context, o *overlay) error {
 		defer n.mu.Unlock()
 		return n.refreshStale(ctx, o.m)
 	}
-	if handover.Defer(ctx, later) {
+	if DeferToHandover(ctx, later) {
 		return nil
 	}
 	return n.refreshStale(ctx, o.m) // calling heal again retries

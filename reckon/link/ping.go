@@ -8,7 +8,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/reckon-bench/reckon/reckon/text"
+	"github.com/reckon-bench/reckon/reckon/lib/human"
 )
 
 // Lines of ping on Linux, BSD and Windows, also translated: "64 bytes from ...: icmp_seq=1 ttl=57 time=21.1 ms" and
@@ -24,7 +24,7 @@ var (
 
 // readPing reads the replies in the output of ping. It returns no delays, and no error, for another kind of file.
 func readPing(file []byte) (m measuredDelays, err error) {
-	decoded, err := text.Decode(file)
+	decoded, err := human.DecodeText(file)
 	if err != nil {
 		return m, nil // the reader of tables says what the file is
 	}

@@ -1,6 +1,6 @@
 package link
 
-import "github.com/reckon-bench/reckon/internal/run/flushtime"
+import "github.com/reckon-bench/reckon/reckon/lib/flushtime"
 
 const roundTripMetric = "etcd_network_peer_round_trip_time_seconds"
 

@@ -10,9 +10,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/reckon-bench/reckon/internal/run/flushtime"
-	"github.com/reckon-bench/reckon/reckon/table"
-	"github.com/reckon-bench/reckon/reckon/text"
+	"github.com/reckon-bench/reckon/reckon/lib/flushtime"
+	"github.com/reckon-bench/reckon/reckon/lib/human"
+	"github.com/reckon-bench/reckon/reckon/lib/input"
 )
 
 // maxTrace bounds the number of delays in a trace.
@@ -126,7 +126,7 @@ func readDelays(r io.Reader) (m measuredDelays, err error) {
 	if m, err = readDelayTable(b); err == nil {
 		return m, nil
 	}
-	if decoded, _ := text.Decode(b); flushtime.IsMetrics(decoded) {
+	if decoded, _ := human.DecodeText(b); flushtime.IsMetrics(decoded) {
 		return readRoundTrips(string(decoded))
 	}
 	return m, err
@@ -134,7 +134,7 @@ func readDelays(r io.Reader) (m measuredDelays, err error) {
 
 // readDelayTable reads a file that has a table of delays.
 func readDelayTable(b []byte) (measuredDelays, error) {
-	t, err := table.Read(b)
+	t, err := input.Read(b)
 	if err != nil {
 		return measuredDelays{}, err
 	}
@@ -142,7 +142,7 @@ func readDelayTable(b []byte) (measuredDelays, error) {
 	return m, t.Explain(err)
 }
 
-func readDelayRows(t *table.Table) (m measuredDelays, err error) {
+func readDelayRows(t *input.Table) (m measuredDelays, err error) {
 	if len(t.Rows) == 0 {
 		return m, errors.New("no delay in it")
 	}
@@ -157,7 +157,7 @@ func readDelayRows(t *table.Table) (m measuredDelays, err error) {
 	hasBareNumber := false
 	for _, row := range rows {
 		cell := row.Cell(c.index)
-		if table.Missing(cell) || row.IsStatistic() {
+		if input.Missing(cell) || row.IsStatistic() {
 			continue
 		}
 		d, err := parseDelay(cell, c.unit)
@@ -189,12 +189,12 @@ type delayColumn struct {
 	kind  string // "one-way" or "rtt"
 	unit  string // of bare numbers; "" if the file states none
 
-	header       table.Row // empty if the file has none
+	header       input.Row // empty if the file has none
 	kindInHeader bool
 }
 
 // findDelayColumn returns the column and the data rows. If there is a header row, the data rows are those below it.
-func findDelayColumn(t *table.Table) (c delayColumn, below []table.Row, err error) {
+func findDelayColumn(t *input.Table) (c delayColumn, below []input.Row, err error) {
 	rows := t.Rows
 	head := -1 // the last row that names delays: those above it are titles
 	for at, row := range rows[:min(len(rows), maxTitleRows)] {
@@ -213,19 +213,19 @@ func findDelayColumn(t *table.Table) (c delayColumn, below []table.Row, err erro
 	if len(columns) > 1 {
 		return c, nil, fmt.Errorf("line %d: %d columns of delays: want one", rows[head].Line, len(columns))
 	}
-	if table.PercentileColumn(rows[head], rows[head+1:]) >= 0 {
+	if input.PercentileColumn(rows[head], rows[head+1:]) >= 0 {
 		return c, nil, errors.New("this is a table of percentiles: want the measured delays, one a line")
 	}
-	name, unit := table.Heading(rows[head].Cell(columns[0]))
+	name, unit := input.Heading(rows[head].Cell(columns[0]))
 	c = delayColumn{index: columns[0], kind: delayKind(name), unit: unit, header: rows[head]}
 	c.kindInHeader = c.kind == "rtt" || strings.HasPrefix(name, "one")
 	return c, rows[head+1:], nil
 }
 
 // delayColumns returns the columns that the row names as delays.
-func delayColumns(row table.Row) (columns []int) {
+func delayColumns(row input.Row) (columns []int) {
 	for i := range row.Len() {
-		if name, _ := table.Heading(row.Cell(i)); delayKind(name) != "" {
+		if name, _ := input.Heading(row.Cell(i)); delayKind(name) != "" {
 			columns = append(columns, i)
 		}
 	}

@@ -6,10 +6,10 @@ import (
 	"testing"
 
 	"github.com/reckon-bench/reckon/reckon"
-	"github.com/reckon-bench/reckon/reckon/capture"
-	"github.com/reckon-bench/reckon/reckon/clock"
 	"github.com/reckon-bench/reckon/reckon/history"
-	"github.com/reckon-bench/reckon/reckon/internal/journal"
+	"github.com/reckon-bench/reckon/reckon/lib/clock"
+	"github.com/reckon-bench/reckon/reckon/machine/capture"
+	"github.com/reckon-bench/reckon/reckon/runner/conductor"
 )
 
 // memoryRecord is a recorder that keeps events and the revisions of changes.
@@ -39,7 +39,7 @@ func (r *memoryRecord) kinds() (all []history.EventKind) {
 
 // recordedStay returns a stay with one member, which records into r.
 func recordedStay(r *memoryRecord) *Stay {
-	j := journal.New(r, clock.NewMonotonic(clock.Epoch()), new(capture.Set), func(error) {})
+	j := conductor.NewJournal(r, clock.NewMonotonic(clock.Epoch()), new(capture.Set), func(error) {})
 	s := &Stay{journal: j, members: []Member{{Name: "n1"}}}
 	s.marks.journal, s.marks.silent = j, func() []string { return nil }
 	return s

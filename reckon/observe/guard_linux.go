@@ -11,11 +11,11 @@ import (
 	"time"
 
 	"github.com/reckon-bench/reckon/reckon"
-	"github.com/reckon-bench/reckon/reckon/amount"
-	"github.com/reckon-bench/reckon/reckon/clock"
 	"github.com/reckon-bench/reckon/reckon/history"
-	"github.com/reckon-bench/reckon/reckon/internal/load"
-	"github.com/reckon-bench/reckon/reckon/seed"
+	"github.com/reckon-bench/reckon/reckon/lib/clock"
+	"github.com/reckon-bench/reckon/reckon/lib/human"
+	"github.com/reckon-bench/reckon/reckon/lib/seed"
+	"github.com/reckon-bench/reckon/reckon/runner/load"
 )
 
 const (
@@ -37,7 +37,7 @@ func (s *Stay) unfit(v reckon.Vitals) string {
 		return "the cluster has raised an alarm (" + strings.Join(alarms, ", ") + ")"
 	case quota > 0 && float64(v.Size) > fullFrom*float64(quota):
 		size, quota := float64(v.Size), float64(quota)
-		say := fmt.Sprintf("%s of its quota is used (%s of %s)", amount.Share(size/quota), amount.Size(size), amount.Size(quota))
+		say := fmt.Sprintf("%s of its quota is used (%s of %s)", human.Share(size/quota), human.Size(size), human.Size(quota))
 		if assumed {
 			say += assumedQuotaHint
 		}

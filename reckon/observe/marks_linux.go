@@ -7,17 +7,16 @@ import (
 	"sync"
 	"time"
 
-	"github.com/reckon-bench/reckon/internal/run/faultcmd"
-	"github.com/reckon-bench/reckon/internal/run/withheld"
-	"github.com/reckon-bench/reckon/reckon/clock"
 	"github.com/reckon-bench/reckon/reckon/history"
-	"github.com/reckon-bench/reckon/reckon/internal/journal"
-	"github.com/reckon-bench/reckon/reckon/text"
+	"github.com/reckon-bench/reckon/reckon/lib/clock"
+	"github.com/reckon-bench/reckon/reckon/lib/human"
+	"github.com/reckon-bench/reckon/reckon/plan"
+	"github.com/reckon-bench/reckon/reckon/runner/conductor"
 )
 
 // marks are what people say that they did to the cluster, and when. They are recorded as strikes.
 type marks struct {
-	journal *journal.Journal
+	journal *conductor.Journal
 	begun   chan struct{}   // closed when the load begins
 	silent  func() []string // the members that do not answer
 
@@ -129,7 +128,7 @@ func (c Commands) run(ctx context.Context, s *Stay, start time.Duration) {
 	if c.Do == "" || clock.WaitUntil(ctx, s.journal.Clock, start+c.At) != nil {
 		return
 	}
-	name := text.Line(withheld.MaskLine(c.Do), longestName) // the log has all of it
+	name := human.Line(plan.WithheldMaskLine(c.Do), longestName) // the log has all of it
 	number, err := s.marks.begin(name)
 	if err != nil {
 		return // the load has ended meanwhile
@@ -139,7 +138,7 @@ func (c Commands) run(ctx context.Context, s *Stay, start time.Duration) {
 	switch err := s.shell(doing, c.Do); {
 	case err == nil:
 	case errors.Is(err, context.Cause(doing)): // it may be the fault itself
-		s.journal.Event(faultcmd.NewStillRunning(name))
+		s.journal.Event(history.NewFaultCmdRunning(name))
 	default:
 		s.journal.Event(history.NewMissed(number, name, "the command failed: "+err.Error()))
 	}

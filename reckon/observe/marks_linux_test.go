@@ -12,8 +12,8 @@ import (
 	"time"
 
 	"github.com/reckon-bench/reckon/reckon"
-	"github.com/reckon-bench/reckon/reckon/internal/journal"
-	"github.com/reckon-bench/reckon/reckon/text"
+	"github.com/reckon-bench/reckon/reckon/lib/human"
+	"github.com/reckon-bench/reckon/reckon/runner/conductor"
 )
 
 // logs is a recorder that has one log, with that path.
@@ -29,7 +29,7 @@ func (l logs) Log(string) (io.WriteCloser, error) {
 // What a command starts in the background, such as a member, goes on and writes to the log.
 func TestBackground(t *testing.T) {
 	log, pid := filepath.Join(t.TempDir(), "fault.log"), filepath.Join(t.TempDir(), "pid")
-	s := &Stay{journal: &journal.Journal{Recorder: logs{path: log}}}
+	s := &Stay{journal: &conductor.Journal{Recorder: logs{path: log}}}
 	if err := s.shell(t.Context(), fmt.Sprintf("while echo here; do sleep 0.01; done & echo $! >%s", pid)); err != nil {
 		t.Error(err)
 	}
@@ -58,10 +58,10 @@ func TestBackground(t *testing.T) {
 
 // A command stands in a sentence, whatever it looks like.
 func TestOneLine(t *testing.T) {
-	if got := text.Line("ssh a \\\n\treboot\n", longestName); got != `ssh a \ reboot` {
+	if got := human.Line("ssh a \\\n\treboot\n", longestName); got != `ssh a \ reboot` {
 		t.Errorf("%q", got)
 	}
-	if got := []rune(text.Line(strings.Repeat("ä", 500), longestName)); len(got) != longestName || got[longestName-1] != '…' {
+	if got := []rune(human.Line(strings.Repeat("ä", 500), longestName)); len(got) != longestName || got[longestName-1] != '…' {
 		t.Errorf("%d characters, of which the last is %q", len(got), got[len(got)-1])
 	}
 }

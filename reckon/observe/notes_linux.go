@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/reckon-bench/reckon/reckon/amount"
+	"github.com/reckon-bench/reckon/reckon/lib/human"
 )
 
 // Notes returns what people should know before the load: what is not seen of the cluster, and why.
@@ -61,7 +61,7 @@ func (s *Stay) quotaNotes() (all []string) {
 	})
 	if assumed != "" {
 		all = append(all, fmt.Sprintf("the quota of %s is not known, so etcd's default of %s is assumed "+
-			"(--quota-backend-bytes gives another)", assumed, amount.Size(float64(usual))))
+			"(--quota-backend-bytes gives another)", assumed, human.Size(float64(usual))))
 	}
 	if unknown != "" {
 		all = append(all, fmt.Sprintf("the quota of %s is not known, and the store is larger than etcd's default: "+

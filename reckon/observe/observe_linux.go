@@ -13,21 +13,17 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/reckon-bench/reckon/internal/run/ability"
 	"github.com/reckon-bench/reckon/reckon"
-	"github.com/reckon-bench/reckon/reckon/capture"
-	"github.com/reckon-bench/reckon/reckon/clock"
 	"github.com/reckon-bench/reckon/reckon/history"
-	"github.com/reckon-bench/reckon/reckon/internal/cluster"
-	"github.com/reckon-bench/reckon/reckon/internal/clusterstate"
-	"github.com/reckon-bench/reckon/reckon/internal/conductor"
-	"github.com/reckon-bench/reckon/reckon/internal/driver"
-	"github.com/reckon-bench/reckon/reckon/internal/driverpool"
-	"github.com/reckon-bench/reckon/reckon/internal/finals"
-	"github.com/reckon-bench/reckon/reckon/internal/journal"
-	"github.com/reckon-bench/reckon/reckon/internal/load"
-	"github.com/reckon-bench/reckon/reckon/internal/testbed"
+	"github.com/reckon-bench/reckon/reckon/lib/clock"
+	"github.com/reckon-bench/reckon/reckon/machine/capture"
 	"github.com/reckon-bench/reckon/reckon/plan"
+	"github.com/reckon-bench/reckon/reckon/runner/cluster"
+	"github.com/reckon-bench/reckon/reckon/runner/clusterstate"
+	"github.com/reckon-bench/reckon/reckon/runner/conductor"
+	"github.com/reckon-bench/reckon/reckon/runner/driver"
+	"github.com/reckon-bench/reckon/reckon/runner/load"
+	"github.com/reckon-bench/reckon/reckon/runner/testbed"
 )
 
 // Config says what is observed.
@@ -54,9 +50,9 @@ type Stay struct {
 	absent  []string      // those that have been down from before the run to its end
 	usual   time.Duration // what a write took before there was any load
 
-	journal   *journal.Journal
-	aborter   *journal.Aborter
-	drivers   *driverpool.Pool
+	journal   *conductor.Journal
+	aborter   *conductor.Aborter
+	drivers   *driver.Pool
 	monitor   *clusterstate.Monitor
 	account   account
 	marks     marks
@@ -73,23 +69,23 @@ type Stay struct {
 // Run offers the plan's load and records what happens, until ctx ends or the load does. An error means
 // that the run is inconclusive, or was cut short for the cluster's sake; it is on record, except for one of the
 // record itself.
-func (s *Stay) Run(ctx context.Context, rec reckon.Recorder, watch func(journal.Progress)) (err error) {
+func (s *Stay) Run(ctx context.Context, rec reckon.Recorder, watch func(conductor.Progress)) (err error) {
 	mono := clock.NewMonotonic(clock.Epoch())
-	s.aborter = &journal.Aborter{}
+	s.aborter = &conductor.Aborter{}
 	ctx, s.aborter.Abort = context.WithCancelCause(ctx)
 	defer s.aborter.Abort(nil)
-	s.journal = journal.New(rec, mono, new(capture.Set), func(err error) { s.aborter.Abort(err) })
+	s.journal = conductor.NewJournal(rec, mono, new(capture.Set), func(err error) { s.aborter.Abort(err) })
 	s.aborter.Journal = s.journal
 	s.leaders.record = s.journal.Event
 	s.marks.journal, s.marks.silent = s.journal, s.monitor.Silent
-	s.drivers = driverpool.New(driverpool.Config{
+	s.drivers = driver.NewPool(driver.PoolConfig{
 		Plan: s.Plan, Epoch: mono.Epoch(), Log: rec.Log,
 		Sink: sink{conductor.Sink{Journal: s.journal, Monitor: s.monitor}, s},
 		RunInProcess: func(in io.Reader, out io.Writer) {
 			driver.RunInProcess(ctx, in, out, s.Plan.Parts, s.dial(http2))
 		},
 	})
-	if g, ok := s.guest.(ability.WriteLimiter); ok {
+	if g, ok := s.guest.(reckon.WriteLimiter); ok {
 		g.LimitWrites(s.admitWrite)
 	}
 	for _, m := range s.members {
@@ -161,8 +157,8 @@ func (s *Stay) steps() *conductor.Run {
 		Plan: s.Plan, Journal: s.journal, Aborter: s.aborter, Drivers: s.drivers,
 		Before: []func(context.Context) error{s.ready, s.preload}, During: s.watch,
 		MustStopRequests: s.unwelcome.Load, Grace: interruptGrace, Settled: s.settled, Monitor: s.monitor,
-		Reads: func() finals.Config {
-			return finals.Config{Without: s.absent, Dial: func(string) reckon.Dial { return s.dial(http2) }}
+		Reads: func() conductor.FinalReads {
+			return conductor.FinalReads{Without: s.absent, Dial: func(string) reckon.Dial { return s.dial(http2) }}
 		},
 		Collect: func(ctx context.Context, _ []reckon.Member) error {
 			s.journal.Phase("collect")

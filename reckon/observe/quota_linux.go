@@ -8,9 +8,9 @@ import (
 	"time"
 
 	"github.com/reckon-bench/reckon/reckon"
-	"github.com/reckon-bench/reckon/reckon/amount"
-	"github.com/reckon-bench/reckon/reckon/clock"
 	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/reckon/lib/clock"
+	"github.com/reckon-bench/reckon/reckon/lib/human"
 )
 
 const (
@@ -48,7 +48,7 @@ func (s *Stay) checkPreloadFits() error {
 	quota, assumed := s.quota(fullest.Vitals)
 	why := fmt.Sprintf("the preload does not fit: lower --max-key or --payload-size, so that it needs less than %s; "+
 		"more would fill %s beyond %s of its quota of %s",
-		amount.Size(float64(room)), fullest.Endpoint, amount.Share(fullFrom), amount.Size(float64(quota)))
+		human.Size(float64(room)), fullest.Endpoint, human.Share(fullFrom), human.Size(float64(quota)))
 	if assumed {
 		why += assumedQuotaHint
 	}
@@ -107,7 +107,7 @@ func (s *Stay) admitWrite(ctx context.Context, bytes int) (done func(history.Out
 				return nil, err
 			}
 		default:
-			s.stopWrites("%s: further writes could use more than %s of its quota", fullest, amount.Share(fullFrom))
+			s.stopWrites("%s: further writes could use more than %s of its quota", fullest, human.Share(fullFrom))
 		}
 	}
 	return nil, errReadOnly

@@ -7,7 +7,7 @@ import (
 
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/history"
-	"github.com/reckon-bench/reckon/reckon/internal/journal"
+	"github.com/reckon-bench/reckon/reckon/runner/conductor"
 )
 
 // The member has room for 8000 bytes, and a write of 3000 that no poll shows yet may have used most of that.
@@ -24,7 +24,7 @@ func TestWriteWithoutRoom(t *testing.T) {
 	} {
 		s := recordedStay(&memoryRecord{})
 		var cause error
-		s.aborter = &journal.Aborter{Abort: func(why error) { cause = why }}
+		s.aborter = &conductor.Aborter{Abort: func(why error) { cause = why }}
 		s.preloading.Store(tc.preloading)
 		s.checkFitness("n1", reckon.Vitals{Quota: 10_000}, 0)
 		ctx, cancel := context.WithCancel(t.Context())

@@ -12,7 +12,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/reckon-bench/reckon/internal/run/withheld"
+	"github.com/reckon-bench/reckon/reckon/plan"
 )
 
 // killAfter is how long a command may take to exit after SIGTERM.
@@ -29,7 +29,7 @@ func (s *Stay) shell(ctx context.Context, line string) error {
 		return err
 	}
 	defer log.Close()
-	if _, err := io.WriteString(log, "$ "+withheld.MaskLine(line)+"\n"); err != nil {
+	if _, err := io.WriteString(log, "$ "+plan.WithheldMaskLine(line)+"\n"); err != nil {
 		return err
 	}
 	cmd := exec.Command("/bin/sh", "-c", line)

@@ -8,7 +8,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/reckon-bench/reckon/internal/run/faultcmd"
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
@@ -23,9 +22,9 @@ func TestFaultCommandOutcomes(t *testing.T) {
 		{"true", "true", none, ""},
 		{"exit 3", "true", history.Missed, "the command failed: exit status 3"},
 		{"kill -KILL $$", "true", history.Missed, "signal: killed"},
-		{"sleep 100", "true", faultcmd.StillRunningKind, ""},
-		{"sleep 100", "", faultcmd.StillRunningKind, ""},
-		{"kill -STOP $$", "true", faultcmd.StillRunningKind, ""},
+		{"sleep 100", "true", history.FaultCmdRunningKind, ""},
+		{"sleep 100", "", history.FaultCmdRunningKind, ""},
+		{"kill -STOP $$", "true", history.FaultCmdRunningKind, ""},
 		{"kill -TTIN 0", "true", history.Missed, "the command failed: it stopped to read the terminal"},
 		{"sh -c 'kill -TTOU 0'; true", "", history.Missed, "the command failed: it stopped to read the terminal"},
 		{"true", "kill -TTIN 0", history.Missed, "undo it failed: it stopped to read the terminal"},

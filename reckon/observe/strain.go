@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/reckon-bench/reckon/reckon/amount"
+	"github.com/reckon-bench/reckon/reckon/lib/human"
 )
 
 const (
@@ -47,11 +47,11 @@ func (s *strain) look(w window) string {
 	if s.slow++; s.slow < slowFor {
 		return ""
 	}
-	took := "operations take " + amount.Duration(w.median)
+	took := "operations take " + human.Duration(w.median)
 	if w.median == 0 {
 		took = "no operation is acknowledged"
 	}
 	return fmt.Sprintf("reckon's own load slows the cluster down: %s, and a write took %s before the load; "+
 		"%s writes a second are reckon's, %s are others': want %s",
-		took, amount.Duration(s.usual), amount.Number(rate), amount.Number(float64(w.others)/w.length.Seconds()), s.less)
+		took, human.Duration(s.usual), human.Number(rate), human.Number(float64(w.others)/w.length.Seconds()), s.less)
 }

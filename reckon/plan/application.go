@@ -4,18 +4,18 @@ import (
 	"errors"
 	"slices"
 
-	"github.com/reckon-bench/reckon/internal/run/ability"
-	"github.com/reckon-bench/reckon/internal/run/appstate"
-	"github.com/reckon-bench/reckon/internal/run/trait"
+	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/apprecord"
+	"github.com/reckon-bench/reckon/reckon/plan/trait"
 )
 
 // applyApplication fills in the fields of the Setting that describe a user's application. It needs the other fields.
 func (p *Plan) applyApplication() {
-	if store, ok := p.System.(appstate.Store); ok && p.Setting.HasApp {
+	if store, ok := p.System.(apprecord.Store); ok && p.Setting.HasApp {
 		p.Setting.Traced = store.CanTrace() && p.Next == nil // another version would leave the traces incomplete
 	}
 	for _, w := range p.Workloads {
-		if placer, ok := w.Value.(ability.ServicePlacer); ok && !p.Recorded { // its Compose file may be gone
+		if placer, ok := w.Value.(reckon.ServicePlacer); ok && !p.Recorded { // its Compose file may be gone
 			p.Setting.Services = placer.ServiceHosts(p.Setting)
 		}
 	}

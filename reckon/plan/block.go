@@ -1,8 +1,7 @@
 package plan
 
 import (
-	"github.com/reckon-bench/reckon/internal/run/ability"
-	"github.com/reckon-bench/reckon/internal/run/block"
+	"github.com/reckon-bench/reckon/reckon"
 )
 
 // applyBlock reads --block, if it is given.
@@ -10,14 +9,14 @@ func (p *Plan) applyBlock() (err error) {
 	if p.Options.Block == "" {
 		return nil
 	}
-	if p.block, err = block.Parse(p.Options.Block, p.Setting.Nodes); err != nil {
+	if p.block, err = ParseBlock(p.Options.Block, p.Setting.Nodes); err != nil {
 		return err
 	}
 	if leader := p.Leader(); leader != "" {
 		p.block.Leaders = []string{leader}
 	}
 	p.Setting.WorkerSeed = p.block.WorkerSeed()
-	if s, ok := p.System.(ability.StandInChooser); ok {
+	if s, ok := p.System.(reckon.StandInChooser); ok {
 		s.ChooseStandIns(p.block.Leader(), p.block.FaultSeed())
 	}
 	return nil

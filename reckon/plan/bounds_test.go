@@ -8,7 +8,6 @@ import (
 
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/link"
-	"github.com/reckon-bench/reckon/reckon/parts"
 )
 
 // The bound on lag follows the quickest write: 91 ms of lag spoil writes of 4 ms, and do not matter
@@ -88,7 +87,7 @@ func planPreloads(t *testing.T, keys ...int) *Plan {
 	run := Parts{System: idle{}, Topology: star{3, 2}, Options: options(t, map[string]string{"op-timeout": "5s"})}
 	for _, n := range keys {
 		w := preloader{shelf{keys: n}}
-		run.Workloads = append(run.Workloads, parts.Named[reckon.Workload]{Name: "shelf", Value: w})
+		run.Workloads = append(run.Workloads, Named[reckon.Workload]{Name: "shelf", Value: w})
 	}
 	p, err := Of(run)
 	if err != nil {

@@ -9,7 +9,6 @@ import (
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/history"
-	"github.com/reckon-bench/reckon/reckon/trigger"
 )
 
 // Checks returns the checks of the plan's workloads, and the checks that members agree and recover. With several
@@ -164,7 +163,7 @@ func (p *Plan) Requires() (all []reckon.Requirement) {
 		all = append(all, reckon.Requirement{Name: reckon.DirectLinks, By: "--links direct"})
 	}
 	for _, s := range p.Strikes {
-		if s.Once.Kind == trigger.Uprobe {
+		if s.Once.Kind == reckon.TriggerUprobe {
 			all = append(all, reckon.Requirement{Name: reckon.FunctionProbes, By: s.Once.String()})
 		}
 	}

@@ -8,7 +8,6 @@ import (
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/history"
-	"github.com/reckon-bench/reckon/reckon/parts"
 )
 
 // judged is a workload with checks that are invalid if a read counts as linearizable.
@@ -32,7 +31,7 @@ func TestLocalReadsProveNothing(t *testing.T) {
 	for local, want := range map[bool]check.Verdict{false: check.Invalid, true: check.Valid} {
 		p := &Plan{Parts: Parts{System: idle{}}, Setting: reckon.Setting{Eventual: local}}
 		for _, name := range []string{"a", "b"} {
-			p.Workloads = append(p.Workloads, parts.Named[reckon.Workload]{Name: name, Value: judged{}})
+			p.Workloads = append(p.Workloads, Named[reckon.Workload]{Name: name, Value: judged{}})
 		}
 		checks := p.Checks()
 		if len(checks) != 5 {
@@ -62,7 +61,7 @@ func TestWhichChecksAPlanHas(t *testing.T) {
 		},
 	} {
 		p := &Plan{Parts: Parts{System: idle{}}, Setting: hashing}
-		p.Workloads = []parts.Named[reckon.Workload]{{Name: "a", Value: judged{}}}
+		p.Workloads = []Named[reckon.Workload]{{Name: "a", Value: judged{}}}
 		tc.change(&p.Setting)
 		var names []string
 		for _, c := range p.Checks() {

@@ -3,22 +3,22 @@ package plan
 import (
 	"fmt"
 
-	"github.com/reckon-bench/reckon/internal/run/ability"
+	"github.com/reckon-bench/reckon/reckon"
 )
 
 // checkClientPolicy rejects the settings of reckon's etcd client if that client does not send the load.
 func (p *Plan) checkClientPolicy() error {
 	var flag string
 	switch o := p.Options; {
-	case o.Balance == ability.LeastRequest:
+	case o.Balance == reckon.LeastRequest:
 		flag = "--balance " + o.Balance
-	case o.RequireLeader == ability.RequireLeaderYes, o.RequireLeader == ability.RequireLeaderRetry:
+	case o.RequireLeader == reckon.RequireLeaderYes, o.RequireLeader == reckon.RequireLeaderRetry:
 		flag = "--require-leader " + o.RequireLeader
 	default:
 		return nil
 	}
 	const subject = "only reckon's etcd client has this setting"
-	switch _, isEtcd := p.System.(ability.PolicyDialer); {
+	switch _, isEtcd := p.System.(reckon.PolicyDialer); {
 	case !isEtcd:
 		return fmt.Errorf("%s: %s, and system %s has another; leave the flag out, or use etcd",
 			flag, subject, p.Words.System)

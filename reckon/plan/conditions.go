@@ -5,7 +5,6 @@ import (
 	"fmt"
 
 	"github.com/reckon-bench/reckon/reckon"
-	"github.com/reckon-bench/reckon/reckon/trigger"
 )
 
 // checkTriggers rejects injections that wait for a condition that cannot be observed on this store.
@@ -19,31 +18,31 @@ func (p *Plan) checkTriggers() error {
 }
 
 // triggerSources names what is observed for each kind of condition that only real members support.
-var triggerSources = map[trigger.Kind]string{
-	trigger.Metric: "metrics", trigger.Log: "log", trigger.Uprobe: "functions to probe",
+var triggerSources = map[reckon.TriggerKind]string{
+	reckon.TriggerMetric: "metrics", reckon.TriggerLog: "log", reckon.TriggerUprobe: "functions to probe",
 }
 
 // checkTrigger returns an error if the condition cannot be observed on this store.
-func (p *Plan) checkTrigger(c trigger.Condition) error {
+func (p *Plan) checkTrigger(c reckon.Trigger) error {
 	switch c.Kind {
-	case trigger.LeaderChange, trigger.Term:
+	case reckon.TriggerLeaderChange, reckon.TriggerTerm:
 		if p.Setting.Leaderless {
 			return fmt.Errorf("system %s has no leader, and no terms", p.Words.System)
 		}
-	case trigger.AppJudged:
+	case reckon.TriggerAppJudged:
 		if !p.Setting.HasApp {
 			return errors.New("it waits for your application, so it needs the workload app")
 		}
-	case trigger.Revision:
+	case reckon.TriggerRevision:
 		if p.Setting.Revisions != reckon.GlobalRevisions {
 			return fmt.Errorf("system %s has no store-wide revision to wait for; use another condition", p.Words.System)
 		}
-	case trigger.Metric, trigger.Log, trigger.Uprobe:
+	case reckon.TriggerMetric, reckon.TriggerLog, reckon.TriggerUprobe:
 		if p.Simulated {
 			return fmt.Errorf("simulated nodes have no %s; use the condition leader-change, term, revision or ops",
 				triggerSources[c.Kind])
 		}
-		if c.Kind != trigger.Metric {
+		if c.Kind != reckon.TriggerMetric {
 			return nil
 		}
 		system := p.Can().Measurer

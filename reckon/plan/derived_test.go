@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/reckon-bench/reckon/internal/run/congestion"
+	"github.com/reckon-bench/reckon/reckon/link"
 	"github.com/reckon-bench/reckon/reckon/plan"
 )
 
@@ -133,12 +133,12 @@ func TestPreparationEndsBeforeItsInjection(t *testing.T) {
 
 func TestAgainKnowsWhichRunsUsedTheHostsCongestionControl(t *testing.T) {
 	words := plan.Words{System: "etcd", Topology: "simple", Workload: "uniform", Fault: "none"}
-	for want, recorded := range map[string]plan.Flags{congestion.Host: {}, "reno": {congestion.Flag: {"reno"}}} {
+	for want, recorded := range map[string]plan.Flags{link.CongestionHost: {}, "reno": {link.CongestionFlag: {"reno"}}} {
 		p, err := plan.Again(words, recorded, nil, false)
 		if err != nil {
 			t.Fatal(err)
 		}
-		if got := p.Flags[congestion.Flag]; len(got) != 1 || got[0] != want {
+		if got := p.Flags[link.CongestionFlag]; len(got) != 1 || got[0] != want {
 			t.Errorf("%v: got %v, want %s", recorded, got, want)
 		}
 	}

@@ -6,17 +6,16 @@ import (
 	"strings"
 
 	"github.com/reckon-bench/reckon/reckon"
-	"github.com/reckon-bench/reckon/reckon/disk"
 )
 
 // diskNeeds is what each kind of disk requires of the machine.
-var diskNeeds = map[disk.Kind]string{disk.FS: reckon.OwnDisks, disk.Block: reckon.BlockDisks}
+var diskNeeds = map[reckon.DiskKind]string{reckon.DiskFS: reckon.OwnDisks, reckon.DiskBlock: reckon.BlockDisks}
 
 // recordDisksRequirement is the requirement of --record-disks.
 var recordDisksRequirement = reckon.Requirement{Name: reckon.BlockDisks, By: "--record-disks"}
 
 // Disk returns the kind of disk that members have: the one that --disk names, or the simplest that the faults need.
-func (p *Plan) Disk() disk.Kind {
+func (p *Plan) Disk() reckon.DiskKind {
 	if p.Setting.Disk != "" {
 		return p.Setting.Disk
 	}
@@ -24,13 +23,13 @@ func (p *Plan) Disk() disk.Kind {
 }
 
 // ClientDisk returns the kind of disk that the worker on a client host has: the simplest that the faults on it need.
-func (p *Plan) ClientDisk(host string) disk.Kind {
+func (p *Plan) ClientDisk(host string) reckon.DiskKind {
 	return p.simplestDisk(func(target string) bool { return target == host })
 }
 
 // simplestDisk returns the simplest kind of disk that meets the requirements with the selected targets.
-func (p *Plan) simplestDisk(selects func(target string) bool) disk.Kind {
-	simplest := disk.Dir
+func (p *Plan) simplestDisk(selects func(target string) bool) reckon.DiskKind {
+	simplest := reckon.DiskDir
 	for _, r := range p.Requires() {
 		targets := strings.Split(strings.ReplaceAll(r.Target, " ", ""), ",")
 		for kind, need := range diskNeeds {

@@ -7,9 +7,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/reckon-bench/reckon/internal/run/ability"
-	"github.com/reckon-bench/reckon/internal/run/firstleader"
-	"github.com/reckon-bench/reckon/internal/syntax/flagsyntax"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/flags"
 )
@@ -20,7 +17,7 @@ func (p *Plan) Leader() string {
 	if p.Setting.PinnedNode != "" {
 		return p.FirstLeader
 	}
-	region := flagsyntax.ResolveRegion(p.Setting.Regions, p.Options.Leader)
+	region := flags.ResolveRegion(p.Setting.Regions, p.Options.Leader)
 	i := slices.IndexFunc(p.Members, func(m reckon.Member) bool {
 		return m.Name == p.Options.Leader || p.Setting.Regions[m.Name] == region
 	})
@@ -32,7 +29,7 @@ func (p *Plan) Leader() string {
 
 // chooseFirstLeader returns the value of FirstLeader.
 func (p *Plan) chooseFirstLeader() string {
-	candidates := firstleader.Candidates(p.Setting)
+	candidates := LeaderCandidates(p.Setting)
 	preferred := p.Options.PreferLeader
 	if preferred == "" && p.block != nil {
 		preferred = p.block.Leader()
@@ -43,7 +40,7 @@ func (p *Plan) chooseFirstLeader() string {
 	case p.Options.Leader != "":
 		return p.Leader()
 	case preferred == "":
-		return firstleader.InTurn(candidates, p.Options.Seed)
+		return LeaderInTurn(candidates, p.Options.Seed)
 	case slices.Contains(candidates, preferred):
 		return preferred
 	}
@@ -53,7 +50,7 @@ func (p *Plan) chooseFirstLeader() string {
 // pinToRole chooses the clients' node under --balance leader or follower.
 func (p *Plan) pinToRole() error {
 	role, s := p.Options.Balance, &p.Setting
-	if !firstleader.IsRole(role) {
+	if !IsLeaderRole(role) {
 		return nil
 	}
 	if err := p.checkRole(); err != nil {
@@ -67,11 +64,11 @@ func (p *Plan) pinToRole() error {
 		s.PinnedNode = s.Nodes[0]
 	case p.FirstLeader == "":
 		return fmt.Errorf("--balance %s: the first leader is left to an election; name it with --leader", role)
-	case role == firstleader.LeaderRole:
+	case role == LeaderRole:
 		s.PinnedNode = p.FirstLeader
 		s.PinnedToLeader = true
 	default:
-		s.PinnedNode = firstleader.NearestFollower(*s, p.FirstLeader, s.Clients[0])
+		s.PinnedNode = NearestFollower(*s, p.FirstLeader, s.Clients[0])
 	}
 	return nil
 }
@@ -85,8 +82,8 @@ func (p *Plan) checkRole() error {
 		return errors.New("observe does not choose the leader; " + advice)
 	case p.Setting.Leaderless:
 		return fmt.Errorf("system %s has no leader; %s", p.Words.System, advice)
-	case isSingle && p.Options.Balance == firstleader.FollowerRole:
-		return fmt.Errorf("%w; want at least 2 nodes", firstleader.ErrNoFollower)
+	case isSingle && p.Options.Balance == FollowerRole:
+		return fmt.Errorf("%w; want at least 2 nodes", ErrNoFollower)
 	case !isSingle && !p.Setting.MovesLeader:
 		return fmt.Errorf("system %s cannot transfer leadership, so its first leader is not known; %s",
 			p.Words.System, advice)
@@ -98,7 +95,7 @@ func (p *Plan) checkRole() error {
 // election timeout.
 func (p *Plan) checkElectionTimeout() error {
 	quorumTrip := func(node string) time.Duration {
-		trip, _ := firstleader.QuorumTrip(p.Setting, node)
+		trip, _ := QuorumTrip(p.Setting, node)
 		return trip
 	}
 	leader := slices.MinFunc(p.Setting.Nodes, func(a, b string) int {
@@ -108,11 +105,11 @@ func (p *Plan) checkElectionTimeout() error {
 	if p.Leader() != "" && quorumTrip(leader) < timeout {
 		leader, consequence = p.Leader(), "--leader "+p.Options.Leader+" could not remain leader"
 	}
-	trip, farthest := firstleader.QuorumTrip(p.Setting, leader)
+	trip, farthest := QuorumTrip(p.Setting, leader)
 	if trip < timeout {
 		return nil
 	}
-	return ability.SlowLinksError{For: ability.ForLeader, Err: fmt.Errorf(
+	return reckon.SlowLinksError{For: reckon.ForLeader, Err: fmt.Errorf(
 		"--failure-timeout %v: a round trip from %s to %s takes %v, so %s; "+
 			"must be above %v, and ten times that is usual",
 		timeout, leader, farthest, trip, consequence, trip)}
@@ -121,13 +118,13 @@ func (p *Plan) checkElectionTimeout() error {
 // checkPreferredLeader rejects a value of --prefer-leader that no run of these nodes could follow.
 func (p *Plan) checkPreferredLeader() error {
 	switch preferred := p.Options.PreferLeader; {
-	case preferred == "" || preferred == firstleader.Any:
+	case preferred == "" || preferred == AnyLeader:
 		return nil
 	case !p.Setting.MovesLeader:
 		return fmt.Errorf("--%s %s: system %s cannot transfer leadership; leave the flag out, or use etcd",
-			firstleader.Flag, preferred, p.Words.System)
+			LeaderFlag, preferred, p.Words.System)
 	case !slices.Contains(p.Setting.Nodes, preferred):
-		return flags.Suggest("--"+firstleader.Flag, preferred, append(slices.Clone(p.Setting.Nodes), firstleader.Any))
+		return flags.Suggest("--"+LeaderFlag, preferred, append(slices.Clone(p.Setting.Nodes), AnyLeader))
 	}
 	return nil
 }

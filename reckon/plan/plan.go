@@ -12,26 +12,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/reckon-bench/reckon/internal/run/ability"
-	"github.com/reckon-bench/reckon/internal/run/block"
-	"github.com/reckon-bench/reckon/internal/run/congestion"
-	"github.com/reckon-bench/reckon/internal/run/firstleader"
 	"github.com/reckon-bench/reckon/reckon"
-	"github.com/reckon-bench/reckon/reckon/admin"
-	"github.com/reckon-bench/reckon/reckon/disk"
 	"github.com/reckon-bench/reckon/reckon/link"
-	"github.com/reckon-bench/reckon/reckon/parts"
-)
-
-type (
-	// Words are the four arguments of a run.
-	Words = parts.Words
-	// Flags are the flags of a run by name.
-	Flags = parts.Flags
-	// Parts are the system, topology, workloads and faults that the arguments name.
-	Parts = parts.Parts
-	// Options are the flags that every run understands.
-	Options = parts.Options
 )
 
 // A Plan is everything about a run that follows from its arguments, flags and seed.
@@ -47,7 +29,7 @@ type Plan struct {
 	// preference, unless it is the node that Leader returns.
 	FirstLeader string
 
-	block *block.Block // nil without --block
+	block *Block // nil without --block
 }
 
 // A Host is one network namespace of the run.
@@ -59,7 +41,7 @@ type Host struct {
 
 // New makes the plan. Its errors are one line each, for the user.
 func New(w Words, given Flags) (*Plan, error) {
-	assembled, err := parts.AssembleSized(w, given)
+	assembled, err := AssembleSized(w, given)
 	if err != nil {
 		return nil, err
 	}
@@ -73,11 +55,11 @@ func Simulated(w Words, given Flags) (*Plan, error) {
 		return nil, err
 	}
 	name := p.Options.CongestionControl
-	if congestion.IsSimulated(name) || p.Options.PlanVersion == ability.FirstPlanVersion {
+	if link.IsCongestionSimulated(name) || p.Options.PlanVersion == reckon.FirstPlanVersion {
 		return p, nil
 	}
 	_, realErr := New(w, given)
-	return nil, ability.WithRealRun(fmt.Errorf("--%s %s: the simulator has only CUBIC", congestion.Flag, name), realErr)
+	return nil, reckon.WithRealRun(fmt.Errorf("--%s %s: the simulator has only CUBIC", link.CongestionFlag, name), realErr)
 }
 
 // Approximated is Simulated for a simulation that accompanies real runs. It accepts any congestion control, and
@@ -86,13 +68,13 @@ func Approximated(w Words, given Flags) (*Plan, error) {
 	p, err := newSimulated(w, given)
 	if err != nil {
 		_, realErr := New(w, given)
-		return nil, ability.WithRealRun(err, realErr)
+		return nil, reckon.WithRealRun(err, realErr)
 	}
 	return p, nil
 }
 
 func newSimulated(w Words, given Flags) (*Plan, error) {
-	assembled, err := parts.AssembleSimulated(w, given)
+	assembled, err := AssembleSimulated(w, given)
 	if err != nil {
 		return nil, err
 	}
@@ -102,16 +84,16 @@ func newSimulated(w Words, given Flags) (*Plan, error) {
 // Again rebuilds the plan of a recorded run. effective has every flag with its value, and given names those that the
 // user set.
 func Again(w Words, effective Flags, given []string, simulated bool) (*Plan, error) {
-	if effective[congestion.Flag] == nil && !simulated { // recorded before the flag existed
+	if effective[link.CongestionFlag] == nil && !simulated { // recorded before the flag existed
 		recorded := effective
-		effective = Flags{congestion.Flag: {congestion.Host}}
+		effective = Flags{link.CongestionFlag: {link.CongestionHost}}
 		maps.Copy(effective, recorded)
 	}
 	if effective["app-rules"] == nil && slices.Contains(strings.Split(w.Workload, ","), "app") { // likewise
 		effective = maps.Clone(effective)
 		effective["app-rules"] = []string{"false"}
 	}
-	assembled, err := parts.AssembleAgain(w, effective, given)
+	assembled, err := AssembleAgain(w, effective, given)
 	if err != nil {
 		return nil, err
 	}
@@ -122,7 +104,7 @@ func Again(w Words, effective Flags, given []string, simulated bool) (*Plan, err
 // Observed makes the plan for an existing cluster, or rebuilds a recorded one. given names the flags in values that the
 // user set.
 func Observed(w Words, values Flags, given []string, recorded bool) (*Plan, error) {
-	assembled, err := parts.AssembleObserved(w, values, given)
+	assembled, err := AssembleObserved(w, values, given)
 	if err != nil {
 		return nil, err
 	}
@@ -201,7 +183,7 @@ func (p *Plan) applyLayout(l reckon.Layout) {
 		Recorded: p.Recorded, Target: p.Options.FaultTarget, Rate: p.steadyRate(),
 	}
 	if p.Options.Disk != "auto" {
-		p.Setting.Disk = disk.Kind(p.Options.Disk)
+		p.Setting.Disk = reckon.DiskKind(p.Options.Disk)
 	}
 	p.applyWorkloadAbilities()
 	p.applySystemAbilities()
@@ -215,7 +197,7 @@ func (p *Plan) applyWorkloadAbilities() {
 		p.Setting.HasWorkers = p.Setting.HasWorkers || has.Launcher != nil
 		p.Setting.HasTrees = p.Setting.HasTrees || has.TreeSizer != nil
 		p.Setting.HasWatches = p.Setting.HasWatches || has.WatchStarter != nil
-		if _, ok := w.Value.(ability.Application); ok {
+		if _, ok := w.Value.(reckon.Application); ok {
 			p.Setting.HasApp = true
 		}
 		if c := has.ClosedLoop; c != nil {
@@ -238,13 +220,13 @@ func (p *Plan) applySystemAbilities() {
 	p.Setting.Shared = p.Observed
 	p.Setting.Hasher = can.Hasher != nil
 	p.Setting.MovesLeader = can.LeadershipMover != nil
-	_, p.Setting.Administered = p.System.(admin.System)
+	_, p.Setting.Administered = p.System.(reckon.AdminSystem)
 	if c := can.Certified; c != nil {
 		p.Setting.Certified = c.Certified()
 	}
 	p.Setting.Eventual = !reckon.Guarantees(p.System, reckon.Linearizable)
 	p.Setting.Leaderless = reckon.ServingOf(p.System).Leaderless
-	if s, ok := p.System.(ability.ElectionTimer); ok {
+	if s, ok := p.System.(reckon.ElectionTimer); ok {
 		p.Setting.SlowestElection = s.SlowestElection()
 	}
 	if l := can.RequestLimiter; l != nil {
@@ -296,14 +278,14 @@ func hostAddress(subnet byte, i int) netip.Addr {
 }
 
 // roundTrip returns the round-trip time between two hosts.
-func (p *Plan) roundTrip(a, b string) time.Duration { return firstleader.RoundTrip(p.Setting, a, b) }
+func (p *Plan) roundTrip(a, b string) time.Duration { return RoundTrip(p.Setting, a, b) }
 
 // checkOpTimeout rejects an operation timeout that does not exceed a client's round-trip time.
 func (p *Plan) checkOpTimeout() error {
 	for _, c := range p.Setting.Clients {
 		for _, m := range p.Setting.Used(c) {
 			if trip := p.roundTrip(c, m); trip >= p.Options.OpTimeout {
-				return ability.SlowLinksError{For: ability.ForClients, Err: fmt.Errorf(
+				return reckon.SlowLinksError{For: reckon.ForClients, Err: fmt.Errorf(
 					"--op-timeout %v: a round trip from %s to %s takes %v, so no answer could come",
 					p.Options.OpTimeout, c, m, trip)}
 			}
@@ -324,8 +306,8 @@ func (p *Plan) checkClientCmd() error {
 // Forgets reports whether members discard old revisions during the run, so that the store's change history must be
 // collected throughout.
 func (p *Plan) Forgets() bool {
-	compacts := func(f parts.Named[reckon.Fault]) bool {
-		c, ok := f.Value.(admin.Compacter)
+	compacts := func(f Named[reckon.Fault]) bool {
+		c, ok := f.Value.(reckon.AdminCompacter)
 		return ok && c.Compacts()
 	}
 	return reckon.Forgets(p.System) || p.Options.CompactEvery > 0 || slices.ContainsFunc(p.Faults, compacts)
@@ -334,8 +316,8 @@ func (p *Plan) Forgets() bool {
 // Salvages reports whether a fault rebuilds the cluster, so that revisions are reused. Checks of revisions then need
 // the whole history.
 func (p *Plan) Salvages() bool {
-	return slices.ContainsFunc(p.Faults, func(f parts.Named[reckon.Fault]) bool {
-		s, ok := f.Value.(admin.Salvager)
+	return slices.ContainsFunc(p.Faults, func(f Named[reckon.Fault]) bool {
+		s, ok := f.Value.(reckon.AdminSalvager)
 		return ok && s.Salvages()
 	})
 }
@@ -416,7 +398,7 @@ func (p *Plan) validate() error {
 	if err != nil {
 		return err
 	}
-	if p.Options.RecordDisks && p.Disk() != disk.Block {
+	if p.Options.RecordDisks && p.Disk() != reckon.DiskBlock {
 		return fmt.Errorf("--record-disks: --disk %s cannot be recorded; use --disk block", p.Options.Disk)
 	}
 	if l := p.Launchers(); len(l) > 1 {
@@ -424,13 +406,13 @@ func (p *Plan) validate() error {
 			"both start workers on the client hosts, and these would share the same keys; use only one of them",
 			l[0].Name, l[1].Name)
 	}
-	all := []parts.Named[any]{{Name: "system " + p.Words.System, Value: p.System}}
+	all := []Named[any]{{Name: "system " + p.Words.System, Value: p.System}}
 	for _, w := range p.Workloads {
-		all = append(all, parts.Named[any]{Name: "workload " + w.Name, Value: w.Value})
+		all = append(all, Named[any]{Name: "workload " + w.Name, Value: w.Value})
 	}
-	var faults []parts.Named[any]
+	var faults []Named[any]
 	for _, f := range p.Faults {
-		faults = append(faults, parts.Named[any]{Name: "fault " + f.Name, Value: f.Value})
+		faults = append(faults, Named[any]{Name: "fault " + f.Name, Value: f.Value})
 	}
 	if err := validateAll(all, p.Setting); err != nil {
 		return err
@@ -439,7 +421,7 @@ func (p *Plan) validate() error {
 }
 
 // validateAll returns the error of the first Validator that rejects the setting.
-func validateAll(components []parts.Named[any], s reckon.Setting) error {
+func validateAll(components []Named[any], s reckon.Setting) error {
 	for _, c := range components {
 		if validator, ok := c.Value.(reckon.Validator); ok {
 			if err := validator.Validate(s); err != nil {

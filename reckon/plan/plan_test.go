@@ -9,7 +9,6 @@ import (
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/link"
-	"github.com/reckon-bench/reckon/reckon/parts"
 	"github.com/spf13/pflag"
 )
 
@@ -48,7 +47,7 @@ func TestBoundsGrowWithTheKeys(t *testing.T) {
 	} {
 		run := Parts{System: idle{}, Topology: star{3, 2}, Options: options(t, map[string]string{"op-timeout": c.timeout.String()})}
 		for _, n := range c.keys {
-			run.Workloads = append(run.Workloads, parts.Named[reckon.Workload]{Name: "shelf", Value: shelf{keys: n}})
+			run.Workloads = append(run.Workloads, Named[reckon.Workload]{Name: "shelf", Value: shelf{keys: n}})
 		}
 		p, err := Of(run)
 		if err != nil {

@@ -9,7 +9,7 @@ import (
 
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/plan"
-	"github.com/reckon-bench/reckon/reckon/preview"
+	"github.com/reckon-bench/reckon/reckon/plan/preview"
 )
 
 func planSpike(workload string, flags plan.Flags) (*plan.Plan, error) {

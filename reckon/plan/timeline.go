@@ -6,11 +6,9 @@ import (
 	"slices"
 	"time"
 
-	"github.com/reckon-bench/reckon/internal/run/ability"
-	"github.com/reckon-bench/reckon/internal/run/repeat"
 	"github.com/reckon-bench/reckon/reckon"
-	"github.com/reckon-bench/reckon/reckon/amount"
-	"github.com/reckon-bench/reckon/reckon/seed"
+	"github.com/reckon-bench/reckon/reckon/lib/human"
+	"github.com/reckon-bench/reckon/reckon/lib/seed"
 )
 
 // A Strike is a reckon.Strike with its place in the plan.
@@ -40,17 +38,17 @@ func (p *Plan) afterWarmup() reckon.Setting {
 
 // checkInjections refuses too many injections. A recorded plan may have any number.
 func (p *Plan) checkInjections(n int) error {
-	if n <= repeat.MaxInjections || p.Recorded {
+	if n <= MaxRepeatInjections || p.Recorded {
 		return nil
 	}
 	return fmt.Errorf("the faults need %s injections: want at most %s; shorten the run or inject less often",
-		amount.Count(n), amount.Count(repeat.MaxInjections))
+		human.Count(n), human.Count(MaxRepeatInjections))
 }
 
 // countedInjections returns the number of injections of those faults that can count them without planning them.
 func (p *Plan) countedInjections() (n int) {
 	for _, f := range p.Faults {
-		if counter, ok := f.Value.(ability.InjectionCounter); ok {
+		if counter, ok := f.Value.(reckon.InjectionCounter); ok {
 			n += counter.Injections(p.afterWarmup())
 		}
 	}
@@ -59,14 +57,14 @@ func (p *Plan) countedInjections() (n int) {
 
 // planInjections returns the injections of all faults, shifted past the warm-up and made to wait for --fault-when.
 func (p *Plan) planInjections() (all []Strike, err error) {
-	wait := repeat.Wait{When: p.Options.FaultWhen, Within: p.Options.FaultWithin}
+	wait := RepeatWait{When: p.Options.FaultWhen, Within: p.Options.FaultWithin}
 	setting := p.afterWarmup()
 	draws := map[string]int{}
 	for _, f := range p.Faults {
 		if p.block != nil {
 			setting.DrawOrder = p.blockOrder(draws)
 		}
-		strikes, err := repeat.Strikes(f.Name, f.Value, setting, wait, seed.Stream(setting.Seed, "fault "+f.Name))
+		strikes, err := RepeatedStrikes(f.Name, f.Value, setting, wait, seed.Stream(setting.Seed, "fault "+f.Name))
 		if err != nil {
 			return nil, fmt.Errorf("fault %s: %w", f.Name, err)
 		}

@@ -4,15 +4,14 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/reckon-bench/reckon/internal/run/waits"
 	"github.com/reckon-bench/reckon/reckon"
 )
 
 // Timeouts returns the timeouts of reckon's own requests.
-func (p *Plan) Timeouts() waits.Timeouts {
+func (p *Plan) Timeouts() Timeouts {
 	s := p.Setting
 	s.Links = p.Links
-	return waits.Of(s, p.Options.HostRate)
+	return TimeoutsOf(s, p.Options.HostRate)
 }
 
 // SettleTimeout returns how long the cluster may take to settle after the load: --settle-timeout, or Bounds.Settle.

@@ -12,13 +12,11 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/reckon-bench/reckon/internal/command/exit"
-	"github.com/reckon-bench/reckon/internal/command/launch"
-	"github.com/reckon-bench/reckon/internal/command/limits"
-	"github.com/reckon-bench/reckon/internal/command/words"
-	"github.com/reckon-bench/reckon/internal/syntax/flagsyntax"
+	"github.com/reckon-bench/reckon/cmd/reckon/cli"
+	"github.com/reckon-bench/reckon/cmd/reckon/cli/launch"
+	"github.com/reckon-bench/reckon/cmd/reckon/simulate"
+	"github.com/reckon-bench/reckon/reckon/flags"
 	"github.com/reckon-bench/reckon/reckon/plan"
-	"github.com/reckon-bench/reckon/reckon/sim/simulate"
 	"github.com/reckon-bench/reckon/results"
 )
 
@@ -31,7 +29,7 @@ type request struct {
 	simulated bool
 	replays   bool
 	options   simulate.Options
-	limits    limits.Limits
+	limits    launch.Thresholds
 }
 
 // argument matches a value in quotes, perhaps after its flag, or else anything up to a space.
@@ -65,27 +63,27 @@ func planOf(args []string) (*request, error) {
 // planRun parses the four arguments and the flags of a run.
 func (r *request) planRun(newPlan func(plan.Words, plan.Flags) (*plan.Plan, error), args []string) error {
 	fs := r.cmd.Flags()
-	words.AddFlags(fs)
+	cli.AddWordFlags(fs)
 	local := pflag.NewFlagSet("", pflag.ContinueOnError)
 	r.limits.Bind(local)
 	if r.simulated {
 		r.options.Bind(local)
 	}
 	fs.AddFlagSet(local) // a flag of the test's own system keeps its name
-	flagsyntax.AddAliases(fs)
+	flags.AddAliases(fs)
 	if err := cmp.Or(r.cmd.ParseFlags(args), r.options.Seed(fs)); err != nil {
 		return err
 	}
 	r.replays = local.Changed("replay")
-	w, err := words.Parse(r.cmd, fs.Args())
+	w, err := cli.ParseWords(r.cmd, fs.Args())
 	if err != nil {
 		return err
 	}
 	isLocal := func(f *pflag.Flag) bool { return local.Lookup(f.Name) == f }
-	if r.Plan, err = newPlan(w, words.GivenFlags(fs, isLocal)); err != nil {
+	if r.Plan, err = newPlan(w, cli.GivenFlags(fs, isLocal)); err != nil {
 		return err
 	}
-	r.Origin.Warnings = append(r.Origin.Warnings, flagsyntax.Warnings(fs)...)
+	r.Origin.Warnings = append(r.Origin.Warnings, flags.SyntaxWarnings(fs)...)
 	return cmp.Or(launch.CheckOverlaps(r.Plan, fs), r.limits.Check(r.Plan))
 }
 
@@ -142,7 +140,7 @@ func (r *request) testCommand(t testing.TB) results.Summary {
 // verdictOf returns the verdict that a command's error stands for. Any other error ends the test.
 func (r *request) verdictOf(t testing.TB, err error) results.Status {
 	t.Helper()
-	status, hasMessage := exit.Code(err)
+	status, hasMessage := cli.ExitCode(err)
 	all := []results.Status{results.StatusValid, results.StatusInvalid, results.StatusHarness, results.StatusUnknown}
 	i := slices.IndexFunc(all, func(s results.Status) bool { return s.Exit() == status })
 	if hasMessage || i < 0 {

@@ -27,19 +27,17 @@ import (
 
 	"github.com/moby/sys/reexec"
 
+	"github.com/reckon-bench/reckon/cmd/reckon/cli"
+	"github.com/reckon-bench/reckon/cmd/reckon/cli/launch"
 	_ "github.com/reckon-bench/reckon/faults" // the words that come with reckon
-	"github.com/reckon-bench/reckon/internal/command/doctor"
-	"github.com/reckon-bench/reckon/internal/command/launch"
-	"github.com/reckon-bench/reckon/internal/command/screen"
-	"github.com/reckon-bench/reckon/internal/result/rundir"
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/reckon/sim"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/judge"
-	"github.com/reckon-bench/reckon/results/measure"
-	"github.com/reckon-bench/reckon/results/series"
-	"github.com/reckon-bench/reckon/results/summary"
+	"github.com/reckon-bench/reckon/results/judge/measure"
+	"github.com/reckon-bench/reckon/results/judge/summary"
+	"github.com/reckon-bench/reckon/results/study/series"
 	_ "github.com/reckon-bench/reckon/systems"
 	_ "github.com/reckon-bench/reckon/systems/etcdserver"
 	_ "github.com/reckon-bench/reckon/topologies"
@@ -266,15 +264,15 @@ func once(t testing.TB, args []string) (results.Summary, *results.Dir) {
 	if p.options.BreakAt != "" {
 		p.inspect(t)
 	} else {
-		screen.PlanWarnings(t.Output(), p.Plan)
+		cli.PlanWarnings(t.Output(), p.Plan)
 	}
 	dir, err := carry(p.Plan, newLocation(t))
 	if err != nil {
 		t.Fatalf("reckon %s: %v", p.Words, err)
 	}
 	s, err := judge.Conclude(dir, p.limits.Hold(p.Options.FailureTimeout))
-	err = errors.Join(err, rundir.RemovePrivate(dir.Path()))
-	rundir.PrintPrivate(os.Stderr, dir.Path())
+	err = errors.Join(err, results.RemovePrivate(dir.Path()))
+	results.PrintPrivate(os.Stderr, dir.Path())
 	if err != nil {
 		t.Fatalf("reckon %s: %v; the record is in %s", p.Words, err, dir)
 	}
@@ -288,12 +286,12 @@ func requireRealRun(t testing.TB, p *plan.Plan) {
 		t.Fatalf("reckon %s: the load lasts %v, and go test ends the tests in %v: "+
 			"give it a longer -timeout, or the run a shorter --duration", p.Words, p.Options.Duration, left.Round(time.Second))
 	}
-	if os.Args[0] == doctor.Role { // started by Possible, and Main would have had it do its work
-		os.Exit(doctor.NoRoleStatus)
+	if os.Args[0] == launch.DoctorRole { // started by Possible, and Main would have had it do its work
+		os.Exit(launch.NoRoleStatus)
 	}
 	switch err := launch.Possible(); {
 	case err == nil:
-	case errors.Is(err, doctor.ErrNoRole):
+	case errors.Is(err, launch.ErrNoRole):
 		t.Fatal(withoutMain)
 	case os.Getenv("CI") == "true":
 		t.Fatal(err)
@@ -349,7 +347,7 @@ func carryOut(p *plan.Plan, location string) (*results.Dir, error) {
 		return nil, err
 	}
 	if err := launch.Run(dir, false); err != nil {
-		return nil, errors.Join(err, rundir.RemovePrivate(dir.Path()))
+		return nil, errors.Join(err, results.RemovePrivate(dir.Path()))
 	}
 	return dir, nil
 }

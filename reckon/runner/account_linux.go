@@ -11,11 +11,10 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/reckon-bench/reckon/internal/run/ability"
-	"github.com/reckon-bench/reckon/internal/run/answers"
 	"github.com/reckon-bench/reckon/reckon"
-	"github.com/reckon-bench/reckon/reckon/clock"
+	"github.com/reckon-bench/reckon/reckon/check/answers"
 	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/reckon/lib/clock"
 )
 
 // changeCollector tracks the collection of the store's change history.
@@ -59,8 +58,8 @@ func (r *run) followChanges(context.Context) error {
 }
 
 // storeOfApplication returns the system if the run has an application that may compact it.
-func (r *run) storeOfApplication() (s ability.CompactedByClients, ok bool) {
-	s, ok = r.plan.System.(ability.CompactedByClients)
+func (r *run) storeOfApplication() (s reckon.CompactedByClients, ok bool) {
+	s, ok = r.plan.System.(reckon.CompactedByClients)
 	return s, ok && r.plan.Setting.HasApp
 }
 

@@ -5,33 +5,32 @@ import (
 	"path/filepath"
 	"time"
 
-	"github.com/reckon-bench/reckon/internal/run/appstate"
 	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/apprecord"
 	"github.com/reckon-bench/reckon/reckon/history"
-	"github.com/reckon-bench/reckon/reckon/internal/clusterstate"
-	"github.com/reckon-bench/reckon/reckon/internal/nemesis"
-	"github.com/reckon-bench/reckon/reckon/trigger"
+	"github.com/reckon-bench/reckon/reckon/runner/clusterstate"
+	"github.com/reckon-bench/reckon/reckon/runner/nemesis"
 )
 
 // application is the extension of the workload app, which drills use.
 type application struct {
 	faultTarget
-	observed appstate.Observed
+	observed apprecord.Observed
 }
 
 var _ nemesis.EarlyEnder = application{}
 
 // prepare connects the workload to the store.
 func (a application) prepare(context.Context) error {
-	store, ok := a.plan.System.(appstate.Store)
+	store, ok := a.plan.System.(apprecord.Store)
 	if !ok {
 		return nil
 	}
-	dir, err := a.journal.Scratch(appstate.ScratchName)
+	dir, err := a.journal.Scratch(apprecord.ScratchName)
 	if err != nil {
 		return err
 	}
-	source := appstate.Source{
+	source := apprecord.Source{
 		Store: store, RecordPath: a.recordPath(dir), BaselineAt: a.plan.Options.Duration / 2,
 		RequestFault: a.firstRequestFault(), IsOwnKey: a.observed.IsOwnKey, Slack: a.plan.Options.Duration,
 	}
@@ -52,10 +51,10 @@ func (a application) prepare(context.Context) error {
 }
 
 // firstRequestFault returns the plan's first fault on single requests, or "".
-func (a application) firstRequestFault() appstate.RequestFault {
+func (a application) firstRequestFault() apprecord.RequestFault {
 	for _, s := range a.plan.Strikes {
-		if appstate.IsRequestFault(s.Fault) {
-			return appstate.RequestFault(s.Fault)
+		if apprecord.IsRequestFault(s.Fault) {
+			return apprecord.RequestFault(s.Fault)
 		}
 	}
 	return ""
@@ -65,9 +64,9 @@ func (a application) firstRequestFault() appstate.RequestFault {
 // goes into scratch, beside the nodes' data.
 func (a application) recordPath(scratch string) string {
 	if dir, ok := a.journal.Recorder.(directoryRecorder); ok && !a.plan.HasUserData() {
-		return dir.Path(appstate.RecordFile)
+		return dir.Path(apprecord.RecordFile)
 	}
-	return filepath.Join(scratch, appstate.RecordFile)
+	return filepath.Join(scratch, apprecord.RecordFile)
 }
 
 // A directoryRecorder is a reckon.Recorder that writes a run's directory.
@@ -76,14 +75,14 @@ type directoryRecorder interface{ Path(...string) string }
 // ViewFor first notes what the application holds. A timer would race with the injection, and could miss a watch
 // that the fault has just ended.
 func (a application) ViewFor(strike int, shown *clusterstate.Snapshot) reckon.Cluster {
-	if app, ok := a.workers.Holder().(appstate.Target); ok {
+	if app, ok := a.workers.Holder().(apprecord.Target); ok {
 		app.NoteBaseline()
 	}
 	return a.faultTarget.ViewFor(strike, shown)
 }
 
-func (a application) AwaitCondition(ctx context.Context, c trigger.Condition, bound time.Duration) (string, error) {
-	if app, ok := a.workers.Holder().(appstate.Target); ok && c.Kind == trigger.AppJudged {
+func (a application) AwaitCondition(ctx context.Context, c reckon.Trigger, bound time.Duration) (string, error) {
+	if app, ok := a.workers.Holder().(apprecord.Target); ok && c.Kind == reckon.TriggerAppJudged {
 		return app.JudgeStep(ctx, bound)
 	}
 	return a.faultTarget.AwaitCondition(ctx, c, bound)
@@ -91,7 +90,7 @@ func (a application) AwaitCondition(ctx context.Context, c trigger.Condition, bo
 
 // EndsEarly stops the load if the application has recovered from the last fault of a drill's scenario.
 func (a application) EndsEarly(ctx context.Context) bool {
-	app, ok := a.workers.Holder().(appstate.Target)
+	app, ok := a.workers.Holder().(apprecord.Target)
 	if ok = ok && app.AwaitLoadEnd(ctx); ok {
 		a.drivers.Stop()
 	}

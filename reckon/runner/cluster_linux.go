@@ -2,10 +2,7 @@ package runner
 
 import (
 	"github.com/reckon-bench/reckon/reckon/history"
-	"github.com/reckon-bench/reckon/reckon/internal/administrator"
-	"github.com/reckon-bench/reckon/reckon/internal/cluster"
-	"github.com/reckon-bench/reckon/reckon/internal/detect"
-	"github.com/reckon-bench/reckon/reckon/internal/links"
+	"github.com/reckon-bench/reckon/reckon/runner/cluster"
 )
 
 // assembleCluster creates the cluster, its administrator and its detector. It starts no process.
@@ -16,23 +13,23 @@ func (r *run) assembleCluster() {
 			used = append(used, h.Name)
 		}
 	}
-	logs := &detect.Logs{Create: r.journal.Log}
+	logs := &detectedLogs{Create: r.journal.Log}
 	r.cluster = cluster.New(cluster.Config{
 		System: r.plan.System, Can: r.plan.Can(), Members: r.plan.Members, Monitor: r.monitor, Clock: r.journal.Clock,
 		ElectionTimeout: r.plan.Options.FailureTimeout, Bound: r.plan.Bounds.Settle,
 		Transfer: r.plan.Timeouts().Transfer, HasUserData: r.plan.HasUserData(),
 		Event: r.recordClusterEvent, Fatal: r.aborter.FatalAs, Log: logs.Open,
 		Disks: r.bed.Disks, Harmer: r.bed, Workers: faultWorkers{&r.workers, r.extension},
-		Links: links.New(links.Config{
+		Links: cluster.NewLinks(cluster.LinksConfig{
 			Clock: r.journal.Clock, Net: r.bed.Net, Verifier: r.verifier, Packets: r.bed.Packets,
 			Hosts: r.bed.Hosts, Used: used, Downs: &r.bed.Downs,
 		}),
 	})
-	r.administrator = administrator.New(administrator.Config{
+	r.administrator = cluster.NewAdministrator(cluster.AdministratorConfig{
 		Cluster: r.cluster, Next: r.plan.Next, Hosts: r.bed.Hosts, Changes: changeLog{r}, Journal: r.journal.Recorder,
 		Certificates: r.drivers.Certificates, Clients: r.plan.Setting.Clients,
 	})
-	r.detector = &detect.Detector{
+	r.detector = &triggerDetector{
 		System: r.plan.System, Members: r.plan.Members, Clock: r.journal.Clock, Dial: r.dial,
 		Ops: r.journal.FinishedOps, Logs: logs, Cluster: r.cluster, Monitor: r.monitor,
 	}

@@ -10,7 +10,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"github.com/reckon-bench/reckon/reckon/amount"
+	"github.com/reckon-bench/reckon/reckon/lib/human"
 	"github.com/reckon-bench/reckon/reckon/plan"
 )
 
@@ -31,7 +31,7 @@ func (r *run) prefill(ctx context.Context) (err error) {
 	var written, restored atomic.Int64
 	defer r.journal.Report(func() string {
 		return fmt.Sprintf("database: %s of %s written, %d of %d members restored",
-			amount.Size(float64(written.Load())), amount.Size(float64(d.Bytes)), restored.Load(), len(r.plan.Members))
+			human.Size(float64(written.Load())), human.Size(float64(d.Bytes)), restored.Load(), len(r.plan.Members))
 	})()
 	if err := system.WriteDataset(ctx, file, func(bytes int64) { written.Store(min(bytes, d.Bytes)) }); err != nil {
 		return fmt.Errorf("write the members' database: %w", err)

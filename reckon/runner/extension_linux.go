@@ -3,9 +3,9 @@ package runner
 import (
 	"context"
 
-	"github.com/reckon-bench/reckon/internal/run/appstate"
 	"github.com/reckon-bench/reckon/reckon"
-	"github.com/reckon-bench/reckon/reckon/internal/nemesis"
+	"github.com/reckon-bench/reckon/reckon/apprecord"
+	"github.com/reckon-bench/reckon/reckon/runner/nemesis"
 )
 
 // An extension is what a kind of workload changes about a run's faults. Each embeds faultTarget, and replaces some of
@@ -21,7 +21,7 @@ type extension interface {
 // newExtension returns the extension of the run's workloads. At most one of them has processes of its own.
 func newExtension(r *run) extension {
 	for _, w := range r.plan.Workloads {
-		if observed, ok := w.Value.(appstate.Observed); ok {
+		if observed, ok := w.Value.(apprecord.Observed); ok {
 			return application{faultTarget{r}, observed}
 		}
 		if reckon.AbilitiesOfWorkload(w.Value).Shield != nil {

@@ -4,13 +4,12 @@ import (
 	"context"
 	"time"
 
-	"github.com/reckon-bench/reckon/internal/run/firstleader"
 	"github.com/reckon-bench/reckon/reckon"
-	"github.com/reckon-bench/reckon/reckon/clock"
-	"github.com/reckon-bench/reckon/reckon/internal/clusterstate"
-	"github.com/reckon-bench/reckon/reckon/internal/conductor"
-	"github.com/reckon-bench/reckon/reckon/internal/nemesis"
-	"github.com/reckon-bench/reckon/reckon/trigger"
+	"github.com/reckon-bench/reckon/reckon/lib/clock"
+	"github.com/reckon-bench/reckon/reckon/plan"
+	"github.com/reckon-bench/reckon/reckon/runner/clusterstate"
+	"github.com/reckon-bench/reckon/reckon/runner/conductor"
+	"github.com/reckon-bench/reckon/reckon/runner/nemesis"
 )
 
 // injectFaults runs the nemesis during the load, together with the workers and periodic maintenance.
@@ -50,8 +49,8 @@ func (t faultTarget) ViewFor(strike int, shown *clusterstate.Snapshot) reckon.Cl
 	return t.administrator.ViewFor(strike, shown)
 }
 
-func (t faultTarget) AwaitCondition(ctx context.Context, c trigger.Condition, bound time.Duration) (string, error) {
-	return t.detector.Until(ctx, firstleader.Discount(c, t.placementTerms), bound)
+func (t faultTarget) AwaitCondition(ctx context.Context, c reckon.Trigger, bound time.Duration) (string, error) {
+	return t.detector.Until(ctx, plan.LeaderDiscount(c, t.placementTerms), bound)
 }
 
 func (t faultTarget) Undo(ctx context.Context, strike int) string { return t.cluster.Undo(ctx, strike) }

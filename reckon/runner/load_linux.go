@@ -6,8 +6,8 @@ import (
 	"fmt"
 
 	"github.com/reckon-bench/reckon/reckon/history"
-	"github.com/reckon-bench/reckon/reckon/internal/clusterstate"
 	"github.com/reckon-bench/reckon/reckon/plan"
+	"github.com/reckon-bench/reckon/reckon/runner/clusterstate"
 )
 
 // Load sends the plan's load from every client until EndLoad is called. p must equal the session's plan except for the

@@ -9,13 +9,12 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"github.com/reckon-bench/reckon/internal/run/maintenance"
 	"github.com/reckon-bench/reckon/reckon"
-	"github.com/reckon-bench/reckon/reckon/clock"
 	"github.com/reckon-bench/reckon/reckon/history"
-	"github.com/reckon-bench/reckon/reckon/internal/cluster"
-	"github.com/reckon-bench/reckon/reckon/internal/clusterstate"
+	"github.com/reckon-bench/reckon/reckon/lib/clock"
 	"github.com/reckon-bench/reckon/reckon/plan"
+	"github.com/reckon-bench/reckon/reckon/runner/cluster"
+	"github.com/reckon-bench/reckon/reckon/runner/clusterstate"
 )
 
 // startMaintenance compacts the store, defragments its members and records their state hashes, at the plan's intervals.
@@ -109,7 +108,7 @@ func (r *run) hashStep(tasks *sync.WaitGroup) func(context.Context) {
 	var asked sync.Map // the members that have not answered yet, by name
 	recordFailure := func(loadCtx context.Context, m reckon.Member, err error) {
 		if loadCtx.Err() == nil {
-			r.journal.Event(maintenance.NewHashFailed(m.Name, err))
+			r.journal.Event(history.NewHashFailed(m.Name, err))
 		}
 	}
 	return func(loadCtx context.Context) {

@@ -8,7 +8,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/reckon-bench/reckon/internal/run/maintenance"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/plan"
@@ -131,7 +130,7 @@ func TestHashesGoOnWithoutANodeThatIsCutOff(t *testing.T) {
 	})
 	r.start()
 	r.awaitEvents(3, history.Hash, "n3")
-	r.awaitEvents(3, maintenance.HashFailedKind, "n2")
+	r.awaitEvents(3, history.HashFailedKind, "n2")
 	if got := requestsToN1.Load(); got > 1 {
 		t.Errorf("got %d requests to n1, want no second one while the first waits", got)
 	}
@@ -147,7 +146,7 @@ func TestStepsFailWhileNoNodeAnswers(t *testing.T) {
 		r.monitor.Killed(1, node)
 	}
 	r.start()
-	r.awaitEvents(2, maintenance.HashFailedKind, "n1")
+	r.awaitEvents(2, history.HashFailedKind, "n1")
 }
 
 func TestHealDoesNotWaitForADefragmentation(t *testing.T) {

@@ -3,7 +3,7 @@
 //
 // # What to read first
 //
-// Run lists the steps, and newConductor maps each to its function. Run.steps in reckon/internal/conductor defines their
+// Run lists the steps, and newConductor maps each to its function. Run.steps in reckon/runner/conductor defines their
 // order for every kind of run.
 //
 // # Where things are
@@ -27,7 +27,7 @@
 //
 // To query the settled cluster, add a call in collect (account_linux.go). Declare the store's method as an interface in
 // reckon/system.go, with a field in reckon/abilities.go. Record the response as an event of reckon/history/facts.go.
-// Only a new phase changes the conductor, and phaseNames in results/premise/phases.go.
+// Only a new phase changes the conductor, and phaseNames in results/judge/validity/phases.go.
 //
 // # How to test only this
 //
@@ -46,30 +46,24 @@ import (
 	"fmt"
 	"sync"
 
-	"github.com/reckon-bench/reckon/internal/run/ability"
-	"github.com/reckon-bench/reckon/internal/run/traffic"
 	"github.com/reckon-bench/reckon/reckon"
-	"github.com/reckon-bench/reckon/reckon/capture"
-	"github.com/reckon-bench/reckon/reckon/clock"
 	"github.com/reckon-bench/reckon/reckon/history"
-	"github.com/reckon-bench/reckon/reckon/internal/administrator"
-	"github.com/reckon-bench/reckon/reckon/internal/cluster"
-	"github.com/reckon-bench/reckon/reckon/internal/clusterstate"
-	"github.com/reckon-bench/reckon/reckon/internal/conductor"
-	"github.com/reckon-bench/reckon/reckon/internal/detect"
-	"github.com/reckon-bench/reckon/reckon/internal/driverpool"
-	"github.com/reckon-bench/reckon/reckon/internal/finals"
-	"github.com/reckon-bench/reckon/reckon/internal/journal"
-	"github.com/reckon-bench/reckon/reckon/internal/links"
-	"github.com/reckon-bench/reckon/reckon/internal/load"
-	"github.com/reckon-bench/reckon/reckon/internal/testbed"
+	"github.com/reckon-bench/reckon/reckon/lib/clock"
+	"github.com/reckon-bench/reckon/reckon/lib/seed"
+	"github.com/reckon-bench/reckon/reckon/link"
+	"github.com/reckon-bench/reckon/reckon/machine/capture"
 	"github.com/reckon-bench/reckon/reckon/plan"
-	"github.com/reckon-bench/reckon/reckon/seed"
+	"github.com/reckon-bench/reckon/reckon/runner/cluster"
+	"github.com/reckon-bench/reckon/reckon/runner/clusterstate"
+	"github.com/reckon-bench/reckon/reckon/runner/conductor"
+	"github.com/reckon-bench/reckon/reckon/runner/driver"
+	"github.com/reckon-bench/reckon/reckon/runner/load"
+	"github.com/reckon-bench/reckon/reckon/runner/testbed"
 )
 
 type (
 	// Progress is the state of a run at one moment, for display.
-	Progress = journal.Progress
+	Progress = conductor.Progress
 	// Latencies counts latencies; those of several drivers can be merged.
 	Latencies = load.Latencies
 )
@@ -109,7 +103,7 @@ func (r *run) newConductor() *conductor.Run {
 		},
 		During: r.injectFaults, Healed: r.recordLinks, Settled: r.awaitSettled, Lift: r.liftLinks,
 		Finish:  r.finishWorkers,
-		Reads:   func() finals.Config { return finals.Config{Dial: r.dial} },
+		Reads:   func() conductor.FinalReads { return conductor.FinalReads{Dial: r.dial} },
 		Collect: r.collect,
 	}
 }
@@ -127,12 +121,12 @@ var ErrSettings = errors.New("cannot start with the given settings")
 // classifyError marks an error as recorded. It also marks it with ErrSettings if a member rejected the user's settings
 // or the user's application did not start.
 func (r *run) classifyError(err error) error {
-	var input ability.InputError
+	var input reckon.InputError
 	if errors.As(err, &input) {
 		return settingsError{recordedError{input}}
 	}
 	var exited cluster.StartError
-	if s, ok := r.plan.System.(ability.Customizable); ok && s.Customized() && errors.As(err, &exited) {
+	if s, ok := r.plan.System.(reckon.Customizable); ok && s.Customized() && errors.As(err, &exited) {
 		return settingsError{recordedError{fmt.Errorf("%s %w: %s", exited.Member, ErrSettings, exited.Reason)}}
 	}
 	return recordedError{err}
@@ -146,24 +140,24 @@ func (settingsError) Is(target error) bool { return target == ErrSettings || tar
 type run struct {
 	conductor *conductor.Run
 	plan      *plan.Plan
-	journal   *journal.Journal
-	aborter   *journal.Aborter
+	journal   *conductor.Journal
+	aborter   *conductor.Aborter
 	bed       *testbed.Testbed
-	prober    *links.Prober
-	verifier  *links.Verifier
-	drivers   *driverpool.Pool
+	prober    *cluster.Prober
+	verifier  *cluster.Verifier
+	drivers   *driver.Pool
 	workers   workers
 	collector changeCollector
 	extension extension
 
-	placementTerms uint64       // how many terms it took to transfer leadership before the load
-	waitSamples    traffic.Wait // of the last wait for the cluster to settle
+	placementTerms uint64           // how many terms it took to transfer leadership before the load
+	waitSamples    link.TrafficWait // of the last wait for the cluster to settle
 
 	// Each of these may depend on those above it, but on none below it.
 	monitor       *clusterstate.Monitor
 	cluster       *cluster.Cluster
-	administrator *administrator.Administrator
-	detector      *detect.Detector
+	administrator *cluster.Administrator
+	detector      *triggerDetector
 
 	runCtx        context.Context // ends when the run is interrupted or aborted
 	backgroundCtx context.Context // of background work
@@ -175,10 +169,10 @@ type run struct {
 // newRun begins a run, and shows its progress until it is finished.
 func newRun(ctx context.Context, p *plan.Plan, rec reckon.Recorder, watch func(Progress)) (*run, context.Context) {
 	mono := clock.NewMonotonic(clock.Epoch())
-	r := &run{plan: p, aborter: &journal.Aborter{}}
+	r := &run{plan: p, aborter: &conductor.Aborter{}}
 	ctx, r.aborter.Abort = context.WithCancelCause(ctx)
 	var packets capture.Set
-	r.journal = journal.New(rec, mono, &packets, r.aborter.Abort) // a run that cannot be recorded is aborted
+	r.journal = conductor.NewJournal(rec, mono, &packets, r.aborter.Abort) // a run that cannot be recorded is aborted
 	if p.Setting.Leaderless {
 		r.journal.Leaderless()
 	}
@@ -192,7 +186,7 @@ func newRun(ctx context.Context, p *plan.Plan, rec reckon.Recorder, watch func(P
 		DataDirs: dataDirs,
 	})
 	r.monitor = clusterstate.NewMonitor(reckon.ServingOf(p.System), p.Options.FailureTimeout)
-	r.drivers = driverpool.New(driverpool.Config{
+	r.drivers = driver.NewPool(driver.PoolConfig{
 		Plan: p, Epoch: mono.Epoch(), Hosts: r.bed.Hosts, Log: rec.Log,
 		Sink: conductor.Sink{Journal: r.journal, Monitor: r.monitor},
 	})
@@ -231,8 +225,8 @@ func (r *run) build(ctx context.Context) error {
 // probeLinks measures the links before anything else uses them.
 func (r *run) probeLinks(ctx context.Context) error {
 	r.journal.Phase("probe")
-	r.prober = links.NewProber(r.journal.Clock, r.bed.Hosts)
-	r.verifier = links.NewVerifier(links.VerifierConfig{
+	r.prober = cluster.NewProber(r.journal.Clock, r.bed.Hosts)
+	r.verifier = cluster.NewVerifier(cluster.VerifierConfig{
 		Prober: r.prober, Net: r.bed.Net, Fabric: r.bed.Fabric, Event: r.journal.Event, Slack: r.plan.Bounds.Late,
 		RunCtx: r.backgroundCtx, Downs: &r.bed.Downs,
 	})

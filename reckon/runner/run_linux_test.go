@@ -13,13 +13,13 @@ import (
 
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/check"
-	"github.com/reckon-bench/reckon/reckon/clock"
 	"github.com/reckon-bench/reckon/reckon/history"
-	"github.com/reckon-bench/reckon/reckon/host"
-	"github.com/reckon-bench/reckon/reckon/host/hosttest"
-	"github.com/reckon-bench/reckon/reckon/internal/clusterstate"
-	"github.com/reckon-bench/reckon/reckon/internal/links"
+	"github.com/reckon-bench/reckon/reckon/lib/clock"
+	"github.com/reckon-bench/reckon/reckon/machine/host"
+	"github.com/reckon-bench/reckon/reckon/machine/hosttest"
 	"github.com/reckon-bench/reckon/reckon/plan"
+	"github.com/reckon-bench/reckon/reckon/runner/cluster"
+	"github.com/reckon-bench/reckon/reckon/runner/clusterstate"
 )
 
 func TestMain(m *testing.M) { hosttest.Main(m) }
@@ -155,7 +155,7 @@ func neverSettles(t *testing.T, answers, want string) {
 		t.Fatal(err)
 	}
 	defer h.Close()
-	r.verifier = links.NewVerifier(links.VerifierConfig{})
+	r.verifier = cluster.NewVerifier(cluster.VerifierConfig{})
 	r.assembleCluster()
 	if err := r.cluster.Start(reckon.Member{Name: "n1", Dir: t.TempDir()}, h); err != nil {
 		t.Fatal(err)

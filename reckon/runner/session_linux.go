@@ -8,12 +8,12 @@ import (
 	"time"
 
 	"github.com/reckon-bench/reckon/reckon"
-	"github.com/reckon-bench/reckon/reckon/capture"
 	"github.com/reckon-bench/reckon/reckon/history"
-	"github.com/reckon-bench/reckon/reckon/host"
-	"github.com/reckon-bench/reckon/reckon/internal/cluster"
-	"github.com/reckon-bench/reckon/reckon/internal/clusterstate"
+	"github.com/reckon-bench/reckon/reckon/machine/capture"
+	"github.com/reckon-bench/reckon/reckon/machine/host"
 	"github.com/reckon-bench/reckon/reckon/plan"
+	"github.com/reckon-bench/reckon/reckon/runner/cluster"
+	"github.com/reckon-bench/reckon/reckon/runner/clusterstate"
 )
 
 // Debug builds the plan's hosts and links, starts the system as Run does, and calls use when it is ready. It sends no

@@ -4,12 +4,11 @@ import (
 	"fmt"
 	"testing"
 
-	"github.com/reckon-bench/reckon/internal/run/ability"
 	"github.com/reckon-bench/reckon/reckon"
 )
 
 // askedInOrder is a system whose members ask each other in the order of their list.
-type askedInOrder struct{ ability.Bootstrapper }
+type askedInOrder struct{ reckon.Bootstrapper }
 
 func (askedInOrder) FirstMember(members []reckon.Member) reckon.Member { return members[0] }
 

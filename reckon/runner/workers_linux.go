@@ -10,12 +10,10 @@ import (
 	"sync"
 	"time"
 
-	"github.com/reckon-bench/reckon/internal/run/ability"
-	"github.com/reckon-bench/reckon/internal/run/answers"
 	"github.com/reckon-bench/reckon/reckon"
-	"github.com/reckon-bench/reckon/reckon/firewall"
+	"github.com/reckon-bench/reckon/reckon/check/answers"
 	"github.com/reckon-bench/reckon/reckon/history"
-	"github.com/reckon-bench/reckon/reckon/host"
+	machinehost "github.com/reckon-bench/reckon/reckon/machine/host"
 )
 
 // workers holds the workload's worker processes. At most one workload of a run has any.
@@ -83,7 +81,7 @@ func (r *run) workerEnv() reckon.Env {
 	e := reckon.Env{
 		Setting: r.plan.Setting, Members: r.plan.Members, Clock: r.journal.Clock, Certificates: r.drivers.Certificates,
 		Start: r.startWorker, Log: r.workerLog, Dial: r.dial, Leader: r.promiseLeader,
-		Redirect: func(host string, all []reckon.Redirect) error { return firewall.Redirect(r.bed.Hosts[host], all) },
+		Redirect: func(host string, all []reckon.Redirect) error { return machinehost.Redirect(r.bed.Hosts[host], all) },
 		Scratch:  r.journal.Scratch, Pass: r.journal.Pass, Event: r.journal.Event,
 	}
 	if r.workers.answers != nil {
@@ -93,7 +91,7 @@ func (r *run) workerEnv() reckon.Env {
 	for _, h := range r.plan.Hosts {
 		e.Addrs[h.Name] = h.Addr
 	}
-	if s, ok := r.plan.System.(ability.Authenticator); ok {
+	if s, ok := r.plan.System.(reckon.Authenticator); ok {
 		e.User, e.Password = s.Login()
 	}
 	return e
@@ -116,7 +114,7 @@ func (r *run) startWorker(hostName, logName string, c reckon.Command, stdout io.
 			stdout = log
 		}
 	}
-	return h.Start(host.Command{
+	return h.Start(machinehost.Command{
 		Path: c.Path, Args: c.Args, Env: c.Env, User: c.User, Root: c.Root, Shared: c.Shared,
 		Container: c.Container, Main: c.Daemons, EndsStrays: c.Daemons, Stdout: stdout, Stderr: stderr,
 	})
@@ -142,7 +140,7 @@ func (w *workers) Holder() reckon.Holder {
 
 // List returns every worker, for faults that affect them.
 func (w *workers) List() []reckon.Worker {
-	if l, ok := w.Workers.(ability.WorkerLister); ok {
+	if l, ok := w.Workers.(reckon.WorkerLister); ok {
 		return l.List()
 	}
 	return nil
@@ -156,7 +154,7 @@ type faultWorkers struct {
 
 // notifyHold passes a member's Held or Released event on to the workers.
 func (w *workers) notifyHold(e history.Event) {
-	if listener, ok := w.Workers.(ability.FaultListener); ok {
+	if listener, ok := w.Workers.(reckon.FaultListener); ok {
 		listener.Struck(e)
 	}
 }

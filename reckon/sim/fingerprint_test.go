@@ -9,8 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/reckon-bench/reckon/internal/run/ability"
-	"github.com/reckon-bench/reckon/internal/run/simversion"
+	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/plan"
 )
 
@@ -50,7 +49,7 @@ func fingerprint(t *testing.T, run string) string {
 		flags[name] = []string{value}
 	}
 	p := planOf(t, run, flags)
-	if load, ok := p.Workloads[0].Value.(ability.VersionedLoad); ok {
+	if load, ok := p.Workloads[0].Value.(reckon.VersionedLoad); ok {
 		load.UseLoadVersion(fingerprintLoadVersion)
 	}
 	s, err := carry(t, p)
@@ -85,7 +84,7 @@ func writeLines(t *testing.T, name string, lines []string) {
 
 // A baseline pools the simulated runs of one version, so a released version must keep its results.
 func TestFingerprint(t *testing.T) {
-	got := []string{fmt.Sprint("version ", simversion.Current)}
+	got := []string{fmt.Sprint("version ", plan.SimVersion)}
 	for _, run := range fingerprintRuns {
 		got = append(got, fingerprint(t, run)+" "+run)
 	}
@@ -110,7 +109,7 @@ func TestVersionRisesAtMostOncePerRelease(t *testing.T) {
 	if _, err := fmt.Sscanf(readLines(t, releasedFile)[0], "version %d", &released); err != nil {
 		t.Fatal(err)
 	}
-	if simversion.Current != released && simversion.Current != released+1 {
-		t.Errorf("got version %d, want the released %d or the next", simversion.Current, released)
+	if plan.SimVersion != released && plan.SimVersion != released+1 {
+		t.Errorf("got version %d, want the released %d or the next", plan.SimVersion, released)
 	}
 }

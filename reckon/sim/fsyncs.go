@@ -3,8 +3,8 @@ package sim
 import (
 	"time"
 
-	"github.com/reckon-bench/reckon/internal/run/flushtime"
-	"github.com/reckon-bench/reckon/reckon/sim/internal/loop"
+	"github.com/reckon-bench/reckon/reckon/lib/flushtime"
+	"github.com/reckon-bench/reckon/reckon/sim/loop"
 )
 
 // maxFsyncSamples limits the size of the record of a long run.

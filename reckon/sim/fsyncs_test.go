@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/reckon-bench/reckon/internal/run/flushtime"
+	"github.com/reckon-bench/reckon/reckon/lib/flushtime"
 	"github.com/reckon-bench/reckon/reckon/plan"
 )
 

@@ -6,9 +6,9 @@ import (
 	"time"
 
 	"github.com/reckon-bench/reckon/reckon/history"
-	"github.com/reckon-bench/reckon/reckon/sim/internal/world"
+	"github.com/reckon-bench/reckon/reckon/sim/etcdmodel"
 	"github.com/reckon-bench/reckon/reckon/sim/node"
-	"github.com/reckon-bench/reckon/reckon/sim/raftkv"
+	"github.com/reckon-bench/reckon/reckon/sim/world"
 )
 
 // placeLeader transfers leadership to the plan's first leader, unless that leads. If it fails, the run goes on with
@@ -28,7 +28,7 @@ func (s *Simulation) placeLeader() error {
 			return s.endWith(history.NewHarness(
 				fmt.Sprintf("%s did not become the leader within %v", wanted.Name, s.plan.Bounds.Ready)))
 		}
-		if leader, ok := world.Member(s.Leader()).(*raftkv.Server); ok && s.Leader() != wanted {
+		if leader, ok := world.Member(s.Leader()).(*etcdmodel.Server); ok && s.Leader() != wanted {
 			leader.MoveLeader(uint64(wanted.ID) + 1)
 		}
 		// Raft gives up a transfer after one election timeout.

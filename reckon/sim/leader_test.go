@@ -10,7 +10,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon/link"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/reckon/sim"
-	"github.com/reckon-bench/reckon/reckon/sim/internal/scenario"
+	"github.com/reckon-bench/reckon/reckon/sim/scenario"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/judge"
 )

@@ -5,22 +5,19 @@ import (
 	"slices"
 	"time"
 
-	"github.com/reckon-bench/reckon/internal/run/keepalive"
-	"github.com/reckon-bench/reckon/internal/run/waits"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/history"
-	"github.com/reckon-bench/reckon/reckon/internal/load"
 	"github.com/reckon-bench/reckon/reckon/link"
 	"github.com/reckon-bench/reckon/reckon/plan"
+	"github.com/reckon-bench/reckon/reckon/runner/load"
 	"github.com/reckon-bench/reckon/reckon/sim/client"
-	"github.com/reckon-bench/reckon/reckon/sim/internal/loop"
-	"github.com/reckon-bench/reckon/reckon/sim/internal/world"
-	"github.com/reckon-bench/reckon/reckon/sim/store"
+	"github.com/reckon-bench/reckon/reckon/sim/loop"
+	"github.com/reckon-bench/reckon/reckon/sim/world"
 )
 
 // offerPlan has each client offer the operations that it would in a real run of the plan.
 func (s *Simulation) offerPlan() {
-	failover := keepalive.FailoverOf(s.plan.Setting)
+	failover := plan.KeepAliveFailoverOf(s.plan.Setting)
 	for i, name := range s.plan.Setting.Clients {
 		s.offered[name] = 0
 		s.Offer(load.Merge(s.plan.Streams(s.plan.Setting, i)), s.end, world.Content, func(op history.Op) {
@@ -39,7 +36,7 @@ func (s *Simulation) offerPlan() {
 }
 
 // scheduleRetries has client c repeat the operation up to that many times, while no attempt is answered.
-func (s *Simulation) scheduleRetries(c int, op history.Op, f keepalive.Failover, retries int, answered *bool) {
+func (s *Simulation) scheduleRetries(c int, op history.Op, f plan.KeepAliveFailover, retries int, answered *bool) {
 	if retries == 0 || op.Due+f.Wait >= s.end {
 		return
 	}
@@ -105,7 +102,7 @@ func (s *Simulation) readAll() error {
 			if len(ops) > 0 {
 				op := ops[0]
 				ops, op.Client = ops[1:], n.Name
-				s.Insist(len(s.Clients)-1, n.ID, op, waits.FinalAttempts, readNext)
+				s.Insist(len(s.Clients)-1, n.ID, op, plan.FinalAttempts, readNext)
 			}
 		}
 		for range plan.AtOnce {
@@ -120,7 +117,7 @@ func (s *Simulation) readAll() error {
 func (s *Simulation) collect() error {
 	s.recordAccount()
 	if s.settled {
-		store.Forgets(s.World, s.plan.Bounds.Settle)
+		world.Forgets(s.World, s.plan.Bounds.Settle)
 	}
 	return nil
 }

@@ -7,10 +7,9 @@ import (
 
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/plan"
-	"github.com/reckon-bench/reckon/reckon/sim/internal/scenario"
-	"github.com/reckon-bench/reckon/reckon/sim/internal/shrink"
-	"github.com/reckon-bench/reckon/reckon/sim/internal/world"
 	"github.com/reckon-bench/reckon/reckon/sim/invariant"
+	"github.com/reckon-bench/reckon/reckon/sim/scenario"
+	"github.com/reckon-bench/reckon/reckon/sim/world"
 )
 
 // scenarioOf carries the plan out, and returns it as a scenario that has been written and read.
@@ -41,7 +40,7 @@ func TestGossipIsReduced(t *testing.T) {
 			t.Parallel()
 			flags["seed"] = []string{"1"}
 			s := scenarioOf(t, words, flags)
-			h := shrink.Shrinker{}
+			h := scenario.Shrinker{}
 			small, tries, err := h.Reduce(s)
 			if err != nil {
 				t.Fatal(err)

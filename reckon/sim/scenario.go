@@ -11,11 +11,9 @@ import (
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/link"
-	"github.com/reckon-bench/reckon/reckon/sim/internal/scenario"
-	"github.com/reckon-bench/reckon/reckon/sim/internal/world"
-	"github.com/reckon-bench/reckon/reckon/sim/memory"
-	"github.com/reckon-bench/reckon/reckon/sim/raftkv"
-	"github.com/reckon-bench/reckon/reckon/sim/store"
+	"github.com/reckon-bench/reckon/reckon/sim/etcdmodel"
+	"github.com/reckon-bench/reckon/reckon/sim/scenario"
+	"github.com/reckon-bench/reckon/reckon/sim/world"
 )
 
 // Scenario returns what the simulation did, as a scenario of its own: its cluster and links, the
@@ -29,15 +27,15 @@ func (s *Simulation) Scenario() (scenario.Scenario, error) {
 		Links:   s.linksInWords(),
 	}
 	out.Cluster.StartFirst = s.plan.FirstLeader
-	if o, ok := raftkv.OptionsOf(s.System()); ok {
+	if o, ok := etcdmodel.OptionsOf(s.System()); ok {
 		out.Cluster.PreVote, out.Cluster.Defect, out.Cluster.Segment = o.PreVote, o.Defect, o.Log.SegmentSize
-		if o.SnapshotCount != raftkv.SnapshotCount || o.CatchUp != raftkv.CatchUp {
+		if o.SnapshotCount != etcdmodel.SnapshotCount || o.CatchUp != etcdmodel.CatchUp {
 			out.Cluster.SnapshotEvery, out.Cluster.SnapshotKeep = o.SnapshotCount, o.CatchUp
 		}
-	} else if lies, ok := memory.Lies(s.System()); ok {
+	} else if lies, ok := world.MemoryLies(s.System()); ok {
 		out.Cluster.System, out.Cluster.Lies = "memory", lies
 	} else {
-		out.Cluster.System, out.Cluster.Options = s.plan.Words.System, store.Options(s.plan.Words.System, s.plan.Flags)
+		out.Cluster.System, out.Cluster.Options = s.plan.Words.System, world.StoreOptions(s.plan.Words.System, s.plan.Flags)
 	}
 	if s.OpTimeout != time.Second {
 		out.Cluster.OpTimeout = s.OpTimeout

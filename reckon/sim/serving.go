@@ -5,16 +5,15 @@ import (
 	"slices"
 	"time"
 
-	"github.com/reckon-bench/reckon/internal/run/rejoin"
-	"github.com/reckon-bench/reckon/internal/run/traffic"
-	"github.com/reckon-bench/reckon/internal/run/waits"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/history"
-	"github.com/reckon-bench/reckon/reckon/internal/clusterstate"
+	"github.com/reckon-bench/reckon/reckon/link"
+	"github.com/reckon-bench/reckon/reckon/plan"
+	"github.com/reckon-bench/reckon/reckon/runner/clusterstate"
 	"github.com/reckon-bench/reckon/reckon/sim/client"
-	"github.com/reckon-bench/reckon/reckon/sim/internal/loop"
-	"github.com/reckon-bench/reckon/reckon/sim/internal/world"
+	"github.com/reckon-bench/reckon/reckon/sim/loop"
 	"github.com/reckon-bench/reckon/reckon/sim/node"
+	"github.com/reckon-bench/reckon/reckon/sim/world"
 )
 
 // service probes nodes after a heal and while the cluster settles. The monitor of real runs decides who serves.
@@ -23,7 +22,7 @@ type service struct {
 	nodes        map[string]*probedNode
 	leadingSince time.Duration
 	settling     bool
-	waitSamples  traffic.Wait // of the wait for the cluster to settle
+	waitSamples  link.TrafficWait // of the wait for the cluster to settle
 }
 
 type probedNode struct {
@@ -62,7 +61,7 @@ func (s *Simulation) noteEvent(e history.Event) {
 		s.Event(served)
 	}
 	for _, n := range s.Nodes {
-		if !rejoin.Heals(e, n.Name) {
+		if !history.RejoinHeals(e, n.Name) {
 			continue
 		}
 		if m := world.Member(n); m == nil || e.State == history.Paused || !m.Status().Serves {
@@ -101,7 +100,7 @@ func (s *Simulation) startProbes(n *node.Node) {
 				s.noteOutcome(op)
 			})
 		}
-		s.Loop.After(waits.ProbeInterval, loop.Label{Kind: loop.Scenario, Subject: loop.Nobody}, probe)
+		s.Loop.After(plan.ProbeInterval, loop.Label{Kind: loop.Scenario, Subject: loop.Nobody}, probe)
 	}
 	probe()
 }
@@ -115,7 +114,7 @@ func (s *Simulation) noteOutcome(op history.Op) {
 	case op.Stage == history.Load:
 		v.lastLoadOp = op.Return
 	case v.healed:
-		s.Event(rejoin.NewProbe(op))
+		s.Event(history.NewRejoinProbe(op))
 	}
 	v.awaited = v.awaited && op.Outcome != history.OK
 	for _, served := range s.service.Answered(clusterstate.AnswerOf(op)) {

@@ -14,7 +14,7 @@
 //	client disk network node   what a simulated store stands on. Each has two faces: the calls that stores use
 //	                           (disk.go, network.go, node.go), and those by which faults harm it (face.go)
 //	store                      what a store implements to be simulated; memory is the shortest example,
-//	                           raftkv is etcd's raft, systems/internal/gossip/simulated the gossip store
+//	                           raftkv is etcd's raft, systems/gossip the gossip store
 //	invariant                  what must hold of a replicated log after every event
 //	simulate atlas             the commands
 //	internal/loop              the queue of events, and the only clock
@@ -27,13 +27,13 @@
 //	internal/wal kv jitter     parts of simulated etcd
 //
 // A new trouble of disks has its method in disk/face.go, its effect in disk/disk.go, and its name in
-// internal/face/disk.go. A fault word also needs a kind in reckon/disk/trouble.go, a case in internal/cluster/disk.go
-// and a file in faults/; real disks suffer it in reckon/blockdev and reckon/volume.
+// internal/face/disk.go. A fault word also needs a kind in reckon/disk_trouble.go, a case in internal/cluster/disk.go
+// and a file in faults/; real disks suffer it in reckon/machine/volume and reckon/machine/volume.
 //
 // # How to test only this
 //
 //	go test -short ./reckon/sim/...       # a minute
-//	go test ./reckon/sim/internal/face -run Document -update   # rewrites the list of faces in testdata/README.md
+//	go test ./reckon/sim/world -run Document -update   # rewrites the list of faces in testdata/README.md
 //
 // # What may change freely
 //
@@ -51,26 +51,22 @@ import (
 	"slices"
 	"time"
 
-	"github.com/reckon-bench/reckon/internal/run/ability"
-	"github.com/reckon-bench/reckon/internal/run/waits"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/history"
-	"github.com/reckon-bench/reckon/reckon/internal/clusterstate"
-	"github.com/reckon-bench/reckon/reckon/internal/nemesis"
 	"github.com/reckon-bench/reckon/reckon/plan"
-	"github.com/reckon-bench/reckon/reckon/sim/internal/cluster"
-	"github.com/reckon-bench/reckon/reckon/sim/internal/loop"
-	"github.com/reckon-bench/reckon/reckon/sim/internal/world"
+	"github.com/reckon-bench/reckon/reckon/runner/clusterstate"
+	"github.com/reckon-bench/reckon/reckon/runner/nemesis"
+	"github.com/reckon-bench/reckon/reckon/sim/etcdmodel"
 	"github.com/reckon-bench/reckon/reckon/sim/invariant"
+	"github.com/reckon-bench/reckon/reckon/sim/loop"
 	"github.com/reckon-bench/reckon/reckon/sim/node"
-	"github.com/reckon-bench/reckon/reckon/sim/raftkv"
-	"github.com/reckon-bench/reckon/reckon/sim/store"
+	"github.com/reckon-bench/reckon/reckon/sim/world"
 )
 
 // A Simulation is a plan that is carried out in virtual time: the same topology, workloads, faults
 // and checks as in a real run.
 type Simulation struct {
-	*cluster.Cluster
+	*Cluster
 	plan    *plan.Plan
 	nemesis *nemesis.Nemesis
 	look    func()               // records who leads, and who answers
@@ -85,7 +81,7 @@ type Simulation struct {
 	settled bool
 	checked []*node.Node // whose data is read at the end
 
-	timeouts       waits.Timeouts
+	timeouts       plan.Timeouts
 	placementTerms uint64 // how many terms it took to transfer leadership before the load
 }
 
@@ -98,13 +94,13 @@ func NewOn(p *plan.Plan, m Machine) (*Simulation, error) {
 			given[name] = p.Flags[name]
 		}
 		_, realErr := plan.New(p.Words, given)
-		return nil, ability.WithRealRun(err, realErr)
+		return nil, reckon.WithRealRun(err, realErr)
 	}
 	return s, nil
 }
 
 func newSimulation(p *plan.Plan, m Machine) (*Simulation, error) {
-	system, ok := p.System.(store.Simulable)
+	system, ok := p.System.(world.Simulable)
 	if !ok {
 		return nil, fmt.Errorf("system %s: cannot be simulated; etcd, etcd-no-pre-vote, gossip, memory and memory-liar can", p.Words.System)
 	}
@@ -142,7 +138,7 @@ func newSimulation(p *plan.Plan, m Machine) (*Simulation, error) {
 		s, err := system.Simulate(p.Setting, checker)
 		refused = err
 		if len(c.Spares) > 0 {
-			raftkv.AddHost(s)
+			etcdmodel.AddHost(s)
 		}
 		return s
 	}
@@ -153,7 +149,7 @@ func newSimulation(p *plan.Plan, m Machine) (*Simulation, error) {
 	w.Network.Wait = m.Wait
 	w.Network.LimitHosts(p.Options.HostRate, world.ReaderHost) // a real run reads the changes over loopback
 	keep := func(c history.Change) { w.History.Changes = append(w.History.Changes, c) }
-	s := &Simulation{Cluster: cluster.New(w, p.Bounds.Settle), plan: p, change: keep, offered: map[string]int{}}
+	s := &Simulation{Cluster: NewCluster(w, p.Bounds.Settle), plan: p, change: keep, offered: map[string]int{}}
 	s.OnEvent = s.noteEvent
 	s.timeouts = p.Timeouts()
 	return s, nil
@@ -262,7 +258,7 @@ func (s *Simulation) loadAndStrike() error {
 	s.nemesis = nemesis.New(nemesis.Config{
 		Clock: s, Start: start, Event: s.Event, ElectionTimeout: s.ElectionTimeout, Bound: s.plan.Bounds.Settle,
 		Wait: func(ctx context.Context, until time.Duration) error {
-			cluster.Task(ctx).WaitUntil(min(until, s.end))
+			Task(ctx).WaitUntil(min(until, s.end))
 			if until > s.end {
 				cancel(nemesis.ErrLoadEnded)
 			}
@@ -273,7 +269,7 @@ func (s *Simulation) loadAndStrike() error {
 	queues := nemesis.Queues(s.plan.Strikes)
 	for _, name := range slices.Sorted(maps.Keys(queues)) {
 		s.Loop.Go(name, func(c *loop.Coroutine) {
-			s.nemesis.RunQueue(cluster.WithTask(ctx, c), s.end, queues[name])
+			s.nemesis.RunQueue(WithTask(ctx, c), s.end, queues[name])
 		})
 	}
 	_ = s.Run(loop.Stop{Time: s.end}) // a failure is the loop's

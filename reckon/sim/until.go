@@ -5,20 +5,19 @@ import (
 	"errors"
 	"time"
 
-	"github.com/reckon-bench/reckon/internal/run/firstleader"
-	"github.com/reckon-bench/reckon/reckon/sim/internal/cluster"
-	"github.com/reckon-bench/reckon/reckon/sim/internal/world"
-	"github.com/reckon-bench/reckon/reckon/trigger"
+	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/plan"
+	"github.com/reckon-bench/reckon/reckon/sim/world"
 )
 
 // observeEvery is how often the members are observed for a condition that a strike waits for.
 const observeEvery = time.Millisecond
 
 // AwaitCondition waits for the condition, at most until bound, and returns what was seen of it.
-func (s faultTarget) AwaitCondition(ctx context.Context, c trigger.Condition, bound time.Duration) (string, error) {
-	w := trigger.NewWatch(firstleader.Discount(c, s.placementTerms), s.observe())
+func (s faultTarget) AwaitCondition(ctx context.Context, c reckon.Trigger, bound time.Duration) (string, error) {
+	w := reckon.NewTriggerWatch(plan.LeaderDiscount(c, s.placementTerms), s.observe())
 	for at := s.Now(); at <= bound; at += observeEvery {
-		cluster.Task(ctx).WaitUntil(min(at, s.end))
+		Task(ctx).WaitUntil(min(at, s.end))
 		if at > s.end || ctx.Err() != nil {
 			break
 		}
@@ -35,11 +34,11 @@ func (s faultTarget) AwaitCondition(ctx context.Context, c trigger.Condition, bo
 }
 
 // observe returns what every running member reports of itself.
-func (s *Simulation) observe() (all []trigger.Member) {
+func (s *Simulation) observe() (all []reckon.TriggerMember) {
 	for _, n := range s.Nodes {
 		if m := world.Member(n); m != nil && !n.Frozen() {
 			st := m.Status()
-			all = append(all, trigger.Member{Name: n.Name, Leads: st.Leads, Term: st.Term, Revision: st.Revision})
+			all = append(all, reckon.TriggerMember{Name: n.Name, Leads: st.Leads, Term: st.Term, Revision: st.Revision})
 		}
 	}
 	return all

@@ -5,11 +5,10 @@ import (
 	"io/fs"
 	"os"
 
-	"github.com/reckon-bench/reckon/internal/result/divergence"
-	"github.com/reckon-bench/reckon/internal/run/answers"
 	"github.com/reckon-bench/reckon/reckon/check"
+	"github.com/reckon-bench/reckon/reckon/check/answers"
 	"github.com/reckon-bench/reckon/results"
-	"github.com/reckon-bench/reckon/results/recording"
+	"github.com/reckon-bench/reckon/results/judge/validity"
 )
 
 // answerChecks returns the checks of what the store told its clients other than the load. It leaves out those that do
@@ -20,7 +19,7 @@ func (r *record) answerChecks() (all []check.Result) {
 	}
 	if result, applies := r.checkWorkerAnswers(); applies {
 		// The check compares the answers with the change log.
-		if result.Verdict == check.Invalid && divergence.SplicedLog(r.Plan, r.History) {
+		if result.Verdict == check.Invalid && validity.SplicedLog(r.Plan, r.History) {
 			result = splicedResult(result)
 		}
 		all = append(all, result)
@@ -34,7 +33,7 @@ func (r *record) checkWorkerAnswers() (result check.Result, applies bool) {
 	if _, err := os.Stat(path); errors.Is(err, fs.ErrNotExist) {
 		return result, false
 	}
-	files, err := recording.Open(r.Dir)
+	files, err := results.OpenRecording(r.Dir)
 	if err != nil {
 		return check.Result{Name: answers.CheckName, Detail: "not decided: " + err.Error()}, true
 	}

@@ -9,9 +9,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/reckon-bench/reckon/internal/result/rundir"
-	"github.com/reckon-bench/reckon/internal/run/answers"
 	"github.com/reckon-bench/reckon/reckon/check"
+	"github.com/reckon-bench/reckon/reckon/check/answers"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/results"
 )
@@ -97,7 +96,7 @@ func TestARecordWithoutAnswers(t *testing.T) {
 	if err := errors.Join(dir.WriteSummary(summariseDir(t, dir, nil)), os.Remove(dir.Path(answers.File))); err != nil {
 		t.Fatal(err)
 	}
-	if s, err := Conclude(dir); !errors.Is(err, rundir.ErrPruned) || s.Verdict != results.StatusInvalid {
+	if s, err := Conclude(dir); !errors.Is(err, results.ErrPruned) || s.Verdict != results.StatusInvalid {
 		t.Errorf("got %s and %v, want the stored verdict, and an error", s.Verdict, err)
 	}
 	if s := summariseDir(t, dir, nil); s.Verdict != results.StatusValid || hasCheck(s, answers.CheckName) {

@@ -5,10 +5,10 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/reckon-bench/reckon/internal/result/verdict"
-	"github.com/reckon-bench/reckon/internal/run/trait"
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/reckon/plan/trait"
+	"github.com/reckon-bench/reckon/results/judge/verdict"
 )
 
 // The record "conditions" is of unchanged etcd, with two workers that compete for keys.

@@ -14,14 +14,13 @@ import (
 	"strings"
 	"time"
 
-	"github.com/reckon-bench/reckon/internal/result/divergence"
-	"github.com/reckon-bench/reckon/internal/result/verdict"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/check"
-	"github.com/reckon-bench/reckon/reckon/child"
-	"github.com/reckon-bench/reckon/reckon/heap"
+	"github.com/reckon-bench/reckon/reckon/machine/proc"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/results"
+	"github.com/reckon-bench/reckon/results/judge/validity"
+	"github.com/reckon-bench/reckon/results/judge/verdict"
 )
 
 // Role is the name under which the binary judges a run: reckon-check DIR. It is a process of its
@@ -32,7 +31,7 @@ const Role = "reckon-check"
 // record.
 const CheckTime = 5 * time.Minute
 
-// Garbage is the argument for heap.Pace in a process that judges a run.
+// Garbage is the argument for proc.PaceHeap in a process that judges a run.
 const Garbage = 64 << 20
 
 // A message is one output of the checking process. The process sends each verdict as it is reached, and then a draft of
@@ -59,7 +58,7 @@ const draftArg = "draft"
 
 // runChecker checks, summarises and draws the run in a child process, which runs Main.
 func runChecker(dir *results.Dir, hold []Hold) checkerOutput {
-	cmd := child.Command(Role, dir.Path(), draftArg, dir.Draft())
+	cmd := proc.Command(Role, dir.Path(), draftArg, dir.Draft())
 	var stderr strings.Builder
 	cmd.Stderr = &stderr
 	messages, stdout := io.Pipe()
@@ -82,7 +81,7 @@ func runChecker(dir *results.Dir, hold []Hold) checkerOutput {
 		})
 		_, _ = io.Copy(io.Discard, messages)
 	}()
-	err = child.Run(cmd, func(ended <-chan struct{}) {
+	err = proc.Run(cmd, func(ended <-chan struct{}) {
 		select {
 		case <-ended:
 		case <-checked:
@@ -158,7 +157,7 @@ func judge(path, draft string, in io.Reader, out io.Writer) error {
 	if err != nil {
 		return err
 	}
-	heap.Pace(Garbage)
+	proc.PaceHeap(Garbage)
 	go boundMemory()
 	r, err := readRecord(dir.WithDraft(draft))
 	if err != nil {
@@ -211,7 +210,7 @@ func (r *record) orStoredViolation(result check.Result) check.Result {
 	one := []check.Result{result}
 	const distrustedSince = 16 // the version of the definitions
 	needsNoLog := slices.Contains([]string{"replicas", "linearizable", "recovers"}, verdict.CheckName(result))
-	if needsNoLog || r.Stored.Definitions >= distrustedSince || !divergence.SplicedLog(r.Plan, r.History) {
+	if needsNoLog || r.Stored.Definitions >= distrustedSince || !validity.SplicedLog(r.Plan, r.History) {
 		r.KeepViolations(one)
 	}
 	return one[0]
@@ -222,7 +221,7 @@ func planResults(ctx context.Context, p *plan.Plan, h *reckon.History) iter.Seq[
 	return func(yield func(check.Result) bool) {
 		required := p.Checks()
 		checks := slices.Concat(required, p.OptionalChecks())
-		if divergence.SplicedLog(p, h) {
+		if validity.SplicedLog(p, h) {
 			checks = distrustChangeLog(checks)
 		}
 		for i, r := range runChecks(ctx, checks, h) {

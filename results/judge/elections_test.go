@@ -4,8 +4,8 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/reckon-bench/reckon/reckon/reckontest/judgetest"
 	"github.com/reckon-bench/reckon/results"
-	"github.com/reckon-bench/reckon/results/judge/judgetest"
 )
 
 func TestElectionsOutliveTheLogs(t *testing.T) {

@@ -9,8 +9,8 @@ import (
 	"testing"
 
 	"github.com/reckon-bench/reckon/results"
+	"github.com/reckon-bench/reckon/results/judge/summary"
 	"github.com/reckon-bench/reckon/results/resultstest"
-	"github.com/reckon-bench/reckon/results/summary"
 )
 
 // Whatever a page says of a flush is held against the members' own counts: another time or member, or none, is found.

@@ -10,11 +10,10 @@ import (
 
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/check"
-	"github.com/reckon-bench/reckon/reckon/child"
 	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/reckon/machine/proc"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/results"
-	"github.com/reckon-bench/reckon/results/recording"
 )
 
 // followArg is the second argument of the checking process that judges a run while it is recorded.
@@ -24,7 +23,7 @@ const followArg = "follow"
 // first violation. It uses a low-priority child process. If that fails, only the early warning is lost, because the
 // verdict comes from checking the whole record at the end.
 func Follow(ctx context.Context, dir *results.Dir, found func(check.Result)) {
-	cmd := child.Command(Role, dir.Path(), followArg)
+	cmd := proc.Command(Role, dir.Path(), followArg)
 	pr, pw := io.Pipe()
 	cmd.Stdout = pw
 	readDone := make(chan struct{})
@@ -36,7 +35,7 @@ func Follow(ctx context.Context, dir *results.Dir, found func(check.Result)) {
 		}
 		_, _ = io.Copy(io.Discard, pr)
 	}()
-	_ = child.Run(cmd, func(ended <-chan struct{}) {
+	_ = proc.Run(cmd, func(ended <-chan struct{}) {
 		select {
 		case <-ended:
 		case <-ctx.Done():
@@ -63,7 +62,7 @@ var errFound = errors.New("a violation was found")
 // finds, and ends.
 func follow(ctx context.Context, path string, w io.Writer) error {
 	runtime.GOMAXPROCS(1)
-	child.Nice(19) // use only the CPU time that the run leaves
+	proc.Nice(19) // use only the CPU time that the run leaves
 	dir, err := results.Open(path)
 	if err != nil {
 		return err
@@ -72,12 +71,12 @@ func follow(ctx context.Context, path string, w io.Writer) error {
 	if err != nil || !Followed(p) {
 		return err
 	}
-	soFar, err := recording.Open(dir)
+	soFar, err := results.OpenRecording(dir)
 	if err != nil {
 		return err
 	}
 	live := check.NewLive(soFar, p.Options.OpTimeout+maxRecordingDelay)
-	err = recording.Follow(ctx, dir, func(o *history.Op) error {
+	err = results.FollowRecording(ctx, dir, func(o *history.Op) error {
 		r := live.Take(o)
 		if r == nil {
 			return nil

@@ -3,15 +3,14 @@ package judge
 import (
 	"testing"
 
-	"github.com/reckon-bench/reckon/internal/result/recorded"
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/results"
-	"github.com/reckon-bench/reckon/results/summary"
+	"github.com/reckon-bench/reckon/results/judge/summary"
 )
 
 // applyThresholds judges a summary by the holds, as if its record were gone.
 func applyThresholds(s *results.Summary, hold []Hold) {
-	*s, _ = summary.OfRecord(&recorded.Run{Stored: *s}, nil, joinHolds(hold))
+	*s, _ = summary.OfRecord(&summary.Record{Stored: *s}, nil, joinHolds(hold))
 }
 
 func TestEveryHoldKeepsItsResult(t *testing.T) {

@@ -18,15 +18,13 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/reckon-bench/reckon/internal/result/recorded"
-	"github.com/reckon-bench/reckon/internal/result/rundir"
-	"github.com/reckon-bench/reckon/internal/result/scorecard"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/results"
-	"github.com/reckon-bench/reckon/results/report"
-	"github.com/reckon-bench/reckon/results/summary"
+	"github.com/reckon-bench/reckon/results/judge/summary"
+	"github.com/reckon-bench/reckon/results/show/report"
+	"github.com/reckon-bench/reckon/results/show/scorecard"
 )
 
 // ErrNotWritten is wrapped by errors that come with a summary: the run was judged, and its directory
@@ -75,14 +73,14 @@ func Conclude(dir *results.Dir, hold ...Hold) (results.Summary, error) {
 }
 
 // judgePruned applies the thresholds to the stored summary of a pruned run, and returns it with an error that wraps
-// rundir.ErrPruned. For any other run it returns no error.
+// results.ErrPruned. For any other run it returns no error.
 func judgePruned(dir *results.Dir, hold []Hold) (results.Summary, error) {
-	short := rundir.CheckRecord(dir)
+	short := results.CheckRecord(dir)
 	if short == nil {
 		return results.Summary{}, nil
 	}
 	s, err := dir.ReadSummary()
-	s, _ = summary.OfRecord(&recorded.Run{Dir: dir, Stored: s}, nil, joinHolds(hold))
+	s, _ = summary.OfRecord(&summary.Record{Dir: dir, Stored: s}, nil, joinHolds(hold))
 	return s, cmp.Or(err, fmt.Errorf("%w: %w", ErrNotWritten, short))
 }
 
@@ -101,7 +99,7 @@ func concludeHere(dir *results.Dir, hold []Hold) (results.Summary, error) {
 // Of summarises a history that is in memory, with verdicts that are known already. It applies the same validity
 // checks as Conclude.
 func Of(p *plan.Plan, file results.PlanFile, h *reckon.History, checks []check.Result) results.Summary {
-	s, _ := summary.OfRecord(&recorded.Run{Plan: p, File: file, History: h}, checks, nil)
+	s, _ := summary.OfRecord(&summary.Record{Plan: p, File: file, History: h}, checks, nil)
 	return s
 }
 
@@ -139,11 +137,11 @@ func (r *record) withKeptWrites(checks []check.Result) []check.Result {
 }
 
 // A record is a recorded run that has a directory.
-type record struct{ recorded.Run }
+type record struct{ summary.Record }
 
 // readRecord reads the plan and the whole record into memory.
 func readRecord(dir *results.Dir) (record, error) {
-	r, err := recorded.Read(dir)
+	r, err := summary.ReadRecord(dir)
 	return record{r}, err
 }
 
@@ -157,15 +155,15 @@ func (r *record) withRecordChecks(checks []check.Result) []check.Result {
 }
 
 // summarise returns the summary of the record, given the verdicts, and the other information that the report needs.
-func (r *record) summarise(checks []check.Result, hold recorded.Hold) (results.Summary, summary.Info) {
+func (r *record) summarise(checks []check.Result, hold summary.Hold) (results.Summary, summary.Info) {
 	r.Notes = append(r.Notes, ignoredConfigNotes(r.Dir, r.Plan)...)
-	s, info := summary.OfRecord(&r.Run, checks, hold)
+	s, info := summary.OfRecord(&r.Record, checks, hold)
 	s.Notes = slices.Insert(s.Notes, 0, knownBugNotes(r.Plan, s)...)
 	return s, info
 }
 
 // conclude summarises and draws the record, given the verdicts.
-func (r *record) conclude(checks []check.Result, hold recorded.Hold) (results.Summary, error) {
+func (r *record) conclude(checks []check.Result, hold summary.Hold) (results.Summary, error) {
 	s, info := r.summarise(checks, hold)
 	if err := r.draw(s, info); err != nil {
 		return s, fmt.Errorf("%w: %w", ErrNotWritten, err)
@@ -191,7 +189,7 @@ func (r *record) draw(s results.Summary, in summary.Info) error {
 }
 
 // joinHolds returns one hold that has the results of all, or nil if there is none.
-func joinHolds(all []Hold) recorded.Hold {
+func joinHolds(all []Hold) summary.Hold {
 	if len(all) == 0 {
 		return nil
 	}

@@ -9,7 +9,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/results"
-	"github.com/reckon-bench/reckon/results/premise"
+	"github.com/reckon-bench/reckon/results/judge/validity"
 )
 
 // TestEveryKindOfRecord judges a run that has operations of all kinds, watch streams, leases, locks,
@@ -28,7 +28,7 @@ func TestEveryKindOfRecord(t *testing.T) {
 	if err != nil || len(notes) > 0 {
 		t.Fatal(notes, err)
 	}
-	for _, d := range premise.Violated(p, h) {
+	for _, d := range validity.Violated(p, h) {
 		t.Error(d)
 	}
 	for _, c := range p.Checks() {

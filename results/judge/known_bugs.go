@@ -6,7 +6,7 @@ import (
 
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/results"
-	"github.com/reckon-bench/reckon/results/zoo"
+	"github.com/reckon-bench/reckon/results/study/hunt/zoo"
 )
 
 // knownBugNotes returns a note for each known bug that an invalid run of real etcd resembles.

@@ -9,8 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/reckon-bench/reckon/internal/syntax/markdown"
-	"github.com/reckon-bench/reckon/reckon/amount"
+	"github.com/reckon-bench/reckon/reckon/lib/human"
 )
 
 const (
@@ -53,7 +52,7 @@ func (t *tally) add(r *row) { t.told, t.caught = t.told+r.told, t.caught+r.caugh
 func (t *tally) total(page string) string {
 	sentence := regexp.MustCompile(`Of [\d,]+ errors, [\d,]+ were found. The other [\d,]+ change`)
 	return sentence.ReplaceAllString(page, fmt.Sprintf("Of %s errors, %s were found. The other %s change",
-		amount.Count(t.told), amount.Count(t.caught), amount.Count(t.told-t.caught)))
+		human.Count(t.told), human.Count(t.caught), human.Count(t.told-t.caught)))
 }
 
 // liesPage returns the page: by reason the fields whose lies may stay valid, and by record all lies;
@@ -93,7 +92,7 @@ func liesPage(table map[string]*row) (string, tally) {
 ## Errors that may go unnoticed
 
 `)
-	byReason := markdown.NewTable("record and field", "found", "why the others are harmless")
+	byReason := human.NewMarkdownTable("record and field", "found", "why the others are harmless")
 	for _, why := range slices.SortedFunc(maps.Keys(reasons), func(x, y string) int { return strings.Compare(reasons[x].of[0], reasons[y].of[0]) }) {
 		r := reasons[why]
 		byReason.AddRow(fieldsOf(r.of), fmt.Sprintf("%d of %d", r.caught, r.told), why)
@@ -107,9 +106,9 @@ many operations agree: a dead member answers, answers come sooner than the links
 stays, and the like.
 
 `)
-	byRecord := markdown.NewTable("record", "found")
+	byRecord := human.NewMarkdownTable("record", "found")
 	for _, class := range slices.Sorted(maps.Keys(records)) {
-		byRecord.AddRow(markdown.Code(class), fmt.Sprintf("%d of %d", records[class].caught, records[class].told))
+		byRecord.AddRow(human.MarkdownCode(class), fmt.Sprintf("%d of %d", records[class].caught, records[class].told))
 	}
 	b.WriteString(byRecord.String())
 	return b.String(), all

@@ -19,8 +19,8 @@ import (
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/results"
-	"github.com/reckon-bench/reckon/results/premise"
-	"github.com/reckon-bench/reckon/results/summary"
+	"github.com/reckon-bench/reckon/results/judge/summary"
+	"github.com/reckon-bench/reckon/results/judge/validity"
 )
 
 var (
@@ -116,9 +116,9 @@ func clone[T any](x T) *T {
 
 // verdict judges the history as Conclude does, with the checks in this process; violated are the
 // premises that it violates.
-func (s subject) verdict(t *testing.T, h *history.History) (v results.Status, why string, violated []premise.Defect) {
+func (s subject) verdict(t *testing.T, h *history.History) (v results.Status, why string, violated []validity.Defect) {
 	in, packed := summary.InfoOfPlan(s.p, s.file, nil), h.Packed()
-	in.Premises = premise.Violated(s.p, packed)
+	in.Premises = validity.Violated(s.p, packed)
 	if len(in.Premises) > 0 { // it cannot be valid, whatever the checks find: TestPlantedDefects
 		return results.StatusHarness, in.Premises[0].String(), in.Premises
 	}
@@ -183,7 +183,7 @@ type telling struct {
 	truth    bool // it changed nothing
 	caught   bool
 	why      string
-	violated []premise.Defect
+	violated []validity.Defect
 }
 
 // TestLies tells lies about recorded runs: about every field of every record, and by dropping,
@@ -234,7 +234,7 @@ func TestLies(t *testing.T) {
 		})
 	}
 	_ = told.Wait() // none returns an error
-	table, used, violated := map[string]*row{}, map[string]bool{}, map[premise.Name]bool{}
+	table, used, violated := map[string]*row{}, map[string]bool{}, map[validity.Name]bool{}
 	for n, name := range names {
 		if r := judged(t, tried[n], used, violated); r.told > 0 {
 			table[name] = r
@@ -248,7 +248,7 @@ func TestLies(t *testing.T) {
 			t.Errorf("%q is listed as harmless, and no lie of the kind stays valid", key)
 		}
 	}
-	for _, n := range premise.Names {
+	for _, n := range validity.Names {
 		if !violated[n] {
 			t.Errorf("no lie violates the premise %s", n)
 		}
@@ -258,7 +258,7 @@ func TestLies(t *testing.T) {
 
 // judged returns the row that the lies make, and notes which entries of harmless and which premises
 // they needed.
-func judged(t *testing.T, lies []*telling, used map[string]bool, violated map[premise.Name]bool) *row {
+func judged(t *testing.T, lies []*telling, used map[string]bool, violated map[validity.Name]bool) *row {
 	var r row
 	for _, x := range lies {
 		if x.truth {

@@ -5,8 +5,8 @@ import (
 
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/results"
+	"github.com/reckon-bench/reckon/results/judge/summary"
 	"github.com/reckon-bench/reckon/results/resultstest"
-	"github.com/reckon-bench/reckon/results/summary"
 )
 
 // TestFindingsOfRecordings: the findings begin with the longest outage of every recorded run, and those that hide it are

@@ -12,10 +12,10 @@ import (
 
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/reckon/reckontest/judgetest"
 	"github.com/reckon-bench/reckon/results"
-	"github.com/reckon-bench/reckon/results/judge/judgetest"
-	"github.com/reckon-bench/reckon/results/premise"
-	"github.com/reckon-bench/reckon/results/summary"
+	"github.com/reckon-bench/reckon/results/judge/summary"
+	"github.com/reckon-bench/reckon/results/judge/validity"
 )
 
 // Errors in a long record are found as in a short one: its operations fill many blocks.
@@ -80,7 +80,7 @@ func TestPacked(t *testing.T) {
 					t.Errorf("seed %d, %s: packed %v\nin memory %v", seed, c.Name, got, want)
 				}
 			}
-			if got, want := premise.Violated(p, packed), premise.Violated(p, &whole); !reflect.DeepEqual(got, want) {
+			if got, want := validity.Violated(p, packed), validity.Violated(p, &whole); !reflect.DeepEqual(got, want) {
 				t.Errorf("seed %d: packed %v\nin memory %v", seed, got, want)
 			}
 			in := summary.InfoOfPlan(p, file, nil)

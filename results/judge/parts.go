@@ -11,8 +11,8 @@ import (
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/history"
-	"github.com/reckon-bench/reckon/reckon/stats"
-	"github.com/reckon-bench/reckon/results/recording"
+	"github.com/reckon-bench/reckon/reckon/lib/stats"
+	"github.com/reckon-bench/reckon/results"
 )
 
 // partSize is how many bytes of a record are checked at a time, if keys can be checked separately. A part takes about
@@ -61,7 +61,7 @@ func (g *globalFacts) unsplittableReason() string {
 
 // decideByKey runs the per-key checks that are still undecided, and updates verdicts.
 func (g *globalFacts) decideByKey(
-	ctx context.Context, rec *recording.Recording, checks []reckon.Check, verdicts []check.Result, parts int,
+	ctx context.Context, rec *results.Recording, checks []reckon.Check, verdicts []check.Result, parts int,
 ) error {
 	var undecided []reckon.Check
 	var indexes []int
@@ -88,7 +88,7 @@ func (g *globalFacts) decideByKey(
 
 // checkByKey splits the keys into the given number of parts and runs the checks on one part at a time.
 func checkByKey(
-	ctx context.Context, rec *recording.Recording, checks []reckon.Check, parts int,
+	ctx context.Context, rec *results.Recording, checks []reckon.Check, parts int,
 ) (all []check.Result, err error) {
 	found := make([][]check.Result, len(checks))
 	for i := range parts {

@@ -11,8 +11,8 @@ import (
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/results"
-	"github.com/reckon-bench/reckon/results/premise"
-	"github.com/reckon-bench/reckon/results/summary"
+	"github.com/reckon-bench/reckon/results/judge/summary"
+	"github.com/reckon-bench/reckon/results/judge/validity"
 )
 
 // edit applies do to the events of the kind, and drops those for which it returns false.
@@ -59,31 +59,31 @@ func asked(h *history.History) bool {
 // A plant changes a record so that it violates a premise.
 type plant struct {
 	name string
-	want premise.Name
+	want validity.Name
 	do   func(h *history.History)
 }
 
 // planted are defects of a harness, and hostile records, that are more than one wrong field: each must
 // violate the premise that says so.
 var planted = []plant{
-	{"another node leads than the fault struck", premise.Effects, func(h *history.History) {
+	{"another node leads than the fault struck", validity.Effects, func(h *history.History) {
 		other := map[string]string{"n1": "n2", "n2": "n3", "n3": "n1", "": ""}
 		edit(h, history.Leads, func(_ int, e *history.Event) bool { e.Subject = other[e.Subject]; return true })
 	}},
-	{"no leader was ever seen", premise.Leaders, func(h *history.History) {
+	{"no leader was ever seen", validity.Leaders, func(h *history.History) {
 		edit(h, history.Leads, func(int, *history.Event) bool { return false })
 	}},
-	{"healed 56 s late", premise.Strikes, func(h *history.History) { at(h, history.Healed, 56*time.Second) }},
-	{"struck at another time", premise.Strikes, func(h *history.History) { at(h, history.Struck, -2*time.Second) }},
-	{"another fault", premise.Strikes, func(h *history.History) {
+	{"healed 56 s late", validity.Strikes, func(h *history.History) { at(h, history.Healed, 56*time.Second) }},
+	{"struck at another time", validity.Strikes, func(h *history.History) { at(h, history.Struck, -2*time.Second) }},
+	{"another fault", validity.Strikes, func(h *history.History) {
 		edit(h, history.Struck, func(_ int, e *history.Event) bool { e.Subject = "quorum-loss"; return true })
 	}},
-	{"a strike too few", premise.Strikes, func(h *history.History) {
+	{"a strike too few", validity.Strikes, func(h *history.History) {
 		edit(h, history.Struck, func(n int, _ *history.Event) bool { return n > 0 })
 	}},
-	{"verified before it struck", premise.Observed, func(h *history.History) { at(h, history.Verified, -30*time.Second) }},
-	{"lost packets where none were planned", premise.Traffic, func(h *history.History) { carried(h, "lost", 100_000) }},
-	{"a million were cut off without a cut", premise.Traffic, func(h *history.History) {
+	{"verified before it struck", validity.Observed, func(h *history.History) { at(h, history.Verified, -30*time.Second) }},
+	{"lost packets where none were planned", validity.Traffic, func(h *history.History) { carried(h, "lost", 100_000) }},
+	{"a million were cut off without a cut", validity.Traffic, func(h *history.History) {
 		cut := 1e6 // that are still to be added, on the first path that had no cut, and to all links
 		edit(h, history.Path, func(_ int, e *history.Event) bool {
 			if e.Data["cut"] == 0 {
@@ -96,7 +96,7 @@ var planted = []plant{
 			return true
 		})
 	}},
-	{"the links carried nothing", premise.Traffic, func(h *history.History) {
+	{"the links carried nothing", validity.Traffic, func(h *history.History) {
 		for _, k := range []history.EventKind{history.Path, history.Links} {
 			edit(h, k, func(_ int, e *history.Event) bool {
 				for _, name := range []string{"packets", "lost", "cut", "overflow"} {
@@ -106,10 +106,10 @@ var planted = []plant{
 			})
 		}
 	}},
-	{"a path was not probed", premise.Probes, func(h *history.History) {
+	{"a path was not probed", validity.Probes, func(h *history.History) {
 		edit(h, history.Probe, func(n int, _ *history.Event) bool { return n != 1 })
 	}},
-	{"probes of 5 s, with bounds to match", premise.Probes, func(h *history.History) {
+	{"probes of 5 s, with bounds to match", validity.Probes, func(h *history.History) {
 		edit(h, history.Probe, func(_ int, e *history.Event) bool {
 			for _, name := range []string{"p50_ms", "p99_ms", "from_ms", "to_ms"} {
 				if _, there := e.Data[name]; there {
@@ -119,35 +119,35 @@ var planted = []plant{
 			return true
 		})
 	}},
-	{"no final reads", premise.Final, func(h *history.History) {
+	{"no final reads", validity.Final, func(h *history.History) {
 		h.Ops = slices.DeleteFunc(h.Ops, func(o history.Op) bool { return o.Stage == history.Final })
 	}},
-	{"no final reads of one member", premise.Final, func(h *history.History) {
+	{"no final reads of one member", validity.Final, func(h *history.History) {
 		h.Ops = slices.DeleteFunc(h.Ops, func(o history.Op) bool { return o.Stage == history.Final && o.Client == "n2" })
 	}},
-	{"a read that returned an hour later", premise.Times, func(h *history.History) {
+	{"a read that returned an hour later", validity.Times, func(h *history.History) {
 		i := slices.IndexFunc(h.Ops, func(o history.Op) bool { return o.Kind == history.Read && o.Outcome == history.OK })
 		h.Ops[i].Return += time.Hour
 	}},
-	{"due after it was called", premise.Times, func(h *history.History) {
+	{"due after it was called", validity.Times, func(h *history.History) {
 		for i := range h.Ops {
 			if h.Ops[i].Stage == history.Final {
 				h.Ops[i].Due = h.Ops[i].Return
 			}
 		}
 	}},
-	{"a client that the plan does not have", premise.Clients, func(h *history.History) {
+	{"a client that the plan does not have", validity.Clients, func(h *history.History) {
 		o := h.Ops[len(h.Ops)/2]
 		o.Client = "c99"
 		h.Ops = append(h.Ops, o)
 	}},
-	{"two puts at one revision", premise.Account, func(h *history.History) {
+	{"two puts at one revision", validity.Account, func(h *history.History) {
 		h.Changes[9].Revision = h.Changes[8].Revision
 	}},
-	{"changes out of order", premise.Account, func(h *history.History) {
+	{"changes out of order", validity.Account, func(h *history.History) {
 		h.Changes[8], h.Changes[9] = h.Changes[9], h.Changes[8]
 	}},
-	{"passes of no files", premise.Passes, func(h *history.History) {
+	{"passes of no files", validity.Passes, func(h *history.History) {
 		for i := range h.Passes {
 			for k := range h.Passes[i].Nodes {
 				n := &h.Passes[i].Nodes[k]
@@ -155,21 +155,21 @@ var planted = []plant{
 			}
 		}
 	}},
-	{"no worker's report", premise.Passes, func(h *history.History) {
+	{"no worker's report", validity.Passes, func(h *history.History) {
 		edit(h, history.Worked, func(int, *history.Event) bool { return false })
 	}},
-	{"verified what nobody generated", premise.Passes, func(h *history.History) {
+	{"verified what nobody generated", validity.Passes, func(h *history.History) {
 		for i := range h.Passes {
 			h.Passes[i].Number += 7
 		}
 	}},
-	{"a worker lost in a pass that is ok", premise.Passes, func(h *history.History) { h.Passes[0].Nodes[0].State = "lost" }},
-	{"a pass that returned before it was called", premise.Passes, func(h *history.History) {
+	{"a worker lost in a pass that is ok", validity.Passes, func(h *history.History) { h.Passes[0].Nodes[0].State = "lost" }},
+	{"a pass that returned before it was called", validity.Passes, func(h *history.History) {
 		h.Passes[0].Return = h.Passes[0].Call - time.Second
 	}},
-	{"passes that overlap", premise.Passes, func(h *history.History) { h.Passes[0].Return = h.Passes[1].Return }},
-	{"two passes with one id", premise.Passes, func(h *history.History) { h.Passes[1].ID = h.Passes[0].ID }},
-	{"a load that ended early", premise.Phases, func(h *history.History) {
+	{"passes that overlap", validity.Passes, func(h *history.History) { h.Passes[0].Return = h.Passes[1].Return }},
+	{"two passes with one id", validity.Passes, func(h *history.History) { h.Passes[1].ID = h.Passes[0].ID }},
+	{"a load that ended early", validity.Phases, func(h *history.History) {
 		edit(h, history.Phase, func(_ int, e *history.Event) bool {
 			if e.Subject == "drain" {
 				e.At -= 3 * time.Second
@@ -177,14 +177,14 @@ var planted = []plant{
 			return true
 		})
 	}},
-	{"a strike that did not wait for its condition", premise.Strikes, func(h *history.History) {
+	{"a strike that did not wait for its condition", validity.Strikes, func(h *history.History) {
 		edit(h, history.Triggered, func(int, *history.Event) bool { return false })
 	}},
-	{"triggered before a new leader led", premise.Strikes, func(h *history.History) { at(h, history.Triggered, -100*time.Millisecond) }},
-	{"half a revision", premise.Numbers, func(h *history.History) {
+	{"triggered before a new leader led", validity.Strikes, func(h *history.History) { at(h, history.Triggered, -100*time.Millisecond) }},
+	{"half a revision", validity.Numbers, func(h *history.History) {
 		edit(h, history.Hash, func(_ int, e *history.Event) bool { e.Data["revision"] += 0.5; return true })
 	}},
-	{"a member that the plan does not have", premise.Places, func(h *history.History) {
+	{"a member that the plan does not have", validity.Places, func(h *history.History) {
 		edit(h, history.Up, func(n int, e *history.Event) bool {
 			if n == 0 {
 				e.Subject = "n9"
@@ -192,23 +192,23 @@ var planted = []plant{
 			return true
 		})
 	}},
-	{"a key without a first value", premise.Preload, func(h *history.History) {
+	{"a key without a first value", validity.Preload, func(h *history.History) {
 		i := slices.IndexFunc(h.Ops, func(o history.Op) bool { return o.Stage == history.Preload && o.Outcome == history.OK })
 		h.Ops = slices.Delete(h.Ops, i, i+1)
 	}},
-	{"one process for all operations", premise.Process, func(h *history.History) {
+	{"one process for all operations", validity.Process, func(h *history.History) {
 		for i := range h.Ops {
 			h.Ops[i].Process = 0
 		}
 	}},
-	{"served before its strike was healed", premise.Serving, func(h *history.History) { at(h, history.Served, -time.Second) }},
-	{"no hash of one member", premise.Hashes, func(h *history.History) {
+	{"served before its strike was healed", validity.Serving, func(h *history.History) { at(h, history.Served, -time.Second) }},
+	{"no hash of one member", validity.Hashes, func(h *history.History) {
 		edit(h, history.Hash, func(n int, _ *history.Event) bool { return n != 1 })
 	}},
-	{"compacted before the first pause was over", premise.Upkeep, func(h *history.History) {
+	{"compacted before the first pause was over", validity.Upkeep, func(h *history.History) {
 		h.Events = append(h.Events, history.Event{Kind: history.Compacted, Subject: "n1", At: h.Events[0].At, Data: map[string]float64{"revision": 7}})
 	}},
-	{"a stream that was never opened", premise.Watches, func(h *history.History) {
+	{"a stream that was never opened", validity.Watches, func(h *history.History) {
 		name := h.Notices[0].Stream
 		h.Notices = slices.DeleteFunc(h.Notices, func(n history.Notice) bool { return n.Stream == name })
 	}},
@@ -219,7 +219,7 @@ func TestPlantedDefects(t *testing.T) {
 	for _, s := range subjectsOf(t) {
 		for _, c := range planted {
 			h := s.history(t)
-			if c.want == premise.Passes && len(h.Passes) < 2 {
+			if c.want == validity.Passes && len(h.Passes) < 2 {
 				continue // this run had no workers, or too short a load
 			}
 			if strings.Contains(c.name, "condition") || strings.HasPrefix(c.name, "triggered") {
@@ -227,14 +227,14 @@ func TestPlantedDefects(t *testing.T) {
 					continue
 				}
 			}
-			if c.want == premise.Watches && len(h.Notices) == 0 || c.want == premise.Serving && !asked(h) {
+			if c.want == validity.Watches && len(h.Notices) == 0 || c.want == validity.Serving && !asked(h) {
 				continue
 			}
 			c.do(h)
 			adapt(h)
 			tried[c.name]++
-			found := premise.Violated(s.p, h)
-			if !slices.ContainsFunc(found, func(d premise.Defect) bool { return d.Premise == c.want }) {
+			found := validity.Violated(s.p, h)
+			if !slices.ContainsFunc(found, func(d validity.Defect) bool { return d.Premise == c.want }) {
 				t.Errorf("%s, %s: want the premise %s violated, found %v", s.name, c.name, c.want, found)
 			}
 			in := summary.InfoOfPlan(s.p, s.file, nil)
@@ -248,7 +248,7 @@ func TestPlantedDefects(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, n := range premise.Names {
+	for _, n := range validity.Names {
 		if !strings.Contains(string(doc), fmt.Sprintf("\n| %s | ", n)) {
 			t.Errorf("docs/checks.md does not list the premise %s", n)
 		}
@@ -308,14 +308,14 @@ func TestExitBeforeItsSilence(t *testing.T) {
 		}
 		tried++
 		twice := func() bool {
-			return slices.ContainsFunc(premise.Violated(s.p, h), func(d premise.Defect) bool { return d.Premise == premise.Leaders })
+			return slices.ContainsFunc(validity.Violated(s.p, h), func(d validity.Defect) bool { return d.Premise == validity.Leaders })
 		}
 		down := h.Events[i]
 		if h.Events = slices.Insert(h.Events, i, down); !twice() && !s.p.Simulated {
 			t.Errorf("%s: a member may cease to answer twice in a row", s.name)
 		}
 		if h.Events[i] = history.NewExited(down.Subject, os.ErrClosed).When(down.At); twice() {
-			t.Errorf("%s: %v", s.name, premise.Violated(s.p, h))
+			t.Errorf("%s: %v", s.name, validity.Violated(s.p, h))
 		}
 	}
 	if tried == 0 {

@@ -14,13 +14,12 @@ import (
 
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/reckon/reckontest/judgetest"
 	"github.com/reckon-bench/reckon/results"
-	"github.com/reckon-bench/reckon/results/foreign"
-	"github.com/reckon-bench/reckon/results/judge/judgetest"
-	"github.com/reckon-bench/reckon/results/premise"
-	"github.com/reckon-bench/reckon/results/recording"
+	"github.com/reckon-bench/reckon/results/judge/foreign"
+	"github.com/reckon-bench/reckon/results/judge/summary"
+	"github.com/reckon-bench/reckon/results/judge/validity"
 	"github.com/reckon-bench/reckon/results/resultstest"
-	"github.com/reckon-bench/reckon/results/summary"
 )
 
 // recordings calls do with every recorded run that there is as test data.
@@ -149,7 +148,7 @@ func TestStreamed(t *testing.T) {
 			if err := dir.WriteFile(results.OpsFile, lines); err != nil {
 				t.Fatal(err)
 			}
-			rec, err := recording.Open(dir)
+			rec, err := results.OpenRecording(dir)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -314,7 +313,7 @@ func TestStreamedDefects(t *testing.T) {
 	}
 	tried := 0
 	for _, c := range planted {
-		if !slices.Contains([]premise.Name{premise.Strikes, premise.Observed, premise.Probes, premise.Traffic, premise.Leaders}, c.want) {
+		if !slices.Contains([]validity.Name{validity.Strikes, validity.Observed, validity.Probes, validity.Traffic, validity.Leaders}, c.want) {
 			continue
 		}
 		h := &history.History{Events: slices.Clone(honest)}

@@ -4,14 +4,13 @@ import (
 	"runtime/debug"
 	"time"
 
-	"github.com/reckon-bench/reckon/reckon/heap"
+	"github.com/reckon-bench/reckon/reckon/machine/proc"
 	"github.com/reckon-bench/reckon/results"
-	"github.com/reckon-bench/reckon/results/recording"
 )
 
 // fitsInMemory reports whether the record can be checked in memory. A line and what is derived from it take about as
 // much memory as the line is long.
-func fitsInMemory(dir *results.Dir) bool { return uint64(recording.Size(dir)) <= memoryLimit() }
+func fitsInMemory(dir *results.Dir) bool { return uint64(results.RecordingSize(dir)) <= memoryLimit() }
 
 // isSmallDraft reports whether the run is simulated, small, and drawn on demand. Starting a process for its checks
 // would take longer than they do.
@@ -19,13 +18,13 @@ func isSmallDraft(dir *results.Dir) bool {
 	const maxBytes = 4 << 20
 	file, err := dir.ReadPlan()
 	return err == nil && file.Origin.ReportOnDemand && file.Backend == results.Simulated &&
-		recording.Size(dir) <= maxBytes
+		results.RecordingSize(dir) <= maxBytes
 }
 
 // memoryLimit returns how many bytes the checking process may use: the larger of 4 GiB and half of the free memory, but
 // never more than is free.
 func memoryLimit() uint64 {
-	free := min(heap.Free(), uint64(debug.SetMemoryLimit(-1))) // -1 only reads the limit
+	free := min(proc.FreeHeap(), uint64(debug.SetMemoryLimit(-1))) // -1 only reads the limit
 	return min(free, max(4<<30, free/2))
 }
 
@@ -33,5 +32,5 @@ func memoryLimit() uint64 {
 // machine.
 func checkTimeout(dir *results.Dir) time.Duration {
 	const perByte = 100 * time.Nanosecond
-	return CheckTime + perByte*time.Duration(recording.Size(dir))
+	return CheckTime + perByte*time.Duration(results.RecordingSize(dir))
 }

@@ -9,7 +9,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/results"
-	"github.com/reckon-bench/reckon/results/premise"
+	"github.com/reckon-bench/reckon/results/judge/validity"
 )
 
 // simulated is a simulated run with two clients, whose leader was killed.
@@ -23,8 +23,8 @@ func TestSimulatedRecord(t *testing.T) {
 		t.Fatalf("as recorded it is %s: %s", v, why)
 	}
 	for _, c := range []plant{
-		{"the fault was healed too early", premise.Strikes, func(h *history.History) { at(h, history.Healed, -500*time.Millisecond) }},
-		{"an operation is missing", premise.Clients, func(h *history.History) {
+		{"the fault was healed too early", validity.Strikes, func(h *history.History) { at(h, history.Healed, -500*time.Millisecond) }},
+		{"an operation is missing", validity.Clients, func(h *history.History) {
 			i := slices.IndexFunc(h.Ops, func(o history.Op) bool { return o.Stage == history.Load && o.Kind == history.Read })
 			h.Ops = slices.Delete(h.Ops, i, i+1)
 		}},
@@ -33,7 +33,7 @@ func TestSimulatedRecord(t *testing.T) {
 		c.do(h)
 		adapt(h)
 		v, why, found := s.verdict(t, h)
-		if v == results.StatusValid || !slices.ContainsFunc(found, func(d premise.Defect) bool { return d.Premise == c.want }) {
+		if v == results.StatusValid || !slices.ContainsFunc(found, func(d validity.Defect) bool { return d.Premise == c.want }) {
 			t.Errorf("%s: %s, %s; want the premise %s violated, found %v", c.name, v, why, c.want, found)
 		}
 	}

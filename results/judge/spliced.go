@@ -5,10 +5,10 @@ import (
 	"iter"
 	"slices"
 
-	"github.com/reckon-bench/reckon/internal/result/verdict"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/results/judge/verdict"
 )
 
 // distrustChangeLog makes the checks report only those violations that show without the change log too.

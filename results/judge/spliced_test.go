@@ -6,11 +6,11 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/reckon-bench/reckon/internal/result/verdict"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/results"
+	"github.com/reckon-bench/reckon/results/judge/verdict"
 )
 
 // In this record, n2 keeps the keys of revoked leases after a snapshot. No write is lost, and n1 is healthy.

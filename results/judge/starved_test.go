@@ -11,11 +11,11 @@ import (
 	"testing"
 	"time"
 
-	"github.com/reckon-bench/reckon/internal/machine/accounting"
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/reckon/machine/resources"
 	"github.com/reckon-bench/reckon/results"
-	"github.com/reckon-bench/reckon/results/measure"
+	"github.com/reckon-bench/reckon/results/judge/measure"
 )
 
 // Samples of a machine's noise.
@@ -48,8 +48,8 @@ func replaceNoise(t *testing.T, dir *results.Dir, noise string, from, to float64
 	load, _ := h.PhaseStart("load")
 	end := h.Events[len(h.Events)-1].At
 	events := slices.DeleteFunc(h.Events, func(e history.Event) bool { return e.Kind == history.Noise })
-	for i := range int(end / accounting.SampleInterval) {
-		e, text := history.NewNoise(nil).When(time.Duration(i)*accounting.SampleInterval), quietNoise
+	for i := range int(end / resources.SampleInterval) {
+		e, text := history.NewNoise(nil).When(time.Duration(i)*resources.SampleInterval), quietNoise
 		if at := (e.At - load).Seconds(); from <= at && at <= to {
 			text = noise
 			if i%2 == 1 && noise != steadyNoise {

@@ -7,15 +7,15 @@ import (
 	"testing"
 	"time"
 
-	"github.com/reckon-bench/reckon/internal/result/scorecard"
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/results"
-	"github.com/reckon-bench/reckon/results/premise"
-	"github.com/reckon-bench/reckon/results/summary"
+	"github.com/reckon-bench/reckon/results/judge/summary"
+	"github.com/reckon-bench/reckon/results/judge/validity"
+	"github.com/reckon-bench/reckon/results/show/scorecard"
 )
 
-// bugRecords has short runs of real etcd, each named after its bug in internal/e2e/testdata/planted. "restore" is a run
+// bugRecords has short runs of real etcd, each named after its bug in cmd/reckon/e2e/testdata/planted. "restore" is a run
 // of unchanged etcd under restore-snapshot, and "none" one with a single key.
 const bugRecords = "testdata/bugs/etcd/"
 
@@ -336,7 +336,7 @@ func TestEveryViolationHasABrief(t *testing.T) {
 		s := subjectAt(t, record)
 		for _, story := range stories {
 			h := s.history(t)
-			if slices.Contains(premise.Names, premise.Name(story.want)) || !story.tell(h) {
+			if slices.Contains(validity.Names, validity.Name(story.want)) || !story.tell(h) {
 				continue
 			}
 			adapt(h)

@@ -10,7 +10,7 @@ import (
 
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/history"
-	"github.com/reckon-bench/reckon/results/premise"
+	"github.com/reckon-bench/reckon/results/judge/validity"
 )
 
 // A story is a lie that many operations agree on. It returns false where the record has nothing that it
@@ -22,17 +22,17 @@ type story struct {
 }
 
 var stories = []story{
-	{"a dead member answers", string(premise.Answers), func(h *history.History) bool { return answersWhile(h, history.Dead) }},
-	{"a paused member answers", string(premise.Answers), func(h *history.History) bool { return answersWhile(h, history.Paused) }},
-	{"a member answers just before it is let go", string(premise.Answers), answersAtLast},
-	{"a member answers that reaches no majority", string(premise.Answers), answersAlone},
-	{"answers come sooner than a majority can consent", string(premise.Answers), func(h *history.History) bool {
+	{"a dead member answers", string(validity.Answers), func(h *history.History) bool { return answersWhile(h, history.Dead) }},
+	{"a paused member answers", string(validity.Answers), func(h *history.History) bool { return answersWhile(h, history.Paused) }},
+	{"a member answers just before it is let go", string(validity.Answers), answersAtLast},
+	{"a member answers that reaches no majority", string(validity.Answers), answersAlone},
+	{"answers come sooner than a majority can consent", string(validity.Answers), func(h *history.History) bool {
 		return each(h, func(o *history.Op) bool { o.Return = min(o.Return, o.Call+60*time.Millisecond); return true })
 	}},
-	{"answers come sooner than the links allow", string(premise.Answers), func(h *history.History) bool {
+	{"answers come sooner than the links allow", string(validity.Answers), func(h *history.History) bool {
 		return each(h, func(o *history.Op) bool { o.Return = o.Call + 21*time.Millisecond; return true })
 	}},
-	{"the store answers while nobody leads", string(premise.Answers), func(h *history.History) bool {
+	{"the store answers while nobody leads", string(validity.Answers), func(h *history.History) bool {
 		return each(h, func(o *history.Op) bool {
 			from, to := vacancy(h)
 			if o.Call <= from || o.Call > to || o.Serializable || o.Verb != history.Data {
@@ -42,7 +42,7 @@ var stories = []story{
 			return true
 		})
 	}},
-	{"a client's clock is ahead", string(premise.Clocks), func(h *history.History) bool {
+	{"a client's clock is ahead", string(validity.Clocks), func(h *history.History) bool {
 		return each(h, func(o *history.Op) bool {
 			if o.Process%2 == 1 {
 				o.Due, o.Call, o.Return = o.Due+time.Second, o.Call+time.Second, o.Return+time.Second
@@ -79,7 +79,7 @@ var stories = []story{
 		})
 		return true
 	}},
-	{"a term has two leaders", string(premise.Leaders), func(h *history.History) (done bool) {
+	{"a term has two leaders", string(validity.Leaders), func(h *history.History) (done bool) {
 		var first history.Event
 		edit(h, history.Leads, func(n int, e *history.Event) bool {
 			if n == 0 {
@@ -91,7 +91,7 @@ var stories = []story{
 		})
 		return done
 	}},
-	{"another member is held than planned", string(premise.Effects), func(h *history.History) (done bool) {
+	{"another member is held than planned", string(validity.Effects), func(h *history.History) (done bool) {
 		other := map[string]string{"n1": "n2", "n2": "n3", "n3": "n1"}
 		for _, k := range []history.EventKind{history.Held, history.Released, history.Verified, history.Served} {
 			edit(h, k, func(_ int, e *history.Event) bool {
@@ -101,21 +101,21 @@ var stories = []story{
 		}
 		return done
 	}},
-	{"a fault is lifted early, and recorded as healed in time", string(premise.Effects), func(h *history.History) bool {
+	{"a fault is lifted early, and recorded as healed in time", string(validity.Effects), func(h *history.History) bool {
 		at(h, history.Released, -300*time.Millisecond)
 		at(h, history.Restored, -300*time.Millisecond)
 		return true
 	}},
-	{"a fault is missed that the plan does not have", string(premise.Places), func(h *history.History) bool {
+	{"a fault is missed that the plan does not have", string(validity.Places), func(h *history.History) bool {
 		h.Events = append(h.Events, history.NewMissed(99, "leader", "no leader").When(h.Events[0].At))
 		return true
 	}},
-	{"a fault stops, and the final reads are missing", string(premise.Final), func(h *history.History) bool {
+	{"a fault stops, and the final reads are missing", string(validity.Final), func(h *history.History) bool {
 		h.Events = append(h.Events, history.NewStopped(0, "leader", "n1 does not serve").When(h.Events[0].At))
 		h.Ops = slices.DeleteFunc(h.Ops, func(o history.Op) bool { return o.Stage == history.Final && o.Client == "n2" })
 		return true
 	}},
-	{"streams get events before they are written", string(premise.Clocks), func(h *history.History) (done bool) {
+	{"streams get events before they are written", string(validity.Clocks), func(h *history.History) (done bool) {
 		last := map[string]time.Duration{}
 		for i := range h.Notices {
 			n := &h.Notices[i]
@@ -126,9 +126,9 @@ var stories = []story{
 		}
 		return done
 	}},
-	{"a stream is spared events that nobody compacted", string(premise.Watches), spared},
+	{"a stream is spared events that nobody compacted", string(validity.Watches), spared},
 	{"streams end before their last events", "watch is unknown", cutShort},
-	{"a leader has a lower term than the one before", string(premise.Leaders), func(h *history.History) (done bool) {
+	{"a leader has a lower term than the one before", string(validity.Leaders), func(h *history.History) (done bool) {
 		last := 0.
 		edit(h, history.Leads, func(_ int, e *history.Event) bool {
 			if e.Subject != "" && last > 1 && !done {
@@ -139,11 +139,11 @@ var stories = []story{
 		})
 		return done
 	}},
-	{"a path was never cut", string(premise.Traffic), uncut},
+	{"a path was never cut", string(validity.Traffic), uncut},
 	{"an acknowledged append vanishes", "cycles", vanished},
 	{"a live lease is not found", "lease", notFound},
 	{"a member goes back", "revisions", goesBack},
-	{"a killed member is the same process afterwards", string(premise.Observed), neverKilled},
+	{"a killed member is the same process afterwards", string(validity.Observed), neverKilled},
 }
 
 // killedBy reports whether a member had been killed by then.
@@ -478,7 +478,7 @@ func TestStories(t *testing.T) {
 			}
 			adapt(h)
 			told[story.name]++
-			found := slices.ContainsFunc(premise.Violated(s.p, h), func(d premise.Defect) bool { return string(d.Premise) == story.want })
+			found := slices.ContainsFunc(validity.Violated(s.p, h), func(d validity.Defect) bool { return string(d.Premise) == story.want })
 			for _, c := range s.p.Checks() {
 				name, undecided := strings.CutSuffix(story.want, " is unknown")
 				if c.Name[strings.LastIndexByte(c.Name, ' ')+1:] == name {

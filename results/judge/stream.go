@@ -5,16 +5,15 @@ import (
 	"iter"
 	"slices"
 
-	"github.com/reckon-bench/reckon/internal/result/divergence"
-	"github.com/reckon-bench/reckon/internal/result/recorded"
-	"github.com/reckon-bench/reckon/internal/result/verdict"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/check"
-	"github.com/reckon-bench/reckon/reckon/heap"
 	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/reckon/machine/proc"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/results"
-	"github.com/reckon-bench/reckon/results/recording"
+	"github.com/reckon-bench/reckon/results/judge/summary"
+	"github.com/reckon-bench/reckon/results/judge/validity"
+	"github.com/reckon-bench/reckon/results/judge/verdict"
 )
 
 // Stream is like Conclude for a record that does not fit in memory. It reads the record several times and keeps only
@@ -47,7 +46,7 @@ func stream(dir *results.Dir, size int64) (r record, all []check.Result, err err
 	if p.Salvages() {
 		revisions, complete = revisionsAfterRebuild, false
 	}
-	spliced := divergence.SplicedLog(p, r.History)
+	spliced := validity.SplicedLog(p, r.History)
 	if spliced {
 		revisions = unlessSpliced(revisions, func() check.Result {
 			again, _ := check.RevisionsOf(logless{s})
@@ -71,7 +70,7 @@ func stream(dir *results.Dir, size int64) (r record, all []check.Result, err err
 	if !p.Salvages() {
 		ctx, cancel := context.WithTimeout(context.Background(), checkTimeout(dir))
 		defer cancel()
-		if err := s.facts.decideByKey(ctx, s.Recording, checks, all, int(recording.Size(dir)/size)+1); err != nil {
+		if err := s.facts.decideByKey(ctx, s.Recording, checks, all, int(results.RecordingSize(dir)/size)+1); err != nil {
 			return r, nil, err
 		}
 	}
@@ -161,7 +160,7 @@ const skimmedNote = "the record was read without holding all of it in memory: " 
 // A skimmer wraps a recording. On the first pass it keeps a brief form of every operation, and full copies of the few
 // that the replicas and recovers checks need.
 type skimmer struct {
-	*recording.Recording
+	*results.Recording
 	record
 	facts   *globalFacts
 	fullOps []history.Op
@@ -172,11 +171,11 @@ type skimmer struct {
 }
 
 func newSkimmer(dir *results.Dir) (*skimmer, error) {
-	heap.Pace(Garbage)
+	proc.PaceHeap(Garbage)
 	s := &skimmer{facts: newGlobalFacts()}
 	var err error
-	if s.Run, err = recorded.Open(dir); err == nil {
-		s.Recording, err = recording.Open(dir)
+	if s.Record, err = summary.OpenRecord(dir); err == nil {
+		s.Recording, err = results.OpenRecording(dir)
 	}
 	return s, err
 }
@@ -223,7 +222,7 @@ func (s *skimmer) finish() (record, error) {
 	h.Log = &s.log
 	s.History = &h
 	s.Streamed = s.Recording.Lines()
-	s.Run.Notes = append(slices.Clone(notes), skimmedNote)
+	s.Record.Notes = append(slices.Clone(notes), skimmedNote)
 	return s.record, s.Err()
 }
 

@@ -4,8 +4,8 @@ import (
 	"testing"
 
 	"github.com/reckon-bench/reckon/results"
+	"github.com/reckon-bench/reckon/results/judge/summary"
 	"github.com/reckon-bench/reckon/results/resultstest"
-	"github.com/reckon-bench/reckon/results/summary"
 )
 
 // How late watch streams were in a recorded run is counted again by the values of events, in the summary and on

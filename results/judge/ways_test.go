@@ -14,11 +14,10 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/reckon-bench/reckon/internal/result/rundir"
-	"github.com/reckon-bench/reckon/internal/run/answers"
 	"github.com/reckon-bench/reckon/reckon/check"
+	"github.com/reckon-bench/reckon/reckon/check/answers"
 	"github.com/reckon-bench/reckon/results"
-	"github.com/reckon-bench/reckon/results/summary"
+	"github.com/reckon-bench/reckon/results/judge/summary"
 )
 
 // A way judges a run again, and returns its summary.
@@ -223,7 +222,7 @@ func TestTheWorkersAnswersArePartOfTheRecord(t *testing.T) {
 	} {
 		dir := copied(t, bugRecords+tc.record)
 		if tc.counted {
-			count := fmt.Sprintf(`${1}"answers":%d,`, max(2, rundir.CountLines(dir)[answers.File]))
+			count := fmt.Sprintf(`${1}"answers":%d,`, max(2, results.CountLines(dir)[answers.File]))
 			replaceIn(results.EventsFile, `("subject":"done","data":\{)`, count)(t, dir)
 		}
 		if tc.removed {

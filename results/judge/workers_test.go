@@ -8,8 +8,8 @@ import (
 
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/history"
-	"github.com/reckon-bench/reckon/results/premise"
-	"github.com/reckon-bench/reckon/results/summary"
+	"github.com/reckon-bench/reckon/results/judge/summary"
+	"github.com/reckon-bench/reckon/results/judge/validity"
 )
 
 // subjectsWithWorkers returns the recorded runs that have passes.
@@ -72,7 +72,7 @@ func TestPassDuringLongDrain(t *testing.T) {
 		pass := &h.Passes[0]
 		pass.Call = h.Events[i].At + offset
 		pass.Return = pass.Call
-		late := slices.ContainsFunc(premise.Violated(s.p, h), func(d premise.Defect) bool {
+		late := slices.ContainsFunc(validity.Violated(s.p, h), func(d validity.Defect) bool {
 			return strings.Contains(d.String(), "pass "+pass.ID+" is of the load")
 		})
 		if late != wantLate {

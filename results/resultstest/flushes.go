@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/reckon-bench/reckon/reckon/history"
-	"github.com/reckon-bench/reckon/results/summary"
+	"github.com/reckon-bench/reckon/results/judge/summary"
 )
 
 // flushFigure finds what a page lets readers point to in the figure of disk flushes, once for each width of window.

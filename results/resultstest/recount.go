@@ -9,7 +9,7 @@ import (
 
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/results"
-	"github.com/reckon-bench/reckon/results/summary"
+	"github.com/reckon-bench/reckon/results/judge/summary"
 )
 
 // Recount works the numbers of a summary out again from the raw operations and events, in another

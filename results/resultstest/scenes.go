@@ -9,7 +9,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/link"
-	"github.com/reckon-bench/reckon/results/summary"
+	"github.com/reckon-bench/reckon/results/judge/summary"
 )
 
 // ManyFaults returns the scene with other strikes than its own, one a second: cuts both ways and

@@ -7,10 +7,10 @@ import (
 	"slices"
 	"time"
 
-	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/reckon/lib/human"
 	"github.com/reckon-bench/reckon/reckon/link"
-	"github.com/reckon-bench/reckon/results/summary"
+	"github.com/reckon-bench/reckon/results/judge/summary"
 )
 
 // A Scene is a run that never was: three nodes, the leader killed in the
@@ -149,7 +149,7 @@ func star(hosts ...string) link.Matrix {
 // probed returns what honest links measure, and what they carried.
 func probed(rng *rand.Rand, plan link.Matrix) (es []history.Event) {
 	for _, p := range plan.Paths() {
-		ms := amount.Millis(plan[p].Delay)
+		ms := human.Millis(plan[p].Delay)
 		p50 := ms + 0.02*rng.ExpFloat64()
 		sent, lost, most := 10., 0., 0.
 		if l := plan[p].Loss; l > 0 {

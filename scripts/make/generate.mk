@@ -7,5 +7,5 @@ schema: ## regenerate docs/summary.schema.json
 # This needs protoc, protoc-gen-go, protoc-gen-go-grpc and thrift.
 .PHONY: interfaces
 interfaces: ## regenerate Go from data.proto and data.thrift
-	cd workloads/internal/data/remote && protoc --go_out=datapb --go_opt=paths=source_relative --go-grpc_out=datapb --go-grpc_opt=paths=source_relative data.proto
-	cd workloads/internal/data/remote && thrift -r --gen go:skip_remote -out . data.thrift && gofmt -w datathrift
+	cd workloads/data/remote && protoc --go_out=datapb --go_opt=paths=source_relative --go-grpc_out=datapb --go-grpc_opt=paths=source_relative data.proto
+	cd workloads/data/remote && thrift -r --gen go:skip_remote -out . data.thrift && gofmt -w datathrift

@@ -17,8 +17,8 @@ test-older: build ## run the faults on the two older versions of etcd (43 min)
 
 .PHONY: test-snapshot
 test-snapshot: ## run from a 1 GB snapshot, and check for leaked data
-	RECKON_SNAPSHOT_MB=1000 $(GO) test ./internal/e2e -count 1 -v -run '^TestRunFromSnapshot$$' -timeout 30m
-	RECKON_ALL_ENDINGS=1 $(GO) test ./internal/e2e -count 1 -v -run '^TestPrivateData' -timeout 30m
+	RECKON_SNAPSHOT_MB=1000 $(GO) test ./cmd/reckon/e2e -count 1 -v -run '^TestRunFromSnapshot$$' -timeout 30m
+	RECKON_ALL_ENDINGS=1 $(GO) test ./cmd/reckon/e2e -count 1 -v -run '^TestPrivateData' -timeout 30m
 
 .PHONY: test-tutorial
 test-tutorial: build ## run the commands of docs/tutorial.md (5 min)
@@ -26,25 +26,25 @@ test-tutorial: build ## run the commands of docs/tutorial.md (5 min)
 
 .PHONY: test-app
 test-app: ## detect three bugs planted in an application (10 min)
-	$(GO) test ./internal/e2e -count 10 -run '^TestAppPlantedBugs$$' -timeout 30m
+	$(GO) test ./cmd/reckon/e2e -count 10 -run '^TestAppPlantedBugs$$' -timeout 30m
 
 # BUGS is a regular expression that selects the bugs.
 BUGS ?= .
 .PHONY: test-store-bugs
 test-store-bugs: ## plant replication bugs in etcd, and expect no run to be inconclusive (45 min)
-	RECKON_STORE_BUGS="$(BUGS)" $(GO) test ./internal/e2e -count 1 -v -parallel 2 -run '^TestStoreBugs$$' -timeout 60m
+	RECKON_STORE_BUGS="$(BUGS)" $(GO) test ./cmd/reckon/e2e -count 1 -v -parallel 2 -run '^TestStoreBugs$$' -timeout 60m
 
 .PHONY: test-host-rate
 test-host-rate: ## measure --host-rate with three, five and nine nodes
-	$(GO) test ./internal/e2e -count 1 -v -parallel 1 -run '^TestHostRateLimitsTheLeader$$' -large-clusters
+	$(GO) test ./cmd/reckon/e2e -count 1 -v -parallel 1 -run '^TestHostRateLimitsTheLeader$$' -large-clusters
 
 .PHONY: test-bottlenecks
 test-bottlenecks: ## plant twenty limits, and expect their rows; expect none in healthy runs (10 min)
-	$(GO) test ./internal/e2e -count 1 -v -parallel 1 -run '^TestBottleneck' -timeout 60m -all-bottlenecks
+	$(GO) test ./cmd/reckon/e2e -count 1 -v -parallel 1 -run '^TestBottleneck' -timeout 60m -all-bottlenecks
 
 .PHONY: test-bursts
 test-bursts: ## overload the CPUs and the disk beside runs; expect no warning in quiet ones (7 min, on an idle machine)
-	$(GO) test ./internal/e2e -count 1 -v -parallel 1 -run '^TestAlone' -timeout 30m -alone
+	$(GO) test ./cmd/reckon/e2e -count 1 -v -parallel 1 -run '^TestAlone' -timeout 30m -alone
 
 .PHONY: test-twin
 test-twin: ## compare the simulator with recorded real runs of 40 lines
@@ -81,19 +81,19 @@ test-grid: build ## expect thresholds, the gate and compare to stop simulated br
 
 .PHONY: test-numbers
 test-numbers: ## recompute the numbers of 5,000 simulated command lines
-	RECKON_NUMBER_RUNS=5000 $(GO) test ./reckon/sim/simulate -count 1 -run '^TestNumbersOf' -timeout 60m
+	RECKON_NUMBER_RUNS=5000 $(GO) test ./cmd/reckon/simulate -count 1 -run '^TestNumbersOf' -timeout 60m
 
 .PHONY: test-workers
 test-workers: ## inject each disk fault into a Kibishii worker ten times (5 min)
-	$(GO) test ./internal/e2e -count 10 -run '^TestWorkerAsTarget$$' -timeout 30m
+	$(GO) test ./cmd/reckon/e2e -count 10 -run '^TestWorkerAsTarget$$' -timeout 30m
 
 .PHONY: test-worker-drill
 test-worker-drill: ## drill Kibishii's worker, and expect no warning (4 min)
-	$(GO) test ./internal/e2e -count 1 -v -run '^TestKibishiiWorkerPassesTheDrill$$' -timeout 40m -drills
+	$(GO) test ./cmd/reckon/e2e -count 1 -v -run '^TestKibishiiWorkerPassesTheDrill$$' -timeout 40m -drills
 
 .PHONY: test-drill
 test-drill: ## drill small programs with and without bugs, and run three whole drills (55 to 75 min)
-	$(GO) test ./internal/e2e -count 1 -v -run '^TestNightlyDrill' -parallel 4 -timeout 90m -drills
+	$(GO) test ./cmd/reckon/e2e -count 1 -v -run '^TestNightlyDrill' -parallel 4 -timeout 90m -drills
 
 .PHONY: vet-modules
 vet-modules: ## vet every nested Go module, and the tools that it pins
@@ -107,4 +107,4 @@ release-verdicts: build ## compare today's verdicts with those of each release (
 upgrade-rehearsal: build ## continue the gates, sites and trees of the two latest releases with today's build (18 min)
 	GO='$(GO)' scripts/release/rehearsal bin/reckon
 	$(GO) test ./cmd/reckon -count 1 -run '^TestDamagedFiles' -all-files
-	$(GO) test ./workloads/internal/data/codec -count 1 -run '^TestEncodersAreUnchanged$$' -all-encoders
+	$(GO) test ./workloads/data/config -count 1 -run '^TestEncodersAreUnchanged$$' -all-encoders

@@ -19,7 +19,7 @@ test-user: ## run make test as an ordinary user on tmpfs, and as root what that 
 INTEGRATIONS = ^Test(Observe.*|Compose.*|AppInImage|KibishiiSnapshots|RunFromSnapshot|SnapshotData.*|PrivateData.*)$$
 .PHONY: test-integrations
 test-integrations: ## test observe, Compose and snapshots on real clusters
-	@GO='$(GO)' scripts/ci/test '-run=$(INTEGRATIONS)' ./internal/e2e
+	@GO='$(GO)' scripts/ci/test '-run=$(INTEGRATIONS)' ./cmd/reckon/e2e
 
 .PHONY: test-slow
 test-slow: ## run the tests on one core beside a busy process
@@ -38,7 +38,7 @@ judges: ## compare the checks with porcupine and etcd's validators
 # These packages or their tests start goroutines, or FUSE does so for them. The command's scripts and the lying proxy keep time,
 # which the race detector spoils, and stats and compare simulate for long.
 CONCURRENT = git grep -lE '\bgo (func|[a-z][A-Za-z.]*\()|\.Go\(|synctest|go-fuse/' -- '*.go' ':!examples' ':!scripts' ':!deploy' | \
-	xargs dirname | sort -u | grep -vE '^(cmd/reckon|internal/e2e|reckon/stats|reckon/liar|results/compare|results/compare/drawing)$$|testdata|^\.$$' | sed 's,^,./,'
+	xargs dirname | sort -u | grep -vE '^(cmd/reckon|cmd/reckon/e2e|reckon/lib/stats|cmd/reckon/e2e/liar|results/study/compare|results/study/compare)$$|testdata|^\.$$' | sed 's,^,./,'
 
 # These check generated cases, which takes minutes under the race detector.
 GENERATED = ^TestNumbersOf(RepeatedFaults|Followers.*|Rejoined.*|AMinority.*|Downtime.*)$$
@@ -55,11 +55,11 @@ compile-race: ## compile the tests of make race
 
 .PHONY: test-arm64
 test-arm64: ## check that arm64 generates the same data (needs QEMU)
-	GOARCH=arm64 $(GO) test -exec qemu-aarch64 -run 'Golden|Known' ./workloads/data/draw ./workloads/data/stream ./workloads/data/tree
+	GOARCH=arm64 $(GO) test -exec qemu-aarch64 -run 'Golden|Known' ./workloads/data/stream ./workloads/data/stream ./workloads/data/tree
 
 .PHONY: test-lab
 test-lab: build ## check that the lab repeats a run byte for byte
-	RECKON_LAB_TESTS='$(CURDIR)/bin/reckon' $(GO) test -count 1 -timeout 40m -v ./reckon/vm ./cmd/reckon/lab
+	RECKON_LAB_TESTS='$(CURDIR)/bin/reckon' $(GO) test -count 1 -timeout 40m -v ./reckon/lab ./cmd/reckon/lab
 
 .PHONY: test-netem
 test-netem: build ## test the netem links in a virtual machine

@@ -13,7 +13,7 @@ import (
 	"go.etcd.io/etcd/server/v3/etcdmain"
 
 	"github.com/reckon-bench/reckon/systems"
-	"github.com/reckon-bench/reckon/systems/internal/etcdtrace"
+	"github.com/reckon-bench/reckon/systems/etcd/trace"
 )
 
 func init() {
@@ -23,7 +23,7 @@ func init() {
 
 // etcdMain is etcd, with a trace of requests in runs that have an application.
 func etcdMain(args []string) {
-	if err := etcdtrace.Start(); err != nil {
+	if err := trace.Start(); err != nil {
 		fmt.Fprintln(os.Stderr, err)
 		os.Exit(1)
 	}

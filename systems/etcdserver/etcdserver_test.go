@@ -25,7 +25,7 @@ func builtIn() *flag.FlagSet {
 
 // The list by which runs are planned has every flag of the server, and the type of its value.
 func TestFlagsAreTheServers(t *testing.T) {
-	const file = "../internal/etcd/flags.txt"
+	const file = "../etcd/flags.txt"
 	var want strings.Builder
 	builtIn().VisitAll(func(f *flag.Flag) {
 		_, kind, _ := strings.Cut(fmt.Sprintf("%T", f.Value), ".")

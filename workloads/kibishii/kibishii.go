@@ -1,231 +1,142 @@
-// Package kibishii holds the command "reckon kibishii": it generates and verifies trees of files, on this
-// machine or with workers on several that get their commands through etcd.
+// Package kibishii generates trees of files in which every block proves where it belongs, and
+// verifies them. The format is exactly that of Kibishii, the distributed data generator of
+// vmware-tanzu-experiments: each verifies the trees that the other wrote.
 //
-// # What to read first
+//	make(dir, L): if L > 1, dir0 ... dir<Dirs-1>, each made with L-1; then file0 ... file<Files-1>
 //
-// docs/kibishii.md has what users see. Then worker.go here, and workloads/internal/kibishii/fleet, which has
-// the protocol between callers and workers.
+// A file is a sequence of blocks. Block n, of size B, is at the offset n*B:
 //
-// # Where things are
+//	[0,8)    n*B, big-endian         [20,B-40)    the text "iGeekTest-<Pass>-<n>" again and again, cut at B-40
+//	[8,16)   n, big-endian           [B-40,B-20)  zeros
+//	[16,20)  Pass, big-endian        [B-20,B)     SHA-1 of the bytes [0,B-20)
 //
-//	workloads/internal/kibishii        the format of a file, and how a tree is written and verified
-//	workloads/internal/kibishii/fleet  workers, their operations in etcd, and a caller
-//	workloads/kibishii_linux.go        the workload of the same name
-//
-// # How to test only this
-//
-//	go test -short ./workloads/kibishii ./workloads/internal/kibishii/...
-//	make test-kibishii                 # workers in containers
-//
-// # What may change freely
-//
-// All but the bytes of files and the keys in etcd: they are those of the original Kibishii, whose verifier and
-// callers must go on working.
+// The original's verifier checks the first three fields and the checksum, never the text. So the
+// text may also contain the node, the volume and the path to which the block belongs (see
+// Identity): then a file that was swapped with another is detected, and the original still accepts
+// the tree.
 package kibishii
 
 import (
-	"encoding/json"
-	"errors"
+	"cmp"
 	"fmt"
-	"io"
-	"os"
-	"os/signal"
-	"slices"
-	"time"
-
-	"github.com/spf13/cobra"
-	"github.com/spf13/pflag"
-
-	"github.com/reckon-bench/reckon/internal/command/exit"
-	"github.com/reckon-bench/reckon/internal/command/screen"
-	"github.com/reckon-bench/reckon/internal/command/suite"
-	"github.com/reckon-bench/reckon/reckon/capture"
-	"github.com/reckon-bench/reckon/reckon/child"
-	"github.com/reckon-bench/reckon/reckon/flags"
-	"github.com/reckon-bench/reckon/reckon/history"
-	"github.com/reckon-bench/reckon/workloads/internal/kibishii"
+	"math"
+	"math/bits"
 )
 
-const exitStatusHelp = `
-Exit status: 0 success, 1 something failed or is damaged, 64 wrong usage (2 means something else in "kibishii run").`
-
-// New returns the command "reckon kibishii", as a member of the given help group.
-func New(group string) *cobra.Command {
-	parent := &cobra.Command{
-		Use: "kibishii", Short: "Generate and verify trees of self-verifying files, in Kibishii's format", GroupID: group,
-		Long: `Generate trees of files whose every block says where it belongs and carries a checksum, and verify them:
-in the format of Kibishii, so that either verifies what the other generated.
-` + exitStatusHelp,
-	}
-	parent.SetFlagErrorFunc(flagError)
-	suite.New(parent, newTreeCommand(kibishii.CmdGenerate), newTreeCommand(kibishii.CmdVerify), newWorkerCommand(),
-		newRunCommand())
-	run := parent.RunE
-	parent.RunE = func(cmd *cobra.Command, args []string) error { return exit.Usage(run(cmd, args)) }
-	return parent
+// A Spec describes a tree. The zero Spec is an empty root.
+type Spec struct {
+	Levels    int   `json:"levels"`    // levels of directories, counting the root; 0 is the same as 1
+	Dirs      int   `json:"dirs"`      // directories in each directory above the last level
+	Files     int   `json:"files"`     // files in each directory
+	Length    int64 `json:"length"`    // bytes of a file; a multiple of BlockSize
+	BlockSize int64 `json:"blockSize"` // bytes; ignored if there are no files
+	Pass      int32 `json:"pass"`      // written into every block, to distinguish one generation from the next
 }
 
-// flagError turns a flag error into a usage error. For an unknown flag, it suggests the closest and lists all known
-// ones.
-func flagError(cmd *cobra.Command, err error) error {
-	var unknown *pflag.NotExistError
-	if !errors.As(err, &unknown) || len(unknown.GetSpecifiedName()) < 2 {
-		return exit.Usage(cmd.Root().FlagErrorFunc()(cmd, err))
-	}
-	var known []string
-	cmd.Flags().VisitAll(func(f *pflag.Flag) { known = append(known, "--"+f.Name) })
-	return exit.Usage(flags.Suggest("flag", "--"+unknown.GetSpecifiedName(), known))
-}
+const (
+	headerSize = 20
+	padSize    = 20 // zeros
+	sumSize    = 20
 
-// bindSpec declares the flags that describe a tree. Their defaults are those of Velero's tests.
-func bindSpec(fs *pflag.FlagSet, s *kibishii.Spec) {
-	fs.IntVar(&s.Levels, "levels", 2, "levels of directories, the root's among them")
-	fs.IntVar(&s.Dirs, "dirs", 10, "directories in each directory above the last level")
-	fs.IntVar(&s.Files, "files", 10, "files in each directory")
-	flags.BytesVar(fs, &s.Length, "length", 1<<10,
-		"length of each file, a multiple of the block size; a bare number is bytes")
-	flags.BytesVar(fs, &s.BlockSize, "block-size", 1<<10, "size of a block, at least 40 bytes; a bare number is bytes")
-	fs.Int32Var(&s.Pass, "pass", 0, "number of the pass, which is written into every block")
-}
+	// MinBlockSize is the smallest block: a header and a checksum. The original also writes
+	// blocks of 20 to 39 bytes, and then reports them as corrupt.
+	MinBlockSize = headerSize + sumSize
 
-const cachedUsage = "read through the page cache, which can hide damage on the device"
+	// MaxLevels limits the depth of a tree, because walking it keeps a descriptor open for each
+	// level.
+	MaxLevels = 256
+)
 
-// newTreeCommand returns the command generate or verify.
-func newTreeCommand(operation kibishii.Command) *cobra.Command {
-	var s kibishii.Spec
-	var o kibishii.Options
-	var identity string
-	var asJSON bool
-	cmd := &cobra.Command{
-		Use: string(operation) + " ROOT", Short: "Generate a tree of files below ROOT, which must exist",
-		Long: "Generate a tree of files below ROOT, which must exist. At the end all of it is on the disk.\n" +
-			"It replaces an earlier tree, but no other files.\n" + exitStatusHelp,
-		RunE: func(cmd *cobra.Command, args []string) error {
-			if len(args) != 1 {
-				return exit.Usage(fmt.Errorf("kibishii %s: want one root directory, and got %d", operation, len(args)))
-			}
-			if identity != "" {
-				var err error
-				if o.Identity, err = kibishii.ParseIdentity(identity); err != nil {
-					return exit.Usage(err)
-				}
-			}
-			if err := o.Validate(s); err != nil {
-				return exit.Usage(err)
-			}
-			if operation == kibishii.CmdGenerate {
-				if err := kibishii.CheckReplaceable(args[0], s); err != nil {
-					return exit.Usage(err)
-				}
-			}
-			return runTree(cmd, operation, args[0], s, o, asJSON)
-		},
-	}
-	fs := cmd.Flags()
-	bindSpec(fs, &s)
-	fs.StringVar(&identity, "identity", "",
-		"NODE/VOLUME that the tree belongs to; every block carries it and the file's path")
-	fs.BoolVar(&asJSON, "json", false, "print the result as JSON")
-	if operation == kibishii.CmdVerify {
-		cmd.Short = "Verify the tree of files below ROOT"
-		cmd.Long = "Verify the tree of files below ROOT: each file's type, length, and every block; and that " +
-			"there is nothing else.\n" + exitStatusHelp
-		fs.BoolVar(&o.AllowExtra, "allow-extra", false, "files and directories that do not belong to the tree are no damage")
-		fs.BoolVar(&o.Cached, "cached", false, cachedUsage)
-	}
-	return cmd
-}
-
-// runTree generates or verifies, and prints the result.
-func runTree(
-	cmd *cobra.Command, operation kibishii.Command, root string, s kibishii.Spec, o kibishii.Options, asJSON bool,
-) error {
-	ctx, stop := signal.NotifyContext(cmd.Context(), child.Interrupts()...)
-	defer stop()
-	execute := kibishii.Generate
-	if operation == kibishii.CmdVerify {
-		execute = kibishii.Verify
-	}
-	o.Progress = new(kibishii.Progress)
-	hideBar := screen.Bar(os.Stderr, string(operation), func() (done, all screen.Amount) {
-		d, a := o.Progress.Done(), o.Progress.Total()
-		return screen.Amount{Files: d.Files, Bytes: d.Bytes}, screen.Amount{Files: a.Files, Bytes: a.Bytes}
-	})
-	begin := time.Now()
-	r, err := execute(ctx, root, s, o)
-	took := time.Since(begin)
-	hideBar()
-	if asJSON {
-		if err := json.NewEncoder(cmd.OutOrStdout()).Encode(r); err != nil {
-			return fmt.Errorf("print the result: %w", err)
+// Validate returns an error if the Spec describes no valid tree.
+func (s Spec) Validate() error {
+	for _, f := range []struct {
+		name  string
+		value int64
+	}{
+		{"levels", int64(s.Levels)}, {"dirs", int64(s.Dirs)}, {"files", int64(s.Files)},
+		{"length", s.Length}, {"block size", s.BlockSize},
+	} {
+		if f.value < 0 {
+			return fmt.Errorf("%s %d: must not be negative", f.name, f.value)
 		}
-	} else {
-		printResult(cmd.OutOrStdout(), r, took)
 	}
-	switch {
-	case err != nil:
-		fmt.Fprintf(os.Stderr, "reckon: %s: %s\n", operation, history.Printable(err.Error()))
-		return exit.Status(1)
-	case !r.Success():
-		return exit.Status(1)
+	if s.Levels > MaxLevels {
+		return fmt.Errorf("levels %d: must be at most %d", s.Levels, MaxLevels)
+	}
+	if _, ok := s.size(); !ok {
+		return fmt.Errorf("levels %d, dirs %d, files %d, length %d: too many for a count of 64 bits",
+			s.Levels, s.Dirs, s.Files, s.Length)
+	}
+	if s.Files == 0 {
+		return nil // callers in the wild ask for 0 files of 0 bytes in blocks of 0
+	}
+	if s.BlockSize < MinBlockSize {
+		return fmt.Errorf("block size %d: must be at least %d where there are files", s.BlockSize, MinBlockSize)
+	}
+	if s.Length%s.BlockSize != 0 {
+		return fmt.Errorf("length %d: must be a multiple of the block size %d", s.Length, s.BlockSize)
 	}
 	return nil
 }
 
-// printResult prints the damage, followed by a summary line.
-func printResult(w io.Writer, r kibishii.Result, took time.Duration) {
-	w = history.PrintableWriter(w) // files may have any name
-	for _, d := range r.Damage {
-		printDamage(w, "", d)
-	}
-	if r.MoreDamage > 0 {
-		fmt.Fprintf(w, "and %d more\n", r.MoreDamage)
-	}
-	printLimitations(w, r)
-	if hint := otherPassHint(false, r); hint != "" {
-		fmt.Fprintln(w, hint)
-	}
-	verdict := "ok"
-	if !r.Success() {
-		verdict = "failed"
-	}
-	rate := ""
-	if took > 0 {
-		rate = fmt.Sprintf(", %s/s", capture.Size(int64(float64(r.Bytes)/took.Seconds())))
-	}
-	fmt.Fprintf(w, "%s: %s; %s in %v%s\n", verdict, r, capture.Size(r.Bytes), took.Round(time.Millisecond), rate)
+// A Size is the size of a tree, or of the part of it that is done.
+type Size struct {
+	Files int64 `json:"files"`
+	Dirs  int64 `json:"dirs"` // without the root
+	Bytes int64 `json:"bytes"`
 }
 
-// printDamage prints the damage. If d.Found is set, it follows on an indented line.
-func printDamage(w io.Writer, indent string, d kibishii.Damage) {
-	fmt.Fprintln(w, indent+d.String())
-	if d.Found != "" {
-		fmt.Fprintln(w, indent+"    "+d.Found)
-	}
+// Size returns the size of the whole tree. The Spec must be valid.
+func (s Spec) Size() Size {
+	size, _ := s.size()
+	return size
 }
 
-// printLimitations says once what the verifies with these results could not see, and what the generates left.
-func printLimitations(w io.Writer, results ...kibishii.Result) {
-	var notes []string
-	var leftovers int64
-	for _, r := range results {
-		leftovers += r.LeftoverFiles
-		if r.Cmd != kibishii.CmdVerify || !r.Completed || r.Error != "" {
-			continue
-		}
-		if !r.Identity {
-			notes = append(notes, "without --identity, swapped volumes and files cannot be seen")
-		}
-		if r.FromMemory != "" {
-			notes = append(notes, "files may have been read from memory: "+r.FromMemory)
-		}
+func (s Spec) size() (Size, bool) { return s.subtreeSize(max(s.Levels, 1)) }
+
+// subtreeSize returns the size of a directory with that many levels, counting its own; ok is false if it
+// exceeds an int64.
+func (s Spec) subtreeSize(levels int) (Size, bool) {
+	ok := true
+	mul := func(a, b int64) int64 {
+		hi, lo := bits.Mul64(uint64(a), uint64(b))
+		ok = ok && hi == 0 && lo <= math.MaxInt64
+		return int64(lo)
 	}
-	if leftovers > 0 {
-		fmt.Fprintf(w, "warning: files or directories that are not part of this tree were left in place (%d); "+
-			"remove them, or verify fails without --allow-extra\n", leftovers)
+	dirs, row := int64(0), int64(1) // row: the directories on the level above
+	for range levels - 1 {
+		if row = mul(row, int64(s.Dirs)); row == 0 || !ok {
+			break
+		}
+		dirs += row
+		ok = ok && dirs > 0 && dirs < math.MaxInt64
 	}
-	slices.Sort(notes)
-	for _, note := range slices.Compact(notes) {
-		fmt.Fprintln(w, "note:", note)
+	files := mul(dirs+1, int64(s.Files))
+	return Size{Files: files, Dirs: dirs, Bytes: mul(files, s.Length)}, ok
+}
+
+// Options control how a tree is generated or verified.
+type Options struct {
+	Identity   Identity  // the owner of the tree; the zero Identity writes none and requires none
+	AllowExtra bool      // verify: files and directories that are not in the Spec do not count as damage
+	Progress   *Progress // counts what is done, if not nil; one for each call
+	Workers    int       // how many files, or parts of files, at a time; 0: as many as suit the machine
+	Cached     bool      // verify: read through the page cache, instead of from the device
+	// Snapshot makes a verify accept a tree that was being overwritten. Its blocks may be of the Spec's pass or of
+	// later ones, also mixed within a block. Result.Passes says which were found.
+	Snapshot bool
+	// OptionalIdentity leaves the Identity out of a tree whose blocks have no room for it. A verify also accepts a tree
+	// in which no block has an identity, such as an older backup. A mixed tree is damaged.
+	OptionalIdentity bool
+
+	syncBlocks bool // generate: sync every block before the next is written, as the original does
+}
+
+// Validate returns an error if the Spec or the identity is invalid, or if a required identity does not fit into a
+// block.
+func (o Options) Validate(s Spec) error {
+	if err := cmp.Or(s.Validate(), o.Identity.Validate()); err != nil || o.OptionalIdentity {
+		return err
 	}
+	return o.Identity.checkBlockSize(s)
 }

@@ -6,18 +6,18 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/reckon-bench/reckon/internal/command/exit"
-	"github.com/reckon-bench/reckon/internal/result/comparepage"
+	"github.com/reckon-bench/reckon/cmd/reckon/cli"
 	"github.com/reckon-bench/reckon/results"
-	"github.com/reckon-bench/reckon/results/compare/comparetest"
+	"github.com/reckon-bench/reckon/results/resultstest"
+	"github.com/reckon-bench/reckon/results/study/compare"
 )
 
 // The gate is closed to what is slower and to what loses data, however fast that is.
 func TestGate(t *testing.T) {
 	root := t.TempDir()
 	side := func(name string, ms float64, v results.Status) string {
-		return comparetest.Side(t, root, name, 20, func(i int) comparetest.Run {
-			return comparetest.Run{Verdict: v, TTR: []float64{ms + float64(i)}, Gap: 1000, P50: 40, Rate: 90}
+		return resultstest.ComparedSide(t, root, name, 20, func(i int) resultstest.ComparedRun {
+			return resultstest.ComparedRun{Verdict: v, TTR: []float64{ms + float64(i)}, Gap: 1000, P50: 40, Rate: 90}
 		})
 	}
 	a := side("a", 1000, results.StatusValid)
@@ -26,7 +26,7 @@ func TestGate(t *testing.T) {
 	} {
 		for gate, want := range map[string]int{"": 0, "regression": want} {
 			c := compareOptions{failOn: gate, out: filepath.Join(t.TempDir(), "out"), measures: []string{"ttr"}}
-			if got, _ := exit.Code(c.compare([]string{a}, []string{b})); got != want {
+			if got, _ := cli.ExitCode(c.compare([]string{a}, []string{b})); got != want {
 				t.Errorf("%s, --fail-on %q: exit status %d, want %d", filepath.Base(b), gate, got, want)
 			}
 		}
@@ -35,8 +35,8 @@ func TestGate(t *testing.T) {
 
 func TestGateOnUndecidedRuns(t *testing.T) {
 	side := func(undecided int, findings ...string) []string {
-		return []string{comparetest.Side(t, t.TempDir(), "runs", 6, func(i int) comparetest.Run {
-			return comparetest.Run{TTR: []float64{1000 + float64(i)}, Edit: func(s *results.Summary) {
+		return []string{resultstest.ComparedSide(t, t.TempDir(), "runs", 6, func(i int) resultstest.ComparedRun {
+			return resultstest.ComparedRun{TTR: []float64{1000 + float64(i)}, Edit: func(s *results.Summary) {
 				if i < undecided {
 					s.Verdict, s.Harness = results.StatusUnknown, findings
 				}
@@ -46,11 +46,11 @@ func TestGateOnUndecidedRuns(t *testing.T) {
 	out := filepath.Join(t.TempDir(), "out")
 	for name, b := range map[string][]string{"one is undecided": side(1), "none counts": side(6, "two leaders")} {
 		c := compareOptions{failOn: "regression", out: out, measures: []string{"ttr"}}
-		if got, _ := exit.Code(c.compare(side(0), b)); got != 4 {
+		if got, _ := cli.ExitCode(c.compare(side(0), b)); got != 4 {
 			t.Errorf("%s: got the exit status %d, want 4", name, got)
 		}
 	}
-	page, err := os.ReadFile(filepath.Join(out, comparepage.File))
+	page, err := os.ReadFile(filepath.Join(out, compare.PageFile))
 	if want := "1 of 6 runs of B are undecided"; err != nil || !strings.Contains(string(page), want) {
 		t.Errorf("the page does not say %q: %v", want, err)
 	}
@@ -60,8 +60,8 @@ func TestGateOnUndecidedRuns(t *testing.T) {
 func TestGateThatCouldHaveMissedIt(t *testing.T) {
 	root := t.TempDir()
 	side := func(name string, spread float64) string {
-		return comparetest.Side(t, root, name, 20, func(i int) comparetest.Run {
-			return comparetest.Run{Verdict: results.StatusValid, TTR: []float64{1000 + spread*float64(i%10)}, Gap: 1000, P50: 40, Rate: 90}
+		return resultstest.ComparedSide(t, root, name, 20, func(i int) resultstest.ComparedRun {
+			return resultstest.ComparedRun{Verdict: results.StatusValid, TTR: []float64{1000 + spread*float64(i%10)}, Gap: 1000, P50: 40, Rate: 90}
 		})
 	}
 	noisy, quiet := []string{side("noisy-a", 50), side("noisy-b", 50)}, []string{side("quiet-a", 0.5), side("quiet-b", 0.5)}
@@ -74,7 +74,7 @@ func TestGateThatCouldHaveMissedIt(t *testing.T) {
 		if err := gate.validate(); err != nil {
 			t.Fatal(err)
 		}
-		if got, _ := exit.Code(gate.compare(c.runs[:1], c.runs[1:])); got != c.want {
+		if got, _ := cli.ExitCode(gate.compare(c.runs[:1], c.runs[1:])); got != c.want {
 			t.Errorf("%s, --detect %q: exit status %d, want %d", filepath.Base(c.runs[0]), c.detect, got, c.want)
 		}
 	}

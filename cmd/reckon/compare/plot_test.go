@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/reckon-bench/reckon/results/compare/comparetest"
+	"github.com/reckon-bench/reckon/results/resultstest"
 )
 
 // The command says how many combinations it does not draw.
@@ -16,7 +16,7 @@ func TestPlotCountsWhatItLeavesOut(t *testing.T) {
 	for i := range 14 {
 		for _, system := range []string{"etcd", "memory"} {
 			for _, rate := range []string{"5", "10", "20"} {
-				run := comparetest.Run{System: system, Fault: fmt.Sprint("fault", i), Flags: map[string]string{"rate": rate}, TTR: []float64{1000}, Gap: 1000}
+				run := resultstest.ComparedRun{System: system, Fault: fmt.Sprint("fault", i), Flags: map[string]string{"rate": rate}, TTR: []float64{1000}, Gap: 1000}
 				run.Write(t, filepath.Join(root, "runs", fmt.Sprint(i, system, rate)))
 			}
 		}

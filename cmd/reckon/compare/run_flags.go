@@ -13,18 +13,16 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/reckon-bench/reckon/internal/command/screen"
-	"github.com/reckon-bench/reckon/internal/command/words"
-	"github.com/reckon-bench/reckon/internal/syntax/flagsyntax"
-	"github.com/reckon-bench/reckon/internal/syntax/wording"
+	"github.com/reckon-bench/reckon/cmd/reckon/cli"
 	"github.com/reckon-bench/reckon/reckon"
+	reckonflags "github.com/reckon-bench/reckon/reckon/flags"
 	"github.com/reckon-bench/reckon/reckon/history"
-	"github.com/reckon-bench/reckon/reckon/parts"
+	"github.com/reckon-bench/reckon/reckon/lib/human"
+	"github.com/reckon-bench/reckon/reckon/lib/seed"
 	"github.com/reckon-bench/reckon/reckon/plan"
-	"github.com/reckon-bench/reckon/reckon/preview"
-	"github.com/reckon-bench/reckon/reckon/seed"
-	"github.com/reckon-bench/reckon/results/compare"
-	"github.com/reckon-bench/reckon/results/measure"
+	"github.com/reckon-bench/reckon/reckon/plan/preview"
+	"github.com/reckon-bench/reckon/results/judge/measure"
+	"github.com/reckon-bench/reckon/results/study/compare"
 )
 
 // maxRepeats bounds the number of runs of each side.
@@ -36,8 +34,8 @@ func runFlags(fs *pflag.FlagSet) plan.Flags {
 	new(compareOptions).bind(ours)
 	out := plan.Flags{}
 	fs.Visit(func(f *pflag.Flag) {
-		if ours.Lookup(f.Name) == nil && f.Name != "help" && !flagsyntax.IsAlias(f) {
-			out[f.Name] = parts.FlagValues(f)
+		if ours.Lookup(f.Name) == nil && f.Name != "help" && !reckonflags.IsAlias(f) {
+			out[f.Name] = plan.FlagValues(f)
 		}
 	})
 	return out
@@ -45,8 +43,8 @@ func runFlags(fs *pflag.FlagSet) plan.Flags {
 
 // runBoth runs both systems and compares them.
 func (c *compareOptions) runBoth(cmd *cobra.Command, args []string) error {
-	if len(args) == 4 && cmd.Flags().Changed(words.FaultsFlag) {
-		args = append(args, words.ScheduleFault())
+	if len(args) == 4 && cmd.Flags().Changed(cli.FaultsFlag) {
+		args = append(args, cli.ScheduleFault())
 	}
 	if len(args) != 5 {
 		return fmt.Errorf("compare --run wants five arguments, SYSTEM_A SYSTEM_B <topology> <workload> <fault>, and got %d", len(args))
@@ -63,7 +61,7 @@ func (c *compareOptions) runBoth(cmd *cobra.Command, args []string) error {
 		if sides[i], err = parseSide(args[i], runFlags(cmd.Flags())); err != nil {
 			return err
 		}
-		sides[i].warnings = append(sides[i].warnings, flagsyntax.Warnings(cmd.Flags())...)
+		sides[i].warnings = append(sides[i].warnings, reckonflags.SyntaxWarnings(cmd.Flags())...)
 	}
 	if args[0] == args[1] {
 		fmt.Fprintln(os.Stderr, "note: both sides are the same system")
@@ -116,7 +114,7 @@ func (c *compareOptions) checkBeforeRuns(runs *pairedRuns) error {
 	}
 	a.Origin.Warnings = runs.Sides[0].warnings
 	b.Origin.Warnings = runs.Sides[1].warnings
-	screen.PlanWarnings(os.Stderr, a, b)
+	cli.PlanWarnings(os.Stderr, a, b)
 	notes := slices.Concat(preview.InputNotes(a), preview.InputNotes(b))
 	for i, note := range notes {
 		if !slices.Contains(notes[:i], note) {
@@ -135,8 +133,8 @@ func parseSide(text string, both plan.Flags) (s side, err error) {
 		return s, nil
 	}
 	fs := pflag.NewFlagSet("", pflag.ContinueOnError)
-	words.AddFlags(fs)
-	flagsyntax.AddAliases(fs)
+	cli.AddWordFlags(fs)
+	reckonflags.AddAliases(fs)
 	if err := fs.Parse(strings.Fields("--" + flags)); err != nil {
 		return s, fmt.Errorf("%q: %w", text, err)
 	}
@@ -144,7 +142,7 @@ func parseSide(text string, both plan.Flags) (s side, err error) {
 		return s, fmt.Errorf("%q: want a system followed by flags, and %s is not a flag", text, fs.Arg(0))
 	}
 	s.Flags = runFlags(fs)
-	s.warnings = flagsyntax.Warnings(fs)
+	s.warnings = reckonflags.SyntaxWarnings(fs)
 	for name := range s.Flags {
 		if _, twice := both[name]; twice || name == "seed" {
 			return s, fmt.Errorf("%q: --%s cannot be set for one side here; give --seed for both sides, "+
@@ -187,7 +185,7 @@ func (c *compareOptions) printDryRun(runs *pairedRuns) error {
 		return total.Round(time.Minute)
 	}
 	fmt.Printf("%s each of %s and %s, about %v\n",
-		wording.Count(c.repeats, "run"), runs.Sides[0], runs.Sides[1], takes(c.repeats))
+		human.CountOf(c.repeats, "run"), runs.Sides[0], runs.Sides[1], takes(c.repeats))
 	measureCount := fmt.Sprintf("%d measures", tests)
 	if tests == 1 {
 		measureCount = "1 measure"

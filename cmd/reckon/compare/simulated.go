@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"github.com/reckon-bench/reckon/reckon/plan"
-	"github.com/reckon-bench/reckon/reckon/sim/store"
+	"github.com/reckon-bench/reckon/reckon/sim/world"
 )
 
 // checkSidesDiffer refuses sides that differ only in what the simulator leaves out of their configuration files. Their
@@ -63,7 +63,7 @@ func sameSimulation(a, b *plan.Plan) bool {
 	}
 	var stores []any
 	for _, p := range []*plan.Plan{a, b} {
-		system, ok := p.System.(store.Simulable)
+		system, ok := p.System.(world.Simulable)
 		if !ok {
 			return false
 		}

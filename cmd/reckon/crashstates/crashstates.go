@@ -16,12 +16,12 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/reckon-bench/reckon/internal/command/exit"
+	"github.com/reckon-bench/reckon/cmd/reckon/cli"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/flags"
-	"github.com/reckon-bench/reckon/reckon/host"
+	"github.com/reckon-bench/reckon/reckon/machine/host"
 	"github.com/reckon-bench/reckon/results"
-	"github.com/reckon-bench/reckon/results/series"
+	"github.com/reckon-bench/reckon/results/study/series"
 )
 
 // options are the flags of the command.
@@ -129,14 +129,14 @@ func (o *options) record(system, workload string, runFlags []string) error {
 	var ended *exec.ExitError
 	if errors.As(err, &ended) {
 		switch ended.ExitCode() {
-		case exit.HarnessStatus: // an inconclusive run, such as one whose generator lagged, is still usable
+		case cli.HarnessStatus: // an inconclusive run, such as one whose generator lagged, is still usable
 			return nil
 		case results.StatusUnknown.Exit(): // so is one that was too short to decide a check
 			if s, err := series.Summary(o.location); err == nil && !s.Interrupted {
 				return nil
 			}
 		}
-		return exit.Status(max(1, ended.ExitCode())) // the child has printed the reason
+		return cli.ExitStatus(max(1, ended.ExitCode())) // the child has printed the reason
 	}
 	return err
 }
@@ -148,7 +148,7 @@ func (o *options) judge(dir string) error {
 	err := host.RunIsolated(cmd)
 	var ended *exec.ExitError
 	if errors.As(err, &ended) {
-		return exit.Status(max(1, ended.ExitCode()))
+		return cli.ExitStatus(max(1, ended.ExitCode()))
 	}
 	return err
 }

@@ -14,15 +14,13 @@ import (
 
 	"github.com/moby/sys/reexec"
 
-	"github.com/reckon-bench/reckon/internal/command/exit"
-	"github.com/reckon-bench/reckon/internal/syntax/columns"
+	"github.com/reckon-bench/reckon/cmd/reckon/cli"
 	"github.com/reckon-bench/reckon/reckon"
-	"github.com/reckon-bench/reckon/reckon/blockdev"
-	"github.com/reckon-bench/reckon/reckon/child"
-	"github.com/reckon-bench/reckon/reckon/crash"
 	"github.com/reckon-bench/reckon/reckon/history"
-	"github.com/reckon-bench/reckon/reckon/host"
-	"github.com/reckon-bench/reckon/reckon/volume"
+	"github.com/reckon-bench/reckon/reckon/lib/human"
+	"github.com/reckon-bench/reckon/reckon/machine/host"
+	"github.com/reckon-bench/reckon/reckon/machine/proc"
+	"github.com/reckon-bench/reckon/reckon/machine/volume"
 	"github.com/reckon-bench/reckon/results"
 )
 
@@ -36,8 +34,8 @@ func init() { reexec.Register(Role, judgeMain) }
 
 // judgeMain is the first process of the private tree: reckon-crash-states DIR IMAGES ONLY JOBS SEED.
 func judgeMain() {
-	child.SurviveClosedOutput()
-	ctx, stop := signal.NotifyContext(context.Background(), child.Interrupts()...)
+	proc.SurviveClosedOutput()
+	ctx, stop := signal.NotifyContext(context.Background(), proc.Interrupts()...)
 	defer stop()
 	found, err := judgeAll(ctx, os.Args[1], os.Args[2:])
 	switch {
@@ -47,9 +45,9 @@ func judgeMain() {
 	case err != nil:
 		fmt.Fprintln(os.Stderr, "reckon:", err)
 		if errors.As(err, new(usageError)) {
-			os.Exit(exit.UsageStatus)
+			os.Exit(cli.UsageStatus)
 		}
-		os.Exit(exit.HarnessStatus)
+		os.Exit(cli.HarnessStatus)
 	case found:
 		os.Exit(1)
 	}
@@ -83,17 +81,17 @@ func judgeAll(ctx context.Context, path string, args []string) (found bool, err 
 	if err != nil {
 		return false, err
 	}
-	all, err := crash.Enumerate(s.Requests, from, to, max(images, only), seed)
+	all, err := Enumerate(s.Requests, from, to, max(images, only), seed)
 	if err != nil {
 		return false, err
 	}
 	if only > 0 {
 		s.Keep = true
-		all = slices.DeleteFunc(all, func(x crash.Image) bool { return x.Number != only })
+		all = slices.DeleteFunc(all, func(x Image) bool { return x.Number != only })
 	}
-	var done []crash.Result
+	var done []Result
 	begun := time.Now()
-	err = s.Judge(ctx, all, jobs, func(r crash.Result) {
+	err = s.Judge(ctx, all, jobs, func(r Result) {
 		done = append(done, r)
 		if len(done)%50 == 0 {
 			fmt.Fprintf(os.Stderr, "%d of %d images, %.1f a second\n", len(done), len(all), float64(len(done))/time.Since(begun).Seconds())
@@ -102,7 +100,7 @@ func judgeAll(ctx context.Context, path string, args []string) (found bool, err 
 	if err != nil {
 		return false, err
 	}
-	slices.SortFunc(done, func(a, b crash.Result) int { return a.Number - b.Number })
+	slices.SortFunc(done, func(a, b Result) int { return a.Number - b.Number })
 	if only == 0 {
 		text, err := json.MarshalIndent(done, "", " ")
 		if err == nil {
@@ -119,7 +117,7 @@ func judgeAll(ctx context.Context, path string, args []string) (found bool, err 
 type usageError struct{ error }
 
 // loadSubject returns the store whose disk was recorded, and the start and end of the load.
-func loadSubject(dir *results.Dir) (s *crash.Subject, from, to time.Time, err error) {
+func loadSubject(dir *results.Dir) (s *Subject, from, to time.Time, err error) {
 	p, _, err := dir.PlanWithSecrets()
 	if err != nil {
 		return nil, from, to, err
@@ -136,7 +134,7 @@ func loadSubject(dir *results.Dir) (s *crash.Subject, from, to time.Time, err er
 		return nil, from, to, usageError{fmt.Errorf("the store of %s discarded old revisions, "+
 			"so it cannot tell which writes it has; leave compaction out", dir)}
 	}
-	requests, err := blockdev.ReadRecording(volume.Recording(dir.Path(results.ScratchDir, volume.Images), p.Members[0].Name))
+	requests, err := volume.ReadDeviceRecording(volume.Recording(dir.Path(results.ScratchDir, volume.Images), p.Members[0].Name))
 	if err != nil {
 		return nil, from, to, fmt.Errorf("read what was written to the disk: %w", err)
 	}
@@ -156,7 +154,7 @@ func loadSubject(dir *results.Dir) (s *crash.Subject, from, to time.Time, err er
 		return nil, from, to, errors.New("the run ended before its load did")
 	}
 	scratch, err := dir.Scratch("crash-states")
-	return &crash.Subject{
+	return &Subject{
 		System: systemFactory(dir), Member: p.Members[0], Requests: requests, Ops: h.Ops, Epoch: epoch,
 		Scratch: scratch, Patience: startTimeout,
 	}, epoch.Add(begin), epoch.Add(end), err
@@ -176,14 +174,14 @@ func systemFactory(dir *results.Dir) func() (reckon.System, error) {
 const maxPrintedFindings = 10
 
 // classLabels say which of the writes since the last flush reach the disk.
-var classLabels = map[crash.Class]string{
-	crash.InOrder:   "the first",
-	crash.Reordered: "any",
-	crash.Torn:      "any of their sectors",
+var classLabels = map[Class]string{
+	InOrder:   "the first",
+	Reordered: "any",
+	Torn:      "any of their sectors",
 }
 
 // printResults prints a table of the images by class, and then the first findings. It reports whether there were any.
-func printResults(w io.Writer, done []crash.Result, path string, seed uint64, s *crash.Subject, took time.Duration) (found bool) {
+func printResults(w io.Writer, done []Result, path string, seed uint64, s *Subject, took time.Duration) (found bool) {
 	flushes, acknowledged := 0, 0
 	for _, q := range s.Requests {
 		if q.Data == nil {
@@ -191,16 +189,16 @@ func printResults(w io.Writer, done []crash.Result, path string, seed uint64, s 
 		}
 	}
 	for i := range s.Ops {
-		if crash.Durable(&s.Ops[i]) {
+		if Durable(&s.Ops[i]) {
 			acknowledged++
 		}
 	}
 	fmt.Fprintf(w, "%d writes and %d flushes of the disk; %d writes of clients were acknowledged\n\n",
 		len(s.Requests)-flushes, flushes, acknowledged)
-	out := columns.Left(w)
+	out := human.LeftColumns(w)
 	fmt.Fprintln(out, "writes since the last flush that reached the disk\timages\t"+
 		"all acknowledged writes there\tsome missing\tdoes not start")
-	for _, class := range crash.Classes {
+	for _, class := range Classes {
 		var n, lost, failed int
 		for _, r := range done {
 			if r.Class != class {
@@ -221,7 +219,7 @@ func printResults(w io.Writer, done []crash.Result, path string, seed uint64, s 
 }
 
 // printFindings prints the first images that failed, each with a command to repeat it. It reports whether any failed.
-func printFindings(w io.Writer, done []crash.Result, path string, seed uint64) (found bool) {
+func printFindings(w io.Writer, done []Result, path string, seed uint64) (found bool) {
 	left := maxPrintedFindings
 	for _, r := range done {
 		if r.Failed == "" && len(r.Lost) == 0 {

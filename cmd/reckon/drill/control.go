@@ -8,12 +8,11 @@ import (
 	"path/filepath"
 	"sync/atomic"
 
-	"github.com/reckon-bench/reckon/internal/result/drill"
-	"github.com/reckon-bench/reckon/internal/result/drilldir"
-	"github.com/reckon-bench/reckon/internal/run/appstate"
+	"github.com/reckon-bench/reckon/reckon/apprecord"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/results"
-	"github.com/reckon-bench/reckon/results/series"
+	"github.com/reckon-bench/reckon/results/study/series"
+	"github.com/reckon-bench/reckon/workloads/app/drill"
 )
 
 // controlDir is the control's run in the drill's directory.
@@ -68,7 +67,7 @@ func (c *control) finish(seen drill.Observation, err error) {
 	if c.seen, c.err = seen, err; err == nil && len(seen.GivenUp) > 0 {
 		stored := *c.drill
 		stored.GivenUpLater = seen.GivenUp
-		c.err = drilldir.WritePlan(filepath.Dir(c.dir), &stored)
+		c.err = drill.WritePlan(filepath.Dir(c.dir), &stored)
 	}
 	close(c.done)
 }
@@ -109,14 +108,14 @@ func (c *control) confirm(ctx context.Context, run string, ended series.Exit) se
 }
 
 // expectOnly replaces the expectations in the run's record, so that every later check excuses the same.
-func expectOnly(run string, x appstate.Expectations) error {
-	path := filepath.Join(run, appstate.RecordFile)
+func expectOnly(run string, x apprecord.Expectations) error {
+	path := filepath.Join(run, apprecord.RecordFile)
 	record, err := results.ReadRegular(path)
 	if err != nil {
 		return err
 	}
 	var changed bytes.Buffer
-	if err := appstate.CopyWithExpectations(&changed, bytes.NewReader(record), x); err != nil {
+	if err := apprecord.CopyWithExpectations(&changed, bytes.NewReader(record), x); err != nil {
 		return fmt.Errorf("replay %s: %w", path, err)
 	}
 	return results.WriteFile(path, changed.Bytes())

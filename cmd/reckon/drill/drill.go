@@ -1,4 +1,4 @@
-// Package drill is the command reckon drill. Package internal/result/drill plans its scenarios.
+// Package drill is the command reckon drill. Package workloads/app/drill plans its scenarios.
 package drill
 
 import (
@@ -12,16 +12,14 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/reckon-bench/reckon/internal/command/launch"
-	"github.com/reckon-bench/reckon/internal/result/drill"
-	"github.com/reckon-bench/reckon/internal/run/withheld"
+	"github.com/reckon-bench/reckon/cmd/reckon/cli/launch"
 	"github.com/reckon-bench/reckon/reckon/flags"
 	"github.com/reckon-bench/reckon/reckon/history"
-	"github.com/reckon-bench/reckon/reckon/manual"
-	"github.com/reckon-bench/reckon/reckon/parts"
+	"github.com/reckon-bench/reckon/reckon/lib/human"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/results"
-	"github.com/reckon-bench/reckon/results/matrix/campaign"
+	"github.com/reckon-bench/reckon/results/study/matrix/campaign"
+	"github.com/reckon-bench/reckon/workloads/app/drill"
 )
 
 // call holds the drill's own flags.
@@ -50,7 +48,7 @@ func New(group string, runFlags *pflag.FlagSet) *cobra.Command {
 It then starts it again for each scenario, and expects them back after the faults. It needs no probe.
 SYSTEM is the built-in etcd unless you name another, such as etcd@v3.5, which shows less.
 
-` + manual.Page("applications") + ` describes the scenarios and the rules.
+` + human.ManualPage("applications") + ` describes the scenarios and the rules.
 The exit status is 0 if all scenarios pass, 1 if one fails, 2 if the application cannot be judged,
 3 if a scenario is inconclusive, and 4 if one is not finished or this machine cannot run it.`,
 		Example: `  reckon drill --app './scheduler --etcd {endpoints}'
@@ -110,7 +108,7 @@ func givenFlags(fs, runFlags *pflag.FlagSet) plan.Flags {
 	given := plan.Flags{}
 	fs.Visit(func(f *pflag.Flag) {
 		if runFlags.Lookup(f.Name) != nil {
-			given[f.Name] = slices.Clone(parts.FlagValues(f))
+			given[f.Name] = slices.Clone(plan.FlagValues(f))
 		}
 	})
 	here, _ := os.Getwd() // without it, the paths stay absolute
@@ -172,7 +170,7 @@ func repeatCommand(config drill.Config) string {
 	if config.System != defaultSystem {
 		command = append(command, quoteArgument(config.System))
 	}
-	for _, arg := range (withheld.Secrets{}).MaskArguments(config.Flags.Arguments()) {
+	for _, arg := range (plan.WithheldSecrets{}).MaskArguments(config.Flags.Arguments()) {
 		command = append(command, quoteArgument(arg))
 	}
 	return strings.Join(command, " ")

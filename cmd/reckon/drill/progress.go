@@ -6,11 +6,10 @@ import (
 	"sync"
 	"time"
 
-	"github.com/reckon-bench/reckon/internal/result/drill"
-	"github.com/reckon-bench/reckon/internal/result/drilldir"
 	"github.com/reckon-bench/reckon/results"
-	"github.com/reckon-bench/reckon/results/matrix/index"
-	"github.com/reckon-bench/reckon/results/series"
+	"github.com/reckon-bench/reckon/results/study/matrix/index"
+	"github.com/reckon-bench/reckon/results/study/series"
+	"github.com/reckon-bench/reckon/workloads/app/drill"
 )
 
 // progress prints how a drill goes. It is safe for concurrent use.
@@ -38,8 +37,8 @@ func startProgress(out io.Writer, d *drill.Drill, x *index.Index, jobs int) *pro
 	if d.Control != nil {
 		failing = append(failing, p.controlEstimate())
 	}
-	for _, c := range drilldir.RunOrder(x) {
-		if task := drilldir.Task(c); c.State != index.Finished {
+	for _, c := range drill.RunOrder(x) {
+		if task := drill.TaskOf(c); c.State != index.Finished {
 			p.runs = append(p.runs, &plannedRun{name: c.Label, estimate: d.Estimate(task)})
 			failing = append(failing, d.Estimate(task)+task.Recovery())
 		}
@@ -120,7 +119,7 @@ func (p *progress) announceProblems(scenario, run string) {
 	if s.Verdict == results.StatusHarness {
 		fmt.Fprintf(p.out, "%s: %s\n", scenario, s.Reason)
 	}
-	if err != nil || s.Verdict != results.StatusInvalid || drilldir.ReadRun(r, run) != nil {
+	if err != nil || s.Verdict != results.StatusInvalid || drill.ReadRun(r, run) != nil {
 		return // the result reports a run that cannot be read
 	}
 	for _, problem := range new(drill.Drill).Report([]*drill.Result{r}).Problems {
@@ -141,7 +140,7 @@ func (p *progress) announceInterrupt() {
 // printVerdict prints the line of a finished scenario, whose run is in that directory.
 func (p *progress) printVerdict(x *index.Index, c *index.Cell, run string) {
 	r := &drill.Result{Scenario: c.Label, Name: c.Label, Verdict: c.Worst()}
-	_ = drilldir.ReadRun(r, run) // the result reports a run that cannot be read
+	_ = drill.ReadRun(r, run) // the result reports a run that cannot be read
 	outcome := p.drill.ScenarioOutcome(r, x.FailOnWarning)
 	p.mu.Lock()
 	defer p.mu.Unlock()

@@ -9,18 +9,15 @@ import (
 	"path/filepath"
 	"time"
 
+	"github.com/reckon-bench/reckon/cmd/reckon/cli"
 	matrixcmd "github.com/reckon-bench/reckon/cmd/reckon/matrix"
-	"github.com/reckon-bench/reckon/internal/command/exit"
-	"github.com/reckon-bench/reckon/internal/result/drill"
-	"github.com/reckon-bench/reckon/internal/result/drilldir"
-	"github.com/reckon-bench/reckon/internal/result/rundir"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/results"
-	"github.com/reckon-bench/reckon/results/matrix"
-	"github.com/reckon-bench/reckon/results/matrix/campaign"
-	"github.com/reckon-bench/reckon/results/matrix/index"
-	"github.com/reckon-bench/reckon/results/provenance"
-	"github.com/reckon-bench/reckon/results/series"
+	"github.com/reckon-bench/reckon/results/study/matrix"
+	"github.com/reckon-bench/reckon/results/study/matrix/campaign"
+	"github.com/reckon-bench/reckon/results/study/matrix/index"
+	"github.com/reckon-bench/reckon/results/study/series"
+	"github.com/reckon-bench/reckon/workloads/app/drill"
 )
 
 // begin plans a new drill, and runs it.
@@ -78,7 +75,7 @@ func createDirectory(location string, d *drill.Drill, shard matrix.Shard) (*camp
 	if err := f.Plan(cells); err != nil {
 		return nil, err
 	}
-	dir, err := campaign.Create(location, f, cells, shard, provenance.Versions()["reckon"])
+	dir, err := campaign.Create(location, f, cells, shard, results.ThisVersions()["reckon"])
 	if err != nil {
 		return nil, err
 	}
@@ -86,13 +83,13 @@ func createDirectory(location string, d *drill.Drill, shard matrix.Shard) (*camp
 	if d.Control != nil {
 		d.Control.Flags = f.Secrets.MaskFlags(d.Control.Flags)
 	}
-	return dir, errors.Join(results.WritePrivate(dir.Path(), nil, f.Secrets), drilldir.WritePlan(dir.Path(), d))
+	return dir, errors.Join(results.WritePrivate(dir.Path(), nil, f.Secrets), drill.WritePlan(dir.Path(), d))
 }
 
 func (c *call) resumeDrill() error {
-	d, err := drilldir.ReadPlan(c.resume)
+	d, err := drill.ReadPlan(c.resume)
 	if errors.Is(err, drill.ErrNewerFormat) {
-		return fmt.Errorf("--resume %s: %s: %w", c.resume, drilldir.File, err)
+		return fmt.Errorf("--resume %s: %s: %w", c.resume, drill.PlanFile, err)
 	} else if err != nil {
 		return fmt.Errorf("--resume %s: not the directory of a drill: %w", c.resume, err)
 	}
@@ -116,7 +113,7 @@ func (c *call) runScenarios(dir *campaign.Dir, d *drill.Drill) error {
 	}
 	ctx, stop := series.Interruptible()
 	defer stop()
-	defer rundir.PrintPrivate(os.Stderr, dir.Path())
+	defer results.PrintPrivate(os.Stderr, dir.Path())
 	dir.Index.KeepData = dir.Index.KeepData || c.keepData
 	dir.Index.FailOnWarning = dir.Index.FailOnWarning || c.failOn != ""
 	runner := matrixcmd.Runner{KeepData: dir.Index.KeepData}
@@ -127,7 +124,7 @@ func (c *call) runScenarios(dir *campaign.Dir, d *drill.Drill) error {
 	defer context.AfterFunc(ctx, progress.announceInterrupt)()
 	control := openControl(d, dir.Path(controlDir), progress)
 	c.options.Start = func(ctx context.Context, cell *index.Cell, dir, log string) campaign.Exit {
-		end := progress.track(cell.Label, d.Estimate(drilldir.Task(cell)))
+		end := progress.track(cell.Label, d.Estimate(drill.TaskOf(cell)))
 		runCtx := ctx
 		if cell.Label == drill.StaleView {
 			runCtx = c.withViewDiff(ctx)
@@ -143,7 +140,7 @@ func (c *call) runScenarios(dir *campaign.Dir, d *drill.Drill) error {
 		}
 	}
 	if err := dir.Run(ctx, c.options); err != nil {
-		return exit.Harness(err)
+		return cli.HarnessError(err)
 	}
 	return matrixcmd.Print(os.Stdout, dir)
 }

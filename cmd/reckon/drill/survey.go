@@ -10,18 +10,16 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/reckon-bench/reckon/internal/command/exit"
-	"github.com/reckon-bench/reckon/internal/command/launch"
-	"github.com/reckon-bench/reckon/internal/result/drill"
-	"github.com/reckon-bench/reckon/internal/run/appfacts"
-	"github.com/reckon-bench/reckon/internal/run/apprecord"
-	"github.com/reckon-bench/reckon/internal/run/apprules"
-	"github.com/reckon-bench/reckon/internal/run/appstate"
+	"github.com/reckon-bench/reckon/cmd/reckon/cli"
+	"github.com/reckon-bench/reckon/cmd/reckon/cli/launch"
+	"github.com/reckon-bench/reckon/reckon/apprecord"
+	"github.com/reckon-bench/reckon/reckon/apprecord/rules"
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/results"
-	"github.com/reckon-bench/reckon/results/series"
+	"github.com/reckon-bench/reckon/results/study/series"
+	"github.com/reckon-bench/reckon/workloads/app/drill"
 )
 
 // minNodes is the smallest cluster that survives the loss of a node.
@@ -43,7 +41,7 @@ func (c *call) planDrill(config drill.Config, parent string) (*drill.Drill, erro
 	ctx, stop := series.Interruptible()
 	defer stop()
 	fmt.Fprintf(os.Stderr, "watching the application without a fault, for %.0f to %.0f s\n",
-		appfacts.MinSurvey.Seconds(), appfacts.MaxSurvey.Seconds())
+		rules.MinSurvey.Seconds(), rules.MaxSurvey.Seconds())
 	if config.Flags["app-view"] != nil && comparesViews(config) {
 		fmt.Fprintln(os.Stderr, "then trying --app-change and --app-view without a fault, for about a minute")
 		ctx = c.withViewDiff(ctx)
@@ -52,7 +50,7 @@ func (c *call) planDrill(config drill.Config, parent string) (*drill.Drill, erro
 	seen, err := runSurvey(&config, func(r drill.Run) (drill.Observation, error) { return observe(ctx, r, dir) })
 	if failed := new(startError); errors.As(err, failed) { // it has several lines
 		fmt.Fprintf(os.Stderr, "reckon: %s\nthe run is in %s\n", failed.message, history.Printable(dir))
-		return nil, exit.Status(exit.UsageStatus)
+		return nil, cli.ExitStatus(cli.UsageStatus)
 	} else if err != nil {
 		return nil, err
 	}
@@ -72,7 +70,7 @@ func (c *call) planDrill(config drill.Config, parent string) (*drill.Drill, erro
 		return nil, fmt.Errorf("%w; the run is in %s", err, dir)
 	}
 	d.Command = repeatCommand(config)
-	return d, exit.Harness(os.RemoveAll(dir))
+	return d, cli.HarnessError(os.RemoveAll(dir))
 }
 
 // A startError says why a run refused to start the application.
@@ -122,7 +120,7 @@ func repeatIfDisturbed(
 		}
 		problem := fmt.Sprintf("etcd did not answer for %.1f s, without a fault", o.Stall.Seconds())
 		if attempt == maxAttempts {
-			return drill.Observation{}, exit.Harness(fmt.Errorf(
+			return drill.Observation{}, cli.HarnessError(fmt.Errorf(
 				"watch the application: %s; %d runs were disturbed, so the machine may be too busy", problem, attempt))
 		}
 		fmt.Fprintln(os.Stderr, problem+"; repeating the run")
@@ -132,22 +130,22 @@ func repeatIfDisturbed(
 // observe makes a run without a fault in dir, where it replaces an earlier one.
 func observe(ctx context.Context, r drill.Run, dir string) (o drill.Observation, err error) {
 	if err := os.RemoveAll(dir); err != nil {
-		return o, exit.Harness(err)
+		return o, cli.HarnessError(err)
 	}
 	output := runOutput{advice: os.Stderr}
 	args := slices.Concat([]string{"run"}, r.Words.List(), r.Flags.Arguments(), []string{"--result-location=" + dir})
 	ended := series.Process{Args: args, Log: &output}.Run(ctx)
 	if ctx.Err() != nil {
-		return o, exit.ErrInterrupted
+		return o, cli.ErrInterrupted
 	}
-	if _, message, ok := strings.Cut(output.text.String(), "reckon: "); ok && ended.Status == exit.UsageStatus {
+	if _, message, ok := strings.Cut(output.text.String(), "reckon: "); ok && ended.Status == cli.UsageStatus {
 		events, _ := readEvents(dir) // a run that was refused has none
 		isUnseen := func(e history.Event) bool { return e.Kind == apprecord.Kind && e.Step == apprecord.Unseen }
 		return o, startError{strings.TrimSpace(message), slices.ContainsFunc(events, isUnseen)}
 	}
 	s, err := series.Summary(dir)
 	if err != nil {
-		return o, exit.Harness(fmt.Errorf("watch the application: %s", ended.Why))
+		return o, cli.HarnessError(fmt.Errorf("watch the application: %s", ended.Why))
 	}
 	return readObservation(dir, s)
 }
@@ -182,16 +180,16 @@ func readObservation(dir string, s results.Summary) (o drill.Observation, err er
 		}
 	}
 	if s.App == nil || s.App.Observed == nil || s.Interrupted {
-		return o, exit.Harness(fmt.Errorf("watch the application: %s The run is in %s", s.Reason, dir))
+		return o, cli.HarnessError(fmt.Errorf("watch the application: %s The run is in %s", s.Reason, dir))
 	}
-	record, err := results.OpenRegular(filepath.Join(dir, appstate.RecordFile))
+	record, err := results.OpenRegular(filepath.Join(dir, apprecord.RecordFile))
 	if err != nil {
-		return o, exit.Harness(err)
+		return o, cli.HarnessError(err)
 	}
 	defer record.Close()
-	tracker, _, err := apprules.Replay(record)
+	tracker, _, err := rules.Replay(record)
 	if err != nil {
-		return o, exit.Harness(fmt.Errorf("replay %s: %w", record.Name(), err))
+		return o, cli.HarnessError(fmt.Errorf("replay %s: %w", record.Name(), err))
 	}
 	return drill.Observe(s.App, tracker), nil
 }

@@ -7,8 +7,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/reckon-bench/reckon/internal/result/drill"
 	"github.com/reckon-bench/reckon/reckon/plan"
+	"github.com/reckon-bench/reckon/workloads/app/drill"
 )
 
 func TestDisturbedSurveyIsRepeated(t *testing.T) {

@@ -9,12 +9,11 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/reckon-bench/reckon/internal/command/screen"
-	"github.com/reckon-bench/reckon/internal/result/drill"
-	"github.com/reckon-bench/reckon/internal/run/apprecord"
-	"github.com/reckon-bench/reckon/internal/run/appstate"
+	"github.com/reckon-bench/reckon/cmd/reckon/cli"
+	"github.com/reckon-bench/reckon/reckon/apprecord"
 	"github.com/reckon-bench/reckon/results"
-	"github.com/reckon-bench/reckon/results/series"
+	"github.com/reckon-bench/reckon/results/study/series"
+	"github.com/reckon-bench/reckon/workloads/app/drill"
 )
 
 // comparesViews reports whether the drill may run the scenario of --app-view.
@@ -40,7 +39,7 @@ func checkSurveyView(survey *results.App) error {
 func (c *call) withViewDiff(ctx context.Context) context.Context {
 	return series.WithPrivateReader(ctx, func(run string) {
 		// The file is missing if the run compared no views.
-		diff, _ := results.ReadRegular(filepath.Join(run, results.ScratchDir, appstate.ViewScratchName, appstate.DiffFile))
+		diff, _ := results.ReadRegular(filepath.Join(run, results.ScratchDir, apprecord.ViewScratchName, apprecord.DiffFile))
 		c.viewDiff = string(diff)
 	})
 }
@@ -53,7 +52,7 @@ func printViewDiff(w io.Writer, diff string) {
 	fmt.Fprintln(w)
 	lines := strings.Split(strings.TrimSuffix(diff, "\n"), "\n")
 	for _, line := range lines[:min(len(lines), maxLines)] {
-		fmt.Fprintln(w, screen.Truncate(line, maxColumns))
+		fmt.Fprintln(w, cli.Truncate(line, maxColumns))
 	}
 	if more := len(lines) - maxLines; more > 0 {
 		fmt.Fprintf(w, "  and %d more; --keep-data keeps all lines of a scenario\n", more)

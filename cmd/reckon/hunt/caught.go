@@ -10,12 +10,12 @@ import (
 	"strings"
 	"time"
 
-	"github.com/reckon-bench/reckon/internal/command/exit"
-	"github.com/reckon-bench/reckon/internal/command/launch"
-	"github.com/reckon-bench/reckon/internal/run/withheld"
+	"github.com/reckon-bench/reckon/cmd/reckon/cli"
+	"github.com/reckon-bench/reckon/cmd/reckon/cli/launch"
 	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/results"
-	"github.com/reckon-bench/reckon/results/novelty"
+	"github.com/reckon-bench/reckon/results/study/hunt"
 )
 
 // The files from which an interrupted hunt resumes.
@@ -28,7 +28,7 @@ const (
 type outcome struct {
 	number  uint64
 	verdict string
-	novelty.Try
+	hunt.NovelTry
 }
 
 // line returns the outcome as a line of seeds.tsv.
@@ -47,7 +47,7 @@ func readOutcome(line string) (o outcome, ok bool) {
 	if err != nil || len(columns) < 2 {
 		return o, false
 	}
-	o = outcome{n, columns[1], novelty.Try{Seed: n}}
+	o = outcome{n, columns[1], hunt.NovelTry{Seed: n}}
 	if len(columns) > 2 {
 		o.Seed, err = strconv.ParseUint(columns[2], 10, 64)
 	}
@@ -66,7 +66,7 @@ type huntLog struct {
 	seedsFile    *os.File
 	traitsFile   *os.File
 	done         map[uint64]string // verdicts by number
-	picker       novelty.Picker
+	picker       hunt.Picker
 	lastNovelRun uint64 // the latest run that showed a new trait
 	runsThisCall int
 	began        time.Time
@@ -75,7 +75,7 @@ type huntLog struct {
 
 // openHunt resumes the hunt in the directory, or starts one. It fails if another command started the hunt there.
 func openHunt(location string, args []string, run results.PlanFile) (*huntLog, error) {
-	head := "# reckon " + shellJoin(withheld.Secrets{}.MaskArguments(args)) + "\n"
+	head := "# reckon " + shellJoin(plan.WithheldSecrets{}.MaskArguments(args)) + "\n"
 	unmasked := "# reckon " + shellJoin(args) + "\n" // as earlier releases wrote it
 	if text, err := os.ReadFile(filepath.Join(location, seedsName)); err == nil {
 		first, _, isWhole := strings.Cut(string(text), "\n")
@@ -87,7 +87,7 @@ func openHunt(location string, args []string, run results.PlanFile) (*huntLog, e
 		return nil, err
 	}
 	if err := results.MkdirAll(location); err != nil {
-		return nil, exit.Harness(err)
+		return nil, cli.HarnessError(err)
 	}
 	c := &huntLog{dir: location, done: map[uint64]string{}, began: time.Now()}
 	if err := c.openInputs(run); err != nil {
@@ -111,7 +111,7 @@ func openHunt(location string, args []string, run results.PlanFile) (*huntLog, e
 	if e2 == nil {
 		_, e2 = c.seedsFile.WriteString(head)
 	}
-	return c, exit.Harness(errors.Join(e1, e2))
+	return c, cli.HarnessError(errors.Join(e1, e2))
 }
 
 // readAndAppend calls line for each line of the file, and then opens it for appending. It creates a missing file.
@@ -140,7 +140,7 @@ func (c *huntLog) close() {
 
 // recordTraits records the traits that a run showed, and returns those that no earlier run had.
 func (c *huntLog) recordTraits(o outcome, shown []string) (fresh []string) {
-	if fresh = c.picker.Saw(o.Try, shown); len(fresh) > 0 {
+	if fresh = c.picker.Saw(o.NovelTry, shown); len(fresh) > 0 {
 		c.lastNovelRun = o.number
 	}
 	return fresh
@@ -208,10 +208,10 @@ func (c *huntLog) conclude() error {
 	}
 	if invalid > 0 {
 		fmt.Println("reckon shrink DIR reduces a run to the least that still fails")
-		return exit.Status(results.StatusInvalid.Exit())
+		return cli.ExitStatus(results.StatusInvalid.Exit())
 	}
 	if valid == 0 {
-		return exit.Status(results.StatusUnknown.Exit())
+		return cli.ExitStatus(results.StatusUnknown.Exit())
 	}
 	return nil
 }

@@ -15,19 +15,18 @@ import (
 
 	"github.com/spf13/pflag"
 
+	"github.com/reckon-bench/reckon/cmd/reckon/cli"
+	"github.com/reckon-bench/reckon/cmd/reckon/cli/launch"
 	"github.com/reckon-bench/reckon/cmd/reckon/lab"
-	"github.com/reckon-bench/reckon/internal/command/exit"
-	"github.com/reckon-bench/reckon/internal/command/launch"
-	"github.com/reckon-bench/reckon/internal/machine/placement"
-	"github.com/reckon-bench/reckon/internal/result/inputs"
-	"github.com/reckon-bench/reckon/internal/run/etcdrules"
+	"github.com/reckon-bench/reckon/reckon/lib/seed"
+	"github.com/reckon-bench/reckon/reckon/machine/resources"
 	"github.com/reckon-bench/reckon/reckon/plan"
-	"github.com/reckon-bench/reckon/reckon/seed"
+	"github.com/reckon-bench/reckon/reckon/plan/simplify"
 	"github.com/reckon-bench/reckon/results"
-	"github.com/reckon-bench/reckon/results/matrix"
-	"github.com/reckon-bench/reckon/results/novelty"
-	"github.com/reckon-bench/reckon/results/series"
-	"github.com/reckon-bench/reckon/results/simplify"
+	"github.com/reckon-bench/reckon/results/judge/conditions"
+	"github.com/reckon-bench/reckon/results/study/hunt"
+	"github.com/reckon-bench/reckon/results/study/matrix"
+	"github.com/reckon-bench/reckon/results/study/series"
 )
 
 // A Hunt runs a plan with one seed after the other.
@@ -95,20 +94,20 @@ func (h *Hunt) Run(p *plan.Plan, location string) error {
 	}
 	defer unlock()
 	given := simplify.Given(p.Words, p.Flags, p.Given)
-	c, err := openHunt(location, given.Arguments(), inputs.Only(results.NewPlanFile(p, location)))
+	c, err := openHunt(location, given.Arguments(), conditions.OnlyInputs(results.NewPlanFile(p, location)))
 	if err != nil {
 		return err
 	}
 	defer c.close()
-	if len(c.done) > 0 && inputs.HasUserProgram(p.Words, p.Flags) {
-		inputs.NoteReusedSince(os.Stderr, len(c.done), c.madeWith.Started, inputs.NewDirectoryAdvice)
+	if len(c.done) > 0 && conditions.HasUserProgram(p.Words, p.Flags) {
+		conditions.NoteReusedSince(os.Stderr, len(c.done), c.madeWith.Started, conditions.NewDirectoryAdvice)
 	}
-	given.Flags = etcdrules.WithVerifyAll(p.Words.System, given.Flags)
+	given.Flags = plan.EtcdWithVerifyAll(p.Words.System, given.Flags)
 	plans := func(yield func(outcome, series.Plan) bool) {
 		for n := first; ; n++ {
 			if !c.hasRun(n) && shard.Takes(n-first) {
-				o := outcome{number: n, Try: h.nextTry(c, n, given, p.Options.Duration)}
-				run := series.Plan{Name: o.name(), Args: applyTry(given, o.Try).Arguments()}
+				o := outcome{number: n, NovelTry: h.nextTry(c, n, given, p.Options.Duration)}
+				run := series.Plan{Name: o.name(), Args: applyTry(given, o.NovelTry).Arguments()}
 				_ = discard(filepath.Join(location, run.Name)) // otherwise an interrupted run would be set aside
 				if !yield(o, run) {
 					return
@@ -151,7 +150,7 @@ func (h *Hunt) recordRun(c *huntLog, o outcome, r series.Run, command string) er
 	}
 	o.verdict = r.Summary.Verdict.String()
 	if err := c.add(o, shown, r.Dir, command, r.Summary.Reason); err != nil {
-		return exit.Harness(err)
+		return cli.HarnessError(err)
 	}
 	if h.until != "" && r.Summary.Verdict == results.StatusInvalid {
 		return series.ErrEnough
@@ -161,18 +160,18 @@ func (h *Hunt) recordRun(c *huntLog, o outcome, r series.Run, command string) er
 
 // nextTry returns the seed and fault times of run n. That is plain seed n without --vary, or if the varied plan is
 // refused.
-func (h *Hunt) nextTry(c *huntLog, n uint64, given simplify.Case, load time.Duration) novelty.Try {
+func (h *Hunt) nextTry(c *huntLog, n uint64, given simplify.Case, load time.Duration) hunt.NovelTry {
 	if h.vary {
 		t := c.picker.Next(n, load)
 		if _, err := plan.New(given.Words, applyTry(given, t).Flags); err == nil {
 			return t
 		}
 	}
-	return novelty.Try{Seed: n}
+	return hunt.NovelTry{Seed: n}
 }
 
 // applyTry returns a copy of the case with the flags of t.
-func applyTry(c simplify.Case, t novelty.Try) simplify.Case {
+func applyTry(c simplify.Case, t hunt.NovelTry) simplify.Case {
 	c.Flags = maps.Clone(c.Flags)
 	maps.Copy(c.Flags, t.Flags())
 	return c
@@ -184,7 +183,7 @@ func discard(dir string) error {
 	if errors.Is(err, os.ErrNotExist) {
 		err = nil
 	}
-	return cmp.Or(placement.RemoveScratch(filepath.Join(dir, results.ScratchDir)), os.RemoveAll(dir), err)
+	return cmp.Or(resources.RemoveScratch(filepath.Join(dir, results.ScratchDir)), os.RemoveAll(dir), err)
 }
 
 func readTraits(path string) ([]string, error) {
@@ -192,5 +191,5 @@ func readTraits(path string) ([]string, error) {
 	if err != nil {
 		return nil, err
 	}
-	return novelty.Traits(dir)
+	return hunt.Traits(dir)
 }

@@ -15,17 +15,17 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/reckon-bench/reckon/cmd/reckon/cli/launch"
 	_ "github.com/reckon-bench/reckon/faults"
-	"github.com/reckon-bench/reckon/internal/command/launch"
-	"github.com/reckon-bench/reckon/internal/result/inputs"
 	"github.com/reckon-bench/reckon/reckon/check"
+	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 	"github.com/reckon-bench/reckon/reckon/plan"
+	"github.com/reckon-bench/reckon/reckon/plan/simplify"
 	"github.com/reckon-bench/reckon/results"
-	"github.com/reckon-bench/reckon/results/matrix"
-	"github.com/reckon-bench/reckon/results/novelty"
-	"github.com/reckon-bench/reckon/results/owner/ownertest"
-	"github.com/reckon-bench/reckon/results/series"
-	"github.com/reckon-bench/reckon/results/simplify"
+	"github.com/reckon-bench/reckon/results/judge/conditions"
+	"github.com/reckon-bench/reckon/results/study/hunt"
+	"github.com/reckon-bench/reckon/results/study/matrix"
+	"github.com/reckon-bench/reckon/results/study/series"
 	_ "github.com/reckon-bench/reckon/systems"
 	_ "github.com/reckon-bench/reckon/topologies"
 	_ "github.com/reckon-bench/reckon/workloads"
@@ -170,7 +170,7 @@ func TestGoingOn(t *testing.T) {
 	if err := os.WriteFile(filepath.Join(dir, seedsName), []byte("3\tvalid\n6\tinv"), 0o666); err != nil {
 		t.Fatal(err)
 	}
-	runs := []outcome{{4, "invalid", novelty.Try{Seed: 4}}, {5, "valid", novelty.Try{Seed: 4, At: 2 * time.Second, For: 1500 * time.Millisecond}}}
+	runs := []outcome{{4, "invalid", hunt.NovelTry{Seed: 4}}, {5, "valid", hunt.NovelTry{Seed: 4, At: 2 * time.Second, For: 1500 * time.Millisecond}}}
 	for range 2 {
 		c, err := openHunt(dir, strings.Fields("etcd simple uniform churn"), results.PlanFile{})
 		if err != nil {
@@ -195,7 +195,7 @@ func TestGoingOn(t *testing.T) {
 }
 
 func TestHuntBelongsToTheOwner(t *testing.T) {
-	location := filepath.Join(ownertest.Home(t), "runs", "one")
+	location := filepath.Join(testenv.ForeignHome(t), "runs", "one")
 	c, err := openHunt(location, strings.Fields("etcd simple uniform churn"), results.PlanFile{})
 	if err != nil {
 		t.Fatal(err)
@@ -254,7 +254,7 @@ func TestHuntBeginsAgainWithAnotherProgram(t *testing.T) {
 			t.Fatal(err)
 		}
 		var run results.PlanFile
-		run.Origin.Inputs = inputs.Named(map[string][]string{"client-cmd": {program}})
+		run.Origin.Inputs = conditions.NamedInputs(map[string][]string{"client-cmd": {program}})
 		c, err := openHunt(dir, strings.Fields("etcd simple uniform churn"), run)
 		if err != nil {
 			t.Fatal(err)
@@ -294,7 +294,7 @@ func TestHuntRemembersTheFilesOfRemovedRuns(t *testing.T) {
 			continue
 		}
 		file := results.PlanFile{Format: results.CurrentFormat}
-		file.Origin.Inputs = inputs.Named(map[string][]string{"script": {script}})
+		file.Origin.Inputs = conditions.NamedInputs(map[string][]string{"script": {script}})
 		run, err := results.Create(filepath.Join(dir, "seed-1"))
 		if err == nil {
 			err = errors.Join(run.WritePlan(file), c.add(outcome{number: 1, verdict: "valid"}, nil, run.Path(), "", ""))

@@ -8,12 +8,11 @@ import (
 	"path/filepath"
 	"strings"
 
-	"github.com/reckon-bench/reckon/internal/command/exit"
-	"github.com/reckon-bench/reckon/internal/command/launch"
-	"github.com/reckon-bench/reckon/internal/result/inputs"
-	"github.com/reckon-bench/reckon/internal/run/withheld"
-	"github.com/reckon-bench/reckon/reckon/parts"
+	"github.com/reckon-bench/reckon/cmd/reckon/cli"
+	"github.com/reckon-bench/reckon/cmd/reckon/cli/launch"
+	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/results"
+	"github.com/reckon-bench/reckon/results/judge/conditions"
 )
 
 // inputsName is the file that records what a hunt's runs are made with, and since when. Valid runs leave no plan.
@@ -22,7 +21,7 @@ const inputsName = "inputs.json"
 // openInputs records what the coming runs are made with. If the earlier ones had something else, it sets them aside.
 func (c *huntLog) openInputs(run results.PlanFile) error {
 	c.madeWith = run
-	then, now := c.readInputs(), inputs.Sums{}
+	then, now := c.readInputs(), conditions.InputSums{}
 	seeds, err := os.Stat(filepath.Join(c.dir, seedsName))
 	hasBegun := err == nil
 	if hasBegun {
@@ -33,13 +32,13 @@ func (c *huntLog) openInputs(run results.PlanFile) error {
 		if err := launch.SetAside(c.dir, changed, "all seeds", append(runs, traitsName, seedsName)); err != nil {
 			return err
 		}
-		return exit.Harness(c.saveInputs(parts.Origin{}))
+		return cli.HarnessError(c.saveInputs(plan.Origin{}))
 	}
 	if hasBegun {
 		c.madeWith.Started = cmp.Or(then.Started, seeds.ModTime()) // earlier releases recorded no time
 	}
-	inputs.NoteUnchecked(os.Stderr, now.Unchecked(then), inputs.NewDirectoryAdvice)
-	return exit.Harness(c.saveInputs(then.Origin))
+	conditions.NoteUnchecked(os.Stderr, now.Unchecked(then), conditions.NewDirectoryAdvice)
+	return cli.HarnessError(c.saveInputs(then.Origin))
 }
 
 // readInputs returns what saveInputs wrote. What is not recorded is no change, so it ignores errors.
@@ -50,7 +49,7 @@ func (c *huntLog) readInputs() (then results.PlanFile) {
 	if o.Withheld == nil { // 11a30fc6 did not say which inputs may hold secrets
 		o.Inputs, o.Withheld = nil, o.Inputs
 	}
-	text, _ = results.ReadRegular(filepath.Join(c.dir, withheld.File))
+	text, _ = results.ReadRegular(filepath.Join(c.dir, plan.WithheldFile))
 	o.Withheld.Fill(text)
 	return then
 }
@@ -65,8 +64,8 @@ func (c *huntLog) addInputs(path string) error {
 }
 
 // saveInputs writes the file, with more inputs. An input keeps its first hash, so an edit during the hunt is a change.
-func (c *huntLog) saveInputs(more parts.Origin) error {
-	c.madeWith.Origin = inputs.Join(c.madeWith.Origin, more)
+func (c *huntLog) saveInputs(more plan.Origin) error {
+	c.madeWith.Origin = conditions.JoinInputs(c.madeWith.Origin, more)
 	if err := results.WritePrivate(c.dir, c.madeWith.Origin.Withheld, c.madeWith.Secrets); err != nil {
 		return err
 	}

@@ -8,14 +8,14 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/reckon-bench/reckon/internal/run/withheld"
-	"github.com/reckon-bench/reckon/internal/syntax/wording"
 	"github.com/reckon-bench/reckon/reckon/check"
+	"github.com/reckon-bench/reckon/reckon/lib/human"
+	"github.com/reckon-bench/reckon/reckon/plan"
+	"github.com/reckon-bench/reckon/reckon/plan/simplify"
 	"github.com/reckon-bench/reckon/results"
-	"github.com/reckon-bench/reckon/results/canvas"
-	"github.com/reckon-bench/reckon/results/figure"
-	"github.com/reckon-bench/reckon/results/simplify"
-	"github.com/reckon-bench/reckon/results/summary"
+	"github.com/reckon-bench/reckon/results/judge/summary"
+	"github.com/reckon-bench/reckon/results/show/canvas"
+	"github.com/reckon-bench/reckon/results/show/figure"
 )
 
 // The files that shrink leaves beside its runs.
@@ -29,7 +29,7 @@ const (
 func goTest(c simplify.Case, check, seen string, runs int) ([]byte, error) {
 	words := c.Words.List()
 	var rest strings.Builder
-	for _, a := range (withheld.Secrets{}).MaskArguments(c.Arguments()[len(words):]) {
+	for _, a := range (plan.WithheldSecrets{}).MaskArguments(c.Arguments()[len(words):]) {
 		rest.WriteString(",\n" + goLiteral(a))
 	}
 	return format.Source(fmt.Appendf(nil, `// Package repro has a failure that reckon shrink reduced, as a test that fails for as long as it is there.
@@ -91,7 +91,7 @@ func drawViolation(path, name string) ([]byte, error) {
 
 // failureRate returns how often the original plan failed, such as "3 of 4 runs".
 func (h *shrinker) failureRate() string {
-	return fmt.Sprintf("%d of %s", h.baselineFailures, wording.Count(h.baselineRuns, "run"))
+	return fmt.Sprintf("%d of %s", h.baselineFailures, human.CountOf(h.baselineRuns, "run"))
 }
 
 // writeRepro writes the drawing and the Go test of the reduced case, and returns their paths. A simulated run or one in

@@ -15,20 +15,18 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/reckon-bench/reckon/internal/command/exit"
-	"github.com/reckon-bench/reckon/internal/command/launch"
-	"github.com/reckon-bench/reckon/internal/command/screen"
-	"github.com/reckon-bench/reckon/internal/result/inputs"
-	"github.com/reckon-bench/reckon/internal/syntax/markdown"
-	"github.com/reckon-bench/reckon/internal/syntax/wording"
+	"github.com/reckon-bench/reckon/cmd/reckon/cli"
+	"github.com/reckon-bench/reckon/cmd/reckon/cli/launch"
 	"github.com/reckon-bench/reckon/reckon/flags"
 	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/reckon/lib/human"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/reckon/sim"
 	"github.com/reckon-bench/reckon/results"
-	"github.com/reckon-bench/reckon/results/matrix"
-	"github.com/reckon-bench/reckon/results/search"
-	"github.com/reckon-bench/reckon/results/series"
+	"github.com/reckon-bench/reckon/results/judge/conditions"
+	"github.com/reckon-bench/reckon/results/study/hunt"
+	"github.com/reckon-bench/reckon/results/study/matrix"
+	"github.com/reckon-bench/reckon/results/study/series"
 )
 
 // NewSearch returns the command.
@@ -48,7 +46,7 @@ removes all others. The exit status is 1 if this call found such a failure, and 
 			}
 			return nil
 		},
-		RunE: func(_ *cobra.Command, args []string) error { return inputs.ExplainMissing(s.run(args[0]), args[0]) },
+		RunE: func(_ *cobra.Command, args []string) error { return conditions.ExplainMissing(s.run(args[0]), args[0]) },
 	}
 	fs := cmd.Flags()
 	fs.StringVar(&s.statePath, "state", "", "the file of what was tried (default FILE.state.yaml)")
@@ -72,7 +70,7 @@ type searcher struct {
 	tables                            bool
 
 	*matrix.Space
-	state      *search.State
+	state      *hunt.State
 	saved      []byte // the content of the state file
 	runs       int    // runs of this call
 	conclusive int    // how many of them had a result
@@ -110,7 +108,7 @@ func (s *searcher) run(file string) (err error) {
 	all := &series.Series{Location: launch.Place(s.location, "search"), Jobs: s.jobs}
 	var stopped error // why no further run could be drawn
 	err = launch.Series(all, func(ctx context.Context) error {
-		err := series.All(ctx, all, func(yield func(search.Try, series.Plan) bool) { stopped = s.yieldRuns(ctx, yield) }, s.recordRun)
+		err := series.All(ctx, all, func(yield func(hunt.Try, series.Plan) bool) { stopped = s.yieldRuns(ctx, yield) }, s.recordRun)
 		if errors.Is(err, series.ErrInterrupted) { // which is one way to end a search
 			return nil
 		}
@@ -149,7 +147,7 @@ func (s *searcher) open(file string) (err error) {
 	}
 	s.statePath = cmp.Or(s.statePath, strings.TrimSuffix(file, filepath.Ext(file))+".state.yaml")
 	if s.saved, err = s.readState(); err == nil {
-		s.state, err = search.Parse(s.saved)
+		s.state, err = hunt.Parse(s.saved)
 	}
 	if err != nil {
 		return fmt.Errorf("--state %s: %w", s.statePath, err)
@@ -183,7 +181,7 @@ func (s *searcher) saveState() error {
 func (s *searcher) prepareAreas(file string) error {
 	done := map[string]bool{}
 	for _, a := range s.Areas {
-		plans, err := search.Samples(a)
+		plans, err := hunt.Samples(a)
 		if err != nil {
 			return fmt.Errorf("%s: %w", file, err)
 		}
@@ -214,7 +212,7 @@ func checkSimulable(p *plan.Plan) error {
 const hangTimeout = 15 * time.Minute
 
 // yieldRuns yields runs until the time or the runs are used up.
-func (s *searcher) yieldRuns(ctx context.Context, yield func(search.Try, series.Plan) bool) error {
+func (s *searcher) yieldRuns(ctx context.Context, yield func(hunt.Try, series.Plan) bool) error {
 	ctx, cancel := context.WithTimeout(ctx, s.within)
 	defer cancel()
 	for n := 0; s.maxRuns == 0 || n < s.maxRuns; n++ {
@@ -254,12 +252,12 @@ func (s *searcher) waitWhilePaused(ctx context.Context) {
 
 // recordRun counts a run and prints a line about it. It removes the run's directory, unless the run left no summary or
 // is among the first of an unexplained failure.
-func (s *searcher) recordRun(t search.Try, r series.Run, err error) error {
-	o := search.Outcome{Summary: r.Summary, Command: "reckon " + shellJoin(r.Args), Began: r.Began, Took: r.Took}
+func (s *searcher) recordRun(t hunt.Try, r series.Run, err error) error {
+	o := hunt.Outcome{Summary: r.Summary, Command: "reckon " + shellJoin(r.Args), Began: r.Began, Took: r.Took}
 	var none *series.Error
 	switch {
 	case errors.Is(err, series.ErrInterrupted):
-		return exit.Harness(discard(r.Dir))
+		return cli.HarnessError(discard(r.Dir))
 	case errors.As(err, &none) && s.broken < maxBrokenRuns:
 		s.broken++
 		o.Summary = results.Summary{Verdict: results.StatusHarness, Reason: none.Error()}
@@ -281,7 +279,7 @@ func (s *searcher) recordRun(t search.Try, r series.Run, err error) error {
 	case o.Summary.Verdict != results.StatusValid:
 		line += ": " + strings.TrimPrefix(o.Summary.Reason, "Inconclusive: ")
 	}
-	screen.Line(os.Stderr, r.Name+": ", line)
+	cli.Line(os.Stderr, r.Name+": ", line)
 	printFirstSeen("in this run", fresh)
 	if failure != nil || o.Summary.Verdict == results.StatusValid {
 		s.conclusive++
@@ -290,7 +288,7 @@ func (s *searcher) recordRun(t search.Try, r series.Run, err error) error {
 		s.found++
 	}
 	var discardErr error
-	if suspect && (failure.Times <= search.KeptRuns || s.found == 1) {
+	if suspect && (failure.Times <= hunt.KeptRuns || s.found == 1) {
 		fmt.Printf("%s\n  %s\n  %s\n", history.Printable(o.Summary.Reason), r.Dir, o.Command)
 	} else if none == nil { // a run without a summary is kept, as it may show a bug in reckon
 		discardErr = discard(r.Dir)
@@ -298,7 +296,7 @@ func (s *searcher) recordRun(t search.Try, r series.Run, err error) error {
 	if err = cmp.Or(s.saveState(), discardErr); err == nil && suspect && s.until != "" {
 		return series.ErrEnough
 	}
-	return exit.Harness(err)
+	return cli.HarnessError(err)
 }
 
 // printFirstSeen prints an example of the traits that a run was the first to show, and how many more there are.
@@ -310,14 +308,14 @@ func printFirstSeen(where string, traits []string) {
 	if len(traits) > 1 {
 		text += fmt.Sprintf(" and %d more", len(traits)-1)
 	}
-	screen.Line(os.Stderr, "  ", text)
+	cli.Line(os.Stderr, "  ", text)
 }
 
 // conclude prints the totals of this and all earlier calls, and returns this call's exit status.
 func (s *searcher) conclude() error {
 	fmt.Printf("This call: %d of %s with a result, %d invalid without an explanation.\n%s\n\n",
-		s.conclusive, wording.Count(s.runs, "run"), s.found, s.state.Hours())
-	w := screen.Table(os.Stdout)
+		s.conclusive, human.CountOf(s.runs, "run"), s.found, s.state.Hours())
+	w := cli.Table(os.Stdout)
 	for _, row := range s.state.ByArea(s.Areas) {
 		fmt.Fprintln(w, strings.Join(row, "\t"))
 	}
@@ -327,19 +325,19 @@ func (s *searcher) conclude() error {
 	switch {
 	case s.found > 0:
 		fmt.Println("reckon shrink DIR reduces a run to the least that still fails")
-		return exit.Status(results.StatusInvalid.Exit())
+		return cli.ExitStatus(results.StatusInvalid.Exit())
 	case s.conclusive == 0:
-		return exit.Status(results.StatusUnknown.Exit())
+		return cli.ExitStatus(results.StatusUnknown.Exit())
 	}
 	return nil
 }
 
 // markdownTable returns the rows, of which the first has the headings, as a table. It escapes all cells except the
 // explanations of known failures, which a search's file gives in Markdown.
-func markdownTable(rows [][]string, known []matrix.Known) *markdown.Table {
-	table := markdown.NewTable(markdown.Texts(rows[0]...)...)
+func markdownTable(rows [][]string, known []matrix.Known) *human.MarkdownTable {
+	table := human.NewMarkdownTable(human.MarkdownTexts(rows[0]...)...)
 	for _, row := range rows[1:] {
-		cells := markdown.Texts(row...)
+		cells := human.MarkdownTexts(row...)
 		for i, text := range row {
 			if slices.ContainsFunc(known, func(k matrix.Known) bool { return k.Is == text }) {
 				cells[i] = history.Printable(strings.TrimSpace(text))

@@ -13,23 +13,19 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/reckon-bench/reckon/internal/command/exit"
-	"github.com/reckon-bench/reckon/internal/command/launch"
-	"github.com/reckon-bench/reckon/internal/command/screen"
-	"github.com/reckon-bench/reckon/internal/result/inputs"
-	"github.com/reckon-bench/reckon/internal/run/ability"
-	"github.com/reckon-bench/reckon/internal/run/block"
-	"github.com/reckon-bench/reckon/internal/run/firstleader"
-	"github.com/reckon-bench/reckon/internal/run/withheld"
-	"github.com/reckon-bench/reckon/internal/syntax/wording"
+	"github.com/reckon-bench/reckon/cmd/reckon/cli"
+	"github.com/reckon-bench/reckon/cmd/reckon/cli/launch"
+	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/flags"
+	"github.com/reckon-bench/reckon/reckon/lib/human"
 	"github.com/reckon-bench/reckon/reckon/plan"
+	"github.com/reckon-bench/reckon/reckon/plan/simplify"
 	"github.com/reckon-bench/reckon/results"
-	"github.com/reckon-bench/reckon/results/measure"
-	"github.com/reckon-bench/reckon/results/series"
-	"github.com/reckon-bench/reckon/results/simplify"
-	"github.com/reckon-bench/reckon/results/summary"
+	"github.com/reckon-bench/reckon/results/judge/conditions"
+	"github.com/reckon-bench/reckon/results/judge/measure"
+	"github.com/reckon-bench/reckon/results/judge/summary"
+	"github.com/reckon-bench/reckon/results/study/series"
 )
 
 // NewShrink returns the command.
@@ -127,8 +123,8 @@ func shrink(path, location, name string, budget time.Duration) error {
 	if file.Backend == results.Simulated && !measure.IsThreshold(name) {
 		return fmt.Errorf("%s was simulated, and this reduces it: %s --shrink DIR", path, file.Command)
 	}
-	inputs.WarnOfOtherLoad(os.Stderr, file)
-	screen.PlanWarnings(os.Stderr, p)
+	conditions.WarnOfOtherLoad(os.Stderr, file)
+	cli.PlanWarnings(os.Stderr, p)
 	_, err = os.Stat(filepath.Join(dir.Path(), results.LabName))
 	h := newShrinker(name, err == nil) // shrink in the lab if the original run was made there
 	h.simulated = file.Backend == results.Simulated
@@ -148,13 +144,13 @@ func shrink(path, location, name string, budget time.Duration) error {
 	h.evidence, h.deadline = found.Detail, time.Now().Add(budget)
 	original := simplify.Given(p.Words, file.Flags, file.Given)
 	if file.PreferLeader != "" {
-		original.Flags[firstleader.Flag] = []string{file.PreferLeader}
+		original.Flags[plan.LeaderFlag] = []string{file.PreferLeader}
 	}
 	if file.Block != "" {
-		original.Flags[block.Flag] = []string{file.Block}
+		original.Flags[plan.BlockFlag] = []string{file.Block}
 	}
-	if version := p.Flags[ability.PlanVersionFlag]; version != nil {
-		original.Flags[ability.PlanVersionFlag] = version
+	if version := p.Flags[reckon.PlanVersionFlag]; version != nil {
+		original.Flags[reckon.PlanVersionFlag] = version
 	}
 	return launch.Series(h.Series, func(ctx context.Context) error { return h.reduce(ctx, original) })
 }
@@ -193,7 +189,7 @@ func (h *shrinker) reduce(ctx context.Context, c simplify.Case) error {
 		return h.err
 	case h.baselineFailures == 0:
 		return fmt.Errorf("%s did not fail again in %s: reckon hunt looks for a seed with which it does, "+
-			"and reckon lab repeats a run exactly", h.check, wording.Count(h.runs, "run"))
+			"and reckon lab repeats a run exactly", h.check, human.CountOf(h.runs, "run"))
 	}
 	h.tries = triesFor(h.baselineFailures, h.baselineRuns)
 	if h.isDeterministic() {
@@ -208,13 +204,13 @@ func (h *shrinker) reduce(ctx context.Context, c simplify.Case) error {
 	small = small.Accepted(h.planner())
 	drawing, test, err := h.writeRepro(small)
 	if err != nil {
-		return exit.Harness(err)
+		return cli.HarnessError(err)
 	}
 	args := small.Arguments()
 	if h.isDeterministic() {
 		args = h.Command(h.seededArgs(small, h.lastFailedSeed))
 	}
-	args = withheld.Secrets{}.MaskArguments(h.withThreshold(args))
+	args = plan.WithheldSecrets{}.MaskArguments(h.withThreshold(args))
 	if isUnchanged {
 		fmt.Println("\nnothing was reduced: no simpler plan failed")
 	}
@@ -230,7 +226,7 @@ func (h *shrinker) reduce(ctx context.Context, c simplify.Case) error {
 // resultText returns the text with the simplest command that still fails. If the budget ended the search, it adds that.
 func (h *shrinker) resultText(args []string) string {
 	s := fmt.Sprintf("%s still fails with this, found in %s:\n\n    reckon %s\n",
-		h.check, wording.Count(h.runs, "run"), shellJoin(args))
+		h.check, human.CountOf(h.runs, "run"), shellJoin(args))
 	if h.outOfBudget {
 		s += "\nthe budget ended before all simpler plans were tried; a larger --budget may find one\n"
 	}
@@ -257,7 +253,7 @@ func (h *shrinker) fails(ctx context.Context, c simplify.Case) bool {
 			return false
 		}
 		if h.failsWithSeed(ctx, c, h.firstSeed+uint64(n)) {
-			args := withheld.Secrets{}.MaskArguments(c.Arguments())
+			args := plan.WithheldSecrets{}.MaskArguments(c.Arguments())
 			fmt.Fprintf(os.Stderr, "run %d fails: %s\n", h.runs, shellJoin(args))
 			return true
 		}
@@ -302,9 +298,9 @@ func (h *shrinker) failsWithSeed(ctx context.Context, c simplify.Case, seed uint
 	var none *series.Error
 	switch {
 	case errors.Is(err, series.ErrInterrupted):
-		h.err = exit.Status(results.StatusUnknown.Exit())
+		h.err = cli.ExitStatus(results.StatusUnknown.Exit())
 		return false
-	case errors.As(err, &none) && none.Status == exit.UsageStatus: // a refused plan passes
+	case errors.As(err, &none) && none.Status == cli.UsageStatus: // a refused plan passes
 		return false
 	case err != nil:
 		h.err = err
@@ -319,7 +315,7 @@ func (h *shrinker) failsWithSeed(ctx context.Context, c simplify.Case, seed uint
 		return true
 	}
 	if err := discard(r.Dir); err != nil {
-		h.err = exit.Harness(err)
+		h.err = cli.HarnessError(err)
 	}
 	return false
 }

@@ -7,9 +7,9 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"github.com/reckon-bench/reckon/internal/command/prompt"
+	"github.com/reckon-bench/reckon/cmd/reckon/cli"
+	"github.com/reckon-bench/reckon/cmd/reckon/simulate"
 	"github.com/reckon-bench/reckon/reckon/flags"
-	"github.com/reckon-bench/reckon/reckon/sim/simulate"
 )
 
 // Options are the flags of lab that are no part of a run.
@@ -47,7 +47,7 @@ func (o Options) check() error {
 		return fmt.Errorf("--memory %d: want from %d to %d (MiB)", o.Memory, minMemoryMiB, maxMemoryMiB)
 	}
 	if o.BreakAt != "" {
-		_, err := prompt.ParseBreakpoint(o.BreakAt)
+		_, err := cli.ParseBreakpoint(o.BreakAt)
 		return err
 	}
 	return nil

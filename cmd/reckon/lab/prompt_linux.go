@@ -10,17 +10,15 @@ import (
 	"strings"
 	"time"
 
-	"github.com/reckon-bench/reckon/internal/command/exit"
-	"github.com/reckon-bench/reckon/internal/command/prompt"
+	"github.com/reckon-bench/reckon/cmd/reckon/cli"
+	"github.com/reckon-bench/reckon/reckon/lab"
 	"github.com/reckon-bench/reckon/reckon/plan"
-	"github.com/reckon-bench/reckon/reckon/vm"
-	"github.com/reckon-bench/reckon/reckon/vm/guest"
 	"github.com/reckon-bench/reckon/results"
 )
 
 // An inspector implements the commands at the prompt of a stopped machine.
 type inspector struct {
-	guest     *vm.Guest
+	guest     *lab.Guest
 	hosts     string    // a line for each host, with its address and name
 	stoppedAt time.Time // by the guest's clock, as are the other times
 	loadStart time.Time // the prompt shows times relative to this
@@ -34,36 +32,36 @@ type inspector struct {
 
 func newInspector(recorded *results.Dir, at time.Time) *inspector {
 	i := &inspector{stoppedAt: at}
-	if zero, err := guestTime(recorded, prompt.Breakpoint{}); err == nil {
+	if zero, err := guestTime(recorded, cli.Breakpoint{}); err == nil {
 		i.loadStart = zero
 	}
 	return i
 }
 
-func (i *inspector) prompt(hosts []plan.Host) *prompt.Prompt {
-	p := &prompt.Prompt{Name: "lab", Out: os.Stdout, HostDoc: "any command on the host, by sh -c", Commands: []prompt.Command{
+func (i *inspector) prompt(hosts []plan.Host) *cli.Prompt {
+	p := &cli.Prompt{Name: "lab", Out: os.Stdout, HostDoc: "any command on the host, by sh -c", Commands: []cli.PromptCommand{
 		{Name: "ps", Doc: "what runs", Run: i.guestCommand("ps")},
 		{Name: "events", Args: "[N]", Doc: "the last events of the record", Most: 1, Run: i.guestCommand("events")},
 		{Name: "log", Args: "HOST [N]", Doc: "its last lines", Least: 1, Most: 2, Run: i.guestCommand("log")},
 		{Name: "links", Doc: "every host's interface and counters", Run: i.guestCommand("links")},
 		{Name: "disk", Args: "NODE", Doc: "its files", Least: 1, Most: 1, Run: i.guestCommand("disk")},
-		{Name: "sh", Args: "COMMAND...", Doc: "any command outside the hosts", Least: 1, Most: prompt.Rest, Run: i.guestCommand("sh")},
+		{Name: "sh", Args: "COMMAND...", Doc: "any command outside the hosts", Least: 1, Most: cli.Rest, Run: i.guestCommand("sh")},
 		{
-			Name: "touch", Args: "COMMAND...", Least: 1, Most: prompt.Rest, Run: i.touch,
+			Name: "touch", Args: "COMMAND...", Least: 1, Most: cli.Rest, Run: i.touch,
 			Doc: "what one of the commands above, or one on a host, changes stays, " +
 				"and the run is marked as touched: touch n1 kill -9 1234",
 		},
 		{Name: "step", Args: "[TIME]", Doc: "run for that long (10ms), and stop again", Most: 1, Run: i.step},
 		{
 			Name: "continue", Doc: "run to the end; Ctrl-D does the same",
-			Run: func(context.Context, []string) error { return prompt.ErrExit },
+			Run: func(context.Context, []string) error { return cli.ErrExit },
 		},
 		{Name: "gdb", Doc: "let gdb attach, and drive the machine from here on", Run: i.gdb},
 		{Name: "exit", Doc: "end the machine and keep nothing", Run: i.exit},
 	}}
 	p.Note = "Everything stands still. " +
 		"Except for touch, commands run on a copy, which is thrown away when the run goes on.\n" +
-		fmt.Sprintf("A command is killed after %v of the machine's time; Ctrl-C ends the machine.", guest.Patience)
+		fmt.Sprintf("A command is killed after %v of the machine's time; Ctrl-C ends the machine.", lab.GuestPatience)
 	for _, h := range hosts {
 		p.Hosts = append(p.Hosts, h.Name)
 		i.hosts += fmt.Sprintln(h.Addr, h.Name)
@@ -79,7 +77,7 @@ func (i *inspector) prompt(hosts []plan.Host) *prompt.Prompt {
 }
 
 // inspect serves the prompt each time the machine stops, until the user lets it run to its end.
-func (i *inspector) inspect(ctx context.Context, g *vm.Guest, p *prompt.Prompt) (touched []string, err error) {
+func (i *inspector) inspect(ctx context.Context, g *lab.Guest, p *cli.Prompt) (touched []string, err error) {
 	i.guest = g
 	for {
 		stopped, err := g.Stopped()
@@ -107,7 +105,7 @@ func (i *inspector) inspect(ctx context.Context, g *vm.Guest, p *prompt.Prompt) 
 // end ends the inspection with the error.
 func (i *inspector) end(err error) error {
 	i.err = err
-	return prompt.ErrExit
+	return cli.ErrExit
 }
 
 // guestCommand returns a prompt command that runs the named query in the guest.
@@ -141,7 +139,7 @@ func (i *inspector) recordChange(what string) {
 
 func (i *inspector) exit(context.Context, []string) error {
 	fmt.Fprintln(os.Stderr, "ended at the prompt; nothing is kept")
-	return i.end(exit.Status(results.StatusUnknown.Exit()))
+	return i.end(cli.ExitStatus(results.StatusUnknown.Exit()))
 }
 
 // errAttached leaves the machine to gdb.
@@ -163,15 +161,15 @@ func (i *inspector) gdb(context.Context, []string) error {
 }
 
 func (i *inspector) step(_ context.Context, args []string) error {
-	length := guest.Beat
+	length := lab.GuestBeat
 	if len(args) == 1 {
 		var err error
-		if length, err = time.ParseDuration(args[0]); err != nil || length < guest.Beat {
-			return fmt.Errorf("step %s: want a time from %v up, such as 100ms", args[0], guest.Beat)
+		if length, err = time.ParseDuration(args[0]); err != nil || length < lab.GuestBeat {
+			return fmt.Errorf("step %s: want a time from %v up, such as 100ms", args[0], lab.GuestBeat)
 		}
 	}
 	i.until = i.stoppedAt.Add(length)
-	return prompt.ErrExit
+	return cli.ErrExit
 }
 
 // hostShellPrelude defines the shell function on, which runs a command in a host, even one whose processes are all

@@ -14,10 +14,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/reckon-bench/reckon/internal/command/launch"
-	"github.com/reckon-bench/reckon/internal/run/withheld"
+	"github.com/reckon-bench/reckon/cmd/reckon/cli/launch"
+	"github.com/reckon-bench/reckon/reckon/lab"
 	"github.com/reckon-bench/reckon/reckon/plan"
-	"github.com/reckon-bench/reckon/reckon/vm"
 	"github.com/reckon-bench/reckon/results"
 )
 
@@ -54,7 +53,7 @@ type Host struct {
 }
 
 // saveRun writes the run's files to a new directory, or returns nil if there are none.
-func saveRun(p *plan.Plan, o Options, out vm.Outcome) (dir *results.Dir, err error) {
+func saveRun(p *plan.Plan, o Options, out lab.Outcome) (dir *results.Dir, err error) {
 	if len(out.Files) == 0 || !bytes.Contains(out.Files[:min(len(out.Files), 4096)], []byte(guestRunDir+"/")) {
 		return nil, nil
 	}
@@ -111,12 +110,12 @@ func unpackOne(root *os.Root, name string, h *tar.Header, content io.Reader) err
 	return nil
 }
 
-func newRecord(m vm.Machine, o Options) (Record, error) {
-	version, err := vm.Version()
+func newRecord(m lab.Machine, o Options) (Record, error) {
+	version, err := lab.Version()
 	return Record{
 		Seed: m.Seed, Program: fmt.Sprintf("%x", sha256.Sum256(m.Program)), Kernel: m.Kernel.Release, Files: m.Kernel.Digest,
 		QEMU: version, Machine: m.Arguments(), Suite: o.Suite, Memory: o.Memory,
-		Arguments: withheld.Secrets{}.MaskArguments(m.Args),
+		Arguments: plan.WithheldSecrets{}.MaskArguments(m.Args),
 	}, err
 }
 
@@ -124,7 +123,7 @@ func newRecord(m vm.Machine, o Options) (Record, error) {
 func HostFile(dir string) string { return filepath.Clean(dir) + ".host.json" }
 
 // writeHost writes the digests of the run's files, and what the run cost, beside its directory.
-func writeHost(dir *results.Dir, began time.Time, out vm.Outcome) (h Host, err error) {
+func writeHost(dir *results.Dir, began time.Time, out lab.Outcome) (h Host, err error) {
 	load, _ := os.ReadFile("/proc/loadavg")
 	h = Host{
 		Started: began, Wall: time.Since(began).Seconds(), CPU: out.CPU.Seconds(), Boot: out.Boot.Seconds(),

@@ -10,18 +10,17 @@ import (
 	"slices"
 	"time"
 
-	"github.com/reckon-bench/reckon/internal/command/exit"
-	"github.com/reckon-bench/reckon/internal/command/prompt"
+	"github.com/reckon-bench/reckon/cmd/reckon/cli"
 	"github.com/reckon-bench/reckon/reckon"
-	"github.com/reckon-bench/reckon/reckon/child"
-	"github.com/reckon-bench/reckon/reckon/vm"
+	"github.com/reckon-bench/reckon/reckon/lab"
+	"github.com/reckon-bench/reckon/reckon/machine/proc"
 	"github.com/reckon-bench/reckon/results"
 )
 
 // Replay repeats a run that was recorded in the lab. With a breakpoint, it stops there and shows a prompt. Otherwise it
 // compares every file with the recorded one.
 func Replay(recorded *results.Dir, o Options) error {
-	stop, err := prompt.ParseBreakpoint(o.BreakAt)
+	stop, err := cli.ParseBreakpoint(o.BreakAt)
 	if o.BreakAt != "" && err != nil {
 		return err
 	}
@@ -34,8 +33,8 @@ func Replay(recorded *results.Dir, o Options) error {
 		return err
 	}
 	o.Suite, o.Memory = old.Suite, old.Memory
-	child.SurviveClosedOutput()
-	ctx, end := signal.NotifyContext(context.Background(), child.Interrupts()...)
+	proc.SurviveClosedOutput()
+	ctx, end := signal.NotifyContext(context.Background(), proc.Interrupts()...)
 	defer end()
 	m, err := newMachine(ctx, p, o)
 	if err != nil {
@@ -63,16 +62,16 @@ func Replay(recorded *results.Dir, o Options) error {
 	i := newInspector(recorded, c.stop)
 	defer func() { _ = os.Remove(i.socket) }() // there may be none
 	prompt := i.prompt(p.Hosts)
-	c.inspect = func(ctx context.Context, g *vm.Guest) ([]string, error) { return i.inspect(ctx, g, prompt) }
+	c.inspect = func(ctx context.Context, g *lab.Guest) ([]string, error) { return i.inspect(ctx, g, prompt) }
 	_, status, err := c.execute(ctx)
 	if i.failed {
-		status = exit.Status(1)
+		status = cli.ExitStatus(1)
 	}
 	return errors.Join(err, status, prompt.Close())
 }
 
 // guestTime returns the time of the breakpoint by the guest's clock.
-func guestTime(recorded *results.Dir, stop prompt.Breakpoint) (time.Time, error) {
+func guestTime(recorded *results.Dir, stop cli.Breakpoint) (time.Time, error) {
 	h, _, err := recorded.History()
 	if err != nil {
 		return time.Time{}, err
@@ -165,11 +164,11 @@ func (c labRun) replayAndCompare(ctx context.Context, recorded *results.Dir) err
 	}
 	names, all, err := compareFiles(recorded.Path(), dir.Path())
 	if err != nil {
-		return exit.Harness(err)
+		return cli.HarnessError(err)
 	}
 	if len(names) > 0 {
 		fmt.Printf("of %d files, %d differ from those of %s: %q\n", all, len(names), recorded, names)
-		return exit.Harness(errDiffers)
+		return cli.HarnessError(errDiffers)
 	}
 	fmt.Printf("all %d files are those of %s, byte for byte\n", all, recorded)
 	return nil

@@ -14,19 +14,16 @@ import (
 	"strings"
 	"time"
 
-	"github.com/reckon-bench/reckon/internal/command/exit"
-	"github.com/reckon-bench/reckon/internal/command/launch"
-	"github.com/reckon-bench/reckon/internal/command/screen"
-	"github.com/reckon-bench/reckon/internal/machine/inherited"
+	"github.com/reckon-bench/reckon/cmd/reckon/cli"
+	"github.com/reckon-bench/reckon/cmd/reckon/cli/launch"
 	"github.com/reckon-bench/reckon/reckon"
-	"github.com/reckon-bench/reckon/reckon/child"
-	"github.com/reckon-bench/reckon/reckon/parts"
+	"github.com/reckon-bench/reckon/reckon/lab"
+	"github.com/reckon-bench/reckon/reckon/machine/proc"
+	"github.com/reckon-bench/reckon/reckon/machine/resources"
 	"github.com/reckon-bench/reckon/reckon/plan"
-	"github.com/reckon-bench/reckon/reckon/vm"
-	"github.com/reckon-bench/reckon/reckon/vm/guest"
+	"github.com/reckon-bench/reckon/reckon/plan/simplify"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/judge"
-	"github.com/reckon-bench/reckon/results/simplify"
 )
 
 // guestRunDir is where the run's directory is in the machine.
@@ -38,8 +35,8 @@ func Run(p *plan.Plan, o Options) error {
 	if err := errors.Join(o.check(), launch.CheckUnused(o.Location, "a run never overwrites another")); err != nil {
 		return err
 	}
-	child.SurviveClosedOutput()
-	ctx, stop := signal.NotifyContext(context.Background(), child.Interrupts()...)
+	proc.SurviveClosedOutput()
+	ctx, stop := signal.NotifyContext(context.Background(), proc.Interrupts()...)
 	defer stop()
 	m, err := newMachine(ctx, p, o)
 	if err != nil {
@@ -60,14 +57,14 @@ func Run(p *plan.Plan, o Options) error {
 
 // A labRun executes one plan in one virtual machine.
 type labRun struct {
-	machine vm.Machine
+	machine lab.Machine
 	plan    *plan.Plan
 	options Options
 
 	// stop is the breakpoint by the guest's clock. The zero time means none.
 	stop time.Time
 	// inspect, if not nil, takes over the stopped guest. It returns when the guest is to run to its end.
-	inspect func(context.Context, *vm.Guest) (touched []string, err error)
+	inspect func(context.Context, *lab.Guest) (touched []string, err error)
 }
 
 // execute makes the run and prints its summary. It returns the run's directory, and the exit status for its verdict.
@@ -77,31 +74,31 @@ func (c labRun) execute(ctx context.Context) (dir *results.Dir, status, err erro
 	switch {
 	case ctx.Err() != nil:
 		fmt.Fprintln(os.Stderr, "interrupted: nothing is kept; the same seed gives the same run")
-		return nil, nil, exit.Status(results.StatusUnknown.Exit())
+		return nil, nil, cli.ExitStatus(results.StatusUnknown.Exit())
 	case err != nil:
-		return nil, nil, exit.Harness(err)
+		return nil, nil, cli.HarnessError(err)
 	}
 	if dir, err = saveRun(c.plan, c.options, out); err != nil {
-		return nil, nil, exit.Harness(err)
+		return nil, nil, cli.HarnessError(err)
 	}
 	if dir == nil { // refused before anything was started, or lost; the machine said why
-		return nil, nil, exit.Status(min(out.Status, exit.HarnessStatus))
+		return nil, nil, cli.ExitStatus(min(out.Status, cli.HarnessStatus))
 	}
 	summary, h, err := c.conclude(dir, began, out, touched)
 	if err != nil && len(touched) > 0 { // no seed gives this run again
-		return nil, nil, exit.Harness(fmt.Errorf("%w; the record is kept in %s", err, dir))
+		return nil, nil, cli.HarnessError(fmt.Errorf("%w; the record is kept in %s", err, dir))
 	}
 	if err != nil { // usually a full disk; a partial run is not worth keeping, as its seed reproduces it
 		_ = os.Remove(HostFile(dir.Path()))           // it may not exist
 		first, _, _ := strings.Cut(err.Error(), "\n") // there may be one for each figure
-		return nil, nil, exit.Harness(errors.Join(fmt.Errorf("%s; nothing is kept", first), os.RemoveAll(dir.Path())))
+		return nil, nil, cli.HarnessError(errors.Join(fmt.Errorf("%s; nothing is kept", first), os.RemoveAll(dir.Path())))
 	}
 	if c.options.Location == "" {
 		_ = results.PointLatest(dir.Path()) // only a convenience: the path is printed below
 	}
-	screen.Summary(os.Stdout, dir, summary, c.options.Verbose)
+	cli.Summary(os.Stdout, dir, summary, c.options.Verbose)
 	fmt.Println(digestLine(h, touched))
-	return dir, exit.Of(summary.Verdict), nil
+	return dir, cli.StatusOf(summary.Verdict), nil
 }
 
 // digestLine returns the line with the run's digest, and whether the same seed reproduces the run.
@@ -114,7 +111,7 @@ func digestLine(h Host, touched []string) string {
 }
 
 // conclude completes the directory: what the run depends on, its verdict and figures, and the digests.
-func (c labRun) conclude(dir *results.Dir, began time.Time, out vm.Outcome, touched []string) (s results.Summary, h Host, err error) {
+func (c labRun) conclude(dir *results.Dir, began time.Time, out lab.Outcome, touched []string) (s results.Summary, h Host, err error) {
 	record, err := newRecord(c.machine, c.options)
 	if err != nil {
 		return s, h, err
@@ -133,7 +130,7 @@ func (c labRun) conclude(dir *results.Dir, began time.Time, out vm.Outcome, touc
 }
 
 // runMachine runs the machine to its end.
-func (c labRun) runMachine(ctx context.Context) (out vm.Outcome, touched []string, err error) {
+func (c labRun) runMachine(ctx context.Context) (out lab.Outcome, touched []string, err error) {
 	g, err := c.machine.Start(ctx, c.stop)
 	if err != nil {
 		return out, nil, err
@@ -149,11 +146,11 @@ func (c labRun) runMachine(ctx context.Context) (out vm.Outcome, touched []strin
 }
 
 // newMachine configures the virtual machine for the plan.
-func newMachine(ctx context.Context, p *plan.Plan, o Options) (m vm.Machine, err error) {
+func newMachine(ctx context.Context, p *plan.Plan, o Options) (m lab.Machine, err error) {
 	if err := checkProgramsAvailable(p); err != nil {
 		return m, err
 	}
-	kernel, err := vm.Find(ctx, o.Suite, os.Stderr)
+	kernel, err := lab.Find(ctx, o.Suite, os.Stderr)
 	if err != nil {
 		return m, err
 	}
@@ -174,10 +171,10 @@ func newMachine(ctx context.Context, p *plan.Plan, o Options) (m vm.Machine, err
 	if err := launch.Prepare(p); err != nil {
 		return m, err
 	}
-	m = vm.Machine{
+	m = lab.Machine{
 		Kernel: kernel, Program: self, Memory: o.Memory, Seed: p.Options.Seed,
 		Args:   guestArgs(p, o.KeepData),
-		Env:    []string{"RECKON_MACHINE=" + inherited.LabName, inherited.LabEnvironment},
+		Env:    []string{"RECKON_MACHINE=" + resources.LabName, resources.LabEnvironment},
 		Stdout: io.Discard, Stderr: os.Stderr, Answers: os.Stdout,
 		States: kernel.States,
 	}
@@ -199,7 +196,7 @@ func checkProgramsAvailable(p *plan.Plan) error {
 
 // addSystemPrograms adds the system's program to the machine's files, and the program that a fault switches nodes to.
 // It skips those that are reckon's own binary.
-func addSystemPrograms(m *vm.Machine, found *reckon.Prepared) error {
+func addSystemPrograms(m *lab.Machine, found *reckon.Prepared) error {
 	if found == nil {
 		return nil
 	}
@@ -232,9 +229,9 @@ func addSystemPrograms(m *vm.Machine, found *reckon.Prepared) error {
 // guestArgs returns the command line of reckon in the machine. It has only the flags that were given, because some flags
 // refuse others even with their default values.
 func guestArgs(p *plan.Plan, keepData bool) []string {
-	args := append([]string{guest.Program, "run"}, simplify.Given(p.Words, p.Flags, p.Given).Arguments()...)
+	args := append([]string{lab.GuestProgram, "run"}, simplify.Given(p.Words, p.Flags, p.Given).Arguments()...)
 	if len(p.Origin.Warnings) > 0 { // the guest prints and records them with its own
-		args = append(args, launch.OriginArgument(parts.Origin{Warnings: p.Origin.Warnings}))
+		args = append(args, launch.OriginArgument(plan.Origin{Warnings: p.Origin.Warnings}))
 	}
 	if keepData {
 		args = append(args, "--keep-data")

@@ -6,8 +6,8 @@ import (
 	"testing"
 
 	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/lab"
 	"github.com/reckon-bench/reckon/reckon/plan"
-	"github.com/reckon-bench/reckon/reckon/vm/guest"
 
 	_ "github.com/reckon-bench/reckon/faults"
 	_ "github.com/reckon-bench/reckon/systems"
@@ -23,7 +23,7 @@ func TestArguments(t *testing.T) {
 		t.Fatal(err)
 	}
 	want := []string{
-		guest.Program, "run", "etcd", "wan", "uniform", "none", "--wan-regions=frankfurt", "--wan-regions=london", "--wan-regions=madrid",
+		lab.GuestProgram, "run", "etcd", "wan", "uniform", "none", "--wan-regions=frankfurt", "--wan-regions=london", "--wan-regions=madrid",
 		"--keep-data", "--record-only", "--result-location=" + guestRunDir, "--seed=7",
 	}
 	if got := guestArgs(p, true); !slices.Equal(got, want) {

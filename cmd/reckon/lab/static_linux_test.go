@@ -7,8 +7,8 @@ import (
 	"testing"
 
 	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/lab"
 	"github.com/reckon-bench/reckon/reckon/plan"
-	"github.com/reckon-bench/reckon/reckon/vm"
 )
 
 // Only a program that needs nothing else comes into the machine: no dynamic linker, and no interpreter.
@@ -18,7 +18,7 @@ func TestOnlyStaticPrograms(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, path := range []string{"/bin/sh", script} {
-		var m vm.Machine
+		var m lab.Machine
 		if err := addSystemPrograms(&m, &reckon.Prepared{Path: path}); err == nil || !strings.Contains(err.Error(), path) || !strings.Contains(err.Error(), "CGO_ENABLED=0") {
 			t.Errorf("%s: %v", path, err)
 		}

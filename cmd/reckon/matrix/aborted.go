@@ -5,7 +5,7 @@ import (
 	"path/filepath"
 	"strings"
 
-	"github.com/reckon-bench/reckon/results/matrix/index"
+	"github.com/reckon-bench/reckon/results/study/matrix/index"
 )
 
 // isAbortedStart reports whether dir is a directory with nothing but what a matrix writes before its first index.

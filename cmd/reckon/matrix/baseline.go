@@ -13,15 +13,14 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"github.com/reckon-bench/reckon/internal/command/exit"
-	"github.com/reckon-bench/reckon/internal/command/screen"
-	"github.com/reckon-bench/reckon/internal/result/baseline"
-	"github.com/reckon-bench/reckon/internal/result/drilldir"
+	"github.com/reckon-bench/reckon/cmd/reckon/cli"
 	"github.com/reckon-bench/reckon/reckon/history"
-	"github.com/reckon-bench/reckon/results/matrix"
-	"github.com/reckon-bench/reckon/results/matrix/campaign"
-	"github.com/reckon-bench/reckon/results/matrix/index"
-	"github.com/reckon-bench/reckon/results/measure"
+	"github.com/reckon-bench/reckon/results/judge/measure"
+	"github.com/reckon-bench/reckon/results/study/gate"
+	"github.com/reckon-bench/reckon/results/study/matrix"
+	"github.com/reckon-bench/reckon/results/study/matrix/campaign"
+	"github.com/reckon-bench/reckon/results/study/matrix/index"
+	"github.com/reckon-bench/reckon/workloads/app/drill"
 )
 
 // baselineFlags are the flags by which matrix and merge compare their result with earlier ones.
@@ -87,7 +86,7 @@ func (b *baselineFlags) request() (*index.Baseline, error) {
 func (b *baselineFlags) setFailOnWarning(x *index.Index) error {
 	if b.failOn != "warning" {
 		return nil
-	} else if len(x.Cells) > 0 && !drilldir.IsDrill(x) {
+	} else if len(x.Cells) > 0 && !drill.IsDrill(x) {
 		return errors.New("--fail-on warning: applies only to a drill; reckon drill --dry-run writes one as a matrix")
 	}
 	x.FailOnWarning = true
@@ -149,14 +148,14 @@ func compareDraft(dir *campaign.Dir, final string) error {
 	if dir.Index.Baseline == nil {
 		return nil
 	}
-	if b := dir.Index.Baseline; b.GateByDefault && drilldir.IsDrill(dir.Index) { // it measures no times
+	if b := dir.Index.Baseline; b.GateByDefault && drill.IsDrill(dir.Index) { // it measures no times
 		b.Gate = false
 	}
 	cells, err := dir.File().Cells()
 	if err == nil {
-		err = baseline.CompareDraft(dir.Path(), final, dir.Index, cells)
+		err = gate.CompareDraft(dir.Path(), final, dir.Index, cells)
 	}
-	return exit.Harness(errors.Join(err, baseline.MarkReports(dir.Path(), dir.Index), dir.Write()))
+	return cli.HarnessError(errors.Join(err, gate.MarkReports(dir.Path(), dir.Index), dir.Write()))
 }
 
 // printBaseline prints the largest changes, and what differs.
@@ -165,14 +164,14 @@ func printBaseline(out io.Writer, b *index.Baseline) {
 		return
 	}
 	fmt.Fprintln(out)
-	screen.Line(out, "", b.Headline())
+	cli.Line(out, "", b.Headline())
 	for _, c := range b.Largest() {
-		screen.Line(out, "  ", c.Configuration+": "+c.Summary())
+		cli.Line(out, "  ", c.Configuration+": "+c.Summary())
 	}
 	for _, d := range b.Differences {
-		screen.Line(out, "  differs: ", d)
+		cli.Line(out, "  differs: ", d)
 	}
 	for _, n := range b.Notes {
-		screen.Line(out, "  note: ", n)
+		cli.Line(out, "  note: ", n)
 	}
 }

@@ -9,13 +9,12 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/reckon-bench/reckon/internal/machine/inputfile"
-	"github.com/reckon-bench/reckon/internal/result/inputs"
-	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/reckon/flags"
 	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/reckon/lib/human"
 	"github.com/reckon-bench/reckon/reckon/plan"
-	"github.com/reckon-bench/reckon/results/matrix"
+	"github.com/reckon-bench/reckon/results/judge/conditions"
+	"github.com/reckon-bench/reckon/results/study/matrix"
 )
 
 // maxEmbeddedBytes bounds the total size of the files in a ConfigMap. kubectl apply copies them, in base64, into an
@@ -35,7 +34,7 @@ type jobInputs struct {
 
 // findJobInputs returns the files of the cells, which must have been planned by this process.
 func findJobInputs(f *matrix.File, cells []*matrix.Cell) jobInputs {
-	public, secret := inputfile.Opened()
+	public, secret := flags.Opened()
 	in := jobInputs{required: matrix.Files(cells)}
 	in.others = slices.DeleteFunc(secret, func(name string) bool { return !isFile(name) }) // .env is optional
 	in.indirect = slices.DeleteFunc(public, func(name string) bool { return name == f.Name })
@@ -50,7 +49,7 @@ func findJobInputs(f *matrix.File, cells []*matrix.Cell) jobInputs {
 			in.configs = append(in.configs, p.Import.File)
 		}
 		_, program, _ := strings.Cut(c.Words.System, "@")
-		for _, name := range slices.Concat(inputs.FileValues(c.Flags), inputs.NamesInCommands(p), []string{program}) {
+		for _, name := range slices.Concat(conditions.FileValues(c.Flags), conditions.NamesInCommands(p), []string{program}) {
 			if !filepath.IsAbs(name) && isFile(name) {
 				in.others = append(in.others, name)
 			}
@@ -130,7 +129,7 @@ func readEmbeddedFiles(names []string) (all []embeddedFile, err error) {
 		}
 		if size += len(b); size > maxEmbeddedBytes {
 			return nil, fmt.Errorf("the files that the matrix names have more than %s bytes: put some in the image, "+
-				"and name them by absolute paths", amount.Count(maxEmbeddedBytes))
+				"and name them by absolute paths", human.Count(maxEmbeddedBytes))
 		}
 		all = append(all, embeddedFile{filepath.Clean(name), base64.StdEncoding.EncodeToString(b)})
 	}

@@ -5,13 +5,13 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/reckon-bench/reckon/internal/machine/inputfile"
+	"github.com/reckon-bench/reckon/reckon/flags"
 )
 
 func TestAJobEmbedsTheConfigurationButNotItsEnvironmentFile(t *testing.T) {
 	t.Chdir(t.TempDir())
-	inputfile.ForgetOpened()
-	t.Cleanup(inputfile.ForgetOpened)
+	flags.ForgetOpened()
+	t.Cleanup(flags.ForgetOpened)
 	const file = "{system: etcd, topology: simple, workload: uniform, fault: none, flags: {etcd-config: compose.yaml}}"
 	for name, text := range map[string]string{
 		"m.yaml":       file,

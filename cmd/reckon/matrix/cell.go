@@ -9,24 +9,23 @@ import (
 	"strings"
 	"time"
 
-	"github.com/reckon-bench/reckon/internal/command/launch"
-	"github.com/reckon-bench/reckon/internal/machine/batch"
-	"github.com/reckon-bench/reckon/internal/result/inputs"
-	"github.com/reckon-bench/reckon/internal/run/withheld"
-	"github.com/reckon-bench/reckon/reckon/parts"
-	"github.com/reckon-bench/reckon/results/judge"
-	"github.com/reckon-bench/reckon/results/matrix"
-	"github.com/reckon-bench/reckon/results/matrix/campaign"
-	"github.com/reckon-bench/reckon/results/series"
+	"github.com/reckon-bench/reckon/cmd/reckon/cli/launch"
+	"github.com/reckon-bench/reckon/reckon/machine/batch"
+	"github.com/reckon-bench/reckon/reckon/plan"
+	resultsjudge "github.com/reckon-bench/reckon/results/judge"
+	"github.com/reckon-bench/reckon/results/judge/conditions"
+	"github.com/reckon-bench/reckon/results/study/matrix"
+	"github.com/reckon-bench/reckon/results/study/matrix/campaign"
+	"github.com/reckon-bench/reckon/results/study/series"
 )
 
 // A Runner runs the cells of a matrix, each in a child process.
 type Runner struct {
-	KeepData bool             // keep the data of nodes and workers of every run
-	WorkDir  string           // if set, cells run here, and their records are then copied to the matrix
-	Secrets  withheld.Secrets // of the cells' masked commands; see JoinSecrets
-	tag      string           // of the matrix
-	drafts   *batch.Pool      // if not nil, it runs the cells that are drawn on demand
+	KeepData bool                 // keep the data of nodes and workers of every run
+	WorkDir  string               // if set, cells run here, and their records are then copied to the matrix
+	Secrets  plan.WithheldSecrets // of the cells' masked commands; see JoinSecrets
+	tag      string               // of the matrix
+	drafts   *batch.Pool          // if not nil, it runs the cells that are drawn on demand
 }
 
 // reportTime is the time allowed for the steps of a cell that have no timeout of their own, such as drawing its report.
@@ -66,10 +65,10 @@ func (r Runner) process(c *matrix.Cell, dir string, log io.Writer, say func(line
 	args, masks, _ := c.RunArguments(r.Secrets) // the run refuses a secret that is still masked
 	args = append(append([]string{c.Command()}, args...), "--result-location="+dir)
 	args = append(args, c.ThresholdArguments()...)
-	args = append(args, launch.OriginArgument(parts.Origin{
+	args = append(args, launch.OriginArgument(plan.Origin{
 		Files: c.Readings.Files,
 
-		Cell: true, Control: c.IsControl(), Tag: r.tag, Inputs: inputs.Named(c.Flags),
+		Cell: true, Control: c.IsControl(), Tag: r.tag, Inputs: conditions.NamedInputs(c.Flags),
 		ReportOnDemand: c.ReportOnDemand(), Masks: masks,
 	}))
 	if r.KeepData {
@@ -87,5 +86,5 @@ func cellTimeout(c *matrix.Cell) time.Duration {
 	p := c.Plan()
 	setup := p.LaunchBound() + p.PreloadLimit()
 	load := p.Options.Duration + p.Options.OpTimeout
-	return setup + load + p.SettleTimeout() + p.LiftedTimeout() + p.Bounds.Final + judge.CheckTime + reportTime
+	return setup + load + p.SettleTimeout() + p.LiftedTimeout() + p.Bounds.Final + resultsjudge.CheckTime + reportTime
 }

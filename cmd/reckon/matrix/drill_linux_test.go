@@ -6,13 +6,12 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/reckon-bench/reckon/internal/command/exit"
-	"github.com/reckon-bench/reckon/internal/result/drill"
-	"github.com/reckon-bench/reckon/internal/result/drilldir"
+	"github.com/reckon-bench/reckon/cmd/reckon/cli"
 	"github.com/reckon-bench/reckon/results"
-	"github.com/reckon-bench/reckon/results/matrix"
-	"github.com/reckon-bench/reckon/results/matrix/campaign"
-	"github.com/reckon-bench/reckon/results/matrix/index"
+	"github.com/reckon-bench/reckon/results/study/matrix"
+	"github.com/reckon-bench/reckon/results/study/matrix/campaign"
+	"github.com/reckon-bench/reckon/results/study/matrix/index"
+	"github.com/reckon-bench/reckon/workloads/app/drill"
 )
 
 // finishedDrill returns a drill that skipped cut-off, and whose only scenario ended with the verdict.
@@ -33,7 +32,7 @@ name: baseline, flags: {app: sleep 9, app-drill: within 0s, app-rules: "true", n
 	must(err)
 	cell := dir.Index.Cells[0]
 	cell.State, cell.Outcome = index.Finished, &index.Outcome{Verdict: verdict}
-	must(drilldir.WritePlan(dir.Path(), &drill.Drill{
+	must(drill.WritePlan(dir.Path(), &drill.Drill{
 		Format: 1, Skipped: map[string]string{"cut-off": "no resets"}, Unsupported: unsupported,
 	}))
 	must(dir.Write())
@@ -55,7 +54,7 @@ func TestDrillCannotPassWithoutAnUnsupportedScenario(t *testing.T) {
 	} {
 		dir := finishedDrill(t, c.verdict, c.unsupported)
 		var out strings.Builder
-		if got, _ := exit.Code(Print(&out, dir)); got != c.want {
+		if got, _ := cli.ExitCode(Print(&out, dir)); got != c.want {
 			t.Errorf("%v: got status %d, want %d", c, got, c.want)
 		}
 		want := c.unsupported != nil

@@ -10,10 +10,9 @@ import (
 
 	"github.com/cespare/xxhash/v2"
 
-	"github.com/reckon-bench/reckon/internal/machine/directory"
-	"github.com/reckon-bench/reckon/internal/machine/placement"
+	"github.com/reckon-bench/reckon/reckon/machine/files"
+	"github.com/reckon-bench/reckon/reckon/machine/resources"
 	"github.com/reckon-bench/reckon/results"
-	"github.com/reckon-bench/reckon/results/owner"
 )
 
 // A scratchRun is a directory on a local disk in which one cell runs before its record is copied to the matrix. Nodes
@@ -32,7 +31,7 @@ func newScratchRun(workDir, cell, home string) (*scratchRun, error) {
 	}
 	e := scratchRunIn(dir, cell, home)
 	if err == nil { // first, because it has the only links to the folders in --node-dirs
-		err = placement.RemoveScratch(filepath.Join(e.run, results.ScratchDir))
+		err = resources.RemoveScratch(filepath.Join(e.run, results.ScratchDir))
 	}
 	if err == nil {
 		err = cmp.Or(os.RemoveAll(e.dir), os.Mkdir(e.dir, 0o700))
@@ -76,9 +75,9 @@ func (e *scratchRun) moveTo(home string, warn func(error)) error {
 	}
 	var lost error
 	if _, err := os.Stat(e.dataPath()); err == nil {
-		lost = directory.Copy(filepath.Join(home, results.ScratchDir), e.dataPath(), nil)
+		lost = files.Copy(filepath.Join(home, results.ScratchDir), e.dataPath(), nil)
 	}
-	if err := owner.Give(home, filepath.Dir(home)); err != nil {
+	if err := files.GiveToOwner(home, filepath.Dir(home)); err != nil {
 		return e.preserve(err)
 	}
 	if lost != nil {
@@ -120,7 +119,7 @@ func (e *scratchRun) copyRecord(home string) error {
 			return fmt.Errorf("--work-dir: %w", err)
 		}
 	}
-	if err := directory.Copy(home, e.run, nil); err != nil {
+	if err := files.Copy(home, e.run, nil); err != nil {
 		return fmt.Errorf("copy the run from --work-dir: %w", err)
 	}
 	b, err := results.ReadRegular(summary)

@@ -8,17 +8,17 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/reckon-bench/reckon/internal/command/draft"
-	"github.com/reckon-bench/reckon/internal/plotspec"
-	"github.com/reckon-bench/reckon/internal/result/drilldir"
-	"github.com/reckon-bench/reckon/internal/result/matrixtable"
+	"github.com/reckon-bench/reckon/cmd/reckon/cli"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/results"
-	"github.com/reckon-bench/reckon/results/compare"
-	"github.com/reckon-bench/reckon/results/compare/plots"
-	"github.com/reckon-bench/reckon/results/matrix/campaign"
-	"github.com/reckon-bench/reckon/results/matrix/index"
-	"github.com/reckon-bench/reckon/results/measure"
+	"github.com/reckon-bench/reckon/results/judge/measure"
+	"github.com/reckon-bench/reckon/results/study/compare"
+	"github.com/reckon-bench/reckon/results/study/matrix/campaign"
+	"github.com/reckon-bench/reckon/results/study/matrix/index"
+	"github.com/reckon-bench/reckon/results/study/matrix/report"
+	"github.com/reckon-bench/reckon/results/study/plot"
+	"github.com/reckon-bench/reckon/results/study/plotspec"
+	"github.com/reckon-bench/reckon/workloads/app/drill"
 )
 
 // latencyPanel has the latencies of the default figures.
@@ -29,7 +29,7 @@ type figureDrawer struct {
 	dir   *campaign.Dir
 	runs  []compare.Run
 	cells []plotspec.Cell
-	table *matrixtable.Table
+	table *report.Table
 
 	diskErr *error // set if a figure could not be written
 }
@@ -43,7 +43,7 @@ func drawFigures(dir *campaign.Dir) (names []string, err error) {
 }
 
 func (d figureDrawer) noteDiskError(err error) {
-	if draft.IsDiskError(err) {
+	if cli.IsDiskError(err) {
 		*d.diskErr = err
 	}
 }
@@ -54,15 +54,15 @@ func (d figureDrawer) drawAll() []string {
 	x.Hidden = nil
 	x.Unlinked = nil
 	listed := dir.File().Figures()
-	isDrill := drilldir.IsDrill(x) // the default figures would show reckon's own light load
+	isDrill := drill.IsDrill(x) // the default figures would show reckon's own light load
 	if isDrill && len(listed) == 0 {
 		return nil
 	}
-	d.table = matrixtable.New(x, listed, dir.Path())
+	d.table = report.NewTable(x, listed, dir.Path())
 	d.runs = loadRuns(dir, listed)
-	d.cells = matrixtable.FigureCells(x, dir.Path())
+	d.cells = report.FigureCells(x, dir.Path())
 	if len(listed) == 0 {
-		return slices.Concat(d.drawLinked(plots.Defaults(d.runs)...), d.drawOverview(), d.drawCurves())
+		return slices.Concat(d.drawLinked(plot.Defaults(d.runs)...), d.drawOverview(), d.drawCurves())
 	}
 	names := d.drawListed(listed)
 	if isDrill || slices.ContainsFunc(listed, func(s plotspec.Spec) bool { return s.Name == plotspec.Overview }) {
@@ -87,11 +87,11 @@ func loadRuns(dir *campaign.Dir, listed []plotspec.Spec) []compare.Run {
 	return side.Runs
 }
 
-func (d figureDrawer) draw(specs ...plotspec.Spec) (plots.Drawn, error) {
+func (d figureDrawer) draw(specs ...plotspec.Spec) (plot.Drawn, error) {
 	x := d.dir.Index
-	drawAll := plots.DrawFigures
+	drawAll := plot.DrawFigures
 	if x.SafeCells {
-		drawAll = plots.DrawSafeFigures
+		drawAll = plot.DrawSafeFigures
 	}
 	for i := range specs {
 		specs[i].Cells = d.cells
@@ -124,12 +124,12 @@ func (d figureDrawer) drawListed(listed []plotspec.Spec) (names []string) {
 		d.dir.Index.NoteRuns("Left out: " + history.Printable(text) + ".")
 	}
 	slices.Sort(warnings)
-	plots.Drawn{Warnings: slices.Compact(warnings)}.Report(os.Stderr)
+	plot.Drawn{Warnings: slices.Compact(warnings)}.Report(os.Stderr)
 	return names
 }
 
 // describeLeftOut says what is missing of the named figure, and why.
-func describeLeftOut(name string, drawn plots.Drawn, err error) (all []string) {
+func describeLeftOut(name string, drawn plot.Drawn, err error) (all []string) {
 	what := "figure " + name
 	if len(drawn.Paths) > 0 {
 		what = "a part of " + what
@@ -150,7 +150,7 @@ func describeLeftOut(name string, drawn plots.Drawn, err error) (all []string) {
 }
 
 func (d figureDrawer) drawOverview() []string {
-	paths, err := plots.DrawOverview(d.table, d.runs, d.dir.Path(results.PlotsDir), d.dir.Index.SafeCells)
+	paths, err := plot.DrawOverview(d.table, d.runs, d.dir.Path(results.PlotsDir), d.dir.Index.SafeCells)
 	d.noteDiskError(err)
 	printFigureError(err)
 	return figureNames(paths)
@@ -174,7 +174,7 @@ func (d figureDrawer) drawLinked(specs ...plotspec.Spec) []string {
 
 // drawCurves draws the curves of a sweep. That of outages is only linked, because it misses those of single clients.
 func (d figureDrawer) drawCurves() (names []string) {
-	flag := matrixtable.SweptFlag(d.dir.Index)
+	flag := report.SweptFlag(d.dir.Index)
 	if flag == "" {
 		return nil
 	}
@@ -190,7 +190,7 @@ func (d figureDrawer) drawCurves() (names []string) {
 		names = append(names, d.drawLinked(sweepCurves(flag, latencyPanel, second))...)
 		names = append(names, d.drawDefault(sweepCurves(flag, latencyPanel))...)
 	}
-	plain := matrixtable.SweptPlainFlag(d.dir.Index)
+	plain := report.SweptPlainFlag(d.dir.Index)
 	if plain != "" && plain != flag {
 		names = append(names, d.drawLinked(sweepCurves(plain, latencyPanel, second))...)
 	}
@@ -210,7 +210,7 @@ func sweepCurves(flag string, panels ...string) plotspec.Spec {
 }
 
 func printFigureError(err error) {
-	if err != nil && !errors.Is(err, plots.ErrNothing) {
+	if err != nil && !errors.Is(err, plot.ErrNothing) {
 		fmt.Fprintln(os.Stderr, "note:", history.Printable(err.Error()))
 	}
 }

@@ -3,10 +3,10 @@ package matrix
 import (
 	"slices"
 
-	"github.com/reckon-bench/reckon/internal/plotspec"
 	"github.com/reckon-bench/reckon/results"
-	"github.com/reckon-bench/reckon/results/matrix"
-	"github.com/reckon-bench/reckon/results/measure"
+	"github.com/reckon-bench/reckon/results/judge/measure"
+	"github.com/reckon-bench/reckon/results/study/matrix"
+	"github.com/reckon-bench/reckon/results/study/plotspec"
 )
 
 // leaderNotes advises the flag leader if a threshold or a figure has the latency of single regions, and some cell leaves

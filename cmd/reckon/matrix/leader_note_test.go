@@ -3,7 +3,7 @@ package matrix
 import (
 	"testing"
 
-	"github.com/reckon-bench/reckon/results/matrix"
+	"github.com/reckon-bench/reckon/results/study/matrix"
 )
 
 func TestRegionalLatencyWithoutALeaderGetsANote(t *testing.T) {

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"github.com/reckon-bench/reckon/results"
-	"github.com/reckon-bench/reckon/results/matrix/index"
+	"github.com/reckon-bench/reckon/results/study/matrix/index"
 )
 
 func TestLockOutlastsAnEditor(t *testing.T) {

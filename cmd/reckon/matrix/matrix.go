@@ -14,18 +14,18 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/reckon-bench/reckon/cmd/reckon/cli"
+	"github.com/reckon-bench/reckon/cmd/reckon/cli/launch"
 	"github.com/reckon-bench/reckon/examples"
-	"github.com/reckon-bench/reckon/internal/command/launch"
-	"github.com/reckon-bench/reckon/internal/command/screen"
-	"github.com/reckon-bench/reckon/internal/result/inputs"
-	"github.com/reckon-bench/reckon/reckon/heap"
 	"github.com/reckon-bench/reckon/reckon/history"
-	"github.com/reckon-bench/reckon/reckon/manual"
-	"github.com/reckon-bench/reckon/results/judge"
-	"github.com/reckon-bench/reckon/results/matrix"
-	"github.com/reckon-bench/reckon/results/matrix/campaign"
-	"github.com/reckon-bench/reckon/results/matrix/index"
-	"github.com/reckon-bench/reckon/results/provenance"
+	"github.com/reckon-bench/reckon/reckon/lib/human"
+	"github.com/reckon-bench/reckon/reckon/machine/proc"
+	"github.com/reckon-bench/reckon/results"
+	resultsjudge "github.com/reckon-bench/reckon/results/judge"
+	"github.com/reckon-bench/reckon/results/judge/conditions"
+	"github.com/reckon-bench/reckon/results/study/matrix"
+	"github.com/reckon-bench/reckon/results/study/matrix/campaign"
+	"github.com/reckon-bench/reckon/results/study/matrix/index"
 )
 
 // matrixCall holds the flags of one call of the matrix command.
@@ -62,7 +62,7 @@ is a cell, which is run in a directory of its own, in an order that the file's s
   repeats: 5
   thresholds: ["outage < 5s"]
 
-` + manual.Page("matrix") + ` describes the rest.
+` + human.ManualPage("matrix") + ` describes the rest.
 The exit status is that of the worst cell: invalid 1, inconclusive 3, unknown or not finished 4, valid 0.`,
 		Example: `  reckon matrix --example >matrix.yaml           a file to start from
   reckon matrix matrix.yaml --dry-run            the cells and the time they take
@@ -89,7 +89,7 @@ The exit status is that of the worst cell: invalid 1, inconclusive 3, unknown or
 				call.Jobs = runtime.GOMAXPROCS(0)
 			}
 			if len(args) == 1 {
-				return inputs.ExplainMissing(call.run(args), args[0])
+				return conditions.ExplainMissing(call.run(args), args[0])
 			}
 			return call.run(args)
 		},
@@ -202,7 +202,7 @@ func (m *matrixCall) run(args []string) error {
 	if err := m.validateFlags(); err != nil {
 		return err
 	}
-	heap.Pace(judge.Garbage) // otherwise a large index would take twice its size
+	proc.PaceHeap(resultsjudge.Garbage) // otherwise a large index would take twice its size
 	if err := m.joinSubmission(args); err != nil {
 		return err
 	}
@@ -213,7 +213,7 @@ func (m *matrixCall) run(args []string) error {
 		return fmt.Errorf("--resume cannot be combined with --result-location: a matrix resumes in its own directory")
 	case len(args) != 1:
 		return fmt.Errorf("matrix wants one file, for example: "+
-			"reckon matrix examples/matrix.yaml (reckon matrix --example prints it; %s has more)", manual.Examples)
+			"reckon matrix examples/matrix.yaml (reckon matrix --example prints it; %s has more)", human.ExamplesPage)
 	}
 	f, err := m.readFile(args[0])
 	if err != nil {
@@ -262,7 +262,7 @@ func (m *matrixCall) run(args []string) error {
 	if location == m.resume && isAbortedStart(location) {
 		create = campaign.CreateIn
 	}
-	dir, err := create(location, f, cells, shard, provenance.Versions()["reckon"])
+	dir, err := create(location, f, cells, shard, results.ThisVersions()["reckon"])
 	if err != nil {
 		return err
 	}
@@ -291,13 +291,13 @@ func (m *matrixCall) readFile(path string) (*matrix.File, error) {
 
 // planCells lists and plans the file's cells. It prints a notice if that is slow.
 func planCells(f *matrix.File) ([]*matrix.Cell, error) {
-	listed := screen.Announce(os.Stderr, screen.Patience, "listing the cells of "+f.Name)
+	listed := cli.Announce(os.Stderr, cli.Patience, "listing the cells of "+f.Name)
 	cells, err := f.Cells()
 	listed()
 	if err != nil {
 		return nil, err
 	}
-	defer screen.Announce(os.Stderr, screen.Patience, fmt.Sprintf("planning %d cells", len(cells)))()
+	defer cli.Announce(os.Stderr, cli.Patience, fmt.Sprintf("planning %d cells", len(cells)))()
 	if err := f.Plan(cells); err != nil || !f.Simulated {
 		return cells, err
 	}

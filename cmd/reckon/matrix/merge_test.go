@@ -8,10 +8,10 @@ import (
 	"testing"
 
 	"github.com/reckon-bench/reckon/results"
-	"github.com/reckon-bench/reckon/results/compare/comparetest"
-	"github.com/reckon-bench/reckon/results/matrix"
-	"github.com/reckon-bench/reckon/results/matrix/campaign"
-	"github.com/reckon-bench/reckon/results/matrix/index"
+	"github.com/reckon-bench/reckon/results/resultstest"
+	"github.com/reckon-bench/reckon/results/study/matrix"
+	"github.com/reckon-bench/reckon/results/study/matrix/campaign"
+	"github.com/reckon-bench/reckon/results/study/matrix/index"
 )
 
 // A merged matrix has figures of the runs of all shards, and links to no others.
@@ -26,7 +26,7 @@ func TestMergeDrawsTheWhole(t *testing.T) {
 		d, err := campaign.Create(filepath.Join(root, string(rune('0'+i))), f, cells, matrix.Shard{Index: i, Of: 2}, "test")
 		must(t, err)
 		for _, c := range d.Index.Cells {
-			run := comparetest.Run{System: c.Words.System, TTR: []float64{1000 + float64(c.Number)}, Gap: 1000, Edit: func(s *results.Summary) { s.Words, s.Seed = c.Words.List(), c.Seed }}
+			run := resultstest.ComparedRun{System: c.Words.System, TTR: []float64{1000 + float64(c.Number)}, Gap: 1000, Edit: func(s *results.Summary) { s.Words, s.Seed = c.Words.List(), c.Seed }}
 			run.Write(t, d.Path(index.CellsDir, c.Name))
 			must(t, os.WriteFile(d.Path(index.CellsDir, c.Name, results.ReportFile), []byte("a report"), 0o666))
 		}

@@ -12,14 +12,13 @@ import (
 	"strings"
 	"time"
 
-	"github.com/reckon-bench/reckon/internal/command/exit"
-	"github.com/reckon-bench/reckon/internal/result/inputs"
+	"github.com/reckon-bench/reckon/cmd/reckon/cli"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/results"
-	"github.com/reckon-bench/reckon/results/matrix"
-	"github.com/reckon-bench/reckon/results/matrix/campaign"
-	"github.com/reckon-bench/reckon/results/matrix/index"
-	"github.com/reckon-bench/reckon/results/provenance"
+	"github.com/reckon-bench/reckon/results/judge/conditions"
+	"github.com/reckon-bench/reckon/results/study/matrix"
+	"github.com/reckon-bench/reckon/results/study/matrix/campaign"
+	"github.com/reckon-bench/reckon/results/study/matrix/index"
 )
 
 // The jobs of --submit use the same directory every night:
@@ -86,7 +85,7 @@ func (m *matrixCall) joinSubmission(args []string) error {
 	m.shard = shard.String()
 	request := nightRequest{file: f, tag: m.tag, shards: max(1, shard.Of)}
 	if err := request.begin(filepath.Dir(filepath.Clean(m.resume)), id); err != nil {
-		return exit.Harness(fmt.Errorf("begin the submitted matrix: %w", err))
+		return cli.HarnessError(fmt.Errorf("begin the submitted matrix: %w", err))
 	}
 	return nil
 }
@@ -125,7 +124,7 @@ func (r nightRequest) begin(root, id string) error {
 func (r nightRequest) decide(root, id string) (moves rotation, why string) {
 	entries, _ := os.ReadDir(root) // it is missing on the first night
 	var started time.Time
-	finishedShards, sums := 0, inputs.Sums{}
+	finishedShards, sums := 0, conditions.InputSums{}
 	for _, e := range entries {
 		if !e.IsDir() || (e.Name() != wholeDir && !strings.HasPrefix(e.Name(), "shard-")) {
 			continue
@@ -167,7 +166,7 @@ func (r nightRequest) decide(root, id string) (moves rotation, why string) {
 }
 
 // difference says why the shard is no part of the requested night, or returns "". now caches the sums of files.
-func (r nightRequest) difference(shard *campaign.Dir, now inputs.Sums) string {
+func (r nightRequest) difference(shard *campaign.Dir, now conditions.InputSums) string {
 	switch x := shard.Index; {
 	case x.Tag != r.tag:
 		return "had another tag"
@@ -175,7 +174,7 @@ func (r nightRequest) difference(shard *campaign.Dir, now inputs.Sums) string {
 		return "had another file"
 	case x.Seed != r.file.Seed || x.Simulated != r.file.Simulated || max(1, x.Shard.Of) != r.shards:
 		return "had another --seed, --simulate or --shards"
-	case x.Reckon != provenance.Versions()["reckon"]:
+	case x.Reckon != results.ThisVersions()["reckon"]:
 		return "had another version of reckon"
 	}
 	for _, c := range shard.Index.Cells {
@@ -247,5 +246,5 @@ func checkSubmissionBegan(out string) error {
 	}
 	fmt.Fprintf(os.Stderr, "reckon: merge: no shard has started since the job was submitted or last merged, "+
 		"so %s has no new results; see the shards' logs\n", history.Printable(root))
-	return exit.Of(results.StatusUnknown)
+	return cli.StatusOf(results.StatusUnknown)
 }

@@ -9,15 +9,14 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/reckon-bench/reckon/internal/command/exit"
-	"github.com/reckon-bench/reckon/internal/result/inputs"
-	"github.com/reckon-bench/reckon/reckon/parts"
+	"github.com/reckon-bench/reckon/cmd/reckon/cli"
+	reckonplan "github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/results"
-	"github.com/reckon-bench/reckon/results/compare/comparetest"
-	"github.com/reckon-bench/reckon/results/matrix"
-	"github.com/reckon-bench/reckon/results/matrix/campaign"
-	"github.com/reckon-bench/reckon/results/matrix/index"
-	"github.com/reckon-bench/reckon/results/provenance"
+	"github.com/reckon-bench/reckon/results/judge/conditions"
+	"github.com/reckon-bench/reckon/results/resultstest"
+	"github.com/reckon-bench/reckon/results/study/matrix"
+	"github.com/reckon-bench/reckon/results/study/matrix/campaign"
+	"github.com/reckon-bench/reckon/results/study/matrix/index"
 )
 
 const nightText = "{system: memory, topology: simple, workload: uniform, fault: none, repeats: 4}"
@@ -33,19 +32,19 @@ func plantShard(t *testing.T, dir string, shard matrix.Shard, runs int, program 
 	f := newNightRequest(t, nightText).file
 	cells, err := planCells(f)
 	must(t, err)
-	d, err := campaign.Create(dir, f, cells, shard, provenance.Versions()["reckon"])
+	d, err := campaign.Create(dir, f, cells, shard, results.ThisVersions()["reckon"])
 	must(t, err)
 	for _, c := range d.Index.Cells[:runs] {
 		path := d.Path(index.CellsDir, c.Name)
 		ofCell := func(s *results.Summary) { s.Words, s.Seed = c.Words.List(), c.Seed }
-		comparetest.Run{System: c.Words.System, Edit: ofCell}.Write(t, path)
+		resultstest.ComparedRun{System: c.Words.System, Edit: ofCell}.Write(t, path)
 		must(t, os.WriteFile(filepath.Join(path, results.ReportFile), []byte("a report"), 0o666))
 		run, err := results.Open(path)
 		must(t, err)
 		plan, err := run.ReadPlan()
 		must(t, err)
-		plan.Versions = provenance.Versions()
-		plan.Origin = parts.Origin{Inputs: inputs.Named(parts.Flags{"app": {program}})}
+		plan.Versions = results.ThisVersions()
+		plan.Origin = reckonplan.Origin{Inputs: conditions.NamedInputs(reckonplan.Flags{"app": {program}})}
 		must(t, run.WritePlan(plan))
 	}
 	_, err = campaign.Resume(dir)
@@ -168,7 +167,7 @@ func TestAMergeNeedsAShardOfItsSubmission(t *testing.T) {
 	expect := func(id string, want int) {
 		t.Helper()
 		t.Setenv(submissionVariable, id)
-		if got, _ := exit.Code(checkSubmissionBegan(whole)); got != want {
+		if got, _ := cli.ExitCode(checkSubmissionBegan(whole)); got != want {
 			t.Errorf("%q: got the status %d, want %d", id, got, want)
 		}
 	}

@@ -5,7 +5,7 @@ import (
 	"os"
 
 	"github.com/reckon-bench/reckon/reckon/history"
-	"github.com/reckon-bench/reckon/results/matrix"
+	"github.com/reckon-bench/reckon/results/study/matrix"
 )
 
 // printNotes prints the notes on a planned matrix, and then the warnings about its plans, which may be among the notes.

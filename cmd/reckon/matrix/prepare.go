@@ -9,12 +9,12 @@ import (
 	"slices"
 	"time"
 
-	"github.com/reckon-bench/reckon/internal/command/launch"
+	"github.com/reckon-bench/reckon/cmd/reckon/cli/launch"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/reckon/sim"
 	"github.com/reckon-bench/reckon/results"
-	"github.com/reckon-bench/reckon/results/matrix"
-	"github.com/reckon-bench/reckon/results/matrix/index"
+	"github.com/reckon-bench/reckon/results/study/matrix"
+	"github.com/reckon-bench/reckon/results/study/matrix/index"
 )
 
 // Prepare returns an error if this machine cannot run a cell that is not finished, and finds or

@@ -4,10 +4,10 @@ import (
 	"os"
 	"testing"
 
-	"github.com/reckon-bench/reckon/internal/command/launch"
-	"github.com/reckon-bench/reckon/internal/testing/testenv"
-	"github.com/reckon-bench/reckon/results/matrix"
-	"github.com/reckon-bench/reckon/results/matrix/index"
+	"github.com/reckon-bench/reckon/cmd/reckon/cli/launch"
+	"github.com/reckon-bench/reckon/reckon/machine/testenv"
+	"github.com/reckon-bench/reckon/results/study/matrix"
+	"github.com/reckon-bench/reckon/results/study/matrix/index"
 )
 
 func TestConfigurationFileChangesOnlyItsOwnCells(t *testing.T) {

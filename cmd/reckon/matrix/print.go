@@ -8,33 +8,32 @@ import (
 	"strings"
 	"time"
 
-	"github.com/reckon-bench/reckon/internal/command/exit"
-	"github.com/reckon-bench/reckon/internal/command/screen"
-	"github.com/reckon-bench/reckon/internal/result/drilldir"
-	"github.com/reckon-bench/reckon/internal/result/matrixtable"
-	"github.com/reckon-bench/reckon/internal/result/scorecard"
-	"github.com/reckon-bench/reckon/reckon/amount"
+	"github.com/reckon-bench/reckon/cmd/reckon/cli"
+	"github.com/reckon-bench/reckon/reckon/lib/human"
 	"github.com/reckon-bench/reckon/results"
-	"github.com/reckon-bench/reckon/results/matrix"
-	"github.com/reckon-bench/reckon/results/matrix/campaign"
-	"github.com/reckon-bench/reckon/results/matrix/index"
+	"github.com/reckon-bench/reckon/results/show/scorecard"
+	"github.com/reckon-bench/reckon/results/study/matrix"
+	"github.com/reckon-bench/reckon/results/study/matrix/campaign"
+	"github.com/reckon-bench/reckon/results/study/matrix/index"
+	"github.com/reckon-bench/reckon/results/study/matrix/report"
+	"github.com/reckon-bench/reckon/workloads/app/drill"
 )
 
 // Print prints the result of the matrix: the verdict first, then the cells that did not pass, and then the table.
 // Its error has the exit status of the worst cell.
 func Print(out io.Writer, dir *campaign.Dir) error {
 	x := dir.Index
-	out = screen.Printable(out)
+	out = cli.Printable(out)
 	fmt.Fprintln(out)
 	resume, status := "reckon matrix --resume", x.Worst()
-	if r := drilldir.Report(dir.Path(), x); r != nil {
+	if r := drill.ReportOf(dir.Path(), x); r != nil {
 		r.Print(out)
 		printBaseline(out, x.Baseline)
 		resume, status = r.Resume, r.Verdict
 	} else {
 		printCells(out, x)
 		printBaseline(out, x.Baseline)
-		printTable(out, matrixtable.New(x, dir.File().Figures(), dir.Path()))
+		printTable(out, report.NewTable(x, dir.File().Figures(), dir.Path()))
 	}
 	resume += " " + results.Quote(dir.Path())
 	if x.Unfinished > 0 {
@@ -46,18 +45,18 @@ func Print(out io.Writer, dir *campaign.Dir) error {
 	if b := x.Baseline; b != nil && b.AcceptCommand != "" {
 		fmt.Fprintf(out, "\nto accept the change: %s\n", b.AcceptCommand)
 	}
-	fmt.Fprintf(out, "\nreport: %s\n", screen.ReportPath(dir.Report()))
+	fmt.Fprintf(out, "\nreport: %s\n", cli.ReportPath(dir.Report()))
 	for _, name := range x.Figures {
 		if !slices.Contains(x.Hidden, name) {
 			fmt.Fprintf(out, "figure: %s\n", dir.Path(name))
 		}
 	}
-	return exit.Of(status)
+	return cli.StatusOf(status)
 }
 
 func printCells(out io.Writer, x *index.Index) {
-	screen.Line(out, string(scorecard.StatusWith(x.Verdict, x.Worst()))+"  ", x.Reason)
-	w := screen.Table(out)
+	cli.Line(out, string(scorecard.StatusWith(x.Verdict, x.Worst()))+"  ", x.Reason)
+	w := cli.Table(out)
 	for _, n := range x.Notes {
 		fmt.Fprintf(w, "  note\t%s\n", n)
 	}
@@ -73,28 +72,28 @@ func printCells(out io.Writer, x *index.Index) {
 const tableRows = 20
 
 // printTable prints the table's first rows, without ranges.
-func printTable(out io.Writer, t *matrixtable.Table) {
+func printTable(out io.Writer, t *report.Table) {
 	if len(t.Measures) == 0 {
 		return
 	}
 	fmt.Fprintln(out)
 	for _, line := range t.Intro() {
-		screen.Line(out, "", screen.OneLine(line))
+		cli.Line(out, "", cli.OneLine(line))
 	}
 	var removed []string
-	if width := screen.Columns(out); width > 0 {
-		removed = t.Narrow(width, len(screen.ColumnGap))
+	if width := cli.Columns(out); width > 0 {
+		removed = t.Narrow(width, len(cli.ColumnGap))
 	}
 	for _, section := range t.Sections(tableRows) {
 		fmt.Fprintln(out)
 		if section.Topology != "" {
-			screen.Line(out, "", screen.OneLine(section.String())+":")
+			cli.Line(out, "", cli.OneLine(section.String())+":")
 		}
-		w := screen.Table(out, t.Headings()...)
+		w := cli.Table(out, t.Headings()...)
 		for _, i := range section.Rows() {
 			row := t.Row(i, false)
 			for j, entry := range row {
-				row[j] = screen.OneLine(entry)
+				row[j] = cli.OneLine(entry)
 			}
 			w.AddRow(row...)
 		}
@@ -104,10 +103,10 @@ func printTable(out io.Writer, t *matrixtable.Table) {
 		fmt.Fprintf(out, "and %d more, in the report\n", more)
 	}
 	if len(removed) > 0 {
-		screen.Line(out, "", "The report also has: "+strings.Join(removed, ", ")+".")
+		cli.Line(out, "", "The report also has: "+strings.Join(removed, ", ")+".")
 	}
 	if legend := t.Legend(tableRows, false); legend != "" {
-		screen.Line(out, "", legend)
+		cli.Line(out, "", legend)
 	}
 }
 
@@ -124,10 +123,10 @@ func retriesToRepeat(x *index.Index) (retries int) {
 
 // List prints the cells in the order in which they would be run, and the time and disk space that they take.
 func List(seed uint64, cells []*matrix.Cell, all int, shard matrix.Shard, jobs int) {
-	w := screen.Table(os.Stdout, "order", "cell", "seed", "takes about", "expected")
+	w := cli.Table(os.Stdout, "order", "cell", "seed", "takes about", "expected")
 	var total time.Duration
 	cells = slices.DeleteFunc(slices.Clone(cells), func(c *matrix.Cell) bool { return c.NotRun != "" })
-	for _, c := range drilldir.RunOrder(&index.Index{Cells: index.Cells(cells)}) {
+	for _, c := range drill.RunOrder(&index.Index{Cells: index.Cells(cells)}) {
 		total += c.Estimate()
 		expected := ""
 		if c.MustFail {
@@ -160,5 +159,5 @@ func diskSpace(cells []*matrix.Cell) string {
 			qualifier = "more than "
 		}
 	}
-	return qualifier + amount.Size(total)
+	return qualifier + human.Size(total)
 }

@@ -9,20 +9,18 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/reckon-bench/reckon/internal/command/exit"
-	"github.com/reckon-bench/reckon/internal/command/screen"
-	"github.com/reckon-bench/reckon/internal/result/drilldir"
-	"github.com/reckon-bench/reckon/internal/result/rundir"
-	"github.com/reckon-bench/reckon/internal/result/scorecard"
-	"github.com/reckon-bench/reckon/internal/syntax/wording"
+	"github.com/reckon-bench/reckon/cmd/reckon/cli"
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/reckon/lib/human"
 	"github.com/reckon-bench/reckon/results"
-	"github.com/reckon-bench/reckon/results/judge"
-	"github.com/reckon-bench/reckon/results/matrix"
-	"github.com/reckon-bench/reckon/results/matrix/campaign"
-	"github.com/reckon-bench/reckon/results/matrix/index"
-	"github.com/reckon-bench/reckon/results/measure"
+	resultsjudge "github.com/reckon-bench/reckon/results/judge"
+	"github.com/reckon-bench/reckon/results/judge/measure"
+	"github.com/reckon-bench/reckon/results/show/scorecard"
+	"github.com/reckon-bench/reckon/results/study/matrix"
+	"github.com/reckon-bench/reckon/results/study/matrix/campaign"
+	"github.com/reckon-bench/reckon/results/study/matrix/index"
+	"github.com/reckon-bench/reckon/workloads/app/drill"
 )
 
 // resumeMatrix continues a matrix in the shard that it was started with. If a file is named and differs from the
@@ -72,7 +70,7 @@ func (m *matrixCall) resumeMatrix(args []string) error {
 	}
 	// A finished matrix may only be redrawn or accepted, which must not cost its runs.
 	wantsPresentInputs := dir.HasWork(m.RetryHarness) || (f != nil && !m.earlier.accept)
-	if wantsPresentInputs && !drilldir.IsDrill(dir.Index) {
+	if wantsPresentInputs && !drill.IsDrill(dir.Index) {
 		if r := dir.ReviseOutdated(); r.SetAside > 0 {
 			return m.repeatOutdated(dir, r)
 		}
@@ -98,7 +96,7 @@ func (m *matrixCall) repeatOutdated(dir *campaign.Dir, r *campaign.Revision) err
 		return err
 	}
 	if err := r.Apply(); err != nil {
-		return exit.Harness(err)
+		return cli.HarnessError(err)
 	}
 	return m.continueRevised(dir)
 }
@@ -183,7 +181,7 @@ func countFinished(cells []*index.Cell) (n int) {
 }
 
 func printRevision(kept, added, setAside int) {
-	fmt.Printf("keeps %s, adds %d, sets aside %d\n", wording.Count(kept, "run"), added, setAside)
+	fmt.Printf("keeps %s, adds %d, sets aside %d\n", human.CountOf(kept, "run"), added, setAside)
 }
 
 func printRevisionWarnings(r *campaign.Revision) {
@@ -233,9 +231,9 @@ func (m *matrixCall) revise(dir *campaign.Dir, f *matrix.File) error {
 			return err
 		}
 	}
-	defer screen.Announce(os.Stderr, screen.Patience, "judging the kept runs by the new thresholds")()
+	defer cli.Announce(os.Stderr, cli.Patience, "judging the kept runs by the new thresholds")()
 	judgeKeptRuns(r)
-	return exit.Harness(r.Apply())
+	return cli.HarnessError(r.Apply())
 }
 
 // judgeKeptRuns gives the kept runs their new thresholds. A cell without a summary cannot be judged, and runs again.
@@ -252,7 +250,7 @@ func judgeKeptRuns(r *campaign.Revision) {
 				c.State = index.Waiting
 				c.Outcome = nil
 			}
-		case errors.Is(err, rundir.ErrPruned):
+		case errors.Is(err, results.ErrPruned):
 			short[err.Error()]++
 		case err != nil:
 			fmt.Fprintln(os.Stderr, "warning:", history.Printable(
@@ -261,7 +259,7 @@ func judgeKeptRuns(r *campaign.Revision) {
 	}
 	for _, why := range slices.Sorted(maps.Keys(short)) {
 		fmt.Fprintf(os.Stderr, "note: the stored numbers of %s are judged; each keeps its files, because %s\n",
-			wording.Count(short[why], "run"), why)
+			human.CountOf(short[why], "run"), why)
 	}
 }
 
@@ -278,7 +276,7 @@ func replaceThresholds(c *matrix.Cell, path string) error {
 	if err != nil {
 		return errNoSummary
 	}
-	if err := rundir.CheckRecord(run); err != nil {
+	if err := results.CheckRecord(run); err != nil {
 		return err
 	}
 	var limits []measure.Threshold
@@ -304,7 +302,7 @@ func replaceThresholds(c *matrix.Cell, path string) error {
 	if err := run.WriteSummary(bare); err != nil {
 		return err
 	}
-	err = judge.Redraw(run, former.Checks, func(s results.Summary) []check.Result {
+	err = resultsjudge.Redraw(run, former.Checks, func(s results.Summary) []check.Result {
 		return measure.Hold(limits, s, c.ElectionTimeout())
 	})
 	if err != nil { // the summary must agree with the report that stays

@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"github.com/reckon-bench/reckon/results"
-	"github.com/reckon-bench/reckon/results/matrix/index"
+	"github.com/reckon-bench/reckon/results/study/matrix/index"
 )
 
 func TestNoRetryIsAdvisedForFailedWorkers(t *testing.T) {

@@ -3,9 +3,9 @@ package matrix
 import (
 	"os"
 
-	"github.com/reckon-bench/reckon/internal/result/inputs"
-	"github.com/reckon-bench/reckon/results/matrix/campaign"
-	"github.com/reckon-bench/reckon/results/matrix/index"
+	"github.com/reckon-bench/reckon/results/judge/conditions"
+	"github.com/reckon-bench/reckon/results/study/matrix/campaign"
+	"github.com/reckon-bench/reckon/results/study/matrix/index"
 )
 
 // NoteReused prints what may have changed unnoticed since the finished cells were run. advice says how to repeat them.
@@ -16,5 +16,5 @@ func NoteReused(dir *campaign.Dir, advice string) {
 			paths = append(paths, dir.Path(index.CellsDir, c.Name))
 		}
 	}
-	inputs.NoteReused(os.Stderr, paths, advice)
+	conditions.NoteReused(os.Stderr, paths, advice)
 }

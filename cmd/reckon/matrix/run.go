@@ -6,13 +6,13 @@ import (
 	"os"
 	"runtime"
 
-	"github.com/reckon-bench/reckon/internal/command/exit"
-	"github.com/reckon-bench/reckon/internal/machine/batch"
-	"github.com/reckon-bench/reckon/internal/result/drilldir"
-	"github.com/reckon-bench/reckon/internal/result/rundir"
-	"github.com/reckon-bench/reckon/results/matrix/campaign"
-	"github.com/reckon-bench/reckon/results/matrix/index"
-	"github.com/reckon-bench/reckon/results/series"
+	"github.com/reckon-bench/reckon/cmd/reckon/cli"
+	"github.com/reckon-bench/reckon/reckon/machine/batch"
+	"github.com/reckon-bench/reckon/results"
+	"github.com/reckon-bench/reckon/results/study/matrix/campaign"
+	"github.com/reckon-bench/reckon/results/study/matrix/index"
+	"github.com/reckon-bench/reckon/results/study/series"
+	"github.com/reckon-bench/reckon/workloads/app/drill"
 )
 
 // Reopen opens the matrix in path and changes to the directory in which it was begun, because
@@ -55,7 +55,7 @@ func Run(dir *campaign.Dir, o campaign.Options, runner Runner) error {
 	if err := runner.JoinSecrets(dir); err != nil {
 		return err
 	}
-	measuresLatency := !dir.Index.Simulated && !drilldir.IsDrill(dir.Index)
+	measuresLatency := !dir.Index.Simulated && !drill.IsDrill(dir.Index)
 	if cores := runtime.NumCPU(); o.Jobs > 1 && o.Jobs*coresPerCell > cores && measuresLatency {
 		fmt.Fprintf(os.Stderr, "warning: --jobs %d on %d cores: cells share cores, "+
 			"and what one does shows in the latencies of another (a cell keeps %d busy; at most --jobs %d here)\n",
@@ -65,7 +65,7 @@ func Run(dir *campaign.Dir, o campaign.Options, runner Runner) error {
 	// If reckon is killed, the reports must say that cells are unfinished, and a resume must find the flags.
 	if runner.KeepData || dir.Index.Unfinished > 0 {
 		if err := dir.Write(); err != nil {
-			return exit.Harness(err)
+			return cli.HarnessError(err)
 		}
 	}
 	ctx, stop := series.Interruptible()
@@ -86,9 +86,9 @@ func Run(dir *campaign.Dir, o campaign.Options, runner Runner) error {
 	}
 	err := dir.Run(ctx, o)
 	watch.Close()
-	rundir.PrintPrivate(os.Stderr, dir.Path())
+	results.PrintPrivate(os.Stderr, dir.Path())
 	if err != nil {
-		return exit.Harness(err)
+		return cli.HarnessError(err)
 	}
 	if err := compareWithBaseline(dir); err != nil {
 		return err

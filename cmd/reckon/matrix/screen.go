@@ -11,14 +11,14 @@ import (
 	"sync"
 	"time"
 
-	"github.com/reckon-bench/reckon/internal/command/screen"
-	"github.com/reckon-bench/reckon/internal/result/matrixtable"
-	"github.com/reckon-bench/reckon/reckon/clock"
+	"github.com/reckon-bench/reckon/cmd/reckon/cli"
 	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/reckon/lib/clock"
 	"github.com/reckon-bench/reckon/results"
-	"github.com/reckon-bench/reckon/results/matrix/campaign"
-	"github.com/reckon-bench/reckon/results/matrix/index"
-	"github.com/reckon-bench/reckon/results/measure"
+	"github.com/reckon-bench/reckon/results/judge/measure"
+	"github.com/reckon-bench/reckon/results/study/matrix/campaign"
+	"github.com/reckon-bench/reckon/results/study/matrix/index"
+	"github.com/reckon-bench/reckon/results/study/matrix/report"
 )
 
 // A Screen shows the progress of a matrix: a line for each finished cell and below these, on a
@@ -48,7 +48,7 @@ type runningCell struct {
 
 // NewScreen returns a screen on out for the matrix in dir. jobs is the number of cells that run at a time.
 func NewScreen(out io.Writer, dir *campaign.Dir, jobs int) *Screen {
-	s := &Screen{out: out, live: screen.Columns(out) > 0, dir: dir, jobs: jobs, ended: map[string]results.Status{}}
+	s := &Screen{out: out, live: cli.Columns(out) > 0, dir: dir, jobs: jobs, ended: map[string]results.Status{}}
 	s.counts, s.total = map[results.Status]int{}, len(dir.Index.Cells)
 	s.ctx, s.cancel = context.WithCancel(context.Background())
 	for _, c := range dir.Index.Cells {
@@ -111,7 +111,7 @@ func (s *Screen) Turn(c *index.Cell) {
 		s.markEnded(c)
 	}
 	total := strconv.Itoa(s.total)
-	screen.Line(s.out, fmt.Sprintf("%*d/%s  ", len(total), len(s.ended), total), s.cellLine(c))
+	cli.Line(s.out, fmt.Sprintf("%*d/%s  ", len(total), len(s.ended), total), s.cellLine(c))
 	s.drawTable()
 }
 
@@ -132,7 +132,7 @@ func (s *Screen) cellLine(c *index.Cell) string {
 			parts = append(parts, "the load ended during an outage")
 		}
 		alone := &index.Index{Cells: []*index.Cell{c}, Baseline: s.dir.Index.Baseline}
-		for _, m := range matrixtable.New(alone, s.dir.File().Figures(), s.dir.Path()).Measures {
+		for _, m := range report.NewTable(alone, s.dir.File().Figures(), s.dir.Path()).Measures {
 			if (m.Value(c) != 0 || m.Higher) && (!m.Optional || m.Name == measure.Errors) {
 				parts = append(parts, m.Heading+" "+m.Describe(c))
 			}
@@ -161,7 +161,7 @@ func (s *Screen) drawTable() {
 	if !s.live {
 		return
 	}
-	width := screen.Columns(s.out)
+	width := cli.Columns(s.out)
 	var lines []string
 	for _, u := range s.running {
 		lines = append(lines, history.Printable(fmt.Sprintf("  %5.1fs  %s  %s", time.Since(u.began).Seconds(), u.cell.Name, u.line)))
@@ -169,7 +169,7 @@ func (s *Screen) drawTable() {
 	lines = append(lines, s.totalsLine())
 	s.erase()
 	for _, l := range lines {
-		fmt.Fprintln(s.out, screen.Truncate(screen.OneLine(l), width-1))
+		fmt.Fprintln(s.out, cli.Truncate(cli.OneLine(l), width-1))
 	}
 	s.tableLines = len(lines)
 }

@@ -9,11 +9,11 @@ import (
 	"testing"
 	"unicode/utf8"
 
-	"github.com/reckon-bench/reckon/internal/command/screen"
+	"github.com/reckon-bench/reckon/cmd/reckon/cli"
 	"github.com/reckon-bench/reckon/results"
-	"github.com/reckon-bench/reckon/results/matrix"
-	"github.com/reckon-bench/reckon/results/matrix/campaign"
-	"github.com/reckon-bench/reckon/results/matrix/index"
+	"github.com/reckon-bench/reckon/results/study/matrix"
+	"github.com/reckon-bench/reckon/results/study/matrix/campaign"
+	"github.com/reckon-bench/reckon/results/study/matrix/index"
 )
 
 func TestLineOfACell(t *testing.T) {
@@ -83,7 +83,7 @@ func TestProgressFitsTheTerminal(t *testing.T) {
 	}
 	c := dir.Index.Cells[0]
 	var out strings.Builder
-	s := NewScreen(screen.Sized{Writer: &out, Columns: 80}, dir, 1)
+	s := NewScreen(cli.Sized{Writer: &out, Columns: 80}, dir, 1)
 	s.Turn(c)
 	c.State, c.Outcome = index.Finished, &index.Outcome{
 		Run: results.StatusInvalid, Verdict: results.StatusInvalid,
@@ -92,7 +92,7 @@ func TestProgressFitsTheTerminal(t *testing.T) {
 	s.Turn(c)
 	s.Close()
 	dir.Index.Settle()
-	_ = Print(screen.Sized{Writer: &out, Columns: 80}, dir) // the error is the exit status
+	_ = Print(cli.Sized{Writer: &out, Columns: 80}, dir) // the error is the exit status
 	text := regexp.MustCompile(`\x1b\[\d*[AJ]`).ReplaceAllString(out.String(), "")
 	for line := range strings.SplitSeq(text, "\n") {
 		if utf8.RuneCountInString(line) > 80 && !strings.Contains(line, dir.Path()) { // a path stays whole

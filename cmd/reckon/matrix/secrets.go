@@ -7,12 +7,12 @@ import (
 	"path/filepath"
 	"slices"
 
-	"github.com/reckon-bench/reckon/internal/command/exit"
-	"github.com/reckon-bench/reckon/internal/run/withheld"
+	"github.com/reckon-bench/reckon/cmd/reckon/cli"
+	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/results"
-	"github.com/reckon-bench/reckon/results/matrix"
-	"github.com/reckon-bench/reckon/results/matrix/campaign"
-	"github.com/reckon-bench/reckon/results/matrix/index"
+	"github.com/reckon-bench/reckon/results/study/matrix"
+	"github.com/reckon-bench/reckon/results/study/matrix/campaign"
+	"github.com/reckon-bench/reckon/results/study/matrix/index"
 )
 
 // readMasked reads a user's matrix file, and hands its secrets to the runner.
@@ -34,14 +34,14 @@ func (r *Runner) JoinSecrets(dir *campaign.Dir) error {
 	maps.Copy(secrets, r.Secrets)
 	if len(r.Secrets) > 0 {
 		if err := results.WritePrivate(dir.Path(), nil, secrets); err != nil {
-			return exit.Harness(err)
+			return cli.HarnessError(err)
 		}
 	}
 	for _, c := range slices.Concat(dir.Index.Cells, index.Cells(dir.Index.OtherCells)) {
 		secrets.MaskFlags(c.Flags) // an earlier release stored them unmasked
 		if _, err := secrets.Reveal(c.Flags); err != nil && c.Pending() && dir.Index.Shard.Has(c.Cell) {
 			return fmt.Errorf("cell %d: %w: the matrix has no %s with it; "+
-				"name your original matrix file beside --resume", c.Number, err, withheld.File)
+				"name your original matrix file beside --resume", c.Number, err, plan.WithheldFile)
 		}
 	}
 	r.Secrets = secrets
@@ -60,7 +60,7 @@ func (j submission) checkNoSecretIsEmbedded(f *matrix.File, cells []*matrix.Cell
 	for _, c := range cells {
 		p, names := c.Plan(), c.Flags["program"]
 		if p != nil && len(names) == 1 && isFile(names[0]) && !filepath.IsAbs(names[0]) &&
-			withheld.HasSecret("program", p.Flags["program"][0]) {
+			plan.HasWithheldSecret("program", p.Flags["program"][0]) {
 			file = cmp.Or(file, names[0])
 		}
 	}

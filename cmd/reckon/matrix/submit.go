@@ -15,12 +15,11 @@ import (
 	"github.com/cespare/xxhash/v2"
 	"go.yaml.in/yaml/v3"
 
-	"github.com/reckon-bench/reckon/internal/syntax/wording"
 	"github.com/reckon-bench/reckon/reckon/flags"
 	"github.com/reckon-bench/reckon/reckon/history"
-	"github.com/reckon-bench/reckon/reckon/text"
+	"github.com/reckon-bench/reckon/reckon/lib/human"
 	"github.com/reckon-bench/reckon/results"
-	"github.com/reckon-bench/reckon/results/matrix"
+	"github.com/reckon-bench/reckon/results/study/matrix"
 )
 
 //go:embed *.tmpl
@@ -30,7 +29,7 @@ var jobFiles embed.FS
 // is this program, and would otherwise parse them at startup.
 var templates = sync.OnceValue(func() *template.Template {
 	funcs := template.FuncMap{
-		"scalar": yamlScalar, "quote": results.Quote, "comment": oneLineComment, "count": wording.Count,
+		"scalar": yamlScalar, "quote": results.Quote, "comment": oneLineComment, "count": human.CountOf,
 	}
 	return template.Must(template.New("").Funcs(funcs).ParseFS(jobFiles, "*.tmpl"))
 })
@@ -56,7 +55,7 @@ func (j submission) write(w io.Writer, f *matrix.File, cells int) error {
 	case j.Shards < 1 || j.Shards > cells:
 		return fmt.Errorf("--shards %d: must be from 1 to the number of cells, which is %d", j.Shards, cells)
 	}
-	decoded, err := text.Decode(f.Text)
+	decoded, err := human.DecodeText(f.Text)
 	if err != nil {
 		return fmt.Errorf("%s: %w", f.Name, err)
 	}

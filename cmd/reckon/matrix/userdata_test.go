@@ -13,9 +13,9 @@ import (
 
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/results"
-	"github.com/reckon-bench/reckon/results/matrix"
-	"github.com/reckon-bench/reckon/results/matrix/campaign"
-	"github.com/reckon-bench/reckon/results/matrix/index"
+	"github.com/reckon-bench/reckon/results/study/matrix"
+	"github.com/reckon-bench/reckon/results/study/matrix/campaign"
+	"github.com/reckon-bench/reckon/results/study/matrix/index"
 )
 
 const imageBytes = 16 << 20

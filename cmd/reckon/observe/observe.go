@@ -18,19 +18,13 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/reckon-bench/reckon/internal/command/access"
-	"github.com/reckon-bench/reckon/internal/command/exit"
-	"github.com/reckon-bench/reckon/internal/command/launch"
-	"github.com/reckon-bench/reckon/internal/command/limits"
-	"github.com/reckon-bench/reckon/internal/command/screen"
-	"github.com/reckon-bench/reckon/internal/machine/interrupt"
-	"github.com/reckon-bench/reckon/internal/run/withheld"
+	"github.com/reckon-bench/reckon/cmd/reckon/cli"
+	"github.com/reckon-bench/reckon/cmd/reckon/cli/launch"
 	"github.com/reckon-bench/reckon/reckon"
-	"github.com/reckon-bench/reckon/reckon/child"
 	"github.com/reckon-bench/reckon/reckon/flags"
 	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/reckon/machine/proc"
 	"github.com/reckon-bench/reckon/reckon/observe"
-	"github.com/reckon-bench/reckon/reckon/parts"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/judge"
@@ -44,12 +38,12 @@ const defaultRate = "20"
 
 // observeCall holds the flags of one call of reckon observe.
 type observeCall struct {
-	access   access.Flags
+	access   cli.AccessFlags
 	prefix   string
 	fault    observe.Commands
 	quota    int64
 	location string
-	limits   limits.Limits
+	limits   launch.Thresholds
 	verbose  bool
 	ownFlags *pflag.FlagSet // the flags that are no part of the plan
 }
@@ -95,10 +89,10 @@ func (c *observeCall) bind(fs *pflag.FlagSet) {
 		"etcd's quota, where members do not tell it (before 3.6, without /metrics on the client port)")
 	c.ownFlags.StringVar(&c.location, "result-location", "", "the run's directory, which must not exist (default runs/TIME-ARGUMENTS)")
 	c.limits.Bind(c.ownFlags)
-	screen.BindVerbose(c.ownFlags, &c.verbose)
+	cli.BindVerbose(c.ownFlags, &c.verbose)
 	fs.AddFlagSet(c.ownFlags)
 	options := pflag.NewFlagSet("", pflag.ContinueOnError)
-	new(parts.Options).BindObserved(options)
+	new(plan.Options).BindObserved(options)
 	fs.AddFlagSet(options)
 	for _, w := range reckon.Guests.Words() {
 		fs.AddFlagSet(w.Flags())
@@ -115,7 +109,7 @@ func (c *observeCall) bind(fs *pflag.FlagSet) {
 
 // run observes the cluster, checks and draws the record, and prints the result.
 func (c *observeCall) run(cmd *cobra.Command, args []string) error {
-	if err := access.FromEnviron(cmd.Flags()); err != nil {
+	if err := cli.AccessFromEnviron(cmd.Flags()); err != nil {
 		return err
 	}
 	cluster, err := c.access.Cluster()
@@ -156,7 +150,7 @@ func (c *observeCall) run(cmd *cobra.Command, args []string) error {
 	file.Observed = describeCluster(c.prefix, session.Members())
 	file.Versions["system"] = versions(session.Members())
 	if err := dir.WritePlan(file); err != nil {
-		return exit.Harness(errors.Join(err, session.Leave()))
+		return cli.HarnessError(errors.Join(err, session.Leave()))
 	}
 	if c.location == "" {
 		_ = results.PointLatest(dir.Path()) // only a convenience: the path is printed below
@@ -168,11 +162,11 @@ func (c *observeCall) run(cmd *cobra.Command, args []string) error {
 	}
 	summary, err := judge.Conclude(dir, c.limits.Hold(p.Options.FailureTimeout))
 	if err != nil {
-		return exit.Harness(fmt.Errorf("%w\nThe record is kept: once this is fixed, run reckon check %s",
+		return cli.HarnessError(fmt.Errorf("%w\nThe record is kept: once this is fixed, run reckon check %s",
 			errors.Join(runErr, err), results.Quote(dir.Path())))
 	}
-	screen.Summary(os.Stdout, dir, summary, c.verbose)
-	return cmp.Or(exit.Of(summary.Verdict), limits.Report(dir, summary), exit.Harness(dir.GiveBack()))
+	cli.Summary(os.Stdout, dir, summary, c.verbose)
+	return cmp.Or(cli.StatusOf(summary.Verdict), launch.ReportThresholds(dir, summary), cli.HarnessError(dir.GiveBack()))
 }
 
 // plan builds the plan from the workload in args and from the flags that are not in c.ownFlags.
@@ -196,7 +190,7 @@ func (c *observeCall) plan(fs *pflag.FlagSet, args []string, members int) (*plan
 	given := []string{"number-nodes"}
 	fs.Visit(func(f *pflag.Flag) {
 		if c.ownFlags.Lookup(f.Name) == nil && f.Name != "help" {
-			values[f.Name] = parts.FlagValues(f)
+			values[f.Name] = plan.FlagValues(f)
 			given = append(given, f.Name)
 		}
 	})
@@ -231,7 +225,7 @@ func (c *observeCall) resolveFaultTimes(fs *pflag.FlagSet, load time.Duration) e
 
 // connect chooses the key prefix, unless --prefix did, and connects to the cluster.
 func (c *observeCall) connect(
-	ctx context.Context, p *plan.Plan, dir *results.Dir, cluster access.Cluster, endpoints []access.Endpoint,
+	ctx context.Context, p *plan.Plan, dir *results.Dir, cluster cli.ExistingCluster, endpoints []cli.Endpoint,
 ) (*observe.Stay, error) {
 	if c.prefix == "" {
 		// Other runs may have a directory of the same name, so the prefix gets a random part.
@@ -258,7 +252,7 @@ func (c *observeCall) runLoad(ctx context.Context, s *observe.Stay, dir *results
 	if err != nil {
 		return errors.Join(err, s.Leave())
 	}
-	progress := screen.New(os.Stderr)
+	progress := cli.New(os.Stderr)
 	err = s.Run(ctx, dir, progress.Update)
 	progress.Close()
 	unlisten()
@@ -279,10 +273,10 @@ func (c *observeCall) runLoad(ctx context.Context, s *observe.Stay, dir *results
 // interruptible returns a context that the first interrupt cancels, which ends the load. A second interrupt exits the
 // process.
 func (c *observeCall) interruptible() (context.Context, func()) {
-	child.SurviveClosedOutput()
+	proc.SurviveClosedOutput()
 	ctx, cancel := context.WithCancel(context.Background())
 	signals := make(chan os.Signal, 2)
-	signal.Notify(signals, child.Interrupts()...)
+	signal.Notify(signals, proc.Interrupts()...)
 	endLoad := func() {
 		cancel()
 		leaving := "the keys end by themselves within two minutes, or two minutes after the last change of leader"
@@ -293,7 +287,7 @@ func (c *observeCall) interruptible() (context.Context, func()) {
 			"\nending the load; its record is checked then. Interrupt once more to leave at once: "+leaving)
 	}
 	go func() {
-		interrupt.AwaitSecond(signals, nil, endLoad)
+		proc.AwaitSecondInterrupt(signals, nil, endLoad)
 		os.Exit(results.StatusUnknown.Exit())
 	}()
 	return ctx, func() { signal.Stop(signals); cancel() }
@@ -301,14 +295,14 @@ func (c *observeCall) interruptible() (context.Context, func()) {
 
 // commandLine returns the command that repeats this observation, without passwords or tokens. It adds those of
 // the user's commands to secrets.
-func (c *observeCall) commandLine(cmd *cobra.Command, args []string, p *plan.Plan, secrets withheld.Secrets) string {
+func (c *observeCall) commandLine(cmd *cobra.Command, args []string, p *plan.Plan, secrets plan.WithheldSecrets) string {
 	line := append([]string{"reckon", "observe"}, args...)
 	cmd.Flags().Visit(func(f *pflag.Flag) {
 		switch f.Name {
 		case "password", "auth-jwt-token", "result-location":
 			return
 		}
-		values := parts.FlagValues(f)
+		values := plan.FlagValues(f)
 		if f.Name == "endpoints" {
 			values = []string{strings.Join(values, ",")}
 		}

@@ -20,11 +20,9 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/reckon-bench/reckon/internal/command/exit"
-	"github.com/reckon-bench/reckon/internal/command/screen"
-	"github.com/reckon-bench/reckon/internal/machine/interrupt"
-	"github.com/reckon-bench/reckon/reckon/child"
-	"github.com/reckon-bench/reckon/results/archive/site"
+	"github.com/reckon-bench/reckon/cmd/reckon/cli"
+	"github.com/reckon-bench/reckon/reckon/machine/proc"
+	"github.com/reckon-bench/reckon/results/study/site"
 )
 
 // tokenVariable holds the token that readers must present. If it is unset, serve generates a token for any address
@@ -45,7 +43,7 @@ this machine. Where --listen names another address, readers need a token: the on
 			if err != nil {
 				return err
 			}
-			done := screen.Announce(os.Stderr, screen.Patience, "reading the runs in "+dir)
+			done := cli.Announce(os.Stderr, cli.Patience, "reading the runs in "+dir)
 			s, err := site.New(dir)
 			done()
 			if err != nil {
@@ -74,10 +72,10 @@ this machine. Where --listen names another address, readers need a token: the on
 			if token != "" {
 				h = requireToken(token, h)
 			}
-			ctx, stop := signal.NotifyContext(context.Background(), child.Interrupts()...)
+			ctx, stop := signal.NotifyContext(context.Background(), proc.Interrupts()...)
 			defer stop()
 			// A second interrupt ends the process at once.
-			context.AfterFunc(ctx, func() { time.AfterFunc(interrupt.Window, stop) })
+			context.AfterFunc(ctx, func() { time.AfterFunc(proc.InterruptWindow, stop) })
 			return serve(ctx, l, h)
 		},
 	}
@@ -108,7 +106,7 @@ func serve(ctx context.Context, l net.Listener, h http.Handler) error {
 	defer server.Close()
 	context.AfterFunc(ctx, func() { server.Close() })
 	if err := server.Serve(l); ctx.Err() == nil {
-		return exit.Harness(err)
+		return cli.HarnessError(err)
 	}
 	return nil
 }

@@ -11,8 +11,8 @@ import (
 	"github.com/prometheus/procfs"
 	"golang.org/x/sys/unix"
 
-	"github.com/reckon-bench/reckon/internal/syntax/columns"
-	"github.com/reckon-bench/reckon/reckon/host/hosttest"
+	"github.com/reckon-bench/reckon/reckon/lib/human"
+	"github.com/reckon-bench/reckon/reckon/machine/hosttest"
 )
 
 // Bench compares the fabric with a plain bridge, and prints a table of results beside their
@@ -104,7 +104,7 @@ func (t *table) lab() *Lab {
 
 func (t *table) String() string {
 	var b strings.Builder
-	w := columns.Left(&b)
+	w := human.LeftColumns(&b)
 	fmt.Fprintln(w, "what\ttarget\treached\tmet\tCPU taken by others")
 	for _, r := range t.rows {
 		mark := "yes"

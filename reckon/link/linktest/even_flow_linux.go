@@ -10,7 +10,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/reckon-bench/reckon/internal/run/linklimit"
 	"github.com/reckon-bench/reckon/reckon/link"
 )
 
@@ -152,7 +151,7 @@ func (e evenFlow) run(bulk, timed *flow, share float64) (r flowResult) {
 func (e evenFlow) queueDrops(l *Lab) int {
 	p := there
 	if e.ofHost {
-		p.To = linklimit.AllPaths
+		p.To = link.LimitOfAllPaths
 	}
 	return int(l.counters()[p].Overflow)
 }

@@ -6,10 +6,9 @@ import (
 	"net/netip"
 	"time"
 
-	"github.com/reckon-bench/reckon/internal/run/congestion"
-	"github.com/reckon-bench/reckon/internal/testing/testenv"
-	"github.com/reckon-bench/reckon/reckon/host"
 	"github.com/reckon-bench/reckon/reckon/link"
+	"github.com/reckon-bench/reckon/reckon/machine/host"
+	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 )
 
 // The paths that most tests use.
@@ -41,8 +40,8 @@ func (l *Lab) start(seed uint64, n int) {
 	ports := make([]host.Port, n)
 	for i, h := range l.hosts {
 		ports[i] = h.Port()
-		if !congestion.Missing(congestion.Default) { // as in a run
-			l.must("set the congestion control", h.SetCongestionControl(congestion.Default))
+		if !link.CongestionMissing(link.DefaultCongestion) { // as in a run
+			l.must("set the congestion control", h.SetCongestionControl(link.DefaultCongestion))
 		}
 	}
 	ctx, cancel := l.ctx()

@@ -6,11 +6,11 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/reckon-bench/reckon/reckon/host"
-	"github.com/reckon-bench/reckon/reckon/host/hosttest"
 	"github.com/reckon-bench/reckon/reckon/link"
 	"github.com/reckon-bench/reckon/reckon/link/linktest"
 	"github.com/reckon-bench/reckon/reckon/link/userspace"
+	"github.com/reckon-bench/reckon/reckon/machine/host"
+	"github.com/reckon-bench/reckon/reckon/machine/hosttest"
 )
 
 func TestMain(m *testing.M) { hosttest.Main(m) }

@@ -6,10 +6,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/reckon-bench/reckon/internal/testing/testenv"
-	"github.com/reckon-bench/reckon/reckon/host"
-	"github.com/reckon-bench/reckon/reckon/host/hosttest"
 	"github.com/reckon-bench/reckon/reckon/link"
+	"github.com/reckon-bench/reckon/reckon/machine/host"
+	"github.com/reckon-bench/reckon/reckon/machine/hosttest"
+	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 )
 
 // A Fabric is a link.Fabric that can be tested: hosts can be attached to it.

@@ -7,8 +7,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/reckon-bench/reckon/reckon/lib/stats"
 	"github.com/reckon-bench/reckon/reckon/link"
-	"github.com/reckon-bench/reckon/reckon/stats"
 )
 
 // Bounds in standard deviations: 99.9 % of all outcomes, and practically all.

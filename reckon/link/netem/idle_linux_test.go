@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/reckon-bench/reckon/internal/testing/testenv"
+	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 )
 
 // Other work on the lab's only core would count as the delay of a packet.

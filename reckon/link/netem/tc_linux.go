@@ -9,8 +9,7 @@ import (
 	"github.com/vishvananda/netlink/nl"
 	"golang.org/x/sys/unix"
 
-	"github.com/reckon-bench/reckon/reckon/host"
-	"github.com/reckon-bench/reckon/reckon/internal/netdump"
+	"github.com/reckon-bench/reckon/reckon/machine/host"
 )
 
 // A tc configures a namespace's traffic control by rtnetlink(7), and reads its statistics. The
@@ -139,7 +138,7 @@ func (t *tc) queues() ([]statistics, error) {
 }
 
 func (t *tc) list(command int, answer uint16, p place) (all []statistics, err error) {
-	messages, err := netdump.Consistent(func() ([][]byte, error) {
+	messages, err := host.DumpConsistently(func() ([][]byte, error) {
 		return t.request(command, unix.NLM_F_DUMP, p).Execute(unix.NETLINK_ROUTE, answer)
 	})
 	if err != nil {

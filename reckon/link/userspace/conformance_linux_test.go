@@ -4,9 +4,9 @@ import (
 	"os"
 	"testing"
 
-	"github.com/reckon-bench/reckon/reckon/host"
 	"github.com/reckon-bench/reckon/reckon/link/linktest"
 	"github.com/reckon-bench/reckon/reckon/link/userspace"
+	"github.com/reckon-bench/reckon/reckon/machine/host"
 )
 
 var setup = linktest.Setup{

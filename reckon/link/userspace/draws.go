@@ -3,9 +3,8 @@ package userspace
 import (
 	"math/rand/v2"
 
-	"github.com/reckon-bench/reckon/reckon/internal/correlated"
+	"github.com/reckon-bench/reckon/reckon/lib/seed"
 	"github.com/reckon-bench/reckon/reckon/link"
-	"github.com/reckon-bench/reckon/reckon/seed"
 )
 
 // draws holds a path's random streams, one per impairment, so that adding corruption to a path does not change which
@@ -20,7 +19,7 @@ type draws struct {
 // A source is the random stream of one impairment. It keeps the previous value, for correlation.
 type source struct {
 	rng *rand.Rand
-	correlated.Sequence
+	link.CorrelatedSequence
 }
 
 // stream returns the source's stream, and makes it on first use.

@@ -7,15 +7,14 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/reckon-bench/reckon/internal/run/ability"
-	"github.com/reckon-bench/reckon/internal/run/linklimit"
+	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/link"
 )
 
-var _ ability.HostLimiter = (*Fabric)(nil)
+var _ reckon.HostLimiter = (*Fabric)(nil)
 
 // LimitHosts makes all that an attached host sends pass one queue of that many bits a second, before it enters its
-// path. Counters lists what that queue drops as a path to linklimit.AllPaths.
+// path. Counters lists what that queue drops as a path to link.LimitOfAllPaths.
 func (f *Fabric) LimitHosts(ctx context.Context, rate uint64) error {
 	if _, err := f.roundTrip(ctx, request{HostRate: &rate}); err != nil {
 		return fmt.Errorf("limit the hosts' rate: %w", err)
@@ -27,7 +26,7 @@ func (f *Fabric) LimitHosts(ctx context.Context, rate uint64) error {
 func (s *vswitch) limitHosts(rate uint64) {
 	for _, p := range s.ports {
 		if p.card == nil {
-			p.card = newPath(link.Path{From: p.Name, To: linklimit.AllPaths}, p.index, s.seed)
+			p.card = newPath(link.Path{From: p.Name, To: link.LimitOfAllPaths}, p.index, s.seed)
 			s.delaying++
 		}
 		p.card.reshape(link.Shape{Rate: rate}, s.clock.now())
@@ -52,5 +51,5 @@ func (s *vswitch) queueAtHost(card, next *path, f []byte, arrival int64) {
 func isProbe(f []byte) bool {
 	const protocolAt, portAt = ipAt + 9, ipAt + 22
 	return len(f) >= portAt+2 && f[protocolAt] == unix.IPPROTO_UDP &&
-		binary.BigEndian.Uint16(f[portAt:]) == ability.ProbePort
+		binary.BigEndian.Uint16(f[portAt:]) == reckon.ProbePort
 }

@@ -5,9 +5,8 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/reckon-bench/reckon/internal/run/linklimit"
-	"github.com/reckon-bench/reckon/reckon/host"
 	"github.com/reckon-bench/reckon/reckon/link"
+	"github.com/reckon-bench/reckon/reckon/machine/host"
 )
 
 // A port is the switch's end of one host's cable.
@@ -95,7 +94,7 @@ func (s *vswitch) reshapePaths(m link.Matrix) error {
 		}
 	}
 	cuts := false
-	drains := map[*path]linklimit.Drain{}
+	drains := map[*path]link.Drain{}
 	for name, shape := range m {
 		p := s.path(s.byName[name.From], s.byName[name.To])
 		before := p.queuesPackets()

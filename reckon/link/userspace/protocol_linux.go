@@ -1,8 +1,8 @@
 package userspace
 
 import (
-	"github.com/reckon-bench/reckon/reckon/host"
 	"github.com/reckon-bench/reckon/reckon/link"
+	"github.com/reckon-bench/reckon/reckon/machine/host"
 )
 
 // The runner and the switch exchange JSON over a socket pair. A request has one field set, and gets

@@ -3,7 +3,7 @@ package userspace
 import (
 	"time"
 
-	"github.com/reckon-bench/reckon/internal/run/linklimit"
+	"github.com/reckon-bench/reckon/reckon/link"
 )
 
 // A packet is a frame under way. It belongs to the queue until it is delivered or dropped.
@@ -67,7 +67,7 @@ func (q *queue) remove(drop func(*packet) bool) {
 }
 
 // drain gives the packets of those paths their earlier times.
-func (q *queue) drain(drains map[*path]linklimit.Drain) {
+func (q *queue) drain(drains map[*path]link.Drain) {
 	for i, e := range q.heap {
 		if d, ok := drains[e.path]; ok {
 			q.heap[i].due = int64(d.Arrival(time.Duration(e.due)))

@@ -7,7 +7,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/reckon-bench/reckon/reckon/host"
+	"github.com/reckon-bench/reckon/reckon/machine/host"
 )
 
 // A warmup sends a dummy packet through the kernel's delivery code, to load it into the CPU caches. After a few idle

@@ -1,6 +1,6 @@
 // Package client is the simulated client of a store: it takes the members in turn, repeats what is
 // safe to repeat, gives up in time, and records history.Op as the real clients do
-// (systems/internal/etcd/client.go).
+// (systems/etcd/client.go).
 package client
 
 import (
@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/reckon-bench/reckon/reckon/history"
-	"github.com/reckon-bench/reckon/reckon/sim/internal/loop"
+	"github.com/reckon-bench/reckon/reckon/sim/loop"
 	"github.com/reckon-bench/reckon/reckon/sim/network"
 	"github.com/reckon-bench/reckon/reckon/sim/node"
 )

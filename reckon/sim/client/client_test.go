@@ -9,7 +9,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/link"
 	"github.com/reckon-bench/reckon/reckon/sim/disk"
-	"github.com/reckon-bench/reckon/reckon/sim/internal/loop"
+	"github.com/reckon-bench/reckon/reckon/sim/loop"
 	"github.com/reckon-bench/reckon/reckon/sim/network"
 	"github.com/reckon-bench/reckon/reckon/sim/node"
 )

@@ -7,10 +7,10 @@ import (
 
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/history"
-	"github.com/reckon-bench/reckon/reckon/sim/internal/loop"
+	"github.com/reckon-bench/reckon/reckon/sim/loop"
 )
 
-// How locks are acquired (systems/internal/etcd/lock.go, and etcd's client/v3/concurrency).
+// How locks are acquired (systems/etcd/lock.go, and etcd's client/v3/concurrency).
 const (
 	// lookAgain is how often a client that waits for a lock looks whether it is its turn. etcd's
 	// recipe watches the key before its own instead.

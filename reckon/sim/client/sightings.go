@@ -13,7 +13,7 @@ type sightings struct {
 
 func newSightings() sightings { return sightings{keys: map[string]history.Sighting{}} }
 
-// pastBy is how many revisions a read of the past goes back (systems/internal/etcd/do.go).
+// pastBy is how many revisions a read of the past goes back (systems/etcd/do.go).
 const pastBy = 50
 
 func (m *sightings) saw(key, value string, modified, store int64) {

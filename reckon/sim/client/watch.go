@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/reckon-bench/reckon/reckon/history"
-	"github.com/reckon-bench/reckon/reckon/sim/internal/loop"
+	"github.com/reckon-bench/reckon/reckon/sim/loop"
 	"github.com/reckon-bench/reckon/reckon/sim/network"
 	"github.com/reckon-bench/reckon/reckon/sim/node"
 )
@@ -21,7 +21,7 @@ type Watch struct {
 	Progress time.Duration // how often it asks how far it is; 0: only at the end
 }
 
-// How streams are kept (systems/internal/etcd/watch.go, client.go).
+// How streams are kept (systems/etcd/watch.go, client.go).
 const (
 	reopenAfter      = 100 * time.Millisecond
 	catchUp          = 5 * time.Second

@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/reckon-bench/reckon/reckon/sim/internal/loop"
+	"github.com/reckon-bench/reckon/reckon/sim/loop"
 )
 
 // Random reads, writes and syncs on six disks, which lose their power at random every 500 requests

@@ -19,7 +19,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/reckon-bench/reckon/reckon/sim/internal/loop"
+	"github.com/reckon-bench/reckon/reckon/sim/loop"
 )
 
 // Sector is the size in bytes of what the medium writes whole or not at all.

@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/reckon-bench/reckon/reckon/sim/internal/loop"
+	"github.com/reckon-bench/reckon/reckon/sim/loop"
 )
 
 // bench is a loop with one disk.

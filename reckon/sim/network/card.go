@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/reckon-bench/reckon/internal/run/linklimit"
+	"github.com/reckon-bench/reckon/reckon/link"
 )
 
 // LimitHosts makes all that a host sends pass one queue of that many bits a second, before it enters its path. A rate
@@ -35,7 +35,7 @@ type card struct {
 
 // A rateQueue is the queue in front of a rate limit.
 type rateQueue struct {
-	waiting linklimit.Queue
+	waiting link.QueueLimit
 	free    time.Duration // when it has sent what is queued
 }
 
@@ -49,6 +49,6 @@ func (q *rateQueue) add(now, ready time.Duration, size int, rate uint64) time.Du
 	for left := size; left > 0; left -= mtu {
 		q.waiting.Add(now, min(left, mtu), rate)
 	}
-	q.free = max(q.free, ready) + linklimit.TransmissionTime(size, rate)
+	q.free = max(q.free, ready) + link.TransmissionTime(size, rate)
 	return q.free
 }

@@ -5,23 +5,23 @@ import (
 	"slices"
 	"time"
 
-	"github.com/reckon-bench/reckon/internal/run/linklimit"
+	"github.com/reckon-bench/reckon/reckon/link"
 )
 
 // This file empties a rate's queue faster when the rate rises or ends. A packet's arrival is fixed when it is sent, so
 // every time that follows from it must be moved.
 
 // drainTo returns how the path's queue drains at that rate.
-func (r *route) drainTo(rate uint64) linklimit.Drain {
+func (r *route) drainTo(rate uint64) link.Drain {
 	entered := r.loop.Now()
 	if r.card != nil { // packets must not skip their host's queue
 		entered = max(entered, r.card.queue.free)
 	}
-	return linklimit.Drain{From: entered + r.shape.Delay, Old: r.shape.Rate, New: rate}
+	return link.Drain{From: entered + r.shape.Delay, Old: r.shape.Rate, New: rate}
 }
 
 // drain moves the arrivals on the path, and returns the streams that had segments in its queue.
-func (n *Network) drain(r *route, d linklimit.Drain) (drained []*stream) {
+func (n *Network) drain(r *route, d link.Drain) (drained []*stream) {
 	r.queue.waiting.Drain(n.loop.Now(), d)
 	r.queue.free = d.Arrival(r.queue.free)
 	r.last = d.Arrival(r.last)
@@ -42,7 +42,7 @@ func (n *Network) drain(r *route, d linklimit.Drain) (drained []*stream) {
 }
 
 // drainFlights replaces each waiting flight by an earlier one. They keep their order.
-func (n *Network) drainFlights(r *route, d linklimit.Drain) {
+func (n *Network) drainFlights(r *route, d link.Drain) {
 	isStaying := func(f *flight) bool { return !f.up || f.cut || f.route != r || f.due <= d.From }
 	waiting := slices.DeleteFunc(slices.Clone(n.all), isStaying)
 	slices.SortFunc(waiting, func(a, b *flight) int { return cmp.Compare(a.number, b.number) })
@@ -56,7 +56,7 @@ func (n *Network) drainFlights(r *route, d linklimit.Drain) {
 }
 
 // drainedArrival is Drain.Arrival for a time that may be never.
-func drainedArrival(d linklimit.Drain, t time.Duration) time.Duration {
+func drainedArrival(d link.Drain, t time.Duration) time.Duration {
 	if t == never {
 		return never
 	}
@@ -64,7 +64,7 @@ func drainedArrival(d linklimit.Drain, t time.Duration) time.Duration {
 }
 
 // drainSegments moves the arrivals of the segments and their messages, and reports whether there were any.
-func (s *stream) drainSegments(d linklimit.Drain) (moved bool) {
+func (s *stream) drainSegments(d link.Drain) (moved bool) {
 	for i := s.segments.first; i < s.segments.end; i++ {
 		g := s.segments.at(i)
 		arrives := drainedArrival(d, g.arrives)
@@ -80,7 +80,7 @@ func (s *stream) drainSegments(d linklimit.Drain) (moved bool) {
 }
 
 // drainAcks moves the arrivals of the acknowledgements, which wait in the queue of the path back.
-func (s *stream) drainAcks(d linklimit.Drain) {
+func (s *stream) drainAcks(d link.Drain) {
 	for i := s.acks.first; i < s.acks.end; i++ {
 		a := s.acks.at(i)
 		a.arrives = d.Arrival(a.arrives)

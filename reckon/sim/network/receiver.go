@@ -3,7 +3,7 @@ package network
 import (
 	"time"
 
-	"github.com/reckon-bench/reckon/reckon/sim/internal/loop"
+	"github.com/reckon-bench/reckon/reckon/sim/loop"
 )
 
 // This file is when Linux acknowledges segments (net/ipv4/tcp_input.c). It does so at once, except for every other

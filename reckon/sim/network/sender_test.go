@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/reckon-bench/reckon/reckon/link"
-	"github.com/reckon-bench/reckon/reckon/sim/internal/loop"
+	"github.com/reckon-bench/reckon/reckon/sim/loop"
 )
 
 // newDuplex returns a wire with both directions shaped.

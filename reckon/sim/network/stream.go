@@ -3,9 +3,8 @@ package network
 import (
 	"time"
 
-	"github.com/reckon-bench/reckon/internal/run/traffic"
 	"github.com/reckon-bench/reckon/reckon/link"
-	"github.com/reckon-bench/reckon/reckon/sim/internal/loop"
+	"github.com/reckon-bench/reckon/reckon/sim/loop"
 )
 
 // This file has the two ends of a TCP connection: the send buffer, and delivery in order. sender.go decides when
@@ -261,17 +260,17 @@ func (s *stream) abort() {
 
 // Sockets returns, for each path, the bytes in its send buffers that were not sent yet, and the totals of its segments.
 // It leaves out the bytes of a connection that keeps timing out.
-func (n *Network) Sockets() map[link.Path]traffic.Sockets {
-	all := map[link.Path]traffic.Sockets{}
+func (n *Network) Sockets() map[link.Path]link.TrafficSockets {
+	all := map[link.Path]link.TrafficSockets{}
 	for _, row := range n.paths {
 		for _, r := range row {
-			sum := traffic.Sockets{Segments: r.segments, Retransmitted: r.retransmitted}
+			sum := link.TrafficSockets{Segments: r.segments, Retransmitted: r.retransmitted}
 			for _, s := range r.streams {
 				if s != nil && s.timeouts < deadTimeouts { // the last message may reach beyond the buffer
 					sum.Unsent += uint64(max(0, min(s.written, s.acked+s.bufferSize)-s.sent))
 				}
 			}
-			if sum != (traffic.Sockets{}) {
+			if sum != (link.TrafficSockets{}) {
 				all[r.path] = sum
 			}
 		}

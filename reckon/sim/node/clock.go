@@ -3,7 +3,7 @@ package node
 import (
 	"time"
 
-	"github.com/reckon-bench/reckon/reckon/sim/internal/loop"
+	"github.com/reckon-bench/reckon/reckon/sim/loop"
 )
 
 // A Clock is a host's clock. Its real face is Now; the rest is its test face.

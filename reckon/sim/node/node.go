@@ -16,7 +16,7 @@ import (
 	"time"
 
 	"github.com/reckon-bench/reckon/reckon/sim/disk"
-	"github.com/reckon-bench/reckon/reckon/sim/internal/loop"
+	"github.com/reckon-bench/reckon/reckon/sim/loop"
 	"github.com/reckon-bench/reckon/reckon/sim/network"
 )
 

@@ -12,8 +12,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/reckon-bench/reckon/cmd/reckon/cli"
 	_ "github.com/reckon-bench/reckon/faults"
-	"github.com/reckon-bench/reckon/internal/command/words"
 	"github.com/reckon-bench/reckon/results"
 )
 
@@ -84,7 +84,7 @@ func faultNames(entries []string) (names []string) {
 
 func TestNoNetworkFaultIsLeftOut(t *testing.T) {
 	want := []string{"leader"}
-	for _, w := range words.All() {
+	for _, w := range cli.AllWords() {
 		if w.Group().Name == "network" {
 			want = append(want, w.Name)
 		}

@@ -7,9 +7,9 @@ import (
 	"strconv"
 	"testing"
 
-	"github.com/reckon-bench/reckon/reckon/stats"
+	"github.com/reckon-bench/reckon/reckon/lib/stats"
 	"github.com/reckon-bench/reckon/results"
-	"github.com/reckon-bench/reckon/results/measure"
+	"github.com/reckon-bench/reckon/results/judge/measure"
 )
 
 // A bound is how far the medians of a measure may differ between the fabrics, in the measure's unit.

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"github.com/reckon-bench/reckon/reckon/check"
-	"github.com/reckon-bench/reckon/results/measure"
+	"github.com/reckon-bench/reckon/results/judge/measure"
 )
 
 // In each system, some clients are down for 8 s or more, while the others are served.

@@ -26,8 +26,8 @@ import (
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/results"
-	"github.com/reckon-bench/reckon/results/export"
-	"github.com/reckon-bench/reckon/results/foreign"
+	"github.com/reckon-bench/reckon/results/judge/foreign"
+	"github.com/reckon-bench/reckon/results/show/export"
 )
 
 var (

@@ -66,7 +66,7 @@ func TestNoLongTestIsLeftOut(t *testing.T) {
 	}
 	integrations := regexp.MustCompile(string(definition[1]))
 	for _, d := range longTests(all) {
-		strayIntegration := integrations.MatchString(d.name) && d.dir != "internal/e2e"
+		strayIntegration := integrations.MatchString(d.name) && d.dir != "cmd/reckon/e2e"
 		straySurface := strings.HasPrefix(d.name, "TestSurface") && d.dir != "cmd/reckon"
 		if strayIntegration || straySurface {
 			t.Errorf("no tier runs %s of %s in full; want another name", d.name, d.dir)
@@ -84,8 +84,8 @@ func TestNoQuickTestIsRepeated(t *testing.T) {
 	for _, d := range longTests(all) {
 		isLong[d.dir+"."+d.name], hasLong[d.dir], dirOf[d.name] = true, true, d.dir
 	}
-	if !hasLong["internal/e2e"] {
-		t.Errorf("packages with long tests: got %v, want internal/e2e among them", hasLong)
+	if !hasLong["cmd/reckon/e2e"] {
+		t.Errorf("packages with long tests: got %v, want cmd/reckon/e2e among them", hasLong)
 	}
 	for _, d := range all {
 		if d.isTest() && hasLong[d.dir] && dirOf[d.name] != "" && !isLong[d.dir+"."+d.name] {

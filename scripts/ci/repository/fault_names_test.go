@@ -12,13 +12,13 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/reckon-bench/reckon/internal/run/trait"
+	"github.com/reckon-bench/reckon/reckon/plan/trait"
 )
 
 // namesFaults matches the code that may name faults: it defines or plans them, lists those of earlier releases, or makes
 // up runs for tests.
-var namesFaults = regexp.MustCompile(`^(faults|scripts|examples|internal/run/trait|internal/testing)/|test/|testdata/|` +
-	`_test\.go$|^internal/result/drill/(scenarios|requests|view)\.go|^internal/run/appstate/request\.go|` +
+var namesFaults = regexp.MustCompile(`^(faults|scripts|examples|reckon/plan/trait|internal/testing)/|test/|testdata/|` +
+	`_test\.go$|^workloads/app/drill/(scenarios|requests|view)\.go|^internal/run/appstate/request\.go|` +
 	`^reckon/sim/(atlas|internal)/|^results/matrix/basis\.go`)
 
 // Code that decides asks for a fault's trait. A list of names misses the next fault, and soon differs from another list.
@@ -30,7 +30,7 @@ func TestNoCodeTestsTheNameOfAFault(t *testing.T) {
 		}
 		files++
 		for _, fault := range faultNamesIn(t, name, nil) {
-			t.Errorf("%s names the fault %s: ask for a trait of internal/run/trait", name, fault)
+			t.Errorf("%s names the fault %s: ask for a trait of reckon/plan/trait", name, fault)
 		}
 	}
 	if files < 100 {

@@ -11,7 +11,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/reckon-bench/reckon/reckon/stats"
+	"github.com/reckon-bench/reckon/reckon/lib/stats"
 )
 
 // A study is the rows of a matrix.csv, each by the names of the columns.

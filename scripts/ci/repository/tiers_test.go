@@ -12,7 +12,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/reckon-bench/reckon/internal/testing/testenv"
+	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 )
 
 // tiersIn returns the targets that follow what the pattern matches, in order of name.

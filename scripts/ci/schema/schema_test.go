@@ -14,8 +14,8 @@ import (
 
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/results/judge/summary"
 	"github.com/reckon-bench/reckon/results/resultstest"
-	"github.com/reckon-bench/reckon/results/summary"
 )
 
 var update = flag.Bool("update", false, "write "+schemaFile)

@@ -17,8 +17,8 @@ import (
 	"github.com/moby/sys/reexec"
 	"github.com/spf13/pflag"
 
-	"github.com/reckon-bench/reckon/internal/testing/testenv"
 	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 )
 
 // Word makes the system of that name with the flags given as "--name=value".

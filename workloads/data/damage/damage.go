@@ -8,7 +8,6 @@ import (
 	"sync"
 
 	"github.com/reckon-bench/reckon/reckon/history"
-	"github.com/reckon-bench/reckon/workloads/data/trace"
 )
 
 // A Kind of damage.
@@ -64,7 +63,7 @@ type Damage struct {
 	Len  int64  `json:"len,omitempty"`
 	// Where the wrong bytes come from, and the file that held them, if any did.
 	Source history.Source `json:"source,omitempty"`
-	Origin *trace.Origin  `json:"origin,omitempty"`
+	Origin *Origin        `json:"origin,omitempty"`
 }
 
 // String returns a single line, even if the path contains a newline.

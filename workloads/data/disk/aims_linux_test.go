@@ -12,7 +12,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/reckon-bench/reckon/internal/syntax/markdown"
+	"github.com/reckon-bench/reckon/reckon/lib/human"
 	"github.com/reckon-bench/reckon/workloads/data/stream"
 )
 
@@ -83,7 +83,7 @@ func BenchmarkAims(b *testing.B) {
 		random.round(b, r)
 		mounted.round(b, r)
 	}
-	t := markdown.NewTable("", "measured", "details")
+	t := human.NewMarkdownTable("", "measured", "details")
 	for _, a := range aims(r) {
 		t.AddRow(a.cells()...)
 	}

@@ -13,9 +13,8 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/reckon-bench/reckon/workloads/data/draw"
+	"github.com/reckon-bench/reckon/workloads/data/damage"
 	"github.com/reckon-bench/reckon/workloads/data/stream"
-	"github.com/reckon-bench/reckon/workloads/data/trace"
 	"github.com/reckon-bench/reckon/workloads/data/tree"
 )
 
@@ -32,7 +31,7 @@ func newLargeFile(b *testing.B, path string) *largeFile {
 	if err != nil {
 		b.Fatal(err)
 	}
-	l := &largeFile{path, c.Stream(1, benchBytes).At(0), newComparer(trace.New()), make([]byte, bufferSize), bytes.Repeat([]byte{1}, bufferSize)}
+	l := &largeFile{path, c.Stream(1, benchBytes).At(0), newComparer(damage.NewTracer()), make([]byte, bufferSize), bytes.Repeat([]byte{1}, bufferSize)}
 	copy(l.buf, l.memory) // touched before it is measured
 	return l
 }
@@ -81,7 +80,7 @@ func (l *largeFile) round(b *testing.B, r rates) {
 
 // smallFiles makes and verifies files of 4 KiB on average, one at a time, beside a loop of bare calls.
 func smallFiles(b *testing.B, r rates, dir string) {
-	t, err := tree.New(tree.Spec{Seed: 3, Files: benchFiles, Size: benchFiles * 4 << 10, Change: draw.RateOf(0.05)}, 0)
+	t, err := tree.New(tree.Spec{Seed: 3, Files: benchFiles, Size: benchFiles * 4 << 10, Change: stream.DrawRateOf(0.05)}, 0)
 	if err != nil {
 		b.Fatal(err)
 	}

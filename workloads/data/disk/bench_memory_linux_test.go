@@ -5,7 +5,6 @@ import (
 	"runtime"
 	"testing"
 
-	"github.com/reckon-bench/reckon/workloads/data/draw"
 	"github.com/reckon-bench/reckon/workloads/data/stream"
 	"github.com/reckon-bench/reckon/workloads/data/tree"
 )
@@ -19,7 +18,7 @@ type randomReads struct {
 
 // millions is a tree of so many files, a hundred in each directory.
 func millions(files int64) tree.Spec {
-	return tree.Spec{Seed: 1, Files: files, Size: files * 4 << 10, Directories: files / 100, Fanout: 40, HardLinks: draw.RateOf(0.2), Change: draw.RateOf(0.05)}
+	return tree.Spec{Seed: 1, Files: files, Size: files * 4 << 10, Directories: files / 100, Fanout: 40, HardLinks: stream.DrawRateOf(0.2), Change: stream.DrawRateOf(0.05)}
 }
 
 func newRandomReads(b *testing.B) *randomReads {

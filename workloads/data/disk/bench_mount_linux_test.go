@@ -12,8 +12,8 @@ import (
 	"github.com/moby/sys/reexec"
 	"golang.org/x/sys/unix"
 
+	"github.com/reckon-bench/reckon/workloads/data/mount"
 	"github.com/reckon-bench/reckon/workloads/data/tree"
-	"github.com/reckon-bench/reckon/workloads/internal/data/mount"
 )
 
 // mountRole is that of a process that serves a large file at a directory: its only argument.

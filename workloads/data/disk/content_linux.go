@@ -9,24 +9,23 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"github.com/reckon-bench/reckon/reckon/machine/files"
 	"github.com/reckon-bench/reckon/workloads/data/damage"
 	"github.com/reckon-bench/reckon/workloads/data/stream"
-	"github.com/reckon-bench/reckon/workloads/data/trace"
 	"github.com/reckon-bench/reckon/workloads/data/tree"
-	"github.com/reckon-bench/reckon/workloads/internal/uncached"
 )
 
 func unixTime(t unix.Timespec) time.Time { return time.Unix(t.Sec, t.Nsec).UTC() }
 
 // A comparer holds one worker's buffers and tracer for comparing file contents.
 type comparer struct {
-	tracer    *trace.Tracer
-	file      uncached.Reader
+	tracer    *damage.Tracer
+	file      files.UncachedReader
 	got, want []byte
 	wrong     damage.Extents
 }
 
-func newComparer(t *trace.Tracer) *comparer {
+func newComparer(t *damage.Tracer) *comparer {
 	return &comparer{tracer: t, got: make([]byte, bufferSize), want: make([]byte, bufferSize)}
 }
 

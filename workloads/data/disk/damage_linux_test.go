@@ -12,7 +12,6 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/reckon-bench/reckon/workloads/data/damage"
-	"github.com/reckon-bench/reckon/workloads/data/draw"
 	"github.com/reckon-bench/reckon/workloads/data/stream"
 	"github.com/reckon-bench/reckon/workloads/data/tree"
 )
@@ -296,7 +295,7 @@ func plantForeign(s *scene) []damage.Damage {
 	at := s.data(e, 5000)
 	foreign := make([]byte, 700)
 	for i := range foreign {
-		foreign[i] = byte(draw.Key(3).At(uint64(i)))
+		foreign[i] = byte(stream.DrawKey(3).At(uint64(i)))
 	}
 	s.silently(path, func(f *os.File) { s.write(f, foreign, at) })
 	off, n := differing(foreign, s.bytes(e, 2, at, 700), at)

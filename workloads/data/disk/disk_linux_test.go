@@ -14,17 +14,17 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/reckon-bench/reckon/internal/testing/testenv"
+	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 	"github.com/reckon-bench/reckon/workloads/data/damage"
-	"github.com/reckon-bench/reckon/workloads/data/draw"
+	"github.com/reckon-bench/reckon/workloads/data/stream"
 	"github.com/reckon-bench/reckon/workloads/data/tree"
 )
 
 func spec() tree.Spec {
 	return tree.Spec{
 		Seed: 12, Size: 8 << 20, Files: 120, Directories: 12, Fanout: 4,
-		Symlinks: draw.RateOf(0.05), Holes: draw.RateOf(0.2), HardLinks: draw.RateOf(0.2), Xattrs: draw.RateOf(0.2),
-		Change: draw.RateOf(0.1), Growth: draw.RateOf(0.03), Attributes: draw.RateOf(0.1),
+		Symlinks: stream.DrawRateOf(0.05), Holes: stream.DrawRateOf(0.2), HardLinks: stream.DrawRateOf(0.2), Xattrs: stream.DrawRateOf(0.2),
+		Change: stream.DrawRateOf(0.1), Growth: stream.DrawRateOf(0.03), Attributes: stream.DrawRateOf(0.1),
 		Start: time.Date(2020, 1, 1, 0, 0, 0, 0, time.UTC), Period: 48 * time.Hour,
 	}
 }
@@ -119,7 +119,7 @@ func TestGenerations(t *testing.T) {
 		"all":     func(*tree.Spec) {},
 		"aligned": func(s *tree.Spec) { s.Spread.Extent, s.Spread.Align = 8192, 4096 },
 		"text": func(s *tree.Spec) {
-			s.Redundancy, s.Duplication, s.Spread.Extent, s.Spread.Align = draw.One/2, 2, 500, 1
+			s.Redundancy, s.Duplication, s.Spread.Extent, s.Spread.Align = stream.DrawOne/2, 2, 500, 1
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -335,7 +335,7 @@ func TestExtremeTrees(t *testing.T) {
 		"deep":  func(s *tree.Spec) { s.Directories, s.Fanout = 500, 1 },
 		"huge":  func(s *tree.Spec) { s.Directories, s.Files = 0, 2_000 },
 		"empty": func(s *tree.Spec) { s.Directories, s.Files, s.Size = 0, 0, 0 },
-		"links": func(s *tree.Spec) { s.HardLinks = draw.One },
+		"links": func(s *tree.Spec) { s.HardLinks = stream.DrawOne },
 		"tiny":  func(s *tree.Spec) { s.Files, s.Size, s.Symlinks = 3, 3, 0 },
 	} {
 		t.Run(name, func(t *testing.T) {

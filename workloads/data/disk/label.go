@@ -9,8 +9,8 @@ import (
 	"path/filepath"
 	"syscall"
 
-	"github.com/reckon-bench/reckon/internal/machine/directory"
 	"github.com/reckon-bench/reckon/reckon/flags"
+	"github.com/reckon-bench/reckon/reckon/machine/files"
 	"github.com/reckon-bench/reckon/workloads/data/damage"
 	"github.com/reckon-bench/reckon/workloads/data/stream"
 	"github.com/reckon-bench/reckon/workloads/data/tree"
@@ -68,7 +68,7 @@ func (l Label) write(dir string) error {
 	if err != nil {
 		return fmt.Errorf("write label: %w", err)
 	}
-	if err := directory.ReplaceSynced(filepath.Join(dir, LabelName), append(text, '\n'), 0o644); err != nil {
+	if err := files.ReplaceSynced(filepath.Join(dir, LabelName), append(text, '\n'), 0o644); err != nil {
 		return err
 	}
 	if err := syncDirectory(dir); err != nil {
@@ -79,7 +79,7 @@ func (l Label) write(dir string) error {
 
 // syncDirectory flushes the directory's entries, if the file system supports that.
 func syncDirectory(dir string) error {
-	err := directory.Sync(dir)
+	err := files.Sync(dir)
 	if errors.Is(err, syscall.EINVAL) || errors.Is(err, errors.ErrUnsupported) {
 		return nil
 	}

@@ -14,10 +14,9 @@ import (
 	"github.com/hanwen/go-fuse/v2/fuse"
 	"golang.org/x/sys/unix"
 
-	"github.com/reckon-bench/reckon/internal/testing/testenv"
+	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 	"github.com/reckon-bench/reckon/workloads/data/damage"
 	"github.com/reckon-bench/reckon/workloads/data/tree"
-	"github.com/reckon-bench/reckon/workloads/internal/data/fusetest"
 )
 
 // A mirror shows a directory as a mounted backup does, with what such file systems lack.
@@ -92,7 +91,7 @@ func (m *mirror) show(t *testing.T, dir string) string {
 	if err != nil {
 		testenv.Skip(t, "a mount through /dev/fuse: ", err)
 	}
-	fusetest.Unmount(t, s)
+	testenv.UnmountFUSE(t, s)
 	return at
 }
 

@@ -16,7 +16,6 @@ import (
 
 	"github.com/reckon-bench/reckon/reckon/flags"
 	"github.com/reckon-bench/reckon/workloads/data/damage"
-	"github.com/reckon-bench/reckon/workloads/data/trace"
 	"github.com/reckon-bench/reckon/workloads/data/tree"
 )
 
@@ -178,7 +177,7 @@ func VerifySnapshot(ctx context.Context, dir string, t *tree.Tree, cut Cut, o Op
 			w.pick, w.do = s.pickUntouched(), s.oldStateChecker(c)
 		}
 		for range w.workers {
-			c.comparers = append(c.comparers, newComparer(trace.New(t)))
+			c.comparers = append(c.comparers, newComparer(damage.NewTracer(t)))
 		}
 		if err := w.run(ctx); err != nil {
 			return r, err

@@ -8,14 +8,14 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/reckon-bench/reckon/workloads/data/draw"
+	"github.com/reckon-bench/reckon/workloads/data/stream"
 	"github.com/reckon-bench/reckon/workloads/data/tree"
 )
 
 // A snapshot that is taken while a tree advances has all that was written before, and nothing that was
 // begun after it. A copy is one too: it takes its time, in which the advance goes on.
 func TestSnapshotInTheMiddleOfAnAdvance(t *testing.T) {
-	tr, err := tree.New(tree.Spec{Seed: 4, Size: 3 << 20, Files: 400, Directories: 20, Fanout: 5, Symlinks: draw.One / 10, Holes: draw.One / 10, Change: draw.One / 2, Growth: draw.One / 10, Attributes: draw.One / 4}, 2)
+	tr, err := tree.New(tree.Spec{Seed: 4, Size: 3 << 20, Files: 400, Directories: 20, Fanout: 5, Symlinks: stream.DrawOne / 10, Holes: stream.DrawOne / 10, Change: stream.DrawOne / 2, Growth: stream.DrawOne / 10, Attributes: stream.DrawOne / 4}, 2)
 	if err != nil {
 		t.Fatal(err)
 	}

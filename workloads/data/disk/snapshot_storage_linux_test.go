@@ -9,8 +9,8 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/reckon-bench/reckon/internal/testing/testenv"
-	"github.com/reckon-bench/reckon/workloads/data/draw"
+	"github.com/reckon-bench/reckon/reckon/machine/testenv"
+	"github.com/reckon-bench/reckon/workloads/data/stream"
 	"github.com/reckon-bench/reckon/workloads/data/tree"
 )
 
@@ -58,7 +58,7 @@ func TestSnapshotsOfStorage(t *testing.T) {
 			if err := run(s.setUp); err != nil {
 				t.Fatal(err)
 			}
-			tr, err := tree.New(tree.Spec{Seed: 4, Size: 3 << 20, Files: 300, Directories: 20, Fanout: 5, Symlinks: draw.One / 10, Holes: draw.One / 10, Change: draw.One / 2, Growth: draw.One / 10, Attributes: draw.One / 4}, 1)
+			tr, err := tree.New(tree.Spec{Seed: 4, Size: 3 << 20, Files: 300, Directories: 20, Fanout: 5, Symlinks: stream.DrawOne / 10, Holes: stream.DrawOne / 10, Change: stream.DrawOne / 2, Growth: stream.DrawOne / 10, Attributes: stream.DrawOne / 4}, 1)
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -11,9 +11,9 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/reckon-bench/reckon/workloads/data/draw"
+	"github.com/reckon-bench/reckon/workloads/data/config"
+	"github.com/reckon-bench/reckon/workloads/data/stream"
 	"github.com/reckon-bench/reckon/workloads/data/tree"
-	"github.com/reckon-bench/reckon/workloads/internal/data/codec"
 )
 
 // A tool stores a tree; what it needs for that, beside what is predicted, says whether the tree is
@@ -39,17 +39,17 @@ var tools = []tool{
 // prediction. With RECKON_PLOT it draws that into this file.
 func BenchmarkTools(b *testing.B) {
 	const size, duplication = 128 << 20, 2
-	redundancy, err := codec.Codec{Name: "zstd", Level: 3}.Calibrate(2)
+	redundancy, err := config.Codec{Name: "zstd", Level: 3}.Calibrate(2)
 	if err != nil {
 		b.Fatal(err)
 	}
 	compression := map[string]float64{}
-	for _, c := range codec.Reported {
+	for _, c := range config.Reported {
 		if compression[c.String()], err = c.Measure(redundancy); err != nil {
 			b.Fatal(err)
 		}
 	}
-	t, err := tree.New(tree.Spec{Seed: 1, Size: size, Files: 50, Directories: 5, Fanout: 5, Redundancy: redundancy, Duplication: duplication, DedupUnit: 16 << 10, Change: draw.One / 10}, 0)
+	t, err := tree.New(tree.Spec{Seed: 1, Size: size, Files: 50, Directories: 5, Fanout: 5, Redundancy: redundancy, Duplication: duplication, DedupUnit: 16 << 10, Change: stream.DrawOne / 10}, 0)
 	if err != nil {
 		b.Fatal(err)
 	}

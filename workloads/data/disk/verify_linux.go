@@ -8,7 +8,6 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/reckon-bench/reckon/workloads/data/damage"
-	"github.com/reckon-bench/reckon/workloads/data/trace"
 	"github.com/reckon-bench/reckon/workloads/data/tree"
 )
 
@@ -34,7 +33,7 @@ func Verify(ctx context.Context, dir string, v *tree.View, o Options, others ...
 		onEntry: c.expectListed, afterEntries: c.findUnlisted, do: c.checkEntry,
 	}
 	for range w.workers {
-		c.comparers = append(c.comparers, newComparer(trace.New(trees...)))
+		c.comparers = append(c.comparers, newComparer(damage.NewTracer(trees...)))
 	}
 	err = w.run(ctx)
 	c.holes.finishReport(r)

@@ -4,14 +4,14 @@ import (
 	"math/rand/v2"
 	"testing"
 
-	"github.com/reckon-bench/reckon/workloads/data/draw"
+	"github.com/reckon-bench/reckon/workloads/data/stream"
 	"github.com/reckon-bench/reckon/workloads/data/tree"
 )
 
 func TestARestoreMayHoldEitherTreeButNotBoth(t *testing.T) {
 	usual := view(t, 1)
 	spec := usual.Tree().Spec
-	spec.Redundancy = draw.RateOf(0.05)
+	spec.Redundancy = stream.DrawRateOf(0.05)
 	other, err := tree.New(spec, 1)
 	if err != nil {
 		t.Fatal(err)

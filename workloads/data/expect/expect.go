@@ -15,7 +15,6 @@ import (
 	"time"
 
 	"github.com/reckon-bench/reckon/workloads/data/damage"
-	"github.com/reckon-bench/reckon/workloads/data/trace"
 	"github.com/reckon-bench/reckon/workloads/data/tree"
 )
 
@@ -225,7 +224,7 @@ func (n *Node) expectedChild(name string) binding {
 
 // explain traces the wrong extent x of the bytes b, which were written at offset at.
 func (r *Restore) explain(f *damage.File, b []byte, at int64, x damage.Extent) []damage.Damage {
-	tracer := trace.New(append([]*tree.Tree{r.contentView().Tree()}, r.others...)...)
+	tracer := damage.NewTracer(append([]*tree.Tree{r.contentView().Tree()}, r.others...)...)
 	found, err := f.Explain(tracer, offsetReader{b, at}, x)
 	if err != nil {
 		found = []damage.Damage{{Path: f.Path, Kind: damage.Failed, Off: x.Off, Len: x.Len, What: err.Error()}}

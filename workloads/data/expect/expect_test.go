@@ -14,7 +14,7 @@ import (
 	"time"
 
 	"github.com/reckon-bench/reckon/workloads/data/damage"
-	"github.com/reckon-bench/reckon/workloads/data/draw"
+	"github.com/reckon-bench/reckon/workloads/data/stream"
 	"github.com/reckon-bench/reckon/workloads/data/tree"
 )
 
@@ -22,8 +22,8 @@ func view(t *testing.T, g int) *tree.View {
 	t.Helper()
 	tr, err := tree.New(tree.Spec{
 		Seed: 7, Size: 3 << 20, Files: 60, Directories: 8, Fanout: 3,
-		Symlinks: draw.RateOf(0.1), Holes: draw.RateOf(0.2), HardLinks: draw.RateOf(0.3), Xattrs: draw.RateOf(0.3),
-		Change: draw.RateOf(0.2), Growth: draw.RateOf(0.05), Start: time.Unix(1e9, 0), Period: time.Hour,
+		Symlinks: stream.DrawRateOf(0.1), Holes: stream.DrawRateOf(0.2), HardLinks: stream.DrawRateOf(0.3), Xattrs: stream.DrawRateOf(0.3),
+		Change: stream.DrawRateOf(0.2), Growth: stream.DrawRateOf(0.05), Start: time.Unix(1e9, 0), Period: time.Hour,
 	}, 3)
 	if err != nil {
 		t.Fatal(err)

@@ -2,8 +2,6 @@ package stream
 
 import (
 	"sync"
-
-	"github.com/reckon-bench/reckon/workloads/data/draw"
 )
 
 // The text consists of words whose frequencies follow the Zipf-Mandelbrot law: the word of rank r has a
@@ -14,7 +12,7 @@ const (
 	vocabularySize = 60_000
 	zipfShift      = 20
 	tableBits      = 20
-	corpusKey      = draw.Key(0x7265636b6f6e2031)
+	corpusKey      = DrawKey(0x7265636b6f6e2031)
 )
 
 // corpus returns the text, which is the same for every seed.
@@ -22,10 +20,10 @@ var corpus = sync.OnceValue(func() []byte {
 	vocabulary := make([][]byte, vocabularySize)
 	for i := range vocabulary {
 		k := corpusKey.Sub(uint64(i))
-		w := make([]byte, 2+draw.Below(k.At(0), 9), 12)
+		w := make([]byte, 2+DrawBelow(k.At(0), 9), 12)
 		for j := range w {
 			u := k.At(uint64(j) + 1)
-			w[j] = 'a' + byte(min(draw.Below(u, 26), draw.Below(u<<32, 26))) // letters are not equally frequent
+			w[j] = 'a' + byte(min(DrawBelow(u, 26), DrawBelow(u<<32, 26))) // letters are not equally frequent
 		}
 		vocabulary[i] = append(w, ' ')
 	}
@@ -47,7 +45,7 @@ func zipfTable() []uint16 {
 	table := make([]uint16, 1<<tableBits)
 	r, cumulative := uint64(0), weight(0)
 	for i := range table {
-		for uint64(i) >= draw.MulDiv(cumulative, 1<<tableBits, sum) && r < vocabularySize-1 {
+		for uint64(i) >= DrawMulDiv(cumulative, 1<<tableBits, sum) && r < vocabularySize-1 {
 			r++
 			cumulative += weight(r)
 		}

@@ -3,8 +3,6 @@ package stream
 import (
 	"fmt"
 	"io"
-
-	"github.com/reckon-bench/reckon/workloads/data/draw"
 )
 
 // A File is a stream with its history, which determines its bytes at every generation.
@@ -34,7 +32,7 @@ func (f *File) Advance(generation uint16, change Change, spread Spread) error {
 }
 
 // Key returns the key of the edits by which the generation changes the file.
-func (f *File) Key(generation uint16) draw.Key {
+func (f *File) Key(generation uint16) DrawKey {
 	return f.Content.edits.Sub(uint64(f.Stream)).Sub(uint64(generation))
 }
 

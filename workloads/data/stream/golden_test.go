@@ -5,8 +5,6 @@ import (
 	"fmt"
 	"io"
 	"testing"
-
-	"github.com/reckon-bench/reckon/workloads/data/draw"
 )
 
 // Golden vectors of format version 1: SHA-256 of a file of 1,000,000 bytes of
@@ -25,11 +23,11 @@ func TestGoldenVectors(t *testing.T) {
 		{"raw", Options{}, false, Usual, 10, "deec67d3a8f224eb3d4e378fe674640c1f196a78261b50d074a3ee1b0ae8348e"},
 		{"small edits", Options{}, false, Spread{100, 1}, 10, "0e712c53756d2fa9423f39d4e7cf2f5374cc0052cafdb714da8fdf30681f500d"},
 		{"aligned", Options{}, false, Spread{4096, 4096}, 10, "9f9ed188865c461d9e611b41596f6354176113900bff2d970c6cdfb94a50293b"},
-		{"holes", Options{Holes: draw.RateOf(0.4)}, false, Usual, 10, "c7bde7376d1a5d013bfd6729d622d4d9ab23f72cf44a9284b23d3c2aef5d0d36"},
-		{"text", Options{Redundancy: draw.RateOf(0.6)}, false, Usual, 10, "288cf574eb9ec50a88c765ec35f1f67401f3fcfac638f581bae4a58b09200dec"},
-		{"flat", Options{Redundancy: draw.One + draw.RateOf(0.6)}, false, Usual, 10, "d042bcc7123d4888fadad15396c4e1fb53d70c65352cd0af781328722921486a"},
+		{"holes", Options{Holes: DrawRateOf(0.4)}, false, Usual, 10, "c7bde7376d1a5d013bfd6729d622d4d9ab23f72cf44a9284b23d3c2aef5d0d36"},
+		{"text", Options{Redundancy: DrawRateOf(0.6)}, false, Usual, 10, "288cf574eb9ec50a88c765ec35f1f67401f3fcfac638f581bae4a58b09200dec"},
+		{"flat", Options{Redundancy: DrawOne + DrawRateOf(0.6)}, false, Usual, 10, "d042bcc7123d4888fadad15396c4e1fb53d70c65352cd0af781328722921486a"},
 		{"pool", Options{}, true, Usual, 10, "fff09389bad59c535ea074e37e5463535d399b9a639dbadc6ceec791e0420f88"},
-		{"all", Options{Holes: draw.RateOf(0.4), Redundancy: draw.RateOf(0.6)}, true, Spread{100, 1}, 10, "e938cf544e9403f22aeb511642f1cc7cbbdee3c1d53b113724e72230719af308"},
+		{"all", Options{Holes: DrawRateOf(0.4), Redundancy: DrawRateOf(0.6)}, true, Spread{100, 1}, 10, "e938cf544e9403f22aeb511642f1cc7cbbdee3c1d53b113724e72230719af308"},
 	} {
 		c.o.Seed = 12
 		content, err := New(c.o)

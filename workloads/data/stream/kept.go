@@ -2,8 +2,6 @@ package stream
 
 import (
 	"math/bits"
-
-	"github.com/reckon-bench/reckon/workloads/data/draw"
 )
 
 // oldOffset returns where the bytes [off, off+n) of the new file were in the old one, if all of them lie
@@ -28,9 +26,9 @@ func (s *Step) oldOffset(off, n int64) (old int64, ok bool) {
 	free := uint64(hi.old-lo.old-overwritten-removed) + 1
 	u := s.key.At(uint64(j))
 	cuts := [4]int64{ // as in stratum
-		int64(draw.Below(u, free)),
-		int64(draw.Below(bits.RotateLeft64(u, 21), free)),
-		int64(draw.Below(bits.RotateLeft64(u, 42), free)),
+		int64(DrawBelow(u, free)),
+		int64(DrawBelow(bits.RotateLeft64(u, 21), free)),
+		int64(DrawBelow(bits.RotateLeft64(u, 42), free)),
 		int64(free - 1),
 	}
 	sort3(&cuts)

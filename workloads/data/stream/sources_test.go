@@ -7,8 +7,6 @@ import (
 	"slices"
 	"testing"
 	"testing/iotest"
-
-	"github.com/reckon-bench/reckon/workloads/data/draw"
 )
 
 func TestSourcesAreFoundAgain(t *testing.T) {
@@ -49,7 +47,7 @@ func TestSourcesAreFoundAgain(t *testing.T) {
 
 // Any 16 bytes at a unit's start name their source, wherever they have got to.
 func TestBytesNameTheirSource(t *testing.T) {
-	for _, redundancy := range []draw.Rate{0, draw.One / 2, 2 * draw.One} {
+	for _, redundancy := range []DrawRate{0, DrawOne / 2, 2 * DrawOne} {
 		c, err := New(Options{Seed: 5, Redundancy: redundancy})
 		if err != nil {
 			t.Fatal(err)
@@ -158,7 +156,7 @@ func TestRefusesWhatCannotBe(t *testing.T) {
 			t.Errorf("generation %d after 2 is accepted", generation)
 		}
 	}
-	for _, o := range []Options{{Holes: draw.One + 1}, {Redundancy: 2*draw.One + 1}} {
+	for _, o := range []Options{{Holes: DrawOne + 1}, {Redundancy: 2*DrawOne + 1}} {
 		if _, err := New(o); err == nil {
 			t.Errorf("%+v is accepted", o)
 		}

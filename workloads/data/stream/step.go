@@ -3,8 +3,6 @@ package stream
 import (
 	"fmt"
 	"math/bits"
-
-	"github.com/reckon-bench/reckon/workloads/data/draw"
 )
 
 // A Change is how many bytes a generation adds to a file and deletes from it.
@@ -25,7 +23,7 @@ type Step struct {
 	// strataPerByte, in units of 2^-64, turns an offset in the new file into an estimate of its stratum. It is
 	// 0 if the ratio would be 1 or more.
 	strataPerByte uint64
-	key           draw.Key
+	key           DrawKey
 	align         int64
 }
 
@@ -42,7 +40,7 @@ var Usual = Spread{Extent: 32 << 10, Align: 1}
 // what is both added and deleted becomes overwrites: (add 10, delete 2) is
 // insert 9, overwrite 1, delete 1. What is deleted is rounded down to a multiple of
 // the alignment.
-func NewStep(k draw.Key, generation uint16, old int64, c Change, sp Spread) (Step, error) {
+func NewStep(k DrawKey, generation uint16, old int64, c Change, sp Spread) (Step, error) {
 	switch {
 	case c.Add < 0 || c.Delete < 0:
 		return Step{}, fmt.Errorf("change of %d added and %d deleted bytes: must not be negative", c.Add, c.Delete)
@@ -149,9 +147,9 @@ func (s *Step) stratum(j int64, lo, hi edge, parts *[7]part) {
 	free := uint64(hi.old-lo.old-n[overwrite]-n[remove]) + 1
 	u := s.key.At(uint64(j))
 	cuts := [4]int64{ // where each kept range ends, counted in kept units
-		int64(draw.Below(u, free)),
-		int64(draw.Below(bits.RotateLeft64(u, 21), free)),
-		int64(draw.Below(bits.RotateLeft64(u, 42), free)),
+		int64(DrawBelow(u, free)),
+		int64(DrawBelow(bits.RotateLeft64(u, 21), free)),
+		int64(DrawBelow(bits.RotateLeft64(u, 42), free)),
 		int64(free - 1),
 	}
 	sort3(&cuts)
@@ -182,7 +180,7 @@ func (s *Step) estimateStratum(x, n int64) int64 {
 	if n == 0 {
 		return 0
 	}
-	return min(1<<s.log2-1, int64(draw.MulDiv(uint64(x), 1<<s.log2, uint64(n))))
+	return min(1<<s.log2-1, int64(DrawMulDiv(uint64(x), 1<<s.log2, uint64(n))))
 }
 
 // stratumOf returns the last stratum that begins at or before unit x of n, and its edges. start selects the

@@ -8,7 +8,7 @@ import (
 	"testing/fstest"
 	"time"
 
-	"github.com/reckon-bench/reckon/workloads/data/draw"
+	"github.com/reckon-bench/reckon/workloads/data/stream"
 )
 
 // anyFile goes down to a random directory and takes a file there.
@@ -62,7 +62,7 @@ func TestBlocksOfPoolsAreFoundAgain(t *testing.T) {
 
 func TestIsAFileSystem(t *testing.T) {
 	s := article()
-	s.Files, s.Directories, s.Size, s.HardLinks = 60, 12, 100_000, draw.RateOf(0.3)
+	s.Files, s.Directories, s.Size, s.HardLinks = 60, 12, 100_000, stream.DrawRateOf(0.3)
 	v := at(t, tree(t, s, 3), 2)
 	var some []string
 	walk(v, 0, func(e Entry) {
@@ -122,13 +122,13 @@ func (n noDangling) Open(name string) (fs.File, error) {
 
 func TestRefusesWhatCannotBe(t *testing.T) {
 	for name, spoil := range map[string]func(*Spec){
-		"rate over 1":       func(s *Spec) { s.Holes = draw.One + 1 },
+		"rate over 1":       func(s *Spec) { s.Holes = stream.DrawOne + 1 },
 		"growth over":       func(s *Spec) { s.Growth = s.Change + 1 },
 		"too few bytes":     func(s *Spec) { s.Size = 949 },
 		"no fanout":         func(s *Spec) { s.Fanout = 0 },
 		"negative":          func(s *Spec) { s.Files = -1 },
 		"too many":          func(s *Spec) { s.Files = 1 << 33 },
-		"no file for bytes": func(s *Spec) { s.Symlinks = draw.One },
+		"no file for bytes": func(s *Spec) { s.Symlinks = stream.DrawOne },
 		"period":            func(s *Spec) { s.Period = time.Millisecond },
 		"duplication":       func(s *Spec) { s.Duplication = 0.5 },
 		"unit":              func(s *Spec) { s.DedupUnit = 1000 },
@@ -144,7 +144,7 @@ func TestRefusesWhatCannotBe(t *testing.T) {
 	if _, err := New(s, 0); err != nil {
 		t.Errorf("one byte a file is refused: %v", err)
 	}
-	s.Change, s.Growth = draw.One, draw.One
+	s.Change, s.Growth = stream.DrawOne, stream.DrawOne
 	if _, err := New(s, 30); err == nil {
 		t.Error("a tree that doubles 30 times is accepted")
 	}

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"math/bits"
 
-	"github.com/reckon-bench/reckon/workloads/data/draw"
 	"github.com/reckon-bench/reckon/workloads/data/stream"
 )
 
@@ -12,12 +11,12 @@ import (
 // comparison tells whether a name still exists.
 type cohort struct {
 	birth  uint16
-	names  uint64    // at birth
-	first  uint64    // the stream number of its first file
-	inodes uint64    // at birth
-	perm   draw.Perm // from slot to rank
-	place  draw.Key  // for dividing the names among directories
-	sizes  fileSizes // at birth
+	names  uint64          // at birth
+	first  uint64          // the stream number of its first file
+	inodes uint64          // at birth
+	perm   stream.DrawPerm // from slot to rank
+	place  stream.DrawKey  // for dividing the names among directories
+	sizes  fileSizes       // at birth
 	pool   *stream.Pool
 	alive  []uint64 // names, by generation from birth on
 }
@@ -39,12 +38,12 @@ func (c *cohort) firstSlot(d, directories uint64) uint64 {
 	case directories:
 		return c.names
 	}
-	return draw.MulDiv(d*one+c.place.At(d)%one, c.names, directories*one)
+	return stream.DrawMulDiv(d*one+c.place.At(d)%one, c.names, directories*one)
 }
 
 // directoryOf returns the directory that contains the slot.
 func (c *cohort) directoryOf(slot, directories uint64) uint64 {
-	d := draw.MulDiv(slot, directories, c.names)
+	d := stream.DrawMulDiv(slot, directories, c.names)
 	for d > 0 && c.firstSlot(d, directories) > slot {
 		d--
 	}
@@ -59,7 +58,7 @@ func (c *cohort) directoryOf(slot, directories uint64) uint64 {
 const groups = 16
 
 // group returns the group that contains the file.
-func (c *cohort) group(inode uint64) uint64 { return draw.MulDiv(inode, groups, c.inodes) }
+func (c *cohort) group(inode uint64) uint64 { return stream.DrawMulDiv(inode, groups, c.inodes) }
 
 // groupStart returns the first file of group k.
 func (c *cohort) groupStart(k uint64) uint64 { return (k*c.inodes + groups - 1) / groups }
@@ -67,7 +66,7 @@ func (c *cohort) groupStart(k uint64) uint64 { return (k*c.inodes + groups - 1) 
 // A changeSchedule says which groups change in which generation, and by how much their files grow.
 type changeSchedule struct {
 	perGeneration uint64           // groups
-	delete        draw.Rate        // share of a file that each change deletes
+	delete        stream.DrawRate  // share of a file that each change deletes
 	growth        uint64           // of a file per change, in units of 1/growthOne
 	count         [][groups]uint16 // by generation, how often each group has changed
 }
@@ -82,11 +81,11 @@ func (t *changeSchedule) isDue(k, g uint64) bool {
 // schedule spreads the other half over the changed files.
 func newChangeSchedule(s Spec, last uint16) changeSchedule {
 	const minPerGeneration = 4
-	needed := (uint64(s.Change)*groups/2 + uint64(draw.One) - 1) / uint64(draw.One) // rounded up
+	needed := (uint64(s.Change)*groups/2 + uint64(stream.DrawOne) - 1) / uint64(stream.DrawOne) // rounded up
 	t := changeSchedule{perGeneration: max(minPerGeneration, needed)}
-	share := func(r draw.Rate) draw.Rate { return r * groups / 2 / draw.Rate(t.perGeneration) }
+	share := func(r stream.DrawRate) stream.DrawRate { return r * groups / 2 / stream.DrawRate(t.perGeneration) }
 	t.delete = share(s.Change - s.Growth)
-	t.growth = draw.MulDiv(uint64(share(s.Growth)), growthOne, uint64(draw.One))
+	t.growth = stream.DrawMulDiv(uint64(share(s.Growth)), growthOne, uint64(stream.DrawOne))
 	t.count = make([][groups]uint16, int(last)+1)
 	for g := 1; g <= int(last); g++ {
 		t.count[g] = t.count[g-1]
@@ -106,8 +105,8 @@ const (
 )
 
 // compoundGrowth returns the growth factor after one more generation.
-func compoundGrowth(growth uint64, rate draw.Rate, generation int) (uint64, error) {
-	if growth = draw.MulDiv(growth, uint64(draw.One+rate), uint64(draw.One)); growth > maxGrowth {
+func compoundGrowth(growth uint64, rate stream.DrawRate, generation int) (uint64, error) {
+	if growth = stream.DrawMulDiv(growth, uint64(stream.DrawOne+rate), uint64(stream.DrawOne)); growth > maxGrowth {
 		return 0, fmt.Errorf("generation %d: the tree would have grown more than %d times", generation, maxGrowth>>32)
 	}
 	return growth, nil

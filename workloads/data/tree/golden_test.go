@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"testing"
 
-	"github.com/reckon-bench/reckon/workloads/data/draw"
+	"github.com/reckon-bench/reckon/workloads/data/stream"
 )
 
 // Golden vectors of format version 1: SHA-256 of everything that is said of a
@@ -13,7 +13,7 @@ import (
 // must raise stream.Version.
 func TestGoldenVectors(t *testing.T) {
 	s := article()
-	s.HardLinks, s.Xattrs, s.Duplication = draw.RateOf(0.1), draw.RateOf(0.1), 2
+	s.HardLinks, s.Xattrs, s.Duplication = stream.DrawRateOf(0.1), stream.DrawRateOf(0.1), 2
 	tr := tree(t, s, 3)
 	for g, want := range []string{
 		"ce9e9bf2bfc8679d811b3a4af5624c45ba5ff5a77d0aa03335888928f287e3a8",

@@ -6,7 +6,6 @@ import (
 	"sort"
 	"time"
 
-	"github.com/reckon-bench/reckon/workloads/data/draw"
 	"github.com/reckon-bench/reckon/workloads/data/stream"
 )
 
@@ -224,7 +223,7 @@ func (v *View) Changed(e Entry) bool { return e.cohort != nil && v.lastWritten(e
 // seconds, because not every tool preserves fractions.
 func (t *Tree) modTime(e Entry, generation uint16) time.Time {
 	periodSeconds := uint64(t.Period / time.Second)
-	second := draw.Below(t.timeKey.Sub(e.ID()).At(uint64(generation)), periodSeconds)
+	second := stream.DrawBelow(t.timeKey.Sub(e.ID()).At(uint64(generation)), periodSeconds)
 	start := t.Start.Add(time.Duration(generation) * (t.Period / time.Second * time.Second))
 	return start.Add(time.Duration(second) * time.Second)
 }
@@ -252,9 +251,9 @@ func (v *View) drawTarget(e Entry) string {
 	}
 	first := t.cohorts[0]
 	if (u%4 == 0 && t.Directories > 0) || first.inodes == 0 {
-		return up + "./" + t.directoryPath(draw.Below(u, t.directoryCount()))
+		return up + "./" + t.directoryPath(stream.DrawBelow(u, t.directoryCount()))
 	}
-	position, _ := t.links.namePositions(draw.Below(u, first.inodes))
+	position, _ := t.links.namePositions(stream.DrawBelow(u, first.inodes))
 	slot := first.perm.From(t.links.rank(position))
 	target := t.fileEntry(first, slot, first.directoryOf(slot, t.directoryCount()))
 	return up + v.Path(target)

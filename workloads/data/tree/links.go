@@ -1,6 +1,6 @@
 package tree
 
-import "github.com/reckon-bench/reckon/workloads/data/draw"
+import "github.com/reckon-bench/reckon/workloads/data/stream"
 
 // linkCounts lists how many names a hard-linked file can have. Each cycle has one file of each count.
 var linkCounts = [...]uint64{2, 3, 5}
@@ -13,14 +13,14 @@ const linkedNames = 2 + 3 + 5
 // positions, which form cycles: first the names of the hard-linked files, then files with one name. Files are
 // numbered in the order of their first position.
 type linkLayout struct {
-	symlinks draw.Rate
+	symlinks stream.DrawRate
 	cycle    uint64 // positions per cycle; 0 if there are no hard links
 }
 
 func newLinkLayout(s Spec) linkLayout {
 	l := linkLayout{symlinks: s.Symlinks}
 	if s.HardLinks > 0 {
-		l.cycle = max(linkedNames, (linkedNames*uint64(draw.One)+uint64(s.HardLinks)/2)/uint64(s.HardLinks))
+		l.cycle = max(linkedNames, (linkedNames*uint64(stream.DrawOne)+uint64(s.HardLinks)/2)/uint64(s.HardLinks))
 	}
 	return l
 }
@@ -37,7 +37,7 @@ func (l linkLayout) positions(ranks uint64) uint64 { return ranks - l.symlinksBe
 
 // rank returns the rank of a position.
 func (l linkLayout) rank(position uint64) uint64 {
-	r := draw.MulDiv(position, uint64(draw.One), uint64(draw.One-l.symlinks))
+	r := stream.DrawMulDiv(position, uint64(stream.DrawOne), uint64(stream.DrawOne-l.symlinks))
 	for r > 0 && l.positions(r) > position {
 		r--
 	}

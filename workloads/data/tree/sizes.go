@@ -1,12 +1,12 @@
 package tree
 
-import "github.com/reckon-bench/reckon/workloads/data/draw"
+import "github.com/reckon-bench/reckon/workloads/data/stream"
 
 // fileSizes divides a number of bytes exactly among files. It halves the files recursively, and splits the
 // bytes between the halves at a random ratio. The sizes come out roughly log-normal, over three to four orders
 // of magnitude. Every file gets one byte, and the rest are called spare.
 type fileSizes struct {
-	key   draw.Key
+	key   stream.DrawKey
 	files uint64
 	bytes uint64
 }
@@ -24,7 +24,7 @@ func (z fileSizes) leftShare(lo, middle, hi, spare uint64) uint64 {
 		leftWeight, rightWeight = one+leftWeight/16, one+rightWeight/16
 	}
 	leftWeight, rightWeight = leftWeight*(middle-lo), rightWeight*(hi-middle)
-	return draw.MulDiv(spare, leftWeight, leftWeight+rightWeight)
+	return stream.DrawMulDiv(spare, leftWeight, leftWeight+rightWeight)
 }
 
 // bytesBefore returns the total size of the first i files.

@@ -5,7 +5,6 @@ import (
 	"math"
 	"time"
 
-	"github.com/reckon-bench/reckon/workloads/data/draw"
 	"github.com/reckon-bench/reckon/workloads/data/stream"
 )
 
@@ -17,22 +16,22 @@ type Spec struct {
 	Directories int64  `json:"directories"` // below the root
 	Fanout      int64  `json:"fanout"`      // directories in a directory
 
-	Symlinks  draw.Rate `json:"symlinks"`   // share of the files that are symbolic links
-	HardLinks draw.Rate `json:"hard_links"` // share of the other names whose file has several names
-	Xattrs    draw.Rate `json:"xattrs"`     // share of files with extended attributes
-	Holes     draw.Rate `json:"holes"`      // share of the bytes of new files that are holes
+	Symlinks  stream.DrawRate `json:"symlinks"`   // share of the files that are symbolic links
+	HardLinks stream.DrawRate `json:"hard_links"` // share of the other names whose file has several names
+	Xattrs    stream.DrawRate `json:"xattrs"`     // share of files with extended attributes
+	Holes     stream.DrawRate `json:"holes"`      // share of the bytes of new files that are holes
 
-	Change     draw.Rate `json:"change"`     // bytes added, as a share of the tree's
-	Growth     draw.Rate `json:"growth"`     // of the tree; change - growth is deleted
-	Attributes draw.Rate `json:"attributes"` // share of files whose mode and owner change
+	Change     stream.DrawRate `json:"change"`     // bytes added, as a share of the tree's
+	Growth     stream.DrawRate `json:"growth"`     // of the tree; change - growth is deleted
+	Attributes stream.DrawRate `json:"attributes"` // share of files whose mode and owner change
 
 	Start  time.Time     `json:"start"`  // the time of generation 0
 	Period time.Duration `json:"period"` // between generations
 
-	Redundancy  draw.Rate     `json:"redundancy"`   // see stream.Options
-	Duplication float64       `json:"duplication"`  // how often a block of new files occurs, on average; 1 for once
-	DedupUnit   int64         `json:"dedup_unit"`   // size of such a block in bytes
-	Spread      stream.Spread `json:"edits_spread"` // of the edits of a changed file
+	Redundancy  stream.DrawRate `json:"redundancy"`   // see stream.Options
+	Duplication float64         `json:"duplication"`  // how often a block of new files occurs, on average; 1 for once
+	DedupUnit   int64           `json:"dedup_unit"`   // size of such a block in bytes
+	Spread      stream.Spread   `json:"edits_spread"` // of the edits of a changed file
 }
 
 // maxSize is the largest size of a tree at generation 0, in bytes.
@@ -68,7 +67,7 @@ func (s Spec) Validate() error {
 	s.setDefaults()
 	for _, r := range []struct {
 		name string
-		rate draw.Rate
+		rate stream.DrawRate
 	}{
 		{"symlink_probability", s.Symlinks},
 		{"hard_link_probability", s.HardLinks},
@@ -78,7 +77,7 @@ func (s Spec) Validate() error {
 		{"growth_rate", s.Growth},
 		{"attribute_change_rate", s.Attributes},
 	} {
-		if r.rate > draw.One {
+		if r.rate > stream.DrawOne {
 			return fmt.Errorf("%s %v: must be between 0 and 1", r.name, r.rate.Float())
 		}
 	}

@@ -18,8 +18,7 @@ package tree
 import (
 	"fmt"
 
-	"github.com/reckon-bench/reckon/reckon/seed"
-	"github.com/reckon-bench/reckon/workloads/data/draw"
+	"github.com/reckon-bench/reckon/reckon/lib/seed"
 	"github.com/reckon-bench/reckon/workloads/data/stream"
 )
 
@@ -33,7 +32,7 @@ type Tree struct {
 	cohorts  []*cohort // of those generations that added something, in order
 	total    []Totals  // by generation
 
-	sizeKey, rankKey, placeKey, nameKey, attrKey, timeKey, linkKey draw.Key
+	sizeKey, rankKey, placeKey, nameKey, attrKey, timeKey, linkKey stream.DrawKey
 }
 
 // Totals are the counts of a tree at one generation.
@@ -59,8 +58,8 @@ func New(s Spec, last int) (*Tree, error) {
 		return nil, err
 	}
 	t := &Tree{Spec: s, last: uint16(last), content: content, links: newLinkLayout(s)}
-	for i, k := range []*draw.Key{&t.sizeKey, &t.rankKey, &t.placeKey, &t.nameKey, &t.attrKey, &t.timeKey, &t.linkKey} {
-		*k = draw.Key(seed.Derive(s.Seed, fmt.Sprintf("data tree %d", i)))
+	for i, k := range []*stream.DrawKey{&t.sizeKey, &t.rankKey, &t.placeKey, &t.nameKey, &t.attrKey, &t.timeKey, &t.linkKey} {
+		*k = stream.DrawKey(seed.Derive(s.Seed, fmt.Sprintf("data tree %d", i)))
 	}
 	t.schedule = newChangeSchedule(s, t.last)
 	growth := uint64(growthOne)
@@ -87,10 +86,10 @@ func (t *Tree) Content() *stream.Content { return t.content }
 // deleteNames removes generation g's share of every cohort's names.
 func (t *Tree) deleteNames(g uint16) {
 	rate := (t.Change - t.Growth) / 2 // the other half is deleted within files
-	phase := t.rankKey.Sub(uint64(g)).At(0) % uint64(draw.One)
+	phase := t.rankKey.Sub(uint64(g)).At(0) % uint64(stream.DrawOne)
 	sum := uint64(0)
 	// The product stays below 2^62, because there are at most 2^32 files.
-	deleted := func() uint64 { return (uint64(rate)*sum + phase) / uint64(draw.One) }
+	deleted := func() uint64 { return (uint64(rate)*sum + phase) / uint64(stream.DrawOne) }
 	for _, c := range t.cohorts {
 		before := deleted()
 		alive := c.alive[len(c.alive)-1]
@@ -103,16 +102,16 @@ func (t *Tree) deleteNames(g uint16) {
 // of generation 0.
 func (t *Tree) addCohort(g uint16, growth uint64) error {
 	have := t.countTotals(g)
-	names := max(0, int64(draw.MulDiv(uint64(t.Files), growth, growthOne))-have.Files)
+	names := max(0, int64(stream.DrawMulDiv(uint64(t.Files), growth, growthOne))-have.Files)
 	inodes := t.links.inodes(uint64(names))
 	if names > 0 {
-		bytes := uint64(max(0, int64(draw.MulDiv(uint64(t.Size), growth, growthOne))-have.Bytes))
+		bytes := uint64(max(0, int64(stream.DrawMulDiv(uint64(t.Size), growth, growthOne))-have.Bytes))
 		if inodes == 0 {
 			bytes = 0
 		}
 		c := &cohort{
 			birth: g, names: uint64(names), inodes: inodes, alive: []uint64{uint64(names)},
-			perm: draw.NewPerm(t.rankKey.Sub(uint64(g)), uint64(names)), place: t.placeKey.Sub(uint64(g)),
+			perm: stream.NewDrawPerm(t.rankKey.Sub(uint64(g)), uint64(names)), place: t.placeKey.Sub(uint64(g)),
 			sizes: fileSizes{t.sizeKey.Sub(uint64(g)), inodes, max(bytes, inodes)},
 		}
 		if n := len(t.cohorts); n > 0 {

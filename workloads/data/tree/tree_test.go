@@ -8,7 +8,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/reckon-bench/reckon/workloads/data/draw"
 	"github.com/reckon-bench/reckon/workloads/data/stream"
 )
 
@@ -16,20 +15,20 @@ import (
 func article() Spec {
 	return Spec{
 		Seed: 12, Size: 10737418240, Files: 1000, Directories: 100, Fanout: 40,
-		Symlinks: draw.RateOf(0.05), Holes: draw.RateOf(0.1),
-		Change: draw.RateOf(0.05), Growth: draw.RateOf(0.01), Attributes: draw.RateOf(0.05),
+		Symlinks: stream.DrawRateOf(0.05), Holes: stream.DrawRateOf(0.1),
+		Change: stream.DrawRateOf(0.05), Growth: stream.DrawRateOf(0.01), Attributes: stream.DrawRateOf(0.05),
 		Start: time.Date(2020, 1, 1, 0, 0, 0, 0, time.UTC), Period: 48 * time.Hour,
 	}
 }
 
 func random(r *rand.Rand) Spec {
-	one := func(most float64) draw.Rate { return draw.RateOf(r.Float64() * most * float64(r.IntN(2))) }
+	one := func(most float64) stream.DrawRate { return stream.DrawRateOf(r.Float64() * most * float64(r.IntN(2))) }
 	s := Spec{
 		Seed: r.Uint64(), Files: r.Int64N(1000), Directories: r.Int64N(200), Fanout: 1 + r.Int64N(20),
 		Symlinks: one(0.9), Holes: one(0.5), HardLinks: one(1), Xattrs: one(1), Attributes: one(0.3),
-		Change: draw.RateOf(r.Float64() * r.Float64()),
+		Change: stream.DrawRateOf(r.Float64() * r.Float64()),
 	}
-	s.Growth = draw.Rate(float64(s.Change) * r.Float64())
+	s.Growth = stream.DrawRate(float64(s.Change) * r.Float64())
 	if s.Files > 0 {
 		s.Size = s.Files + r.Int64N(1<<uint(r.IntN(40)))
 	}
@@ -234,7 +233,7 @@ func TestRatesAreKept(t *testing.T) {
 
 func TestBillionFiles(t *testing.T) {
 	s := article()
-	s.Files, s.Directories, s.Size, s.HardLinks = 1_000_000_000, 10_000_000, 1<<46, draw.RateOf(0.1)
+	s.Files, s.Directories, s.Size, s.HardLinks = 1_000_000_000, 10_000_000, 1<<46, stream.DrawRateOf(0.1)
 	var before, after runtime.MemStats
 	runtime.ReadMemStats(&before)
 	tr := tree(t, s, 5)
@@ -271,7 +270,7 @@ func TestBillionFiles(t *testing.T) {
 
 // What an entry is, is found by its kind, its generation and its number alone.
 func TestEntriesAreFoundByNumber(t *testing.T) {
-	tr, err := New(Spec{Seed: 5, Size: 1 << 20, Files: 300, Directories: 20, Fanout: 3, Symlinks: draw.One / 10, HardLinks: draw.One / 3, Change: draw.One / 5, Growth: draw.One / 10}, 3)
+	tr, err := New(Spec{Seed: 5, Size: 1 << 20, Files: 300, Directories: 20, Fanout: 3, Symlinks: stream.DrawOne / 10, HardLinks: stream.DrawOne / 3, Change: stream.DrawOne / 5, Growth: stream.DrawOne / 10}, 3)
 	if err != nil {
 		t.Fatal(err)
 	}

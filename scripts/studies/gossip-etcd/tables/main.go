@@ -10,7 +10,7 @@ import (
 	"os"
 	"strings"
 
-	"github.com/reckon-bench/reckon/internal/machine/directory"
+	"github.com/reckon-bench/reckon/reckon/machine/files"
 )
 
 func main() {
@@ -28,7 +28,7 @@ func printTables(figure string, matrices []string) error {
 	var runs []run
 	skipped := 0
 	for _, m := range matrices {
-		for _, d := range directory.Glob(m, "cells/*") {
+		for _, d := range files.Glob(m, "cells/*") {
 			r, err := readRun(d)
 			if err != nil {
 				fmt.Fprintf(os.Stderr, "left out: %s: %v\n", d, err)

@@ -7,7 +7,7 @@ import (
 	"gonum.org/v1/plot/plotter"
 	"gonum.org/v1/plot/vg/draw"
 
-	"github.com/reckon-bench/reckon/results/canvas"
+	"github.com/reckon-bench/reckon/results/show/canvas"
 )
 
 // storeColors has a color for each of stores.

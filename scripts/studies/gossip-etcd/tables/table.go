@@ -8,10 +8,9 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/reckon-bench/reckon/internal/syntax/markdown"
-	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/reckon/history"
-	"github.com/reckon-bench/reckon/reckon/stats"
+	"github.com/reckon-bench/reckon/reckon/lib/human"
+	"github.com/reckon-bench/reckon/reckon/lib/stats"
 )
 
 // describeRuns returns a sentence that counts the runs by verdict.
@@ -36,7 +35,7 @@ func describeRuns(runs []run, skipped int) string {
 // storeTable returns a Markdown table with a column for each store. rowOf assigns a run to a row, and cell formats the
 // runs of one row and store. Rows without runs are left out.
 func storeTable(heading string, rows []string, runs []run, rowOf func(run) string, cell func([]run) string) string {
-	table := markdown.NewTable(append([]string{heading}, stores...)...)
+	table := human.NewMarkdownTable(append([]string{heading}, stores...)...)
 	for _, row := range rows {
 		cells, hasRuns := []string{row}, false
 		for _, store := range stores {
@@ -72,7 +71,7 @@ func medianAndRange(runs []run, of func(run) (float64, bool)) string {
 	}
 	slices.Sort(all)
 	if len(all) == 1 {
-		return amount.Number(all[0])
+		return human.Number(all[0])
 	}
 	return withBounds(stats.Median(all), all[0], all[len(all)-1])
 }
@@ -111,7 +110,7 @@ func quantileWithInterval(sorted []float64, q float64) string {
 }
 
 func withBounds(value, low, high float64) string {
-	return fmt.Sprintf("%s (%s–%s)", amount.Number(value), amount.Number(low), amount.Number(high))
+	return fmt.Sprintf("%s (%s–%s)", human.Number(value), human.Number(low), human.Number(high))
 }
 
 // scalingRate is the --rate of the runs that compare cluster sizes.
@@ -216,12 +215,12 @@ func catchUpTimes(runs []run, store string) (took []float64, censored int) {
 
 // healTable compares the times to catch up after a heal.
 func healTable(runs []run) string {
-	table := markdown.NewTable("", "heals", "p50, s", "p90, s", "longest, s", "still stale when the next cut came")
+	table := human.NewMarkdownTable("", "heals", "p50, s", "p90, s", "longest, s", "still stale when the next cut came")
 	for _, store := range stores {
 		took, censored := catchUpTimes(runs, store)
 		if n := len(took); n > 0 {
 			table.AddRow(store, strconv.Itoa(n), quantileWithInterval(took, 0.5), quantileWithInterval(took, 0.9),
-				amount.Number(took[n-1]), strconv.Itoa(censored))
+				human.Number(took[n-1]), strconv.Itoa(censored))
 		}
 	}
 	return table.String()

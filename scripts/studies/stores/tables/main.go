@@ -18,13 +18,11 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/reckon-bench/reckon/internal/plotspec"
-	"github.com/reckon-bench/reckon/internal/syntax/markdown"
-	"github.com/reckon-bench/reckon/internal/syntax/wording"
-	"github.com/reckon-bench/reckon/reckon/amount"
-	"github.com/reckon-bench/reckon/results/compare"
-	"github.com/reckon-bench/reckon/results/compare/plots"
-	"github.com/reckon-bench/reckon/results/measure"
+	"github.com/reckon-bench/reckon/reckon/lib/human"
+	"github.com/reckon-bench/reckon/results/judge/measure"
+	"github.com/reckon-bench/reckon/results/study/compare"
+	"github.com/reckon-bench/reckon/results/study/plot"
+	"github.com/reckon-bench/reckon/results/study/plotspec"
 )
 
 // A trial is one run of a store: a row of matrix.csv.
@@ -254,9 +252,9 @@ func distinctSettings(settings string) string {
 func trialTable(trials []trial, cell func([]trial) string) string {
 	headings := []string{""}
 	for _, fault := range trialFaults {
-		headings = append(headings, markdown.Code(fault))
+		headings = append(headings, human.MarkdownCode(fault))
 	}
-	table := markdown.NewTable(headings...)
+	table := human.NewMarkdownTable(headings...)
 	for _, store := range trialOrder {
 		var settings []string
 		for _, t := range trials {
@@ -268,7 +266,7 @@ func trialTable(trials []trial, cell func([]trial) string) string {
 		for _, setting := range settings {
 			row := []string{store}
 			if setting != "" {
-				row[0] += ", " + markdown.Code(setting)
+				row[0] += ", " + human.MarkdownCode(setting)
 			}
 			for _, fault := range trialFaults {
 				var runs []trial
@@ -326,9 +324,9 @@ func maxCountCell(runs []trial, number func(trial) int) string {
 	case affected == 0:
 		return "0"
 	case affected == 1:
-		return fmt.Sprintf("%s in 1 of %s", amount.Count(largest), wording.Count(known, "run"))
+		return fmt.Sprintf("%s in 1 of %s", human.Count(largest), human.CountOf(known, "run"))
 	}
-	return fmt.Sprintf("up to %s in %d of %s", amount.Count(largest), affected, wording.Count(known, "run"))
+	return fmt.Sprintf("up to %s in %d of %s", human.Count(largest), affected, human.CountOf(known, "run"))
 }
 
 // drawOutages draws the outages of the stores with their default settings, while some members are up.
@@ -351,8 +349,8 @@ func drawOutages(trials []trial) ([]byte, error) {
 		return nil, err
 	}
 	defer os.RemoveAll(dir)
-	specs := plots.EachMeasure(plotspec.Spec{X: "system", Color: "fault"}, []measure.Measure{m})
-	drawn, err := plots.DrawFigures(runs, specs, dir)
+	specs := plot.EachMeasure(plotspec.Spec{X: "system", Color: "fault"}, []measure.Measure{m})
+	drawn, err := plot.DrawFigures(runs, specs, dir)
 	if err != nil {
 		return nil, err
 	}

@@ -11,7 +11,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/reckon-bench/reckon/internal/syntax/markdown"
+	"github.com/reckon-bench/reckon/reckon/lib/human"
 )
 
 // compare simulates all lines and prints the results. It returns an error if a set misses its limits.
@@ -85,7 +85,7 @@ var limits = map[string]tally{tuningSet: {4, 0, 8}, heldOutSet: {0, 0, 8}}
 
 // summaryTable returns a Markdown row for each drawn set, and an error if one misses its limits.
 func summaryTable(all []result) (table string, err error) {
-	t := markdown.NewTable("set", "command lines", "agree", "agree without the last rule",
+	t := human.NewMarkdownTable("set", "command lines", "agree", "agree without the last rule",
 		"differ without a warning", "agree despite one")
 	for _, set := range []string{tuningSet, heldOutSet} {
 		lines := inSet(all, set)

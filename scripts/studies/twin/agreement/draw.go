@@ -5,7 +5,7 @@ import (
 	"math"
 	"math/rand/v2"
 
-	"github.com/reckon-bench/reckon/reckon/seed"
+	"github.com/reckon-bench/reckon/reckon/lib/seed"
 )
 
 // A line is the arguments of a run, without a seed. Its name is that of its set, a dash, and a number.

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strconv"
 
-	"github.com/reckon-bench/reckon/reckon/stats"
+	"github.com/reckon-bench/reckon/reckon/lib/stats"
 	"github.com/reckon-bench/reckon/results"
 )
 

@@ -19,12 +19,10 @@ import (
 
 	"golang.org/x/mod/semver"
 
-	"github.com/reckon-bench/reckon/internal/machine/directory"
-	"github.com/reckon-bench/reckon/internal/run/etcdrules"
-	"github.com/reckon-bench/reckon/internal/syntax/markdown"
-	"github.com/reckon-bench/reckon/internal/syntax/wording"
-	"github.com/reckon-bench/reckon/reckon/amount"
 	"github.com/reckon-bench/reckon/reckon/check"
+	"github.com/reckon-bench/reckon/reckon/lib/human"
+	"github.com/reckon-bench/reckon/reckon/machine/files"
+	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/results"
 )
 
@@ -46,10 +44,10 @@ func (u upgrade) rowLabel() string {
 	if u.isDowngrade() {
 		return u.from + " back to " + u.to
 	}
-	if minimum := etcdrules.UpgradeMinimum(u.from, u.to); minimum != "" {
+	if minimum := plan.EtcdUpgradeMinimum(u.from, u.to); minimum != "" {
 		return u.from + " to " + u.to + " (**unsupported**: " + minimum + " first)"
 	}
-	if !etcdrules.UpgradeSupportsAuth(u.from, u.to) {
+	if !plan.EtcdUpgradeSupportsAuth(u.from, u.to) {
 		return u.from + " to " + u.to + " (**unsupported** with auth)"
 	}
 	return u.from + " to " + u.to
@@ -111,8 +109,8 @@ func printTables(matrices []string) error {
 	var all []upgrade
 	repeated, machine := 0, ""
 	for _, m := range matrices {
-		dirs := directory.Glob(m, "cells/*")
-		aside := directory.Glob(m, "aside/*/*/plan.json")
+		dirs := files.Glob(m, "cells/*")
+		aside := files.Glob(m, "aside/*/*/plan.json")
 		for i := range aside {
 			aside[i] = filepath.Dir(aside[i])
 		}
@@ -180,7 +178,7 @@ func scoreboard(all []upgrade) string {
 	for _, v := range variants {
 		headings = append(headings, v.name)
 	}
-	table, notes := markdown.NewTable(headings...), ""
+	table, notes := human.NewMarkdownTable(headings...), ""
 	for len(all) > 0 {
 		versions, _, _ := strings.Cut(all[0].rowLabel(), " (")
 		row, cells := all[0].rowLabel(), make([][]upgrade, len(variants))
@@ -219,7 +217,7 @@ func scoreCell(runs []upgrade) string {
 		text = fmt.Sprintf("**%d of %d failed**", failed, len(runs))
 	}
 	if down > 0 {
-		text += "; down " + amount.Length(longest)
+		text += "; down " + human.Length(longest)
 	}
 	if 0 < down && down < len(runs) {
 		text += fmt.Sprintf(" (in %d)", down)
@@ -243,7 +241,7 @@ func failureNotes(cell string, runs []upgrade) (text string) {
 		}
 	}
 	for _, why := range slices.Sorted(maps.Keys(times)) {
-		text += fmt.Sprintf("\n**%s**, in %d of %s: %s.\n", cell, times[why], wording.Count(len(runs), "run"), why)
+		text += fmt.Sprintf("\n**%s**, in %d of %s: %s.\n", cell, times[why], human.CountOf(len(runs), "run"), why)
 	}
 	return text
 }
@@ -260,7 +258,7 @@ func totals(all []upgrade, repeated int, machine string) string {
 		}
 	}
 	text := fmt.Sprintf("The %d runs without a failure lost %d of %s acknowledged writes.\n"+
-		"Measured %s. %d inconclusive attempts were repeated.\n", passed, lost, amount.Count(writes), machine, repeated)
+		"Measured %s. %d inconclusive attempts were repeated.\n", passed, lost, human.Count(writes), machine, repeated)
 	if busy > 0 {
 		text += "The machine was busy, so the outages are longer than on an idle one.\n"
 	}

@@ -1,0 +1,102 @@
+// Package launch prepares a run and starts it: it asks whether this machine can do what the plan
+// requires, gets the system's program ready, makes the run's directory, and carries the plan out in
+// a private process tree.
+//
+// The processes of a run are this program's binary under other names. The package registers the names that every run
+// uses, so a program that imports it must call reexec.Init first.
+package launch
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"fmt"
+	"os"
+	"os/signal"
+
+	"github.com/moby/sys/reexec"
+
+	"github.com/reckon-bench/reckon/cmd/reckon/cli"
+	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/machine/host"
+	"github.com/reckon-bench/reckon/reckon/machine/proc"
+	"github.com/reckon-bench/reckon/reckon/plan"
+	"github.com/reckon-bench/reckon/results/judge"
+)
+
+// PreparedVariable names the environment variable that describes an already prepared program, as JSON. It is for
+// machines that cannot find or build the program themselves.
+const PreparedVariable = "RECKON_PREPARED"
+
+func init() {
+	reexec.Register(Role, Main)
+	reexec.Register(judge.Role, judge.Main)
+	reexec.Register(DoctorRole, DoctorMain)
+}
+
+// Ready checks that this machine can run the plan, and prepares the system. Runs in the lab skip the check, because the
+// lab's kernel has every feature.
+func Ready(p *plan.Plan, lab bool) error { return ReadyForJobs(p, lab, 1) }
+
+// ReadyForJobs is Ready for that many runs at a time.
+func ReadyForJobs(p *plan.Plan, lab bool, jobs int) error {
+	if _, err := (plan.WithheldSecrets{}).Reveal(p.Flags); err != nil { // the command was copied from a result
+		return fmt.Errorf("%w; put it in place of its mask", err)
+	}
+	if err := cmp.Or(inheritImport(p), CheckLinks(p)); err != nil {
+		return err
+	}
+	if !lab {
+		if err := cmp.Or(CheckPlacement(p, jobs), Allowed(p)); err != nil {
+			return err
+		}
+	}
+	return Prepare(p)
+}
+
+// Prepare finds or builds the system's program. A signal ends that and leaves nothing half built.
+func Prepare(p *plan.Plan) error {
+	if given := os.Getenv(PreparedVariable); given != "" {
+		var found reckon.Prepared
+		if err := json.Unmarshal([]byte(given), &found); err != nil {
+			return fmt.Errorf("%s: %w", PreparedVariable, err)
+		}
+		p.Use(&found)
+		return nil
+	}
+	ctx, stop := signal.NotifyContext(context.Background(), proc.Interrupts()...)
+	defer stop()
+	err := p.Prepare(ctx, os.Stderr)
+	if ctx.Err() != nil {
+		return cli.HarnessError(fmt.Errorf("prepare %s: interrupted; nothing was started", p.Words.System))
+	}
+	if err == nil && p.Prepared != nil && p.Prepared.Root != "" {
+		err = host.TryRoot(p.Prepared.Root)
+	}
+	if err == nil && p.Prepared != nil && p.Prepared.Front != nil && p.Prepared.Front.Root != "" {
+		err = host.TryRoot(p.Prepared.Front.Root)
+	}
+	return cmp.Or(err, checkUprobeTargets(p))
+}
+
+// checkUprobeTargets returns an error if a fault waits for a function that the store's program does not have.
+func checkUprobeTargets(p *plan.Plan) error {
+	for _, s := range p.Strikes {
+		if s.Once.Kind != reckon.TriggerUprobe {
+			continue
+		}
+		command := p.System.Command(p.Members[0], p.Members)
+		if command.Root != "" {
+			return fmt.Errorf("fault %s, once %s: cannot probe a program that runs in its own root file system; "+
+				"use one that is installed on this machine", s.Fault, s.Once)
+		}
+		path, err := proc.OwnFunction(command.Path)
+		if err == nil {
+			_, err = proc.FindFunction(path, s.Once.Name)
+		}
+		if err != nil {
+			return fmt.Errorf("fault %s, once %s: %w", s.Fault, s.Once, err)
+		}
+	}
+	return nil
+}

@@ -1,0 +1,96 @@
+package launch
+
+import (
+	"context"
+	"errors"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/reckon-bench/reckon/cmd/reckon/cli"
+	"github.com/reckon-bench/reckon/reckon/machine/testenv"
+	"github.com/reckon-bench/reckon/results/study/matrix"
+	"github.com/reckon-bench/reckon/results/study/series"
+)
+
+// claimBriefly claims the directory, and unlocks it again.
+func claimBriefly(location string, command []string) error {
+	unlock, err := Claim(location, command, matrix.Shard{})
+	if err == nil {
+		unlock()
+	}
+	return err
+}
+
+// A directory is gone on with by the command that began it, and by no other.
+func TestClaim(t *testing.T) {
+	dir := filepath.Join(t.TempDir(), "runs")
+	for range 2 {
+		if err := claimBriefly(dir, []string{"etcd", "simple"}); err != nil {
+			t.Fatal(err)
+		}
+	}
+	err := claimBriefly(dir, []string{"etcd", "wan"})
+	if err == nil || !strings.Contains(err.Error(), "or repeat that plan: reckon etcd simple") {
+		t.Error(err)
+	}
+	if err := os.Remove(filepath.Join(dir, commandFile)); err != nil {
+		t.Fatal(err)
+	}
+	if err := os.WriteFile(filepath.Join(dir, "notes"), nil, 0o666); err != nil {
+		t.Fatal(err)
+	}
+	if err := claimBriefly(dir, []string{"etcd", "simple"}); err == nil {
+		t.Error("a directory with other files is taken")
+	}
+}
+
+// What root makes for a series belongs to the owner of the directory that it is made in, the directories above it too.
+func TestSeriesBelongsToTheOwner(t *testing.T) {
+	home := testenv.ForeignHome(t)
+	for _, name := range []string{"claimed", "unclaimed"} {
+		location := filepath.Join(home, name, "runs", "one")
+		if name == "claimed" {
+			if err := claimBriefly(location, []string{"etcd", "simple"}); err != nil {
+				t.Fatal(err)
+			}
+		}
+		made := func(context.Context) error { return os.Mkdir(filepath.Join(location, "seed-1"), 0o777) }
+		if err := Series(&series.Series{Location: location}, made); err != nil {
+			t.Fatal(err)
+		}
+	}
+}
+
+func TestSeeds(t *testing.T) {
+	shard, err := matrix.ParseShard("2/2")
+	if err != nil {
+		t.Fatal(err)
+	}
+	all := Seeds([]string{"etcd"}, 7, 3, shard)
+	for i, name := range []string{"seed-7", "seed-8", "seed-9"} {
+		if p := all[i]; p.Name != name || p.Elsewhere != (i != 1) || strings.Join(p.Args, " ") != "etcd --"+strings.Replace(name, "-", "=", 1) {
+			t.Errorf("%+v", p)
+		}
+	}
+}
+
+// How a series ended decides the exit status.
+func TestExitOfASeries(t *testing.T) {
+	for _, tc := range []struct {
+		err    error
+		status int
+	}{
+		{nil, 0},
+		{series.ErrInterrupted, 4},
+		{&series.Error{Why: "left no summary", Exit: series.Exit{Status: 1}}, cli.HarnessStatus},
+		{&series.Error{Why: "left no summary", Exit: series.Exit{Status: cli.UsageStatus}}, cli.UsageStatus},
+		{errors.New("no such run"), cli.UsageStatus},
+	} {
+		err := Series(&series.Series{Location: t.TempDir()}, func(context.Context) error { return tc.err })
+		if status, _ := cli.ExitCode(err); status != tc.status {
+			t.Errorf("%v: exit status %d, want %d", tc.err, status, tc.status)
+		}
+	}
+}

@@ -1,0 +1,111 @@
+package cli
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/flags"
+	"github.com/reckon-bench/reckon/reckon/plan"
+)
+
+// This part lists the registered systems, topologies, workloads and faults, and their flags.
+
+// A Word is a registered system, topology, workload or fault.
+type Word struct {
+	Kind, Name string
+	Aliases    []string
+	Forms      []string // ways to write it with an argument
+	Doc        string
+	Source     string   // where the idea comes from
+	Draws      []string // the faults that it draws from
+	Flags      *pflag.FlagSet
+}
+
+// AllWords returns the words of all kinds, in the order in which a run names the kinds.
+func AllWords() []Word {
+	return slices.Concat(wordsOf(&reckon.Systems), wordsOf(&reckon.Topologies), wordsOf(&reckon.Workloads), wordsOf(&reckon.Faults))
+}
+
+func wordsOf[T any](c *reckon.Catalogue[T]) (all []Word) {
+	for _, w := range c.Words() {
+		fs := pflag.NewFlagSet(w.Name, pflag.ContinueOnError)
+		word := Word{Kind: c.Kind, Name: w.Name, Aliases: w.Aliases, Forms: w.Forms(), Doc: w.Doc, Flags: fs}
+		word.Source = w.Source
+		part := any(w.New(fs))
+		if x, ok := part.(reckon.Drawer); ok {
+			word.Draws = x.Candidates()
+		}
+		if x, ok := part.(reckon.Confined); ok {
+			word.Doc += fmt.Sprintf(" (%s clusters only)", x.Only())
+		}
+		all = append(all, word)
+	}
+	return all
+}
+
+// In reports whether w is one of the words, which may be comma lists.
+func (w Word) In(words []string) bool {
+	for _, list := range words {
+		for name := range strings.SplitSeq(list, ",") {
+			name, _, _ := strings.Cut(name, "@")
+			if name == w.Name || slices.Contains(w.Aliases, name) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// AddWordFlags adds every flag that any word understands to fs. A flag of one name means the same for
+// every word, so the first one is enough to parse it.
+func AddWordFlags(fs *pflag.FlagSet) {
+	added := pflag.NewFlagSet("", pflag.ContinueOnError)
+	add := func(more *pflag.FlagSet) {
+		more.VisitAll(func(f *pflag.Flag) {
+			if fs.Lookup(f.Name) == nil {
+				fs.AddFlag(f)
+				added.AddFlag(f)
+			}
+		})
+	}
+	add(plan.OptionFlags())
+	for _, w := range AllWords() {
+		add(w.Flags)
+	}
+	flags.TrackRepeats(added)
+}
+
+// CompleteWords completes the four arguments of a run, for cobra.
+func CompleteWords(cmd *cobra.Command, args []string, toComplete string) ([]string, cobra.ShellCompDirective) {
+	kinds := []string{"system", "topology", "workload", "fault"}
+	if len(args) >= len(kinds) {
+		return nil, cobra.ShellCompDirectiveNoFileComp
+	}
+	kind, before := kinds[len(args)], ""
+	if i := strings.LastIndexByte(toComplete, ','); i >= 0 && (kind == "workload" || kind == "fault") {
+		before = toComplete[:i+1] // a comma list goes on
+	}
+	var out []string
+	for _, w := range AllWords() {
+		if w.Kind == kind && strings.HasPrefix(before+w.Name, toComplete) {
+			out = append(out, before+w.Name+"\t"+w.Doc)
+		}
+	}
+	return out, cobra.ShellCompDirectiveNoFileComp
+}
+
+// FlagNames returns the names of the flags that are not hidden, with their dashes.
+func FlagNames(fs *pflag.FlagSet) string {
+	var names []string
+	fs.VisitAll(func(f *pflag.Flag) {
+		if !f.Hidden {
+			names = append(names, "--"+f.Name)
+		}
+	})
+	return strings.Join(names, " ")
+}

@@ -1,0 +1,52 @@
+package e2e_test
+
+import (
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+
+	"github.com/reckon-bench/reckon/results/judge/measure"
+)
+
+var loggedCampaign = regexp.MustCompile(`became candidate at term (\d+)`)
+
+// Without pre-vote, a follower that is cut off begins a term at each timeout.
+func TestElectionRoundsMatchTheLogs(t *testing.T) {
+	t.Parallel()
+	needHosts(t)
+	if testing.Short() {
+		t.Skip("package measure tests the count on simulated runs")
+	}
+	dir, s := validRun(t, nil, strings.Fields("etcd-no-pre-vote simple uniform isolate-follower --duration 8s "+
+		"--fault-at 1s --fault-for 4s --failure-timeout 500ms --link-latency 1ms --rate 20 --op-timeout 1s"))
+	logs, err := filepath.Glob(filepath.Join(dir, "logs", "n?.log"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	var terms []int
+	for _, path := range logs {
+		text, err := os.ReadFile(path)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, match := range loggedCampaign.FindAllSubmatch(text, -1) {
+			if term, _ := strconv.Atoi(string(match[1])); uint64(term) > s.Leaders.List[0].Term {
+				terms = append(terms, term)
+			}
+		}
+	}
+	slices.Sort(terms)
+	want := len(slices.Compact(terms))
+	m, err := measure.Find("elections")
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got, _ := m.Of(measure.From(s)); got != float64(want) || want <= s.Leaders.Changes {
+		t.Errorf("got %v rounds and %d leader changes, want the %d terms of the logs, and fewer changes",
+			got, s.Leaders.Changes, want)
+	}
+}

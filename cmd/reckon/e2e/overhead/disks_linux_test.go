@@ -1,0 +1,116 @@
+package overhead
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"net/netip"
+	"os"
+	"path/filepath"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/spf13/pflag"
+
+	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/reckon/machine/host"
+	"github.com/reckon-bench/reckon/reckon/machine/hosttest"
+	"github.com/reckon-bench/reckon/reckon/machine/testenv"
+	"github.com/reckon-bench/reckon/reckon/machine/volume"
+)
+
+// BenchmarkDisks measures what the kinds of disk cost: the puts a second of one etcd with 64 clients, for five
+// seconds on each kind, three times in turn. At most 15 % less are wanted on a block device of reckon's own
+// than on a file system on a loop device.
+func BenchmarkDisks(b *testing.B) {
+	hosttest.Need(b)
+	if err := volume.BlockAvailable(); err != nil {
+		testenv.Skip(b, err)
+	}
+	word, err := reckon.Systems.Lookup("etcd")
+	if err != nil {
+		b.Fatal(err)
+	}
+	system := word.New(pflag.NewFlagSet("etcd", pflag.ContinueOnError))
+	h, err := host.New("n1")
+	if err != nil {
+		b.Fatal(err)
+	}
+	defer h.Close()
+	for range b.N {
+		rates := map[string][]float64{}
+		for i := range 9 {
+			kind := []string{"dir", "fs", "block"}[i%3]
+			rates[kind] = append(rates[kind], puts(b, system, h, kind))
+		}
+		for kind, all := range rates {
+			slices.Sort(all)
+			b.ReportMetric(all[1], kind+"-puts/s")
+		}
+		b.ReportMetric(100*(1-rates["block"][1]/rates["fs"][1]), "%-less-than-fs")
+	}
+}
+
+// puts returns how many puts a second 64 clients get acknowledged.
+func puts(b *testing.B, system reckon.System, h *host.Host, kind string) float64 {
+	dir := b.TempDir()
+	m := reckon.Member{Name: "n1", Addr: netip.MustParseAddr("127.0.0.1"), Dir: dir}
+	if kind != "dir" {
+		c := volume.Config{Image: filepath.Join(dir, "image"), At: filepath.Join(dir, "at"), Log: os.Stderr}
+		if kind == "block" {
+			c.Device = filepath.Join(dir, "device")
+		}
+		for _, d := range []string{c.At, c.Device} {
+			if d != "" {
+				if err := os.Mkdir(d, 0o755); err != nil {
+					b.Fatal(err)
+				}
+			}
+		}
+		v, err := volume.New(c)
+		if err != nil {
+			b.Fatal(err)
+		}
+		defer v.Close()
+		m.Dir = v.Dir()
+	}
+	c := system.Command(m, []reckon.Member{m})
+	p, err := h.Start(host.Command{Path: c.Path, Args: c.Args, Env: c.Env, Stdout: io.Discard, Stderr: io.Discard})
+	if err != nil {
+		b.Fatal(err)
+	}
+	defer p.Kill()
+	ctx, cancel := context.WithTimeout(b.Context(), 30*time.Second)
+	defer cancel()
+	for {
+		if st, err := system.Status(ctx, m, h.Dial); err == nil && st.Ready {
+			break
+		}
+		if ctx.Err() != nil {
+			b.Fatal("etcd does not start")
+		}
+	}
+	client, err := system.Dial(ctx, []reckon.Member{m}, h.Dial)
+	if err != nil {
+		b.Fatal(err)
+	}
+	defer client.Close()
+	var done atomic.Int64
+	var all sync.WaitGroup
+	begun := time.Now()
+	for i := range 64 {
+		all.Go(func() {
+			for time.Since(begun) < 5*time.Second {
+				if o := client.Do(ctx, reckon.Op{Kind: history.Write, Key: fmt.Sprint(i), Value: "0123456789"}); o.Outcome == history.OK {
+					done.Add(1)
+				}
+			}
+		})
+	}
+	all.Wait()
+	return float64(done.Load()) / time.Since(begun).Seconds()
+}

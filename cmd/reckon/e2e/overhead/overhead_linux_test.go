@@ -1,0 +1,240 @@
+package overhead
+
+import (
+	"cmp"
+	"flag"
+	"fmt"
+	"os"
+	"path/filepath"
+	"regexp"
+	"runtime"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"golang.org/x/sys/unix"
+
+	"github.com/reckon-bench/reckon/reckon/lib/stats"
+	"github.com/reckon-bench/reckon/reckon/machine/hosttest"
+)
+
+func TestMain(m *testing.M) { hosttest.Main(m) }
+
+var (
+	repeats = flag.Int("repeats", 10, "how often each side is measured")
+	within  = flag.Duration("within", 25*time.Minute, "do not begin a repeat that would end later than this")
+	seconds = flag.Float64("seconds", 3, "how long each load lasts")
+	warmup  = flag.Duration("warmup", time.Second, "how long both sides of BenchmarkOverhead send load before it is measured")
+	only    = flag.String("rows", "", "a regular expression: measure only the rows whose names match")
+	links   = flag.String("links", "userspace,direct", "what carries reckon's packets, one after the other")
+	doc     = flag.String("doc", "", "write the tables into this file, between the comments that name them")
+)
+
+const (
+	keys      = 100             // as many as the workload uniform has by default
+	opTimeout = 5 * time.Second // reckon's default
+)
+
+// A load is what is offered to both sides.
+type load struct {
+	Rate    float64       // operations a second, one open-loop client
+	Reads   bool          // linearizable reads, else puts
+	Seconds float64       // 0 for as long as the flag says
+	Warmup  time.Duration // of load before those seconds
+
+	callers int // that each wait for an answer, in place of the rate
+	system  string
+	nodes   int
+	size    int           // of a value, in bytes
+	delay   time.Duration // one way; loopback has none
+	links   string
+}
+
+func (l load) duration() time.Duration { return time.Duration(l.Seconds * float64(time.Second)) }
+
+// A result is what one side of a comparison did.
+type result struct {
+	p50, p99     time.Duration
+	lag          float64 // 99th percentile of how late reckon's driver dispatched, in milliseconds
+	acknowledged float64 // share
+	rate         float64 // operations that were acknowledged in a second of the load
+	offered      int
+	seconds      float64 // that the load took
+	packets      float64 // an operation
+	used         map[string]usage
+	memory       []map[string]float64 // by process, at the end of each tenth of the load
+}
+
+func newResult(o offered, m *meter, l load) result {
+	end := o.Start.Add(l.duration())
+	r := result{
+		offered: o.Offered, used: m.between(o.Start, end), lag: o.lag,
+		acknowledged: float64(len(o.Latencies)) / float64(o.Offered), packets: o.packets / float64(o.Offered+o.warming),
+		rate: float64(o.answered) / l.Seconds, seconds: l.Seconds,
+	}
+	if len(o.Latencies) > 0 {
+		slices.Sort(o.Latencies)
+		r.p50, r.p99 = stats.Quantile(o.Latencies, 0.5), stats.Quantile(o.Latencies, 0.99)
+	}
+	for i := range tenths {
+		memory := map[string]float64{}
+		for name, u := range m.at(o.Start.Add(l.duration() * time.Duration(i+1) / tenths)) {
+			memory[name] = u.memory
+		}
+		r.memory = append(r.memory, memory)
+	}
+	return r
+}
+
+const tenths = 10
+
+// binary returns the path of the reckon that is measured.
+func binary(b *testing.B) string {
+	path, err := filepath.Abs("../../../bin/reckon")
+	if err == nil {
+		_, err = os.Stat(path)
+	}
+	if err != nil {
+		b.Fatalf("%v: make build makes it", err)
+	}
+	return path
+}
+
+// BenchmarkOverhead prints what reckon costs beside plain loopback. Run it with -benchtime 1x.
+func BenchmarkOverhead(b *testing.B) {
+	rows := measure(b, true, []*row{
+		{name: "1,000 puts/s", load: load{Rate: 1000}, most: map[string]ratios{"direct": {1.1, 1.3}, "userspace": {1.3, 1.5}}},
+		{name: "2,000 puts/s", load: load{Rate: 2000}, most: map[string]ratios{"direct": {1.2, 1.3}, "userspace": {1.5, 1.8}}},
+		{name: "4,000 puts/s", load: load{Rate: 4000}, most: map[string]ratios{"direct": {1.5, 2}, "userspace": {2, 2.5}}},
+		{name: "2,000 puts/s, 5 ms each way", load: load{Rate: 2000, delay: 5 * time.Millisecond}, share: 0.6},
+	})
+	fmt.Printf("\n%s\n%s\n%s", targets(rows), causes(rows), cpuTable(rows))
+	publish(b, "overhead", latencies(rows)+"\n"+machine())
+}
+
+// BenchmarkPeak prints reckon's peak throughput beside that of etcd's benchmark. Run it with -benchtime 1x.
+func BenchmarkPeak(b *testing.B) {
+	rows := measure(b, true, []*row{{name: "256 puts in flight", load: load{callers: 256}, least: 1}})
+	fmt.Printf("\nwanted: a ratio of at least %.2f\n", rows[0].least)
+	publish(b, "peak", peaks(rows)+"\n"+machine())
+}
+
+// BenchmarkScale prints what runs of growing size cost. Run it with -benchtime 1x.
+func BenchmarkScale(b *testing.B) {
+	const idle = 1 // a run without any operation has nothing to check
+	delay := 5 * time.Millisecond
+	rows := measure(b, false, []*row{
+		{name: "memory, 50 hosts, idle", load: load{system: "memory", nodes: 50, Rate: idle, delay: delay}},
+		{name: "memory, 50 hosts, 100/s", load: load{system: "memory", nodes: 50, Rate: 100, delay: delay}},
+		{name: "etcd, 3 nodes, idle", load: load{Rate: idle, delay: delay}},
+		{name: "etcd, 3 nodes, 100/s", load: load{Rate: 100, delay: delay}},
+		{name: "etcd, 9 nodes, 100/s", load: load{nodes: 9, Rate: 100, delay: delay}},
+		{name: "etcd, 25 nodes, idle", load: load{nodes: 25, Rate: idle, delay: delay}},
+		{name: "etcd, 25 nodes, 100/s", load: load{nodes: 25, Rate: 100, delay: delay}},
+		{name: "etcd, 3 nodes, 500/s", load: load{Rate: 500, delay: delay}},
+		{name: "etcd, 3 nodes, 500/s of 1 KiB", load: load{Rate: 500, size: 1 << 10, delay: delay}},
+		{name: "etcd, 3 nodes, 100/s of 64 KiB", load: load{Rate: 100, size: 64 << 10, delay: delay}},
+		{name: longLoad, load: load{Rate: 1000, Seconds: 60, delay: delay}},
+	})
+	fmt.Printf("\n%s", memory(rows))
+	publish(b, "scale", growth(rows)+"\n"+machine())
+}
+
+// longLoad is the row whose memory is shown over time. It has as many operations as ten minutes at
+// the default rate.
+const longLoad = "etcd, 3 nodes, 1,000/s for 1 min"
+
+// measure measures the rows in turn, as often as there are repeats and time. Where they are compared,
+// loopback takes its turn too, unless the links delay.
+func measure(b *testing.B, compare bool, rows []*row) []*row {
+	hosttest.Need(b)
+	rows = slices.DeleteFunc(rows, func(r *row) bool { return !regexp.MustCompile(*only).MatchString(r.name) })
+	begin := time.Now()
+	for b.Loop() {
+		for i := range *repeats {
+			if took := time.Since(begin); i > 0 && took+took/time.Duration(i) > *within {
+				break
+			}
+			for _, r := range rows {
+				r.measure(b, compare)
+			}
+		}
+	}
+	b.ReportMetric(0, "ns/op")
+	return rows
+}
+
+// measure measures each side of the row once.
+func (r *row) measure(b *testing.B, compare bool) {
+	l := &r.load
+	l.system, l.nodes = cmp.Or(l.system, "etcd"), cmp.Or(l.nodes, 3)
+	l.size, l.Seconds = cmp.Or(l.size, 10), cmp.Or(l.Seconds, *seconds)
+	if compare {
+		l.Warmup = *warmup
+	}
+	if l.callers > 0 {
+		r.measurePeak(b)
+		return
+	}
+	var plain result
+	if compare && l.delay == 0 {
+		plain = loopback(b, *l)
+		r.add("loopback", plain)
+	}
+	for name := range strings.SplitSeq(*links, ",") {
+		if l.links = name; name == "direct" && l.delay > 0 {
+			continue // with a delay, nothing is direct
+		}
+		run := emulated(b, *l)
+		r.add(name, run)
+		if plain.offered > 0 {
+			r.add(control+name, ballasted(b, *l, plain, run))
+		}
+	}
+}
+
+// measurePeak measures one pair. The sides take turns to go first, so that a drifting machine favours neither.
+func (r *row) measurePeak(b *testing.B) {
+	r.load.links = "direct" // the peer has no switch in its way either
+	turns := []func(){
+		func() { r.add(peer, peerPuts(b, r.load)) },
+		func() { r.add(r.load.links, emulated(b, r.load)) },
+	}
+	if len(r.sides) > 0 && len(r.sides[0].results)%2 == 1 {
+		slices.Reverse(turns)
+	}
+	for _, turn := range turns {
+		turn()
+	}
+}
+
+// publish prints the text, and writes it into the file of the flag -doc between the comments
+// "<!-- NAME -->" and "<!-- end -->".
+func publish(b *testing.B, name, text string) {
+	fmt.Printf("\n%s\n", text)
+	if *doc == "" {
+		return
+	}
+	old, err := os.ReadFile(*doc)
+	if err != nil {
+		b.Fatal(err)
+	}
+	begins, ends := "<!-- "+name+" -->\n", "<!-- end -->"
+	before, rest, found := strings.Cut(string(old), begins)
+	_, after, ended := strings.Cut(rest, ends)
+	if !found || !ended {
+		b.Fatalf("%s has no %s followed by %s", *doc, strings.TrimSpace(begins), ends)
+	}
+	if err := os.WriteFile(*doc, []byte(before+begins+"\n"+text+"\n"+ends+after), 0o666); err != nil {
+		b.Fatal(err)
+	}
+}
+
+// machine describes the machine.
+func machine() string {
+	var u unix.Utsname
+	_ = unix.Uname(&u) // cannot fail
+	kernel, _, _ := strings.Cut(unix.ByteSliceToString(u.Release[:]), "-")
+	return fmt.Sprintf("Measured on %s: %d cores, Linux %s.\n", time.Now().Format(time.DateOnly), runtime.NumCPU(), kernel)
+}

@@ -1,0 +1,156 @@
+package e2e_test
+
+import (
+	"bytes"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"runtime"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/reckon-bench/reckon/reckon/machine/testenv"
+	"github.com/reckon-bench/reckon/results"
+)
+
+var allowedCPUs = regexp.MustCompile(`Cpus_allowed_list:\s*(\S+)`)
+
+// A pinnedProcess is a process with the CPUs on which any of its threads may run.
+type pinnedProcess struct{ name, cpus string }
+
+// readPinning adds the process and its descendants to seen, from /proc.
+func readPinning(pid string, seen map[string]pinnedProcess) {
+	threads, _ := filepath.Glob("/proc/" + pid + "/task/*")
+	var cpus []string
+	for _, thread := range threads {
+		status, _ := os.ReadFile(thread + "/status") // it may have ended
+		if m := allowedCPUs.FindSubmatch(status); m != nil {
+			cpus = append(cpus, expandCPUs(string(m[1]))...)
+		}
+		children, _ := os.ReadFile(thread + "/children")
+		for child := range strings.FieldsSeq(string(children)) {
+			readPinning(child, seen)
+		}
+	}
+	line, _ := os.ReadFile("/proc/" + pid + "/cmdline")
+	if name, _, ok := strings.Cut(string(line), "\x00"); ok && len(cpus) > 0 {
+		seen[pid] = pinnedProcess{filepath.Base(name), sortedSet(cpus)}
+	}
+}
+
+// expandCPUs returns the numbers in a list such as "0-2,5".
+func expandCPUs(list string) (all []string) {
+	for part := range strings.SplitSeq(list, ",") {
+		from, to, _ := strings.Cut(part, "-")
+		first, _ := strconv.Atoi(from)
+		last, _ := strconv.Atoi(to)
+		for cpu := first; cpu <= max(first, last); cpu++ {
+			all = append(all, strconv.Itoa(cpu))
+		}
+	}
+	return all
+}
+
+func sortedSet(all []string) string {
+	return strings.Join(slices.Compact(slices.Sorted(slices.Values(all))), ",")
+}
+
+// runWatched runs reckon, and calls watch with its process ID until it ends. The run may be inconclusive, because the
+// machine may be busy, but all its faults must have been injected.
+func runWatched(t *testing.T, args string, watch func(pid string)) *results.Dir {
+	t.Helper()
+	path := filepath.Join(t.TempDir(), "run")
+	cmd := exec.Command(commandLink(t), append(strings.Fields(args), "--result-location", path)...)
+	var out bytes.Buffer
+	cmd.Stdout, cmd.Stderr = &out, &out
+	if err := cmd.Start(); err != nil {
+		t.Fatal(err)
+	}
+	ended := make(chan error, 1)
+	go func() { ended <- cmd.Wait() }()
+	for ; len(ended) == 0; time.Sleep(100 * time.Millisecond) {
+		watch(strconv.Itoa(cmd.Process.Pid))
+	}
+	if err := <-ended; err != nil && cmd.ProcessState.ExitCode() != results.StatusHarness.Exit() {
+		t.Fatalf("%v\n%s", err, &out)
+	}
+	dir, err := results.Open(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	s, err := dir.ReadSummary()
+	unverified := func(k results.Strike) bool { return !k.Verified }
+	if err != nil || len(s.Strikes) == 0 || slices.ContainsFunc(s.Strikes, unverified) {
+		t.Fatalf("not every fault was verified: %v\n%s", err, &out)
+	}
+	return dir
+}
+
+const lightLoad = " --duration 6s --rate 20 --link-latency 1ms --failure-timeout 1s"
+
+func TestRestartedNodeKeepsItsCPUs(t *testing.T) {
+	t.Parallel()
+	needHosts(t)
+	if runtime.NumCPU() < 2 {
+		testenv.Skip(t, "pinning needs two cores")
+	}
+	seen := map[string]pinnedProcess{}
+	dir := runWatched(t, "etcd simple uniform leader --number-nodes 1 --node-cpus 1 --links userspace"+lightLoad,
+		func(pid string) { readPinning(pid, seen) })
+	plan, err := dir.ReadPlan()
+	node, rest := plan.Machine["n1_cpus"], expandCPUs(plan.Machine["reckon_cpus"])
+	if err != nil || slices.Contains(rest, node) || len(rest) != runtime.NumCPU()-1 {
+		t.Fatalf("the recorded CPUs are not divided: %v, %v", plan.Machine, err)
+	}
+	count := map[pinnedProcess]int{}
+	for _, p := range seen {
+		count[p]++
+	}
+	for p, want := range map[pinnedProcess]int{
+		{"reckon-etcd", node}: 2, {"reckon-load", sortedSet(rest)}: 1, {"reckon-switch", sortedSet(rest)}: 1,
+		{"reckon-check", sortedSet(rest)}: 1,
+	} {
+		if count[p] < want {
+			t.Errorf("expected %d of %v among %v", want, p, seen)
+		}
+	}
+}
+
+func TestNodeDirsHoldTheDataAndKeepOtherFiles(t *testing.T) {
+	t.Parallel()
+	needHosts(t)
+	for fault, data := range map[string]string{
+		"leader": "n?/member/wal", "replace-member": "n?/member/wal", "power-cut": "disks/n?.img",
+	} {
+		t.Run(fault, func(t *testing.T) {
+			if fault == "power-cut" && os.Geteuid() != 0 {
+				testenv.Skip(t, "disks that lose power need root")
+			}
+			dirs, used := []string{t.TempDir(), t.TempDir(), t.TempDir()}, map[int]bool{}
+			for _, dir := range dirs {
+				if err := os.WriteFile(filepath.Join(dir, "n1"), nil, 0o666); err != nil {
+					t.Fatal(err)
+				}
+			}
+			args := "etcd simple uniform " + fault + lightLoad + " --node-dirs " + strings.Join(dirs, ",")
+			if fault == "replace-member" {
+				args += " --duration 20s"
+			}
+			runWatched(t, args, func(string) {
+				for i, dir := range dirs {
+					found, _ := filepath.Glob(filepath.Join(dir, "reckon-n"+strconv.Itoa(i+1)+"-*", data))
+					used[i] = used[i] || len(found) == 1
+				}
+			})
+			for i, dir := range dirs {
+				if left, _ := os.ReadDir(dir); !used[i] || len(left) != 1 || left[0].Name() != "n1" {
+					t.Errorf("directory %d had its node's data: %v; it now has %v", i+1, used[i], left)
+				}
+			}
+		})
+	}
+}

@@ -1,0 +1,198 @@
+package e2e_test
+
+import (
+	"bytes"
+	"cmp"
+	"crypto/sha256"
+	"encoding/base64"
+	"encoding/hex"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+
+	clientv3 "go.etcd.io/etcd/client/v3"
+	"go.uber.org/zap"
+
+	"github.com/reckon-bench/reckon/reckon/machine/testenv"
+	"github.com/reckon-bench/reckon/results"
+	"github.com/reckon-bench/reckon/results/resultstest"
+	"github.com/reckon-bench/reckon/systems"
+)
+
+// secret is in every key and value of the snapshot. It is short enough to survive where the record abridges a value.
+const secret = "s3cr3tXq7"
+
+// A cluster that starts from a snapshot replaces a member, is valid, and leaves the secret in no file of the result.
+// RECKON_SNAPSHOT_MB sets the snapshot's size.
+func TestRunFromSnapshot(t *testing.T) {
+	needHosts(t)
+	t.Parallel()
+	megabytes, err := strconv.Atoi(cmp.Or(os.Getenv("RECKON_SNAPSHOT_MB"), "2"))
+	noError(t, err)
+	snapshot, revision := secretSnapshot(t, megabytes)
+	before := fileHash(t, snapshot)
+
+	dir, output, status := runFromSnapshot(t, snapshot, "uniform,watch", "replace-member",
+		"--fault-at", "5s", "--fault-for", "1s", "--duration", "8s", "--etcd-flag", "log-level=debug")
+	if status != 0 {
+		t.Fatalf("exit status %d\n%s", status, output)
+	}
+	t.Log(output)
+	d, err := results.Open(dir)
+	noError(t, err)
+	s, err := d.ReadSummary()
+	noError(t, err)
+	if s.Verdict != results.StatusValid || len(s.Strikes) == 0 || !s.Strikes[0].Verified {
+		t.Errorf("verdict %v, faults %+v", s.Verdict, s.Strikes)
+	}
+	p, err := d.ReadPlan()
+	noError(t, err)
+	if data := p.Prepared.Data; data.Revision < revision || data.Bytes < int64(megabytes)*1e6 {
+		t.Errorf("the members started with %+v; the snapshot has %d MB at revision %d", data, megabytes, revision)
+	}
+	if len(filesWith(t, d.Path(results.LogsDir), "received and saved database snapshot")) == 0 {
+		t.Error("the new member was sent no database")
+	}
+	if files := filesWith(t, dir, encodings(secret)...); len(files) > 0 || strings.Contains(output, secret) {
+		t.Errorf("the secret is in the output or in %v", files)
+	}
+	if fileHash(t, snapshot) != before {
+		t.Error("the snapshot was changed")
+	}
+}
+
+// The data of a run that is not valid is usually kept as evidence. That of a snapshot is kept only on request.
+func TestSnapshotDataIsKeptOnlyOnRequest(t *testing.T) {
+	needHosts(t)
+	t.Parallel()
+	snapshot, _ := secretSnapshot(t, 1)
+	for _, keep := range []bool{false, true} {
+		dir := filepath.Join(t.TempDir(), "run")
+		run := exec.Command("interrupting", filepath.Join(dir, "events.jsonl"), `"subject":"load"`, commandLink(t),
+			"etcd", "simple", "uniform", "none", "--number-nodes", "1", "--from-snapshot", snapshot,
+			"--keep-data="+strconv.FormatBool(keep), "--result-location", dir)
+		output, _ := run.CombinedOutput()
+		if status := run.ProcessState.ExitCode(); status != 3 && status != 4 { // inconclusive on a busy machine
+			t.Fatalf("exit status %d\n%s", status, output)
+		}
+		files := filesWith(t, dir, encodings(secret)...)
+		outside := func(path string) bool { return !strings.HasPrefix(path, filepath.Join(dir, results.ScratchDir)) }
+		if (len(files) > 0) != keep || slices.ContainsFunc(files, outside) {
+			t.Errorf("--keep-data=%v: the secret is in %v", keep, files)
+		}
+		if bytes.Contains(output, []byte("private data is kept in "+dir)) != keep {
+			t.Errorf("--keep-data=%v: the output is\n%s", keep, output)
+		}
+	}
+}
+
+func noError(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+func runFromSnapshot(t *testing.T, snapshot string, args ...string) (dir, output string, status int) {
+	dir, slow := filepath.Join(t.TempDir(), "run"), slowness(t)
+	args = slices.Concat([]string{"etcd", "simple"}, args, []string{"--from-snapshot", snapshot, "--result-location", dir})
+	status = resultstest.Real(t.Logf, dir, func() int {
+		run := exec.Command(commandLink(t), patient(args, slow)...)
+		slow = max(slow, slowMachine)
+		printed, _ := run.CombinedOutput()
+		output = string(printed)
+		return run.ProcessState.ExitCode()
+	})
+	return dir, output, status
+}
+
+// secretSnapshot saves a snapshot of a real etcd, and returns its file and revision. That etcd has a compacted
+// history, authentication, a lease that would expire during a run, and keys with the names that the load uses.
+func secretSnapshot(t *testing.T, megabytes int) (path string, revision int64) {
+	host, ctx := "http://"+testenv.LoopbackNet(t)+"1", t.Context()
+	server := exec.Command(commandLink(t), "--data-dir", t.TempDir(), "--unsafe-no-fsync", "--bcrypt-cost", "4",
+		"--listen-client-urls", host+":2379", "--advertise-client-urls", host+":2379", "--listen-peer-urls", host+":2380",
+		"--initial-advertise-peer-urls", host+":2380", "--initial-cluster", "default="+host+":2380")
+	server.Args[0] = systems.EtcdRole
+	noError(t, server.Start())
+	defer func() { _, _ = server.Process.Kill(), server.Wait() }()
+	config := clientv3.Config{Endpoints: []string{host + ":2379"}, Logger: zap.NewNop()}
+	c, err := clientv3.New(config)
+	noError(t, err)
+	defer c.Close()
+	put := func(key, value string, options ...clientv3.OpOption) {
+		answer, err := c.Put(ctx, key, value, options...)
+		noError(t, err)
+		revision = answer.Header.Revision
+	}
+	for i := range megabytes * 20 {
+		put(fmt.Sprintf("%s/%d", secret, i), strings.Repeat(secret+" ", 5000))
+	}
+	for _, key := range []string{"0", "1", "w0/1", "/reckon/0"} {
+		put(key, secret)
+	}
+	const ttl = 5 // seconds
+	lease, err := c.Grant(ctx, ttl)
+	noError(t, err)
+	put(secret+"/leased", secret, clientv3.WithLease(lease.ID))
+	_, compactErr := c.Compact(ctx, revision)
+	_, userErr := c.UserAdd(ctx, "root", secret)
+	_, roleErr := c.UserGrantRole(ctx, "root", "root")
+	_, authErr := c.AuthEnable(ctx)
+	noError(t, errors.Join(compactErr, userErr, roleErr, authErr))
+
+	config.Username, config.Password = "root", secret
+	root, err := clientv3.New(config)
+	noError(t, err)
+	defer root.Close()
+	stream, err := root.SnapshotWithVersion(ctx)
+	noError(t, err)
+	f, err := os.Create(filepath.Join(t.TempDir(), "snapshot.db"))
+	noError(t, err)
+	_, err = io.Copy(f, stream.Snapshot)
+	noError(t, errors.Join(err, f.Close()))
+	return f.Name(), revision
+}
+
+// encodings returns the text as it is, in hexadecimal, and in base64 at each of its three alignments.
+func encodings(text string) []string {
+	all := []string{text, hex.EncodeToString([]byte(text))}
+	for skip := range 3 {
+		rest := text[skip:]
+		all = append(all, base64.StdEncoding.EncodeToString([]byte(rest[:len(rest)/3*3])))
+	}
+	return all
+}
+
+// filesWith returns the files below dir that contain one of the texts.
+func filesWith(t *testing.T, dir string, texts ...string) (paths []string) {
+	noError(t, filepath.WalkDir(dir, func(path string, e fs.DirEntry, err error) error {
+		if err != nil || !e.Type().IsRegular() {
+			return err
+		}
+		content, err := os.ReadFile(path)
+		if slices.ContainsFunc(texts, func(text string) bool { return bytes.Contains(content, []byte(text)) }) {
+			paths = append(paths, path)
+		}
+		return err
+	}))
+	return paths
+}
+
+func fileHash(t *testing.T, path string) string {
+	f, err := os.Open(path)
+	noError(t, err)
+	defer f.Close()
+	hash := sha256.New()
+	_, err = io.Copy(hash, f)
+	noError(t, err)
+	return string(hash.Sum(nil))
+}

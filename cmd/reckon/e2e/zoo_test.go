@@ -1,0 +1,120 @@
+package e2e_test
+
+import (
+	"encoding/json"
+	"fmt"
+	"io"
+	"math/rand/v2"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/reckon-bench/reckon/cmd/reckon/cli/launch"
+	"github.com/reckon-bench/reckon/reckon/check"
+	"github.com/reckon-bench/reckon/reckon/plan"
+	"github.com/reckon-bench/reckon/results"
+	"github.com/reckon-bench/reckon/results/resultstest"
+	"github.com/reckon-bench/reckon/results/study/hunt/zoo"
+)
+
+// TestBlind gives reckon two servers without their versions, one with a bug and one in which it is mended,
+// and wants the bug's check to tell which is which. RECKON_ZOO names the bugs (make test-zoo): each may
+// take two builds of etcd.
+func TestBlind(t *testing.T) {
+	issues := strings.Fields(os.Getenv("RECKON_ZOO"))
+	if len(issues) == 0 {
+		t.Skip("RECKON_ZOO names no bug; make test-zoo does")
+	}
+	needHosts(t)
+	for _, issue := range issues {
+		t.Run(issue, func(t *testing.T) {
+			b, err := zoo.Find(issue)
+			if err != nil {
+				t.Fatal(err)
+			}
+			if b.Mended == "" {
+				t.Fatal("this bug is open: there is no server without it")
+			}
+			servers := []string{b.Affected, b.Mended}
+			rand.Shuffle(2, func(i, j int) { servers[i], servers[j] = servers[j], servers[i] })
+			var has []string
+			for i, s := range servers {
+				if shows(t, b, unlabelled(t, b, s, i)) {
+					has = append(has, s)
+				}
+			}
+			if len(has) != 1 || has[0] != b.Affected {
+				t.Errorf("found in %q; it is in %s alone", has, b.Affected)
+			}
+		})
+	}
+}
+
+// unlabelled returns a copy of the server whose path says nothing.
+func unlabelled(t *testing.T, b zoo.Bug, system string, number int) string {
+	p, err := plan.New(b.Words(system), b.Given())
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := launch.Prepare(p); err != nil {
+		t.Fatal(err)
+	}
+	from, err := os.Open(p.Prepared.Path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer from.Close()
+	path := filepath.Join(t.TempDir(), fmt.Sprintf("server-%d", number))
+	to, err := os.OpenFile(path, os.O_CREATE|os.O_WRONLY, 0o755)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if _, err := io.Copy(to, from); err != nil {
+		t.Fatal(err)
+	}
+	if err := to.Close(); err != nil {
+		t.Fatal(err)
+	}
+	return path
+}
+
+// tries is how often a server is given the chance to show a bug.
+const tries = 3
+
+// shows reports whether the bug's check finds it in the server.
+func shows(t *testing.T, b zoo.Bug, server string) bool {
+	conclusive := 0
+	for try := range tries {
+		dir := filepath.Join(t.TempDir(), "run")
+		w := b.Words("etcd@" + server)
+		args := append(append(w.List(), b.Arguments()...), "--result-location", dir, fmt.Sprintf("--seed=%d", try))
+		var out []byte
+		resultstest.Real(t.Logf, dir, func() int {
+			cmd := exec.Command(commandLink(t), args...)
+			out, _ = cmd.CombinedOutput() // the summary has the verdict
+			return cmd.ProcessState.ExitCode()
+		})
+		text, err := os.ReadFile(filepath.Join(dir, results.SummaryFile))
+		if err != nil {
+			t.Fatalf("%v: %v\n%s", args, err, out)
+		}
+		var s results.Summary
+		if err := json.Unmarshal(text, &s); err != nil {
+			t.Fatal(err)
+		}
+		verdict, evidence := b.Judge(s)
+		t.Logf("%s: %v: %s", filepath.Base(server), verdict, evidence)
+		switch verdict {
+		case check.Invalid:
+			return true
+		case check.Valid:
+			conclusive++
+		}
+	}
+	if conclusive == 0 {
+		t.Errorf("no run of %s was conclusive", filepath.Base(server))
+	}
+	return false
+}

@@ -1,0 +1,55 @@
+package kibishii
+
+import (
+	"os"
+	"os/exec"
+	"path/filepath"
+	"reflect"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/spf13/pflag"
+
+	"github.com/reckon-bench/reckon/workloads/kibishii"
+	"github.com/reckon-bench/reckon/workloads/kibishii/fleet"
+)
+
+func TestDeployedWorkersWriteTheirIdentity(t *testing.T) {
+	const flag = "optional-identity"
+	for _, name := range []string{"base/workers.yaml", "compose.yaml"} {
+		text, err := os.ReadFile("../../../deploy/kibishii/" + name)
+		if !strings.Contains(string(text), " --"+flag) || newWorkerCommand().Flags().Lookup(flag) == nil {
+			t.Errorf("%s: want workers with --%s; %v", name, flag, err)
+		}
+	}
+}
+
+// The scripts of deploy/kibishii call reckon with the arguments of the original's scripts, some of whose callers
+// give a namespace too. They are as patient: volumes are attached late, and large ones take hours.
+func TestScriptsTakeTheOriginalsArguments(t *testing.T) {
+	bin := t.TempDir()
+	if err := os.WriteFile(filepath.Join(bin, "reckon"), []byte("#!/bin/sh\necho \"$@\"\n"), 0o755); err != nil {
+		t.Fatal(err)
+	}
+	want := fleet.Command{Spec: kibishii.Spec{Levels: 2, Dirs: 10, Files: 11, Length: 2048, BlockSize: 1024, Pass: 7}, Timeout: 24 * time.Hour}
+	for _, word := range []string{"generate", "verify"} {
+		cmd := exec.Command("../../../deploy/kibishii/"+word+".sh", "2", "10", "11", "2048", "1024", "7", "3", "kibishii")
+		cmd.Env = append(os.Environ(), "PATH="+bin+":"+os.Getenv("PATH"))
+		out, err := cmd.CombinedOutput()
+		if err != nil {
+			t.Errorf("%s.sh: %v: %s", word, err, out)
+			continue
+		}
+		r, fs := &runFlags{}, pflag.NewFlagSet("", pflag.ContinueOnError)
+		r.access.Bind(fs)
+		r.bind(fs)
+		if err := fs.Parse(strings.Fields(string(out))); err != nil || !slices.Equal(fs.Args(), []string{"kibishii", "run", word}) {
+			t.Errorf("%s.sh calls reckon %s: %v", word, out, err)
+		}
+		if !reflect.DeepEqual(r.command, want) || r.nodes != 3 || r.wait != 10*time.Minute {
+			t.Errorf("%s.sh: %+v on %d nodes, for which it waits %v; want %+v", word, r.command, r.nodes, r.wait, want)
+		}
+	}
+}

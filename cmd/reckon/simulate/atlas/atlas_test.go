@@ -1,0 +1,245 @@
+package atlas
+
+import (
+	"errors"
+	"flag"
+	"io"
+	"math/rand/v2"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/reckon-bench/reckon/cmd/reckon/simulate"
+	"github.com/reckon-bench/reckon/reckon/sim/digraph"
+	"github.com/reckon-bench/reckon/results/study/matrix"
+)
+
+var update = flag.Bool("update", false, "rewrite the table of docs/studies/atlas.md")
+
+// The studies of docs/studies/atlas.md.
+var (
+	three = Study{Nodes: 3, Repeats: 20, Seed: 1, Duration: 30 * time.Second}
+	both  = Study{Nodes: 5, BothWays: true, Repeats: 10, Seed: 1, Duration: 60 * time.Second}
+)
+
+// record makes the runs of a shard, and returns the lines of the record, sorted.
+func recorded(t *testing.T, s Study, dir, shard string) []string {
+	t.Helper()
+	c := call{Study: s, shard: shard, location: dir}
+	if err := c.run(io.Discard, io.Discard); err != nil {
+		t.Fatal(err)
+	}
+	return lines(t, dir)
+}
+
+func lines(t *testing.T, dir string) (all []string) {
+	t.Helper()
+	files, err := filepath.Glob(filepath.Join(dir, "runs-*.tsv"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, f := range files {
+		b, err := os.ReadFile(f)
+		if err != nil {
+			t.Fatal(err)
+		}
+		all = append(all, strings.Split(strings.TrimSpace(string(b)), "\n")[2:]...)
+	}
+	slices.Sort(all)
+	return all
+}
+
+// A study comes to the same whether it is made in one go, in shards that are put together, or again
+// after it was killed in the middle of a line.
+func TestStudiesRepeat(t *testing.T) {
+	t.Parallel()
+	s := Study{Nodes: 3, Repeats: 1, Seed: 7, Duration: 10 * time.Second}
+	whole := recorded(t, s, t.TempDir(), "all")
+	if len(whole) != 72 {
+		t.Errorf("%d runs of 36 cells with pre-vote and without", len(whole))
+	}
+
+	merged := t.TempDir()
+	if n := len(recorded(t, s, merged, "1/3")); n != 24 {
+		t.Errorf("a third has %d runs", n)
+	}
+	recorded(t, s, merged, "2/3")
+	if d := cmp.Diff(whole, recorded(t, s, merged, "all")); d != "" {
+		t.Errorf("shards come to something else (-whole +merged):\n%s", d)
+	}
+
+	file := filepath.Join(merged, "runs-2-of-3.tsv")
+	b, err := os.ReadFile(file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := os.WriteFile(file, b[:len(b)*2/3], 0o666); err != nil {
+		t.Fatal(err)
+	}
+	if d := cmp.Diff(whole, recorded(t, s, merged, "2/3")); d != "" {
+		t.Errorf("a study that was killed and continued comes to something else (-whole +continued):\n%s", d)
+	}
+
+	other := s
+	other.Seed++
+	if _, err := open(merged, other, matrix.Shard{}); err == nil || !strings.Contains(err.Error(), "belongs to another study") {
+		t.Errorf("another study goes on in the same directory: %v", err)
+	}
+}
+
+// Where theory says that the leader stays it does, where another can be elected one is, once, and elsewhere
+// there is no service.
+func TestTheoryHolds(t *testing.T) {
+	t.Parallel()
+	for name := range studies {
+		for r, o := range outcomes(t, name) {
+			p := r.Graph.Prospect()
+			switch {
+			case p == digraph.Stays && (o.Down > 0 || o.Leaders > 0),
+				p == digraph.Elects && (o.Served <= 0 || o.Leaders != 1),
+				p < digraph.Elects && o.Served >= 0:
+				t.Errorf("%v, pre-vote %t, seed %d: %+v, where theory says %v", r.Graph, r.PreVote, r.Seed, o, p)
+			}
+		}
+	}
+}
+
+// studies are those whose records are kept in testdata.
+var studies = map[string]Study{"three": three, "both": both}
+
+// outcomes reads the record of the study. With -update the runs that it lacks are made.
+func outcomes(t *testing.T, name string) map[Run]Outcome {
+	t.Helper()
+	s, dir := studies[name], filepath.Join("testdata", name)
+	if *update {
+		r, err := open(dir, s, matrix.Shard{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		c := call{Study: s}
+		if err := errors.Join(simulate.SimulateStudy(t.Context(), missing(s.Runs(), matrix.Shard{}, r.done), c.one, r.add, io.Discard), r.Close()); err != nil {
+			t.Fatal(err)
+		}
+	}
+	r, err := read(dir, s)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if n := len(s.Runs()); len(r.done) != n {
+		t.Fatalf("%s has %d runs of %d; run TestTheoryHolds with -update", dir, len(r.done), n)
+	}
+	return r.done
+}
+
+// Some runs of the records, others each time, come to the same again.
+func TestRecordsRepeat(t *testing.T) {
+	t.Parallel()
+	for name, s := range studies {
+		done, runs := outcomes(t, name), s.Runs()
+		for range 50 {
+			r := runs[rand.IntN(len(runs))]
+			o, err := Cell{Graph: r.Graph, PreVote: r.PreVote}.simulate(r.Seed, s.Duration)
+			if err != nil || o.String() != done[r].String() {
+				t.Errorf("%s has %q, and now it is %q, %v; if that is meant to be, remove testdata/%s/* and run TestTheoryHolds with -update", name, done[r].String(), o.String(), err, name)
+			}
+		}
+	}
+}
+
+// What keeps raft from electing anybody on the blocked graphs is the entries that the old leader hands out
+// until it resigns: where clients pause for so long, there is service again.
+func TestBlockedByLogsAlone(t *testing.T) {
+	t.Parallel()
+	n := 0
+	for _, g := range digraph.All(5, 1) {
+		if g.Prospect() != digraph.Blocked {
+			continue
+		}
+		if n++; n%200 != 0 {
+			continue
+		}
+		c := Cell{Graph: g, PreVote: true}
+		if o, err := c.simulate(uint64(n), 20*time.Second); err != nil || o.Served >= 0 {
+			t.Errorf("%v, with writes: %+v, %v", g, o, err)
+		}
+		c.Quiet = 2 * electionTimeout
+		if o, err := c.simulate(uint64(n), 20*time.Second); err != nil || o.Served <= 0 {
+			t.Errorf("%v, without writes at first: %+v, %v", g, o, err)
+		}
+	}
+	if n < 1000 {
+		t.Errorf("only %d graphs are blocked", n)
+	}
+}
+
+// The tables of the page are counted here once more, from the lines of the record.
+func TestTables(t *testing.T) {
+	t.Parallel()
+	done := outcomes(t, "three")
+	text := tables(three, done, len(done))
+	for _, p := range digraph.Prospects() {
+		for _, preVote := range []bool{true, false} {
+			runs, never := 0, 0
+			var back []time.Duration
+			for r, o := range done {
+				if r.PreVote != preVote || r.Graph.Prospect() != p {
+					continue
+				}
+				runs++
+				if strings.Contains(o.String(), "never") {
+					never++
+				} else if o.Served > 0 {
+					back = append(back, o.Served)
+				}
+			}
+			if runs == 0 {
+				continue
+			}
+			longest := ""
+			if len(back) > 0 {
+				longest = seconds(slices.Max(back))
+			}
+			row := regexp.MustCompile(`(?m)^\| ` + p.String() + ` \| \d+ \| ` + onOff(preVote) + ` \|.*$`).FindString(text)
+			f := strings.Split(row, " | ")
+			want := []string{strconv.Itoa(runs), strconv.Itoa(runs - never - len(back)), strconv.Itoa(len(back)), longest, strconv.Itoa(never)}
+			if len(f) != 10 || !slices.Equal([]string{f[3], f[4], f[5], f[8], strings.TrimSuffix(f[9], " |")}, want) {
+				t.Errorf("%q, want %q", row, want)
+			}
+		}
+	}
+}
+
+// docs/studies/atlas.md has what the simulator gives today.
+func TestDocumentation(t *testing.T) {
+	t.Parallel()
+	const file = "../../../../docs/studies/atlas.md"
+	page, err := os.ReadFile(file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	cases, err := caseTable()
+	if err != nil {
+		t.Fatal(err)
+	}
+	part := regexp.MustCompile(`(?s)<!-- cases -->\n.*<!-- cases end -->`)
+	if !part.Match(page) {
+		t.Fatalf("%s has no place for the table", file)
+	}
+	now := part.ReplaceAllLiteral(page, []byte("<!-- cases -->\n"+cases+"<!-- cases end -->"))
+	if *update {
+		if err := os.WriteFile(file, now, 0o666); err != nil {
+			t.Fatal(err)
+		}
+		return
+	}
+	if d := cmp.Diff(string(page), string(now)); d != "" {
+		t.Errorf("%s is out of date; run this test with -update (-file +simulated)\n%s", file, d)
+	}
+}

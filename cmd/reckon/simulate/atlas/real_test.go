@@ -1,0 +1,89 @@
+package atlas
+
+import (
+	"errors"
+	"flag"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/reckon-bench/reckon/reckon/sim/digraph"
+	"github.com/reckon-bench/reckon/results"
+)
+
+var realRuns = flag.String("real", "", "with -update: the --result-location of a sample that was run on real clusters")
+
+// realFile has what a sample of cells came to on real clusters, a line each.
+const realFile = "../../../../docs/studies/atlas-real.tsv"
+
+const realHead = "connections\tverdict\tlongest outage while cut, ms\tit lasted until the heal\tnew leaders while cut\n"
+
+// measured reads the summaries of a sample that was run.
+func measured(t *testing.T, dir string) string {
+	t.Helper()
+	b := strings.Builder{}
+	b.WriteString(realHead)
+	for i, g := range both.sampled(realSample) {
+		d, err := results.Open(filepath.Join(dir, fmt.Sprintf("real-%d", i+1)))
+		if errors.Is(err, fs.ErrNotExist) {
+			continue
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+		s, err := d.ReadSummary()
+		if errors.Is(err, fs.ErrNotExist) { // it is still running
+			continue
+		}
+		if err != nil || s.InFault == nil {
+			t.Fatalf("%v: no fault in its summary, %v", g, err)
+		}
+		fmt.Fprintf(&b, "%v\t%v\t%.0f\t%t\t%d\n", g, s.Verdict, s.InFault.LongestGap, s.InFault.Lasted, s.InFault.Changes)
+	}
+	return b.String()
+}
+
+// realSample is how many cells were drawn.
+const realSample = 20
+
+// Real clusters kept or changed their leader as theory says.
+func TestRealSample(t *testing.T) {
+	if *update && *realRuns != "" {
+		if err := os.WriteFile(realFile, []byte(measured(t, *realRuns)), 0o666); err != nil {
+			t.Fatal(err)
+		}
+	}
+	text, err := os.ReadFile(realFile)
+	if err != nil {
+		t.Fatal(err)
+	}
+	lines, ok := strings.CutPrefix(string(text), realHead)
+	if !ok {
+		t.Fatalf("%s has other columns", realFile)
+	}
+	for line := range strings.Lines(lines) {
+		f := strings.Split(strings.TrimSpace(line), "\t")
+		g, err := digraph.Parse(5, f[0])
+		if err != nil || len(f) != 5 {
+			t.Fatalf("%s: %q: %v", realFile, line, err)
+		}
+		if f[1] != results.StatusValid.String() && f[1] != results.StatusHarness.String() {
+			t.Errorf("%v: real etcd was %s", g, f[1])
+		}
+		// New leaders while cut, and whether there was none until the heal.
+		want := map[digraph.Prospect]string{digraph.Stays: "0 false", digraph.Elects: "1 false", digraph.Impossible: "0 true"}[g.Prospect()]
+		if got := f[4] + " " + f[3]; got != want {
+			t.Errorf("%v: real etcd had %q, where theory says %v", g, got, g.Prospect())
+		}
+	}
+}
+
+// The commands of a sample are for a shell.
+func TestSampleIsQuoted(t *testing.T) {
+	if got := command(both.sampled(1)[0], "my runs/real-1"); !strings.HasSuffix(got, " --result-location 'my runs/real-1'") {
+		t.Error(got)
+	}
+}

@@ -1,0 +1,71 @@
+package simulate
+
+import (
+	"bytes"
+	"strings"
+	"testing"
+
+	"github.com/reckon-bench/reckon/reckon/check"
+	"github.com/reckon-bench/reckon/reckon/plan"
+	"github.com/reckon-bench/reckon/reckon/sim/scenario"
+)
+
+// A store that does not guarantee linearizable answers is not called invalid for giving others.
+func TestOutcomeByGuarantees(t *testing.T) {
+	p := planned{planOf(t, "gossip simple uniform majority", plan.Flags{"duration": {"15s"}, "seed": {"1"}})}
+	c, play, err := p.begin()
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer c.Close()
+	if err := play(); err != nil {
+		t.Fatal(err)
+	}
+	controls := 0
+	for _, r := range p.checks(c) {
+		if r.Verdict == check.Invalid {
+			controls++
+		}
+	}
+	var out bytes.Buffer
+	d := &debugger{subject: p, cluster: c, out: output{&out, new(bool)}}
+	if err := d.outcome(nil); err != nil || controls == 0 || !strings.Contains(out.String(), "no guarantee is violated") {
+		t.Errorf("%d controls violated: %v\n%s", controls, err, &out)
+	}
+}
+
+func TestInspectWhatCannotBeSimulated(t *testing.T) {
+	p := planOf(t, "etcd@v3.5.9 simple uniform leader", plan.Flags{"seed": {"1"}})
+	for _, point := range []string{"", "5s", "invalid"} {
+		if err := inspect(planned{p}, point, new(bytes.Buffer)); err == nil || !strings.Contains(err.Error(), "can be simulated") {
+			t.Errorf("%q: %v", point, err)
+		}
+	}
+}
+
+const usual = "{seed: 1, lasts: 2s, load: {rate: 50, writes: 0.5, keys: 3}, cluster: {members: 3, election-timeout: 300ms"
+
+func TestPlayFile(t *testing.T) {
+	for _, c := range []struct{ text, says, err string }{
+		{text: usual + "}, timeline: [{at: 1s, do: n3 disk slow 2}]}", says: "f: holds (\n"},
+		{text: usual + "}, timeline: [{at: 1s, do: n4 disk detach}]}", says: "f: holds (\n  not done: n4 disk detach: no host \"n4\"; members are n1, n2, n3, clients c1\n"},
+		{text: usual + "}, timeline: [{at: 1s, do: n1 disk rot journal 3}]}", says: "f: holds (\n  not done: n1 disk rot journal 3: n1: no file journal; there are wal/0000000000000000.wal\n"},
+		{text: usual + "}, timeline: [{at: 1h, want: n1 leads}]}", says: "f: holds (\n  not done: at 1h0m0s: want n1 leads: the run had ended\n"},
+		{text: usual + ", system: gossip, options: {durability: interval}}}", err: "cannot be simulated: --durability interval"},
+	} {
+		s, err := scenario.Read(strings.NewReader(c.text))
+		if err != nil {
+			t.Fatal(err)
+		}
+		var out bytes.Buffer
+		met, err := playFile(&out, "f", s)
+		first, more, _ := strings.Cut(out.String(), "\n")
+		said, _, _ := strings.Cut(first, "(")
+		if out.Len() > 0 {
+			said += "(\n" + more
+		}
+		if met != (c.err == "") || said != c.says || (err == nil) != (c.err == "") || err != nil && !strings.Contains(err.Error(), c.err) {
+			t.Errorf("%s:\n%q, want %q; %t, %v", c.text, said, c.says, met, err)
+		}
+	}
+}

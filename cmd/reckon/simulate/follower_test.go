@@ -1,0 +1,76 @@
+package simulate
+
+import (
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+
+	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/reckon/plan"
+	"github.com/reckon-bench/reckon/reckon/sim"
+	"github.com/reckon-bench/reckon/results/judge/validity"
+)
+
+// pauseAfterElection plans a pause of a follower after n1, which leads first, has been replaced.
+func pauseAfterElection(t *testing.T, balance string, seed int) *plan.Plan {
+	return planOf(t, "etcd simple uniform timeline", plan.Flags{
+		"faults":  {"leader at=100ms for=3s; pause target=follower at=4s for=100ms"},
+		"balance": {balance}, "leader": {"n1"}, "number-nodes": {"5"}, "duration": {"5s"}, "rate": {"2"},
+		"seed": {strconv.Itoa(seed)},
+	})
+}
+
+// pausedNode simulates the plan, and returns the node that was paused and the record.
+func pausedNode(t *testing.T, p *plan.Plan) (string, *history.History) {
+	t.Helper()
+	s, err := sim.NewOn(p, sim.Machine{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer s.Close()
+	_ = s.Carry() // what it found is in the record
+	i := slices.IndexFunc(s.History.Events, func(e history.Event) bool { return e.State == history.Paused })
+	if i < 0 {
+		t.Fatal("no node was paused")
+	}
+	return s.History.Events[i].Subject, &s.History
+}
+
+func TestFollowerIsRandomIfClientsUseTheFirstLeader(t *testing.T) {
+	paused := map[string]bool{}
+	for seed := 1; seed <= 5; seed++ {
+		p := pauseAfterElection(t, "leader", seed)
+		node, h := pausedNode(t, p)
+		paused[node] = true
+		if defects := validity.Violated(p, h); len(defects) > 0 {
+			t.Errorf("seed %d: got the defects %v", seed, defects)
+		}
+	}
+	if len(paused) < 2 {
+		t.Errorf("got pauses of %v, want several nodes", paused)
+	}
+}
+
+// Earlier releases paused the clients' node. Any other choice than theirs and today's is still a defect.
+func TestRecordWithTheFormerFollowerStaysValid(t *testing.T) {
+	const seed = 1
+	today, _ := pausedNode(t, pauseAfterElection(t, "leader", seed))
+	for pinned, wantDefect := range map[string]bool{"n1": false, "n3": true} {
+		former := pauseAfterElection(t, "leader", seed)
+		former.Setting.PinnedToLeader = false
+		former.Setting.PinnedNode = pinned
+		former.Strikes = former.StrikesAnew()
+		former.Setting.PinnedNode = "n1"
+		node, h := pausedNode(t, former)
+		if node != pinned || node == today {
+			t.Fatalf("got a pause of %s, and today of %s; want another seed", node, today)
+		}
+		defects := fmt.Sprint(validity.Violated(pauseAfterElection(t, "leader", seed), h))
+		got := strings.Contains(defects, "it does ["+today+" paused]")
+		if got != wantDefect || (!got && defects != "[]") {
+			t.Errorf("a pause of %s: got the defects %s", node, defects)
+		}
+	}
+}

@@ -1,0 +1,224 @@
+package simulate
+
+import (
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+
+	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/reckon/lib/human"
+	"github.com/reckon-bench/reckon/reckon/plan"
+	"github.com/reckon-bench/reckon/reckon/sim"
+	"github.com/reckon-bench/reckon/results"
+	"github.com/reckon-bench/reckon/results/judge/summary"
+	"github.com/reckon-bench/reckon/results/judge/validity"
+	"github.com/reckon-bench/reckon/results/resultstest"
+	"github.com/reckon-bench/reckon/results/show/scorecard"
+
+	_ "github.com/reckon-bench/reckon/faults"
+	_ "github.com/reckon-bench/reckon/systems"
+	_ "github.com/reckon-bench/reckon/topologies"
+	_ "github.com/reckon-bench/reckon/workloads"
+)
+
+// simulated simulates the words, with flags as "name=value", and returns the record and its summary.
+func simulated(t *testing.T, words string, seed int, flags ...string) (*history.History, summary.Info, results.Summary) {
+	t.Helper()
+	w := strings.Fields(words)
+	given := plan.Flags{"seed": {strconv.Itoa(seed)}}
+	for _, f := range flags {
+		name, value, _ := strings.Cut(f, "=")
+		given[name] = []string{value}
+	}
+	delete(given, leasesInWaves)
+	p, err := plan.Simulated(plan.Words{System: w[0], Topology: w[1], Workload: w[2], Fault: w[3]}, given)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, w := range p.Workloads {
+		if load, ok := w.Value.(reckon.VersionedLoad); ok && slices.Contains(flags, leasesInWaves) {
+			load.UseLoadVersion(reckon.SteadyLeasesVersion - 1)
+		}
+	}
+	s, err := sim.NewOn(p, sim.Machine{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer s.Close()
+	_ = s.Carry() // what it found is in the record
+	file := results.PlanFile{Backend: results.Simulated}
+	info := summary.InfoOfPlan(p, file, nil)
+	info.Premises = validity.Violated(p, &s.History)
+	return &s.History, info, summary.Of(&s.History, info, s.Verdicts(t.Context()))
+}
+
+// leasesInWaves, among the flags of simulated, selects the load with which a case of the workload lease was found.
+const leasesInWaves = "leases in waves"
+
+// simulatedAnyLeader is simulated for a seed that needs --prefer-leader any and the former leases to reach its rare
+// circumstances.
+func simulatedAnyLeader(
+	t *testing.T, words string, seed int, flags ...string,
+) (*history.History, summary.Info, results.Summary) {
+	t.Helper()
+	return simulated(t, words, seed, append(flags, "prefer-leader=any", leasesInWaves)...)
+}
+
+// TestHeadline has runs of each kind in which another number than the right one is easily named.
+func TestHeadline(t *testing.T) {
+	for _, c := range []struct {
+		what, words string
+		flags       []string
+		want        []string // in the headline
+	}{
+		{"a short pause does not hide the leader's death", "etcd simple uniform timeline",
+			[]string{"faults=leader at=5s for=8s; pause at=20s for=0.4s target=all", "failure-timeout=3s", "duration=30s"}, []string{"Longest outage 5.", " killed)"}},
+		{"reads from a member's own state are no service", "etcd wan kubernetes leader",
+			[]string{"wan-regions=sydney,sao-paulo,frankfurt", "duration=30s"}, []string{"Longest outage ", "(leader n"}},
+		{"a fault that acts later does not own the outage", "etcd simple uniform timeline",
+			[]string{"faults=leader at=5s for=10s; shape between=c1,n3 latency=1ms at=5.05s for=5s", "duration=30s"}, []string{"Longest outage ", " killed, amid other faults)"}},
+		{"late is not down", "etcd simple uniform shape",
+			[]string{"fault-between=clients,nodes", "fault-latency=1500ms", "op-timeout=10s", "failure-timeout=5s",
+				"duration=30s"},
+			[]string{"No outage"}},
+		{"writes that are too rare to tell", "etcd simple uniform isolate", []string{"write-ratio=0.02", "duration=30s"},
+			[]string{"Longest outage "}},
+		{"a lossy link", "etcd wan uniform lossy", []string{"duration=30s", "seed=3"}, []string{"No outage"}},
+		{"reads come back, and writes do not", "gossip simple uniform timeline",
+			[]string{"faults=restart-all at=3s for=5s; kill-n kill-n=2 at=3s", "ack=majority", "duration=12s", "link-latency=1ms"},
+			[]string{"Outage ≥9", "for writes"}},
+		{"clients that wait for each other's locks", "etcd simple lock none", []string{"duration=30s"}, []string{"No outage"}},
+	} {
+		t.Run(c.what, func(t *testing.T) {
+			h, info, s := simulated(t, c.words, 1, c.flags...)
+			say := s.Answer
+			t.Log(say)
+			for _, w := range c.want {
+				if !strings.Contains(say, w) {
+					t.Errorf("%q does not say %q", say, w)
+				}
+			}
+			for _, w := range resultstest.Recount(h, info, s) {
+				t.Error(w)
+			}
+			for i, r := range s.Unavailability.Recoveries { // the words and the number are one
+				words := scorecard.RecoveryText(s, i)
+				if r.Took != nil && r.Kind != results.RecoveredNoOutage && !strings.Contains(words, human.Length(*r.Took)) {
+					t.Errorf("strike %d: %q, took_ms %v", i+1, words, *r.Took)
+				}
+			}
+		})
+	}
+}
+
+// TestWasAnythingLost: every workload answers it.
+func TestWasAnythingLost(t *testing.T) {
+	for _, words := range []string{
+		"etcd simple uniform leader", "etcd simple mixed leader", "etcd simple watch leader", "etcd simple kubernetes leader", "etcd simple lease leader",
+		"etcd simple lock leader", "etcd simple append leader", "etcd simple set leader", "etcd simple sessions leader", "gossip simple set isolate",
+	} {
+		t.Run(words, func(t *testing.T) {
+			t.Parallel()
+			_, _, s := simulated(t, words, 1, "duration=15s")
+			want := ". 0 of "
+			if !strings.Contains(s.Answer, want) || s.Findings.Lost.Partly != strings.Contains(words, "sessions") {
+				t.Errorf("%s", s.Answer)
+			}
+		})
+	}
+	_, _, s := simulated(t, "gossip wan uniform isolate", 1, "duration=30s")
+	const want = "blind overwrites: "
+	if !strings.Contains(rowsOf(s), want) {
+		t.Errorf("%s", s.Answer)
+	}
+}
+
+// TestWhatWorkloadsAreRunFor: what was stale or late has a row, also where the store was never down.
+func TestWhatWorkloadsAreRunFor(t *testing.T) {
+	for _, c := range []struct{ words, duration, want string }{
+		{"gossip simple set majority", "9s", "stale reads: 31 of 450, up to 2.95 s old"},
+		{"etcd simple watch detach-follower", "30s", "watch delay: 4.91 s"},
+	} {
+		h, info, s := simulated(t, c.words, 1, "duration="+c.duration)
+		if !strings.Contains(rowsOf(s), c.want) {
+			t.Errorf("%s: %s", c.words, rowsOf(s))
+		}
+		for _, w := range resultstest.Recount(h, info, s) {
+			t.Errorf("%s: %s", c.words, w)
+		}
+	}
+}
+
+// TestOperatorWouldStopToo: a rolling restart that stops at a member that does not serve spoils no run.
+func TestOperatorWouldStopToo(t *testing.T) {
+	_, _, s := simulatedAnyLeader(t, "etcd simple uniform churn", 6)
+	const want = "fault 4 (rolling) was abandoned: wait for the other nodes before killing n3"
+	if s.Verdict != results.StatusValid || len(s.Findings.Stopped) != 1 || !strings.Contains(rowsOf(s), want) {
+		t.Errorf("%s: %s %s", s.Verdict, s.Reason, s.Answer)
+	}
+}
+
+// TestRandomRestartThatCannotGoOn: neither does one among random faults, which then does nothing.
+func TestRandomRestartThatCannotGoOn(t *testing.T) {
+	h, _, s := simulatedAnyLeader(t, "etcd simple kubernetes,lease random", 28,
+		"duration=21s", "link-latency=15ms", "number-clients=2", "rate=25")
+	waited := slices.ContainsFunc(h.Events, func(e history.Event) bool {
+		return strings.HasPrefix(e.Detail, "skipped: wait for the other nodes")
+	})
+	if !waited || s.Verdict != results.StatusValid {
+		t.Errorf("a restart waited in vain: %t; %s: %s", waited, s.Verdict, s.Reason)
+	}
+}
+
+// TestTwinsFloodNobody: both members with one identity answer every append, and yet the run ends.
+func TestTwinsFloodNobody(t *testing.T) {
+	_, _, s := simulatedAnyLeader(t, "etcd simple append twin-identity", 1001, "duration=12s")
+	if s.Links.Packets > 50_000 || s.Verdict != results.StatusInvalid {
+		t.Errorf("%v packets; %s: %s", s.Links.Packets, s.Verdict, s.Reason)
+	}
+	if !slices.Contains(s.Findings.Doubts, results.DoubtShort) { // as the twin panics
+		t.Error(s.Answer)
+	}
+}
+
+// rowsOf returns the rows of the verbose scorecard, each as "label: value, detail".
+func rowsOf(s results.Summary) string { return rowText(scorecard.Verbose(s)) }
+
+func rowText(card scorecard.Card) string {
+	var b strings.Builder
+	for _, r := range card.Rows {
+		b.WriteString(r.Label + ": " + r.Value + ", " + r.Detail + "\n")
+	}
+	return b.String()
+}
+
+var numberInText = regexp.MustCompile(`\d+([.,]\d+)*`)
+
+// checkHeadline expects at most 40 words, and every number of the headline in a row of the scorecard. A count of up to
+// three faults is the number of their rows.
+func checkHeadline(t *testing.T, s results.Summary) {
+	t.Helper()
+	if n := len(strings.Fields(s.Answer)); n > 40 {
+		t.Errorf("%d words: %s", n, s.Answer)
+	}
+	var inRows []string
+	faults := 0
+	for _, r := range scorecard.Of(s).Rows {
+		inRows = append(inRows, numberInText.FindAllString(r.Value+" "+r.Detail, -1)...)
+		if r.Label == "fault" || strings.HasPrefix(r.Label, "fault ") {
+			faults++
+		}
+	}
+	measured, _, _ := strings.Cut(s.Answer, " violated: ") // the rest quotes Summary.Reason
+	if q := s.Latency.All; q != nil {                      // the table has the latency by phase
+		measured = strings.Replace(measured, "p50 "+human.Length(q.P50)+", p99 "+human.Length(q.P99), "", 1)
+	}
+	for _, number := range numberInText.FindAllString(measured, -1) {
+		if !slices.Contains(inRows, number) && number != strconv.Itoa(faults) {
+			t.Errorf("%s is in no row: %s\n%s", number, s.Answer, rowsOf(s))
+		}
+	}
+}

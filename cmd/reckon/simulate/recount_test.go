@@ -1,0 +1,249 @@
+package simulate
+
+import (
+	"cmp"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/results"
+	"github.com/reckon-bench/reckon/results/judge/summary"
+	"github.com/reckon-bench/reckon/results/resultstest"
+	"github.com/reckon-bench/reckon/results/study/archive"
+)
+
+// loads are the loads of which random runs are made: every workload that can be simulated, and callers that wait for
+// answers.
+var loads = []struct {
+	words   string
+	callers int // that wait for each answer; 0: operations are due at times of their own
+}{
+	{"etcd simple uniform", 0}, {"etcd wan uniform", 0}, {"etcd simple mixed", 0}, {"etcd wan kubernetes", 0}, {"etcd simple lease", 0},
+	{"etcd simple lock", 0}, {"etcd simple watch", 0}, {"etcd wan append", 0}, {"etcd simple set", 0}, {"etcd simple sessions", 0},
+	{"gossip simple uniform", 0}, {"gossip wan set", 0}, {"gossip simple sessions", 0},
+	{"etcd simple uniform", 1}, {"etcd simple uniform", 10}, {"etcd wan uniform", 10},
+}
+
+// closed leaves of the load what so many callers ask that wait for each answer: a caller takes the next operation that is
+// due once its last one has returned. The simulator has no such load, as its cores are never busy.
+func closed(h *history.History, callers int) {
+	slices.SortStableFunc(h.Ops, func(a, b history.Op) int { return cmp.Compare(a.Due, b.Due) })
+	free := make([]time.Duration, callers) // when each caller is
+	h.Ops = slices.DeleteFunc(h.Ops, func(o history.Op) bool {
+		if o.Stage != history.Load {
+			return false
+		}
+		i := slices.IndexFunc(free, func(at time.Duration) bool { return at <= o.Due })
+		if i >= 0 {
+			free[i] = o.Return
+		}
+		return i < 0
+	})
+	slices.SortStableFunc(h.Ops, func(a, b history.Op) int { return cmp.Compare(a.Return, b.Return) })
+}
+
+// TestOutagesOfRandomRuns: whatever befalls a store, a second program finds the same outages, losses and other
+// numbers in the record.
+// RECKON_OUTAGE_RUNS says how many runs are simulated (make outages: 1000).
+func TestOutagesOfRandomRuns(t *testing.T) {
+	if testing.Short() {
+		t.Skip("make test-real runs it")
+	}
+	runs, _ := strconv.Atoi(os.Getenv("RECKON_OUTAGE_RUNS"))
+	if runs == 0 {
+		runs = len(loads)
+	}
+	var down atomic.Int32
+	t.Run("runs", func(t *testing.T) {
+		for seed := range runs {
+			load := loads[seed%len(loads)]
+			t.Run(fmt.Sprint(seed), func(t *testing.T) {
+				t.Parallel()
+				h, info, s := simulated(t, load.words+" random", seed, "duration=30s")
+				// Nothing misbehaves in virtual time, and etcd withstands all random faults. Gossip may lose a write's only copy.
+				if s.Verdict == results.StatusHarness || s.Verdict == results.StatusInvalid && strings.HasPrefix(load.words, "etcd") {
+					t.Errorf("%s, seed %d: %s", load.words, seed, s.Reason)
+				}
+				if load.callers > 0 {
+					closed(h, load.callers)
+					info.InFlight = load.callers
+					s = summary.Of(h, info, nil)
+				}
+				for _, w := range resultstest.Recount(h, info, s) {
+					t.Errorf("%s, %d callers that wait, seed %d: %s", load.words, load.callers, seed, w)
+				}
+				checkHeadline(t, s)
+				if total := s.Unavailability.Total(); total.Outage() {
+					down.Add(1)
+				}
+			})
+		}
+	})
+	if n := int(down.Load()); n < runs/3 {
+		t.Errorf("only %d of %d runs had an outage", n, runs)
+	}
+}
+
+// An operation that became due a microsecond before a member's last answer is not its first failure.
+func TestDueJustBeforeTheLastAnswer(t *testing.T) {
+	h, info, _ := simulatedAnyLeader(t, "etcd wan uniform random", 5579, "duration=30s")
+	closed(h, 10)
+	info.InFlight = 10
+	for _, w := range resultstest.Recount(h, info, summary.Of(h, info, nil)) {
+		t.Error(w)
+	}
+}
+
+// TestInstantsAreConclusive has runs in which two things happen within one sample, or at one instant.
+func TestInstantsAreConclusive(t *testing.T) {
+	for what, c := range map[string]struct {
+		words         string
+		seed, clients int
+	}{
+		"a leader loses its power as soon as it is elected":   {"etcd wan lease random", 1403, 2},
+		"a fault finds no leader, just before a sample does":  {"etcd simple mixed random", 1601, 2},
+		"a lease without keys expires as hashes are compared": {"etcd simple lease random", 5920, 1},
+		"writes take effect during the final reads":           {"etcd simple set random", 6524, 1},
+		"deletions take effect during the final reads":        {"etcd simple sessions random", 7025, 1},
+		"a member answers at the instant when it resumes":     {"etcd wan watch random", 1418, 1},
+	} {
+		_, _, s := simulatedAnyLeader(t, c.words, c.seed, "duration=24s", fmt.Sprint("number-clients=", c.clients))
+		if s.Verdict != results.StatusValid {
+			t.Errorf("%s: %s", what, s.Reason)
+		}
+	}
+}
+
+// TestWatchesOutliveNoPowerCut: a member that has its power back resets the connections of before, so no stream waits
+// there for events.
+func TestWatchesOutliveNoPowerCut(t *testing.T) {
+	_, _, s := simulated(t, "etcd simple watch power-cut", 1, "duration=30s", "fault-at=5s", "fault-for=1s", "rate=100")
+	if e := s.Findings.Events; e == nil || e.Latest > 5000 {
+		t.Errorf("%+v: %s", e, s.Answer)
+	}
+}
+
+// TestWrongCircumstancesAreFound plants errors in what is said of a run with overlapping faults.
+func TestWrongCircumstancesAreFound(t *testing.T) {
+	for name, spoil := range map[string]func(f *results.Findings){
+		"a member's total":    func(f *results.Findings) { f.Members[0].Length -= 500 },
+		"a member left out":   func(f *results.Findings) { f.Members = f.Members[:2] },
+		"possibly longer":     func(f *results.Findings) { f.Members[0].Possibly += 500 },
+		"unable to serve":     func(f *results.Findings) { f.Outages[len(f.Outages)-1].Unable += 500 },
+		"a member's outage":   func(f *results.Findings) { f.Outages[len(f.Outages)-1].Unseen += 500 },
+		"after the load":      func(f *results.Findings) { f.End = &results.LoadEnd{Settled: 25} },
+		"no leader":           func(f *results.Findings) { f.Outages[0].NoLeader += 100 },
+		"a pause of the load": func(f *results.Findings) { f.Outages[0].Idle = 1000 },
+		"no leader between":   func(f *results.Findings) { f.Unfelt = append(f.Unfelt, [2]float64{1, 2}) },
+		"no reads at the end": func(f *results.Findings) { f.Members[2].Lacked = "reads" },
+		"sent to one member":  func(f *results.Findings) { f.Outages[0].Through = "n1" },
+		"down at the end":     func(f *results.Findings) { f.Members[2].Lasted = true },
+		"already down":        func(f *results.Findings) { f.Outages[0].Already = []string{"n1"} },
+		"no majority":         func(f *results.Findings) { f.Outages[0].NoMajority += 100 },
+		"unlisted outages":    func(f *results.Findings) { f.Outages[1].Unlisted++ },
+	} {
+		h, info, s := simulatedAnyLeader(t, "etcd wan uniform random", 3104, "duration=24s")
+		if wrong := resultstest.Recount(h, info, s); len(wrong) > 0 || !slices.Equal(s.Findings.Outages[0].Already, []string{"n2"}) {
+			t.Fatalf("%q: %s", wrong, s.Answer)
+		}
+		if spoil(&s.Findings); len(resultstest.Recount(h, info, s)) == 0 {
+			t.Errorf("not found: %s", name)
+		}
+	}
+}
+
+// Leases are not held to a grant that took effect long after it had timed out, a new leader renews none that its
+// predecessor has revoked, and its late answer to one keep-alive acknowledges no other.
+func TestLeasesAroundLateRequests(t *testing.T) {
+	for seed, words := range map[int]string{
+		3123: "etcd wan kubernetes", 2763: "etcd wan kubernetes", 2659: "etcd simple lease", 4484: "etcd simple lease",
+	} {
+		if _, _, s := simulatedAnyLeader(t, words+" random", seed, "duration=30s"); s.Verdict != results.StatusValid {
+			t.Errorf("seed %d: %s", seed, s.Answer)
+		}
+	}
+}
+
+// A second flip of the same bit would mend the log.
+func TestNoBitRotsTwice(t *testing.T) {
+	_, _, s := simulatedAnyLeader(t, "etcd simple sessions random", 7325, "duration=24s")
+	if k := s.Strikes[3]; !k.Nothing || !strings.Contains(k.Detail, "has that damage already") {
+		t.Errorf("%+v", k)
+	}
+}
+
+// TestOutagesOfRecordedRuns recounts every run below the directory RECKON_OUTAGE_DIR; by default those of a release
+// with other definitions.
+func TestOutagesOfRecordedRuns(t *testing.T) {
+	runs, err := archive.Find(cmp.Or(os.Getenv("RECKON_OUTAGE_DIR"), "../testdata/recorded"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, path := range runs {
+		t.Run(filepath.Base(path), func(t *testing.T) {
+			t.Parallel()
+			dir, err := results.Open(path)
+			if err != nil {
+				t.Fatal(err)
+			}
+			s, err := summary.Again(dir)
+			if err != nil {
+				t.Fatal(err)
+			}
+			h, info, err := summary.Read(dir)
+			if err != nil {
+				t.Fatal(err)
+			}
+			t.Log(s.Answer)
+			for _, w := range resultstest.Recount(h, info, s) {
+				t.Error(w)
+			}
+		})
+	}
+}
+
+// TestOutagesAreWhatClientsMet has runs of kinds whose outages are easily misjudged.
+func TestOutagesAreWhatClientsMet(t *testing.T) {
+	for _, c := range []struct {
+		what, words string
+		flags       []string
+		want        []string // outages of the load
+		good        float64  // most milliseconds within which an operation is good
+	}{
+		{"one operation that waits is no outage", "etcd simple lease pause", []string{"duration=20s", leasesInWaves}, []string{"1.9 s from 6.7 s"}, 5000},
+		{"slow is not down", "etcd simple uniform slow-link", []string{"duration=30s"}, nil, 5000},
+		{"good is within the clients' time limit", "etcd simple uniform leader", []string{"link-latency=100ms"}, []string{"4.5 s from 20.0 s"}, 5000},
+		{"one client that is cut off is not all", "etcd wan lease cut-region",
+			[]string{"wan-regions=a,b,c", "fault-region=a", "lease-ttl=15s", "duration=60s", "link-latency=1ms", leasesInWaves},
+			[]string{"c1 19.6 s from 21.2 s"}, 5000},
+		{"one event is one outage", "etcd wan uniform lose-region", nil, []string{"2.0 s from 20.0 s"}, 5000},
+	} {
+		t.Run(c.what, func(t *testing.T) {
+			t.Parallel()
+			h, info, s := simulated(t, c.words, 1, c.flags...)
+			t.Log(s.Answer)
+			var got []string
+			for _, d := range s.Findings.Outages {
+				if d.Scope != results.OfMember && !d.Possibly {
+					got = append(got, strings.TrimSpace(fmt.Sprintf("%s %.1f s from %.1f s", d.Of, d.Length/1e3, d.From)))
+				}
+			}
+			if !slices.Equal(got, c.want) {
+				t.Errorf("outages %q, want %q", got, c.want)
+			}
+			if limit := s.Degradation.Limit; limit > c.good {
+				t.Errorf("good is within %v ms", limit)
+			}
+			for _, w := range resultstest.Recount(h, info, s) {
+				t.Error(w)
+			}
+		})
+	}
+}

@@ -1,0 +1,122 @@
+package simulate
+
+import (
+	"bytes"
+	"context"
+	"io"
+	"math"
+	"strings"
+	"testing"
+
+	"github.com/spf13/cobra"
+
+	"github.com/reckon-bench/reckon/reckon/lib/human"
+	"github.com/reckon-bench/reckon/reckon/plan"
+	"github.com/reckon-bench/reckon/results"
+	"github.com/reckon-bench/reckon/results/judge/measure"
+)
+
+// Runs that did not recover count as longer than all others: they are never left out.
+func TestQuantilesCountThoseThatDidNotRecover(t *testing.T) {
+	all := []float64{945}
+	for range 19 {
+		all = append(all, math.Inf(1))
+	}
+	if got := quantiles(all, human.Length); !strings.HasPrefix(got, "p50 never") || !strings.Contains(got, "19 of 20") {
+		t.Errorf("one of twenty runs recovered: %s", got)
+	}
+	const want = "p50 20.0 ms  p90 30.0 ms  p99 30.0 ms  max 30.0 ms"
+	if got := quantiles([]float64{30, 10, 20}, human.Length); got != want {
+		t.Errorf("%q, want %q", got, want)
+	}
+}
+
+// The run to look into is the first that is invalid, and an inconclusive one only where none is.
+func TestFirst(t *testing.T) {
+	c := tally{wrong: []outcome{{seed: 5, status: results.StatusHarness}}}
+	if got := c.first(); got != 5 {
+		t.Errorf("seed %d, want 5", got)
+	}
+	c.wrong = append(c.wrong, outcome{seed: 9, status: results.StatusInvalid}, outcome{seed: 7, status: results.StatusInvalid})
+	if got := c.first(); got != 7 {
+		t.Errorf("seed %d, want 7", got)
+	}
+}
+
+func planOf(t *testing.T, words string, flags plan.Flags) *plan.Plan {
+	t.Helper()
+	w := strings.Fields(words)
+	p, err := plan.Simulated(plan.Words{System: w[0], Topology: w[1], Workload: w[2], Fault: w[3]}, flags)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return p
+}
+
+// Named regions refuse a latency that is given, so each seed must have only the flags that the user gave.
+func TestManySeedsOnNamedRegions(t *testing.T) {
+	p := planOf(t, "etcd wan uniform none", plan.Flags{"duration": {"5s"}, "wan-regions": {"frankfurt,london,madrid"}, "seed": {"3"}})
+	var out bytes.Buffer
+	cmd := &cobra.Command{}
+	cmd.SetOut(&out)
+	cmd.SetErr(io.Discard)
+	if err := Run(cmd, p, Options{Runs: 10}); err != nil {
+		t.Error(err)
+	}
+	for _, want := range []string{"from seed 3: 10 valid, 0 invalid, 0 unknown, 0 inconclusive", "at most 30 % that a run is"} {
+		if !strings.Contains(out.String(), want) {
+			t.Errorf("no %q in\n%s", want, &out)
+		}
+	}
+}
+
+// A pinned client is down for the 6 s of the partition, while all clients together are not.
+func TestManySeedsShowTheOutageOfOneClient(t *testing.T) {
+	p := planOf(t, "etcd wan uniform partial-partition",
+		plan.Flags{"duration": {"18s"}, "balance": {"pinned"}, "seed": {"1"}})
+	c := newTally(io.Discard, 1)
+	if err := c.simulate(t.Context(), p, 1); err != nil {
+		t.Fatal(err)
+	}
+	var out bytes.Buffer
+	c.print(&out, p)
+	_, _, s := simulated(t, "etcd wan uniform partial-partition", 1, "duration=18s", "balance=pinned")
+	longest := s.Findings.Away().Length
+	if want := "outage p50 " + human.Length(longest); longest < 5500 || !strings.Contains(singleSpaced(&out), want) {
+		t.Errorf("no %q in\n%s", want, &out)
+	}
+}
+
+// Seeds that could not be simulated measured nothing, and say nothing about how probable a violation is.
+func TestSeedsThatWereNotSimulated(t *testing.T) {
+	p := planOf(t, "etcd simple uniform none", plan.Flags{"seed": {"0"}})
+	c := newTally(io.Discard, 20)
+	for seed := range uint64(11) {
+		c.fail(seed, io.ErrUnexpectedEOF)
+	}
+	for seed := range uint64(9) {
+		c.add(outcome{seed: 11 + seed, status: results.StatusValid, values: map[string]float64{measure.Outage: 30}})
+	}
+	var out bytes.Buffer
+	c.print(&out, p)
+	if s := singleSpaced(&out); !strings.Contains(s, "outage p50 30.0 ms") || strings.Contains(s, "time to recover") ||
+		strings.Contains(s, "probability") || !strings.Contains(s, "--replay 0 ") {
+		t.Errorf("%s", s)
+	}
+}
+
+// The checks of a run that was cut short are not decided, so it counts as none.
+func TestSeedsThatWereInterrupted(t *testing.T) {
+	p := planOf(t, "etcd simple uniform none", plan.Flags{"duration": {"5s"}, "seed": {"1"}})
+	ctx, stop := context.WithCancel(t.Context())
+	c := newTally(io.Discard, 2)
+	if err := c.simulate(ctx, p, 1); err != nil || c.runs != 1 || c.bad() {
+		t.Errorf("%v, %d runs, bad %t", err, c.runs, c.bad())
+	}
+	stop()
+	if err := c.simulate(ctx, p, 2); err != nil || c.runs != 1 || c.bad() {
+		t.Errorf("interrupted: %v, %d runs, bad %t", err, c.runs, c.bad())
+	}
+}
+
+func singleSpaced(out *bytes.Buffer) string { return strings.Join(strings.Fields(out.String()), " ") }

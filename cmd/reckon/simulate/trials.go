@@ -1,0 +1,247 @@
+package simulate
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"maps"
+	"os/signal"
+	"runtime"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/reckon-bench/reckon/cmd/reckon/cli"
+	"github.com/reckon-bench/reckon/reckon/flags"
+	"github.com/reckon-bench/reckon/reckon/machine/proc"
+	"github.com/reckon-bench/reckon/reckon/sim"
+	"github.com/reckon-bench/reckon/reckon/sim/etcdmodel"
+	"github.com/reckon-bench/reckon/reckon/sim/scenario"
+	"github.com/reckon-bench/reckon/reckon/sim/world"
+	"github.com/reckon-bench/reckon/results"
+)
+
+// trials are the flags of simulate trials.
+type trials struct {
+	runs   uint64
+	stop   bool
+	kinds  []string
+	defect string
+	reach  bool // count what the seeds exercise
+	replay replay
+	looking
+	scenario.Trial
+}
+
+const (
+	defaultDuration = 6 * time.Second
+	defaultRate     = 100
+)
+
+// Trials returns the command that simulates etcd in scenarios drawn from seeds.
+func Trials() *cobra.Command {
+	t := trials{}
+	cmd := &cobra.Command{
+		Use:   "trials",
+		Short: "Simulate etcd in scenarios that are drawn from seeds: its size, links and settings, and the faults",
+		Long: `Each seed draws a cluster of etcd, its links, how often it takes snapshots, and a dozen faults of its hosts, disks,
+clocks and links. Invariants are checked at every step, and the history at the end. A seed that fails is printed
+with the command that repeats it; with --runs 1 so is all that was drawn.`,
+		Args: cobra.NoArgs,
+		RunE: func(cmd *cobra.Command, _ []string) error { return t.run(cmd) },
+	}
+	fs := cmd.Flags()
+	fs.Uint64Var(&t.runs, "runs", 100, "how many seeds, on all cores")
+	fs.Uint64Var(&t.Seed, "seed", 0, "the first of them")
+	fs.BoolVar(&t.stop, "break", false, "stop at the first seed that fails")
+	flags.CountVar(fs, &t.Nodes, "nodes", 9, "members (default: 3 or 5 are drawn)")
+	flags.CountVar(fs, &t.Strikes, "strikes", 1000, "faults in a run (default: 4 to 24 are drawn)")
+	flags.SecondsVar(fs, &t.Duration, "duration", defaultDuration, "how long the load lasts")
+	fs.Float64Var(&t.Rate, "rate", defaultRate, "operations a second")
+	fs.StringSliceVar(&t.kinds, "kinds", nil, "kinds of fault to draw from; one named twice is drawn twice as often (default: all but twin and swap-disks, which no store survives)")
+	fs.StringVar(&t.defect, "defect", "", "plant a mistake in etcd, to see it found: local-reads, say")
+	fs.BoolVar(&t.reach, "coverage", false, "count what the seeds exercise, such as raft's messages and states and which faults overlap, and name what none does")
+	t.replay.bind(fs)
+	t.looking.bind(fs)
+	return cmd
+}
+
+// validate returns what is wrong with the flags, nil if nothing is.
+func (t *trials) validate() error {
+	if t.Defect = etcdmodel.Defect(t.defect); t.defect != "" && !etcdmodel.Known(t.Defect) {
+		return fmt.Errorf("--defect: %w", flags.Suggest("defect", t.defect, etcdmodel.Defects()))
+	}
+	if t.replay.given {
+		t.Seed, t.runs = t.replay.seed, 1
+	}
+	known := scenario.Kinds()
+	for _, k := range t.kinds {
+		if !slices.Contains(known, scenario.Kind(k)) {
+			return fmt.Errorf("--kinds: %w", flags.Suggest("kind of fault", k, known))
+		}
+		t.Kinds = append(t.Kinds, scenario.Kind(k))
+	}
+	switch {
+	case t.runs == 0:
+		return errors.New("--runs 0: must be at least 1")
+	case t.reach && t.breakAt != "":
+		return errors.New("--coverage counts whole runs, so it cannot be combined with --break-at")
+	case t.Duration < time.Second || t.Duration > time.Hour:
+		return fmt.Errorf("--duration %v: must be from 1s to 1h", t.Duration)
+	case !(t.Rate >= 1 && t.Rate <= 10_000):
+		return fmt.Errorf("--rate %v: must be from 1 to 10,000", t.Rate)
+	}
+	return nil
+}
+
+// trialTally counts what trials came to.
+type trialTally struct {
+	mu      sync.Mutex
+	began   time.Time
+	said    time.Time
+	virtual time.Duration
+	events  uint64
+	failed  map[uint64]error
+	names   map[string]int
+	digests map[uint64]uint64 // of the seeds that failed
+	reached scenario.CoverageTally
+}
+
+func (t *trials) run(cmd *cobra.Command) error {
+	if err := t.validate(); err != nil {
+		return err
+	}
+	sim.CollectRarely()
+	if t.replay.digest != 0 {
+		w, _ := t.Run() // what it finds is found again below
+		if err := t.replay.same(w.Loop.Digest()); err != nil {
+			return err
+		}
+	}
+	if t.breakAt != "" {
+		if t.runs != 1 && cmd.Flags().Changed("runs") {
+			return errors.New("--break-at stops a single run, so it cannot be combined with --runs")
+		}
+		return inspect(scripted{t.Draw()}, t.breakAt, cmd.OutOrStdout())
+	}
+	ctx, stop := signal.NotifyContext(context.Background(), proc.Interrupts()...)
+	defer stop()
+	now := time.Now()
+	tally := &trialTally{began: now, said: now, failed: map[uint64]error{}, names: map[string]int{}, digests: map[uint64]uint64{}}
+	done := uint64(0)
+	play := scenario.Scenario.Run
+	if t.reach {
+		play = tally.reached.Play
+	}
+	runs := sim.Campaign{
+		From: t.Seed, Runs: t.runs, Workers: runtime.GOMAXPROCS(0),
+		Run: func(_ context.Context, seed uint64) error {
+			one := t.Trial
+			one.Seed = seed
+			w, err := play(one.Draw())
+			if w != nil {
+				tally.add(w, err != nil)
+			}
+			return err
+		},
+		Done: func(seed uint64, err error) bool {
+			done++
+			tally.see(cmd.ErrOrStderr(), seed, err, done, t.runs)
+			return err == nil || !t.stop
+		},
+	}.Go(ctx)
+	if t.runs == 1 {
+		fmt.Fprintf(cmd.OutOrStdout(), "%s\n", t.Draw().Encode())
+	}
+	tally.print(cmd.OutOrStdout(), t, runs)
+	if t.reach {
+		tally.reached.Print(cmd.OutOrStdout())
+	}
+	switch {
+	case len(tally.failed) > 0 && t.shrink != "":
+		t.Seed = slices.Min(slices.Collect(maps.Keys(tally.failed)))
+		return reduce(cmd.OutOrStdout(), t.Draw(), t.shrink)
+	case len(tally.failed) > 0:
+		return cli.ExitStatus(results.StatusInvalid.Exit())
+	case ctx.Err() != nil:
+		return cli.ExitStatus(results.StatusUnknown.Exit())
+	}
+	return nil
+}
+
+func (y *trialTally) add(w *world.World, failed bool) {
+	y.mu.Lock()
+	defer y.mu.Unlock()
+	if failed {
+		y.digests[w.Seed] = w.Loop.Digest()
+	}
+	y.virtual += w.Loop.Now()
+	y.events += w.Loop.Steps()
+}
+
+// see takes the outcome of a seed, and prints a line every second.
+func (y *trialTally) see(out io.Writer, seed uint64, err error, done, want uint64) {
+	y.mu.Lock()
+	defer y.mu.Unlock()
+	if err != nil {
+		y.failed[seed] = err
+		var f *world.Failure
+		if errors.As(err, &f) {
+			y.names[f.Name]++
+		} else {
+			y.names["the simulator itself"]++
+		}
+	}
+	if now := time.Now(); now.Sub(y.said) >= time.Second {
+		y.said = now
+		fmt.Fprintf(out, "%d of %d seeds, %.1f a second, %d failed\n", done, want, float64(done)/now.Sub(y.began).Seconds(), len(y.failed))
+	}
+}
+
+func (y *trialTally) print(out io.Writer, t *trials, runs uint64) {
+	took := time.Since(y.began)
+	fmt.Fprintf(out, "%d seeds from %d: %d failed\n", runs, t.Seed, len(y.failed))
+	fmt.Fprintf(out, "  simulated %v in %v: %.1f seeds a second, %.0f times real time, %.0f events a second\n",
+		y.virtual.Round(time.Second), took.Round(time.Millisecond), float64(runs)/took.Seconds(), y.virtual.Seconds()/took.Seconds(), float64(y.events)/took.Seconds())
+	seeds := slices.Sorted(maps.Keys(y.failed))
+	for _, seed := range seeds[:min(shown, len(seeds))] {
+		fmt.Fprintf(out, "  %s\n    again: %s\n", firstLine(y.failed[seed].Error()), t.command(seed, y.digests[seed]))
+	}
+	if len(seeds) > 0 {
+		var counts []string
+		for _, name := range slices.Sorted(maps.Keys(y.names)) {
+			counts = append(counts, fmt.Sprint(name, " ", y.names[name]))
+		}
+		fmt.Fprintf(out, "  by name: %s\n", strings.Join(counts, ", "))
+	} else if runs >= 10 { // fewer say nothing
+		fmt.Fprintf(out, "  none failed, which leaves a probability of at most %.2g %% that a seed does (at 95 %%)\n", leftOpen(int(runs)))
+	}
+}
+
+// command returns what to type to run the seed again, up to where it failed.
+func (t *trials) command(seed, digest uint64) string {
+	c := fmt.Sprintf("reckon simulate trials --replay %s --break-at invalid", replayed(seed, digest, results.Release))
+	if t.Duration != defaultDuration {
+		c += fmt.Sprintf(" --duration %v", t.Duration)
+	}
+	if t.Rate != defaultRate {
+		c += fmt.Sprintf(" --rate %v", t.Rate)
+	}
+	if t.defect != "" {
+		c += " --defect " + t.defect
+	}
+	if t.Nodes > 0 {
+		c += fmt.Sprintf(" --nodes %d", t.Nodes)
+	}
+	if t.Strikes > 0 {
+		c += fmt.Sprintf(" --strikes %d", t.Strikes)
+	}
+	if len(t.kinds) > 0 {
+		c += " --kinds " + strings.Join(t.kinds, ",")
+	}
+	return c
+}

@@ -1,8 +1,0 @@
-//go:build !linux
-
-package directory
-
-import "os"
-
-// nextData skips nothing, so holes are read as zeros.
-func nextData(_ *os.File, at, _ int64) int64 { return at }

@@ -1,6 +1,0 @@
-//go:build !linux
-
-package inherited
-
-// queueLimit returns a value without meaning, because only Linux runs real hosts.
-func queueLimit() int { return deepQueue }

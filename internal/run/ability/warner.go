@@ -1,9 +1,0 @@
-package ability
-
-import "github.com/reckon-bench/reckon/reckon"
-
-// Warner is a fault, a topology or a workload that its flags can make do less than its name promises.
-type Warner interface {
-	// Warnings returns a sentence for each such surprise, with the flag that avoids it.
-	Warnings(reckon.Setting) []string
-}

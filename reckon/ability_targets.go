@@ -1,0 +1,26 @@
+package reckon
+
+// Targets is a set of the kinds of values that --fault-target can have.
+type Targets uint
+
+// The kinds of targets, and the usual sets of them.
+const (
+	LeaderTarget Targets = 1 << iota
+	NodeTarget           // follower, random, or a node's name
+	GroupTarget          // followers, majority, or a list of nodes
+	AllTarget
+	ClientTarget // client hosts, if the workload has something there to hit
+
+	OneNode  = LeaderTarget | NodeTarget
+	AnyNodes = OneNode | GroupTarget | AllTarget
+)
+
+// A Targeter is a fault that may take a target. Other built-in faults take none.
+type Targeter interface {
+	Targets() Targets
+}
+
+// An Isolator is a fault that may cut hosts off from all others. Only then can it use --cut link-down.
+type Isolator interface {
+	Isolates() bool
+}

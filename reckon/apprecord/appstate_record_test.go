@@ -1,0 +1,50 @@
+package apprecord
+
+import (
+	"bytes"
+	"encoding/json"
+	"errors"
+	"reflect"
+	"strings"
+	"testing"
+)
+
+func TestRecordEndsAtItsLimit(t *testing.T) {
+	var record bytes.Buffer
+	r := NewRecorder(&record, Config{})
+	r.room = 100
+	r.Add(Input{Kind: InstanceExited, Instance: strings.Repeat("x", 100)})
+	r.Add(Input{Kind: WaitEnded}) // it would fit, but must not hide the gap
+	if err := r.Close(); err != nil {
+		t.Fatal(err)
+	}
+	if err := ReadRecord(&record, func(Config) {}, func(Input) {}); !errors.Is(err, ErrIncomplete) {
+		t.Error(err)
+	}
+}
+
+func FuzzExpectationsSurviveText(f *testing.F) {
+	f.Add("a b;%\n\xff\u00a0/*")
+	f.Add("within 1s; 2 key svc/*")
+	f.Fuzz(func(t *testing.T, text string) {
+		var got Expectations
+		_ = got.UnmarshalText([]byte(text)) // must not panic
+		want := Expectations{Holdings: []Expectation{{2, KeyWatch, "/" + text}}}
+		want.Measured, want.Watchers, want.LockTime = true, 3, 1
+		if err := got.UnmarshalText([]byte(want.String())); err != nil || !reflect.DeepEqual(got, want) {
+			t.Errorf("%v became %v: %v", want, got, err)
+		}
+	})
+}
+
+func FuzzRangeSurvivesJSON(f *testing.F) {
+	f.Add("a b\"\n", "\xff\x00")
+	f.Fuzz(func(t *testing.T, key, end string) {
+		var got Entry
+		_ = json.Unmarshal([]byte(key), new(Entry)) // must not panic
+		line, _ := json.Marshal(Entry{Range: Range{key, end}})
+		if err := json.Unmarshal(line, &got); err != nil || got.Range != (Range{key, end}) {
+			t.Errorf("%s became %v: %v", line, got.Range, err)
+		}
+	})
+}

@@ -1,8 +1,0 @@
-//go:build !linux
-
-package child
-
-import "os/exec"
-
-// contain does nothing where the kernel cannot tie a process to its parent.
-func contain(*exec.Cmd) {}

@@ -1,2 +1,0 @@
-// Package netdump reads the kernel's lists of links, queues, filters and sockets, which may change meanwhile.
-package netdump

@@ -1,0 +1,58 @@
+package lab
+
+import (
+	"bytes"
+	"encoding/binary"
+	"reflect"
+	"testing"
+)
+
+// FuzzRegion reads a region in which the other side has left anything: lengths that lead out of it,
+// half a frame, no job. What is read lies where it belongs, and all text is read once.
+func FuzzRegion(f *testing.F) {
+	r := newRegion()
+	if err := r.PutJob(GuestJob{Args: []string{"/bin/x", "a b", "é"}, Env: []string{"A=1"}, Seed: 1<<64 - 1}); err != nil {
+		f.Fatal(err)
+	}
+	r.putText(GuestStdout, []byte("one "))
+	r.putText(GuestStderr, []byte("two\n"))
+	r.putText(GuestStdout, nil)
+	r.set(endedAs, 1)
+	r.set(filesLength, 3)
+	const header = answered + 8
+	job, text := r[jobAt:][:r.get(jobLength)], r[textAt:][:r.get(textLength)]
+	f.Add(bytes.Clone(r[:header]), bytes.Clone(job), bytes.Clone(text))
+	f.Add(bytes.Repeat([]byte{0xff}, header), []byte("{}"), bytes.Repeat([]byte{0xff}, 8))
+	f.Add(binary.LittleEndian.AppendUint64(nil, 4), []byte("null"), []byte{})
+	f.Fuzz(func(t *testing.T, head, job, text []byte) {
+		head, job, text = head[:min(len(head), header)], job[:min(len(job), commandAt-jobAt)], text[:min(len(text), filesAt-textAt)]
+		clear(r[:header])
+		for at, b := range map[int][]byte{0: head, jobAt: job, textAt: text} {
+			copy(r[at:], b)
+			defer clear(r[at:][:len(b)])
+		}
+		written, total := r.get(textLength), uint64(0)
+		read := r.Text(0, func(_ uint32, b []byte) { total += frameHeader + uint64(len(b)) })
+		if uint64(read) != total || total > written || total > filesAt-textAt {
+			t.Fatalf("%d bytes of frames were read, up to %d, of %d", total, read, written)
+		}
+		if again := r.Text(read, func(_ uint32, b []byte) { t.Fatalf("%q was read late", b) }); again != read {
+			t.Fatalf("read to %d, and then to %d", read, again)
+		}
+		r.Answered()
+		if end, ended := r.End(); ended && len(end.Files) > len(r)-filesAt {
+			t.Fatalf("%d bytes of files", len(end.Files))
+		}
+		j, err := r.job()
+		if err != nil {
+			return
+		}
+		if err := r.PutJob(j); err != nil {
+			t.Fatal(err)
+		}
+		defer clear(r[jobAt:][:r.get(jobLength)])
+		if again, err := r.job(); err != nil || !reflect.DeepEqual(again, j) {
+			t.Fatalf("%+v is read back as %+v, %v", j, again, err)
+		}
+	})
+}

@@ -1,0 +1,58 @@
+package lab
+
+import (
+	"archive/tar"
+	"bytes"
+	"errors"
+	"io"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"testing"
+	"time"
+)
+
+// A command that would never end is killed, with all that it started.
+func TestCommandsEnd(t *testing.T) {
+	r := newRegion()
+	cmd := exec.Command("sh", "-c", "sleep 1000 | cat")
+	cmd.Stdout = &stream{GuestRegion: r, number: GuestAnswers} // which cat keeps open
+	if err := r.within(10*time.Millisecond, cmd); err == nil || err.Error() != "signal: killed" {
+		t.Error(err)
+	}
+}
+
+// Where the files do not fit, those of the run come back without the data of nodes.
+func TestFilesThatDoNotFit(t *testing.T) {
+	out := t.TempDir()
+	data := filepath.Join(out, nodeData)
+	if err := os.MkdirAll(data, 0o755); err != nil {
+		t.Fatal(err)
+	}
+	for name, size := range map[string]int{filepath.Join(data, "wal"): 8192, filepath.Join(out, "run", "plan.json"): 100} {
+		if err := os.WriteFile(name, make([]byte, size), 0o644); err != nil {
+			t.Fatal(err)
+		}
+	}
+	r := newRegion()
+	if err := r.leave(out); err != nil {
+		t.Fatal(err)
+	}
+	r.set(endedAs, 1)
+	end, _ := r.End()
+	var names []string
+	for archive := tar.NewReader(bytes.NewReader(end.Files)); ; {
+		h, err := archive.Next()
+		if errors.Is(err, io.EOF) {
+			break
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+		names = append(names, h.Name)
+	}
+	if !slices.Equal(names, []string{"run", "run/plan.json"}) {
+		t.Errorf("%q came back", names)
+	}
+}

@@ -1,0 +1,57 @@
+package lab
+
+import (
+	"bytes"
+	"slices"
+	"strings"
+	"testing"
+)
+
+func newRegion() GuestRegion { return make(GuestRegion, filesAt+4096) }
+
+func TestJobPassesThroughTheRegion(t *testing.T) {
+	r := newRegion()
+	if _, err := r.job(); err == nil {
+		t.Error("an empty region has a job")
+	}
+	want := GuestJob{Args: []string{"/bin/x", "a b", "é"}, Env: []string{"A=1"}, Seed: 1<<64 - 1}
+	if err := r.PutJob(want); err != nil {
+		t.Fatal(err)
+	}
+	got, err := r.job()
+	if err != nil || !slices.Equal(got.Args, want.Args) || !slices.Equal(got.Env, want.Env) || got.Seed != want.Seed {
+		t.Errorf("%+v, %v", got, err)
+	}
+	if err := r.PutJob(GuestJob{Args: []string{strings.Repeat("x", textAt)}}); err == nil {
+		t.Error("a command line that does not fit was taken")
+	}
+}
+
+// Text arrives once, in order and by its stream, however it was read; what does not fit is left out
+// as a whole.
+func TestTextPassesThroughTheRegion(t *testing.T) {
+	r := newRegion()
+	var got [3]bytes.Buffer
+	read := 0
+	pass := func() {
+		read = r.Text(read, func(stream uint32, b []byte) { got[stream].Write(b) })
+	}
+	r.putText(GuestStdout, []byte("one "))
+	r.putText(GuestStderr, []byte("two "))
+	pass()
+	pass()
+	r.putText(GuestStdout, []byte("three"))
+	r.putText(GuestStdout, nil)
+	r.putText(GuestStdout, make([]byte, filesAt))
+	pass()
+	if got[GuestStdout].String() != "one three" || got[GuestStderr].String() != "two " {
+		t.Errorf("%q, %q", got[GuestStdout].String(), got[GuestStderr].String())
+	}
+	f := &files{GuestRegion: r}
+	if _, err := f.Write(make([]byte, 4000)); err != nil {
+		t.Error(err)
+	}
+	if _, err := f.Write(make([]byte, 4000)); err == nil {
+		t.Error("files beyond the region were taken")
+	}
+}

@@ -1,0 +1,28 @@
+package lab
+
+import (
+	"bytes"
+	"testing"
+)
+
+// The archive has the directories above each file, first, and nothing of the time or the user.
+func TestArchiveIsNormalised(t *testing.T) {
+	var a, b bytes.Buffer
+	if err := writeArchive(&a, map[string][]byte{"bin/reckon": []byte("xyz"), "a/b/c": nil}); err != nil {
+		t.Fatal(err)
+	}
+	if err := writeArchive(&b, map[string][]byte{"a/b/c": nil, "bin/reckon": []byte("xyz")}); err != nil {
+		t.Fatal(err)
+	}
+	if !bytes.Equal(a.Bytes(), b.Bytes()) || a.Len()%4 != 0 {
+		t.Errorf("%d and %d bytes, which differ", a.Len(), b.Len())
+	}
+	at := 0
+	for _, name := range []string{"a\x00", "a/b\x00", "a/b/c\x00", "bin\x00", "bin/reckon\x00", "dev/console\x00", "lab-init\x00", "TRAILER!!!\x00"} {
+		i := bytes.Index(a.Bytes()[at:], []byte(name))
+		if i < 0 {
+			t.Fatalf("%q is missing, or too early", name)
+		}
+		at += i
+	}
+}

@@ -1,0 +1,177 @@
+package lab
+
+import (
+	"bytes"
+	"context"
+	"crypto/rand"
+	"fmt"
+	"hash/fnv"
+	"io"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/moby/sys/reexec"
+	"golang.org/x/sys/unix"
+)
+
+func TestMain(m *testing.M) {
+	reexec.Register(GuestRole, GuestMain)
+	reexec.Register("/bin/vm-job", work)
+	if reexec.Init() {
+		return
+	}
+	os.Exit(m.Run())
+}
+
+// work prints what differs from run to run on any other machine: random numbers, times, the order of
+// goroutines and of the keys of a map.
+func work() {
+	b := make([]byte, 16)
+	_, _ = rand.Read(b)
+	fmt.Printf("%x %v %d\n", b, time.Now().UnixNano(), os.Getpid())
+	lines := make(chan string)
+	for i := range 8 {
+		go func() {
+			time.Sleep(time.Duration(i%3) * time.Microsecond)
+			lines <- fmt.Sprint(i, time.Now().UnixNano())
+		}()
+	}
+	for range 8 {
+		fmt.Print(<-lines, " ")
+	}
+	h := fnv.New64a()
+	for i := range 10000 { // idle, and woken, so often that a clock which is rarely wrong is found out
+		time.Sleep(time.Duration(20+i%7) * time.Microsecond)
+		fmt.Fprint(h, time.Now().UnixNano())
+	}
+	fmt.Printf("%x ", h.Sum(nil))
+	for k := range map[int]bool{1: true, 2: true, 3: true, 4: true, 5: true} {
+		fmt.Print(k)
+	}
+	fmt.Fprintln(os.Stderr, "last words")
+	if err := os.WriteFile("left", b, 0o600); err != nil {
+		fmt.Println(err)
+	}
+	os.Exit(7)
+}
+
+// The same seed gives the same output, files, console and times, to the byte and to the nanosecond;
+// another seed gives others. Being stopped and asked changes nothing, whichever of QEMU's threads comes first.
+func TestMachineRepeats(t *testing.T) {
+	if os.Getenv("RECKON_LAB_TESTS") == "" {
+		t.Skip("boots machines: make test-lab runs it")
+	}
+	kernel, err := Find(t.Context(), "trixie", os.Stderr)
+	if err != nil {
+		t.Fatal(err)
+	}
+	self, err := os.ReadFile("/proc/self/exe")
+	if err != nil {
+		t.Fatal(err)
+	}
+	run := func(seed uint64, states string, stop time.Time) string {
+		var out, complaints bytes.Buffer
+		m := Machine{Kernel: kernel, Program: self, Memory: 512, Seed: seed, Args: []string{"/bin/vm-job"}, Stdout: &out, Stderr: &complaints, States: states}
+		g, err := m.Start(t.Context(), stop)
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer g.Close()
+		if !stop.IsZero() {
+			interrupt(t, g, stop)
+		}
+		o, err := g.Wait()
+		if err != nil || o.Status != 7 || !strings.HasSuffix(complaints.String(), "last words\n") || !bytes.Contains(o.Files, []byte("left")) {
+			t.Fatalf("%v, status %d, %q\n%s", err, o.Status, complaints.String(), o.Console)
+		}
+		t.Logf("%v up, %v idle, %v of a processor, %v of it to boot", o.Up, o.Idle, o.CPU, o.Boot)
+		return fmt.Sprintf("%s %x %s %v %v", out.String(), o.Files, o.Console, o.Up, o.Idle)
+	}
+	kept, never := t.TempDir(), time.Time{}
+	first := run(1, kept, never)
+	if again := run(1, "", never); again != first { // which boots anew
+		t.Errorf("seed 1 gave\n%s\nand then\n%s", first[:200], again[:200])
+	}
+	if again := run(1, kept, never); again != first {
+		t.Errorf("seed 1 gave\n%s\nand from the kept state\n%s", first[:200], again[:200])
+	}
+	var random string
+	var began int64
+	if _, err := fmt.Sscan(first, &random, &began); err != nil {
+		t.Fatal(err)
+	}
+	stop := time.Unix(0, began).Add(3 * GuestBeat)
+	again := run(1, kept, stop)
+	if again != first { // a stop that moves the clock does so every time
+		t.Log("once more: without precedence, about one such run in a hundred meets the race of threads_linux.go")
+		again = run(1, kept, stop)
+	}
+	if again != first {
+		t.Errorf("seed 1 gave\n%s\nand with stops\n%s", first[:400], again[:400])
+	}
+	if other := run(2, kept, never); strings.HasPrefix(other, random) {
+		t.Errorf("seeds 1 and 2 gave the same random numbers: %s", random)
+	}
+}
+
+// interrupt asks the guest where it stops, and at one more stop. For that one, QEMU's main thread has
+// no precedence, as for an ordinary user.
+func interrupt(t *testing.T, g *Guest, stop time.Time) {
+	ask := func() {
+		if stopped, err := g.Stopped(); !stopped || err != nil {
+			t.Fatalf("it did not stop: %v", err)
+		}
+		var answer bytes.Buffer
+		g.machine.Answers = &answer
+		status, err := g.Ask("echo here; exit 3")
+		if err != nil || status != 3 || answer.String() != "here\n" {
+			t.Errorf("it answered %q, status %d: %v", &answer, status, err)
+		}
+	}
+	ask()
+	schedule(g.cmd.Process.Pid, unix.SchedAttr{Policy: unix.SCHED_BATCH})
+	if err := g.Continue(stop.Add(GuestBeat)); err != nil {
+		t.Fatal(err)
+	}
+	ask()
+	mainFirst(g.cmd.Process.Pid)
+	if err := g.Continue(time.Time{}); err != nil {
+		t.Fatal(err)
+	}
+}
+
+// Where QEMU ends before it answers, its last line says why.
+func TestStartSaysWhyQEMUEnded(t *testing.T) {
+	bin := t.TempDir()
+	if err := os.WriteFile(filepath.Join(bin, qemu), []byte("#!/bin/sh\necho cannot set up guest memory >&2\nexit 1\n"), 0o755); err != nil {
+		t.Fatal(err)
+	}
+	t.Setenv("PATH", bin)
+	failed := make(chan error, 1)
+	go func() {
+		_, err := Machine{Memory: 512, Stderr: io.Discard}.Start(t.Context(), time.Time{})
+		failed <- err
+	}()
+	select {
+	case err := <-failed:
+		if err == nil || !strings.Contains(err.Error(), "cannot set up guest memory") {
+			t.Error(err)
+		}
+	case <-time.After(time.Minute):
+		t.Fatal("it still waits for QEMU")
+	}
+}
+
+// What cannot be run is refused in one line.
+func TestFindRefuses(t *testing.T) {
+	if _, err := Find(context.Background(), "sarge", os.Stderr); err == nil || !strings.Contains(err.Error(), "trixie or bookworm") {
+		t.Error(err)
+	}
+	t.Setenv("PATH", "/nowhere")
+	if _, err := Find(context.Background(), "trixie", os.Stderr); err == nil || !strings.Contains(err.Error(), "qemu-system-x86") {
+		t.Error(err)
+	}
+}

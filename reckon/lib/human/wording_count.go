@@ -1,0 +1,23 @@
+package human
+
+import (
+	"strings"
+)
+
+// This part writes short text for people: counts with their nouns, and shortened lists and labels.
+
+// CountOf returns "1 run" or "1,200 runs". The noun must have a regular plural.
+func CountOf(n int, singular string) string {
+	if n == 1 {
+		return "1 " + singular
+	}
+	return Count(n) + " " + singular + "s"
+}
+
+// JoinFirst joins the first n items, and counts the rest: "n1, n2, n3 and 2 more".
+func JoinFirst(items []string, n int) string {
+	if len(items) <= n {
+		return strings.Join(items, ", ")
+	}
+	return strings.Join(items[:n], ", ") + " and " + Count(len(items)-n) + " more"
+}

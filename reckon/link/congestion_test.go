@@ -1,0 +1,45 @@
+package link_test
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/reckon-bench/reckon/reckon/link"
+)
+
+func TestRecorded(t *testing.T) {
+	for _, tc := range []struct {
+		name, value, missing string
+		given                bool
+		want                 string
+		wantDefault          bool
+	}{
+		{name: "before the flag existed", want: "bbr", wantDefault: true},
+		{name: "the default", value: "cubic", want: "cubic", wantDefault: true},
+		{name: "the default, but given", value: "cubic", given: true, want: "cubic"},
+		{name: "another", value: "reno", given: true, want: "reno"},
+		{name: "the machine's", value: "host", given: true, want: "bbr", wantDefault: true},
+		{name: "a kernel without the default", value: "cubic", missing: "cubic", want: "bbr", wantDefault: true},
+	} {
+		var given []string
+		if tc.given {
+			given = []string{link.CongestionFlag}
+		}
+		got, isDefault := link.CongestionRecorded(map[string][]string{link.CongestionFlag: strings.Fields(tc.value)}, given,
+			map[string]string{link.CongestionMachineKey: "bbr", link.CongestionMissingKey: tc.missing})
+		if got != tc.want || isDefault != tc.wantDefault {
+			t.Errorf("%s: got %s, default %v; want %s, default %v", tc.name, got, isDefault, tc.want, tc.wantDefault)
+		}
+	}
+}
+
+func TestCongestionValidate(t *testing.T) {
+	for name, want := range map[string]bool{
+		"cubic": true, "host": true, "bpf_dctcp": true, "bbr2": true,
+		"": false, "CUBIC": false, "cubic reno": false, "cubic\n": false, "sixteen_letters_": false,
+	} {
+		if got := link.CongestionValidate(name) == nil; got != want {
+			t.Errorf("%q: got valid %v, want %v", name, got, want)
+		}
+	}
+}

@@ -1,0 +1,52 @@
+package link
+
+import (
+	"math"
+	"math/rand/v2"
+	"testing"
+	"time"
+)
+
+// With a small correlation c, a number is nearly (1-c)U + cV for two uniform numbers, which is below p with the
+// probability (p - c/2) / (1-c).
+func TestShare(t *testing.T) {
+	for _, c := range []struct{ p, correlation, want, within float64 }{
+		{0.3, 0, 0.3, 0},
+		{0, 0.5, 0, 0},
+		{1, 0.5, 1, 0},
+		{0.5, 0.75, 0.5, 0.005},
+		{0.3, 0.1, 0.25 / 0.9, 0.002},
+		{0.7, 0.1, 0.65 / 0.9, 0.002},
+		{0.01, 0.25, 0, 1e-4},
+	} {
+		if got := CorrelatedShare(c.p, c.correlation); math.Abs(got-c.want) > c.within {
+			t.Errorf("%v with correlation %v happens with %v, expected %v", c.p, c.correlation, got, c.want)
+		}
+	}
+}
+
+// Runs without a correlation keep the random numbers that they had before there was one.
+func TestNoCorrelationDrawsPlainNumbers(t *testing.T) {
+	var s CorrelatedSequence
+	rng, plain := rand.New(rand.NewPCG(3, 4)), rand.New(rand.NewPCG(3, 4))
+	for i := range 1000 {
+		if s.Happens(rng, 0, 0) || s.Happens(rng, 0.3, 0) != (plain.Float64() < 0.3) {
+			t.Fatalf("draw %d differs", i)
+		}
+	}
+}
+
+func TestDeviationCoversBothSides(t *testing.T) {
+	rng := rand.New(rand.NewPCG(5, 6))
+	for _, jitter := range []time.Duration{time.Millisecond, time.Minute} {
+		var s CorrelatedSequence
+		var low, high time.Duration
+		for range 10_000 {
+			d := s.Deviation(rng, nil, jitter, 0.1)
+			low, high = min(low, d), max(high, d)
+		}
+		if low < -jitter || low > -jitter*9/10 || high > jitter || high < jitter*9/10 {
+			t.Errorf("a jitter of %v gives %v to %v", jitter, low, high)
+		}
+	}
+}

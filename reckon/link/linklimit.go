@@ -1,0 +1,96 @@
+package link
+
+import (
+	"math"
+	"time"
+)
+
+// This part defines the limits of emulated links, for every fabric and the simulator.
+//
+// The queue in front of a rate limit is limited in bytes, and holds only packets that wait for transmission. A packet
+// that is being delayed is on the wire, and takes no room.
+
+// NetemJitter is the largest jitter of the kernel's netem, which would clip a larger one without an error.
+const NetemJitter = math.MaxInt32 * time.Nanosecond
+
+// LimitOfAllPaths stands for the destination in the counters of a host's own queue, which all its paths share: "n1>all".
+const LimitOfAllPaths = "all"
+
+const (
+	depth    = 100 * time.Millisecond // of traffic
+	minLimit = 64 * 1500              // bytes: several times a connection's initial window
+)
+
+// QueueBytes returns how many bytes may wait for a rate of that many bits a second, IP headers included.
+func QueueBytes(rate uint64) int {
+	return max(int(rate/8/uint64(time.Second/depth)), minLimit)
+}
+
+// TransmissionTime returns how long sending the bytes takes at a rate of that many bits a second, which must not be 0.
+func TransmissionTime(bytes int, rate uint64) time.Duration {
+	return time.Duration(float64(bytes) * 8 * float64(time.Second) / float64(rate))
+}
+
+// A Drain speeds up the packets that wait in a queue when its rate rises or ends. Rates are in bits a second, and 0
+// means no limit.
+type Drain struct {
+	From     time.Duration // when a packet arrives that does not have to wait; earlier ones have left the queue
+	Old, New uint64
+}
+
+// IsFaster reports whether there was a queue, and it now drains faster.
+func (d Drain) IsFaster() bool { return d.Old > 0 && (d.New == 0 || d.New > d.Old) }
+
+// Arrival returns when a packet arrives that would have arrived at t. No packet overtakes another.
+func (d Drain) Arrival(t time.Duration) time.Duration {
+	switch {
+	case t <= d.From:
+		return t
+	case d.New == 0:
+		return d.From
+	}
+	return d.From + time.Duration(float64(t-d.From)*float64(d.Old)/float64(d.New))
+}
+
+// A QueueLimit counts the bytes that wait for a rate. It reads no clock: times are from any fixed origin. The zero Queue is
+// empty.
+type QueueLimit struct {
+	packets []packet
+	bytes   int
+}
+
+type packet struct {
+	sent  time.Duration // when its last byte has been transmitted
+	bytes int
+}
+
+// HasRoom reports whether a packet that arrives now fits into the queue.
+func (q *QueueLimit) HasRoom(now time.Duration, bytes int, rate uint64) bool {
+	q.removeSent(now)
+	return q.bytes+bytes <= QueueBytes(rate)
+}
+
+func (q *QueueLimit) removeSent(now time.Duration) {
+	for len(q.packets) > 0 && q.packets[0].sent <= now {
+		q.bytes -= q.packets[0].bytes
+		q.packets = q.packets[1:]
+	}
+}
+
+// Drain makes the waiting packets leave at the new rate from now on.
+func (q *QueueLimit) Drain(now time.Duration, d Drain) {
+	d.From = now // the queue knows no delay
+	for i, p := range q.packets {
+		q.packets[i].sent = d.Arrival(p.sent)
+	}
+}
+
+// Add queues a packet that arrives now. Packets that already wait keep the rate that they were added with.
+func (q *QueueLimit) Add(now time.Duration, bytes int, rate uint64) {
+	start := now
+	if n := len(q.packets); n > 0 {
+		start = max(now, q.packets[n-1].sent)
+	}
+	q.packets = append(q.packets, packet{sent: start + TransmissionTime(bytes, rate), bytes: bytes})
+	q.bytes += bytes
+}

@@ -1,0 +1,15 @@
+// Package files lists and copies directories, and flushes them to the disk. A copy keeps the holes of its files: a
+// node's disk image has 8 GiB, of which a few megabytes are in use.
+package files
+
+import "os"
+
+// Sync flushes the names in the directory, so that they outlive a loss of power. A file's own Sync need not do that.
+func Sync(path string) error {
+	d, err := os.Open(path)
+	if err != nil {
+		return err
+	}
+	defer d.Close()
+	return d.Sync()
+}

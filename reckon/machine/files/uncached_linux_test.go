@@ -1,0 +1,75 @@
+package files
+
+import (
+	"bytes"
+	"math/rand/v2"
+	"os"
+	"path/filepath"
+	"testing"
+
+	"golang.org/x/sys/unix"
+)
+
+func TestReadsAnyRange(t *testing.T) {
+	source := rand.NewChaCha8([32]byte{1})
+	rng := rand.New(source)
+	var r UncachedReader
+	for _, size := range []int{0, 1, minAlignment, 5000, 2*int(windowBytes) + 77} {
+		content, path := make([]byte, size), filepath.Join(t.TempDir(), "file")
+		source.Read(content)
+		if err := os.WriteFile(path, content, 0o600); err != nil {
+			t.Fatal(err)
+		}
+		f, err := os.Open(path)
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer f.Close()
+		r.Reset(int(f.Fd()), int64(size))
+		for range 30 {
+			offset, length := rng.Int64N(int64(size)+10), 1+rng.IntN(size+1)
+			got, want := make([]byte, length), make([]byte, length)
+			n, err := r.ReadAt(got, offset)
+			wantN, wantErr := bytes.NewReader(content).ReadAt(want, offset)
+			if n != wantN || err != wantErr || !bytes.Equal(got, want) {
+				t.Fatalf("%d bytes at %d of %d: read %d, %v; want %d, %v", length, offset, size, n, err, wantN, wantErr)
+			}
+			if view, err := r.View(make([]byte, length), offset); err != wantErr || !bytes.Equal(view, want) {
+				t.Fatalf("the view of %d bytes at %d of %d differs: %v", length, offset, size, err)
+			}
+		}
+	}
+}
+
+func TestFileInMemoryIsReported(t *testing.T) {
+	fd, err := unix.MemfdCreate("file", unix.MFD_CLOEXEC)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer unix.Close(fd)
+	for _, cached := range []bool{false, true} {
+		r := UncachedReader{Cached: cached}
+		if r.Reset(fd, 0); (r.Limitation == "") != cached {
+			t.Errorf("with Cached %v, the limitation is %q", cached, r.Limitation)
+		}
+	}
+}
+
+func TestFileSystemsWithOtherCaches(t *testing.T) {
+	for name, c := range map[string]struct {
+		magic                  uint32
+		statesAlignment, noted bool
+	}{
+		"ext4":                 {unix.EXT4_SUPER_MAGIC, true, false},
+		"btrfs":                {unix.BTRFS_SUPER_MAGIC, false, false},
+		"older ZFS":            {zfsMagic, false, true},
+		"newer ZFS":            {zfsMagic, true, true},
+		"NFS":                  {unix.NFS_SUPER_MAGIC, false, true},
+		"overlayfs over ext4":  {unix.OVERLAYFS_SUPER_MAGIC, true, false},
+		"overlayfs over tmpfs": {unix.OVERLAYFS_SUPER_MAGIC, false, true},
+	} {
+		if note := otherCache(c.magic, c.statesAlignment); (note != "") != c.noted {
+			t.Errorf("%s: the note is %q", name, note)
+		}
+	}
+}

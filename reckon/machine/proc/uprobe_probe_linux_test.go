@@ -1,0 +1,111 @@
+package proc
+
+import (
+	"context"
+	"debug/elf"
+	"errors"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"golang.org/x/sys/unix"
+
+	"github.com/reckon-bench/reckon/reckon/machine/testenv"
+)
+
+var calls int
+
+//go:noinline
+func entered() { calls++ }
+
+func TestFind(t *testing.T) {
+	own, err := OwnFunction("")
+	if err != nil {
+		t.Fatal(err)
+	}
+	if _, err := FindFunction(own, "github.com/reckon-bench/reckon/reckon/machine/proc.enterd"); err == nil || !strings.Contains(err.Error(), "no function") {
+		t.Errorf("a function that there is not: %v", err)
+	}
+	if _, err := FindFunction(own, "uprobe.entered"); err == nil || !strings.Contains(err.Error(), "github.com/reckon-bench/reckon/reckon/machine/proc.entered") {
+		t.Errorf("a function without its package's path: %v; want the right name", err)
+	}
+	if _, err := FindFunction("/dev/null", "f"); err == nil {
+		t.Error("a file that is no program has functions")
+	}
+}
+
+// Where code in C comes before Go's, a function is found by its symbol, and without symbols refused.
+func TestFindBehindC(t *testing.T) {
+	if _, err := exec.LookPath("gcc"); err != nil {
+		testenv.Skip(t, err)
+	}
+	dir := t.TempDir()
+	source, program := filepath.Join(dir, "main.go"), filepath.Join(dir, "program")
+	if err := os.WriteFile(source, []byte("package main\n\nfunc main() { f() }\n\n//go:noinline\nfunc f() { println() }\n"), 0o644); err != nil {
+		t.Fatal(err)
+	}
+	build := func(ldflags string) {
+		cmd := exec.Command("go", "build", "-ldflags=-linkmode=external "+ldflags, "-o", program, source)
+		cmd.Env = append(os.Environ(), "CGO_ENABLED=1")
+		if out, err := cmd.CombinedOutput(); err != nil {
+			t.Fatalf("%v: %s", err, out)
+		}
+	}
+	build("")
+	file, err := elf.Open(program)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer file.Close()
+	symbols, err := file.Symbols()
+	if err != nil {
+		t.Fatal(err)
+	}
+	i := slices.IndexFunc(symbols, func(s elf.Symbol) bool { return s.Name == "main.f" })
+	section := file.Sections[symbols[i].Section]
+	want := symbols[i].Value - section.Addr + section.Offset
+	if at, err := FindFunction(program, "main.f"); at != want || err != nil {
+		t.Errorf("it begins at %#x, %v; want %#x", at, err, want)
+	}
+	build("-s")
+	if _, err := FindFunction(program, "main.f"); err == nil || !strings.Contains(err.Error(), "code in C") {
+		t.Errorf("stripped: %v", err)
+	}
+}
+
+func TestProbe(t *testing.T) {
+	if _, err := os.Stat(pmu); err != nil || os.Geteuid() != 0 {
+		testenv.Skip(t, "root, or a kernel with uprobes: ", err)
+	}
+	own, err := OwnFunction("")
+	if err != nil {
+		t.Fatal(err)
+	}
+	at, err := FindFunction(own, "github.com/reckon-bench/reckon/reckon/machine/proc.entered")
+	if err != nil {
+		t.Fatal(err)
+	}
+	p, err := AttachUprobe(own, at)
+	if errors.Is(err, unix.EPERM) || errors.Is(err, unix.EACCES) {
+		testenv.Skip(t, "CAP_PERFMON: ", err)
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer p.Close()
+	none, cancel := context.WithTimeout(t.Context(), 50*time.Millisecond)
+	defer cancel()
+	if pid, err := p.Next(none); err == nil {
+		t.Errorf("process %d entered it, and nobody did", pid)
+	}
+	for range 300 { // more than a ring holds at once
+		entered()
+		if pid, err := p.Next(t.Context()); err != nil || pid != os.Getpid() {
+			t.Fatalf("process %d entered it (%v), want %d", pid, err, os.Getpid())
+		}
+	}
+}

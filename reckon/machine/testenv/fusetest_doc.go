@@ -1,0 +1,3 @@
+package testenv
+
+// This part unmounts the FUSE mounts of tests.

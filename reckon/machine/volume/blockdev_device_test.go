@@ -1,0 +1,212 @@
+package volume
+
+import (
+	"bytes"
+	"errors"
+	"io"
+	"os"
+	"path/filepath"
+	"slices"
+	"syscall"
+	"testing"
+	"time"
+
+	"github.com/reckon-bench/reckon/reckon"
+)
+
+// memory is a medium.
+type memory []byte
+
+func (m memory) ReadAt(b []byte, at int64) (int, error) {
+	if n := copy(b, m[at:]); n < len(b) {
+		return n, io.EOF
+	}
+	return len(b), nil
+}
+
+func (m memory) WriteAt(b []byte, at int64) (int, error) { return copy(m[at:], b), nil }
+
+func (memory) Sync() error { return nil }
+
+func must(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+func contents(t *testing.T, d *device, at int64, n int) []byte {
+	t.Helper()
+	b := make([]byte, n)
+	must(t, d.read(b, at))
+	return b
+}
+
+// What is written is read at once, across blocks and within one; it is on the medium once it is flushed, and
+// only what is there survives the loss of power.
+func TestCache(t *testing.T) {
+	m := make(memory, 10*blockdevBlock)
+	d := newDevice(m, 1)
+	old, now := bytes.Repeat([]byte("o"), 2*blockdevBlock), bytes.Repeat([]byte("n"), blockdevBlock+700)
+	must(t, d.write(old, blockdevBlock))
+	must(t, d.flush())
+	if !bytes.Equal(m[blockdevBlock:3*blockdevBlock], old) {
+		t.Error("what was flushed is not on the medium")
+	}
+	must(t, d.write(now, blockdevBlock+300))
+	want := bytes.Clone(old)
+	copy(want[300:], now)
+	if got := contents(t, d, blockdevBlock, 2*blockdevBlock); !bytes.Equal(got, want) {
+		t.Error("what was written is not read")
+	}
+	if !bytes.Equal(m[blockdevBlock:3*blockdevBlock], old) {
+		t.Error("what was not flushed is on the medium")
+	}
+	must(t, d.apply(DeviceOrders{Off: true}))
+	if err := d.read(make([]byte, 1), 0); !errors.Is(err, syscall.EIO) {
+		t.Errorf("without power: %v", err)
+	}
+	must(t, d.apply(DeviceOrders{}))
+	if got := contents(t, d, blockdevBlock, 2*blockdevBlock); !bytes.Equal(got, old) {
+		t.Error("after the loss of power, not what was flushed is read")
+	}
+}
+
+// With torn writes, each sector that was not flushed is the old one or the new one, and some are of each.
+func TestTornWrites(t *testing.T) {
+	m := make(memory, 10*blockdevBlock)
+	d := newDevice(m, 1)
+	must(t, d.apply(DeviceOrders{Troubles: []DeviceFlaw{{DiskFault: reckon.DiskFault{Kind: reckon.DiskTearing}}}}))
+	must(t, d.write(bytes.Repeat([]byte{1}, len(m)), 0))
+	must(t, d.apply(DeviceOrders{Off: true, Troubles: []DeviceFlaw{{DiskFault: reckon.DiskFault{Kind: reckon.DiskTearing}}}}))
+	kept := 0
+	for at := 0; at < len(m); at += DeviceSector {
+		switch bytes.Count(m[at:at+DeviceSector], []byte{1}) {
+		case DeviceSector:
+			kept++
+		case 0:
+		default:
+			t.Fatal("half a sector was written")
+		}
+	}
+	if all := len(m) / DeviceSector; kept < all/4 || kept > 3*all/4 {
+		t.Errorf("%d of %d sectors were written", kept, all)
+	}
+}
+
+// Each flaw does what it says, and nothing once it is gone.
+func TestFlaws(t *testing.T) {
+	m := make(memory, 10*blockdevBlock)
+	d := newDevice(m, 1)
+	var slept []time.Duration
+	d.sleep = func(t time.Duration, _ <-chan struct{}) { slept = append(slept, t) }
+	with := func(f ...DeviceFlaw) { t.Helper(); must(t, d.apply(DeviceOrders{Troubles: f})) }
+	ask := func() (read, write, flush error) {
+		return d.read(make([]byte, DeviceSector), blockdevBlock), d.write([]byte{1}, 0), d.flush()
+	}
+	with(DeviceFlaw{DiskFault: reckon.DiskFault{Kind: reckon.DiskSlow, Delay: time.Second}})
+	if r, w, f := ask(); r != nil || w != nil || f != nil || len(slept) != 1 || slept[0] != time.Second {
+		t.Errorf("slow: %v %v %v, slept %v", r, w, f, slept)
+	}
+	for _, on := range []reckon.DiskRequest{reckon.DiskReads, reckon.DiskWrites, reckon.DiskFlushes, reckon.DiskAll} {
+		with(DeviceFlaw{DiskFault: reckon.DiskFault{Kind: reckon.DiskFailing, On: on, Share: 1}})
+		r, w, f := ask()
+		if (r != nil) != (on == reckon.DiskReads || on == reckon.DiskAll) || (w != nil) != (on == reckon.DiskWrites || on == reckon.DiskAll) || (f != nil) != (on == reckon.DiskFlushes || on == reckon.DiskAll) {
+			t.Errorf("failing %s: %v %v %v", on, r, w, f)
+		}
+	}
+	with(DeviceFlaw{DiskFault: reckon.DiskFault{Kind: reckon.DiskBadSector}, At: blockdevBlock + 5})
+	if r, w, f := ask(); !errors.Is(r, syscall.EIO) || w != nil || f != nil || d.read(make([]byte, DeviceSector), blockdevBlock+DeviceSector) != nil {
+		t.Errorf("a bad sector: %v %v %v", r, w, f)
+	}
+	with(DeviceFlaw{DiskFault: reckon.DiskFault{Kind: reckon.DiskRot}, At: blockdevBlock + 5, Bit: 4})
+	if b := contents(t, d, blockdevBlock, 10); b[5] != 4 || bytes.Count(b, []byte{0}) != 9 {
+		t.Errorf("rot: %v", b)
+	}
+	with(DeviceFlaw{DiskFault: reckon.DiskFault{Kind: reckon.DiskLying}})
+	must(t, d.write([]byte{7}, 0))
+	must(t, d.flush())
+	if m[0] == 7 {
+		t.Error("a disk that lies has flushed")
+	}
+	with()
+	if r, w, f := ask(); r != nil || w != nil || f != nil || len(slept) != 1 {
+		t.Errorf("well: %v %v %v", r, w, f)
+	}
+}
+
+// A request to a disk that stalls returns once it does not any more.
+func TestStall(t *testing.T) {
+	d := newDevice(make(memory, blockdevBlock), 1)
+	must(t, d.apply(DeviceOrders{Troubles: []DeviceFlaw{{DiskFault: reckon.DiskFault{Kind: reckon.DiskStalled}}}}))
+	returned := make(chan error, 1)
+	go func() { returned <- d.flush() }()
+	select {
+	case err := <-returned:
+		t.Fatalf("a flush returned: %v", err)
+	case <-time.After(20 * time.Millisecond): // it may be too short to see it, and never fails for that
+	}
+	must(t, d.apply(DeviceOrders{}))
+	must(t, <-returned)
+}
+
+// A recording has every write and flush in order, and what it begins with is on the medium.
+func TestRecording(t *testing.T) {
+	m := make(memory, 10*blockdevBlock)
+	d := newDevice(m, 1)
+	must(t, d.write([]byte("before"), 0))
+	path := filepath.Join(t.TempDir(), "requests")
+	must(t, d.apply(DeviceOrders{Record: &path}))
+	if !bytes.HasPrefix(m, []byte("before")) {
+		t.Error("what was written before is not on the medium")
+	}
+	must(t, d.write([]byte("one"), 100))
+	must(t, d.flush())
+	must(t, d.write(bytes.Repeat([]byte("2"), 2*blockdevBlock), blockdevBlock))
+	must(t, d.apply(DeviceOrders{Record: new(string)}))
+	must(t, d.write([]byte("after"), 0))
+	all, err := ReadDeviceRecording(path)
+	must(t, err)
+	if len(all) != 3 || all[0].At != 100 || string(all[0].Data) != "one" || all[1].Data != nil || len(all[2].Data) != 2*blockdevBlock || all[2].When.Before(all[0].When) {
+		t.Errorf("%+v", all)
+	}
+}
+
+// Measured times are drawn once for each fsync of the log, however many flushes it takes, and not for other files.
+func TestMeasuredTimesFollowTheLog(t *testing.T) {
+	image, err := os.Create(filepath.Join(t.TempDir(), "image"))
+	must(t, err)
+	defer image.Close()
+	d := newDevice(image, 1)
+	var slept []time.Duration
+	d.sleep = func(wait time.Duration, _ <-chan struct{}) { slept = append(slept, wait) }
+	slow := DeviceFlaw{DiskFault: reckon.DiskFault{Kind: reckon.DiskSlow, Times: "7ms-7ms:1"}}
+	must(t, d.apply(DeviceOrders{Troubles: []DeviceFlaw{slow}, Log: []DeviceExtent{{From: blockdevBlock, To: 3 * blockdevBlock}}}))
+	for n, waits := range []int{0, 1, 2, 2} {
+		must(t, d.write(make([]byte, blockdevBlock), int64(n)*blockdevBlock))
+		must(t, d.flush())
+		must(t, d.flush())
+		if !slices.Equal(slept, slices.Repeat([]time.Duration{7 * time.Millisecond}, waits)) {
+			t.Fatalf("after block %d the disk has waited for %v", n, slept)
+		}
+	}
+}
+
+// fullMedium is a medium that refuses writes.
+type fullMedium struct{ memory }
+
+func (fullMedium) WriteAt([]byte, int64) (int, error) { return 0, syscall.ENOSPC }
+
+// A flush that fails leaves its blocks in the cache, where later writes must not reuse them.
+func TestFailedFlushKeepsCache(t *testing.T) {
+	d := newDevice(fullMedium{make(memory, 2*blockdevBlock)}, 1)
+	first := bytes.Repeat([]byte("a"), blockdevBlock)
+	must(t, d.write(first, 0))
+	if err := d.flush(); err == nil {
+		t.Fatal("the flush succeeded on a full medium")
+	}
+	must(t, d.write(bytes.Repeat([]byte("b"), blockdevBlock), blockdevBlock))
+	if !bytes.Equal(contents(t, d, 0, blockdevBlock), first) {
+		t.Error("a write to another block changed the first one")
+	}
+}

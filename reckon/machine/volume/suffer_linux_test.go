@@ -1,0 +1,223 @@
+package volume
+
+import (
+	"bytes"
+	"errors"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"golang.org/x/sys/unix"
+
+	"github.com/reckon-bench/reckon/reckon"
+)
+
+// served returns a volume on a block device of reckon's own, with a log on it.
+func served(t testing.TB) (v *Volume, log string) {
+	t.Helper()
+	v = madeOn(t, "device")
+	log = filepath.Join(v.Dir(), "wal", "0.wal")
+	if err := os.Mkdir(filepath.Dir(log), 0o755); err != nil {
+		t.Fatal(err)
+	}
+	if err := os.WriteFile(log, bytes.Repeat([]byte("log"), 10_000), 0o644); err != nil {
+		t.Fatal(err)
+	}
+	return v, log
+}
+
+// Every trouble is seen while the disk suffers it and not afterwards, and the data survive it.
+func TestTroubles(t *testing.T) {
+	v, log := served(t)
+	before, err := os.ReadFile(log)
+	if err != nil {
+		t.Fatal(err)
+	}
+	const ifAborted = -1 // once if ext4 has aborted its journal, which is the kernel's choice
+	for _, c := range []struct {
+		t    reckon.DiskFault
+		seen string
+		ends int // how often the process must be ended, or ifAborted
+	}{
+		{reckon.DiskFault{Kind: reckon.DiskSlow, Delay: 60 * time.Millisecond, Spread: time.Millisecond}, "has not returned after 60ms", 0},
+		{reckon.DiskFault{Kind: reckon.DiskSlow, Times: "1ms-1ms:1,60ms-60ms:2"}, "has not returned after 60ms", 0},
+		{reckon.DiskFault{Kind: reckon.DiskStalled}, "has not returned", 0},
+		{reckon.DiskFault{Kind: reckon.DiskFull}, "no space left on device", 0},
+		{reckon.DiskFault{Kind: reckon.DiskLying}, "not on the medium", 0},
+		{reckon.DiskFault{Kind: reckon.DiskTearing}, "nothing to be seen", 0},
+		{reckon.DiskFault{Kind: reckon.DiskBadSector}, "0.wal cannot be read", 2},
+		{reckon.DiskFault{Kind: reckon.DiskRot}, "of 0.wal is", 2},
+		{reckon.DiskFault{Kind: reckon.DiskFailing, On: reckon.DiskReads, Share: 0.5}, "input/output error", 0},
+		{reckon.DiskFault{Kind: reckon.DiskFailing, On: reckon.DiskFlushes, Share: 1}, "input/output error", ifAborted},
+		{reckon.DiskFault{Kind: reckon.DiskFailing, On: reckon.DiskAll, Share: 0.2}, "error", ifAborted},
+	} {
+		ended := 0
+		stop := func() error { ended++; return nil }
+		end, seen, err := v.Suffer(c.t, stop)
+		if err != nil || !strings.Contains(seen, c.seen) {
+			t.Fatalf("%v: %q, %v", c.t, seen, err)
+		}
+		over, err := end()
+		if err != nil || (ended != c.ends && (c.ends != ifAborted || ended > 1)) {
+			t.Fatalf("%v: is over: %q, %v; the process was ended %d times", c.t, over, err, ended)
+		}
+		t.Logf("%v: %s; over: %s", c.t, seen, over)
+		if after, err := os.ReadFile(log); err != nil || !bytes.Equal(before, after) {
+			t.Fatalf("%v: the log has changed: %v", c.t, err)
+		}
+		if err := errors.Join(v.probeWrite(), v.flushed.commitJournal()); err != nil {
+			t.Fatalf("%v: the process was ended %d times, and the file system is still aborted: %v", c.t, ended, err)
+		}
+	}
+}
+
+// A segment of the log that is made while the disk has measured times gets them too.
+func TestMeasuredTimesFollowANewSegment(t *testing.T) {
+	v, log := served(t)
+	write(t, log, "first", true)
+	if _, _, err := v.Suffer(reckon.DiskFault{Kind: reckon.DiskSlow, Times: "300ms-300ms:1"}, nothing); err != nil {
+		t.Fatal(err)
+	}
+	next, err := os.Create(filepath.Join(filepath.Dir(log), "1.tmp"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer next.Close()
+	if err := unix.Fallocate(int(next.Fd()), 0, 0, 1<<20); err != nil {
+		t.Fatal(err)
+	}
+	at, err := extents(next)
+	if err != nil || len(at) == 0 {
+		t.Fatalf("the segment is at %v, %v", at, err)
+	}
+	known := func() bool {
+		v.mu.Lock()
+		defer v.mu.Unlock()
+		return slices.Contains(v.log, at[0])
+	}
+	for deadline := time.Now().Add(30 * time.Second); !known(); time.Sleep(10 * time.Millisecond) {
+		if time.Now().After(deadline) {
+			t.Fatalf("the device has not been told of %v", at)
+		}
+	}
+	begun := time.Now()
+	_, err = next.WriteString("entry")
+	if err := errors.Join(err, next.Sync()); err != nil || time.Since(begun) < 300*time.Millisecond {
+		t.Errorf("an fsync took %v, %v", time.Since(begun), err)
+	}
+}
+
+// What a disk that lies has flushed is lost with the power, and what was flushed before is not.
+func TestLyingDiskLosesPower(t *testing.T) {
+	v, log := served(t)
+	write(t, log, "true", true)
+	end, _, err := v.Suffer(reckon.DiskFault{Kind: reckon.DiskLying}, nothing)
+	if err != nil {
+		t.Fatal(err)
+	}
+	write(t, log+"2", "a lie", true)
+	if _, err := v.Cut(nil, nil); err != nil {
+		t.Fatal(err)
+	}
+	seen, err := v.On()
+	if err != nil || !strings.Contains(seen, "without some of what was flushed") {
+		t.Errorf("%q, %v", seen, err)
+	}
+	if b, err := os.ReadFile(log); string(b) != "true" {
+		t.Errorf("what was flushed before: %q, %v", b, err)
+	}
+	if b, _ := os.ReadFile(log + "2"); len(b) > 0 {
+		t.Errorf("what was flushed by a disk that lies is there: %q", b)
+	}
+	if _, err := end(); err != nil {
+		t.Error(err)
+	}
+}
+
+// A disk that stalls can lose its power, and be closed.
+func TestStalledDiskEnds(t *testing.T) {
+	v, _ := served(t)
+	if _, _, err := v.Suffer(reckon.DiskFault{Kind: reckon.DiskStalled}, nothing); err != nil {
+		t.Fatal(err)
+	}
+	if seen, err := v.Cut(nil, nil); err != nil {
+		t.Fatal(err)
+	} else {
+		t.Log(seen)
+	}
+	v.Release()
+	if _, err := v.On(); err != nil {
+		t.Fatal(err)
+	}
+	if _, _, err := v.Suffer(reckon.DiskFault{Kind: reckon.DiskStalled}, nothing); err != nil {
+		t.Fatal(err)
+	}
+}
+
+// The end of another trouble does not wait for a disk that stalls.
+func TestStalledDiskHasOtherTroubles(t *testing.T) {
+	v, _ := served(t)
+	for _, other := range []reckon.DiskFault{{Kind: reckon.DiskSlow, Delay: 60 * time.Millisecond}, {Kind: reckon.DiskTearing}} {
+		over, _, err := v.Suffer(other, nothing)
+		if err != nil {
+			t.Fatal(err)
+		}
+		responds, _, err := v.Suffer(reckon.DiskFault{Kind: reckon.DiskStalled}, nothing)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if seen, err := over(); err != nil || !strings.Contains(seen, "another fault stalls the disk") {
+			t.Errorf("%v is over: %q, %v", other, seen, err)
+		}
+		if seen, err := responds(); err != nil || !strings.Contains(seen, "the flush that hung has returned") {
+			t.Errorf("the disk responds again: %q, %v", seen, err)
+		}
+	}
+}
+
+// A disk that stalls and whose power was cut is mounted once it responds, and not waited for without end.
+func TestStalledDiskIsMounted(t *testing.T) {
+	v, _ := served(t)
+	responds, _, err := v.Suffer(reckon.DiskFault{Kind: reckon.DiskStalled}, nothing)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if _, err := v.Cut(nil, nil); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := v.On(); err == nil || !strings.Contains(err.Error(), "stalled") {
+		t.Errorf("a disk that stalls is mounted: %v", err)
+	}
+	mounted := make(chan error)
+	go func() {
+		_, err := v.On()
+		mounted <- err
+	}()
+	if seen, err := responds(); err != nil {
+		t.Errorf("the disk responds again: %q, %v", seen, err)
+	}
+	if err := <-mounted; err != nil {
+		t.Error(err)
+	}
+}
+
+// What a disk that lied has lost with its power is accounted for, though it is well by the time it is mounted.
+func TestLyingDiskIsWellBeforePowerReturns(t *testing.T) {
+	v, _ := served(t)
+	well, _, err := v.Suffer(reckon.DiskFault{Kind: reckon.DiskLying}, nothing)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if _, err := v.Cut(nil, nil); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := well(); err != nil {
+		t.Fatal(err)
+	}
+	if seen, err := v.On(); err != nil || !strings.Contains(seen, "without some of what was flushed") {
+		t.Errorf("%q, %v", seen, err)
+	}
+}

@@ -1,0 +1,262 @@
+package volume
+
+import (
+	"bytes"
+	"compress/gzip"
+	"encoding/binary"
+	"errors"
+	"flag"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"syscall"
+	"testing"
+
+	"golang.org/x/sys/unix"
+
+	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/machine/hosttest"
+	"github.com/reckon-bench/reckon/reckon/machine/testenv"
+)
+
+func TestMain(m *testing.M) { hosttest.Main(m) }
+
+var update = flag.Bool("update", false, "make the empty file system anew, with mke2fs")
+
+// need skips the test where no volume can be made.
+func need(t testing.TB) {
+	t.Helper()
+	hosttest.Need(t)
+	if err := Available(); err != nil {
+		testenv.SkipIfRefused(t, err)
+	}
+}
+
+func made(t testing.TB) *Volume { return madeOn(t, "") }
+
+// madeOn returns a volume with a block device that is served in a directory of that name; "": without.
+func madeOn(t testing.TB, device string) *Volume {
+	t.Helper()
+	need(t)
+	dir := t.TempDir()
+	at := filepath.Join(dir, "disk")
+	if err := os.Mkdir(at, 0o755); err != nil {
+		t.Fatal(err)
+	}
+	if device != "" {
+		device = filepath.Join(dir, device)
+		if err := os.Mkdir(device, 0o755); err != nil {
+			t.Fatal(err)
+		}
+	}
+	v, err := New(Config{Image: filepath.Join(dir, "disk.img"), At: at, Device: device, Seed: 1, Log: os.Stderr})
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() {
+		if err := v.Close(); err != nil {
+			t.Error(err)
+		}
+	})
+	return v
+}
+
+func nothing() error { return nil }
+
+// write writes the file, and flushes it, and its name, where that is wanted.
+func write(t *testing.T, path, text string, flush bool) {
+	t.Helper()
+	f, err := os.Create(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer f.Close()
+	if _, err := f.WriteString(text); err != nil {
+		t.Fatal(err)
+	}
+	if !flush {
+		return
+	}
+	if err := f.Sync(); err != nil {
+		t.Fatal(err)
+	}
+	dir, err := os.Open(filepath.Dir(path))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer dir.Close()
+	if err := dir.Sync(); err != nil {
+		t.Fatal(err)
+	}
+}
+
+// A power cut loses what was not flushed, keeps what was, and fails all that is written until the
+// power is back.
+// A member that never flushes anything finds its directory again, though its power was cut at once.
+func TestPowerCutAtOnce(t *testing.T) {
+	v := made(t)
+	if _, err := v.Cut(nil, nil); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := v.On(); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := os.Stat(v.Dir()); err != nil {
+		t.Error(err)
+	}
+}
+
+func TestPowerCut(t *testing.T) {
+	v := made(t)
+	kept, lost := filepath.Join(v.Dir(), "kept"), filepath.Join(v.Dir(), "lost")
+	for i := range 10 {
+		write(t, kept, strings.Repeat("k", 10_000+i), true)
+		write(t, lost, "l", false)
+		open, err := os.OpenFile(kept, os.O_WRONLY, 0)
+		if err != nil {
+			t.Fatal(err)
+		}
+		kill := func() error { // what a process sees that is still there
+			defer open.Close()
+			if _, err := open.WriteString("x"); err == nil {
+				t.Error("a file can be written although the power is off")
+			}
+			return nil
+		}
+		seen, err := v.Cut(nothing, kill)
+		if err != nil {
+			t.Fatal(err)
+		}
+		t.Log(seen)
+		if _, err := os.Stat(kept); err == nil {
+			t.Fatal("the disk is still mounted")
+		}
+		if seen, err = v.On(); err != nil {
+			t.Fatal(err)
+		}
+		t.Log(seen)
+		if b, err := os.ReadFile(kept); err != nil || len(b) != 10_000+i {
+			t.Errorf("what was flushed: %d bytes, %v", len(b), err)
+		}
+		if b, _ := os.ReadFile(lost); len(b) > 0 {
+			t.Errorf("what was not flushed is there: %q", b)
+		}
+	}
+}
+
+// The power of a full disk can be cut. It is full when the power returns, and has room again once that is over,
+// though its power was off at that time.
+func TestFullDiskLosesPower(t *testing.T) {
+	v := made(t)
+	hasRoom, _, err := v.Suffer(reckon.DiskFault{Kind: reckon.DiskFull}, nothing)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for range 2 {
+		if _, err := v.Cut(nil, nil); err != nil {
+			t.Fatal(err)
+		}
+		if _, err := v.On(); err != nil {
+			t.Fatal(err)
+		}
+		if err := v.probeWrite(); !errors.Is(err, unix.ENOSPC) {
+			t.Errorf("the disk is not full any more: %v", err)
+		}
+	}
+	if _, err := v.Cut(nil, nil); err != nil {
+		t.Fatal(err)
+	}
+	if seen, err := hasRoom(); err != nil {
+		t.Errorf("%q, %v", seen, err)
+	}
+	if _, err := v.On(); err != nil {
+		t.Fatal(err)
+	}
+	if err := v.probeWrite(); err != nil {
+		t.Error(err)
+	}
+}
+
+// A disk that loses what was flushed, or keeps what was not, is found out.
+func TestWitness(t *testing.T) {
+	v := made(t)
+	v.flushed.last += 10
+	if _, err := v.Cut(nothing, nothing); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := v.On(); err == nil || !strings.Contains(err.Error(), "lost what was flushed") {
+		t.Errorf("a disk that lost what was flushed: %v", err)
+	}
+	w := made(t)
+	if _, err := w.Cut(func() error { return syncAll(w.At) }, nothing); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := w.On(); err == nil || !strings.Contains(err.Error(), "still there") {
+		t.Errorf("a power cut that lost nothing: %v", err)
+	}
+	w.Syncfs = true
+	if _, err := w.Cut(func() error { return syncAll(w.At) }, nothing); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := w.On(); err != nil {
+		t.Errorf("a power cut during a worker's sync: %v", err)
+	}
+}
+
+// syncAll flushes the whole file system.
+func syncAll(at string) error {
+	f, err := os.Open(at)
+	if err != nil {
+		return err
+	}
+	return errors.Join(unix.Syncfs(int(f.Fd())), f.Close())
+}
+
+// With -update, the empty file system is made anew.
+func TestTemplate(t *testing.T) {
+	image := filepath.Join(t.TempDir(), "image")
+	if err := Format(image); err != nil {
+		t.Fatal(err)
+	}
+	if info, err := os.Stat(image); err != nil || info.Size() != Size || info.Sys().(*syscall.Stat_t).Blocks*512 > 1<<20 {
+		t.Errorf("an empty disk: %v, %v", info, err)
+	}
+	if !*update {
+		return
+	}
+	blank := filepath.Join(t.TempDir(), "blank")
+	cmd := exec.Command("mke2fs", "-q", "-F", "-t", "ext4", "-b", "4096", "-I", "256", "-N", "65536", "-m", "0", "-J", "size=64",
+		"-E", "lazy_itable_init=1,lazy_journal_init=1,nodiscard,num_backup_sb=0", "-O", "sparse_super2,^resize_inode",
+		"-U", "7265636b-6f6e-4000-8000-000000000001", "-L", "reckon", blank, "8G")
+	if out, err := cmd.CombinedOutput(); err != nil {
+		t.Fatalf("%v: %s", err, out)
+	}
+	f, err := os.Open(blank)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer f.Close()
+	var out bytes.Buffer
+	z, _ := gzip.NewWriterLevel(&out, gzip.BestCompression)
+	b := make([]byte, block)
+	for at := int64(0); ; at += block {
+		if at, err = unix.Seek(int(f.Fd()), at, unix.SEEK_DATA); err != nil {
+			break // there is no more
+		}
+		at -= at % block
+		if _, err := f.ReadAt(b, at); err != nil {
+			t.Fatal(err)
+		}
+		if bytes.Count(b, []byte{0}) < block {
+			z.Write(binary.BigEndian.AppendUint32(nil, uint32(at/block)))
+			z.Write(b)
+		}
+	}
+	if err := z.Close(); err != nil {
+		t.Fatal(err)
+	}
+	if err := os.WriteFile("ext4.gz", out.Bytes(), 0o644); err != nil {
+		t.Fatal(err)
+	}
+}

@@ -1,0 +1,395 @@
+package plan
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"unicode"
+
+	"github.com/spf13/pflag"
+
+	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/flags"
+	"github.com/reckon-bench/reckon/reckon/plan/trait"
+)
+
+// This part resolves a run's arguments and flags to its system, topology, workloads and faults. It knows nothing of
+// hosts: package plan builds the plan from these parts.
+
+// Words are the four arguments of a run. Workload and Fault may be comma-separated lists, whose items all run together.
+type Words struct {
+	System   string `json:"system"`
+	Topology string `json:"topology"`
+	Workload string `json:"workload"`
+	Fault    string `json:"fault"`
+}
+
+// List returns the arguments in command-line order.
+func (w Words) List() []string { return []string{w.System, w.Topology, w.Workload, w.Fault} }
+
+func (w Words) String() string { return strings.Join(w.List(), " ") }
+
+// Flags are the flags of a run by name, each with the values given to it in order.
+type Flags map[string][]string
+
+// Arguments returns the flags as sorted command-line arguments. It omits the seed, because each run has its own.
+func (f Flags) Arguments() (args []string) {
+	for name, values := range f {
+		for _, v := range values {
+			if name != "seed" {
+				args = append(args, "--"+name+"="+v)
+			}
+		}
+	}
+	slices.Sort(args)
+	return args
+}
+
+// Named is a value with the name of the argument that it belongs to.
+type Named[T any] struct {
+	Name  string
+	Value T
+}
+
+// Parts are the values that a run's arguments and flags resolve to. A load driver needs nothing else of a plan.
+type Parts struct {
+	Words   Words
+	Flags   Flags    // every declared flag, so that a later change of a default has no effect
+	Given   []string // the flags that the user set, sorted; the others have their defaults
+	Options Options
+	Origin  Origin // set by the command that makes the run
+	// Simulated means that the plan is for a simulated cluster, which supports different faults than a real one.
+	Simulated bool
+	// Observed means that reckon connects to an existing cluster. System is then a reckon.Guest.
+	Observed bool
+	// Recorded means that the parts are rebuilt from a recorded run.
+	Recorded bool
+	// Import is nil unless flags came from a configuration file. ImportNotes are its notes and warnings,
+	// which reckon itself reads from Import.
+	Import      *Import
+	ImportNotes []string
+
+	System    reckon.System
+	Topology  reckon.Topology
+	Workloads []Named[reckon.Workload]
+	Faults    []Named[reckon.Fault]
+
+	// Next is the system in the version that a fault upgrades or downgrades to; nil without such a fault.
+	Next reckon.System
+
+	// Prepared is the program that the system runs, where it had to be found or built; nil before
+	// Prepare.
+	Prepared *reckon.Prepared
+}
+
+// Can returns the optional interfaces that the system implements.
+func (p *Parts) Can() reckon.SystemAbilities { return reckon.AbilitiesOf(p.System) }
+
+// Assemble looks up the arguments and sets the flags that each declares. If none declares a flag, the error lists the
+// systems, topologies, workloads and faults that do.
+func Assemble(w Words, given Flags) (Parts, error) { return assembleNew(w, given, false) }
+
+// AssembleSimulated is Assemble for a simulated cluster.
+func AssembleSimulated(w Words, given Flags) (Parts, error) { return assembleNew(w, given, true) }
+
+func assembleNew(w Words, given Flags, simulated bool) (Parts, error) {
+	if !simulated {
+		given = EtcdWithVerifyVariable(w.System, given)
+	}
+	p, err := assembleImported(w, given, simulated)
+	p.Simulated = simulated
+	if t, ok := p.Topology.(reckon.Contradicted); ok && err == nil {
+		err = t.Contradiction()
+	}
+	return p, err
+}
+
+// AssembleAgain is Assemble for a recorded run. given names the flags in effective that the user set. It allows
+// conflicting flags, because an earlier release may have accepted them.
+func AssembleAgain(w Words, effective Flags, given []string) (Parts, error) {
+	return assemble(w, effective, given)
+}
+
+// assemble builds the parts from the flags' values, and returns the first error. given names the flags that the user
+// set.
+func assemble(w Words, flags Flags, given []string) (Parts, error) {
+	flags, given = Today(flags, given)
+	p := Parts{Words: w, Given: given}
+	a := &assembler{flags: flags, given: given, effective: Flags{}}
+	a.declare("", p.Options.Bind)
+	a.isFirstPlanVersion = p.Options.PlanVersion == reckon.FirstPlanVersion
+	p.Options.Duration += p.Options.Warmup
+	p.System = buildOne(a, &reckon.Systems, w.System)
+	p.Words.System = canonicalName(&reckon.Systems, w.System)
+	p.Topology = buildOne(a, &reckon.Topologies, w.Topology)
+	p.Workloads = buildAll(a, &reckon.Workloads, w.Workload)
+	p.Words.Fault = trait.CanonicalNames(w.Fault)
+	p.Faults = buildAll(a, &reckon.Faults, p.Words.Fault)
+	for _, f := range p.Faults {
+		if sharer, ok := f.Value.(reckon.FlagSharer); ok {
+			sharer.ShareFlagsWith(strings.Split(w.Fault, ","))
+		}
+	}
+	p.Next = a.upgradeTarget(w.System, p.System, p.Faults)
+	if len(a.errs) == 0 {
+		a.rejectUnknownFlags(p.Words)
+	}
+	if err := p.setUpFrontend(); len(a.errs) == 0 && err != nil {
+		a.errs = append(a.errs, err)
+	}
+	p.Flags = a.effective
+	p.Origin.Warnings = a.warnings
+	for _, hidden := range []string{reckon.PlanVersionFlag, reckon.AllowOverlapFlag} {
+		if !slices.Contains(given, hidden) {
+			delete(p.Flags, hidden)
+		}
+	}
+	return p, cmp.Or(a.errs...)
+}
+
+// assembler sets the flags of each argument, and collects the errors.
+type assembler struct {
+	flags     Flags    // the values, in the order in which they are set
+	given     []string // the flags that the user set, as opposed to recorded defaults
+	effective Flags    // every declared flag, with its values if it has any
+	warnings  []string // about how the values were typed
+	errs      []error
+
+	isFirstPlanVersion bool
+}
+
+// declare declares the flags of one argument and sets their values.
+func (a *assembler) declare(name string, declare func(*pflag.FlagSet)) {
+	fs := pflag.NewFlagSet(name, pflag.ContinueOnError)
+	declare(fs)
+	a.setAll(fs)
+	a.record(fs)
+}
+
+// setAll sets the values of the flags.
+func (a *assembler) setAll(fs *pflag.FlagSet) {
+	flags.TrackRepeats(fs)
+	fs.VisitAll(func(f *pflag.Flag) {
+		for _, v := range a.flags[f.Name] {
+			if err := a.set(fs, f, v); err != nil {
+				a.errs = append(a.errs, fmt.Errorf("--%s %s: %w", f.Name, shortValue(v), flagError(err)))
+			}
+		}
+	})
+	a.warnings = append(a.warnings, flags.SyntaxWarnings(fs)...)
+}
+
+// record notes the values of the flags. All must be set by then, because setting one may change another.
+func (a *assembler) record(fs *pflag.FlagSet) {
+	fs.VisitAll(func(f *pflag.Flag) { a.effective[f.Name] = FlagValues(f) })
+}
+
+// set sets one value. It does not mark a recorded default as changed: a workload or fault may treat changed flags
+// differently, and a rebuilt plan must behave like the original.
+func (a *assembler) set(fs *pflag.FlagSet, f *pflag.Flag, v string) error {
+	if slices.Contains(a.given, f.Name) {
+		return fs.Set(f.Name, v)
+	}
+	return f.Value.Set(v)
+}
+
+// FlagValues returns the flag's values in order, or nil if it is empty.
+func FlagValues(f *pflag.Flag) []string {
+	if s, ok := f.Value.(pflag.SliceValue); ok {
+		return s.GetSlice()
+	}
+	if v := f.Value.String(); v != "" {
+		return []string{v}
+	}
+	return nil
+}
+
+// shortValue shortens a value for an error message. A flag may have the content of a whole file.
+func shortValue(v string) string {
+	const maxRunes = 200
+	if short := fmt.Sprintf("%.*s", maxRunes, v); short != v {
+		return short + "…"
+	}
+	return v
+}
+
+// flagError returns a flag value's own error, without the line that pflag wraps it in.
+func flagError(err error) error {
+	var invalid *pflag.InvalidValueError
+	if errors.As(err, &invalid) {
+		err = invalid.Unwrap()
+	}
+	if plain := flags.Plain(err.Error()); plain != err.Error() {
+		return errors.New(plain)
+	}
+	return err
+}
+
+// buildOne looks up the name in the catalogue, and returns a new value with its flags set. It adds errors to a.
+func buildOne[T any](a *assembler, c *reckon.Catalogue[T], name string) (value T) {
+	w, err := c.Lookup(name)
+	if err != nil {
+		a.errs = append(a.errs, err)
+		return value
+	}
+	fs := pflag.NewFlagSet(name, pflag.ContinueOnError)
+	value = w.New(fs)
+	a.setAll(fs)
+	if a.isFirstPlanVersion {
+		reckon.UseFirstPlanVersion(value)
+	}
+	a.record(fs)
+	return value
+}
+
+// upgradeTarget returns the system in the version to which the faults upgrade or downgrade it, or nil if none does.
+func (a *assembler) upgradeTarget(name string, system reckon.System, faults []Named[reckon.Fault]) reckon.System {
+	s, ok := system.(reckon.AdminSystem)
+	if !ok { // the fault itself refuses other systems
+		return nil
+	}
+	var target reckon.System
+	for _, f := range faults {
+		u, ok := f.Value.(reckon.AdminUpgrader)
+		if !ok {
+			continue
+		}
+		if next := a.nextSystem(name, f.Name, u); next != nil {
+			target = next
+		}
+		if u.Lowers() {
+			if err := s.CanLower(); err != nil {
+				a.errs = append(a.errs, fmt.Errorf("fault %s: %w", f.Name, err))
+			}
+		}
+	}
+	return target
+}
+
+// nextSystem returns the system in the version to which the fault switches it.
+func (a *assembler) nextSystem(system, fault string, u reckon.AdminUpgrader) reckon.System {
+	version, ok := u.To()
+	if !ok {
+		return nil
+	}
+	name, _, _ := strings.Cut(system, "@")
+	if version != "" {
+		name += "@" + version
+	}
+	if name == system {
+		hint := ""
+		switch {
+		case version == "" && u.Lowers():
+			hint = ", such as v3.6"
+		case version == "":
+			hint = ", or start from a system such as " + name + "@v3.6"
+		}
+		a.errs = append(a.errs, fmt.Errorf(
+			"fault %s: the system %s would keep its version; choose another --to-version%s", fault, system, hint))
+		return nil
+	}
+	return buildOne(a, &reckon.Systems, name)
+}
+
+// canonicalName returns the name as it is recorded. An alias is replaced, and what follows an @ is rewritten to mean
+// the same wherever it is read.
+func canonicalName[T any](c *reckon.Catalogue[T], name string) string {
+	if w, err := c.Lookup(name); err == nil {
+		return w.Name
+	}
+	return name
+}
+
+// buildAll calls buildOne for each name in the comma-separated list.
+func buildAll[T any](a *assembler, c *reckon.Catalogue[T], list string) (all []Named[T]) {
+	seen := map[string]bool{}
+	for name := range strings.SplitSeq(list, ",") {
+		if seen[name] {
+			a.errs = append(a.errs, fmt.Errorf("%s %q: named twice", c.Kind, name))
+			continue
+		}
+		seen[name] = true
+		all = append(all, Named[T]{name, buildOne(a, c, name)})
+	}
+	return all
+}
+
+// rejectUnknownFlags adds an error for each flag that no argument of the run declares.
+func (a *assembler) rejectUnknownFlags(w Words) {
+	for _, name := range slices.Sorted(maps.Keys(a.flags)) {
+		if _, understood := a.effective[name]; understood {
+			continue
+		}
+		err := fmt.Errorf("--%s: %s does not understand it", name, w)
+		if others := flagOwners(name); len(others) > 0 {
+			err = fmt.Errorf("--%s only applies to %s", name, strings.Join(others, "; "))
+		}
+		if len(a.effective["faults"]) > 0 && flagOwnersIn(&reckon.Faults, name) != nil {
+			err = fmt.Errorf("--%s does not apply to the entries of --faults; write %s in the entry that needs it",
+				name, entryField(name, strings.Join(a.flags[name], ",")))
+		}
+		a.errs = append(a.errs, err)
+	}
+}
+
+// entryField returns a fault's flag as an entry of a timeline has it.
+func entryField(flag, value string) string {
+	if strings.ContainsFunc(value, unicode.IsSpace) {
+		value = fmt.Sprintf("%q", value)
+	}
+	return strings.TrimPrefix(flag, "fault-") + "=" + value
+}
+
+// flagOwners lists everything registered that declares the flag, by kind: "the faults churn, kill-n".
+func flagOwners(flag string) (kinds []string) {
+	kinds = append(kinds, flagOwnersIn(&reckon.Systems, flag)...)
+	kinds = append(kinds, flagOwnersIn(&reckon.Topologies, flag)...)
+	kinds = append(kinds, flagOwnersIn(&reckon.Workloads, flag)...)
+	return append(kinds, flagOwnersIn(&reckon.Faults, flag)...)
+}
+
+// flagOwnersIn is flagOwners for one catalogue. It returns at most one element.
+func flagOwnersIn[T any](c *reckon.Catalogue[T], flag string) []string {
+	var names []string
+	for _, w := range c.Words() {
+		if w.Flags().Lookup(flag) != nil {
+			names = append(names, w.Name)
+		}
+	}
+	switch len(names) {
+	case 0:
+		return nil
+	case 1:
+		return []string{fmt.Sprintf("the %s %s", c.Kind, names[0])}
+	}
+	return []string{fmt.Sprintf("the %s %s", c.Plural(), strings.Join(names, ", "))}
+}
+
+// FlagValue is a flag with a value that a plan gives it.
+type FlagValue struct {
+	Name, Value string
+	Given       bool // on the command line; otherwise it is the default
+}
+
+// Effective lists every flag that has a value, in order of name.
+func (p *Parts) Effective() (all []FlagValue) {
+	for _, name := range slices.Sorted(maps.Keys(p.Flags)) {
+		for _, v := range p.Flags[name] {
+			all = append(all, FlagValue{name, v, slices.Contains(p.Given, name)})
+		}
+	}
+	return all
+}
+
+// SystemVersion returns the version of the store that the plan runs, "" if the system does not
+// report one.
+func (p *Parts) SystemVersion() (string, error) {
+	v := p.Can().Versioner
+	if v == nil {
+		return "", nil
+	}
+	return v.Version()
+}

@@ -1,0 +1,74 @@
+package plan
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+
+	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/plan/trait"
+)
+
+// Front returns the workload whose clients use frontend servers, or nil if clients use the store directly.
+func (p *Parts) Front() reckon.Fronted {
+	for _, w := range p.Workloads {
+		if f := reckon.AbilitiesOfWorkload(w.Value).Fronted; f != nil {
+			return f
+		}
+	}
+	return nil
+}
+
+// kubeadmStore is a system that gets other default flags behind Kubernetes' API servers.
+type kubeadmStore interface{ UseKubeadmFlags() }
+
+// setUpFrontend validates a Fronted workload, and makes the system report changes as the workload's clients see them.
+func (p *Parts) setUpFrontend() error {
+	f := p.Front()
+	if f == nil {
+		return nil
+	}
+	if len(p.Workloads) > 1 {
+		return errors.New("workload " + p.Words.Workload + ": clients ask servers before the store, " +
+			"or the store itself; use only one of them")
+	}
+	t := reckon.AbilitiesOf(p.System).Teller
+	if t == nil {
+		return fmt.Errorf("workload %s: its servers store their objects in etcd, "+
+			"and system %s has no etcd API; use etcd", p.Words.Workload, p.Words.System)
+	}
+	t.TellAs(f.Told)
+	for _, s := range []reckon.System{p.System, p.Next} {
+		if k, ok := s.(kubeadmStore); ok {
+			k.UseKubeadmFlags()
+		}
+	}
+	for _, fault := range p.Faults {
+		if p.Struck("n1") != "n1" && !trait.Has(fault.Name, trait.ProcessOnly) {
+			return fmt.Errorf("fault %s: it cannot target the servers that --fault-scope selects; use one of %s",
+				fault.Name, strings.Join(trait.FaultsWith(trait.ProcessOnly), ", "))
+		}
+	}
+	return nil
+}
+
+// Struck returns the actual target of a fault that kills or pauses the member: the member itself, or the frontend
+// server beside it.
+func (p *Parts) Struck(member string) string {
+	for _, w := range p.Workloads {
+		if s := reckon.AbilitiesOfWorkload(w.Value).Shield; s != nil {
+			return cmp.Or(s.Instead(member), member)
+		}
+	}
+	return member
+}
+
+// DialLoad returns the function that makes the load's clients.
+func (p *Parts) DialLoad() func(context.Context, []reckon.Member, reckon.Dial) (reckon.Client, error) {
+	if f := p.Front(); f != nil {
+		return f.DialFront
+	}
+	return p.System.Dial
+}

@@ -1,0 +1,72 @@
+package preview_test
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	_ "github.com/reckon-bench/reckon/faults"
+	"github.com/reckon-bench/reckon/reckon/plan"
+	"github.com/reckon-bench/reckon/reckon/plan/preview"
+	_ "github.com/reckon-bench/reckon/systems"
+	_ "github.com/reckon-bench/reckon/topologies"
+	_ "github.com/reckon-bench/reckon/workloads"
+)
+
+func planOfFault(fault string, flags plan.Flags) (*plan.Plan, error) {
+	return plan.New(plan.Words{System: "etcd", Topology: "simple", Workload: "uniform", Fault: fault}, flags)
+}
+
+func TestFlagsThatTakeAwayAFaultsEffectAreWarnedOf(t *testing.T) {
+	for _, c := range []struct {
+		fault string
+		flags plan.Flags
+		want  string // "" for no warning
+	}{
+		{"lossy", plan.Flags{}, ""},
+		{"isolate", plan.Flags{}, ""},
+		{"timeline", plan.Flags{"faults": {"power-cut power-off=8s every=10s"}}, "entry 1: power-cut lasts 5s"},
+	} {
+		p, err := planOfFault(c.fault, c.flags)
+		if err != nil {
+			t.Fatal(err)
+		}
+		got := strings.Join(preview.FlagWarnings(p), "\n")
+		if (got == "") != (c.want == "") || !strings.Contains(got, c.want) {
+			t.Errorf("%s %v: got %q, want %q", c.fault, c.flags, got, c.want)
+		}
+	}
+}
+
+func TestPowerCutWarnsExactlyIfItsIntervalShortensIt(t *testing.T) {
+	for _, off := range []time.Duration{time.Second, 5 * time.Second, 8 * time.Second, 15 * time.Second} {
+		for _, length := range [][]string{nil, {"8s"}} {
+			p, err := planOfFault("power-cut",
+				plan.Flags{"power-off": {off.String()}, "fault-every": {"10s"}, "fault-for": length})
+			if err != nil {
+				t.Fatal(err)
+			}
+			planned := p.Strikes[0].To - p.Strikes[0].From
+			got := strings.Join(preview.FlagWarnings(p), "")
+			if want := length == nil && planned < off; strings.Contains(got, "--fault-for") != want {
+				t.Errorf("--power-off %v --fault-for %v lasts %v: got %q, want a warning: %v",
+					off, length, planned, got, want)
+			}
+		}
+	}
+}
+
+func TestAFlagBesideATimelineIsRefusedWithItsKey(t *testing.T) {
+	for _, c := range []struct{ entry, flag, value, key string }{
+		{"kill-n", "kill-n", "2", "kill-n=2"},
+		{"lossy", "fault-netem", "loss 5%", `netem="loss 5%"`},
+	} {
+		_, err := planOfFault("timeline", plan.Flags{"faults": {c.entry}, c.flag: {c.value}})
+		if err == nil || !strings.Contains(err.Error(), "write "+c.key+" in") {
+			t.Errorf("--%s: got %v, want advice to write %s", c.flag, err, c.key)
+		}
+		if _, err := planOfFault("timeline", plan.Flags{"faults": {c.entry + " " + c.key}}); err != nil {
+			t.Error(err)
+		}
+	}
+}

@@ -1,0 +1,61 @@
+package preview
+
+import (
+	"slices"
+
+	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/plan"
+	"github.com/reckon-bench/reckon/reckon/plan/trait"
+)
+
+// AnyOverlap reports whether two of the injections are in effect at the same time.
+func AnyOverlap(strikes []plan.Strike) bool {
+	ends := plan.Ends(strikes)
+	for i := 1; i < len(ends); i++ {
+		if !ends[i-1].Heal && !ends[i].Heal {
+			return true
+		}
+	}
+	return false
+}
+
+// EntryOf returns the entry of the plan's timeline that the injection comes from, if there is one.
+func EntryOf(p *plan.Plan, s plan.Strike) (entry reckon.TimelineEntry, ok bool) {
+	for _, f := range p.Faults {
+		if t, ok := f.Value.(reckon.Timeline); ok && s.Entry > 0 {
+			return t.Entry(s.Entry), true
+		}
+	}
+	return entry, false
+}
+
+// IsDrawn reports whether the injection comes from a fault such as churn, which drew it at random.
+func IsDrawn(p *plan.Plan, s plan.Strike) bool {
+	if entry, ok := EntryOf(p, s); ok {
+		return entry.Draws
+	}
+	return s.Word != ""
+}
+
+// Allow adds to the plan the flag with which its command is not refused for its overlapping faults.
+func Allow(p *plan.Plan) {
+	if !slices.Contains(p.Given, reckon.AllowOverlapFlag) {
+		p.Given = slices.Sorted(slices.Values(append(slices.Clone(p.Given), reckon.AllowOverlapFlag)))
+	}
+	p.Options.AllowOverlap = true
+	p.Flags[reckon.AllowOverlapFlag] = []string{"true"}
+}
+
+// TargetOf returns the target that the user gave the injection's fault, or "".
+func TargetOf(p *plan.Plan, s plan.Strike) string {
+	if entry, ok := EntryOf(p, s); ok {
+		return entry.Target
+	}
+	return p.Setting.Target
+}
+
+// TargetsAll reports whether the injection is aimed at every live node at once.
+func TargetsAll(p *plan.Plan, s plan.Strike) bool {
+	target := TargetOf(p, s)
+	return trait.Has(s.Fault, trait.HitsAll) || (target == "all" && !trait.Has(s.Fault, trait.TakesTurns))
+}

@@ -1,0 +1,27 @@
+package simplify
+
+import (
+	"slices"
+	"testing"
+)
+
+// Minimize finds a set from which nothing can be left out, with few questions.
+func TestMinimize(t *testing.T) {
+	for _, needed := range [][]int{{}, {0}, {99}, {3, 50, 51}, {0, 1, 2, 3, 4, 5, 6, 7}} {
+		asked := 0
+		var got []int
+		Minimize(100, func(keep []int) bool {
+			asked++
+			for _, n := range needed {
+				if !slices.Contains(keep, n) {
+					return false
+				}
+			}
+			got = keep
+			return true
+		})
+		if !slices.Equal(got, needed) || asked > 200 {
+			t.Errorf("got %v with %d questions, want %v", got, asked, needed)
+		}
+	}
+}

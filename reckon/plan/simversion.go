@@ -1,0 +1,33 @@
+package plan
+
+import "strconv"
+
+// This part has the version of the simulator's model, and reads it from a run's record.
+
+// SimVersion rises with each release in which a seed gives other results. TestFingerprint in reckon/sim enforces that.
+const SimVersion = 8
+
+// SimVersionWithoutCUBIC is the version that has no congestion control.
+const SimVersionWithoutCUBIC = 1
+
+// SimVersionComparable reports whether a gate can test the runs of one version against those of the other. Version 7 differs from
+// 6 only in how a node forwards keep-alives. Version 8 only shortens some recoveries, so a gate is better off with the
+// earlier runs than without a history.
+func SimVersionComparable(a, b int, sendsKeepAlives bool) bool {
+	oldest := 6
+	if sendsKeepAlives {
+		oldest = 7
+	}
+	return a == b || (min(a, b) >= oldest && max(a, b) <= 8)
+}
+
+// SimVersionKey is the name under which plan.json has the version, among its versions.
+const SimVersionKey = "simulator"
+
+// SimVersionRecorded returns the version among those of a simulated run's plan. A plan that was never stored has none.
+func SimVersionRecorded(versions map[string]string) int {
+	if version, err := strconv.Atoi(versions[SimVersionKey]); err == nil {
+		return version
+	}
+	return SimVersion
+}

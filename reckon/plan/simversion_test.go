@@ -1,0 +1,17 @@
+package plan
+
+import "testing"
+
+func TestAGateContinuesFromComparableVersions(t *testing.T) {
+	for _, tc := range []struct {
+		a, b             int
+		keepAlives, want bool
+	}{
+		{7, 8, false, true}, {8, 7, true, true}, {6, 8, false, true}, {5, 5, true, true},
+		{6, 7, true, false}, {5, 8, false, false}, {8, 9, false, false},
+	} {
+		if got := SimVersionComparable(tc.a, tc.b, tc.keepAlives); got != tc.want {
+			t.Errorf("%+v: got %t", tc, got)
+		}
+	}
+}

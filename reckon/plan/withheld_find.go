@@ -1,0 +1,204 @@
+package plan
+
+import (
+	"bytes"
+	"cmp"
+	"encoding/json"
+	"regexp"
+	"slices"
+	"strings"
+)
+
+// A secret is a password, token or key in a command.
+type secret struct {
+	lead  string // what precedes it, such as "DB_PASSWORD="
+	value string // as the command has it, without the quotes around it
+}
+
+// isMask reports whether the secret was replaced already.
+func (s secret) isMask() bool { return maskPattern.FindString(s.value) == s.value }
+
+// A replacer returns what replaces the secret.
+type replacer func(secret) string
+
+// replaceInFlag replaces the secrets in a flag's value. Only the flags that hold users' commands have any.
+func replaceInFlag(flag, value string, replace replacer) string {
+	switch flag {
+	case "app", "app-change", "app-leader", "app-probe", "app-setup", "app-view", "client-cmd", "fault-cmd", "heal-cmd":
+		return replaceSpans(value, findSpans(value, false), replace)
+	case "program-set":
+		return replaceSpans(value, findSpans(value, true), replace)
+	case "program":
+		return replaceInJSON(value, replace)
+	}
+	return value
+}
+
+// secretsIn returns the secrets in a flag's value, including those that are masked.
+func secretsIn(flag, value string) (all []secret) {
+	replaceInFlag(flag, value, func(s secret) string {
+		all = append(all, s)
+		return s.value
+	})
+	return all
+}
+
+// A span is the place of a secret in a text, in bytes.
+type span struct{ lead, from, to int }
+
+func replaceSpans(text string, spans []span, replace replacer) string {
+	var b strings.Builder
+	done := 0
+	for _, s := range spans {
+		b.WriteString(text[done:s.from])
+		b.WriteString(replace(secret{lead: text[s.lead:s.from], value: text[s.from:s.to]}))
+		done = s.to
+	}
+	return b.String() + text[done:]
+}
+
+const secretName = `[\w.-]*(?:password|secret|token|key)`
+
+var (
+	// leadPattern matches what precedes a secret: NAME=, the name of a header or of a JSON field, a flag, or a user.
+	leadPattern = regexp.MustCompile(`(?i)` + secretName + `(?:=|:[ \t]+|\\?":[ \t]*)` +
+		`|\B-` + secretName + `[ \t]+` +
+		`|(?:--user[= \t]+|\w+_user=)["']?[^\s:"']*:`)
+	urlPattern = regexp.MustCompile(`\w+://[^\s:/"']*:([^\s/"']+)@`)
+
+	// referencePattern matches a value that only says where the secret is: a variable, the output of a command, a
+	// placeholder or a path.
+	referencePattern = regexp.MustCompile("^(?:" +
+		`\$\{?[A-Za-z_]\w*\}?(?:/\S*)?|\$\{.*\}|\$\(.*|` + "`.*" + `|\{[a-z_]+\}` +
+		`|(?:\.{0,2}|~|\{[a-z_]+\})/[\w./{}@-]*|[\w./{}-]+\.(?:pem|key|crt|json|txt))$`)
+
+	// scriptFlag matches the end of a text if a shell's script follows.
+	scriptFlag = regexp.MustCompile(`(?:^|\s)-[a-z]*c\s*$`)
+)
+
+// findSpans returns the secrets in a line for a shell, or in a single argument, in order.
+func findSpans(text string, isArgument bool) (spans []span) {
+	var found []span
+	for _, m := range urlPattern.FindAllStringSubmatchIndex(text, -1) {
+		found = append(found, span{lead: m[0], from: m[2], to: m[3]})
+	}
+	for _, m := range leadPattern.FindAllStringIndex(text, -1) {
+		lead, rest := text[m[0]:m[1]], text[m[1]:]
+		isSwitch := strings.HasPrefix(rest, "-") && !strings.ContainsAny(lead, "=:")
+		switch {
+		case isSwitch:
+		case isArgument && m[0] == 0:
+			found = append(found, span{from: m[1], to: len(text)})
+		default:
+			found = append(found, valueSpan(text, m[0], m[1]))
+		}
+	}
+	slices.SortFunc(found, func(a, b span) int { return cmp.Or(a.from-b.from, b.to-a.to) })
+	end := 0
+	for _, s := range found {
+		isReference := referencePattern.MatchString(text[s.from:s.to]) || strings.HasPrefix(text[s.from:], "$(")
+		if s.from >= end && s.from < s.to && !isReference {
+			spans = append(spans, s)
+			end = s.to
+		}
+	}
+	return spans
+}
+
+// valueSpan returns the span of the value that begins at from, and whose name begins at lead.
+func valueSpan(line string, lead, from int) span {
+	quotes, opened := openQuotes(line[:from])
+	// In 'NAME=a b', the value has a space, unless that is a script.
+	isWholeArgument := quotes != "" && opened >= lead-1 && !scriptFlag.MatchString(line[:opened])
+	isField := strings.Contains(line[lead:from], `":`)
+	to := from
+	for to < len(line) && strings.IndexByte(quotes, line[to]) < 0 {
+		switch c := line[to]; {
+		case c == '\\':
+			to = min(to+2, len(line))
+		case isWholeArgument:
+			to++
+		case strings.IndexByte(" \t\n;&|<>()", c) >= 0:
+			return span{lead, from, to}
+		case c == '"' || c == '\'':
+			closing := closingQuote(line, to)
+			isAll := to == from && (isField || isArgumentEnd(line[min(closing+1, len(line)):], quotes))
+			if isAll {
+				return span{lead, from + 1, closing}
+			}
+			to = min(closing+1, len(line))
+		default:
+			to++
+		}
+	}
+	return span{lead, from, to}
+}
+
+// isArgumentEnd reports whether an argument ends where the rest of a line begins, given the open quotes.
+func isArgumentEnd(rest, quotes string) bool {
+	return rest == "" || strings.IndexByte(" \t\n;&|<>()"+quotes, rest[0]) >= 0
+}
+
+// openQuotes returns the quotes that are open at the end of the text, and the offset of the innermost. Quotes nest,
+// because a quoted argument may be a script.
+func openQuotes(text string) (quotes string, innermost int) {
+	offsets := []int{-1}
+	for i := 0; i < len(text); i++ {
+		switch c := text[i]; c {
+		case '\\':
+			i++
+		case '"', '\'':
+			if n := strings.IndexByte(quotes, c); n >= 0 {
+				quotes = quotes[:n]
+				offsets = offsets[:n+1]
+			} else {
+				quotes += string(c)
+				offsets = append(offsets, i)
+			}
+		}
+	}
+	return quotes, offsets[len(offsets)-1]
+}
+
+// closingQuote returns the offset of the quote that closes the one at open, or the length of the line.
+func closingQuote(line string, open int) int {
+	for i := open + 1; i < len(line); i++ {
+		if line[i] == line[open] {
+			return i
+		}
+		if line[i] == '\\' && line[open] == '"' {
+			i++
+		}
+	}
+	return len(line)
+}
+
+var (
+	jsonString = regexp.MustCompile(`"(?:[^"\\]|\\.)*"`)
+	plainName  = regexp.MustCompile(`^[\w.-]+$`)
+)
+
+// replaceInJSON replaces the secrets in the strings of a store's description. Each string is one argument, which the
+// key or the flag before it may name.
+func replaceInJSON(text string, replace replacer) string {
+	var b bytes.Buffer
+	done, previous := 0, ""
+	for _, m := range jsonString.FindAllStringIndex(text, -1) {
+		literal, separator := text[m[0]:m[1]], strings.TrimSpace(text[done:m[0]])
+		var value, name string
+		_ = json.Unmarshal([]byte(literal), &value) // a flag refuses what is not JSON
+		followsFlag := separator == "," && strings.HasPrefix(previous, "-") && !strings.HasPrefix(value, "-")
+		isScript := followsFlag && scriptFlag.MatchString(previous)
+		if (separator == ":" || followsFlag) && !isScript && plainName.MatchString(previous) {
+			name = previous + "="
+		}
+		argument := name + value
+		if replaced := replaceSpans(argument, findSpans(argument, !isScript), replace); replaced != argument {
+			encoded, _ := json.Marshal(replaced[len(name):]) // it is a string
+			literal = string(encoded)
+		}
+		b.WriteString(text[done:m[0]] + literal)
+		done, previous = m[1], value
+	}
+	return b.String() + text[done:]
+}

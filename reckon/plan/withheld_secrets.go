@@ -1,0 +1,217 @@
+package plan
+
+import (
+	"encoding/json"
+	"fmt"
+	"maps"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+)
+
+// mask replaces a secret. It needs no quotes in a shell, in YAML or in a file's name.
+const mask = "REDACTED"
+
+// maskPattern matches a mask. A number tells values apart that differ only in their secrets.
+var maskPattern = regexp.MustCompile(mask + `(?:-\d+)?`)
+
+// WithheldFlags has the values of flags, by name.
+type WithheldFlags = map[string][]string
+
+// WithheldSecrets has the real values of the flags that were masked. A key is the masked argument, such as
+// "--app=DB_PASSWORD=REDACTED ./server".
+type WithheldSecrets map[string]string
+
+func keyOf(flag, value string) string { return "--" + flag + "=" + value }
+
+func splitKey(key string) (flag, value string) {
+	flag, value, _ = strings.Cut(strings.TrimPrefix(key, "--"), "=")
+	return flag, value
+}
+
+// ParseWithheldSecrets returns the secrets in the content of File. It returns none if that is damaged.
+func ParseWithheldSecrets(content []byte) WithheldSecrets {
+	var stored WithheldSecrets
+	_ = json.Unmarshal(content, &stored)
+	s := WithheldSecrets{}
+	for key, value := range stored {
+		if strings.HasPrefix(key, "--") { // the others are the names of files
+			s[key] = value
+		}
+	}
+	return s
+}
+
+// maskWith returns a replacer that gives the mask of that number, from 1.
+func maskWith(number int) replacer {
+	return func(s secret) string {
+		switch {
+		case s.isMask():
+			return s.value
+		case number == 1:
+			return mask
+		}
+		return mask + "-" + strconv.Itoa(number)
+	}
+}
+
+// Mask returns the flag's value without its secrets, and remembers the real one. Different values stay different.
+func (s WithheldSecrets) Mask(flag, value string) string {
+	if !HasWithheldSecret(flag, value) {
+		return value
+	}
+	for key, plain := range s {
+		if keyFlag, masked := splitKey(key); plain == value && keyFlag == flag {
+			return masked
+		}
+	}
+	for number := 1; ; number++ {
+		masked := replaceInFlag(flag, value, maskWith(number))
+		if _, isTaken := s[keyOf(flag, masked)]; !isTaken {
+			s[keyOf(flag, masked)] = value
+			return masked
+		}
+	}
+}
+
+// MaskFlags returns a copy of the flags with Mask applied to each value.
+func (s WithheldSecrets) MaskFlags(flags WithheldFlags) WithheldFlags {
+	masked := maps.Clone(flags)
+	for flag, values := range flags {
+		masked[flag] = slices.Clone(values)
+		for i, value := range values {
+			masked[flag][i] = s.Mask(flag, value)
+		}
+	}
+	return masked
+}
+
+// MaskArguments returns a copy of the arguments with Mask applied to each --flag=value.
+func (s WithheldSecrets) MaskArguments(args []string) []string {
+	masked := slices.Clone(args)
+	for i, arg := range args {
+		if flag, value := splitKey(arg); arg == keyOf(flag, value) {
+			masked[i] = keyOf(flag, s.Mask(flag, value))
+		}
+	}
+	return masked
+}
+
+// WithheldMaskLine returns a line for a shell without its secrets, for display.
+func WithheldMaskLine(line string) string {
+	return replaceSpans(line, findSpans(line, false), maskWith(1))
+}
+
+// HasWithheldSecret reports whether the flag's value has a secret that is not masked.
+func HasWithheldSecret(flag, value string) bool {
+	return slices.ContainsFunc(secretsIn(flag, value), func(s secret) bool { return !s.isMask() })
+}
+
+// IsWithheldMasked reports whether the flag's value has a mask in place of a secret.
+func IsWithheldMasked(flag, value string) bool {
+	return slices.ContainsFunc(secretsIn(flag, value), secret.isMask)
+}
+
+// WithheldNumbered returns the masked flags whose masks have numbers, as arguments.
+func WithheldNumbered(flags WithheldFlags) (args []string) {
+	for _, flag := range slices.Sorted(maps.Keys(flags)) {
+		for _, value := range flags[flag] {
+			if IsWithheldMasked(flag, value) && strings.Contains(value, mask+"-") {
+				args = append(args, keyOf(flag, value))
+			}
+		}
+	}
+	return args
+}
+
+// WithheldWithNumbers returns secrets that give the real flags the masks of the arguments, which are those of Numbered.
+func WithheldWithNumbers(args []string, plain WithheldFlags) WithheldSecrets {
+	s := WithheldSecrets{}
+	for _, arg := range args {
+		flag, masked := splitKey(arg)
+		unnumbered := maskPattern.ReplaceAllString(masked, mask)
+		for _, value := range plain[flag] {
+			if HasWithheldSecret(flag, value) && replaceInFlag(flag, value, maskWith(1)) == unnumbered {
+				s[arg] = value
+			}
+		}
+	}
+	return s
+}
+
+// Reveal returns a copy of the flags with their real values. An unknown one stays masked, and the error names it.
+func (s WithheldSecrets) Reveal(flags WithheldFlags) (revealed WithheldFlags, err error) {
+	revealed = maps.Clone(flags)
+	for _, flag := range slices.Sorted(maps.Keys(flags)) {
+		revealed[flag] = slices.Clone(flags[flag])
+		for i, value := range flags[flag] {
+			if plain, ok := s[keyOf(flag, value)]; ok {
+				revealed[flag][i] = plain
+				continue
+			}
+			for _, found := range secretsIn(flag, value) {
+				if found.isMask() && err == nil {
+					err = fmt.Errorf("--%s: the secret in %s%s is missing", flag, found.lead, found.value)
+				}
+			}
+		}
+	}
+	return revealed, err
+}
+
+// RevealArguments is the reverse of MaskArguments.
+func (s WithheldSecrets) RevealArguments(args []string) []string {
+	revealed := slices.Clone(args)
+	for i, arg := range args {
+		if plain, ok := s[arg]; ok {
+			flag, _ := splitKey(arg)
+			revealed[i] = keyOf(flag, plain)
+		}
+	}
+	return revealed
+}
+
+// Of returns the secrets of those flags.
+func (s WithheldSecrets) Of(flags ...string) WithheldSecrets {
+	some := WithheldSecrets{}
+	for key, plain := range s {
+		if flag, _ := splitKey(key); slices.Contains(flags, flag) {
+			some[key] = plain
+		}
+	}
+	return some
+}
+
+// Changed returns the flags that have the same mask in both, but another secret.
+func (s WithheldSecrets) Changed(other WithheldSecrets) (flags []string) {
+	for key, plain := range s {
+		if otherPlain, ok := other[key]; ok && otherPlain != plain {
+			flag, _ := splitKey(key)
+			flags = append(flags, flag)
+		}
+	}
+	slices.Sort(flags)
+	return slices.Compact(flags)
+}
+
+// WithheldInIndex returns the secrets that an earlier release left in the text of a matrix's index. They have the masks that
+// the matrix would have today.
+func WithheldInIndex(text []byte) WithheldSecrets {
+	type cell struct {
+		Number int
+		Flags  WithheldFlags
+	}
+	var index struct {
+		Cells  []cell
+		Others []cell `json:"other_cells"`
+	}
+	_ = json.Unmarshal(text, &index) // its readers report a damaged index
+	cells := append(index.Cells, index.Others...)
+	slices.SortStableFunc(cells, func(a, b cell) int { return a.Number - b.Number })
+	s := WithheldSecrets{}
+	for _, c := range cells {
+		s.MaskFlags(c.Flags)
+	}
+	return s
+}

@@ -1,0 +1,156 @@
+package plan
+
+import (
+	"encoding/json"
+	"html"
+	"html/template"
+	"reflect"
+	"strings"
+	"testing"
+	"unicode/utf8"
+)
+
+// In these commands, « and » enclose what must be masked.
+var commands = []struct{ flag, value string }{
+	{"app", `DB_PASSWORD=«x» ./server`},
+	{"app", `A_TOKEN='«a b»' api_key="«c \" d»" MY_SECRET=«e\ f» ./server --port=1`},
+	{"app", `./server --db-password «x» --api-key=«y» -token «z» -Ddb.password=«w» --no-key --verbose`},
+	{"app", `env 'DB_PASSWORD=«a b»' "TOKEN=«$2y$10$x»" ./server`},
+	{"app", `sh -c 'TOKEN=«abc» ./server; echo done'`},
+	{"app", `sh -ec "KEY='«a b»' ./server"`},
+	{"app", `./server --db postgres://me:«p@ss»@db:5432/x --cache redis://:«y»@h --etcd http://{ip}:2379/a@b`},
+	{"app", `DB_SECRET=«postgres://me:x@db/y» ./server`},
+	{"app", `./server --config '{"password":"«x y»","port":1}'`},
+	{"app-probe", `http://{ip}:80/ready?token=«abc»&full=1`},
+	{"app-probe", `curl -H 'X-Api-Key: «abc»' "http://h/?key=«d»" -H "Accept: */*"`},
+	{"fault-cmd", `etcdctl --user root:«x» --user=a:«y» --user 'b:«z z»' --user c defrag`},
+	{"client-cmd", `ETCDCTL_USER=root:«x» ./client`},
+	{"program-set", `db_password=«it's a b»`},
+	{"program", `{"settings":{"token":"«s»"},` +
+		`"command":["db","--password","«a b»","--key=«c d»","--user","u:«e»"],` +
+		`"environment":{"DB_PASSWORD":"«f\"g»","OPTS":"-Dkey=«h» -Xmx1g","URL":"db://u:«i»@h"},` +
+		`"client":["sh","-c","TOKEN=«j» ./client"],"target":"{addr}:1"}`},
+
+	{"app", `KEY=/etc/key TOKEN=./t SECRET=~/s PASSWORD=../p ./server --key certs/client.key --password-file=x`},
+	{"app", `sh -c 'KEY=$K TOKEN="${T}" SECRET=$(cat s) PASSWORD=$HOME/p ./server'`},
+	{"app", `./server --user {user}:{password} --password {password} --keys=5 --token= --url http://h:1/`},
+	{"program", `{"command":["db","--key","--fast"],"environment":{"KEY":"{dir}/key","TOKEN":"{token}"}}`},
+	{"etcd-flag", `initial-cluster-token=x`},
+	{"max-key", `5`},
+}
+
+func plainAndMasked(marked string) (plain, masked string) {
+	for i, part := range strings.FieldsFunc(marked, func(r rune) bool { return r == '«' || r == '»' }) {
+		plain += part
+		if i%2 == 1 {
+			part = mask
+		}
+		masked += part
+	}
+	return plain, masked
+}
+
+func TestSecretsAreMaskedAndNothingElse(t *testing.T) {
+	for _, c := range commands {
+		plain, want := plainAndMasked(c.value)
+		if got := (WithheldSecrets{}).Mask(c.flag, plain); got != want {
+			t.Errorf("--%s:\n got %s\nwant %s", c.flag, got, want)
+		}
+		if got := (WithheldSecrets{}).Mask(c.flag, want); got != want || IsWithheldMasked(c.flag, want) != (plain != want) {
+			t.Errorf("--%s, masked again:\n got %s\nwant %s", c.flag, got, want)
+		}
+	}
+}
+
+func TestValuesThatDifferOnlyInASecretStayApart(t *testing.T) {
+	s := WithheldSecrets{}
+	plain := WithheldFlags{"app": {"KEY=a ./x", "KEY=b ./x", "KEY=a ./x", "KEY=b ./y"}}
+	want := WithheldFlags{"app": {"KEY=REDACTED ./x", "KEY=REDACTED-2 ./x", "KEY=REDACTED ./x", "KEY=REDACTED ./y"}}
+	masked := s.MaskFlags(plain)
+	if !reflect.DeepEqual(masked, want) {
+		t.Fatalf("got %q, want %q", masked, want)
+	}
+	ofRun := WithheldWithNumbers(WithheldNumbered(masked), WithheldFlags{"app": {"KEY=b ./x"}})
+	if got := ofRun.Mask("app", "KEY=b ./x"); got != want["app"][1] {
+		t.Errorf("the cell's own run: got %s, want %s", got, want["app"][1])
+	}
+	old := WithheldInIndex([]byte(`{"cells": [{"number": 2, "flags": {"app": ["KEY=b ./x"]}}],
+		"other_cells": [{"number": 1, "flags": {"app": ["KEY=a ./x"]}}]}`))
+	if got := old.MaskFlags(plain); !reflect.DeepEqual(got, want) {
+		t.Errorf("an earlier release's index: got %q, want %q", got, want)
+	}
+	if _, err := (WithheldSecrets{}).Reveal(masked); err == nil || !strings.Contains(err.Error(), "--app: the secret in KEY=") {
+		t.Errorf("without the secrets: got %v, want an error that names one", err)
+	}
+}
+
+func TestFilterFindsASecretInEveryFormat(t *testing.T) {
+	quoted := func(s string) string { return "'" + strings.ReplaceAll(s, "'", `'\''`) + "'" }
+	inJSON := func(s string) string { b, _ := json.Marshal(s); return string(b) }
+	inPage := func(s string) string {
+		var b strings.Builder
+		_ = template.Must(template.New("").Parse("{{.}}")).Execute(&b, s)
+		return b.String()
+	}
+	for _, command := range []string{`A_KEY=zq ./x`, `A_KEY='z+q <é>"' ./x`, `./x db://u:z&q@h`, `./x --token "z'q"`} {
+		s := WithheldSecrets{}
+		s.Mask("app", command)
+		for _, text := range []string{
+			command, quoted(command), inJSON(command), inJSON(quoted(command)), html.EscapeString(quoted(command)),
+			inPage(command), strings.ReplaceAll(command, `"`, `""`), strings.ReplaceAll(command, `'`, `''`),
+		} {
+			got := NewWithheldFilter(s).Redact(text + " zq")
+			if strings.Count(got, "z") != 1 || !strings.Contains(got, "./x") {
+				t.Errorf("got %s, want %s without its secret, and the last word", got, text)
+			}
+		}
+	}
+}
+
+func TestFilterFindsAShortenedSecret(t *testing.T) {
+	s := WithheldSecrets{}
+	s.Mask("app", "./x --api-token=planted-0123456789 --fast")
+	for text, want := range map[string]string{
+		`"app": "./x --api-token=planted-0123…",`:        `"app": "./x --api-token=REDACTED…",`,
+		`"app": "./x --api-token=planted-0123456789 -…"`: `"app": "./x --api-token=REDACTED -…"`,
+	} {
+		if got := NewWithheldFilter(s).Redact(text); got != want {
+			t.Errorf("got %s, want %s", got, want)
+		}
+	}
+}
+
+func TestLogsLoseLongSecretsAndKeepTheirLength(t *testing.T) {
+	s := WithheldSecrets{}
+	s.Mask("fault-cmd", `KEY=1234567 TOKEN=eight\ by ssh h 'SECRET=abcdefgh ./restart'`)
+	got, want := NewWithheldFilter(s).Hide([]byte("1234567, eight by, xabcdefghx")), "1234567, ********, x********x"
+	if string(got) != want {
+		t.Errorf("got %s, want %s", got, want)
+	}
+	const named, hidden = "1234567 KEY=1234567-r1 TOKEN=eight_by", "1234567 KEY=*******-r1 TOKEN=********"
+	if got := NewWithheldFilter(s).HideAll(named); got != hidden {
+		t.Errorf("got %s, want %s", got, hidden)
+	}
+}
+
+func FuzzMaskedCommandsAreRevealed(f *testing.F) {
+	for _, c := range commands {
+		plain, _ := plainAndMasked(c.value)
+		f.Add(c.flag, plain)
+	}
+	f.Fuzz(func(t *testing.T, flag, value string) {
+		s, want := WithheldSecrets{}, WithheldFlags{flag: {value}}
+		masked := s.MaskFlags(want)
+		WithheldInIndex([]byte(value))
+		ParseWithheldSecrets([]byte(value))
+		if got := NewWithheldFilter(s).Hide([]byte(value)); len(got) != len(value) {
+			t.Errorf("got %q, want the length of %q", got, value)
+		}
+		if !utf8.ValidString(value) { // JSON cannot hold it
+			return
+		}
+		if got, _ := ParseWithheldSecrets(WithheldContent(nil, s)).Reveal(masked); !reflect.DeepEqual(got, want) {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	})
+}

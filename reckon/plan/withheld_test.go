@@ -1,0 +1,29 @@
+package plan
+
+import (
+	"encoding/json"
+	"maps"
+	"testing"
+)
+
+func FuzzSumsSurviveTheirTwoFiles(f *testing.F) {
+	f.Add([]byte(`[".env", "large"]`), []byte(`{".env": "ab", "other": "cd"}`))
+	f.Add([]byte(`[".env"]`), []byte(`{".env": 1`))
+	f.Fuzz(func(t *testing.T, names, content []byte) {
+		var want, got WithheldSums
+		if json.Unmarshal(names, &want) != nil {
+			return
+		}
+		before, _ := json.Marshal(want)
+		want.Fill(content)
+		after, _ := json.Marshal(want)
+		if string(after) != string(before) {
+			t.Errorf("with hashes, got the JSON %s, want %s", after, before)
+		}
+		err := json.Unmarshal(after, &got)
+		got.Fill(WithheldContent(want, nil))
+		if err != nil || !maps.Equal(got, want) {
+			t.Errorf("got %v and %v, want %v", got, err, want)
+		}
+	})
+}

@@ -1,0 +1,40 @@
+package cluster
+
+import (
+	"context"
+	"errors"
+	"testing"
+
+	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/history"
+)
+
+func TestLeadNeedsALeader(t *testing.T) {
+	a := operate(t, "n1", "n2")
+	a.Can.LeadershipMover = struct{ reckon.LeadershipMover }{}
+	ctx, cancel := context.WithCancel(t.Context())
+	cancel() // so that it tries once
+	if err := a.Lead(ctx, "n1"); !errors.Is(err, reckon.ErrNoLeader) {
+		t.Errorf("while nobody leads: %v", err)
+	}
+	a.Monitor.Saw(1, "n1", reckon.Status{Leader: true, Term: 2}, nil)
+	if err := a.Lead(ctx, "n1"); err != nil {
+		t.Errorf("while n1 leads: %v", err)
+	}
+}
+
+func (unseen) Enter(_ string, undo undoFunc) undoFunc { return undo }
+
+func TestFailedHealIsRecordedAtOnce(t *testing.T) {
+	a := operate(t, "n1", "n2")
+	var last history.Event
+	a.Event = func(e history.Event) { last = e }
+	heal, err := a.Do(t.Context(), unseen{}, "n2", reckon.AdminPromote) // the store has no learners
+	if err != nil {
+		t.Fatal(err)
+	}
+	err = heal(t.Context())
+	if err == nil || last.Kind != history.Missed || last.End != history.EndHealed || last.Subject != "n2" {
+		t.Errorf("the heal returned %v, and recorded %v", err, last)
+	}
+}

@@ -1,0 +1,202 @@
+package cluster
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"path/filepath"
+	"strings"
+	"syscall"
+	"testing"
+	"time"
+
+	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/link"
+	"github.com/reckon-bench/reckon/reckon/runner/clusterstate"
+)
+
+// exited is how a bed logs that n1 aborted under a fault that explains it.
+const exited = "down n1 signal: aborted, after: "
+
+// harm applies a disk fault to n1 that does nothing, or fails with the error.
+func (b *bed) harm(t *testing.T, trouble reckon.DiskFault, fails error) (func(context.Context) error, error) {
+	b.Harmer = harmFunc(func(Process) (func() (string, error), string, error) {
+		return func() (string, error) { return "mended", nil }, "harmed", fails
+	})
+	fault := reckon.Harm{Kind: reckon.DiskTrouble, Disk: trouble}
+	return b.ViewFor(0, nil).Nodes()[0].(reckon.Harmable).Harm(t.Context(), fault)
+}
+
+// A store that exits under a disk fault is not blamed for it, but it is once the fault has ended or has failed.
+func TestOnlyAFaultInEffectExplainsAnExit(t *testing.T) {
+	for _, tc := range []struct {
+		name   string
+		fails  error
+		healed bool
+		want   string
+	}{
+		{"in effect", nil, false, exited},
+		{"healed", nil, true, "ended n1"},
+		{"failed", errors.New("no such disk"), false, "ended n1"},
+	} {
+		t.Run(tc.name, func(t *testing.T) {
+			b := newBed(t, "n1")
+			b.Monitor.Start()
+			heal, err := b.harm(t, reckon.DiskFault{Kind: reckon.DiskFailing}, tc.fails)
+			if !errors.Is(err, tc.fails) {
+				t.Fatal(err)
+			}
+			if tc.healed {
+				if err := heal(t.Context()); err != nil {
+					t.Fatal(err)
+				}
+				b.Answers("n1", following, nil)
+				if b.Verified(); !b.said("healed: mended, and answers again") {
+					t.Errorf("got the events %q", b.events)
+				}
+			}
+			got, want := b.find("n1").activeFaults.Load(), tc.fails == nil && !tc.healed
+			if (got == 1) != want || got < 0 {
+				t.Errorf("got %d faults in effect", got)
+			}
+			if err := b.find("n1").process.Signal(syscall.SIGABRT); err != nil {
+				t.Fatal(err)
+			}
+			b.awaitSaid(t, tc.want)
+		})
+	}
+}
+
+func (b *bed) awaitSaid(t *testing.T, text string) {
+	t.Helper()
+	for end := time.Now().Add(b.Bound); !b.said(text); time.Sleep(ms) {
+		if time.Now().After(end) {
+			t.Fatalf("no event has %q", text)
+		}
+	}
+}
+
+func TestAnExitAfterAHealedDiskFaultIsFollowedByARestart(t *testing.T) {
+	b := newBed(t, "n1")
+	n := b.find("n1")
+	first := n.process
+	n.hadFault.Store(true)
+	fmt.Fprintln(n.log, "panic: write wal: no space left on device")
+	if err := first.Signal(syscall.SIGABRT); err != nil {
+		t.Fatal(err)
+	}
+	b.awaitSaid(t, exited)
+	err := b.await(within(t, b.Bound), func(v clusterstate.View) error {
+		if !v.Node("n1").Alive {
+			return errors.New("it was not started again")
+		}
+		return nil
+	})
+	if err != nil || b.Whose(first.PID()) != "" {
+		t.Errorf("got %v, and the status %+v", err, b.Status())
+	}
+}
+
+func TestFaultsThatANodeCannotHave(t *testing.T) {
+	b := newBed(t, "n1")
+	for _, want := range []error{nil, reckon.ErrDiskDamaged} {
+		if _, err := b.harm(t, reckon.DiskFault{Kind: reckon.DiskRot}, nil); !errors.Is(err, want) {
+			t.Errorf("bit rot: got %v, want %v", err, want)
+		}
+	}
+	_, err := b.ViewFor(1, nil).Nodes()[0].Hold(t.Context(), reckon.PowerOff)
+	if !strings.Contains(fmt.Sprint(err), "no disk of its own") {
+		t.Errorf("a power cut without a disk: got %v", err)
+	}
+	b.hold(t, 2, reckon.Terminated)
+	if !b.said("is gone (signal: terminated)") {
+		t.Errorf("got the events %q", b.events)
+	}
+	_, err = b.ViewFor(3, nil).Nodes()[0].Hold(t.Context(), reckon.PowerOff)
+	if !strings.Contains(fmt.Sprint(err), "no disk of its own") {
+		t.Errorf("a power cut of a dead node without a disk: got %v", err)
+	}
+	if _, err := b.harm(t, reckon.DiskFault{Kind: reckon.DiskSlow}, nil); fmt.Sprint(err) != "n1: it is dead" {
+		t.Errorf("a slow disk on a dead node: got %v", err)
+	}
+}
+
+func TestOnlyNewControlGroupsRestartAProcess(t *testing.T) {
+	n := newBed(t, "n1").find("n1")
+	first, missing := n.process.PID(), []string{filepath.Join(t.TempDir(), "cgroup.procs")}
+	for _, files := range [][]string{missing, nil} {
+		if pid, err := n.SetCgroups(files, files != nil); pid != first || err != nil || n.hasExited() {
+			t.Errorf("%v: got process %d, %v, want %d to keep running", files, pid, err, first)
+		}
+	}
+	if _, err := n.SetCgroups(missing, false); !errors.Is(err, syscall.ENOENT) || !n.hasExited() {
+		t.Errorf("got %v, want a restart that fails on the missing group", err)
+	}
+}
+
+func TestStatusShowsHolds(t *testing.T) {
+	b := newBed(t, "n1")
+	for i, state := range []reckon.State{reckon.Running, reckon.Paused, reckon.Dead} {
+		if state != reckon.Running {
+			b.hold(t, i, state)
+		}
+		if s := b.Status()[0]; s.Paused != (i > 0) || s.Dead != (i > 1) || b.Whose(s.PID) != "n1" {
+			t.Errorf("after %v: got %+v", state, s)
+		}
+	}
+}
+
+func TestHoldsOfOtherProcessesAreRecorded(t *testing.T) {
+	for want, hold := range map[string]func(*View) reckon.Node{
+		"c1":   func(v *View) reckon.Node { return v.Instance("c1") },
+		"api1": func(v *View) reckon.Node { return v.Nodes()[0] },
+	} {
+		v, log := newVirtual(time.Second, "n1"), &powerLog{}
+		v.Workers = fakeWorkers{holder: log, standIn: "api1"}
+		release, err := hold(v.ViewFor(0, nil)).Hold(t.Context(), reckon.Paused)
+		if err == nil {
+			err = release(t.Context())
+		}
+		if err != nil || v.logged(want+" struck: paused;") == "" || v.logged(want+" healed: not paused;") == "" {
+			t.Errorf("%s: got %v, and the events %q", want, err, v.events)
+		}
+	}
+}
+
+// idleFabric accepts every change, and counts nothing.
+type idleFabric struct{ link.Fabric }
+
+func (idleFabric) Apply(context.Context, link.Matrix) error { return nil }
+
+func (idleFabric) Counters(context.Context) (map[link.Path]link.Counters, error) {
+	return nil, errors.ErrUnsupported
+}
+
+func TestWhatIsLeftIsUndone(t *testing.T) {
+	c := newVirtual(time.Second)
+	net, err := link.NewNet(t.Context(), idleFabric{}, link.Matrix{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	verifier := NewVerifier(VerifierConfig{
+		Prober: NewProber(c.Clock, nil), Net: net, Fabric: idleFabric{}, Event: c.Event, RunCtx: t.Context(),
+	})
+	defer verifier.Wait()
+	c.Links = NewLinks(LinksConfig{Clock: c.Clock, Net: net, Verifier: verifier})
+	v := c.ViewFor(3, nil)
+	if _, err := v.Cut(t.Context(), []link.Path{{From: "n1", To: "n2"}}, reckon.Drop); err != nil {
+		t.Fatal(err)
+	}
+	heal, err := v.Degrade(t.Context(), link.Matrix{{From: "n1", To: "n3"}: {Delay: ms}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := heal(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	for _, want := range []string{"cut: n1>n2", ""} {
+		if left := c.Undo(t.Context(), 3); left != want || !v.Links().Perfect() {
+			t.Errorf("got %q left and the links %v, want %q", left, v.Links(), want)
+		}
+	}
+}

@@ -1,0 +1,66 @@
+package conductor
+
+import (
+	"context"
+	"errors"
+	"sync"
+	"testing"
+
+	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/reckon/lib/clock"
+	"github.com/reckon-bench/reckon/reckon/machine/capture"
+)
+
+// events is a record of events alone.
+type events struct {
+	reckon.Recorder
+	mu  sync.Mutex
+	all []history.Event
+}
+
+func (r *events) Event(e history.Event) error {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.all = append(r.all, e)
+	return nil
+}
+
+// What a signal brings about before the load is an interruption, whatever the error is; what the run itself ends by
+// makes it inconclusive.
+func TestInterruptionsAreNoHarnessErrors(t *testing.T) {
+	few, broken := errors.New("0 nodes are there, want 2"), errors.New("the links ended")
+	signalled, cancel := context.WithCancel(t.Context())
+	cancel()
+	aborted, abort := context.WithCancelCause(t.Context())
+	abort(broken)
+	for _, c := range []struct {
+		name   string
+		loaded bool
+		fatal  error
+		ctx    context.Context
+		err    error
+		want   history.EventKind
+	}{
+		{"a signal while workers gather", false, nil, signalled, few, history.Interrupted},
+		{"no signal", false, nil, t.Context(), few, history.Harness},
+		{"a signal after the load, and an error by itself", true, nil, signalled, few, history.Harness},
+		{"a signal and a part of the run that has ended", false, broken, signalled, few, history.Harness},
+		{"a part of the run that has ended", false, broken, aborted, few, history.Harness},
+		{"an error that is one of the signal", false, nil, signalled, context.Canceled, history.Interrupted},
+	} {
+		rec := &events{}
+		r := Run{Journal: NewJournal(rec, clock.NewMonotonic(clock.Epoch()), new(capture.Set), func(error) {}), loaded: c.loaded}
+		r.Aborter = &Aborter{Journal: r.Journal, Abort: func(error) {}}
+		if c.fatal != nil {
+			r.Aborter.Fatal(c.fatal)
+		}
+		err := r.Prepare(c.ctx, func(context.Context) error { return c.err }, func(context.Context) error {
+			t.Errorf("%s: a step follows one that failed", c.name)
+			return nil
+		})
+		if len(rec.all) != 1 || rec.all[0].Kind != c.want || (err == nil) != (c.want == history.Interrupted) {
+			t.Errorf("%s: recorded %v, and returned %v; want %s", c.name, rec.all, err, c.want)
+		}
+	}
+}

@@ -1,0 +1,81 @@
+package conductor
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+
+	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/reckon/plan"
+	"github.com/reckon-bench/reckon/reckon/runner/load"
+)
+
+// This part reads every key through each member separately, after the load.
+
+// FinalReads has what the reads need from the run.
+type FinalReads struct {
+	Plan    *plan.Plan
+	Journal *Journal
+	Members []reckon.Member                 // to read through
+	Without []string                        // members to skip, as they were down throughout
+	Dial    func(member string) reckon.Dial // returns the dial function for reads from the member
+
+	timeout time.Duration // of one attempt
+}
+
+// ReadFinal reads every key through every member.
+func ReadFinal(ctx context.Context, c FinalReads) error {
+	c.Journal.Phase("final")
+	c.timeout = c.Plan.Timeouts().FinalRead
+	defer c.Journal.ReportOps("final", c.Plan.FinalKeys()*(len(c.Members)-len(c.Without)), "reads done")()
+	var g errgroup.Group
+	for _, m := range c.Members {
+		if !slices.Contains(c.Without, m.Name) {
+			g.Go(func() error { return c.readMember(ctx, m) })
+		}
+	}
+	return g.Wait()
+}
+
+// readMember reads every key through a client that uses only m.
+func (c FinalReads) readMember(ctx context.Context, m reckon.Member) error {
+	client, err := c.Plan.DialLoad()(ctx, []reckon.Member{m}, c.Dial(m.Name))
+	if err != nil {
+		return fmt.Errorf("dial %s for the final reads: %w", m.Name, err)
+	}
+	defer client.Close()
+	var g errgroup.Group
+	g.SetLimit(plan.AtOnce)
+	var ps load.Processes
+	for op := range c.Plan.Finals(c.Plan.Setting) {
+		if errors.Is(ctx.Err(), context.Canceled) { // after a timeout, the remaining reads are recorded as failed
+			return cmp.Or(g.Wait(), ctx.Err())
+		}
+		op.Client = m.Name
+		g.Go(func() error { return c.readWithRetries(ctx, client, &ps, op) })
+	}
+	return g.Wait()
+}
+
+// readWithRetries tries the read until it succeeds, a few times at most. Every attempt is recorded, and a failed read
+// is not an error.
+func (c FinalReads) readWithRetries(ctx context.Context, client reckon.Client, ps *load.Processes, op reckon.Op) error {
+	for range plan.FinalAttempts {
+		octx, cancel := context.WithTimeout(ctx, c.timeout)
+		op.Due = c.Journal.Clock.Now()
+		slot, _ := ps.Begin(&op, c.Journal.Clock, 0, 1)
+		done := client.Do(octx, op)
+		cancel()
+		ps.End(slot, done, c.Journal.Clock, c.Journal.Op)
+		if done.Outcome == history.OK || ctx.Err() != nil {
+			break
+		}
+	}
+	return nil
+}

@@ -1,0 +1,46 @@
+package conductor
+
+import (
+	"context"
+	"fmt"
+	"sync"
+	"time"
+
+	"github.com/reckon-bench/reckon/reckon/lib/human"
+)
+
+// reportEvery is the time between two lines about a long step.
+const reportEvery = 5 * time.Second
+
+// Note shows one line of progress.
+func (j *Journal) Note(format string, args ...any) {
+	j.progress.mu.Lock()
+	defer j.progress.mu.Unlock()
+	j.progress.note(j.Clock.Now(), format, args...)
+}
+
+// Report shows a line of progress every few seconds until stop is called. A short step shows none.
+func (j *Journal) Report(line func() string) (stop func()) {
+	ctx, cancel := context.WithCancel(context.Background())
+	var reporting sync.WaitGroup
+	reporting.Go(func() {
+		for {
+			select {
+			case <-ctx.Done():
+				return
+			case <-time.After(reportEvery):
+			}
+			j.Note("%s", line())
+		}
+	})
+	return func() { cancel(); reporting.Wait() }
+}
+
+// ReportOps is Report for a step that needs total acknowledged operations. what names them, such as "keys written".
+func (j *Journal) ReportOps(step string, total int, what string) (stop func()) {
+	before := j.acknowledged.Load()
+	return j.Report(func() string {
+		done := int(j.acknowledged.Load() - before)
+		return fmt.Sprintf("%s: %s of %s %s", step, human.Count(done), human.Count(total), what)
+	})
+}

@@ -1,0 +1,27 @@
+package conductor
+
+import (
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/reckon-bench/reckon/reckon/lib/clock"
+	"github.com/reckon-bench/reckon/reckon/runner/load"
+)
+
+func TestALongStepShowsItsProgress(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		j := &Journal{Clock: clock.NewMonotonic(clock.Epoch())}
+		j.Progress(load.Progress{Preloaded: 7}) // of an earlier step
+		stop := j.ReportOps("preload", 1_000_000, "keys written")
+		j.ops.Add(200_000) // with the unanswered attempts
+		j.Progress(load.Progress{Preloaded: 153_253})
+		time.Sleep(reportEvery * 3 / 2)
+		stop()
+		notes := j.progress.takeSnapshot(0).Notes
+		if len(notes) != 1 || !strings.HasSuffix(notes[0], "preload: 153,253 of 1,000,000 keys written") {
+			t.Errorf("%q", notes)
+		}
+	})
+}

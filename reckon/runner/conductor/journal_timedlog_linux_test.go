@@ -1,0 +1,43 @@
+package conductor
+
+import (
+	"bytes"
+	"fmt"
+	"io"
+	"testing"
+	"time"
+
+	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/lib/clock"
+)
+
+type closingBuffer struct{ bytes.Buffer }
+
+func (*closingBuffer) Close() error { return nil }
+
+type logRecorder struct {
+	reckon.Recorder
+	log, times closingBuffer
+}
+
+func (r *logRecorder) Log(string) (io.WriteCloser, error) { return &r.log, nil }
+
+func (r *logRecorder) LogTimes(string) (io.WriteCloser, int64, error) {
+	return &r.times, int64(r.log.Len()), nil
+}
+
+func TestLogRecordsArrivals(t *testing.T) {
+	r := new(logRecorder)
+	r.log.WriteString("old\n") // of an earlier process
+	log, err := NewJournal(r, new(clock.Monotonic), nil, nil).Log("app")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, at := range []time.Duration{2e6, 2e6 + 1, 5e6} {
+		log.(*timedLog).now = func() time.Duration { return at }
+		fmt.Fprintln(log, "x")
+	}
+	if r.log.String() != "old\nx\nx\nx\n" || r.times.String() != "4 2000000\n8 5000000\n" {
+		t.Errorf("log %q, times %q", r.log.String(), r.times.String())
+	}
+}

@@ -1,0 +1,174 @@
+package conductor
+
+import (
+	"context"
+	"errors"
+	"io"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/reckon/lib/clock"
+	"github.com/reckon-bench/reckon/reckon/machine/capture"
+	"github.com/reckon-bench/reckon/reckon/plan"
+	"github.com/reckon-bench/reckon/reckon/runner/driver"
+)
+
+// idleStore is a system that is asked for no key.
+type idleStore struct {
+	reckon.System
+	agree time.Duration
+}
+
+type idleClient struct{ reckon.Client }
+
+func (idleClient) Close() error { return nil }
+
+func (s idleStore) Serving() reckon.Serving { return reckon.Serving{Agree: s.agree} }
+
+func (idleStore) Dial(context.Context, []reckon.Member, reckon.Dial) (reckon.Client, error) {
+	return idleClient{}, nil
+}
+
+func TestRunThatDoesNotSettle(t *testing.T) {
+	const timeout = time.Hour
+	for _, c := range []struct {
+		name          string
+		missing       []string
+		agree         time.Duration
+		interruptAt   time.Duration
+		collectErr    error
+		want          history.EventKind
+		wantWait      time.Duration
+		wantCollected []string
+		crashed       []string
+	}{
+		{name: "one node is missing", missing: []string{"n1"},
+			want: history.Unsettled, wantWait: timeout, wantCollected: []string{"n2", "n3"}},
+		{name: "the others fail later", missing: []string{"n2"}, collectErr: errors.New("no leader"),
+			want: history.Unsettled, wantWait: timeout, wantCollected: []string{"n1", "n3"}},
+		{name: "a minority serves", missing: []string{"n1", "n2"},
+			want: history.Unsettled, wantWait: timeout, wantCollected: []string{"n3"}},
+		{name: "a crash", missing: []string{"n1"}, crashed: []string{"n1"},
+			want: history.Unsettled, wantCollected: []string{"n2", "n3"}},
+		{name: "a majority crashes", missing: []string{"n1", "n2", "n3"}, crashed: []string{"n1", "n2"},
+			want: history.Unsettled},
+		{name: "no node serves", missing: []string{"n1", "n2", "n3"}, want: history.Unsettled, wantWait: timeout},
+		{name: "nodes may differ", missing: []string{"n1"}, agree: time.Second,
+			want: history.Unsettled, wantWait: timeout},
+		{name: "an interrupt", missing: []string{"n1"}, interruptAt: time.Minute,
+			want: history.Interrupted, wantWait: time.Minute},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			p := &plan.Plan{Members: []reckon.Member{{Name: "n1"}, {Name: "n2"}, {Name: "n3"}}}
+			p.System, p.Options.SettleTimeout, p.Bounds.Settle = idleStore{agree: c.agree}, new(timeout), time.Second
+			rec := &events{}
+			var collected []string
+			verified := false
+			p.Setting.HasTrees = true
+			r := Run{
+				Plan: p, Drivers: driver.NewPool(driver.PoolConfig{Plan: p}),
+				Journal: NewJournal(rec, clock.NewMonotonic(clock.Epoch()), new(capture.Set), func(error) {}),
+				During: func(context.Context, time.Duration, time.Duration) After {
+					return After{Heal: func(context.Context) error { return nil }, Wait: func() error { return nil }}
+				},
+				Settled: func(ctx context.Context) (history.Event, error) {
+					if c.crashed == nil {
+						<-ctx.Done()
+					}
+					return history.Event{}, errors.New("a node does not serve")
+				},
+				Monitor: fixedMonitor{c.missing, c.crashed},
+				Finish:  func(context.Context) error { verified = true; return errors.New("a worker is missing") },
+				Reads:   func() FinalReads { return FinalReads{Dial: func(string) reckon.Dial { return nil }} },
+				Collect: func(_ context.Context, serving []reckon.Member) error {
+					for _, m := range serving {
+						collected = append(collected, m.Name)
+					}
+					return c.collectErr
+				},
+			}
+			r.Aborter = &Aborter{Journal: r.Journal, Abort: func(error) {}}
+			for _, node := range c.crashed {
+				r.Aborter.FatalAs(history.NewEnded(node, "panic"), errors.New("panic"))
+			}
+			ctx, interrupt := context.WithCancel(t.Context())
+			defer interrupt()
+			if c.interruptAt > 0 {
+				time.AfterFunc(c.interruptAt, interrupt)
+			}
+			start := time.Now()
+			if err := r.Execute(ctx); err != nil || time.Since(start) != c.wantWait {
+				t.Errorf("%s: got %v after %v, want no error after %v", c.name, err, time.Since(start), c.wantWait)
+			}
+			got := slices.DeleteFunc(rec.all, func(e history.Event) bool {
+				return e.Kind == history.Phase || e.Kind == history.Ended
+			})
+			if want := len(c.wantCollected) >= 2; verified != want {
+				t.Errorf("%s: the final verify ran: %v, want %v", c.name, verified, want)
+			}
+			if len(got) != 1 || got[0].Kind != c.want || !slices.Equal(collected, c.wantCollected) {
+				t.Fatalf("%s: recorded %v and collected from %v, want %s and %v",
+					c.name, got, collected, c.want, c.wantCollected)
+			}
+			e := got[0]
+			if e.Kind == history.Unsettled && (e.Bound() != timeout || !slices.Equal(e.Waived(), c.missing)) {
+				t.Errorf("%s: got %v, want the timeout and %v", c.name, e, c.missing)
+			}
+		})
+	}
+}
+
+// A wrong answer of the store may be why the workers failed, and only its history can show that.
+func TestHistoryIsCollectedAfterTheWorkersFail(t *testing.T) {
+	p := &plan.Plan{Members: []reckon.Member{{Name: "n1"}}}
+	p.System, p.Bounds.Settle, p.Bounds.Final = idleStore{}, time.Minute, time.Minute
+	missing := errors.New("a worker is missing")
+	collected := false
+	r := Run{
+		Plan: p, Drivers: driver.NewPool(driver.PoolConfig{Plan: p}),
+		Journal: NewJournal(&events{}, clock.NewMonotonic(clock.Epoch()), new(capture.Set), func(error) {}),
+		During: func(context.Context, time.Duration, time.Duration) After {
+			return After{Heal: func(context.Context) error { return nil }, Wait: func() error { return nil }}
+		},
+		Settled: func(context.Context) (history.Event, error) { return history.Event{Kind: history.Settled}, nil },
+		Finish:  func(context.Context) error { return missing },
+		Reads:   func() FinalReads { return FinalReads{Dial: func(string) reckon.Dial { return nil }} },
+		Collect: func(context.Context, []reckon.Member) error { collected = true; return nil },
+	}
+	r.Aborter = &Aborter{Journal: r.Journal, Abort: func(error) {}}
+	if err := r.Execute(t.Context()); !errors.Is(err, missing) || !collected {
+		t.Errorf("got %v, and collected is %t; want the workers' error, and true", err, collected)
+	}
+}
+
+func TestInterruptEndsTheWaitForWatches(t *testing.T) {
+	p := &plan.Plan{Setting: reckon.Setting{Clients: []string{"c1"}, HasWatches: true}}
+	rec := &events{}
+	r := Run{Plan: p, Journal: NewJournal(rec, clock.NewMonotonic(clock.Epoch()), new(capture.Set), func(error) {})}
+	r.Aborter = &Aborter{Journal: r.Journal}
+	r.Drivers = driver.NewPool(driver.PoolConfig{
+		Plan: p, Log: func(name string) (io.WriteCloser, error) { return os.Create(filepath.Join(t.TempDir(), name)) },
+		RunInProcess: func(in io.Reader, _ io.Writer) { _, _ = io.Copy(io.Discard, in) }, // its watches never catch up
+	})
+	if err := r.Drivers.Start(); err != nil {
+		t.Fatal(err)
+	}
+	defer r.Drivers.Close()
+	ctx, interrupt := context.WithCancel(t.Context())
+	interrupt()
+	if err := r.stopObservers(ctx); err != nil || len(rec.all) != 1 || !strings.Contains(rec.all[0].Detail, "watches") {
+		t.Errorf("got %v and %v, want an interruption that names the watches", err, rec.all)
+	}
+}
+
+type fixedMonitor struct{ missing, crashed []string }
+
+func (m fixedMonitor) NotServing(time.Duration) []string { return m.missing }
+func (m fixedMonitor) Crashed() []string                 { return m.crashed }

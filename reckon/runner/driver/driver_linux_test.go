@@ -1,0 +1,218 @@
+package driver
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"fmt"
+	"io"
+	"iter"
+	"runtime"
+	"runtime/debug"
+	"strconv"
+	"strings"
+	"sync"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"golang.org/x/sys/unix"
+
+	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/reckon/lib/clock"
+	"github.com/reckon-bench/reckon/reckon/plan"
+	"github.com/reckon-bench/reckon/reckon/runner/load"
+)
+
+// Lines are written whole and in order, and a flush returns although others go on adding.
+func TestLineWriter(t *testing.T) {
+	r, w := io.Pipe()
+	var got bytes.Buffer
+	read := make(chan struct{})
+	go func() {
+		defer close(read)
+		_, _ = io.Copy(&got, r)
+	}()
+	l := newLineWriter(w)
+	var wg sync.WaitGroup
+	const writers, lines = 8, 2000
+	for i := range writers {
+		wg.Go(func() {
+			for n := range lines {
+				l.op(reckon.Op{Client: strconv.Itoa(i), Process: n})
+			}
+		})
+	}
+	for range 20 {
+		if err := l.flush(); err != nil { // while they are at it
+			t.Fatal(err)
+		}
+	}
+	wg.Wait()
+	l.line("done")
+	if err := l.flush(); err != nil {
+		t.Fatal(err)
+	}
+	w.Close()
+	<-read
+	all := strings.Split(strings.TrimSuffix(got.String(), "\n"), "\n")
+	if len(all) != writers*lines+1 || all[len(all)-1] != "done" {
+		t.Fatalf("%d lines, the last %q", len(all), all[len(all)-1])
+	}
+	next := map[string]int{}
+	for _, line := range all[:len(all)-1] {
+		var op reckon.Op
+		if err := json.Unmarshal([]byte(line), &op); err != nil {
+			t.Fatal(err)
+		}
+		if op.Process != next[op.Client] {
+			t.Fatalf("writer %s: line %d, want %d", op.Client, op.Process, next[op.Client])
+		}
+		next[op.Client]++
+	}
+}
+
+// A reader that went away is an error, and nobody waits for it.
+func TestLineWriterWithoutReader(t *testing.T) {
+	r, w := io.Pipe()
+	r.Close()
+	l := newLineWriter(w)
+	l.line("x")
+	if err := l.flush(); err == nil {
+		t.Error("no error")
+	}
+	l.line("y")
+	if err := l.flush(); err == nil {
+		t.Error("no error the second time")
+	}
+}
+
+// BenchmarkOffer offers operations for two seconds on one core, through all of a load driver but
+// its client, which does nothing: pacing, processes, recording and encoding. It reports the
+// generator's lag and the CPU that an operation costs, and fails where it could not keep up at all.
+func BenchmarkOffer(b *testing.B) {
+	for _, rate := range []int{1000, 4000, 100_000} {
+		b.Run(fmt.Sprintf("rate=%d", rate), func(b *testing.B) { benchmarkOffer(b, rate) })
+	}
+}
+
+func benchmarkOffer(b *testing.B, rate int) {
+	const length = 2 * time.Second
+	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
+	defer debug.SetGCPercent(debug.SetGCPercent(driverGC)) // as Main does
+	for b.Loop() {
+		mono := clock.NewMonotonic(clock.Epoch())
+		d := newDriver(plan.Parts{}, Job{Epoch: mono.Epoch()}, nil, nil, newLineWriter(io.Discard))
+		stop := d.reportEvery(progressEvery)
+		g := load.NewGenerator(load.Config{
+			Name: "c1", Clock: mono, Wait: clock.Waiter(mono), Record: d.record, Client: acknowledging{},
+			Timeout: 5 * time.Second, InFlight: plan.MaxInFlight, Clients: 1, Processes: &d.processes,
+		})
+		before := cpuTime(b)
+		start := mono.Now() + 10*time.Millisecond
+		offered, lag, err := g.Offer(b.Context(), evenly(time.Second/time.Duration(rate)), start, start+length)
+		stop()
+		if err != nil || offered != rate*int(length/time.Second) {
+			b.Fatalf("offered %d: %v", offered, err)
+		}
+		took := (mono.Now() - start).Seconds()
+		b.ReportMetric(float64(offered)/took, "ops/s")
+		b.ReportMetric(float64((cpuTime(b)-before).Nanoseconds())/1e3/float64(offered), "cpu-us/op")
+		b.ReportMetric(float64(lag.ValueAtQuantile(50))/1e3, "lag-p50-us")
+		b.ReportMetric(float64(lag.ValueAtQuantile(99))/1e3, "lag-p99-us")
+	}
+}
+
+// cpuTime returns how long this process has worked.
+func cpuTime(b *testing.B) time.Duration {
+	var u unix.Rusage
+	if err := unix.Getrusage(unix.RUSAGE_SELF, &u); err != nil {
+		b.Fatal(err)
+	}
+	return time.Duration(u.Utime.Nano() + u.Stime.Nano())
+}
+
+// acknowledging is a client that acknowledges everything at once.
+type acknowledging struct{}
+
+func (acknowledging) Do(_ context.Context, op reckon.Op) reckon.Op {
+	op.Outcome = history.OK
+	return op
+}
+
+func (acknowledging) Close() error { return nil }
+
+// evenly is writes without end, one every gap.
+func evenly(gap time.Duration) iter.Seq[reckon.Op] {
+	return func(yield func(reckon.Op) bool) {
+		for i := 0; yield(reckon.Op{Kind: history.Write, Key: "k", Value: strconv.Itoa(i), Due: time.Duration(i) * gap}); i++ {
+		}
+	}
+}
+
+// dead is a client program that has ended.
+type dead struct{ acknowledging }
+
+func (dead) Do(_ context.Context, op reckon.Op) reckon.Op {
+	op.Outcome, op.Error = history.Failed, "the client program ended"
+	return op
+}
+
+func (dead) Ended() bool { return true }
+
+// A load whose client ended by itself is not what was planned, and the report says why.
+func TestLoadWithoutClient(t *testing.T) {
+	r, w := io.Pipe()
+	d := newDriver(plan.Parts{}, Job{Setting: reckon.Setting{Clients: []string{"c1"}}}, nil, dead{}, newLineWriter(w))
+	go d.load(t.Context(), 0)
+	for line := range readLines(r) {
+		text, done := strings.CutPrefix(line, "done ")
+		if !done {
+			continue
+		}
+		var got Report
+		if err := json.Unmarshal([]byte(text), &got); err != nil || got.Error != "the client program ended" {
+			t.Errorf("%s, %v", line, err)
+		}
+		return
+	}
+}
+
+// slowStarters is a system whose client programs need two seconds to start.
+type slowStarters struct{ reckon.System }
+
+type slowStarter struct {
+	acknowledging
+	ready time.Time
+}
+
+func (slowStarters) Dial(context.Context, []reckon.Member, reckon.Dial) (reckon.Client, error) {
+	return slowStarter{ready: time.Now().Add(2 * time.Second)}, nil
+}
+
+func (slowStarter) Ended() bool { return false }
+
+func (c slowStarter) Do(ctx context.Context, op reckon.Op) reckon.Op {
+	_ = clock.Rest(ctx, time.Until(c.ready))
+	return op
+}
+
+func TestLoadWaitsForClientPrograms(t *testing.T) {
+	// The client of the probes needs two seconds, and --client-ready is a minute.
+	for needs, want := range map[time.Duration]time.Duration{
+		0: 2 * time.Second, 5 * time.Second: 5 * time.Second, time.Hour: time.Minute,
+	} {
+		out := newLineWriter(io.Discard)
+		synctest.Test(t, func(t *testing.T) {
+			p := plan.Parts{System: slowStarters{}}
+			start := time.Now()
+			p.Options.ClientReady = time.Minute
+			job := Job{Members: []reckon.Member{{Name: "n1"}}}
+			newDriver(p, job, nil, slowStarter{ready: start.Add(needs)}, out).awaitClients(t.Context())
+			if got := time.Since(start); got != want {
+				t.Errorf("the load's client needs %v: waited %v, want %v", needs, got, want)
+			}
+		})
+	}
+}

@@ -1,0 +1,121 @@
+package testbed
+
+import (
+	"maps"
+	"net"
+	"net/netip"
+	"strings"
+	"testing"
+
+	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/link"
+	"github.com/reckon-bench/reckon/reckon/machine/hosttest"
+	"github.com/reckon-bench/reckon/reckon/machine/testenv"
+	"github.com/reckon-bench/reckon/reckon/plan"
+)
+
+// twoNodes builds the nodes n1 and n2 with the congestion control.
+func twoNodes(t *testing.T, links, name string) *Testbed {
+	t.Helper()
+	hosttest.Need(t)
+	p := &plan.Plan{Links: link.Matrix{{From: "n1", To: "n2"}: {}, {From: "n2", To: "n1"}: {}}}
+	p.Options.Links, p.Options.CongestionControl = links, name
+	for i, n := range []string{"n1", "n2"} {
+		addr := netip.AddrFrom4([4]byte{10, 1, 0, byte(i + 1)})
+		p.Hosts = append(p.Hosts, plan.Host{Name: n, Addr: addr})
+		p.Members = append(p.Members, reckon.Member{Name: n, Addr: addr})
+	}
+	config := testConfig(t)
+	config.Plan = p
+	bed := New(t.Context(), config)
+	t.Cleanup(func() { bed.Stop(); bed.Close() })
+	if err := bed.Build(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	return bed
+}
+
+// connectNodes opens a connection from n1 to n2, and one from n2 to itself.
+func connectNodes(t *testing.T, bed *Testbed) {
+	t.Helper()
+	var listener net.Listener
+	if err := bed.Hosts["n2"].Do(func() (err error) { listener, err = net.Listen("tcp", ":80"); return err }); err != nil {
+		t.Fatal(err)
+	}
+	defer listener.Close()
+	for _, from := range bed.Hosts {
+		dialed, err := from.Dial(t.Context(), "tcp", "10.1.0.2:80")
+		if err != nil {
+			t.Fatal(err)
+		}
+		t.Cleanup(func() { dialed.Close() })
+		accepted, err := listener.Accept()
+		if err != nil {
+			t.Fatal(err)
+		}
+		t.Cleanup(func() { accepted.Close() })
+	}
+}
+
+// At most one of cubic and reno is the machine's default.
+func TestConnectionsHaveThePlannedCongestionControl(t *testing.T) {
+	for _, tc := range []struct {
+		links, name string
+		replug      bool
+	}{
+		{"userspace", "cubic", false}, {"userspace", "reno", true}, {"auto", "cubic", true}, {"auto", "reno", false},
+	} {
+		t.Run(tc.links+" "+tc.name, func(t *testing.T) {
+			if link.CongestionMissing(tc.name) {
+				testenv.Skip(t, "the congestion control "+tc.name)
+			}
+			bed := twoNodes(t, tc.links, tc.name)
+			for _, h := range bed.Hosts {
+				if !tc.replug {
+					break
+				}
+				if err := h.Unplug(); err != nil {
+					t.Fatal(err)
+				}
+				if err := h.Plug(); err != nil {
+					t.Fatal(err)
+				}
+			}
+			connectNodes(t, bed)
+			for name, h := range bed.Hosts {
+				got, err := h.CongestionControls()
+				if want := map[string]int{tc.name: 1}; err != nil || !maps.Equal(got, want) {
+					t.Errorf("connections of %s: got %v, %v; want %v", name, got, err, want)
+				}
+			}
+			if err := bed.RecordLinks(t.Context()); err != nil {
+				t.Error(err)
+			}
+		})
+	}
+}
+
+func TestAnotherCongestionControlIsNoticed(t *testing.T) {
+	if link.CongestionMissing("cubic") {
+		testenv.Skip(t, "the congestion control cubic")
+	}
+	bed := twoNodes(t, "userspace", "cubic")
+	if err := bed.Hosts["n2"].SetCongestionControl("reno"); err != nil {
+		t.Fatal(err)
+	}
+	connectNodes(t, bed)
+	const want = "n2 use the congestion control reno, not cubic"
+	if err := bed.RecordLinks(t.Context()); err == nil || !strings.Contains(err.Error(), want) {
+		t.Errorf("got %v, want an error with %q", err, want)
+	}
+}
+
+func TestHostsWorkWithoutThePlannedCongestionControl(t *testing.T) {
+	for _, name := range []string{link.CongestionHost, "no_such_thing"} {
+		bed := twoNodes(t, "userspace", name)
+		connectNodes(t, bed)
+		if err := bed.RecordLinks(t.Context()); err != nil {
+			t.Errorf("%s: %v", name, err)
+		}
+	}
+}

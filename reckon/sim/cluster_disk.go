@@ -1,0 +1,90 @@
+package sim
+
+import (
+	"errors"
+	"fmt"
+	"path"
+	"slices"
+
+	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/reckon/sim/node"
+	"github.com/reckon-bench/reckon/reckon/sim/world"
+)
+
+// trouble has the node's disk suffer what disks of real members can suffer, by the test face that does so.
+func (s *Cluster) trouble(n *node.Node, t reckon.DiskFault) (harm, error) {
+	switch t.Kind {
+	case reckon.DiskSlow:
+		if t.Times != "" {
+			return s.ofDisk(n, "slow-syncs "+t.Times, "each sync takes one of the measured times")
+		}
+		seen := fmt.Sprintf("each sync takes %v longer", t.Delay)
+		if t.Spread > 0 {
+			seen += fmt.Sprintf(", plus a random time of %v on average", t.Spread)
+		}
+		return s.ofDisk(n, fmt.Sprintf("slow-syncs %v %v", t.Delay, t.Spread), seen)
+	case reckon.DiskStalled:
+		return s.ofDisk(n, "stall", "its requests are not answered")
+	case reckon.DiskLying:
+		return s.ofDisk(n, "ignore-syncs", "its syncs put nothing on the medium")
+	case reckon.DiskTearing:
+		return s.ofDisk(n, "torn-cuts", "a power cut leaves any part of its cache")
+	case reckon.DiskFailing:
+		return s.ofDisk(n, fmt.Sprintf("fail %v", t.Share), "its requests fail")
+	case reckon.DiskFull:
+		return s.ofDisk(n, "fill", "it is full")
+	case reckon.DiskBadSector:
+		return s.ofLog(n, "bad-sector", "the first sector of %s cannot be read")
+	case reckon.DiskRot:
+		return s.ofLog(n, "rot", "a bit of %s is wrong")
+	}
+	return harm{}, errors.New("simulated disks cannot suffer that")
+}
+
+// ofDisk calls a test face of the node's disk.
+func (s *Cluster) ofDisk(n *node.Node, words, seen string) (harm, error) {
+	call, err := world.ParseCall(n.Name + " disk " + words)
+	if err != nil {
+		return harm{}, err
+	}
+	mend, _, err := call.Apply(s.World)
+	return harm{mend, seen, []string{call.String()}}, err
+}
+
+// logFile returns the file that stands for the node's log, and the argument by which a fault hook finds it. For the
+// built-in stores that is the newest segment, and for any other store the largest file. Both are "" without any data.
+func logFile(n *node.Node) (name, argument string) {
+	segments := append(n.Disk.List("wal"), n.Disk.List("gossip")...)
+	if len(segments) > 0 {
+		name = slices.Max(segments)
+		return name, path.Dir(name) // a reduced scenario may have other segments
+	}
+	largest := 0
+	for _, file := range n.Disk.Files() {
+		size, _ := n.Disk.Size(file)
+		if size > largest {
+			name = file
+			largest = size
+		}
+	}
+	return name, name
+}
+
+// ofLog calls a fault hook for the node's log, and restarts the node, which reads its log only then.
+func (s *Cluster) ofLog(n *node.Node, hook, seen string) (harm, error) {
+	name, argument := logFile(n)
+	if name == "" {
+		return harm{}, errors.New("it has no log on its disk")
+	}
+	h, err := s.ofDisk(n, hook+" "+argument, fmt.Sprintf(seen, name))
+	if err == nil {
+		if s.up[n.Name] {
+			s.up[n.Name] = false
+			s.Event(history.NewDown(n.Name, errors.New("killed")))
+		}
+		n.Reboot()
+		h.calls = append(h.calls, n.Name+" reboot")
+	}
+	return h, err
+}

@@ -1,0 +1,44 @@
+package sim
+
+import (
+	"errors"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/reckon-bench/reckon/reckon"
+	simulated "github.com/reckon-bench/reckon/reckon/sim/disk"
+	"github.com/reckon-bench/reckon/reckon/sim/loop"
+	"github.com/reckon-bench/reckon/reckon/sim/network"
+	"github.com/reckon-bench/reckon/reckon/sim/node"
+	"github.com/reckon-bench/reckon/reckon/sim/world"
+)
+
+// The delay of a slow disk is the same for each flush, as that of a real one, and the face that stands for it in a
+// scenario has both times.
+func TestSlowDisk(t *testing.T) {
+	l := loop.New(1)
+	n := &node.Node{Name: "n1", Disk: simulated.New(l, 1, "n1", simulated.NVMe)}
+	c := NewCluster(&world.World{Loop: l, Network: network.New(l, []string{"n1"}), Nodes: []*node.Node{n}}, 0)
+	if err := n.Disk.Write("wal/0", 0, []byte("x"), nil); err != nil {
+		t.Fatal(err)
+	}
+	slow := reckon.DiskFault{Kind: reckon.DiskSlow, Delay: 100 * time.Millisecond}
+	if _, err := c.trouble(n, slow); err != nil {
+		t.Fatal(err)
+	}
+	for range 100 {
+		before, err := l.Now(), errors.New("never answered")
+		n.Disk.Sync("wal/0", func(e error) { err = e })
+		if stopped := l.Run(loop.Stop{}); err != nil || stopped != nil {
+			t.Fatal(err, stopped)
+		}
+		if took := l.Now() - before; took < 100*time.Millisecond || took > 110*time.Millisecond {
+			t.Fatalf("a flush takes %v, want 100 ms more than its own", took)
+		}
+	}
+	slow.Spread = 50 * time.Millisecond
+	if h, err := c.trouble(n, slow); err != nil || !slices.Equal(h.calls, []string{"n1 disk slow-syncs 100ms 50ms"}) {
+		t.Fatalf("%q, %v", h.calls, err)
+	}
+}

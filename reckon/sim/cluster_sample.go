@@ -1,0 +1,94 @@
+package sim
+
+import (
+	"context"
+	"errors"
+	"math"
+	"time"
+
+	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/reckon/sim/loop"
+	"github.com/reckon-bench/reckon/reckon/sim/node"
+	"github.com/reckon-bench/reckon/reckon/sim/world"
+)
+
+var (
+	errSilent   = errors.New("its program is dead or stands still")
+	errNotReady = errors.New("it is not ready to serve")
+)
+
+// Watch records who leads, and which members answer, as the monitor of a real run does: now and then, and whenever look is
+// called. In a store without leaders, a member that is not ready counts as silent: clients that it refuses ask another,
+// and no prober has the refusals on record.
+func (s *Cluster) Watch(leaderless bool) (look func()) {
+	every := s.ElectionTimeout / 20
+	var leader string
+	s.up = map[string]bool{}
+	look = func() {
+		if l := s.Leader(); (l != nil && l.Name != leader) || l == nil && leader != "" {
+			leader = ""
+			e := history.NewLeaderless()
+			if l != nil {
+				leader = l.Name
+				e = history.NewLeads(l.Name, world.Member(l).Status().Term)
+			}
+			s.Event(e)
+		}
+		for _, n := range s.Nodes {
+			var why error
+			if m := world.Member(n); m == nil || n.Frozen() {
+				why = errSilent
+			} else if leaderless && !m.Status().Serves {
+				why = errNotReady
+			}
+			switch {
+			case s.up[n.Name] == (why == nil):
+			case why == nil:
+				s.Event(history.NewUp(n.Name))
+			default:
+				s.Event(history.NewDown(n.Name, why))
+			}
+			s.up[n.Name] = why == nil
+		}
+	}
+	var again func()
+	again = func() {
+		if look(); !s.over {
+			s.Loop.After(every, loop.Label{Kind: loop.Scenario, Subject: loop.Nobody}, again)
+		}
+	}
+	again()
+	s.RecordLeader = look
+	return look
+}
+
+// seenLeader returns the leader for a strike, and has it on record: the strike may end the term before the next sample.
+func (s *Cluster) seenLeader() *node.Node {
+	if s.RecordLeader != nil {
+		s.RecordLeader()
+	}
+	return s.Leader()
+}
+
+var _ reckon.WriteWatcher = (*view)(nil)
+
+// WatchWrites compares the members' revisions with those after the delay.
+func (v *view) WatchWrites(delay time.Duration) func(context.Context, time.Duration) bool {
+	first := int64(math.MaxInt64)
+	v.s.Loop.After(delay, loop.Label{Kind: loop.Scenario, Subject: loop.Nobody}, func() { first = v.s.revision() })
+	return func(ctx context.Context, limit time.Duration) bool {
+		hasWritten := func() bool { return v.s.revision() > first }
+		return hasWritten() || Task(ctx).Await(limit, hasWritten)
+	}
+}
+
+// revision returns the newest revision of any running member.
+func (s *Cluster) revision() (newest int64) {
+	for _, n := range s.Nodes {
+		if m := world.Member(n); m != nil {
+			newest = max(newest, m.Status().Revision)
+		}
+	}
+	return newest
+}

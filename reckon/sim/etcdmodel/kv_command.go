@@ -1,0 +1,120 @@
+package etcdmodel
+
+import (
+	"encoding/binary"
+	"encoding/json"
+	"errors"
+
+	"github.com/reckon-bench/reckon/reckon/history"
+)
+
+// A Command is anything that changes a store, apart from the write of one key.
+type Command struct {
+	Txn     *history.Txn `json:",omitempty"`
+	Verb    history.Verb `json:",omitempty"` // Grant and Revoke
+	Lease   int64        `json:",omitempty"`
+	TTL     int64        `json:",omitempty"`
+	Delete  *string      `json:",omitempty"` // key
+	Compact int64        `json:",omitempty"` // revision
+}
+
+// A Result is what came of a command.
+type Result struct {
+	Revision int64 // of the change; 0: there was none
+	Held     bool
+	Answers  []history.Answer
+	Refused  error // in etcd's words; every member refuses alike
+}
+
+// What a log entry holds: the number of its request, a kind, and a write of one key or, more rarely, a
+// Command.
+const (
+	putEntry     = 'p'
+	commandEntry = 'j'
+	entryHead    = 8 + 1
+)
+
+// ErrEntry is the error of an entry that holds no command.
+var ErrEntry = errors.New("a log entry holds no command")
+
+// Encode returns the log entry of an operation that changes the store.
+func Encode(number uint64, op *history.Op) []byte {
+	if op.Txn == nil && op.Verb == history.Data && !op.Delete {
+		b := make([]byte, 0, entryHead+4+len(op.Key)+len(op.Value))
+		b = append(binary.LittleEndian.AppendUint64(b, number), putEntry)
+		b = binary.AppendVarint(b, op.Lease)
+		b = binary.AppendUvarint(b, uint64(len(op.Key)))
+		return append(append(b, op.Key...), op.Value...)
+	}
+	c := Command{Txn: op.Txn, Verb: op.Verb, Lease: op.Lease, TTL: op.TTL}
+	if op.Delete {
+		c.Delete = &op.Key
+	}
+	return c.Encode(number)
+}
+
+// Encode returns the command's log entry.
+func (c Command) Encode(number uint64) []byte {
+	text, err := json.Marshal(c)
+	if err != nil {
+		panic(err) // of plain values
+	}
+	return append(append(binary.LittleEndian.AppendUint64(nil, number), commandEntry), text...)
+}
+
+// Execute carries out what a log entry holds. An entry may be empty, as a new leader's first is; its
+// number is 0. done is the command where it was one.
+func (s *KV) Execute(entry []byte) (number uint64, done Command, r Result, err error) {
+	if len(entry) == 0 {
+		return 0, done, r, nil
+	}
+	if len(entry) < entryHead {
+		return 0, done, r, ErrEntry
+	}
+	number = binary.LittleEndian.Uint64(entry)
+	if entry[8] == putEntry {
+		r, err = s.write(entry[entryHead:])
+		return number, done, r, err
+	}
+	var c Command // done would be allocated for every entry if it were decoded into
+	if json.Unmarshal(entry[entryHead:], &c) != nil {
+		return number, c, r, ErrEntry
+	}
+	return number, c, s.carryOut(&c), nil
+}
+
+// write carries out a write of one key.
+func (s *KV) write(b []byte) (r Result, err error) {
+	lease, n := binary.Varint(b)
+	if n <= 0 {
+		return r, ErrEntry
+	}
+	length, m := binary.Uvarint(b[n:])
+	b = b[n+max(m, 0):]
+	if m <= 0 || uint64(len(b)) < length {
+		return r, ErrEntry
+	}
+	r.Revision, r.Refused = s.Put(b[:length], b[length:], lease)
+	return r, nil
+}
+
+func (s *KV) carryOut(c *Command) (r Result) {
+	txn := c.Txn
+	if c.Delete != nil {
+		txn = &history.Txn{Then: []history.Action{{Do: history.Delete, Key: *c.Delete}}}
+	}
+	switch {
+	case txn != nil:
+		var changed bool
+		if r.Held, r.Answers, changed, r.Refused = s.Txn(txn); changed {
+			r.Revision = s.revision
+		}
+	case c.Verb == history.Grant:
+		r.Refused = s.Grant(c.Lease, c.TTL)
+	case c.Verb == history.Revoke:
+		r.Refused = s.Revoke(c.Lease)
+	case c.Compact > 0:
+		r.Refused = s.Compact(c.Compact)
+	}
+	return r
+}

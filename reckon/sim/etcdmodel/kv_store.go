@@ -1,0 +1,378 @@
+package etcdmodel
+
+import (
+	"bytes"
+	"cmp"
+	"encoding/binary"
+	"errors"
+	"iter"
+	"maps"
+	"slices"
+	"sort"
+	"strings"
+
+	"github.com/reckon-bench/reckon/reckon/history"
+)
+
+// This part is the state of a simulated etcd: keys with revisions, versions and leases, ranges and
+// transactions, at present and in the past, as mvcc and the lessor keep them. It is a state machine:
+// what it holds follows from the commands that it was given, in their order.
+
+// FirstRevision is the empty store's; the first change makes the next.
+const FirstRevision = 1
+
+// Errors of etcd's, in its words.
+var (
+	ErrCompacted     = errors.New("etcdserver: mvcc: required revision has been compacted")
+	ErrFuture        = errors.New("etcdserver: mvcc: required revision is a future revision")
+	ErrLeaseNotFound = errors.New("etcdserver: requested lease not found")
+	ErrLeaseExists   = errors.New("etcdserver: lease already exists")
+	errSnapshot      = errors.New("snapshot: not what a store wrote")
+)
+
+// A KV is one member's state.
+type KV struct {
+	tape      *Tape
+	past      int // how many of the tape's changes are this store's past
+	revision  int64
+	compacted int64
+	leases    map[int64]int64 // time to live in seconds, by the lease's number
+	granted   uint64          // hash of the leases
+}
+
+// NewKV makes an empty store whose past is on the tape.
+func NewKV(t *Tape) *KV { return &KV{tape: t, revision: FirstRevision} }
+
+// Revision returns that of the last change.
+func (s *KV) Revision() int64 { return s.revision }
+
+// Bytes returns how large the store's past is.
+func (s *KV) Bytes() int { return s.tape.before(s.past).end }
+
+// ChangesHash returns the hash of all changes of keys. Unlike Hash, it is the same wherever the revision is, because
+// grants and compactions get no revision.
+func (s *KV) ChangesHash() uint64 { return s.tape.before(s.past).hash }
+
+// Hash returns the hash of all of the state.
+func (s *KV) Hash() uint64 {
+	return s.ChangesHash() ^ s.granted ^ uint64(s.compacted)*0xff51afd7ed558ccd
+}
+
+// Put gives the key a value, and returns the revision. A lease that does not exist is an error.
+func (s *KV) Put(key, value []byte, lease int64) (int64, error) {
+	if err := s.leased(lease); err != nil {
+		return 0, err
+	}
+	s.revision++
+	advance(s, key, value, lease, false)
+	return s.revision, nil
+}
+
+func (s *KV) leased(lease int64) error {
+	if _, ok := s.leases[lease]; lease != 0 && !ok {
+		return ErrLeaseNotFound
+	}
+	return nil
+}
+
+// advance adds a change at the present revision.
+func advance[T string | []byte](s *KV, key, value T, lease int64, deleted bool) {
+	t := s.tape
+	next := appendChange(t.next[:0], key, value, lease, deleted, t.before(s.past).revision == s.revision)
+	if s.past < len(t.changes) { // which is usual: another member was here before
+		if t.changes[s.past].revision == s.revision && bytes.Equal(t.encoding(s.past), next) {
+			t.next = next
+			s.past++
+			return
+		}
+		s.tape = t.fork(s.past)
+	}
+	s.tape.next = next
+	s.tape.add(string(key), s.revision, deleted)
+	s.past++
+}
+
+// Get returns the key as it is now; its Version is 0 where it does not exist.
+func (s *KV) Get(key string) history.KV { return s.get(key, s.past) }
+
+func (s *KV) get(key string, bound int) history.KV {
+	i := s.tape.last(key, bound)
+	if i < 0 || s.tape.changes[i].version == 0 {
+		return history.KV{Key: key}
+	}
+	c := &s.tape.changes[i]
+	_, value, lease := s.tape.read(i)
+	return history.KV{Key: key, Value: string(value), Created: c.created, Modified: c.revision, Version: c.version, Lease: lease}
+}
+
+// keys lists those that the action is about and that exist, in order.
+func (s *KV) keys(a *history.Action, bound int) (all []history.KV) {
+	if !a.Prefix {
+		if kv := s.get(a.Key, bound); kv.Version > 0 {
+			all = append(all, kv)
+		}
+		return all
+	}
+	for _, key := range s.tape.candidates(a.Key, a.Start, bound) {
+		if kv := s.get(key, bound); kv.Version > 0 {
+			all = append(all, kv)
+		}
+	}
+	return all
+}
+
+// Range carries out an action that reads.
+func (s *KV) Range(a *history.Action) (history.Answer, error) {
+	bound := s.past
+	if a.At > 0 {
+		switch {
+		case a.At > s.revision:
+			return history.Answer{}, ErrFuture
+		case a.At < s.compacted:
+			return history.Answer{}, ErrCompacted
+		}
+		bound = s.tape.bound(a.At, s.past)
+	}
+	all := s.keys(a, bound)
+	answer := history.Answer{Keys: all, Count: int64(len(all))}
+	if a.Limit > 0 && answer.Count > a.Limit {
+		answer.Keys = all[:a.Limit]
+	}
+	return answer, nil
+}
+
+// Txn carries out a transaction: all of it at one revision. changed reports whether it changed
+// anything. With an error it changed nothing.
+func (s *KV) Txn(t *history.Txn) (held bool, answers []history.Answer, changed bool, err error) {
+	held = !slices.ContainsFunc(t.If, func(c history.Compare) bool { return !s.holds(&c) })
+	actions := t.Else
+	if held {
+		actions = t.Then
+	}
+	for i := range actions { // etcd checks before it writes, too (txn.checkTxn...)
+		a := &actions[i]
+		if a.Do == history.Put {
+			err = cmp.Or(err, s.leased(a.Lease))
+		} else if a.Do == history.Get {
+			_, wrong := s.Range(a)
+			err = cmp.Or(err, wrong)
+		}
+	}
+	if err != nil {
+		return held, nil, false, err
+	}
+	s.revision++ // what it writes has this one
+	for i := range actions {
+		a := &actions[i]
+		switch a.Do {
+		case history.Put:
+			advance(s, a.Key, a.Value, a.Lease, false)
+			answers, changed = append(answers, history.Answer{}), true
+		case history.Delete:
+			n := s.remove(s.keys(a, s.past))
+			answers, changed = append(answers, history.Answer{Count: n}), changed || n > 0
+		default:
+			answer, _ := s.Range(a) // checked above
+			answers = append(answers, answer)
+		}
+	}
+	if !changed {
+		s.revision--
+	}
+	return held, answers, changed, nil
+}
+
+// remove deletes the keys at the present revision.
+func (s *KV) remove(all []history.KV) int64 {
+	for _, kv := range all {
+		advance(s, kv.Key, "", 0, true)
+	}
+	return int64(len(all))
+}
+
+// holds reports whether the comparison does.
+func (s *KV) holds(c *history.Compare) bool {
+	if c.Prefix {
+		one := *c
+		one.Prefix = false
+		all := s.keys(&history.Action{Key: c.Key, Prefix: true}, s.past)
+		for _, kv := range all {
+			if one.Key = kv.Key; !s.holds(&one) {
+				return false
+			}
+		}
+		return len(all) > 0 || s.holds(&one)
+	}
+	kv := s.Get(c.Key)
+	order := 0
+	switch c.What {
+	case history.ValueOf:
+		if kv.Version == 0 {
+			return false
+		}
+		order = strings.Compare(kv.Value, c.Value)
+	case history.VersionOf:
+		order = cmp.Compare(kv.Version, c.Number)
+	case history.CreatedOf:
+		order = cmp.Compare(kv.Created, c.Number)
+	default:
+		order = cmp.Compare(kv.Modified, c.Number)
+	}
+	switch c.Is {
+	case "=":
+		return order == 0
+	case "!=":
+		return order != 0
+	case "<":
+		return order < 0
+	}
+	return order > 0
+}
+
+// Compact has the store forget what was before the revision: it answers no more questions about it.
+func (s *KV) Compact(revision int64) error {
+	switch {
+	case revision <= s.compacted:
+		return ErrCompacted
+	case revision > s.revision:
+		return ErrFuture
+	}
+	s.compacted = revision
+	return nil
+}
+
+// Since returns the changes of the matching keys from the revision on, in order. A revision that was
+// compacted is an error.
+func (s *KV) Since(revision int64, key string, prefix bool) (all []history.Change, err error) {
+	if revision < s.compacted {
+		return nil, ErrCompacted
+	}
+	for i := s.tape.bound(revision-1, s.past); i < s.past; i++ {
+		if got, _, _ := s.tape.read(i); string(got) == key || prefix && strings.HasPrefix(string(got), key) {
+			all = append(all, s.tape.record(i))
+		}
+	}
+	return all, nil
+}
+
+// Compacted returns the oldest revision that the store answers questions about.
+func (s *KV) Compacted() int64 { return s.compacted }
+
+// record returns the i-th change as histories have it.
+func (t *Tape) record(i int) history.Change {
+	c := &t.changes[i]
+	key, value, _ := t.read(i)
+	return history.Change{
+		Revision: c.revision, Version: c.version, Created: c.created, Key: string(key), Value: history.Abridge(string(value)), Deleted: c.version == 0,
+	}
+}
+
+// Changes returns the store's past for the record.
+func (s *KV) Changes(member string) iter.Seq[history.Change] {
+	return func(yield func(history.Change) bool) {
+		for i := range s.past {
+			c := s.tape.record(i)
+			c.Member = member
+			if !yield(c) {
+				return
+			}
+		}
+	}
+}
+
+// Snapshot returns the state as Restore reads it: its past, from which most else follows. The bytes
+// are not changed by anybody.
+func (s *KV) Snapshot() []byte {
+	end := s.Bytes()
+	b := s.tape.encoded[:end:end]
+	if s.compacted > 0 {
+		b = binary.AppendVarint(append(b, compactedRecord), s.compacted)
+	}
+	for _, id := range slices.Sorted(maps.Keys(s.leases)) {
+		b = binary.AppendVarint(binary.AppendVarint(append(b, leaseRecord), id), s.leases[id])
+	}
+	return b
+}
+
+// RestoreKV makes a store of a snapshot, on the tape.
+func RestoreKV(t *Tape, b []byte) (*KV, error) {
+	s := NewKV(t)
+	if len(b) <= len(t.encoded) && bytes.Equal(b, t.encoded[:len(b)]) { // which is usual
+		n := sort.Search(len(t.changes), func(i int) bool { return t.changes[i].end >= len(b) })
+		if len(b) == 0 {
+			return s, nil
+		}
+		if t.changes[n].end == len(b) {
+			s.past, s.revision = n+1, t.changes[n].revision
+			return s, nil
+		}
+	}
+	r := reader{b: b}
+	for len(r.b) > 0 && !r.bad {
+		s.read(&r)
+	}
+	if r.bad {
+		return nil, errSnapshot
+	}
+	return s, nil
+}
+
+// read reads a record of a snapshot.
+func (s *KV) read(r *reader) {
+	kind := r.b[0]
+	r.b = r.b[1:]
+	switch kind {
+	case putRecord, putRecord | sameRevision, deleteRecord, deleteRecord | sameRevision:
+		key, value, lease := r.text(), "", int64(0)
+		deleted := kind&deleteRecord != 0
+		if !deleted {
+			value, lease = r.text(), r.number()
+		}
+		if kind&sameRevision == 0 {
+			s.revision++
+		}
+		if !r.bad {
+			advance(s, key, value, lease, deleted)
+		}
+	case compactedRecord:
+		s.compacted = r.number()
+	case leaseRecord:
+		id, ttl := r.number(), r.number()
+		if s.leases[id] != 0 {
+			r.bad = true
+			return
+		}
+		s.grant(id, ttl)
+	default:
+		r.bad = true
+	}
+}
+
+// A reader reads numbers and texts from the front of b. Once something is not there it is bad.
+type reader struct {
+	b   []byte
+	bad bool
+}
+
+func (r *reader) number() int64 {
+	v, n := binary.Varint(r.b)
+	if n <= 0 {
+		r.bad = true
+		return 0
+	}
+	r.b = r.b[n:]
+	return v
+}
+
+func (r *reader) text() string { return string(r.bytes()) }
+
+func (r *reader) bytes() []byte {
+	n, size := binary.Uvarint(r.b)
+	if size <= 0 || uint64(len(r.b)-size) < n {
+		r.bad = true
+		return nil
+	}
+	t := r.b[size : size+int(n)]
+	r.b = r.b[size+int(n):]
+	return t
+}

@@ -1,0 +1,159 @@
+package etcdmodel
+
+import (
+	"math"
+	"slices"
+	"time"
+
+	"go.etcd.io/raft/v3"
+
+	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/reckon/sim/client"
+	"github.com/reckon-bench/reckon/reckon/sim/network"
+)
+
+// A renewal is a client's request to keep a lease alive. Only the leader's lessor can, so other
+// members forward it. They wait for that leader's answer even after another has been elected, and turn to the new one
+// only if the request fails (etcdserver/v3_server.go, LeaseRenew).
+type renewal struct {
+	asker
+	lease int64
+	due   time.Duration
+	via   uint64 // the leader to which it was forwarded; raft.None before that
+}
+
+// Messages by which members renew leases with the leader. In etcd each is an HTTP request of its own, so a late answer
+// to one renewal acknowledges no later one.
+type (
+	renewRequest struct{ renewal }
+	renewRefusal struct{ renewal } // of a member that does not lead
+	renewAnswer  struct {
+		renewal
+		ttl int64 // 0: there is no such lease
+	}
+)
+
+// leastTTL is the shortest time to live that etcd grants, in seconds (server/etcdserver/server.go).
+func (v *Server) leastTTL() int64 {
+	return int64(math.Ceil((3 * v.system.ElectionTimeout / 2).Seconds()))
+}
+
+// stillLeads reports whether the member leads, also by what raft has heard while a stalled disk held up its loop.
+// etcd asks so before it renews or revokes a lease (etcdserver/server.go, ensureLeadership): otherwise it would revoke,
+// through its successor, what that keeps alive.
+func (v *Server) stillLeads() bool {
+	return v.leads && v.raw.BasicStatus().RaftState == raft.StateLeader
+}
+
+// renew renews what waits for it, or asks the leader to.
+func (v *Server) renew() {
+	now := v.env.Uptime()
+	v.renewals = slices.DeleteFunc(v.renewals, func(r renewal) bool {
+		if r.due <= now {
+			v.reply(r.asker, &client.Response{Error: errTimeout})
+			return true
+		}
+		if r.via != raft.None || !v.stillLeads() {
+			return false
+		}
+		ttl, done := v.prolong(r.lease)
+		if done {
+			v.renewed(r, ttl)
+		}
+		return done
+	})
+	for i := range v.renewals {
+		// A request is sent once. A copy that arrived later would renew the lease again.
+		if r := &v.renewals[i]; r.via == raft.None && !v.leads && v.lead != raft.None {
+			r.via = v.lead
+			v.tellMember(slices.Index(v.system.IDs, r.via), uint64(r.lease), &renewRequest{*r})
+		}
+	}
+	v.forwarded = slices.DeleteFunc(v.forwarded, v.answerForwarded)
+}
+
+// forwardAgain frees the renewals whose request failed, so that they go to the current leader.
+func (v *Server) forwardAgain(failed func(renewal) bool) {
+	for i, r := range v.renewals {
+		if failed(r) {
+			v.renewals[i].via = raft.None
+		}
+	}
+}
+
+// tellMember sends a message that is not raft's.
+func (v *Server) tellMember(host int, hash uint64, payload any) {
+	v.env.Send(network.Packet{
+		To: host, Size: client.Head, Hash: hash, Stream: v.system.Streams, ReadTimeout: peerReadTimeout, Payload: payload,
+	})
+}
+
+// prolong renews the lease with the leader's lessor. done is false while an expired one is being
+// revoked, and until a new leader has applied the entries of earlier terms, which may grant or revoke the lease: etcd
+// promotes its lessor only after those (etcdserver/server.go, applyEntryNormal).
+func (v *Server) prolong(lease int64) (ttl int64, done bool) {
+	if term, err := v.storage.Term(v.applied + 1); err == nil && term < v.raw.BasicStatus().GetTerm() {
+		return 0, false
+	}
+	ttl, ok := v.store.TTL(lease)
+	if !ok {
+		return 0, true
+	}
+	return ttl, v.lessor.Renew(lease, ttl, v.env.Uptime())
+}
+
+func (v *Server) renewed(r renewal, ttl int64) {
+	if ttl == 0 {
+		v.reply(r.asker, &client.Response{Error: ErrLeaseNotFound.Error(), Definite: true})
+		return
+	}
+	v.reply(r.asker, &client.Response{TTL: ttl, Store: v.store.Revision()})
+}
+
+// A forwardedRenewal is one for which the member on the host from waits.
+type forwardedRenewal struct {
+	renewal
+	from int
+}
+
+func (v *Server) renewAsked(from int, r *renewRequest) {
+	if f := (forwardedRenewal{r.renewal, from}); !v.answerForwarded(f) {
+		v.forwarded = append(v.forwarded, f)
+	}
+}
+
+// answerForwarded answers or refuses the renewal, and reports whether it could.
+func (v *Server) answerForwarded(f forwardedRenewal) bool {
+	if !v.stillLeads() {
+		v.tellMember(f.from, uint64(f.lease), &renewRefusal{f.renewal})
+		return true
+	}
+	ttl, done := v.prolong(f.lease)
+	if done {
+		v.tellMember(f.from, uint64(f.lease), &renewAnswer{f.renewal, ttl})
+	}
+	return done
+}
+
+func (v *Server) renewAnswered(a *renewAnswer) {
+	v.renewals = slices.DeleteFunc(v.renewals, func(r renewal) bool {
+		if r == a.renewal {
+			v.renewed(r, a.ttl)
+		}
+		return r == a.renewal
+	})
+}
+
+// revokeEvery is how often the leader looks for expired leases (etcdserver/server.go).
+const revokeEvery = 500 * time.Millisecond
+
+func (v *Server) revokeExpired(now time.Duration) {
+	if now < v.revokeAt || !v.stillLeads() {
+		return
+	}
+	v.revokeAt = now + revokeEvery
+	for _, id := range v.lessor.Expired(now) {
+		v.next++
+		v.offer(proposal{number: v.next, data: Command{Verb: history.Revoke, Lease: id}.Encode(v.next)})
+	}
+}

@@ -1,0 +1,47 @@
+package etcdmodel
+
+import (
+	"testing"
+
+	"go.etcd.io/raft/v3/raftpb"
+
+	"github.com/reckon-bench/reckon/reckon/sim/disk"
+	"github.com/reckon-bench/reckon/reckon/sim/loop"
+)
+
+// FuzzOpen opens logs whose first segment is anything: it is refused, or opens again as the same.
+func FuzzOpen(f *testing.F) {
+	fresh := func() *disk.Disk { return disk.New(loop.New(1), 0, "n1", disk.NVMe) }
+	d := fresh()
+	state := &raftpb.HardState{Term: new(uint64(1)), Vote: new(uint64(0)), Commit: new(uint64(1))}
+	if _, err := WALCreate(d, state, WALOptions{}, alive); err != nil {
+		f.Fatal(err)
+	}
+	content, err := d.ReadFile(segmentName(0))
+	if err != nil {
+		f.Fatal(err)
+	}
+	f.Add(content)
+	f.Add(content[:len(content)/2])
+	f.Add([]byte{0xff, 0xff, 0xff, 0x7f, 0, 0, 0, 0, 1})
+	f.Fuzz(func(t *testing.T, content []byte) {
+		d := fresh()
+		if _, err := WALCreate(d, state, WALOptions{}, alive); err != nil { // with its snapshot
+			t.Fatal(err)
+		}
+		if err := d.Truncate(segmentName(0), 0); err != nil {
+			t.Fatal(err)
+		}
+		if err := d.Write(segmentName(0), 0, content, func(error) {}); err != nil {
+			return
+		}
+		_, c, err := OpenWAL(d, WALOptions{}, alive)
+		if err != nil {
+			return
+		}
+		_, again, err := OpenWAL(d, WALOptions{}, alive)
+		if err != nil || len(again.Entries) != len(c.Entries) || again.Snapshot != c.Snapshot {
+			t.Fatalf("%x: %d entries, and again %+v, %v", content, len(c.Entries), again, err)
+		}
+	})
+}

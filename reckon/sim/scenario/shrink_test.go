@@ -1,0 +1,33 @@
+package scenario
+
+import (
+	"errors"
+	"testing"
+	"time"
+
+	"github.com/reckon-bench/reckon/reckon/sim/etcdmodel"
+	"github.com/reckon-bench/reckon/reckon/sim/invariant"
+)
+
+// A scenario that fails is reduced to the little that it takes.
+func TestReduce(t *testing.T) {
+	s := Trial{Seed: 1, Defect: etcdmodel.AckBeforeSync, Duration: 2 * time.Second}.Draw()
+	h := Shrinker{}
+	small, tries, err := h.Reduce(s)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if small.Finds != invariant.EntryDurable && small.Finds != invariant.CommitDurable {
+		t.Errorf("finds %q", small.Finds)
+	}
+	if len(small.Timeline) > 1 || len(small.Operations) > 2 || small.Cluster.Members > 3 {
+		t.Errorf("after %d runs there is left\n%s", tries, small.Encode())
+	}
+	if _, _, err := h.Reduce(Trial{Seed: 1, Duration: time.Second}.Draw()); !errors.Is(err, ErrSound) {
+		t.Errorf("a sound scenario: %v", err)
+	}
+	h.Stop = func() bool { return true }
+	if same, _, err := h.Reduce(s); err != nil || len(same.Timeline) != len(s.Timeline) {
+		t.Errorf("without time: %v, %d strikes of %d", err, len(same.Timeline), len(s.Timeline))
+	}
+}

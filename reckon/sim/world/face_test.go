@@ -1,0 +1,198 @@
+package world_test
+
+import (
+	"flag"
+	"os"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/reckon/lib/human"
+	"github.com/reckon-bench/reckon/reckon/link"
+	"github.com/reckon-bench/reckon/reckon/sim/disk"
+	"github.com/reckon-bench/reckon/reckon/sim/etcdmodel"
+	"github.com/reckon-bench/reckon/reckon/sim/invariant"
+	"github.com/reckon-bench/reckon/reckon/sim/node"
+	"github.com/reckon-bench/reckon/reckon/sim/world"
+)
+
+// faceEtcd returns a world with three running members that have taken some writes.
+func faceEtcd(t *testing.T) *world.World {
+	t.Helper()
+	o := etcdmodel.Etcd(3, 200*time.Millisecond, true)
+	o.IDs = append(o.IDs, etcdmodel.Nobody)
+	w, err := world.New(world.Config{
+		Seed: 1, Nodes: []string{"n1", "n2", "n3"}, Spares: []string{"twin"}, Clients: []string{"c1"}, Timing: disk.NVMe,
+		OpTimeout: time.Second, ElectionTimeout: o.ElectionTimeout,
+		System: func(c *invariant.Checker) node.System { o.Checker = c; return etcdmodel.System(o) },
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(w.Close)
+	for _, n := range w.Nodes {
+		n.Start(0)
+	}
+	if !w.Until(10*time.Second, func() bool { return w.Serves() && w.Leader() != nil }) {
+		t.Fatal("not ready")
+	}
+	faceWrite(t, w)
+	return w
+}
+
+// faceWrite does some writes, the last of which must be acknowledged.
+func faceWrite(t *testing.T, w *world.World) {
+	t.Helper()
+	var got history.Op
+	for range 3 {
+		w.Begin(0, -1, history.Op{Kind: history.Write, Key: "k", Value: "v"}, func(o history.Op) { got = o })
+		if !w.Until(w.Loop.Now()+10*time.Second, w.Idle) {
+			t.Fatalf("still under way: %v", w.Loop.Failure())
+		}
+	}
+	if got.Outcome != history.OK {
+		t.Errorf("a write ended %v", got)
+	}
+}
+
+// first is what must have been done for an example to make sense.
+var first = map[string]string{"start": "n2 kill", "deliver": "n1>n2 hold"}
+
+// Every face does what its example says, and once that is undone, and whoever ended is started, the
+// cluster serves.
+func TestExamples(t *testing.T) {
+	for _, f := range world.Faces() {
+		t.Run(f.Name, func(t *testing.T) {
+			w := faceEtcd(t)
+			before := func() {}
+			if text := first[f.Name]; text != "" {
+				before = apply(t, w, text)
+				for range 3 {
+					w.Begin(0, -1, history.Op{Kind: history.Write, Key: "k", Value: "v"}, nil)
+				}
+				w.Until(w.Loop.Now()+500*time.Millisecond, func() bool { return false })
+			}
+			undo := apply(t, w, f.Example)
+			w.Until(w.Loop.Now()+50*time.Millisecond, func() bool { return false })
+			undo()
+			before()
+			for _, n := range w.Nodes {
+				n.Start(0)
+			}
+			if !w.Until(w.Loop.Now()+20*time.Second, w.Serves) {
+				t.Fatalf("does not serve afterwards: %v", w.Loop.Failure())
+			}
+			faceWrite(t, w)
+		})
+	}
+}
+
+func apply(t *testing.T, w *world.World, text string) (undo func()) {
+	t.Helper()
+	c, err := world.ParseCall(text)
+	if err != nil {
+		t.Fatal(err)
+	}
+	undo, _, err = c.Apply(w)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return undo
+}
+
+func TestPathsAndRoles(t *testing.T) {
+	w := faceEtcd(t)
+	cut := func() (all string) {
+		for _, a := range append(w.Config.Nodes, "c1") {
+			for _, b := range append(w.Config.Nodes, "c1") {
+				if p := (link.Path{From: a, To: b}); w.Network.Shape(p).Cut {
+					all += p.String() + " "
+				}
+			}
+		}
+		return strings.TrimSpace(all)
+	}
+	for text, want := range map[string]string{
+		"n1>n2 cut": "n1>n2", "n1<>n2 cut": "n1>n2 n2>n1", "n1>rest cut": "n1>n2 n1>n3", "n1,n2<>rest cut": "n1>n3 n2>n3 n3>n1 n3>n2",
+		"c1>nodes cut": "c1>n1 c1>n2 c1>n3", "rest>n3 cut": "n1>n3 n2>n3",
+	} {
+		undo := apply(t, w, text)
+		if got := cut(); got != want {
+			t.Errorf("%s cuts %s, want %s", text, got, want)
+		}
+		undo()
+		if got := cut(); got != "" {
+			t.Errorf("%s leaves %s", text, got)
+		}
+	}
+	for text, want := range map[string]string{
+		"n1": "want SUBJECT FACE", "n1 expode": `unknown face "expode"`, "n1 disk slo 3": `did you mean "disk slow"?`, "n1 disk slow fast": "must be a number",
+		"rest kill": "want a host", "n1>n2 kill": `unknown face "kill"`, "n1 power-cut some": "unknown rest", "n1>n2 false lies": "unknown message",
+		"n1 clock skew 3": "must be a time", "n1 kill now": "takes no argument", "n1>n2 shape loss": "want PART=VALUE",
+	} {
+		if _, err := world.ParseCall(text); err == nil || !strings.Contains(err.Error(), want) || strings.Contains(err.Error(), "\n") {
+			t.Errorf("%s: %v, want one line with %q", text, err, want)
+		}
+	}
+	for text, want := range map[string]string{"n9 kill": `no host "n9"`, "c1 kill": "no program", "n1>n1 cut": "no path leads"} {
+		c, err := world.ParseCall(text)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if _, _, err := c.Apply(w); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%s: %v, want %q", text, err, want)
+		}
+	}
+}
+
+func TestConditions(t *testing.T) {
+	w := faceEtcd(t)
+	leader := w.Leader().Name
+	for text, holds := range map[string]bool{
+		leader + " leads": true, "nodes leads": false, "nodes serves": true, "nodes runs": true, "n1 stopped": false, "nodes match": true, "n1 match": false, "leader leads": true,
+	} {
+		c, err := world.ParseCondition(text)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if err := c.Holds(w); (err == nil) != holds {
+			t.Errorf("%s: %v", text, err)
+		}
+	}
+	for _, text := range []string{"leads", "n1 sings", "n1>n2 leads", "n1 leads now"} {
+		if _, err := world.ParseCondition(text); err == nil {
+			t.Errorf("%s is a condition", text)
+		}
+	}
+}
+
+var update = flag.Bool("update", false, "write the table of faces into reckon/sim/testdata/README.md")
+
+// The document lists every face with its example.
+func TestTheDocumentListsAllFaces(t *testing.T) {
+	const file = "../testdata/README.md"
+	doc, err := os.ReadFile(file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	table := human.NewMarkdownTable("command", "example", "")
+	for _, f := range world.Faces() {
+		table.AddRow(human.MarkdownCode(strings.TrimSpace(f.Name+" "+f.Args)), human.MarkdownCode(f.Example), f.Doc)
+	}
+	head, rest, _ := strings.Cut(string(doc), "<!-- faces -->\n")
+	_, tail, found := strings.Cut(rest, "<!-- faces end -->\n")
+	if !found {
+		t.Fatalf("%s has no place for the table", file)
+	}
+	want := head + "<!-- faces -->\n" + table.String() + "<!-- faces end -->\n" + tail
+	if *update {
+		if err := os.WriteFile(file, []byte(want), 0o666); err != nil {
+			t.Fatal(err)
+		}
+		return
+	}
+	if string(doc) != want {
+		t.Errorf("the table of faces in %s is not up to date: go test ./reckon/sim/world -run Document -update", file)
+	}
+}

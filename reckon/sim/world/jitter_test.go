@@ -1,0 +1,52 @@
+package world
+
+import (
+	"bytes"
+	"crypto/rand"
+	"sync"
+	"testing"
+
+	"github.com/reckon-bench/reckon/reckon/sim/loop"
+)
+
+// Each simulation draws its jitter from its own seed, on its own goroutine; everybody else draws
+// real randomness.
+func TestJitterIsEachSimulationsOwn(t *testing.T) {
+	draw := func(seed uint64) []byte {
+		release := JitterSeed(NewJitter(loop.New(seed)))
+		defer release()
+		b := make([]byte, 32)
+		if _, err := rand.Reader.Read(b); err != nil {
+			t.Error(err)
+		}
+		return b
+	}
+	one, two := draw(1), draw(2)
+	if bytes.Equal(one, two) {
+		t.Error("two seeds have one jitter")
+	}
+	var wg sync.WaitGroup
+	for range 8 {
+		wg.Go(func() {
+			if !bytes.Equal(draw(1), one) || !bytes.Equal(draw(2), two) {
+				t.Error("a seed's jitter depends on what runs beside it")
+			}
+		})
+	}
+	wg.Wait()
+	a, b := make([]byte, 32), make([]byte, 32)
+	_, _ = rand.Reader.Read(a)
+	_, _ = rand.Reader.Read(b)
+	if bytes.Equal(a, b) || bytes.Equal(a, one) {
+		t.Error("outside of simulations the random numbers are no longer random")
+	}
+	outer := NewJitter(loop.New(1))
+	release := JitterSeed(outer)
+	JitterSeed(NewJitter(loop.New(2)))()
+	got := make([]byte, 32)
+	_, _ = rand.Reader.Read(got)
+	release()
+	if !bytes.Equal(got, one) {
+		t.Error("a simulation within another took its jitter away")
+	}
+}

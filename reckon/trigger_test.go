@@ -1,0 +1,89 @@
+package reckon
+
+import (
+	"strings"
+	"testing"
+)
+
+func TestParse(t *testing.T) {
+	for _, c := range []struct{ text, want string }{
+		{"leader-change", "leader-change"},
+		{" term>3 ", "term > 3"},
+		{"revision >= 1000", "revision >= 1000"},
+		{"ops>500", "ops > 500"},
+		{"metric etcd_server_is_leader == 1", "metric etcd_server_is_leader == 1"},
+		{"etcd_disk_defrag_inflight>0.5", "metric etcd_disk_defrag_inflight > 0.5"},
+		{`log ~ "compact.*\d+"`, `log ~ "compact.*\d+"`},
+		{"log~snapshot", `log ~ "snapshot"`},
+		{"uprobe main.(*T).f", "uprobe main.(*T).f"},
+	} {
+		got, err := ParseTrigger(c.text)
+		if err != nil || got.String() != c.want {
+			t.Errorf("%q is %q (%v), want %q", c.text, got, err, c.want)
+		}
+		again, err := ParseTrigger(got.String())
+		if err != nil || again.String() != got.String() {
+			t.Errorf("%q is read again as %q (%v)", got, again, err)
+		}
+	}
+	for _, c := range []struct{ text, want string }{
+		{"", "want leader-change"},
+		{"leader", "want leader-change"},
+		{"terms > 3", "want leader-change"},
+		{"term > x", "x: want a number"},
+		{"term > NaN", "want a number"},
+		{"log ~ \"(\"", "missing closing )"},
+		{"log ~", "wants a regular expression"},
+		{"uprobe a b", "wants one function"},
+	} {
+		if got, err := ParseTrigger(c.text); err == nil || !strings.Contains(err.Error(), c.want) {
+			t.Errorf("%q is %q (%v), want an error with %q", c.text, got, err, c.want)
+		}
+	}
+}
+
+func FuzzParse(f *testing.F) {
+	for _, s := range []string{"leader-change", "term > 3", `log ~ "a|b"`, "metric a_b < 1e9", "uprobe x"} {
+		f.Add(s)
+	}
+	f.Fuzz(func(t *testing.T, text string) {
+		c, err := ParseTrigger(text)
+		if err != nil {
+			return
+		}
+		if again, err := ParseTrigger(c.String()); err != nil || again.String() != c.String() {
+			t.Errorf("%q is %q, and then %q (%v)", text, c, again, err)
+		}
+	})
+}
+
+func TestWatch(t *testing.T) {
+	begin := func(text string, now ...TriggerMember) *TriggerWatch {
+		t.Helper()
+		c, err := ParseTrigger(text)
+		if err != nil {
+			t.Fatal(err)
+		}
+		return NewTriggerWatch(c, now)
+	}
+	want := func(what, got, want string) {
+		t.Helper()
+		if got != want {
+			t.Errorf("%s: %q, want %q", what, got, want)
+		}
+	}
+	w := begin("leader-change", TriggerMember{"n1", true, 4, 9}, TriggerMember{"n2", false, 5, 9})
+	want("the same leader", w.Saw(TriggerMember{"n1", true, 4, 10}), "")
+	want("a follower of a newer term", w.Saw(TriggerMember{"n2", false, 6, 10}), "")
+	want("one who leads a newer term", w.Saw(TriggerMember{"n2", true, 6, 10}), "n2 leads term 6")
+	want("the first of a cluster without a leader", begin("leader-change", TriggerMember{"n1", false, 4, 9}).Saw(TriggerMember{"n1", true, 4, 9}), "n1 leads term 4")
+	want("a term", begin("term > 3").Saw(TriggerMember{Name: "n1", Term: 3}), "")
+	want("a newer term", begin("term > 3").Saw(TriggerMember{Name: "n1", Term: 4}), "n1 is in term 4")
+	want("a revision", begin("revision >= 7").Saw(TriggerMember{Name: "n1", Revision: 7}), "n1 is at revision 7")
+	want("an unknown revision", begin("revision < 7").Saw(TriggerMember{Name: "n1"}), "")
+	want("operations", begin("ops > 7").Counted(8), "8 operations have ended")
+	want("a metric", begin("metric a_b < 0.5").Measured("n3", 0.25), "n3 has a_b 0.25")
+	want("a line", begin("log ~ snap(shot)?").Wrote("n3", []byte("a snapshot")), "n3 wrote: a snapshot")
+	want("another line", begin("log ~ ^snap").Wrote("n3", []byte("a snapshot")), "")
+	want("a line for another condition", begin("ops > 7").Wrote("n3", []byte("x")), "")
+}

@@ -1,0 +1,135 @@
+package foreign
+
+import (
+	"fmt"
+	"io"
+	"reflect"
+	"strings"
+	"testing"
+)
+
+func TestValuesAreReadAsClojurePrintsThem(t *testing.T) {
+	for _, c := range []struct {
+		given string
+		want  any
+	}{
+		{`nil`, nil},
+		{`true`, true},
+		{`-17`, int64(-17)},
+		{`17N`, int64(17)},
+		{`92233720368547758070`, EDNWord("92233720368547758070")},
+		{`1/3`, EDNWord("1/3")},
+		{`1.5e-3M`, EDNWord("1.5e-3M")},
+		{`0x1F`, EDNWord("0x1F")},
+		{`##Inf`, EDNWord("##Inf")},
+		{`:a.b/c`, EDNKeyword("a.b/c")},
+		{`::c`, EDNKeyword("c")},
+		{`clojure.lang/x`, EDNWord("clojure.lang/x")},
+		{`"a \"b\" \\ \n \u00e9 \ud83d\ude00 é"`, "a \"b\" \\ \n é 😀 é"},
+		{"\"two\nlines\"", "two\nlines"},
+		{`\a`, EDNWord(`\a`)},
+		{`\newline`, EDNWord(`\newline`)},
+		{`[\( \{ \;]`, []any{EDNWord(`\(`), EDNWord(`\{`), EDNWord(`\;`)}},
+		{`[1, 2 3]`, []any{int64(1), int64(2), int64(3)}},
+		{`(1 [])`, []any{int64(1), []any{}}},
+		{`#{"n1" "n2"}`, EDNSet{"n1", "n2"}},
+		{`{:a 1, [2] #{}}`, EDNMap{{EDNKeyword("a"), int64(1)}, {[]any{int64(2)}, EDNSet{}}}},
+		{`#inst "2026-01-01T00:00:00.000-00:00"`, EDNTagged{"inst", "2026-01-01T00:00:00.000-00:00"}},
+		{`#jepsen.history.Op{:f :read}`, EDNTagged{"jepsen.history.Op", EDNMap{{EDNKeyword("f"), EDNKeyword("read")}}}},
+		{`#:db{:a 1}`, EDNTagged{":db", EDNMap{{EDNKeyword("a"), int64(1)}}}},
+		{`#object[a.B$c 0x5f "a.B"]`, EDNTagged{"object", []any{EDNWord("a.B$c"), EDNWord("0x5f"), "a.B"}}},
+		{`#<E a.E: throw+: {:type <x>}>`, EDNWord("#<E a.E: throw+: {:type <x>}>")},
+		{`#"\d+"`, EDNWord(`#"\\d+"`)},
+		{`#'a/b`, EDNWord("#'a/b")},
+		{`^{:line 1} [2]`, []any{int64(2)}},
+		{"; first\n[1 #_ [2 3] ; more\n 4 #_5]", []any{int64(1), int64(4)}},
+	} {
+		got, err := ParseEDN(c.given)
+		if err != nil || !reflect.DeepEqual(got, c.want) {
+			t.Errorf("%s: got %#v, %v; want %#v", c.given, got, err, c.want)
+		}
+	}
+}
+
+func TestWhatIsNoValueIsRefusedWithItsCause(t *testing.T) {
+	for given, want := range map[string]string{
+		`{:a`:                       "ends in the middle",
+		`[1 2`:                      "ends in the middle",
+		`{:a 1 :b}`:                 "a key without a value",
+		`[1}`:                       `did not expect '}'`,
+		`"abc`:                      "a string has no end",
+		`"\u12"`:                    "four hexadecimal digits",
+		`12abc`:                     "is not a number",
+		`:`:                         "a colon without a name",
+		`#`:                         "ends in the middle",
+		`1 2`:                       "has 2 values",
+		strings.Repeat("[", 100000): "collections in each other",
+	} {
+		if v, err := ParseEDN(given); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%.20s: got %v, %v; want an error with %q", given, v, err, want)
+		}
+	}
+}
+
+func TestNextPassesOverTheListAroundAllValues(t *testing.T) {
+	for given, line := range map[string]int{
+		"{:a 1} {:a 2}\n{:a\n3}":          2,
+		"[{:a 1}\n\n {:a 2}, {:a 3}]\n":   3,
+		"(({:a 1} {:a 2}) {:a 3}":         1,
+		"[{:a 1}{:a 2};{:a 9}\n{:a 3}]":   2,
+		"[{:a 1} #_ {:a 8} {:a 2} {:a 3}": 1,
+	} {
+		r := NewEDNReader(strings.NewReader(given))
+		var got []string
+		last := 0
+		for {
+			v, err := r.Next()
+			if err == io.EOF {
+				break
+			}
+			if err != nil {
+				t.Fatalf("%s: %v", given, err)
+			}
+			got, last = append(got, EDNText(v)), r.Line()
+		}
+		if fmt.Sprint(got) != "[{:a 1} {:a 2} {:a 3}]" || last != line {
+			t.Errorf("%s: got %v, the last on line %d; want line %d", given, got, last, line)
+		}
+	}
+}
+
+func TestJSONIsRead(t *testing.T) {
+	v, err := NewEDNJSONReader(strings.NewReader(`{"a" :null,"b":[-1, 2.5,"c:\/"], "d":{"e":true}}`)).Next()
+	want := EDNMap{{"a", nil}, {"b", []any{int64(-1), EDNWord("2.5"), "c:/"}}, {"d", EDNMap{{"e", true}}}}
+	if err != nil || !reflect.DeepEqual(v, want) {
+		t.Errorf("got %#v, %v; want %#v", v, err, want)
+	}
+}
+
+func TestEqualValuesHaveEqualTexts(t *testing.T) {
+	for _, c := range [][2]string{{`#{1 2}`, `#{2 1}`}, {`{:a 1 "b" 2}`, `{"b" 2, :a 1}`}, {`(1 2)`, `[1,2]`}, {`"é"`, `"\u00e9"`}} {
+		a, errA := ParseEDN(c[0])
+		b, errB := ParseEDN(c[1])
+		if errA != nil || errB != nil || EDNText(a) != EDNText(b) {
+			t.Errorf("%s and %s: %s and %s; %v, %v", c[0], c[1], EDNText(a), EDNText(b), errA, errB)
+		}
+	}
+}
+
+// FuzzParse: whatever is read has a text, which is read as the same.
+func FuzzParse(f *testing.F) {
+	f.Add(`{:process 0, :value #{"n1" 1/2 \a}, :error #inst "x", :time 5N} #_ [1] #<a b> #"\d" ^{:a 1} [##Inf]`)
+	f.Fuzz(func(t *testing.T, s string) {
+		all, err := ParseEDNAll(s)
+		if err != nil {
+			return
+		}
+		for _, v := range all {
+			text := EDNText(v)
+			again, err := ParseEDN(text)
+			if err != nil || EDNText(again) != text {
+				t.Errorf("%q was read as %q, and that as %q; %v", s, text, EDNText(again), err)
+			}
+		}
+	})
+}

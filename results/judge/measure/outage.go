@@ -1,0 +1,108 @@
+package measure
+
+import (
+	"math"
+	"slices"
+
+	"github.com/reckon-bench/reckon/reckon/lib/stats"
+	"github.com/reckon-bench/reckon/results"
+)
+
+// listedOutage returns the longest of the listed outages that affected the outcome's operations. It is unbounded if one
+// of them had not ended when the load did. Without any, it is the longest gap.
+func listedOutage(o Outcome) (float64, int) {
+	if o.Downtimes == nil && o.slice == nil { // the oldest summaries list none
+		return partOutage(o)
+	}
+	switch felt := o.feltOutages(); {
+	case slices.ContainsFunc(felt, func(d results.Downtime) bool { return d.Lasted }):
+		return math.Inf(1), 0
+	case len(felt) > 0:
+		return stats.Round(felt[0].Length, 3), 0
+	case o.slice != nil:
+		return gap(opSet{}.service(o)[0], o.LoadEnd)
+	case o.Gap != nil:
+		return o.Gap.Length, 0
+	}
+	return outageOfAllClients(o)
+}
+
+// feltOutages returns the certain outages that affected the operations of the outcome's slice, the longest first.
+func (o Outcome) feltOutages() []results.Downtime {
+	all := results.Findings{Outages: o.Downtimes}.ClientOutages()
+	if o.slice == nil {
+		return all
+	}
+	return slices.DeleteFunc(all, func(d results.Downtime) bool {
+		isOfOtherKind := o.slice.Kind != "" && d.Kind != "" && d.Kind != o.slice.Kind+"s"
+		isAffected := func(c results.Part) bool { return d.Scope == results.OfAll || belongsTo(c, d.Scope, d.Of) }
+		return isOfOtherKind || !slices.ContainsFunc(o.ownClients(), isAffected)
+	})
+}
+
+// ownClients returns the clients of the outcome's slice.
+func (o Outcome) ownClients() []results.Part {
+	if o.slice == nil || o.slice.Label == "" {
+		return o.Outages.Clients
+	}
+	scope := results.OfClient
+	if o.slice.Label == results.ByRegion {
+		scope = results.OfRegion
+	}
+	isOther := func(c results.Part) bool { return !belongsTo(c, scope, o.slice.Name) }
+	return slices.DeleteFunc(slices.Clone(o.Outages.Clients), isOther)
+}
+
+// belongsTo reports whether the client has that name, or is in the region of that name.
+func belongsTo(client results.Part, scope results.Scope, name string) bool {
+	if scope == results.OfRegion {
+		return client.Region == name
+	}
+	return client.Name == name
+}
+
+// outageOfAllClients returns the longest outage of all clients together.
+func outageOfAllClients(o Outcome) (float64, int) {
+	total := o.Unavailability.Total()
+	v, _ := gap(&total, o.LoadEnd)
+	return asked(o, v)
+}
+
+// partOutage returns the longest outage of any part, or of all together.
+func partOutage(o Outcome) (float64, int) {
+	v, _ := outageOfAllClients(o)
+	for _, p := range o.Outages.Parts() {
+		if part, _ := gap(p.Gap, o.LoadEnd); p.Outage() {
+			v = max(v, part)
+		}
+	}
+	return v, 0
+}
+
+// mostOutage returns a longest outage as it would be if the unclear part of each client's longest gap were an outage.
+func mostOutage(of func(Outcome) (float64, int)) func(Outcome) float64 {
+	return func(o Outcome) float64 {
+		most, _ := of(o)
+		for _, c := range o.ownClients() {
+			most = max(most, min(c.Length, results.Overlap(c.At, o.unclear...)))
+		}
+		return most
+	}
+}
+
+// IsGap reports whether v, a run's value of a longest outage, is only a gap, as the run had no outage that the measure
+// counts.
+func (m Measure) IsGap(f results.Findings, v float64) bool {
+	if (!m.poolsClients() && !m.ofListed) || math.IsInf(v, 1) {
+		return false
+	}
+	if f.Away() == nil {
+		return f.Gap != nil && f.NoOutage() == results.NoOutageText
+	}
+	return !slices.ContainsFunc(f.Outages, func(d results.Downtime) bool {
+		if m.ofListed {
+			return stats.Round(d.Length, 3) == v
+		}
+		return d.Scope == results.OfAll && m.concerns(d)
+	})
+}

@@ -1,0 +1,31 @@
+package measure
+
+import (
+	"math"
+	"testing"
+
+	"github.com/reckon-bench/reckon/reckon/lib/human"
+)
+
+// A value can be pasted into a threshold, from a table or with the unit of an axis.
+func TestThresholdsAcceptWhatIsPrinted(t *testing.T) {
+	for _, m := range All() {
+		for _, value := range []float64{0.00002, 0.038, 0.5, 20.6, 1586, 2_500_000} {
+			if m.Unit == "%" && (value < 0.1 || value > 100) || m.Unit == "ms" && value < 0.001 {
+				continue // it is not printed exactly
+			}
+			unit, scale := m.Axis(value)
+			for _, printed := range []string{human.In(m.Unit, value), human.Number(value*scale) + " " + unit} {
+				got, err := ParseThreshold(m.Name + " < " + printed)
+				if err != nil || math.Abs(got.Limit/value-1) > 0.01 {
+					t.Errorf("%s < %s: got the limit %v and %v, want %v", m.Name, printed, got.Limit, err, value)
+				}
+			}
+		}
+	}
+	for _, text := range []string{"p99 < 10 ops/s", "throughput > 10 ms", "p99 < 0,500s", "p99 < 1,5s"} {
+		if _, err := ParseThreshold(text); err == nil {
+			t.Errorf("%s was accepted", text)
+		}
+	}
+}

@@ -1,0 +1,237 @@
+package numbers
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/reckon-bench/reckon/reckon/apprecord"
+	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/reckon/lib/human"
+	"github.com/reckon-bench/reckon/results"
+	"github.com/reckon-bench/reckon/results/judge/outage"
+)
+
+// appProbes are the probes of one instance, each list in the order of the calls.
+type appProbes struct {
+	instance        string
+	serving, leader []apprecord.Probe
+	unprobed        bool
+	answers         []results.AppAnswer
+}
+
+// maxAnswers bounds the different answers of an instance, which may contain a time or a counter.
+const maxAnswers = 10
+
+// addAnswer counts the answer of a failed probe, which came at that second of the load.
+func (in *appProbes) addAnswer(text string, at float64) {
+	i := slices.IndexFunc(in.answers, func(a results.AppAnswer) bool { return a.Text == text })
+	if i >= 0 {
+		in.answers[i].Count++
+		in.answers[i].Last = at
+	} else if len(in.answers) < maxAnswers {
+		in.answers = append(in.answers, results.AppAnswer{Text: text, Count: 1, First: at, Last: at})
+	}
+}
+
+// app returns what the probes of an application showed, or nil if the run had no application or no load.
+func (r *Reading) app() *results.App {
+	a := &results.App{Exits: []results.AppExit{}}
+	var services []string
+	instances := map[string][]*appProbes{} // by service
+	ready := map[string]*appProbes{}       // by instance
+	for _, e := range r.H.Events {
+		if e.Kind != apprecord.Kind {
+			continue
+		}
+		if e.Step == apprecord.Measured {
+			break
+		}
+		switch in := ready[e.Subject]; {
+		case e.Step == apprecord.Ready:
+			service := apprecord.Group(e)
+			if instances[service] == nil {
+				services = append(services, service)
+			}
+			ready[e.Subject] = &appProbes{instance: e.Subject}
+			instances[service] = append(instances[service], ready[e.Subject])
+		case in == nil:
+		case e.Step == apprecord.Exited:
+			status, line := apprecord.Exit(e)
+			a.Exits = append(a.Exits, results.AppExit{
+				Instance: e.Subject, At: r.Since(e.At), Status: status, LastLine: line,
+			})
+		case e.Step == apprecord.Probed:
+			in.serving = append(in.serving, apprecord.ProbeOf(e))
+			if e.Detail != "" && e.At >= r.loadStart {
+				in.addAnswer(e.Detail, r.Since(e.At))
+			}
+		case e.Step == apprecord.Unprobed:
+			in.unprobed = true
+		case e.Step == apprecord.LeaderProbe:
+			in.leader = append(in.leader, apprecord.ProbeOf(e))
+		}
+	}
+	if len(services) == 0 || !r.Loaded {
+		return nil
+	}
+	for _, name := range services {
+		a.Services = append(a.Services, r.appService(name, instances[name]))
+	}
+	a.Observed = r.appObserved()
+	return a
+}
+
+func (r *Reading) appService(name string, instances []*appProbes) results.AppService {
+	s := results.AppService{Name: name, Unprobed: true}
+	window := outage.Window{Begin: r.measuredFrom(), End: r.measuredFrom()} // it lasts until the last probe has returned
+	byCall := func(a, b apprecord.Probe) int { return cmp.Compare(a.Call, b.Call) }
+	for _, in := range instances {
+		s.Unprobed = s.Unprobed && in.unprobed
+		slices.SortFunc(in.serving, byCall)
+		slices.SortFunc(in.leader, byCall)
+		for _, p := range in.serving {
+			window.End = max(window.End, p.Return+1)
+		}
+	}
+	window.Fault = window.End
+	if r.FaultFrom >= 0 {
+		window.Fault = r.FaultFrom
+	}
+	s.Longest = r.appGap(window, instances...)
+	var claimed, proven []Span
+	for _, in := range instances {
+		claims, proofs := leaderTerms(in.leader, window.End)
+		claimed, proven = append(claimed, claims...), append(proven, proofs...)
+		s.Instances = append(s.Instances, results.AppInstance{
+			Name: in.instance, Longest: r.appGap(window, in), Answers: in.answers,
+			Failing: r.periodSeconds(failingPeriods(in.serving, window.End)), Leading: r.periodSeconds(claims),
+		})
+	}
+	if slices.ContainsFunc(instances, func(in *appProbes) bool { return len(in.leader) > 0 }) {
+		s.Leadership = r.appLeadership(instances, claimed, proven)
+	}
+	return s
+}
+
+// appGap returns the longest gap in the instances' service. It treats their probes as the operations of a load. So a
+// gap is an outage only if it lasts for ten probes.
+func (r *Reading) appGap(w outage.Window, instances ...*appProbes) results.AppGap {
+	load := outage.NewLoad(outage.Config{})
+	for _, in := range instances {
+		for _, p := range in.serving {
+			op := history.Op{
+				Stage: history.Load, Client: in.instance, Due: p.Call, Call: p.Call, Return: p.Return,
+				Outcome: history.Failed,
+			}
+			if p.OK {
+				op.Outcome = history.OK
+			}
+			if p.Call >= w.Begin {
+				load.Add(&op)
+			}
+		}
+	}
+	gap := load.Parts(w).All.Longest
+	return results.AppGap{
+		At: r.Since(max(gap.From, w.Begin)), Length: human.Millis(gap.Length()), Outage: gap.Outage, Unfinished: gap.Open,
+	}
+}
+
+// appLeadership returns how long no instance claimed to lead, and when several provably did. See leaderTerms.
+func (r *Reading) appLeadership(instances []*appProbes, claimed, proven []Span) *results.AppLeadership {
+	// Leadership is known from when every instance has answered a probe, until the last call.
+	known := Span{From: r.loadStart, To: r.loadStart}
+	for _, in := range instances {
+		if len(in.leader) > 0 {
+			known.From = max(known.From, in.leader[0].Return)
+			known.To = max(known.To, in.leader[len(in.leader)-1].Call)
+		}
+	}
+	overlaps := coveredBy(2, proven, Span{From: r.loadStart, To: known.To})
+	return &results.AppLeadership{
+		None:     human.Millis(max(0, known.To-known.From) - totalLength(coveredBy(1, claimed, known))),
+		Several:  human.Millis(totalLength(overlaps)),
+		Overlaps: r.periodSeconds(overlaps),
+	}
+}
+
+// leaderTerms returns two periods for each series of successful probes. Both begin with the first answer. The claimed
+// one ends with the call of the next probe. The proven one ends with the call of the last successful probe, because an
+// instance may have formed its answer at any time between call and return. A frozen instance answers no probe, and so
+// does not count as a leader.
+func leaderTerms(probes []apprecord.Probe, end time.Duration) (claimed, proven []Span) {
+	for i := 0; i < len(probes); i++ {
+		if !probes[i].OK {
+			continue
+		}
+		from := probes[i].Return
+		for ; i+1 < len(probes) && probes[i+1].OK; i++ {
+			from = min(from, probes[i+1].Return)
+		}
+		next := max(end, probes[i].Return)
+		if i+1 < len(probes) {
+			next = probes[i+1].Call
+		}
+		claimed = append(claimed, Span{From: from, To: next})
+		proven = append(proven, Span{From: from, To: probes[i].Call})
+	}
+	return claimed, proven
+}
+
+// failingPeriods returns the times from the call of a failed probe to that of the next successful one.
+func failingPeriods(probes []apprecord.Probe, end time.Duration) (all []Span) {
+	for i, p := range probes {
+		failedBefore := i > 0 && !probes[i-1].OK
+		switch {
+		case !p.OK && !failedBefore:
+			all = append(all, Span{From: p.Call, To: end})
+		case p.OK && failedBefore:
+			all[len(all)-1].To = p.Call
+		}
+	}
+	return all
+}
+
+// coveredBy returns the parts of the window that lie in at least n of the periods.
+func coveredBy(n int, periods []Span, window Span) (covered []Span) {
+	type edge struct {
+		at   time.Duration
+		step int
+	}
+	var edges []edge
+	for _, p := range periods {
+		if from, to := max(p.From, window.From), min(p.To, window.To); from < to {
+			edges = append(edges, edge{from, 1}, edge{to, -1})
+		}
+	}
+	slices.SortFunc(edges, func(a, b edge) int { return cmp.Or(cmp.Compare(a.at, b.at), cmp.Compare(a.step, b.step)) })
+	depth := 0
+	for _, e := range edges {
+		switch depth += e.step; {
+		case e.step > 0 && depth == n:
+			covered = append(covered, Span{From: e.at})
+		case e.step < 0 && depth == n-1:
+			covered[len(covered)-1].To = e.at
+		}
+	}
+	return covered
+}
+
+func totalLength(periods []Span) (total time.Duration) {
+	for _, p := range periods {
+		total += p.To - p.From
+	}
+	return total
+}
+
+// periodSeconds returns the periods in seconds since the start of the load, without what lies before it.
+func (r *Reading) periodSeconds(periods []Span) [][2]float64 {
+	all := [][2]float64{}
+	for _, p := range periods {
+		if from := max(p.From, r.loadStart); from < p.To {
+			all = append(all, [2]float64{r.Since(from), r.Since(p.To)})
+		}
+	}
+	return all
+}

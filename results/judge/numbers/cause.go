@@ -1,0 +1,168 @@
+package numbers
+
+import (
+	"math"
+	"slices"
+
+	"github.com/reckon-bench/reckon/results"
+	"github.com/reckon-bench/reckon/results/judge/outage"
+)
+
+// inFlightMargin is how many seconds an outage may begin before the heal or fault that caused it, because an operation
+// was already in flight.
+const inFlightMargin = 0.25
+
+// causeWindowMillis bounds causeWindow. It is a minimum for a member, which clients may not ask for a second. It is a
+// maximum for other parts of the load, whose floor may be many seconds.
+const causeWindowMillis = 2000
+
+// causeWindow returns the width, in milliseconds, of the window around an outage's start in which its cause may lie.
+func causeWindow(s results.Summary, d results.Downtime, floor float64) float64 {
+	switch {
+	case d.Scope == results.OfMember:
+		return max(floor, causeWindowMillis)
+	case d.Scope != results.OfAll || (d.Kind != "" && !s.Outages.LocalReads):
+		return min(floor, causeWindowMillis)
+	}
+	return floor
+}
+
+// attributeCause sets the cause of the outage. began is the time of its first failure, and floor is its minimum length.
+func attributeCause(s results.Summary, d *results.Downtime, began, floor float64) {
+	window := causeWindow(s, *d, floor)
+	cause, heal := CauseOf(s.Strikes, began, window)
+	if heal && *s.Strikes[cause].Healed-began > inFlightMargin {
+		heal = false
+	}
+	if i := faultOnMember(s, *d, window/2e3); i >= 0 {
+		cause, heal = i, false
+	}
+	if i := commandNear(s, d.From, floor); i >= 0 {
+		if cause < 0 || heal || math.Abs(*s.Strikes[cause].Acted-d.From) > math.Abs(s.Typed[i].At-d.From) {
+			d.Typed = &i
+			return
+		}
+	}
+	if cause < 0 {
+		return
+	}
+	d.Strike, d.Heal = &cause, heal
+	k := s.Strikes[cause]
+	causedAt := *k.Struck
+	if heal {
+		causedAt = *k.Healed
+	} else if d.From < *k.Struck {
+		d.Restarted = k.Restarted
+	}
+	if delay := 1e3 * (min(d.From, began) - causedAt); delay > floor {
+		d.Late = delay
+	}
+}
+
+// outageOnset is outage.Began for an outage among the findings.
+func outageOnset(s results.Summary, d results.Downtime) float64 {
+	if d.Scope == results.OfMember || d.Unseen == 0 {
+		return d.From
+	}
+	faults, _ := Faults(s.Strikes)
+	return outage.Began(duration(d.From), duration(d.Unseen/1e3), faults).Seconds()
+}
+
+// faultsUntil returns a copy of the faults in which those that acted after at are zeroed. at is when an operation
+// through the member became due that then failed. A node fault on the member is kept if it acted while that operation
+// was in flight, and before end.
+func faultsUntil(strikes []results.Strike, member string, at, end float64) []results.Strike {
+	strikes = slices.Clone(strikes)
+	for i, k := range strikes {
+		if k.Acted == nil || *k.Acted <= at {
+			continue
+		}
+		hitInFlight := *k.Acted < min(at+inFlightMargin, end) && slices.Contains(k.Troubled, member)
+		if !hitInFlight {
+			strikes[i] = results.Strike{}
+		}
+	}
+	return strikes
+}
+
+// faultOnMember returns the index of the fault that hit the member itself, no more than within seconds from the start
+// of its outage. A fault that stopped the member, or made it exit at once, is preferred to a partition. If there is
+// neither, it returns the last node fault that lasted until about when the member came back. It returns -1 if there is
+// no such fault, or if the outage is not a member's.
+func faultOnMember(s results.Summary, d results.Downtime, within float64) int {
+	if d.Scope != results.OfMember {
+		return -1
+	}
+	partition, nodeFault := -1, -1
+	for i, k := range s.Strikes {
+		if k.Struck == nil {
+			continue
+		}
+		near := math.Abs(*k.Acted-d.From) <= within
+		if !d.Kept && slices.Contains(k.Troubled, d.Of) {
+			if near && exitedAtOnce(s, k, d.Of) {
+				return i
+			}
+			if k.Healed == nil || (math.Abs(*k.Healed-d.To()) < within && *k.Healed > d.From) {
+				nodeFault = i
+			}
+		}
+		switch {
+		case !near || k.Redundant || !actedOnMember(s, k, d.Of):
+		case k.Did.Did != results.Partitioned:
+			return i
+		case partition < 0:
+			partition = i
+		}
+	}
+	if partition < 0 {
+		return nodeFault
+	}
+	for i, k := range s.Strikes { // a partition only prolongs an outage that began with the loss of the leader
+		if !k.TookLeader || k.Struck == nil {
+			continue
+		}
+		if math.Abs(*k.Acted-d.From) <= inFlightMargin && *k.Acted+inFlightMargin < *s.Strikes[partition].Acted {
+			return i
+		}
+	}
+	return partition
+}
+
+// exitedAtOnce reports whether the member exited while the fault was being injected, or just after.
+func exitedAtOnce(s results.Summary, k results.Strike, member string) bool {
+	return slices.ContainsFunc(s.Outages.Exits, func(e results.Exit) bool {
+		return e.Member == member && *k.Acted <= e.At && e.At < *k.Struck+inFlightMargin
+	})
+}
+
+// actedOnMember reports whether the fault stopped the member, partitioned it, or cut it off from the leader.
+func actedOnMember(s results.Summary, k results.Strike, member string) bool {
+	return k.Did != nil && (slices.Contains(k.Did.Hosts, member) || cutFromLeader(s, k, member))
+}
+
+// cutFromLeader reports whether the fault cut the leader off from only some members, including this one.
+func cutFromLeader(s results.Summary, k results.Strike, member string) bool {
+	return k.Did.Rest == "" && slices.Contains(k.Did.From, member) &&
+		slices.Contains(k.Did.Hosts, lastLeader(s.Leaders, *k.Acted))
+}
+
+// commandNear returns the index of the last typed command that began or ended about when the outage began, or -1. The
+// tolerance follows from floor, the minimum outage length. It extends both ways, because an operation in flight began
+// before the command acted. A command on a member is preferred, as the likelier cause.
+func commandNear(s results.Summary, begin, floor float64) int {
+	last, tolerance := -1, floor/1e3
+	onMember := func(t results.Typed) bool {
+		return slices.ContainsFunc(s.Outages.Members, func(m results.Part) bool { return m.Name == t.Host })
+	}
+	near := func(at float64) bool { return at-begin <= tolerance/2 && begin-at <= tolerance }
+	for i, t := range s.Typed {
+		if last >= 0 && onMember(s.Typed[last]) && !onMember(t) {
+			continue
+		}
+		if near(t.At) || near(t.At+t.Took) {
+			last = i
+		}
+	}
+	return last
+}

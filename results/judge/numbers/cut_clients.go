@@ -1,0 +1,52 @@
+package numbers
+
+import (
+	"slices"
+	"time"
+
+	"github.com/reckon-bench/reckon/reckon/history"
+)
+
+// A client that a fault cuts off gets no answer from any node. That is an outage of the client, and says nothing about
+// the nodes. This file leaves such requests out when nodes are judged.
+
+// recordCutClients notes which clients reach no node while another client does. If none does, the nodes themselves are
+// cut off; see faultState.keptOut.
+func (f *faultState) recordCutClients(at time.Duration) {
+	reachesNode := func(client string) bool {
+		return slices.ContainsFunc(f.members, func(node string) bool { return f.linked(client, node) })
+	}
+	anyReaches := slices.ContainsFunc(f.clients, reachesNode)
+	for _, client := range f.clients {
+		f.cutClients.update(client, anyReaches && !reachesNode(client), at)
+	}
+}
+
+// metClientCut reports whether a fault cut the client off before the node could answer its request. A request that was
+// overdue by then still counts against the node.
+func (r *Reading) metClientCut(client string, due, ended time.Duration) bool {
+	cuts := r.state.cutClients.overlapping(client, due, ended)
+	patience := max(history.MinOutageMillis*time.Millisecond, roundTripsPerAnswer*r.trips[0].length)
+	return len(cuts) > 0 && cuts[0].From-due < patience
+}
+
+// hadClientCut reports whether a fault cut off some of the clients.
+func (r *Reading) hadClientCut() bool { return len(r.state.cutClients) > 0 }
+
+// askersAreCutOff returns a function that reports whether, at an instant, faults cut off every client that ever asks
+// the node. The record cannot show the node's return in that time.
+func (r *Reading) askersAreCutOff() func(node string, at time.Duration) bool {
+	askers := map[string][]string{}
+	if r.hadClientCut() {
+		for i, o := range r.H.Rows() {
+			client, via := r.H.Hosts(i)
+			if (o.Stage == history.Load || o.Stage == history.Probing) && !slices.Contains(askers[via], client) {
+				askers[via] = append(askers[via], client)
+			}
+		}
+	}
+	return func(node string, at time.Duration) bool {
+		isLinked := func(client string) bool { return r.state.cutClients.totalWithin(client, at, at+1) == 0 }
+		return askers[node] != nil && !slices.ContainsFunc(askers[node], isLinked)
+	}
+}

@@ -1,0 +1,152 @@
+package numbers
+
+import (
+	"fmt"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/results"
+	"github.com/reckon-bench/reckon/results/judge/outage"
+)
+
+// The fault acts at 5 s. The election timeout is 1 s.
+func TestLimitOfTheSLO(t *testing.T) {
+	slow, preload := slices.Concat(okWrite(1, 1.25), okWrite(5, 5.01), lostWrite(1, 1.01)), inStage(history.Preload,
+		okWrite(-1, -0.5))
+	for _, tc := range []struct {
+		name  string
+		info  Info
+		ops   []history.Op
+		limit float64
+		basis string
+	}{
+		{"no operation", Info{}, nil, 1, "election timeout"},
+		{"a quick store", Info{}, okWrite(1, 1.1), 1, "election timeout"},
+		{"a slow store", Info{}, slices.Concat(slow, preload), 2.5, "before"},
+		{"only a preload", Info{}, preload, 5, "preload"},
+		{"a flag", Info{SLO: seconds(3), OpTimeout: seconds(3)}, slow, 3, "flag"},
+		{"a shorter timeout", Info{OpTimeout: seconds(2)}, slow, 2, "operation timeout"},
+	} {
+		tc.info.ElectionTimeout = time.Second
+		limit, basis := readingOf(tc.info, tc.ops, faultEvents(0, 5, 10)...).sloLimit()
+		expect(t, tc.name, []any{limit.Seconds(), basis}, []any{tc.limit, tc.basis})
+	}
+}
+
+func TestWaitForALockIsWithinSLO(t *testing.T) {
+	for waited, want := range map[float64]bool{2: true, 1.5: false} {
+		r := readingOf(Info{}, afterLockWait(waited, okWrite(1, 4)))
+		expect(t, fmt.Sprint("waited ", waited), r.withinSLO(0, r.H.Row(0), time.Second), want)
+	}
+}
+
+func TestOperationsCancelledByAnEarlyEnd(t *testing.T) {
+	for _, tc := range []struct {
+		name string
+		end  float64
+		op   []history.Op
+		want bool
+	}{
+		{"at the end", 10, lostWrite(9.5, 10.05), true},
+		{"later", 10, lostWrite(9.5, 10.1), false},
+		{"answered", 10, okWrite(9.5, 10), false},
+		{"already late", 10, lostWrite(9, 10), false},
+		{"the load ended as planned", 19.9, lostWrite(19.5, 19.9), false},
+	} {
+		r := readingOf(Info{}, tc.op, eventAt(tc.end, history.NewPhase("drain")))
+		expect(t, tc.name, r.cancelledAtEnd(r.H.Row(0), time.Second), tc.want)
+		expect(t, tc.name+": no degradation", r.degradation(time.Second, "") == nil, tc.want)
+	}
+}
+
+// A digit is how many of the four operations of a second are answered.
+func TestDegradedPeriod(t *testing.T) {
+	for _, tc := range []struct {
+		name, windows string
+		start, fault  float64
+		want          []float64 // the baseline, from, to, degraded and lost
+	}{
+		{"unaffected", "4444", 0, 2, []float64{1, 0, 0}},
+		{"two windows", "434132", 0, 2, []float64{0.75, 3, 6, 2000, 0.75}},
+		{"half is a baseline", "21", 0, 1, []float64{0.5, 1, 2, 1000, 0.25}},
+		{"less is none", "10", 0, 1, []float64{0.25}},
+		{"a partial window before", "040", -0.5, 1.5, []float64{1, 1.5, 2.5, 1000, 1}},
+		{"only a partial window", "21", -0.5, 0.5, []float64{0.5, 0.5, 1.5, 1000, 0.25}},
+		{"a partial window at the end", "40", 18.5, 19.5, []float64{1, 19.5, 20, 500, 0.5}},
+	} {
+		var ops []history.Op
+		for i, answered := range tc.windows {
+			from, to := tc.start+float64(i), tc.start+float64(i)+float64(answered-'0')/4
+			ops = slices.Concat(ops, steady(okWrite, from, to, 0.25, 0.01), steady(lostWrite, to, from+1, 0.25, 0.01))
+		}
+		r := readingOf(Info{}, ops, faultEvents(0, tc.fault, unhealed)...)
+		r.cachedService = &outage.Parts{}
+		d := r.degradation(time.Second, "")
+		var got []float64
+		for _, v := range []*float64{d.Lowest, d.From, d.To, d.Degraded, d.Lost} {
+			if v != nil {
+				got = append(got, *v)
+			}
+		}
+		expect(t, tc.name, got, tc.want)
+	}
+}
+
+// The fault acts at 5 s, and the floor is 1 s. Window 0 is from 4 to 5 s.
+func TestBaselineIgnoresEarlierOutages(t *testing.T) {
+	windows := map[int]*results.Share{0: {Good: 7, Offered: 10}, 1: {Good: 6, Offered: 10}, 2: {Good: 8, Offered: 10}}
+	for at, want := range map[[2]float64]float64{{3, 4}: 0.7, {3, 4.5}: 0.8, {2, 3}: 0.6, {4.5, 6}: 0.6, {1, 6}: 1} {
+		r := readingOf(Info{}, nil, faultEvents(0, 5, 10)...)
+		r.cachedService = &outage.Parts{All: outage.Part{Service: outage.Service{
+			Floor: time.Second, Outages: []outage.Stretch{{From: instant(at[0]), To: instant(at[1])}},
+		}}}
+		expect(t, fmt.Sprint("an outage in ", at), r.baselineShare(windows), want)
+		expect(t, fmt.Sprint(at, " precedes the fault"), len(r.outagesBeforeFault()) == 1, at[0] < 4.5)
+	}
+}
+
+// The fault lasts from 5 to 15 s, an outage ends at 6 s, and the floor is 1 s.
+func TestMedianOfASlowStore(t *testing.T) {
+	slow := func(n float64) []history.Op { return steady(okWrite, 6, 6+n/4, 0.25, 1) }
+	quick := okWrite(7, 7.5)
+	for _, tc := range []struct {
+		name string
+		ops  []history.Op
+		want *float64
+	}{
+		{"20 operations", slow(20), new(1000.0)},
+		{"19 operations", slices.Concat(slow(19), okWrite(5, 7), okWrite(15, 17), lostWrite(7, 9)), nil},
+		{"one in 20 is quick", slices.Concat(slow(19), quick), new(1000.0)},
+		{"two are quick", slices.Concat(slow(19), quick, quick, steady(okRead, 0, 5, 0.1, 0)), nil},
+		{"they wait for a lock", afterLockWait(0.5, slow(20)), nil},
+	} {
+		all := outage.Service{Floor: time.Second, Outages: []outage.Stretch{{To: instant(6)}}}
+		expect(t, tc.name, readingOf(Info{}, tc.ops, faultEvents(0, 5, 15)...).slowMedian(all), tc.want)
+	}
+}
+
+func TestMemberWithMostUnansweredOperationsAfterTheHeal(t *testing.T) {
+	for via, want := range map[string]string{"12": "", "1123": "", "11123": "n1"} {
+		var ops []history.Op
+		for _, n := range via {
+			ops = append(ops, sentVia("n"+string(n), lostWrite(12, 13))...)
+		}
+		expect(t, via, readingOf(Info{}, ops, faultEvents(0, 5, 10)...).degradation(time.Second, "").Through, want)
+	}
+	for _, events := range [][]history.Event{nil, faultEvents(0, 20, 21)} {
+		expect(t, "no fault in the load",
+			readingOf(Info{}, okRead(1, 2), events...).degradation(time.Second, "").Lowest, nil)
+	}
+}
+
+// Of 200 windows, the second lowest share is the first percentile.
+func TestBaselineIsTheFirstPercentile(t *testing.T) {
+	windows := map[int]*results.Share{}
+	for k := range 200 {
+		windows[k] = &results.Share{Good: k, Offered: 200}
+	}
+	r := &Reading{FaultFrom: 200 * time.Second, cachedService: &outage.Parts{}}
+	expect(t, "baseline", r.baselineShare(windows), 0.005)
+}

@@ -1,0 +1,220 @@
+package numbers
+
+import (
+	"cmp"
+	"slices"
+	"sort"
+	"time"
+
+	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/reckon/lib/human"
+	"github.com/reckon-bench/reckon/reckon/lib/stats"
+	"github.com/reckon-bench/reckon/results"
+)
+
+// An episode is one injection, or the cuts of an intermittent fault together with their pauses.
+type episode struct {
+	strikes []int  // indexes of the injections
+	times   []Span // the fault itself and the outages that it caused; sorted and disjoint, with both ends
+	// dueFrom is when its earliest operations were due. Those before already hung when it began.
+	dueFrom    time.Duration
+	overlapped bool
+	tally      tally
+
+	hasReturn bool // times also has the outages of its nodes after the heal
+	// withReturn is the same injection together with its nodes' return. It is nil if that adds no time.
+	withReturn *episode
+}
+
+func (e *episode) start() time.Duration { return e.times[0].From }
+func (e *episode) end() time.Duration   { return e.times[len(e.times)-1].To }
+
+// overlaps reports whether any of the episode's times overlaps the interval.
+func (e *episode) overlaps(at Span) bool {
+	i := sort.Search(len(e.times), func(i int) bool { return e.times[i].To >= at.From })
+	return i < len(e.times) && e.times[i].From <= at.To
+}
+
+// AddFaultSlices adds a slice for each injection to a summary that has its findings. If there are several, it also
+// sets their Strike.Cost.
+//
+// An injection has the operations that overlap it, or an outage of clients that it caused. Those that already hung
+// before it do not count. The cuts and pauses of an intermittent fault are one injection.
+//
+// An injection whose node stays down after the heal gets a second slice, which includes that return. A return can cost
+// more than the fault did. But a harmless one would dilute the fault, so neither slice can replace the other.
+// Each measure takes the worse of the two.
+func (r *Reading) AddFaultSlices(s *results.Summary) {
+	if s.Answers.All == nil || r.FaultFrom < 0 {
+		return
+	}
+	all := r.episodes(s.Findings.Outages)
+	markOverlapped(all)
+	var counted []*episode
+	for _, e := range all {
+		counted = append(counted, e)
+		if e.withReturn != nil {
+			counted = append(counted, e.withReturn)
+		}
+	}
+	r.tallyEpisodes(counted)
+	for _, e := range counted {
+		s.FaultSlices = append(s.FaultSlices, r.faultSlice(e))
+	}
+	if len(all) > 1 {
+		for _, e := range all {
+			s.Strikes[e.strikes[0]].Cost = e.cost()
+		}
+	}
+}
+
+// cost returns the counts of a tallied episode. They include the return if a larger share then missed the SLO.
+func (e *episode) cost() *results.FaultCost {
+	worst := e
+	if e.withReturn != nil && e.withReturn.missedShare() > e.missedShare() {
+		worst = e.withReturn
+	}
+	share := worst.tally.share()
+	return &results.FaultCost{
+		Sent: share.Offered, Missed: share.Offered - share.Good, Unanswered: worst.tally.unanswered,
+		Overlapped: e.overlapped, WithReturn: worst.hasReturn,
+	}
+}
+
+// missedShare returns the share of a tallied episode's operations that missed the SLO, or -1 if it has none.
+func (e *episode) missedShare() float64 {
+	share := e.tally.share()
+	if share.Offered == 0 {
+		return -1
+	}
+	return float64(share.Offered-share.Good) / float64(share.Offered)
+}
+
+// episodes returns the episodes of the injections that took effect, in the order of time.
+func (r *Reading) episodes(outages []results.Downtime) (all []*episode) {
+	caused := map[int][]Span{}
+	for _, d := range outages {
+		if d.Strike != nil && d.Scope != results.OfMember {
+			caused[*d.Strike] = append(caused[*d.Strike], Span{From: r.instantAt(d.From), To: r.instantAt(d.To())})
+		}
+	}
+	returns := r.newReturnFinder(outages)
+	for _, strikes := range r.groupInjections() {
+		fault := Span{From: r.instantAt(*r.strikes[strikes[0]].Acted), To: r.LoadEnd}
+		if healed := r.strikes[strikes[len(strikes)-1]].Healed; healed != nil {
+			fault.To = r.instantAt(*healed)
+		}
+		var own []Span
+		for _, i := range strikes {
+			own = append(own, caused[i]...)
+		}
+		e := &episode{strikes: strikes, times: extendBy(fault, own)}
+		if fault.From > r.FaultFrom {
+			e.dueFrom = fault.From - r.windows.limit
+		}
+		longer := extendBy(fault, append(own, returns.after(strikes, fault.To)...))
+		if !slices.Equal(longer, e.times) {
+			e.withReturn = &episode{strikes: strikes, times: longer, dueFrom: e.dueFrom, hasReturn: true}
+		}
+		all = append(all, e)
+	}
+	slices.SortStableFunc(all, func(a, b *episode) int { return cmp.Compare(a.start(), b.start()) })
+	return all
+}
+
+// groupInjections returns the indexes of the injections that took effect. Each is alone in its group, unless it
+// continues another.
+func (r *Reading) groupInjections() (groups [][]int) {
+	latest := map[string]int{} // by queue
+	for i, k := range r.strikes {
+		var p Planned
+		if i < len(r.Info.Planned) {
+			p = r.Info.Planned[i]
+		}
+		if _, begun := latest[p.Queue]; !begun || !p.Continues {
+			latest[p.Queue] = len(groups)
+			groups = append(groups, nil)
+		}
+		if k.TookEffect() {
+			groups[latest[p.Queue]] = append(groups[latest[p.Queue]], i)
+		}
+	}
+	return slices.DeleteFunc(groups, func(g []int) bool { return g == nil })
+}
+
+// extendBy returns the time of a fault, and those parts of its outages that follow it. It sorts the outages.
+func extendBy(fault Span, outages []Span) []Span {
+	slices.SortFunc(outages, func(a, b Span) int { return cmp.Compare(a.From, b.From) })
+	all := []Span{fault}
+	for _, at := range outages {
+		if last := &all[len(all)-1]; at.From <= last.To {
+			last.To = max(last.To, at.To)
+		} else {
+			all = append(all, at)
+		}
+	}
+	return all
+}
+
+// markOverlapped marks the episodes that overlap another. They must be sorted.
+func markOverlapped(all []*episode) {
+	var endsLast *episode
+	for _, e := range all {
+		if endsLast != nil && e.start() < endsLast.end() {
+			e.overlapped, endsLast.overlapped = true, true
+		}
+		if endsLast == nil || e.end() > endsLast.end() {
+			endsLast = e
+		}
+	}
+}
+
+// tallyEpisodes adds each operation to the episodes that it overlaps. It adds to their rates only if it was answered
+// within them. The episodes must be sorted.
+func (r *Reading) tallyEpisodes(all []*episode) {
+	slo, _ := r.sloLimit()
+	var extents [][2]time.Duration
+	for _, e := range all {
+		extents = append(extents, [2]time.Duration{e.start(), e.end()})
+	}
+	tree := newIntervalTree(extents)
+	for i, o := range r.H.Rows() {
+		if !r.isMeasured(o) {
+			continue
+		}
+		for _, k := range tree.touching(o.Due, o.Return) {
+			e := all[k]
+			if o.Due >= e.dueFrom && e.overlaps(Span{From: o.Due, To: o.Return}) {
+				r.tallyOp(i, o, slo, &e.tally)
+			}
+			if o.Outcome == history.OK && o.Return <= r.LoadEnd && e.overlaps(Span{From: o.Return, To: o.Return}) {
+				e.tally.throughput.n++
+				if r.withinSLO(i, o, slo) {
+					e.tally.goodput.n++
+				}
+			}
+		}
+	}
+}
+
+// faultSlice returns the numbers of a tallied episode. Like a phase, a very short one has no rates.
+func (r *Reading) faultSlice(e *episode) results.Slice {
+	t := &e.tally
+	t.sort()
+	s := results.Slice{Label: results.ByFault, Name: r.strikes[e.strikes[0]].Fault, WithReturn: e.hasReturn}
+	s.Answers.All = t.answerStats()
+	s.Latency.All = quantiles(t.latencies, human.Millis)
+	s.Good.All = r.sharesByPhase([3]results.Share{During: t.share()}).All
+	var length time.Duration
+	for _, at := range e.times {
+		s.Spans = append(s.Spans, [2]float64{r.Since(at.From), r.Since(at.To)})
+		length += max(0, min(at.To, r.LoadEnd)-max(at.From, r.measuredFrom()))
+	}
+	if length >= r.windows.shortest && s.Answers.All != nil {
+		rate := func(n int) float64 { return stats.Round(float64(n)/length.Seconds(), 3) }
+		s.Throughput = results.Throughput{
+			Offered: rate(t.sent), OK: rate(t.throughput.n), Goodput: new(rate(t.goodput.n)),
+		}
+	}
+	return s
+}

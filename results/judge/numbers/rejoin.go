@@ -1,0 +1,257 @@
+package numbers
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/reckon/lib/human"
+	"github.com/reckon-bench/reckon/reckon/link"
+	"github.com/reckon-bench/reckon/results"
+	"github.com/reckon-bench/reckon/results/judge/replay"
+)
+
+// rejoin returns the slowest return of a node after a heal, or nil if the record shows none. A node that never returned
+// is the slowest. If only clients had to return, it names no node.
+func (r *Reading) rejoin() (slowest *results.Rejoin) {
+	patience := max(time.Second, roundTripsPerAnswer*r.trips[0].length)
+	limits := r.linkLimits(patience)
+	faults := r.injectionTimes(limits.mildInjections(r.H.Events))
+	keptOut := r.keptOutSpans(func(*replay.State, string) bool { return false })
+	isUnreachable := r.askersAreCutOff()
+	hindered := r.keptOutSpans(func(s *replay.State, node string) bool {
+		return limits.hinders(s, node) || isUnreachable(node, s.Event.At)
+	})
+	services := sync.OnceValue(r.nodeServices)
+	anyOut := false
+	for _, node := range r.state.members {
+		heals := r.healsOf(node)
+		for i, h := range heals {
+			until := time.Duration(0)
+			censored := false
+			if i == len(heals)-1 {
+				until, censored = r.gaveUpOn(node, h.at)
+			}
+			const rounding = time.Millisecond
+			wasKeptOut := keptOut.totalWithin(node, h.at-rounding, h.at) > 0
+			mayHaveFailed := h.mayEndOutage || censored || r.Info.LocalReads // local reads go on while writes fail
+			failedUnseen := censored && r.hadClientCut()                     // its only client may have been cut off
+			if !wasKeptOut && !failedUnseen && !(mayHaveFailed && r.leftUnanswered(node, h)) {
+				continue
+			}
+			anyOut = true
+			known := censored
+			if service := services()[node]; !censored && service != nil {
+				until, known = service.Steady(h.from, patience, faults)
+			}
+			j := &results.Rejoin{Node: node, Took: human.Millis(hindered.longestGap(node, h.at, until)), Censored: censored}
+			j.Crashed = censored && slices.ContainsFunc(r.H.Events, func(e history.Event) bool {
+				return e.Kind == history.Ended && e.Subject == node
+			})
+			if known && (slowest == nil || isSlower(j, slowest)) {
+				slowest = j
+			}
+		}
+	}
+	if !anyOut && r.hadClientCut() {
+		return &results.Rejoin{}
+	}
+	return slowest
+}
+
+// injectionTimes returns when the injections that took effect first acted, in order. It skips those in omitted.
+func (r *Reading) injectionTimes(omitted map[int]bool) (all []time.Duration) {
+	for i, k := range r.strikes {
+		if k.TookEffect() && !omitted[i] {
+			all = append(all, r.instantAt(*k.Acted))
+		}
+	}
+	slices.Sort(all)
+	return all
+}
+
+func isSlower(a, b *results.Rejoin) bool {
+	return (a.Censored && !b.Censored) || (a.Censored == b.Censored && a.Took > b.Took)
+}
+
+// A nodeHeal is the end of one fault for one node.
+type nodeHeal struct {
+	strike int
+	at     time.Duration
+	from   time.Duration // when it took effect, which may be a moment before it was recorded
+	// mayEndOutage is false if the run saw the node answer all along.
+	mayEndOutage bool
+}
+
+// healsOf returns the node's heals in order. A fault that a user has marked may concern any node that has been
+// up. If nobody marks its end, it ends with the load, as reckon's own faults do.
+func (r *Reading) healsOf(node string) []nodeHeal {
+	heals := map[int]nodeHeal{}
+	absent := false
+	for _, e := range r.H.Events {
+		strike, ofFault := e.Strike()
+		switch h, healed := heals[strike]; {
+		case e.Subject == node && (e.Kind == history.Up || e.Kind == history.Down):
+			absent = e.FromBefore()
+		case !ofFault:
+		case history.RejoinHeals(e, node), e.Marked() && healed:
+			heals[strike] = nodeHeal{strike, e.At, e.At, h.mayEndOutage}
+		case e.Marked() && e.Kind == history.Struck && !absent:
+			heals[strike] = nodeHeal{strike, r.LoadEnd, r.LoadEnd, true}
+		}
+	}
+	for _, e := range r.H.Events {
+		strike, _ := e.Strike()
+		if h, healed := heals[strike]; healed && e.Kind == history.Served && e.Subject == node {
+			heals[strike] = nodeHeal{strike, h.at, min(h.at, e.At), true}
+		}
+	}
+	return slices.SortedFunc(maps.Values(heals), func(a, b nodeHeal) int {
+		return cmp.Or(cmp.Compare(a.at, b.at), cmp.Compare(a.strike, b.strike))
+	})
+}
+
+// nodeServices returns the requests and answers of each node. It returns nil for an old record without probes, in
+// which a node may have returned long before it was asked.
+func (r *Reading) nodeServices() map[string]*history.RejoinService {
+	all := map[string]*history.RejoinService{}
+	probed := false
+	for _, node := range r.state.members {
+		all[node] = &history.RejoinService{}
+		if r.Info.LocalReads {
+			all[node].Writes = &history.RejoinService{}
+		}
+	}
+	for i, o := range r.H.Rows() {
+		client, via := r.H.Hosts(i)
+		s := all[via]
+		counts := o.Stage == history.Load || o.Stage == history.Probing
+		if s == nil || !counts || o.Serializable() || r.isKeepAlive(i, o) {
+			continue
+		}
+		probed = probed || o.Stage == history.Probing
+		mayStall := (o.Plain() || r.H.At(i).Lock == "") && !r.metClientCut(client, o.Due, o.Return)
+		add := func(s *history.RejoinService) {
+			if mayStall { // waiting for a lock, or for the client's links, is no stall
+				s.Requests = append(s.Requests, o.Call)
+			}
+			if o.Answered() {
+				s.Answers = append(s.Answers, o.Return)
+			}
+		}
+		add(s)
+		if s.Writes != nil && !r.isLocalRead(o) {
+			add(s.Writes)
+		}
+	}
+	for _, e := range r.H.Events {
+		switch s := all[e.Subject]; {
+		case s != nil && e.Kind == history.RejoinProbeKind:
+			s.AddProbe(e)
+			probed = true
+		case s != nil && e.Kind == history.Served: // older simulators recorded nothing else of their probes
+			s.Answers = append(s.Answers, e.At)
+			probed = true
+		}
+	}
+	if !probed {
+		return nil
+	}
+	for _, s := range all {
+		s.Sort()
+	}
+	return all
+}
+
+// gaveUpOn returns when the run stopped waiting for the node, and reports whether that had not returned by then.
+func (r *Reading) gaveUpOn(node string, healed time.Duration) (at time.Duration, gaveUp bool) {
+	at = r.recordEnd
+	for _, e := range r.H.Events {
+		switch {
+		case e.Kind == history.Settled:
+			return 0, false
+		case e.Kind == history.Ended && e.Subject == node:
+			gaveUp = true
+		case e.Kind == history.Unsettled:
+			at = e.At
+			gaveUp = gaveUp || slices.Contains(e.Waived(), node)
+		}
+	}
+	return at, gaveUp || r.isSilent(node, healed)
+}
+
+// keptOutSpans returns when faults kept each node from serving: it was stopped, or cut off from a majority, from all
+// clients or from the leader. It adds the times in which isHindered holds.
+func (r *Reading) keptOutSpans(isHindered func(s *replay.State, node string) bool) memberSpans {
+	all, restarting := memberSpans{}, map[string]bool{}
+	for _, s := range r.timeline.Changes() {
+		at := s.Event.At
+		for _, node := range r.state.members {
+			path := link.Path{From: s.LastLeader, To: node}
+			cutFromLeader := !r.Info.Leaderless && (s.Shape(path).Cut || s.Shape(path.Back()).Cut)
+			isKeptOut := r.state.keptOut.totalWithin(node, at, at+1) > 0
+			// A node that has exited under a fault is restarted by the heal, which is a part of its return.
+			isHealed := s.Event.Kind == history.Released && s.Event.Subject == node
+			restarting[node] = s.Exited(node) && (restarting[node] || isHealed)
+			all.update(node, cutFromLeader || (isKeptOut && !restarting[node]) || isHindered(s, node), at)
+		}
+	}
+	return all
+}
+
+// leftUnanswered reports whether the node left a request unanswered under the fault. A pause between its answers does
+// not show that it was out of service, as it may not have been asked.
+func (r *Reading) leftUnanswered(node string, h nodeHeal) bool {
+	if h.strike >= len(r.strikes) || r.strikes[h.strike].Acted == nil {
+		return false
+	}
+	asked := r.sentTo(node, *r.strikes[h.strike].Acted, r.Since(h.at)-history.MinOutageMillis/1e3)
+	return slices.ContainsFunc(asked, func(o *history.Row) bool { return !o.Answered() || o.Return > h.at })
+}
+
+// isSilent reports whether requests were sent to the node from that time on, and it answered none. Local reads
+// count only if nothing else was sent.
+func (r *Reading) isSilent(node string, from time.Duration) bool {
+	asked := r.sentTo(node, r.Since(from), forever)
+	if others := slices.DeleteFunc(slices.Clone(asked), r.isLocalRead); len(others) > 0 {
+		asked = others
+	}
+	return len(asked) > 0 && !slices.ContainsFunc(asked, (*history.Row).Answered)
+}
+
+// longestGap returns the longest time between from and to that lies in none of the member's spans.
+func (t memberSpans) longestGap(member string, from, to time.Duration) (longest time.Duration) {
+	for _, s := range t.overlapping(member, from, to) {
+		longest, from = max(longest, s.From-from), min(s.To, to)
+	}
+	return max(longest, to-from)
+}
+
+// unsettledCluster describes a cluster that did not settle. It returns nil if it did, or if the run ended earlier.
+func (r *Reading) unsettledCluster() *results.Unsettled {
+	i := slices.IndexFunc(r.H.Events, func(e history.Event) bool { return e.Kind == history.Unsettled })
+	if i < 0 {
+		return nil
+	}
+	e := r.H.Events[i]
+	u := &results.Unsettled{Timeout: Seconds(e.Bound()), NotServing: e.Waived(), NotChecked: r.state.members}
+	unread := u.NotServing
+	for _, e := range r.H.Events {
+		switch e.Kind {
+		case history.Ended:
+			u.Crashed = append(u.Crashed, e.Subject)
+		case history.Lifted:
+			unread = e.Waived()
+			if e.Detail != "" {
+				u.Timeout, u.NotServing = u.Timeout+Seconds(e.Bound()), unread
+			}
+		}
+	}
+	if _, read := r.H.PhaseStart("final"); read {
+		u.NotChecked = unread
+	}
+	return u
+}

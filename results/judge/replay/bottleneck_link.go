@@ -1,0 +1,105 @@
+package replay
+
+import (
+	"math"
+	"slices"
+
+	"github.com/reckon-bench/reckon/reckon/lib/stats"
+	"github.com/reckon-bench/reckon/reckon/link"
+	"github.com/reckon-bench/reckon/results"
+)
+
+// fullShare is the share of its rate from which a link is nearly full. TCP leaves a few percent of a link unused.
+const fullShare = 0.85
+
+// bitsPerKB converts between the bits of a rate limit and the kB of traffic.
+const bitsPerKB = 8000
+
+// A LimitedLink is a path or a host that had a rate limit at some time.
+type LimitedLink struct {
+	Name string // "n1>n2", or "n1"
+	// Rates and Limits are in kB/s, for each sample of the traffic. A limit is 0 unless it held throughout the sample.
+	Rates, Limits []float64
+}
+
+// Usage returns the share of its limit that the link used, over all samples that have one.
+func (l LimitedLink) Usage() float64 {
+	var used, capacity float64
+	for i, limit := range l.Limits {
+		if limit > 0 {
+			used, capacity = used+l.Rates[i], capacity+limit
+		}
+	}
+	return used / capacity
+}
+
+// LimitedLinks returns the hosts, and then the paths, that had a rate limit and delivered anything.
+func (r Bottlenecks) LimitedLinks() []LimitedLink {
+	var hosts, paths []LimitedLink
+	samples := len(r.Traffic.To)
+	for _, path := range r.Traffic.Paths() { // those of one host are adjacent
+		rates := r.Traffic.Rates[path]
+		if limits := r.limitsOf(path); slices.Max(limits) > 0 {
+			paths = append(paths, LimitedLink{path.String(), rates, limits})
+		}
+		if r.hostRate == 0 {
+			continue
+		}
+		if len(hosts) == 0 || hosts[len(hosts)-1].Name != path.From {
+			limits := slices.Repeat([]float64{float64(r.hostRate) / bitsPerKB}, samples)
+			hosts = append(hosts, LimitedLink{path.From, make([]float64, samples), limits})
+		}
+		for i, rate := range rates {
+			hosts[len(hosts)-1].Rates[i] += rate
+		}
+	}
+	return append(hosts, paths...)
+}
+
+// limitsOf returns the path's mean rate limit in each sample, as in LimitedLink.
+func (r Bottlenecks) limitsOf(path link.Path) []float64 {
+	limits := make([]float64, len(r.Traffic.To))
+	rate, changes := r.timeline.Initial().Shape(path).Rate, r.timeline.Changes()
+	for i := range limits {
+		from, to := r.instant(r.Traffic.From[i]), r.instant(r.Traffic.To[i])
+		bits, unlimited := 0.0, false
+		for at := from; at < to; {
+			for len(changes) > 0 && changes[0].Event.At <= at {
+				rate, changes = changes[0].Shape(path).Rate, changes[1:]
+			}
+			until := to
+			if len(changes) > 0 {
+				until = min(to, changes[0].Event.At)
+			}
+			bits, unlimited, at = bits+float64(rate)*(until-at).Seconds(), unlimited || rate == 0, until
+		}
+		if bits > 0 && !unlimited {
+			limits[i] = math.Round(bits/(to-from).Seconds()) / bitsPerKB
+		}
+	}
+	return limits
+}
+
+// busiestLink returns nil if no rate limit held throughout a sample.
+func (r Bottlenecks) busiestLink(phases []Phase) (worst *results.BusiestLink) {
+	links, worstShare := r.LimitedLinks(), -1.0
+	for _, p := range phases {
+		samples := r.samplesIn(p)
+		for _, l := range links {
+			var used, capacity, seconds float64
+			for _, i := range samples {
+				if span := r.Traffic.To[i] - r.Traffic.From[i]; l.Limits[i] > 0 {
+					used, capacity, seconds = used+l.Rates[i]*span, capacity+l.Limits[i]*span, seconds+span
+				}
+			}
+			if share := used / capacity; capacity > 0 && share > worstShare {
+				// Counters include packets that still wait in the queue, so a share can exceed 1.
+				worstShare, worst = share, &results.BusiestLink{
+					Name: l.Name, Phase: p.Name, Used: stats.Round(min(share, 1), 4),
+					Limit: math.Round(bitsPerKB * capacity / seconds), Full: share >= fullShare,
+				}
+			}
+		}
+	}
+	return worst
+}

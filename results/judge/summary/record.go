@@ -1,0 +1,55 @@
+package summary
+
+import (
+	"maps"
+	"slices"
+
+	"github.com/reckon-bench/reckon/reckon/check"
+	"github.com/reckon-bench/reckon/reckon/check/answers"
+	"github.com/reckon-bench/reckon/results"
+	"github.com/reckon-bench/reckon/results/show/scorecard"
+)
+
+// OfRecord makes the summary of a run, given the results of its checks. Every way of judging a run ends here; programs
+// call Again or package judge. It writes nothing, and also returns what the report needs.
+//
+// If hold is nil, the run is judged by its stored thresholds. A run without a history keeps its stored numbers.
+func OfRecord(r *Record, checks []check.Result, hold Hold) (results.Summary, Info) {
+	if r.History == nil {
+		s := r.Stored
+		judgeThresholds(r.Dir, &s, hold)
+		return s, Info{}
+	}
+	defects, notes := r.Defects()
+	in := InfoOf(r.Dir, r.Plan, r.File, slices.Concat(r.Notes, notes))
+	in.Premises = defects
+	in.Lines = map[string]int{}
+	if n, ok := r.Lines[answers.File]; ok { // no history holds that file
+		in.Lines[answers.File] = n
+	}
+	maps.Copy(in.Lines, r.Streamed)
+	r.History, in = Session(r.History, in)
+	s := Of(r.History, in, checks)
+	s.RecordLines = r.Lines
+	if r.Dir != nil {
+		gap, _ := scorecard.FailoverGap(s)
+		s.Elections = results.OpenLogs(r.Dir, r.History.Events, in.UserData).Failovers(s, gap)
+	}
+	r.KeepNumbers(&s)
+	if hold == nil {
+		hold = r.HoldAgain(r.Stored.Thresholds)
+	}
+	s.ReplacedThresholds = r.Stored.ReplacedThresholds
+	judgeThresholds(r.Dir, &s, hold)
+	return s, in
+}
+
+// judgeThresholds finishes a summary: it judges the thresholds, and updates the warnings, the verdict and the headline.
+// If hold is nil, the thresholds keep their results.
+func judgeThresholds(dir *results.Dir, s *results.Summary, hold Hold) {
+	if hold != nil {
+		s.Thresholds = hold(*s)
+	}
+	excuseStarved(dir, s)
+	s.Answer = scorecard.Answer(*s)
+}

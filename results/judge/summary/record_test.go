@@ -1,0 +1,209 @@
+package summary
+
+import (
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/reckon-bench/reckon/reckon/check"
+	"github.com/reckon-bench/reckon/reckon/check/answers"
+	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/results"
+	"github.com/reckon-bench/reckon/results/judge/measure"
+)
+
+// Records of runs, below the testdata of package judge.
+const (
+	failoverRecord   = "simulated/leader" // a load of 4 s, with an outage from 1.4 to 2.7 s
+	noElectionRecord = "bugs/etcd/elects-nobody"
+)
+
+var (
+	passed   = []check.Result{{Name: "durable", Verdict: check.Valid}}
+	violated = []check.Result{{Name: "durable", Verdict: check.Invalid}}
+)
+
+// readRecord reads a copy of the record.
+func readRecord(t *testing.T, name string) *Record {
+	t.Helper()
+	path := filepath.Join(t.TempDir(), "run")
+	must(t, os.CopyFS(path, os.DirFS(filepath.Join("../testdata", name))))
+	dir, err := results.Open(path)
+	must(t, err)
+	r, err := ReadRecord(dir)
+	must(t, err)
+	return &r
+}
+
+func holdTo(thresholds ...string) Hold {
+	return func(s results.Summary) (held []check.Result) {
+		for _, text := range thresholds {
+			held = append(held, measure.HoldTo(text, s, time.Second))
+		}
+		return held
+	}
+}
+
+func verdictsOf(all []check.Result) string {
+	var texts []string
+	for _, c := range all {
+		texts = append(texts, c.Name+" "+c.Verdict.String())
+	}
+	return strings.Join(texts, ", ")
+}
+
+func TestTheVerdictOfARecord(t *testing.T) {
+	intact := func(*Record) {}
+	lateHeal := func(r *Record) {
+		i := slices.IndexFunc(r.History.Events, func(e history.Event) bool { return e.Kind == history.Healed })
+		r.History.Events[i].At += time.Minute
+	}
+	lostLine := func(r *Record) { r.Streamed = map[string]int{results.OpsFile: r.History.Len() - 1} }
+	lostAnswers := func(r *Record) {
+		done := r.History.Events[len(r.History.Events)-1]
+		done.Data["answers"] = 3
+		r.Lines[answers.File] = 2
+	}
+	for _, tc := range []struct {
+		name       string
+		edit       func(*Record)
+		checks     []check.Result
+		want       results.Status
+		hasDefects bool
+	}{
+		{"passed", intact, passed, results.StatusValid, false},
+		{"only in memory", func(r *Record) { r.Dir = nil }, passed, results.StatusValid, false},
+		{"violated", intact, violated, results.StatusInvalid, false},
+		{"undecided", intact, []check.Result{{Name: "durable"}}, results.StatusUnknown, false},
+		{"unchecked", intact, nil, results.StatusUnknown, false},
+		{"a late heal", lateHeal, passed, results.StatusHarness, true},
+		{"a late heal hides no violation", lateHeal, violated, results.StatusInvalid, true},
+		{"lost answers of workers", lostAnswers, passed, results.StatusHarness, false},
+		{"a lost operation may explain a violation", lostLine, violated, results.StatusHarness, false},
+	} {
+		r := readRecord(t, failoverRecord)
+		tc.edit(r)
+		s, _ := OfRecord(r, slices.Clone(tc.checks), nil)
+		if s.Verdict != tc.want || (len(s.Defects) > 0) != tc.hasDefects {
+			t.Errorf("%s: got %s with the defects %v, want %s", tc.name, s.Verdict, s.Defects, tc.want)
+		}
+	}
+}
+
+func TestStoredThresholdsApplyUnlessOthersAreGiven(t *testing.T) {
+	const missed, met = "outage < 1s", "outage < 2s"
+	r := readRecord(t, failoverRecord)
+	for i, step := range []struct {
+		hold         Hold
+		status, held string
+	}{
+		{holdTo(missed), "FAILED", missed + " invalid"},
+		{nil, "FAILED", missed + " invalid"},
+		{holdTo(met), "VALID", met + " valid"},
+		{holdTo(missed, met), "FAILED", missed + " invalid, " + met + " valid"},
+	} {
+		r.Stored, _ = OfRecord(r, passed, step.hold)
+		status, _, _ := strings.Cut(r.Stored.Answer, " ")
+		got := []string{status, verdictsOf(r.Stored.Thresholds)}
+		if want := []string{step.status, step.held}; !slices.Equal(got, want) {
+			t.Fatalf("step %d: got %q, want %q", i, got, want)
+		}
+	}
+}
+
+func TestARunWithoutItsRecordIsHeldToItsStoredNumbers(t *testing.T) {
+	r := readRecord(t, failoverRecord)
+	r.Stored, _ = OfRecord(r, passed, nil)
+	r.History = nil
+	s, _ := OfRecord(r, nil, holdTo("outage < 1s"))
+	if !strings.HasPrefix(s.Answer, "FAILED") || s.Ops != r.Stored.Ops {
+		t.Errorf("got %q with %+v, want FAILED with %+v", s.Answer, s.Ops, r.Stored.Ops)
+	}
+}
+
+func TestAgainRecomputesNumbersOnlyFromAWholeRecord(t *testing.T) {
+	r := readRecord(t, failoverRecord)
+	want, _ := OfRecord(r, violated, nil)
+	stale := want
+	stale.Ops.OK = 1
+	must(t, r.Dir.WriteSummary(stale))
+	got, err := Again(r.Dir)
+	if diff := cmp.Diff(want.Ops, got.Ops); diff != "" || err != nil || got.Verdict != results.StatusInvalid {
+		t.Errorf("got %s and %v, want invalid (-want, +got):\n%s", got.Verdict, err, diff)
+	}
+
+	must(t, r.Dir.WriteFile(results.OpsFile, nil))
+	if got, err := Again(r.Dir); err == nil || got.Ops != stale.Ops {
+		t.Errorf("without operations: got %+v and %v, want the stored numbers and an error", got.Ops, err)
+	}
+	if _, _, err := Read(r.Dir); err == nil {
+		t.Error("Read accepts a record that has lost its operations")
+	}
+}
+
+func TestOnlyOurOwnRaftClusterIsExpectedToElect(t *testing.T) {
+	for _, tc := range []struct {
+		name, record string
+		edit         func(*Info)
+		want         bool
+	}{
+		{"no election for seven timeouts", noElectionRecord, func(*Info) {}, true},
+		{"for four timeouts", noElectionRecord, func(in *Info) { in.ElectionTimeout = 1750 * time.Millisecond }, false},
+		{"another protocol", noElectionRecord, func(in *Info) { in.Raft = false }, false},
+		{"an observed cluster", noElectionRecord, func(in *Info) { in.Elsewhere = true }, false},
+		{"a failover", failoverRecord, func(*Info) {}, false},
+	} {
+		h, in, err := Read(readRecord(t, tc.record).Dir)
+		must(t, err)
+		tc.edit(&in)
+		warnings := Of(h, in, passed).Findings.Doubts
+		if got := slices.Contains(warnings, results.DoubtNoElection); got != tc.want {
+			t.Errorf("%s: got the warnings %v, want %s: %t", tc.name, warnings, results.DoubtNoElection, tc.want)
+		}
+	}
+}
+
+func TestOnlyASimulatedRunHasTheSimulatorsWarnings(t *testing.T) {
+	for _, tc := range []struct {
+		name, record string
+		edit         func(*Info)
+		want         []results.Doubt
+	}{
+		{"within its limits", failoverRecord, func(*Info) {}, nil},
+		{
+			"another congestion control", failoverRecord, func(in *Info) { in.OtherCongestionControl = true },
+			[]results.Doubt{results.DoubtSimulatedCongestionControl},
+		},
+		{"a real run", noElectionRecord, func(in *Info) { in.OtherCongestionControl = true }, nil},
+	} {
+		h, in, err := Read(readRecord(t, tc.record).Dir)
+		must(t, err)
+		tc.edit(&in)
+		if got := Of(h, in, passed).Findings.SimulatorWarnings(); !slices.Equal(got, tc.want) {
+			t.Errorf("%s: got %v, want %v", tc.name, got, tc.want)
+		}
+	}
+}
+
+func TestThePeakOfAClosedLoopIsThatOfAHealthyCluster(t *testing.T) {
+	h, in, err := Read(readRecord(t, failoverRecord).Dir)
+	must(t, err)
+	if peak := Of(h, in, passed).Throughput.Peak; peak != nil {
+		t.Errorf("an open loop: got a peak of %v, want none", *peak)
+	}
+	in.InFlight = 4
+	if got := Of(h, in, passed).Throughput; got.Peak == nil || *got.Peak != *got.Before || *got.Peak <= got.OK {
+		t.Errorf("with a fault: got %+v, want the throughput before it", got)
+	}
+	h, in, err = Read(readRecord(t, "bugs/etcd/none").Dir)
+	must(t, err)
+	in.InFlight = 4
+	if got := Of(h, in, passed).Throughput; got.Peak == nil || *got.Peak != got.OK {
+		t.Errorf("without a fault: got %+v, want the throughput of the whole load", got)
+	}
+}

@@ -1,0 +1,118 @@
+package summary
+
+import (
+	"encoding/json"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+
+	_ "github.com/reckon-bench/reckon/faults"
+	"github.com/reckon-bench/reckon/reckon/check"
+	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/results"
+	"github.com/reckon-bench/reckon/results/judge/validity"
+	_ "github.com/reckon-bench/reckon/systems"
+	_ "github.com/reckon-bench/reckon/topologies"
+	_ "github.com/reckon-bench/reckon/workloads"
+)
+
+// keptDefects returns the defects of a run that has the summary, and whose validity checks cannot be repeated.
+func keptDefects(t *testing.T, s results.Summary) []validity.Defect {
+	t.Helper()
+	r := Record{File: results.PlanFile{Others: []string{"strikes"}}}
+	text, err := json.Marshal(s)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := json.Unmarshal(text, &r.Stored); err != nil {
+		t.Fatal(err)
+	}
+	all, _ := r.Defects()
+	return all
+}
+
+func TestStoredDefectsDoNotDependOnText(t *testing.T) {
+	for _, want := range [][]validity.Defect{
+		nil,
+		{{Premise: validity.Final, Why: "key 3 was not read"}},
+		{{Premise: validity.Answers, Why: "too early: by 1 s", Finding: "n1: an impossible answer"}},
+		{{Premise: validity.Clients, Why: "c2 sent nothing"}, {Premise: validity.Strikes, Why: "late"}},
+	} {
+		s := results.Summary{Defects: EncodeDefects(want), Harness: []string{"probes: text for people"}}
+		if diff := cmp.Diff(want, keptDefects(t, s)); diff != "" {
+			t.Errorf("(-stored, +read):\n%s", diff)
+		}
+	}
+}
+
+// An unfinished copy of a run is inconclusive. That must not excuse a violation which the whole record shows.
+func TestStoredDamageOverridesOnlyAViolationThatItOverrodeBefore(t *testing.T) {
+	damage := validity.Defect{Premise: validity.Clients, Why: "c1 sent nothing", Record: true}
+	for stored, want := range map[check.Verdict]bool{check.Invalid: true, check.Unknown: false, check.Valid: false} {
+		got := keptDefects(t, results.Summary{
+			Verdict: results.StatusHarness, Defects: EncodeDefects([]validity.Defect{damage}),
+			Checks: []check.Result{{Name: "durable", Verdict: stored}},
+		})
+		if len(got) != 1 || got[0].Record != want {
+			t.Errorf("beside a check that was %s: got %+v, want damage: %t", stored, got, want)
+		}
+	}
+}
+
+func TestOlderSummariesKeepTheirDefects(t *testing.T) {
+	const late, finding = "strikes: fault 1 was late: by 6 s", "leaders: two nodes led in term 3: n1 and n2"
+	violated := []check.Result{{Name: "durable", Verdict: check.Invalid}}
+	for _, tc := range []struct {
+		name    string
+		summary results.Summary
+		want    []validity.Defect
+	}{
+		{"none", results.Summary{Harness: []string{"the load generator lagged: by 1 s"}}, nil},
+		{
+			"beside a violation",
+			results.Summary{Verdict: results.StatusInvalid, Checks: violated, Harness: []string{late}},
+			[]validity.Defect{{Premise: validity.Strikes, Why: "fault 1 was late: by 6 s"}},
+		},
+		{
+			"one that overrode a violation",
+			results.Summary{Verdict: results.StatusHarness, Checks: violated, Harness: []string{"final: key 3"}},
+			[]validity.Defect{{Premise: validity.Final, Why: "key 3", Record: true}},
+		},
+		{
+			"a finding",
+			results.Summary{Harness: []string{finding}, StoreFindings: []string{finding}},
+			[]validity.Defect{{Premise: validity.Leaders, Finding: "two nodes led in term 3", Why: "n1 and n2"}},
+		},
+	} {
+		if diff := cmp.Diff(tc.want, keptDefects(t, tc.summary)); diff != "" {
+			t.Errorf("%s (-want, +got):\n%s", tc.name, diff)
+		}
+	}
+}
+
+func TestAStoredDefectReplacesOnlyTodaysOfItsName(t *testing.T) {
+	dir, err := results.Open("../testdata/simulated/leader")
+	if err != nil {
+		t.Fatal(err)
+	}
+	r, err := ReadRecord(dir)
+	if err != nil {
+		t.Fatal(err)
+	}
+	r.Streamed = map[string]int{}
+	isHeal := func(e history.Event) bool { return e.Kind == history.Healed }
+	r.History.Events[slices.IndexFunc(r.History.Events, isHeal)].At += time.Minute
+	today, _ := r.Defects()
+	if len(today) == 0 {
+		t.Fatal("a late heal is no defect")
+	}
+	stored := validity.Defect{Premise: today[0].Premise, Why: "stored"}
+	r.Stored.Defects = EncodeDefects([]validity.Defect{stored})
+	others := slices.DeleteFunc(today, func(d validity.Defect) bool { return d.Premise == stored.Premise })
+	got, _ := r.Defects()
+	if diff := cmp.Diff(append([]validity.Defect{stored}, others...), got); diff != "" {
+		t.Errorf("(-want, +got):\n%s", diff)
+	}
+}

@@ -1,0 +1,48 @@
+package summary
+
+import (
+	"slices"
+
+	"github.com/reckon-bench/reckon/reckon/check"
+	"github.com/reckon-bench/reckon/results"
+	"github.com/reckon-bench/reckon/results/judge/measure"
+)
+
+// KeepViolations gives each undecided check its stored result, if that is a violation. It is for checks that had too
+// little memory or time. A stored pass is not kept, because the record or the check may have changed since.
+func (r *Record) KeepViolations(checks []check.Result) {
+	for _, stored := range r.Stored.Checks {
+		i := slices.IndexFunc(checks, func(c check.Result) bool { return c.Name == stored.Name })
+		if i >= 0 && checks[i].Verdict == check.Unknown && stored.Verdict == check.Invalid {
+			checks[i] = stored
+		}
+	}
+}
+
+// KeepNumbers copies the stored numbers that could not be computed again to s. Elections come from the nodes' logs,
+// which may have been deleted or truncated since. The delays of watches need the whole record in memory.
+func (r *Record) KeepNumbers(s *results.Summary) {
+	stored := &r.Stored
+	hasAll := stored.Definitions == s.Definitions && len(stored.Elections) >= len(s.Elections)
+	if stored.Unavailability.LongestGap == s.Unavailability.LongestGap && (hasAll || len(s.Elections) == 0) {
+		s.Elections = stored.Elections
+	}
+	if r.Streamed != nil {
+		s.Watch = stored.Watch
+	}
+}
+
+// HoldAgain returns a Hold that judges the stored thresholds by a summary's numbers. One that a program defined for
+// itself cannot be read, and keeps its result.
+func (r *Record) HoldAgain(stored []check.Result) Hold {
+	return func(s results.Summary) []check.Result {
+		held := slices.Clone(stored)
+		for i := range held {
+			if t, err := measure.ParseThreshold(held[i].Name); err == nil {
+				t.Calm = r.File.Origin.Control
+				held[i] = measure.Hold([]measure.Threshold{t.Beside(stored)}, s, r.Plan.Options.FailureTimeout)[0]
+			}
+		}
+		return held
+	}
+}

@@ -1,0 +1,268 @@
+package validity
+
+import (
+	"cmp"
+	"fmt"
+	"math"
+	"slices"
+	"time"
+
+	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/check"
+	"github.com/reckon-bench/reckon/reckon/history"
+)
+
+// checkChangeLog checks that the store's change log was collected once from the plan's first member, completely and in
+// the store's order. With global revisions, the log starts at the first change and skips no revision. Several changes
+// may share a revision, as those of a transaction do.
+func (r *validator) checkChangeLog() {
+	collected := r.eventsOf(history.Collected)
+	streamed := r.plan.CollectsDuringLoad() || r.plan.Observed || r.plan.Salvages() // also collected during the load
+
+	if (r.partial || r.badWatch) && len(collected) == 0 { // the checks treat the changes as an unfinished copy
+		return
+	}
+	if !r.plan.Setting.Historian || (!r.settled && !r.partial && !r.plan.Observed) {
+		if len(collected) > 0 || (len(r.history.Changes) > 0 && !streamed) {
+			r.harnessDefect(Account, "%d changes are on record, of a run that collects none", len(r.history.Changes))
+		}
+		return
+	}
+	first := r.plan.Members[0].Name
+	anyMember := r.plan.Observed || r.partial // the first may have been down
+	if anyMember && len(collected) == 1 && r.isMember(collected[0].Subject) {
+		first = collected[0].Subject
+	}
+	r.checkExactlyOnce(Account, "the account", subjects(collected), []string{first})
+	var newest int64
+	for i := range r.history.Changes {
+		c := &r.history.Changes[i]
+		newest = max(newest, c.Revision)
+		if c.Member != first {
+			r.recordDefect(Account, "the change of %s at revision %d is of %s; the account is that of %s",
+				c.Key, c.Revision, c.Member, first)
+		}
+		hasContent := c.Value != "" || c.Version != 0
+		if c.Version < 0 || (c.Deleted && hasContent) {
+			r.logDefect(c, "the change of %s at revision %d deletes it, and has version %d and value %q",
+				c.Key, c.Revision, c.Version, c.Value)
+		}
+	}
+	for _, e := range collected {
+		const mismatch = "%s's account has %d changes up to revision %d; on record are %d, up to %d"
+		at := int64(e.Data["revision"])
+		switch complete := e.Changes() == len(r.history.Changes); {
+		case complete && at == newest:
+		case complete && newest == 0 && at == r.initialRevision(): // nobody wrote to the store
+		case complete && r.plan.Simulated: // there the revision is the member's own
+			r.storeDefect(Account, e.Subject+"'s history does not end at its revision", mismatch,
+				e.Subject, e.Changes(), at, len(r.history.Changes), newest)
+		default:
+			r.recordDefect(Account, mismatch, e.Subject, e.Changes(), at, len(r.history.Changes), newest)
+		}
+	}
+	if r.plan.Setting.Revisions == reckon.GlobalRevisions && !SplicedLog(r.plan, r.history) {
+		r.checkRevisionOrder()
+		r.checkVersions()
+		r.checkMaxRevision(revisionAfterBump(r.eventsOf(history.Salvaged), max(newest, r.initialRevision())))
+	}
+}
+
+// initialRevision returns the store's revision before the run's first write.
+func (r *validator) initialRevision() int64 {
+	if d := r.plan.Dataset(); d != nil {
+		return d.Revision
+	}
+	return reckon.FirstRevision
+}
+
+// logDefect records a change that contradicts itself or the changes before it.
+func (r *validator) logDefect(c *history.Change, format string, args ...any) {
+	finding := fmt.Sprintf("%s's history is inconsistent at revision %d", c.Member, c.Revision)
+	r.storeDefect(Account, finding, format, args...)
+}
+
+// checkRevisionOrder checks that the change log is in revision order. It applies to stores with global revisions.
+func (r *validator) checkRevisionOrder() {
+	last, rebuilds := r.initialRevision(), r.eventsOf(history.Salvaged)
+	seen := map[string]bool{} // the keys that changed at the last revision
+	for i := range r.history.Changes {
+		c := &r.history.Changes[i]
+		if c.Revision > last {
+			clear(seen)
+			last = revisionAfterBump(rebuilds, last)
+		}
+		switch {
+		case c.Revision < last:
+			r.logDefect(c, "the account has revision %d after revision %d", c.Revision, last)
+		case c.Revision > last+1 && !r.plan.Setting.Shared:
+			r.logDefect(c, "the account goes from revision %d to revision %d: what came between is missing",
+				last, c.Revision)
+		case c.Revision <= reckon.FirstRevision:
+			r.logDefect(c, "the account has a change at revision %d, the empty store's", c.Revision)
+		case seen[c.Key]:
+			r.logDefect(c, "the account changes key %s twice at revision %d", c.Key, c.Revision)
+		}
+		if c.Revision >= last {
+			last, seen[c.Key] = c.Revision, true
+		}
+	}
+}
+
+// revisionAfterBump returns the revision from which the store continued after the given one. It is higher if a restore
+// bumped the revision.
+func revisionAfterBump(rebuilds []history.Event, revision int64) int64 {
+	for _, e := range rebuilds {
+		if e.Salvaged() == revision {
+			revision = e.Resumed()
+		}
+	}
+	return revision
+}
+
+// checkMaxRevision checks that no response has a revision beyond the end of the change log. A shared store advances
+// without the run, so there only changes to the run's keys count.
+func (r *validator) checkMaxRevision(end int64) {
+	if r.storeLostTail(end) { // the consistency checks report that
+		return
+	}
+	finding := func(member string) string {
+		return cmp.Or(member, "a node") + " answered at a revision that the store's history lacks"
+	}
+	shared := r.plan.Setting.Shared
+	for _, o := range r.history.Each() {
+		revision := o.Store
+		if shared {
+			revision = o.Revision
+		}
+		if revision > end && !r.beforeSalvage(o.Return) {
+			r.storeDefect(Account, finding(o.Member),
+				"%s was answered at revision %d of the store, whose account ends at %d", o, revision, end)
+		}
+	}
+	for i := range r.history.Notices {
+		n := &r.history.Notices[i]
+		revision := n.Store
+		if shared {
+			revision = newestRevision(n.Changes)
+		}
+		if revision > end && !r.beforeSalvage(n.At) {
+			r.storeDefect(Account, finding(n.Member),
+				"%v is of a revision that the store's account, which ends at %d, does not reach", n, end)
+		}
+	}
+}
+
+// storeLostTail reports whether a client saw a change beyond the end of the change log, although the final reads
+// confirm that end.
+func (r *validator) storeLostTail(end int64) bool {
+	var final, newest int64
+	for _, o := range r.history.Each() {
+		if o.Stage == history.Final {
+			final = max(final, o.Store)
+		}
+		if o.Outcome == history.OK && !r.beforeSalvage(o.Return) {
+			newest = max(newest, o.Revision)
+		}
+	}
+	return 0 < final && final <= end && end < newest
+}
+
+// beforeSalvage reports whether the cluster was rebuilt from older data at or after the given time.
+func (r *validator) beforeSalvage(at time.Duration) bool {
+	return len(eventsFrom(r.index.salvaged, at)) > 0
+}
+
+// checkVersions checks that a key's version rises by one with each change and restarts at one after a deletion. It
+// covers every key in the change log, including those that no client of the run uses.
+func (r *validator) checkVersions() {
+	version, created := map[string]int64{}, map[string]int64{}
+	// Recordings of earlier releases lack creation revisions.
+	hasCreated := slices.ContainsFunc(r.history.Changes, func(c history.Change) bool { return c.Created != 0 })
+	for i := range r.history.Changes {
+		c := &r.history.Changes[i]
+		want := version[c.Key] + 1
+		if c.Deleted {
+			want = 0
+		}
+		if c.Version != want {
+			r.logDefect(c, "key %s has version %d at revision %d, after version %d",
+				c.Key, c.Version, c.Revision, version[c.Key])
+		}
+		if c.Version == 1 {
+			created[c.Key] = c.Revision
+		}
+		wantCreated := created[c.Key]
+		if c.Deleted {
+			wantCreated = 0
+		}
+		if hasCreated && c.Created != wantCreated {
+			r.logDefect(c, "key %s of revision %d was created at %d, by its own record at %d",
+				c.Key, c.Revision, created[c.Key], c.Created)
+		}
+		version[c.Key] = c.Version
+	}
+}
+
+// checkHashes checks that each member reported one 32-bit hash at the end. All hashes must be at one revision, which is
+// not before the end of the change log. checkMaintenance covers hashes taken during the load.
+func (r *validator) checkHashes() {
+	if r.partial { // any member may have failed to report one
+		return
+	}
+	collect, _ := r.history.PhaseStart("collect")
+	hashes := slices.DeleteFunc(r.eventsOf(history.Hash), func(e history.Event) bool { return e.At < collect })
+	var want []string
+	if reckon.AbilitiesOf(r.plan.System).Hasher != nil && r.settled {
+		want = r.plan.Setting.Nodes
+	}
+	diverged := check.Replicas(r.history, want).Verdict == check.Invalid
+	hashes = withoutSecondRound(hashes, len(want))
+	r.checkExactlyOnce(Hashes, "the hash", subjects(hashes), want)
+	var newest float64
+	for _, e := range slices.Concat(r.eventsOf(history.Collected), hashes) {
+		newest = max(newest, e.Data["revision"])
+	}
+	for _, e := range hashes {
+		if h := e.Data["hash"]; h > math.MaxUint32 {
+			r.harnessDefect(Hashes, "%s has hash %v, which is none of 32 bits", e.Subject, h)
+		}
+		const behind = "%s gave its hash at revision %.0f, and the store had reached %.0f"
+		switch revision := e.Data["revision"]; {
+		case revision >= newest:
+		case diverged, float64(r.newestLoadRevision()) > revision: // it has served since the load
+			r.storeDefect(Hashes, e.Subject+" stayed behind the other nodes", behind, e.Subject, revision, newest)
+		default:
+			r.harnessDefect(Hashes, behind, e.Subject, revision, newest)
+		}
+	}
+}
+
+// withoutSecondRound returns each member's newest hash if all members were hashed again at a lower revision, because
+// one of them did not reach the first. Otherwise it returns hashes.
+func withoutSecondRound(hashes []history.Event, members int) []history.Event {
+	if len(hashes) <= members || members == 0 {
+		return hashes
+	}
+	newestFirst := func(a, b history.Event) int { return cmp.Compare(b.Data["revision"], a.Data["revision"]) }
+	sorted := slices.SortedStableFunc(slices.Values(hashes), newestFirst)
+	first, second := slices.Clone(sorted[:len(sorted)-members]), sorted[len(sorted)-members:]
+	isRound := newestFirst(second[0], second[members-1]) == 0 && newestFirst(first[len(first)-1], second[0]) < 0
+	if !isRound || len(first) >= members {
+		return hashes
+	}
+	reached := subjects(first)
+	return append(first, slices.DeleteFunc(second, func(e history.Event) bool {
+		return slices.Contains(reached, e.Subject)
+	})...)
+}
+
+// newestLoadRevision returns the highest revision of an answer to the load, since the cluster was last rebuilt.
+func (r *validator) newestLoadRevision() (newest int64) {
+	for _, o := range r.history.In(history.Load) {
+		if !r.beforeSalvage(o.Return) {
+			newest = max(newest, o.Store)
+		}
+	}
+	return newest
+}

@@ -1,0 +1,283 @@
+package validity
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"math"
+	"slices"
+	"time"
+
+	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/reckon/lib/human"
+	"github.com/reckon-bench/reckon/reckon/link"
+)
+
+// spans is a list of spans, sorted by start. maxEnd[i] is the latest end among all[:i+1].
+type spans struct {
+	all    []history.Span
+	maxEnd []time.Duration
+}
+
+func (s *spans) add(from, to time.Duration) { s.all = append(s.all, history.Span{From: from, To: to}) }
+
+func (s *spans) sort() {
+	slices.SortFunc(s.all, func(a, b history.Span) int { return cmp.Compare(a.From, b.From) })
+	last := time.Duration(math.MinInt64)
+	for _, x := range s.all {
+		last = max(last, x.To)
+		s.maxEnd = append(s.maxEnd, last)
+	}
+}
+
+// contains reports whether one of the spans contains the operation, from its call to its return.
+func (s *spans) contains(o *history.Op) bool {
+	if s == nil {
+		return false
+	}
+	n, _ := slices.BinarySearchFunc(s.all, o.Call, func(x history.Span, at time.Duration) int {
+		if x.From <= at {
+			return -1
+		}
+		return 1
+	})
+	return n > 0 && o.Return <= s.maxEnd[n-1]
+}
+
+// A reachability says which member could answer which client, and how soon, according to the record and the plan.
+type reachability struct {
+	*validator
+	held        map[history.State]map[string]*spans // by state and member
+	cut         map[link.Path]*spans
+	leaderless  spans // when no member can have led
+	needsLeader bool  // the store answers only while it has a leader
+	delays      delays
+
+	withoutMajority map[string]*loneAnswers // by member
+}
+
+// loneAnswers are the answers of one member for which it cannot have asked a majority.
+type loneAnswers struct {
+	count int
+	first string // describes the first of them
+}
+
+// checkResponses checks that every acknowledgement was possible. The member must not have been dead, paused or cut off
+// from the client for the whole operation. The response must not be faster than the links allow, including those to a
+// majority if the member needs one. If responses need a leader and the leader died, no later operation may be
+// acknowledged before another member can have led.
+func (r *validator) checkResponses() {
+	x := r.newReachability()
+	for _, o := range r.history.Each() {
+		x.checkResponse(o)
+	}
+	for _, member := range slices.Sorted(maps.Keys(x.withoutMajority)) {
+		answers := x.withoutMajority[member]
+		finding := member + " answered " + human.CountOf(answers.count, "operation") + " without asking a majority"
+		r.storeDefect(Answers, finding, "%s", answers.first)
+	}
+}
+
+// addLoneAnswer counts an answer for which the member cannot have asked a majority. That need not be a bug: a leader
+// may trust its lease.
+func (x *reachability) addLoneAnswer(member, format string, args ...any) {
+	if x.withoutMajority[member] == nil {
+		x.withoutMajority[member] = &loneAnswers{first: fmt.Sprintf(format, args...)}
+	}
+	x.withoutMajority[member].count++
+}
+
+func (r *validator) newReachability() *reachability {
+	x := &reachability{
+		validator:   r,
+		held:        map[history.State]map[string]*spans{history.Dead: {}, history.Paused: {}},
+		cut:         map[link.Path]*spans{},
+		needsLeader: r.reportsRevisions() && !r.plan.Setting.Leaderless,
+
+		withoutMajority: map[string]*loneAnswers{},
+	}
+	var effects []effect
+	for _, f := range inOrder(r.faults) {
+		effects = append(effects, x.addHolds(f)...)
+		effects = append(effects, x.addOverlays(f)...)
+	}
+	for _, byMember := range x.held {
+		for _, s := range byMember {
+			s.sort()
+		}
+	}
+	for _, s := range x.cut {
+		s.sort()
+	}
+	x.delays = r.newDelays(effects)
+	x.findLeaderlessSpans()
+	return x
+}
+
+// addHolds records when the fault kept members dead or paused, and returns these effects.
+func (x *reachability) addHolds(f *faultRecord) (effects []effect) {
+	for _, e := range f.held {
+		byMember := x.held[e.State]
+		if byMember == nil {
+			continue
+		}
+		undoes := func(end history.Event) bool { return end.Subject == e.Subject && end.State == e.State }
+		during := x.effectSpan(f, e, f.released, undoes)
+		addSpan(byMember, e.Subject, x.silentSpan(during))
+		effects = append(effects, effect{during: during, held: e.Subject})
+	}
+	return effects
+}
+
+// addOverlays records when the fault cut paths. It returns the effects on paths that the replay confirmed.
+func (x *reachability) addOverlays(f *faultRecord) (effects []effect) {
+	for _, e := range f.degraded {
+		undoes := func(end history.Event) bool { return overlayText(end.Overlay) == overlayText(e.Overlay) }
+		during := x.effectSpan(f, e, f.restored, undoes)
+		for _, l := range e.Overlay {
+			p := link.Path{From: l.From, To: l.To}
+			if l.Cut {
+				addSpan(x.cut, p, x.silentSpan(during))
+			}
+			if s := f.overlay[p]; s.Cut == l.Cut && (l.Cut || s.String() == l.Shape) {
+				effects = append(effects, effect{during: during, path: p, shape: s})
+			}
+		}
+	}
+	return effects
+}
+
+// silentSpan returns the part of an effect's span in which no response can have arrived. In a simulation, a response
+// can arrive at the very instant of the heal.
+func (r *validator) silentSpan(s history.Span) history.Span {
+	if r.plan.Simulated {
+		s.To--
+	}
+	return s
+}
+
+func addSpan[K comparable](by map[K]*spans, key K, s history.Span) {
+	if by[key] == nil {
+		by[key] = &spans{}
+	}
+	by[key].add(s.From, s.To)
+}
+
+// maxPollTime is how long one poll of a member's status may take.
+const maxPollTime = 200 * time.Millisecond
+
+// detectionDelay returns how long a busy machine may take to record an event: an election timeout or two polls,
+// whichever is longer.
+func (r *validator) detectionDelay() time.Duration {
+	return max(r.plan.Options.FailureTimeout, 2*maxPollTime)
+}
+
+// certainEnd returns the time until which an effect of the fault certainly lasted. The end event may have been recorded
+// up to maxDelay late, but no heal begins before it is due.
+func (f *faultRecord) certainEnd(end history.Event, maxDelay time.Duration) time.Duration {
+	if f.due <= end.At {
+		return max(end.At-maxDelay, f.due)
+	}
+	return end.At - maxDelay
+}
+
+// effectSpan returns the span during which the effect certainly lasted. Its end is recorded only after it happened.
+func (r *validator) effectSpan(
+	f *faultRecord, begun history.Event, ends []history.Event, undoes func(history.Event) bool,
+) history.Span {
+	to := r.done
+	for _, e := range ends {
+		if e.At >= begun.At && undoes(e) {
+			to = min(to, f.certainEnd(e, r.detectionDelay()))
+		}
+	}
+	return history.Span{From: begun.At, To: to}
+}
+
+// findLeaderlessSpans finds the spans after a leader's death in which no other member can have led. Each ends one
+// polling interval before a new leader was seen. A poll that takes more than half of that interval is recorded as a
+// member that does not answer.
+func (x *reachability) findLeaderlessSpans() {
+	pollInterval := x.detectionDelay() * 11 / 10
+	led := slices.DeleteFunc(x.eventsOf(history.Leads), func(e history.Event) bool { return e.Subject == "" })
+	for member, dead := range x.held[history.Dead] {
+		for _, s := range dead.all {
+			n := len(eventsUntil(led, s.From-1))
+			if n == 0 || led[n-1].Subject != member {
+				continue
+			}
+			until := x.done
+			if n < len(led) {
+				until = x.silentSince(led[n])
+			}
+			x.leaderless.add(s.From, until-pollInterval)
+		}
+	}
+	x.leaderless.sort()
+}
+
+// silentSince returns when a new leader stopped answering polls, if it was silent until about when it was seen to lead.
+// Otherwise it returns when it was seen to lead.
+func (x *reachability) silentSince(leads history.Event) time.Duration {
+	for _, e := range slices.Backward(eventsUntil(x.index.presence[leads.Subject], leads.At)) {
+		switch {
+		case e.Kind == history.Down:
+			return e.At
+		case leads.At-e.At > x.detectionDelay(): // it has been polled again since then
+			return leads.At
+		}
+	}
+	return leads.At
+}
+
+// checkResponse is checkResponses for one operation.
+func (x *reachability) checkResponse(o *history.Op) {
+	member := cmp.Or(o.Member, o.Via)
+	if o.Outcome != history.OK || member == "" {
+		return
+	}
+	there, back := link.Path{From: o.Client, To: member}, link.Path{From: member, To: o.Client}
+	for _, state := range []history.State{history.Dead, history.Paused} {
+		if !x.answeredByFront(o) && x.held[state][member].contains(o) {
+			x.recordDefect(Answers, "%s was acknowledged by %s, which was %s all the while", o, member, state)
+			return
+		}
+	}
+	p := x.delays.periodOf(o)
+	clientTrip, quorumTrip := p.delay(there)+p.delay(back), time.Duration(0)
+	answeredAlone := x.answeredByFront(o) || x.mayReadStale(o) || o.Verb == history.KeepAlive
+	needsQuorum := x.needsLeader && !answeredAlone
+	if needsQuorum {
+		quorumTrip = p.quorumRoundTrip(member)
+	}
+	switch {
+	case x.cut[there].contains(o), x.cut[back].contains(o):
+		x.recordDefect(Answers, "%s was acknowledged by %s, from which %s was cut off all the while",
+			o, member, o.Client)
+	case o.Return-o.Call < clientTrip-delayTolerance:
+		x.recordDefect(Answers, "%s was acknowledged after %v; the links between %s and %s take %v",
+			o, o.Return-o.Call, o.Client, member, clientTrip)
+	case quorumTrip >= infiniteDelay:
+		x.addLoneAnswer(member, "%s was acknowledged by %s, which reached no majority all the while", o, member)
+	case o.Return-o.Call < clientTrip+quorumTrip-delayTolerance:
+		x.addLoneAnswer(member,
+			"%s was acknowledged after %v; the links from %s through %s to a majority and back take %v",
+			o, o.Return-o.Call, o.Client, member, clientTrip+quorumTrip)
+	case needsQuorum && x.leaderless.contains(o):
+		x.addLoneAnswer(member, "%s was acknowledged after the leader had died, and before another led", o)
+	}
+}
+
+// answeredByFront reports whether a server in front of the member answered the operation, and not the member itself.
+func (x *reachability) answeredByFront(o *history.Op) bool {
+	return x.plan.Front() != nil && o.Stage != history.Probing
+}
+
+// mayReadStale reports whether a member may answer the operation without its leader: a read that may be stale,
+// because the client or the store allows it.
+func (x *reachability) mayReadStale(o *history.Op) bool {
+	return o.Serializable || (o.Kind == history.Read && x.plan.Setting.Eventual)
+}
+
+// delayTolerance is how much faster than the links allow a response may seem, because of clock errors.
+const delayTolerance = time.Millisecond

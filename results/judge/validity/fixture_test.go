@@ -1,0 +1,171 @@
+package validity
+
+import (
+	"iter"
+	"math"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/reckon/plan"
+)
+
+// The tables of this package give instants in seconds since the run's epoch.
+
+type eventList = []history.Event
+
+func sec(s float64) time.Duration { return time.Duration(math.Round(s*1e6)) * time.Microsecond }
+
+func eventAt(s float64, e history.Event) history.Event { return e.When(sec(s)) }
+
+// A testRun is a plan and its record.
+type testRun struct {
+	*plan.Plan
+	history.History
+}
+
+// newRun returns a run of three nodes and two clients with these events. Its load lasts from 10 to 30 s. The election
+// timeout is 1 s, so a busy machine may be 5 s late. Operations time out after 2 s.
+func newRun(events ...history.Event) *testRun {
+	x := &testRun{Plan: &plan.Plan{}}
+	x.Options.Duration, x.Options.FailureTimeout, x.Options.OpTimeout = sec(20), sec(1), sec(2)
+	x.Setting.Duration = sec(20)
+	x.Setting.ElectionTimeout = sec(1)
+	x.Options.Links, x.Bounds.Settle, x.Bounds.Final = "auto", sec(10), sec(2)
+	x.Setting.Nodes, x.Setting.Clients = []string{"n1", "n2", "n3"}, []string{"c1", "c2"}
+	x.Setting.Revisions = reckon.GlobalRevisions
+	for _, name := range x.Setting.Nodes {
+		x.Members = append(x.Members, reckon.Member{Name: name})
+	}
+	for _, name := range slices.Concat(x.Setting.Nodes, x.Setting.Clients) {
+		x.Plan.Hosts = append(x.Plan.Hosts, plan.Host{Name: name})
+	}
+	for name, at := range map[string]float64{
+		"probe": 1, "start": 3, "ready": 4, "preload": 5, "load": 10, "drain": 30, "settle": 32, "final": 40,
+		"collect": 42,
+	} {
+		x.add(at, history.NewPhase(name))
+	}
+	x.add(0, history.NewBuild(time.Date(2000, 6, 1, 0, 0, 0, 0, time.UTC)))
+	x.add(39, history.NewServing("n1", 3))
+	x.add(45, history.NewDone(history.Counts{}))
+	x.Events = append(x.Events, events...)
+	return x
+}
+
+func (x *testRun) add(at float64, e history.Event) { x.Events = append(x.Events, eventAt(at, e)) }
+
+// event returns the first event of the kind and subject.
+func (x *testRun) event(kind history.EventKind, subject string) *history.Event {
+	return &x.Events[slices.IndexFunc(x.Events,
+		func(e history.Event) bool { return e.Kind == kind && e.Subject == subject })]
+}
+
+func (x *testRun) remove(kind history.EventKind) {
+	x.Events = slices.DeleteFunc(x.Events, func(e history.Event) bool { return e.Kind == kind })
+}
+
+// use makes w a workload of the plan.
+func (x *testRun) use(w reckon.Workload) {
+	x.Workloads = slices.Grow(x.Workloads, 1)[:len(x.Workloads)+1]
+	x.Workloads[len(x.Workloads)-1].Value = w
+}
+
+func (x *testRun) validator() *validator {
+	x.Events = byTime(x.Events)
+	return newValidator(x.Plan, &x.History)
+}
+
+// expectDefects checks the violations of r. want has a part of the text of each, separated by "|".
+func expectDefects(t *testing.T, name string, r *validator, want string) {
+	t.Helper()
+	parts := strings.FieldsFunc(want, func(c rune) bool { return c == '|' })
+	missing := func(part string) bool {
+		return !slices.ContainsFunc(r.violations, func(d Defect) bool { return strings.Contains(d.String(), part) })
+	}
+	if len(r.violations) != len(parts) || slices.ContainsFunc(parts, missing) {
+		t.Errorf("%s: got %q, want %q", name, r.violations, parts)
+	}
+}
+
+// expectCheck runs the check on x. See expectDefects for want.
+func (x *testRun) expectCheck(t *testing.T, name string, check func(*validator), want string) {
+	t.Helper()
+	r := x.validator()
+	check(r)
+	expectDefects(t, name, r, want)
+}
+
+// An editCase changes a valid run. See expectDefects for want.
+type editCase struct {
+	name string
+	edit func(*testRun)
+	want string
+}
+
+// expectEdits checks that the valid run has no defect, and that each edit of it has the expected ones.
+func expectEdits(t *testing.T, check func(*validator), valid func() *testRun, cases []editCase) {
+	t.Helper()
+	valid().expectCheck(t, "unchanged", check, "")
+	for _, tc := range cases {
+		x := valid()
+		tc.edit(x)
+		x.expectCheck(t, tc.name, check, tc.want)
+	}
+}
+
+func adding(at float64, e history.Event) func(*testRun) { return func(x *testRun) { x.add(at, e) } }
+
+func removing(kind history.EventKind) func(*testRun) { return func(x *testRun) { x.remove(kind) } }
+
+func moving(kind history.EventKind, subject string, to float64) func(*testRun) {
+	return func(x *testRun) { x.event(kind, subject).At = sec(to) }
+}
+
+func setting(kind history.EventKind, subject, field string, v float64) func(*testRun) {
+	return func(x *testRun) { x.event(kind, subject).Data[field] = v }
+}
+
+func together(edits ...func(*testRun)) func(*testRun) {
+	return func(x *testRun) {
+		for _, edit := range edits {
+			edit(x)
+		}
+	}
+}
+
+func simulate(x *testRun) { x.Simulated = true }
+
+func useClientProgram(x *testRun) { x.Options.ClientCmd = "client" }
+
+// expectPart checks that got contains want, and is empty if want is.
+func expectPart(t *testing.T, of any, got, want string) {
+	t.Helper()
+	if !strings.Contains(got, want) || (want == "" && got != "") {
+		t.Errorf("%+v: got %q, want %q", of, got, want)
+	}
+}
+
+// frontServers is a workload whose load goes to servers in front of the members.
+type frontServers struct {
+	fixedLoad
+	reckon.Fronted
+}
+
+func useFronts(x *testRun) { x.use(frontServers{}) }
+
+// fixedLoad is a workload whose first client sends these operations.
+type fixedLoad []reckon.Op
+
+func (w fixedLoad) Ops(_ reckon.Setting, client int, _ *rand.Rand) iter.Seq[reckon.Op] {
+	if client > 0 {
+		w = nil
+	}
+	return slices.Values(w)
+}
+
+func (fixedLoad) Checks(reckon.Setting) []reckon.Check { return nil }

@@ -1,0 +1,248 @@
+package validity
+
+import (
+	"slices"
+	"time"
+
+	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/check"
+	"github.com/reckon-bench/reckon/reckon/history"
+)
+
+// Bounds on passes. wallClockSlack is how far wall-clock times may differ from the run's clock. extraPassTime is how
+// long a pass may take beyond its timeout.
+const (
+	wallClockSlack = 20 * time.Millisecond
+	extraPassTime  = 30 * time.Second
+)
+
+// checkPasses checks that passes have unique ids and do not overlap, and that each verify follows the last generate.
+// Every worker must be in the plan, agree with the pass's lists, and report its start and end. Every generated or
+// verified tree must have the planned size.
+//
+// Commands and results travel through the store, which can lose or repeat them. So only what the caller records by
+// itself can show a damaged record.
+func (r *validator) checkPasses() {
+	if len(r.plan.Launchers()) == 0 {
+		if len(r.history.Passes)+len(r.eventsOf(history.Worked)) > 0 {
+			r.recordDefect(Passes, "%d passes are on record, of a run without workers", len(r.history.Passes))
+		}
+		return
+	}
+	faults := check.HostFaultsOf(r.history)
+	r.checkWorkerExits()
+	r.checkWriteErrors(faults)
+	r.checkPlantedDamage(faults)
+	byID, number := map[string]*history.Pass{}, int32(0)
+	var previous *history.Pass
+	for i := range r.history.Passes {
+		pass := &r.history.Passes[i]
+		if byID[pass.ID] != nil || pass.ID == "" {
+			r.recordDefect(Passes, "two passes have the id %q", pass.ID)
+		}
+		byID[pass.ID] = pass
+		number = r.checkPassNumber(pass, number)
+		r.checkPassTimes(pass, previous)
+		r.checkPassLists(pass)
+		previous = pass
+	}
+	r.checkWorkerReports(byID)
+}
+
+// checkPassNumber checks that a generate has the next number and a verify has the number of the last generate. It
+// returns the pass's number.
+func (r *validator) checkPassNumber(pass *history.Pass, number int32) int32 {
+	if pass.Command == "generate" {
+		number++
+	}
+	if (pass.Command != "generate" && pass.Command != "verify") || pass.Number != number || number == 0 {
+		r.recordDefect(Passes, "pass %s is %s %d; pass %d was generated last",
+			pass.ID, pass.Command, pass.Number, number)
+	}
+	return pass.Number
+}
+
+// checkPassTimes checks that a pass returns after it was called and before the next one is called. Load passes are
+// called during the load, and the others after the cluster has settled.
+func (r *validator) checkPassTimes(pass, previous *history.Pass) {
+	took := pass.Return - pass.Call
+	longest := r.timeouts.Pass + extraPassTime + r.maxLateness()
+	badStandstill := pass.Stood < 0 || pass.Stood > took+wallClockSlack
+	badDuration := took < 0 || took > longest
+	if badDuration || badStandstill || pass.Retries < 0 {
+		r.recordDefect(Passes, "pass %s took %v, stalled for %v, with %d retries; it may take %v",
+			pass.ID, took, pass.Stood, pass.Retries, longest)
+	}
+	if previous != nil && pass.Call < previous.Return-wallClockSlack {
+		r.recordDefect(Passes, "pass %s was called at %s, before pass %s returned at %s",
+			pass.ID, r.loadTime(pass.Call), previous.ID, r.loadTime(previous.Return))
+	}
+	// Workers continue until the load's last operation has ended, which can take as long as its timeout. A pass that
+	// starts during the load first asks the store which workers are present, so it may be called a little later.
+	from, to := r.loadStart, max(r.loadEnd+time.Second, r.phaseStart["settle"])
+	switch pass.Stage {
+	case history.Load.String():
+	case history.Final.String():
+		from, to = r.phaseStart["settle"], r.done
+		if at, ok := r.phaseStart["final"]; ok {
+			to = at
+		}
+	default:
+		r.recordDefect(Passes, "pass %s is of stage %q; passes are of the load and final", pass.ID, pass.Stage)
+	}
+	if pass.Call < from-time.Second || pass.Call > to+wallClockSlack || pass.Return > r.done {
+		r.recordDefect(Passes, "pass %s is of the %s, from %s to %s, and was called at %s",
+			pass.ID, pass.Stage, r.loadTime(from), r.loadTime(to), r.loadTime(pass.Call))
+	}
+	failed := pass.Error != "" || len(pass.Failing) > 0 || len(pass.Successful) < len(pass.Starting)
+	if (pass.Outcome == history.OK) == failed {
+		r.harnessDefect(Passes, "pass %s is %s, with the error %q, and %d of its %d workers succeeded",
+			pass.ID, pass.Outcome, pass.Error, len(pass.Successful), len(pass.Starting))
+	}
+}
+
+// checkPassLists compares the pass's lists of workers with each worker's result, and the results with the plan.
+func (r *validator) checkPassLists(pass *history.Pass) {
+	parts := map[string]*history.PassNode{}
+	for i := range pass.Nodes {
+		n := &pass.Nodes[i]
+		onOtherHost := n.Host != n.Node && n.Host != ""
+		if parts[n.Node] != nil || !r.isClient(n.Node) || onOtherHost {
+			r.harnessDefect(Passes,
+				"pass %s has a part of %q on %q; workers are on the plan's client hosts, one on each",
+				pass.ID, n.Node, n.Host)
+		}
+		parts[n.Node] = n
+		r.checkWorkerPart(pass, n)
+	}
+	if c := pass.Counts; c != nil && (c.Starting < 0 || c.Completed < 0) {
+		r.harnessDefect(Passes, "pass %s says that %d started and %d completed", pass.ID, c.Starting, c.Completed)
+	}
+	for _, name := range slices.Concat(pass.Starting, pass.Completed, pass.Successful, pass.Failing) {
+		if parts[name] == nil {
+			r.harnessDefect(Passes, "pass %s lists %s, and has no part of it", pass.ID, name)
+		}
+	}
+	for name, n := range inOrder(parts) {
+		successful, completed := slices.Contains(pass.Successful, name), slices.Contains(pass.Completed, name)
+		switch {
+		case pass.Outcome == history.OK && (n.State != "success" || slices.Contains(pass.Failing, name)):
+			r.harnessDefect(Passes, "pass %s is ok, and its worker %s is %q", pass.ID, name, n.State)
+		case pass.Outcome == history.OK && !slices.Contains(pass.Starting, name):
+			r.harnessDefect(Passes, "pass %s has a part of %s, which it does not list as started", pass.ID, name)
+		case (n.State == "success") != successful && pass.Outcome != history.Unknown && completed:
+			r.harnessDefect(Passes, "pass %s has worker %s as %q, and lists it as successful: %v",
+				pass.ID, name, n.State, successful)
+		case completed != (n.Completed != 0):
+			r.harnessDefect(Passes, "pass %s lists %s as completed: %v; its part was completed at %s",
+				pass.ID, name, completed, r.loadTime(n.Completed))
+		}
+	}
+}
+
+// checkWorkerPart compares one worker's result with the pass and the planned tree.
+func (r *validator) checkWorkerPart(pass *history.Pass, n *history.PassNode) {
+	switch n.State {
+	case "success", "failed", "lost", "not completed":
+	default:
+		r.harnessDefect(Passes, "pass %s has worker %s as %q", pass.ID, n.Node, n.State)
+	}
+	startedEarly := n.Started != 0 && n.Started < pass.Call-wallClockSlack
+	completedEarly := n.Completed != 0 && n.Completed < max(n.Started, pass.Call)-wallClockSlack
+	early := startedEarly || completedEarly
+	late := max(n.Started, n.Completed) > pass.Return+wallClockSlack && pass.Outcome == history.OK
+	if early || late || (n.State == "success" && n.Completed == 0) {
+		r.harnessDefect(Passes, "worker %s began pass %s at %s and completed it at %s; it lasted from %s to %s",
+			n.Node, pass.ID, r.loadTime(n.Started), r.loadTime(n.Completed), r.loadTime(pass.Call),
+			r.loadTime(pass.Return))
+	}
+	if took := pass.Return - pass.Call; n.Worked < 0 || n.Worked > took+wallClockSlack {
+		r.harnessDefect(Passes, "worker %s worked for %v in pass %s, which took %v", n.Node, n.Worked, pass.ID, took)
+	}
+	if min(n.Files, n.Dirs, n.Bytes, n.Missing, n.Corrupted, n.Extra, n.More, n.Rechecked) < 0 {
+		r.harnessDefect(Passes, "worker %s counted less than nothing in pass %s", n.Node, pass.ID)
+	}
+	named, counted := int64(len(n.Damage))+n.More, n.Missing+n.Corrupted+n.Extra
+	// A missing directory is named once, and counted with its contents.
+	if named > counted || named < min(n.Missing, 1)+n.Corrupted+n.Extra {
+		r.harnessDefect(Passes, "worker %s counted %d damages in pass %s, and names %d",
+			n.Node, counted, pass.ID, named)
+	}
+	r.checkTreeSize(pass, n)
+}
+
+// checkTreeSize checks that a worker's tree has the planned size. It may be smaller if the worker did not succeed.
+func (r *validator) checkTreeSize(pass *history.Pass, n *history.PassNode) {
+	for _, w := range r.plan.Workloads {
+		files, dirs, bytes, ok := reckon.TreeOf(w.Value, n.Node, pass.Number)
+		if !ok {
+			continue
+		}
+		if n.State != "success" {
+			if n.Files > files || n.Dirs > dirs || n.Bytes > bytes {
+				r.harnessDefect(Passes, "worker %s has %d files in pass %s; a planned tree has %d",
+					n.Node, n.Files, pass.ID, files)
+			}
+			continue
+		}
+		if n.Files != files || n.Dirs != dirs || n.Bytes != bytes {
+			r.harnessDefect(Passes,
+				"worker %s has %d files, %d directories and %d bytes in pass %s; a planned tree has %d, %d and %d",
+				n.Node, n.Files, n.Dirs, n.Bytes, pass.ID, files, dirs, bytes)
+		}
+	}
+}
+
+// checkWorkerReports compares the passes with what workers reported by themselves.
+func (r *validator) checkWorkerReports(byID map[string]*history.Pass) {
+	type part struct{ node, pass string }
+	began, finished := map[part]int{}, map[part]int{}
+	killed := map[part]bool{}    // a fault killed the worker, so it may have finished without reporting it
+	current := map[string]part{} // by worker: the part it reported last
+	exited := map[string]bool{}  // by worker: it ended by itself, with the same effect
+	for _, e := range r.history.Events {
+		if e.Kind == history.Verified && e.End == history.EndStruck {
+			killed[current[e.Subject]] = true
+		}
+		if e.Kind != history.Worked {
+			continue
+		}
+		if e.Step == history.WorkerExited {
+			exited[e.Subject] = true
+			continue
+		}
+		pass, key := byID[e.Pass], part{e.Subject, e.Pass}
+		current[e.Subject] = key
+		switch {
+		case pass == nil:
+			r.harnessDefect(Passes, "worker %s reports a part in pass %q, which is not on record", e.Subject, e.Pass)
+			continue
+		case e.At < pass.Call-wallClockSlack:
+			r.harnessDefect(Passes, "worker %s reports at %s that it %s pass %s, which was called at %s",
+				e.Subject, r.loadTime(e.At), e.Step, e.Pass, r.loadTime(pass.Call))
+		}
+		switch e.Step {
+		case history.Started:
+			began[key]++
+		case history.Finished, history.Lost, history.GaveUp:
+			finished[key]++
+			if began[key] == 0 {
+				r.harnessDefect(Passes, "worker %s reports that it %s pass %s, which it had not begun",
+					e.Subject, e.Step, e.Pass)
+			}
+		default:
+			r.harnessDefect(Passes, "worker %s reports %q of pass %s", e.Subject, e.Step, e.Pass)
+		}
+	}
+	for id, pass := range inOrder(byID) {
+		for _, n := range pass.Nodes {
+			key := part{n.Node, id}
+			ended := finished[key] == 1 || (finished[key] == 0 && (killed[key] || exited[n.Node]))
+			if n.State == "success" && (began[key] != 1 || !ended) {
+				r.harnessDefect(Passes,
+					"worker %s succeeded in pass %s, and reported %d times that it began and %d times that it ended",
+					n.Node, id, began[key], finished[key])
+			}
+		}
+	}
+}

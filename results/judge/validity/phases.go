@@ -1,0 +1,262 @@
+package validity
+
+import (
+	"math"
+	"slices"
+	"strings"
+
+	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/apprecord"
+	"github.com/reckon-bench/reckon/reckon/check/answers"
+	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/reckon/lib/flushtime"
+	"github.com/reckon-bench/reckon/reckon/link"
+	"github.com/reckon-bench/reckon/reckon/machine/resources"
+	"github.com/reckon-bench/reckon/reckon/plan"
+)
+
+// phaseNames returns the phases of a run of the plan, in order. If the cluster did not settle, workers may not
+// finish, and the data may not be read. The consistency checks decide whether the store is to blame.
+func (r *validator) phaseNames() []string {
+	names := []string{"build", "probe", "start", "ready", "preload", "load", "drain", "settle"}
+	for _, w := range r.plan.Launchers() {
+		if _, finished := r.phaseStart["finish "+w.Name]; r.settled || (r.partial && finished) {
+			names = append(names, "finish "+w.Name)
+		}
+	}
+	if r.settled || r.partial {
+		names = append(names, "final", "collect")
+	}
+	return append(names, "done")
+}
+
+// checkPhases checks that every phase was entered once, in order, and that the load lasted as planned.
+func (r *validator) checkPhases() {
+	var got []string
+	for _, e := range byTime(r.eventsOf(history.Phase)) {
+		got = append(got, e.Subject)
+	}
+	if want := r.phaseNames(); !slices.Equal(got, want) {
+		r.recordDefect(Phases, "the run went through %s; its plan has %s",
+			strings.Join(got, ", "), strings.Join(want, ", "))
+	}
+	if overrun := r.phaseStart["drain"] - r.loadEnd; overrun < 0 || overrun > r.maxLateness() {
+		r.recordDefect(Phases, "the load ended at %s, planned are %v",
+			r.loadTime(r.phaseStart["drain"]), r.plan.Options.Duration)
+	}
+	lastPhase := r.done - max(r.phaseStart["collect"], r.phaseStart["settle"])
+	if allowed := r.plan.Bounds.Final + r.plan.SettleTimeout() + r.plan.LiftedTimeout(); lastPhase > allowed {
+		r.harnessDefect(Phases, "the run ended %v after its last phase began; it has %v",
+			lastPhase, allowed)
+	}
+	for _, e := range r.eventsOf(history.Phase) {
+		if epoch, ok := e.Epoch(); ok && (epoch.Year() < 2000 || epoch.Year() > 2200) {
+			r.harnessDefect(Phases, "the run began in the year %d", epoch.Year())
+		}
+		if _, ok := e.Epoch(); ok != (e.Subject == "build") {
+			r.harnessDefect(Phases, "the wall clock's time of the epoch belongs to phase build alone; %s has it: %v",
+				e.Subject, ok)
+		}
+	}
+	settled, unsettled := len(r.eventsOf(history.Settled)), len(r.eventsOf(history.Unsettled))
+	if settled+unsettled != 1 {
+		r.harnessDefect(Phases, "the record says %d times that the cluster settled, and %d times that it did not",
+			settled, unsettled)
+	}
+	for _, e := range r.history.Events {
+		if e.At < 0 || (e.At > r.done && e.Kind != history.Captured) {
+			r.harnessDefect(Phases, "event %q of %q is of %v, outside the run", e.Kind, e.Subject, e.At)
+		}
+	}
+}
+
+// countFields lists the event fields that hold a count, revision, hash or term. They must be non-negative integers that
+// a float64 holds exactly.
+var countFields = map[history.EventKind][]string{
+	history.Phase:     {"ops", "changes", "passes", "notices"},
+	history.Struck:    {"strike", "tries"},
+	history.Healed:    {"strike"},
+	history.Triggered: {"strike"},
+	history.Verified:  {"strike"},
+	history.Held:      {"strike"},
+	history.Released:  {"strike"},
+	history.Degraded:  {"strike"},
+	history.Restored:  {"strike"},
+	history.Leads:     {"term"},
+	history.Served:    {"strike"},
+	history.Settled:   {"members"},
+	history.Hash:      {"hash", "revision"},
+	history.Collected: {"changes", "revision"},
+	history.Compacted: {"revision"},
+	history.Salvaged:  {"revision", "bump"},
+	history.Links:     {"packets", "lost", "cut", "overflow"},
+	history.Path:      {"packets", "lost", "cut", "overflow", "duplicated", "corrupted", "reordered"},
+	history.Probe:     {"sent", "lost", "fewest", "most"},
+	history.Probed:    {"paths", "probed", "packets"},
+	history.Driver:    {"offered"},
+	history.Captured:  {"packets", "bytes", "dropped", "unwritten"},
+}
+
+// isOptionalCount reports whether the event may lack the count. Examples are the term when no node leads, the bounds of
+// a path that has none, and counters that a fabric does not keep.
+func isOptionalCount(e history.Event, name string) bool {
+	switch e.Kind {
+	case history.Phase:
+		return e.Subject != "done" || name == "notices" // which records of earlier releases lack
+	case history.Leads:
+		return e.Subject == ""
+	case history.Settled: // the record may predate serving probes
+		return true
+	case history.Probe:
+		return name == "fewest" || name == "most"
+	case history.Path:
+		return name == "duplicated" || name == "corrupted" || name == "reordered"
+	case history.Captured:
+		return name == "unwritten"
+	case history.Salvaged:
+		return name == "bump"
+	}
+	return false
+}
+
+// checkNumbers checks that counts are whole numbers and that no number is infinite or NaN.
+func (r *validator) checkNumbers() {
+	const maxExact = 1 << 53 // a float64 holds every integer up to this one
+	for _, e := range r.history.Events {
+		for _, name := range countFields[e.Kind] {
+			v, present := e.Data[name]
+			countsNotices := name == "notices" && e.Subject == "done" && len(r.history.Notices) > 0
+			switch {
+			case !present && isOptionalCount(e, name) && !countsNotices:
+			case !present:
+				r.harnessDefect(Numbers, "event %q of %q has no %s", e.Kind, e.Subject, name)
+			case v < 0 || v > maxExact || v != math.Trunc(v):
+				r.harnessDefect(Numbers, "event %q of %q has %s %v, which counts nothing", e.Kind, e.Subject, name, v)
+			}
+		}
+		for name, v := range inOrder(e.Data) {
+			if math.IsNaN(v) || math.IsInf(v, 0) {
+				r.harnessDefect(Numbers, "event %q of %q has %s %v", e.Kind, e.Subject, name, v)
+			}
+		}
+		r.checkPercentages(e)
+	}
+}
+
+// checkPercentages checks that the percentages in a noise sample are between 0 and 100, allowing for rounding.
+func (r *validator) checkPercentages(e history.Event) {
+	if e.Kind != history.Noise {
+		return
+	}
+	for name, v := range inOrder(e.Sample()) {
+		if strings.HasSuffix(name, "_pct") && (v < -1 || v > 101) {
+			r.harnessDefect(Numbers, "the machine's noise has %s %v", name, v)
+		}
+	}
+}
+
+// checkPlaces checks that events are of known kinds and name hosts, faults, paths and passes of the plan.
+func (r *validator) checkPlaces() {
+	strikes := len(r.plan.Strikes)
+	for _, e := range r.history.Events {
+		if what := strayField(e); what != "" {
+			r.harnessDefect(Places, "event %q of %q has %s, which events of its kind do not", e.Kind, e.Subject, what)
+		}
+		switch e.Kind {
+		case history.Up, history.Down, history.Leads, history.Metrics:
+			r.checkInPhase(Places, e, "start", "done")
+		case history.Driver:
+			r.checkInPhase(Places, e, "load", "settle")
+		case history.Collected:
+			r.checkInPhase(Places, e, "collect", "done")
+		case history.Hash:
+			from := "collect"
+			if r.plan.Options.HashEvery > 0 {
+				from = "load"
+			}
+			r.checkInPhase(Places, e, from, "done")
+		}
+		if !r.hasValidSubject(e) {
+			r.harnessDefect(Places, "event %q names %q, which the plan does not have", e.Kind, e.Subject)
+		}
+		_, given := e.Data["strike"]
+		if n, ok := e.Strike(); given && (!ok || n >= strikes) {
+			r.harnessDefect(Places, "event %q of %q belongs to fault %v of %d",
+				e.Kind, e.Subject, e.Data["strike"], strikes)
+		}
+	}
+}
+
+// strayField describes a field of the event that does not apply to its kind. It returns "" if there is none.
+func strayField(e history.Event) string {
+	hasState := e.Kind == history.Held || e.Kind == history.Released
+	hasOverlay := e.Kind == history.Degraded || e.Kind == history.Restored
+	hasStep := e.Kind == history.Worked || e.Kind == history.Felt || e.Kind == apprecord.Kind
+	switch {
+	case e.End != "" && e.Kind != history.Verified:
+		return "an end"
+	case e.State != "" && !hasState:
+		return "a state"
+	case e.Pass != "" && e.Kind != history.Worked, e.Step != "" && !hasStep:
+		return "a part in a pass"
+	case len(e.Overlay) > 0 && !hasOverlay:
+		return "an overlay"
+	}
+	return ""
+}
+
+// isNodeFault reports whether the state is a disk fault or another node fault that real nodes support.
+func isNodeFault(s history.State) bool {
+	return reckon.DiskKnown(string(s)) || strings.HasPrefix(string(s), reckon.LimitsPrefix) || s == history.State(reckon.LogUnread)
+}
+
+// isFaultTarget reports whether node faults can act on the name: a member, a server in its place, or the host of an
+// application or a worker.
+func (r *validator) isFaultTarget(name string) bool {
+	if s := r.plan.Setting; (s.HasApp || s.HasTrees) && r.isClient(name) {
+		return true
+	}
+	standsIn := func(member string) bool { return r.plan.Struck(member) == name }
+	return r.isMember(name) || slices.ContainsFunc(r.plan.Setting.Nodes, standsIn)
+}
+
+// hasValidSubject reports whether the event is of a known kind and has a subject that is valid for that kind.
+func (r *validator) hasValidSubject(e history.Event) bool {
+	switch e.Kind {
+	case history.Held, history.Released:
+		realState := e.State == history.Dead || e.State == history.Paused || isNodeFault(e.State)
+		simulatedState := r.plan.Simulated && e.State != ""
+		return r.isFaultTarget(e.Subject) && (realState || simulatedState)
+	case history.Settled:
+		return r.isMember(e.Subject) || (e.Subject == "" && r.plan.Setting.Leaderless)
+	case history.Up, history.Down, history.Metrics, history.Hash, history.Collected, history.Served,
+		history.Defragmented, history.Salvaged, flushtime.Kind, resources.UnreachedKind, history.RejoinProbeKind,
+		answers.WatchDisorderedKind, answers.WatchStalledKind:
+		return r.isMember(e.Subject)
+	case history.Leads:
+		return e.Subject == "" || r.isMember(e.Subject)
+	case history.Verified:
+		knownEnd := e.End == history.EndStruck || e.End == history.EndHealed
+		ofNetwork := e.Subject == "" || e.Subject == "links"
+		return knownEnd && (ofNetwork || r.isFaultTarget(e.Subject) || r.isClient(e.Subject))
+	case history.Worked, history.Driver:
+		return r.isClient(e.Subject)
+	case history.Captured:
+		return slices.ContainsFunc(r.plan.Hosts, func(h plan.Host) bool { return h.Name == e.Subject })
+	case apprecord.Kind:
+		return r.plan.Setting.HasApp && e.Subject != ""
+	case history.Links, history.Felt, history.Lifted:
+		return e.Subject != ""
+	case history.Phase, history.Struck, history.Triggered, history.Healed, history.Path, history.Probe,
+		plan.RepeatSkippedKind:
+		return e.Subject != "" // other checks compare each subject with the plan
+	case history.HashFailedKind:
+		return r.isMember(e.Subject) && r.plan.Options.HashEvery > 0
+	case history.Compacted:
+		return r.isMember(e.Subject) && r.plan.Options.CompactEvery > 0
+	case history.Noise, history.Probed, history.Degraded, history.Restored, history.Unsettled, link.TrafficKind,
+		link.TrafficBacklogKind:
+		return e.Subject == ""
+	}
+	return false
+}

@@ -1,0 +1,335 @@
+package validity
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/history"
+)
+
+// maxOpDuration returns how long an operation may take: its timeout plus the lateness of a busy machine.
+func (r *validator) maxOpDuration() time.Duration { return r.plan.Options.OpTimeout + r.maxLateness() }
+
+// allowedClockSkew returns how far a client program, which uses the wall clock, may seem to run ahead of the schedule.
+// reckon's own clients share the schedule's clock.
+func (r *validator) allowedClockSkew() time.Duration {
+	if r.plan.Options.ClientCmd != "" {
+		return time.Second
+	}
+	return 0
+}
+
+// reportsRevisions reports whether the store has global revisions and the clients are reckon's own, which record them.
+func (r *validator) reportsRevisions() bool {
+	return r.plan.Setting.Revisions == reckon.GlobalRevisions && r.plan.Options.ClientCmd == ""
+}
+
+// checkTimes checks that each operation is called no earlier than it is due, returns within its timeout and stays
+// within its phase. It also checks that the operation's fields are consistent. It reports one defect per operation.
+func (r *validator) checkTimes() {
+	stages, hasStoreRevisions := r.stageSpans(), r.hasStoreRevisions()
+	for _, o := range r.history.Each() {
+		if why := extendedFieldError(o); why != "" {
+			r.recordDefect(Times, "%s %s", o, why)
+		} else if r.checkOpTimes(o, stages[o.Stage]) && r.checkOpOutcome(o) && r.checkOpMembers(o) {
+			r.checkOpResult(o, hasStoreRevisions)
+		}
+	}
+}
+
+// stageSpans returns the span within which the operations of each stage must lie.
+func (r *validator) stageSpans() map[history.Stage]history.Span {
+	startOrDone := func(phase string) time.Duration {
+		if at, ok := r.phaseStart[phase]; ok {
+			return at
+		}
+		return r.done
+	}
+	return map[history.Stage]history.Span{
+		history.Preload: {From: r.phaseStart["preload"], To: r.loadStart},
+		history.Load:    {From: r.loadStart, To: r.loadEnd + r.maxOpDuration()},
+		history.Retry:   {From: r.loadStart, To: r.loadEnd + r.maxOpDuration()},
+		history.Final:   {From: startOrDone("final"), To: startOrDone("collect")},
+		history.Probing: {From: r.loadStart, To: r.probingEnd() + r.maxOpDuration()},
+	}
+}
+
+// hasStoreRevisions reports whether responses have the store's revision. Recordings of earlier releases lack it.
+func (r *validator) hasStoreRevisions() bool {
+	for _, o := range r.history.Each() {
+		if o.Store != 0 {
+			return true
+		}
+	}
+	return false
+}
+
+// checkOpTimes checks when the operation was due, was called and returned. It reports whether it found no defect.
+func (r *validator) checkOpTimes(o *history.Op, stage history.Span) bool {
+	timeout := r.plan.Options.OpTimeout
+	if o.Stage != history.Load {
+		timeout = r.timeouts.FinalRead // the longest of reckon's own
+	}
+	switch {
+	case o.Return < o.Call:
+		r.recordDefect(Times, "%s returned before it was called: %s", o.Client, o)
+	case o.Call < o.Due-r.allowedClockSkew():
+		r.recordDefect(Times, "%s called an operation before it was due, at %s: %s", o.Client, r.loadTime(o.Due), o)
+	case o.Return-o.Call > timeout+r.maxLateness() || (o.Stage != history.Load && o.Call-o.Due > r.maxOpDuration()):
+		// A frozen machine can cause this. A longer operation allows more orders, so it proves no violation by itself.
+		r.harnessDefect(Times, "an operation whose time-out is %v took %v: %s", timeout, o.Return-o.Due, o)
+	case o.Due < stage.From || o.Return > stage.To:
+		r.recordDefect(Times, "%s is an operation of the %s, from %s to %s, and was under way outside it",
+			o, o.Stage, r.loadTime(stage.From), r.loadTime(stage.To))
+	default:
+		return true
+	}
+	return false
+}
+
+// checkOpOutcome checks that the operation's kind, outcome and error agree. It reports whether it found no defect.
+func (r *validator) checkOpOutcome(o *history.Op) bool {
+	mayBeUnobserved := o.Kind == history.Read && o.Outcome == history.OK && r.plan.Options.ClientCmd != ""
+	switch {
+	case (o.Outcome == history.OK) != (o.Error == ""):
+		r.recordDefect(Times, "%s is %s, with the error %q", o, o.Outcome, o.Error)
+	case o.Delete && (o.Kind != history.Write || o.Value != ""):
+		r.recordDefect(Times, "%s deletes its key, and has a value, or is no write", o)
+	case o.Kind == history.Read && o.Outcome == history.Unknown:
+		r.recordDefect(Times, "%s: a read that was not answered has failed", o)
+	case o.Unobserved && !mayBeUnobserved:
+		r.recordDefect(Times, "%s is marked as a read whose answer the client program does not report", o)
+	default:
+		return true
+	}
+	return false
+}
+
+// checkOpMembers checks the members that received and answered the operation. It reports whether it found no defect.
+func (r *validator) checkOpMembers(o *history.Op) bool {
+	switch {
+	case o.Member != "" && !r.mayUseMember(o, o.Member):
+		r.recordDefect(Places, "%s was answered by %s, which is no member that %s uses", o, o.Member, o.Client)
+	case o.Via != "" && !r.mayUseMember(o, o.Via):
+		r.recordDefect(Places, "%s was sent through %s, which is no member that %s uses", o, o.Via, o.Client)
+	case o.Outcome == history.OK && o.Member != "" && o.Via != o.Member:
+		r.recordDefect(Places, "%s was sent through %q and answered by %q", o, o.Via, o.Member)
+	default:
+		return true
+	}
+	return false
+}
+
+// checkOpResult checks that the operation has a value, a revision and a version exactly where it should.
+// hasStoreRevisions says whether the recording has the store's revision and the key's creation revision.
+func (r *validator) checkOpResult(o *history.Op, hasStoreRevisions bool) {
+	answered := o.Outcome == history.OK
+	needsRevision := r.reportsRevisions() && isSingleKeyOp(o) && (o.Kind == history.Write || o.Value != "")
+	lacksRevision := o.Revision < reckon.FirstRevision || (o.Kind == history.Read && o.Version == 0)
+	hasResult := (o.Kind == history.Read && o.Value != "") || o.Revision != 0 || o.Version != 0
+	hasStoreFields := r.reportsRevisions() && (o.Store != 0 || o.Created != 0)
+	noSingleValue := o.Txn != nil || (o.Version == 0 && o.Value == "")
+	switch {
+	case !answered && (hasResult || hasStoreFields):
+		r.recordDefect(Times, "%s was not answered, and has an answer", o)
+	case !answered:
+	case o.Kind == history.Write && o.Version != 0:
+		r.recordDefect(Times, "%s has revision %d and version %d", o, o.Revision, o.Version)
+	case needsRevision && lacksRevision:
+		r.answerDefect(Times, o.Member, "%s was answered without a revision or version, which the store reports", o)
+	case min(o.Revision, o.Version) < 0:
+		r.answerDefect(Times, o.Member, "%s has revision %d and version %d", o, o.Revision, o.Version)
+	case o.Kind == history.Read && noSingleValue && o.Revision != 0:
+		r.answerDefect(Times, o.Member, "%s has the revision of a value, and read none", o)
+	case r.reportsRevisions():
+		if why := storeRevisionError(o, hasStoreRevisions); why != "" {
+			r.answerDefect(Times, o.Member, "%s %s", o, why)
+		}
+	}
+}
+
+// isSingleKeyOp reports whether the operation reads or puts one key.
+func isSingleKeyOp(o *history.Op) bool { return o.Txn == nil && o.Verb == history.Data && !o.Delete }
+
+// extendedFieldError returns what is wrong with the fields that single-key reads and writes do not need, or "".
+func extendedFieldError(o *history.Op) string {
+	plain := isSingleKeyOp(o) && !o.Serializable && o.Lease == 0 && o.Lock == ""
+	switch {
+	case o.Stage != history.Load && o.Stage != history.Retry && !plain:
+		return "is no plain read or write, which is all that there is besides the load"
+	case o.Verb != history.Data && !isWellFormedLeaseOp(o):
+		return "is about a lease, and has more or less than one"
+	case o.Txn != nil && !isWellFormedTxnOp(o):
+		return "is a transaction, and has fields that belong to another operation"
+	case o.Txn != nil && hasStrayTxnField(o.Txn):
+		return "is a transaction with a part that has fields of another kind of part"
+	}
+	return durationFieldError(o)
+}
+
+// isWellFormedLeaseOp reports whether a grant, keep-alive or revocation names a lease and has no fields of other
+// operations. Only a grant may have a key.
+func isWellFormedLeaseOp(o *history.Op) bool {
+	hasDataFields := o.Txn != nil || o.Revision != 0 || (o.Key != "" && o.Verb != history.Grant)
+	return o.Kind == history.Write && o.Lease != 0 && !hasDataFields
+}
+
+// isWellFormedTxnOp reports whether a transaction has no fields of single-key operations, has a result only if it was
+// answered, and is of the kind that its actions imply.
+func isWellFormedTxnOp(o *history.Op) bool {
+	if o.Key != "" || o.Value != "" || o.Version != 0 {
+		return false
+	}
+	if o.Outcome != history.OK && (o.Txn.Held || len(o.Txn.Answers) > 0) {
+		return false
+	}
+	return (o.Kind == history.Write) == o.Txn.Writes()
+}
+
+// durationFieldError returns what is wrong with the durations that concern locks and leases, or "".
+func durationFieldError(o *history.Op) string {
+	impossibleWait := min(o.Waited, o.Queued) < 0 || o.Queued+o.Waited > max(0, o.Return-o.Call)
+	needsTTL := o.Verb == history.Grant || (o.Verb == history.KeepAlive && o.Outcome == history.OK)
+	granted := o.Verb == history.Grant && o.Outcome == history.OK // the TTL is the store's; see checkClientOps
+	switch {
+	case o.Paused != 0 && o.Lock == "":
+		return "stood still with a lock, and has none"
+	case o.LockMissed && (o.Lock == "" || o.Outcome != history.Failed):
+		return "missed a lock that it did not ask for, or was sent without it"
+	case (o.Waited != 0 && o.Lock == "") || impossibleWait:
+		return "waited for a lock that it did not ask for, or for longer than it took"
+	case o.Lapsed < 0 || (o.Lapsed != 0 && o.Verb != history.Revoke):
+		return "says that a session had lapsed, and revokes none"
+	case !granted && (o.TTL < 0 || (o.TTL != 0) != needsTTL):
+		return "has a time to live without a lease, or the other way round"
+	}
+	return ""
+}
+
+// storeRevisionError returns what is wrong with the store's revision and the key's creation revision, or "". recorded
+// says whether the recording has these fields. It applies to stores with global revisions.
+func storeRevisionError(o *history.Op, recorded bool) string {
+	needsStore := recorded && o.Outcome == history.OK
+	needsCreated := needsStore && o.Kind == history.Read && o.Version != 0
+	switch {
+	case (o.Store != 0) != needsStore || (needsStore && o.Store < o.Revision):
+		return "has no answer with the store's revision, or one that is too low"
+	case (o.Created != 0) != needsCreated || o.Created < 0 || o.Created > o.Revision:
+		return "has a revision of creation that cannot be"
+	}
+	return ""
+}
+
+// hasStrayTxnField reports whether a comparison or an action sets a field that does not apply to its kind.
+func hasStrayTxnField(t *history.Txn) bool {
+	return slices.ContainsFunc(t.If, hasStrayCompareField) ||
+		slices.ContainsFunc(t.Then, hasStrayActionField) || slices.ContainsFunc(t.Else, hasStrayActionField)
+}
+
+func hasStrayCompareField(c history.Compare) bool {
+	if c.What == history.ValueOf {
+		return c.Number != 0
+	}
+	return c.Value != ""
+}
+
+func hasStrayActionField(a history.Action) bool {
+	hasPutFields := a.Value != "" || a.Lease != 0
+	hasGetFields := a.Limit != 0 || a.At != 0 || a.Start != ""
+	switch a.Do {
+	case history.Put, history.Append:
+		return hasGetFields
+	case history.Get:
+		return hasPutFields
+	}
+	return hasPutFields || hasGetFields
+}
+
+// mayUseMember reports whether the operation's client may send it through the member. A final read uses the member on
+// its own host, a probe uses any member, and other operations use the client's members.
+func (r *validator) mayUseMember(o *history.Op, member string) bool {
+	switch o.Stage {
+	case history.Final:
+		return member == o.Client && r.isMember(member)
+	case history.Probing:
+		return r.isMember(member)
+	}
+	return slices.Contains(r.plan.Setting.Used(o.Client), member)
+}
+
+// checkProcesses checks that each process id belongs to its client, that the operations of a process do not overlap,
+// and that the process ends at its first unknown outcome.
+func (r *validator) checkProcesses() {
+	// The first pass finds the suspect processes, so that only their operations need to be copied and sorted.
+	turns, suspects := history.Turns{}, map[history.Process][]history.Op{}
+	for _, o := range r.history.Each() {
+		if free := turns.Take(o); !free || o.Return < o.Call {
+			suspects[o.By()] = nil
+		}
+		if !r.hasValidProcessID(o) {
+			r.recordDefect(Process, "process %d is none of %s", o.Process, o.Client)
+		}
+	}
+	if len(suspects) == 0 {
+		return
+	}
+	for _, o := range r.history.Each() {
+		if ops, ok := suspects[o.By()]; ok {
+			suspects[o.By()] = append(ops, *o)
+		}
+	}
+	byClient := func(a, b history.Process) int {
+		return cmp.Or(cmp.Compare(a.Client, b.Client), cmp.Compare(a.Number, b.Number))
+	}
+	for _, p := range slices.SortedFunc(maps.Keys(suspects), byClient) {
+		r.checkSequential(p, suspects[p])
+	}
+}
+
+// hasValidProcessID reports whether the operation's process id is one that its client may use. Clients do not share
+// ids. In a simulated run, clients get ids in the order in which they need them.
+func (r *validator) hasValidProcessID(o *history.Op) bool {
+	if o.Process < 0 || (o.Process >= history.ProbeProcess) != (o.Stage == history.Probing) {
+		return false
+	}
+	if r.plan.Simulated || (o.Stage != history.Load && o.Stage != history.Preload) {
+		return true
+	}
+	client := slices.Index(r.plan.Setting.Clients, o.Client)
+	return client < 0 || o.Process%len(r.plan.Setting.Clients) == client
+}
+
+// checkSequential checks that each operation of the process follows one that has returned with a known outcome. It
+// sorts ops.
+func (r *validator) checkSequential(p history.Process, ops []history.Op) {
+	slices.SortFunc(ops, func(a, b history.Op) int {
+		return cmp.Or(cmp.Compare(a.Call, b.Call), cmp.Compare(a.Return, b.Return))
+	})
+	for i := 1; i < len(ops); i++ {
+		switch last, o := &ops[i-1], &ops[i]; {
+		case last.Outcome == history.Unknown:
+			r.recordDefect(Process, "%s/%d goes on after an operation of unknown outcome: %s", p.Client, p.Number, o)
+		case o.Call < last.Return:
+			r.recordDefect(Process, "%s/%d does two things at once: %s and %s", p.Client, p.Number, last, o)
+		}
+	}
+}
+
+// checkLapses checks that no client gave up a session before it had requested it.
+func (r *validator) checkLapses() {
+	firstGrant := map[int64]time.Duration{}
+	for _, o := range r.history.Each() {
+		if at, known := firstGrant[o.Lease]; o.Verb == history.Grant && (!known || o.Call < at) {
+			firstGrant[o.Lease] = o.Call
+		}
+	}
+	for _, o := range r.history.Each() {
+		if at, known := firstGrant[o.Lease]; known && o.Lapsed > 0 && o.Call-o.Lapsed < at-time.Second {
+			r.recordDefect(Times, "%s gave lease %x up %v before it asked for it",
+				o.Client, o.Lease, at-o.Call+o.Lapsed)
+		}
+	}
+}

@@ -1,0 +1,81 @@
+package validity
+
+import (
+	"slices"
+	"time"
+
+	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/reckon/plan"
+)
+
+// checkTrigger returns the earliest time at which the fault could be injected: its due time, or the time when its
+// trigger fired. It checks that the trigger fired in time and that the record agrees with the condition.
+func (r *validator) checkTrigger(s plan.Strike, due time.Duration) time.Duration {
+	events, want := r.faults[s.Index].triggered, 1
+	if s.Once.None() {
+		want = 0
+	}
+	if len(events) != want {
+		r.harnessDefect(Strikes, "fault %d (%s) is recorded as triggered %d times; the plan has %d",
+			s.Index+1, s.Fault, len(events), want)
+		return due
+	}
+	if want == 0 {
+		return due
+	}
+	at := events[0].At
+	if events[0].Subject != s.Fault || at < due || at > due+s.Within+r.maxLateness() {
+		r.harnessDefect(Strikes, "fault %d is recorded as %s triggered at %s; the plan has %s, from %s on for %v",
+			s.Index+1, events[0].Subject, r.loadTime(at), s.Fault, r.loadTime(due), s.Within)
+	}
+	if why := r.triggerMismatch(s.Once, due, at); why != "" {
+		r.harnessDefect(Strikes, "fault %d (%s) was triggered by %q at %s, and %s",
+			s.Index+1, s.Fault, s.Once, r.loadTime(at), why)
+	}
+	return max(at, due)
+}
+
+// triggerMismatch returns why the record contradicts that the condition held at the given time. It returns "" if the
+// record agrees or does not say.
+func (r *validator) triggerMismatch(c reckon.Trigger, due, at time.Duration) string {
+	switch c.Kind {
+	case reckon.TriggerLeaderChange:
+		if r.newestTerm(at) <= r.newestTerm(due) {
+			return "nobody began to lead a newer term by then"
+		}
+	case reckon.TriggerOps:
+		if r.history.Len() == 0 { // the operations are too many to hold in memory
+			return ""
+		}
+		needsMinimum := slices.Contains([]string{">", ">=", "=="}, c.Compare)
+		minimum := reckon.Trigger{Kind: reckon.TriggerOps, Compare: ">=", Than: c.Than}
+		if needsMinimum && reckon.NewTriggerWatch(minimum, nil).Counted(r.endedBy(at)) == "" {
+			return "fewer operations had ended"
+		}
+	}
+	return ""
+}
+
+// newestTerm returns the newest term that had a leader by the given time.
+func (r *validator) newestTerm(at time.Duration) uint64 {
+	if n := len(eventsUntil(r.index.leads, at)); n > 0 {
+		return r.index.terms[n-1]
+	}
+	return 0
+}
+
+// endedBy returns the number of load operations that returned at or before the given time.
+func (r *validator) endedBy(at time.Duration) int64 {
+	if r.returns == nil {
+		r.returns = []time.Duration{}
+		for _, o := range r.history.Each() {
+			if o.Stage == history.Load {
+				r.returns = append(r.returns, o.Return)
+			}
+		}
+		slices.Sort(r.returns)
+	}
+	n, _ := slices.BinarySearch(r.returns, at+1)
+	return int64(n)
+}

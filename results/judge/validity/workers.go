@@ -1,0 +1,76 @@
+package validity
+
+import (
+	"slices"
+
+	"github.com/reckon-bench/reckon/reckon/check"
+	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/reckon/plan/trait"
+)
+
+// checkWorkerExits checks that no worker's process ended by itself.
+func (r *validator) checkWorkerExits() {
+	for _, e := range r.eventsOf(history.Worked) {
+		if e.Step == history.WorkerExited {
+			r.harnessDefect(Passes, "worker %s ended by itself: %s", e.Subject, e.Detail)
+		}
+	}
+}
+
+// checkWriteErrors checks that a worker failed to write its tree only after a fault on its host. Any earlier fault
+// counts, because a file system may stay damaged after the heal. It names the first error of each worker.
+func (r *validator) checkWriteErrors(faults check.HostFaults) {
+	named := map[string]bool{}
+	for _, pass := range r.history.Passes {
+		for _, n := range pass.Nodes {
+			// A worker that did not work on its tree has an error of the protocol, which the store can cause.
+			failedToWrite := pass.Command == "generate" && n.State == "failed" && n.Worked > 0 &&
+				!check.HasDamage(&n)
+			if failedToWrite && !named[n.Node] && len(faults.During(n.Node, 0, pass.Return)) == 0 {
+				named[n.Node] = true
+				r.harnessDefect(Passes, "worker %s failed generate %d: %s; no fault touched its host or disk",
+					n.Node, pass.Number, n.Error)
+			}
+		}
+	}
+}
+
+// checkPlantedDamage checks that no verify passed a tree that a fault had damaged.
+func (r *validator) checkPlantedDamage(faults check.HostFaults) {
+	for _, e := range r.eventsOf(history.Verified) {
+		i, ok := e.Strike()
+		if !ok || i >= len(r.plan.Strikes) || e.End != history.EndStruck ||
+			!trait.Has(r.plan.Strikes[i].Fault, trait.DamagesTree) {
+			continue
+		}
+		pass := r.verifyThatMissed(e)
+		if pass == nil {
+			continue
+		}
+		// A power cut, for example, can undo damage that was not synced.
+		isOther := func(f check.HostFault) bool { return f.Strike != i }
+		if !slices.ContainsFunc(faults.During(e.Subject, e.At, pass.Return), isOther) {
+			r.harnessDefect(Passes, "worker %s passed verify %d, although %s had damaged its tree",
+				e.Subject, pass.Number, r.plan.Strikes[i].Fault)
+		}
+	}
+}
+
+// verifyThatMissed returns the verify in which the worker called its tree intact after the damage. It returns nil if a
+// verify found damage first, or if a generate may have overwritten it.
+func (r *validator) verifyThatMissed(damage history.Event) *history.Pass {
+	for i := range r.history.Passes {
+		pass := &r.history.Passes[i]
+		if pass.Return <= damage.At {
+			continue
+		}
+		k := slices.IndexFunc(pass.Nodes, func(n history.PassNode) bool { return n.Node == damage.Subject })
+		switch {
+		case pass.Command == "generate", k >= 0 && check.HasDamage(&pass.Nodes[k]):
+			return nil
+		case k >= 0 && pass.Nodes[k].State == "success":
+			return pass
+		}
+	}
+	return nil
+}

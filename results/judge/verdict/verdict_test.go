@@ -1,0 +1,93 @@
+package verdict
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/reckon-bench/reckon/reckon/check"
+	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/results"
+	"github.com/reckon-bench/reckon/results/judge/numbers"
+	"github.com/reckon-bench/reckon/results/judge/validity"
+)
+
+func TestTooBusyOnlyIfTimingIsTheOnlyDefect(t *testing.T) {
+	for name, c := range map[string]struct {
+		lagMicros float64
+		defects   []string
+		want      bool
+	}{
+		"on time":                  {1e3, nil, false},
+		"late":                     {200e3, nil, true},
+		"another defect":           {1e3, []string{"a file is missing"}, false},
+		"late, and another defect": {200e3, []string{"a file is missing"}, false},
+	} {
+		// An interrupted run needs no load, so it has no other defects.
+		h := &history.History{Events: []history.Event{{Kind: history.Interrupted}}}
+		var s results.Summary
+		s.Load.Lag = &results.Lateness{P99: c.lagMicros}
+		Decide(&s, numbers.NewReading(h, numbers.Info{LagBound: 100 * time.Millisecond, Defects: c.defects}))
+		if s.TooBusy != c.want {
+			t.Errorf("%s: TooBusy is %v: %s", name, s.TooBusy, s.Reason)
+		}
+	}
+}
+
+func TestShutdownWithinTheLoadCountsAsFault(t *testing.T) {
+	k := results.Strike{Acted: new(9.0), Struck: new(17.0), Healed: new(17.5)}
+	if terminated, other := faultLength(k, true, 15), faultLength(k, false, 15); terminated != 6.5 || other != 0.5 {
+		t.Errorf("a termination lasted %v s, and another fault %v s", terminated, other)
+	}
+}
+
+func TestStatusFollowsFromWhoCanCauseADefect(t *testing.T) {
+	store := validity.Defect{Premise: validity.Leaders, Finding: "n1 and n2 both led term 3"}
+	harness := validity.Defect{Premise: validity.Strikes, Why: "a late heal"}
+	record := validity.Defect{Premise: validity.Clients, Why: "an operation is missing", Record: true}
+	for _, tc := range []struct {
+		defects  []validity.Defect
+		check    check.Verdict
+		want     results.Status
+		reason   string
+		findings int
+	}{
+		{[]validity.Defect{store}, check.Valid, results.StatusUnknown, store.Finding, 1},
+		{[]validity.Defect{store}, check.Unknown, results.StatusUnknown, store.Finding, 1},
+		{[]validity.Defect{store}, check.Invalid, results.StatusInvalid, "Durability", 1},
+		{[]validity.Defect{store, harness}, check.Valid, results.StatusHarness, "Inconclusive: strikes", 1},
+		{[]validity.Defect{store, harness}, check.Invalid, results.StatusInvalid, "Durability", 1},
+		{[]validity.Defect{record, store}, check.Invalid, results.StatusHarness, "Inconclusive: clients", 0},
+	} {
+		h := &history.History{
+			Ops: []history.Op{{Client: "c1", Outcome: history.OK, Return: time.Millisecond}},
+			Events: []history.Event{
+				history.NewPhase("load"),
+				{At: time.Second, Kind: history.Driver, Subject: "c1", Data: map[string]float64{"offered": 1}},
+				history.NewPhase("done").When(time.Second),
+			},
+		}
+		r := numbers.NewReading(h, numbers.Info{Duration: time.Second, Clients: []string{"c1"}, Premises: tc.defects})
+		s := r.Numbers()
+		s.Checks = []check.Result{{Name: "durable", Verdict: tc.check}}
+		Decide(&s, r)
+		listsAll := len(s.Harness) == len(tc.defects) && len(s.StoreFindings) == tc.findings
+		if s.Verdict != tc.want || !strings.HasPrefix(s.Reason, tc.reason) || !listsAll {
+			t.Errorf("%v, %s: got %s, %q, %q; want %s, %q", tc.defects, tc.check, s.Verdict, s.Reason, s.Harness,
+				tc.want, tc.reason)
+		}
+	}
+}
+
+func TestAnInconclusiveRunSaysWhyItWasCutShort(t *testing.T) {
+	const why = "n3: further writes could use more than 80 % of its quota"
+	h := &history.History{Events: []history.Event{
+		history.NewPhase("load"), {Kind: history.Interrupted, Detail: why}, history.NewHarness("a driver died"),
+	}}
+	r := numbers.NewReading(h, numbers.Info{Duration: time.Second})
+	s := r.Numbers()
+	Decide(&s, r)
+	if s.Verdict != results.StatusHarness || !strings.Contains(strings.Join(s.Notes, "\n"), why) {
+		t.Errorf("got %s with the notes %q, want an inconclusive run that names the quota", s.Verdict, s.Notes)
+	}
+}

@@ -1,0 +1,73 @@
+package verdict
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/reckon-bench/reckon/reckon/check"
+	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/results"
+)
+
+// isOfWorkers reports whether the check is that of the workers' passes.
+func isOfWorkers(c check.Result) bool {
+	return CheckName(c) == "kibishii" || CheckName(c) == "filetree"
+}
+
+func isUndecided(c check.Result) bool { return c.Verdict == check.Unknown && !c.NotGuaranteed }
+
+// undecidedReason returns the reason of a run in which the named checks are undecided. The workers' check has many
+// possible causes, so it adds the first. So it does for a cluster that did not settle.
+func undecidedReason(checks []check.Result, names []string, isUnsettled bool) string {
+	if reason := stuckNodeReason(checks); reason != "" {
+		return reason
+	}
+	reason := "Not decided: " + checkTitles(names)
+	for _, c := range checks {
+		hasCause := isOfWorkers(c) || (isUnsettled && CheckName(c) == "recovers")
+		if isUndecided(c) && hasCause && c.Detail != "" {
+			cause, _, _ := strings.Cut(c.Detail, "; ")
+			return reason + "; " + cause + "."
+		}
+	}
+	return reason + "."
+}
+
+// dropoutDefects returns a defect if the run is undecided only because workers lost their leases or gave no result, and
+// disturbances cover each of those passes.
+func (r reading) dropoutDefects(s *results.Summary) []defect {
+	isOtherDoubt := func(c check.Result) bool { return isUndecided(c) && !isOfWorkers(c) }
+	isExit := func(e history.Event) bool { return e.Kind == history.Worked && e.Step == history.WorkerExited }
+	if !slices.ContainsFunc(s.Checks, isUndecided) || slices.ContainsFunc(s.Checks, isOtherDoubt) ||
+		slices.ContainsFunc(r.H.Events, isExit) || s.Interrupted || StarvesItself(s) {
+		return nil
+	}
+	causes, all := check.PassCausesOf(r.H), r.AllDisturbances()
+	var d []defect
+	for _, pass := range check.PassOutcomeOf(r.H) {
+		p := pass.Record
+		for i := range p.Nodes {
+			n, what := &p.Nodes[i], ""
+			switch {
+			case n.State == "failed" && pass.Parts[i] == check.Failed && p.Command == "verify":
+				return nil // it could not read its tree, which no delay explains
+			case causes.LostLease(p, n), n.State == "lost" && p.Stage == history.Final.String():
+				what = "lost its lease"
+			case causes.MissedDeadline(p, n):
+				what = "gave no result"
+			default:
+				continue
+			}
+			during := r.covering(all, p.Call, p.Return)
+			if during == "" {
+				return nil
+			}
+			if d == nil {
+				why := fmt.Sprintf("worker %s %s in %s %d, while %s", n.Node, what, p.Command, p.Number, during)
+				d = []defect{{why: why, tooBusy: true}}
+			}
+		}
+	}
+	return d
+}

@@ -1,0 +1,73 @@
+package results
+
+import (
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/reckon-bench/reckon/reckon/history"
+)
+
+// The parts of a history have each operation and change of one key once, and what is done to several keys each.
+func TestParts(t *testing.T) {
+	dir, err := Create(filepath.Join(t.TempDir(), "run"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	keys := []string{"", "0", "1", "a \"key\":\"0\"", "ä", "<b>", "\\", strings.Repeat("long", 1<<17)}
+	const rounds, parts = 20, 3
+	for i := range rounds * len(keys) {
+		o := history.Op{Kind: history.Write, Key: keys[i%len(keys)], Value: strings.Repeat("v", i), Outcome: history.OK}
+		if err := dir.Op(o); err != nil {
+			t.Fatal(err)
+		}
+		if err := dir.Change(history.Change{Revision: int64(i + 2), Key: o.Key, Value: o.Value, Member: "n1"}); err != nil {
+			t.Fatal(err)
+		}
+	}
+	several := history.Op{Kind: history.Write, Txn: &history.Txn{Then: []history.Action{{Do: history.Put, Key: "0", Value: "x"}}}}
+	if err := dir.Op(several); err != nil {
+		t.Fatal(err)
+	}
+	if err := dir.Event(history.NewCollected("n1", rounds*len(keys), 0)); err != nil {
+		t.Fatal(err)
+	}
+	if err := dir.Close(); err != nil {
+		t.Fatal(err)
+	}
+	rec, err := OpenRecording(dir)
+	if err != nil {
+		t.Fatal(err)
+	}
+	in := map[string]int{} // the part of each key
+	n := 0
+	for i := range parts {
+		h, err := rec.Part(i, parts)
+		if err != nil {
+			t.Fatal(err)
+		}
+		var changed, written []string
+		for _, c := range h.Changes {
+			changed = append(changed, c.Key)
+		}
+		txns := 0
+		for _, o := range h.Each() {
+			if o.Txn != nil {
+				txns++
+				continue
+			}
+			written = append(written, o.Key)
+			if part, known := in[o.Key]; known && part != i {
+				t.Errorf("key %.20q is in two parts", o.Key)
+			}
+			in[o.Key] = i
+		}
+		if n += len(written); txns != 1 || !slices.Equal(changed, written) || h.Events[0].Changes() != len(changed) {
+			t.Errorf("part %d has %d transactions, %d writes, %d changes; collected %d", i, txns, len(written), len(changed), h.Events[0].Changes())
+		}
+	}
+	if n != rounds*len(keys) || len(in) != len(keys) {
+		t.Errorf("%d writes of %d keys", n, len(in))
+	}
+}

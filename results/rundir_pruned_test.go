@@ -1,0 +1,122 @@
+package results
+
+import (
+	"bytes"
+	"errors"
+	"os"
+	"strings"
+	"testing"
+
+	"github.com/reckon-bench/reckon/reckon/check/answers"
+	"github.com/reckon-bench/reckon/reckon/history"
+)
+
+func rundirMust(t *testing.T, errs ...error) {
+	t.Helper()
+	if err := errors.Join(errs...); err != nil {
+		t.Fatal(err)
+	}
+}
+
+// record returns a summarised run that has every file of a record.
+func record(t *testing.T, killed bool) *Dir {
+	dir, err := Create(t.TempDir() + "/run")
+	rundirMust(t, err)
+	for range 3 {
+		rundirMust(t, dir.Op(history.Op{}), dir.Change(history.Change{}), dir.Pass(history.Pass{}), dir.Notices([]byte("{}")))
+	}
+	rundirMust(t, dir.Event(history.Event{Kind: history.Struck}), dir.Event(history.NewPhase("load")))
+	s := Summary{Ops: Ops{Offered: 3}, Phases: []PhaseAt{{Name: "load"}}}
+	if !killed {
+		rundirMust(t, dir.Event(history.NewDone(history.Counts{Ops: 3, Changes: 3, Passes: 3, Notices: 3})),
+			dir.Event(history.Event{Kind: history.Captured}))
+		s.Ops.Offered = 1
+		s.Captured = []Captured{{}}
+		s.Phases = append(s.Phases, PhaseAt{Name: "done"})
+	}
+	rundirMust(t, dir.Close(), dir.WriteSummary(s), dir.WriteFile(answers.File, []byte("{}\n{}\n{}\n")))
+	return dir
+}
+
+func TestEveryLossIsNamed(t *testing.T) {
+	for killed, files := range map[bool][]string{
+		false: {OpsFile, EventsFile, ChangesFile, PassesFile, WatchesFile},
+		true:  {OpsFile, EventsFile},
+	} {
+		dir := record(t, killed)
+		for _, name := range files {
+			whole, err := os.ReadFile(dir.Path(name))
+			rundirMust(t, err, CheckRecord(dir))
+			wantError := func(text string) {
+				t.Helper()
+				if err := CheckRecord(dir); !errors.Is(err, ErrPruned) || !strings.HasSuffix(err.Error(), text) {
+					t.Fatalf("killed %t: got %v, want %q", killed, err, text)
+				}
+			}
+			lastLine := bytes.LastIndexByte(bytes.TrimSpace(whole), '\n') + 1
+			for _, size := range []int{len(whole) - 2, lastLine, lastLine / 2, 0} {
+				rundirMust(t, os.Truncate(dir.Path(name), int64(size)))
+				wantError(name + " is truncated")
+			}
+			rundirMust(t, os.Remove(dir.Path(name)))
+			wantError(name + " is missing")
+			rundirMust(t, dir.WriteFile(name, whole), CheckRecord(dir))
+		}
+	}
+}
+
+func TestUnneededFilesAndRunsWithoutSummariesAreAccepted(t *testing.T) {
+	dir := record(t, false)
+	rundirMust(t, os.Remove(dir.Path(ChangesFile)), CheckRecord(dir, ChangesFile))
+	rundirMust(t, os.Remove(dir.Path(SummaryFile)), CheckRecord(dir))
+}
+
+func TestDamagedSummaryHidesNoLoss(t *testing.T) {
+	dir := record(t, false)
+	rundirMust(t, os.Truncate(dir.Path(SummaryFile), 9), CheckRecord(dir), os.Remove(dir.Path(ChangesFile)))
+	if err := CheckRecord(dir); !errors.Is(err, ErrPruned) {
+		t.Errorf("got %v, want %v", err, ErrPruned)
+	}
+}
+
+func TestOtherLinesThanTheSummaryHadAreNamed(t *testing.T) {
+	same := func(b []byte) []byte { return b }
+	doubled := func(b []byte) []byte { return bytes.Repeat(b, 2) }
+	gap := func(b []byte) []byte { return b[bytes.IndexByte(b, '\n')+1:] }
+	crlf := func(b []byte) []byte { return bytes.ReplaceAll(b, []byte("\n"), []byte("\r\n")) }
+	for _, tc := range []struct {
+		name            string
+		killed          bool
+		summarised, now func([]byte) []byte
+		wantKept        bool
+	}{
+		{"intact", false, same, same, false},
+		{"CRLF", false, same, crlf, false},
+		{"gap", false, same, gap, true},
+		{"doubled", false, same, doubled, true},
+		{"gap in a killed run", true, same, gap, true},
+		{"summarised while it ran", true, gap, same, false},
+	} {
+		dir := record(t, tc.killed)
+		for _, file := range recordFiles {
+			err := checkEdited(t, dir, file, tc.summarised, tc.now)
+			if got := errors.Is(err, ErrPruned); got != tc.wantKept || (got && !strings.Contains(err.Error(), file)) {
+				t.Errorf("%s, %s: got %v, want an error that names the file: %t", tc.name, file, err, tc.wantKept)
+			}
+		}
+	}
+	if err := checkEdited(t, record(t, false), OpsFile, gap, same); err != nil {
+		t.Errorf("a repaired copy: got %v, want no error", err)
+	}
+}
+
+// checkEdited summarises the run with one edit of the file, checks it with another, and restores the file.
+func checkEdited(t *testing.T, dir *Dir, file string, summarised, now func([]byte) []byte) error {
+	whole, err := os.ReadFile(dir.Path(file))
+	rundirMust(t, err, dir.WriteFile(file, summarised(whole)))
+	defer func() { rundirMust(t, dir.WriteFile(file, whole)) }()
+	s, err := dir.ReadSummary()
+	s.RecordLines = CountLines(dir)
+	rundirMust(t, err, dir.WriteSummary(s), dir.WriteFile(file, now(whole)))
+	return CheckRecord(dir)
+}

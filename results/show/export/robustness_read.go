@@ -1,0 +1,175 @@
+package export
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"strings"
+	"time"
+
+	"github.com/reckon-bench/reckon/reckon/history"
+)
+
+// ReadRobustness adds the operations of a file operations.json to the history. The error says in which operation
+// of the file it is, and what was expected there. What etcd's tests do to leases is read too, but
+// compactions and defragmentations, which no answer depends on, are not.
+func ReadRobustness(r io.Reader, h *history.History) error {
+	dec := json.NewDecoder(r)
+	for n := 1; ; n++ {
+		var x operation
+		err := dec.Decode(&x)
+		if errors.Is(err, io.EOF) && n > 1 {
+			return nil
+		}
+		if err == nil {
+			err = x.add(h)
+		}
+		if err != nil {
+			return fmt.Errorf("operation %d: expected {\"ClientID\": 1, \"Input\": {\"Type\": \"txn\", ...}, \"Call\": 1, \"Output\": {...}, \"Return\": 2}: %w", n, err)
+		}
+	}
+}
+
+func (x *operation) add(h *history.History) error {
+	o := history.Op{Client: "client", Process: x.ClientID, Call: time.Duration(x.Call), Return: time.Duration(x.Return), Outcome: history.OK, Store: x.Output.Revision}
+	o.Due = o.Call
+	if x.Output.Error != "" || x.Output.Persisted {
+		o.Outcome, o.Error, o.Store = history.Unknown, x.Output.Error, 0
+	}
+	var err error
+	switch in := x.Input; {
+	case in.Type == compactType, in.Type == defragmentType, x.Output.ClientError != "":
+		return nil
+	case in.Type == grantType && in.LeaseGrant != nil:
+		o.Kind, o.Verb, o.Lease = history.Write, history.Grant, in.LeaseGrant.LeaseID
+	case in.Type == revokeType && in.LeaseRevoke != nil:
+		o.Kind, o.Verb, o.Lease = history.Write, history.Revoke, in.LeaseRevoke.LeaseID
+	case in.Type == rangeType && in.Range != nil:
+		if in.Range.KeysOnly || o.Outcome != history.OK {
+			return nil // it says nothing of values, or nothing
+		}
+		err = x.read(&o)
+	case in.Type == txnType && in.Txn != nil:
+		err = x.transaction(&o)
+	default:
+		err = fmt.Errorf("a request of type %q without its fields", in.Type)
+	}
+	if err == nil && (o.Kind == history.Write || o.Outcome == history.OK) {
+		h.Ops = append(h.Ops, o)
+	}
+	return err
+}
+
+func (x *operation) read(o *history.Op) error {
+	get, err := x.Input.Range.get()
+	if err != nil {
+		return err
+	}
+	if x.Output.Range == nil {
+		return errors.New("a range without its answer")
+	}
+	get.At = x.Input.Range.Revision
+	o.Txn = &history.Txn{Held: true, Then: []history.Action{get}, Answers: []history.Answer{x.Output.Range.answer(get.Do)}}
+	return nil
+}
+
+func (x *operation) transaction(o *history.Op) (err error) {
+	t := &history.Txn{}
+	for _, c := range x.Input.Txn.Conditions {
+		if c.ExpectedVersion > 0 {
+			t.If = append(t.If, history.Compare{Key: c.Key, What: history.VersionOf, Is: "=", Number: c.ExpectedVersion})
+		} else {
+			t.If = append(t.If, history.Compare{Key: c.Key, What: history.ModifiedOf, Is: "=", Number: c.ExpectedRevision})
+		}
+	}
+	if t.Then, err = actions(x.Input.Txn.OperationsOnSuccess); err != nil {
+		return err
+	}
+	if t.Else, err = actions(x.Input.Txn.OperationsOnFailure); err != nil {
+		return err
+	}
+	o.Txn = t
+	if t.Writes() {
+		o.Kind = history.Write
+	}
+	if o.Outcome != history.OK {
+		return nil
+	}
+	out := x.Output.Txn
+	if out == nil {
+		return errors.New("a transaction without its answer")
+	}
+	t.Held = !out.Failure
+	if len(out.Results) != len(t.Taken()) {
+		return fmt.Errorf("a transaction of %d operations with %d results", len(t.Taken()), len(out.Results))
+	}
+	for i, a := range t.Taken() {
+		answer := out.Results[i].answer(a.Do)
+		if a.Do == history.Put || a.Do == history.Delete && answer.Count > 0 {
+			o.Revision = o.Store
+		}
+		t.Answers = append(t.Answers, answer)
+	}
+	return nil
+}
+
+func actions(all []action) (out []history.Action, err error) {
+	for _, a := range all {
+		switch a.Type {
+		case getAction:
+			get, err := a.Range.get()
+			if err != nil {
+				return nil, err
+			}
+			out = append(out, get)
+		case putAction:
+			out = append(out, history.Action{Do: history.Put, Key: a.Put.Key, Value: a.Put.Value.text(), Lease: a.Put.LeaseID})
+		case deleteAction:
+			out = append(out, history.Action{Do: history.Delete, Key: a.Delete.Key})
+		default:
+			return nil, fmt.Errorf("an operation of type %q", a.Type)
+		}
+	}
+	return out, nil
+}
+
+// get returns the range as an action: its end is that of a prefix, or there is none.
+func (r *rangeRequest) get() (history.Action, error) {
+	a := history.Action{Do: history.Get, Key: r.Start, Limit: r.Limit}
+	if r.End == "" {
+		return a, nil
+	}
+	last := len(r.End) - 1
+	prefix := r.End[:last] + string([]byte{r.End[last] - 1})
+	if r.End[last] == 0 || !strings.HasPrefix(r.Start, prefix) {
+		return a, fmt.Errorf("the range from %q to %q: only those of a prefix can be judged", r.Start, r.End)
+	}
+	a.Key, a.Prefix = prefix, true
+	if r.Start != prefix {
+		a.Start = r.Start
+	}
+	return a, nil
+}
+
+func (a *answer) answer(do history.Do) (out history.Answer) {
+	out.Count = a.Count
+	if do == history.Delete {
+		out.Count = a.Deleted
+	}
+	for _, kv := range a.KVs {
+		version := int64(history.Untold)
+		if kv.Version != nil {
+			version = *kv.Version
+		}
+		out.Keys = append(out.Keys, history.KV{Key: kv.Key, Value: kv.Value.text(), Modified: kv.ModRevision, Version: version})
+	}
+	return out
+}
+
+func (v value) text() string {
+	if v.Hash != 0 {
+		return fmt.Sprintf("hash %d", v.Hash)
+	}
+	return v.Value
+}

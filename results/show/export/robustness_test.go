@@ -1,0 +1,106 @@
+package export
+
+import (
+	"bytes"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/reckon-bench/reckon/reckon/check"
+	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/results"
+)
+
+// written returns a recorded run of mixed operations as etcd's tests have it.
+func written(t testing.TB) *bytes.Buffer {
+	t.Helper()
+	dir, err := results.Open("testdata/mixed")
+	if err != nil {
+		t.Fatal(err)
+	}
+	h, _, err := dir.History()
+	if err != nil {
+		t.Fatal(err)
+	}
+	b := &bytes.Buffer{}
+	if err := RobustnessWrite(b, func(do func(*history.Op) error) error {
+		for i := range h.Ops {
+			if err := do(&h.Ops[i]); err != nil {
+				return err
+			}
+		}
+		return nil
+	}); err != nil {
+		t.Fatal(err)
+	}
+	return b
+}
+
+// What is written and read again has the same verdict, and one changed value makes it invalid.
+func TestWriteAndRead(t *testing.T) {
+	text := written(t).String()
+	var h history.History
+	if err := ReadRobustness(strings.NewReader(text), &h); err != nil {
+		t.Fatal(err)
+	}
+	if r := check.Revisions(&h); r.Verdict != check.Valid || len(h.Ops) < 100 {
+		t.Errorf("%d operations: %v", len(h.Ops), r)
+	}
+	lied := false
+	for i := range h.Ops {
+		o := &h.Ops[i]
+		if o.Kind == history.Read && o.Txn.IsRange() && len(o.Txn.Answers[0].Keys) == 1 && !lied {
+			o.Txn.Answers[0].Keys[0].Version++
+			lied = true
+		}
+	}
+	if r := check.Revisions(&h); !lied || r.Verdict != check.Invalid {
+		t.Errorf("with a wrong version: %v", r)
+	}
+}
+
+// Reports from before January 2025 have no versions of keys. They say nothing of those, and the rest counts.
+func TestReportWithoutVersions(t *testing.T) {
+	text := regexp.MustCompile(`,\s*"Version":\s*\d+`).ReplaceAllString(written(t).String(), "")
+	var h history.History
+	if err := ReadRobustness(strings.NewReader(text), &h); err != nil {
+		t.Fatal(err)
+	}
+	if r := check.Revisions(&h); r.Verdict != check.Valid || strings.Contains(text, `"Version"`) {
+		t.Errorf("without versions: %v", r)
+	}
+	i := slices.IndexFunc(h.Ops, func(o history.Op) bool {
+		return o.Kind == history.Read && o.Txn.IsRange() && len(o.Txn.Answers[0].Keys) == 1
+	})
+	h.Ops[i].Txn.Answers[0].Keys[0].Modified--
+	if r := check.Revisions(&h); r.Verdict != check.Invalid {
+		t.Errorf("with a wrong revision: %v", r)
+	}
+}
+
+func TestReadErrors(t *testing.T) {
+	for _, c := range []struct{ text, want string }{
+		{"", "operation 1: expected"},
+		{`{"ClientID": 1, "Input": {"Type": "txn"}}`, `type "txn" without its fields`},
+		{`{"Input": {"Type": "range", "Range": {"Start": "a", "End": "x"}}, "Output": {"Range": {}}}`, "only those of a prefix"},
+		{`{"Input": {"Type": "range", "Range": {"Start": "a"}}, "Out`, "unexpected EOF"},
+	} {
+		if err := ReadRobustness(strings.NewReader(c.text), &history.History{}); err == nil || !strings.Contains(err.Error(), c.want) {
+			t.Errorf("%s: got %v, want %s", c.text, err, c.want)
+		}
+	}
+}
+
+// FuzzRead: no file makes the reader, or the check of what it read, fail otherwise than by an error.
+func FuzzRead(f *testing.F) {
+	all := written(f).Bytes()
+	f.Add(all[:min(len(all), 4000)])
+	f.Add([]byte(`{"ClientID":1,"Input":{"Type":"txn","Txn":{"OperationsOnSuccess":[{"Type":"put-operation","Put":{"Key":"a","Value":{"Value":"1"}}}]}},"Call":1,"Output":{"Txn":{"Results":[{}]},"Revision":2},"Return":2}`))
+	f.Fuzz(func(t *testing.T, text []byte) {
+		var h history.History
+		if ReadRobustness(bytes.NewReader(text), &h) == nil {
+			check.Revisions(&h)
+		}
+	})
+}

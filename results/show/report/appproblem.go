@@ -1,0 +1,184 @@
+package report
+
+import (
+	"cmp"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/reckon-bench/reckon/reckon/apprecord"
+	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/reckon/plan/trait"
+)
+
+// This part lists what a user's application did wrong in one run. Each problem has a timeline: the faults, the
+// recorded events about its keys, the instance's exits, and a few lines of its log.
+
+// A AppProblem is a recorded problem with its timeline.
+type AppProblem struct {
+	apprecord.Problem
+	Lines []AppProblemLine
+}
+
+// A AppProblemLine is a line of a timeline. Its text is untrusted.
+type AppProblemLine struct {
+	At     time.Duration // since the start of the load
+	Text   string
+	Anchor string // of a quoted log line in the run's report; otherwise ""
+}
+
+// Time returns text such as "22.4 s".
+func (l AppProblemLine) Time() string { return fmt.Sprintf("%.1f s", l.At.Seconds()) }
+
+// AppProblems returns the run's problems. events must be in order of time.
+func AppProblems(events []history.Event, logs AppProblemLogs) (all []AppProblem) {
+	r := run{events: events, logs: logs, unusual: map[string][]AppProblemLine{}}
+	r.loadStart, _ = (&history.History{Events: events}).PhaseStart("load")
+	problems, faults := recordedProblems(events), r.faultLines()
+	r.noteTroubledTime(problems, faults)
+	for _, p := range problems {
+		own := append(r.exitLines(p), r.probeLines(p)...)
+		for _, e := range p.Evidence {
+			own = append(own, AppProblemLine{At: e.At - r.loadStart, Text: e.Text})
+		}
+		lines := slices.Concat(faults, own, r.logLines(p, own))
+		slices.SortStableFunc(lines, func(a, b AppProblemLine) int { return cmp.Compare(a.At, b.At) })
+		all = append(all, AppProblem{p, lines})
+	}
+	return append(all, r.crashes(faults)...)
+}
+
+// crashSigns matches the first line of a Go or Rust panic, of a Python traceback, and of an uncaught Java exception.
+var crashSigns = regexp.MustCompile(
+	`^(panic: |fatal error: |thread '.*panicked|Traceback \(most recent|Exception in thread "main")`)
+
+// crashes returns a warning for the first exit of each instance by a signal, a panic or a traceback. An exit by a fault
+// has another event.
+func (r *run) crashes(faults []AppProblemLine) (all []AppProblem) {
+	done := map[string]bool{}
+	for _, e := range r.events {
+		status, last := apprecord.Exit(e)
+		if e.Kind != apprecord.Kind || e.Step != apprecord.Exited || done[e.Subject] || status == "exit status 0" {
+			continue
+		}
+		var quotes []AppProblemLine
+		at, host := e.At-r.loadStart, apprecord.Host(e.Subject)
+		for l := range r.logs(apprecord.Service(e.Subject) + "-" + host) {
+			if l.At > at+evidenceLag {
+				break
+			} else if l.At >= at-evidenceLag && crashSigns.MatchString(l.Message) {
+				quotes = []AppProblemLine{{min(l.At, at), "log of " + host + ": " + l.Text(maxQuoteWidth), AppProblemAnchor(l)}}
+			}
+		}
+		if len(quotes) > 0 && strings.Contains(quotes[0].Text, "Traceback") { // it ends with the exception
+			quotes[0].Text += " ... " + last
+		}
+		if done[e.Subject] = len(quotes) > 0 || strings.Contains(status, "signal"); done[e.Subject] {
+			lines := slices.DeleteFunc(slices.Clone(faults), func(l AppProblemLine) bool { return l.At > at })
+			lines = slices.Concat(lines, quotes, []AppProblemLine{{At: at, Text: e.Subject + " exited: " + status}})
+			all = append(all, AppProblem{apprecord.Problem{
+				Instance: e.Subject, What: "crashed", Remedy: "handle the error, or exit on purpose", Warning: true,
+			}, lines})
+		}
+	}
+	return all
+}
+
+// recordedProblems also returns a problem for each failure that the record describes only in a sentence.
+func recordedProblems(events []history.Event) []apprecord.Problem {
+	all := apprecord.ProblemsIn(events)
+	for _, e := range events {
+		if e.Kind != apprecord.Kind || (e.Step != apprecord.RuleBroken && e.Step != apprecord.GaveUp) {
+			continue
+		}
+		p := apprecord.Problem{Instance: e.Subject, What: "did not serve"}
+		if e.Step == apprecord.RuleBroken {
+			p = apprecord.Problem{Instance: apprecord.Whole, What: "broke the rule " + e.Subject}
+			p.Rule = apprecord.FindingOf(e).Rule
+		}
+		p.Evidence = []apprecord.Evidence{{At: e.At, Text: e.Detail}}
+		explains := func(q apprecord.Problem) bool { return q.Rule == p.Rule && (p.Rule != "" || concerns(q, p.Instance)) }
+		if !slices.ContainsFunc(all, explains) {
+			all = append(all, p)
+		}
+	}
+	return all
+}
+
+// concerns reports whether the problem is the instance's, its service's, or the whole application's.
+func concerns(p apprecord.Problem, instance string) bool {
+	ofService := slices.Contains(strings.Split(p.Instance, "+"), apprecord.Service(instance))
+	return p.Instance == instance || p.Instance == apprecord.Whole || ofService
+}
+
+type run struct {
+	events    []history.Event
+	loadStart time.Duration
+
+	logs         AppProblemLogs
+	troubleBegan time.Duration // since the start of the load
+	waitEnded    time.Duration
+	unusual      map[string][]AppProblemLine // by instance
+}
+
+// maxFaultLines is enough for any scenario of a drill.
+const maxFaultLines = 12
+
+// faultLines returns the first injections and heals.
+func (r *run) faultLines() (lines []AppProblemLine) {
+	descriptions, holders := map[int]string{}, apprecord.LockHolder
+	for _, e := range r.events {
+		switch number, _ := e.Strike(); {
+		case e.Kind == apprecord.Kind && e.Step == apprecord.FaultsSkipped:
+			return lines
+		case e.Step == apprecord.HeldLock:
+			holders = e.Detail
+		case trait.Has(e.Subject, trait.Harmless): // a problem has its own line for a change that matters
+		case e.Kind == history.Struck:
+			descriptions[number] = strings.ReplaceAll(cmp.Or(e.Detail, e.Subject), apprecord.LockHolder, holders)
+			lines = append(lines, AppProblemLine{At: e.At - e.Attempt() - r.loadStart, Text: "fault: " + descriptions[number]})
+		case e.Kind == history.Healed && !trait.Has(e.Subject, trait.Instant|trait.Restores):
+			lines = append(lines, AppProblemLine{At: e.At - r.loadStart, Text: "fault ended: " + descriptions[number]})
+		}
+	}
+	if len(lines) > maxFaultLines {
+		lines[maxFaultLines].Text = "further faults left out"
+	}
+	return lines[:min(len(lines), maxFaultLines+1)]
+}
+
+// probeLines returns when the probe of an instance that did not serve began to fail for good.
+func (r *run) probeLines(p apprecord.Problem) (lines []AppProblemLine) {
+	for _, e := range r.events {
+		switch {
+		case p.Rule != "" || e.Kind != apprecord.Kind || e.Subject != p.Instance:
+		case e.Step == apprecord.Unprobed:
+			return nil
+		case e.Step == apprecord.GaveUp:
+			return lines
+		case e.Step == apprecord.Probed && apprecord.ProbeOf(e).OK:
+			lines = nil
+		case e.Step == apprecord.Probed && lines == nil:
+			lines = []AppProblemLine{{At: e.At - r.loadStart, Text: "its probe began to fail: " + e.Detail}}
+		}
+	}
+	return lines
+}
+
+// exitLines returns the first and the last exit of the problem's instances.
+func (r *run) exitLines(p apprecord.Problem) (lines []AppProblemLine) {
+	for _, e := range r.events {
+		at := e.At - r.loadStart
+		if e.Kind == apprecord.Kind && e.Step == apprecord.Exited && at >= r.troubleBegan && concerns(p, e.Subject) {
+			status, _ := apprecord.Exit(e)
+			lines = append(lines, AppProblemLine{At: at, Text: e.Subject + " exited: " + status})
+		}
+	}
+	if n := len(lines); n > 2 {
+		lines[n-1].Text += fmt.Sprintf(" (the last of %d exits)", n)
+		return slices.Delete(lines, 1, n-1)
+	}
+	return lines
+}

@@ -1,0 +1,94 @@
+package scorecard
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/reckon-bench/reckon/reckon/check"
+	"github.com/reckon-bench/reckon/results"
+	"github.com/reckon-bench/reckon/results/judge/measure"
+	"github.com/reckon-bench/reckon/results/judge/verdict"
+)
+
+// Brief returns the scorecard for a terminal. It is that of Of, without the rows that only repeat the headline, the
+// table or a check that passed.
+func Brief(s results.Summary) Card {
+	r := run{Summary: &s, brief: true}
+	c := build(r)
+	repeats := repeatedLabels(r, c)
+	c.Rows = slices.DeleteFunc(c.Rows, func(row Row) bool { return repeats[row.Label] && row.Level == Normal })
+	if !unansweredRaiseP99(r) {
+		isP99OfAll := func(row TableRow) bool { return row.Label == labelOf("p99 all") }
+		c.Phases.Rows = slices.DeleteFunc(c.Phases.Rows, isP99OfAll)
+	}
+	c.Legend = legend(c.Rows)
+	return c
+}
+
+// repeatedLabels reports, by label, whether a row adds nothing to the rest of the card.
+func repeatedLabels(r run, c Card) map[string]bool {
+	inHeadline := func(slot string) bool { return slot != "" && strings.Contains(c.Headline, slot) }
+	inTable := slices.ContainsFunc(c.Phases.Rows, func(row TableRow) bool {
+		return row.Label == labelOf(measure.MissedSLO)
+	})
+	hasPasses := inHeadline(passesSlot(r))
+	filesAreIntact := checkPassed(r, "kibishii") || checkPassed(r, "filetree")
+	return map[string]bool{
+		labelOf(measure.Unanswered):    inHeadline(unansweredSlot(r)) && suspectNode(r) == nil,
+		labelOf(measure.MissedSLO):     inTable && !slices.Contains(r.Findings.Doubts, results.DoubtTrouble),
+		labelOf(measure.LeaderChanges): leaderChangesAreExpected(r),
+		labelOf("lost writes"):         inHeadline(lostWritesSlot(r)) && r.Findings.Lost != nil && lateAcks(r) == 0,
+		labelOf("stale reads"):         checkPassed(r, "linearizable") && !hasStaleReads(r),
+		labelOf("damaged files"):       inHeadline(damagedFilesSlot(r)) || filesAreIntact,
+		labelOf(measure.PassedPasses):  hasPasses,
+		labelOf(measure.Stall):         hasPasses && stallIsExpected(r),
+	}
+}
+
+// checkPassed reports whether the run has a check of that name, and each such check is valid.
+func checkPassed(r run, name string) bool {
+	named := slices.DeleteFunc(slices.Clone(r.Checks), func(c check.Result) bool { return verdict.CheckName(c) != name })
+	return len(named) > 0 && !slices.ContainsFunc(named, func(c check.Result) bool { return c.Verdict != check.Valid })
+}
+
+func hasStaleReads(r run) bool {
+	counted := []*results.StaleReads{r.Findings.Stale, r.Findings.Serializable}
+	return slices.ContainsFunc(counted, func(s *results.StaleReads) bool { return s != nil && s.N > 0 })
+}
+
+// leaderChangesAreExpected reports whether the leader changed once for each fault that took it, in a single round and
+// during the load.
+func leaderChangesAreExpected(r run) bool {
+	taken := 0
+	for _, k := range r.Strikes {
+		if k.TookLeader {
+			taken++
+		}
+	}
+	rows := leaderChangeRows(r)
+	return len(rows) > 0 && *r.Findings.Changes == taken && rows[0].Detail == ""
+}
+
+// stallIsExpected reports whether the longest stall is about as long as the longest outage of all clients, and
+// undisturbed.
+func stallIsExpected(r run) bool {
+	if at, ok := stallSpan(r.Kibishii); ok && disturbanceMark(r, at) != "" {
+		return false
+	}
+	stall := r.Kibishii.Standstill.All
+	m, _ := measure.Find(measure.Stall)
+	return stall == nil || *stall < r.Unavailability.LongestGap+m.LeastChange
+}
+
+// minP99Ratio is the factor by which the unanswered operations must raise a p99 to be worth a row.
+const minP99Ratio = 1.1
+
+// unansweredRaiseP99 reports whether a phase's p99 of all operations is a number well above that of the acknowledged
+// ones. Where it is "no answer", the row of the unanswered operations already says so.
+func unansweredRaiseP99(r run) bool {
+	raises := func(all *results.AnswerStats, acknowledged *results.Quantiles) bool {
+		return all != nil && all.P99 != nil && (acknowledged == nil || *all.P99 >= minP99Ratio*acknowledged.P99)
+	}
+	a, l := r.Answers, r.Latency
+	return raises(a.Before, l.Before) || raises(a.During, l.During) || raises(a.After, l.After)
+}

@@ -1,0 +1,73 @@
+package scorecard
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/reckon-bench/reckon/reckon/lib/human"
+	"github.com/reckon-bench/reckon/results"
+)
+
+// missedShare returns the share of an injection's operations that missed the SLO, or -1 if it has none.
+func missedShare(c *results.FaultCost) float64 {
+	if c == nil || c.Sent == 0 {
+		return -1
+	}
+	return float64(c.Missed) / float64(c.Sent)
+}
+
+// missedShare is that of the group's worst injection.
+func (g faultGroup) missedShare(r run) float64 { return missedShare(g.worstInjection(r).Cost) }
+
+func (g faultGroup) worstInjection(r run) results.Strike {
+	return r.Strikes[slices.MaxFunc(g, func(a, b int) int {
+		return cmp.Compare(missedShare(r.Strikes[a].Cost), missedShare(r.Strikes[b].Cost))
+	})]
+}
+
+// worstGroups returns those of the groups that the card shows. Among them is the cause of the longest outage, which the
+// headline names.
+func worstGroups(r run, groups []faultGroup) []faultGroup {
+	sorted := slices.SortedStableFunc(slices.Values(groups), func(a, b faultGroup) int {
+		return cmp.Or(cmp.Compare(b.missedShare(r), a.missedShare(r)), cmp.Compare(b.severity(r), a.severity(r)))
+	})
+	shown := sorted[:r.shownCount(len(sorted))]
+	longest := r.Findings.Away()
+	for _, g := range sorted[len(shown):] {
+		if longest != nil && longest.Strike != nil && slices.Contains(g, *longest.Strike) {
+			shown[len(shown)-1] = g
+		}
+	}
+	return shown
+}
+
+// costRows shows what clients saw under the group's worst injection. A run with a single injection has no such row.
+// Its label is its own, because "missed SLO" is the share of the whole run.
+func (g faultGroup) costRows(r run) []Row {
+	worst := g.worstInjection(r)
+	c := worst.Cost
+	if c == nil {
+		return nil
+	}
+	row := Row{Label: nestedPrefix + "SLO misses", Value: uncertainMark, Detail: "no operations"}
+	if c.Sent > 0 {
+		row.Value = human.Share(missedShare(c))
+		row.Detail = countOf(c.Missed, c.Sent) + " operations, " + human.Count(c.Unanswered) + " unanswered"
+	}
+	if c.WithReturn {
+		row.Detail += ", including the node's return"
+	}
+	lacksCost := func(i int) bool { return r.Strikes[i].Cost == nil }
+	if n := len(slices.DeleteFunc(slices.Clone(g), lacksCost)); n > 1 && c.Sent > 0 {
+		row.Detail += "; the worst of " + human.Count(n) + ", at " + instant(*worst.Acted)
+	}
+	if c.Overlapped {
+		row.Detail += "; other faults overlapped"
+	}
+	return []Row{row}
+}
+
+// CostText returns the text of the row with what clients saw under injection i, or "" if there is none.
+func CostText(s *results.Summary, i int) string {
+	return textOf(faultGroup{i}.costRows(run{Summary: s}))
+}

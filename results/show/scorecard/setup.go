@@ -1,0 +1,131 @@
+package scorecard
+
+import (
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/lib/human"
+	"github.com/reckon-bench/reckon/reckon/plan"
+	"github.com/reckon-bench/reckon/results"
+	"github.com/reckon-bench/reckon/results/judge/conditions"
+)
+
+// setupRows shows what explains the usual latency: "etcd 3.7.3, 3 nodes, links 20.0 ms one way, 100 ops/s".
+// Other settings appear if they are not the default, or if they decided the result.
+func setupRows(r run) []Row {
+	s := r.Setup
+	if s == nil || s.Nodes == 0 {
+		return nil
+	}
+	var load string
+	if r.Load.InFlight > 0 {
+		load = human.Count(r.Load.InFlight) + " in flight"
+	} else if r.Throughput.Offered > 0 {
+		load = human.Number(r.Throughput.Offered) + " ops/s"
+		if slices.ContainsFunc(r.Strikes, results.Strike.IsSpike) {
+			load += " on average"
+		}
+	}
+	details := slices.Concat(clusterItems(*s, r.Words), []string{load}, clientItems(*s))
+	lasted := EarlyEnd(*r.Summary)
+	if lasted != "" {
+		details = append(details, "duration "+lasted)
+	}
+	if s.Flags != nil {
+		for _, name := range slices.Sorted(maps.Keys(*s.Flags)) {
+			isShown := name == conditions.TimelineFlag || (name == "duration" && lasted != "") // the faults have rows
+			if !isShown {
+				details = append(details, strings.TrimSuffix(name+" "+(*s.Flags)[name], " true"))
+			}
+		}
+	}
+	return []Row{{Label: "setup", Detail: joinDetails(details...)}}
+}
+
+// SetupItems returns the items of the row setup, apart from the load and from Setup.Flags.
+func SetupItems(s results.Setup, system string) []string {
+	items := slices.Concat(clusterItems(s, []string{system}), clientItems(s))
+	return slices.DeleteFunc(items, func(item string) bool { return item == "" || s.Nodes == 0 })
+}
+
+// clusterItems describes the nodes and their links. Some items may be empty.
+func clusterItems(s results.Setup, arguments []string) []string {
+	var links string
+	if s.LinkLatency != nil {
+		links = "links " + LengthRange(*s.LinkLatency) + " one way"
+	}
+	return append([]string{systemName(s, arguments), human.CountOf(s.Nodes, "node"), links}, changedSettings(s)...)
+}
+
+// clientItems names what makes some latencies longer than a reader would expect.
+func clientItems(s results.Setup) (items []string) {
+	if s.LeaderRegion != "" {
+		items = append(items, "leader in "+s.LeaderRegion)
+		if s.Balance == "" { // the leader's own region then has the worst median
+			items = append(items, "clients use all nodes")
+		}
+	}
+	if s.LockPause > 0 {
+		items = append(items, "some lock holders pause for "+human.Length(s.LockPause))
+	}
+	return items
+}
+
+// defaultElectionMillis is the default of --failure-timeout.
+const defaultElectionMillis = 1000
+
+func changedSettings(s results.Setup) []string {
+	var jitter, election, preVote, tls, auth, clients, payload, disks string
+	if s.LinkJitter > 0 {
+		jitter = "jitter " + human.Length(s.LinkJitter)
+	}
+	if s.ElectionTimeout > 0 && s.ElectionTimeout != defaultElectionMillis {
+		election = "election timeout " + human.Length(s.ElectionTimeout)
+	}
+	switch s.Balance {
+	case "":
+	case plan.LeaderRole:
+		clients = "clients stay on the first leader"
+	case plan.FollowerRole:
+		clients = "clients stay on a follower of the first leader"
+	default:
+		clients = s.Balance + " clients"
+	}
+	if s.NoPreVote && s.Version != results.Simulated { // the name of a simulated system says so
+		preVote = "no pre-vote"
+	}
+	if s.TLS != "" {
+		tls = strings.TrimSuffix("TLS for "+s.TLS, " for all")
+	}
+	if s.Auth {
+		auth = "auth"
+	}
+	if s.Payload > 0 {
+		payload = "payload " + human.Size(float64(s.Payload))
+	}
+	isFlag := s.Flags != nil && (*s.Flags)["disk"] != "" // otherwise a fault needed that kind
+	if s.Disk != "" && s.Disk != string(reckon.DiskDir) && !isFlag {
+		disks = "disk " + s.Disk
+	}
+	links := strings.Split(s.Impairments, ", ")
+	return slices.Concat([]string{jitter}, links, []string{election, preVote, tls, auth, clients, payload, disks})
+}
+
+// systemName returns the system's own name for its version, or else the system argument.
+func systemName(s results.Setup, arguments []string) string {
+	version := s.Version
+	if len(arguments) > 0 && (version == "" || version == results.Simulated) {
+		return strings.TrimSpace(version + " " + arguments[0])
+	}
+	return firstWords(version, maxNameWords)
+}
+
+// LengthRange formats the shortest and the longest of some lengths in milliseconds: "5.00 ms to 40.0 ms".
+func LengthRange(ms [2]float64) string {
+	if ms[0] == ms[1] {
+		return human.Length(ms[0])
+	}
+	return human.Length(ms[0]) + " to " + human.Length(ms[1])
+}

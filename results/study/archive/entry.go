@@ -1,0 +1,112 @@
+package archive
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/reckon-bench/reckon/reckon/check"
+	"github.com/reckon-bench/reckon/reckon/plan"
+	"github.com/reckon-bench/reckon/results"
+	"github.com/reckon-bench/reckon/results/judge/conditions"
+	"github.com/reckon-bench/reckon/results/judge/measure"
+	"github.com/reckon-bench/reckon/results/judge/verdict"
+	"github.com/reckon-bench/reckon/results/show/scorecard"
+	"github.com/reckon-bench/reckon/results/study/matrix/index"
+)
+
+// runOf returns the entry of a run in the list.
+func runOf(r Record) *Run {
+	p := r.Plan
+	run := &Run{
+		Started: p.Started, Words: p.Words.List(), Seed: p.Seed,
+		Verdict: results.Status(r.Summary.Verdict.String()), Reason: index.Shorten(r.Summary.Reason),
+	}
+	run.Uncounted = r.Summary.Interrupted || len(r.Summary.Harness) > 0
+	run.Version, _, _ = strings.Cut(p.Versions["system"], ", ")
+	for _, name := range p.Given {
+		if name != "seed" {
+			run.Flags = append(run.Flags, index.Shorten(name+"="+strings.Join(p.Flags[name], " ")))
+		}
+	}
+	slices.Sort(run.Flags)
+	run.Written, run.Tag = writtenFlags(p), p.Origin.Tag
+	for _, t := range r.Summary.Thresholds {
+		run.Thresholds = append(run.Thresholds, t.Name)
+		if limit, err := measure.ParseThreshold(t.Name); err == nil && indexOf(limit.Measure.Name) < 0 {
+			run.addSliced(r, limit.Measure)
+		}
+	}
+	run.ElectionTimeout, _ = time.ParseDuration(strings.Join(p.Flags["failure-timeout"], "")) // 0 if not recorded
+	run.Outcome = scorecard.StatusOf(r.Summary.Verdict, r.Summary.Thresholds).Outcome()
+	run.Worse, run.Found = whoseOutage(r.Summary), index.Shorten(briefFindings(r.Summary))
+	run.Longest, run.Doubts = r.Summary.Findings.Listed(), r.Summary.Findings.Doubts
+	if r.Outdated != nil {
+		run.Outdated = index.Shorten(fmt.Sprintf("numbers by definitions %d, which could not be recomputed: %v", r.Summary.Definitions, r.Outdated))
+	}
+	for _, m := range measures {
+		v, _ := r.Value(m)
+		run.Values = append(run.Values, v)
+		if r.IsRedefined(m) {
+			run.Redefined = append(run.Redefined, m.Name)
+		}
+	}
+	return run
+}
+
+// writtenFlags returns the flags as the user wrote them, without the seed. It returns nil if they named no file and
+// no timeline.
+func writtenFlags(p Plan) (written []string) {
+	if len(p.Origin.Files) == 0 && p.Flags[conditions.TimelineFlag] == nil {
+		return nil
+	}
+	values := plan.Flags{}
+	for _, name := range p.Given {
+		values[name] = p.Flags[name]
+	}
+	if p.Import != nil {
+		for name, before := range p.Import.FlagsBefore {
+			if values[name] = nil; len(before) < len(p.Flags[name]) { // the file only added to the user's list
+				values[name] = before
+			}
+		}
+	}
+	for name, file := range p.Origin.Files {
+		values[name] = []string{file.Name}
+	}
+	for name, v := range values {
+		if name != "seed" && len(v) > 0 {
+			written = append(written, index.Shorten(name+"="+conditions.WithTypedTimelines(strings.Join(v, " "))))
+		}
+	}
+	slices.Sort(written)
+	return written
+}
+
+// whoseOutage returns who had the longest outage, as the scorecard names it; "" if there was none.
+func whoseOutage(s Summary) string {
+	d := s.Findings.Away()
+	if d == nil {
+		return ""
+	}
+	return cmp.Or(scorecard.Whose(results.Summary{Outages: s.Outages}, *d), "all clients")
+}
+
+// briefFindings names damaged files, what was lost, stale or late, and the missed thresholds; "" if there is nothing.
+func briefFindings(s Summary) string {
+	var found []string
+	if k := s.Kibishii; k != nil && len(k.Damaged) > 0 {
+		found = append(found, verdict.DamagedFiles(k)+" damaged")
+	}
+	if brief := s.Findings.Brief(); brief != "" {
+		found = append(found, brief)
+	}
+	for _, t := range s.Thresholds {
+		if t.Verdict == check.Invalid {
+			found = append(found, "missed "+t.Name)
+		}
+	}
+	return strings.Join(found, ", ")
+}

@@ -1,0 +1,355 @@
+package archive
+
+import (
+	"encoding/json"
+	"fmt"
+	"math"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	_ "github.com/reckon-bench/reckon/faults"
+	"github.com/reckon-bench/reckon/reckon/check"
+	"github.com/reckon-bench/reckon/results"
+	"github.com/reckon-bench/reckon/results/judge/measure"
+	"github.com/reckon-bench/reckon/results/resultstest"
+	"github.com/reckon-bench/reckon/results/study/matrix/index"
+	_ "github.com/reckon-bench/reckon/systems"
+	_ "github.com/reckon-bench/reckon/topologies"
+	_ "github.com/reckon-bench/reckon/workloads"
+)
+
+// day0 is when the first run of a test began.
+var day0 = time.Date(2026, 12, 1, 2, 17, 0, 0, time.Local)
+
+func open(t testing.TB, root string) *Index {
+	t.Helper()
+	x, err := Open(root)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return x
+}
+
+func paths(all []*Run) (p []string) {
+	for _, r := range all {
+		p = append(p, r.Path)
+	}
+	return p
+}
+
+// What is in the list, what is left out and why; and that the next time only what changed is read.
+func TestIndex(t *testing.T) {
+	t.Setenv("XDG_CACHE_HOME", t.TempDir())
+	root := t.TempDir()
+	write := func(path string, r resultstest.ComparedRun) { r.Write(t, filepath.Join(root, path)) }
+	write("one", resultstest.ComparedRun{Started: day0, TTR: []float64{1200}, Gap: 1200, P50: 20, Rate: 90})
+	write("group/a/001", resultstest.ComparedRun{Started: day0.AddDate(0, 0, 1), Flags: map[string]string{"rate": "1000"}})
+	write("broken", resultstest.ComparedRun{Started: day0})
+	write("cut", resultstest.ComparedRun{Started: day0})
+	write("huge", resultstest.ComparedRun{Started: day0})
+	must(t, os.Truncate(filepath.Join(root, "huge", results.SummaryFile), largest+1)) // which takes no room on the disk
+	for path, text := range map[string]string{"broken/summary.json": `{"verdict": [`, "nothing/notes.txt": "", "comparison/comparison.json": "{}", "file.txt": ""} {
+		must(t, os.MkdirAll(filepath.Join(root, filepath.Dir(path)), 0o777))
+		must(t, os.WriteFile(filepath.Join(root, path), []byte(text), 0o666))
+	}
+	must(t, os.Remove(filepath.Join(root, "cut", results.SummaryFile)))
+	must(t, os.Symlink("one", filepath.Join(root, "latest")))
+	must(t, os.Symlink("/", filepath.Join(root, "elsewhere")))
+
+	x := open(t, root)
+	if got := paths(x.Runs); !slices.Equal(got, []string{"group/a/001", "one"}) {
+		t.Errorf("runs: %v", got)
+	}
+	for i, want := range []string{"broken: read summary.json", "cut: it has no summary.json", "huge: read summary.json: it is larger than 256 MB", "nothing: it is no run"} {
+		if i >= len(x.Left) || !strings.HasPrefix(x.Left[i].Path+": "+x.Left[i].Why, want) {
+			t.Errorf("left out: %v, want %q", x.Left, want)
+		}
+	}
+	if got := x.Runs[1].Value(measure.TimeToRecover); got != 1200 {
+		t.Errorf("time to recover: %v", got)
+	}
+
+	again := open(t, root) // by the cache
+	if !slices.Equal(paths(again.Runs), paths(x.Runs)) || again.Runs[1].Value(measure.TimeToRecover) != 1200 {
+		t.Errorf("the second time: %v", paths(again.Runs))
+	}
+	write("one", resultstest.ComparedRun{Started: day0, TTR: []float64{2345}, Gap: 1200})
+	must(t, os.RemoveAll(filepath.Join(root, "group")))
+	write("new", resultstest.ComparedRun{Started: day0.AddDate(0, 0, 2)})
+	next, err := again.Refresh()
+	must(t, err)
+	if got := paths(next.Runs); !slices.Equal(got, []string{"new", "one"}) || next.Runs[1].Value(measure.TimeToRecover) != 2345 {
+		t.Errorf("after changes: %v, %v", got, next.Runs[1].Value(measure.TimeToRecover))
+	}
+	for path, want := range map[string]bool{"one": true, "one/logs/n1.log": true, "one/../file.txt": false, "file.txt": false, "nothing/notes.txt": false, "one/scratch/n1": false, "../x": false, "onefile": false} {
+		if next.Has(path) != want {
+			t.Errorf("Has(%q) = %v", path, !want)
+		}
+	}
+}
+
+// A run whose summary has numbers of older definitions is listed with those of today, worked out from
+// its operations; where these are gone, it keeps its numbers, and the list marks them.
+func TestOlderSummariesAreComputedAnew(t *testing.T) {
+	t.Setenv("XDG_CACHE_HOME", t.TempDir())
+	root := t.TempDir()
+	for _, name := range []string{"whole", "pruned"} {
+		dir := filepath.Join(root, name)
+		must(t, os.CopyFS(dir, os.DirFS("../../judge/testdata/recorded/isolate")))
+		b, err := json.Marshal(results.Summary{Definitions: results.DefinitionsVersion - 1, Verdict: results.StatusValid, Ops: results.Ops{Offered: 900}, Unavailability: results.Unavailability{LongestGap: 41}})
+		must(t, err)
+		must(t, os.WriteFile(filepath.Join(dir, results.SummaryFile), b, 0o666))
+	}
+	must(t, os.Remove(filepath.Join(root, "pruned", results.OpsFile)))
+	for range 2 { // the second time by the cache
+		x := open(t, root)
+		if len(x.Runs) != 2 || len(x.Left) != 0 {
+			t.Fatalf("%d runs, left out: %v", len(x.Runs), x.Left)
+		}
+		for _, r := range x.Runs {
+			got, shown := r.Value(measure.Unavailability), r.Shown().Outage
+			if r.Path == "whole" && (got < 1000 || r.Outdated != "" || strings.Contains(shown, "*")) {
+				t.Errorf("%s: the longest outage is %v (%s), %s", r.Path, got, shown, r.Outdated)
+			}
+			if r.Path == "pruned" && (got != 41 || shown != "41.0 ms*" || !strings.Contains(r.Outdated, fmt.Sprintf("definitions %d,", results.DefinitionsVersion-1))) {
+				t.Errorf("%s: the longest outage is %v (%s), %s", r.Path, got, shown, r.Outdated)
+			}
+		}
+	}
+}
+
+// A run or a matrix of a newer format is left out, with both versions.
+func TestNewerFormatsAreLeftOut(t *testing.T) {
+	t.Setenv("XDG_CACHE_HOME", t.TempDir())
+	root := t.TempDir()
+	resultstest.ComparedRun{Started: day0}.Write(t, filepath.Join(root, "old"))
+	resultstest.ComparedRun{Started: day0}.Write(t, filepath.Join(root, "run"))
+	must(t, os.MkdirAll(filepath.Join(root, "matrix", index.CellsDir), 0o777))
+	for path, text := range map[string]string{
+		"run/" + results.PlanName:    fmt.Sprintf(`{"words": {}, "format": %d}`, results.CurrentFormat+1),
+		"matrix/" + index.MatrixFile: "",
+		"matrix/" + index.IndexFile:  fmt.Sprintf(`{"version": %d}`, index.Version+1),
+	} {
+		must(t, os.WriteFile(filepath.Join(root, path), []byte(text), 0o666))
+	}
+	x := open(t, root)
+	if got := paths(x.Runs); !slices.Equal(got, []string{"old"}) || len(x.Matrices) != 0 {
+		t.Errorf("listed: %v and %d matrices", got, len(x.Matrices))
+	}
+	for i, want := range [][]string{
+		{fmt.Sprintf("version %d", index.Version+1), fmt.Sprintf("reads version %d", index.Version)},
+		{fmt.Sprintf("its format is %d", results.CurrentFormat+1), fmt.Sprintf("reads formats up to %d", results.CurrentFormat)},
+	} {
+		if len(x.Left) != 2 || !strings.Contains(x.Left[i].Why, want[0]) || !strings.Contains(x.Left[i].Why, want[1]) {
+			t.Errorf("left out: %v, want %q", x.Left, want)
+		}
+	}
+}
+
+// The list shows the outage, the status and the damage that the run's scorecard shows.
+func TestEntryAgreesWithScorecard(t *testing.T) {
+	ofAll := results.Downtime{Scope: results.OfAll, Length: 1200}
+	ofClient := results.Downtime{Scope: results.OfClient, Of: "c2", Length: 3300}
+	damaged := &results.Kibishii{Damaged: []results.DamagedPath{{Node: "c1", Path: "dir0/file7"}}}
+	for want, edit := range map[string]func(*Summary){
+		"valid|-|1.20 s|all clients": func(*Summary) {},
+		"valid|-|3.30 s|c2":          func(s *Summary) { s.Findings.Outages = []results.Downtime{ofClient, ofAll} },
+		"failed|missed p99 < 1ms|1.20 s|all clients": func(s *Summary) {
+			s.Thresholds = []check.Result{{Name: "p99 < 1ms", Verdict: check.Invalid}}
+		},
+		"invalid|dir0/file7 on c1 damaged|1.20 s|all clients": func(s *Summary) {
+			s.Verdict, s.Kibishii = results.StatusInvalid, damaged
+		},
+	} {
+		var r Record
+		r.Summary.Verdict, r.Summary.Findings.Outages = results.StatusValid, []results.Downtime{ofAll}
+		edit(&r.Summary)
+		run := runOf(r)
+		shown := run.Shown()
+		if q := (Query{Verdict: results.Status(run.Status())}); len(q.Select([]*Run{run})) != 1 {
+			t.Errorf("--verdict %s does not select the run", run.Status())
+		}
+		if got := strings.Join([]string{run.Status(), shown.Found, shown.Outage, shown.Part}, "|"); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}
+
+func TestQuery(t *testing.T) {
+	t.Setenv("XDG_CACHE_HOME", t.TempDir())
+	root := t.TempDir()
+	pinned := map[string]string{"balance": "pinned", "wan-regions": "york,york,london"}
+	for i, r := range []resultstest.ComparedRun{
+		{System: "etcd@v3.5.21", Fault: "leader", TTR: []float64{1500}},
+		{System: "etcd", Fault: "pause,leader", TTR: []float64{math.NaN()}, Flags: map[string]string{"rate": "1000"}},
+		{System: "memory", Fault: "none", Verdict: results.StatusInvalid, Flags: pinned},
+	} {
+		r.Started = day0.AddDate(0, 0, i)
+		r.Write(t, filepath.Join(root, fmt.Sprint(i)))
+	}
+	x := open(t, root)
+	for fields, want := range map[string]string{
+		"word=kill etcd": "1 0", "word=leader-kill etcd": "1 0",
+		"": "2 1 0", "word=etcd": "1 0", "word=leader etcd": "1 0", "word=lead": "", "verdict=invalid": "2",
+		"since=2026-12-02": "2 1", "until=2026-12-02": "1 0", "flag=rate": "1", "flag=--rate=1000": "1", "flag=rate=10": "",
+		"flag=wan-regions=york,york,london": "2", "flag=--wan-regions=york york london": "2", "flag=wan-regions=york,london": "",
+		"flag=wan-regions=york,york,london,balance": "2", "flag=balance=pinned,wan-regions": "2", "flag=balance,rate": "",
+		"sort=ttr": "1 0 2", "sort=verdict": "2 1 0",
+	} {
+		q, err := Parse(func(name string) string {
+			value, _ := strings.CutPrefix(fields, name+"=")
+			if value == fields {
+				return ""
+			}
+			return value
+		})
+		must(t, err)
+		if got := strings.Join(paths(q.Select(x.Runs)), " "); got != want {
+			t.Errorf("%q: %q, want %q", fields, got, want)
+		}
+	}
+	for field, value := range map[string]string{"verdict": "good", "since": "yesterday", "until": "2026-13-01", "sort": "speed"} {
+		if _, err := Parse(func(name string) string { return map[string]string{field: value}[name] }); err == nil || !strings.Contains(err.Error(), value) {
+			t.Errorf("%s=%s: %v", field, value, err)
+		}
+	}
+	if got := Differences(x.Runs); !slices.Equal(got, []string{"balance=pinned, wan-regions=york,york,london", "rate=1000", ""}) {
+		t.Errorf("differences: %q", got)
+	}
+}
+
+// A configuration that became slower has a change point where it did; patch releases are one line.
+func TestSeries(t *testing.T) {
+	var all []*Run
+	m, err := measure.Find("ttr")
+	must(t, err)
+	at := slices.IndexFunc(measure.All(), func(o measure.Measure) bool { return o.Name == m.Name })
+	for i := range 24 {
+		values := slices.Repeat([]float64{math.NaN()}, len(measure.All()))
+		values[at] = 1000 + float64(i%5)
+		version := "etcd 3.5.21"
+		if i >= 12 {
+			values[at], version = 1500+float64(i%7), "etcd 3.5.22"
+		}
+		r := &Run{Path: fmt.Sprint(i), Started: day0.AddDate(0, 0, i), Words: []string{"etcd@v3.5." + version[9:], "simple", "uniform", "leader"}, Version: version, Verdict: results.StatusValid, Values: values}
+		all = append([]*Run{r}, all...)
+	}
+	series := SeriesOf(all, m)
+	if len(series) != 1 || len(series[0].Points) != 24 || len(series[0].Changes) != 1 {
+		t.Fatalf("%+v", series)
+	}
+	if c := series[0].Changes[0]; c.At != 12 || !c.Worse || c.Before != 1001.5 || c.Versions != [2]string{"etcd 3.5.21", "etcd 3.5.22"} {
+		t.Errorf("%+v", c)
+	}
+}
+
+// Times that the harness spoiled are no part of a series, though the run is invalid.
+func TestSpoiledTimesAreInNoSeries(t *testing.T) {
+	t.Setenv("XDG_CACHE_HOME", t.TempDir())
+	root := t.TempDir()
+	for i := range 4 {
+		r := resultstest.ComparedRun{Started: day0.AddDate(0, 0, i), Verdict: results.StatusInvalid, TTR: []float64{1000}, Interrupted: i == 3}
+		if i == 1 {
+			r.Edit = func(s *results.Summary) { s.Harness = []string{"the generator lagged"} }
+		}
+		r.Write(t, filepath.Join(root, fmt.Sprint(i)))
+	}
+	m, err := measure.Find("ttr")
+	must(t, err)
+	for range 2 { // the second time by the cache
+		if s := SeriesOf(open(t, root).Runs, m); len(s) != 1 || len(s[0].Points) != 2 || s[0].Points[1].Runs[0].Path != "2" {
+			t.Errorf("%+v", s)
+		}
+	}
+}
+
+// A run whose node was still catching up is undecided, and probably the slowest.
+func TestUndecidedRunsAreInTheirSeries(t *testing.T) {
+	t.Setenv("XDG_CACHE_HOME", t.TempDir())
+	root := t.TempDir()
+	for i, verdict := range []results.Status{results.StatusValid, results.StatusUnknown, results.StatusHarness} {
+		r := resultstest.ComparedRun{Started: day0.AddDate(0, 0, i), Verdict: verdict, TTR: []float64{1000}}
+		r.Write(t, filepath.Join(root, fmt.Sprint(i)))
+	}
+	m, err := measure.Find("ttr")
+	must(t, err)
+	if s := SeriesOf(open(t, root).Runs, m); len(s) != 1 || len(s[0].Points) != 2 || s[0].Points[1].Runs[0].Path != "1" {
+		t.Errorf("got %+v, want the valid and the undecided run", s)
+	}
+}
+
+// What was simulated says nothing of how the real thing changed.
+func TestSimulatedRunsAreASeriesOfTheirOwn(t *testing.T) {
+	r := Run{Words: []string{"etcd", "simple", "uniform", "leader"}, Version: "etcd 3.7.3"}
+	simulated := r
+	simulated.Version = results.Simulated
+	if r.Configuration() == simulated.Configuration() {
+		t.Errorf("both are %q", r.Configuration())
+	}
+}
+
+// BenchmarkTenThousand is listing ten thousand runs that were listed before.
+func BenchmarkTenThousand(b *testing.B) {
+	b.Setenv("XDG_CACHE_HOME", b.TempDir())
+	root := b.TempDir()
+	for i := range 10_000 {
+		resultstest.ComparedRun{Started: day0.Add(time.Duration(i) * time.Hour), TTR: []float64{1000}, Gap: 1000, P50: 20}.Write(b, filepath.Join(root, fmt.Sprintf("%05d", i)))
+	}
+	open(b, root)
+	for b.Loop() {
+		if n := len(open(b, root).Runs); n != 10_000 {
+			b.Fatal(n)
+		}
+	}
+}
+
+func must(t testing.TB, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+// Summaries that reckon wrote by definitions 2 and 3 open: their numbers are computed anew from the operations and, where
+// these are gone, stay as they are.
+func TestFormerDefinitions(t *testing.T) {
+	for from, was := range map[string]struct {
+		definitions int
+		summary     string
+		outage      float64
+	}{
+		"../../../cmd/reckon/testdata/recorded/50e335c/leader": {2, "summary.json", 1336.342},
+		"../../judge/testdata/recorded/timeline":               {3, "want.json", 1536.754},
+	} {
+		dir := t.TempDir()
+		must(t, os.CopyFS(dir, os.DirFS(from)))
+		b, err := os.ReadFile(filepath.Join(dir, was.summary))
+		must(t, err)
+		must(t, os.WriteFile(filepath.Join(dir, results.SummaryFile), b, 0o666))
+		outage := func(r Record) float64 { return r.Summary.Unavailability.LongestGap }
+		r, err := Read(dir)
+		if err != nil || r.Outdated != nil || r.Summary.Definitions != was.definitions || outage(r) < 1000 {
+			t.Errorf("%s: %v, %v, definitions %d, outage of %v ms", from, err, r.Outdated, r.Summary.Definitions, outage(r))
+		}
+		must(t, os.Remove(filepath.Join(dir, results.OpsFile)))
+		if r, err = Read(dir); err != nil || r.Outdated == nil || outage(r) != was.outage {
+			t.Errorf("%s without operations: %v, %v, outage of %v ms, want %v", from, err, r.Outdated, outage(r), was.outage)
+		}
+	}
+}
+
+func TestWhyARunHasNoSummary(t *testing.T) {
+	dir := t.TempDir()
+	must(t, os.WriteFile(filepath.Join(dir, results.PlanName), []byte("{}"), 0o666))
+	if _, err := Read(dir); err == nil || !strings.Contains(err.Error(), "--debug session without load") {
+		t.Errorf("without a record: %v", err)
+	}
+	must(t, os.WriteFile(filepath.Join(dir, results.EventsFile), nil, 0o666))
+	if _, err := Read(dir); err == nil || !strings.Contains(err.Error(), "has not been checked") {
+		t.Errorf("with a record: %v", err)
+	}
+}

@@ -1,0 +1,72 @@
+package archive
+
+import (
+	"bytes"
+	"encoding/json"
+	"os"
+	"path/filepath"
+	"slices"
+	"testing"
+	"time"
+
+	_ "github.com/reckon-bench/reckon/faults"
+	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/results"
+	"github.com/reckon-bench/reckon/results/judge/measure"
+	"github.com/reckon-bench/reckon/results/judge/summary"
+	_ "github.com/reckon-bench/reckon/systems"
+	_ "github.com/reckon-bench/reckon/topologies"
+	_ "github.com/reckon-bench/reckon/workloads"
+)
+
+// workersRun returns a real run of workers whose first pass has the length and the stall. edit changes its summary.
+func workersRun(t *testing.T, pass, stall time.Duration, edit func(*results.Summary)) *results.Dir {
+	t.Helper()
+	path := t.TempDir()
+	must(t, os.CopyFS(path, os.DirFS("../../judge/testdata/bugs/etcd/workers")))
+	dir, err := results.Open(path)
+	must(t, err)
+	h, info, err := summary.Read(dir)
+	must(t, err)
+	first := &h.Passes[slices.IndexFunc(h.Passes, func(p history.Pass) bool { return p.Stage == "load" })]
+	first.Return, first.Stood = first.Call+pass, stall
+	var lines bytes.Buffer
+	for _, p := range h.Passes {
+		must(t, json.NewEncoder(&lines).Encode(p))
+	}
+	must(t, dir.WriteFile(results.PassesFile, lines.Bytes()))
+	s := summary.Of(h, info, nil)
+	edit(&s)
+	must(t, dir.WriteSummary(s))
+	return dir
+}
+
+func TestAnOldStallIsLeftOutOnlyIfItMayBeShort(t *testing.T) {
+	stall, _ := measure.Find(measure.Stall)
+	p99, _ := measure.Find("p99")
+	for _, tc := range []struct {
+		definitions int
+		pass, stall time.Duration // in seconds
+		want        bool
+	}{{13, 36, 10, true}, {12, 36, 10, true}, {13, 21, 20, false}, {13, 3, 2, false}, {14, 36, 10, false}} {
+		dir := workersRun(t, tc.pass*time.Second, tc.stall*time.Second,
+			func(s *results.Summary) { s.Definitions = tc.definitions })
+		for _, record := range []string{"whole", "pruned"} {
+			r, err := Read(dir.Path())
+			if got := r.IsRedefined(stall); err != nil || got != tc.want || r.IsRedefined(p99) {
+				t.Errorf("%+v, %s: got the stall redefined=%v, the p99 redefined=%v, and %v",
+					tc, record, got, r.IsRedefined(p99), err)
+			}
+			must(t, os.RemoveAll(filepath.Join(dir.Path(), results.PassesFile)))
+		}
+	}
+}
+
+func TestRecomputingKeepsARunStarved(t *testing.T) {
+	dir := workersRun(t, time.Second, time.Second, func(s *results.Summary) {
+		s.Definitions, s.Findings.Doubts = 14, []results.Doubt{results.DoubtStarved}
+	})
+	if r, err := Read(dir.Path()); err != nil || r.Outdated != nil || !r.Summary.Findings.Starved() {
+		t.Errorf("got the warnings %q, %v and %v, want starved", r.Summary.Findings.Doubts, r.Outdated, err)
+	}
+}

@@ -1,0 +1,28 @@
+package compare
+
+import (
+	"bytes"
+	"testing"
+
+	"github.com/reckon-bench/reckon/results/resultstest"
+)
+
+func TestOneChangeIsDrawnOnce(t *testing.T) {
+	side := func(outage, rate float64) Side {
+		s, err := Load([]string{resultstest.ComparedSide(t, t.TempDir(), "x", 3, func(int) resultstest.ComparedRun {
+			return resultstest.ComparedRun{TTR: []float64{outage + 20}, Gap: outage, Rate: rate, P50: 40}
+		})})
+		if err != nil {
+			t.Fatal(err)
+		}
+		return s
+	}
+	c, err := Compare(side(1000, 90), side(3000, 70), false)
+	if err != nil {
+		t.Fatal(err)
+	}
+	page, err := PageRender(c, [2]PageSide{}, "")
+	if n := bytes.Count(page, []byte("<figure>")); err != nil || n != 2 {
+		t.Errorf("%d figures, want one of the outage and one of the throughput; %v", n, err)
+	}
+}

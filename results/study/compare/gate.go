@@ -1,0 +1,95 @@
+package compare
+
+import (
+	"errors"
+	"math"
+	"slices"
+
+	"github.com/reckon-bench/reckon/reckon/lib/stats"
+	"github.com/reckon-bench/reckon/results/study/archive"
+)
+
+// A Gate says how CompareCells tests a cell against its own history. Such a cell's results have no interval and no
+// smallest detectable difference.
+type Gate struct {
+	Family Family
+	// MinChange is the share of A's values by which B must differ significantly.
+	MinChange float64
+	// MinAmount is added to that share, in the unit of the measure. A share alone ignores nothing if A is 0.
+	MinAmount float64
+	// TestsUnanswered is set if another test gates the unanswered operations. A latency then need not show their rise.
+	TestsUnanswered bool
+	// WasWorse is set if the previous comparison found a regression. The test of whether it lasts was then not picked
+	// from many, so it needs no correction.
+	WasWorse bool
+}
+
+// FromRecord returns the run of a record, or an error if its measurements do not count.
+func FromRecord(dir string, record archive.Record) (Run, error) {
+	run, why := runOf(dir, record, nil)
+	if why != "" {
+		return Run{}, errors.New(why)
+	}
+	return run, nil
+}
+
+// matchBaseline gives both medians the mix of circumstances that B has in the blocks. Otherwise a night that is worse
+// in each of them could have the better median.
+func (r *Result) matchBaseline(blocks stats.Blocks) {
+	if len(blocks) == 0 {
+		return
+	}
+	var expected, measured []float64
+	for _, b := range blocks {
+		expected = append(expected, slices.Repeat([]float64{stats.Median(b[0])}, len(b[1]))...)
+		measured = append(measured, b[1]...)
+	}
+	r.A.Median = Number(stats.Median(expected))
+	r.B.Median = Number(stats.Median(measured))
+	r.Difference = r.B.Median - r.A.Median
+}
+
+// requireMinChange repeats a test with A moved towards B by the minimum change. Comparing the medians would not do:
+// with few runs, a change that is significant by chance is nearly always large too.
+func (g *Gate) requireMinChange(t rankTest, values [2][]float64, found testOutcome) testOutcome {
+	if found.side == 0 {
+		return found
+	}
+	moved := slices.Clone(values[0])
+	for i, v := range moved {
+		if !math.IsInf(v, 0) {
+			moved[i] = v*(1+float64(found.side)*g.MinChange) + float64(found.side)*g.MinAmount
+		}
+	}
+	again := t.run([2][]float64{moved, values[1]})
+	if again.side != found.side {
+		return testOutcome{p: 1, side: found.side, belowMinChange: found.p <= stats.Level}
+	}
+	return testOutcome{p: max(found.p, again.p), side: found.side}
+}
+
+// smallestP returns the smallest P that the result's tests can give if B has n runs, and all blocks grow in proportion.
+func (r *Result) smallestP(n int) float64 {
+	smallest := 1.0
+	for _, t := range r.tests {
+		blocks := t.blocks(r.Values)
+		for i, b := range blocks {
+			for side, values := range b {
+				blocks[i][side] = make([]float64, len(values)*n/r.B.N)
+			}
+		}
+		smallest = min(smallest, r.factor*blocks.SmallestP())
+	}
+	return smallest
+}
+
+// wasWorse reports whether the result follows a regression.
+func (r *Result) wasWorse() bool { return r.gate != nil && r.gate.WasWorse }
+
+// testCount returns the number of tests for which a regression of the result is corrected.
+func (c *Comparison) testCount(r *Result) int {
+	if r.wasWorse() {
+		return 1
+	}
+	return c.Families[r.Family]
+}

@@ -1,0 +1,101 @@
+package compare
+
+import (
+	"fmt"
+	"io"
+	"strings"
+	"unicode/utf8"
+
+	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/reckon/lib/human"
+)
+
+// Table prints the comparison in a line for each measure, with one footnote.
+func (c *Comparison) Table(out io.Writer) {
+	out = history.PrintableWriter(out) // runs come from anywhere
+	c.printHeader(out)
+	fmt.Fprintln(out)
+	w := human.RightColumns(out)
+	longest := 0 // names stand at the left, numbers at the right
+	for _, cell := range c.Cells {
+		longest = max(longest, utf8.RuneCountInString(cell.Name)+1)
+		for _, r := range cell.shown() {
+			longest = max(longest, utf8.RuneCountInString(r.name()))
+		}
+	}
+	left := func(s string) string { return fmt.Sprintf("%-*s", longest, s) }
+	fmt.Fprintf(w, "\tA\tB\tshift\t95 %% interval\tp\t \t\n")
+	for _, cell := range c.Cells {
+		if cell.Name != "" {
+			fmt.Fprintf(w, "%s\t\t\t\t\t\t\t\n", left(cell.Name+":"))
+		}
+		for _, family := range []Family{Primary, Control, Secondary} {
+			for _, r := range cell.shown() {
+				if r.Family == family && r.A.N > 0 && r.B.N > 0 {
+					fmt.Fprintln(w, left(r.name())+r.line())
+				}
+			}
+		}
+	}
+	w.Flush()
+	fmt.Fprintf(out, "\nMedians; shift of B and p by %s, corrected for %s; ~: no difference shown.%s\n%s",
+		c.TestName(), c.Counts(), c.repeatsNeededText(), c.findableLine())
+	for _, cell := range c.Cells {
+		for _, r := range cell.shown() {
+			if r.NotComparable != "" {
+				fmt.Fprintf(out, "? %s.\n", strings.TrimSpace(cell.Name+" "+r.notComparableText()))
+			}
+		}
+	}
+}
+
+// findableLine returns a line with what Findable says.
+func (c *Comparison) findableLine() string {
+	found := c.Findable()
+	if found == "" {
+		return ""
+	}
+	return "Differences that four of five such comparisons would find: " + found + "; --full has all.\n"
+}
+
+// Findable returns the smallest detectable differences of the first few primary measures without a significant one:
+// "time to recover 120 ms"; "" where none is known.
+func (c *Comparison) Findable() string {
+	const few = 3
+	var found []string
+	for _, cell := range c.Cells {
+		for _, r := range cell.shown() {
+			noDifference := !r.Differs && r.NotComparable == "" && !r.allServed()
+			if r.Family == Primary && noDifference && r.Detectable.Finite() && len(found) < few {
+				found = append(found, strings.TrimSpace(cell.Name+" "+r.Title())+" "+human.In(r.Unit, float64(r.Detectable)))
+			}
+		}
+	}
+	return strings.Join(found, ", ")
+}
+
+// name returns what the result's line is called.
+func (r *Result) name() string {
+	if r.Family == Control {
+		return r.Title() + " (control)"
+	}
+	if r.of.ByLimit && r.slo > 0 {
+		return r.Title() + " (SLO " + human.Length(r.slo) + ")"
+	}
+	return r.Title()
+}
+
+// line returns the columns of the result's line that follow its name.
+func (r *Result) line() string {
+	word := "~"
+	switch {
+	case r.NotComparable != "":
+		word = "?"
+	case r.Regression:
+		word = "worse"
+	case r.Differs:
+		word = "better"
+	}
+	return fmt.Sprintf("\t%s\t%s\t%s\t%s\t%s\t%s\t",
+		r.medianText(0), r.medianText(1), r.signedText(r.Shift), r.intervalText(), formatPValue(r.TestCorrected), word)
+}

@@ -1,0 +1,59 @@
+// Package gate compares each configuration of a matrix with its results in earlier matrices, which it calls nights.
+//
+// Each measure of each configuration is a series of its own. A night's index records which series were worse or
+// better, and series.go decides from that which results are the baseline. wait.go joins nights that have too few runs.
+//
+// # Tests
+//
+// The baseline is moved by the minimum change, and two rank tests follow. The coarse one compares all runs, but ranks
+// the hits of a random target on the leader separately. The fine one compares runs whose fault hit the same role; if
+// the nodes differ, the leader and the target must match too. The stronger test decides, and is corrected for the
+// configurations that test the same measure. After a flagged night, the next one is tested without that correction.
+// Failovers are also tested alone if other runs would hide them, because their faults hit a follower or a pinned
+// client's node.
+//
+// Beyond the minimum change, unanswered and missed SLO must rise by a percentage point, and stall by 2 s. With
+// --measure, only missed SLO keeps this margin. The p50 of real runs must rise by 5 ms, unless it is named. Gaps
+// that are no outage count only under a fault.
+//
+// A series cannot be compared if several of its runs, but not all, are far worse than nearly all earlier ones, by
+// Fisher's exact test. Far worse is 1.5 times as bad, plus the margins above. This applies to outages of over a second,
+// unanswered, missed SLO and stall. Nor can a series be compared if its new runs mostly have unclear gaps and no
+// downtime, unless most earlier runs have them too.
+//
+// A gated series also fails if it is worse than its first ten good nights, provided that its latest ten good nights
+// are significantly worse than those too. drift.go has these rules.
+//
+// # States
+//
+// Each night gives each series one of these states:
+//
+//   - First: there is no history. The night passes, and begins the baseline.
+//   - Good: no other state applies. The night passes, and joins the baseline.
+//   - Waiting: it is far worse, but has too few runs or a young baseline. It passes, and is tested with the next
+//     nights. It joins the baseline if a good night follows, unless the baseline is young.
+//   - Suspect: it would be failed or unknown without the correction. It passes, and stays out of the baseline.
+//   - Failed: it is significantly worse. The exit status is 1, and it stays out.
+//   - Starved: it would be failed or unknown, but only with runs that other work starved. The status is 3, and it stays
+//     out. The same holds if all runs of all nights were starved, or if disturbances may explain its far worse runs.
+//     For a latency, steady work that fills the CPUs counts too.
+//   - Unknown: it cannot be compared. The status is 4, and it stays out.
+//   - Accepted: --accept begins a new baseline with this night, and with the similar nights before it.
+//
+// # The baseline
+//
+// The baseline leaves out starved runs, and nights that were killed before their comparison. It also leaves out those
+// that failed a check or a threshold, unless that was expected or accepted. A significant gain becomes the baseline
+// after five nights in a row on the usual kind of machine, unless unanswered rose. A default measure that an upgrade
+// adds begins its baseline at the last night without a regression.
+//
+// # Versions
+//
+// A configuration keeps its history if its file replaces the version of its system. lineage.go has these rules.
+//
+// # Runs without a record
+//
+// A history may keep only summaries. Shares within the SLO can then be compared only between runs with the same limit,
+// so the gate is unknown if too few have it. The first night that sets slo begins a new baseline. If a version
+// redefines a measure, the affected values are left out, and the headline warns if too few remain.
+package gate

@@ -1,0 +1,186 @@
+package gate
+
+import (
+	"slices"
+	"time"
+
+	"github.com/reckon-bench/reckon/reckon/lib/stats"
+	"github.com/reckon-bench/reckon/results/study/compare"
+)
+
+// The baseline follows a slow drift, so a gated series is also tested against its reference: the first good results
+// since the last accept, lasting gain or restart. Each night's index passes the reference on to the next.
+const referenceSize = 10
+
+// selectReference sets s.reference. It keeps the one that the series last recorded, and fills it up from the baseline.
+func (c *comparer) selectReference(s *series, now *result, earlier []*result) {
+	if s.advisory {
+		return
+	}
+	for _, started := range s.recordedReference() {
+		if started.Before(s.levelSince) {
+			continue
+		}
+		if r := c.usableResult(s, now, earlier, started); r != nil {
+			s.reference = append(s.reference, r)
+		} else {
+			c.note("The test for a slow drift begins again, as its first nights are gone or redefined", now.Name)
+		}
+	}
+	for _, r := range s.good {
+		isLater := len(s.reference) == 0 || r.night.Started.After(latest(s.reference, 1)[0].night.Started)
+		if len(s.reference) < referenceSize && isLater && !r.night.Started.Before(s.levelSince) {
+			s.reference = append(s.reference, r)
+		}
+	}
+}
+
+// lastAccept returns when the latest accepted night of the current file, or of one of the results, began. An accept
+// also covers changes that were too small to be significant, and configurations that had no result in its night.
+func (c *comparer) lastAccept(earlier []*result) time.Time {
+	for _, n := range slices.Backward(c.earlier) {
+		isOfNight := func(r *result) bool { return r.night == n }
+		if n.isAccepted() && (n.hasSameFile(c.current) || slices.ContainsFunc(earlier, isOfNight)) {
+			return n.Started
+		}
+	}
+	return time.Time{}
+}
+
+// recordedReference returns when the nights of the latest recorded reference began. Older releases recorded none.
+func (s *series) recordedReference() []time.Time {
+	for _, r := range slices.Backward(s.recent) {
+		if nights := r.change(s.test).FirstNights; nights != nil {
+			return nights
+		}
+	}
+	return nil
+}
+
+// usableResult returns the series' view of the result whose night began at that time. It returns nil if that is gone,
+// or can no longer be compared.
+func (c *comparer) usableResult(s *series, now *result, earlier []*result, started time.Time) *result {
+	i := slices.IndexFunc(earlier, func(r *result) bool { return r.night.Started.Equal(started) })
+	if i < 0 {
+		return nil
+	}
+	r := earlier[i]
+	c.load(r)
+	if s.restartReason(r, now) != "" {
+		return nil
+	}
+	r.addValuesOf(s.measure)
+	r.dropStarved()
+	r = s.view(r)
+	if n := len(valuesOf(r.runs, s.measure)); n == 0 || (r.outdated && n < len(r.runs)) {
+		return nil
+	}
+	return r
+}
+
+// referenceNights returns when the nights of the reference began.
+func (s *series) referenceNights() (started []time.Time) {
+	for _, r := range s.reference {
+		started = append(started, r.night.Started)
+	}
+	return started
+}
+
+// referenceRuns returns the runs of the reference. Identical simulated ones count once.
+func (s *series) referenceRuns() []compare.Run {
+	if s.now.night.Simulated {
+		return runsOf(s.withoutRepeats(s.reference, nil))
+	}
+	return runsOf(s.reference)
+}
+
+// afterReference returns the latest good results that are newer than the reference.
+func (s *series) afterReference() []*result {
+	if len(s.reference) == 0 {
+		return nil
+	}
+	end := latest(s.reference, 1)[0].night.Started
+	isOlder := func(r *result) bool { return !r.night.Started.After(end) }
+	return slices.DeleteFunc(slices.Clone(latest(s.good, referenceSize)), isOlder)
+}
+
+// markDrifts tests the series against their references. If one is worse only than its reference, that becomes the side
+// with which it is compared.
+func markDrifts(all []*series) {
+	var tested []*series
+	var cells []*compare.Cell
+	for _, s := range all {
+		if len(s.afterReference()) > 0 {
+			cell := s.newCell()
+			cell.Runs[0] = s.referenceRuns()
+			tested, cells = append(tested, s), append(cells, cell)
+		}
+	}
+	comparison := compare.CompareCells(cells)
+	for i, s := range tested {
+		r, ofBaseline := cells[i].Result(s.measure.Name), s.cell.Result(s.measure.Name)
+		if r == nil || ofBaseline == nil || r.B.N == 0 || ofBaseline.Regression {
+			continue
+		}
+		usual, now := float64(r.A.Median), float64(r.B.Median)
+		s.stillDrifted = s.hadDrift() && s.measure.Worse(now-usual) && s.exceedsMinChange(usual, now)
+		if r.Regression && s.hasBaselineMoved(comparison.Families[r.Family]) {
+			s.drift = r
+			s.sides[0] = cells[i].Runs[0]
+		}
+	}
+}
+
+// hasBaselineMoved reports whether the latest good results are worse than the reference, corrected for that many tests.
+// If they are not, the baseline has hidden nothing, and a second test would only add false alarms.
+func (s *series) hasBaselineMoved(tests int) bool {
+	cell := s.newCell()
+	cell.Runs = [2][]compare.Run{s.referenceRuns(), runsOf(s.afterReference())}
+	cell.Gate = &compare.Gate{Family: s.family()}
+	compare.CompareCells([]*compare.Cell{cell})
+	r := cell.Result(s.measure.Name)
+	return r != nil && r.Regression && float64(r.TestP) <= stats.Level/float64(tests)
+}
+
+// hadDrift reports whether a recent night failed for a drift that nobody has accepted.
+func (s *series) hadDrift() bool {
+	return slices.ContainsFunc(s.regressions, func(r *result) bool {
+		return r.change(s.test).Drift && r.night.Started.After(s.levelSince)
+	})
+}
+
+// comparedWith returns the results that decided about the current one.
+func (s *series) comparedWith() []*result {
+	if s.drift != nil {
+		return s.reference
+	}
+	return s.good
+}
+
+// untestedReferences returns the nights that hold the references of the series without a result tonight, as their
+// configuration may return. It gives up on one that no longer appears in as many nights as a baseline has.
+func (c *comparer) untestedReferences() (needed []*night) {
+	type key struct {
+		configuration, measure string
+		leaderHits             bool
+	}
+	seen := map[key]bool{}
+	for _, change := range c.Changes {
+		seen[key{change.Configuration, change.MeasureName, change.LeaderHits}] = change.FirstNights != nil
+	}
+	started := map[int64]bool{}
+	for _, n := range slices.Backward(c.earlier[max(0, len(c.earlier)-maxResults):]) {
+		for _, change := range n.changes() {
+			k := key{change.Configuration, change.MeasureName, change.LeaderHits}
+			if seen[k] || change.FirstNights == nil {
+				continue
+			}
+			seen[k] = true
+			started[n.Started.UnixNano()] = true
+			for _, t := range change.FirstNights {
+				started[t.UnixNano()] = true
+			}
+		}
+	}
+	return slices.DeleteFunc(slices.Clone(c.earlier), func(n *night) bool { return !started[n.Started.UnixNano()] })
+}

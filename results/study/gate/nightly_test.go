@@ -1,0 +1,301 @@
+package gate
+
+import (
+	"cmp"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"os"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/reckon-bench/reckon/reckon/plan"
+	"github.com/reckon-bench/reckon/results"
+	"github.com/reckon-bench/reckon/results/study/archive"
+	"github.com/reckon-bench/reckon/results/study/matrix"
+	"github.com/reckon-bench/reckon/results/study/matrix/index"
+
+	_ "github.com/reckon-bench/reckon/faults"
+	_ "github.com/reckon-bench/reckon/systems"
+	_ "github.com/reckon-bench/reckon/topologies"
+	_ "github.com/reckon-bench/reckon/workloads"
+)
+
+const (
+	nights, goodNights = 60, 10
+	// target is the configuration in which the tests plant changes. It has neither axis' first value.
+	target     = "etcd simple uniform leader rate=200"
+	matrixText = `{system: etcd, topology: simple, workload: uniform, fault: [none, leader, partial-partition, kill-n],
+flags: {rate: [%s]}, repeats: %d, thresholds: [%s]}`
+	targetText = `{system: etcd, topology: simple, workload: uniform, fault: leader, flags: {rate: 200, %s},
+repeats: %d, thresholds: [%s]}`
+	usualLimits = "outage < 5s, p99 < 5s, errors < 15%"
+	// ungatedText has no thresholds by default. Its target is the cell without a fault, in an open or a closed loop.
+	ungatedText = `{system: etcd, topology: simple, workload: uniform, fault: [none, leader],
+flags: {rate: [%s], arrival-process: LOOP}, repeats: %d, thresholds: [%s]}`
+)
+
+// numbers are what a synthetic run measures.
+type numbers struct{ outage, p99, errorPercent, backlog, throughput float64 }
+
+// settings describe one night. They start as those of the recipes in docs/ci.md.
+type settings struct {
+	request     index.Baseline
+	rates       string
+	loop        string // if not empty, the matrix is ungatedText with this arrival process
+	repeats     int
+	seed        uint64
+	noise       float64                           // the standard deviation between runs, as a share
+	speed       float64                           // a factor for all numbers of the night
+	timeout     float64                           // the election timeout in seconds, a factor for the target's outage
+	change      func(*numbers)                    // changes the target's runs
+	draw        func(*rand.Rand, float64) numbers // replaces the synthetic numbers, given the timeout
+	definitions int
+	processor   string
+	plan        func(*archive.Plan)        // changes the plan of every run
+	run         func(int, *archive.Record) // changes every run, given its repeat
+	lossy       bool                       // the target has loss
+	starvedRuns int                        // how many of the target's runs are starved
+	disturbed   bool                       // every run has a short burst of other work
+	outcome     func(*index.Outcome)       // changes the outcome of the target's first run
+	stored      func(*index.Change)        // changes what the night stores, as an older release would have
+
+	storedBaseline func(*index.Baseline) // is like stored, for the whole comparison
+	limits         string                // the file's thresholds, if not the usual ones
+	systems        string                // the file's systems, if not etcd
+	file           string                // the file's name, if not the usual one
+	shard          matrix.Shard
+	flags          string // further flags of a matrix that is targetOnly
+
+	median         float64 // the night's p50 in milliseconds, if the runs have one; most tests spare themselves that
+	killed         bool    // the night ends before its comparison
+	unfinishedRuns int     // of each configuration
+	targetOnly     bool    // the matrix has no other configuration
+
+	simulated, missing, targetInconclusive, notCompared bool
+}
+
+// A nightly makes one synthetic matrix after another, and compares each with those before. Like the GitHub action, it
+// keeps only the latest 30 nights and those that are needed.
+type nightly struct {
+	testing.TB
+	seed   uint64
+	root   string // if not empty, the nights go through files in this directory
+	count  int
+	kept   []*night
+	parsed map[string][]*matrix.Cell
+}
+
+func (w *nightly) must(err error) {
+	w.Helper()
+	if err != nil {
+		w.Fatal(err)
+	}
+}
+
+// next makes and compares the next night. It returns nil if the night is missing.
+func (w *nightly) next(adjust func(night int, s *settings)) *index.Index {
+	w.count++
+	s := settings{
+		request: index.Baseline{Dir: w.root, Gate: true, MinChange: 0.1}, rates: "100, 200, 400", repeats: 3,
+		seed: uint64(w.count), noise: 0.1, speed: 1, timeout: 1, definitions: results.DefinitionsVersion,
+	}
+	if adjust(w.count, &s); s.missing {
+		return nil
+	}
+	cells := w.cells(s)
+	n := w.newNight(s, cells)
+	switch {
+	case s.killed:
+	case s.notCompared:
+		n.Baseline = nil
+	case w.root != "":
+		w.must(Compare(n.dir, n.Index, cells))
+	default:
+		c := newComparer(n)
+		c.earlier = w.kept
+		w.must(c.compare(cells))
+		old := slices.Clone(w.kept[:max(0, len(w.kept)-29)])
+		w.kept = slices.DeleteFunc(w.kept, func(n *night) bool {
+			return slices.Contains(old, n) && !slices.Contains(c.Needed, n.path)
+		})
+	}
+	for i := 0; s.stored != nil && i < len(n.Baseline.Changes); i++ {
+		s.stored(&n.Baseline.Changes[i])
+	}
+	if s.storedBaseline != nil {
+		s.storedBaseline(n.Baseline)
+	}
+	n.assignChanges()
+	n.Settle()
+	w.kept = append(w.kept, n)
+	w.write(n.dir, index.IndexFile, n.Index)
+	w.write(n.dir, index.MatrixFile, "")
+	return n.Index
+}
+
+func (w *nightly) cells(s settings) []*matrix.Cell {
+	text := fmt.Sprintf(matrixText, s.rates, s.repeats, cmp.Or(s.limits, usualLimits))
+	if s.loop != "" {
+		text = fmt.Sprintf(strings.Replace(ungatedText, "LOOP", s.loop, 1), s.rates, s.repeats, s.limits)
+	}
+	if s.targetOnly {
+		text = fmt.Sprintf(targetText, s.flags, s.repeats, s.limits)
+	}
+	if s.systems != "" {
+		text = strings.Replace(text, "system: etcd", "system: ["+s.systems+"]", 1)
+	}
+	if w.parsed[text] == nil {
+		f, err := matrix.Parse("nightly.yaml", []byte(text))
+		w.must(err)
+		cells, err := f.Cells()
+		w.must(err)
+		w.parsed = map[string][]*matrix.Cell{text: cells}
+	}
+	return w.parsed[text]
+}
+
+func (w *nightly) newNight(s settings, cells []*matrix.Cell) *night {
+	x := &index.Index{
+		Version: index.Version, File: cmp.Or(s.file, "nightly.yaml"), Tag: fmt.Sprint("c", w.count),
+		Simulated: s.simulated,
+		Started:   time.Date(2027, 1, w.count, 2, 0, 0, 0, time.UTC), Baseline: &s.request,
+		Dimensions: matrix.Dimensions(cells), Shard: s.shard,
+	}
+	for _, cell := range cells {
+		if s.shard.Has(cell) {
+			x.Cells = append(x.Cells, index.Cells([]*matrix.Cell{cell})...)
+		} else {
+			x.OtherCells = append(x.OtherCells, cell)
+		}
+	}
+	n := newNight(filepath.Join(w.root, x.Tag), x)
+	n.path = x.Tag
+	for _, cell := range x.Cells {
+		r := n.resultNamed(cell.Configuration(x.Dimensions), cell.Words)
+		r.loaded = true
+		isTarget := cell.Words.Fault == s.targetFault() && cell.Flags["rate"][0] == "200"
+		if (s.targetInconclusive && isTarget) || cell.Repeat <= s.unfinishedRuns {
+			continue
+		}
+		cell.State, cell.Outcome = index.Finished, &index.Outcome{
+			Verdict: results.StatusValid, Run: results.StatusValid, Metrics: new(index.Metrics), Started: x.Started,
+		}
+		if isTarget && cell.Repeat == 1 && s.outcome != nil {
+			s.outcome(cell.Outcome)
+		}
+		dir, record := filepath.Join(n.dir, index.CellsDir, cell.Name), w.record(s, cell, isTarget)
+		w.must(r.add(dir, record))
+		if s.median == 0 {
+			delete(r.runs[len(r.runs)-1].Values, "p50")
+		}
+		w.write(dir, results.PlanName, record.Plan)
+		w.write(dir, results.SummaryFile, record.Summary)
+	}
+	return n
+}
+
+func (s settings) targetFault() string {
+	if s.loop != "" {
+		return "none"
+	}
+	return "leader"
+}
+
+// calmNumbers returns the numbers of a run without a fault. Its longest gap is noise, by which whole nights differ
+// twofold. The timeout divides a closed loop's throughput. In an open loop, one above 1 causes outages.
+func (s settings) calmNumbers(rng *rand.Rand, rate float64, isTarget bool) numbers {
+	if !isTarget {
+		s.timeout = 1
+	}
+	v := s.numbers(rng, rate, false)
+	v.outage, v.throughput = 25*(1+float64(s.seed%2))*(1+rng.Float64()/5), rate
+	if s.loop == "closed" {
+		v.throughput *= (1 + s.noise/2*rng.NormFloat64()) / s.speed / s.timeout
+	} else if s.timeout > 1 {
+		v.outage = 1000 * s.timeout * (1 + s.noise*rng.NormFloat64())
+	}
+	if rng.IntN(200) == 0 { // the machine stalls
+		v.outage = 600
+	}
+	return v
+}
+
+// numbers grow with the rate, so that a comparison with another rate shows.
+func (s settings) numbers(rng *rand.Rand, rate float64, isTarget bool) numbers {
+	if !isTarget {
+		s.timeout, s.change = 1, nil
+	}
+	if s.draw != nil {
+		return s.draw(rng, s.timeout)
+	}
+	noisy := func(v float64) float64 { return v * s.speed * (1 + s.noise*rng.NormFloat64()) }
+	v := numbers{outage: noisy(5 * rate * s.timeout), p99: noisy(rate), errorPercent: noisy(rate / 100)}
+	if s.change != nil {
+		s.change(&v)
+	}
+	return v
+}
+
+func (w *nightly) record(s settings, cell *index.Cell, isTarget bool) (r archive.Record) {
+	rate, err := strconv.ParseFloat(cell.Flags["rate"][0], 64)
+	w.must(err)
+	r.Plan = archive.Plan{
+		Format: results.CurrentFormat, Words: cell.Words, Seed: s.seed<<32 + cell.Seed,
+		Flags:   plan.Flags{"failure-timeout": {fmt.Sprint(s.timeout, "s")}},
+		Machine: map[string]string{"processor": s.processor},
+	}
+	if s.plan != nil {
+		s.plan(&r.Plan)
+	}
+	if isTarget && cell.Repeat <= s.starvedRuns {
+		r.Summary.Findings.Doubts = []results.Doubt{results.DoubtStarved}
+	}
+	if s.disturbed {
+		r.Summary.Findings.Doubts = []results.Doubt{results.DoubtDisturbed}
+	}
+	draw := s.numbers
+	if s.loop != "" && cell.Words.Fault == "none" {
+		draw = s.calmNumbers
+	}
+	rng := rand.New(rand.NewPCG(w.seed, r.Plan.Seed))
+	v := draw(rng, rate, isTarget)
+	const sent = 100_000_000 // so many that shares of errors do not tie
+	o := &r.Summary
+	o.Definitions, o.Verdict, o.Ops.Offered = s.definitions, results.StatusValid, sent
+	o.FaultFrom, o.FaultTo, o.LoadEnd = new(10.0), new(20.0), 30
+	o.Unavailability.LongestGap, o.Setup = v.outage, &results.Setup{LossOrRateLimit: s.lossy && isTarget}
+	if v.outage >= 500 {
+		o.Findings.Outages = []results.Downtime{{Scope: results.OfAll, Length: v.outage}}
+	}
+	if s.loop != "" {
+		r.Plan.Flags["arrival-process"], o.Throughput.OK = []string{s.loop}, v.throughput
+	}
+	o.Latency.All = &results.Quantiles{N: sent, P50: s.median * (1 + s.noise*rng.NormFloat64()), P99: v.p99}
+	o.Answers.All = &results.AnswerStats{Sent: sent, Unanswered: int(v.errorPercent / 100 * sent)}
+	o.Answers.After = &results.AnswerStats{Sent: int(10 * rate)}
+	o.Throughput.Offered, o.Throughput.After = rate, new(rate+v.backlog)
+	if cell.Words.Fault == "partial-partition" {
+		o.Outages.Members = []results.Part{{Name: "n1", Gap: results.Gap{Length: 1e4, Outages: [][2]float64{{10, 20}}}}}
+	}
+	if s.run != nil {
+		s.run(cell.Repeat, &r)
+	}
+	o.Downtimes = o.Findings.Outages
+	if s.definitions != results.DefinitionsVersion {
+		r.Outdated = errors.New("no operations")
+	}
+	return r
+}
+
+func (w *nightly) write(dir, name string, v any) {
+	if w.root != "" {
+		content, err := json.Marshal(v)
+		w.must(errors.Join(err, os.MkdirAll(dir, 0o777), os.WriteFile(filepath.Join(dir, name), content, 0o666)))
+	}
+}

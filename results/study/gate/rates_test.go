@@ -1,0 +1,60 @@
+package gate
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"testing"
+
+	"github.com/reckon-bench/reckon/reckon/lib/stats"
+	"github.com/reckon-bench/reckon/reckon/plan"
+	"github.com/reckon-bench/reckon/reckon/sim"
+	"github.com/reckon-bench/reckon/results"
+	"github.com/reckon-bench/reckon/results/judge"
+	"github.com/reckon-bench/reckon/results/judge/measure"
+	"github.com/reckon-bench/reckon/results/study/compare"
+)
+
+// recoveryTimes returns the times to recover from 500 simulated leader kills, in milliseconds.
+func recoveryTimes(b *testing.B) []float64 {
+	must, all := (&nightly{TB: b}).must, make([]float64, 500)
+	ttr, err := measure.Find("ttr")
+	must(err)
+	words := plan.Words{System: "etcd", Topology: "simple", Workload: "uniform", Fault: "leader"}
+	flags := plan.Flags{"duration": {"9s"}, "failure-timeout": {"1s"}}
+	for i := range all {
+		flags["seed"] = []string{fmt.Sprint(1000 + i)}
+		p, err := plan.Simulated(words, flags)
+		must(err)
+		s, err := sim.New(p)
+		must(err)
+		must(s.Carry())
+		outcome := measure.From(judge.Of(p, results.PlanFile{Backend: results.Simulated}, &s.History, nil))
+		s.Close()
+		all[i], _ = ttr.Of(outcome)
+	}
+	return all
+}
+
+// BenchmarkPullRequestGate measures how often compare finds a slower recovery, with 12 pairs of runs. As in real runs,
+// a pair's elections are independent.
+func BenchmarkPullRequestGate(b *testing.B) {
+	const trials, repeats = 1000, 12
+	pool := recoveryTimes(b)
+	rng := rand.New(rand.NewPCG(1, 1))
+	runs := func(slower float64) (all []compare.Run) {
+		for seed := range uint64(repeats) {
+			values := map[string]float64{measure.TimeToRecover: pool[rng.IntN(len(pool))] + slower}
+			all = append(all, compare.Run{Seed: seed, Values: values})
+		}
+		return all
+	}
+	for _, slower := range []float64{0, 200, 400} {
+		var gates rate
+		for range trials {
+			cell := &compare.Cell{Runs: [2][]compare.Run{runs(0), runs(slower)}}
+			c := compare.CompareCells([]*compare.Cell{cell})
+			gates.count(c.Regression || c.Blind() != "")
+		}
+		b.Logf("%.0f ms slower than %.0f ms: %.1f %% fail", slower, stats.Median(pool), gates.percent())
+	}
+}

@@ -1,0 +1,180 @@
+package gate
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/reckon-bench/reckon/results"
+	"github.com/reckon-bench/reckon/results/study/archive"
+	"github.com/reckon-bench/reckon/results/study/matrix/index"
+)
+
+// failoverLevels gives a night's failover in seconds, by the first letter of its name. With 0, no run hits the leader.
+var failoverLevels = map[byte]float64{'u': 1, 'n': 1.4, 'W': 1.6, 'L': 3, 'X': 9, 'b': 0.3, '-': 0}
+
+// failoverNight plays three runs of kill-n, of which the first may hit the leader. Further letters of the name change
+// the night.
+func failoverNight(w *nightly, name string) *index.Index {
+	x := w.next(func(_ int, s *settings) {
+		s.targetOnly = true
+		s.request.Measures = []string{"outage"}
+		s.request.Accept = strings.Contains(name, "a")
+		s.notCompared = strings.Contains(name, "?")
+		s.targetInconclusive = strings.Contains(name, "i")
+		s.simulated = strings.Contains(name, "=")
+		if s.simulated {
+			s.seed = 99
+		}
+		if strings.Contains(name, "t") {
+			missThreshold(s)
+		}
+		if strings.Contains(name, "s") {
+			starve(s)
+		}
+		if strings.Contains(name, "m") {
+			s.request.MinChange = 0.9
+		}
+		s.run = func(repeat int, r *archive.Record) {
+			noise := float64(s.seed * 37 % 101)
+			setKill(r, 0, 1)
+			setOutage(r, 50+float64(repeat)+noise/100)
+			if repeat == 1 && name[0] != '-' {
+				setKill(r, 0, 0)
+				setOutage(r, failoverLevels[name[0]]*(1000+noise/10))
+			}
+		}
+	})
+	if _, state, ok := strings.Cut(name, "/"); ok {
+		storeAsReleased(w.kept[len(w.kept)-1], state)
+	}
+	return x
+}
+
+// storeAsReleased gives a night the state P, F, S or A, and no series of the hits on the leader.
+func storeAsReleased(n *night, letter string) {
+	states := map[string]index.ChangeState{
+		"P": index.ChangePassed, "F": index.ChangeWorse, "S": index.ChangeUndecided, "A": index.ChangeAccepted,
+	}
+	c := n.Baseline.Changes[slices.IndexFunc(n.Baseline.Changes, func(c index.Change) bool { return !c.Advisory })]
+	n.Baseline.Changes = []index.Change{{
+		Configuration: c.Configuration, MeasureName: c.MeasureName, State: states[letter], Suspect: letter == "S",
+		Regression: letter == "F", WorseFor: 1, Since: n.label(),
+	}}
+	n.assignChanges()
+}
+
+func leaderHitsOf(x *index.Index) (found index.Change) {
+	for _, c := range x.Baseline.Changes {
+		if c.LeaderHits {
+			found = c
+		}
+	}
+	return found
+}
+
+func TestWaitingNights(t *testing.T) {
+	t.Parallel()
+	const (
+		waits  = "waits for more runs: outage (leader hit)."
+		fails  = "Worse: "
+		passes = "No regression"
+	)
+	month := strings.Repeat("- ", 32)
+	for _, tc := range []struct {
+		name   string
+		usual  int    // nights before the others
+		nights string // see failoverNight
+		runs   [2]int // of the last night's hits on the leader
+		says   string
+	}{
+		{"a usual night", 12, "u", [2]int{12, 1}, passes},
+		{"a night that is a little worse", 12, "n n", [2]int{13, 1}, passes},
+		{"a better night", 12, "b", [2]int{12, 1}, passes},
+		{"a night that is far worse", 12, "L", [2]int{12, 1}, waits},
+		{"unless the minimum change allows it", 12, "Wm", [2]int{12, 1}, passes},
+		{"two of them", 12, "L L", [2]int{12, 2}, "since c13 of 2027-01-13; tested with 1 earlier night"},
+		{"at most five are tested", 12, "L L L L L L L", [2]int{12, 5}, fails},
+		{"a repair", 12, "L L u", [2]int{12, 1}, passes},
+		{"a regression stays out", 12, "L L u u", [2]int{13, 1}, passes},
+		{"a lucky run is no repair", 12, "L L n", [2]int{12, 1}, "still looks worse"},
+		{"so the regression goes on", 12, "L L n n L", [2]int{12, 3}, fails},
+		{"a wait ends", 12, "L u L", [2]int{14, 1}, waits},
+		{"also if the next night is a little worse", 12, "W n u", [2]int{14, 1}, passes},
+		{"a missed threshold stays out", 12, "Lt u u", [2]int{13, 1}, passes},
+		{"so does a suspect night", 9, "L L u u", [2]int{11, 1}, passes},
+		{"no hit", 12, "L -", [2]int{}, "as no run hit the leader"},
+		{"the first hit", 0, "- - - L", [2]int{}, "the baseline has no hit on the leader"},
+		{"no hit ends no wait", 12, "L - L", [2]int{12, 2}, fails},
+		{"nor does a night that was not compared", 12, "L L? L", [2]int{12, 2}, fails},
+		{"the cache keeps a wait", 12, "L " + month + "ui L", [2]int{12, 2}, fails},
+		{"a starved night fails nothing", 12, "L L Ls", [2]int{12, 3}, "but starved"},
+		{"nor is it accepted", 12, "Lsa", [2]int{12, 1}, waits},
+		{"identical simulations", 12, "L= L= L=", [2]int{12, 1}, "Identical simulated runs count once"},
+		{"join once", 12, "L= L= L= u u=", [2]int{14, 1}, passes},
+		{"a tiny baseline", 2, "L", [2]int{2, 1}, "too small ever to decide"},
+		{"a small baseline", 4, "L L L L L", [2]int{4, 5}, fails},
+		{"at most four join", 1, "L L L L L L u u", [2]int{6, 1}, passes},
+		{"an accepted wait", 12, "La", [2]int{12, 1}, "Accepted as the new normal"},
+		{"with the similar nights", 2, "X L L La L", [2]int{3, 1}, passes},
+		{"and the failed ones", 12, "L L L La L", [2]int{4, 1}, passes},
+		{"accepting a repair keeps the baseline", 12, "L L ua u", [2]int{13, 1}, passes},
+		{"a released night passed", 12, "u/P u", [2]int{13, 1}, passes},
+		{"a released night failed", 12, "L/F L", [2]int{12, 2}, fails},
+		{"a released night was suspect", 12, "L/S L", [2]int{12, 1}, waits},
+		{"a released night was accepted", 12, "L/F L/A L", [2]int{2, 1}, "3.01 s, now 3.02 s"},
+		{"without a hit", 12, "L/F -/A L/P L/P L", [2]int{2, 1}, passes},
+	} {
+		w := &nightly{TB: t, seed: 1}
+		var x *index.Index
+		for name := range strings.FieldsSeq(strings.Repeat("u ", tc.usual) + tc.nights) {
+			x = failoverNight(w, name)
+			if tc.usual > 2 && x.Baseline != nil && strings.Contains(describe(x), "ever to decide") {
+				t.Errorf("%s: the baseline is large enough, but got\n%s", tc.name, describe(x))
+			}
+		}
+		change := leaderHitsOf(x)
+		says := describe(x) + "\n" + change.Summary()
+		if change.Runs != tc.runs || !strings.Contains(says, tc.says) {
+			t.Errorf("%s: got %v runs, want %v and %q in\n%s", tc.name, change.Runs, tc.runs, tc.says, says)
+		}
+	}
+}
+
+func TestAWaitIsStored(t *testing.T) {
+	w := &nightly{TB: t, root: t.TempDir()}
+	var got []results.Status
+	for name := range strings.FieldsSeq("u u u u u u L L L u L") {
+		got = append(got, failoverNight(w, name).Worst())
+	}
+	want := slices.Repeat([]results.Status{results.StatusValid}, len(got))
+	want[8] = results.StatusInvalid
+	if !slices.Equal(got, want) {
+		t.Errorf("got %v, want %v", got, want)
+	}
+}
+
+// Without the failed night, the waiting one would join the baseline.
+func TestTheNightThatKeepsAWaitOutIsNeeded(t *testing.T) {
+	w := &nightly{TB: t}
+	var x *index.Index
+	for name := range strings.FieldsSeq(strings.Repeat("u ", 12) + "L Lt u u") {
+		x = failoverNight(w, name)
+	}
+	if !slices.Contains(x.Baseline.Needed, "c14") {
+		t.Errorf("got %v, want c14 among them", x.Baseline.Needed)
+	}
+}
+
+func TestMissingRunsGetNoAdviceOnRepeats(t *testing.T) {
+	w := &nightly{TB: t}
+	w.next(func(int, *settings) {})
+	x := w.next(func(_ int, s *settings) {
+		s.repeats = 5
+		s.unfinishedRuns = 3
+	})
+	says := describe(x)
+	if strings.Contains(says, "repeats") || !strings.Contains(says, "some are unfinished") {
+		t.Errorf("got\n%s\nwant a note on unfinished runs, and no advice", says)
+	}
+}

@@ -1,0 +1,139 @@
+package campaign
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	reckonplan "github.com/reckon-bench/reckon/reckon/plan"
+	"github.com/reckon-bench/reckon/results"
+	"github.com/reckon-bench/reckon/results/study/matrix"
+	"github.com/reckon-bench/reckon/results/study/matrix/index"
+)
+
+// notesAfter makes the matrix's missing runs, each changed by edit, and returns its notes.
+func notesAfter(t *testing.T, d *Dir, edit func(*index.Cell, *results.PlanFile, *results.Summary)) string {
+	t.Helper()
+	must(t, d.Run(t.Context(), Options{Jobs: 1, Start: func(_ context.Context, c *index.Cell, dir, _ string) Exit {
+		s, plan := invented(c), results.PlanFile{Words: c.Words, Seed: c.Seed, Flags: c.Plan().Flags}
+		s.Verdict, s.Harness, s.LoadEnd, s.Throughput.Offered = results.StatusValid, nil, 9, 100
+		edit(c, &plan, &s)
+		run, err := results.Create(dir)
+		must(t, err)
+		must(t, run.WritePlan(plan))
+		must(t, run.WriteSummary(s))
+		must(t, os.WriteFile(run.Path("report.html"), nil, 0o666))
+		return Exit{}
+	}}))
+	return strings.Join(d.Index.Notes, "\n")
+}
+
+func TestEveryTableWarnsOfOtherDisks(t *testing.T) {
+	for _, tc := range []struct {
+		threshold string
+		shard     matrix.Shard
+		want      int
+	}{
+		{"p50 < 1s", matrix.Shard{}, 1},
+		{"outage < 1s", matrix.Shard{}, 1},
+		{"p50 < 1s", matrix.Shard{Index: 1, Of: 2}, 1},
+	} {
+		f, cells := parsed(t, studyHead+"flags: {rate: [10, 20]}\nrepeats: 4\nthresholds: ["+tc.threshold+"]")
+		d, err := Create(filepath.Join(t.TempDir(), "m"), f, cells, tc.shard, "test")
+		must(t, err)
+		notes := notesAfter(t, d, func(c *index.Cell, _ *results.PlanFile, s *results.Summary) {
+			s.Setup = &results.Setup{Disk: map[string]string{"10": "dir", "20": "block"}[c.Flags["rate"][0]]}
+		})
+		if got := strings.Count(notes, "also differ in the kind of disk"); got != tc.want {
+			t.Errorf("%+v: got %d warnings in %q", tc, got, notes)
+		}
+	}
+}
+
+func TestTheWarningOnLeadersNamesBlocksIfTheyAreOff(t *testing.T) {
+	for text, want := range map[string]bool{"": false, "thresholds: [outage < 1s]": true} {
+		f, cells := parsed(t, studyHead+"flags: {rate: [10, 20]}\n"+text)
+		d, err := Create(filepath.Join(t.TempDir(), "m"), f, cells, matrix.Shard{}, "test")
+		must(t, err)
+		d.Index.Note("Warning: the runs also differ in what a shard found.")
+		notes := notesAfter(t, d, func(c *index.Cell, _ *results.PlanFile, s *results.Summary) {
+			s.Setup = &results.Setup{NodesDiffer: true, FirstLeader: fmt.Sprint("n", c.Number)}
+		})
+		if strings.Count(notes, "also differ in") != 1 || strings.Contains(notes, "blocks: true") != want {
+			t.Errorf("%q: got %q, want one warning, which names blocks: %v", text, notes, want)
+		}
+	}
+}
+
+func TestRevisionSimulatesOlderCellsOfAMixedMatrixAgain(t *testing.T) {
+	const text = studyHead + "repeats: 4\nthresholds: [outage < 1s]"
+	for older, wantKept := range map[int]int{0: 4, 1: 3, 3: 1, 4: 4} {
+		simulated := func(text string) (*matrix.File, []*matrix.Cell) {
+			f, err := matrix.Parse("m.yaml", []byte(text))
+			must(t, err)
+			f.Simulated = true
+			cells, err := f.Cells()
+			must(t, err)
+			must(t, f.Plan(cells))
+			return f, cells
+		}
+		withOlder := func(n int) func(*index.Cell, *results.PlanFile, *results.Summary) {
+			return func(c *index.Cell, plan *results.PlanFile, s *results.Summary) {
+				plan.Backend, s.Links.Backend = results.Simulated, results.Simulated
+				if c.Repeat > n {
+					plan.Versions = map[string]string{reckonplan.SimVersionKey: fmt.Sprint(reckonplan.SimVersion)}
+				}
+			}
+		}
+		f, cells := simulated(text)
+		d, err := Create(filepath.Join(t.TempDir(), "m"), f, cells, matrix.Shard{}, "test")
+		must(t, err)
+		notes := notesAfter(t, d, withOlder(older))
+		if got, want := strings.Contains(notes, "To simulate the older cells again"), wantKept < 4; got != want {
+			t.Errorf("%d older runs: got the notes %q, want a warning: %v", older, notes, want)
+		}
+		d, err = OpenToRevise(d.Path())
+		must(t, err)
+		r, err := d.Revise(simulated(text + " # a comment"))
+		must(t, err)
+		must(t, r.Apply())
+		d, err = Resume(d.Path())
+		must(t, err)
+		if notes := notesAfter(t, d, withOlder(0)); len(r.Kept) != wantKept || strings.Contains(notes, "Warning") {
+			t.Errorf("%d older runs: kept %d, want %d and no warning in %q", older, len(r.Kept), wantKept, notes)
+		}
+	}
+}
+
+func TestRevisionRunsOlderLeaseCellsOfAMixedMatrixAgain(t *testing.T) {
+	for _, tc := range []struct {
+		workload        string
+		older, wantKept int
+	}{{"lease", 0, 4}, {"lease", 1, 3}, {"lease", 4, 4}, {"uniform", 1, 4}} {
+		text := "system: etcd\ntopology: simple\nfault: none\nrepeats: 4\nworkload: " + tc.workload
+		f, cells := parsed(t, text)
+		d, err := Create(filepath.Join(t.TempDir(), "m"), f, cells, matrix.Shard{}, "test")
+		must(t, err)
+		notes := notesAfter(t, d, func(c *index.Cell, plan *results.PlanFile, _ *results.Summary) {
+			plan.LoadVersion = 3
+			if c.Repeat <= tc.older {
+				plan.LoadVersion = 2
+			}
+		})
+		warns := strings.Contains(notes, "load of leases") && strings.Contains(notes, "To run the older cells again")
+		if want := tc.wantKept < 4; warns != want {
+			t.Errorf("%+v: got the notes %q, want a warning: %v", tc, notes, want)
+		}
+		d, err = OpenToRevise(d.Path())
+		must(t, err)
+		r, err := d.Revise(parsed(t, text+" # a comment"))
+		must(t, err)
+		if len(r.Kept) != tc.wantKept {
+			t.Errorf("%+v: kept %d runs", tc, len(r.Kept))
+		}
+		must(t, r.Apply())
+	}
+}

@@ -1,0 +1,23 @@
+package campaign
+
+import (
+	"encoding/json"
+	"testing"
+
+	"github.com/reckon-bench/reckon/results/study/matrix/index"
+)
+
+func TestIndexIsEncodedAsAWholeWouldBe(t *testing.T) {
+	_, cells := parsed(t, "{system: etcd, topology: simple, workload: uniform, fault: leader, repeats: 3}")
+	for n := range len(cells) + 1 {
+		x := index.Index{Notes: []string{"\n \"cells\": []"}, Cells: index.Cells(cells[:n]), OtherCells: cells[n:]}
+		for _, c := range x.Cells {
+			c.Outcome = index.Judge(c, invented(c))
+		}
+		want, err := json.MarshalIndent(x, "", " ")
+		must(t, err)
+		if got, err := encodeIndex(x); err != nil || string(got) != string(want)+"\n" {
+			t.Errorf("%d cells: got %s and %v, want %s", n, got, err, want)
+		}
+	}
+}

@@ -1,0 +1,229 @@
+package campaign
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/reckon-bench/reckon/results"
+	"github.com/reckon-bench/reckon/results/study/matrix"
+	"github.com/reckon-bench/reckon/results/study/matrix/index"
+)
+
+// A run that ended while nobody was left to note it is taken in; one that is half written is put
+// aside.
+func TestResumeAdopts(t *testing.T) {
+	f, cells := parsed(t, small)
+	d, err := Create(filepath.Join(t.TempDir(), "m"), f, cells, matrix.Shard{}, "test")
+	must(t, err)
+	whole, half, other := d.Index.Cells[2], d.Index.Cells[3], d.Index.Cells[4]
+	record(t, d, whole, invented(whole))
+	record(t, d, half, invented(half))
+	must(t, os.Remove(d.Path(index.CellsDir, half.Name, "summary.json")))
+	s := invented(other)
+	s.Seed++
+	record(t, d, other, s) // a run, but not of this cell
+	opened, err := Open(d.Path())
+	must(t, err)
+	if want := half.Name + ": its run is incomplete and was ignored"; !slices.Contains(opened.Index.Notes, want) {
+		t.Errorf("notes %q", opened.Index.Notes)
+	}
+	again, err := Resume(d.Path())
+	must(t, err)
+	for _, c := range again.Index.Cells {
+		if (c.State == index.Finished) != (c.Name == whole.Name) {
+			t.Errorf("%s is %s", c.Name, c.State)
+		}
+	}
+	for _, c := range []*index.Cell{half, other} {
+		if _, err := os.Stat(again.Path(index.AsideDir, c.Name, "1", "plan.json")); err != nil {
+			t.Errorf("%s was not kept: %v", c.Name, err)
+		}
+	}
+}
+
+// The numbers of finished cells are those of their runs, not what an earlier version of reckon made of them.
+func TestResumeReadsFinishedRuns(t *testing.T) {
+	d := finished(t, filepath.Join(t.TempDir(), "m"), small, matrix.Shard{})
+	c := d.Index.Cells[0]
+	want := *c.Outcome.Metrics.Unavailability
+	c.Outcome.Metrics.Unavailability, c.Outcome.Metrics.Censored = ptr(1.0), true
+	c.Outcome.Took, c.Outcome.Attempts = 7, []index.Attempt{{Verdict: results.StatusHarness}}
+	must(t, d.writeIndex())
+	again, err := Resume(d.Path())
+	must(t, err)
+	o := again.Index.Cells[0].Outcome
+	if *o.Metrics.Unavailability != want || o.Metrics.Censored || o.Took != 7 || len(o.Attempts) != 1 {
+		t.Errorf("%+v, after %v s and %d attempts; want an outage of %v ms", o.Metrics, o.Took, len(o.Attempts), want)
+	}
+}
+
+// A matrix that is interrupted cuts its runs short: they are run again on resuming, but for those
+// that broke a promise before.
+func TestInterruptedRuns(t *testing.T) {
+	const valid, invalid, unknown = results.StatusValid, results.StatusInvalid, results.StatusUnknown
+	for _, tc := range []struct {
+		name        string
+		verdict     results.Status
+		interrupted bool
+		report      bool
+		mustFail    bool
+		want        index.State
+	}{
+		{"interrupted", unknown, true, true, false, index.Interrupted},
+		{"interrupted before its report", invalid, true, false, false, index.Finished},
+		{"not drawn any more", valid, false, false, false, index.Interrupted},
+		{"just ended", valid, false, true, false, index.Finished},
+		{"invalid before", invalid, true, true, false, index.Finished},
+		{"broke one as it was to", invalid, true, true, true, index.Interrupted},
+	} {
+		f, cells := parsed(t, small)
+		d, err := Create(filepath.Join(t.TempDir(), "m"), f, cells, matrix.Shard{}, "test")
+		must(t, err)
+		ctx, cancel := context.WithCancel(t.Context())
+		var c *index.Cell
+		must(t, d.Run(ctx, Options{Jobs: 1, Start: func(_ context.Context, next *index.Cell, _, _ string) Exit {
+			c = next
+			c.MustFail = tc.mustFail
+			s := invented(c)
+			s.Verdict, s.Interrupted = tc.verdict, tc.interrupted
+			if tc.report {
+				record(t, d, c, s)
+			} else {
+				recordWithoutReport(t, d, c, s)
+			}
+			cancel()
+			return Exit{}
+		}}))
+		if c.State != tc.want {
+			t.Errorf("%s: %s", tc.name, c.State)
+		}
+		c.State, c.Outcome = index.Waiting, nil // as where nobody was left to note it
+		if _, ok := d.adopt(c); ok != (tc.want == index.Finished) {
+			t.Errorf("%s: taken in on resuming: %t", tc.name, ok)
+		}
+	}
+}
+
+// What a system's word named exactly when a matrix was begun is what every run is of, and what a
+// run must be of to be taken in.
+func TestExactSystem(t *testing.T) {
+	f, cells := parsed(t, "{system: etcd@v3.5, topology: simple, workload: uniform, fault: none, repeats: 3}")
+	for _, c := range cells {
+		must(t, c.Pin("etcd@v3.5.2"))
+	}
+	d, err := Create(filepath.Join(t.TempDir(), "m"), f, cells, matrix.Shard{}, "test")
+	must(t, err)
+	for i, word := range []string{"etcd@v3.5.2", "etcd@v3.5.3"} {
+		s := invented(d.Index.Cells[i])
+		s.Words = append([]string{word}, s.Words[1:]...)
+		record(t, d, d.Index.Cells[i], s)
+	}
+	again, err := Resume(d.Path())
+	must(t, err)
+	for i, want := range []index.State{index.Finished, index.Waiting, index.Waiting} {
+		c := again.Index.Cells[i]
+		if c.State != want || c.Words.System != "etcd@v3.5" || c.Arguments()[0] != "etcd@v3.5.2" || c.Plan().Words.System != "etcd@v3.5.2" {
+			t.Errorf("%s is %s, of %s, planned as %s, run as %q", c.Name, c.State, c.System, c.Plan().Words, c.Arguments())
+		}
+	}
+	joined, err := Merge(filepath.Join(t.TempDir(), "joined"), []string{d.Path()})
+	must(t, err)
+	if c := joined.Index.Cells[2]; c.System != "etcd@v3.5.2" {
+		t.Errorf("joined, the cell that is left is of %q", c.System)
+	}
+}
+
+// What a matrix does not fit together with is refused.
+func TestOpenRefuses(t *testing.T) {
+	d := finished(t, filepath.Join(t.TempDir(), "m"), small, matrix.Shard{})
+	d.Index.Cells[1].Seed++
+	must(t, d.writeIndex())
+	if _, err := Resume(d.Path()); err == nil || !strings.Contains(err.Error(), "does not match its matrix.yaml") {
+		t.Errorf("a changed seed gave %v", err)
+	}
+	must(t, os.WriteFile(d.Path(index.MatrixFile), []byte(small+"# changed\n"), 0o666))
+	if _, err := Open(d.Path()); err == nil || !strings.Contains(err.Error(), "was changed since it was begun") {
+		t.Errorf("a changed file gave %v", err)
+	}
+}
+
+// An index is read from wherever a CI service kept it: cells that are nothing, or have nothing, are
+// refused by their place.
+func TestOpenRefusesEmptyCells(t *testing.T) {
+	for _, cells := range []string{"[null]", "[{}]", `[{"state": "finished"}, null]`} {
+		d := finished(t, filepath.Join(t.TempDir(), "m"), small, matrix.Shard{})
+		text := fmt.Sprintf(`{"version": %d, "sha256": %q, "shard": "1/1", "cells": %s}`, index.Version, d.Index.Sum, cells)
+		must(t, os.WriteFile(d.Path(index.IndexFile), []byte(text), 0o666))
+		for what, open := range map[string]func() error{
+			"open":   func() error { _, err := Open(d.Path()); return err },
+			"resume": func() error { _, err := Resume(d.Path()); return err },
+			"merge":  func() error { _, err := Merge(filepath.Join(t.TempDir(), "joined"), []string{d.Path()}); return err },
+		} {
+			if err := open(); err == nil || !strings.Contains(err.Error(), "cell 1 is empty") {
+				t.Errorf("%s of cells %s: %v", what, cells, err)
+			}
+		}
+	}
+}
+
+// interrupted returns a matrix that was interrupted when its first run had not begun to record, and
+// its second had.
+func interrupted(t *testing.T) *Dir {
+	t.Helper()
+	f, cells := parsed(t, small)
+	d, err := Create(filepath.Join(t.TempDir(), "m"), f, cells, matrix.Shard{}, "test")
+	must(t, err)
+	ctx, cancel := context.WithCancel(t.Context())
+	var both sync.WaitGroup
+	both.Add(2)
+	must(t, d.Run(ctx, Options{Jobs: 2, Start: func(_ context.Context, c *index.Cell, _, _ string) Exit {
+		both.Done()
+		both.Wait()
+		if c.Order == 2 {
+			record(t, d, c, results.Summary{Definitions: results.DefinitionsVersion, Verdict: results.StatusUnknown, Interrupted: true})
+		}
+		cancel()
+		return Exit{}
+	}}))
+	for i, want := range []index.State{index.Waiting, index.Interrupted} {
+		if c := d.Index.InOrder()[i]; c.State != want {
+			t.Errorf("%s is %s", c.Name, c.State)
+		}
+	}
+	return d
+}
+
+// A cell whose verdict was harness is run again by a later session that allows more attempts, and a
+// session of limited time leaves cells to the next.
+func TestLaterSessionRetriesHarness(t *testing.T) {
+	d, _ := run(t, small, Options{Jobs: 1}, func(c *index.Cell, _ int) *results.Summary {
+		out := ran(results.StatusValid, 100, ptr(1.0))
+		if c.Number <= 2 {
+			out = ran(results.StatusHarness, 100, ptr(1.0))
+		}
+		return &out
+	})
+	for session, want := range []int{1, 0} { // cells with a harness verdict that are left
+		again, err := Resume(d.Path())
+		must(t, err)
+		s := &starter{t: t, dir: again, comes: func(c *index.Cell, _ int) *results.Summary { s := invented(c); return &s }, tried: map[string]int{}}
+		must(t, again.Run(t.Context(), Options{Jobs: 1, RetryHarness: 1, Within: time.Nanosecond, Start: s.start}))
+		if len(s.tried) != 1 || again.Index.Unfinished != want {
+			t.Errorf("session %d ran %v and left %d, want one run and %d left", session+1, s.tried, again.Index.Unfinished, want)
+		}
+	}
+	last, err := Open(d.Path())
+	must(t, err)
+	for _, c := range last.Index.Cells[:2] {
+		if o := c.Outcome; o.Verdict == results.StatusHarness || len(o.Attempts) != 1 {
+			t.Errorf("%s: %s after %d earlier attempts", c.Name, o.Verdict, len(o.Attempts))
+		}
+	}
+}

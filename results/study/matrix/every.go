@@ -1,0 +1,198 @@
+package matrix
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/spf13/pflag"
+
+	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/plan"
+	"github.com/reckon-bench/reckon/reckon/plan/trait"
+)
+
+// Values of the fault axis that stand for registered words instead of naming one.
+const (
+	allWords   = "all"    // every registered word that real clusters can suffer
+	otherWords = "others" // every one of those that no product of the file names
+)
+
+// registeredFaults returns the fault words that real clusters can suffer, in order of name.
+func registeredFaults() (names []string) {
+	for _, w := range reckon.RealFaults() {
+		names = append(names, w.Name)
+	}
+	return names
+}
+
+// namedFaults returns the fault words that the file's products name, under their registered names.
+func (f *File) namedFaults() map[string]bool {
+	named := map[string]bool{}
+	for _, b := range f.products {
+		a, _ := b.axis("fault")
+		for _, v := range a.values {
+			if w, err := reckon.Faults.Lookup(v.String()); err == nil {
+				named[w.Name] = true
+			}
+		}
+	}
+	return named
+}
+
+// expand returns the file's products with `all` and `others` replaced by words, and each followed
+// by the trials of words that cannot be in it. A word with which no cell can be planned
+// (corrupt-data where no workload writes files) is left out and noted. used marks the exclusions
+// that match a cell of such a word.
+func (f *File) expand(used []bool) (products []product, err error) {
+	f.notes = nil
+	if f.basis.Faults == nil && f.hasFaultSet() {
+		f.basis.Faults = registeredFaults()
+	}
+	for i, b := range f.products {
+		b.simulated = f.Simulated
+		b.entry = i
+		a, _ := b.axis("fault")
+		if a.set == "" {
+			products = append(products, b)
+			continue
+		}
+		if b.with(axis{name: "fault", values: []value{{"none"}}}).size() > maxCells {
+			return nil, f.tooMany(b)
+		}
+		words := f.words(b, a, func(c *Cell, removed plan.Flags) bool {
+			return !b.include && f.matchExcludes(c, removed, used)
+		})
+		for _, r := range words.refused {
+			f.notes = append(f.notes, fmt.Sprintf("%s:%d: fault: %s leaves out %s", f.Name, a.line, a.set, r))
+		}
+		values := slices.Concat(a.values, words.fit)
+		if len(values) == 0 && len(words.trials) == 0 {
+			why := slices.Concat(words.refused, []string{"the file names every fault itself"})[0]
+			return nil, fmt.Errorf("%s:%d: fault: %s: no fault is left: %s", f.Name, a.line, a.set, why)
+		}
+		if len(values) > 0 {
+			products = append(products, b.with(axis{name: a.name, values: values, line: a.line}))
+		}
+		products = append(products, words.trials...)
+	}
+	return products, nil
+}
+
+// brought are the words that `all` or `others` bring to a product.
+type brought struct {
+	fit     []value   // those that it suits
+	trials  []product // those that run with their own trial, or in some cells only
+	refused []string  // those that are left out, and why
+}
+
+// An exclusion reports whether a cell is left out. removed has the file's flags that the cell does not take.
+type exclusion func(c *Cell, removed plan.Flags) bool
+
+// words returns the words that the axis adds to its values.
+func (f *File) words(b product, a axis, exclude exclusion) (all brought) {
+	named := f.namedFaults()
+	for _, name := range registeredFaults() {
+		v := value{name}
+		if a.set == otherWords && named[name] || slices.ContainsFunc(a.values, func(w value) bool { return w.String() == name }) {
+			continue
+		}
+		if !slices.Contains(f.basis.Faults, name) {
+			all.refused = append(all.refused, name+": the matrix was begun without it")
+			continue
+		}
+		one := b.with(axis{name: "fault", values: []value{v}, line: a.line})
+		err := one.refuse(exclude)
+		// A spike is left out of just those cells that it does not fit. Files that are older than this fault do not
+		// exclude it, and must still be accepted.
+		if err == nil && trait.Has(name, trait.RaisesLoad) {
+			if some, why := one.plannable(exclude); why != nil {
+				all.trials = append(all.trials, some...)
+				all.refused = append(all.refused, fmt.Sprintf("%s in some cells: %v", name, why))
+				continue
+			}
+		}
+		if err == nil {
+			all.fit = append(all.fit, v)
+			continue
+		}
+		if trial, ok := one.trial(name); ok && b.trials {
+			if err = trial.refuse(exclude); err == nil {
+				all.trials = append(all.trials, trial)
+				continue
+			}
+		}
+		all.refused = append(all.refused, fmt.Sprintf("%s: %v", name, err))
+	}
+	return all
+}
+
+// plannable returns a product for each combination of values that can be planned, and the first error of the others.
+func (b product) plannable(exclude exclusion) (fit []product, first error) {
+	i := slices.IndexFunc(b.axes, func(a axis) bool { return len(a.values) > 1 })
+	if i < 0 {
+		if err := b.refuse(exclude); err != nil {
+			return nil, err
+		}
+		return []product{b}, nil
+	}
+	a := b.axes[i]
+	for _, v := range b.axes[i].values {
+		a.values = []value{v}
+		some, err := b.with(a).plannable(exclude)
+		fit, first = append(fit, some...), cmp.Or(first, err)
+	}
+	return fit, first
+}
+
+// trial returns the product with what the fault's own trial sets in place of what the file does; ok
+// is false for a fault that states none.
+func (b product) trial(fault string) (tried product, ok bool) {
+	w, err := reckon.Faults.Lookup(fault)
+	if err != nil {
+		return b, false
+	}
+	t, ok := w.New(pflag.NewFlagSet(fault, pflag.ContinueOnError)).(reckon.Trialer)
+	if !ok {
+		return b, false
+	}
+	trial := t.Trial()
+	if trial.Topology != "" {
+		b = b.with(axis{name: "topology", values: []value{{trial.Topology}}, line: b.line})
+	}
+	if trial.Workload != "" {
+		b = b.with(axis{name: "workload", values: []value{{trial.Workload}}, line: b.line})
+	}
+	for _, name := range sortedKeys(trial.Flags) {
+		b = b.with(axis{name: name, values: []value{trial.Flags[name]}, line: b.line})
+	}
+	b.invalid = trial.Invalid
+	return b, true
+}
+
+// with returns a copy of the product with the axis in place of the one of its name.
+func (b product) with(a axis) product {
+	b.axes = slices.Clone(b.axes)
+	b.set(a)
+	return b
+}
+
+// refuse returns nil where some cell of the product can be planned, or where all are excluded; else
+// the planner's first error. Each cell gets only the flags that it takes.
+func (b product) refuse(exclude exclusion) (first error) {
+	b.repeats = 1
+	filter := newFlagFilter()
+	for c := range b.cells() {
+		if exclude(c, filter.strip(c)) {
+			continue
+		}
+		err := c.makePlan()
+		if err == nil {
+			return nil
+		}
+		if first == nil {
+			first = err
+		}
+	}
+	return first
+}

@@ -1,0 +1,27 @@
+package matrix
+
+import (
+	"fmt"
+	"maps"
+	"testing"
+)
+
+// README shows the example's command above the figure of the longer study.
+func TestMainStudyHasTheConfigurationsOfItsExample(t *testing.T) {
+	t.Chdir("../../..")
+	configurations := func(path string) map[string]bool {
+		f, err := Read(path)
+		must(t, err)
+		cells, err := f.Cells()
+		must(t, err)
+		all := map[string]bool{}
+		for _, c := range cells {
+			all[fmt.Sprint(c.Words, c.Flags)] = true
+		}
+		return all
+	}
+	got, want := configurations("scripts/studies/readme/faults.yaml"), configurations("examples/faults.yaml")
+	if !maps.Equal(got, want) {
+		t.Errorf("got the configurations %v, want %v", got, want)
+	}
+}

@@ -1,0 +1,45 @@
+package index
+
+import (
+	"slices"
+
+	"github.com/reckon-bench/reckon/reckon/plan"
+	"github.com/reckon-bench/reckon/results/study/matrix"
+)
+
+// allCells returns the cells of all shards, in the order of the file.
+func (x *Index) allCells() []*matrix.Cell {
+	all := slices.DeleteFunc(slices.Clone(x.OtherCells), func(c *matrix.Cell) bool { return c == nil })
+	for _, c := range x.Cells {
+		all = append(all, c.Cell)
+	}
+	slices.SortStableFunc(all, func(a, b *matrix.Cell) int { return a.Number - b.Number })
+	return all
+}
+
+// ExposesSecrets reports whether an earlier release has stored secrets in the cells' flags.
+func (x *Index) ExposesSecrets() bool {
+	secrets := plan.WithheldSecrets{}
+	for _, c := range x.Cells {
+		secrets.MaskFlags(c.Flags)
+	}
+	return len(secrets) > 0
+}
+
+// MaskSecrets gives the configurations of an earlier release's matrix the flags and names that they would have today.
+func (x *Index) MaskSecrets() {
+	if !x.ExposesSecrets() {
+		return
+	}
+	secrets, cells := plan.WithheldSecrets{}, x.allCells()
+	for _, c := range cells {
+		c.Flags = secrets.MaskFlags(c.Flags)
+	}
+	x.Dimensions = matrix.Dimensions(cells)
+	if x.Baseline != nil {
+		filter := plan.NewWithheldFilter(secrets)
+		for i, c := range x.Baseline.Changes {
+			x.Baseline.Changes[i].Configuration = filter.RedactNamed(c.Configuration)
+		}
+	}
+}

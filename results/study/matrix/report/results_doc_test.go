@@ -1,0 +1,36 @@
+package report
+
+import (
+	"encoding/csv"
+	"os"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/reckon-bench/reckon/results/judge/measure"
+	"github.com/reckon-bench/reckon/results/study/matrix/index"
+)
+
+// docs/files.md names every column of matrix.csv, except those that are named after a measure.
+func TestColumnsAreDocumented(t *testing.T) {
+	doc, err := os.ReadFile("../../../../docs/files.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, section, _ := strings.Cut(string(doc), "\n## matrix.csv\n")
+	section, _, _ = strings.Cut(section, "\n## ")
+	b, err := CSV(&index.Index{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	columns, err := csv.NewReader(strings.NewReader(string(b))).Read()
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, c := range columns {
+		ofMeasure := slices.ContainsFunc(measure.All(), func(m measure.Measure) bool { return m.Column() == c })
+		if !ofMeasure && !strings.Contains(section, "`"+c+"`") {
+			t.Errorf("docs/files.md does not name the column `%s` of matrix.csv", c)
+		}
+	}
+}

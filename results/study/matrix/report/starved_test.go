@@ -1,0 +1,67 @@
+package report
+
+import (
+	"bytes"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/reckon-bench/reckon/results"
+	"github.com/reckon-bench/reckon/results/study/matrix"
+	"github.com/reckon-bench/reckon/results/study/matrix/index"
+)
+
+func TestJUnitHasTheWarnings(t *testing.T) {
+	const warning = "warning: other work starved the nodes"
+	for _, verdict := range []results.Status{results.StatusValid, results.StatusHarness, results.StatusInvalid} {
+		for want, doubts := range [][]results.Doubt{nil, {results.DoubtStarved}} {
+			s := results.Summary{Verdict: verdict, Answer: "A headline.", Findings: results.Findings{Doubts: doubts}}
+			c := index.Cells([]*matrix.Cell{{Name: "c"}})[0]
+			c.State, c.Outcome = index.Finished, index.Judge(c, s)
+			ofMatrix, err := JUnit(&index.Index{Cells: []*index.Cell{c}})
+			if err != nil {
+				t.Fatal(err)
+			}
+			ofRun, err := SingleJUnit(s, time.Time{})
+			if err != nil {
+				t.Fatal(err)
+			}
+			for _, text := range [][]byte{ofMatrix, ofRun} {
+				if got := min(1, bytes.Count(text, []byte(warning))); got != want {
+					t.Errorf("%s with %v: got %d warnings, want %d:\n%s", verdict, doubts, got, want, text)
+				}
+			}
+		}
+	}
+}
+
+func TestJUnitGate(t *testing.T) {
+	for _, tc := range []struct {
+		regressions, starved int
+		failure, hasError    bool
+	}{{0, 0, false, false}, {1, 0, true, false}, {0, 1, false, true}, {1, 1, true, false}} {
+		b := &index.Baseline{Gate: true, Regressions: tc.regressions, Starved: tc.starved}
+		got := newSuite(&index.Index{Baseline: b}).Cases[0]
+		if (got.Failure != nil) != tc.failure || (got.Error != nil) != tc.hasError {
+			t.Errorf("got failure %v and error %v, want %+v", got.Failure, got.Error, tc)
+		}
+	}
+}
+
+func TestCellsThatDidNotPassComeFirst(t *testing.T) {
+	x := varied()
+	x.Notes = []string{"a note of the matrix"}
+	x.Baseline = &index.Baseline{Gate: true, Matrices: 3, Notes: []string{"a note of the gate"}}
+	for name, render := range map[string]func(*index.Index) ([]byte, error){"page": plainPage, "summary": plainMarkdown} {
+		text, err := render(x)
+		if err != nil {
+			t.Fatal(err)
+		}
+		before, after, _ := strings.Cut(string(text), "Not passed")
+		for _, later := range []string{"a note of the gate", "a note of the matrix", "exit status 3"} {
+			if strings.Contains(before, later) || !strings.Contains(after, later) {
+				t.Errorf("%s: got %q before the heading Not passed or nowhere, want it after", name, later)
+			}
+		}
+	}
+}

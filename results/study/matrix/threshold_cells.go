@@ -1,0 +1,141 @@
+package matrix
+
+import (
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/reckon-bench/reckon/results"
+	"github.com/reckon-bench/reckon/results/judge/measure"
+	"github.com/reckon-bench/reckon/results/study/plotspec"
+)
+
+// limits returns the thresholds that apply to the cell, in order of measure.
+func (f *File) limits(c *Cell) (all []measure.Threshold) {
+	byKey := map[string][]Threshold{}
+	for _, t := range f.thresholds {
+		if !f.basis.StrictThresholds {
+			t.Threshold = withFormerMeaning(t.Threshold)
+		}
+		if t.where.matches(c) {
+			byKey[t.key()] = append(byKey[t.key()], t)
+		}
+	}
+	for _, key := range sortedKeys(byKey) {
+		applying := byKey[key][len(byKey[key])-1:]
+		if f.basis.StrictThresholds {
+			applying = narrowest(byKey[key])
+		}
+		for _, t := range applying {
+			if !slices.ContainsFunc(all, t.isSame) {
+				all = append(all, t.Threshold)
+			}
+		}
+	}
+	return all
+}
+
+// narrowest returns those of one cell's thresholds on one measure that no other overrides.
+func narrowest(matching []Threshold) []Threshold {
+	kept := slices.DeleteFunc(slices.Clone(matching), func(t Threshold) bool {
+		return slices.ContainsFunc(matching, t.isWiderThan)
+	})
+	last := kept[len(kept)-1].where
+	return slices.DeleteFunc(kept, func(t Threshold) bool { return !t.where.within(last) })
+}
+
+func (t Threshold) isWiderThan(other Threshold) bool {
+	return other.where.within(t.where) && !t.where.within(other.where)
+}
+
+func (t Threshold) isSame(limit measure.Threshold) bool { return limit.Text == t.Text }
+
+// withFormerMeaning returns the threshold as an earlier release judged it. An older key keeps its text.
+func withFormerMeaning(t measure.Threshold) measure.Threshold {
+	then, err := measure.ParseThreshold(results.KeepMeaning(ruleOf(t)))
+	if err != nil {
+		return t
+	}
+	if ruleOf(t) != t.Text {
+		then.Text = t.Text
+	}
+	return then
+}
+
+// ruleOf returns the threshold as a run's flag has it.
+func ruleOf(t measure.Threshold) string {
+	key, value, _ := strings.Cut(t.Text, " ")
+	if former[key] == "" {
+		return t.Text
+	}
+	limit, _ := strconv.ParseFloat(value, 64) // it was parsed with the file
+	if t.IsValueOnly() {
+		return formerRule(key, limit) + results.ValueOnly
+	}
+	return formerRule(key, limit)
+}
+
+// ThresholdArguments returns the cell's thresholds as flags of its run.
+func (c *Cell) ThresholdArguments() (args []string) {
+	for _, t := range c.limits {
+		args = append(args, "--threshold="+ruleOf(t))
+	}
+	return args
+}
+
+// ReviseThresholds gives an edited file today's rules for thresholds, unless it has the thresholds of the stored file.
+// That is nil if it is not known.
+func (f *File) ReviseThresholds(stored *File) {
+	isSame := func(a, b Threshold) bool { return a.Text == b.Text && a.where.String() == b.where.String() }
+	if stored == nil || !slices.EqualFunc(f.thresholds, stored.thresholds, isSame) {
+		f.basis.StrictThresholds = true
+	}
+}
+
+// appliesTo reports whether the threshold selects the cell, and no other limit replaces it there.
+func (t Threshold) appliesTo(c *Cell) bool {
+	return t.where.matches(c) && slices.ContainsFunc(c.limits, t.isSame)
+}
+
+// checkCellThresholds returns an error if a threshold selects what the planned cell lacks, or is ambiguous.
+func (f *File) checkCellThresholds(c *Cell) error {
+	if err := measure.CheckThresholds(c.limits, c.plan.Setting); err != nil || !f.basis.StrictThresholds {
+		return err
+	}
+	return measure.CheckUnambiguous(c.limits, c.plan.Options.SLO != nil)
+}
+
+// checkThresholdsHaveFaults refuses a threshold on the effects of a fault that applies only to cells without one. Such a
+// cell is a control, and meets any limit on a phase that it lacks.
+func (f *File) checkThresholdsHaveFaults(cells []*Cell) error {
+	for _, t := range f.thresholds {
+		whole, isOfPhase := plotspec.WholeRun(t.Measure, "none")
+		needsFault := isOfPhase || slices.Contains([]string{"ttr", "after heal", "rejoin"}, t.Measure.Called())
+		selectsFault := func(c *Cell) bool { return c.Words.Fault != "none" && t.where.matches(c) }
+		isIdle := slices.ContainsFunc(cells, t.where.matches) && !slices.ContainsFunc(cells, selectsFault)
+		if !needsFault || !isIdle || !f.basis.StrictThresholds {
+			continue
+		}
+		advice := "remove it"
+		if isOfPhase {
+			advice = "for the whole run, limit " + whole.Called()
+		}
+		return fmt.Errorf("%s:%d: thresholds: %q limits nothing, as none of its runs has a fault; %s",
+			f.Name, t.where.line, t.Text, advice)
+	}
+	return nil
+}
+
+// overriddenThresholds returns a warning for each threshold that a later, overlapping one replaces in all its cells.
+func (f *File) overriddenThresholds(cells []*Cell) (warnings []string) {
+	for _, t := range f.thresholds {
+		hasException := func(other Threshold) bool { return other.key() == t.key() && t.isWiderThan(other) }
+		isReplaced := slices.ContainsFunc(cells, t.where.matches) && !slices.ContainsFunc(cells, t.appliesTo)
+		if isReplaced && f.basis.StrictThresholds && !slices.ContainsFunc(f.thresholds, hasException) {
+			warnings = append(warnings, fmt.Sprintf("threshold %q on line %d applies to no cell, as a later one "+
+				"selects them too; move it below that one", t.Text, t.where.line))
+		}
+	}
+	return warnings
+}

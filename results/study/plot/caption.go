@@ -1,0 +1,275 @@
+package plot
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"unicode"
+
+	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/reckon/lib/human"
+	"github.com/reckon-bench/reckon/reckon/link"
+	"github.com/reckon-bench/reckon/results"
+	"github.com/reckon-bench/reckon/results/judge/conditions"
+	"github.com/reckon-bench/reckon/results/judge/measure"
+	"github.com/reckon-bench/reckon/results/show/scorecard"
+	"github.com/reckon-bench/reckon/results/study/compare"
+	"github.com/reckon-bench/reckon/results/study/plotspec"
+)
+
+// captionSuffix ends the name of the file with a figure's caption.
+const captionSuffix = ".caption.txt"
+
+// caption returns what a paper must say about the figure, one sentence in each line. The first is its title.
+func (s *sheet) caption() string {
+	lines := []string{
+		s.chart.Title + ".", s.setupText(), s.linksText(), s.fabricText(), s.clientText(),
+		s.argumentsText(), s.faultsText(),
+	}
+	if !s.isOverview {
+		lines[0] = s.axesText()
+		lines = append(lines, s.runsText(), s.sloText())
+	}
+	lines = slices.DeleteFunc(lines, func(line string) bool { return line == "" })
+	if s.hasWindows {
+		lines = append(lines, "Each value covers "+human.Length(s.window.Seconds()*1e3)+".")
+		if s.Window == 0 && len(faultStarts(s.group.runs...)) > 0 {
+			lines = append(lines, "A window begins at each injection, so some are shorter or longer.")
+		}
+	}
+	for _, note := range slices.Concat(s.explanations, s.chart.Notes) {
+		if !slices.Contains(lines, note) {
+			lines = append(lines, note)
+		}
+	}
+	return history.Printable(strings.Join(lines, "\n")) + "\n"
+}
+
+// axesText says what is drawn against what.
+func (s *sheet) axesText() string {
+	var parts, labels []string
+	for i, p := range s.chart.Panels {
+		label := p.Y
+		if g := link.TrafficGroup(label); g == link.TrafficBetweenNodes || g == link.TrafficWithClients {
+			label = "traffic of " + label
+		}
+		labels = append(labels, label)
+		if x := p.Plot.X.Label.Text; i+1 == len(s.chart.Panels) || s.chart.Panels[i+1].Plot.X.Label.Text != x {
+			parts = append(parts, strings.Join(labels, ", ")+" against "+x)
+			labels = nil
+		}
+	}
+	text := strings.Join(parts, "; ")
+	selection := conditions.WithTypedTimelines(s.group.name)
+	for _, name := range slices.Sorted(maps.Keys(s.Where)) {
+		selection += ", " + name + " " + strings.Join(s.Where[name], " or ")
+	}
+	if selection != "" {
+		text += ", for " + strings.TrimPrefix(selection, ", ")
+	}
+	title := []rune(text + ".")
+	if !unicode.IsDigit(title[1]) { // p99 keeps its case
+		title[0] = unicode.ToUpper(title[0])
+	}
+	return string(title)
+}
+
+// setupText returns the parts of the scorecard's setup that all runs have in common, or "" if there are none.
+func (s *sheet) setupText() string {
+	var common []string
+	for i, r := range s.group.runs {
+		parts := scorecard.SetupItems(r.Setup(), r.Axes["system"])
+		if i == 0 {
+			common = slices.Clone(parts)
+		}
+		common = slices.DeleteFunc(common, func(part string) bool { return !slices.Contains(parts, part) })
+	}
+	if len(common) == 0 {
+		return ""
+	}
+	return "Setup: " + strings.Join(common, ", ") + "."
+}
+
+// linksText gives the latencies of each topology, if they differ and so are not in the setup.
+func (s *sheet) linksText() string {
+	var parts, ranges []string
+	for _, g := range groups(s.group.runs, []string{"topology"}) {
+		var ms []float64
+		for _, r := range g.runs {
+			if ends := r.Setup().LinkLatency; ends != nil {
+				ms = append(ms, ends[:]...)
+			}
+		}
+		if len(ms) > 0 {
+			ranges = append(ranges, scorecard.LengthRange([2]float64{slices.Min(ms), slices.Max(ms)}))
+			parts = append(parts, g.name+" "+ranges[len(ranges)-1])
+		}
+	}
+	if len(ranges) == 0 || strings.Contains(s.setupText(), "links "+ranges[0]) {
+		return ""
+	}
+	return "Links, one way: " + strings.Join(parts, "; ") + "."
+}
+
+// fabricNames has what a caption calls the values of --links.
+var fabricNames = map[string]string{
+	"netem": "tc netem", "userspace": "reckon's switch", "direct": "reckon's switch (direct)",
+}
+
+// fabricText names what carried the packets of the real runs. Simulated and observed runs have no fabric.
+func (s *sheet) fabricText() string {
+	runs := compare.WholeRuns(s.group.runs)
+	counts := map[string]int{}
+	for _, r := range runs {
+		if fabric := r.Conditions().Fabric; fabric != "" {
+			counts[cmp.Or(fabricNames[fabric], fabric)]++
+		}
+	}
+	var parts []string
+	for _, name := range slices.Sorted(maps.Keys(counts)) {
+		if counts[name] < len(runs) {
+			name += " in " + human.CountOf(counts[name], "run")
+		}
+		parts = append(parts, name)
+	}
+	if len(parts) == 0 {
+		return ""
+	}
+	return "Fabric: " + strings.Join(parts, "; ") + "."
+}
+
+// clientText says that reckon's etcd client is tuned, if any run used it. An application's outage may be longer.
+func (s *sheet) clientText() string {
+	runs := compare.WholeRuns(s.group.runs)
+	tuned := slices.DeleteFunc(slices.Clone(runs), func(r compare.Run) bool { return !usesTunedClient(r) })
+	if len(tuned) == 0 {
+		return ""
+	}
+	subject := "Client"
+	if len(tuned) < len(runs) {
+		subject += " in " + human.CountOf(len(tuned), "run")
+	}
+	return subject + ": reckon's own, which is tuned to reconnect sooner than etcd's Go client does by default."
+}
+
+// usesTunedClient reports whether the run is real, and reached its store through reckon's etcd client. Every variant of
+// etcd has the flag --client-keepalive. gossip serves etcd's API to the same client.
+func usesTunedClient(r compare.Run) bool {
+	hasEtcdAPI := valueOf(r, "client-keepalive") != "" || valueOf(r, "system") == "gossip"
+	return hasEtcdAPI && valueOf(r, "client-cmd") == "" && r.Conditions().Simulator == 0
+}
+
+// faultLabel returns the user's name for a fault: its label, or else its argument.
+func (l *layout) faultLabel(fault string) string {
+	return cmp.Or(l.labels[labelKey{"fault", fault}], fault)
+}
+
+// setupFlags returns the flags that the run's setup names.
+func setupFlags(r compare.Run) map[string]string {
+	if flags := r.Setup().Flags; flags != nil {
+		return *flags
+	}
+	return nil
+}
+
+// argumentsText names the arguments and the load of the runs, the flags that vary or select them, and those that the
+// setup of any run names.
+func (s *sheet) argumentsText() string {
+	axes := []string{"system", "topology", "workload", "fault", "duration", "rate", "in-flight"}
+	others := slices.Concat(slices.Collect(maps.Keys(s.varying)), slices.Collect(maps.Keys(s.Where)))
+	for _, r := range s.group.runs {
+		others = slices.AppendSeq(others, maps.Keys(setupFlags(r)))
+	}
+	for _, axis := range slices.Sorted(slices.Values(others)) {
+		if !slices.Contains(axes, axis) {
+			axes = append(axes, axis)
+		}
+	}
+	var parts []string
+	for _, axis := range axes {
+		values := map[string]bool{}
+		for _, r := range s.group.runs {
+			switch value := setupFlags(r)[axis]; {
+			case axis == conditions.TimelineFlag && value != "":
+				values[results.Quote(conditions.TimelineText(valueOf(r, axis)))] = true
+			case value != "" && s.varying[axis] == nil: // it is shortened, and has what the machine chose
+				values[value] = true
+			case axis != "rate" || !isClosedLoop(r):
+				values[valueOf(r, axis)] = true
+			}
+		}
+		if delete(values, ""); len(values) > 0 {
+			parts = append(parts, axis+" "+strings.Join(slices.SortedFunc(maps.Keys(values), compare.Natural), ", "))
+		}
+	}
+	if len(parts) == 0 {
+		return ""
+	}
+	return "Arguments: " + strings.Join(parts, "; ") + "."
+}
+
+// faultsText says what one injection of each fault did, and so how large the fault is by default.
+func (s *sheet) faultsText() string {
+	details := map[string]string{}
+	for _, r := range s.group.runs {
+		for _, k := range r.Conditions().Strikes {
+			if name := s.faultLabel(k.Fault); k.TookEffect() && !k.Control && details[name] == "" {
+				details[name] = k.Detail
+			}
+		}
+	}
+	var parts []string
+	for _, fault := range slices.Sorted(maps.Keys(details)) {
+		parts = append(parts, fault+" ("+details[fault]+")")
+	}
+	if len(parts) == 0 {
+		return ""
+	}
+	return "Faults, each with one of its injections: " + strings.Join(parts, "; ") + "."
+}
+
+func (s *sheet) runsText() string {
+	runs := compare.WholeRuns(s.group.runs)
+	var counts []int
+	for _, g := range groups(runs, slices.DeleteFunc([]string{s.X, s.Color, s.Columns}, plotspec.IsSliceAxis)) {
+		counts = append(counts, len(g.runs))
+	}
+	if len(counts) == 1 {
+		return fmt.Sprintf("Runs: %d.", counts[0])
+	}
+	return fmt.Sprintf("Runs: %d, with %s for each of %d configurations.",
+		len(runs), rangeText(counts, human.Count), len(counts))
+}
+
+func (s *sheet) sloText() string {
+	var limits []float64
+	for _, r := range s.group.runs {
+		if limit := s.sloOf(r); limit > 0 {
+			limits = append(limits, limit)
+		}
+	}
+	switch {
+	case len(limits) == 0:
+		return "SLO: none."
+	case slices.Min(limits) == slices.Max(limits):
+		return sloNote(limits[0], len(compare.WholeRuns(s.group.runs)))
+	}
+	return "SLO: each run has its own, " + rangeText(limits, human.Length) + "."
+}
+
+// sloNote states the limit, in milliseconds, that a number of runs share.
+func sloNote(limit float64, runs int) string {
+	if runs == 1 {
+		return "SLO: " + human.Length(limit) + "."
+	}
+	return "SLO: " + human.Length(limit) + " for all runs."
+}
+
+// sloOf returns the limit by which the figure judges the run, in milliseconds.
+func (s *sheet) sloOf(r compare.Run) float64 { return cmp.Or(s.commonSLO, r.Values[measure.SLO]) }
+
+func rangeText[T cmp.Ordered](values []T, format func(T) string) string {
+	return strings.Join(slices.Compact([]string{format(slices.Min(values)), format(slices.Max(values))}), " to ")
+}

@@ -1,0 +1,337 @@
+package plot
+
+import (
+	"fmt"
+	"math"
+	"slices"
+	"sort"
+
+	"gonum.org/v1/plot"
+	"gonum.org/v1/plot/plotter"
+	"gonum.org/v1/plot/vg"
+	"gonum.org/v1/plot/vg/draw"
+
+	"github.com/reckon-bench/reckon/reckon/lib/human"
+	"github.com/reckon-bench/reckon/results"
+	"github.com/reckon-bench/reckon/results/judge/measure"
+	"github.com/reckon-bench/reckon/results/judge/numbers"
+	"github.com/reckon-bench/reckon/results/judge/summary"
+	"github.com/reckon-bench/reckon/results/show/canvas"
+	"github.com/reckon-bench/reckon/results/study/compare"
+	"github.com/reckon-bench/reckon/results/study/plotspec"
+)
+
+// cdfSteps is how many quantiles a curve has.
+const cdfSteps = 1000
+
+// A distribution is what a CDF shows.
+type distribution struct {
+	of         measure.Measure // only its Quantity is set for the latencies of operations
+	population string          // what is counted: "runs"
+	label      string          // of the x axis
+	column     string          // of the table
+	missing    string          // what the runs lack if there are no values
+	// samples returns a sample for each run if each has a distribution of its own, or else one for all.
+	samples func([]compare.Run) ([]sample, error)
+}
+
+// A sample is the values of a distribution. Unanswered operations have none, and count as larger than all.
+type sample struct {
+	values     []float64
+	unanswered int
+}
+
+// distributionOf returns the distribution of the panel's measure over runs, or else that of the operations' latencies.
+func (s *sheet) distributionOf(p plotspec.Panel) distribution {
+	if len(p.Measures) == 0 {
+		return distribution{
+			population: "operations", label: "latency (ms)", column: "latency_ms",
+			missing: "acknowledged operations", samples: readLatencies, of: measure.Measure{Quantity: latencyQuantity},
+		}
+	}
+	m := p.Measures[0]
+	omits := func(r compare.Run) bool { return r.Unanswered[m.Name] > measure.NotableShare }
+	if m.OmitsUnanswered && slices.ContainsFunc(s.group.runs, omits) {
+		s.chart.Notes = append(s.chart.Notes, "A curve "+omissionKey+".")
+	}
+	isGap := func(r compare.Run) bool {
+		v, ok := r.Values[m.Name]
+		return ok && m.IsGap(r.Findings, v)
+	}
+	if slices.ContainsFunc(s.group.runs, isGap) {
+		s.chart.Notes = append(s.chart.Notes, "A run without such an outage counts with its longest gap.")
+	}
+	d := distribution{
+		of: m, population: "runs", label: s.yLabel(p.Measures), column: m.Column(), missing: m.Called(),
+		samples: func(runs []compare.Run) ([]sample, error) { return []sample{{values: measuredValues(runs, m)}}, nil },
+	}
+	if m.Short == measure.EachRecovery {
+		d.population = "injections"
+		d.samples = eachRecovery
+	}
+	return d
+}
+
+func eachRecovery(runs []compare.Run) ([]sample, error) {
+	var ms []float64
+	for _, r := range runs {
+		if _, isCurrent := r.Values[measure.TimeToRecover]; isCurrent {
+			ms = append(ms, r.Recoveries...)
+		}
+	}
+	return []sample{{values: ms}}, nil
+}
+
+// curveAxes returns what the colours and the dashes of a CDF stand for. Beside other panels, it has their colours.
+func (l *layout) curveAxes() (colour, dash string) {
+	switch {
+	case l.OnlyCDF():
+		return l.X, l.Color
+	case l.X == plotspec.Time || l.X == l.Color:
+		return l.Color, ""
+	}
+	return l.Color, l.X
+}
+
+// addCDF adds a panel with the distribution of each configuration over all its runs.
+func (s *sheet) addCDF(d distribution) error {
+	plots := s.newPlots()
+	colourAxis, dashAxis := s.curveAxes()
+	var all plotter.XYs
+	curves := make([][]plot.Plotter, len(plots))
+	for i, colour := range s.valuesOr(colourAxis) {
+		for k, dash := range s.valuesOr(dashAxis) {
+			for c, column := range s.columns {
+				samples, err := d.samples(runsWith(runsWith(column.runs, colourAxis, colour), dashAxis, dash))
+				if err != nil {
+					return err
+				}
+				pooled := poolSamples(samples)
+				if pooled.unanswered > 0 {
+					s.explain("A curve ends below 100% by the share of operations that were unanswered.")
+				}
+				points := cdfPoints(pooled)
+				if len(points) == 0 {
+					continue
+				}
+				all = append(all, points...)
+				s.addLatency(d.of, points[len(points)-1].X)
+				curves[c] = append(curves[c], curve{points, s.curveStyle(i, k)})
+				steps := rangeOfSamples(samples, points)
+				if len(samples) > 1 {
+					plots[c].Add(band{steps, s.curveStyle(i, k)})
+					s.explainCDFBand()
+				}
+				s.addCDFRows(column, colour, dash, d.column, points, steps)
+			}
+		}
+	}
+	if len(all) == 0 {
+		s.missing = append(s.missing, d.missing)
+		return nil
+	}
+	for c, p := range plots {
+		p.Add(curves[c]...) // above all bands
+	}
+	s.setCDFAxes(plots, all, d.label)
+	if slices.ContainsFunc(all, func(p plotter.XY) bool { return math.IsInf(p.X, 1) }) {
+		s.explain("A curve that ends below 100% has unbounded " + d.population + ".")
+	}
+	s.addPanel(plots, d.population+" (%)", s.cdfKeys())
+	return nil
+}
+
+func (s *sheet) explainCDFBand() {
+	s.hasBands = true
+	s.explain("A curve pools the operations of its runs, and its band covers the curves of the single runs.")
+	if !s.isBesideTime { // else the key of the lines has a band
+		s.addKey("range of the runs", style{color: canvas.Dark}.drawBandKey)
+	}
+}
+
+// curveKeys explains the colours of a CDF.
+func (s *sheet) curveKeys() []canvas.Key {
+	axis, _ := s.curveAxes()
+	return s.keysOf(axis, func(i int) style { return s.curveStyle(i, 0) })
+}
+
+// cdfKeys explains what the legend of the figure does not: the dashes, and the colours if shapes stand for measures
+// there.
+func (s *sheet) cdfKeys() (keys []canvas.Key) {
+	if len(s.legendMeasures()) > 0 && !s.numericX() && len(s.chart.Panels) > 0 {
+		keys = s.curveKeys()
+	}
+	_, axis := s.curveAxes()
+	for k, value := range s.varying[axis] {
+		keys = append(keys, style{color: canvas.Dark, dash: k}.lineKey(s.seriesLabel(axis, value)))
+	}
+	return keys
+}
+
+// setCDFAxes makes the axes cover the finite points.
+func (s *sheet) setCDFAxes(plots []*plot.Plot, points plotter.XYs, label string) {
+	least, leastPositive, high := math.Inf(1), math.Inf(1), 0.0
+	for _, p := range points {
+		least = min(least, p.X)
+		if p.X > 0 && !math.IsInf(p.X, 1) {
+			leastPositive, high = min(leastPositive, p.X), max(high, p.X)
+		}
+	}
+	if !s.XLimits.Overlap(least, high) {
+		s.emptyPanels++
+	}
+	for _, p := range plots {
+		canvas.LinearAxis(&p.Y, 0, 102, 6)
+		s.setContinuousX(&p.X, leastPositive, high*1.03, label)
+	}
+}
+
+// curveStyle returns a style that differs from the others in black and white too. Dashes repeat the colours, or else
+// symbols if the dashes stand for a second axis or the figure's legend has symbols.
+func (s *sheet) curveStyle(colour, dash int) style {
+	switch {
+	case s.X == plotspec.Time:
+		return s.seriesStyle(colour)
+	case s.OnlyCDF() && s.Color == "":
+		return style{color: colours[colour], dash: colour, pattern: colour, plain: true}
+	case s.Color == "":
+		return style{color: s.seriesStyle(0).color, dash: dash, pattern: dash, plain: true}
+	}
+	return style{color: colours[colour], shape: colour, dash: dash, pattern: colour, line: true}
+}
+
+// addCDFRows adds a curve and its band to the table. It has a file of its own beside other panels.
+func (s *sheet) addCDFRows(column *group, colour, dash, name string, points plotter.XYs, steps []rangeStep) {
+	colourAxis, dashAxis := s.curveAxes()
+	var head, first []string
+	if colourAxis != "" {
+		head, first = []string{colourAxis}, []string{colour}
+	}
+	if dashAxis != "" {
+		head, first = append(head, dashAxis), append(first, dash)
+	}
+	var rows [][]string
+	for i, p := range points {
+		cells := []string{decimal(p.X), decimal(p.Y), decimal(steps[i].lowest), decimal(steps[i].highest)}
+		rows = append(rows, slices.Concat(first, cells))
+	}
+	head = append(head, name, "percent")
+	table := "-cdf"
+	if s.OnlyCDF() {
+		table = ""
+	}
+	s.addRows(table, column, len(head), append(head, "min", "max"), rows...)
+}
+
+// poolSamples sorts the samples, and returns their union.
+func poolSamples(samples []sample) (all sample) {
+	for _, one := range samples {
+		slices.Sort(one.values)
+		all.values = append(all.values, one.values...)
+		all.unanswered += one.unanswered
+	}
+	slices.Sort(all.values)
+	return all
+}
+
+// percent returns the share of n values in the sample.
+func (s sample) percent(n int) float64 { return 100 * float64(n) / float64(len(s.values)+s.unanswered) }
+
+// cdfPoints returns the percentage of a sorted sample, on y, that is at most x.
+func cdfPoints(s sample) (points plotter.XYs) {
+	for i, v := range s.values {
+		if i == 0 || (i+1)*cdfSteps/len(s.values) > i*cdfSteps/len(s.values) {
+			points = append(points, plotter.XY{X: v, Y: s.percent(i + 1)})
+		}
+	}
+	return points
+}
+
+// rangeOfSamples returns the lowest and the highest percentage of any sorted sample, from each point to the next.
+func rangeOfSamples(samples []sample, points plotter.XYs) []rangeStep {
+	steps := make([]rangeStep, len(points))
+	for i, p := range points {
+		step := rangeStep{Span: canvas.Span{From: p.X, To: math.Inf(1)}, runs: len(samples)}
+		step.lowest = p.Y // equal values give several points at one x, which the range must include
+		if i+1 < len(points) {
+			step.To = points[i+1].X
+		}
+		for _, s := range samples {
+			percent := s.percent(sort.Search(len(s.values), func(k int) bool { return s.values[k] > p.X }))
+			step.lowest = min(step.lowest, percent)
+			step.highest = max(step.highest, percent)
+		}
+		steps[i] = step
+	}
+	return steps
+}
+
+// readLatencies returns the operations that the summary counts for each run that has any. Latencies are in
+// milliseconds.
+func readLatencies(runs []compare.Run) (all []sample, err error) {
+	for _, r := range runs {
+		reading, err := readRun(r.Dir)
+		if err != nil {
+			return nil, fmt.Errorf("plot: read latencies: %w", err)
+		}
+		slice, _ := findSlice(r, r.Slice) // the run was divided by its own slices
+		byPhase, _ := reading.LatenciesOf(slice)
+		var one sample
+		for _, d := range slices.Concat(byPhase[:]...) {
+			one.values = append(one.values, max(human.Millis(d), 0.001))
+		}
+		for _, part := range r.Slices() { // the whole load has only the slices of its kinds
+			if part.Label == slice.Label && part.Name == slice.Name && part.Kind != "" && part.Answers.All != nil {
+				one.unanswered += part.Answers.All.Unanswered
+			}
+		}
+		if len(one.values)+one.unanswered > 0 {
+			all = append(all, one)
+		}
+	}
+	return all, nil
+}
+
+// readRun reads the whole record of a run.
+func readRun(path string) (*numbers.Reading, error) {
+	dir, err := results.Open(path)
+	if err != nil {
+		return nil, err
+	}
+	h, info, err := summary.Read(dir)
+	if err != nil {
+		return nil, err
+	}
+	return numbers.NewReading(h, info), nil
+}
+
+// A curve draws a distribution function as steps, within the limits of the axes.
+type curve struct {
+	points plotter.XYs
+	style  style
+}
+
+func (v curve) Plot(c draw.Canvas, p *plot.Plot) {
+	// Values below the axis, such as 0 on a logarithmic one, stand at its start.
+	steps := plotter.XYs{{X: p.X.Min}}
+	for _, pt := range v.points {
+		if pt.X <= p.X.Max {
+			steps = append(steps, plotter.XY{X: max(pt.X, p.X.Min), Y: pt.Y})
+		}
+	}
+	if last := steps[len(steps)-1]; last.Y < 100 {
+		steps = append(steps, plotter.XY{X: p.X.Max, Y: last.Y})
+	}
+	if steps[1].Y > 0 {
+		steps[0].X = steps[1].X // it begins at its first value
+	}
+	x, y := p.Transforms(&c)
+	var line []vg.Point
+	for i, pt := range steps {
+		if i > 0 {
+			line = append(line, vg.Point{X: x(pt.X), Y: y(steps[i-1].Y)})
+		}
+		line = append(line, vg.Point{X: x(pt.X), Y: y(pt.Y)})
+	}
+	v.style.stroke(c, [][]vg.Point{line}, alongSteps)
+}

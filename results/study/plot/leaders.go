@@ -1,0 +1,132 @@
+package plot
+
+import (
+	"slices"
+	"strconv"
+
+	"gonum.org/v1/plot"
+	"gonum.org/v1/plot/vg"
+	"gonum.org/v1/plot/vg/draw"
+
+	"github.com/reckon-bench/reckon/results"
+	"github.com/reckon-bench/reckon/results/show/canvas"
+	"github.com/reckon-bench/reckon/results/study/compare"
+	"github.com/reckon-bench/reckon/results/study/plotspec"
+)
+
+// A leaderSpan is a time in which one node led, in seconds since the load started.
+type leaderSpan struct {
+	canvas.Span
+	node    string
+	term    uint64
+	elected bool // it began with an election during the load, which the former leader may have won
+}
+
+// leaderSpans returns who led from 0 to end.
+func leaderSpans(list []results.Leadership, end float64) (spans []leaderSpan) {
+	var last results.Leadership
+	for i, l := range list {
+		if l.Node == "" || l.At >= end {
+			continue
+		}
+		span := leaderSpan{Span: canvas.Span{From: max(l.At, 0), To: end}, node: l.Node, term: l.Term}
+		if i+1 < len(list) {
+			span.To = min(list[i+1].At, end)
+		}
+		span.elected = l.At > 0 && last.Node != "" && (l.Node != last.Node || l.Term != last.Term || l.Anew)
+		spans, last = append(spans, span), l
+	}
+	return spans
+}
+
+// leaderRowHeight is the height of one run's part of a lane, in points.
+const leaderRowHeight = 9
+
+// addLeaders adds a panel with a lane for each node that led. Repeats elect different leaders at different times, so
+// the panel is left out unless each configuration has one run. Without an election, it adds only the table.
+func (s *sheet) addLeaders() {
+	var nodes []string
+	elected := false
+	for _, r := range s.group.runs {
+		for _, span := range s.traces[r.Dir].leaders {
+			nodes, elected = append(nodes, span.node), elected || span.elected
+		}
+	}
+	repeated := len(groups(s.group.runs, []string{s.Color, s.Columns})) < len(s.group.runs)
+	if repeated || len(nodes) == 0 {
+		return
+	}
+	slices.SortFunc(nodes, compare.Natural)
+	nodes = slices.Compact(nodes)
+	plots, series := s.newTimePlots(), s.valuesOr(s.leaderColor())
+	for c, column := range s.columns {
+		for _, r := range compare.WholeRuns(column.runs) {
+			row := max(0, slices.Index(series, valueOf(r, s.Color)))
+			lanes := leaderLanes{s.traces[r.Dir].leaders, nodes, barStyle(row), row, len(series)}
+			if s.leaderColor() == "" { // colours stand for measures, hosts or slices
+				lanes.style = style{color: canvas.Grey}
+			}
+			plots[c].Add(lanes)
+			s.describeLeaders(column, series[row], lanes.spans)
+		}
+		y := &plots[c].Y
+		y.Min, y.Max, y.Tick.Marker = -0.5, float64(len(nodes))-0.5, canvas.LaneTicks(nodes)
+	}
+	if !elected {
+		return
+	}
+	s.addPanel(plots, "leader", nil)
+	s.chart.Panels[len(s.chart.Panels)-1].Height = float64(max(3, len(nodes)*len(series)) * leaderRowHeight)
+}
+
+// leaderColor returns the axis of colours, unless the colours are slices of the same runs.
+func (s *sheet) leaderColor() string {
+	if plotspec.IsSliceAxis(s.Color) {
+		return ""
+	}
+	return s.Color
+}
+
+// describeLeaders adds a run's leaders to their table, and explains the mark of an election if it had one.
+func (s *sheet) describeLeaders(column *group, series string, spans []leaderSpan) {
+	for _, span := range spans {
+		head := []string{"from_s", "to_s", "node", "term"}
+		row := []string{decimal(span.From), decimal(span.To), span.node, strconv.FormatUint(span.term, 10)}
+		if s.leaderColor() != "" {
+			head, row = append(head, s.Color), append(row, series)
+		}
+		s.addRows("-leaders", column, len(head), append(head, "elected"), append(row, strconv.FormatBool(span.elected)))
+		if span.elected {
+			s.addKey("election won", drawElection)
+		}
+	}
+}
+
+func drawElection(c draw.Canvas, at vg.Point) {
+	const diamond = 2
+	style{color: canvas.Black, shape: diamond}.mark(c, at, false)
+}
+
+// leaderLanes draws the leaders of one run. Each lane has one row for each colour.
+type leaderLanes struct {
+	spans     []leaderSpan
+	nodes     []string // from the top down
+	style     style
+	row, rows int
+}
+
+func (l leaderLanes) Plot(c draw.Canvas, p *plot.Plot) {
+	x, y := p.Transforms(&c)
+	for _, span := range l.spans {
+		from, to := max(span.From, p.X.Min), min(span.To, p.X.Max)
+		if from > to {
+			continue
+		}
+		top := float64(len(l.nodes)-slices.Index(l.nodes, span.node)) - 0.5
+		middle := y(top - (float64(l.row)+0.5)/float64(l.rows))
+		l.style.fillBar(c, rectangle(x(from), middle-1.2, x(to), middle+1.2))
+		if span.elected && from == span.From {
+			defer drawElection(c, vg.Point{X: x(from), Y: middle}) // above all bars
+		}
+	}
+}

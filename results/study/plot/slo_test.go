@@ -1,0 +1,47 @@
+package plot
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/reckon-bench/reckon/results"
+	"github.com/reckon-bench/reckon/results/resultstest"
+	"github.com/reckon-bench/reckon/results/study/compare"
+	"github.com/reckon-bench/reckon/results/study/plotspec"
+)
+
+func TestSheetWithoutOperationsKeepsItsSLO(t *testing.T) {
+	dir := resultstest.ComparedSide(t, t.TempDir(), "m", 8, func(i int) resultstest.ComparedRun {
+		return resultstest.ComparedRun{
+			System: []string{"a", "b"}[i%2], Fault: "leader",
+			Flags: map[string]string{"rate": []string{"10", "20"}[i/2%2], "link-latency": []string{"5ms", "9ms"}[i/4]},
+			Edit: func(s *results.Summary) {
+				s.Degradation = &results.Degradation{Limit: []float64{1000, 3000}[i/4]}
+			},
+		}
+	})
+	side, err := compare.Load([]string{dir})
+	if err != nil {
+		t.Fatal(err)
+	}
+	spec := plotspec.WithPanels("slo", "missed SLO")
+	spec.X, spec.Color = "rate", "system"
+	l, err := newLayout(side.Runs, spec)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for i, want := range []string{"1000", "3000"} {
+		s, err := l.newSheet(l.groups[i])
+		if err != nil {
+			t.Fatal(err)
+		}
+		if s.tables[""] == nil || !slices.Contains(cells(s.tables[""], "median"), want) {
+			t.Fatalf("sheet %d: got the table %q, want an SLO of %s ms", i, s.tables[""], want)
+		}
+		keepsOwn := i == 1
+		if got := strings.Join(s.chart.Notes, " "); strings.Contains(got, "have 1.00 s") != keepsOwn {
+			t.Errorf("sheet %d: got the notes %q, want the other sheet's SLO in them: %t", i, got, keepsOwn)
+		}
+	}
+}

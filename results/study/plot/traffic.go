@@ -1,0 +1,93 @@
+package plot
+
+import (
+	"slices"
+
+	"gonum.org/v1/plot/plotter"
+
+	"github.com/reckon-bench/reckon/reckon/link"
+	"github.com/reckon-bench/reckon/results/show/canvas"
+)
+
+// keepFirstRuns reduces each column to its first run. Repeats elect different leaders, so their traffic cannot be
+// combined, and the other panels must show the same run.
+func (s *sheet) keepFirstRuns() {
+	kept := &group{name: s.group.name}
+	for _, v := range present(s.group.runs, s.Columns, s.valuesOr(s.Columns)) {
+		kept.runs = append(kept.runs, runsWith(s.group.runs, s.Columns, v)[0])
+	}
+	if len(kept.runs) < len(s.group.runs) {
+		s.warnings = append(s.warnings, "a figure with traffic shows only the first run of each configuration")
+	}
+	s.group = kept
+}
+
+// trafficOf returns the traffic of the column's run. It is empty if that run has only passes.
+func (s *sheet) trafficOf(column *group) link.Traffic {
+	if len(column.runs) == 0 {
+		return link.Traffic{}
+	}
+	return s.traces[column.runs[0].Dir].traffic
+}
+
+// addTraffic adds a panel with the traffic between nodes, and one with that of clients.
+func (s *sheet) addTraffic() {
+	for _, column := range s.columns {
+		line := s.trafficOf(column)
+		if len(line.Rates) == 0 {
+			s.missing = append(s.missing, "traffic")
+			continue
+		}
+		var rows [][]string
+		for _, path := range line.Paths() {
+			for i, rate := range line.Rates[path] {
+				rows = append(rows, []string{decimal(line.From[i]), decimal(line.To[i]), path.String(), decimal(rate)})
+			}
+		}
+		head := []string{"from_s", "to_s", "path", "kb_per_s"}
+		s.addRows("-traffic", column, len(head), head, rows...)
+	}
+	next := s.firstFreeStyle()
+	next += s.addPairs(link.TrafficBetweenNodes, next)
+	s.addPairs(link.TrafficWithClients, next)
+}
+
+// firstFreeStyle returns the first style that no measure has.
+func (s *sheet) firstFreeStyle() (next int) {
+	for _, m := range s.measures() {
+		next = max(next, s.styleIndex(m)+1)
+	}
+	return next
+}
+
+// addPairs adds a panel with a line for each pair of the group. A pair has the same style in all columns. It returns
+// how many styles it used, from firstStyle on.
+func (s *sheet) addPairs(g link.TrafficGroup, firstStyle int) int {
+	plots := s.newTimePlots()
+	var keys []canvas.Key
+	var all plotter.XYs
+	top := 0.0
+	for c, column := range s.columns {
+		timeline := s.trafficOf(column)
+		pairs := timeline.Pairs(g, mostColours)
+		if len(pairs) > 0 {
+			top = max(top, link.TrafficAxisTop(pairs))
+		}
+		for _, pair := range pairs {
+			k := slices.IndexFunc(keys, func(key canvas.Key) bool { return key.Text == pair.Name })
+			if k < 0 {
+				k, keys = len(keys), append(keys, nthStyle(firstStyle+len(keys)).lineKey(pair.Name))
+			}
+			line := timeLine{style: nthStyle(firstStyle + k)}
+			for i, rate := range pair.Rates {
+				line.add(timeline.From[i], timeline.To[i], rate)
+			}
+			plots[c].Add(line)
+			all = append(all, line.points...)
+		}
+	}
+	if len(all) > 0 {
+		s.addTimePanel(plots, all, top, string(g), keys)
+	}
+	return len(keys)
+}

@@ -1,0 +1,189 @@
+package site
+
+import (
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"path"
+	"path/filepath"
+	"regexp"
+	"strings"
+
+	"github.com/reckon-bench/reckon/reckon/plan"
+	"github.com/reckon-bench/reckon/results"
+	"github.com/reckon-bench/reckon/results/show/scorecard"
+	"github.com/reckon-bench/reckon/results/study/archive"
+	"github.com/reckon-bench/reckon/results/study/matrix/index"
+)
+
+// Export writes the site as files into a directory, which it makes, for a web server or GitHub Pages.
+// With records it copies all that was recorded but packets and the data of nodes; else the pages,
+// their figures and summaries.
+func (s *Site) Export(out string, records bool) error {
+	x, err := s.Index()
+	if err != nil {
+		return err
+	}
+	if err := os.Mkdir(out, 0o777); err != nil {
+		return fmt.Errorf("write the site: %w", err)
+	}
+	for _, m := range x.Matrices {
+		x, _ = x.With(m.Gated) // a slice that no run has just gets no page
+	}
+	list := newSheet("Runs", "runs", true)
+	list.list(x, archive.Query{}, 0)
+	matrices := newSheet("Matrices", "matrices", true)
+	matrices.Matrices, matrices.Measure = wholeMatrices(x), list.Measure
+	all := map[string]*sheet{list.Links.Runs: list, list.Links.Matrices: matrices}
+	h := historiesOf(x)
+	for _, m := range followed(x.Runs) {
+		p := newSheet("Over time", "trends", true)
+		p.trends(x, h, archive.Query{}, m)
+		all[p.Links.Trends(m)] = p
+	}
+	for name, p := range all {
+		b, err := p.render()
+		if err == nil {
+			err = os.WriteFile(filepath.Join(out, name), b, 0o666)
+		}
+		if err != nil {
+			return fmt.Errorf("write the site: %w", err)
+		}
+	}
+	if err := s.copy(x, out, records); err != nil {
+		return err
+	}
+	if err := redactSecrets(x, out); err != nil {
+		return fmt.Errorf("write the site: %w", err)
+	}
+	return nil
+}
+
+// runsDir is the directory of a site that has the runs and matrices.
+const runsDir = "run"
+
+// copy copies the files of runs and matrices.
+func (s *Site) copy(x *archive.Index, out string, records bool) error {
+	root, err := os.OpenRoot(x.Root)
+	if err != nil {
+		return fmt.Errorf("write the site: %w", err)
+	}
+	defer root.Close()
+	e := export{root, filepath.Join(out, runsDir), records}
+	for _, r := range x.Runs {
+		err := e.run(r.Path)
+		if err == nil {
+			err = fillInScorecard(filepath.Join(e.to, r.Path))
+		}
+		if err != nil {
+			return fmt.Errorf("write the site: %s: %w", r.Path, err)
+		}
+	}
+	for _, m := range x.Matrices {
+		names := []string{
+			index.PageFile, index.MatrixFile, index.IndexFile, index.CSVFile, index.JUnitFile, index.SummaryFile,
+		}
+		figures, _ := fs.ReadDir(e.from.FS(), path.Join(m.Path, results.PlotsDir)) // a matrix may have none
+		for _, f := range figures {
+			if f.Type().IsRegular() {
+				names = append(names, path.Join(results.PlotsDir, f.Name()))
+			}
+		}
+		for _, name := range names {
+			if err := e.file(path.Join(m.Path, name)); err != nil {
+				return fmt.Errorf("write the site: %w", err)
+			}
+		}
+		if err := redactVersions(filepath.Join(e.to, m.Path), filepath.Join(x.Root, m.Path), names); err != nil {
+			return fmt.Errorf("write the site: %w", err)
+		}
+	}
+	return nil
+}
+
+// fillInScorecard gives a published run that has no report a page with its stored result.
+func fillInScorecard(path string) error {
+	dir, err := results.Open(path)
+	if err != nil {
+		return err
+	}
+	return scorecard.WriteStored(dir)
+}
+
+type export struct {
+	from    *os.Root
+	to      string
+	records bool
+}
+
+// unpublished are the parts of a run that are never published.
+var unpublished = map[string]bool{results.ScratchDir: true, "pcap": true, plan.WithheldFile: true}
+
+// run copies a run, or its page and what belongs to it.
+func (e export) run(dir string) error {
+	return fs.WalkDir(e.from.FS(), dir, func(at string, d fs.DirEntry, err error) error {
+		if err != nil {
+			return err
+		}
+		top, _, _ := strings.Cut(strings.TrimPrefix(at, dir+"/"), "/")
+		switch {
+		case at == dir:
+			return nil
+		case unpublished[top] || !e.records && !e.page(top):
+			if d.IsDir() {
+				return fs.SkipDir
+			}
+			return nil
+		case d.Type().IsRegular():
+			return e.file(at)
+		}
+		return nil // links would lead out of the site
+	})
+}
+
+// page reports whether the run's page needs the file or directory.
+func (export) page(name string) bool {
+	return name == results.ReportFile || name == results.SummaryFile || name == results.PlanName || name == results.PlotsDir
+}
+
+var link = regexp.MustCompile(`<a href="([a-z.]+)">([a-z.]+)</a>`)
+
+// file copies a file, if it is there. A page's links to what is not published become text.
+func (e export) file(name string) error {
+	f, err := e.from.Open(name)
+	if err != nil {
+		return nil // a matrix in progress has no page yet
+	}
+	defer f.Close()
+	to := filepath.Join(e.to, filepath.FromSlash(name))
+	if err := os.MkdirAll(filepath.Dir(to), 0o777); err != nil {
+		return err
+	}
+	if path.Base(name) == results.ReportFile && !e.records {
+		b, err := io.ReadAll(f)
+		if err != nil {
+			return err
+		}
+		b = link.ReplaceAllFunc(b, func(a []byte) []byte {
+			if m := link.FindSubmatch(a); !e.page(string(m[1])) {
+				return m[2]
+			}
+			return a
+		})
+		return os.WriteFile(to, b, 0o666)
+	}
+	content, err := withoutSecretHashes(filepath.Join(e.from.Name(), name), f)
+	if err != nil {
+		return err
+	}
+	copied, err := os.Create(to)
+	if err != nil {
+		return err
+	}
+	_, err = io.Copy(copied, content)
+	if cerr := copied.Close(); err == nil {
+		err = cerr
+	}
+	return err
+}

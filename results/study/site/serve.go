@@ -1,0 +1,211 @@
+package site
+
+import (
+	"errors"
+	"io"
+	"io/fs"
+	"net/http"
+	"net/url"
+	"os"
+	"path"
+	"path/filepath"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/reckon-bench/reckon/reckon/plan"
+	"github.com/reckon-bench/reckon/results"
+	"github.com/reckon-bench/reckon/results/judge/measure"
+	"github.com/reckon-bench/reckon/results/study/archive"
+)
+
+// Handler serves the site. It answers GET and HEAD alone, changes nothing, and hands out no file but
+// those of runs and matrices.
+func (s *Site) Handler() http.Handler {
+	mux := http.NewServeMux()
+	mux.HandleFunc("GET /{$}", s.shown("Runs", "runs", func(p *sheet, x *archive.Index, q archive.Query) error {
+		part, _ := strconv.Atoi(p.Query.Get("part"))
+		p.list(x, q, part)
+		return nil
+	}))
+	mux.HandleFunc("GET /matrices", s.shown("Matrices", "matrices", func(p *sheet, x *archive.Index, _ archive.Query) error {
+		p.Matrices, p.Measure = wholeMatrices(x), defaultTrend(x)
+		return nil
+	}))
+	mux.HandleFunc("GET /trends", s.shown("Over time", "trends", func(p *sheet, x *archive.Index, q archive.Query) error {
+		name := p.Query.Get("measure")
+		if name == "" {
+			name = defaultTrend(x).Name
+		}
+		m, err := measure.Find(name)
+		if err == nil {
+			x, err = x.With(m.Name)
+		}
+		if err == nil {
+			p.trends(x, historiesOf(x), q, m)
+		}
+		return err
+	}))
+	mux.HandleFunc("GET /compare", s.shown("Compare", "compare", func(p *sheet, x *archive.Index, _ archive.Query) error {
+		chosen := p.Query["run"]
+		if len(chosen) != 2 {
+			return errors.New("choose two runs, or two matrices, to compare them")
+		}
+		return p.compare(x, chosen[0], chosen[1])
+	}))
+	mux.HandleFunc("GET /run/{path...}", s.file)
+	return mux
+}
+
+// ours is the policy for our own pages, which need neither scripts nor anybody else: should a text of
+// a record ever get out of its place, it can do nothing.
+const ours = "default-src 'none'; style-src 'unsafe-inline'; form-action 'self'; base-uri 'none'; frame-ancestors 'none'"
+
+// theirs is that for what is in a run's directory, which anybody may have written: it is shown as a
+// page of nobody, which can ask this server for nothing.
+const theirs = "sandbox allow-scripts allow-downloads; default-src 'none'; style-src 'unsafe-inline'; script-src 'unsafe-inline'; img-src data:; base-uri 'none'; frame-ancestors 'none'"
+
+// shown returns the handler of a page that fill fills in. What a reader asked wrongly is said on it.
+func (s *Site) shown(title, here string, fill func(*sheet, *archive.Index, archive.Query) error) http.HandlerFunc {
+	return func(w http.ResponseWriter, r *http.Request) {
+		p := newSheet(title, here, false)
+		status := http.StatusOK
+		x, err := s.Index()
+		if err != nil {
+			http.Error(w, err.Error(), http.StatusInternalServerError)
+			return
+		}
+		if p.Query, err = url.ParseQuery(r.URL.RawQuery); err == nil {
+			var q archive.Query
+			if q, err = archive.Parse(p.Query.Get); err == nil {
+				q.ByStatus = true
+				x, err = x.With(q.Sort)
+			}
+			if err == nil {
+				err = fill(p, x, q)
+			}
+		}
+		if err != nil {
+			status, p.Error = http.StatusBadRequest, err.Error()
+			if errors.As(err, new(ErrUnknown)) {
+				status = http.StatusNotFound
+			}
+		}
+		b, err := p.render()
+		if err != nil {
+			http.Error(w, err.Error(), http.StatusInternalServerError)
+			return
+		}
+		secured(w, ours)
+		w.Header().Set("Content-Type", "text/html; charset=utf-8")
+		w.WriteHeader(status)
+		_, _ = w.Write(b) // a reader who is gone needs no answer
+	}
+}
+
+func secured(w http.ResponseWriter, policy string) {
+	h := w.Header()
+	h.Set("Content-Security-Policy", policy)
+	h.Set("X-Content-Type-Options", "nosniff")
+	h.Set("Referrer-Policy", "no-referrer")
+	h.Set("Cache-Control", "no-cache")
+}
+
+// types are what browsers show. All else is text, whatever it claims to be.
+var types = map[string]string{
+	".html": "text/html; charset=utf-8", ".svg": "image/svg+xml", ".png": "image/png", ".pdf": "application/pdf",
+	".json": "application/json", ".pcapng": "application/octet-stream", ".gz": "application/gzip",
+}
+
+// file serves a file of a run or matrix. os.Root opens nothing outside the directory, by whatever
+// path or link.
+func (s *Site) file(w http.ResponseWriter, r *http.Request) {
+	x, err := s.Index()
+	if err != nil {
+		http.Error(w, err.Error(), http.StatusInternalServerError)
+		return
+	}
+	name := path.Clean(r.PathValue("path"))
+	if run, ok := undrawnRun(x, name); ok {
+		s.drawer.serve(w, r, x, run, name)
+		return
+	}
+	f, info, err := open(x, name)
+	if err != nil {
+		http.Error(w, "404: there is no such file of a run", http.StatusNotFound)
+		return
+	}
+	defer f.Close()
+	if info.IsDir() {
+		listing(w, r, f, name)
+		return
+	}
+	content, err := withoutSecretHashes(filepath.Join(x.Root, name), f)
+	if err != nil {
+		http.Error(w, err.Error(), http.StatusInternalServerError)
+		return
+	}
+	serveFile(w, r, name, content)
+}
+
+func serveFile(w http.ResponseWriter, r *http.Request, name string, content io.ReadSeeker) {
+	secured(w, theirs)
+	kind := types[path.Ext(name)]
+	if kind == "" {
+		kind = "text/plain; charset=utf-8"
+	}
+	if kind == "application/pdf" { // which no browser shows in a sandbox
+		w.Header().Set("Content-Security-Policy", ours)
+	}
+	w.Header().Set("Content-Type", kind)
+	http.ServeContent(w, r, name, time.Time{}, content)
+}
+
+// open opens a regular file or directory of a run or matrix.
+func open(x *archive.Index, name string) (*os.File, fs.FileInfo, error) {
+	if !x.Has(name) || !fs.ValidPath(name) || path.Base(name) == plan.WithheldFile {
+		return nil, nil, fs.ErrNotExist
+	}
+	root, err := os.OpenRoot(x.Root)
+	if err != nil {
+		return nil, nil, err
+	}
+	defer root.Close()
+	info, err := root.Stat(name) // before it is opened: opening a pipe would wait for a writer
+	if err != nil || !info.Mode().IsRegular() && !info.IsDir() {
+		return nil, nil, fs.ErrNotExist
+	}
+	f, err := root.Open(name)
+	return f, info, err
+}
+
+func listing(w http.ResponseWriter, r *http.Request, f *os.File, name string) {
+	entries, err := f.ReadDir(-1)
+	if err != nil {
+		http.Error(w, err.Error(), http.StatusInternalServerError)
+		return
+	}
+	var names []string
+	for _, e := range entries {
+		if e.Name() == results.ScratchDir || e.Name() == plan.WithheldFile {
+			continue
+		}
+		if e.IsDir() {
+			names = append(names, e.Name()+"/")
+		} else {
+			names = append(names, e.Name())
+		}
+	}
+	serveListing(w, r, name, names)
+}
+
+// serveListing serves the names in a directory.
+func serveListing(w http.ResponseWriter, r *http.Request, name string, names []string) {
+	secured(w, theirs)
+	if !strings.HasSuffix(r.URL.Path, "/") {
+		http.Redirect(w, r, path.Base(name)+"/", http.StatusMovedPermanently)
+		return
+	}
+	w.Header().Set("Content-Type", "text/html; charset=utf-8")
+	_ = templates.ExecuteTemplate(w, "files", map[string]any{"Name": name, "Files": names}) // the reader is gone
+}

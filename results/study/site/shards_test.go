@@ -1,0 +1,44 @@
+package site
+
+import (
+	"testing"
+	"time"
+
+	"github.com/reckon-bench/reckon/results"
+	"github.com/reckon-bench/reckon/results/study/archive"
+)
+
+func TestMergedShardsAreOneMatrix(t *testing.T) {
+	x := &archive.Index{Matrices: []*archive.Matrix{{Path: "shard"}, {Path: "all"}, {Path: "just begun"}}}
+	for i, matrix := range []string{"shard", "all", "all"} {
+		x.Runs = append(x.Runs, &archive.Run{Matrix: matrix, Started: time.Unix(1, 0), Seed: uint64(i / 2)})
+	}
+	if got := wholeMatrices(x); len(got) != 2 || got[0].Path != "all" {
+		t.Errorf("got %d matrices, the first %+v; want the merged one, and that without runs", len(got), got[0])
+	}
+}
+
+func TestAShardStaysIfItsMergeSaysLess(t *testing.T) {
+	const passed, failed = results.StatusValid, results.StatusInvalid
+	for _, tc := range []struct {
+		shard, merge archive.Matrix
+		want         int
+	}{
+		{archive.Matrix{Outcome: failed, Gated: "p99"}, archive.Matrix{Outcome: passed}, 2},
+		{archive.Matrix{Outcome: failed, Gated: "p99"}, archive.Matrix{Outcome: failed}, 2},
+		{archive.Matrix{Outcome: passed, Gated: "p99"}, archive.Matrix{Outcome: passed}, 2},
+		{archive.Matrix{Outcome: failed}, archive.Matrix{Outcome: passed}, 2},
+		{archive.Matrix{Outcome: failed, Gated: "p99"}, archive.Matrix{Outcome: failed, Gated: "p99"}, 1},
+		{archive.Matrix{Outcome: failed}, archive.Matrix{Outcome: failed}, 1},
+		{archive.Matrix{Outcome: passed}, archive.Matrix{Outcome: failed, Gated: "p99"}, 1},
+	} {
+		tc.shard.Path, tc.merge.Path = "shard", "all"
+		x := &archive.Index{Matrices: []*archive.Matrix{&tc.shard, &tc.merge}}
+		for i, matrix := range []string{"shard", "all", "all"} {
+			x.Runs = append(x.Runs, &archive.Run{Matrix: matrix, Started: time.Unix(1, 0), Seed: uint64(i / 2)})
+		}
+		if got := len(wholeMatrices(x)); got != tc.want {
+			t.Errorf("%+v: got %d matrices", tc, got)
+		}
+	}
+}

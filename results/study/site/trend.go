@@ -1,0 +1,204 @@
+package site
+
+import (
+	"cmp"
+	"fmt"
+	"html/template"
+	"math"
+	"slices"
+	"strings"
+	"time"
+
+	"gonum.org/v1/plot"
+	"gonum.org/v1/plot/plotter"
+	"gonum.org/v1/plot/vg/draw"
+
+	"github.com/reckon-bench/reckon/reckon/lib/human"
+	"github.com/reckon-bench/reckon/results"
+	"github.com/reckon-bench/reckon/results/judge/measure"
+	"github.com/reckon-bench/reckon/results/show/canvas"
+	"github.com/reckon-bench/reckon/results/study/archive"
+)
+
+// A panel shows one configuration over time.
+type panel struct {
+	Title, Said string
+	Changes     []change
+	Edits       []change // of the flags
+	SVG         template.HTML
+}
+
+// A change is a change point in words.
+type change struct {
+	Day, Text string
+	Worse     bool
+}
+
+// panel draws a series: a dot for each point that links to its run, a line at the median between
+// changes, and a vertical one where something changed.
+func (s *sheet) panel(one *archive.Series) panel {
+	p := panel{Title: one.Configuration}
+	n, most, never := len(one.Points), 0.0, false
+	for _, pt := range one.Points {
+		if math.IsInf(pt.Value, 0) {
+			never = true
+		} else {
+			most = max(most, pt.Value)
+		}
+	}
+	limits := limitsOf(one.Points[n-1].Runs[0], s.Measure)
+	for _, t := range limits {
+		most = max(most, min(t.Limit, maxLimitRatio*most))
+	}
+	unit, scale := s.Measure.Axis(most)
+	chart := canvas.NewPlot()
+	margin := max(0.5, 0.1*float64(n)) // for half of the last label
+	chart.X.Min, chart.X.Max, chart.X.Tick.Marker = -0.5, float64(n-1)+margin, dateTicks(one.Points)
+	canvas.LinearAxis(&chart.Y, 0, max(most*scale*1.05, 1e-9), 4)
+	top := chart.Y.Max
+	if never {
+		top = canvas.Never(&chart.Y)
+	}
+	y := func(v float64) float64 { return min(v*scale, top) }
+
+	line := canvas.Polyline{Style: draw.LineStyle{Color: canvas.Sky, Width: 0.5}}
+	changes := canvas.Polyline{Style: draw.LineStyle{Color: canvas.Vermilion, Width: 1, Dashes: canvas.Dashes}}
+	levels := canvas.Polyline{Style: draw.LineStyle{Color: canvas.Black, Width: 1}}
+	for i, c := range one.Changes {
+		at, to := float64(c.At)-0.5, n
+		if i+1 < len(one.Changes) {
+			to = one.Changes[i+1].At
+		}
+		if i == 0 {
+			levels.Add(-0.5, y(c.Before), at, y(c.Before))
+		}
+		levels.Add(at, y(c.After), float64(to)-0.5, y(c.After))
+		changes.Add(at, 0, at, chart.Y.Max)
+		p.Changes = append(p.Changes, s.change(one, c))
+	}
+	for _, t := range limits {
+		if t.Limit <= most {
+			changes.Add(chart.X.Min, y(t.Limit), chart.X.Max, y(t.Limit))
+		}
+	}
+	var dots canvas.DotPlot
+	for i, pt := range one.Points {
+		d := s.dot(pt, float64(i), y(pt.Value))
+		d.Hollow = s.hadNone(pt)
+		if dots = append(dots, d); d.Shape == canvas.Wedge {
+			d.Y = math.NaN() // the line ends, and begins anew behind it
+		}
+		line.Pts = append(line.Pts, plotter.XY{X: d.X, Y: d.Y})
+	}
+	chart.Add(canvas.Grid(), line, changes, levels, dots)
+	figure := canvas.Chart{
+		Title:  s.Measure.Title() + " of " + one.Configuration,
+		Panels: []canvas.ChartPanel{{Plot: chart, Y: unit, Height: 115}},
+	}
+	if slices.ContainsFunc(one.Points, s.hadNone) {
+		figure.Notes = []string{"Hollow: none; the longest gap is drawn."}
+	}
+	p.SVG = template.HTML(figure.Inline())
+	p.Said = fmt.Sprintf("%d results, the latest %s", n, s.valueText(one.Points[n-1]))
+	for _, t := range limits {
+		p.Said += "; threshold " + t.Text
+	}
+	return p
+}
+
+// hadNone reports whether the trend is of the longest outage, and most runs of the point had none.
+func (s *sheet) hadNone(pt archive.Point) bool {
+	none := 0
+	for _, r := range pt.Runs {
+		if strings.HasPrefix(r.Longest, results.NoOutageText) {
+			none++
+		}
+	}
+	return (s.Measure.Name == measure.Outage || s.Measure.Name == measure.Unavailability) && 2*none > len(pt.Runs)
+}
+
+// valueText returns the point's value for people: "1.20 s" or "none (gap 210 ms)".
+func (s *sheet) valueText(pt archive.Point) string {
+	text := s.Measure.Format(pt.Value)
+	if s.hadNone(pt) {
+		return results.NoOutageText + " (gap " + text + ")"
+	}
+	return text
+}
+
+// dateTicks marks each point, and labels up to three with their date and tag. The last one always has a label.
+func dateTicks(points []archive.Point) (ticks plot.ConstantTicks) {
+	last, form := len(points)-1, "2 Jan"
+	if local(points[0].Started, time.DateOnly) == local(points[last].Started, time.DateOnly) {
+		form = "2 Jan 15:04"
+	}
+	for i, pt := range points {
+		tick := plot.Tick{Value: float64(i)}
+		if (last-i)%(last/3+1) == 0 {
+			tick.Label = strings.TrimSpace(fmt.Sprintf("%s\n%.10s", local(pt.Started, form), pt.Runs[0].Tag))
+		}
+		ticks = append(ticks, tick)
+	}
+	return ticks
+}
+
+// dot returns a point's dot.
+func (s *sheet) dot(pt archive.Point, x, y float64) canvas.Dot {
+	r := pt.Runs[0]
+	for _, other := range pt.Runs {
+		if r.Outcome.Worst(other.Outcome) != r.Outcome {
+			r = other
+		}
+	}
+	text := fmt.Sprintf("%s: %s, %s", local(pt.Started, "2 January 2006 15:04"), s.valueText(pt), r.Status())
+	if r.Tag != "" {
+		text += ", " + r.Tag
+	}
+	if len(pt.Runs) > 1 {
+		text += fmt.Sprintf(", median of %d", len(pt.Runs))
+	}
+	if r.Version != "" {
+		text += ", " + r.Version
+	}
+	d := canvas.Dot{X: x, Y: y, Link: s.Links.To(r.Path, results.ReportFile), Text: text}
+	switch {
+	case math.IsInf(pt.Value, 0):
+		d.Shape = canvas.Wedge
+	case r.Outcome == results.StatusInvalid:
+		d.Shape = canvas.Diamond
+	}
+	return d
+}
+
+// change returns a change point in words: the medians before and after it, and whether the results became
+// better, for which their ranks count, not the medians.
+func (s *sheet) change(one *archive.Series, c archive.Change) change {
+	unit := s.Measure.Unit
+	text := fmt.Sprintf("from %s to %s", human.Beside(unit, c.Before, c.After), human.Beside(unit, c.After, c.Before))
+	if c.Before == c.After && math.IsInf(c.After, 0) {
+		text = "at least half are still unbounded"
+	} else if c.Before == c.After {
+		text = "the median is still " + human.In(unit, c.After)
+	} else if c.Before > 0 && !math.IsInf(c.Before, 0) && !math.IsInf(c.After, 0) {
+		text += fmt.Sprintf(" (%+.0f %%)", 100*(c.After/c.Before-1))
+	}
+	word := "better"
+	if c.Worse {
+		word = "worse"
+	}
+	switch medians := c.After - c.Before; {
+	case !c.Worse && !c.Better:
+		text += ", but the spread of the results changed"
+	case c.Worse && s.Measure.Worse(medians), c.Better && s.Measure.Worse(-medians):
+		text += ", " + word
+	default:
+		text += ", but the results tend to be " + word
+	}
+	if c.Versions[0] != "" && c.Versions[1] != "" {
+		text += fmt.Sprintf("; %s, then %s", c.Versions[0], c.Versions[1])
+	}
+	if before, after := one.Points[c.At-1].Runs[0].Tag, one.Points[c.At].Runs[0].Tag; before != after {
+		text += fmt.Sprintf("; tag %s, then %s", cmp.Or(before, "none"), cmp.Or(after, "none"))
+	}
+	return change{local(one.Points[c.At].Started, "2 January 2006"), text, c.Worse}
+}

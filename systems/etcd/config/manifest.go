@@ -1,0 +1,77 @@
+package config
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+)
+
+// readManifest adds the members that a Kubernetes object runs. Within a pod, the name etcd wins over an image of that
+// name, which a sidecar may have too.
+func (r *reader) readManifest(object any, name string) {
+	if list, ok := object.([]any); ok {
+		for _, item := range list {
+			r.readManifest(item, name)
+		}
+		return
+	}
+	if kind := child(object, "kind"); object == nil || kind == "Job" || kind == "CronJob" {
+		return
+	}
+	name = cmp.Or(scalar(child(object, "metadata", "name")), name)
+	containers, _ := child(object, "containers").([]any)
+	hasNamed := slices.ContainsFunc(containers, func(c any) bool { return child(c, "name") == "etcd" })
+	for _, c := range containers {
+		image, isNamed := scalar(child(c, "image")), child(c, "name") == "etcd"
+		command := r.locate(slices.Concat(items(child(c, "command")), items(child(c, "args")))...)
+		if (isNamed && r.isMember("etcd", "", command)) || (!hasNamed && r.isMember("", image, command)) {
+			r.readContainer(cmp.Or(name, scalar(child(c, "name"))), c, command)
+		}
+	}
+	for _, key := range []string{"items", "spec", "template"} {
+		r.readManifest(child(object, key), name)
+	}
+}
+
+func (r *reader) readContainer(name string, container any, command []word) {
+	if len(items(child(container, "envFrom"))) > 0 {
+		r.fail(r.locate("envFrom")[0].place, "envFrom may hold settings of etcd; write its variables under env instead")
+	}
+	env := r.readEnv(nil, child(container, "env"))
+	r.addContainer(name, scalar(child(container, "image")), env, expandInPod(env, command))
+}
+
+func expandInPod(env variables, words []word) []word {
+	for i, w := range words {
+		words[i].text = env.expand(podReference, w.text)
+	}
+	return words
+}
+
+// readEnv returns env with the variables of a mapping or a list.
+func (r *reader) readEnv(env variables, value any) variables {
+	list, _ := value.([]any)
+	for i, w := range r.locate(items(value)...) {
+		name, text, _ := strings.Cut(w.text, "=")
+		text = env.expand(podReference, text)
+		if list != nil && child(list[i], "valueFrom") != nil {
+			text = "${" + name + "}"
+			problem := fmt.Sprintf("%s on %v comes from %s", name, w.place, describeSource(child(list[i], "valueFrom")))
+			r.open[name] = Setting{Name: name, Values: []string{text}, Problem: problem, place: w.place}
+		}
+		env = append(env, variable{name, word{text, w.place}})
+	}
+	return env
+}
+
+func describeSource(valueFrom any) string {
+	kind, ref := "ConfigMap", child(valueFrom, "configMapKeyRef")
+	if ref == nil {
+		kind, ref = "Secret", child(valueFrom, "secretKeyRef")
+	}
+	if ref == nil {
+		return "the running pod"
+	}
+	return fmt.Sprintf("the key %q of the %s %q", scalar(child(ref, "key")), kind, scalar(child(ref, "name")))
+}

@@ -1,0 +1,117 @@
+package config
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"maps"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/compose-spec/compose-go/v2/dotenv"
+)
+
+// A variable has a value in which references that cannot be resolved have remained.
+type variable struct {
+	name string
+	word
+}
+
+// variables are an environment. A later one overrides an earlier one of its name.
+type variables []variable
+
+func (all variables) lookup(name string) (value string, ok bool) {
+	for _, v := range slices.Backward(all) {
+		if v.name == name {
+			return v.text, true
+		}
+	}
+	return "", false
+}
+
+var variableName = regexp.MustCompile(`^[A-Z_][A-Z0-9_]*$`)
+
+func isAssignment(text string) bool {
+	name, _, assigned := strings.Cut(text, "=")
+	return assigned && variableName.MatchString(name)
+}
+
+// with returns a copy that also has those of the words that are assignments.
+func (all variables) with(words ...word) variables {
+	all = slices.Clone(all)
+	for _, w := range words {
+		if name, value, _ := strings.Cut(w.text, "="); isAssignment(w.text) {
+			all = append(all, variable{name, word{value, w.place}})
+		}
+	}
+	return all
+}
+
+// maxValueBytes keeps a small file from growing without bounds, by variables that each have another twice.
+const maxValueBytes = 64 << 10
+
+// The references that systemd and Kubernetes replace. In both, $$ is a dollar sign.
+var (
+	unitReference = regexp.MustCompile(`\$\$|\$\{(\w+)\}|^\$(\w+)$`)
+	podReference  = regexp.MustCompile(`\$\$|\$\((\w+)\)`)
+)
+
+// expand replaces the references to variables that are defined.
+func (all variables) expand(reference *regexp.Regexp, text string) string {
+	inserted := 0
+	return reference.ReplaceAllStringFunc(text, func(ref string) string {
+		value, ok := all.lookup(strings.Trim(ref, "${}()"))
+		switch inserted += len(value); {
+		case ref == "$$":
+			return "$"
+		case !ok || inserted > maxValueBytes:
+			return ref
+		}
+		return value
+	})
+}
+
+// readFile returns the text of a file that the configuration names. It reports false if that is missing, which is an
+// error unless the file is optional.
+func (r *reader) readFile(path word, isOptional bool) (string, bool) {
+	if !r.mayNest(path.place) {
+		return "", false
+	}
+	content, err := r.around.ReadFile(path.text)
+	switch isMissing := errors.Is(err, fs.ErrNotExist); {
+	case isMissing && isOptional:
+		r.config.Absent = append(r.config.Absent, fmt.Sprintf("%s on %v does not exist", path.text, path.place))
+		return "", false
+	case isMissing:
+		r.fail(path.place, "%s does not exist; copy it to this machine, and write its path there", path.text)
+		return "", false
+	}
+	var decoded string
+	if err == nil {
+		decoded, err = decode(content)
+	}
+	if err != nil {
+		r.fail(path.place, "%s: %v", path.text, err)
+	}
+	return decoded, err == nil
+}
+
+// continuedList matches the end of a line whose flags or URLs go on in the next, as systemd allows.
+var continuedList = regexp.MustCompile(`([ \t,])\\\n`)
+
+// readEnvFile returns the variables of an environment file. Its values may refer to those of outer.
+func (r *reader) readEnvFile(path word, isOptional bool, outer variables) (all variables) {
+	content, _ := r.readFile(path, isOptional)
+	content = unitComment.ReplaceAllString(content, "")
+	r.checkSpaces(word{content, place{path.text, 1}})
+	content = continuedList.ReplaceAllString(content, "$1")
+	values, err := dotenv.ParseWithLookup(strings.NewReader(content), outer.lookup)
+	if err != nil { // its text may quote a password
+		r.fail(path.place, "%s: want lines such as NAME=value", path.text)
+	}
+	for _, name := range slices.Sorted(maps.Keys(values)) {
+		all = append(all, variable{name, word{values[name], place{file: path.text}}})
+	}
+	return all
+}

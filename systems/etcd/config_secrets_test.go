@@ -1,0 +1,26 @@
+package etcd
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/reckon-bench/reckon/reckon/plan"
+)
+
+func TestConfigErrorsShowNoInterpolatedValue(t *testing.T) {
+	t.Setenv("SECRET", "hunter2")
+	for _, name := range []string{"snapshot-count", "election-timeout", "feature-gates"} {
+		e := &etcd{preVote: true}
+		e.configFile = filepath.Join(t.TempDir(), "compose.yaml")
+		text := "services: {etcd: {image: etcd, command: 'etcd --" + name + "=${SECRET}'}}"
+		if err := os.WriteFile(e.configFile, []byte(text), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		_, _, _, err := e.ImportFlags(plan.Flags{configFlag: {e.configFile}}, plan.ImportTarget{Nodes: 3})
+		if err == nil || !strings.Contains(err.Error(), name) || strings.Contains(err.Error(), "hunter") {
+			t.Errorf("%s: got %v", name, err)
+		}
+	}
+}

@@ -1,0 +1,79 @@
+package etcd
+
+import (
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"go.etcd.io/bbolt"
+
+	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/systems/internal/systemtest"
+)
+
+// filledDatabase returns a database of 1 MiB that says it is of that version.
+func filledDatabase(t *testing.T, version string) string {
+	path := filepath.Join(t.TempDir(), "db")
+	if err := DatabaseFill(t.Context(), path, 1<<20, func(int64) {}); err != nil {
+		t.Fatal(err)
+	}
+	db, err := bbolt.Open(path, 0o600, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer db.Close()
+	if err := db.Update(func(tx *bbolt.Tx) error {
+		return tx.Bucket([]byte("meta")).Put([]byte("storageVersion"), []byte(version))
+	}); err != nil {
+		t.Fatal(err)
+	}
+	return path
+}
+
+func TestSnapshotsThatCannotRunAreRefused(t *testing.T) {
+	from := "--from-snapshot=" + filledDatabase(t, "3.6.0")
+	for _, c := range []struct{ system, flag, want string }{
+		{"etcd@v3.6", "max-wals=5", ""},
+		{"etcd@v3.5.21", "max-wals=5", "it is from etcd 3.6, which etcd 3.5 cannot read"},
+		{"etcd", "n2:quota-backend-bytes=1000000", "leaves no room in the quota of 1 MB"},
+	} {
+		_, err := systemtest.Word(t, c.system, from, "--etcd-flag="+c.flag).(*etcd).Dataset(t.Context())
+		if (err == nil) != (c.want == "") || (err != nil && !strings.Contains(err.Error(), c.want)) {
+			t.Errorf("%+v: %v", c, err)
+		}
+	}
+}
+
+// restore-snapshot reads the record of changes from a saved file, which has the user's data too.
+func TestSavedChangesLeaveOutTheDataset(t *testing.T) {
+	file := filledDatabase(t, "3.6.0")
+	for _, c := range []struct {
+		data reckon.Dataset
+		want int
+	}{
+		{reckon.Dataset{Revision: 250, Prefix: "/filler/"}, 7},
+		{reckon.Dataset{Revision: 250, Prefix: "/reckon/"}, 0},
+	} {
+		e := systemtest.Word(t, "etcd").(*etcd)
+		e.Use(reckon.Prepared{Data: &c.data})
+		var got []history.Change
+		for change, err := range e.Saved(file) {
+			if err != nil || strings.Contains(change.Key, "filler") {
+				t.Fatalf("%+v, %v", change, err)
+			}
+			got = append(got, change)
+		}
+		if len(got) != c.want {
+			t.Errorf("%+v: %d changes, expected %d", c.data, len(got), c.want)
+		}
+	}
+}
+
+func TestRedact(t *testing.T) {
+	line := `{"level":"panic","msg":"'tombstone' got an unexpected empty keyIndex","key":"/a\"secret\\","n":1}`
+	want := `{"level":"panic","msg":"'tombstone' got an unexpected empty keyIndex","key":"(hidden)","n":1}`
+	if got := string(new(etcd).Redact([]byte(line))); got != want {
+		t.Error(got)
+	}
+}

@@ -1,0 +1,176 @@
+package etcd
+
+import (
+	"bytes"
+	"crypto/sha256"
+	"encoding/binary"
+	"errors"
+	"math/rand/v2"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"go.etcd.io/bbolt"
+	"go.etcd.io/etcd/api/v3/mvccpb"
+	"go.etcd.io/etcd/server/v3/lease/leasepb"
+	"google.golang.org/protobuf/proto"
+)
+
+func must(t testing.TB, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+// An entry is a key and its value in a bucket.
+type entry struct{ bucket, key, value string }
+
+// database returns a filled database that also has the entries.
+func database(t *testing.T, size int64, entries ...entry) string {
+	path := filepath.Join(t.TempDir(), "db")
+	must(t, DatabaseFill(t.Context(), path, size, func(int64) {}))
+	db, err := bbolt.Open(path, 0o600, &bbolt.Options{NoSync: true})
+	must(t, err)
+	for _, e := range entries {
+		must(t, db.Update(func(tx *bbolt.Tx) error {
+			b, err := tx.CreateBucketIfNotExists([]byte(e.bucket))
+			must(t, err)
+			return b.Put([]byte(e.key), []byte(e.value))
+		}))
+	}
+	must(t, db.Close())
+	return path
+}
+
+func revisionKey(revision uint64) string {
+	return string(binary.BigEndian.AppendUint64(nil, revision)) + "_" + strings.Repeat("\x00", 8)
+}
+
+func encoded(t *testing.T, m proto.Message) string {
+	b, err := proto.Marshal(m)
+	must(t, err)
+	return string(b)
+}
+
+func TestFillMakesTheSizeAndRevisionThatItAnnounces(t *testing.T) {
+	const size = 20 << 20
+	s, err := DatabaseInspect(t.Context(), database(t, size))
+	must(t, err)
+	if s.Revision != DatabaseFilled(size).Revision || s.Bytes < size || s.Bytes > size*103/100 {
+		t.Errorf("%+v, announced %+v", s, DatabaseFilled(size))
+	}
+}
+
+func TestInspect(t *testing.T) {
+	s, err := DatabaseInspect(t.Context(), database(t, 1<<16,
+		entry{"key", revisionKey(100), encoded(t, &mvccpb.KeyValue{Key: []byte("/reckon/a")})},
+		entry{"meta", "finishedCompactRev", revisionKey(120)},
+		entry{"meta", "storageVersion", "3.6.0"}, entry{"cluster", "clusterVersion", "3.10.0"},
+	))
+	if err != nil || s.Revision != 120 || s.Version != "3.10" || s.Prefix != "/reckon-2/" {
+		t.Errorf("%+v, %v", s, err)
+	}
+}
+
+func TestDamageIsRefusedWithoutQuotingData(t *testing.T) {
+	path := database(t, 1<<18)
+	s, err := DatabaseInspect(t.Context(), path)
+	must(t, err)
+	whole, err := os.ReadFile(path)
+	must(t, err)
+	whole = whole[:s.Bytes]
+	sum := sha256.Sum256(whole)
+	inspect := func(file []byte) error {
+		must(t, os.WriteFile(path, file, 0o600))
+		_, err := DatabaseInspect(t.Context(), path)
+		if err != nil && strings.Contains(err.Error(), "filler") {
+			t.Errorf("the error has a key: %v", err)
+		}
+		return err
+	}
+	must(t, inspect(slices.Concat(whole, sum[:])))
+
+	flipped := slices.Concat(whole, sum[:])
+	flipped[len(whole)/2] ^= 1
+	zeroed := bytes.Clone(whole)
+	clear(zeroed[len(whole)/3 : len(whole)/2])
+	for name, file := range map[string][]byte{
+		"a bit of a snapshot": flipped, "pages of a db file": zeroed, "cut short": whole[:len(whole)/2],
+		"empty": nil, "text": bytes.Repeat([]byte("text"), 9000),
+	} {
+		if inspect(file) == nil {
+			t.Errorf("%s: accepted", name)
+		}
+	}
+
+	// Damage to the header of any page is refused or harmless, and never ends the process.
+	random := rand.New(rand.NewPCG(1, 1))
+	for range 200 {
+		file := bytes.Clone(whole)
+		file[random.IntN(len(file)/pageBytes)*pageBytes+random.IntN(48)] ^= 1 << random.IntN(8)
+		_ = inspect(file)
+	}
+}
+
+func TestFileOfARunningMemberIsRefused(t *testing.T) {
+	path := database(t, 1<<16)
+	db, err := bbolt.Open(path, 0o600, nil)
+	must(t, err)
+	defer db.Close()
+	if _, err := DatabaseInspect(t.Context(), path); err == nil || !strings.Contains(err.Error(), "a running etcd") {
+		t.Error(err)
+	}
+}
+
+func TestCopy(t *testing.T) {
+	from := database(t, 1<<16, entry{"auth", "authEnabled", "\x01"}, entry{"alarm", "NOSPACE", ""},
+		entry{"lease", "1", encoded(t, &leasepb.Lease{ID: 1, TTL: 5, RemainingTTL: 2})},
+		entry{"lease", "2", encoded(t, &leasepb.Lease{ID: 2, TTL: 5})})
+	before, err := DatabaseInspect(t.Context(), from)
+	must(t, err)
+	to := filepath.Join(t.TempDir(), "copy")
+	must(t, DatabaseCopy(t.Context(), to, from, before.SHA256, func(int64) {}))
+	if after, err := DatabaseInspect(t.Context(), from); err != nil || after != before {
+		t.Errorf("the original has changed: %+v, %v", after, err)
+	}
+	if DatabaseCopy(t.Context(), to+"2", from, "another", func(int64) {}) == nil {
+		t.Error("a file that has changed was copied")
+	}
+
+	db, err := bbolt.Open(to, 0o600, nil)
+	must(t, err)
+	defer db.Close()
+	must(t, db.View(func(tx *bbolt.Tx) error {
+		if tx.Bucket([]byte("auth")) != nil || tx.Bucket([]byte("alarm")) != nil {
+			return errors.New("users or alarms are left")
+		}
+		for id, key := range map[int64]string{1: "1", 2: "2"} {
+			if string(tx.Bucket(leaseBucket).Get([]byte(key))) != encoded(t, &leasepb.Lease{ID: id, TTL: leaseSeconds}) {
+				return errors.New("a lease would expire")
+			}
+		}
+		return nil
+	}))
+}
+
+func BenchmarkFill(b *testing.B) {
+	const size = 512 << 20
+	b.SetBytes(size)
+	for b.Loop() {
+		path := filepath.Join(b.TempDir(), "db")
+		must(b, DatabaseFill(b.Context(), path, size, func(int64) {}))
+		must(b, os.Remove(path))
+	}
+}
+
+func TestAnotherFileIsRefusedBeforeItIsHashed(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "backup.tar")
+	must(t, os.WriteFile(path, make([]byte, 1<<20), 0o600))
+	var hashed bytes.Buffer
+	if _, err := copyDatabase(t.Context(), &hashed, path); err == nil || hashed.Len() > 0 {
+		t.Errorf("%d bytes were hashed, and then %v", hashed.Len(), err)
+	}
+}

@@ -1,0 +1,115 @@
+package etcd
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/flags"
+)
+
+// This file has the settings for one member: --etcd-flag n3:election-timeout=3000.
+
+// splitMember splits the member's name off a flag. It is "" for a flag of all members.
+func splitMember(f flags.Assignment) (member string, plain flags.Assignment) {
+	member, name, ok := strings.Cut(f.Name, ":")
+	if !ok {
+		return "", f
+	}
+	return member, flags.Assignment{Name: strings.TrimLeft(name, "-"), Value: f.Value}
+}
+
+// flagsOf returns the user's flags for a member: those for all, and then its own, which override them.
+func (e *etcd) flagsOf(member string) flags.Assignments {
+	var shared, own flags.Assignments
+	for _, f := range e.flags {
+		switch of, plain := splitMember(f); of {
+		case "":
+			shared = append(shared, plain)
+		case member:
+			own = append(own, plain)
+		}
+	}
+	return append(shared, own...)
+}
+
+// configurations returns "", which stands for the members without flags of their own, and the names of the others.
+func (e *etcd) configurations() []string {
+	members := []string{""}
+	for _, f := range e.flags {
+		if member, _ := splitMember(f); !slices.Contains(members, member) {
+			members = append(members, member)
+		}
+	}
+	return members
+}
+
+// flagOf returns the value that --etcd-flag gives a flag on the member, or "".
+func (e *etcd) flagOf(member, name string) (value string) {
+	for _, f := range e.flagsOf(member) {
+		if f.Name == name {
+			value = f.Value
+		}
+	}
+	return value
+}
+
+// electionTimeoutOf returns the member's own election timeout, or else that of the run.
+func (e *etcd) electionTimeoutOf(member string) time.Duration {
+	ms, _ := strconv.ParseUint(e.flagOf(member, "election-timeout"), 10, 32) // checkTimeouts reports a bad one
+	return cmp.Or(time.Duration(ms)*time.Millisecond, e.electionTimeout)
+}
+
+var _ reckon.ElectionTimer = (*etcd)(nil)
+
+// SlowestElection returns the longest election timeout of any member.
+func (e *etcd) SlowestElection() (longest time.Duration) {
+	for _, member := range e.configurations() {
+		longest = max(longest, e.electionTimeoutOf(member))
+	}
+	return longest
+}
+
+// checkMembers returns an error for a flag of a member that the run does not have.
+func (e *etcd) checkMembers(members []string) error {
+	for _, f := range e.flags {
+		if member, _ := splitMember(f); member != "" && !slices.Contains(members, member) {
+			return fmt.Errorf("--etcd-flag %s: there is no member %s; the members are %s",
+				f.Name, member, strings.Join(members, ", "))
+		}
+	}
+	return nil
+}
+
+// checkTimeouts applies etcd's rules to the timeouts of each member (Validate in embed/config.go).
+func (e *etcd) checkTimeouts() error {
+	for _, member := range e.configurations() {
+		heartbeat := e.electionTimeout / 10
+		if value := e.flagOf(member, "heartbeat-interval"); value != "" {
+			ms, _ := strconv.ParseUint(value, 10, 32) // 0 is refused below
+			heartbeat = time.Duration(ms) * time.Millisecond
+		}
+		election := e.electionTimeoutOf(member)
+		if own := e.flagOf(member, "election-timeout"); own != "" && heartbeat > 0 {
+			if own != milliseconds(election) || election < 5*heartbeat || election > maxElectionTimeout {
+				return fmt.Errorf("--etcd-flag %s:election-timeout=%s: must be from %s to %s milliseconds, "+
+					"at least five heartbeats", member, own, milliseconds(5*heartbeat), milliseconds(maxElectionTimeout))
+			}
+		}
+		if heartbeat == 0 || heartbeat > election/5 {
+			name := strings.TrimPrefix(member+":heartbeat-interval", ":")
+			return fmt.Errorf("--etcd-flag %s=%s: must be from 1 to %s milliseconds, a fifth of the election timeout",
+				name, e.flagOf(member, "heartbeat-interval"), milliseconds(election/5))
+		}
+	}
+	return nil
+}
+
+var _ reckon.Customizable = (*etcd)(nil)
+
+// Customized reports whether the user chose flags or data, with which a member may be unable to start.
+func (e *etcd) Customized() bool { return len(e.flags) > 0 || e.HasUserData() }

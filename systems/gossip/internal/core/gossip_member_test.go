@@ -1,0 +1,21 @@
+package core
+
+import (
+	"reflect"
+	"testing"
+
+	"github.com/reckon-bench/reckon/systems/gossip/internal/codec"
+)
+
+func TestTableIsReadAsWritten(t *testing.T) {
+	all := []Member{
+		{ID: 7, Name: "n1", Addr: "n1:7", Client: "http://n1", Index: 3, Rev: 9, Forgotten: true, Renewed: true},
+		{ID: 8, Name: "n2"},
+	}
+	told := all[0]
+	told.HeardAt, told.Failed, told.SuspectAt, told.Ahead = 1, 2, 3, 4 // which stay here
+	r := codec.NewReader(AppendMembers(nil, []*Member{&told, &all[1]}))
+	if got := ReadMembers(r); r.End() != nil || !reflect.DeepEqual(got, all) {
+		t.Errorf("read %v, want %v", got, all)
+	}
+}

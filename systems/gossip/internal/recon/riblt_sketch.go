@@ -1,0 +1,69 @@
+package recon
+
+import "slices"
+
+// IBLTSketch is a prefix of the coded symbols of a set. It is not safe for concurrent use, and neither
+// are a sketch and its clone.
+type IBLTSketch struct {
+	code   IBLTCode
+	blocks []*block
+	own    []bool // for each block, whether no clone shares it
+	cells  int
+}
+
+// block holds symbols that are next to each other. A clone shares them until either is changed.
+type block [blockCells]IBLTSymbol
+
+const blockCells = 64
+
+// NewIBLTSketch returns the sketch of the empty set, of that many symbols. It decodes differences of up
+// to some two thirds as many ids.
+func NewIBLTSketch(code IBLTCode, cells int) *IBLTSketch {
+	cells = max(cells, 1)
+	n := (cells + blockCells - 1) / blockCells
+	s := &IBLTSketch{code: code, blocks: make([]*block, n), own: make([]bool, n), cells: cells}
+	for i := range s.blocks {
+		s.blocks[i], s.own[i] = new(block), true
+	}
+	return s
+}
+
+// Add adds an id to the set, which must not contain it yet: the sketch cannot detect that.
+func (s *IBLTSketch) Add(id uint64) { s.apply(id, 1) }
+
+// Remove takes an id out of the set, in which it must be.
+func (s *IBLTSketch) Remove(id uint64) { s.apply(id, -1) }
+
+func (s *IBLTSketch) apply(id uint64, sign int64) {
+	check := s.code.Check(id)
+	for w := s.code.start(id); w.index < uint64(s.cells); w.next() {
+		k := w.index / blockCells
+		if !s.own[k] {
+			b := *s.blocks[k]
+			s.blocks[k], s.own[k] = &b, true
+		}
+		s.blocks[k][w.index%blockCells].add(id, check, sign)
+	}
+}
+
+// Clone returns a copy-on-write copy. A later change of either sketch copies only the blocks that it touches.
+func (s *IBLTSketch) Clone() *IBLTSketch {
+	clear(s.own)
+	return &IBLTSketch{code: s.code, blocks: slices.Clone(s.blocks), own: make([]bool, len(s.own)), cells: s.cells}
+}
+
+// Len returns how many symbols there are.
+func (s *IBLTSketch) Len() int { return s.cells }
+
+// At returns a symbol.
+func (s *IBLTSketch) At(i int) IBLTSymbol { return s.blocks[i/blockCells][i%blockCells] }
+
+// Symbols returns a copy of those from the first on, n of them, or as many as there are.
+func (s *IBLTSketch) Symbols(first, n int) []IBLTSymbol {
+	first = min(max(first, 0), s.cells)
+	symbols := make([]IBLTSymbol, min(max(n, 0), s.cells-first))
+	for i := range symbols {
+		symbols[i] = s.At(first + i)
+	}
+	return symbols
+}

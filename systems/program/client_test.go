@@ -1,0 +1,83 @@
+package program
+
+import (
+	"bufio"
+	"encoding/json"
+	"fmt"
+	"io"
+	"net"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"os/exec"
+	"strings"
+	"testing"
+
+	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/history"
+)
+
+// What is not acknowledged has an error, whether or not the client program gives one.
+func TestProgramClientGivesReasons(t *testing.T) {
+	for _, c := range []struct {
+		answer programAnswer
+		want   string
+	}{
+		{programAnswer{Outcome: history.Unknown}, "the client program gave no reason"},
+		{programAnswer{Outcome: history.Failed}, "the client program gave no reason"},
+		{programAnswer{Outcome: history.Failed, Error: "refused"}, "refused"},
+		{programAnswer{Outcome: history.OK}, ""},
+	} {
+		op := reckon.Op{Kind: history.Write}
+		new(programClient).applyAnswer(&op, c.answer)
+		if op.Outcome != c.answer.Outcome || op.Error != c.want {
+			t.Errorf("%+v: %s, with the error %q", c.answer, op.Outcome, op.Error)
+		}
+	}
+}
+
+// A silent member holds up only those operations that the example client sends to it.
+func TestExampleClientWaitsForOneMember(t *testing.T) {
+	if _, err := exec.LookPath("python3"); err != nil && os.Getenv("CI") != "true" {
+		t.Skip("the client is a Python program")
+	}
+	silent, err := net.Listen("tcp", "127.0.0.1:0") // the kernel accepts connections, and nobody answers
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer silent.Close()
+	serving := httptest.NewServer(http.NotFoundHandler())
+	defer serving.Close()
+	cmd := exec.Command("python3", "../../examples/program/client.py", silent.Addr().String()+","+serving.Listener.Addr().String())
+	cmd.Stderr = os.Stderr
+	in, err := cmd.StdinPipe()
+	if err != nil {
+		t.Fatal(err)
+	}
+	out, err := cmd.StdoutPipe()
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := cmd.Start(); err != nil {
+		t.Fatal(err)
+	}
+	defer func() { _, _ = cmd.Process.Kill(), cmd.Wait() }()
+	const each = 200 // more than the client has threads
+	var requests strings.Builder
+	for id := range 2 * each {
+		fmt.Fprintf(&requests, "{\"id\":%d,\"kind\":\"read\",\"key\":\"k\"}\n", id+1)
+	}
+	if _, err := io.WriteString(in, requests.String()); err != nil {
+		t.Fatal(err)
+	}
+	answers := bufio.NewScanner(out)
+	for n := range each {
+		var a programAnswer
+		if !answers.Scan() {
+			t.Fatalf("it ended after %d answers", n)
+		}
+		if err := json.Unmarshal(answers.Bytes(), &a); err != nil || a.Outcome != history.OK || a.Target != serving.Listener.Addr().String() {
+			t.Fatalf("answer %d of %d through the member that serves: %s, %v", n+1, each, answers.Text(), err)
+		}
+	}
+}

@@ -1,0 +1,115 @@
+package program
+
+import (
+	"bytes"
+	"debug/elf"
+	"encoding/binary"
+	"io"
+	"net/netip"
+	"os"
+	"path/filepath"
+	"runtime"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/machine/rootfs"
+	"github.com/reckon-bench/reckon/systems/internal/systemtest"
+)
+
+// elfFor returns the smallest file that is read as a program for the machine.
+func elfFor(m elf.Machine) string {
+	h := elf.Header64{Type: uint16(elf.ET_EXEC), Machine: uint16(m), Version: 1}
+	copy(h.Ident[:], elf.ELFMAG+"\x02\x01\x01")
+	var b bytes.Buffer
+	_ = binary.Write(&b, binary.LittleEndian, h)
+	return b.String()
+}
+
+// rootedStore returns the file of a description with these further keys, beside which are member.sh and a root.
+func rootedStore(t *testing.T, keys string) (file, root string) {
+	t.Helper()
+	dir, err := filepath.EvalSymlinks(t.TempDir())
+	if err != nil {
+		t.Fatal(err)
+	}
+	native := elf.EM_X86_64
+	if runtime.GOARCH == "arm64" {
+		native = elf.EM_AARCH64
+	}
+	for name, text := range map[string]string{
+		"kv.yaml": keys + "\nclient: [sh]\ntarget: '{addr}:1'\n", "member.sh": "#!/bin/sh\n",
+		"root/opt/kv": elfFor(native), "root/opt/foreign": elfFor(elf.EM_RISCV),
+		"root/opt/script": "#! /opt/foreign -x\n", "root/opt/orphan": "#!/bin/sh\n",
+		"root/usr/bin/keep": "", "root/etc/passwd": "store:x:77:77::/:/bin/sh\n",
+	} {
+		path := filepath.Join(dir, name)
+		if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
+			t.Fatal(err)
+		}
+		if err := os.WriteFile(path, []byte(text), 0o755); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if err := os.Symlink("/opt/kv", dir+"/root/usr/bin/kv"); err != nil { // which leads nowhere on the machine
+		t.Fatal(err)
+	}
+	return dir + "/kv.yaml", dir + "/root"
+}
+
+// Members run in the root also where the plan is read from its record.
+func TestProgramRunsInItsRoot(t *testing.T) {
+	file, root := rootedStore(t, "root: root\nuser: store\nneeds: {kv: kv, /opt/kv: kv}\nshare: ['{name}.conf', certs]\n"+
+		"command: [kv, '--script={here}/member.sh']\nenvironment: {HOME: '{dir}'}")
+	first := systemtest.Word(t, "program", "--program="+file).(*program)
+	found, err := first.Prepare(t.Context(), io.Discard)
+	if err != nil {
+		t.Fatal(err)
+	}
+	p := systemtest.Word(t, "program", "--program="+first.description.String()).(*program)
+	p.Use(*found)
+	m := reckon.Member{Name: "n2", Addr: netip.MustParseAddr("10.1.0.2"), Dir: "/data"}
+	c, here := p.Command(m, []reckon.Member{m}), filepath.Dir(file)
+	if c.Root != root || c.Path != "/usr/bin/kv" || c.User != "store" ||
+		!slices.Equal(c.Shared, []string{here + "/n2.conf", here + "/certs", here + "/member.sh"}) ||
+		!slices.Equal(c.Env, append(rootfs.FS{Root: root}.Environment(), "HOME=/data")) {
+		t.Errorf("got %+v", c)
+	}
+	if version, _ := p.Version(); version != "kv in root" {
+		t.Errorf("the version is %q", version)
+	}
+}
+
+func TestWhatARootLacksIsNamed(t *testing.T) {
+	for _, c := range []struct{ keys, want string }{
+		{"command: ['{here}/member.sh']", ""},
+		{"command: [sh]", "--program: command: ROOT has no program sh; want "},
+		{"command: [/etc]", "--program: command: ROOT has no program /etc; want "},
+		{"command: [/opt/foreign]", "--program: command: /opt/foreign in ROOT is for riscv; want a root for " + runtime.GOARCH},
+		{"command: [/opt/script]", "--program: command: /opt/foreign in ROOT is for riscv; "},
+		{"command: [/opt/orphan]", "--program: command: ROOT has no /bin/sh, which runs /opt/orphan"},
+		{"command: [kv]\nuser: root", "--program: user: ROOT has no user root; "},
+		{"command: [kv]\nneeds: {/bin/sh: dash}", "the store needs /bin/sh in ROOT: apt-get install dash there"},
+	} {
+		file, root := rootedStore(t, c.keys)
+		got := ""
+		if _, err := systemtest.Word(t, "program", "--program="+file, "--program-root="+root).(*program).Prepare(t.Context(), io.Discard); err != nil {
+			got = strings.ReplaceAll(err.Error(), root, "ROOT")
+		}
+		if !strings.HasPrefix(got, c.want) || got != "" && c.want == "" {
+			t.Errorf("%s: %q, want %q", c.keys, got, c.want)
+		}
+	}
+	file, root := rootedStore(t, "command: [kv]")
+	for _, dir := range []string{root + "/none", root + "/opt/kv", "/"} {
+		_, err := systemtest.Word(t, "program", "--program="+file, "--program-root="+dir).(*program).Prepare(t.Context(), io.Discard)
+		if err == nil || !strings.Contains(err.Error(), "; want a readable directory") {
+			t.Errorf("%s: %v", dir, err)
+		}
+	}
+	p := systemtest.Word(t, "program", "--program="+file, "--program-root="+root, "--program-image=kv").(*program)
+	if err := p.Validate(reckon.Setting{}); err == nil {
+		t.Error("a root and an image are accepted together")
+	}
+}

@@ -1,0 +1,207 @@
+package drill
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io/fs"
+	"path"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/reckon-bench/reckon/reckon/check"
+	"github.com/reckon-bench/reckon/results"
+	"github.com/reckon-bench/reckon/results/judge/verdict"
+	"github.com/reckon-bench/reckon/results/show/report"
+	"github.com/reckon-bench/reckon/results/study/matrix/index"
+)
+
+// This part reads the directory of a matrix as a drill. That may come from reckon drill, from a saved drill that
+// ran as a matrix, or from merged shards of either.
+
+// PlanFile holds the Drill. A saved drill has none.
+const PlanFile = "drill.json"
+
+// ReadPlan reads the directory's File.
+func ReadPlan(dir string) (*Drill, error) {
+	text, err := results.ReadRegular(filepath.Join(dir, PlanFile))
+	if err != nil {
+		return nil, err
+	}
+	return Parse(text)
+}
+
+// WritePlan writes the directory's File.
+func WritePlan(dir string, d *Drill) error {
+	text, err := json.MarshalIndent(d, "", " ")
+	if err != nil {
+		return err
+	}
+	return results.WriteFile(filepath.Join(dir, PlanFile), append(text, '\n'))
+}
+
+// HaveSameCommand reports whether both directories were made by the same command line of reckon drill.
+func HaveSameCommand(a, b string) bool {
+	first, firstErr := ReadPlan(a)
+	second, secondErr := ReadPlan(b)
+	return firstErr == nil && secondErr == nil && first.Command == second.Command
+}
+
+// MergePlans writes the File of merged shards, if one of them has a readable one.
+func MergePlans(dir string, shards []string) error {
+	var merged *Drill
+	for _, shard := range shards {
+		switch d, err := ReadPlan(shard); {
+		case err != nil: // the runs alone give the same problems
+		case merged == nil:
+			merged = d
+		default:
+			merged.GivenUpLater = slices.Concat(merged.GivenUpLater, d.GivenUp, d.GivenUpLater)
+		}
+	}
+	if merged == nil {
+		return nil
+	}
+	return WritePlan(dir, merged)
+}
+
+// IsDrill reports whether all cells are scenarios. Older drills have no app-drill, and are known by their names.
+func IsDrill(x *index.Index) bool {
+	return len(x.Cells) > 0 && !slices.ContainsFunc(x.Cells, func(c *index.Cell) bool {
+		isOlder := c.Flags["app-rules"] != nil && slices.Contains(Names(), c.Label)
+		return c.MustFail || (c.Flags["app-drill"] == nil && !isOlder)
+	})
+}
+
+// TaskOf returns the cell as a scenario to run.
+func TaskOf(c *index.Cell) Task { return Task{Scenario: c.Label, Flags: c.Flags} }
+
+// RunOrder returns the cells in the order in which they begin. A drill measures no times, so it needs no shuffling.
+func RunOrder(x *index.Index) []*index.Cell {
+	cells := x.InOrder()
+	if IsDrill(x) {
+		slices.SortStableFunc(cells, func(a, b *index.Cell) int { return CompareTasks(TaskOf(a), TaskOf(b)) })
+	}
+	return cells
+}
+
+// ReportOf returns the result of the matrix in dir, or nil if that is no drill. Its notes say what could not be read.
+func ReportOf(dir string, x *index.Index) *Report {
+	if !IsDrill(x) {
+		return nil
+	}
+	d, err := ReadPlan(dir)
+	notes, resume := slices.Clone(x.Notes), "reckon drill --resume"
+	if err != nil {
+		d, resume = new(Drill), "reckon matrix --resume"
+	}
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		notes = append(notes, fmt.Sprintf("%s was not read: %v", PlanFile, err))
+	}
+	var all []*Result
+	for _, c := range x.Cells {
+		r := newResult(d, x, c)
+		if all = append(all, r); r.Page == "" {
+			continue
+		}
+		if err := readFinishedRun(r, c, filepath.Join(dir, index.CellsDir, c.Name)); err != nil {
+			notes = append(notes, fmt.Sprintf("the run of %s was not read: %v", r.Name, err))
+		}
+	}
+	report := d.Report(all)
+	if warnings := machineWarnings(x); warnings != "" {
+		report.Headline += " Warning: " + warnings + "."
+	}
+	if x.FailOnWarning {
+		report.FailOnWarning()
+	}
+	if x.Shard.Of > 1 {
+		notes = append(notes, fmt.Sprintf("this is shard %s of a drill with %d scenarios", x.Shard, x.All))
+	}
+	if x.Baseline.Status() != results.StatusValid {
+		report.Headline = x.Baseline.Headline() + " " + report.Status() + ": " + report.Headline
+	}
+	notes = slices.DeleteFunc(notes, func(n string) bool { return slices.Contains(d.Notes(), n) })
+	report.Verdict = report.Verdict.Worst(x.Worst())
+	report.Notes, report.Resume = append(report.Notes, notes...), resume
+	return report
+}
+
+// machineWarnings lists the runs' warnings about a busy machine, on which a drill may miss a bug. The drill's rows
+// already have the warnings about the application.
+func machineWarnings(x *index.Index) string {
+	all := results.Doubts{}
+	for _, c := range x.Cells {
+		all.Add(c.Findings().Doubts)
+	}
+	const starved, disturbed, busy = results.DoubtStarved, results.DoubtDisturbed, results.DoubtBusy
+	return results.Doubts{starved: all[starved], disturbed: all[disturbed], busy: all[busy]}.String()
+}
+
+// newResult returns what the index knows of the cell.
+func newResult(d *Drill, x *index.Index, c *index.Cell) *Result {
+	r := &Result{
+		Scenario: c.Label, Name: c.Configuration(x.Dimensions), Cell: c.Name, Verdict: c.Worst(), Reason: "not finished",
+		Command: d.Command + " --only " + c.Label,
+	}
+	if x.FailOnWarning {
+		r.Command += " --fail-on warning"
+	}
+	if c.Repeat > 1 {
+		r.Name = c.Title(x.Dimensions)
+	}
+	if d.Command == "" { // the file may have been edited, so only the run's own command is sure to repeat it
+		words := []string{"reckon"}
+		for _, argument := range slices.Concat(c.Arguments(), c.ThresholdArguments()) {
+			words = append(words, results.Quote(argument))
+		}
+		r.Command = strings.Join(words, " ")
+	}
+	if c.State == index.Finished {
+		if r.Reason = c.Outcome.Reason; c.Outcome.Report {
+			r.Page = path.Join(index.CellsDir, c.Name, results.ReportFile)
+		}
+	}
+	return r
+}
+
+// readFinishedRun is ReadRun, and adds the figure and the matrix's thresholds.
+func readFinishedRun(r *Result, c *index.Cell, run string) error {
+	r.Figure, _ = results.ReadRegular(filepath.Join(run, results.PlotsDir, "application.svg")) // older runs have none
+	for _, k := range c.Outcome.Checks {
+		if k.Name == index.ThresholdCheck && c.Missed() {
+			r.MissedThresholds = k.Detail
+		}
+	}
+	return ReadRun(r, run)
+}
+
+// ReadRun adds what the run in that directory has recorded to the result.
+func ReadRun(r *Result, run string) error {
+	dir, err := results.Open(run)
+	if err != nil {
+		return err
+	}
+	s, err := dir.ReadSummary()
+	if err != nil {
+		return err
+	}
+	r.App = s.App
+	for _, c := range s.Checks {
+		if c.Name = verdict.CheckName(c); c.Verdict == check.Invalid && !c.NotGuaranteed {
+			r.Failed = append(r.Failed, c)
+		}
+	}
+	h, _, err := dir.Sparse()
+	if err != nil {
+		return err
+	}
+	plan, err := dir.ReadPlan()
+	if err != nil {
+		return err
+	}
+	logs := results.OpenLogs(dir, h.Events, len(plan.Flags["from-snapshot"]) > 0)
+	r.Events, r.Problems = h.Events, report.AppProblems(h.Events, logs.LinesOf)
+	return logs.Err()
+}

@@ -1,0 +1,28 @@
+package drill
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/reckon-bench/reckon/reckon/plan"
+	"github.com/reckon-bench/reckon/results"
+	"github.com/reckon-bench/reckon/results/study/matrix"
+	"github.com/reckon-bench/reckon/results/study/matrix/index"
+)
+
+func TestHeadlineWarnsOfABusyMachine(t *testing.T) {
+	for warning, want := range map[results.Doubt]string{
+		results.DoubtStarved: "other work starved the nodes (1 run).",
+		results.DoubtBusy:    "the machine was busy (1 run).",
+		results.DoubtAppRule: "",
+	} {
+		c := index.Cells([]*matrix.Cell{{Name: "c", Label: "cut-off", Flags: plan.Flags{"app-drill": {"survey"}}}})[0]
+		s := results.Summary{Verdict: results.StatusValid, Findings: results.Findings{Doubts: []results.Doubt{warning}}}
+		c.State, c.Outcome = index.Finished, index.Judge(c, s)
+		x := &index.Index{Cells: []*index.Cell{c}, Verdict: results.StatusValid, FailOnWarning: true}
+		r := ReportOf(t.TempDir(), x)
+		if _, got, _ := strings.Cut(r.Headline, " Warning: "); got != want || r.Status() != "PASSED" {
+			t.Errorf("%s: got %s  %s, want PASSED with the warning %q", warning, r.Status(), r.Headline, want)
+		}
+	}
+}

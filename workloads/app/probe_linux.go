@@ -1,0 +1,230 @@
+package app
+
+import (
+	"cmp"
+	"context"
+	"crypto/tls"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"net/http"
+	"net/url"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/apprecord"
+	"github.com/reckon-bench/reckon/reckon/history"
+)
+
+// A prober runs one probe of one instance at a fixed rate, whether or not earlier probes have returned. A serial
+// prober waits for each.
+type prober struct {
+	instance          *instance
+	step              history.Step
+	check             func(context.Context) error // returns nil on success
+	interval, timeout time.Duration
+	serial            bool
+
+	mu     sync.Mutex
+	last   apprecord.Probe    // of those that have returned, the one that was called last
+	answer string             // of that probe, if it failed
+	cancel context.CancelFunc // makes the probe fail that was called last
+}
+
+// newProber returns a prober for the probe. Without one, it checks whether the process runs.
+func newProber(in *instance, step history.Step, p *Probe) *prober {
+	r := &prober{instance: in, step: step, interval: NetworkInterval, timeout: ProbeTimeout, answer: "no answer yet"}
+	switch {
+	case p == nil:
+		r.check = in.probeProcess
+		return r
+	case p.URL == "":
+		r.check, r.interval = func(ctx context.Context) error { return in.probeCommand(ctx, p) }, CommandInterval
+	default:
+		address := in.parameters.expand(p.URL)
+		r.check = func(ctx context.Context) error { return in.probeURL(ctx, address) }
+	}
+	r.interval, r.timeout = cmp.Or(p.Interval, r.interval), cmp.Or(p.Timeout, r.timeout)
+	r.serial = p.Serial
+	return r
+}
+
+// run probes until ctx ends.
+func (r *prober) run(ctx context.Context) {
+	var pending sync.WaitGroup
+	defer pending.Wait()
+	tick := time.NewTicker(r.interval)
+	defer tick.Stop()
+	for {
+		pending.Go(func() { r.probe(ctx) })
+		if r.serial {
+			pending.Wait()
+		}
+		select {
+		case <-tick.C:
+		case <-ctx.Done():
+			return
+		}
+	}
+}
+
+// probe runs one probe, and records the result unless ctx has ended.
+func (r *prober) probe(ctx context.Context) {
+	env := r.instance.env
+	bounded, cancel := context.WithTimeout(ctx, r.timeout)
+	defer cancel()
+	r.mu.Lock()
+	r.cancel = cancel
+	r.mu.Unlock()
+	p := apprecord.Probe{Call: env.Clock.Now()}
+	err := r.check(bounded)
+	p.Return, p.OK = env.Clock.Now(), err == nil
+	var answer string
+	switch {
+	case ctx.Err() != nil:
+		return
+	case err != nil && bounded.Err() != nil:
+		answer = fmt.Sprintf("no answer within %v", min(r.timeout, (p.Return-p.Call).Round(10*time.Millisecond)))
+	case err != nil:
+		answer = shorten(err.Error())
+	}
+	env.Event(apprecord.NewProbe(r.step, r.instance.name, p, answer))
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if p.Call >= r.last.Call {
+		if r.step == apprecord.Probed && r.last.OK && !p.OK {
+			r.instance.failedAt.Store(int64(p.Return))
+		}
+		r.last, r.answer = p, answer
+	}
+}
+
+// blockingProbe returns a function that fails the probe for which a serial prober now waits, unless it has returned.
+func (r *prober) blockingProbe() (fail func()) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if !r.serial || r.cancel == nil {
+		return func() {}
+	}
+	return r.cancel
+}
+
+// latest returns the newest probe that has returned, and its answer if it failed.
+func (r *prober) latest() (apprecord.Probe, string) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.last, r.answer
+}
+
+func (in *instance) probeProcess(context.Context) error {
+	if !in.supervisor.Running() {
+		return errors.New("the process does not run")
+	}
+	return nil
+}
+
+// probeCommand fails while the instance is dead or paused, whatever the command would say. Docker, too, cannot run a
+// healthcheck in such a container.
+func (in *instance) probeCommand(ctx context.Context, p *Probe) error {
+	if err := in.probeProcess(ctx); err != nil {
+		return err
+	}
+	output := &boundedLog{file: io.Discard, limit: tailBytes}
+	process, err := in.env.Start(in.host, "", in.sideCommand(p.Command), output)
+	if err != nil {
+		return err
+	}
+	defer in.observer.Load().noteProbe(in.host, process.PID())()
+	if err := awaitExit(ctx, process); err != nil {
+		return err
+	}
+	if state := process.State(); !state.Success() {
+		return answerError(state.String(), output.lastLine())
+	}
+	return nil
+}
+
+// sideCommand returns the command as it runs beside the instance, in its environment and its container.
+func (in *instance) sideCommand(side reckon.Command) reckon.Command {
+	c := in.ownCommand()
+	c.Path, c.Args, c.Env = side.Path, side.Args, slices.Concat(c.Env, side.Env)
+	return in.command(c)
+}
+
+// awaitExit waits until the process or ctx has ended, and kills what is left of the process.
+func awaitExit(ctx context.Context, p reckon.Process) error {
+	select {
+	case <-p.Done():
+	case <-ctx.Done():
+	}
+	return p.Kill()
+}
+
+// probeURL opens a new connection each time, and does not verify certificates, like a kubelet. It follows no redirects.
+func (in *instance) probeURL(ctx context.Context, address string) error {
+	request, err := http.NewRequestWithContext(ctx, http.MethodGet, address, nil)
+	if err != nil {
+		return err
+	}
+	if request.URL.Scheme == "tcp" {
+		conn, err := in.dial(ctx, request.URL)
+		if err != nil {
+			return err
+		}
+		return conn.Close()
+	}
+	transport := &http.Transport{
+		DialContext:       func(context.Context, string, string) (net.Conn, error) { return in.dial(ctx, request.URL) },
+		TLSClientConfig:   &tls.Config{InsecureSkipVerify: true},
+		DisableKeepAlives: true,
+	}
+	defer transport.CloseIdleConnections()
+	response, err := transport.RoundTrip(request)
+	if err != nil {
+		return err
+	}
+	defer response.Body.Close()
+	if response.StatusCode < http.StatusBadRequest {
+		return nil
+	}
+	body, _ := io.ReadAll(io.LimitReader(response.Body, maxLineBytes)) // the status is the answer
+	return answerError(response.Status, strings.TrimSpace(string(body)))
+}
+
+// dial connects from the instance's host. It tries both addresses of localhost.
+func (in *instance) dial(ctx context.Context, u *url.URL) (net.Conn, error) {
+	dial, port := in.env.Dial(in.host), u.Port()
+	if port == "" {
+		port = map[string]string{"http": "80", "https": "443"}[u.Scheme]
+	}
+	addresses := []string{"127.0.0.1", "::1"}
+	if u.Hostname() != "localhost" {
+		var err error
+		if addresses, err = net.DefaultResolver.LookupHost(ctx, u.Hostname()); err != nil {
+			return nil, err
+		}
+	}
+	var firstErr error
+	for _, address := range addresses {
+		conn, err := dial(ctx, "tcp", net.JoinHostPort(address, port))
+		if err == nil {
+			return conn, nil
+		}
+		firstErr = cmp.Or(firstErr, err)
+	}
+	if opErr := new(net.OpError); errors.As(firstErr, &opErr) {
+		return nil, opErr.Err // without the address, which is the probe's
+	}
+	return nil, firstErr
+}
+
+func answerError(status, text string) error {
+	if text == "" {
+		return errors.New(status)
+	}
+	return errors.New(status + ": " + text)
+}

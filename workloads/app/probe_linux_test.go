@@ -1,0 +1,36 @@
+package app
+
+import (
+	"context"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/apprecord"
+	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/reckon/lib/clock"
+)
+
+func TestHangingSerialProbeBlocksOthersUntilItIsFailed(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		events, calls := make(chan history.Event, 100), make(chan struct{}, 100)
+		env := reckon.Env{Clock: clock.NewMonotonic(clock.Epoch()), Event: func(e history.Event) { events <- e }}
+		r := newProber(&instance{env: env}, apprecord.Probed, &Probe{Serial: true, Timeout: time.Minute})
+		r.check = func(ctx context.Context) error {
+			calls <- struct{}{}
+			<-ctx.Done()
+			return ctx.Err()
+		}
+		go r.run(t.Context())
+		time.Sleep(10 * time.Second)
+		if len(calls) != 1 {
+			t.Fatalf("%d probes run at once", len(calls))
+		}
+		r.blockingProbe()()
+		synctest.Wait()
+		if len(calls) != 2 || len(events) != 1 || apprecord.ProbeOf(<-events).OK {
+			t.Errorf("want one failed probe, and a second call; got %d calls", len(calls))
+		}
+	})
+}

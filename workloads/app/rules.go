@@ -1,0 +1,45 @@
+package app
+
+import (
+	"errors"
+
+	"github.com/reckon-bench/reckon/reckon/apprecord"
+	"github.com/reckon-bench/reckon/reckon/flags"
+)
+
+// Deciding says which rules decide the verdict. The others only warn. It is the value of --app-rules.
+type Deciding string
+
+// The sets of rules.
+const (
+	NoRules    Deciding = "false"
+	BasicRules Deciding = "basic" // see apprecord.CheckBasicRules
+	AllRules   Deciding = "true"
+)
+
+func (d *Deciding) String() string { return string(*d) }
+
+// Type returns that of a switch, because the flag needs no value.
+func (*Deciding) Type() string { return "bool" }
+
+// Set parses a boolean, or BasicRules.
+func (d *Deciding) Set(text string) error {
+	switch all, err := flags.Truth(text); {
+	case text == string(BasicRules):
+		*d = BasicRules
+	case err != nil:
+		return errors.New("want true, false or basic")
+	case all:
+		*d = AllRules
+	default:
+		*d = NoRules
+	}
+	return nil
+}
+
+// Rules says how an application is judged from etcd's side.
+type Rules struct {
+	Source   apprecord.Source // without a Store, nothing is observed
+	Deciding Deciding
+	Tracking apprecord.Config // Traced and Recovery are set when the observer starts
+}

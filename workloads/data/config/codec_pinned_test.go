@@ -1,0 +1,87 @@
+package config
+
+import (
+	"flag"
+	"fmt"
+	"math"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/reckon-bench/reckon/workloads/data/stream"
+)
+
+var allEncoders = flag.Bool("all-encoders", false, "calibrate every encoder, which takes over a minute")
+
+// checkPinned compares compute with each line of a file that a release made: a codec, an input and the result.
+func checkPinned(t *testing.T, file string, compute func(c Codec, input float64) (uint64, error)) {
+	text, err := os.ReadFile(filepath.Join("testdata", file))
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, rows, _ := strings.Cut(strings.TrimSpace(string(text)), "\n") // the first line is a comment
+	for line := range strings.SplitSeq(rows, "\n") {
+		var name string
+		var input float64
+		var want uint64
+		if _, err := fmt.Sscan(line, &name, &input, &want); err != nil {
+			t.Fatalf("%q: %v", line, err)
+		}
+		c, err := ParseCodec(name)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got, err := compute(c, input); got != want || err != nil {
+			t.Errorf("%s: %v at %v: got %d, %v; want %d", file, c, input, got, err, want)
+		}
+	}
+}
+
+// If an update of Go or of a compressor fails this test, the same flags would give other trees. Do not change the
+// expected values. Keep the old version, or store its measurements as former_sizes.go does and calibrate with those.
+func TestEncodersAreUnchanged(t *testing.T) {
+	const size = 1 << 20
+	checkPinned(t, "sizes.txt", func(c Codec, redundancy float64) (uint64, error) {
+		b, err := sampleBytes(stream.DrawRateOf(redundancy))
+		if err != nil {
+			return 0, err
+		}
+		ratio, err := c.Ratio(b[:size])
+		return uint64(math.Round(size / ratio)), err
+	})
+	if *allEncoders {
+		checkPinned(t, "redundancies.txt", func(c Codec, ratio float64) (uint64, error) {
+			redundancy, err := c.Calibrate(ratio)
+			return uint64(redundancy), err
+		})
+	}
+}
+
+// The stored sizes must give the release's redundancies, and still fit today's encoder.
+func TestStoredSizesCalibrateLZ4(t *testing.T) {
+	for level := 2; level <= 9; level++ {
+		c := Codec{"lz4", level}
+		for ratio, want := range map[float64]stream.DrawRate{2: 1184570312, 10: 1881835937} {
+			got, err := c.Calibrate(ratio)
+			if got != want || err != nil {
+				t.Errorf("%v at %v: got the redundancy %d, %v; want %d", c, ratio, got, err, want)
+			}
+			if reached, err := c.Measure(got); math.Abs(reached/ratio-1) > 0.02 || err != nil {
+				t.Errorf("%v: got the ratio %v, %v; want %v within 2 %%", c, reached, err, ratio)
+			}
+		}
+	}
+}
+
+func TestFormerRedundanciesAreThoseOfTheRelease(t *testing.T) {
+	checkPinned(t, "former.txt", func(c Codec, ratio float64) (uint64, error) {
+		redundancy, _ := c.FormerRedundancy(ratio)
+		return uint64(redundancy), nil
+	})
+	for _, c := range []Codec{{"gzip", 6}, {"lz4", 1}, Entropy} {
+		if got, ok := c.FormerRedundancy(2); ok {
+			t.Errorf("%v: got the former redundancy %d, want none", c, got)
+		}
+	}
+}

@@ -1,2 +1,0 @@
-// Package fusetest unmounts the FUSE mounts of tests.
-package fusetest

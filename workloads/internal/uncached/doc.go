@@ -1,3 +1,0 @@
-// Package uncached reads the contents of files from their device instead of the page cache. It needs no privileges,
-// and leaves other files in the cache. Directories and inodes still come from the kernel's caches. Linux only.
-package uncached
