@@ -31,7 +31,7 @@
 //
 // # How to test only this
 //
-//	go test -short ./reckon/runner ./reckon/internal/...
+//	go test -short ./reckon/runner/...
 //	make run                            # and a real cluster
 //
 // # What may change freely

@@ -32,20 +32,20 @@ func TestTextsNamePagesByAddress(t *testing.T) {
 			switch n := n.(type) {
 			case *ast.BasicLit:
 				if found := page.FindString(n.Value); found != "" {
-					t.Errorf("%s: a text names %s, which only a clone has: use manual.Page", name, found)
+					t.Errorf("%s: a text names %s, which only a clone has: use human.ManualPage", name, found)
 				}
 			case *ast.CallExpr:
 				of, ok := n.Fun.(*ast.SelectorExpr)
-				if !ok || of.Sel.Name != "Page" || len(n.Args) != 1 {
+				if !ok || of.Sel.Name != "ManualPage" || len(n.Args) != 1 {
 					break
 				}
-				if from, ok := of.X.(*ast.Ident); !ok || from.Name != "manual" {
+				if from, ok := of.X.(*ast.Ident); !ok || from.Name != "human" {
 					break
 				}
 				named++
 				literal, ok := n.Args[0].(*ast.BasicLit)
 				if !ok {
-					t.Errorf("%s: manual.Page wants the name itself, so that this test sees it", name)
+					t.Errorf("%s: human.ManualPage wants the name itself, so that this test sees it", name)
 					break
 				}
 				if title, err := strconv.Unquote(literal.Value); err != nil || !isFile("docs/"+title+".md") {

@@ -17,9 +17,9 @@ import (
 
 // namesFaults matches the code that may name faults: it defines or plans them, lists those of earlier releases, or makes
 // up runs for tests.
-var namesFaults = regexp.MustCompile(`^(faults|scripts|examples|reckon/plan/trait|internal/testing)/|test/|testdata/|` +
-	`_test\.go$|^workloads/app/drill/(scenarios|requests|view)\.go|^internal/run/appstate/request\.go|` +
-	`^reckon/sim/(atlas|internal)/|^results/matrix/basis\.go`)
+var namesFaults = regexp.MustCompile(`^(faults|scripts|examples|reckon/plan/trait|workloads/app/drillcases)/|test/|testdata/|` +
+	`_test\.go$|^workloads/app/drill/(scenarios|requests|view)\.go|^reckon/apprecord/appstate_request\.go|` +
+	`^cmd/reckon/simulate/atlas/|^reckon/sim/(scenario/|world/|cluster_)|^results/study/matrix/basis\.go`)
 
 // Code that decides asks for a fault's trait. A list of names misses the next fault, and soon differs from another list.
 func TestNoCodeTestsTheNameOfAFault(t *testing.T) {
