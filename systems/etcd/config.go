@@ -16,7 +16,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon/flags"
 	"github.com/reckon-bench/reckon/reckon/lib/input"
 	"github.com/reckon-bench/reckon/reckon/plan"
-	"github.com/reckon-bench/reckon/systems/etcd/config"
+	"github.com/reckon-bench/reckon/systems/etcd/internal/config"
 )
 
 const (

@@ -8,7 +8,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/reckon-bench/reckon/systems/etcd/config"
+	"github.com/reckon-bench/reckon/systems/etcd/internal/config"
 )
 
 // chooseTLS sets --tls by the file's certificates and URLs. A file that says nothing of peers is an excerpt, since

@@ -13,7 +13,7 @@ import (
 	"golang.org/x/mod/semver"
 
 	"github.com/reckon-bench/reckon/reckon/flags"
-	"github.com/reckon-bench/reckon/systems/etcd/config"
+	"github.com/reckon-bench/reckon/systems/etcd/internal/config"
 )
 
 // The settings that reckon has flags and systems of its own for, or derives from them.

@@ -4,7 +4,7 @@ import (
 	"os"
 	"testing"
 
-	"github.com/reckon-bench/reckon/reckon/link/linktest"
+	"github.com/reckon-bench/reckon/reckon/link/internal/linktest"
 	"github.com/reckon-bench/reckon/reckon/link/userspace"
 	"github.com/reckon-bench/reckon/reckon/machine/host"
 )

@@ -15,7 +15,7 @@ var maySkip = map[string]string{
 	"reckon/reckontest/reckontest.go":                "it fails in CI by itself, and runs in other modules",
 	"reckon/link/netem/fabric_linux_test.go":         "it fails in the lab, whose kernel has netem",
 	"reckon/machine/gobuild/workshop_test.go":        "the tests also run as an ordinary user",
-	"reckon/machine/testenv/ownertest_home.go":       "the tests also run in a user namespace with one user",
+	"reckon/machine/testenv/foreign_home.go":         "the tests also run in a user namespace with one user",
 	"workloads/data/disk/damage_names_linux_test.go": "it runs on several file systems, and not all have holes",
 }
 

@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/reckon-bench/reckon/reckon/link"
-	"github.com/reckon-bench/reckon/reckon/link/linktest"
+	"github.com/reckon-bench/reckon/reckon/link/internal/linktest"
 	"github.com/reckon-bench/reckon/reckon/link/userspace"
 	"github.com/reckon-bench/reckon/reckon/machine/host"
 	"github.com/reckon-bench/reckon/reckon/machine/hosttest"
