@@ -6,14 +6,6 @@ import (
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
-// This part declares the optional interfaces that only reckon's own systems, topologies, workloads, faults and
-// flags implement. Those that other modules may implement are in package reckon.
-//
-// Callers find an ability by a type assertion, so a renamed method would silently switch it off. Every implementation
-// therefore asserts the interface at compile time:
-//
-//	var _ ability.Noter = (*wan)(nil)
-
 // Customizable is a system whose flags or initial data the user can choose.
 type Customizable interface {
 	// Customized reports whether the user did. A member that cannot start is then a usage error.

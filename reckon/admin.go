@@ -9,9 +9,8 @@ import (
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
-// This part is what an administrator does to the members of a running store, beyond starting and
-// ending them: the steps that faults take (Cluster), and what a store must be able to do for them
-// (System).
+// This file is what an administrator does to the members of a running store, beyond starting and ending them: the steps
+// that faults take (Cluster), and what a store must be able to do for them (System).
 
 // A AdminStep is one thing that is done to a member.
 type AdminStep string

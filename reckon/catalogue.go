@@ -10,8 +10,6 @@ import (
 	"github.com/spf13/pflag"
 )
 
-// This part holds the words of a kind: systems, topologies, workloads or faults.
-
 // A Word is one registration.
 type Word[T any] struct {
 	Name    string

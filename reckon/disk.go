@@ -2,8 +2,6 @@ package reckon
 
 import "slices"
 
-// This part names the kinds of disk that nodes of a real cluster can have, and their faults.
-
 // DiskKind is a kind of disk.
 type DiskKind string
 

@@ -7,8 +7,6 @@ import (
 	"github.com/reckon-bench/reckon/reckon/flags"
 )
 
-// This part describes how much of a machine a process may use.
-
 // Limits is what a process gets at most. 0 is no limit.
 type Limits struct {
 	CPU    float64 // cores: 0.1 is a tenth of one

@@ -12,8 +12,8 @@ import (
 	"github.com/reckon-bench/reckon/reckon/lib/human"
 )
 
-// This part finds what a run's directory lacks, and what it must not keep. It needs only that directory, so it
-// also works after the run was killed.
+// The code in dir*.go finds what a run's directory lacks, and what it must not keep. It needs only that directory, so
+// it also works after the run was killed.
 //
 // A pruned run no longer has the record that its summary was made of, as in a site, the history of a gate or a broken
 // copy. Its summary and report cannot be made again, so nothing may replace them.

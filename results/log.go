@@ -15,7 +15,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
-// This part merges the logs of a run's processes with its faults, on the time axis of its figures.
+// The code in log*.go merges the logs of a run's processes with its faults, on the time axis of its figures.
 //
 //	logs := runlog.Open(dir, events, false)
 //	for line := range runlog.Fold(logs.Lines(from, to)) { ... }

@@ -15,9 +15,6 @@ import (
 	"github.com/reckon-bench/reckon/reckon/link"
 )
 
-// This part describes what a run was made with: the release of reckon, the versions of
-// what it depends on, and the machine.
-
 // Release is the release of this reckon. The linker sets it: git describe --tags --always --dirty.
 var Release = unreleased
 

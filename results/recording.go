@@ -10,8 +10,8 @@ import (
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
-// This part reads a run's history from its files in order, as often as a check needs, without
-// holding it as a whole; also while it is still being written.
+// The code in recording*.go reads a run's history from its files in order, as often as a check needs, without holding
+// it as a whole; also while it is still being written.
 
 // A Recording is a run's history that is read from its files each time it is needed, and never held
 // as a whole. It implements check.Recording.

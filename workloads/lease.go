@@ -134,7 +134,7 @@ func (l *lease) leaseOps(s reckon.Setting, n int) (ops []reckon.Op) {
 	add(leaseStep, reckon.Op{Key: key, Value: value})
 	for i := range l.keepAlives(n) {
 		// Members take turns, so that a lease is also renewed through those that do not lead. The load repeats
-		// an unanswered keep-alive through the next member; see package keepalive.
+		// an unanswered keep-alive through the next member; see plan.KeepAliveFailover.
 		via := ""
 		if !s.Pinned {
 			via = s.Nodes[(n+i)%len(s.Nodes)]

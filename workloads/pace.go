@@ -8,7 +8,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon"
 )
 
-// This part says when the operations of a workload are due, if spikes raise its rate.
+// This file says when the operations of a workload are due, if spikes raise its rate.
 //
 // A workload plans a steady load. During a spike, the run passes through that plan faster. So a spike changes only when
 // operations are due, and Poisson arrivals stay Poisson arrivals.

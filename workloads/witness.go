@@ -17,7 +17,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
-// This part records what etcd answers to a client, through gRPC interceptors. Package answers checks the record.
+// This file records what etcd answers to a client, through gRPC interceptors. Package answers checks the record.
 
 // A Witness records the answers to one client. It sees every attempt of a request, and ignores those that fail.
 type Witness struct {

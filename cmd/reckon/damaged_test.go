@@ -20,7 +20,7 @@ var allFiles = flag.Bool("all-files", false, "damage every file of the stored ma
 // Each file of a matrix and of one of its runs is deleted or truncated in turn.
 func TestDamagedFilesLoseNoResult(t *testing.T) {
 	if testing.Short() {
-		t.Skip("package rundir tests the files of the record quickly")
+		t.Skip("package results tests the files of the record quickly")
 	}
 	t.Parallel()
 	dir := t.TempDir()

@@ -17,8 +17,6 @@ import (
 	"github.com/reckon-bench/reckon/results"
 )
 
-// This part implements reckon program, which tests the YAML description of a store before a run uses it.
-
 // newProgram returns the command, in the group of commands.
 func newProgram(group string) *cobra.Command {
 	parent := &cobra.Command{

@@ -9,12 +9,12 @@ import (
 	"github.com/reckon-bench/reckon/reckon"
 )
 
-// This part defines what a run observes of a user's application, and how that is recorded. It is pure.
+// This file defines what a run observes of a user's application, and how that is recorded. It is pure.
 //
 // There are two sources. A [Snapshot] shows the leases and keys, and works with any etcd. The trace, a series of
 // [Entry], shows each instance's requests, and needs the built-in etcd. Neither has values or passwords.
 //
-// A run records each [Input]. Package appfacts derives facts from the inputs, and package apprules judges those.
+// A run records each [Input]. Package rules derives facts from the inputs, and judges those.
 //
 // A [View] is what an instance believes, and may hold the application's values. So a run records only how it differs
 // after a restart, as a [ViewComparison] that counts lines.

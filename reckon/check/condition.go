@@ -1,7 +1,5 @@
 package check
 
-// This part has what the checks of the load and of the workers share about the conditions of transactions.
-
 // WrongBranch begins the brief of a transaction that reported the wrong branch. Such a brief is a whole headline.
 const WrongBranch = "Wrong transaction"
 

@@ -7,7 +7,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
-// This part decides the outcome of each pass of Kibishii's workers. The check, the summary and the figures
+// The code in pass*.go decides the outcome of each pass of Kibishii's workers. The check, the summary and the figures
 // all use it, so their counts agree.
 //
 // A pass's status in etcd is not its outcome. That status is "success" although a worker was absent, and "failed" if a

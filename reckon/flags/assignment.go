@@ -5,8 +5,6 @@ import (
 	"strings"
 )
 
-// This part reads repeatable flags of the form name=value.
-
 // Assignment is a name with its value, such as a flag of etcd.
 type Assignment struct{ Name, Value string }
 

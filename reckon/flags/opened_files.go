@@ -5,8 +5,6 @@ import (
 	"sync"
 )
 
-// This part lists the user's files that the current command has read.
-
 // paths says of each file whether it may hold secrets. The list belongs to the process, because flags read their files
 // while they are parsed, before there is a plan.
 var paths sync.Map

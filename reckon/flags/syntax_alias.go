@@ -7,7 +7,7 @@ import (
 	"github.com/spf13/pflag"
 )
 
-// This part accepts the ways in which people type flags, on the command line and in matrix files.
+// The code in syntax*.go accepts the ways in which people type flags, on the command line and in matrix files.
 //
 //	alias.go      the other names of some flags of a run
 //	region.go     any spelling of a region's name, such as "East US" for eastus

@@ -1,7 +1,5 @@
 package history
 
-// This part has the event of a --fault-cmd that did not end by itself.
-
 // FaultCmdRunningKind is the event of a command that still ran when its fault was to end. It may have been the fault
 // itself, or it may have hung before it injected anything.
 const FaultCmdRunningKind EventKind = "fault-cmd-running"

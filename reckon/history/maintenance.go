@@ -1,7 +1,7 @@
 package history
 
-// This part has the event of a failed step of --hash-every. Compactions and defragmentations have their
-// errors in their own events.
+// This file has the event of a failed step of --hash-every. Compactions and defragmentations have their errors in their
+// own events.
 
 // HashFailedKind is the event of a node that was asked for its hash during the load, and gave none.
 const HashFailedKind EventKind = "hash-failed"

@@ -5,8 +5,6 @@ import (
 	"time"
 )
 
-// This part decides when a node serves steadily after a heal, in real, simulated and observed runs alike.
-
 // RejoinHeals reports whether the event ends a fault on the node or on one of its links.
 func RejoinHeals(e Event, node string) bool {
 	isItsPath := func(l Layer) bool { return l.From == node || l.To == node }

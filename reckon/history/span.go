@@ -2,8 +2,6 @@ package history
 
 import "time"
 
-// This part defines the span of time that all judging code uses.
-
 // MinOutageMillis is the length of the shortest outage. A shorter period of service is also too short to get anything
 // done, and a shorter wait does not count as unanswered.
 const MinOutageMillis = 500

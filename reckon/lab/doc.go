@@ -8,5 +8,5 @@
 // the host does.
 //
 // QEMU (software emulation, instruction counting) is the machine, and the kernel is Debian's. The first
-// program in the machine is reckon's own binary (package guest).
+// program in the machine is reckon's own binary (guest_main_linux.go).
 package lab

@@ -1,8 +1,7 @@
 package lab
 
-// This part is the side of package vm that runs in the virtual machine: its first process, which runs
-// a job, stops the machine where it is to stop, and answers what the host asks then. Both sides share a
-// [Region].
+// The code in guest*.go is the side that runs in the virtual machine: its first process, which runs a
+// job, stops the machine where it is to stop, and answers what the host asks then. Both sides share a [Region].
 
 // GuestRole is the path of the machine's first program, which is reckon's own binary under this name; its
 // main is [Main].

@@ -7,8 +7,6 @@ import (
 	"strings"
 )
 
-// This part decides which TCP congestion control the hosts of a run use, and reads that from its record.
-
 const (
 	// CongestionFlag is the name of the flag, without dashes.
 	CongestionFlag = "congestion-control"

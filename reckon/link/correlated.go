@@ -7,8 +7,8 @@ import (
 	"time"
 )
 
-// This part draws random numbers as the kernel's netem does when it is given a correlation: each number is a
-// weighted mean of the last one and a fresh one.
+// This file draws random numbers as the kernel's netem does when it is given a correlation: each number is a weighted
+// mean of the last one and a fresh one.
 //
 // Two consequences surprise people, and are reproduced so that a netem line means the same on every kind of link. A
 // mean lies nearer to one half than a fresh number, so a correlation makes rare events rarer. And a delay is chosen by

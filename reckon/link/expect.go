@@ -10,8 +10,8 @@ import (
 	"gonum.org/v1/gonum/stat/distuv"
 )
 
-// This part works out what probes of a path may measure: bounds of their median delay and of
-// how many are lost. It is pure.
+// The code in expect*.go works out what probes of a path may measure: bounds of their median delay and of how many are
+// lost. It is pure.
 
 // How many paths are probed. Before the load that is every path, up to MaxProbed, which covers 17
 // hosts. With more hosts, every host is at both ends of some probed path, and the others are drawn

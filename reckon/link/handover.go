@@ -5,8 +5,8 @@ import (
 	"errors"
 )
 
-// This part lets one injection replace another on the links, with no time between them in which neither is in
-// effect. The heal of the first defers its work until the second has been injected.
+// This file lets one injection replace another on the links, with no time between them in which neither is in effect.
+// The heal of the first defers its work until the second has been injected.
 
 // A Handover has the steps that a heal has deferred. It belongs to one goroutine.
 type Handover struct {

@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-// This part defines the limits of emulated links, for every fabric and the simulator.
+// This file defines the limits of emulated links, for every fabric and the simulator.
 //
 // The queue in front of a rate limit is limited in bytes, and holds only packets that wait for transmission. A packet
 // that is being delayed is on the wire, and takes no room.

@@ -7,6 +7,8 @@
 //
 // The package is pure and builds on any operating system. It does not move packets: that is the
 // work of a Fabric (packages link/userspace and link/netem).
+//
+// It also has what the record holds of links: their traffic, their TCP backlog, and what probes may measure.
 package link
 
 import "context"

@@ -7,8 +7,6 @@ import (
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
-// This part records how many bytes each path delivered over time, and reads that record for figures.
-
 // TrafficKind is the event of one sample. Data has the bytes that each path ("n1>n2") delivered in the Data["span_s"] seconds
 // before At. Paths that delivered nothing are left out.
 const TrafficKind history.EventKind = "traffic"

@@ -7,7 +7,7 @@ import (
 	"golang.org/x/mod/semver"
 )
 
-// This part has what plans and commands must know about etcd without linking it.
+// The code in etcd*.go has what plans and commands must know about etcd without linking it.
 //
 // upgrade.go has the prerequisites from etcd's upgrade guides (etcd.io/docs/v3.7/upgrades). An upgrade that ignores
 // them may pass a run: it fails with a history that a run of seconds does not have.

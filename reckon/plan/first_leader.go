@@ -11,8 +11,8 @@ import (
 	"github.com/reckon-bench/reckon/reckon/link"
 )
 
-// This part chooses the node that leads when the load begins. An election is no fair draw, and where nodes
-// differ, the leader's place decides the result. So the plan names the leader, and the runs of a study share it.
+// This file chooses the node that leads when the load begins. An election is no fair draw, and where nodes differ, the
+// leader's place decides the result. So the plan names the leader, and the runs of a study share it.
 
 const (
 	// LeaderFlag replaces the seed's choice. It is how a matrix or a comparison passes a leader to a run.

@@ -8,7 +8,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
-// This part says how the load repeats a keep-alive that the node to which it was addressed does not answer.
+// This file says how the load repeats a keep-alive that the node to which it was addressed does not answer.
 //
 // A retry is an operation of its own, of the stage history.Retry. The load therefore still shows a node that fails
 // keep-alives, and the checks know that an unanswered one may arrive later. An answered keep-alive is never repeated,

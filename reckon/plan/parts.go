@@ -16,8 +16,8 @@ import (
 	"github.com/reckon-bench/reckon/reckon/plan/trait"
 )
 
-// This part resolves a run's arguments and flags to its system, topology, workloads and faults. It knows nothing of
-// hosts: package plan builds the plan from these parts.
+// The code in parts*.go resolves a run's arguments and flags to its system, topology, workloads and faults. It knows
+// nothing of hosts: package plan builds the plan from these parts.
 
 // Words are the four arguments of a run. Workload and Fault may be comma-separated lists, whose items all run together.
 type Words struct {

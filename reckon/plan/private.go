@@ -6,8 +6,8 @@ import (
 	"slices"
 )
 
-// This part keeps secrets out of a run's record: the passwords in users' commands, and the hashes of files that
-// may hold some. Whoever has such a hash can test guesses of the secret against it.
+// This file keeps secrets out of a run's record: the passwords in users' commands, and the hashes of files that may
+// hold some. Whoever has such a hash can test guesses of the secret against it.
 
 // WithheldFile is the file beside the record that has both. Only its owner may read it, and it is never published.
 // Users' upload steps exclude it by this name.

@@ -11,8 +11,6 @@ import (
 	"github.com/reckon-bench/reckon/reckon/plan/trait"
 )
 
-// This part plans a fault again and again, at the interval Setting.FaultEvery.
-
 // MaxRepeatInjections is the most injections that a new run may plan.
 const MaxRepeatInjections = 100_000
 

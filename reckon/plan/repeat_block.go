@@ -10,8 +10,8 @@ import (
 	"github.com/reckon-bench/reckon/reckon/lib/seed"
 )
 
-// This part makes the random choices that one repeat shares in all rows of a matrix, and balances them over the
-// repeats. The name is that of a randomised block design.
+// The code in repeat*.go makes the random choices that one repeat shares in all rows of a matrix, and balances them
+// over the repeats. The name is that of a randomised block design.
 //
 // With N nodes, N repeats are a round. In each round, a random target is the leader once, and k random nodes include
 // it k times. Where the leaders allow it, each node is the random target once, and the chosen follower once.

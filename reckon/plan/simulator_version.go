@@ -2,8 +2,6 @@ package plan
 
 import "strconv"
 
-// This part has the version of the simulator's model, and reads it from a run's record.
-
 // SimVersion rises with each release in which a seed gives other results. TestFingerprint in reckon/sim enforces that.
 const SimVersion = 8
 

@@ -6,8 +6,8 @@ import (
 	"github.com/reckon-bench/reckon/reckon"
 )
 
-// This part derives the timeouts of reckon's own requests from the links, so that its impatience never counts
-// against a healthy store. A longer --op-timeout extends them, and a shorter one does not shorten them.
+// This file derives the timeouts of reckon's own requests from the links, so that its impatience never counts against a
+// healthy store. A longer --op-timeout extends them, and a shorter one does not shorten them.
 //
 // Requests for a node's status, metrics and hash come from its own host, and need no other node. Their timeouts are
 // independent of the links. The limits of whole steps, such as settling, are in plan.Bounds, and build on these.

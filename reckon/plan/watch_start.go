@@ -1,7 +1,5 @@
 package plan
 
-// This part decides at which revision each stream of the workload watch starts.
-
 // A WatchStart is a stream's first revision, relative to the store's when the stream is opened.
 type WatchStart int
 

@@ -16,8 +16,6 @@ import (
 	"github.com/reckon-bench/reckon/reckon/runner/clusterstate"
 )
 
-// This part observes a running store until a condition of a fault holds: reckon.Trigger.
-
 // Polling must not become a load of its own. Polls of one member start at least minPollInterval apart, and at least
 // pollBackoffFactor times the last poll's duration apart. A poll is abandoned after pollTimeout and repeated.
 const (

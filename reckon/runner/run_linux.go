@@ -36,7 +36,7 @@
 //
 // # What may change freely
 //
-// Everything but the phases of a record, which package premise compares with the plan.
+// Everything but the phases of a record, which package validity compares with the plan.
 package runner
 
 import (

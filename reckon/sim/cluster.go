@@ -20,8 +20,6 @@ import (
 	"github.com/reckon-bench/reckon/reckon/sim/world"
 )
 
-// This part is a simulated cluster as faults, and people at a prompt, act on it: reckon.Cluster.
-
 // A Cluster is a world on which faults act unchanged: what waits for a condition on a real cluster
 // answers at once here, that there is no leader or that a node does not serve, and is tried again by
 // the nemesis. Every action is recorded and verified, and undone in any order.

@@ -13,8 +13,6 @@ import (
 	"github.com/reckon-bench/reckon/results"
 )
 
-// This part records runs for tests of comparisons.
-
 // A ComparedRun is a run that a test records. Zero fields have values of a plain run of etcd.
 type ComparedRun struct {
 	System, Fault string

@@ -24,9 +24,9 @@ import (
 	"google.golang.org/protobuf/proto"
 )
 
-// This part works on etcd's database files while no member runs: it checks a user's snapshot, makes a copy of
-// it that suits a test cluster, or fills a new database. No error of this package quotes a key or a value, since
-// snapshots hold secrets. Memory does not grow with the database.
+// The code in database*.go works on etcd's database files while no member runs: it checks a user's snapshot, makes a
+// copy of it that suits a test cluster, or fills a new database. No error of this package quotes a key or a value,
+// since snapshots hold secrets. Memory does not grow with the database.
 
 // The buckets of a database (server/storage/schema/bucket.go).
 var (

@@ -1,4 +1,4 @@
-// Package gossip makes the gossip store a reckon.System.
+// Package gossip makes the gossip store a reckon.System, for real and for simulated runs.
 package gossip
 
 import (

@@ -10,7 +10,7 @@ import (
 	"github.com/reckon-bench/reckon/systems/gossip/server"
 )
 
-// log keeps the member's records on the simulated disk, in one file of package wal's frames. What
+// log keeps the member's records on the simulated disk, in one file of the server's frames. What
 // is submitted while a sync is under way goes with the next.
 type log struct {
 	member *SimulatedMember

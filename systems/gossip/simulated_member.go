@@ -15,8 +15,8 @@ import (
 	"github.com/reckon-bench/reckon/systems/gossip/server"
 )
 
-// This part runs members of the gossip store in the simulator (package reckon/sim): the
-// core as it is, on a simulated disk, clock and network in place of packages wal and peer.
+// The code in simulated*.go runs members of the gossip store in the simulator (package reckon/sim): the core as it is,
+// on a simulated disk, clock and network in place of the server's log and connections.
 
 // SimulatedOptions are those of a cluster.
 type SimulatedOptions struct {

@@ -17,8 +17,6 @@ import (
 	"github.com/reckon-bench/reckon/reckon/flags"
 )
 
-// This part holds etcdctl's connection flags, for commands that connect to an existing cluster.
-
 // AccessFlags are etcdctl's connection flags.
 type AccessFlags struct {
 	endpoints      []string

@@ -18,7 +18,7 @@ import (
 	"github.com/reckon-bench/reckon/results"
 )
 
-// This part makes the result of a command appear whole or not at all. The command writes to a hidden path, which is
+// This file makes the result of a command appear whole or not at all. The command writes to a hidden path, which is
 // renamed when all is written. An error or an interrupt removes it. After a kill it stays, until the same command
 // succeeds.
 

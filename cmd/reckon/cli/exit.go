@@ -8,8 +8,6 @@ import (
 	"github.com/reckon-bench/reckon/results"
 )
 
-// This part holds the exit statuses of the command line, and the errors that choose them.
-
 // The exit statuses that do not come from a verdict (results.Status has those).
 const (
 	UsageStatus   = 2  // wrong usage, or a machine that cannot run it: nothing was started

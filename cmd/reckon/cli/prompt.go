@@ -15,7 +15,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon/flags"
 )
 
-// This part reads and executes typed commands. At a terminal it offers editing, completion and a history.
+// The code in prompt*.go reads and executes typed commands. At a terminal it offers editing, completion and a history.
 // Otherwise it reads a script. All interactive commands of reckon use it. With --break-at, lab and simulate open it at
 // a [Breakpoint].
 

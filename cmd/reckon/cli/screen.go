@@ -1,4 +1,5 @@
-// Package cli prints a run's progress and its result.
+// Package cli has what all commands share: the arguments of a run and their flags, the terminal and its prompt, the
+// exit statuses, and output that appears whole or not at all.
 package cli
 
 import (

@@ -6,8 +6,6 @@ import (
 	"github.com/reckon-bench/reckon/reckon/flags"
 )
 
-// This part builds commands that have subcommands, such as reckon data.
-
 // NewSuite adds the subcommands to parent and returns it. Without arguments, parent prints its help. For an unknown
 // subcommand it returns an error that suggests the closest one.
 func NewSuite(parent *cobra.Command, commands ...*cobra.Command) *cobra.Command {

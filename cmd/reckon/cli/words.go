@@ -13,8 +13,6 @@ import (
 	"github.com/reckon-bench/reckon/reckon/plan"
 )
 
-// This part lists the registered systems, topologies, workloads and faults, and their flags.
-
 // A Word is a registered system, topology, workload or fault.
 type Word struct {
 	Kind, Name string

@@ -10,10 +10,9 @@ import (
 	"github.com/reckon-bench/reckon/reckon/machine/volume"
 )
 
-// This part makes the states in which a power cut may leave a disk, from a recording of what was
-// written to it, and judges what a store makes of each. The method is CrashMonkey's (Mohan et al.,
-// OSDI'18): what was written before a flush is on the medium, and of what was written after it, up to
-// the next, there may be any part.
+// This file makes the states in which a power cut may leave a disk, from a recording of what was written to it, and
+// judges what a store makes of each. The method is CrashMonkey's (Mohan et al., OSDI'18): what was written before a
+// flush is on the medium, and of what was written after it, up to the next, there may be any part.
 
 // A Class says which part of the writes after the last flush is on the medium.
 type Class string

@@ -8,7 +8,7 @@
 // # Where things are
 //
 // Commands have their own files: stat.go, for example, has the columns of "reckon data stat".
-// Package show formats and plots their results.
+// The files show_*.go format and plot their results.
 // The packages below this one are a library. Each imports only those before it:
 //
 //	draw      random choices without state

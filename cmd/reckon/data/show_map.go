@@ -8,9 +8,6 @@ import (
 	"github.com/reckon-bench/reckon/workloads/data/damage"
 )
 
-// This part draws and prints what the data commands find: maps of where bytes come from,
-// progress, sizes and times.
-
 // The grid of a map. Each cell has the colour of the longest range in its share of the file.
 const (
 	mapRows    = 32

@@ -1,5 +1,7 @@
 // Package hunt implements the commands that find and minimise failures. hunt runs one plan with many seeds, search
 // also draws the plans at random, and shrink reduces a failing run to the smallest plan that still fails.
+//
+// zoo shows that reckon finds known bugs, and audit which of them a server has.
 package hunt
 
 import (

@@ -18,9 +18,6 @@ import (
 	"github.com/reckon-bench/reckon/systems"
 )
 
-// This part has the commands that provoke known bugs: zoo shows that reckon finds them, and
-// audit which of them a server has.
-
 // A bugRunner makes the runs that provoke bugs. It does not retry inconclusive runs: the command decides what is next.
 type bugRunner struct {
 	*series.Series

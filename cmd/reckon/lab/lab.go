@@ -1,5 +1,5 @@
 // Package lab is the command that runs plans in a virtual machine whose clock counts instructions
-// (package vm), so that the same seed gives the same directory, byte for byte.
+// (package reckon/lab), so that the same seed gives the same directory, byte for byte.
 package lab
 
 import (

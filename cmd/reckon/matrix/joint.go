@@ -19,8 +19,8 @@ import (
 	"github.com/reckon-bench/reckon/results/judge/summary"
 )
 
-// This part joins runs that observed one cluster at the same time, from different places, and says for whom it was
-// down. Each run stays as it is, with a verdict of its own; their clocks are compared by the store's revisions.
+// The code in joint*.go joins runs that observed one cluster at the same time, from different places, and says for whom
+// it was down. Each run stays as it is, with a verdict of its own; their clocks are compared by the store's revisions.
 
 // JointFile is what Join writes, beside the directories of the runs.
 const JointFile = "joint.json"

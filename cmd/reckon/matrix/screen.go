@@ -1,4 +1,5 @@
-// Package matrix runs the cells of a matrix and shows how that goes.
+// Package matrix implements the commands matrix and merge: it runs the cells of a matrix, shows their progress, and
+// joins shards or observed runs.
 package matrix
 
 import (

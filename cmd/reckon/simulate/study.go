@@ -21,9 +21,9 @@ import (
 	"github.com/reckon-bench/reckon/results/study/series"
 )
 
-// This part keeps what the runs of a study came to, so that an interrupted study goes on where it
-// was, and one that is spread over machines can be put together: a directory with a file of lines for
-// each shard. To merge, copy the files into one directory.
+// This file keeps what the runs of a study came to, so that an interrupted study goes on where it was, and one that is
+// spread over machines can be put together: a directory with a file of lines for each shard. To merge, copy the files
+// into one directory.
 
 // A StudyForm is what the files of one study have in common.
 type StudyForm struct {

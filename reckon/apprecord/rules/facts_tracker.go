@@ -10,8 +10,8 @@ import (
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
-// This part derives facts about a user's application from the inputs of package appstate: what it holds, sends
-// and has been shown, and what it had before the faults. It is pure, and judges nothing.
+// The code in facts*.go derives facts about a user's application from the inputs of package apprecord: what it holds,
+// sends and has been shown, and what it had before the faults. It is pure, and judges nothing.
 //
 // # Holdings
 //
@@ -50,7 +50,7 @@ import (
 // An instance that only ever reads a part of its watched range needs only the changes of that part. If its first read
 // was dropped, it needs all keys. A program that reads a key after each watch event must retry if that read fails.
 
-// These types of package appstate occur throughout.
+// These types of package apprecord occur throughout.
 type (
 	Entry       = apprecord.Entry
 	Input       = apprecord.Input

@@ -1,4 +1,4 @@
-// Package rules judges the facts of package appfacts. It is pure.
+// Package rules derives facts about a user's application from its record, and judges them. It is pure.
 //
 // A [Judge] changes only through [Judge.Apply]. A run records each input, so [Replay] reaches the same findings.
 package rules

@@ -5,6 +5,8 @@
 // "390 ms", "5.2 MB". A share is in percent with at most one decimal, and in a column of a table
 // with exactly one. What is infinite is "never", as only durations until something happened are, and
 // what was not measured (NaN) is "-". Files that programs read have plain numbers in one unit instead.
+//
+// The package also writes counts, lists, columns and Markdown tables, and decodes text files.
 package human
 
 import (

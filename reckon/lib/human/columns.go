@@ -6,8 +6,6 @@ import (
 	"text/tabwriter"
 )
 
-// This part aligns tables of plain text, whose cells tabs separate.
-
 // ColumnGap separates two columns.
 const ColumnGap = "  "
 

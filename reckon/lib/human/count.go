@@ -4,8 +4,6 @@ import (
 	"strings"
 )
 
-// This part writes short text for people: counts with their nouns, and shortened lists and labels.
-
 // CountOf returns "1 run" or "1,200 runs". The noun must have a regular plural.
 func CountOf(n int, singular string) string {
 	if n == 1 {

@@ -1,7 +1,7 @@
 package human
 
-// This part holds the addresses of the documentation and the examples, for help texts and
-// errors: most people who read those have the program without the repository.
+// This file holds the addresses of the documentation and the examples, for help texts and errors: most people who read
+// those have the program without the repository.
 
 const repository = "https://github.com/reckon-bench/reckon/"
 

@@ -7,7 +7,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
-// This part writes tables in GitHub Flavored Markdown.
+// This file writes tables in GitHub Flavored Markdown.
 //
 // The cells of a [Table] are Markdown. Pass text from a user, a log or a store through [Text] or [Code] first.
 

@@ -10,8 +10,8 @@ import (
 	"golang.org/x/text/transform"
 )
 
-// This part decodes text files: UTF-8, or UTF-16 if a byte order mark says so. It refuses anything else, because
-// other encodings cannot be told apart by their bytes.
+// The code in text*.go decodes text files: UTF-8, or UTF-16 if a byte order mark says so. It refuses anything else,
+// because other encodings cannot be told apart by their bytes.
 
 // DecodeText returns the text as UTF-8, without a byte order mark.
 func DecodeText(b []byte) ([]byte, error) { return io.ReadAll(NewTextReader(bytes.NewReader(b))) }

@@ -1,11 +1,13 @@
 // Package input reads tables as people have them: saved by a spreadsheet or written by a program.
-// Cells are separated by commas, semicolons or tabs, or as in Markdown, in any encoding that package text reads.
+// Cells are separated by commas, semicolons or tabs, or as in Markdown, in any encoding that human.DecodeText reads.
 // Empty rows and columns, comments and the padding of cells are left out. What is ambiguous, and what is
 // no such table, is refused with its cause.
 //
 // Numbers may have any usual decimal sign. Only the header and the cells state a unit or a direction. Titles, comments
 // and the text around a Markdown table state nothing, but CheckUnit and CheckDirection refuse a table that they
 // contradict.
+//
+// ReadYAML explains the errors of a YAML file in the terms of that file.
 package input
 
 import (

@@ -14,7 +14,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon/lib/human"
 )
 
-// This part explains the errors of the YAML decoder in terms of the file, without Go's types. It also names the
+// This file explains the errors of the YAML decoder in terms of the file, without Go's types. It also names the
 // no-break spaces that cause some of them.
 
 var (

@@ -1,8 +1,7 @@
 package userspace
 
-// This part is the user-space link.Fabric with a shortcut: the kernel carries the packets of
-// perfect wires from host to host, and only paths with a shape, a cut included, lead through the
-// switch process.
+// The code in direct*.go is the user-space link.Fabric with a shortcut: the kernel carries the packets of perfect wires
+// from host to host, and only paths with a shape, a cut included, lead through the switch process.
 //
 //	host n1             hub (a namespace)                         host n2
 //	eth0 ======= n1 ----- redirected where n1>n2 is a wire ------ n2 ======= eth0

@@ -7,8 +7,6 @@ import (
 	"os"
 )
 
-// This part identifies the program that a store runs.
-
 // Checksum returns the SHA-256 of the program's file, in hexadecimal.
 func Checksum(path string) (string, error) {
 	f, err := os.Open(path)

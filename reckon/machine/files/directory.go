@@ -1,5 +1,5 @@
-// Package files lists and copies directories, and flushes them to the disk. A copy keeps the holes of its files: a
-// node's disk image has 8 GiB, of which a few megabytes are in use.
+// Package files lists, copies and flushes directories, hands files to their owner, and reads files past the page cache.
+// A copy keeps the holes of its files: a node's disk image has 8 GiB, of which a few megabytes are in use.
 package files
 
 import "os"

@@ -11,9 +11,8 @@ import (
 	"syscall"
 )
 
-// This part gives the files that root made to the owner of the directory that they were made
-// in, so that whoever ran reckon through sudo, or in a container with a mount, can delete them
-// again.
+// The code in owner*.go gives the files that root made to the owner of the directory that they were made in, so that
+// whoever ran reckon through sudo, or in a container with a mount, can delete them again.
 
 // GiveToOwner gives path, and all below it, to the owner of the directory madeIn. It does nothing for
 // anyone but root, and nothing if root owns that directory too.

@@ -19,4 +19,6 @@
 // The package does not name namespaces, does not mount anything outside its own tree, does not run
 // ip, tc or iptables, and does not move packets between hosts, which is a link.Fabric's work. It
 // exists on Linux only.
+//
+// Each host has its own packet filter.
 package host

@@ -11,8 +11,6 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// This part makes hosts refuse, drop or redirect connections, or be silent.
-
 // Flags of a TCP segment (RFC 9293, section 3.1), and where they are in its header.
 const (
 	flagsAt = 13

@@ -1,5 +1,7 @@
 // Package proc runs reckon's own binary as a child process, so that a crash of the child does not
 // end the parent. On Linux a child dies with its parent, however that ends.
+//
+// It also has this process's signals and garbage collector, a child's last output, and kernel probes of functions.
 package proc
 
 import (

@@ -9,8 +9,6 @@ import (
 	"sync/atomic"
 )
 
-// This part paces the garbage collector of processes whose live memory may be small or large.
-
 // least and most bound how much garbage there may be beside live memory, in percent (GOGC).
 const (
 	least = 25

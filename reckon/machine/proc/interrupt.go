@@ -5,8 +5,8 @@ import (
 	"time"
 )
 
-// This part tells a second interrupt from a copy of the first. The first ends a command cleanly, and the second
-// ends it at once.
+// This file tells a second interrupt from a copy of the first. The first ends a command cleanly, and the second ends it
+// at once.
 
 // InterruptWindow is how long after an interrupt further signals count as the same one. GNU timeout signals its child and then
 // the child's process group. A service manager signals all processes, of which some also forward the signal.

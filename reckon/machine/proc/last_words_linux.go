@@ -14,8 +14,6 @@ import (
 	"github.com/reckon-bench/reckon/reckon/lib/human"
 )
 
-// This part passes the output of a program on to its log, and knows what it last printed.
-
 // LastWords passes a program's output on to a log, and keeps the last of it for error messages. It
 // is safe for concurrent use.
 type LastWords struct {

@@ -12,8 +12,8 @@ import (
 	"github.com/reckon-bench/reckon/reckon/flags"
 )
 
-// This part reports when any process enters a function of a program, by a probe of the kernel's
-// (uprobe, perf_event_open(2)) that ends with the process that attached it.
+// The code in uprobe*.go reports when any process enters a function of a program, by a probe of the kernel's (uprobe,
+// perf_event_open(2)) that ends with the process that attached it.
 
 // FindFunction returns where the function begins in the program's file. Programs written in Go have their
 // functions' names even when they are stripped.

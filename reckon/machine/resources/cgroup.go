@@ -1,6 +1,8 @@
 // Package resources reads what the kernel has counted: in a control group of version 1 or 2, and for a whole reckon
 // command with all its descendants. A run needs the command's CPU time to tell its own load, and that of the other runs
 // of its matrix, from other work on the machine.
+//
+// It also finds the quotas and buffers that a run inherits, and gives nodes their own CPUs and directories.
 package resources
 
 import (

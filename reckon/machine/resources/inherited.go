@@ -5,8 +5,8 @@ import (
 	"strings"
 )
 
-// This part finds what a run takes over from its machine although that can change the result: environment
-// variables, the size of TCP's buffers, and a CPU quota.
+// The code in inherited*.go finds what a run takes over from its machine although that can change the result:
+// environment variables, the size of TCP's buffers, and a CPU quota.
 
 // The keys under which a run's description of its machine has these settings. A key is absent if there is no value.
 const (

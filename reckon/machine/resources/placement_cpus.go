@@ -8,8 +8,6 @@ import (
 	"strings"
 )
 
-// This part gives each node CPUs and a data directory of its own, for --node-cpus and --node-dirs.
-
 // CPUs is a list of logical CPUs, by the kernel's numbers. Hardware threads of one core are next to each other.
 type CPUs []int
 

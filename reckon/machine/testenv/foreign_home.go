@@ -10,8 +10,6 @@ import (
 	"testing"
 )
 
-// This part is for tests that files which root makes are given to whoever has the directory.
-
 // ForeignHome returns the directory of another user. All that is in it when the test ends must be that user's.
 func ForeignHome(t *testing.T) string {
 	t.Helper()

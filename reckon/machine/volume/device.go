@@ -14,9 +14,9 @@ import (
 	"github.com/reckon-bench/reckon/reckon/lib/flushtime"
 )
 
-// This part emulates a disk in user space: a process serves a file, from which the kernel makes a block device.
-// As on a real disk, writes stay in a cache until they are flushed. The device can be slow, fail requests, ignore
-// flushes and corrupt data.
+// The code in device*.go emulates a disk in user space: a process serves a file, from which the kernel makes a block
+// device. As on a real disk, writes stay in a cache until they are flushed. The device can be slow, fail requests,
+// ignore flushes and corrupt data.
 
 // DeviceSector is the size in bytes of an atomic write.
 const DeviceSector = 512

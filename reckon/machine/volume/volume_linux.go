@@ -1,6 +1,6 @@
 // Package volume gives each node of a cluster its own disk: an ext4 file system in a file, on a loop device. Cutting
 // its power makes the kernel lose unflushed data, as on a real machine. With reckon's block device between the file and
-// the kernel, it supports every fault of package disk.
+// the kernel, it supports every reckon.DiskFaultKind.
 //
 // A volume is mounted in the mount namespace of the process that makes it. When the last process
 // there ends, however it does, the kernel unmounts the file system and releases the loop device.

@@ -11,8 +11,8 @@ import (
 	"github.com/reckon-bench/reckon/reckon/plan/trait"
 )
 
-// This part finds faults that test nothing because another fault keeps their target down throughout.
-// The plan and the scorecard both use it, so they warn alike.
+// The code in overlap*.go finds faults that test nothing because another fault keeps their target down throughout. The
+// plan and the scorecard both use it, so they warn alike.
 
 // An Injection is one injection of a fault, with its planned times.
 type Injection struct {

@@ -2,9 +2,6 @@ package simplify
 
 import "slices"
 
-// This part finds what of a list matters: delta debugging (Zeller and Hildebrandt, "Simplifying and
-// Isolating Failure-Inducing Input", 2002).
-
 // Minimize looks for a small set of the numbers below n for which fails still reports true: the
 // algorithm ddmin, which leaves out one part after the other, of ever smaller parts. fails is
 // called with sets that it accepted last, less one part.

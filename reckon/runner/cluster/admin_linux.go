@@ -18,9 +18,6 @@ import (
 	"github.com/reckon-bench/reckon/reckon/runner/clusterstate"
 )
 
-// This part performs administrative steps on the members of a real cluster, and verifies that each step
-// took effect.
-
 // AdministratorConfig has what an administrator needs from the run.
 type AdministratorConfig struct {
 	*Cluster // the administered cluster, which is unaware of the administrator

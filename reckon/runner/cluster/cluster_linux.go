@@ -1,5 +1,6 @@
 // Package cluster runs the system under test on its hosts. It manages the nodes' processes, gives each injection a View
-// through which it acts, and keeps observations in a clusterstate.Monitor.
+// through which it acts, and keeps observations in a clusterstate.Monitor. The View changes links, connections and
+// membership, and verifies each change by its effect.
 package cluster
 
 import (

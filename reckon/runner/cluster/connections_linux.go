@@ -14,7 +14,8 @@ import (
 	"github.com/reckon-bench/reckon/reckon/machine/host"
 )
 
-// This part refuses, resets and drops the TCP connections between hosts, and verifies each by its effect.
+// The code in connections*.go refuses, resets and drops the TCP connections between hosts, and verifies each by its
+// effect.
 //
 // A path selects the connections that its first host opens to its second.
 

@@ -19,12 +19,12 @@ import (
 	"github.com/reckon-bench/reckon/reckon/machine/host"
 )
 
-// This part changes the links between the hosts for faults, and verifies each change. It applies
-// and removes overlays, resets connections, takes interfaces down, and records when. With probes and
-// the fabric's counters it verifies the links before the load, and whenever an overlay is applied or
-// removed: a cut that lets packets through would make a faulty run look healthy.
+// The code in links*.go changes the links between the hosts for faults, and verifies each change. It applies and
+// removes overlays, resets connections, takes interfaces down, and records when. With probes and the fabric's counters
+// it verifies the links before the load, and whenever an overlay is applied or removed: a cut that lets packets through
+// would make a faulty run look healthy.
 //
-// Package expect works out what probes of a path may measure.
+// Package link works out what probes of a path may measure.
 
 // A Strike is the fault injection for which the links are changed. In a run, it is a cluster.View.
 type Strike interface {

@@ -1,7 +1,9 @@
 // Package conductor executes the steps of a run; start reading at Run.Execute. The caller supplies what differs between
 // a cluster that reckon starts (package runner) and an existing one (package observe). Simulated runs go through the
-// same phases in virtual time (World.Conduct of reckon/sim), and package premise compares the phases of every record
+// same phases in virtual time (World.Conduct of reckon/sim), and package validity compares the phases of every record
 // with the plan. Linux only.
+//
+// A Journal writes the record of the run, and shows its progress.
 package conductor
 
 import (

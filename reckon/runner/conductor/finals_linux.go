@@ -16,8 +16,6 @@ import (
 	"github.com/reckon-bench/reckon/reckon/runner/load"
 )
 
-// This part reads every key through each member separately, after the load.
-
 // FinalReads has what the reads need from the run.
 type FinalReads struct {
 	Plan    *plan.Plan

@@ -16,8 +16,6 @@ import (
 	"github.com/reckon-bench/reckon/reckon/runner/load"
 )
 
-// This part writes the record of a run, counts what it wrote, and shows the run's progress.
-
 // A Journal is the record of a run that is under way. It is safe for concurrent use.
 type Journal struct {
 	reckon.Recorder

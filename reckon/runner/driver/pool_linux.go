@@ -24,9 +24,6 @@ import (
 	"github.com/reckon-bench/reckon/reckon/runner/load"
 )
 
-// This part is the runner's end of the load drivers: it starts one on every client host, sends
-// them commands, and passes on their output.
-
 // A Sink receives the reports of load drivers. It is safe for concurrent use.
 type Sink interface {
 	// Ops receives whole lines of encoded operations.

@@ -14,9 +14,9 @@ import (
 	"github.com/reckon-bench/reckon/reckon/runner/load"
 )
 
-// This part probes, from a client host, whether the members of a store serve requests. A Prober reads through
-// a member if no load operation went through it for an election timeout. Once the cluster is to settle, it reads and
-// writes through every member. It only reports the outcomes; clusterstate.Monitor decides what they mean.
+// The code in prober*.go probes, from a client host, whether the members of a store serve requests. A Prober reads
+// through a member if no load operation went through it for an election timeout. Once the cluster is to settle, it
+// reads and writes through every member. It only reports the outcomes; clusterstate.Monitor decides what they mean.
 
 // reportInterval is the minimum time between reports of equal outcomes of a member's load operations.
 const reportInterval = 250 * time.Millisecond

@@ -17,6 +17,8 @@
 // {answer}".
 //
 // Any error is reported as "failed REASON". The process ends at the end of its input.
+//
+// A Pool is the runner's end of this protocol.
 package driver
 
 import (

@@ -14,9 +14,9 @@ import (
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
-// This part is the state of a simulated etcd: keys with revisions, versions and leases, ranges and
-// transactions, at present and in the past, as mvcc and the lessor keep them. It is a state machine:
-// what it holds follows from the commands that it was given, in their order.
+// The code in kv*.go is the state of a simulated etcd: keys with revisions, versions and leases, ranges and
+// transactions, at present and in the past, as mvcc and the lessor keep them. It is a state machine: what it holds
+// follows from the commands that it was given, in their order.
 
 // FirstRevision is the empty store's; the first change makes the next.
 const FirstRevision = 1

@@ -3,7 +3,7 @@
 // ReadIndex, snapshots and compaction of the log) over a key-value state machine with revisions, on
 // a write-ahead log with syncs and snapshots on a simulated disk.
 //
-// It has keys with revisions, transactions, leases and watches (package kv), but no bbolt, no gRPC
+// It has keys with revisions, transactions, leases and watches (kv_store.go), but no bbolt, no gRPC
 // and no TCP: what it finds is about the protocol and its persistence, not about those.
 //
 // It reports each of its steps to an invariant.Checker. Its Options can plant a Defect, to see

@@ -17,7 +17,7 @@ const (
 // A WALMark identifies the snapshot from which the log continues.
 type WALMark struct{ Index, Term uint64 }
 
-// WALOptions configure how a log is kept. The defects are for planting: see package raftkv.
+// WALOptions configure how a log is kept. The defects are for planting: see model.go.
 type WALOptions struct {
 	SegmentSize int // bytes after which a new segment is begun; 64 KiB where it is 0
 	// SkipDirSync leaves the directory unsynced after a new segment was renamed into place.

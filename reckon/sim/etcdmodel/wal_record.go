@@ -10,10 +10,9 @@ import (
 	"github.com/reckon-bench/reckon/reckon/sim/disk"
 )
 
-// This part is a write-ahead log of raft entries and snapshots on a simulated disk, built as
-// etcd's is: records with checksums in segments, a sync before anything is promised, new segments
-// and snapshots by rename and sync of the directory, a torn tail cut off at the start, and damage
-// elsewhere refused.
+// The code in wal*.go is a write-ahead log of raft entries and snapshots on a simulated disk, built as etcd's is:
+// records with checksums in segments, a sync before anything is promised, new segments and snapshots by rename and sync
+// of the directory, a torn tail cut off at the start, and damage elsewhere refused.
 
 // The kinds of records. A frame is the payload's length, a checksum over kind and payload, the
 // kind, the payload, and padding to eight bytes, so that no head is torn.

@@ -11,8 +11,6 @@ import (
 	"github.com/reckon-bench/reckon/reckon/sim/client"
 )
 
-// This part names raft's messages, and computes their sizes and hashes.
-
 // WireText returns the message for people, such as "append 3 after 12 (term 2)".
 func WireText(m *raftpb.Message) string {
 	name := strings.TrimPrefix(m.GetType().String(), "Msg")

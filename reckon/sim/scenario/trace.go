@@ -9,9 +9,6 @@ import (
 	"github.com/reckon-bench/reckon/reckon/sim/world"
 )
 
-// This part records what happens in a simulated world, message by message, and draws it: a lane
-// for each host, an arrow for each message.
-
 // A TraceMessage is one that a host sent to another.
 type TraceMessage struct {
 	From, To    string

@@ -11,8 +11,8 @@ import (
 	"github.com/reckon-bench/reckon/reckon/sim/node"
 )
 
-// This part has the simulator's test faces as text: "n2 disk slow 100", "n1<>rest cut". Scenario
-// files are written in it, and so is what people type at the prompt of a simulated cluster.
+// The code in face*.go has the simulator's test faces as text: "n2 disk slow 100", "n1<>rest cut". Scenario files are
+// written in it, and so is what people type at the prompt of a simulated cluster.
 //
 // A call is a subject, the name of a face, and its arguments:
 //

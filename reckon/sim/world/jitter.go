@@ -13,7 +13,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon/sim/loop"
 )
 
-// This part makes the random numbers repeat that package raft draws for its election timeouts.
+// This file makes the random numbers repeat that package raft draws for its election timeouts.
 //
 // It draws them from crypto/rand.Reader, which is one for the whole process. So that a run repeats, and
 // several can run side by side, the reader is replaced once by one that asks which goroutine is

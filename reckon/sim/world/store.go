@@ -17,8 +17,8 @@ import (
 	"github.com/reckon-bench/reckon/reckon/sim/node"
 )
 
-// This part makes the stores that scenarios name by their word, such as gossip, and judges each by the
-// checks of what it guarantees. It knows them only by their contracts: reckon.System and Simulable.
+// This file makes the stores that scenarios name by their word, such as gossip, and judges each by the checks of what
+// it guarantees. It knows them only by their contracts: reckon.System and Simulable.
 
 // Simulable is a reckon.System that the simulator can run.
 type Simulable interface {

@@ -15,8 +15,8 @@ import (
 	"github.com/reckon-bench/reckon/results"
 )
 
-// This part identifies the files and programs that runs depend on by their content, so that a command notices when
-// one of them has changed since its earlier runs.
+// The code in inputs*.go identifies the files and programs that runs depend on by their content, so that a command
+// notices when one of them has changed since its earlier runs.
 
 // InputSums has the SHA-256 of files, by their names. An unknown one is "".
 type InputSums map[string]string

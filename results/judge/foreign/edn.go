@@ -11,8 +11,8 @@ import (
 	"unicode"
 )
 
-// This part reads Clojure's data notation, as its printer writes it: values of any kind, several on
-// a line or one over several lines.
+// The code in edn*.go reads Clojure's data notation, as its printer writes it: values of any kind, several on a line or
+// one over several lines.
 //
 //	r := edn.NewReader(file)
 //	for v, err := r.Next(); err != io.EOF; v, err = r.Next() { ... }

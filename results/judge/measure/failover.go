@@ -10,8 +10,8 @@ import (
 	"github.com/reckon-bench/reckon/results"
 )
 
-// This part finds when a run lost its leader, and how long clients waited for the next one. It needs only the
-// summary. Instants are in seconds since the start of the load.
+// This file finds when a run lost its leader, and how long clients waited for the next one. It needs only the summary.
+// Instants are in seconds since the start of the load.
 
 // A Failover is a time in which a lost leader was replaced.
 type Failover struct {

@@ -11,8 +11,8 @@ import (
 	"github.com/reckon-bench/reckon/results"
 )
 
-// This part locates the times in which the machine was not available to a run. It reads the samples of the
-// machine in the run's record, and is pure.
+// The code in disturbance*.go locates the times in which the machine was not available to a run. It reads the samples
+// of the machine in the run's record, and is pure.
 //
 // A disturbance excuses a bad result only on evidence that a faulty store could not have caused. A record that does not
 // tell the command's CPU time from that of other work has no disturbances.

@@ -14,7 +14,7 @@ import (
 // verifySpikes verifies each injection that raises the load, by the recorded operations that were due in it. The load
 // drivers keep its planned times, however late its events are recorded.
 //
-// Package premise verifies its end: it compares every later operation with the plan.
+// Package validity verifies its end: it compares every later operation with the plan.
 func (r *Reading) verifySpikes() {
 	var spikes []history.Injection
 	for _, e := range r.H.Events {

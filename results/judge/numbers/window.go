@@ -9,8 +9,8 @@ import (
 	"github.com/reckon-bench/reckon/results"
 )
 
-// This part divides a load into the windows of a figure over time, so that no window before a fault shows the
-// fault's effect. Times are in seconds since the load started.
+// The code in window*.go divides a load into the windows of a figure over time, so that no window before a fault shows
+// the fault's effect. Times are in seconds since the load started.
 //
 // Start with Divide.
 

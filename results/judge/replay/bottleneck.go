@@ -9,8 +9,8 @@ import (
 	"github.com/reckon-bench/reckon/results"
 )
 
-// This part finds what was full in a run: a rate limit, the TCP sockets of a path, or a disk. Times of type
-// float64 are in seconds since the start of the load.
+// The code in bottleneck*.go finds what was full in a run: a rate limit, the TCP sockets of a path, or a disk. Times of
+// type float64 are in seconds since the start of the load.
 
 // A Bottlenecks is the part of a record and its plan that shows bottlenecks.
 type Bottlenecks struct {

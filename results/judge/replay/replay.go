@@ -1,6 +1,8 @@
 // Package replay rebuilds the state of a cluster from the events of its record: who led, which nodes were down, and
 // which paths were impaired. Numbers, validity checks and figures all ask it, so that they agree. Times count from the
 // run's epoch.
+//
+// Bottlenecks finds what was full: a rate limit, the TCP sockets of a path, or a disk.
 package replay
 
 import (

@@ -7,7 +7,7 @@ import (
 	"github.com/reckon-bench/reckon/results"
 )
 
-// This part holds a run that is being judged, however its record was read.
+// The code in recorded*.go holds a run that is being judged, however its record was read.
 //
 // One rule covers what cannot be checked again: it keeps its stored result. stored.go and defects.go have that
 // rule.

@@ -6,8 +6,6 @@ import (
 	"github.com/reckon-bench/reckon/reckon/plan"
 )
 
-// This part tells whether the nodes of a run held different data, which makes parts of its record unreliable.
-
 // SplicedLog reports whether the change log was collected from several nodes whose data differs. Such a log is the
 // history of none of them. A real store that may compact has its log collected from all nodes during the load.
 func SplicedLog(p *plan.Plan, h *history.History) bool {

@@ -19,7 +19,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon/lib/stats"
 )
 
-// A live canvas draws for a page whose script (package page) lets readers work with the figure: what
+// A live canvas draws for a page whose script (page.go) lets readers work with the figure: what
 // belongs to a series, an entry of the legend, a label or the time axis is an SVG group of its own,
 // and each panel says where its data are and which values they have.
 //

@@ -5,9 +5,8 @@ import (
 	"html/template"
 )
 
-// This part has what all HTML pages of reckon share: one look, light and dark, and the script with
-// which readers work with figures. A page is one file: it has both in itself, and asks nobody for
-// anything.
+// This file has what all HTML pages of reckon share: one look, light and dark, and the script with which readers work
+// with figures. A page is one file: it has both in itself, and asks nobody for anything.
 
 //go:embed page.css
 var style string

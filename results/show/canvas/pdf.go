@@ -18,8 +18,6 @@ import (
 	"gonum.org/v1/plot/vg/draw"
 )
 
-// This part draws documents whose text can be searched, and whose fonts have only the characters that they show.
-
 // drawPDF returns a document of one page of that size, with its fonts embedded, as publishers require. The same drawing
 // gives the same bytes. Characters beyond U+FFFF are drawn as missing ones.
 func drawPDF(w, h vg.Length, drawing func(draw.Canvas)) (document []byte, err error) {

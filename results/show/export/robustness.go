@@ -1,8 +1,8 @@
 package export
 
-// This part writes and reads the operations of etcd's robustness tests
-// (go.etcd.io/etcd/tests/v3/robustness): a file operations.json for each client, a JSON object for each
-// operation. It also writes watch.json, a JSON object for each watch.
+// The code in robustness*.go writes and reads the operations of etcd's robustness tests
+// (go.etcd.io/etcd/tests/v3/robustness): a file operations.json for each client, a JSON object for each operation. It
+// also writes watch.json, a JSON object for each watch.
 
 // The types are theirs (model/types.go, report/client.go), as far as they are used here: what is not in
 // the JSON is nil or zero there. What other versions do not write at all is a pointer: it is not known then.

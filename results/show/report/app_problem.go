@@ -13,8 +13,8 @@ import (
 	"github.com/reckon-bench/reckon/reckon/plan/trait"
 )
 
-// This part lists what a user's application did wrong in one run. Each problem has a timeline: the faults, the
-// recorded events about its keys, the instance's exits, and a few lines of its log.
+// The code in app*.go lists what a user's application did wrong in one run. Each problem has a timeline: the faults,
+// the recorded events about its keys, the instance's exits, and a few lines of its log.
 
 // A AppProblem is a recorded problem with its timeline.
 type AppProblem struct {

@@ -1,5 +1,7 @@
 // Package archive finds the recorded runs and matrices below a directory. What it read of them is kept
 // in the user's cache, so that ten thousand runs are listed at once; what changed since is read anew.
+//
+// It also finds when a series of measurements changed for good.
 package archive
 
 import (

@@ -7,8 +7,6 @@ import (
 	"slices"
 )
 
-// This part finds when a series of measurements changed for good.
-
 const (
 	// Level is the most probable a false alarm is: of a hundred series in which nothing changed, one
 	// has a change point.

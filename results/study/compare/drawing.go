@@ -19,8 +19,8 @@ import (
 	"github.com/reckon-bench/reckon/results/show/canvas"
 )
 
-// This part draws a comparison: the distribution of times to recover of each cell, boxes of
-// all cells, and a heat map of the differences where the cells lie on two axes.
+// The code in drawing*.go draws a comparison: the distribution of times to recover of each cell, boxes of all cells,
+// and a heat map of the differences where the cells lie on two axes.
 
 // A drawing is a figure with the numbers that it shows.
 type drawing struct {

@@ -12,8 +12,6 @@ import (
 	"github.com/reckon-bench/reckon/results/show/canvas"
 )
 
-// This part renders a comparison as one HTML page, for reckon compare and reckon serve.
-
 // PageFile is the page's name in the directory of a comparison.
 const PageFile = "comparison.html"
 

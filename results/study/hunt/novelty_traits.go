@@ -15,9 +15,9 @@ import (
 	"github.com/reckon-bench/reckon/results"
 )
 
-// This part tells what a run shows that earlier runs of a hunt have not: lines that members log,
-// errors, who led after whom, which event followed which. It is cheap: it reads the record once, and needs
-// no verdict. A Picker chooses the next run by it.
+// The code in novelty*.go tells what a run shows that earlier runs of a hunt have not: lines that members log, errors,
+// who led after whom, which event followed which. It is cheap: it reads the record once, and needs no verdict. A Picker
+// chooses the next run by it.
 
 // Traits returns what the recorded run shows, in alphabetical order, each once.
 func Traits(dir *results.Dir) ([]string, error) {

@@ -61,7 +61,7 @@ func (s *State) Next(areas []matrix.Area) (Try, error) {
 // An Outcome is what came of a try.
 type Outcome struct {
 	Summary results.Summary // with the verdict harness where the run left none
-	Traits  []string        // as package novelty has them
+	Traits  []string        // as traitsOf returns them
 	Command string
 	Began   time.Time
 	Took    time.Duration

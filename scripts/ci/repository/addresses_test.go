@@ -13,7 +13,7 @@ import (
 )
 
 // TestTextsNamePagesByAddress: most people who read a help text or an error have the program without the repository,
-// so these name a page of docs by its address (package manual), and the page is there.
+// so these name a page of docs by its address (human.ManualPage), and the page is there.
 func TestTextsNamePagesByAddress(t *testing.T) {
 	page := regexp.MustCompile(`\bdocs/[a-z/-]+\.md`)
 	named := 0

@@ -1,4 +1,4 @@
-// Package trace runs inside the built-in etcd, and writes the trace of its clients' requests that package appstate
+// Package trace runs inside the built-in etcd, and writes the trace of its clients' requests that package apprecord
 // reads. It is a gRPC stats handler, so it also sees requests through the JSON gateway, and those that etcd's
 // interceptors refuse. A proxy would change what a dead node looks like to a client.
 //

@@ -16,10 +16,9 @@ import (
 	"github.com/reckon-bench/reckon/systems/gossip/internal/core"
 )
 
-// This part serves the store over etcd's v3 API, so that etcdctl, clientv3 and whatever else
-// speaks to etcd can use it as far as its semantics go: Range, Put, DeleteRange, Watch, and what
-// Maintenance and Cluster report about members. What could only be answered falsely is
-// Unimplemented: transactions, leases, authentication, compaction.
+// The code in api*.go serves the store over etcd's v3 API, so that etcdctl, clientv3 and whatever else speaks to etcd
+// can use it as far as its semantics go: Range, Put, DeleteRange, Watch, and what Maintenance and Cluster report about
+// members. What could only be answered falsely is Unimplemented: transactions, leases, authentication, compaction.
 //
 // A revision is local: the member's sequence number, shifted by 8 bits, and twice the member's
 // index. It rises with every change that the member applies. It means nothing at another member,

@@ -25,7 +25,7 @@
 //	api        etcd's v3 API
 //
 // This package puts them together: a [Server] is a core with a disk, a network and clocks. It
-// decides nothing. Package simulated does the same in the simulator.
+// decides nothing. Package gossip does the same in the simulator.
 package server
 
 import (

@@ -13,9 +13,8 @@ import (
 	"time"
 )
 
-// This part carries messages between members over TCP: one connection each way, binary frames,
-// nothing that waits for long. A message may be lost, at any time and without notice; members are
-// made for that.
+// The code in peer*.go carries messages between members over TCP: one connection each way, binary frames, nothing that
+// waits for long. A message may be lost, at any time and without notice; members are made for that.
 //
 // What is measured is the store and not the patience of TCP or of a library: an attempt to connect
 // is given up after a second, the next follows within 100 ms, and data that stays

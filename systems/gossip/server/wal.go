@@ -12,8 +12,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon/machine/files"
 )
 
-// This part keeps records on disk: a log of segments, and snapshots that take the place of old
-// ones.
+// The code in wal*.go keeps records on disk: a log of segments, and snapshots that take the place of old ones.
 //
 // Records that were queued while the disk was busy are written and synced together (group commit).
 // A record is in a frame of its length, its CRC32C, and itself. What a crash tore off the end of

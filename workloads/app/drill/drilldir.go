@@ -17,8 +17,8 @@ import (
 	"github.com/reckon-bench/reckon/results/study/matrix/index"
 )
 
-// This part reads the directory of a matrix as a drill. That may come from reckon drill, from a saved drill that
-// ran as a matrix, or from merged shards of either.
+// This file reads the directory of a matrix as a drill. That may come from reckon drill, from a saved drill that ran as
+// a matrix, or from merged shards of either.
 
 // PlanFile holds the Drill. A saved drill has none.
 const PlanFile = "drill.json"

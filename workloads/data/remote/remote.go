@@ -1,6 +1,8 @@
 // Package remote serves generated file systems over gRPC (data.proto) and Thrift (data.thrift): generations to
 // read, and directories to restore into, whose writes are compared as they arrive. Both protocols delegate to
 // a Server.
+//
+// NewHandler serves trees read-only over HTTP.
 package remote
 
 import (

@@ -10,8 +10,8 @@ import (
 	"github.com/reckon-bench/reckon/workloads/data/tree"
 )
 
-// This part serves trees read-only over HTTP: files with range requests, and directory listings as HTML.
-// Between machines that both have reckon, send the seed instead.
+// This file serves trees read-only over HTTP: files with range requests, and directory listings as HTML. Between
+// machines that both have reckon, send the seed instead.
 
 // A Handler serves views below paths. Add all views before serving.
 type Handler struct {

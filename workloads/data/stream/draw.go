@@ -2,9 +2,9 @@ package stream
 
 import "math/bits"
 
-// This part makes stateless random choices. Each draw is a function of a key and an index, so draws can be
-// made at any time and in any order. They use only integer arithmetic, because a compiler may fuse
-// floating-point operations on one CPU and not on another.
+// The code in draw*.go makes stateless random choices. Each draw is a function of a key and an index, so draws can be
+// made at any time and in any order. They use only integer arithmetic, because a compiler may fuse floating-point
+// operations on one CPU and not on another.
 
 // A DrawKey is the seed of a family of draws.
 type DrawKey uint64

@@ -31,8 +31,6 @@ import (
 	"github.com/reckon-bench/reckon/reckon/machine/volume"
 )
 
-// This part finds out what this machine can do for reckon.
-
 // A Finding says whether the machine has one capability that reckon uses.
 type Finding struct {
 	What   string

@@ -16,8 +16,6 @@ import (
 	"github.com/reckon-bench/reckon/results/study/matrix/report"
 )
 
-// This part checks a single run against the thresholds on its command line.
-
 // Thresholds are the thresholds of a command line.
 type Thresholds struct {
 	texts    []string

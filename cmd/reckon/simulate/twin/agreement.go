@@ -11,8 +11,8 @@ import (
 	"github.com/reckon-bench/reckon/results/judge/measure"
 )
 
-// This part says whether the simulator and real runs of one plan agree: measure by measure, by the
-// median and the 90th percentile of their distributions.
+// This file says whether the simulator and real runs of one plan agree: measure by measure, by the median and the 90th
+// percentile of their distributions.
 //
 // A simulated quantile may be [MedianWithin] or [P90Within] from the real one. Differences below a heartbeat, half a
 // leader change or 1 % of all operations do not count. A quantile agrees or differs if the share [Certain] of 2,000

@@ -14,7 +14,7 @@ import (
 	"github.com/reckon-bench/reckon/results/study/plotspec"
 )
 
-// This part builds the table that answers a matrix's question. It has a row for each kind of run, and a
+// The code in answer*.go builds the table that answers a matrix's question. It has a row for each kind of run, and a
 // column for each setting that varies and each measure. The page, summary.md and the terminal show it.
 //
 // A single random target has separate rows for leader and follower. Under the fault majority, the leader counts as hit

@@ -6,8 +6,6 @@ import (
 	"time"
 )
 
-// This part writes test results as the XML that CI services read: JUnit's.
-
 // A JUnitSuite is a list of test cases that belong together.
 type JUnitSuite struct {
 	Name    string

@@ -2,7 +2,7 @@
 // completions in; messages, disk writes, timers and answers to clients out. It knows no clock, no
 // disk and no network, so that it runs the same on real hosts and in a simulator.
 //
-// A member holds a last-writer-wins map (package state). What is in the map is on disk: every
+// A member holds a last-writer-wins map (state_map.go). What is in the map is on disk: every
 // change is written first and applied when it is durable. So a crash loses nothing that was
 // reported to others or to clients.
 //

@@ -6,9 +6,8 @@ import (
 	"time"
 )
 
-// This part is a hybrid logical clock: stamps that order causally related events, stay close to
-// the wall clock, and need no more than 64 bits (Kulkarni et al., Logical Physical Clocks, OPODIS
-// 2014).
+// The code in hlc*.go is a hybrid logical clock: stamps that order causally related events, stay close to the wall
+// clock, and need no more than 64 bits (Kulkarni et al., Logical Physical Clocks, OPODIS 2014).
 //
 // The package reads no clock: callers say what time it is.
 

@@ -9,8 +9,6 @@ import (
 	"github.com/reckon-bench/reckon/systems/gossip/internal/codec"
 )
 
-// This part describes a member of the gossip store, as members tell each other of it.
-
 // Member is one of the cluster. A process that lost its disk, or was forgotten, comes back as
 // another member.
 type Member struct {

@@ -4,8 +4,6 @@ import (
 	"github.com/reckon-bench/reckon/systems/gossip/internal/codec"
 )
 
-// This part encodes what a member of the gossip store writes to its disk.
-
 // The kinds of record, each a record's first byte.
 const (
 	RecordKindEntry    = 'e' // an entry of the store

@@ -4,7 +4,7 @@ import (
 	"maps"
 )
 
-// claims holds the state that determines when tombstones can be collected; see package stability.
+// claims holds the state that determines when tombstones can be collected; see stability_matrix.go.
 type claims struct {
 	row             StabilityRow
 	column          Stamp                    // this member's own, durable

@@ -6,8 +6,8 @@ import (
 	"github.com/reckon-bench/reckon/systems/gossip/internal/codec"
 )
 
-// This part decides which tombstones every member holds, so that they can be collected
-// (Golding: A weak-consistency architecture for distributed information services, 1992).
+// This file decides which tombstones every member holds, so that they can be collected (Golding: A weak-consistency
+// architecture for distributed information services, 1992).
 //
 // A member's row says for each origin up to which stamp it holds everything that the origin stamped,
 // or something newer of the same key. Since what a member holds is on disk, so are the claims of its

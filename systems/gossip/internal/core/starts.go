@@ -8,8 +8,8 @@ import (
 	"github.com/reckon-bench/reckon/systems/gossip/internal/codec"
 )
 
-// This part tells whether a member's disk is an older copy, or lost something: other members
-// remember how far it reached in each start of the member's process.
+// This file tells whether a member's disk is an older copy, or lost something: other members remember how far it
+// reached in each start of the member's process.
 
 // Start is one start of a member's process, and a sequence number that it reached.
 type Start struct {

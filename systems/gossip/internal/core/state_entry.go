@@ -7,8 +7,7 @@ import (
 	"github.com/reckon-bench/reckon/systems/gossip/internal/codec"
 )
 
-// This part is the store's replicated state: a map in which the entry with the latest stamp
-// wins.
+// The code in state*.go is the store's replicated state: a map in which the entry with the latest stamp wins.
 //
 // Merging two states is idempotent, commutative and associative, so replicas that have seen the
 // same entries, in whatever order and however often, are equal. A deletion is an entry too, a

@@ -5,9 +5,9 @@ import (
 	"math/bits"
 )
 
-// This part is a rateless invertible Bloom lookup table: a stream of coded symbols of a set of
-// 64-bit ids from which another set's owner decodes the difference of the two, whatever its size
-// (Yang, Gilad, Alizadeh: Practical Rateless Set Reconciliation, SIGCOMM 2024, arXiv 2402.02668).
+// The code in riblt*.go is a rateless invertible Bloom lookup table: a stream of coded symbols of a set of 64-bit ids
+// from which another set's owner decodes the difference of the two, whatever its size (Yang, Gilad, Alizadeh: Practical
+// Rateless Set Reconciliation, SIGCOMM 2024, arXiv 2402.02668).
 //
 // An id is part of symbol i with probability 1/(1 + i/2), and of symbol 0 always. So the difference
 // has been decoded once symbol 0 is empty, after some 1.35 to 2 symbols for each id in it.

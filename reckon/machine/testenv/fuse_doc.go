@@ -1,3 +1,0 @@
-package testenv
-
-// This part unmounts the FUSE mounts of tests.
