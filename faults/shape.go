@@ -65,7 +65,7 @@ func (f *customLinkFault) UseFirstPlanVersion() {
 	f.cutsTraceShort = true
 }
 
-var _ plan.RepeatStretcher = (*customLinkFault)(nil)
+var _ plan.Stretcher = (*customLinkFault)(nil)
 
 // Stretch returns the length that plays all rows of the trace, if the default length does not.
 func (f *customLinkFault) Stretch(length time.Duration) time.Duration {

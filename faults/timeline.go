@@ -271,7 +271,7 @@ func (t *timeline) Entry(position int) reckon.TimelineEntry {
 	return reckon.TimelineEntry{Target: e.Target, HasLength: e.length != nil, Draws: draws}
 }
 
-var _ plan.RepeatComposite = (*timeline)(nil)
+var _ plan.CompositeFault = (*timeline)(nil)
 
 func (*timeline) RepeatsItsParts() {}
 

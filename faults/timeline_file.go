@@ -59,7 +59,7 @@ func (t *timeline) Set(s string) error {
 	if len(text) > maxTimelineBytes {
 		return fmt.Errorf("longer than %d bytes", maxTimelineBytes)
 	}
-	entries, err := input.ReadYamlerr(text, readTimeline)
+	entries, err := input.ReadYAML(text, readTimeline)
 	if err != nil {
 		return err
 	}

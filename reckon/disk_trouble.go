@@ -70,8 +70,8 @@ func (t DiskFault) String() string {
 	return string(t.Kind)
 }
 
-// DiskKnown reports whether text begins with the name of a disk fault, as the result of Trouble.String does.
-func DiskKnown(text string) bool {
+// IsDiskFault reports whether text begins with the name of a disk fault, as the result of Trouble.String does.
+func IsDiskFault(text string) bool {
 	for kind := range needs {
 		if strings.HasPrefix(text, string(kind)) {
 			return true
@@ -85,14 +85,14 @@ type DiskRequest string
 
 // The kinds of requests.
 const (
-	DiskReads   DiskRequest = "reads"
-	DiskWrites  DiskRequest = "writes"
-	DiskFlushes DiskRequest = "flushes"
-	DiskAll     DiskRequest = "all"
+	DiskReads      DiskRequest = "reads"
+	DiskWrites     DiskRequest = "writes"
+	DiskFlushes    DiskRequest = "flushes"
+	DiskFaultKinds DiskRequest = "all"
 )
 
 // DiskRequests lists the kinds of requests.
-var DiskRequests = []string{string(DiskReads), string(DiskWrites), string(DiskFlushes), string(DiskAll)}
+var DiskRequests = []string{string(DiskReads), string(DiskWrites), string(DiskFlushes), string(DiskFaultKinds)}
 
 // ErrDiskDamaged is the error for injecting damage that a disk already has. Flipping a bit twice would restore it, and the
 // first repair of a sector would end both faults.

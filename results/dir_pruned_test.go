@@ -11,7 +11,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
-func rundirMust(t *testing.T, errs ...error) {
+func mustSucceed(t *testing.T, errs ...error) {
 	t.Helper()
 	if err := errors.Join(errs...); err != nil {
 		t.Fatal(err)
@@ -21,20 +21,20 @@ func rundirMust(t *testing.T, errs ...error) {
 // record returns a summarised run that has every file of a record.
 func record(t *testing.T, killed bool) *Dir {
 	dir, err := Create(t.TempDir() + "/run")
-	rundirMust(t, err)
+	mustSucceed(t, err)
 	for range 3 {
-		rundirMust(t, dir.Op(history.Op{}), dir.Change(history.Change{}), dir.Pass(history.Pass{}), dir.Notices([]byte("{}")))
+		mustSucceed(t, dir.Op(history.Op{}), dir.Change(history.Change{}), dir.Pass(history.Pass{}), dir.Notices([]byte("{}")))
 	}
-	rundirMust(t, dir.Event(history.Event{Kind: history.Struck}), dir.Event(history.NewPhase("load")))
+	mustSucceed(t, dir.Event(history.Event{Kind: history.Struck}), dir.Event(history.NewPhase("load")))
 	s := Summary{Ops: Ops{Offered: 3}, Phases: []PhaseAt{{Name: "load"}}}
 	if !killed {
-		rundirMust(t, dir.Event(history.NewDone(history.Counts{Ops: 3, Changes: 3, Passes: 3, Notices: 3})),
+		mustSucceed(t, dir.Event(history.NewDone(history.Counts{Ops: 3, Changes: 3, Passes: 3, Notices: 3})),
 			dir.Event(history.Event{Kind: history.Captured}))
 		s.Ops.Offered = 1
 		s.Captured = []Captured{{}}
 		s.Phases = append(s.Phases, PhaseAt{Name: "done"})
 	}
-	rundirMust(t, dir.Close(), dir.WriteSummary(s), dir.WriteFile(answers.File, []byte("{}\n{}\n{}\n")))
+	mustSucceed(t, dir.Close(), dir.WriteSummary(s), dir.WriteFile(answers.File, []byte("{}\n{}\n{}\n")))
 	return dir
 }
 
@@ -46,7 +46,7 @@ func TestEveryLossIsNamed(t *testing.T) {
 		dir := record(t, killed)
 		for _, name := range files {
 			whole, err := os.ReadFile(dir.Path(name))
-			rundirMust(t, err, CheckRecord(dir))
+			mustSucceed(t, err, CheckRecord(dir))
 			wantError := func(text string) {
 				t.Helper()
 				if err := CheckRecord(dir); !errors.Is(err, ErrPruned) || !strings.HasSuffix(err.Error(), text) {
@@ -55,25 +55,25 @@ func TestEveryLossIsNamed(t *testing.T) {
 			}
 			lastLine := bytes.LastIndexByte(bytes.TrimSpace(whole), '\n') + 1
 			for _, size := range []int{len(whole) - 2, lastLine, lastLine / 2, 0} {
-				rundirMust(t, os.Truncate(dir.Path(name), int64(size)))
+				mustSucceed(t, os.Truncate(dir.Path(name), int64(size)))
 				wantError(name + " is truncated")
 			}
-			rundirMust(t, os.Remove(dir.Path(name)))
+			mustSucceed(t, os.Remove(dir.Path(name)))
 			wantError(name + " is missing")
-			rundirMust(t, dir.WriteFile(name, whole), CheckRecord(dir))
+			mustSucceed(t, dir.WriteFile(name, whole), CheckRecord(dir))
 		}
 	}
 }
 
 func TestUnneededFilesAndRunsWithoutSummariesAreAccepted(t *testing.T) {
 	dir := record(t, false)
-	rundirMust(t, os.Remove(dir.Path(ChangesFile)), CheckRecord(dir, ChangesFile))
-	rundirMust(t, os.Remove(dir.Path(SummaryFile)), CheckRecord(dir))
+	mustSucceed(t, os.Remove(dir.Path(ChangesFile)), CheckRecord(dir, ChangesFile))
+	mustSucceed(t, os.Remove(dir.Path(SummaryFile)), CheckRecord(dir))
 }
 
 func TestDamagedSummaryHidesNoLoss(t *testing.T) {
 	dir := record(t, false)
-	rundirMust(t, os.Truncate(dir.Path(SummaryFile), 9), CheckRecord(dir), os.Remove(dir.Path(ChangesFile)))
+	mustSucceed(t, os.Truncate(dir.Path(SummaryFile), 9), CheckRecord(dir), os.Remove(dir.Path(ChangesFile)))
 	if err := CheckRecord(dir); !errors.Is(err, ErrPruned) {
 		t.Errorf("got %v, want %v", err, ErrPruned)
 	}
@@ -113,10 +113,10 @@ func TestOtherLinesThanTheSummaryHadAreNamed(t *testing.T) {
 // checkEdited summarises the run with one edit of the file, checks it with another, and restores the file.
 func checkEdited(t *testing.T, dir *Dir, file string, summarised, now func([]byte) []byte) error {
 	whole, err := os.ReadFile(dir.Path(file))
-	rundirMust(t, err, dir.WriteFile(file, summarised(whole)))
-	defer func() { rundirMust(t, dir.WriteFile(file, whole)) }()
+	mustSucceed(t, err, dir.WriteFile(file, summarised(whole)))
+	defer func() { mustSucceed(t, dir.WriteFile(file, whole)) }()
 	s, err := dir.ReadSummary()
 	s.RecordLines = CountLines(dir)
-	rundirMust(t, err, dir.WriteSummary(s), dir.WriteFile(file, now(whole)))
+	mustSucceed(t, err, dir.WriteSummary(s), dir.WriteFile(file, now(whole)))
 	return CheckRecord(dir)
 }

@@ -10,10 +10,10 @@ const (
 	maxPending = 1000 // lines that wait for repeats
 )
 
-// LogFold drops the lines that repeat one of the last second, and counts them in that line. A node's repeat has the same
+// FoldLogs drops the lines that repeat one of the last second, and counts them in that line. A node's repeat has the same
 // level, message, peers and error. Any other process must repeat its previous line exactly, so that changes of its
 // state keep their order. Nothing is folded across an event.
-func LogFold(lines iter.Seq[LogLine]) iter.Seq[LogLine] {
+func FoldLogs(lines iter.Seq[LogLine]) iter.Seq[LogLine] {
 	key := func(l *LogLine) [4]string { return [4]string{l.Source, l.Level, l.Message, l.subject} }
 	return func(yield func(LogLine) bool) {
 		var pending []*LogLine

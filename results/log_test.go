@@ -40,7 +40,7 @@ func open(t *testing.T, redact bool, files map[string]string) *Logs {
 }
 
 func printed(l *Logs) (s string) {
-	for line := range LogFold(l.Lines(time.Millisecond, 5*time.Second)) {
+	for line := range FoldLogs(l.Lines(time.Millisecond, 5*time.Second)) {
 		s += fmt.Sprintln(line.Time(), line.Source, line.Text(50))
 	}
 	return s
@@ -175,7 +175,7 @@ func FuzzLines(f *testing.F) {
 	f.Add(entry(5, "a\nb", `,"x":[1]`)+"\xff\n{", "0 9\n4 3\n")
 	f.Fuzz(func(t *testing.T, log, times string) {
 		logs, last := open(t, false, map[string]string{"n1.log": log, "n2.log": log, "n2.times": times}), LogBeginning
-		for line := range LogFold(logs.Lines(LogBeginning, LogEnd)) {
+		for line := range FoldLogs(logs.Lines(LogBeginning, LogEnd)) {
 			if line.At < last || strings.ContainsFunc(line.Level+line.Text(80), unicode.IsControl) {
 				t.Fatalf("after %v: %+v", last, line)
 			}

@@ -52,7 +52,7 @@ func describeInherited(m map[string]string, p *plan.Plan) {
 	if send < resources.MaxBuffer { // the runner chooses the fabric later
 		m[resources.NetemSendBufferKey] = strconv.Itoa(resources.MaxBuffer)
 	}
-	if name := p.Options.CongestionControl; link.CongestionMissing(name) {
+	if name := p.Options.CongestionControl; link.MissingCongestion(name) {
 		m[link.CongestionMissingKey] = name
 	}
 }

@@ -63,7 +63,7 @@ type PlanFile struct {
 	// words and flags of another version's run. The record is judged by what is in the file.
 	Others []string `json:"-"`
 	// Secrets has the real values of what is masked in Flags and Command, if the run has its private file.
-	Secrets plan.WithheldSecrets `json:"-"`
+	Secrets plan.Secrets `json:"-"`
 	// ExposesSecrets reports that an earlier release has recorded secrets in the run's other files.
 	ExposesSecrets bool `json:"-"`
 }
@@ -118,7 +118,7 @@ func NewSimulatedFile(p *plan.Plan, dir string) PlanFile {
 
 // NewPlanFile returns the file of a plan that is about to run in dir, on this machine. It masks the secrets.
 func NewPlanFile(p *plan.Plan, dir string) PlanFile {
-	secrets := plan.WithheldWithNumbers(p.Origin.Masks, p.Flags)
+	secrets := plan.WithMaskNumbers(p.Origin.Masks, p.Flags)
 	masked := *p
 	masked.Flags = secrets.MaskFlags(p.Flags)
 	f := PlanFile{
@@ -140,7 +140,7 @@ func NewPlanFile(p *plan.Plan, dir string) PlanFile {
 	case err != nil:
 		f.Versions["system"] = err.Error() // if it does not run either, its last lines say why
 	case system != "":
-		f.Versions["system"] = plan.NewWithheldFilter(secrets).RedactNamed(system) // that of a program has its settings
+		f.Versions["system"] = plan.NewSecretFilter(secrets).RedactNamed(system) // that of a program has its settings
 	}
 	return f
 }

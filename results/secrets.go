@@ -18,26 +18,26 @@ import (
 )
 
 // ReadSecrets returns the secrets in the directory's private file. A published directory has none.
-func ReadSecrets(dir string) plan.WithheldSecrets {
-	content, _ := ReadRegular(filepath.Join(dir, plan.WithheldFile))
-	return plan.ParseWithheldSecrets(content)
+func ReadSecrets(dir string) plan.Secrets {
+	content, _ := ReadRegular(filepath.Join(dir, plan.PrivateFile))
+	return plan.ParseSecrets(content)
 }
 
 // WritePrivate writes the directory's private file, unless there is nothing to keep in it.
-func WritePrivate(dir string, sums plan.WithheldSums, secrets plan.WithheldSecrets) error {
+func WritePrivate(dir string, sums plan.PrivateSums, secrets plan.Secrets) error {
 	if len(sums)+len(secrets) == 0 {
 		return nil
 	}
-	return files.ReplaceFile(filepath.Join(dir, plan.WithheldFile), plan.WithheldContent(sums, secrets), 0o600)
+	return files.ReplaceFile(filepath.Join(dir, plan.PrivateFile), plan.PrivateContent(sums, secrets), 0o600)
 }
 
 // readPrivate completes the plan with what the private file has. It masks the secrets that earlier releases recorded.
 func (d *Dir) readPrivate(f *PlanFile) {
-	content, _ := ReadRegular(d.Path(plan.WithheldFile)) // a published run has none
+	content, _ := ReadRegular(d.Path(plan.PrivateFile)) // a published run has none
 	f.Origin.Withheld.Fill(content)
-	f.Secrets = plan.ParseWithheldSecrets(content)
+	f.Secrets = plan.ParseSecrets(content)
 
-	exposed := plan.WithheldSecrets{}
+	exposed := plan.Secrets{}
 	exposed.MaskFlags(f.Flags)
 	if f.Observed != nil { // only its command line has the commands
 		args, _ := shellwords.Parse(f.Command) // reckon quoted it
@@ -48,17 +48,17 @@ func (d *Dir) readPrivate(f *PlanFile) {
 	}
 	if f.Origin.Cell { // the masks must tell it from the other cells
 		index, _ := ReadRegular(d.Path("..", "..", "index.json"))
-		exposed = plan.WithheldInIndex(index)
+		exposed = plan.SecretsInIndex(index)
 	}
 	f.Flags = exposed.MaskFlags(f.Flags)
-	filter := plan.NewWithheldFilter(exposed)
+	filter := plan.NewSecretFilter(exposed)
 	f.Command = filter.RedactNamed(f.Command)
 	if system, ok := f.Versions["system"]; ok {
 		f.Versions["system"] = filter.RedactNamed(system)
 	}
 	maps.Copy(f.Secrets, exposed)
 	f.ExposesSecrets = true
-	if values := f.Flags["program"]; len(values) == 1 && plan.IsWithheldMasked("program", values[0]) {
+	if values := f.Flags["program"]; len(values) == 1 && plan.IsMasked("program", values[0]) {
 		withholdFile(f, "program")
 	}
 }
@@ -67,22 +67,22 @@ func (d *Dir) readPrivate(f *PlanFile) {
 func (d *Dir) reveal(f *PlanFile) (err error) {
 	if f.Flags, err = f.Secrets.Reveal(f.Flags); err != nil {
 		return fmt.Errorf("%w: only %s of the original run has it; restore that file, "+
-			"or put the secret into the command in %s and run that", err, plan.WithheldFile, d.Path(PlanName))
+			"or put the secret into the command in %s and run that", err, plan.PrivateFile, d.Path(PlanName))
 	}
 	return nil
 }
 
 // newFilter returns the filter for the run's secrets.
-func (d *Dir) newFilter() *plan.WithheldFilter { return plan.NewWithheldFilter(ReadSecrets(d.path)) }
+func (d *Dir) newFilter() *plan.SecretFilter { return plan.NewSecretFilter(ReadSecrets(d.path)) }
 
 // newErrorFilter returns the filter for the secrets of a user's client, or nil if it has none. The errors of reckon's
 // own clients stay as they are, because checks read them.
-func (d *Dir) newErrorFilter() *plan.WithheldFilter {
+func (d *Dir) newErrorFilter() *plan.SecretFilter {
 	secrets := ReadSecrets(d.path).Of("client-cmd", "program", "program-set")
 	if len(secrets) == 0 {
 		return nil
 	}
-	return plan.NewWithheldFilter(secrets)
+	return plan.NewSecretFilter(secrets)
 }
 
 const errorName = `,"error":`
@@ -112,7 +112,7 @@ func (d *Dir) redactErrors(lines []byte) []byte {
 // A filteredLog hides secrets in what is written to it. hideSecretsInLogs finds those that span two writes.
 type filteredLog struct {
 	file   *os.File
-	filter *plan.WithheldFilter
+	filter *plan.SecretFilter
 }
 
 func (l filteredLog) Write(p []byte) (int, error) { return l.file.Write(l.filter.Hide(p)) }
@@ -134,7 +134,7 @@ func (d *Dir) hideSecretsInLogs() error {
 }
 
 // hideSecrets overwrites the filter's secrets in a log.
-func hideSecrets(path string, filter *plan.WithheldFilter) error {
+func hideSecrets(path string, filter *plan.SecretFilter) error {
 	const chunkBytes = 1 << 20
 	f, err := os.OpenFile(path, os.O_RDWR, 0)
 	if err != nil {

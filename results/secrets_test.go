@@ -18,7 +18,7 @@ func TestLogsHideSecretsThatSpanWrites(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	secrets := plan.WithheldSecrets{}
+	secrets := plan.Secrets{}
 	secrets.Mask("app", "TOKEN="+secret+" ./server")
 	if err := dir.WritePlan(PlanFile{Secrets: secrets}); err != nil {
 		t.Fatal(err)
@@ -51,7 +51,7 @@ func TestErrorsOfOperationsLoseSecrets(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	secrets := plan.WithheldSecrets{}
+	secrets := plan.Secrets{}
 	secrets.Mask("client-cmd", "./client db://me:planted-url@db")
 	if err := dir.WritePlan(PlanFile{Secrets: secrets}); err != nil {
 		t.Fatal(err)

@@ -13,7 +13,7 @@ import (
 func TestFilesRespectTheUmask(t *testing.T) {
 	defer syscall.Umask(syscall.Umask(0))
 	var run PlanFile
-	run.Origin.Withheld = plan.WithheldSums{".env": "ab"}
+	run.Origin.Withheld = plan.PrivateSums{".env": "ab"}
 	for umask, mode := range map[int]fs.FileMode{0o077: 0o600, 0o022: 0o644, 0o002: 0o664} {
 		syscall.Umask(umask)
 		dir, err := Create(filepath.Join(t.TempDir(), "run"))
@@ -23,7 +23,7 @@ func TestFilesRespectTheUmask(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		for name, want := range map[string]fs.FileMode{PlanName: mode, plan.WithheldFile: 0o600} {
+		for name, want := range map[string]fs.FileMode{PlanName: mode, plan.PrivateFile: 0o600} {
 			info, err := os.Stat(dir.Path(name))
 			if err != nil {
 				t.Fatal(err)

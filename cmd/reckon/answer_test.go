@@ -14,7 +14,7 @@ import (
 	"time"
 
 	"github.com/reckon-bench/reckon/cmd/reckon/cli"
-	reckoncheck "github.com/reckon-bench/reckon/reckon/check"
+	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/lib/human"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/results"
@@ -37,9 +37,9 @@ func TestOneAnswer(t *testing.T) {
 	}
 	dir, err := results.Open(path)
 	if err == nil {
-		err = judge.Redraw(dir, []reckoncheck.Result{
-			{Name: "durable", Verdict: reckoncheck.Valid, Kept: &reckoncheck.Kept{Writes: 726, WithQuorum: 225}},
-			{Name: "linearizable", Verdict: reckoncheck.Valid, Reads: &reckoncheck.Reads{Answered: 700, Stale: 113, Oldest: 3400}},
+		err = judge.Redraw(dir, []check.Result{
+			{Name: "durable", Verdict: check.Valid, Kept: &check.Kept{Writes: 726, WithQuorum: 225}},
+			{Name: "linearizable", Verdict: check.Valid, Reads: &check.Reads{Answered: 700, Stale: 113, Oldest: 3400}},
 		})
 	}
 	if err != nil {

@@ -5,7 +5,7 @@ import (
 	"io"
 
 	"github.com/reckon-bench/reckon/cmd/reckon/cli"
-	reckoncheck "github.com/reckon-bench/reckon/reckon/check"
+	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/judge"
 )
@@ -23,7 +23,7 @@ func checkCertificate(dir *results.Dir, w io.Writer) error {
 	}
 	r, ops, err := judge.Certify(p, h)
 	fmt.Fprintf(w, "%v\n", r)
-	if r.Verdict != reckoncheck.Valid {
+	if r.Verdict != check.Valid {
 		return cli.VerdictError(r.Verdict)
 	}
 	if err != nil {

@@ -9,7 +9,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/reckon-bench/reckon/cmd/reckon/cli"
-	reckoncheck "github.com/reckon-bench/reckon/reckon/check"
+	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/flags"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/machine/files"
@@ -76,7 +76,7 @@ func (f *historyCheck) checkRobustness(w io.Writer) error {
 			return err
 		}
 	}
-	r := reckoncheck.Revisions(&h)
+	r := check.Revisions(&h)
 	fmt.Fprintf(w, "%s: %s\n", r.Verdict, r.Detail)
 	for i, o := range r.Evidence {
 		if i == 0 {

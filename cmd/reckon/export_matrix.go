@@ -38,8 +38,8 @@ func exportMatrix(path, out, format string, all, safeCells bool) error {
 	if len(cells) == 0 {
 		return fmt.Errorf("export %s: the matrix has no conclusive run", path)
 	}
-	stored, _ := results.ReadRegular(dir.Path(index.IndexFile))     // Open has read it
-	exposed := plan.NewWithheldFilter(plan.WithheldInIndex(stored)) // an earlier release stored secrets unmasked
+	stored, _ := results.ReadRegular(dir.Path(index.IndexFile))  // Open has read it
+	exposed := plan.NewSecretFilter(plan.SecretsInIndex(stored)) // an earlier release stored secrets unmasked
 	flags := dir.Index.Flags()
 	table := export.Matrix{Columns: cellColumns(flags), SafeCells: safeCells}
 	table.Each = func(do func(export.Cell) error) error {

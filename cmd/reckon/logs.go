@@ -73,7 +73,7 @@ func printLogs(path string, from, to time.Duration) error {
 		width = max(width, len(source))
 	}
 	out := bufio.NewWriter(history.PrintableWriter(os.Stdout))
-	for line := range results.LogFold(logs.Lines(from, to)) {
+	for line := range results.FoldLogs(logs.Lines(from, to)) {
 		_, err := fmt.Fprintf(out, "%8s  %-*s  %-5s  %s\n",
 			line.Time(), width, line.Source, line.Level, line.Text(results.MaxLogLineBytes))
 		if err != nil {

@@ -81,7 +81,7 @@ func TestEtcdsAssertionsAreRepeatedFromTheRecord(t *testing.T) {
 			flags["etcd-verify"] = []string{c.flag}
 		}
 		if c.hunt {
-			flags = plan.EtcdWithVerifyAll(c.system, flags)
+			flags = plan.WithEtcdVerifyAll(c.system, flags)
 		}
 		p, err := plan.New(plan.Words{System: c.system, Topology: "simple", Workload: "uniform", Fault: "none"}, flags)
 		if err != nil {

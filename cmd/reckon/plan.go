@@ -153,7 +153,7 @@ func printFlags(out io.Writer, p *plan.Plan) {
 		if f.Given {
 			mark = "*"
 		}
-		value := plan.WithheldSecrets{}.Mask(f.Name, f.Value)
+		value := plan.Secrets{}.Mask(f.Name, f.Value)
 		fmt.Fprintf(w, " %s--%s\t%s\n", mark, f.Name, conditions.WithTypedTimelines(value))
 	}
 	w.Flush()

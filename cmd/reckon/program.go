@@ -26,13 +26,13 @@ func newProgram(group string) *cobra.Command {
   reckon program check zookeeper
   reckon program simple uniform leader --program mystore.yaml`,
 	}
-	return cli.NewSuite(parent, programNewCheck())
+	return cli.NewSuite(parent, newProgramCheck())
 }
 
 // rootFSFlags are the flags that give members a file system of their own.
 var rootFSFlags = []string{"program-root", "program-image"}
 
-func programNewCheck() *cobra.Command {
+func newProgramCheck() *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "check <file or name>",
 		Short: "Start the store's members, ask them for their state, write and read, " +
@@ -60,13 +60,13 @@ Exit status: 0, or 1 if something does not work; 2 if nothing was started.`,
 		if *timeout != 0 {
 			given["failure-timeout"] = []string{timeout.String()}
 		}
-		return check(given)
+		return checkProgram(given)
 	}
 	return cmd
 }
 
-// check tests the description in an isolated process tree, and removes all files afterwards.
-func check(given plan.Flags) error {
+// checkProgram tests the description in an isolated process tree, and removes all files afterwards.
+func checkProgram(given plan.Flags) error {
 	p, err := plan.New(plan.Words{System: "program", Topology: "simple", Workload: "uniform", Fault: "none"}, given)
 	if err != nil {
 		return err

@@ -14,7 +14,7 @@ import (
 
 	"github.com/reckon-bench/reckon/cmd/reckon/cli"
 	"github.com/reckon-bench/reckon/cmd/reckon/cli/launch"
-	reckoncheck "github.com/reckon-bench/reckon/reckon/check"
+	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/lib/human"
 	"github.com/reckon-bench/reckon/reckon/lib/stats"
@@ -253,10 +253,10 @@ func worstOutcome(all []results.Summary) (worst results.Status, missed int) {
 		worst = worst.Worst(s.Verdict)
 		for _, t := range s.Thresholds {
 			switch t.Verdict {
-			case reckoncheck.Invalid:
+			case check.Invalid:
 				worst = worst.Worst(results.StatusInvalid)
 				missed++
-			case reckoncheck.Unknown:
+			case check.Unknown:
 				worst = worst.Worst(results.StatusUnknown)
 			}
 		}

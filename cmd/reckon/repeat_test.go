@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"github.com/reckon-bench/reckon/cmd/reckon/cli"
-	reckoncheck "github.com/reckon-bench/reckon/reckon/check"
+	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/results"
 )
@@ -53,7 +53,7 @@ func TestRetryRemembersAFailedCheck(t *testing.T) {
 			a.dir = cmp.Or(location, filepath.Join(parent, fmt.Sprint("run-", made)))
 			s := results.Summary{Verdict: results.StatusHarness}
 			if made == 0 {
-				s.Checks = []reckoncheck.Result{{Name: "durable", Verdict: reckoncheck.Invalid}}
+				s.Checks = []check.Result{{Name: "durable", Verdict: check.Invalid}}
 			}
 			made++
 			dir, err := results.Create(a.dir)
@@ -99,7 +99,7 @@ func TestRepeatsHaveMedians(t *testing.T) {
 	said(0, "etcd simple uniform leader, seeds 3 to 9: 7 valid", "time to recover 1.30 s 1.10 s to 1.60 s", "outage 1.40 s 1.20 s to 1.70 s")
 	all = append(all, took(9000, results.StatusHarness))
 	said(3, "7 valid, 1 inconclusive (left out)", "time to recover 1.30 s")
-	all[0].Thresholds = []reckoncheck.Result{{Name: "ttr < 1s", Verdict: reckoncheck.Invalid}}
+	all[0].Thresholds = []check.Result{{Name: "ttr < 1s", Verdict: check.Invalid}}
 	said(1, "Thresholds missed: 1.")
 	all = all[:3]
 	said(1, "time to recover 1.30 s -", "takes at least 6 runs")

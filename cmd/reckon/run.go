@@ -239,6 +239,6 @@ func removeEmpty(dir *results.Dir) error {
 	if err := os.Remove(dir.Path(results.PlanName)); err != nil {
 		return err
 	}
-	_ = os.Remove(dir.Path(plan.WithheldFile)) // most runs have none
-	return os.Remove(dir.Path())               // fails if anything else is there
+	_ = os.Remove(dir.Path(plan.PrivateFile)) // most runs have none
+	return os.Remove(dir.Path())              // fails if anything else is there
 }

@@ -7,16 +7,16 @@ import (
 	"testing"
 
 	"github.com/reckon-bench/reckon/cmd/reckon/cli"
-	reckoncheck "github.com/reckon-bench/reckon/reckon/check"
+	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/results"
 )
 
 // Data of nodes are kept as evidence, and not where the harness spoiled the run.
 func TestWhatIsEvidence(t *testing.T) {
-	broken := []reckoncheck.Result{{Name: "durable", Verdict: reckoncheck.Invalid}}
-	appDown := []reckoncheck.Result{{Name: "app-recovers", Verdict: reckoncheck.Invalid}}
-	undecided := []reckoncheck.Result{{Name: "durable", Verdict: reckoncheck.Unknown}}
+	broken := []check.Result{{Name: "durable", Verdict: check.Invalid}}
+	appDown := []check.Result{{Name: "app-recovers", Verdict: check.Invalid}}
+	undecided := []check.Result{{Name: "durable", Verdict: check.Unknown}}
 	for _, c := range []struct {
 		s    results.Summary
 		want bool

@@ -5,8 +5,8 @@ import (
 	"time"
 )
 
-// RejoinHeals reports whether the event ends a fault on the node or on one of its links.
-func RejoinHeals(e Event, node string) bool {
+// HealsNode reports whether the event ends a fault on the node or on one of its links.
+func HealsNode(e Event, node string) bool {
 	isItsPath := func(l Layer) bool { return l.From == node || l.To == node }
 	return (e.Kind == Released && e.Subject == node) ||
 		(e.Kind == Restored && slices.ContainsFunc(e.Overlay, isItsPath))
@@ -24,15 +24,15 @@ func NewRejoinProbe(op Op) Event {
 	return Event{At: op.Return, Kind: RejoinProbeKind, Subject: op.Via, Data: data}
 }
 
-// A RejoinService has the times at which one node was asked, and at which it answered. Steady needs them sorted.
-type RejoinService struct {
+// A NodeService has the times at which one node was asked, and at which it answered. Steady needs them sorted.
+type NodeService struct {
 	Requests, Answers []time.Duration
 	// Writes has only the writes, if the node answers reads from its own state. Otherwise it is nil.
-	Writes *RejoinService
+	Writes *NodeService
 }
 
 // Sort sorts the times.
-func (s *RejoinService) Sort() {
+func (s *NodeService) Sort() {
 	slices.Sort(s.Requests)
 	slices.Sort(s.Answers)
 	if s.Writes != nil {
@@ -41,7 +41,7 @@ func (s *RejoinService) Sort() {
 }
 
 // AddProbe adds the request of an event of ProbeKind.
-func (s *RejoinService) AddProbe(e Event) {
+func (s *NodeService) AddProbe(e Event) {
 	s.Requests = append(s.Requests, e.At-time.Duration(e.Data["took_s"]*float64(time.Second)))
 	if e.Data["answered"] == 1 {
 		s.Answers = append(s.Answers, e.At)
@@ -55,7 +55,7 @@ func (s *RejoinService) AddProbe(e Event) {
 // whenever the clients give up. faults has the sorted times of all injections: a new one explains a stall.
 //
 // A node that answers reads from its own state must also serve writes steadily, if it was sent any at that time.
-func (s *RejoinService) Steady(healed, patience time.Duration, faults []time.Duration) (at time.Duration, ok bool) {
+func (s *NodeService) Steady(healed, patience time.Duration, faults []time.Duration) (at time.Duration, ok bool) {
 	at, ok = s.firstSteadyAnswer(healed, patience, faults)
 	if ok && s.Writes != nil && !s.Writes.wasIdle(at, patience, faults) {
 		written, _ := s.Writes.firstSteadyAnswer(healed, patience, faults)
@@ -66,7 +66,7 @@ func (s *RejoinService) Steady(healed, patience time.Duration, faults []time.Dur
 
 // wasIdle reports whether the requests say nothing about that time: none was waiting or came within the patience, and
 // the next one was answered promptly or followed a new fault. Its answer then only shows how rare requests are.
-func (s *RejoinService) wasIdle(at, patience time.Duration, faults []time.Duration) bool {
+func (s *NodeService) wasIdle(at, patience time.Duration, faults []time.Duration) bool {
 	calls, answers, later := from(s.Requests, at), from(s.Answers, at), from(faults, at)
 	if len(calls) == 0 || len(answers) == 0 || answers[0] < calls[0] || calls[0] <= at+patience {
 		return false
@@ -74,7 +74,7 @@ func (s *RejoinService) wasIdle(at, patience time.Duration, faults []time.Durati
 	return answers[0] <= calls[0]+patience || (len(later) > 0 && later[0] <= calls[0]+patience)
 }
 
-func (s *RejoinService) firstSteadyAnswer(healed, patience time.Duration, faults []time.Duration) (time.Duration, bool) {
+func (s *NodeService) firstSteadyAnswer(healed, patience time.Duration, faults []time.Duration) (time.Duration, bool) {
 	answers := from(s.Answers, healed)
 	if len(answers) == 0 {
 		return 0, false

@@ -14,7 +14,7 @@ import (
 	"slices"
 	"time"
 
-	machinefiles "github.com/reckon-bench/reckon/reckon/machine/files"
+	"github.com/reckon-bench/reckon/reckon/machine/files"
 )
 
 // A booted machine waits for a job.
@@ -142,7 +142,7 @@ func remember(path string, b booted) error {
 	}
 	_, err := b.state.Seek(0, io.SeekStart)
 	if err == nil {
-		err = machinefiles.ReplaceFrom(path, b.state, 0o600)
+		err = files.ReplaceFrom(path, b.state, 0o600)
 	}
 	if err != nil {
 		return errors.Join(err, os.Remove(consoleOf(path)))
@@ -156,7 +156,7 @@ const statesKept = 4
 
 // forget removes the states that were not used for longest.
 func forget(dir string) error {
-	names := machinefiles.Glob(dir, "*.state")
+	names := files.Glob(dir, "*.state")
 	used := func(name string) time.Time {
 		info, err := os.Stat(name)
 		if err != nil {

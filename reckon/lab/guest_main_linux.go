@@ -146,7 +146,7 @@ const nodeData = "run/scratch"
 
 // leave leaves the files below the directory in the region, without the data of nodes if not all fit.
 func (r GuestRegion) leave(root string) error {
-	f := &files{GuestRegion: r}
+	f := &regionFiles{GuestRegion: r}
 	err := pack(f, root, "")
 	if errors.Is(err, errNoRoom) {
 		r.putText(GuestStderr, fmt.Appendf(nil, "lab: %v: the data of nodes is not kept\n", err))

@@ -117,13 +117,13 @@ func (r GuestRegion) Text(from int, write func(stream uint32, b []byte)) int {
 
 var errNoRoom = fmt.Errorf("the run's files exceed %d MB", (GuestSize-filesAt)>>20)
 
-// files is an io.Writer into the region's archive.
-type files struct {
+// regionFiles is an io.Writer into the region's archive.
+type regionFiles struct {
 	GuestRegion
 	n int
 }
 
-func (f *files) Write(b []byte) (int, error) {
+func (f *regionFiles) Write(b []byte) (int, error) {
 	if filesAt+f.n+len(b) > len(f.GuestRegion) {
 		return 0, errNoRoom
 	}

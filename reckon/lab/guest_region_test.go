@@ -47,7 +47,7 @@ func TestTextPassesThroughTheRegion(t *testing.T) {
 	if got[GuestStdout].String() != "one three" || got[GuestStderr].String() != "two " {
 		t.Errorf("%q, %q", got[GuestStdout].String(), got[GuestStderr].String())
 	}
-	f := &files{GuestRegion: r}
+	f := &regionFiles{GuestRegion: r}
 	if _, err := f.Write(make([]byte, 4000)); err != nil {
 		t.Error(err)
 	}

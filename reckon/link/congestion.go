@@ -38,8 +38,8 @@ func (v *CongestionValue) Set(name string) error {
 // validName matches what the kernel may call a congestion control. TCP_CA_NAME_MAX is 16, with the final zero.
 var validName = regexp.MustCompile(`^[a-z0-9_.-]{1,15}$`)
 
-// CongestionValidate returns an error if no kernel can have a congestion control of that name.
-func CongestionValidate(name string) error {
+// ValidateCongestion returns an error if no kernel can have a congestion control of that name.
+func ValidateCongestion(name string) error {
 	if !validName.MatchString(name) {
 		return fmt.Errorf("--%s %q: must be %s, or the kernel's name for one, such as cubic, reno or bbr",
 			CongestionFlag, name, CongestionHost)
@@ -52,10 +52,10 @@ func IsCongestionSimulated(name string) bool {
 	return name == DefaultCongestion || name == CongestionHost
 }
 
-// CongestionRecorded returns the congestion control that the hosts of a real run had, from the flags, the given flags and the
+// RecordedCongestion returns the congestion control that the hosts of a real run had, from the flags, the given flags and the
 // machine of its plan.json. The name is never Host, and is "" if the record does not say. isDefault reports whether
 // the user left the choice to reckon or to the machine.
-func CongestionRecorded(flags map[string][]string, given []string, machine map[string]string) (name string, isDefault bool) {
+func RecordedCongestion(flags map[string][]string, given []string, machine map[string]string) (name string, isDefault bool) {
 	values := flags[CongestionFlag]
 	if len(values) == 0 || values[0] == CongestionHost || machine[CongestionMissingKey] != "" {
 		return machine[CongestionMachineKey], true

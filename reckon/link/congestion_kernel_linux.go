@@ -7,8 +7,8 @@ import (
 	"syscall"
 )
 
-// CongestionMissing reports whether the kernel lacks the congestion control. As root, the question loads its module.
-func CongestionMissing(name string) bool {
+// MissingCongestion reports whether the kernel lacks the congestion control. As root, the question loads its module.
+func MissingCongestion(name string) bool {
 	if name == CongestionHost {
 		return false
 	}
@@ -21,8 +21,8 @@ func CongestionMissing(name string) bool {
 	return errors.Is(syscall.SetsockoptString(fd, syscall.IPPROTO_TCP, syscall.TCP_CONGESTION, name), syscall.ENOENT)
 }
 
-// CongestionLoaded returns the congestion controls that the kernel has now. Old kernels do not list them in a container.
-func CongestionLoaded() []string {
+// LoadedCongestion returns the congestion controls that the kernel has now. Old kernels do not list them in a container.
+func LoadedCongestion() []string {
 	list, _ := os.ReadFile("/proc/sys/net/ipv4/tcp_available_congestion_control")
 	return strings.Fields(string(list))
 }

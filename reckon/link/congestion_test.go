@@ -25,7 +25,7 @@ func TestRecorded(t *testing.T) {
 		if tc.given {
 			given = []string{link.CongestionFlag}
 		}
-		got, isDefault := link.CongestionRecorded(map[string][]string{link.CongestionFlag: strings.Fields(tc.value)}, given,
+		got, isDefault := link.RecordedCongestion(map[string][]string{link.CongestionFlag: strings.Fields(tc.value)}, given,
 			map[string]string{link.CongestionMachineKey: "bbr", link.CongestionMissingKey: tc.missing})
 		if got != tc.want || isDefault != tc.wantDefault {
 			t.Errorf("%s: got %s, default %v; want %s, default %v", tc.name, got, isDefault, tc.want, tc.wantDefault)
@@ -38,7 +38,7 @@ func TestCongestionValidate(t *testing.T) {
 		"cubic": true, "host": true, "bpf_dctcp": true, "bbr2": true,
 		"": false, "CUBIC": false, "cubic reno": false, "cubic\n": false, "sixteen_letters_": false,
 	} {
-		if got := link.CongestionValidate(name) == nil; got != want {
+		if got := link.ValidateCongestion(name) == nil; got != want {
 			t.Errorf("%q: got valid %v, want %v", name, got, want)
 		}
 	}

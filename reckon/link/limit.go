@@ -2,7 +2,7 @@ package link
 
 import "time"
 
-// Parameters of QueueLimit.
+// Parameters of RateQueue.
 const (
 	fullPacket = 1500 * 8              // bits of a full wire packet
 	topRate    = 10e9                  // bits a second: about what one machine moves
@@ -11,7 +11,7 @@ const (
 	headroom   = 2                     // for packets that are not full
 )
 
-// QueueLimit returns how many wire packets a fabric must be able to hold for the path, including those that are being
+// RateQueue returns how many wire packets a fabric must be able to hold for the path, including those that are being
 // delayed. It only bounds memory, and does not depend on the Rate, whose queue is limited in bytes. netem's own
 // default, 1000 packets, fills up with 10 ms of a fast path, and then loses packets that no shape asked to lose.
 func (s Shape) QueueLimit() int {

@@ -13,8 +13,8 @@ import (
 // NetemJitter is the largest jitter of the kernel's netem, which would clip a larger one without an error.
 const NetemJitter = math.MaxInt32 * time.Nanosecond
 
-// LimitOfAllPaths stands for the destination in the counters of a host's own queue, which all its paths share: "n1>all".
-const LimitOfAllPaths = "all"
+// AllPaths stands for the destination in the counters of a host's own queue, which all its paths share: "n1>all".
+const AllPaths = "all"
 
 const (
 	depth    = 100 * time.Millisecond // of traffic
@@ -52,9 +52,9 @@ func (d Drain) Arrival(t time.Duration) time.Duration {
 	return d.From + time.Duration(float64(t-d.From)*float64(d.Old)/float64(d.New))
 }
 
-// A QueueLimit counts the bytes that wait for a rate. It reads no clock: times are from any fixed origin. The zero Queue is
+// A RateQueue counts the bytes that wait for a rate. It reads no clock: times are from any fixed origin. The zero Queue is
 // empty.
-type QueueLimit struct {
+type RateQueue struct {
 	packets []packet
 	bytes   int
 }
@@ -65,12 +65,12 @@ type packet struct {
 }
 
 // HasRoom reports whether a packet that arrives now fits into the queue.
-func (q *QueueLimit) HasRoom(now time.Duration, bytes int, rate uint64) bool {
+func (q *RateQueue) HasRoom(now time.Duration, bytes int, rate uint64) bool {
 	q.removeSent(now)
 	return q.bytes+bytes <= QueueBytes(rate)
 }
 
-func (q *QueueLimit) removeSent(now time.Duration) {
+func (q *RateQueue) removeSent(now time.Duration) {
 	for len(q.packets) > 0 && q.packets[0].sent <= now {
 		q.bytes -= q.packets[0].bytes
 		q.packets = q.packets[1:]
@@ -78,7 +78,7 @@ func (q *QueueLimit) removeSent(now time.Duration) {
 }
 
 // Drain makes the waiting packets leave at the new rate from now on.
-func (q *QueueLimit) Drain(now time.Duration, d Drain) {
+func (q *RateQueue) Drain(now time.Duration, d Drain) {
 	d.From = now // the queue knows no delay
 	for i, p := range q.packets {
 		q.packets[i].sent = d.Arrival(p.sent)
@@ -86,7 +86,7 @@ func (q *QueueLimit) Drain(now time.Duration, d Drain) {
 }
 
 // Add queues a packet that arrives now. Packets that already wait keep the rate that they were added with.
-func (q *QueueLimit) Add(now time.Duration, bytes int, rate uint64) {
+func (q *RateQueue) Add(now time.Duration, bytes int, rate uint64) {
 	start := now
 	if n := len(q.packets); n > 0 {
 		start = max(now, q.packets[n-1].sent)

@@ -16,16 +16,16 @@ type Traffic struct {
 	From, To []float64          // of each sample, in seconds since the load started
 	Rates    map[Path][]float64 // in each sample, in kB/s
 	// Sockets has the paths with unsent bytes at the end of each sample. A map is nil if TCP's state is not known.
-	Sockets []map[Path]TrafficSockets
+	Sockets []map[Path]Sockets
 }
 
 // ReadTraffic returns the traffic in the history. Observed runs, and those of earlier releases, have no samples.
 func ReadTraffic(h *history.History) Traffic {
 	start, _ := h.PhaseStart("load")
 	var samples []history.Event
-	backlogs := map[time.Duration]map[Path]TrafficSockets{}
+	backlogs := map[time.Duration]map[Path]Sockets{}
 	for _, e := range h.Events {
-		if e.Kind == TrafficBacklogKind {
+		if e.Kind == BacklogKind {
 			backlogs[e.At] = readBacklog(e)
 		}
 		if e.Kind == TrafficKind && e.Data[spanKey] > 0 && e.At > start {
@@ -53,11 +53,7 @@ func ReadTraffic(h *history.History) Traffic {
 }
 
 // Paths returns the paths that delivered anything, in the order of their hosts.
-func (t Traffic) Paths() []Path { return slices.SortedFunc(maps.Keys(t.Rates), trafficComparePaths) }
-
-func trafficComparePaths(a, b Path) int {
-	return cmp.Or(CompareHosts(a.From, b.From), CompareHosts(a.To, b.To))
-}
+func (t Traffic) Paths() []Path { return slices.SortedFunc(maps.Keys(t.Rates), comparePaths) }
 
 // A TrafficPair is the traffic between two hosts, in both directions together.
 type TrafficPair struct {
@@ -92,7 +88,7 @@ func (t Traffic) Pairs(g TrafficGroup, limit int) (all []TrafficPair) {
 		if groupOf(path) != g {
 			continue
 		}
-		pair := slices.MinFunc([]Path{path, path.Back()}, trafficComparePaths)
+		pair := slices.MinFunc([]Path{path, path.Back()}, comparePaths)
 		if rates[pair] == nil {
 			rates[pair] = make([]float64, len(t.To))
 		}
@@ -102,7 +98,7 @@ func (t Traffic) Pairs(g TrafficGroup, limit int) (all []TrafficPair) {
 		}
 	}
 	named := slices.SortedFunc(maps.Keys(rates), func(a, b Path) int {
-		return cmp.Or(cmp.Compare(totals[b], totals[a]), trafficComparePaths(a, b))
+		return cmp.Or(cmp.Compare(totals[b], totals[a]), comparePaths(a, b))
 	})
 	var others []TrafficPair
 	if len(named) > limit {
@@ -111,7 +107,7 @@ func (t Traffic) Pairs(g TrafficGroup, limit int) (all []TrafficPair) {
 		}
 		named, others = named[:limit-1], []TrafficPair{{TrafficOthers, highestRates(others)}}
 	}
-	slices.SortFunc(named, trafficComparePaths)
+	slices.SortFunc(named, comparePaths)
 	for _, pair := range named {
 		all = append(all, TrafficPair{pair.From + "–" + pair.To, rates[pair]})
 	}

@@ -128,7 +128,7 @@ func (c Commands) run(ctx context.Context, s *Stay, start time.Duration) {
 	if c.Do == "" || clock.WaitUntil(ctx, s.journal.Clock, start+c.At) != nil {
 		return
 	}
-	name := human.Line(plan.WithheldMaskLine(c.Do), longestName) // the log has all of it
+	name := human.Line(plan.MaskLine(c.Do), longestName) // the log has all of it
 	number, err := s.marks.begin(name)
 	if err != nil {
 		return // the load has ended meanwhile

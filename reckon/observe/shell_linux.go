@@ -29,7 +29,7 @@ func (s *Stay) shell(ctx context.Context, line string) error {
 		return err
 	}
 	defer log.Close()
-	if _, err := io.WriteString(log, "$ "+plan.WithheldMaskLine(line)+"\n"); err != nil {
+	if _, err := io.WriteString(log, "$ "+plan.MaskLine(line)+"\n"); err != nil {
 		return err
 	}
 	cmd := exec.Command("/bin/sh", "-c", line)

@@ -20,21 +20,21 @@ const verifyFlag = "etcd-verify"
 // levels are etcd's values of the variable, and none. etcd treats every other value as none.
 var levels = []string{"all", "assert", "storage_wal", "none"}
 
-// EtcdBindVerify declares the flag.
-func EtcdBindVerify(fs *pflag.FlagSet, level *string) {
+// BindEtcdVerify declares the flag.
+func BindEtcdVerify(fs *pflag.FlagSet, level *string) {
 	flags.ChoiceVar(fs, level, verifyFlag, "", levels, "which of its internal assertions a real etcd checks "+
 		"(default: $"+EtcdVerifyVariable+"; without it, all in search and hunt, and otherwise none)")
 }
 
-// EtcdWithVerifyVariable returns the flags of a run, with the level of the environment variable unless they have one.
+// withEtcdVerifyVariable returns the flags of a run, with the level of the environment variable unless they have one.
 // The run thus records the variable as a flag, and reckon rerun repeats it.
-func EtcdWithVerifyVariable(system string, given map[string][]string) map[string][]string {
+func withEtcdVerifyVariable(system string, given map[string][]string) map[string][]string {
 	return withLevel(system, given, strings.ToLower(os.Getenv(EtcdVerifyVariable)))
 }
 
-// EtcdWithVerifyAll is like WithEnvironment, but switches on all assertions if the user chose no level.
-func EtcdWithVerifyAll(system string, given map[string][]string) map[string][]string {
-	return withLevel(system, EtcdWithVerifyVariable(system, given), "all")
+// WithEtcdVerifyAll is like WithEnvironment, but switches on all assertions if the user chose no level.
+func WithEtcdVerifyAll(system string, given map[string][]string) map[string][]string {
+	return withLevel(system, withEtcdVerifyVariable(system, given), "all")
 }
 
 func withLevel(system string, given map[string][]string, level string) map[string][]string {

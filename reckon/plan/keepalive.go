@@ -30,7 +30,7 @@ type KeepAliveFailover struct {
 
 // KeepAliveFailoverOf returns the rule for the run's nodes and links.
 func KeepAliveFailoverOf(s reckon.Setting) KeepAliveFailover {
-	return KeepAliveFailover{Wait: max(minWait, waitTrips*WaitsRoundTrip(s)), nodes: s.Nodes}
+	return KeepAliveFailover{Wait: max(minWait, waitTrips*longestRoundTrip(s)), nodes: s.Nodes}
 }
 
 // Retries returns how often a planned operation may be repeated. That is enough to get past a minority of the nodes.

@@ -97,7 +97,7 @@ func AssembleSimulated(w Words, given Flags) (Parts, error) { return assembleNew
 
 func assembleNew(w Words, given Flags, simulated bool) (Parts, error) {
 	if !simulated {
-		given = EtcdWithVerifyVariable(w.System, given)
+		given = withEtcdVerifyVariable(w.System, given)
 	}
 	p, err := assembleImported(w, given, simulated)
 	p.Simulated = simulated

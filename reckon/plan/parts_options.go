@@ -210,7 +210,7 @@ func (o Options) Validate() error {
 		return fmt.Errorf("--pcap-limit %s: must be at least %s",
 			flags.Size(o.PcapLimit), flags.Size(reckon.LeastPcapLimit))
 	}
-	return cmp.Or(o.validatePlacement(), validateClientCmd(o.ClientCmd), link.CongestionValidate(o.CongestionControl))
+	return cmp.Or(o.validatePlacement(), validateClientCmd(o.ClientCmd), link.ValidateCongestion(o.CongestionControl))
 }
 
 // DefaultOptions returns the options without any flag given.

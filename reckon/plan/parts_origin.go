@@ -8,7 +8,7 @@ type Origin struct {
 	Inputs map[string]string `json:"inputs,omitempty"`
 	// Withheld has the inputs whose hashes plan.json lacks: those that may hold secrets, and those that are too large.
 	// It is nil if there are no inputs at all, and in the files of releases that withheld nothing.
-	Withheld WithheldSums `json:"withheld,omitzero"`
+	Withheld PrivateSums `json:"withheld,omitzero"`
 	// Masks has the arguments whose secrets have numbered masks, because another cell differs only in a secret.
 	Masks []string `json:"masks,omitempty"`
 	// Directory is the working directory, if the absolute path of an input was made relative to it.

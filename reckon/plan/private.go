@@ -9,31 +9,31 @@ import (
 // This file keeps secrets out of a run's record: the passwords in users' commands, and the hashes of files that may
 // hold some. Whoever has such a hash can test guesses of the secret against it.
 
-// WithheldFile is the file beside the record that has both. Only its owner may read it, and it is never published.
+// PrivateFile is the file beside the record that has both. Only its owner may read it, and it is never published.
 // Users' upload steps exclude it by this name.
-const WithheldFile = ".private-hashes.json"
+const PrivateFile = ".private-hashes.json"
 
-// WithheldSums has the SHA-256 of files by their names, or "" where that is unknown. Its JSON has only the names.
-type WithheldSums map[string]string
+// PrivateSums has the SHA-256 of files by their names, or "" where that is unknown. Its JSON has only the names.
+type PrivateSums map[string]string
 
 // MarshalJSON returns the list of names.
-func (s WithheldSums) MarshalJSON() ([]byte, error) {
+func (s PrivateSums) MarshalJSON() ([]byte, error) {
 	return json.Marshal(append([]string{}, slices.Sorted(maps.Keys(s))...))
 }
 
 // UnmarshalJSON reads a list of names. Their hashes are unknown until Fill.
-func (s *WithheldSums) UnmarshalJSON(text []byte) error {
+func (s *PrivateSums) UnmarshalJSON(text []byte) error {
 	var names []string
 	err := json.Unmarshal(text, &names)
-	*s = WithheldSums{}
+	*s = PrivateSums{}
 	for _, name := range names {
 		(*s)[name] = ""
 	}
 	return err
 }
 
-// WithheldContent returns the content of File.
-func WithheldContent(sums WithheldSums, secrets WithheldSecrets) []byte {
+// PrivateContent returns the content of File.
+func PrivateContent(sums PrivateSums, secrets Secrets) []byte {
 	all := map[string]string{}
 	maps.Copy(all, sums)
 	maps.Copy(all, secrets)
@@ -42,7 +42,7 @@ func WithheldContent(sums WithheldSums, secrets WithheldSecrets) []byte {
 }
 
 // Fill takes the unknown hashes from the content of File. If that is damaged, they stay unknown.
-func (s WithheldSums) Fill(content []byte) {
+func (s PrivateSums) Fill(content []byte) {
 	var stored map[string]string
 	_ = json.Unmarshal(content, &stored)
 	for name, sum := range s {

@@ -10,7 +10,7 @@ func FuzzSumsSurviveTheirTwoFiles(f *testing.F) {
 	f.Add([]byte(`[".env", "large"]`), []byte(`{".env": "ab", "other": "cd"}`))
 	f.Add([]byte(`[".env"]`), []byte(`{".env": 1`))
 	f.Fuzz(func(t *testing.T, names, content []byte) {
-		var want, got WithheldSums
+		var want, got PrivateSums
 		if json.Unmarshal(names, &want) != nil {
 			return
 		}
@@ -21,7 +21,7 @@ func FuzzSumsSurviveTheirTwoFiles(f *testing.F) {
 			t.Errorf("with hashes, got the JSON %s, want %s", after, before)
 		}
 		err := json.Unmarshal(after, &got)
-		got.Fill(WithheldContent(want, nil))
+		got.Fill(PrivateContent(want, nil))
 		if err != nil || !maps.Equal(got, want) {
 			t.Errorf("got %v and %v, want %v", got, err, want)
 		}

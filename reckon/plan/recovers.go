@@ -34,8 +34,8 @@ func (p *Plan) checkRecovers(_ context.Context, h *reckon.History) check.Result 
 	}
 	// The run was interrupted in its second wait, or its release made none. TCP keeps delivering to a process that
 	// stands still, so a backlog alone excuses only nodes that read.
-	wait, notServing := link.ReadTrafficWait(h, h.Events[i]), h.Events[i].Waived()
-	standsStill := slices.ContainsFunc(notServing, func(node string) bool { return link.IsTrafficMost(wait.Unread(node)) })
+	wait, notServing := link.ReadWaitSamples(h, h.Events[i]), h.Events[i].Waived()
+	standsStill := slices.ContainsFunc(notServing, func(node string) bool { return link.IsMostOfWait(wait.Unread(node)) })
 	if path, found := p.CatchUpPath(wait, notServing); found && !standsStill {
 		r.Verdict, r.Detail = check.Unknown, check.StillCatchingUp(h.Events[i], path.String())
 	}
@@ -59,7 +59,7 @@ func withoutLossOrRate(s link.Shape) link.Shape {
 
 // CatchUpPath returns a lossy or limited path whose backlog may explain why the cluster did not settle. It leads to or
 // from a node that did not serve. If all nodes served but no leader stayed, any path counts.
-func (p *Plan) CatchUpPath(wait link.TrafficWait, notServing []string) (path link.Path, found bool) {
+func (p *Plan) CatchUpPath(wait link.WaitSamples, notServing []string) (path link.Path, found bool) {
 	slowPathsOf := func(nodes ...string) func(link.Path) bool {
 		return func(x link.Path) bool {
 			isTheirs := len(nodes) == 0 || slices.Contains(nodes, x.From) || slices.Contains(nodes, x.To)
@@ -74,7 +74,7 @@ func (p *Plan) CatchUpPath(wait link.TrafficWait, notServing []string) (path lin
 		}
 	}
 	samples, path := wait.CatchingUp(slowPathsOf(notServing...))
-	return path, link.IsTrafficMost(samples)
+	return path, link.IsMostOfWait(samples)
 }
 
 // isLossyOrLimited reports whether the path loses packets or has a rate when no fault is in effect.

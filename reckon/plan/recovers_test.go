@@ -53,11 +53,11 @@ func TestOnlyABacklogOfItsOwnExcusesANode(t *testing.T) {
 		p.Setting.Nodes = []string{"n1", "n2", "n3"}
 		p.Options.HostRate = tc.hostRate
 		h := &reckon.History{Events: []history.Event{history.NewPhase("settle")}}
-		for at := time.Duration(0); at < wait; at += link.TrafficWaitInterval(wait) {
-			sockets := map[link.Path]link.TrafficSockets{
+		for at := time.Duration(0); at < wait; at += link.WaitSampleInterval(wait) {
+			sockets := map[link.Path]link.Sockets{
 				tc.backlogged: {Unsent: 1e6, Segments: 50, Retransmitted: 1, IsUnread: tc.isUnread},
 			}
-			h.Events = append(h.Events, link.NewTrafficBacklog(at, sockets))
+			h.Events = append(h.Events, link.NewBacklog(at, sockets))
 		}
 		if tc.crashed {
 			h.Events = append(h.Events, history.NewEnded("n3", "exit status 2").When(wait))
@@ -78,9 +78,9 @@ func TestASecondWaitDecidesWhatABacklogLeftOpen(t *testing.T) {
 	p.Setting.Nodes = []string{"n1", "n2", "n3"}
 	for missing, want := range map[string]check.Verdict{"": check.Unknown, "n3 does not serve": check.Invalid} {
 		h := &reckon.History{Events: []history.Event{history.NewPhase("settle")}}
-		for at := time.Duration(0); at < wait; at += link.TrafficWaitInterval(wait) {
-			sockets := map[link.Path]link.TrafficSockets{toN3: {Unsent: 1e6, Segments: 50}}
-			h.Events = append(h.Events, link.NewTrafficBacklog(at, sockets))
+		for at := time.Duration(0); at < wait; at += link.WaitSampleInterval(wait) {
+			sockets := map[link.Path]link.Sockets{toN3: {Unsent: 1e6, Segments: 50}}
+			h.Events = append(h.Events, link.NewBacklog(at, sockets))
 		}
 		h.Events = append(h.Events, history.NewUnsettled(wait, "n3 does not serve").Without("n3").When(wait),
 			history.NewLifted(toN3.String(), wait, missing).When(2*wait))
@@ -104,8 +104,8 @@ func TestANodeThatDoesNotReadGetsASecondWait(t *testing.T) {
 	toN3 := link.Path{From: "n1", To: "n3"}
 	p := &Plan{Links: link.Matrix{toN3: {Rate: 1e6}}}
 	p.Setting.Nodes = []string{"n1", "n2", "n3"}
-	sample := link.NewTrafficBacklog(0, map[link.Path]link.TrafficSockets{toN3: {Unsent: 1e5, Segments: 90, IsUnread: true}})
-	if got, found := p.CatchUpPath(slices.Repeat(link.TrafficWait{sample}, 19), []string{"n3"}); !found || got != toN3 {
+	sample := link.NewBacklog(0, map[link.Path]link.Sockets{toN3: {Unsent: 1e5, Segments: 90, IsUnread: true}})
+	if got, found := p.CatchUpPath(slices.Repeat(link.WaitSamples{sample}, 19), []string{"n3"}); !found || got != toN3 {
 		t.Errorf("got %v and %v, want %v", got, found, toN3)
 	}
 }

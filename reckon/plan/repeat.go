@@ -25,13 +25,13 @@ type irreversible interface {
 	Irreversible() bool
 }
 
-// RepeatComposite is a fault that repeats each of its parts itself.
-type RepeatComposite interface {
+// CompositeFault is a fault that repeats each of its parts itself.
+type CompositeFault interface {
 	RepeatsItsParts()
 }
 
-// RepeatStretcher is a fault that may need longer than its default length.
-type RepeatStretcher interface {
+// Stretcher is a fault that may need longer than its default length.
+type Stretcher interface {
 	// Stretch returns the length that it needs in place of that default.
 	Stretch(time.Duration) time.Duration
 }
@@ -45,7 +45,7 @@ type RepeatWait struct {
 // RepeatedStrikes returns the injections of the fault, which must be valid in the setting. With an interval, these are all
 // repetitions that heal before the load ends, even after the longest wait. Each draws its targets again.
 func RepeatedStrikes(name string, f reckon.Fault, s reckon.Setting, wait RepeatWait, rng *rand.Rand) ([]reckon.Strike, error) {
-	if _, composite := f.(RepeatComposite); composite || s.FaultEvery == nil {
+	if _, composite := f.(CompositeFault); composite || s.FaultEvery == nil {
 		return f.Strikes(s, rng), nil
 	}
 	every, end := *s.FaultEvery, s.Duration
@@ -160,7 +160,7 @@ func withDefaultWindow(f reckon.Fault, s reckon.Setting) (reckon.Setting, error)
 		return s, errors.New("this fault lasts until the load ends; give it a length with --fault-for, " +
 			"or with for in a timeline")
 	case to-from > half:
-		if stretcher, ok := f.(RepeatStretcher); ok {
+		if stretcher, ok := f.(Stretcher); ok {
 			half = stretcher.Stretch(half)
 		}
 		s.FaultFor = &half

@@ -16,12 +16,12 @@ const mask = "REDACTED"
 // maskPattern matches a mask. A number tells values apart that differ only in their secrets.
 var maskPattern = regexp.MustCompile(mask + `(?:-\d+)?`)
 
-// WithheldFlags has the values of flags, by name.
-type WithheldFlags = map[string][]string
+// RecordedFlags has the values of flags, by name.
+type RecordedFlags = map[string][]string
 
-// WithheldSecrets has the real values of the flags that were masked. A key is the masked argument, such as
+// Secrets has the real values of the flags that were masked. A key is the masked argument, such as
 // "--app=DB_PASSWORD=REDACTED ./server".
-type WithheldSecrets map[string]string
+type Secrets map[string]string
 
 func keyOf(flag, value string) string { return "--" + flag + "=" + value }
 
@@ -30,11 +30,11 @@ func splitKey(key string) (flag, value string) {
 	return flag, value
 }
 
-// ParseWithheldSecrets returns the secrets in the content of File. It returns none if that is damaged.
-func ParseWithheldSecrets(content []byte) WithheldSecrets {
-	var stored WithheldSecrets
+// ParseSecrets returns the secrets in the content of File. It returns none if that is damaged.
+func ParseSecrets(content []byte) Secrets {
+	var stored Secrets
 	_ = json.Unmarshal(content, &stored)
-	s := WithheldSecrets{}
+	s := Secrets{}
 	for key, value := range stored {
 		if strings.HasPrefix(key, "--") { // the others are the names of files
 			s[key] = value
@@ -57,8 +57,8 @@ func maskWith(number int) replacer {
 }
 
 // Mask returns the flag's value without its secrets, and remembers the real one. Different values stay different.
-func (s WithheldSecrets) Mask(flag, value string) string {
-	if !HasWithheldSecret(flag, value) {
+func (s Secrets) Mask(flag, value string) string {
+	if !HasSecret(flag, value) {
 		return value
 	}
 	for key, plain := range s {
@@ -76,7 +76,7 @@ func (s WithheldSecrets) Mask(flag, value string) string {
 }
 
 // MaskFlags returns a copy of the flags with Mask applied to each value.
-func (s WithheldSecrets) MaskFlags(flags WithheldFlags) WithheldFlags {
+func (s Secrets) MaskFlags(flags RecordedFlags) RecordedFlags {
 	masked := maps.Clone(flags)
 	for flag, values := range flags {
 		masked[flag] = slices.Clone(values)
@@ -88,7 +88,7 @@ func (s WithheldSecrets) MaskFlags(flags WithheldFlags) WithheldFlags {
 }
 
 // MaskArguments returns a copy of the arguments with Mask applied to each --flag=value.
-func (s WithheldSecrets) MaskArguments(args []string) []string {
+func (s Secrets) MaskArguments(args []string) []string {
 	masked := slices.Clone(args)
 	for i, arg := range args {
 		if flag, value := splitKey(arg); arg == keyOf(flag, value) {
@@ -98,26 +98,26 @@ func (s WithheldSecrets) MaskArguments(args []string) []string {
 	return masked
 }
 
-// WithheldMaskLine returns a line for a shell without its secrets, for display.
-func WithheldMaskLine(line string) string {
+// MaskLine returns a line for a shell without its secrets, for display.
+func MaskLine(line string) string {
 	return replaceSpans(line, findSpans(line, false), maskWith(1))
 }
 
-// HasWithheldSecret reports whether the flag's value has a secret that is not masked.
-func HasWithheldSecret(flag, value string) bool {
+// HasSecret reports whether the flag's value has a secret that is not masked.
+func HasSecret(flag, value string) bool {
 	return slices.ContainsFunc(secretsIn(flag, value), func(s secret) bool { return !s.isMask() })
 }
 
-// IsWithheldMasked reports whether the flag's value has a mask in place of a secret.
-func IsWithheldMasked(flag, value string) bool {
+// IsMasked reports whether the flag's value has a mask in place of a secret.
+func IsMasked(flag, value string) bool {
 	return slices.ContainsFunc(secretsIn(flag, value), secret.isMask)
 }
 
-// WithheldNumbered returns the masked flags whose masks have numbers, as arguments.
-func WithheldNumbered(flags WithheldFlags) (args []string) {
+// NumberedMasks returns the masked flags whose masks have numbers, as arguments.
+func NumberedMasks(flags RecordedFlags) (args []string) {
 	for _, flag := range slices.Sorted(maps.Keys(flags)) {
 		for _, value := range flags[flag] {
-			if IsWithheldMasked(flag, value) && strings.Contains(value, mask+"-") {
+			if IsMasked(flag, value) && strings.Contains(value, mask+"-") {
 				args = append(args, keyOf(flag, value))
 			}
 		}
@@ -125,14 +125,14 @@ func WithheldNumbered(flags WithheldFlags) (args []string) {
 	return args
 }
 
-// WithheldWithNumbers returns secrets that give the real flags the masks of the arguments, which are those of Numbered.
-func WithheldWithNumbers(args []string, plain WithheldFlags) WithheldSecrets {
-	s := WithheldSecrets{}
+// WithMaskNumbers returns secrets that give the real flags the masks of the arguments, which are those of Numbered.
+func WithMaskNumbers(args []string, plain RecordedFlags) Secrets {
+	s := Secrets{}
 	for _, arg := range args {
 		flag, masked := splitKey(arg)
 		unnumbered := maskPattern.ReplaceAllString(masked, mask)
 		for _, value := range plain[flag] {
-			if HasWithheldSecret(flag, value) && replaceInFlag(flag, value, maskWith(1)) == unnumbered {
+			if HasSecret(flag, value) && replaceInFlag(flag, value, maskWith(1)) == unnumbered {
 				s[arg] = value
 			}
 		}
@@ -141,7 +141,7 @@ func WithheldWithNumbers(args []string, plain WithheldFlags) WithheldSecrets {
 }
 
 // Reveal returns a copy of the flags with their real values. An unknown one stays masked, and the error names it.
-func (s WithheldSecrets) Reveal(flags WithheldFlags) (revealed WithheldFlags, err error) {
+func (s Secrets) Reveal(flags RecordedFlags) (revealed RecordedFlags, err error) {
 	revealed = maps.Clone(flags)
 	for _, flag := range slices.Sorted(maps.Keys(flags)) {
 		revealed[flag] = slices.Clone(flags[flag])
@@ -161,7 +161,7 @@ func (s WithheldSecrets) Reveal(flags WithheldFlags) (revealed WithheldFlags, er
 }
 
 // RevealArguments is the reverse of MaskArguments.
-func (s WithheldSecrets) RevealArguments(args []string) []string {
+func (s Secrets) RevealArguments(args []string) []string {
 	revealed := slices.Clone(args)
 	for i, arg := range args {
 		if plain, ok := s[arg]; ok {
@@ -173,8 +173,8 @@ func (s WithheldSecrets) RevealArguments(args []string) []string {
 }
 
 // Of returns the secrets of those flags.
-func (s WithheldSecrets) Of(flags ...string) WithheldSecrets {
-	some := WithheldSecrets{}
+func (s Secrets) Of(flags ...string) Secrets {
+	some := Secrets{}
 	for key, plain := range s {
 		if flag, _ := splitKey(key); slices.Contains(flags, flag) {
 			some[key] = plain
@@ -184,7 +184,7 @@ func (s WithheldSecrets) Of(flags ...string) WithheldSecrets {
 }
 
 // Changed returns the flags that have the same mask in both, but another secret.
-func (s WithheldSecrets) Changed(other WithheldSecrets) (flags []string) {
+func (s Secrets) Changed(other Secrets) (flags []string) {
 	for key, plain := range s {
 		if otherPlain, ok := other[key]; ok && otherPlain != plain {
 			flag, _ := splitKey(key)
@@ -195,12 +195,12 @@ func (s WithheldSecrets) Changed(other WithheldSecrets) (flags []string) {
 	return slices.Compact(flags)
 }
 
-// WithheldInIndex returns the secrets that an earlier release left in the text of a matrix's index. They have the masks that
+// SecretsInIndex returns the secrets that an earlier release left in the text of a matrix's index. They have the masks that
 // the matrix would have today.
-func WithheldInIndex(text []byte) WithheldSecrets {
+func SecretsInIndex(text []byte) Secrets {
 	type cell struct {
 		Number int
-		Flags  WithheldFlags
+		Flags  RecordedFlags
 	}
 	var index struct {
 		Cells  []cell
@@ -209,7 +209,7 @@ func WithheldInIndex(text []byte) WithheldSecrets {
 	_ = json.Unmarshal(text, &index) // its readers report a damaged index
 	cells := append(index.Cells, index.Others...)
 	slices.SortStableFunc(cells, func(a, b cell) int { return a.Number - b.Number })
-	s := WithheldSecrets{}
+	s := Secrets{}
 	for _, c := range cells {
 		s.MaskFlags(c.Flags)
 	}

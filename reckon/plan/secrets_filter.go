@@ -12,8 +12,8 @@ import (
 // minBareBytes is the length from which a secret is replaced wherever it occurs. Shorter ones occur by chance.
 const minBareBytes = 8
 
-// A WithheldFilter removes known secrets from text that quotes a command, or that a program has printed.
-type WithheldFilter struct {
+// A SecretFilter removes known secrets from text that quotes a command, or that a program has printed.
+type SecretFilter struct {
 	named, bare []rule
 	long        [][]byte // the longest first
 }
@@ -24,8 +24,8 @@ type rule struct {
 	mask    string
 }
 
-// NewWithheldFilter returns a filter for all the secrets.
-func NewWithheldFilter(all ...WithheldSecrets) *WithheldFilter {
+// NewSecretFilter returns a filter for all the secrets.
+func NewSecretFilter(all ...Secrets) *SecretFilter {
 	masks := map[secret]string{}
 	for _, secrets := range all {
 		for _, key := range slices.Sorted(maps.Keys(secrets)) {
@@ -40,7 +40,7 @@ func NewWithheldFilter(all ...WithheldSecrets) *WithheldFilter {
 	longestFirst := func(a, b secret) int {
 		return cmp.Or(len(b.value)-len(a.value), cmp.Compare(a.value, b.value), cmp.Compare(a.lead, b.lead))
 	}
-	f := new(WithheldFilter)
+	f := new(SecretFilter)
 	var shortened []rule
 	for _, s := range slices.SortedFunc(maps.Keys(masks), longestFirst) {
 		name := strings.TrimLeft(lastName.FindString(strings.TrimRight(s.lead, " \t=:/\\\"'")), "-")
@@ -112,13 +112,13 @@ func applyRules(rules []rule, text string) string {
 }
 
 // RedactNamed masks the secrets that follow their names, as in a quoted command.
-func (f *WithheldFilter) RedactNamed(text string) string { return applyRules(f.named, text) }
+func (f *SecretFilter) RedactNamed(text string) string { return applyRules(f.named, text) }
 
 // Redact is RedactNamed, and also masks the long secrets wherever they occur.
-func (f *WithheldFilter) Redact(text string) string { return applyRules(f.bare, f.RedactNamed(text)) }
+func (f *SecretFilter) Redact(text string) string { return applyRules(f.bare, f.RedactNamed(text)) }
 
 // Longest returns the length of the longest secret that Hide replaces, or 0 if there is none.
-func (f *WithheldFilter) Longest() int {
+func (f *SecretFilter) Longest() int {
 	if len(f.long) == 0 {
 		return 0
 	}
@@ -127,7 +127,7 @@ func (f *WithheldFilter) Longest() int {
 
 // Hide returns a part of a log with asterisks in place of the long secrets. It keeps the length, because other files
 // refer to offsets in logs.
-func (f *WithheldFilter) Hide(log []byte) []byte {
+func (f *SecretFilter) Hide(log []byte) []byte {
 	for _, value := range f.long {
 		if bytes.Contains(log, value) {
 			log = bytes.ReplaceAll(log, value, bytes.Repeat([]byte{'*'}, len(value)))
@@ -137,7 +137,7 @@ func (f *WithheldFilter) Hide(log []byte) []byte {
 }
 
 // HideAll is Redact with asterisks that keep the length. It is much slower than Hide.
-func (f *WithheldFilter) HideAll(log string) string {
+func (f *SecretFilter) HideAll(log string) string {
 	hidden := []byte(log)
 	for _, r := range slices.Concat(f.named, f.bare) {
 		for _, m := range r.pattern.FindAllSubmatchIndex(hidden, -1) {

@@ -53,33 +53,33 @@ func plainAndMasked(marked string) (plain, masked string) {
 func TestSecretsAreMaskedAndNothingElse(t *testing.T) {
 	for _, c := range commands {
 		plain, want := plainAndMasked(c.value)
-		if got := (WithheldSecrets{}).Mask(c.flag, plain); got != want {
+		if got := (Secrets{}).Mask(c.flag, plain); got != want {
 			t.Errorf("--%s:\n got %s\nwant %s", c.flag, got, want)
 		}
-		if got := (WithheldSecrets{}).Mask(c.flag, want); got != want || IsWithheldMasked(c.flag, want) != (plain != want) {
+		if got := (Secrets{}).Mask(c.flag, want); got != want || IsMasked(c.flag, want) != (plain != want) {
 			t.Errorf("--%s, masked again:\n got %s\nwant %s", c.flag, got, want)
 		}
 	}
 }
 
 func TestValuesThatDifferOnlyInASecretStayApart(t *testing.T) {
-	s := WithheldSecrets{}
-	plain := WithheldFlags{"app": {"KEY=a ./x", "KEY=b ./x", "KEY=a ./x", "KEY=b ./y"}}
-	want := WithheldFlags{"app": {"KEY=REDACTED ./x", "KEY=REDACTED-2 ./x", "KEY=REDACTED ./x", "KEY=REDACTED ./y"}}
+	s := Secrets{}
+	plain := RecordedFlags{"app": {"KEY=a ./x", "KEY=b ./x", "KEY=a ./x", "KEY=b ./y"}}
+	want := RecordedFlags{"app": {"KEY=REDACTED ./x", "KEY=REDACTED-2 ./x", "KEY=REDACTED ./x", "KEY=REDACTED ./y"}}
 	masked := s.MaskFlags(plain)
 	if !reflect.DeepEqual(masked, want) {
 		t.Fatalf("got %q, want %q", masked, want)
 	}
-	ofRun := WithheldWithNumbers(WithheldNumbered(masked), WithheldFlags{"app": {"KEY=b ./x"}})
+	ofRun := WithMaskNumbers(NumberedMasks(masked), RecordedFlags{"app": {"KEY=b ./x"}})
 	if got := ofRun.Mask("app", "KEY=b ./x"); got != want["app"][1] {
 		t.Errorf("the cell's own run: got %s, want %s", got, want["app"][1])
 	}
-	old := WithheldInIndex([]byte(`{"cells": [{"number": 2, "flags": {"app": ["KEY=b ./x"]}}],
+	old := SecretsInIndex([]byte(`{"cells": [{"number": 2, "flags": {"app": ["KEY=b ./x"]}}],
 		"other_cells": [{"number": 1, "flags": {"app": ["KEY=a ./x"]}}]}`))
 	if got := old.MaskFlags(plain); !reflect.DeepEqual(got, want) {
 		t.Errorf("an earlier release's index: got %q, want %q", got, want)
 	}
-	if _, err := (WithheldSecrets{}).Reveal(masked); err == nil || !strings.Contains(err.Error(), "--app: the secret in KEY=") {
+	if _, err := (Secrets{}).Reveal(masked); err == nil || !strings.Contains(err.Error(), "--app: the secret in KEY=") {
 		t.Errorf("without the secrets: got %v, want an error that names one", err)
 	}
 }
@@ -93,13 +93,13 @@ func TestFilterFindsASecretInEveryFormat(t *testing.T) {
 		return b.String()
 	}
 	for _, command := range []string{`A_KEY=zq ./x`, `A_KEY='z+q <é>"' ./x`, `./x db://u:z&q@h`, `./x --token "z'q"`} {
-		s := WithheldSecrets{}
+		s := Secrets{}
 		s.Mask("app", command)
 		for _, text := range []string{
 			command, quoted(command), inJSON(command), inJSON(quoted(command)), html.EscapeString(quoted(command)),
 			inPage(command), strings.ReplaceAll(command, `"`, `""`), strings.ReplaceAll(command, `'`, `''`),
 		} {
-			got := NewWithheldFilter(s).Redact(text + " zq")
+			got := NewSecretFilter(s).Redact(text + " zq")
 			if strings.Count(got, "z") != 1 || !strings.Contains(got, "./x") {
 				t.Errorf("got %s, want %s without its secret, and the last word", got, text)
 			}
@@ -108,27 +108,27 @@ func TestFilterFindsASecretInEveryFormat(t *testing.T) {
 }
 
 func TestFilterFindsAShortenedSecret(t *testing.T) {
-	s := WithheldSecrets{}
+	s := Secrets{}
 	s.Mask("app", "./x --api-token=planted-0123456789 --fast")
 	for text, want := range map[string]string{
 		`"app": "./x --api-token=planted-0123…",`:        `"app": "./x --api-token=REDACTED…",`,
 		`"app": "./x --api-token=planted-0123456789 -…"`: `"app": "./x --api-token=REDACTED -…"`,
 	} {
-		if got := NewWithheldFilter(s).Redact(text); got != want {
+		if got := NewSecretFilter(s).Redact(text); got != want {
 			t.Errorf("got %s, want %s", got, want)
 		}
 	}
 }
 
 func TestLogsLoseLongSecretsAndKeepTheirLength(t *testing.T) {
-	s := WithheldSecrets{}
+	s := Secrets{}
 	s.Mask("fault-cmd", `KEY=1234567 TOKEN=eight\ by ssh h 'SECRET=abcdefgh ./restart'`)
-	got, want := NewWithheldFilter(s).Hide([]byte("1234567, eight by, xabcdefghx")), "1234567, ********, x********x"
+	got, want := NewSecretFilter(s).Hide([]byte("1234567, eight by, xabcdefghx")), "1234567, ********, x********x"
 	if string(got) != want {
 		t.Errorf("got %s, want %s", got, want)
 	}
 	const named, hidden = "1234567 KEY=1234567-r1 TOKEN=eight_by", "1234567 KEY=*******-r1 TOKEN=********"
-	if got := NewWithheldFilter(s).HideAll(named); got != hidden {
+	if got := NewSecretFilter(s).HideAll(named); got != hidden {
 		t.Errorf("got %s, want %s", got, hidden)
 	}
 }
@@ -139,17 +139,17 @@ func FuzzMaskedCommandsAreRevealed(f *testing.F) {
 		f.Add(c.flag, plain)
 	}
 	f.Fuzz(func(t *testing.T, flag, value string) {
-		s, want := WithheldSecrets{}, WithheldFlags{flag: {value}}
+		s, want := Secrets{}, RecordedFlags{flag: {value}}
 		masked := s.MaskFlags(want)
-		WithheldInIndex([]byte(value))
-		ParseWithheldSecrets([]byte(value))
-		if got := NewWithheldFilter(s).Hide([]byte(value)); len(got) != len(value) {
+		SecretsInIndex([]byte(value))
+		ParseSecrets([]byte(value))
+		if got := NewSecretFilter(s).Hide([]byte(value)); len(got) != len(value) {
 			t.Errorf("got %q, want the length of %q", got, value)
 		}
 		if !utf8.ValidString(value) { // JSON cannot hold it
 			return
 		}
-		if got, _ := ParseWithheldSecrets(WithheldContent(nil, s)).Reveal(masked); !reflect.DeepEqual(got, want) {
+		if got, _ := ParseSecrets(PrivateContent(nil, s)).Reveal(masked); !reflect.DeepEqual(got, want) {
 			t.Errorf("got %q, want %q", got, want)
 		}
 	})

@@ -8,10 +8,10 @@ const SimVersion = 8
 // SimVersionWithoutCUBIC is the version that has no congestion control.
 const SimVersionWithoutCUBIC = 1
 
-// SimVersionComparable reports whether a gate can test the runs of one version against those of the other. Version 7 differs from
+// AreSimVersionsComparable reports whether a gate can test the runs of one version against those of the other. Version 7 differs from
 // 6 only in how a node forwards keep-alives. Version 8 only shortens some recoveries, so a gate is better off with the
 // earlier runs than without a history.
-func SimVersionComparable(a, b int, sendsKeepAlives bool) bool {
+func AreSimVersionsComparable(a, b int, sendsKeepAlives bool) bool {
 	oldest := 6
 	if sendsKeepAlives {
 		oldest = 7
@@ -22,8 +22,8 @@ func SimVersionComparable(a, b int, sendsKeepAlives bool) bool {
 // SimVersionKey is the name under which plan.json has the version, among its versions.
 const SimVersionKey = "simulator"
 
-// SimVersionRecorded returns the version among those of a simulated run's plan. A plan that was never stored has none.
-func SimVersionRecorded(versions map[string]string) int {
+// RecordedSimVersion returns the version among those of a simulated run's plan. A plan that was never stored has none.
+func RecordedSimVersion(versions map[string]string) int {
 	if version, err := strconv.Atoi(versions[SimVersionKey]); err == nil {
 		return version
 	}

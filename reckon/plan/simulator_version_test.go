@@ -10,7 +10,7 @@ func TestAGateContinuesFromComparableVersions(t *testing.T) {
 		{7, 8, false, true}, {8, 7, true, true}, {6, 8, false, true}, {5, 5, true, true},
 		{6, 7, true, false}, {5, 8, false, false}, {8, 9, false, false},
 	} {
-		if got := SimVersionComparable(tc.a, tc.b, tc.keepAlives); got != tc.want {
+		if got := AreSimVersionsComparable(tc.a, tc.b, tc.keepAlives); got != tc.want {
 			t.Errorf("%+v: got %t", tc, got)
 		}
 	}

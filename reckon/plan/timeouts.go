@@ -51,7 +51,7 @@ type Timeouts struct {
 // TimeoutsOf returns the timeouts of a run. hostRate is the limit of every host in bits per second, or 0.
 func TimeoutsOf(s reckon.Setting, hostRate uint64) Timeouts {
 	t := Timeouts{Rate: hostRate / uint64(max(1, len(s.Nodes)))} // a leader divides it among the nodes
-	trip := WaitsRoundTrip(s)
+	trip := longestRoundTrip(s)
 	for _, there := range s.Links {
 		if there.Rate > 0 && (t.Rate == 0 || there.Rate < t.Rate) {
 			t.Rate = there.Rate
@@ -74,8 +74,8 @@ func TimeoutsOf(s reckon.Setting, hostRate uint64) Timeouts {
 	return t
 }
 
-// WaitsRoundTrip returns the longest round trip between two hosts, with its jitter.
-func WaitsRoundTrip(s reckon.Setting) (trip time.Duration) {
+// longestRoundTrip returns the longest round trip between two hosts, with its jitter.
+func longestRoundTrip(s reckon.Setting) (trip time.Duration) {
 	for path, there := range s.Links {
 		if oneWay := there.Delay + there.Jitter; 2*oneWay > trip { // a longer round trip has such a direction
 			back := s.Links[path.Back()]

@@ -67,7 +67,7 @@ func TestUntil(t *testing.T) {
 				System: &store{}, Members: []reckon.Member{{Name: "n1"}}, Clock: clock.NewMonotonic(clock.Epoch()),
 				Dial:    func(string) reckon.Dial { return nil },
 				Cluster: observed{Monitor: monitor}, Monitor: monitor,
-				Logs: &detectedLogs{Create: func(string) (io.WriteCloser, error) { return detectDiscard{io.Discard}, nil }},
+				Logs: &detectedLogs{Create: func(string) (io.WriteCloser, error) { return discardedLog{io.Discard}, nil }},
 				Ops:  func() int64 { ops++; return ops },
 			}
 			bound := time.Minute
@@ -101,6 +101,6 @@ func write(d *detectedLogs) {
 	}
 }
 
-type detectDiscard struct{ io.Writer }
+type discardedLog struct{ io.Writer }
 
-func (detectDiscard) Close() error { return nil }
+func (discardedLog) Close() error { return nil }

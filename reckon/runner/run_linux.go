@@ -151,7 +151,7 @@ type run struct {
 	extension extension
 
 	placementTerms uint64           // how many terms it took to transfer leadership before the load
-	waitSamples    link.TrafficWait // of the last wait for the cluster to settle
+	waitSamples    link.WaitSamples // of the last wait for the cluster to settle
 
 	// Each of these may depend on those above it, but on none below it.
 	monitor       *clusterstate.Monitor

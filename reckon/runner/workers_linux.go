@@ -13,7 +13,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/check/answers"
 	"github.com/reckon-bench/reckon/reckon/history"
-	machinehost "github.com/reckon-bench/reckon/reckon/machine/host"
+	"github.com/reckon-bench/reckon/reckon/machine/host"
 )
 
 // workers holds the workload's worker processes. At most one workload of a run has any.
@@ -81,7 +81,7 @@ func (r *run) workerEnv() reckon.Env {
 	e := reckon.Env{
 		Setting: r.plan.Setting, Members: r.plan.Members, Clock: r.journal.Clock, Certificates: r.drivers.Certificates,
 		Start: r.startWorker, Log: r.workerLog, Dial: r.dial, Leader: r.promiseLeader,
-		Redirect: func(host string, all []reckon.Redirect) error { return machinehost.Redirect(r.bed.Hosts[host], all) },
+		Redirect: func(name string, all []reckon.Redirect) error { return host.Redirect(r.bed.Hosts[name], all) },
 		Scratch:  r.journal.Scratch, Pass: r.journal.Pass, Event: r.journal.Event,
 	}
 	if r.workers.answers != nil {
@@ -114,7 +114,7 @@ func (r *run) startWorker(hostName, logName string, c reckon.Command, stdout io.
 			stdout = log
 		}
 	}
-	return h.Start(machinehost.Command{
+	return h.Start(host.Command{
 		Path: c.Path, Args: c.Args, Env: c.Env, User: c.User, Root: c.Root, Shared: c.Shared,
 		Container: c.Container, Main: c.Daemons, EndsStrays: c.Daemons, Stdout: stdout, Stderr: stderr,
 	})

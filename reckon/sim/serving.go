@@ -22,7 +22,7 @@ type service struct {
 	nodes        map[string]*probedNode
 	leadingSince time.Duration
 	settling     bool
-	waitSamples  link.TrafficWait // of the wait for the cluster to settle
+	waitSamples  link.WaitSamples // of the wait for the cluster to settle
 }
 
 type probedNode struct {
@@ -61,7 +61,7 @@ func (s *Simulation) noteEvent(e history.Event) {
 		s.Event(served)
 	}
 	for _, n := range s.Nodes {
-		if !history.RejoinHeals(e, n.Name) {
+		if !history.HealsNode(e, n.Name) {
 			continue
 		}
 		if m := world.Member(n); m == nil || e.State == history.Paused || !m.Status().Serves {

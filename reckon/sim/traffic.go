@@ -23,14 +23,14 @@ func (s *Simulation) sampleTraffic() {
 			s.Event(now.Since(last, s.plan.Links))
 			earlier := sockets
 			last, sockets = now, s.Network.Sockets()
-			s.Event(link.NewTrafficBacklog(now.At, s.socketsSince(sockets, earlier)))
+			s.Event(link.NewBacklog(now.At, s.socketsSince(sockets, earlier)))
 		}
 	})
 }
 
 // sampleWait records the paths' TCP backlog until the wait for the cluster to settle is over.
 func (s *Simulation) sampleWait(timeout time.Duration) {
-	interval, sockets := link.TrafficWaitInterval(timeout), s.Network.Sockets()
+	interval, sockets := link.WaitSampleInterval(timeout), s.Network.Sockets()
 	due := s.Loop.Now() + interval
 	s.Loop.AfterEach(func(loop.Event) {
 		if s.service.Over() || s.Loop.Now() < due {
@@ -39,15 +39,15 @@ func (s *Simulation) sampleWait(timeout time.Duration) {
 		earlier := sockets
 		sockets = s.Network.Sockets()
 		due += interval
-		sample := link.NewTrafficBacklog(s.Loop.Now(), s.socketsSince(sockets, earlier))
+		sample := link.NewBacklog(s.Loop.Now(), s.socketsSince(sockets, earlier))
 		s.service.waitSamples = append(s.service.waitSamples, sample)
 		s.Event(sample)
 	})
 }
 
 // socketsSince returns the sockets of the planned paths, with the segments that they have sent since earlier.
-func (s *Simulation) socketsSince(now, earlier map[link.Path]link.TrafficSockets) map[link.Path]link.TrafficSockets {
-	since := map[link.Path]link.TrafficSockets{}
+func (s *Simulation) socketsSince(now, earlier map[link.Path]link.Sockets) map[link.Path]link.Sockets {
+	since := map[link.Path]link.Sockets{}
 	for path, x := range now {
 		if _, planned := s.plan.Links[path]; planned {
 			x.Segments -= earlier[path].Segments

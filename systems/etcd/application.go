@@ -15,7 +15,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/apprecord"
 	"github.com/reckon-bench/reckon/reckon/history"
-	etcdtrace "github.com/reckon-bench/reckon/systems/etcd/trace"
+	"github.com/reckon-bench/reckon/systems/etcd/trace"
 )
 
 var _ apprecord.Store = (*etcd)(nil)
@@ -34,9 +34,9 @@ func (e *etcd) traceEnviron(m reckon.Member) []string {
 	if e.traceDir == "" {
 		return nil
 	}
-	env := []string{etcdtrace.FileVariable + "=" + filepath.Join(e.traceDir, m.Name)}
+	env := []string{trace.FileVariable + "=" + filepath.Join(e.traceDir, m.Name)}
 	if e.intercepts {
-		env = append(env, etcdtrace.InterceptVariable+"=1")
+		env = append(env, trace.InterceptVariable+"=1")
 	}
 	return env
 }

@@ -21,7 +21,7 @@ import (
 
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/history"
-	etcdtrace "github.com/reckon-bench/reckon/systems/etcd/trace"
+	"github.com/reckon-bench/reckon/systems/etcd/trace"
 	"github.com/reckon-bench/reckon/systems/internal/connection"
 )
 
@@ -103,7 +103,7 @@ func dialOptions(dial reckon.Dial, delay time.Duration) []grpc.DialOption {
 			MinConnectTimeout: connection.ConnectTimeout,
 		}),
 		grpc.WithKeepaliveParams(keepalive.ClientParameters{Time: keepaliveTime, Timeout: connection.KeepaliveTimeout}),
-		grpc.WithUserAgent(etcdtrace.OwnUserAgent),
+		grpc.WithUserAgent(trace.OwnUserAgent),
 		grpc.WithStaticStreamWindowSize(flowWindow),
 		grpc.WithStaticConnWindowSize(flowWindow),
 		// etcd's client lifts gRPC's limit of 4 MiB for its own calls. Direct calls of the API need that too.
@@ -174,7 +174,7 @@ func (c *etcdClient) Do(ctx context.Context, op reckon.Op) reckon.Op {
 	if op.Lock != "" {
 		return c.doWithLock(ctx, op)
 	}
-	t := new(trace)
+	t := new(callTrace)
 	ctx = context.WithValue(ctx, traceKey{}, t)
 	var err error
 	switch {
@@ -247,14 +247,14 @@ func (c *etcdClient) get(ctx context.Context, op *reckon.Op) error {
 	return nil
 }
 
-// trace records the members to which one operation was sent.
-type trace struct{ last atomic.Pointer[string] }
+// callTrace records the members to which one operation was sent.
+type callTrace struct{ last atomic.Pointer[string] }
 
 type traceKey struct{}
 
 // member returns the member to whose connection the operation was last handed. If it returns "", no byte was sent, and
 // the operation cannot have taken effect.
-func (t *trace) member() string {
+func (t *callTrace) member() string {
 	if s := t.last.Load(); s != nil {
 		return *s
 	}
@@ -273,7 +273,7 @@ func (t tracer) HandleRPC(ctx context.Context, s stats.RPCStats) {
 	if !ok {
 		return
 	}
-	if tr, ok := ctx.Value(traceKey{}).(*trace); ok {
+	if tr, ok := ctx.Value(traceKey{}).(*callTrace); ok {
 		address := head.RemoteAddr.String()
 		name, ok := t[address]
 		if !ok {

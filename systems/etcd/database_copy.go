@@ -13,10 +13,10 @@ import (
 	"google.golang.org/protobuf/proto"
 )
 
-// DatabaseCopy writes the database of a file that Inspect has accepted, with the given SHA-256, to a new file. The copy has
+// copySnapshot writes the database of a file that Inspect has accepted, with the given SHA-256, to a new file. The copy has
 // all keys and their history. It has no users, roles or alarms, and its leases do not expire: otherwise the cluster
 // would refuse clients, or change by itself during a run. progress is called with the bytes written so far.
-func DatabaseCopy(ctx context.Context, to, from, sha256 string, progress func(bytes int64)) error {
+func copySnapshot(ctx context.Context, to, from, sha256 string, progress func(bytes int64)) error {
 	f, err := os.OpenFile(to, os.O_CREATE|os.O_EXCL|os.O_WRONLY, 0o600)
 	if err != nil {
 		return err

@@ -20,14 +20,14 @@ const (
 	keysPerCommit = 2048
 )
 
-// DatabaseFilled returns the summary of the database that Fill makes for a size.
-func DatabaseFilled(bytes int64) DatabaseSummary {
+// summaryOfFilled returns the summary of the database that Fill makes for a size.
+func summaryOfFilled(bytes int64) DatabaseSummary {
 	return DatabaseSummary{Bytes: bytes, Revision: 1 + (bytes+pageBytes-1)/pageBytes}
 }
 
-// DatabaseFill makes a database of about that size. Its keys begin with /filler/, each has one revision, and the values are
+// fillDatabase makes a database of about that size. Its keys begin with /filler/, each has one revision, and the values are
 // random, so that no disk compresses them. progress is called with the bytes written so far.
-func DatabaseFill(ctx context.Context, path string, bytes int64, progress func(bytes int64)) error {
+func fillDatabase(ctx context.Context, path string, bytes int64, progress func(bytes int64)) error {
 	db, err := bbolt.Open(path, 0o600, &bbolt.Options{
 		NoSync: true, NoGrowSync: true, PageSize: pageBytes, InitialMmapSize: int(bytes + bytes/8),
 	})
@@ -35,7 +35,7 @@ func DatabaseFill(ctx context.Context, path string, bytes int64, progress func(b
 		return err
 	}
 	random := rand.NewChaCha8([32]byte{})
-	last := DatabaseFilled(bytes).Revision
+	last := summaryOfFilled(bytes).Revision
 	for first := int64(2); first <= last && err == nil; first += keysPerCommit {
 		progress((first - 2) * pageBytes)
 		err = db.Update(func(tx *bbolt.Tx) error {

@@ -51,9 +51,9 @@ type DatabaseSummary struct {
 
 var errDamaged = errors.New("the database is damaged")
 
-// DatabaseInspect reads a whole file of "etcdctl snapshot save", or a member's db file, and returns an error if it is damaged.
+// inspectDatabase reads a whole file of "etcdctl snapshot save", or a member's db file, and returns an error if it is damaged.
 // A db file has no checksum, so only damage to its structure is found. The file is opened for reading only.
-func DatabaseInspect(ctx context.Context, path string) (s DatabaseSummary, err error) {
+func inspectDatabase(ctx context.Context, path string) (s DatabaseSummary, err error) {
 	if s.SHA256, err = copyDatabase(ctx, io.Discard, path); err != nil {
 		return s, err
 	}
@@ -148,18 +148,18 @@ func (s *DatabaseSummary) read(ctx context.Context, tx *bbolt.Tx) error {
 	}
 	s.Version = versionOf(tx)
 	// A compaction may have removed the newest changes (restore in server/storage/mvcc/kvstore.go).
-	s.Revision = max(1, etcddbRevisionOf(meta.Get([]byte("finishedCompactRev"))),
-		etcddbRevisionOf(meta.Get([]byte("scheduledCompactRev"))))
+	s.Revision = max(1, revisionOfKey(meta.Get([]byte("finishedCompactRev"))),
+		revisionOfKey(meta.Get([]byte("scheduledCompactRev"))))
 	highestPrefix := 0 // the highest number of a prefix that has keys
 	var change mvccpb.KeyValue
 	err := walk(ctx, tx, func(bucket, key, value []byte) error {
 		if !bytes.Equal(bucket, keyBucket) {
 			return nil
 		}
-		if etcddbRevisionOf(key) < 1 || proto.Unmarshal(value, &change) != nil {
+		if revisionOfKey(key) < 1 || proto.Unmarshal(value, &change) != nil {
 			return fmt.Errorf("%w: a change cannot be decoded", errDamaged)
 		}
-		s.Revision = max(s.Revision, etcddbRevisionOf(key))
+		s.Revision = max(s.Revision, revisionOfKey(key))
 		if m := ownPrefix.FindSubmatch(change.Key); m != nil {
 			number, _ := strconv.Atoi(string(m[1])) // 0 without one
 			highestPrefix = max(highestPrefix, number, 1)
@@ -204,8 +204,8 @@ func releasePages(tx *bbolt.Tx) {
 	_, _, _ = unix.Syscall(unix.SYS_MADVISE, tx.DB().Info().Data, uintptr(tx.Size()), unix.MADV_DONTNEED) // only advice
 }
 
-// etcddbRevisionOf returns the revision of a key of the bucket "key", or 0 for anything else.
-func etcddbRevisionOf(key []byte) int64 {
+// revisionOfKey returns the revision of a key of the bucket "key", or 0 for anything else.
+func revisionOfKey(key []byte) int64 {
 	if len(key) < revisionBytes || len(key) > revisionBytes+1 || key[8] != '_' {
 		return 0
 	}

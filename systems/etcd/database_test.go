@@ -31,7 +31,7 @@ type entry struct{ bucket, key, value string }
 // database returns a filled database that also has the entries.
 func database(t *testing.T, size int64, entries ...entry) string {
 	path := filepath.Join(t.TempDir(), "db")
-	must(t, DatabaseFill(t.Context(), path, size, func(int64) {}))
+	must(t, fillDatabase(t.Context(), path, size, func(int64) {}))
 	db, err := bbolt.Open(path, 0o600, &bbolt.Options{NoSync: true})
 	must(t, err)
 	for _, e := range entries {
@@ -57,15 +57,15 @@ func encoded(t *testing.T, m proto.Message) string {
 
 func TestFillMakesTheSizeAndRevisionThatItAnnounces(t *testing.T) {
 	const size = 20 << 20
-	s, err := DatabaseInspect(t.Context(), database(t, size))
+	s, err := inspectDatabase(t.Context(), database(t, size))
 	must(t, err)
-	if s.Revision != DatabaseFilled(size).Revision || s.Bytes < size || s.Bytes > size*103/100 {
-		t.Errorf("%+v, announced %+v", s, DatabaseFilled(size))
+	if s.Revision != summaryOfFilled(size).Revision || s.Bytes < size || s.Bytes > size*103/100 {
+		t.Errorf("%+v, announced %+v", s, summaryOfFilled(size))
 	}
 }
 
 func TestInspect(t *testing.T) {
-	s, err := DatabaseInspect(t.Context(), database(t, 1<<16,
+	s, err := inspectDatabase(t.Context(), database(t, 1<<16,
 		entry{"key", revisionKey(100), encoded(t, &mvccpb.KeyValue{Key: []byte("/reckon/a")})},
 		entry{"meta", "finishedCompactRev", revisionKey(120)},
 		entry{"meta", "storageVersion", "3.6.0"}, entry{"cluster", "clusterVersion", "3.10.0"},
@@ -77,7 +77,7 @@ func TestInspect(t *testing.T) {
 
 func TestDamageIsRefusedWithoutQuotingData(t *testing.T) {
 	path := database(t, 1<<18)
-	s, err := DatabaseInspect(t.Context(), path)
+	s, err := inspectDatabase(t.Context(), path)
 	must(t, err)
 	whole, err := os.ReadFile(path)
 	must(t, err)
@@ -85,7 +85,7 @@ func TestDamageIsRefusedWithoutQuotingData(t *testing.T) {
 	sum := sha256.Sum256(whole)
 	inspect := func(file []byte) error {
 		must(t, os.WriteFile(path, file, 0o600))
-		_, err := DatabaseInspect(t.Context(), path)
+		_, err := inspectDatabase(t.Context(), path)
 		if err != nil && strings.Contains(err.Error(), "filler") {
 			t.Errorf("the error has a key: %v", err)
 		}
@@ -120,7 +120,7 @@ func TestFileOfARunningMemberIsRefused(t *testing.T) {
 	db, err := bbolt.Open(path, 0o600, nil)
 	must(t, err)
 	defer db.Close()
-	if _, err := DatabaseInspect(t.Context(), path); err == nil || !strings.Contains(err.Error(), "a running etcd") {
+	if _, err := inspectDatabase(t.Context(), path); err == nil || !strings.Contains(err.Error(), "a running etcd") {
 		t.Error(err)
 	}
 }
@@ -129,14 +129,14 @@ func TestCopy(t *testing.T) {
 	from := database(t, 1<<16, entry{"auth", "authEnabled", "\x01"}, entry{"alarm", "NOSPACE", ""},
 		entry{"lease", "1", encoded(t, &leasepb.Lease{ID: 1, TTL: 5, RemainingTTL: 2})},
 		entry{"lease", "2", encoded(t, &leasepb.Lease{ID: 2, TTL: 5})})
-	before, err := DatabaseInspect(t.Context(), from)
+	before, err := inspectDatabase(t.Context(), from)
 	must(t, err)
 	to := filepath.Join(t.TempDir(), "copy")
-	must(t, DatabaseCopy(t.Context(), to, from, before.SHA256, func(int64) {}))
-	if after, err := DatabaseInspect(t.Context(), from); err != nil || after != before {
+	must(t, copySnapshot(t.Context(), to, from, before.SHA256, func(int64) {}))
+	if after, err := inspectDatabase(t.Context(), from); err != nil || after != before {
 		t.Errorf("the original has changed: %+v, %v", after, err)
 	}
-	if DatabaseCopy(t.Context(), to+"2", from, "another", func(int64) {}) == nil {
+	if copySnapshot(t.Context(), to+"2", from, "another", func(int64) {}) == nil {
 		t.Error("a file that has changed was copied")
 	}
 
@@ -161,7 +161,7 @@ func BenchmarkFill(b *testing.B) {
 	b.SetBytes(size)
 	for b.Loop() {
 		path := filepath.Join(b.TempDir(), "db")
-		must(b, DatabaseFill(b.Context(), path, size, func(int64) {}))
+		must(b, fillDatabase(b.Context(), path, size, func(int64) {}))
 		must(b, os.Remove(path))
 	}
 }

@@ -96,10 +96,10 @@ func (e *etcd) Dataset(ctx context.Context) (*reckon.Dataset, error) {
 	if e.data == (dataSource{}) {
 		return nil, nil
 	}
-	s := DatabaseFilled(int64(e.data.size))
+	s := summaryOfFilled(int64(e.data.size))
 	if e.HasUserData() {
 		var err error
-		if s, err = DatabaseInspect(ctx, string(e.data.snapshot)); err != nil {
+		if s, err = inspectDatabase(ctx, string(e.data.snapshot)); err != nil {
 			return nil, fmt.Errorf("%s: %w", e.data, err)
 		}
 	}
@@ -122,9 +122,9 @@ func (e *etcd) dataset() reckon.Dataset {
 // WriteDataset copies the snapshot, or fills a database.
 func (e *etcd) WriteDataset(ctx context.Context, file string, progress func(bytes int64)) error {
 	if e.HasUserData() {
-		return DatabaseCopy(ctx, file, string(e.data.snapshot), e.dataset().SHA256, progress)
+		return copySnapshot(ctx, file, string(e.data.snapshot), e.dataset().SHA256, progress)
 	}
-	return DatabaseFill(ctx, file, int64(e.data.size), progress)
+	return fillDatabase(ctx, file, int64(e.data.size), progress)
 }
 
 // Prefill runs etcdutl snapshot restore. The raft log then begins with a snapshot, so that a member that joins later

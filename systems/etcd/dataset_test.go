@@ -15,7 +15,7 @@ import (
 // filledDatabase returns a database of 1 MiB that says it is of that version.
 func filledDatabase(t *testing.T, version string) string {
 	path := filepath.Join(t.TempDir(), "db")
-	if err := DatabaseFill(t.Context(), path, 1<<20, func(int64) {}); err != nil {
+	if err := fillDatabase(t.Context(), path, 1<<20, func(int64) {}); err != nil {
 		t.Fatal(err)
 	}
 	db, err := bbolt.Open(path, 0o600, nil)

@@ -27,7 +27,7 @@ func (g *guest) sendIfAdmitted(ctx context.Context, request any, send func() err
 		return err
 	}
 	err = send()
-	t, traced := ctx.Value(traceKey{}).(*trace)
+	t, traced := ctx.Value(traceKey{}).(*callTrace)
 	switch {
 	case err == nil:
 		done(history.OK)

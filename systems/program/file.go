@@ -113,7 +113,7 @@ func (d *description) Set(s string) error {
 		}
 		read.Name = strings.TrimSuffix(filepath.Base(file), filepath.Ext(file))
 	}
-	read, err := input.ReadYamlerr([]byte(text), read.withYAML)
+	read, err := input.ReadYAML([]byte(text), read.withYAML)
 	if err == nil && here != "" {
 		err = read.checkTarget()
 	}

@@ -21,7 +21,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/flags"
 	"github.com/reckon-bench/reckon/reckon/lib/human"
-	machinefiles "github.com/reckon-bench/reckon/reckon/machine/files"
+	"github.com/reckon-bench/reckon/reckon/machine/files"
 	"github.com/reckon-bench/reckon/reckon/machine/rootfs"
 )
 
@@ -95,16 +95,16 @@ func (p *program) Prepare(ctx context.Context, progress io.Writer) (_ *reckon.Pr
 	if _, _, err := findProgram(rootfs.FS{}, "client", p.replacer().Replace(p.description.Client[0])); err != nil {
 		return nil, err
 	}
-	files, name := p.files, p.replacer().Replace(p.description.Command[0])
+	root, name := p.files, p.replacer().Replace(p.description.Command[0])
 	containsProgram := func(path string) bool { return strings.HasPrefix(name+"/", path+"/") }
 	if slices.ContainsFunc(p.sharedPaths(p.replacer()), containsProgram) {
-		files = rootfs.FS{}
+		root = rootfs.FS{}
 	}
 	var file string
-	if p.found.Path, file, err = findProgram(files, "command", name); err != nil {
+	if p.found.Path, file, err = findProgram(root, "command", name); err != nil {
 		return nil, err
 	}
-	if p.found.SHA256, err = machinefiles.Checksum(file); err != nil {
+	if p.found.SHA256, err = files.Checksum(file); err != nil {
 		return nil, err
 	}
 	return &p.found, nil

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/reckon-bench/reckon/reckon/apprecord"
-	apprecordrules "github.com/reckon-bench/reckon/reckon/apprecord/rules"
+	"github.com/reckon-bench/reckon/reckon/apprecord/rules"
 )
 
 // maxAnswerWait bounds the wait for snapshots of a cluster that has settled, beyond the time to recover.
@@ -52,14 +52,14 @@ func (a *Application) observe(ctx context.Context) (err error) {
 // An application that does not use etcd is an error, unless the basic rules decide and etcd may not show its requests.
 func (a *Application) awaitSteady(ctx context.Context) error {
 	start := a.env.Clock.Now()
-	limit := a.config.Ready + apprecordrules.SteadyBound(a.config.Rules.Tracking)
+	limit := a.config.Ready + rules.SteadyBound(a.config.Rules.Tracking)
 	if deadline, ok := ctx.Deadline(); ok {
 		limit = min(limit, time.Until(deadline)-time.Second)
 	}
 	mayBeUnseen := a.config.Rules.Deciding == BasicRules && a.observer.TraceDir == ""
 	return pollEvery(ctx, snapshotInterval, func() (steady bool, err error) {
 		now, inUse := a.env.Clock.Now(), false
-		a.observer.withTracker(func(t *apprecordrules.Judge) { inUse, steady = t.IsInUse(), t.IsSteady() })
+		a.observer.withTracker(func(t *rules.Judge) { inUse, steady = t.IsInUse(), t.IsSteady() })
 		if !inUse && mayBeUnseen {
 			return now > start+min(limit, maxUnseenWait), nil
 		}
@@ -94,11 +94,11 @@ func (a *Application) NoteBaseline() {
 }
 
 // awaitStep tells the judge that a step has ended, and waits until done is true or the clock reaches bound.
-func (a *Application) awaitStep(ctx context.Context, bound time.Duration, done func(*apprecordrules.Judge) bool) error {
+func (a *Application) awaitStep(ctx context.Context, bound time.Duration, done func(*rules.Judge) bool) error {
 	a.observer.tell(apprecord.Input{Kind: apprecord.StepEnded})
 	return pollEvery(ctx, snapshotInterval, func() (isDone bool, _ error) {
 		a.reportLeaders()
-		a.observer.withTracker(func(t *apprecordrules.Judge) { isDone = done(t) })
+		a.observer.withTracker(func(t *rules.Judge) { isDone = done(t) })
 		return isDone || a.env.Clock.Now() >= bound, nil
 	})
 }
@@ -109,7 +109,7 @@ func (a *Application) JudgeStep(ctx context.Context, bound time.Duration) (seen 
 		return "", errUnobserved
 	}
 	a.NoteBaseline()
-	err = a.awaitStep(ctx, bound, (*apprecordrules.Judge).IsDecided)
+	err = a.awaitStep(ctx, bound, (*rules.Judge).IsDecided)
 	a.observer.tell(apprecord.Input{Kind: apprecord.StepJudged})
 	return "the rules were judged", err
 }
@@ -117,12 +117,12 @@ func (a *Application) JudgeStep(ctx context.Context, bound time.Duration) (seen 
 // awaitRecovery waits in a scenario until all rules hold, but in all for no longer than the slack of its load. It
 // returns false at once in any other run, and in a drill whose plan leaves no time for delays.
 func (a *Application) awaitRecovery(ctx context.Context) bool {
-	rules := a.config.Rules
-	if a.observer == nil || !rules.Tracking.Expected.Measured || rules.Source.Slack <= apprecord.MaxDelay {
+	selected := a.config.Rules
+	if a.observer == nil || !selected.Tracking.Expected.Measured || selected.Source.Slack <= apprecord.MaxDelay {
 		return false
 	}
-	a.slackEnd.CompareAndSwap(0, int64(a.env.Clock.Now()+rules.Source.Slack-apprecord.MaxDelay))
-	isOver := func(t *apprecordrules.Judge) bool { return t.StartFailed || t.IsRecovered() }
+	a.slackEnd.CompareAndSwap(0, int64(a.env.Clock.Now()+selected.Source.Slack-apprecord.MaxDelay))
+	isOver := func(t *rules.Judge) bool { return t.StartFailed || t.IsRecovered() }
 	return a.awaitStep(ctx, time.Duration(a.slackEnd.Load()), isOver) == nil
 }
 
@@ -149,7 +149,7 @@ func (a *Application) awaitRules(ctx context.Context, settled time.Duration) err
 		a.reportLeaders()
 		allExited := !slices.ContainsFunc(a.instances, func(in *instance) bool { return !in.supervisor.Finished() })
 		overdue := a.env.Clock.Now() > settled+a.config.Recovery+maxAnswerWait
-		o.withTracker(func(t *apprecordrules.Judge) {
+		o.withTracker(func(t *rules.Judge) {
 			switch {
 			case o.traceErr != nil:
 				err = o.traceErr

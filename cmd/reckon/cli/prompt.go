@@ -134,7 +134,7 @@ func (c PromptCommand) parseArgs(rest string) (args []string, err error) {
 	if c.Most == Rest && rest != "" {
 		return []string{rest}, nil
 	}
-	if args, err = promptSplitWords(rest); err != nil {
+	if args, err = splitPromptLine(rest); err != nil {
 		return nil, err
 	}
 	if n := len(args); n < c.Least || n > max(c.Most, 0) {
@@ -143,8 +143,8 @@ func (c PromptCommand) parseArgs(rest string) (args []string, err error) {
 	return args, nil
 }
 
-// promptSplitWords returns the words of a line. A word in double quotes uses Go syntax and may contain any bytes.
-func promptSplitWords(line string) (words []string, err error) {
+// splitPromptLine returns the words of a line. A word in double quotes uses Go syntax and may contain any bytes.
+func splitPromptLine(line string) (words []string, err error) {
 	for line != "" {
 		word, rest := cut(line)
 		if line[0] == '"' {

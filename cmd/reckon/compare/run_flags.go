@@ -15,7 +15,7 @@ import (
 
 	"github.com/reckon-bench/reckon/cmd/reckon/cli"
 	"github.com/reckon-bench/reckon/reckon"
-	reckonflags "github.com/reckon-bench/reckon/reckon/flags"
+	"github.com/reckon-bench/reckon/reckon/flags"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/lib/human"
 	"github.com/reckon-bench/reckon/reckon/lib/seed"
@@ -34,7 +34,7 @@ func runFlags(fs *pflag.FlagSet) plan.Flags {
 	new(compareOptions).bind(ours)
 	out := plan.Flags{}
 	fs.Visit(func(f *pflag.Flag) {
-		if ours.Lookup(f.Name) == nil && f.Name != "help" && !reckonflags.IsAlias(f) {
+		if ours.Lookup(f.Name) == nil && f.Name != "help" && !flags.IsAlias(f) {
 			out[f.Name] = plan.FlagValues(f)
 		}
 	})
@@ -61,7 +61,7 @@ func (c *compareOptions) runBoth(cmd *cobra.Command, args []string) error {
 		if sides[i], err = parseSide(args[i], runFlags(cmd.Flags())); err != nil {
 			return err
 		}
-		sides[i].warnings = append(sides[i].warnings, reckonflags.SyntaxWarnings(cmd.Flags())...)
+		sides[i].warnings = append(sides[i].warnings, flags.SyntaxWarnings(cmd.Flags())...)
 	}
 	if args[0] == args[1] {
 		fmt.Fprintln(os.Stderr, "note: both sides are the same system")
@@ -127,22 +127,22 @@ func (c *compareOptions) checkBeforeRuns(runs *pairedRuns) error {
 // parseSide parses a system and the flags that only its side has, such as "etcd --tls all". It refuses --seed, and any
 // flag that is also in both.
 func parseSide(text string, both plan.Flags) (s side, err error) {
-	system, flags, hasFlags := strings.Cut(text, " --")
+	system, typed, hasFlags := strings.Cut(text, " --")
 	s.System = strings.TrimSpace(system)
 	if !hasFlags {
 		return s, nil
 	}
 	fs := pflag.NewFlagSet("", pflag.ContinueOnError)
 	cli.AddWordFlags(fs)
-	reckonflags.AddAliases(fs)
-	if err := fs.Parse(strings.Fields("--" + flags)); err != nil {
+	flags.AddAliases(fs)
+	if err := fs.Parse(strings.Fields("--" + typed)); err != nil {
 		return s, fmt.Errorf("%q: %w", text, err)
 	}
 	if fs.NArg() > 0 {
 		return s, fmt.Errorf("%q: want a system followed by flags, and %s is not a flag", text, fs.Arg(0))
 	}
 	s.Flags = runFlags(fs)
-	s.warnings = reckonflags.SyntaxWarnings(fs)
+	s.warnings = flags.SyntaxWarnings(fs)
 	for name := range s.Flags {
 		if _, twice := both[name]; twice || name == "seed" {
 			return s, fmt.Errorf("%q: --%s cannot be set for one side here; give --seed for both sides, "+

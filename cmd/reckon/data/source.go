@@ -48,7 +48,7 @@ func (s *treeSource) read() (f config.File, err error) {
 			return f, fmt.Errorf("read configuration: open %s: %w", s.file, readErr)
 		}
 		parse := func(text []byte) (config.File, error) { return config.Parse(text, s.settings) }
-		if f, err = input.ReadYamlerr(text, parse); err != nil {
+		if f, err = input.ReadYAML(text, parse); err != nil {
 			err = fmt.Errorf("read configuration %s: %w", s.file, err)
 		}
 	}

@@ -170,7 +170,7 @@ func repeatCommand(config drill.Config) string {
 	if config.System != defaultSystem {
 		command = append(command, quoteArgument(config.System))
 	}
-	for _, arg := range (plan.WithheldSecrets{}).MaskArguments(config.Flags.Arguments()) {
+	for _, arg := range (plan.Secrets{}).MaskArguments(config.Flags.Arguments()) {
 		command = append(command, quoteArgument(arg))
 	}
 	return strings.Join(command, " ")

@@ -20,7 +20,7 @@ func TestCongestionControlDecidesALossyRun(t *testing.T) {
 	needHosts(t)
 	names, medians := []string{"cubic", "bbr"}, make([]float64, 2)
 	for _, name := range names {
-		if link.CongestionMissing(name) {
+		if link.MissingCongestion(name) {
 			testenv.Skip(t, "the congestion control "+name)
 		}
 	}

@@ -75,7 +75,7 @@ type huntLog struct {
 
 // openHunt resumes the hunt in the directory, or starts one. It fails if another command started the hunt there.
 func openHunt(location string, args []string, run results.PlanFile) (*huntLog, error) {
-	head := "# reckon " + shellJoin(plan.WithheldSecrets{}.MaskArguments(args)) + "\n"
+	head := "# reckon " + shellJoin(plan.Secrets{}.MaskArguments(args)) + "\n"
 	unmasked := "# reckon " + shellJoin(args) + "\n" // as earlier releases wrote it
 	if text, err := os.ReadFile(filepath.Join(location, seedsName)); err == nil {
 		first, _, isWhole := strings.Cut(string(text), "\n")

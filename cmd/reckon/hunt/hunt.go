@@ -104,7 +104,7 @@ func (h *Hunt) Run(p *plan.Plan, location string) error {
 	if len(c.done) > 0 && conditions.HasUserProgram(p.Words, p.Flags) {
 		conditions.NoteReusedSince(os.Stderr, len(c.done), c.madeWith.Started, conditions.NewDirectoryAdvice)
 	}
-	given.Flags = plan.EtcdWithVerifyAll(p.Words.System, given.Flags)
+	given.Flags = plan.WithEtcdVerifyAll(p.Words.System, given.Flags)
 	plans := func(yield func(outcome, series.Plan) bool) {
 		for n := first; ; n++ {
 			if !c.hasRun(n) && shard.Takes(n-first) {

@@ -49,7 +49,7 @@ func (c *huntLog) readInputs() (then results.PlanFile) {
 	if o.Withheld == nil { // 11a30fc6 did not say which inputs may hold secrets
 		o.Inputs, o.Withheld = nil, o.Inputs
 	}
-	text, _ = results.ReadRegular(filepath.Join(c.dir, plan.WithheldFile))
+	text, _ = results.ReadRegular(filepath.Join(c.dir, plan.PrivateFile))
 	o.Withheld.Fill(text)
 	return then
 }

@@ -29,7 +29,7 @@ const (
 func goTest(c simplify.Case, check, seen string, runs int) ([]byte, error) {
 	words := c.Words.List()
 	var rest strings.Builder
-	for _, a := range (plan.WithheldSecrets{}).MaskArguments(c.Arguments()[len(words):]) {
+	for _, a := range (plan.Secrets{}).MaskArguments(c.Arguments()[len(words):]) {
 		rest.WriteString(",\n" + goLiteral(a))
 	}
 	return format.Source(fmt.Appendf(nil, `// Package repro has a failure that reckon shrink reduced, as a test that fails for as long as it is there.

@@ -210,7 +210,7 @@ func (h *shrinker) reduce(ctx context.Context, c simplify.Case) error {
 	if h.isDeterministic() {
 		args = h.Command(h.seededArgs(small, h.lastFailedSeed))
 	}
-	args = plan.WithheldSecrets{}.MaskArguments(h.withThreshold(args))
+	args = plan.Secrets{}.MaskArguments(h.withThreshold(args))
 	if isUnchanged {
 		fmt.Println("\nnothing was reduced: no simpler plan failed")
 	}
@@ -253,7 +253,7 @@ func (h *shrinker) fails(ctx context.Context, c simplify.Case) bool {
 			return false
 		}
 		if h.failsWithSeed(ctx, c, h.firstSeed+uint64(n)) {
-			args := plan.WithheldSecrets{}.MaskArguments(c.Arguments())
+			args := plan.Secrets{}.MaskArguments(c.Arguments())
 			fmt.Fprintf(os.Stderr, "run %d fails: %s\n", h.runs, shellJoin(args))
 			return true
 		}

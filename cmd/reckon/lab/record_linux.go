@@ -115,7 +115,7 @@ func newRecord(m lab.Machine, o Options) (Record, error) {
 	return Record{
 		Seed: m.Seed, Program: fmt.Sprintf("%x", sha256.Sum256(m.Program)), Kernel: m.Kernel.Release, Files: m.Kernel.Digest,
 		QEMU: version, Machine: m.Arguments(), Suite: o.Suite, Memory: o.Memory,
-		Arguments: plan.WithheldSecrets{}.MaskArguments(m.Args),
+		Arguments: plan.Secrets{}.MaskArguments(m.Args),
 	}, err
 }
 

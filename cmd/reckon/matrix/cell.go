@@ -12,7 +12,7 @@ import (
 	"github.com/reckon-bench/reckon/cmd/reckon/cli/launch"
 	"github.com/reckon-bench/reckon/reckon/machine/batch"
 	"github.com/reckon-bench/reckon/reckon/plan"
-	resultsjudge "github.com/reckon-bench/reckon/results/judge"
+	"github.com/reckon-bench/reckon/results/judge"
 	"github.com/reckon-bench/reckon/results/judge/conditions"
 	"github.com/reckon-bench/reckon/results/study/matrix"
 	"github.com/reckon-bench/reckon/results/study/matrix/campaign"
@@ -21,11 +21,11 @@ import (
 
 // A Runner runs the cells of a matrix, each in a child process.
 type Runner struct {
-	KeepData bool                 // keep the data of nodes and workers of every run
-	WorkDir  string               // if set, cells run here, and their records are then copied to the matrix
-	Secrets  plan.WithheldSecrets // of the cells' masked commands; see JoinSecrets
-	tag      string               // of the matrix
-	drafts   *batch.Pool          // if not nil, it runs the cells that are drawn on demand
+	KeepData bool         // keep the data of nodes and workers of every run
+	WorkDir  string       // if set, cells run here, and their records are then copied to the matrix
+	Secrets  plan.Secrets // of the cells' masked commands; see JoinSecrets
+	tag      string       // of the matrix
+	drafts   *batch.Pool  // if not nil, it runs the cells that are drawn on demand
 }
 
 // reportTime is the time allowed for the steps of a cell that have no timeout of their own, such as drawing its report.
@@ -86,5 +86,5 @@ func cellTimeout(c *matrix.Cell) time.Duration {
 	p := c.Plan()
 	setup := p.LaunchBound() + p.PreloadLimit()
 	load := p.Options.Duration + p.Options.OpTimeout
-	return setup + load + p.SettleTimeout() + p.LiftedTimeout() + p.Bounds.Final + resultsjudge.CheckTime + reportTime
+	return setup + load + p.SettleTimeout() + p.LiftedTimeout() + p.Bounds.Final + judge.CheckTime + reportTime
 }

@@ -65,12 +65,12 @@ type run struct {
 	name  string
 	h     *history.History
 	sum   results.Summary
-	ahead JointOffset
+	ahead clockOffset
 	load  [2]time.Duration // by the first run's clock
 }
 
-// JointObserved reports whether the directory is of a run that observed a cluster of others.
-func JointObserved(path string) bool {
+// isObserved reports whether the directory is of a run that observed a cluster of others.
+func isObserved(path string) bool {
 	dir, err := results.Open(path)
 	if err != nil {
 		return false
@@ -99,14 +99,14 @@ func JoinObserved(out string, paths []string) (*Joint, error) {
 			return nil, fmt.Errorf("merge: %s and %s: %w", paths[0], path, err)
 		}
 	}
-	j, err := judge(runs)
+	j, err := judgeJoint(runs)
 	if err != nil {
 		return nil, err
 	}
 	if err := os.Mkdir(out, 0o777); err != nil {
 		return nil, fmt.Errorf("merge: %w", err)
 	}
-	isPrivate := func(path string) bool { return filepath.Base(path) == plan.WithheldFile } // nothing repeats these runs
+	isPrivate := func(path string) bool { return filepath.Base(path) == plan.PrivateFile } // nothing repeats these runs
 	for i, r := range runs {
 		if err := files.Copy(filepath.Join(out, r.name), paths[i], isPrivate); err != nil {
 			return nil, fmt.Errorf("merge: copy %s: %w", paths[i], err)
@@ -161,8 +161,8 @@ func (r *run) align(first *run) (err error) {
 	return nil
 }
 
-// judge finds out for whom the cluster was down, by the only definition of an outage that there is.
-func judge(runs []*run) (*Joint, error) {
+// judgeJoint finds out for whom the cluster was down, by the only definition of an outage that there is.
+func judgeJoint(runs []*run) (*Joint, error) {
 	w := outage.Window{Begin: -never, End: never}
 	for _, r := range runs {
 		w.Begin, w.End = max(w.Begin, r.load[0]), min(w.End, r.load[1])

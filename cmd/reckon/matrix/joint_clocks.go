@@ -11,8 +11,8 @@ import (
 	"github.com/reckon-bench/reckon/reckon/lib/human"
 )
 
-// An JointOffset is by how much the clock of one run is ahead of another's, and by how much that may be wrong.
-type JointOffset struct{ By, Doubt time.Duration }
+// An clockOffset is by how much the clock of one run is ahead of another's, and by how much that may be wrong.
+type clockOffset struct{ By, Doubt time.Duration }
 
 // drift is how far two clocks may go apart in the course of a run.
 const drift = 50 * time.Millisecond
@@ -26,7 +26,7 @@ var errApart = errors.New("they did not write to one cluster at the same time: w
 // revisions, and each took effect between its call and its return. So where a write of one run comes before one of the
 // other, the first was called before the second returned, whatever their clocks say. The closest pairs bound the offset.
 // That they fit also shows that it is one store: the runs need not have observed the same members.
-func ahead(of, other *history.History) (JointOffset, error) {
+func ahead(of, other *history.History) (clockOffset, error) {
 	type write struct {
 		revision  int64
 		call, ret time.Duration
@@ -45,7 +45,7 @@ func ahead(of, other *history.History) (JointOffset, error) {
 	least, most := -never, never
 	for i, w := range all {
 		if i > 0 && all[i-1].revision == w.revision && all[i-1].run != w.run {
-			return JointOffset{}, fmt.Errorf("both have a write with revision %d: they observed different clusters, "+
+			return clockOffset{}, fmt.Errorf("both have a write with revision %d: they observed different clusters, "+
 				"or the cluster lost writes; see each run's report", w.revision)
 		}
 		called[w.run] = max(called[w.run], w.call)
@@ -58,11 +58,11 @@ func ahead(of, other *history.History) (JointOffset, error) {
 		}
 	}
 	if least == -never || most == never {
-		return JointOffset{}, errApart
+		return clockOffset{}, errApart
 	}
 	if least > most+drift {
-		return JointOffset{}, fmt.Errorf("their clocks drifted apart by %s, or they observed different clusters",
+		return clockOffset{}, fmt.Errorf("their clocks drifted apart by %s, or they observed different clusters",
 			human.Duration(least-most))
 	}
-	return JointOffset{By: (least + most) / 2, Doubt: max(most-least, least-most) / 2}, nil
+	return clockOffset{By: (least + most) / 2, Doubt: max(most-least, least-most) / 2}, nil
 }

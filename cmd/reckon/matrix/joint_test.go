@@ -49,7 +49,7 @@ func TestJudge(t *testing.T) {
 		if wrong := (b.ahead.By - ahead).Abs(); wrong > b.ahead.Doubt || b.ahead.Doubt > 20*time.Millisecond {
 			t.Errorf("a clock that is ahead by %v is said to be by %+v", ahead, b.ahead)
 		}
-		j, err := judge([]*run{a, b})
+		j, err := judgeJoint([]*run{a, b})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -75,7 +75,7 @@ func TestUnmarked(t *testing.T) {
 	for _, r := range []*run{a, b} {
 		r.h.Events = r.h.Events[:1]
 	}
-	if j, err := judge([]*run{a, b}); err != nil || len(j.Parts[0].Outages) != 0 || len(j.Parts[1].Outages) != 1 {
+	if j, err := judgeJoint([]*run{a, b}); err != nil || len(j.Parts[0].Outages) != 0 || len(j.Parts[1].Outages) != 1 {
 		t.Errorf("%+v, %v; want one outage, of zone-b", j, err)
 	}
 }

@@ -21,7 +21,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon/lib/human"
 	"github.com/reckon-bench/reckon/reckon/machine/proc"
 	"github.com/reckon-bench/reckon/results"
-	resultsjudge "github.com/reckon-bench/reckon/results/judge"
+	"github.com/reckon-bench/reckon/results/judge"
 	"github.com/reckon-bench/reckon/results/judge/conditions"
 	"github.com/reckon-bench/reckon/results/study/matrix"
 	"github.com/reckon-bench/reckon/results/study/matrix/campaign"
@@ -202,7 +202,7 @@ func (m *matrixCall) run(args []string) error {
 	if err := m.validateFlags(); err != nil {
 		return err
 	}
-	proc.PaceHeap(resultsjudge.Garbage) // otherwise a large index would take twice its size
+	proc.PaceHeap(judge.Garbage) // otherwise a large index would take twice its size
 	if err := m.joinSubmission(args); err != nil {
 		return err
 	}
@@ -256,7 +256,7 @@ func (m *matrixCall) run(args []string) error {
 	}
 	location := cmp.Or(m.location, m.resume)
 	if location == "" {
-		location = Location()
+		location = resultLocation()
 	}
 	create := campaign.Create
 	if location == m.resume && isAbortedStart(location) {
@@ -273,7 +273,7 @@ func (m *matrixCall) run(args []string) error {
 	defer unlock()
 	dir.Index.SafeCells = m.safeCells
 	dir.Index.Tag, dir.Index.Baseline, dir.Index.FailOnWarning = m.tag, m.request, m.earlier.failOn == "warning"
-	return Run(dir, m.Options, m.runner)
+	return runMatrix(dir, m.Options, m.runner)
 }
 
 // readFile reads the file of a new matrix, and applies --simulate and --seed.

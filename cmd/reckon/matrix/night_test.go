@@ -10,7 +10,7 @@ import (
 	"testing"
 
 	"github.com/reckon-bench/reckon/cmd/reckon/cli"
-	reckonplan "github.com/reckon-bench/reckon/reckon/plan"
+	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/judge/conditions"
 	"github.com/reckon-bench/reckon/results/resultstest"
@@ -41,11 +41,11 @@ func plantShard(t *testing.T, dir string, shard matrix.Shard, runs int, program 
 		must(t, os.WriteFile(filepath.Join(path, results.ReportFile), []byte("a report"), 0o666))
 		run, err := results.Open(path)
 		must(t, err)
-		plan, err := run.ReadPlan()
+		file, err := run.ReadPlan()
 		must(t, err)
-		plan.Versions = results.ThisVersions()
-		plan.Origin = reckonplan.Origin{Inputs: conditions.NamedInputs(reckonplan.Flags{"app": {program}})}
-		must(t, run.WritePlan(plan))
+		file.Versions = results.ThisVersions()
+		file.Origin = plan.Origin{Inputs: conditions.NamedInputs(plan.Flags{"app": {program}})}
+		must(t, run.WritePlan(file))
 	}
 	_, err = campaign.Resume(dir)
 	must(t, err)

@@ -81,8 +81,8 @@ func checkSimulable(f *matrix.File, cells []*matrix.Cell) error {
 	return nil
 }
 
-// Location returns runs/matrix-TIME, with a number appended where that is taken.
-func Location() string {
+// resultLocation returns runs/matrix-TIME, with a number appended where that is taken.
+func resultLocation() string {
 	return unusedPath(filepath.Join("runs", "matrix-"+time.Now().Format(timeInName)))
 }
 

@@ -14,7 +14,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/lib/human"
 	"github.com/reckon-bench/reckon/results"
-	resultsjudge "github.com/reckon-bench/reckon/results/judge"
+	"github.com/reckon-bench/reckon/results/judge"
 	"github.com/reckon-bench/reckon/results/judge/measure"
 	"github.com/reckon-bench/reckon/results/show/scorecard"
 	"github.com/reckon-bench/reckon/results/study/matrix"
@@ -168,7 +168,7 @@ func (m *matrixCall) continueMatrix(dir *campaign.Dir) error {
 		}
 	}
 	x.SafeCells = x.SafeCells || m.safeCells
-	return Run(dir, m.Options, m.runner)
+	return runMatrix(dir, m.Options, m.runner)
 }
 
 func countFinished(cells []*index.Cell) (n int) {
@@ -302,7 +302,7 @@ func replaceThresholds(c *matrix.Cell, path string) error {
 	if err := run.WriteSummary(bare); err != nil {
 		return err
 	}
-	err = resultsjudge.Redraw(run, former.Checks, func(s results.Summary) []check.Result {
+	err = judge.Redraw(run, former.Checks, func(s results.Summary) []check.Result {
 		return measure.Hold(limits, s, c.ElectionTimeout())
 	})
 	if err != nil { // the summary must agree with the report that stays

@@ -50,8 +50,8 @@ func enterDirectory(x *index.Index) {
 // the links use the other, and must never wait for the system.
 const coresPerCell = 2
 
-// Run runs the unfinished cells with the runner, and prints the result. The caller must hold the directory's Lock.
-func Run(dir *campaign.Dir, o campaign.Options, runner Runner) error {
+// runMatrix runs the unfinished cells with the runner, and prints the result. The caller must hold the directory's Lock.
+func runMatrix(dir *campaign.Dir, o campaign.Options, runner Runner) error {
 	if err := runner.JoinSecrets(dir); err != nil {
 		return err
 	}

@@ -41,7 +41,7 @@ func (r *Runner) JoinSecrets(dir *campaign.Dir) error {
 		secrets.MaskFlags(c.Flags) // an earlier release stored them unmasked
 		if _, err := secrets.Reveal(c.Flags); err != nil && c.Pending() && dir.Index.Shard.Has(c.Cell) {
 			return fmt.Errorf("cell %d: %w: the matrix has no %s with it; "+
-				"name your original matrix file beside --resume", c.Number, err, plan.WithheldFile)
+				"name your original matrix file beside --resume", c.Number, err, plan.PrivateFile)
 		}
 	}
 	r.Secrets = secrets
@@ -60,7 +60,7 @@ func (j submission) checkNoSecretIsEmbedded(f *matrix.File, cells []*matrix.Cell
 	for _, c := range cells {
 		p, names := c.Plan(), c.Flags["program"]
 		if p != nil && len(names) == 1 && isFile(names[0]) && !filepath.IsAbs(names[0]) &&
-			plan.HasWithheldSecret("program", p.Flags["program"][0]) {
+			plan.HasSecret("program", p.Flags["program"][0]) {
 			file = cmp.Or(file, names[0])
 		}
 	}

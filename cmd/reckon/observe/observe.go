@@ -295,7 +295,7 @@ func (c *observeCall) interruptible() (context.Context, func()) {
 
 // commandLine returns the command that repeats this observation, without passwords or tokens. It adds those of
 // the user's commands to secrets.
-func (c *observeCall) commandLine(cmd *cobra.Command, args []string, p *plan.Plan, secrets plan.WithheldSecrets) string {
+func (c *observeCall) commandLine(cmd *cobra.Command, args []string, p *plan.Plan, secrets plan.Secrets) string {
 	line := append([]string{"reckon", "observe"}, args...)
 	cmd.Flags().Visit(func(f *pflag.Flag) {
 		switch f.Name {

@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"github.com/reckon-bench/reckon/reckon/lib/human"
-	machinefiles "github.com/reckon-bench/reckon/reckon/machine/files"
+	"github.com/reckon-bench/reckon/reckon/machine/files"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/reckon/sim"
 	"github.com/reckon-bench/reckon/results"
@@ -55,13 +55,13 @@ type StudyRecord struct {
 	stale []string         // the files of earlier simulators
 }
 
-// files are the names of a record's files.
-const files = "runs-*.tsv"
+// studyFiles are the names of a record's files.
+const studyFiles = "runs-*.tsv"
 
 // ReadStudy reads the record in a directory, which may not exist. It leaves out the runs of earlier simulators.
 func ReadStudy(dir string, form StudyForm) (*StudyRecord, error) {
 	r := &StudyRecord{Done: map[string]string{}, whole: map[string]int64{}}
-	for _, name := range machinefiles.Glob(dir, files) {
+	for _, name := range files.Glob(dir, studyFiles) {
 		b, err := os.ReadFile(name)
 		if err != nil {
 			return nil, err
@@ -111,7 +111,7 @@ func OpenStudy(dir string, form StudyForm, shard matrix.Shard) (*StudyRecord, er
 		}
 		fmt.Fprintf(os.Stderr, "note: the simulator changed; that sets aside earlier runs, in %q\n", where)
 	}
-	own := filepath.Join(dir, strings.Replace(files, "*", strings.Replace(shard.String(), "/", "-of-", 1), 1))
+	own := filepath.Join(dir, strings.Replace(studyFiles, "*", strings.Replace(shard.String(), "/", "-of-", 1), 1))
 	if r.out, err = os.OpenFile(own, os.O_CREATE|os.O_RDWR, 0o666); err != nil {
 		return nil, err
 	}
@@ -139,7 +139,7 @@ func (r *StudyRecord) Add(run, came string) error {
 // Close ends the record. Of what root made in its directory, it makes the owner of the one above the owner.
 func (r *StudyRecord) Close() error {
 	dir := filepath.Dir(r.out.Name())
-	return errors.Join(r.out.Close(), machinefiles.GiveToOwner(dir, filepath.Dir(dir)))
+	return errors.Join(r.out.Close(), files.GiveToOwner(dir, filepath.Dir(dir)))
 }
 
 // MissingFromStudy returns the shard's runs that are not done.

@@ -144,8 +144,8 @@ func WithSpaces(err error, content []byte) error {
 	return err
 }
 
-// ReadYamlerr returns what parse makes of a file's text.
-func ReadYamlerr[T any](content []byte, parse func([]byte) (T, error)) (value T, err error) {
+// ReadYAML returns what parse makes of a file's text.
+func ReadYAML[T any](content []byte, parse func([]byte) (T, error)) (value T, err error) {
 	decoded, err := human.DecodeText(content)
 	if err == nil {
 		value, err = parse(decoded)

@@ -20,14 +20,14 @@ func TestARefusalNamesTheFirstNoBreakSpace(t *testing.T) {
 		"a: x # y_z\n":           0,
 	} {
 		for _, space := range NoBreakSpaces {
-			_, err := ReadYamlerr([]byte(strings.ReplaceAll(text, "_", string(space))), parse)
+			_, err := ReadYAML([]byte(strings.ReplaceAll(text, "_", string(space))), parse)
 			want := fmt.Sprintf("line %d: a no-break space, %U,", wantLine, space)
 			if err == nil || strings.Contains(err.Error(), want) != (wantLine > 0) {
 				t.Errorf("%q with %U: got %v, want an error with such a space on line %d", text, space, err, wantLine)
 			}
 		}
 	}
-	if got, err := ReadYamlerr([]byte("a: [x\u00a0y]"), parse); err != nil || got["a"][0] != "x\u00a0y" {
+	if got, err := ReadYAML([]byte("a: [x\u00a0y]"), parse); err != nil || got["a"][0] != "x\u00a0y" {
 		t.Errorf("a valid file: got %q, %v, want its text as it is", got, err)
 	}
 }

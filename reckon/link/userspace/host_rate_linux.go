@@ -14,7 +14,7 @@ import (
 var _ reckon.HostLimiter = (*Fabric)(nil)
 
 // LimitHosts makes all that an attached host sends pass one queue of that many bits a second, before it enters its
-// path. Counters lists what that queue drops as a path to link.LimitOfAllPaths.
+// path. Counters lists what that queue drops as a path to link.AllPaths.
 func (f *Fabric) LimitHosts(ctx context.Context, rate uint64) error {
 	if _, err := f.roundTrip(ctx, request{HostRate: &rate}); err != nil {
 		return fmt.Errorf("limit the hosts' rate: %w", err)
@@ -26,7 +26,7 @@ func (f *Fabric) LimitHosts(ctx context.Context, rate uint64) error {
 func (s *vswitch) limitHosts(rate uint64) {
 	for _, p := range s.ports {
 		if p.card == nil {
-			p.card = newPath(link.Path{From: p.Name, To: link.LimitOfAllPaths}, p.index, s.seed)
+			p.card = newPath(link.Path{From: p.Name, To: link.AllPaths}, p.index, s.seed)
 			s.delaying++
 		}
 		p.card.reshape(link.Shape{Rate: rate}, s.clock.now())

@@ -21,8 +21,8 @@ import (
 // DeviceSector is the size in bytes of an atomic write.
 const DeviceSector = 512
 
-// blockdevBlock is the size in bytes of a cache entry.
-const blockdevBlock = 4096
+// deviceBlock is the size in bytes of a cache entry.
+const deviceBlock = 4096
 
 // A medium keeps what is on it when the power is cut.
 type medium interface {
@@ -70,7 +70,7 @@ type device struct {
 }
 
 // maxCachedBlocks limits the cache to 64 MiB. Beyond that it is written back, even without a flush.
-const maxCachedBlocks = 64 << 20 / blockdevBlock
+const maxCachedBlocks = 64 << 20 / deviceBlock
 
 func newDevice(m medium, seed uint64) *device {
 	return &device{
@@ -137,9 +137,9 @@ func measuredTimes(troubles []DeviceFlaw) (all []flushtime.Distribution, err err
 func (d *device) dropCache() error {
 	torn := slices.ContainsFunc(d.orders.Troubles, func(f DeviceFlaw) bool { return f.Kind == reckon.DiskTearing })
 	for _, n := range slices.Sorted(maps.Keys(d.cache)) {
-		for at := 0; torn && at < blockdevBlock; at += DeviceSector {
+		for at := 0; torn && at < deviceBlock; at += DeviceSector {
 			if d.rng.IntN(2) == 0 {
-				if _, err := d.medium.WriteAt(d.cache[n][at:at+DeviceSector], n*blockdevBlock+int64(at)); err != nil {
+				if _, err := d.medium.WriteAt(d.cache[n][at:at+DeviceSector], n*deviceBlock+int64(at)); err != nil {
 					return err
 				}
 			}
@@ -188,7 +188,7 @@ func (d *device) admit(kind reckon.DiskRequest) error {
 		return syscall.EIO
 	}
 	for _, f := range d.orders.Troubles {
-		if f.Kind == reckon.DiskFailing && (f.On == kind || f.On == reckon.DiskAll) && d.rng.Float64() < f.Share {
+		if f.Kind == reckon.DiskFailing && (f.On == kind || f.On == reckon.DiskFaultKinds) && d.rng.Float64() < f.Share {
 			return syscall.EIO
 		}
 	}
@@ -205,10 +205,10 @@ func (d *device) read(b []byte, at int64) error {
 	if _, err := d.medium.ReadAt(b, at); err != nil && err != io.EOF {
 		return err
 	}
-	for n := at / blockdevBlock; n*blockdevBlock < at+int64(len(b)); n++ {
+	for n := at / deviceBlock; n*deviceBlock < at+int64(len(b)); n++ {
 		if cached, ok := d.cache[n]; ok {
-			from := max(at, n*blockdevBlock)
-			copy(b[from-at:], cached[from-n*blockdevBlock:])
+			from := max(at, n*deviceBlock)
+			copy(b[from-at:], cached[from-n*deviceBlock:])
 		}
 	}
 	for _, f := range d.orders.Troubles {
@@ -240,12 +240,12 @@ func (d *device) write(b []byte, at int64) error {
 		}
 	}
 	for len(b) > 0 {
-		n := at / blockdevBlock
-		cached, err := d.cacheBlock(n, at%blockdevBlock == 0 && len(b) >= blockdevBlock)
+		n := at / deviceBlock
+		cached, err := d.cacheBlock(n, at%deviceBlock == 0 && len(b) >= deviceBlock)
 		if err != nil {
 			return err
 		}
-		done := copy(cached[at%blockdevBlock:], b)
+		done := copy(cached[at%deviceBlock:], b)
 		b, at = b[done:], at+int64(done)
 	}
 	if len(d.cache) > maxCachedBlocks {
@@ -264,11 +264,11 @@ func (d *device) cacheBlock(n int64, whole bool) ([]byte, error) {
 	if last := len(d.free) - 1; last >= 0 {
 		b, d.free = d.free[last], d.free[:last]
 	} else {
-		b = make([]byte, blockdevBlock)
+		b = make([]byte, deviceBlock)
 	}
 	if !whole {
 		clear(b)
-		if _, err := d.medium.ReadAt(b, n*blockdevBlock); err != nil && err != io.EOF {
+		if _, err := d.medium.ReadAt(b, n*deviceBlock); err != nil && err != io.EOF {
 			return nil, err
 		}
 	}
@@ -304,13 +304,13 @@ func (d *device) writeBack() error {
 		if len(run) == 0 {
 			return nil
 		}
-		_, err := d.medium.WriteAt(run, from*blockdevBlock)
+		_, err := d.medium.WriteAt(run, from*deviceBlock)
 		run = run[:0]
 		return err
 	}
 	for _, n := range slices.Sorted(maps.Keys(d.cache)) {
-		adjacent := n == from+int64(len(run))/blockdevBlock
-		if (len(run) > 0 && !adjacent) || len(run) == maxRunBlocks*blockdevBlock {
+		adjacent := n == from+int64(len(run))/deviceBlock
+		if (len(run) > 0 && !adjacent) || len(run) == maxRunBlocks*deviceBlock {
 			if err := write(); err != nil {
 				return err
 			}

@@ -13,8 +13,8 @@ import (
 // maxWrite is the most bytes that one request reads or writes.
 const maxWrite = 1 << 20
 
-// blockdevMount mounts a FUSE file system on the directory, and returns the file over which the kernel sends its requests.
-func blockdevMount(at string) (*os.File, error) {
+// mountDevice mounts a FUSE file system on the directory, and returns the file over which the kernel sends its requests.
+func mountDevice(at string) (*os.File, error) {
 	fd, err := unix.Open("/dev/fuse", unix.O_RDWR|unix.O_CLOEXEC, 0) // os.Open would poll it
 	if err != nil {
 		return nil, fmt.Errorf("open /dev/fuse: %w", err)

@@ -126,7 +126,7 @@ var (
 )
 
 func (f *deviceFile) Getattr(_ context.Context, _ fusefs.FileHandle, out *fuse.AttrOut) syscall.Errno {
-	out.Mode, out.Size, out.Blocks, out.Blksize = syscall.S_IFREG|0o600, uint64(f.size), uint64(f.size/DeviceSector), blockdevBlock
+	out.Mode, out.Size, out.Blocks, out.Blksize = syscall.S_IFREG|0o600, uint64(f.size), uint64(f.size/DeviceSector), deviceBlock
 	return 0
 }
 
@@ -171,9 +171,9 @@ type DeviceServer struct {
 	err     error // once ended is closed: how it ended
 }
 
-// DeviceStart starts a process that serves the image in the directory. While it starts, no file system on a loop device may
+// startDevice starts a process that serves the image in the directory. While it starts, no file system on a loop device may
 // be unmounted: see [leaveDisks].
-func DeviceStart(image, at string, seed uint64, log io.Writer) (*DeviceServer, error) {
+func startDevice(image, at string, seed uint64, log io.Writer) (*DeviceServer, error) {
 	pair, err := unix.Socketpair(unix.AF_UNIX, unix.SOCK_STREAM|unix.SOCK_CLOEXEC, 0)
 	if err != nil {
 		return nil, err
@@ -189,7 +189,7 @@ func DeviceStart(image, at string, seed uint64, log io.Writer) (*DeviceServer, e
 	if err != nil {
 		return nil, errors.Join(err, conn.Close())
 	}
-	kernel, err := blockdevMount(at)
+	kernel, err := mountDevice(at)
 	if err != nil {
 		return nil, errors.Join(err, conn.Close())
 	}

@@ -45,21 +45,21 @@ func contents(t *testing.T, d *device, at int64, n int) []byte {
 // What is written is read at once, across blocks and within one; it is on the medium once it is flushed, and
 // only what is there survives the loss of power.
 func TestCache(t *testing.T) {
-	m := make(memory, 10*blockdevBlock)
+	m := make(memory, 10*deviceBlock)
 	d := newDevice(m, 1)
-	old, now := bytes.Repeat([]byte("o"), 2*blockdevBlock), bytes.Repeat([]byte("n"), blockdevBlock+700)
-	must(t, d.write(old, blockdevBlock))
+	old, now := bytes.Repeat([]byte("o"), 2*deviceBlock), bytes.Repeat([]byte("n"), deviceBlock+700)
+	must(t, d.write(old, deviceBlock))
 	must(t, d.flush())
-	if !bytes.Equal(m[blockdevBlock:3*blockdevBlock], old) {
+	if !bytes.Equal(m[deviceBlock:3*deviceBlock], old) {
 		t.Error("what was flushed is not on the medium")
 	}
-	must(t, d.write(now, blockdevBlock+300))
+	must(t, d.write(now, deviceBlock+300))
 	want := bytes.Clone(old)
 	copy(want[300:], now)
-	if got := contents(t, d, blockdevBlock, 2*blockdevBlock); !bytes.Equal(got, want) {
+	if got := contents(t, d, deviceBlock, 2*deviceBlock); !bytes.Equal(got, want) {
 		t.Error("what was written is not read")
 	}
-	if !bytes.Equal(m[blockdevBlock:3*blockdevBlock], old) {
+	if !bytes.Equal(m[deviceBlock:3*deviceBlock], old) {
 		t.Error("what was not flushed is on the medium")
 	}
 	must(t, d.apply(DeviceOrders{Off: true}))
@@ -67,14 +67,14 @@ func TestCache(t *testing.T) {
 		t.Errorf("without power: %v", err)
 	}
 	must(t, d.apply(DeviceOrders{}))
-	if got := contents(t, d, blockdevBlock, 2*blockdevBlock); !bytes.Equal(got, old) {
+	if got := contents(t, d, deviceBlock, 2*deviceBlock); !bytes.Equal(got, old) {
 		t.Error("after the loss of power, not what was flushed is read")
 	}
 }
 
 // With torn writes, each sector that was not flushed is the old one or the new one, and some are of each.
 func TestTornWrites(t *testing.T) {
-	m := make(memory, 10*blockdevBlock)
+	m := make(memory, 10*deviceBlock)
 	d := newDevice(m, 1)
 	must(t, d.apply(DeviceOrders{Troubles: []DeviceFlaw{{DiskFault: reckon.DiskFault{Kind: reckon.DiskTearing}}}}))
 	must(t, d.write(bytes.Repeat([]byte{1}, len(m)), 0))
@@ -96,31 +96,31 @@ func TestTornWrites(t *testing.T) {
 
 // Each flaw does what it says, and nothing once it is gone.
 func TestFlaws(t *testing.T) {
-	m := make(memory, 10*blockdevBlock)
+	m := make(memory, 10*deviceBlock)
 	d := newDevice(m, 1)
 	var slept []time.Duration
 	d.sleep = func(t time.Duration, _ <-chan struct{}) { slept = append(slept, t) }
 	with := func(f ...DeviceFlaw) { t.Helper(); must(t, d.apply(DeviceOrders{Troubles: f})) }
 	ask := func() (read, write, flush error) {
-		return d.read(make([]byte, DeviceSector), blockdevBlock), d.write([]byte{1}, 0), d.flush()
+		return d.read(make([]byte, DeviceSector), deviceBlock), d.write([]byte{1}, 0), d.flush()
 	}
 	with(DeviceFlaw{DiskFault: reckon.DiskFault{Kind: reckon.DiskSlow, Delay: time.Second}})
 	if r, w, f := ask(); r != nil || w != nil || f != nil || len(slept) != 1 || slept[0] != time.Second {
 		t.Errorf("slow: %v %v %v, slept %v", r, w, f, slept)
 	}
-	for _, on := range []reckon.DiskRequest{reckon.DiskReads, reckon.DiskWrites, reckon.DiskFlushes, reckon.DiskAll} {
+	for _, on := range []reckon.DiskRequest{reckon.DiskReads, reckon.DiskWrites, reckon.DiskFlushes, reckon.DiskFaultKinds} {
 		with(DeviceFlaw{DiskFault: reckon.DiskFault{Kind: reckon.DiskFailing, On: on, Share: 1}})
 		r, w, f := ask()
-		if (r != nil) != (on == reckon.DiskReads || on == reckon.DiskAll) || (w != nil) != (on == reckon.DiskWrites || on == reckon.DiskAll) || (f != nil) != (on == reckon.DiskFlushes || on == reckon.DiskAll) {
+		if (r != nil) != (on == reckon.DiskReads || on == reckon.DiskFaultKinds) || (w != nil) != (on == reckon.DiskWrites || on == reckon.DiskFaultKinds) || (f != nil) != (on == reckon.DiskFlushes || on == reckon.DiskFaultKinds) {
 			t.Errorf("failing %s: %v %v %v", on, r, w, f)
 		}
 	}
-	with(DeviceFlaw{DiskFault: reckon.DiskFault{Kind: reckon.DiskBadSector}, At: blockdevBlock + 5})
-	if r, w, f := ask(); !errors.Is(r, syscall.EIO) || w != nil || f != nil || d.read(make([]byte, DeviceSector), blockdevBlock+DeviceSector) != nil {
+	with(DeviceFlaw{DiskFault: reckon.DiskFault{Kind: reckon.DiskBadSector}, At: deviceBlock + 5})
+	if r, w, f := ask(); !errors.Is(r, syscall.EIO) || w != nil || f != nil || d.read(make([]byte, DeviceSector), deviceBlock+DeviceSector) != nil {
 		t.Errorf("a bad sector: %v %v %v", r, w, f)
 	}
-	with(DeviceFlaw{DiskFault: reckon.DiskFault{Kind: reckon.DiskRot}, At: blockdevBlock + 5, Bit: 4})
-	if b := contents(t, d, blockdevBlock, 10); b[5] != 4 || bytes.Count(b, []byte{0}) != 9 {
+	with(DeviceFlaw{DiskFault: reckon.DiskFault{Kind: reckon.DiskRot}, At: deviceBlock + 5, Bit: 4})
+	if b := contents(t, d, deviceBlock, 10); b[5] != 4 || bytes.Count(b, []byte{0}) != 9 {
 		t.Errorf("rot: %v", b)
 	}
 	with(DeviceFlaw{DiskFault: reckon.DiskFault{Kind: reckon.DiskLying}})
@@ -137,7 +137,7 @@ func TestFlaws(t *testing.T) {
 
 // A request to a disk that stalls returns once it does not any more.
 func TestStall(t *testing.T) {
-	d := newDevice(make(memory, blockdevBlock), 1)
+	d := newDevice(make(memory, deviceBlock), 1)
 	must(t, d.apply(DeviceOrders{Troubles: []DeviceFlaw{{DiskFault: reckon.DiskFault{Kind: reckon.DiskStalled}}}}))
 	returned := make(chan error, 1)
 	go func() { returned <- d.flush() }()
@@ -152,7 +152,7 @@ func TestStall(t *testing.T) {
 
 // A recording has every write and flush in order, and what it begins with is on the medium.
 func TestRecording(t *testing.T) {
-	m := make(memory, 10*blockdevBlock)
+	m := make(memory, 10*deviceBlock)
 	d := newDevice(m, 1)
 	must(t, d.write([]byte("before"), 0))
 	path := filepath.Join(t.TempDir(), "requests")
@@ -162,12 +162,12 @@ func TestRecording(t *testing.T) {
 	}
 	must(t, d.write([]byte("one"), 100))
 	must(t, d.flush())
-	must(t, d.write(bytes.Repeat([]byte("2"), 2*blockdevBlock), blockdevBlock))
+	must(t, d.write(bytes.Repeat([]byte("2"), 2*deviceBlock), deviceBlock))
 	must(t, d.apply(DeviceOrders{Record: new(string)}))
 	must(t, d.write([]byte("after"), 0))
 	all, err := ReadDeviceRecording(path)
 	must(t, err)
-	if len(all) != 3 || all[0].At != 100 || string(all[0].Data) != "one" || all[1].Data != nil || len(all[2].Data) != 2*blockdevBlock || all[2].When.Before(all[0].When) {
+	if len(all) != 3 || all[0].At != 100 || string(all[0].Data) != "one" || all[1].Data != nil || len(all[2].Data) != 2*deviceBlock || all[2].When.Before(all[0].When) {
 		t.Errorf("%+v", all)
 	}
 }
@@ -181,9 +181,9 @@ func TestMeasuredTimesFollowTheLog(t *testing.T) {
 	var slept []time.Duration
 	d.sleep = func(wait time.Duration, _ <-chan struct{}) { slept = append(slept, wait) }
 	slow := DeviceFlaw{DiskFault: reckon.DiskFault{Kind: reckon.DiskSlow, Times: "7ms-7ms:1"}}
-	must(t, d.apply(DeviceOrders{Troubles: []DeviceFlaw{slow}, Log: []DeviceExtent{{From: blockdevBlock, To: 3 * blockdevBlock}}}))
+	must(t, d.apply(DeviceOrders{Troubles: []DeviceFlaw{slow}, Log: []DeviceExtent{{From: deviceBlock, To: 3 * deviceBlock}}}))
 	for n, waits := range []int{0, 1, 2, 2} {
-		must(t, d.write(make([]byte, blockdevBlock), int64(n)*blockdevBlock))
+		must(t, d.write(make([]byte, deviceBlock), int64(n)*deviceBlock))
 		must(t, d.flush())
 		must(t, d.flush())
 		if !slices.Equal(slept, slices.Repeat([]time.Duration{7 * time.Millisecond}, waits)) {
@@ -199,14 +199,14 @@ func (fullMedium) WriteAt([]byte, int64) (int, error) { return 0, syscall.ENOSPC
 
 // A flush that fails leaves its blocks in the cache, where later writes must not reuse them.
 func TestFailedFlushKeepsCache(t *testing.T) {
-	d := newDevice(fullMedium{make(memory, 2*blockdevBlock)}, 1)
-	first := bytes.Repeat([]byte("a"), blockdevBlock)
+	d := newDevice(fullMedium{make(memory, 2*deviceBlock)}, 1)
+	first := bytes.Repeat([]byte("a"), deviceBlock)
 	must(t, d.write(first, 0))
 	if err := d.flush(); err == nil {
 		t.Fatal("the flush succeeded on a full medium")
 	}
-	must(t, d.write(bytes.Repeat([]byte("b"), blockdevBlock), blockdevBlock))
-	if !bytes.Equal(contents(t, d, 0, blockdevBlock), first) {
+	must(t, d.write(bytes.Repeat([]byte("b"), deviceBlock), deviceBlock))
+	if !bytes.Equal(contents(t, d, 0, deviceBlock), first) {
 		t.Error("a write to another block changed the first one")
 	}
 }

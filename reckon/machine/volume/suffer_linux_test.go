@@ -52,7 +52,7 @@ func TestTroubles(t *testing.T) {
 		{reckon.DiskFault{Kind: reckon.DiskRot}, "of 0.wal is", 2},
 		{reckon.DiskFault{Kind: reckon.DiskFailing, On: reckon.DiskReads, Share: 0.5}, "input/output error", 0},
 		{reckon.DiskFault{Kind: reckon.DiskFailing, On: reckon.DiskFlushes, Share: 1}, "input/output error", ifAborted},
-		{reckon.DiskFault{Kind: reckon.DiskFailing, On: reckon.DiskAll, Share: 0.2}, "error", ifAborted},
+		{reckon.DiskFault{Kind: reckon.DiskFailing, On: reckon.DiskFaultKinds, Share: 0.2}, "error", ifAborted},
 	} {
 		ended := 0
 		stop := func() error { ended++; return nil }

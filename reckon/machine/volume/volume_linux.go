@@ -76,7 +76,7 @@ func New(c Config) (*Volume, error) {
 	}
 	if c.Device != "" {
 		unmounting.RLock()
-		server, err := DeviceStart(c.Image, c.Device, c.Seed, c.Log)
+		server, err := startDevice(c.Image, c.Device, c.Seed, c.Log)
 		unmounting.RUnlock()
 		if err != nil {
 			return nil, fmt.Errorf("serve a disk: %w", err)

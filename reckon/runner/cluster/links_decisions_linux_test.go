@@ -31,7 +31,7 @@ func hostlessVerifier(t *testing.T, s link.Shape) *Verifier {
 	}
 	hosts := map[string]*host.Host{"n1": nil, "n2": nil}
 	return NewVerifier(VerifierConfig{
-		Prober: NewProber(linksSince{time.Now()}, hosts), Net: net, Slack: slack, RunCtx: t.Context(),
+		Prober: NewProber(clockSince{time.Now()}, hosts), Net: net, Slack: slack, RunCtx: t.Context(),
 	})
 }
 
@@ -46,7 +46,7 @@ func outcome(seen string, err error) string {
 }
 
 func TestShapeMismatch(t *testing.T) {
-	slow, rated := link.Shape{Delay: 20 * linksMs}, link.Shape{Delay: 20 * linksMs, Rate: 1e9}
+	slow, rated := link.Shape{Delay: 20 * millisecond}, link.Shape{Delay: 20 * millisecond, Rate: 1e9}
 	const floor = 19800 * time.Microsecond
 	for _, tc := range []struct {
 		shape  link.Shape
@@ -56,14 +56,14 @@ func TestShapeMismatch(t *testing.T) {
 	}{
 		{slow, 10, repeated(floor, 10), ""},
 		{slow, 10, repeated(floor-time.Microsecond, 10), "delayed probes by 19.799ms"},
-		{slow, 10, repeated(20*linksMs+slack, 10), ""},
-		{slow, 10, repeated(21*linksMs+slack, 10), "delayed probes by 521ms"},
-		{slow, 10, repeated(20*linksMs, 9), "lost 1 of 10 probes"},
-		{slow, 9, repeated(linksMs, 9), ""}, // too few for a median
+		{slow, 10, repeated(20*millisecond+slack, 10), ""},
+		{slow, 10, repeated(21*millisecond+slack, 10), "delayed probes by 521ms"},
+		{slow, 10, repeated(20*millisecond, 9), "lost 1 of 10 probes"},
+		{slow, 9, repeated(millisecond, 9), ""}, // too few for a median
 		{rated, 20, repeated(time.Minute, 10), ""},
-		{rated, 10, repeated(linksMs, 10), "delayed probes by 1ms"},
+		{rated, 10, repeated(millisecond, 10), "delayed probes by 1ms"},
 		{link.Shape{Cut: true}, 5, nil, ""},
-		{link.Shape{Cut: true}, 5, repeated(linksMs, 1), "lost 4 of 5 probes"},
+		{link.Shape{Cut: true}, 5, repeated(millisecond, 1), "lost 4 of 5 probes"},
 	} {
 		if got := shapeMismatch(tc.shape, tc.sent, tc.delays, slack); got != tc.want {
 			t.Errorf("%v, %v of %d: got %q, want %q", tc.shape, tc.delays, tc.sent, got, tc.want)
@@ -124,7 +124,7 @@ func TestJudgementsDependOnLaterChanges(t *testing.T) {
 		{healed(false, true), 9, true, "false"},
 	} {
 		v := hostlessVerifier(t, link.Shape{MTU: 500})
-		m, train := v.snapshot(), newTrain(n1n2, 10, repeated(linksMs, tc.arrived)...)
+		m, train := v.snapshot(), newTrain(n1n2, 10, repeated(millisecond, tc.arrived)...)
 		train.Size = 501
 		if tc.changed {
 			v.countChange(link.CutPaths(n1n2))
@@ -137,9 +137,9 @@ func TestJudgementsDependOnLaterChanges(t *testing.T) {
 
 // Packets under way outlast every change but a cut, even the heal of their own fault.
 func TestOnlyACutExcusesLostProbes(t *testing.T) {
-	for _, later := range []link.Shape{{Delay: linksMs}, {Loss: 0.5}, {Rate: 1e6}, {Duplicate: 0.5}, {Cut: true}} {
+	for _, later := range []link.Shape{{Delay: millisecond}, {Loss: 0.5}, {Rate: 1e6}, {Duplicate: 0.5}, {Cut: true}} {
 		for _, wasAccepted := range []bool{true, false} {
-			v := hostlessVerifier(t, link.Shape{Delay: 20 * linksMs})
+			v := hostlessVerifier(t, link.Shape{Delay: 20 * millisecond})
 			m, trains := v.snapshot(), []*Train{newTrain(n1n2, 10)}
 			v.countChange(link.Matrix{n1n2: later})
 			unchanged := map[*Train]bool{trains[0]: wasAccepted}
@@ -158,7 +158,7 @@ func TestOnlyACutExcusesLostProbes(t *testing.T) {
 			if got := v.lostAllToCuts(m, trains); got != later.Cut {
 				t.Errorf("then %v: got too short %v, want %v", later, got, later.Cut)
 			}
-			if v.lostAllToCuts(m, append(trains, newTrain(n1n2, 10, 20*linksMs))) {
+			if v.lostAllToCuts(m, append(trains, newTrain(n1n2, 10, 20*millisecond))) {
 				t.Errorf("then %v: got too short, although a probe arrived", later)
 			}
 		}
@@ -233,7 +233,7 @@ func TestOrders(t *testing.T) {
 		if got := healedMTUOrders(m, link.Matrix{n1n2: {MTU: 500}}, paths); !slices.Equal(got, tc.healed) {
 			t.Errorf("%v: got the orders %v after the heal, want %v", tc.now, got, tc.healed)
 		}
-		if got := healedMTUOrders(m, link.Matrix{n1n2: {Delay: linksMs}}, paths); got != nil {
+		if got := healedMTUOrders(m, link.Matrix{n1n2: {Delay: millisecond}}, paths); got != nil {
 			t.Errorf("%v: got the orders %v after the heal of a delay", tc.now, got)
 		}
 	}
@@ -241,10 +241,10 @@ func TestOrders(t *testing.T) {
 
 func TestTrainTimeout(t *testing.T) {
 	for shape, want := range map[link.Shape]time.Duration{
-		{Delay: 20 * linksMs}:               20*linksMs + slack + 3*time.Second,
-		{Delay: 20 * linksMs, Loss: 0.1}:    20*linksMs + slack + 250*linksMs,
-		{Delay: 20 * linksMs, Cut: true}:    20*linksMs + slack + 250*linksMs,
-		{Delay: 20 * linksMs, Rate: 32_000}: 20*linksMs + 4*10*linksMs + slack + 3*time.Second, // a probe has 320 bits
+		{Delay: 20 * millisecond}:               20*millisecond + slack + 3*time.Second,
+		{Delay: 20 * millisecond, Loss: 0.1}:    20*millisecond + slack + 250*millisecond,
+		{Delay: 20 * millisecond, Cut: true}:    20*millisecond + slack + 250*millisecond,
+		{Delay: 20 * millisecond, Rate: 32_000}: 20*millisecond + 4*10*millisecond + slack + 3*time.Second, // a probe has 320 bits
 	} {
 		v := hostlessVerifier(t, shape)
 		if got := v.trainTimeout(v.snapshot(), newTrain(n1n2, 4)); got != want {
@@ -260,7 +260,7 @@ func TestProbeEvent(t *testing.T) {
 		delays []time.Duration
 		want   history.Measurement
 	}{
-		{link.Shape{Delay: 20 * linksMs}, repeated(20500*time.Microsecond, 2), history.Measurement{
+		{link.Shape{Delay: 20 * millisecond}, repeated(20500*time.Microsecond, 2), history.Measurement{
 			Path: "n1>n2", Shape: "20ms", Sent: 3, Lost: 1, Fewest: &none, Most: &none,
 			Delay: &history.Delay{P50: 20.5, P99: 20.5}, Bounds: &history.Range{From: 19.8, To: 520},
 		}},
@@ -331,13 +331,13 @@ func TestAwaitCountsFromTheLastProbe(t *testing.T) {
 		train *Train
 		want  time.Duration
 	}{
-		{&Train{sent: []time.Duration{0, 10 * linksMs}}, 110 * linksMs},
-		{&Train{sent: []time.Duration{0, 11 * linksMs}}, 112 * linksMs}, // it looks every 2 ms
-		{newTrain(n1n2, 2, linksMs), 0},
+		{&Train{sent: []time.Duration{0, 10 * millisecond}}, 110 * millisecond},
+		{&Train{sent: []time.Duration{0, 11 * millisecond}}, 112 * millisecond}, // it looks every 2 ms
+		{newTrain(n1n2, 2, millisecond), 0},
 		{&Train{}, 0},
 	} {
 		synctest.Test(t, func(t *testing.T) {
-			p, timeout := NewProber(linksSince{time.Now()}, nil), func(*Train) time.Duration { return 100 * linksMs }
+			p, timeout := NewProber(clockSince{time.Now()}, nil), func(*Train) time.Duration { return 100 * millisecond }
 			var err error
 			got := timed(func() { err = p.Await(t.Context(), []*Train{tc.train}, timeout, (*Train).Reached) })
 			if got != tc.want || err != nil {

@@ -28,7 +28,7 @@ func TestFlappingIsVerified(t *testing.T) {
 }
 
 // flood sends packets from one host to the other as fast as it can, until the test ends.
-func (l *linksLab) flood(from, to string) {
+func (l *linkLab) flood(from, to string) {
 	l.Helper()
 	conn, err := l.hosts[from].Dial(l.Context(), "udp", netip.AddrPortFrom(l.hosts[to].Port().Addr, 9).String())
 	if err != nil {
@@ -99,7 +99,7 @@ func TestHealsAtOneInstant(t *testing.T) {
 	f := &heard{Fabric: l.verifier.Fabric}
 	f.then = func() { // once the counters have been read
 		for before := l.packets(p); l.packets(p) == before; {
-			time.Sleep(linksMs)
+			time.Sleep(millisecond)
 		}
 		second()
 	}

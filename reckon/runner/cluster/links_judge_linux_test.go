@@ -11,8 +11,8 @@ import (
 )
 
 const (
-	linksMs = time.Millisecond
-	slack   = 500 * linksMs
+	millisecond = time.Millisecond
+	slack       = 500 * millisecond
 )
 
 // stopped is a clock that stands still.
@@ -33,12 +33,12 @@ func TestProbesAfterTheHeal(t *testing.T) {
 		said, want string
 	}{
 		{arrived(), "5 probes on n1>n2 were cut and none arrived", ""},
-		{arrived(11*linksMs, 12*linksMs), "3 probes on n1>n2 were cut and none arrived", ""},
-		{arrived(10*linksMs, 10*linksMs, 11*linksMs, 11*linksMs, 12*linksMs), "the links counted 5 packets or more as cut on n1>n2, whose probes met the heal", ""},
-		{arrived(9*linksMs, 11*linksMs), "", "1 of 5 probes came through n1>n2, which is cut"},
+		{arrived(11*millisecond, 12*millisecond), "3 probes on n1>n2 were cut and none arrived", ""},
+		{arrived(10*millisecond, 10*millisecond, 11*millisecond, 11*millisecond, 12*millisecond), "the links counted 5 packets or more as cut on n1>n2, whose probes met the heal", ""},
+		{arrived(9*millisecond, 11*millisecond), "", "1 of 5 probes came through n1>n2, which is cut"},
 	} {
 		v := NewVerifier(VerifierConfig{Prober: NewProber(stopped{}, nil)})
-		said, err := v.checkNoneArrived([]*Train{c.b}, nil, 10*linksMs)
+		said, err := v.checkNoneArrived([]*Train{c.b}, nil, 10*millisecond)
 		if got := fmt.Sprint(err); said != c.said || c.want == "" && err != nil || c.want != "" && got != c.want {
 			t.Errorf("%s: said %q, %v", c.said+c.want, said, err)
 		}
@@ -49,8 +49,8 @@ func TestProbesAfterTheHeal(t *testing.T) {
 // arrived must be as late as it was to be.
 func TestJudgeUnderALaterCut(t *testing.T) {
 	p := path("n1", "n2")
-	slow, lossy, now := link.Shape{Delay: 20 * linksMs}, link.Shape{Delay: 20 * linksMs, Loss: 0.5}, slices.Repeat[[]time.Duration]
-	rated, bursty := link.Shape{Delay: 20 * linksMs, Rate: 1_000_000}, link.Shape{Delay: 20 * linksMs, Burst: link.Burst{P: 0.1, R: 0.5, Bad: 1}}
+	slow, lossy, now := link.Shape{Delay: 20 * millisecond}, link.Shape{Delay: 20 * millisecond, Loss: 0.5}, slices.Repeat[[]time.Duration]
+	rated, bursty := link.Shape{Delay: 20 * millisecond, Rate: 1_000_000}, link.Shape{Delay: 20 * millisecond, Burst: link.Burst{P: 0.1, R: 0.5, Bad: 1}}
 	for _, c := range []struct {
 		unmet      bool // the links changed before the probes had met them
 		s          link.Shape
@@ -58,15 +58,15 @@ func TestJudgeUnderALaterCut(t *testing.T) {
 		delays     []time.Duration
 		said, want string
 	}{
-		{false, slow, 20, now([]time.Duration{21 * linksMs}, 12), "probes were sent on n1>n2 while it was 20ms, and 8 of them may have been taken by a later cut", ""},
+		{false, slow, 20, now([]time.Duration{21 * millisecond}, 12), "probes were sent on n1>n2 while it was 20ms, and 8 of them may have been taken by a later cut", ""},
 		{false, slow, 20, nil, "probes were sent on n1>n2 while it was 20ms, and 20 of them may have been taken by a later cut", ""},
-		{false, slow, 20, now([]time.Duration{2 * linksMs}, 12), "", errTooSoon.Error()}, // perhaps they met the links late
-		{false, lossy, 200, now([]time.Duration{21 * linksMs}, 15), "probes were sent on n1>n2 while it was 20ms, loss 50%, and 185 of them may have been taken by a later cut", ""},
-		{false, lossy, 200, now([]time.Duration{21 * linksMs}, 199), "", errTooSoon.Error()},
+		{false, slow, 20, now([]time.Duration{2 * millisecond}, 12), "", errTooSoon.Error()}, // perhaps they met the links late
+		{false, lossy, 200, now([]time.Duration{21 * millisecond}, 15), "probes were sent on n1>n2 while it was 20ms, loss 50%, and 185 of them may have been taken by a later cut", ""},
+		{false, lossy, 200, now([]time.Duration{21 * millisecond}, 199), "", errTooSoon.Error()},
 		{true, rated, 20, nil, "", errTooSoon.Error()}, // a queue may lose any number
 		{true, bursty, 200, nil, "", errTooSoon.Error()},
-		{true, bursty, 200, now([]time.Duration{21 * linksMs}, 12), "", errTooSoon.Error()},
-		{true, rated, 20, now([]time.Duration{21 * linksMs}, 20), "probes on n1>n2 met " + rated.String(), ""},
+		{true, bursty, 200, now([]time.Duration{21 * millisecond}, 12), "", errTooSoon.Error()},
+		{true, rated, 20, now([]time.Duration{21 * millisecond}, 20), "probes on n1>n2 met " + rated.String(), ""},
 	} {
 		net, err := link.NewNet(t.Context(), still{}, link.Matrix{p: c.s})
 		if err != nil {

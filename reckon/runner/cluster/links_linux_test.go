@@ -28,7 +28,7 @@ import (
 )
 
 // cut cuts the paths as strike i and returns its heal.
-func (l *linksLab) cut(i int, mode reckon.CutMode, paths ...link.Path) (heal func()) {
+func (l *linkLab) cut(i int, mode reckon.CutMode, paths ...link.Path) (heal func()) {
 	l.Helper()
 	h, err := l.links.Cut(l.Context(), labStrike{l, i}, paths, mode)
 	if err != nil {
@@ -38,7 +38,7 @@ func (l *linksLab) cut(i int, mode reckon.CutMode, paths ...link.Path) (heal fun
 }
 
 // took records that strike i took effect and returns its heal.
-func (l *linksLab) took(i int, h func(context.Context) error) (heal func()) {
+func (l *linkLab) took(i int, h func(context.Context) error) (heal func()) {
 	data := map[string]float64{"strike": float64(i)}
 	l.Event(history.Event{Kind: history.Struck, Data: data})
 	return func() {
@@ -62,7 +62,7 @@ func isolated(name string) []link.Path {
 }
 
 // connect joins two hosts by TCP, and returns both ends.
-func (l *linksLab) connect(from, to string) (a, b net.Conn) {
+func (l *linkLab) connect(from, to string) (a, b net.Conn) {
 	l.Helper()
 	var listener net.Listener
 	address := netip.AddrPortFrom(l.hosts[to].Port().Addr, 7000).String()
@@ -257,7 +257,7 @@ func TestCutByLinkDown(t *testing.T) {
 	})
 }
 
-func testLinkDown(t *testing.T, l *linksLab) {
+func testLinkDown(t *testing.T, l *linkLab) {
 	t.Parallel()
 	l.survey(wires)
 	a, b := l.connect("n1", "n2")
@@ -349,7 +349,7 @@ func testSenderIsTold(t *testing.T, kind int, want string) {
 func TestLinksWorkWithoutAVerifier(t *testing.T) {
 	net := hostlessVerifier(t, link.Shape{}).Net
 	links := NewLinks(LinksConfig{Clock: stopped{}, Net: net})
-	heal, err := links.Cut(t.Context(), labStrike{lab: &linksLab{}}, []link.Path{n1n2}, reckon.Drop)
+	heal, err := links.Cut(t.Context(), labStrike{lab: &linkLab{}}, []link.Path{n1n2}, reckon.Drop)
 	if err == nil {
 		err = heal(t.Context())
 	}

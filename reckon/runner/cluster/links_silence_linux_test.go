@@ -18,7 +18,7 @@ import (
 // until the power returns.
 func TestSilence(t *testing.T) {
 	const address = "10.1.0.1:7000"
-	delay := link.Shape{Delay: 100 * linksMs}
+	delay := link.Shape{Delay: 100 * millisecond}
 	l := newLabOf(t, link.Matrix{{From: "n1", To: "n2"}: delay, {From: "n2", To: "n1"}: delay}, honest)
 	var server net.Listener
 	if err := l.hosts["n1"].Do(func() (err error) { server, err = net.Listen("tcp", address); return err }); err != nil {
@@ -46,7 +46,7 @@ func TestSilence(t *testing.T) {
 	if _, err := io.ReadFull(client, make([]byte, 3)); err != nil {
 		t.Errorf("what was sent before: %v", err)
 	}
-	_ = client.SetReadDeadline(time.Now().Add(300 * linksMs)) // three delays: the end of the connection takes one
+	_ = client.SetReadDeadline(time.Now().Add(300 * millisecond)) // three delays: the end of the connection takes one
 	if _, err := client.Read(make([]byte, 1)); !errors.Is(err, os.ErrDeadlineExceeded) {
 		t.Errorf("the silent host's connection: %v, want nothing", err)
 	}
@@ -56,7 +56,7 @@ func TestSilence(t *testing.T) {
 		_, err := l.hosts["n2"].Dial(ctx, "tcp", address)
 		return err
 	}
-	if err := dial(300 * linksMs); err == nil || errors.Is(err, syscall.ECONNREFUSED) {
+	if err := dial(300 * millisecond); err == nil || errors.Is(err, syscall.ECONNREFUSED) {
 		t.Errorf("a connection to the silent host: %v, want no answer", err)
 	}
 	if err := speak(); err != nil {

@@ -21,13 +21,13 @@ import (
 	"github.com/reckon-bench/reckon/results/judge/summary"
 )
 
-// linksSince is a clock that counts from its making; under synctest it is virtual.
-type linksSince struct{ t time.Time }
+// clockSince is a clock that counts from its making; under synctest it is virtual.
+type clockSince struct{ t time.Time }
 
-func (s linksSince) Now() time.Duration { return time.Since(s.t) }
+func (s clockSince) Now() time.Duration { return time.Since(s.t) }
 
-// A linksLab is hosts on a fabric that may lie, with the links between them and a record of what was seen.
-type linksLab struct {
+// A linkLab is hosts on a fabric that may lie, with the links between them and a record of what was seen.
+type linkLab struct {
 	*testing.T
 	links    *Links
 	prober   *Prober
@@ -41,7 +41,7 @@ type linksLab struct {
 
 // labStrike is an injection that records in a lab.
 type labStrike struct {
-	lab    *linksLab
+	lab    *linkLab
 	number int
 }
 
@@ -73,9 +73,9 @@ func (l liar) Apply(ctx context.Context, m link.Matrix) error {
 }
 
 // labSlack is generous: these tests run beside others on few cores.
-const labSlack = 500 * linksMs
+const labSlack = 500 * millisecond
 
-func newLabOf(t *testing.T, plan link.Matrix, lie func(link.Path, link.Shape) link.Shape) *linksLab {
+func newLabOf(t *testing.T, plan link.Matrix, lie func(link.Path, link.Shape) link.Shape) *linkLab {
 	t.Helper()
 	hosttest.Need(t)
 	hub, err := host.New("hub")
@@ -109,8 +109,8 @@ func newLabOf(t *testing.T, plan link.Matrix, lie func(link.Path, link.Shape) li
 	if err != nil {
 		t.Fatal(err)
 	}
-	clock := linksSince{time.Now()}
-	l := &linksLab{T: t, prober: NewProber(clock, by), hosts: by, net: net}
+	clock := clockSince{time.Now()}
+	l := &linkLab{T: t, prober: NewProber(clock, by), hosts: by, net: net}
 	t.Cleanup(l.prober.Close)
 	life, end := context.WithCancel(context.Background())
 	var downs host.Holds
@@ -126,14 +126,14 @@ func newLabOf(t *testing.T, plan link.Matrix, lie func(link.Path, link.Shape) li
 
 func honest(_ link.Path, s link.Shape) link.Shape { return s }
 
-func (l *linksLab) Event(e history.Event) {
+func (l *linkLab) Event(e history.Event) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.h.Events = append(l.h.Events, e)
 }
 
 // survey probes all paths against the plan.
-func (l *linksLab) survey(plan link.Matrix) {
+func (l *linkLab) survey(plan link.Matrix) {
 	l.Helper()
 	if err := l.prober.Survey(l.Context(), []string{"n1", "n2", "n3"}, plan, labSlack, nil, l.Event); err != nil {
 		l.Fatal(err)
@@ -141,7 +141,7 @@ func (l *linksLab) survey(plan link.Matrix) {
 }
 
 // strike lays the overlay as strike i and returns its heal.
-func (l *linksLab) strike(i int, overlay link.Matrix) (heal func()) {
+func (l *linkLab) strike(i int, overlay link.Matrix) (heal func()) {
 	l.Helper()
 	h, err := l.links.Degrade(l.Context(), labStrike{l, i}, overlay)
 	if err != nil {
@@ -151,7 +151,7 @@ func (l *linksLab) strike(i int, overlay link.Matrix) (heal func()) {
 }
 
 // verdict returns what the record amounts to once everything has been looked at, and why.
-func (l *linksLab) verdict() (harness []string, strikes []results.Strike) {
+func (l *linkLab) verdict() (harness []string, strikes []results.Strike) {
 	l.verifier.Wait()
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -166,9 +166,9 @@ func (l *linksLab) verdict() (harness []string, strikes []results.Strike) {
 }
 
 var labPlan = link.Matrix{
-	path("n1", "n2"): {Delay: 20 * linksMs}, path("n2", "n1"): {Delay: 5 * linksMs},
-	path("n1", "n3"): {Loss: 0.3}, path("n3", "n1"): {Delay: 10 * linksMs, Jitter: 5 * linksMs},
-	path("n2", "n3"): {Delay: 10 * linksMs, Jitter: 3 * linksMs, Distribution: link.Normal, Duplicate: 0.1}, path("n3", "n2"): {Rate: 1_000_000, Delay: 5 * linksMs},
+	path("n1", "n2"): {Delay: 20 * millisecond}, path("n2", "n1"): {Delay: 5 * millisecond},
+	path("n1", "n3"): {Loss: 0.3}, path("n3", "n1"): {Delay: 10 * millisecond, Jitter: 5 * millisecond},
+	path("n2", "n3"): {Delay: 10 * millisecond, Jitter: 3 * millisecond, Distribution: link.Normal, Duplicate: 0.1}, path("n3", "n2"): {Rate: 1_000_000, Delay: 5 * millisecond},
 }
 
 // Links that are what the plan says pass, whatever a plan can say.
@@ -250,36 +250,36 @@ func TestLyingLinksAreFoundOut(t *testing.T) {
 }
 
 var wires = link.Matrix{
-	path("n1", "n2"): {Delay: 2 * linksMs}, path("n2", "n1"): {Delay: 2 * linksMs}, path("n1", "n3"): {Delay: 2 * linksMs},
-	path("n3", "n1"): {Delay: 2 * linksMs}, path("n2", "n3"): {Delay: 2 * linksMs}, path("n3", "n2"): {Delay: 2 * linksMs},
+	path("n1", "n2"): {Delay: 2 * millisecond}, path("n2", "n1"): {Delay: 2 * millisecond}, path("n1", "n3"): {Delay: 2 * millisecond},
+	path("n3", "n1"): {Delay: 2 * millisecond}, path("n2", "n3"): {Delay: 2 * millisecond}, path("n3", "n2"): {Delay: 2 * millisecond},
 }
 
 // Strikes on links are seen to take effect and to end, without those who strike doing anything for
 // it.
 func TestStrikesOnLinksAreVerified(t *testing.T) {
 	cut := link.Cut([]string{"n1"}, []string{"n2"})
-	slow := link.Matrix{path("n1", "n2"): {Delay: 20 * linksMs}, path("n2", "n1"): {Delay: 20 * linksMs}}
+	slow := link.Matrix{path("n1", "n2"): {Delay: 20 * millisecond}, path("n2", "n1"): {Delay: 20 * millisecond}}
 	for _, c := range []struct {
 		name string
-		do   func(l *linksLab)
+		do   func(l *linkLab)
 		want []string // for each strike, what was seen
 	}{
-		{"a cut", func(l *linksLab) { l.strike(0, cut)() }, []string{"10 probes on n1>n2 n2>n1 were cut and none arrived; probes still pass n1>n3", "probes pass n1>n2 n2>n1"}},
-		{"one way", func(l *linksLab) { l.strike(0, link.Matrix{path("n1", "n2"): {Cut: true}})() }, []string{"5 probes on n1>n2 were cut", "probes still pass n1>n3"}},
-		{"everything", func(l *linksLab) { l.strike(0, link.Cut([]string{"n1", "n2", "n3"}, []string{"n1", "n2", "n3"}))() }, []string{"30 probes", "probes pass"}},
-		{"slow", func(l *linksLab) { l.strike(0, slow)() }, []string{"probes on n1>n2 n2>n1 met 22ms", "probes pass"}},
-		{"lossy", func(l *linksLab) { l.strike(0, link.Matrix{path("n2", "n3"): {Loss: 0.3}})() }, []string{"met 2ms, loss 30%", "probes pass n2>n3"}},
+		{"a cut", func(l *linkLab) { l.strike(0, cut)() }, []string{"10 probes on n1>n2 n2>n1 were cut and none arrived; probes still pass n1>n3", "probes pass n1>n2 n2>n1"}},
+		{"one way", func(l *linkLab) { l.strike(0, link.Matrix{path("n1", "n2"): {Cut: true}})() }, []string{"5 probes on n1>n2 were cut", "probes still pass n1>n3"}},
+		{"everything", func(l *linkLab) { l.strike(0, link.Cut([]string{"n1", "n2", "n3"}, []string{"n1", "n2", "n3"}))() }, []string{"30 probes", "probes pass"}},
+		{"slow", func(l *linkLab) { l.strike(0, slow)() }, []string{"probes on n1>n2 n2>n1 met 22ms", "probes pass"}},
+		{"lossy", func(l *linkLab) { l.strike(0, link.Matrix{path("n2", "n3"): {Loss: 0.3}})() }, []string{"met 2ms, loss 30%", "probes pass n2>n3"}},
 		{
-			"an MTU", func(l *linksLab) { l.strike(0, link.Matrix{path("n2", "n3"): {MTU: 500}})() },
+			"an MTU", func(l *linkLab) { l.strike(0, link.Matrix{path("n2", "n3"): {MTU: 500}})() },
 			[]string{"packets of 501 bytes vanished on n2>n3", "packets of 501 bytes pass n2>n3"},
 		},
-		{"a cut over a cut", func(l *linksLab) {
+		{"a cut over a cut", func(l *linkLab) {
 			a, b := l.strike(0, cut), l.strike(1, cut)
 			a()
 			l.verifier.Wait()
 			b()
 		}, []string{"2 paths are still cut by another fault", "probes pass n1>n2 n2>n1"}},
-		{"a cut over a slow link", func(l *linksLab) {
+		{"a cut over a slow link", func(l *linkLab) {
 			a, b := l.strike(0, slow), l.strike(1, cut)
 			l.verifier.Wait() // or the slow link is healed before anybody can see it
 			b()
@@ -367,7 +367,7 @@ func TestCutsTooMuch(t *testing.T) {
 }
 
 // allSeen wants every strike seen, and nothing found out.
-func (l *linksLab) allSeen() {
+func (l *linkLab) allSeen() {
 	l.Helper()
 	why, strikes := l.verdict()
 	if len(why) > 0 {
@@ -391,9 +391,9 @@ func TestACutOverProbesOnTheirWay(t *testing.T) {
 		before := l.packets(p)
 		straighten := l.strike(0, link.Matrix{p: {Delay: 2 * time.Second}})
 		for l.packets(p) < before+10 { // of its probes; they are on their way for as long
-			time.Sleep(linksMs)
+			time.Sleep(millisecond)
 		}
-		time.Sleep(100 * linksMs) // and the verifier knows
+		time.Sleep(100 * millisecond) // and the verifier knows
 		mend := l.strike(1, link.Matrix{p: {Cut: true}})
 		straighten()
 		l.verifier.Wait()
@@ -407,7 +407,7 @@ func TestACutOverProbesOnTheirWay(t *testing.T) {
 }
 
 // packets returns how many have entered the path.
-func (l *linksLab) packets(p link.Path) uint64 {
+func (l *linkLab) packets(p link.Path) uint64 {
 	l.Helper()
 	c, err := l.verifier.Fabric.Counters(l.Context())
 	if err != nil {

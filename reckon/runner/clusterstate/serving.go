@@ -124,7 +124,7 @@ func (m *Monitor) Healed(e history.Event) (events []history.Event) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	for _, n := range m.nodes {
-		if history.RejoinHeals(e, n.Name) {
+		if history.HealsNode(e, n.Name) {
 			events = append(events, n.recordHeal(nodeHeal{strike, e.At, e.Kind == history.Released})...)
 		}
 	}

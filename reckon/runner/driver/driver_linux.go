@@ -34,11 +34,11 @@ const driverGC = 400
 // If raising the priority is not permitted, the effect shows in the generator's lag.
 const driverNice = -15
 
-func init() { reexec.Register(Role, Main) }
+func init() { reexec.Register(Role, driverMain) }
 
-// Main is the entry point of the load driver. It leaves half of the cores to the store. With one thread per core, the
+// driverMain is the entry point of the load driver. It leaves half of the cores to the store. With one thread per core, the
 // runtime wakes a thread for most operations only to find no work, which costs a fifth more CPU.
-func Main() {
+func driverMain() {
 	debug.SetGCPercent(driverGC)
 	runtime.GOMAXPROCS(max(1, runtime.GOMAXPROCS(0)/2))
 	proc.Nice(driverNice)

@@ -65,7 +65,7 @@ func TestSocketSampleShowsAFullSendBuffer(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer conn.Close()
-	sampleAfter := func(bytes int) link.TrafficSockets {
+	sampleAfter := func(bytes int) link.Sockets {
 		_, err := conn.Write(make([]byte, bytes))
 		paths, sampleErr := sampler.sample()
 		if err := errors.Join(err, sampleErr); err != nil {

@@ -12,7 +12,7 @@ import (
 // machine's. The result warns of that, and one that the user asked for was refused before the run.
 func (t *Testbed) setCongestionControl() error {
 	name := t.Plan.Options.CongestionControl
-	if name == link.CongestionHost || link.CongestionMissing(name) {
+	if name == link.CongestionHost || link.MissingCongestion(name) {
 		return nil
 	}
 	t.congestionControl = name

@@ -66,7 +66,7 @@ func TestConnectionsHaveThePlannedCongestionControl(t *testing.T) {
 		{"userspace", "cubic", false}, {"userspace", "reno", true}, {"auto", "cubic", true}, {"auto", "reno", false},
 	} {
 		t.Run(tc.links+" "+tc.name, func(t *testing.T) {
-			if link.CongestionMissing(tc.name) {
+			if link.MissingCongestion(tc.name) {
 				testenv.Skip(t, "the congestion control "+tc.name)
 			}
 			bed := twoNodes(t, tc.links, tc.name)
@@ -96,7 +96,7 @@ func TestConnectionsHaveThePlannedCongestionControl(t *testing.T) {
 }
 
 func TestAnotherCongestionControlIsNoticed(t *testing.T) {
-	if link.CongestionMissing("cubic") {
+	if link.MissingCongestion("cubic") {
 		testenv.Skip(t, "the congestion control cubic")
 	}
 	bed := twoNodes(t, "userspace", "cubic")

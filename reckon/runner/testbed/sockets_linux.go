@@ -81,7 +81,7 @@ func (s *socketSampler) close() {
 }
 
 // sample returns the state of the sockets on each path between two hosts.
-func (s *socketSampler) sample() (map[link.Path]link.TrafficSockets, error) {
+func (s *socketSampler) sample() (map[link.Path]link.Sockets, error) {
 	byHost := map[string][]*netlink.InetDiagTCPInfoResp{}
 	for host, handle := range s.handles {
 		sockets, err := listSockets(handle)
@@ -94,8 +94,8 @@ func (s *socketSampler) sample() (map[link.Path]link.TrafficSockets, error) {
 }
 
 // sumByPath adds up the sockets of each path. It counts segments since its last call.
-func (s *socketSampler) sumByPath(byHost map[string][]*netlink.InetDiagTCPInfoResp) map[link.Path]link.TrafficSockets {
-	paths, counts := map[link.Path]link.TrafficSockets{}, make(map[socketID]socketCounters, len(s.last))
+func (s *socketSampler) sumByPath(byHost map[string][]*netlink.InetDiagTCPInfoResp) map[link.Path]link.Sockets {
+	paths, counts := map[link.Path]link.Sockets{}, make(map[socketID]socketCounters, len(s.last))
 	for from, sockets := range byHost {
 		for _, socket := range sockets {
 			remote, _ := netip.AddrFromSlice(socket.InetDiagMsg.ID.Destination)

@@ -51,7 +51,7 @@ func TestSocketSampleHasTheUnsentBytesOfEachPath(t *testing.T) {
 			t.Fatalf("%s before writing: got %+v, %v, want no unsent bytes", tc.path, paths[tc.path], err)
 		}
 		go tc.conn.Write(make([]byte, 32<<20)) // ends when the connection is closed
-		var got link.TrafficSockets
+		var got link.Sockets
 		for deadline := time.Now().Add(30 * time.Second); got.Unsent == 0 || got.Segments == 0; {
 			paths, err := sampler.sample()
 			if err != nil || time.Now().After(deadline) {
@@ -75,29 +75,29 @@ func TestSocketsAreSummedByPath(t *testing.T) {
 	for _, step := range []struct {
 		name string
 		ofN1 sockets
-		want link.TrafficSockets
+		want link.Sockets
 	}{
 		{"two sockets", sockets{
 			socket(1, n2, &info{State: open, Notsent_bytes: 100, Data_segs_out: 10, Total_retrans: 1}),
 			socket(2, n2, &info{State: open, Notsent_bytes: 20, Data_segs_out: math.MaxUint32, Total_retrans: 2}),
-		}, link.TrafficSockets{Unsent: 120, Segments: 10 + math.MaxUint32, Retransmitted: 3}},
+		}, link.Sockets{Unsent: 120, Segments: 10 + math.MaxUint32, Retransmitted: 3}},
 		{"one timeout, two timeouts, and a counter that wraps", sockets{
 			socket(1, n2, &info{State: open, Notsent_bytes: 100, Data_segs_out: 15, Total_retrans: 2, Retransmits: 1}),
 			socket(2, n2, &info{State: open, Notsent_bytes: 20, Data_segs_out: 1, Total_retrans: 4, Retransmits: 2}),
-		}, link.TrafficSockets{Unsent: 100, Segments: 7, Retransmitted: 3}},
+		}, link.Sockets{Unsent: 100, Segments: 7, Retransmitted: 3}},
 		{"a full buffer, and sockets that do not count", sockets{
 			socket(1, n2, &info{State: open, Data_segs_out: 16, Total_retrans: 2, Sndbuf_limited: 9}),
 			socket(2, n2, &info{State: unix.BPF_TCP_FIN_WAIT1, Notsent_bytes: 20}),
 			socket(3, n2, nil),
 			socket(4, n1, &info{State: open, Notsent_bytes: 20}),
 			socket(5, "127.0.0.1", &info{State: open, Notsent_bytes: 20}),
-		}, link.TrafficSockets{Segments: 1, FullBuffer: 4096}},
+		}, link.Sockets{Segments: 1, FullBuffer: 4096}},
 		{"a buffer that was full only before", sockets{
 			socket(1, n2, &info{State: open, Data_segs_out: 16, Total_retrans: 2, Sndbuf_limited: 9}),
-		}, link.TrafficSockets{}},
+		}, link.Sockets{}},
 	} {
 		got := sampler.sumByPath(map[string]sockets{"n1": step.ofN1})
-		if want := (map[link.Path]link.TrafficSockets{{From: "n1", To: "n2"}: step.want}); !maps.Equal(got, want) {
+		if want := (map[link.Path]link.Sockets{{From: "n1", To: "n2"}: step.want}); !maps.Equal(got, want) {
 			t.Errorf("%s: got %+v, want %+v", step.name, got, want)
 		}
 	}

@@ -37,7 +37,7 @@ func (t *Testbed) SampleTraffic(start, end time.Duration) {
 				}
 				if unsupported == nil {
 					if paths, err := sockets.sample(); err == nil && last != nil {
-						t.Event(link.NewTrafficBacklog(now.At, paths))
+						t.Event(link.NewBacklog(now.At, paths))
 					}
 				}
 				last = now
@@ -52,28 +52,28 @@ func (t *Testbed) SampleTraffic(start, end time.Duration) {
 
 // SampleWait records in the background what waits in the paths' TCP sockets, if the kernel tells. It is for the wait
 // until the cluster settles. stop ends it, and returns the samples.
-func (t *Testbed) SampleWait() (stop func() link.TrafficWait) {
+func (t *Testbed) SampleWait() (stop func() link.WaitSamples) {
 	ctx, cancel := context.WithCancel(t.life)
 	var sampling sync.WaitGroup
-	var samples link.TrafficWait
+	var samples link.WaitSamples
 	sampling.Go(func() {
 		sockets, err := t.newSocketSampler()
 		if err != nil {
 			return
 		}
 		defer sockets.close()
-		start, interval := t.Clock.Now(), link.TrafficWaitInterval(t.Plan.SettleTimeout())
+		start, interval := t.Clock.Now(), link.WaitSampleInterval(t.Plan.SettleTimeout())
 		for due := start; clock.Rest(ctx, due-t.Clock.Now()) == nil; {
 			// The first sample only reads the counters.
 			if paths, err := sockets.sample(); err == nil && due > start {
-				sample := link.NewTrafficBacklog(t.Clock.Now(), paths)
+				sample := link.NewBacklog(t.Clock.Now(), paths)
 				samples = append(samples, sample)
 				t.Event(sample)
 			}
 			due = start + (t.Clock.Now() - start).Round(interval) + interval
 		}
 	})
-	return func() link.TrafficWait {
+	return func() link.WaitSamples {
 		cancel()
 		sampling.Wait()
 		return samples

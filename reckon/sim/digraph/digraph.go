@@ -27,8 +27,8 @@ func arc(nodes, from, to int) uint32 {
 	return 1 << (from*(nodes-1) + to)
 }
 
-// New returns the graph in which no message arrives.
-func New(nodes int) Graph { return Graph{Nodes: nodes} }
+// newGraph returns the graph in which no message arrives.
+func newGraph(nodes int) Graph { return Graph{Nodes: nodes} }
 
 // Has reports whether messages from one node to another arrive.
 func (g Graph) Has(from, to int) bool { return from != to && g.Arcs&arc(g.Nodes, from, to) != 0 }
@@ -45,7 +45,7 @@ func (g Graph) Symmetric() bool { return g == g.Mutual() }
 // Mutual returns the graph of the connections that work both ways. Over TCP no others last, since
 // data that are never acknowledged stop.
 func (g Graph) Mutual() Graph {
-	m := New(g.Nodes)
+	m := newGraph(g.Nodes)
 	for a := range g.Nodes {
 		for b := range g.Nodes {
 			if g.Both(a, b) {
@@ -58,7 +58,7 @@ func (g Graph) Mutual() Graph {
 
 // Renamed returns the graph with the nodes renamed: i becomes to[i].
 func (g Graph) Renamed(to []int) Graph {
-	r := New(g.Nodes)
+	r := newGraph(g.Nodes)
 	for a := range g.Nodes {
 		for b := range g.Nodes {
 			if g.Has(a, b) {
@@ -95,7 +95,7 @@ func (g Graph) String() string {
 
 // Parse reads what String returns.
 func Parse(nodes int, text string) (Graph, error) {
-	g := New(nodes)
+	g := newGraph(nodes)
 	if text == "none" {
 		return g, nil
 	}

@@ -102,9 +102,9 @@ func (v *Server) config() *raft.Config {
 
 func (v *Server) openLog() (*WALContents, error) {
 	log, contents, err := OpenWAL(v.env.Disk(), v.system.Log, v.env.Done)
-	if errors.Is(err, ErrWALNone) {
+	if errors.Is(err, errNoWAL) {
 		contents = &WALContents{State: hardState(WALFirst.Term, 0, WALFirst.Index), Snapshot: WALFirst}
-		log, err = WALCreate(v.env.Disk(), contents.State, v.system.Log, v.env.Done)
+		log, err = createWAL(v.env.Disk(), contents.State, v.system.Log, v.env.Done)
 	}
 	v.log = log
 	return contents, err

@@ -14,7 +14,7 @@ func FuzzOpen(f *testing.F) {
 	fresh := func() *disk.Disk { return disk.New(loop.New(1), 0, "n1", disk.NVMe) }
 	d := fresh()
 	state := &raftpb.HardState{Term: new(uint64(1)), Vote: new(uint64(0)), Commit: new(uint64(1))}
-	if _, err := WALCreate(d, state, WALOptions{}, alive); err != nil {
+	if _, err := createWAL(d, state, WALOptions{}, alive); err != nil {
 		f.Fatal(err)
 	}
 	content, err := d.ReadFile(segmentName(0))
@@ -26,7 +26,7 @@ func FuzzOpen(f *testing.F) {
 	f.Add([]byte{0xff, 0xff, 0xff, 0x7f, 0, 0, 0, 0, 1})
 	f.Fuzz(func(t *testing.T, content []byte) {
 		d := fresh()
-		if _, err := WALCreate(d, state, WALOptions{}, alive); err != nil { // with its snapshot
+		if _, err := createWAL(d, state, WALOptions{}, alive); err != nil { // with its snapshot
 			t.Fatal(err)
 		}
 		if err := d.Truncate(segmentName(0), 0); err != nil {

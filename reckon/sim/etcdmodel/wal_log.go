@@ -71,10 +71,10 @@ func snapshotMark(name string) (m WALMark, ok bool) {
 
 func temporary(name string) string { return name + ".tmp" }
 
-// WALCreate makes a log that begins at First with the state. It is on the medium when Create returns,
+// createWAL makes a log that begins at First with the state. It is on the medium when Create returns,
 // without virtual time passing. guard wraps each completion that the log waits for itself, so that
 // none comes back to a program that has ended.
-func WALCreate(d *disk.Disk, st *raftpb.HardState, o WALOptions, guard func(func(error)) func(error)) (*WAL, error) {
+func createWAL(d *disk.Disk, st *raftpb.HardState, o WALOptions, guard func(func(error)) func(error)) (*WAL, error) {
 	l := &WAL{disk: d, options: o, guard: guard, state: st, mark: WALFirst, last: WALFirst.Index, segment: segmentName(0)}
 	b := appendState(appendMark(nil, WALFirst), st)
 	l.size = len(b)

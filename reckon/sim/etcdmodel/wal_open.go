@@ -19,8 +19,8 @@ type WALContents struct {
 	Entries  []*raftpb.Entry // after the snapshot
 }
 
-// ErrWALNone means that there is no log on the disk.
-var ErrWALNone = errors.New("no log")
+// errNoWAL means that there is no log on the disk.
+var errNoWAL = errors.New("no log")
 
 // OpenWAL reads the log and makes it ready to be appended to. A torn record at its end is cut off, as
 // is the rest; damage, a missing segment, or a missing snapshot is an error.
@@ -84,7 +84,7 @@ func readSegments(d *disk.Disk) (all []segment, err error) {
 		all = append(all, s)
 	}
 	if len(all) == 0 {
-		return nil, ErrWALNone
+		return nil, errNoWAL
 	}
 	return all, nil
 }

@@ -38,11 +38,11 @@ func alive(f func(error)) func(error) { return f }
 func newBench(t *testing.T, seed uint64, o WALOptions) *bench {
 	l := loop.New(seed)
 	b := &bench{T: t, loop: l, disk: disk.New(l, 0, "n1", disk.NVMe), options: o, rng: rand.New(rand.NewPCG(seed, 1))}
-	if _, _, err := OpenWAL(b.disk, o, alive); !errors.Is(err, ErrWALNone) {
+	if _, _, err := OpenWAL(b.disk, o, alive); !errors.Is(err, errNoWAL) {
 		t.Fatalf("an empty disk: %v", err)
 	}
 	b.state = &raftpb.HardState{Term: new(uint64(1)), Vote: new(uint64(0)), Commit: new(uint64(1))}
-	log, err := WALCreate(b.disk, b.state, o, alive)
+	log, err := createWAL(b.disk, b.state, o, alive)
 	if err != nil {
 		t.Fatal(err)
 	}

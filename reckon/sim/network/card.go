@@ -35,7 +35,7 @@ type card struct {
 
 // A rateQueue is the queue in front of a rate limit.
 type rateQueue struct {
-	waiting link.QueueLimit
+	waiting link.RateQueue
 	free    time.Duration // when it has sent what is queued
 }
 

@@ -260,17 +260,17 @@ func (s *stream) abort() {
 
 // Sockets returns, for each path, the bytes in its send buffers that were not sent yet, and the totals of its segments.
 // It leaves out the bytes of a connection that keeps timing out.
-func (n *Network) Sockets() map[link.Path]link.TrafficSockets {
-	all := map[link.Path]link.TrafficSockets{}
+func (n *Network) Sockets() map[link.Path]link.Sockets {
+	all := map[link.Path]link.Sockets{}
 	for _, row := range n.paths {
 		for _, r := range row {
-			sum := link.TrafficSockets{Segments: r.segments, Retransmitted: r.retransmitted}
+			sum := link.Sockets{Segments: r.segments, Retransmitted: r.retransmitted}
 			for _, s := range r.streams {
 				if s != nil && s.timeouts < deadTimeouts { // the last message may reach beyond the buffer
 					sum.Unsent += uint64(max(0, min(s.written, s.acked+s.bufferSize)-s.sent))
 				}
 			}
-			if sum != (link.TrafficSockets{}) {
+			if sum != (link.Sockets{}) {
 				all[r.path] = sum
 			}
 		}

@@ -128,7 +128,7 @@ func Read(r io.Reader) (s Scenario, err error) {
 	if len(text) > maxFileBytes {
 		return s, fmt.Errorf("longer than %d bytes", maxFileBytes)
 	}
-	return input.ReadYamlerr(text, decode)
+	return input.ReadYAML(text, decode)
 }
 
 func decode(text []byte) (s Scenario, err error) {

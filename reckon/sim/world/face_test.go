@@ -17,8 +17,8 @@ import (
 	"github.com/reckon-bench/reckon/reckon/sim/world"
 )
 
-// faceEtcd returns a world with three running members that have taken some writes.
-func faceEtcd(t *testing.T) *world.World {
+// etcdWorld returns a world with three running members that have taken some writes.
+func etcdWorld(t *testing.T) *world.World {
 	t.Helper()
 	o := etcdmodel.Etcd(3, 200*time.Millisecond, true)
 	o.IDs = append(o.IDs, etcdmodel.Nobody)
@@ -37,12 +37,12 @@ func faceEtcd(t *testing.T) *world.World {
 	if !w.Until(10*time.Second, func() bool { return w.Serves() && w.Leader() != nil }) {
 		t.Fatal("not ready")
 	}
-	faceWrite(t, w)
+	writeKey(t, w)
 	return w
 }
 
-// faceWrite does some writes, the last of which must be acknowledged.
-func faceWrite(t *testing.T, w *world.World) {
+// writeKey does some writes, the last of which must be acknowledged.
+func writeKey(t *testing.T, w *world.World) {
 	t.Helper()
 	var got history.Op
 	for range 3 {
@@ -64,7 +64,7 @@ var first = map[string]string{"start": "n2 kill", "deliver": "n1>n2 hold"}
 func TestExamples(t *testing.T) {
 	for _, f := range world.Faces() {
 		t.Run(f.Name, func(t *testing.T) {
-			w := faceEtcd(t)
+			w := etcdWorld(t)
 			before := func() {}
 			if text := first[f.Name]; text != "" {
 				before = apply(t, w, text)
@@ -83,7 +83,7 @@ func TestExamples(t *testing.T) {
 			if !w.Until(w.Loop.Now()+20*time.Second, w.Serves) {
 				t.Fatalf("does not serve afterwards: %v", w.Loop.Failure())
 			}
-			faceWrite(t, w)
+			writeKey(t, w)
 		})
 	}
 }
@@ -102,7 +102,7 @@ func apply(t *testing.T, w *world.World, text string) (undo func()) {
 }
 
 func TestPathsAndRoles(t *testing.T) {
-	w := faceEtcd(t)
+	w := etcdWorld(t)
 	cut := func() (all string) {
 		for _, a := range append(w.Config.Nodes, "c1") {
 			for _, b := range append(w.Config.Nodes, "c1") {
@@ -147,7 +147,7 @@ func TestPathsAndRoles(t *testing.T) {
 }
 
 func TestConditions(t *testing.T) {
-	w := faceEtcd(t)
+	w := etcdWorld(t)
 	leader := w.Leader().Name
 	for text, holds := range map[string]bool{
 		leader + " leads": true, "nodes leads": false, "nodes serves": true, "nodes runs": true, "n1 stopped": false, "nodes match": true, "n1 match": false, "leader leads": true,

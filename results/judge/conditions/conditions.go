@@ -84,13 +84,13 @@ func OfRecord(f results.PlanFile, setup *results.Setup, strikes []results.Strike
 	for _, name := range targetFlags {
 		c.Asked.Target += " " + valueOf(f.Flags, name)
 	}
-	name, isDefault := link.CongestionRecorded(f.Flags, f.Given, f.Machine)
+	name, isDefault := link.RecordedCongestion(f.Flags, f.Given, f.Machine)
 	if c.CongestionControl = name; !isDefault {
 		c.Asked.CongestionControl = name
 	}
 	switch {
 	case f.Backend == results.Simulated || f.Versions["system"] == results.Simulated:
-		c.Simulator = plan.SimVersionRecorded(f.Versions)
+		c.Simulator = plan.RecordedSimVersion(f.Versions)
 		c.sendsKeepAlives = slices.ContainsFunc(strings.Split(f.Words.Workload, ","), func(workload string) bool {
 			return workload == "lease" || workload == "lock"
 		})

@@ -46,7 +46,7 @@ var all = []condition{
 		restarts: func(then, now Conditions) bool {
 			// If the first runs have one version, a resumed matrix may still have another.
 			return then.Simulator == now.Simulator ||
-				!plan.SimVersionComparable(then.Simulator, now.Simulator, now.sendsKeepAlives)
+				!plan.AreSimVersionsComparable(then.Simulator, now.Simulator, now.sendsKeepAlives)
 		},
 		value:   func(c Conditions) string { return strings.TrimPrefix(strconv.Itoa(c.Simulator), "0") },
 		asked:   func(Conditions) string { return "" },

@@ -128,7 +128,7 @@ func (now InputSums) Stale(run results.PlanFile) []string {
 	builtIn := run.Versions["etcd_built_in"]
 	usesBuiltIn := strings.HasPrefix(system, "etcd ") && (run.Prepared == nil || run.Prepared.SHA256 == "")
 	switch {
-	case system == results.Simulated && plan.SimVersionRecorded(run.Versions) != plan.SimVersion:
+	case system == results.Simulated && plan.RecordedSimVersion(run.Versions) != plan.SimVersion:
 		names = append(names, "the simulator")
 	case usesBuiltIn && builtIn != results.ThisVersions()["etcd_built_in"]:
 		names = append(names, "the built-in etcd")

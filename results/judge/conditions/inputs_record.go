@@ -13,7 +13,7 @@ import (
 // RecordInputs adds those of the names that are regular files to the origin, and returns their keys. A file keeps the key
 // that it has, even if its path is spelled differently now. The hash of a file that was ever called secret is withheld.
 func RecordInputs(o *plan.Origin, public, secret []string) (keys []string) {
-	published, hidden := InputSums{}, plan.WithheldSums{} // copies, because plans share their origin
+	published, hidden := InputSums{}, plan.PrivateSums{} // copies, because plans share their origin
 	maps.Copy(published, o.Inputs)
 	maps.Copy(hidden, o.Withheld)
 	keyOf := keysByPath(*o)
@@ -87,7 +87,7 @@ func relativeToProject(o *plan.Origin, name string) string {
 
 // JoinInputs returns the origin with the inputs that only the other has. So an input keeps its first hash.
 func JoinInputs(o, other plan.Origin) plan.Origin {
-	published, hidden := InputSums{}, plan.WithheldSums{}
+	published, hidden := InputSums{}, plan.PrivateSums{}
 	for _, from := range []plan.Origin{other, o} {
 		maps.Copy(published, from.Inputs)
 		for name, sum := range from.Withheld {

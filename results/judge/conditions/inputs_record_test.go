@@ -44,7 +44,7 @@ func TestOnlyTheProgramOfACommandIsPublic(t *testing.T) {
 		if got := slices.Collect(maps.Values(run.Origin.Inputs)); !slices.Equal(got, []string{sumOf("store")}) {
 			t.Errorf("%q: got the public inputs %v, want only the program", args, run.Origin.Inputs)
 		}
-		want := plan.WithheldSums{"password": sumOf("password"), ".env": sumOf(".env")}
+		want := plan.PrivateSums{"password": sumOf("password"), ".env": sumOf(".env")}
 		if !maps.Equal(run.Origin.Withheld, want) {
 			t.Errorf("%q: got the private inputs %v, want %v", args, run.Origin.Withheld, want)
 		}
@@ -89,6 +89,6 @@ func TestFilesThatCannotBeCheckedAreNamed(t *testing.T) {
 		wantStale(t, dir)
 	}
 	wantNamed("grown, large, removed")
-	write(t, "damaged", filepath.Join(dir, plan.WithheldFile))
+	write(t, "damaged", filepath.Join(dir, plan.PrivateFile))
 	wantNamed("grown, large, removed, small")
 }

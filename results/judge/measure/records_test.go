@@ -195,8 +195,8 @@ func withBacklog(bytes uint64) *record {
 	return synthetic(func(h *history.History) {
 		for s := 1.0; s <= 30; s++ {
 			sample := link.TrafficReading{At: second(s)}.Since(link.TrafficReading{At: second(s - 1)}, nil)
-			sockets := map[link.Path]link.TrafficSockets{{From: "n1", To: "n3"}: {Unsent: bytes}}
-			h.Events = append(h.Events, sample, link.NewTrafficBacklog(second(s), sockets))
+			sockets := map[link.Path]link.Sockets{{From: "n1", To: "n3"}: {Unsent: bytes}}
+			h.Events = append(h.Events, sample, link.NewBacklog(second(s), sockets))
 		}
 	})
 }

@@ -97,7 +97,7 @@ func (r *Reading) healsOf(node string) []nodeHeal {
 		case e.Subject == node && (e.Kind == history.Up || e.Kind == history.Down):
 			absent = e.FromBefore()
 		case !ofFault:
-		case history.RejoinHeals(e, node), e.Marked() && healed:
+		case history.HealsNode(e, node), e.Marked() && healed:
 			heals[strike] = nodeHeal{strike, e.At, e.At, h.mayEndOutage}
 		case e.Marked() && e.Kind == history.Struck && !absent:
 			heals[strike] = nodeHeal{strike, r.LoadEnd, r.LoadEnd, true}
@@ -116,13 +116,13 @@ func (r *Reading) healsOf(node string) []nodeHeal {
 
 // nodeServices returns the requests and answers of each node. It returns nil for an old record without probes, in
 // which a node may have returned long before it was asked.
-func (r *Reading) nodeServices() map[string]*history.RejoinService {
-	all := map[string]*history.RejoinService{}
+func (r *Reading) nodeServices() map[string]*history.NodeService {
+	all := map[string]*history.NodeService{}
 	probed := false
 	for _, node := range r.state.members {
-		all[node] = &history.RejoinService{}
+		all[node] = &history.NodeService{}
 		if r.Info.LocalReads {
-			all[node].Writes = &history.RejoinService{}
+			all[node].Writes = &history.NodeService{}
 		}
 	}
 	for i, o := range r.H.Rows() {
@@ -134,7 +134,7 @@ func (r *Reading) nodeServices() map[string]*history.RejoinService {
 		}
 		probed = probed || o.Stage == history.Probing
 		mayStall := (o.Plain() || r.H.At(i).Lock == "") && !r.metClientCut(client, o.Due, o.Return)
-		add := func(s *history.RejoinService) {
+		add := func(s *history.NodeService) {
 			if mayStall { // waiting for a lock, or for the client's links, is no stall
 				s.Requests = append(s.Requests, o.Call)
 			}

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	reckonflags "github.com/reckon-bench/reckon/reckon/flags"
+	"github.com/reckon-bench/reckon/reckon/flags"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/lib/human"
 	"github.com/reckon-bench/reckon/reckon/link"
@@ -50,20 +50,20 @@ var flagsWithFields = []string{
 
 // setup adds to Info.Setup the other changed flags, and the defaults that decided this run's result.
 func (r *Reading) setup() results.Setup {
-	s, flags := r.Info.Setup(), map[string]string{}
+	s, shown := r.Info.Setup(), map[string]string{}
 	for name, value := range r.Info.ChangedFlags {
 		if !slices.Contains(flagsWithFields, name) {
-			flags[name] = value
+			shown[name] = value
 		}
 	}
 	links := r.linkConditions()
 	if name := r.Info.CongestionControl; name != "" && (links.lossOrRate || links.jitter) {
-		flags[link.CongestionFlag] = name
-	} else if flags[link.CongestionFlag] == link.CongestionHost { // a resumed matrix of an earlier release sets it
-		delete(flags, link.CongestionFlag)
+		shown[link.CongestionFlag] = name
+	} else if shown[link.CongestionFlag] == link.CongestionHost { // a resumed matrix of an earlier release sets it
+		delete(shown, link.CongestionFlag)
 	}
 	if idle := r.Info.Conditions.Keepalive; links.cut && idle != "" {
-		flags["client-keepalive"] = idle
+		shown["client-keepalive"] = idle
 	}
 	s.LossOrRateLimit, s.LockPause = links.lossOrRate, human.Millis(r.lockPause())
 	if r.Info.Conditions.SendBuffer > 0 {
@@ -74,11 +74,11 @@ func (r *Reading) setup() results.Setup {
 		s.FirstLeader = leader
 	}
 	s.LeaderRegion = r.Info.Regions[leader]
-	if reckonflags.ResolveRegion(r.Info.Regions, flags["leader"]) == s.LeaderRegion {
-		delete(flags, "leader")
+	if flags.ResolveRegion(r.Info.Regions, shown["leader"]) == s.LeaderRegion {
+		delete(shown, "leader")
 	}
-	if len(flags) > 0 {
-		s.Flags = &flags
+	if len(shown) > 0 {
+		s.Flags = &shown
 	}
 	return s
 }

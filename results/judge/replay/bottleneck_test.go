@@ -21,7 +21,7 @@ type record struct {
 	phases         []Phase // by default, the thirds of the load
 	// These return what was sampled at the end of second s.
 	delivered func(s int) map[link.Path]float64
-	sockets   func(s int) map[link.Path]link.TrafficSockets
+	sockets   func(s int) map[link.Path]link.Sockets
 }
 
 func second(s float64) time.Duration { return time.Duration((5 + s) * float64(time.Second)) }
@@ -37,7 +37,7 @@ func (r record) find() results.Bottlenecks {
 			}
 		}
 		if events = append(events, sample); r.sockets != nil {
-			events = append(events, link.NewTrafficBacklog(at, r.sockets(s)))
+			events = append(events, link.NewBacklog(at, r.sockets(s)))
 		}
 	}
 	slices.SortStableFunc(events, func(a, b history.Event) int { return cmp.Compare(a.At, b.At) })
@@ -115,7 +115,7 @@ func TestBusiestLink(t *testing.T) {
 }
 
 func TestBacklog(t *testing.T) {
-	type sockets = map[link.Path]link.TrafficSockets
+	type sockets = map[link.Path]link.Sockets
 	const none, during = "&{  0 0 false}", "&{n1>n2 during 5000 0.02 true}"
 	waiting := sockets{n1n2: {Unsent: 5000, Segments: 100, Retransmitted: 2}}
 	held := func(node string, state history.State) []history.Event {
@@ -165,7 +165,7 @@ func TestBacklog(t *testing.T) {
 }
 
 func TestHealedPathCountsOnceItHasDeliveredForTwoSeconds(t *testing.T) {
-	waiting := map[link.Path]link.TrafficSockets{n1n2: {Unsent: 5000}}
+	waiting := map[link.Path]link.Sockets{n1n2: {Unsent: 5000}}
 	for silentUntil, want := range map[int]bool{20: true, 26: true, 27: false, 30: false} { // it needs two samples
 		r := record{
 			events: impaired(n1n2, link.Shape{Cut: true}, 10, 20), sockets: between(10, 30, waiting, nil),
@@ -187,8 +187,8 @@ func TestRepeatedWindowsArePooled(t *testing.T) {
 		}
 		r := record{rate: 800e3, phases: []Phase{phase("during", windows...)}}
 		r.delivered = func(s int) map[link.Path]float64 { return map[link.Path]float64{n1n2: 80e3 + 20e3*share(s)} }
-		r.sockets = func(s int) map[link.Path]link.TrafficSockets {
-			return map[link.Path]link.TrafficSockets{n1n2: {Unsent: uint64(1e5 * share(s))}}
+		r.sockets = func(s int) map[link.Path]link.Sockets {
+			return map[link.Path]link.Sockets{n1n2: {Unsent: uint64(1e5 * share(s))}}
 		}
 		var count, sum float64
 		for s := range 31 { // a slow fsync takes 200 ms, and another 1 ms
@@ -250,7 +250,7 @@ func TestSilencedConnectionsAreNoBacklog(t *testing.T) {
 			events:    []history.Event{history.NewStruck(history.Injection{Fault: fault}).When(second(10.5))},
 			phases:    []Phase{phase("during", history.SpanSeconds{From: 10, To: 12})},
 			delivered: func(int) map[link.Path]float64 { return map[link.Path]float64{n1n2: 100} },
-			sockets:   between(10, 12, map[link.Path]link.TrafficSockets{n1n2: {Unsent: 300}}, nil),
+			sockets:   between(10, 12, map[link.Path]link.Sockets{n1n2: {Unsent: 300}}, nil),
 		}
 		if got := r.find().Backlog.Unsent; got != want {
 			t.Errorf("%s: got %v unsent bytes, want %v", fault, got, want)

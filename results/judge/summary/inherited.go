@@ -43,7 +43,7 @@ func sendBufferNote(bytes uint64) string {
 func (r reading) limitNotes() (notes []string) {
 	for _, e := range r.H.Events {
 		note := ""
-		if bytes := link.TrafficFullBuffer(e); bytes > 0 {
+		if bytes := link.FullBuffer(e); bytes > 0 {
 			note = sendBufferNote(bytes)
 		} else if e.Kind == resources.UnreachedKind {
 			note = fmt.Sprintf("%s never reached the limit that starve set on its %s", e.Subject, e.Detail)

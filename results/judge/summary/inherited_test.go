@@ -47,15 +47,15 @@ func TestLimitsAreNamedFromTheRecord(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	backlog := func(s link.TrafficSockets) history.Event {
-		return link.NewTrafficBacklog(time.Second, map[link.Path]link.TrafficSockets{{From: "n1", To: "n2"}: s})
+	backlog := func(s link.Sockets) history.Event {
+		return link.NewBacklog(time.Second, map[link.Path]link.Sockets{{From: "n1", To: "n2"}: s})
 	}
-	full := backlog(link.TrafficSockets{FullBuffer: 128 << 10})
+	full := backlog(link.Sockets{FullBuffer: 128 << 10})
 	machine := map[string]string{
 		"tcp_send_buffer": "131072", "tcp_send_buffer_with_netem": "67108864", "name": "lab", "environment": "GOGC=400",
 	}
 	for want, events := range map[string][]history.Event{
-		"": {backlog(link.TrafficSockets{Unsent: 1 << 20})},
+		"": {backlog(link.Sockets{Unsent: 1 << 20})},
 		"TCP's send buffer of 128KiB may have limited this load; root gets 64MiB": {full, full},
 		"n2 never reached the limit that starve set on its memory": {
 			{Kind: resources.UnreachedKind, Subject: "n2", Detail: "memory"},

@@ -17,7 +17,7 @@ func (r *validator) checkClocks() {
 		r.recordDefect(Clocks, "they disagree: %s had returned %v before %s was called, which wrote that",
 			read, write.Call-read.Return, write)
 	}
-	reusesRevisions := len(r.eventsOf(history.Salvaged)) > 0 || DivergenceProven(r.plan, r.history)
+	reusesRevisions := len(r.eventsOf(history.Salvaged)) > 0 || isDivergenceProven(r.plan, r.history)
 	if len(r.history.Notices) > 0 && !reusesRevisions {
 		r.checkEarlyNotices()
 	}

@@ -9,10 +9,10 @@ import (
 // SplicedLog reports whether the change log was collected from several nodes whose data differs. Such a log is the
 // history of none of them. A real store that may compact has its log collected from all nodes during the load.
 func SplicedLog(p *plan.Plan, h *history.History) bool {
-	return p.CollectsDuringLoad() && !p.Simulated && DivergenceProven(p, h)
+	return p.CollectsDuringLoad() && !p.Simulated && isDivergenceProven(p, h)
 }
 
-// DivergenceProven reports whether nodes reported different hashes for one revision.
-func DivergenceProven(p *plan.Plan, h *history.History) bool {
+// isDivergenceProven reports whether nodes reported different hashes for one revision.
+func isDivergenceProven(p *plan.Plan, h *history.History) bool {
 	return check.Replicas(h, p.Setting.Nodes).Verdict == check.Invalid
 }

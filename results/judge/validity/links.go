@@ -160,7 +160,7 @@ func (r *validator) isPlannedPath(p link.Path) bool {
 
 // isHostQueue reports whether the path stands for the queue that --host-rate gives a host.
 func (r *validator) isHostQueue(p link.Path) bool {
-	return p.To == link.LimitOfAllPaths && r.plan.Options.HostRate > 0 && slices.Contains(hostNames(r.plan), p.From)
+	return p.To == link.AllPaths && r.plan.Options.HostRate > 0 && slices.Contains(hostNames(r.plan), p.From)
 }
 
 // checkTrafficTotal compares the fabric's totals with the sum of the per-path counters.

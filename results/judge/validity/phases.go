@@ -207,7 +207,7 @@ func strayField(e history.Event) string {
 
 // isNodeFault reports whether the state is a disk fault or another node fault that real nodes support.
 func isNodeFault(s history.State) bool {
-	return reckon.DiskKnown(string(s)) || strings.HasPrefix(string(s), reckon.LimitsPrefix) || s == history.State(reckon.LogUnread)
+	return reckon.IsDiskFault(string(s)) || strings.HasPrefix(string(s), reckon.LimitsPrefix) || s == history.State(reckon.LogUnread)
 }
 
 // isFaultTarget reports whether node faults can act on the name: a member, a server in its place, or the host of an
@@ -255,7 +255,7 @@ func (r *validator) hasValidSubject(e history.Event) bool {
 	case history.Compacted:
 		return r.isMember(e.Subject) && r.plan.Options.CompactEvery > 0
 	case history.Noise, history.Probed, history.Degraded, history.Restored, history.Unsettled, link.TrafficKind,
-		link.TrafficBacklogKind:
+		link.BacklogKind:
 		return e.Subject == ""
 	}
 	return false

@@ -88,7 +88,7 @@ func (r reading) unplannedDrops(l results.Links) float64 {
 	}
 	n := l.Overflow
 	for _, p := range l.Paths {
-		if _, to := p.Ends(); limited[p.Path] || to == link.LimitOfAllPaths {
+		if _, to := p.Ends(); limited[p.Path] || to == link.AllPaths {
 			n -= p.Overflow
 		}
 	}

@@ -52,13 +52,13 @@ var formats = []format{
 	{"csv", "a row for each operation", writeCSV},
 	{"parquet", "the same columns, compressed, for pandas, DuckDB, R", writeParquet},
 	{"etcd-robustness", "operations.json of a client report of etcd's robustness tests, for their validators: preload and load", func(w io.Writer, r Run) error {
-		return RobustnessWrite(w, func(do func(*history.Op) error) error { return r.each(do, history.Preload) })
+		return writeRobustness(w, func(do func(*history.Op) error) error { return r.each(do, history.Preload) })
 	}},
 	{"etcd-watches", "watch.json of the same report: the run's watch streams", func(w io.Writer, r Run) error {
 		if r.Notices == nil {
 			return nil
 		}
-		return RobustnessWriteWatches(w, r.Notices)
+		return writeRobustnessWatches(w, r.Notices)
 	}},
 	{"edn", "a Jepsen history: a line for each invocation and completion, in order of time, with the preload, without reads whose answer is not known", writeEDN},
 	{"openmetrics", "the nodes' metrics, latency, errors and faults over time, for Prometheus", writeOpenMetrics},

@@ -24,7 +24,7 @@ func written(t testing.TB) *bytes.Buffer {
 		t.Fatal(err)
 	}
 	b := &bytes.Buffer{}
-	if err := RobustnessWrite(b, func(do func(*history.Op) error) error {
+	if err := writeRobustness(b, func(do func(*history.Op) error) error {
 		for i := range h.Ops {
 			if err := do(&h.Ops[i]); err != nil {
 				return err

@@ -36,11 +36,11 @@ type (
 	}
 )
 
-// RobustnessWriteWatches writes watch.json of a client report, which the validators read beside
+// writeRobustnessWatches writes watch.json of a client report, which the validators read beside
 // operations.json: a watch for each time that a stream was opened. One that was to begin with the
 // next change has the revision at which the store confirmed that it did. each calls do with the
 // notices of the run.
-func RobustnessWriteWatches(w io.Writer, each func(do func(*history.Notice) error) error) error {
+func writeRobustnessWatches(w io.Writer, each func(do func(*history.Notice) error) error) error {
 	var all []*watchOperation
 	open := map[string]*watchOperation{}
 	err := each(func(n *history.Notice) error {

@@ -18,12 +18,12 @@ func (u Unfit) Error() string { return u.Err.Error() }
 // Unwrap returns what the format cannot express.
 func (u Unfit) Unwrap() error { return u.Err }
 
-// RobustnessWrite writes what the validators of etcd's robustness tests read. They want a store that
+// writeRobustness writes what the validators of etcd's robustness tests read. They want a store that
 // was empty at first, and see that by a read that found revision 1: reckon starts every store empty,
 // so that one is put before all others. Operations that certainly had no effect are left out, and
 // serializable reads, which their model does not have. So are final reads: by then reckon has asked
 // members, by writes of its own, whether they serve. each calls do with the operations of the run.
-func RobustnessWrite(w io.Writer, each func(do func(*history.Op) error) error) error {
+func writeRobustness(w io.Writer, each func(do func(*history.Op) error) error) error {
 	enc := json.NewEncoder(w)
 	enc.SetIndent("", "  ")
 	empty := operation{

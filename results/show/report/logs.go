@@ -46,7 +46,7 @@ func newLogExcerpt(logs *results.Logs, h *history.History, s results.Summary, al
 	}
 	e, anchors := new(logExcerpt), logAnchors(h.Events, loadStart, s)
 	quoted, from := quotedLines(all)
-	for line := range results.LogFold(logs.Lines(from, end)) {
+	for line := range results.FoldLogs(logs.Lines(from, end)) {
 		row := logRow{
 			Number: len(e.Rows) + e.Omitted, Time: line.Time(), Source: history.Printable(line.Source),
 			Level: line.Level, Text: line.Text(maxLogWidth), distance: distanceToNearest(anchors, line.At),

@@ -11,8 +11,8 @@ import (
 	"github.com/reckon-bench/reckon/results/show/canvas"
 )
 
-// drawingRecoveries returns the times to recover from all faults of the runs, sorted.
-func drawingRecoveries(runs []Run) (all []float64) {
+// recoveryTimes returns the times to recover from all faults of the runs, sorted.
+func recoveryTimes(runs []Run) (all []float64) {
 	for _, r := range runs {
 		all = append(all, r.Recoveries...)
 	}
@@ -25,7 +25,7 @@ func drawingRecoveries(runs []Run) (all []float64) {
 // which it did not recover. ok is false where there is nothing to draw.
 func ecdf(c *Comparison, cell *Cell, i int) (d drawing, ok bool) {
 	var (
-		sides  = [2][]float64{drawingRecoveries(cell.Runs[0]), drawingRecoveries(cell.Runs[1])}
+		sides  = [2][]float64{recoveryTimes(cell.Runs[0]), recoveryTimes(cell.Runs[1])}
 		both   = slices.Concat(finite(sides[0]), finite(sides[1]))
 		legend []canvas.Key
 	)

@@ -16,7 +16,7 @@ import (
 	"github.com/reckon-bench/reckon/results/show/canvas"
 )
 
-func drawingLoad(t testing.TB, paths ...string) Side {
+func loadSide(t testing.TB, paths ...string) Side {
 	t.Helper()
 	s, err := Load(paths)
 	if err != nil {
@@ -25,7 +25,7 @@ func drawingLoad(t testing.TB, paths ...string) Side {
 	return s
 }
 
-func drawingCompared(t testing.TB, a, b Side) *Comparison {
+func comparisonOf(t testing.TB, a, b Side) *Comparison {
 	t.Helper()
 	c, err := Compare(a, b, false)
 	if err != nil {
@@ -37,7 +37,7 @@ func drawingCompared(t testing.TB, a, b Side) *Comparison {
 // Every figure is there in every format, with its numbers, and the comparison names it.
 func TestFiguresAreWritten(t *testing.T) {
 	root := t.TempDir()
-	c := drawingCompared(t, drawingLoad(t, resultstest.ComparedMatrix(t, root, "a", "etcd", 0)...), drawingLoad(t, resultstest.ComparedMatrix(t, root, "b", "etcd-no-pre-vote", 3000)...))
+	c := comparisonOf(t, loadSide(t, resultstest.ComparedMatrix(t, root, "a", "etcd", 0)...), loadSide(t, resultstest.ComparedMatrix(t, root, "b", "etcd-no-pre-vote", 3000)...))
 	out := os.Getenv("RECKON_FIGURES") // to look at them
 	if out == "" {
 		out = t.TempDir()
@@ -74,9 +74,9 @@ func TestWideHeatMap(t *testing.T) {
 				}))
 			}
 		}
-		return drawingLoad(t, dirs...)
+		return loadSide(t, dirs...)
 	}
-	c := drawingCompared(t, of("a", "etcd"), of("b", "memory"))
+	c := comparisonOf(t, of("a", "etcd"), of("b", "memory"))
 	d, ok := heat(c, measure.TimeToRecover)
 	if !ok || len(d.rows) != 12 {
 		t.Fatalf("%d rows", len(d.rows))
@@ -115,8 +115,8 @@ func TestBoxesShowTheTable(t *testing.T) {
 		t.Errorf("mostly never: %+v", b)
 	}
 	root := t.TempDir()
-	c := drawingCompared(t, drawingLoad(t, resultstest.ComparedSide(t, root, "a", 6, func(int) resultstest.ComparedRun { return resultstest.ComparedLikeEtcd(rng, "etcd", 0) })),
-		drawingLoad(t, resultstest.ComparedSide(t, root, "b", 6, func(int) resultstest.ComparedRun {
+	c := comparisonOf(t, loadSide(t, resultstest.ComparedSide(t, root, "a", 6, func(int) resultstest.ComparedRun { return resultstest.ComparedLikeEtcd(rng, "etcd", 0) })),
+		loadSide(t, resultstest.ComparedSide(t, root, "b", 6, func(int) resultstest.ComparedRun {
 			return resultstest.ComparedRun{System: "memory", TTR: []float64{math.NaN()}}
 		})))
 	d := boxes(c, measure.TimeToRecover)[0]
@@ -170,7 +170,7 @@ func TestBoxesHaveRoom(t *testing.T) {
 func TestMissingCharactersAreNamedOnce(t *testing.T) {
 	root := t.TempDir()
 	a, b := resultstest.ComparedMatrix(t, root, "a", "etcd", 0), resultstest.ComparedMatrix(t, root, "b", "etcd-no-pre-vote", 3000)
-	c := drawingCompared(t, drawingLoad(t, a...), drawingLoad(t, b...))
+	c := comparisonOf(t, loadSide(t, a...), loadSide(t, b...))
 	c.A.Label, c.B.Label = "Δ", "遅"
 	before := len(c.Notes)
 	if err := WriteFigures(c, t.TempDir()); err != nil {

@@ -112,7 +112,7 @@ func (r Run) config() conditions.Config {
 // content returns a text that identifies what was in the flag's file.
 func (r Run) content(flag string) string {
 	recorded := strings.Join(r.plan.Flags[flag], " ")
-	if plan.IsWithheldMasked(flag, recorded) { // two files may differ only in a secret
+	if plan.IsMasked(flag, recorded) { // two files may differ only in a secret
 		recorded += r.plan.Origin.Files[flag].Name
 	}
 	return cmp.Or(recordedNotes.ReplaceAllString(recorded, "$1"), r.fileHash(flag))

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	reckonplan "github.com/reckon-bench/reckon/reckon/plan"
+	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/study/matrix"
 	"github.com/reckon-bench/reckon/results/study/matrix/index"
@@ -24,10 +24,10 @@ func nightOf(t *testing.T, name, keys string) *night {
 	cells, err := f.Cells()
 	w.must(err)
 	for _, cell := range cells {
-		plan := results.PlanFile{Format: results.CurrentFormat}
-		plan.Flags = reckonplan.Flags{"number-nodes": {"3"}}
-		maps.Copy(plan.Flags, cell.Flags)
-		w.write(filepath.Join(w.root, index.CellsDir, cell.Name), results.PlanName, plan)
+		file := results.PlanFile{Format: results.CurrentFormat}
+		file.Flags = plan.Flags{"number-nodes": {"3"}}
+		maps.Copy(file.Flags, cell.Flags)
+		w.write(filepath.Join(w.root, index.CellsDir, cell.Name), results.PlanName, file)
 	}
 	return newNight(w.root, &index.Index{File: name, Dimensions: matrix.Dimensions(cells), Cells: index.Cells(cells)})
 }

@@ -65,7 +65,7 @@ func (t Try) asCase() simplify.Case {
 	c.Words = plan.Words{System: t.Words[0], Topology: t.Words[1], Workload: t.Words[2], Fault: "none"}
 	maps.Copy(c.Flags, t.Flags)
 	if !t.Simulated {
-		c.Flags = plan.EtcdWithVerifyAll(c.Words.System, c.Flags)
+		c.Flags = plan.WithEtcdVerifyAll(c.Words.System, c.Flags)
 	}
 	var entries []string
 	for _, f := range t.Faults {

@@ -11,7 +11,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/reckon-bench/reckon/reckon"
-	reckonflags "github.com/reckon-bench/reckon/reckon/flags"
+	"github.com/reckon-bench/reckon/reckon/flags"
 	"github.com/reckon-bench/reckon/reckon/lib/seed"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/results/judge/measure"
@@ -86,7 +86,7 @@ func (c *Cell) ElectionTimeout() time.Duration {
 // RanWith takes the election timeout from the recorded flags of the cell's run, for a cell that is not planned.
 func (c *Cell) RanWith(recorded plan.Flags) error {
 	fs := pflag.NewFlagSet("run", pflag.ContinueOnError)
-	reckonflags.FailureTimeoutVar(fs, &c.election)
+	flags.FailureTimeoutVar(fs, &c.election)
 	for _, v := range recorded["failure-timeout"] {
 		if err := fs.Set("failure-timeout", v); err != nil {
 			return fmt.Errorf("cell %s: %w", c.Name, err)
@@ -132,18 +132,18 @@ func (c *Cell) Arguments() []string {
 
 // runFlags returns the flags that the cell's run is given, without its seed.
 func (c *Cell) runFlags() plan.Flags {
-	flags := plan.Flags{}
-	maps.Copy(flags, c.defaults)
-	maps.Copy(flags, c.Flags)
-	maps.Copy(flags, c.Readings.Flags)
-	if slices.Contains(flags[reckon.PlanVersionFlag], fmt.Sprint(reckon.FirstPlanVersion)) {
-		for _, name := range reckonflags.Accumulating { // only the last value counted
-			if n := len(flags[name]); n > 1 {
-				flags[name] = flags[name][n-1:]
+	given := plan.Flags{}
+	maps.Copy(given, c.defaults)
+	maps.Copy(given, c.Flags)
+	maps.Copy(given, c.Readings.Flags)
+	if slices.Contains(given[reckon.PlanVersionFlag], fmt.Sprint(reckon.FirstPlanVersion)) {
+		for _, name := range flags.Accumulating { // only the last value counted
+			if n := len(given[name]); n > 1 {
+				given[name] = given[name][n-1:]
 			}
 		}
 	}
-	return flags
+	return given
 }
 
 // Same reports whether both cells are the same run of the same file: the same words, flags, repeat,

@@ -46,7 +46,7 @@ type File struct {
 	// Simulated has the cells run in virtual time. It is set before Cells is called.
 	Simulated bool
 	// Secrets has the real values of the commands that Masked has masked.
-	Secrets plan.WithheldSecrets
+	Secrets plan.Secrets
 
 	unmaskedSum string // of the text before Masked
 

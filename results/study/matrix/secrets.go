@@ -39,19 +39,19 @@ func (f *File) Masked() (*File, error) {
 
 // IsFileOf reports whether this is the file of a matrix with that sum and those secrets. Earlier releases stored the
 // sum of the unmasked text.
-func (f *File) IsFileOf(sum string, secrets plan.WithheldSecrets) bool {
+func (f *File) IsFileOf(sum string, secrets plan.Secrets) bool {
 	return (sum == f.Sum() || (sum == f.unmaskedSum && sum != "")) && len(f.Secrets.Changed(secrets)) == 0
 }
 
 // maskCommands masks the secrets in the commands of a file, and wherever the file repeats them.
-func maskCommands(root *yaml.Node) plan.WithheldSecrets {
-	secrets := plan.WithheldSecrets{}
+func maskCommands(root *yaml.Node) plan.Secrets {
+	secrets := plan.Secrets{}
 	masks := map[string]string{} // by the command
 	eachNode(root, func(n *yaml.Node) {
 		for i := 0; n.Kind == yaml.MappingNode && i+1 < len(n.Content); i += 2 {
 			flag := n.Content[i].Value
 			eachNode(follow(n.Content[i+1]), func(v *yaml.Node) {
-				if command := follow(v).Value; plan.HasWithheldSecret(flag, command) {
+				if command := follow(v).Value; plan.HasSecret(flag, command) {
 					masks[command] = secrets.Mask(flag, command)
 				}
 			})
@@ -61,11 +61,11 @@ func maskCommands(root *yaml.Node) plan.WithheldSecrets {
 	for _, command := range slices.Backward(sortedKeys(masks)) { // a command precedes its own beginning
 		pairs = append(pairs, command, masks[command])
 	}
-	replacer, filter := strings.NewReplacer(pairs...), plan.NewWithheldFilter(secrets)
+	replacer, filter := strings.NewReplacer(pairs...), plan.NewSecretFilter(secrets)
 	eachNode(root, func(n *yaml.Node) {
 		n.Value = replacer.Replace(n.Value) // the label of a figure may have a command too
 		for _, comment := range []*string{&n.HeadComment, &n.LineComment, &n.FootComment} {
-			*comment = filter.Redact(plan.WithheldMaskLine(*comment))
+			*comment = filter.Redact(plan.MaskLine(*comment))
 		}
 	})
 	return secrets
@@ -80,8 +80,8 @@ func eachNode(n *yaml.Node, visit func(*yaml.Node)) {
 }
 
 // RunArguments is Arguments with the real secrets, for making the run. It also returns that run's Origin.Masks.
-func (c *Cell) RunArguments(secrets plan.WithheldSecrets) (args, masks []string, err error) {
+func (c *Cell) RunArguments(secrets plan.Secrets) (args, masks []string, err error) {
 	revealed := *c
 	revealed.Flags, err = secrets.Reveal(c.Flags)
-	return revealed.Arguments(), plan.WithheldNumbered(secrets.MaskFlags(c.Flags)), err
+	return revealed.Arguments(), plan.NumberedMasks(secrets.MaskFlags(c.Flags)), err
 }

@@ -118,7 +118,7 @@ type export struct {
 }
 
 // unpublished are the parts of a run that are never published.
-var unpublished = map[string]bool{results.ScratchDir: true, "pcap": true, plan.WithheldFile: true}
+var unpublished = map[string]bool{results.ScratchDir: true, "pcap": true, plan.PrivateFile: true}
 
 // run copies a run, or its page and what belongs to it.
 func (e export) run(dir string) error {

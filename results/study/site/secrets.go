@@ -15,10 +15,10 @@ import (
 
 // exposedSecrets returns the secrets that earlier releases recorded, and the paths of the runs and matrices that have
 // them.
-func exposedSecrets(x *archive.Index) (all []plan.WithheldSecrets, paths []string) {
+func exposedSecrets(x *archive.Index) (all []plan.Secrets, paths []string) {
 	for _, m := range x.Matrices {
 		text, _ := results.ReadRegular(filepath.Join(x.Root, m.Path, index.IndexFile)) // it was read for the list
-		if secrets := plan.WithheldInIndex(text); len(secrets) > 0 {
+		if secrets := plan.SecretsInIndex(text); len(secrets) > 0 {
 			all = append(all, secrets)
 			paths = append(paths, m.Path)
 		}
@@ -45,7 +45,7 @@ func redactSecrets(x *archive.Index, out string) error {
 	if len(secrets) == 0 {
 		return nil
 	}
-	filter := plan.NewWithheldFilter(secrets...)
+	filter := plan.NewSecretFilter(secrets...)
 	isExposed := map[string]bool{}
 	for _, path := range exposed {
 		isExposed[filepath.Join(out, runsDir, path)] = true
@@ -75,7 +75,7 @@ func redactSecrets(x *archive.Index, out string) error {
 }
 
 // redactFile masks the secrets in a file. A figure that had one loses its PDF and PNG files, which cannot be edited.
-func redactFile(path string, filter *plan.WithheldFilter) error {
+func redactFile(path string, filter *plan.SecretFilter) error {
 	redact := filter.Redact
 	switch filepath.Ext(path) {
 	case ".pdf", ".png":

@@ -163,7 +163,7 @@ func serveFile(w http.ResponseWriter, r *http.Request, name string, content io.R
 
 // open opens a regular file or directory of a run or matrix.
 func open(x *archive.Index, name string) (*os.File, fs.FileInfo, error) {
-	if !x.Has(name) || !fs.ValidPath(name) || path.Base(name) == plan.WithheldFile {
+	if !x.Has(name) || !fs.ValidPath(name) || path.Base(name) == plan.PrivateFile {
 		return nil, nil, fs.ErrNotExist
 	}
 	root, err := os.OpenRoot(x.Root)
@@ -187,7 +187,7 @@ func listing(w http.ResponseWriter, r *http.Request, f *os.File, name string) {
 	}
 	var names []string
 	for _, e := range entries {
-		if e.Name() == results.ScratchDir || e.Name() == plan.WithheldFile {
+		if e.Name() == results.ScratchDir || e.Name() == plan.PrivateFile {
 			continue
 		}
 		if e.IsDir() {

@@ -74,8 +74,8 @@ type PeerTransport struct {
 	logged  map[string]bool // hosts about which an error has been logged
 }
 
-// PeerListen begins to receive.
-func PeerListen(o PeerOptions) (*PeerTransport, error) {
+// listenForPeers begins to receive.
+func listenForPeers(o PeerOptions) (*PeerTransport, error) {
 	l, err := net.Listen("tcp", o.Listen)
 	if err != nil {
 		return nil, fmt.Errorf("listen for peers: %w", err)
@@ -246,7 +246,7 @@ func ReadPeerFrame(r io.Reader) ([]byte, error) {
 	return b, nil
 }
 
-// PeerAppendFrame appends a frame with the message.
-func PeerAppendFrame(b, message []byte) []byte {
+// appendPeerFrame appends a frame with the message.
+func appendPeerFrame(b, message []byte) []byte {
 	return append(binary.LittleEndian.AppendUint32(b, uint32(len(message))), message...)
 }

@@ -131,7 +131,7 @@ func (s *sender) watch(conn *watchedConn) {
 func (s *sender) write(conn net.Conn, batch [][]byte) bool {
 	var b []byte
 	for i, m := range batch {
-		b = PeerAppendFrame(b, m)
+		b = appendPeerFrame(b, m)
 		if i+1 < len(batch) && len(b) < 1<<20 {
 			continue
 		}

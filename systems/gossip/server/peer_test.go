@@ -19,7 +19,7 @@ import (
 func inbox(t *testing.T, listen string) (*PeerTransport, chan string) {
 	t.Helper()
 	got := make(chan string, 10_000)
-	tr, err := PeerListen(PeerOptions{Listen: listen, Logf: t.Logf, Receive: func(b []byte) error {
+	tr, err := listenForPeers(PeerOptions{Listen: listen, Logf: t.Logf, Receive: func(b []byte) error {
 		if string(b) == "poison" {
 			return errors.New("garbage")
 		}
@@ -93,7 +93,7 @@ func TestGarbage(t *testing.T) {
 	runtime.ReadMemStats(&before)
 	huge := binary.LittleEndian.AppendUint32([]byte(hello), 1<<31)
 	large := binary.LittleEndian.AppendUint32([]byte(hello), maxFrameBytes)
-	for _, sent := range [][]byte{[]byte("GET / HTTP/1.1\r\n\r\n"), huge, PeerAppendFrame([]byte(hello), nil), PeerAppendFrame([]byte(hello), []byte("poison"))} {
+	for _, sent := range [][]byte{[]byte("GET / HTTP/1.1\r\n\r\n"), huge, appendPeerFrame([]byte(hello), nil), appendPeerFrame([]byte(hello), []byte("poison"))} {
 		c, err := net.Dial("tcp", b.Addr().String())
 		if err != nil {
 			t.Fatal(err)
@@ -149,12 +149,12 @@ func TestNeverReads(t *testing.T) {
 
 // FuzzReadFrame: bytes are a frame, or an error.
 func FuzzReadFrame(f *testing.F) {
-	f.Add(PeerAppendFrame(nil, []byte("message")))
+	f.Add(appendPeerFrame(nil, []byte("message")))
 	f.Add([]byte{0, 0, 0, 0})
 	f.Add([]byte{255, 255, 255, 255, 1})
 	f.Fuzz(func(t *testing.T, b []byte) {
 		m, err := ReadPeerFrame(bytes.NewReader(b))
-		if err == nil && !bytes.HasPrefix(b, PeerAppendFrame(nil, m)) {
+		if err == nil && !bytes.HasPrefix(b, appendPeerFrame(nil, m)) {
 			t.Errorf("%x was read as %x", b, m)
 		}
 	})

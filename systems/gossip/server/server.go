@@ -64,7 +64,7 @@ func Start(o Options) (*Server, error) {
 	if err != nil {
 		return nil, err
 	}
-	if s.peers, err = PeerListen(PeerOptions{Listen: o.ListenPeer, Receive: s.receive, Logf: o.Logf}); err != nil {
+	if s.peers, err = listenForPeers(PeerOptions{Listen: o.ListenPeer, Receive: s.receive, Logf: o.Logf}); err != nil {
 		return nil, err
 	}
 	if s.listener, err = net.Listen("tcp", o.ListenClient); err != nil {

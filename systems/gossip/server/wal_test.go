@@ -50,7 +50,7 @@ func open(t *testing.T, o WALOptions) (*store, error) {
 	return s, nil
 }
 
-func walMust(t *testing.T, o WALOptions) *store {
+func mustOpen(t *testing.T, o WALOptions) *store {
 	t.Helper()
 	s, err := open(t, o)
 	if err != nil {
@@ -129,7 +129,7 @@ func TestKeeps(t *testing.T) {
 		o := WALOptions{Dir: filepath.Join(t.TempDir(), "data"), Cluster: 7, Durability: WALDurability(d), Compact: 20_000}
 		var want []string
 		for life := range 4 {
-			s := walMust(t, o)
+			s := mustOpen(t, o)
 			if got := s.wait(); !slices.Equal(got, want) {
 				t.Fatalf("%s: start %d found %d records, want %d", d, life, len(got), len(want))
 			}
@@ -166,7 +166,7 @@ func inMemory(t *testing.T) string {
 func TestTornTail(t *testing.T) {
 	dir := inMemory(t)
 	o := WALOptions{Dir: dir, Cluster: 7}
-	s := walMust(t, o)
+	s := mustOpen(t, o)
 	var want []string
 	var ends []int64
 	for i := range 8 {
@@ -189,7 +189,7 @@ func TestTornTail(t *testing.T) {
 			if junk != "" && cut < len(magic)+8 {
 				continue
 			}
-			s := walMust(t, o)
+			s := mustOpen(t, o)
 			n := 0
 			for n < len(ends) && ends[n] <= int64(cut) {
 				n++
@@ -200,7 +200,7 @@ func TestTornTail(t *testing.T) {
 			s.add("more")
 			s.wait()
 			s.close()
-			s = walMust(t, o)
+			s = mustOpen(t, o)
 			if got := s.wait(); !slices.Equal(got, append(slices.Clone(want[:n]), "more")) {
 				t.Fatalf("cut at %d: then read %q", cut, got)
 			}
@@ -234,7 +234,7 @@ func TestSegmentsEndOnDisk(t *testing.T) {
 func TestDamageIsAnError(t *testing.T) {
 	dir := t.TempDir()
 	o := WALOptions{Dir: dir, Cluster: 7, Compact: 500}
-	s := walMust(t, o)
+	s := mustOpen(t, o)
 	for i := range 100 {
 		s.add(fmt.Sprint("record ", i))
 		s.wait()
@@ -267,7 +267,7 @@ func TestDamageIsAnError(t *testing.T) {
 // TestRefuses: a directory of another cluster, another version, another program, or in use.
 func TestRefuses(t *testing.T) {
 	dir := t.TempDir()
-	s := walMust(t, WALOptions{Dir: dir, Cluster: 7})
+	s := mustOpen(t, WALOptions{Dir: dir, Cluster: 7})
 	if _, err := open(t, WALOptions{Dir: dir, Cluster: 7}); err == nil || !strings.Contains(err.Error(), "another process uses it") {
 		t.Errorf("in use: %v", err)
 	}
@@ -292,7 +292,7 @@ func TestRefuses(t *testing.T) {
 // writing goes on when there is.
 func TestDiskFull(t *testing.T) {
 	dir := t.TempDir()
-	s := walMust(t, WALOptions{Dir: dir, Cluster: 7})
+	s := mustOpen(t, WALOptions{Dir: dir, Cluster: 7})
 	s.add("before")
 	s.wait()
 	var old syscall.Rlimit
@@ -314,7 +314,7 @@ func TestDiskFull(t *testing.T) {
 		t.Errorf("%q, failed %d times", got, s.failed)
 	}
 	s.close()
-	if s = walMust(t, WALOptions{Dir: dir, Cluster: 7}); !slices.Equal(s.wait(), []string{"before", "after"}) {
+	if s = mustOpen(t, WALOptions{Dir: dir, Cluster: 7}); !slices.Equal(s.wait(), []string{"before", "after"}) {
 		t.Errorf("after a restart %q", s.wait())
 	}
 	s.close()

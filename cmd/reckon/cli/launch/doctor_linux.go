@@ -229,7 +229,7 @@ func inheritedFindings() []Finding {
 	_, send := resources.TCPBuffers()
 	buffers := "a connection's send buffer holds " + flags.Size(uint64(send))
 	return []Finding{cpu, {
-		What: "CUBIC", OK: !link.CongestionMissing(link.DefaultCongestion), Detail: "the default of --congestion-control",
+		What: "CUBIC", OK: !link.MissingCongestion(link.DefaultCongestion), Detail: "the default of --congestion-control",
 		Cost: "runs use the machine's congestion control", Mend: "sudo modprobe tcp_cubic",
 	}, {
 		What: "large TCP buffers", OK: send == resources.MaxBuffer, Detail: buffers,

@@ -29,7 +29,7 @@ import (
 const PreparedVariable = "RECKON_PREPARED"
 
 func init() {
-	reexec.Register(Role, Main)
+	reexec.Register(Role, runnerMain)
 	reexec.Register(judge.Role, judge.Main)
 	reexec.Register(DoctorRole, DoctorMain)
 }
@@ -40,7 +40,7 @@ func Ready(p *plan.Plan, lab bool) error { return ReadyForJobs(p, lab, 1) }
 
 // ReadyForJobs is Ready for that many runs at a time.
 func ReadyForJobs(p *plan.Plan, lab bool, jobs int) error {
-	if _, err := (plan.WithheldSecrets{}).Reveal(p.Flags); err != nil { // the command was copied from a result
+	if _, err := (plan.Secrets{}).Reveal(p.Flags); err != nil { // the command was copied from a result
 		return fmt.Errorf("%w; put it in place of its mask", err)
 	}
 	if err := cmp.Or(inheritImport(p), CheckLinks(p)); err != nil {

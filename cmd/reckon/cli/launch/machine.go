@@ -46,11 +46,11 @@ func Allowed(p *plan.Plan) error {
 // without the default only gets a warning in the result.
 func CheckCongestionControl(p *plan.Plan) error {
 	name := p.Options.CongestionControl
-	if !slices.Contains(p.Given, link.CongestionFlag) || !link.CongestionMissing(name) {
+	if !slices.Contains(p.Given, link.CongestionFlag) || !link.MissingCongestion(name) {
 		return nil
 	}
 	return fmt.Errorf("--%s %s: the kernel does not have it; use one of %s, or load it with sudo modprobe tcp_%[2]s",
-		link.CongestionFlag, name, strings.Join(append(link.CongestionLoaded(), link.CongestionHost), ", "))
+		link.CongestionFlag, name, strings.Join(append(link.LoadedCongestion(), link.CongestionHost), ", "))
 }
 
 // reexecAsRoot prints the reason and replaces this process by the same command, run as root. It returns only on failure.

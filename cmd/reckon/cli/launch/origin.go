@@ -76,7 +76,7 @@ func CompleteOrigin(o plan.Origin, fs *pflag.FlagSet) plan.Origin {
 	}
 	public, secret := flags.Opened()
 	for flag, file := range files {
-		if plan.HasWithheldSecret(flag, fs.Lookup(flag).Value.String()) {
+		if plan.HasSecret(flag, fs.Lookup(flag).Value.String()) {
 			secret = append(secret, file.Name)
 		}
 	}

@@ -35,14 +35,14 @@ const (
 // forwarding the results produces garbage.
 const runnerGC = 400
 
-// Main is the first process of the private tree.
-func Main() {
+// runnerMain is the first process of the private tree.
+func runnerMain() {
 	debug.SetGCPercent(runnerGC)
 	proc.EaseMonitor()
 	// PID 1 of a namespace gets only the signals that it handles, and none of those may end it.
 	interrupts := make(chan os.Signal, 2)
 	signal.Notify(interrupts, proc.Interrupts()...)
-	filter := plan.NewWithheldFilter(results.ReadSecrets(os.Args[1])) // messages quote what programs have printed
+	filter := plan.NewSecretFilter(results.ReadSecrets(os.Args[1])) // messages quote what programs have printed
 	err := runPlan(os.Args[1], filter, interrupts)
 	if err == nil {
 		return
@@ -65,7 +65,7 @@ func Forbidden(err error) bool {
 	return errors.Is(err, host.ErrNotPermitted) || errors.Is(err, netem.ErrUnavailable)
 }
 
-func runPlan(path string, filter *plan.WithheldFilter, interrupts <-chan os.Signal) error {
+func runPlan(path string, filter *plan.SecretFilter, interrupts <-chan os.Signal) error {
 	resources.AttachCommand()
 	if err := host.Settle(); err != nil {
 		return err

@@ -61,7 +61,7 @@ func Claim(location string, command []string, shard matrix.Shard) (unlock func()
 }
 
 func claimLocked(location string, command []string) error {
-	secrets := plan.WithheldSecrets{}
+	secrets := plan.Secrets{}
 	text := "reckon " + strings.Join(secrets.MaskArguments(command), " ") + "\n"
 	unmasked := "reckon " + strings.Join(command, " ") + "\n" // as earlier releases wrote it
 	path := filepath.Join(location, commandFile)
@@ -82,7 +82,7 @@ func claimLocked(location string, command []string) error {
 
 // CheckSameSecrets returns an error if the runs in the location were made with other secrets. What looks like one may
 // decide what a program does, as in --shard-key.
-func CheckSameSecrets(location string, secrets plan.WithheldSecrets) error {
+func CheckSameSecrets(location string, secrets plan.Secrets) error {
 	if flags := secrets.Changed(results.ReadSecrets(location)); len(flags) > 0 {
 		return fmt.Errorf("--result-location %s: its runs had another secret in --%s; choose another directory",
 			location, flags[0])

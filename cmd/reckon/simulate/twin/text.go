@@ -8,8 +8,8 @@ import (
 	"github.com/reckon-bench/reckon/reckon/lib/human"
 )
 
-// Print writes the table that people read: a line a measure, with the interval of each real quantile.
-func Print(out io.Writer, rows []Row) {
+// printAgreement writes the table that people read: a line a measure, with the interval of each real quantile.
+func printAgreement(out io.Writer, rows []Row) {
 	w := human.LeftColumns(out)
 	fmt.Fprintf(w, "\tsimulated\t\treal, with %.0f %% intervals\t\t\n", 100*Certain)
 	fmt.Fprintf(w, "\tmedian\tp90\tmedian\tp90\tmedian\tp90\n")

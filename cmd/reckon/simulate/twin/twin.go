@@ -168,7 +168,7 @@ func (o *Options) conclude(p *plan.Plan, simulated, measured []results.Summary, 
 		"as in the real runs before the fault\n\n",
 		p.Words, realTally, simulatedTally, m.Flush.Round(10*time.Microsecond), m.Wait.Round(10*time.Microsecond))
 	rows, together := Compare(simulated, measured, float64(p.Setting.ElectionTimeout.Milliseconds())/10)
-	Print(os.Stdout, rows)
+	printAgreement(os.Stdout, rows)
 	if err := o.writeTSV(rows); err != nil {
 		return cli.HarnessError(err)
 	}

@@ -74,7 +74,7 @@ func TestPrint(t *testing.T) {
 	for range 2 {
 		rows, _ := Compare(runs(200, 1000, 0, 1), real, 50)
 		var b strings.Builder
-		Print(&b, rows)
+		printAgreement(&b, rows)
 		if first == "" {
 			first = b.String()
 		}

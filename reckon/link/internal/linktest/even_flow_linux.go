@@ -151,7 +151,7 @@ func (e evenFlow) run(bulk, timed *flow, share float64) (r flowResult) {
 func (e evenFlow) queueDrops(l *Lab) int {
 	p := there
 	if e.ofHost {
-		p.To = link.LimitOfAllPaths
+		p.To = link.AllPaths
 	}
 	return int(l.counters()[p].Overflow)
 }

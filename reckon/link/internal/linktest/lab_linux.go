@@ -40,7 +40,7 @@ func (l *Lab) start(seed uint64, n int) {
 	ports := make([]host.Port, n)
 	for i, h := range l.hosts {
 		ports[i] = h.Port()
-		if !link.CongestionMissing(link.DefaultCongestion) { // as in a run
+		if !link.MissingCongestion(link.DefaultCongestion) { // as in a run
 			l.must("set the congestion control", h.SetCongestionControl(link.DefaultCongestion))
 		}
 	}

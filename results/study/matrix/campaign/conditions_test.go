@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	reckonplan "github.com/reckon-bench/reckon/reckon/plan"
+	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/study/matrix"
 	"github.com/reckon-bench/reckon/results/study/matrix/index"
@@ -18,12 +18,12 @@ import (
 func notesAfter(t *testing.T, d *Dir, edit func(*index.Cell, *results.PlanFile, *results.Summary)) string {
 	t.Helper()
 	must(t, d.Run(t.Context(), Options{Jobs: 1, Start: func(_ context.Context, c *index.Cell, dir, _ string) Exit {
-		s, plan := invented(c), results.PlanFile{Words: c.Words, Seed: c.Seed, Flags: c.Plan().Flags}
+		s, file := invented(c), results.PlanFile{Words: c.Words, Seed: c.Seed, Flags: c.Plan().Flags}
 		s.Verdict, s.Harness, s.LoadEnd, s.Throughput.Offered = results.StatusValid, nil, 9, 100
-		edit(c, &plan, &s)
+		edit(c, &file, &s)
 		run, err := results.Create(dir)
 		must(t, err)
-		must(t, run.WritePlan(plan))
+		must(t, run.WritePlan(file))
 		must(t, run.WriteSummary(s))
 		must(t, os.WriteFile(run.Path("report.html"), nil, 0o666))
 		return Exit{}
@@ -81,10 +81,10 @@ func TestRevisionSimulatesOlderCellsOfAMixedMatrixAgain(t *testing.T) {
 			return f, cells
 		}
 		withOlder := func(n int) func(*index.Cell, *results.PlanFile, *results.Summary) {
-			return func(c *index.Cell, plan *results.PlanFile, s *results.Summary) {
-				plan.Backend, s.Links.Backend = results.Simulated, results.Simulated
+			return func(c *index.Cell, file *results.PlanFile, s *results.Summary) {
+				file.Backend, s.Links.Backend = results.Simulated, results.Simulated
 				if c.Repeat > n {
-					plan.Versions = map[string]string{reckonplan.SimVersionKey: fmt.Sprint(reckonplan.SimVersion)}
+					file.Versions = map[string]string{plan.SimVersionKey: fmt.Sprint(plan.SimVersion)}
 				}
 			}
 		}
@@ -117,10 +117,10 @@ func TestRevisionRunsOlderLeaseCellsOfAMixedMatrixAgain(t *testing.T) {
 		f, cells := parsed(t, text)
 		d, err := Create(filepath.Join(t.TempDir(), "m"), f, cells, matrix.Shard{}, "test")
 		must(t, err)
-		notes := notesAfter(t, d, func(c *index.Cell, plan *results.PlanFile, _ *results.Summary) {
-			plan.LoadVersion = 3
+		notes := notesAfter(t, d, func(c *index.Cell, file *results.PlanFile, _ *results.Summary) {
+			file.LoadVersion = 3
 			if c.Repeat <= tc.older {
-				plan.LoadVersion = 2
+				file.LoadVersion = 2
 			}
 		})
 		warns := strings.Contains(notes, "load of leases") && strings.Contains(notes, "To run the older cells again")

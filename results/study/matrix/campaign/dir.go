@@ -26,7 +26,7 @@ import (
 	"strings"
 	"time"
 
-	machinefiles "github.com/reckon-bench/reckon/reckon/machine/files"
+	"github.com/reckon-bench/reckon/reckon/machine/files"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/study/matrix"
 	"github.com/reckon-bench/reckon/results/study/matrix/index"
@@ -210,13 +210,13 @@ func (d *Dir) Write() error {
 		return err
 	}
 	d.readFigures()
-	var files []report.File
+	var pages []report.File
 	if r := drill.ReportOf(d.path, d.Index); r != nil {
-		files = report.DrillFiles(r)
+		pages = report.DrillFiles(r)
 	} else {
-		files = report.Files(report.NewTable(d.Index, d.file.Figures(), d.path))
+		pages = report.Files(report.NewTable(d.Index, d.file.Figures(), d.path))
 	}
-	for _, f := range files {
+	for _, f := range pages {
 		b, err := f.Render(d.Index)
 		if err == nil {
 			err = results.WriteFile(d.Path(f.Name), b)
@@ -225,7 +225,7 @@ func (d *Dir) Write() error {
 			return fmt.Errorf("write %s: %w", f.Name, err)
 		}
 	}
-	return machinefiles.GiveToOwner(d.made, filepath.Dir(d.made))
+	return files.GiveToOwner(d.made, filepath.Dir(d.made))
 }
 
 // maxDrawingBytes bounds the figures that the page embeds beside the overview. It links to all of them.

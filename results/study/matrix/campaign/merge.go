@@ -119,8 +119,8 @@ func (d *Dir) Renamed(path string) (err error) {
 }
 
 // joinSecrets returns the secrets of those shards that have their private file.
-func joinSecrets(shards []*Dir) (plan.WithheldSecrets, error) {
-	all := plan.WithheldSecrets{}
+func joinSecrets(shards []*Dir) (plan.Secrets, error) {
+	all := plan.Secrets{}
 	for _, s := range shards {
 		secrets := results.ReadSecrets(s.path)
 		if flags := all.Changed(secrets); len(flags) > 0 {
@@ -339,7 +339,7 @@ func (d *Dir) copyRun(s *Dir, c *matrix.Cell) error {
 // copyRuns copies a run, or a directory of runs, without private data. Another user's private hashes cannot be read,
 // which is no error.
 func copyRuns(to, from string) error {
-	isPrivate := func(path string) bool { return results.IsPrivate(path) || filepath.Base(path) == plan.WithheldFile }
+	isPrivate := func(path string) bool { return results.IsPrivate(path) || filepath.Base(path) == plan.PrivateFile }
 	if err := files.Copy(to, from, isPrivate); err != nil {
 		return err
 	}

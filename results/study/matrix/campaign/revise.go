@@ -147,7 +147,7 @@ func (d *Dir) formerCells(basis *matrix.Basis) (all []*formerCell, err error) {
 	}
 	var toPlan []*matrix.Cell
 	for _, in := range dirs {
-		exposed := plan.WithheldSecrets{} // an earlier release stored them unmasked
+		exposed := plan.Secrets{} // an earlier release stored them unmasked
 		for _, c := range in.Index.Cells {
 			if !filepath.IsLocal(c.Name) || filepath.Base(c.Name) != c.Name {
 				return nil, fmt.Errorf("the index of %s has a cell named %q", in, c.Name)
@@ -196,7 +196,7 @@ func configuration(c *matrix.Cell) string {
 
 // withOneSimulator leaves out the runs of older simulators, if the former runs mix versions.
 func withOneSimulator(former []*formerCell) []*formerCell {
-	versionOf := func(c *formerCell) int { return plan.SimVersionRecorded(c.run.Versions) }
+	versionOf := func(c *formerCell) int { return plan.RecordedSimVersion(c.run.Versions) }
 	versions := map[int]bool{}
 	for _, c := range former {
 		if c.run != nil && c.Simulated {

@@ -36,7 +36,7 @@ func TestMergeMovesOldHashesOfSecretsToPrivateFiles(t *testing.T) {
 	}
 	must(t, filepath.WalkDir(merged.Path(), func(path string, entry fs.DirEntry, err error) error {
 		text, _ := os.ReadFile(path) // a directory has none
-		if got, want := strings.Contains(string(text), secret), entry.Name() == plan.WithheldFile; got != want {
+		if got, want := strings.Contains(string(text), secret), entry.Name() == plan.PrivateFile; got != want {
 			t.Errorf("%s has the hash: got %t, want %t", path, got, want)
 		}
 		return err

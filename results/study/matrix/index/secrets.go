@@ -19,7 +19,7 @@ func (x *Index) allCells() []*matrix.Cell {
 
 // ExposesSecrets reports whether an earlier release has stored secrets in the cells' flags.
 func (x *Index) ExposesSecrets() bool {
-	secrets := plan.WithheldSecrets{}
+	secrets := plan.Secrets{}
 	for _, c := range x.Cells {
 		secrets.MaskFlags(c.Flags)
 	}
@@ -31,13 +31,13 @@ func (x *Index) MaskSecrets() {
 	if !x.ExposesSecrets() {
 		return
 	}
-	secrets, cells := plan.WithheldSecrets{}, x.allCells()
+	secrets, cells := plan.Secrets{}, x.allCells()
 	for _, c := range cells {
 		c.Flags = secrets.MaskFlags(c.Flags)
 	}
 	x.Dimensions = matrix.Dimensions(cells)
 	if x.Baseline != nil {
-		filter := plan.NewWithheldFilter(secrets)
+		filter := plan.NewSecretFilter(secrets)
 		for i, c := range x.Baseline.Changes {
 			x.Baseline.Changes[i].Configuration = filter.RedactNamed(c.Configuration)
 		}

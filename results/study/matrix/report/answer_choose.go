@@ -29,8 +29,8 @@ const appExits = "app exits"
 // Stall names the workers' longest stall.
 const Stall = "stall"
 
-// matrixtableOptional has the measures that a narrow terminal leaves out, in that order.
-var matrixtableOptional = []string{
+// optionalMeasures has the measures that a narrow terminal leaves out, in that order.
+var optionalMeasures = []string{
 	plotspec.Throughput, measure.LeaderChanges, measure.Downtime, measure.PassedPasses, measure.Errors,
 	measure.MissedSLO,
 }
@@ -69,7 +69,7 @@ func chooseMeasures(x *index.Index, figures []plotspec.Spec, dir string) ([]Meas
 	closedLoop := slices.ContainsFunc(x.Cells, isClosedLoop)
 	for i := named; i < len(ch.chosen); i++ {
 		m := &ch.chosen[i]
-		m.Optional = slices.Contains(matrixtableOptional, m.Called()) && !(closedLoop && m.Name == plotspec.Throughput)
+		m.Optional = slices.Contains(optionalMeasures, m.Called()) && !(closedLoop && m.Name == plotspec.Throughput)
 	}
 	ch.addNamed(ofApplication...)
 	for _, name := range violations {

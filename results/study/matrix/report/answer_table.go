@@ -220,7 +220,7 @@ func (t *Table) ColumnOf(name string) (c Column) {
 
 // Narrow removes optional columns until the table fits the width, and returns their headings.
 func (t *Table) Narrow(width, columnGap int) (removed []string) {
-	for _, name := range matrixtableOptional {
+	for _, name := range optionalMeasures {
 		needed := -columnGap
 		for _, c := range t.Columns {
 			byWidth := func(a, b string) int { return runewidth.StringWidth(a) - runewidth.StringWidth(b) }

@@ -103,14 +103,14 @@ func AppendStarts(b []byte, ids []uint64, of func(id uint64) []Start) []byte {
 
 // The sizes of the shortest encodings.
 const (
-	startsMinMemberBytes = 9
-	minStartBytes        = 10
+	minStartsBytes = 9
+	minStartBytes  = 10
 )
 
 // ReadStarts reads what AppendAll wrote.
 func ReadStarts(r *codec.Reader) map[uint64][]Start {
 	seen := map[uint64][]Start{}
-	for range r.Count(startsMinMemberBytes) {
+	for range r.Count(minStartsBytes) {
 		id := r.Uint64()
 		for range r.Count(minStartBytes) {
 			seen[id] = append(seen[id], ReadStart(r))

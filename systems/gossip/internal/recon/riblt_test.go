@@ -90,13 +90,13 @@ func FuzzDecode(f *testing.F) {
 // difference without end.
 func FuzzParse(f *testing.F) {
 	f.Add([]byte{1, 2, 3}, uint8(0))
-	f.Add(IBLTAppend(nil, []IBLTSymbol{{1, 2, 3}, {4, 5, -6}}, 0, 10), uint8(10))
+	f.Add(appendIBLT(nil, []IBLTSymbol{{1, 2, 3}, {4, 5, -6}}, 0, 10), uint8(10))
 	f.Fuzz(func(t *testing.T, b []byte, n uint8) {
 		symbols, err := ParseIBLT(b, 0, int64(n))
 		if err != nil {
 			return
 		}
-		again, err := ParseIBLT(IBLTAppend(nil, symbols, 0, int64(n)), 0, int64(n))
+		again, err := ParseIBLT(appendIBLT(nil, symbols, 0, int64(n)), 0, int64(n))
 		if err != nil || !slices.Equal(again, symbols) {
 			t.Fatalf("%v became %v, %v", symbols, again, err)
 		}

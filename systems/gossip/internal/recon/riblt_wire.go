@@ -9,9 +9,9 @@ import (
 // ErrIBLTMalformed means that bytes are not symbols as Append writes them.
 var ErrIBLTMalformed = errors.New("malformed coded symbols")
 
-// IBLTAppend appends symbols from the first-th on to b: id and checksum in 12 bytes, and the count as
+// appendIBLT appends symbols from the first-th on to b: id and checksum in 12 bytes, and the count as
 // its difference from what is expected of a set of n ids, which mostly takes one byte more.
-func IBLTAppend(b []byte, symbols []IBLTSymbol, first int, n int64) []byte {
+func appendIBLT(b []byte, symbols []IBLTSymbol, first int, n int64) []byte {
 	for k, s := range symbols {
 		b = binary.LittleEndian.AppendUint64(b, s.ID)
 		b = binary.LittleEndian.AppendUint32(b, s.Check)

@@ -72,7 +72,7 @@ func (v *symbolView) Answer(query []byte) ([]byte, error) {
 	first = min(first, uint64(v.sketch.Len()))
 	symbols := v.sketch.Symbols(int(first), int(min(n, answerSymbols)))
 	b := codec.AppendUint(nil, uint64(v.count))
-	return IBLTAppend(b, symbols, int(first), v.count), nil
+	return appendIBLT(b, symbols, int(first), v.count), nil
 }
 
 type symbolFinder struct {
