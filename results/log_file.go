@@ -44,7 +44,7 @@ func (l *Logs) rawLines(source string) iter.Seq2[int64, []byte] {
 func (l *Logs) fileLines(source, substring string) iter.Seq[LogLine] {
 	return func(yield func(LogLine) bool) {
 		var times arrivals
-		f, err := OpenRegular(l.dir.Path(LogsDir, source+LogTimesSuffix))
+		f, err := OpenRegular(l.dir.Path(LogsDir, source+logTimesSuffix))
 		hasArrivals := err == nil
 		if hasArrivals {
 			defer f.Close()

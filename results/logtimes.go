@@ -9,8 +9,8 @@ import (
 	"github.com/reckon-bench/reckon/reckon"
 )
 
-// LogTimesSuffix ends the name of the file beside a log that says when its bytes arrived.
-const LogTimesSuffix = ".times"
+// logTimesSuffix ends the name of the file beside a log that says when its bytes arrived.
+const logTimesSuffix = ".times"
 
 var _ reckon.LogTimer = (*Dir)(nil)
 
@@ -20,7 +20,7 @@ func (d *Dir) LogTimes(name string) (times io.WriteCloser, logSize int64, err er
 	if err := cmp.Or(checkFileName(name), err); err != nil {
 		return nil, 0, fmt.Errorf("open log: %w", err)
 	}
-	f, err := os.OpenFile(d.Path(LogsDir, name+LogTimesSuffix), os.O_CREATE|os.O_WRONLY|os.O_APPEND, 0o666)
+	f, err := os.OpenFile(d.Path(LogsDir, name+logTimesSuffix), os.O_CREATE|os.O_WRONLY|os.O_APPEND, 0o666)
 	if err != nil {
 		return nil, 0, fmt.Errorf("open log: %w", err)
 	}

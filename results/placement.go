@@ -13,14 +13,14 @@ import (
 
 // describeMachine describes this machine, with the CPUs and file systems that the plan's nodes get to themselves.
 func describeMachine(p *plan.Plan, dir string) map[string]string {
-	m := ThisMachine(dir)
+	m := thisMachine(dir)
 	if p.Simulated {
 		return m
 	}
 	describeInherited(m, p)
 	for i, parent := range p.Options.NodeDirList() {
 		if path, err := filepath.Abs(parent); err == nil && i < len(p.Members) {
-			m[p.Members[i].Name+"_file_system"] = ThisMachine(path)["file_system"]
+			m[p.Members[i].Name+"_file_system"] = thisMachine(path)["file_system"]
 		}
 	}
 	if p.Options.NodeCPUs == 0 {

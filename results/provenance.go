@@ -41,8 +41,8 @@ func ThisVersions() map[string]string {
 	return v
 }
 
-// ThisMachine describes this machine, with the file system that holds dir.
-func ThisMachine(dir string) map[string]string {
+// thisMachine describes this machine, with the file system that holds dir.
+func thisMachine(dir string) map[string]string {
 	m := map[string]string{
 		"processors": fmt.Sprintf("%d", runtime.NumCPU()), "architecture": runtime.GOOS + "/" + runtime.GOARCH,
 		"user": "an ordinary user",

@@ -38,7 +38,7 @@ func (c *answerConfig) dialOptions(client string, record func(line []byte)) []gr
 	if c == nil {
 		return nil
 	}
-	w := Witness{Client: client, Nodes: c.Nodes, Now: clock.NewMonotonic(c.Epoch).Now, Record: record}
+	w := witness{Client: client, Nodes: c.Nodes, Now: clock.NewMonotonic(c.Epoch).Now, Record: record}
 	return w.DialOptions()
 }
 

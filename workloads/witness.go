@@ -19,8 +19,8 @@ import (
 
 // This file records what etcd answers to a client, through gRPC interceptors. Package answers checks the record.
 
-// A Witness records the answers to one client. It sees every attempt of a request, and ignores those that fail.
-type Witness struct {
+// A witness records the answers to one client. It sees every attempt of a request, and ignores those that fail.
+type witness struct {
 	Client string
 	Nodes  map[netip.Addr]string // their names
 	Now    func() time.Duration
@@ -29,12 +29,12 @@ type Witness struct {
 }
 
 // DialOptions returns the options that make a connection report to the witness.
-func (w *Witness) DialOptions() []grpc.DialOption {
+func (w *witness) DialOptions() []grpc.DialOption {
 	return []grpc.DialOption{grpc.WithChainUnaryInterceptor(w.unary), grpc.WithChainStreamInterceptor(w.stream)}
 }
 
 // record completes the answer and records it. from may be nil.
-func (w *Witness) record(a answers.Answer, from *peer.Peer) {
+func (w *witness) record(a answers.Answer, from *peer.Peer) {
 	a.Client = w.Client
 	a.Return = w.Now()
 	if from != nil && from.Addr != nil {
@@ -44,7 +44,7 @@ func (w *Witness) record(a answers.Answer, from *peer.Peer) {
 	w.Record(a.Line())
 }
 
-func (w *Witness) unary(
+func (w *witness) unary(
 	ctx context.Context, method string, request, response any, cc *grpc.ClientConn, invoke grpc.UnaryInvoker,
 	options ...grpc.CallOption,
 ) error {
@@ -163,7 +163,7 @@ func keyOf(kv *mvccpb.KeyValue) answers.Key {
 	}}
 }
 
-func (w *Witness) stream(
+func (w *witness) stream(
 	ctx context.Context, desc *grpc.StreamDesc, cc *grpc.ClientConn, method string, open grpc.Streamer,
 	options ...grpc.CallOption,
 ) (grpc.ClientStream, error) {
@@ -179,7 +179,7 @@ func (w *Witness) stream(
 // for workers, which open a stream for each, and otherwise only makes the check more lenient.
 type stream struct {
 	grpc.ClientStream
-	witness *Witness
+	witness *witness
 	opened  time.Duration
 
 	mu        sync.Mutex

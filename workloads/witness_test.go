@@ -20,10 +20,10 @@ import (
 var n2 = &peer.Peer{Addr: &net.TCPAddr{IP: net.IPv4(10, 0, 0, 2).To4(), Port: 2379}}
 
 // newWitness returns a witness whose clock counts its readings, and the lines that it records.
-func newWitness() (*Witness, *strings.Builder) {
+func newWitness() (*witness, *strings.Builder) {
 	var lines strings.Builder
 	var now time.Duration
-	return &Witness{
+	return &witness{
 		Client: "c1", Nodes: map[netip.Addr]string{netip.MustParseAddr("10.0.0.2"): "n2"},
 		Now:    func() time.Duration { now++; return now },
 		Record: func(line []byte) { lines.Write(line) },

@@ -16,14 +16,14 @@ const (
 	// ScratchName names the directory in a run's scratch that has the traces. A run from a user's snapshot has its
 	// record there too, so that it is removed with the nodes' data.
 	ScratchName = "traces"
-	// MaxRecordBytes bounds a record before compression.
-	MaxRecordBytes = 128 << 20
+	// maxRecordBytes bounds a record before compression.
+	maxRecordBytes = 128 << 20
 
 	recordFormat = 1
 )
 
 // ErrIncomplete is the error of a record that ends before the rules were judged.
-var ErrIncomplete = fmt.Errorf("it was cut off, or reached its limit of %d MiB", MaxRecordBytes>>20)
+var ErrIncomplete = fmt.Errorf("it was cut off, or reached its limit of %d MiB", maxRecordBytes>>20)
 
 type recordHeader struct {
 	Format int `json:"format"`
@@ -35,7 +35,7 @@ type recordLine struct {
 	Stored *storedSnapshot `json:"snapshot,omitzero"`
 }
 
-// A Recorder writes a tracker's inputs. It leaves out all from the first one that exceeds MaxRecordBytes.
+// A Recorder writes a tracker's inputs. It leaves out all from the first one that exceeds maxRecordBytes.
 type Recorder struct {
 	out      *gzip.Writer
 	room     int
@@ -44,7 +44,7 @@ type Recorder struct {
 
 // NewRecorder begins a record.
 func NewRecorder(w io.Writer, c Config) *Recorder {
-	r := &Recorder{out: gzip.NewWriter(w), room: MaxRecordBytes}
+	r := &Recorder{out: gzip.NewWriter(w), room: maxRecordBytes}
 	r.writeLine(recordHeader{recordFormat, c})
 	return r
 }
@@ -98,7 +98,7 @@ func ReadRecord(record io.Reader, begin func(Config), add func(Input)) error {
 }
 
 func readLines(text io.Reader, begin func(Config), add func(Input)) error {
-	lines := bufio.NewReader(io.LimitReader(text, MaxRecordBytes))
+	lines := bufio.NewReader(io.LimitReader(text, maxRecordBytes))
 	decode := func(v any) error {
 		line, err := lines.ReadBytes('\n')
 		if err != nil {

@@ -53,20 +53,20 @@ func (r GuestRegion) converse() {
 			status, err = r.answer(line)
 		}
 		if err != nil {
-			r.putText(GuestComplaints, fmt.Appendln(nil, "lab:", err))
+			r.putText(guestComplaints, fmt.Appendln(nil, "lab:", err))
 		}
 		r.set(answered, uint64(status)+1)
 		awaitHost()
 	}
 	if err := freeze(false); err != nil {
-		r.putText(GuestStderr, fmt.Appendln(nil, "lab:", err))
+		r.putText(guestStderr, fmt.Appendln(nil, "lab:", err))
 	}
 }
 
 func (r GuestRegion) answer(line string) (status int, err error) {
 	cmd := exec.Command("/bin/sh", "-c", line)
-	cmd.Dir = GuestOut
-	cmd.Stdout, cmd.Stderr = &stream{GuestRegion: r, number: GuestAnswers}, &stream{GuestRegion: r, number: GuestComplaints}
+	cmd.Dir = guestOut
+	cmd.Stdout, cmd.Stderr = &stream{GuestRegion: r, number: guestAnswers}, &stream{GuestRegion: r, number: guestComplaints}
 	var exit *exec.ExitError
 	if err := r.within(GuestPatience, cmd); err != nil && !errors.As(err, &exit) {
 		return lost, err
@@ -84,7 +84,7 @@ func (r GuestRegion) within(limit time.Duration, cmd *exec.Cmd) error {
 		return err
 	}
 	end := time.AfterFunc(limit, func() {
-		fmt.Fprintf(&stream{GuestRegion: r, number: GuestComplaints}, "lab: the command is killed after %v of the machine's time\n", limit)
+		fmt.Fprintf(&stream{GuestRegion: r, number: guestComplaints}, "lab: the command is killed after %v of the machine's time\n", limit)
 		_ = unix.Kill(-cmd.Process.Pid, unix.SIGKILL) // it may have ended by now
 	})
 	defer end.Stop()

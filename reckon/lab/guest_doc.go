@@ -10,5 +10,5 @@ const GuestRole = "/lab-init"
 // GuestProgram is the path of reckon's binary in the machine.
 const GuestProgram = "/bin/reckon"
 
-// GuestOut is the directory in the machine where the job starts, and whose files are brought back.
-const GuestOut = "/out"
+// guestOut is the directory in the machine where the job starts, and whose files are brought back.
+const guestOut = "/out"

@@ -11,12 +11,12 @@ import (
 // half a frame, no job. What is read lies where it belongs, and all text is read once.
 func FuzzRegion(f *testing.F) {
 	r := newRegion()
-	if err := r.PutJob(GuestJob{Args: []string{"/bin/x", "a b", "é"}, Env: []string{"A=1"}, Seed: 1<<64 - 1}); err != nil {
+	if err := r.PutJob(guestJob{Args: []string{"/bin/x", "a b", "é"}, Env: []string{"A=1"}, Seed: 1<<64 - 1}); err != nil {
 		f.Fatal(err)
 	}
-	r.putText(GuestStdout, []byte("one "))
-	r.putText(GuestStderr, []byte("two\n"))
-	r.putText(GuestStdout, nil)
+	r.putText(guestStdout, []byte("one "))
+	r.putText(guestStderr, []byte("two\n"))
+	r.putText(guestStdout, nil)
 	r.set(endedAs, 1)
 	r.set(filesLength, 3)
 	const header = answered + 8

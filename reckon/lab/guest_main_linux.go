@@ -36,7 +36,7 @@ func GuestMain() {
 func (r GuestRegion) work() {
 	status, err := r.run()
 	if err != nil {
-		r.putText(GuestStderr, fmt.Appendln(nil, "lab:", err))
+		r.putText(guestStderr, fmt.Appendln(nil, "lab:", err))
 		status = lost
 	}
 	up, idle := uptime()
@@ -72,7 +72,7 @@ func settle() (GuestRegion, error) {
 			return nil, fmt.Errorf("mount %s: %w", m.at, err)
 		}
 	}
-	if err := errors.Join(os.Symlink("/proc/self/fd", "/dev/fd"), unix.Sethostname([]byte("lab")), os.MkdirAll(GuestOut, 0o755)); err != nil {
+	if err := errors.Join(os.Symlink("/proc/self/fd", "/dev/fd"), unix.Sethostname([]byte("lab")), os.MkdirAll(guestOut, 0o755)); err != nil {
 		return nil, err
 	}
 	if out, err := exec.Command("/bin/busybox", append([]string{"modprobe", "-a"}, modules...)...).CombinedOutput(); err != nil {
@@ -105,7 +105,7 @@ func sharedMemory() (GuestRegion, error) {
 			return nil, err
 		}
 		defer f.Close()
-		return unix.Mmap(int(f.Fd()), 0, GuestSize, unix.PROT_READ|unix.PROT_WRITE, unix.MAP_SHARED)
+		return unix.Mmap(int(f.Fd()), 0, guestSize, unix.PROT_READ|unix.PROT_WRITE, unix.MAP_SHARED)
 	}
 	return nil, fmt.Errorf("the machine has no device %s:%s", vendor, product)
 }
@@ -124,10 +124,10 @@ func (r GuestRegion) run() (status int, err error) {
 		return 0, err
 	}
 	defer group.Close()
-	cmd := &exec.Cmd{Path: GuestProgram, Args: j.Args, Dir: GuestOut}
+	cmd := &exec.Cmd{Path: GuestProgram, Args: j.Args, Dir: guestOut}
 	cmd.SysProcAttr = &syscall.SysProcAttr{UseCgroupFD: true, CgroupFD: int(group.Fd())}
 	cmd.Env = append([]string{"PATH=/usr/sbin:/usr/bin:/sbin:/bin", "HOME=/root", "TMPDIR=/tmp"}, j.Env...)
-	cmd.Stdout, cmd.Stderr = &stream{GuestRegion: r, number: GuestStdout}, &stream{GuestRegion: r, number: GuestStderr}
+	cmd.Stdout, cmd.Stderr = &stream{GuestRegion: r, number: guestStdout}, &stream{GuestRegion: r, number: guestStderr}
 	var exit *exec.ExitError
 	switch err := cmd.Run(); {
 	case errors.As(err, &exit):
@@ -138,7 +138,7 @@ func (r GuestRegion) run() (status int, err error) {
 	case err != nil:
 		return 0, err
 	}
-	return status, r.leave(GuestOut)
+	return status, r.leave(guestOut)
 }
 
 // nodeData is the directory with the data of nodes, which --keep-data keeps.
@@ -149,7 +149,7 @@ func (r GuestRegion) leave(root string) error {
 	f := &regionFiles{GuestRegion: r}
 	err := pack(f, root, "")
 	if errors.Is(err, errNoRoom) {
-		r.putText(GuestStderr, fmt.Appendf(nil, "lab: %v: the data of nodes is not kept\n", err))
+		r.putText(guestStderr, fmt.Appendf(nil, "lab: %v: the data of nodes is not kept\n", err))
 		f.n = 0
 		err = pack(f, root, filepath.Join(root, nodeData))
 	}

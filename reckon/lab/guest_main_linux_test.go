@@ -17,7 +17,7 @@ import (
 func TestCommandsEnd(t *testing.T) {
 	r := newRegion()
 	cmd := exec.Command("sh", "-c", "sleep 1000 | cat")
-	cmd.Stdout = &stream{GuestRegion: r, number: GuestAnswers} // which cat keeps open
+	cmd.Stdout = &stream{GuestRegion: r, number: guestAnswers} // which cat keeps open
 	if err := r.within(10*time.Millisecond, cmd); err == nil || err.Error() != "signal: killed" {
 		t.Error(err)
 	}

@@ -19,8 +19,8 @@ import (
 //	filesAt   what it leaves at its end, a tar archive
 type GuestRegion []byte
 
-// GuestSize is that of a region.
-const GuestSize = 512 << 20
+// guestSize is that of a region.
+const guestSize = 512 << 20
 
 const (
 	jobAt     = 4 << 10
@@ -44,10 +44,10 @@ const (
 
 // Streams in frames of text.
 const (
-	GuestStdout     = 1
-	GuestStderr     = 2
-	GuestAnswers    = 3 // the standard output of commands that are run in the stopped machine
-	GuestComplaints = 4 // their standard error
+	guestStdout     = 1
+	guestStderr     = 2
+	guestAnswers    = 3 // the standard output of commands that are run in the stopped machine
+	guestComplaints = 4 // their standard error
 )
 
 func (r GuestRegion) word(at int) *uint64 { return (*uint64)(unsafe.Pointer(&r[at])) }
@@ -56,15 +56,15 @@ func (r GuestRegion) get(at int) uint64 { return atomic.LoadUint64(r.word(at)) }
 
 func (r GuestRegion) set(at int, v uint64) { atomic.StoreUint64(r.word(at), v) }
 
-// A GuestJob is what the machine runs.
-type GuestJob struct {
+// A guestJob is what the machine runs.
+type guestJob struct {
 	Args []string // of reckon
 	Env  []string // in addition to PATH and HOME
 	Seed uint64   // of the kernel's random numbers
 }
 
 // PutJob gives the machine its job.
-func (r GuestRegion) PutJob(j GuestJob) error {
+func (r GuestRegion) PutJob(j guestJob) error {
 	b, err := json.Marshal(j)
 	if err != nil {
 		return err
@@ -77,7 +77,7 @@ func (r GuestRegion) PutJob(j GuestJob) error {
 	return nil
 }
 
-func (r GuestRegion) job() (j GuestJob, err error) {
+func (r GuestRegion) job() (j guestJob, err error) {
 	n := r.get(jobLength)
 	if n == 0 || n > commandAt-jobAt {
 		return j, errors.New("there is no job")
@@ -115,7 +115,7 @@ func (r GuestRegion) Text(from int, write func(stream uint32, b []byte)) int {
 	return from
 }
 
-var errNoRoom = fmt.Errorf("the run's files exceed %d MB", (GuestSize-filesAt)>>20)
+var errNoRoom = fmt.Errorf("the run's files exceed %d MB", (guestSize-filesAt)>>20)
 
 // regionFiles is an io.Writer into the region's archive.
 type regionFiles struct {

@@ -14,7 +14,7 @@ func TestJobPassesThroughTheRegion(t *testing.T) {
 	if _, err := r.job(); err == nil {
 		t.Error("an empty region has a job")
 	}
-	want := GuestJob{Args: []string{"/bin/x", "a b", "é"}, Env: []string{"A=1"}, Seed: 1<<64 - 1}
+	want := guestJob{Args: []string{"/bin/x", "a b", "é"}, Env: []string{"A=1"}, Seed: 1<<64 - 1}
 	if err := r.PutJob(want); err != nil {
 		t.Fatal(err)
 	}
@@ -22,7 +22,7 @@ func TestJobPassesThroughTheRegion(t *testing.T) {
 	if err != nil || !slices.Equal(got.Args, want.Args) || !slices.Equal(got.Env, want.Env) || got.Seed != want.Seed {
 		t.Errorf("%+v, %v", got, err)
 	}
-	if err := r.PutJob(GuestJob{Args: []string{strings.Repeat("x", textAt)}}); err == nil {
+	if err := r.PutJob(guestJob{Args: []string{strings.Repeat("x", textAt)}}); err == nil {
 		t.Error("a command line that does not fit was taken")
 	}
 }
@@ -36,16 +36,16 @@ func TestTextPassesThroughTheRegion(t *testing.T) {
 	pass := func() {
 		read = r.Text(read, func(stream uint32, b []byte) { got[stream].Write(b) })
 	}
-	r.putText(GuestStdout, []byte("one "))
-	r.putText(GuestStderr, []byte("two "))
+	r.putText(guestStdout, []byte("one "))
+	r.putText(guestStderr, []byte("two "))
 	pass()
 	pass()
-	r.putText(GuestStdout, []byte("three"))
-	r.putText(GuestStdout, nil)
-	r.putText(GuestStdout, make([]byte, filesAt))
+	r.putText(guestStdout, []byte("three"))
+	r.putText(guestStdout, nil)
+	r.putText(guestStdout, make([]byte, filesAt))
 	pass()
-	if got[GuestStdout].String() != "one three" || got[GuestStderr].String() != "two " {
-		t.Errorf("%q, %q", got[GuestStdout].String(), got[GuestStderr].String())
+	if got[guestStdout].String() != "one three" || got[guestStderr].String() != "two " {
+		t.Errorf("%q, %q", got[guestStdout].String(), got[guestStderr].String())
 	}
 	f := &regionFiles{GuestRegion: r}
 	if _, err := f.Write(make([]byte, 4000)); err != nil {

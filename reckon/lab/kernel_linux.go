@@ -30,8 +30,8 @@ type Kernel struct {
 	States  string // a directory for [Machine.States]
 }
 
-// Suites are the Debian releases whose kernels were tried.
-var Suites = []string{"trixie", "bookworm"}
+// suites are the Debian releases whose kernels were tried.
+var suites = []string{"trixie", "bookworm"}
 
 // prepare fetches a kernel: see its own comments.
 //
@@ -44,8 +44,8 @@ func Find(ctx context.Context, suite string, log io.Writer) (k Kernel, err error
 	if runtime.GOARCH != "amd64" {
 		return k, fmt.Errorf("the lab was built and tried on amd64 only; this is %s", runtime.GOARCH)
 	}
-	if !slices.Contains(Suites, suite) {
-		return k, fmt.Errorf("kernel %q: want %s", suite, strings.Join(Suites, " or "))
+	if !slices.Contains(suites, suite) {
+		return k, fmt.Errorf("kernel %q: want %s", suite, strings.Join(suites, " or "))
 	}
 	if _, err := exec.LookPath(qemu); err != nil {
 		return k, fmt.Errorf("%s is missing: install Debian's package qemu-system-x86", qemu)

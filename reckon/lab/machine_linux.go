@@ -28,7 +28,7 @@ type Machine struct {
 	Memory  int               // MiB
 	Seed    uint64            // of all random numbers
 
-	Args []string // of reckon in the machine, its name first; it starts in [GuestOut]
+	Args []string // of reckon in the machine, its name first; it starts in [guestOut]
 	Env  []string // in addition to PATH, HOME and TMPDIR
 
 	Stdout, Stderr io.Writer // get what the job writes, while it runs
@@ -126,7 +126,7 @@ func (m Machine) Start(ctx context.Context, stop time.Time) (g *Guest, err error
 	if err := g.monitor.resume(stateFile); err != nil {
 		return nil, fmt.Errorf("start the machine from its state: %w", err)
 	}
-	if err := g.region.PutJob(GuestJob{Args: m.Args, Env: m.Env, Seed: m.Seed}); err != nil {
+	if err := g.region.PutJob(guestJob{Args: m.Args, Env: m.Env, Seed: m.Seed}); err != nil {
 		return nil, err
 	}
 	g.region.StopAt(stop)
@@ -158,7 +158,7 @@ func (m Machine) launch(ctx context.Context, files []*os.File, more ...string) (
 	g.files = append(g.files, ours)
 	g.cmd = exec.CommandContext(ctx, qemu, slices.Concat(m.Arguments(), []string{
 		"-kernel", m.Kernel.Image, "-serial", "file:/proc/self/fd/4",
-		"-object", fmt.Sprintf("memory-backend-file,id=region,size=%d,mem-path=/proc/self/fd/3,share=on", GuestSize),
+		"-object", fmt.Sprintf("memory-backend-file,id=region,size=%d,mem-path=/proc/self/fd/3,share=on", guestSize),
 		"-chardev", "socket,id=monitor,fd=5", "-mon", "chardev=monitor,mode=control",
 	}, more)...)
 	g.cmd.ExtraFiles = append([]*os.File{shared, g.console, theirs}, files...)
@@ -195,10 +195,10 @@ func (g *Guest) share() (*os.File, error) {
 		return nil, err
 	}
 	g.files = append(g.files, f)
-	if err := f.Truncate(GuestSize); err != nil {
+	if err := f.Truncate(guestSize); err != nil {
 		return nil, fmt.Errorf("share memory with the machine: %w", err)
 	}
-	if g.region, err = unix.Mmap(int(f.Fd()), 0, GuestSize, unix.PROT_READ|unix.PROT_WRITE, unix.MAP_SHARED); err != nil {
+	if g.region, err = unix.Mmap(int(f.Fd()), 0, guestSize, unix.PROT_READ|unix.PROT_WRITE, unix.MAP_SHARED); err != nil {
 		return nil, fmt.Errorf("share memory with the machine: %w", err)
 	}
 	return f, nil
@@ -255,9 +255,9 @@ func (g *Guest) used() time.Duration {
 
 // pass passes on what the job has written since the last time.
 func (g *Guest) pass() {
-	to := map[uint32]io.Writer{GuestAnswers: g.machine.Answers, GuestComplaints: g.machine.Stderr}
+	to := map[uint32]io.Writer{guestAnswers: g.machine.Answers, guestComplaints: g.machine.Stderr}
 	if !g.asking {
-		to[GuestStdout], to[GuestStderr] = g.machine.Stdout, g.machine.Stderr
+		to[guestStdout], to[guestStderr] = g.machine.Stdout, g.machine.Stderr
 	}
 	g.read = g.region.Text(g.read, func(stream uint32, b []byte) {
 		if w := to[stream]; w != nil {

@@ -59,8 +59,8 @@ func (s *CorrelatedSequence) Deviation(rng *rand.Rand, table []int16, jitter tim
 // shares caches Share by its arguments: a network has many paths and few shapes.
 var shares sync.Map
 
-// CorrelatedShare estimates how often Happens reports true in the long run. It is 0 or 1 only if p is.
-func CorrelatedShare(p, correlation float64) float64 {
+// correlatedShare estimates how often Happens reports true in the long run. It is 0 or 1 only if p is.
+func correlatedShare(p, correlation float64) float64 {
 	if correlation == 0 || p <= 0 || p >= 1 {
 		return p
 	}

@@ -19,7 +19,7 @@ func TestShare(t *testing.T) {
 		{0.7, 0.1, 0.65 / 0.9, 0.002},
 		{0.01, 0.25, 0, 1e-4},
 	} {
-		if got := CorrelatedShare(c.p, c.correlation); math.Abs(got-c.want) > c.within {
+		if got := correlatedShare(c.p, c.correlation); math.Abs(got-c.want) > c.within {
 			t.Errorf("%v with correlation %v happens with %v, expected %v", c.p, c.correlation, got, c.want)
 		}
 	}

@@ -34,7 +34,7 @@ func (s *Shape) chances() [4]chance {
 }
 
 // share returns the long-run share of packets that are affected.
-func (c chance) share() float64 { return CorrelatedShare(*c.probability, *c.correlation) }
+func (c chance) share() float64 { return correlatedShare(*c.probability, *c.correlation) }
 
 // Uncorrelated returns the shape without correlation that loses, duplicates, corrupts and reorders as many packets in
 // the long run.

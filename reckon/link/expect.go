@@ -20,7 +20,7 @@ const (
 	MaxProbed         = 300
 	ProbePackets      = 10  // for a path that loses nothing
 	ProbeLossyPackets = 200 // at most, for a path that does
-	ProbeBudget       = 6000
+	probeBudget       = 6000
 )
 
 // Probes returns how many packets probe a path with the shape before the load, given the number of
@@ -29,7 +29,7 @@ func Probes(s Shape, paths int) int {
 	if ProbeSurvives(s) == 1 {
 		return ProbePackets
 	}
-	return min(max(ProbeBudget/paths, ProbePackets), ProbeLossyPackets)
+	return min(max(probeBudget/paths, ProbePackets), ProbeLossyPackets)
 }
 
 // ProbeTooLarge is the number of probes sent above a path's MTU. The path must drop all of them.

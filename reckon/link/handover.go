@@ -29,8 +29,8 @@ func (h *Handover) Finish(ctx context.Context) (err error) {
 	return err
 }
 
-// DeferToHandover leaves the step to the handover of the context, and reports whether it has one.
-func DeferToHandover(ctx context.Context, step func(context.Context) error) bool {
+// deferToHandover leaves the step to the handover of the context, and reports whether it has one.
+func deferToHandover(ctx context.Context, step func(context.Context) error) bool {
 	h, ok := ctx.Value(key{}).(*Handover)
 	if ok {
 		h.steps = append(h.steps, step)
@@ -44,7 +44,7 @@ func AfterHandover(ctx context.Context, f func()) {
 		f()
 		return nil
 	}
-	if !DeferToHandover(ctx, step) {
+	if !deferToHandover(ctx, step) {
 		f()
 	}
 }

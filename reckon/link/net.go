@@ -69,7 +69,7 @@ func (n *Net) heal(ctx context.Context, o *overlay) error {
 		defer n.mu.Unlock()
 		return n.refreshStale(ctx, o.m)
 	}
-	if DeferToHandover(ctx, later) {
+	if deferToHandover(ctx, later) {
 		return nil
 	}
 	return n.refreshStale(ctx, o.m) // calling heal again retries

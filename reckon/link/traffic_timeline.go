@@ -61,8 +61,8 @@ type TrafficPair struct {
 	Rates []float64 // in each sample, in kB/s
 }
 
-// TrafficOthers is the name of the Pair that stands for all pairs without one of their own. It has their highest rate.
-const TrafficOthers = "busiest other pair"
+// trafficOthers is the name of the Pair that stands for all pairs without one of their own. It has their highest rate.
+const trafficOthers = "busiest other pair"
 
 // A TrafficGroup selects pairs of hosts. Its value is the label of an axis.
 type TrafficGroup string
@@ -105,7 +105,7 @@ func (t Traffic) Pairs(g TrafficGroup, limit int) (all []TrafficPair) {
 		for _, pair := range named[limit-1:] {
 			others = append(others, TrafficPair{Rates: rates[pair]})
 		}
-		named, others = named[:limit-1], []TrafficPair{{TrafficOthers, highestRates(others)}}
+		named, others = named[:limit-1], []TrafficPair{{trafficOthers, highestRates(others)}}
 	}
 	slices.SortFunc(named, comparePaths)
 	for _, pair := range named {

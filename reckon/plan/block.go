@@ -9,7 +9,7 @@ func (p *Plan) applyBlock() (err error) {
 	if p.Options.Block == "" {
 		return nil
 	}
-	if p.block, err = ParseBlock(p.Options.Block, p.Setting.Nodes); err != nil {
+	if p.block, err = parseBlock(p.Options.Block, p.Setting.Nodes); err != nil {
 		return err
 	}
 	if leader := p.Leader(); leader != "" {

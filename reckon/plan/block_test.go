@@ -90,11 +90,11 @@ func FuzzParse(f *testing.F) {
 	}
 	nodes := []string{"n1", "n2", "n3"}
 	f.Fuzz(func(t *testing.T, text string) {
-		b, err := ParseBlock(text, nodes)
+		b, err := parseBlock(text, nodes)
 		if err != nil {
 			return
 		}
-		if again, err := ParseBlock(b.String(), nodes); !reflect.DeepEqual(again, b) {
+		if again, err := parseBlock(b.String(), nodes); !reflect.DeepEqual(again, b) {
 			t.Errorf("got %v (%v), want %v", again, err, b)
 		}
 		if order, _ := b.Order(0); !slices.Equal(slices.Sorted(slices.Values(order)), nodes) {

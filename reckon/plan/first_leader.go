@@ -33,9 +33,9 @@ func IsLeaderRole(balance string) bool { return balance == LeaderRole || balance
 // ErrNoFollower refuses FollowerRole for a single node. A matrix leaves such a cell out, and runs the others.
 var ErrNoFollower = errors.New("a single node has no follower")
 
-// NearestFollower returns the follower of that leader which is nearest to the client. Of equally near ones, it returns
+// nearestFollower returns the follower of that leader which is nearest to the client. Of equally near ones, it returns
 // the next after the leader, so that each node is the follower once when all take turns to lead.
-func NearestFollower(s reckon.Setting, leader, client string) string {
+func nearestFollower(s reckon.Setting, leader, client string) string {
 	i := slices.Index(s.Nodes, leader)
 	return slices.MinFunc(slices.Concat(s.Nodes[i+1:], s.Nodes[:i]), func(a, b string) int {
 		return cmp.Compare(RoundTrip(s, client, a), RoundTrip(s, client, b))
@@ -75,12 +75,12 @@ func LeaderInTurn(candidates []string, seed uint64) string {
 	return candidates[(seed-1)%uint64(len(candidates))]
 }
 
-// LeaderTurn returns the place of a seed in a cycle that seed 1 begins. Unlike in InTurn, seed 0 has the last place.
-func LeaderTurn(seed uint64, cycle int) int { return (int(seed%uint64(cycle)) + cycle - 1) % cycle }
+// leaderTurn returns the place of a seed in a cycle that seed 1 begins. Unlike in InTurn, seed 0 has the last place.
+func leaderTurn(seed uint64, cycle int) int { return (int(seed%uint64(cycle)) + cycle - 1) % cycle }
 
 // LeaderOfRepeat returns the leader of a repeat, counted from 0, in a study with that seed.
 func LeaderOfRepeat(candidates []string, seed uint64, repeat int) string {
-	return candidates[(LeaderTurn(seed, len(candidates))+repeat)%len(candidates)]
+	return candidates[(leaderTurn(seed, len(candidates))+repeat)%len(candidates)]
 }
 
 // LeaderAcrossSizes narrows the result of SharedCandidates to the nodes that all rows have, if there are any.

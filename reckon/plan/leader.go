@@ -68,7 +68,7 @@ func (p *Plan) pinToRole() error {
 		s.PinnedNode = p.FirstLeader
 		s.PinnedToLeader = true
 	default:
-		s.PinnedNode = NearestFollower(*s, p.FirstLeader, s.Clients[0])
+		s.PinnedNode = nearestFollower(*s, p.FirstLeader, s.Clients[0])
 	}
 	return nil
 }

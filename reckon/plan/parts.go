@@ -92,8 +92,8 @@ func (p *Parts) Can() reckon.SystemAbilities { return reckon.AbilitiesOf(p.Syste
 // systems, topologies, workloads and faults that do.
 func Assemble(w Words, given Flags) (Parts, error) { return assembleNew(w, given, false) }
 
-// AssembleSimulated is Assemble for a simulated cluster.
-func AssembleSimulated(w Words, given Flags) (Parts, error) { return assembleNew(w, given, true) }
+// assembleSimulated is Assemble for a simulated cluster.
+func assembleSimulated(w Words, given Flags) (Parts, error) { return assembleNew(w, given, true) }
 
 func assembleNew(w Words, given Flags, simulated bool) (Parts, error) {
 	if !simulated {
@@ -107,9 +107,9 @@ func assembleNew(w Words, given Flags, simulated bool) (Parts, error) {
 	return p, err
 }
 
-// AssembleAgain is Assemble for a recorded run. given names the flags in effective that the user set. It allows
+// assembleAgain is Assemble for a recorded run. given names the flags in effective that the user set. It allows
 // conflicting flags, because an earlier release may have accepted them.
-func AssembleAgain(w Words, effective Flags, given []string) (Parts, error) {
+func assembleAgain(w Words, effective Flags, given []string) (Parts, error) {
 	return assemble(w, effective, given)
 }
 

@@ -12,9 +12,9 @@ type hostCounter interface {
 	HostCounts() (nodes, clients int, err error)
 }
 
-// AssembleSized is Assemble with as many hosts as the workloads need, unless flags say how many there are. The numbers
+// assembleSized is Assemble with as many hosts as the workloads need, unless flags say how many there are. The numbers
 // count as given, so a record has them.
-func AssembleSized(w Words, given Flags) (Parts, error) {
+func assembleSized(w Words, given Flags) (Parts, error) {
 	p, err := Assemble(w, given)
 	if err != nil {
 		return p, err

@@ -13,13 +13,13 @@ import (
 // cluster's own and the user marks the faults.
 const (
 	ObservedTopology = "observed"
-	ObservedFault    = "marked"
+	observedFault    = "marked"
 )
 
-// AssembleObserved is Assemble for an existing cluster. given names the flags in values that the user set.
-func AssembleObserved(w Words, values Flags, given []string) (Parts, error) {
+// assembleObserved is Assemble for an existing cluster. given names the flags in values that the user set.
+func assembleObserved(w Words, values Flags, given []string) (Parts, error) {
 	values, given = Today(values, given)
-	w.Topology, w.Fault = ObservedTopology, ObservedFault
+	w.Topology, w.Fault = ObservedTopology, observedFault
 	p := Parts{Words: w, Given: given, Observed: true}
 	a := &assembler{flags: values, given: given, effective: Flags{}}
 	a.declare("", p.Options.BindObserved)

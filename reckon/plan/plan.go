@@ -41,7 +41,7 @@ type Host struct {
 
 // New makes the plan. Its errors are one line each, for the user.
 func New(w Words, given Flags) (*Plan, error) {
-	assembled, err := AssembleSized(w, given)
+	assembled, err := assembleSized(w, given)
 	if err != nil {
 		return nil, err
 	}
@@ -74,7 +74,7 @@ func Approximated(w Words, given Flags) (*Plan, error) {
 }
 
 func newSimulated(w Words, given Flags) (*Plan, error) {
-	assembled, err := AssembleSimulated(w, given)
+	assembled, err := assembleSimulated(w, given)
 	if err != nil {
 		return nil, err
 	}
@@ -93,7 +93,7 @@ func Again(w Words, effective Flags, given []string, simulated bool) (*Plan, err
 		effective = maps.Clone(effective)
 		effective["app-rules"] = []string{"false"}
 	}
-	assembled, err := AssembleAgain(w, effective, given)
+	assembled, err := assembleAgain(w, effective, given)
 	if err != nil {
 		return nil, err
 	}
@@ -104,7 +104,7 @@ func Again(w Words, effective Flags, given []string, simulated bool) (*Plan, err
 // Observed makes the plan for an existing cluster, or rebuilds a recorded one. given names the flags in values that the
 // user set.
 func Observed(w Words, values Flags, given []string, recorded bool) (*Plan, error) {
-	assembled, err := AssembleObserved(w, values, given)
+	assembled, err := assembleObserved(w, values, given)
 	if err != nil {
 		return nil, err
 	}

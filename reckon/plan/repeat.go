@@ -14,8 +14,8 @@ import (
 // MaxRepeatInjections is the most injections that a new run may plan.
 const MaxRepeatInjections = 100_000
 
-// MinRepeatInterval is the shortest interval. Verifying an injection and its heal takes some milliseconds.
-const MinRepeatInterval = 100 * time.Millisecond
+// minRepeatInterval is the shortest interval. Verifying an injection and its heal takes some milliseconds.
+const minRepeatInterval = 100 * time.Millisecond
 
 // maxLoad is the longest --duration.
 const maxLoad = 24 * time.Hour
@@ -68,8 +68,8 @@ func RepeatedStrikes(name string, f reckon.Fault, s reckon.Setting, wait RepeatW
 // repeatUntil returns the repetitions that heal before end.
 func repeatUntil(f reckon.Fault, s reckon.Setting, end time.Duration, rng *rand.Rand) ([]reckon.Strike, error) {
 	every := *s.FaultEvery
-	if every < MinRepeatInterval || every >= maxLoad {
-		return nil, fmt.Errorf("must be at least %v, and shorter than the load of %v", MinRepeatInterval, s.Duration)
+	if every < minRepeatInterval || every >= maxLoad {
+		return nil, fmt.Errorf("must be at least %v, and shorter than the load of %v", minRepeatInterval, s.Duration)
 	}
 	given, wait := s, s.Duration-end
 	if every >= s.Duration {

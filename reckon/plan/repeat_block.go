@@ -44,8 +44,8 @@ func (b Block) String() string {
 	return text
 }
 
-// ParseBlock reads a value of Flag for a run with these nodes.
-func ParseBlock(text string, nodes []string) (*Block, error) {
+// parseBlock reads a value of Flag for a run with these nodes.
+func parseBlock(text string, nodes []string) (*Block, error) {
 	rest, hasWorkers := strings.CutSuffix(text, workersSuffix)
 	numbers, leaders, hasLeaders := strings.Cut(rest, ":")
 	seedText, repeatText, _ := strings.Cut(numbers, ".")
@@ -113,7 +113,7 @@ func (b Block) round() (r round) {
 	n := len(b.Nodes)
 	turns := len(b.Leaders)
 	number := (b.Repeat - 1) / n
-	start := LeaderTurn(b.Seed, turns*n*(n-1))
+	start := leaderTurn(b.Seed, turns*n*(n-1))
 	for repeat := number * n; repeat < (number+1)*n; repeat++ {
 		leader := slices.Index(b.Nodes, LeaderOfRepeat(b.Leaders, b.Seed, repeat))
 		toTarget := start%turns + start/turns + number + repeat

@@ -28,8 +28,8 @@ type Campaign struct {
 	Done func(seed uint64, err error) bool
 }
 
-// A Crash is a panic of the simulator itself, which ends the run of one seed and no other.
-type Crash struct {
+// A crash is a panic of the simulator itself, which ends the run of one seed and no other.
+type crash struct {
 	Value any
 	Stack string
 }
@@ -77,10 +77,10 @@ func (c Campaign) Go(ctx context.Context) (runs uint64) {
 func (c Campaign) one(ctx context.Context, seed uint64) (err error) {
 	defer func() {
 		if r := recover(); r != nil {
-			err = &Crash{r, string(debug.Stack())}
+			err = &crash{r, string(debug.Stack())}
 		}
 	}()
 	return c.Run(ctx, seed)
 }
 
-func (c *Crash) Error() string { return fmt.Sprintf("the simulator panicked: %v", c.Value) }
+func (c *crash) Error() string { return fmt.Sprintf("the simulator panicked: %v", c.Value) }

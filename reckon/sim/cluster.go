@@ -52,13 +52,13 @@ func (s *Cluster) End() { s.over = true }
 // taskKey is the key of the coroutine that carries out strikes in their context.
 type taskKey struct{}
 
-// WithTask returns the context for strikes that the coroutine carries out.
-func WithTask(ctx context.Context, c *loop.Coroutine) context.Context {
+// withTask returns the context for strikes that the coroutine carries out.
+func withTask(ctx context.Context, c *loop.Coroutine) context.Context {
 	return context.WithValue(ctx, taskKey{}, c)
 }
 
-// Task returns that coroutine.
-func Task(ctx context.Context) *loop.Coroutine { return ctx.Value(taskKey{}).(*loop.Coroutine) }
+// task returns that coroutine.
+func task(ctx context.Context) *loop.Coroutine { return ctx.Value(taskKey{}).(*loop.Coroutine) }
 
 // called notes a call, and returns what is to be called at its end.
 func (s *Cluster) called(format string, args ...any) (over func()) {

@@ -117,7 +117,7 @@ func (v *view) move(ctx context.Context, from, to *node.Node) bool {
 	}
 	v.asked = cmp.Or(v.asked, v.s.Loop.Now())
 	leader.MoveLeader(uint64(to.ID) + 1)
-	return Task(ctx).Await(2*v.s.ElectionTimeout, func() bool { return v.s.Leader() == to })
+	return task(ctx).Await(2*v.s.ElectionTimeout, func() bool { return v.s.Leader() == to })
 }
 
 // handOver has the node's program do what etcd does on SIGTERM: if it leads, another is to lead.

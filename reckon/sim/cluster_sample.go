@@ -79,7 +79,7 @@ func (v *view) WatchWrites(delay time.Duration) func(context.Context, time.Durat
 	v.s.Loop.After(delay, loop.Label{Kind: loop.Scenario, Subject: loop.Nobody}, func() { first = v.s.revision() })
 	return func(ctx context.Context, limit time.Duration) bool {
 		hasWritten := func() bool { return v.s.revision() > first }
-		return hasWritten() || Task(ctx).Await(limit, hasWritten)
+		return hasWritten() || task(ctx).Await(limit, hasWritten)
 	}
 }
 

@@ -49,7 +49,7 @@ func TestWatchWrites(t *testing.T) {
 		var returned time.Duration
 		l.Go("fault", func(c *loop.Coroutine) {
 			c.Await(2*s, func() bool { return false })
-			got, returned = await(WithTask(t.Context(), c), 3*s), l.Now()
+			got, returned = await(withTask(t.Context(), c), 3*s), l.Now()
 		})
 		if err := l.Run(loop.Stop{}); err != nil || got != tc.want || returned != tc.returns {
 			t.Errorf("%s: got %t at %v, want %t at %v; %v", tc.name, got, returned, tc.want, tc.returns, err)

@@ -258,7 +258,7 @@ func (s *Simulation) loadAndStrike() error {
 	s.nemesis = nemesis.New(nemesis.Config{
 		Clock: s, Start: start, Event: s.Event, ElectionTimeout: s.ElectionTimeout, Bound: s.plan.Bounds.Settle,
 		Wait: func(ctx context.Context, until time.Duration) error {
-			Task(ctx).WaitUntil(min(until, s.end))
+			task(ctx).WaitUntil(min(until, s.end))
 			if until > s.end {
 				cancel(nemesis.ErrLoadEnded)
 			}
@@ -269,7 +269,7 @@ func (s *Simulation) loadAndStrike() error {
 	queues := nemesis.Queues(s.plan.Strikes)
 	for _, name := range slices.Sorted(maps.Keys(queues)) {
 		s.Loop.Go(name, func(c *loop.Coroutine) {
-			s.nemesis.RunQueue(WithTask(ctx, c), s.end, queues[name])
+			s.nemesis.RunQueue(withTask(ctx, c), s.end, queues[name])
 		})
 	}
 	_ = s.Run(loop.Stop{Time: s.end}) // a failure is the loop's

@@ -17,7 +17,7 @@ const observeEvery = time.Millisecond
 func (s faultTarget) AwaitCondition(ctx context.Context, c reckon.Trigger, bound time.Duration) (string, error) {
 	w := reckon.NewTriggerWatch(plan.LeaderDiscount(c, s.placementTerms), s.observe())
 	for at := s.Now(); at <= bound; at += observeEvery {
-		Task(ctx).WaitUntil(min(at, s.end))
+		task(ctx).WaitUntil(min(at, s.end))
 		if at > s.end || ctx.Err() != nil {
 			break
 		}

@@ -21,8 +21,8 @@ const (
 )
 
 // summaryOfFilled returns the summary of the database that Fill makes for a size.
-func summaryOfFilled(bytes int64) DatabaseSummary {
-	return DatabaseSummary{Bytes: bytes, Revision: 1 + (bytes+pageBytes-1)/pageBytes}
+func summaryOfFilled(bytes int64) databaseSummary {
+	return databaseSummary{Bytes: bytes, Revision: 1 + (bytes+pageBytes-1)/pageBytes}
 }
 
 // fillDatabase makes a database of about that size. Its keys begin with /filler/, each has one revision, and the values are

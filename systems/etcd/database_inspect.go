@@ -40,8 +40,8 @@ var (
 // A deletion has a "t" after that.
 const revisionBytes = 8 + 1 + 8
 
-// A DatabaseSummary describes a database without any of its keys or values.
-type DatabaseSummary struct {
+// A databaseSummary describes a database without any of its keys or values.
+type databaseSummary struct {
 	Bytes    int64  // as etcd counts them against its quota
 	Revision int64  // at which a member starts with it
 	Version  string // the minor version of the etcd that wrote it, "3.6"; "" if it does not say
@@ -53,7 +53,7 @@ var errDamaged = errors.New("the database is damaged")
 
 // inspectDatabase reads a whole file of "etcdctl snapshot save", or a member's db file, and returns an error if it is damaged.
 // A db file has no checksum, so only damage to its structure is found. The file is opened for reading only.
-func inspectDatabase(ctx context.Context, path string) (s DatabaseSummary, err error) {
+func inspectDatabase(ctx context.Context, path string) (s databaseSummary, err error) {
 	if s.SHA256, err = copyDatabase(ctx, io.Discard, path); err != nil {
 		return s, err
 	}
@@ -137,7 +137,7 @@ func copyDatabase(ctx context.Context, w io.Writer, path string) (string, error)
 // ownPrefix matches the prefixes that Inspect chooses from: /reckon/, /reckon-2/, and so on.
 var ownPrefix = regexp.MustCompile(`^/reckon(?:-(\d{1,9}))?/`)
 
-func (s *DatabaseSummary) read(ctx context.Context, tx *bbolt.Tx) error {
+func (s *databaseSummary) read(ctx context.Context, tx *bbolt.Tx) error {
 	s.Bytes = tx.Size()
 	if info, err := os.Stat(tx.DB().Path()); err != nil || info.Size() < s.Bytes {
 		return fmt.Errorf("%w: the file is cut short of its %d bytes", errDamaged, s.Bytes)

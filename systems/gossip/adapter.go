@@ -23,11 +23,11 @@ import (
 	"github.com/reckon-bench/reckon/systems/internal/connection"
 )
 
-// Role is the name under which reckon's binary is a member of the gossip store.
-const Role = "reckon-gossip"
+// role is the name under which reckon's binary is a member of the gossip store.
+const role = "reckon-gossip"
 
 func init() {
-	reexec.Register(Role, gossipMain)
+	reexec.Register(role, gossipMain)
 	reckon.Systems.Register(reckon.Word[reckon.System]{
 		Name: "gossip",
 		Doc: "a key-value store without a leader, whose members reconcile their differences: available everywhere, " +
@@ -59,7 +59,7 @@ func (g *gossipStore) Command(m reckon.Member, peers []reckon.Member) reckon.Com
 		list = append(list, p.Name+"="+connection.PeerAddress(p))
 	}
 	args := []string{
-		Role, "--name=" + m.Name, "--data-dir=" + m.Dir,
+		role, "--name=" + m.Name, "--data-dir=" + m.Dir,
 		"--listen-peer=" + connection.PeerAddress(m), "--listen-client=" + connection.ClientAddress(m),
 		"--initial-cluster=" + strings.Join(list, ","),
 	}
@@ -178,7 +178,7 @@ func (c *gossipClient) Do(ctx context.Context, op reckon.Op) reckon.Op {
 
 // gossipMain is the member's process. Its command line is made by gossipStore.Command.
 func gossipMain() {
-	fs := pflag.NewFlagSet(Role, pflag.ContinueOnError)
+	fs := pflag.NewFlagSet(role, pflag.ContinueOnError)
 	options := server.Flags(fs)
 	err := fs.Parse(os.Args[1:])
 	if err == nil {

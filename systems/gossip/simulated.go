@@ -17,5 +17,5 @@ func (g *gossipStore) Simulate(s reckon.Setting, _ *invariant.Checker) (node.Sys
 	if d := server.WALDurability(g.tuning.Durability); d != server.WALSync {
 		return nil, fmt.Errorf("--durability %s: cannot be simulated; %s can", d, server.WALSync)
 	}
-	return SimulatedSystem(SimulatedOptions{Nodes: s.Nodes, Config: g.tuning.Core(), Rank: g.rank}), g.tuning.Valid()
+	return simulatedSystem(simulatedOptions{Nodes: s.Nodes, Config: g.tuning.Core(), Rank: g.rank}), g.tuning.Valid()
 }

@@ -13,7 +13,7 @@ import (
 // log keeps the member's records on the simulated disk, in one file of the server's frames. What
 // is submitted while a sync is under way goes with the next.
 type log struct {
-	member *SimulatedMember
+	member *simulatedMember
 	size   int
 	base   int // size after the last snapshot
 	queue  []core.Write

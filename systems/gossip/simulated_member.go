@@ -18,8 +18,8 @@ import (
 // The code in simulated*.go runs members of the gossip store in the simulator (package reckon/sim): the core as it is,
 // on a simulated disk, clock and network in place of the server's log and connections.
 
-// SimulatedOptions are those of a cluster.
-type SimulatedOptions struct {
+// simulatedOptions are those of a cluster.
+type simulatedOptions struct {
 	Nodes  []string    // the members' hosts, which are the simulator's first
 	Config core.Config // of every member, but for who it is and who the others are
 	// Rank returns the term that a member claims to lead: see reckon.Serving.Leaderless.
@@ -28,8 +28,8 @@ type SimulatedOptions struct {
 	Compact int
 }
 
-// SimulatedSystem returns the program that each member's host runs.
-func SimulatedSystem(o SimulatedOptions) node.System {
+// simulatedSystem returns the program that each member's host runs.
+func simulatedSystem(o simulatedOptions) node.System {
 	for _, name := range o.Nodes {
 		o.Config.Initial = append(o.Config.Initial, core.Member{Name: name, Addr: name})
 	}
@@ -42,9 +42,9 @@ func SimulatedSystem(o SimulatedOptions) node.System {
 	return &o
 }
 
-// A SimulatedMember is the program of one host.
-type SimulatedMember struct {
-	o       *SimulatedOptions
+// A simulatedMember is the program of one host.
+type simulatedMember struct {
+	o       *simulatedOptions
 	env     *node.Env
 	core    *core.Node
 	log     log
@@ -62,14 +62,14 @@ type waitingClient struct {
 type message struct{ bytes []byte }
 
 // Start starts a member on what is on the host's disk.
-func (o *SimulatedOptions) Start(env *node.Env) (node.Program, error) {
+func (o *simulatedOptions) Start(env *node.Env) (node.Program, error) {
 	c := o.Config
 	c.Self = core.Member{Name: env.Name(), Addr: env.Name()}
 	n, err := core.New(c, env.Rand())
 	if err != nil {
 		return nil, err
 	}
-	m := &SimulatedMember{o: o, env: env, core: n, waiting: map[uint64]waitingClient{}}
+	m := &simulatedMember{o: o, env: env, core: n, waiting: map[uint64]waitingClient{}}
 	m.log = log{member: m}
 	if err := m.log.open(n.Load); err != nil {
 		return nil, err
@@ -81,12 +81,12 @@ func (o *SimulatedOptions) Start(env *node.Env) (node.Program, error) {
 // epoch is what the wall clock shows when a simulation begins: 2026.
 const epoch = 1_767_225_600_000
 
-func (m *SimulatedMember) now() core.Time {
+func (m *simulatedMember) now() core.Time {
 	return core.Time{Wall: uint64(epoch + m.env.Now().Milliseconds()), Mono: m.env.Steady()}
 }
 
 // dispatch carries out the core's effects, as gossip.Server does.
-func (m *SimulatedMember) dispatch(e core.Effects) {
+func (m *simulatedMember) dispatch(e core.Effects) {
 	m.log.write(e.Writes)
 	for _, s := range e.Sends {
 		if to := slices.Index(m.o.Nodes, s.To); to >= 0 {
@@ -111,7 +111,7 @@ func (m *SimulatedMember) dispatch(e core.Effects) {
 const frameOverhead = 56
 
 // Receive handles what members and clients send.
-func (m *SimulatedMember) Receive(from int, payload any) {
+func (m *simulatedMember) Receive(from int, payload any) {
 	switch p := payload.(type) {
 	case message:
 		e, err := m.core.Message(m.now(), p.bytes)
@@ -129,13 +129,13 @@ func (m *SimulatedMember) Receive(from int, payload any) {
 	}
 }
 
-func (m *SimulatedMember) write(from int, r *client.Request) {
+func (m *simulatedMember) write(from int, r *client.Request) {
 	m.ticket++
 	m.waiting[m.ticket] = waitingClient{from, r.ID}
 	m.dispatch(m.core.Write(m.now(), m.ticket, "", []core.Op{{Key: r.Op.Key, Value: r.Op.Value, Deleted: r.Op.Delete}}))
 }
 
-func (m *SimulatedMember) answer(to waitingClient, a core.Answer) {
+func (m *simulatedMember) answer(to waitingClient, a core.Answer) {
 	r := &client.Response{ID: to.id}
 	if a.Err != nil {
 		r.Error, r.Definite = "gossip: "+a.Err.Error(), !errors.Is(a.Err, core.ErrUnknown)
@@ -146,7 +146,7 @@ func (m *SimulatedMember) answer(to waitingClient, a core.Answer) {
 	m.reply(to.host, r)
 }
 
-func (m *SimulatedMember) read(from int, q *client.Request) {
+func (m *simulatedMember) read(from int, q *client.Request) {
 	r := &client.Response{ID: q.ID}
 	if err := m.core.Readable(); err != nil {
 		r.Error = "gossip: " + err.Error()
@@ -157,13 +157,13 @@ func (m *SimulatedMember) read(from int, q *client.Request) {
 	m.reply(from, r)
 }
 
-func (m *SimulatedMember) reply(to int, r *client.Response) {
+func (m *simulatedMember) reply(to int, r *client.Response) {
 	m.env.Send(network.Packet{To: to, Size: r.Size(), Hash: r.Hash(), Stream: true, Payload: r})
 }
 
 // Status returns what the member reports about itself. A member that serves claims to lead, so that
 // faults that target the leader find one.
-func (m *SimulatedMember) Status() node.Status {
+func (m *simulatedMember) Status() node.Status {
 	serves := m.core.Ready() == nil
 	seq, index := m.core.Seq()
 	root := m.core.Data().Root()
@@ -174,12 +174,12 @@ func (m *SimulatedMember) Status() node.Status {
 }
 
 // Changes returns nothing: no member knows all changes there were.
-func (m *SimulatedMember) Changes() iter.Seq[history.Change] {
+func (m *simulatedMember) Changes() iter.Seq[history.Change] {
 	return func(func(history.Change) bool) {}
 }
 
 // Memory returns what the member holds.
-func (m *SimulatedMember) Memory() node.Memory {
+func (m *simulatedMember) Memory() node.Memory {
 	data := m.core.Data()
 	return node.Memory{Entries: data.Len(), Bytes: data.Bytes(), InFlight: len(m.waiting), Deletions: data.Tombstones()}
 }

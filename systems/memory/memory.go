@@ -21,11 +21,11 @@ import (
 	"github.com/reckon-bench/reckon/systems/internal/connection"
 )
 
-// Role is the name under which reckon's binary is the server of memory and memory-liar.
-const Role = "reckon-memory"
+// role is the name under which reckon's binary is the server of memory and memory-liar.
+const role = "reckon-memory"
 
 func init() {
-	reexec.Register(Role, memoryMain)
+	reexec.Register(role, memoryMain)
 	reckon.Systems.Register(reckon.Word[reckon.System]{
 		Name: "memory",
 		Doc: "one server on the first node that keeps registers in memory: it forgets everything when it is killed, " +
@@ -71,7 +71,7 @@ func (s *memory) Place(nodes []string) []string { return nodes[:min(1, len(nodes
 
 // Command returns the server's command line.
 func (s *memory) Command(m reckon.Member, _ []reckon.Member) reckon.Command {
-	args := []string{Role, "--listen=" + connection.ClientAddress(m)}
+	args := []string{role, "--listen=" + connection.ClientAddress(m)}
 	if s.lies != nil {
 		args = append(args,
 			"--lie-rate="+strconv.FormatFloat(s.lies.rate*100, 'g', -1, 64)+"%",

@@ -148,7 +148,7 @@ func memoryMain() {
 }
 
 func serveMemory(args []string) error {
-	fs := pflag.NewFlagSet(Role, pflag.ContinueOnError)
+	fs := pflag.NewFlagSet(role, pflag.ContinueOnError)
 	listen := fs.String("listen", "", "address to serve on")
 	var l lies
 	l.bind(fs)

@@ -43,7 +43,7 @@ func newProber(in *instance, step history.Step, p *Probe) *prober {
 		r.check = in.probeProcess
 		return r
 	case p.URL == "":
-		r.check, r.interval = func(ctx context.Context) error { return in.probeCommand(ctx, p) }, CommandInterval
+		r.check, r.interval = func(ctx context.Context) error { return in.probeCommand(ctx, p) }, commandInterval
 	default:
 		address := in.parameters.expand(p.URL)
 		r.check = func(ctx context.Context) error { return in.probeURL(ctx, address) }

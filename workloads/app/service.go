@@ -82,6 +82,6 @@ type Probe struct {
 // The defaults of a probe.
 const (
 	NetworkInterval = 100 * time.Millisecond
-	CommandInterval = time.Second
+	commandInterval = time.Second
 	ProbeTimeout    = 2 * time.Second
 )

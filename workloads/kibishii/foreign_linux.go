@@ -45,7 +45,7 @@ func isForeign(path string) bool {
 	// Blocks below this size have no room for textPrefix, so only their checksum shows what they are.
 	const minSizeWithText = headerSize + len(textPrefix) + padSize + sumSize
 	start, _ := r.Peek(minSizeWithText)
-	for size := MinBlockSize; size <= len(start); size++ {
+	for size := minBlockSize; size <= len(start); size++ {
 		if sum := sha1.Sum(start[:size-sumSize]); bytes.Equal(sum[:], start[size-sumSize:size]) {
 			return false
 		}

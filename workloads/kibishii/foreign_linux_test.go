@@ -8,7 +8,7 @@ import (
 )
 
 func TestEveryGeneratedTreeIsReplaceable(t *testing.T) {
-	for size := int64(MinBlockSize); size < 80; size++ {
+	for size := int64(minBlockSize); size < 80; size++ {
 		root := t.TempDir()
 		old := Spec{Files: 1, Length: 2 * size, BlockSize: size, Pass: int32(size%3) - 1}
 		if _, err := Generate(t.Context(), root, old, Options{}); err != nil {

@@ -62,7 +62,7 @@ func TestOptionalIdentity(t *testing.T) {
 
 func TestOptionalIdentityIsWrittenWhereItFits(t *testing.T) {
 	fitting := int64(ours.maxLineLen(damageSpec)) + headerSize + padSize + sumSize
-	for size, want := range map[int64]Identity{MinBlockSize: {}, fitting - 1: {}, fitting: ours, 1024: ours} {
+	for size, want := range map[int64]Identity{minBlockSize: {}, fitting - 1: {}, fitting: ours, 1024: ours} {
 		s := damageSpec
 		s.Length, s.BlockSize = 2*size, size
 		o := Options{Identity: ours, OptionalIdentity: true}

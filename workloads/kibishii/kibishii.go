@@ -38,13 +38,13 @@ const (
 	padSize    = 20 // zeros
 	sumSize    = 20
 
-	// MinBlockSize is the smallest block: a header and a checksum. The original also writes
+	// minBlockSize is the smallest block: a header and a checksum. The original also writes
 	// blocks of 20 to 39 bytes, and then reports them as corrupt.
-	MinBlockSize = headerSize + sumSize
+	minBlockSize = headerSize + sumSize
 
-	// MaxLevels limits the depth of a tree, because walking it keeps a descriptor open for each
+	// maxLevels limits the depth of a tree, because walking it keeps a descriptor open for each
 	// level.
-	MaxLevels = 256
+	maxLevels = 256
 )
 
 // Validate returns an error if the Spec describes no valid tree.
@@ -60,8 +60,8 @@ func (s Spec) Validate() error {
 			return fmt.Errorf("%s %d: must not be negative", f.name, f.value)
 		}
 	}
-	if s.Levels > MaxLevels {
-		return fmt.Errorf("levels %d: must be at most %d", s.Levels, MaxLevels)
+	if s.Levels > maxLevels {
+		return fmt.Errorf("levels %d: must be at most %d", s.Levels, maxLevels)
 	}
 	if _, ok := s.size(); !ok {
 		return fmt.Errorf("levels %d, dirs %d, files %d, length %d: too many for a count of 64 bits",
@@ -70,8 +70,8 @@ func (s Spec) Validate() error {
 	if s.Files == 0 {
 		return nil // callers in the wild ask for 0 files of 0 bytes in blocks of 0
 	}
-	if s.BlockSize < MinBlockSize {
-		return fmt.Errorf("block size %d: must be at least %d where there are files", s.BlockSize, MinBlockSize)
+	if s.BlockSize < minBlockSize {
+		return fmt.Errorf("block size %d: must be at least %d where there are files", s.BlockSize, minBlockSize)
 	}
 	if s.Length%s.BlockSize != 0 {
 		return fmt.Errorf("length %d: must be a multiple of the block size %d", s.Length, s.BlockSize)

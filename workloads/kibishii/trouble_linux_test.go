@@ -209,7 +209,7 @@ func TestReadError(t *testing.T) {
 func TestDescriptors(t *testing.T) {
 	for _, s := range []Spec{
 		{Levels: 4, Dirs: 5, Files: 3, Length: 80, BlockSize: 40},
-		{Levels: MaxLevels, Dirs: 1, Files: 1, Length: 80, BlockSize: 40},
+		{Levels: maxLevels, Dirs: 1, Files: 1, Length: 80, BlockSize: 40},
 		{Levels: 2, Dirs: 5, Files: 2, Length: partBytes + 4096, BlockSize: 4096},
 	} {
 		before := openHandles()

@@ -34,7 +34,7 @@ const minVersion = "v1.30"
 // user's cache. A build that was interrupted resumes: Go keeps each package that it has compiled.
 func Build(ctx context.Context, version string, progress io.Writer) (exact, dir string, err error) {
 	p := gobuild.Product{
-		Name: "Kubernetes", Kind: "kubernetes", Module: module, Program: Kwok,
+		Name: "Kubernetes", Kind: "kubernetes", Module: module, Program: kwok,
 		Instead: "give the directory of its binaries: --kubernetes DIR",
 		Begins: " (it takes about ten minutes on two cores, 4 GB of memory and 5 GB of disk; interrupted, it " +
 			"goes on from there)",
@@ -52,7 +52,7 @@ func Build(ctx context.Context, version string, progress io.Writer) (exact, dir 
 				versionFlag + "gitMajor=" + parts[0],
 				versionFlag + "gitMinor=" + parts[1],
 			}
-			for _, name := range []string{APIServer, Controller, Scheduler} {
+			for _, name := range []string{APIServer, controller, scheduler} {
 				if err := compile(ctx, m, module+"/cmd/"+name, name, dir, progress, ldflags...); err != nil {
 					return err
 				}
@@ -64,7 +64,7 @@ func Build(ctx context.Context, version string, progress io.Writer) (exact, dir 
 				return err
 			}
 			path, _, _ := strings.Cut(kwokVersion, "@")
-			return compile(ctx, m, path+"/cmd/kwok", Kwok, dir, progress)
+			return compile(ctx, m, path+"/cmd/kwok", kwok, dir, progress)
 		},
 	}
 	return p.Make(ctx, version, progress)

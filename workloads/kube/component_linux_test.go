@@ -47,7 +47,7 @@ type life struct {
 
 func live(t *testing.T, health string) *life {
 	l := &life{begun: time.Now()}
-	l.component = &component{name: Scheduler, member: reckon.Member{Name: "n1"}, healthURL: health, env: reckon.Env{
+	l.component = &component{name: scheduler, member: reckon.Member{Name: "n1"}, healthURL: health, env: reckon.Env{
 		Start: func(string, string, reckon.Command, io.Writer) (reckon.Process, error) {
 			l.last = &mortal{done: make(chan struct{})}
 			return l.last, nil

@@ -12,13 +12,13 @@ import (
 // The components of a control plane, by the names of their programs.
 const (
 	APIServer  = "kube-apiserver"
-	Controller = "kube-controller-manager"
-	Scheduler  = "kube-scheduler"
-	Kwok       = "kwok"
+	controller = "kube-controller-manager"
+	scheduler  = "kube-scheduler"
+	kwok       = "kwok"
 )
 
 // Components lists the components that accept flags.
-var Components = []string{APIServer, Controller, Scheduler, Kwok}
+var Components = []string{APIServer, controller, scheduler, kwok}
 
 // Named returns the name that a component has in the record: "kube-scheduler on n1".
 func Named(component, member string) string { return component + " on " + member }
@@ -99,14 +99,14 @@ func (f configDir) clientFlags(component string, m reckon.Member) []Flag {
 }
 
 func (f configDir) controllerCommand(m reckon.Member, userFlags []Flag) []string {
-	return commandLine(Controller, append(f.clientFlags(Controller, m),
+	return commandLine(controller, append(f.clientFlags(controller, m),
 		Flag{"", "service-account-private-key-file", f.path("accounts.key")},
 		Flag{"", "controllers", "*,bootstrapsigner,tokencleaner"},
 		Flag{"", "use-service-account-credentials", "true"}), userFlags)
 }
 
 func (f configDir) schedulerCommand(m reckon.Member, userFlags []Flag) []string {
-	return commandLine(Scheduler, f.clientFlags(Scheduler, m), userFlags)
+	return commandLine(scheduler, f.clientFlags(scheduler, m), userFlags)
 }
 
 // shareLabel is the label that divides the nodes among the kwok processes.
@@ -118,8 +118,8 @@ const kwokLeaseFlag = "node-lease-duration-seconds"
 // kwokCommand returns the command of the process that reports the status of one share of the nodes, and of their pods.
 // Each node's lease is renewed by a heartbeat.
 func (f configDir) kwokCommand(m reckon.Member, userFlags []Flag) []string {
-	return commandLine(Kwok, []Flag{
-		{"", "kubeconfig", f.kubeconfig(Kwok, m)}, {"", "config", f.path("stages.yaml")},
+	return commandLine(kwok, []Flag{
+		{"", "kubeconfig", f.kubeconfig(kwok, m)}, {"", "config", f.path("stages.yaml")},
 		{"", "manage-all-nodes", "false"}, {"", "manage-nodes-with-label-selector", shareLabel + "=" + m.Name},
 		{"", kwokLeaseFlag, "0"},
 	}, userFlags)

@@ -28,7 +28,7 @@ func TestWhatCannotRunIsRefusedBeforehand(t *testing.T) {
 		{"#!/bin/sh\necho hello\n", "kwok:v=2", `asked for its --version, says "hello"`},
 	} {
 		dir := t.TempDir()
-		all := map[string]string{APIServer: answers, Controller: answers, Scheduler: c.scheduler, Kwok: answers}
+		all := map[string]string{APIServer: answers, controller: answers, scheduler: c.scheduler, kwok: answers}
 		for name, text := range all {
 			if text == "" {
 				continue

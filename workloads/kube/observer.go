@@ -171,7 +171,7 @@ func (o *observer) dispatch(path string, t *observedObject, removed bool, handle
 // handleLease records who took the lease of the scheduler or of the controllers, and for how long nobody had renewed
 // it.
 func (o *observer) handleLease(t *observedObject, removed bool) {
-	if removed || (t.Meta.Name != Scheduler && t.Meta.Name != Controller) {
+	if removed || (t.Meta.Name != scheduler && t.Meta.Name != controller) {
 		return
 	}
 	if t.Spec.Holder == "" { // released: this sets the renewal time, but is not a renewal

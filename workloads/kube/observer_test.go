@@ -31,12 +31,12 @@ func TestObserverRecordsChangesOnce(t *testing.T) {
 
 	now := time.Now()
 	lease := func(holder string, renewed time.Time) object {
-		return object{"metadata": object{"name": Scheduler}, "spec": object{"holderIdentity": holder, "acquireTime": renewed, "renewTime": renewed}}
+		return object{"metadata": object{"name": scheduler}, "spec": object{"holderIdentity": holder, "acquireTime": renewed, "renewTime": renewed}}
 	}
 	node := func(ready string) object {
 		return object{"metadata": object{"name": "node-1"}, "status": object{"conditions": []object{{"type": "Ready", "status": ready}}}}
 	}
-	f.set(leasesPath+"/"+Scheduler, lease("n1_abc", now.Add(-time.Minute)))
+	f.set(leasesPath+"/"+scheduler, lease("n1_abc", now.Add(-time.Minute)))
 	f.set(nodesPath+"/node-1", node("True"))
 	seen := func(what string, holds func() bool) {
 		t.Helper()
@@ -46,16 +46,16 @@ func TestObserverRecordsChangesOnce(t *testing.T) {
 			t.Fatalf("%s was never seen", what)
 		}
 	}
-	seen("the node and the lease", func() bool { return o.nodes["node-1"] && o.leases[Scheduler].Holder == "n1_abc" })
+	seen("the node and the lease", func() bool { return o.nodes["node-1"] && o.leases[scheduler].Holder == "n1_abc" })
 	f.set(nodesPath+"/node-1", node("Unknown"))
 	seen("that the node is not ready", func() bool { return !o.nodes["node-1"] })
 	f.set(nodesPath+"/node-1", node("True"))
-	f.set(leasesPath+"/"+Scheduler, lease("", now))
-	f.set(leasesPath+"/"+Scheduler, lease("n2_def", now.Add(-3*time.Second))) // the request waited
+	f.set(leasesPath+"/"+scheduler, lease("", now))
+	f.set(leasesPath+"/"+scheduler, lease("n2_def", now.Add(-3*time.Second))) // the request waited
 	f.set(podsPath+"/web-1", object{"metadata": object{"name": "web-1"}, "status": object{"conditions": []object{
 		{"type": "DisruptionTarget", "status": "True", "reason": "DeletionByTaintManager"},
 	}}})
-	seen("the end", func() bool { return o.nodes["node-1"] && o.leases[Scheduler].Holder == "n2_def" && o.evicted["web-1"] })
+	seen("the end", func() bool { return o.nodes["node-1"] && o.leases[scheduler].Holder == "n2_def" && o.evicted["web-1"] })
 
 	mu.Lock()
 	defer mu.Unlock()

@@ -65,9 +65,9 @@ func Launch(ctx context.Context, c Config, env reckon.Env) (*Plane, error) {
 	}
 	for i, m := range env.Members {
 		p.others = append(p.others,
-			p.newComponent(Controller, m, m.Name, p.files.controllerCommand(m, p.Flags)),
-			p.newComponent(Scheduler, m, m.Name, p.files.schedulerCommand(m, p.Flags)),
-			p.newComponent(Kwok, m, p.kubeletHost(i), p.files.kwokCommand(m, p.Flags)))
+			p.newComponent(controller, m, m.Name, p.files.controllerCommand(m, p.Flags)),
+			p.newComponent(scheduler, m, m.Name, p.files.schedulerCommand(m, p.Flags)),
+			p.newComponent(kwok, m, p.kubeletHost(i), p.files.kwokCommand(m, p.Flags)))
 	}
 	for _, c := range p.others {
 		if err := c.Start(); err != nil {
@@ -140,7 +140,7 @@ func (f configDir) write(members []reckon.Member, nodes int) error {
 		"tokens.csv":   tokenFile(nodes),
 		"stages.yaml":  stages,
 	}
-	users := map[string]string{Controller: controllerUser, Scheduler: schedulerUser, Kwok: kwokUser}
+	users := map[string]string{controller: controllerUser, scheduler: schedulerUser, kwok: kwokUser}
 	for _, m := range members {
 		for component, user := range users {
 			all[filepath.Base(f.kubeconfig(component, m))] = fmt.Appendf(nil, kubeconfig, serverURL(m), user)

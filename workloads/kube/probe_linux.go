@@ -28,8 +28,8 @@ func (c Config) healthURL(component string, m reckon.Member) string {
 	at := func(port uint16) string { return "https://" + netip.AddrPortFrom(m.Addr, port).String() }
 	return map[string]string{
 		APIServer:  at(apiServerPort) + c.Liveness,
-		Controller: at(controllerPort) + "/healthz",
-		Scheduler:  at(schedulerPort) + "/livez",
+		controller: at(controllerPort) + "/healthz",
+		scheduler:  at(schedulerPort) + "/livez",
 	}[component]
 }
 

@@ -69,7 +69,7 @@ func (p *Plane) populate(ctx context.Context) error {
 
 // startHeartbeats renews the nodes' leases until stopHeartbeats, unless the user has asked kwok to renew them.
 func (p *Plane) startHeartbeats() {
-	if p.Flags.value(Kwok, kwokLeaseFlag, "0") != "0" {
+	if p.Flags.value(kwok, kwokLeaseFlag, "0") != "0" {
 		return
 	}
 	ctx, cancel := context.WithCancel(context.Background())

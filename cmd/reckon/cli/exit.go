@@ -12,7 +12,7 @@ import (
 const (
 	UsageStatus   = 2  // wrong usage, or a machine that cannot run it: nothing was started
 	HarnessStatus = 3  // the harness itself failed
-	EXUsage       = 64 // EX_USAGE of sysexits.h, for commands in which 2 means something else
+	exUsage       = 64 // EX_USAGE of sysexits.h, for commands in which 2 means something else
 )
 
 // ExitStatus is an error that ends the command with this exit status and prints no further message.
@@ -50,7 +50,7 @@ func HarnessError(err error) error {
 
 // UsageError marks the error as wrong usage of a command whose exit status 2 means something else: 64.
 // Nil stays nil.
-func UsageError(err error) error { return withStatus(EXUsage, err) }
+func UsageError(err error) error { return withStatus(exUsage, err) }
 
 // ErrInterrupted ends the command with exit status 4, that of an unknown verdict.
 var ErrInterrupted = withStatus(4, errors.New("interrupted"))

@@ -37,11 +37,11 @@ const plainInterval = 5 * time.Second
 
 // New returns a screen on out.
 func New(out *os.File) *Screen {
-	return newScreen(out, term.IsTerminal(int(out.Fd())), func() int { return Width(out) })
+	return newScreen(out, term.IsTerminal(int(out.Fd())), func() int { return width(out) })
 }
 
-// Width returns how many characters a line of the terminal has; 80 where that is not known.
-func Width(out *os.File) int {
+// width returns how many characters a line of the terminal has; 80 where that is not known.
+func width(out *os.File) int {
 	if w, _, err := term.GetSize(int(out.Fd())); err == nil && w >= 20 {
 		return w
 	}

@@ -29,7 +29,7 @@ func Columns(out io.Writer) int {
 		return out.Columns
 	case *os.File:
 		if term.IsTerminal(int(out.Fd())) {
-			return Width(out)
+			return width(out)
 		}
 	}
 	return 0

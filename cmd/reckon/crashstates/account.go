@@ -8,9 +8,9 @@ import (
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
-// Durable reports whether the operation is an acknowledged write that changed keys, so that the store must have it
+// durable reports whether the operation is an acknowledged write that changed keys, so that the store must have it
 // after a power cut. Leases have no place in its account, and a transaction may have changed nothing.
-func Durable(o *reckon.Op) bool {
+func durable(o *reckon.Op) bool {
 	return o.Kind == history.Write && o.Outcome == history.OK && o.Verb == history.Data && o.Revision != 0
 }
 

@@ -36,8 +36,8 @@ func TestAccount(t *testing.T) {
 		{"lease", reckon.Op{Verb: history.Grant, Lease: 7}, ""},
 	} {
 		c.op.Kind, c.op.Outcome = history.Write, history.OK
-		if Durable(&c.op) != (c.want != "") {
-			t.Errorf("%s: to be looked for: %t", c.name, Durable(&c.op))
+		if durable(&c.op) != (c.want != "") {
+			t.Errorf("%s: to be looked for: %t", c.name, durable(&c.op))
 		}
 		if c.want == "" {
 			continue

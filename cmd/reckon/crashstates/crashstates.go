@@ -143,7 +143,7 @@ func (o *options) record(system, workload string, runFlags []string) error {
 
 // judge tests the images in an isolated process tree, which prints the results.
 func (o *options) judge(dir string) error {
-	cmd := reexec.Command(Role, dir, strconv.Itoa(o.images), strconv.Itoa(o.only), strconv.Itoa(o.jobs), strconv.FormatUint(o.seed, 10))
+	cmd := reexec.Command(role, dir, strconv.Itoa(o.images), strconv.Itoa(o.only), strconv.Itoa(o.jobs), strconv.FormatUint(o.seed, 10))
 	cmd.Stdout, cmd.Stderr = os.Stdout, os.Stderr
 	err := host.RunIsolated(cmd)
 	var ended *exec.ExitError

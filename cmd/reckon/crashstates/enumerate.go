@@ -14,23 +14,23 @@ import (
 // judges what a store makes of each. The method is CrashMonkey's (Mohan et al., OSDI'18): what was written before a
 // flush is on the medium, and of what was written after it, up to the next, there may be any part.
 
-// A Class says which part of the writes after the last flush is on the medium.
-type Class string
+// A class says which part of the writes after the last flush is on the medium.
+type class string
 
 // The classes.
 const (
-	InOrder   Class = "in order"  // the first of them, up to some write
-	Reordered Class = "reordered" // any of them
-	Torn      Class = "torn"      // any of their sectors
+	inOrder   class = "in order"  // the first of them, up to some write
+	reordered class = "reordered" // any of them
+	torn      class = "torn"      // any of their sectors
 )
 
-// Classes lists them.
-var Classes = []Class{InOrder, Reordered, Torn}
+// classes lists them.
+var classes = []class{inOrder, reordered, torn}
 
 // An Image is a state of a disk after a power cut.
 type Image struct {
 	Number int   `json:"number"` // from 1
-	Class  Class `json:"class"`
+	Class  class `json:"class"`
 	// Flush and Next are the places of two flushes in the recording, one after the other: Flush is the last
 	// that was complete when the power was cut.
 	Flush int `json:"flush"`
@@ -43,10 +43,10 @@ type Image struct {
 	keep []bool // by sector, in the order in which they were written
 }
 
-// Enumerate draws so many images among the power cuts between the two instants, in order of time. The seed
+// enumerate draws so many images among the power cuts between the two instants, in order of time. The seed
 // decides, and a smaller number gives some of the same images. Where nothing was flushed between the instants,
 // the power is cut at the later one.
-func Enumerate(all []volume.DeviceRequest, from, to time.Time, images int, seed uint64) ([]Image, error) {
+func enumerate(all []volume.DeviceRequest, from, to time.Time, images int, seed uint64) ([]Image, error) {
 	type gap struct {
 		flush, next, sectors int
 		cut                  time.Time
@@ -77,7 +77,7 @@ func Enumerate(all []volume.DeviceRequest, from, to time.Time, images int, seed 
 	var drawn []Image
 	for n := range images {
 		g := gaps[rng.IntN(len(gaps))]
-		x := Image{Number: n + 1, Class: Classes[n%len(Classes)], Flush: g.flush, Next: g.next, Of: g.sectors, Cut: g.cut}
+		x := Image{Number: n + 1, Class: classes[n%len(classes)], Flush: g.flush, Next: g.next, Of: g.sectors, Cut: g.cut}
 		x.draw(all, rand.New(rand.NewPCG(seed, uint64(n+1))))
 		drawn = append(drawn, x)
 	}
@@ -94,12 +94,12 @@ func (x *Image) draw(all []volume.DeviceRequest, rng *rand.Rand) {
 	first := rng.IntN(len(writes) + 1)
 	for i, n := range writes {
 		whole := i < first
-		if x.Class == Reordered {
+		if x.Class == reordered {
 			whole = rng.IntN(2) == 0
 		}
 		for range n {
 			kept := whole
-			if x.Class == Torn {
+			if x.Class == torn {
 				kept = rng.IntN(2) == 0
 			}
 			if kept {

@@ -27,11 +27,11 @@ func recorded() (all []volume.DeviceRequest, begun time.Time) {
 // a sector is never newer than one that was written before it; and all that is possible is drawn.
 func TestImagesAreLegal(t *testing.T) {
 	all, begun := recorded()
-	images, err := Enumerate(all, begun.Add(2*time.Second), begun.Add(time.Minute), 600, 1)
+	images, err := enumerate(all, begun.Add(2*time.Second), begun.Add(time.Minute), 600, 1)
 	if err != nil {
 		t.Fatal(err)
 	}
-	seen := map[Class]map[string]bool{InOrder: {}, Reordered: {}, Torn: {}}
+	seen := map[class]map[string]bool{inOrder: {}, reordered: {}, torn: {}}
 	for _, x := range images {
 		if x.Flush != 1 || x.Next != 5 || x.Of != 6 || !x.Cut.Equal(begun.Add(5*time.Second)) {
 			t.Fatalf("%+v", x)
@@ -50,9 +50,9 @@ func TestImagesAreLegal(t *testing.T) {
 		}
 		seen[x.Class][state] = true
 	}
-	for class, want := range map[Class][]string{
-		InOrder:   {"1100", "2200", "2233", "4433"},
-		Reordered: {"1100", "2200", "1133", "4400", "2233", "4433"},
+	for class, want := range map[class][]string{
+		inOrder:   {"1100", "2200", "2233", "4433"},
+		reordered: {"1100", "2200", "1133", "4400", "2233", "4433"},
 	} {
 		for _, s := range want {
 			if !seen[class][s] {
@@ -63,10 +63,10 @@ func TestImagesAreLegal(t *testing.T) {
 			t.Errorf("%s: %v, want %v", class, seen[class], want)
 		}
 	}
-	if n := len(seen[Torn]); n != 3*3*2*2 {
+	if n := len(seen[torn]); n != 3*3*2*2 {
 		t.Errorf("torn: %d images, want each of three states of two sectors with each of two of the others", n)
 	}
-	few, err := Enumerate(all, begun.Add(2*time.Second), begun.Add(time.Minute), 3, 1)
+	few, err := enumerate(all, begun.Add(2*time.Second), begun.Add(time.Minute), 3, 1)
 	if err != nil || len(few) != 3 {
 		t.Fatal(few, err)
 	}
@@ -84,7 +84,7 @@ func TestImagesAreLegal(t *testing.T) {
 func TestWhereNothingIsFlushedThePowerIsCutAtTheEnd(t *testing.T) {
 	all, begun := recorded()
 	end := begun.Add(3500 * time.Millisecond) // after the flush at 1 s and two writes
-	images, err := Enumerate(all, begun.Add(1500*time.Millisecond), end, 30, 1)
+	images, err := enumerate(all, begun.Add(1500*time.Millisecond), end, 30, 1)
 	if err != nil || len(images) != 30 {
 		t.Fatal(images, err)
 	}
@@ -93,7 +93,7 @@ func TestWhereNothingIsFlushedThePowerIsCutAtTheEnd(t *testing.T) {
 			t.Errorf("%+v", x)
 		}
 	}
-	if _, err := Enumerate(all, begun, begun.Add(time.Second/2), 3, 1); err == nil {
+	if _, err := enumerate(all, begun, begun.Add(time.Second/2), 3, 1); err == nil {
 		t.Error("a disk to which nothing was ever flushed has images")
 	}
 }

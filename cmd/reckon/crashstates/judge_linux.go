@@ -24,13 +24,13 @@ import (
 	"github.com/reckon-bench/reckon/results"
 )
 
-// Role is the program name under which reckon's binary tests the images of a recorded run.
-const Role = "reckon-crash-states"
+// role is the program name under which reckon's binary tests the images of a recorded run.
+const role = "reckon-crash-states"
 
 // resultsFile is the file in the run's directory that holds the result of each image.
 const resultsFile = "crash-states.json"
 
-func init() { reexec.Register(Role, judgeMain) }
+func init() { reexec.Register(role, judgeMain) }
 
 // judgeMain is the first process of the private tree: reckon-crash-states DIR IMAGES ONLY JOBS SEED.
 func judgeMain() {
@@ -81,7 +81,7 @@ func judgeAll(ctx context.Context, path string, args []string) (found bool, err 
 	if err != nil {
 		return false, err
 	}
-	all, err := Enumerate(s.Requests, from, to, max(images, only), seed)
+	all, err := enumerate(s.Requests, from, to, max(images, only), seed)
 	if err != nil {
 		return false, err
 	}
@@ -89,9 +89,9 @@ func judgeAll(ctx context.Context, path string, args []string) (found bool, err 
 		s.Keep = true
 		all = slices.DeleteFunc(all, func(x Image) bool { return x.Number != only })
 	}
-	var done []Result
+	var done []result
 	begun := time.Now()
-	err = s.Judge(ctx, all, jobs, func(r Result) {
+	err = s.Judge(ctx, all, jobs, func(r result) {
 		done = append(done, r)
 		if len(done)%50 == 0 {
 			fmt.Fprintf(os.Stderr, "%d of %d images, %.1f a second\n", len(done), len(all), float64(len(done))/time.Since(begun).Seconds())
@@ -100,7 +100,7 @@ func judgeAll(ctx context.Context, path string, args []string) (found bool, err 
 	if err != nil {
 		return false, err
 	}
-	slices.SortFunc(done, func(a, b Result) int { return a.Number - b.Number })
+	slices.SortFunc(done, func(a, b result) int { return a.Number - b.Number })
 	if only == 0 {
 		text, err := json.MarshalIndent(done, "", " ")
 		if err == nil {
@@ -174,14 +174,14 @@ func systemFactory(dir *results.Dir) func() (reckon.System, error) {
 const maxPrintedFindings = 10
 
 // classLabels say which of the writes since the last flush reach the disk.
-var classLabels = map[Class]string{
-	InOrder:   "the first",
-	Reordered: "any",
-	Torn:      "any of their sectors",
+var classLabels = map[class]string{
+	inOrder:   "the first",
+	reordered: "any",
+	torn:      "any of their sectors",
 }
 
 // printResults prints a table of the images by class, and then the first findings. It reports whether there were any.
-func printResults(w io.Writer, done []Result, path string, seed uint64, s *Subject, took time.Duration) (found bool) {
+func printResults(w io.Writer, done []result, path string, seed uint64, s *Subject, took time.Duration) (found bool) {
 	flushes, acknowledged := 0, 0
 	for _, q := range s.Requests {
 		if q.Data == nil {
@@ -189,7 +189,7 @@ func printResults(w io.Writer, done []Result, path string, seed uint64, s *Subje
 		}
 	}
 	for i := range s.Ops {
-		if Durable(&s.Ops[i]) {
+		if durable(&s.Ops[i]) {
 			acknowledged++
 		}
 	}
@@ -198,7 +198,7 @@ func printResults(w io.Writer, done []Result, path string, seed uint64, s *Subje
 	out := human.LeftColumns(w)
 	fmt.Fprintln(out, "writes since the last flush that reached the disk\timages\t"+
 		"all acknowledged writes there\tsome missing\tdoes not start")
-	for _, class := range Classes {
+	for _, class := range classes {
 		var n, lost, failed int
 		for _, r := range done {
 			if r.Class != class {
@@ -219,7 +219,7 @@ func printResults(w io.Writer, done []Result, path string, seed uint64, s *Subje
 }
 
 // printFindings prints the first images that failed, each with a command to repeat it. It reports whether any failed.
-func printFindings(w io.Writer, done []Result, path string, seed uint64) (found bool) {
+func printFindings(w io.Writer, done []result, path string, seed uint64) (found bool) {
 	left := maxPrintedFindings
 	for _, r := range done {
 		if r.Failed == "" && len(r.Lost) == 0 {

@@ -18,7 +18,7 @@ import (
 // The command that is printed for an image makes the same one: its seed draws it.
 func TestAgain(t *testing.T) {
 	var out strings.Builder
-	found := printResults(&out, []Result{{Image: Image{Number: 137, Class: Torn}, Failed: "it ended by itself"}}, "my runs/1", 2, &Subject{}, 0)
+	found := printResults(&out, []result{{Image: Image{Number: 137, Class: torn}, Failed: "it ended by itself"}}, "my runs/1", 2, &Subject{}, 0)
 	if want := "again: reckon crash-states 'my runs/1' --only 137 --seed 2\n"; !found || !strings.HasSuffix(out.String(), want) {
 		t.Errorf("%t\n%s\nwant %s", found, &out, want)
 	}

@@ -32,8 +32,8 @@ type Subject struct {
 	Patience time.Duration // for the store to start
 }
 
-// A Result is what a store made of an image.
-type Result struct {
+// A result is what a store made of an image.
+type result struct {
 	Image
 	// Lost lists writes that were acknowledged and are missing.
 	Lost []string `json:"lost,omitempty"`
@@ -45,7 +45,7 @@ type Result struct {
 
 // Judge starts the store on each of the images, so many at a time, and calls done with what came of it. The
 // images are in order of time.
-func (s *Subject) Judge(ctx context.Context, images []Image, jobs int, done func(Result)) error {
+func (s *Subject) Judge(ctx context.Context, images []Image, jobs int, done func(result)) error {
 	base, err := s.newBase()
 	if err != nil {
 		return err
@@ -156,7 +156,7 @@ func (s *Subject) newWorker(i int) (*worker, error) {
 
 // try starts the store on the image, and compares its account of its past with what was acknowledged. The
 // error is one of the harness.
-func (w *worker) try(ctx context.Context, x Image, path string) (r Result, err error) {
+func (w *worker) try(ctx context.Context, x Image, path string) (r result, err error) {
 	r.Image = x
 	system, err := w.System()
 	if err != nil {
@@ -228,7 +228,7 @@ func (w *worker) ready(ctx context.Context, system reckon.System, m reckon.Membe
 const slack = 100 * time.Microsecond
 
 // compare looks for every write that was acknowledged before the power cut.
-func (w *worker) compare(ctx context.Context, system reckon.System, m reckon.Member, r *Result) error {
+func (w *worker) compare(ctx context.Context, system reckon.System, m reckon.Member, r *result) error {
 	has := account{}
 	for c, err := range reckon.AbilitiesOf(system).Historian.Changes(ctx, m, w.host.Dial) {
 		if err != nil {
@@ -238,7 +238,7 @@ func (w *worker) compare(ctx context.Context, system reckon.System, m reckon.Mem
 	}
 	for i := range w.Ops {
 		o := &w.Ops[i]
-		if !Durable(o) || !w.Epoch.Add(o.Return+slack).Before(r.Cut) {
+		if !durable(o) || !w.Epoch.Add(o.Return+slack).Before(r.Cut) {
 			continue
 		}
 		r.Checked++

@@ -101,7 +101,7 @@ func generate(ctx context.Context, cmd *cobra.Command, p treeDir, generation int
 	hide()
 	if err == nil {
 		fmt.Fprintf(cmd.OutOrStdout(), "%s: generation %d: %s; %s\n",
-			p.dir, generation, ShowTotals(v.Totals()), ShowTook(begin, v.Totals().Bytes))
+			p.dir, generation, showTotals(v.Totals()), showTook(begin, v.Totals().Bytes))
 	}
 	return err
 }
@@ -167,7 +167,7 @@ func advance(ctx context.Context, cmd *cobra.Command, p treeDir, o disk.Options)
 		return err
 	}
 	fmt.Fprintf(cmd.OutOrStdout(), "%s: generation %d: %s; %s\n",
-		p.dir, g, ShowTotals(v.Totals()), ShowTook(begin, 0))
+		p.dir, g, showTotals(v.Totals()), showTook(begin, 0))
 	return nil
 }
 

@@ -320,8 +320,8 @@ func printRestores(out io.Writer, all []namedRestore) error {
 // printRestore prints the result of one restore, and reports whether it is undamaged.
 func printRestore(out io.Writer, r namedRestore) bool {
 	report := r.restore.Report()
-	result := ShowDamage(out, ".", report)
+	result := showDamage(out, ".", report)
 	fmt.Fprintf(out, "%s: generation %d: %s: %d names and %d directories are right, %s\n",
-		damage.Printable(r.name), report.Generation, result, report.Files, report.Directories, ShowSize(report.Bytes))
+		damage.Printable(r.name), report.Generation, result, report.Files, report.Directories, showSize(report.Bytes))
 	return report.OK()
 }

@@ -19,24 +19,24 @@ func showProgress(out *os.File, what string, p *disk.Progress) (hide func()) {
 	})
 }
 
-// ShowTotals describes the size of a tree.
-func ShowTotals(t tree.Totals) string {
+// showTotals describes the size of a tree.
+func showTotals(t tree.Totals) string {
 	return fmt.Sprintf("%d directories, %d names (%d symbolic links, %d files), %s",
-		t.Directories, t.Files, t.Symlinks, t.Inodes, ShowSize(t.Bytes))
+		t.Directories, t.Files, t.Symlinks, t.Inodes, showSize(t.Bytes))
 }
 
-// ShowTook formats the time since begin, followed by the throughput if bytes is positive.
-func ShowTook(begin time.Time, bytes int64) string {
+// showTook formats the time since begin, followed by the throughput if bytes is positive.
+func showTook(begin time.Time, bytes int64) string {
 	d := time.Since(begin)
 	s := d.Round(time.Millisecond).String()
 	if bytes > 0 && d > 0 {
-		s += ", " + ShowSize(int64(float64(bytes)/d.Seconds())) + "/s"
+		s += ", " + showSize(int64(float64(bytes)/d.Seconds())) + "/s"
 	}
 	return s
 }
 
-// ShowSize formats a number of bytes with a binary unit and three significant digits.
-func ShowSize(n int64) string {
+// showSize formats a number of bytes with a binary unit and three significant digits.
+func showSize(n int64) string {
 	x, unit := float64(n), "B"
 	for _, u := range []string{"KiB", "MiB", "GiB", "TiB", "PiB"} {
 		if x < 1024 {

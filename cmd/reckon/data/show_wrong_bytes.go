@@ -16,9 +16,9 @@ import (
 	"github.com/reckon-bench/reckon/workloads/data/tree"
 )
 
-// ShowDamage prints one finding per line, and returns a short result such as "ok". name is the tree's directory,
+// showDamage prints one finding per line, and returns a short result such as "ok". name is the tree's directory,
 // or "." if there is only one tree.
-func ShowDamage(out io.Writer, name string, r *damage.Report) (result string) {
+func showDamage(out io.Writer, name string, r *damage.Report) (result string) {
 	for _, d := range r.Damage {
 		if name != "." {
 			d.Path = name + "/" + d.Path
@@ -48,9 +48,9 @@ func countKinds(counts map[damage.Kind]int64) string {
 	return strings.Join(parts, ", ")
 }
 
-// ShowDamagedFiles returns the files with wrong bytes, in the order in which they were found. name is
+// showDamagedFiles returns the files with wrong bytes, in the order in which they were found. name is
 // as for Damage.
-func ShowDamagedFiles(name string, r *damage.Report, v *tree.View) (all []figure.DamagedFile) {
+func showDamagedFiles(name string, r *damage.Report, v *tree.View) (all []figure.DamagedFile) {
 	indexOf := map[string]int{}
 	for _, d := range r.Damage {
 		if d.Source == "" {
@@ -74,8 +74,8 @@ func ShowDamagedFiles(name string, r *damage.Report, v *tree.View) (all []figure
 	return all
 }
 
-// ShowFindings is like WrongBytes, and also writes the counts of all findings below the plot.
-func ShowFindings(to string, files []figure.DamagedFile, counts map[damage.Kind]int64) error {
+// showFindings is like WrongBytes, and also writes the counts of all findings below the plot.
+func showFindings(to string, files []figure.DamagedFile, counts map[damage.Kind]int64) error {
 	f := figure.WrongBytes(files)
 	if len(counts) > 0 {
 		f.Panels[0].Plot.X.Label.Text += "\nall findings: " + countKinds(counts)

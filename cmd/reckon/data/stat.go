@@ -106,7 +106,7 @@ func printStats(cmd *cobra.Command, all []hostStats) error {
 		return err
 	}
 	s := all[0]
-	fmt.Fprintf(cmd.OutOrStdout(), "\nall hosts, last generation: %s\n", ShowSize(sum))
+	fmt.Fprintf(cmd.OutOrStdout(), "\nall hosts, last generation: %s\n", showSize(sum))
 	fmt.Fprintf(cmd.OutOrStdout(), "compression of what is no hole:")
 	for _, c := range config.Reported {
 		fmt.Fprintf(cmd.OutOrStdout(), "  %v %.2f", c, s.Compression[c.String()])

@@ -53,7 +53,7 @@ without one, --config says it, or flags.
 				fmt.Fprint(cmd.OutOrStdout(), text.String())
 			}
 			if err == nil && v.plot != "" && len(v.damaged) > 0 {
-				err = ShowFindings(v.plot, v.damaged, v.kinds)
+				err = showFindings(v.plot, v.damaged, v.kinds)
 			} else if err == nil && v.plot != "" && !ok {
 				fmt.Fprintln(os.Stderr, "note: no plot was drawn, as no file has wrong bytes")
 			}
@@ -165,7 +165,7 @@ var acceptingFlags = map[damage.Kind]string{
 
 // printReport prints the report of one file system, or adds it to heldText. It collects the findings for --plot.
 func (v *verification) printReport(out io.Writer, p treeDir, r *damage.Report, view *tree.View, begin time.Time) error {
-	v.damaged = append(v.damaged, ShowDamagedFiles(p.Name, r, view)...)
+	v.damaged = append(v.damaged, showDamagedFiles(p.Name, r, view)...)
 	hints := ""
 	for _, kind := range slices.Sorted(maps.Keys(r.Kinds)) {
 		v.kinds[kind] += r.Kinds[kind]
@@ -177,14 +177,14 @@ func (v *verification) printReport(out io.Writer, p treeDir, r *damage.Report, v
 	if !r.OK() {
 		out = &v.heldText[r.Damage[0].Kind.Severity()]
 	}
-	result := ShowDamage(out, p.Name, r)
+	result := showDamage(out, p.Name, r)
 	t := view.Totals()
 	if !r.OK() && r.Damage[0].Kind.Severity() < damage.WrongContent {
 		fmt.Fprintf(out, "%s: all content is right%s\n", p.dir, hints)
 	}
 	fmt.Fprintf(out, "%s: generation %d: %s: %d of %d names and %d of %d directories are right; %s; %s\n",
 		p.dir, r.Generation, result, r.Files, t.Files, r.Directories, t.Directories,
-		ShowTook(begin, r.Bytes), unverifiedNote)
+		showTook(begin, r.Bytes), unverifiedNote)
 	return nil
 }
 

@@ -58,7 +58,7 @@ func TestFailoverHasLittleExcess(t *testing.T) {
 func differing(t *testing.T, a, b string) (names []string) {
 	t.Helper()
 	read := func(dir string) map[string][]byte {
-		_, files, err := Digest(dir)
+		_, files, err := digest(dir)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -23,8 +23,8 @@ import (
 // consoleName is the file with what the machine's kernel printed.
 const consoleName = "console.txt"
 
-// A Record lists everything that a run in the lab depends on. Two runs with equal records produce identical files.
-type Record struct {
+// A record lists everything that a run in the lab depends on. Two runs with equal records produce identical files.
+type record struct {
 	Seed      uint64   `json:"seed"`
 	Program   string   `json:"program_sha256"`
 	Kernel    string   `json:"kernel"`
@@ -38,9 +38,9 @@ type Record struct {
 	Touched []string `json:"touched,omitempty"`
 }
 
-// A Host records what a run cost on the host machine, and the digests of its files. It is stored beside the run's
+// A host records what a run cost on the host machine, and the digests of its files. It is stored beside the run's
 // directory, because that must be identical for two runs of one seed.
-type Host struct {
+type host struct {
 	Started time.Time         `json:"started"`
 	Wall    float64           `json:"wall_s"`
 	CPU     float64           `json:"cpu_s"`      // of QEMU
@@ -110,9 +110,9 @@ func unpackOne(root *os.Root, name string, h *tar.Header, content io.Reader) err
 	return nil
 }
 
-func newRecord(m lab.Machine, o Options) (Record, error) {
+func newRecord(m lab.Machine, o Options) (record, error) {
 	version, err := lab.Version()
-	return Record{
+	return record{
 		Seed: m.Seed, Program: fmt.Sprintf("%x", sha256.Sum256(m.Program)), Kernel: m.Kernel.Release, Files: m.Kernel.Digest,
 		QEMU: version, Machine: m.Arguments(), Suite: o.Suite, Memory: o.Memory,
 		Arguments: plan.Secrets{}.MaskArguments(m.Args),
@@ -123,21 +123,21 @@ func newRecord(m lab.Machine, o Options) (Record, error) {
 func HostFile(dir string) string { return filepath.Clean(dir) + ".host.json" }
 
 // writeHost writes the digests of the run's files, and what the run cost, beside its directory.
-func writeHost(dir *results.Dir, began time.Time, out lab.Outcome) (h Host, err error) {
+func writeHost(dir *results.Dir, began time.Time, out lab.Outcome) (h host, err error) {
 	load, _ := os.ReadFile("/proc/loadavg")
-	h = Host{
+	h = host{
 		Started: began, Wall: time.Since(began).Seconds(), CPU: out.CPU.Seconds(), Boot: out.Boot.Seconds(),
 		Load:  strings.TrimSpace(string(load)),
 		Guest: out.Up.Seconds(), Idle: out.Idle.Seconds(),
 	}
-	if h.Digest, h.Files, err = Digest(dir.Path()); err != nil {
+	if h.Digest, h.Files, err = digest(dir.Path()); err != nil {
 		return h, err
 	}
 	return h, writeJSON(HostFile(dir.Path()), h)
 }
 
-// Digest returns the SHA-256 of each file below the directory, and one over all of them.
-func Digest(dir string) (all string, files map[string]string, err error) {
+// digest returns the SHA-256 of each file below the directory, and one over all of them.
+func digest(dir string) (all string, files map[string]string, err error) {
 	files = map[string]string{}
 	h := sha256.New()
 	err = filepath.WalkDir(dir, func(path string, e fs.DirEntry, err error) error { // in the order of names

@@ -92,7 +92,7 @@ func guestTime(recorded *results.Dir, stop cli.Breakpoint) (time.Time, error) {
 	return time.Time{}, errors.New("the record does not say when the run began")
 }
 
-func readRecord(dir *results.Dir) (r Record, err error) {
+func readRecord(dir *results.Dir) (r record, err error) {
 	b, err := results.ReadRegular(dir.Path(results.LabName))
 	if errors.Is(err, os.ErrNotExist) {
 		return r, fmt.Errorf("%s has no %s: only runs of reckon lab can be replayed", dir, results.LabName)
@@ -104,7 +104,7 @@ func readRecord(dir *results.Dir) (r Record, err error) {
 }
 
 // differences names what the two runs do not have in common, apart from what the user asked for.
-func (r Record) differences(now Record) (names []string) {
+func (r record) differences(now record) (names []string) {
 	for _, f := range []struct {
 		name string
 		same bool
@@ -134,11 +134,11 @@ var errDiffers = errors.New("the run did not repeat")
 
 // compareFiles returns the names of files that differ between the recorded run and the new one.
 func compareFiles(a, b string) (names []string, all int, err error) {
-	_, left, err := Digest(a)
+	_, left, err := digest(a)
 	if err != nil {
 		return nil, 0, err
 	}
-	_, right, err := Digest(b)
+	_, right, err := digest(b)
 	if err != nil {
 		return nil, 0, err
 	}

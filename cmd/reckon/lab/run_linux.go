@@ -102,7 +102,7 @@ func (c labRun) execute(ctx context.Context) (dir *results.Dir, status, err erro
 }
 
 // digestLine returns the line with the run's digest, and whether the same seed reproduces the run.
-func digestLine(h Host, touched []string) string {
+func digestLine(h host, touched []string) string {
 	s := fmt.Sprintf("digest: %s (%d files); ", h.Digest[:16], len(h.Files))
 	if len(touched) > 0 {
 		return s + "commands at the prompt changed this run, so its seed alone does not give it again"
@@ -111,7 +111,7 @@ func digestLine(h Host, touched []string) string {
 }
 
 // conclude completes the directory: what the run depends on, its verdict and figures, and the digests.
-func (c labRun) conclude(dir *results.Dir, began time.Time, out lab.Outcome, touched []string) (s results.Summary, h Host, err error) {
+func (c labRun) conclude(dir *results.Dir, began time.Time, out lab.Outcome, touched []string) (s results.Summary, h host, err error) {
 	record, err := newRecord(c.machine, c.options)
 	if err != nil {
 		return s, h, err

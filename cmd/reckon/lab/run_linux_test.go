@@ -45,7 +45,7 @@ func TestOtherStores(t *testing.T) {
 
 // A run that commands changed is not said to repeat by its seed.
 func TestRepeats(t *testing.T) {
-	h := Host{Digest: strings.Repeat("ab", 32), Files: map[string]string{"plan.json": ""}}
+	h := host{Digest: strings.Repeat("ab", 32), Files: map[string]string{"plan.json": ""}}
 	const same = "the same seed, reckon, kernel and QEMU give it again"
 	if got := digestLine(h, nil); got != "digest: abababababababab (1 files); "+same {
 		t.Error(got)

@@ -79,8 +79,8 @@ func isObserved(path string) bool {
 	return err == nil && f.Observed != nil
 }
 
-// JoinObserved joins the runs in a new directory, with copies of theirs.
-func JoinObserved(out string, paths []string) (*Joint, error) {
+// joinObserved joins the runs in a new directory, with copies of theirs.
+func joinObserved(out string, paths []string) (*Joint, error) {
 	if len(paths) < 2 {
 		return nil, errors.New("merge: want at least two runs of reckon observe")
 	}

@@ -245,7 +245,7 @@ func (m *matrixCall) run(args []string) error {
 	}
 	ours := slices.DeleteFunc(slices.Clone(cells), func(c *matrix.Cell) bool { return !shard.Has(c) })
 	if m.dryRun {
-		List(f.Seed, ours, len(cells), shard, m.Jobs)
+		list(f.Seed, ours, len(cells), shard, m.Jobs)
 		return nil
 	}
 	if err := launch.CheckUnused(m.location, "a matrix never overwrites another (--resume continues one)"); err != nil {

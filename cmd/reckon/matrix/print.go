@@ -121,8 +121,8 @@ func retriesToRepeat(x *index.Index) (retries int) {
 	return retries
 }
 
-// List prints the cells in the order in which they would be run, and the time and disk space that they take.
-func List(seed uint64, cells []*matrix.Cell, all int, shard matrix.Shard, jobs int) {
+// list prints the cells in the order in which they would be run, and the time and disk space that they take.
+func list(seed uint64, cells []*matrix.Cell, all int, shard matrix.Shard, jobs int) {
 	w := cli.Table(os.Stdout, "order", "cell", "seed", "takes about", "expected")
 	var total time.Duration
 	cells = slices.DeleteFunc(slices.Clone(cells), func(c *matrix.Cell) bool { return c.NotRun != "" })

@@ -158,7 +158,7 @@ func (m *matrixCall) continueMatrix(dir *campaign.Dir) error {
 		}
 		printNotes(dir.File(), x.Notes)
 		fmt.Printf("%d of %d cells are finished\n", countFinished(x.Cells), len(x.Cells))
-		List(x.Seed, left, x.All, x.Shard, m.Jobs)
+		list(x.Seed, left, x.All, x.Shard, m.Jobs)
 		return nil
 	}
 	if x.Unfinished > 0 || m.RetryHarness > 0 { // figures can be redrawn on a machine that cannot make runs

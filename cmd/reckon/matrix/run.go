@@ -70,7 +70,7 @@ func runMatrix(dir *campaign.Dir, o campaign.Options, runner Runner) error {
 	}
 	ctx, stop := series.Interruptible()
 	defer stop()
-	watch := NewScreen(os.Stderr, dir, o.Jobs)
+	watch := newScreen(os.Stderr, dir, o.Jobs)
 	runner.tag = dir.Index.Tag
 	if dir.Index.Simulated {
 		runner.drafts = new(batch.Pool)

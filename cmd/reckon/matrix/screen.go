@@ -22,9 +22,9 @@ import (
 	"github.com/reckon-bench/reckon/results/study/matrix/report"
 )
 
-// A Screen shows the progress of a matrix: a line for each finished cell and below these, on a
+// A screen shows the progress of a matrix: a line for each finished cell and below these, on a
 // terminal, a table of the running cells and the totals, which is kept up to date.
-type Screen struct {
+type screen struct {
 	out   io.Writer
 	live  bool
 	dir   *campaign.Dir
@@ -47,9 +47,9 @@ type runningCell struct {
 	line  string // its last line of output
 }
 
-// NewScreen returns a screen on out for the matrix in dir. jobs is the number of cells that run at a time.
-func NewScreen(out io.Writer, dir *campaign.Dir, jobs int) *Screen {
-	s := &Screen{out: out, live: cli.Columns(out) > 0, dir: dir, jobs: jobs, ended: map[string]results.Status{}}
+// newScreen returns a screen on out for the matrix in dir. jobs is the number of cells that run at a time.
+func newScreen(out io.Writer, dir *campaign.Dir, jobs int) *screen {
+	s := &screen{out: out, live: cli.Columns(out) > 0, dir: dir, jobs: jobs, ended: map[string]results.Status{}}
 	s.counts, s.total = map[results.Status]int{}, len(dir.Index.Cells)
 	s.ctx, s.cancel = context.WithCancel(context.Background())
 	for _, c := range dir.Index.Cells {
@@ -71,7 +71,7 @@ func NewScreen(out io.Writer, dir *campaign.Dir, jobs int) *Screen {
 }
 
 // redraw keeps the times in the table up to date.
-func (s *Screen) redraw() {
+func (s *screen) redraw() {
 	clock.Every(s.ctx, 500*time.Millisecond, func() {
 		s.mu.Lock()
 		defer s.mu.Unlock()
@@ -80,7 +80,7 @@ func (s *Screen) redraw() {
 }
 
 // Line notes the last line of output of the cell's run.
-func (s *Screen) Line(c *index.Cell, line string) {
+func (s *screen) Line(c *index.Cell, line string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for _, u := range s.running {
@@ -91,7 +91,7 @@ func (s *Screen) Line(c *index.Cell, line string) {
 }
 
 // Turn must be called when a cell starts, and again when it ends.
-func (s *Screen) Turn(c *index.Cell) {
+func (s *screen) Turn(c *index.Cell) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	i := slices.IndexFunc(s.running, func(u *runningCell) bool { return u.cell == c })
@@ -116,13 +116,13 @@ func (s *Screen) Turn(c *index.Cell) {
 	s.drawTable()
 }
 
-func (s *Screen) markEnded(c *index.Cell) {
+func (s *screen) markEnded(c *index.Cell) {
 	s.ended[c.Name] = c.Outcome.Verdict
 	s.counts[c.Outcome.Verdict]++
 }
 
 // cellLine returns the line for a cell that has ended, with the measures of the matrix's table.
-func (s *Screen) cellLine(c *index.Cell) string {
+func (s *screen) cellLine(c *index.Cell) string {
 	if c.State != index.Finished {
 		return fmt.Sprintf("%-9s %s", strings.ToUpper(string(c.State)), c.Name)
 	}
@@ -150,7 +150,7 @@ func (s *Screen) cellLine(c *index.Cell) string {
 }
 
 // erase removes the table from the screen.
-func (s *Screen) erase() {
+func (s *screen) erase() {
 	if s.tableLines > 0 {
 		fmt.Fprintf(s.out, "\x1b[%dA\x1b[J", s.tableLines) // up by that many lines, then clear to the end of the screen
 		s.tableLines = 0
@@ -158,7 +158,7 @@ func (s *Screen) erase() {
 }
 
 // drawTable replaces the table on a terminal. The caller must hold s.mu.
-func (s *Screen) drawTable() {
+func (s *screen) drawTable() {
 	if !s.live {
 		return
 	}
@@ -176,7 +176,7 @@ func (s *Screen) drawTable() {
 }
 
 // totalsLine returns the last line of the table.
-func (s *Screen) totalsLine() string {
+func (s *screen) totalsLine() string {
 	left := s.left
 	for _, u := range s.running {
 		left += max(0, u.cell.Estimate()-time.Since(u.began))
@@ -205,7 +205,7 @@ func roundEstimate(d time.Duration) time.Duration {
 }
 
 // Close removes the table.
-func (s *Screen) Close() {
+func (s *screen) Close() {
 	s.cancel()
 	s.mu.Lock()
 	defer s.mu.Unlock()

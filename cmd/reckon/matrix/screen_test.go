@@ -42,7 +42,7 @@ func TestLineOfACell(t *testing.T) {
 		}
 		c := dir.Index.Cells[0]
 		c.State, c.Outcome = index.Finished, index.Judge(c, down)
-		if got := (&Screen{dir: dir}).cellLine(c); !strings.Contains(got, want) {
+		if got := (&screen{dir: dir}).cellLine(c); !strings.Contains(got, want) {
 			t.Errorf("%s: got %q, want %q in it", keys, got, want)
 		}
 	}
@@ -59,7 +59,7 @@ func TestCellsRunAgainAreCountedOnce(t *testing.T) {
 	for i := range 6 {
 		dir.Index.Cells = append(dir.Index.Cells, &index.Cell{Cell: &matrix.Cell{Name: fmt.Sprint("cell-", i)}, State: index.Finished, Outcome: &index.Outcome{Verdict: results.StatusHarness}})
 	}
-	s := NewScreen(out, dir, 1)
+	s := newScreen(out, dir, 1)
 	defer s.Close()
 	for _, c := range dir.Index.Cells {
 		s.Turn(c)
@@ -83,7 +83,7 @@ func TestProgressFitsTheTerminal(t *testing.T) {
 	}
 	c := dir.Index.Cells[0]
 	var out strings.Builder
-	s := NewScreen(cli.Sized{Writer: &out, Columns: 80}, dir, 1)
+	s := newScreen(cli.Sized{Writer: &out, Columns: 80}, dir, 1)
 	s.Turn(c)
 	c.State, c.Outcome = index.Finished, &index.Outcome{
 		Run: results.StatusInvalid, Verdict: results.StatusInvalid,

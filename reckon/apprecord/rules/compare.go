@@ -37,7 +37,7 @@ func (j *Judge) stoppedProblems(test func(apprecord.RequestKind) bool, what stri
 // judgeRoutines returns the finding of a rule about the selected routines. They get one period, however short the time
 // to recover is.
 func (j *Judge) judgeRoutines(f apprecord.Finding, test func(apprecord.RequestKind) bool) apprecord.Finding {
-	if f.Problems != nil && j.Now <= j.Since()+j.Period+MaxPause {
+	if f.Problems != nil && j.Now <= j.Since()+j.Period+maxPause {
 		f = wait(f.Rule, "the run ended before its next regular request was due")
 	}
 	for _, r := range j.Routines {
@@ -87,7 +87,7 @@ func (j *Judge) judgeLeases(rule apprecord.Rule) apprecord.Finding {
 			state := fmt.Sprintf("etcd has refused %d writes with it, such as of %s",
 				use.Tries.CountSince(0), apprecord.ShowKey(use.Key))
 			problems = append(problems, j.problem(use.Instance, "kept using an expired lease", "", state))
-		case j.Now-use.Tries.Last() <= max(DrillLasting, j.Period)+MaxPause:
+		case j.Now-use.Tries.Last() <= max(drillLasting, j.Period)+maxPause:
 			f = wait(rule, "the run ended soon after a write with an expired lease")
 		}
 	}
@@ -140,10 +140,10 @@ func (j *Judge) judgeOrphans(rule apprecord.Rule) apprecord.Finding {
 	for _, l := range j.Locks() {
 		isBlocking := l.Injection != nil && len(stopped) > 0 && (!l.Lasts || isIdle)
 		excess := j.Now - l.At - x.LockTime
-		switch isSuspect := x.LockTime > 0 && !l.Lasts && (excess > MaxPause || l.Injection != nil); {
+		switch isSuspect := x.LockTime > 0 && !l.Lasts && (excess > maxPause || l.Injection != nil); {
 		case !isBlocking && !isSuspect:
 			continue
-		case !l.IsRenewed, !isBlocking && excess <= DrillLasting:
+		case !l.IsRenewed, !isBlocking && excess <= drillLasting:
 			f = wait(rule, "the run ended before a lock was released or had expired")
 			continue
 		}

@@ -140,7 +140,7 @@ func (t *Tracker) findExpected() (found, absent []expectedHolding, doubt time.Du
 			}
 			found = append(found, e)
 		case t.mayBeUnlisted(e.kind), t.Config.Ignores(e.kind.Rule()):
-			doubt = DrillLasting
+			doubt = drillLasting
 		default:
 			absent = append(absent, e)
 		}
@@ -255,7 +255,7 @@ func (t *Tracker) Kept() (x apprecord.Expectations, givenUp []string) {
 	x.Holdings, x.Routines, x.Period, x.Measured = nil, nil, 0, x.Measured || t.Config.Mode == apprecord.Survey
 	x.Watchers, x.Leases = max(x.Watchers, t.most.Watchers), max(x.Leases, t.most.Leases)
 	for _, l := range t.latest.Leases {
-		if t.Config.Mode == apprecord.Survey && t.isKeptUp(t.owners[l.ID], DrillLasting) {
+		if t.Config.Mode == apprecord.Survey && t.isKeptUp(t.owners[l.ID], drillLasting) {
 			x.LeaseTTL = max(x.LeaseTTL, l.TTL)
 		}
 	}

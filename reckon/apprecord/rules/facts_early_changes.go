@@ -40,7 +40,7 @@ func (t *Tracker) GapKey(instance string, watch Request, s Snapshot, isUnfit fun
 }
 
 // expectGapChange makes the rule updates expect the write. Snapshots miss it if the range was not watched before.
-func (t *Tracker) expectGapChange(in *Injection, write Entry) {
+func (t *Tracker) expectGapChange(in *Injection, write entry) {
 	for _, keys := range in.Keys {
 		if w := (holding{in.Instance, keys}); !t.baseline.noted || t.baseline.watches[w] != nil {
 			c := change{sighting: sighting{revision: write.Revision}, aspects: apprecord.Values}

@@ -120,7 +120,7 @@ func (t *Tracker) ConfirmedKinds(f apprecord.RequestFault) (kinds []RequestKind)
 // dropped. A periodic read may follow one change by chance, so such a read must have followed the previous one too.
 func (t *Tracker) expectRereads(h holding, w *expectedWatch, changes map[string]change, at time.Duration) {
 	if len(changes) > 0 {
-		w.changes, w.changed, w.previous = changes, burst{from: t.Now, until: at + MaxPause}, w.changed
+		w.changes, w.changed, w.previous = changes, burst{from: t.Now, until: at + maxPause}, w.changed
 	}
 	followsPrevious := func(b burst) bool { return b.until > w.previous.from && b.from < w.previous.until }
 	for _, in := range t.Injections {

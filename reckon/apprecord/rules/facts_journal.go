@@ -99,7 +99,7 @@ func (j *journal) lane(k laneKey) *lane {
 }
 
 // laneKeys returns the lanes whose pattern the holding matches.
-func (j *journal) laneKeys(kind Kind, h holding) (keys []laneKey) {
+func (j *journal) laneKeys(kind kind, h holding) (keys []laneKey) {
 	if c := (class{kind, h.keys.Key}); j.names[c] != "" {
 		return []laneKey{{h.instance, c}}
 	}
@@ -111,13 +111,13 @@ func (j *journal) laneKeys(kind Kind, h holding) (keys []laneKey) {
 	return keys
 }
 
-func (j *journal) add(kind Kind, h holding, at time.Duration, text string) {
+func (j *journal) add(kind kind, h holding, at time.Duration, text string) {
 	for _, k := range j.laneKeys(kind, h) {
 		j.lane(k).add(at, text)
 	}
 }
 
-func watchKind(r Range) Kind {
+func watchKind(r Range) kind {
 	if r.End == "" {
 		return apprecord.KeyWatch
 	}
@@ -165,7 +165,7 @@ func (t *Tracker) watchesOn(node, instance string) (all []holding) {
 	return all
 }
 
-func describeRead(e Entry) string {
+func describeRead(e entry) string {
 	switch {
 	case e.Omits&apprecord.Names != 0:
 		return fmt.Sprintf("%s counted, but not read", e.Range)
@@ -178,7 +178,7 @@ func describeRead(e Entry) string {
 }
 
 // addRefusal notes a refused request in the lanes that it concerns. A refused watch has an entry of its own.
-func (j *journal) addRefusal(instance string, e Entry, at time.Duration) {
+func (j *journal) addRefusal(instance string, e entry, at time.Duration) {
 	request, lanes := "read of "+e.Range.String(), j.laneKeys(watchKind(e.Range), holding{instance, e.Range})
 	if e.OfLease {
 		request, lanes = "lease request", nil

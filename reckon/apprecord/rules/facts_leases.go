@@ -25,7 +25,7 @@ func (t *Tracker) isKeptUp(u leaseUse, age time.Duration) bool {
 	return u.isRenewal && t.Now-u.grantedAt >= age && t.exits[u.instance] < u.at
 }
 
-func (t *Tracker) noteExpiredUse(instance string, e Entry, at time.Duration) {
+func (t *Tracker) noteExpiredUse(instance string, e entry, at time.Duration) {
 	if use, known := t.Expired[e.Lease]; known || len(t.Expired) < maxRemembered {
 		use.Tries.add(at)
 		t.Expired[e.Lease] = ExpiredUse{instance, e.Range.Key, use.Tries}
@@ -72,7 +72,7 @@ func (t *Tracker) setLeases(s Snapshot, from, to time.Duration) {
 }
 
 // keepMovingKeys adds the keys that the snapshot may have missed on their way to another lease, because it asks for one
-// lease after the other. A key gets one more snapshot if its old lease lives. It gets up to MaxPause while its instance
+// lease after the other. A key gets one more snapshot if its old lease lives. It gets up to maxPause while its instance
 // has leases that are newer than the snapshot.
 func (t *Tracker) keepMovingKeys(keys map[string]leasedKey, s Snapshot, from time.Duration) {
 	listed, hasNewerLease := map[int64]bool{}, map[string]bool{}
@@ -85,7 +85,7 @@ func (t *Tracker) keepMovingKeys(keys map[string]leasedKey, s Snapshot, from tim
 		}
 	}
 	for name, k := range t.keys {
-		mayHaveMoved := (listed[k.lease] && !k.unseen) || (hasNewerLease[k.instance] && from-k.until <= MaxPause)
+		mayHaveMoved := (listed[k.lease] && !k.unseen) || (hasNewerLease[k.instance] && from-k.until <= maxPause)
 		if _, seen := keys[name]; !seen && mayHaveMoved {
 			k.unseen = true
 			keys[name] = k
@@ -112,6 +112,6 @@ func (t *Tracker) followKey(name string, l apprecord.Lease, use leaseUse, now ti
 // HasUnlistedLeases reports whether leased keys may exist although the snapshot lacks them.
 func (t *Tracker) HasUnlistedLeases() bool { return len(t.latest.LeaseIDs) > apprecord.MaxLeases }
 
-func (t *Tracker) mayBeUnlisted(k Kind) bool {
+func (t *Tracker) mayBeUnlisted(k kind) bool {
 	return k == apprecord.LeasedKey && t.HasUnlistedLeases()
 }

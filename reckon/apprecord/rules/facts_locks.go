@@ -29,7 +29,7 @@ type locks struct {
 	longest time.Duration // that one was held before its release
 }
 
-func (t *Tracker) addLock(instance string, e Entry, at time.Duration) {
+func (t *Tracker) addLock(instance string, e entry, at time.Duration) {
 	l := &t.locks
 	// The traces of different members are not in order.
 	if old, known := l.held[e.Range.Key]; e.Revision > old.created && (known || len(l.held) < maxRemembered) {

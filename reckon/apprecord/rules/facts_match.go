@@ -22,7 +22,7 @@ func (t *Tracker) match(expected []expectedHolding, held []tenure) []*tenure {
 	// pair matches the holdings that have the same bucket, if the tenure's name fits.
 	pair := func(bucket func(name string) string, fits func(e expectedHolding, n tenure) bool) {
 		for _, mayMove := range []bool{false, true} {
-			key := func(instance string, kind Kind, name string) laneKey {
+			key := func(instance string, kind kind, name string) laneKey {
 				if mayMove {
 					instance = anyInstance
 				}

@@ -67,8 +67,8 @@ func matches(a, b string) bool {
 	return a == b || (mayMatch && agree(strings.Split(a, "/"), strings.Split(b, "/")))
 }
 
-// Resembles reports whether the first name or pattern matches the second, or is a directory that has it.
-func Resembles(a, b string) bool {
+// resembles reports whether the first name or pattern matches the second, or is a directory that has it.
+func resembles(a, b string) bool {
 	directory, isDirectory := strings.CutSuffix(a, "/")
 	isDeeper := isDirectory && strings.Count(b, "/") >= strings.Count(a, "/")
 	return matches(a, b) || (isDeeper && agree(strings.Split(directory, "/"), strings.Split(b, "/")))
@@ -265,11 +265,11 @@ func (n *names) pattern(use, name string) string {
 
 // A class is the holdings of one kind whose names match a pattern.
 type class struct {
-	kind    Kind
+	kind    kind
 	pattern string
 }
 
-func (t *Tracker) classOf(kind Kind, name string) class {
+func (t *Tracker) classOf(kind kind, name string) class {
 	return class{kind, t.names.pattern(string(kind), name)}
 }
 

@@ -64,8 +64,8 @@ func (s Series) period() time.Duration { return s.longestPause(s.bursts[0].from,
 
 // IsRegular reports whether the requests have come repeatedly, and still do.
 func (s Series) IsRegular(now time.Duration) bool {
-	hasLasted := len(s.bursts) >= minBursts && s.Last()-s.bursts[0].from >= DrillLasting
-	return hasLasted && s.period() <= apprecord.MaxPeriod && now-s.Last() <= s.period()+MaxPause
+	hasLasted := len(s.bursts) >= minBursts && s.Last()-s.bursts[0].from >= drillLasting
+	return hasLasted && s.period() <= apprecord.MaxPeriod && now-s.Last() <= s.period()+maxPause
 }
 
 // join returns the requests of both series.
@@ -85,7 +85,7 @@ type served struct {
 }
 
 // noteRequest adds the request of the entry.
-func (t *Tracker) noteRequest(instance string, e Entry, at time.Duration) {
+func (t *Tracker) noteRequest(instance string, e entry, at time.Duration) {
 	if t.Config.IgnoresKey(e.Range.Key) {
 		return
 	}
@@ -141,7 +141,7 @@ func (t *Tracker) Senders(k RequestKind) map[string]Series {
 
 // mayBeRoutine reports whether a rule would use the series. Reads of locks depend on contention.
 func (t *Tracker) mayBeRoutine(k RequestKind, s Series) bool {
-	isRead := func(lock string) bool { return s.keys.Contains(lock) || Resembles(k.FirstPattern(), lock) }
+	isRead := func(lock string) bool { return s.keys.Contains(lock) || resembles(k.FirstPattern(), lock) }
 	isPoll := k.IsRead() && !slices.ContainsFunc(t.locks.names, isRead) && !t.Config.Ignores(apprecord.Polls)
 	return isPoll || k.IsKeyWrite()
 }
@@ -213,7 +213,7 @@ func (t *Tracker) Stopped(since time.Duration, test func(RequestKind) bool) (sto
 // BusyWriters returns the instances that have lately kept up the pace of the survey's busiest writer. Instances that
 // share the work are each slower than one that does all of it.
 func (t *Tracker) BusyWriters(r apprecord.Routine) (instances []string) {
-	lately := max(DrillLasting, 2*t.Period)
+	lately := max(drillLasting, 2*t.Period)
 	for instance, s := range t.Senders(r.Kind) {
 		n := float64(s.CountSince(t.Now - lately))
 		if r.PerMinute > 0 && n >= max(minBursts, 0.7*float64(r.PerMinute)*lately.Minutes()) {
@@ -226,7 +226,7 @@ func (t *Tracker) BusyWriters(r apprecord.Routine) (instances []string) {
 
 // keptRoutine returns what is left of the routine, if pauses since the baseline mean that it was given up.
 func (t *Tracker) keptRoutine(r apprecord.Routine) apprecord.Routine {
-	isSteady := func(s Series) bool { return s.longestPause(t.baseline.notedAt, t.Now) <= t.Period+DrillLasting }
+	isSteady := func(s Series) bool { return s.longestPause(t.baseline.notedAt, t.Now) <= t.Period+drillLasting }
 	steady, all := 0, Series{}
 	for _, s := range t.Senders(r.Kind) {
 		if all = all.join(s); isSteady(s) {

@@ -22,7 +22,7 @@ func (s *stalls) addSnapshot(held int, at time.Duration) {
 	if gap := at - s.lastSnapshot; s.lastSnapshot > 0 && gap >= minStall {
 		s.length, s.end = gap, at
 	}
-	if held < s.held && at < s.end+DrillLasting {
+	if held < s.held && at < s.end+drillLasting {
 		s.costly, s.costlyFrom = max(s.costly, s.length), s.end-s.length
 	}
 	s.lastSnapshot, s.held = at, held

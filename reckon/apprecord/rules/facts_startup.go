@@ -107,7 +107,7 @@ func (t *Tracker) HasAcquired() bool {
 		lacksLease := t.Config.Expected.LeaseTTL > 0 && t.LongestTTL == 0
 		return elapsed >= minStartup && !lacksLease && !t.LacksHoldings(s.began) && t.Stopped(0, RequestKind.IsRead) == nil
 	case t.Config.Mode == apprecord.Survey:
-		isQuiet := elapsed >= MinSurvey && t.Now-s.changedAt >= DrillLasting
+		isQuiet := elapsed >= MinSurvey && t.Now-s.changedAt >= drillLasting
 		return isQuiet && len(t.tenures(isUntested)) == 0 && !t.awaitsRoutine()
 	}
 	isEarly := func(n tenure) bool { return n.since <= s.firstUse+maxStartup }

@@ -10,7 +10,7 @@ import (
 
 const (
 	// minLasting is how long a key or a watch must last to count as held. A drill has time for a stricter test.
-	minLasting, DrillLasting = 3 * time.Second, 10 * time.Second
+	minLasting, drillLasting = 3 * time.Second, 10 * time.Second
 	// minOpen is the age from which an open watch, or the renewal of a lease, is a sign of life. etcd accepts a watch
 	// of a compacted revision, and cancels it a moment later. Clients renew a new lease at once.
 	minOpen = time.Second
@@ -30,7 +30,7 @@ func compareHoldings(a, b holding) int {
 // A tenure is an unbroken time in which one process has a holding.
 type tenure struct {
 	holding
-	kind         Kind
+	kind         kind
 	level        int           // 0, or 1 for the second simultaneous watch of a range, and so on
 	ttl          time.Duration // of a leased key
 	since, until time.Duration
@@ -49,7 +49,7 @@ func (t *Tracker) Lasting() time.Duration {
 	if t.Config.Mode == apprecord.SingleRun {
 		return minLasting
 	}
-	return DrillLasting
+	return drillLasting
 }
 
 // tenures returns the current tenures that pass the test and are not ignored, in a fixed order.

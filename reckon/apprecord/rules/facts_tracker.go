@@ -18,16 +18,16 @@ import (
 // A holding is a leased key or a watch. A survey goes on while the holdings change, from [MinSurvey] up to [MaxSurvey].
 // A holding must pass the same test in the survey and after a fault:
 //
-//   - It lasts for [DrillLasting], and its instance does not exit meanwhile.
+//   - It lasts for [drillLasting], and its instance does not exit meanwhile.
 //   - The instance renews a key's lease, or keeps writing the key with new leases.
-//   - Successive watches of a range count as one, if the pause is at most [MaxPause].
+//   - Successive watches of a range count as one, if the pause is at most [maxPause].
 //
 // A single run has no survey. It expects what has lasted for three seconds at the first fault, and applies that shorter
 // test afterwards too.
 //
 // # Regular requests
 //
-// A kind of request is regular if an instance sends it three times in the survey, over at least [DrillLasting]. Reads
+// A kind of request is regular if an instance sends it three times in the survey, over at least [drillLasting]. Reads
 // of locks do not count. If several instances read the same keys, as many must resume.
 //
 // # IDs in names
@@ -52,9 +52,9 @@ import (
 
 // These types of package apprecord occur throughout.
 type (
-	Entry       = apprecord.Entry
+	entry       = apprecord.Entry
 	Input       = apprecord.Input
-	Kind        = apprecord.HoldingKind
+	kind        = apprecord.HoldingKind
 	Range       = apprecord.Range
 	Request     = apprecord.Request
 	RequestKind = apprecord.RequestKind
@@ -108,8 +108,8 @@ type Tracker struct {
 	lastUsageAt time.Duration
 }
 
-// NewTracker returns a tracker.
-func NewTracker(c apprecord.Config) *Tracker {
+// newTracker returns a tracker.
+func newTracker(c apprecord.Config) *Tracker {
 	t := &Tracker{
 		Config: c, Routines: slices.Clone(c.Expected.Routines), Period: c.Expected.Period,
 		Leaders: map[string]Leadership{}, Rounds: map[apprecord.RequestFault]round{}, Gaps: map[apprecord.Rule][]string{},
@@ -138,7 +138,7 @@ func (t *Tracker) CanJudge() bool { return t.Since() > 0 && t.Now >= t.Since() }
 // gets the time to renew its leases.
 func (t *Tracker) Deadline() time.Duration {
 	if t.StartFailed && t.baseline.noted {
-		return t.Since() + min(t.Config.Recovery, max(DrillLasting, t.LongestTTL))
+		return t.Since() + min(t.Config.Recovery, max(drillLasting, t.LongestTTL))
 	}
 	return t.Since() + t.Config.Recovery
 }
@@ -195,7 +195,7 @@ func (t *Tracker) Apply(in Input) (events []history.Event) {
 // Instances returns the instances that have sent a request.
 func (t *Tracker) Instances() []string { return slices.Sorted(maps.Keys(t.requests)) }
 
-func (t *Tracker) addEntry(node, instance string, e Entry, at time.Duration) {
+func (t *Tracker) addEntry(node, instance string, e entry, at time.Duration) {
 	if instance == "" && e.Kind == apprecord.WatchOpened {
 		t.addGap(apprecord.Watches, "it leaves out a watch of %s, whose origin is unknown", e.Range)
 		return

@@ -8,8 +8,8 @@ import (
 )
 
 const (
-	// MaxPause is the longest pause between successive watches that count as one.
-	MaxPause = 3 * time.Second
+	// maxPause is the longest pause between successive watches that count as one.
+	maxPause = 3 * time.Second
 	// maxCountedWatchers bounds the watchers that are followed without a trace.
 	maxCountedWatchers = 100_000
 )
@@ -101,7 +101,7 @@ func (t *Tracker) noteReopened(h holding) []history.Event {
 }
 
 func (r *watchedRange) endLongPauses(now time.Duration) {
-	for n := len(r.levels); n > r.open && now-r.levels[n-1].changedAt > MaxPause; n-- {
+	for n := len(r.levels); n > r.open && now-r.levels[n-1].changedAt > maxPause; n-- {
 		r.levels = r.levels[:n-1]
 	}
 }

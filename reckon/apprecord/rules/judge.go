@@ -20,7 +20,7 @@ type Judge struct {
 }
 
 // New returns a judge.
-func New(c apprecord.Config) *Judge { return &Judge{Tracker: NewTracker(c)} }
+func New(c apprecord.Config) *Judge { return &Judge{Tracker: newTracker(c)} }
 
 // Replay applies a record to a new judge. It returns the judge, and the events that it derived.
 func Replay(record io.Reader) (j *Judge, events []history.Event, err error) {
@@ -109,7 +109,7 @@ func (j *Judge) IsDecided() bool {
 	case !j.CanJudge() || j.Now <= j.Deadline():
 		return j.IsRecovered()
 	case hasOutcome(j.Findings(), waiting):
-		return j.Now > max(j.Deadline()+j.Lasting(), j.Since()+j.Period)+MaxPause
+		return j.Now > max(j.Deadline()+j.Lasting(), j.Since()+j.Period)+maxPause
 	}
 	return true
 }
@@ -120,7 +120,7 @@ func (j *Judge) IsSteady() bool {
 	switch {
 	case !j.IsStartInjected():
 		return j.HasAcquired()
-	case j.Now < j.InjectedUntil()+MaxPause:
+	case j.Now < j.InjectedUntil()+maxPause:
 		return false
 	}
 	return j.StartFailed || (j.IsDecided() && (j.Now > j.Deadline() || !j.LacksHoldings(j.InjectedUntil())))

@@ -41,7 +41,7 @@ func (j *Judge) suspect(p apprecord.Problem) (found *Injection) {
 			continue
 		}
 		rank := 0
-		isAbout := func(r apprecord.Range) bool { return r.Contains(p.Keys) || Resembles(r.Key, p.Keys) }
+		isAbout := func(r apprecord.Range) bool { return r.Contains(p.Keys) || resembles(r.Key, p.Keys) }
 		if slices.ContainsFunc(in.Keys, isAbout) {
 			rank++
 		}

@@ -141,7 +141,7 @@ func (j *Judge) judgeLeader(rule apprecord.Rule) apprecord.Finding {
 		if len(l.Leaders) > 1 {
 			what = "had more than one leader"
 		}
-		if length := j.Now - l.Since; len(l.Leaders) != 1 && length <= MaxPause {
+		if length := j.Now - l.Since; len(l.Leaders) != 1 && length <= maxPause {
 			f = wait(rule, "the run ended while the leader changed")
 		} else if len(l.Leaders) != 1 {
 			state := fmt.Sprintf("that has lasted for %.0f s", length.Seconds())

@@ -38,8 +38,8 @@ const (
 	Revoking Kind = "revoking"
 )
 
-// AllWatches is the Watch of a progress notice that is for all watches of its stream.
-const AllWatches = -1
+// allWatches is the Watch of a progress notice that is for all watches of its stream.
+const allWatches = -1
 
 // An Answer is one response of etcd. Times are on the run's clock.
 type Answer struct {

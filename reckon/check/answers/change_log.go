@@ -12,8 +12,8 @@ import (
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
-// Root is the prefix of all keys of the workers.
-const Root = "/kibishii/"
+// root is the prefix of all keys of the workers.
+const root = "/kibishii/"
 
 // A changeLog is the store's history of the workers' keys.
 type changeLog struct {
@@ -39,7 +39,7 @@ func readChangeLog(in check.Recording) (l *changeLog, complete bool) {
 			l.revisions = append(l.revisions, c.Revision)
 		}
 		recorded++
-		if strings.HasPrefix(c.Key, Root) {
+		if strings.HasPrefix(c.Key, root) {
 			change := *c
 			change.Member = ""
 			l.byKey[c.Key] = append(l.byKey[c.Key], len(l.changes))

@@ -70,13 +70,13 @@ func (r *run) checkFile(file []byte) (check.Result, bool) {
 }
 
 const (
-	keyA = Root + "a"
-	keyB = Root + "b"
-	keyL = Root + "leased"
+	keyA = root + "a"
+	keyB = root + "b"
+	keyL = root + "leased"
 )
 
 var (
-	allKeys = Range{Key: Root, End: "/kibishii0"}
+	allKeys = Range{Key: root, End: "/kibishii0"}
 	// exampleHistory has a transaction, a change of the load, a deletion, and the end of a lease.
 	exampleHistory = []history.Change{
 		{Revision: 2, Key: keyL, Value: "c1", Version: 1, Created: 2},
@@ -122,7 +122,7 @@ func created(store, since int64) Answer {
 }
 
 func events(keys ...Key) Answer   { return Answer{Kind: Events, Keys: keys} }
-func progress(store int64) Answer { return Answer{Kind: Progress, Watch: AllWatches, Store: store} }
+func progress(store int64) Answer { return Answer{Kind: Progress, Watch: allWatches, Store: store} }
 
 func edited(k Key, edit func(*Key)) Key {
 	edit(&k)

@@ -37,9 +37,9 @@ func TestConditions(t *testing.T) {
 		{"an old value", Read, 5, []Condition{value(keyA, "!=", "a1")}, true},
 		{"the same value", Read, 5, []Condition{value(keyA, "!=", "a2")}, false},
 		{"the value of a missing key", Read, 6, []Condition{value(keyB, "!=", "x")}, false},
-		{"all keys of a range", Read, 5, []Condition{ofAll(number(Root, modified, "<", 6))}, true},
-		{"one key of a range", Read, 5, []Condition{ofAll(number(Root, modified, "<", 5))}, false},
-		{"an empty range", Read, 1, []Condition{ofAll(number(Root, modified, "<", 1))}, true},
+		{"all keys of a range", Read, 5, []Condition{ofAll(number(root, modified, "<", 6))}, true},
+		{"one key of a range", Read, 5, []Condition{ofAll(number(root, modified, "<", 5))}, false},
+		{"an empty range", Read, 1, []Condition{ofAll(number(root, modified, "<", 1))}, true},
 		{"the second fails", Read, 5, []Condition{value(keyA, "=", "a2"), value(keyB, "=", "a2")}, false},
 	} {
 		for _, held := range []bool{tc.holds, !tc.holds} {

@@ -16,7 +16,7 @@ import (
 func randomRun(seed uint64) *run {
 	rng := rand.New(rand.NewPCG(seed, 0))
 	r := new(run)
-	name := func(n int) string { return fmt.Sprint(Root, n) }
+	name := func(n int) string { return fmt.Sprint(root, n) }
 	states := []map[string]history.Change{nil, {}}
 	for revision := int64(2); revision < 40; revision++ {
 		state := maps.Clone(states[revision-1])

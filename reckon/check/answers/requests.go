@@ -10,7 +10,7 @@ import (
 // checkRead checks that a read is not stale, and compares each of its ranges with the history.
 func (c *checker) checkRead(a *Answer) {
 	if known := c.known.at(a.Store + 1); known < a.Call {
-		key := Root
+		key := root
 		if len(a.Ranges) > 0 {
 			key = a.Ranges[0].Key
 		}
@@ -24,7 +24,7 @@ func (c *checker) checkRead(a *Answer) {
 			continue
 		}
 		c.reads++
-		if r.Key == Root && r.End != "" {
+		if r.Key == root && r.End != "" {
 			c.listedBy[a.Node] = true
 		}
 		what := fmt.Sprintf("%s read %s through %s at revision %d", a.Client, r, nodeOf(a), revision)

@@ -41,7 +41,7 @@ func (c *checker) checkWatch(a *Answer) {
 		c.checkEvents(a, stream[a.Watch])
 	case a.Kind == Progress:
 		for _, number := range slices.Sorted(maps.Keys(stream)) {
-			if a.Watch == number || a.Watch == AllWatches {
+			if a.Watch == number || a.Watch == allWatches {
 				c.checkDelivered(a, stream[number], a.Store)
 			}
 		}

@@ -30,7 +30,7 @@ func (d *Distribution) Set(s string) (err error) {
 	if err != nil {
 		return fmt.Errorf("want a file of fsync times, or of etcd's metrics: %v", err)
 	}
-	*d, err = Read(file)
+	*d, err = read(file)
 	d.warnings = flags.InFile(s, d.warnings)
 	return err
 }

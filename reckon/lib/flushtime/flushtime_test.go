@@ -73,7 +73,7 @@ $ echo ${?}`, measured},
 
 func TestRead(t *testing.T) {
 	for _, f := range files {
-		if d, err := Read([]byte(f.content)); err != nil || d.String() != f.want {
+		if d, err := read([]byte(f.content)); err != nil || d.String() != f.want {
 			t.Errorf("%s: %v, %v; expected %s", f.name, d, err, f.want)
 		}
 	}
@@ -105,7 +105,7 @@ func TestRefusals(t *testing.T) {
 		histogram("soon", "1", "+Inf", "1"):                "want seconds",
 		"\n" + bucketMetric + "{le=\n":                     "line 2",
 	} {
-		if _, err := Read([]byte(content)); err == nil || !strings.Contains(err.Error(), want) {
+		if _, err := read([]byte(content)); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: %v, expected %q", content, err, want)
 		}
 	}
@@ -117,19 +117,19 @@ func TestOneTruncatedHistogramAmongSeveralIsRefused(t *testing.T) {
 	for end := 2; end < len(pairs); end += 2 {
 		truncated := histogram(pairs[:end]...)
 		for _, content := range []string{whole + truncated, truncated + whole} {
-			if d, err := Read([]byte(content)); err == nil || !strings.Contains(err.Error(), "incomplete") {
+			if d, err := read([]byte(content)); err == nil || !strings.Contains(err.Error(), "incomplete") {
 				t.Errorf("%d buckets: %v, %v", end/2, d, err)
 			}
 		}
 	}
-	if _, err := Read([]byte(whole + histogram(pairs[2:]...))); err != nil {
+	if _, err := read([]byte(whole + histogram(pairs[2:]...))); err != nil {
 		t.Errorf("without an empty first bucket: %v", err)
 	}
 }
 
 func TestRareTimesKeepTheirShare(t *testing.T) {
 	const listed, draws = 10_000, 2_000_000
-	d, err := Read([]byte(strings.Repeat("2\n3\n", (listed-2)/2) + "1900\n2000\n"))
+	d, err := read([]byte(strings.Repeat("2\n3\n", (listed-2)/2) + "1900\n2000\n"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -165,7 +165,7 @@ func FuzzRead(f *testing.F) {
 		f.Add([]byte(file.content))
 	}
 	f.Fuzz(func(t *testing.T, content []byte) {
-		d, err := Read(content)
+		d, err := read(content)
 		if err != nil {
 			return
 		}

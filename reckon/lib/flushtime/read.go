@@ -18,8 +18,8 @@ import (
 // sampleLine matches a line of Prometheus's text format that names a metric of etcd or of its runtime.
 var sampleLine = regexp.MustCompile(`(?m)(^|\r)\s*(# (HELP|TYPE) )?(etcd|go|grpc|process)_\w+[ {]`)
 
-// Read reads the content of a file: etcd's metrics, fio's output, or a table of times or percentiles.
-func Read(file []byte) (Distribution, error) {
+// read reads the content of a file: etcd's metrics, fio's output, or a table of times or percentiles.
+func read(file []byte) (Distribution, error) {
 	switch decoded, err := human.DecodeText(file); {
 	case err != nil: // the reader of tables says what the file is
 	case fioJSON.Match(decoded):

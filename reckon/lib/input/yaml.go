@@ -115,10 +115,10 @@ func describeType(name string) string {
 	return "a number"
 }
 
-// NoBreakSpaces are common in text that was copied from a web page. YAML and shells take them for letters.
-const NoBreakSpaces = "\u00a0\u2007\u202f"
+// noBreakSpaces are common in text that was copied from a web page. YAML and shells take them for letters.
+const noBreakSpaces = "\u00a0\u2007\u202f"
 
-var noBreakSpace = regexp.MustCompile("(?m)^[^#\n]*?([" + NoBreakSpaces + "])")
+var noBreakSpace = regexp.MustCompile("(?m)^[^#\n]*?([" + noBreakSpaces + "])")
 
 // NoBreakSpace returns the first line that has a no-break space outside a comment, and what to tell the user. The line
 // is 0 if there is none.

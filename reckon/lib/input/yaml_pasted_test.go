@@ -19,7 +19,7 @@ func TestARefusalNamesTheFirstNoBreakSpace(t *testing.T) {
 		"a:_[x, y]\n":            1,
 		"a: x # y_z\n":           0,
 	} {
-		for _, space := range NoBreakSpaces {
+		for _, space := range noBreakSpaces {
 			_, err := ReadYAML([]byte(strings.ReplaceAll(text, "_", string(space))), parse)
 			want := fmt.Sprintf("line %d: a no-break space, %U,", wantLine, space)
 			if err == nil || strings.Contains(err.Error(), want) != (wantLine > 0) {

@@ -15,8 +15,8 @@ type Interval struct{ Low, High float64 }
 // values the bootstrap excludes 0 twice as often as it says, where nothing differs.
 const MinRepeats = 5
 
-// Resamples is how many bootstrap samples an interval is made of.
-const Resamples = 10_000
+// resamples is how many bootstrap samples an interval is made of.
+const resamples = 10_000
 
 // DifferenceOfMedians returns the interval, at confidence 1 - Level, of the median of b less the
 // median of a, by the bias-corrected and accelerated bootstrap (BCa) of Efron, "Better Bootstrap
@@ -34,7 +34,7 @@ const Resamples = 10_000
 // -Inf and +Inf. Samples whose medians do not move under resampling (nearly all values tie) have an
 // interval of one point.
 func DifferenceOfMedians(a, b []float64, rng *rand.Rand) (Interval, bool) {
-	return interval(a, b, Resamples, rng)
+	return interval(a, b, resamples, rng)
 }
 
 func interval(a, b []float64, resamples int, rng *rand.Rand) (Interval, bool) {

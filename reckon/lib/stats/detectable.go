@@ -6,9 +6,9 @@ import (
 	"slices"
 )
 
-// Power is the probability of detecting a difference above which the data is said to be able to
+// power is the probability of detecting a difference above which the data is said to be able to
 // show it.
-const Power = 0.8
+const power = 0.8
 
 // drawn is how many pairs of samples are simulated, which determines the probability to within
 // 0.06.
@@ -49,7 +49,7 @@ func smallestShift(pool []float64, whole bool, sizes [2]int, rng *rand.Rand, dif
 	}
 	// Beyond the spread, samples do not even overlap.
 	far := math.Ceil(spread) + 1
-	if powerAt(pairs, far, differ) < Power {
+	if powerAt(pairs, far, differ) < power {
 		return 0, false
 	}
 	low, high := 0.0, far
@@ -61,7 +61,7 @@ func smallestShift(pool []float64, whole bool, sizes [2]int, rng *rand.Rand, dif
 		if mid <= low || high-low <= high/50 && step == 0 {
 			break
 		}
-		if powerAt(pairs, mid, differ) >= Power {
+		if powerAt(pairs, mid, differ) >= power {
 			high = mid
 		} else {
 			low = mid

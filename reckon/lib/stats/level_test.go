@@ -111,7 +111,7 @@ func TestDetectableIsDetected(t *testing.T) {
 		}
 		// Both simulations are known to within some 0.09, 99.9 % of the time; exact and approximate
 		// P of ties differ a little, too.
-		near(t, fmt.Sprintf("n = %d: power at %.3f", c.n, shift), float64(seen)/trials, Power, 0.12)
+		near(t, fmt.Sprintf("n = %d: power at %.3f", c.n, shift), float64(seen)/trials, power, 0.12)
 	}
 }
 

@@ -8,9 +8,9 @@ import (
 	"github.com/reckon-bench/reckon/reckon/machine/host"
 )
 
-// ErrDirectUnavailable is returned where the kernel cannot redirect packets. The error that wraps it says
+// errDirectUnavailable is returned where the kernel cannot redirect packets. The error that wraps it says
 // what is missing and what to do.
-var ErrDirectUnavailable = errors.New("no direct links here")
+var errDirectUnavailable = errors.New("no direct links here")
 
 // DirectAvailable returns an error if this machine's kernel lacks something that the shortcuts need. It
 // tries one in a temporary namespace, and needs a process that may make hosts
@@ -31,7 +31,7 @@ func DirectAvailable() error {
 		}
 		if err != nil {
 			return fmt.Errorf("%w (%w); modprobe -a sch_ingress cls_u32 act_mirred, or run a kernel that has them; "+
-				"--links userspace works without", ErrDirectUnavailable, err)
+				"--links userspace works without", errDirectUnavailable, err)
 		}
 		return nil
 	})

@@ -31,21 +31,21 @@ type medium interface {
 	Sync() error
 }
 
-// DeviceOrders is the configuration of a device: its power, faults and recording.
-type DeviceOrders struct {
+// deviceOrders is the configuration of a device: its power, faults and recording.
+type deviceOrders struct {
 	Off      bool         `json:"off,omitempty"` // it has no power, and its cache is lost
-	Troubles []DeviceFlaw `json:"troubles,omitempty"`
+	Troubles []deviceFlaw `json:"troubles,omitempty"`
 	Record   *string      `json:"record,omitempty"` // the file in which requests are recorded from now on; "": none
 	// Log is the location of the store's log. A fault with Times delays only the first flush after a write to the log,
 	// because one fsync takes one or two flushes, and the store syncs other files too.
-	Log []DeviceExtent `json:"log,omitempty"`
+	Log []deviceExtent `json:"log,omitempty"`
 }
 
-// An DeviceExtent is a range of the device, in bytes. To is not part of it.
-type DeviceExtent struct{ From, To int64 }
+// An deviceExtent is a range of the device, in bytes. To is not part of it.
+type deviceExtent struct{ From, To int64 }
 
-// A DeviceFlaw is a disk fault and its location on the device.
-type DeviceFlaw struct {
+// A deviceFlaw is a disk fault and its location on the device.
+type deviceFlaw struct {
 	reckon.DiskFault
 	At  int64 `json:"at,omitempty"`  // in bytes
 	Bit byte  `json:"bit,omitempty"` // the mask of the bits to flip
@@ -60,7 +60,7 @@ type device struct {
 	mu      sync.Mutex
 	cache   map[int64][]byte // blocks that no flush has put on the medium, by number
 	free    [][]byte         // blocks that are not in use
-	orders  DeviceOrders
+	orders  deviceOrders
 	changed chan struct{} // closed when there are new orders
 	rng     *rand.Rand
 	log     *recording // nil: nothing is recorded
@@ -89,7 +89,7 @@ func sleep(d time.Duration, ended <-chan struct{}) {
 }
 
 // apply puts the orders into effect, and wakes the requests that are waiting.
-func (d *device) apply(o DeviceOrders) error {
+func (d *device) apply(o deviceOrders) error {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	measured, err := measuredTimes(o.Troubles)
@@ -118,7 +118,7 @@ func (d *device) apply(o DeviceOrders) error {
 }
 
 // measuredTimes returns the fsync time distributions of the faults that have one.
-func measuredTimes(troubles []DeviceFlaw) (all []flushtime.Distribution, err error) {
+func measuredTimes(troubles []deviceFlaw) (all []flushtime.Distribution, err error) {
 	for _, f := range troubles {
 		if f.Times == "" {
 			continue
@@ -135,7 +135,7 @@ func measuredTimes(troubles []DeviceFlaw) (all []flushtime.Distribution, err err
 // dropCache discards the cache on a power cut. With torn writes, a random subset of its sectors reaches the medium
 // first.
 func (d *device) dropCache() error {
-	torn := slices.ContainsFunc(d.orders.Troubles, func(f DeviceFlaw) bool { return f.Kind == reckon.DiskTearing })
+	torn := slices.ContainsFunc(d.orders.Troubles, func(f deviceFlaw) bool { return f.Kind == reckon.DiskTearing })
 	for _, n := range slices.Sorted(maps.Keys(d.cache)) {
 		for at := 0; torn && at < deviceBlock; at += DeviceSector {
 			if d.rng.IntN(2) == 0 {
@@ -232,7 +232,7 @@ func (d *device) write(b []byte, at int64) error {
 	}
 	if len(d.measured) > 0 && !d.logWritten {
 		end := at + int64(len(b))
-		d.logWritten = slices.ContainsFunc(d.orders.Log, func(e DeviceExtent) bool { return at < e.To && e.From < end })
+		d.logWritten = slices.ContainsFunc(d.orders.Log, func(e deviceExtent) bool { return at < e.To && e.From < end })
 	}
 	if d.log != nil {
 		if err := d.log.write(b, at); err != nil {
@@ -283,7 +283,7 @@ func (d *device) flush() error {
 	if err := d.admit(reckon.DiskFlushes); err != nil {
 		return err
 	}
-	if slices.ContainsFunc(d.orders.Troubles, func(f DeviceFlaw) bool { return f.Kind == reckon.DiskLying }) {
+	if slices.ContainsFunc(d.orders.Troubles, func(f deviceFlaw) bool { return f.Kind == reckon.DiskLying }) {
 		return nil
 	}
 	err := d.writeBack()

@@ -77,9 +77,9 @@ func serve(image, seed string) error {
 	if err = errors.Join(err, leaveDisks(image)); err != nil {
 		return errors.Join(err, out.Encode(err.Error()))
 	}
-	defer d.apply(DeviceOrders{Record: new(string)}) // which ends the recording
+	defer d.apply(deviceOrders{Record: new(string)}) // which ends the recording
 	for err := out.Encode(""); err == nil; {
-		var o DeviceOrders
+		var o deviceOrders
 		if err = in.Decode(&o); err != nil {
 			break
 		}
@@ -160,8 +160,8 @@ func toErrno(err error) syscall.Errno {
 	return syscall.EIO
 }
 
-// A DeviceServer controls the process of a running block device. It is safe for concurrent use.
-type DeviceServer struct {
+// A deviceServer controls the process of a running block device. It is safe for concurrent use.
+type deviceServer struct {
 	at      string     // where it is mounted
 	mu      sync.Mutex // allows one order at a time
 	conn    net.Conn
@@ -173,7 +173,7 @@ type DeviceServer struct {
 
 // startDevice starts a process that serves the image in the directory. While it starts, no file system on a loop device may
 // be unmounted: see [leaveDisks].
-func startDevice(image, at string, seed uint64, log io.Writer) (*DeviceServer, error) {
+func startDevice(image, at string, seed uint64, log io.Writer) (*deviceServer, error) {
 	pair, err := unix.Socketpair(unix.AF_UNIX, unix.SOCK_STREAM|unix.SOCK_CLOEXEC, 0)
 	if err != nil {
 		return nil, err
@@ -197,7 +197,7 @@ func startDevice(image, at string, seed uint64, log io.Writer) (*DeviceServer, e
 	cmd := proc.Command(role, image, strconv.FormatUint(seed, 10))
 	cmd.Stderr, cmd.ExtraFiles = log, []*os.File{theirs, kernel}
 	cmd.SysProcAttr.Unshareflags = unix.CLONE_NEWNS
-	s := &DeviceServer{at: at, conn: conn, in: json.NewDecoder(conn), ended: make(chan struct{})}
+	s := &deviceServer{at: at, conn: conn, in: json.NewDecoder(conn), ended: make(chan struct{})}
 	started := make(chan struct{})
 	go func() {
 		s.err = proc.Run(cmd, func(ended <-chan struct{}) { close(started); <-ended })
@@ -218,7 +218,7 @@ func startDevice(image, at string, seed uint64, log io.Writer) (*DeviceServer, e
 }
 
 // readReply reads the device's reply, which is the text of an error or "".
-func (s *DeviceServer) readReply() error {
+func (s *deviceServer) readReply() error {
 	var reply string
 	if err := s.in.Decode(&reply); err != nil {
 		return fmt.Errorf("the block device does not answer: %w", err)
@@ -230,7 +230,7 @@ func (s *DeviceServer) readReply() error {
 }
 
 // Order sends the orders to the device, and returns once they are in effect.
-func (s *DeviceServer) Order(o DeviceOrders) error {
+func (s *deviceServer) Order(o deviceOrders) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if err := json.NewEncoder(s.conn).Encode(o); err != nil {
@@ -240,10 +240,10 @@ func (s *DeviceServer) Order(o DeviceOrders) error {
 }
 
 // Done is closed when the device has ended.
-func (s *DeviceServer) Done() <-chan struct{} { return s.ended }
+func (s *deviceServer) Done() <-chan struct{} { return s.ended }
 
 // Err waits for the device to exit. It returns nil after Stop, and otherwise an error that says how it exited.
-func (s *DeviceServer) Err() error {
+func (s *deviceServer) Err() error {
 	<-s.ended
 	if s.stopped.Load() {
 		return nil
@@ -252,7 +252,7 @@ func (s *DeviceServer) Err() error {
 }
 
 // Stop ends the device, which must not be in use.
-func (s *DeviceServer) Stop() {
+func (s *deviceServer) Stop() {
 	s.stopped.Store(true)
 	s.conn.Close()
 	<-s.ended

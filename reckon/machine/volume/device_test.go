@@ -62,11 +62,11 @@ func TestCache(t *testing.T) {
 	if !bytes.Equal(m[deviceBlock:3*deviceBlock], old) {
 		t.Error("what was not flushed is on the medium")
 	}
-	must(t, d.apply(DeviceOrders{Off: true}))
+	must(t, d.apply(deviceOrders{Off: true}))
 	if err := d.read(make([]byte, 1), 0); !errors.Is(err, syscall.EIO) {
 		t.Errorf("without power: %v", err)
 	}
-	must(t, d.apply(DeviceOrders{}))
+	must(t, d.apply(deviceOrders{}))
 	if got := contents(t, d, deviceBlock, 2*deviceBlock); !bytes.Equal(got, old) {
 		t.Error("after the loss of power, not what was flushed is read")
 	}
@@ -76,9 +76,9 @@ func TestCache(t *testing.T) {
 func TestTornWrites(t *testing.T) {
 	m := make(memory, 10*deviceBlock)
 	d := newDevice(m, 1)
-	must(t, d.apply(DeviceOrders{Troubles: []DeviceFlaw{{DiskFault: reckon.DiskFault{Kind: reckon.DiskTearing}}}}))
+	must(t, d.apply(deviceOrders{Troubles: []deviceFlaw{{DiskFault: reckon.DiskFault{Kind: reckon.DiskTearing}}}}))
 	must(t, d.write(bytes.Repeat([]byte{1}, len(m)), 0))
-	must(t, d.apply(DeviceOrders{Off: true, Troubles: []DeviceFlaw{{DiskFault: reckon.DiskFault{Kind: reckon.DiskTearing}}}}))
+	must(t, d.apply(deviceOrders{Off: true, Troubles: []deviceFlaw{{DiskFault: reckon.DiskFault{Kind: reckon.DiskTearing}}}}))
 	kept := 0
 	for at := 0; at < len(m); at += DeviceSector {
 		switch bytes.Count(m[at:at+DeviceSector], []byte{1}) {
@@ -100,30 +100,30 @@ func TestFlaws(t *testing.T) {
 	d := newDevice(m, 1)
 	var slept []time.Duration
 	d.sleep = func(t time.Duration, _ <-chan struct{}) { slept = append(slept, t) }
-	with := func(f ...DeviceFlaw) { t.Helper(); must(t, d.apply(DeviceOrders{Troubles: f})) }
+	with := func(f ...deviceFlaw) { t.Helper(); must(t, d.apply(deviceOrders{Troubles: f})) }
 	ask := func() (read, write, flush error) {
 		return d.read(make([]byte, DeviceSector), deviceBlock), d.write([]byte{1}, 0), d.flush()
 	}
-	with(DeviceFlaw{DiskFault: reckon.DiskFault{Kind: reckon.DiskSlow, Delay: time.Second}})
+	with(deviceFlaw{DiskFault: reckon.DiskFault{Kind: reckon.DiskSlow, Delay: time.Second}})
 	if r, w, f := ask(); r != nil || w != nil || f != nil || len(slept) != 1 || slept[0] != time.Second {
 		t.Errorf("slow: %v %v %v, slept %v", r, w, f, slept)
 	}
 	for _, on := range []reckon.DiskRequest{reckon.DiskReads, reckon.DiskWrites, reckon.DiskFlushes, reckon.DiskFaultKinds} {
-		with(DeviceFlaw{DiskFault: reckon.DiskFault{Kind: reckon.DiskFailing, On: on, Share: 1}})
+		with(deviceFlaw{DiskFault: reckon.DiskFault{Kind: reckon.DiskFailing, On: on, Share: 1}})
 		r, w, f := ask()
 		if (r != nil) != (on == reckon.DiskReads || on == reckon.DiskFaultKinds) || (w != nil) != (on == reckon.DiskWrites || on == reckon.DiskFaultKinds) || (f != nil) != (on == reckon.DiskFlushes || on == reckon.DiskFaultKinds) {
 			t.Errorf("failing %s: %v %v %v", on, r, w, f)
 		}
 	}
-	with(DeviceFlaw{DiskFault: reckon.DiskFault{Kind: reckon.DiskBadSector}, At: deviceBlock + 5})
+	with(deviceFlaw{DiskFault: reckon.DiskFault{Kind: reckon.DiskBadSector}, At: deviceBlock + 5})
 	if r, w, f := ask(); !errors.Is(r, syscall.EIO) || w != nil || f != nil || d.read(make([]byte, DeviceSector), deviceBlock+DeviceSector) != nil {
 		t.Errorf("a bad sector: %v %v %v", r, w, f)
 	}
-	with(DeviceFlaw{DiskFault: reckon.DiskFault{Kind: reckon.DiskRot}, At: deviceBlock + 5, Bit: 4})
+	with(deviceFlaw{DiskFault: reckon.DiskFault{Kind: reckon.DiskRot}, At: deviceBlock + 5, Bit: 4})
 	if b := contents(t, d, deviceBlock, 10); b[5] != 4 || bytes.Count(b, []byte{0}) != 9 {
 		t.Errorf("rot: %v", b)
 	}
-	with(DeviceFlaw{DiskFault: reckon.DiskFault{Kind: reckon.DiskLying}})
+	with(deviceFlaw{DiskFault: reckon.DiskFault{Kind: reckon.DiskLying}})
 	must(t, d.write([]byte{7}, 0))
 	must(t, d.flush())
 	if m[0] == 7 {
@@ -138,7 +138,7 @@ func TestFlaws(t *testing.T) {
 // A request to a disk that stalls returns once it does not any more.
 func TestStall(t *testing.T) {
 	d := newDevice(make(memory, deviceBlock), 1)
-	must(t, d.apply(DeviceOrders{Troubles: []DeviceFlaw{{DiskFault: reckon.DiskFault{Kind: reckon.DiskStalled}}}}))
+	must(t, d.apply(deviceOrders{Troubles: []deviceFlaw{{DiskFault: reckon.DiskFault{Kind: reckon.DiskStalled}}}}))
 	returned := make(chan error, 1)
 	go func() { returned <- d.flush() }()
 	select {
@@ -146,7 +146,7 @@ func TestStall(t *testing.T) {
 		t.Fatalf("a flush returned: %v", err)
 	case <-time.After(20 * time.Millisecond): // it may be too short to see it, and never fails for that
 	}
-	must(t, d.apply(DeviceOrders{}))
+	must(t, d.apply(deviceOrders{}))
 	must(t, <-returned)
 }
 
@@ -156,14 +156,14 @@ func TestRecording(t *testing.T) {
 	d := newDevice(m, 1)
 	must(t, d.write([]byte("before"), 0))
 	path := filepath.Join(t.TempDir(), "requests")
-	must(t, d.apply(DeviceOrders{Record: &path}))
+	must(t, d.apply(deviceOrders{Record: &path}))
 	if !bytes.HasPrefix(m, []byte("before")) {
 		t.Error("what was written before is not on the medium")
 	}
 	must(t, d.write([]byte("one"), 100))
 	must(t, d.flush())
 	must(t, d.write(bytes.Repeat([]byte("2"), 2*deviceBlock), deviceBlock))
-	must(t, d.apply(DeviceOrders{Record: new(string)}))
+	must(t, d.apply(deviceOrders{Record: new(string)}))
 	must(t, d.write([]byte("after"), 0))
 	all, err := ReadDeviceRecording(path)
 	must(t, err)
@@ -180,8 +180,8 @@ func TestMeasuredTimesFollowTheLog(t *testing.T) {
 	d := newDevice(image, 1)
 	var slept []time.Duration
 	d.sleep = func(wait time.Duration, _ <-chan struct{}) { slept = append(slept, wait) }
-	slow := DeviceFlaw{DiskFault: reckon.DiskFault{Kind: reckon.DiskSlow, Times: "7ms-7ms:1"}}
-	must(t, d.apply(DeviceOrders{Troubles: []DeviceFlaw{slow}, Log: []DeviceExtent{{From: deviceBlock, To: 3 * deviceBlock}}}))
+	slow := deviceFlaw{DiskFault: reckon.DiskFault{Kind: reckon.DiskSlow, Times: "7ms-7ms:1"}}
+	must(t, d.apply(deviceOrders{Troubles: []deviceFlaw{slow}, Log: []deviceExtent{{From: deviceBlock, To: 3 * deviceBlock}}}))
 	for n, waits := range []int{0, 1, 2, 2} {
 		must(t, d.write(make([]byte, deviceBlock), int64(n)*deviceBlock))
 		must(t, d.flush())

@@ -18,17 +18,17 @@ import (
 // log is.
 
 // isMeasured reports whether the flaw draws the times of fsyncs from measured ones.
-func isMeasured(f *DeviceFlaw) bool { return f.Times != "" }
+func isMeasured(f *deviceFlaw) bool { return f.Times != "" }
 
 // locateEvery is how often the log is located again. etcd allocates a segment long before it writes to it.
 const locateEvery = 500 * time.Millisecond
 
 // followLog locates the log again and again, for as long as the disk has the flaw.
-func (v *Volume) followLog(flaw *DeviceFlaw) {
+func (v *Volume) followLog(flaw *deviceFlaw) {
 	for {
 		time.Sleep(locateEvery)
 		v.mu.Lock()
-		follow := v.hasFault(func(f *DeviceFlaw) bool { return f == flaw })
+		follow := v.hasFault(func(f *deviceFlaw) bool { return f == flaw })
 		if follow && v.on && !v.hasFault(isStall) {
 			_ = v.locateLog() // a disk that fails, or has lost its data, keeps the last extents until the next attempt
 		}
@@ -41,7 +41,7 @@ func (v *Volume) followLog(flaw *DeviceFlaw) {
 
 // locateLog tells the block device where the log and the witness's file are. The caller holds mu.
 func (v *Volume) locateLog() error {
-	var all []DeviceExtent
+	var all []deviceExtent
 	files := 0
 	err := filepath.WalkDir(v.Dir(), func(path string, e fs.DirEntry, err error) error {
 		// etcd's next segment has the suffix until it is used.
@@ -73,7 +73,7 @@ func (v *Volume) locateLog() error {
 }
 
 // extents returns the file's ranges on its disk, including blocks that are allocated but not yet written.
-func extents(f *os.File) (all []DeviceExtent, err error) {
+func extents(f *os.File) (all []deviceExtent, err error) {
 	const (
 		fiemap  = 0xc020660b // FS_IOC_FIEMAP of linux/fs.h
 		unknown = 2          // FIEMAP_EXTENT_UNKNOWN: not allocated yet
@@ -101,7 +101,7 @@ func extents(f *os.File) (all []DeviceExtent, err error) {
 			case last >= 0 && all[last].To == int64(e.physical):
 				all[last].To += int64(e.length)
 			default:
-				all = append(all, DeviceExtent{From: int64(e.physical), To: int64(e.physical + e.length)})
+				all = append(all, deviceExtent{From: int64(e.physical), To: int64(e.physical + e.length)})
 			}
 		}
 		if request.mapped < request.count {

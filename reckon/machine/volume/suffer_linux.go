@@ -19,10 +19,10 @@ import (
 )
 
 // losesFlushes reports whether a power cut may lose flushed data under the fault.
-func losesFlushes(f *DeviceFlaw) bool { return f.Kind == reckon.DiskLying }
+func losesFlushes(f *deviceFlaw) bool { return f.Kind == reckon.DiskLying }
 
 // isStall reports whether the fault blocks all requests.
-func isStall(f *DeviceFlaw) bool { return f.Kind == reckon.DiskStalled }
+func isStall(f *deviceFlaw) bool { return f.Kind == reckon.DiskStalled }
 
 // Suffer injects the disk fault, which lasts until end is called. If the disk must be remounted, Suffer or end calls
 // stop to end the process that uses it, and the caller restarts that process afterwards. Suffer and end both return an
@@ -41,7 +41,7 @@ func (v *Volume) Suffer(
 	if t.Kind == reckon.DiskFull {
 		return v.fill()
 	}
-	f := &DeviceFlaw{DiskFault: t}
+	f := &deviceFlaw{DiskFault: t}
 	c := &faultCheck{v: v, flaw: f}
 	if t.AtRest() {
 		if err := c.chooseByte(); err != nil {
@@ -78,8 +78,8 @@ func (v *Volume) Suffer(
 }
 
 // removeFault takes the fault off the block device.
-func (v *Volume) removeFault(f *DeviceFlaw) error {
-	return v.configure(func() { v.flaws = slices.DeleteFunc(v.flaws, func(x *DeviceFlaw) bool { return x == f }) })
+func (v *Volume) removeFault(f *deviceFlaw) error {
+	return v.configure(func() { v.flaws = slices.DeleteFunc(v.flaws, func(x *deviceFlaw) bool { return x == f }) })
 }
 
 // heal ends the fault, and remounts the file system if the fault may have left state in it.
@@ -112,7 +112,7 @@ func (v *Volume) heal(c *faultCheck, stop func() error) (seen string, err error)
 // A faultCheck observes a fault from outside the block device.
 type faultCheck struct {
 	v           *Volume
-	flaw        *DeviceFlaw
+	flaw        *deviceFlaw
 	damagedFile string     // the file that a bad sector or bit rot damages
 	offset      int64      // the offset of the damaged byte in that file
 	original    byte       // that byte's value before the damage

@@ -47,7 +47,7 @@ type Config struct {
 // machine's disk: it is always on, and supports no faults.
 type Volume struct {
 	Config
-	server *DeviceServer // nil without a block device
+	server *deviceServer // nil without a block device
 
 	mu           sync.Mutex // held while the disk is used, which blocks during a stall
 	on           bool       // it is mounted
@@ -57,8 +57,8 @@ type Volume struct {
 	staleFillers []string // files to be removed once it is mounted
 
 	ordering sync.Mutex // serialises orders to the block device; never held while waiting for the disk
-	flaws    []*DeviceFlaw
-	log      []DeviceExtent // where the store's log was found last; changed only while mu is held too
+	flaws    []*deviceFlaw
+	log      []deviceExtent // where the store's log was found last; changed only while mu is held too
 	off      bool           // the block device has no power
 }
 
@@ -86,7 +86,7 @@ func New(c Config) (*Volume, error) {
 			go v.watchServer()
 		}
 		if c.Record != "" {
-			if err := v.server.Order(DeviceOrders{Record: &c.Record}); err != nil {
+			if err := v.server.Order(deviceOrders{Record: &c.Record}); err != nil {
 				return nil, errors.Join(fmt.Errorf("record a disk: %w", err), v.Close())
 			}
 		}
@@ -131,7 +131,7 @@ func (v *Volume) configure(change func()) error {
 	if v.server == nil {
 		return nil
 	}
-	o := DeviceOrders{Off: v.off, Log: v.log}
+	o := deviceOrders{Off: v.off, Log: v.log}
 	for _, f := range v.flaws {
 		o.Troubles = append(o.Troubles, *f)
 	}
@@ -142,7 +142,7 @@ func (v *Volume) configure(change func()) error {
 func (v *Volume) setPower(on bool) error { return v.configure(func() { v.off = !on }) }
 
 // hasFault reports whether any of the disk's faults matches.
-func (v *Volume) hasFault(match func(*DeviceFlaw) bool) bool {
+func (v *Volume) hasFault(match func(*deviceFlaw) bool) bool {
 	v.ordering.Lock()
 	defer v.ordering.Unlock()
 	return slices.ContainsFunc(v.flaws, match)

@@ -82,7 +82,7 @@ func shortenDefaults(p *plan.Plan, strikes []plan.Strike) map[int]plan.Strike {
 		if i+1 < len(strikes) && strikes[i+1].From > s.From {
 			next = strikes[i+1].From
 		}
-		entry, ok := EntryOf(p, s)
+		entry, ok := entryOf(p, s)
 		isWhole := injections[s.Entry] == repetitions[s.Entry]+1
 		if ok && !entry.HasLength && isWhole && next < s.To {
 			changed[s.Index] = s

@@ -63,18 +63,18 @@ func OverlapWarnings(all []Injection, warmup time.Duration) (warnings []string) 
 	return warnings
 }
 
-// A Source is what the user typed to get some injections: a fault of a list, or an entry of a timeline.
-type Source struct {
+// A source is what the user typed to get some injections: a fault of a list, or an entry of a timeline.
+type source struct {
 	Fault string
 	Entry int
 }
 
-// Useless returns an error for each source of which no injection tests anything.
-func Useless(all []Injection, warmup time.Duration) map[Source]error {
+// useless returns an error for each source of which no injection tests anything.
+func useless(all []Injection, warmup time.Duration) map[source]error {
 	kills := killsByNode(all)
-	found, isUseful := map[Source]masking{}, map[Source]bool{}
+	found, isUseful := map[source]masking{}, map[source]bool{}
 	for _, in := range all {
-		source := Source{in.Fault, in.Entry}
+		source := source{in.Fault, in.Entry}
 		killer, masked := kills.maskingKill(in)
 		switch m, isKnown := found[source]; {
 		case !masked:
@@ -86,7 +86,7 @@ func Useless(all []Injection, warmup time.Duration) map[Source]error {
 			found[source] = m
 		}
 	}
-	errs := map[Source]error{}
+	errs := map[source]error{}
 	for source, m := range found {
 		if isUseful[source] {
 			continue

@@ -19,8 +19,8 @@ func AnyOverlap(strikes []plan.Strike) bool {
 	return false
 }
 
-// EntryOf returns the entry of the plan's timeline that the injection comes from, if there is one.
-func EntryOf(p *plan.Plan, s plan.Strike) (entry reckon.TimelineEntry, ok bool) {
+// entryOf returns the entry of the plan's timeline that the injection comes from, if there is one.
+func entryOf(p *plan.Plan, s plan.Strike) (entry reckon.TimelineEntry, ok bool) {
 	for _, f := range p.Faults {
 		if t, ok := f.Value.(reckon.Timeline); ok && s.Entry > 0 {
 			return t.Entry(s.Entry), true
@@ -29,9 +29,9 @@ func EntryOf(p *plan.Plan, s plan.Strike) (entry reckon.TimelineEntry, ok bool) 
 	return entry, false
 }
 
-// IsDrawn reports whether the injection comes from a fault such as churn, which drew it at random.
-func IsDrawn(p *plan.Plan, s plan.Strike) bool {
-	if entry, ok := EntryOf(p, s); ok {
+// isDrawn reports whether the injection comes from a fault such as churn, which drew it at random.
+func isDrawn(p *plan.Plan, s plan.Strike) bool {
+	if entry, ok := entryOf(p, s); ok {
 		return entry.Draws
 	}
 	return s.Word != ""
@@ -46,9 +46,9 @@ func Allow(p *plan.Plan) {
 	p.Flags[reckon.AllowOverlapFlag] = []string{"true"}
 }
 
-// TargetOf returns the target that the user gave the injection's fault, or "".
-func TargetOf(p *plan.Plan, s plan.Strike) string {
-	if entry, ok := EntryOf(p, s); ok {
+// targetOf returns the target that the user gave the injection's fault, or "".
+func targetOf(p *plan.Plan, s plan.Strike) string {
+	if entry, ok := entryOf(p, s); ok {
 		return entry.Target
 	}
 	return p.Setting.Target
@@ -56,6 +56,6 @@ func TargetOf(p *plan.Plan, s plan.Strike) string {
 
 // TargetsAll reports whether the injection is aimed at every live node at once.
 func TargetsAll(p *plan.Plan, s plan.Strike) bool {
-	target := TargetOf(p, s)
+	target := targetOf(p, s)
 	return trait.Has(s.Fault, trait.HitsAll) || (target == "all" && !trait.Has(s.Fault, trait.TakesTurns))
 }

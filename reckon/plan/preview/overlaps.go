@@ -56,17 +56,17 @@ func CheckOverlapsOfSeries(p *plan.Plan) (err error) {
 
 // checkUseful returns an error for the first fault of which every injection only hits dead nodes.
 func checkUseful(p *plan.Plan) error {
-	uselessIf := func(favourite int) map[Source]error {
+	uselessIf := func(favourite int) map[source]error {
 		m := replayElecting(p, favourite, typedStrikes(p), func(*model, time.Duration, time.Duration) {})
-		return Useless(m.injections, p.Options.Warmup)
+		return useless(m.injections, p.Options.Warmup)
 	}
 	useless := uselessIf(0)
 	for favourite := 1; favourite < min(len(p.Members), maxFavourites) && len(useless) > 0; favourite++ {
 		others := uselessIf(favourite)
-		maps.DeleteFunc(useless, func(s Source, _ error) bool { return others[s] == nil })
+		maps.DeleteFunc(useless, func(s source, _ error) bool { return others[s] == nil })
 	}
 	for _, s := range p.Strikes {
-		if err := useless[Source{Fault: s.Fault, Entry: s.Entry}]; err != nil {
+		if err := useless[source{Fault: s.Fault, Entry: s.Entry}]; err != nil {
 			return err
 		}
 	}
@@ -75,5 +75,5 @@ func checkUseful(p *plan.Plan) error {
 
 // typedStrikes is timedStrikes without the injections that were drawn.
 func typedStrikes(p *plan.Plan) []plan.Strike {
-	return slices.DeleteFunc(timedStrikes(p), func(s plan.Strike) bool { return IsDrawn(p, s) })
+	return slices.DeleteFunc(timedStrikes(p), func(s plan.Strike) bool { return isDrawn(p, s) })
 }

@@ -144,7 +144,7 @@ func (m *model) applyEnd(e plan.End) {
 	if err != nil {
 		m.recordError(e.Strike, err)
 		failed := Injection{Fault: e.Strike.Fault, Entry: e.Strike.Entry}
-		target := TargetOf(m.plan, e.Strike)
+		target := targetOf(m.plan, e.Strike)
 		if e.Strike.Once.None() && slices.Contains(m.plan.Setting.Nodes, target) { // it may have found the node dead
 			failed.From, failed.To = e.Strike.From, e.Strike.To
 			failed.Targets = [][]string{{target}}

@@ -15,7 +15,7 @@ func replacedLeaderWarnings(p *plan.Plan) (all []string) {
 	}
 	leader := p.Leader()
 	for _, s := range p.Strikes {
-		target := TargetOf(p, s)
+		target := targetOf(p, s)
 		if !trait.Has(s.Fault, trait.LeaderLink) || !slices.Contains(p.Setting.Nodes, target) || target == leader {
 			continue
 		}

@@ -29,16 +29,16 @@ type Group struct {
 
 // The groups of faults. Other also has the faults that users register.
 var (
-	Crash    = Group{"crash", "Crashes"}
+	crash    = Group{"crash", "Crashes"}
 	Network  = Group{"network", "Network"}
-	Disk     = Group{"disk", "Disks and power"}
-	Overload = Group{"overload", "Overload"}
-	Admin    = Group{"admin", "Administration"}
-	Other    = Group{"other", "Others"}
+	disk     = Group{"disk", "Disks and power"}
+	overload = Group{"overload", "Overload"}
+	admin    = Group{"admin", "Administration"}
+	other    = Group{"other", "Others"}
 )
 
 // Groups lists the groups in the order of the manual.
-var Groups = []Group{Crash, Network, Disk, Overload, Admin, Other}
+var Groups = []Group{crash, Network, disk, overload, admin, other}
 
 // KillCountFlag is the flag that says how many nodes to kill. It has the name of its fault.
 const KillCountFlag = "kill-n"
@@ -75,7 +75,7 @@ const (
 func Lookup(name string) (Fault, bool) {
 	f, ok := byName[name]
 	if !ok {
-		return Fault{Name: name, Group: Other}, false
+		return Fault{Name: name, Group: other}, false
 	}
 	return f, true
 }

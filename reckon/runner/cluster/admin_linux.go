@@ -52,7 +52,7 @@ type Administrator struct {
 
 // NewAdministrator returns an administrator.
 func NewAdministrator(c AdministratorConfig) *Administrator {
-	return &Administrator{AdministratorConfig: c, network: NewConnections(c.Hosts), expired: map[string]int{}}
+	return &Administrator{AdministratorConfig: c, network: newConnections(c.Hosts), expired: map[string]int{}}
 }
 
 // ViewFor returns the view of the cluster for one injection, based on the snapshot. The view implements reckon.AdminCluster.

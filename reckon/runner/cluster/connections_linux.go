@@ -28,8 +28,8 @@ type Connections struct {
 	refused map[link.Path]int // the number of active faults that refuse the path
 }
 
-// NewConnections returns the network of the hosts, which are keyed by name.
-func NewConnections(hosts map[string]*host.Host) *Connections {
+// newConnections returns the network of the hosts, which are keyed by name.
+func newConnections(hosts map[string]*host.Host) *Connections {
 	n := &Connections{hosts: hosts, names: map[netip.Addr]string{}, refused: map[link.Path]int{}}
 	for name, h := range hosts {
 		n.names[h.Port().Addr] = name

@@ -60,7 +60,7 @@ func newLab(t *testing.T) lab {
 		go serveEcho(server)
 		byName[name] = h
 	}
-	l.Connections, l.fabric = NewConnections(byName), fabric
+	l.Connections, l.fabric = newConnections(byName), fabric
 	return l
 }
 

@@ -23,23 +23,23 @@ const (
 	redialEvery = 50 * time.Millisecond
 )
 
-// A Refusal is a set of paths on which new connections are refused.
-type Refusal struct {
+// A refusal is a set of paths on which new connections are refused.
+type refusal struct {
 	Seen string // how it was verified
 
 	network *Connections
 	paths   []link.Path
-	blocked Blocked
+	blocked blocked
 	accepts []func() error
 	removed sync.Once
 }
 
-// Blocked returns those of the paths on which another fault may keep a connection from being answered.
-type Blocked func([]link.Path) map[link.Path]bool
+// blocked returns those of the paths on which another fault may keep a connection from being answered.
+type blocked func([]link.Path) map[link.Path]bool
 
 // Refuse answers new connections on the paths with a RST. Open ones continue.
-func (n *Connections) Refuse(ctx context.Context, paths []link.Path, blocked Blocked) (*Refusal, error) {
-	r := &Refusal{network: n, paths: paths, blocked: blocked}
+func (n *Connections) Refuse(ctx context.Context, paths []link.Path, blocked blocked) (*refusal, error) {
+	r := &refusal{network: n, paths: paths, blocked: blocked}
 	n.countRefused(paths, 1)
 	sources := map[string][]netip.Addr{}
 	for _, p := range paths {
@@ -65,7 +65,7 @@ func (n *Connections) Refuse(ctx context.Context, paths []link.Path, blocked Blo
 }
 
 // End accepts connections again, and returns how that was verified.
-func (r *Refusal) End(ctx context.Context) (seen string, err error) {
+func (r *refusal) End(ctx context.Context) (seen string, err error) {
 	if err := r.removeRules(); err != nil {
 		return "", err
 	}
@@ -80,7 +80,7 @@ func (r *Refusal) End(ctx context.Context) (seen string, err error) {
 }
 
 // removeRules removes the refusal from the firewalls. Calling it again does nothing.
-func (r *Refusal) removeRules() (err error) {
+func (r *refusal) removeRules() (err error) {
 	r.removed.Do(func() {
 		for _, accept := range r.accepts {
 			err = errors.Join(err, accept())
@@ -98,13 +98,13 @@ func (n *Connections) countRefused(paths []link.Path, change int) {
 	}
 }
 
-func (r *Refusal) reachablePaths() []link.Path {
+func (r *refusal) reachablePaths() []link.Path {
 	blocked := r.blocked(r.paths)
 	return slices.DeleteFunc(slices.Clone(r.paths), func(p link.Path) bool { return blocked[p] })
 }
 
 // openPaths returns the reachable paths that no fault refuses.
-func (r *Refusal) openPaths() []link.Path {
+func (r *refusal) openPaths() []link.Path {
 	paths := r.reachablePaths()
 	r.network.mu.Lock()
 	defer r.network.mu.Unlock()

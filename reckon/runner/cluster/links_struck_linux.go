@@ -136,9 +136,9 @@ func (v *Verifier) unchangedFor(m linkSnapshot, trains []*Train) map[*Train]bool
 func (v *Verifier) trainTimeout(m linkSnapshot, t *Train) time.Duration {
 	s := m.links[t.Path]
 	if s.Cut { // nothing should arrive; if packets do, they arrive as on the uncut path
-		return link.ProbeLatest(s) + v.Slack + PatienceLossy
+		return link.ProbeLatest(s) + v.Slack + patienceLossy
 	}
-	return Patience(s, t.Sent(), v.Slack)
+	return patience(s, t.Sent(), v.Slack)
 }
 
 // neighbours returns paths from or to the hosts of cut paths that must still pass.

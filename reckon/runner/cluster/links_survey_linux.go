@@ -12,22 +12,22 @@ import (
 	"github.com/reckon-bench/reckon/reckon/link"
 )
 
-// patienceSure and PatienceLossy are how long to wait for probes, beyond what the shape and the slack explain. The wait
+// patienceSure and patienceLossy are how long to wait for probes, beyond what the shape and the slack explain. The wait
 // for a probe that must arrive can be longer, because it is hardly ever used up.
 const (
 	patienceSure  = 3 * time.Second
-	PatienceLossy = 250 * time.Millisecond
+	patienceLossy = 250 * time.Millisecond
 	probeGap      = time.Millisecond
 )
 
-// Patience returns how long to wait after the last of n probes on a path of shape s, until all that can arrive have
+// patience returns how long to wait after the last of n probes on a path of shape s, until all that can arrive have
 // arrived.
-func Patience(s link.Shape, n int, slack time.Duration) time.Duration {
+func patience(s link.Shape, n int, slack time.Duration) time.Duration {
 	p := link.ProbeLatest(s) + time.Duration(n)*link.ProbeOnTheWire(s, link.ProbeBytes) + slack
 	if link.ProbeSurvives(s) == 1 {
 		return p + patienceSure
 	}
-	return p + PatienceLossy
+	return p + patienceLossy
 }
 
 // Survey probes the paths between the hosts before anything else uses them. It probes all paths, or a sample drawn with
@@ -71,7 +71,7 @@ func (p *Prober) survey(
 		return 0, err
 	}
 	defer p.Forget(trains)
-	timeout := func(t *Train) time.Duration { return Patience(plan[t.Path], len(t.sent), slack) }
+	timeout := func(t *Train) time.Duration { return patience(plan[t.Path], len(t.sent), slack) }
 	done := func(t *Train) bool {
 		return t.Size > 0 || t.Whole() // the large ones were sent before the last of the others
 	}

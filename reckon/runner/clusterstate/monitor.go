@@ -16,8 +16,8 @@ import (
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
-// Never is the time of what has not happened.
-const Never = time.Duration(-1)
+// never is the time of what has not happened.
+const never = time.Duration(-1)
 
 // Leading names the leader and its term; Node is "" if there is none.
 type Leading struct {

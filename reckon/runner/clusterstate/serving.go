@@ -36,7 +36,7 @@ type opOutcomes struct {
 
 func newOpOutcomes() opOutcomes {
 	return opOutcomes{
-		since: Never, answeredCall: Never, lastAnswer: Never, resumed: Never, failedCall: Never, failedEnd: Never,
+		since: never, answeredCall: never, lastAnswer: never, resumed: never, failedCall: never, failedEnd: never,
 	}
 }
 
@@ -45,7 +45,7 @@ func newOpOutcomes() opOutcomes {
 // may be given up long after the node answers others.
 func (a *opOutcomes) record(ok bool, call, end, timeout time.Duration) {
 	if ok {
-		if a.lastAnswer != Never && end-a.lastAnswer > timeout {
+		if a.lastAnswer != never && end-a.lastAnswer > timeout {
 			a.resumed = end
 		}
 		a.lastAnswer, a.answeredCall = max(a.lastAnswer, end), max(a.answeredCall, call)
@@ -54,15 +54,15 @@ func (a *opOutcomes) record(ok bool, call, end, timeout time.Duration) {
 	}
 	switch serves := a.answeredCall > a.failedCall || a.lastAnswer > a.failedEnd; {
 	case !serves:
-		a.since = Never
-	case ok && a.since == Never:
+		a.since = never
+	case ok && a.since == never:
 		a.since = end
 	}
 }
 
 // processEnded notes that the node's process ended. Earlier answers say nothing about the next process.
 func (a *opOutcomes) processEnded(now time.Duration) {
-	a.since, a.failedCall, a.failedEnd, a.failed = Never, now, now, false
+	a.since, a.failedCall, a.failedEnd, a.failed = never, now, now, false
 }
 
 // A nodeHeal is the heal of a fault on one node.
@@ -134,7 +134,7 @@ func (m *Monitor) Healed(e history.Event) (events []history.Event) {
 // recordHeal returns the Served event of a heal of links if the node already serves again. Otherwise it keeps the heal
 // until the node answers a client.
 func (n *Observation) recordHeal(h nodeHeal) []history.Event {
-	if back := n.reads.resumed; !h.held && back != Never && back >= h.at-healSlack {
+	if back := n.reads.resumed; !h.held && back != never && back >= h.at-healSlack {
 		return []history.Event{history.NewServed(h.strike, n.Name, max(0, back-h.at)).When(back)}
 	}
 	n.healed = slices.DeleteFunc(n.healed, func(x nodeHeal) bool { return x.strike == h.strike })
@@ -204,7 +204,7 @@ func CanCheckData(s reckon.Serving, nodes int) bool { return nodes > 0 && s.Agre
 
 // missingOperation describes the operation that the node has not answered since asked, or returns "" if it serves.
 func (v View) missingOperation(n *Observation, asked time.Duration) string {
-	served := func(a opOutcomes) bool { return a.since != Never && a.answeredCall >= asked }
+	served := func(a opOutcomes) bool { return a.since != never && a.answeredCall >= asked }
 	switch {
 	case !served(n.reads):
 		return cmp.Or(v.m.serving.Read, "a read") + " through it alone is not answered"

@@ -102,7 +102,7 @@ func (r *Run) recordOutcome(ctx context.Context, err error) error {
 			if r.loaded {
 				when = ""
 			}
-			r.Journal.Event(history.NewInterrupted(when + InterruptReason(ctx)))
+			r.Journal.Event(history.NewInterrupted(when + interruptReason(ctx)))
 		}
 		return nil
 	case errors.As(err, new(reckon.InputError)): // the command prints it
@@ -176,7 +176,7 @@ func (r *Run) load(ctx context.Context) error {
 
 	after := r.During(loadCtx, start, start+r.Plan.Options.Duration)
 	if ctx.Err() != nil && r.Aborter.Err() == nil {
-		r.Journal.Event(history.NewInterrupted(InterruptReason(ctx)))
+		r.Journal.Event(history.NewInterrupted(interruptReason(ctx)))
 	}
 	if loadCtx.Err() != nil {
 		r.Drivers.Stop()
@@ -317,7 +317,7 @@ func (r *Run) stopObservers(run context.Context) error {
 		return err
 	}
 	if r.Aborter.Err() == nil {
-		r.Journal.Event(history.NewInterrupted("before the watches had caught up, " + InterruptReason(run)))
+		r.Journal.Event(history.NewInterrupted("before the watches had caught up, " + interruptReason(run)))
 	}
 	return nil
 }
@@ -353,7 +353,7 @@ func (r *Run) Final(ctx context.Context) error {
 		reads.Plan = r.Plan
 		reads.Journal = r.Journal
 		reads.Members = r.serving
-		readErr = ReadFinal(ctx, reads)
+		readErr = readFinal(ctx, reads)
 	}
 	return cmp.Or(readErr, r.Collect(ctx, r.serving))
 }

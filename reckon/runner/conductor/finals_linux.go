@@ -27,8 +27,8 @@ type FinalReads struct {
 	timeout time.Duration // of one attempt
 }
 
-// ReadFinal reads every key through every member.
-func ReadFinal(ctx context.Context, c FinalReads) error {
+// readFinal reads every key through every member.
+func readFinal(ctx context.Context, c FinalReads) error {
 	c.Journal.Phase("final")
 	c.timeout = c.Plan.Timeouts().FinalRead
 	defer c.Journal.ReportOps("final", c.Plan.FinalKeys()*(len(c.Members)-len(c.Without)), "reads done")()

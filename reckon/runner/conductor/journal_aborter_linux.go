@@ -60,8 +60,8 @@ func (a *Aborter) Cause() error {
 	return a.why
 }
 
-// InterruptReason returns why the run was cut short.
-func InterruptReason(ctx context.Context) string {
+// interruptReason returns why the run was cut short.
+func interruptReason(ctx context.Context) string {
 	if cause := context.Cause(ctx); cause != context.Canceled {
 		return cause.Error()
 	}

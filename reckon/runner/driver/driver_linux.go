@@ -34,7 +34,7 @@ const driverGC = 400
 // If raising the priority is not permitted, the effect shows in the generator's lag.
 const driverNice = -15
 
-func init() { reexec.Register(Role, driverMain) }
+func init() { reexec.Register(role, driverMain) }
 
 // driverMain is the entry point of the load driver. It leaves half of the cores to the store. With one thread per core, the
 // runtime wakes a thread for most operations only to find no work, which costs a fifth more CPU.
@@ -87,7 +87,7 @@ func RunInProcess(run context.Context, in io.Reader, out io.Writer, p plan.Parts
 }
 
 // readJob reads the job from the first line and returns the remaining lines as commands.
-func readJob(in io.Reader) (commands <-chan string, j Job, err error) {
+func readJob(in io.Reader) (commands <-chan string, j job, err error) {
 	commands = readLines(in)
 	if err := json.Unmarshal([]byte(<-commands), &j); err != nil {
 		return nil, j, fmt.Errorf("read the job: %w", err)
@@ -97,7 +97,7 @@ func readJob(in io.Reader) (commands <-chan string, j Job, err error) {
 
 // serveCommands connects the job's client and executes commands until the input ends or a command fails.
 func serveCommands(
-	run context.Context, commands <-chan string, j Job, p plan.Parts, dial reckon.Dial, out *lineWriter,
+	run context.Context, commands <-chan string, j job, p plan.Parts, dial reckon.Dial, out *lineWriter,
 ) error {
 	ctx, cancel := context.WithCancel(context.WithoutCancel(run))
 	defer cancel()
@@ -124,7 +124,7 @@ func serveCommands(
 }
 
 // connect returns the job's client, and the members that it uses as --balance says.
-func connect(ctx context.Context, j Job, p plan.Parts, dial reckon.Dial) (reckon.Client, []reckon.Member, error) {
+func connect(ctx context.Context, j job, p plan.Parts, dial reckon.Dial) (reckon.Client, []reckon.Member, error) {
 	members := slices.Clone(j.Members)
 	newClient := p.DialLoad()
 	if p.Options.Pinned() {
@@ -187,7 +187,7 @@ func (d *driver) execute(ctx context.Context, command string) (err error) {
 }
 
 // newDriver returns a driver that sends the job's load through client, which is connected to members.
-func newDriver(p plan.Parts, j Job, members []reckon.Member, client reckon.Client, out *lineWriter) *driver {
+func newDriver(p plan.Parts, j job, members []reckon.Member, client reckon.Client, out *lineWriter) *driver {
 	d := &driver{
 		parts: p, job: j, members: members, client: client, clock: clock.NewMonotonic(j.Epoch), out: out,
 		stopLoad: func() {}, stopObservers: func() {}, timeouts: plan.TimeoutsOf(j.Setting, p.Options.HostRate),
@@ -199,7 +199,7 @@ func newDriver(p plan.Parts, j Job, members []reckon.Member, client reckon.Clien
 // A driver is the state of one client host's load driver.
 type driver struct {
 	parts   plan.Parts
-	job     Job
+	job     job
 	members []reckon.Member // the members that the client uses
 	client  reckon.Client
 	dial    reckon.Dial // connects to members

@@ -103,7 +103,7 @@ func benchmarkOffer(b *testing.B, rate int) {
 	defer debug.SetGCPercent(debug.SetGCPercent(driverGC)) // as Main does
 	for b.Loop() {
 		mono := clock.NewMonotonic(clock.Epoch())
-		d := newDriver(plan.Parts{}, Job{Epoch: mono.Epoch()}, nil, nil, newLineWriter(io.Discard))
+		d := newDriver(plan.Parts{}, job{Epoch: mono.Epoch()}, nil, nil, newLineWriter(io.Discard))
 		stop := d.reportEvery(progressEvery)
 		g := load.NewGenerator(load.Config{
 			Name: "c1", Clock: mono, Wait: clock.Waiter(mono), Record: d.record, Client: acknowledging{},
@@ -164,7 +164,7 @@ func (dead) Ended() bool { return true }
 // A load whose client ended by itself is not what was planned, and the report says why.
 func TestLoadWithoutClient(t *testing.T) {
 	r, w := io.Pipe()
-	d := newDriver(plan.Parts{}, Job{Setting: reckon.Setting{Clients: []string{"c1"}}}, nil, dead{}, newLineWriter(w))
+	d := newDriver(plan.Parts{}, job{Setting: reckon.Setting{Clients: []string{"c1"}}}, nil, dead{}, newLineWriter(w))
 	go d.load(t.Context(), 0)
 	for line := range readLines(r) {
 		text, done := strings.CutPrefix(line, "done ")
@@ -208,7 +208,7 @@ func TestLoadWaitsForClientPrograms(t *testing.T) {
 			p := plan.Parts{System: slowStarters{}}
 			start := time.Now()
 			p.Options.ClientReady = time.Minute
-			job := Job{Members: []reckon.Member{{Name: "n1"}}}
+			job := job{Members: []reckon.Member{{Name: "n1"}}}
 			newDriver(p, job, nil, slowStarter{ready: start.Add(needs)}, out).awaitClients(t.Context())
 			if got := time.Since(start); got != want {
 				t.Errorf("the load's client needs %v: waited %v, want %v", needs, got, want)

@@ -36,7 +36,7 @@ func FuzzLines(f *testing.F) {
 	if err != nil {
 		f.Fatal(err)
 	}
-	f.Add([]byte("ready\npreloaded\n" + op + op + `progress {"OK":2,"Latencies":"` + string(text) + `"}` + "\n" + NoticeMark + `{"watch":1}` + "\n" +
+	f.Add([]byte("ready\npreloaded\n" + op + op + `progress {"OK":2,"Latencies":"` + string(text) + `"}` + "\n" + noticeMark + `{"watch":1}` + "\n" +
 		`answer {"Node":"n1","Kind":"write","OK":true,"Call":5,"Return":6}` + "\n" + `done {"Offered":2,"LagP50":1.5}` + "\n"))
 	f.Add([]byte("\n\n~\nprogress {\nanswer []\nfailed no store\n" + op[:40]))
 	f.Fuzz(func(t *testing.T, text []byte) {
@@ -46,8 +46,8 @@ func FuzzLines(f *testing.F) {
 			switch {
 			case line[0] == '{':
 				ops = append(ops, line)
-			case strings.HasPrefix(line, NoticeMark):
-				notices = append(notices, line[len(NoticeMark):])
+			case strings.HasPrefix(line, noticeMark):
+				notices = append(notices, line[len(noticeMark):])
 			case !strings.HasPrefix(line, "progress ") && !strings.HasPrefix(line, "answer "):
 				want = append(want, strings.TrimSuffix(line, "\n"))
 			}

@@ -218,7 +218,7 @@ func newDriverConn(client string, sink Sink, log io.WriteCloser) *driverConn {
 
 // start starts the driver of the i-th client and gives it its job. If that fails, nothing is left open or running.
 func (f *Pool) start(i int, client string) (*driverConn, error) {
-	job, err := json.Marshal(Job{
+	job, err := json.Marshal(job{
 		Words: f.Plan.Words, Flags: f.Plan.Flags, Setting: f.Plan.Setting, Members: f.Plan.Members,
 		Client: i, Epoch: f.Epoch, Certificates: f.Certificates, Prepared: f.Plan.Prepared,
 		PreloadStall: f.Plan.PreloadStall(), PreloadLimit: f.Plan.PreloadLimit(),
@@ -261,7 +261,7 @@ func (f *Pool) launch(d *driverConn) error {
 		}()
 	} else {
 		d.process, err = f.Hosts[d.client].Start(host.Command{
-			Args: []string{Role}, Stdin: stdin, Stdout: stdout, Stderr: d.log, Own: true,
+			Args: []string{role}, Stdin: stdin, Stdout: stdout, Stderr: d.log, Own: true,
 		})
 		stdin.Close()
 		stdout.Close()
@@ -286,7 +286,7 @@ func (d *driverConn) listen(out io.ReadCloser) {
 	var ops, notices []byte
 	for {
 		line, err := readLine(br)
-		notice, isNotice := bytes.CutPrefix(line, []byte(NoticeMark))
+		notice, isNotice := bytes.CutPrefix(line, []byte(noticeMark))
 		control := err == nil && !isNotice && line[0] != '{'
 		switch {
 		case err != nil || control: // an incomplete line was being written when the driver died

@@ -6,7 +6,7 @@
 //	-> {job}               <- ready
 //	-> preload             <- preloaded
 //	-> load NANOSECONDS    <- operations, one JSON object a line, and progress lines
-//	                       <- notices of watch streams, likewise, each after a NoticeMark
+//	                       <- notices of watch streams, likewise, each after a noticeMark
 //	                       <- done {report}
 //	-> stop                   (ends a load early)
 //	-> settle                 (asks members whether they serve, whatever went through them)
@@ -32,14 +32,14 @@ import (
 	"github.com/reckon-bench/reckon/reckon/plan"
 )
 
-// Role is the name under which reckon's binary is a load driver.
-const Role = "reckon-load"
+// role is the name under which reckon's binary is a load driver.
+const role = "reckon-load"
 
-// NoticeMark is the prefix of each line that holds a notice of a watch stream.
-const NoticeMark = "~"
+// noticeMark is the prefix of each line that holds a notice of a watch stream.
+const noticeMark = "~"
 
-// A Job has everything that a driver needs from the run.
-type Job struct {
+// A job has everything that a driver needs from the run.
+type job struct {
 	Words   plan.Words
 	Flags   plan.Flags
 	Setting reckon.Setting
@@ -54,7 +54,7 @@ type Job struct {
 }
 
 // name returns the client host's name.
-func (j Job) name() string { return j.Setting.Clients[j.Client] }
+func (j job) name() string { return j.Setting.Clients[j.Client] }
 
 // A Report summarizes the load that a driver sent. Lag is in microseconds.
 type Report struct {

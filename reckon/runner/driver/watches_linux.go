@@ -42,5 +42,5 @@ func (d *driver) startWatches(ctx context.Context, start time.Duration) {
 // recordNotice sends a notice of a watch stream to the runner.
 func (d *driver) recordNotice(n history.Notice) {
 	b, _ := json.Marshal(n) // strings and numbers always marshal
-	d.out.add(func(line []byte) []byte { return append(append(line, NoticeMark...), b...) }, false)
+	d.out.add(func(line []byte) []byte { return append(append(line, noticeMark...), b...) }, false)
 }

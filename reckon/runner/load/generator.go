@@ -44,10 +44,10 @@ func NewGenerator(c Config) *Generator { return &Generator{c} }
 // considered hung.
 const Grace = 2 * time.Second
 
-// InFlightLimitError is the error of a generator that reached its limit of operations in flight.
-type InFlightLimitError int
+// inFlightLimitError is the error of a generator that reached its limit of operations in flight.
+type inFlightLimitError int
 
-func (n InFlightLimitError) Error() string {
+func (n inFlightLimitError) Error() string {
 	return fmt.Sprintf("%d operations under way at once: the cap on one client", int(n))
 }
 
@@ -80,7 +80,7 @@ func (g *Generator) Offer(
 		}
 		w.start(task{op, p, answered})
 		if n >= g.InFlight {
-			err = InFlightLimitError(n)
+			err = inFlightLimitError(n)
 			break
 		}
 	}

@@ -9,8 +9,8 @@ import (
 	"strings"
 )
 
-// Most is the largest number of nodes that graphs here can have.
-const Most = 5
+// most is the largest number of nodes that graphs here can have.
+const most = 5
 
 // A Graph says which nodes' messages arrive at which others. Nodes have numbers from 0. In most uses
 // node 0 is the one that leads when the cluster comes to be connected so.

@@ -39,8 +39,8 @@ func (g Graph) Relayed() bool {
 }
 
 // reach returns, for each node, the set of those that its messages can come to, itself among them.
-func (g Graph) reach() [Most]uint8 {
-	var all [Most]uint8
+func (g Graph) reach() [most]uint8 {
+	var all [most]uint8
 	for a := range g.Nodes {
 		all[a] = 1 << a
 		for b := range g.Nodes {

@@ -64,7 +64,7 @@ func (s *system) Differ(a, b int) error {
 	if s.Checker != nil {
 		last = min(last, s.Checker.Committed())
 	}
-	for i := WALFirst.Index; i <= last; i++ {
+	for i := walFirst.Index; i <= last; i++ {
 		if p, q := x.TermOf(i), y.TermOf(i); p != 0 && q != 0 && p != q {
 			return fmt.Errorf("at index %d one has the entry of term %d, and the other that of term %d", i, p, q)
 		}

@@ -8,8 +8,8 @@ import (
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
-// A Command is anything that changes a store, apart from the write of one key.
-type Command struct {
+// A command is anything that changes a store, apart from the write of one key.
+type command struct {
 	Txn     *history.Txn `json:",omitempty"`
 	Verb    history.Verb `json:",omitempty"` // Grant and Revoke
 	Lease   int64        `json:",omitempty"`
@@ -18,8 +18,8 @@ type Command struct {
 	Compact int64        `json:",omitempty"` // revision
 }
 
-// A Result is what came of a command.
-type Result struct {
+// A result is what came of a command.
+type result struct {
 	Revision int64 // of the change; 0: there was none
 	Held     bool
 	Answers  []history.Answer
@@ -34,11 +34,11 @@ const (
 	entryHead    = 8 + 1
 )
 
-// ErrEntry is the error of an entry that holds no command.
-var ErrEntry = errors.New("a log entry holds no command")
+// errEntry is the error of an entry that holds no command.
+var errEntry = errors.New("a log entry holds no command")
 
-// Encode returns the log entry of an operation that changes the store.
-func Encode(number uint64, op *history.Op) []byte {
+// encode returns the log entry of an operation that changes the store.
+func encode(number uint64, op *history.Op) []byte {
 	if op.Txn == nil && op.Verb == history.Data && !op.Delete {
 		b := make([]byte, 0, entryHead+4+len(op.Key)+len(op.Value))
 		b = append(binary.LittleEndian.AppendUint64(b, number), putEntry)
@@ -46,7 +46,7 @@ func Encode(number uint64, op *history.Op) []byte {
 		b = binary.AppendUvarint(b, uint64(len(op.Key)))
 		return append(append(b, op.Key...), op.Value...)
 	}
-	c := Command{Txn: op.Txn, Verb: op.Verb, Lease: op.Lease, TTL: op.TTL}
+	c := command{Txn: op.Txn, Verb: op.Verb, Lease: op.Lease, TTL: op.TTL}
 	if op.Delete {
 		c.Delete = &op.Key
 	}
@@ -54,7 +54,7 @@ func Encode(number uint64, op *history.Op) []byte {
 }
 
 // Encode returns the command's log entry.
-func (c Command) Encode(number uint64) []byte {
+func (c command) Encode(number uint64) []byte {
 	text, err := json.Marshal(c)
 	if err != nil {
 		panic(err) // of plain values
@@ -64,41 +64,41 @@ func (c Command) Encode(number uint64) []byte {
 
 // Execute carries out what a log entry holds. An entry may be empty, as a new leader's first is; its
 // number is 0. done is the command where it was one.
-func (s *KV) Execute(entry []byte) (number uint64, done Command, r Result, err error) {
+func (s *kv) Execute(entry []byte) (number uint64, done command, r result, err error) {
 	if len(entry) == 0 {
 		return 0, done, r, nil
 	}
 	if len(entry) < entryHead {
-		return 0, done, r, ErrEntry
+		return 0, done, r, errEntry
 	}
 	number = binary.LittleEndian.Uint64(entry)
 	if entry[8] == putEntry {
 		r, err = s.write(entry[entryHead:])
 		return number, done, r, err
 	}
-	var c Command // done would be allocated for every entry if it were decoded into
+	var c command // done would be allocated for every entry if it were decoded into
 	if json.Unmarshal(entry[entryHead:], &c) != nil {
-		return number, c, r, ErrEntry
+		return number, c, r, errEntry
 	}
 	return number, c, s.carryOut(&c), nil
 }
 
 // write carries out a write of one key.
-func (s *KV) write(b []byte) (r Result, err error) {
+func (s *kv) write(b []byte) (r result, err error) {
 	lease, n := binary.Varint(b)
 	if n <= 0 {
-		return r, ErrEntry
+		return r, errEntry
 	}
 	length, m := binary.Uvarint(b[n:])
 	b = b[n+max(m, 0):]
 	if m <= 0 || uint64(len(b)) < length {
-		return r, ErrEntry
+		return r, errEntry
 	}
 	r.Revision, r.Refused = s.Put(b[:length], b[length:], lease)
 	return r, nil
 }
 
-func (s *KV) carryOut(c *Command) (r Result) {
+func (s *kv) carryOut(c *command) (r result) {
 	txn := c.Txn
 	if c.Delete != nil {
 		txn = &history.Txn{Then: []history.Action{{Do: history.Delete, Key: *c.Delete}}}

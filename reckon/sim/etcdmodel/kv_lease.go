@@ -8,15 +8,15 @@ import (
 )
 
 // Grant makes the lease with a time to live in seconds.
-func (s *KV) Grant(id, ttl int64) error {
+func (s *kv) Grant(id, ttl int64) error {
 	if _, ok := s.leases[id]; ok {
-		return ErrLeaseExists
+		return errLeaseExists
 	}
 	s.grant(id, ttl)
 	return nil
 }
 
-func (s *KV) grant(id, ttl int64) {
+func (s *kv) grant(id, ttl int64) {
 	if s.leases == nil {
 		s.leases = map[int64]int64{}
 	}
@@ -32,10 +32,10 @@ func mixed(id, ttl int64) uint64 {
 }
 
 // Revoke ends the lease, and deletes its keys, at one revision.
-func (s *KV) Revoke(id int64) error {
+func (s *kv) Revoke(id int64) error {
 	ttl, ok := s.leases[id]
 	if !ok {
-		return ErrLeaseNotFound
+		return errLeaseNotFound
 	}
 	delete(s.leases, id)
 	s.granted -= mixed(id, ttl)
@@ -53,10 +53,10 @@ func (s *KV) Revoke(id int64) error {
 }
 
 // TTL returns the lease's time to live in seconds, and whether there is such a lease.
-func (s *KV) TTL(id int64) (seconds int64, ok bool) {
+func (s *kv) TTL(id int64) (seconds int64, ok bool) {
 	seconds, ok = s.leases[id]
 	return seconds, ok
 }
 
 // Leases lists all leases, in order.
-func (s *KV) Leases() []int64 { return slices.Sorted(maps.Keys(s.leases)) }
+func (s *kv) Leases() []int64 { return slices.Sorted(maps.Keys(s.leases)) }

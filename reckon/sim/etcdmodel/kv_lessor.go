@@ -7,9 +7,9 @@ import (
 	"time"
 )
 
-// A Lessor knows when leases expire, as etcd's does: only that of the leader counts, and a new
+// A lessor knows when leases expire, as etcd's does: only that of the leader counts, and a new
 // leader gives every lease its whole time to live again.
-type Lessor struct {
+type lessor struct {
 	primary bool
 	expiry  map[int64]time.Duration // by the host's uptime
 	retry   map[int64]time.Duration // of expired ones: when to revoke them again
@@ -21,7 +21,7 @@ const revokeAgain = 3 * time.Second
 
 // Promote makes the lessor the leader's: every lease of the store begins anew, and lives longer by
 // extend, in which clients may not have known the leader.
-func (l *Lessor) Promote(s *KV, now, extend time.Duration) {
+func (l *lessor) Promote(s *kv, now, extend time.Duration) {
 	l.primary, l.expiry, l.retry = true, map[int64]time.Duration{}, map[int64]time.Duration{}
 	for id, ttl := range s.leases {
 		l.expiry[id] = now + extend + time.Duration(ttl)*time.Second
@@ -39,7 +39,7 @@ const (
 )
 
 // spread puts off the ends that are too many for their second, each by as much longer as there are more before it.
-func (l *Lessor) spread() {
+func (l *lessor) spread() {
 	ids := slices.SortedFunc(maps.Keys(l.expiry), func(a, b int64) int {
 		return cmp.Or(cmp.Compare(l.expiry[a], l.expiry[b]), cmp.Compare(a, b))
 	})
@@ -60,11 +60,11 @@ func (l *Lessor) spread() {
 }
 
 // Demote ends that.
-func (l *Lessor) Demote() { *l = Lessor{} }
+func (l *lessor) Demote() { *l = lessor{} }
 
 // Renew gives the lease its time to live again. It reports false for one that has expired: the store
 // is about to revoke it.
-func (l *Lessor) Renew(id, ttl int64, now time.Duration) bool {
+func (l *lessor) Renew(id, ttl int64, now time.Duration) bool {
 	if at, ok := l.expiry[id]; !l.primary || ok && at <= now {
 		return false
 	}
@@ -73,13 +73,13 @@ func (l *Lessor) Renew(id, ttl int64, now time.Duration) bool {
 }
 
 // Forget forgets a lease that has ended.
-func (l *Lessor) Forget(id int64) {
+func (l *lessor) Forget(id int64) {
 	delete(l.expiry, id)
 	delete(l.retry, id)
 }
 
 // Expired lists the leases that are to be revoked now, in order.
-func (l *Lessor) Expired(now time.Duration) (all []int64) {
+func (l *lessor) Expired(now time.Duration) (all []int64) {
 	for id, at := range l.expiry {
 		if at <= now && l.retry[id] <= now {
 			l.retry[id] = now + revokeAgain

@@ -18,20 +18,20 @@ import (
 // transactions, at present and in the past, as mvcc and the lessor keep them. It is a state machine: what it holds
 // follows from the commands that it was given, in their order.
 
-// FirstRevision is the empty store's; the first change makes the next.
-const FirstRevision = 1
+// firstRevision is the empty store's; the first change makes the next.
+const firstRevision = 1
 
 // Errors of etcd's, in its words.
 var (
-	ErrCompacted     = errors.New("etcdserver: mvcc: required revision has been compacted")
-	ErrFuture        = errors.New("etcdserver: mvcc: required revision is a future revision")
-	ErrLeaseNotFound = errors.New("etcdserver: requested lease not found")
-	ErrLeaseExists   = errors.New("etcdserver: lease already exists")
+	errCompacted     = errors.New("etcdserver: mvcc: required revision has been compacted")
+	errFuture        = errors.New("etcdserver: mvcc: required revision is a future revision")
+	errLeaseNotFound = errors.New("etcdserver: requested lease not found")
+	errLeaseExists   = errors.New("etcdserver: lease already exists")
 	errSnapshot      = errors.New("snapshot: not what a store wrote")
 )
 
-// A KV is one member's state.
-type KV struct {
+// A kv is one member's state.
+type kv struct {
 	tape      *Tape
 	past      int // how many of the tape's changes are this store's past
 	revision  int64
@@ -40,26 +40,26 @@ type KV struct {
 	granted   uint64          // hash of the leases
 }
 
-// NewKV makes an empty store whose past is on the tape.
-func NewKV(t *Tape) *KV { return &KV{tape: t, revision: FirstRevision} }
+// newKV makes an empty store whose past is on the tape.
+func newKV(t *Tape) *kv { return &kv{tape: t, revision: firstRevision} }
 
 // Revision returns that of the last change.
-func (s *KV) Revision() int64 { return s.revision }
+func (s *kv) Revision() int64 { return s.revision }
 
 // Bytes returns how large the store's past is.
-func (s *KV) Bytes() int { return s.tape.before(s.past).end }
+func (s *kv) Bytes() int { return s.tape.before(s.past).end }
 
 // ChangesHash returns the hash of all changes of keys. Unlike Hash, it is the same wherever the revision is, because
 // grants and compactions get no revision.
-func (s *KV) ChangesHash() uint64 { return s.tape.before(s.past).hash }
+func (s *kv) ChangesHash() uint64 { return s.tape.before(s.past).hash }
 
 // Hash returns the hash of all of the state.
-func (s *KV) Hash() uint64 {
+func (s *kv) Hash() uint64 {
 	return s.ChangesHash() ^ s.granted ^ uint64(s.compacted)*0xff51afd7ed558ccd
 }
 
 // Put gives the key a value, and returns the revision. A lease that does not exist is an error.
-func (s *KV) Put(key, value []byte, lease int64) (int64, error) {
+func (s *kv) Put(key, value []byte, lease int64) (int64, error) {
 	if err := s.leased(lease); err != nil {
 		return 0, err
 	}
@@ -68,15 +68,15 @@ func (s *KV) Put(key, value []byte, lease int64) (int64, error) {
 	return s.revision, nil
 }
 
-func (s *KV) leased(lease int64) error {
+func (s *kv) leased(lease int64) error {
 	if _, ok := s.leases[lease]; lease != 0 && !ok {
-		return ErrLeaseNotFound
+		return errLeaseNotFound
 	}
 	return nil
 }
 
 // advance adds a change at the present revision.
-func advance[T string | []byte](s *KV, key, value T, lease int64, deleted bool) {
+func advance[T string | []byte](s *kv, key, value T, lease int64, deleted bool) {
 	t := s.tape
 	next := appendChange(t.next[:0], key, value, lease, deleted, t.before(s.past).revision == s.revision)
 	if s.past < len(t.changes) { // which is usual: another member was here before
@@ -93,9 +93,9 @@ func advance[T string | []byte](s *KV, key, value T, lease int64, deleted bool) 
 }
 
 // Get returns the key as it is now; its Version is 0 where it does not exist.
-func (s *KV) Get(key string) history.KV { return s.get(key, s.past) }
+func (s *kv) Get(key string) history.KV { return s.get(key, s.past) }
 
-func (s *KV) get(key string, bound int) history.KV {
+func (s *kv) get(key string, bound int) history.KV {
 	i := s.tape.last(key, bound)
 	if i < 0 || s.tape.changes[i].version == 0 {
 		return history.KV{Key: key}
@@ -106,7 +106,7 @@ func (s *KV) get(key string, bound int) history.KV {
 }
 
 // keys lists those that the action is about and that exist, in order.
-func (s *KV) keys(a *history.Action, bound int) (all []history.KV) {
+func (s *kv) keys(a *history.Action, bound int) (all []history.KV) {
 	if !a.Prefix {
 		if kv := s.get(a.Key, bound); kv.Version > 0 {
 			all = append(all, kv)
@@ -122,14 +122,14 @@ func (s *KV) keys(a *history.Action, bound int) (all []history.KV) {
 }
 
 // Range carries out an action that reads.
-func (s *KV) Range(a *history.Action) (history.Answer, error) {
+func (s *kv) Range(a *history.Action) (history.Answer, error) {
 	bound := s.past
 	if a.At > 0 {
 		switch {
 		case a.At > s.revision:
-			return history.Answer{}, ErrFuture
+			return history.Answer{}, errFuture
 		case a.At < s.compacted:
-			return history.Answer{}, ErrCompacted
+			return history.Answer{}, errCompacted
 		}
 		bound = s.tape.bound(a.At, s.past)
 	}
@@ -143,7 +143,7 @@ func (s *KV) Range(a *history.Action) (history.Answer, error) {
 
 // Txn carries out a transaction: all of it at one revision. changed reports whether it changed
 // anything. With an error it changed nothing.
-func (s *KV) Txn(t *history.Txn) (held bool, answers []history.Answer, changed bool, err error) {
+func (s *kv) Txn(t *history.Txn) (held bool, answers []history.Answer, changed bool, err error) {
 	held = !slices.ContainsFunc(t.If, func(c history.Compare) bool { return !s.holds(&c) })
 	actions := t.Else
 	if held {
@@ -183,7 +183,7 @@ func (s *KV) Txn(t *history.Txn) (held bool, answers []history.Answer, changed b
 }
 
 // remove deletes the keys at the present revision.
-func (s *KV) remove(all []history.KV) int64 {
+func (s *kv) remove(all []history.KV) int64 {
 	for _, kv := range all {
 		advance(s, kv.Key, "", 0, true)
 	}
@@ -191,7 +191,7 @@ func (s *KV) remove(all []history.KV) int64 {
 }
 
 // holds reports whether the comparison does.
-func (s *KV) holds(c *history.Compare) bool {
+func (s *kv) holds(c *history.Compare) bool {
 	if c.Prefix {
 		one := *c
 		one.Prefix = false
@@ -230,12 +230,12 @@ func (s *KV) holds(c *history.Compare) bool {
 }
 
 // Compact has the store forget what was before the revision: it answers no more questions about it.
-func (s *KV) Compact(revision int64) error {
+func (s *kv) Compact(revision int64) error {
 	switch {
 	case revision <= s.compacted:
-		return ErrCompacted
+		return errCompacted
 	case revision > s.revision:
-		return ErrFuture
+		return errFuture
 	}
 	s.compacted = revision
 	return nil
@@ -243,9 +243,9 @@ func (s *KV) Compact(revision int64) error {
 
 // Since returns the changes of the matching keys from the revision on, in order. A revision that was
 // compacted is an error.
-func (s *KV) Since(revision int64, key string, prefix bool) (all []history.Change, err error) {
+func (s *kv) Since(revision int64, key string, prefix bool) (all []history.Change, err error) {
 	if revision < s.compacted {
-		return nil, ErrCompacted
+		return nil, errCompacted
 	}
 	for i := s.tape.bound(revision-1, s.past); i < s.past; i++ {
 		if got, _, _ := s.tape.read(i); string(got) == key || prefix && strings.HasPrefix(string(got), key) {
@@ -256,7 +256,7 @@ func (s *KV) Since(revision int64, key string, prefix bool) (all []history.Chang
 }
 
 // Compacted returns the oldest revision that the store answers questions about.
-func (s *KV) Compacted() int64 { return s.compacted }
+func (s *kv) Compacted() int64 { return s.compacted }
 
 // record returns the i-th change as histories have it.
 func (t *Tape) record(i int) history.Change {
@@ -268,7 +268,7 @@ func (t *Tape) record(i int) history.Change {
 }
 
 // Changes returns the store's past for the record.
-func (s *KV) Changes(member string) iter.Seq[history.Change] {
+func (s *kv) Changes(member string) iter.Seq[history.Change] {
 	return func(yield func(history.Change) bool) {
 		for i := range s.past {
 			c := s.tape.record(i)
@@ -282,7 +282,7 @@ func (s *KV) Changes(member string) iter.Seq[history.Change] {
 
 // Snapshot returns the state as Restore reads it: its past, from which most else follows. The bytes
 // are not changed by anybody.
-func (s *KV) Snapshot() []byte {
+func (s *kv) Snapshot() []byte {
 	end := s.Bytes()
 	b := s.tape.encoded[:end:end]
 	if s.compacted > 0 {
@@ -294,9 +294,9 @@ func (s *KV) Snapshot() []byte {
 	return b
 }
 
-// RestoreKV makes a store of a snapshot, on the tape.
-func RestoreKV(t *Tape, b []byte) (*KV, error) {
-	s := NewKV(t)
+// restoreKV makes a store of a snapshot, on the tape.
+func restoreKV(t *Tape, b []byte) (*kv, error) {
+	s := newKV(t)
 	if len(b) <= len(t.encoded) && bytes.Equal(b, t.encoded[:len(b)]) { // which is usual
 		n := sort.Search(len(t.changes), func(i int) bool { return t.changes[i].end >= len(b) })
 		if len(b) == 0 {
@@ -318,7 +318,7 @@ func RestoreKV(t *Tape, b []byte) (*KV, error) {
 }
 
 // read reads a record of a snapshot.
-func (s *KV) read(r *reader) {
+func (s *kv) read(r *reader) {
 	kind := r.b[0]
 	r.b = r.b[1:]
 	switch kind {

@@ -31,8 +31,8 @@ type Tape struct {
 	leased  map[int64][]string // by lease: the keys that were ever written with it
 }
 
-// NewTape makes an empty one.
-func NewTape() *Tape { return &Tape{places: map[string][]int32{}, leased: map[int64][]string{}} }
+// newTape makes an empty one.
+func newTape() *Tape { return &Tape{places: map[string][]int32{}, leased: map[int64][]string{}} }
 
 // Kinds of records in an encoded past.
 const (
@@ -166,7 +166,7 @@ func appendText[T string | []byte](b []byte, s T) []byte {
 
 // fork returns a tape of its own with the first n changes.
 func (t *Tape) fork(n int) *Tape {
-	own := NewTape()
+	own := newTape()
 	for i, c := range t.changes[:n] {
 		key, _, _ := t.read(i)
 		own.next = append(own.next[:0], t.encoding(i)...)

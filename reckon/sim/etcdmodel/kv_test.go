@@ -12,7 +12,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
-func put(t *testing.T, s *KV, key, value string, lease int64) int64 {
+func put(t *testing.T, s *kv, key, value string, lease int64) int64 {
 	t.Helper()
 	at, err := s.Put([]byte(key), []byte(value), lease)
 	if err != nil {
@@ -22,7 +22,7 @@ func put(t *testing.T, s *KV, key, value string, lease int64) int64 {
 }
 
 // fill does n random things to the store.
-func fill(t *testing.T, s *KV, rng *rand.Rand, n int) {
+func fill(t *testing.T, s *kv, rng *rand.Rand, n int) {
 	for i := range n {
 		key := fmt.Sprint(rng.IntN(20))
 		switch rng.IntN(8) {
@@ -46,7 +46,7 @@ func fill(t *testing.T, s *KV, rng *rand.Rand, n int) {
 }
 
 // same compares two stores by all that they answer.
-func same(t *testing.T, a, b *KV) {
+func same(t *testing.T, a, b *kv) {
 	t.Helper()
 	if a.Revision() != b.Revision() || a.Hash() != b.Hash() || !slices.Equal(a.Leases(), b.Leases()) || a.Compacted() != b.Compacted() {
 		t.Errorf("revisions %d and %d, hashes %x and %x", a.Revision(), b.Revision(), a.Hash(), b.Hash())
@@ -64,22 +64,22 @@ func same(t *testing.T, a, b *KV) {
 
 // A snapshot holds all of the state, whether or not the tape has it already.
 func TestSnapshotsHoldTheState(t *testing.T) {
-	tape := NewTape()
-	s := NewKV(tape)
+	tape := newTape()
+	s := newKV(tape)
 	fill(t, s, rand.New(rand.NewPCG(1, 2)), 500)
 	if err := s.Compact(s.Revision() - 10); err != nil {
 		t.Fatal(err)
 	}
 	b := s.Snapshot()
-	for _, on := range []*Tape{tape, NewTape()} {
-		r, err := RestoreKV(on, b)
+	for _, on := range []*Tape{tape, newTape()} {
+		r, err := restoreKV(on, b)
 		if err != nil {
 			t.Fatal(err)
 		}
 		same(t, s, r)
 	}
 	for _, cut := range []int{1, len(b) / 2, len(b) - 1} {
-		if got, err := RestoreKV(NewTape(), b[:cut]); err == nil && got.Hash() == s.Hash() {
+		if got, err := restoreKV(newTape(), b[:cut]); err == nil && got.Hash() == s.Hash() {
 			t.Errorf("%d of %d bytes restore all of the state", cut, len(b))
 		}
 	}
@@ -87,9 +87,9 @@ func TestSnapshotsHoldTheState(t *testing.T) {
 
 // Stores on one tape are what they would be on tapes of their own, also where their pasts part.
 func TestTheTapeIsOnlyShared(t *testing.T) {
-	tape := NewTape()
-	one, two := NewKV(tape), NewKV(tape)
-	alone := NewKV(NewTape())
+	tape := newTape()
+	one, two := newKV(tape), newKV(tape)
+	alone := newKV(newTape())
 	fill(t, one, rand.New(rand.NewPCG(3, 4)), 200)
 	fill(t, two, rand.New(rand.NewPCG(3, 4)), 150)
 	fill(t, alone, rand.New(rand.NewPCG(3, 4)), 150)
@@ -100,7 +100,7 @@ func TestTheTapeIsOnlyShared(t *testing.T) {
 	put(t, two, "other", "than one's", 0)
 	put(t, alone, "other", "than one's", 0)
 	same(t, two, alone)
-	fresh := NewKV(NewTape())
+	fresh := newKV(newTape())
 	fill(t, fresh, rand.New(rand.NewPCG(3, 4)), 200)
 	same(t, one, fresh)
 }
@@ -108,7 +108,7 @@ func TestTheTapeIsOnlyShared(t *testing.T) {
 // States are equal exactly where the same writes made them, in the same order.
 func TestHashesTellStatesApart(t *testing.T) {
 	hash := func(writes ...string) uint64 {
-		s := NewKV(NewTape())
+		s := newKV(newTape())
 		for _, w := range writes {
 			k, v, _ := strings.Cut(w, "=")
 			put(t, s, k, v, 0)
@@ -126,7 +126,7 @@ func TestHashesTellStatesApart(t *testing.T) {
 }
 
 func TestTransactions(t *testing.T) {
-	s := NewKV(NewTape())
+	s := newKV(newTape())
 	put(t, s, "a", "1", 0) // revision 2
 	put(t, s, "b", "1", 0)
 	put(t, s, "a", "2", 0)
@@ -159,7 +159,7 @@ func TestTransactions(t *testing.T) {
 		{history.Action{Prefix: true, At: 4}, "a=2 b=1"},
 		{history.Action{Prefix: true, At: 4, Limit: 1}, "a=2 (2 in all)"},
 		{history.Action{Prefix: true, Start: "b", At: 4}, "b=1"},
-		{history.Action{Key: "a", At: 6}, ErrFuture.Error()},
+		{history.Action{Key: "a", At: 6}, errFuture.Error()},
 	} {
 		if got := get(c.action); got != c.want {
 			t.Errorf("%v: %s, want %s", c.action, got, c.want)
@@ -168,10 +168,10 @@ func TestTransactions(t *testing.T) {
 	if err := s.Compact(4); err != nil {
 		t.Fatal(err)
 	}
-	if got := get(history.Action{Key: "a", At: 3}); got != ErrCompacted.Error() {
+	if got := get(history.Action{Key: "a", At: 3}); got != errCompacted.Error() {
 		t.Errorf("compacted: %s", got)
 	}
-	if _, err := s.Since(3, "a", false); !errors.Is(err, ErrCompacted) {
+	if _, err := s.Since(3, "a", false); !errors.Is(err, errCompacted) {
 		t.Errorf("watched from a compacted revision: %v", err)
 	}
 	if all, err := s.Since(4, "", true); err != nil || len(all) != 3 {
@@ -180,14 +180,14 @@ func TestTransactions(t *testing.T) {
 }
 
 func TestLeases(t *testing.T) {
-	s := NewKV(NewTape())
-	if _, err := s.Put([]byte("a"), nil, 7); !errors.Is(err, ErrLeaseNotFound) {
+	s := newKV(newTape())
+	if _, err := s.Put([]byte("a"), nil, 7); !errors.Is(err, errLeaseNotFound) {
 		t.Errorf("a key with a lease that is not there: %v", err)
 	}
 	if err := errors.Join(s.Grant(7, 2), s.Grant(8, 5)); err != nil {
 		t.Fatal(err)
 	}
-	if err := s.Grant(7, 2); !errors.Is(err, ErrLeaseExists) {
+	if err := s.Grant(7, 2); !errors.Is(err, errLeaseExists) {
 		t.Errorf("granted twice: %v", err)
 	}
 	put(t, s, "a", "1", 7)
@@ -196,7 +196,7 @@ func TestLeases(t *testing.T) {
 	if err := s.Revoke(7); err != nil || s.Get("a").Version != 0 || s.Get("b").Value != "2" || s.Revision() != 5 {
 		t.Errorf("revoked: %v, a %v, b %v at revision %d", err, s.Get("a"), s.Get("b"), s.Revision())
 	}
-	var l Lessor
+	var l lessor
 	l.Promote(s, 0, time.Second) // 8 lives until 6 s
 	if got := l.Expired(5 * time.Second); got != nil || !l.Renew(8, 5, 5*time.Second) {
 		t.Errorf("expired early: %v", got)
@@ -214,14 +214,14 @@ func TestLeases(t *testing.T) {
 
 // TestManyLeases has as many leases end in each second after a new leader's first look as etcd lets end.
 func TestManyLeases(t *testing.T) {
-	s := NewKV(NewTape())
+	s := newKV(newTape())
 	const leases, ttl = 6000, 4
 	for id := range int64(leases) {
 		if err := s.Grant(id+1, ttl); err != nil {
 			t.Fatal(err)
 		}
 	}
-	var l Lessor
+	var l lessor
 	l.Promote(s, 0, time.Second)
 	ended := 0
 	for second := 1; second <= 20; second++ {
@@ -241,7 +241,7 @@ func TestManyLeases(t *testing.T) {
 
 // A range looks at no key that was deleted before its revision, and finds those that were deleted after it.
 func TestRangeSkipsDeletedKeys(t *testing.T) {
-	s := NewKV(NewTape())
+	s := newKV(newTape())
 	var last int64
 	for id := int64(1); id <= 100; id++ {
 		if err := s.Grant(id, 5); err != nil {

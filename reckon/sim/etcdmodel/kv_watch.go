@@ -12,8 +12,8 @@ type Watcher struct {
 }
 
 // Catch returns the changes that have not been sent, all of those that there are, and moves on past
-// them. The error is ErrCompacted.
-func (w *Watcher) Catch(s *KV) ([]history.Change, error) {
+// them. The error is errCompacted.
+func (w *Watcher) Catch(s *kv) ([]history.Change, error) {
 	if w.Next > s.revision {
 		return nil, nil
 	}

@@ -104,7 +104,7 @@ func (v *Server) prolong(lease int64) (ttl int64, done bool) {
 
 func (v *Server) renewed(r renewal, ttl int64) {
 	if ttl == 0 {
-		v.reply(r.asker, &client.Response{Error: ErrLeaseNotFound.Error(), Definite: true})
+		v.reply(r.asker, &client.Response{Error: errLeaseNotFound.Error(), Definite: true})
 		return
 	}
 	v.reply(r.asker, &client.Response{TTL: ttl, Store: v.store.Revision()})
@@ -154,6 +154,6 @@ func (v *Server) revokeExpired(now time.Duration) {
 	v.revokeAt = now + revokeEvery
 	for _, id := range v.lessor.Expired(now) {
 		v.next++
-		v.offer(proposal{number: v.next, data: Command{Verb: history.Revoke, Lease: id}.Encode(v.next)})
+		v.offer(proposal{number: v.next, data: command{Verb: history.Revoke, Lease: id}.Encode(v.next)})
 	}
 }

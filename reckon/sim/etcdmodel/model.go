@@ -117,7 +117,7 @@ func System(o Options) node.System {
 	o.Log.SkipDirSync = o.Defect == SkipDirSync
 	o.Log.SkipOpenSync = o.Defect == SkipOpenSync
 	o.Log.SkipTerm = o.Defect == SkipTerm
-	s := &system{o, NewTape(), make([]*WALView, len(o.IDs))}
+	s := &system{o, newTape(), make([]*walView, len(o.IDs))}
 	if o.Checker != nil {
 		o.Checker.Holders = s.holders
 	}
@@ -143,14 +143,14 @@ func AddHost(s node.System) {
 type system struct {
 	Options
 	tape  *Tape
-	media []*WALView // of each host's disk, since its program was first started
+	media []*walView // of each host's disk, since its program was first started
 }
 
 // holders counts the voters whose disks have the entry. Of clones the first host counts.
 func (s *system) holders(index, term uint64) (n, majority int) {
 	voters := s.voters()
 	majority = len(voters)/2 + 1
-	if index <= WALFirst.Index {
+	if index <= walFirst.Index {
 		return majority, majority // with which every log begins
 	}
 	for _, id := range voters {
@@ -167,8 +167,8 @@ func (s *system) holders(index, term uint64) (n, majority int) {
 }
 
 // medium returns the view of the host's disk, for a program that starts.
-func (s *system) medium(env *node.Env) *WALView {
-	v := NewWALView(env.Disk())
+func (s *system) medium(env *node.Env) *walView {
+	v := newWALView(env.Disk())
 	s.media[env.ID()] = v
 	return v
 }

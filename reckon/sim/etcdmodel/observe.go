@@ -23,7 +23,7 @@ func (v *Server) Standing() Standing {
 }
 
 // medium is what the member's disk would have after a power cut, for the checker.
-type medium struct{ *WALView }
+type medium struct{ *walView }
 
 func (m medium) State() (term, vote uint64) { return m.Term, m.Vote }
 
@@ -100,7 +100,7 @@ func (v *Server) appended(entries []*raftpb.Entry) {
 	}
 	told := make([]invariant.Entry, len(stored))
 	for i, e := range stored {
-		told[i] = invariant.Entry{Index: from + uint64(i), Term: e.GetTerm(), Hash: WireHashEntry(e)}
+		told[i] = invariant.Entry{Index: from + uint64(i), Term: e.GetTerm(), Hash: wireHashEntry(e)}
 	}
 	c.Appended(v.env.ID(), v.term(from-1), told, v.leads)
 }

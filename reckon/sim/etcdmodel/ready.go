@@ -60,7 +60,7 @@ func (v *Server) ready(rd *raft.Ready) (idle bool) {
 		return false
 	}
 	m := rd.Snapshot.GetMetadata()
-	v.log.Save(WALMark{Index: m.GetIndex(), Term: m.GetTerm()}, rd.Snapshot.GetData(), func(err error) {
+	v.log.Save(walMark{Index: m.GetIndex(), Term: m.GetTerm()}, rd.Snapshot.GetData(), func(err error) {
 		if err != nil {
 			v.env.Exit(fmt.Errorf("save the snapshot: %w", err))
 			return
@@ -132,7 +132,7 @@ func (v *Server) apply(entries []*raftpb.Entry) {
 			return
 		}
 		if c := v.system.Checker; c != nil {
-			c.Applied(v.env.ID(), invariant.Entry{Index: e.GetIndex(), Term: e.GetTerm(), Hash: WireHashEntry(e)}, v.store.Hash())
+			c.Applied(v.env.ID(), invariant.Entry{Index: e.GetIndex(), Term: e.GetTerm(), Hash: wireHashEntry(e)}, v.store.Hash())
 		}
 	}
 	if len(entries) > 0 {
@@ -167,7 +167,7 @@ func (v *Server) execute(entry []byte) error {
 
 // install makes the state that of the leader's snapshot.
 func (v *Server) install(snap *raftpb.Snapshot) error {
-	restored, err := RestoreKV(v.system.tape, snap.GetData())
+	restored, err := restoreKV(v.system.tape, snap.GetData())
 	if err != nil {
 		return fmt.Errorf("install a snapshot: %w", err)
 	}
@@ -201,7 +201,7 @@ func (v *Server) snapshot() {
 		return
 	}
 	v.snapshotting = true
-	m := WALMark{Index: at, Term: snap.GetMetadata().GetTerm()}
+	m := walMark{Index: at, Term: snap.GetMetadata().GetTerm()}
 	v.log.Save(m, snap.GetData(), func(err error) {
 		v.snapshotting = false
 		if err == nil {

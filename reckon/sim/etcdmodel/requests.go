@@ -99,7 +99,7 @@ func (v *Server) propose(who asker, op *history.Op) {
 	v.next++
 	v.proposals[v.next] = who
 	v.deadlines = append(v.deadlines, deadline{v.env.Uptime() + v.timeout(), v.next})
-	v.offer(proposal{v.next, Encode(v.next, op), who.until})
+	v.offer(proposal{v.next, encode(v.next, op), who.until})
 }
 
 // offer hands the proposal to raft, once there is a leader.

@@ -23,10 +23,10 @@ type Server struct {
 	id      uint64
 	raw     *raft.RawNode
 	storage *storage
-	log     *WAL
-	view    *WALView
-	store   *KV
-	lessor  Lessor
+	log     *wal
+	view    *walView
+	store   *kv
+	lessor  lessor
 
 	applied      uint64
 	replayTo     uint64 // the index that it must apply before it answers reads
@@ -100,10 +100,10 @@ func (v *Server) config() *raft.Config {
 	return c
 }
 
-func (v *Server) openLog() (*WALContents, error) {
-	log, contents, err := OpenWAL(v.env.Disk(), v.system.Log, v.env.Done)
+func (v *Server) openLog() (*walContents, error) {
+	log, contents, err := openWAL(v.env.Disk(), v.system.Log, v.env.Done)
 	if errors.Is(err, errNoWAL) {
-		contents = &WALContents{State: hardState(WALFirst.Term, 0, WALFirst.Index), Snapshot: WALFirst}
+		contents = &walContents{State: hardState(walFirst.Term, 0, walFirst.Index), Snapshot: walFirst}
 		log, err = createWAL(v.env.Disk(), contents.State, v.system.Log, v.env.Done)
 	}
 	v.log = log
@@ -115,8 +115,8 @@ func hardState(term, vote, commit uint64) *raftpb.HardState {
 }
 
 // restore makes the member what its disk holds.
-func (v *Server) restore(c *WALContents) (err error) {
-	if v.store, err = RestoreKV(v.system.tape, c.Data); err != nil {
+func (v *Server) restore(c *walContents) (err error) {
+	if v.store, err = restoreKV(v.system.tape, c.Data); err != nil {
 		return fmt.Errorf("read the snapshot at index %d: %w", c.Snapshot.Index, err)
 	}
 	v.applied, v.snapshotAt, v.hard = c.Snapshot.Index, c.Snapshot.Index, c.State
@@ -230,7 +230,7 @@ func (v *Server) send(messages []*raftpb.Message) {
 		if m.GetType() == raftpb.MsgApp && v.floods(m.GetTo()) {
 			continue
 		}
-		length, sum := WireSize(m), WireHash(m)
+		length, sum := wireSize(m), wireHash(m)
 		// etcd sends a snapshot on a connection of its own, so it does not hold up heartbeats either.
 		entries := m.GetType() == raftpb.MsgApp || m.GetType() == raftpb.MsgSnap
 		for host, id := range v.system.IDs {

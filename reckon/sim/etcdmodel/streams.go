@@ -52,7 +52,7 @@ func (v *Server) notify(s *stream, n history.Notice) {
 func (v *Server) feed(s *stream) {
 	changes, err := s.Catch(v.store)
 	switch {
-	case errors.Is(err, ErrCompacted):
+	case errors.Is(err, errCompacted):
 		v.notify(s, history.Notice{Kind: history.WatchCanceled, Error: err.Error(), Compacted: v.store.Compacted()})
 		v.streams = slices.DeleteFunc(slices.Clone(v.streams), func(x *stream) bool { return x == s })
 	case len(changes) > 0:

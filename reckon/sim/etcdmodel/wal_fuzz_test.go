@@ -35,11 +35,11 @@ func FuzzOpen(f *testing.F) {
 		if err := d.Write(segmentName(0), 0, content, func(error) {}); err != nil {
 			return
 		}
-		_, c, err := OpenWAL(d, WALOptions{}, alive)
+		_, c, err := openWAL(d, WALOptions{}, alive)
 		if err != nil {
 			return
 		}
-		_, again, err := OpenWAL(d, WALOptions{}, alive)
+		_, again, err := openWAL(d, WALOptions{}, alive)
 		if err != nil || len(again.Entries) != len(c.Entries) || again.Snapshot != c.Snapshot {
 			t.Fatalf("%x: %d entries, and again %+v, %v", content, len(c.Entries), again, err)
 		}

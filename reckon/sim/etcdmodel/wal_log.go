@@ -14,8 +14,8 @@ const (
 	snapshotDir = "snap"
 )
 
-// A WALMark identifies the snapshot from which the log continues.
-type WALMark struct{ Index, Term uint64 }
+// A walMark identifies the snapshot from which the log continues.
+type walMark struct{ Index, Term uint64 }
 
 // WALOptions configure how a log is kept. The defects are for planting: see model.go.
 type WALOptions struct {
@@ -35,9 +35,9 @@ func (o WALOptions) segmentSize() int {
 	return o.SegmentSize
 }
 
-// A WAL is an open write-ahead log. All of its requests run through one disk in order; done
+// A wal is an open write-ahead log. All of its requests run through one disk in order; done
 // functions are called as events, with the first error of what was to be done.
-type WAL struct {
+type wal struct {
 	disk    *disk.Disk
 	options WALOptions
 	segment string // the one that is written to
@@ -46,7 +46,7 @@ type WAL struct {
 	lasts   []lastIndex // of earlier segments, oldest first
 	last    uint64      // highest index written
 	state   *raftpb.HardState
-	mark    WALMark
+	mark    walMark
 	buffer  []byte
 	guard   func(func(error)) func(error)
 	cutting bool
@@ -59,12 +59,12 @@ type lastIndex struct {
 }
 
 func segmentName(n uint64) string { return fmt.Sprintf("%s/%016x.wal", segmentDir, n) }
-func snapshotName(m WALMark) string {
+func snapshotName(m walMark) string {
 	return fmt.Sprintf("%s/%016x-%016x.snap", snapshotDir, m.Term, m.Index)
 }
 
 // snapshotMark returns the mark in the name of a snapshot; ok is false of what is being written.
-func snapshotMark(name string) (m WALMark, ok bool) {
+func snapshotMark(name string) (m walMark, ok bool) {
 	n, err := fmt.Sscanf(name, snapshotDir+"/%016x-%016x.snap", &m.Term, &m.Index)
 	return m, n == 2 && err == nil && name == snapshotName(m)
 }
@@ -74,9 +74,9 @@ func temporary(name string) string { return name + ".tmp" }
 // createWAL makes a log that begins at First with the state. It is on the medium when Create returns,
 // without virtual time passing. guard wraps each completion that the log waits for itself, so that
 // none comes back to a program that has ended.
-func createWAL(d *disk.Disk, st *raftpb.HardState, o WALOptions, guard func(func(error)) func(error)) (*WAL, error) {
-	l := &WAL{disk: d, options: o, guard: guard, state: st, mark: WALFirst, last: WALFirst.Index, segment: segmentName(0)}
-	b := appendState(appendMark(nil, WALFirst), st)
+func createWAL(d *disk.Disk, st *raftpb.HardState, o WALOptions, guard func(func(error)) func(error)) (*wal, error) {
+	l := &wal{disk: d, options: o, guard: guard, state: st, mark: walFirst, last: walFirst.Index, segment: segmentName(0)}
+	b := appendState(appendMark(nil, walFirst), st)
 	l.size = len(b)
 	if err := d.Write(l.segment, 0, b, nil); err != nil {
 		return nil, fmt.Errorf("create log: %w", err)
@@ -91,7 +91,7 @@ func createWAL(d *disk.Disk, st *raftpb.HardState, o WALOptions, guard func(func
 // Append writes the state, unless it is empty or the same, and the entries, and begins a new
 // segment where the present one is full. done is called once all of it may be relied on: at once
 // where sync is false.
-func (l *WAL) Append(st *raftpb.HardState, entries []*raftpb.Entry, sync bool, done func(error)) {
+func (l *wal) Append(st *raftpb.HardState, entries []*raftpb.Entry, sync bool, done func(error)) {
 	if l.cutting {
 		l.waiting = append(l.waiting, func() { l.append(st, entries, sync, done) })
 		return
@@ -100,7 +100,7 @@ func (l *WAL) Append(st *raftpb.HardState, entries []*raftpb.Entry, sync bool, d
 }
 
 // whole runs f once no segment is being begun.
-func (l *WAL) whole(f func()) {
+func (l *wal) whole(f func()) {
 	if l.cutting {
 		l.waiting = append(l.waiting, f)
 		return
@@ -108,7 +108,7 @@ func (l *WAL) whole(f func()) {
 	f()
 }
 
-func (l *WAL) append(st *raftpb.HardState, entries []*raftpb.Entry, sync bool, done func(error)) {
+func (l *wal) append(st *raftpb.HardState, entries []*raftpb.Entry, sync bool, done func(error)) {
 	b := l.buffer[:0]
 	for _, e := range entries {
 		b = appendEntry(b, e)
@@ -135,7 +135,7 @@ func (l *WAL) append(st *raftpb.HardState, entries []*raftpb.Entry, sync bool, d
 	}
 }
 
-func (l *WAL) write(b []byte) error {
+func (l *wal) write(b []byte) error {
 	if len(b) == 0 {
 		return nil
 	}
@@ -148,7 +148,7 @@ func (l *WAL) write(b []byte) error {
 
 // cut begins a new segment: the old one is synced, and the new one synced under a temporary name
 // before it gets its own.
-func (l *WAL) cut(done func(error)) {
+func (l *wal) cut(done func(error)) {
 	old := l.segment
 	l.lasts = append(l.lasts, lastIndex{old, l.last})
 	l.number++
@@ -200,7 +200,7 @@ func chain(done func(error), steps ...func(then func(error))) {
 
 // Save writes the snapshot to a file of its own, and then its mark to the log. done is called when
 // both may be relied on.
-func (l *WAL) Save(m WALMark, data []byte, done func(error)) {
+func (l *wal) Save(m walMark, data []byte, done func(error)) {
 	name := snapshotName(m)
 	framed, start := begin(nil, snapshotRecord)
 	framed = end(append(framed, data...), start)
@@ -231,7 +231,7 @@ func (l *WAL) Save(m WALMark, data []byte, done func(error)) {
 
 // Release removes segments whose entries all come before the index, and snapshots before the
 // newest.
-func (l *WAL) Release(before uint64) error {
+func (l *wal) Release(before uint64) error {
 	for len(l.lasts) > 0 && l.lasts[0].index < before {
 		if err := l.disk.Remove(l.lasts[0].segment); err != nil {
 			return fmt.Errorf("release log: %w", err)

@@ -11,10 +11,10 @@ import (
 	"github.com/reckon-bench/reckon/reckon/sim/disk"
 )
 
-// WALContents is what a log holds.
-type WALContents struct {
+// walContents is what a log holds.
+type walContents struct {
 	State    *raftpb.HardState
-	Snapshot WALMark
+	Snapshot walMark
 	Data     []byte          // of the snapshot; none at the log's first mark
 	Entries  []*raftpb.Entry // after the snapshot
 }
@@ -22,9 +22,9 @@ type WALContents struct {
 // errNoWAL means that there is no log on the disk.
 var errNoWAL = errors.New("no log")
 
-// OpenWAL reads the log and makes it ready to be appended to. A torn record at its end is cut off, as
+// openWAL reads the log and makes it ready to be appended to. A torn record at its end is cut off, as
 // is the rest; damage, a missing segment, or a missing snapshot is an error.
-func OpenWAL(d *disk.Disk, o WALOptions, guard func(func(error)) func(error)) (*WAL, *WALContents, error) {
+func openWAL(d *disk.Disk, o WALOptions, guard func(func(error)) func(error)) (*wal, *walContents, error) {
 	segments, err := readSegments(d)
 	if err != nil {
 		return nil, nil, err
@@ -35,7 +35,7 @@ func OpenWAL(d *disk.Disk, o WALOptions, guard func(func(error)) func(error)) (*
 			return nil, nil, fmt.Errorf("open log: %s at %d: %w", segments[i].name, segments[i].end, err)
 		}
 	}
-	l := &WAL{disk: d, options: o, guard: guard}
+	l := &wal{disk: d, options: o, guard: guard}
 	for i, s := range segments {
 		if err := r.entries(&s); err != nil {
 			return nil, nil, fmt.Errorf("open log: %s: %w", s.name, err)
@@ -50,7 +50,7 @@ func OpenWAL(d *disk.Disk, o WALOptions, guard func(func(error)) func(error)) (*
 		return nil, nil, fmt.Errorf("open log: %w", err)
 	}
 	c := r.contents
-	if c.State == nil || c.Snapshot == (WALMark{}) {
+	if c.State == nil || c.Snapshot == (walMark{}) {
 		return nil, nil, fmt.Errorf("open log: it has no head: %w", errTorn)
 	}
 	l.state, l.mark, l.last = c.State, c.Snapshot, max(r.last, c.Snapshot.Index)
@@ -102,7 +102,7 @@ func segmentNumber(name string) (n uint64, ok bool) {
 // settle cuts off what follows the last good record, and makes what was read durable. The program
 // before may have been killed between a write and its sync: what it wrote is in the cache, can be
 // read from there, and would be acknowledged without being written again.
-func (l *WAL) settle(size int) error {
+func (l *wal) settle(size int) error {
 	if size != l.size {
 		if err := l.disk.Truncate(l.segment, l.size); err != nil {
 			return err
@@ -124,12 +124,12 @@ func (l *WAL) settle(size int) error {
 	return nil
 }
 
-// WALFirst is the mark of a new log, at which the state is empty.
-var WALFirst = WALMark{Index: 1, Term: 1}
+// walFirst is the mark of a new log, at which the state is empty.
+var walFirst = walMark{Index: 1, Term: 1}
 
 // readSnapshot reads the snapshot of the mark; the empty state has none.
-func readSnapshot(d *disk.Disk, m WALMark) ([]byte, error) {
-	if m == WALFirst {
+func readSnapshot(d *disk.Disk, m walMark) ([]byte, error) {
+	if m == walFirst {
 		return nil, nil
 	}
 	content, err := d.ReadFile(snapshotName(m))
@@ -146,7 +146,7 @@ func readSnapshot(d *disk.Disk, m WALMark) ([]byte, error) {
 // A walReader assembles a log's records in two passes, because the newest snapshot decides which
 // entries count.
 type walReader struct {
-	contents WALContents
+	contents walContents
 	records  int // of entries, by the first pass
 	slab     []entry
 	last     uint64 // index of the entry that was read last
@@ -163,7 +163,7 @@ func (r *walReader) marks(s *segment, tail bool) error {
 		case err != nil:
 			return err
 		case kind == snapshotRecord:
-			var m WALMark
+			var m walMark
 			if _, ok := uvarints(payload, &m.Index, &m.Term); !ok {
 				return errDamage
 			}
@@ -206,7 +206,7 @@ func (r *walReader) add(kind byte, payload []byte) error {
 			return errDamage
 		}
 	case snapshotRecord:
-		var m WALMark
+		var m walMark
 		if _, ok := uvarints(payload, &m.Index, &m.Term); !ok {
 			return errDamage
 		}

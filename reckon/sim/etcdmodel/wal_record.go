@@ -68,7 +68,7 @@ func appendState(b []byte, st *raftpb.HardState) []byte {
 	return end(b, start)
 }
 
-func appendMark(b []byte, m WALMark) []byte {
+func appendMark(b []byte, m walMark) []byte {
 	b, start := begin(b, snapshotRecord)
 	b = binary.AppendUvarint(b, m.Index)
 	b = binary.AppendUvarint(b, m.Term)

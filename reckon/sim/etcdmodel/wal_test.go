@@ -18,7 +18,7 @@ type bench struct {
 	*testing.T
 	loop    *loop.Loop
 	disk    *disk.Disk
-	log     *WAL
+	log     *wal
 	options WALOptions
 	rng     *rand.Rand
 
@@ -30,7 +30,7 @@ type bench struct {
 
 type promise struct {
 	last, term uint64
-	mark       WALMark
+	mark       walMark
 }
 
 func alive(f func(error)) func(error) { return f }
@@ -38,7 +38,7 @@ func alive(f func(error)) func(error) { return f }
 func newBench(t *testing.T, seed uint64, o WALOptions) *bench {
 	l := loop.New(seed)
 	b := &bench{T: t, loop: l, disk: disk.New(l, 0, "n1", disk.NVMe), options: o, rng: rand.New(rand.NewPCG(seed, 1))}
-	if _, _, err := OpenWAL(b.disk, o, alive); !errors.Is(err, errNoWAL) {
+	if _, _, err := openWAL(b.disk, o, alive); !errors.Is(err, errNoWAL) {
 		t.Fatalf("an empty disk: %v", err)
 	}
 	b.state = &raftpb.HardState{Term: new(uint64(1)), Vote: new(uint64(0)), Commit: new(uint64(1))}
@@ -46,8 +46,8 @@ func newBench(t *testing.T, seed uint64, o WALOptions) *bench {
 	if err != nil {
 		t.Fatal(err)
 	}
-	b.log, b.written, b.last = log, map[uint64]uint64{}, WALFirst.Index
-	b.promised = promise{last: WALFirst.Index, term: 1, mark: WALFirst}
+	b.log, b.written, b.last = log, map[uint64]uint64{}, walFirst.Index
+	b.promised = promise{last: walFirst.Index, term: 1, mark: walFirst}
 	return b
 }
 
@@ -77,7 +77,7 @@ func (b *bench) append() {
 }
 
 func (b *bench) snapshot() {
-	m := WALMark{b.promised.last, b.written[b.promised.last]}
+	m := walMark{b.promised.last, b.written[b.promised.last]}
 	if m.Index <= b.promised.mark.Index {
 		return
 	}
@@ -95,14 +95,14 @@ func (b *bench) snapshot() {
 // reopen opens the log after a crash and holds it to what was promised.
 func (b *bench) reopen(what string) {
 	b.Helper()
-	log, c, err := OpenWAL(b.disk, b.options, alive)
+	log, c, err := openWAL(b.disk, b.options, alive)
 	if err != nil {
 		b.Fatalf("%s: %v", what, err)
 	}
 	if c.State.GetTerm() < b.promised.term || c.Snapshot.Index < b.promised.mark.Index {
 		b.Fatalf("%s: term %d and snapshot %v, where term %d and %v were promised", what, c.State.GetTerm(), c.Snapshot, b.promised.term, b.promised.mark)
 	}
-	if want := fmt.Sprintf("state at %d", c.Snapshot.Index); c.Snapshot != WALFirst && string(c.Data) != want {
+	if want := fmt.Sprintf("state at %d", c.Snapshot.Index); c.Snapshot != walFirst && string(c.Data) != want {
 		b.Fatalf("%s: the snapshot holds %q, want %q", what, c.Data, want)
 	}
 	last := c.Snapshot.Index + uint64(len(c.Entries))
@@ -126,8 +126,8 @@ func (b *bench) reopen(what string) {
 }
 
 // agrees compares a view of the medium with what was read: after opening all of that is durable.
-func (b *bench) agrees(what string, c *WALContents, last uint64) {
-	v := NewWALView(b.disk)
+func (b *bench) agrees(what string, c *walContents, last uint64) {
+	v := newWALView(b.disk)
 	v.Update()
 	if v.Term != c.State.GetTerm() || v.Last() != last {
 		b.Fatalf("%s: the view has term %d and ends at %d, the log %d and %d", what, v.Term, v.Last(), c.State.GetTerm(), last)
@@ -171,7 +171,7 @@ func TestSkipDirSyncBreaksThePromise(t *testing.T) {
 		_ = b.loop.Run(loop.Stop{})
 	}
 	b.disk.PowerCut(disk.Lose)
-	_, c, err := OpenWAL(b.disk, b.options, alive)
+	_, c, err := openWAL(b.disk, b.options, alive)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -194,7 +194,7 @@ func TestRotIsNoticed(t *testing.T) {
 		if _, err := b.disk.Rot(segmentName(0), b.rng.IntN(len(content)), uint(b.rng.IntN(8))); err != nil {
 			t.Fatal(err)
 		}
-		_, c, err := OpenWAL(b.disk, b.options, alive)
+		_, c, err := openWAL(b.disk, b.options, alive)
 		if err != nil {
 			refused++
 			continue
@@ -226,13 +226,13 @@ func TestInstalledSnapshotReplacesTheLog(t *testing.T) {
 	}
 	b.log.Append(nil, entries(2, 2, 3, 4, 5, 6), true, done)
 	_ = b.loop.Run(loop.Stop{})
-	b.log.Save(WALMark{4, 3}, []byte("state at 4"), done)
+	b.log.Save(walMark{4, 3}, []byte("state at 4"), done)
 	_ = b.loop.Run(loop.Stop{})
-	_, c, err := OpenWAL(b.disk, b.options, alive)
+	_, c, err := openWAL(b.disk, b.options, alive)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if len(c.Entries) != 0 || c.Snapshot != (WALMark{4, 3}) {
+	if len(c.Entries) != 0 || c.Snapshot != (walMark{4, 3}) {
 		t.Errorf("after %v there are %d entries of a history that it replaced", c.Snapshot, len(c.Entries))
 	}
 	b.agrees("installed", c, 4)
@@ -243,13 +243,13 @@ func TestViewOfARottenLog(t *testing.T) {
 	b := newBench(t, 1, WALOptions{SegmentSize: 1 << 20})
 	b.append()
 	_ = b.loop.Run(loop.Stop{Time: b.loop.Now() + 20e6})
-	if b.promised.last <= WALFirst.Index {
+	if b.promised.last <= walFirst.Index {
 		t.Fatal("nothing was written")
 	}
 	if _, err := b.disk.Rot(segmentName(0), 0, 0); err != nil {
 		t.Fatal(err)
 	}
-	v := NewWALView(b.disk)
+	v := newWALView(b.disk)
 	if v.Update(); v.Last() < b.promised.last {
 		t.Errorf("the view ends at %d, where %d was promised", v.Last(), b.promised.last)
 	}

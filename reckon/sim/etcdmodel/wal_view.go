@@ -6,10 +6,10 @@ import (
 	"github.com/reckon-bench/reckon/reckon/sim/disk"
 )
 
-// A WALView is what a power cut that loses the cache would leave of the log on a disk, by the medium's
+// A walView is what a power cut that loses the cache would leave of the log on a disk, by the medium's
 // own bytes and not by what the log's writer believes. It reads each byte once. A bit that rots later is
 // none of the writer's doing, and counts as it was.
-type WALView struct {
+type walView struct {
 	Term, Vote uint64
 	disk       *disk.Disk
 	segment    uint64
@@ -24,21 +24,21 @@ type WALView struct {
 // A reign is entries of one term that follow each other.
 type reign struct{ last, term uint64 }
 
-// NewWALView makes a view of the disk's log, which is read by Update.
-func NewWALView(d *disk.Disk) *WALView {
-	v := &WALView{disk: d}
+// newWALView makes a view of the disk's log, which is read by Update.
+func newWALView(d *disk.Disk) *walView {
+	v := &walView{disk: d}
 	v.turn(0)
 	return v
 }
 
 // turn begins with the segment of that number.
-func (v *WALView) turn(segment uint64) {
+func (v *walView) turn(segment uint64) {
 	v.segment, v.at = segment, 0
 	v.name, v.next = segmentName(segment), segmentName(segment+1)
 }
 
 // Update reads what has come to the medium.
-func (v *WALView) Update() {
+func (v *walView) Update() {
 	for !v.broken {
 		start := v.at - v.at%disk.PageSize
 		content, ok := v.disk.Written(v.name, start)
@@ -66,7 +66,7 @@ func (v *WALView) Update() {
 	}
 }
 
-func (v *WALView) oldest() (number uint64, ok bool) {
+func (v *walView) oldest() (number uint64, ok bool) {
 	for _, name := range v.disk.MediumList(segmentDir) {
 		if n, ok := segmentNumber(name); ok {
 			return n, true
@@ -76,7 +76,7 @@ func (v *WALView) oldest() (number uint64, ok bool) {
 }
 
 // Last returns the index of the last entry.
-func (v *WALView) Last() uint64 {
+func (v *walView) Last() uint64 {
 	if n := len(v.terms); n > 0 {
 		return v.terms[n-1].last
 	}
@@ -85,7 +85,7 @@ func (v *WALView) Last() uint64 {
 
 // TermOf returns the term of the entry, 0 where it is not there. That of an entry that a snapshot
 // covers is known only at its end.
-func (v *WALView) TermOf(index uint64) uint64 {
+func (v *walView) TermOf(index uint64) uint64 {
 	switch {
 	case index == v.base:
 		return v.baseTerm
@@ -96,15 +96,15 @@ func (v *WALView) TermOf(index uint64) uint64 {
 }
 
 // reign returns the place in terms of the first that reaches the index.
-func (v *WALView) reign(index uint64) int {
+func (v *walView) reign(index uint64) int {
 	return sort.Search(len(v.terms), func(i int) bool { return v.terms[i].last >= index })
 }
 
 // Covers reports whether the log holds the index in a snapshot or as an entry.
-func (v *WALView) Covers(index uint64) bool { return index <= v.Last() }
+func (v *walView) Covers(index uint64) bool { return index <= v.Last() }
 
 // cut removes the entries from the index on.
-func (v *WALView) cut(index uint64) {
+func (v *walView) cut(index uint64) {
 	n := v.reign(index)
 	if n == len(v.terms) {
 		return
@@ -119,7 +119,7 @@ func (v *WALView) cut(index uint64) {
 	}
 }
 
-func (v *WALView) add(kind byte, payload []byte) {
+func (v *walView) add(kind byte, payload []byte) {
 	switch kind {
 	case entryRecord:
 		var index, term uint64
@@ -142,7 +142,7 @@ func (v *WALView) add(kind byte, payload []byte) {
 			v.broken = true
 		}
 	case snapshotRecord:
-		var m WALMark
+		var m walMark
 		if _, ok := uvarints(payload, &m.Index, &m.Term); !ok {
 			v.broken = true
 			return

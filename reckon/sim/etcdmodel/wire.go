@@ -31,9 +31,9 @@ func (e *envelope) fresh(last *int) bool {
 // String returns the message for people.
 func (e *envelope) String() string {
 	if e.forged {
-		return "false: " + WireText(e.message)
+		return "false: " + wireText(e.message)
 	}
-	return WireText(e.message)
+	return wireText(e.message)
 }
 
 // MessageOf returns what one member's raft sent to another's, nil where the packet carries something else.

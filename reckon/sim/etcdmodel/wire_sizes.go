@@ -11,8 +11,8 @@ import (
 	"github.com/reckon-bench/reckon/reckon/sim/client"
 )
 
-// WireText returns the message for people, such as "append 3 after 12 (term 2)".
-func WireText(m *raftpb.Message) string {
+// wireText returns the message for people, such as "append 3 after 12 (term 2)".
+func wireText(m *raftpb.Message) string {
 	name := strings.TrimPrefix(m.GetType().String(), "Msg")
 	text := names[m.GetType()]
 	if text == "" {
@@ -42,8 +42,8 @@ var names = map[raftpb.MessageType]string{
 	raftpb.MsgTimeoutNow: "stand for election",
 }
 
-// WireSize returns the message's length on the wire, in bytes, near enough.
-func WireSize(m *raftpb.Message) int {
+// wireSize returns the message's length on the wire, in bytes, near enough.
+func wireSize(m *raftpb.Message) int {
 	n := client.Head + len(m.Context)
 	for _, e := range m.Entries {
 		n += 16 + len(e.Data)
@@ -54,8 +54,8 @@ func WireSize(m *raftpb.Message) int {
 	return n
 }
 
-// WireHash covers all of the message that can differ.
-func WireHash(m *raftpb.Message) uint64 {
+// wireHash covers all of the message that can differ.
+func wireHash(m *raftpb.Message) uint64 {
 	var b [88]byte
 	for i, v := range [...]uint64{
 		uint64(m.GetType()), m.GetTo(), m.GetFrom(), m.GetTerm(), m.GetLogTerm(), m.GetIndex(), m.GetCommit(), m.GetVote(),
@@ -68,7 +68,7 @@ func WireHash(m *raftpb.Message) uint64 {
 	}
 	h := xxhash.Sum64(b[:])
 	for _, e := range m.Entries {
-		h = mix(h, WireHashEntry(e)+e.GetIndex()<<20+e.GetTerm())
+		h = mix(h, wireHashEntry(e)+e.GetIndex()<<20+e.GetTerm())
 	}
 	if m.Snapshot != nil {
 		h = mix(h, xxhash.Sum64(m.Snapshot.Data))
@@ -76,7 +76,7 @@ func WireHash(m *raftpb.Message) uint64 {
 	return h
 }
 
-// WireHashEntry returns that of an entry's type and data.
-func WireHashEntry(e *raftpb.Entry) uint64 { return xxhash.Sum64(e.Data) + uint64(e.GetType()) }
+// wireHashEntry returns that of an entry's type and data.
+func wireHashEntry(e *raftpb.Entry) uint64 { return xxhash.Sum64(e.Data) + uint64(e.GetType()) }
 
 func mix(h, v uint64) uint64 { return (h ^ v) * 0x9e3779b97f4a7c15 }

@@ -15,7 +15,7 @@ func TestMessageHashesCoverTheContent(t *testing.T) {
 			Entries: []*raftpb.Entry{{Term: new(uint64(1)), Index: new(uint64(2)), Data: []byte("d")}},
 		}
 		change(m)
-		return WireHash(m)
+		return wireHash(m)
 	}
 	base := message(func(*raftpb.Message) {})
 	for name, change := range map[string]func(*raftpb.Message){

@@ -106,9 +106,9 @@ type member struct {
 	last   etcdmodel.Standing
 }
 
-// CoveragePlay plays the scenario in a world of its own, which is closed, and returns what it reached. The
+// coveragePlay plays the scenario in a world of its own, which is closed, and returns what it reached. The
 // error is as Run's.
-func CoveragePlay(s Scenario) (*world.World, Coverage, error) {
+func coveragePlay(s Scenario) (*world.World, Coverage, error) {
 	w, err := s.World()
 	if err != nil {
 		return nil, nil, err

@@ -24,7 +24,7 @@ type CoverageTally struct {
 
 // Play plays the scenario as its Run does, and adds what it reached.
 func (t *CoverageTally) Play(s Scenario) (*world.World, error) {
-	w, reached, err := CoveragePlay(s)
+	w, reached, err := coveragePlay(s)
 	if w != nil {
 		t.Add(reached)
 	}

@@ -20,7 +20,7 @@ func TestCountsAreThoseOfTheTrace(t *testing.T) {
 	var seen CoverageTally
 	for seed := uint64(18); seed < 30; seed++ {
 		s := Trial{Seed: seed, Duration: 2 * time.Second}.Draw()
-		counted, got, err := CoveragePlay(s)
+		counted, got, err := coveragePlay(s)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -193,10 +193,10 @@ func overlaps(t *testing.T, events []history.Event, c Coverage) {
 func TestGapsAreNamed(t *testing.T) {
 	var tally CoverageTally
 	for seed := range uint64(8) {
-		kinds := slices.DeleteFunc(Honest(), func(k Kind) bool { return k == Freeze })
+		kinds := slices.DeleteFunc(honest(), func(k Kind) bool { return k == Freeze })
 		s := Trial{Seed: seed, Kinds: kinds, Strikes: 60, Duration: 2 * time.Second}.Draw()
 		s.Cluster.PreVote = false
-		_, reached, err := CoveragePlay(s)
+		_, reached, err := coveragePlay(s)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -234,7 +234,7 @@ func TestPairs(t *testing.T) {
 		{At: 500 * time.Millisecond, For: 300 * time.Millisecond, Do: "n3 replay"},
 		{At: time.Second, For: 300 * time.Millisecond, Do: "n1>n2 hold"}, // no kind of strike
 	}
-	_, got, err := CoveragePlay(s)
+	_, got, err := coveragePlay(s)
 	if err != nil {
 		t.Fatal(err)
 	}

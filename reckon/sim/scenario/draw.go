@@ -35,15 +35,15 @@ const (
 	SwapDisks  Kind = "swap-disks"  // two hosts are started on each other's disks
 )
 
-// Honest returns the kinds that a correct store survives.
-func Honest() []Kind {
+// honest returns the kinds that a correct store survives.
+func honest() []Kind {
 	return []Kind{
 		Kill, PowerCut, Blackout, Freeze, Isolate, OneWay, Split, Lossy, Slow, SlowDisk, FullDisk, DeadDisk, FailedDisk, BadSector, Drift, Jump, Replay, False,
 	}
 }
 
 // Kinds returns all kinds.
-func Kinds() []Kind { return append(Honest(), Twin, SwapDisks) }
+func Kinds() []Kind { return append(honest(), Twin, SwapDisks) }
 
 // writing is how long a kill or a power cut waits for the moment at which there is something to
 // lose.

@@ -22,9 +22,9 @@ const (
 
 // Names of failures that are neither invariants nor checks of the history.
 const (
-	Liveness = "liveness"
-	// Wanted: a condition of the timeline did not hold, or never came about.
-	Wanted = "wanted"
+	liveness = "liveness"
+	// wanted: a condition of the timeline did not hold, or never came about.
+	wanted = "wanted"
 )
 
 // player carries a scenario out.
@@ -96,7 +96,7 @@ func (w *player) settle() error {
 
 func (w *player) unsettled(why string) error {
 	if w.Loop.Failure() == nil {
-		w.Fail(Liveness, why)
+		w.Fail(liveness, why)
 	}
 	return w.Loop.Failure()
 }
@@ -150,7 +150,7 @@ func (w *player) await(c *loop.Coroutine, e Entry, holds func() bool) bool {
 	if c.Await(bound, holds) || e.Within > 0 {
 		return true
 	}
-	w.Fail(Wanted, fmt.Sprintf("%s never came about, after which there was to be %q", e.After, e.Do+e.Want))
+	w.Fail(wanted, fmt.Sprintf("%s never came about, after which there was to be %q", e.After, e.Do+e.Want))
 	return false
 }
 
@@ -159,7 +159,7 @@ func (w *player) want(c *loop.Coroutine, p parsed) {
 		return
 	}
 	if err := p.want.Holds(w.World); err != nil {
-		w.Fail(Wanted, fmt.Sprintf("%s: %v", p.Want, err))
+		w.Fail(wanted, fmt.Sprintf("%s: %v", p.Want, err))
 	}
 }
 

@@ -26,8 +26,8 @@ type Shrinker struct {
 	tries int
 }
 
-// ErrSound is the error for a scenario that does not fail.
-var ErrSound = errors.New("the scenario does not fail")
+// errSound is the error for a scenario that does not fail.
+var errSound = errors.New("the scenario does not fail")
 
 // Reduce returns the smallest scenario that it finds, and how many it tried. It fails as the given
 // one does: by the same invariant or check, which is its Finds. Of several, that is the one that the given
@@ -35,7 +35,7 @@ var ErrSound = errors.New("the scenario does not fail")
 func (h *Shrinker) Reduce(s Scenario) (Scenario, int, error) {
 	w, failure := h.first(&s)
 	if failure == nil {
-		return s, h.tries, ErrSound
+		return s, h.tries, errSound
 	}
 	h.name, s.Finds = failure.Name, failure.Name
 	s = h.end(s, w, failure)

@@ -23,7 +23,7 @@ func TestReduce(t *testing.T) {
 	if len(small.Timeline) > 1 || len(small.Operations) > 2 || small.Cluster.Members > 3 {
 		t.Errorf("after %d runs there is left\n%s", tries, small.Encode())
 	}
-	if _, _, err := h.Reduce(Trial{Seed: 1, Duration: time.Second}.Draw()); !errors.Is(err, ErrSound) {
+	if _, _, err := h.Reduce(Trial{Seed: 1, Duration: time.Second}.Draw()); !errors.Is(err, errSound) {
 		t.Errorf("a sound scenario: %v", err)
 	}
 	h.Stop = func() bool { return true }

@@ -137,8 +137,8 @@ func (c Call) On(names []string) Call {
 	return c
 }
 
-// ErrNobody means that a subject stands for no host now: nobody leads.
-var ErrNobody = errors.New("nobody leads")
+// errNobody means that a subject stands for no host now: nobody leads.
+var errNobody = errors.New("nobody leads")
 
 // Apply makes the call. undo may be called once, and is never nil.
 func (c Call) Apply(w *World) (undo func(), said string, err error) {

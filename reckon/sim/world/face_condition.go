@@ -17,14 +17,14 @@ type Condition struct {
 	holds   func(w *World, all []*node.Node) error
 }
 
-// A Predicate is what can hold of hosts.
-type Predicate struct {
+// A predicate is what can hold of hosts.
+type predicate struct {
 	Name, Doc string
 	holds     func(w *World, n *node.Node) bool
 	together  func(w *World, all []*node.Node) error // of all hosts together, where holds is nil
 }
 
-var predicates = []Predicate{
+var predicates = []predicate{
 	{Name: "leads", Doc: "it leads", holds: func(_ *World, n *node.Node) bool { m := Member(n); return m != nil && m.Status().Leads }},
 	{Name: "serves", Doc: "it knows a leader, or leads", holds: func(_ *World, n *node.Node) bool { m := Member(n); return m != nil && m.Status().Serves }},
 	{Name: "runs", Doc: "its program runs", holds: func(_ *World, n *node.Node) bool { return n.State() == node.Running }},
@@ -74,7 +74,7 @@ func ParseCondition(text string) (Condition, error) {
 }
 
 // all returns why the predicate does not hold of all of the hosts.
-func (p Predicate) all(w *World, hosts []*node.Node) error {
+func (p predicate) all(w *World, hosts []*node.Node) error {
 	if p.together != nil {
 		return p.together(w, hosts)
 	}

@@ -100,7 +100,7 @@ func resolve(w *World, who, other []string) (names []string, err error) {
 		case leader:
 			l := w.Leader()
 			if l == nil {
-				return nil, ErrNobody
+				return nil, errNobody
 			}
 			names = append(names, l.Name)
 		case nodes:

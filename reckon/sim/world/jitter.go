@@ -40,10 +40,10 @@ type reader struct {
 	streams sync.Map     // of *Stream, by the labels of their goroutine
 }
 
-// JitterSeed has raft draw its jitter on the calling goroutine from the stream, until release is called, on the same
+// jitterSeed has raft draw its jitter on the calling goroutine from the stream, until release is called, on the same
 // goroutine. Every start and event of a program that uses package raft happens in between. Meanwhile a
 // profile shows the goroutine with the label "simulated seed".
-func JitterSeed(stream *JitterStream) (release func()) {
+func jitterSeed(stream *JitterStream) (release func()) {
 	replaceReader()
 	before := labels()
 	pprof.SetGoroutineLabels(stream.labels)
@@ -66,8 +66,8 @@ type JitterStream struct {
 	labels context.Context
 }
 
-// NewJitter makes the loop's stream.
-func NewJitter(l *loop.Loop) *JitterStream {
+// newJitter makes the loop's stream.
+func newJitter(l *loop.Loop) *JitterStream {
 	seed := pprof.Labels("simulated seed", strconv.FormatUint(l.Seed(), 10))
 	return &JitterStream{l.Rand("raft jitter").Uint64, pprof.WithLabels(context.Background(), seed)}
 }

@@ -13,7 +13,7 @@ import (
 // real randomness.
 func TestJitterIsEachSimulationsOwn(t *testing.T) {
 	draw := func(seed uint64) []byte {
-		release := JitterSeed(NewJitter(loop.New(seed)))
+		release := jitterSeed(newJitter(loop.New(seed)))
 		defer release()
 		b := make([]byte, 32)
 		if _, err := rand.Reader.Read(b); err != nil {
@@ -40,9 +40,9 @@ func TestJitterIsEachSimulationsOwn(t *testing.T) {
 	if bytes.Equal(a, b) || bytes.Equal(a, one) {
 		t.Error("outside of simulations the random numbers are no longer random")
 	}
-	outer := NewJitter(loop.New(1))
-	release := JitterSeed(outer)
-	JitterSeed(NewJitter(loop.New(2)))()
+	outer := newJitter(loop.New(1))
+	release := jitterSeed(outer)
+	jitterSeed(newJitter(loop.New(2)))()
 	got := make([]byte, 32)
 	_, _ = rand.Reader.Read(got)
 	release()

@@ -26,8 +26,8 @@ func MemoryLies(s node.System) (rate float64, ok bool) {
 
 type system struct{ lies float64 }
 
-// MemoryServer is the member's program.
-type MemoryServer struct {
+// memoryServer is the member's program.
+type memoryServer struct {
 	env      *node.Env
 	rng      *rand.Rand
 	lies     float64
@@ -37,11 +37,11 @@ type MemoryServer struct {
 }
 
 func (s system) Start(env *node.Env) (node.Program, error) {
-	return &MemoryServer{env: env, rng: env.Rand(), lies: s.lies, revision: 1, keys: map[string][]history.Change{}}, nil
+	return &memoryServer{env: env, rng: env.Rand(), lies: s.lies, revision: 1, keys: map[string][]history.Change{}}, nil
 }
 
 // Receive answers a request at once.
-func (s *MemoryServer) Receive(from int, payload any) {
+func (s *memoryServer) Receive(from int, payload any) {
 	r, ok := payload.(*client.Request)
 	if !ok {
 		return
@@ -60,7 +60,7 @@ func (s *MemoryServer) Receive(from int, payload any) {
 	s.env.Send(network.Packet{To: from, Size: a.Size(), Hash: a.Hash(), Stream: true, Payload: a})
 }
 
-func (s *MemoryServer) write(op *history.Op, lie bool) int64 {
+func (s *memoryServer) write(op *history.Op, lie bool) int64 {
 	if lie {
 		return s.revision
 	}
@@ -72,9 +72,9 @@ func (s *MemoryServer) write(op *history.Op, lie bool) int64 {
 }
 
 // Changes returns the server's own account of its past, since it was started.
-func (s *MemoryServer) Changes() iter.Seq[history.Change] { return slices.Values(s.past) }
+func (s *memoryServer) Changes() iter.Seq[history.Change] { return slices.Values(s.past) }
 
 // Status reports a member that serves and leads wherever it runs.
-func (s *MemoryServer) Status() node.Status {
+func (s *memoryServer) Status() node.Status {
 	return node.Status{Serves: true, Leads: true, Term: 1, Revision: s.revision, Hash: uint32(s.revision)}
 }

@@ -91,7 +91,7 @@ func New(c Config) (*World, error) {
 		l.Shuffle("order")
 	}
 	nodes := append(append([]string{}, c.Nodes...), c.Spares...)
-	w := &World{Config: c, Loop: l, Jitter: NewJitter(l), excused: map[*node.Node]int{}, clones: map[int]bool{}}
+	w := &World{Config: c, Loop: l, Jitter: newJitter(l), excused: map[*node.Node]int{}, clones: map[int]bool{}}
 	hosts := append(append([]string{}, nodes...), c.Clients...)
 	if c.Reader {
 		hosts = append(hosts, ReaderHost)
@@ -205,7 +205,7 @@ func (w *World) Event(e history.Event) {
 
 // Run runs events until there is a reason to stop; see loop.Stop.
 func (w *World) Run(s loop.Stop) error {
-	release := JitterSeed(w.Jitter)
+	release := jitterSeed(w.Jitter)
 	defer release()
 	return w.Loop.Run(s)
 }

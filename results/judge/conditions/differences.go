@@ -12,8 +12,8 @@ import (
 	"github.com/reckon-bench/reckon/reckon/plan"
 )
 
-// A Run is anything that has conditions.
-type Run interface{ Conditions() Conditions }
+// A run is anything that has conditions.
+type run interface{ Conditions() Conditions }
 
 // Conditions makes the conditions themselves a Run.
 func (c Conditions) Conditions() Conditions { return c }
@@ -187,7 +187,7 @@ func (d condition) groupsOf(rows [][]Conditions) map[string][][]Conditions {
 // Warning returns a sentence on the conditions that differ between the rows of a study, although it did not vary them
 // and they can change the result. It returns "" if there are none. A row has the repeats of one configuration, and rows
 // of different studies are not compared. Leaders and targets count only if the rows have all their repeats.
-func Warning[R Run](hasAllRepeats bool, studies ...[][]R) string {
+func Warning[R run](hasAllRepeats bool, studies ...[][]R) string {
 	text, remedies := describeDifferences(hasAllRepeats, studies)
 	if len(remedies) > 0 {
 		text += "; set " + strings.Join(remedies, " and ")
@@ -196,7 +196,7 @@ func Warning[R Run](hasAllRepeats bool, studies ...[][]R) string {
 }
 
 // Caveat is Warning without the advice, for the readers of a figure.
-func Caveat[R Run](studies ...[][]R) string {
+func Caveat[R run](studies ...[][]R) string {
 	text, _ := describeDifferences(true, studies)
 	return text
 }
@@ -204,7 +204,7 @@ func Caveat[R Run](studies ...[][]R) string {
 // WarningStart is how every Warning begins.
 const WarningStart = "the runs also differ in "
 
-func describeDifferences[R Run](hasAllRepeats bool, studies [][][]R) (text string, remedies []string) {
+func describeDifferences[R run](hasAllRepeats bool, studies [][][]R) (text string, remedies []string) {
 	var converted [][][]Conditions
 	for _, study := range studies {
 		converted = append(converted, conditionsOf(study...))
@@ -235,7 +235,7 @@ func describeDifferences[R Run](hasAllRepeats bool, studies [][][]R) (text strin
 }
 
 // Changed returns why earlier runs of a configuration are no baseline for the current ones, or "" if they are.
-func Changed[R Run](earlier, current []R) string {
+func Changed[R run](earlier, current []R) string {
 	if len(earlier) == 0 || len(current) == 0 {
 		return ""
 	}
@@ -269,7 +269,7 @@ func (d condition) newValue(earlier, current []Conditions) string {
 	return d.value(current[0])
 }
 
-func conditionsOf[R Run](rows ...[]R) [][]Conditions {
+func conditionsOf[R run](rows ...[]R) [][]Conditions {
 	converted := make([][]Conditions, len(rows))
 	for i, row := range rows {
 		converted[i] = make([]Conditions, len(row))

@@ -108,8 +108,8 @@ func statement(has map[string]int64) string {
 
 // transferred writes a transfer as what it adds to accounts.
 func transferred(value string) (string, error) {
-	v, err := ParseEDN(value)
-	fields, _ := v.(EDNMap)
+	v, err := parseEDN(value)
+	fields, _ := v.(ednMap)
 	part := map[string]any{}
 	for _, f := range fields {
 		part[strings.TrimPrefix(plain(f.Key), ":")] = f.Value
@@ -140,8 +140,8 @@ func transfer(before, adds string) string {
 
 // balances returns what a read of a bank found.
 func balances(value string) ([]check.Balance, error) {
-	v, err := ParseEDN(value)
-	accounts, ok := v.(EDNMap)
+	v, err := parseEDN(value)
+	accounts, ok := v.(ednMap)
 	if err != nil || !ok {
 		return nil, fmt.Errorf("a read of %.40q: expected a map of accounts, such as {0 10, 1 90}", value)
 	}

@@ -22,18 +22,18 @@ import (
 
 type (
 	// A Keyword is one without its colon.
-	EDNKeyword string
+	ednKeyword string
 	// A Word is what has no type of its own here: a symbol, a character such as \a, a fraction, a number
 	// that is not a whole one of 64 bits, a pattern, or an object that Clojure prints but cannot read.
-	EDNWord string
+	ednWord string
 	// A Set has its elements in the order of the text.
-	EDNSet []any
+	ednSet []any
 	// A Map has its entries in the order of the text.
-	EDNMap []EDNEntry
+	ednMap []ednEntry
 	// An Entry is a key with its value.
-	EDNEntry struct{ Key, Value any }
+	ednEntry struct{ Key, Value any }
 	// A Tagged is a value with a tag, such as #inst "2026-01-01", or a record.
-	EDNTagged struct {
+	ednTagged struct {
 		Tag   string
 		Value any
 	}
@@ -45,8 +45,8 @@ const deepest = 1000
 // errEnd is the end of the text within a value.
 var errEnd = errors.New("the text ends in the middle of a value")
 
-// A EDNReader reads one value after the other.
-type EDNReader struct {
+// A ednReader reads one value after the other.
+type ednReader struct {
 	in    *bufio.Reader
 	line  int
 	began int // the line on which the last value of Next begins
@@ -55,24 +55,24 @@ type EDNReader struct {
 	json  bool // colons separate, as commas do
 }
 
-// NewEDNReader returns a Reader of UTF-8 text.
-func NewEDNReader(r io.Reader) *EDNReader {
-	return &EDNReader{in: bufio.NewReaderSize(r, 1<<16), line: 1}
+// newEDNReader returns a Reader of UTF-8 text.
+func newEDNReader(r io.Reader) *ednReader {
+	return &ednReader{in: bufio.NewReaderSize(r, 1<<16), line: 1}
 }
 
-// NewEDNJSONReader returns a Reader of JSON, of which all but the colons and null is EDN as well.
-func NewEDNJSONReader(r io.Reader) *EDNReader {
-	j := NewEDNReader(r)
+// newEDNJSONReader returns a Reader of JSON, of which all but the colons and null is EDN as well.
+func newEDNJSONReader(r io.Reader) *ednReader {
+	j := newEDNReader(r)
 	j.json = true
 	return j
 }
 
 // Line returns the number of the line on which the last value begins that Next looked at.
-func (r *EDNReader) Line() int { return r.began }
+func (r *ednReader) Line() int { return r.began }
 
-// ParseEDN returns the value that a text is.
-func ParseEDN(s string) (any, error) {
-	all, err := ParseEDNAll(s)
+// parseEDN returns the value that a text is.
+func parseEDN(s string) (any, error) {
+	all, err := parseEDNAll(s)
 	if err == nil && len(all) != 1 {
 		return nil, fmt.Errorf("%.40q has %d values, expected one", s, len(all))
 	}
@@ -82,9 +82,9 @@ func ParseEDN(s string) (any, error) {
 	return all[0], nil
 }
 
-// ParseEDNAll returns the values of a text.
-func ParseEDNAll(s string) (all []any, err error) {
-	r := NewEDNReader(strings.NewReader(s))
+// parseEDNAll returns the values of a text.
+func parseEDNAll(s string) (all []any, err error) {
+	r := newEDNReader(strings.NewReader(s))
 	for {
 		v, err := r.read()
 		if err == io.EOF {
@@ -99,7 +99,7 @@ func ParseEDNAll(s string) (all []any, err error) {
 
 // Next returns the next value, and io.EOF after the last. Where a list is around them all, as in a
 // vector of maps, its brackets are passed over: a long one never is in memory as a whole.
-func (r *EDNReader) Next() (any, error) {
+func (r *ednReader) Next() (any, error) {
 	for {
 		c, err := r.skip()
 		r.began = r.line
@@ -113,7 +113,7 @@ func (r *EDNReader) Next() (any, error) {
 }
 
 // read returns the next value; io.EOF where there is none.
-func (r *EDNReader) read() (any, error) {
+func (r *ednReader) read() (any, error) {
 	c, err := r.skip()
 	if err != nil {
 		return nil, err
@@ -122,7 +122,7 @@ func (r *EDNReader) read() (any, error) {
 }
 
 // value returns the value that begins with the byte.
-func (r *EDNReader) value(c byte) (any, error) {
+func (r *ednReader) value(c byte) (any, error) {
 	if r.depth++; r.depth > deepest {
 		return nil, fmt.Errorf("more than %d collections in each other", deepest)
 	}
@@ -152,7 +152,7 @@ func (r *EDNReader) value(c byte) (any, error) {
 }
 
 // must returns the next value of a collection that has not ended.
-func (r *EDNReader) must() (any, error) {
+func (r *ednReader) must() (any, error) {
 	v, err := r.read()
 	if err == io.EOF {
 		err = errEnd
@@ -161,7 +161,7 @@ func (r *EDNReader) must() (any, error) {
 }
 
 // dispatch reads what begins with #.
-func (r *EDNReader) dispatch() (any, error) {
+func (r *ednReader) dispatch() (any, error) {
 	c, err := r.next()
 	if err != nil {
 		return nil, errEnd
@@ -169,10 +169,10 @@ func (r *EDNReader) dispatch() (any, error) {
 	switch c {
 	case '{':
 		all, err := r.until('}')
-		return EDNSet(all), err
+		return ednSet(all), err
 	case '"': // a pattern
 		s, err := r.text()
-		return EDNWord("#" + string(appendQuoted(nil, s))), err
+		return ednWord("#" + string(appendQuoted(nil, s))), err
 	case '<':
 		return r.unreadable()
 	case '(', '[':
@@ -183,14 +183,14 @@ func (r *EDNReader) dispatch() (any, error) {
 		return nil, err
 	}
 	if c == '#' || c == '\'' { // ##Inf, #'name/of-a-var
-		return EDNWord("#" + tag), nil
+		return ednWord("#" + tag), nil
 	}
 	v, err := r.must()
-	return EDNTagged{tag, v}, err
+	return ednTagged{tag, v}, err
 }
 
 // unreadable reads an object as old versions of Clojure print it: #<Name text>.
-func (r *EDNReader) unreadable() (any, error) {
+func (r *ednReader) unreadable() (any, error) {
 	r.token = append(r.token[:0], "#<"...)
 	for open := 1; open > 0; {
 		c, err := r.next()
@@ -205,11 +205,11 @@ func (r *EDNReader) unreadable() (any, error) {
 			open--
 		}
 	}
-	return EDNWord(r.token), nil
+	return ednWord(r.token), nil
 }
 
 // character reads one after its backslash: a, newline, u0061, or a bracket.
-func (r *EDNReader) character() (any, error) {
+func (r *ednReader) character() (any, error) {
 	c, _, err := r.in.ReadRune()
 	if err != nil {
 		return nil, errEnd
@@ -218,14 +218,14 @@ func (r *EDNReader) character() (any, error) {
 		r.line++
 	}
 	if !unicode.IsLetter(c) && !unicode.IsDigit(c) {
-		return EDNWord(`\` + string(c)), nil
+		return ednWord(`\` + string(c)), nil
 	}
 	rest, err := r.rest()
-	return EDNWord(`\` + string(c) + rest), err
+	return ednWord(`\` + string(c) + rest), err
 }
 
 // until reads the values up to a bracket.
-func (r *EDNReader) until(end byte) ([]any, error) {
+func (r *ednReader) until(end byte) ([]any, error) {
 	all := []any{}
 	for {
 		c, err := r.skip()
@@ -246,7 +246,7 @@ func (r *EDNReader) until(end byte) ([]any, error) {
 	}
 }
 
-func (r *EDNReader) entries() (any, error) {
+func (r *ednReader) entries() (any, error) {
 	all, err := r.until('}')
 	if err != nil {
 		return nil, err
@@ -254,9 +254,9 @@ func (r *EDNReader) entries() (any, error) {
 	if len(all)%2 != 0 {
 		return nil, errors.New("a map has a key without a value")
 	}
-	m := make(EDNMap, len(all)/2)
+	m := make(ednMap, len(all)/2)
 	for i := range m {
-		m[i] = EDNEntry{all[2*i], all[2*i+1]}
+		m[i] = ednEntry{all[2*i], all[2*i+1]}
 	}
 	return m, nil
 }
@@ -265,7 +265,7 @@ func (r *EDNReader) entries() (any, error) {
 var ednNumber = regexp.MustCompile(`^[+-]?(\d+(/\d+|N)?|\d+(\.\d*)?([eE][+-]?\d+)?M?|0[xX][0-9a-fA-F]+N?|\d\d?[rR][0-9a-zA-Z]+)$`)
 
 // word reads a keyword, a number, a symbol, nil, true or false.
-func (r *EDNReader) word(c byte) (any, error) {
+func (r *ednReader) word(c byte) (any, error) {
 	s, err := r.wordFrom(c)
 	if err != nil {
 		return nil, err
@@ -284,14 +284,14 @@ func (r *EDNReader) word(c byte) (any, error) {
 		if s = strings.TrimLeft(s, ":"); s == "" {
 			return nil, errors.New("a colon without a name")
 		}
-		return EDNKeyword(s), nil
+		return ednKeyword(s), nil
 	}
 	digit := s[0]
 	if (digit == '-' || digit == '+') && len(s) > 1 {
 		digit = s[1]
 	}
 	if digit < '0' || digit > '9' {
-		return EDNWord(s), nil
+		return ednWord(s), nil
 	}
 	if n, err := strconv.ParseInt(strings.TrimSuffix(s, "N"), 10, 64); err == nil {
 		return n, nil
@@ -299,24 +299,24 @@ func (r *EDNReader) word(c byte) (any, error) {
 	if !ednNumber.MatchString(s) {
 		return nil, fmt.Errorf("%.40q is not a number", s)
 	}
-	return EDNWord(s), nil
+	return ednWord(s), nil
 }
 
 // wordFrom reads the rest of a word whose first byte is known.
-func (r *EDNReader) wordFrom(c byte) (string, error) {
+func (r *ednReader) wordFrom(c byte) (string, error) {
 	r.token = append(r.token[:0], c)
 	err := r.more()
 	return string(r.token), err
 }
 
-func (r *EDNReader) rest() (string, error) {
+func (r *ednReader) rest() (string, error) {
 	r.token = r.token[:0]
 	err := r.more()
 	return string(r.token), err
 }
 
 // more appends the bytes up to the end of the word.
-func (r *EDNReader) more() error {
+func (r *ednReader) more() error {
 	for {
 		c, err := r.next()
 		if err == io.EOF {
@@ -336,7 +336,7 @@ func (r *EDNReader) more() error {
 func space(c byte) bool { return c <= ' ' || c == ',' }
 
 // skip returns the next byte that is neither white space nor part of a comment.
-func (r *EDNReader) skip() (byte, error) {
+func (r *ednReader) skip() (byte, error) {
 	for {
 		c, err := r.next()
 		if err != nil {
@@ -364,7 +364,7 @@ func (r *EDNReader) skip() (byte, error) {
 	}
 }
 
-func (r *EDNReader) next() (byte, error) {
+func (r *ednReader) next() (byte, error) {
 	c, err := r.in.ReadByte()
 	if c == '\n' {
 		r.line++
@@ -372,7 +372,7 @@ func (r *EDNReader) next() (byte, error) {
 	return c, err
 }
 
-func (r *EDNReader) unread(c byte) {
+func (r *ednReader) unread(c byte) {
 	if c == '\n' {
 		r.line--
 	}

@@ -17,34 +17,34 @@ func TestValuesAreReadAsClojurePrintsThem(t *testing.T) {
 		{`true`, true},
 		{`-17`, int64(-17)},
 		{`17N`, int64(17)},
-		{`92233720368547758070`, EDNWord("92233720368547758070")},
-		{`1/3`, EDNWord("1/3")},
-		{`1.5e-3M`, EDNWord("1.5e-3M")},
-		{`0x1F`, EDNWord("0x1F")},
-		{`##Inf`, EDNWord("##Inf")},
-		{`:a.b/c`, EDNKeyword("a.b/c")},
-		{`::c`, EDNKeyword("c")},
-		{`clojure.lang/x`, EDNWord("clojure.lang/x")},
+		{`92233720368547758070`, ednWord("92233720368547758070")},
+		{`1/3`, ednWord("1/3")},
+		{`1.5e-3M`, ednWord("1.5e-3M")},
+		{`0x1F`, ednWord("0x1F")},
+		{`##Inf`, ednWord("##Inf")},
+		{`:a.b/c`, ednKeyword("a.b/c")},
+		{`::c`, ednKeyword("c")},
+		{`clojure.lang/x`, ednWord("clojure.lang/x")},
 		{`"a \"b\" \\ \n \u00e9 \ud83d\ude00 é"`, "a \"b\" \\ \n é 😀 é"},
 		{"\"two\nlines\"", "two\nlines"},
-		{`\a`, EDNWord(`\a`)},
-		{`\newline`, EDNWord(`\newline`)},
-		{`[\( \{ \;]`, []any{EDNWord(`\(`), EDNWord(`\{`), EDNWord(`\;`)}},
+		{`\a`, ednWord(`\a`)},
+		{`\newline`, ednWord(`\newline`)},
+		{`[\( \{ \;]`, []any{ednWord(`\(`), ednWord(`\{`), ednWord(`\;`)}},
 		{`[1, 2 3]`, []any{int64(1), int64(2), int64(3)}},
 		{`(1 [])`, []any{int64(1), []any{}}},
-		{`#{"n1" "n2"}`, EDNSet{"n1", "n2"}},
-		{`{:a 1, [2] #{}}`, EDNMap{{EDNKeyword("a"), int64(1)}, {[]any{int64(2)}, EDNSet{}}}},
-		{`#inst "2026-01-01T00:00:00.000-00:00"`, EDNTagged{"inst", "2026-01-01T00:00:00.000-00:00"}},
-		{`#jepsen.history.Op{:f :read}`, EDNTagged{"jepsen.history.Op", EDNMap{{EDNKeyword("f"), EDNKeyword("read")}}}},
-		{`#:db{:a 1}`, EDNTagged{":db", EDNMap{{EDNKeyword("a"), int64(1)}}}},
-		{`#object[a.B$c 0x5f "a.B"]`, EDNTagged{"object", []any{EDNWord("a.B$c"), EDNWord("0x5f"), "a.B"}}},
-		{`#<E a.E: throw+: {:type <x>}>`, EDNWord("#<E a.E: throw+: {:type <x>}>")},
-		{`#"\d+"`, EDNWord(`#"\\d+"`)},
-		{`#'a/b`, EDNWord("#'a/b")},
+		{`#{"n1" "n2"}`, ednSet{"n1", "n2"}},
+		{`{:a 1, [2] #{}}`, ednMap{{ednKeyword("a"), int64(1)}, {[]any{int64(2)}, ednSet{}}}},
+		{`#inst "2026-01-01T00:00:00.000-00:00"`, ednTagged{"inst", "2026-01-01T00:00:00.000-00:00"}},
+		{`#jepsen.history.Op{:f :read}`, ednTagged{"jepsen.history.Op", ednMap{{ednKeyword("f"), ednKeyword("read")}}}},
+		{`#:db{:a 1}`, ednTagged{":db", ednMap{{ednKeyword("a"), int64(1)}}}},
+		{`#object[a.B$c 0x5f "a.B"]`, ednTagged{"object", []any{ednWord("a.B$c"), ednWord("0x5f"), "a.B"}}},
+		{`#<E a.E: throw+: {:type <x>}>`, ednWord("#<E a.E: throw+: {:type <x>}>")},
+		{`#"\d+"`, ednWord(`#"\\d+"`)},
+		{`#'a/b`, ednWord("#'a/b")},
 		{`^{:line 1} [2]`, []any{int64(2)}},
 		{"; first\n[1 #_ [2 3] ; more\n 4 #_5]", []any{int64(1), int64(4)}},
 	} {
-		got, err := ParseEDN(c.given)
+		got, err := parseEDN(c.given)
 		if err != nil || !reflect.DeepEqual(got, c.want) {
 			t.Errorf("%s: got %#v, %v; want %#v", c.given, got, err, c.want)
 		}
@@ -65,7 +65,7 @@ func TestWhatIsNoValueIsRefusedWithItsCause(t *testing.T) {
 		`1 2`:                       "has 2 values",
 		strings.Repeat("[", 100000): "collections in each other",
 	} {
-		if v, err := ParseEDN(given); err == nil || !strings.Contains(err.Error(), want) {
+		if v, err := parseEDN(given); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%.20s: got %v, %v; want an error with %q", given, v, err, want)
 		}
 	}
@@ -79,7 +79,7 @@ func TestNextPassesOverTheListAroundAllValues(t *testing.T) {
 		"[{:a 1}{:a 2};{:a 9}\n{:a 3}]":   2,
 		"[{:a 1} #_ {:a 8} {:a 2} {:a 3}": 1,
 	} {
-		r := NewEDNReader(strings.NewReader(given))
+		r := newEDNReader(strings.NewReader(given))
 		var got []string
 		last := 0
 		for {
@@ -90,7 +90,7 @@ func TestNextPassesOverTheListAroundAllValues(t *testing.T) {
 			if err != nil {
 				t.Fatalf("%s: %v", given, err)
 			}
-			got, last = append(got, EDNText(v)), r.Line()
+			got, last = append(got, ednText(v)), r.Line()
 		}
 		if fmt.Sprint(got) != "[{:a 1} {:a 2} {:a 3}]" || last != line {
 			t.Errorf("%s: got %v, the last on line %d; want line %d", given, got, last, line)
@@ -99,8 +99,8 @@ func TestNextPassesOverTheListAroundAllValues(t *testing.T) {
 }
 
 func TestJSONIsRead(t *testing.T) {
-	v, err := NewEDNJSONReader(strings.NewReader(`{"a" :null,"b":[-1, 2.5,"c:\/"], "d":{"e":true}}`)).Next()
-	want := EDNMap{{"a", nil}, {"b", []any{int64(-1), EDNWord("2.5"), "c:/"}}, {"d", EDNMap{{"e", true}}}}
+	v, err := newEDNJSONReader(strings.NewReader(`{"a" :null,"b":[-1, 2.5,"c:\/"], "d":{"e":true}}`)).Next()
+	want := ednMap{{"a", nil}, {"b", []any{int64(-1), ednWord("2.5"), "c:/"}}, {"d", ednMap{{"e", true}}}}
 	if err != nil || !reflect.DeepEqual(v, want) {
 		t.Errorf("got %#v, %v; want %#v", v, err, want)
 	}
@@ -108,10 +108,10 @@ func TestJSONIsRead(t *testing.T) {
 
 func TestEqualValuesHaveEqualTexts(t *testing.T) {
 	for _, c := range [][2]string{{`#{1 2}`, `#{2 1}`}, {`{:a 1 "b" 2}`, `{"b" 2, :a 1}`}, {`(1 2)`, `[1,2]`}, {`"é"`, `"\u00e9"`}} {
-		a, errA := ParseEDN(c[0])
-		b, errB := ParseEDN(c[1])
-		if errA != nil || errB != nil || EDNText(a) != EDNText(b) {
-			t.Errorf("%s and %s: %s and %s; %v, %v", c[0], c[1], EDNText(a), EDNText(b), errA, errB)
+		a, errA := parseEDN(c[0])
+		b, errB := parseEDN(c[1])
+		if errA != nil || errB != nil || ednText(a) != ednText(b) {
+			t.Errorf("%s and %s: %s and %s; %v, %v", c[0], c[1], ednText(a), ednText(b), errA, errB)
 		}
 	}
 }
@@ -120,15 +120,15 @@ func TestEqualValuesHaveEqualTexts(t *testing.T) {
 func FuzzParse(f *testing.F) {
 	f.Add(`{:process 0, :value #{"n1" 1/2 \a}, :error #inst "x", :time 5N} #_ [1] #<a b> #"\d" ^{:a 1} [##Inf]`)
 	f.Fuzz(func(t *testing.T, s string) {
-		all, err := ParseEDNAll(s)
+		all, err := parseEDNAll(s)
 		if err != nil {
 			return
 		}
 		for _, v := range all {
-			text := EDNText(v)
-			again, err := ParseEDN(text)
-			if err != nil || EDNText(again) != text {
-				t.Errorf("%q was read as %q, and that as %q; %v", s, text, EDNText(again), err)
+			text := ednText(v)
+			again, err := parseEDN(text)
+			if err != nil || ednText(again) != text {
+				t.Errorf("%q was read as %q, and that as %q; %v", s, text, ednText(again), err)
 			}
 		}
 	})

@@ -12,7 +12,7 @@ import (
 var escapes = map[byte]byte{'n': '\n', 't': '\t', 'r': '\r', 'b': '\b', 'f': '\f', '"': '"', '\\': '\\', '/': '/', '\'': '\''}
 
 // text reads a string after its first quotation mark.
-func (r *EDNReader) text() (string, error) {
+func (r *ednReader) text() (string, error) {
 	b := r.token[:0]
 	defer func() { r.token = b }()
 	for {
@@ -45,7 +45,7 @@ func (r *EDNReader) text() (string, error) {
 }
 
 // unit appends the character after \u: four digits, or two such groups.
-func (r *EDNReader) unit(b []byte) ([]byte, error) {
+func (r *ednReader) unit(b []byte) ([]byte, error) {
 	digits, _ := r.in.Peek(4)
 	code, err := strconv.ParseUint(string(digits), 16, 16)
 	if err != nil || len(digits) < 4 {
@@ -62,9 +62,9 @@ func (r *EDNReader) unit(b []byte) ([]byte, error) {
 	return utf8.AppendRune(b, c), nil
 }
 
-// EDNText returns a value as text that Parse reads. Equal values have equal texts: the elements of a set
+// ednText returns a value as text that Parse reads. Equal values have equal texts: the elements of a set
 // and the keys of a map are sorted.
-func EDNText(v any) string { return string(appendText(nil, v)) }
+func ednText(v any) string { return string(appendText(nil, v)) }
 
 func appendText(b []byte, v any) []byte {
 	switch v := v.(type) {
@@ -76,9 +76,9 @@ func appendText(b []byte, v any) []byte {
 		return strconv.AppendInt(b, v, 10)
 	case string:
 		return appendQuoted(b, v)
-	case EDNKeyword:
+	case ednKeyword:
 		return append(append(b, ':'), v...)
-	case EDNWord:
+	case ednWord:
 		return append(b, v...)
 	case []any:
 		b = append(b, '[')
@@ -89,21 +89,21 @@ func appendText(b []byte, v any) []byte {
 			b = appendText(b, x)
 		}
 		return append(b, ']')
-	case EDNSet:
+	case ednSet:
 		all := make([]string, len(v))
 		for i, x := range v {
-			all[i] = EDNText(x)
+			all[i] = ednText(x)
 		}
 		slices.Sort(all)
 		return append(append(append(b, "#{"...), strings.Join(all, " ")...), '}')
-	case EDNMap:
+	case ednMap:
 		all := make([]string, len(v))
 		for i, e := range v {
-			all[i] = EDNText(e.Key) + " " + EDNText(e.Value)
+			all[i] = ednText(e.Key) + " " + ednText(e.Value)
 		}
 		slices.Sort(all)
 		return append(append(append(b, '{'), strings.Join(all, ", ")...), '}')
-	case EDNTagged:
+	case ednTagged:
 		return appendText(append(append(append(b, '#'), v.Tag...), ' '), v.Value)
 	}
 	panic("edn: a value of no type that Reader returns")

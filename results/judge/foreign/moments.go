@@ -32,7 +32,7 @@ type moment struct {
 
 // answer returns the value of a read, without its key.
 func (m *moment) answer(key string) any {
-	if pair, _ := m.value.([]any); len(pair) == 2 && key != "" && m.key == "" && EDNText(pair[0]) == key {
+	if pair, _ := m.value.([]any); len(pair) == 2 && key != "" && m.key == "" && ednText(pair[0]) == key {
 		return pair[1]
 	}
 	return m.value
@@ -47,9 +47,9 @@ func moments(r io.Reader, take func(moment) error) error {
 	}
 	switch {
 	case jsonBegins.Match(head):
-		return entries(NewEDNJSONReader(in), take)
+		return entries(newEDNJSONReader(in), take)
 	case mapsBegin.Match(head):
-		return entries(NewEDNReader(in), take)
+		return entries(newEDNReader(in), take)
 	}
 	return lines(in, take)
 }
@@ -62,7 +62,7 @@ var (
 )
 
 // entries reads EDN and JSON.
-func entries(r *EDNReader, take func(moment) error) error {
+func entries(r *ednReader, take func(moment) error) error {
 	for {
 		v, err := r.Next()
 		if err == io.EOF {
@@ -81,10 +81,10 @@ var errEntry = errors.New("expected a map such as {:process 0, :type :invoke, :f
 
 // entry takes a value that is to be a map, or a record.
 func entry(v any, line int, take func(moment) error) error {
-	if record, ok := v.(EDNTagged); ok {
+	if record, ok := v.(ednTagged); ok {
 		v = record.Value
 	}
-	m, ok := v.(EDNMap)
+	m, ok := v.(ednMap)
 	if !ok {
 		return errEntry
 	}
@@ -99,7 +99,7 @@ func entry(v any, line int, take func(moment) error) error {
 		case "process":
 			process = x.Value
 		case "key":
-			e.key = EDNText(x.Value)
+			e.key = ednText(x.Value)
 		case "value":
 			e.value, e.valued = x.Value, true
 		case "final?":
@@ -117,10 +117,10 @@ func entry(v any, line int, take func(moment) error) error {
 	case nil:
 		e.nobody = true
 	default:
-		if _, word := p.(EDNKeyword); word || name(p) == "nemesis" {
+		if _, word := p.(ednKeyword); word || name(p) == "nemesis" {
 			return nil // not of a client
 		}
-		return fmt.Errorf(":process %.40s: expected a number, or :nemesis", EDNText(p))
+		return fmt.Errorf(":process %.40s: expected a number, or :nemesis", ednText(p))
 	}
 	return e.judged(take)
 }
@@ -128,7 +128,7 @@ func entry(v any, line int, take func(moment) error) error {
 // name returns a keyword, which in JSON is a string with its colon or without.
 func name(v any) string {
 	switch v := v.(type) {
-	case EDNKeyword:
+	case ednKeyword:
 		return string(v)
 	case string:
 		return strings.TrimPrefix(v, ":")
@@ -183,10 +183,10 @@ func parts(v any) (parts []check.AppendPart, err error) {
 		}
 		if isRegisterPart(part) {
 			return nil, fmt.Errorf("reckon has no model for transactions on registers, such as %.60s "+
-				"(Elle's rw-register); it judges those that append to lists (list-append)", EDNText(x))
+				"(Elle's rw-register); it judges those that append to lists (list-append)", ednText(x))
 		}
 		if len(part) != 3 || name(part[0]) != "append" && name(part[0]) != "r" {
-			return nil, fmt.Errorf("part %.60s: expected [:append KEY ELEMENT] or [:r KEY LIST]", EDNText(x))
+			return nil, fmt.Errorf("part %.60s: expected [:append KEY ELEMENT] or [:r KEY LIST]", ednText(x))
 		}
 		p := check.AppendPart{Key: plain(part[1]), Read: name(part[0]) == "r"}
 		if list, ok := part[2].([]any); ok && p.Read {
@@ -210,7 +210,7 @@ func isRegisterPart(part []any) bool {
 	return name(part[0]) == "w" || (name(part[0]) == "r" && number)
 }
 
-func plain(v any) string { return shown(EDNText(v)) }
+func plain(v any) string { return shown(ednText(v)) }
 
 // entryLine is an entry as Jepsen logs it, and writes it to history.txt: process, type, operation,
 // value and perhaps an error. A log has a time, a level and the name of the logger before it.
@@ -269,7 +269,7 @@ func written(columns []string, line int, take func(moment) error) error {
 		return fmt.Errorf("process %q: expected a number", columns[1])
 	}
 	e := moment{line: line, process: process, what: columns[2], do: columns[3]}
-	if values, err := ParseEDNAll(columns[4]); err != nil && len(values) == 0 {
+	if values, err := parseEDNAll(columns[4]); err != nil && len(values) == 0 {
 		return err
 	} else if len(values) > 0 {
 		e.value, e.valued = values[0], true // a reason may follow, in any form

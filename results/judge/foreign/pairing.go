@@ -68,7 +68,7 @@ func (p *pairing) take(m moment) error {
 		o.Parts = m.parts
 	case m.what == "ok" && o.Do == "read":
 		o.Unknown = !m.valued // it says nothing
-		o.Value = EDNText(m.answer(o.Key))
+		o.Value = ednText(m.answer(o.Key))
 	case o.Failed && o.Do == "cas" && p.answered:
 		o.Failed, o.Unmatched = false, true
 	}
@@ -82,7 +82,7 @@ func (p *pairing) begin(m moment) error {
 	v := m.value
 	if m.do != "txn" && m.key == "" {
 		if key, of, ok := independent(m.do, v); ok {
-			o.Key, v, p.paired = EDNText(key), of, true
+			o.Key, v, p.paired = ednText(key), of, true
 		} else {
 			p.single = true
 		}
@@ -90,11 +90,11 @@ func (p *pairing) begin(m moment) error {
 	switch pair, _ := v.([]any); {
 	case m.do == "txn":
 	case m.do != "cas":
-		o.Value = EDNText(v)
+		o.Value = ednText(v)
 	case len(pair) != 2:
-		return fmt.Errorf("cas of %.40s: expected [FROM TO] as :value, or [KEY [FROM TO]] with a key", EDNText(v))
+		return fmt.Errorf("cas of %.40s: expected [FROM TO] as :value, or [KEY [FROM TO]] with a key", ednText(v))
 	default:
-		o.From, o.Value = EDNText(pair[0]), EDNText(pair[1])
+		o.From, o.Value = ednText(pair[0]), ednText(pair[1])
 	}
 	p.ops, p.places = append(p.ops, o), append(p.places, span{p.moments, after})
 	return nil
@@ -149,7 +149,7 @@ func shown(text string) string {
 		return ""
 	}
 	if text != "" && text[0] == '"' {
-		if v, err := ParseEDN(text); err == nil {
+		if v, err := parseEDN(text); err == nil {
 			return v.(string)
 		}
 	}

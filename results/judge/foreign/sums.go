@@ -83,9 +83,9 @@ func (h History) set(p Promise, _ time.Duration) (v Verdict, err error) {
 
 // elements returns those of a set, or of a list that stands for one.
 func elements(value string) ([]any, error) {
-	v, err := ParseEDN(value)
+	v, err := parseEDN(value)
 	switch v := v.(type) {
-	case EDNSet:
+	case ednSet:
 		return v, nil
 	case []any:
 		return v, nil

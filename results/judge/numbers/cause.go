@@ -30,7 +30,7 @@ func causeWindow(s results.Summary, d results.Downtime, floor float64) float64 {
 // attributeCause sets the cause of the outage. began is the time of its first failure, and floor is its minimum length.
 func attributeCause(s results.Summary, d *results.Downtime, began, floor float64) {
 	window := causeWindow(s, *d, floor)
-	cause, heal := CauseOf(s.Strikes, began, window)
+	cause, heal := causeOf(s.Strikes, began, window)
 	if heal && *s.Strikes[cause].Healed-began > inFlightMargin {
 		heal = false
 	}

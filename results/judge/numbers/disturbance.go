@@ -113,12 +113,12 @@ func DisturbanceOfLoad(all []results.Disturbance, loadEnd float64) (within []res
 	var unexplained float64
 	for _, d := range all {
 		d.Span = [2]float64{max(0, d.Span[0]), min(d.Span[1], loadEnd)}
-		if DisturbanceLength(d) <= 0 {
+		if disturbanceLength(d) <= 0 {
 			continue
 		}
 		within = append(within, d)
 		if !d.Excuses {
-			unexplained += DisturbanceLength(d)
+			unexplained += disturbanceLength(d)
 		}
 	}
 	if unexplained > loadEnd/2 {
@@ -130,13 +130,13 @@ func DisturbanceOfLoad(all []results.Disturbance, loadEnd float64) (within []res
 // DisturbanceLeaveTime reports whether the disturbances of a load of that many seconds leave more of it than a short lull.
 func DisturbanceLeaveTime(ofLoad []results.Disturbance, loadEnd float64) bool {
 	for _, d := range ofLoad {
-		loadEnd -= DisturbanceLength(d)
+		loadEnd -= disturbanceLength(d)
 	}
 	return loadEnd >= minLength
 }
 
-// DisturbanceLength returns the length of the disturbance in seconds.
-func DisturbanceLength(d results.Disturbance) float64 { return d.Span[1] - d.Span[0] }
+// disturbanceLength returns the length of the disturbance in seconds.
+func disturbanceLength(d results.Disturbance) float64 { return d.Span[1] - d.Span[0] }
 
 // DisturbanceExcusing returns the disturbances that can excuse a bad result.
 func DisturbanceExcusing(all []results.Disturbance) (excusing []results.Disturbance) {

@@ -15,7 +15,7 @@ const maxDescribed = 3
 // CPU time from 11.9 to 17.7 s".
 func DisturbanceDescribe(all []results.Disturbance) (text string) {
 	longest := slices.SortedStableFunc(slices.Values(all), func(a, b results.Disturbance) int {
-		return cmp.Compare(DisturbanceLength(b), DisturbanceLength(a))
+		return cmp.Compare(disturbanceLength(b), disturbanceLength(a))
 	})[:min(len(all), maxDescribed)]
 	for _, d := range all {
 		if !slices.Contains(longest, d) {

@@ -37,8 +37,8 @@ func Downtimes(s results.Summary) []results.Downtime {
 	return append(load, members...)
 }
 
-// DowntimesOf returns the outages of one part of the load, whether or not they lie in those of a wider one.
-func DowntimesOf(s results.Summary, scope results.Scope, p results.PartGap) []results.Downtime {
+// downtimesOf returns the outages of one part of the load, whether or not they lie in those of a wider one.
+func downtimesOf(s results.Summary, scope results.Scope, p results.PartGap) []results.Downtime {
 	return ownOutages(s, part{scope: scope, PartGap: p}, nil)
 }
 

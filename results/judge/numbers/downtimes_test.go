@@ -125,20 +125,20 @@ func TestHarmedLeader(t *testing.T) {
 	at := func(t float64) results.Strike { return results.Strike{Acted: &t, Struck: &t} }
 	strikes := []results.Strike{at(7.051), at(7.055)}
 	strikes[0].HarmedLeader = true
-	harmed, _ := CauseOf(strikes, 7.06, 500)
+	harmed, _ := causeOf(strikes, 7.06, 500)
 	strikes[1].TookLeader = true
-	if took, _ := CauseOf(strikes, 7.06, 500); harmed != 0 || took != 1 {
+	if took, _ := causeOf(strikes, 7.06, 500); harmed != 0 || took != 1 {
 		t.Errorf("faults %d and %d, want 0 and 1", harmed, took)
 	}
 	strikes = []results.Strike{at(1.21), at(1.51)}
 	strikes[0].HarmedLeader, strikes[1].HarmedLeader = true, true
-	if got, _ := CauseOf(strikes, 1.3, 500); got != 0 {
+	if got, _ := causeOf(strikes, 1.3, 500); got != 0 {
 		t.Errorf("fault %d, want the one that had acted when the outage began", got)
 	}
 	strikes = []results.Strike{at(2), at(7.055)}
 	strikes[1].Clock = true
-	beside, _ := CauseOf(strikes, 7.06, 500)
-	if alone, _ := CauseOf(strikes[1:], 7.06, 500); beside != 0 || alone != 0 {
+	beside, _ := causeOf(strikes, 7.06, 500)
+	if alone, _ := causeOf(strikes[1:], 7.06, 500); beside != 0 || alone != 0 {
 		t.Errorf("faults %d and %d, want a clock to be the cause only where it is alone", beside, alone)
 	}
 }

@@ -359,10 +359,10 @@ func Faults(strikes []results.Strike) (faults []outage.Fault, indexes []int) {
 
 func duration(seconds float64) time.Duration { return time.Duration(seconds * 1e9) }
 
-// CauseOf returns the index of the fault that caused an outage, or -1, and whether the cause was that fault's heal.
+// causeOf returns the index of the fault that caused an outage, or -1, and whether the cause was that fault's heal.
 // begin is the start of the outage, in seconds since the start of the load. floor is the minimum outage length in
 // milliseconds.
-func CauseOf(strikes []results.Strike, begin, floor float64) (strike int, heal bool) {
+func causeOf(strikes []results.Strike, begin, floor float64) (strike int, heal bool) {
 	faults, indexes := Faults(strikes)
 	c := outage.CauseOf(duration(begin), faults, duration(floor/1e3))
 	if c.Fault < 0 {

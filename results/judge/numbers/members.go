@@ -220,14 +220,14 @@ func memberDown(s results.Summary, m results.Part) results.MemberDown {
 			d.Lacked = "reads"
 		}
 	}
-	if Unprobed(s) && !reachesEnd(unable) {
+	if unprobed(s) && !reachesEnd(unable) {
 		d.Lasted, d.Lacked, d.PossiblyLasted = false, "", reachesEnd(possible)
 	}
 	return d
 }
 
-// Unprobed reports whether members received only operations under locks. Such an operation names only the member of its
+// unprobed reports whether members received only operations under locks. Such an operation names only the member of its
 // last request, and a simulated run has no prober to make up for that.
-func Unprobed(s results.Summary) bool {
+func unprobed(s results.Summary) bool {
 	return s.Outages.LockWait >= history.MinOutageMillis && s.Links.Backend == results.Simulated
 }

@@ -26,7 +26,7 @@ func (r *Reading) WithLockWaits(s results.Summary) []results.Downtime {
 		o.Waited = 0
 		return true
 	})
-	all := DowntimesOf(s, results.OfAll, results.PartGap{Gap: r.gap(service.All.Service)})
+	all := downtimesOf(s, results.OfAll, results.PartGap{Gap: r.gap(service.All.Service)})
 	all = slices.DeleteFunc(all, func(d results.Downtime) bool { return d.Possibly })
 	slices.SortStableFunc(all, func(a, b results.Downtime) int { return cmp.Compare(b.Length, a.Length) })
 	return all

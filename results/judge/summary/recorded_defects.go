@@ -47,9 +47,9 @@ func defectsNamed(all []validity.Defect, name validity.Name) (named []validity.D
 	return named
 }
 
-// EncodeDefects returns the defects as a summary stores them. The result is never nil, because nil marks an older
+// encodeDefects returns the defects as a summary stores them. The result is never nil, because nil marks an older
 // summary.
-func EncodeDefects(defects []validity.Defect) []results.Defect {
+func encodeDefects(defects []validity.Defect) []results.Defect {
 	all := []results.Defect{}
 	for _, d := range defects {
 		all = append(all, results.Defect{Check: string(d.Premise), Why: d.Why, Finding: d.Finding})

@@ -40,7 +40,7 @@ func TestStoredDefectsDoNotDependOnText(t *testing.T) {
 		{{Premise: validity.Answers, Why: "too early: by 1 s", Finding: "n1: an impossible answer"}},
 		{{Premise: validity.Clients, Why: "c2 sent nothing"}, {Premise: validity.Strikes, Why: "late"}},
 	} {
-		s := results.Summary{Defects: EncodeDefects(want), Harness: []string{"probes: text for people"}}
+		s := results.Summary{Defects: encodeDefects(want), Harness: []string{"probes: text for people"}}
 		if diff := cmp.Diff(want, keptDefects(t, s)); diff != "" {
 			t.Errorf("(-stored, +read):\n%s", diff)
 		}
@@ -52,7 +52,7 @@ func TestStoredDamageOverridesOnlyAViolationThatItOverrodeBefore(t *testing.T) {
 	damage := validity.Defect{Premise: validity.Clients, Why: "c1 sent nothing", Record: true}
 	for stored, want := range map[check.Verdict]bool{check.Invalid: true, check.Unknown: false, check.Valid: false} {
 		got := keptDefects(t, results.Summary{
-			Verdict: results.StatusHarness, Defects: EncodeDefects([]validity.Defect{damage}),
+			Verdict: results.StatusHarness, Defects: encodeDefects([]validity.Defect{damage}),
 			Checks: []check.Result{{Name: "durable", Verdict: stored}},
 		})
 		if len(got) != 1 || got[0].Record != want {
@@ -109,7 +109,7 @@ func TestAStoredDefectReplacesOnlyTodaysOfItsName(t *testing.T) {
 		t.Fatal("a late heal is no defect")
 	}
 	stored := validity.Defect{Premise: today[0].Premise, Why: "stored"}
-	r.Stored.Defects = EncodeDefects([]validity.Defect{stored})
+	r.Stored.Defects = encodeDefects([]validity.Defect{stored})
 	others := slices.DeleteFunc(today, func(d validity.Defect) bool { return d.Premise == stored.Premise })
 	got, _ := r.Defects()
 	if diff := cmp.Diff(append([]validity.Defect{stored}, others...), got); diff != "" {

@@ -79,8 +79,8 @@ func TextStyle(c color.Color) text.Style { return Text(SmallSize, c) }
 
 // LogAxis makes the axis logarithmic, from about lo to hi.
 func LogAxis(a *plot.Axis, lo, hi float64) {
-	a.Scale, a.Tick.Marker = &LogScale{}, LogTicks{}
-	a.Min, a.Max = LogRange(lo, hi)
+	a.Scale, a.Tick.Marker = &LogScale{}, logTicks{}
+	a.Min, a.Max = logRange(lo, hi)
 }
 
 // LinearAxis marks about n round numbers.

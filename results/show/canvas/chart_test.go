@@ -47,7 +47,7 @@ func TestLabelsOfLogAxesDoNotOverlap(t *testing.T) {
 	for lo := 1.0; lo < 10; lo++ {
 		for hi := lo + 1; hi < 150*lo; hi++ {
 			last := 0.0
-			for _, x := range (LogTicks{}).Ticks(lo, hi) {
+			for _, x := range (logTicks{}).Ticks(lo, hi) {
 				if x.Label == "" {
 					continue
 				}

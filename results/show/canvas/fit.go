@@ -14,8 +14,8 @@ import (
 // slantedSpacing is the least distance between ticks whose labels are slanted.
 const slantedSpacing = vg.Length(12)
 
-// HideLabels takes the text from an axis that another plot labels. Its range must be set. Grid lines stay.
-func HideLabels(a *plot.Axis) {
+// hideLabels takes the text from an axis that another plot labels. Its range must be set. Grid lines stay.
+func hideLabels(a *plot.Axis) {
 	ticks := slices.Clone(a.Tick.Marker.Ticks(a.Min, a.Max))
 	for i := range ticks {
 		if ticks[i].Label != "" { // a tick without a label is a minor one, which has no grid line

@@ -57,7 +57,7 @@ func (v Verticals) Plot(c draw.Canvas, p *plot.Plot) {
 	x, _ := p.Transforms(&c)
 	for _, t := range v.At {
 		if t >= p.X.Min && t <= p.X.Max {
-			c.StrokeLine2(draw.LineStyle{Color: Dark, Width: 0.6, Dashes: Dots}, x(t), c.Min.Y, x(t), c.Max.Y)
+			c.StrokeLine2(draw.LineStyle{Color: Dark, Width: 0.6, Dashes: dots}, x(t), c.Min.Y, x(t), c.Max.Y)
 		}
 	}
 }

@@ -136,10 +136,10 @@ func (g *grid) fitPanel(i int) fittedPanel {
 			g.dropped = slices.Concat(g.dropped, fitX(&own.X, width, g.cell.left), fitY(&own.Y, p.height))
 		}
 		if isLabelledBelow {
-			HideLabels(&own.X)
+			hideLabels(&own.X)
 		}
 		if column > 0 {
-			HideLabels(&own.Y)
+			hideLabels(&own.Y)
 		}
 		p.plots = append(p.plots, &own)
 	}

@@ -63,7 +63,7 @@ func (e Entry) swatch(c draw.Canvas, x, y vg.Length) {
 	case MarkDashes:
 		c.StrokeLine2(draw.LineStyle{Color: e.Color, Width: 1, Dashes: Dashes}, x, y, end, y)
 	case MarkDots:
-		c.StrokeLine2(draw.LineStyle{Color: e.Color, Width: 1.2, Dashes: Dots}, x, y, end, y)
+		c.StrokeLine2(draw.LineStyle{Color: e.Color, Width: 1.2, Dashes: dots}, x, y, end, y)
 	case MarkBlock:
 		FillRect(c, e.Color, x+2, y-3, end, y+3)
 	case MarkCrossed, MarkHollow:

@@ -20,7 +20,7 @@ func LineStyle(e Entry) draw.LineStyle {
 	case MarkDashes:
 		s.Dashes = Dashes
 	case MarkDots:
-		s.Dashes = Dots
+		s.Dashes = dots
 	}
 	return s
 }
@@ -45,7 +45,7 @@ var (
 	White     = color.RGBA{255, 255, 255, 255}
 
 	Dashes = []vg.Length{4, 2}
-	Dots   = []vg.Length{1, 1.5}
+	dots   = []vg.Length{1, 1.5}
 )
 
 // A format is the size in which a figure is drawn. Text has 8 pt in all of them, so papers can print figures unscaled.
@@ -96,11 +96,11 @@ func NewPlot() *plot.Plot {
 	return p
 }
 
-// LogTicks labels decades, with few of them also 2 and 5 times each, and with less than one all digits for which
+// logTicks labels decades, with few of them also 2 and 5 times each, and with less than one all digits for which
 // there is room.
-type LogTicks struct{}
+type logTicks struct{}
 
-func (LogTicks) Ticks(lo, hi float64) []plot.Tick {
+func (logTicks) Ticks(lo, hi float64) []plot.Tick {
 	var ticks []plot.Tick
 	few, hardly, room := hi/lo < 150, hi/lo < 6, hi/lo < 2.5
 	for e := math.Floor(math.Log10(lo)); e <= math.Ceil(math.Log10(hi)); e++ {
@@ -147,8 +147,8 @@ func Nice(x float64) float64 {
 // NiceBelow returns the largest of them that is at most x.
 func NiceBelow(x float64) float64 { return 1 / Nice(1/x) }
 
-// LogRange returns a range for a log axis that holds lo and hi and has labels near both ends.
-func LogRange(lo, hi float64) (from, to float64) {
+// logRange returns a range for a log axis that holds lo and hi and has labels near both ends.
+func logRange(lo, hi float64) (from, to float64) {
 	from, to = NiceBelow(lo), Nice(hi)
 	if from == to {
 		to = Nice(2 * to)

@@ -69,7 +69,7 @@ func (r *run) crashes(faults []AppProblemLine) (all []AppProblem) {
 			if l.At > at+evidenceLag {
 				break
 			} else if l.At >= at-evidenceLag && crashSigns.MatchString(l.Message) {
-				quotes = []AppProblemLine{{min(l.At, at), "log of " + host + ": " + l.Text(maxQuoteWidth), AppProblemAnchor(l)}}
+				quotes = []AppProblemLine{{min(l.At, at), "log of " + host + ": " + l.Text(maxQuoteWidth), appProblemAnchor(l)}}
 			}
 		}
 		if len(quotes) > 0 && strings.Contains(quotes[0].Text, "Traceback") { // it ends with the exception

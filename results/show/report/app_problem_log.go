@@ -25,8 +25,8 @@ const (
 	evidenceLag = time.Second
 )
 
-// AppProblemAnchor returns the ID of a log line in the run's report.
-func AppProblemAnchor(l results.LogLine) string {
+// appProblemAnchor returns the ID of a log line in the run's report.
+func appProblemAnchor(l results.LogLine) string {
 	return fmt.Sprintf("log-%d-%08x", l.At, crc32.ChecksumIEEE([]byte(l.Source+l.Message+l.Fields)))
 }
 
@@ -110,7 +110,7 @@ func (r *run) unusualLines(instance string) []AppProblemLine {
 		}
 		shape := lineShape(l)
 		if !seen[shape] && l.At >= r.troubleBegan {
-			lines = append(lines, AppProblemLine{l.At, "log of " + host + ": " + l.Text(maxQuoteWidth), AppProblemAnchor(l)})
+			lines = append(lines, AppProblemLine{l.At, "log of " + host + ": " + l.Text(maxQuoteWidth), appProblemAnchor(l)})
 		}
 		seen[shape] = true
 	}

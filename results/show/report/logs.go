@@ -53,8 +53,8 @@ func newLogExcerpt(logs *results.Logs, h *history.History, s results.Summary, al
 		}
 		if line.Level == results.LogFault || line.BecameLeader() {
 			row.Landmark, row.distance = true, -1
-		} else if len(quoted) > 0 && quoted[AppProblemAnchor(line)] {
-			row.Anchor, row.distance = AppProblemAnchor(line), -1
+		} else if len(quoted) > 0 && quoted[appProblemAnchor(line)] {
+			row.Anchor, row.distance = appProblemAnchor(line), -1
 			delete(quoted, row.Anchor)
 		}
 		if e.Rows = append(e.Rows, row); len(e.Rows) == 2*maxLogLines {

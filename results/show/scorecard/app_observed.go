@@ -31,7 +31,7 @@ func appObservedRows(r run) []Row {
 	if o.UpdateDelay > 0 {
 		rows = append(rows, Row{Label: labelOf("app update delay"), Value: human.Length(o.UpdateDelay)})
 	}
-	return append(rows, slices.DeleteFunc(AppUsageRows(o), func(row Row) bool {
+	return append(rows, slices.DeleteFunc(appUsageRows(o), func(row Row) bool {
 		return row.Level == Normal && !r.verbose
 	})...)
 }
@@ -55,8 +55,8 @@ func appRuleRows(r run) (rows []Row) {
 	return rows
 }
 
-// AppUsageRows shows the application's watchers, leases and requests. Leaks and storms are warnings.
-func AppUsageRows(o *results.AppObserved) []Row {
+// appUsageRows shows the application's watchers, leases and requests. Leaks and storms are warnings.
+func appUsageRows(o *results.AppObserved) []Row {
 	countRow := func(label string, c results.AppCount) Row {
 		before := human.Count(c.Before) + " before the fault"
 		return Row{Label: label, Value: human.Count(c.After), Detail: before, Level: levelIf(c.Leaks, Warning)}

@@ -210,8 +210,8 @@ func recoveryRow(r run, i int) []Row {
 	return []Row{row}
 }
 
-// FaultsOf names the faults that overlap an outage or precede it: "faults 3, 5". It returns "" if the run has only one.
-func FaultsOf(s results.Summary, d results.Downtime) string {
+// faultsOf names the faults that overlap an outage or precede it: "faults 3, 5". It returns "" if the run has only one.
+func faultsOf(s results.Summary, d results.Downtime) string {
 	if d.Strike == nil || len(s.Strikes) == 1 {
 		return ""
 	}

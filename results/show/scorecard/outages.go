@@ -17,11 +17,11 @@ func outageRows(r run) (rows []Row) {
 		return nil
 	}
 	if r.Findings.Away() == nil {
-		row := Row{Label: "outage", Value: "none", Detail: "longest gap " + human.Length(LongestGap(*r.Summary))}
+		row := Row{Label: "outage", Value: "none", Detail: "longest gap " + human.Length(longestGap(*r.Summary))}
 		if r.Findings.NoOutage() != results.NoOutageText {
 			row.Value = uncertainMark
 		}
-		if c := results.Worst(r.Outages.Clients); c != nil && isUnclearForPart(r) && c.Length > LongestGap(*r.Summary) {
+		if c := results.Worst(r.Outages.Clients); c != nil && isUnclearForPart(r) && c.Length > longestGap(*r.Summary) {
 			row.Detail += ", but " + human.Length(c.Length) + " for " + c.Place()
 		}
 		rows = append(rows, row)
@@ -77,9 +77,9 @@ func outageRow(r run, d results.Downtime) Row {
 	if isOfNode(d) {
 		row.Label = "node outage"
 	}
-	row.Detail = joinDetails(row.Detail, When(*r.Summary, d))
+	row.Detail = joinDetails(row.Detail, when(*r.Summary, d))
 	if r.verbose {
-		row.Detail = joinDetails(row.Detail, FaultsOf(*r.Summary, d))
+		row.Detail = joinDetails(row.Detail, faultsOf(*r.Summary, d))
 	}
 	row.Detail = joinDetails(row.Detail, disturbanceMark(r, d.Span()))
 	return row
@@ -98,17 +98,17 @@ func markedLength(ms float64, unfinished, uncertain bool) string {
 	return human.Length(ms)
 }
 
-// LongestGap returns the longest wait of all clients in a run without an outage, in milliseconds.
-func LongestGap(s results.Summary) float64 {
+// longestGap returns the longest wait of all clients in a run without an outage, in milliseconds.
+func longestGap(s results.Summary) float64 {
 	if g := s.Findings.Gap; g != nil {
 		return g.Length
 	}
 	return s.Unavailability.LongestGap
 }
 
-// When returns when an outage began: "from 10.0 s". One that precedes its fault only by the operations that were then
+// when returns when an outage began: "from 10.0 s". One that precedes its fault only by the operations that were then
 // in flight begins with that fault.
-func When(s results.Summary, d results.Downtime) string {
+func when(s results.Summary, d results.Downtime) string {
 	from := d.From
 	if d.Strike != nil && *d.Strike < len(s.Strikes) && s.Strikes[*d.Strike].Acted != nil {
 		acted := *s.Strikes[*d.Strike].Acted

@@ -98,7 +98,7 @@ func (s *Series) finish(m measure.Measure) {
 		s.Points[i].Value = stats.Median(of)
 		values = append(values, s.Points[i].Value)
 	}
-	found := Changes(values, seed.Stream(1, "changes of "+s.Configuration))
+	found := changes(values, seed.Stream(1, "changes of "+s.Configuration))
 	for i, at := range found {
 		from, to := 0, len(values)
 		if i > 0 {

@@ -8,9 +8,9 @@ import (
 )
 
 const (
-	// Level is the most probable a false alarm is: of a hundred series in which nothing changed, one
+	// level is the most probable a false alarm is: of a hundred series in which nothing changed, one
 	// has a change point.
-	Level = 0.01
+	level = 0.01
 	// most is how many of the last values are looked at.
 	most = 400
 	// least is how many values are on each side of a change.
@@ -19,7 +19,7 @@ const (
 	shuffles = 999
 )
 
-// Changes returns where the values change, each the index of the first value that is different: by
+// changes returns where the values change, each the index of the first value that is different: by
 // E-divisive (Matteson & James, "A Nonparametric Approach for Multiple Change Point Analysis of
 // Multivariate Data", 2014), on ranks, so that neither an outlier nor an infinite value counts for
 // more than being the largest.
@@ -28,7 +28,7 @@ const (
 // in a hundred shuffled series have one that differs as much; then both parts are searched. Since a
 // series is searched further only where it changed, the probability of a false alarm is that of one
 // test. With fewer than nine values or so, no change can be that certain.
-func Changes(values []float64, rng *rand.Rand) []int {
+func changes(values []float64, rng *rand.Rand) []int {
 	skipped := max(0, len(values)-most)
 	var found []int
 	var search func(from, to int)
@@ -56,7 +56,7 @@ func change(x []float64, rng *rand.Rand) (at int, ok bool) {
 		if _, d := split(shuffled); d >= distance {
 			// Sequential Monte Carlo p-values: Besag & Clifford, Biometrika 78 (1991). Most series
 			// did not change, and a few shuffles say so.
-			if as++; float64(as+1) > Level*(shuffles+1) {
+			if as++; float64(as+1) > level*(shuffles+1) {
 				return 0, false
 			}
 		}

@@ -24,12 +24,12 @@ func TestFalseAlarms(t *testing.T) {
 			for i := range x {
 				x[i] = draws[name]()
 			}
-			if len(Changes(x, rng)) > 0 {
+			if len(changes(x, rng)) > 0 {
 				alarms++
 			}
 		}
 		// Five standard deviations above what is expected.
-		if limit := series*Level + 5*math.Sqrt(series*Level); float64(alarms) > limit {
+		if limit := series*level + 5*math.Sqrt(series*level); float64(alarms) > limit {
 			t.Errorf("%s: %d of %d series, at most %.0f", name, alarms, series, limit)
 		}
 	}
@@ -50,7 +50,7 @@ func TestChangesAreFoundWhereTheyAre(t *testing.T) {
 			x = append(x, level*(1+0.03*rng.NormFloat64()))
 		}
 		x[7], x[30] = math.Inf(1), 9000 // outliers are no change
-		found := Changes(x, rng)
+		found := changes(x, rng)
 		near := func(want int) bool {
 			return slices.ContainsFunc(found, func(at int) bool { return at >= want-2 && at <= want+2 })
 		}
@@ -59,7 +59,7 @@ func TestChangesAreFoundWhereTheyAre(t *testing.T) {
 		}
 	}
 	for _, few := range [][]float64{nil, {1}, {1, 2}, {1, 1, 1, 9, 9, 9}} {
-		if found := Changes(few, rng); found != nil {
+		if found := changes(few, rng); found != nil {
 			t.Errorf("%v changes at %v", few, found)
 		}
 	}

@@ -69,7 +69,7 @@ func simulate(t *testing.T, d etcdmodel.Defect, try NovelTry) (traits []string, 
 	for _, r := range s.Verdicts(context.Background()) {
 		found = found || r.Verdict == check.Invalid && !r.NotGuaranteed
 	}
-	return TraitsOf(&s.History), found
+	return traitsOf(&s.History), found
 }
 
 // TestMeasure prints how many runs a hunt needs to find each planted defect:

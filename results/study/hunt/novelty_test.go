@@ -20,7 +20,7 @@ func TestTemplate(t *testing.T) {
 		"a b c d e f g h i j k l m n":               "a b c d e f g h i j k l",
 		"":                                          "",
 	} {
-		if got := Template(text); got != want {
+		if got := template(text); got != want {
 			t.Errorf("%q: %q, want %q", text, got, want)
 		}
 	}
@@ -42,11 +42,11 @@ func TestOf(t *testing.T) {
 		"order: nobody leads, somebody leads", "order: somebody leads, ended", "order: somebody leads, leader healed",
 	}
 	for _, h := range []*history.History{run("n1", "n2", 2), run("n3", "n1", 7)} {
-		if d := cmp.Diff(want, TraitsOf(h)); d != "" {
+		if d := cmp.Diff(want, traitsOf(h)); d != "" {
 			t.Errorf("(-want +got):\n%s", d)
 		}
 	}
-	if got := TraitsOf(&history.History{}); len(got) > 0 {
+	if got := traitsOf(&history.History{}); len(got) > 0 {
 		t.Errorf("nothing shows %q", got)
 	}
 }

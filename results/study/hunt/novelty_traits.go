@@ -26,7 +26,7 @@ func Traits(dir *results.Dir) ([]string, error) {
 		return nil, err
 	}
 	all := map[string]bool{}
-	for _, t := range TraitsOf(h) {
+	for _, t := range traitsOf(h) {
 		all[t] = true
 	}
 	for _, path := range files.Glob(dir.Path(results.LogsDir), "*.log") {
@@ -35,12 +35,12 @@ func Traits(dir *results.Dir) ([]string, error) {
 	return slices.Sorted(maps.Keys(all)), err
 }
 
-// TraitsOf returns what the history shows, in alphabetical order, each once. It has no logs.
-func TraitsOf(h *history.History) []string {
+// traitsOf returns what the history shows, in alphabetical order, each once. It has no logs.
+func traitsOf(h *history.History) []string {
 	all := map[string]bool{}
 	for i := range h.Ops {
 		if o := &h.Ops[i]; o.Error != "" {
-			all["error: "+o.Kind.String()+" "+o.Outcome.String()+": "+Template(o.Error)] = true
+			all["error: "+o.Kind.String()+" "+o.Outcome.String()+": "+template(o.Error)] = true
 		}
 	}
 	before := ""
@@ -114,7 +114,7 @@ func ofLog(path string, all map[string]bool) error {
 			if text[0] == '{' && json.Unmarshal([]byte(text), &line) == nil && line.Msg != "" {
 				text = line.Msg + " " + line.Error
 			}
-			all["log: "+Template(text)] = true
+			all["log: "+template(text)] = true
 		}
 		if errors.Is(err, io.EOF) {
 			return nil
@@ -128,9 +128,9 @@ func ofLog(path string, all map[string]bool) error {
 // templateWords is how many words of a message count.
 const templateWords = 12
 
-// Template returns the message without what differs between two of its kind: "#" stands for words that
+// template returns the message without what differs between two of its kind: "#" stands for words that
 // have digits, such as numbers, names of members and addresses.
-func Template(text string) string {
+func template(text string) string {
 	var out []string
 	for word := range strings.FieldsSeq(text) {
 		if strings.ContainsAny(word, "0123456789") {

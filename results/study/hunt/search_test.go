@@ -222,7 +222,7 @@ func TestOpen(t *testing.T) {
 	rng := rand.New(rand.NewPCG(1, 2))
 	for _, runs := range []int{1, 10, 300} {
 		const searches = 10_000
-		escaped, p := 0, Open(runs)
+		escaped, p := 0, open(runs)
 		for range searches {
 			n := 0
 			for n < runs && rng.Float64() >= p {

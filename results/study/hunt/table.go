@@ -11,16 +11,16 @@ import (
 	"github.com/reckon-bench/reckon/results/study/matrix"
 )
 
-// Open returns the largest probability with which a run shows a bug that so many runs would all have missed, at 95 %
+// open returns the largest probability with which a run shows a bug that so many runs would all have missed, at 95 %
 // confidence. Where runs differ in it, it is their mean.
-func Open(runs int) float64 { return 1 - math.Pow(0.05, 1/float64(runs)) }
+func open(runs int) float64 { return 1 - math.Pow(0.05, 1/float64(runs)) }
 
 // open returns Open of the valid runs, rounded up. An invalid run may hide a second bug, so it excludes nothing.
 func (t Tally) open() string {
 	if t.Valid == 0 {
 		return "100 %"
 	}
-	p := 100 * Open(t.Valid)
+	p := 100 * open(t.Valid)
 	if p < 3 {
 		return fmt.Sprintf("%.1f %%", math.Ceil(10*p)/10)
 	}

@@ -53,7 +53,7 @@ type File struct {
 	basis        Basis
 	products     []product // the file's own product first, then those that it includes
 	exclude      []where
-	thresholds   []Threshold
+	thresholds   []threshold
 	figures      []plotspec.Spec
 	selections   []where  // of the figures
 	invalid      []where  // cells that are expected to be invalid

@@ -18,18 +18,18 @@ var former = map[string]string{
 	"min_good_ratio_during": "good during >= %s", "min_ok_ratio": "acknowledged >= %s",
 }
 
-// A Threshold is a limit on one number of a run. Of those on one measure that match a cell, all with the
+// A threshold is a limit on one number of a run. Of those on one measure that match a cell, all with the
 // narrowest where apply. If several are the narrowest because they merely overlap, the last one's where decides.
-type Threshold struct {
+type threshold struct {
 	measure.Threshold
 	where where
 }
 
 // key names what the threshold limits, and from which side.
-func (t Threshold) key() string { return fmt.Sprint(t.Measure.Name, " ", t.Below) }
+func (t threshold) key() string { return fmt.Sprint(t.Measure.Name, " ", t.Below) }
 
 // thresholds reads limits for all cells, or a list of limits, each with an optional where.
-func (p *parser) thresholds(n *yaml.Node) (all []Threshold) {
+func (p *parser) thresholds(n *yaml.Node) (all []threshold) {
 	if n.Kind == yaml.MappingNode {
 		return p.limits(n)
 	}
@@ -44,19 +44,19 @@ func (p *parser) thresholds(n *yaml.Node) (all []Threshold) {
 }
 
 // rules reads a limit on any measure, or a list of them.
-func (p *parser) rules(n *yaml.Node) (all []Threshold) {
+func (p *parser) rules(n *yaml.Node) (all []threshold) {
 	for _, text := range p.texts(n, "limits") {
 		rule, err := measure.ParseThreshold(text)
 		if err != nil {
 			p.fail(n, "thresholds: %v", err)
 		}
-		all = append(all, Threshold{rule, where{what: "thresholds", line: n.Line}})
+		all = append(all, threshold{rule, where{what: "thresholds", line: n.Line}})
 	}
 	return all
 }
 
 // limits reads one entry of thresholds.
-func (p *parser) limits(n *yaml.Node) (all []Threshold) {
+func (p *parser) limits(n *yaml.Node) (all []threshold) {
 	w := where{what: "thresholds", line: n.Line}
 	for _, e := range p.mapping(n, "thresholds", append(sortedKeys(former), "where", "limits")) {
 		if e.key == "where" {
@@ -78,7 +78,7 @@ func (p *parser) limits(n *yaml.Node) (all []Threshold) {
 			p.fail(e.value, "thresholds: %s %s: a ratio is from 0 to 1", e.key, e.value.Value)
 		}
 		rule.Text = e.key + " " + text
-		all = append(all, Threshold{Threshold: rule})
+		all = append(all, threshold{Threshold: rule})
 	}
 	if len(all) == 0 {
 		p.fail(n, "thresholds: an entry needs limits, as in {limits: [\"ttr < 2s\"]}")

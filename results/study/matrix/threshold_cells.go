@@ -13,7 +13,7 @@ import (
 
 // limits returns the thresholds that apply to the cell, in order of measure.
 func (f *File) limits(c *Cell) (all []measure.Threshold) {
-	byKey := map[string][]Threshold{}
+	byKey := map[string][]threshold{}
 	for _, t := range f.thresholds {
 		if !f.basis.StrictThresholds {
 			t.Threshold = withFormerMeaning(t.Threshold)
@@ -37,19 +37,19 @@ func (f *File) limits(c *Cell) (all []measure.Threshold) {
 }
 
 // narrowest returns those of one cell's thresholds on one measure that no other overrides.
-func narrowest(matching []Threshold) []Threshold {
-	kept := slices.DeleteFunc(slices.Clone(matching), func(t Threshold) bool {
+func narrowest(matching []threshold) []threshold {
+	kept := slices.DeleteFunc(slices.Clone(matching), func(t threshold) bool {
 		return slices.ContainsFunc(matching, t.isWiderThan)
 	})
 	last := kept[len(kept)-1].where
-	return slices.DeleteFunc(kept, func(t Threshold) bool { return !t.where.within(last) })
+	return slices.DeleteFunc(kept, func(t threshold) bool { return !t.where.within(last) })
 }
 
-func (t Threshold) isWiderThan(other Threshold) bool {
+func (t threshold) isWiderThan(other threshold) bool {
 	return other.where.within(t.where) && !t.where.within(other.where)
 }
 
-func (t Threshold) isSame(limit measure.Threshold) bool { return limit.Text == t.Text }
+func (t threshold) isSame(limit measure.Threshold) bool { return limit.Text == t.Text }
 
 // withFormerMeaning returns the threshold as an earlier release judged it. An older key keeps its text.
 func withFormerMeaning(t measure.Threshold) measure.Threshold {
@@ -87,14 +87,14 @@ func (c *Cell) ThresholdArguments() (args []string) {
 // ReviseThresholds gives an edited file today's rules for thresholds, unless it has the thresholds of the stored file.
 // That is nil if it is not known.
 func (f *File) ReviseThresholds(stored *File) {
-	isSame := func(a, b Threshold) bool { return a.Text == b.Text && a.where.String() == b.where.String() }
+	isSame := func(a, b threshold) bool { return a.Text == b.Text && a.where.String() == b.where.String() }
 	if stored == nil || !slices.EqualFunc(f.thresholds, stored.thresholds, isSame) {
 		f.basis.StrictThresholds = true
 	}
 }
 
 // appliesTo reports whether the threshold selects the cell, and no other limit replaces it there.
-func (t Threshold) appliesTo(c *Cell) bool {
+func (t threshold) appliesTo(c *Cell) bool {
 	return t.where.matches(c) && slices.ContainsFunc(c.limits, t.isSame)
 }
 
@@ -130,7 +130,7 @@ func (f *File) checkThresholdsHaveFaults(cells []*Cell) error {
 // overriddenThresholds returns a warning for each threshold that a later, overlapping one replaces in all its cells.
 func (f *File) overriddenThresholds(cells []*Cell) (warnings []string) {
 	for _, t := range f.thresholds {
-		hasException := func(other Threshold) bool { return other.key() == t.key() && t.isWiderThan(other) }
+		hasException := func(other threshold) bool { return other.key() == t.key() && t.isWiderThan(other) }
 		isReplaced := slices.ContainsFunc(cells, t.where.matches) && !slices.ContainsFunc(cells, t.appliesTo)
 		if isReplaced && f.basis.StrictThresholds && !slices.ContainsFunc(f.thresholds, hasException) {
 			warnings = append(warnings, fmt.Sprintf("threshold %q on line %d applies to no cell, as a later one "+

@@ -76,8 +76,8 @@ type Run struct {
 // ErrInterrupted is the error of a run, or of a series, that is not complete because its context ended.
 var ErrInterrupted = errors.New("interrupted")
 
-// ErrElsewhere is the error of a run that another shard makes.
-var ErrElsewhere = errors.New("another shard makes it")
+// errElsewhere is the error of a run that another shard makes.
+var errElsewhere = errors.New("another shard makes it")
 
 // ErrEnough can be returned by the callback of All to end the series without an error.
 var ErrEnough = errors.New("no further run is needed")
@@ -116,7 +116,7 @@ func All[T any](ctx context.Context, s *Series, plans iter.Seq2[T, Plan], done f
 		}
 		runs.Go(func() {
 			j := &job{number, free}
-			if r, err := s.One(context.WithValue(ctx, jobKey{}, j), p); !errors.Is(err, ErrElsewhere) {
+			if r, err := s.One(context.WithValue(ctx, jobKey{}, j), p); !errors.Is(err, errElsewhere) {
 				s.mu.Lock()
 				ended = cmp.Or(ended, done(of, r, err))
 				s.mu.Unlock()
@@ -135,14 +135,14 @@ func All[T any](ctx context.Context, s *Series, plans iter.Seq2[T, Plan], done f
 }
 
 // One executes the plan unless an earlier call did, and repeats it while it is inconclusive. Its error is
-// ErrInterrupted, ErrElsewhere or an *Error. When ctx ends, the run shuts down cleanly and keeps its record.
+// ErrInterrupted, errElsewhere or an *Error. When ctx ends, the run shuts down cleanly and keeps its record.
 func (s *Series) One(ctx context.Context, p Plan) (Run, error) {
 	r, there := s.Made(p)
 	switch {
 	case there:
 		return r, nil
 	case p.Elsewhere:
-		return r, ErrElsewhere
+		return r, errElsewhere
 	case ctx.Err() != nil:
 		return r, ErrInterrupted
 	}

@@ -60,7 +60,7 @@ func (s *sheet) loadSide(x *archive.Index, path string) (d side, err error) {
 		}
 	}
 	if d.Link == "" {
-		return d, ErrUnknown{path}
+		return d, errUnknown{path}
 	}
 	d.Name += ", " + local(d.started, "2 January 2006 15:04")
 	d.runs, err = compare.Load([]string{filepath.Join(x.Root, path)})

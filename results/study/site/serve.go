@@ -87,7 +87,7 @@ func (s *Site) shown(title, here string, fill func(*sheet, *archive.Index, archi
 		}
 		if err != nil {
 			status, p.Error = http.StatusBadRequest, err.Error()
-			if errors.As(err, new(ErrUnknown)) {
+			if errors.As(err, new(errUnknown)) {
 				status = http.StatusNotFound
 			}
 		}

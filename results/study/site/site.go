@@ -269,7 +269,7 @@ func (s *sheet) trends(x *archive.Index, h histories, q archive.Query, m measure
 	s.Usual = strings.Join(common, " ")
 }
 
-// ErrUnknown reports an address that is no run.
-type ErrUnknown struct{ Path string }
+// errUnknown reports an address that is no run.
+type errUnknown struct{ Path string }
 
-func (e ErrUnknown) Error() string { return fmt.Sprintf("there is no run %q", e.Path) }
+func (e errUnknown) Error() string { return fmt.Sprintf("there is no run %q", e.Path) }

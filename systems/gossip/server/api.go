@@ -32,8 +32,8 @@ import (
 //   - member add makes the process at that address join with its data. It must be alone in a cluster of the same name.
 //   - endpoint hashkv hashes the member's whole state, so --cluster shows whether the members agree.
 
-// APIStore is a member, as the API uses it. Its methods may be called at any time.
-type APIStore interface {
+// apiStore is a member, as the API uses it. Its methods may be called at any time.
+type apiStore interface {
 	// Write puts and deletes keys, and waits for the answer or the end of ctx.
 	Write(ctx context.Context, ops []core.Op) (core.Answer, error)
 	// View returns the present state and the member that returned it; the error says why the member
@@ -86,8 +86,8 @@ const (
 	version = "3.6.0"
 )
 
-// APIServer returns a gRPC server of the store.
-func APIServer(s APIStore) *grpc.Server {
+// apiServer returns a gRPC server of the store.
+func apiServer(s apiStore) *grpc.Server {
 	g := grpc.NewServer(
 		grpc.MaxRecvMsgSize(maxRequestBytes+messageOverheadBytes),
 		grpc.MaxSendMsgSize(math.MaxInt32),

@@ -21,8 +21,8 @@ const (
 	maxKeptBytes   = 64 << 20
 )
 
-// NewAPIHub returns an empty hub. Changes up to the sequence number are not available from it.
-func NewAPIHub(seq int64) *APIHub { return &APIHub{missed: seq, wake: make(chan struct{})} }
+// newAPIHub returns an empty hub. Changes up to the sequence number are not available from it.
+func newAPIHub(seq int64) *APIHub { return &APIHub{missed: seq, wake: make(chan struct{})} }
 
 // Publish adds changes, in order of sequence number.
 func (h *APIHub) Publish(changes []core.Change) {

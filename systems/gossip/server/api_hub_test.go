@@ -18,7 +18,7 @@ func change(seq int64, key, value string) core.Change {
 // TestHub: whoever is behind gets what came since, in order and in parts; whoever is too far behind
 // is told so, not skipped over.
 func TestHub(t *testing.T) {
-	h := NewAPIHub(10)
+	h := newAPIHub(10)
 	if _, _, known := h.Since(9, 5); known {
 		t.Error("what came before the hub is not known")
 	}

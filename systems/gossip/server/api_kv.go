@@ -18,7 +18,7 @@ import (
 // kv answers requests for keys.
 type kv struct {
 	pb.UnimplementedKVServer
-	s APIStore
+	s apiStore
 }
 
 // Range answers from this member's own state, even where a linearizable answer is requested, which

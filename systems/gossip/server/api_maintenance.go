@@ -13,7 +13,7 @@ import (
 // maintenance answers requests about a member.
 type maintenance struct {
 	pb.UnimplementedMaintenanceServer
-	s APIStore
+	s apiStore
 }
 
 // Status returns the state of this member. There is no leader and no term.
@@ -70,7 +70,7 @@ func (m *maintenance) digest() (uint32, APIInfo, error) {
 // clusterServer answers requests about the members.
 type clusterServer struct {
 	pb.UnimplementedClusterServer
-	s APIStore
+	s apiStore
 }
 
 func (c *clusterServer) members() (list []*pb.Member) {

@@ -32,7 +32,7 @@ func (p *kept) Send(r *pb.SnapshotResponse) error {
 
 // still is a store that does not change.
 type still struct {
-	APIStore
+	apiStore
 	view APIView
 }
 

@@ -30,7 +30,7 @@ const (
 // watchServer serves watches.
 type watchServer struct {
 	pb.UnimplementedWatchServer
-	s APIStore
+	s apiStore
 }
 
 // Watch serves the watches of one stream, until it ends.
@@ -63,7 +63,7 @@ func (w *watchServer) Watch(stream pb.Watch_WatchServer) error {
 
 // watchStream is one stream of watches.
 type watchStream struct {
-	s      APIStore
+	s      apiStore
 	stream pb.Watch_WatchServer
 	ctx    context.Context
 	wait   sync.WaitGroup

@@ -13,7 +13,7 @@ import (
 
 // changing is a store that has made changes; the rest of it is not used.
 type changing struct {
-	APIStore
+	apiStore
 	hub *APIHub
 	seq int64
 }
@@ -47,7 +47,7 @@ func (s *stream) Send(a *pb.WatchResponse) error {
 // it has all, it hears of the newest, also where that is of a change that no watch is about.
 func TestProgress(t *testing.T) {
 	const changes = 20 * watchBatch
-	store := &changing{hub: NewAPIHub(0), seq: changes + 1}
+	store := &changing{hub: newAPIHub(0), seq: changes + 1}
 	for seq := int64(1); seq <= changes; seq++ {
 		store.hub.Publish([]core.Change{change(seq, "k", "v")})
 	}

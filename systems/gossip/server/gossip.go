@@ -103,7 +103,7 @@ func (o *Options) Fill() error {
 		known       []string
 	}{
 		{"ack", o.Ack, core.Acks}, {"reconcile", o.Reconcile, recon.Methods},
-		{"durability", o.Durability, WALDurabilities},
+		{"durability", o.Durability, walDurabilities},
 	} {
 		if !slices.Contains(c.known, c.value) {
 			return fmt.Errorf("%s %q: known are %s", c.what, c.value, strings.Join(c.known, ", "))

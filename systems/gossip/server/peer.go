@@ -45,24 +45,24 @@ const (
 // hello begins every connection, and says which protocol follows.
 const hello = "RKGPEER\x01"
 
-// PeerOptions configure a transport.
-type PeerOptions struct {
+// peerOptions configure a transport.
+type peerOptions struct {
 	Listen  string
 	Receive func(message []byte) error // from any number of goroutines; an error ends the connection
 	Logf    func(format string, args ...any)
 }
 
-// PeerCounters count what a transport did.
-type PeerCounters struct {
+// peerCounters count what a transport did.
+type peerCounters struct {
 	SentBytes, SentFrames, ReceivedBytes, ReceivedFrames atomic.Uint64
 	Dropped                                              atomic.Uint64 // frames, for want of room or of a connection
 	Refused                                              atomic.Uint64 // connections that sent no frames, or too large ones
 }
 
-// PeerTransport sends and receives messages.
-type PeerTransport struct {
-	PeerCounters
-	o        PeerOptions
+// peerTransport sends and receives messages.
+type peerTransport struct {
+	peerCounters
+	o        peerOptions
 	listener net.Listener
 	ctx      context.Context
 	stop     context.CancelFunc
@@ -75,7 +75,7 @@ type PeerTransport struct {
 }
 
 // listenForPeers begins to receive.
-func listenForPeers(o PeerOptions) (*PeerTransport, error) {
+func listenForPeers(o peerOptions) (*peerTransport, error) {
 	l, err := net.Listen("tcp", o.Listen)
 	if err != nil {
 		return nil, fmt.Errorf("listen for peers: %w", err)
@@ -83,7 +83,7 @@ func listenForPeers(o PeerOptions) (*PeerTransport, error) {
 	if o.Logf == nil {
 		o.Logf = func(string, ...any) {}
 	}
-	t := &PeerTransport{o: o, listener: l, senders: map[string]*sender{}, open: map[net.Conn]bool{}, logged: map[string]bool{}}
+	t := &peerTransport{o: o, listener: l, senders: map[string]*sender{}, open: map[net.Conn]bool{}, logged: map[string]bool{}}
 	t.ctx, t.stop = context.WithCancel(context.Background())
 	t.wait.Add(1)
 	go t.accept()
@@ -91,10 +91,10 @@ func listenForPeers(o PeerOptions) (*PeerTransport, error) {
 }
 
 // Addr returns the address at which the transport listens.
-func (t *PeerTransport) Addr() net.Addr { return t.listener.Addr() }
+func (t *peerTransport) Addr() net.Addr { return t.listener.Addr() }
 
 // Close ends all connections, and returns when no message is being received any more.
-func (t *PeerTransport) Close() {
+func (t *peerTransport) Close() {
 	t.stop()
 	t.listener.Close()
 	t.mu.Lock()
@@ -106,7 +106,7 @@ func (t *PeerTransport) Close() {
 }
 
 // Send queues a message to an address; it never waits. The bytes must not be changed any more.
-func (t *PeerTransport) Send(to string, b []byte) {
+func (t *peerTransport) Send(to string, b []byte) {
 	if len(b) > maxFrameBytes {
 		t.Dropped.Add(1)
 		t.o.Logf("drop a message of %d bytes to %s: at most %d", len(b), to, maxFrameBytes)
@@ -129,7 +129,7 @@ func (t *PeerTransport) Send(to string, b []byte) {
 	}
 }
 
-func (t *PeerTransport) accept() {
+func (t *peerTransport) accept() {
 	defer t.wait.Done()
 	for {
 		c, err := t.listener.Accept()
@@ -158,7 +158,7 @@ func (t *PeerTransport) accept() {
 	}
 }
 
-func (t *PeerTransport) register(c net.Conn) bool {
+func (t *peerTransport) register(c net.Conn) bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if t.ctx.Err() != nil || len(t.open) >= maxIncomingConns {
@@ -169,7 +169,7 @@ func (t *PeerTransport) register(c net.Conn) bool {
 	return true
 }
 
-func (t *PeerTransport) forget(c net.Conn) {
+func (t *peerTransport) forget(c net.Conn) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	delete(t.open, c)
@@ -180,7 +180,7 @@ func (t *PeerTransport) forget(c net.Conn) {
 var errProtocol = errors.New("not a peer")
 
 // logProtocolError counts a connection's protocol error, and logs it once per host.
-func (t *PeerTransport) logProtocolError(c net.Conn, err error) {
+func (t *peerTransport) logProtocolError(c net.Conn, err error) {
 	if !errors.Is(err, errProtocol) {
 		return
 	}
@@ -196,7 +196,7 @@ func (t *PeerTransport) logProtocolError(c net.Conn, err error) {
 }
 
 // receive reads frames until the connection ends.
-func (t *PeerTransport) receive(c net.Conn) error {
+func (t *peerTransport) receive(c net.Conn) error {
 	r := bufio.NewReaderSize(c, 64<<10)
 	_ = c.SetReadDeadline(time.Now().Add(frameTimeout))
 	head := make([]byte, len(hello))
@@ -212,7 +212,7 @@ func (t *PeerTransport) receive(c net.Conn) error {
 			return err
 		}
 		_ = c.SetReadDeadline(time.Now().Add(frameTimeout))
-		b, err := ReadPeerFrame(r)
+		b, err := readPeerFrame(r)
 		if err != nil {
 			return err
 		}
@@ -224,9 +224,9 @@ func (t *PeerTransport) receive(c net.Conn) error {
 	}
 }
 
-// ReadPeerFrame reads one frame. Memory is taken as bytes arrive, so that a length costs nothing that
+// readPeerFrame reads one frame. Memory is taken as bytes arrive, so that a length costs nothing that
 // is not sent.
-func ReadPeerFrame(r io.Reader) ([]byte, error) {
+func readPeerFrame(r io.Reader) ([]byte, error) {
 	var head [4]byte
 	if _, err := io.ReadFull(r, head[:]); err != nil {
 		return nil, err

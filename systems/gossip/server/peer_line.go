@@ -10,7 +10,7 @@ import (
 
 // sender queues and sends the messages for one address.
 type sender struct {
-	t    *PeerTransport
+	t    *peerTransport
 	to   string
 	wake chan struct{}
 

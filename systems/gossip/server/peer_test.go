@@ -16,10 +16,10 @@ import (
 )
 
 // inbox returns a transport that keeps what it receives.
-func inbox(t *testing.T, listen string) (*PeerTransport, chan string) {
+func inbox(t *testing.T, listen string) (*peerTransport, chan string) {
 	t.Helper()
 	got := make(chan string, 10_000)
-	tr, err := listenForPeers(PeerOptions{Listen: listen, Logf: t.Logf, Receive: func(b []byte) error {
+	tr, err := listenForPeers(peerOptions{Listen: listen, Logf: t.Logf, Receive: func(b []byte) error {
 		if string(b) == "poison" {
 			return errors.New("garbage")
 		}
@@ -34,7 +34,7 @@ func inbox(t *testing.T, listen string) (*PeerTransport, chan string) {
 }
 
 // reaches sends until something arrives: a message may be lost.
-func reaches(t *testing.T, from *PeerTransport, to string, got chan string, m string) {
+func reaches(t *testing.T, from *peerTransport, to string, got chan string, m string) {
 	t.Helper()
 	deadline := time.After(20 * time.Second)
 	for {
@@ -153,7 +153,7 @@ func FuzzReadFrame(f *testing.F) {
 	f.Add([]byte{0, 0, 0, 0})
 	f.Add([]byte{255, 255, 255, 255, 1})
 	f.Fuzz(func(t *testing.T, b []byte) {
-		m, err := ReadPeerFrame(bytes.NewReader(b))
+		m, err := readPeerFrame(bytes.NewReader(b))
 		if err == nil && !bytes.HasPrefix(b, appendPeerFrame(nil, m)) {
 			t.Errorf("%x was read as %x", b, m)
 		}

@@ -33,7 +33,7 @@ func (u *Tuning) Bind(fs *pflag.FlagSet) {
 		"how many durable copies a write waits for: the node's own, one more, a majority, or all")
 	flags.ChoiceVar(fs, &u.Reconcile, "reconcile", "riblt", recon.Methods,
 		"the method by which nodes find their differences")
-	flags.ChoiceVar(fs, &u.Durability, "durability", "sync", WALDurabilities,
+	flags.ChoiceVar(fs, &u.Durability, "durability", "sync", walDurabilities,
 		"what a write waits for: the disk, or the page cache, synced every 100 ms or never")
 	flags.LatencyVar(fs, &u.Interval, "gossip-interval", 250*time.Millisecond, "time between two rounds of anti-entropy")
 	fs.IntVar(&u.Contacts, "gossip-contacts", 2, "members with whom a round reconciles")

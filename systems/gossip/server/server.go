@@ -23,12 +23,12 @@ import (
 type Server struct {
 	o     Options
 	began time.Time
-	log   *WAL
+	log   *wal
 	hub   *APIHub
 
 	mu            sync.Mutex // guards the core, and keeps its effects in order
 	core          *core.Node
-	peers         *PeerTransport
+	peers         *peerTransport
 	waiting       map[uint64]chan core.Answer
 	ticket        uint64
 	recordsLoaded int
@@ -56,7 +56,7 @@ func Start(o Options) (*Server, error) {
 	}
 	// What is loaded stays live, so collecting garbage meanwhile would only scan it again and again.
 	percent := debug.SetGCPercent(loadingGCPercent)
-	s.log, err = OpenWAL(WALOptions{
+	s.log, err = openWAL(walOptions{
 		Dir: o.Dir, Cluster: clusterID(o.Cluster), Durability: WALDurability(o.Durability), Compact: o.CompactSize,
 		Logf: o.Logf,
 	}, s.load)
@@ -64,7 +64,7 @@ func Start(o Options) (*Server, error) {
 	if err != nil {
 		return nil, err
 	}
-	if s.peers, err = listenForPeers(PeerOptions{Listen: o.ListenPeer, Receive: s.receive, Logf: o.Logf}); err != nil {
+	if s.peers, err = listenForPeers(peerOptions{Listen: o.ListenPeer, Receive: s.receive, Logf: o.Logf}); err != nil {
 		return nil, err
 	}
 	if s.listener, err = net.Listen("tcp", o.ListenClient); err != nil {
@@ -73,7 +73,7 @@ func Start(o Options) (*Server, error) {
 	}
 	s.mu.Lock()
 	seq, _ := s.core.Seq()
-	s.hub = NewAPIHub(seq)
+	s.hub = newAPIHub(seq)
 	s.dispatch(s.core.Start(s.now()))
 	s.mu.Unlock()
 	go s.runLog()
@@ -148,7 +148,7 @@ func (s *Server) receive(b []byte) error {
 
 func (s *Server) runLog() {
 	defer close(s.done)
-	s.err = s.log.Run(WALEvents{
+	s.err = s.log.Run(walEvents{
 		Written: func(id uint64) {
 			s.mu.Lock()
 			defer s.mu.Unlock()
@@ -175,7 +175,7 @@ func (s *Server) serve() {
 	httpListener := mux.Match(cmux.HTTP1Fast())
 	grpcListener := mux.Match(cmux.Any())
 	s.mu.Lock()
-	s.grpc = APIServer(s)
+	s.grpc = apiServer(s)
 	s.http = &http.Server{Handler: s.handler(), ReadHeaderTimeout: 10 * time.Second}
 	if s.ended {
 		s.listener.Close()
@@ -246,18 +246,18 @@ func (s *Server) callCore(ctx context.Context, do func(t core.Time, ticket uint6
 	return core.Answer{}, errors.New("the member has ended")
 }
 
-// Write implements [APIStore].
+// Write implements [apiStore].
 func (s *Server) Write(ctx context.Context, ops []core.Op) (core.Answer, error) {
 	return s.callCore(ctx, func(t core.Time, ticket uint64) core.Effects { return s.core.Write(t, ticket, "", ops) })
 }
 
-// Forget implements [APIStore].
+// Forget implements [apiStore].
 func (s *Server) Forget(ctx context.Context, id uint64) error {
 	_, err := s.callCore(ctx, func(t core.Time, ticket uint64) core.Effects { return s.core.Forget(t, ticket, id) })
 	return err
 }
 
-// Invite implements [APIStore].
+// Invite implements [apiStore].
 func (s *Server) Invite(ctx context.Context, addr string) error {
 	_, err := s.callCore(ctx, func(t core.Time, ticket uint64) core.Effects { return s.core.Invite(t, ticket, addr) })
 	return err
@@ -275,7 +275,7 @@ func (s *Server) Leave(ctx context.Context) error {
 	return err
 }
 
-// View implements [APIStore].
+// View implements [apiStore].
 func (s *Server) View() (APIView, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -286,7 +286,7 @@ func (s *Server) View() (APIView, error) {
 	return APIView{State: s.core.Data().Snapshot(), Seq: seq, Index: index, Root: s.core.Data().Root()}, nil
 }
 
-// Info implements [APIStore].
+// Info implements [apiStore].
 func (s *Server) Info() APIInfo {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -297,12 +297,12 @@ func (s *Server) Info() APIInfo {
 	}
 }
 
-// Members implements [APIStore].
+// Members implements [apiStore].
 func (s *Server) Members() []core.View {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.core.Members(s.now())
 }
 
-// Hub implements [APIStore].
+// Hub implements [apiStore].
 func (s *Server) Hub() *APIHub { return s.hub }

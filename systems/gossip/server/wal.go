@@ -30,8 +30,8 @@ const (
 	WALNone     WALDurability = "none"     // the page cache
 )
 
-// WALDurabilities lists the valid values of Durability.
-var WALDurabilities = []string{string(WALSync), string(WALInterval), string(WALNone)}
+// walDurabilities lists the valid values of Durability.
+var walDurabilities = []string{string(WALSync), string(WALInterval), string(WALNone)}
 
 // syncInterval is the time between two syncs with the durability Interval.
 const syncInterval = 100 * time.Millisecond
@@ -43,8 +43,8 @@ const (
 	commitDelay   = 2 * time.Millisecond
 )
 
-// WALOptions configure a log.
-type WALOptions struct {
+// walOptions configure a log.
+type walOptions struct {
 	Dir        string
 	Cluster    uint64 // the cluster whose data the log holds
 	Durability WALDurability
@@ -52,13 +52,13 @@ type WALOptions struct {
 	Logf       func(format string, args ...any) // for rare events
 }
 
-// ErrWALFatal means that the state of the disk is unknown: the process must end, and start again from
+// errWALFatal means that the state of the disk is unknown: the process must end, and start again from
 // what is there.
-var ErrWALFatal = errors.New("disk failed")
+var errWALFatal = errors.New("disk failed")
 
-// WAL is an open log. Submit and Discard may be called at any time.
-type WAL struct {
-	o    WALOptions
+// wal is an open log. Submit and Discard may be called at any time.
+type wal struct {
+	o    walOptions
 	lock *os.File
 
 	mu     sync.Mutex
@@ -80,9 +80,9 @@ type record struct {
 	data []byte
 }
 
-// OpenWAL locks the directory for this process, creates it if necessary, and passes every record in it
+// openWAL locks the directory for this process, creates it if necessary, and passes every record in it
 // to load, in order.
-func OpenWAL(o WALOptions, load func(record []byte) error) (*WAL, error) {
+func openWAL(o walOptions, load func(record []byte) error) (*wal, error) {
 	if o.Compact == 0 {
 		o.Compact = 64 << 20
 	}
@@ -92,7 +92,7 @@ func OpenWAL(o WALOptions, load func(record []byte) error) (*WAL, error) {
 	if err := os.MkdirAll(o.Dir, 0o700); err != nil {
 		return nil, fmt.Errorf("open log: %w", err)
 	}
-	l := &WAL{o: o, wake: make(chan struct{}, 1), snapshotDone: make(chan struct{})}
+	l := &wal{o: o, wake: make(chan struct{}, 1), snapshotDone: make(chan struct{})}
 	close(l.snapshotDone)
 	if err := l.lockDir(); err != nil {
 		return nil, err
@@ -105,7 +105,7 @@ func OpenWAL(o WALOptions, load func(record []byte) error) (*WAL, error) {
 }
 
 // lockDir locks the directory for this process.
-func (l *WAL) lockDir() error {
+func (l *wal) lockDir() error {
 	f, err := os.OpenFile(filepath.Join(l.o.Dir, "lock"), os.O_CREATE|os.O_RDWR, 0o600)
 	if err != nil {
 		return fmt.Errorf("open log: %w", err)
@@ -119,7 +119,7 @@ func (l *WAL) lockDir() error {
 }
 
 // Submit queues a record. Run confirms it.
-func (l *WAL) Submit(id uint64, data []byte) {
+func (l *wal) Submit(id uint64, data []byte) {
 	l.mu.Lock()
 	l.queue = append(l.queue, record{id, data})
 	l.mu.Unlock()
@@ -130,14 +130,14 @@ func (l *WAL) Submit(id uint64, data []byte) {
 }
 
 // Discard drops what is queued and not being written.
-func (l *WAL) Discard() {
+func (l *wal) Discard() {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.queue = nil
 }
 
-// WALEvents are what Run calls, one at a time.
-type WALEvents struct {
+// walEvents are what Run calls, one at a time.
+type walEvents struct {
 	// Written reports that the record and all before it are as durable as configured.
 	Written func(id uint64)
 	// Failed reports that nothing submitted since the last Written is on disk. It must call Discard.
@@ -147,7 +147,7 @@ type WALEvents struct {
 }
 
 // Run writes what is submitted until Close, and then returns nil; any other return is an ErrFatal.
-func (l *WAL) Run(ev WALEvents) error {
+func (l *wal) Run(ev walEvents) error {
 	ticker := time.NewTicker(syncInterval)
 	defer ticker.Stop()
 	for {
@@ -179,21 +179,21 @@ func (l *WAL) Run(ev WALEvents) error {
 }
 
 // commit writes a batch, and begins a snapshot when one is due.
-func (l *WAL) commit(batch []record, ev WALEvents) error {
+func (l *wal) commit(batch []record, ev walEvents) error {
 	l.buffer = l.buffer[:0]
 	for _, r := range batch {
 		l.buffer = WALAppendFrame(l.buffer, r.data)
 	}
 	if _, err := l.file.WriteAt(l.buffer, l.size); err != nil {
 		if terr := l.file.Truncate(l.size); terr != nil {
-			return fmt.Errorf("%w: write: %w; cut off what was written: %w", ErrWALFatal, err, terr)
+			return fmt.Errorf("%w: write: %w; cut off what was written: %w", errWALFatal, err, terr)
 		}
 		ev.Failed(err)
 		return nil
 	}
 	if l.o.Durability == WALSync {
 		if err := syncData(l.file); err != nil {
-			return fmt.Errorf("%w: sync: %w", ErrWALFatal, err)
+			return fmt.Errorf("%w: sync: %w", errWALFatal, err)
 		}
 	}
 	l.dirty = l.o.Durability == WALInterval
@@ -210,18 +210,18 @@ func (l *WAL) commit(batch []record, ev WALEvents) error {
 }
 
 // syncIfDirty carries out the syncs of the durability Interval.
-func (l *WAL) syncIfDirty() error {
+func (l *wal) syncIfDirty() error {
 	if !l.dirty {
 		return nil
 	}
 	l.dirty = false
 	if err := syncData(l.file); err != nil {
-		return fmt.Errorf("%w: sync: %w", ErrWALFatal, err)
+		return fmt.Errorf("%w: sync: %w", errWALFatal, err)
 	}
 	return nil
 }
 
-func (l *WAL) snapshotIdle() bool {
+func (l *wal) snapshotIdle() bool {
 	select {
 	case <-l.snapshotDone:
 		return true
@@ -231,7 +231,7 @@ func (l *WAL) snapshotIdle() bool {
 }
 
 // Close has Run write what was submitted and return.
-func (l *WAL) Close() {
+func (l *wal) Close() {
 	l.mu.Lock()
 	l.closed = true
 	l.mu.Unlock()
@@ -241,20 +241,20 @@ func (l *WAL) Close() {
 	}
 }
 
-func (l *WAL) finish() error {
+func (l *wal) finish() error {
 	<-l.snapshotDone
 	defer l.lock.Close()
 	if err := syncData(l.file); err != nil {
-		return fmt.Errorf("%w: sync: %w", ErrWALFatal, err)
+		return fmt.Errorf("%w: sync: %w", errWALFatal, err)
 	}
 	return l.file.Close()
 }
 
 // snapshot begins the next segment, and writes the state before it to a snapshot file in the background.
-func (l *WAL) snapshot(ev WALEvents) error {
+func (l *wal) snapshot(ev walEvents) error {
 	old, number := l.file, l.number+1
 	if err := syncData(old); err != nil { // first, because only the last segment may have a torn end
-		return fmt.Errorf("%w: sync: %w", ErrWALFatal, err)
+		return fmt.Errorf("%w: sync: %w", errWALFatal, err)
 	}
 	if err := l.startSegment(number); err != nil {
 		l.o.Logf("begin a segment: %v; the log goes on growing", err)
@@ -279,7 +279,7 @@ func (l *WAL) snapshot(ev WALEvents) error {
 }
 
 // startSegment makes a new segment the open one.
-func (l *WAL) startSegment(number uint64) error {
+func (l *wal) startSegment(number uint64) error {
 	f, err := os.OpenFile(filepath.Join(l.o.Dir, logName(number)), os.O_CREATE|os.O_RDWR|os.O_TRUNC, 0o600)
 	if err != nil {
 		return err

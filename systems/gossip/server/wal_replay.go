@@ -81,7 +81,7 @@ func WALFrames(r io.Reader, do func(record []byte) error) (validBytes int64, err
 }
 
 // replay loads the newest snapshot and all segments since, and opens the last.
-func (l *WAL) replay(load func([]byte) error) error {
+func (l *wal) replay(load func([]byte) error) error {
 	logs, snaps, err := listFiles(l.o.Dir)
 	if err != nil {
 		return fmt.Errorf("open log: %w", err)
@@ -118,7 +118,7 @@ func (l *WAL) replay(load func([]byte) error) error {
 }
 
 // checkHeader reads a file's header, and returns an error unless its format and cluster match.
-func (l *WAL) checkHeader(f *os.File, r io.Reader) error {
+func (l *wal) checkHeader(f *os.File, r io.Reader) error {
 	head := make([]byte, headerBytes)
 	if _, err := io.ReadFull(r, head); err != nil {
 		return io.ErrUnexpectedEOF
@@ -136,7 +136,7 @@ func (l *WAL) checkHeader(f *os.File, r io.Reader) error {
 }
 
 // loadSegment loads a segment, and opens it where it is the last.
-func (l *WAL) loadSegment(number uint64, last bool, load func([]byte) error) error {
+func (l *wal) loadSegment(number uint64, last bool, load func([]byte) error) error {
 	f, err := os.OpenFile(filepath.Join(l.o.Dir, logName(number)), os.O_RDWR, 0)
 	if err != nil {
 		return err
@@ -180,7 +180,7 @@ func (l *WAL) loadSegment(number uint64, last bool, load func([]byte) error) err
 
 // cutTail cuts off what a crash left incomplete at the end of the segment, and keeps it in a file
 // for inspection.
-func (l *WAL) cutTail(f *os.File, at int64) error {
+func (l *wal) cutTail(f *os.File, at int64) error {
 	if _, err := f.Seek(at, io.SeekStart); err != nil {
 		return err
 	}
@@ -201,7 +201,7 @@ func (l *WAL) cutTail(f *os.File, at int64) error {
 }
 
 // writeSnapshot writes a state to a temporary file, ends it with snapshotEnd, and then renames it.
-func writeSnapshot(o WALOptions, number uint64, state func(yield func([]byte) bool)) error {
+func writeSnapshot(o walOptions, number uint64, state func(yield func([]byte) bool)) error {
 	name := filepath.Join(o.Dir, snapName(number))
 	f, err := os.OpenFile(name+".tmp", os.O_CREATE|os.O_WRONLY|os.O_TRUNC, 0o600)
 	if err != nil {
@@ -234,7 +234,7 @@ func writeSnapshot(o WALOptions, number uint64, state func(yield func([]byte) bo
 // snapshotEnd is the last record of a snapshot. It is a single byte with which no other record begins.
 const snapshotEnd = 0
 
-func (l *WAL) loadSnapshot(number uint64, load func([]byte) error) error {
+func (l *wal) loadSnapshot(number uint64, load func([]byte) error) error {
 	f, err := os.Open(filepath.Join(l.o.Dir, snapName(number)))
 	if err != nil {
 		return err

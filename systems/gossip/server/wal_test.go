@@ -15,7 +15,7 @@ import (
 // store is a process that keeps a list of records: its state is the list.
 type store struct {
 	t    *testing.T
-	log  *WAL
+	log  *wal
 	done chan error
 
 	mu      sync.Mutex
@@ -27,7 +27,7 @@ type store struct {
 	cond    *sync.Cond
 }
 
-func open(t *testing.T, o WALOptions) (*store, error) {
+func open(t *testing.T, o walOptions) (*store, error) {
 	s := &store{t: t, done: make(chan error, 1), pending: map[uint64]string{}}
 	s.cond = sync.NewCond(&s.mu)
 	if o.Durability == "" {
@@ -35,7 +35,7 @@ func open(t *testing.T, o WALOptions) (*store, error) {
 	}
 	o.Logf = t.Logf
 	var err error
-	s.log, err = OpenWAL(o, func(r []byte) error {
+	s.log, err = openWAL(o, func(r []byte) error {
 		if strings.HasPrefix(string(r), "reset") {
 			s.records = nil
 		} else {
@@ -46,11 +46,11 @@ func open(t *testing.T, o WALOptions) (*store, error) {
 	if err != nil {
 		return nil, err
 	}
-	go func() { s.done <- s.log.Run(WALEvents{s.written, s.fail, s.snapshot}) }()
+	go func() { s.done <- s.log.Run(walEvents{s.written, s.fail, s.snapshot}) }()
 	return s, nil
 }
 
-func mustOpen(t *testing.T, o WALOptions) *store {
+func mustOpen(t *testing.T, o walOptions) *store {
 	t.Helper()
 	s, err := open(t, o)
 	if err != nil {
@@ -125,8 +125,8 @@ func (s *store) close() {
 
 // TestKeeps: what was written is there after a restart, through snapshots, whatever the durability.
 func TestKeeps(t *testing.T) {
-	for _, d := range WALDurabilities {
-		o := WALOptions{Dir: filepath.Join(t.TempDir(), "data"), Cluster: 7, Durability: WALDurability(d), Compact: 20_000}
+	for _, d := range walDurabilities {
+		o := walOptions{Dir: filepath.Join(t.TempDir(), "data"), Cluster: 7, Durability: WALDurability(d), Compact: 20_000}
 		var want []string
 		for life := range 4 {
 			s := mustOpen(t, o)
@@ -165,7 +165,7 @@ func inMemory(t *testing.T) string {
 // records before it are read, and writing goes on.
 func TestTornTail(t *testing.T) {
 	dir := inMemory(t)
-	o := WALOptions{Dir: dir, Cluster: 7}
+	o := walOptions{Dir: dir, Cluster: 7}
 	s := mustOpen(t, o)
 	var want []string
 	var ends []int64
@@ -212,15 +212,15 @@ func TestTornTail(t *testing.T) {
 // TestSegmentsEndOnDisk: there is no new segment before the old one is synced, as only of the last one may a loss
 // of power tear off the end.
 func TestSegmentsEndOnDisk(t *testing.T) {
-	for _, d := range WALDurabilities {
+	for _, d := range walDurabilities {
 		dir := t.TempDir()
-		l, err := OpenWAL(WALOptions{Dir: dir, Durability: WALDurability(d)}, func([]byte) error { return nil })
+		l, err := openWAL(walOptions{Dir: dir, Durability: WALDurability(d)}, func([]byte) error { return nil })
 		if err != nil {
 			t.Fatal(err)
 		}
 		defer l.lock.Close()
 		l.file.Close() // so that it cannot be synced
-		if err := l.snapshot(WALEvents{}); !errors.Is(err, ErrWALFatal) {
+		if err := l.snapshot(walEvents{}); !errors.Is(err, errWALFatal) {
 			t.Errorf("%s: a segment that cannot be synced: %v", d, err)
 		}
 		if logs, _, err := listFiles(dir); err != nil || len(logs) != 1 {
@@ -233,7 +233,7 @@ func TestSegmentsEndOnDisk(t *testing.T) {
 // silence.
 func TestDamageIsAnError(t *testing.T) {
 	dir := t.TempDir()
-	o := WALOptions{Dir: dir, Cluster: 7, Compact: 500}
+	o := walOptions{Dir: dir, Cluster: 7, Compact: 500}
 	s := mustOpen(t, o)
 	for i := range 100 {
 		s.add(fmt.Sprint("record ", i))
@@ -267,14 +267,14 @@ func TestDamageIsAnError(t *testing.T) {
 // TestRefuses: a directory of another cluster, another version, another program, or in use.
 func TestRefuses(t *testing.T) {
 	dir := t.TempDir()
-	s := mustOpen(t, WALOptions{Dir: dir, Cluster: 7})
-	if _, err := open(t, WALOptions{Dir: dir, Cluster: 7}); err == nil || !strings.Contains(err.Error(), "another process uses it") {
+	s := mustOpen(t, walOptions{Dir: dir, Cluster: 7})
+	if _, err := open(t, walOptions{Dir: dir, Cluster: 7}); err == nil || !strings.Contains(err.Error(), "another process uses it") {
 		t.Errorf("in use: %v", err)
 	}
 	s.add("x")
 	s.wait()
 	s.close()
-	if _, err := open(t, WALOptions{Dir: dir, Cluster: 8}); err == nil || !strings.Contains(err.Error(), "another cluster") {
+	if _, err := open(t, walOptions{Dir: dir, Cluster: 8}); err == nil || !strings.Contains(err.Error(), "another cluster") {
 		t.Errorf("of another cluster: %v", err)
 	}
 	name := filepath.Join(dir, logName(1))
@@ -282,7 +282,7 @@ func TestRefuses(t *testing.T) {
 		if err := os.WriteFile(name, []byte(content), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		if _, err := open(t, WALOptions{Dir: dir, Cluster: 7}); err == nil || !strings.Contains(err.Error(), want) {
+		if _, err := open(t, walOptions{Dir: dir, Cluster: 7}); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: %v", content, err)
 		}
 	}
@@ -292,7 +292,7 @@ func TestRefuses(t *testing.T) {
 // writing goes on when there is.
 func TestDiskFull(t *testing.T) {
 	dir := t.TempDir()
-	s := mustOpen(t, WALOptions{Dir: dir, Cluster: 7})
+	s := mustOpen(t, walOptions{Dir: dir, Cluster: 7})
 	s.add("before")
 	s.wait()
 	var old syscall.Rlimit
@@ -314,7 +314,7 @@ func TestDiskFull(t *testing.T) {
 		t.Errorf("%q, failed %d times", got, s.failed)
 	}
 	s.close()
-	if s = mustOpen(t, WALOptions{Dir: dir, Cluster: 7}); !slices.Equal(s.wait(), []string{"before", "after"}) {
+	if s = mustOpen(t, walOptions{Dir: dir, Cluster: 7}); !slices.Equal(s.wait(), []string{"before", "after"}) {
 		t.Errorf("after a restart %q", s.wait())
 	}
 	s.close()

@@ -10,8 +10,8 @@ import (
 
 // Every store listens where etcd does, on its host's address.
 const (
-	ClientPort = 2379
-	PeerPort   = 2380
+	clientPort = 2379
+	peerPort   = 2380
 )
 
 // Timeouts of a client's connections.
@@ -26,10 +26,10 @@ const (
 )
 
 // ClientAddress returns the address at which the member serves clients.
-func ClientAddress(m reckon.Member) string { return netip.AddrPortFrom(m.Addr, ClientPort).String() }
+func ClientAddress(m reckon.Member) string { return netip.AddrPortFrom(m.Addr, clientPort).String() }
 
 // PeerAddress returns the address at which the member serves other members.
-func PeerAddress(m reckon.Member) string { return netip.AddrPortFrom(m.Addr, PeerPort).String() }
+func PeerAddress(m reckon.Member) string { return netip.AddrPortFrom(m.Addr, peerPort).String() }
 
 // ClientURL returns the member's client URL without TLS.
 func ClientURL(m reckon.Member) string { return "http://" + ClientAddress(m) }

@@ -91,8 +91,8 @@ const format = 1
 // ErrNewerFormat is wrapped by the error of a drill that a newer reckon has begun.
 var ErrNewerFormat = errors.New("use a newer reckon")
 
-// Parse reads the JSON of a Drill.
-func Parse(text []byte) (*Drill, error) {
+// parse reads the JSON of a Drill.
+func parse(text []byte) (*Drill, error) {
 	var version struct{ Format int }
 	if json.Unmarshal(text, &version) == nil && version.Format > format {
 		return nil, fmt.Errorf("its format is %d, and this reckon reads formats up to %d: %w",
@@ -219,10 +219,10 @@ func New(c Config, survey *plan.Plan, seen Observation) (*Drill, error) {
 	common["number-clients"] = []string{strconv.Itoa(len(survey.Setting.Clients) + 1)} // one more for the light load
 	file := matrixFile{
 		System: words.System, Topology: words.Topology, Workload: words.Workload,
-		Top: matrixBlock{Baseline, words.Fault, yamlFlags(common)},
+		Top: matrixBlock{baseline, words.Fault, yamlFlags(common)},
 	}
 	a := newApplication(survey, seen)
-	if !d.includes(c, scenario{name: Baseline}, a) {
+	if !d.includes(c, scenario{name: baseline}, a) {
 		file.Exclude = map[string]string{"fault": words.Fault}
 	}
 	words.Fault = "timeline"

@@ -183,13 +183,13 @@ func TestFormats(t *testing.T) {
 	d, _ := planDrill(t, Config{Flags: plan.Flags{}}, holding(10))
 	d.Matrix = nil
 	text, _ := json.Marshal(d)
-	if got, err := Parse(text); err != nil || got.Format != 1 || !reflect.DeepEqual(got, d) {
+	if got, err := parse(text); err != nil || got.Format != 1 || !reflect.DeepEqual(got, d) {
 		t.Errorf("%s became %+v: %v", text, got, err)
 	}
-	if _, err := Parse([]byte(`{"held": "other", "format": 2}`)); !errors.Is(err, ErrNewerFormat) {
+	if _, err := parse([]byte(`{"held": "other", "format": 2}`)); !errors.Is(err, ErrNewerFormat) {
 		t.Errorf("a newer format: %v", err)
 	}
-	old, err := Parse([]byte(`{"command": "reckon drill", "holdings": "3 watches", "held": 3, "skipped": {}}`))
+	old, err := parse([]byte(`{"command": "reckon drill", "holdings": "3 watches", "held": 3, "skipped": {}}`))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -207,7 +207,7 @@ func passedRow(d *Drill, name string, app *results.App, events ...history.Event)
 func FuzzParse(f *testing.F) {
 	f.Add(`{"format": 1, "expected": "within 1s; 1 key a", "given_up": ["a"], "control": {}}`)
 	f.Fuzz(func(t *testing.T, text string) {
-		if d, err := Parse([]byte(text)); err == nil && (d.Format > format || len(d.Notes()) == 0) {
+		if d, err := parse([]byte(text)); err == nil && (d.Format > format || len(d.Notes()) == 0) {
 			t.Errorf("%+v", d)
 		}
 	})

@@ -29,7 +29,7 @@ func ReadPlan(dir string) (*Drill, error) {
 	if err != nil {
 		return nil, err
 	}
-	return Parse(text)
+	return parse(text)
 }
 
 // WritePlan writes the directory's File.
@@ -81,7 +81,7 @@ func TaskOf(c *index.Cell) Task { return Task{Scenario: c.Label, Flags: c.Flags}
 func RunOrder(x *index.Index) []*index.Cell {
 	cells := x.InOrder()
 	if IsDrill(x) {
-		slices.SortStableFunc(cells, func(a, b *index.Cell) int { return CompareTasks(TaskOf(a), TaskOf(b)) })
+		slices.SortStableFunc(cells, func(a, b *index.Cell) int { return compareTasks(TaskOf(a), TaskOf(b)) })
 	}
 	return cells
 }

@@ -43,8 +43,8 @@ const (
 	skippedMark   = "-"
 )
 
-// Outcome returns the word for a verdict of a scenario or of a drill.
-func Outcome(verdict results.Status) string {
+// outcome returns the word for a verdict of a scenario or of a drill.
+func outcome(verdict results.Status) string {
 	switch verdict {
 	case results.StatusValid:
 		return "passed"
@@ -64,14 +64,14 @@ func (r Row) Outcome() string {
 	case restartMark:
 		return "passed after a restart"
 	}
-	return Outcome(r.Result.Verdict)
+	return outcome(r.Result.Verdict)
 }
 
 // ScenarioOutcome returns the words for a scenario that has just ended.
 func (d *Drill) ScenarioOutcome(r *Result, failOnWarning bool) string {
 	switch {
 	case d.Report([]*Result{r}).Rows[0].Mark != warningMark:
-		return Outcome(r.Verdict)
+		return outcome(r.Verdict)
 	case failOnWarning:
 		return "failed by a warning"
 	}
@@ -79,7 +79,7 @@ func (d *Drill) ScenarioOutcome(r *Result, failOnWarning bool) string {
 }
 
 // Status returns the verdict as the headline has it.
-func (r *Report) Status() string { return strings.ToUpper(Outcome(r.Verdict)) }
+func (r *Report) Status() string { return strings.ToUpper(outcome(r.Verdict)) }
 
 // FailOnWarning makes the drill fail if a scenario has a warning.
 func (r *Report) FailOnWarning() {

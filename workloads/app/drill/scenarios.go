@@ -27,8 +27,8 @@ type scenario struct {
 	requestFault apprecord.RequestFault
 }
 
-// Baseline is the scenario without a fault.
-const Baseline = "baseline"
+// baseline is the scenario without a fault.
+const baseline = "baseline"
 
 // Times in seconds.
 const (
@@ -154,7 +154,7 @@ var scenarios = []scenario{
 
 // Names returns the names of all scenarios, in order.
 func Names() []string {
-	names := []string{Baseline}
+	names := []string{baseline}
 	for _, s := range scenarios {
 		names = append(names, s.name)
 	}

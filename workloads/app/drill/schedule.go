@@ -30,9 +30,9 @@ type Task struct {
 	Flags    plan.Flags
 }
 
-// CompareTasks orders the scenarios. After the first, the longest begin first, so that all jobs end at about the same
+// compareTasks orders the scenarios. After the first, the longest begin first, so that all jobs end at about the same
 // time.
-func CompareTasks(a, b Task) int {
+func compareTasks(a, b Task) int {
 	return cmp.Or(compareFirst(a.Scenario, b.Scenario), cmp.Compare(b.length(), a.length()))
 }
 

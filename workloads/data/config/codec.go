@@ -26,15 +26,15 @@ type Codec struct {
 	Level int
 }
 
-// Entropy is a pseudo-codec: the bound for coding bytes by their frequency alone. A ratio of 2 is an entropy
+// entropy is a pseudo-codec: the bound for coding bytes by their frequency alone. A ratio of 2 is an entropy
 // of 4 bits per byte.
-var Entropy = Codec{"entropy", 0}
+var entropy = Codec{"entropy", 0}
 
 // Reported are the codecs by which a ratio is reported: a fast one, a common one, and a strong one.
 var Reported = []Codec{{"lz4", 1}, {"gzip", 6}, {"zstd", 3}}
 
 func (c Codec) String() string {
-	if c.Name == Entropy.Name {
+	if c.Name == entropy.Name {
 		return c.Name
 	}
 	return fmt.Sprintf("%s -%d", c.Name, c.Level)
@@ -83,7 +83,7 @@ func (c Codec) Ratio(b []byte) (float64, error) {
 	if len(b) == 0 {
 		return 1, nil
 	}
-	if c.Name == Entropy.Name {
+	if c.Name == entropy.Name {
 		return entropyRatio(b), nil
 	}
 	var size byteCounter
@@ -122,9 +122,9 @@ func entropyRatio(b []byte) float64 {
 	return 8 * float64(len(b)) / max(bits, 1)
 }
 
-// Sample is how many bytes a ratio is measured on. It exceeds the window of the strongest reported codec,
+// sample is how many bytes a ratio is measured on. It exceeds the window of the strongest reported codec,
 // which would otherwise compress long files better than the sample.
-const Sample = 4 << 20
+const sample = 4 << 20
 
 // sampleBytes generates bytes with that redundancy. The seed is fixed, because ratios differ between seeds by
 // only a few per mille.
@@ -133,8 +133,8 @@ func sampleBytes(redundancy stream.DrawRate) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	b := make([]byte, Sample)
-	_, err = c.Stream(1, Sample).At(0).ReadAt(b, 0)
+	b := make([]byte, sample)
+	_, err = c.Stream(1, sample).At(0).ReadAt(b, 0)
 	return b, err
 }
 
@@ -183,16 +183,16 @@ func (c Codec) Calibrate(ratio float64) (stream.DrawRate, error) {
 // hasStoredSizes reports whether the codec is calibrated with lz4Sizes, and not with today's encoder.
 func (c Codec) hasStoredSizes() bool { return c.Name == "lz4" && c.Level > 1 }
 
-// CalibrateEntropy is Calibrate for an entropy above 0 and at most 8, in bits a byte.
-func CalibrateEntropy(bits float64) (stream.DrawRate, error) {
-	maxRatio, err := Entropy.Measure(2 * stream.DrawOne)
+// calibrateEntropy is Calibrate for an entropy above 0 and at most 8, in bits a byte.
+func calibrateEntropy(bits float64) (stream.DrawRate, error) {
+	maxRatio, err := entropy.Measure(2 * stream.DrawOne)
 	if err != nil {
 		return 0, err
 	}
 	if 8/bits > maxRatio {
 		return 0, fmt.Errorf("entropy %v: must be from %.1f to 8 bits a byte", bits, math.Ceil(10*8/maxRatio)/10)
 	}
-	return Entropy.Calibrate(8 / bits)
+	return entropy.Calibrate(8 / bits)
 }
 
 // bisect returns the redundancy at which measure reaches the ratio. It measures only multiples of step.
@@ -213,8 +213,8 @@ func bisect(ratio float64, measure func(stream.DrawRate) (float64, error)) (stre
 	return (low + high) / 2, nil
 }
 
-// ParseCodec reads a codec such as zstd-3, zstd, or entropy.
-func ParseCodec(s string) (Codec, error) {
+// parseCodec reads a codec such as zstd-3, zstd, or entropy.
+func parseCodec(s string) (Codec, error) {
 	name, level, hasLevel := strings.Cut(s, "-")
 	c := Codec{Name: name}
 	if i := slices.IndexFunc(Reported, func(r Codec) bool { return r.Name == name }); i >= 0 {

@@ -9,7 +9,7 @@ func (c Codec) FormerRedundancy(ratio float64) (redundancy stream.DrawRate, ok b
 		return 0, false
 	}
 	sizes := formerSizes(c.Level)
-	if ratio <= 1 || ratio > Sample/float64(sizes[steps-1]) {
+	if ratio <= 1 || ratio > sample/float64(sizes[steps-1]) {
 		return 0, false
 	}
 	redundancy, err := bisect(ratio, sizes.ratio)
@@ -21,7 +21,7 @@ type sampleSizes [steps]int32
 
 // ratio is Codec.Measure for a redundancy that is a multiple of step.
 func (s *sampleSizes) ratio(r stream.DrawRate) (float64, error) {
-	return Sample / float64(s[r/step-1]), nil
+	return sample / float64(s[r/step-1]), nil
 }
 
 // formerSizes returns the measurements of the encoder that those releases used for a level of zstd.

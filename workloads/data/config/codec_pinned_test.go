@@ -28,7 +28,7 @@ func checkPinned(t *testing.T, file string, compute func(c Codec, input float64)
 		if _, err := fmt.Sscan(line, &name, &input, &want); err != nil {
 			t.Fatalf("%q: %v", line, err)
 		}
-		c, err := ParseCodec(name)
+		c, err := parseCodec(name)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -79,7 +79,7 @@ func TestFormerRedundanciesAreThoseOfTheRelease(t *testing.T) {
 		redundancy, _ := c.FormerRedundancy(ratio)
 		return uint64(redundancy), nil
 	})
-	for _, c := range []Codec{{"gzip", 6}, {"lz4", 1}, Entropy} {
+	for _, c := range []Codec{{"gzip", 6}, {"lz4", 1}, entropy} {
 		if got, ok := c.FormerRedundancy(2); ok {
 			t.Errorf("%v: got the former redundancy %d, want none", c, got)
 		}

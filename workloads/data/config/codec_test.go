@@ -16,7 +16,7 @@ func TestCalibratedBytesReachTheRatio(t *testing.T) {
 	for _, c := range []struct {
 		codec Codec
 		ratio float64
-	}{{Codec{"zstd", 3}, 2}, {Codec{"gzip", 6}, 1.5}, {Codec{"gzip", 1}, 4}, {Codec{"zstd", 3}, 10}, {Entropy, 1.25}} {
+	}{{Codec{"zstd", 3}, 2}, {Codec{"gzip", 6}, 1.5}, {Codec{"gzip", 1}, 4}, {Codec{"zstd", 3}, 10}, {entropy, 1.25}} {
 		redundancy, err := c.codec.Calibrate(c.ratio)
 		if err != nil {
 			t.Fatal(err)
@@ -85,12 +85,12 @@ func TestRatioOfKnownBytes(t *testing.T) {
 		b    []byte
 		want float64
 	}{{bytes.Repeat([]byte{0, 1}, 1000), 8}, {bytes.Repeat([]byte{0, 1, 2, 3}, 1000), 4}, {[]byte{}, 1}} {
-		if got, err := Entropy.Ratio(c.b); err != nil || math.Abs(got-c.want) > 1e-9 {
+		if got, err := entropy.Ratio(c.b); err != nil || math.Abs(got-c.want) > 1e-9 {
 			t.Errorf("entropy ratio %v, want %v, %v", got, c.want, err)
 		}
 	}
 	random, _ := sampleBytes(0)
-	for _, c := range append(Reported, Entropy) {
+	for _, c := range append(Reported, entropy) {
 		if got, err := c.Ratio(random); err != nil || got > 1.001 || got < 0.99 {
 			t.Errorf("%v: random bytes have ratio %v, %v", c, got, err)
 		}
@@ -99,12 +99,12 @@ func TestRatioOfKnownBytes(t *testing.T) {
 
 func TestRefuses(t *testing.T) {
 	for _, s := range []string{"rar", "zstd-99", "gzip-0", "zstd-x", "zstd-3x", ""} {
-		if c, err := ParseCodec(s); err == nil {
+		if c, err := parseCodec(s); err == nil {
 			t.Errorf("%q is %v", s, c)
 		}
 	}
-	for s, want := range map[string]Codec{"zstd": {"zstd", 3}, "gzip-9": {"gzip", 9}, "entropy": Entropy} {
-		if c, err := ParseCodec(s); err != nil || c != want {
+	for s, want := range map[string]Codec{"zstd": {"zstd", 3}, "gzip-9": {"gzip", 9}, "entropy": entropy} {
+		if c, err := parseCodec(s); err != nil || c != want {
 			t.Errorf("%q is %v, %v", s, c, err)
 		}
 	}

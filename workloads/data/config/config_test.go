@@ -61,7 +61,7 @@ func TestEveryParameterReachesTheTree(t *testing.T) {
 			t.Errorf("%s %s changes nothing: %v", p.Name, values[p.Name], err)
 		}
 	}
-	for name := range Modules {
+	for name := range modules {
 		hosts, err := Default([]Setting{{"module", name}})
 		if err != nil {
 			t.Errorf("module %s: %v", name, err)

@@ -29,8 +29,8 @@ type Parameter struct {
 	set         func(*values, string) error
 }
 
-// Modules maps each kind of tree to its description.
-var Modules = map[string]string{
+// modules maps each kind of tree to its description.
+var modules = map[string]string{
 	"Complex":       "directories, files, symbolic links and holes as the parameters say",
 	"HardLinks":     "half of the names belong to files with 2, 3 or 5 of them",
 	"HugeDirectory": "all files in one directory",
@@ -46,7 +46,7 @@ func Parameters() []Parameter {
 		{"module", "kind of tree: Complex, HardLinks, HugeDirectory, DeepTree or SmallFiles",
 			func(v *values, s string) error {
 				v.module = s
-				if _, ok := Modules[s]; !ok {
+				if _, ok := modules[s]; !ok {
 					return flags.UnknownChoice(s, moduleNames)
 				}
 				return nil
@@ -83,7 +83,7 @@ func Parameters() []Parameter {
 			floatSetter(func(v *values) *float64 { return &v.ratio })},
 		{"compression_codec", "codec and level of compression_ratio, e.g. zstd-3, gzip-6, lz4-1",
 			func(v *values, s string) (err error) {
-				v.codec, err = ParseCodec(s)
+				v.codec, err = parseCodec(s)
 				return err
 			}},
 		{"entropy", "bits a byte by frequency alone, in place of compression_ratio; 8 for random",
@@ -181,7 +181,7 @@ func (v *values) redundancy() (stream.DrawRate, error) {
 		if !(v.entropy > 0 && v.entropy <= 8) {
 			return 0, fmt.Errorf("entropy %v: must be above 0 and at most 8 bits a byte", v.entropy)
 		}
-		return CalibrateEntropy(v.entropy)
+		return calibrateEntropy(v.entropy)
 	}
 	return v.codec.Calibrate(v.ratio)
 }

@@ -29,8 +29,8 @@ type Folder struct {
 	Folders []Folder        // subfolders
 }
 
-// ReportSuffix ends the name of the file that has a restore's report.
-const ReportSuffix = ".report.json"
+// reportSuffix ends the name of the file that has a restore's report.
+const reportSuffix = ".report.json"
 
 // maxTrees is how many trees one mount can serve: an inode number has 7 bits for the tree.
 const maxTrees = 128
@@ -148,7 +148,7 @@ func (m *folderDir) OnAdd(ctx context.Context) {
 			attr := fusefs.StableAttr{Mode: syscall.S_IFREG, Ino: m.reg.nextIno()}
 			reportInode := m.NewPersistentInode(ctx, &reportFile{r: f.Restore}, attr)
 			m.reg.persistent[reportInode.StableAttr().Ino] = reportInode
-			m.AddChild(f.Name+ReportSuffix, reportInode, true)
+			m.AddChild(f.Name+reportSuffix, reportInode, true)
 		default:
 			child, ino = &folderDir{folders: f.Folders, reg: m.reg}, m.reg.nextIno()
 		}

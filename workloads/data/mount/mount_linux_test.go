@@ -268,7 +268,7 @@ func TestWrongRestoreFails(t *testing.T) {
 		t.Errorf("cp: %v, %s", err, out)
 	}
 	var r damage.Report
-	text, err := os.ReadFile(s.at("restore2" + ReportSuffix))
+	text, err := os.ReadFile(s.at("restore2" + reportSuffix))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -122,7 +122,7 @@ func TestOnlyProgressEndsAStall(t *testing.T) {
 func TestOverdueWorkerGivesNoResult(t *testing.T) {
 	c := newCluster(t, 1)
 	w := c.countingWorker("n1", c.etcd(), longLease) // it hangs in a generate
-	c.put(opsPrefix+"5", encode(Standing{Status: Running}))
+	c.put(opsPrefix+"5", encode(Standing{Status: running}))
 	c.put(runningPrefix+"5", "") // without a starting key, no aggregator ends the operation
 	for range 2 {
 		c.put(controlKey, Command{OpID: "5", Cmd: kibishii.CmdGenerate, Spec: small, Timeout: time.Second}.encode())

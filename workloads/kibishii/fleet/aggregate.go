@@ -59,7 +59,7 @@ func (c *activeWorker) campaign(ctx context.Context, s session) (elected int64, 
 	}
 	switch kvs := kvsAt(resp, 0); {
 	case len(kvs) == 0:
-		return 0, ErrLeaseLost
+		return 0, errLeaseLost
 	case kvs[0].Lease == int64(s.lease):
 		return resp.Header.Revision, nil
 	}
@@ -276,7 +276,7 @@ func (a *aggregator) write(ctx context.Context, id string, op *openOperation, s 
 	}
 	op.modRevision = mod
 	op.lastValue = value
-	if s.Status != Running {
+	if s.Status != running {
 		delete(a.ops, id)
 	}
 	return nil
@@ -301,7 +301,7 @@ func swapStanding(
 		}
 	}
 	then := []clientv3.Op{clientv3.OpPut(opsPrefix+id, encode(to))}
-	if to.Status != Running {
+	if to.Status != running {
 		then = append(then, clientv3.OpDelete(runningPrefix+id), clientv3.OpDelete(startingPrefix+id))
 		if to.cmd == string(kibishii.CmdGenerate) {
 			then = append(then, clientv3.OpPut(generatedPrefix+to.pass, encode(to.generation(id))))

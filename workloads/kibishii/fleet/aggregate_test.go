@@ -29,7 +29,7 @@ func TestAggregatorPausesAfterASlowWrite(t *testing.T) {
 	defer s.close()
 	op := new(openOperation)
 	begun := time.Now()
-	c.must(newAggregator(s).write(t.Context(), "1", op, Standing{Status: Running}))
+	c.must(newAggregator(s).write(t.Context(), "1", op, Standing{Status: running}))
 	if got, want := op.nextWrite.Sub(begun), slowConnDelay+minWriteInterval; got < want {
 		t.Errorf("the next write may begin %v after this one, want at least %v", got, want)
 	}

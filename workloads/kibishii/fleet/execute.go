@@ -53,7 +53,7 @@ func (o *operation) resultKey() string { return resultsPrefix + o.OpID + "/" + o
 func (o *operation) nodeKey() string   { return nodesPrefix + o.node.key }
 
 // execute carries out the command in a value of the control key, if it is for this node and has not
-// been done yet. Only ErrLeaseLost matters to the caller; the log and the operation's keys have the
+// been done yet. Only errLeaseLost matters to the caller; the log and the operation's keys have the
 // rest.
 func (c *activeWorker) execute(ctx context.Context, s session, n *node, entry controlValue) error {
 	log := c.Log.With("node", n.name, "revision", entry.revision)
@@ -85,7 +85,7 @@ func (c *activeWorker) execute(ctx context.Context, s session, n *node, entry co
 	if errors.Is(err, errDeadline) {
 		n.overdue = o.createRevision
 	}
-	log.Info("ended", "error", err, "lease_lost", errors.Is(err, ErrLeaseLost))
+	log.Info("ended", "error", err, "lease_lost", errors.Is(err, errLeaseLost))
 	return err
 }
 
@@ -159,7 +159,7 @@ func (c *activeWorker) join(ctx context.Context, o *operation) (skipReason strin
 		conflict := o.checkSameCommand()
 		switch {
 		case self != o.session.fence:
-			return "", ErrLeaseLost
+			return "", errLeaseLost
 		case op != 0 && conflict != nil:
 			return conflict.Error(), c.reject(ctx, o.OpID, conflict)
 		case op != 0 && running == 0:
@@ -328,7 +328,7 @@ func (c *activeWorker) reportProgress(
 		case <-woken:
 		case <-time.After(statusInterval):
 		}
-		if err := o.putStatus(ctx, progress.Result()); errors.Is(err, ErrLeaseLost) || errors.Is(err, errCommandLost) {
+		if err := o.putStatus(ctx, progress.Result()); errors.Is(err, errLeaseLost) || errors.Is(err, errCommandLost) {
 			return err
 		}
 	}
@@ -339,7 +339,7 @@ var (
 	errCommandLost = errors.New("etcd has lost the command, for example in a restore")
 )
 
-// putStatus stores the node's progress. It returns ErrLeaseLost or errCommandLost if a guard fails.
+// putStatus stores the node's progress. It returns errLeaseLost or errCommandLost if a guard fails.
 func (o *operation) putStatus(ctx context.Context, progress kibishii.Result) error {
 	resp, err := o.store.txn(ctx, "tell the status of "+o.OpID, o.guards(),
 		[]clientv3.Op{clientv3.OpPut(o.statusKey(), encode(report{progress, o.store.retries.Load()}))},
@@ -348,12 +348,12 @@ func (o *operation) putStatus(ctx context.Context, progress kibishii.Result) err
 	case err != nil || resp.Succeeded:
 		return err
 	case createRevisionAt(resp, 0) != o.session.fence:
-		return ErrLeaseLost
+		return errLeaseLost
 	}
 	return errCommandLost
 }
 
-// putResult stores the result once, if the node's registration is unchanged and the operation still runs. ErrLeaseLost
+// putResult stores the result once, if the node's registration is unchanged and the operation still runs. errLeaseLost
 // means that the result was not stored.
 func (o *operation) putResult(ctx context.Context, result kibishii.Result) error {
 	conditions := append(o.guards(), createdAt(runningPrefix+o.OpID, o.createRevision), createdAt(o.resultKey(), 0))
@@ -362,14 +362,14 @@ func (o *operation) putResult(ctx context.Context, result kibishii.Result) error
 		clientv3.OpGet(o.nodeKey(), clientv3.WithKeysOnly()),
 		clientv3.OpGet(o.resultKey(), clientv3.WithKeysOnly()))
 	switch {
-	case err != nil: // never wrap ErrLeaseLost here: an earlier attempt may have stored the result
+	case err != nil: // never wrap errLeaseLost here: an earlier attempt may have stored the result
 		return fmt.Errorf("no answer to the result, which may count: %v", err)
 	case resp.Succeeded:
 		return nil
 	case createRevisionAt(resp, 1) > o.createRevision: // an earlier attempt, whose answer did not come
 		return nil
 	case createRevisionAt(resp, 0) != o.session.fence:
-		return ErrLeaseLost
+		return errLeaseLost
 	}
 	return errors.New("the operation ended without this node's result")
 }

@@ -317,8 +317,8 @@ func TestUnansweredResultCounts(t *testing.T) {
 	ended := make(chan error)
 	go func() { ended <- o.putResult(ctx, kibishii.Result{Cmd: kibishii.CmdGenerate}) }()
 	c.there(o.resultKey())
-	lose(ErrLeaseLost)
-	if err := <-ended; err == nil || errors.Is(err, ErrLeaseLost) || !strings.Contains(err.Error(), "which may count") {
+	lose(errLeaseLost)
+	if err := <-ended; err == nil || errors.Is(err, errLeaseLost) || !strings.Contains(err.Error(), "which may count") {
 		t.Errorf("the result is there, and the node reports: %v", err)
 	}
 }
@@ -406,7 +406,7 @@ func TestSuccessWantsLeases(t *testing.T) {
 	if _, err := swapStanding(t.Context(), s, "5", mod, Standing{Status: Success}, late); !errors.Is(err, errOverwritten) {
 		t.Errorf("a success without a lease: %v", err)
 	}
-	if mod, err = swapStanding(t.Context(), s, "5", mod, Standing{Status: Running}, late); err != nil {
+	if mod, err = swapStanding(t.Context(), s, "5", mod, Standing{Status: running}, late); err != nil {
 		t.Error(err)
 	}
 	if _, err := swapStanding(t.Context(), s, "5", mod, Standing{Status: Success}, all); err != nil {

@@ -192,7 +192,7 @@ func TestTaken(t *testing.T) {
 		w.Etcd, w.Lease = c.etcd(), shortLease
 		refused.Go(func() {
 			began := time.Now()
-			if err := w.Run(t.Context()); !errors.Is(err, ErrTaken) {
+			if err := w.Run(t.Context()); !errors.Is(err, errTaken) {
 				t.Errorf("%s: %v", w.Node, err)
 			}
 			if d := time.Since(began); d < shortLease {
@@ -218,7 +218,7 @@ func TestRegisterTogether(t *testing.T) {
 		go func() { ends <- w.Run(ctx) }()
 	}
 	for range n {
-		if err := <-ends; !errors.Is(err, ErrTaken) {
+		if err := <-ends; !errors.Is(err, errTaken) {
 			t.Errorf("%v", err)
 		}
 	}

@@ -21,8 +21,8 @@ const thawPollInterval = 250 * time.Millisecond
 
 var (
 	errFrozen = errors.New("the workers are frozen already; kibishii run thaw resumes them")
-	// ErrNotFrozen means that the workers may have been writing before the thaw.
-	ErrNotFrozen = errors.New("the workers were not frozen: the freeze has expired, or there was none")
+	// errNotFrozen means that the workers may have been writing before the thaw.
+	errNotFrozen = errors.New("the workers were not frozen: the freeze has expired, or there was none")
 )
 
 // Frozen describes the trees during a freeze.
@@ -107,14 +107,14 @@ func (c *Caller) lastPass(ctx context.Context, freeze Operation) (*int32, error)
 	return &pass, nil
 }
 
-// Thaw ends the freeze. It returns ErrNotFrozen if there is none.
+// Thaw ends the freeze. It returns errNotFrozen if there is none.
 func (c *Caller) Thaw(ctx context.Context) error {
 	frozen, err := c.store.get(ctx, frozenKey)
 	if err != nil {
 		return err
 	}
 	if len(frozen.Kvs) == 0 {
-		return ErrNotFrozen
+		return errNotFrozen
 	}
 	revision := frozen.Kvs[0].CreateRevision
 	receipt := strconv.FormatInt(revision, 10)
@@ -128,7 +128,7 @@ func (c *Caller) Thaw(ctx context.Context) error {
 			return nil
 		}
 	}
-	return ErrNotFrozen
+	return errNotFrozen
 }
 
 // awaitDeletion waits until a read with the options finds no key.

@@ -64,12 +64,12 @@ func FuzzReport(f *testing.F) {
 		if succeeded := a.ops["7"].results["n1"]; succeeded != (n.State == Succeeded) || !succeeded && n.State != HasFailed {
 			t.Fatalf("by its result %q it is %s; a success for the aggregator: %v", result, n.State, succeeded)
 		}
-		if s := a.ops["7"].standing(); (s.Status == Success) != (n.State == Succeeded) || s.Status == Running {
+		if s := a.ops["7"].standing(); (s.Status == Success) != (n.State == Succeeded) || s.Status == running {
 			t.Fatalf("after the only result, %q, it stands at %+v", result, s)
 		}
 		_ = n.Result.String()
 		put(opsPrefix+"7", standing)
-		if done, of := o.Completed(); done > of || o.ExitStatus() == 0 && o.Status != Success || o.hasEnded() == (o.Status == Running) {
+		if done, of := o.Completed(); done > of || o.ExitStatus() == 0 && o.Status != Success || o.hasEnded() == (o.Status == running) {
 			t.Fatalf("%d of %d have completed, the exit status is %d: %+v", done, of, o.ExitStatus(), o)
 		}
 	})

@@ -26,10 +26,10 @@ const queueLength = 64
 // sharedKeysEnd ends the range of the control key, the fleet's size and the aggregator's key, which are adjacent.
 const sharedKeysEnd = aggregatorKey + "\x00"
 
-var errUnregistered = fmt.Errorf("its key was deleted, or %w", ErrLeaseLost)
+var errUnregistered = fmt.Errorf("its key was deleted, or %w", errLeaseLost)
 
 // listen queues every value of the control key for every node, beginning with its value at the registration. It returns
-// when ctx ends, or with ErrLeaseLost when the key of one of the nodes is gone.
+// when ctx ends, or with errLeaseLost when the key of one of the nodes is gone.
 func (c *activeWorker) listen(ctx context.Context, s session) error {
 	ranges := []*pb.WatchCreateRequest{{Key: []byte(controlKey), RangeEnd: []byte(sharedKeysEnd)}}
 	for _, n := range c.nodes {
@@ -47,7 +47,7 @@ func (c *activeWorker) listen(ctx context.Context, s session) error {
 			}
 			return err
 		})
-		if errors.Is(err, ErrLeaseLost) {
+		if errors.Is(err, errLeaseLost) {
 			return err
 		}
 		c.logAndBackOff(ctx, "cannot read the control key", err)

@@ -142,7 +142,7 @@ func (o *Operation) applyStanding(value []byte, revision int64, now time.Time) {
 	if o.Started.IsZero() {
 		o.Started = now
 	}
-	if s.Status == Running {
+	if s.Status == running {
 		return
 	}
 	if o.Ended.IsZero() {

@@ -13,8 +13,8 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 )
 
-// ErrTaken means that the node's name belongs to another live worker.
-var ErrTaken = errors.New("the name is taken")
+// errTaken means that the node's name belongs to another live worker.
+var errTaken = errors.New("the name is taken")
 
 // session is the lifetime of a worker's registration: it ends when the lease expires.
 type session struct {
@@ -193,7 +193,7 @@ func (c *activeWorker) waitForName(ctx context.Context, w *nameWait, key string)
 	ttl := max(c.Lease, h.granted)
 	if now.Sub(w.since) > ttl+expirySlack || now.Sub(w.began) > maxLeases*(ttl+expirySlack) {
 		return fmt.Errorf("node %s: %w: the key %s still exists after %v; stop the other worker, or use another name",
-			c.Node, ErrTaken, key, now.Sub(w.began).Round(time.Second))
+			c.Node, errTaken, key, now.Sub(w.began).Round(time.Second))
 	}
 	sleepJittered(ctx, namePollInterval)
 	return ctx.Err()

@@ -106,7 +106,7 @@ func TestSnapshotNamesWorkersThatAreTooOld(t *testing.T) {
 	c.do(caller, Command{Cmd: kibishii.CmdGenerate, Spec: small}, Success)
 	c.put(nodesPrefix+"olddata", "old")
 	caller.Watch = func(op Operation) {
-		if key := resultsPrefix + op.OpID + "/old"; op.Status == Running && c.value(key) == "" {
+		if key := resultsPrefix + op.OpID + "/old"; op.Status == running && c.value(key) == "" {
 			c.put(key, `{"cmd":"verify","corruptedFiles":6,"completed":true}`)
 		}
 	}

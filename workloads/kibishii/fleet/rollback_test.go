@@ -14,7 +14,7 @@ func TestOverdueOperationThatEtcdDoesNotHave(t *testing.T) {
 		lost bool
 	}{
 		{Operation{OpID: "1"}, false},
-		{Operation{OpID: "2", Status: Running, Started: time.Now()}, true},
+		{Operation{OpID: "2", Status: running, Started: time.Now()}, true},
 	} {
 		err := caller.forceEnd(t.Context(), caller.store, &row.seen, "overdue")
 		if (err != nil) != row.lost || (row.lost && !strings.Contains(err.Error(), "etcd has lost")) {

@@ -279,11 +279,11 @@ func createdAt(key string, revision int64) clientv3.Cmp {
 	return clientv3.Compare(clientv3.CreateRevision(key), "=", revision)
 }
 
-// ErrLeaseLost means that the lease expired, and with it all keys attached to it. A worker logs it if it ends an
+// errLeaseLost means that the lease expired, and with it all keys attached to it. A worker logs it if it ends an
 // operation.
-var ErrLeaseLost = errors.New("the lease expired")
+var errLeaseLost = errors.New("the lease expired")
 
-// keepAlive renews the lease until ctx ends; if the lease expires first, it returns ErrLeaseLost.
+// keepAlive renews the lease until ctx ends; if the lease expires first, it returns errLeaseLost.
 // While etcd does not answer, the lease may still be valid, so it keeps trying.
 //
 // Client.KeepAlive does not suit: all its leases share one stream, and detecting a paused member at the other end takes
@@ -295,7 +295,7 @@ func (s store) keepAlive(ctx context.Context, id clientv3.LeaseID, ttl time.Dura
 			at := s.ring.current()
 			secondsLeft, err := s.renew(ctx, id, min(s.ring.timeout(), max(ttl/5, s.ring.linkDelay())))
 			if (err == nil && secondsLeft <= 0) || errors.Is(rpctypes.Error(err), rpctypes.ErrLeaseNotFound) {
-				return ErrLeaseLost
+				return errLeaseLost
 			}
 			if err == nil {
 				s.ring.recordAnswer(at)

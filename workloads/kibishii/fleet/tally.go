@@ -9,7 +9,7 @@ import (
 
 // The values of Standing.Status.
 const (
-	Running = "running"
+	running = "running"
 	Success = "success"
 	Failed  = "failed"
 )
@@ -31,7 +31,7 @@ type Standing struct {
 // standing returns the operation's initial state.
 func (s startRecord) standing() Standing {
 	return Standing{
-		NodesStarting: strconv.Itoa(len(s.Members)), NodesCompleted: "0", Status: Running, cmd: s.Cmd, pass: s.PassNum,
+		NodesStarting: strconv.Itoa(len(s.Members)), NodesCompleted: "0", Status: running, cmd: s.Cmd, pass: s.PassNum,
 	}
 }
 
@@ -80,7 +80,7 @@ func (t tally) standing() Standing {
 		}
 	}
 	s := Standing{
-		NodesStarting: strconv.Itoa(len(t.members)), NodesCompleted: strconv.Itoa(completed), Status: Running,
+		NodesStarting: strconv.Itoa(len(t.members)), NodesCompleted: strconv.Itoa(completed), Status: running,
 		NodesSuccessful: strings.Join(successful, ","), NodesFailed: strings.Join(failed, ","),
 		NodesLost: strings.Join(lost, ","), cmd: t.cmd, pass: t.pass,
 	}

@@ -58,7 +58,7 @@ func TestFreezeExpires(t *testing.T) {
 	})
 	c.put(controlKey, Command{OpID: "1", Cmd: kibishii.CmdGenerate, Spec: small}.encode())
 	c.there(opsPrefix + "1")
-	if err := caller.Thaw(t.Context()); !errors.Is(err, ErrNotFrozen) {
+	if err := caller.Thaw(t.Context()); !errors.Is(err, errNotFrozen) {
 		t.Errorf("a generate has begun, and the thaw says: %v", err)
 	}
 }

@@ -88,7 +88,7 @@ func (w Worker) Validate() error {
 }
 
 // Run executes commands until ctx ends. Then it releases its names and returns nil. It returns an error if the worker
-// is invalid, etcd does not answer at startup, or a name is taken (ErrTaken). It recovers from other failures as soon
+// is invalid, etcd does not answer at startup, or a name is taken (errTaken). It recovers from other failures as soon
 // as it can.
 func (w Worker) Run(ctx context.Context) error {
 	c, err := w.activate(ctx)
@@ -209,7 +209,7 @@ func (c *activeWorker) serve(ctx context.Context, s session) error {
 				case <-ctx.Done():
 					return
 				case entry := <-n.queue:
-					if err := c.execute(ctx, s, n, entry); errors.Is(err, ErrLeaseLost) {
+					if err := c.execute(ctx, s, n, entry); errors.Is(err, errLeaseLost) {
 						cancel(err)
 					}
 				}

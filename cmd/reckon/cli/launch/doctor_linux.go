@@ -111,8 +111,8 @@ const NoRoleStatus = 5
 // ErrNoRole is what Examine returns for NoRoleStatus.
 var ErrNoRole = errors.New("the program does not call reexec.Init")
 
-// DoctorMain is the process that [Examine] starts.
-func DoctorMain() {
+// doctorMain is the process that [Examine] starts.
+func doctorMain() {
 	interrupts := make(chan os.Signal, 1)
 	signal.Notify(interrupts, proc.Interrupts()...)
 	go func() {

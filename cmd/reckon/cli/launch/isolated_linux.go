@@ -41,7 +41,7 @@ func Refused(err error) bool {
 // Run executes the plan in dir in a private process tree, and shows its progress. With follow, the run is checked while
 // it is recorded, and the first violation is shown. The error is nil if the run failed but recorded why.
 func Run(dir *results.Dir, follow bool) error {
-	cmd := reexec.Command(Role, dir.Path())
+	cmd := reexec.Command(role, dir.Path())
 	cmd.Env = resources.InheritCommand(os.Environ())
 	out, in := io.Pipe()
 	var complaint strings.Builder
@@ -72,7 +72,7 @@ func Run(dir *results.Dir, follow bool) error {
 	switch exit.ExitCode() {
 	case Failed: // the record says why
 		return nil
-	case BadSettings:
+	case badSettings:
 		return SettingsError(strings.TrimSpace(complaint.String()))
 	case unrecorded:
 		return errors.New(strings.TrimSpace(complaint.String()))

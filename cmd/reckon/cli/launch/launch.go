@@ -29,9 +29,9 @@ import (
 const PreparedVariable = "RECKON_PREPARED"
 
 func init() {
-	reexec.Register(Role, runnerMain)
+	reexec.Register(role, runnerMain)
 	reexec.Register(judge.Role, judge.Main)
-	reexec.Register(DoctorRole, DoctorMain)
+	reexec.Register(DoctorRole, doctorMain)
 }
 
 // Ready checks that this machine can run the plan, and prepares the system. Runs in the lab skip the check, because the

@@ -14,12 +14,12 @@ import (
 	"github.com/reckon-bench/reckon/reckon/plan"
 )
 
-// AsRootVariable names the environment variable that holds a program which runs its arguments as root. It is used when
+// asRootVariable names the environment variable that holds a program which runs its arguments as root. It is used when
 // the run of an ordinary user needs root. scripts/run sets it.
-const AsRootVariable = "RECKON_AS_ROOT"
+const asRootVariable = "RECKON_AS_ROOT"
 
 // Allowed returns an error if this machine lacks something that the plan requires. If the user is not root and
-// [AsRootVariable] is set, it re-executes the command as root instead.
+// [asRootVariable] is set, it re-executes the command as root instead.
 func Allowed(p *plan.Plan) error {
 	if err := cmp.Or(CheckPlacement(p, 1), CheckCongestionControl(p)); err != nil {
 		return err
@@ -55,7 +55,7 @@ func CheckCongestionControl(p *plan.Plan) error {
 
 // reexecAsRoot prints the reason and replaces this process by the same command, run as root. It returns only on failure.
 func reexecAsRoot(why error) {
-	program := os.Getenv(AsRootVariable)
+	program := os.Getenv(asRootVariable)
 	binary, err := os.Executable()
 	if program == "" || err != nil {
 		return

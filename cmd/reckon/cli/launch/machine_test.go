@@ -68,7 +68,7 @@ func TestPlansAreRefusedByName(t *testing.T) {
 
 // What only root may do is tried again as root: the same command, by the program that the environment names.
 func TestRefusedCommandIsStartedAgainAsRoot(t *testing.T) {
-	if os.Getenv(AsRootVariable) != "" { // this is the process that the test starts
+	if os.Getenv(asRootVariable) != "" { // this is the process that the test starts
 		reexecAsRoot(errors.New("only root may do that"))
 		os.Exit(1)
 	}
@@ -81,7 +81,7 @@ func TestRefusedCommandIsStartedAgainAsRoot(t *testing.T) {
 		t.Fatal(err)
 	}
 	cmd := exec.Command(binary, "-test.run=^"+t.Name()+"$", "two words")
-	cmd.Env = append(os.Environ(), AsRootVariable+"="+echo)
+	cmd.Env = append(os.Environ(), asRootVariable+"="+echo)
 	out, err := cmd.CombinedOutput()
 	want := "only root may do that\nStarting again as root.\n" + strings.Join(cmd.Args, " ") + "\n"
 	if err != nil || string(out) != want {

@@ -20,14 +20,14 @@ import (
 	"github.com/reckon-bench/reckon/results"
 )
 
-// Role is the process name under which the binary executes a plan: reckon-run DIR.
-const Role = "reckon-run"
+// role is the process name under which the binary executes a plan: reckon-run DIR.
+const role = "reckon-run"
 
 // Exit statuses of the runner. Each differs from that of a Go program that panics (2).
 const (
 	Failed       = 3  // the run failed, and the record says why
 	NotPermitted = 77 // this machine does not permit what the run needs; standard error says what
-	BadSettings  = 79 // a member cannot start with the user's settings; standard error says why
+	badSettings  = 79 // a member cannot start with the user's settings; standard error says why
 	unrecorded   = 78 // the run failed, and so did recording why: standard error says it
 )
 
@@ -52,7 +52,7 @@ func runnerMain() {
 	case Forbidden(err):
 		os.Exit(NotPermitted)
 	case errors.Is(err, runner.ErrSettings):
-		os.Exit(BadSettings)
+		os.Exit(badSettings)
 	case errors.Is(err, runner.ErrRecorded):
 		os.Exit(Failed)
 	}

@@ -129,19 +129,19 @@ func (c *call) run(out, progress io.Writer) error {
 }
 
 // missing returns the shard's runs that are not done. Shards take turns along the shuffled order.
-func missing(all []Run, shard matrix.Shard, done map[Run]Outcome) []Run {
-	return simulate.MissingFromStudy(all, shard, func(r Run) bool { _, ok := done[r]; return ok })
+func missing(all []run, shard matrix.Shard, done map[run]outcome) []run {
+	return simulate.MissingFromStudy(all, shard, func(r run) bool { _, ok := done[r]; return ok })
 }
 
 // one makes a run.
-func (c *call) one(_ context.Context, r Run) (Outcome, error) {
-	return Cell{Graph: r.Graph, PreVote: r.PreVote}.simulate(r.Seed, c.Duration)
+func (c *call) one(_ context.Context, r run) (outcome, error) {
+	return cell{Graph: r.Graph, PreVote: r.PreVote}.simulate(r.Seed, c.Duration)
 }
 
 // tried is how many runs a dry run makes to see how long they take.
 const tried = 50
 
-func (c *call) estimate(out io.Writer, all []Run, shard matrix.Shard) error {
+func (c *call) estimate(out io.Writer, all []run, shard matrix.Shard) error {
 	rec, err := read(c.location, c.Study)
 	if err != nil {
 		return err

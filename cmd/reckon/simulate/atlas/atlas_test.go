@@ -115,7 +115,7 @@ func TestTheoryHolds(t *testing.T) {
 var studies = map[string]Study{"three": three, "both": both}
 
 // outcomes reads the record of the study. With -update the runs that it lacks are made.
-func outcomes(t *testing.T, name string) map[Run]Outcome {
+func outcomes(t *testing.T, name string) map[run]outcome {
 	t.Helper()
 	s, dir := studies[name], filepath.Join("testdata", name)
 	if *update {
@@ -145,7 +145,7 @@ func TestRecordsRepeat(t *testing.T) {
 		done, runs := outcomes(t, name), s.Runs()
 		for range 50 {
 			r := runs[rand.IntN(len(runs))]
-			o, err := Cell{Graph: r.Graph, PreVote: r.PreVote}.simulate(r.Seed, s.Duration)
+			o, err := cell{Graph: r.Graph, PreVote: r.PreVote}.simulate(r.Seed, s.Duration)
 			if err != nil || o.String() != done[r].String() {
 				t.Errorf("%s has %q, and now it is %q, %v; if that is meant to be, remove testdata/%s/* and run TestTheoryHolds with -update", name, done[r].String(), o.String(), err, name)
 			}
@@ -165,7 +165,7 @@ func TestBlockedByLogsAlone(t *testing.T) {
 		if n++; n%200 != 0 {
 			continue
 		}
-		c := Cell{Graph: g, PreVote: true}
+		c := cell{Graph: g, PreVote: true}
 		if o, err := c.simulate(uint64(n), 20*time.Second); err != nil || o.Served >= 0 {
 			t.Errorf("%v, with writes: %+v, %v", g, o, err)
 		}

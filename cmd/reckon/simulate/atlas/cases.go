@@ -12,8 +12,8 @@ type Case struct {
 	Short string // the same for a figure
 }
 
-// Cases lists them. Names are those of reckon's faults where there is one.
-func Cases() []Case {
+// cases lists them. Names are those of reckon's faults where there is one.
+func cases() []Case {
 	return []Case{
 		{"chained", 3, "L<>b a<>b", "", "Cloudflare, November 2020; OmniPaxos", "Cloudflare 2020"},
 		{"isolate", 3, "a<>b", "", "", ""},
@@ -29,7 +29,7 @@ func Cases() []Case {
 
 // known returns the case that has the graph, nil where there is none.
 func known(g digraph.Graph) *Case {
-	for _, c := range Cases() {
+	for _, c := range cases() {
 		if x, err := digraph.Parse(c.Nodes, c.Graph); err == nil && c.First == "" && x.Canonical(1) == g.Canonical(1) {
 			return &c
 		}

@@ -16,9 +16,9 @@ const caseRuns = 20
 func caseTable() (string, error) {
 	table := human.NewMarkdownTable("case", "members", "connections", "theory", "with pre-vote", "without")
 	table.AlignRight(1)
-	for _, c := range Cases() {
-		var tallies [2]Tally
-		var cell Cell
+	for _, c := range cases() {
+		var tallies [2]tally
+		var cell cell
 		for i := range tallies {
 			var err error
 			if cell, err = c.cell(i == 0); err != nil {
@@ -45,7 +45,7 @@ func caseTable() (string, error) {
 const caseDuration = 60 * time.Second
 
 // cell returns the case as a cell.
-func (c Case) cell(preVote bool) (cell Cell, err error) {
+func (c Case) cell(preVote bool) (cell cell, err error) {
 	cell.PreVote = preVote
 	if cell.Graph, err = digraph.Parse(c.Nodes, c.Graph); err == nil && c.First != "" {
 		cell.First, err = digraph.Parse(c.Nodes, c.First)

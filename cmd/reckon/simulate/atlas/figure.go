@@ -15,7 +15,7 @@ import (
 )
 
 // figure draws the study: every graph where there are few, and shares of them where there are many.
-func figure(s Study, done map[Run]Outcome) (svg []byte, err error) {
+func figure(s Study, done map[run]outcome) (svg []byte, err error) {
 	if s.Nodes > 3 && !s.BothWays {
 		svg, err = shares(s, done)
 	} else {
@@ -25,7 +25,7 @@ func figure(s Study, done map[Run]Outcome) (svg []byte, err error) {
 }
 
 // drawings draws every graph.
-func drawings(s Study, done map[Run]Outcome) []byte {
+func drawings(s Study, done map[run]outcome) []byte {
 	f := &canvas.Figure{
 		Name: "atlas", Title: fmt.Sprintf("Every way in which %d members can be connected", s.Nodes), Across: 4,
 		Caption: "Each diagram is a connectivity graph with the leader at one place. Below it is when service was back: medians, with pre-vote and without.",
@@ -84,7 +84,7 @@ type diagrams struct {
 	title  string
 	color  color.Color
 	graphs []digraph.Graph
-	each   map[Cell]*Tally
+	each   map[cell]*tally
 	across int       // so many side by side
 	row    vg.Length // height of a row
 }
@@ -130,7 +130,7 @@ func (d diagrams) diagram(c draw.Canvas, g digraph.Graph, top vg.Point) {
 	sty := canvas.Text(canvas.SmallSize, canvas.Black)
 	sty.XAlign = draw.XCenter
 	below := vg.Point{X: top.X, Y: top.Y - 37}
-	with, without := d.each[Cell{Graph: g, PreVote: true}], d.each[Cell{Graph: g}]
+	with, without := d.each[cell{Graph: g, PreVote: true}], d.each[cell{Graph: g}]
 	if with != nil && without != nil && len(with.Again)+len(without.Again) > 0 {
 		c.FillText(sty, below, fmt.Sprintf("%s | %s", number(with), number(without)))
 		below.Y -= 8
@@ -157,7 +157,7 @@ func places(nodes int, top vg.Point) (at []vg.Point) {
 }
 
 // number returns the median time until service was back, in seconds.
-func number(t *Tally) string {
+func number(t *tally) string {
 	if len(t.Again) == 0 {
 		return "none"
 	}

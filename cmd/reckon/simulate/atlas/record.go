@@ -47,8 +47,8 @@ func (s Study) graphs() []digraph.Graph {
 	return slices.DeleteFunc(digraph.All(s.Nodes, 1), func(g digraph.Graph) bool { return s.BothWays && !g.Symmetric() })
 }
 
-// A Run is one run of a study. It is comparable until it has an outcome.
-type Run struct {
+// A run is one run of a study. It is comparable until it has an outcome.
+type run struct {
 	Graph   digraph.Graph
 	PreVote bool
 	Seed    uint64
@@ -56,11 +56,11 @@ type Run struct {
 
 // Runs lists the study's runs in an order that its seed shuffles, so that the first of them are a fair
 // sample of all. A cell's runs with pre-vote and without have the same seeds.
-func (s Study) Runs() (all []Run) {
+func (s Study) Runs() (all []run) {
 	next := s.Seed
 	for _, g := range s.graphs() {
 		for range s.Repeats {
-			all = append(all, Run{g, true, next}, Run{g, false, next})
+			all = append(all, run{g, true, next}, run{g, false, next})
 			next++
 		}
 	}
@@ -75,9 +75,9 @@ func (s Study) form() simulate.StudyForm {
 	return simulate.StudyForm{Title: "reckon atlas " + s.Flags(), Columns: columns, Run: 3}
 }
 
-func (r Run) String() string { return fmt.Sprintf("%v\t%t\t%d", r.Graph, r.PreVote, r.Seed) }
+func (r run) String() string { return fmt.Sprintf("%v\t%t\t%d", r.Graph, r.PreVote, r.Seed) }
 
-func (o Outcome) String() string {
+func (o outcome) String() string {
 	served := "never"
 	if o.Served >= 0 {
 		served = strconv.FormatInt(o.Served.Milliseconds(), 10)
@@ -85,7 +85,7 @@ func (o Outcome) String() string {
 	return fmt.Sprintf("%s\t%d\t%d\t%d", served, o.Down.Milliseconds(), o.Spells, o.Leaders)
 }
 
-func parse(nodes int, run, came string) (r Run, o Outcome, err error) {
+func parse(nodes int, run, came string) (r run, o outcome, err error) {
 	f := strings.Split(run+"\t"+came, "\t")
 	var errs [7]error
 	r.Graph, errs[0] = digraph.Parse(nodes, f[0])
@@ -107,7 +107,7 @@ func parse(nodes int, run, came string) (r Run, o Outcome, err error) {
 // A record has what the runs of a study came to.
 type record struct {
 	*simulate.StudyRecord
-	done map[Run]Outcome
+	done map[run]outcome
 }
 
 // read reads the record in the directory, which may not exist.
@@ -125,7 +125,7 @@ func typed(s Study, get func() (*simulate.StudyRecord, error)) (*record, error) 
 	if err != nil {
 		return nil, fmt.Errorf("--result-location: %w", err)
 	}
-	r := &record{lines, map[Run]Outcome{}}
+	r := &record{lines, map[run]outcome{}}
 	for run, came := range lines.Done {
 		x, o, err := parse(s.Nodes, run, came)
 		if err != nil {
@@ -137,7 +137,7 @@ func typed(s Study, get func() (*simulate.StudyRecord, error)) (*record, error) 
 }
 
 // add adds a run.
-func (r *record) add(run Run, o Outcome) error {
+func (r *record) add(run run, o outcome) error {
 	r.done[run] = o
 	return r.Add(run.String(), o.String())
 }

@@ -31,9 +31,9 @@ const (
 	step            = 500 * time.Millisecond
 )
 
-// A Cell is a cluster whose leader, node 0 of the graph, and other members come to be connected as the
+// A cell is a cluster whose leader, node 0 of the graph, and other members come to be connected as the
 // graph says.
-type Cell struct {
+type cell struct {
 	Graph   digraph.Graph
 	PreVote bool
 	// First is how they are connected for half an election timeout before that; the zero value: fully.
@@ -42,8 +42,8 @@ type Cell struct {
 	Quiet time.Duration
 }
 
-// An Outcome is what one run of a cell came to.
-type Outcome struct {
+// An outcome is what one run of a cell came to.
+type outcome struct {
 	// Served is how long after the cut the service began that lasted until the end: 0 where it was never
 	// interrupted, below 0 where there was none in the end.
 	Served time.Duration
@@ -58,10 +58,10 @@ type Outcome struct {
 var errUnled = errors.New("no leader was elected to begin with")
 
 // simulate runs the cell once, for at most so long after the cut.
-func (c Cell) simulate(number uint64, lasts time.Duration) (Outcome, error) {
+func (c cell) simulate(number uint64, lasts time.Duration) (outcome, error) {
 	w, err := c.world(number)
 	if err != nil {
-		return Outcome{}, err
+		return outcome{}, err
 	}
 	defer w.Close()
 	rng := seed.Stream(number, "atlas")
@@ -69,7 +69,7 @@ func (c Cell) simulate(number uint64, lasts time.Duration) (Outcome, error) {
 		n.Start(time.Duration(rng.Int64N(int64(electionTimeout)))) // their ticks are not in step
 	}
 	if !w.Ready(startBound) {
-		return Outcome{}, errors.Join(errUnled, w.Loop.Failure())
+		return outcome{}, errors.Join(errUnled, w.Loop.Failure())
 	}
 	o := &observer{World: w, leader: w.Leader()}
 	o.offer()
@@ -78,19 +78,19 @@ func (c Cell) simulate(number uint64, lasts time.Duration) (Outcome, error) {
 		err = o.connect(cut-electionTimeout/2, c.First)
 	}
 	if err = errors.Join(err, o.connect(cut, c.Graph)); err != nil {
-		return Outcome{}, err
+		return outcome{}, err
 	}
 	o.cut, o.last, o.since, o.change, o.quiet = cut, cut, cut, cut, cut+c.Quiet
 	for end := cut + lasts; w.Loop.Now() < end && !o.steady(); {
 		if err := w.Run(loop.Stop{Time: min(end, w.Loop.Now()+step)}); err != nil {
-			return Outcome{}, err
+			return outcome{}, err
 		}
 	}
 	return o.conclude(), nil
 }
 
 // world makes the cluster, with one client that reaches every member.
-func (c Cell) world(number uint64) (*world.World, error) {
+func (c cell) world(number uint64) (*world.World, error) {
 	o := etcdmodel.Etcd(c.Graph.Nodes, electionTimeout, c.PreVote)
 	var names []string
 	for i := range c.Graph.Nodes {
@@ -125,7 +125,7 @@ type observer struct {
 	last    time.Duration // acknowledgement, or the cut
 	since   time.Duration // when the present service began
 	change  time.Duration // when the last new leader was seen
-	outcome Outcome
+	outcome outcome
 }
 
 // offer has a write sent to every member that says it leads, five times an election timeout, as clients
@@ -195,7 +195,7 @@ func (o *observer) steady() bool {
 }
 
 // conclude returns what it came to, at the end.
-func (o *observer) conclude() Outcome {
+func (o *observer) conclude() outcome {
 	o.outcome.Served = o.since - o.cut
 	if now := o.Loop.Now(); now-o.last >= interruption {
 		o.interrupted(now)

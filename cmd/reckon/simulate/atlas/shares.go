@@ -10,14 +10,14 @@ import (
 )
 
 // shares draws what became of the cells by how many of their one-way connections work.
-func shares(s Study, done map[Run]Outcome) ([]byte, error) {
+func shares(s Study, done map[run]outcome) ([]byte, error) {
 	all := s.Nodes * (s.Nodes - 1)
 	chart := canvas.Chart{
 		Name: "atlas", Title: fmt.Sprintf("Service by the number of connections that work, of %d between %d members", all, s.Nodes),
 		Caption: "Shares of the connectivity graphs and places of the leader with so many one-way connections.",
 	}
 	for _, preVote := range []bool{true, false} {
-		tallies := make([]Tally, all+1)
+		tallies := make([]tally, all+1)
 		for r, o := range done {
 			if r.PreVote == preVote {
 				tallies[r.Graph.Connections()].add(o)
@@ -44,16 +44,16 @@ func shares(s Study, done map[Run]Outcome) ([]byte, error) {
 const late = 5 * electionTimeout
 
 // stack adds the shares of each outcome to the plot, one upon the other.
-func stack(p *plot.Plot, tallies []Tally) (legend []canvas.Key) {
+func stack(p *plot.Plot, tallies []tally) (legend []canvas.Key) {
 	kinds := []struct {
 		text  string
 		color color.Color
-		count func(*Tally) int
+		count func(*tally) int
 	}{
-		{"goes on", canvas.Green, func(t *Tally) int { return t.Stays }},
-		{fmt.Sprintf("back within %.0f s", late.Seconds()), canvas.Sky, func(t *Tally) int { return t.within(late) }},
-		{"back later", canvas.Orange, func(t *Tally) int { return len(t.Again) - t.within(late) }},
-		{"down", canvas.Grey, func(t *Tally) int { return t.Never }},
+		{"goes on", canvas.Green, func(t *tally) int { return t.Stays }},
+		{fmt.Sprintf("back within %.0f s", late.Seconds()), canvas.Sky, func(t *tally) int { return t.within(late) }},
+		{"back later", canvas.Orange, func(t *tally) int { return len(t.Again) - t.within(late) }},
+		{"down", canvas.Grey, func(t *tally) int { return t.Never }},
 	}
 	low := canvas.Series{From: -0.5, Width: 1, Values: make([]float64, len(tallies))}
 	for _, k := range kinds {

@@ -13,15 +13,15 @@ import (
 	"github.com/reckon-bench/reckon/reckon/sim/digraph"
 )
 
-// A Tally is what runs of one kind came to.
-type Tally struct {
+// A tally is what runs of one kind came to.
+type tally struct {
 	Runs  int
 	Stays int             // were never interrupted, and kept their leader
 	Again []time.Duration // when service was back for good, of those that were interrupted; sorted
 	Never int             // had no service in the end
 }
 
-func (t *Tally) add(o Outcome) {
+func (t *tally) add(o outcome) {
 	t.Runs++
 	switch {
 	case o.Served < 0:
@@ -35,7 +35,7 @@ func (t *Tally) add(o Outcome) {
 }
 
 // at returns a quantile of when service was back, in seconds; "" where it never had to be.
-func (t *Tally) at(q float64) string {
+func (t *tally) at(q float64) string {
 	if len(t.Again) == 0 {
 		return ""
 	}
@@ -43,10 +43,10 @@ func (t *Tally) at(q float64) string {
 }
 
 // median returns that of when service was back.
-func (t *Tally) median() time.Duration { return stats.Quantile(t.Again, 0.5) }
+func (t *tally) median() time.Duration { return stats.Quantile(t.Again, 0.5) }
 
 // within returns how often service was back by then.
-func (t *Tally) within(d time.Duration) int {
+func (t *tally) within(d time.Duration) int {
 	n, _ := slices.BinarySearch(t.Again, d+1)
 	return n
 }
@@ -54,7 +54,7 @@ func (t *Tally) within(d time.Duration) int {
 func seconds(d time.Duration) string { return fmt.Sprintf("%.1f s", d.Seconds()) }
 
 // String returns it in a few words, for a table of single graphs.
-func (t *Tally) String() string {
+func (t *tally) String() string {
 	switch {
 	case t.Runs == 0:
 		return "not run"
@@ -74,7 +74,7 @@ func (t *Tally) String() string {
 }
 
 // tables returns the study's results in Markdown.
-func tables(s Study, done map[Run]Outcome, of int) string {
+func tables(s Study, done map[run]outcome, of int) string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "`reckon atlas %s`: %s of %s runs.\n\n", s.Flags(), human.Count(len(done)), human.Count(of))
 	byTheory(&b, done)
@@ -98,8 +98,8 @@ func tables(s Study, done map[Run]Outcome, of int) string {
 
 // byElectable writes a row for each number of members that could be elected, of the cells that have to
 // elect one.
-func byElectable(b *strings.Builder, nodes int, done map[Run]Outcome) {
-	tallies := make([][2]Tally, nodes)
+func byElectable(b *strings.Builder, nodes int, done map[run]outcome) {
+	tallies := make([][2]tally, nodes)
 	for r, o := range done {
 		if r.Graph.Prospect() != digraph.Elects {
 			continue
@@ -125,14 +125,14 @@ const patience = time.Hour
 
 // overdue repeats, for longer, the runs that had no service by their end although theory expects it, and returns a
 // sentence on how many recovered.
-func overdue(done map[Run]Outcome) string {
+func overdue(done map[run]outcome) string {
 	n, never, last := 0, 0, time.Duration(0)
 	for r, o := range done {
 		if o.Served >= 0 || r.Graph.Prospect() != digraph.Elects {
 			continue
 		}
 		n++
-		if o, err := (Cell{Graph: r.Graph, PreVote: r.PreVote}).simulate(r.Seed, patience); err != nil || o.Served < 0 {
+		if o, err := (cell{Graph: r.Graph, PreVote: r.PreVote}).simulate(r.Seed, patience); err != nil || o.Served < 0 {
 			never++
 		} else {
 			last = max(last, o.Served)
@@ -148,16 +148,16 @@ func overdue(done map[Run]Outcome) string {
 }
 
 // byTheory writes a row for each prospect, with pre-vote and without.
-func byTheory(b *strings.Builder, done map[Run]Outcome) {
+func byTheory(b *strings.Builder, done map[run]outcome) {
 	type kind struct {
 		prospect digraph.Prospect
 		preVote  bool
 	}
-	tallies, graphs := map[kind]*Tally{}, map[digraph.Prospect]map[digraph.Graph]bool{}
+	tallies, graphs := map[kind]*tally{}, map[digraph.Prospect]map[digraph.Graph]bool{}
 	for r, o := range done {
 		k := kind{r.Graph.Prospect(), r.PreVote}
 		if tallies[k] == nil {
-			tallies[k] = &Tally{}
+			tallies[k] = &tally{}
 		}
 		tallies[k].add(o)
 		if graphs[k.prospect] == nil {
@@ -187,7 +187,7 @@ func onOff(on bool) string {
 }
 
 // byGraph writes a row for each graph; those of which the same is to be said share one.
-func byGraph(b *strings.Builder, s Study, done map[Run]Outcome) {
+func byGraph(b *strings.Builder, s Study, done map[run]outcome) {
 	each := byCell(done)
 	var rows [][]string
 	for _, g := range s.Graphs() {
@@ -195,8 +195,8 @@ func byGraph(b *strings.Builder, s Study, done map[Run]Outcome) {
 		if k := known(g); k != nil {
 			text += " (" + k.Name + ")"
 		}
-		with := cmp.Or(each[Cell{Graph: g, PreVote: true}], &Tally{})
-		without := cmp.Or(each[Cell{Graph: g}], &Tally{})
+		with := cmp.Or(each[cell{Graph: g, PreVote: true}], &tally{})
+		without := cmp.Or(each[cell{Graph: g}], &tally{})
 		row := []string{text, g.Prospect().String(), with.String(), without.String()}
 		if last := len(rows) - 1; last >= 0 && slices.Equal(rows[last][1:], row[1:]) {
 			rows[last][0] += ", " + text
@@ -212,12 +212,12 @@ func byGraph(b *strings.Builder, s Study, done map[Run]Outcome) {
 }
 
 // byCell tallies the runs of each cell.
-func byCell(done map[Run]Outcome) map[Cell]*Tally {
-	all := map[Cell]*Tally{}
+func byCell(done map[run]outcome) map[cell]*tally {
+	all := map[cell]*tally{}
 	for r, o := range done {
-		c := Cell{Graph: r.Graph, PreVote: r.PreVote}
+		c := cell{Graph: r.Graph, PreVote: r.PreVote}
 		if all[c] == nil {
-			all[c] = &Tally{}
+			all[c] = &tally{}
 		}
 		all[c].add(o)
 	}

@@ -68,7 +68,7 @@ func setupsToConfirm(all []Point, floor time.Duration) (some []Setup) {
 			some = append(some, s)
 		}
 	}
-	if p, ok := Advise(all, floor); ok {
+	if p, ok := advise(all, floor); ok {
 		add(p.Setup)
 	}
 	for _, p := range all {

@@ -55,8 +55,8 @@ func (p Point) dominates(q Point) bool {
 	return a <= b && x <= y && (a < b || x < y)
 }
 
-// Front returns the Pareto front of the points, the shortest outage first.
-func Front(all []Point) (best []Point) {
+// front returns the Pareto front of the points, the shortest outage first.
+func front(all []Point) (best []Point) {
 	for _, p := range all {
 		if !slices.ContainsFunc(all, func(q Point) bool { return q.dominates(p) }) {
 			best = append(best, p)
@@ -75,14 +75,14 @@ func atOrAboveFloor(all []Point, floor time.Duration) []Point {
 	return slices.DeleteFunc(slices.Clone(all), func(p Point) bool { return p.Election < floor })
 }
 
-// Advise returns the setting with the shortest outage among those that never replaced a healthy leader and whose
+// advise returns the setting with the shortest outage among those that never replaced a healthy leader and whose
 // election timeout is at least floor. ok is false if there is none.
 //
 // It prefers pre-vote unless the outage without it is shorter by more than chance, because without pre-vote a
 // returning node forces an election.
-func Advise(all []Point, floor time.Duration) (best Point, ok bool) {
+func advise(all []Point, floor time.Duration) (best Point, ok bool) {
 	all = atOrAboveFloor(all, floor)
-	for _, p := range Front(all) {
+	for _, p := range front(all) {
 		if p.Changes == 0 {
 			best, ok = p, true
 			break
@@ -178,8 +178,8 @@ func markdownTable(rows [][]string) string {
 
 // tableRows returns a row for each point. confirmed has the results of real runs for some of the setups.
 func tableRows(all []Point, confirmed map[Setup]Point, floor time.Duration) (rows [][]string) {
-	front := Front(atOrAboveFloor(all, floor))
-	advised, ok := Advise(all, floor)
+	front := front(atOrAboveFloor(all, floor))
+	advised, ok := advise(all, floor)
 	for _, p := range all {
 		mid, low, high := p.Median()
 		rate, least, most := p.Daily()
@@ -229,7 +229,7 @@ func (o *Options) describeDisks() string {
 // advice says which flags to give etcd, what they gain, and what the advice assumes.
 // disks is what describeDisks returns.
 func advice(all []Point, floor time.Duration, disks string) string {
-	p, ok := Advise(all, floor)
+	p, ok := advise(all, floor)
 	if !ok {
 		return fmt.Sprintf("No setting can be advised: each replaced healthy leaders, or is shorter than ten round "+
 			"trips (%v). Try longer ones (--election-timeouts).\n", floor)

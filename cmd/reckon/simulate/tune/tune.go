@@ -153,7 +153,7 @@ func (t *tuner) simulate(ctx context.Context, trials []trial, shard matrix.Shard
 		if err != nil {
 			return err
 		}
-		best, ok := Advise(all, t.floor)
+		best, ok := advise(all, t.floor)
 		switch {
 		case len(t.untried) > 0 && (!ok || t.untried[0].Election < best.Election):
 			t.setups, t.untried = append(t.setups, t.untried[0]), t.untried[1:]

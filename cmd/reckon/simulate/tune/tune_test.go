@@ -28,16 +28,16 @@ func point(election time.Duration, preVote bool, outage float64, changes int) Po
 func TestAdvise(t *testing.T) {
 	fast, plain, voted, slow := point(100*time.Millisecond, true, 150, 40), point(300*time.Millisecond, false, 400, 0), point(300*time.Millisecond, true, 400, 0), point(time.Second, true, 1300, 0)
 	all := []Point{slow, plain, fast, voted}
-	if p, ok := Advise(all, 0); !ok || p.Setup != voted.Setup {
+	if p, ok := advise(all, 0); !ok || p.Setup != voted.Setup {
 		t.Errorf("%+v, %t", p.Setup, ok)
 	}
-	if front := Front(all); len(front) != 3 || front[0].Setup != fast.Setup {
+	if front := front(all); len(front) != 3 || front[0].Setup != fast.Setup {
 		t.Errorf("the front is %+v", front)
 	}
-	if p, ok := Advise([]Point{fast}, 0); ok {
+	if p, ok := advise([]Point{fast}, 0); ok {
 		t.Errorf("advises %+v, which replaces healthy leaders", p)
 	}
-	if p, ok := Advise(all, 500*time.Millisecond); !ok || p.Setup != slow.Setup {
+	if p, ok := advise(all, 500*time.Millisecond); !ok || p.Setup != slow.Setup {
 		t.Errorf("below ten round trips: %+v, %t", p.Setup, ok)
 	}
 	if text := markdownTable(tableRows(all, nil, 0)); strings.Count(text, "Pareto-optimal") != 3 ||

@@ -14,65 +14,65 @@ import (
 // This file says whether the simulator and real runs of one plan agree: measure by measure, by the median and the 90th
 // percentile of their distributions.
 //
-// A simulated quantile may be [MedianWithin] or [P90Within] from the real one. Differences below a heartbeat, half a
-// leader change or 1 % of all operations do not count. A quantile agrees or differs if the share [Certain] of 2,000
-// resamples says so. Otherwise, or with fewer than [LeastRuns] runs, it is undecided.
+// A simulated quantile may be [medianWithin] or [p90Within] from the real one. Differences below a heartbeat, half a
+// leader change or 1 % of all operations do not count. A quantile agrees or differs if the share [certain] of 2,000
+// resamples says so. Otherwise, or with fewer than [leastRuns] runs, it is undecided.
 
 // How far a simulated quantile may be from the real one, as a share of the real one.
 const (
-	MedianWithin = 0.25
-	P90Within    = 0.40
+	medianWithin = 0.25
+	p90Within    = 0.40
 )
 
-// Certain is the share of resamples that must say the same before a quantile agrees or differs.
-const Certain = 0.8
+// certain is the share of resamples that must say the same before a quantile agrees or differs.
+const certain = 0.8
 
-// LeastRuns is how many runs each side needs: with fewer, all of them are below the true 90th percentile
+// leastRuns is how many runs each side needs: with fewer, all of them are below the true 90th percentile
 // with a probability above 1 - Certain.
-const LeastRuns = 16
+const leastRuns = 16
 
-// An Agreement is what a comparison came to. The zero value is that nobody knows.
-type Agreement int
+// An agreement is what a comparison came to. The zero value is that nobody knows.
+type agreement int
 
 // The values of an Agreement, from the least to the worst when several are put together.
 const (
-	Undecided Agreement = iota
-	Agrees
-	Differs
+	undecided agreement = iota
+	agrees
+	differs
 )
 
-func (a Agreement) String() string { return [...]string{"undecided", "agrees", "differs"}[a] }
+func (a agreement) String() string { return [...]string{"undecided", "agrees", "differs"}[a] }
 
 // all returns what several come to together: one that differs is enough, and all must agree.
-func all(parts ...Agreement) Agreement {
+func all(parts ...agreement) agreement {
 	switch {
-	case slices.Contains(parts, Differs):
-		return Differs
-	case len(parts) == 0 || slices.Contains(parts, Undecided):
-		return Undecided
+	case slices.Contains(parts, differs):
+		return differs
+	case len(parts) == 0 || slices.Contains(parts, undecided):
+		return undecided
 	}
-	return Agrees
+	return agrees
 }
 
-// A Quantile is one quantile of both sides.
-type Quantile struct {
+// A quantile is one quantile of both sides.
+type quantile struct {
 	Simulated float64
 	Real      float64
 	Interval  stats.Interval // of the real one, with the probability Certain
 	Near      bool           // the two are within the tolerance, sure or not
-	Agreement Agreement
+	Agreement agreement
 	// Share of the resamples of both sides in which they were within the tolerance.
 	Share float64
 }
 
-// A Row is one measure of both sides. Infinite values are of runs that did not recover before the heal.
-type Row struct {
+// A row is one measure of both sides. Infinite values are of runs that did not recover before the heal.
+type row struct {
 	Name        string
 	Unit        string
 	Simulated   int // runs in which it was measured
 	Real        int
-	Median, P90 Quantile
-	Agreement   Agreement
+	Median, P90 quantile
+	Agreement   agreement
 }
 
 // quantity is a number of a run, and below which difference nobody cares.
@@ -125,10 +125,10 @@ func quantities(heartbeat float64) []quantity {
 	}
 }
 
-// Compare compares the two sides of a plan whose heartbeats are so many milliseconds apart. Runs that
+// compare compares the two sides of a plan whose heartbeats are so many milliseconds apart. Runs that
 // are no result must have been left out.
-func Compare(simulated, real []results.Summary, heartbeat float64) (rows []Row, together Agreement) {
-	var parts []Agreement
+func compare(simulated, real []results.Summary, heartbeat float64) (rows []row, together agreement) {
+	var parts []agreement
 	for _, q := range quantities(heartbeat) {
 		a, b := q.values(simulated), q.values(real)
 		if 2*len(a) < len(simulated) && 2*len(b) < len(real) || len(a)+len(b) == 0 {
@@ -152,11 +152,11 @@ func (q quantity) values(runs []results.Summary) (all []float64) {
 	return all
 }
 
-func (q quantity) compare(simulated, real []float64) Row {
-	r := Row{Name: q.name, Unit: q.unit, Simulated: len(simulated), Real: len(real)}
+func (q quantity) compare(simulated, real []float64) row {
+	r := row{Name: q.name, Unit: q.unit, Simulated: len(simulated), Real: len(real)}
 	rng := seed.Stream(1, q.name) // the same runs have the same result
-	r.Median = q.quantile(simulated, real, 0.5, MedianWithin, rng)
-	r.P90 = q.quantile(simulated, real, 0.9, P90Within, rng)
+	r.Median = q.quantile(simulated, real, 0.5, medianWithin, rng)
+	r.P90 = q.quantile(simulated, real, 0.9, p90Within, rng)
 	r.Agreement = all(r.Median.Agreement, r.P90.Agreement)
 	return r
 }
@@ -184,8 +184,8 @@ const resamples = 2000
 
 // quantile compares the quantile p. How much chance there is in it is found by drawing both sides again
 // from their own values (the bootstrap).
-func (q quantity) quantile(simulated, real []float64, p, tolerance float64, rng *rand.Rand) Quantile {
-	out := Quantile{Simulated: stats.QuantileSorted(simulated, p), Real: stats.QuantileSorted(real, p)}
+func (q quantity) quantile(simulated, real []float64, p, tolerance float64, rng *rand.Rand) quantile {
+	out := quantile{Simulated: stats.QuantileSorted(simulated, p), Real: stats.QuantileSorted(real, p)}
 	out.Interval = stats.Interval{Low: math.NaN(), High: math.NaN()}
 	if min(len(simulated), len(real)) == 0 {
 		return out
@@ -201,14 +201,14 @@ func (q quantity) quantile(simulated, real []float64, p, tolerance float64, rng 
 		}
 	}
 	slices.Sort(again)
-	out.Interval = stats.Interval{Low: stats.Quantile(again, (1-Certain)/2), High: stats.Quantile(again, (1+Certain)/2)}
+	out.Interval = stats.Interval{Low: stats.Quantile(again, (1-certain)/2), High: stats.Quantile(again, (1+certain)/2)}
 	out.Share = float64(near) / resamples
 	switch {
-	case min(len(simulated), len(real)) < LeastRuns:
-	case out.Share >= Certain:
-		out.Agreement = Agrees
-	case out.Share <= 1-Certain:
-		out.Agreement = Differs
+	case min(len(simulated), len(real)) < leastRuns:
+	case out.Share >= certain:
+		out.Agreement = agrees
+	case out.Share <= 1-certain:
+		out.Agreement = differs
 	}
 	return out
 }

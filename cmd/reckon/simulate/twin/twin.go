@@ -54,10 +54,10 @@ const maxRuns = 10_000
 
 func (o *Options) validate() error {
 	switch {
-	case o.runs < LeastRuns || o.runs > maxRuns:
-		return fmt.Errorf("--runs %d: must be from %d to %d", o.runs, LeastRuns, maxRuns)
+	case o.runs < leastRuns || o.runs > maxRuns:
+		return fmt.Errorf("--runs %d: must be from %d to %d", o.runs, leastRuns, maxRuns)
 	case o.repeats < 1 || o.repeats > maxRuns:
-		return fmt.Errorf("--repeats %d: must be from 1 to %d; with fewer than %d nothing is decided", o.repeats, maxRuns, LeastRuns)
+		return fmt.Errorf("--repeats %d: must be from 1 to %d; with fewer than %d nothing is decided", o.repeats, maxRuns, leastRuns)
 	case o.jobs < 1:
 		return fmt.Errorf("--jobs %d: must be at least 1", o.jobs)
 	}
@@ -167,30 +167,30 @@ func (o *Options) conclude(p *plan.Plan, simulated, measured []results.Summary, 
 	fmt.Printf("%s\n  real       %s\n  simulated  %s; a flush takes %v and a message waits %v for a CPU, "+
 		"as in the real runs before the fault\n\n",
 		p.Words, realTally, simulatedTally, m.Flush.Round(10*time.Microsecond), m.Wait.Round(10*time.Microsecond))
-	rows, together := Compare(simulated, measured, float64(p.Setting.ElectionTimeout.Milliseconds())/10)
+	rows, together := compare(simulated, measured, float64(p.Setting.ElectionTimeout.Milliseconds())/10)
 	printAgreement(os.Stdout, rows)
 	if err := o.writeTSV(rows); err != nil {
 		return cli.HarnessError(err)
 	}
 	fmt.Printf("\n%s: a median agrees within %.0f %% of the real one, a 90th percentile within %.0f %%\n",
-		together, 100*MedianWithin, 100*P90Within)
+		together, 100*medianWithin, 100*p90Within)
 	switch together {
-	case Agrees:
+	case agrees:
 		return nil
-	case Differs:
+	case differs:
 		return cli.ExitStatus(results.StatusInvalid.Exit())
 	}
-	if !slices.ContainsFunc(rows, func(r Row) bool { return !r.Median.Near || !r.P90.Near }) {
+	if !slices.ContainsFunc(rows, func(r row) bool { return !r.Median.Near || !r.P90.Near }) {
 		fmt.Print("all are within that, but chance could have it so: ")
 	}
-	fmt.Printf("more --repeats may decide it; at least %d real runs with a result are needed\n", LeastRuns)
+	fmt.Printf("more --repeats may decide it; at least %d real runs with a result are needed\n", leastRuns)
 	return cli.ExitStatus(results.StatusUnknown.Exit())
 }
 
 // writeTSV writes the rows to twin.tsv in the runs' directory.
-func (o *Options) writeTSV(rows []Row) error {
+func (o *Options) writeTSV(rows []row) error {
 	var b bytes.Buffer
-	Write(&b, rows)
+	write(&b, rows)
 	path := filepath.Join(o.Location, "twin.tsv")
 	return errors.Join(results.WriteFile(path, b.Bytes()), files.GiveToOwner(path, o.Location))
 }

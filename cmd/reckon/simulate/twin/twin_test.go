@@ -31,24 +31,24 @@ func TestCompare(t *testing.T) {
 	for _, tt := range []struct {
 		name            string
 		simulated, real []results.Summary
-		want            Agreement
+		want            agreement
 		row             string // the first that says so
 	}{
-		{"the same distribution", runs(200, 500, 500, 1), runs(20, 500, 500, 1), Agrees, "time to recover"},
-		{"a tenth slower", runs(200, 500, 500, 1), runs(20, 550, 550, 1), Agrees, "time to recover"},
-		{"twice as slow", runs(200, 500, 500, 1), runs(20, 1000, 1000, 1), Differs, "time to recover"},
-		{"twice as fast", runs(200, 1000, 1000, 1), runs(20, 500, 500, 1), Differs, "time to recover"},
-		{"too few runs", runs(200, 500, 500, 1), runs(LeastRuns-1, 500, 500, 1), Undecided, "time to recover"},
-		{"no runs", runs(200, 500, 500, 1), nil, Undecided, "time to recover"},
-		{"on the edge of the tolerance", runs(200, 500, 500, 1), runs(20, 650, 700, 1), Undecided, "time to recover"},
-		{"less than a heartbeat, both", runs(200, 1, 5, 0), runs(20, 20, 25, 0), Agrees, "time to recover"},
-		{"as often one new leader as two", slices.Concat(runs(100, 500, 500, 1), runs(100, 500, 500, 2)), slices.Concat(runs(11, 500, 500, 1), runs(9, 500, 500, 2)), Agrees, "time to recover"},
-		{"another leader more", runs(200, 500, 500, 1), runs(20, 500, 500, 2), Differs, "leader changes"},
-		{"both after the heal", runs(200, -1, 0, 1), runs(20, -1, 0, 1), Agrees, "time to recover"},
-		{"one after the heal", runs(200, 500, 500, 1), runs(20, -1, 0, 1), Differs, "time to recover"},
+		{"the same distribution", runs(200, 500, 500, 1), runs(20, 500, 500, 1), agrees, "time to recover"},
+		{"a tenth slower", runs(200, 500, 500, 1), runs(20, 550, 550, 1), agrees, "time to recover"},
+		{"twice as slow", runs(200, 500, 500, 1), runs(20, 1000, 1000, 1), differs, "time to recover"},
+		{"twice as fast", runs(200, 1000, 1000, 1), runs(20, 500, 500, 1), differs, "time to recover"},
+		{"too few runs", runs(200, 500, 500, 1), runs(leastRuns-1, 500, 500, 1), undecided, "time to recover"},
+		{"no runs", runs(200, 500, 500, 1), nil, undecided, "time to recover"},
+		{"on the edge of the tolerance", runs(200, 500, 500, 1), runs(20, 650, 700, 1), undecided, "time to recover"},
+		{"less than a heartbeat, both", runs(200, 1, 5, 0), runs(20, 20, 25, 0), agrees, "time to recover"},
+		{"as often one new leader as two", slices.Concat(runs(100, 500, 500, 1), runs(100, 500, 500, 2)), slices.Concat(runs(11, 500, 500, 1), runs(9, 500, 500, 2)), agrees, "time to recover"},
+		{"another leader more", runs(200, 500, 500, 1), runs(20, 500, 500, 2), differs, "leader changes"},
+		{"both after the heal", runs(200, -1, 0, 1), runs(20, -1, 0, 1), agrees, "time to recover"},
+		{"one after the heal", runs(200, 500, 500, 1), runs(20, -1, 0, 1), differs, "time to recover"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
-			rows, got := Compare(tt.simulated, tt.real, 50)
+			rows, got := compare(tt.simulated, tt.real, 50)
 			if got != tt.want {
 				t.Fatalf("%v, want %v: %+v", got, tt.want, rows)
 			}
@@ -72,7 +72,7 @@ func TestPrint(t *testing.T) {
 	}
 	var first string
 	for range 2 {
-		rows, _ := Compare(runs(200, 1000, 0, 1), real, 50)
+		rows, _ := compare(runs(200, 1000, 0, 1), real, 50)
 		var b strings.Builder
 		printAgreement(&b, rows)
 		if first == "" {
@@ -100,8 +100,8 @@ func TestNoOutage(t *testing.T) {
 		}
 		return all
 	}
-	for changes, want := range []Agreement{Agrees, Differs} {
-		rows, _ := Compare(still(80, changes), still(400, changes), 50)
+	for changes, want := range []agreement{agrees, differs} {
+		rows, _ := compare(still(80, changes), still(400, changes), 50)
 		if r := rows[0]; r.Name != "time to recover" || r.Agreement != want {
 			t.Errorf("waits of 80 and of 400 ms, %d changes of leader: %+v, want %v", changes, r, want)
 		}
@@ -111,19 +111,19 @@ func TestNoOutage(t *testing.T) {
 // The table for programs has a line a quantile, with as many columns as it names, and says apart whether two
 // quantiles are near, and whether that is sure.
 func TestWrite(t *testing.T) {
-	rows, _ := Compare(runs(200, 500, 500, 1), runs(20, 650, 700, 1), 50)
+	rows, _ := compare(runs(200, 500, 500, 1), runs(20, 650, 700, 1), 50)
 	var b strings.Builder
-	Write(&b, rows)
+	write(&b, rows)
 	lines := strings.Split(strings.TrimSpace(b.String()), "\n")
 	if len(lines) != 1+2*len(rows) {
 		t.Fatalf("%d lines of %d rows", len(lines), len(rows))
 	}
 	for _, l := range lines {
-		if strings.Count(l, "\t") != strings.Count(Columns, "\t") {
-			t.Errorf("other columns than %q: %q", Columns, l)
+		if strings.Count(l, "\t") != strings.Count(columns, "\t") {
+			t.Errorf("other columns than %q: %q", columns, l)
 		}
 	}
-	if r := rows[0]; !r.Median.Near || r.Median.Agreement != Undecided || !strings.Contains(lines[1], "\ttrue\t") {
+	if r := rows[0]; !r.Median.Near || r.Median.Agreement != undecided || !strings.Contains(lines[1], "\ttrue\t") {
 		t.Errorf("a quarter apart: %+v, %s", r.Median, lines[1])
 	}
 }

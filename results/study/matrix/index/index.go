@@ -237,8 +237,8 @@ type Attempt struct {
 	Found string `json:"found,omitempty"`
 }
 
-// Statuses returns all verdicts, the worst first.
-func Statuses() []results.Status {
+// statuses returns all verdicts, the worst first.
+func statuses() []results.Status {
 	return []results.Status{results.StatusInvalid, results.StatusHarness, results.StatusUnknown, results.StatusValid}
 }
 
@@ -379,7 +379,7 @@ func (x *Index) Troubles() (all []*Cell) {
 			all = append(all, c)
 		}
 	}
-	worst := Statuses()
+	worst := statuses()
 	slices.SortStableFunc(all, func(a, b *Cell) int {
 		return slices.Index(worst, a.Verdict()) - slices.Index(worst, b.Verdict())
 	})

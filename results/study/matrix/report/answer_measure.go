@@ -41,7 +41,7 @@ func (m Measure) isSame(other Measure) bool {
 const (
 	atLeastMark = "≥"
 	gapMark     = "*"
-	PartialMark = "§" // only some clients had it
+	partialMark = "§" // only some clients had it
 )
 
 // wholeRunMark marks the value of a whole run without a fault, in the column of a phase.
@@ -145,7 +145,7 @@ func (v value) isUneventful() bool {
 
 func (m Measure) format(v value) string {
 	if v.isPartial {
-		return m.formatNumber(v) + PartialMark
+		return m.formatNumber(v) + partialMark
 	}
 	return m.formatNumber(v)
 }
@@ -170,7 +170,7 @@ func (m Measure) Describe(c *index.Cell) string {
 	if v := m.valueOf(c); v.isGap {
 		return c.Findings().NoOutage() + " (gap " + m.Format(v.number) + ")"
 	}
-	return strings.Replace(m.Text(c), PartialMark, " for some clients", 1)
+	return strings.Replace(m.Text(c), partialMark, " for some clients", 1)
 }
 
 // Summarize returns the entry of the runs of a row or a configuration.

@@ -106,7 +106,7 @@ func TestOutagesOfSomeClientsAreMarked(t *testing.T) {
 		if got != want {
 			t.Errorf("longest outage and downtime: got %q, want %q", got, want)
 		}
-		if got := table.Legend(1, true); strings.Contains(got, PartialMark) != strings.Contains(want, PartialMark) {
+		if got := table.Legend(1, true); strings.Contains(got, partialMark) != strings.Contains(want, partialMark) {
 			t.Errorf("%q has the legend %q, want one of its marks only", want, got)
 		}
 	}

@@ -280,7 +280,7 @@ func MarkLegends(shown []string) (sentences []string) {
 	for _, legend := range []string{
 		atLeastMark + " marks an outage that had not ended when the load did.",
 		gapMark + " marks the longest gap of a run without a certain outage.", measure.OmissionLegend,
-		PartialMark + " marks an outage of only some of the clients.",
+		partialMark + " marks an outage of only some of the clients.",
 		uncertainMark + " marks a downtime that unclear gaps may make longer.",
 		wholeRunMark + " marks the value of the whole run, which had no fault.",
 	} {

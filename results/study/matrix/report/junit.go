@@ -14,10 +14,10 @@ import (
 	"github.com/reckon-bench/reckon/results/study/matrix/index"
 )
 
-// JUnit returns junit.xml. An invalid cell is a failure. A harness or unknown verdict is an error,
+// jUnit returns junit.xml. An invalid cell is a failure. A harness or unknown verdict is an error,
 // because it must not pass, and so is a cell that was to run and did not: CI services do not report
 // a skipped test as a problem. Properties have the numbers of a run, by the names of matrix.csv.
-func JUnit(x *index.Index) ([]byte, error) { return newSuite(x).Marshal() }
+func jUnit(x *index.Index) ([]byte, error) { return newSuite(x).Marshal() }
 
 // newSuite returns a test case for each cell, in order, and then one for the baseline's gate.
 func newSuite(x *index.Index) JUnitSuite {

@@ -66,12 +66,12 @@ type suites struct {
 	Suites []suite `xml:"testsuite"`
 }
 
-// JUnitSeconds writes so many seconds as the format has them.
-func JUnitSeconds(s float64) string { return strconv.FormatFloat(s, 'f', -1, 64) }
+// jUnitSeconds writes so many seconds as the format has them.
+func jUnitSeconds(s float64) string { return strconv.FormatFloat(s, 'f', -1, 64) }
 
 // Marshal returns the file.
 func (s JUnitSuite) Marshal() ([]byte, error) {
-	t := tallies{Name: s.Name, Tests: len(s.Cases), Time: JUnitSeconds(s.Took)}
+	t := tallies{Name: s.Name, Tests: len(s.Cases), Time: jUnitSeconds(s.Took)}
 	for _, c := range s.Cases {
 		switch {
 		case c.Failure != nil:

@@ -15,7 +15,7 @@ type File struct {
 // Files returns all renderings. Those for people show the table.
 func Files(t *Table) []File {
 	return []File{
-		{index.CSVFile, CSV}, {index.JUnitFile, JUnit},
+		{index.CSVFile, CSV}, {index.JUnitFile, jUnit},
 		{index.SummaryFile, func(x *index.Index) ([]byte, error) { return markdownWith(x, t), nil }},
 		{index.PageFile, func(x *index.Index) ([]byte, error) { return pageWith(x, t) }},
 	}

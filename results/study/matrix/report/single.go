@@ -17,7 +17,7 @@ func SingleJUnit(s results.Summary, started time.Time) ([]byte, error) {
 	add := func(name string, v check.Verdict, why string) {
 		t := JUnitCase{Class: "reckon." + strings.Join(s.Words, "."), Name: name, Took: "0"}
 		if name == "run" {
-			t.Took = JUnitSeconds(u.Took)
+			t.Took = jUnitSeconds(u.Took)
 			t.Output = &JUnitOutput{Text: history.Printable(withWarnings(s.Answer, s.Findings))}
 		}
 		said := &JUnitTrouble{Message: history.Printable(why), Type: v.String(), Text: history.Printable(why)}

@@ -18,7 +18,7 @@ func TestJUnitHasTheWarnings(t *testing.T) {
 			s := results.Summary{Verdict: verdict, Answer: "A headline.", Findings: results.Findings{Doubts: doubts}}
 			c := index.Cells([]*matrix.Cell{{Name: "c"}})[0]
 			c.State, c.Outcome = index.Finished, index.Judge(c, s)
-			ofMatrix, err := JUnit(&index.Index{Cells: []*index.Cell{c}})
+			ofMatrix, err := jUnit(&index.Index{Cells: []*index.Cell{c}})
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -78,7 +78,7 @@ func (n *Node) verifyClock() {
 	if n.clockCheck.peerEpoch > 0 {
 		began = n.clockCheck.peerEpoch
 	}
-	stampAt := func(mono time.Duration) Stamp { return StampOf(uint64(int64(began) + mono.Milliseconds())) }
+	stampAt := func(mono time.Duration) Stamp { return stampOf(uint64(int64(began) + mono.Milliseconds())) }
 	tolerance := 2 * n.cfg.MaxOffset // both the clocks and the estimate may be off
 	ahead := n.clock.Last() > stampAt(n.now.Mono+tolerance)
 	var behind []timedWrite
@@ -109,7 +109,7 @@ func (n *Node) verifyClock() {
 		n.rewindClock(stampAt)
 	}
 	n.restampForward(behind, stampAt)
-	if stampAt(n.now.Mono) > StampOf(n.wall+uint64(tolerance.Milliseconds())) {
+	if stampAt(n.now.Mono) > stampOf(n.wall+uint64(tolerance.Milliseconds())) {
 		n.clock.Restore(stampAt(n.now.Mono)) // so that this machine's clock is known to be wrong
 	}
 	n.clockCheck = clockCheck{verified: true, started: n.clockCheck.started}
@@ -177,7 +177,7 @@ func (n *Node) rewindClock(at func(time.Duration) Stamp) {
 		n.seq++
 		e.Mod = n.seq
 		n.pending[e.Key] = &e
-		n.write(RecordAgain(old, &e), func() {
+		n.write(recordAgain(old, &e), func() {
 			n.noteReplaced(old)
 			n.data.Drop(old)
 			n.apply(&e)
@@ -185,7 +185,7 @@ func (n *Node) rewindClock(at func(time.Duration) Stamp) {
 	}
 	oldLast, retry := n.clock.Last(), clockCheck{started: began, first: n.clockCheck.first, writes: n.clockCheck.writes}
 	n.resetClock(newest)
-	n.enqueue(RecordClock(newest), queuedRecord{failed: []func(error){func(error) { // the disk is full: it is tried again
+	n.enqueue(recordClock(newest), queuedRecord{failed: []func(error){func(error) { // the disk is full: it is tried again
 		n.clock.Restore(oldLast)
 		n.clockCheck = retry
 	}}})
@@ -193,6 +193,6 @@ func (n *Node) rewindClock(at func(time.Duration) Stamp) {
 
 // resetClock restarts the clock from the stamp.
 func (n *Node) resetClock(last Stamp) {
-	n.clock = NewClock(last, n.cfg.MaxOffset)
+	n.clock = newClock(last, n.cfg.MaxOffset)
 	n.ceiling, n.column, n.newestTombstone = 0, 0, min(n.newestTombstone, last)
 }

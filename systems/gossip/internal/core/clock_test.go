@@ -56,7 +56,7 @@ func TestClockOfAMemberThatStartsAlone(t *testing.T) {
 			w.crash(alone) // its log has the stamps that were put right
 			w.restart(alone, false)
 			w.settled(t)
-			if got := alone.node.clock.Last(); got > StampOf(w.time(other).Wall+1000) {
+			if got := alone.node.clock.Last(); got > stampOf(w.time(other).Wall+1000) {
 				t.Errorf("clock off by %d ms, started again %v: after a restart it is at %v", off, again, got)
 			}
 		}
@@ -128,7 +128,7 @@ func TestClockBehind(t *testing.T) {
 		if c.asked > 0 {
 			asked = n.now.Mono - c.asked
 		}
-		n.compareClocks(w.hosts[1].node.ID(), StampOf(uint64(int64(n.now.Wall)+c.off)), asked)
+		n.compareClocks(w.hosts[1].node.ID(), stampOf(uint64(int64(n.now.Wall)+c.off)), asked)
 		if notes := strings.Join(n.takeEffects().Notes, ""); !strings.Contains(notes, c.noted) || c.noted == "" && notes != "" {
 			t.Errorf("asked %v ago, off by %d ms: noted %q, want %q", c.asked, c.off, notes, c.noted)
 		}

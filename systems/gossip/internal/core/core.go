@@ -91,7 +91,7 @@ var (
 	ErrDisk      = errors.New("write to disk failed")
 	ErrNoMember  = errors.New("no such other member")
 	ErrNobody    = errors.New("no member that is alone in a cluster of this name answers at that address")
-	ErrNoPeer    = errors.New("no member of a cluster of this name answers; want its peer address, not its client address")
+	errNoPeer    = errors.New("no member of a cluster of this name answers; want its peer address, not its client address")
 	// ErrUnknown: the write is on this member's disk and spreads, but too few others confirmed it
 	// in time.
 	ErrUnknown = errors.New("written here, but not confirmed by enough members in time")
@@ -106,8 +106,8 @@ type Node struct {
 	wall    uint64 // what this machine's own clock shows
 	out     Effects
 
-	clock    *Clock
-	clocks   Clocks // the other members'
+	clock    *clock
+	clocks   clocks // the other members'
 	clockOff bool   // this machine's clock is too far from theirs
 	data     *Map
 	seq      int64 // newest sequence number that was given out
@@ -122,8 +122,8 @@ type Node struct {
 	joining joining
 	invited []invitation
 	probes  []probe // the oldest first
-	start   Start   // this one
-	starts  []Start // all, this one last
+	start   start   // this one
+	starts  []start // all, this one last
 	members map[uint64]*Member
 	roster  *roster // derived from members; nil: they have changed
 
@@ -135,7 +135,7 @@ type Node struct {
 	responses    map[responseKey]*response // those that others began
 	expectedDiff float64                   // usual size of a difference
 	forceFull    bool                      // an exchange found a wrong difference: the next compares all ids
-	seen         SeenStarts                // how far each member's disk is known to reach; see recordDiskPosition
+	seen         seenStarts                // how far each member's disk is known to reach; see recordDiskPosition
 	Counters     Counters
 	nextRound    time.Duration
 
@@ -170,9 +170,9 @@ func New(cfg Config, rng *rand.Rand) (*Node, error) {
 		members:   map[uint64]*Member{},
 		sessions:  map[uint64]*session{},
 		responses: map[responseKey]*response{},
-		seen:      NewStart(),
-		clock:     NewClock(0, cfg.MaxOffset),
-		clocks:    Clocks{Most: cfg.MaxOffset},
+		seen:      newStart(),
+		clock:     newClock(0, cfg.MaxOffset),
+		clocks:    clocks{Most: cfg.MaxOffset},
 	}
 	index, err := recon.New(cfg.Method, n.cluster, cfg.Symbols)
 	if err != nil {
@@ -199,7 +199,7 @@ func (n *Node) Start(t Time) Effects {
 	if n.joining.active {
 		n.retire(n.members[n.joining.old]) // the crash may have come between the two records of rejoin
 	}
-	n.start = Start{ID: n.rng.Uint64() | 1, N: 1, Seq: n.seq}
+	n.start = start{ID: n.rng.Uint64() | 1, N: 1, Seq: n.seq}
 	if len(n.starts) > 0 {
 		n.start.N = n.starts[len(n.starts)-1].N + 1
 	}
@@ -225,12 +225,12 @@ func (n *Node) Start(t Time) Effects {
 const catchUpTimeouts = 2
 
 // writeBoot writes a record of this start. Until it is durable, the start is not announced.
-func (n *Node) writeBoot() { n.write(RecordBoot(n.start), func() { n.started = true }) }
+func (n *Node) writeBoot() { n.write(recordBoot(n.start), func() { n.started = true }) }
 
 // createIdentity gives the member its first identity.
 func (n *Node) createIdentity() {
 	for i, m := range n.cfg.Initial {
-		m.ID, m.Index, m.Rev = InitialID(n.cfg.Cluster, m.Name), uint8(i+1), 1
+		m.ID, m.Index, m.Rev = initialID(n.cfg.Cluster, m.Name), uint8(i+1), 1
 		n.members[m.ID] = &m
 		n.roster = nil
 		if m.Name == n.cfg.Self.Name {

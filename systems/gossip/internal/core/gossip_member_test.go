@@ -14,8 +14,8 @@ func TestTableIsReadAsWritten(t *testing.T) {
 	}
 	told := all[0]
 	told.HeardAt, told.Failed, told.SuspectAt, told.Ahead = 1, 2, 3, 4 // which stay here
-	r := codec.NewReader(AppendMembers(nil, []*Member{&told, &all[1]}))
-	if got := ReadMembers(r); r.End() != nil || !reflect.DeepEqual(got, all) {
+	r := codec.NewReader(appendMembers(nil, []*Member{&told, &all[1]}))
+	if got := readMembers(r); r.End() != nil || !reflect.DeepEqual(got, all) {
 		t.Errorf("read %v, want %v", got, all)
 	}
 }

@@ -25,14 +25,14 @@ func TestAgreed(t *testing.T) {
 		"behind two of three":                   {own: hour, others: []uint64{2 * hour, 3 * hour, 4 * hour}, want: 2 * hour},
 		"a clock in the middle, of four clocks": {own: 2 * hour, others: []uint64{hour, 3 * hour, 4 * hour}, want: 2 * hour},
 	} {
-		clocks := Clocks{Most: 500 * time.Millisecond}
+		clocks := clocks{Most: 500 * time.Millisecond}
 		for i, at := range c.others {
 			clocks.Heard(uint64(i), at, time.Second, time.Second) // when the monotonic clock shows one
 		}
 		clocks.Heard(99, 77*hour, 0, time.Second) // too slow an answer
 		clocks.Heard(98, 88*hour, time.Second, time.Second)
 		clocks.Forget(98)
-		got, off := clocks.Agreed(c.own+1000, 2*time.Second, StampOf(c.last))
+		got, off := clocks.Agreed(c.own+1000, 2*time.Second, stampOf(c.last))
 		if got != c.want+1000 || off != time.Duration(int64(c.own-c.want))*time.Millisecond && got != c.own+1000 {
 			t.Errorf("%s: %d, ahead by %v, want %d", name, got, off, c.want+1000)
 		}

@@ -11,7 +11,7 @@ import (
 // before the wall clock.
 func TestRises(t *testing.T) {
 	rng := rand.New(rand.NewPCG(1, 1))
-	c := NewClock(0, 500*time.Millisecond)
+	c := newClock(0, 500*time.Millisecond)
 	wall, last := uint64(1_000_000), Stamp(0)
 	for range 100_000 {
 		switch rng.IntN(4) {
@@ -20,15 +20,15 @@ func TestRises(t *testing.T) {
 		case 1:
 			wall -= min(rng.Uint64N(1000), wall) / 100 // it may go back
 		case 2:
-			s := StampOf(wall + rng.Uint64N(1000))
+			s := stampOf(wall + rng.Uint64N(1000))
 			if err := c.Observe(s, wall); err == nil {
 				last = max(last, s)
-			} else if !errors.Is(err, ErrAhead) || s <= StampOf(wall+500) {
+			} else if !errors.Is(err, errAhead) || s <= stampOf(wall+500) {
 				t.Fatalf("observe %v at %d: %v", s, wall, err)
 			}
 		}
 		s := c.Next(wall)
-		if s <= last || s < StampOf(wall) {
+		if s <= last || s < stampOf(wall) {
 			t.Fatalf("issued %v after %v at %d ms", s, last, wall)
 		}
 		last = s
@@ -37,20 +37,20 @@ func TestRises(t *testing.T) {
 
 // TestAhead: a clock that is far off moves nobody else's.
 func TestAhead(t *testing.T) {
-	c := NewClock(0, 500*time.Millisecond)
-	if err := c.Observe(StampOf(1501), 1000); !errors.Is(err, ErrAhead) || c.Last() != 0 {
+	c := newClock(0, 500*time.Millisecond)
+	if err := c.Observe(stampOf(1501), 1000); !errors.Is(err, errAhead) || c.Last() != 0 {
 		t.Errorf("501 ms ahead: %v, and the clock is at %v", err, c.Last())
 	}
-	if err := c.Observe(StampOf(1500), 1000); err != nil || c.Next(1000) != StampOf(1500)+1 {
+	if err := c.Observe(stampOf(1500), 1000); err != nil || c.Next(1000) != stampOf(1500)+1 {
 		t.Errorf("500 ms ahead: %v, and the clock is at %v", err, c.Last())
 	}
 }
 
 // TestRestart: a clock that is restored issues nothing twice though the wall clock went back.
 func TestRestart(t *testing.T) {
-	c := NewClock(0, time.Second)
+	c := newClock(0, time.Second)
 	before := c.Next(5000)
-	if after := NewClock(before, time.Second).Next(10); after <= before {
+	if after := newClock(before, time.Second).Next(10); after <= before {
 		t.Errorf("issued %v, and after a restart %v", before, after)
 	}
 }
@@ -58,7 +58,7 @@ func TestRestart(t *testing.T) {
 // TestManyInAMillisecond: one millisecond has more than one stamp, and more than 65,536 spill into
 // the next.
 func TestManyInAMillisecond(t *testing.T) {
-	c := NewClock(0, time.Second)
+	c := newClock(0, time.Second)
 	seen := map[Stamp]bool{}
 	for range 70_000 {
 		seen[c.Next(7)] = true

@@ -115,7 +115,7 @@ func (n *Node) completeJoin(s *session) {
 	n.joining.active, n.joined = false, true
 	n.horizon = s.horizon
 	n.clock.Restore(s.horizon)
-	n.write(RecordHorizon(s.horizon), nil)
+	n.write(recordHorizon(s.horizon), nil)
 	n.writeIdentity()
 	n.data.Collect(n.horizon)
 	n.recordExchange(s.peer, s.theirs)
@@ -142,7 +142,7 @@ func (n *Node) nameConflict() string {
 // onRefused handles the refusal of a request.
 func (n *Node) onRefused(from *Member, sender uint64, r *codec.Reader) error {
 	reason := r.Byte()
-	list := ReadMembers(r)
+	list := readMembers(r)
 	if err := r.End(); err != nil {
 		return err
 	}
@@ -260,7 +260,7 @@ func (n *Node) markLeft() {
 func (n *Node) announceLeave() {
 	others := n.others()
 	for _, m := range others {
-		n.send(m.Addr, AppendMembers(n.header(msgBye), n.currentRoster().all))
+		n.send(m.Addr, appendMembers(n.header(msgBye), n.currentRoster().all))
 	}
 	n.byes++
 	switch {
@@ -276,7 +276,7 @@ func (n *Node) announceLeave() {
 
 // onBye handles the sender's departure.
 func (n *Node) onBye(r *codec.Reader) error {
-	list := ReadMembers(r)
+	list := readMembers(r)
 	if err := r.End(); err != nil {
 		return err
 	}
@@ -294,7 +294,7 @@ type probe struct {
 }
 
 // Join leaves whatever cluster the member is in, and joins that of the first address to answer, with all its entries.
-// Until then it changes nothing. The ticket is answered when joining begins, or with ErrNoPeer. Ready says when the
+// Until then it changes nothing. The ticket is answered when joining begins, or with errNoPeer. Ready says when the
 // member has joined.
 func (n *Node) Join(t Time, ticket uint64, addrs ...string) Effects {
 	n.setTime(t)
@@ -318,11 +318,11 @@ func (n *Node) sharesClusterWith(m *Member) bool {
 // sendProbes fails the joins that nobody answered in time, and repeats the other probes.
 func (n *Node) sendProbes() {
 	for len(n.probes) > 0 && n.now.Mono >= n.probes[0].until {
-		n.out.Answers = append(n.out.Answers, Answer{Ticket: n.probes[0].ticket, Err: ErrNoPeer})
+		n.out.Answers = append(n.out.Answers, Answer{Ticket: n.probes[0].ticket, Err: errNoPeer})
 		n.endProbes(n.probes[0].ticket)
 	}
 	for _, p := range n.probes {
-		n.send(p.addr, appendPush(n.headerFrom(0, msgPush), p.id, Group{}, nil))
+		n.send(p.addr, appendPush(n.headerFrom(0, msgPush), p.id, group{}, nil))
 	}
 }
 

@@ -108,7 +108,7 @@ func TestJoinFromAnOldSnapshot(t *testing.T) {
 	identity := h.node.recordIdentity()
 	h.disk = [][]byte{identity}
 	for r := range h.node.Snapshot() {
-		if r[0] != RecordKindClock && r[0] != RecordKindIdentity {
+		if r[0] != recordKindClock && r[0] != recordKindIdentity {
 			h.disk = append(h.disk, r)
 		}
 	}

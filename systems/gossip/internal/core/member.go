@@ -29,8 +29,8 @@ type Member struct {
 	Ahead     time.Duration // by which its clock is ahead, where that is too much
 }
 
-// AppendMembers appends a table of members.
-func AppendMembers(b []byte, all []*Member) []byte {
+// appendMembers appends a table of members.
+func appendMembers(b []byte, all []*Member) []byte {
 	b = codec.AppendUint(b, uint64(len(all)))
 	for _, m := range all {
 		b = codec.AppendUint64(b, m.ID)
@@ -48,8 +48,8 @@ func AppendMembers(b []byte, all []*Member) []byte {
 // minMemberBytes is the size of the shortest encoding of a member.
 const minMemberBytes = 15
 
-// ReadMembers reads what AppendAll wrote.
-func ReadMembers(r *codec.Reader) (list []Member) {
+// readMembers reads what AppendAll wrote.
+func readMembers(r *codec.Reader) (list []Member) {
 	for range r.Count(minMemberBytes) {
 		m := Member{
 			ID: r.Uint64(), Rev: r.Uint(), Index: uint8(r.Uint()), Forgotten: r.Bool(), Renewed: r.Bool(),
@@ -60,14 +60,14 @@ func ReadMembers(r *codec.Reader) (list []Member) {
 	return list
 }
 
-// InitialID returns the id of a member of a cluster's first list: all of them must know it before
+// initialID returns the id of a member of a cluster's first list: all of them must know it before
 // they meet.
-func InitialID(cluster, name string) uint64 {
+func initialID(cluster, name string) uint64 {
 	return siphash.Hash(0x676f73736970, 2, fmt.Appendf(nil, "%d %s %s", len(cluster), cluster, name)) | 1
 }
 
-// MembersDigest returns a digest of a set of members, by their ids.
-func MembersDigest(ids []uint64) (digest uint64) {
+// membersDigest returns a digest of a set of members, by their ids.
+func membersDigest(ids []uint64) (digest uint64) {
 	for _, id := range ids {
 		digest ^= id * 0x9e3779b97f4a7c15
 	}

@@ -336,7 +336,7 @@ func TestForeignCluster(t *testing.T) {
 	}
 	n.Start(w.time(w.hosts[0]))
 	h := w.hosts[0]
-	if _, err := h.node.Message(w.time(h), n.header(msgHello)); !errors.Is(err, ErrForeign) || h.node.Counters.Foreign != 1 {
+	if _, err := h.node.Message(w.time(h), n.header(msgHello)); !errors.Is(err, errForeign) || h.node.Counters.Foreign != 1 {
 		t.Errorf("%v, %d counted", err, h.node.Counters.Foreign)
 	}
 }
@@ -373,7 +373,7 @@ func b2(b []byte) byte {
 // FuzzLoad: a record that is none is an error.
 func FuzzLoad(f *testing.F) {
 	f.Add([]byte("e"))
-	f.Add(RecordCeiling(7))
+	f.Add(recordCeiling(7))
 	f.Fuzz(func(t *testing.T, b []byte) {
 		n, err := New(Config{Symbols: 16}, nil)
 		if err != nil {

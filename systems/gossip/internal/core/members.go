@@ -45,7 +45,7 @@ func (n *Node) currentRoster() *roster {
 			r.others = append(r.others, m)
 		}
 	}
-	r.digest = siphash.Hash(n.cluster, 4, AppendMembers(nil, r.all))
+	r.digest = siphash.Hash(n.cluster, 4, appendMembers(nil, r.all))
 	n.roster = r
 	return r
 }

@@ -41,18 +41,18 @@ func (n *Node) headerFrom(sender uint64, kind byte) []byte {
 
 // refuse answers an address with the reason why it is refused, and the list of members.
 func (n *Node) refuse(addr string, why byte) {
-	n.send(addr, AppendMembers(append(n.header(msgRefused), why), n.currentRoster().all))
+	n.send(addr, appendMembers(append(n.header(msgRefused), why), n.currentRoster().all))
 }
 
-// ErrForeign means that a message came from a member of another cluster.
-var ErrForeign = errors.New("message of another cluster")
+// errForeign means that a message came from a member of another cluster.
+var errForeign = errors.New("message of another cluster")
 
 // Message handles a received message. The error is for the log, and means that the message changed nothing.
 func (n *Node) Message(t Time, b []byte) (Effects, error) {
 	n.setTime(t)
 	err := n.message(b)
 	switch {
-	case errors.Is(err, ErrForeign):
+	case errors.Is(err, errForeign):
 		n.Counters.Foreign++
 	case err != nil:
 		n.Counters.Malformed++
@@ -67,7 +67,7 @@ func (n *Node) message(b []byte) error {
 		return err
 	}
 	if cluster != n.cluster {
-		return ErrForeign
+		return errForeign
 	}
 	if kind == msgStored && n.onProbeConfirmed(sender, *r) {
 		return nil

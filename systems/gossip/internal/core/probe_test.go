@@ -49,8 +49,8 @@ func TestAJoinThatNobodyAnswersChangesNothing(t *testing.T) {
 				t.Fatalf("step %d: got %v, id %x, %d members; want nil, %x, %d", i, err, h.node.id, live, id, nodes)
 			}
 		}
-		if !errors.Is(o.err, ErrNoPeer) {
-			t.Errorf("got %v, want %v", o.err, ErrNoPeer)
+		if !errors.Is(o.err, errNoPeer) {
+			t.Errorf("got %v, want %v", o.err, errNoPeer)
 		}
 	}
 }

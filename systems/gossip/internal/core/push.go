@@ -21,7 +21,7 @@ type pusher struct {
 // relay holds the new entries of one push, and the members that were sent them on their way here.
 type relay struct {
 	entries []*Entry
-	reached Group
+	reached group
 }
 
 // unconfirmedWrite is a write that waits for copies.
@@ -85,7 +85,7 @@ func (n *Node) flushPushes() {
 		return
 	}
 	if len(n.fresh) > 0 {
-		n.pushTo(0, n.pickPushTargets(Group{}), Group{}, n.fresh)
+		n.pushTo(0, n.pickPushTargets(group{}), group{}, n.fresh)
 	}
 	for _, r := range n.relays {
 		n.pushTo(0, n.pickPushTargets(r.reached), r.reached, r.entries)
@@ -94,7 +94,7 @@ func (n *Node) flushPushes() {
 }
 
 // pickPushTargets picks up to Fanout random members that have not been sent the push.
-func (n *Node) pickPushTargets(reached Group) (candidates []*Member) {
+func (n *Node) pickPushTargets(reached group) (candidates []*Member) {
 	for _, m := range n.others() {
 		if !reached.Has(m) {
 			candidates = append(candidates, m)
@@ -105,7 +105,7 @@ func (n *Node) pickPushTargets(reached Group) (candidates []*Member) {
 
 // pushTo sends entries to the members, in as many messages as needed. Each message names the members that have been
 // sent the push: those in reached, this one and the recipients.
-func (n *Node) pushTo(id uint64, to []*Member, reached Group, entries []*Entry) {
+func (n *Node) pushTo(id uint64, to []*Member, reached group, entries []*Entry) {
 	if len(to) == 0 {
 		return
 	}
@@ -145,7 +145,7 @@ func (n *Node) sendWaiting(id uint64, w *waitingPush) {
 			to = append(to, m)
 		}
 	}
-	n.pushTo(id, to, Group{}, w.entries)
+	n.pushTo(id, to, group{}, w.entries)
 }
 
 // giveUpPushes drops all pending pushes and leaves them to anti-entropy. Writes that wait for copies get ErrUnknown.
@@ -187,7 +187,7 @@ func (n *Node) sortedWaiting() (ids []uint64) {
 
 // onPush takes entries in, passes new ones on, and confirms them once they are durable.
 func (n *Node) onPush(from *Member, r *codec.Reader) error {
-	id, reached, entries := r.Uint(), Group{r.Uint64(), r.Uint64()}, ReadEntries(r)
+	id, reached, entries := r.Uint(), group{r.Uint64(), r.Uint64()}, readEntries(r)
 	if err := r.End(); err != nil {
 		return err
 	}
@@ -225,9 +225,9 @@ func (n *Node) onPush(from *Member, r *codec.Reader) error {
 }
 
 // appendPush appends what onPush reads.
-func appendPush(b []byte, id uint64, reached Group, entries []*Entry) []byte {
+func appendPush(b []byte, id uint64, reached group, entries []*Entry) []byte {
 	b = codec.AppendUint64(codec.AppendUint64(codec.AppendUint(b, id), reached[0]), reached[1])
-	return AppendEntries(b, entries)
+	return appendEntries(b, entries)
 }
 
 // onStored counts a confirmation.

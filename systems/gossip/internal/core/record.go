@@ -7,7 +7,7 @@ import (
 )
 
 func (n *Node) recordIdentity() []byte {
-	b := codec.AppendUint64([]byte{RecordKindIdentity}, n.id)
+	b := codec.AppendUint64([]byte{recordKindIdentity}, n.id)
 	b = codec.AppendBool(append(b, n.index), n.joined)
 	return codec.AppendUint64(codec.AppendBool(b, n.joining.foreign), n.joining.old)
 }
@@ -32,7 +32,7 @@ func (n *Node) writeMembers(apply func(), failed func(error)) {
 	if failed != nil {
 		q.failed = append(q.failed, failed)
 	}
-	n.enqueue(AppendMembers([]byte{RecordKindMembers}, n.currentRoster().all), q)
+	n.enqueue(appendMembers([]byte{recordKindMembers}, n.currentRoster().all), q)
 }
 
 // Load takes in one record from the disk, before Start.
@@ -42,30 +42,30 @@ func (n *Node) Load(record []byte) error {
 	}
 	r := codec.NewReader(record)
 	switch kind := r.Byte(); kind {
-	case RecordKindEntry:
-		if e := ReadRecordEntry(r); r.End() == nil {
+	case recordKindEntry:
+		if e := readRecordEntry(r); r.End() == nil {
 			n.loadEntry(e)
 		}
-	case RecordKindDrop:
-		if e := ReadEntry(r); r.End() == nil {
+	case recordKindDrop:
+		if e := readEntry(r); r.End() == nil {
 			n.loadDrop(e)
 		}
-	case RecordKindAgain:
-		if old, e := ReadEntry(r), ReadRecordEntry(r); r.End() == nil {
+	case recordKindAgain:
+		if old, e := readEntry(r), readRecordEntry(r); r.End() == nil {
 			n.loadDrop(old)
 			n.loadEntry(e)
 		}
-	case RecordKindClock:
+	case recordKindClock:
 		n.resetClock(Stamp(r.Uint64()))
-	case RecordKindHorizon:
+	case recordKindHorizon:
 		n.horizon = Stamp(r.Uint64()) // the last counts: a member that joins takes over its cluster's
 		n.clock.Restore(n.horizon)
-	case RecordKindCeiling:
+	case recordKindCeiling:
 		n.ceiling = max(n.ceiling, Stamp(r.Uint64()))
-	case RecordKindSeq:
+	case recordKindSeq:
 		n.seq = max(n.seq, int64(r.Uint()))
 		n.applied = n.seq
-	case RecordKindIdentity:
+	case recordKindIdentity:
 		n.id, n.index, n.joined = r.Uint64(), r.Byte(), r.Bool()
 		since := n.booted
 		if n.joining.active { // as in rejoin
@@ -73,17 +73,17 @@ func (n *Node) Load(record []byte) error {
 		}
 		n.joining = joining{active: !n.joined, via: n.cfg.Join, since: since, busy: map[uint64]bool{}, durable: true}
 		n.joining.foreign, n.joining.old = r.Bool(), r.Uint64()
-	case RecordKindMembers:
-		for _, m := range ReadMembers(r) {
+	case recordKindMembers:
+		for _, m := range readMembers(r) {
 			n.members[m.ID] = &m
 		}
 		n.roster = nil
-	case RecordKindBoot:
-		n.starts = append(n.starts, ReadStart(r))
+	case recordKindBoot:
+		n.starts = append(n.starts, readStart(r))
 		n.booted = max(n.clock.Last(), n.ceiling) + 1 // as it was then: all that the disk held is before this record
-	case RecordKindSeen:
+	case recordKindSeen:
 		id := r.Uint64()
-		if at := ReadStart(r); id != n.id {
+		if at := readStart(r); id != n.id {
 			n.seen.Load(id, at)
 		}
 	default:
@@ -125,13 +125,13 @@ func (n *Node) Snapshot() func(yield func(record []byte) bool) {
 	if n.joining.active {
 		since = n.joining.since
 	}
-	head := [][]byte{RecordSeq(n.seq), RecordClock(max(since, 1) - 1)}
+	head := [][]byte{recordSeq(n.seq), recordClock(max(since, 1) - 1)}
 	for _, s := range n.starts[max(0, len(n.starts)-startsKept):] {
-		head = append(head, RecordBoot(s))
+		head = append(head, recordBoot(s))
 	}
-	head = append(head, n.recordIdentity(), AppendMembers([]byte{RecordKindMembers}, n.currentRoster().all))
-	head = append(head, RecordCeiling(n.ceiling), RecordHorizon(n.horizon))
-	n.seen.All(func(id uint64, at Start) { head = append(head, RecordSeen(id, at)) })
+	head = append(head, n.recordIdentity(), appendMembers([]byte{recordKindMembers}, n.currentRoster().all))
+	head = append(head, recordCeiling(n.ceiling), recordHorizon(n.horizon))
+	n.seen.All(func(id uint64, at start) { head = append(head, recordSeen(id, at)) })
 	data := n.data.Snapshot()
 	return func(yield func([]byte) bool) {
 		for _, b := range head {
@@ -139,6 +139,6 @@ func (n *Node) Snapshot() func(yield func(record []byte) bool) {
 				return
 			}
 		}
-		data.Ascend("", func(e *Entry) bool { return yield(RecordEntry(e)) })
+		data.Ascend("", func(e *Entry) bool { return yield(recordEntry(e)) })
 	}
 }

@@ -156,7 +156,7 @@ func (n *Node) evictOldestResponse() {
 // The horizon depends on each member's disk as it was when that member sent its row. So a horizon is adopted only from
 // a greeting that carries the known positions of all disks. Any member that knows a horizon can then tell another that
 // its disk has been rolled back, before that one adopts the horizon.
-func (n *Node) recordDiskPosition(id uint64, at Start) {
+func (n *Node) recordDiskPosition(id uint64, at start) {
 	if id != n.id {
 		n.seen.See(id, at)
 	}
@@ -171,16 +171,16 @@ func (n *Node) recordDiskPositions(g greeting) {
 }
 
 // diskPositions returns the known positions of a member's disk. The member may be this one.
-func (n *Node) diskPositions(id uint64) []Start {
+func (n *Node) diskPositions(id uint64) []start {
 	if id == n.id {
-		return []Start{n.ownDiskPosition()}
+		return []start{n.ownDiskPosition()}
 	}
 	return n.seen.Of(id)
 }
 
 // lostDisk reports whether another member has seen more of this one than its disk holds.
-func (n *Node) lostDisk(seen []Start) bool {
-	return n.cfg.Defect != TrustOldDisk && n.cfg.Defect != ForgetLog && Lost(n.starts, n.durableSeq(), seen)
+func (n *Node) lostDisk(seen []start) bool {
+	return n.cfg.Defect != TrustOldDisk && n.cfg.Defect != ForgetLog && lost(n.starts, n.durableSeq(), seen)
 }
 
 // onQuery answers a question of the search.
@@ -229,10 +229,10 @@ func (n *Node) onAnswer(from *Member, r *codec.Reader) error {
 // them are durable.
 func (n *Node) onSwap(from *Member, r *codec.Reader) error {
 	id, round := r.Uint64(), r.Uint()
-	want, entries, last := r.IDs(), ReadEntries(r), r.Bool()
-	var theirs StabilityView
+	want, entries, last := r.IDs(), readEntries(r), r.Bool()
+	var theirs stabilityView
 	if last {
-		theirs = ReadStability(r)
+		theirs = readStability(r)
 	}
 	if err := r.End(); err != nil {
 		return err
@@ -253,7 +253,7 @@ func (n *Node) onSwap(from *Member, r *codec.Reader) error {
 	served, found := n.lookUpEntries(from.ID, resp, want)
 	b := codec.AppendUint64(n.header(msgSwapped), id)
 	b = codec.AppendUint(codec.AppendUint(b, round), uint64(served))
-	b = AppendEntries(b, found)
+	b = appendEntries(b, found)
 	finish := func() {
 		if resp.broken {
 			return // without an answer the other gives up, too
@@ -296,7 +296,7 @@ func (n *Node) lookUpEntries(peer uint64, resp *response, want []uint64) (served
 // onDone notes that the roots were equal, and the other member's row.
 func (n *Node) onDone(from *Member, r *codec.Reader) error {
 	id := r.Uint64()
-	theirs := ReadStability(r)
+	theirs := readStability(r)
 	if err := r.End(); err != nil {
 		return err
 	}

@@ -31,9 +31,9 @@ type session struct {
 
 	finder   recon.Finder
 	root     Root          // of this member when the search began
-	mine     StabilityView // likewise
+	mine     stabilityView // likewise
 	peerRoot Root
-	theirs   StabilityView
+	theirs   stabilityView
 	horizon  Stamp // the other's
 	floor    Stamp // this member's, when it greeted: see accept
 
@@ -96,12 +96,12 @@ func (n *Node) appendGreeting(b []byte, to uint64, members, disks bool) []byte {
 	if members {
 		all = n.currentRoster().all
 	}
-	b = AppendStarts(codec.AppendBool(b, disks), ids, n.diskPositions)
-	clock := max(n.clock.Last(), StampOf(n.now.Wall))
+	b = appendStarts(codec.AppendBool(b, disks), ids, n.diskPositions)
+	clock := max(n.clock.Last(), stampOf(n.now.Wall))
 	wall := n.now.Wall
 	switch {
 	case n.clockCheck.verified:
-	case clock > StampOf(n.wall+uint64(n.cfg.MaxOffset.Milliseconds())):
+	case clock > stampOf(n.wall+uint64(n.cfg.MaxOffset.Milliseconds())):
 		wall = 0 // it is known to be wrong
 	default:
 		wall = min(n.wall, clock.Milliseconds()) // this machine's own: others are not to hear theirs again
@@ -110,13 +110,13 @@ func (n *Node) appendGreeting(b []byte, to uint64, members, disks bool) []byte {
 	b = codec.AppendBool(b, n.clockCheck.verified)
 	b = codec.AppendUint64(b, uint64(n.horizon))
 	b = codec.AppendUint64(b, n.currentRoster().digest)
-	b = AppendMembers(b, all)
+	b = appendMembers(b, all)
 	return n.data.Root().Append(b)
 }
 
 // ownDiskPosition returns how far this member's own disk reaches.
-func (n *Node) ownDiskPosition() Start {
-	return Start{ID: n.start.ID, N: n.start.N, Seq: n.durableSeq()}
+func (n *Node) ownDiskPosition() start {
+	return start{ID: n.start.ID, N: n.start.N, Seq: n.durableSeq()}
 }
 
 // durableSeq returns a sequence number that the member will not fall below again.
@@ -124,7 +124,7 @@ func (n *Node) durableSeq() int64 { return max(n.applied, n.start.Seq) }
 
 type greeting struct {
 	disks   bool               // seen has all live members
-	seen    map[uint64][]Start // by member
+	seen    map[uint64][]start // by member
 	clock   Stamp
 	ahead   uint64 // by how many milliseconds the clock is ahead of the time that the sender goes by
 	sure    bool   // the sender has verified that time
@@ -136,9 +136,9 @@ type greeting struct {
 
 func readGreeting(r *codec.Reader) greeting {
 	return greeting{
-		disks: r.Bool(), seen: ReadStarts(r),
+		disks: r.Bool(), seen: readStarts(r),
 		clock: Stamp(r.Uint64()), ahead: r.Uint(), sure: r.Bool(), horizon: Stamp(r.Uint64()),
-		digest: r.Uint64(), members: ReadMembers(r), root: ReadRoot(r),
+		digest: r.Uint64(), members: readMembers(r), root: readRoot(r),
 	}
 }
 
@@ -146,7 +146,7 @@ func readGreeting(r *codec.Reader) greeting {
 func (n *Node) onBack(from *Member, r *codec.Reader) error {
 	s := n.sessions[r.Uint64()]
 	g := readGreeting(r)
-	theirs := ReadStability(r)
+	theirs := readStability(r)
 	equal := r.Bool()
 	answer := r.Bytes()
 	if err := r.End(); err != nil {
@@ -241,7 +241,7 @@ func (n *Node) dropOrRestamp(e *Entry) {
 		n.joining.restamp = append(n.joining.restamp, e)
 		return
 	}
-	n.write(RecordDrop(e), func() { n.data.Drop(e) })
+	n.write(recordDrop(e), func() { n.data.Drop(e) })
 }
 
 // swap sends the next batch of entries that the peer lacks, and asks for the next batch that this member lacks.
@@ -253,7 +253,7 @@ func (n *Node) swap(s *session) {
 	b := codec.AppendUint64(n.header(msgSwap), s.id)
 	b = codec.AppendUint(b, s.round)
 	b = codec.AppendIDs(b, want)
-	b = AppendEntries(b, give)
+	b = appendEntries(b, give)
 	last := len(s.extra) == 0 && s.round > 0
 	b = codec.AppendBool(b, last)
 	if last {
@@ -266,7 +266,7 @@ func (n *Node) swap(s *session) {
 func (n *Node) onSwapped(from *Member, r *codec.Reader) error {
 	s := n.sessions[r.Uint64()]
 	round, served := r.Uint(), r.Uint()
-	entries := ReadEntries(r)
+	entries := readEntries(r)
 	if err := r.End(); err != nil {
 		return err
 	}

@@ -6,26 +6,26 @@ import (
 
 // claims holds the state that determines when tombstones can be collected; see stability_matrix.go.
 type claims struct {
-	row             StabilityRow
+	row             stabilityRow
 	column          Stamp                    // this member's own, durable
 	ceiling         Stamp                    // the largest column on disk
 	newestTombstone Stamp                    // the newest tombstone
 	barrier         Stamp                    // this member's
-	rows            map[uint64]StabilityView // as the others reported them
+	rows            map[uint64]stabilityView // as the others reported them
 	horizon         Stamp
 }
 
-func (s *claims) init() { s.row, s.rows, s.barrier = StabilityRow{}, map[uint64]StabilityView{}, 0 }
+func (s *claims) init() { s.row, s.rows, s.barrier = stabilityRow{}, map[uint64]stabilityView{}, 0 }
 
 // ownView returns this member's view of itself, to be sent to others. Without tombstones it has only its own column: a
 // horizon that covers a tombstone rests on rows that were sent after the member had it.
-func (n *Node) ownView() StabilityView {
-	r := StabilityRow{}
+func (n *Node) ownView() stabilityView {
+	r := stabilityRow{}
 	if n.data.Tombstones() > 0 {
 		maps.Copy(r, n.row)
 	}
 	r[n.id] = n.ownColumn()
-	return StabilityView{Row: r, Barrier: n.barrier, Forgotten: n.forgottenOnDisk, At: n.ownDiskPosition()}
+	return stabilityView{Row: r, Barrier: n.barrier, Forgotten: n.forgottenOnDisk, At: n.ownDiskPosition()}
 }
 
 // ownColumn returns this member's column: durable, and below every own write that is not in the map
@@ -41,7 +41,7 @@ func (n *Node) ownColumn() Stamp {
 	return c
 }
 
-func (n *Node) forgottenDigest() uint64 { return MembersDigest(n.forgottenIDs()) }
+func (n *Node) forgottenDigest() uint64 { return membersDigest(n.forgottenIDs()) }
 
 // advanceColumn advances the member's own column. That costs a disk write, so it does so only while a tombstone or a
 // barrier is waiting for it.
@@ -51,7 +51,7 @@ func (n *Node) advanceColumn() {
 		return
 	}
 	to := n.clock.Read(n.now.Wall)
-	n.write(RecordCeiling(to), func() {
+	n.write(recordCeiling(to), func() {
 		n.column = max(n.column, to)
 		n.ceiling = n.column
 		n.advanceHorizon()
@@ -59,7 +59,7 @@ func (n *Node) advanceColumn() {
 }
 
 // recordExchange records a complete exchange with a member whose view was v.
-func (n *Node) recordExchange(peer uint64, v StabilityView) {
+func (n *Node) recordExchange(peer uint64, v stabilityView) {
 	if m := n.members[peer]; m == nil || m.Forgotten || !n.joined {
 		return
 	}
@@ -72,7 +72,7 @@ func (n *Node) recordExchange(peer uint64, v StabilityView) {
 }
 
 // recordPeerView records what a member reported about itself.
-func (n *Node) recordPeerView(peer uint64, v StabilityView) {
+func (n *Node) recordPeerView(peer uint64, v stabilityView) {
 	if m := n.members[peer]; m == nil || m.Forgotten {
 		return
 	}
@@ -87,12 +87,12 @@ func (n *Node) advanceHorizon() {
 		return
 	}
 	if n.cfg.Defect == FixedGrace {
-		n.adoptHorizon(StampOf(max(n.now.Wall, fixedGraceMillis) - fixedGraceMillis))
+		n.adoptHorizon(stampOf(max(n.now.Wall, fixedGraceMillis) - fixedGraceMillis))
 		return
 	}
 	views := maps.Clone(n.rows)
 	views[n.id] = n.ownView()
-	n.adoptHorizon(StabilityHorizon(n.id, n.liveIDs(), views))
+	n.adoptHorizon(stabilityHorizon(n.id, n.liveIDs(), views))
 }
 
 // adoptHorizon raises the horizon and drops the tombstones that it covers.
@@ -100,8 +100,8 @@ func (n *Node) adoptHorizon(h Stamp) {
 	if h <= n.horizon || n.cfg.Defect == NeverCollect {
 		return
 	}
-	n.seen.Save(func(id uint64, at Start) { n.write(RecordSeen(id, at), nil) }) // first: the horizon rests on it
+	n.seen.Save(func(id uint64, at start) { n.write(recordSeen(id, at), nil) }) // first: the horizon rests on it
 	n.horizon = h
 	n.Counters.Collected += uint64(len(n.data.Collect(h)))
-	n.write(RecordHorizon(h), nil)
+	n.write(recordHorizon(h), nil)
 }

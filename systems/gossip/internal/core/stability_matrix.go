@@ -24,22 +24,22 @@ import (
 // one accepted nothing from the forgotten member. A row covers state, not only origins: column o at
 // stamp T says that the member has merged all that o held when its clock showed T.
 
-// StabilityRow is a stamp for each origin.
-type StabilityRow map[uint64]Stamp
+// stabilityRow is a stamp for each origin.
+type stabilityRow map[uint64]Stamp
 
 // Raise has the row's column be the stamp, unless it is larger.
-func (r StabilityRow) Raise(origin uint64, stamp Stamp) { r[origin] = max(r[origin], stamp) }
+func (r stabilityRow) Raise(origin uint64, stamp Stamp) { r[origin] = max(r[origin], stamp) }
 
-// StabilityView is what a member reports about itself.
-type StabilityView struct {
-	Row       StabilityRow
+// stabilityView is what a member reports about itself.
+type stabilityView struct {
+	Row       stabilityRow
 	Barrier   Stamp
 	Forgotten uint64 // a digest of the members that it has forgotten
-	At        Start  // how far its disk reached
+	At        start  // how far its disk reached
 }
 
 // After returns the view, which came after the old one: neither rows nor barriers fall.
-func (v StabilityView) After(old StabilityView) StabilityView {
+func (v stabilityView) After(old stabilityView) stabilityView {
 	v.Row, v.Barrier = maps.Clone(v.Row), max(v.Barrier, old.Barrier)
 	for o, stamp := range old.Row {
 		v.Row.Raise(o, stamp)
@@ -47,9 +47,9 @@ func (v StabilityView) After(old StabilityView) StabilityView {
 	return v
 }
 
-// StabilityHorizon returns the least column of all live members, 0 where some view is missing or some member was
+// stabilityHorizon returns the least column of all live members, 0 where some view is missing or some member was
 // just forgotten. self is who asks.
-func StabilityHorizon(self uint64, live []uint64, views map[uint64]StabilityView) Stamp {
+func stabilityHorizon(self uint64, live []uint64, views map[uint64]stabilityView) Stamp {
 	least := Stamp(1<<64 - 1)
 	for _, m := range live {
 		v, known := views[m]
@@ -67,10 +67,10 @@ func StabilityHorizon(self uint64, live []uint64, views map[uint64]StabilityView
 }
 
 // Append appends the view, with the columns of the members in order.
-func (v StabilityView) Append(b []byte, order []uint64) []byte {
+func (v stabilityView) Append(b []byte, order []uint64) []byte {
 	b = codec.AppendUint64(b, uint64(v.Barrier))
 	b = codec.AppendUint64(b, v.Forgotten)
-	b = AppendStart(b, v.At)
+	b = appendStart(b, v.At)
 	var at []uint64
 	for _, o := range order {
 		if v.Row[o] > 0 {
@@ -84,9 +84,9 @@ func (v StabilityView) Append(b []byte, order []uint64) []byte {
 	return b
 }
 
-// ReadStability reads what Append wrote.
-func ReadStability(r *codec.Reader) StabilityView {
-	v := StabilityView{Row: StabilityRow{}, Barrier: Stamp(r.Uint64()), Forgotten: r.Uint64(), At: ReadStart(r)}
+// readStability reads what Append wrote.
+func readStability(r *codec.Reader) stabilityView {
+	v := stabilityView{Row: stabilityRow{}, Barrier: Stamp(r.Uint64()), Forgotten: r.Uint64(), At: readStart(r)}
 	for range r.Count(16) {
 		o := r.Uint64()
 		v.Row[o] = Stamp(r.Uint64())

@@ -11,45 +11,45 @@ import (
 // This file tells whether a member's disk is an older copy, or lost something: other members remember how far it
 // reached in each start of the member's process.
 
-// Start is one start of a member's process, and a sequence number that it reached.
-type Start struct {
+// start is one start of a member's process, and a sequence number that it reached.
+type start struct {
 	ID  uint64 // random; 0: no start
 	N   uint64 // how many starts there were, this one included
 	Seq int64
 }
 
-// AppendStart appends the start's encoding.
-func AppendStart(to []byte, s Start) []byte {
+// appendStart appends the start's encoding.
+func appendStart(to []byte, s start) []byte {
 	return codec.AppendUint(codec.AppendUint(codec.AppendUint64(to, s.ID), s.N), uint64(s.Seq))
 }
 
-// ReadStart reads what Append wrote.
-func ReadStart(r *codec.Reader) Start { return Start{r.Uint64(), r.Uint(), int64(r.Uint())} }
+// readStart reads what Append wrote.
+func readStart(r *codec.Reader) start { return start{r.Uint64(), r.Uint(), int64(r.Uint())} }
 
 // maxStartsKept is how many starts of a member are remembered.
 const maxStartsKept = 6
 
-// SeenStarts holds the known starts of other members, by their ids. Earlier starts are kept, because they reveal a member
+// seenStarts holds the known starts of other members, by their ids. Earlier starts are kept, because they reveal a member
 // that has restarted from an older copy of its disk.
-type SeenStarts struct {
-	byMember map[uint64][]Start
+type seenStarts struct {
+	byMember map[uint64][]start
 	unsaved  map[uint64]bool // members of whom there is news that is not on disk
 }
 
-// NewStart returns what is known at first: nothing.
-func NewStart() SeenStarts { return SeenStarts{map[uint64][]Start{}, map[uint64]bool{}} }
+// newStart returns what is known at first: nothing.
+func newStart() seenStarts { return seenStarts{map[uint64][]start{}, map[uint64]bool{}} }
 
 // See notes how far a member's disk reached.
-func (s *SeenStarts) See(id uint64, at Start) {
+func (s *seenStarts) See(id uint64, at start) {
 	if at.ID == 0 {
 		return
 	}
 	all := s.byMember[id]
-	i := slices.IndexFunc(all, func(o Start) bool { return o.ID == at.ID })
+	i := slices.IndexFunc(all, func(o start) bool { return o.ID == at.ID })
 	switch {
 	case i < 0:
 		all = append(all, at)
-		slices.SortFunc(all, func(a, b Start) int { return cmp.Or(cmp.Compare(a.N, b.N), cmp.Compare(a.ID, b.ID)) })
+		slices.SortFunc(all, func(a, b start) int { return cmp.Or(cmp.Compare(a.N, b.N), cmp.Compare(a.ID, b.ID)) })
 		all = all[max(0, len(all)-maxStartsKept):]
 	case at.Seq > all[i].Seq:
 		all[i].Seq = at.Seq
@@ -61,16 +61,16 @@ func (s *SeenStarts) See(id uint64, at Start) {
 }
 
 // Load notes what was on disk.
-func (s *SeenStarts) Load(id uint64, at Start) {
+func (s *seenStarts) Load(id uint64, at start) {
 	s.See(id, at)
 	delete(s.unsaved, id)
 }
 
 // Of returns the starts that were seen of a member.
-func (s *SeenStarts) Of(id uint64) []Start { return s.byMember[id] }
+func (s *seenStarts) Of(id uint64) []start { return s.byMember[id] }
 
 // All calls do with all that is known.
-func (s *SeenStarts) All(do func(id uint64, at Start)) {
+func (s *seenStarts) All(do func(id uint64, at start)) {
 	for _, id := range slices.Sorted(maps.Keys(s.byMember)) {
 		for _, at := range s.byMember[id] {
 			do(id, at)
@@ -79,7 +79,7 @@ func (s *SeenStarts) All(do func(id uint64, at Start)) {
 }
 
 // Save calls do with what is not on disk yet, and counts it as saved.
-func (s *SeenStarts) Save(do func(id uint64, at Start)) {
+func (s *seenStarts) Save(do func(id uint64, at start)) {
 	for _, id := range slices.Sorted(maps.Keys(s.unsaved)) {
 		for _, at := range s.byMember[id] {
 			do(id, at)
@@ -88,14 +88,14 @@ func (s *SeenStarts) Save(do func(id uint64, at Start)) {
 	clear(s.unsaved)
 }
 
-// AppendStarts appends, for each member, the starts that of returns.
-func AppendStarts(b []byte, ids []uint64, of func(id uint64) []Start) []byte {
+// appendStarts appends, for each member, the starts that of returns.
+func appendStarts(b []byte, ids []uint64, of func(id uint64) []start) []byte {
 	b = codec.AppendUint(b, uint64(len(ids)))
 	for _, id := range ids {
 		all := of(id)
 		b = codec.AppendUint(codec.AppendUint64(b, id), uint64(len(all)))
 		for _, at := range all {
-			b = AppendStart(b, at)
+			b = appendStart(b, at)
 		}
 	}
 	return b
@@ -107,25 +107,25 @@ const (
 	minStartBytes  = 10
 )
 
-// ReadStarts reads what AppendAll wrote.
-func ReadStarts(r *codec.Reader) map[uint64][]Start {
-	seen := map[uint64][]Start{}
+// readStarts reads what AppendAll wrote.
+func readStarts(r *codec.Reader) map[uint64][]start {
+	seen := map[uint64][]start{}
 	for range r.Count(minStartsBytes) {
 		id := r.Uint64()
 		for range r.Count(minStartBytes) {
-			seen[id] = append(seen[id], ReadStart(r))
+			seen[id] = append(seen[id], readStart(r))
 		}
 	}
 	return seen
 }
 
-// Lost reports whether others have seen more of a member than its disk holds. own lists the starts on that disk, and
+// lost reports whether others have seen more of a member than its disk holds. own lists the starts on that disk, and
 // seq is the sequence number that the last one reached.
-func Lost(own []Start, seq int64, seen []Start) bool {
-	return slices.ContainsFunc(seen, func(at Start) bool { return at.ID != 0 && !diskCovers(own, seq, at) })
+func lost(own []start, seq int64, seen []start) bool {
+	return slices.ContainsFunc(seen, func(at start) bool { return at.ID != 0 && !diskCovers(own, seq, at) })
 }
 
-func diskCovers(own []Start, seq int64, seen Start) bool {
+func diskCovers(own []start, seq int64, seen start) bool {
 	for i, at := range own {
 		if at.ID != seen.ID {
 			continue

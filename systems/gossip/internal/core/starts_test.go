@@ -8,48 +8,48 @@ import (
 )
 
 func TestLost(t *testing.T) {
-	own := []Start{{ID: 12, N: 2, Seq: 10}, {ID: 13, N: 3, Seq: 20}}
+	own := []start{{ID: 12, N: 2, Seq: 10}, {ID: 13, N: 3, Seq: 20}}
 	for name, c := range map[string]struct {
-		seen []Start
+		seen []start
 		want bool
 	}{
 		"nothing":                       {nil, false},
-		"as far as it is":               {[]Start{{13, 3, 25}}, false},
-		"further":                       {[]Start{{13, 3, 26}}, true},
-		"an earlier start":              {[]Start{{12, 2, 20}}, false},
-		"further in an earlier start":   {[]Start{{12, 2, 21}}, true},
-		"a start that it forgot":        {[]Start{{11, 1, 99}}, false},
-		"a start that its disk lacks":   {[]Start{{13, 3, 25}, {14, 4, 1}}, true},
-		"a start of another disk":       {[]Start{{77, 2, 1}}, true},
-		"a member that told of nothing": {[]Start{{}}, false},
+		"as far as it is":               {[]start{{13, 3, 25}}, false},
+		"further":                       {[]start{{13, 3, 26}}, true},
+		"an earlier start":              {[]start{{12, 2, 20}}, false},
+		"further in an earlier start":   {[]start{{12, 2, 21}}, true},
+		"a start that it forgot":        {[]start{{11, 1, 99}}, false},
+		"a start that its disk lacks":   {[]start{{13, 3, 25}, {14, 4, 1}}, true},
+		"a start of another disk":       {[]start{{77, 2, 1}}, true},
+		"a member that told of nothing": {[]start{{}}, false},
 	} {
-		if got := Lost(own, 25, c.seen); got != c.want {
+		if got := lost(own, 25, c.seen); got != c.want {
 			t.Errorf("%s: lost %v, want %v", name, got, c.want)
 		}
 	}
 }
 
 func TestSeenKeepsTheFurthestOfTheLastStarts(t *testing.T) {
-	s := NewStart()
+	s := newStart()
 	for n := uint64(1); n <= maxStartsKept+2; n++ {
-		s.See(1, Start{n, n, 10})
+		s.See(1, start{n, n, 10})
 	}
-	s.See(1, Start{5, 5, 7})
-	s.See(1, Start{5, 5, 12})
-	s.Load(2, Start{9, 1, 1})
+	s.See(1, start{5, 5, 7})
+	s.See(1, start{5, 5, 12})
+	s.Load(2, start{9, 1, 1})
 	var saved []uint64
-	s.Save(func(id uint64, at Start) { saved = append(saved, id) })
+	s.Save(func(id uint64, at start) { saved = append(saved, id) })
 	if want := []uint64{1, 1, 1, 1, 1, 1}; !reflect.DeepEqual(saved, want) {
 		t.Errorf("saved %v, want %v", saved, want)
 	}
-	s.Save(func(uint64, Start) { t.Error("saved twice") })
-	if got := s.Of(1); len(got) != maxStartsKept || got[0].ID != 3 || got[2] != (Start{5, 5, 12}) {
+	s.Save(func(uint64, start) { t.Error("saved twice") })
+	if got := s.Of(1); len(got) != maxStartsKept || got[0].ID != 3 || got[2] != (start{5, 5, 12}) {
 		t.Errorf("got %v", got)
 	}
-	b := AppendStarts(nil, []uint64{1, 2, 3}, s.Of)
+	b := appendStarts(nil, []uint64{1, 2, 3}, s.Of)
 	r := codec.NewReader(b)
-	got := ReadStarts(r)
-	if want := map[uint64][]Start{1: s.Of(1), 2: s.Of(2)}; r.End() != nil || !reflect.DeepEqual(got, want) {
+	got := readStarts(r)
+	if want := map[uint64][]start{1: s.Of(1), 2: s.Of(2)}; r.End() != nil || !reflect.DeepEqual(got, want) {
 		t.Errorf("read %v, want %v", got, want)
 	}
 }

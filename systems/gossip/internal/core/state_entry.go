@@ -74,8 +74,8 @@ func (e *Entry) Append(b []byte) []byte {
 	return codec.AppendString(b, e.Value)
 }
 
-// ReadEntry reads what Append wrote.
-func ReadEntry(r *codec.Reader) *Entry {
+// readEntry reads what Append wrote.
+func readEntry(r *codec.Reader) *Entry {
 	e := &Entry{Time: Stamp(r.Uint64()), Origin: r.Uint64()}
 	version := r.Uint()
 	e.Version, e.Deleted = int64(version>>1), version&1 == 1
@@ -86,8 +86,8 @@ func ReadEntry(r *codec.Reader) *Entry {
 	return e
 }
 
-// AppendEntries appends the encoding of several entries.
-func AppendEntries(b []byte, entries []*Entry) []byte {
+// appendEntries appends the encoding of several entries.
+func appendEntries(b []byte, entries []*Entry) []byte {
 	b = codec.AppendUint(b, uint64(len(entries)))
 	for _, e := range entries {
 		b = e.Append(b)
@@ -98,10 +98,10 @@ func AppendEntries(b []byte, entries []*Entry) []byte {
 // minEntryBytes is a lower bound on the size of an encoded entry.
 const minEntryBytes = 19
 
-// ReadEntries reads what AppendAll wrote.
-func ReadEntries(r *codec.Reader) (entries []*Entry) {
+// readEntries reads what AppendAll wrote.
+func readEntries(r *codec.Reader) (entries []*Entry) {
 	for range r.Count(minEntryBytes) {
-		entries = append(entries, ReadEntry(r))
+		entries = append(entries, readEntry(r))
 	}
 	return entries
 }

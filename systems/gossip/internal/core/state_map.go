@@ -35,8 +35,8 @@ func (r Root) Append(b []byte) []byte {
 	return codec.AppendUint(codec.AppendUint64(codec.AppendUint64(b, r.Hi), r.Lo), r.Count)
 }
 
-// ReadRoot reads what Append wrote.
-func ReadRoot(r *codec.Reader) Root { return Root{Hi: r.Uint64(), Lo: r.Uint64(), Count: r.Uint()} }
+// readRoot reads what Append wrote.
+func readRoot(r *codec.Reader) Root { return Root{Hi: r.Uint64(), Lo: r.Uint64(), Count: r.Uint()} }
 
 // NewMap returns an empty map. Replicas can be compared only under one salt. index is kept up to date
 // with the ids.

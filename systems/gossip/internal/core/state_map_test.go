@@ -139,12 +139,12 @@ func FuzzRead(f *testing.F) {
 	f.Add((&Entry{Key: "k", Time: 3, Deleted: true}).Append(nil))
 	f.Fuzz(func(t *testing.T, b []byte) {
 		r := codec.NewReader(b)
-		e := ReadEntry(r)
+		e := readEntry(r)
 		if r.End() != nil {
 			return
 		}
 		r = codec.NewReader(e.Append(nil))
-		if again := ReadEntry(r); r.End() != nil || again.Compare(e) != 0 || again.Key != e.Key {
+		if again := readEntry(r); r.End() != nil || again.Compare(e) != 0 || again.Key != e.Key {
 			t.Errorf("%+v became %+v", e, again)
 		}
 	})

@@ -173,10 +173,10 @@ func (w *world) crash(h *host) {
 	kept := w.rng.IntN(len(h.writes) + 1)
 	for _, wr := range h.writes[:kept] {
 		w.save(h, wr.Record)
-		if r := codec.NewReader(wr.Record); r.Byte() == RecordKindEntry {
+		if r := codec.NewReader(wr.Record); r.Byte() == recordKindEntry {
 			r.Uint()
 			r.Uint()
-			if e := ReadEntry(r); r.End() == nil {
+			if e := readEntry(r); r.End() == nil {
 				w.seen[e.Key] = append(w.seen[e.Key], *e)
 			}
 		}
@@ -243,8 +243,8 @@ func (w *world) pause(h *host, d time.Duration) {
 // the host had written there before.
 func (w *world) save(h *host, record []byte) {
 	h.disk = append(h.disk, record)
-	if r := codec.NewReader(record); r.Byte() == RecordKindAgain {
-		old, e := ReadEntry(r), ReadRecordEntry(r)
+	if r := codec.NewReader(record); r.Byte() == recordKindAgain {
+		old, e := readEntry(r), readRecordEntry(r)
 		w.seen[e.Key] = append(w.seen[e.Key], *e)
 		for _, o := range w.ops {
 			if o.host == h.i && o.key == e.Key && o.entry != nil && o.entry.Compare(old) <= 0 && o.entry.Time > e.Time {

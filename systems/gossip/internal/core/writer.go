@@ -85,7 +85,7 @@ func (n *Node) store(e *Entry, own bool, apply func(prev *Entry), failed func(er
 	if failed != nil {
 		q.failed = append(q.failed, failed)
 	}
-	n.enqueue(RecordEntry(e), q)
+	n.enqueue(recordEntry(e), q)
 }
 
 // apply merges a durable entry.
@@ -247,9 +247,9 @@ func (n *Node) stamp() Stamp {
 	s := n.clock.Next(n.now.Wall)
 	switch n.cfg.Defect {
 	case OneStampASecond:
-		return StampOf(n.now.Wall / 1000 * 1000)
+		return stampOf(n.now.Wall / 1000 * 1000)
 	case WallClockStamps:
-		return StampOf(n.now.Wall) + Stamp(s.Counter())
+		return stampOf(n.now.Wall) + Stamp(s.Counter())
 	}
 	return s
 }
@@ -262,7 +262,7 @@ func (n *Node) admit(ops []Op) error {
 	if n.bytes > n.cfg.MaxPending {
 		return ErrBusy
 	}
-	if n.clock.Last() > StampOf(n.now.Wall+uint64(n.cfg.MaxOffset.Milliseconds())) {
+	if n.clock.Last() > stampOf(n.now.Wall+uint64(n.cfg.MaxOffset.Milliseconds())) {
 		// Others would not accept what is stamped now. It resolves as the wall clock catches up.
 		// The entry would not be lost, but nobody else would have it until then, at any level of
 		// acknowledgement.

@@ -11,8 +11,8 @@ import (
 // is more than a tenth of the sets, Bloom filters of one byte per id are cheaper. They show each side what the other
 // certainly lacks, one range of ids at a time. Symbols then find the few ids that false positives hid.
 type Filtered struct {
-	code   IBLTCode
-	sketch *IBLTSketch // of the local set, with what was found put right
+	code   ibltCode
+	sketch *ibltSketch // of the local set, with what was found put right
 	local  []uint64
 	from   uint64        // where the next range begins
 	rest   *symbolFinder // once all ranges were compared
@@ -56,10 +56,10 @@ func (f *Filtered) Answered(answer []byte) error {
 	r := codec.NewReader(answer)
 	to, missing, theirs := r.Uint64(), r.IDs(), bloom(r.Bytes())
 	if r.End() != nil || to < f.from || len(theirs) == 0 || !slices.IsSorted(missing) {
-		return ErrMalformed
+		return errMalformed
 	}
 	if n := len(missing); n > 0 && (missing[0] < f.from || missing[n-1] > to) {
-		return ErrMalformed
+		return errMalformed
 	}
 	for _, id := range missing {
 		f.onlyRemote = append(f.onlyRemote, id)
@@ -74,7 +74,7 @@ func (f *Filtered) Answered(answer []byte) error {
 	if f.from = to + 1; to == math.MaxUint64 {
 		hidden := (len(f.onlyRemote) + len(f.onlyLocal)) / 40
 		f.rest = &symbolFinder{
-			decoder: NewIBLTDecoder(f.code, f.sketch.Len()), local: f.sketch.Clone(),
+			decoder: newIBLTDecoder(f.code, f.sketch.Len()), local: f.sketch.Clone(),
 			nextCount:  initialSymbolCount(hidden),
 			lastResort: true,
 		}
@@ -99,7 +99,7 @@ func (v Filters) Answer(query []byte) ([]byte, error) {
 	r := codec.NewReader(query)
 	from, to, theirs := r.Uint64(), r.Uint64(), bloom(r.Rest())
 	if r.Err() != nil || to < from || len(theirs) == 0 {
-		return nil, ErrMalformed
+		return nil, errMalformed
 	}
 	ids := idsBetween(v, from, to)
 	if len(ids) > pageIDs {

@@ -30,7 +30,7 @@ func (v Sorted) Answer(query []byte) ([]byte, error) {
 	r := codec.NewReader(query)
 	from := r.Uint64()
 	if r.End() != nil {
-		return nil, ErrMalformed
+		return nil, errMalformed
 	}
 	at, _ := slices.BinarySearch(v, from)
 	rest := v[at:]
@@ -66,11 +66,11 @@ func (f *Full) Answered(answer []byte) error {
 	r := codec.NewReader(answer)
 	last, page := r.Bool(), r.IDs()
 	if r.End() != nil || (!last && len(page) == 0) {
-		return ErrMalformed
+		return errMalformed
 	}
 	for _, id := range page {
 		if n := len(f.remote); n > 0 && f.remote[n-1] >= id {
-			return ErrMalformed
+			return errMalformed
 		}
 		f.remote = append(f.remote, id)
 	}

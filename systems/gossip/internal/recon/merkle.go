@@ -90,13 +90,13 @@ func (t *tree) Answer(query []byte) ([]byte, error) {
 	r := codec.NewReader(query)
 	n := r.Count(2)
 	if n > maxNodesPerQuery {
-		return nil, ErrMalformed
+		return nil, errMalformed
 	}
 	var b []byte
 	for range n {
 		at := node{r.Uint(), r.Uint()}
 		if r.Err() != nil || at.level > levels || at.index >= 1<<(at.level*bitsPerLevel) {
-			return nil, ErrMalformed
+			return nil, errMalformed
 		}
 		if at.level == levels {
 			b = codec.AppendIDs(b, t.leaves[at.index])
@@ -135,7 +135,7 @@ func (f *treeFinder) Answered(answer []byte) error {
 	}
 	f.asked = nil
 	if r.End() != nil {
-		return ErrMalformed
+		return errMalformed
 	}
 	return nil
 }

@@ -64,13 +64,13 @@ func (v rangeView) Answer(query []byte) ([]byte, error) {
 	r := codec.NewReader(query)
 	n := r.Count(16)
 	if n > maxRangesPerQuery {
-		return nil, ErrMalformed
+		return nil, errMalformed
 	}
 	var b []byte
 	for range n {
 		s := span{r.Uint64(), r.Uint64()}
 		if r.Err() != nil || s.low > s.high {
-			return nil, ErrMalformed
+			return nil, errMalformed
 		}
 		ids := idsBetween(v, s.low, s.high)
 		b = codec.AppendBool(b, len(ids) <= maxListedIDs)
@@ -107,7 +107,7 @@ func (f *rangeFinder) Answered(answer []byte) error {
 			continue
 		}
 		if s.low == s.high {
-			return ErrMalformed // one id cannot be more than listed
+			return errMalformed // one id cannot be more than listed
 		}
 		for _, part := range s.split() {
 			in := idsBetween(mine, part.low, part.high)
@@ -119,7 +119,7 @@ func (f *rangeFinder) Answered(answer []byte) error {
 	}
 	f.asked = nil
 	if r.End() != nil {
-		return ErrMalformed
+		return errMalformed
 	}
 	return nil
 }

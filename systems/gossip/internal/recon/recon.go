@@ -25,8 +25,8 @@ var Methods = []string{"riblt", "range", "merkle", "full"}
 // it. Filtered takes over from riblt, and full always can.
 var ErrTooLarge = errors.New("difference is too large")
 
-// ErrMalformed means that a query or an answer is not one.
-var ErrMalformed = errors.New("malformed reconciliation message")
+// errMalformed means that a query or an answer is not one.
+var errMalformed = errors.New("malformed reconciliation message")
 
 // An Index is a set of ids, kept in the form that a method needs.
 type Index interface {

@@ -15,37 +15,37 @@ import (
 // A [Sketch] is the prefix of a set's symbols, kept as the set changes. Encoding a set again for
 // each exchange is the trap of the method: it costs O(n log m), a change of a sketch only O(log m).
 
-// IBLTSymbol is a coded symbol: the sums over the ids that are part of it.
-type IBLTSymbol struct {
+// ibltSymbol is a coded symbol: the sums over the ids that are part of it.
+type ibltSymbol struct {
 	ID    uint64 // exclusive or of the ids
 	Check uint32 // exclusive or of their checksums
 	Count int64  // how many ids
 }
 
 // empty reports whether nothing is part of the symbol, as far as its sums say.
-func (s IBLTSymbol) empty() bool { return s == IBLTSymbol{} }
+func (s ibltSymbol) empty() bool { return s == ibltSymbol{} }
 
 // add puts the id in (sign 1) or takes it out (sign -1).
-func (s *IBLTSymbol) add(id uint64, check uint32, sign int64) {
+func (s *ibltSymbol) add(id uint64, check uint32, sign int64) {
 	s.ID ^= id
 	s.Check ^= check
 	s.Count += sign
 }
 
 // minus returns the symbol of the difference of two sets.
-func (s IBLTSymbol) minus(o IBLTSymbol) IBLTSymbol {
-	return IBLTSymbol{s.ID ^ o.ID, s.Check ^ o.Check, s.Count - o.Count}
+func (s ibltSymbol) minus(o ibltSymbol) ibltSymbol {
+	return ibltSymbol{s.ID ^ o.ID, s.Check ^ o.Check, s.Count - o.Count}
 }
 
-// IBLTCode is the mapping of ids to symbols under a salt. Sets can be reconciled only under one
+// ibltCode is the mapping of ids to symbols under a salt. Sets can be reconciled only under one
 // salt; while it is secret nobody can choose ids that collide.
-type IBLTCode struct{ salt uint64 }
+type ibltCode struct{ salt uint64 }
 
-// NewIBLTCode returns the code of the salt.
-func NewIBLTCode(salt uint64) IBLTCode { return IBLTCode{salt} }
+// newIBLTCode returns the code of the salt.
+func newIBLTCode(salt uint64) ibltCode { return ibltCode{salt} }
 
 // Check returns the id's checksum.
-func (c IBLTCode) Check(id uint64) uint32 {
+func (c ibltCode) Check(id uint64) uint32 {
 	return uint32(mix(id^bits.RotateLeft64(c.salt, 32)) >> 32)
 }
 
@@ -61,7 +61,7 @@ func mix(z uint64) uint64 {
 type walk struct{ state, index uint64 }
 
 // start returns the walk at symbol 0, of which every id is part.
-func (c IBLTCode) start(id uint64) walk { return walk{state: mix(id ^ c.salt)} }
+func (c ibltCode) start(id uint64) walk { return walk{state: mix(id ^ c.salt)} }
 
 // gamma is splitmix64's increment.
 const gamma = 0x9e3779b97f4a7c15

@@ -2,10 +2,10 @@ package recon
 
 import "container/heap"
 
-// IBLTDecoder recovers the difference of two sets from the symbols of both, in order from symbol 0.
-type IBLTDecoder struct {
-	code       IBLTCode
-	cells      []IBLTSymbol // of the difference, without the ids decoded so far
+// ibltDecoder recovers the difference of two sets from the symbols of both, in order from symbol 0.
+type ibltDecoder struct {
+	code       ibltCode
+	cells      []ibltSymbol // of the difference, without the ids decoded so far
 	decoded    walks        // by the next symbol that they are part of, beyond the cells
 	candidates []uint64     // indices of cells that may hold one id alone
 	limit      int
@@ -13,13 +13,13 @@ type IBLTDecoder struct {
 	remote, local []uint64
 }
 
-// NewIBLTDecoder decodes differences of at most limit ids; beyond, Failed says so.
-func NewIBLTDecoder(code IBLTCode, limit int) *IBLTDecoder {
-	return &IBLTDecoder{code: code, limit: limit}
+// newIBLTDecoder decodes differences of at most limit ids; beyond, Failed says so.
+func newIBLTDecoder(code ibltCode, limit int) *ibltDecoder {
+	return &ibltDecoder{code: code, limit: limit}
 }
 
 // Add takes the next symbol of the remote and of the local set, and decodes what can be.
-func (d *IBLTDecoder) Add(remote, local IBLTSymbol) {
+func (d *ibltDecoder) Add(remote, local ibltSymbol) {
 	i := uint64(len(d.cells))
 	cell := remote.minus(local)
 	for len(d.decoded) > 0 && d.decoded[0].index == i {
@@ -34,7 +34,7 @@ func (d *IBLTDecoder) Add(remote, local IBLTSymbol) {
 }
 
 // peel takes ids that stand alone in a symbol out of all symbols, until none does.
-func (d *IBLTDecoder) peel() {
+func (d *ibltDecoder) peel() {
 	for len(d.candidates) > 0 && !d.Failed() {
 		i := d.candidates[len(d.candidates)-1]
 		d.candidates = d.candidates[:len(d.candidates)-1]
@@ -52,7 +52,7 @@ func (d *IBLTDecoder) peel() {
 }
 
 // remove takes the id out of the cells that there are, and remembers it for those to come.
-func (d *IBLTDecoder) remove(id uint64, check uint32, sign int64) {
+func (d *ibltDecoder) remove(id uint64, check uint32, sign int64) {
 	w := d.code.start(id)
 	for ; w.index < uint64(len(d.cells)); w.next() {
 		c := &d.cells[w.index]
@@ -65,18 +65,18 @@ func (d *IBLTDecoder) remove(id uint64, check uint32, sign int64) {
 }
 
 // Len returns how many symbols were added.
-func (d *IBLTDecoder) Len() int { return len(d.cells) }
+func (d *ibltDecoder) Len() int { return len(d.cells) }
 
 // Done reports whether the whole difference has been decoded.
-func (d *IBLTDecoder) Done() bool { return len(d.cells) > 0 && d.cells[0].empty() }
+func (d *ibltDecoder) Done() bool { return len(d.cells) > 0 && d.cells[0].empty() }
 
 // Failed reports whether more ids were decoded than the limit allows: the difference is larger, or
 // the symbols were not those of a set.
-func (d *IBLTDecoder) Failed() bool { return len(d.remote)+len(d.local) > d.limit }
+func (d *ibltDecoder) Failed() bool { return len(d.remote)+len(d.local) > d.limit }
 
 // Difference returns what was decoded: the ids that only the remote set has, and those that only
 // the local one has.
-func (d *IBLTDecoder) Difference() (remote, local []uint64) { return d.remote, d.local }
+func (d *ibltDecoder) Difference() (remote, local []uint64) { return d.remote, d.local }
 
 // walker is a decoded id on its way through the symbols.
 type walker struct {

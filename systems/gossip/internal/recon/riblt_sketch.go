@@ -2,26 +2,26 @@ package recon
 
 import "slices"
 
-// IBLTSketch is a prefix of the coded symbols of a set. It is not safe for concurrent use, and neither
+// ibltSketch is a prefix of the coded symbols of a set. It is not safe for concurrent use, and neither
 // are a sketch and its clone.
-type IBLTSketch struct {
-	code   IBLTCode
+type ibltSketch struct {
+	code   ibltCode
 	blocks []*block
 	own    []bool // for each block, whether no clone shares it
 	cells  int
 }
 
 // block holds symbols that are next to each other. A clone shares them until either is changed.
-type block [blockCells]IBLTSymbol
+type block [blockCells]ibltSymbol
 
 const blockCells = 64
 
-// NewIBLTSketch returns the sketch of the empty set, of that many symbols. It decodes differences of up
+// newIBLTSketch returns the sketch of the empty set, of that many symbols. It decodes differences of up
 // to some two thirds as many ids.
-func NewIBLTSketch(code IBLTCode, cells int) *IBLTSketch {
+func newIBLTSketch(code ibltCode, cells int) *ibltSketch {
 	cells = max(cells, 1)
 	n := (cells + blockCells - 1) / blockCells
-	s := &IBLTSketch{code: code, blocks: make([]*block, n), own: make([]bool, n), cells: cells}
+	s := &ibltSketch{code: code, blocks: make([]*block, n), own: make([]bool, n), cells: cells}
 	for i := range s.blocks {
 		s.blocks[i], s.own[i] = new(block), true
 	}
@@ -29,12 +29,12 @@ func NewIBLTSketch(code IBLTCode, cells int) *IBLTSketch {
 }
 
 // Add adds an id to the set, which must not contain it yet: the sketch cannot detect that.
-func (s *IBLTSketch) Add(id uint64) { s.apply(id, 1) }
+func (s *ibltSketch) Add(id uint64) { s.apply(id, 1) }
 
 // Remove takes an id out of the set, in which it must be.
-func (s *IBLTSketch) Remove(id uint64) { s.apply(id, -1) }
+func (s *ibltSketch) Remove(id uint64) { s.apply(id, -1) }
 
-func (s *IBLTSketch) apply(id uint64, sign int64) {
+func (s *ibltSketch) apply(id uint64, sign int64) {
 	check := s.code.Check(id)
 	for w := s.code.start(id); w.index < uint64(s.cells); w.next() {
 		k := w.index / blockCells
@@ -47,21 +47,21 @@ func (s *IBLTSketch) apply(id uint64, sign int64) {
 }
 
 // Clone returns a copy-on-write copy. A later change of either sketch copies only the blocks that it touches.
-func (s *IBLTSketch) Clone() *IBLTSketch {
+func (s *ibltSketch) Clone() *ibltSketch {
 	clear(s.own)
-	return &IBLTSketch{code: s.code, blocks: slices.Clone(s.blocks), own: make([]bool, len(s.own)), cells: s.cells}
+	return &ibltSketch{code: s.code, blocks: slices.Clone(s.blocks), own: make([]bool, len(s.own)), cells: s.cells}
 }
 
 // Len returns how many symbols there are.
-func (s *IBLTSketch) Len() int { return s.cells }
+func (s *ibltSketch) Len() int { return s.cells }
 
 // At returns a symbol.
-func (s *IBLTSketch) At(i int) IBLTSymbol { return s.blocks[i/blockCells][i%blockCells] }
+func (s *ibltSketch) At(i int) ibltSymbol { return s.blocks[i/blockCells][i%blockCells] }
 
 // Symbols returns a copy of those from the first on, n of them, or as many as there are.
-func (s *IBLTSketch) Symbols(first, n int) []IBLTSymbol {
+func (s *ibltSketch) Symbols(first, n int) []ibltSymbol {
 	first = min(max(first, 0), s.cells)
-	symbols := make([]IBLTSymbol, min(max(n, 0), s.cells-first))
+	symbols := make([]ibltSymbol, min(max(n, 0), s.cells-first))
 	for i := range symbols {
 		symbols[i] = s.At(first + i)
 	}

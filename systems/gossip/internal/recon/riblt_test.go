@@ -38,8 +38,8 @@ func minus(a, b []uint64) []uint64 {
 	return out
 }
 
-func sketch(c IBLTCode, cells int, ids []uint64) *IBLTSketch {
-	s := NewIBLTSketch(c, cells)
+func sketch(c ibltCode, cells int, ids []uint64) *ibltSketch {
+	s := newIBLTSketch(c, cells)
 	for _, id := range ids {
 		s.Add(id)
 	}
@@ -47,8 +47,8 @@ func sketch(c IBLTCode, cells int, ids []uint64) *IBLTSketch {
 }
 
 // decode adds symbols one by one until the difference is decoded; it returns how many that took.
-func decode(c IBLTCode, remote, local *IBLTSketch) (*IBLTDecoder, int) {
-	d := NewIBLTDecoder(c, 1<<20)
+func decode(c ibltCode, remote, local *ibltSketch) (*ibltDecoder, int) {
+	d := newIBLTDecoder(c, 1<<20)
 	for i := range remote.Len() {
 		if d.Add(remote.At(i), local.At(i)); d.Done() {
 			return d, i + 1
@@ -71,7 +71,7 @@ func FuzzDecode(f *testing.F) {
 	f.Fuzz(func(t *testing.T, seed uint64, common uint16, mine, theirs uint8) {
 		rng := rand.New(rand.NewPCG(seed, 7))
 		a, b := sets(rng, int(common%3000), int(mine), int(theirs))
-		c := NewIBLTCode(rng.Uint64())
+		c := newIBLTCode(rng.Uint64())
 		d, took := decode(c, sketch(c, 4096, b), sketch(c, 4096, a))
 		if took == 0 {
 			t.Fatalf("%d and %d ids apart: not decoded", mine, theirs)
@@ -90,19 +90,19 @@ func FuzzDecode(f *testing.F) {
 // difference without end.
 func FuzzParse(f *testing.F) {
 	f.Add([]byte{1, 2, 3}, uint8(0))
-	f.Add(appendIBLT(nil, []IBLTSymbol{{1, 2, 3}, {4, 5, -6}}, 0, 10), uint8(10))
+	f.Add(appendIBLT(nil, []ibltSymbol{{1, 2, 3}, {4, 5, -6}}, 0, 10), uint8(10))
 	f.Fuzz(func(t *testing.T, b []byte, n uint8) {
-		symbols, err := ParseIBLT(b, 0, int64(n))
+		symbols, err := parseIBLT(b, 0, int64(n))
 		if err != nil {
 			return
 		}
-		again, err := ParseIBLT(appendIBLT(nil, symbols, 0, int64(n)), 0, int64(n))
+		again, err := parseIBLT(appendIBLT(nil, symbols, 0, int64(n)), 0, int64(n))
 		if err != nil || !slices.Equal(again, symbols) {
 			t.Fatalf("%v became %v, %v", symbols, again, err)
 		}
-		d := NewIBLTDecoder(NewIBLTCode(1), 64)
+		d := newIBLTDecoder(newIBLTCode(1), 64)
 		for _, s := range symbols {
-			d.Add(s, IBLTSymbol{})
+			d.Add(s, ibltSymbol{})
 		}
 		if r, l := d.Difference(); len(r)+len(l) > 65 {
 			t.Errorf("%d ids decoded past a limit of 64", len(r)+len(l))
@@ -113,7 +113,7 @@ func FuzzParse(f *testing.F) {
 // TestSketchIsIncremental: a sketch that saw ids come and go equals one of what is left.
 func TestSketchIsIncremental(t *testing.T) {
 	rng := rand.New(rand.NewPCG(1, 1))
-	c := NewIBLTCode(rng.Uint64())
+	c := newIBLTCode(rng.Uint64())
 	stay, gone := sets(rng, 0, 300, 200)
 	s := sketch(c, 512, gone)
 	for _, id := range stay {
@@ -130,8 +130,8 @@ func TestSketchIsIncremental(t *testing.T) {
 // TestClonesAreApart: what happens to a sketch does not change its clone, nor the other way round.
 func TestClonesAreApart(t *testing.T) {
 	rng := rand.New(rand.NewPCG(2, 2))
-	c := NewIBLTCode(rng.Uint64())
-	sets, sketches := [][]uint64{nil}, []*IBLTSketch{NewIBLTSketch(c, 300)}
+	c := newIBLTCode(rng.Uint64())
+	sets, sketches := [][]uint64{nil}, []*ibltSketch{newIBLTSketch(c, 300)}
 	for range 3000 {
 		i, id := rng.IntN(len(sets)), rng.Uint64()
 		if len(sets) < 12 && rng.IntN(100) == 0 {
@@ -153,7 +153,7 @@ func TestClonesAreApart(t *testing.T) {
 func TestMapping(t *testing.T) {
 	const n, cells = 100_000, 400
 	hits := make([]int, cells)
-	c := NewIBLTCode(99)
+	c := newIBLTCode(99)
 	rng := rand.New(rand.NewPCG(5, 5))
 	for range n {
 		for w := c.start(rng.Uint64()); w.index < cells; w.next() {
@@ -184,7 +184,7 @@ func TestMapping(t *testing.T) {
 
 // TestMappingIsFixed: peers of any version and architecture must agree on every index.
 func TestMappingIsFixed(t *testing.T) {
-	w := NewIBLTCode(0x0123456789abcdef).start(0xfeedface)
+	w := newIBLTCode(0x0123456789abcdef).start(0xfeedface)
 	var got []uint64
 	for range 14 {
 		got = append(got, w.index)
@@ -207,7 +207,7 @@ func TestOverhead(t *testing.T) {
 		rng := rand.New(rand.NewPCG(uint64(c.d), 3))
 		total := 0
 		for range rounds {
-			code := NewIBLTCode(rng.Uint64())
+			code := newIBLTCode(rng.Uint64())
 			a, b := sets(rng, 5, c.d/2, c.d-c.d/2)
 			_, took := decode(code, sketch(code, 3*c.d+100, b), sketch(code, 3*c.d+100, a))
 			if took == 0 {
@@ -225,17 +225,17 @@ func TestOverhead(t *testing.T) {
 func TestWrongSaltDecodesNothing(t *testing.T) {
 	rng := rand.New(rand.NewPCG(8, 8))
 	a, b := sets(rng, 500, 20, 20)
-	if _, took := decode(NewIBLTCode(1), sketch(NewIBLTCode(2), 1024, b), sketch(NewIBLTCode(1), 1024, a)); took != 0 {
+	if _, took := decode(newIBLTCode(1), sketch(newIBLTCode(2), 1024, b), sketch(newIBLTCode(1), 1024, a)); took != 0 {
 		t.Errorf("symbols under another salt were decoded after %d", took)
 	}
 }
 
 func TestFailsBeyondTheLimit(t *testing.T) {
 	rng := rand.New(rand.NewPCG(9, 9))
-	c := NewIBLTCode(4)
+	c := newIBLTCode(4)
 	a, b := sets(rng, 10, 200, 200)
 	r, l := sketch(c, 2048, b).Symbols(0, 2048), sketch(c, 2048, a).Symbols(0, 2048)
-	d := NewIBLTDecoder(c, 50)
+	d := newIBLTDecoder(c, 50)
 	for i := range r {
 		d.Add(r[i], l[i])
 	}
@@ -245,7 +245,7 @@ func TestFailsBeyondTheLimit(t *testing.T) {
 }
 
 func BenchmarkSketchAdd(b *testing.B) {
-	s, rng := NewIBLTSketch(NewIBLTCode(1), 65536), rand.New(rand.NewPCG(1, 1))
+	s, rng := newIBLTSketch(newIBLTCode(1), 65536), rand.New(rand.NewPCG(1, 1))
 	for b.Loop() {
 		s.Add(rng.Uint64())
 	}
@@ -253,7 +253,7 @@ func BenchmarkSketchAdd(b *testing.B) {
 
 func BenchmarkDecode1000(b *testing.B) {
 	rng := rand.New(rand.NewPCG(1, 1))
-	c := NewIBLTCode(1)
+	c := newIBLTCode(1)
 	mine, theirs := sets(rng, 1000, 500, 500)
 	r, l := sketch(c, 2048, theirs), sketch(c, 2048, mine)
 	for b.Loop() {

@@ -6,12 +6,12 @@ import (
 	"math"
 )
 
-// ErrIBLTMalformed means that bytes are not symbols as Append writes them.
-var ErrIBLTMalformed = errors.New("malformed coded symbols")
+// errIBLTMalformed means that bytes are not symbols as Append writes them.
+var errIBLTMalformed = errors.New("malformed coded symbols")
 
 // appendIBLT appends symbols from the first-th on to b: id and checksum in 12 bytes, and the count as
 // its difference from what is expected of a set of n ids, which mostly takes one byte more.
-func appendIBLT(b []byte, symbols []IBLTSymbol, first int, n int64) []byte {
+func appendIBLT(b []byte, symbols []ibltSymbol, first int, n int64) []byte {
 	for k, s := range symbols {
 		b = binary.LittleEndian.AppendUint64(b, s.ID)
 		b = binary.LittleEndian.AppendUint32(b, s.Check)
@@ -28,17 +28,17 @@ func expectedCount(i int, n int64) int64 {
 	return 2 * n / int64(i+2)
 }
 
-// ParseIBLT reads the symbols that Append wrote with the same first and n.
-func ParseIBLT(b []byte, first int, n int64) ([]IBLTSymbol, error) {
-	var symbols []IBLTSymbol
+// parseIBLT reads the symbols that Append wrote with the same first and n.
+func parseIBLT(b []byte, first int, n int64) ([]ibltSymbol, error) {
+	var symbols []ibltSymbol
 	for len(b) > 0 {
 		if len(b) < 13 {
-			return nil, ErrIBLTMalformed
+			return nil, errIBLTMalformed
 		}
-		s := IBLTSymbol{ID: binary.LittleEndian.Uint64(b), Check: binary.LittleEndian.Uint32(b[8:])}
+		s := ibltSymbol{ID: binary.LittleEndian.Uint64(b), Check: binary.LittleEndian.Uint32(b[8:])}
 		delta, used := binary.Varint(b[12:])
 		if used <= 0 {
-			return nil, ErrIBLTMalformed
+			return nil, errIBLTMalformed
 		}
 		s.Count = delta + expectedCount(first+len(symbols), n)
 		symbols = append(symbols, s)

@@ -7,8 +7,8 @@ import (
 // sketchIndex is the Index of riblt. The first answer has as many symbols as the expected difference
 // takes on average, at least firstSymbols; later ones what the symbols so far say of its size.
 type sketchIndex struct {
-	code   IBLTCode
-	sketch *IBLTSketch
+	code   ibltCode
+	sketch *ibltSketch
 	count  int64
 }
 
@@ -19,8 +19,8 @@ const (
 )
 
 func newSketchIndex(salt uint64, symbols int) *sketchIndex {
-	code := NewIBLTCode(salt)
-	return &sketchIndex{code: code, sketch: NewIBLTSketch(code, symbols)}
+	code := newIBLTCode(salt)
+	return &sketchIndex{code: code, sketch: newIBLTSketch(code, symbols)}
 }
 
 func (s *sketchIndex) Add(id uint64) {
@@ -50,14 +50,14 @@ func initialSymbolCount(expected int) int {
 
 func (s *sketchIndex) Find(expected int) Finder {
 	return &symbolFinder{
-		decoder:   NewIBLTDecoder(s.code, s.sketch.Len()),
+		decoder:   newIBLTDecoder(s.code, s.sketch.Len()),
 		local:     s.sketch.Clone(),
 		nextCount: initialSymbolCount(expected),
 	}
 }
 
 type symbolView struct {
-	sketch *IBLTSketch
+	sketch *ibltSketch
 	count  int64
 }
 
@@ -67,7 +67,7 @@ func (v *symbolView) Answer(query []byte) ([]byte, error) {
 	r := codec.NewReader(query)
 	first, n := r.Uint(), r.Uint()
 	if r.End() != nil {
-		return nil, ErrMalformed
+		return nil, errMalformed
 	}
 	first = min(first, uint64(v.sketch.Len()))
 	symbols := v.sketch.Symbols(int(first), int(min(n, answerSymbols)))
@@ -76,8 +76,8 @@ func (v *symbolView) Answer(query []byte) ([]byte, error) {
 }
 
 type symbolFinder struct {
-	decoder   *IBLTDecoder
-	local     *IBLTSketch
+	decoder   *ibltDecoder
+	local     *ibltSketch
 	nextCount int
 
 	lastResort    bool    // there is no other method to fall back on
@@ -99,9 +99,9 @@ func (f *symbolFinder) Query() []byte {
 func (f *symbolFinder) Answered(answer []byte) error {
 	r := codec.NewReader(answer)
 	count := r.Uint()
-	symbols, err := ParseIBLT(r.Rest(), f.decoder.Len(), int64(count))
+	symbols, err := parseIBLT(r.Rest(), f.decoder.Len(), int64(count))
 	if r.Err() != nil || err != nil || len(symbols) == 0 {
-		return ErrMalformed
+		return errMalformed
 	}
 	for _, s := range symbols {
 		if f.decoder.Done() {
@@ -138,7 +138,7 @@ func (f *symbolFinder) shouldUseFilters(remote uint64) bool {
 
 // updateEstimate adds the symbol to the estimate of the difference's size d. Each of its ids is part of symbol i with
 // probability p, so the difference of the counts has variance d p (1-p) around p times the net count.
-func (f *symbolFinder) updateEstimate(s IBLTSymbol) {
+func (f *symbolFinder) updateEstimate(s ibltSymbol) {
 	i := f.decoder.Len()
 	off := float64(s.Count - f.local.At(i).Count)
 	if i == 0 {
