@@ -19,9 +19,8 @@
 //	session_linux.go    the prompt; load_linux.go has its load
 //	extension_linux.go  where drills (application_linux.go) and Kubernetes (frontend_linux.go) attach
 //
-// The parts that they use are in reckon/internal: testbed (hosts, links and disks), cluster (members, and what
-// faults do to them), nemesis (fault scheduling), links (partitions and their verification), driverpool and
-// driver (the load), journal (the record).
+// The parts that they use are below this package: testbed (hosts, links and disks), cluster (members and links, and
+// what faults do to them), nemesis (fault scheduling), driver (the load), conductor (the steps and the record).
 //
 // # Another step after the load
 //

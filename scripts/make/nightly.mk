@@ -106,5 +106,5 @@ release-verdicts: build ## compare today's verdicts with those of each release (
 .PHONY: upgrade-rehearsal
 upgrade-rehearsal: build ## continue the gates, sites and trees of the two latest releases with today's build (18 min)
 	GO='$(GO)' scripts/release/rehearsal bin/reckon
-	$(GO) test ./cmd/reckon -count 1 -run '^TestDamagedFiles' -all-files
+	$(GO) test ./cmd/reckon/command -count 1 -run '^TestDamagedFiles' -all-files
 	$(GO) test ./workloads/data/config -count 1 -run '^TestEncodersAreUnchanged$$' -all-encoders

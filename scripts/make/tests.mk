@@ -38,7 +38,7 @@ judges: ## compare the checks with porcupine and etcd's validators
 # These packages or their tests start goroutines, or FUSE does so for them. The command's scripts and the lying proxy keep time,
 # which the race detector spoils, and stats and compare simulate for long.
 CONCURRENT = git grep -lE '\bgo (func|[a-z][A-Za-z.]*\()|\.Go\(|synctest|go-fuse/' -- '*.go' ':!examples' ':!scripts' ':!deploy' | \
-	xargs dirname | sort -u | grep -vE '^(cmd/reckon|cmd/reckon/e2e|reckon/lib/stats|cmd/reckon/e2e/liar|results/study/compare|results/study/compare)$$|testdata|^\.$$' | sed 's,^,./,'
+	xargs dirname | sort -u | grep -vE '^(cmd/reckon/(command|e2e|e2e/liar)|reckon/lib/stats|results/study/compare)$$|testdata|^\.$$' | sed 's,^,./,'
 
 # These check generated cases, which takes minutes under the race detector.
 GENERATED = ^TestNumbersOf(RepeatedFaults|Followers.*|Rejoined.*|AMinority.*|Downtime.*)$$
@@ -55,7 +55,7 @@ compile-race: ## compile the tests of make race
 
 .PHONY: test-arm64
 test-arm64: ## check that arm64 generates the same data (needs QEMU)
-	GOARCH=arm64 $(GO) test -exec qemu-aarch64 -run 'Golden|Known' ./workloads/data/stream ./workloads/data/stream ./workloads/data/tree
+	GOARCH=arm64 $(GO) test -exec qemu-aarch64 -run 'Golden|Known' ./workloads/data/stream ./workloads/data/tree
 
 .PHONY: test-lab
 test-lab: build ## check that the lab repeats a run byte for byte

@@ -9,29 +9,24 @@
 //
 // Commands have their own files: stat.go, for example, has the columns of "reckon data stat".
 // The files show_*.go format and plot their results.
-// The packages below this one are a library. Each imports only those before it:
+// The packages in workloads/data are a library. Each imports only those before it:
 //
-//	draw      random choices without state
 //	stream    the bytes of a file, at any offset
 //	tree      names, directories, links and attributes, at any generation
-//	trace     which file, generation and offset bytes come from
-//	damage    descriptions of what is wrong with a file system
+//	damage    what is wrong with a file system, and where its wrong bytes come from
 //	disk      writes, advances and verifies a directory
 //	expect    compares what is written to a mount with what a restore should write
-//
-// The rest is in workloads/internal/data:
-//
-//	codec     how well bytes compress
-//	config    what --config reads
-//	serve     the same trees over HTTP, remote over gRPC and Thrift, mount through FUSE
+//	config    what --config reads, and how well bytes compress
+//	remote    the same trees over HTTP, gRPC and Thrift
+//	mount     the same trees through FUSE
 //
 // # How to test only this
 //
-//	go test -short ./cmd/reckon/data/... ./workloads/internal/data/...
+//	go test -short ./cmd/reckon/data ./workloads/data/...
 //
 // # What may change freely
 //
-// Everything but the bytes: the golden files of draw, stream and tree pin what a seed generates. Trees that
+// Everything but the bytes: the golden files of stream and tree pin what a seed generates. Trees that
 // users generated must verify with every later version (format in .reckon-data.json).
 package data
 

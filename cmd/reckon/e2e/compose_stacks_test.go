@@ -82,7 +82,7 @@ func (s stack) run(flags ...string) (output string, status int) {
 	}
 	cmd := s.command(slices.Concat([]string{"bash", "machine.sh", s.account, commandLink(s.T)},
 		strings.Fields("etcd simple app none --app-rules=false --duration 1s --link-latency 1ms"),
-		[]string{"--result-location", "../../../internal/run"}, flags)...)
+		[]string{"--result-location", "../run"}, flags)...)
 	out, _ := cmd.CombinedOutput() // the status is returned
 	return string(out), cmd.ProcessState.ExitCode()
 }

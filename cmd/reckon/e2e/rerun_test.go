@@ -17,7 +17,7 @@ func TestEarlierRunsRunAgain(t *testing.T) {
 	needHosts(t)
 	for _, release := range []string{"a9537b3", "50e335c"} {
 		dir := t.TempDir()
-		if err := os.CopyFS(dir, os.DirFS("../testdata/recorded/"+release)); err != nil {
+		if err := os.CopyFS(dir, os.DirFS("../command/testdata/recorded/"+release)); err != nil {
 			t.Fatal(err)
 		}
 		again := filepath.Join(dir, "again")

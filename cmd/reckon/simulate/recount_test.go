@@ -182,7 +182,7 @@ func TestNoBitRotsTwice(t *testing.T) {
 // TestOutagesOfRecordedRuns recounts every run below the directory RECKON_OUTAGE_DIR; by default those of a release
 // with other definitions.
 func TestOutagesOfRecordedRuns(t *testing.T) {
-	runs, err := archive.Find(cmp.Or(os.Getenv("RECKON_OUTAGE_DIR"), "../testdata/recorded"))
+	runs, err := archive.Find(cmp.Or(os.Getenv("RECKON_OUTAGE_DIR"), "../command/testdata/recorded"))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -246,7 +246,7 @@ func (r *Reading) unsettledCluster() *results.Unsettled {
 		case history.Lifted:
 			unread = e.Waived()
 			if e.Detail != "" {
-				u.Timeout, u.NotServing = u.Timeout+Seconds(e.Bound()), unread
+				u.NotServing = unread
 			}
 		}
 	}

@@ -147,7 +147,7 @@ func realRuns(t *testing.T, releases ...string) []compare.Run {
 	t.Helper()
 	var dirs []string
 	for _, release := range releases {
-		dirs = append(dirs, filepath.Join("../../../cmd/reckon/testdata/recorded", release, "leader"))
+		dirs = append(dirs, filepath.Join("../../../cmd/reckon/command/testdata/recorded", release, "leader"))
 	}
 	side, err := compare.Load(dirs)
 	if err != nil || len(side.Runs) != len(releases) {

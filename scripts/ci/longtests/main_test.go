@@ -67,7 +67,7 @@ func TestNoLongTestIsLeftOut(t *testing.T) {
 	integrations := regexp.MustCompile(string(definition[1]))
 	for _, d := range longTests(all) {
 		strayIntegration := integrations.MatchString(d.name) && d.dir != "cmd/reckon/e2e"
-		straySurface := strings.HasPrefix(d.name, "TestSurface") && d.dir != "cmd/reckon"
+		straySurface := strings.HasPrefix(d.name, "TestSurface") && d.dir != "cmd/reckon/command"
 		if strayIntegration || straySurface {
 			t.Errorf("no tier runs %s of %s in full; want another name", d.name, d.dir)
 		}

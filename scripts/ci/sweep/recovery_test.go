@@ -77,7 +77,7 @@ func TestNodeThatDoesNotReturnOnLiftedLinksIsInvalid(t *testing.T) {
 		if s.Verdict != results.StatusInvalid || u == nil || !strings.Contains(s.Answer, node+" did not serve") {
 			t.Fatalf("got %s, want an invalid run in which %s did not serve", s.Answer, node)
 		}
-		waited := (p.SettleTimeout() + p.LiftedTimeout()).Seconds()
+		waited := p.SettleTimeout().Seconds()
 		if u.Timeout != waited || !slices.Equal(u.NotChecked, []string{node}) || len(s.Harness) > 0 {
 			t.Errorf("got %+v and %q, want %v s and only %s unchecked", u, s.Harness, waited, node)
 		}

@@ -893,7 +893,7 @@ const file_data_proto_rawDesc = "" +
 	"\x04Link\x12\x1b.reckon.data.v1.MoveRequest\x1a\x14.reckon.data.v1.Done\x12;\n" +
 	"\x06Rename\x12\x1b.reckon.data.v1.MoveRequest\x1a\x14.reckon.data.v1.Done\x12;\n" +
 	"\x06Remove\x12\x1b.reckon.data.v1.PathRequest\x1a\x14.reckon.data.v1.Done\x12B\n" +
-	"\x06Report\x12\x1b.reckon.data.v1.PathRequest\x1a\x1b.reckon.data.v1.ReportReplyBFZDgithub.com/reckon-bench/reckon/workloads/internal/data/remote/datapbb\x06proto3"
+	"\x06Report\x12\x1b.reckon.data.v1.PathRequest\x1a\x1b.reckon.data.v1.ReportReplyB=Z;github.com/reckon-bench/reckon/workloads/data/remote/datapbb\x06proto3"
 
 var (
 	file_data_proto_rawDescOnce sync.Once

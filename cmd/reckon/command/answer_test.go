@@ -1,0 +1,122 @@
+package command
+
+import (
+	"bytes"
+	"html"
+	"net/http/httptest"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"reflect"
+	"strconv"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/reckon-bench/reckon/cmd/reckon/cli"
+	"github.com/reckon-bench/reckon/reckon/check"
+	"github.com/reckon-bench/reckon/reckon/lib/human"
+	"github.com/reckon-bench/reckon/reckon/plan"
+	"github.com/reckon-bench/reckon/results"
+	"github.com/reckon-bench/reckon/results/judge"
+	"github.com/reckon-bench/reckon/results/show/scorecard"
+	"github.com/reckon-bench/reckon/results/study/compare"
+	"github.com/reckon-bench/reckon/results/study/matrix"
+	"github.com/reckon-bench/reckon/results/study/matrix/index"
+	"github.com/reckon-bench/reckon/results/study/matrix/report"
+	"github.com/reckon-bench/reckon/results/study/site"
+)
+
+// TestOneAnswer: everything that shows a run shows the same answer, or a part of it. The run had an outage on a busy
+// machine, and is given the verdicts of a restore from a snapshot: valid, and with a loss.
+func TestOneAnswer(t *testing.T) {
+	root := t.TempDir()
+	path := filepath.Join(root, "run")
+	if err := os.CopyFS(path, os.DirFS("../../../results/judge/testdata/recorded/isolate")); err != nil {
+		t.Fatal(err)
+	}
+	dir, err := results.Open(path)
+	if err == nil {
+		err = judge.Redraw(dir, []check.Result{
+			{Name: "durable", Verdict: check.Valid, Kept: &check.Kept{Writes: 726, WithQuorum: 225}},
+			{Name: "linearizable", Verdict: check.Valid, Reads: &check.Reads{Answered: 700, Stale: 113, Oldest: 3400}},
+		})
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	s, err := dir.ReadSummary()
+	if err != nil || s.Findings.Away() == nil || s.Verdict != results.StatusValid {
+		t.Fatalf("%v: %s, with %+v", err, s.Reason, s.Findings)
+	}
+	const found, doubt = "225 writes lost, 113 reads stale", "the machine was busy"
+	outage, shown := human.Length(s.Findings.Away().Length), placesOf(t, root, dir, s)
+	headline := scorecard.Of(s).Headline
+	whole, listed := []string{headline, "225 of 951", "113 of 700", outage, doubt}, []string{found, outage, doubt}
+	for place, want := range map[string][]string{
+		"terminal": whole, "report": whole, "junit.xml of a run": {s.Answer}, index.JUnitFile: {s.Answer},
+		"runs": listed, "serve": listed, "site": listed, index.PageFile: listed, index.SummaryFile: listed,
+		"runs --json": {found, string(results.DoubtBusy)}, "compare": listed,
+	} {
+		for _, w := range want {
+			if !strings.Contains(html.UnescapeString(shown[place]), w) {
+				t.Errorf("%s lacks %q", place, w)
+			}
+		}
+	}
+	row := matrixRow(t, s)
+	got := []string{row["lost_writes"], row["stale_reads"], row["leader_changes"]}
+	if want := []string{"225", "113", strconv.Itoa(*s.Findings.Changes)}; !reflect.DeepEqual(got, want) {
+		t.Errorf("matrix.csv has %q, want %q", got, want)
+	}
+}
+
+// placesOf returns, by name, everything that shows the run, which is the only one below root.
+func placesOf(t *testing.T, root string, dir *results.Dir, s results.Summary) map[string]string {
+	shown := map[string]string{}
+	keep := func(place string) func([]byte, error) {
+		return func(b []byte, err error) {
+			if shown[place] = string(b); err != nil {
+				t.Fatalf("%s: %v", place, err)
+			}
+		}
+	}
+	var terminal, compared bytes.Buffer
+	cli.Result(&terminal, s, false)
+	keep("terminal")(terminal.Bytes(), nil)
+	keep("report")(os.ReadFile(dir.Path(results.ReportFile)))
+	keep("junit.xml of a run")(report.SingleJUnit(s, time.Time{}))
+
+	cell := &index.Cell{Cell: &matrix.Cell{Name: "1", Flags: plan.Flags{}}, State: index.Finished}
+	cell.Outcome = index.Judge(cell, s)
+	x := &index.Index{Cells: []*index.Cell{cell}}
+	x.Settle()
+	for _, f := range report.Files(report.NewTable(x, nil, "")) {
+		keep(f.Name)(f.Render(x))
+	}
+
+	keep("runs")(exec.Command(commandLink(t), "runs", root).Output())
+	keep("runs --json")(exec.Command(commandLink(t), "runs", root, "--json").Output())
+	pages, err := site.New(root)
+	if err != nil {
+		t.Fatal(err)
+	}
+	served, public := httptest.NewRecorder(), filepath.Join(t.TempDir(), "public")
+	pages.Handler().ServeHTTP(served, httptest.NewRequest("GET", "/", nil))
+	keep("serve")(served.Body.Bytes(), pages.Export(public, false))
+	keep("site")(os.ReadFile(filepath.Join(public, "index.html")))
+
+	a, err := compare.Load([]string{root})
+	if err != nil || len(a.Runs) != 1 {
+		t.Fatalf("%v: %+v", err, a)
+	}
+	b := compare.Side{Runs: []compare.Run{a.Runs[0]}}
+	b.Runs[0].Dir = "elsewhere"
+	c, err := compare.Compare(a, b, false)
+	if err != nil {
+		t.Fatal(err)
+	}
+	c.Text(&compared)
+	keep("compare")(compared.Bytes(), nil)
+	return shown
+}

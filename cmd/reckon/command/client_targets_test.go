@@ -1,0 +1,33 @@
+package command
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/plan"
+)
+
+func TestOnlyTargetedHostsGetDisks(t *testing.T) {
+	for timeline, want := range map[string][3]reckon.DiskKind{ // of the nodes, c1 and c2
+		"pause target=c1; isolate target=c2":           {reckon.DiskDir, reckon.DiskDir, reckon.DiskDir},
+		"power-cut target=c1,c2; isolate target=c2,c1": {reckon.DiskDir, reckon.DiskFS, reckon.DiskFS},
+		"power-cut target=c1":                          {reckon.DiskDir, reckon.DiskFS, reckon.DiskDir},
+		"lost-flush target=c2; power-cut at=9s":        {reckon.DiskFS, reckon.DiskDir, reckon.DiskBlock},
+		"full-disk target=c1; slow-disk target=c1":     {reckon.DiskDir, reckon.DiskBlock, reckon.DiskDir},
+	} {
+		words := plan.Words{System: "etcd", Topology: "simple", Workload: "kibishii", Fault: "timeline"}
+		flags := plan.Flags{"faults": {timeline}, "number-clients": {"2"}}
+		p, err := plan.New(words, flags)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := [3]reckon.DiskKind{p.Disk(), p.ClientDisk("c1"), p.ClientDisk("c2")}; got != want {
+			t.Errorf("%s: %v, want %v", timeline, got, want)
+		}
+		words.Workload = "uniform"
+		if _, err := plan.New(words, flags); err == nil || !strings.Contains(err.Error(), "a client host is a target") {
+			t.Errorf("%s without workers: %v", timeline, err)
+		}
+	}
+}

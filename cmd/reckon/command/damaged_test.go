@@ -1,0 +1,103 @@
+package command
+
+import (
+	"flag"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+)
+
+const (
+	damagedMatrix = `{system: etcd, topology: simple, workload: watch, fault: none, thresholds: [p50 < 1s],
+ flags: {duration: 1s, rate: 30, link-latency: [1ms, 5ms]}, figures: {name: a, panel: cdf}}`
+	damagedRun = "m/cells/1-etcd-simple-watch-none-link-latency=1ms-r1"
+)
+
+var allFiles = flag.Bool("all-files", false, "damage every file of the stored matrix, and not only one")
+
+// Each file of a matrix and of one of its runs is deleted or truncated in turn.
+func TestDamagedFilesLoseNoResult(t *testing.T) {
+	if testing.Short() {
+		t.Skip("package results tests the files of the record quickly")
+	}
+	t.Parallel()
+	dir := t.TempDir()
+	must := func(err error) {
+		t.Helper()
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	reckon := func(args ...string) (int, string) {
+		cmd := exec.Command("reckon", args...)
+		cmd.Dir = dir
+		cmd.Env = append(os.Environ(), "RECKON_TEST_FIGURES=svg", "XDG_CACHE_HOME="+dir)
+		out, _ := cmd.CombinedOutput()
+		return cmd.ProcessState.ExitCode(), string(out)
+	}
+	must(os.WriteFile(filepath.Join(dir, "m.yaml"), []byte(damagedMatrix), 0o666))
+	if status, out := reckon("matrix", "m.yaml", "--simulate", "--result-location", "m"); status != 0 {
+		t.Fatalf("got exit status %d, want 0\n%s", status, out)
+	}
+	matrix := filepath.Join(dir, "m")
+	run := filepath.Join(dir, damagedRun)
+	csv := matrix + "/matrix.csv"
+	summary := run + "/summary.json"
+	report := run + "/report.html"
+	figure := matrix + "/plots/a.csv"
+	stored := map[string][]byte{}
+	for _, pattern := range []string{matrix + "/*.*", run + "/*.*", figure} {
+		files, err := filepath.Glob(pattern)
+		must(err)
+		for _, file := range files {
+			stored[file], err = os.ReadFile(file)
+			must(err)
+		}
+	}
+	for file, whole := range stored {
+		if !*allFiles && filepath.Base(file) != "ops.jsonl" {
+			continue
+		}
+		wantStored := func(when string, files ...string) {
+			t.Helper()
+			for _, name := range files {
+				if got, err := os.ReadFile(name); name != file && (err != nil || string(got) != string(stored[name])) {
+					t.Fatalf("with %s %s: %s has changed (%v)", file, when, name, err)
+				}
+			}
+		}
+		for how, damage := range map[string]func() error{
+			"missing":   func() error { return os.Remove(file) },
+			"truncated": func() error { return os.Truncate(file, int64(len(whole)/2)) },
+		} {
+			must(damage())
+			reckon("matrix", "--resume", "m")
+			reckon("plot", "m", "--panel", "p50", "--output", t.TempDir())
+			reckon("site", "m", "--output", filepath.Join(t.TempDir(), "site"))
+			wantStored(how, csv, summary, report)
+			if filepath.Dir(file) == run {
+				reckon("report", run)
+				status, out := reckon("check", run)
+				wantStored(how, summary)
+				if filepath.Ext(file) == ".jsonl" {
+					wantStored(how, report, figure)
+					if want := filepath.Base(file) + " is " + how; status != 4 || !strings.Contains(out, want) {
+						t.Errorf("check: got exit status %d, want 4 and %q\n%s", status, want, out)
+					}
+				}
+			}
+			must(os.WriteFile(file, whole, 0o666))
+			if file == summary { // without it, the report was drawn without the thresholds
+				reckon("report", run)
+			}
+		}
+		for _, args := range [][]string{{"check", run}, {"matrix", "--resume", "m"}} {
+			if status, out := reckon(args...); status != 0 {
+				t.Fatalf("with %s restored: %s: got exit status %d, want 0\n%s", file, args[0], status, out)
+			}
+		}
+		wantStored("restored", csv, summary, report, figure)
+	}
+}

@@ -1,0 +1,58 @@
+package command
+
+import (
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+)
+
+// The walk-through of docs/figures.md runs as it is printed. Its matrix on real clusters is only planned.
+func TestFigureWalkThrough(t *testing.T) {
+	t.Parallel()
+	page := manual(t)["docs/figures.md"]
+	walk := strings.Split(page, "\n## ")[1]
+	dir := t.TempDir()
+	var printed []byte
+	commands := regexp.MustCompile(`(?m)^    (\S.*)$`).FindAllStringSubmatch(walk, -1)
+	for _, m := range commands {
+		line := m[1]
+		if strings.HasPrefix(line, "reckon matrix") && !strings.Contains(line, "--simulate") {
+			line += " --dry-run"
+		}
+		cmd := exec.Command("sh", "-c", line)
+		cmd.Dir = dir
+		out, err := cmd.CombinedOutput()
+		if err != nil {
+			t.Fatalf("%s: %v: %s", line, err, out)
+		}
+		printed = append(printed, out...)
+	}
+	example, err := os.ReadFile("../../../examples/outage.yaml")
+	if err != nil {
+		t.Fatal(err)
+	}
+	blocks := regexp.MustCompile("(?s)```(yaml|text)\n(.*?)```").FindAllStringSubmatch(walk, -1)
+	if len(commands) != 5 || len(blocks) != 2 {
+		t.Fatalf("got %d commands and %d quotations, want 5 and 2", len(commands), len(blocks))
+	}
+	sources := map[string][]byte{"yaml": example, "text": printed}
+	for _, block := range blocks {
+		for line := range strings.Lines(block[2]) {
+			if !strings.Contains(string(sources[block[1]]), line) {
+				t.Errorf("the page quotes %q, which is not in\n%s", line, sources[block[1]])
+			}
+		}
+	}
+	svg, err := os.ReadFile(filepath.Join(dir, "runs/draft/plots/outage.svg"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, want := range []string{`(?s)>leader<.*>kill-n:.*follower<.*>isolate<`, `>Outage \(s\)<`, `>[1-9]<`} {
+		if !regexp.MustCompile(want).Match(svg) {
+			t.Errorf("the figure has no text that matches %s", want)
+		}
+	}
+}

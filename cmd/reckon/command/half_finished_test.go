@@ -1,0 +1,108 @@
+package command
+
+import (
+	"encoding/json"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/reckon-bench/reckon/results"
+	"github.com/reckon-bench/reckon/results/study/matrix/index"
+)
+
+// A release has an archive in testdata/half-finished, with a matrix of `fault: all` and two shards of `fault: others`.
+// Each has one finished cell (--within 1ns). They go on with their own cells and defaults, although this reckon has
+// more faults. The first release had neither set, so its files list their faults, and it was interrupted.
+func TestHalfFinishedMatricesGoOn(t *testing.T) {
+	if testing.Short() {
+		t.Skip("package matrix tests stored cells quickly")
+	}
+	t.Parallel()
+	archives, err := filepath.Glob("testdata/half-finished/*.tar.gz")
+	if err != nil || len(archives) == 0 {
+		t.Fatalf("no archives: %v", err)
+	}
+	for _, archive := range archives {
+		t.Run(strings.TrimSuffix(filepath.Base(archive), ".tar.gz"), func(t *testing.T) {
+			t.Parallel()
+			dir := t.TempDir()
+			tar := exec.Command("tar", "--no-same-owner", "-xzf", archive, "-C", dir)
+			if out, err := tar.CombinedOutput(); err != nil {
+				t.Fatalf("%v: %s", err, out)
+			}
+			continueMatrices(t, dir)
+		})
+	}
+}
+
+func continueMatrices(t *testing.T, dir string) {
+	reckon := func(status int, args ...string) string {
+		t.Helper()
+		cmd := exec.Command("reckon", args...)
+		cmd.Dir, cmd.Env = dir, append(os.Environ(), "RECKON_TEST_NEW_FAULT=brand-new", "RECKON_TEST_FIGURES=svg")
+		out, _ := cmd.CombinedOutput() // its status is below
+		if got := cmd.ProcessState.ExitCode(); got != status {
+			t.Fatalf("reckon %s: exit status %d, want %d\n%s", strings.Join(args, " "), got, status, out)
+		}
+		return string(out)
+	}
+	all := readIndex(t, dir, "all")
+	shards := slices.Concat(readIndex(t, dir, "others1").Cells, readIndex(t, dir, "others2").Cells)
+	slices.SortFunc(shards, func(a, b *index.Cell) int { return a.Number - b.Number })
+	wantCells := func(name string, want []*index.Cell, finished int) *index.Index {
+		t.Helper()
+		x := readIndex(t, dir, name)
+		isSame := func(a, b *index.Cell) bool { return a.Name == b.Name && a.Same(b.Cell) }
+		if !slices.EqualFunc(x.Cells, want, isSame) || len(x.Cells)-x.Unfinished != finished {
+			t.Fatalf("%s: got %s, want the release's %d cells with %d finished", name, x.Reason, len(want), finished)
+		}
+		return x
+	}
+	const unfinished = 4
+	reckon(unfinished, "merge", "others1", "others2", "--output", "both")
+	wantCells("both", shards, 2)
+	reckon(unfinished, "merge", "others2", "--output", "one")
+	wantCells("one", shards, 1)
+
+	if all.Simulated {
+		reckon(unfinished, "matrix", "--resume", "all", "--within", "1ns")
+		second := wantCells("all", all.Cells, 2).InOrder()[1]
+		tcp := "host"
+		if all.Basis != nil { // the releases that record their defaults use CUBIC
+			tcp = "cubic"
+		}
+		run, err := results.Open(filepath.Join(dir, "all", index.CellsDir, second.Name))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if plan, err := run.ReadPlan(); err != nil || !slices.Equal(plan.Flags["congestion-control"], []string{tcp}) {
+			t.Errorf("got --congestion-control %q and %v, want %s", plan.Flags["congestion-control"], err, tcp)
+		}
+	} else { // the release had no simulated matrices
+		reckon(0, "matrix", "--resume", "all", "--dry-run")
+		wantCells("all", all.Cells, 1)
+	}
+
+	file := filepath.Join(dir, "others1", index.MatrixFile)
+	edit(t, file, "system: ", "thresholds: [errors < 100%]\nsystem: ")
+	out := reckon(0, "matrix", file, "--resume", "others1", "--dry-run")
+	if !strings.Contains(out, "keeps 1 run,") || !strings.Contains(out, "sets aside 0") {
+		t.Errorf("a shard with a new threshold: got %s, want its run kept", out)
+	}
+}
+
+func readIndex(t *testing.T, dir, name string) *index.Index {
+	t.Helper()
+	x := new(index.Index)
+	b, err := os.ReadFile(filepath.Join(dir, name, index.IndexFile))
+	if err == nil {
+		err = json.Unmarshal(b, x)
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	return x
+}

@@ -1,0 +1,98 @@
+package command
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/spf13/pflag"
+
+	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/plan"
+)
+
+func TestEveryFaultThatHealsCanRepeat(t *testing.T) {
+	irreversible := strings.Fields(
+		"corrupt-data downgrade lose-quorum lost-flush restore-empty restore-snapshot rotate-ca upgrade")
+	for _, w := range reckon.RealFaults() {
+		words, flags := plan.Words{System: "etcd", Topology: "wan", Workload: "uniform", Fault: w.Name}, plan.Flags{}
+		if f, ok := w.New(pflag.NewFlagSet(w.Name, pflag.ContinueOnError)).(reckon.Trialer); ok {
+			maps.Copy(flags, f.Trial().Flags)
+			words.Workload = cmp.Or(f.Trial().Workload, words.Workload)
+		}
+		maps.Copy(flags, plan.Flags{
+			"duration": {"3m"}, "fault-at": {"20s"}, "fault-for": {"30s"}, "fault-every": {"1m"},
+			"failure-timeout": {"500ms"}, // as trials assume
+		})
+		p, err := plan.New(words, flags)
+		if slices.Contains(irreversible, w.Name) != (err != nil) {
+			t.Errorf("%s: %v", w.Name, err)
+		}
+		if err != nil || w.Name == "none" {
+			continue
+		}
+		var perMinute [3]int
+		for _, s := range p.Strikes {
+			perMinute[s.From/time.Minute]++
+		}
+		if slices.Contains(perMinute[:], 0) {
+			t.Errorf("%s has %v injections in the three minutes", w.Name, perMinute)
+		}
+	}
+}
+
+func TestChosenLinksInAListBelongToCut(t *testing.T) {
+	for list, want := range map[string]string{
+		"refuse,cut":   "refuse new connections to the leader",
+		"refuse,reset": "refuse new connections from n3 to all others",
+	} {
+		words := plan.Words{System: "etcd", Topology: "simple", Workload: "uniform", Fault: list}
+		p, err := plan.New(words, plan.Flags{"fault-from": {"n3"}})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := p.Strikes[0].Name; got != want {
+			t.Errorf("%s: %s, want %s", list, got, want)
+		}
+	}
+}
+
+func TestEtcdsAssertionsAreRepeatedFromTheRecord(t *testing.T) {
+	for _, c := range []struct {
+		system, environment, flag string
+		hunt                      bool
+		want                      string
+	}{
+		{system: "etcd"},
+		{system: "etcd", environment: "ALL", want: "ETCD_VERIFY=all"},
+		{system: "etcd", environment: "0"},
+		{system: "etcd", environment: "all", flag: "none", want: "ETCD_VERIFY=none"},
+		{system: "etcd-no-pre-vote", hunt: true, want: "ETCD_VERIFY=all"},
+		{system: "etcd", hunt: true, environment: "assert", want: "ETCD_VERIFY=assert"},
+		{system: "etcd", hunt: true, flag: "none", want: "ETCD_VERIFY=none"},
+		{system: "memory", hunt: true, environment: "all"},
+	} {
+		t.Setenv(plan.EtcdVerifyVariable, c.environment)
+		flags := plan.Flags{}
+		if c.flag != "" {
+			flags["etcd-verify"] = []string{c.flag}
+		}
+		if c.hunt {
+			flags = plan.WithEtcdVerifyAll(c.system, flags)
+		}
+		p, err := plan.New(plan.Words{System: c.system, Topology: "simple", Workload: "uniform", Fault: "none"}, flags)
+		if err != nil {
+			t.Fatal(err)
+		}
+		t.Setenv(plan.EtcdVerifyVariable, "")
+		if p, err = plan.Again(p.Words, p.Flags, p.Given, false); err != nil {
+			t.Fatal(err)
+		}
+		if got := strings.Join(p.System.Command(p.Members[0], p.Members).Env, " "); got != c.want {
+			t.Errorf("%+v: the environment is %q", c, got)
+		}
+	}
+}

@@ -1,0 +1,48 @@
+package command
+
+import (
+	"os/exec"
+	"strings"
+	"testing"
+
+	"github.com/reckon-bench/reckon/cmd/reckon/cli/clitest/newfault"
+)
+
+// A fault that has just been registered needs no other file: the tests that ask something of every
+// word pass with it, and each has asked it.
+func TestNewFaultReachesEveryCommand(t *testing.T) {
+	if testing.Short() {
+		t.Skip("make test-real registers one")
+	}
+	t.Parallel()
+	err := newfault.Run("brand-new", "TestFlagsOfOneNameMeanTheSame", "TestWordsAreDocumented", "TestNightlyPlans",
+		"TestNightlyHasEveryFault", "TestNightlyIsPairwise", "TestScenariosAreComplete", "TestNewFaultIsDrawnAndListed")
+	if err != nil {
+		t.Error(err)
+	}
+}
+
+// The new fault is in every list that people see, in the nightly on each version, and churn draws it.
+func TestNewFaultIsDrawnAndListed(t *testing.T) {
+	name := newfault.Name()
+	if name == "" {
+		t.Skip("TestNewFaultReachesEveryCommand runs it")
+	}
+	list, err := exec.Command(commandLink(t), "list").CombinedOutput()
+	if err != nil || !strings.Contains(string(list), name) {
+		t.Errorf("reckon list: %v\n%s", err, list)
+	}
+	nightly := 0
+	for _, c := range nightlyCells(t) {
+		if c.Words.Fault == name {
+			nightly++
+		}
+	}
+	if nightly != 3 {
+		t.Errorf("the nightly has it %d times, want once on each version", nightly)
+	}
+	out, err := exec.Command(commandLink(t), "plan", "etcd", "simple", "uniform", "churn", "--duration", "24h").CombinedOutput()
+	if err != nil || !strings.Contains(string(out), "pause the first node") {
+		t.Errorf("churn draws among others than %s: %v\n%.2000s", name, err, out)
+	}
+}

@@ -1,0 +1,133 @@
+package command
+
+import (
+	"bufio"
+	"bytes"
+	"errors"
+	"io"
+	"net/http"
+	"net/url"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/reckon-bench/reckon/results"
+)
+
+// No link of a matrix that draws on demand is dead, as files or through reckon serve, which changes nothing.
+func TestOnDemandPagesHaveNoDeadLinks(t *testing.T) {
+	t.Parallel()
+	root := t.TempDir()
+	command := func(args ...string) *exec.Cmd {
+		cmd := exec.Command("reckon", args...)
+		cmd.Dir, cmd.Env = root, append(os.Environ(), "RECKON_TEST_FIGURES=svg", "XDG_CACHE_HOME="+t.TempDir())
+		return cmd
+	}
+	const file = "{system: etcd, topology: simple, workload: uniform, fault: none, reports: on-demand, " +
+		"flags: {duration: 1s}}"
+	if err := os.WriteFile(filepath.Join(root, "m.yaml"), []byte(file), 0o666); err != nil {
+		t.Fatal(err)
+	}
+	if out, err := command("matrix", "m.yaml", "--simulate", "--resume", "m").CombinedOutput(); err != nil {
+		t.Fatalf("%v: %s", err, out)
+	}
+	const run = "m/cells/1-etcd-simple-uniform-none-r1/"
+	files := crawl(t, &http.Client{Transport: http.NewFileTransport(http.Dir(root))}, "file:///m/index.html")
+	if page := files["/"+run+results.ReportFile]; !strings.Contains(page, "reckon report") {
+		t.Errorf("the run's page does not say how to draw it: %q", page)
+	}
+
+	serve := command("serve", ".", "--listen", "127.0.0.1:0")
+	stdout, err := serve.StdoutPipe()
+	if err := errors.Join(err, serve.Start()); err != nil {
+		t.Fatal(err)
+	}
+	defer func() { _ = serve.Wait() }() // it was killed
+	defer func() { _ = serve.Process.Kill() }()
+	address, err := bufio.NewReader(stdout).ReadString('\n')
+	if err != nil {
+		t.Fatal(err)
+	}
+	served := crawl(t, http.DefaultClient, strings.TrimSpace(address)+"run/m/index.html")
+	for _, name := range []string{results.ReportFile, "plots/overview.svg"} {
+		if !strings.Contains(served["/run/"+run+name], "<svg") {
+			t.Errorf("%s was not drawn", name)
+		}
+	}
+	if _, err := os.Stat(filepath.Join(root, run, results.PlotsDir)); err == nil {
+		t.Error("reckon serve wrote to the run's directory")
+	}
+}
+
+// Cells that are drawn on demand share a process. Each leaves the record that it leaves in a process of its own,
+// whatever ran before it.
+func TestOnDemandCellsLeaveTheSameRecords(t *testing.T) {
+	t.Parallel()
+	const file = `{system: etcd, topology: simple, workload: uniform, fault: none, flags: {duration: 3s, rate: 20},
+include: [{fault: leader, flags: {number-nodes: 5}}, {topology: wan, flags: {link-loss: 2, leader: n2}},
+  {workload: mixed, fault: pause, flags: {fault-target: n3}}, {fault: kill-n}]`
+	root := t.TempDir()
+	for _, reports := range []string{"all", "on-demand"} {
+		path := filepath.Join(root, reports)
+		if err := os.WriteFile(path+".yaml", []byte(file+", reports: "+reports+"}"), 0o666); err != nil {
+			t.Fatal(err)
+		}
+		cmd := exec.Command("reckon", "matrix", path+".yaml", "--simulate", "--seed=1", "--jobs=1", "--resume", path)
+		cmd.Env = append(os.Environ(), "RECKON_TEST_FIGURES=svg")
+		if out, err := cmd.CombinedOutput(); err != nil {
+			t.Fatalf("%v: %s", err, out)
+		}
+	}
+	cells := readIndex(t, root, "all").Cells
+	if len(cells) != 5 {
+		t.Fatalf("got %d cells, want 5", len(cells))
+	}
+	for _, c := range cells {
+		for _, name := range []string{"ops.jsonl", "events.jsonl", results.SummaryFile} {
+			want, errAll := os.ReadFile(filepath.Join(root, "all", "cells", c.Name, name))
+			got, err := os.ReadFile(filepath.Join(root, "on-demand", "cells", c.Name, name))
+			if err := errors.Join(errAll, err); err != nil || !bytes.Equal(got, want) {
+				t.Errorf("%s: %s differs (error: %v)", c.Name, name, err)
+			}
+		}
+	}
+}
+
+// crawl follows all relative links from the page, and returns the content of each by its path.
+func crawl(t *testing.T, client *http.Client, start string) map[string]string {
+	t.Helper()
+	relativeLink := regexp.MustCompile(`href="([^"#:]+)[#"]`)
+	first, err := url.Parse(start)
+	if err != nil {
+		t.Fatal(err)
+	}
+	pages := map[string]string{}
+	for queue := []*url.URL{first}; len(queue) > 0; queue = queue[1:] {
+		at := queue[0]
+		if _, seen := pages[at.Path]; seen {
+			continue
+		}
+		response, err := client.Get(at.String())
+		if err != nil {
+			t.Fatal(err)
+		}
+		body, err := io.ReadAll(response.Body)
+		if err := errors.Join(err, response.Body.Close()); err != nil || response.StatusCode != http.StatusOK {
+			t.Errorf("%s: got %s and %v, want 200: %.200s", at, response.Status, err, body)
+		}
+		pages[at.Path] = string(body)
+		for _, m := range relativeLink.FindAllStringSubmatch(string(body), -1) {
+			to, err := response.Request.URL.Parse(m[1]) // after any redirect
+			if err != nil {
+				t.Fatal(err)
+			}
+			if m[1] != "../" { // it leaves the matrix in the end
+				queue = append(queue, to)
+			}
+		}
+	}
+	return pages
+}

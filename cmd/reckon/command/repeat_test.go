@@ -1,0 +1,106 @@
+package command
+
+import (
+	"cmp"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/reckon-bench/reckon/cmd/reckon/cli"
+	"github.com/reckon-bench/reckon/reckon/check"
+	"github.com/reckon-bench/reckon/reckon/plan"
+	"github.com/reckon-bench/reckon/results"
+)
+
+// An inconclusive run is repeated as often as asked for; what it left in the directory that was named is set aside.
+func TestRetried(t *testing.T) {
+	dir := filepath.Join(t.TempDir(), "run")
+	made := 0
+	run := func() error {
+		made++
+		if err := os.Mkdir(dir, 0o777); err != nil {
+			t.Fatal(err)
+		}
+		if made < 3 {
+			return cli.ExitStatus(cli.HarnessStatus)
+		}
+		return cli.ExitStatus(1)
+	}
+	if status, _ := cli.ExitCode(new(attempts).retryInconclusive(dir, 5, run)); status != 1 || made != 3 {
+		t.Errorf("exit status %d after %d runs, want 1 after 3", status, made)
+	}
+	if aside, err := os.ReadDir(filepath.Join(filepath.Dir(dir), "aside", "run")); err != nil || len(aside) != 2 {
+		t.Errorf("set aside: %v, %v", aside, err)
+	}
+	made = 0
+	if status, _ := cli.ExitCode(new(attempts).retryInconclusive("", 1, func() error { made++; return cli.ExitStatus(cli.HarnessStatus) })); status != cli.HarnessStatus || made != 2 {
+		t.Errorf("exit status %d after %d runs, want %d after 2", status, made, cli.HarnessStatus)
+	}
+}
+
+// The next attempt warns of each earlier one that failed a check, wherever that is kept.
+func TestRetryRemembersAFailedCheck(t *testing.T) {
+	for _, named := range []bool{true, false} {
+		parent := t.TempDir()
+		location, want := "", filepath.Join(parent, "run-0")
+		if named {
+			location, want = filepath.Join(parent, "run"), filepath.Join(parent, "aside", "run", "1")
+		}
+		a, made := &attempts{}, 0
+		err := a.retryInconclusive(location, 2, func() error {
+			a.dir = cmp.Or(location, filepath.Join(parent, fmt.Sprint("run-", made)))
+			s := results.Summary{Verdict: results.StatusHarness}
+			if made == 0 {
+				s.Checks = []check.Result{{Name: "durable", Verdict: check.Invalid}}
+			}
+			made++
+			dir, err := results.Create(a.dir)
+			if err != nil {
+				return err
+			}
+			return cmp.Or[error](dir.WritePlan(results.PlanFile{}), dir.WriteSummary(s),
+				cli.ExitStatus(cli.HarnessStatus))
+		})
+		if made != 3 || len(a.warnings) != 1 || !strings.HasSuffix(a.warnings[0], "failed durable; see "+want) {
+			t.Errorf("got %q after %d runs (%v), want one warning with %s", a.warnings, made, err, want)
+		}
+	}
+}
+
+// What several runs have in common is their medians: of times that say something about the store.
+func TestRepeatsHaveMedians(t *testing.T) {
+	took := func(ms float64, v results.Status) results.Summary {
+		s := results.Summary{Verdict: v, Ops: results.Ops{Offered: 100, OK: 90}, LoadEnd: 60}
+		s.Strikes = []results.Strike{{Fault: "leader"}}
+		s.Unavailability.LongestGap, s.Unavailability.TTR, s.Unavailability.Censored = ms+100, []*float64{&ms}, []bool{false}
+		return s
+	}
+	var all []results.Summary
+	for _, ms := range []float64{1500, 1100, 1300, 1200, 1400, 1600, 1250} {
+		all = append(all, took(ms, results.StatusValid))
+	}
+	p := &plan.Plan{}
+	p.Words, p.Options.Seed = plan.Words{System: "etcd", Topology: "simple", Workload: "uniform", Fault: "leader"}, 3
+	said := func(want int, lines ...string) {
+		t.Helper()
+		var out strings.Builder
+		if status, _ := cli.ExitCode(printRepeats(&out, p, all)); status != want {
+			t.Errorf("exit status %d, want %d", status, want)
+		}
+		text := strings.Join(strings.Fields(out.String()), " ")
+		for _, l := range lines {
+			if !strings.Contains(text, l) {
+				t.Errorf("no %q in\n%s", l, out.String())
+			}
+		}
+	}
+	said(0, "etcd simple uniform leader, seeds 3 to 9: 7 valid", "time to recover 1.30 s 1.10 s to 1.60 s", "outage 1.40 s 1.20 s to 1.70 s")
+	all = append(all, took(9000, results.StatusHarness))
+	said(3, "7 valid, 1 inconclusive (left out)", "time to recover 1.30 s")
+	all[0].Thresholds = []check.Result{{Name: "ttr < 1s", Verdict: check.Invalid}}
+	said(1, "Thresholds missed: 1.")
+	all = all[:3]
+	said(1, "time to recover 1.30 s -", "takes at least 6 runs")
+}

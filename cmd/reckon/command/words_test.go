@@ -1,0 +1,102 @@
+package command
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/spf13/pflag"
+
+	"github.com/reckon-bench/reckon/reckon/plan"
+	"github.com/reckon-bench/reckon/reckon/plan/preview"
+
+	"github.com/reckon-bench/reckon/cmd/reckon/cli"
+	"github.com/reckon-bench/reckon/results"
+)
+
+// A flag is parsed once and given to every word that understands it, so it must mean the same to
+// all.
+func TestFlagsOfOneNameMeanTheSame(t *testing.T) {
+	first := map[string]*pflag.Flag{}
+	see := func(who string, fs *pflag.FlagSet) {
+		fs.VisitAll(func(f *pflag.Flag) {
+			g, ok := first[f.Name]
+			if !ok {
+				first[f.Name] = f
+				return
+			}
+			if f.DefValue != g.DefValue || f.Usage != g.Usage || f.Value.Type() != g.Value.Type() {
+				t.Errorf("%s: --%s is %s %q (%s), elsewhere %s %q (%s)", who, f.Name, f.Value.Type(), f.DefValue, f.Usage, g.Value.Type(), g.DefValue, g.Usage)
+			}
+		})
+	}
+	see("every run", plan.OptionFlags())
+	for _, w := range cli.AllWords() {
+		see(w.Kind+" "+w.Name, w.Flags)
+	}
+}
+
+func TestWordsAreDocumented(t *testing.T) {
+	if len(cli.AllWords()) == 0 {
+		t.Fatal("no words")
+	}
+	for _, w := range cli.AllWords() {
+		if w.Doc == "" || strings.HasSuffix(w.Doc, ".") {
+			t.Errorf("%s %s: doc %q: want one sentence without a full stop", w.Kind, w.Name, w.Doc)
+		}
+	}
+}
+
+// The command line that a report shows makes the same plan again.
+func TestCommandLineMakesTheSamePlan(t *testing.T) {
+	words := plan.Words{System: "etcd", Topology: "wan", Workload: "uniform", Fault: "leader"}
+	p, err := plan.New(words, plan.Flags{"link-loss": {"0.5"}, "etcd-flag": {"snapshot-count=100", "max-wals=3"}, "duration": {"90s"}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	want := "reckon etcd wan uniform leader --duration=1m30s --etcd-flag=snapshot-count=100 --etcd-flag=max-wals=3 --link-loss=0.5 --seed=1"
+	if got := results.CommandLine(p); got != want {
+		t.Errorf("got  %s\nwant %s", got, want)
+	}
+}
+
+// A plan says where the load exceeds a link, and nothing where it does not.
+func TestCrowdedLinks(t *testing.T) {
+	for _, c := range []struct{ payload, rate, want string }{
+		{"100000", "100mbit", ""},
+		{"1000000", "100mbit", "carries 100 Mbit/s, and what a leader there sends to each follower takes"},
+		{"1000000", "", ""},
+	} {
+		flags := plan.Flags{"payload-size": {c.payload}, "rate": {"100"}}
+		if c.rate != "" {
+			flags["link-rate"] = []string{c.rate}
+		}
+		p, err := plan.New(plan.Words{System: "etcd", Topology: "simple", Workload: "uniform", Fault: "none"}, flags)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if notes := strings.Join(preview.Notes(p), "; "); (notes == "") != (c.want == "") || !strings.Contains(notes, c.want) {
+			t.Errorf("%+v: %q", c, notes)
+		}
+	}
+}
+
+// A workload whose operations take long by design gets the time that it needs, also when its recorded
+// plan is made again; a time that somebody gave stays as it is.
+func TestOperationsGetTheTimeThatTheyNeed(t *testing.T) {
+	words := plan.Words{System: "etcd", Topology: "simple", Workload: "lock", Fault: "none"}
+	p, err := plan.New(words, plan.Flags{"failure-timeout": {"3s"}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if want := 7500 * time.Millisecond; p.Options.OpTimeout != want || p.Setting.OpTimeout != want || p.Flags["op-timeout"][0] != "7.5s" {
+		t.Errorf("%v, %v and %v, want %v", p.Options.OpTimeout, p.Setting.OpTimeout, p.Flags["op-timeout"], want)
+	}
+	again, err := plan.Again(words, p.Flags, p.Given, false)
+	if err != nil || again.Options.OpTimeout != p.Options.OpTimeout {
+		t.Errorf("made again: %v (%v)", again, err)
+	}
+	if _, err := plan.New(words, plan.Flags{"failure-timeout": {"3s"}, "op-timeout": {"5s"}}); err == nil {
+		t.Error("an --op-timeout within which no paused holder could write was accepted")
+	}
+}
