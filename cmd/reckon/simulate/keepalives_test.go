@@ -15,6 +15,8 @@ func TestLeasesAloneBlameNoHealthyNode(t *testing.T) {
 	for _, tc := range []struct{ fault, flags, down string }{
 		{"none", "", ""},
 		{"none", "link-latency=200ms", ""},
+		{"none", "leases=2 link-latency=200ms", ""},
+		{"none", "leases=2 link-loss=10%", ""},
 		{"pause", "fault-target=n2", "n2"},
 		{"isolate", "fault-target=n2", "n2"},
 		{"leader", "fault-target=n3 balance=pinned number-clients=3", "n3"},

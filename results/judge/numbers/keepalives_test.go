@@ -49,6 +49,27 @@ func TestKeepAlivesBoundTheSilenceOfAnIdleNode(t *testing.T) {
 	expect(t, "possible outages", r.gap(r.serviceOfNodes()[0].Service).Possible, spanList{{9.86, 10.86}})
 }
 
+// n1 answers keep-alives until 10.2 s and from 11.9 s on. Its writes are two seconds apart, or come in a burst at 11 s.
+func TestAFewLateWritesAreNoOutageOfANodeWithKeepAlives(t *testing.T) {
+	usual := slices.Concat(steady(okWrite, 0, 12, 2, 0.01), steady(okWrite, 14, 20, 2, 0.01),
+		asKeepAlives(steady(okWrite, 0.19, 10.44, 0.25, 0.01)), asKeepAlives(steady(okWrite, 11.89, 19.89, 0.25, 0.01)))
+	for _, tc := range []struct {
+		name              string
+		writes            []history.Op
+		longest           [2]float64
+		outages, possible spanList
+	}{
+		{"a late write", okWrite(11, 12.5), [2]float64{11, 12.5}, nil, nil},
+		{"a lost write", lostWrite(11, 12.5), [2]float64{10.2, 12.65}, nil, spanList{{10.2, 12.65}}},
+		{"five late writes", steady(okWrite, 11, 11.5, 0.1, 1.5), [2]float64{11, 12.5}, spanList{{11, 12.5}}, nil},
+	} {
+		got := readingOf(Info{}, slices.Concat(usual, tc.writes)).Numbers().Outages.Members[0]
+		expect(t, tc.name+": longest gap", got.At, tc.longest)
+		expect(t, tc.name+": outages", got.Outages, tc.outages)
+		expect(t, tc.name+": possible outages", got.Possible, tc.possible)
+	}
+}
+
 func TestANodeThatOnlyPassesKeepAlivesOnIsSilent(t *testing.T) {
 	ops := slices.Concat(lostWrite(11, 12), asKeepAlives(okWrite(13, 13.1)))
 	expect(t, "silent", readingOf(Info{}, ops).isSilent("n1", instant(10)), true)

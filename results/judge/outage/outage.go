@@ -166,7 +166,8 @@ type Config struct {
 	// the service.
 	Fronted bool
 	// SkipKeepAlives is true if keep-alives are no service. An answered one then only narrows a silence of its member to
-	// the time in which other requests failed, which matters if those are rare.
+	// the time in which other requests failed, which matters if those are rare. A few late answers of that member are
+	// latency, and no possible outage.
 	SkipKeepAlives bool
 	// Transit returns the longest silence that the links' round trips explain between two instants, for a member or,
 	// with "", for the load. Such a silence is latency. If Transit is nil, the links explain none.
