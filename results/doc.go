@@ -4,7 +4,7 @@
 //
 // # What to read first
 //
-// judge.Conclude, which reads one run, checks it, and gives it to the packages of the first line below.
+// Judge.Conclude in package judge, which reads one run and checks it.
 //
 // # Where things are
 //

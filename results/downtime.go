@@ -131,3 +131,6 @@ func Overlap(in [2]float64, spans ...[2]float64) (ms float64) {
 
 // JustThen is how many seconds a fault or an exit may be from the start of an outage and still coincide with it.
 const JustThen = history.MinOutageMillis / 1e3
+
+// IsOfNode reports whether the outage is that of a node, and not of clients.
+func (d Downtime) IsOfNode() bool { return d.Scope == OfMember }

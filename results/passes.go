@@ -128,3 +128,6 @@ type PassTime struct {
 	P50 float64 `json:"p50"`
 	Max float64 `json:"max"`
 }
+
+// Total returns the number of passes.
+func (o PassOutcomes) Total() int { return o.Passed + o.Incomplete + o.Failed + o.Damaged }

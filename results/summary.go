@@ -387,3 +387,13 @@ type Metric struct {
 	Last  float64 `json:"last"`
 	Max   float64 `json:"max"`
 }
+
+// Injected returns the indexes in Strikes of the faults that took effect.
+func (s *Summary) Injected() (indexes []int) {
+	for i, k := range s.Strikes {
+		if k.TookEffect() {
+			indexes = append(indexes, i)
+		}
+	}
+	return indexes
+}

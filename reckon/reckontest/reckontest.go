@@ -34,15 +34,17 @@ import (
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/reckon/sim"
 	"github.com/reckon-bench/reckon/results"
-	"github.com/reckon-bench/reckon/results/judge"
 	"github.com/reckon-bench/reckon/results/judge/measure"
 	"github.com/reckon-bench/reckon/results/judge/summary"
+	"github.com/reckon-bench/reckon/results/study/hunt/zoo"
 	"github.com/reckon-bench/reckon/results/study/series"
 	_ "github.com/reckon-bench/reckon/systems"
 	_ "github.com/reckon-bench/reckon/systems/etcdserver"
 	_ "github.com/reckon-bench/reckon/topologies"
 	_ "github.com/reckon-bench/reckon/workloads"
 )
+
+func init() { launch.Judge.Notes = zoo.Notes }
 
 // Main is the TestMain of a package whose tests call Test. The processes of a run are this test
 // binary under other names, so Main must be called before anything else; packages that register
@@ -270,7 +272,7 @@ func once(t testing.TB, args []string) (results.Summary, *results.Dir) {
 	if err != nil {
 		t.Fatalf("reckon %s: %v", p.Words, err)
 	}
-	s, err := judge.Conclude(dir, p.limits.Hold(p.Options.FailureTimeout))
+	s, err := launch.Judge.Conclude(dir, p.limits.Hold(p.Options.FailureTimeout))
 	err = errors.Join(err, results.RemovePrivate(dir.Path()))
 	results.PrintPrivate(os.Stderr, dir.Path())
 	if err != nil {

@@ -13,6 +13,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon/check/answers"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/results"
+	"github.com/reckon-bench/reckon/results/study/hunt/zoo"
 )
 
 // summariseDir judges a run's directory without drawing it. edit, if not nil, changes the record that is in memory.
@@ -96,7 +97,7 @@ func TestARecordWithoutAnswers(t *testing.T) {
 	if err := errors.Join(dir.WriteSummary(summariseDir(t, dir, nil)), os.Remove(dir.Path(answers.File))); err != nil {
 		t.Fatal(err)
 	}
-	if s, err := Conclude(dir); !errors.Is(err, results.ErrPruned) || s.Verdict != results.StatusInvalid {
+	if s, err := testJudge.Conclude(dir); !errors.Is(err, results.ErrPruned) || s.Verdict != results.StatusInvalid {
 		t.Errorf("got %s and %v, want the stored verdict, and an error", s.Verdict, err)
 	}
 	if s := summariseDir(t, dir, nil); s.Verdict != results.StatusValid || hasCheck(s, answers.CheckName) {
@@ -107,11 +108,11 @@ func TestARecordWithoutAnswers(t *testing.T) {
 func TestAnEarlyEndOfAWorkersLeasePointsToTheKnownBug(t *testing.T) {
 	dir := copied(t, bugRecords+"new-leader-ends-leases")
 	s, p := summariseDir(t, dir, nil), subjectAt(t, dir.Path()).p
-	if notes := knownBugNotes(p, s); len(notes) > 0 {
+	if notes := zoo.Notes(p, s); len(notes) > 0 {
 		t.Errorf("after a kill: got the notes %q, want none", notes)
 	}
 	s.Strikes[0].Fault = "pause"
-	if notes := strings.Join(knownBugNotes(p, s), "\n"); !strings.Contains(notes, "reckon zoo lease-resume") {
+	if notes := strings.Join(zoo.Notes(p, s), "\n"); !strings.Contains(notes, "reckon zoo lease-resume") {
 		t.Errorf("after a pause: got the notes %q, want one on lease-resume", notes)
 	}
 }

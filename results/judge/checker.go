@@ -136,11 +136,11 @@ func (o *checkerOutput) verdicts(r *record) (all []check.Result) {
 
 // Main is the checking process: it judges the directory that is its argument, or follows a run that is
 // being recorded there.
-func Main() {
+func (j *Judge) Main() {
 	if os.Args[2] == followArg {
 		exitOnError(follow(context.Background(), os.Args[1], os.Stdout))
 	} else {
-		exitOnError(judge(os.Args[1], os.Args[3], os.Stdin, os.Stdout))
+		exitOnError(j.checkAndReport(os.Args[1], os.Args[3], os.Stdin, os.Stdout))
 	}
 }
 
@@ -151,8 +151,8 @@ func exitOnError(err error) {
 	}
 }
 
-// judge checks the run at path, writes messages to out, and reads the thresholds' results from in.
-func judge(path, draft string, in io.Reader, out io.Writer) error {
+// checkAndReport checks the run at path, writes messages to out, and reads the thresholds' results from in.
+func (j *Judge) checkAndReport(path, draft string, in io.Reader, out io.Writer) error {
 	dir, err := results.Open(path)
 	if err != nil {
 		return err
@@ -183,7 +183,7 @@ func judge(path, draft string, in io.Reader, out io.Writer) error {
 	}
 	s, info := r.summarise(r.withRecordChecks(checks), askCaller)
 	end := message{Final: &s}
-	if err := r.draw(s, info); err != nil {
+	if err := j.finish(&r, &s, info); err != nil {
 		end.NotWritten = err.Error()
 	}
 	return enc.Encode(end)

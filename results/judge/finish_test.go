@@ -20,7 +20,7 @@ func TestChildAndCallerWriteTheSameSummary(t *testing.T) {
 		t.Errorf("got the thresholds %+v, want one that is missed", got)
 	}
 	ofChild := readAny(t, dir.Path(results.SummaryFile))
-	if _, err := concludeHere(dir, hold); err != nil {
+	if _, err := testJudge.concludeHere(dir, hold); err != nil {
 		t.Fatal(err)
 	}
 	if diff := cmp.Diff(ofChild, readAny(t, dir.Path(results.SummaryFile))); diff != "" {

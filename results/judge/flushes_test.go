@@ -16,7 +16,7 @@ import (
 // Whatever a page says of a flush is held against the members' own counts: another time or member, or none, is found.
 func TestWrongFlushesAreFound(t *testing.T) {
 	dir := copied(t, "testdata/recorded/timeline")
-	if _, err := Conclude(dir); err != nil {
+	if _, err := testJudge.Conclude(dir); err != nil {
 		t.Fatal(err)
 	}
 	h, info, err := summary.Read(dir)

@@ -1,10 +1,11 @@
 // Package judge turns the record of a run into its verdict: it runs the checks that the plan names,
-// works out the summary, and draws the report.
+// and works out the summary. It draws the report with a function that it is given.
 //
-//	summary, err := judge.Conclude(dir)
+//	j := judge.Judge{Draw: report.Write}
+//	summary, err := j.Conclude(dir)
 //
 // The work is done in a child process, which reads the record once and has limited time and memory. A program that
-// judges runs must call reexec.Register(judge.Role, judge.Main), and must register the plan's system, topology,
+// judges runs must call reexec.Register(judge.Role, j.Main), and must register the plan's system, topology,
 // workloads and faults. If the child ends early, the calling process summarises and draws the run, with the verdicts
 // that the child reached. If the record does not fit in memory, Stream judges it.
 //
@@ -23,8 +24,6 @@ import (
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/judge/summary"
-	"github.com/reckon-bench/reckon/results/show/report"
-	"github.com/reckon-bench/reckon/results/show/scorecard"
 )
 
 // ErrNotWritten is wrapped by errors that come with a summary: the run was judged, and its directory
@@ -34,6 +33,14 @@ var ErrNotWritten = errors.New("the summary and the report were not written")
 // A Hold checks a run's summary against its thresholds and returns a result for each.
 type Hold func(results.Summary) []check.Result
 
+// A Judge concludes recorded runs. Its checking process must run Main of an equal Judge.
+type Judge struct {
+	// Draw writes the report of a run whose summary has been written.
+	Draw func(*summary.Record, results.Summary, summary.Info) error
+	// Notes returns notes that precede the run's own. It may be nil.
+	Notes func(*plan.Plan, results.Summary) []string
+}
+
 // Conclude checks, summarises and draws a recorded run, and returns the summary that it wrote. If the plan or the
 // record cannot be read, it returns no summary, and an error that does not wrap ErrNotWritten. A failed or undecided
 // check is not an error.
@@ -42,20 +49,20 @@ type Hold func(results.Summary) []check.Result
 // write nothing, pass dir.WithDraft(results.Discard).
 //
 // A run that has lost a part of its record keeps its files. Conclude returns its stored summary, judged by hold.
-func Conclude(dir *results.Dir, hold ...Hold) (results.Summary, error) {
+func (j *Judge) Conclude(dir *results.Dir, hold ...Hold) (results.Summary, error) {
 	if s, err := judgePruned(dir, hold); err != nil {
 		return s, err
 	}
 	if !fitsInMemory(dir) {
-		return Stream(dir, hold...)
+		return j.Stream(dir, hold...)
 	}
 	if isSmallDraft(dir) {
-		return concludeHere(dir, hold)
+		return j.concludeHere(dir, hold)
 	}
 	output := runChecker(dir, hold)
 	switch {
 	case output.outOfMemory:
-		return Stream(dir, hold...)
+		return j.Stream(dir, hold...)
 	case output.last.NotWritten != "":
 		return *output.last.Final, fmt.Errorf("%w: %s", ErrNotWritten, output.last.NotWritten)
 	case output.last.Final != nil:
@@ -69,7 +76,7 @@ func Conclude(dir *results.Dir, hold ...Hold) (results.Summary, error) {
 	if !output.timedOut && (len(output.checks) == 0 || dir.Has(results.SummaryFile)) {
 		return results.Summary{}, fmt.Errorf("run the checks: %s", output.why)
 	}
-	return r.conclude(r.withRecordChecks(output.verdicts(&r)), joinHolds(hold))
+	return j.conclude(&r, r.withRecordChecks(output.verdicts(&r)), joinHolds(hold))
 }
 
 // judgePruned applies the thresholds to the stored summary of a pruned run, and returns it with an error that wraps
@@ -85,7 +92,7 @@ func judgePruned(dir *results.Dir, hold []Hold) (results.Summary, error) {
 }
 
 // concludeHere is Conclude without a child process.
-func concludeHere(dir *results.Dir, hold []Hold) (results.Summary, error) {
+func (j *Judge) concludeHere(dir *results.Dir, hold []Hold) (results.Summary, error) {
 	r, err := readRecord(dir)
 	if err != nil {
 		return results.Summary{}, err
@@ -93,7 +100,7 @@ func concludeHere(dir *results.Dir, hold []Hold) (results.Summary, error) {
 	ctx, cancel := context.WithTimeout(context.Background(), checkTimeout(dir))
 	defer cancel()
 	checks := slices.Collect(r.results(ctx))
-	return r.conclude(r.withRecordChecks(checks), joinHolds(hold))
+	return j.conclude(&r, r.withRecordChecks(checks), joinHolds(hold))
 }
 
 // Of summarises a history that is in memory, with verdicts that are known already. It applies the same validity
@@ -104,7 +111,7 @@ func Of(p *plan.Plan, file results.PlanFile, h *reckon.History, checks []check.R
 }
 
 // Redraw summarises and draws a recorded run again, with verdicts that are known already. hold is as for Conclude.
-func Redraw(dir *results.Dir, checks []check.Result, hold ...Hold) error {
+func (j *Judge) Redraw(dir *results.Dir, checks []check.Result, hold ...Hold) error {
 	if _, err := judgePruned(dir, nil); err != nil {
 		return err
 	}
@@ -116,7 +123,7 @@ func Redraw(dir *results.Dir, checks []check.Result, hold ...Hold) error {
 	if err != nil {
 		return err
 	}
-	_, err = r.conclude(r.withKeptWrites(checks), joinHolds(hold))
+	_, err = j.conclude(&r, r.withKeptWrites(checks), joinHolds(hold))
 	return err
 }
 
@@ -157,35 +164,33 @@ func (r *record) withRecordChecks(checks []check.Result) []check.Result {
 // summarise returns the summary of the record, given the verdicts, and the other information that the report needs.
 func (r *record) summarise(checks []check.Result, hold summary.Hold) (results.Summary, summary.Info) {
 	r.Notes = append(r.Notes, ignoredConfigNotes(r.Dir, r.Plan)...)
-	s, info := summary.OfRecord(&r.Record, checks, hold)
-	s.Notes = slices.Insert(s.Notes, 0, knownBugNotes(r.Plan, s)...)
-	return s, info
+	return summary.OfRecord(&r.Record, checks, hold)
 }
 
 // conclude summarises and draws the record, given the verdicts.
-func (r *record) conclude(checks []check.Result, hold summary.Hold) (results.Summary, error) {
+func (j *Judge) conclude(r *record, checks []check.Result, hold summary.Hold) (results.Summary, error) {
 	s, info := r.summarise(checks, hold)
-	if err := r.draw(s, info); err != nil {
+	if err := j.finish(r, &s, info); err != nil {
 		return s, fmt.Errorf("%w: %w", ErrNotWritten, err)
 	}
 	return s, nil
 }
 
-// draw writes the summary and the report.
-func (r *record) draw(s results.Summary, in summary.Info) error {
+// finish adds the judge's notes to the summary, and writes it and the report.
+func (j *Judge) finish(r *record, s *results.Summary, in summary.Info) error {
+	if j.Notes != nil {
+		s.Notes = slices.Insert(s.Notes, 0, j.Notes(r.Plan, *s)...)
+	}
 	if r.Dir.Draft() == results.Discard {
 		return nil
 	}
 	if err := r.Dir.KeepThresholds(s.Thresholds); err != nil {
 		return err
 	}
-	if err := r.Dir.WriteSummary(s); err != nil {
+	if err := r.Dir.WriteSummary(*s); err != nil {
 		return err
 	}
-	if scorecard.PlaceholderSuffices(r.Dir, r.File, s) {
-		return scorecard.WritePlaceholder(r.Dir, s)
-	}
-	return report.Render(r.Dir, r.History, s, in)
+	return j.Draw(&r.Record, *s, in)
 }
 
 // joinHolds returns one hold that has the results of all, or nil if there is none.

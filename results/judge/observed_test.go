@@ -38,7 +38,7 @@ func TestVerdictsOfObservedRuns(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		s, err := Conclude(dir)
+		s, err := testJudge.Conclude(dir)
 		if err != nil || !regexp.MustCompile(tc.want).MatchString(s.Answer) {
 			t.Errorf("%+v: got %q and error %v", tc, s.Answer, err)
 		}

@@ -29,7 +29,7 @@ func TestOldRecords(t *testing.T) {
 	for _, from := range all {
 		t.Run(filepath.Base(from), func(t *testing.T) {
 			dir := copied(t, from)
-			if _, err := Conclude(dir); err != nil {
+			if _, err := testJudge.Conclude(dir); err != nil {
 				t.Fatal(err)
 			}
 			got, want := readAny(t, dir.Path("summary.json")), readAny(t, dir.Path("want.json"))
@@ -84,7 +84,7 @@ func TestOldRecordsAreNotReadInto(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	s, err := Conclude(dir)
+	s, err := testJudge.Conclude(dir)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -218,11 +218,11 @@ func TestStreamedSummary(t *testing.T) {
 	decided := 0
 	recordings(t, func(t *testing.T, from *results.Dir, _ *history.History) {
 		dir := copied(t, from.Path())
-		want, err := Conclude(dir)
+		want, err := testJudge.Conclude(dir)
 		if err != nil {
 			t.Fatal(err)
 		}
-		got, err := Stream(dir)
+		got, err := testJudge.Stream(dir)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -253,7 +253,7 @@ func TestStreamedLocks(t *testing.T) {
 	if err := dir.WriteFile(results.OpsFile, lines); err != nil {
 		t.Fatal(err)
 	}
-	s, err := Stream(dir)
+	s, err := testJudge.Stream(dir)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -335,7 +335,7 @@ func TestStreamedDefects(t *testing.T) {
 		if err := dir.WriteFile(results.EventsFile, lines); err != nil {
 			t.Fatal(err)
 		}
-		if s, err := Stream(dir); err != nil || len(s.Harness) == 0 {
+		if s, err := testJudge.Stream(dir); err != nil || len(s.Harness) == 0 {
 			t.Errorf("%s: no defect, %v", c.name, err)
 		}
 		if err := os.Remove(dir.Path(results.SummaryFile)); err != nil { // it would be kept for the next record
@@ -349,7 +349,7 @@ func TestStreamedDefects(t *testing.T) {
 	if err := os.Remove(dir.Path(results.ChangesFile)); err != nil {
 		t.Fatal(err)
 	}
-	s, err := Stream(dir)
+	s, err := testJudge.Stream(dir)
 	if err != nil || !strings.Contains(strings.Join(s.Harness, "\n"), results.ChangesFile+" is not what was recorded: it holds 0 lines") {
 		t.Errorf("without the store's own account: %v, %v", s.Harness, err)
 	}

@@ -90,7 +90,7 @@ func TestRedrawOldVerdicts(t *testing.T) {
 			now, old[i].Kept = r.Kept, nil
 		}
 	}
-	if err := Redraw(dir, old); err != nil {
+	if err := testJudge.Redraw(dir, old); err != nil {
 		t.Fatal(err)
 	}
 	s, err := dir.ReadSummary()

@@ -173,7 +173,7 @@ func TestARunThatStarvesItselfFailsOnABusyMachineToo(t *testing.T) {
 
 func TestAStarvedRunStaysInconclusive(t *testing.T) {
 	dir := recordedWith(t, starvedNoise)
-	returned, err := Conclude(dir, holdTo("outage < 500ms"))
+	returned, err := testJudge.Conclude(dir, holdTo("outage < 500ms"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -182,7 +182,7 @@ func TestAStarvedRunStaysInconclusive(t *testing.T) {
 		t.Fatal(err)
 	}
 	recall := func(results.Summary) []check.Result { return written.Thresholds }
-	if err := Redraw(dir, written.Checks, recall); err != nil {
+	if err := testJudge.Redraw(dir, written.Checks, recall); err != nil {
 		t.Fatal(err)
 	}
 	redrawn, err := dir.ReadSummary()

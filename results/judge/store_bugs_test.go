@@ -121,7 +121,7 @@ func TestStreamingKeepsTheStoresFindings(t *testing.T) {
 	if err := dir.WriteSummary(want); err != nil {
 		t.Fatal(err)
 	}
-	got, err := Stream(dir)
+	got, err := testJudge.Stream(dir)
 	if err != nil || got.Verdict != results.StatusUnknown || got.Reason != want.Reason ||
 		!slices.Equal(got.Harness, want.Harness) || !strings.HasPrefix(got.Answer, "UNKNOWN") {
 		t.Errorf("got %s, %q, %q, %v; want unknown, %q", got.Verdict, got.Answer, got.Harness, err, want.Reason)

@@ -21,7 +21,7 @@ import (
 // revisions, which also decides the checks that follow from that one. Per-key checks that remain undecided run on one
 // part of the keys at a time. A check that needs the whole record at once is Unknown, unless the stored summary has a
 // violation of it.
-func Stream(dir *results.Dir, hold ...Hold) (results.Summary, error) {
+func (j *Judge) Stream(dir *results.Dir, hold ...Hold) (results.Summary, error) {
 	if s, err := judgePruned(dir, hold); err != nil {
 		return s, err
 	}
@@ -29,7 +29,7 @@ func Stream(dir *results.Dir, hold ...Hold) (results.Summary, error) {
 	if err != nil {
 		return results.Summary{}, err
 	}
-	return r.conclude(r.withRecordChecks(checks), joinHolds(hold))
+	return j.conclude(&r, r.withRecordChecks(checks), joinHolds(hold))
 }
 
 // stream returns the record as skim does, and the results of the plan's checks. Per-key checks use parts of size bytes.

@@ -24,11 +24,11 @@ import (
 type way func(dir *results.Dir, stored results.Summary) (results.Summary, error)
 
 var ways = map[string]way{
-	"Conclude": func(dir *results.Dir, _ results.Summary) (results.Summary, error) { return Conclude(dir) },
-	"Stream":   func(dir *results.Dir, _ results.Summary) (results.Summary, error) { return Stream(dir) },
+	"Conclude": func(dir *results.Dir, _ results.Summary) (results.Summary, error) { return testJudge.Conclude(dir) },
+	"Stream":   func(dir *results.Dir, _ results.Summary) (results.Summary, error) { return testJudge.Stream(dir) },
 	"Again":    func(dir *results.Dir, _ results.Summary) (results.Summary, error) { return summary.Again(dir) },
 	"Redraw": func(dir *results.Dir, stored results.Summary) (results.Summary, error) {
-		err := Redraw(dir, stored.Checks)
+		err := testJudge.Redraw(dir, stored.Checks)
 		s, readErr := dir.ReadSummary()
 		return s, errors.Join(err, readErr)
 	},
@@ -108,7 +108,7 @@ func TestEveryWayGivesTheSameResult(t *testing.T) {
 			if tc.edit != nil {
 				tc.edit(t, dir)
 			}
-			first, err := Conclude(dir, holdTo(tc.threshold))
+			first, err := testJudge.Conclude(dir, holdTo(tc.threshold))
 			if err != nil || !strings.HasPrefix(first.Answer, tc.want+" ") {
 				t.Fatalf("got %q and %v, want %s", first.Answer, err, tc.want)
 			}
@@ -199,7 +199,7 @@ func TestThresholdsThatAnEarlierReleaseReplacedStayInTheReport(t *testing.T) {
 	if err := dir.WriteSummary(old); err != nil {
 		t.Fatal(err)
 	}
-	s, err := Conclude(dir, holdTo("p50 < 1m"))
+	s, err := testJudge.Conclude(dir, holdTo("p50 < 1m"))
 	if got, want := verdictsOf(s.ReplacedThresholds), "p50 < 1us invalid"; err != nil || got != want {
 		t.Fatalf("got %q and %v, want %q", got, err, want)
 	}

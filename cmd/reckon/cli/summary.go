@@ -11,6 +11,7 @@ import (
 
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/results"
+	"github.com/reckon-bench/reckon/results/judge/headline"
 	"github.com/reckon-bench/reckon/results/show/scorecard"
 )
 
@@ -54,9 +55,9 @@ const (
 
 // ANSI graphic rendition codes.
 var (
-	statusColours = map[scorecard.Status]string{
-		scorecard.Valid: "1;32", scorecard.Invalid: "1;31", scorecard.Failed: "1;31",
-		scorecard.Inconclusive: "1;33", scorecard.Unknown: "1;33",
+	statusColours = map[headline.Status]string{
+		headline.Valid: "1;32", headline.Invalid: "1;31", headline.Failed: "1;31",
+		headline.Inconclusive: "1;33", headline.Unknown: "1;33",
 	}
 	levelColours = map[scorecard.Level]string{scorecard.Warning: "33", scorecard.Failure: "31"}
 )

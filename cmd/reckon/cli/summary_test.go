@@ -5,12 +5,13 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/reckon-bench/reckon/results/judge/headline"
 	"github.com/reckon-bench/reckon/results/show/scorecard"
 )
 
 func TestTerminalBreaksLinesBetweenWords(t *testing.T) {
 	long := strings.Repeat("linearizable ", 20) + "end"
-	card := scorecard.Card{Status: scorecard.Invalid, Headline: long, Rows: []scorecard.Row{
+	card := scorecard.Card{Status: headline.Invalid, Headline: long, Rows: []scorecard.Row{
 		{Label: "note", Detail: long}, {Label: "durable", Value: "invalid", Detail: long, Level: scorecard.Failure},
 	}}
 	card.Phases.Rows = []scorecard.TableRow{{Label: "excess p50", Cells: []string{"1 ms", "2 ms", "3 ms"}, Note: long}}

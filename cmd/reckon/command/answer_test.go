@@ -14,11 +14,11 @@ import (
 	"time"
 
 	"github.com/reckon-bench/reckon/cmd/reckon/cli"
+	"github.com/reckon-bench/reckon/cmd/reckon/cli/launch"
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/lib/human"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/results"
-	"github.com/reckon-bench/reckon/results/judge"
 	"github.com/reckon-bench/reckon/results/show/scorecard"
 	"github.com/reckon-bench/reckon/results/study/compare"
 	"github.com/reckon-bench/reckon/results/study/matrix"
@@ -37,7 +37,7 @@ func TestOneAnswer(t *testing.T) {
 	}
 	dir, err := results.Open(path)
 	if err == nil {
-		err = judge.Redraw(dir, []check.Result{
+		err = launch.Judge.Redraw(dir, []check.Result{
 			{Name: "durable", Verdict: check.Valid, Kept: &check.Kept{Writes: 726, WithQuorum: 225}},
 			{Name: "linearizable", Verdict: check.Valid, Reads: &check.Reads{Answered: 700, Stale: 113, Oldest: 3400}},
 		})

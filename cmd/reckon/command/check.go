@@ -15,6 +15,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon/machine/proc"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/judge"
+	"github.com/reckon-bench/reckon/results/judge/headline"
 	"github.com/reckon-bench/reckon/results/show/canvas"
 	"github.com/reckon-bench/reckon/results/show/scorecard"
 	"github.com/reckon-bench/reckon/results/study/plotspec"
@@ -102,9 +103,9 @@ func (c *recordCheck) run(path string) error {
 
 // judge runs the checks and the thresholds, and prints the result; the error has the exit status.
 func (c *recordCheck) judge(dir *results.Dir, holds []judge.Hold) error {
-	conclude := judge.Conclude
+	conclude := launch.Judge.Conclude
 	if c.stream {
-		conclude = judge.Stream
+		conclude = launch.Judge.Stream
 	}
 	var summary results.Summary
 	var err error
@@ -125,7 +126,7 @@ func (c *recordCheck) judge(dir *results.Dir, holds []judge.Hold) error {
 		}
 	}
 	if errors.Is(err, judge.ErrNotWritten) { // a directory that is read-only, for example
-		status := cli.StatusOf(scorecard.StatusOf(summary.Verdict, summary.Thresholds).Outcome())
+		status := cli.StatusOf(headline.StatusOf(summary.Verdict, summary.Thresholds).Outcome())
 		if errors.Is(err, results.ErrPruned) {
 			err = fmt.Errorf("nothing was checked, and this is the run's stored result; %w", err)
 			if holds == nil || c.certificate { // only thresholds can be decided without the record
@@ -145,7 +146,8 @@ func (c *recordCheck) judge(dir *results.Dir, holds []judge.Hold) error {
 	} else {
 		cli.Summary(os.Stdout, dir, summary, c.verbose)
 	}
-	return cmp.Or(cli.StatusOf(summary.Verdict), cli.StatusOf(scorecard.StatusOf(summary.Verdict, summary.Thresholds).Outcome()))
+	outcome := headline.StatusOf(summary.Verdict, summary.Thresholds).Outcome()
+	return cmp.Or(cli.StatusOf(summary.Verdict), cli.StatusOf(outcome))
 }
 
 // hasResultOrThresholds reports whether the run has anything that other thresholds would replace.
@@ -201,11 +203,11 @@ func writeReport(dir *results.Dir) error {
 	}
 	old, err := dir.ReadSummary()
 	if errors.Is(err, os.ErrNotExist) {
-		_, err = judge.Conclude(dir)
+		_, err = launch.Judge.Conclude(dir)
 		return err
 	}
 	if err == nil {
-		err = judge.Redraw(dir, old.Checks)
+		err = launch.Judge.Redraw(dir, old.Checks)
 	}
 	if err != nil {
 		return err

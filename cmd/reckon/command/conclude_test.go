@@ -7,9 +7,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/reckon-bench/reckon/cmd/reckon/cli/launch"
 	"github.com/reckon-bench/reckon/reckon/reckontest/judgetest"
 	"github.com/reckon-bench/reckon/results"
-	"github.com/reckon-bench/reckon/results/judge"
 )
 
 // What was recorded is judged although somebody interrupts that; the second time is meant.
@@ -32,7 +32,7 @@ func TestInterruptWhileJudging(t *testing.T) {
 	dir := judgetest.Record(t, 1000)
 	interrupt()
 	interrupt() // as GNU timeout does
-	if s, err := judge.Conclude(dir); err != nil || s.Verdict != results.StatusValid {
+	if s, err := launch.Judge.Conclude(dir); err != nil || s.Verdict != results.StatusValid {
 		t.Errorf("interrupted once: %s: %s, %v", s.Verdict, s.Reason, err)
 	}
 	select {

@@ -5,9 +5,13 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/reckon-bench/reckon/cmd/reckon/cli"
+	"github.com/reckon-bench/reckon/cmd/reckon/cli/launch"
 	"github.com/reckon-bench/reckon/cmd/reckon/hunt"
 	"github.com/reckon-bench/reckon/reckon/plan"
+	"github.com/reckon-bench/reckon/results/study/hunt/zoo"
 )
+
+func init() { launch.Judge.Notes = zoo.Notes }
 
 func newHunt(runFlags *pflag.FlagSet) *cobra.Command {
 	var h hunt.Hunt

@@ -22,9 +22,9 @@ import (
 	"github.com/reckon-bench/reckon/reckon/plan/preview"
 	"github.com/reckon-bench/reckon/reckon/plan/simplify"
 	"github.com/reckon-bench/reckon/results"
+	"github.com/reckon-bench/reckon/results/judge/headline"
 	"github.com/reckon-bench/reckon/results/judge/measure"
 	"github.com/reckon-bench/reckon/results/judge/verdict"
-	"github.com/reckon-bench/reckon/results/show/scorecard"
 	"github.com/reckon-bench/reckon/results/study/matrix"
 	"github.com/reckon-bench/reckon/results/study/series"
 )
@@ -121,7 +121,7 @@ func (a *attempts) retryInconclusive(location string, retries int, run func() er
 		}
 		if s, _ := series.Summary(a.dir); a.dir != "" && verdict.StandsWithoutReport(s) {
 			fmt.Fprintln(os.Stderr, "not repeated, as its summary has a result:", history.Printable(s.Reason))
-			return cli.StatusOf(scorecard.StatusOf(s.Verdict, s.Thresholds).Outcome())
+			return cli.StatusOf(headline.StatusOf(s.Verdict, s.Thresholds).Outcome())
 		}
 		fmt.Fprintln(os.Stderr, "\ninconclusive: running it again")
 		if err := a.setAside(location); err != nil {

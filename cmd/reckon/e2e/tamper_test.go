@@ -14,10 +14,10 @@ import (
 	"testing"
 	"time"
 
+	"github.com/reckon-bench/reckon/cmd/reckon/cli/launch"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/reckontest/judgetest"
 	"github.com/reckon-bench/reckon/results"
-	"github.com/reckon-bench/reckon/results/judge"
 )
 
 // TestTampering strikes the harness's own processes, and the system's behind the harness's back, in
@@ -227,7 +227,7 @@ func TestEditedRecords(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			dir := judgetest.Record(t, 1000)
 			c.edit(t, dir)
-			s, err := judge.Conclude(dir)
+			s, err := launch.Judge.Conclude(dir)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -241,7 +241,8 @@ func TestEditedRecords(t *testing.T) {
 		edit("plan.json", func(l []string) []string {
 			return []string{strings.Replace(strings.Join(l, ""), `"simple"`, `"wan"`, 1)}
 		})(t, dir)
-		if _, err := judge.Conclude(dir); err == nil || !strings.Contains(err.Error(), "do not follow from its arguments and flags") {
+		_, err := launch.Judge.Conclude(dir)
+		if err == nil || !strings.Contains(err.Error(), "do not follow from its arguments and flags") {
 			t.Errorf("got %v", err)
 		}
 	})

@@ -23,7 +23,6 @@ import (
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/reckon/plan/simplify"
 	"github.com/reckon-bench/reckon/results"
-	"github.com/reckon-bench/reckon/results/judge"
 )
 
 // guestRunDir is where the run's directory is in the machine.
@@ -120,7 +119,7 @@ func (c labRun) conclude(dir *results.Dir, began time.Time, out lab.Outcome, tou
 	if err := writeJSON(dir.Path(results.LabName), record); err != nil {
 		return s, h, err
 	}
-	if s, err = judge.Conclude(dir); err != nil {
+	if s, err = launch.Judge.Conclude(dir); err != nil {
 		return s, h, err
 	}
 	if h, err = writeHost(dir, began, out); err != nil {

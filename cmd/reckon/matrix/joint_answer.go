@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/reckon-bench/reckon/results"
-	"github.com/reckon-bench/reckon/results/show/scorecard"
+	"github.com/reckon-bench/reckon/results/judge/headline"
 )
 
 // answer returns the scorecard's headline for the runs together. Each run counts as a region.
@@ -31,7 +31,7 @@ func (j *Joint) answer(runs []*run) string {
 	slices.SortStableFunc(s.Findings.Outages, func(a, b results.Downtime) int {
 		return cmp.Compare(b.Length, a.Length)
 	})
-	return scorecard.Answer(s)
+	return headline.Answer(s)
 }
 
 // downtimes returns the outages as a summary lists them.

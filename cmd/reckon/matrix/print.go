@@ -11,7 +11,7 @@ import (
 	"github.com/reckon-bench/reckon/cmd/reckon/cli"
 	"github.com/reckon-bench/reckon/reckon/lib/human"
 	"github.com/reckon-bench/reckon/results"
-	"github.com/reckon-bench/reckon/results/show/scorecard"
+	"github.com/reckon-bench/reckon/results/judge/headline"
 	"github.com/reckon-bench/reckon/results/study/matrix"
 	"github.com/reckon-bench/reckon/results/study/matrix/campaign"
 	"github.com/reckon-bench/reckon/results/study/matrix/index"
@@ -55,7 +55,7 @@ func Print(out io.Writer, dir *campaign.Dir) error {
 }
 
 func printCells(out io.Writer, x *index.Index) {
-	cli.Line(out, string(scorecard.StatusWith(x.Verdict, x.Worst()))+"  ", x.Reason)
+	cli.Line(out, string(headline.StatusWith(x.Verdict, x.Worst()))+"  ", x.Reason)
 	w := cli.Table(out)
 	for _, n := range x.Notes {
 		fmt.Fprintf(w, "  note\t%s\n", n)

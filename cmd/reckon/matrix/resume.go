@@ -10,11 +10,11 @@ import (
 	"strings"
 
 	"github.com/reckon-bench/reckon/cmd/reckon/cli"
+	"github.com/reckon-bench/reckon/cmd/reckon/cli/launch"
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/lib/human"
 	"github.com/reckon-bench/reckon/results"
-	"github.com/reckon-bench/reckon/results/judge"
 	"github.com/reckon-bench/reckon/results/judge/measure"
 	"github.com/reckon-bench/reckon/results/show/scorecard"
 	"github.com/reckon-bench/reckon/results/study/matrix"
@@ -302,7 +302,7 @@ func replaceThresholds(c *matrix.Cell, path string) error {
 	if err := run.WriteSummary(bare); err != nil {
 		return err
 	}
-	err = judge.Redraw(run, former.Checks, func(s results.Summary) []check.Result {
+	err = launch.Judge.Redraw(run, former.Checks, func(s results.Summary) []check.Result {
 		return measure.Hold(limits, s, c.ElectionTimeout())
 	})
 	if err != nil { // the summary must agree with the report that stays

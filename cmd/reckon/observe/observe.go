@@ -27,7 +27,6 @@ import (
 	"github.com/reckon-bench/reckon/reckon/observe"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/results"
-	"github.com/reckon-bench/reckon/results/judge"
 )
 
 // workloads lists the workloads that need only access to the cluster's keys.
@@ -160,7 +159,7 @@ func (c *observeCall) run(cmd *cobra.Command, args []string) error {
 	if runErr != nil {
 		fmt.Fprintln(os.Stderr, "reckon:", history.Printable(runErr.Error()))
 	}
-	summary, err := judge.Conclude(dir, c.limits.Hold(p.Options.FailureTimeout))
+	summary, err := launch.Judge.Conclude(dir, c.limits.Hold(p.Options.FailureTimeout))
 	if err != nil {
 		return cli.HarnessError(fmt.Errorf("%w\nThe record is kept: once this is fixed, run reckon check %s",
 			errors.Join(runErr, err), results.Quote(dir.Path())))

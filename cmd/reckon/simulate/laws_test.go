@@ -16,7 +16,6 @@ import (
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/judge/measure"
 	"github.com/reckon-bench/reckon/results/resultstest"
-	"github.com/reckon-bench/reckon/results/show/scorecard"
 )
 
 // A recount follows the same definitions as the summary, so it shares their mistakes. The laws in this file hold runs
@@ -146,7 +145,7 @@ func TestNumbersOfDowntimeAreOrdered(t *testing.T) {
 		for _, rate := range []float64{100, 10, 1, 0.2} {
 			_, s := simulateLine(t, seed, "%s rate=%v", line, rate)
 			downtime := measureValue(t, s, measure.Downtime)
-			failover, _ := scorecard.FailoverGap(s)
+			failover, _ := measure.FailoverGap(s)
 			for _, d := range []*results.Downtime{s.Findings.Away(), failover} {
 				if d != nil && !(downtime >= d.Length-0.01) {
 					t.Errorf("rate %v: got a downtime of %v ms, want at least %v", rate, downtime, d.Length)

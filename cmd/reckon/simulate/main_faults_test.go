@@ -10,6 +10,7 @@ import (
 
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/results"
+	"github.com/reckon-bench/reckon/results/judge/headline"
 	"github.com/reckon-bench/reckon/results/judge/measure"
 	"github.com/reckon-bench/reckon/results/show/scorecard"
 )
@@ -159,7 +160,7 @@ func TestAMissedThresholdNamesItsOutage(t *testing.T) {
 			}
 			s.Thresholds = []check.Result{measure.HoldTo(name+" < 1ms", s, time.Second)}
 			value, _ := m.Of(measure.From(s))
-			headline := scorecard.Answer(s)
+			headline := headline.Answer(s)
 			// With pinned clients, the longest outage is that of one client, which must not have the name of all.
 			hasValue := strings.Contains(headline, m.Format(value)+" for ")
 			if strings.Contains(strings.ToLower(headline), "longest outage") || !hasValue {

@@ -139,7 +139,7 @@ func simulateOne(p *plan.Plan, o Options) error {
 	}
 	var summary results.Summary
 	if !o.Record {
-		summary, err = judge.Conclude(dir, o.Limits.Hold(p.Options.FailureTimeout))
+		summary, err = launch.Judge.Conclude(dir, o.Limits.Hold(p.Options.FailureTimeout))
 	}
 	if err := errors.Join(err, dir.GiveBack()); err != nil {
 		return cli.HarnessError(err)

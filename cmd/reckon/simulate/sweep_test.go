@@ -10,10 +10,10 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/moby/sys/reexec"
 	"github.com/spf13/pflag"
 
-	"github.com/moby/sys/reexec"
-
+	"github.com/reckon-bench/reckon/cmd/reckon/cli/launch"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/flags"
 	"github.com/reckon-bench/reckon/reckon/history"
@@ -54,7 +54,7 @@ func judgeBothWays(t *testing.T, p *plan.Plan) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	one, err := judge.Conclude(dir)
+	one, err := launch.Judge.Conclude(dir)
 	if err != nil {
 		t.Fatal(err)
 	}

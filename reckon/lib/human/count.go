@@ -19,3 +19,6 @@ func JoinFirst(items []string, n int) string {
 	}
 	return strings.Join(items[:n], ", ") + " and " + Count(len(items)-n) + " more"
 }
+
+// OutOf formats a part of a whole: "0 of 1,605".
+func OutOf[N ~int | ~int64](n, whole N) string { return Count(n) + " of " + Count(whole) }

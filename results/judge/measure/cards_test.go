@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/reckon-bench/reckon/results"
+	"github.com/reckon-bench/reckon/results/judge/headline"
 	"github.com/reckon-bench/reckon/results/judge/measure"
 	"github.com/reckon-bench/reckon/results/show/scorecard"
 )
@@ -30,7 +31,7 @@ func TestAFailoverBeginsWithTheFaultThatEndedTheLeadersService(t *testing.T) {
 	} {
 		line := "etcd simple duration=13s rate=100 leader=n1 link-latency=1ms failure-timeout=200ms"
 		s := runWithFaults(line, faults).summarise(t)
-		gap, _ := scorecard.FailoverGap(s)
+		gap, _ := measure.FailoverGap(s)
 		if s.Findings.Away() != nil {
 			gap = s.Findings.Away()
 		}
@@ -112,7 +113,7 @@ func TestHeadlineOfALeaderKillSpeaksOfAllClients(t *testing.T) {
 			reason += ": an outage of " + format("part outage") + ` for (reads|writes|[^.]+ \(c\d\))`
 		}
 		want := reason + `\. Longest outage ` + format("outage") + ` \(leader`
-		if got := scorecard.Answer(s); !regexp.MustCompile(want).MatchString(got) {
+		if got := headline.Answer(s); !regexp.MustCompile(want).MatchString(got) {
 			t.Errorf("seed %d: got %q, want %q in it", seed+1, got, want)
 		}
 	}

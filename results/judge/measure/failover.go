@@ -115,3 +115,21 @@ func successor(leaders []results.Leadership, gap [2]float64, faultTookLeader boo
 	}
 	return -1
 }
+
+// FailoverGap returns the longest failover, and its new leader. It returns nil if there is none, or if the run had an
+// outage.
+func FailoverGap(s results.Summary) (longest *results.Downtime, leader string) {
+	if s.Findings.Away() != nil || s.Findings.Gap == nil {
+		return nil, ""
+	}
+	for _, f := range ShortFailover(s.Unavailability, s.Leaders.List, s.Strikes) {
+		if s.Unavailability.Lasted && f.To >= s.LoadEnd { // its length is not known
+			continue
+		}
+		if length := 1e3 * (f.To - f.From); longest == nil || length > longest.Length {
+			longest = &results.Downtime{Scope: results.OfAll, From: f.From, Length: length}
+			leader = f.Leader
+		}
+	}
+	return longest, leader
+}

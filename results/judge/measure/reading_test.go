@@ -10,8 +10,8 @@ import (
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/results"
+	"github.com/reckon-bench/reckon/results/judge/headline"
 	"github.com/reckon-bench/reckon/results/judge/measure"
-	"github.com/reckon-bench/reckon/results/show/scorecard"
 	"github.com/reckon-bench/reckon/results/study/archive"
 	"github.com/reckon-bench/reckon/results/study/compare"
 )
@@ -151,7 +151,7 @@ func TestWorkersThatStayStalledMeetNoLimit(t *testing.T) {
 	expectVerdicts(t, s, check.Invalid, "stall < 10s")
 	expectVerdicts(t, s, check.Valid, "stall > 10s", "pass time before < 2s", "incomplete passes < 2")
 	s.Verdict = results.StatusValid
-	got, want := scorecard.Answer(s), "2 of 3 passes passed; longest stall 17.0 s, still"
+	got, want := headline.Answer(s), "2 of 3 passes passed; longest stall 17.0 s, still"
 	if !strings.Contains(got, want) {
 		t.Errorf("got the headline %q, want %q in it", got, want)
 	}
@@ -188,7 +188,7 @@ func TestAnUnfinishedFailoverHasNoLength(t *testing.T) {
 	} {
 		flags, ended := tc.flags, tc.ended
 		s := simulated("etcd simple uniform leader max-key=9 duration=6s " + flags).summarise(t)
-		if gap, _ := scorecard.FailoverGap(s); (gap != nil) != ended {
+		if gap, _ := measure.FailoverGap(s); (gap != nil) != ended {
 			t.Errorf("%s: got the failover %+v, want one: %t", flags, gap, ended)
 		}
 		s.Unavailability.Failovers = [][2]float64{{*s.FaultFrom, *s.FaultFrom + 0.02}} // as definitions 11 had it

@@ -8,7 +8,7 @@
 // (harness) whatever its numbers look like.
 //
 // Package numbers computes the numbers, findings*.go selects the findings from them, results/judge/verdict decides the
-// verdict, and results/show/scorecard presents the result.
+// verdict, and results/judge/headline puts the result into one line.
 //
 // Times are durations since the run's epoch, by the record's clock. In a Summary they are seconds since the start of
 // the load.

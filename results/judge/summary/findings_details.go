@@ -10,7 +10,6 @@ import (
 	"github.com/reckon-bench/reckon/reckon/lib/stats"
 	"github.com/reckon-bench/reckon/reckon/link"
 	"github.com/reckon-bench/reckon/results"
-	"github.com/reckon-bench/reckon/results/show/scorecard"
 )
 
 // This file fills the keys of the findings that the scorecard does not show. Releases wrote them, so they keep their
@@ -110,7 +109,7 @@ func addFaultsOfLoss(s *results.Summary, r reading, l *results.LostWrites, lastL
 			nextAck[o.Member] = min(cmp.Or(nextAck[o.Member], acked), acked)
 		}
 	}
-	for _, i := range scorecard.Injected(*s) {
+	for _, i := range s.Injected() {
 		k := s.Strikes[i]
 		followsLoss := func(member string) bool {
 			until := max(lastLost[member]+faultAfterLoss, cmp.Or(nextAck[member], s.LoadEnd))
@@ -134,7 +133,7 @@ func slowMedian(s *results.Summary, f results.Findings) float64 {
 	case endedInGap(s):
 	case d != nil && d.Late != nil:
 		return *d.Late
-	case f.Away() != nil || len(scorecard.Injected(*s)) > 1: // only for a single fault without an outage
+	case f.Away() != nil || len(s.Injected()) > 1: // only for a single fault without an outage
 	case l.Before == nil || l.During == nil:
 	case l.During.P50 >= max(3*l.Before.P50, history.MinOutageMillis/2):
 		return l.During.P50

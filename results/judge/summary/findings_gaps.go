@@ -8,7 +8,6 @@ import (
 	"github.com/reckon-bench/reckon/reckon/lib/stats"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/judge/numbers"
-	"github.com/reckon-bench/reckon/results/show/scorecard"
 )
 
 // minLostShare is the share of unacknowledged operations at which a gap is more than just slow.
@@ -26,7 +25,7 @@ func longestGap(s *results.Summary, r reading) *results.LongestGap {
 		return nil
 	}
 	g, at := &results.LongestGap{Length: total.Length}, total.At
-	if acted := scorecard.Injected(*s); len(acted) == 1 {
+	if acted := s.Injected(); len(acted) == 1 {
 		if gap := s.Unavailability.Recoveries[acted[0]].Gap; gap != nil { // nil: nothing was asked after it
 			g.Length, g.Strike, at = stats.Round(1e3*(gap[1]-gap[0]), 3), &acted[0], *gap
 		}
@@ -79,7 +78,7 @@ func unclearReason(s *results.Summary, r reading, length float64, at [2]float64)
 // faultThatTookLeader returns the index of the first fault that took the leader or the majority in the gap, or up to a
 // second before it. It returns nil if there is none.
 func faultThatTookLeader(s *results.Summary, gap [2]float64) *int {
-	for _, i := range scorecard.Injected(*s) {
+	for _, i := range s.Injected() {
 		k := s.Strikes[i]
 		if !k.TookLeader && !k.TookMajority {
 			continue

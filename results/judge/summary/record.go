@@ -7,7 +7,8 @@ import (
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/check/answers"
 	"github.com/reckon-bench/reckon/results"
-	"github.com/reckon-bench/reckon/results/show/scorecard"
+	"github.com/reckon-bench/reckon/results/judge/headline"
+	"github.com/reckon-bench/reckon/results/judge/measure"
 )
 
 // OfRecord makes the summary of a run, given the results of its checks. Every way of judging a run ends here; programs
@@ -32,7 +33,7 @@ func OfRecord(r *Record, checks []check.Result, hold Hold) (results.Summary, Inf
 	s := Of(r.History, in, checks)
 	s.RecordLines = r.Lines
 	if r.Dir != nil {
-		gap, _ := scorecard.FailoverGap(s)
+		gap, _ := measure.FailoverGap(s)
 		s.Elections = results.OpenLogs(r.Dir, r.History.Events, in.UserData).Failovers(s, gap)
 	}
 	r.KeepNumbers(&s)
@@ -51,5 +52,5 @@ func judgeThresholds(dir *results.Dir, s *results.Summary, hold Hold) {
 		s.Thresholds = hold(*s)
 	}
 	excuseStarved(dir, s)
-	s.Answer = scorecard.Answer(*s)
+	s.Answer = headline.Answer(*s)
 }

@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"github.com/reckon-bench/reckon/results"
-	"github.com/reckon-bench/reckon/results/show/scorecard"
 )
 
 // StillHeld returns the index of another fault that kept all members stopped by fault i down after that fault was
@@ -15,7 +14,7 @@ func StillHeld(s results.Summary, i int) (by int, held bool) {
 	if k.Stops() == nil || k.Healed == nil {
 		return 0, false
 	}
-	for _, j := range scorecard.Injected(s) {
+	for _, j := range s.Injected() {
 		other := s.Strikes[j]
 		if j == i || *other.Acted > *k.Healed {
 			continue
@@ -50,7 +49,7 @@ func ServedAgain(s results.Summary, i int) (all []results.ServedAgain) {
 		spansHeal := func(o [2]float64) bool { return o[0] < m.At && *k.Healed <= o[1] }
 		down := slices.Contains(k.Stops(), m.Member) ||
 			slices.ContainsFunc(slices.Concat(p.Outages, p.Possible), spansHeal)
-		hitAgain := slices.ContainsFunc(scorecard.Injected(s), func(j int) bool { // hit again, so the answer was not a stray one
+		hitAgain := slices.ContainsFunc(s.Injected(), func(j int) bool { // hit again, so the answer was not a stray one
 			return *k.Healed < *s.Strikes[j].Acted && math.Abs(*s.Strikes[j].Acted-m.At) < results.JustThen
 		})
 		m.After = min(m.After, max(0, m.At-*k.Healed)) // a heal of several steps counts from its last

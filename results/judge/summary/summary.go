@@ -6,10 +6,10 @@ import (
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/results"
+	"github.com/reckon-bench/reckon/results/judge/headline"
 	"github.com/reckon-bench/reckon/results/judge/measure"
 	"github.com/reckon-bench/reckon/results/judge/numbers"
 	"github.com/reckon-bench/reckon/results/judge/verdict"
-	"github.com/reckon-bench/reckon/results/show/scorecard"
 )
 
 // Info is what the summary needs to know of a run's plan.
@@ -43,7 +43,7 @@ func Of(h *history.History, info Info, checks []check.Result) results.Summary {
 	s.Findings = collectFindings(&s, r)
 	r.AddFaultSlices(&s)
 	s.FaultSlices = measure.From(s).DecisiveFaults()
-	s.Answer = scorecard.Answer(s)
+	s.Answer = headline.Answer(s)
 	return s
 }
 

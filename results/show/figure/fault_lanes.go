@@ -14,8 +14,8 @@ import (
 	"github.com/reckon-bench/reckon/reckon/lib/human"
 	"github.com/reckon-bench/reckon/reckon/link"
 	"github.com/reckon-bench/reckon/results"
+	"github.com/reckon-bench/reckon/results/judge/headline"
 	"github.com/reckon-bench/reckon/results/show/canvas"
-	"github.com/reckon-bench/reckon/results/show/scorecard"
 )
 
 // A lane takes up to this many rows to make room for labels. Only bars that overlap get further rows.
@@ -90,13 +90,13 @@ func (v *view) faultPanel() *canvas.Panel {
 // faultIntervals returns the faults that were injected and the commands that were typed on hosts.
 func (v *view) faultIntervals() (bars []interval) {
 	const maxLabel = 80 // characters
-	for _, i := range scorecard.Injected(v.s) {
+	for _, i := range v.s.Injected() {
 		k := v.s.Strikes[i]
 		b := interval{from: *k.Acted, to: v.end}
 		if k.Healed != nil {
 			b.to = *k.Healed
 		}
-		for _, label := range scorecard.FaultLabels(&v.s, k) {
+		for _, label := range headline.FaultLabels(&v.s, k) {
 			b.labels = append(b.labels, canvas.OneLine(label, maxLabel))
 		}
 		bars = append(bars, b)
@@ -153,8 +153,8 @@ func outageIntervals(s results.Summary) (bars []interval) {
 			continue
 		}
 		labels := []string{outageLength(d.Length, d.Lasted)}
-		if whose := scorecard.Whose(s, d); whose != "" { // with only its length, it would look like an outage of all
-			labels = []string{labels[0] + " " + whose, whose, cmp.Or(scorecard.Place(s, d), whose)}
+		if whose := headline.Whose(s, d); whose != "" { // with only its length, it would look like an outage of all
+			labels = []string{labels[0] + " " + whose, whose, cmp.Or(headline.Place(s, d), whose)}
 		}
 		bars = append(bars, interval{d.From, d.To(), labels})
 	}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/results"
+	"github.com/reckon-bench/reckon/results/judge/headline"
 	"github.com/reckon-bench/reckon/results/judge/numbers"
 	"github.com/reckon-bench/reckon/results/judge/summary"
 	"github.com/reckon-bench/reckon/results/show/canvas"
@@ -100,14 +101,14 @@ func (v *view) labelFaults() {
 		v.windows = append(v.windows, canvas.Span{From: *k.Acted, To: to})
 		l := labels[k.Fault]
 		if l == nil {
-			l = &canvas.Label{From: *k.Acted, Text: canvas.OneLine(scorecard.FaultLabels(&v.s, k)[0], 64)}
+			l = &canvas.Label{From: *k.Acted, Text: canvas.OneLine(headline.FaultLabels(&v.s, k)[0], 64)}
 			labels[k.Fault] = l
 			order = append(order, k.Fault)
 		}
 		l.To = max(l.To, to)
 		count[k.Fault]++
 		if count[k.Fault] > 1 {
-			l.Text = fmt.Sprintf("%s, %d times", scorecard.FaultKind(k), count[k.Fault])
+			l.Text = fmt.Sprintf("%s, %d times", headline.FaultKind(k), count[k.Fault])
 		}
 	}
 	for _, name := range order {
@@ -130,9 +131,9 @@ func (v *view) labelOutages() {
 			From: o.At[0], To: o.At[1], Text: "down " + outageLength(1e3*(o.At[1]-o.At[0]), o.Lasted),
 		})
 	}
-	if d := v.s.Findings.Away(); d != nil && scorecard.Whose(v.s, *d) != "" {
+	if d := v.s.Findings.Away(); d != nil && headline.Whose(v.s, *d) != "" {
 		v.faults = append(v.faults, canvas.Label{
-			From: d.From, To: d.To(), Text: scorecard.Whose(v.s, *d) + " down " + outageLength(d.Length, d.Lasted),
+			From: d.From, To: d.To(), Text: headline.Whose(v.s, *d) + " down " + outageLength(d.Length, d.Lasted),
 		})
 	}
 }

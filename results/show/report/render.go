@@ -14,6 +14,7 @@ import (
 	"github.com/reckon-bench/reckon/results/judge/summary"
 	"github.com/reckon-bench/reckon/results/show/canvas"
 	"github.com/reckon-bench/reckon/results/show/figure"
+	"github.com/reckon-bench/reckon/results/show/scorecard"
 )
 
 // Render draws the plots and writes the report. From the directory it reads the logs and which files exist. The same
@@ -98,4 +99,12 @@ func (d *drawing) write(dir *results.Dir) error {
 		err = errors.Join(err, dir.WriteFile(path.Join(results.PlotsDir, d.Name+"."+kind), d.files[kind]))
 	}
 	return err
+}
+
+// Write writes the report of a judged run, or a placeholder if that suffices.
+func Write(r *summary.Record, s results.Summary, info summary.Info) error {
+	if scorecard.PlaceholderSuffices(r.Dir, r.File, s) {
+		return scorecard.WritePlaceholder(r.Dir, s)
+	}
+	return Render(r.Dir, r.History, s, info)
 }

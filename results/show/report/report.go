@@ -3,15 +3,6 @@ package report
 import (
 	"bytes"
 	"cmp"
-
-	"github.com/reckon-bench/reckon/results"
-	"github.com/reckon-bench/reckon/results/judge/numbers"
-	"github.com/reckon-bench/reckon/results/judge/summary"
-	"github.com/reckon-bench/reckon/results/judge/verdict"
-	"github.com/reckon-bench/reckon/results/show/canvas"
-	"github.com/reckon-bench/reckon/results/show/figure"
-	"github.com/reckon-bench/reckon/results/show/scorecard"
-
 	_ "embed"
 	"fmt"
 	"html/template"
@@ -25,6 +16,14 @@ import (
 	"github.com/reckon-bench/reckon/reckon/check/answers"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/lib/human"
+	"github.com/reckon-bench/reckon/results"
+	"github.com/reckon-bench/reckon/results/judge/headline"
+	"github.com/reckon-bench/reckon/results/judge/numbers"
+	"github.com/reckon-bench/reckon/results/judge/summary"
+	"github.com/reckon-bench/reckon/results/judge/verdict"
+	"github.com/reckon-bench/reckon/results/show/canvas"
+	"github.com/reckon-bench/reckon/results/show/figure"
+	"github.com/reckon-bench/reckon/results/show/scorecard"
 )
 
 //go:embed report.html.tmpl
@@ -49,7 +48,7 @@ var reportTemplate = template.Must(template.New("report").Funcs(canvas.PageFunct
 		return map[check.Verdict]string{check.Valid: "kept", check.Invalid: "missed", check.Unknown: "unknown"}[v]
 	},
 	"metrics": metricTables, "argument": results.Quote, "printable": history.Printable,
-	"faultKind": scorecard.FaultKind,
+	"faultKind": headline.FaultKind,
 }).Parse(strings.TrimSpace(logsSource) + reportSource))
 
 // renderPage returns the HTML page. It refers to nothing outside the run's directory, and only its links to plots break
@@ -63,7 +62,7 @@ func renderPage(
 	}
 	p.Card = scorecard.Of(s)
 	p.Status, p.Class = string(p.Card.Status), string(p.Card.Status.Outcome())
-	if p.Card.Status == scorecard.Failed {
+	if p.Card.Status == headline.Failed {
 		p.Meaning = "The system kept its guarantees, but the run missed a threshold."
 	}
 	p.placeFigures(drawn)

@@ -6,6 +6,7 @@ import (
 
 	"github.com/reckon-bench/reckon/reckon/lib/human"
 	"github.com/reckon-bench/reckon/results"
+	"github.com/reckon-bench/reckon/results/judge/headline"
 )
 
 // appRows shows what happened to a user's application.
@@ -46,25 +47,6 @@ func appRows(r run) (rows []Row) {
 
 func hasFailedProbe(in results.AppInstance) bool { return len(in.Failing) > 0 }
 
-// mostFailedAtOnce reports whether the probes of more than half of the instances failed at the same time.
-func mostFailedAtOnce(instances []results.AppInstance) bool {
-	var starts, ends []float64
-	for _, in := range instances {
-		for _, span := range in.Failing {
-			starts, ends = append(starts, span[0]), append(ends, span[1])
-		}
-	}
-	slices.Sort(starts)
-	slices.Sort(ends)
-	half := len(instances) / 2
-	for i := half; i < len(starts); i++ {
-		if starts[i] < ends[i-half] { // i+1 spans have begun, and at most i-half have ended
-			return true
-		}
-	}
-	return false
-}
-
 // appGapRow shows the longest outage of the instances, or their longest gap if they had no outage. If probes are rare,
 // a gap can last for seconds, so the row says "none" only if all of them succeeded promptly.
 func appGapRow(label, whose string, g results.AppGap, instances ...results.AppInstance) Row {
@@ -80,7 +62,7 @@ func appGapRow(label, whose string, g results.AppGap, instances ...results.AppIn
 		return Row{Label: label, Value: "none", Detail: joinDetails(whose, "longest gap "+human.Length(g.Length))}
 	}
 	return Row{
-		Label: label, Value: markedLength(g.Length, g.Unfinished, false),
+		Label: label, Value: headline.MarkedLength(g.Length, g.Unfinished, false),
 		Detail: joinDetails(whose, "from "+instant(g.At)),
 	}
 }

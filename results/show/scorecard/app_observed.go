@@ -11,6 +11,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/lib/human"
 	"github.com/reckon-bench/reckon/results"
+	"github.com/reckon-bench/reckon/results/judge/headline"
 	"github.com/reckon-bench/reckon/results/judge/verdict"
 )
 
@@ -25,7 +26,7 @@ func appObservedRows(r run) []Row {
 	}
 	rows := append([]Row{{Label: "app holds", Detail: AppHoldings(o)}}, appRuleRows(r)...)
 	if o.Unregistered > 0 {
-		length := markedLength(o.Unregistered, o.StillUnregistered, false)
+		length := headline.MarkedLength(o.Unregistered, o.StillUnregistered, false)
 		rows = append(rows, Row{Label: labelOf("app unregistered"), Value: length})
 	}
 	if o.UpdateDelay > 0 {
@@ -88,49 +89,4 @@ func AppHoldings(o *results.AppObserved) string {
 		keys += fmt.Sprintf(" (TTL %.0f s)", o.LongestTTL())
 	}
 	return keys + " and " + count(len(o.Watches), "watch", "watches")
-}
-
-// appSlot returns the headline's part about the application: the worst that is known of it.
-func appSlot(r run) string {
-	if r.App == nil {
-		return ""
-	}
-	if o := r.App.Observed; o != nil {
-		if o.NeverConnected() {
-			return "Application never connected to etcd"
-		}
-		if i := slices.IndexFunc(o.Rules, results.AppRule.IsBroken); i >= 0 && r.Verdict == results.StatusValid {
-			return "Application broke the rule " + o.Rules[i].Name
-		}
-	}
-	return appAvailability(r.App)
-}
-
-// appAvailability returns how well the application served: "Application down for 4.41 s".
-func appAvailability(a *results.App) string {
-	var whole, single results.AppGap
-	keepLonger := func(longest *results.AppGap, g results.AppGap, failed bool) {
-		if failed && g.Length > longest.Length {
-			*longest = g
-		}
-	}
-	probed := false
-	for _, s := range a.Services {
-		probed = probed || !s.Unprobed
-		keepLonger(&whole, s.Longest, s.Longest.Outage || mostFailedAtOnce(s.Instances))
-		for _, in := range s.Instances {
-			keepLonger(&single, in.Longest, in.Longest.Outage || len(in.Failing) > 0)
-		}
-	}
-	switch o := a.Observed; {
-	case whole.Length > 0:
-		return "Application down for " + markedLength(whole.Length, whole.Unfinished, false)
-	case single.Length > 0:
-		return "An instance down for " + markedLength(single.Length, single.Unfinished, false)
-	case o != nil && o.Unregistered > 0:
-		return "Application unregistered for " + markedLength(o.Unregistered, o.StillUnregistered, false)
-	case probed:
-		return "Application passed every probe"
-	}
-	return "Application not probed"
 }

@@ -2,10 +2,10 @@ package scorecard
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/results"
+	"github.com/reckon-bench/reckon/results/judge/headline"
 	"github.com/reckon-bench/reckon/results/judge/measure"
 	"github.com/reckon-bench/reckon/results/judge/verdict"
 )
@@ -27,19 +27,20 @@ func Brief(s results.Summary) Card {
 
 // repeatedLabels reports, by label, whether a row adds nothing to the rest of the card.
 func repeatedLabels(r run, c Card) map[string]bool {
-	inHeadline := func(slot string) bool { return slot != "" && strings.Contains(c.Headline, slot) }
+	inHeadline := headline.Of(r.Summary).Shows
 	inTable := slices.ContainsFunc(c.Phases.Rows, func(row TableRow) bool {
 		return row.Label == labelOf(measure.MissedSLO)
 	})
-	hasPasses := inHeadline(passesSlot(r))
+	hasLostWrites := inHeadline[headline.LostWritesSlot] && r.Findings.Lost != nil
+	hasPasses := inHeadline[headline.PassesSlot]
 	filesAreIntact := checkPassed(r, "kibishii") || checkPassed(r, "filetree")
 	return map[string]bool{
-		labelOf(measure.Unanswered):    inHeadline(unansweredSlot(r)) && suspectNode(r) == nil,
+		labelOf(measure.Unanswered):    inHeadline[headline.UnansweredSlot] && suspectNode(r) == nil,
 		labelOf(measure.MissedSLO):     inTable && !slices.Contains(r.Findings.Doubts, results.DoubtTrouble),
 		labelOf(measure.LeaderChanges): leaderChangesAreExpected(r),
-		labelOf("lost writes"):         inHeadline(lostWritesSlot(r)) && r.Findings.Lost != nil && lateAcks(r) == 0,
+		labelOf("lost writes"):         hasLostWrites && lateAcks(r) == 0,
 		labelOf("stale reads"):         checkPassed(r, "linearizable") && !hasStaleReads(r),
-		labelOf("damaged files"):       inHeadline(damagedFilesSlot(r)) || filesAreIntact,
+		labelOf("damaged files"):       inHeadline[headline.DamagedFilesSlot] || filesAreIntact,
 		labelOf(measure.PassedPasses):  hasPasses,
 		labelOf(measure.Stall):         hasPasses && stallIsExpected(r),
 	}

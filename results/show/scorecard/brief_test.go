@@ -7,6 +7,7 @@ import (
 
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/results"
+	"github.com/reckon-bench/reckon/results/resultstest"
 )
 
 func TestBriefCardShowsWhatIsNews(t *testing.T) {
@@ -38,7 +39,7 @@ func TestBriefCardShowsWhatIsNews(t *testing.T) {
 			func(s *summary) { s.Findings.Doubts = []results.Doubt{results.DoubtStarved, results.DoubtBusy} }, "warning",
 		},
 	} {
-		s := mainJob()
+		s := resultstest.MainJob()
 		s.Checks = []check.Result{{Name: "linearizable", Verdict: check.Valid}, {Name: "kibishii", Verdict: check.Valid}}
 		s.Findings.Stale, s.Findings.Changes = &results.StaleReads{Of: 100}, new(0)
 		s.Unavailability.LongestGap = 1200

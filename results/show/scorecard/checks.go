@@ -9,6 +9,8 @@ import (
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/plan/preview"
 	"github.com/reckon-bench/reckon/results"
+	"github.com/reckon-bench/reckon/results/judge/headline"
+	"github.com/reckon-bench/reckon/results/judge/measure"
 	"github.com/reckon-bench/reckon/results/judge/verdict"
 )
 
@@ -50,12 +52,12 @@ func checkMark(c check.Result) string {
 	case c.Verdict == check.Invalid:
 		return "✗"
 	}
-	return uncertainMark
+	return headline.UncertainMark
 }
 
 // IsMark reports whether a word is the mark of a check. No line may end between a mark and the name that follows it.
 func IsMark(word string) bool {
-	return slices.Contains([]string{"✓", "-", "✗", uncertainMark}, word)
+	return slices.Contains([]string{"✓", "-", "✗", headline.UncertainMark}, word)
 }
 
 // UnbrokenValue returns the row's value with a no-break space after each mark, for pages.
@@ -85,13 +87,11 @@ func checkRow(name string, c check.Result) Row {
 	return row
 }
 
-func isViolation(c check.Result) bool { return c.Verdict == check.Invalid && !c.NotGuaranteed }
-
 func thresholdRows(r run) (rows []Row) {
 	for _, t := range r.Thresholds {
-		row := Row{Label: "threshold", Value: thresholdWord(t.Verdict), Detail: t.Name + ": " + t.Detail}
-		if part, ok := missedBy(r, t); ok && part.Name() != "" {
-			row.Detail += "; it affected " + partName(r, part)
+		row := Row{Label: "threshold", Value: headline.ThresholdWord(t.Verdict), Detail: t.Name + ": " + t.Detail}
+		if part, ok := headline.MissedBy(r.Summary, t); ok && part.Name() != "" {
+			row.Detail += "; it affected " + headline.PartName(r.Summary, part)
 		}
 		switch t.Verdict {
 		case check.Invalid:
@@ -104,22 +104,12 @@ func thresholdRows(r run) (rows []Row) {
 	for _, t := range r.ReplacedThresholds {
 		if t.Verdict == check.Invalid {
 			rows = append(rows, Row{
-				Label: "replaced limit", Value: thresholdWord(t.Verdict),
+				Label: "replaced limit", Value: headline.ThresholdWord(t.Verdict),
 				Detail: t.Name + ": " + t.Detail, Level: Warning,
 			})
 		}
 	}
 	return rows
-}
-
-func thresholdWord(v check.Verdict) string {
-	switch v {
-	case check.Valid:
-		return "met"
-	case check.Invalid:
-		return "missed"
-	}
-	return "unknown"
 }
 
 // inconclusiveRows shows the validity checks that the run failed, or why its verdict is unknown.
@@ -225,4 +215,17 @@ func noteRows(r run) (rows []Row) {
 		}
 	}
 	return rows
+}
+
+// neededPassesOutsideLoad reports whether the run met a threshold on passed passes that those of the load alone miss.
+func neededPassesOutsideLoad(r run, t check.Result) bool {
+	parsed, err := measure.ParseThreshold(t.Name)
+	isMet := err == nil && t.Verdict == check.Valid && parsed.Measure.Name == measure.PassedPasses
+	if !isMet || r.Kibishii == nil || r.Kibishii.LoadOutcomes.Total() == 0 { // older summaries lack these
+		return false
+	}
+	o := measure.From(*r.Summary)
+	o.Kibishii = &results.Kibishii{Outcomes: r.Kibishii.LoadOutcomes}
+	verdict, _ := parsed.Hold(o, 0)
+	return verdict == check.Invalid
 }

@@ -3,7 +3,6 @@ package scorecard
 import (
 	"testing"
 
-	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/plan/preview"
 	"github.com/reckon-bench/reckon/results"
 )
@@ -16,20 +15,6 @@ func TestWarnsOfADiskFaultOnADeadNode(t *testing.T) {
 		slow.Fault, slow.Troubled = "slow-disk", []string{node}
 		if got := preview.OverlapWarnings(injections([]results.Strike{kill, slow}), 0); len(got) != want {
 			t.Errorf("%s: got %q, want %d warnings", node, got, want)
-		}
-	}
-}
-
-func TestUnverifiedFilesAreUnknown(t *testing.T) {
-	for v, want := range map[check.Verdict]string{
-		check.Unknown: "Damaged files unknown", check.Valid: "0 of 40 files damaged",
-	} {
-		s := results.Summary{
-			Kibishii: &results.Kibishii{Distinct: 40}, Unsettled: &results.Unsettled{},
-			Checks: []check.Result{{Name: "kibishii", Verdict: v}},
-		}
-		if got := damagedFilesSlot(run{Summary: &s}); got != want {
-			t.Errorf("the check is %v: got %q, want %q", v, got, want)
 		}
 	}
 }

@@ -6,6 +6,7 @@ import (
 
 	"github.com/reckon-bench/reckon/reckon/lib/human"
 	"github.com/reckon-bench/reckon/results"
+	"github.com/reckon-bench/reckon/results/judge/headline"
 	"github.com/reckon-bench/reckon/results/judge/verdict"
 )
 
@@ -18,14 +19,15 @@ func lostWriteRows(r run) []Row {
 	switch {
 	case l == nil && acknowledged > 0:
 		why := "no check could follow the writes"
-		if c := cmp.Or(failedCheck(r, "durable"), failedCheck(r, "revisions")); c != nil {
+		c := cmp.Or(headline.FailedCheck(r.Summary, "durable"), headline.FailedCheck(r.Summary, "revisions"))
+		if c != nil {
 			why = "not counted, because " + verdict.CheckName(*c) + " failed"
 		}
-		return []Row{{Label: labelOf("lost writes"), Value: uncertainMark, Detail: why}}
+		return []Row{{Label: labelOf("lost writes"), Value: headline.UncertainMark, Detail: why}}
 	case l == nil || l.Of == 0:
 		return nil
 	}
-	lost := Row{Label: labelOf("lost writes"), Value: countOf(l.N, l.Of), Level: levelIf(l.N > 0, Warning)}
+	lost := Row{Label: labelOf("lost writes"), Value: human.OutOf(l.N, l.Of), Level: levelIf(l.N > 0, Warning)}
 	switch l.Allowed {
 	case results.NotPromised:
 		lost.Detail = "allowed by this store"
@@ -35,11 +37,11 @@ func lostWriteRows(r run) []Row {
 	lost.Detail = joinDetails(lost.Detail, writers(r))
 	rows := []Row{lost}
 	if acknowledged > l.Of {
-		rows = append(rows, Row{Label: "not followed", Value: countOf(acknowledged-l.Of, acknowledged),
+		rows = append(rows, Row{Label: "not followed", Value: human.OutOf(acknowledged-l.Of, acknowledged),
 			Detail: "writes that were overwritten or not read back"})
 	}
 	if l.Unseen > 0 {
-		rows = append(rows, Row{"blind overwrites", countOf(l.Unseen, l.Of),
+		rows = append(rows, Row{"blind overwrites", human.OutOf(l.Unseen, l.Of),
 			"overwritten by a write that had not seen them", levelIf(!l.Raced, Warning)})
 	}
 	if l.Revocations > 0 {
@@ -58,7 +60,8 @@ func writers(r run) string {
 	}
 	switch late := min(lateAcks(r), load); {
 	case late > 0:
-		return joinDetails(ofPreload, countOf(late, load)+" writes of the load were acknowledged only after its end")
+		return joinDetails(ofPreload,
+			human.OutOf(late, load)+" writes of the load were acknowledged only after its end")
 	case preload > 0:
 		return ofPreload + ", the load " + human.Count(load)
 	}
@@ -96,14 +99,15 @@ func lateWriteRows(r run) []Row {
 
 func staleReadRows(r run) (rows []Row) {
 	if s := r.Findings.Stale; s != nil && s.Of > 0 {
-		rows = append(rows, Row{labelOf("stale reads"), countOf(s.N, s.Of), staleness(s), levelIf(s.N > 0, Warning)})
+		rows = append(rows,
+			Row{labelOf("stale reads"), human.OutOf(s.N, s.Of), staleness(s), levelIf(s.N > 0, Warning)})
 	}
 	if verdict.HasUncountedStaleRead(r.Checks) {
 		rows = append(rows, Row{Label: labelOf("stale reads"), Value: "at least 1", Level: Warning})
 	}
 	if s := r.Findings.Serializable; s != nil {
 		rows = append(rows,
-			Row{labelOf("stale reads"), countOf(s.N, s.Of), joinDetails("serializable", staleness(s)), Normal})
+			Row{labelOf("stale reads"), human.OutOf(s.N, s.Of), joinDetails("serializable", staleness(s)), Normal})
 	}
 	return rows
 }
@@ -130,10 +134,10 @@ func leaseRows(r run) []Row {
 	if l == nil {
 		return nil
 	}
-	rows := []Row{{Label: labelOf("ended leases"), Value: countOf(l.N, l.Of), Level: levelIf(l.N > 0, Warning)}}
+	rows := []Row{{Label: labelOf("ended leases"), Value: human.OutOf(l.N, l.Of), Level: levelIf(l.N > 0, Warning)}}
 	if l.Lapsed != nil && *l.Lapsed > 0 {
-		rows = append(rows,
-			Row{labelOf("lapsed leases"), countOf(*l.Lapsed, l.Of), "expired after keep-alives got no answer", Warning})
+		rows = append(rows, Row{labelOf("lapsed leases"), human.OutOf(*l.Lapsed, l.Of),
+			"expired after keep-alives got no answer", Warning})
 	}
 	if l.Outlived > 0 {
 		rows = append(rows, Row{Label: "late expiry", Value: human.Length(l.Outlived), Detail: "past a lease's TTL"})
@@ -156,7 +160,7 @@ func lockRows(r run) (rows []Row) {
 	}
 	if u := r.Findings.Unfenced; u != nil {
 		rows = append(rows,
-			Row{"unfenced writes", countOf(u.Late, u.Writes), "applied after the lock was lost", Warning})
+			Row{"unfenced writes", human.OutOf(u.Late, u.Writes), "applied after the lock was lost", Warning})
 	}
 	return rows
 }
@@ -169,7 +173,7 @@ func watchRows(r run) (rows []Row) {
 		}
 	}
 	if w := r.Findings.Watchers; w != nil {
-		rows = append(rows, Row{"stale watches", countOf(w.Unaware, w.Open), "not told that revisions were lost",
+		rows = append(rows, Row{"stale watches", human.OutOf(w.Unaware, w.Open), "not told that revisions were lost",
 			levelIf(w.Unaware > 0, Warning)})
 	}
 	return rows

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/reckon-bench/reckon/results"
+	"github.com/reckon-bench/reckon/results/resultstest"
 )
 
 // The outages last from 10 to 11.2 s and from 14 to 15 s, and the stall from 13 to 15.19 s.
@@ -17,7 +18,7 @@ func TestRowsThatOverlapADisturbanceAreMarked(t *testing.T) {
 		{12, 18}:      {"outage 1.00 s", "longest stall 2.19 s"},
 		{16, 18}:      nil,
 	} {
-		s := mainJob()
+		s := resultstest.MainJob()
 		s.Findings.Outages = []results.Downtime{
 			{Scope: results.OfAll, From: 10, Length: 1200}, {Scope: results.OfAll, From: 14, Length: 1000},
 		}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/reckon-bench/reckon/reckon/lib/human"
 	"github.com/reckon-bench/reckon/results"
+	"github.com/reckon-bench/reckon/results/judge/headline"
 )
 
 // missedShare returns the share of an injection's operations that missed the SLO, or -1 if it has none.
@@ -16,10 +17,12 @@ func missedShare(c *results.FaultCost) float64 {
 	return float64(c.Missed) / float64(c.Sent)
 }
 
-// missedShare is that of the group's worst injection.
-func (g faultGroup) missedShare(r run) float64 { return missedShare(g.worstInjection(r).Cost) }
+// groupMissedShare is that of the group's worst injection.
+func groupMissedShare(r run, g headline.FaultGroup) float64 {
+	return missedShare(worstInjection(r, g).Cost)
+}
 
-func (g faultGroup) worstInjection(r run) results.Strike {
+func worstInjection(r run, g headline.FaultGroup) results.Strike {
 	return r.Strikes[slices.MaxFunc(g, func(a, b int) int {
 		return cmp.Compare(missedShare(r.Strikes[a].Cost), missedShare(r.Strikes[b].Cost))
 	})]
@@ -27,9 +30,10 @@ func (g faultGroup) worstInjection(r run) results.Strike {
 
 // worstGroups returns those of the groups that the card shows. Among them is the cause of the longest outage, which the
 // headline names.
-func worstGroups(r run, groups []faultGroup) []faultGroup {
-	sorted := slices.SortedStableFunc(slices.Values(groups), func(a, b faultGroup) int {
-		return cmp.Or(cmp.Compare(b.missedShare(r), a.missedShare(r)), cmp.Compare(b.severity(r), a.severity(r)))
+func worstGroups(r run, groups []headline.FaultGroup) []headline.FaultGroup {
+	sorted := slices.SortedStableFunc(slices.Values(groups), func(a, b headline.FaultGroup) int {
+		return cmp.Or(cmp.Compare(groupMissedShare(r, b), groupMissedShare(r, a)),
+			cmp.Compare(groupSeverity(r, b), groupSeverity(r, a)))
 	})
 	shown := sorted[:r.shownCount(len(sorted))]
 	longest := r.Findings.Away()
@@ -43,16 +47,16 @@ func worstGroups(r run, groups []faultGroup) []faultGroup {
 
 // costRows shows what clients saw under the group's worst injection. A run with a single injection has no such row.
 // Its label is its own, because "missed SLO" is the share of the whole run.
-func (g faultGroup) costRows(r run) []Row {
-	worst := g.worstInjection(r)
+func costRows(r run, g headline.FaultGroup) []Row {
+	worst := worstInjection(r, g)
 	c := worst.Cost
 	if c == nil {
 		return nil
 	}
-	row := Row{Label: nestedPrefix + "SLO misses", Value: uncertainMark, Detail: "no operations"}
+	row := Row{Label: nestedPrefix + "SLO misses", Value: headline.UncertainMark, Detail: "no operations"}
 	if c.Sent > 0 {
 		row.Value = human.Share(missedShare(c))
-		row.Detail = countOf(c.Missed, c.Sent) + " operations, " + human.Count(c.Unanswered) + " unanswered"
+		row.Detail = human.OutOf(c.Missed, c.Sent) + " operations, " + human.Count(c.Unanswered) + " unanswered"
 	}
 	if c.WithReturn {
 		row.Detail += ", including the node's return"
@@ -69,5 +73,5 @@ func (g faultGroup) costRows(r run) []Row {
 
 // CostText returns the text of the row with what clients saw under injection i, or "" if there is none.
 func CostText(s *results.Summary, i int) string {
-	return textOf(faultGroup{i}.costRows(run{Summary: s}))
+	return textOf(costRows(run{Summary: s}, headline.FaultGroup{i}))
 }

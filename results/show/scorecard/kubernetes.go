@@ -6,6 +6,7 @@ import (
 
 	"github.com/reckon-bench/reckon/reckon/lib/human"
 	"github.com/reckon-bench/reckon/results"
+	"github.com/reckon-bench/reckon/results/judge/headline"
 )
 
 // kubernetesRows shows what happened to a control plane. The outage rows have that of its API.
@@ -58,7 +59,8 @@ func componentLeaseRows(leases []results.Tenure) (rows []Row) {
 	}
 	shared := slices.MaxFunc(leases, func(a, b results.Tenure) int { return cmp.Compare(a.Overlap, b.Overlap) })
 	if shared.Overlap > 0 {
-		rows = append(rows, Row{"two leaders", markedLength(shared.Overlap, false, true), shared.Component, Warning})
+		rows = append(rows,
+			Row{"two leaders", headline.MarkedLength(shared.Overlap, false, true), shared.Component, Warning})
 	}
 	return rows
 }
@@ -71,6 +73,6 @@ func rolloutRows(k *results.Kubernetes) []Row {
 	if longest+k.Unfinished == 0 {
 		return nil
 	}
-	length := markedLength(max(longest, k.Unfinished), k.Unfinished > longest, false)
+	length := headline.MarkedLength(max(longest, k.Unfinished), k.Unfinished > longest, false)
 	return []Row{{Label: "slowest rollout", Value: length}}
 }

@@ -14,7 +14,7 @@ func queueDropRows(r run) []Row {
 	if l.Overflow == 0 {
 		return nil
 	}
-	row := Row{labelOf("queue drops"), countOf(int64(l.Overflow), int64(l.Packets)), "packets", Warning}
+	row := Row{labelOf("queue drops"), human.OutOf(int64(l.Overflow), int64(l.Packets)), "packets", Warning}
 	if len(l.Paths) > 0 {
 		worst := slices.MaxFunc(l.Paths, func(a, b results.LinkPath) int { return cmp.Compare(a.Overflow, b.Overflow) })
 		row.Detail += ", " + human.Count(int64(worst.Overflow)) + " of them on " + worst.Path

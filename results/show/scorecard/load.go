@@ -24,7 +24,7 @@ func unansweredRows(r run) []Row {
 	if a == nil {
 		return nil
 	}
-	row := Row{Label: labelOf(measure.Unanswered), Value: countOf(a.Unanswered, a.Sent), Detail: "operations"}
+	row := Row{Label: labelOf(measure.Unanswered), Value: human.OutOf(a.Unanswered, a.Sent), Detail: "operations"}
 	if worst := suspectNode(r); worst != nil {
 		row.Detail += ", " + human.Count(worst.Unanswered) + " of them through " + worst.Node
 	}

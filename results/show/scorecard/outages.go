@@ -8,6 +8,7 @@ import (
 
 	"github.com/reckon-bench/reckon/reckon/lib/human"
 	"github.com/reckon-bench/reckon/results"
+	"github.com/reckon-bench/reckon/results/judge/headline"
 	"github.com/reckon-bench/reckon/results/judge/measure"
 )
 
@@ -19,14 +20,14 @@ func outageRows(r run) (rows []Row) {
 	if r.Findings.Away() == nil {
 		row := Row{Label: "outage", Value: "none", Detail: "longest gap " + human.Length(longestGap(*r.Summary))}
 		if r.Findings.NoOutage() != results.NoOutageText {
-			row.Value = uncertainMark
+			row.Value = headline.UncertainMark
 		}
 		if c := results.Worst(r.Outages.Clients); c != nil && isUnclearForPart(r) && c.Length > longestGap(*r.Summary) {
 			row.Detail += ", but " + human.Length(c.Length) + " for " + c.Place()
 		}
 		rows = append(rows, row)
 	}
-	ofClients := slices.DeleteFunc(slices.Clone(r.Findings.Outages), isOfNode)
+	ofClients := slices.DeleteFunc(slices.Clone(r.Findings.Outages), results.Downtime.IsOfNode)
 	return append(rows, listRows(r, "outages", ofClients, func(d results.Downtime) Row { return outageRow(r, d) })...)
 }
 
@@ -56,25 +57,24 @@ func downtimeRows(r run) []Row {
 		detail = joinDetails("in "+strings.Join(counts, " and "), uncertainty)
 	}
 	ms, unfinished := o.LeastDowntime()
-	return []Row{{Label: m.Printed, Value: markedLength(ms, unfinished, uncertainty != ""), Detail: detail}}
+	return []Row{{Label: m.Printed, Value: headline.MarkedLength(ms, unfinished, uncertainty != ""), Detail: detail}}
 }
 
 func nodeOutageRows(r run) (rows []Row) {
 	for _, d := range r.Findings.Outages {
 		onlyProbes := d.Kind == "reads" && r.Outages.Reads == nil // the load has no reads
-		if isOfNode(d) && !onlyProbes {
+		if d.IsOfNode() && !onlyProbes {
 			rows = append(rows, outageRow(r, d))
 		}
 	}
 	return rows
 }
 
-func isOfNode(d results.Downtime) bool { return d.Scope == results.OfMember }
-
 // outageRow shows one outage.
 func outageRow(r run, d results.Downtime) Row {
-	row := Row{Label: measure.Outage, Value: outageLength(d), Detail: cmp.Or(Whose(*r.Summary, d), "all clients")}
-	if isOfNode(d) {
+	whose := cmp.Or(headline.Whose(*r.Summary, d), "all clients")
+	row := Row{Label: measure.Outage, Value: outageLength(d), Detail: whose}
+	if d.IsOfNode() {
 		row.Label = "node outage"
 	}
 	row.Detail = joinDetails(row.Detail, when(*r.Summary, d))
@@ -85,17 +85,8 @@ func outageRow(r run, d results.Downtime) Row {
 	return row
 }
 
-func outageLength(d results.Downtime) string { return markedLength(d.Length, d.Lasted, d.Possibly) }
-
-// markedLength formats a length in milliseconds with at most one mark.
-func markedLength(ms float64, unfinished, uncertain bool) string {
-	switch {
-	case uncertain:
-		return human.Length(ms) + uncertainMark
-	case unfinished:
-		return atLeastMark + human.Length(ms)
-	}
-	return human.Length(ms)
+func outageLength(d results.Downtime) string {
+	return headline.MarkedLength(d.Length, d.Lasted, d.Possibly)
 }
 
 // longestGap returns the longest wait of all clients in a run without an outage, in milliseconds.
@@ -114,38 +105,11 @@ func when(s results.Summary, d results.Downtime) string {
 		acted := *s.Strikes[*d.Strike].Acted
 		usual := s.Latency.Before
 		wasInFlight := usual == nil || 1e3*(acted-d.From) <= usual.Max
-		if wasInFlight && !beganBefore(run{Summary: &s}, d, acted) {
+		if wasInFlight && !headline.BeganBefore(&s, d, acted) {
 			from = max(from, acted)
 		}
 	}
 	return "from " + instant(from)
-}
-
-// Whose returns whose outage it was: "writes", "c2", "writes of london (c3)" or "through n2". It returns "" for all
-// operations of all clients.
-func Whose(s results.Summary, d results.Downtime) string {
-	kind := d.Kind
-	if kind == "reads" && s.Outages.KeepAlives && !isOfNode(d) { // a node is judged by the prober's reads
-		kind = "keep-alives"
-	}
-	switch {
-	case isOfNode(d):
-		return strings.TrimSpace(kind + " through " + d.Of)
-	case d.Of == "":
-		return kind
-	case kind != "":
-		return kind + " of " + Place(s, d)
-	}
-	return Place(s, d)
-}
-
-// Place returns the client, region or node that had an outage. A client comes with its region: "london (c3)".
-func Place(s results.Summary, d results.Downtime) string {
-	i := slices.IndexFunc(s.Outages.Clients, func(c results.Part) bool { return c.Name == d.Of })
-	if d.Scope != results.OfClient || i < 0 {
-		return d.Of
-	}
-	return s.Outages.Clients[i].Place()
 }
 
 func slowGapRows(r run) (rows []Row) {
@@ -166,9 +130,9 @@ func notAnsweringRows(r run) []Row {
 		}
 		switch {
 		case m.Length > 0:
-			nodes = append(nodes, name+" "+markedLength(m.Length, m.Lasted, false))
+			nodes = append(nodes, name+" "+headline.MarkedLength(m.Length, m.Lasted, false))
 		case m.Possibly > 0:
-			nodes = append(nodes, name+" "+markedLength(m.Possibly, false, true))
+			nodes = append(nodes, name+" "+headline.MarkedLength(m.Possibly, false, true))
 		}
 	}
 	if len(nodes) == 0 {

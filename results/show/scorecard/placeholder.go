@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"github.com/reckon-bench/reckon/results"
+	"github.com/reckon-bench/reckon/results/judge/headline"
 )
 
 // placeholderMarker begins every placeholder.
@@ -31,16 +32,17 @@ body { max-width: 50rem; margin: auto; padding: 1rem; overflow-wrap: anywhere; }
 <p><a href="../../index.html" rel="up">Back to the matrix</a> · seed %[3]d</p>
 <section aria-label="Verdict"><p><strong>%[2]s</strong> %[4]s</p></section>
 <p>This run was recorded and checked, but its report is drawn only on demand. Run <code>reckon report .</code> in the
-directory of this placeholderPage, or open the matrix with <code>reckon serve</code>.</p>
-<p>Beside this placeholderPage: <a href="summary.json">summary.json</a>, <a href="plan.json">plan.json</a>.</p>
+directory of this page, or open the matrix with <code>reckon serve</code>.</p>
+<p>Beside this page: <a href="summary.json">summary.json</a>, <a href="plan.json">plan.json</a>.</p>
 </body>
 </html>
 `
 
 // PlaceholderSuffices reports whether the run needs no report yet: its matrix draws on demand, it passed, and it has no
 // plots.
-func PlaceholderSuffices(dir *results.Dir, plan results.PlanFile, s results.Summary) bool {
-	return plan.Origin.ReportOnDemand && StatusOf(s.Verdict, s.Thresholds) == Valid && !dir.Has(results.PlotsDir)
+func PlaceholderSuffices(dir *results.Dir, file results.PlanFile, s results.Summary) bool {
+	passed := headline.StatusOf(s.Verdict, s.Thresholds) == headline.Valid
+	return file.Origin.ReportOnDemand && passed && !dir.Has(results.PlotsDir)
 }
 
 // WritePlaceholder writes the placeholder of the run.

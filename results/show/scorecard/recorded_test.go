@@ -60,7 +60,7 @@ func openRecordedRun(t *testing.T, name string) recordedRun {
 	stored, err := dir.ReadSummary()
 	must(err)
 	s := judge.Of(p, file, h, stored.Checks)
-	gap, _ := scorecard.FailoverGap(s)
+	gap, _ := measure.FailoverGap(s)
 	s.Elections = results.OpenLogs(dir, h.Events, false).Failovers(s, gap)
 	return recordedRun{s, h, summary.InfoOfPlan(p, file, nil)}
 }

@@ -1,13 +1,16 @@
 package scorecard
 
-import "github.com/reckon-bench/reckon/reckon/lib/human"
+import (
+	"github.com/reckon-bench/reckon/reckon/lib/human"
+	"github.com/reckon-bench/reckon/results/judge/headline"
+)
 
 func rejoinRows(r run) []Row {
 	j := r.Rejoin
 	if j == nil || j.Node == "" {
 		return nil
 	}
-	return []Row{{labelOf("rejoin"), markedLength(j.Took, j.Censored, false), j.Node + ", after the heal",
+	return []Row{{labelOf("rejoin"), headline.MarkedLength(j.Took, j.Censored, false), j.Node + ", after the heal",
 		levelIf(j.Censored, Warning)}}
 }
 

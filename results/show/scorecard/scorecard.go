@@ -1,4 +1,4 @@
-// Package scorecard presents the result of a run as a headline of fixed slots, followed by rows.
+// Package scorecard presents the result of a run as its headline, followed by rows.
 //
 //	card := scorecard.Of(summary)
 //
@@ -15,12 +15,13 @@ import (
 
 	"github.com/reckon-bench/reckon/reckon/lib/human"
 	"github.com/reckon-bench/reckon/results"
+	"github.com/reckon-bench/reckon/results/judge/headline"
 	"github.com/reckon-bench/reckon/results/judge/measure"
 )
 
 // A Card is the result of a run, ready to print. Its text may come from users and stores, and must be escaped.
 type Card struct {
-	Status   Status
+	Status   headline.Status
 	Headline string // without the status
 	Rows     []Row
 	Phases   Table  // throughput, errors and latency before, during and after the faults
@@ -54,12 +55,6 @@ const (
 	Normal  Level = ""
 	Warning Level = "warning"
 	Failure Level = "failure"
-)
-
-// The marks of uncertain values.
-const (
-	atLeastMark   = "≥"
-	uncertainMark = "?"
 )
 
 // A section returns the rows for one kind of fact, or none if the run has no such fact.
@@ -130,7 +125,8 @@ func Of(s results.Summary) Card { return build(run{Summary: &s}) }
 func Verbose(s results.Summary) Card { return build(run{Summary: &s, verbose: true}) }
 
 func build(r run) Card {
-	c := Card{Status: StatusOf(r.Verdict, r.Thresholds), Headline: headline(r), Phases: phaseTable(r)}
+	h := headline.Of(r.Summary)
+	c := Card{Status: h.Status, Headline: h.Text, Phases: phaseTable(r)}
 	for _, s := range sections {
 		if r.verbose || !s.onlyVerbose {
 			c.Rows = append(c.Rows, s.rows(r)...)
@@ -144,8 +140,8 @@ func build(r run) Card {
 func legend(rows []Row) string {
 	var entries []string
 	for _, m := range []struct{ mark, meaning string }{
-		{atLeastMark, "not over when the load ended"},
-		{uncertainMark, "the record does not settle it"},
+		{headline.AtLeastMark, "not over when the load ended"},
+		{headline.UncertainMark, "the record does not settle it"},
 	} {
 		if slices.ContainsFunc(rows, func(r Row) bool { return strings.Contains(r.Value, m.mark) }) {
 			entries = append(entries, m.mark+" "+m.meaning)
@@ -190,11 +186,6 @@ func labelOf(name string) string {
 // joinDetails joins the parts that are not empty.
 func joinDetails(parts ...string) string {
 	return strings.Join(slices.DeleteFunc(parts, func(p string) bool { return p == "" }), ", ")
-}
-
-// countOf formats a part of a whole: "0 of 1,605".
-func countOf[N ~int | ~int64](n, whole N) string {
-	return human.Count(n) + " of " + human.Count(whole)
 }
 
 // instant formats a time in seconds since the start of the load: "10.0 s".

@@ -11,7 +11,7 @@ import (
 	"github.com/reckon-bench/reckon/cmd/reckon/cli"
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/results"
-	"github.com/reckon-bench/reckon/results/show/scorecard"
+	"github.com/reckon-bench/reckon/results/judge/headline"
 )
 
 // TestCards prints the scorecard of each summary in testdata. Together they have every kind of row.
@@ -23,7 +23,7 @@ func TestCards(t *testing.T) {
 		if err := decoder.Decode(&s); err != nil {
 			d.Fatalf(t, "%v", err)
 		}
-		if n := len(strings.Fields(scorecard.Answer(s))); n > 40 {
+		if n := len(strings.Fields(headline.Answer(s))); n > 40 {
 			t.Errorf("%s: the headline has %d words", d.Pos, n)
 		}
 		var out strings.Builder
@@ -45,7 +45,7 @@ func TestStatusAgreesWithTheExitStatus(t *testing.T) {
 		{results.StatusHarness, check.Invalid, "INCONCLUSIVE 3"},
 		{results.StatusUnknown, check.Invalid, "UNKNOWN 4"},
 	} {
-		status := scorecard.StatusOf(c.verdict, []check.Result{{Verdict: c.threshold}})
+		status := headline.StatusOf(c.verdict, []check.Result{{Verdict: c.threshold}})
 		if got := fmt.Sprint(status, " ", status.Outcome().Exit()); got != c.want {
 			t.Errorf("%s with a threshold that is %s: %s, want %s", c.verdict, c.threshold, got, c.want)
 		}

@@ -10,6 +10,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/judge/conditions"
+	"github.com/reckon-bench/reckon/results/judge/headline"
 )
 
 // setupRows shows what explains the usual latency: "etcd 3.7.3, 3 nodes, links 20.0 ms one way, 100 ops/s".
@@ -119,7 +120,7 @@ func systemName(s results.Setup, arguments []string) string {
 	if len(arguments) > 0 && (version == "" || version == results.Simulated) {
 		return strings.TrimSpace(version + " " + arguments[0])
 	}
-	return firstWords(version, maxNameWords)
+	return headline.ShortName(version)
 }
 
 // LengthRange formats the shortest and the longest of some lengths in milliseconds: "5.00 ms to 40.0 ms".

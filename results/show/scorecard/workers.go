@@ -9,6 +9,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/lib/human"
 	"github.com/reckon-bench/reckon/results"
+	"github.com/reckon-bench/reckon/results/judge/headline"
 )
 
 // workerRows shows what the workers of kibishii or filetree found in their files, and how their passes went.
@@ -18,7 +19,7 @@ func workerRows(r run) []Row {
 		return nil
 	}
 	rows := []Row{
-		{Label: labelOf("damaged files"), Value: damagedFiles(k), Level: levelIf(len(k.Damaged) > 0, Failure)},
+		{Label: labelOf("damaged files"), Value: headline.DamagedFiles(k), Level: levelIf(len(k.Damaged) > 0, Failure)},
 	}
 	shown := k.Damaged[:r.shownCount(len(k.Damaged))]
 	for _, d := range shown {
@@ -36,25 +37,23 @@ func workerRows(r run) []Row {
 // passesRow counts all passes, and says how many of them were not measured, such as the final verify.
 func passesRow(k *results.Kibishii) Row {
 	o := k.ByOutcome()
-	total := allPasses(o)
+	total := o.Total()
 	var details []string
 	if o.Passed < total {
 		details = append(details, fmt.Sprintf("%s incomplete, %s failed, %s damaged",
 			human.Count(o.Incomplete), human.Count(o.Failed), human.Count(o.Damaged)))
 	}
-	if inLoad := allPasses(k.LoadOutcomes); 0 < inLoad && inLoad < total {
+	if inLoad := k.LoadOutcomes.Total(); 0 < inLoad && inLoad < total {
 		details = append(details, human.Count(total-inLoad)+" began outside the load")
 	}
-	if inWarmup := allPasses(k.WarmupOutcomes); inWarmup > 0 {
+	if inWarmup := k.WarmupOutcomes.Total(); inWarmup > 0 {
 		details = append(details, human.Count(inWarmup)+" ended in the warm-up")
 	}
 	return Row{
-		Label: labelOf("passed passes"), Value: countOf(o.Passed, total), Detail: strings.Join(details, "; "),
+		Label: labelOf("passed passes"), Value: human.OutOf(o.Passed, total), Detail: strings.Join(details, "; "),
 		Level: levelIf(o.Passed < total, Warning),
 	}
 }
-
-func allPasses(o results.PassOutcomes) int { return o.Passed + o.Incomplete + o.Failed + o.Damaged }
 
 // passReasonRows says why passes failed, and then why others were incomplete.
 func passReasonRows(r run) (rows []Row) {
@@ -105,34 +104,4 @@ func stallSpan(k *results.Kibishii) (at [2]float64, ok bool) {
 		return at, false
 	}
 	return [2]float64{*k.StallFrom, *k.StallFrom + *k.Standstill.All/1e3}, true
-}
-
-// passesSlot counts all passes, as the measure and the row do: "28 of 28 passes passed; longest stall 2.19 s".
-func passesSlot(r run) string {
-	k := r.Kibishii
-	if k == nil || (k.Standstill.All == nil && allPasses(k.LoadOutcomes) == 0) {
-		return ""
-	}
-	slot := countOf(k.ByOutcome().Passed, allPasses(k.ByOutcome())) + " passes passed"
-	switch inLoad, inWarmup := k.LoadOutcomes, k.WarmupOutcomes; {
-	case k.ByOutcome().Passed > 0 && inLoad.Passed == 0 && allPasses(inLoad) > 0:
-		slot += ", none in the load"
-	case inWarmup.Passed > 0:
-		slot += ", " + human.Count(inWarmup.Passed) + " in the warm-up"
-	}
-	if k.Standstill.All != nil {
-		slot += "; longest stall " + human.Length(*k.Standstill.All)
-	}
-	if k.StalledAtEnd {
-		slot += ", still stalled at the end"
-	}
-	return slot
-}
-
-// damagedFiles formats the damaged files beside all that were checked. Each file counts once.
-func damagedFiles(k *results.Kibishii) string {
-	if k.Distinct == 0 && k.Files+k.Checked+k.DamagedFiles() > 0 { // a summary of an earlier release
-		return human.Count(k.DamagedFiles())
-	}
-	return countOf(k.DamagedFiles(), k.Distinct)
 }

@@ -11,9 +11,9 @@ import (
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/judge/conditions"
+	"github.com/reckon-bench/reckon/results/judge/headline"
 	"github.com/reckon-bench/reckon/results/judge/measure"
 	"github.com/reckon-bench/reckon/results/judge/verdict"
-	"github.com/reckon-bench/reckon/results/show/scorecard"
 	"github.com/reckon-bench/reckon/results/study/matrix/index"
 )
 
@@ -40,7 +40,7 @@ func runOf(r Record) *Run {
 		}
 	}
 	run.ElectionTimeout, _ = time.ParseDuration(strings.Join(p.Flags["failure-timeout"], "")) // 0 if not recorded
-	run.Outcome = scorecard.StatusOf(r.Summary.Verdict, r.Summary.Thresholds).Outcome()
+	run.Outcome = headline.StatusOf(r.Summary.Verdict, r.Summary.Thresholds).Outcome()
 	run.Worse, run.Found = whoseOutage(r.Summary), index.Shorten(briefFindings(r.Summary))
 	run.Longest, run.Doubts = r.Summary.Findings.Listed(), r.Summary.Findings.Doubts
 	if r.Outdated != nil {
@@ -91,7 +91,7 @@ func whoseOutage(s Summary) string {
 	if d == nil {
 		return ""
 	}
-	return cmp.Or(scorecard.Whose(results.Summary{Outages: s.Outages}, *d), "all clients")
+	return cmp.Or(headline.Whose(results.Summary{Outages: s.Outages}, *d), "all clients")
 }
 
 // briefFindings names damaged files, what was lost, stale or late, and the missed thresholds; "" if there is nothing.

@@ -19,8 +19,8 @@ import (
 
 	"github.com/reckon-bench/reckon/reckon/lib/human"
 	"github.com/reckon-bench/reckon/results"
+	"github.com/reckon-bench/reckon/results/judge/headline"
 	"github.com/reckon-bench/reckon/results/judge/measure"
-	"github.com/reckon-bench/reckon/results/show/scorecard"
 )
 
 // A Run is what a list says of a recorded run.
@@ -76,7 +76,7 @@ func (r *Run) Status() string { return statusWord(r.Verdict, r.Outcome) }
 func (m *Matrix) Status() string { return statusWord(m.Verdict, m.Outcome) }
 
 func statusWord(verdict, outcome results.Status) string {
-	return strings.ToLower(string(scorecard.StatusWith(verdict, outcome)))
+	return strings.ToLower(string(headline.StatusWith(verdict, outcome)))
 }
 
 // A Matrix is what a list says of a matrix.

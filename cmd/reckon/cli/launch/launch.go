@@ -22,15 +22,19 @@ import (
 	"github.com/reckon-bench/reckon/reckon/machine/proc"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/results/judge"
+	"github.com/reckon-bench/reckon/results/show/report"
 )
 
 // PreparedVariable names the environment variable that describes an already prepared program, as JSON. It is for
 // machines that cannot find or build the program themselves.
 const PreparedVariable = "RECKON_PREPARED"
 
+// Judge concludes the runs of all commands. The program may set its Notes in an init function.
+var Judge = &judge.Judge{Draw: report.Write}
+
 func init() {
 	reexec.Register(role, runnerMain)
-	reexec.Register(judge.Role, judge.Main)
+	reexec.Register(judge.Role, Judge.Main)
 	reexec.Register(DoctorRole, doctorMain)
 }
 

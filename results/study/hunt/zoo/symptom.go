@@ -1,10 +1,13 @@
 package zoo
 
 import (
+	"fmt"
 	"regexp"
 	"slices"
+	"strings"
 
 	"github.com/reckon-bench/reckon/reckon/check"
+	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/results"
 )
 
@@ -27,4 +30,18 @@ func (b Bug) Resembles(s results.Summary) bool {
 		return k.Fault == b.Symptom.Fault && k.TookLeader
 	})
 	return shown && injected
+}
+
+// Notes returns a note for each known bug that an invalid run of real etcd resembles.
+func Notes(p *plan.Plan, s results.Summary) (notes []string) {
+	if s.Verdict != results.StatusInvalid || p.Simulated || !strings.HasPrefix(p.Words.System, "etcd") {
+		return nil
+	}
+	for _, b := range All() {
+		if b.Resembles(s) {
+			notes = append(notes, fmt.Sprintf("this resembles a known bug of etcd, %q; reckon zoo %s reproduces it",
+				b.Title, b.Issue))
+		}
+	}
+	return notes
 }

@@ -14,8 +14,8 @@ import (
 	"time"
 
 	"github.com/reckon-bench/reckon/results"
+	"github.com/reckon-bench/reckon/results/judge/headline"
 	"github.com/reckon-bench/reckon/results/judge/verdict"
-	"github.com/reckon-bench/reckon/results/show/scorecard"
 	"github.com/reckon-bench/reckon/results/study/matrix"
 )
 
@@ -76,9 +76,9 @@ func (c *Cell) Word() string {
 	if c.Expected() {
 		return results.StatusInvalid.String() + ", as expected"
 	}
-	status := scorecard.StatusWith(c.Verdict(), c.Worst())
+	status := headline.StatusWith(c.Verdict(), c.Worst())
 	word := strings.ToLower(string(status))
-	if c.Missed() && status != scorecard.Failed {
+	if c.Missed() && status != headline.Failed {
 		word += ", threshold missed"
 	}
 	return word

@@ -8,8 +8,8 @@ import (
 
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/results"
+	"github.com/reckon-bench/reckon/results/judge/headline"
 	"github.com/reckon-bench/reckon/results/judge/measure"
-	"github.com/reckon-bench/reckon/results/show/scorecard"
 )
 
 // Limits of what an index quotes of a run.
@@ -37,7 +37,7 @@ func Judge(c *Cell, s results.Summary) *Outcome {
 		keepExcuses(held, c.ThresholdArguments(), s)
 		o.hold(thresholdCheck(held))
 		s.Thresholds = held
-		o.Answer = scorecard.Answer(s)
+		o.Answer = headline.Answer(s)
 	}
 	if s.Interrupted && s.Verdict == results.StatusInvalid {
 		o.Reason += " It was interrupted."

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/reckon-bench/reckon/results"
-	"github.com/reckon-bench/reckon/results/show/scorecard"
+	"github.com/reckon-bench/reckon/results/judge/headline"
 )
 
 // A StatusCount is the number of cells with one status, as people read it.
@@ -26,7 +26,7 @@ func CountStatuses(cells []*Cell) []StatusCount {
 		{string(NotRun), results.StatusUnknown, 0},
 	}
 	for _, c := range cells {
-		word := strings.ToLower(string(scorecard.StatusWith(c.Verdict(), c.Worst())))
+		word := strings.ToLower(string(headline.StatusWith(c.Verdict(), c.Worst())))
 		switch {
 		case c.State == NotRun:
 			word = string(NotRun)

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/reckon-bench/reckon/reckon/lib/human"
-	"github.com/reckon-bench/reckon/results/show/scorecard"
+	"github.com/reckon-bench/reckon/results/judge/headline"
 	"github.com/reckon-bench/reckon/results/study/matrix/index"
 )
 
@@ -21,7 +21,7 @@ const (
 func markdownWith(x *index.Index, t *Table) []byte {
 	var b bytes.Buffer
 	fmt.Fprintf(&b, "## reckon matrix: %s\n\n%s %s, seed %d, %v.\n",
-		scorecard.StatusWith(x.Verdict, x.Worst()), x.Reason, human.MarkdownCode(x.File), x.Seed, took(x.Took))
+		headline.StatusWith(x.Verdict, x.Worst()), x.Reason, human.MarkdownCode(x.File), x.Seed, took(x.Took))
 	if x.Interrupted {
 		b.WriteString("\nIt was interrupted.\n")
 	}

@@ -14,8 +14,8 @@ import (
 	"time"
 
 	"github.com/reckon-bench/reckon/results"
+	"github.com/reckon-bench/reckon/results/judge/headline"
 	"github.com/reckon-bench/reckon/results/show/canvas"
-	"github.com/reckon-bench/reckon/results/show/scorecard"
 	"github.com/reckon-bench/reckon/results/study/matrix"
 	"github.com/reckon-bench/reckon/results/study/matrix/index"
 	"github.com/reckon-bench/reckon/results/study/plotspec"
@@ -39,7 +39,7 @@ var longWord = regexp.MustCompile(`[^ -]{16}`)
 type sheet struct {
 	X              *index.Index
 	Title, Meaning string
-	Status         scorecard.Status
+	Status         headline.Status
 	Usual          string // the flags that titles leave out
 	Tiles          []tile
 	Troubles, More []line  // the cells that are not valid: the first, and the rest
@@ -125,9 +125,9 @@ const maxListed = 1000
 func pageWith(x *index.Index, t *Table) ([]byte, error) {
 	s := sheet{
 		X: x, Usual: x.Usual(), Title: title(x), Meaning: pageMeanings[x.Worst()], Tiles: pageTiles(x),
-		Status: scorecard.StatusWith(x.Verdict, x.Worst()), Table: t, Facts: pageFacts(x),
+		Status: headline.StatusWith(x.Verdict, x.Worst()), Table: t, Facts: pageFacts(x),
 	}
-	if s.Status == scorecard.Failed {
+	if s.Status == headline.Failed {
 		s.Meaning = "No guarantee was violated, but a measure missed its threshold or got worse."
 	}
 	s.addImages()
@@ -221,9 +221,9 @@ func newLine(c *index.Cell, dims []matrix.Dimension) line {
 	}
 	o := c.Outcome
 	l.Word, l.Why, l.Link, l.Found = c.Word(), o.Cause(), link(c), c.Findings().Brief()
-	status := scorecard.StatusWith(c.Verdict(), c.Worst())
+	status := headline.StatusWith(c.Verdict(), c.Worst())
 	l.Class = status.Outcome().String()
-	if status == scorecard.Failed {
+	if status == headline.Failed {
 		l.Class = "missed"
 	}
 	if c.MustFail {

@@ -1,4 +1,4 @@
-package scorecard
+package headline
 
 import (
 	"cmp"
@@ -30,7 +30,7 @@ func TestTheHeadlineNamesOnlyALikelyCause(t *testing.T) {
 		tc.outage.Scope = results.OfAll
 		tc.outage.From, tc.outage.Length = cmp.Or(tc.outage.From, 1), 2000
 		s.Findings.Outages = []results.Downtime{tc.outage}
-		if got, want := outageSlot(run{Summary: &s}), "Longest outage 2.00 s ("+tc.want+")"; got != want {
+		if got, want := outageSlot(&s), "Longest outage 2.00 s ("+tc.want+")"; got != want {
 			t.Errorf("got %q, want %q", got, want)
 		}
 	}
@@ -54,7 +54,7 @@ func TestHeadlineDatesTheOutageAndAddsAMuchLongerDowntime(t *testing.T) {
 			d := results.Downtime{Scope: results.OfAll, From: at[0], Length: 1e3 * (at[1] - at[0])}
 			s.Findings.Outages = append(s.Findings.Outages, d)
 		}
-		if got := outageSlot(run{Summary: &s}); got != "Longest outage "+want {
+		if got := outageSlot(&s); got != "Longest outage "+want {
 			t.Errorf("%v: got %q, want %q", outages, got, want)
 		}
 	}

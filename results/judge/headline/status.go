@@ -1,4 +1,4 @@
-package scorecard
+package headline
 
 import (
 	"github.com/reckon-bench/reckon/reckon/check"

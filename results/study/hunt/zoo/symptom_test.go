@@ -1,4 +1,4 @@
-package judge
+package zoo
 
 import (
 	"strings"
@@ -36,7 +36,7 @@ func TestKnownBugNotes(t *testing.T) {
 	} {
 		var p plan.Plan
 		p.Words.System = c.system
-		notes := knownBugNotes(&p, results.Summary{
+		notes := Notes(&p, results.Summary{
 			Verdict: results.StatusInvalid, Strikes: []results.Strike{c.fault}, Checks: []check.Result{c.found},
 		})
 		if strings.Contains(strings.Join(notes, "\n"), "reckon zoo lease-resume") != c.want {

@@ -1,4 +1,4 @@
-package scorecard
+package headline
 
 import (
 	"cmp"
@@ -13,25 +13,25 @@ import (
 )
 
 // decidingThreshold returns the threshold because of which a valid run did not pass, or nil.
-func decidingThreshold(r run) *check.Result {
+func decidingThreshold(s *results.Summary) *check.Result {
 	for _, v := range []check.Verdict{check.Invalid, check.Unknown} {
-		i := slices.IndexFunc(r.Thresholds, func(t check.Result) bool { return t.Verdict == v })
-		if i >= 0 && r.Verdict == results.StatusValid {
-			return &r.Thresholds[i]
+		i := slices.IndexFunc(s.Thresholds, func(t check.Result) bool { return t.Verdict == v })
+		if i >= 0 && s.Verdict == results.StatusValid {
+			return &s.Thresholds[i]
 		}
 	}
 	return nil
 }
 
 // thresholdReason returns the headline's reason for a valid run, or "" if the run passed.
-func thresholdReason(r run) string {
-	t := decidingThreshold(r)
+func thresholdReason(s *results.Summary) string {
+	t := decidingThreshold(s)
 	if t == nil {
 		return ""
 	}
-	reason := "Threshold " + t.Name + " " + thresholdWord(t.Verdict)
-	part, isOfPart := missedBy(r, *t)
-	listed := r.Findings.Away()
+	reason := "Threshold " + t.Name + " " + ThresholdWord(t.Verdict)
+	part, isOfPart := MissedBy(s, *t)
+	listed := s.Findings.Away()
 	switch {
 	case listed != nil && missesOutage(*t):
 		return reason + "." // the next slot has the number
@@ -43,7 +43,7 @@ func thresholdReason(r run) string {
 		if part.Outage() {
 			noun = "an outage"
 		}
-		whose := firstWords(partName(r, part), maxNameWords)
+		whose := ShortName(PartName(s, part))
 		return reason + ": " + noun + " of " + human.Length(part.Length) + " for " + whose + "."
 	}
 	finding, _, _ := strings.Cut(t.Detail, ", the limit is ") // its name has the limit
@@ -51,29 +51,16 @@ func thresholdReason(r run) string {
 	return reason + ": " + finding + "."
 }
 
-// neededPassesOutsideLoad reports whether the run met a threshold on passed passes that those of the load alone miss.
-func neededPassesOutsideLoad(r run, t check.Result) bool {
-	parsed, err := measure.ParseThreshold(t.Name)
-	isMet := err == nil && t.Verdict == check.Valid && parsed.Measure.Name == measure.PassedPasses
-	if !isMet || r.Kibishii == nil || allPasses(r.Kibishii.LoadOutcomes) == 0 { // older summaries lack these
-		return false
-	}
-	o := measure.From(*r.Summary)
-	o.Kibishii = &results.Kibishii{Outcomes: r.Kibishii.LoadOutcomes}
-	verdict, _ := parsed.Hold(o, 0)
-	return verdict == check.Invalid
-}
-
-// missedBy returns the part of the load that missed a threshold on a longest outage.
-func missedBy(r run, t check.Result) (part results.PartGap, ok bool) {
+// MissedBy returns the part of the load that missed a threshold on a longest outage.
+func MissedBy(s *results.Summary, t check.Result) (part results.PartGap, ok bool) {
 	parsed, err := measure.ParseThreshold(t.Name)
 	if err != nil || t.Verdict != check.Invalid {
 		return part, false
 	}
-	o := measure.From(*r.Summary)
+	o := measure.From(*s)
 	var election time.Duration
-	if r.Setup != nil {
-		election = time.Duration(r.Setup.ElectionTimeout * float64(time.Millisecond))
+	if s.Setup != nil {
+		election = time.Duration(s.Setup.ElectionTimeout * float64(time.Millisecond))
 	}
 	if !parsed.MissesByValue(o, election) { // only some clients missed it
 		return part, false
@@ -87,17 +74,27 @@ func missesOutage(t check.Result) bool {
 	return err == nil && t.Verdict == check.Invalid && parsed.Measure.Name == measure.Outage
 }
 
-// partName is like Whose, and also names all clients. It omits "reads" or "writes" if the card shows the same outage
+// PartName is like Whose, and also names all clients. It omits "reads" or "writes" if the card shows the same outage
 // for both.
-func partName(r run, part results.PartGap) string {
+func PartName(s *results.Summary, part results.PartGap) string {
 	d := results.Downtime{Scope: results.OfClient, Kind: part.Kind}
 	if part.Part != nil {
 		d.Of = part.Part.Name
 	}
-	if slices.ContainsFunc(r.Findings.Outages, func(listed results.Downtime) bool {
+	if slices.ContainsFunc(s.Findings.Outages, func(listed results.Downtime) bool {
 		return listed.Of == d.Of && listed.Kind == "" && human.Length(listed.Length) == human.Length(part.Length)
 	}) {
 		d.Kind = ""
 	}
-	return cmp.Or(Whose(*r.Summary, d), "all clients")
+	return cmp.Or(Whose(*s, d), "all clients")
+}
+
+func ThresholdWord(v check.Verdict) string {
+	switch v {
+	case check.Valid:
+		return "met"
+	case check.Invalid:
+		return "missed"
+	}
+	return "unknown"
 }

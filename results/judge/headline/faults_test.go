@@ -1,4 +1,4 @@
-package scorecard
+package headline
 
 import (
 	"strings"

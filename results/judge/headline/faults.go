@@ -1,0 +1,87 @@
+package headline
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/reckon-bench/reckon/reckon/plan/trait"
+	"github.com/reckon-bench/reckon/results"
+)
+
+// faultName names a fault in a few words: "leader n2 killed", "slow-disk on follower n1", "lossy".
+func faultName(s *results.Summary, k results.Strike) string {
+	switch {
+	case k.Control:
+		return k.Fault + " of size 0: nothing injected"
+	case k.Marked:
+		return `"` + ShortName(k.Fault) + `"`
+	case hitsRegion(k) && k.Did.Did == results.Partitioned:
+		return "region " + ShortName(k.Did.Region) + " cut off"
+	case hitsRegion(k):
+		return "region " + ShortName(k.Did.Region) + " " + string(k.Did.Did)
+	case k.Did != nil && !k.Did.More && k.Did.Did != results.Partitioned:
+		return targets(s, k, k.Did.Hosts) + " " + string(k.Did.Did)
+	case k.Did != nil && k.Did.Rest != "":
+		return targets(s, k, k.Did.Hosts) + " cut off"
+	case k.Did != nil && len(k.Did.Hosts) == 1 && len(k.Did.From) == 1:
+		return trait.DescribeCut(k.Did.Hosts[0], k.Did.From[0], leaderAt(s, k))
+	case k.Did == nil && len(k.Troubled) > 0:
+		return k.Fault + " on " + targets(s, k, k.Troubled)
+	case impairsOneHost(k):
+		return k.Fault + " on " + targets(s, k, k.LinksOf)
+	}
+	return FaultKind(k)
+}
+
+// FaultKind names an injection's fault without implying its target: "kill", "lossy".
+func FaultKind(k results.Strike) string {
+	if k.Marked {
+		return k.Fault
+	}
+	return trait.KindName(k.Fault)
+}
+
+// FaultLabels returns the names of an injection that took effect, for figures. The most detailed is the first, and its
+// kind is the last.
+func FaultLabels(s *results.Summary, k results.Strike) []string {
+	if k.Marked {
+		return []string{k.Fault}
+	}
+	return slices.Compact([]string{FaultDetail(s, k), faultName(s, k), FaultKind(k)})
+}
+
+// impairsOneHost reports whether the fault only impaired links, and those of a single host.
+func impairsOneHost(k results.Strike) bool {
+	return k.Did == nil && len(k.Troubled) == 0 && !k.Control && !k.Marked && len(k.LinksOf) == 1
+}
+
+// hitsRegion reports whether the fault was aimed at a region whose name is known.
+func hitsRegion(k results.Strike) bool {
+	return trait.Has(k.Fault, trait.Regional) && k.Did != nil && k.Did.Region != ""
+}
+
+// FaultDetail is faultName, with what the fault did where the name does not say so.
+func FaultDetail(s *results.Summary, k results.Strike) string {
+	name := faultName(s, k)
+	if hitsRegion(k) {
+		return name + ": " + targets(s, k, k.Did.Hosts)
+	}
+	if impairsOneHost(k) && k.Detail != "" { // the detail names the host, and the impairment too
+		name = FaultKind(k)
+	}
+	if name != FaultKind(k) || k.Detail == "" {
+		return name
+	}
+	return name + ": " + trait.MentionLeader(k.Detail, leaderAt(s, k))
+}
+
+// leaderAt returns the node that led when the fault acted, or "".
+func leaderAt(s *results.Summary, k results.Strike) string {
+	return s.Leaders.Leading(*cmp.Or(k.Acted, k.Struck))
+}
+
+// targets lists the hosts that a fault hit, with their roles at that time: "leader n2 and followers n1, n3". Nodes have
+// no roles while there is no leader.
+func targets(s *results.Summary, k results.Strike, hosts []string) string {
+	return trait.DescribeHosts(hosts, leaderAt(s, k))
+}
