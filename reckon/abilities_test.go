@@ -9,6 +9,9 @@ import (
 	"github.com/reckon-bench/reckon/reckon"
 	_ "github.com/reckon-bench/reckon/systems"
 	_ "github.com/reckon-bench/reckon/workloads"
+	_ "github.com/reckon-bench/reckon/workloads/app"
+	_ "github.com/reckon-bench/reckon/workloads/data/filetree"
+	_ "github.com/reckon-bench/reckon/workloads/kube"
 )
 
 // Every field is set exactly where the word implements its interface: one that was added without being asked for

@@ -19,7 +19,7 @@ func init() {
 		Doc:  "transactions that read two lists and append to them, as in Jepsen; checked for dependency cycles",
 		New: func(fs *pflag.FlagSet) reckon.Workload {
 			a := &appendWorkload{}
-			rateVar(fs, &a.rate)
+			RateVar(fs, &a.rate)
 			return a
 		},
 	})
@@ -46,14 +46,14 @@ func (a *appendWorkload) Validate(s reckon.Setting) error {
 	switch {
 	case !(a.rate > 0 && a.rate <= 1e6):
 		return fmt.Errorf("--rate %v: must be above 0 and at most 1,000,000", a.rate)
-	case newPace(s, a.rate).Arrivals() > maxAppendTxns:
+	case NewPace(s, a.rate).Arrivals() > maxAppendTxns:
 		return fmt.Errorf("--rate %v for %v: at most %d transactions", a.rate, s.Duration, maxAppendTxns)
 	}
 	return nil
 }
 
 func (a *appendWorkload) Ops(s reckon.Setting, client int, rng *rand.Rand) iter.Seq[reckon.Op] {
-	p := newPace(s, a.rate)
+	p := NewPace(s, a.rate)
 	return func(yield func(reckon.Op) bool) {
 		for n := client; ; n += len(s.Clients) {
 			first := rng.IntN(listsPerGroup)
@@ -75,5 +75,5 @@ func (a *appendWorkload) Ops(s reckon.Setting, client int, rng *rand.Rand) iter.
 
 // Checks verify that transactions are serializable, by their dependencies and by revisions.
 func (*appendWorkload) Checks(reckon.Setting) []reckon.Check {
-	return []reckon.Check{sharedCheck("cycles", check.Appends), sharedCheck("revisions", check.Revisions)}
+	return []reckon.Check{SharedCheck("cycles", check.Appends), SharedCheck("revisions", check.Revisions)}
 }

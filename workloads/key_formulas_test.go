@@ -14,7 +14,7 @@ import (
 )
 
 // readRanks returns the sorted keys of all reads. With byAge, it returns how many writes ago each key was written.
-func readRanks(u *uniform, clients int, byAge bool) (ranks []int) {
+func readRanks(u *Uniform, clients int, byAge bool) (ranks []int) {
 	var ops []reckon.Op
 	for c := range clients {
 		ops = append(ops, until(u.Ops(setting(clients), c, seed.Stream(1, strconv.Itoa(c))), 10*time.Second)...)

@@ -20,7 +20,7 @@ func init() {
 			"over; the workers coordinate through the store",
 		New: func(fs *pflag.FlagSet) reckon.Workload {
 			k := &kibishiiWorkload{}
-			k.workerWorkload = workerWorkload{flags: fs, config: k.workerConfig}
+			k.WorkerWorkload = WorkerWorkload{Flags: fs, Config: k.workerConfig}
 			fs.IntVar(&k.spec.Levels, "kibishii-levels", 2, "levels of directories of each worker's tree")
 			fs.IntVar(&k.spec.Dirs, "kibishii-dirs", 4, "directories in each directory above the last level")
 			fs.IntVar(&k.spec.Files, "kibishii-files", 8, "files in each directory")
@@ -36,7 +36,7 @@ func init() {
 
 // kibishiiWorkload runs a Kibishii worker on every client host.
 type kibishiiWorkload struct {
-	workerWorkload
+	WorkerWorkload
 	spec  kibishii.Spec
 	lease time.Duration
 }
@@ -49,7 +49,7 @@ var (
 
 // Validate returns an error for a store that workers cannot use, or a tree that cannot exist.
 func (k *kibishiiWorkload) Validate(s reckon.Setting) error {
-	if err := k.workerConfig().validate(s); err != nil {
+	if err := k.workerConfig().Validate(s); err != nil {
 		return err
 	}
 	if k.spec.Files < 1 {
@@ -72,6 +72,6 @@ func (k *kibishiiWorkload) Tree(string, int32) (files, dirs, bytes int64) {
 	return size.Files, size.Dirs, size.Bytes
 }
 
-func (k *kibishiiWorkload) workerConfig() workerConfig {
-	return workerConfig{workload: "kibishii", spec: k.spec, lease: k.lease}
+func (k *kibishiiWorkload) workerConfig() WorkerConfig {
+	return WorkerConfig{Workload: "kibishii", spec: k.spec, Lease: k.lease}
 }

@@ -20,10 +20,26 @@ import (
 	"github.com/reckon-bench/reckon/workloads/kibishii/fleet"
 )
 
-// workerRole is the name under which reckon's binary is one of Kibishii's workers in a run.
-const workerRole = "reckon-kibishii"
+func init() { RegisterWorker("kibishii", nil) }
 
-func init() { reexec.Register(workerRole, workerMain) }
+// workerRole returns the name under which reckon's binary is a worker of the workload.
+func workerRole(workload string) string { return "reckon-" + workload }
+
+// RegisterWorker registers the role of a workload's workers. A worker decodes its WorkerConfig.Content into content,
+// which is a pointer, or nil for Kibishii's files.
+func RegisterWorker(workload string, content WorkerContent) {
+	reexec.Register(workerRole(workload), func() { workerMain(content) })
+}
+
+// A WorkerContent is what a worker generates and verifies in place of Kibishii's files. The worker gets it as JSON.
+type WorkerContent interface {
+	// RunCommand generates or verifies the tree for a pass.
+	RunCommand(
+		ctx context.Context, cmd kibishii.Command, root string, s kibishii.Spec, o kibishii.Options,
+	) (kibishii.Result, error)
+	// RemovedBetween reports whether a worker removes the tree of one pass in order to generate the later one.
+	RemovedBetween(pass, later int32) bool
+}
 
 // volume is the name of the directory of a worker's tree.
 const volume = "data"
@@ -35,7 +51,7 @@ type workerJob struct {
 	Root      string
 	Copies    string // the directory for copies of damaged files
 	Lease     time.Duration
-	Tree      *fileTree // nil for Kibishii's files
+	Tree      WorkerContent // nil for Kibishii's files
 	Store     certificate.Store
 	Answers   *answerConfig // nil if they are not recorded
 }
@@ -52,8 +68,8 @@ func storeConfig(endpoints []string, s certificate.Store, host string) (e fleet.
 
 // workerMain runs a worker until the process is killed. It writes its log and etcd's answers to standard output, one
 // JSON object per line.
-func workerMain() {
-	var job workerJob
+func workerMain(content WorkerContent) {
+	job := workerJob{Tree: content}
 	if err := json.Unmarshal([]byte(os.Args[1]), &job); err != nil {
 		fmt.Fprintln(os.Stderr, "read the job:", err)
 		os.Exit(1)
@@ -67,13 +83,13 @@ func workerMain() {
 	store.DialOptions = job.Answers.dialOptions(job.Node, func(line []byte) { _, _ = os.Stdout.Write(line) })
 	w := fleet.Worker{
 		Etcd: store, Node: job.Node, Roots: []string{job.Root}, Lease: job.Lease, Identity: true,
-		Content:  kibishiiContent,
+		Content:  KibishiiContent,
 		Patience: time.Hour, // the run decides whether the store can be reached
 		// The run reads standard output, and standard error goes to the log file.
 		Log: slog.New(slog.NewJSONHandler(io.MultiWriter(os.Stdout, os.Stderr), nil)),
 	}
 	if job.Tree != nil {
-		w.Identity, w.Content = false, job.Tree.runCommand
+		w.Identity, w.Content = false, job.Tree.RunCommand
 	}
 	w.Content = announceWrites(keepDamagedFiles(w.Content, job.Copies, check.MaxCopiedBytes, w.Log), w.Log)
 	if err := w.Run(context.Background()); err != nil {
@@ -101,8 +117,8 @@ func announceWrites(content fleet.Content, log *slog.Logger) fleet.Content {
 	}
 }
 
-// kibishiiContent generates or verifies Kibishii's files. It implements fleet.Worker.Content.
-func kibishiiContent(
+// KibishiiContent generates or verifies Kibishii's files. It implements fleet.Worker.Content.
+func KibishiiContent(
 	ctx context.Context, cmd kibishii.Command, root string, s kibishii.Spec, o kibishii.Options,
 ) (kibishii.Result, error) {
 	if cmd == kibishii.CmdVerify {

@@ -68,7 +68,7 @@ func newWorkerHandle(g *workerGroup, name string) *workerHandle {
 // Name returns the name of the worker, which is also that of its host.
 func (h *workerHandle) Name() string { return h.name }
 
-func (h *workerHandle) logName() string { return h.group.workload + "-" + h.name }
+func (h *workerHandle) logName() string { return h.group.Workload + "-" + h.name }
 
 // recordExit records an exit that no fault caused. The run goes on, so that the store is still checked.
 func (h *workerHandle) recordExit(e supervisor.Exit) {
@@ -90,7 +90,7 @@ func (h *workerHandle) hasCrashed() bool {
 
 // startProcess starts the worker's process. It keeps the tree of an earlier process, if there is one.
 func (h *workerHandle) startProcess() (reckon.Process, error) {
-	dir, err := h.group.env.Scratch(reckon.WorkerScratch(h.group.workload, h.name))
+	dir, err := h.group.env.Scratch(reckon.WorkerScratch(h.group.Workload, h.name))
 	if err != nil {
 		return nil, err
 	}
@@ -101,11 +101,11 @@ func (h *workerHandle) startProcess() (reckon.Process, error) {
 		return nil, fmt.Errorf("make a tree's root: %w", err)
 	}
 	job := workerJob{
-		Endpoints: workerEndpoints(h.group.env.Setting, h.name), Node: h.name, Root: h.tree, Lease: h.group.lease,
+		Endpoints: workerEndpoints(h.group.env.Setting, h.name), Node: h.name, Root: h.tree, Lease: h.group.Lease,
 		Store: h.group.env.Certificates, Copies: filepath.Join(h.group.copies, h.name), Answers: h.group.answers,
 	}
-	if h.group.workerConfig.tree != nil {
-		job.Tree = h.group.workerConfig.tree(h.name)
+	if h.group.Content != nil {
+		job.Tree = h.group.Content(h.name)
 	}
 	encoded, err := json.Marshal(job)
 	if err != nil {
@@ -115,7 +115,7 @@ func (h *workerHandle) startProcess() (reckon.Process, error) {
 	if err != nil {
 		return nil, fmt.Errorf("make a pipe: %w", err)
 	}
-	command := reckon.Command{Args: []string{workerRole, string(encoded)}}
+	command := reckon.Command{Args: []string{workerRole(h.group.Workload), string(encoded)}}
 	process, err := h.group.env.Start(h.name, h.logName(), command, stdout)
 	stdout.Close()
 	if err != nil {
@@ -223,7 +223,7 @@ func (h *workerHandle) Busy(ctx context.Context) error {
 // Back waits until the process has registered, which it cannot do until its predecessor's lease
 // expires.
 func (h *workerHandle) Back(ctx context.Context, within time.Duration) (string, error) {
-	within += h.group.lease
+	within += h.group.Lease
 	ctx, cancel := context.WithTimeout(ctx, within)
 	defer cancel()
 	h.starting.Lock()

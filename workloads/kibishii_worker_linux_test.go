@@ -26,7 +26,7 @@ func newTestMember(t *testing.T, scripts ...string) (h *workerHandle, started fu
 	}
 	t.Cleanup(func() { on.Close() })
 	n := 0
-	g := &workerGroup{workerConfig: workerConfig{lease: time.Second}, env: reckon.Env{
+	g := &workerGroup{WorkerConfig: WorkerConfig{Lease: time.Second}, env: reckon.Env{
 		Event:   func(history.Event) {},
 		Scratch: func(string) (string, error) { return t.TempDir(), nil },
 		Start: func(_, _ string, _ reckon.Command, stdout io.Writer) (reckon.Process, error) {
@@ -144,7 +144,7 @@ func TestWaitForAWorkersWrites(t *testing.T) {
 func TestOnlyAWorkerThatEndsByItselfIsRecorded(t *testing.T) {
 	h, _ := newTestMember(t, works, breaks)
 	g := h.group
-	g.workload = "kibishii"
+	g.Workload = "kibishii"
 	requireNoError(t, h.Busy(t.Context()))
 	events := make(chan history.Event, 10)
 	g.env.Event = func(e history.Event) { events <- e }
@@ -176,5 +176,12 @@ func TestAWorkersAnswersAreRecordedWhole(t *testing.T) {
 	h.readOutput(io.NopCloser(strings.NewReader(output)), make(chan struct{}))
 	if len(recorded) != 1 || recorded[0] != long || !h.registered {
 		t.Errorf("got %d answers, and registered is %t; want the long answer, and true", len(recorded), h.registered)
+	}
+}
+
+func requireNoError(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
 	}
 }

@@ -21,30 +21,30 @@ import (
 	"github.com/reckon-bench/reckon/workloads/kibishii/fleet"
 )
 
-// workerConfig describes what the workers of a workload generate and verify.
-type workerConfig struct {
-	workload string
+// WorkerConfig describes what the workers of a workload generate and verify.
+type WorkerConfig struct {
+	Workload string
 	spec     kibishii.Spec
-	lease    time.Duration
-	tree     func(node string) *fileTree // returns a worker's tree; nil for Kibishii's files
+	Lease    time.Duration
+	Content  func(node string) WorkerContent // returns a worker's tree; nil for Kibishii's files
 }
 
-// validate returns an error if workers cannot coordinate through the store, or if the lease is invalid.
-func (c workerConfig) validate(s reckon.Setting) error {
+// Validate returns an error if workers cannot coordinate through the store, or if the lease is invalid.
+func (c WorkerConfig) Validate(s reckon.Setting) error {
 	switch {
 	case len(s.Endpoints) == 0:
 		return errors.New("its workers coordinate through etcd's v3 API, which this system lacks; use etcd")
 	case s.Revisions == reckon.LocalRevisions:
 		return errors.New("its workers coordinate through transactions and leases, which this system lacks; use etcd")
-	case c.lease < time.Second || c.lease%time.Second != 0:
-		return fmt.Errorf("--%s-lease %v: must be whole seconds, at least 1s", c.workload, c.lease)
+	case c.Lease < time.Second || c.Lease%time.Second != 0:
+		return fmt.Errorf("--%s-lease %v: must be whole seconds, at least 1s", c.Workload, c.Lease)
 	}
 	return nil
 }
 
 // workerGroup drives a run's workers by Kibishii's protocol. They generate and verify, one pass after the other.
 type workerGroup struct {
-	workerConfig
+	WorkerConfig
 	timeout time.Duration // of one operation
 	env     reckon.Env
 	answers *answerConfig // nil if they are not recorded
@@ -68,7 +68,7 @@ var errNoWorkers = errors.New("every worker has ended by itself")
 const passTimeout = 30 * time.Second
 
 // launchWorkers starts a worker on every client host and waits until all are registered.
-func launchWorkers(ctx context.Context, config workerConfig, env reckon.Env) (reckon.Workers, error) {
+func launchWorkers(ctx context.Context, config WorkerConfig, env reckon.Env) (reckon.Workers, error) {
 	g, err := newWorkerGroup(ctx, config, env)
 	if err != nil {
 		return nil, err
@@ -80,8 +80,8 @@ func launchWorkers(ctx context.Context, config workerConfig, env reckon.Env) (re
 	return g, nil
 }
 
-func newWorkerGroup(ctx context.Context, config workerConfig, env reckon.Env) (*workerGroup, error) {
-	g := &workerGroup{workerConfig: config, env: env, trees: map[string]kibishii.PassRange{}}
+func newWorkerGroup(ctx context.Context, config WorkerConfig, env reckon.Env) (*workerGroup, error) {
+	g := &workerGroup{WorkerConfig: config, env: env, trees: map[string]kibishii.PassRange{}}
 	g.passCtx, g.endPasses = context.WithCancelCause(context.Background())
 	g.timeout = plan.TimeoutsOf(env.Setting, 0).Pass
 	for _, client := range env.Setting.Clients {
@@ -148,7 +148,7 @@ func (g *workerGroup) survivors() []*workerHandle {
 
 // awaitAll waits, for a bounded time, until all workers are registered that have not ended by themselves.
 func (g *workerGroup) awaitAll(ctx context.Context) error {
-	ctx, cancel := context.WithTimeout(ctx, max(passTimeout, 4*plan.TimeoutsOf(g.env.Setting, 0).Poll)+g.lease)
+	ctx, cancel := context.WithTimeout(ctx, max(passTimeout, 4*plan.TimeoutsOf(g.env.Setting, 0).Poll)+g.Lease)
 	defer cancel()
 	names, err := g.caller.Await(ctx, len(g.survivors()))
 	if len(names) >= len(g.survivors()) { // one may have ended meanwhile
@@ -262,7 +262,7 @@ func (g *workerGroup) trackTrees(p *history.Pass) {
 		case p.Command != string(kibishii.CmdGenerate):
 		case n.State == string(fleet.Succeeded):
 			g.trees[n.Node] = kibishii.PassRange{Oldest: p.Number, Newest: p.Number}
-		case g.tree != nil && g.tree(n.Node).removedBetween(held.Oldest, p.Number):
+		case g.Content != nil && g.Content(n.Node).RemovedBetween(held.Oldest, p.Number):
 			delete(g.trees, n.Node)
 		case known:
 			g.trees[n.Node] = *held.With(p.Number)

@@ -155,17 +155,17 @@ func (l *lease) Watches(reckon.Setting, int) []reckon.Watch {
 // Checks verify the leases' TTLs, the events of watch streams, and revisions.
 func (l *lease) Checks(s reckon.Setting) []reckon.Check {
 	return []reckon.Check{
-		leaseCheck(s),
-		sharedCheck("watch", checkWatches),
-		sharedCheck("revisions", check.Revisions),
+		LeaseCheck(s),
+		SharedCheck("watch", CheckWatches),
+		SharedCheck("revisions", check.Revisions),
 	}
 }
 
-// leaseCheck returns the check of leases. A new leader extends all leases by its own election timeout, so the longest
+// LeaseCheck returns the check of leases. A new leader extends all leases by its own election timeout, so the longest
 // one counts.
-func leaseCheck(s reckon.Setting) reckon.Check {
+func LeaseCheck(s reckon.Setting) reckon.Check {
 	election := max(s.ElectionTimeout, s.SlowestElection)
-	c := sharedCheck("lease", func(h *reckon.History) check.Result { return check.Lease(h, election) })
+	c := SharedCheck("lease", func(h *reckon.History) check.Result { return check.Lease(h, election) })
 	c.RunStreamed = func(in check.Recording) check.Result { return check.LeaseOf(in, election) }
 	return c
 }

@@ -27,7 +27,7 @@ func TestBothWaysOfCheckingLeasesTakeTheSlowestElection(t *testing.T) {
 	if r := check.Lease(h, fast); r.Verdict != check.Invalid {
 		t.Fatalf("with the fast election: got %v, want a violation", r)
 	}
-	c := leaseCheck(reckon.Setting{ElectionTimeout: fast, SlowestElection: slow})
+	c := LeaseCheck(reckon.Setting{ElectionTimeout: fast, SlowestElection: slow})
 	for way, r := range map[string]check.Result{"in memory": c.Run(t.Context(), h), "streamed": c.RunStreamed(in)} {
 		if r.Verdict != check.Valid {
 			t.Errorf("%s: got %v, want valid", way, r)

@@ -96,5 +96,5 @@ func (l *lock) Ops(s reckon.Setting, client int, rng *rand.Rand) iter.Seq[reckon
 
 // Checks verify that each lock has one holder at a time, and that writes agree with their revisions.
 func (*lock) Checks(reckon.Setting) []reckon.Check {
-	return []reckon.Check{sharedCheck("lock", check.Lock), sharedCheck("revisions", check.Revisions)}
+	return []reckon.Check{SharedCheck("lock", check.Lock), SharedCheck("revisions", check.Revisions)}
 }

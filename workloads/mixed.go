@@ -25,13 +25,13 @@ func init() {
 // mixed sends all kinds of key-value operations. Its arrivals, keys and values are those of uniform. Keys form groups
 // of ten for ranges and transactions: "m3/7" is key 7 of group 3.
 type mixed struct {
-	*uniform
+	*Uniform
 	prefix            string // of all keys and values: those of other workloads have another
 	compareAllPercent int    // percent of the operations that compare every key first
 }
 
 func newMixed(fs *pflag.FlagSet, prefix string) *mixed {
-	m := &mixed{uniform: bindUniform(fs), prefix: prefix}
+	m := &mixed{Uniform: BindUniform(fs), prefix: prefix}
 	fs.IntVar(&m.compareAllPercent, "compare-all", 0,
 		"percent of the operations that compare the versions of all keys before they read or write one: with "+
 			"thousands of keys, each keeps a member busy for milliseconds")
@@ -54,7 +54,7 @@ func (m *mixed) Validate(s reckon.Setting) error {
 	if s.Revisions != reckon.GlobalRevisions {
 		return fmt.Errorf("needs a store with a store-wide revision, such as etcd")
 	}
-	if err := cmp.Or(m.uniform.Validate(s), m.checkRequestSize(s, 2)); err != nil { // a transaction puts two keys
+	if err := cmp.Or(m.Uniform.Validate(s), m.checkRequestSize(s, 2)); err != nil { // a transaction puts two keys
 		return err
 	}
 	if m.compareAllPercent < 0 || m.compareAllPercent > 100 {
@@ -64,7 +64,7 @@ func (m *mixed) Validate(s reckon.Setting) error {
 }
 
 // value returns the n-th unique value. The prefix keeps it distinct from the values of uniform.
-func (m *mixed) value(n int) string { return m.prefix + uniqueValue(n, m.size-1) }
+func (m *mixed) value(n int) string { return m.prefix + UniqueValue(n, m.size-1) }
 
 func (m *mixed) Ops(s reckon.Setting, client int, rng *rand.Rand) iter.Seq[reckon.Op] {
 	return func(yield func(reckon.Op) bool) {
@@ -167,11 +167,11 @@ func (m *mixed) Final(reckon.Setting) iter.Seq[reckon.Op] {
 
 // Checks verify that replicas agree, and that the store's revisions explain every response.
 func (m *mixed) Checks(s reckon.Setting) []reckon.Check {
-	all := []reckon.Check{sharedCheck("revisions", check.Revisions)}
+	all := []reckon.Check{SharedCheck("revisions", check.Revisions)}
 	if s.Shared { // the nodes' hashes also cover other users' data
 		return all
 	}
-	replicas := replicasCheck(s)
+	replicas := ReplicasCheck(s)
 	replicas.Whole = true
 	return append([]reckon.Check{replicas}, all...)
 }

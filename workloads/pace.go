@@ -13,8 +13,8 @@ import (
 // A workload plans a steady load. During a spike, the run passes through that plan faster. So a spike changes only when
 // operations are due, and Poisson arrivals stay Poisson arrivals.
 
-// A pace maps the time of a steady load, in seconds, to the time of the run.
-type pace struct {
+// A Pace maps the time of a steady load, in seconds, to the time of the run.
+type Pace struct {
 	rate   float64
 	spikes []spike
 	length float64 // the steady time that fits into the load
@@ -25,9 +25,9 @@ type spike struct {
 	from, to float64 // in steady time
 }
 
-// newPace returns the pace of a workload that sends rate operations per second outside the setting's spikes.
-func newPace(s reckon.Setting, rate float64) pace {
-	p, gained := pace{rate: rate}, 0.0
+// NewPace returns the pace of a workload that sends rate operations per second outside the setting's spikes.
+func NewPace(s reckon.Setting, rate float64) Pace {
+	p, gained := Pace{rate: rate}, 0.0
 	for _, k := range s.Spikes {
 		from := k.From.Seconds() + gained
 		gained += float64((k.To - k.From).Seconds() * (k.Rate/rate - 1)) // the conversion prevents a fused multiply-add
@@ -38,13 +38,13 @@ func newPace(s reckon.Setting, rate float64) pace {
 }
 
 // Arrivals returns how many operations are due during the load, on average.
-func (p pace) Arrivals() float64 { return p.rate * p.length }
+func (p Pace) Arrivals() float64 { return p.rate * p.length }
 
 // Due returns when the n-th of evenly spaced operations is due, counted from 0.
-func (p pace) Due(n int) time.Duration { return p.At(float64(n) / p.rate) }
+func (p Pace) Due(n int) time.Duration { return p.At(float64(n) / p.rate) }
 
 // At returns when the operation is due that the steady load has after that many seconds.
-func (p pace) At(steady float64) time.Duration {
+func (p Pace) At(steady float64) time.Duration {
 	begun := sort.Search(len(p.spikes), func(i int) bool { return p.spikes[i].from > steady })
 	if begun == 0 {
 		return time.Duration(steady * float64(time.Second))

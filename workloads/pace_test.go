@@ -12,7 +12,7 @@ import (
 // Records of earlier releases are compared with these times, to the nanosecond.
 func TestSteadyLoadKeepsItsTimes(t *testing.T) {
 	for _, rate := range []float64{0.3, 7, 100, 33333} {
-		p := newPace(reckon.Setting{Duration: time.Minute}, rate)
+		p := NewPace(reckon.Setting{Duration: time.Minute}, rate)
 		for n := range 1000 {
 			if got, want := p.Due(n), time.Duration(float64(n)/rate*float64(time.Second)); got != want {
 				t.Fatalf("rate %v, operation %d: got %v, want %v", rate, n, got, want)
@@ -34,7 +34,7 @@ func TestEachSecondHasItsRate(t *testing.T) {
 				s.Spikes = append(s.Spikes, reckon.Spike{From: from, To: from + time.Second, Rate: want[at]})
 			}
 		}
-		p, got, n := newPace(s, rate), [seconds]float64{}, 0
+		p, got, n := NewPace(s, rate), [seconds]float64{}, 0
 		for ; p.Due(n) < s.Duration; n++ {
 			got[p.Due(n)/time.Second]++
 			if p.Due(n+1) <= p.Due(n) {

@@ -328,11 +328,11 @@ func (w *script) Final(reckon.Setting) iter.Seq[reckon.Op] {
 
 // Checks verify revisions, that replicas agree, and the events of watch streams if there are any.
 func (w *script) Checks(s reckon.Setting) []reckon.Check {
-	replicas := replicasCheck(s)
+	replicas := ReplicasCheck(s)
 	replicas.Whole = true
-	all := []reckon.Check{replicas, sharedCheck("revisions", check.Revisions)}
+	all := []reckon.Check{replicas, SharedCheck("revisions", check.Revisions)}
 	if len(w.Watches(s, 0)) > 0 {
-		all = append(all, sharedCheck("watch", checkWatches))
+		all = append(all, SharedCheck("watch", CheckWatches))
 	}
 	return all
 }

@@ -20,7 +20,7 @@ func init() {
 			"stores that need not be linearizable",
 		New: func(fs *pflag.FlagSet) reckon.Workload {
 			s := &sessions{}
-			rateVar(fs, &s.rate)
+			RateVar(fs, &s.rate)
 			return s
 		},
 	})
@@ -59,13 +59,13 @@ func (w *sessions) Validate(s reckon.Setting) error {
 
 // turnsPerClient returns how many turns a client begins during the load.
 func (w *sessions) turnsPerClient(s reckon.Setting) int {
-	return int(newPace(s, w.rate).Arrivals()/float64(opsPerTurn*max(len(s.Clients), 1))) + 1
+	return int(NewPace(s, w.rate).Arrivals()/float64(opsPerTurn*max(len(s.Clients), 1))) + 1
 }
 
 func ownKey(client, n int) string { return fmt.Sprintf("d%d-%d", client, n) }
 
 func (w *sessions) Ops(s reckon.Setting, client int, rng *rand.Rand) iter.Seq[reckon.Op] {
-	p := newPace(s, w.rate)
+	p := NewPace(s, w.rate)
 	return func(yield func(reckon.Op) bool) {
 		shared := ""
 		for seq := 0; ; seq++ {
@@ -119,10 +119,10 @@ func (w *sessions) Final(s reckon.Setting) iter.Seq[reckon.Op] {
 func (w *sessions) Checks(s reckon.Setting) []reckon.Check {
 	return []reckon.Check{
 		convergenceCheck(s),
-		historyCheck("lost-update", check.LostUpdate),
-		historyCheck("sessions", func(h *reckon.History) check.Result { return check.Sessions(h, false) }),
-		historyCheck("no-resurrection", check.NoResurrection),
-		historyCheck("no-thin-air", check.NoThinAir),
-		historyCheck("stale", check.Stale),
+		HistoryCheck("lost-update", check.LostUpdate),
+		HistoryCheck("sessions", func(h *reckon.History) check.Result { return check.Sessions(h, false) }),
+		HistoryCheck("no-resurrection", check.NoResurrection),
+		HistoryCheck("no-thin-air", check.NoThinAir),
+		HistoryCheck("stale", check.Stale),
 	}
 }

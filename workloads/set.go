@@ -1,7 +1,6 @@
 package workloads
 
 import (
-	"context"
 	"fmt"
 	"iter"
 	"math/rand/v2"
@@ -20,14 +19,14 @@ func init() {
 		Doc:  "a growing set: each key is written once, and earlier ones are read; for stores that need not be linearizable",
 		New: func(fs *pflag.FlagSet) reckon.Workload {
 			s := &set{}
-			rateVar(fs, &s.rate)
+			RateVar(fs, &s.rate)
 			return s
 		},
 	})
 }
 
-// rateVar declares --rate, which workloads share.
-func rateVar(fs *pflag.FlagSet, rate *float64) {
+// RateVar declares --rate, which workloads share.
+func RateVar(fs *pflag.FlagSet, rate *float64) {
 	fs.Float64Var(rate, "rate", 100, "operations per second, over all clients")
 }
 
@@ -51,7 +50,7 @@ func (w *set) Validate(s reckon.Setting) error {
 
 // elements returns how many elements are added during the load.
 func (w *set) elements(s reckon.Setting) int {
-	p := newPace(s, w.rate)
+	p := NewPace(s, w.rate)
 	n := int(p.Arrivals()/2) + 1
 	for n > 0 && p.Due(2*(n-1)) >= s.Duration {
 		n--
@@ -62,7 +61,7 @@ func (w *set) elements(s reckon.Setting) int {
 func elementKey(n int) string { return "e" + strconv.Itoa(n) }
 
 func (w *set) Ops(s reckon.Setting, client int, rng *rand.Rand) iter.Seq[reckon.Op] {
-	p := newPace(s, w.rate)
+	p := NewPace(s, w.rate)
 	return func(yield func(reckon.Op) bool) {
 		for n := client; ; n += len(s.Clients) {
 			op := reckon.Op{Stage: history.Load, Due: p.Due(n)}
@@ -93,38 +92,8 @@ func (w *set) Final(s reckon.Setting) iter.Seq[reckon.Op] {
 func (w *set) Checks(s reckon.Setting) []reckon.Check {
 	return []reckon.Check{
 		convergenceCheck(s),
-		historyCheck("set", func(h *reckon.History) check.Result { return check.Set(h, false) }),
-		historyCheck("no-thin-air", check.NoThinAir),
-		historyCheck("stale", check.Stale),
+		HistoryCheck("set", func(h *reckon.History) check.Result { return check.Set(h, false) }),
+		HistoryCheck("no-thin-air", check.NoThinAir),
+		HistoryCheck("stale", check.Stale),
 	}
-}
-
-// historyCheck returns a check that runs a function of the history.
-func historyCheck(name string, run func(h *reckon.History) check.Result) reckon.Check {
-	return reckon.Check{Name: name, Run: func(_ context.Context, h *reckon.History) check.Result { return run(h) }}
-}
-
-// sharedCheck is like historyCheck, for a check that gives the same result in all workloads that have it.
-func sharedCheck(name string, run func(h *reckon.History) check.Result) reckon.Check {
-	c := historyCheck(name, run)
-	c.Whole = true
-	return c
-}
-
-// replicasCheck returns the check that all nodes hold the same data.
-func replicasCheck(s reckon.Setting) reckon.Check {
-	c := historyCheck("replicas", func(h *reckon.History) check.Result { return check.Replicas(h, s.Nodes) })
-	c.Unobserved = true
-	return c
-}
-
-func linearizableCheck() reckon.Check {
-	run := func(ctx context.Context, h *reckon.History) check.Result {
-		return check.Linearizable(ctx, h, check.Bounds{})
-	}
-	return reckon.Check{Name: "linearizable", Packed: true, ByKey: true, Run: run}
-}
-
-func convergenceCheck(s reckon.Setting) reckon.Check {
-	return historyCheck("converges", func(h *reckon.History) check.Result { return check.Converges(h, s.Nodes) })
 }

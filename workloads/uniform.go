@@ -24,19 +24,19 @@ func init() {
 	reckon.Workloads.Register(reckon.Word[reckon.Workload]{
 		Name: "uniform",
 		Doc:  "reads and writes of registers with uniformly random keys, at a fixed rate, however slowly the store answers",
-		New:  func(fs *pflag.FlagSet) reckon.Workload { return bindUniform(fs) },
+		New:  func(fs *pflag.FlagSet) reckon.Workload { return BindUniform(fs) },
 	})
 }
 
-// bindUniform returns the workload uniform and declares its flags, which mixed shares.
-func bindUniform(fs *pflag.FlagSet) *uniform {
-	u := &uniform{flags: fs, rate: 100, callers: 256}
+// BindUniform returns the workload uniform and declares its flags, which other workloads share.
+func BindUniform(fs *pflag.FlagSet) *Uniform {
+	u := &Uniform{flags: fs, Rate: 100, callers: 256}
 	flags.ChoiceVar(fs, &u.arrivalProcess, "arrival-process", "uniform", []string{"uniform", "poisson", closedLoop},
 		"how operations are spaced: evenly (uniform) or with exponential gaps (poisson). With closed, each caller "+
 			"waits for its last answer, which measures peak throughput")
 	ifOpen := flagCondition{"arrival-process", &u.arrivalProcess, []string{"uniform", "poisson"}}
 	ifClosed := flagCondition{"arrival-process", &u.arrivalProcess, []string{closedLoop}}
-	parameterVar(fs, &u.rate, ifOpen, "rate", "operations per second, over all clients")
+	parameterVar(fs, &u.Rate, ifOpen, "rate", "operations per second, over all clients")
 	parameterVar(fs, &u.callers, ifClosed, "in-flight",
 		"callers of a closed arrival process, of all clients together (default 256)")
 	u.keys.bind(fs)
@@ -50,10 +50,10 @@ func bindUniform(fs *pflag.FlagSet) *uniform {
 // closedLoop is the arrival process in which each caller waits for its last response.
 const closedLoop = "closed"
 
-// uniform reads and writes single keys. Other workloads reuse its arrivals, keys and values.
-type uniform struct {
+// Uniform reads and writes single keys. Other workloads reuse its arrivals, keys and values.
+type Uniform struct {
 	flags          *pflag.FlagSet
-	rate           float64
+	Rate           float64
 	arrivalProcess string
 	callers        float64 // of a closed-loop load
 	keys           keyChooser
@@ -68,7 +68,7 @@ const maxRate = 1e6
 const maxCallers = 100_000
 
 // InFlight returns the number of callers of a closed-loop load, or 0 for an open-loop one.
-func (u *uniform) InFlight() int {
+func (u *Uniform) InFlight() int {
 	if u.arrivalProcess != closedLoop {
 		return 0
 	}
@@ -76,7 +76,7 @@ func (u *uniform) InFlight() int {
 }
 
 // Validate returns an error for a load that cannot be sent or whose history could not be checked.
-func (u *uniform) Validate(s reckon.Setting) error {
+func (u *Uniform) Validate(s reckon.Setting) error {
 	if err := checkParametersApply(u.flags); err != nil {
 		return err
 	}
@@ -84,8 +84,8 @@ func (u *uniform) Validate(s reckon.Setting) error {
 	switch {
 	case u.arrivalProcess == closedLoop && !validCallers:
 		return fmt.Errorf("--in-flight %v: must be a whole number from 1 to %s", u.callers, human.Count(maxCallers))
-	case !(u.rate > 0 && u.rate <= maxRate):
-		return fmt.Errorf("--rate %v: must be above 0 and at most 1,000,000", u.rate)
+	case !(u.Rate > 0 && u.Rate <= maxRate):
+		return fmt.Errorf("--rate %v: must be above 0 and at most 1,000,000", u.Rate)
 	case !(u.writeRatio >= 0 && u.writeRatio <= 1):
 		return fmt.Errorf("--write-ratio %v: must be from 0 to 1", u.writeRatio)
 	case u.maxKey < 0 || u.maxKey >= 1e7:
@@ -103,7 +103,7 @@ func (u *uniform) Validate(s reckon.Setting) error {
 const requestOverheadBytes = 1 << 10
 
 // checkRequestSize returns an error if a request with that many values would exceed the store's size limit.
-func (u *uniform) checkRequestSize(s reckon.Setting, values int) error {
+func (u *Uniform) checkRequestSize(s reckon.Setting, values int) error {
 	maxSize := (s.LargestRequest - requestOverheadBytes) / values
 	if s.LargestRequest > 0 && u.size > maxSize && !s.Recorded {
 		return fmt.Errorf("--payload-size %d: must be at most %d, so that the workload's largest request fits the "+
@@ -115,17 +115,17 @@ func (u *uniform) checkRequestSize(s reckon.Setting, values int) error {
 // uniqueValuesNeeded returns an upper bound on the values that a run writes, if an arrival writes at most perArrival.
 // Values are unique, so that a read identifies its write. The bound allows ten standard deviations for Poisson
 // arrivals.
-func (u *uniform) uniqueValuesNeeded(s reckon.Setting, perArrival float64) float64 {
-	rate := u.rate
+func (u *Uniform) uniqueValuesNeeded(s reckon.Setting, perArrival float64) float64 {
+	rate := u.Rate
 	if u.arrivalProcess == closedLoop {
 		rate = maxRate
 	}
-	n := newPace(s, rate).Arrivals()
+	n := NewPace(s, rate).Arrivals()
 	return perArrival*(n+10*math.Sqrt(n)+float64(len(s.Clients))) + float64(u.preloadValueIndex(reckon.PreloadAttempts, 0))
 }
 
 // checkValueSize returns an error if size bytes are too few for n distinct values.
-func (u *uniform) checkValueSize(n float64, size int) error {
+func (u *Uniform) checkValueSize(n float64, size int) error {
 	width := int(math.Ceil(math.Log(n) / math.Log(36)))
 	if size < width {
 		return fmt.Errorf("--payload-size %d: too small for the %.0f unique values of this run; at least %d",
@@ -144,7 +144,7 @@ type arrival struct {
 
 // arrivals yields the client's share of the rate. With even spacing, that is every len(s.Clients)-th arrival. With
 // Poisson arrivals each client has its own process, since their sum is a Poisson process with the sum of their rates.
-func (u *uniform) arrivals(s reckon.Setting, client int, rng *rand.Rand) iter.Seq[arrival] {
+func (u *Uniform) arrivals(s reckon.Setting, client int, rng *rand.Rand) iter.Seq[arrival] {
 	clients := len(s.Clients)
 	if !u.keys.followsWrites() {
 		return u.drawArrivals(s, client, clients, rng)
@@ -159,14 +159,14 @@ func (u *uniform) arrivals(s reckon.Setting, client int, rng *rand.Rand) iter.Se
 	}
 }
 
-var _ reckon.VersionedLoad = (*uniform)(nil)
+var _ reckon.VersionedLoad = (*Uniform)(nil)
 
 // UseLoadVersion implements reckon.VersionedLoad.
-func (u *uniform) UseLoadVersion(version int) { u.keys.countsArrivals = version < 1 }
+func (u *Uniform) UseLoadVersion(version int) { u.keys.countsArrivals = version < 1 }
 
 // drawArrivals yields the arrivals of one of several independent clients.
-func (u *uniform) drawArrivals(s reckon.Setting, client, clients int, rng *rand.Rand) iter.Seq[arrival] {
-	p := newPace(s, u.rate)
+func (u *Uniform) drawArrivals(s reckon.Setting, client, clients int, rng *rand.Rand) iter.Seq[arrival] {
+	p := NewPace(s, u.Rate)
 	return func(yield func(arrival) bool) {
 		newest := -1   // stands for the highest key, which is preloaded last
 		var at float64 // the due time in seconds, if the rate were constant
@@ -174,10 +174,10 @@ func (u *uniform) drawArrivals(s reckon.Setting, client, clients int, rng *rand.
 			n := seq*clients + client
 			switch u.arrivalProcess {
 			case "poisson":
-				at += rng.ExpFloat64() * float64(clients) / u.rate
+				at += rng.ExpFloat64() * float64(clients) / u.Rate
 			case closedLoop:
 			default:
-				at = float64(n) / u.rate
+				at = float64(n) / u.Rate
 			}
 			a := arrival{due: p.At(at), number: n}
 			drawn := u.keys.draw(rng, u.maxKey+1)
@@ -196,7 +196,7 @@ func (u *uniform) drawArrivals(s reckon.Setting, client, clients int, rng *rand.
 }
 
 // Ops reads or writes a key with each arrival.
-func (u *uniform) Ops(s reckon.Setting, client int, rng *rand.Rand) iter.Seq[reckon.Op] {
+func (u *Uniform) Ops(s reckon.Setting, client int, rng *rand.Rand) iter.Seq[reckon.Op] {
 	return func(yield func(reckon.Op) bool) {
 		for a := range u.arrivals(s, client, rng) {
 			op := reckon.Op{Stage: history.Load, Due: a.due, Key: strconv.Itoa(a.key)}
@@ -212,10 +212,10 @@ func (u *uniform) Ops(s reckon.Setting, client int, rng *rand.Rand) iter.Seq[rec
 }
 
 // preloadValueIndex returns the index of the value that a preload attempt writes to the key.
-func (u *uniform) preloadValueIndex(attempt, key int) int { return attempt*(u.maxKey+1) + key }
+func (u *Uniform) preloadValueIndex(attempt, key int) int { return attempt*(u.maxKey+1) + key }
 
 // Preload writes every key once; clients share the keys.
-func (u *uniform) Preload(s reckon.Setting, client, attempt int) iter.Seq[reckon.Op] {
+func (u *Uniform) Preload(s reckon.Setting, client, attempt int) iter.Seq[reckon.Op] {
 	return func(yield func(reckon.Op) bool) {
 		for key := client; key <= u.maxKey; key += len(s.Clients) {
 			op := reckon.Op{
@@ -230,7 +230,7 @@ func (u *uniform) Preload(s reckon.Setting, client, attempt int) iter.Seq[reckon
 }
 
 // Final reads every key.
-func (u *uniform) Final(reckon.Setting) iter.Seq[reckon.Op] {
+func (u *Uniform) Final(reckon.Setting) iter.Seq[reckon.Op] {
 	return func(yield func(reckon.Op) bool) {
 		for key := range u.maxKey + 1 {
 			if !yield(reckon.Op{Stage: history.Final, Kind: history.Read, Key: strconv.Itoa(key)}) {
@@ -241,11 +241,11 @@ func (u *uniform) Final(reckon.Setting) iter.Seq[reckon.Op] {
 }
 
 // value returns the n-th unique value of the payload's size.
-func (u *uniform) value(n int) string { return uniqueValue(n, u.size) }
+func (u *Uniform) value(n int) string { return UniqueValue(n, u.size) }
 
-// uniqueValue returns n in base 36 as a value of size bytes. It is padded with leading zeros to at most 13 digits,
+// UniqueValue returns n in base 36 as a value of size bytes. It is padded with leading zeros to at most 13 digits,
 // which hold any int64, and then with trailing dots.
-func uniqueValue(n, size int) string {
+func UniqueValue(n, size int) string {
 	id := strconv.FormatInt(int64(n), 36)
 	width := min(size, 13)
 	return strings.Repeat("0", max(0, width-len(id))) + id + strings.Repeat(".", size-width)
@@ -256,23 +256,23 @@ func uniqueValue(n, size int) string {
 //
 // Some stores cannot hash their state, or keep no change log that all nodes share. For those, only the final reads
 // through every node show whether writes were lost.
-func (u *uniform) Checks(s reckon.Setting) (all []reckon.Check) {
+func (u *Uniform) Checks(s reckon.Setting) (all []reckon.Check) {
 	if s.Eventual {
 		all = append(all,
 			convergenceCheck(s),
-			historyCheck("lost-update", check.LostUpdate),
-			historyCheck("sessions", func(h *reckon.History) check.Result { return check.Sessions(h, false) }),
-			historyCheck("no-thin-air", check.NoThinAir),
-			historyCheck("stale", check.Stale))
+			HistoryCheck("lost-update", check.LostUpdate),
+			HistoryCheck("sessions", func(h *reckon.History) check.Result { return check.Sessions(h, false) }),
+			HistoryCheck("no-thin-air", check.NoThinAir),
+			HistoryCheck("stale", check.Stale))
 	}
 	shared := s.Revisions != reckon.LocalRevisions
 	if s.Hasher && shared {
-		c := replicasCheck(s)
+		c := ReplicasCheck(s)
 		c.Packed = true
 		all = append(all, c)
 	}
 	if !s.Historian && !s.Eventual {
-		c := historyCheck("lost-update", check.LostUpdate)
+		c := HistoryCheck("lost-update", check.LostUpdate)
 		c.ByKey = true
 		all = append(all, c)
 	}
@@ -281,10 +281,10 @@ func (u *uniform) Checks(s reckon.Setting) (all []reckon.Check) {
 		if s.Revisions == reckon.GlobalRevisions && !s.Eventual {
 			durable = check.DurableInOrder
 		}
-		c := historyCheck("durable", durable)
+		c := HistoryCheck("durable", durable)
 		c.Packed = true
 		c.ByKey = true
 		all = append(all, c)
 	}
-	return append(all, linearizableCheck())
+	return append(all, LinearizableCheck())
 }

@@ -15,14 +15,14 @@ import (
 	"github.com/reckon-bench/reckon/reckon/lib/seed"
 )
 
-func newUniform(t *testing.T, flags string) *uniform {
+func newUniform(t *testing.T, flags string) *Uniform {
 	t.Helper()
 	w, err := reckon.Workloads.Lookup("uniform")
 	if err != nil {
 		t.Fatal(err)
 	}
 	fs := pflag.NewFlagSet("uniform", pflag.ContinueOnError)
-	u := w.New(fs).(*uniform)
+	u := w.New(fs).(*Uniform)
 	if err := fs.Parse(strings.Fields(flags)); err != nil {
 		t.Fatal(err)
 	}
@@ -81,7 +81,7 @@ func TestArrivals(t *testing.T) {
 				}
 			}
 			// Five standard deviations of a Poisson count.
-			if want := u.rate * end.Seconds(); math.Abs(float64(total)-want) > 5*math.Sqrt(want)*c.spread+1 {
+			if want := u.Rate * end.Seconds(); math.Abs(float64(total)-want) > 5*math.Sqrt(want)*c.spread+1 {
 				t.Errorf("%d arrivals, want about %.0f", total, want)
 			}
 		})

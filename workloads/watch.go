@@ -109,12 +109,12 @@ func (w *watch) Checks(s reckon.Setting) []reckon.Check {
 	if w.streams == 0 {
 		return w.mixed.Checks(s)
 	}
-	return append(w.mixed.Checks(s), sharedCheck("watch", checkWatches))
+	return append(w.mixed.Checks(s), SharedCheck("watch", CheckWatches))
 }
 
-// checkWatches runs check.Watch, which excuses a silent stream while a fault lasts. Connections that a fault has
+// CheckWatches runs check.Watch, which excuses a silent stream while a fault lasts. Connections that a fault has
 // silenced stay silent, so such a fault counts as never healed.
-func checkWatches(h *reckon.History) check.Result {
+func CheckWatches(h *reckon.History) check.Result {
 	edited := *h
 	edited.Events = slices.DeleteFunc(slices.Clone(h.Events), func(e history.Event) bool {
 		return e.Kind == history.Healed && trait.Has(e.Subject, trait.Silent)

@@ -8,23 +8,23 @@ import (
 	"github.com/reckon-bench/reckon/reckon"
 )
 
-// workerWorkload has the methods that all workloads with Kibishii's workers share.
-type workerWorkload struct {
-	flags  *pflag.FlagSet
-	config func() workerConfig
+// A WorkerWorkload has the methods that all workloads with Kibishii's workers share.
+type WorkerWorkload struct {
+	Flags  *pflag.FlagSet
+	Config func() WorkerConfig
 }
 
 // Checks verify that the passes kept the guarantees of the protocol.
-func (w workerWorkload) Checks(s reckon.Setting) []reckon.Check {
-	return w.config().withLeaseFor(s, w.flags).checks(s)
+func (w WorkerWorkload) Checks(s reckon.Setting) []reckon.Check {
+	return w.Config().withLeaseFor(s, w.Flags).checks(s)
 }
 
 // Warnings warns of a lease that is too short for the links.
-func (w workerWorkload) Warnings(s reckon.Setting) []string {
-	return w.config().withLeaseFor(s, w.flags).warnings(s)
+func (w WorkerWorkload) Warnings(s reckon.Setting) []string {
+	return w.Config().withLeaseFor(s, w.Flags).warnings(s)
 }
 
 // Launch starts a worker on every client host and waits until all are registered.
-func (w workerWorkload) Launch(ctx context.Context, env reckon.Env) (reckon.Workers, error) {
-	return launchWorkers(ctx, w.config().withLeaseFor(env.Setting, w.flags), env)
+func (w WorkerWorkload) Launch(ctx context.Context, env reckon.Env) (reckon.Workers, error) {
+	return launchWorkers(ctx, w.Config().withLeaseFor(env.Setting, w.Flags), env)
 }

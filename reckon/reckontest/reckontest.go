@@ -42,6 +42,9 @@ import (
 	_ "github.com/reckon-bench/reckon/systems/etcdserver"
 	_ "github.com/reckon-bench/reckon/topologies"
 	_ "github.com/reckon-bench/reckon/workloads"
+	_ "github.com/reckon-bench/reckon/workloads/app"
+	_ "github.com/reckon-bench/reckon/workloads/data/filetree"
+	_ "github.com/reckon-bench/reckon/workloads/kube"
 )
 
 func init() { launch.Judge.Notes = zoo.Notes }

@@ -1,5 +1,7 @@
 // Package app runs a user's application on the client hosts, and probes it. A command line and a Compose file both
 // become a list of [Service], which Launch starts. Package apprecord has the events that it records.
+//
+// Importing it registers the workload app, which the files workload*.go implement.
 package app
 
 import (

@@ -3,6 +3,8 @@
 // Dial returns a client of the API servers.
 //
 // It speaks the API as JSON over HTTP, so that reckon needs none of Kubernetes' modules.
+//
+// Importing it registers the workloads control-plane and kubernetes, which the files workload_*.go implement.
 package kube
 
 import (

@@ -19,19 +19,20 @@ import (
 	_ "github.com/reckon-bench/reckon/faults"
 	"github.com/reckon-bench/reckon/reckon/flags"
 	"github.com/reckon-bench/reckon/reckon/history"
-	"github.com/reckon-bench/reckon/reckon/lab"
 	"github.com/reckon-bench/reckon/reckon/machine/batch"
 	"github.com/reckon-bench/reckon/reckon/machine/host"
 	_ "github.com/reckon-bench/reckon/systems"
 	_ "github.com/reckon-bench/reckon/systems/etcdserver"
 	_ "github.com/reckon-bench/reckon/topologies"
 	_ "github.com/reckon-bench/reckon/workloads"
+	_ "github.com/reckon-bench/reckon/workloads/app"
+	_ "github.com/reckon-bench/reckon/workloads/data/filetree"
+	_ "github.com/reckon-bench/reckon/workloads/kube"
 )
 
 func init() {
 	reexec.Register(shell.Role, shell.Main)
 	reexec.Register(shell.PingRole, shell.PingMain)
-	reexec.Register(lab.GuestRole, lab.GuestMain)
 	reexec.Register(batch.Role, func() { os.Exit(batch.Serve(execute)) })
 	reexec.Register(batch.LongRole, func() { os.Exit(batch.ServeLong(execute)) })
 }

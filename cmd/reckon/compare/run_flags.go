@@ -69,7 +69,7 @@ func (c *compareOptions) runBoth(cmd *cobra.Command, args []string) error {
 	runs := pairedRuns{
 		Sides: sides, Words: plan.Words{Topology: args[2], Workload: args[3], Fault: args[4]},
 		Flags: runFlags(cmd.Flags()), Repeats: c.repeats, Location: c.location,
-		Lab: c.lab, Simulated: c.simulate, Seeds: seeds, Again: c.retry,
+		Lab: c.lab, Simulated: c.simulate, Seeds: seeds, Again: c.retry, simulator: c.simulator,
 	}
 	if err := c.checkBeforeRuns(&runs); err != nil {
 		return err

@@ -4,6 +4,8 @@ import (
 	"io"
 	"strings"
 	"testing"
+
+	"github.com/reckon-bench/reckon/cmd/reckon/simulate"
 )
 
 func TestFaultsFlagReplacesOnlyTheFifthArgument(t *testing.T) {
@@ -14,7 +16,7 @@ func TestFaultsFlagReplacesOnlyTheFifthArgument(t *testing.T) {
 		"etcd etcd simple uniform --faults leader":          accepted,
 		"etcd etcd simple uniform timeline --faults leader": accepted,
 	} {
-		cmd := New("")
+		cmd := New("", simulate.Plans{})
 		cmd.SetOut(io.Discard)
 		cmd.SetErr(io.Discard)
 		cmd.SetArgs(strings.Fields("--run --repeats 0 " + args))

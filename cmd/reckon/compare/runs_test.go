@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/reckon-bench/reckon/cmd/reckon/simulate"
 	_ "github.com/reckon-bench/reckon/faults"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	_ "github.com/reckon-bench/reckon/systems"
@@ -54,7 +55,8 @@ func TestBothSidesTakeTheSameLeadersInTurn(t *testing.T) {
 		{plan.Flags{"leader": {"n1"}}, "[n2 n3 n1]"},
 	} {
 		r := pairedRuns{
-			Sides: [2]side{{System: "etcd"}, {System: "etcd", Flags: tc.second}}, Repeats: 3, Simulated: true,
+			Sides: [2]side{{System: "etcd"}, {System: "etcd", Flags: tc.second}}, Repeats: 3,
+			Simulated: true, simulator: simulate.Plans{},
 			Words: plan.Words{Topology: "wan", Workload: "uniform", Fault: "none"},
 			Flags: plan.Flags{"seed": {"2"}, "wan-regions": {"b,a,a"}, "link-latency": {"160ms"}},
 		}

@@ -3,17 +3,15 @@ package compare
 import (
 	"errors"
 	"maps"
-	"reflect"
 	"slices"
 
 	"github.com/reckon-bench/reckon/reckon/plan"
-	"github.com/reckon-bench/reckon/reckon/sim/world"
 )
 
 // checkSidesDiffer refuses sides that differ only in what the simulator leaves out of their configuration files. Their
 // comparison would find no difference, and pass any gate. a and b are the plans of the sides.
 func (r *pairedRuns) checkSidesDiffer(a, b *plan.Plan) error {
-	if !r.Simulated || r.Sides[0].String() == r.Sides[1].String() || !sameSimulation(a, b) {
+	if !r.Simulated || r.Sides[0].String() == r.Sides[1].String() || !r.sameSimulation(a, b) {
 		return nil
 	}
 	if (r.leavesOut(0, a) || r.leavesOut(1, b)) && !r.sameRealRuns() {
@@ -57,21 +55,6 @@ const storeFlags = "etcd-flag"
 
 // sameSimulation reports whether the plans simulate the same. It compares the stores and not their flags, because a
 // file may spell out a default.
-func sameSimulation(a, b *plan.Plan) bool {
-	if !samePlans(a, b, storeFlags) {
-		return false
-	}
-	var stores []any
-	for _, p := range []*plan.Plan{a, b} {
-		system, ok := p.System.(world.Simulable)
-		if !ok {
-			return false
-		}
-		simulated, err := system.Simulate(p.Setting, nil)
-		if err != nil {
-			return false // checkSimulable reports it
-		}
-		stores = append(stores, simulated)
-	}
-	return reflect.DeepEqual(stores[0], stores[1])
+func (r *pairedRuns) sameSimulation(a, b *plan.Plan) bool {
+	return samePlans(a, b, storeFlags) && r.simulator.HaveSameStore(a, b)
 }

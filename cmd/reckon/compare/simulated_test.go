@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/reckon-bench/reckon/cmd/reckon/simulate"
 	"github.com/reckon-bench/reckon/reckon/plan"
 )
 
@@ -35,7 +36,7 @@ func TestSimulatedSidesMustDifferInWhatIsSimulated(t *testing.T) {
 	} {
 		r := pairedRuns{
 			Words: plan.Words{Topology: "simple", Workload: "uniform", Fault: "leader"},
-			Flags: plan.Flags{}, Simulated: true,
+			Flags: plan.Flags{}, Simulated: true, simulator: simulate.Plans{},
 		}
 		for i, content := range []string{tc.a, tc.b} {
 			r.Sides[i].System = "etcd"

@@ -22,6 +22,8 @@ import (
 	"github.com/reckon-bench/reckon/workloads/app/drill"
 )
 
+func init() { campaign.Extend(drill.Extension{}) }
+
 // call holds the drill's own flags.
 type call struct {
 	only                    []string

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/reckon-bench/reckon/results"
+	"github.com/reckon-bench/reckon/results/study/matrix/campaign"
 	"github.com/reckon-bench/reckon/results/study/matrix/index"
 	"github.com/reckon-bench/reckon/results/study/series"
 	"github.com/reckon-bench/reckon/workloads/app/drill"
@@ -37,7 +38,7 @@ func startProgress(out io.Writer, d *drill.Drill, x *index.Index, jobs int) *pro
 	if d.Control != nil {
 		failing = append(failing, p.controlEstimate())
 	}
-	for _, c := range drill.RunOrder(x) {
+	for _, c := range campaign.RunOrder(x) {
 		if task := drill.TaskOf(c); c.State != index.Finished {
 			p.runs = append(p.runs, &plannedRun{name: c.Label, estimate: d.Estimate(task)})
 			failing = append(failing, d.Estimate(task)+task.Recovery())

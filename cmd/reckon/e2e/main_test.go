@@ -23,6 +23,9 @@ import (
 	"github.com/reckon-bench/reckon/systems"
 	_ "github.com/reckon-bench/reckon/topologies"
 	_ "github.com/reckon-bench/reckon/workloads"
+	_ "github.com/reckon-bench/reckon/workloads/app"
+	_ "github.com/reckon-bench/reckon/workloads/data/filetree"
+	_ "github.com/reckon-bench/reckon/workloads/kube"
 )
 
 // commandDir is the source of the program under test.

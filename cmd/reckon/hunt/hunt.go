@@ -19,7 +19,6 @@ import (
 
 	"github.com/reckon-bench/reckon/cmd/reckon/cli"
 	"github.com/reckon-bench/reckon/cmd/reckon/cli/launch"
-	"github.com/reckon-bench/reckon/cmd/reckon/lab"
 	"github.com/reckon-bench/reckon/reckon/lib/seed"
 	"github.com/reckon-bench/reckon/reckon/machine/resources"
 	"github.com/reckon-bench/reckon/reckon/plan"
@@ -181,7 +180,7 @@ func applyTry(c simplify.Case, t hunt.NovelTry) simplify.Case {
 
 // discard removes a run's directory, and the lab's host file beside it.
 func discard(dir string) error {
-	err := os.Remove(lab.HostFile(dir))
+	err := os.Remove(launch.LabHostFile(dir))
 	if errors.Is(err, os.ErrNotExist) {
 		err = nil
 	}

@@ -119,9 +119,6 @@ func newRecord(m lab.Machine, o Options) (record, error) {
 	}, err
 }
 
-// HostFile returns the path of the Host record that belongs to the run in dir.
-func HostFile(dir string) string { return filepath.Clean(dir) + ".host.json" }
-
 // writeHost writes the digests of the run's files, and what the run cost, beside its directory.
 func writeHost(dir *results.Dir, began time.Time, out lab.Outcome) (h host, err error) {
 	load, _ := os.ReadFile("/proc/loadavg")
@@ -133,7 +130,7 @@ func writeHost(dir *results.Dir, began time.Time, out lab.Outcome) (h host, err 
 	if h.Digest, h.Files, err = digest(dir.Path()); err != nil {
 		return h, err
 	}
-	return h, writeJSON(HostFile(dir.Path()), h)
+	return h, writeJSON(launch.LabHostFile(dir.Path()), h)
 }
 
 // digest returns the SHA-256 of each file below the directory, and one over all of them.

@@ -14,6 +14,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/moby/sys/reexec"
+
 	"github.com/reckon-bench/reckon/cmd/reckon/cli"
 	"github.com/reckon-bench/reckon/cmd/reckon/cli/launch"
 	"github.com/reckon-bench/reckon/reckon"
@@ -24,6 +26,8 @@ import (
 	"github.com/reckon-bench/reckon/reckon/plan/simplify"
 	"github.com/reckon-bench/reckon/results"
 )
+
+func init() { reexec.Register(lab.GuestRole, lab.GuestMain) }
 
 // guestRunDir is where the run's directory is in the machine.
 const guestRunDir = "run"
@@ -88,7 +92,7 @@ func (c labRun) execute(ctx context.Context) (dir *results.Dir, status, err erro
 		return nil, nil, cli.HarnessError(fmt.Errorf("%w; the record is kept in %s", err, dir))
 	}
 	if err != nil { // usually a full disk; a partial run is not worth keeping, as its seed reproduces it
-		_ = os.Remove(HostFile(dir.Path()))           // it may not exist
+		_ = os.Remove(launch.LabHostFile(dir.Path())) // it may not exist
 		first, _, _ := strings.Cut(err.Error(), "\n") // there may be one for each figure
 		return nil, nil, cli.HarnessError(errors.Join(fmt.Errorf("%s; nothing is kept", first), os.RemoveAll(dir.Path())))
 	}

@@ -14,13 +14,13 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/reckon-bench/reckon/cmd/reckon/cli"
+	"github.com/reckon-bench/reckon/cmd/reckon/cli/launch"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/results/judge/measure"
 	"github.com/reckon-bench/reckon/results/study/gate"
 	"github.com/reckon-bench/reckon/results/study/matrix"
 	"github.com/reckon-bench/reckon/results/study/matrix/campaign"
 	"github.com/reckon-bench/reckon/results/study/matrix/index"
-	"github.com/reckon-bench/reckon/workloads/app/drill"
 )
 
 // baselineFlags are the flags by which matrix and merge compare their result with earlier ones.
@@ -86,7 +86,7 @@ func (b *baselineFlags) request() (*index.Baseline, error) {
 func (b *baselineFlags) setFailOnWarning(x *index.Index) error {
 	if b.failOn != "warning" {
 		return nil
-	} else if len(x.Cells) > 0 && !drill.IsDrill(x) {
+	} else if len(x.Cells) > 0 && campaign.ExtensionOf(x) == nil {
 		return errors.New("--fail-on warning: applies only to a drill; reckon drill --dry-run writes one as a matrix")
 	}
 	x.FailOnWarning = true
@@ -118,11 +118,11 @@ func (b *baselineFlags) checkSlices(cells []*matrix.Cell) error {
 }
 
 // checkFileSlices is checkSlices for the file of an existing matrix. It includes the cells of other shards.
-func (b *baselineFlags) checkFileSlices(f *matrix.File) error {
+func (b *baselineFlags) checkFileSlices(f *matrix.File, simulator launch.Simulator) error {
 	if !slices.ContainsFunc(b.measures, func(name string) bool { return strings.Contains(name, "{") }) {
 		return nil
 	}
-	cells, err := planCells(f)
+	cells, err := planCells(f, simulator)
 	if err != nil { // a machine that only merges may lack the files that the cells name
 		fmt.Fprintln(os.Stderr, "warning: cannot check the names in --measure:", history.Printable(err.Error()))
 		return nil
@@ -148,7 +148,7 @@ func compareDraft(dir *campaign.Dir, final string) error {
 	if dir.Index.Baseline == nil {
 		return nil
 	}
-	if b := dir.Index.Baseline; b.GateByDefault && drill.IsDrill(dir.Index) { // it measures no times
+	if b := dir.Index.Baseline; b.GateByDefault && campaign.ExtensionOf(dir.Index) != nil { // it measures no times
 		b.Gate = false
 	}
 	cells, err := dir.File().Cells()

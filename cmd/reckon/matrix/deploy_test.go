@@ -13,6 +13,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"go.yaml.in/yaml/v3"
 
+	"github.com/reckon-bench/reckon/cmd/reckon/simulate"
 	"github.com/reckon-bench/reckon/results/study/matrix"
 )
 
@@ -27,7 +28,7 @@ func TestDeployedMatrix(t *testing.T) {
 		t.Fatal(err)
 	}
 	f.Name = "examples/matrix.yaml"
-	cells, err := planCells(f)
+	cells, err := planCells(f, simulate.Plans{})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -7,12 +7,15 @@ import (
 	"testing"
 
 	"github.com/reckon-bench/reckon/cmd/reckon/cli"
+	"github.com/reckon-bench/reckon/cmd/reckon/simulate"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/study/matrix"
 	"github.com/reckon-bench/reckon/results/study/matrix/campaign"
 	"github.com/reckon-bench/reckon/results/study/matrix/index"
 	"github.com/reckon-bench/reckon/workloads/app/drill"
 )
+
+func init() { campaign.Extend(drill.Extension{}) }
 
 // finishedDrill returns a drill that skipped cut-off, and whose only scenario ended with the verdict.
 func finishedDrill(t *testing.T, verdict results.Status, unsupported []string) *campaign.Dir {
@@ -26,7 +29,7 @@ func finishedDrill(t *testing.T, verdict results.Status, unsupported []string) *
 	f, err := matrix.Parse("drill", []byte(`{system: etcd, topology: simple, workload: app, fault: none,
 name: baseline, flags: {app: sleep 9, app-drill: within 0s, app-rules: "true", number-clients: 2}}`))
 	must(err)
-	cells, err := planCells(f)
+	cells, err := planCells(f, simulate.Plans{})
 	must(err)
 	dir, err := campaign.Create(filepath.Join(t.TempDir(), "drill"), f, cells, matrix.Shard{}, "")
 	must(err)

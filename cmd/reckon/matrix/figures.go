@@ -18,7 +18,6 @@ import (
 	"github.com/reckon-bench/reckon/results/study/matrix/report"
 	"github.com/reckon-bench/reckon/results/study/plot"
 	"github.com/reckon-bench/reckon/results/study/plotspec"
-	"github.com/reckon-bench/reckon/workloads/app/drill"
 )
 
 // latencyPanel has the latencies of the default figures.
@@ -54,8 +53,8 @@ func (d figureDrawer) drawAll() []string {
 	x.Hidden = nil
 	x.Unlinked = nil
 	listed := dir.File().Figures()
-	isDrill := drill.IsDrill(x) // the default figures would show reckon's own light load
-	if isDrill && len(listed) == 0 {
+	isExtended := campaign.ExtensionOf(x) != nil // in a drill, the default figures would show reckon's own light load
+	if isExtended && len(listed) == 0 {
 		return nil
 	}
 	d.table = report.NewTable(x, listed, dir.Path())
@@ -65,7 +64,7 @@ func (d figureDrawer) drawAll() []string {
 		return slices.Concat(d.drawLinked(plot.Defaults(d.runs)...), d.drawOverview(), d.drawCurves())
 	}
 	names := d.drawListed(listed)
-	if isDrill || slices.ContainsFunc(listed, func(s plotspec.Spec) bool { return s.Name == plotspec.Overview }) {
+	if isExtended || slices.ContainsFunc(listed, func(s plotspec.Spec) bool { return s.Name == plotspec.Overview }) {
 		return names
 	}
 	return append(names, d.drawOverview()...)

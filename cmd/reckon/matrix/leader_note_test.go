@@ -3,6 +3,7 @@ package matrix
 import (
 	"testing"
 
+	"github.com/reckon-bench/reckon/cmd/reckon/simulate"
 	"github.com/reckon-bench/reckon/results/study/matrix"
 )
 
@@ -27,7 +28,7 @@ func TestRegionalLatencyWithoutALeaderGetsANote(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		cells, err := planCells(f)
+		cells, err := planCells(f, simulate.Plans{})
 		if err != nil {
 			t.Fatal(err)
 		}

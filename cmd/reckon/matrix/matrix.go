@@ -43,12 +43,13 @@ type matrixCall struct {
 	request   *index.Baseline // what earlier asks for
 	runner    Runner
 	submit    submission
+	simulator launch.Simulator
 	campaign.Options
 }
 
 // New returns the command matrix, in the group of commands.
-func New(group string) *cobra.Command {
-	var call matrixCall
+func New(group string, simulator launch.Simulator) *cobra.Command {
+	call := matrixCall{simulator: simulator}
 	cmd := &cobra.Command{
 		Use: "matrix FILE.yaml", Short: "Run every combination of the arguments and flags in a file", GroupID: group,
 		Long: `A matrix file names arguments and flags, each with one value or several; every combination of them
@@ -219,7 +220,7 @@ func (m *matrixCall) run(args []string) error {
 	if err != nil {
 		return err
 	}
-	cells, err := planCells(f)
+	cells, err := planCells(f, m.simulator)
 	if err == nil {
 		x := &index.Index{Cells: index.Cells(cells)}
 		err = cmp.Or(m.earlier.checkSlices(cells), m.earlier.setFailOnWarning(x), checkGate(m.request, x.Cells))
@@ -290,7 +291,7 @@ func (m *matrixCall) readFile(path string) (*matrix.File, error) {
 }
 
 // planCells lists and plans the file's cells. It prints a notice if that is slow.
-func planCells(f *matrix.File) ([]*matrix.Cell, error) {
+func planCells(f *matrix.File, simulator launch.Simulator) ([]*matrix.Cell, error) {
 	listed := cli.Announce(os.Stderr, cli.Patience, "listing the cells of "+f.Name)
 	cells, err := f.Cells()
 	listed()
@@ -301,7 +302,7 @@ func planCells(f *matrix.File) ([]*matrix.Cell, error) {
 	if err := f.Plan(cells); err != nil || !f.Simulated {
 		return cells, err
 	}
-	return cells, checkSimulable(f, cells)
+	return cells, checkSimulable(f, cells, simulator)
 }
 
 func isDirectory(path string) bool {

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/reckon-bench/reckon/cmd/reckon/simulate"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/resultstest"
 	"github.com/reckon-bench/reckon/results/study/matrix"
@@ -21,7 +22,7 @@ func TestMergeDrawsTheWhole(t *testing.T) {
 	for i := 1; i <= 2; i++ {
 		f, err := matrix.Parse("m.yaml", []byte("{system: [memory, memory-liar], topology: simple, workload: uniform, fault: leader, repeats: 4}"))
 		must(t, err)
-		cells, err := planCells(f)
+		cells, err := planCells(f, simulate.Plans{})
 		must(t, err)
 		d, err := campaign.Create(filepath.Join(root, string(rune('0'+i))), f, cells, matrix.Shard{Index: i, Of: 2}, "test")
 		must(t, err)
@@ -36,7 +37,7 @@ func TestMergeDrawsTheWhole(t *testing.T) {
 		must(t, d.Write())
 		args = append(args, d.Path())
 	}
-	merge := NewMerge("")
+	merge := NewMerge("", simulate.Plans{})
 	merge.SetArgs(append(args, "--output", filepath.Join(root, "whole")))
 	must(t, merge.Execute())
 	whole, err := campaign.Open(filepath.Join(root, "whole"))

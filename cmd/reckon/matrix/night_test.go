@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/reckon-bench/reckon/cmd/reckon/cli"
+	"github.com/reckon-bench/reckon/cmd/reckon/simulate"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/judge/conditions"
@@ -30,7 +31,7 @@ func newNightRequest(t *testing.T, text string) nightRequest {
 // plantShard writes a shard of nightText with that many finished runs, which used the program.
 func plantShard(t *testing.T, dir string, shard matrix.Shard, runs int, program string) {
 	f := newNightRequest(t, nightText).file
-	cells, err := planCells(f)
+	cells, err := planCells(f, simulate.Plans{})
 	must(t, err)
 	d, err := campaign.Create(dir, f, cells, shard, results.ThisVersions()["reckon"])
 	must(t, err)

@@ -11,7 +11,6 @@ import (
 
 	"github.com/reckon-bench/reckon/cmd/reckon/cli/launch"
 	"github.com/reckon-bench/reckon/reckon/plan"
-	"github.com/reckon-bench/reckon/reckon/sim"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/study/matrix"
 	"github.com/reckon-bench/reckon/results/study/matrix/index"
@@ -65,18 +64,16 @@ func Prepare(cells []*index.Cell, jobs int) error {
 }
 
 // checkSimulable returns an error for the first of the planned cells that the simulator refuses.
-func checkSimulable(f *matrix.File, cells []*matrix.Cell) error {
+func checkSimulable(f *matrix.File, cells []*matrix.Cell, simulator launch.Simulator) error {
 	seen := map[*plan.Plan]bool{} // repeats share their plan
 	for _, c := range cells {
 		if c.Plan() == nil || seen[c.Plan()] {
 			continue
 		}
 		seen[c.Plan()] = true
-		s, err := sim.New(c.Plan())
-		if err != nil {
+		if err := simulator.Check(c.Plan()); err != nil {
 			return fmt.Errorf("%s: cell %d (%s): %w", f.Name, c.Number, c.Words, err)
 		}
-		s.Close()
 	}
 	return nil
 }

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/reckon-bench/reckon/cmd/reckon/cli/launch"
+	"github.com/reckon-bench/reckon/cmd/reckon/simulate"
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 	"github.com/reckon-bench/reckon/results/study/matrix"
 	"github.com/reckon-bench/reckon/results/study/matrix/index"
@@ -20,7 +21,7 @@ func TestConfigurationFileChangesOnlyItsOwnCells(t *testing.T) {
 	f, err := matrix.Parse("m.yaml", []byte("{system: etcd, topology: simple, workload: uniform, fault: none, "+
 		"flags: {etcd-config: [a.yaml, b.yaml]}}"))
 	must(t, err)
-	cells, err := planCells(f)
+	cells, err := planCells(f, simulate.Plans{})
 	must(t, err)
 	must(t, Prepare(index.Cells(cells), 1))
 	if a, b := cells[0].Plan().Words.System, cells[1].Plan().Words.System; a != "etcd-no-pre-vote" || b != "etcd" {

@@ -16,7 +16,6 @@ import (
 	"github.com/reckon-bench/reckon/results/study/matrix/campaign"
 	"github.com/reckon-bench/reckon/results/study/matrix/index"
 	"github.com/reckon-bench/reckon/results/study/matrix/report"
-	"github.com/reckon-bench/reckon/workloads/app/drill"
 )
 
 // Print prints the result of the matrix: the verdict first, then the cells that did not pass, and then the table.
@@ -26,7 +25,8 @@ func Print(out io.Writer, dir *campaign.Dir) error {
 	out = cli.Printable(out)
 	fmt.Fprintln(out)
 	resume, status := "reckon matrix --resume", x.Worst()
-	if r := drill.ReportOf(dir.Path(), x); r != nil {
+	if e := campaign.ExtensionOf(x); e != nil {
+		r := e.Render(dir.Path(), x)
 		r.Print(out)
 		printBaseline(out, x.Baseline)
 		resume, status = r.Resume, r.Verdict
@@ -126,7 +126,7 @@ func list(seed uint64, cells []*matrix.Cell, all int, shard matrix.Shard, jobs i
 	w := cli.Table(os.Stdout, "order", "cell", "seed", "takes about", "expected")
 	var total time.Duration
 	cells = slices.DeleteFunc(slices.Clone(cells), func(c *matrix.Cell) bool { return c.NotRun != "" })
-	for _, c := range drill.RunOrder(&index.Index{Cells: index.Cells(cells)}) {
+	for _, c := range campaign.RunOrder(&index.Index{Cells: index.Cells(cells)}) {
 		total += c.Estimate()
 		expected := ""
 		if c.MustFail {

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/reckon-bench/reckon/cmd/reckon/simulate"
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/study/matrix"
@@ -57,7 +58,7 @@ func TestDiskSpace(t *testing.T) {
 			t.Fatal(err)
 		}
 		f.Simulated = !strings.Contains(rest, "closed")
-		cells, err := planCells(f)
+		cells, err := planCells(f, simulate.Plans{})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -80,7 +81,7 @@ func plannedMatrix(t *testing.T, path string) (*matrix.File, []*matrix.Cell) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	cells, err := planCells(f)
+	cells, err := planCells(f, simulate.Plans{})
 	if err != nil {
 		t.Fatal(err)
 	}

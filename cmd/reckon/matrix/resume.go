@@ -20,7 +20,6 @@ import (
 	"github.com/reckon-bench/reckon/results/study/matrix"
 	"github.com/reckon-bench/reckon/results/study/matrix/campaign"
 	"github.com/reckon-bench/reckon/results/study/matrix/index"
-	"github.com/reckon-bench/reckon/workloads/app/drill"
 )
 
 // resumeMatrix continues a matrix in the shard that it was started with. If a file is named and differs from the
@@ -70,7 +69,7 @@ func (m *matrixCall) resumeMatrix(args []string) error {
 	}
 	// A finished matrix may only be redrawn or accepted, which must not cost its runs.
 	wantsPresentInputs := dir.HasWork(m.RetryHarness) || (f != nil && !m.earlier.accept)
-	if wantsPresentInputs && !drill.IsDrill(dir.Index) {
+	if wantsPresentInputs && campaign.ExtensionOf(dir.Index) == nil {
 		if r := dir.ReviseOutdated(); r.SetAside > 0 {
 			return m.repeatOutdated(dir, r)
 		}
@@ -141,7 +140,7 @@ func (m *matrixCall) checkResumeFlags(x *index.Index, isEdited bool) error {
 // continueMatrix runs the cells that are not finished, or lists them.
 func (m *matrixCall) continueMatrix(dir *campaign.Dir) error {
 	x := dir.Index
-	if err := cmp.Or(m.earlier.checkFileSlices(dir.File()), m.earlier.setFailOnWarning(x)); err != nil {
+	if err := cmp.Or(m.earlier.checkFileSlices(dir.File(), m.simulator), m.earlier.setFailOnWarning(x)); err != nil {
 		return err
 	}
 	x.Baseline = cmp.Or(m.request, x.Baseline)
@@ -197,7 +196,7 @@ func (m *matrixCall) revise(dir *campaign.Dir, f *matrix.File) error {
 	if m.seed != nil {
 		f.Seed = *m.seed
 	}
-	cells, err := planCells(f)
+	cells, err := planCells(f, m.simulator)
 	if err == nil {
 		err = cmp.Or(m.earlier.checkSlices(cells), checkGate(cmp.Or(m.request, dir.Index.Baseline), index.Cells(cells)))
 	}

@@ -6,12 +6,16 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/reckon-bench/reckon/cmd/reckon/simulate"
 	_ "github.com/reckon-bench/reckon/faults"
 	"github.com/reckon-bench/reckon/results/study/matrix"
 	"github.com/reckon-bench/reckon/results/study/matrix/campaign"
 	_ "github.com/reckon-bench/reckon/systems"
 	_ "github.com/reckon-bench/reckon/topologies"
 	_ "github.com/reckon-bench/reckon/workloads"
+	_ "github.com/reckon-bench/reckon/workloads/app"
+	_ "github.com/reckon-bench/reckon/workloads/data/filetree"
+	_ "github.com/reckon-bench/reckon/workloads/kube"
 )
 
 // Wherever a matrix is resumed from, relative paths in its file are of the directory in which it
@@ -26,7 +30,7 @@ func TestResumeFromElsewhere(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	cells, err := planCells(f)
+	cells, err := planCells(f, simulate.Plans{})
 	if err != nil {
 		t.Fatal(err)
 	}

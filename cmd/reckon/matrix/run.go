@@ -12,7 +12,6 @@ import (
 	"github.com/reckon-bench/reckon/results/study/matrix/campaign"
 	"github.com/reckon-bench/reckon/results/study/matrix/index"
 	"github.com/reckon-bench/reckon/results/study/series"
-	"github.com/reckon-bench/reckon/workloads/app/drill"
 )
 
 // Reopen opens the matrix in path and changes to the directory in which it was begun, because
@@ -55,7 +54,7 @@ func runMatrix(dir *campaign.Dir, o campaign.Options, runner Runner) error {
 	if err := runner.JoinSecrets(dir); err != nil {
 		return err
 	}
-	measuresLatency := !dir.Index.Simulated && !drill.IsDrill(dir.Index)
+	measuresLatency := !dir.Index.Simulated && campaign.ExtensionOf(dir.Index) == nil
 	if cores := runtime.NumCPU(); o.Jobs > 1 && o.Jobs*coresPerCell > cores && measuresLatency {
 		fmt.Fprintf(os.Stderr, "warning: --jobs %d on %d cores: cells share cores, "+
 			"and what one does shows in the latencies of another (a cell keeps %d busy; at most --jobs %d here)\n",

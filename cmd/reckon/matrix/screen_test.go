@@ -10,6 +10,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/reckon-bench/reckon/cmd/reckon/cli"
+	"github.com/reckon-bench/reckon/cmd/reckon/simulate"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/study/matrix"
 	"github.com/reckon-bench/reckon/results/study/matrix/campaign"
@@ -32,7 +33,7 @@ func TestLineOfACell(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		cells, err := planCells(f)
+		cells, err := planCells(f, simulate.Plans{})
 		if err != nil {
 			t.Fatal(err)
 		}

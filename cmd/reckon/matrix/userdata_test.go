@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/reckon-bench/reckon/cmd/reckon/simulate"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/study/matrix"
@@ -41,7 +42,7 @@ func killedRun(t *testing.T, path string, flags plan.Flags) string {
 func killedMatrix(t *testing.T, flags plan.Flags) (dir *campaign.Dir, images []string) {
 	f, err := matrix.Parse("m.yaml", []byte("{system: memory, topology: simple, workload: uniform, fault: none}"))
 	must(t, err)
-	cells, err := planCells(f)
+	cells, err := planCells(f, simulate.Plans{})
 	must(t, err)
 	dir, err = campaign.Create(filepath.Join(t.TempDir(), "m"), f, cells, matrix.Shard{}, "test")
 	must(t, err)

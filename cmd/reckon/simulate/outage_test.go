@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	_ "github.com/reckon-bench/reckon/faults"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/lib/human"
@@ -17,11 +18,12 @@ import (
 	"github.com/reckon-bench/reckon/results/judge/validity"
 	"github.com/reckon-bench/reckon/results/resultstest"
 	"github.com/reckon-bench/reckon/results/show/scorecard"
-
-	_ "github.com/reckon-bench/reckon/faults"
 	_ "github.com/reckon-bench/reckon/systems"
 	_ "github.com/reckon-bench/reckon/topologies"
 	_ "github.com/reckon-bench/reckon/workloads"
+	_ "github.com/reckon-bench/reckon/workloads/app"
+	_ "github.com/reckon-bench/reckon/workloads/data/filetree"
+	_ "github.com/reckon-bench/reckon/workloads/kube"
 )
 
 // simulated simulates the words, with flags as "name=value", and returns the record and its summary.

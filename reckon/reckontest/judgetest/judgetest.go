@@ -17,6 +17,9 @@ import (
 	_ "github.com/reckon-bench/reckon/systems"
 	_ "github.com/reckon-bench/reckon/topologies"
 	_ "github.com/reckon-bench/reckon/workloads"
+	_ "github.com/reckon-bench/reckon/workloads/app"
+	_ "github.com/reckon-bench/reckon/workloads/data/filetree"
+	_ "github.com/reckon-bench/reckon/workloads/kube"
 )
 
 // Record writes the record of a run of the memory system that went well, as its plan has it: a load

@@ -7,15 +7,17 @@ import (
 	"strings"
 	"testing"
 
+	_ "github.com/reckon-bench/reckon/faults"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/judge/conditions"
 	"github.com/reckon-bench/reckon/results/study/matrix"
-
-	_ "github.com/reckon-bench/reckon/faults"
 	_ "github.com/reckon-bench/reckon/systems"
 	_ "github.com/reckon-bench/reckon/topologies"
 	_ "github.com/reckon-bench/reckon/workloads"
+	_ "github.com/reckon-bench/reckon/workloads/app"
+	_ "github.com/reckon-bench/reckon/workloads/data/filetree"
+	_ "github.com/reckon-bench/reckon/workloads/kube"
 )
 
 // planOf plans four arguments, which flags follow as " --NAME=VALUE".

@@ -15,6 +15,7 @@ import (
 	_ "github.com/reckon-bench/reckon/systems"
 	_ "github.com/reckon-bench/reckon/topologies"
 	_ "github.com/reckon-bench/reckon/workloads"
+	_ "github.com/reckon-bench/reckon/workloads/kube"
 )
 
 // read reads a recorded run from a copy of its directory.

@@ -26,6 +26,7 @@ import (
 	_ "github.com/reckon-bench/reckon/systems"
 	_ "github.com/reckon-bench/reckon/topologies"
 	_ "github.com/reckon-bench/reckon/workloads"
+	_ "github.com/reckon-bench/reckon/workloads/kube"
 )
 
 // A recordedRun is a run of real etcd in testdata/runs.zip. Its plan.json has its command. To keep it small, it lacks

@@ -19,6 +19,7 @@ import (
 	_ "github.com/reckon-bench/reckon/systems"
 	_ "github.com/reckon-bench/reckon/topologies"
 	_ "github.com/reckon-bench/reckon/workloads"
+	_ "github.com/reckon-bench/reckon/workloads/kube"
 )
 
 const twoAreas = `

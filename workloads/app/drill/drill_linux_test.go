@@ -22,7 +22,7 @@ import (
 	"github.com/reckon-bench/reckon/results/study/matrix"
 	_ "github.com/reckon-bench/reckon/systems"
 	_ "github.com/reckon-bench/reckon/topologies"
-	_ "github.com/reckon-bench/reckon/workloads"
+	_ "github.com/reckon-bench/reckon/workloads/app"
 )
 
 // holding returns an application with one lease of that TTL, and one watch.

@@ -23,7 +23,7 @@ import (
 // PlanFile holds the Drill. A saved drill has none.
 const PlanFile = "drill.json"
 
-// ReadPlan reads the directory's File.
+// ReadPlan reads the directory's PlanFile.
 func ReadPlan(dir string) (*Drill, error) {
 	text, err := results.ReadRegular(filepath.Join(dir, PlanFile))
 	if err != nil {
@@ -32,7 +32,7 @@ func ReadPlan(dir string) (*Drill, error) {
 	return parse(text)
 }
 
-// WritePlan writes the directory's File.
+// WritePlan writes the directory's PlanFile.
 func WritePlan(dir string, d *Drill) error {
 	text, err := json.MarshalIndent(d, "", " ")
 	if err != nil {
@@ -41,56 +41,11 @@ func WritePlan(dir string, d *Drill) error {
 	return results.WriteFile(filepath.Join(dir, PlanFile), append(text, '\n'))
 }
 
-// HaveSameCommand reports whether both directories were made by the same command line of reckon drill.
-func HaveSameCommand(a, b string) bool {
-	first, firstErr := ReadPlan(a)
-	second, secondErr := ReadPlan(b)
-	return firstErr == nil && secondErr == nil && first.Command == second.Command
-}
-
-// MergePlans writes the File of merged shards, if one of them has a readable one.
-func MergePlans(dir string, shards []string) error {
-	var merged *Drill
-	for _, shard := range shards {
-		switch d, err := ReadPlan(shard); {
-		case err != nil: // the runs alone give the same problems
-		case merged == nil:
-			merged = d
-		default:
-			merged.GivenUpLater = slices.Concat(merged.GivenUpLater, d.GivenUp, d.GivenUpLater)
-		}
-	}
-	if merged == nil {
-		return nil
-	}
-	return WritePlan(dir, merged)
-}
-
-// IsDrill reports whether all cells are scenarios. Older drills have no app-drill, and are known by their names.
-func IsDrill(x *index.Index) bool {
-	return len(x.Cells) > 0 && !slices.ContainsFunc(x.Cells, func(c *index.Cell) bool {
-		isOlder := c.Flags["app-rules"] != nil && slices.Contains(Names(), c.Label)
-		return c.MustFail || (c.Flags["app-drill"] == nil && !isOlder)
-	})
-}
-
 // TaskOf returns the cell as a scenario to run.
 func TaskOf(c *index.Cell) Task { return Task{Scenario: c.Label, Flags: c.Flags} }
 
-// RunOrder returns the cells in the order in which they begin. A drill measures no times, so it needs no shuffling.
-func RunOrder(x *index.Index) []*index.Cell {
-	cells := x.InOrder()
-	if IsDrill(x) {
-		slices.SortStableFunc(cells, func(a, b *index.Cell) int { return compareTasks(TaskOf(a), TaskOf(b)) })
-	}
-	return cells
-}
-
-// ReportOf returns the result of the matrix in dir, or nil if that is no drill. Its notes say what could not be read.
+// ReportOf returns the result of the drill in dir. Its notes say what could not be read.
 func ReportOf(dir string, x *index.Index) *Report {
-	if !IsDrill(x) {
-		return nil
-	}
 	d, err := ReadPlan(dir)
 	notes, resume := slices.Clone(x.Notes), "reckon drill --resume"
 	if err != nil {

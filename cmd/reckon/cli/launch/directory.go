@@ -57,3 +57,6 @@ func Create(p *plan.Plan, location string) (*results.Dir, error) {
 		path = fmt.Sprintf("%s-%d", base, i) // taken
 	}
 }
+
+// LabHostFile returns the file beside a run of the lab that has its digests, and what it cost the real machine.
+func LabHostFile(dir string) string { return filepath.Clean(dir) + ".host.json" }

@@ -32,7 +32,6 @@ import (
 	"github.com/reckon-bench/reckon/results/study/matrix/index"
 	"github.com/reckon-bench/reckon/results/study/matrix/report"
 	"github.com/reckon-bench/reckon/results/study/plotspec"
-	"github.com/reckon-bench/reckon/workloads/app/drill"
 )
 
 // A Dir is the directory of a matrix:
@@ -211,8 +210,8 @@ func (d *Dir) Write() error {
 	}
 	d.readFigures()
 	var pages []report.File
-	if r := drill.ReportOf(d.path, d.Index); r != nil {
-		pages = report.DrillFiles(r)
+	if e := ExtensionOf(d.Index); e != nil {
+		pages = e.Render(d.path, d.Index).Files
 	} else {
 		pages = report.Files(report.NewTable(d.Index, d.file.Figures(), d.path))
 	}

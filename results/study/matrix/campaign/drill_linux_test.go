@@ -14,8 +14,11 @@ import (
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/study/matrix"
 	"github.com/reckon-bench/reckon/results/study/matrix/index"
+	_ "github.com/reckon-bench/reckon/workloads/app"
 	"github.com/reckon-bench/reckon/workloads/app/drill"
 )
+
+func init() { Extend(drill.Extension{}) }
 
 const savedDrill = `
 system: etcd
@@ -115,7 +118,7 @@ func wantInEveryOutput(t *testing.T, d *Dir, texts ...string) {
 
 func TestOtherMatricesAreNoDrills(t *testing.T) {
 	for _, text := range []string{small, strings.Replace(savedDrill, `app-drill: within 0s, app-rules: "true", `, "", 1)} {
-		if _, cells := parsed(t, text); drill.IsDrill(&index.Index{Cells: index.Cells(cells)}) {
+		if _, cells := parsed(t, text); ExtensionOf(&index.Index{Cells: index.Cells(cells)}) != nil {
 			t.Errorf("this counts as a drill: %s", text)
 		}
 	}

@@ -17,7 +17,6 @@ import (
 	"github.com/reckon-bench/reckon/results/judge/conditions"
 	"github.com/reckon-bench/reckon/results/study/matrix"
 	"github.com/reckon-bench/reckon/results/study/matrix/index"
-	"github.com/reckon-bench/reckon/workloads/app/drill"
 )
 
 // Merge joins the directories of shards of one file in a new directory, with copies of their runs.
@@ -32,7 +31,7 @@ func Merge(out string, paths []string) (*Dir, error) {
 		if err != nil {
 			return nil, err
 		}
-		if len(shards) > 0 && d.Index.Sum != shards[0].Index.Sum && !d.isSameDrill(shards[0]) {
+		if len(shards) > 0 && d.Index.Sum != shards[0].Index.Sum && !d.hasSamePlan(shards[0]) {
 			return nil, fmt.Errorf("merge: %s and %s are shards of different matrices: their %s files differ",
 				shards[0], d, index.MatrixFile)
 		}
@@ -85,8 +84,10 @@ func Merge(out string, paths []string) (*Dir, error) {
 		d.Index.Note("%s", note)
 	}
 	d.noteConditions()
-	if err := drill.MergePlans(d.path, paths); err != nil {
-		return nil, err
+	if extension != nil {
+		if err := extension.MergePlans(d.path, paths); err != nil {
+			return nil, err
+		}
 	}
 	return d, d.Write()
 }
@@ -154,12 +155,12 @@ func joinLists(shards []*Dir, lists [][]*matrix.Cell) ([]*matrix.Cell, error) {
 	return slices.SortedFunc(maps.Values(byNumber), func(a, b *matrix.Cell) int { return a.Number - b.Number }), nil
 }
 
-// isSameDrill reports whether both are shards of one drill, with the same scenarios. Their files may differ, because
-// each shard derives the scenarios' times from a survey of its own.
-func (d *Dir) isSameDrill(other *Dir) bool {
+// hasSamePlan reports whether both are shards of one plan of the extension, with the same cells. Their files may
+// differ: each shard of a drill derives the scenarios' times from a survey of its own.
+func (d *Dir) hasSamePlan(other *Dir) bool {
 	ours, ourErr := d.file.Cells()
 	theirs, theirErr := other.file.Cells()
-	return ourErr == nil && theirErr == nil && drill.HaveSameCommand(d.path, other.path) &&
+	return ourErr == nil && theirErr == nil && extension != nil && extension.HaveSamePlan(d.path, other.path) &&
 		slices.EqualFunc(ours, theirs, func(a, b *matrix.Cell) bool { return a.Name == b.Name })
 }
 

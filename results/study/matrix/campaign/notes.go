@@ -3,7 +3,6 @@ package campaign
 import (
 	"fmt"
 	"maps"
-	"os"
 	"slices"
 
 	"github.com/reckon-bench/reckon/reckon/lib/human"
@@ -12,7 +11,6 @@ import (
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/judge/conditions"
 	"github.com/reckon-bench/reckon/results/study/matrix/index"
-	"github.com/reckon-bench/reckon/workloads/app/drill"
 )
 
 // noteInputs replaces the notes on input files by what holds for the runs. A finished cell is described by its run,
@@ -98,7 +96,7 @@ func hasOtherInputs(run results.PlanFile, p *plan.Plan) bool {
 // changeWarnings returns a warning for each file, given the number of runs that had another version of it.
 func (d *Dir) changeWarnings(changed map[string]int) (all []string) {
 	advice := "name the matrix file beside --resume"
-	if _, err := os.Lstat(d.Path(drill.PlanFile)); err == nil {
+	if d.isGenerated() {
 		advice = "begin a new drill"
 	}
 	for _, name := range slices.Sorted(maps.Keys(changed)) {

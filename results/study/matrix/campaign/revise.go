@@ -20,7 +20,6 @@ import (
 	"github.com/reckon-bench/reckon/results/judge/conditions"
 	"github.com/reckon-bench/reckon/results/study/matrix"
 	"github.com/reckon-bench/reckon/results/study/matrix/index"
-	"github.com/reckon-bench/reckon/workloads/app/drill"
 )
 
 // formerDir has a numbered directory for each revision, laid out as a matrix's. It has the former file and index, and
@@ -86,7 +85,7 @@ type formerCell struct {
 // Revise returns the change to a file with its planned cells. A cell gets the run of a former one with the same
 // configuration, unless a file that the run used has changed. Paths are relative to the working directory.
 func (d *Dir) Revise(f *matrix.File, cells []*matrix.Cell) (*Revision, error) {
-	if _, err := os.Lstat(d.Path(drill.PlanFile)); err == nil {
+	if d.isGenerated() {
 		return nil, fmt.Errorf("revise %s: it is a drill, which has no file to edit; begin a new drill", d)
 	}
 	former, err := d.formerCells(f.Basis())

@@ -12,7 +12,6 @@ import (
 	"github.com/reckon-bench/reckon/results/judge/verdict"
 	"github.com/reckon-bench/reckon/results/study/matrix/index"
 	"github.com/reckon-bench/reckon/results/study/series"
-	"github.com/reckon-bench/reckon/workloads/app/drill"
 )
 
 // Options are how a session runs cells.
@@ -37,7 +36,7 @@ type Options struct {
 // An Exit is how the process of a run ended.
 type Exit = series.Exit
 
-// Run runs the cells that are not finished, in their shuffled order or a drill's. When ctx is done, those under
+// Run runs the cells that are not finished, in their shuffled order or the extension's. When ctx is done, those under
 // way are interrupted in order. Its error is about the directory, not about any run.
 func (d *Dir) Run(ctx context.Context, o Options) error {
 	r := &session{Dir: d, Options: o, began: time.Now(), before: d.Index.Took}
@@ -108,7 +107,7 @@ type session struct {
 // plans hands out the cells to begin, with the plans of their runs.
 func (r *session) plans(yield func(*index.Cell, series.Plan) bool) {
 	first := true
-	for _, c := range drill.RunOrder(r.Index) {
+	for _, c := range RunOrder(r.Index) {
 		if !c.Pending() {
 			continue
 		}

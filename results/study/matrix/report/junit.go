@@ -17,10 +17,10 @@ import (
 // jUnit returns junit.xml. An invalid cell is a failure. A harness or unknown verdict is an error,
 // because it must not pass, and so is a cell that was to run and did not: CI services do not report
 // a skipped test as a problem. Properties have the numbers of a run, by the names of matrix.csv.
-func jUnit(x *index.Index) ([]byte, error) { return newSuite(x).Marshal() }
+func jUnit(x *index.Index) ([]byte, error) { return NewSuite(x).Marshal() }
 
-// newSuite returns a test case for each cell, in order, and then one for the baseline's gate.
-func newSuite(x *index.Index) JUnitSuite {
+// NewSuite returns a test case for each cell, in order, and then one for the baseline's gate.
+func NewSuite(x *index.Index) JUnitSuite {
 	s := JUnitSuite{Name: title(x), Started: x.Started, Took: x.Took}
 	for _, c := range x.Cells {
 		s.Cases = append(s.Cases, newTestCase(c, x.Dimensions))
@@ -28,7 +28,7 @@ func newSuite(x *index.Index) JUnitSuite {
 	if b := x.Baseline; b != nil && b.Gate {
 		t := JUnitCase{Class: "reckon.baseline", Name: "no regression", Took: "0"}
 		var details bytes.Buffer
-		writeBaseline(&details, b)
+		WriteBaseline(&details, b)
 		switch status := b.Status(); status {
 		case results.StatusInvalid:
 			t.Failure = &JUnitTrouble{Message: b.Headline(), Type: "regression", Text: details.String()}
@@ -98,11 +98,11 @@ func evidence(c *index.Cell) string {
 		lines = append(lines, withWarnings(o.Answer, c.Findings()))
 	}
 	lines = append(lines, o.Excerpt...)
-	return history.Printable(strings.Join(append(lines, rerunLines(c)...), "\n"))
+	return history.Printable(strings.Join(append(lines, RerunLines(c)...), "\n"))
 }
 
-// rerunLines returns the earlier attempts of a finished cell, the place of its record, and its command.
-func rerunLines(c *index.Cell) (lines []string) {
+// RerunLines returns the earlier attempts of a finished cell, the place of its record, and its command.
+func RerunLines(c *index.Cell) (lines []string) {
 	for i, a := range c.Outcome.Attempts {
 		lines = append(lines, fmt.Sprintf("attempt %d took %v: %s", i+1, took(a.Took), a.Reason))
 	}

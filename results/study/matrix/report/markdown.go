@@ -12,7 +12,7 @@ import (
 
 // Limits of summary.md: a CI service shows at most one mebibyte of it.
 const (
-	summaryTroubles       = 50
+	SummaryTroubles       = 50
 	summaryConfigurations = 300
 )
 
@@ -26,7 +26,7 @@ func markdownWith(x *index.Index, t *Table) []byte {
 		b.WriteString("\nIt was interrupted.\n")
 	}
 	troubles(&b, x)
-	writeBaseline(&b, x.Baseline)
+	WriteBaseline(&b, x.Baseline)
 	for _, n := range x.Notes {
 		fmt.Fprintf(&b, "\n> %s\n", human.MarkdownText(n))
 	}
@@ -35,8 +35,8 @@ func markdownWith(x *index.Index, t *Table) []byte {
 	return b.Bytes()
 }
 
-// writeBaseline writes the largest changes since earlier matrices, and what differs.
-func writeBaseline(b *bytes.Buffer, base *index.Baseline) {
+// WriteBaseline writes the largest changes since earlier matrices, and what differs.
+func WriteBaseline(b *bytes.Buffer, base *index.Baseline) {
 	if base == nil {
 		return
 	}
@@ -98,11 +98,11 @@ func troubles(b *bytes.Buffer, x *index.Index) {
 		return
 	}
 	table := human.NewMarkdownTable("cell", "verdict", "why")
-	for _, c := range all[:min(len(all), summaryTroubles)] {
+	for _, c := range all[:min(len(all), SummaryTroubles)] {
 		table.AddRow(human.MarkdownText(c.Title(x.Dimensions)), "**"+c.Word()+"**", human.MarkdownText(c.Outcome.Cause()))
 	}
 	fmt.Fprintf(b, "\n### Not passed\n\n%s", table)
-	if more := len(all) - summaryTroubles; more > 0 {
+	if more := len(all) - SummaryTroubles; more > 0 {
 		fmt.Fprintf(b, "\nand %d more, in `%s`\n", more, index.CSVFile)
 	}
 }
@@ -116,14 +116,14 @@ func found(b *bytes.Buffer, x *index.Index) {
 			continue
 		}
 		n++
-		if n <= summaryTroubles {
+		if n <= SummaryTroubles {
 			table.AddRow(human.MarkdownTexts(c.Title(x.Dimensions), what)...)
 		}
 	}
 	if n > 0 {
 		fmt.Fprintf(b, "\n### Passed, and yet\n\n%s", table)
 	}
-	if more := n - summaryTroubles; more > 0 {
+	if more := n - SummaryTroubles; more > 0 {
 		fmt.Fprintf(b, "\nand %d more, in `%s`\n", more, index.IndexFile)
 	}
 }

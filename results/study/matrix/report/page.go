@@ -25,12 +25,15 @@ import (
 var pageSource string
 
 // pageTemplate is parsed on first use: every process of a run is this program, and starts it.
-var pageTemplate = sync.OnceValue(func() *template.Template {
+var pageTemplate = sync.OnceValue(func() *template.Template { return ParsePage("") })
+
+// ParsePage parses the templates of a matrix's page, with further definitions that may use them. It panics on an error.
+func ParsePage(definitions string) *template.Template {
 	own := template.FuncMap{
 		"sparkline": sparkline, "imageURL": imageURL, "link": link, "hasLongWord": longWord.MatchString,
 	}
-	return template.Must(template.New("page").Funcs(canvas.PageFunctions).Funcs(own).Parse(pageSource + drillSource))
-})
+	return template.Must(template.New("page").Funcs(canvas.PageFunctions).Funcs(own).Parse(pageSource + definitions))
+}
 
 // longWord matches a word that would make its column too wide, such as a path. Only such a word may be broken.
 var longWord = regexp.MustCompile(`[^ -]{16}`)
@@ -44,10 +47,10 @@ type sheet struct {
 	Tiles          []tile
 	Troubles, More []line  // the cells that are not valid: the first, and the rest
 	Unlisted       int     // how many more there are
-	Images, Folded []image // the file's own figures
-	Overview       []image
-	Curves         []image // the figures that follow the overview
-	Linked         []image // without their data
+	Images, Folded []Image // the file's own figures
+	Overview       []Image
+	Curves         []Image // the figures that follow the overview
+	Linked         []Image // without their data
 	Table          *Table
 	TableRows      []Row
 	Rows           string // the dimension whose values are the rows of panels
@@ -56,10 +59,17 @@ type sheet struct {
 	Facts          [][2]string
 }
 
-// An image is a figure of the matrix.
-type image struct {
+// An Image is a figure of the matrix.
+type Image struct {
 	Path, Title, Caption string
 	Data                 template.URL
+}
+
+// ShownImages returns the figures that a page shows unfolded.
+func ShownImages(x *index.Index) []Image {
+	s := sheet{X: x}
+	s.addImages()
+	return slices.Concat(s.Images, s.Overview, s.Curves)
 }
 
 // addImages sorts the figures into those that the page shows, and those that it only links.
@@ -69,7 +79,7 @@ func (s *sheet) addImages() {
 			continue
 		}
 		title, caption, _ := strings.Cut(s.X.Captions[name], "\n")
-		figure := image{Path: name, Title: cmp.Or(title, name), Caption: caption}
+		figure := Image{Path: name, Title: cmp.Or(title, name), Caption: caption}
 		s.Linked = append(s.Linked, figure)
 		if s.X.Drawings[name] == nil || slices.Contains(s.X.Hidden, name) {
 			continue

@@ -3,6 +3,9 @@
 package report
 
 import (
+	"io"
+
+	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/study/matrix/index"
 )
 
@@ -10,6 +13,14 @@ import (
 type File struct {
 	Name   string
 	Render func(*index.Index) ([]byte, error)
+}
+
+// A Rendering is the result of a matrix as an extension shows it, in place of the table.
+type Rendering struct {
+	Files   []File
+	Print   func(io.Writer) // for the terminal
+	Verdict results.Status
+	Resume  string // the command that continues the matrix, without its directory
 }
 
 // Files returns all renderings. Those for people show the table.

@@ -41,7 +41,7 @@ func TestJUnitGate(t *testing.T) {
 		failure, hasError    bool
 	}{{0, 0, false, false}, {1, 0, true, false}, {0, 1, false, true}, {1, 1, true, false}} {
 		b := &index.Baseline{Gate: true, Regressions: tc.regressions, Starved: tc.starved}
-		got := newSuite(&index.Index{Baseline: b}).Cases[0]
+		got := NewSuite(&index.Index{Baseline: b}).Cases[0]
 		if (got.Failure != nil) != tc.failure || (got.Error != nil) != tc.hasError {
 			t.Errorf("got failure %v and error %v, want %+v", got.Failure, got.Error, tc)
 		}

@@ -1,8 +1,9 @@
-package workloads
+package app
 
 import (
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/apprecord"
+	"github.com/reckon-bench/reckon/workloads"
 )
 
 // drillLoadRate is the light load of a drill, in operations a second. It measures no outage of etcd, and several
@@ -13,7 +14,7 @@ const drillLoadRate = 10
 type drillFlag struct {
 	mode     apprecord.Mode
 	expected apprecord.Expectations
-	load     *uniform // the light load, which a drill makes lighter
+	load     *workloads.Uniform // the light load, which a drill makes lighter
 }
 
 func (*drillFlag) Type() string { return "HOLDINGS" }
@@ -26,10 +27,10 @@ func (f *drillFlag) String() string {
 }
 
 func (f *drillFlag) Set(text string) error {
-	f.mode, f.expected, f.load.rate = apprecord.Mode(text), apprecord.Expectations{}, drillLoadRate
+	f.mode, f.expected, f.load.Rate = apprecord.Mode(text), apprecord.Expectations{}, drillLoadRate
 	switch f.mode {
 	case apprecord.SingleRun:
-		f.load.rate = appLoadRate
+		f.load.Rate = appLoadRate
 		return nil
 	case apprecord.Survey:
 		return nil
@@ -40,7 +41,7 @@ func (f *drillFlag) Set(text string) error {
 
 // splitClients returns the setting of the instances, and that of the light load. In a drill's scenario the load has the
 // last client host to itself, so that etcd's revision goes on growing while an instance is cut off.
-func (a *application) splitClients(s reckon.Setting) (instances, load reckon.Setting) {
+func (a *workload) splitClients(s reckon.Setting) (instances, load reckon.Setting) {
 	instances, load = s, s
 	if last := len(s.Clients) - 1; a.rules.drill.mode == apprecord.Scenario && last > 0 {
 		instances.Clients, load.Clients = s.Clients[:last], s.Clients[last:]

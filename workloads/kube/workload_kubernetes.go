@@ -1,4 +1,4 @@
-package workloads
+package kube
 
 import (
 	"fmt"
@@ -12,6 +12,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/workloads"
 )
 
 func init() {
@@ -21,7 +22,7 @@ func init() {
 			"compare-and-swap, events that expire with their lease",
 		New: func(fs *pflag.FlagSet) reckon.Workload {
 			k := &kubernetes{}
-			rateVar(fs, &k.rate)
+			workloads.RateVar(fs, &k.rate)
 			fs.IntVar(&k.pods, "pods", 200, "pods in the cluster")
 			return k
 		},
@@ -67,7 +68,7 @@ func (k *kubernetes) Validate(reckon.Setting) error {
 }
 
 func (k *kubernetes) Ops(s reckon.Setting, client int, rng *rand.Rand) iter.Seq[reckon.Op] {
-	p := newPace(s, k.rate)
+	p := workloads.NewPace(s, k.rate)
 	return func(yield func(reckon.Op) bool) {
 		leased := -1 // the period whose lease was granted
 		for n := client; ; n += len(s.Clients) {
@@ -136,7 +137,7 @@ func (k *kubernetes) Final(reckon.Setting) iter.Seq[reckon.Op] {
 // Checks verify etcd's guarantees for revisions, watches and leases.
 func (k *kubernetes) Checks(s reckon.Setting) []reckon.Check {
 	return []reckon.Check{
-		sharedCheck("revisions", check.Revisions), sharedCheck("watch", checkWatches),
-		leaseCheck(s),
+		workloads.SharedCheck("revisions", check.Revisions), workloads.SharedCheck("watch", workloads.CheckWatches),
+		workloads.LeaseCheck(s),
 	}
 }

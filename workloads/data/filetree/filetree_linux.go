@@ -1,4 +1,6 @@
-package workloads
+// Package filetree is the workload filetree: Kibishii's workers, with generated file systems as their content.
+// Importing it registers the workload and the role of its workers.
+package filetree
 
 import (
 	"fmt"
@@ -12,18 +14,22 @@ import (
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/flags"
 	"github.com/reckon-bench/reckon/reckon/lib/seed"
+	"github.com/reckon-bench/reckon/workloads"
 	"github.com/reckon-bench/reckon/workloads/data/config"
 	"github.com/reckon-bench/reckon/workloads/data/tree"
 )
 
+const name = "filetree"
+
 func init() {
+	workloads.RegisterWorker(name, new(fileTree))
 	reckon.Workloads.Register(reckon.Word[reckon.Workload]{
-		Name: "filetree",
+		Name: name,
 		Doc: "a worker on each client host generates a file system, changes it repeatedly, and verifies each " +
 			"generation. The workers coordinate through the store",
 		New: func(fs *pflag.FlagSet) reckon.Workload {
 			f := &fileTreeWorkload{}
-			f.workerWorkload = workerWorkload{flags: fs, config: f.workerConfig}
+			f.WorkerWorkload = workloads.WorkerWorkload{Flags: fs, Config: f.workerConfig}
 			fs.StringVar(&f.parameters, "filetree", "",
 				"parameters of the trees, as reckon data has them, e.g. size=64MiB,files=1000,change_rate=0.1")
 			fs.IntVar(&f.generations, "filetree-generations", 50,
@@ -37,7 +43,7 @@ func init() {
 
 // fileTreeWorkload is the workload of workers with trees that go through generations.
 type fileTreeWorkload struct {
-	workerWorkload
+	workloads.WorkerWorkload
 	parameters  string
 	generations int
 	lease       time.Duration
@@ -56,7 +62,7 @@ const defaultTree = "size=8MiB,files=100,directories=10"
 
 // Validate returns an error for a store that workers cannot use, or a tree that cannot exist.
 func (f *fileTreeWorkload) Validate(s reckon.Setting) (err error) {
-	if err := f.workerConfig().validate(s); err != nil {
+	if err := f.workerConfig().Validate(s); err != nil {
 		return err
 	}
 	if f.generations < 1 || f.generations > tree.MaxGeneration {
@@ -80,12 +86,12 @@ func parseTree(text string) (tree.Spec, error) {
 		if part == "" {
 			continue
 		}
-		name, value, ok := strings.Cut(part, "=")
+		key, value, ok := strings.Cut(part, "=")
 		if !ok {
 			return tree.Spec{}, fmt.Errorf("%q: want NAME=VALUE", part)
 		}
-		name = strings.ReplaceAll(strings.TrimSpace(name), "-", "_")
-		all = append(all, config.Setting{Name: name, Value: strings.TrimSpace(value)})
+		key = strings.ReplaceAll(strings.TrimSpace(key), "-", "_")
+		all = append(all, config.Setting{Name: key, Value: strings.TrimSpace(value)})
 	}
 	c, err := config.Default(all)
 	if err != nil {
@@ -116,6 +122,7 @@ func (f *fileTreeWorkload) Tree(worker string, pass int32) (files, dirs, bytes i
 	return t.Files, t.Directories, t.Bytes
 }
 
-func (f *fileTreeWorkload) workerConfig() workerConfig {
-	return workerConfig{workload: "filetree", lease: f.lease, tree: f.treeFor}
+func (f *fileTreeWorkload) workerConfig() workloads.WorkerConfig {
+	content := func(worker string) workloads.WorkerContent { return f.treeFor(worker) }
+	return workloads.WorkerConfig{Workload: name, Lease: f.lease, Content: content}
 }

@@ -1,4 +1,4 @@
-package workloads
+package app
 
 import (
 	"context"
@@ -11,17 +11,16 @@ import (
 
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/machine/rootfs"
-	"github.com/reckon-bench/reckon/workloads/app"
 	"github.com/reckon-bench/reckon/workloads/app/compose"
 )
 
-var _ reckon.Preparer = (*application)(nil)
+var _ reckon.Preparer = (*workload)(nil)
 
 // hasOwnRoot reports whether the instances use a root file system other than the machine's.
-func (a *application) hasOwnRoot() bool { return a.image != "" || a.root != "" }
+func (a *workload) hasOwnRoot() bool { return a.image != "" || a.root != "" }
 
 // Prepare opens the file system of --app-image or --app-root, and looks for the programs there.
-func (a *application) Prepare(ctx context.Context, progress io.Writer) (_ *reckon.Prepared, err error) {
+func (a *workload) Prepare(ctx context.Context, progress io.Writer) (_ *reckon.Prepared, err error) {
 	switch {
 	case a.compose.isSet():
 		images, err := a.unpackImages(ctx, progress)
@@ -44,7 +43,7 @@ func (a *application) Prepare(ctx context.Context, progress io.Writer) (_ *recko
 }
 
 // Use makes the instances run in the prepared file system.
-func (a *application) Use(p reckon.Prepared) {
+func (a *workload) Use(p reckon.Prepared) {
 	a.compose.roots = p.Images
 	a.files = rootfs.FS{Root: p.Root}
 	if a.image != "" {
@@ -53,7 +52,7 @@ func (a *application) Use(p reckon.Prepared) {
 }
 
 // launchInRoot starts each instance of the first service in a container of its own, as Compose would.
-func (a *application) launchInRoot(ctx context.Context, env reckon.Env, all []app.Service) (reckon.Workers, error) {
+func (a *workload) launchInRoot(ctx context.Context, env reckon.Env, all []Service) (reckon.Workers, error) {
 	s := all[0]
 	project := compose.OfImage(s.Name, len(s.Hosts), a.files.Image, s.Command.Args, s.Command.Env)
 	placement, err := project.Place(env.Setting.Nodes, s.Hosts)
@@ -64,7 +63,7 @@ func (a *application) launchInRoot(ctx context.Context, env reckon.Env, all []ap
 }
 
 // locate sets the path of the command's program. A machine without etcdctl gets the one that is built in.
-func (a *application) locate(c *reckon.Command) (err error) {
+func (a *workload) locate(c *reckon.Command) (err error) {
 	if a.hasOwnRoot() && a.files.Root == "" {
 		return nil // Prepare has not opened it yet
 	}

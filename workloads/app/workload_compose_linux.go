@@ -1,4 +1,4 @@
-package workloads
+package app
 
 import (
 	"cmp"
@@ -13,7 +13,6 @@ import (
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/machine/rootfs"
 	"github.com/reckon-bench/reckon/reckon/plan"
-	"github.com/reckon-bench/reckon/workloads/app"
 	"github.com/reckon-bench/reckon/workloads/app/compose"
 )
 
@@ -46,7 +45,7 @@ func (f *composeFile) wrap(err error) error {
 }
 
 // project returns the Compose project. It loads the files on first use and caches the result.
-func (a *application) project() (_ *compose.Project, err error) {
+func (a *workload) project() (_ *compose.Project, err error) {
 	f := &a.compose
 	if f.loaded != nil {
 		return f.loaded, nil
@@ -75,7 +74,7 @@ func (f *composeFile) inspect(ctx context.Context, image string) (rootfs.ImageCo
 }
 
 // HostCounts returns how many members and client hosts the Compose file needs; 0 where any number will do.
-func (a *application) HostCounts() (nodes, clients int, err error) {
+func (a *workload) HostCounts() (nodes, clients int, err error) {
 	if !a.compose.isSet() {
 		return 0, 0, nil
 	}
@@ -90,7 +89,7 @@ func (a *application) HostCounts() (nodes, clients int, err error) {
 }
 
 // StoreServices returns the services that the cluster replaces. HostCounts reports a file that cannot be loaded.
-func (a *application) StoreServices() (all []plan.StoreService) {
+func (a *workload) StoreServices() (all []plan.StoreService) {
 	if !a.compose.isSet() {
 		return nil
 	}
@@ -107,7 +106,7 @@ func (a *application) StoreServices() (all []plan.StoreService) {
 }
 
 // unpackImages returns the root directory of each image of the Compose file.
-func (a *application) unpackImages(ctx context.Context, progress io.Writer) (map[string]string, error) {
+func (a *workload) unpackImages(ctx context.Context, progress io.Writer) (map[string]string, error) {
 	p, err := a.project()
 	if err != nil {
 		return nil, err
@@ -123,30 +122,30 @@ func (a *application) unpackImages(ctx context.Context, progress io.Writer) (map
 	return roots, nil
 }
 
-var _ reckon.Noter = (*application)(nil)
+var _ reckon.Noter = (*workload)(nil)
 
 // Notes lists the settings of the Compose file that the run ignores.
-func (a *application) Notes() []string {
+func (a *workload) Notes() []string {
 	if a.compose.loaded == nil {
 		return nil
 	}
 	return a.compose.loaded.Notes
 }
 
-var _ reckon.ConfigAdvisor = (*application)(nil)
+var _ reckon.ConfigAdvisor = (*workload)(nil)
 
 // ConfigAdvice lists the settings of the file's etcd, for a run that applies none because they include no tuning.
-func (a *application) ConfigAdvice() []string {
+func (a *workload) ConfigAdvice() []string {
 	if a.compose.loaded == nil {
 		return nil
 	}
 	return a.compose.loaded.ConfigAdvice
 }
 
-var _ reckon.ServiceLister = (*application)(nil)
+var _ reckon.ServiceLister = (*workload)(nil)
 
 // ServiceTable returns a row for each service of the Compose file: its name, its hosts and its probe.
-func (a *application) ServiceTable(s reckon.Setting) (rows [][]string) {
+func (a *workload) ServiceTable(s reckon.Setting) (rows [][]string) {
 	if !a.compose.isSet() {
 		return nil
 	}
@@ -163,7 +162,7 @@ func (a *application) ServiceTable(s reckon.Setting) (rows [][]string) {
 	return rows
 }
 
-func describeProbes(s app.Service) string {
+func describeProbes(s Service) string {
 	text := "no probe: it serves while it runs"
 	if s.Job {
 		text = "runs once, before the load"

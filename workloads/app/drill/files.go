@@ -1,36 +1,42 @@
-package report
+package drill
 
 import (
 	"bytes"
 	_ "embed"
 	"fmt"
+	"html/template"
 	"slices"
 	"strings"
+	"sync"
+	"time"
 
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/lib/human"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/study/matrix/index"
-	"github.com/reckon-bench/reckon/workloads/app/drill"
+	"github.com/reckon-bench/reckon/results/study/matrix/report"
 )
 
-// DrillFiles returns the renderings of a matrix that is a drill, and has that result.
-func DrillFiles(r *drill.Report) []File {
-	d := drillFiles{r}
-	return []File{
-		{index.CSVFile, CSV}, {index.JUnitFile, d.junit}, {index.SummaryFile, d.markdown}, {index.PageFile, d.page},
+// files renders the result of a drill.
+type files struct{ *Report }
+
+// all returns the renderings of the matrix.
+func (d files) all() []report.File {
+	return []report.File{
+		{Name: index.CSVFile, Render: report.CSV},
+		{Name: index.JUnitFile, Render: d.junit},
+		{Name: index.SummaryFile, Render: d.markdown},
+		{Name: index.PageFile, Render: d.page},
 	}
 }
 
-type drillFiles struct{ *drill.Report }
-
 // junit returns the test cases of any matrix, with the problems of each scenario as their text.
-func (d drillFiles) junit(x *index.Index) ([]byte, error) {
-	s := newSuite(x)
+func (d files) junit(x *index.Index) ([]byte, error) {
+	s := report.NewSuite(x)
 	for _, row := range d.Rows {
 		if slices.Contains(d.Unsupported, row.Name) {
-			why := &JUnitTrouble{Message: history.Printable(row.Text), Type: string(results.StatusUnknown)}
-			s.Cases = append(s.Cases, JUnitCase{Class: s.Cases[0].Class, Name: row.Name, Took: "0", Error: why})
+			why := &report.JUnitTrouble{Message: history.Printable(row.Text), Type: string(results.StatusUnknown)}
+			s.Cases = append(s.Cases, report.JUnitCase{Class: s.Cases[0].Class, Name: row.Name, Took: "0", Error: why})
 		}
 		i := slices.IndexFunc(x.Cells, func(c *index.Cell) bool { return row.Result != nil && c.Name == row.Result.Cell })
 		if i < 0 || s.Cases[i].Error != nil {
@@ -40,28 +46,28 @@ func (d drillFiles) junit(x *index.Index) ([]byte, error) {
 		for _, p := range d.ProblemsIn(row.Name) {
 			lines = append(lines, p.String())
 		}
-		lines = slices.Concat(lines, drill.CoverageLines(row.Result.Covered()), d.Notes, rerunLines(x.Cells[i]))
+		lines = slices.Concat(lines, CoverageLines(row.Result.Covered()), d.Notes, report.RerunLines(x.Cells[i]))
 		text := history.Printable(strings.Join(lines, "\n"))
 		if row.FailsByWarning {
-			s.Cases[i].Failure = &JUnitTrouble{Type: "warning"}
+			s.Cases[i].Failure = &report.JUnitTrouble{Type: "warning"}
 		}
 		if t := &s.Cases[i]; t.Failure != nil {
 			t.Failure.Message, t.Failure.Text = history.Printable(row.Text), text
 		} else {
-			t.Output = &JUnitOutput{Text: text}
+			t.Output = &report.JUnitOutput{Text: text}
 		}
 	}
 	return s.Marshal()
 }
 
-func (d drillFiles) markdown(x *index.Index) ([]byte, error) {
+func (d files) markdown(x *index.Index) ([]byte, error) {
 	var b bytes.Buffer
 	fmt.Fprintf(&b, "## reckon drill: %s\n\n%s\n", d.Status(), human.MarkdownText(d.Headline))
-	writeBaseline(&b, x.Baseline)
-	for _, p := range d.Problems[:min(len(d.Problems), summaryTroubles)] {
+	report.WriteBaseline(&b, x.Baseline)
+	for _, p := range d.Problems[:min(len(d.Problems), report.SummaryTroubles)] {
 		writeProblem(&b, p)
 	}
-	if more := len(d.Problems) - summaryTroubles; more > 0 {
+	if more := len(d.Problems) - report.SummaryTroubles; more > 0 {
 		fmt.Fprintf(&b, "\nand %d more, in `%s`\n", more, index.PageFile)
 	}
 	table := human.NewMarkdownTable("scenario", "result", "details")
@@ -69,7 +75,7 @@ func (d drillFiles) markdown(x *index.Index) ([]byte, error) {
 		table.AddRow(human.MarkdownTexts(row.Name, row.Mark+" "+row.Outcome(), row.Text)...)
 	}
 	fmt.Fprintf(&b, "\n### Scenarios\n\n%s", table)
-	if lines := drill.CoverageLines(d.Covered); len(lines) > 0 {
+	if lines := CoverageLines(d.Covered); len(lines) > 0 {
 		fmt.Fprintf(&b, "\n%s\n", codeBlock(strings.Join(lines, "\n")))
 	}
 	for _, n := range d.Notes {
@@ -78,7 +84,7 @@ func (d drillFiles) markdown(x *index.Index) ([]byte, error) {
 	return b.Bytes(), nil
 }
 
-func writeProblem(b *bytes.Buffer, p *drill.Problem) {
+func writeProblem(b *bytes.Buffer, p *Problem) {
 	fmt.Fprintf(b, "\n### %s %s\n\nIn %s.\n\n%s", p.Mark(), human.MarkdownText(p.Title()),
 		human.MarkdownText(p.Where()), history.Printable(p.Timeline()))
 	for _, line := range [][2]string{{"Keys", p.AllKeys()}, {"Remedy", p.Remedy}} {
@@ -94,30 +100,30 @@ func codeBlock(text string) string {
 	return "    " + strings.ReplaceAll(history.Printable(text), "\n", "\n    ")
 }
 
-//go:embed drill.html.tmpl
-var drillSource string
+//go:embed page.html.tmpl
+var pageSource string
 
-// A drillSheet is the data of the template of a drill's page.
-type drillSheet struct {
-	*drill.Report
+var pageTemplate = sync.OnceValue(func() *template.Template { return report.ParsePage(pageSource) })
+
+// A sheet is the data of the template of a drill's page.
+type sheet struct {
+	*Report
 	X      *index.Index
 	Title  string
 	Took   string
-	Images []image
+	Images []report.Image
 }
 
 // ShowsFigure reports whether problem i is the first whose timeline comes from its run, and that run has a figure.
-func (s drillSheet) ShowsFigure(i int) bool {
+func (s sheet) ShowsFigure(i int) bool {
 	run := s.Problems[i].First
-	return run.Figure != nil && !slices.ContainsFunc(s.Problems[:i], func(p *drill.Problem) bool { return p.First == run })
+	return run.Figure != nil && !slices.ContainsFunc(s.Problems[:i], func(p *Problem) bool { return p.First == run })
 }
 
-func (d drillFiles) page(x *index.Index) ([]byte, error) {
+func (d files) page(x *index.Index) ([]byte, error) {
 	var b bytes.Buffer
-	figures := sheet{X: x}
-	figures.addImages()
-	images := slices.Concat(figures.Images, figures.Overview, figures.Curves)
-	s := drillSheet{d.Report, x, "reckon drill", took(x.Took).String(), images}
+	took := time.Duration(x.Took * 1e9).Round(time.Second)
+	s := sheet{d.Report, x, "reckon drill", took.String(), report.ShownImages(x)}
 	err := pageTemplate().ExecuteTemplate(&b, "drill", s)
 	return []byte(history.Printable(b.String())), err
 }

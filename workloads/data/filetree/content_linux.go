@@ -1,4 +1,4 @@
-package workloads
+package filetree
 
 import (
 	"context"
@@ -38,13 +38,13 @@ func (f *fileTree) viewAfter(pass int32) (*tree.View, error) {
 	return t.At(n % f.Generations)
 }
 
-// removedBetween reports whether a worker removes the tree of one pass in order to generate the later one.
-func (f *fileTree) removedBetween(pass, later int32) bool {
+// RemovedBetween reports whether a worker removes the tree of one pass in order to generate the later one.
+func (f *fileTree) RemovedBetween(pass, later int32) bool {
 	return int(pass-1)/f.Generations != int(later-1)/f.Generations
 }
 
-// runCommand generates or verifies the tree for a pass. It implements fleet.Worker.Content.
-func (f *fileTree) runCommand(
+// RunCommand generates or verifies the tree for a pass. It implements workloads.WorkerContent.
+func (f *fileTree) RunCommand(
 	ctx context.Context, cmd kibishii.Command, root string, s kibishii.Spec, o kibishii.Options,
 ) (r kibishii.Result, err error) {
 	r.Cmd = cmd

@@ -1,4 +1,4 @@
-package workloads
+package filetree
 
 import (
 	"io/fs"
@@ -12,10 +12,13 @@ import (
 	"github.com/reckon-bench/reckon/reckon/machine/hosttest"
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 	disks "github.com/reckon-bench/reckon/reckon/machine/volume"
+	"github.com/reckon-bench/reckon/workloads"
 	"github.com/reckon-bench/reckon/workloads/data/tree"
 	"github.com/reckon-bench/reckon/workloads/kibishii"
 	"github.com/reckon-bench/reckon/workloads/kibishii/fleet"
 )
+
+func TestMain(m *testing.M) { hosttest.Main(m) }
 
 func requireNoError(t *testing.T, err error) {
 	t.Helper()
@@ -33,7 +36,8 @@ func TestVerifyReadsTheDevice(t *testing.T) {
 	const files = 5
 	spec := kibishii.Spec{Files: files, Length: 3000, BlockSize: 1000, Pass: 1}
 	filetree := &fileTree{Spec: tree.Spec{Seed: 1, Files: files, Size: 1 << 20}, Generations: 1}
-	for name, content := range map[string]fleet.Content{"kibishii": kibishiiContent, "filetree": filetree.runCommand} {
+	contents := map[string]fleet.Content{"kibishii": workloads.KibishiiContent, "filetree": filetree.RunCommand}
+	for name, content := range contents {
 		t.Run(name, func(t *testing.T) {
 			v, err := disks.New(disks.Config{Image: filepath.Join(t.TempDir(), "image"), At: t.TempDir()})
 			requireNoError(t, err)

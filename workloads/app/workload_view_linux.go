@@ -1,4 +1,4 @@
-package workloads
+package app
 
 import (
 	"slices"
@@ -7,10 +7,9 @@ import (
 
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/apprecord"
-	"github.com/reckon-bench/reckon/workloads/app"
 )
 
-func (a *application) bindView(fs *pflag.FlagSet) {
+func (a *workload) bindView(fs *pflag.FlagSet) {
 	fs.StringVar(&a.view, "app-view", "", "a command that prints what an instance believes, such as 'cat out.conf'; "+
 		"after --app-change, a restart of the instance must not change that")
 	fs.StringVar(&a.change, "app-change", "",
@@ -18,7 +17,7 @@ func (a *application) bindView(fs *pflag.FlagSet) {
 }
 
 // addView sets the service's View from --app-view.
-func (a *application) addView(s *app.Service, locate func(*reckon.Command) error) error {
+func (a *workload) addView(s *Service, locate func(*reckon.Command) error) error {
 	if a.view == "" {
 		return nil
 	}
@@ -31,11 +30,11 @@ func (a *application) addView(s *app.Service, locate func(*reckon.Command) error
 
 // changeCommand returns the command of --app-change, or nil. Its program is the machine's, even if the instances run in
 // containers.
-func (a *application) changeCommand() (*reckon.Command, error) {
+func (a *workload) changeCommand() (*reckon.Command, error) {
 	if a.change == "" {
 		return nil, nil
 	}
-	withoutRoot := &application{}
+	withoutRoot := &workload{}
 	c, err := parseCommand("--app-change", a.change, withoutRoot.locate)
 	return &c, err
 }

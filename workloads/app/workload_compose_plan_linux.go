@@ -1,4 +1,4 @@
-package workloads
+package app
 
 import (
 	"errors"
@@ -8,12 +8,11 @@ import (
 
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/flags"
-	"github.com/reckon-bench/reckon/workloads/app"
 	"github.com/reckon-bench/reckon/workloads/app/compose"
 )
 
 // planCompose builds the application from the Compose file and the flags that add to it.
-func (a *application) planCompose(s reckon.Setting) (c containerPlan, err error) {
+func (a *workload) planCompose(s reckon.Setting) (c containerPlan, err error) {
 	if a.hasOwnRoot() {
 		return c, errors.New("--compose names the images; leave --app-image and --app-root out, or add a service for yours")
 	}
@@ -46,7 +45,7 @@ func (a *application) planCompose(s reckon.Setting) (c containerPlan, err error)
 }
 
 // hostsNeeded returns the least number of client hosts for the services, --app and --app-setup.
-func (a *application) hostsNeeded(p *compose.Project) int {
+func (a *workload) hostsNeeded(p *compose.Project) int {
 	if a.command != "" || a.setup != "" {
 		return p.Instances() + 1
 	}
@@ -54,7 +53,7 @@ func (a *application) hostsNeeded(p *compose.Project) int {
 }
 
 // place assigns the client hosts. Instances of --app get the first ones, as they do without a Compose file.
-func (a *application) place(p *compose.Project, s reckon.Setting) (*compose.Placement, error) {
+func (a *workload) place(p *compose.Project, s reckon.Setting) (*compose.Placement, error) {
 	s, _ = a.splitClients(s)
 	if n := a.hostsNeeded(p); n > len(s.Clients) {
 		return nil, fmt.Errorf("it needs %d client hosts, and there are %d; leave --number-clients out", n, len(s.Clients))
@@ -72,8 +71,8 @@ func (a *application) place(p *compose.Project, s reckon.Setting) (*compose.Plac
 }
 
 // addLocalServices adds --app-setup and then --app. Each starts when all services before it are ready.
-func (a *application) addLocalServices(c *containerPlan) error {
-	add := func(s app.Service) {
+func (a *workload) addLocalServices(c *containerPlan) error {
+	add := func(s Service) {
 		for c.Has(s.Name) {
 			s.Name = "local-" + s.Name
 		}
@@ -101,7 +100,7 @@ func (a *application) addLocalServices(c *containerPlan) error {
 }
 
 // probedServices returns the Compose services that get the probes and the view. See parseGroups.
-func (a *application) probedServices(p *compose.Project) (map[string]string, error) {
+func (a *workload) probedServices(p *compose.Project) (map[string]string, error) {
 	var all []string
 	for _, s := range p.Services {
 		if !s.Job {
@@ -146,19 +145,19 @@ func parseGroups(entries, services []string) (map[string]string, error) {
 	return groups, nil
 }
 
-func (a *application) composedService(s compose.Service, hosts []string) app.Service {
-	service := app.Service{
+func (a *workload) composedService(s compose.Service, hosts []string) Service {
+	service := Service{
 		Name: s.Name, Hosts: hosts, Verbatim: true, Job: s.Job, DependsOn: s.ReadyAfter, StartAfter: s.StartAfter,
 		MayFinish: s.MayFinish(), DockerRestarts: s.Restart != compose.Never,
 	}
 	switch always := s.Restart == compose.Always || a.restart; {
 	case always && !s.Job:
-		service.Restart = app.Always
+		service.Restart = Always
 	case always || s.Restart == compose.OnFailure:
-		service.Restart = app.OnFailure
+		service.Restart = OnFailure
 	}
 	if h := s.Healthcheck; h != nil && !s.Job {
-		service.Serving = &app.Probe{
+		service.Serving = &Probe{
 			Command: reckon.Command{Path: h.Args[0], Args: h.Args}, Text: h.Text,
 			Interval: a.interval, Timeout: h.Timeout, Serial: true,
 		}

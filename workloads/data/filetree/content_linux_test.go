@@ -1,4 +1,4 @@
-package workloads
+package filetree
 
 import (
 	"context"
@@ -40,7 +40,7 @@ func TestFileTreeAfterACrash(t *testing.T) {
 	requireNoError(t, err)
 	f, root := &fileTree{Spec: spec, Generations: 10}, t.TempDir()
 	run := func(ctx context.Context, cmd kibishii.Command, pass int32) (kibishii.Result, error) {
-		return f.runCommand(ctx, cmd, root, kibishii.Spec{Pass: pass}, kibishii.Options{Snapshot: true})
+		return f.RunCommand(ctx, cmd, root, kibishii.Spec{Pass: pass}, kibishii.Options{Snapshot: true})
 	}
 	_, err = run(t.Context(), kibishii.CmdGenerate, 2)
 	requireNoError(t, err)

@@ -1,4 +1,4 @@
-package workloads
+package app
 
 import (
 	"iter"
@@ -11,23 +11,23 @@ import (
 const appLoadPrefix = "reckon-app/"
 
 // Ops returns the light load.
-func (a *application) Ops(s reckon.Setting, client int, rng *rand.Rand) iter.Seq[reckon.Op] {
+func (a *workload) Ops(s reckon.Setting, client int, rng *rand.Rand) iter.Seq[reckon.Op] {
 	_, load := a.splitClients(s)
 	if client -= len(s.Clients) - len(load.Clients); client < 0 {
 		return func(func(reckon.Op) bool) {}
 	}
 	load.Spikes = nil // they raise only --rate
-	return withAppPrefix(a.uniform.Ops(load, client, rng))
+	return withAppPrefix(a.Uniform.Ops(load, client, rng))
 }
 
 // Preload writes every key of the light load.
-func (a *application) Preload(s reckon.Setting, client, attempt int) iter.Seq[reckon.Op] {
-	return withAppPrefix(a.uniform.Preload(s, client, attempt))
+func (a *workload) Preload(s reckon.Setting, client, attempt int) iter.Seq[reckon.Op] {
+	return withAppPrefix(a.Uniform.Preload(s, client, attempt))
 }
 
 // Final reads every key of the light load.
-func (a *application) Final(s reckon.Setting) iter.Seq[reckon.Op] {
-	return withAppPrefix(a.uniform.Final(s))
+func (a *workload) Final(s reckon.Setting) iter.Seq[reckon.Op] {
+	return withAppPrefix(a.Uniform.Final(s))
 }
 
 func withAppPrefix(ops iter.Seq[reckon.Op]) iter.Seq[reckon.Op] {

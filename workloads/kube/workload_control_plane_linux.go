@@ -1,4 +1,4 @@
-package workloads
+package kube
 
 import (
 	"context"
@@ -19,7 +19,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon/flags"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/machine/proc"
-	"github.com/reckon-bench/reckon/workloads/kube"
+	"github.com/reckon-bench/reckon/workloads"
 )
 
 func init() {
@@ -33,8 +33,8 @@ func init() {
 
 // controlPlane is a workload whose clients send their requests to Kubernetes API servers.
 type controlPlane struct {
-	kube.Config
-	edition kube.Edition
+	Config
+	edition Edition
 	etcd    string // which members an API server uses
 	scope   string // what faults affect
 	rate    float64
@@ -59,7 +59,7 @@ func newControlPlane(fs *pflag.FlagSet) *controlPlane {
 	k.Change = 5 * time.Second
 	_ = k.edition.Set("v1.37")
 	fs.Var(&k.edition, "kubernetes",
-		"a version of Kubernetes, which is built once, or the directory with "+strings.Join(kube.Components, ", "))
+		"a version of Kubernetes, which is built once, or the directory with "+strings.Join(Components, ", "))
 	flags.ChoiceVar(fs, &k.etcd, "apiserver-etcd", ownMember, []string{ownMember, allMembers},
 		"which members an API server uses: the one on its host, as kubeadm has it, or all")
 	flags.ChoiceVar(fs, &k.scope, "fault-scope", scopeEtcd, []string{scopeEtcd, scopeHost, scopeAPIServer},
@@ -69,7 +69,7 @@ func newControlPlane(fs *pflag.FlagSet) *controlPlane {
 		"the path of the API servers' liveness and startup probes; "+
 			"with /livez?exclude=etcd they are not restarted while etcd is away")
 	fs.Var(&k.Flags, "kube-flag", "a flag for a component, as in apiserver:max-requests-inflight=100; may be repeated")
-	rateVar(fs, &k.rate)
+	workloads.RateVar(fs, &k.rate)
 	fs.IntVar(&k.objects, "objects", 100, "objects that the clients read and update")
 	fs.IntVar(&k.Nodes, "kube-nodes", 30, "nodes of the Kubernetes cluster, for which kwok stands in")
 	fs.IntVar(&k.Pods, "kube-pods", 60, "pods on the nodes of --kube-nodes")
@@ -98,7 +98,7 @@ func (k *controlPlane) Validate(s reckon.Setting) error {
 
 // Prepare finds or builds the components.
 func (k *controlPlane) Prepare(ctx context.Context, progress io.Writer) (*reckon.Prepared, error) {
-	if err := kube.Fits(k.members, proc.FreeHeap()); err != nil {
+	if err := Fits(k.members, proc.FreeHeap()); err != nil {
 		return nil, err
 	}
 	return k.edition.Prepare(ctx, k.Flags, progress)
@@ -110,7 +110,7 @@ func (k *controlPlane) Instead(member string) string {
 	if k.scope != scopeAPIServer {
 		return ""
 	}
-	return kube.Named(kube.APIServer, member)
+	return Named(APIServer, member)
 }
 
 // Use makes Launch run the prepared components.
@@ -119,17 +119,17 @@ func (k *controlPlane) Use(p reckon.Prepared) { k.Programs = p.Path }
 // One in createEvery arrivals creates an object. Half of the others update one, and half read one.
 const createEvery = 10
 
-func objectKey(n int) string { return kube.Prefix + strconv.Itoa(n) }
+func objectKey(n int) string { return Prefix + strconv.Itoa(n) }
 
 // objectValue returns a value that nobody else writes.
-func objectValue(n int) string { return uniqueValue(n, 20) }
+func objectValue(n int) string { return workloads.UniqueValue(n, 20) }
 
 // preloadValues returns how many unique values are reserved for the preload.
 func (k *controlPlane) preloadValues() int { return reckon.PreloadAttempts * k.objects }
 
 // Ops creates, updates and reads objects, evenly spaced.
 func (k *controlPlane) Ops(s reckon.Setting, client int, rng *rand.Rand) iter.Seq[reckon.Op] {
-	p := newPace(s, k.rate)
+	p := workloads.NewPace(s, k.rate)
 	return func(yield func(reckon.Op) bool) {
 		for n := client; ; n += len(s.Clients) {
 			op := reckon.Op{Stage: history.Load, Due: p.Due(n), Key: objectKey(rng.IntN(k.objects))}
@@ -164,7 +164,7 @@ func (k *controlPlane) Preload(s reckon.Setting, client, attempt int) iter.Seq[r
 // Final reads every object, including those that the load tried to create.
 func (k *controlPlane) Final(s reckon.Setting) iter.Seq[reckon.Op] {
 	return func(yield func(reckon.Op) bool) {
-		p := newPace(s, k.rate)
+		p := workloads.NewPace(s, k.rate)
 		createdAt := func(n int) time.Duration { return p.Due((n-k.objects)*createEvery + createEvery - 1) }
 		for n := 0; n < k.objects || createdAt(n) < s.Duration; n++ {
 			if !yield(reckon.Op{Stage: history.Final, Kind: history.Read, Key: objectKey(n)}) {
@@ -176,21 +176,21 @@ func (k *controlPlane) Final(s reckon.Setting) iter.Seq[reckon.Op] {
 
 // Watches returns an informer for each client.
 func (k *controlPlane) Watches(_ reckon.Setting, client int) []reckon.Watch {
-	return []reckon.Watch{{Key: kube.Prefix, Prefix: true, First: client}}
+	return []reckon.Watch{{Key: Prefix, Prefix: true, First: client}}
 }
 
 // Checks verify the guarantees of Kubernetes: an acknowledged object exists at the end, reads are current, and a watch
 // delivers every change once and in order.
 func (k *controlPlane) Checks(s reckon.Setting) []reckon.Check {
-	durable := historyCheck("durable", ifDecoded(check.DurableInOrder))
+	durable := workloads.HistoryCheck("durable", ifDecoded(check.DurableInOrder))
 	durable.Packed, durable.ByKey = true, true
-	replicas := replicasCheck(s)
+	replicas := workloads.ReplicasCheck(s)
 	replicas.Packed = true
 	return []reckon.Check{
 		replicas,
 		durable,
-		sharedCheck("watch", ifDecoded(checkWatches)),
-		linearizableCheck(),
+		workloads.SharedCheck("watch", ifDecoded(workloads.CheckWatches)),
+		workloads.LinearizableCheck(),
 	}
 }
 
@@ -198,7 +198,7 @@ func (k *controlPlane) Checks(s reckon.Setting) []reckon.Check {
 // since the cause may be a setting of the API servers.
 func ifDecoded(run func(*reckon.History) check.Result) func(*reckon.History) check.Result {
 	return func(h *reckon.History) check.Result {
-		i := slices.IndexFunc(h.Changes, kube.Undecoded)
+		i := slices.IndexFunc(h.Changes, Undecoded)
 		if i < 0 {
 			return run(h)
 		}
@@ -209,17 +209,17 @@ func ifDecoded(run func(*reckon.History) check.Result) func(*reckon.History) che
 
 // Told translates a change in etcd to the change that clients of the API servers see.
 func (k *controlPlane) Told(c history.Change, stored string) (history.Change, bool) {
-	return kube.Told(k.Flags.EtcdPrefix(), c, stored)
+	return Told(k.Flags.EtcdPrefix(), c, stored)
 }
 
 // DialFront returns a client of the API servers on the members' hosts.
 func (*controlPlane) DialFront(_ context.Context, members []reckon.Member, dial reckon.Dial) (reckon.Client, error) {
-	return kube.Dial(members, dial), nil
+	return Dial(members, dial), nil
 }
 
 // Launch starts the control plane.
 func (k *controlPlane) Launch(ctx context.Context, env reckon.Env) (reckon.Workers, error) {
 	c := k.Config
 	c.AllMembers, c.WholeHost = k.etcd == allMembers, k.scope == scopeHost
-	return kube.Launch(ctx, c, env)
+	return Launch(ctx, c, env)
 }

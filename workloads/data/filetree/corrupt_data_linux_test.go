@@ -1,4 +1,4 @@
-package workloads_test
+package filetree_test
 
 import (
 	"context"

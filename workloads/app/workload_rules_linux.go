@@ -1,4 +1,4 @@
-package workloads
+package app
 
 import (
 	"errors"
@@ -11,30 +11,30 @@ import (
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/apprecord"
 	"github.com/reckon-bench/reckon/reckon/flags"
-	"github.com/reckon-bench/reckon/workloads/app"
+	"github.com/reckon-bench/reckon/workloads"
 )
 
 // appRules is the part of the workload app that judges it from etcd's side.
 type appRules struct {
-	deciding app.Deciding
+	deciding Deciding
 	ignored  []string
 	request  string
 	drill    drillFlag
 	source   apprecord.Source
 }
 
-var _ apprecord.Observed = (*application)(nil)
+var _ apprecord.Observed = (*workload)(nil)
 
 // ObserveAt sets where the application is observed.
-func (a *application) ObserveAt(s apprecord.Source) { a.rules.source = s }
+func (a *workload) ObserveAt(s apprecord.Source) { a.rules.source = s }
 
 // IsOwnKey reports whether the key is one of the light load.
-func (*application) IsOwnKey(key string) bool { return strings.HasPrefix(key, appLoadPrefix) }
+func (*workload) IsOwnKey(key string) bool { return strings.HasPrefix(key, appLoadPrefix) }
 
 func (r *appRules) bind(fs *pflag.FlagSet) {
-	r.deciding = app.BasicRules
+	r.deciding = BasicRules
 	fs.VarPF(&r.deciding, "app-rules", "", "fail the run if the application breaks any rule of reckon drill; "+
-		"basic fails it for registrations and leader, and false only warns").NoOptDefVal = string(app.AllRules)
+		"basic fails it for registrations and leader, and false only warns").NoOptDefVal = string(AllRules)
 	fs.StringSliceVar(&r.ignored, "app-ignore", nil,
 		"what not to check: a rule such as watches, or a key prefix such as locks/ or 'tmp-*'")
 	fs.StringVar(&r.request, "app-request", "",
@@ -56,7 +56,7 @@ func (r *appRules) validate(s reckon.Setting) error {
 	if r.drill.mode == apprecord.Scenario && len(s.Clients) < 2 {
 		return errors.New("--app-drill: the light load needs a client host of its own; add one with --number-clients")
 	}
-	if r.deciding == app.AllRules && !s.Administered {
+	if r.deciding == AllRules && !s.Administered {
 		return errors.New("--app-rules: this system does not show what an application holds; use etcd")
 	}
 	return nil
@@ -67,8 +67,8 @@ func isKeyPrefix(name string) bool {
 	return strings.Contains(name, "/") || strings.HasSuffix(name, "*")
 }
 
-func (r *appRules) config() app.Rules {
-	c := app.Rules{Source: r.source, Deciding: r.deciding}
+func (r *appRules) config() Rules {
+	c := Rules{Source: r.source, Deciding: r.deciding}
 	c.Tracking.Mode, c.Tracking.Expected = r.drill.mode, r.drill.expected
 	c.Tracking.OnlyKind = apprecord.RequestKind(r.request)
 	for _, name := range r.ignored {
@@ -85,12 +85,12 @@ func (r *appRules) config() app.Rules {
 func (r *appRules) checks(s reckon.Setting) []reckon.Check {
 	run := apprecord.CheckRules
 	switch {
-	case r.deciding == app.NoRules, r.deciding == app.BasicRules && !s.Administered:
+	case r.deciding == NoRules, r.deciding == BasicRules && !s.Administered:
 		return nil
-	case r.deciding == app.BasicRules:
+	case r.deciding == BasicRules:
 		run = apprecord.CheckBasicRules
 	}
-	c := sharedCheck(apprecord.RulesCheckName, run)
+	c := workloads.SharedCheck(apprecord.RulesCheckName, run)
 	c.Unobserved, c.Packed = true, true
 	return []reckon.Check{c}
 }

@@ -1,4 +1,4 @@
-package workloads
+package app
 
 import (
 	"cmp"
@@ -15,7 +15,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon/apprecord/rules"
 	"github.com/reckon-bench/reckon/reckon/flags"
 	"github.com/reckon-bench/reckon/reckon/machine/rootfs"
-	"github.com/reckon-bench/reckon/workloads/app"
+	"github.com/reckon-bench/reckon/workloads"
 	"github.com/reckon-bench/reckon/workloads/app/compose"
 )
 
@@ -23,13 +23,13 @@ func init() {
 	reckon.Workloads.Register(reckon.Word[reckon.Workload]{
 		Name: "app",
 		Doc:  "your own application (--app) on each client host, with probes, beside a light load of reads and writes",
-		New:  func(fs *pflag.FlagSet) reckon.Workload { return newApplication(fs) },
+		New:  func(fs *pflag.FlagSet) reckon.Workload { return newWorkload(fs) },
 	})
 }
 
-// application runs a user's program. Its light load shows whether the store itself served, and was correct.
-type application struct {
-	*uniform
+// workload runs a user's program. Its light load shows whether the store itself served, and was correct.
+type workload struct {
+	*workloads.Uniform
 	flags               *pflag.FlagSet
 	command, setup      string
 	probe, leader       string
@@ -45,7 +45,7 @@ type application struct {
 	files               rootfs.FS // set by Prepare and Use
 }
 
-var _ reckon.Launcher = (*application)(nil)
+var _ reckon.Launcher = (*workload)(nil)
 
 const (
 	appLoadRate = 50 // operations a second: enough to detect an outage of half a second
@@ -57,9 +57,9 @@ const (
 	maxPendingProbes                   = 200 // of one instance, if none is answered
 )
 
-func newApplication(fs *pflag.FlagSet) *application {
-	a := &application{uniform: bindUniform(pflag.NewFlagSet("app", pflag.ContinueOnError)), flags: fs}
-	a.rate, a.rules.drill.load = appLoadRate, a.uniform
+func newWorkload(fs *pflag.FlagSet) *workload {
+	a := &workload{Uniform: workloads.BindUniform(pflag.NewFlagSet("app", pflag.ContinueOnError)), flags: fs}
+	a.Rate, a.rules.drill.load = appLoadRate, a.Uniform
 	fs.StringVar(&a.command, "app", "", "the command that starts an instance, such as './scheduler --etcd {endpoints}'")
 	fs.StringVar(&a.setup, "app-setup", "", "a command that runs once, after the Compose services and before --app")
 	flags.BoolVar(fs, &a.localhost, "app-localhost", false,
@@ -68,7 +68,7 @@ func newApplication(fs *pflag.FlagSet) *application {
 		"an http, https or tcp URL, or a command, that succeeds while an instance serves (default: its process runs)")
 	fs.StringVar(&a.leader, "app-leader", "", "a probe that succeeds while an instance considers itself the leader")
 	flags.SecondsVar(fs, &a.interval, "app-probe-interval", 0, "time between probes; 0 is 100ms, or 1s for a command")
-	flags.SecondsVar(fs, &a.timeout, "app-probe-timeout", app.ProbeTimeout,
+	flags.SecondsVar(fs, &a.timeout, "app-probe-timeout", ProbeTimeout,
 		"a probe fails if it takes longer; unless this is given, a Compose health check has its own timeout")
 	flags.BoolVar(fs, &a.restart, "app-restart", false, "restart an instance that exits, after 1s, then 2s, up to 16s")
 	flags.SecondsVar(fs, &a.ready, "app-ready-timeout", 30*time.Second,
@@ -85,22 +85,22 @@ func newApplication(fs *pflag.FlagSet) *application {
 	return a
 }
 
-var _ reckon.Application = (*application)(nil)
+var _ reckon.Application = (*workload)(nil)
 
 // IsApplication tells the plan that the workers are a user's application.
-func (*application) IsApplication() {}
+func (*workload) IsApplication() {}
 
-var _ reckon.CommandRunner = (*application)(nil)
+var _ reckon.CommandRunner = (*workload)(nil)
 
 // UserCommands returns the commands that the flags give.
-func (a *application) UserCommands([]reckon.Member) [][]string {
+func (a *workload) UserCommands([]reckon.Member) [][]string {
 	return [][]string{{a.command}, {a.setup}, {a.probe}, {a.leader}, {a.view}, {a.change}}
 }
 
-var _ reckon.SlowStarter = (*application)(nil)
+var _ reckon.SlowStarter = (*workload)(nil)
 
 // StartTime returns how long the instances may take to start, and in a drill to acquire their holdings.
-func (a *application) StartTime() time.Duration {
+func (a *workload) StartTime() time.Duration {
 	if tracking := a.rules.config().Tracking; tracking.Mode != apprecord.SingleRun {
 		return a.readyTime() + rules.SteadyBound(tracking)
 	}
@@ -108,7 +108,7 @@ func (a *application) StartTime() time.Duration {
 }
 
 // readyTime returns how long the instances may take until they serve.
-func (a *application) readyTime() time.Duration {
+func (a *workload) readyTime() time.Duration {
 	if !a.compose.isSet() || a.flags.Changed("app-ready-timeout") {
 		return a.ready
 	}
@@ -120,7 +120,7 @@ func (a *application) readyTime() time.Duration {
 }
 
 // Validate returns an error if the application cannot be started with these flags.
-func (a *application) Validate(s reckon.Setting) error {
+func (a *workload) Validate(s reckon.Setting) error {
 	switch {
 	case s.Recorded: // the program need not be on this machine
 		return nil
@@ -148,7 +148,7 @@ func (a *application) Validate(s reckon.Setting) error {
 	if _, err := a.changeCommand(); err != nil {
 		return err
 	}
-	longest := maxPendingProbes * cmp.Or(a.interval, app.NetworkInterval)
+	longest := maxPendingProbes * cmp.Or(a.interval, NetworkInterval)
 	if a.compose.isSet() && a.probe+a.leader == "" { // health checks do not overlap
 		longest = maxAppReady
 	}
@@ -167,7 +167,7 @@ func (a *application) Validate(s reckon.Setting) error {
 }
 
 // services returns the services of a run without a Compose file: that of --app, and then that of --app-setup.
-func (a *application) services(s reckon.Setting) ([]app.Service, error) {
+func (a *workload) services(s reckon.Setting) ([]Service, error) {
 	s, _ = a.splitClients(s)
 	service, err := a.appService(s.Clients)
 	if err != nil {
@@ -180,32 +180,32 @@ func (a *application) services(s reckon.Setting) ([]app.Service, error) {
 		return nil, errors.New("--app-probe-interval only applies with --app-probe or --app-leader")
 	}
 	if a.setup == "" {
-		return []app.Service{service}, nil
+		return []Service{service}, nil
 	}
 	setup, err := a.setupService(s.Clients)
 	service.DependsOn = []string{setup.Name}
-	return []app.Service{service, setup}, err
+	return []Service{service, setup}, err
 }
 
 // appService returns the service of --app, without probes.
-func (a *application) appService(hosts []string) (s app.Service, err error) {
-	s = app.Service{Name: "app", Hosts: hosts}
+func (a *workload) appService(hosts []string) (s Service, err error) {
+	s = Service{Name: "app", Hosts: hosts}
 	if a.restart {
-		s.Restart = app.Always
+		s.Restart = Always
 	}
 	s.Command, err = parseCommand("--app", a.command, a.locate)
 	return s, err
 }
 
 // setupService returns the job of --app-setup, which runs on the first of the hosts.
-func (a *application) setupService(hosts []string) (s app.Service, err error) {
-	s = app.Service{Name: "app-setup", Hosts: hosts[:min(1, len(hosts))], Job: true}
+func (a *workload) setupService(hosts []string) (s Service, err error) {
+	s = Service{Name: "app-setup", Hosts: hosts[:min(1, len(hosts))], Job: true}
 	s.Command, err = parseCommand("--app-setup", a.setup, a.locate)
 	return s, err
 }
 
 func parseCommand(flag, line string, locate func(*reckon.Command) error) (reckon.Command, error) {
-	c, err := app.ParseCommand(line)
+	c, err := ParseCommand(line)
 	if err == nil {
 		err = locate(&c)
 	}
@@ -217,7 +217,7 @@ func parseCommand(flag, line string, locate func(*reckon.Command) error) (reckon
 
 // addProbes applies --app-probe, --app-leader and --app-view to the service. --app-probe replaces its health check.
 // locate finds the program of a command.
-func (a *application) addProbes(s *app.Service, locate func(*reckon.Command) error) error {
+func (a *workload) addProbes(s *Service, locate func(*reckon.Command) error) error {
 	serving, err := a.parseProbe(a.probe, locate)
 	if err != nil {
 		return fmt.Errorf("--app-probe: %w", err)
@@ -230,11 +230,11 @@ func (a *application) addProbes(s *app.Service, locate func(*reckon.Command) err
 }
 
 // parseProbe parses a probe and sets its interval and timeout from the flags. It returns nil if text is empty.
-func (a *application) parseProbe(text string, locate func(*reckon.Command) error) (*app.Probe, error) {
+func (a *workload) parseProbe(text string, locate func(*reckon.Command) error) (*Probe, error) {
 	if text == "" {
 		return nil, nil
 	}
-	p, err := app.ParseProbe(text)
+	p, err := ParseProbe(text)
 	if err != nil {
 		return nil, err
 	}
@@ -249,14 +249,14 @@ func (a *application) parseProbe(text string, locate func(*reckon.Command) error
 }
 
 // Checks returns the check of the application, and the checks of the store under the light load.
-func (a *application) Checks(s reckon.Setting) []reckon.Check {
-	recovers := sharedCheck(apprecord.CheckName, apprecord.Check)
+func (a *workload) Checks(s reckon.Setting) []reckon.Check {
+	recovers := workloads.SharedCheck(apprecord.CheckName, apprecord.Check)
 	recovers.Unobserved, recovers.Packed = true, true
-	return slices.Concat([]reckon.Check{recovers}, a.rules.checks(s), a.uniform.Checks(s))
+	return slices.Concat([]reckon.Check{recovers}, a.rules.checks(s), a.Uniform.Checks(s))
 }
 
 // Launch starts the instances.
-func (a *application) Launch(ctx context.Context, env reckon.Env) (reckon.Workers, error) {
+func (a *workload) Launch(ctx context.Context, env reckon.Env) (reckon.Workers, error) {
 	if _, err := a.changeCommand(); err != nil {
 		return nil, err
 	}
@@ -278,10 +278,10 @@ func (a *application) Launch(ctx context.Context, env reckon.Env) (reckon.Worker
 }
 
 // launch starts the services, whose containers must exist.
-func (a *application) launch(ctx context.Context, env reckon.Env, services []app.Service) (*app.Application, error) {
-	c := app.Config{
+func (a *workload) launch(ctx context.Context, env reckon.Env, services []Service) (*Application, error) {
+	c := Config{
 		Services: services, Ready: a.readyTime(), Recovery: a.recovery, Rules: a.rules.config(), Localhost: a.localhost,
 	}
 	c.Change, _ = a.changeCommand() // Launch has reported the error
-	return app.Launch(ctx, c, env)
+	return Launch(ctx, c, env)
 }

@@ -1,15 +1,15 @@
-package workloads
+package app
 
 import (
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/apprecord"
 )
 
-var _ reckon.ServicePlacer = (*application)(nil)
+var _ reckon.ServicePlacer = (*workload)(nil)
 
 // ServiceHosts returns the hosts of each Compose service, and of "app" for --app. Until the run, the
 // instance that holds the lock is taken to be on the first host.
-func (a *application) ServiceHosts(s reckon.Setting) map[string][]string {
+func (a *workload) ServiceHosts(s reckon.Setting) map[string][]string {
 	if !a.compose.isSet() {
 		instances, _ := a.splitClients(s)
 		return map[string][]string{"app": instances.Clients, apprecord.LockHolder: s.Clients[:min(1, len(s.Clients))]}

@@ -1,4 +1,4 @@
-package workloads
+package app
 
 import (
 	"context"
@@ -12,7 +12,6 @@ import (
 	"github.com/reckon-bench/reckon/reckon/lib/certificate"
 	"github.com/reckon-bench/reckon/reckon/machine/host"
 	"github.com/reckon-bench/reckon/reckon/machine/rootfs"
-	"github.com/reckon-bench/reckon/workloads/app"
 	"github.com/reckon-bench/reckon/workloads/app/compose"
 )
 
@@ -21,7 +20,7 @@ import (
 type containerPlan struct {
 	*compose.Project
 	placement *compose.Placement
-	services  []app.Service // one for each of Project.Services, and then those that only flags describe
+	services  []Service // one for each of Project.Services, and then those that only flags describe
 }
 
 // onlyRootHint explains the most common reason why a container of an ordinary user does not start.
@@ -29,13 +28,13 @@ const onlyRootHint = "Containers cannot change their user here, as that needs ne
 	"and /etc/subgid. If this one tries to, run reckon with sudo, or set user: for the service."
 
 // launchInContainers makes the containers, and starts the services in them.
-func (a *application) launchInContainers(ctx context.Context, env reckon.Env, c containerPlan) (reckon.Workers, error) {
+func (a *workload) launchInContainers(ctx context.Context, env reckon.Env, c containerPlan) (reckon.Workers, error) {
 	if len(c.Etcd) == 1 {
 		c.placement.Leader = env.Leader()
 	}
 	for _, client := range env.Setting.Clients {
 		if err := env.Redirect(client, c.placement.Redirects(client, env.Addrs)); err != nil {
-			return nil, app.InputError(err)
+			return nil, InputError(err)
 		}
 	}
 	dir, err := env.Scratch("containers")
@@ -44,20 +43,20 @@ func (a *application) launchInContainers(ctx context.Context, env reckon.Env, c 
 	}
 	containers, err := compose.NewContainers(c.placement, env.Addrs, dir)
 	if err != nil {
-		return nil, app.InputError(err)
+		return nil, InputError(err)
 	}
 	if err := a.createContainers(containers, c, env.Certificates); err != nil {
-		return nil, app.InputError(errors.Join(err, containers.Close()))
+		return nil, InputError(errors.Join(err, containers.Close()))
 	}
 	running, err := a.launch(ctx, env, c.services)
-	if app.IsInputError(err) && len(c.Services) > 0 && !host.HasOtherUsers() {
-		err = app.InputError(fmt.Errorf("%w\n%s", err, onlyRootHint))
+	if IsInputError(err) && len(c.Services) > 0 && !host.HasOtherUsers() {
+		err = InputError(fmt.Errorf("%w\n%s", err, onlyRootHint))
 	}
 	return containedApp{running, containers}, err
 }
 
 // createContainers sets the Containers of the plan's services.
-func (a *application) createContainers(containers *compose.Containers, c containerPlan, tls certificate.Store) error {
+func (a *workload) createContainers(containers *compose.Containers, c containerPlan, tls certificate.Store) error {
 	for i, s := range c.Services {
 		for replica, client := range c.services[i].Hosts {
 			command, err := containers.Create(s, replica, a.filesOf(s))
@@ -89,7 +88,7 @@ func shareCertificates(c reckon.Command, tls certificate.Store, client string) e
 }
 
 // filesOf returns the root file system of the service.
-func (a *application) filesOf(s compose.Service) rootfs.FS {
+func (a *workload) filesOf(s compose.Service) rootfs.FS {
 	if a.hasOwnRoot() {
 		return a.files
 	}
@@ -98,7 +97,7 @@ func (a *application) filesOf(s compose.Service) rootfs.FS {
 
 // containedApp discards the containers when the application stops.
 type containedApp struct {
-	*app.Application
+	*Application
 	containers io.Closer
 }
 
