@@ -12,7 +12,7 @@ import (
 
 // Allowed returns two anomalies that etcd permits: writes that took effect after their clients had timed out, and stale
 // serializable reads. Each is nil if there were none, or if the store's history cannot show them.
-func (r *Reading) Allowed() (*results.LateWrites, *results.StaleReads) {
+func (r *record) Allowed() (*results.LateWrites, *results.StaleReads) {
 	var unknown, serializable []int
 	for i, o := range r.H.Rows() {
 		isSerializable := o.Serializable() || (r.Info.Raft && r.isLocalRead(o)) // only Raft orders all revisions
@@ -24,16 +24,16 @@ func (r *Reading) Allowed() (*results.LateWrites, *results.StaleReads) {
 			serializable = append(serializable, i)
 		}
 	}
-	if len(unknown)+len(serializable) == 0 || len(r.H.Changes) == 0 || r.wasRebuilt() {
+	if len(unknown)+len(serializable) == 0 || len(r.H.Changes) == 0 || wasRebuilt(r.H) {
 		return nil, nil
 	}
-	byKey := r.indexChanges()
-	return r.lateWrites(byKey, unknown), r.staleReads(byKey, serializable)
+	byKey := indexChanges(r.H)
+	return lateWrites(r.H, byKey, unknown), staleReads(r.H, byKey, serializable)
 }
 
 // wasRebuilt reports whether the cluster was rebuilt during the run, and so reused revisions.
-func (r *Reading) wasRebuilt() bool {
-	return slices.ContainsFunc(r.H.Events, func(e history.Event) bool { return e.Kind == history.Salvaged })
+func wasRebuilt(h *history.History) bool {
+	return slices.ContainsFunc(h.Events, func(e history.Event) bool { return e.Kind == history.Salvaged })
 }
 
 // changesByKey holds the changes of each key, in revision order.
@@ -44,17 +44,17 @@ type change struct {
 	by *history.Row // the operation that made the change; nil unless it was acknowledged
 }
 
-func (r *Reading) indexChanges() changesByKey {
+func indexChanges(h *history.History) changesByKey {
 	acknowledged := map[int64]*history.Row{}
-	for i, o := range r.H.Rows() {
+	for i, o := range h.Rows() {
 		if o.Outcome == history.OK && o.Wrote() {
-			revision, _, _ := r.H.Revisions(i)
+			revision, _, _ := h.Revisions(i)
 			acknowledged[revision] = o
 		}
 	}
 	byKey := changesByKey{}
-	for i := range r.H.Changes {
-		c := &r.H.Changes[i]
+	for i := range h.Changes {
+		c := &h.Changes[i]
 		byKey[c.Key] = append(byKey[c.Key], change{c, acknowledged[c.Revision]})
 	}
 	return byKey
@@ -63,10 +63,10 @@ func (r *Reading) indexChanges() changesByKey {
 // lateWrites counts the writes with an unknown outcome that took effect late: after an acknowledged write that was
 // called when their client had already given up. Only a value identifies the writer, so deletions are not counted.
 // Conditional writes, such as fenced ones, are not blind and are not counted either.
-func (r *Reading) lateWrites(byKey changesByKey, unknown []int) *results.LateWrites {
+func lateWrites(h *history.History, byKey changesByKey, unknown []int) *results.LateWrites {
 	puts := map[[2]string]time.Duration{} // by key and value: when the client gave up
 	for _, i := range unknown {
-		switch o := r.H.At(i); {
+		switch o := h.At(i); {
 		case o.Verb != history.Data:
 		case o.Txn == nil:
 			puts[[2]string{o.Key, o.Value}] = o.Return
@@ -77,7 +77,7 @@ func (r *Reading) lateWrites(byKey changesByKey, unknown []int) *results.LateWri
 		}
 	}
 	gaveUp := map[int64]time.Duration{} // by revision: when the client gave up
-	for _, c := range r.H.Changes {
+	for _, c := range h.Changes {
 		if at, ok := puts[[2]string{c.Key, c.Value}]; ok && c.Value != "" {
 			gaveUp[c.Revision] = at
 		}
@@ -103,10 +103,10 @@ func (r *Reading) lateWrites(byKey changesByKey, unknown []int) *results.LateWri
 }
 
 // staleReads counts the reads whose member lacked a change to the key that was acknowledged before the call.
-func (r *Reading) staleReads(byKey changesByKey, reads []int) *results.StaleReads {
+func staleReads(h *history.History, byKey changesByKey, reads []int) *results.StaleReads {
 	stale := results.StaleReads{Of: len(reads)}
 	for _, i := range reads {
-		o, oldest := r.H.At(i), time.Duration(0)
+		o, oldest := h.At(i), time.Duration(0)
 		changes := byKey[o.Key]
 		firstMissed := sort.Search(len(changes), func(i int) bool { return changes[i].Revision > o.Store })
 		for _, c := range changes[firstMissed:] {

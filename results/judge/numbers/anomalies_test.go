@@ -161,7 +161,7 @@ func TestRevocationIsTheWriteOfItsDeletions(t *testing.T) {
 		opsOf(5, 6, history.Op{Kind: history.Write, Verb: history.Revoke, Outcome: history.OK, Lease: 8, Store: 4}),
 	))
 	r.H.Changes = []history.Change{{Key: "k", Revision: 3, Deleted: true}, {Key: "j", Revision: 4, Deleted: true}}
-	expect(t, "acknowledgements", r.ackTimes(), map[int64]time.Duration{2: instant(2), 3: instant(4)})
+	expect(t, "acknowledgements", ackTimes(r.H), map[int64]time.Duration{2: instant(2), 3: instant(4)})
 }
 
 // The write is acknowledged at 4 s, just as the stream is opened. The fault lasts from 5 to 10 s.
@@ -171,7 +171,7 @@ func TestDelayBelongsToTheFaultThatItOverlaps(t *testing.T) {
 		{Kind: history.WatchOpened, Member: "n1", At: instant(4)},
 		{Kind: history.WatchEvents, Member: "n1", At: instant(6), Changes: r.H.Changes},
 	}
-	expect(t, "delays during the fault", r.watchDelays().Late.During.Max, 2000)
+	expect(t, "delays during the fault", watchDelays(r.record, r.faultWindow).Late.During.Max, 2000)
 	r.H.Events = append(r.H.Events, history.NewSalvaged("n1", 2))
 	expect(t, "after a rebuild", r.Delays(), nil)
 }

@@ -64,7 +64,8 @@ func TestWorstNodeHasMostUnansweredOperations(t *testing.T) {
 		{slices.Concat(lost("n2"), lost("n3")), nil},
 		{lost(""), nil},
 	} {
-		expect(t, "worst node", readingOf(Info{}, tc.ops).worstNode(time.Second), tc.want)
+		r := readingOf(Info{}, tc.ops)
+		expect(t, "worst node", worstNode(r.record, r.opOutcomes, time.Second), tc.want)
 	}
 }
 
@@ -164,9 +165,9 @@ func TestStagesAndErrors(t *testing.T) {
 	var want results.Stages
 	want.Load.Offered, want.Load.OK, want.Load.Failed, want.Load.Unknown = 6, 3, 2, 1
 	want.Load.Writes, want.Load.Idle, want.Preload.Offered, want.Preload.Unknown = 2, 1, 1, 1
-	expect(t, "stages", r.stages(), want)
+	expect(t, "stages", countStages(r.H), want)
 	took := func(least, most float64) *results.TimeRange { return &results.TimeRange{Min: least, Max: most} }
-	expect(t, "errors", r.errorCounts(), []results.ErrorCount{
+	expect(t, "errors", errorCounts(r.H), []results.ErrorCount{
 		{Text: "busy", Outcome: "failed", N: 2, Via: map[string]int{"n1": 1, "n2": 1}, Took: took(1000, 7000)},
 		{Text: "no reason given", Outcome: "unknown", N: 1, Via: map[string]int{"n1": 1}, Took: took(1000, 1000)},
 	})
@@ -175,7 +176,7 @@ func TestStagesAndErrors(t *testing.T) {
 		for i := range kinds {
 			ops = append(ops, failure("n1", fmt.Sprint(i))...)
 		}
-		expect(t, "listed errors", len(readingOf(Info{}, ops).errorCounts()), listed)
+		expect(t, "listed errors", len(errorCounts(readingOf(Info{}, ops).H)), listed)
 	}
 }
 

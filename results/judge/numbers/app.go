@@ -34,8 +34,8 @@ func (in *appProbes) addAnswer(text string, at float64) {
 	}
 }
 
-// app returns what the probes of an application showed, or nil if the run had no application or no load.
-func (r *Reading) app() *results.App {
+// appNumbers returns what the probes of an application showed, or nil if the run had no application or no load.
+func appNumbers(r *record, window faultWindow) *results.App {
 	a := &results.App{Exits: []results.AppExit{}}
 	var services []string
 	instances := map[string][]*appProbes{} // by service
@@ -76,47 +76,47 @@ func (r *Reading) app() *results.App {
 		return nil
 	}
 	for _, name := range services {
-		a.Services = append(a.Services, r.appService(name, instances[name]))
+		a.Services = append(a.Services, appService(r, window, name, instances[name]))
 	}
-	a.Observed = r.appObserved()
+	a.Observed = appObserved(r)
 	return a
 }
 
-func (r *Reading) appService(name string, instances []*appProbes) results.AppService {
+func appService(r *record, window faultWindow, name string, instances []*appProbes) results.AppService {
 	s := results.AppService{Name: name, Unprobed: true}
-	window := outage.Window{Begin: r.measuredFrom(), End: r.measuredFrom()} // it lasts until the last probe has returned
+	probed := outage.Window{Begin: r.measuredFrom(), End: r.measuredFrom()} // until the last probe has returned
 	byCall := func(a, b apprecord.Probe) int { return cmp.Compare(a.Call, b.Call) }
 	for _, in := range instances {
 		s.Unprobed = s.Unprobed && in.unprobed
 		slices.SortFunc(in.serving, byCall)
 		slices.SortFunc(in.leader, byCall)
 		for _, p := range in.serving {
-			window.End = max(window.End, p.Return+1)
+			probed.End = max(probed.End, p.Return+1)
 		}
 	}
-	window.Fault = window.End
-	if r.FaultFrom >= 0 {
-		window.Fault = r.FaultFrom
+	probed.Fault = probed.End
+	if window.FaultFrom >= 0 {
+		probed.Fault = window.FaultFrom
 	}
-	s.Longest = r.appGap(window, instances...)
+	s.Longest = appGap(r, probed, instances...)
 	var claimed, proven []Span
 	for _, in := range instances {
-		claims, proofs := leaderTerms(in.leader, window.End)
+		claims, proofs := leaderTerms(in.leader, probed.End)
 		claimed, proven = append(claimed, claims...), append(proven, proofs...)
 		s.Instances = append(s.Instances, results.AppInstance{
-			Name: in.instance, Longest: r.appGap(window, in), Answers: in.answers,
-			Failing: r.periodSeconds(failingPeriods(in.serving, window.End)), Leading: r.periodSeconds(claims),
+			Name: in.instance, Longest: appGap(r, probed, in), Answers: in.answers,
+			Failing: periodSeconds(r, failingPeriods(in.serving, probed.End)), Leading: periodSeconds(r, claims),
 		})
 	}
 	if slices.ContainsFunc(instances, func(in *appProbes) bool { return len(in.leader) > 0 }) {
-		s.Leadership = r.appLeadership(instances, claimed, proven)
+		s.Leadership = appLeadership(r, instances, claimed, proven)
 	}
 	return s
 }
 
 // appGap returns the longest gap in the instances' service. It treats their probes as the operations of a load. So a
 // gap is an outage only if it lasts for ten probes.
-func (r *Reading) appGap(w outage.Window, instances ...*appProbes) results.AppGap {
+func appGap(r *record, w outage.Window, instances ...*appProbes) results.AppGap {
 	load := outage.NewLoad(outage.Config{})
 	for _, in := range instances {
 		for _, p := range in.serving {
@@ -139,7 +139,7 @@ func (r *Reading) appGap(w outage.Window, instances ...*appProbes) results.AppGa
 }
 
 // appLeadership returns how long no instance claimed to lead, and when several provably did. See leaderTerms.
-func (r *Reading) appLeadership(instances []*appProbes, claimed, proven []Span) *results.AppLeadership {
+func appLeadership(r *record, instances []*appProbes, claimed, proven []Span) *results.AppLeadership {
 	// Leadership is known from when every instance has answered a probe, until the last call.
 	known := Span{From: r.loadStart, To: r.loadStart}
 	for _, in := range instances {
@@ -152,7 +152,7 @@ func (r *Reading) appLeadership(instances []*appProbes, claimed, proven []Span) 
 	return &results.AppLeadership{
 		None:     human.Millis(max(0, known.To-known.From) - totalLength(coveredBy(1, claimed, known))),
 		Several:  human.Millis(totalLength(overlaps)),
-		Overlaps: r.periodSeconds(overlaps),
+		Overlaps: periodSeconds(r, overlaps),
 	}
 }
 
@@ -226,7 +226,7 @@ func totalLength(periods []Span) (total time.Duration) {
 }
 
 // periodSeconds returns the periods in seconds since the start of the load, without what lies before it.
-func (r *Reading) periodSeconds(periods []Span) [][2]float64 {
+func periodSeconds(r *record, periods []Span) [][2]float64 {
 	all := [][2]float64{}
 	for _, p := range periods {
 		if from := max(p.From, r.loadStart); from < p.To {

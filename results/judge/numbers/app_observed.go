@@ -23,7 +23,7 @@ type usageSample struct {
 }
 
 // appObserved returns what etcd showed of the application, or nil if its rules were not judged.
-func (r *Reading) appObserved() *results.AppObserved {
+func appObserved(r *record) *results.AppObserved {
 	o := &results.AppObserved{
 		Connected: []string{}, Registrations: []results.AppHolding{}, Watches: []results.AppHolding{},
 	}
@@ -37,9 +37,9 @@ func (r *Reading) appObserved() *results.AppObserved {
 		case apprecord.Connected:
 			o.Connected = append(o.Connected, e.Subject)
 		case apprecord.Registered:
-			o.Registrations = append(o.Registrations, r.appHolding(e))
+			o.Registrations = append(o.Registrations, appHolding(r, e))
 		case apprecord.Watching:
-			o.Watches = append(o.Watches, r.appHolding(e))
+			o.Watches = append(o.Watches, appHolding(r, e))
 		case apprecord.Baseline:
 			o.Traced, baseline = apprecord.IsTraced(e), max(0, len(samples)-1)
 		case apprecord.Used:
@@ -68,7 +68,7 @@ func (r *Reading) appObserved() *results.AppObserved {
 	return o
 }
 
-func (r *Reading) appHolding(e history.Event) results.AppHolding {
+func appHolding(r *record, e history.Event) results.AppHolding {
 	h := apprecord.HoldingOf(e)
 	return results.AppHolding{Instance: h.Instance, Keys: h.Keys, TTL: h.TTL.Seconds(), Since: r.Since(h.Since)}
 }

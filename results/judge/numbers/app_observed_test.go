@@ -19,7 +19,7 @@ func observedFor40s(usageAt func(second int) apprecord.Usage, more ...history.Ev
 		}
 	}
 	h.Events = append(h.Events, apprecord.NewFinding(apprecord.Watches.Kept()))
-	return (&Reading{H: h}).appObserved()
+	return appObserved(&record{H: h})
 }
 
 func TestOnlyWhatTheRuleFoundIsALeak(t *testing.T) {

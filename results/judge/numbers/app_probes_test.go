@@ -30,11 +30,12 @@ func TestPeriodsOfProbes(t *testing.T) {
 	} {
 		probes := probesOf(tc.answers)
 		claimed, proven := leaderTerms(probes, instant(9))
-		got := []spanList{r.periodSeconds(failingPeriods(probes, instant(9))), r.periodSeconds(claimed),
-			r.periodSeconds(proven)}
+		got := []spanList{periodSeconds(r.record, failingPeriods(probes, instant(9))), periodSeconds(r.record, claimed),
+			periodSeconds(r.record, proven)}
 		expect(t, tc.answers, got, []spanList{tc.failing, tc.claimed, tc.proven})
 	}
-	expect(t, "before the load", r.periodSeconds([]Span{{From: 0, To: instant(0)}, {From: 0, To: instant(1)}}), spanList{{0, 1}})
+	expect(t, "before the load", periodSeconds(r.record, []Span{{From: 0, To: instant(0)}, {From: 0, To: instant(1)}}),
+		spanList{{0, 1}})
 }
 
 func TestPeriodsCoveredSeveralTimes(t *testing.T) {
@@ -47,13 +48,15 @@ func TestPeriodsCoveredSeveralTimes(t *testing.T) {
 }
 
 func TestLeadershipOfInstances(t *testing.T) {
-	s := readingOf(Info{}, nil).appService("web", []*appProbes{
+	r := readingOf(Info{}, nil)
+	s := appService(r.record, r.faultWindow, "web", []*appProbes{
 		{leader: probesOf("yyynnnn"), unprobed: true}, {leader: probesOf("nyynnyy")}, {unprobed: true},
 	})
 	expect(t, "leadership", s.Leadership,
 		&results.AppLeadership{None: 2250, Several: 750, Overlaps: spanList{{1.25, 2}}})
 	expect(t, "unprobed", s.Unprobed, false)
-	s = readingOf(Info{}, nil).appService("web", []*appProbes{{serving: probesOf("yyn"), unprobed: true}})
+	r = readingOf(Info{}, nil)
+	s = appService(r.record, r.faultWindow, "web", []*appProbes{{serving: probesOf("yyn"), unprobed: true}})
 	expect(t, "without leaders", []any{s.Leadership, s.Unprobed, s.Instances[0].Failing},
 		[]any{nil, true, spanList{{2, 2.25}}})
 }
@@ -87,7 +90,7 @@ func TestEventsOfAnApplication(t *testing.T) {
 		return apprecord.NewProbe(s, web1, apprecord.Probe{Call: instant(at), Return: instant(at), OK: answer == ""},
 			answer)
 	}
-	a := readingOf(Info{}, nil,
+	r := readingOf(Info{}, nil,
 		eventAt(-3, apprecord.NewExit(web1, "early", "")), step(-2, apprecord.Ready, web1),
 		step(-2, apprecord.Ready, web2),
 		eventAt(-1, apprecord.New(apprecord.Ready, "db on c1", "db")),
@@ -95,13 +98,15 @@ func TestEventsOfAnApplication(t *testing.T) {
 		probe(apprecord.Probed, 1, ""), probe(apprecord.LeaderProbe, 2, ""), probe(apprecord.LeaderProbe, 3, "no"),
 		eventAt(4, apprecord.NewExit(web2, "1", "bye")), step(21, apprecord.Measured, web1),
 		eventAt(22, apprecord.NewExit(web1, "late", "")),
-	).app()
+	)
+	a := appNumbers(r.record, r.faultWindow)
 	expect(t, "exits", a.Exits, []results.AppExit{{Instance: web2, At: 4, Status: "1", LastLine: "bye"}})
 	expect(t, "services", []any{len(a.Services), a.Services[0].Unprobed}, []any{2, false})
 	in := a.Services[0].Instances[0]
 	expect(t, "answers", in.Answers, []results.AppAnswer{{Text: "busy", Count: 1}})
 	expect(t, "failing and leading", []spanList{in.Failing, in.Leading}, []spanList{{{0, 1}}, {{2, 3}}})
-	expect(t, "no application", readingOf(Info{}, nil).app(), nil)
+	r = readingOf(Info{}, nil)
+	expect(t, "no application", appNumbers(r.record, r.faultWindow), nil)
 }
 
 func TestOnlyABrokenRuleOrAWarningHasARemedy(t *testing.T) {
@@ -119,5 +124,6 @@ func TestUsageOfAnApplicationAtItsLimits(t *testing.T) {
 	}, apprecord.NewProblem(apprecord.Problem{What: apprecord.LeakedLeases}))
 	expect(t, "storm, unregistered and leaks", []bool{o.Storm, o.StillUnregistered, o.Leases.Leaks},
 		[]bool{false, false, true})
-	expect(t, "no samples", readingOf(Info{}, nil, apprecord.NewFinding(apprecord.Watches.Kept())).appObserved(), nil)
+	expect(t, "no samples",
+		appObserved(readingOf(Info{}, nil, apprecord.NewFinding(apprecord.Watches.Kept())).record), nil)
 }

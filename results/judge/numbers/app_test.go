@@ -27,7 +27,7 @@ func handOver(seed uint64, maxTook time.Duration, until, from float64) results.A
 		serving := probedEvery100ms(rng, maxTook, func(float64) bool { return true })
 		return &appProbes{instance: name, serving: serving, leader: probedEvery100ms(rng, maxTook, leads)}
 	}
-	return (&Reading{FaultFrom: -1}).appService("app", []*appProbes{
+	return appService(&record{}, faultWindow{FaultFrom: -1}, "app", []*appProbes{
 		instance("c1", func(at float64) bool { return at < until }), instance("c2", func(at float64) bool { return at >= from }),
 	})
 }
@@ -54,7 +54,8 @@ func TestAppOutageNeedsMostInstances(t *testing.T) {
 	down := func(from, to float64) *appProbes {
 		return &appProbes{serving: probedEvery100ms(rng, time.Millisecond, func(at float64) bool { return at < from || at >= to })}
 	}
-	s := (&Reading{FaultFrom: time.Second}).appService("app", []*appProbes{down(2, 5), down(3, 11)})
+	s := appService(&record{}, faultWindow{FaultFrom: time.Second}, "app",
+		[]*appProbes{down(2, 5), down(3, 11)})
 	if g := s.Longest; !g.Outage || g.Unfinished || math.Abs(g.Length-2000) > 110 {
 		t.Errorf("both are down for 2 s: %+v", g)
 	}

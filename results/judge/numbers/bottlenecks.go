@@ -14,13 +14,15 @@ import (
 	"github.com/reckon-bench/reckon/results/judge/replay"
 )
 
-// bottlenecks returns what was closest to its limit. s must have the times of its faults.
-func (r *Reading) bottlenecks(s *results.Summary) results.Bottlenecks {
+// findBottlenecks returns what was closest to its limit. s must have the times of its faults.
+func findBottlenecks(
+	r *record, injected *injections, timeline *replay.Timeline, load *slicedLoad, s *results.Summary,
+) results.Bottlenecks {
 	if !r.Loaded {
 		return results.Bottlenecks{}
 	}
 	var phases []replay.Phase
-	writeLatency := r.writeLatencyFunc()
+	writeLatency := load.writeLatencyFunc()
 	add := func(name string, spans ...[2]float64) {
 		p := replay.Phase{Name: name}
 		length := 0.0
@@ -38,31 +40,31 @@ func (r *Reading) bottlenecks(s *results.Summary) results.Bottlenecks {
 		add("", [2]float64{0, s.LoadEnd})
 	} else {
 		add(PhaseNames[Before], [2]float64{0, *s.FaultFrom})
-		for _, spans := range r.spansByFault() {
+		for _, spans := range spansByFault(r, injected.strikes) {
 			// Later injections may be milder, for example once TCP's window has grown. They must not hide the first.
 			add(PhaseNames[During], spans[0])
 			add(PhaseNames[During], spans...)
 		}
 		var between [][2]float64
 		healed := *s.FaultFrom
-		for _, at := range unionSpans(s.LoadEnd, r.FaultSpans()) {
+		for _, at := range unionSpans(s.LoadEnd, injected.FaultSpans()) {
 			between, healed = append(between, [2]float64{healed, at[0]}), at[1]
 		}
 		add("between", append(between, [2]float64{healed, *s.FaultTo})...)
 		add(PhaseNames[After], [2]float64{*s.FaultTo, s.LoadEnd})
 	}
-	return replay.ReadBottlenecks(r.H, r.timeline, r.Info.HostRate).Find(phases)
+	return replay.ReadBottlenecks(r.H, timeline, r.Info.HostRate).Find(phases)
 }
 
 // spansByFault groups the FaultSpans by fault and target. A fault that moves from one node to the next would otherwise
 // leave each of them healthy for most of its time.
-func (r *Reading) spansByFault() (all [][][2]float64) {
+func spansByFault(r *record, strikes []results.Strike) (all [][][2]float64) {
 	type source struct {
 		fault, target string
 		entry         int
 	}
 	places := map[source]int{}
-	for _, k := range r.strikes {
+	for _, k := range strikes {
 		if !k.TookEffect() {
 			continue
 		}
@@ -78,14 +80,14 @@ func (r *Reading) spansByFault() (all [][][2]float64) {
 
 // writeLatencyFunc returns a function that gives the median latency of the writes that were due in the spans. Without
 // writes it gives the election timeout, because a disk then delays only elections.
-func (r *Reading) writeLatencyFunc() func([]history.SpanSeconds) time.Duration {
+func (l *slicedLoad) writeLatencyFunc() func([]history.SpanSeconds) time.Duration {
 	const maxWindows = 10_000
-	width := max(time.Millisecond, (r.LoadEnd-r.loadStart)/maxWindows)
+	width := max(time.Millisecond, (l.rec.LoadEnd-l.rec.loadStart)/maxWindows)
 	windows := sync.OnceValue(func() []Window {
-		return r.WindowsOf(results.Slice{Kind: kindNames[history.Write]}, width, 0)
+		return l.WindowsOf(results.Slice{Kind: kindNames[history.Write]}, width, 0)
 	})
 	index := func(second float64) int {
-		return min(len(windows()), int((r.instantAt(second)-r.measuredFrom())/width))
+		return min(len(windows()), int((l.rec.instantAt(second)-l.rec.measuredFrom())/width))
 	}
 	return func(spans []history.SpanSeconds) time.Duration {
 		var latencies []time.Duration
@@ -95,7 +97,7 @@ func (r *Reading) writeLatencyFunc() func([]history.SpanSeconds) time.Duration {
 			}
 		}
 		if latencies == nil {
-			return r.Info.ElectionTimeout
+			return l.rec.Info.ElectionTimeout
 		}
 		return stats.Quantile(stats.Ordered(latencies), 0.5)
 	}

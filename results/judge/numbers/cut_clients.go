@@ -24,29 +24,29 @@ func (f *faultState) recordCutClients(at time.Duration) {
 
 // metClientCut reports whether a fault cut the client off before the node could answer its request. A request that was
 // overdue by then still counts against the node.
-func (r *Reading) metClientCut(client string, due, ended time.Duration) bool {
-	cuts := r.state.cutClients.overlapping(client, due, ended)
-	patience := max(history.MinOutageMillis*time.Millisecond, roundTripsPerAnswer*r.trips[0].length)
+func (q *requestIndex) metClientCut(client string, due, ended time.Duration) bool {
+	cuts := q.cutClients.overlapping(client, due, ended)
+	patience := max(history.MinOutageMillis*time.Millisecond, roundTripsPerAnswer*q.roundTrip)
 	return len(cuts) > 0 && cuts[0].From-due < patience
 }
 
 // hadClientCut reports whether a fault cut off some of the clients.
-func (r *Reading) hadClientCut() bool { return len(r.state.cutClients) > 0 }
+func (c *clusterState) hadClientCut() bool { return len(c.state.cutClients) > 0 }
 
 // askersAreCutOff returns a function that reports whether, at an instant, faults cut off every client that ever asks
 // the node. The record cannot show the node's return in that time.
-func (r *Reading) askersAreCutOff() func(node string, at time.Duration) bool {
+func (c *clusterState) askersAreCutOff() func(node string, at time.Duration) bool {
 	askers := map[string][]string{}
-	if r.hadClientCut() {
-		for i, o := range r.H.Rows() {
-			client, via := r.H.Hosts(i)
+	if c.hadClientCut() {
+		for i, o := range c.rec.H.Rows() {
+			client, via := c.rec.H.Hosts(i)
 			if (o.Stage == history.Load || o.Stage == history.Probing) && !slices.Contains(askers[via], client) {
 				askers[via] = append(askers[via], client)
 			}
 		}
 	}
 	return func(node string, at time.Duration) bool {
-		isLinked := func(client string) bool { return r.state.cutClients.totalWithin(client, at, at+1) == 0 }
+		isLinked := func(client string) bool { return c.state.cutClients.totalWithin(client, at, at+1) == 0 }
 		return askers[node] != nil && !slices.ContainsFunc(askers[node], isLinked)
 	}
 }

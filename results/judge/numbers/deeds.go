@@ -11,7 +11,7 @@ import (
 
 // faultActions returns what each fault did to hosts, by fault number. It has only faults that the record shows as one
 // kind of action: killing or pausing members, or a partition.
-func (r *Reading) faultActions() map[int]*results.Deed {
+func faultActions(r *record) map[int]*results.Deed {
 	records := map[int]*actionRecord{}
 	for _, e := range r.H.Events {
 		if i, ok := e.Strike(); ok {
@@ -23,7 +23,7 @@ func (r *Reading) faultActions() map[int]*results.Deed {
 	}
 	actions := map[int]*results.Deed{}
 	for i, record := range records {
-		if d := r.singleAction(record); d != nil {
+		if d := singleAction(r, record); d != nil {
 			actions[i] = d
 		}
 	}
@@ -63,20 +63,20 @@ func (a *actionRecord) add(e history.Event) {
 }
 
 // singleAction returns what the fault did, or nil unless that is exactly one kind of action.
-func (r *Reading) singleAction(a *actionRecord) *results.Deed {
+func singleAction(r *record, a *actionRecord) *results.Deed {
 	if a.mixed || (a.stop != nil && len(a.cut) > 0) {
 		return nil
 	}
 	d := a.stop
 	if len(a.cut) > 0 {
-		d = r.partition(a.cut)
+		d = partitionOf(r, a.cut)
 	}
 	if d == nil || (a.diskFault && d.Did != results.PoweredOff) { // a power cut may include torn writes
 		return nil
 	}
 	d.More = (d.Did == results.Killed || d.Did == results.Terminated) && a.observations > len(d.Hosts)
 	slices.SortFunc(d.Hosts, link.CompareHosts)
-	d.Region = r.wholeRegion(d.Hosts)
+	d.Region = wholeRegion(r, d.Hosts)
 	return d
 }
 
@@ -87,7 +87,7 @@ func singlesOut(d *results.Deed, host string) bool {
 }
 
 // impairedHosts returns, by fault number, the hosts that are an endpoint of every path that the fault impaired.
-func (r *Reading) impairedHosts() map[int][]string {
+func impairedHosts(r *record) map[int][]string {
 	hosts := map[int][]string{}
 	for _, e := range r.H.Events {
 		if i, ok := e.Strike(); ok && e.Kind == history.Degraded {
@@ -102,18 +102,8 @@ func (r *Reading) impairedHosts() map[int][]string {
 	return hosts
 }
 
-// Impairs reports whether the fault with that number impaired a path from the member to another member.
-func (r *Reading) Impairs(strike int, member string) bool {
-	toPeer := func(l history.Layer) bool { return l.From == member && slices.Contains(r.state.members, l.To) }
-	return slices.ContainsFunc(r.H.Events, func(e history.Event) bool {
-		i, ok := e.Strike()
-		ofFault := ok && i == strike
-		return ofFault && e.Kind == history.Degraded && slices.ContainsFunc(e.Overlay, toPeer)
-	})
-}
-
 // wholeRegion returns the region of several hosts, if they share one and no other node is there.
-func (r *Reading) wholeRegion(hosts []string) string {
+func wholeRegion(r *record, hosts []string) string {
 	region := r.Info.Regions[hosts[0]]
 	for _, h := range slices.Concat(hosts, r.Info.NodesIn(r.H)) {
 		if len(hosts) == 1 || slices.Contains(hosts, h) != (r.Info.Regions[h] == region) {
@@ -138,9 +128,9 @@ func actionOf(e history.Event) results.Did {
 	return results.Killed
 }
 
-// partition returns the two sides of a partition, the smaller one first. It returns nil unless the paths are exactly
+// partitionOf returns the two sides of a partition, the smaller one first. It returns nil unless the paths are exactly
 // those between two sets of hosts, in both directions.
-func (r *Reading) partition(paths map[link.Path]bool) *results.Deed {
+func partitionOf(r *record, paths map[link.Path]bool) *results.Deed {
 	cutFrom := map[string][]string{} // by host: the hosts that it is cut off from
 	for p := range paths {
 		if !paths[link.Path{From: p.To, To: p.From}] {

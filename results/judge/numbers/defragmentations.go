@@ -5,8 +5,8 @@ import (
 	"github.com/reckon-bench/reckon/results"
 )
 
-// defragmentations returns the defragmentations that --defrag-every ran, in order.
-func (r *Reading) defragmentations() (all []results.Defragmentation) {
+// readDefragmentations returns the defragmentations that --defrag-every ran, in order.
+func readDefragmentations(r *record) (all []results.Defragmentation) {
 	for _, e := range r.H.Events {
 		if d, ok := e.Defragmentation(); ok {
 			all = append(all, results.Defragmentation{

@@ -57,7 +57,8 @@ func TestOperationsCancelledByAnEarlyEnd(t *testing.T) {
 	} {
 		r := readingOf(Info{}, tc.op, eventAt(tc.end, history.NewPhase("drain")))
 		expect(t, tc.name, r.cancelledAtEnd(r.H.Row(0), time.Second), tc.want)
-		expect(t, tc.name+": no degradation", r.degradation(time.Second, "") == nil, tc.want)
+		expect(t, tc.name+": no degradation",
+			measureDegradation(r.record, r.faultWindow, r.availability, r.opOutcomes, time.Second, "") == nil, tc.want)
 	}
 }
 
@@ -83,7 +84,7 @@ func TestDegradedPeriod(t *testing.T) {
 		}
 		r := readingOf(Info{}, ops, faultEvents(0, tc.fault, unhealed)...)
 		r.cachedService = &outage.Parts{}
-		d := r.degradation(time.Second, "")
+		d := measureDegradation(r.record, r.faultWindow, r.availability, r.opOutcomes, time.Second, "")
 		var got []float64
 		for _, v := range []*float64{d.Lowest, d.From, d.To, d.Degraded, d.Lost} {
 			if v != nil {
@@ -102,7 +103,8 @@ func TestBaselineIgnoresEarlierOutages(t *testing.T) {
 		r.cachedService = &outage.Parts{All: outage.Part{Service: outage.Service{
 			Floor: time.Second, Outages: []outage.Stretch{{From: instant(at[0]), To: instant(at[1])}},
 		}}}
-		expect(t, fmt.Sprint("an outage in ", at), r.baselineShare(windows), want)
+		expect(t, fmt.Sprint("an outage in ", at),
+			baselineShare(r.record, r.faultWindow, r.availability, windows), want)
 		expect(t, fmt.Sprint(at, " precedes the fault"), len(r.outagesBeforeFault()) == 1, at[0] < 4.5)
 	}
 }
@@ -123,7 +125,8 @@ func TestMedianOfASlowStore(t *testing.T) {
 		{"they wait for a lock", afterLockWait(0.5, slow(20)), nil},
 	} {
 		all := outage.Service{Floor: time.Second, Outages: []outage.Stretch{{To: instant(6)}}}
-		expect(t, tc.name, readingOf(Info{}, tc.ops, faultEvents(0, 5, 15)...).slowMedian(all), tc.want)
+		r := readingOf(Info{}, tc.ops, faultEvents(0, 5, 15)...)
+		expect(t, tc.name, slowMedian(r.record, r.faultWindow, r.opOutcomes, all), tc.want)
 	}
 }
 
@@ -133,11 +136,14 @@ func TestMemberWithMostUnansweredOperationsAfterTheHeal(t *testing.T) {
 		for _, n := range via {
 			ops = append(ops, sentVia("n"+string(n), lostWrite(12, 13))...)
 		}
-		expect(t, via, readingOf(Info{}, ops, faultEvents(0, 5, 10)...).degradation(time.Second, "").Through, want)
+		r := readingOf(Info{}, ops, faultEvents(0, 5, 10)...)
+		d := measureDegradation(r.record, r.faultWindow, r.availability, r.opOutcomes, time.Second, "")
+		expect(t, via, d.Through, want)
 	}
 	for _, events := range [][]history.Event{nil, faultEvents(0, 20, 21)} {
+		r := readingOf(Info{}, okRead(1, 2), events...)
 		expect(t, "no fault in the load",
-			readingOf(Info{}, okRead(1, 2), events...).degradation(time.Second, "").Lowest, nil)
+			measureDegradation(r.record, r.faultWindow, r.availability, r.opOutcomes, time.Second, "").Lowest, nil)
 	}
 }
 
@@ -147,6 +153,6 @@ func TestBaselineIsTheFirstPercentile(t *testing.T) {
 	for k := range 200 {
 		windows[k] = &results.Share{Good: k, Offered: 200}
 	}
-	r := &Reading{FaultFrom: 200 * time.Second, cachedService: &outage.Parts{}}
-	expect(t, "baseline", r.baselineShare(windows), 0.005)
+	window, avail := faultWindow{FaultFrom: 200 * time.Second}, &availability{cachedService: &outage.Parts{}}
+	expect(t, "baseline", baselineShare(&record{}, window, avail, windows), 0.005)
 }

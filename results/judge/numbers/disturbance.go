@@ -26,9 +26,11 @@ const (
 	minCover = 0.75
 )
 
-// DisturbanceFind returns the disturbances of the whole run, in the order of time. They do not overlap. Their times count from
-// loadStart, as those of the injections do.
-func DisturbanceFind(events []history.Event, loadStart time.Duration, injections []results.Strike) (all []results.Disturbance) {
+// DisturbanceFind returns the disturbances of the whole run, in the order of time. They do not overlap. Their times
+// count from loadStart, as those of the injections do.
+func DisturbanceFind(
+	events []history.Event, loadStart time.Duration, injections []results.Strike,
+) (all []results.Disturbance) {
 	samples := samplesOf(events, loadStart).withNicedWork()
 	owners := make([]*results.Disturbance, len(samples))
 	// One program can cause several kinds at once. The first kind that is confirmed gets the sample.
@@ -107,8 +109,8 @@ func (s series) confirm(cause results.DisturbanceCause) (d results.Disturbance, 
 	return d, ok && at.Length() >= minLength
 }
 
-// DisturbanceOfLoad returns the parts of the disturbances that lie in a load of that many seconds. It omits a disk that was busy
-// with unknown writes for over half of the load, because that is how this store runs on this disk.
+// DisturbanceOfLoad returns the parts of the disturbances that lie in a load of that many seconds. It omits a disk that
+// was busy with unknown writes for over half of the load, because that is how this store runs on this disk.
 func DisturbanceOfLoad(all []results.Disturbance, loadEnd float64) (within []results.Disturbance) {
 	var unexplained float64
 	for _, d := range all {
@@ -127,7 +129,8 @@ func DisturbanceOfLoad(all []results.Disturbance, loadEnd float64) (within []res
 	return within
 }
 
-// DisturbanceLeaveTime reports whether the disturbances of a load of that many seconds leave more of it than a short lull.
+// DisturbanceLeaveTime reports whether the disturbances of a load of that many seconds leave more of it than a short
+// lull.
 func DisturbanceLeaveTime(ofLoad []results.Disturbance, loadEnd float64) bool {
 	for _, d := range ofLoad {
 		loadEnd -= disturbanceLength(d)

@@ -34,7 +34,8 @@ const (
 // MinDisturbanceBusyPercent is the share of all CPU time from which processes wait for a CPU.
 const MinDisturbanceBusyPercent = 90
 
-// MinDisturbanceThrottledPercent is the share of the time for which a CPU quota must stop a run to count as a cause of delay.
+// MinDisturbanceThrottledPercent is the share of the time for which a CPU quota must stop a run to count as a cause of
+// delay.
 const MinDisturbanceThrottledPercent = 10
 
 // A file system's journal counts as other work, and can write five times as much as a store that syncs small writes.

@@ -8,8 +8,8 @@ import (
 	"github.com/reckon-bench/reckon/results"
 )
 
-// DisturbanceFillsMachine reports whether other work filled the CPUs on average over the load, of which host has the levels. That
-// slows every operation a little, even if it never delays a sample.
+// DisturbanceFillsMachine reports whether other work filled the CPUs on average over the load, of which host has the
+// levels. That slows every operation a little, even if it never delays a sample.
 func DisturbanceFillsMachine(host map[string]results.Level) bool {
 	load := sample{history.SpanSeconds{To: 1}, map[string]float64{}}
 	for key, level := range host {

@@ -11,8 +11,8 @@ import (
 // maxDescribed is how many disturbances Describe names.
 const maxDescribed = 3
 
-// DisturbanceDescribe gives the cause and the time of the longest disturbances, in the order of time: "other work took 85 % of the
-// CPU time from 11.9 to 17.7 s".
+// DisturbanceDescribe gives the cause and the time of the longest disturbances, in the order of time: "other work took
+// 85 % of the CPU time from 11.9 to 17.7 s".
 func DisturbanceDescribe(all []results.Disturbance) (text string) {
 	longest := slices.SortedStableFunc(slices.Values(all), func(a, b results.Disturbance) int {
 		return cmp.Compare(disturbanceLength(b), disturbanceLength(a))

@@ -9,14 +9,6 @@ import (
 	"github.com/reckon-bench/reckon/results/judge/replay"
 )
 
-// disturbances returns the disturbances of the load.
-func (r *Reading) disturbances() []results.Disturbance {
-	if !r.Loaded {
-		return nil
-	}
-	return DisturbanceOfLoad(r.AllDisturbances(), r.Since(r.LoadEnd))
-}
-
 // AllDisturbances returns the disturbances of the whole run. Other work's writes are none while the nodes report fast
 // fsyncs, because the disk's pressure includes that work's own waits.
 func (r *Reading) AllDisturbances() []results.Disturbance {

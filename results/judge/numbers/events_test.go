@@ -43,9 +43,10 @@ func TestInjectionsFromTheirEvents(t *testing.T) {
 		injected, healed := r.Observed(n)
 		expect(t, fmt.Sprint("observed of fault ", n), [2]bool{injected, healed}, want)
 	}
-	expect(t, "time to settle", r.settleTime(), new(13.0))
-	expect(t, "commands", r.typedCommands(), []results.Typed{{At: 2, Took: 1, Host: "n1", Command: "ls", Status: 2}})
-	expect(t, "phases", r.phases(), []results.PhaseAt{{Name: "load"}, {Name: "done", At: 30}})
+	expect(t, "time to settle", settleTime(r.record, r.faultWindow), new(13.0))
+	expect(t, "commands", typedCommands(r.record),
+		[]results.Typed{{At: 2, Took: 1, Host: "n1", Command: "ls", Status: 2}})
+	expect(t, "phases", runPhases(r.record), []results.PhaseAt{{Name: "load"}, {Name: "done", At: 30}})
 }
 
 func TestRecordWithoutAPlan(t *testing.T) {
@@ -89,7 +90,7 @@ func TestStatisticsOfLinks(t *testing.T) {
 		history.NewLinks("userspace", "", history.Traffic{}, nil),
 		history.NewCaptured("n1", "", history.Capture{Packets: 3}),
 	)
-	l := r.links()
+	l := linkStats(r.record)
 	expect(t, "totals", []any{l.Packets, l.Late}, []any{9, results.Lateness{P50: 2, P99: 7, Max: 9}})
 	got := map[string]results.LinkPath{}
 	for _, p := range l.Paths {
@@ -105,10 +106,10 @@ func TestStatisticsOfLinks(t *testing.T) {
 		},
 	})
 	r.Info.Links[link.Path{From: "n2", To: "n3"}] = link.Shape{Delay: 1}
-	expect(t, "without jitter", r.plannedPath("n2>n3").Jittered, false)
+	expect(t, "without jitter", plannedPath(r.record, "n2>n3").Jittered, false)
 	r.Info.Links[link.Path{From: "n3", To: "n2"}] = link.Shape{Loss: 0.5, Burst: link.Burst{P: 0.1, R: 0.1, Bad: 1}}
-	expect(t, "loss and bursts", r.plannedPath("n3>n2").PlannedLoss, new(0.75))
-	expect(t, "captures", r.captureCounts(), []results.Captured{{Host: "n1", Packets: 3}})
+	expect(t, "loss and bursts", plannedPath(r.record, "n3>n2").PlannedLoss, new(0.75))
+	expect(t, "captures", captureCounts(r.H), []results.Captured{{Host: "n1", Packets: 3}})
 }
 
 func TestLagOfTheGenerator(t *testing.T) {
@@ -119,7 +120,7 @@ func TestLagOfTheGenerator(t *testing.T) {
 		late(0.002, okWrite(1, 1.5)), late(0.004, okWrite(6, 8)), late(0.001, lostWrite(1, 3)),
 		late(0.5, inStage(history.Preload, okWrite(-2, -1))),
 	), faultEvents(0, 5, 10)...)
-	expect(t, "lag", r.generatorLag(),
+	expect(t, "lag", generatorLag(r.record, r.faultWindow, r.opOutcomes),
 		results.Load{InP99: new(2.0), Lag: &results.Lateness{P50: 2000, P99: 4000, Max: 4000}})
 }
 
@@ -128,7 +129,7 @@ func TestMetricsOfTheLoad(t *testing.T) {
 	for at, v := range map[float64]float64{-1: 90, 0: 2, 20: 6, 21: 90} {
 		events = append(events, eventAt(at, history.NewNoise(map[string]float64{"load": v})))
 	}
-	expect(t, "machine", readingOf(Info{}, nil, events...).hostMetrics(),
+	expect(t, "machine", hostMetrics(readingOf(Info{}, nil, events...).record),
 		map[string]results.Level{"load": {Mean: 4, Max: 6}})
 
 	sample := func(at, start, cpu float64) history.Event {
@@ -136,7 +137,7 @@ func TestMetricsOfTheLoad(t *testing.T) {
 	}
 	r := readingOf(Info{}, nil, sample(-4, 1, 0), sample(-2, 1, 4), sample(2, 1, 8), sample(4, 1, 8), sample(6, 2, 9),
 		sample(8, 2, 3), sample(24, 2, 7))
-	expect(t, "CPU time", r.counterIncreases()["n1"][metricCPU], 2+0+9+3+3)
+	expect(t, "CPU time", counterIncreases(r.record, r.timeline)["n1"][metricCPU], 2+0+9+3+3)
 }
 
 func TestSetupSummarisesTheLinksBetweenNodes(t *testing.T) {
@@ -162,8 +163,9 @@ func TestEventsOfAControlPlane(t *testing.T) {
 	taken := func(at float64, node string) history.Event {
 		return eventAt(at, history.NewTaken("scheduler", node, 0))
 	}
-	expect(t, "no control plane", readingOf(Info{}, nil).kubernetes(), nil)
-	k := readingOf(Info{}, slices.Concat(lostWrite(1, 2), okWrite(6, 7)), append(faultEvents(0, 5, 10),
+	r := readingOf(Info{}, nil)
+	expect(t, "no control plane", controlPlaneNumbers(r.record, r.faultWindow, r.availability), nil)
+	r = readingOf(Info{}, slices.Concat(lostWrite(1, 2), okWrite(6, 7)), append(faultEvents(0, 5, 10),
 		taken(-1, "n1"), felt(-0.5, history.Evicted, "old"), felt(0, history.Evicted, "pod"),
 		felt(1, history.Finished, "scheduler on n2"), felt(2, history.Started, "scheduler on n1"),
 		felt(2, history.Started, "kubelet on n2"), felt(3, history.Started, "scheduler on n2"),
@@ -173,7 +175,8 @@ func TestEventsOfAControlPlane(t *testing.T) {
 		felt(5, history.NotReady, "w1"), felt(6, history.Ready, "w2"), felt(7, history.Ready, "w1"),
 		felt(8, history.Ready, "w1"),
 		eventAt(11, history.NewRolled(1, seconds(2))), felt(19, history.GaveUp, "rollout"),
-	)...).kubernetes()
+	)...)
+	k := controlPlaneNumbers(r.record, r.faultWindow, r.availability)
 	once := &results.PassTime{N: 1, P50: 2000, Max: 2000}
 	expect(t, "control plane", k, &results.Kubernetes{
 		Evicted: []string{"pod", "scheduler on n2"}, Unwell: "why",
@@ -211,7 +214,7 @@ func TestTotalsOfPasses(t *testing.T) {
 		pass("verify", 2, 5, history.OK, whole), pass("verify", 11, 15, history.Failed, damaged),
 		pass("verify", 15, 16, history.Unknown, damaged),
 	}
-	k := r.kibishii()
+	k := passNumbers(r.record, r.faultWindow, r.strikes)
 	expect(t, "passes", []results.PassCount{k.Generate, k.Verify},
 		[]results.PassCount{{OK: 1}, {OK: 2, Failed: 1, Unknown: 1}})
 	expect(t, "outcomes", k.Outcomes, results.PassOutcomes{Passed: 3, Damaged: 2})

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"maps"
 	"slices"
-	"sort"
 
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/lib/human"
@@ -15,7 +14,7 @@ import (
 
 // Probed returns the members that answered the prober during at least the last half second of the outage, or nil if
 // none did. The prober only reads, so the result says nothing about writes.
-func (r *Reading) Probed(d results.Downtime) *results.Answering {
+func (r *record) Probed(d results.Downtime) *results.Answering {
 	if r.Info.LocalReads || r.Info.Fronted { // the prober's reads show no service of the load's kind
 		return nil
 	}
@@ -55,19 +54,19 @@ func (r *Reading) Probed(d results.Downtime) *results.Answering {
 // Unwritten returns the span around the outage in which writes were due and none was acknowledged. It returns nil
 // unless that span began half a second before the outage or ended a second after it. The two can differ because a
 // leader answers keep-alives until it notices that it has lost its majority or its disk.
-func (r *Reading) Unwritten(d results.Downtime) *[2]float64 {
-	writes, lastAck, nextAck := r.writesAround(d.From + d.Length/2e3)
+func (inj *injections) Unwritten(d results.Downtime) *[2]float64 {
+	writes, lastAck, nextAck := writesAround(inj.rec, d.From+d.Length/2e3)
 	firstDue := forever
 	sooner, later := map[string]bool{}, map[string]bool{} // members that left writes unanswered outside the outage
 	for _, i := range writes {
-		due := r.Since(r.H.Row(i).Due)
+		due := inj.rec.Since(inj.rec.H.Row(i).Due)
 		if due <= lastAck || due > nextAck-history.MinOutageMillis/1e3 {
 			continue
 		}
 		firstDue = min(firstDue, due)
-		client, via := r.H.Hosts(i)
+		client, via := inj.rec.H.Hosts(i)
 		switch {
-		case via == "" || r.wasCutOff(client, due): // the write shows nothing about a member
+		case via == "" || inj.wasCutOff(client, due): // the write shows nothing about a member
 		case due < d.From:
 			sooner[via] = true
 		case due > d.To():
@@ -84,7 +83,7 @@ func (r *Reading) Unwritten(d results.Downtime) *[2]float64 {
 
 // writesAround returns the indexes of the load's writes, and the times of the last answer to one before the instant and
 // of the first answer after it. These default to the start and the end of the load.
-func (r *Reading) writesAround(instant float64) (writes []int, lastAck, nextAck float64) {
+func writesAround(r *record, instant float64) (writes []int, lastAck, nextAck float64) {
 	nextAck = r.Since(r.LoadEnd)
 	for i, o := range r.H.Rows() {
 		if o.Stage != history.Load || r.kindOf(i, o) != "writes" {
@@ -102,13 +101,8 @@ func (r *Reading) writesAround(instant float64) (writes []int, lastAck, nextAck 
 	return writes, lastAck, nextAck
 }
 
-// wasCutOff reports whether a fault had isolated the host at that time.
-func (r *Reading) wasCutOff(host string, at float64) bool {
-	return slices.ContainsFunc(r.strikes, func(k results.Strike) bool { return k.CutOff(host) && k.InForce(at) })
-}
-
 // Answered counts the operations of the kind that became due in the outage, and were answered in it.
-func (r *Reading) Answered(d results.Downtime, kind string) (n int) {
+func (r *record) Answered(d results.Downtime, kind string) (n int) {
 	for i, o := range r.H.Rows() {
 		within := o.Stage == history.Load && d.From <= r.Since(o.Due) && r.Since(o.Return) < d.To()
 		if within && o.Answered() && r.kindOf(i, o) == kind {
@@ -120,15 +114,15 @@ func (r *Reading) Answered(d results.Downtime, kind string) (n int) {
 
 // Unsent returns the value for d.Unsent: the longest interval, in milliseconds, in which no write was sent to the
 // member during its write outage. A pending write does not show that the member stayed down while it was pending.
-func (r *Reading) Unsent(s results.Summary, d results.Downtime) (ms float64) {
+func (q *requestIndex) Unsent(s results.Summary, d results.Downtime) (ms float64) {
 	m := slices.IndexFunc(s.Outages.Members, func(m results.Part) bool { return m.Name == d.Of })
 	ofMemberWrites := d.Scope == results.OfMember && d.Kind == "writes"
 	if !ofMemberWrites || s.Outages.LocalReads || m < 0 {
 		return 0
 	}
 	times := []float64{d.From}
-	for _, o := range r.sentTo(d.Of, d.From, d.To()) {
-		if at := r.Since(o.Due); at > d.From && o.Kind == history.Write {
+	for _, o := range q.sentTo(d.Of, d.From, d.To()) {
+		if at := q.rec.Since(o.Due); at > d.From && o.Kind == history.Write {
 			times = append(times, at)
 		}
 	}
@@ -145,9 +139,9 @@ func (r *Reading) Unsent(s results.Summary, d results.Downtime) (ms float64) {
 // Failing returns the members in d.Already that the record shows to be down when the outage began. That is the case if
 // a member was asked often, or was unable to serve, or was not the leader and left three operations of the last three
 // seconds unanswered.
-func (r *Reading) Failing(s results.Summary, d results.Downtime) (members []string) {
+func (q *requestIndex) Failing(s results.Summary, d results.Downtime) (members []string) {
 	for _, m := range s.Outages.Members {
-		if slices.Contains(d.Already, m.Name) && r.isShownDown(s, m, d.From) {
+		if slices.Contains(d.Already, m.Name) && q.isShownDown(s, m, d.From) {
 			members = append(members, m.Name)
 		}
 	}
@@ -155,41 +149,11 @@ func (r *Reading) Failing(s results.Summary, d results.Downtime) (members []stri
 }
 
 // isShownDown reports whether a member that had an outage at that time was down by the criteria of Failing.
-func (r *Reading) isShownDown(s results.Summary, m results.Part, at float64) bool {
+func (q *requestIndex) isShownDown(s results.Summary, m results.Part, at float64) bool {
 	const lookback, minUnanswered = 3.0, 3 // seconds, operations
 	contains := func(span [2]float64) bool { return span[0] < at && at < span[1] }
 	if askedOften(s, m) || slices.ContainsFunc(spansTouching(m.Unable, [2]float64{at, at}), contains) {
 		return true
 	}
-	return lastLeader(s.Leaders, at) != m.Name && r.countUnanswered(m.Name, at-lookback, at) >= minUnanswered
-}
-
-// countUnanswered counts the operations sent to the member that were due in [from, to) and were not acknowledged by the
-// end of that span.
-func (r *Reading) countUnanswered(member string, from, to float64) (n int) {
-	for _, o := range r.sentTo(member, from, to) {
-		if o.Outcome != history.OK || r.Since(o.Return) > to {
-			n++
-		}
-	}
-	return n
-}
-
-// sentTo returns the operations that were sent to the member and were due in [from, to), in the order of their due
-// times. It leaves out keep-alives, and those that met a cut of their client. The first call for a member indexes its
-// operations.
-func (r *Reading) sentTo(member string, from, to float64) []*history.Row {
-	ops, indexed := r.opsByMember[member]
-	if !indexed {
-		for i, o := range r.H.Rows() {
-			client, via := r.H.Hosts(i)
-			if via == member && !r.isKeepAlive(i, o) && !r.metClientCut(client, o.Due, o.Return) {
-				ops = append(ops, o)
-			}
-		}
-		slices.SortFunc(ops, func(a, b *history.Row) int { return cmp.Compare(a.Due, b.Due) })
-		r.opsByMember[member] = ops
-	}
-	ops = ops[sort.Search(len(ops), func(i int) bool { return r.Since(ops[i].Due) >= from }):]
-	return ops[:sort.Search(len(ops), func(i int) bool { return r.Since(ops[i].Due) >= to })]
+	return lastLeader(s.Leaders, at) != m.Name && q.countUnanswered(m.Name, at-lookback, at) >= minUnanswered
 }

@@ -9,15 +9,16 @@ import (
 
 // A returnFinder finds the times in which the nodes of an injection still did not serve after its heal.
 type returnFinder struct {
-	*Reading
+	rec        *record
+	strikes    []results.Strike
 	injections []time.Duration            // when each acted; sorted
 	nodeDown   map[string][][2]float64    // the outages of each node; sorted and disjoint
 	caused     map[int][]results.Downtime // the outages of nodes, by the injection to which they are attributed
 }
 
-func (r *Reading) newReturnFinder(outages []results.Downtime) returnFinder {
+func newReturnFinder(r *record, injected *injections, outages []results.Downtime) returnFinder {
 	f := returnFinder{
-		Reading: r, injections: r.injectionTimes(nil),
+		rec: r, strikes: injected.strikes, injections: injected.injectionTimes(nil),
 		nodeDown: map[string][][2]float64{}, caused: map[int][]results.Downtime{},
 	}
 	for _, d := range outages {
@@ -38,13 +39,13 @@ func (r *Reading) newReturnFinder(outages []results.Downtime) returnFinder {
 // after returns the outages of the injections' nodes between the heal and the next injection. A flooded node may
 // answer for a moment before it falls silent, so an outage need not begin before the heal.
 func (f returnFinder) after(strikes []int, healed time.Duration) (all []Span) {
-	end := f.LoadEnd
+	end := f.rec.LoadEnd
 	if i, _ := slices.BinarySearch(f.injections, healed); i < len(f.injections) {
 		end = min(end, f.injections[i]-1)
 	}
 	for _, node := range f.affectedNodes(strikes, healed) {
-		for _, at := range spansTouching(f.nodeDown[node], [2]float64{f.Since(healed), f.Since(end)}) {
-			down := Span{From: max(healed, f.instantAt(at[0])), To: min(end, f.instantAt(at[1]))}
+		for _, at := range spansTouching(f.nodeDown[node], [2]float64{f.rec.Since(healed), f.rec.Since(end)}) {
+			down := Span{From: max(healed, f.rec.instantAt(at[0])), To: min(end, f.rec.instantAt(at[1]))}
 			if down.From < down.To {
 				all = append(all, down)
 			}
@@ -64,7 +65,7 @@ func (f returnFinder) affectedNodes(strikes []int, healed time.Duration) (nodes 
 			nodes = append(nodes, k.Did.Hosts...)
 		}
 		for _, d := range f.caused[i] {
-			if f.instantAt(d.From) < healed {
+			if f.rec.instantAt(d.From) < healed {
 				nodes = append(nodes, d.Of)
 			}
 		}

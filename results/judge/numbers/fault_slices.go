@@ -48,7 +48,8 @@ func (r *Reading) AddFaultSlices(s *results.Summary) {
 	if s.Answers.All == nil || r.FaultFrom < 0 {
 		return
 	}
-	all := r.episodes(s.Findings.Outages)
+	rates := newRateWindows(r.record, r.faultWindow, r.clusterState, r.linkDelays, r.opOutcomes)
+	all := findEpisodes(r.record, r.faultWindow, r.injections, rates, s.Findings.Outages)
 	markOverlapped(all)
 	var counted []*episode
 	for _, e := range all {
@@ -57,9 +58,9 @@ func (r *Reading) AddFaultSlices(s *results.Summary) {
 			counted = append(counted, e.withReturn)
 		}
 	}
-	r.tallyEpisodes(counted)
+	tallyEpisodes(r.record, r.opOutcomes, counted)
 	for _, e := range counted {
-		s.FaultSlices = append(s.FaultSlices, r.faultSlice(e))
+		s.FaultSlices = append(s.FaultSlices, faultSlice(r.record, r.strikes, rates, e))
 	}
 	if len(all) > 1 {
 		for _, e := range all {
@@ -90,18 +91,20 @@ func (e *episode) missedShare() float64 {
 	return float64(share.Offered-share.Good) / float64(share.Offered)
 }
 
-// episodes returns the episodes of the injections that took effect, in the order of time.
-func (r *Reading) episodes(outages []results.Downtime) (all []*episode) {
+// findEpisodes returns the episodes of the injections that took effect, in the order of time.
+func findEpisodes(
+	r *record, window faultWindow, injected *injections, rates *rateWindows, outages []results.Downtime,
+) (all []*episode) {
 	caused := map[int][]Span{}
 	for _, d := range outages {
 		if d.Strike != nil && d.Scope != results.OfMember {
 			caused[*d.Strike] = append(caused[*d.Strike], Span{From: r.instantAt(d.From), To: r.instantAt(d.To())})
 		}
 	}
-	returns := r.newReturnFinder(outages)
-	for _, strikes := range r.groupInjections() {
-		fault := Span{From: r.instantAt(*r.strikes[strikes[0]].Acted), To: r.LoadEnd}
-		if healed := r.strikes[strikes[len(strikes)-1]].Healed; healed != nil {
+	returns := newReturnFinder(r, injected, outages)
+	for _, strikes := range groupInjections(r, injected.strikes) {
+		fault := Span{From: r.instantAt(*injected.strikes[strikes[0]].Acted), To: r.LoadEnd}
+		if healed := injected.strikes[strikes[len(strikes)-1]].Healed; healed != nil {
 			fault.To = r.instantAt(*healed)
 		}
 		var own []Span
@@ -109,8 +112,8 @@ func (r *Reading) episodes(outages []results.Downtime) (all []*episode) {
 			own = append(own, caused[i]...)
 		}
 		e := &episode{strikes: strikes, times: extendBy(fault, own)}
-		if fault.From > r.FaultFrom {
-			e.dueFrom = fault.From - r.windows.limit
+		if fault.From > window.FaultFrom {
+			e.dueFrom = fault.From - rates.limit
 		}
 		longer := extendBy(fault, append(own, returns.after(strikes, fault.To)...))
 		if !slices.Equal(longer, e.times) {
@@ -124,9 +127,9 @@ func (r *Reading) episodes(outages []results.Downtime) (all []*episode) {
 
 // groupInjections returns the indexes of the injections that took effect. Each is alone in its group, unless it
 // continues another.
-func (r *Reading) groupInjections() (groups [][]int) {
+func groupInjections(r *record, strikes []results.Strike) (groups [][]int) {
 	latest := map[string]int{} // by queue
-	for i, k := range r.strikes {
+	for i, k := range strikes {
 		var p Planned
 		if i < len(r.Info.Planned) {
 			p = r.Info.Planned[i]
@@ -171,8 +174,8 @@ func markOverlapped(all []*episode) {
 
 // tallyEpisodes adds each operation to the episodes that it overlaps. It adds to their rates only if it was answered
 // within them. The episodes must be sorted.
-func (r *Reading) tallyEpisodes(all []*episode) {
-	slo, _ := r.sloLimit()
+func tallyEpisodes(r *record, outcomes *opOutcomes, all []*episode) {
+	slo, _ := outcomes.sloLimit()
 	var extents [][2]time.Duration
 	for _, e := range all {
 		extents = append(extents, [2]time.Duration{e.start(), e.end()})
@@ -185,11 +188,11 @@ func (r *Reading) tallyEpisodes(all []*episode) {
 		for _, k := range tree.touching(o.Due, o.Return) {
 			e := all[k]
 			if o.Due >= e.dueFrom && e.overlaps(Span{From: o.Due, To: o.Return}) {
-				r.tallyOp(i, o, slo, &e.tally)
+				outcomes.tallyOp(i, o, slo, &e.tally)
 			}
 			if o.Outcome == history.OK && o.Return <= r.LoadEnd && e.overlaps(Span{From: o.Return, To: o.Return}) {
 				e.tally.throughput.n++
-				if r.withinSLO(i, o, slo) {
+				if outcomes.withinSLO(i, o, slo) {
 					e.tally.goodput.n++
 				}
 			}
@@ -198,19 +201,19 @@ func (r *Reading) tallyEpisodes(all []*episode) {
 }
 
 // faultSlice returns the numbers of a tallied episode. Like a phase, a very short one has no rates.
-func (r *Reading) faultSlice(e *episode) results.Slice {
+func faultSlice(r *record, strikes []results.Strike, rates *rateWindows, e *episode) results.Slice {
 	t := &e.tally
 	t.sort()
-	s := results.Slice{Label: results.ByFault, Name: r.strikes[e.strikes[0]].Fault, WithReturn: e.hasReturn}
+	s := results.Slice{Label: results.ByFault, Name: strikes[e.strikes[0]].Fault, WithReturn: e.hasReturn}
 	s.Answers.All = t.answerStats()
 	s.Latency.All = quantiles(t.latencies, human.Millis)
-	s.Good.All = r.sharesByPhase([3]results.Share{During: t.share()}).All
+	s.Good.All = sharesByPhase([3]results.Share{During: t.share()}).All
 	var length time.Duration
 	for _, at := range e.times {
 		s.Spans = append(s.Spans, [2]float64{r.Since(at.From), r.Since(at.To)})
 		length += max(0, min(at.To, r.LoadEnd)-max(at.From, r.measuredFrom()))
 	}
-	if length >= r.windows.shortest && s.Answers.All != nil {
+	if length >= rates.shortest && s.Answers.All != nil {
 		rate := func(n int) float64 { return stats.Round(float64(n)/length.Seconds(), 3) }
 		s.Throughput = results.Throughput{
 			Offered: rate(t.sent), OK: rate(t.throughput.n), Goodput: new(rate(t.goodput.n)),

@@ -86,14 +86,14 @@ type faultEffect struct {
 }
 
 // replayFaults derives the effect of each fault, and who had a majority, from the run's timeline.
-func (r *Reading) replayFaults() *faultState {
+func replayFaults(r *record, strikes []results.Strike, timeline *replay.Timeline) *faultState {
 	f := &faultState{
 		members: r.Info.NodesIn(r.H), clients: r.Info.ClientsIn(r.H), localReads: r.Info.LocalReads,
-		now: r.timeline.Initial(), lastDown: map[string]time.Duration{},
+		now: timeline.Initial(), lastDown: map[string]time.Duration{},
 		effects: map[int]*faultEffect{}, active: map[int]*faultEffect{},
 		noMajority: memberSpans{}, keptOut: memberSpans{}, cutClients: memberSpans{},
 	}
-	for _, next := range r.timeline.Changes() {
+	for _, next := range timeline.Changes() {
 		e := next.Event
 		if e.Exited() || (e.Kind == history.Up && f.now.Exited(e.Subject)) {
 			f.applyExitOrReturn(next)
@@ -101,7 +101,7 @@ func (r *Reading) replayFaults() *faultState {
 		if e.Kind == history.Down {
 			f.lastDown[e.Subject] = e.At
 		} else if i, ofFault := e.Strike(); ofFault {
-			r.replayFaultEvent(f, i, next)
+			replayFaultEvent(r, strikes, f, i, next)
 		}
 		f.now = next
 	}
@@ -109,7 +109,7 @@ func (r *Reading) replayFaults() *faultState {
 }
 
 // replayFaultEvent applies an event of fault i, and notes whether it took the leader or the majority.
-func (r *Reading) replayFaultEvent(f *faultState, i int, next *replay.State) {
+func replayFaultEvent(r *record, strikes []results.Strike, f *faultState, i int, next *replay.State) {
 	if f.effects[i] == nil {
 		f.effects[i] = &faultEffect{}
 	}
@@ -121,7 +121,7 @@ func (r *Reading) replayFaultEvent(f *faultState, i int, next *replay.State) {
 	}
 	// A member that went down while a node fault was being injected was restarted for that fault.
 	nodeFault := e.Kind == history.Held && !stopsMember(e.State)
-	if at, wentDown := f.lastDown[e.Subject]; nodeFault && wentDown && r.faultBegun(i, at) {
+	if at, wentDown := f.lastDown[e.Subject]; nodeFault && wentDown && faultBegun(r, strikes, i, at) {
 		effect.restarted, effect.tookLeader = e.Subject, leader == e.Subject
 	}
 	if slices.ContainsFunc(e.Overlay, f.isClientPath) {
@@ -198,8 +198,8 @@ func (f *faultState) attributeExit(exit history.Event) {
 }
 
 // faultBegun reports whether the fault had begun to act at the given time.
-func (r *Reading) faultBegun(strike int, at time.Duration) bool {
-	return strike < len(r.strikes) && r.strikes[strike].Acted != nil && at >= r.instantAt(*r.strikes[strike].Acted)
+func faultBegun(r *record, strikes []results.Strike, strike int, at time.Duration) bool {
+	return strike < len(strikes) && strikes[strike].Acted != nil && at >= r.instantAt(*strikes[strike].Acted)
 }
 
 // noteEffect adds one event of a fault to its effect. The state is that before the event.

@@ -204,14 +204,15 @@ func TestFaultBehindAnExit(t *testing.T) {
 		r := readingOf(Info{}, nil, eventAt(10, history.NewExited("n1", errSilent)))
 		r.strikes = tc.strikes
 		tc.want.Member, tc.want.At, tc.want.Why = "n1", 10, errSilent.Error()
-		expect(t, tc.name, r.exits(), []results.Exit{tc.want})
+		expect(t, tc.name, findExits(r.record, r.strikes), []results.Exit{tc.want})
 	}
 	exit := func(at float64) history.Event { return eventAt(at, history.NewExited("n1", errSilent)) }
 	var atStart []bool
-	for _, e := range readingOf(Info{}, nil, slices.Concat(
+	reading := readingOf(Info{}, nil, slices.Concat(
 		faultEvents(0, 1, 2, killing("n1")), faultEvents(1, 5, 6, pausing("n1")),
 		[]history.Event{exit(3), eventAt(4, history.NewUp("n1")), exit(7), exit(8)},
-	)...).exits() {
+	)...)
+	for _, e := range findExits(reading.record, reading.strikes) {
 		atStart = append(atStart, e.AtStart)
 	}
 	expect(t, "exits at start", atStart, []bool{true, false, true})
@@ -232,9 +233,9 @@ func TestLastingFaultImpairsItsPaths(t *testing.T) {
 func TestKilledMemberIsUnableUntilItAnswers(t *testing.T) {
 	r := readingOf(Info{}, nil, append(faultEvents(0, 5, 10, killing("n1")),
 		eventAt(11, history.NewExited("n1", errSilent)), eventAt(12, history.NewUp("n1")))...)
-	expect(t, "kills", r.killTimes(), map[string][]time.Duration{"n1": {instant(5)}})
+	expect(t, "kills", killTimes(r.record), map[string][]time.Duration{"n1": {instant(5)}})
 	r = readingOf(Info{}, nil,
 		append(faultEvents(0, 5, unhealed, killing("n1")), eventAt(6, history.NewExited("n1", errSilent)))...)
 	expect(t, "a dead member that exits", r.state.withExits().hasMajority("n1"), false)
-	expect(t, "an exit at its start", r.exits()[0].AtStart, true)
+	expect(t, "an exit at its start", findExits(r.record, r.strikes)[0].AtStart, true)
 }

@@ -29,7 +29,7 @@ func (r *Reading) PlaceStale(stale *results.StaleReads) {
 
 // LostRevocations counts the acknowledged lease revocations that were lost because the cluster was rebuilt from an
 // older state.
-func (r *Reading) LostRevocations() (n int) {
+func (r *record) LostRevocations() (n int) {
 	var rebuilds []history.Event
 	for _, e := range r.H.Events {
 		if e.Kind == history.Salvaged {
@@ -50,9 +50,9 @@ func (r *Reading) LostRevocations() (n int) {
 
 // Forgotten returns the members that, during the load, reported a key as missing after they had returned a value for
 // it.
-func (r *Reading) Forgotten() (all []results.Forgotten) {
+func (r *record) Forgotten() (all []results.Forgotten) {
 	byMember, counted := map[string]results.Forgotten{}, map[[2]string]bool{}
-	for _, o := range r.readsOfLostKeys() {
+	for _, o := range readsOfLostKeys(r.H) {
 		f, at := byMember[o.Member], r.Since(o.Return)
 		if f.Reads == 0 {
 			f.Member, f.At[0] = o.Member, at
@@ -73,10 +73,10 @@ func (r *Reading) Forgotten() (all []results.Forgotten) {
 
 // readsOfLostKeys returns the reads of the load that found no value at a member that had returned one before. It omits
 // keys that were deleted or had a lease.
-func (r *Reading) readsOfLostKeys() (reads []history.Op) {
+func readsOfLostKeys(h *history.History) (reads []history.Op) {
 	firstValue := map[[2]string]time.Duration{} // by member and key: when it first answered with a value
 	deletable := map[string]bool{}
-	for _, o := range r.H.Each() {
+	for _, o := range h.Each() {
 		key := [2]string{o.Member, o.Key}
 		since, hadValue := firstValue[key]
 		observed := o.Outcome == history.OK && o.Member != "" && !o.Unobserved

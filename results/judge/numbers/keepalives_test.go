@@ -35,8 +35,8 @@ func TestKeepAlivesAreNoServiceOfANode(t *testing.T) {
 			16500, spanList{{paused, 10.1}, {10.1, 20}}, 26.5},
 	} {
 		r := readingOf(Info{Clients: []string{"c1"}}, slices.Concat(before, tc.ops), events...)
-		expect(t, tc.name+": rejoin", r.rejoin(), &results.Rejoin{Node: "n1", Took: tc.rejoin})
-		expect(t, tc.name+": outages", r.gap(r.serviceOfNodes()[0].Service).Outages, tc.down)
+		expect(t, tc.name+": rejoin", rejoinOf(r), &results.Rejoin{Node: "n1", Took: tc.rejoin})
+		expect(t, tc.name+": outages", gapOf(r.record, r.serviceOfNodes()[0].Service).Outages, tc.down)
 		expect(t, tc.name+": back", r.AroundEnd().Through[[2]string{"n1", ""}], tc.back)
 	}
 }
@@ -46,7 +46,7 @@ func TestKeepAlivesBoundTheSilenceOfAnIdleNode(t *testing.T) {
 	ops := slices.Concat(steady(okWrite, 0, 10, 2, 0.01), lostWrite(10, 10.75), steady(okWrite, 12, 20, 2, 0.01),
 		asKeepAlives(steady(okWrite, 0.1, 20.1, 0.25, 0.01)))
 	r := readingOf(Info{}, ops)
-	expect(t, "possible outages", r.gap(r.serviceOfNodes()[0].Service).Possible, spanList{{9.86, 10.86}})
+	expect(t, "possible outages", gapOf(r.record, r.serviceOfNodes()[0].Service).Possible, spanList{{9.86, 10.86}})
 }
 
 // n1 answers keep-alives until 10.2 s and from 11.9 s on. Its writes are two seconds apart, or come in a burst at 11 s.

@@ -13,9 +13,9 @@ import (
 	"github.com/reckon-bench/reckon/results/judge/outage"
 )
 
-// kubernetes returns what happened to the control plane since the load began, or nil if the run had no control plane or
-// no load.
-func (r *Reading) kubernetes() *results.Kubernetes {
+// controlPlaneNumbers returns what happened to the control plane since the load began, or nil if the run had no control
+// plane or no load.
+func controlPlaneNumbers(r *record, window faultWindow, avail *availability) *results.Kubernetes {
 	k := &results.Kubernetes{
 		Restarts: []results.Restart{}, Leases: []results.Tenure{}, NotReady: []results.Unready{}, Evicted: []string{},
 	}
@@ -32,7 +32,7 @@ func (r *Reading) kubernetes() *results.Kubernetes {
 		case e.Step == history.Taken:
 			t := results.Tenure{
 				Component: e.Subject, Node: e.Detail, At: r.Since(e.At),
-				Vacant: human.Millis(e.Vacant()), Overlap: human.Millis(r.leaseOverlap(last[e.Subject], e)),
+				Vacant: human.Millis(e.Vacant()), Overlap: human.Millis(leaseOverlap(r, last[e.Subject], e)),
 			}
 			last[e.Subject] = e
 			if !beforeLoad {
@@ -40,7 +40,7 @@ func (r *Reading) kubernetes() *results.Kubernetes {
 			}
 		case beforeLoad:
 		case e.Step == history.Rolled:
-			p := r.phaseOf(e.At-e.Took(), e.At)
+			p := window.phaseOf(e.At-e.Took(), e.At)
 			took[p] = append(took[p], e.Took())
 		case e.Step == history.GaveUp && e.Took() > 0:
 			k.Unfinished = human.Millis(e.Took())
@@ -49,22 +49,22 @@ func (r *Reading) kubernetes() *results.Kubernetes {
 		case e.Step == history.Evicted:
 			k.Evicted = append(k.Evicted, e.Subject)
 		default:
-			r.addComponentEvent(k, e)
+			addComponentEvent(r, k, e)
 		}
 	}
 	if !hasControlPlane || !r.Loaded {
 		return nil
 	}
-	k.Accepted = r.acceptedShare(func(due time.Duration) bool { return r.phaseOf(due, due) == During })
-	k.Scarce = r.scarceWrites()
+	k.Accepted = acceptedShare(r.H, func(due time.Duration) bool { return window.phaseOf(due, due) == During })
+	k.Scarce = scarceWrites(r, avail)
 	k.Rollouts = passTimesByPhase(took)
 	return k
 }
 
 // acceptedShare returns the acknowledged share of the writes whose due time is selected, or nil if there are none.
-func (r *Reading) acceptedShare(selected func(due time.Duration) bool) *float64 {
+func acceptedShare(h *history.History, selected func(due time.Duration) bool) *float64 {
 	due, acked := 0, 0
-	for _, o := range r.H.Rows() {
+	for _, o := range h.Rows() {
 		if o.Stage == history.Load && o.Kind == history.Write && selected(o.Due) {
 			due++
 			if o.Outcome == history.OK {
@@ -84,8 +84,8 @@ const negligibleAckRatio = 10
 
 // scarceWrites returns the period of the write outages in which some writes were still acknowledged, and the share that
 // was acknowledged in that period. It returns nil if there is no such outage.
-func (r *Reading) scarceWrites() *results.Scarce {
-	partial := slices.DeleteFunc(slices.Clone(r.service().All.Writes.Outages), func(o outage.Stretch) bool {
+func scarceWrites(r *record, avail *availability) *results.Scarce {
+	partial := slices.DeleteFunc(slices.Clone(avail.service().All.Writes.Outages), func(o outage.Stretch) bool {
 		return negligibleAckRatio*o.Acked < o.Due
 	})
 	if len(partial) == 0 {
@@ -93,7 +93,7 @@ func (r *Reading) scarceWrites() *results.Scarce {
 	}
 	from, to := partial[0].From, partial[len(partial)-1].To
 	// The share is not nil, because an outage of writes begins when one is due.
-	share := r.acceptedShare(func(due time.Duration) bool { return from <= due && due < to })
+	share := acceptedShare(r.H, func(due time.Duration) bool { return from <= due && due < to })
 	return &results.Scarce{At: [2]float64{r.Since(from), r.Since(to)}, Accepted: *share}
 }
 
@@ -105,7 +105,7 @@ func byTime(events []history.Event) []history.Event {
 }
 
 // addComponentEvent records that a component stopped or started, or that a node's readiness changed.
-func (r *Reading) addComponentEvent(k *results.Kubernetes, e history.Event) {
+func addComponentEvent(r *record, k *results.Kubernetes, e history.Event) {
 	at := r.Since(e.At)
 	component, node, _ := strings.Cut(e.Subject, " on ")
 	switch e.Step {
@@ -133,7 +133,7 @@ func (r *Reading) addComponentEvent(k *results.Kubernetes, e history.Event) {
 
 // leaseOverlap returns how long the previous holder's process kept running after the lease was taken. A process that
 // was started on that node later does not count, because it holds no lease.
-func (r *Reading) leaseOverlap(previous, taken history.Event) time.Duration {
+func leaseOverlap(r *record, previous, taken history.Event) time.Duration {
 	if previous.Detail == "" {
 		return 0
 	}

@@ -10,25 +10,25 @@ import (
 )
 
 // Leaders returns who led when, from the start of the load.
-func (r *Reading) Leaders() results.Leaders {
+func (c *clusterState) Leaders() results.Leaders {
 	l := results.Leaders{List: []results.Leadership{}}
-	if !r.Info.Leaderless {
-		l.List = nonNil(r.leaderships())
+	if !c.rec.Info.Leaderless {
+		l.List = nonNil(c.leaderships())
 		l.Changes = l.ChangesBetween(0, forever)
 	}
 	return l
 }
 
 // leaderships returns each leader and when it began to lead. In a leaderless store, any ready member stands in.
-func (r *Reading) leaderships() (all []results.Leadership) {
-	if r.Info.Leaderless && !r.Info.LocalReads { // it may have a leader that reckon cannot see
+func (c *clusterState) leaderships() (all []results.Leadership) {
+	if c.rec.Info.Leaderless && !c.rec.Info.LocalReads { // it may have a leader that reckon cannot see
 		return nil
 	}
-	for _, s := range r.timeline.Changes() {
+	for _, s := range c.timeline.Changes() {
 		if s.Event.Kind != history.Leads {
 			continue
 		}
-		l := results.Leadership{At: r.Since(s.Event.At), Node: s.Leader, Term: s.Term, Anew: s.Rebuilt}
+		l := results.Leadership{At: c.rec.Since(s.Event.At), Node: s.Leader, Term: s.Term, Anew: s.Rebuilt}
 		if l.At <= 0 { // only who led as the load began matters; a simulated load begins as its leader is placed
 			all = all[:0]
 		}
@@ -38,18 +38,18 @@ func (r *Reading) leaderships() (all []results.Leadership) {
 }
 
 // leaderlessSpans returns the times in which nobody led, or only a member that a fault had stopped, as a pause does.
-func (r *Reading) leaderlessSpans() [][2]float64 {
-	all, end := r.leaderships(), r.Since(r.LoadEnd)
+func (c *clusterState) leaderlessSpans() [][2]float64 {
+	all, end := c.leaderships(), c.rec.Since(c.rec.LoadEnd)
 	spans := noLeader(all, end)
-	if r.Info.Leaderless {
+	if c.rec.Info.Leaderless {
 		return spans
 	}
-	for _, s := range r.timeline.Spans(func(s *replay.State) bool { return s.Stopped(s.Leader) }) {
+	for _, s := range c.timeline.Spans(func(s *replay.State) bool { return s.Stopped(s.Leader) }) {
 		if s.To == outage.Never {
-			s.To = max(s.From, r.LoadEnd)
+			s.To = max(s.From, c.rec.LoadEnd)
 		}
 		if s.From < s.To {
-			spans = append(spans, [2]float64{r.Since(s.From), r.Since(s.To)})
+			spans = append(spans, [2]float64{c.rec.Since(s.From), c.rec.Since(s.To)})
 		}
 	}
 	return spans

@@ -11,13 +11,13 @@ import (
 	"github.com/reckon-bench/reckon/results"
 )
 
-// links returns the statistics of the links. If several fabrics reported, it takes the worst lateness.
-func (r *Reading) links() results.Links {
+// linkStats returns the statistics of the links. If several fabrics reported, it takes the worst lateness.
+func linkStats(r *record) results.Links {
 	l := results.Links{Backend: r.Info.Backend, Paths: []results.LinkPath{}}
 	byName := map[string]*results.LinkPath{}
 	path := func(name string) *results.LinkPath {
 		if byName[name] == nil {
-			byName[name] = r.plannedPath(name)
+			byName[name] = plannedPath(r, name)
 		}
 		return byName[name]
 	}
@@ -55,7 +55,7 @@ func (r *Reading) links() results.Links {
 }
 
 // plannedPath returns the path as planned. A path that the plan does not list has no impairments.
-func (r *Reading) plannedPath(name string) *results.LinkPath {
+func plannedPath(r *record, name string) *results.LinkPath {
 	p := &results.LinkPath{Path: name}
 	var path link.Path
 	if len(r.Info.Links) == 0 || path.UnmarshalText([]byte(name)) != nil ||
@@ -106,8 +106,8 @@ func addLinkTotals(l *results.Links, e history.Event) {
 	l.Late.Max = max(l.Late.Max, stats.Round(late.Max, 3))
 }
 
-func (r *Reading) captureCounts() (rows []results.Captured) {
-	for _, e := range r.H.Events {
+func captureCounts(h *history.History) (rows []results.Captured) {
+	for _, e := range h.Events {
 		if e.Kind == history.Captured {
 			c := e.Capture()
 			rows = append(rows, results.Captured{

@@ -24,11 +24,11 @@ type routeGroup struct {
 
 // addLinksAlone sets the median latency on the links alone, for the whole load and for each of its slices, and
 // the excess of writes over it.
-func (r *Reading) addLinksAlone(s *results.Summary) {
+func addLinksAlone(r *record, window faultWindow, timeline *replay.Timeline, outcomes *opOutcomes, s *results.Summary) {
 	if !r.Info.Raft || r.Info.Elsewhere || r.Info.Fronted {
 		return
 	}
-	counts, excess := r.countRoutes()
+	counts, excess := countRoutes(r, window, timeline, outcomes)
 	s.Excess = results.ByPhase[*float64]{
 		All:    medianMillis(slices.Concat(excess[:]...)),
 		Before: medianMillis(excess[Before]), During: medianMillis(excess[During]), After: medianMillis(excess[After]),
@@ -44,7 +44,7 @@ func (r *Reading) addLinksAlone(s *results.Summary) {
 		var found [whole + 1]*float64
 		var selected []int
 		for i, g := range groups {
-			if r.inSlice(g, slice) {
+			if inSlice(r, g, slice) {
 				selected = append(selected, i)
 				totals[g.phase] += sizes[i]
 				totals[whole] += sizes[i]
@@ -77,7 +77,9 @@ func medianMillis(samples []time.Duration) *float64 {
 
 // countRoutes groups the operations that have a latency, and that went through a known node. It also returns the excess
 // of each write over its route, by phase.
-func (r *Reading) countRoutes() (counts map[routeGroup]int, excess [3][]time.Duration) {
+func countRoutes(
+	r *record, window faultWindow, timeline *replay.Timeline, outcomes *opOutcomes,
+) (counts map[routeGroup]int, excess [3][]time.Duration) {
 	type route struct {
 		state *replay.State
 		tripRequest
@@ -93,26 +95,26 @@ func (r *Reading) countRoutes() (counts map[routeGroup]int, excess [3][]time.Dur
 	}
 	counts, payload := map[routeGroup]int{}, r.Info.Setup().Payload
 	for i, o := range r.H.Rows() {
-		if !r.isMeasured(o) || !r.Acknowledged(i, o) {
+		if !r.isMeasured(o) || !outcomes.Acknowledged(i, o) {
 			continue
 		}
 		client, node := r.hostsOf(i)
 		if node == results.UnknownNode {
 			continue
 		}
-		request := tripRequest{Client: client, Node: node, Local: r.needsNoMajority(i, o)}
+		request := tripRequest{Client: client, Node: node, Local: needsNoMajority(r, i, o)}
 		if o.Kind == history.Write && o.Plain() && !o.Delete() {
 			request.Bytes = payload
 		}
 		// If the cluster changed meanwhile, the operation may have taken either route.
-		first, last := r.timeline.At(o.Call), r.timeline.At(o.Return)
+		first, last := timeline.At(o.Call), timeline.At(o.Return)
 		least := latency(route{last, request})
 		most := least
 		if first != last && first.Leader != "" {
 			earlier := latency(route{first, request})
 			least, most = min(least, earlier), max(most, earlier)
 		}
-		p := r.phaseOf(o.Due, o.Return)
+		p := window.phaseOf(o.Due, o.Return)
 		counts[routeGroup{client, node, o.Kind, p, least}]++
 		if o.Kind == history.Write && (o.Plain() || r.H.At(i).Lock == "") {
 			excess[p] = append(excess[p], max(0, o.Latency()-most)) // jitter can shorten a route
@@ -122,11 +124,11 @@ func (r *Reading) countRoutes() (counts map[routeGroup]int, excess [3][]time.Dur
 }
 
 // needsNoMajority reports whether a node may answer operation i without a round trip to a majority.
-func (r *Reading) needsNoMajority(i int, o *history.Row) bool {
+func needsNoMajority(r *record, i int, o *history.Row) bool {
 	return r.isLocalRead(o) || r.isKeepAlive(i, o)
 }
 
-func (r *Reading) inSlice(g routeGroup, s *results.Slice) bool {
+func inSlice(r *record, g routeGroup, s *results.Slice) bool {
 	if s.Kind != "" && s.Kind != kindNames[g.kind] {
 		return false
 	}

@@ -7,7 +7,7 @@ import (
 
 // failedMaintenance counts the steps of each kind of maintenance of which a step failed. It leaves out steps that ended
 // after the load, whose end cancels them.
-func (r *Reading) failedMaintenance() []results.MaintenanceSteps {
+func failedMaintenance(r *record) []results.MaintenanceSteps {
 	compactions := results.MaintenanceSteps{Step: "compaction"}
 	defragmentations := results.MaintenanceSteps{Step: "defragmentation"}
 	hashes := results.MaintenanceSteps{Step: "hash"}

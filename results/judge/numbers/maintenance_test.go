@@ -20,6 +20,6 @@ func TestFailedMaintenanceIsCounted(t *testing.T) {
 		eventAt(6, history.NewHashFailed("n2", refused)),
 		eventAt(20, history.NewCompacted("n2", 5, errors.New("context canceled"))),
 		eventAt(22, history.NewHash("n1", 5, 7)))
-	expect(t, "steps", r.failedMaintenance(),
+	expect(t, "steps", failedMaintenance(r.record),
 		[]results.MaintenanceSteps{{Step: "compaction", Tried: 3, Failed: 1}, {Step: "hash", Tried: 2, Failed: 1}})
 }

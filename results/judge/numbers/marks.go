@@ -10,11 +10,12 @@ type Mark struct {
 }
 
 // Marks returns the mark of each operation, in the order of the record.
-func (r *Reading) Marks() []Mark {
-	slo, _ := r.sloLimit()
-	marks := make([]Mark, r.H.Len())
-	for i, o := range r.sloOps(slo) {
-		marks[i] = Mark{Measured: true, Unanswered: !r.Served(i, o), Phase: PhaseNames[r.phaseOf(o.Due, o.Return)]}
+func (oc *opOutcomes) Marks() []Mark {
+	slo, _ := oc.sloLimit()
+	marks := make([]Mark, oc.rec.H.Len())
+	for i, o := range oc.rec.sloOps(slo) {
+		p := oc.window.phaseOf(o.Due, o.Return)
+		marks[i] = Mark{Measured: true, Unanswered: !oc.Served(i, o), Phase: PhaseNames[p]}
 	}
 	return marks
 }

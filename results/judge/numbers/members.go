@@ -13,10 +13,12 @@ import (
 	"github.com/reckon-bench/reckon/results/judge/outage"
 )
 
-// absences returns the outages of a member together with what faults did to it. If nobody asked the member around an
-// outage, the outage is extended by the adjoining times in which the member was unable to serve. readGaps is the
-// member's entry in the result of Reading.readGaps.
-func (r *Reading) absences(member outage.Part, unable, readGaps [][2]float64) (all []results.Absence) {
+// memberAbsences returns the outages of a member together with what faults did to it. If nobody asked the member around
+// an outage, the outage is extended by the adjoining times in which the member was unable to serve. readGaps is the
+// member's entry in the result of findReadGaps.
+func memberAbsences(
+	r *record, state *faultState, member outage.Part, unable, readGaps [][2]float64,
+) (all []results.Absence) {
 	longUnable, failing := longSpans(unable), slices.Clone(unable)
 	for _, o := range slices.Concat(member.Reads.Outages, member.Reads.Possible) {
 		failing = append(failing, r.span(o))
@@ -38,8 +40,8 @@ func (r *Reading) absences(member outage.Part, unable, readGaps [][2]float64) (a
 		}
 		all = append(all, results.Absence{
 			From: at[0], To: at[1], Widest: widest, Failed: r.Since(o.Failed), Unasked: human.Millis(o.Unasked),
-			Kept:   human.Millis(r.state.noMajority.totalWithin(member.Name, from, to)),
-			After:  human.Millis(r.state.timeSinceRejoin(member.Name, from, to)),
+			Kept:   human.Millis(state.noMajority.totalWithin(member.Name, from, to)),
+			After:  human.Millis(state.timeSinceRejoin(member.Name, from, to)),
 			Unable: overlapSorted(at, unable), NoReads: noReads,
 		})
 		if o.Unasked > 0 {
@@ -49,9 +51,9 @@ func (r *Reading) absences(member outage.Part, unable, readGaps [][2]float64) (a
 	return all
 }
 
-// readGaps returns, for each member that was sent reads, the spans of half a second or more in which it answered none.
-// It returns nil unless members answer reads locally.
-func (r *Reading) readGaps(members []outage.Part) map[string][][2]float64 {
+// findReadGaps returns, for each member that was sent reads, the spans of half a second or more in which it answered
+// none. It returns nil unless members answer reads locally.
+func findReadGaps(r *record, members []outage.Part) map[string][][2]float64 {
 	if !r.Info.LocalReads {
 		return nil
 	}

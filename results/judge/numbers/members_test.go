@@ -34,7 +34,7 @@ func TestAbsenceIncludesAdjoiningInability(t *testing.T) {
 		want := tc.want
 		want.Widest, want.Failed, want.Unasked, want.UnaskedFrom = [2]float64{8, 16}, 10.5, 1000, 11
 		want.After = 1e3 * (want.To - 13)
-		expect(t, tc.name, r.absences(member, tc.unable, tc.readGaps), []absence{want})
+		expect(t, tc.name, memberAbsences(r.record, r.state, member, tc.unable, tc.readGaps), []absence{want})
 	}
 }
 
@@ -45,7 +45,7 @@ func TestGapsBetweenLocalReads(t *testing.T) {
 		sentVia("n2", okRead(0, 8)),
 	))
 	one, asked := make([]outage.Stretch, 1), outage.Service{Asked: 1}
-	got := r.readGaps([]outage.Part{
+	got := findReadGaps(r.record, []outage.Part{
 		{Name: "n1", Reads: asked, Service: outage.Service{Outages: one, Possible: one}},
 		{Name: "n2", Reads: asked},
 		{Name: "n3", Service: outage.Service{Outages: one}},

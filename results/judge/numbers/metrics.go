@@ -13,9 +13,9 @@ import (
 
 // memberMetrics returns the metrics of each member. A sample holds histogram buckets as NAME_le_BOUND. They become the
 // quantiles NAME_p50 and NAME_p99, over the time since the member last started.
-func (r *Reading) memberMetrics() map[string]map[string]results.Metric {
+func memberMetrics(h *history.History) map[string]map[string]results.Metric {
 	out := map[string]map[string]results.Metric{}
-	for _, e := range r.H.Events {
+	for _, e := range h.Events {
 		if e.Kind != history.Metrics {
 			continue
 		}
@@ -60,7 +60,7 @@ func foldHistograms(sample map[string]float64) map[string]float64 {
 }
 
 // generatorLag returns how late operations were sent, and how much that adds to the p99 latency before any fault.
-func (r *Reading) generatorLag() results.Load {
+func generatorLag(r *record, window faultWindow, outcomes *opOutcomes) results.Load {
 	l := results.Load{Bound: Micros(r.Info.LagBound), Late: Micros(r.Info.LateBound)}
 	var lags, withLag, withoutLag []time.Duration
 	for i, o := range r.H.Rows() {
@@ -68,7 +68,7 @@ func (r *Reading) generatorLag() results.Load {
 			continue
 		}
 		lags = append(lags, o.Call-o.Due)
-		if r.isMeasured(o) && r.Acknowledged(i, o) && r.phaseOf(o.Due, o.Return) == Before {
+		if r.isMeasured(o) && outcomes.Acknowledged(i, o) && window.phaseOf(o.Due, o.Return) == Before {
 			withLag, withoutLag = append(withLag, o.Latency()), append(withoutLag, o.Return-o.Call)
 		}
 	}
@@ -83,7 +83,7 @@ func (r *Reading) generatorLag() results.Load {
 }
 
 // hostMetrics returns the mean and maximum of each of the machine's metrics during the load.
-func (r *Reading) hostMetrics() map[string]results.Level {
+func hostMetrics(r *record) map[string]results.Level {
 	sums, counts, out := map[string]float64{}, map[string]int{}, map[string]results.Level{}
 	for _, e := range r.H.Events {
 		if e.Kind != history.Noise || e.At < r.loadStart || e.At > r.LoadEnd {

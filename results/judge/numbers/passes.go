@@ -17,8 +17,8 @@ const (
 	maxPassReasons  = 100
 )
 
-// kibishii summarises the passes that generate and verify files. It returns nil if there were none.
-func (r *Reading) kibishii() *results.Kibishii {
+// passNumbers summarises the passes that generate and verify files. It returns nil if there were none.
+func passNumbers(r *record, window faultWindow, strikes []results.Strike) *results.Kibishii {
 	if len(r.H.Passes) == 0 {
 		return nil
 	}
@@ -29,12 +29,12 @@ func (r *Reading) kibishii() *results.Kibishii {
 		countPass(&k.Outcomes, pass.Outcome)
 		if p.Stage == history.Load.String() && p.Call < r.LoadEnd { // that stage lasts until the last operation has ended
 			countPass(&k.LoadOutcomes, pass.Outcome)
-			if r.endedInWarmup(p) {
+			if endedInWarmup(r, p) {
 				countPass(&k.WarmupOutcomes, pass.Outcome)
 			}
 		}
-		r.addDamage(k, pass)
-		r.addReason(k, pass)
+		addDamage(r, k, pass)
+		addReason(r, k, pass)
 		k.Retries += p.Retries
 		k.StalledAtEnd = k.StalledAtEnd || pass.NeededHeal
 		if p.Command == "verify" {
@@ -43,13 +43,13 @@ func (r *Reading) kibishii() *results.Kibishii {
 			countOutcome(&k.Generate, p.Outcome)
 		}
 	}
-	k.Targeted = r.isWorkerTargeted()
+	k.Targeted = isWorkerTargeted(r, strikes)
 	countDistinctFiles(k, passes)
-	r.addPassTimes(k, passes)
+	addPassTimes(r, window, k, passes)
 	return k
 }
 
-func (r *Reading) endedInWarmup(p *history.Pass) bool {
+func endedInWarmup(r *record, p *history.Pass) bool {
 	return r.Info.Warmup > 0 && p.Return < r.measuredFrom()
 }
 
@@ -67,11 +67,11 @@ func countPass(c *results.PassOutcomes, o check.PassOutcome) {
 }
 
 // isWorkerTargeted reports whether a fault acted on a worker, or cut off its host alone.
-func (r *Reading) isWorkerTargeted() bool {
+func isWorkerTargeted(r *record, strikes []results.Strike) bool {
 	faults := check.HostFaultsOf(r.H)
 	return slices.ContainsFunc(r.Info.ClientsIn(r.H), func(host string) bool {
 		isolates := func(k results.Strike) bool { return k.CutOff(host) && len(k.Did.Hosts) == 1 }
-		return len(faults[host]) > 0 || slices.ContainsFunc(r.strikes, isolates)
+		return len(faults[host]) > 0 || slices.ContainsFunc(strikes, isolates)
 	})
 }
 
@@ -87,7 +87,7 @@ func countOutcome(c *results.PassCount, o history.Outcome) {
 }
 
 // addReason counts the pass under its reason, if it has one.
-func (r *Reading) addReason(k *results.Kibishii, pass check.JudgedPass) {
+func addReason(r *record, k *results.Kibishii, pass check.JudgedPass) {
 	outcome := pass.Outcome.String()
 	isSame := func(x results.PassReason) bool { return x.Outcome == outcome && x.Why == pass.Reason }
 	if i := slices.IndexFunc(k.Reasons, isSame); i >= 0 {
@@ -101,7 +101,7 @@ func (r *Reading) addReason(k *results.Kibishii, pass check.JudgedPass) {
 }
 
 // addDamage adds what the pass checked and found.
-func (r *Reading) addDamage(k *results.Kibishii, pass check.JudgedPass) {
+func addDamage(r *record, k *results.Kibishii, pass check.JudgedPass) {
 	p := pass.Record
 	for i, n := range p.Nodes {
 		intact := n.Files
@@ -127,15 +127,15 @@ func (r *Reading) addDamage(k *results.Kibishii, pass check.JudgedPass) {
 }
 
 // addPassTimes sets how long the passes of the load took, and their longest stall, by phase.
-func (r *Reading) addPassTimes(k *results.Kibishii, passes []check.JudgedPass) {
+func addPassTimes(r *record, window faultWindow, k *results.Kibishii, passes []check.JudgedPass) {
 	var passed, all, stalls [3][]time.Duration
 	var longestStall time.Duration
 	for _, pass := range passes {
 		p := pass.Record
-		if p.Stage != history.Load.String() || r.endedInWarmup(p) {
+		if p.Stage != history.Load.String() || endedInWarmup(r, p) {
 			continue
 		}
-		phase := r.phaseOf(p.Call, p.Return)
+		phase := window.phaseOf(p.Call, p.Return)
 		all[phase] = append(all[phase], p.Return-p.Call)
 		stall := check.PassStall(p)
 		stalls[phase] = append(stalls[phase], stall.Length())

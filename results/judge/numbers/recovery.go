@@ -9,6 +9,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon/lib/human"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/judge/outage"
+	"github.com/reckon-bench/reckon/results/judge/replay"
 )
 
 // faultImpact is what a fault did to the service.
@@ -37,7 +38,7 @@ func longestStretches(faults []outage.Fault, all outage.Part) []outage.Stretch {
 // faultImpacts returns, for each fault, the longest outage that it caused or prolonged. An outage that outlasted the
 // load takes precedence. For a fault without an outage, it returns the longest stretch that ended after the fault acted
 // and before the next one did.
-func (r *Reading) faultImpacts(parts outage.Parts, index *faultIndex) []faultImpact {
+func faultImpacts(parts outage.Parts, index *faultIndex) []faultImpact {
 	faults, outages := index.faults, parts.All.Outages
 	longest := longestStretches(faults, parts.All)
 	candidates := slices.Clone(outages)
@@ -92,8 +93,9 @@ func causedImpacts(stretches []outage.Stretch, index *faultIndex, floor time.Dur
 	return impacts
 }
 
-// recovery returns how service came back after a fault, and the time to recover. censored is true if it never did.
-func (r *Reading) recovery(
+// recoveryFrom returns how service came back after a fault, and the time to recover. censored is true if it never did.
+func recoveryFrom(
+	r *record, timeline *replay.Timeline,
 	f faultImpact, k results.Strike, effect *faultEffect, floor time.Duration,
 ) (rec results.Recovery, ttr *float64, censored bool) {
 	healed := outage.Never
@@ -117,7 +119,7 @@ func (r *Reading) recovery(
 		rec.Kind, rec.Took = results.RecoveredNoOutage, new(human.Millis(f.Length()))
 	case f.byHeal:
 		rec.Kind, rec.AfterHeal = results.RecoveredFromHeal, rec.Took // which may have begun long after the heal
-	case f.To > healed && !r.recoveredWithoutHeal(k, f.To, effect):
+	case f.To > healed && !recoveredWithoutHeal(r, timeline, k, f.To, effect):
 		rec.Kind, rec.AfterHeal = results.RecoveredAfterHeal, new(human.Millis(f.To-healed))
 	}
 	return rec, rec.Took, false
@@ -128,11 +130,13 @@ const leaderDetectionLag = 250 * time.Millisecond
 
 // recoveredWithoutHeal reports whether the service that came back at the given time came from members that kept a
 // majority under the fault. For a fault that acted on neither members nor links, it reports whether the leader changed.
-func (r *Reading) recoveredWithoutHeal(k results.Strike, at time.Duration, effect *faultEffect) bool {
-	leader := r.timeline.At(at + leaderDetectionLag).LastLeader
+func recoveredWithoutHeal(
+	r *record, timeline *replay.Timeline, k results.Strike, at time.Duration, effect *faultEffect,
+) bool {
+	leader := timeline.At(at + leaderDetectionLag).LastLeader
 	switch {
 	case effect == nil || !effect.acted:
-		return leader != r.timeline.At(r.instantAt(*k.Acted)).LastLeader
+		return leader != timeline.At(r.instantAt(*k.Acted)).LastLeader
 	case r.Info.Leaderless || leader == "":
 		return len(effect.couldServe) > 0
 	}
@@ -143,17 +147,19 @@ func (r *Reading) recoveredWithoutHeal(k results.Strike, at time.Duration, effec
 // end of the load if that is earlier. atHeal runs from the last heal to the end of the load, and also counts leader
 // changes while the cluster settles. Both are nil if no fault was injected. atHeal is nil if the last heal did not
 // precede the end of the load.
-func (r *Reading) serviceAroundHeal(parts outage.Parts, l results.Leaders) (inFault, atHeal *results.Stretch) {
-	if !r.Loaded || r.FaultFrom < 0 {
+func serviceAroundHeal(
+	r *record, window faultWindow, parts outage.Parts, l results.Leaders,
+) (inFault, atHeal *results.Stretch) {
+	if !r.Loaded || window.FaultFrom < 0 {
 		return nil, nil
 	}
 	var during, after outage.Stretch
-	to := min(r.faultTo, r.LoadEnd)
+	to := min(window.faultTo, r.LoadEnd)
 	for s := range parts.All.Stretches() {
 		head, tail := s, s // its parts before and after the heal
 		head.To, head.Open = min(s.To, to), s.Open || s.To > to
-		tail.From = max(s.From, r.faultTo)
-		if s.To > r.FaultFrom && head.Length() > during.Length() {
+		tail.From = max(s.From, window.faultTo)
+		if s.To > window.FaultFrom && head.Length() > during.Length() {
 			during = head
 		}
 		if tail.Length() > after.Length() {
@@ -163,19 +169,20 @@ func (r *Reading) serviceAroundHeal(parts outage.Parts, l results.Leaders) (inFa
 	stretch := func(s outage.Stretch, from, to time.Duration, changes int) *results.Stretch {
 		return &results.Stretch{
 			LongestGap: human.Millis(s.Length()), Lasted: s.Open && s.Length() > r.Info.ElectionTimeout, Changes: changes,
-			Unasked: s.Length() == 0 && !r.anyOpDue(from, to),
+			Unasked: s.Length() == 0 && !anyOpDue(r.H, from, to),
 		}
 	}
-	inFault = stretch(during, r.FaultFrom, to, l.ChangesBetween(r.Since(r.FaultFrom), r.Since(r.faultTo)))
-	if r.faultTo < r.LoadEnd {
-		atHeal = stretch(after, r.faultTo, r.LoadEnd, l.ChangesBetween(r.Since(r.faultTo), forever))
+	changes := l.ChangesBetween(r.Since(window.FaultFrom), r.Since(window.faultTo))
+	inFault = stretch(during, window.FaultFrom, to, changes)
+	if window.faultTo < r.LoadEnd {
+		atHeal = stretch(after, window.faultTo, r.LoadEnd, l.ChangesBetween(r.Since(window.faultTo), forever))
 	}
 	return inFault, atHeal
 }
 
 // anyOpDue reports whether an operation of the load became due in that time.
-func (r *Reading) anyOpDue(from, to time.Duration) bool {
-	for _, o := range r.H.Rows() {
+func anyOpDue(h *history.History, from, to time.Duration) bool {
+	for _, o := range h.Rows() {
 		if o.Stage == history.Load && o.Due >= from && o.Due < to {
 			return true
 		}

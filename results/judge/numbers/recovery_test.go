@@ -69,7 +69,8 @@ func TestRecoveryFromEachFault(t *testing.T) {
 			[]recovery{took(results.RecoveredNoOutage, 7, 7.2, 200), took(results.RecoveredNoOutage, 7, 7.2, 200)}},
 	} {
 		r := readingOf(Info{}, withOutages(tc.outages...), append(leading(0, "n1", 2), tc.events...)...)
-		expect(t, tc.name, r.unavailability(r.service()).Recoveries, tc.want)
+		got := overallUnavailability(r.record, r.injections, r.clusterState, r.service())
+		expect(t, tc.name, got.Recoveries, tc.want)
 	}
 }
 
@@ -91,13 +92,13 @@ func TestServiceAroundTheHeal(t *testing.T) {
 			stretch{Unasked: true}, stretch{LongestGap: 500}},
 	} {
 		r := readingOf(Info{ElectionTimeout: time.Second}, tc.ops, faultEvents(0, 5, 10)...)
-		inFault, atHeal := r.serviceAroundHeal(r.service(), results.Leaders{})
+		inFault, atHeal := serviceAroundHeal(r.record, r.faultWindow, r.service(), results.Leaders{})
 		expect(t, tc.name, [2]*stretch{inFault, atHeal}, [2]*stretch{&tc.inFault, &tc.atHeal})
 	}
 	r := readingOf(Info{}, okWrite(5, 6), faultEvents(0, 5, 20)...)
-	_, atHeal := r.serviceAroundHeal(r.service(), results.Leaders{})
+	_, atHeal := serviceAroundHeal(r.record, r.faultWindow, r.service(), results.Leaders{})
 	expect(t, "a heal at the end", atHeal, nil)
-	expect(t, "due at the start", r.anyOpDue(instant(5), instant(6)), true)
+	expect(t, "due at the start", anyOpDue(r.H, instant(5), instant(6)), true)
 }
 
 func TestOutagesInTheSummary(t *testing.T) {
@@ -121,7 +122,7 @@ func TestOutagesInTheSummary(t *testing.T) {
 
 func TestGapOfAPart(t *testing.T) {
 	down := outage.Stretch{From: instant(5), To: instant(9), Due: 8, Acked: 2, Idle: seconds(1), Unseen: seconds(1)}
-	got := readingOf(Info{}, nil).gap(outage.Service{
+	got := gapOf(readingOf(Info{}, nil).record, outage.Service{
 		Asked: 1, Floor: seconds(1), Longest: down,
 		Outages: []outage.Stretch{down}, Possible: []outage.Stretch{{From: instant(11), To: instant(12)}},
 	})
@@ -139,13 +140,13 @@ func TestShareAnsweredInPartialOutages(t *testing.T) {
 	))
 	for acked, want := range map[int]*float64{2: new(0.75), 1: nil} {
 		outages := []outage.Stretch{{From: instant(5), Due: 4, Acked: 1}, {To: instant(9), Due: 5, Acked: acked}}
-		expect(t, fmt.Sprint(1+acked, " of 9 acknowledged"), r.answeredShare(outages), want)
+		expect(t, fmt.Sprint(1+acked, " of 9 acknowledged"), answeredShare(r.H, outages), want)
 	}
 	for due, want := range map[int]*results.Scarce{10: {At: [2]float64{5, 9}, Accepted: 0.666667}, 11: nil} {
 		r.cachedService = &outage.Parts{}
 		r.cachedService.All.Writes.Outages = []outage.Stretch{{From: instant(5), To: instant(9), Due: 2 * due,
 			Acked: 2}}
-		expect(t, fmt.Sprint("one in ", due, " writes acknowledged"), r.scarceWrites(), want)
+		expect(t, fmt.Sprint("one in ", due, " writes acknowledged"), scarceWrites(r.record, r.availability), want)
 	}
 }
 
@@ -165,9 +166,9 @@ func TestKindThatIsTooRare(t *testing.T) {
 		{"a high rate", outage.Service{}, with(func(s *outage.Service) { s.Ten = 0 }), ""},
 	} {
 		all := outage.Part{Service: outage.Service{Floor: seconds(3)}, Reads: tc.reads, Writes: tc.writes}
-		expect(t, tc.name, (&Reading{cachedService: &outage.Parts{All: all}}).Rare(), tc.want)
+		expect(t, tc.name, (&availability{cachedService: &outage.Parts{All: all}}).Rare(), tc.want)
 	}
-	r := &Reading{cachedService: &outage.Parts{All: outage.Part{Service: outage.Service{Asked: 1}}}}
+	r := &availability{cachedService: &outage.Parts{All: outage.Part{Service: outage.Service{Asked: 1}}}}
 	expect(t, "gaps of 499 and 500 ms", [2]bool{r.TooRare(499), r.TooRare(500)}, [2]bool{false, true})
 }
 
@@ -209,7 +210,8 @@ func TestSilenceThatTheLinksExplain(t *testing.T) {
 // The fault acts at 5 s, and service is back at 11 s.
 func TestRecoveryWithoutAKnownLeader(t *testing.T) {
 	for _, couldServe := range [][]string{nil, {"n2"}} {
-		got := readingOf(Info{}, nil).recoveredWithoutHeal(activeIn(5, 10), instant(11),
+		r := readingOf(Info{}, nil)
+		got := recoveredWithoutHeal(r.record, r.timeline, activeIn(5, 10), instant(11),
 			&faultEffect{acted: true, couldServe: couldServe})
 		expect(t, fmt.Sprint(couldServe, " could serve"), got, couldServe != nil)
 	}
@@ -236,7 +238,7 @@ func TestLongestStretchBetweenTwoFaults(t *testing.T) {
 func TestMemberThatGotTheOperationsOfAnOutage(t *testing.T) {
 	r := readingOf(Info{}, slices.Concat(sentVia("n2", lostWrite(6, 7)), lostWrite(8, 9)))
 	outages := []results.Outage{{At: [2]float64{5, 7}}}
-	r.addDominantMembers(outages)
+	addDominantMembers(r.record, outages)
 	expect(t, "member", outages[0].Through, "n2")
 }
 
@@ -244,7 +246,8 @@ func TestMemberThatGotTheOperationsOfAnOutage(t *testing.T) {
 func TestThirdOfAFloorAtTheEndIsNoRecovery(t *testing.T) {
 	for from, want := range map[float64]bool{19: true, 19.25: false} {
 		wait := faultImpact{Stretch: outage.Stretch{From: instant(from), To: instant(20), Open: true}}
-		_, _, censored := readingOf(Info{}, nil).recovery(wait, lastingFrom(18), nil, seconds(3))
+		r := readingOf(Info{}, nil)
+		_, _, censored := recoveryFrom(r.record, r.timeline, wait, lastingFrom(18), nil, seconds(3))
 		expect(t, fmt.Sprint("waiting from ", from, " s"), censored, want)
 	}
 }

@@ -9,37 +9,43 @@ import (
 
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/lib/human"
-	"github.com/reckon-bench/reckon/reckon/link"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/judge/replay"
 )
 
-// rejoin returns the slowest return of a node after a heal, or nil if the record shows none. A node that never returned
-// is the slowest. If only clients had to return, it names no node.
-func (r *Reading) rejoin() (slowest *results.Rejoin) {
-	patience := max(time.Second, roundTripsPerAnswer*r.trips[0].length)
-	limits := r.linkLimits(patience)
-	faults := r.injectionTimes(limits.mildInjections(r.H.Events))
-	keptOut := r.keptOutSpans(func(*replay.State, string) bool { return false })
-	isUnreachable := r.askersAreCutOff()
-	hindered := r.keptOutSpans(func(s *replay.State, node string) bool {
+// slowestRejoin returns the slowest return of a node after a heal, or nil if the record shows none. A node that never
+// returned is the slowest. If only clients had to return, it names no node.
+func slowestRejoin(
+	r *record, window faultWindow, injected *injections, cluster *clusterState, delays *linkDelays,
+	requests *requestIndex,
+) (slowest *results.Rejoin) {
+	patience := max(time.Second, roundTripsPerAnswer*delays.trips[0].length)
+	limits := newLinkLimits(r, window, cluster.state, patience)
+	faults := injected.injectionTimes(limits.mildInjections(r.H.Events))
+	keptOut := cluster.keptOutSpans(func(*replay.State, string) bool { return false })
+	isUnreachable := cluster.askersAreCutOff()
+	hindered := cluster.keptOutSpans(func(s *replay.State, node string) bool {
 		return limits.hinders(s, node) || isUnreachable(node, s.Event.At)
 	})
-	services := sync.OnceValue(r.nodeServices)
+	services := sync.OnceValue(func() map[string]*history.NodeService {
+		return nodeServices(r, cluster.state, requests)
+	})
 	anyOut := false
-	for _, node := range r.state.members {
-		heals := r.healsOf(node)
+	for _, node := range cluster.state.members {
+		heals := healsOf(r, node)
 		for i, h := range heals {
 			until := time.Duration(0)
 			censored := false
 			if i == len(heals)-1 {
-				until, censored = r.gaveUpOn(node, h.at)
+				until, censored = gaveUpOn(r, requests, node, h.at)
 			}
 			const rounding = time.Millisecond
 			wasKeptOut := keptOut.totalWithin(node, h.at-rounding, h.at) > 0
 			mayHaveFailed := h.mayEndOutage || censored || r.Info.LocalReads // local reads go on while writes fail
-			failedUnseen := censored && r.hadClientCut()                     // its only client may have been cut off
-			if !wasKeptOut && !failedUnseen && !(mayHaveFailed && r.leftUnanswered(node, h)) {
+			failedUnseen := censored && cluster.hadClientCut()               // its only client may have been cut off
+			wasOut := wasKeptOut || failedUnseen ||
+				(mayHaveFailed && leftUnanswered(r, injected.strikes, requests, node, h))
+			if !wasOut {
 				continue
 			}
 			anyOut = true
@@ -56,21 +62,10 @@ func (r *Reading) rejoin() (slowest *results.Rejoin) {
 			}
 		}
 	}
-	if !anyOut && r.hadClientCut() {
+	if !anyOut && cluster.hadClientCut() {
 		return &results.Rejoin{}
 	}
 	return slowest
-}
-
-// injectionTimes returns when the injections that took effect first acted, in order. It skips those in omitted.
-func (r *Reading) injectionTimes(omitted map[int]bool) (all []time.Duration) {
-	for i, k := range r.strikes {
-		if k.TookEffect() && !omitted[i] {
-			all = append(all, r.instantAt(*k.Acted))
-		}
-	}
-	slices.Sort(all)
-	return all
 }
 
 func isSlower(a, b *results.Rejoin) bool {
@@ -88,7 +83,7 @@ type nodeHeal struct {
 
 // healsOf returns the node's heals in order. A fault that a user has marked may concern any node that has been
 // up. If nobody marks its end, it ends with the load, as reckon's own faults do.
-func (r *Reading) healsOf(node string) []nodeHeal {
+func healsOf(r *record, node string) []nodeHeal {
 	heals := map[int]nodeHeal{}
 	absent := false
 	for _, e := range r.H.Events {
@@ -116,10 +111,10 @@ func (r *Reading) healsOf(node string) []nodeHeal {
 
 // nodeServices returns the requests and answers of each node. It returns nil for an old record without probes, in
 // which a node may have returned long before it was asked.
-func (r *Reading) nodeServices() map[string]*history.NodeService {
+func nodeServices(r *record, state *faultState, requests *requestIndex) map[string]*history.NodeService {
 	all := map[string]*history.NodeService{}
 	probed := false
-	for _, node := range r.state.members {
+	for _, node := range state.members {
 		all[node] = &history.NodeService{}
 		if r.Info.LocalReads {
 			all[node].Writes = &history.NodeService{}
@@ -133,7 +128,7 @@ func (r *Reading) nodeServices() map[string]*history.NodeService {
 			continue
 		}
 		probed = probed || o.Stage == history.Probing
-		mayStall := (o.Plain() || r.H.At(i).Lock == "") && !r.metClientCut(client, o.Due, o.Return)
+		mayStall := (o.Plain() || r.H.At(i).Lock == "") && !requests.metClientCut(client, o.Due, o.Return)
 		add := func(s *history.NodeService) {
 			if mayStall { // waiting for a lock, or for the client's links, is no stall
 				s.Requests = append(s.Requests, o.Call)
@@ -167,7 +162,7 @@ func (r *Reading) nodeServices() map[string]*history.NodeService {
 }
 
 // gaveUpOn returns when the run stopped waiting for the node, and reports whether that had not returned by then.
-func (r *Reading) gaveUpOn(node string, healed time.Duration) (at time.Duration, gaveUp bool) {
+func gaveUpOn(r *record, requests *requestIndex, node string, healed time.Duration) (at time.Duration, gaveUp bool) {
 	at = r.recordEnd
 	for _, e := range r.H.Events {
 		switch {
@@ -180,46 +175,17 @@ func (r *Reading) gaveUpOn(node string, healed time.Duration) (at time.Duration,
 			gaveUp = gaveUp || slices.Contains(e.Waived(), node)
 		}
 	}
-	return at, gaveUp || r.isSilent(node, healed)
-}
-
-// keptOutSpans returns when faults kept each node from serving: it was stopped, or cut off from a majority, from all
-// clients or from the leader. It adds the times in which isHindered holds.
-func (r *Reading) keptOutSpans(isHindered func(s *replay.State, node string) bool) memberSpans {
-	all, restarting := memberSpans{}, map[string]bool{}
-	for _, s := range r.timeline.Changes() {
-		at := s.Event.At
-		for _, node := range r.state.members {
-			path := link.Path{From: s.LastLeader, To: node}
-			cutFromLeader := !r.Info.Leaderless && (s.Shape(path).Cut || s.Shape(path.Back()).Cut)
-			isKeptOut := r.state.keptOut.totalWithin(node, at, at+1) > 0
-			// A node that has exited under a fault is restarted by the heal, which is a part of its return.
-			isHealed := s.Event.Kind == history.Released && s.Event.Subject == node
-			restarting[node] = s.Exited(node) && (restarting[node] || isHealed)
-			all.update(node, cutFromLeader || (isKeptOut && !restarting[node]) || isHindered(s, node), at)
-		}
-	}
-	return all
+	return at, gaveUp || requests.isSilent(node, healed)
 }
 
 // leftUnanswered reports whether the node left a request unanswered under the fault. A pause between its answers does
 // not show that it was out of service, as it may not have been asked.
-func (r *Reading) leftUnanswered(node string, h nodeHeal) bool {
-	if h.strike >= len(r.strikes) || r.strikes[h.strike].Acted == nil {
+func leftUnanswered(r *record, strikes []results.Strike, requests *requestIndex, node string, h nodeHeal) bool {
+	if h.strike >= len(strikes) || strikes[h.strike].Acted == nil {
 		return false
 	}
-	asked := r.sentTo(node, *r.strikes[h.strike].Acted, r.Since(h.at)-history.MinOutageMillis/1e3)
+	asked := requests.sentTo(node, *strikes[h.strike].Acted, r.Since(h.at)-history.MinOutageMillis/1e3)
 	return slices.ContainsFunc(asked, func(o *history.Row) bool { return !o.Answered() || o.Return > h.at })
-}
-
-// isSilent reports whether requests were sent to the node from that time on, and it answered none. Local reads
-// count only if nothing else was sent.
-func (r *Reading) isSilent(node string, from time.Duration) bool {
-	asked := r.sentTo(node, r.Since(from), forever)
-	if others := slices.DeleteFunc(slices.Clone(asked), r.isLocalRead); len(others) > 0 {
-		asked = others
-	}
-	return len(asked) > 0 && !slices.ContainsFunc(asked, (*history.Row).Answered)
 }
 
 // longestGap returns the longest time between from and to that lies in none of the member's spans.
@@ -231,15 +197,15 @@ func (t memberSpans) longestGap(member string, from, to time.Duration) (longest 
 }
 
 // unsettledCluster describes a cluster that did not settle. It returns nil if it did, or if the run ended earlier.
-func (r *Reading) unsettledCluster() *results.Unsettled {
-	i := slices.IndexFunc(r.H.Events, func(e history.Event) bool { return e.Kind == history.Unsettled })
+func unsettledCluster(h *history.History, state *faultState) *results.Unsettled {
+	i := slices.IndexFunc(h.Events, func(e history.Event) bool { return e.Kind == history.Unsettled })
 	if i < 0 {
 		return nil
 	}
-	e := r.H.Events[i]
-	u := &results.Unsettled{Timeout: Seconds(e.Bound()), NotServing: e.Waived(), NotChecked: r.state.members}
+	e := h.Events[i]
+	u := &results.Unsettled{Timeout: Seconds(e.Bound()), NotServing: e.Waived(), NotChecked: state.members}
 	unread := u.NotServing
-	for _, e := range r.H.Events {
+	for _, e := range h.Events {
 		switch e.Kind {
 		case history.Ended:
 			u.Crashed = append(u.Crashed, e.Subject)
@@ -250,7 +216,7 @@ func (r *Reading) unsettledCluster() *results.Unsettled {
 			}
 		}
 	}
-	if _, read := r.H.PhaseStart("final"); read {
+	if _, read := h.PhaseStart("final"); read {
 		u.NotChecked = unread
 	}
 	return u

@@ -23,8 +23,8 @@ type linkLimits struct {
 	usualRate      map[link.Path]float64 // what each path carried before the first fault, in bits per second
 }
 
-func (r *Reading) linkLimits(patience time.Duration) linkLimits {
-	l := linkLimits{r.state.members, r.state.clients, r.Info.Leaderless, patience, map[link.Path]float64{}}
+func newLinkLimits(r *record, window faultWindow, state *faultState, patience time.Duration) linkLimits {
+	l := linkLimits{state.members, state.clients, r.Info.Leaderless, patience, map[link.Path]float64{}}
 	limitsRate := func(e history.Event) bool {
 		return slices.ContainsFunc(e.Overlay, func(l history.Layer) bool { return l.Rate > 0 })
 	}
@@ -32,7 +32,7 @@ func (r *Reading) linkLimits(patience time.Duration) linkLimits {
 		return l
 	}
 	samples := link.ReadTraffic(r.H)
-	if before, _ := slices.BinarySearch(samples.To, r.Since(r.FaultFrom)); before > 0 {
+	if before, _ := slices.BinarySearch(samples.To, r.Since(window.FaultFrom)); before > 0 {
 		for path, kBps := range samples.Rates {
 			l.usualRate[path] = 8e3 * stats.Median(slices.Sorted(slices.Values(kBps[:before])))
 		}

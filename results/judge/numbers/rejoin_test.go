@@ -10,6 +10,10 @@ import (
 	"github.com/reckon-bench/reckon/results"
 )
 
+func rejoinOf(r *Reading) *results.Rejoin {
+	return slowestRejoin(r.record, r.faultWindow, r.injections, r.clusterState, r.linkDelays, r.requestIndex)
+}
+
 func TestRejoin(t *testing.T) {
 	type events = []history.Event
 	fault := func(strike int, from, to float64, begin, end history.Event) events {
@@ -144,7 +148,8 @@ func TestRejoin(t *testing.T) {
 	} {
 		all := append(slices.Concat(c.events...), eventAt(-1, history.NewLeads("n2", 1)))
 		var got results.Rejoin
-		if j := readingOf(Info{Clients: []string{"c1"}}, c.ops, all...).rejoin(); j != nil {
+		r := readingOf(Info{Clients: []string{"c1"}}, c.ops, all...)
+		if j := rejoinOf(r); j != nil {
 			got = *j
 		}
 		if got != c.want {
@@ -188,7 +193,8 @@ func TestRejoinWithLocalReads(t *testing.T) {
 			eventAt(5, history.NewDegraded(0, path, "")), eventAt(5, history.NewStruck(history.Injection{})),
 			eventAt(10, history.NewRestored(0, path, "")), eventAt(10, history.NewHealed(0, "")))
 		info := Info{Clients: []string{"c1"}, LocalReads: true}
-		got := readingOf(info, slices.Concat(reads, probes, tc.writes), events...).rejoin()
+		r := readingOf(info, slices.Concat(reads, probes, tc.writes), events...)
+		got := rejoinOf(r)
 		tc.want.Node = "n1"
 		if got == nil || *got != tc.want {
 			t.Errorf("%s: got %+v, want %+v", tc.name, got, tc.want)

@@ -10,7 +10,7 @@ import (
 	"github.com/reckon-bench/reckon/results/judge/replay"
 )
 
-// The metrics of nodes that resources reads.
+// The metrics of nodes that resourceUsage reads.
 const (
 	metricMemory   = "process_resident_memory_bytes"
 	metricCPU      = "process_cpu_seconds_total"
@@ -19,8 +19,10 @@ const (
 	metricFsyncP99 = "etcd_disk_wal_fsync_duration_seconds_p99"
 )
 
-// resources returns the nodes' resource usage, or nil if they report none.
-func (r *Reading) resources(members map[string]map[string]results.Metric) *results.Resources {
+// resourceUsage returns the nodes' resource usage, or nil if they report none.
+func resourceUsage(
+	r *record, timeline *replay.Timeline, members map[string]map[string]results.Metric,
+) *results.Resources {
 	var usage results.Resources
 	raise := func(peak **float64, v float64) {
 		if *peak == nil || v > **peak {
@@ -36,7 +38,7 @@ func (r *Reading) resources(members map[string]map[string]results.Metric) *resul
 		}
 	}
 	var cpu time.Duration // an integer, so that the sum does not depend on the order of the map
-	for _, increases := range r.counterIncreases() {
+	for _, increases := range counterIncreases(r, timeline) {
 		if seconds, ok := increases[metricCPU]; ok {
 			cpu += duration(seconds)
 			usage.CPUTime = new(human.Millis(cpu))
@@ -53,9 +55,9 @@ func (r *Reading) resources(members map[string]map[string]results.Metric) *resul
 
 // counterIncreases returns how much each counter of each node rose during the load. An interval between two samples
 // counts in proportion to its overlap with the load. A node that was restarted counts from zero again.
-func (r *Reading) counterIncreases() map[string]map[string]float64 {
+func counterIncreases(r *record, timeline *replay.Timeline) map[string]map[string]float64 {
 	all, last := map[string]map[string]float64{}, map[string]history.Event{}
-	wasPaused := replay.PausedFunc(r.timeline)
+	wasPaused := replay.PausedFunc(timeline)
 	for _, e := range r.H.Events {
 		if e.Kind != history.Metrics {
 			continue

@@ -12,13 +12,13 @@ import (
 // Misdirected sets Through and Chance on the outages that the routing of operations may explain. A few callers may all
 // end up on a member that hangs. Alternating reads and writes may also fall into step with a rotation between two
 // members.
-func (r *Reading) Misdirected(s results.Summary, all []results.Downtime) {
+func (r *record) Misdirected(s results.Summary, all []results.Downtime) {
 	unavailable := map[string][][2]float64{}
 	for _, m := range s.Outages.Members {
 		unavailable[m.Name] = unionSpans(s.LoadEnd, m.Unable, m.Outages)
 	}
 	byTime, totals := newDowntimeIndex(all), totalDowntimes(all)
-	for i, shares := range r.sharesByMember(all) {
+	for i, shares := range sharesByMember(r, all) {
 		d := &all[i]
 		m := explainingMember(s, *d, byTime)
 		if m != "" && totals[m] >= 2*totals[d.Of] && shares[m] > largeShare { // the member was down far longer
@@ -90,7 +90,7 @@ func dominantMember(shares map[string]float64) string {
 }
 
 // sharesByMember returns, for each outage of the load, the share of its operations that were last sent to each member.
-func (r *Reading) sharesByMember(all []results.Downtime) []map[string]float64 {
+func sharesByMember(r *record, all []results.Downtime) []map[string]float64 {
 	type partKey struct{ of, kind string }
 	byPart := map[partKey][]int{} // indexes into all, in order of time
 	var during [][2]float64

@@ -17,7 +17,7 @@ func TestSharesOfAnOutageByMember(t *testing.T) {
 	))
 	writes := downtime("c1", 10, 12)
 	writes.Kind = "writes"
-	got := r.sharesByMember([]results.Downtime{
+	got := sharesByMember(r.record, []results.Downtime{
 		downtime("", 15, 16), downtime("", 10, 12), writes, downtime("eu", 10.75, 12), downtime("n1", 10, 12),
 	})
 	expect(t, "shares", got, []map[string]float64{

@@ -10,13 +10,13 @@ import (
 // DropClientOutages removes the outages of all clients' reads, or of their writes, that only repeat the outages of
 // single clients. That is the case if some clients sent no such operation at the time, and all that did were down for
 // both kinds. The record then does not show that the others would have failed.
-func (r *Reading) DropClientOutages(all []results.Downtime) []results.Downtime {
+func (r *record) DropClientOutages(all []results.Downtime) []results.Downtime {
 	ofOneKind := func(d results.Downtime) bool { return d.Scope == results.OfAll && d.Kind != "" }
 	clients := r.Info.ClientsIn(r.H)
 	if r.Info.LocalReads || len(clients) < 2 || !slices.ContainsFunc(all, ofOneKind) {
 		return all
 	}
-	due, byTime := r.dueTimes(), newDowntimeIndex(all)
+	due, byTime := dueTimes(r), newDowntimeIndex(all)
 	return slices.DeleteFunc(all, func(d results.Downtime) bool {
 		if !ofOneKind(d) {
 			return false
@@ -29,7 +29,7 @@ func (r *Reading) DropClientOutages(all []results.Downtime) []results.Downtime {
 			if i == len(times) || times[i] >= d.To()-history.MinOutageMillis/1e3 {
 				continue
 			}
-			if !r.wasDownThroughout(client, d, byTime) {
+			if !wasDownThroughout(r, client, d, byTime) {
 				return false
 			}
 			senders++
@@ -39,7 +39,7 @@ func (r *Reading) DropClientOutages(all []results.Downtime) []results.Downtime {
 }
 
 // dueTimes returns the sorted due times of the load's operations, by client and kind.
-func (r *Reading) dueTimes() map[[2]string][]float64 {
+func dueTimes(r *record) map[[2]string][]float64 {
 	due := map[[2]string][]float64{}
 	for i, o := range r.H.Rows() {
 		if o.Stage == history.Load {
@@ -55,7 +55,7 @@ func (r *Reading) dueTimes() map[[2]string][]float64 {
 }
 
 // wasDownThroughout reports whether an outage of all operations of the client or its region covers nearly all of d.
-func (r *Reading) wasDownThroughout(client string, d results.Downtime, outages *downtimeIndex) bool {
+func wasDownThroughout(r *record, client string, d results.Downtime, outages *downtimeIndex) bool {
 	return slices.ContainsFunc(outages.touching(d.Span()), func(o results.Downtime) bool {
 		ofClient := o.Scope == results.OfClient && o.Of == client
 		ofRegion := o.Scope == results.OfRegion && o.Of == r.Info.Regions[client]

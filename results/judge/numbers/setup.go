@@ -48,15 +48,15 @@ var flagsWithFields = []string{
 	"link-reorder",
 }
 
-// setup adds to Info.Setup the other changed flags, and the defaults that decided this run's result.
-func (r *Reading) setup() results.Setup {
+// describeSetup adds to Info.Setup the other changed flags, and the defaults that decided this run's result.
+func describeSetup(r *record, cluster *clusterState) results.Setup {
 	s, shown := r.Info.Setup(), map[string]string{}
 	for name, value := range r.Info.ChangedFlags {
 		if !slices.Contains(flagsWithFields, name) {
 			shown[name] = value
 		}
 	}
-	links := r.linkConditions()
+	links := readLinkConditions(r)
 	if name := r.Info.CongestionControl; name != "" && (links.lossOrRate || links.jitter) {
 		shown[link.CongestionFlag] = name
 	} else if shown[link.CongestionFlag] == link.CongestionHost { // a resumed matrix of an earlier release sets it
@@ -65,11 +65,11 @@ func (r *Reading) setup() results.Setup {
 	if idle := r.Info.Conditions.Keepalive; links.cut && idle != "" {
 		shown["client-keepalive"] = idle
 	}
-	s.LossOrRateLimit, s.LockPause = links.lossOrRate, human.Millis(r.lockPause())
+	s.LossOrRateLimit, s.LockPause = links.lossOrRate, human.Millis(lockPause(r))
 	if r.Info.Conditions.SendBuffer > 0 {
-		s.PeakInFlight = max(s.Payload, r.peakBytesWithin(2*links.delay))
+		s.PeakInFlight = max(s.Payload, peakBytesWithin(r.H, 2*links.delay))
 	}
-	leader := r.Leaders().At(0)
+	leader := cluster.Leaders().At(0)
 	if !r.Info.Leaderless {
 		s.FirstLeader = leader
 	}
@@ -89,7 +89,7 @@ type linkConditions struct {
 	delay                   time.Duration // the longest, one way
 }
 
-func (r *Reading) linkConditions() linkConditions {
+func readLinkConditions(r *record) linkConditions {
 	c, layers := linkConditions{lossOrRate: r.Info.HostRate > 0}, r.Info.Links.Layers()
 	for i := range r.H.Events {
 		if e := &r.H.Events[i]; e.Kind == history.Degraded {
@@ -105,15 +105,15 @@ func (r *Reading) linkConditions() linkConditions {
 }
 
 // peakBytesWithin returns how many bytes the busiest path delivered in that time, at its highest sampled rate.
-func (r *Reading) peakBytesWithin(d time.Duration) (peak int) {
-	for _, kBPerSecond := range link.ReadTraffic(r.H).Rates {
+func peakBytesWithin(h *history.History, d time.Duration) (peak int) {
+	for _, kBPerSecond := range link.ReadTraffic(h).Rates {
 		peak = max(peak, int(1e3*slices.Max(kBPerSecond)*d.Seconds()))
 	}
 	return peak
 }
 
 // lockPause returns how long lock holders paused, or 0 if none did.
-func (r *Reading) lockPause() time.Duration {
+func lockPause(r *record) time.Duration {
 	if !r.Info.Conditions.HasLocks { // unpacking all operations of another workload would take long
 		return 0
 	}

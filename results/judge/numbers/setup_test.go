@@ -45,7 +45,8 @@ func TestSetupNamesTheCongestionControlWhereItDecides(t *testing.T) {
 	} {
 		degraded := history.Event{Kind: history.Degraded, Overlay: link.Matrix{path: tc.fault}.Layers()}
 		info := Info{Links: link.Matrix{path: tc.planned}, HostRate: tc.hostRate, CongestionControl: "cubic"}
-		s := NewReading(&history.History{Events: []history.Event{degraded}}, info).setup()
+		r := NewReading(&history.History{Events: []history.Event{degraded}}, info)
+		s := describeSetup(r.record, r.clusterState)
 		if named := s.Flags != nil; s.LossOrRateLimit != tc.want || named != tc.want {
 			t.Errorf("%s: got %+v, want the congestion control: %v", tc.name, s, tc.want)
 		}
@@ -63,11 +64,13 @@ func TestPeakInFlightIsRateTimesRoundTrip(t *testing.T) {
 			At: time.Duration(i+1) * time.Second, Kind: link.TrafficKind, Data: map[string]float64{"span_s": 1, "n1>n2": bytes},
 		})
 	}
-	if got := NewReading(h, info).setup().PeakInFlight; got != 300_000 {
+	r := NewReading(h, info)
+	if got := describeSetup(r.record, r.clusterState).PeakInFlight; got != 300_000 {
 		t.Errorf("got %d bytes, want 300000", got)
 	}
 	info.Conditions.Payload = 500_000
-	if got := NewReading(h, info).setup().PeakInFlight; got != 500_000 {
+	r = NewReading(h, info)
+	if got := describeSetup(r.record, r.clusterState).PeakInFlight; got != 500_000 {
 		t.Errorf("with a larger value: got %d bytes, want its 500000", got)
 	}
 }

@@ -13,18 +13,18 @@ import (
 )
 
 // addShortGaps adds what the downtime needs besides outages: the short failovers, and the unclear gaps.
-func (r *Reading) addShortGaps(s *results.Summary, service outage.Parts) {
+func addShortGaps(r *record, cluster *clusterState, avail *availability, s *results.Summary, service outage.Parts) {
 	if !r.Loaded || service.All.Asked == 0 {
 		return
 	}
 	observed := measure.ObservedFailovers(s.Leaders.List, s.Strikes)
-	s.Unavailability.Failovers = r.failoverGaps(s, observed, service.All)
-	unclear := unionSpans(s.LoadEnd, r.unclearGaps(s, service), r.unservedWithoutLeader(s, observed))
+	s.Unavailability.Failovers = failoverGaps(r, s, observed, service.All)
+	unclear := unionSpans(s.LoadEnd, unclearGaps(r, avail, s, service), unservedWithoutLeader(r, cluster, s, observed))
 	s.Outages.Unclear = nonNil(spansFrom(s.Warmup, unclear))
 }
 
 // failoverGaps returns results.Unavailability.Failovers. It leaves out those that had not ended when the load did.
-func (r *Reading) failoverGaps(summary *results.Summary, observed []measure.Failover, all outage.Part) [][2]float64 {
+func failoverGaps(r *record, summary *results.Summary, observed []measure.Failover, all outage.Part) [][2]float64 {
 	short := slices.DeleteFunc(slices.Clone(observed), func(f measure.Failover) bool {
 		return f.To > summary.LoadEnd || f.InOutage(summary.Unavailability.Outages)
 	})
@@ -51,7 +51,7 @@ func (r *Reading) failoverGaps(summary *results.Summary, observed []measure.Fail
 }
 
 // unclearGaps returns the gaps of all parts of the load that may have been outages.
-func (r *Reading) unclearGaps(s *results.Summary, service outage.Parts) (spans [][2]float64) {
+func unclearGaps(r *record, avail *availability, s *results.Summary, service outage.Parts) (spans [][2]float64) {
 	certain := slices.Clone(s.Unavailability.Failovers)
 	// One client's reads or writes are so few that a single lost one would be a gap.
 	unclear := slices.Concat(service.All.Reads.Unclear, service.All.Writes.Unclear)
@@ -64,7 +64,7 @@ func (r *Reading) unclearGaps(s *results.Summary, service outage.Parts) (spans [
 		}
 	}
 	certain = unionSpans(s.LoadEnd, certain)
-	lockTime := sync.OnceValue(r.LockTime)
+	lockTime := sync.OnceValue(avail.LockTime)
 	for _, gap := range unclear {
 		if !gap.Possibly && human.Millis(gap.Length())-lockTime() < history.MinOutageMillis {
 			continue
@@ -81,16 +81,18 @@ func (r *Reading) unclearGaps(s *results.Summary, service outage.Parts) (spans [
 
 // unservedWithoutLeader returns the times without a leader or a majority, unless answers show that the store served in
 // them. Operations need not have been due.
-func (r *Reading) unservedWithoutLeader(s *results.Summary, observed []measure.Failover) (unserved [][2]float64) {
+func unservedWithoutLeader(
+	r *record, cluster *clusterState, s *results.Summary, observed []measure.Failover,
+) (unserved [][2]float64) {
 	if r.Info.LocalReads && (r.Info.Leaderless || s.Outages.Writes == nil) {
 		return nil
 	}
-	spans := r.leaderlessSpans()
+	spans := cluster.leaderlessSpans()
 	for _, f := range observed {
 		spans = append(spans, f.Span())
 	}
 	spans = unionSpans(s.LoadEnd, spans, s.Outages.NoMajority)
-	for i, answers := range r.answersWithin(spans) {
+	for i, answers := range answersWithin(r, spans) {
 		from := spans[i][0]
 		for _, to := range append(answers, spans[i][1]) {
 			// A new leader is observed late, and a real fault acts a little after it is recorded.
@@ -105,7 +107,7 @@ func (r *Reading) unservedWithoutLeader(s *results.Summary, observed []measure.F
 
 // answersWithin returns, for each of the sorted spans, when operations were answered that lay wholly within it. The
 // times are sorted. Reads from a node's own state do not count.
-func (r *Reading) answersWithin(spans [][2]float64) [][]float64 {
+func answersWithin(r *record, spans [][2]float64) [][]float64 {
 	if len(spans) == 0 {
 		return nil
 	}

@@ -1,8 +1,6 @@
 package numbers
 
 import (
-	"cmp"
-	"iter"
 	"maps"
 	"slices"
 	"time"
@@ -47,34 +45,10 @@ func (m talliesByName) groups(groupOf func(name string) string) map[string][]str
 	return groups
 }
 
-// hostsOf returns the client of operation i, and the node that it counts for.
-func (r *Reading) hostsOf(i int) (client, node string) {
-	client, node = r.H.Hosts(i)
-	if node == "" {
-		node = cmp.Or(r.Info.Pinned[client], results.UnknownNode)
-	}
-	return client, node
-}
-
-// roles returns a function that gives a node's role before the first fault. The role is "" if no leader was known.
-func (r *Reading) roles() func(node string) string {
-	leader := r.Leaders().At(r.Since(r.measuredFrom()))
-	if r.FaultFrom >= 0 {
-		leader = r.Leaders().At(r.Since(r.FaultFrom))
-	}
-	return func(node string) string {
-		switch {
-		case leader == "" || node == results.UnknownNode:
-			return ""
-		case node == leader:
-			return results.LeaderRole
-		}
-		return results.FollowerRole
-	}
-}
-
 // tallyLoad returns the sorted tallies of every client and of every node in use.
-func (r *Reading) tallyLoad(slo time.Duration) (clients, nodes talliesByName) {
+func tallyLoad(
+	r *record, window faultWindow, outcomes *opOutcomes, rates *rateWindows, slo time.Duration,
+) (clients, nodes talliesByName) {
 	clients, nodes = talliesByName{}, talliesByName{}
 	for _, c := range r.Info.Clients {
 		clients.of(c)
@@ -82,19 +56,18 @@ func (r *Reading) tallyLoad(slo time.Duration) (clients, nodes talliesByName) {
 	for _, n := range r.Info.Used {
 		nodes.of(n)
 	}
-	r.windows = r.rateWindows()
 	for i, o := range r.H.Rows() {
 		if o.Stage != history.Load {
 			continue
 		}
 		client, node := r.hostsOf(i)
 		if r.isMeasured(o) {
-			p := r.phaseOf(o.Due, o.Return)
-			r.tallyOp(i, o, slo, &clients.of(client)[o.Kind][p], &nodes.of(node)[o.Kind][p])
-		} else if !r.Acknowledged(i, o) {
+			p := window.phaseOf(o.Due, o.Return)
+			outcomes.tallyOp(i, o, slo, &clients.of(client)[o.Kind][p], &nodes.of(node)[o.Kind][p])
+		} else if !outcomes.Acknowledged(i, o) {
 			continue
 		}
-		r.windows.count(i, o, slo, clients.of(client), nodes.of(node)) // a backlog of the warm-up takes time to answer
+		rates.count(i, o, slo, clients.of(client), nodes.of(node)) // a backlog of the warm-up takes time to answer
 	}
 	for _, byName := range []talliesByName{clients, nodes} {
 		for _, t := range byName {
@@ -105,9 +78,12 @@ func (r *Reading) tallyLoad(slo time.Duration) (clients, nodes talliesByName) {
 }
 
 // addLoadNumbers sets the latency, the answers and the throughput of the whole load, and its slices.
-func (r *Reading) addLoadNumbers(s *results.Summary, slo time.Duration) {
-	clients, nodes := r.tallyLoad(slo)
-	whole, byKind := r.slicesOf(clients.sum(clients.names()))
+func addLoadNumbers(
+	r *record, window faultWindow, outcomes *opOutcomes, load *slicedLoad, rates *rateWindows, s *results.Summary,
+	slo time.Duration,
+) {
+	clients, nodes := tallyLoad(r, window, outcomes, rates, slo)
+	whole, byKind := slicesOf(rates, clients.sum(clients.names()))
 	reads, writes, l, a := byKind[history.Read], byKind[history.Write], whole.Latency, whole.Answers
 	s.Throughput = whole.Throughput
 	s.Latency = results.Latency{
@@ -116,7 +92,7 @@ func (r *Reading) addLoadNumbers(s *results.Summary, slo time.Duration) {
 	}
 	s.Answers = results.Answers{
 		All: a.All, Before: a.Before, During: a.During, After: a.After,
-		Reads: reads.Answers.All, Writes: writes.Answers.All, WorstNode: r.worstNode(slo),
+		Reads: reads.Answers.All, Writes: writes.Answers.All, WorstNode: worstNode(r, outcomes, slo),
 	}
 	if a.All == nil {
 		return
@@ -130,7 +106,7 @@ func (r *Reading) addLoadNumbers(s *results.Summary, slo time.Duration) {
 		}
 	}
 	add := func(label results.SliceLabel, name string, nodes []string, t *tallies) {
-		both, parts := r.slicesOf(t)
+		both, parts := slicesOf(rates, t)
 		both.Label, both.Name, both.Nodes = label, name, nodes
 		s.Slices = append(s.Slices, both)
 		addKinds(both, parts)
@@ -146,7 +122,7 @@ func (r *Reading) addLoadNumbers(s *results.Summary, slo time.Duration) {
 	for _, name := range nodes.names() {
 		add(results.ByNode, name, nil, nodes[name])
 	}
-	roles := nodes.groups(r.roles())
+	roles := nodes.groups(load.roles())
 	for _, name := range slices.Sorted(maps.Keys(roles)) {
 		add(results.ByRole, name, roles[name], nodes.sum(roles[name]))
 	}
@@ -156,39 +132,14 @@ func (r *Reading) addLoadNumbers(s *results.Summary, slo time.Duration) {
 var kindNames = [2]string{history.Read: "read", history.Write: "write"}
 
 // slicesOf returns the numbers of both kinds together, and of each.
-func (r *Reading) slicesOf(t *tallies) (both results.Slice, byKind [2]results.Slice) {
+func slicesOf(rates *rateWindows, t *tallies) (both results.Slice, byKind [2]results.Slice) {
 	var sum [3]tally
 	for kind, phases := range t {
-		byKind[kind] = r.numbersOf(phases)
+		byKind[kind] = numbersOf(rates, phases)
 		byKind[kind].Kind = kindNames[kind]
 		for p := range sum {
 			sum[p] = sum[p].plus(phases[p])
 		}
 	}
-	return r.numbersOf(sum), byKind
-}
-
-// sliceOps yields the operations of the load that belong to the slice. The zero Slice has them all.
-func (r *Reading) sliceOps(s results.Slice) iter.Seq2[int, *history.Row] {
-	roleOf := r.roles()
-	nameOf := func(i int) string {
-		client, node := r.hostsOf(i)
-		switch s.Label {
-		case results.ByRegion:
-			return r.Info.Regions[client]
-		case results.ByClient:
-			return client
-		case results.ByRole:
-			return roleOf(node)
-		}
-		return node
-	}
-	return func(yield func(int, *history.Row) bool) {
-		for i, o := range r.H.Rows() {
-			ofKind := o.Stage == history.Load && (s.Kind == "" || s.Kind == kindNames[o.Kind])
-			if ofKind && (s.Label == "" || nameOf(i) == s.Name) && !yield(i, o) {
-				return
-			}
-		}
-	}
+	return numbersOf(rates, sum), byKind
 }

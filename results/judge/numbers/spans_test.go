@@ -74,7 +74,7 @@ func TestDefragmentationExplainsHalfOfAnOutage(t *testing.T) {
 		expect(t, tc.name, defragmentingMember(tc.all, tc.only, 10, 14), tc.want)
 	}
 	r := readingOf(Info{}, nil, eventAt(3, history.NewDefragmented("n1", time.Second, nil)))
-	expect(t, "recorded", r.defragmentations(), list{{Member: "n1", At: 2, Took: 1000}})
+	expect(t, "recorded", readDefragmentations(r.record), list{{Member: "n1", At: 2, Took: 1000}})
 }
 
 func TestIntervalTreeFindsTouchingIntervals(t *testing.T) {

@@ -26,8 +26,8 @@ type tally struct {
 type tallies [2][3]tally
 
 // tallyOp adds measured operation i, whose row is o, to each of the tallies.
-func (r *Reading) tallyOp(i int, o *history.Row, slo time.Duration, all ...*tally) {
-	acknowledged, served, withinSLO := r.Acknowledged(i, o), r.Served(i, o), r.withinSLO(i, o, slo)
+func (oc *opOutcomes) tallyOp(i int, o *history.Row, slo time.Duration, all ...*tally) {
+	acknowledged, served, withinSLO := oc.Acknowledged(i, o), oc.Served(i, o), oc.withinSLO(i, o, slo)
 	for _, t := range all {
 		t.sent++
 		switch {
@@ -35,7 +35,7 @@ func (r *Reading) tallyOp(i int, o *history.Row, slo time.Duration, all ...*tall
 			t.latencies = append(t.latencies, o.Latency())
 		case served:
 			t.refusals = append(t.refusals, o.Latency())
-		case !r.cancelledAtEnd(o, slo):
+		case !oc.rec.cancelledAtEnd(o, slo):
 			t.unanswered++
 			if o.Outcome == history.OK {
 				t.heldUp++
@@ -130,7 +130,7 @@ func (t tally) share() results.Share {
 }
 
 // numbersOf returns the numbers of sorted tallies, one for each phase.
-func (r *Reading) numbersOf(phases [3]tally) results.Slice {
+func numbersOf(rates *rateWindows, phases [3]tally) results.Slice {
 	before, during, after := phases[Before], phases[During], phases[After]
 	all := before.plus(during).plus(after)
 	return results.Slice{
@@ -142,7 +142,7 @@ func (r *Reading) numbersOf(phases [3]tally) results.Slice {
 			All: all.answerStats(), Before: before.answerStats(), During: during.answerStats(),
 			After: after.answerStats(),
 		},
-		Throughput: r.windows.throughput(before, during, after),
-		Good:       r.sharesByPhase([3]results.Share{before.share(), during.share(), after.share()}),
+		Throughput: rates.throughput(before, during, after),
+		Good:       sharesByPhase([3]results.Share{before.share(), during.share(), after.share()}),
 	}
 }

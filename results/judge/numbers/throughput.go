@@ -16,7 +16,11 @@ import (
 // of a phase. Those of a store that keeps up count in the phase in which they were due, so that it shows its offered
 // rate however slow the links are. A backlog counts when it is answered, and not at all after the load.
 type rateWindows struct {
-	r      *Reading
+	rec      *record
+	cluster  *clusterState
+	delays   *linkDelays
+	outcomes *opOutcomes
+
 	edges  [4]time.Duration // the start of each phase, and the end of the load
 	keptUp [4]bool          // by edge: most operations in flight were prompt
 	limit  time.Duration    // the latency up to which an operation is prompt
@@ -28,13 +32,19 @@ type rateWindows struct {
 // promptMargin is the noise that a prompt operation may have, beyond twice the usual latency.
 const promptMargin = 50 * time.Millisecond
 
-func (r *Reading) rateWindows() *rateWindows {
+func newRateWindows(
+	r *record, window faultWindow, cluster *clusterState, delays *linkDelays, outcomes *opOutcomes,
+) *rateWindows {
 	from := min(r.measuredFrom(), r.LoadEnd)
-	w := &rateWindows{r: r, edges: [4]time.Duration{from, r.LoadEnd, r.LoadEnd, r.LoadEnd}}
-	if r.FaultFrom >= 0 {
-		w.edges[During], w.edges[After] = min(max(from, r.FaultFrom), r.LoadEnd), min(max(from, r.faultTo), r.LoadEnd)
+	w := &rateWindows{
+		rec: r, cluster: cluster, delays: delays, outcomes: outcomes,
+		edges: [4]time.Duration{from, r.LoadEnd, r.LoadEnd, r.LoadEnd},
 	}
-	latency := r.unloadedLatency()
+	if window.FaultFrom >= 0 {
+		w.edges[During] = min(max(from, window.FaultFrom), r.LoadEnd)
+		w.edges[After] = min(max(from, window.faultTo), r.LoadEnd)
+	}
+	latency := unloadedLatency(r.H, window)
 	w.limit = 2*latency + promptMargin
 	w.shortest = replay.MinPhase
 	if r.Info.InFlight > 0 { // all callers begin at once, however short the phase is
@@ -71,16 +81,16 @@ func (r *Reading) rateWindows() *rateWindows {
 
 // unloadedLatency returns the median latency of the first operations, which met no backlog yet. If a fault came before
 // their answers, it returns that of the preload.
-func (r *Reading) unloadedLatency() time.Duration {
-	n := min(max(5, r.loadOps().Offered/10), 20)
+func unloadedLatency(h *history.History, window faultWindow) time.Duration {
+	n := min(max(5, loadOps(h).Offered/10), 20)
 	var first []*history.Row
 	var preload []time.Duration
-	for _, o := range r.H.Rows() {
+	for _, o := range h.Rows() {
 		switch {
 		case o.Outcome != history.OK:
 		case o.Stage == history.Preload:
 			preload = append(preload, o.Latency())
-		case o.Stage == history.Load && r.phaseOf(o.Due, o.Return) == Before:
+		case o.Stage == history.Load && window.phaseOf(o.Due, o.Return) == Before:
 			if k := sort.Search(len(first), func(k int) bool { return first[k].Due > o.Due }); k < n {
 				first = slices.Insert(first[:min(len(first), n-1)], k, o)
 			}
@@ -102,9 +112,9 @@ func (r *Reading) unloadedLatency() time.Duration {
 // isPrompt reports whether the operation was answered as soon as a store without a backlog can. It allows for the delay
 // that faults add to the links, and for one pause of a lock holder.
 func (w *rateWindows) isPrompt(i int, o *history.Row) bool {
-	trips, took := w.r.trips, o.Latency()
+	trips, took := w.delays.trips, o.Latency()
 	now := trips[max(0, sort.Search(len(trips), func(k int) bool { return trips[k].from > o.Due })-1)]
-	if !o.Plain() && w.r.H.At(i).Lock != "" {
+	if !o.Plain() && w.rec.H.At(i).Lock != "" {
 		took -= w.pause
 	}
 	return took <= w.limit+roundTripsPerAnswer*(now.length-trips[0].length) && o.Answered()
@@ -124,9 +134,9 @@ func (w *rateWindows) countsIn(i int, o *history.Row) (p phase, ok bool) {
 
 // waitedForHeal reports whether the operation's node was unable to serve it at some time before the edge.
 func (w *rateWindows) waitedForHeal(i int, o *history.Row, edge time.Duration) bool {
-	_, via := w.r.H.Hosts(i)
-	waited := [2]float64{w.r.Since(max(o.Due, w.edges[During])), w.r.Since(edge)}
-	return edge > w.edges[During] && overlapSorted(waited, w.r.unable[via]) > 0
+	_, via := w.rec.H.Hosts(i)
+	waited := [2]float64{w.rec.Since(max(o.Due, w.edges[During])), w.rec.Since(edge)}
+	return edge > w.edges[During] && overlapSorted(waited, w.cluster.unable[via]) > 0
 }
 
 // caughtByFault reports whether the operation was on its way through a store that kept up when the first fault acted.
@@ -134,7 +144,7 @@ func (w *rateWindows) waitedForHeal(i int, o *history.Row, edge time.Duration) b
 func (w *rateWindows) caughtByFault(o *history.Row) bool {
 	at := w.edges[During]
 	inFlight := max(w.edges[Before], at-w.limit) <= o.Due && o.Due < at && o.Return >= at
-	return inFlight && w.keptUp[During] && at < w.r.LoadEnd
+	return inFlight && w.keptUp[During] && at < w.rec.LoadEnd
 }
 
 // A rateCount counts the operations of one phase for a rate.
@@ -148,8 +158,8 @@ func (c rateCount) plus(d rateCount) rateCount { return rateCount{c.n + d.n, c.c
 // count adds operation i of the load to the throughput and the goodput of each of the tallies.
 func (w *rateWindows) count(i int, o *history.Row, slo time.Duration, all ...*tallies) {
 	p, counts := w.countsIn(i, o)
-	counts = counts && w.r.Acknowledged(i, o)
-	withinSLO, caught := counts && w.r.withinSLO(i, o, slo), w.caughtByFault(o)
+	counts = counts && w.outcomes.Acknowledged(i, o)
+	withinSLO, caught := counts && w.outcomes.withinSLO(i, o, slo), w.caughtByFault(o)
 	for _, to := range all {
 		phases := &to[o.Kind]
 		if counts {

@@ -18,9 +18,16 @@ const roundTripsPerAnswer = 5
 // A roundTrip is the longest round trip of any link, from an instant until the next roundTrip.
 type roundTrip struct{ from, length time.Duration }
 
+// linkDelays says how long a silence the links alone explain.
+type linkDelays struct {
+	rec     *record
+	cluster *clusterState
+	trips   []roundTrip // the first is as planned
+}
+
 // roundTrips returns the longest round trip over time, with the delays that faults added. It ignores a link that is too
 // slow for an answer within the operation timeout.
-func (r *Reading) roundTrips() []roundTrip {
+func roundTrips(r *record, timeline *replay.Timeline) []roundTrip {
 	longer := func(longest time.Duration, s *replay.State, p link.Path) time.Duration {
 		there, back := s.Shape(p), s.Shape(p.Back())
 		both := there.Delay + there.Jitter + back.Delay + back.Jitter
@@ -31,10 +38,10 @@ func (r *Reading) roundTrips() []roundTrip {
 	}
 	var planned time.Duration
 	for p := range r.Info.Links {
-		planned = longer(planned, r.timeline.Initial(), p)
+		planned = longer(planned, timeline.Initial(), p)
 	}
 	all := []roundTrip{{0, planned}}
-	for _, s := range r.timeline.Changes() {
+	for _, s := range timeline.Changes() {
 		if s.Event.Kind != history.Degraded && s.Event.Kind != history.Restored {
 			continue
 		}
@@ -51,18 +58,18 @@ func (r *Reading) roundTrips() []roundTrip {
 
 // transit is outage.Config.Transit. The links explain nothing if the member, or every member, was unable to serve at
 // some time in the span.
-func (r *Reading) transit(member string, from, to time.Duration) time.Duration {
-	members := r.state.members
+func (l *linkDelays) transit(member string, from, to time.Duration) time.Duration {
+	members := l.cluster.state.members
 	if member != "" {
 		members = []string{member}
 	}
-	at := [2]float64{r.Since(from), r.Since(to)}
-	if !slices.ContainsFunc(members, func(m string) bool { return overlapSorted(at, r.unable[m]) == 0 }) {
+	at := [2]float64{l.rec.Since(from), l.rec.Since(to)}
+	if !slices.ContainsFunc(members, func(m string) bool { return overlapSorted(at, l.cluster.unable[m]) == 0 }) {
 		return 0
 	}
 	var longest time.Duration
-	first := sort.Search(len(r.trips), func(i int) bool { return r.trips[i].from > from })
-	for _, trip := range r.trips[max(0, first-1):] {
+	first := sort.Search(len(l.trips), func(i int) bool { return l.trips[i].from > from })
+	for _, trip := range l.trips[max(0, first-1):] {
 		if trip.from >= to {
 			break
 		}
@@ -72,6 +79,6 @@ func (r *Reading) transit(member string, from, to time.Duration) time.Duration {
 }
 
 // LinksExplain reports whether the links' round trips explain a gap of all clients, given in seconds.
-func (r *Reading) LinksExplain(gap [2]float64) bool {
-	return duration(gap[1]-gap[0]) < r.transit("", r.instantAt(gap[0]), r.instantAt(gap[1]))
+func (l *linkDelays) LinksExplain(gap [2]float64) bool {
+	return duration(gap[1]-gap[0]) < l.transit("", l.rec.instantAt(gap[0]), l.rec.instantAt(gap[1]))
 }

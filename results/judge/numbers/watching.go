@@ -22,11 +22,11 @@ type Delay struct {
 // Delays returns the delay of each watch event whose write or lease revocation was acknowledged after the stream was
 // first opened. Events are in the order received, followed by those that never arrived. It returns nil if the cluster
 // was rebuilt, because reused revisions do not identify writes.
-func (r *Reading) Delays() (all []Delay) {
-	if len(r.H.Notices) == 0 || r.wasRebuilt() {
+func (r *record) Delays() (all []Delay) {
+	if len(r.H.Notices) == 0 || wasRebuilt(r.H) {
 		return nil
 	}
-	acked := r.ackTimes()
+	acked := ackTimes(r.H)
 	streams := map[string]*streamProgress{}
 	var names []string
 	for i := range r.H.Notices {
@@ -61,11 +61,11 @@ func (r *Reading) Delays() (all []Delay) {
 }
 
 // ackTimes returns, by revision, when the write or lease revocation of the load that made it was acknowledged.
-func (r *Reading) ackTimes() map[int64]time.Duration {
+func ackTimes(h *history.History) map[int64]time.Duration {
 	acked := map[int64]time.Duration{}
 	leaseOf := map[string]int64{}           // by key
 	revoked := map[[2]int64]time.Duration{} // by lease and the store's revision
-	for _, o := range r.H.In(history.Load) {
+	for _, o := range h.In(history.Load) {
 		switch {
 		case o.Kind != history.Write:
 		case o.Outcome == history.OK && o.Revision > 0:
@@ -84,8 +84,8 @@ func (r *Reading) ackTimes() map[int64]time.Duration {
 			}
 		}
 	}
-	addRevocations(r.H.Changes)
-	for _, n := range r.H.Notices {
+	addRevocations(h.Changes)
+	for _, n := range h.Notices {
 		addRevocations(n.Changes)
 	}
 	return acked
@@ -128,9 +128,9 @@ func (s *streamProgress) advance(n *history.Notice) {
 
 // waitedOn returns the member on which the stream waited longest for the event. A stream that hangs is moved, so the
 // member that delivers is often not the one that was late.
-func (r *Reading) waitedOn(d Delay) string {
+func waitedOn(h *history.History, d Delay) string {
 	member, until, waited := d.Member, d.Acked+d.Late, map[string]time.Duration{}
-	for _, n := range slices.Backward(r.H.Notices) {
+	for _, n := range slices.Backward(h.Notices) {
 		opens := n.Stream == d.Stream && n.Kind == history.WatchOpened && n.Member != ""
 		if !opens || n.At >= until {
 			continue
@@ -145,7 +145,7 @@ func (r *Reading) waitedOn(d Delay) string {
 }
 
 // watchDelays returns the statistics of watch delays, or nil if no stream expected an event.
-func (r *Reading) watchDelays() *results.Watching {
+func watchDelays(r *record, window faultWindow) *results.Watching {
 	all := r.Delays()
 	if len(all) == 0 {
 		return nil
@@ -161,7 +161,7 @@ func (r *Reading) watchDelays() *results.Watching {
 		}
 	}
 	for _, d := range all {
-		p := r.phaseOf(d.Acked, d.Acked+d.Late)
+		p := window.phaseOf(d.Acked, d.Acked+d.Late)
 		streams[d.Stream] = true
 		if d.Late > worst.Late {
 			worst = d
@@ -174,7 +174,7 @@ func (r *Reading) watchDelays() *results.Watching {
 	}
 	w.Streams = len(streams)
 	if worst.Member != "" {
-		worst.Member = r.waitedOn(worst)
+		worst.Member = waitedOn(r.H, worst)
 	}
 	w.Worst = results.LateStream{
 		Stream: worst.Stream, Member: worst.Member, Late: human.Millis(worst.Late), At: r.Since(worst.Acked),

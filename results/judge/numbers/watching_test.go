@@ -51,7 +51,7 @@ func TestDelays(t *testing.T) {
 	if d := cmp.Diff(want, r.Delays()); d != "" {
 		t.Errorf("delays (-want +got):\n%s", d)
 	}
-	w := r.watchDelays()
+	w := watchDelays(r.record, r.faultWindow)
 	if w.Streams != 2 || w.Missing != 1 || w.Late.All.N != 7 || w.Late.All.Max != 40 || w.Late.All.P50 != 11 || w.Worst.Stream != "c1/2" || w.Worst.At != 0.049 {
 		t.Errorf("%+v, %+v", w, w.Late.All)
 	}
@@ -76,7 +76,8 @@ func TestMissingEventsAreTheLatest(t *testing.T) {
 		}
 	}
 	h.Notices = append(h.Notices, history.Notice{Stream: "c1/1", At: 1000 * ms, Kind: history.WatchClosed})
-	w := NewReading(h, Info{Duration: time.Second}).watchDelays()
+	r := NewReading(h, Info{Duration: time.Second})
+	w := watchDelays(r.record, r.faultWindow)
 	if w.Missing != 1 || w.Late.All.N != 100 || w.Late.All.P99 != 9 {
 		t.Errorf("%+v, %+v; want a p99 of 9 ms", w, w.Late.All)
 	}
@@ -94,7 +95,8 @@ func TestTheMemberThatWasLate(t *testing.T) {
 			{Stream: "c1/1", At: 9040 * ms, Kind: history.WatchEvents, Member: "n1", Changes: []history.Change{{Revision: 2}}},
 		}}
 		h.Ops = []history.Op{{Kind: history.Write, Outcome: history.OK, Key: "k", Return: acked, Revision: 2}}
-		if got := NewReading(h, Info{Duration: 10 * time.Second}).watchDelays().Worst; got.Member != want {
+		r := NewReading(h, Info{Duration: 10 * time.Second})
+		if got := watchDelays(r.record, r.faultWindow).Worst; got.Member != want {
 			t.Errorf("acknowledged at %v: %+v, want %s", acked, got, want)
 		}
 	}

@@ -20,8 +20,8 @@ type WindowEdges []float64
 // A WindowSize is the usual length of a window, and the least. A rate over a sliver would be noise.
 type WindowSize struct{ Width, Shortest float64 }
 
-// DivideLoad returns the windows between two times. One begins at each of the sorted starts, unless the one before would
-// be too short. To allow that, a window next to a start or to an end may be shorter, or up to 50 % longer.
+// DivideLoad returns the windows between two times. One begins at each of the sorted starts, unless the one before
+// would be too short. To allow that, a window next to a start or to an end may be shorter, or up to 50 % longer.
 func DivideLoad(from, to float64, size WindowSize, starts []float64) WindowEdges {
 	edges := WindowEdges{from}
 	for k, end := range slices.Concat(starts, []float64{to}) {

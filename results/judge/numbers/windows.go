@@ -1,7 +1,6 @@
 package numbers
 
 import (
-	"cmp"
 	"time"
 
 	"github.com/reckon-bench/reckon/results"
@@ -17,19 +16,22 @@ type Window struct {
 }
 
 // WindowsOf divides a slice's load after the warm-up into intervals of the width. It leaves out an incomplete last one.
-func (r *Reading) WindowsOf(s results.Slice, width, slo time.Duration) []Window {
-	index := func(t time.Duration) (int, bool) { return int((t - r.measuredFrom()) / width), t >= r.measuredFrom() }
-	return r.countWindows(s, slo, int(max(0, (r.LoadEnd-r.measuredFrom())/width)), index, nil)
+func (l *slicedLoad) WindowsOf(s results.Slice, width, slo time.Duration) []Window {
+	index := func(t time.Duration) (int, bool) {
+		return int((t - l.rec.measuredFrom()) / width), t >= l.rec.measuredFrom()
+	}
+	return l.countWindows(s, slo, int(max(0, (l.rec.LoadEnd-l.rec.measuredFrom())/width)), index, nil)
 }
 
 // WindowsBetween is WindowsOf for windows of any lengths. An operation that a fault caught in flight counts as due at
 // the fault's onset.
-func (r *Reading) WindowsBetween(s results.Slice, e WindowEdges, onsets Onsets, slo time.Duration) []Window {
-	return r.countWindows(s, slo, e.Count(), func(t time.Duration) (int, bool) { return e.Index(r.Since(t)) }, onsets)
+func (l *slicedLoad) WindowsBetween(s results.Slice, e WindowEdges, onsets Onsets, slo time.Duration) []Window {
+	index := func(t time.Duration) (int, bool) { return e.Index(l.rec.Since(t)) }
+	return l.countWindows(s, slo, e.Count(), index, onsets)
 }
 
 // countWindows returns n windows. index finds that of an instant.
-func (r *Reading) countWindows(
+func (l *slicedLoad) countWindows(
 	s results.Slice, slo time.Duration, n int, index func(time.Duration) (int, bool), onsets Onsets,
 ) []Window {
 	all := make([]Window, n)
@@ -40,46 +42,26 @@ func (r *Reading) countWindows(
 		}
 		return &outside
 	}
-	for i, o := range r.sliceOps(s) {
+	for i, o := range l.sliceOps(s) {
 		due, answered := at(o.Due), at(o.Return)
-		if len(onsets) > 0 && r.isMeasured(o) {
-			due = at(r.instantAt(onsets.TimeOf(r.Since(o.Due), r.Since(o.Return))))
+		if len(onsets) > 0 && l.rec.isMeasured(o) {
+			due = at(l.rec.instantAt(onsets.TimeOf(l.rec.Since(o.Due), l.rec.Since(o.Return))))
 		}
 		due.Due++
-		if !r.withinSLO(i, o, slo) && !r.cancelledAtEnd(o, slo) {
+		if !l.outcomes.withinSLO(i, o, slo) && !l.rec.cancelledAtEnd(o, slo) {
 			due.MissedSLO++
 		}
 		switch {
-		case r.Acknowledged(i, o):
+		case l.outcomes.Acknowledged(i, o):
 			due.Latencies = append(due.Latencies, o.Latency())
 			answered.Acknowledged++
-			if r.withinSLO(i, o, slo) {
+			if l.outcomes.withinSLO(i, o, slo) {
 				answered.WithinSLO++
 			}
-		case r.Served(i, o):
+		case l.outcomes.Served(i, o):
 			due.Refusals = append(due.Refusals, o.Latency())
-		case !r.cancelledAtEnd(o, slo):
+		case !l.rec.cancelledAtEnd(o, slo):
 			due.Unanswered++
-		}
-	}
-	return all
-}
-
-// FaultSpans returns when each injection began and ended, in seconds since the load started.
-func (r *Reading) FaultSpans() (all [][2]float64) {
-	for _, s := range r.strikes {
-		if s.TookEffect() {
-			all = append(all, [2]float64{*s.Acted, *cmp.Or(s.Healed, new(r.Since(r.LoadEnd)))})
-		}
-	}
-	return all
-}
-
-// FaultNames returns the fault of each of FaultSpans.
-func (r *Reading) FaultNames() (all []string) {
-	for _, s := range r.strikes {
-		if s.TookEffect() {
-			all = append(all, s.Fault)
 		}
 	}
 	return all

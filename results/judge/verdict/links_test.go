@@ -28,7 +28,7 @@ func TestFullQueues(t *testing.T) {
 		{"the plan limits one way, and a fault the other", link.Matrix{{From: "n2", To: "n1"}: limited}, link.Matrix{{From: "n1", To: "n2"}: limited}, 0},
 	} {
 		h := &history.History{Events: []history.Event{{Kind: history.Degraded, Overlay: c.fault.Layers()}}}
-		r := reading{&numbers.Reading{H: h, Info: numbers.Info{Links: c.planned}}}
+		r := reading{numbers.NewReading(h, numbers.Info{Links: c.planned})}
 		if n := r.unplannedDrops(results.Links{Overflow: 17, Paths: paths}); n != c.want {
 			t.Errorf("%s: %v packets were dropped that nobody asked to drop; want %v", c.name, n, c.want)
 		}

@@ -31,7 +31,7 @@ func TestOnlyALowerLinearizableAnswerIsARollback(t *testing.T) {
 		}
 		info := numbers.Info{Elsewhere: true}
 		tc.change(&ops[1], &info)
-		r := reading{&numbers.Reading{H: &history.History{Ops: ops}, Info: info}}
+		r := reading{numbers.NewReading(&history.History{Ops: ops}, info)}
 		if got := r.wasRolledBack(); got != tc.want {
 			t.Errorf("%s: got %v, want %v", name, got, tc.want)
 		}

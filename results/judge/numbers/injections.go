@@ -1,0 +1,231 @@
+package numbers
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/reckon/plan"
+	"github.com/reckon-bench/reckon/reckon/plan/trait"
+	"github.com/reckon-bench/reckon/results"
+	"github.com/reckon-bench/reckon/results/judge/outage"
+)
+
+// injections are the fault injections of a run, as planned and as recorded.
+type injections struct {
+	rec           *record
+	strikes       []results.Strike      // by fault number
+	verifications map[int]*verification // by fault number
+}
+
+// verification records whether a fault's injection and its heal were observed.
+type verification struct {
+	struck, healed bool
+	tooShort       bool // it ended before the observation could tell
+}
+
+// readInjections combines the recorded injections with the planned ones. A fault's number is its index in the plan.
+func readInjections(r *record) *injections {
+	strikes := make([]results.Strike, len(r.Info.Planned))
+	for i, p := range r.Info.Planned {
+		strikes[i] = results.Strike{
+			Fault: p.Fault, Name: p.Name, Planned: [2]float64{Seconds(p.From), Seconds(p.To)},
+			Entry: p.Entry, Prepares: p.Prepares, Continues: p.Continues, AllNodes: p.AllNodes,
+		}
+	}
+	verifications := map[int]*verification{}
+	for _, e := range r.H.Events {
+		switch e.Kind {
+		case history.Struck, history.Triggered, history.Healed, history.Verified, history.Missed, history.Served,
+			plan.RepeatSkippedKind:
+		default:
+			continue
+		}
+		if i, ok := e.Strike(); ok {
+			for len(strikes) <= i {
+				strikes = append(strikes, results.Strike{})
+			}
+			if verifications[i] == nil {
+				verifications[i] = &verification{}
+			}
+			addFaultEvent(r, e, &strikes[i], verifications[i])
+		}
+	}
+	for i, v := range verifications {
+		if strikes[i].Control { // it has no effect to observe
+			*v = verification{struck: true, healed: strikes[i].Healed != nil}
+		}
+		strikes[i].Verified = v.struck && v.healed && !v.tooShort && strikes[i].Missed == ""
+	}
+	injected := &injections{rec: r, strikes: strikes, verifications: verifications}
+	verifySpikes(r, injected)
+	return injected
+}
+
+// addFaultEvent copies what one event says about an injection into s and v.
+func addFaultEvent(r *record, e history.Event, s *results.Strike, v *verification) {
+	switch e.Kind {
+	case history.Struck:
+		in := e.Injection()
+		s.Fault = cmp.Or(s.Fault, in.Fault)
+		s.Detail = in.Target
+		s.Struck = new(r.Since(e.At))
+		s.Acted = new(r.Since(e.At - in.Took))
+		s.Marked = e.Marked()
+		s.Ineffective = in.Ineffective
+		s.Control = in.Control
+		if s.Planned == [2]float64{} {
+			s.Planned = [2]float64{in.PlannedFrom.Seconds(), in.PlannedTo.Seconds()}
+		}
+	case history.Triggered:
+		s.Triggered = new(r.Since(e.At))
+		s.Seen = append(s.Seen, fmt.Sprintf("%.3f s: %s", r.Since(e.At), e.Detail))
+	case history.Healed:
+		s.Fault = cmp.Or(s.Fault, e.Subject)
+		s.Healed = new(r.Since(e.At))
+		s.StillDown = stillDown(r.H, e)
+	case history.Served:
+		again := results.ServedAgain{Member: e.Subject, At: r.Since(e.At), After: Seconds(e.After())}
+		s.Served = slices.DeleteFunc(s.Served, func(x results.ServedAgain) bool { return x.Member == e.Subject })
+		s.Served = append(s.Served, again)
+	case plan.RepeatSkippedKind:
+		s.Skipped = true
+	case history.Missed:
+		s.Fault = cmp.Or(s.Fault, e.Subject)
+		s.Missed = cmp.Or(e.Detail, "no reason was given")
+		s.Stopped = e.Stopped()
+		if ago := e.Attempt(); ago > 0 {
+			s.Tried = new(r.Since(e.At - ago))
+		}
+	case history.Verified:
+		s.Seen = append(s.Seen, fmt.Sprintf("%.3f s: %s", r.Since(e.At), e.Detail))
+		s.Reclaimed = cmp.Or(e.Reclaimed(), s.Reclaimed)
+		v.struck = v.struck || e.End == history.EndStruck
+		v.tooShort = v.tooShort || e.TooShort()
+		v.healed = v.healed || e.End == history.EndHealed
+	}
+}
+
+// restartGrace is how long after the marked end of a fault a node may take to answer again. The end is marked before
+// --heal-cmd runs, and a node needs time to start and to be asked.
+const restartGrace = 5 * time.Second
+
+// stillDown returns the nodes that did not answer at the marked end of a fault, nor within restartGrace after it.
+func stillDown(h *history.History, end history.Event) (nodes []string) {
+	for _, node := range end.StillDown() {
+		cameBack := func(e history.Event) bool {
+			return e.Kind == history.Up && e.Subject == node && e.At >= end.At && e.At <= end.At+restartGrace
+		}
+		if !slices.ContainsFunc(h.Events, cameBack) {
+			nodes = append(nodes, node)
+		}
+	}
+	return nodes
+}
+
+// addFaultTargets sets what each injection did, and to which hosts.
+func addFaultTargets(r *record, strikes []results.Strike, state *faultState) {
+	for i, action := range faultActions(r) {
+		if i >= len(strikes) {
+			continue
+		}
+		strikes[i].Did = action
+		if trait.Has(strikes[i].Fault, trait.Regional) && action.Did != results.Partitioned {
+			// The region may have a single node.
+			action.Region = r.Info.Regions[action.Hosts[0]]
+		}
+		if r.Info.Fronted && !slices.Contains(state.members, action.Hosts[0]) && action.Did != results.Partitioned {
+			// It hit the front servers, not the members that it chose.
+			strikes[i].Detail = string(action.Did) + " " + strings.Join(action.Hosts, ", ")
+		}
+	}
+	for i, hosts := range impairedHosts(r) {
+		if i < len(strikes) && len(hosts) > 0 {
+			strikes[i].LinksOf = hosts
+		}
+	}
+}
+
+// addFaultEffects copies the results of replayFaults to the injections.
+func addFaultEffects(r *record, strikes []results.Strike, state *faultState) {
+	for i, effect := range state.effects {
+		if i >= len(strikes) {
+			continue // it acted, but was never recorded as injected
+		}
+		s := &strikes[i]
+		s.Troubled, s.Restarted = effect.faultedMembers, effect.restarted
+		s.TookLeader, s.TookMajority, s.HarmedLeader = effect.tookLeader, effect.tookMajority, effect.hitLeader
+		s.Redundant, s.Clock, s.Clients = effect.redundant, effect.clockOnly, effect.hitClients
+		s.Nothing = effect.emptyOverlay && !effect.acted
+		if effect.leaderBackAt > 0 {
+			s.LeaderBack = new(r.Since(effect.leaderBackAt))
+		}
+		if effect.exitedAt > 0 {
+			s.Felled = new(r.Since(effect.exitedAt))
+		}
+	}
+}
+
+// Observed reports whether the fault with that number was observed in effect, and whether its heal was observed.
+func (inj *injections) Observed(strike int) (struck, healed bool) {
+	if v := inj.verifications[strike]; v != nil {
+		return v.struck, v.healed
+	}
+	return false, false
+}
+
+// FaultSpans returns when each injection began and ended, in seconds since the load started.
+func (inj *injections) FaultSpans() (all [][2]float64) {
+	for _, s := range inj.strikes {
+		if s.TookEffect() {
+			all = append(all, [2]float64{*s.Acted, *cmp.Or(s.Healed, new(inj.rec.Since(inj.rec.LoadEnd)))})
+		}
+	}
+	return all
+}
+
+// FaultNames returns the fault of each of FaultSpans.
+func (inj *injections) FaultNames() (all []string) {
+	for _, s := range inj.strikes {
+		if s.TookEffect() {
+			all = append(all, s.Fault)
+		}
+	}
+	return all
+}
+
+// injectionTimes returns when the injections that took effect first acted, in order. It skips those in omitted.
+func (inj *injections) injectionTimes(omitted map[int]bool) (all []time.Duration) {
+	for i, k := range inj.strikes {
+		if k.TookEffect() && !omitted[i] {
+			all = append(all, inj.rec.instantAt(*k.Acted))
+		}
+	}
+	slices.Sort(all)
+	return all
+}
+
+// faults is like Faults, with times since the run's epoch. A heal after the load causes no outage, so it is omitted.
+func (inj *injections) faults() (faults []outage.Fault, indexes []int) {
+	faults, indexes = Faults(inj.strikes)
+	for i := range faults {
+		faults[i].Acted += inj.rec.loadStart
+		if faults[i].Felled > 0 {
+			faults[i].Felled += inj.rec.loadStart
+		}
+		if healed := faults[i].Healed; healed < inj.rec.LoadEnd-inj.rec.loadStart {
+			faults[i].Healed += inj.rec.loadStart
+		} else {
+			faults[i].Healed = outage.Never
+		}
+	}
+	return faults, indexes
+}
+
+// wasCutOff reports whether a fault had isolated the host at that time.
+func (inj *injections) wasCutOff(host string, at float64) bool {
+	return slices.ContainsFunc(inj.strikes, func(k results.Strike) bool { return k.CutOff(host) && k.InForce(at) })
+}

@@ -1,0 +1,66 @@
+package numbers
+
+import (
+	"cmp"
+	"slices"
+	"sort"
+	"time"
+
+	"github.com/reckon-bench/reckon/reckon/history"
+)
+
+// A requestIndex finds the requests that show whether a node served.
+type requestIndex struct {
+	rec         *record
+	cutClients  memberSpans
+	roundTrip   time.Duration             // the longest of any link, as planned
+	opsByMember map[string][]*history.Row // filled by sentTo
+}
+
+// sentTo returns the operations that were sent to the member and were due in [from, to), in the order of their due
+// times. It leaves out keep-alives, and those that met a cut of their client. The first call for a member indexes its
+// operations.
+func (q *requestIndex) sentTo(member string, from, to float64) []*history.Row {
+	ops, indexed := q.opsByMember[member]
+	if !indexed {
+		for i, o := range q.rec.H.Rows() {
+			client, via := q.rec.H.Hosts(i)
+			if via == member && !q.rec.isKeepAlive(i, o) && !q.metClientCut(client, o.Due, o.Return) {
+				ops = append(ops, o)
+			}
+		}
+		slices.SortFunc(ops, func(a, b *history.Row) int { return cmp.Compare(a.Due, b.Due) })
+		q.opsByMember[member] = ops
+	}
+	ops = ops[sort.Search(len(ops), func(i int) bool { return q.rec.Since(ops[i].Due) >= from }):]
+	return ops[:sort.Search(len(ops), func(i int) bool { return q.rec.Since(ops[i].Due) >= to })]
+}
+
+// countUnanswered counts the operations sent to the member that were due in [from, to) and were not acknowledged by the
+// end of that span.
+func (q *requestIndex) countUnanswered(member string, from, to float64) (n int) {
+	for _, o := range q.sentTo(member, from, to) {
+		if o.Outcome != history.OK || q.rec.Since(o.Return) > to {
+			n++
+		}
+	}
+	return n
+}
+
+// isSilent reports whether requests were sent to the node from that time on, and it answered none. Local reads
+// count only if nothing else was sent.
+func (q *requestIndex) isSilent(node string, from time.Duration) bool {
+	asked := q.sentTo(node, q.rec.Since(from), forever)
+	if others := slices.DeleteFunc(slices.Clone(asked), q.rec.isLocalRead); len(others) > 0 {
+		asked = others
+	}
+	return len(asked) > 0 && !slices.ContainsFunc(asked, (*history.Row).Answered)
+}
+
+// wasConnecting reports whether the span is the wait for the member's first answer, and all its requests were answered.
+// A connection takes several round trips of its own.
+func (q *requestIndex) wasConnecting(member string, s Span) bool {
+	asked := q.sentTo(member, q.rec.Since(s.From), q.rec.Since(s.To))
+	isLost := func(o *history.Row) bool { return !o.Answered() }
+	return s.From == q.rec.loadStart && len(asked) > 0 && !slices.ContainsFunc(asked, isLost)
+}
