@@ -29,7 +29,7 @@ func (k *keyChooser) bind(fs *pflag.FlagSet) {
 	distributions := []string{"uniform", "zipfian", "latest", "hotspot"}
 	flags.ChoiceVar(fs, &k.distribution, "key-distribution", "uniform", distributions,
 		"which keys are popular: none (uniform), the lowest (zipfian), the last written (latest) or a few "+
-			"(hotspot). Add -h to see the parameters of a distribution")
+			"(hotspot). Add --help-all to see the parameters of a distribution")
 	k.zipfian, k.hotKeys, k.hotOps = 0.99, 0.2, 0.8
 	with := func(of ...string) flagCondition { return flagCondition{"key-distribution", &k.distribution, of} }
 	parameterVar(fs, &k.zipfian, with("zipfian", "latest"), "zipfian-constant",

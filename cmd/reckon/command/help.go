@@ -23,12 +23,6 @@ import (
 // helpAll is the flag that makes help list the rarely needed flags too.
 const helpAll = "help-all"
 
-// commonFlags are the flags that most people need, in the order in which help shows them.
-var commonFlags = []string{
-	"number-nodes", "number-clients", "link-latency", "link-loss", "duration", "rate", "failure-timeout",
-	"fault-target", "fault-at", "fault-for", cli.FaultsFlag, "threshold", "repeats", "seed",
-}
-
 // helpWidth is the number of columns at which the descriptions of flags are wrapped, unless the terminal is narrower.
 const helpWidth = 100
 
@@ -67,19 +61,21 @@ func help(cmd *cobra.Command, args []string) {
 			shown[f.Name] = true
 		}
 	})
-	fmt.Fprintf(out, "\nCommon flags:\n%s", shown.usages(cli.NarrowFlags(commonFlagsOf(cmd, named), named)))
-	for _, w := range named {
-		fmt.Fprintf(out, "\n%s%s", describe(out, w), shown.usages(cli.NarrowFlags(w.Flags, named)))
+	sections := flagSections(cmd, named)
+	omitted := 0
+	if !slices.Contains(args, "--"+helpAll) {
+		omitted = shown.omitRare(sections)
 	}
-	if own := shown.usages(ownFlags(cmd)); own != "" {
-		fmt.Fprintf(out, "\nFlags of this command:\n%s", own)
+	for _, s := range sections {
+		switch usages := shown.usages(s.flags); {
+		case s.word != nil:
+			fmt.Fprintf(out, "\n%s%s", describe(out, *s.word), usages)
+		case usages != "":
+			fmt.Fprintf(out, "\n%s:\n%s", s.title, usages)
+		}
 	}
-	before := len(shown)
-	rest := shown.usages(cli.NarrowFlags(plan.OptionFlags(), named))
-	if slices.Contains(args, "--"+helpAll) {
-		fmt.Fprintf(out, "\nOther flags of every run:\n%s", rest)
-	} else {
-		fmt.Fprintf(out, "\n--%s lists %d more, for every run.\n", helpAll, len(shown)-before)
+	if omitted > 0 {
+		fmt.Fprintf(out, "\n--%s lists %d more.\n", helpAll, omitted)
 	}
 	if len(named) == 0 {
 		fmt.Fprintf(out, "\nAfter arguments, -h also shows their flags: %s etcd simple uniform leader -h\n",
@@ -164,27 +160,6 @@ func namedArguments(cmd *cobra.Command, args []string) (named []cli.Word) {
 }
 
 func isFault(w cli.Word) bool { return w.Kind == "fault" }
-
-// commonFlagsOf returns the common flags that the command takes. Once a whole run is named, it leaves out those that
-// the run does not take.
-func commonFlagsOf(cmd *cobra.Command, named []cli.Word) *pflag.FlagSet {
-	available := ownFlags(cmd)
-	available.AddFlagSet(plan.OptionFlags())
-	for _, w := range named {
-		available.AddFlagSet(w.Flags)
-	}
-	if !slices.ContainsFunc(named, isFault) {
-		available.AddFlagSet(cmd.Flags())
-	}
-	common := pflag.NewFlagSet("", pflag.ContinueOnError)
-	common.SortFlags = false
-	for _, name := range commonFlags {
-		if f := available.Lookup(name); f != nil {
-			common.AddFlag(f)
-		}
-	}
-	return common
-}
 
 // shownFlags has the names of the flags that a help text has explained so far.
 type shownFlags map[string]bool
