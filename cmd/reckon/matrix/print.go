@@ -1,6 +1,7 @@
 package matrix
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"os"
@@ -68,8 +69,11 @@ func printCells(out io.Writer, x *index.Index) {
 	w.Flush()
 }
 
-// tableRows is how many rows of the table fit a screen.
-const tableRows = 20
+// The table has at most this size. The matrix's page has the rest.
+const (
+	tableRows  = 20
+	tableWidth = 120
+)
 
 // printTable prints the table's first rows, without ranges.
 func printTable(out io.Writer, t *report.Table) {
@@ -80,16 +84,14 @@ func printTable(out io.Writer, t *report.Table) {
 	for _, line := range t.Intro() {
 		cli.Line(out, "", cli.OneLine(line))
 	}
-	var removed []string
-	if width := cli.Columns(out); width > 0 {
-		removed = t.Narrow(width, len(cli.ColumnGap))
-	}
+	width := min(cmp.Or(cli.Columns(out), tableWidth), tableWidth)
+	removed := t.Narrow(width, len(cli.ColumnGap))
 	for _, section := range t.Sections(tableRows) {
 		fmt.Fprintln(out)
 		if section.Topology != "" {
 			cli.Line(out, "", cli.OneLine(section.String())+":")
 		}
-		w := cli.Table(out, t.Headings()...)
+		w := cli.Table(cli.Sized{Writer: out, Columns: width}, t.Headings()...)
 		for _, i := range section.Rows() {
 			row := t.Row(i, false)
 			for j, entry := range row {

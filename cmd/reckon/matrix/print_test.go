@@ -5,12 +5,14 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/reckon-bench/reckon/cmd/reckon/cli"
 	"github.com/reckon-bench/reckon/cmd/reckon/simulate"
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/study/matrix"
 	"github.com/reckon-bench/reckon/results/study/matrix/campaign"
 	"github.com/reckon-bench/reckon/results/study/matrix/index"
+	"github.com/reckon-bench/reckon/results/study/matrix/report"
 )
 
 // The command that goes on with a matrix is printed for a shell.
@@ -86,4 +88,24 @@ func plannedMatrix(t *testing.T, path string) (*matrix.File, []*matrix.Cell) {
 		t.Fatal(err)
 	}
 	return f, cells
+}
+
+func TestTableFitsItsWidthInAPipeAndOnAWideTerminal(t *testing.T) {
+	table := &report.Table{Rows: make([]report.Row, 1), Measures: make([]report.Measure, 1)}
+	for range 12 {
+		table.Columns = append(table.Columns, report.Column{Heading: "a long heading", Entries: []report.Entry{{Text: "1"}}})
+	}
+	table.Rows[0].Group = &index.Group{}
+	for _, columns := range []int{0, 300} {
+		var out strings.Builder
+		printTable(cli.Sized{Writer: &out, Columns: columns}, table)
+		for line := range strings.SplitSeq(out.String(), "\n") {
+			if len(line) > tableWidth {
+				t.Errorf("in %d columns: got a line of %d, want at most %d", columns, len(line), tableWidth)
+			}
+		}
+		if got := strings.Count(out.String(), "a long heading"); got != 12 {
+			t.Errorf("in %d columns: got %d headings, want 12", columns, got)
+		}
+	}
 }

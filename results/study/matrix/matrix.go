@@ -47,6 +47,8 @@ type File struct {
 	Simulated bool
 	// Secrets has the real values of the commands that Masked has masked.
 	Secrets plan.Secrets
+	// Aliases has the other names by which the file calls flags, by flag.
+	Aliases map[string]string
 
 	unmaskedSum string // of the text before Masked
 

@@ -83,8 +83,8 @@ func storedText(content []byte) []byte {
 }
 
 func parseFile(name string, content []byte, n *yaml.Node) (*File, error) {
-	p := &parser{name: name}
-	f := &File{Name: name, Text: content, Seed: 1}
+	p := newParser(name)
+	f := &File{Name: name, Text: content, Seed: 1, Aliases: p.aliases}
 	if p.file(f, n); p.err != nil {
 		return nil, p.err
 	}
@@ -123,7 +123,10 @@ type parser struct {
 	err  error
 	// unknownFlags are those that err names.
 	unknownFlags []string
+	aliases      map[string]string // the other names that the file uses, by flag
 }
+
+func newParser(name string) *parser { return &parser{name: name, aliases: map[string]string{}} }
 
 func (p *parser) fail(n *yaml.Node, format string, args ...any) {
 	if p.err == nil {
@@ -366,6 +369,9 @@ func (p *parser) flagMapping(n *yaml.Node, what string, known []string) (all []e
 		alias := flags.FindAlias(e.key)
 		if slices.ContainsFunc(all, func(other entry) bool { return other.key == alias.Flag }) {
 			p.fail(e.value, "%s: %s is given twice, under two names", what, alias.Flag)
+		}
+		if alias.Name != alias.Flag {
+			p.aliases[alias.Flag] = alias.Name
 		}
 		e.key, e.value = alias.Flag, aliasedValues(alias, e.value)
 		all = append(all, e)

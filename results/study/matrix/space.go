@@ -67,7 +67,7 @@ func parseSpace(name string, content []byte) (*Space, error) {
 	if err != nil {
 		return nil, err
 	}
-	p, s := &parser{name: name}, &Space{}
+	p, s := newParser(name), &Space{}
 	entries := p.mapping(n, "search", spaceKeys)
 	top := p.product(entries, product{})
 	for _, e := range entries {

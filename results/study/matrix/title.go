@@ -1,6 +1,7 @@
 package matrix
 
 import (
+	"cmp"
 	"fmt"
 	"regexp"
 	"slices"
@@ -14,6 +15,8 @@ type Dimension struct {
 	// Usual is the value that nearly all cells have of a flag that all cells set; titles leave it
 	// out. "" for none.
 	Usual string `json:"usual"`
+	// Alias replaces Name in labels. Only tables set it, because titles also identify cells.
+	Alias string `json:"-"`
 }
 
 // usually is how many of four cells must have a value, at least, for titles to leave it out.
@@ -57,8 +60,11 @@ func (d Dimension) Label(c *Cell) string {
 	case isWord(d.Name):
 		return v
 	}
-	return d.Name + "=" + v
+	return d.ShownName() + "=" + v
 }
+
+// ShownName returns the alias, or else the name.
+func (d Dimension) ShownName() string { return cmp.Or(d.Alias, d.Name) }
 
 // Title names the cell for people: its words, the flags that vary, and its repeat.
 func (c *Cell) Title(dims []Dimension) string {

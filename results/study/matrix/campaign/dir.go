@@ -93,7 +93,7 @@ func newIndex(f *matrix.File, cells []*matrix.Cell, shard matrix.Shard, reckon s
 		Version: index.Version, File: f.Name, Sum: f.Sum(), Seed: f.Seed, Shard: shard, All: len(cells), Reckon: reckon,
 		Simulated: f.Simulated, Basis: f.Basis(),
 		Started: time.Now().Round(time.Millisecond), Notes: notes(f), Dimensions: matrix.Dimensions(cells),
-		Cells: index.Cells(cells),
+		Cells: index.Cells(cells), Aliases: f.Aliases,
 	}
 	keepShard(x)
 	x.Directory, _ = os.Getwd() // without it, relative paths refer to the directory in which the matrix is resumed

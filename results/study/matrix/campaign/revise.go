@@ -94,7 +94,7 @@ func (d *Dir) Revise(f *matrix.File, cells []*matrix.Cell) (*Revision, error) {
 	}
 	x := *d.Index
 	x.File, x.Sum, x.Seed, x.All, x.Notes = f.Name, f.Sum(), f.Seed, len(cells), notes(f)
-	x.RunNotes = nil
+	x.RunNotes, x.Aliases = nil, f.Aliases
 	x.Dimensions, x.Cells, x.Figures, x.Basis = matrix.Dimensions(cells), index.Cells(cells), nil, f.Basis()
 	r := &Revision{
 		Index: &x, Kept: map[*index.Cell]string{}, dir: d, file: f, sources: map[*index.Cell]*formerCell{},

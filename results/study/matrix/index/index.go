@@ -168,6 +168,8 @@ type Index struct {
 	Undrawn    int                `json:"undrawn,omitempty"`          // combinations that have no figures, because there are too many
 	Dimensions []matrix.Dimension `json:"dimensions"`                 // what tells the cells apart
 	Cells      []*Cell            `json:"cells"`                      // in the order of the file
+	// Aliases has the other names by which the file calls flags, by flag. Tables use them.
+	Aliases map[string]string `json:"aliases,omitempty"`
 	// OtherCells are those of the other shards, so that a merge knows what is missing.
 	OtherCells []*matrix.Cell `json:"other_cells,omitempty"`
 }
@@ -392,7 +394,7 @@ func (x *Index) Usual() string {
 	var parts []string
 	for _, d := range x.Dimensions {
 		if d.Usual != "" {
-			parts = append(parts, d.Name+"="+d.Usual)
+			parts = append(parts, d.ShownName()+"="+d.Usual)
 		}
 	}
 	return strings.Join(parts, " ")

@@ -18,6 +18,10 @@ const maxFlagColumns = 4
 
 // addSettings adds the arguments and the flags of the file.
 func (t *Table) addSettings(dims []matrix.Dimension) {
+	dims = slices.Clone(dims)
+	for i, d := range dims {
+		dims[i].Alias = t.aliases[d.Name]
+	}
 	names := t.newColumn("name", func(g *index.Group) Entry { return Entry{Text: g.Cells[0].Label} })
 	if !names.isEmpty() {
 		t.Columns = append(t.Columns, names)
@@ -41,7 +45,7 @@ func (t *Table) addSettings(dims []matrix.Dimension) {
 		}
 		switch {
 		case c.isConstant() && flags[name]:
-			t.Settings = append(t.Settings, name+"="+c.Entries[0].Text)
+			t.Settings = append(t.Settings, c.Heading+"="+c.Entries[0].Text)
 		case c.isConstant():
 			t.Settings = append(t.Settings, c.Entries[0].Text)
 		case name == "topology" && t.isConstantInSections(c):
@@ -51,7 +55,7 @@ func (t *Table) addSettings(dims []matrix.Dimension) {
 			t.addToSections(c)
 		case scope != "":
 			value := slices.Max(c.texts()) // the other entries are empty
-			t.Shared = append(t.Shared, name+"="+value+" (only "+scope+")")
+			t.Shared = append(t.Shared, c.Heading+"="+value+" (only "+scope+")")
 		case flags[name]:
 			varying = append(varying, c)
 		default:
@@ -111,9 +115,9 @@ func shownCell(g *index.Group) *index.Cell {
 	return &index.Cell{Cell: &c}
 }
 
-// settingColumn returns the column of an argument or a flag.
+// settingColumn returns the column of an argument or a flag, under the name that the file uses.
 func (t *Table) settingColumn(name string) Column {
-	return t.newColumn(name, func(g *index.Group) Entry {
+	return t.newColumn(cmp.Or(t.aliases[name], name), func(g *index.Group) Entry {
 		value, _ := shownCell(g).Value(name)
 		return Entry{Text: shownSetting(name, value)}
 	})
@@ -152,7 +156,7 @@ func (t *Table) scopeOf(flag Column) string {
 // otherFlags returns one column for several flags. It leaves out the value that nearly all rows have.
 func (t *Table) otherFlags(flags []Column, dims []matrix.Dimension) Column {
 	dims = slices.DeleteFunc(slices.Clone(dims), func(d matrix.Dimension) bool {
-		return !slices.ContainsFunc(flags, func(c Column) bool { return c.Heading == d.Name })
+		return !slices.ContainsFunc(flags, func(c Column) bool { return c.Heading == d.ShownName() })
 	})
 	if usual := (&index.Index{Dimensions: dims}).Usual(); usual != "" {
 		t.Settings = append(t.Settings, "and, unless a row says otherwise, "+usual)

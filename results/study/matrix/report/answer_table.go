@@ -40,6 +40,8 @@ type Table struct {
 	// Configurations are in the order of the file, and Labels name them by what tells them apart.
 	Configurations []*index.Group
 	Labels         []string
+
+	aliases map[string]string // by flag
 }
 
 // A Column has an entry for each row.
@@ -75,7 +77,7 @@ func (e Entry) String() string {
 // NewTable returns the table of a matrix whose file lists the figures. It reads the runs below dir for what the index lacks:
 // the measures of a region, client or node, and those under a common SLO. If dir is empty, it does without them.
 func NewTable(x *index.Index, figures []plotspec.Spec, dir string) *Table {
-	t := &Table{Configurations: x.Groups(), HidesOutageOfAll: hidesOutageOfAll(x.Cells)}
+	t := &Table{Configurations: x.Groups(), HidesOutageOfAll: hidesOutageOfAll(x.Cells), aliases: x.Aliases}
 	if len(t.Configurations) == 0 {
 		return t
 	}

@@ -37,7 +37,7 @@ func planMatrix(t *testing.T, keys string) (*matrix.File, *index.Index) {
 	must(t, err)
 	cells, err := f.Cells()
 	must(t, err)
-	return f, &index.Index{Dimensions: matrix.Dimensions(cells), Cells: index.Cells(cells)}
+	return f, &index.Index{Dimensions: matrix.Dimensions(cells), Cells: index.Cells(cells), Aliases: f.Aliases}
 }
 
 // tableOf returns the table of a matrix file with these further keys. The runs are healthy, and each is slower than the
@@ -330,5 +330,15 @@ func TestControlShowsItsWholeRun(t *testing.T) {
 	}
 	if v := table.Rows[0].Cells[0].Outcome.Metrics.Value("p99 during"); !math.IsNaN(v) {
 		t.Errorf("the index has %v for the control, want nothing", v)
+	}
+}
+
+func TestFlagsHaveTheNamesThatTheFileUses(t *testing.T) {
+	for _, name := range []string{"election-timeout", "failure-timeout"} {
+		table := tableOf(t, "fault: leader, flags: {nodes: 5, "+name+": [1s, 2s]}", nil)
+		got := strings.Join(slices.Concat(table.Settings, table.Headings()[:1], table.Labels), ",")
+		if want := "etcd,wan,uniform,leader,nodes=5," + name + "," + name + "=1s," + name + "=2s"; got != want {
+			t.Errorf("got %s, want %s", got, want)
+		}
 	}
 }
