@@ -54,6 +54,9 @@ func (e Event) Done() (Counts, bool) {
 	return c, e.Kind == Phase && e.Subject == "done"
 }
 
+// StableTenure returns how long one node must have led before a cluster counts as settled.
+func StableTenure(electionTimeout time.Duration) time.Duration { return 2 * electionTimeout }
+
 // NewSettled records that the cluster was stable, led by the node, according to its members.
 func NewSettled(leader string) Event { return Event{Kind: Settled, Subject: leader} }
 

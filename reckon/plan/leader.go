@@ -27,6 +27,12 @@ func (p *Plan) Leader() string {
 	return p.Members[i].Name
 }
 
+// LeaderPlacement returns the node to which a run moves the leadership before the load, or "" for none. If that fails,
+// the run goes on with whoever leads, unless the node is required.
+func (p *Plan) LeaderPlacement() (node string, isRequired bool) {
+	return cmp.Or(p.Leader(), p.FirstLeader), p.Leader() != ""
+}
+
 // chooseFirstLeader returns the value of FirstLeader.
 func (p *Plan) chooseFirstLeader() string {
 	candidates := LeaderCandidates(p.Setting)

@@ -42,9 +42,11 @@ func (r *run) promiseLeader() string {
 // moveLeader moves leadership to the node that --leader names or that the workers expect. Without either, it restores
 // the first leader, which a heavy preload may have deposed.
 func (r *run) moveLeader(ctx context.Context) error {
-	leader := cmp.Or(r.plan.Leader(), r.workers.leader)
-	if leader == "" {
-		return r.preferLeader(ctx)
+	leader, isRequired := r.plan.LeaderPlacement()
+	if !isRequired {
+		if leader = r.workers.leader; leader == "" {
+			return r.preferLeader(ctx)
+		}
 	}
 	defer r.countPlacementTerms(r.monitor.Leading().Term)
 	ctx, cancel := context.WithTimeout(ctx, r.plan.Bounds.Ready)

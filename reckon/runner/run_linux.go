@@ -26,7 +26,7 @@
 //
 // To query the settled cluster, add a call in collect (account_linux.go). Declare the store's method as an interface in
 // reckon/system.go, with a field in reckon/abilities.go. Record the response as an event of reckon/history/facts.go.
-// Only a new phase changes the conductor, and phaseNames in results/judge/validity/phases.go.
+// Only a new phase changes the conductor, and history.Phases.
 //
 // # How to test only this
 //

@@ -11,10 +11,10 @@ import (
 	"github.com/reckon-bench/reckon/reckon/sim/world"
 )
 
-// placeLeader transfers leadership to the plan's first leader, unless that leads. If it fails, the run goes on with
-// whoever leads, unless --leader was given.
+// placeLeader carries out the plan's LeaderPlacement.
 func (s *Simulation) placeLeader() error {
-	i := slices.Index(s.plan.Setting.Nodes, s.plan.FirstLeader)
+	name, isRequired := s.plan.LeaderPlacement()
+	i := slices.Index(s.plan.Setting.Nodes, name)
 	if i < 0 {
 		return nil
 	}
@@ -22,7 +22,7 @@ func (s *Simulation) placeLeader() error {
 	isPlaced := func() bool { return s.Leader() == wanted && s.allFollow(wanted) }
 	for !isPlaced() {
 		if s.Loop.Now() >= deadline || !s.Ready(deadline) {
-			if s.plan.Leader() == "" && s.Loop.Failure() == nil {
+			if !isRequired && s.Loop.Failure() == nil {
 				break
 			}
 			return s.endWith(history.NewHarness(

@@ -123,64 +123,69 @@ func (s *Simulation) noteOutcome(op history.Op) {
 }
 
 // settle waits until the cluster has settled; then the watch streams catch up, and end. If it does not settle, the run
-// goes on with the nodes that serve, as a real one does.
+// goes on with the nodes whose data can be read.
 func (s *Simulation) settle() error {
 	timeout, serving := s.plan.SettleTimeout(), reckon.ServingOf(s.plan.System)
 	s.service.settling = true
 	s.sampleWait(timeout)
+	var names []string
 	for _, n := range s.Nodes {
 		s.startProbes(n)
+		names = append(names, n.Name)
 	}
-	why, missing := s.awaitSettled(timeout)
-	s.settled, s.checked = why == "", s.Nodes
-	outcome := history.NewUnsettled(timeout, why).Without(missing...)
-	if path, found := s.plan.CatchUpPath(s.service.waitSamples, missing); found && !s.settled && s.Loop.Failure() == nil {
-		s.Event(outcome)
-		s.Network.LimitHosts(0)
-		if err := s.Network.Apply(context.Background(), s.plan.LiftedLinks()); err != nil {
-			return s.endWith(history.NewHarness(err.Error()))
-		}
-		why, missing = s.awaitSettled(s.plan.LiftedTimeout())
-		outcome = history.NewLifted(path.String(), s.plan.LiftedTimeout(), why).Without(missing...)
-	}
+	state, err := clusterstate.Settling{
+		Nodes: names, Serving: serving, Timeout: timeout, LiftedTimeout: s.plan.LiftedTimeout(),
+		Await: s.awaitSettled, Lift: s.liftLinks, Event: s.Event,
+	}.Settle()
 	s.service.End()
+	s.settled = state.Settled
+	s.checked = slices.DeleteFunc(slices.Clone(s.Nodes), func(n *node.Node) bool {
+		return !slices.Contains(state.Readable, n.Name)
+	})
 	switch {
-	case s.settled:
+	case err != nil:
+		return s.endWith(history.NewHarness(err.Error()))
+	case len(s.checked) == 0:
+		return errEnded
+	case state.Settled:
 		world.AgreeSince(s.World, serving, s.steadySince(serving))
-	case why == "":
-		s.Event(outcome)
+	case state.Stable:
 		_ = s.Run(loop.Stop{Time: s.Loop.Now() + serving.Agree}) // a failure is the loop's
-	default:
-		s.checked = slices.DeleteFunc(slices.Clone(s.Nodes), func(n *node.Node) bool {
-			return slices.Contains(missing, n.Name)
-		})
-		if s.Loop.Failure() != nil || !clusterstate.CanCheckData(serving, len(s.checked)) {
-			return s.endWith(outcome)
-		}
-		s.Event(outcome)
 	}
 	s.resting = true
 	s.Until(s.Loop.Now()+s.plan.Bounds.Settle, func() bool { return s.streams == 0 })
 	return nil
 }
 
-// awaitSettled waits until the cluster has settled. If it does not, it returns why, and the nodes that did not serve.
-func (s *Simulation) awaitSettled(timeout time.Duration) (why string, missing []string) {
+// awaitSettled waits until the cluster has settled. Its error is a violated invariant.
+func (s *Simulation) awaitSettled(timeout time.Duration) (clusterstate.Wait, error) {
 	begun := s.Loop.Now()
 	if s.answersUnderOneLeader(begun + timeout) {
+		return clusterstate.Wait{}, nil
+	}
+	wait := clusterstate.Wait{Missing: "no leader stayed", NotServing: s.service.NotServing(begun)}
+	if len(wait.NotServing) > 0 {
+		const missing = "a read through it alone is not answered"
+		wait.Missing = clusterstate.NotReady{Node: wait.NotServing[0], Missing: missing}.Error()
+	}
+	return wait, s.Loop.Failure()
+}
+
+// liftLinks is the function Lift of clusterstate.Settling.
+func (s *Simulation) liftLinks(notServing []string) (backlogged string, err error) {
+	path, found := s.plan.CatchUpPath(s.service.waitSamples, notServing)
+	if !found {
 		return "", nil
 	}
-	if missing = s.service.NotServing(begun); len(missing) == 0 {
-		return "no leader stayed", nil
-	}
-	return clusterstate.NotReady{Node: missing[0], Missing: "a read through it alone is not answered"}.Error(), missing
+	s.Network.LimitHosts(0)
+	return path.String(), s.Network.Apply(context.Background(), s.plan.LiftedLinks())
 }
 
 // answersUnderOneLeader waits until a leader has stayed, and every member has answered in its term. It reports whether
 // that happened by the end. On lossy links the answers take long enough for another election.
 func (s *Simulation) answersUnderOneLeader(end time.Duration) bool {
 	for s.Settled(end - s.Loop.Now()) {
-		term, asked := world.Member(s.Leader()).Status().Term, s.Loop.Now()-2*s.ElectionTimeout
+		term, asked := world.Member(s.Leader()).Status().Term, s.Loop.Now()-history.StableTenure(s.ElectionTimeout)
 		if !s.Until(end, func() bool { return len(s.service.NotServing(asked)) == 0 }) {
 			return false
 		}
@@ -196,7 +201,7 @@ func (s *Simulation) answersUnderOneLeader(end time.Duration) bool {
 func (s *Simulation) steadySince(serving reckon.Serving) time.Duration {
 	at := s.service.Steady()
 	if !serving.Leaderless {
-		at = max(at, s.service.leadingSince+2*s.ElectionTimeout)
+		at = max(at, s.service.leadingSince+history.StableTenure(s.ElectionTimeout))
 	}
 	return min(at, s.Loop.Now())
 }

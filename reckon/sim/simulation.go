@@ -5,7 +5,7 @@
 //
 // # What to read first
 //
-// World.Conduct (internal/world/conduct.go) has the steps of a run in their order, and Simulation.Carry what each
+// World.Conduct (world/conduct.go) executes the steps of a run in their order, and Simulation.Carry what each
 // does with a plan. docs/simulator.md shows what users can do with it, and internal/world/faces_test.go every call
 // of the components.
 //
@@ -166,8 +166,8 @@ func (s *Simulation) Carry() error {
 	s.Phase("probe")
 	s.probe()
 	_ = s.Conduct(world.Steps{ // an error is errEnded
-		Start: s.start, Ready: s.ready, Preload: s.prepareLoad, Load: s.loadAndStrike,
-		Drain: s.drain, Settle: s.settle, Final: s.readAll, Collect: s.collect,
+		"start": s.start, "ready": s.ready, "preload": s.prepareLoad, "load": s.loadAndStrike,
+		"drain": s.drain, "settle": s.settle, "final": s.readAll, "collect": s.collect,
 	})
 	if err := s.Loop.Failure(); err != nil {
 		return s.broken(err)

@@ -15,7 +15,6 @@ import (
 	"github.com/reckon-bench/reckon/cmd/reckon/simulate"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/flags"
-	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/reckon/plan/trait"
 	"github.com/reckon-bench/reckon/results/show/canvas"
 )

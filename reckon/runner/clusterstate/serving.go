@@ -6,7 +6,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
@@ -150,7 +149,7 @@ func (m *Monitor) Steady() time.Duration {
 	defer m.mu.Unlock()
 	var at time.Duration
 	if !m.serving.Leaderless {
-		at = m.leadingSince + 2*m.timeout
+		at = m.leadingSince + history.StableTenure(m.timeout)
 	}
 	for _, n := range m.nodes {
 		if n.Absent {
@@ -187,7 +186,7 @@ func (v View) Settled(now, asked time.Duration) error {
 			return fmt.Errorf("%s has not been asked who leads since", n.Name)
 		}
 	}
-	if tenure := now - v.m.leadingSince; tenure < 2*v.m.timeout {
+	if tenure := now - v.m.leadingSince; tenure < history.StableTenure(v.m.timeout) {
 		return fmt.Errorf("%s has led for only %v", v.m.leading.Node, tenure.Round(time.Millisecond))
 	}
 	return nil
@@ -197,10 +196,6 @@ func (v View) Settled(now, asked time.Duration) error {
 func (m *Monitor) NotServing(asked time.Duration) []string {
 	return m.namesOf(func(n *Observation) bool { return View{m}.missingOperation(n, asked) != "" })
 }
-
-// CanCheckData reports whether the data of a cluster that did not settle can be checked through that many serving
-// nodes. If members may differ, an acknowledged write may exist only on a node that does not serve, and seem lost.
-func CanCheckData(s reckon.Serving, nodes int) bool { return nodes > 0 && s.Agree == 0 }
 
 // missingOperation describes the operation that the node has not answered since asked, or returns "" if it serves.
 func (v View) missingOperation(n *Observation, asked time.Duration) string {

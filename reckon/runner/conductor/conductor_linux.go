@@ -46,8 +46,7 @@ type Run struct {
 	// Settled waits until the cluster has settled, and returns the event that says so. An error means that it has
 	// not settled, or that the run was aborted.
 	Settled func(context.Context) (history.Event, error)
-	// Lift, if not nil, is called if the cluster did not settle. If a backlog can explain that, it lifts the links' loss
-	// and rate limits, and returns the path of the backlog. Otherwise it returns "".
+	// Lift is that of clusterstate.Settling. It is nil if the links cannot be changed.
 	Lift func(ctx context.Context, notServing []string) (backlogged string, err error)
 	// Finish lets the workers finish before the final reads. It is nil if there are no workers.
 	Finish func(context.Context) error
@@ -56,9 +55,9 @@ type Run struct {
 	// Collect fetches the store's own history. serving has the members whose data can be read; it may be empty.
 	Collect func(ctx context.Context, serving []reckon.Member) error
 
-	loaded        bool            // the load has begun
-	serving       []reckon.Member // set by Settle
-	settledLifted bool            // the cluster settled, but only after Lift
+	loaded  bool            // the load has begun
+	serving []reckon.Member // set by Settle
+	stable  bool            // set by Settle
 }
 
 // A Monitor knows the state of the members. In a run, it is a clusterstate.Monitor.
@@ -146,7 +145,7 @@ func (r *Run) steps(ctx context.Context) error {
 	}
 	var finishErr error
 	// Workers finish only on a settled cluster, but a majority is enough to verify files.
-	if r.Finish != nil && (settled || r.settledLifted || (r.Plan.Setting.HasTrees && r.isMajority(len(r.serving)))) {
+	if r.Finish != nil && (r.stable || (r.Plan.Setting.HasTrees && r.isMajority(len(r.serving)))) {
 		finishErr = r.Finish(finishCtx)
 	}
 	finalCtx, stopFinal := context.WithCancel(ctx)
@@ -221,17 +220,23 @@ func (r *Run) settle(ctx, run context.Context) (settled bool, err error) {
 	if err := r.Drivers.Settle(ctx, died); err != nil {
 		return false, err
 	}
-	outcome, err := r.await(ctx, timeout)
+	var outcome history.Event
+	s, err := clusterstate.Settling{
+		Nodes: r.memberNames(), Serving: reckon.ServingOf(r.Plan.System), Event: r.Journal.Event,
+		Timeout: timeout, LiftedTimeout: r.Plan.LiftedTimeout(),
+		Await: func(timeout time.Duration) (wait clusterstate.Wait, err error) {
+			outcome, wait, err = r.await(ctx, timeout)
+			return wait, err
+		},
+		Lift: func(notServing []string) (string, error) { return r.lift(ctx, notServing) },
+	}.Settle()
 	if err != nil {
 		return false, err
 	}
-	settled = outcome.Kind == history.Settled
-	if !settled {
-		r.Journal.Event(outcome)
-		if err := r.awaitLifted(ctx, outcome.Waived()); err != nil {
-			return false, err
-		}
-	}
+	settled, r.stable = s.Settled, s.Stable
+	r.serving = slices.DeleteFunc(slices.Clone(r.Plan.Members), func(m reckon.Member) bool {
+		return !slices.Contains(s.Readable, m.Name)
+	})
 	if len(r.serving) > 0 {
 		if err := r.stopObservers(run); err != nil {
 			return false, err
@@ -243,48 +248,43 @@ func (r *Run) settle(ctx, run context.Context) (settled bool, err error) {
 	return settled, nil
 }
 
-// await waits until the cluster has settled, notes which members can be read, and returns the event Settled or
-// Unsettled.
-func (r *Run) await(ctx context.Context, timeout time.Duration) (history.Event, error) {
+func (r *Run) memberNames() (names []string) {
+	for _, m := range r.Plan.Members {
+		names = append(names, m.Name)
+	}
+	return names
+}
+
+// await waits until the cluster has settled, and returns the event that says so, or else what is missing.
+func (r *Run) await(ctx context.Context, timeout time.Duration) (history.Event, clusterstate.Wait, error) {
 	begun := r.Journal.Clock.Now()
 	defer r.Journal.Report(func() string { return r.settleProgress(begun, timeout) })()
 	waitCtx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
-	outcome, err := r.Settled(waitCtx)
+	settled, err := r.Settled(waitCtx)
 	switch {
 	case err == nil:
-		r.serving = r.Plan.Members
-		return outcome, nil
+		return settled, clusterstate.Wait{}, nil
 	case r.Aborter.Err() != nil && !r.Aborter.Unrecoverable():
 		r.awaitSurvivors(begun)
-		return r.giveUp(begun, timeout, errors.New("a node has crashed")), nil
+		err = errors.New("a node has crashed")
 	case r.Aborter.Err() != nil || waitCtx.Err() == nil:
-		return outcome, fmt.Errorf("settle: %w", err)
+		return settled, clusterstate.Wait{}, fmt.Errorf("settle: %w", err)
 	case ctx.Err() != nil:
-		return outcome, fmt.Errorf("settle: %w", ctx.Err())
+		return settled, clusterstate.Wait{}, fmt.Errorf("settle: %w", ctx.Err())
 	}
-	return r.giveUp(begun, timeout, err), nil
+	return settled, clusterstate.Wait{Missing: err.Error(), NotServing: r.Monitor.NotServing(begun)}, nil
 }
 
-// awaitLifted tells a node that is catching up over slow links from one that is stuck. If a backlog can explain why the
-// cluster did not settle, it waits once more on links without loss and rate limits.
-func (r *Run) awaitLifted(ctx context.Context, notServing []string) error {
+// lift calls Lift, unless a node has crashed, which no backlog explains.
+func (r *Run) lift(ctx context.Context, notServing []string) (backlogged string, err error) {
 	if r.Lift == nil || r.Aborter.Err() != nil {
-		return nil
+		return "", nil
 	}
-	path, err := r.Lift(ctx, notServing)
-	if path == "" || err != nil {
-		return err
+	if backlogged, err = r.Lift(ctx, notServing); backlogged != "" {
+		r.Journal.Note("settle: %s has a backlog, so the links' loss and rate limits are lifted", backlogged)
 	}
-	r.Journal.Note("settle: %s has a backlog, so the links' loss and rate limits are lifted", path)
-	timeout := r.Plan.LiftedTimeout()
-	outcome, err := r.await(ctx, timeout)
-	if err != nil {
-		return err
-	}
-	r.settledLifted = outcome.Kind == history.Settled
-	r.Journal.Event(history.NewLifted(path, timeout, outcome.Detail).Without(outcome.Waived()...))
-	return nil
+	return backlogged, err
 }
 
 func (r *Run) isMajority(members int) bool { return 2*members > len(r.Plan.Members) }
@@ -327,20 +327,6 @@ func (r *Run) settleProgress(begun, timeout time.Duration) string {
 	awaited := cmp.Or(strings.Join(r.Monitor.NotServing(begun), ", "), "a stable leader")
 	waited := (r.Journal.Clock.Now() - begun).Round(time.Second)
 	return fmt.Sprintf("settle: waiting for %s, %v of at most %v", awaited, waited, timeout)
-}
-
-// giveUp returns the event for a cluster that has not settled since begun, and notes which members can still be read.
-func (r *Run) giveUp(begun, timeout time.Duration, why error) history.Event {
-	e := history.NewUnsettled(timeout, why.Error())
-	missing := r.Monitor.NotServing(begun)
-	serving := slices.DeleteFunc(slices.Clone(r.Plan.Members), func(m reckon.Member) bool {
-		return slices.Contains(missing, m.Name)
-	})
-	r.serving = nil
-	if clusterstate.CanCheckData(reckon.ServingOf(r.Plan.System), len(serving)) {
-		r.serving = serving
-	}
-	return e.Without(missing...)
 }
 
 // Final reads every key through every member that Settle found serving, and collects the store's own history.

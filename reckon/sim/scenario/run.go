@@ -2,6 +2,7 @@ package scenario
 
 import (
 	"fmt"
+	"maps"
 	"math"
 	"slices"
 	"strings"
@@ -44,11 +45,11 @@ func (s Scenario) Play(in *world.World) error {
 		return err
 	}
 	w := &player{World: in, scenario: s, named: named}
-	steps := world.Steps{Start: w.boot, Ready: w.ready, Load: w.load}
+	steps := world.Steps{"start": w.boot, "ready": w.ready, "load": w.load}
 	if s.Brief {
 		return w.Conduct(steps)
 	}
-	steps.Drain, steps.Settle, steps.Final, steps.Collect = w.drain, w.settle, w.finalReads, w.collect
+	maps.Copy(steps, world.Steps{"drain": w.drain, "settle": w.settle, "final": w.finalReads, "collect": w.collect})
 	if err := w.Conduct(steps); err != nil {
 		return err
 	}

@@ -9,24 +9,18 @@ import (
 	"github.com/reckon-bench/reckon/reckon/sim/loop"
 )
 
-// Steps are what differs between the simulated run of a plan and that of a scenario. One that is nil is left out.
-type Steps struct{ Start, Ready, Preload, Load, Drain, Settle, Final, Collect func() error }
+// Steps has the function of each phase, by name. They differ between the simulated run of a plan and that of a scenario.
+type Steps map[string]func() error
 
-// Conduct carries a run out: each step in a phase of its name, in the order of real runs (reckon/runner/conductor),
-// until one returns an error.
+// Conduct carries a run out: each step in its phase, in the order of history.Phases, until one returns an error.
 func (w *World) Conduct(s Steps) error {
-	for _, step := range []struct {
-		phase string
-		do    func() error
-	}{
-		{"start", s.Start}, {"ready", s.Ready}, {"preload", s.Preload}, {"load", s.Load},
-		{"drain", s.Drain}, {"settle", s.Settle}, {"final", s.Final}, {"collect", s.Collect},
-	} {
-		if step.do == nil {
+	for _, phase := range history.Phases() {
+		step := s[phase]
+		if step == nil {
 			continue
 		}
-		w.Phase(step.phase)
-		if err := step.do(); err != nil {
+		w.Phase(phase)
+		if err := step(); err != nil {
 			return err
 		}
 	}

@@ -89,7 +89,7 @@ func (w *World) Settled(bound time.Duration) bool {
 			w.RecordLeader()
 		}
 		leader, since := w.Leader(), w.Loop.Now()
-		lost := w.Until(since+2*w.ElectionTimeout, func() bool { return !w.Serves() || w.Leader() != leader })
+		lost := w.Until(since+history.StableTenure(w.ElectionTimeout), func() bool { return !w.Serves() || w.Leader() != leader })
 		if !lost {
 			return w.Loop.Failure() == nil
 		}

@@ -220,7 +220,7 @@ func (r *validator) checkSettledLeader() {
 				leads = e
 			}
 		}
-		stableAt := leads.At + 2*r.plan.Options.FailureTimeout
+		stableAt := leads.At + history.StableTenure(r.plan.Options.FailureTimeout)
 		if r.plan.Setting.Leaderless {
 			stableAt, leads.Subject = 0, s.Subject
 		}

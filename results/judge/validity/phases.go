@@ -18,14 +18,16 @@ import (
 // phaseNames returns the phases of a run of the plan, in order. If the cluster did not settle, workers may not
 // finish, and the data may not be read. The consistency checks decide whether the store is to blame.
 func (r *validator) phaseNames() []string {
-	names := []string{"build", "probe", "start", "ready", "preload", "load", "drain", "settle"}
+	all := history.Phases()
+	final := slices.Index(all, "final")
+	names := slices.Clone(all[:final])
 	for _, w := range r.plan.Launchers() {
 		if _, finished := r.phaseStart["finish "+w.Name]; r.settled || (r.partial && finished) {
 			names = append(names, "finish "+w.Name)
 		}
 	}
 	if r.settled || r.partial {
-		names = append(names, "final", "collect")
+		return append(names, all[final:]...)
 	}
 	return append(names, "done")
 }

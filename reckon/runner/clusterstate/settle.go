@@ -1,0 +1,70 @@
+package clusterstate
+
+import (
+	"slices"
+	"time"
+
+	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/history"
+)
+
+// Settling decides what follows the load, in real and simulated runs alike: how long the run waits for its cluster,
+// whether it waits again, and whose data it then reads. Its functions are what differs between those runs.
+type Settling struct {
+	Nodes   []string
+	Serving reckon.Serving
+	// Timeout limits the first wait, and LiftedTimeout the one after Lift.
+	Timeout, LiftedTimeout time.Duration
+
+	// Await waits until the cluster has settled. An error ends the run.
+	Await func(timeout time.Duration) (Wait, error)
+	// Lift is called if the cluster did not settle. If a backlog can explain that, it lifts the links' loss and rate
+	// limits, and returns the path of the backlog. Otherwise it returns "".
+	Lift  func(notServing []string) (backlogged string, err error)
+	Event func(history.Event)
+}
+
+// A Wait is the result of waiting for a cluster to settle.
+type Wait struct {
+	Missing    string // what kept it from settling; "" if it settled
+	NotServing []string
+}
+
+// A Settlement is the state of a cluster after the last wait.
+type Settlement struct {
+	Settled  bool     // within the timeout, on the planned links
+	Stable   bool     // it settled in the end, perhaps only on lifted links
+	Readable []string // the nodes whose data can be checked
+}
+
+// Settle waits for the cluster, and records each wait but a successful first one. The second wait tells a node that is
+// catching up over slow links from one that is stuck.
+func (s Settling) Settle() (Settlement, error) {
+	wait, err := s.Await(s.Timeout)
+	if err != nil {
+		return Settlement{}, err
+	}
+	if wait.Missing == "" {
+		return Settlement{Settled: true, Stable: true, Readable: s.Nodes}, nil
+	}
+	s.Event(history.NewUnsettled(s.Timeout, wait.Missing).Without(wait.NotServing...))
+	path, err := s.Lift(wait.NotServing)
+	if path == "" || err != nil {
+		return s.settlementAfter(wait), err
+	}
+	if wait, err = s.Await(s.LiftedTimeout); err != nil {
+		return Settlement{}, err
+	}
+	s.Event(history.NewLifted(path, s.LiftedTimeout, wait.Missing).Without(wait.NotServing...))
+	return s.settlementAfter(wait), nil
+}
+
+// settlementAfter returns the state of a cluster that did not settle in its first wait.
+func (s Settling) settlementAfter(last Wait) Settlement {
+	// If members may differ, an acknowledged write may exist only on a node that does not serve, and would seem lost.
+	if last.Missing != "" && s.Serving.Agree > 0 {
+		return Settlement{}
+	}
+	isOut := func(node string) bool { return slices.Contains(last.NotServing, node) }
+	return Settlement{Stable: last.Missing == "", Readable: slices.DeleteFunc(slices.Clone(s.Nodes), isOut)}
+}

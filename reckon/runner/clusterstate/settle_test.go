@@ -1,0 +1,52 @@
+package clusterstate
+
+import (
+	"reflect"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/history"
+)
+
+func TestWhatFollowsTheLoad(t *testing.T) {
+	all, settled := []string{"n1", "n2", "n3"}, Wait{}
+	stuck := Wait{Missing: "n3 does not serve", NotServing: []string{"n3"}}
+	for name, tc := range map[string]struct {
+		waits   []Wait
+		backlog string
+		agree   time.Duration
+		want    Settlement
+		events  string
+	}{
+		"it settles":     {waits: []Wait{settled}, backlog: "n1>n3", want: Settlement{true, true, all}},
+		"no backlog":     {waits: []Wait{stuck}, want: Settlement{Readable: all[:2]}, events: "unsettled 1s n3"},
+		"no leader":      {waits: []Wait{{Missing: "no leader"}}, want: Settlement{Readable: all}, events: "unsettled 1s"},
+		"nodes disagree": {waits: []Wait{stuck}, agree: time.Second, events: "unsettled 1s n3"},
+		"it catches up": {
+			waits: []Wait{stuck, settled}, backlog: "n1>n3", agree: time.Second,
+			want: Settlement{Stable: true, Readable: all}, events: "unsettled 1s n3 lifted 1m0s",
+		},
+		"it stays stuck": {
+			waits: []Wait{stuck, stuck}, backlog: "n1>n3",
+			want: Settlement{Readable: all[:2]}, events: "unsettled 1s n3 lifted 1m0s n3",
+		},
+	} {
+		var events []string
+		got, err := Settling{
+			Nodes: all, Serving: reckon.Serving{Agree: tc.agree}, Timeout: time.Second, LiftedTimeout: time.Minute,
+			Await: func(time.Duration) (next Wait, _ error) {
+				next, tc.waits = tc.waits[0], tc.waits[1:]
+				return next, nil
+			},
+			Lift: func([]string) (string, error) { return tc.backlog, nil },
+			Event: func(e history.Event) {
+				events = append(append(events, string(e.Kind), e.Bound().String()), e.Waived()...)
+			},
+		}.Settle()
+		if err != nil || !reflect.DeepEqual(got, tc.want) || strings.Join(events, " ") != tc.events {
+			t.Errorf("%s: got %+v, %v and %v, want %+v and %s", name, got, events, err, tc.want, tc.events)
+		}
+	}
+}
