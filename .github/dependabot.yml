@@ -2,7 +2,7 @@ version: 2
 updates:
   # The modules below scripts/studies pin the versions that were measured, so they are left out.
   - package-ecosystem: gomod
-    directories: [/, /deploy/test, /examples/raftkv, /examples/stores, /scripts/ci/judges, /scripts/ci/peers]
+    directories: [/, /deploy/test, /examples/extension, /examples/raftkv, /examples/stores, /scripts/ci/judges, /scripts/ci/peers]
     schedule:
       interval: weekly
     groups:

@@ -78,18 +78,29 @@ func (c *Catalogue[T]) Lookup(name string) (Word[T], error) {
 		}
 		return w, nil
 	}
+	return Word[T]{}, &UnknownWordError{Kind: c.Kind, Name: name, error: c.suggest(name)}
+}
+
+// An UnknownWordError says that no system, topology, workload or fault of that name is registered.
+type UnknownWordError struct {
+	Kind, Name string
+	error
+}
+
+// suggest returns the error for an unknown name, with the names that may have been meant.
+func (c *Catalogue[T]) suggest(name string) error {
 	var known []string
 	for _, w := range c.words {
 		known = append(append(known, w.Name), w.Aliases...)
 	}
 	if len(known) <= maxListed {
-		return Word[T]{}, flags.Suggest(c.Kind, name, known)
+		return flags.Suggest(c.Kind, name, known)
 	}
 	hint := ";"
 	if near := cmp.Or(flags.Nearest(name, known), relatedName(name, known)); near != "" {
 		hint = fmt.Sprintf(", did you mean %q?", near)
 	}
-	return Word[T]{}, fmt.Errorf("unknown %s %q%s reckon list %s prints all", c.Kind, name, hint, c.Plural())
+	return fmt.Errorf("unknown %s %q%s reckon list %s prints all", c.Kind, name, hint, c.Plural())
 }
 
 // maxListed is the largest number of names that an error lists.

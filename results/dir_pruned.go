@@ -7,6 +7,7 @@ import (
 	"os"
 	"slices"
 
+	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/check/answers"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/lib/human"
@@ -26,6 +27,8 @@ var ErrPruned = errors.New("its record is incomplete")
 // CheckRecord returns an error if the run is pruned, unless only unneeded files are short. The error wraps ErrPruned,
 // and names the file. A run without a summary is never pruned. Files that cannot be read are left to their readers to
 // report.
+//
+// A run whose fault or other argument this program lacks counts as pruned too, unless PlanName is unneeded.
 func CheckRecord(dir *Dir, unneeded ...string) error {
 	s, err := dir.ReadSummary() // if it is damaged too, the report has the last copy of the result
 	if errors.Is(err, fs.ErrNotExist) {
@@ -59,8 +62,24 @@ func CheckRecord(dir *Dir, unneeded ...string) error {
 			return err
 		}
 	}
+	if slices.Contains(unneeded, PlanName) {
+		return nil
+	}
+	_, _, err = dir.Plan()
+	if unknown, ok := errors.AsType[*reckon.UnknownWordError](err); ok {
+		return missingWordError{unknown.Kind, unknown.Name}
+	}
 	return nil
 }
+
+// A missingWordError says that a run was made by a reckon with an argument that this one lacks.
+type missingWordError struct{ kind, name string }
+
+func (e missingWordError) Error() string {
+	return fmt.Sprintf("this reckon lacks the %s %q: use the program that made the run", e.kind, e.name)
+}
+
+func (missingWordError) Is(target error) bool { return target == ErrPruned }
 
 // checkLines compares the lines of a file with those that the summary was made of, and with those that the run wrote.
 // written is not positive if that is unknown.

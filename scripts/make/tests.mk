@@ -71,7 +71,9 @@ test-kubernetes: build ## run a Kubernetes control plane while its etcd fails
 	scripts/ci/test-kubernetes $(KUBERNETES)
 
 .PHONY: test-examples
-test-examples: build ## build and run the example store
+test-examples: build ## build and run the example store, and a reckon with the example fault
+	scripts/ci/test-extension
+	cd examples/extension && $(GO) vet .
 	cd examples/raftkv && $(GO) vet ./... && $(GO) test ./... && $(GO) build -o raftkv .
 	bin/reckon program check examples/program/raftkv.yaml
 	scripts/run bin/reckon program simple uniform leader --program examples/program/raftkv.yaml --duration 12s --rate 50 --link-latency 1ms

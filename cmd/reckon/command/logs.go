@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/reckon-bench/reckon/cmd/reckon/cli"
+	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/results"
 )
@@ -57,14 +58,15 @@ func printLogs(path string, from, to time.Duration) error {
 		return err
 	}
 	p, _, err := dir.Plan()
-	if err != nil {
+	_, lacksWord := errors.AsType[*reckon.UnknownWordError](err) // then the logs may hold a user's data
+	if err != nil && !lacksWord {
 		return cli.HarnessError(err)
 	}
 	events, err := dir.Events()
 	if err != nil {
 		return cli.HarnessError(err)
 	}
-	logs := results.OpenLogs(dir, events, p.HasUserData())
+	logs := results.OpenLogs(dir, events, lacksWord || p.HasUserData())
 	if len(logs.Sources()) == 0 {
 		printNotes([]string{"the run has only events; simulated and observed nodes leave no logs"})
 	}
