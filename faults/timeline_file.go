@@ -202,7 +202,16 @@ func (r *lineReader) Read(b []byte) (int, error) {
 }
 
 // errorAt prefixes the error with the node's line number.
-func errorAt(n *yaml.Node, err error) error { return fmt.Errorf("line %d: %v", n.Line, err) }
+func errorAt(n *yaml.Node, err error) error { return lineError{n.Line, err} }
+
+// A lineError is an error in a line of a timeline. errors.As finds its cause, but Unwrap does not: see readTimeline.
+type lineError struct {
+	line  int
+	cause error
+}
+
+func (e lineError) Error() string      { return fmt.Sprintf("line %d: %v", e.line, e.cause) }
+func (e lineError) As(target any) bool { return errors.As(e.cause, target) }
 
 var entryKeys = []string{"fault", "at", "for", "every", "target", "when", "within", "with", "queue"}
 

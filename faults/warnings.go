@@ -80,7 +80,7 @@ func entryWarnings(index int, warnings ...string) (all []string) {
 var _ flags.SyntaxWarner = (*timeline)(nil)
 
 // SyntaxWarnings reports entries that became part of a comment or of another entry, keys that an entry has twice, and
-// files that may have been misread.
+// rows of files that were left out.
 func (t *timeline) SyntaxWarnings() (all []string) {
 	if len(t.commented) > 0 {
 		const maxShown = 200 // characters

@@ -57,8 +57,7 @@ func TrackRepeats(fs *pflag.FlagSet) {
 		_, isList := f.Value.(pflag.SliceValue)
 		_, warns := f.Value.(SyntaxWarner)
 		isSingle := f.Name == "netem" || (strings.HasPrefix(f.Name, "fault") && !slices.Contains(Accumulating, f.Name))
-		settlesWarning := f.Name == "wan-unit" // that of --wan-matrix about its direction
-		if isList || !(warns || isSingle || settlesWarning) {
+		if isList || !(warns || isSingle) {
 			return
 		}
 		if f.Annotations == nil {

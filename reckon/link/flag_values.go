@@ -225,7 +225,7 @@ func (v *distributionValue) Set(s string) error {
 
 var _ flags.SyntaxWarner = (*distributionValue)(nil)
 
-// SyntaxWarnings reports that the file may have been misread.
+// SyntaxWarnings reports the rows of the file that were left out.
 func (v *distributionValue) SyntaxWarnings() []string { return v.warnings }
 
 // maxTraceFile bounds a file of delays, in bytes: maxTrace lines of some 16 characters.

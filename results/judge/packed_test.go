@@ -96,7 +96,7 @@ func TestPacked(t *testing.T) {
 
 // What Conclude calls reads operations in a way that finds packed ones: in Ops there are none.
 func TestNothingReadsOps(t *testing.T) {
-	for _, dir := range []string{"premise", "numbers", "summary", "figure", "report"} {
+	for _, dir := range []string{"judge/validity", "judge/numbers", "judge/summary", "show/figure", "show/report"} {
 		files, err := filepath.Glob(filepath.Join("..", dir, "*.go"))
 		if err != nil || len(files) == 0 {
 			t.Fatalf("%s: %q, %v", dir, files, err)

@@ -37,5 +37,5 @@ func (d *Distribution) Set(s string) (err error) {
 
 var _ flags.SyntaxWarner = (*Distribution)(nil)
 
-// SyntaxWarnings reports that the file may have been misread.
+// SyntaxWarnings reports the rows of the file that were left out.
 func (d *Distribution) SyntaxWarnings() []string { return d.warnings }
