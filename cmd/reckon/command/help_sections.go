@@ -25,7 +25,7 @@ var commonFlags = []string{
 var frequentFlags = []string{
 	"cut", "app", "wan-regions", "mtbf", "etcd-flag", "write-ratio", "compose", "program", "etcd-config", "payload-size",
 	"ack", "signal", "max-key", "tls", "app-setup", "fault-from", "fault-to", "fault-between", "disk-distribution", "auth",
-	"script", "kill-n", "disk-delay", "clock-by", "wan-matrix", "to-version", "fault-region", "fault-netem", "netem",
+	"script", "disk-delay", "clock-by", "wan-matrix", "to-version", "fault-region", "fault-netem", "netem",
 	"link-rate", "link-jitter", "fault-loss", "fault-latency",
 }
 
