@@ -13,6 +13,7 @@ import (
 
 	"github.com/mattn/go-shellwords"
 
+	"github.com/reckon-bench/reckon/reckon/lib/atomicfile"
 	"github.com/reckon-bench/reckon/reckon/machine/files"
 	"github.com/reckon-bench/reckon/reckon/plan"
 )
@@ -28,7 +29,7 @@ func WritePrivate(dir string, sums plan.PrivateSums, secrets plan.Secrets) error
 	if len(sums)+len(secrets) == 0 {
 		return nil
 	}
-	return files.ReplaceFile(filepath.Join(dir, plan.PrivateFile), plan.PrivateContent(sums, secrets), 0o600)
+	return atomicfile.ReplaceFile(filepath.Join(dir, plan.PrivateFile), plan.PrivateContent(sums, secrets), 0o600)
 }
 
 // readPrivate completes the plan with what the private file has. It masks the secrets that earlier releases recorded.

@@ -14,6 +14,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/reckon-bench/reckon/reckon/lib/atomicfile"
 	"github.com/reckon-bench/reckon/reckon/machine/files"
 )
 
@@ -142,7 +143,7 @@ func remember(path string, b booted) error {
 	}
 	_, err := b.state.Seek(0, io.SeekStart)
 	if err == nil {
-		err = files.ReplaceFrom(path, b.state, 0o600)
+		err = atomicfile.ReplaceFrom(path, b.state, 0o600)
 	}
 	if err != nil {
 		return errors.Join(err, os.Remove(consoleOf(path)))

@@ -10,13 +10,13 @@ import (
 	"slices"
 
 	"github.com/reckon-bench/reckon/reckon/flags"
-	"github.com/reckon-bench/reckon/reckon/machine/files"
+	"github.com/reckon-bench/reckon/reckon/lib/atomicfile"
 )
 
 const (
 	// FleetFile, in a tree's root, names all nodes that generated the pass together. Trees have none by default.
 	FleetFile    = ".kibishii-fleet.json"
-	newFleetFile = FleetFile + files.DraftSuffix
+	newFleetFile = FleetFile + atomicfile.DraftSuffix
 
 	fleetFormat   = 1
 	maxFleetBytes = 4 << 20 // more than a value in etcd holds
@@ -82,5 +82,5 @@ func replaceFleet(root string, nodes []string) error {
 	if err != nil {
 		return err
 	}
-	return files.ReplaceSynced(path, append(text, '\n'), 0o666)
+	return atomicfile.ReplaceSynced(path, append(text, '\n'), 0o666)
 }

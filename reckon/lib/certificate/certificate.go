@@ -22,7 +22,7 @@ import (
 	"path/filepath"
 	"time"
 
-	"github.com/reckon-bench/reckon/reckon/machine/files"
+	"github.com/reckon-bench/reckon/reckon/lib/atomicfile"
 )
 
 // lifetime is how long before and after its making a certificate is valid: far more than any clock
@@ -134,7 +134,7 @@ func (s Store) replace(used string, by ...string) error {
 		}
 		all = append(all, c...)
 	}
-	return files.ReplaceFile(used, all, 0o644) // any user of a container may need it
+	return atomicfile.ReplaceFile(used, all, 0o644) // any user of a container may need it
 }
 
 // Config returns the settings of a client on the host. It reads its certificate at each handshake, as

@@ -9,7 +9,7 @@ import (
 	"path/filepath"
 	"slices"
 
-	"github.com/reckon-bench/reckon/reckon/machine/files"
+	"github.com/reckon-bench/reckon/reckon/lib/atomicfile"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/judge/measure"
 )
@@ -66,6 +66,6 @@ func (x *Index) keep() {
 	}
 	var b bytes.Buffer
 	if gob.NewEncoder(&b).Encode(kept{version, results.DefinitionsVersion, results.CurrentFormat, names(), x}) == nil {
-		_ = files.ReplaceFile(path, b.Bytes(), 0o600)
+		_ = atomicfile.ReplaceFile(path, b.Bytes(), 0o600)
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"syscall"
 
 	"github.com/reckon-bench/reckon/reckon/flags"
+	"github.com/reckon-bench/reckon/reckon/lib/atomicfile"
 	"github.com/reckon-bench/reckon/reckon/machine/files"
 	"github.com/reckon-bench/reckon/workloads/data/damage"
 	"github.com/reckon-bench/reckon/workloads/data/stream"
@@ -68,7 +69,7 @@ func (l Label) write(dir string) error {
 	if err != nil {
 		return fmt.Errorf("write label: %w", err)
 	}
-	if err := files.ReplaceSynced(filepath.Join(dir, LabelName), append(text, '\n'), 0o644); err != nil {
+	if err := atomicfile.ReplaceSynced(filepath.Join(dir, LabelName), append(text, '\n'), 0o644); err != nil {
 		return err
 	}
 	if err := syncDirectory(dir); err != nil {

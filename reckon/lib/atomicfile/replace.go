@@ -1,4 +1,5 @@
-package files
+// Package atomicfile replaces files and links in one step. It makes no system-specific call.
+package atomicfile
 
 import (
 	"bytes"
