@@ -41,19 +41,14 @@ func TestAddingAFault(t *testing.T) {
 		}
 		overlay.Replace[here] = write(name[1], block)
 	}
-	const tablePath = "../reckon/plan/trait/table.go"
-	table, err := os.ReadFile(tablePath)
-	absoluteTable, absErr := filepath.Abs(tablePath)
-	if err != nil || absErr != nil {
-		t.Fatal(err, absErr)
+	copiedFile, err := filepath.Abs("copied.go")
+	if err != nil {
+		t.Fatal(err)
 	}
-	rows := strings.Join(blocksOf(string(text), "text"), "")
-	overlay.Replace[absoluteTable] = write("table.go", strings.TrimSuffix(string(table), "}\n")+rows+"}\n")
 	// A contributor may copy this method from an older fault.
-	overlay.Replace[filepath.Join(filepath.Dir(absoluteTable), "../../../faults/copied.go")] = write("copied.go",
-		"package faults\n\nfunc (stall) HealsItself() bool { return true }\n")
+	overlay.Replace[copiedFile] = write("copied.go", "package faults\n\nfunc (stall) HealsItself() bool { return true }\n")
 	transcripts := blocksOf(string(text), "txt")
-	if len(overlay.Replace) < 5 || len(transcripts) != 2 {
+	if len(overlay.Replace) < 4 || len(transcripts) != 2 {
 		t.Fatalf("%s has %d files and %d transcripts", page, len(overlay.Replace), len(transcripts))
 	}
 	if !strings.HasPrefix(transcripts[1], transcripts[0]) {

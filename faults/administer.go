@@ -29,13 +29,17 @@ type adminFault struct {
 
 // adminFaults lists maintenance operations on members, including some that are carried out wrongly.
 var adminFaults = []struct {
-	name, doc, source string
+	name, summary, doc, source string
+	group                      reckon.FaultGroup
+	traits                     reckon.Trait
 	adminFault
 }{
 	{
-		name:   "replace-member",
-		doc:    "a follower is lost with its data, and is removed from the cluster. A new member later joins in its place",
-		source: "etcd's guide to replacing a failed member",
+		name:    "replace-member",
+		summary: "remove a follower and add a new member",
+		group:   reckon.AdminFaults,
+		doc:     "a follower is lost with its data, and is removed from the cluster. A new member later joins in its place",
+		source:  "etcd's guide to replacing a failed member",
 		adminFault: adminFault{
 			plan:   "kill WHO, and have the cluster forget it",
 			detail: "killed %s, which the cluster has forgotten",
@@ -43,9 +47,11 @@ var adminFaults = []struct {
 		},
 	},
 	{
-		name:   "add-learner",
-		doc:    "as `replace-member`, but the new member joins as a learner, and votes once it has caught up",
-		source: "etcd's guide to learners",
+		name:    "add-learner",
+		summary: "replace a follower with a learner, then promote it",
+		group:   reckon.AdminFaults,
+		doc:     "as `replace-member`, but the new member joins as a learner, and votes once it has caught up",
+		source:  "etcd's guide to learners",
 		adminFault: adminFault{
 			plan:   "kill WHO, and have the cluster forget it",
 			detail: "killed %s, which the cluster has forgotten",
@@ -54,7 +60,10 @@ var adminFaults = []struct {
 		},
 	},
 	{
-		name: "restore-empty",
+		name:    "restore-empty",
+		summary: "restart a follower without its data",
+		group:   reckon.AdminFaults,
+		traits:  reckon.Irreversible,
 		doc: "a follower loses its data, and is started again under its old name and identity instead of being " +
 			"replaced. Raft assumes that this never happens: etcd refuses it, or may lose acknowledged writes",
 		source: "a disk that was replaced, or a volume that was not attached",
@@ -65,7 +74,9 @@ var adminFaults = []struct {
 		},
 	},
 	{
-		name: "quota",
+		name:    "quota",
+		summary: "exhaust the store's space quota",
+		group:   reckon.OverloadFaults,
 		doc: "the store's space quota is used up, so it rejects writes. It is then compacted and defragmented, " +
 			"and accepts writes again",
 		source: "etcd's guide to space quotas",
@@ -76,9 +87,12 @@ var adminFaults = []struct {
 		},
 	},
 	{
-		name:   "compact",
-		doc:    "the store is compacted up to its newest revision",
-		source: "etcd's guide to maintenance",
+		name:    "compact",
+		summary: "compact the store up to its newest revision",
+		group:   reckon.AdminFaults,
+		traits:  reckon.Instant,
+		doc:     "the store is compacted up to its newest revision",
+		source:  "etcd's guide to maintenance",
 		adminFault: adminFault{
 			plan:   "compact the store",
 			detail: "compacted the store through %s",
@@ -89,8 +103,9 @@ var adminFaults = []struct {
 
 func init() {
 	for _, row := range adminFaults {
-		reckon.Faults.Register(reckon.Word[reckon.Fault]{
+		register(reckon.Word[reckon.Fault]{
 			Name: row.name, Doc: row.doc, Source: row.source,
+			Summary: row.summary, Group: row.group, Traits: row.traits,
 			New: func(*pflag.FlagSet) reckon.Fault { return &row.adminFault },
 		})
 	}

@@ -16,10 +16,13 @@ import (
 )
 
 func init() {
-	reckon.Faults.Register(reckon.Word[reckon.Fault]{
-		Name:   "revoke-leases",
-		Doc:    "all leases of your application are revoked, as if they had expired",
-		Source: "etcdctl lease revoke; a long pause of the application",
+	register(reckon.Word[reckon.Fault]{
+		Name:    "revoke-leases",
+		Summary: "revoke the leases of your application",
+		Group:   reckon.AdminFaults,
+		Traits:  reckon.Instant | reckon.RevokesLeases,
+		Doc:     "all leases of your application are revoked, as if they had expired",
+		Source:  "etcdctl lease revoke; a long pause of the application",
 		New: func(*pflag.FlagSet) reckon.Fault {
 			return &appDataFault{
 				step: apprecord.RevokeLeases, trialApp: "etcdctl lock trial sleep 3600",
@@ -27,8 +30,11 @@ func init() {
 			}
 		},
 	})
-	reckon.Faults.Register(reckon.Word[reckon.Fault]{
-		Name: "rewrite-keys",
+	register(reckon.Word[reckon.Fault]{
+		Name:    "rewrite-keys",
+		Summary: "write keys that your application watches again",
+		Group:   reckon.AdminFaults,
+		Traits:  reckon.Instant | reckon.Harmless,
 		Doc: "one key of each range that your application watches is written again, with the same value and lease. " +
 			"During another fault, this shows whether the application misses changes",
 		Source: "a configuration that changes during an outage",

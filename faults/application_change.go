@@ -8,8 +8,11 @@ import (
 )
 
 func init() {
-	reckon.Faults.Register(reckon.Word[reckon.Fault]{
-		Name: "change-keys",
+	register(reckon.Word[reckon.Fault]{
+		Name:    "change-keys",
+		Summary: "run your command that changes your application's keys",
+		Group:   reckon.AdminFaults,
+		Traits:  reckon.Instant | reckon.RunsCommand,
 		Doc: "the command of --app-change creates, changes or deletes keys of your application. " +
 			"During another fault, --app-view then shows whether the application keeps stale data",
 		Source: "a peer that leaves during an outage",

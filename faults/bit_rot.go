@@ -14,10 +14,12 @@ import (
 func init() {
 	const maxOffset = 1 << 20 // exclusive
 	registerDiskFault(diskFault{
-		name:   "bit-rot",
-		doc:    "a bit of a follower's log is flipped. The node is restarted, so that it has to read that bit",
-		source: "redundancy does not imply fault tolerance (Ganesan et al., FAST'17)",
-		role:   roleFollower, plan: "flip a bit of the log of WHO, and start it again",
+		name:    "bit-rot",
+		summary: "flip a bit in a follower's log",
+		traits:  reckon.DiskErrors,
+		doc:     "a bit of a follower's log is flipped. The node is restarted, so that it has to read that bit",
+		source:  "redundancy does not imply fault tolerance (Ganesan et al., FAST'17)",
+		role:    roleFollower, plan: "flip a bit of the log of WHO, and start it again",
 		DiskFault: reckon.DiskFault{Kind: reckon.DiskRot},
 		flags: func(fs *pflag.FlagSet, t *reckon.DiskFault) {
 			fs.IntVar(&t.Byte, "rot-byte", 40,

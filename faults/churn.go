@@ -17,8 +17,9 @@ import (
 // churn injects faults in a random order, as Jepsen mixes its nemeses. They are drawn by the seed and listed in the
 // plan.
 func init() {
-	reckon.Faults.Register(reckon.Word[reckon.Fault]{
-		Name: churnName,
+	register(reckon.Word[reckon.Fault]{
+		Name:    churnName,
+		Summary: "inject random faults, one after another",
 		Doc: "a random fault is injected every --churn-slot, and lasts for half of that time. It is drawn from " +
 			"a fixed list, among the faults that fit the number of nodes",
 		Source: "Jepsen's mixed nemeses",

@@ -17,6 +17,8 @@ import (
 // connectionFault affects TCP connections rather than packets: those of its target, or those on chosen links.
 type connectionFault struct {
 	name, doc, source string
+	summary           string
+	traits            reckon.Trait
 	action            reckon.ConnectionAction
 	plan, detail      string // describe the injection in the plan and in the record, up to the hosts
 	preposition       string // precedes a target
@@ -26,21 +28,26 @@ type connectionFault struct {
 
 var connectionFaults = []connectionFault{
 	{
-		name:   "refuse",
-		doc:    "new connections to the leader, or between chosen hosts, are refused, while existing ones continue",
-		source: "exhausted file descriptors; a firewall's new rule; broken DNS (patroni/patroni#3335)",
-		action: reckon.RefuseConnections, requires: reckon.Refusals,
+		name:    "refuse",
+		summary: "refuse new connections to the leader",
+		doc:     "new connections to the leader, or between chosen hosts, are refused, while existing ones continue",
+		source:  "exhausted file descriptors; a firewall's new rule; broken DNS (patroni/patroni#3335)",
+		action:  reckon.RefuseConnections, requires: reckon.Refusals,
 		plan: "refuse new connections ", detail: "refused new connections ", preposition: "to ",
 	},
 	{
-		name:   "reset",
-		doc:    "every connection of the leader, or between chosen hosts, is reset",
-		source: "a restarted load balancer or firewall",
-		action: reckon.ResetConnections, requires: reckon.ConnectionResets,
+		name:    "reset",
+		summary: "reset all connections of the leader",
+		traits:  reckon.Instant,
+		doc:     "every connection of the leader, or between chosen hosts, is reset",
+		source:  "a restarted load balancer or firewall",
+		action:  reckon.ResetConnections, requires: reckon.ConnectionResets,
 		plan: "reset the connections ", detail: "reset the connections ", preposition: "of ",
 	},
 	{
-		name: "drop-connections",
+		name:    "drop-connections",
+		summary: "silence the leader's open connections for good",
+		traits:  reckon.Instant | reckon.Silent,
 		doc: "every connection of the leader, or between chosen hosts, goes silent for good. " +
 			"Neither end is told, and new connections work",
 		source: "a NAT or load balancer that forgets connections (cortexproject/cortex#2278, Shopify/toxiproxy#209)",
@@ -51,8 +58,9 @@ var connectionFaults = []connectionFault{
 
 func init() {
 	for _, row := range connectionFaults {
-		reckon.Faults.Register(reckon.Word[reckon.Fault]{
+		register(reckon.Word[reckon.Fault]{
 			Name: row.name, Doc: row.doc, Source: row.source,
+			Summary: row.summary, Group: reckon.NetworkFaults, Traits: row.traits,
 			New: func(fs *pflag.FlagSet) reckon.Fault {
 				f := row
 				f.bind(fs)

@@ -18,8 +18,10 @@ import (
 // connected to a majority. It misses what the leader writes between the two cuts, so its voters have longer logs, and
 // Raft elects nobody until the heal.
 func init() {
-	reckon.Faults.Register(reckon.Word[reckon.Fault]{
-		Name: "constrained",
+	register(reckon.Word[reckon.Fault]{
+		Name:    "constrained",
+		Summary: "leave only a stale follower connected to a majority",
+		Group:   reckon.NetworkFaults,
 		Doc: "one follower is cut from the leader; after half an election timeout and a write, every other link is " +
 			"cut except those of that follower. It is then the only node connected to a majority, and lacks that write",
 		Source: "OmniPaxos (EuroSys'23)",

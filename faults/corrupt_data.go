@@ -20,8 +20,11 @@ import (
 // corrupt-data damages an acknowledged tree at rest, without the workers' knowledge. It tests the verification itself:
 // a run that does not report the damage has verified nothing.
 func init() {
-	reckon.Faults.Register(reckon.Word[reckon.Fault]{
-		Name: "corrupt-data",
+	register(reckon.Word[reckon.Fault]{
+		Name:    "corrupt-data",
+		Summary: "damage the files that a worker has verified",
+		Group:   reckon.DiskFaults,
+		Traits:  reckon.Instant | reckon.Irreversible | reckon.DamagesTree,
 		Doc: "a random worker's verified tree is damaged as --corrupt says. The next verify pass must report " +
 			"the damage",
 		Source: "silent damage to data at rest, as Jepsen's and ZFS's fault injectors do it",

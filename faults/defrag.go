@@ -15,8 +15,11 @@ import (
 
 // A node serves no requests while it is defragmented, so operators defragment only one at a time.
 func init() {
-	reckon.Faults.Register(reckon.Word[reckon.Fault]{
-		Name: "defrag",
+	register(reckon.Word[reckon.Fault]{
+		Name:    "defrag",
+		Summary: "defragment one node after another",
+		Group:   reckon.AdminFaults,
+		Traits:  reckon.TakesTurns,
 		Doc: "the nodes are defragmented in turn (etcdctl defrag), each only once the others answer. With a " +
 			"target, only that node is defragmented",
 		Source: "etcd's guide to maintenance; etcd-io/etcd#22425",

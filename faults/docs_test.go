@@ -57,7 +57,7 @@ func tables(rows map[string][]string) string {
 	for _, g := range trait.Groups {
 		table := human.NewMarkdownTable("fault", "what", "needs and takes")
 		for _, name := range slices.Sorted(maps.Keys(rows)) {
-			if f, _ := trait.Lookup(name); f.Group == g {
+			if trait.GroupOf(name) == g {
 				table.AddRow(rows[name]...)
 			}
 		}
@@ -97,7 +97,7 @@ func rows(t *testing.T) map[string][]string {
 		if c, ok := w.New(pflag.NewFlagSet(w.Name, pflag.ContinueOnError)).(reckon.Confined); ok {
 			w.Doc += fmt.Sprintf(" *(%s only)*", c.Only())
 		}
-		if trait.Has(w.Name, trait.Instant) {
+		if trait.Has(w.Name, reckon.Instant) {
 			w.Doc += " *(instant)*"
 		}
 		all[w.Name] = []string{human.MarkdownCode(w.Name), w.Doc, strings.Join(takes, ", ")}
@@ -130,7 +130,7 @@ func acceptor(w reckon.Word[reckon.Fault]) func(nodes int, target string) bool {
 		made = func(n int, load time.Duration) reckon.Setting { return apart(setting(n, load)) }
 	}
 	return func(n int, target string) bool {
-		if trait.Has(w.Name, trait.TargetOrEnds) && target != "" {
+		if trait.Has(w.Name, reckon.TargetOrEnds) && target != "" {
 			return acceptsInPlaceOfEnds(w, n, target)
 		}
 		s := made(n, 10*time.Minute)

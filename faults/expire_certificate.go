@@ -15,8 +15,10 @@ import (
 // Certificates are checked only when a connection is opened. An expired one goes unnoticed until a restart or something
 // else closes connections.
 func init() {
-	reckon.Faults.Register(reckon.Word[reckon.Fault]{
-		Name: "expire-certificate",
+	register(reckon.Word[reckon.Fault]{
+		Name:    "expire-certificate",
+		Summary: "let the certificate of a node or of clients expire",
+		Group:   reckon.AdminFaults,
 		Doc: "the certificate of the leader, of all clients or of both expires, as --expired says. Open " +
 			"connections keep working, so the outage begins only after a restart or a `reset`",
 		Source: "certificates of Kubernetes clusters that kubeadm made, which last a year; " +

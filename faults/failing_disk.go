@@ -9,7 +9,9 @@ import (
 
 func init() {
 	registerDiskFault(diskFault{
-		name: "failing-disk",
+		name:    "failing-disk",
+		summary: "fail requests to a follower's disk with EIO",
+		traits:  reckon.DiskErrors,
 		doc: "requests to a follower's disk fail (EIO). --disk-fails chooses the kind of request, and " +
 			"--disk-share how many fail",
 		source: "fsync failures (Rebello et al., ATC'20)",

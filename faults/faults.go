@@ -75,6 +75,12 @@ import (
 	"github.com/reckon-bench/reckon/reckon/link"
 )
 
+// register registers a built-in fault.
+func register(w reckon.Word[reckon.Fault]) {
+	w.BuiltIn = true
+	reckon.Faults.Register(w)
+}
+
 // middleThird returns the window of most faults: the middle third of the load, unless the run sets another.
 func middleThird(s reckon.Setting) (from, to time.Duration) {
 	return s.Window(s.Duration/3, 2*s.Duration/3)

@@ -21,8 +21,11 @@ import (
 // These faults model a flapping link (Cloudflare, "A Byzantine failure in the real world", 2020). Each time it comes
 // back, the node that was cut off may call an election.
 func init() {
-	reckon.Faults.Register(reckon.Word[reckon.Fault]{
-		Name: "intermittent-partial",
+	register(reckon.Word[reckon.Fault]{
+		Name:    "intermittent-partial",
+		Summary: "cut and reconnect one link of the leader repeatedly",
+		Group:   reckon.NetworkFaults,
+		Traits:  reckon.LeaderLink,
 		Doc: "the leader and one follower are repeatedly cut from each other for --mtbf, and reconnected for " +
 			"as long",
 		Source: "the 2020 Cloudflare outage",
@@ -31,8 +34,10 @@ func init() {
 			again: "cut the same two from each other again", chooseLinks: linkToFollower,
 		}),
 	})
-	reckon.Faults.Register(reckon.Word[reckon.Fault]{
-		Name: "intermittent-full",
+	register(reckon.Word[reckon.Fault]{
+		Name:    "intermittent-full",
+		Summary: "cut and reconnect a follower repeatedly",
+		Group:   reckon.NetworkFaults,
 		Doc: "one follower is repeatedly cut from all other nodes for --mtbf, and reconnected for as long. The " +
 			"others keep a majority",
 		Source: "NEAT: complete partition, flapping",

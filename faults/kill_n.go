@@ -15,8 +15,11 @@ import (
 // is unavailability, which the run must show. They are started again before the cluster settles, so
 // that the final reads have a quorum.
 func init() {
-	reckon.Faults.Register(reckon.Word[reckon.Fault]{
-		Name: "kill-n",
+	register(reckon.Word[reckon.Fault]{
+		Name:    "kill-n",
+		Summary: "kill random nodes for the whole load",
+		Group:   reckon.CrashFaults,
+		Traits:  reckon.ProcessOnly | reckon.RandomTarget,
 		Doc: "--kill-n random nodes are killed (SIGKILL) when the load starts, and stay dead until it ends. " +
 			"The target follower spares the leader, and any other target is among the killed",
 		Source: "crash faults at and beyond the minority that a quorum tolerates",

@@ -14,11 +14,13 @@ import (
 // and its successor waits for that. So the pass must end as failed, and the successor must not
 // repeat it.
 func init() {
-	reckon.Faults.Register(reckon.Word[reckon.Fault]{
-		Name:   "kill-worker",
-		Doc:    "a random worker is killed (SIGKILL) in the middle of a pass, and restarted a second later",
-		Source: "crash faults, of a client of the store that holds a lease",
-		New:    func(*pflag.FlagSet) reckon.Fault { return killWorker{} },
+	register(reckon.Word[reckon.Fault]{
+		Name:    "kill-worker",
+		Summary: "kill a worker during a pass, then restart it",
+		Group:   reckon.CrashFaults,
+		Doc:     "a random worker is killed (SIGKILL) in the middle of a pass, and restarted a second later",
+		Source:  "crash faults, of a client of the store that holds a lease",
+		New:     func(*pflag.FlagSet) reckon.Fault { return killWorker{} },
 	})
 }
 

@@ -9,10 +9,13 @@ import (
 // The leader stays dead for the rest of the load. This shows how the others cope without it, whereas etcd's robustness
 // suite restarts a killed node at once.
 func init() {
-	reckon.Faults.Register(reckon.Word[reckon.Fault]{
-		Name:   "leader-only",
-		Doc:    "the leader is killed (SIGKILL) at a third of the load, and stays dead until the load ends",
-		Source: "as `leader`, without the return",
+	register(reckon.Word[reckon.Fault]{
+		Name:    "leader-only",
+		Summary: "kill the leader and leave it down",
+		Group:   reckon.CrashFaults,
+		Traits:  reckon.PlainKill,
+		Doc:     "the leader is killed (SIGKILL) at a third of the load, and stays dead until the load ends",
+		Source:  "as `leader`, without the return",
 		New: newHold(hold{reckon.Dead, func(s reckon.Setting) (from, to time.Duration) {
 			return s.Window(s.Duration/3, s.Duration)
 		}}),

@@ -18,9 +18,11 @@ import (
 
 // linkFault is a fault on links that is injected once, in the middle third of the load. Each is a row of linkFaults.
 type linkFault struct {
-	name   string
-	doc    string // what it does, without the time window that all rows share
-	source string // the publication or tool that describes it
+	name    string
+	summary string
+	traits  reckon.Trait
+	doc     string // what it does, without the time window that all rows share
+	source  string // the publication or tool that describes it
 	// plan describes the injection in the plan; WHO stands for its target.
 	plan    string
 	role    string // the default target; "" if it has none
@@ -45,50 +47,59 @@ type linkFault struct {
 // Byzantine failure in the real world", 2020.
 var linkFaults = []linkFault{
 	{ // NEAT's and Nifty's partial partition. It has no effect with pre-vote, and an election at the heal without.
-		name:   "partial-partition",
-		doc:    "the leader and one follower are cut from each other, both ways; all else stays connected",
-		source: "NEAT (OSDI'18), Nifty (OSDI'20)",
-		plan:   "cut WHO and one follower from each other", role: roleLeader, accepts: reckon.OneNode,
+		name:    "partial-partition",
+		summary: "cut the link between the leader and one follower",
+		traits:  reckon.LeaderLink,
+		doc:     "the leader and one follower are cut from each other, both ways; all else stays connected",
+		source:  "NEAT (OSDI'18), Nifty (OSDI'20)",
+		plan:    "cut WHO and one follower from each other", role: roleLeader, accepts: reckon.OneNode,
 		minNodes: 2, why: "so that there is a follower", apply: partialPartition,
 	},
 	{ // NEAT's complete partition of one node.
-		name:   "isolate",
-		doc:    "the leader is cut from every node and client",
-		source: "NEAT: complete partition",
-		plan:   "cut WHO from every node and client", role: roleLeader,
+		name:    "isolate",
+		summary: "cut the leader from all nodes and clients",
+		doc:     "the leader is cut from every node and client",
+		source:  "NEAT: complete partition",
+		plan:    "cut WHO from every node and client", role: roleLeader,
 		accepts:  reckon.AnyNodes | reckon.ClientTarget,
 		minNodes: 2, why: "so that there is another", isolates: true, apply: isolate,
 	},
 	{
-		name:   "isolate-follower",
-		doc:    "one follower is cut from every node and client",
-		source: "NEAT: complete partition",
-		plan:   "cut WHO from every node and client", role: roleFollower,
+		name:    "isolate-follower",
+		summary: "cut a follower from all nodes and clients",
+		doc:     "one follower is cut from every node and client",
+		source:  "NEAT: complete partition",
+		plan:    "cut WHO from every node and client", role: roleFollower,
 		minNodes: 2, why: "so that there is a follower", isolates: true, apply: isolate,
 	},
 	{ // Clients reach a node that cannot reach the leader. Stores differ in how it responds.
-		name:   "detach-follower",
-		doc:    "one follower is cut from the other nodes, but clients still reach it",
-		source: "NEAT: partial partition",
-		plan:   "cut WHO from the other nodes", role: roleFollower,
+		name:    "detach-follower",
+		summary: "cut a follower from the nodes, but not from clients",
+		doc:     "one follower is cut from the other nodes, but clients still reach it",
+		source:  "NEAT: partial partition",
+		plan:    "cut WHO from the other nodes", role: roleFollower,
 		minNodes: 3, why: "so that the others have a leader", apply: detach,
 	},
 	{ // NEAT's simplex partition.
-		name:   "one-way",
-		doc:    "the leader's packets to the other nodes are lost; theirs arrive",
-		source: "NEAT: simplex partition",
-		plan:   "lose the packets of WHO to the other nodes", role: roleLeader, accepts: reckon.AnyNodes,
+		name:    "one-way",
+		summary: "drop the leader's packets to the other nodes",
+		doc:     "the leader's packets to the other nodes are lost; theirs arrive",
+		source:  "NEAT: simplex partition",
+		plan:    "lose the packets of WHO to the other nodes", role: roleLeader, accepts: reckon.AnyNodes,
 		minNodes: 2, why: "so that there is another", apply: oneWay,
 	},
 	{
-		name:   "one-way-in",
-		doc:    "the other nodes' packets to the leader are lost; its own arrive",
-		source: "NEAT: simplex partition",
-		plan:   "lose the packets of the other nodes to WHO", role: roleLeader, accepts: reckon.AnyNodes,
+		name:    "one-way-in",
+		summary: "drop the other nodes' packets to the leader",
+		doc:     "the other nodes' packets to the leader are lost; its own arrive",
+		source:  "NEAT: simplex partition",
+		plan:    "lose the packets of the other nodes to WHO", role: roleLeader, accepts: reckon.AnyNodes,
 		minNodes: 2, why: "so that there is another", apply: oneWayIn,
 	},
 	{ // Jepsen's partition-random-halves, always with a majority on one side.
 		name:     "majority",
+		summary:  "partition the nodes into a majority and a minority",
+		traits:   reckon.RandomTarget,
 		doc:      "a random majority of the nodes and the rest are cut from each other",
 		source:   "NEAT: complete partition; Jepsen's random halves",
 		plan:     "cut a random majority and the rest from each other",
@@ -96,35 +107,41 @@ var linkFaults = []linkFault{
 	},
 	{ // Jepsen's majorities-ring.
 		name:     "ring",
+		summary:  "connect each node to a different majority",
 		doc:      "the nodes form a ring in which each is connected to a majority, no two to the same one",
 		source:   "Jepsen's majorities-ring",
 		plan:     "leave every node the neighbours in a random ring that make a majority with it",
 		minNodes: 5, why: "so that majorities can differ", apply: ring,
 	},
 	{ // Jepsen's bridge.
-		name:   "bridge",
-		doc:    "the nodes are split into two halves that are connected only through one node, drawn at random",
-		source: "Jepsen's bridge; NEAT: partial partition",
-		plan:   "cut two random halves from each other that meet in WHO", role: roleRandom, accepts: reckon.OneNode,
+		name:    "bridge",
+		summary: "split the nodes into halves that share one node",
+		traits:  reckon.RandomTarget,
+		doc:     "the nodes are split into two halves that are connected only through one node, drawn at random",
+		source:  "Jepsen's bridge; NEAT: partial partition",
+		plan:    "cut two random halves from each other that meet in WHO", role: roleRandom, accepts: reckon.OneNode,
 		minNodes: 3, why: "so that there is somebody on either side", apply: bridge,
 	},
 	{ // OmniPaxos, section 2, published for five nodes. With more, the hub is still the only one that sees a majority.
 		name:     "quorum-loss",
+		summary:  "cut all links except those of one follower",
 		doc:      "every link is cut except those of one follower, which is then the only node connected to a majority",
 		source:   "OmniPaxos (EuroSys'23)",
 		plan:     "cut every link that does not touch one follower",
 		minNodes: 5, why: "so that a node that sees only the quorum-connected one sees no majority", apply: quorumLoss,
 	},
 	{ // OmniPaxos, section 2. With three nodes it is partial-partition, under the name of the publication.
-		name:   "chained",
-		doc:    "the leader and one follower are cut from each other, and both stay connected to the third node",
-		source: "OmniPaxos (EuroSys'23)",
-		plan:   "cut the leader and one follower from each other, with the third between them", role: roleLeader,
+		name:    "chained",
+		summary: "cut the leader from one follower, of three nodes",
+		doc:     "the leader and one follower are cut from each other, and both stay connected to the third node",
+		source:  "OmniPaxos (EuroSys'23)",
+		plan:    "cut the leader and one follower from each other, with the third between them", role: roleLeader,
 		minNodes: 3, maxNodes: 3, why: "as published; partial-partition cuts the same link among more",
 		apply: partialPartition,
 	},
 	{ // Howard & Abraham's second topology: 1, 2 and 3 see each other, 4 leads and sees only 2, 5 is dead.
-		name: "no-quorum-leader",
+		name:    "no-quorum-leader",
+		summary: "leave the leader connected to one follower only",
 		doc: "the leader is connected to one follower only, which is connected to two more; " +
 			"the fifth node is dead (SIGKILL)",
 		source:   "Howard & Abraham 2020, second topology",
@@ -132,35 +149,42 @@ var linkFaults = []linkFault{
 		minNodes: 5, maxNodes: 5, why: "as published", apply: noQuorumLeader,
 	},
 	{ // Cloudflare: a switch that lost some of the packets between some of the nodes.
-		name:   "flaky-link",
-		doc:    "30% of the packets between the leader and one follower are lost, both ways",
-		source: "the 2020 Cloudflare outage",
-		plan:   "lose 30% of the packets between WHO and one follower", role: roleLeader, accepts: reckon.OneNode,
+		name:    "flaky-link",
+		summary: "drop 30% of packets between leader and one follower",
+		traits:  reckon.LeaderLink,
+		doc:     "30% of the packets between the leader and one follower are lost, both ways",
+		source:  "the 2020 Cloudflare outage",
+		plan:    "lose 30% of the packets between WHO and one follower", role: roleLeader, accepts: reckon.OneNode,
 		minNodes: 2, why: "so that there is a follower", degrades: true, loss: 0.3, apply: flakyLink,
 	},
 	{
-		name:   "slow-link",
-		doc:    "the latency between the leader and the other nodes is ten times as high",
-		source: "chaos-mesh",
-		plan:   "make the links of WHO to the other nodes ten times as slow",
-		role:   roleLeader, accepts: reckon.AnyNodes,
+		name:    "slow-link",
+		summary: "multiply the latency of the leader's links by ten",
+		doc:     "the latency between the leader and the other nodes is ten times as high",
+		source:  "chaos-mesh",
+		plan:    "make the links of WHO to the other nodes ten times as slow",
+		role:    roleLeader, accepts: reckon.AnyNodes,
 		minNodes: 2, why: "so that there is another", degrades: true, slows: true, apply: slowLink,
 	},
 	{
-		name:   "lossy",
-		doc:    "10% of the packets between the leader and the other nodes are lost, both ways",
-		source: "chaos-mesh",
-		plan:   "lose 10% of the packets between WHO and the other nodes", role: roleLeader, accepts: reckon.AnyNodes,
+		name:    "lossy",
+		summary: "drop 10% of packets between leader and followers",
+		doc:     "10% of the packets between the leader and the other nodes are lost, both ways",
+		source:  "chaos-mesh",
+		plan:    "lose 10% of the packets between WHO and the other nodes", role: roleLeader, accepts: reckon.AnyNodes,
 		minNodes: 2, why: "so that there is another", degrades: true, loss: 0.1, apply: lossy,
 	},
 }
 
 func init() {
 	for _, row := range linkFaults {
-		reckon.Faults.Register(reckon.Word[reckon.Fault]{
-			Name:   row.name,
-			Doc:    row.doc,
-			Source: row.source,
+		register(reckon.Word[reckon.Fault]{
+			Name:    row.name,
+			Summary: row.summary,
+			Group:   reckon.NetworkFaults,
+			Traits:  row.traits,
+			Doc:     row.doc,
+			Source:  row.source,
 			New: func(fs *pflag.FlagSet) reckon.Fault {
 				f := &configuredLinkFault{linkFault: row}
 				if row.degrades {

@@ -14,10 +14,13 @@ import (
 )
 
 func init() {
-	reckon.Faults.Register(reckon.Word[reckon.Fault]{
-		Name:   "load-spike",
-		Doc:    "the clients send --spike-rate operations per second instead of --rate",
-		Source: "recovery after a burst of requests (etcd-io/etcd#10902)",
+	register(reckon.Word[reckon.Fault]{
+		Name:    "load-spike",
+		Summary: "raise the rate of the load for a while",
+		Group:   reckon.OverloadFaults,
+		Traits:  reckon.RaisesLoad,
+		Doc:     "the clients send --spike-rate operations per second instead of --rate",
+		Source:  "recovery after a burst of requests (etcd-io/etcd#10902)",
 		New: func(fs *pflag.FlagSet) reckon.Fault {
 			f := &loadSpike{}
 			fs.Float64Var(&f.rate, "spike-rate", 0, "operations per second during a spike (default: five times --rate)")

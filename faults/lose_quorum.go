@@ -17,8 +17,11 @@ import (
 // A majority of the nodes is lost permanently, as in etcd's guide to disaster recovery. Writes that the survivor had
 // not received are lost, and the administrator accepts that.
 func init() {
-	reckon.Faults.Register(reckon.Word[reckon.Fault]{
-		Name: "lose-quorum",
+	register(reckon.Word[reckon.Fault]{
+		Name:    "lose-quorum",
+		Summary: "lose all nodes but one, and rebuild from it",
+		Group:   reckon.AdminFaults,
+		Traits:  reckon.Irreversible,
 		Doc: "all nodes except one follower are lost with their disks. The survivor, which is the target, " +
 			"becomes a new cluster (--force-new-cluster), and new members join it in turn. Only writes that " +
 			"it never received may be lost",

@@ -14,8 +14,11 @@ import (
 
 // Some disks acknowledge a flush but keep the data in their cache. This goes unnoticed until the power fails.
 func init() {
-	reckon.Faults.Register(reckon.Word[reckon.Fault]{
-		Name: lostFlushName,
+	register(reckon.Word[reckon.Fault]{
+		Name:    lostFlushName,
+		Summary: "ignore a follower's flushes, then cut its power",
+		Group:   reckon.DiskFaults,
+		Traits:  reckon.Irreversible,
 		Doc: "a follower's disk acknowledges flushes without writing anything until the load ends, and " +
 			"loses power halfway. Raft assumes that this never happens, so the node may not come back, " +
 			"and writes may be lost",

@@ -14,11 +14,14 @@ import (
 
 // The leader hands over, as it does before maintenance. This is the cheapest possible leader change.
 func init() {
-	reckon.Faults.Register(reckon.Word[reckon.Fault]{
-		Name:   "move-leader",
-		Doc:    "the leader hands over to a follower, as operators do before maintenance (etcdctl move-leader)",
-		Source: "Raft, leadership transfer (Ongaro 2014, section 3.10)",
-		New:    func(*pflag.FlagSet) reckon.Fault { return leaderTransfer{} },
+	register(reckon.Word[reckon.Fault]{
+		Name:    "move-leader",
+		Summary: "transfer leadership to a follower",
+		Group:   reckon.AdminFaults,
+		Traits:  reckon.Instant,
+		Doc:     "the leader hands over to a follower, as operators do before maintenance (etcdctl move-leader)",
+		Source:  "Raft, leadership transfer (Ongaro 2014, section 3.10)",
+		New:     func(*pflag.FlagSet) reckon.Fault { return leaderTransfer{} },
 	})
 }
 

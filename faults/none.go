@@ -11,11 +11,13 @@ import (
 // In a comma list none adds nothing: none,leader is the same as leader, so that scripts may join
 // lists.
 func init() {
-	reckon.Faults.Register(reckon.Word[reckon.Fault]{
-		Name:   "none",
-		Doc:    "no fault: the baseline for all others; in a list with others it adds nothing",
-		Source: "the run that every other is compared with",
-		New:    func(*pflag.FlagSet) reckon.Fault { return none{} },
+	register(reckon.Word[reckon.Fault]{
+		Name:    "none",
+		Summary: "inject nothing, as a baseline",
+		Traits:  reckon.ProcessOnly,
+		Doc:     "no fault: the baseline for all others; in a list with others it adds nothing",
+		Source:  "the run that every other is compared with",
+		New:     func(*pflag.FlagSet) reckon.Fault { return none{} },
 	})
 }
 

@@ -17,8 +17,10 @@ import (
 // A host loses power. Unlike a kill, that loses what its kernel had not written back. So this fault exposes a store
 // that acknowledges writes before it flushes them.
 func init() {
-	reckon.Faults.Register(reckon.Word[reckon.Fault]{
-		Name: "power-cut",
+	register(reckon.Word[reckon.Fault]{
+		Name:    "power-cut",
+		Summary: "cut the leader's power, losing unflushed writes",
+		Group:   reckon.DiskFaults,
 		Doc: "the leader's host loses power, and with it everything that was not flushed. Power returns after " +
 			"--power-off, and --power-cuts repeats the cut",
 		Source: "coordinated power loss; CrashMonkey (OSDI'18)",

@@ -20,8 +20,9 @@ import (
 
 // random finds combinations that nobody thought of. It injects many faults at random times, and they may overlap.
 func init() {
-	reckon.Faults.Register(reckon.Word[reckon.Fault]{
-		Name: randomName,
+	register(reckon.Word[reckon.Fault]{
+		Name:    randomName,
+		Summary: "inject overlapping random faults (simulator only)",
 		Doc: "--random-count random faults are injected at random times during the whole load. They overlap, " +
 			"and each lasts for one to eight election timeouts",
 		Source: "random fault schedules of deterministic simulators (FoundationDB, TigerBeetle)",

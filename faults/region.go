@@ -19,10 +19,13 @@ import (
 // A region is lost or cut off as a whole, as in the outages that providers of public clouds report.
 // Whether the store goes on depends on how many of its members live there.
 func init() {
-	reckon.Faults.Register(reckon.Word[reckon.Fault]{
-		Name:   "lose-region",
-		Doc:    "every node in the leader's region is killed (SIGKILL), or in the region that the flag names",
-		Source: "outages of availability zones",
+	register(reckon.Word[reckon.Fault]{
+		Name:    "lose-region",
+		Summary: "kill every node in one region",
+		Group:   reckon.CrashFaults,
+		Traits:  reckon.Regional,
+		Doc:     "every node in the leader's region is killed (SIGKILL), or in the region that the flag names",
+		Source:  "outages of availability zones",
 		New: func(fs *pflag.FlagSet) reckon.Fault {
 			f := &region{}
 			f.bind(fs)
@@ -30,10 +33,13 @@ func init() {
 			return f
 		},
 	})
-	reckon.Faults.Register(reckon.Word[reckon.Fault]{
-		Name:   "cut-region",
-		Doc:    "the leader's region, or the one that the flag names, is cut from all others, clients included",
-		Source: "NEAT: complete partition; GitHub's incident of October 2018",
+	register(reckon.Word[reckon.Fault]{
+		Name:    "cut-region",
+		Summary: "cut one region from all others",
+		Group:   reckon.NetworkFaults,
+		Traits:  reckon.Regional,
+		Doc:     "the leader's region, or the one that the flag names, is cut from all others, clients included",
+		Source:  "NEAT: complete partition; GitHub's incident of October 2018",
 		New: func(fs *pflag.FlagSet) reckon.Fault {
 			f := &region{cuts: true}
 			f.bind(fs)

@@ -14,27 +14,31 @@ import (
 // requestFault affects the first request of each kind that the user's application sends in its window.
 type requestFault struct {
 	name         apprecord.RequestFault
+	summary      string
 	doc, source  string
 	plan, detail string
 }
 
 var requestFaults = []requestFault{
 	{
-		name:   apprecord.DropRequests,
-		doc:    "the first request of each kind from your application is not applied, and times out",
-		source: "a proposal that is lost on its way to etcd's leader",
-		plan:   "drop the application's first request of each kind",
-		detail: "dropping the first request of each kind",
+		name:    apprecord.DropRequests,
+		summary: "let single requests of your application time out",
+		doc:     "the first request of each kind from your application is not applied, and times out",
+		source:  "a proposal that is lost on its way to etcd's leader",
+		plan:    "drop the application's first request of each kind",
+		detail:  "dropping the first request of each kind",
 	},
 	{
-		name:   apprecord.DropReplies,
-		doc:    "the first write of each kind from your application is applied, but times out",
-		source: "a node that loses its leader after it has forwarded a proposal",
-		plan:   "drop the reply to the application's first write of each kind",
-		detail: "dropping the reply to the first write of each kind",
+		name:    apprecord.DropReplies,
+		summary: "apply single writes of your application, but time out",
+		doc:     "the first write of each kind from your application is applied, but times out",
+		source:  "a node that loses its leader after it has forwarded a proposal",
+		plan:    "drop the reply to the application's first write of each kind",
+		detail:  "dropping the reply to the first write of each kind",
 	},
 	{
-		name: apprecord.WatchGap,
+		name:    apprecord.WatchGap,
+		summary: "write a key just before your application watches it",
 		doc: "a key that your application has read is written again, with the same value, " +
 			"just before its first watch of each kind opens",
 		source: "a configuration that changes while the application starts",
@@ -45,8 +49,9 @@ var requestFaults = []requestFault{
 
 func init() {
 	for _, f := range requestFaults {
-		reckon.Faults.Register(reckon.Word[reckon.Fault]{
-			Name: string(f.name), Doc: f.doc, Source: f.source, New: func(*pflag.FlagSet) reckon.Fault { return f },
+		register(reckon.Word[reckon.Fault]{
+			Name: string(f.name), Summary: f.summary, Doc: f.doc, Source: f.source,
+			New: func(*pflag.FlagSet) reckon.Fault { return f },
 		})
 	}
 }

@@ -16,8 +16,11 @@ import (
 // be there afterwards. SIGKILL keeps the kernel's page cache: what a node has written but not
 // flushed to disk survives, so this fault cannot find a missing fsync.
 func init() {
-	reckon.Faults.Register(reckon.Word[reckon.Fault]{
-		Name: "restart-all",
+	register(reckon.Word[reckon.Fault]{
+		Name:    "restart-all",
+		Summary: "kill all nodes at once, then restart them",
+		Group:   reckon.CrashFaults,
+		Traits:  reckon.ProcessOnly | reckon.HitsAll,
 		Doc: "all nodes are killed (SIGKILL) and restarted a second later. The page cache survives, so this " +
 			"cannot find a missing fsync",
 		Source: "Jepsen's etcd test (kill all)",

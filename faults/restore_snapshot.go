@@ -15,8 +15,11 @@ import (
 )
 
 func init() {
-	reckon.Faults.Register(reckon.Word[reckon.Fault]{
-		Name: "restore-snapshot",
+	register(reckon.Word[reckon.Fault]{
+		Name:    "restore-snapshot",
+		Summary: "lose all nodes, and restore from a snapshot",
+		Group:   reckon.AdminFaults,
+		Traits:  reckon.Irreversible | reckon.Restores,
 		Doc: "a snapshot is saved, and later all nodes are lost with their disks. They restart from the " +
 			"snapshot (etcdutl snapshot restore). Only writes that are newer than the snapshot may be lost",
 		Source: "etcd's guide to disaster recovery",

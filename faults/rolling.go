@@ -18,8 +18,11 @@ import (
 // A rolling restart, as for an upgrade. By default nodes are killed, as by a node agent without a grace period. The
 // flags select the procedure that is recommended to etcd's operators.
 func init() {
-	reckon.Faults.Register(reckon.Word[reckon.Fault]{
-		Name: "rolling",
+	register(reckon.Word[reckon.Fault]{
+		Name:    "rolling",
+		Summary: "kill and restart one node after another",
+		Group:   reckon.CrashFaults,
+		Traits:  reckon.ProcessOnly,
 		Doc: "the nodes are killed (SIGKILL) and restarted in turn. Each gets an equal share of the fault's " +
 			"time, and is dead for half of it. A node is killed only once the others answer",
 		Source: "rolling upgrades; `--signal term --order followers-first --move-leader` is how etcd's operators do them",

@@ -15,8 +15,11 @@ import (
 
 // Members read their certificates at each handshake, and the authorities that they trust only when they start.
 func init() {
-	reckon.Faults.Register(reckon.Word[reckon.Fault]{
-		Name: "rotate-ca",
+	register(reckon.Word[reckon.Fault]{
+		Name:    "rotate-ca",
+		Summary: "switch to another certificate authority",
+		Group:   reckon.AdminFaults,
+		Traits:  reckon.Irreversible,
 		Doc: "the cluster moves to a new certificate authority. The nodes restart in turn to trust both, all " +
 			"certificates are renewed, and the nodes restart again to trust only the new one. `--rotation " +
 			"at-once` renews the certificates and drops the old authority before any restart, which causes an " +

@@ -19,8 +19,11 @@ import (
 
 // shape and cut affect links that the user chooses, like netem, pumba and chaos-mesh.
 func init() {
-	reckon.Faults.Register(reckon.Word[reckon.Fault]{
-		Name: "shape",
+	register(reckon.Word[reckon.Fault]{
+		Name:    "shape",
+		Summary: "add delay, loss or a rate limit to chosen links",
+		Group:   reckon.NetworkFaults,
+		Traits:  reckon.TargetOrEnds,
 		Doc: "the links between chosen hosts get more latency, more loss or other impairments. With " +
 			"--fault-target, these are all links from those nodes. With --fault-mtu, large packets vanish",
 		Source: "netem, pumba, chaos-mesh",
@@ -33,10 +36,12 @@ func init() {
 			return f
 		},
 	})
-	reckon.Faults.Register(reckon.Word[reckon.Fault]{
-		Name:   "cut",
-		Doc:    "the links between chosen hosts are cut, as the flags say",
-		Source: "chaos-mesh (partition)",
+	register(reckon.Word[reckon.Fault]{
+		Name:    "cut",
+		Summary: "cut the links that you choose",
+		Group:   reckon.NetworkFaults,
+		Doc:     "the links between chosen hosts are cut, as the flags say",
+		Source:  "chaos-mesh (partition)",
 		New: func(fs *pflag.FlagSet) reckon.Fault {
 			f := &customLinkFault{cuts: true}
 			f.bind(fs)

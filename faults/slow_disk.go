@@ -15,7 +15,8 @@ import (
 // Slow disks are the commonest complaint of etcd's operators.
 func init() {
 	registerDiskFault(diskFault{
-		name: "slow-disk",
+		name:    "slow-disk",
+		summary: "delay every flush of the leader's disk",
 		doc: "each flush of the leader's disk takes --disk-delay longer, plus a random time with the mean " +
 			"--disk-spread. With --disk-distribution, each fsync of the log takes a measured time instead",
 		source: "etcd's documentation (slow disks); fail-slow hardware (Gunawi et al., FAST'18)",

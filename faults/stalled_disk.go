@@ -4,7 +4,8 @@ import "github.com/reckon-bench/reckon/reckon"
 
 func init() {
 	registerDiskFault(diskFault{
-		name: "stalled-disk",
+		name:    "stalled-disk",
+		summary: "block all requests to the leader's disk",
 		doc: "the leader's disk stops responding. Its process blocks when it needs the disk, and cannot be " +
 			"killed then",
 		source: "hung storage, as after the loss of a path to a network disk; fail-slow hardware (Gunawi et al., FAST'18)",

@@ -13,8 +13,11 @@ import (
 
 // A process gets too few resources, as with a noisy neighbour or a limit that is too low.
 func init() {
-	reckon.Faults.Register(reckon.Word[reckon.Fault]{
-		Name: starveName,
+	register(reckon.Word[reckon.Fault]{
+		Name:    starveName,
+		Summary: "limit the leader's CPU, memory or disk bandwidth",
+		Group:   reckon.OverloadFaults,
+		Traits:  reckon.Throttles,
 		Doc: "the leader is limited to --starve-cpu of a core, --starve-memory and --starve-io. The last two " +
 			"limits restart it first",
 		Source: "chaos-mesh (StressChaos); limits of containers",

@@ -9,7 +9,7 @@ import (
 
 func TestFaultsAcceptExactlyTheTargetsThatTheyDeclare(t *testing.T) {
 	for _, w := range reckon.Faults.Words() {
-		if _, isBuiltIn := trait.Lookup(w.Name); !isBuiltIn {
+		if !w.BuiltIn {
 			continue
 		}
 		accepts := acceptor(w)

@@ -21,9 +21,10 @@ import (
 const timelineName = "timeline"
 
 func init() {
-	reckon.Faults.Register(reckon.Word[reckon.Fault]{
-		Name: timelineName,
-		Doc:  "the faults that --faults lists, in a line or a file, each with its own time and target",
+	register(reckon.Word[reckon.Fault]{
+		Name:    timelineName,
+		Summary: "inject the faults that --faults schedules",
+		Doc:     "the faults that --faults lists, in a line or a file, each with its own time and target",
 		New: func(fs *pflag.FlagSet) reckon.Fault {
 			t := &timeline{}
 			fs.Var(t, "faults",

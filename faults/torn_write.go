@@ -14,8 +14,10 @@ import (
 // A power cut does not always lose all unflushed data. The disk may have written any part of it in any order, including
 // only some sectors of one write.
 func init() {
-	reckon.Faults.Register(reckon.Word[reckon.Fault]{
-		Name: tornWriteName,
+	register(reckon.Word[reckon.Fault]{
+		Name:    tornWriteName,
+		Summary: "cut the leader's power in the middle of a write",
+		Group:   reckon.DiskFaults,
 		Doc: "the leader's host loses power for a second, and only a random subset of its unflushed sectors is " +
 			"written",
 		Source: "torn writes and reordering (Pillai et al., OSDI'14; CrashMonkey, OSDI'18)",

@@ -1,6 +1,7 @@
 package faults_test
 
 import (
+	"cmp"
 	"crypto/sha256"
 	"fmt"
 	"slices"
@@ -18,15 +19,16 @@ func newFaultOf(w reckon.Word[reckon.Fault]) reckon.Fault {
 	return w.New(pflag.NewFlagSet(w.Name, pflag.ContinueOnError))
 }
 
-func TestEveryFaultHasARow(t *testing.T) {
+func TestEveryFaultDescribesItself(t *testing.T) {
 	for _, w := range reckon.Faults.Words() {
-		if f, ok := trait.Lookup(w.Name); !ok || f.Summary == "" || len(f.Summary) > 54 {
-			t.Errorf("%s needs a row in reckon/plan/trait/table.go, with a summary of at most 54 characters", w.Name)
+		if !w.BuiltIn {
+			t.Errorf("%s must call register, not reckon.Faults.Register", w.Name)
 		}
-	}
-	for _, name := range trait.FaultsWith(^trait.Trait(0)) {
-		if _, err := reckon.Faults.Lookup(name); err != nil {
-			t.Errorf("a row has traits, but no fault: %v", err)
+		if w.Summary == "" || len(w.Summary) > 54 {
+			t.Errorf("%s needs a Summary of at most 54 characters, got %q", w.Name, w.Summary)
+		}
+		if got := trait.GroupOf(w.Name).Name; got != cmp.Or(string(w.Group), "other") {
+			t.Errorf("%s is listed under %q, want %q", w.Name, got, w.Group)
 		}
 	}
 }
@@ -48,7 +50,7 @@ func TestDrawsOfStoredRunsAreKept(t *testing.T) {
 		}
 	}
 	if got, want := fmt.Sprintf("%.8x", digest.Sum(nil)), "0d0a3227c7fd9082"; got != want {
-		t.Errorf("digest of the draws: got %s, want %s; a new fault needs a row in reckon/plan/trait/table.go, "+
+		t.Errorf("digest of the draws: got %s, want %s; a new fault must call register, "+
 			"and must not join the list of drawn faults", got, want)
 	}
 }
@@ -62,7 +64,7 @@ func TestFaultsHealThemselves(t *testing.T) {
 			continue
 		}
 		claims++
-		if !healsInTime(w.Name, f) || trait.Has(w.Name, trait.Irreversible) {
+		if !healsInTime(w.Name, f) || trait.Has(w.Name, reckon.Irreversible) {
 			t.Errorf("%s claims to heal itself, and does not", w.Name)
 		}
 	}
@@ -86,7 +88,7 @@ func healsInTime(name string, f reckon.Fault) bool {
 
 func TestUntargetedFaultsRefuseATarget(t *testing.T) {
 	for _, w := range reckon.Faults.Words() {
-		if _, target := nodesAndTargets(w); trait.Has(w.Name, trait.Untargeted) != (target == "") {
+		if _, target := nodesAndTargets(w); (trait.TargetsOf(w.Name) == 0) != (target == "") {
 			t.Errorf("%s takes the targets %q; its method Targets must agree with its Validate", w.Name, target)
 		}
 	}

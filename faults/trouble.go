@@ -16,6 +16,8 @@ import (
 type diskFault struct {
 	reckon.DiskFault
 	name, doc, source string
+	summary           string
+	traits            reckon.Trait
 	role              string // the default target
 	plan              string // describes the injection in the plan; WHO stands for its target
 	hitsWorkers       bool   // a worker can be its target
@@ -24,8 +26,9 @@ type diskFault struct {
 }
 
 func registerDiskFault(template diskFault) {
-	reckon.Faults.Register(reckon.Word[reckon.Fault]{
+	register(reckon.Word[reckon.Fault]{
 		Name: template.name, Doc: template.doc, Source: template.source,
+		Summary: template.summary, Group: reckon.DiskFaults, Traits: template.traits,
 		New: func(fs *pflag.FlagSet) reckon.Fault {
 			f := template
 			if f.flags != nil {

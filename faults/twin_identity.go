@@ -5,8 +5,10 @@ import (
 )
 
 func init() {
-	reckon.Faults.Register(reckon.Word[reckon.Fault]{
-		Name: "twin-identity",
+	register(reckon.Word[reckon.Fault]{
+		Name:    "twin-identity",
+		Summary: "run a clone beside a follower (simulator only)",
+		Traits:  reckon.Clones,
 		Doc: "a copy of a follower, with the same identity and data, runs beside it. Raft assumes that this " +
 			"never happens, so acknowledged writes may be lost",
 		Source: "a node that was restored from a backup while the original still ran",

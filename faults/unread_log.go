@@ -9,8 +9,10 @@ import (
 )
 
 func init() {
-	reckon.Faults.Register(reckon.Word[reckon.Fault]{
-		Name: "unread-log",
+	register(reckon.Word[reckon.Fault]{
+		Name:    "unread-log",
+		Summary: "stop reading the leader's log output",
+		Group:   reckon.OverloadFaults,
 		Doc: "nobody reads the leader's log output, so it blocks once 64 KiB are waiting. etcd writes that " +
 			"much with `--etcd-flag log-level=debug`",
 		Source: "etcd-io/etcd#22214; a log collector that hangs",

@@ -16,20 +16,23 @@ import (
 // over before its turn. Meanwhile, the cluster runs mixed versions.
 func init() {
 	for _, row := range []struct {
-		name, doc, source string
-		down              bool
+		name, summary, doc, source string
+		down                       bool
 	}{
 		{
-			"upgrade", "the nodes are stopped (SIGTERM) in turn, followers first, and restarted as another version",
+			"upgrade", "restart one node after another on a newer version",
+			"the nodes are stopped (SIGTERM) in turn, followers first, and restarted as another version",
 			"etcd's guides to upgrades", false,
 		},
 		{
-			"downgrade", "as `upgrade`, to an older version, which the cluster is asked to allow first",
+			"downgrade", "restart one node after another on an older version",
+			"as `upgrade`, to an older version, which the cluster is asked to allow first",
 			"etcd's guides to downgrades", true,
 		},
 	} {
-		reckon.Faults.Register(reckon.Word[reckon.Fault]{
+		register(reckon.Word[reckon.Fault]{
 			Name: row.name, Doc: row.doc, Source: row.source,
+			Summary: row.summary, Group: reckon.AdminFaults, Traits: reckon.Irreversible,
 			New: func(fs *pflag.FlagSet) reckon.Fault {
 				restart := rolling{
 					signal: reckon.Terminated, order: followersFirst, move: true, steps: []reckon.AdminStep{reckon.AdminSwitch},

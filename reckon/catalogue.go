@@ -29,6 +29,15 @@ type Word[T any] struct {
 	// nothing. canonical is the argument as it goes on the record: it means the same wherever it is
 	// read. The error says what is allowed.
 	With func(argument string) (canonical string, build func(fs *pflag.FlagSet) T, err error)
+
+	// The remaining fields are for faults.
+
+	Summary string // its line in reckon list, of at most 54 characters; the default is the beginning of Doc
+	Group   FaultGroup
+	Traits  Trait
+	// BuiltIn is set for the faults that come with reckon. They act only through the Cluster, so a plan can try them on
+	// a model, and they take a target only if they are a Targeter. Leave it unset in your own.
+	BuiltIn bool
 }
 
 // A Catalogue holds the words of one kind.

@@ -158,6 +158,9 @@ type Strike struct {
 	Detail    string     `json:"detail"`                // what it acted on
 	Planned   [2]float64 `json:"planned_s"`             // from, to
 	Triggered *float64   `json:"triggered_s,omitempty"` // when its trigger condition was met
+	// Traits lists properties of its fault, such as "instant", for a reader that lacks the fault. Those of reckon's
+	// older faults follow from their names, and are left out.
+	Traits []string `json:"traits,omitempty"`
 	// Entry is the position of its fault in a timeline or among a session's commands, from 1. It is absent otherwise.
 	Entry int `json:"entry,omitempty"`
 	// Prepares is true if it only prepares a later injection, as saving a snapshot does. It begins no phase and causes

@@ -117,7 +117,7 @@ func (w *watch) Checks(s reckon.Setting) []reckon.Check {
 func CheckWatches(h *reckon.History) check.Result {
 	edited := *h
 	edited.Events = slices.DeleteFunc(slices.Clone(h.Events), func(e history.Event) bool {
-		return e.Kind == history.Healed && trait.Has(e.Subject, trait.Silent)
+		return e.Kind == history.Healed && trait.Has(e.Subject, reckon.Silent)
 	})
 	return check.Watch(&edited)
 }

@@ -46,9 +46,9 @@ func (p *Parts) setUpFrontend() error {
 		}
 	}
 	for _, fault := range p.Faults {
-		if p.Struck("n1") != "n1" && !trait.Has(fault.Name, trait.ProcessOnly) {
+		if p.Struck("n1") != "n1" && !trait.Has(fault.Name, reckon.ProcessOnly) {
 			return fmt.Errorf("fault %s: it cannot target the servers that --fault-scope selects; use one of %s",
-				fault.Name, strings.Join(trait.FaultsWith(trait.ProcessOnly), ", "))
+				fault.Name, strings.Join(trait.FaultsWith(reckon.ProcessOnly), ", "))
 		}
 	}
 	return nil

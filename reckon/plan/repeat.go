@@ -20,7 +20,7 @@ const minRepeatInterval = 100 * time.Millisecond
 // maxLoad is the longest --duration.
 const maxLoad = 24 * time.Hour
 
-// irreversible is a user's fault that may leave the cluster changed for good. Built-in faults have a trait for that.
+// irreversible is a user's fault that may leave the cluster changed for good. It is older than reckon.Irreversible.
 type irreversible interface {
 	Irreversible() bool
 }
@@ -49,7 +49,7 @@ func RepeatedStrikes(name string, f reckon.Fault, s reckon.Setting, wait RepeatW
 		return f.Strikes(s, rng), nil
 	}
 	every, end := *s.FaultEvery, s.Duration
-	if i, ok := f.(irreversible); (ok && i.Irreversible()) || trait.Has(name, trait.Irreversible) {
+	if i, ok := f.(irreversible); (ok && i.Irreversible()) || trait.Has(name, reckon.Irreversible) {
 		return nil, fmt.Errorf("every %v: this fault changes the cluster for good; only faults that heal can repeat", every)
 	}
 	switch {

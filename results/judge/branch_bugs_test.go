@@ -5,6 +5,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/plan/trait"
@@ -30,13 +31,13 @@ func TestOnlyAFaultThatDropsConnectionsExcusesALastingSilence(t *testing.T) {
 	s := subjectAt(t, bugRecords+"watch-stalls-after-election")
 	isHeal := func(e history.Event) bool { return e.Kind == history.Healed }
 	restart := s.honest.Events[slices.IndexFunc(s.honest.Events, isHeal)].At
-	for _, fault := range append(trait.FaultsWith(trait.Silent), "reset", "move-leader", "partial-partition") {
+	for _, fault := range append(trait.FaultsWith(reckon.Silent), "reset", "move-leader", "partial-partition") {
 		h := s.history(t)
 		h.Events = append(h.Events,
 			history.NewStruck(history.Injection{Strike: 1, Fault: fault}).When(restart),
 			history.NewHealed(1, fault).When(restart))
 		want := check.Unknown
-		if trait.Has(fault, trait.Silent) {
+		if trait.Has(fault, reckon.Silent) {
 			want = check.Valid
 		}
 		checks := slices.Collect(planResults(t.Context(), s.p, h.Packed()))

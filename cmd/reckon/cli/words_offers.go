@@ -59,7 +59,7 @@ func targetUsage(faults []Word) string {
 	caveat := ""
 	for _, w := range faults {
 		common &= trait.TargetsOf(w.Name)
-		if trait.Has(w.Name, trait.LeaderLink) {
+		if trait.Has(w.Name, reckon.LeaderLink) {
 			caveat = ". The target replaces the leader, so " + w.Name + " may hit a link between two followers"
 		}
 	}
@@ -78,7 +78,7 @@ func targetUsage(faults []Word) string {
 // refusesLinkDown reports whether the fault is built in, and cuts only some of a host's paths.
 func refusesLinkDown(fault Word) bool {
 	w, err := reckon.Faults.Lookup(fault.Name)
-	if _, isBuiltIn := trait.Lookup(fault.Name); err != nil || !isBuiltIn {
+	if err != nil || !w.BuiltIn {
 		return false
 	}
 	fs := new(pflag.FlagSet)

@@ -44,14 +44,13 @@ func (w Word) Group() trait.Group {
 	if w.Kind != "fault" {
 		return trait.Group{}
 	}
-	f, _ := trait.Lookup(w.Name)
-	return f.Group
+	return trait.GroupOf(w.Name)
 }
 
 // Summary returns a description that fits on one line.
 func (w Word) Summary() string {
-	if f, ok := trait.Lookup(w.Name); ok && w.Kind == "fault" {
-		return f.Summary
+	if summary := trait.Summary(w.Name); summary != "" && w.Kind == "fault" {
+		return summary
 	}
 	if summary := summaries[w.Kind][w.Name]; summary != "" {
 		return summary

@@ -106,7 +106,7 @@ func describe(out io.Writer, w cli.Word) string {
 	if len(w.Forms) > 0 {
 		texts = append(texts, "To run a different one: "+strings.Join(w.Forms, " or "))
 	}
-	if isFault(w) && trait.Has(w.Name, trait.Instant) {
+	if isFault(w) && trait.Has(w.Name, reckon.Instant) {
 		texts = append(texts, "It is instant, so nothing happens when --fault-for ends.")
 	}
 	if len(w.Draws) > 0 {

@@ -28,7 +28,7 @@ func TestHelpOffersWhatAFaultTakes(t *testing.T) {
 			given := plan.Flags{}
 			maps.Copy(given, trial.Flags)
 			given[flag] = []string{value}
-			if flag == "fault-target" && trait.Has(fault.Name, trait.TargetOrEnds) {
+			if flag == "fault-target" && trait.Has(fault.Name, reckon.TargetOrEnds) {
 				maps.DeleteFunc(given, func(name string, _ []string) bool { return slices.Contains(trait.EndFlags, name) })
 			}
 			_, err := plan.New(plan.Words{

@@ -94,8 +94,7 @@ const maxNameWidth = 22
 func listMainFaults(out io.Writer) {
 	fmt.Fprintln(out, "MAIN FAULTS")
 	for _, name := range trait.Main {
-		f, _ := trait.Lookup(name) // a test has each
-		fmt.Fprintf(out, "  %-*s  %s\n", maxNameWidth, name, f.Summary)
+		fmt.Fprintf(out, "  %-*s  %s\n", maxNameWidth, name, trait.Summary(name))
 	}
 	fmt.Fprintln(out)
 }

@@ -14,8 +14,7 @@ import (
 func CheckNetem(p *plan.Plan) error {
 	jitter := maxJitter(p.Links)
 	strikes := slices.DeleteFunc(p.StrikesAnew(), func(s plan.Strike) bool {
-		_, isBuiltIn := trait.Lookup(s.Fault)
-		return !isBuiltIn // a user's own fault may have side effects
+		return !trait.IsBuiltIn(s.Fault) // a user's own fault may have side effects
 	})
 	replay(p, strikes, func(m *model, _, _ time.Duration) {
 		for _, overlay := range m.overlays { // jitters never add up

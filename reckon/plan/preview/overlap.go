@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/plan/trait"
 )
 
@@ -169,7 +170,7 @@ func killsByNode(all []Injection) kills {
 
 // maskingKill reports whether all targets of the injection were dead throughout, and returns one kill that caused it.
 func (k kills) maskingKill(in Injection) (killer Injection, masked bool) {
-	if len(in.Killed) > 0 || trait.Has(in.Fault, trait.Clones) {
+	if len(in.Killed) > 0 || trait.Has(in.Fault, reckon.Clones) {
 		return killer, false
 	}
 	for _, hosts := range in.Targets {

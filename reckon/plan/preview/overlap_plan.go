@@ -57,5 +57,5 @@ func targetOf(p *plan.Plan, s plan.Strike) string {
 // TargetsAll reports whether the injection is aimed at every live node at once.
 func TargetsAll(p *plan.Plan, s plan.Strike) bool {
 	target := targetOf(p, s)
-	return trait.Has(s.Fault, trait.HitsAll) || (target == "all" && !trait.Has(s.Fault, trait.TakesTurns))
+	return trait.Has(s.Fault, reckon.HitsAll) || (target == "all" && !trait.Has(s.Fault, reckon.TakesTurns))
 }

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/reckon/plan/trait"
 )
@@ -16,7 +17,7 @@ func replacedLeaderWarnings(p *plan.Plan) (all []string) {
 	leader := p.Leader()
 	for _, s := range p.Strikes {
 		target := targetOf(p, s)
-		if !trait.Has(s.Fault, trait.LeaderLink) || !slices.Contains(p.Setting.Nodes, target) || target == leader {
+		if !trait.Has(s.Fault, reckon.LeaderLink) || !slices.Contains(p.Setting.Nodes, target) || target == leader {
 			continue
 		}
 		advice := "leave the target out"

@@ -66,7 +66,6 @@ func hasCombinedFaults(p *plan.Plan) bool {
 // hasOnlyBuiltInFaults reports whether a run may try its faults on the model. A user's own fault may have side effects.
 func hasOnlyBuiltInFaults(p *plan.Plan) bool {
 	return !slices.ContainsFunc(p.Strikes, func(s plan.Strike) bool {
-		_, isBuiltIn := trait.Lookup(s.Fault)
-		return !isBuiltIn
+		return !trait.IsBuiltIn(s.Fault)
 	})
 }

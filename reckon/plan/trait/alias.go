@@ -11,8 +11,7 @@ import (
 func CanonicalNames(list string) string {
 	names := strings.Split(list, ",")
 	for i, name := range names {
-		w, err := reckon.Faults.Lookup(name)
-		if _, isBuiltIn := Lookup(w.Name); err == nil && isBuiltIn {
+		if w, err := reckon.Faults.Lookup(name); err == nil && w.BuiltIn {
 			names[i] = w.Name
 		}
 	}

@@ -4,12 +4,13 @@ import (
 	"regexp"
 	"strings"
 
+	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/lib/human"
 )
 
 // KindName names a fault without implying its target: leader is "kill", because it may be aimed at a follower.
 func KindName(fault string) string {
-	if Has(fault, PlainKill) {
+	if Has(fault, reckon.PlainKill) {
 		return "kill"
 	}
 	return fault

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/link"
 	"github.com/reckon-bench/reckon/reckon/plan/trait"
@@ -20,7 +21,7 @@ func describeInjection(injected history.Event, actions []history.Event, leader s
 		layers = append(layers, e.Overlay...)
 	}
 	switch {
-	case len(hosts) > 0 && trait.Has(injected.Subject, trait.ProcessOnly|trait.PlainKill):
+	case len(hosts) > 0 && trait.Has(injected.Subject, reckon.ProcessOnly|reckon.PlainKill):
 		slices.SortFunc(hosts, link.CompareHosts)
 		return trait.DescribeHosts(slices.Compact(hosts), leader) + " " + holdVerb(actions[0])
 	case len(hosts) == 0 && cutsOneLink(layers):

@@ -31,11 +31,11 @@ func (c Conditions) hitOf(flags plan.Flags, leaders results.Leaders) hit {
 		if k.Entry > 0 && k.Entry <= len(entries) {
 			entry := entries[k.Entry-1]
 			flag := func(name string) string { return entry.With[name] }
-			return k.TookEffect() && (trait.HasRandomTarget(k.Fault, entry.Target) || hasRandomEnd(k.Fault, flag))
+			return k.TookEffect() && (hasRandomTarget(k, entry.Target) || hasRandomEnd(k.Fault, flag))
 		}
 		isNamed := slices.Contains(strings.Split(c.fault, ","), k.Fault) // and not drawn, as by churn
 		flag := func(name string) string { return valueOf(flags, name) }
-		isDrawn := trait.HasRandomTarget(k.Fault, flag("fault-target")) || hasRandomEnd(k.Fault, flag)
+		isDrawn := hasRandomTarget(k, flag("fault-target")) || hasRandomEnd(k.Fault, flag)
 		return k.TookEffect() && isNamed && isDrawn
 	}
 	first := slices.IndexFunc(c.Strikes, results.Strike.TookEffect)
@@ -182,4 +182,12 @@ func Circumstances[R run](earlier, current []R) [2][]string {
 		add(", clients' node hit: %s", Conditions.hitPinnedNode)
 	}
 	return names
+}
+
+// hasRandomTarget reports whether chance decides if the injection hits the leader. target is "" for its fault's own.
+func hasRandomTarget(k results.Strike, target string) bool {
+	if target == "" {
+		return k.Has(reckon.RandomTarget)
+	}
+	return target == "random" || target == "majority"
 }

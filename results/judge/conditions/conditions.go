@@ -71,7 +71,7 @@ func OfRecord(f results.PlanFile, setup *results.Setup, strikes []results.Strike
 	c.Block = f.Block
 	c.hit = c.hitOf(f.Flags, results.Leaders{List: led})
 	c.cannotFixTarget = slices.ContainsFunc(strings.Split(c.fault, ","), func(fault string) bool {
-		return !trait.TakesTarget(fault, f.Flags) || trait.Has(fault, trait.LeaderLink)
+		return !trait.TakesTarget(fault, f.Flags) || trait.Has(fault, reckon.LeaderLink)
 	})
 	switch {
 	case reckon.HadLeaseWaves(f.Words.Workload, f.LoadVersion):

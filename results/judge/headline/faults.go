@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/plan/trait"
 	"github.com/reckon-bench/reckon/results"
 )
@@ -57,7 +58,7 @@ func impairsOneHost(k results.Strike) bool {
 
 // hitsRegion reports whether the fault was aimed at a region whose name is known.
 func hitsRegion(k results.Strike) bool {
-	return trait.Has(k.Fault, trait.Regional) && k.Did != nil && k.Did.Region != ""
+	return k.Has(reckon.Regional) && k.Did != nil && k.Did.Region != ""
 }
 
 // FaultDetail is faultName, with what the fault did where the name does not say so.

@@ -3,7 +3,7 @@ package measure
 import (
 	"slices"
 
-	"github.com/reckon-bench/reckon/reckon/plan/trait"
+	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/results"
 )
 
@@ -106,7 +106,7 @@ func mayLackNodeOutage(o Outcome) bool {
 }
 
 func redefinedIn7(m Measure, o Outcome) bool {
-	savedSnapshot := func(k results.Strike) bool { return trait.Has(k.Fault, trait.Restores) }
+	savedSnapshot := func(k results.Strike) bool { return k.Has(reckon.Restores) }
 	healedAfterLoad := func(k results.Strike) bool { return k.Healed != nil && *k.Healed >= o.LoadEnd }
 	switch {
 	case slices.ContainsFunc(o.Strikes, savedSnapshot): // the phases begin later

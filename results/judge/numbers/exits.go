@@ -3,6 +3,7 @@ package numbers
 import (
 	"slices"
 
+	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/plan/trait"
 	"github.com/reckon-bench/reckon/results"
@@ -34,7 +35,7 @@ func findExits(r *record, strikes []results.Strike) (all []results.Exit) {
 
 // blameDisk adds the active faults of the member's disk as further possible causes of its exit.
 func blameDisk(strikes []results.Strike, e *results.Exit) {
-	for _, fault := range trait.FaultsWith(trait.DiskErrors) {
+	for _, fault := range trait.FaultsWith(reckon.DiskErrors) {
 		i := slices.IndexFunc(strikes, func(k results.Strike) bool {
 			return k.Fault == fault && k.InForce(e.At) && slices.Contains(k.Troubled, e.Member)
 		})

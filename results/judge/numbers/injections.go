@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/reckon/plan/trait"
@@ -53,6 +54,9 @@ func readInjections(r *record) *injections {
 			}
 			addFaultEvent(r, e, &strikes[i], verifications[i])
 		}
+	}
+	for i := range strikes {
+		strikes[i].Traits = trait.ToRecord(strikes[i].Fault)
 	}
 	for i, v := range verifications {
 		if strikes[i].Control { // it has no effect to observe
@@ -133,7 +137,7 @@ func addFaultTargets(r *record, strikes []results.Strike, state *faultState) {
 			continue
 		}
 		strikes[i].Did = action
-		if trait.Has(strikes[i].Fault, trait.Regional) && action.Did != results.Partitioned {
+		if strikes[i].Has(reckon.Regional) && action.Did != results.Partitioned {
 			// The region may have a single node.
 			action.Region = r.Info.Regions[action.Hosts[0]]
 		}

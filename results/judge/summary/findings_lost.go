@@ -4,10 +4,10 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/plan"
-	"github.com/reckon-bench/reckon/reckon/plan/trait"
 	"github.com/reckon-bench/reckon/results"
 )
 
@@ -34,7 +34,7 @@ func addLostWrites(f *results.Findings, s *results.Summary, r reading) {
 func addSnapshots(l *results.LostWrites, s *results.Summary, r reading) {
 	var saved float64
 	for _, k := range s.Strikes {
-		if !trait.Has(k.Fault, trait.Restores) || k.Acted == nil {
+		if !k.Has(reckon.Restores) || k.Acted == nil {
 			continue
 		}
 		if k.Prepares {

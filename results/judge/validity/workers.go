@@ -3,6 +3,7 @@ package validity
 import (
 	"slices"
 
+	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/plan/trait"
@@ -40,7 +41,7 @@ func (r *validator) checkPlantedDamage(faults check.HostFaults) {
 	for _, e := range r.eventsOf(history.Verified) {
 		i, ok := e.Strike()
 		if !ok || i >= len(r.plan.Strikes) || e.End != history.EndStruck ||
-			!trait.Has(r.plan.Strikes[i].Fault, trait.DamagesTree) {
+			!trait.Has(r.plan.Strikes[i].Fault, reckon.DamagesTree) {
 			continue
 		}
 		pass := r.verifyThatMissed(e)

@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/check/answers"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/lib/human"
@@ -176,7 +177,7 @@ func (r reading) injectionDefects(s *results.Summary) []defect {
 			d = append(d, defect{why: name + " was never healed"})
 		case !healed:
 			d = append(d, defect{why: name + " was not verified: its heal was not observed"})
-		case trait.Has(k.Fault, trait.Instant):
+		case k.Has(reckon.Instant):
 		case faultLength(k, terminations[i], s.LoadEnd) < (k.Planned[1]-k.Planned[0])/2:
 			// A fault may start late while it looks for a leader. Below half its length, it is not the planned fault.
 			d = append(d, defect{
@@ -199,7 +200,8 @@ func (r reading) injectionDefects(s *results.Summary) []defect {
 // lateness that the links may have. Other heals may wait for the store. So may a later injection of the same queue,
 // which then delays the heal of one that it overlaps.
 func (r reading) wasHealedLate(i int, k results.Strike) bool {
-	if f, _ := trait.Lookup(k.Fault); f.Group != trait.Network || r.Info.LateBound == 0 || i >= len(r.Info.Planned) {
+	isNetworkFault := trait.GroupOf(k.Fault).Name == string(reckon.NetworkFaults)
+	if !isNetworkFault || r.Info.LateBound == 0 || i >= len(r.Info.Planned) {
 		return false
 	}
 	planned := r.Info.Planned[i]

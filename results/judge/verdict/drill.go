@@ -4,10 +4,10 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/apprecord"
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/history"
-	"github.com/reckon-bench/reckon/reckon/plan/trait"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/judge/validity"
 )
@@ -22,7 +22,7 @@ func (r reading) isDrilled() bool {
 // tolerateSilentDrop makes the probes only warn in a drill's scenario that drops connections, if its rules do. Most
 // clients send no pings, and so never notice.
 func (r reading) tolerateSilentDrop(s *results.Summary) {
-	dropped := slices.ContainsFunc(s.Strikes, func(k results.Strike) bool { return trait.Has(k.Fault, trait.Silent) })
+	dropped := slices.ContainsFunc(s.Strikes, func(k results.Strike) bool { return k.Has(reckon.Silent) })
 	isRules := func(c check.Result) bool { return CheckName(c) == apprecord.RulesCheckName }
 	if !dropped || !r.isDrilled() || slices.ContainsFunc(s.Checks, isRules) {
 		return

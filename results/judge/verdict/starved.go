@@ -4,8 +4,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/history"
-	"github.com/reckon-bench/reckon/reckon/plan/trait"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/judge/numbers"
 )
@@ -26,7 +26,7 @@ const minBurningCores = 0.75
 // StarvesItself reports whether the nodes would wait for a CPU without the other work too. The machine's CPU pressure
 // includes the waits of a throttled node, and those of nodes that compete with each other.
 func StarvesItself(s *results.Summary) bool {
-	throttles := func(k results.Strike) bool { return trait.Has(k.Fault, trait.Throttles) && k.TookEffect() && !k.Marked }
+	throttles := func(k results.Strike) bool { return k.Has(reckon.Throttles) && k.TookEffect() && !k.Marked }
 	if slices.ContainsFunc(s.Strikes, throttles) {
 		return true
 	}

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/apprecord"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/plan/trait"
@@ -135,11 +136,11 @@ func (r *run) faultLines() (lines []AppProblemLine) {
 			return lines
 		case e.Step == apprecord.HeldLock:
 			holders = e.Detail
-		case trait.Has(e.Subject, trait.Harmless): // a problem has its own line for a change that matters
+		case trait.Has(e.Subject, reckon.Harmless): // a problem has its own line for a change that matters
 		case e.Kind == history.Struck:
 			descriptions[number] = strings.ReplaceAll(cmp.Or(e.Detail, e.Subject), apprecord.LockHolder, holders)
 			lines = append(lines, AppProblemLine{At: e.At - e.Attempt() - r.loadStart, Text: "fault: " + descriptions[number]})
-		case e.Kind == history.Healed && !trait.Has(e.Subject, trait.Instant|trait.Restores):
+		case e.Kind == history.Healed && !trait.Has(e.Subject, reckon.Instant|reckon.Restores):
 			lines = append(lines, AppProblemLine{At: e.At - r.loadStart, Text: "fault ended: " + descriptions[number]})
 		}
 	}

@@ -105,7 +105,7 @@ func (f *File) words(b product, a axis, exclude exclusion) (all brought) {
 		err := one.refuse(exclude)
 		// A spike is left out of just those cells that it does not fit. Files that are older than this fault do not
 		// exclude it, and must still be accepted.
-		if err == nil && trait.Has(name, trait.RaisesLoad) {
+		if err == nil && trait.Has(name, reckon.RaisesLoad) {
 			if some, why := one.plannable(exclude); why != nil {
 				all.trials = append(all.trials, some...)
 				all.refused = append(all.refused, fmt.Sprintf("%s in some cells: %v", name, why))

@@ -12,13 +12,14 @@ import (
 	"strings"
 	"testing"
 
+	_ "github.com/reckon-bench/reckon/faults"
 	"github.com/reckon-bench/reckon/reckon/plan/trait"
 )
 
 // namesFaults matches the code that may name faults: it defines or plans them, lists those of earlier releases, or makes
 // up runs for tests.
 var namesFaults = regexp.MustCompile(`^(faults|scripts|examples|reckon/plan/trait|workloads/app/drillcases)/|test/|testdata/|` +
-	`_test\.go$|^workloads/app/drill/(scenarios|requests|view)\.go|^reckon/apprecord/appstate_request\.go|` +
+	`_test\.go$|^workloads/app/drill/(scenarios|requests|view)\.go|^reckon/apprecord/request\.go|` +
 	`^cmd/reckon/simulate/atlas/|^reckon/sim/(scenario/|world/|cluster_)|^results/study/matrix/basis\.go`)
 
 // Code that decides asks for a fault's trait. A list of names misses the next fault, and soon differs from another list.
@@ -30,7 +31,7 @@ func TestNoCodeTestsTheNameOfAFault(t *testing.T) {
 		}
 		files++
 		for _, fault := range faultNamesIn(t, name, nil) {
-			t.Errorf("%s names the fault %s: ask for a trait of reckon/plan/trait", name, fault)
+			t.Errorf("%s names the fault %s: ask for a reckon.Trait", name, fault)
 		}
 	}
 	if files < 100 {
@@ -91,7 +92,7 @@ func faultNamesIn(t *testing.T, path string, source any) (names []string) {
 func faultName(e ast.Expr) string {
 	if literal, ok := e.(*ast.BasicLit); ok {
 		name, _ := strconv.Unquote(literal.Value)
-		if _, ok := trait.Lookup(name); ok {
+		if trait.IsBuiltIn(name) {
 			return name
 		}
 	}

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/apprecord"
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/history"
@@ -97,7 +98,7 @@ func (r Result) describeNoticing() (text string) {
 	var droppedAt time.Duration
 	for _, e := range r.Events {
 		switch {
-		case e.Kind == history.Struck && trait.Has(e.Subject, trait.Silent):
+		case e.Kind == history.Struck && trait.Has(e.Subject, reckon.Silent):
 			droppedAt = e.At
 		case e.Kind == apprecord.Kind && e.Step == apprecord.Reopened && droppedAt > 0:
 			text = "noticed after " + human.Length(float64((e.At - droppedAt).Milliseconds())) + ", "

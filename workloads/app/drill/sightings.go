@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/apprecord"
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/history"
@@ -88,7 +89,7 @@ func (r Result) stormWarnings() []report.AppProblem {
 // it learns of a revocation only at its next renewal, so within its TTL.
 func (r Result) leaderWarnings() (all []report.AppProblem) {
 	allowed := 2 + r.probeInterval().Seconds()
-	revokes := func(e history.Event) bool { return trait.Has(e.Subject, trait.RevokesLeases) }
+	revokes := func(e history.Event) bool { return trait.Has(e.Subject, reckon.RevokesLeases) }
 	if slices.ContainsFunc(r.Events, revokes) {
 		allowed += r.observed().LongestTTL()
 	}

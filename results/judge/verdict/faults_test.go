@@ -1,0 +1,3 @@
+package verdict_test
+
+import _ "github.com/reckon-bench/reckon/faults" // the tests' records need the traits of these faults
