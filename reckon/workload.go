@@ -24,6 +24,8 @@ type Workload interface {
 // or crashes, is Unknown and does not affect the others.
 type Check struct {
 	Name string
+	// Kind is set by the plan, to Name as the workload gave it. The plan may then put the workload's name before Name.
+	Kind check.Kind
 	// Unobserved means that the check does not need the results of reads that the client program did not report
 	// ([history.Op].Unobserved). If there are such reads, other checks are Unknown instead of Valid.
 	Unobserved bool
@@ -38,6 +40,14 @@ type Check struct {
 	Run   func(ctx context.Context, h *History) check.Result
 	// RunStreamed is Run for a record that does not fit in memory. It may be nil.
 	RunStreamed func(check.Recording) check.Result
+}
+
+// Label returns r as a result of this check.
+func (c Check) Label(r check.Result) check.Result {
+	r.Name = c.Name
+	r.Kind = c.Kind
+	r.NotGuaranteed = c.NotGuaranteed
+	return r
 }
 
 // ClosedLoop is a Workload that supports closed-loop load: each caller waits for a response before it sends its next

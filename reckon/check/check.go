@@ -63,7 +63,9 @@ func (v Verdict) Worst(w Verdict) Verdict {
 // A Result is one check's verdict with its reason and, where it is Invalid,
 // its evidence: the smallest set of operations found that proves it.
 type Result struct {
-	Name     string       `json:"name"`
+	Name string `json:"name"`
+	// Kind is set for the checks of a plan. Read it with KindOf.
+	Kind     Kind         `json:"kind,omitempty"`
 	Verdict  Verdict      `json:"verdict"`
 	Detail   string       `json:"detail"`
 	Evidence []history.Op `json:"evidence,omitempty"`

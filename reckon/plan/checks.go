@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/check"
@@ -17,15 +16,16 @@ import (
 func (p *Plan) Checks() (all []reckon.Check) {
 	for _, w := range p.Workloads {
 		for _, c := range w.Value.Checks(p.Setting) {
+			c.Kind = check.Kind(c.Name)
 			c.NotGuaranteed = !reckon.Guarantees(p.System, c.Name)
 			if c.Whole && slices.ContainsFunc(all, func(other reckon.Check) bool { return other.Name == c.Name }) {
 				continue
 			}
 			// These take a linearizable read as proof of the store's state.
-			if c.Name == "revisions" || c.Name == "lease" {
+			if c.Kind == check.KindRevisions || c.Kind == check.KindLease {
 				c = p.withLocalReads(c)
 			}
-			if c.Name == "durable" && p.Observed {
+			if c.Kind == check.KindDurable && p.Observed {
 				c = withoutReusedRevisions(c)
 			}
 			if len(p.Workloads) > 1 && !c.Whole {
@@ -34,23 +34,24 @@ func (p *Plan) Checks() (all []reckon.Check) {
 			all = append(all, p.withExcuses(c))
 		}
 	}
-	isReplicas := func(c reckon.Check) bool { return strings.HasSuffix(c.Name, "replicas") }
+	isReplicas := func(c reckon.Check) bool { return c.Kind == check.KindReplicas }
 	if p.comparesHashes() && !slices.ContainsFunc(all, isReplicas) {
 		all = append(all, excuseSalvageLoss(reckon.Check{
-			Name: "replicas", Packed: true, NotGuaranteed: !reckon.Guarantees(p.System, "replicas"),
-			Run: func(_ context.Context, h *reckon.History) check.Result { return check.Replicas(h, p.Setting.Nodes) },
+			Name: "replicas", Kind: check.KindReplicas, Packed: true,
+			NotGuaranteed: !reckon.Guarantees(p.System, "replicas"),
+			Run: func(_ context.Context, h *reckon.History) check.Result {
+				return check.Replicas(h, p.Setting.Nodes)
+			},
 		}))
 	}
-	return append(all, reckon.Check{Name: "recovers", Packed: true, Run: p.checkRecovers})
+	return append(all, reckon.Check{Name: "recovers", Kind: check.KindRecovers, Packed: true, Run: p.checkRecovers})
 }
 
 // OptionalChecks returns the checks that can only add violations to those of Checks. One that is Unknown is left out of
 // a run's results. On a store with global revisions this is the check "revisions", unless a workload requires it.
 func (p *Plan) OptionalChecks() []reckon.Check {
 	const name = "revisions"
-	required := slices.ContainsFunc(p.Checks(), func(c reckon.Check) bool {
-		return c.Name == name || strings.HasSuffix(c.Name, " "+name)
-	})
+	required := slices.ContainsFunc(p.Checks(), func(c reckon.Check) bool { return c.Kind == check.KindRevisions })
 	if required || p.Setting.Revisions != reckon.GlobalRevisions {
 		return nil
 	}
@@ -59,7 +60,7 @@ func (p *Plan) OptionalChecks() []reckon.Check {
 		r.Kept = nil // the workloads' checks count the writes
 		return r
 	}
-	c := reckon.Check{Name: name, Whole: true, Packed: true, Run: run}
+	c := reckon.Check{Name: name, Kind: check.KindRevisions, Whole: true, Packed: true, Run: run}
 	c.NotGuaranteed = !reckon.Guarantees(p.System, name)
 	return []reckon.Check{p.withExcuses(p.withLocalReads(c))}
 }
@@ -129,7 +130,7 @@ func (p *Plan) excuseClockOffset(c reckon.Check) reckon.Check {
 
 // excuseSalvageLoss makes the check excuse data that was lost with a majority of the members.
 func excuseSalvageLoss(c reckon.Check) reckon.Check {
-	if strings.HasSuffix(c.Name, "watch") { // this check verifies what the streams saw of the loss
+	if c.Kind == check.KindWatch { // this check verifies what the streams saw of the loss
 		return c
 	}
 	run := c.Run

@@ -2,6 +2,7 @@ package plan
 
 import (
 	"context"
+	"slices"
 	"strings"
 	"testing"
 
@@ -91,5 +92,53 @@ func TestUnobservedReadsPreventAPass(t *testing.T) {
 		if got := c.Run(t.Context(), h).Verdict; got != tc.want {
 			t.Errorf("%+v: got %v", tc, got)
 		}
+	}
+}
+
+// keepsAll is a workload with checks of these names. They are invalid if they see a write that a rebuild lost.
+type keepsAll struct {
+	reckon.Workload
+	names []string
+}
+
+func (w keepsAll) Checks(reckon.Setting) (all []reckon.Check) {
+	run := func(_ context.Context, h *reckon.History) check.Result {
+		isLost := func(o history.Op) bool { return o.Revision == 4 && o.Outcome == history.OK }
+		if slices.ContainsFunc(h.Ops, isLost) && slices.ContainsFunc(h.Events, isRebuild) {
+			return check.Result{Verdict: check.Invalid}
+		}
+		return check.Result{Verdict: check.Valid}
+	}
+	for _, name := range w.names {
+		all = append(all, reckon.Check{Name: name, Run: run})
+	}
+	return all
+}
+
+func isRebuild(e history.Event) bool { return e.Kind == history.Salvaged }
+
+func TestChecksAreChosenByTheirWholeName(t *testing.T) {
+	setting := reckon.Setting{Hasher: true, Revisions: reckon.GlobalRevisions, Nodes: []string{"n1", "n2"}}
+	p := &Plan{Parts: Parts{System: idle{}}, Setting: setting}
+	p.Workloads = []Named[reckon.Workload]{
+		{Name: "a", Value: keepsAll{names: []string{"watch", "stopwatch", "stop watch"}}},
+		{Name: "b", Value: keepsAll{names: []string{"read-replicas", "my revisions"}}},
+	}
+	lost := history.Op{Kind: history.Write, Outcome: history.OK, Key: "k", Value: "v", Call: 1, Return: 2, Revision: 4}
+	h := &reckon.History{Ops: []history.Op{lost}, Events: []history.Event{history.NewSalvaged("n1", 3).When(10)}}
+	var got []string
+	for _, c := range slices.Concat(p.Checks(), p.OptionalChecks()) {
+		text := string(check.KindOf(c.Label(check.Result{})))
+		if strings.HasPrefix(c.Name, "a ") {
+			text += " is " + c.Run(t.Context(), h).Verdict.String()
+		}
+		got = append(got, text)
+	}
+	want := []string{
+		"watch is invalid", "stopwatch is valid", "stop watch is valid", // only a watch must see the loss
+		"read-replicas", "my revisions", "replicas", "recovers", "revisions",
+	}
+	if !slices.Equal(got, want) {
+		t.Errorf("got the checks %q, want %q", got, want)
 	}
 }

@@ -153,7 +153,7 @@ func named(p *plan.Plan, name string) (string, error) {
 	}
 	var all []string
 	for _, c := range p.Checks() {
-		all = append(all, summary.Promise(check.Result{Name: c.Name}))
+		all = append(all, string(c.Kind))
 	}
 	return among(all, name)
 }

@@ -21,7 +21,7 @@ func (s *Simulation) Verdicts(ctx context.Context) []check.Result {
 func Judge(ctx context.Context, p *plan.Plan, h *history.History) (all []check.Result) {
 	run := func(c reckon.Check) check.Result {
 		r := c.Run(ctx, h)
-		r.Name, r.NotGuaranteed = c.Name, c.NotGuaranteed
+		r = c.Label(r)
 		return r
 	}
 	for _, c := range p.Checks() {

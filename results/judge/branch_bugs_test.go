@@ -9,7 +9,6 @@ import (
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/plan/trait"
-	"github.com/reckon-bench/reckon/results/judge/verdict"
 )
 
 // The record "conditions" is of unchanged etcd, with two workers that compete for keys.
@@ -41,7 +40,7 @@ func TestOnlyAFaultThatDropsConnectionsExcusesALastingSilence(t *testing.T) {
 			want = check.Valid
 		}
 		checks := slices.Collect(planResults(t.Context(), s.p, h.Packed()))
-		isWatch := func(c check.Result) bool { return verdict.CheckName(c) == "watch" }
+		isWatch := func(c check.Result) bool { return check.KindOf(c) == check.KindWatch }
 		if got := checks[slices.IndexFunc(checks, isWatch)]; got.Verdict != want {
 			t.Errorf("%s: got %v, want %s", fault, got, want)
 		}

@@ -20,7 +20,6 @@ import (
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/judge/validity"
-	"github.com/reckon-bench/reckon/results/judge/verdict"
 )
 
 // Role is the name under which the binary judges a run: reckon-check DIR. It is a process of its
@@ -123,9 +122,7 @@ func (o *checkerOutput) verdicts(r *record) (all []check.Result) {
 	for i, c := range slices.Concat(required, r.Plan.OptionalChecks()) {
 		result, reached := o.checks[c.Name]
 		if !reached {
-			result = r.orStoredViolation(check.Result{
-				Name: c.Name, NotGuaranteed: c.NotGuaranteed, Detail: "not decided: " + o.why,
-			})
+			result = r.orStoredViolation(c.Label(check.Result{Detail: "not decided: " + o.why}))
 		}
 		if i < len(required) || result.Verdict != check.Unknown {
 			all = append(all, result)
@@ -209,7 +206,8 @@ func (r *record) results(ctx context.Context) iter.Seq[check.Result] {
 func (r *record) orStoredViolation(result check.Result) check.Result {
 	one := []check.Result{result}
 	const distrustedSince = 16 // the version of the definitions
-	needsNoLog := slices.Contains([]string{"replicas", "linearizable", "recovers"}, verdict.CheckName(result))
+	kind := check.KindOf(result)
+	needsNoLog := kind == check.KindReplicas || kind == check.KindLinearizable || kind == check.KindRecovers
 	if needsNoLog || r.Stored.Definitions >= distrustedSince || !validity.SplicedLog(r.Plan, r.History) {
 		r.KeepViolations(one)
 	}
@@ -245,9 +243,7 @@ func runChecks(ctx context.Context, checks []reckon.Check, h *reckon.History) it
 				}
 				input = unpacked
 			}
-			r := runRecovering(ctx, c, input)
-			r.NotGuaranteed = c.NotGuaranteed
-			if !yield(i, r) {
+			if !yield(i, runRecovering(ctx, c, input)) {
 				return
 			}
 		}
@@ -260,7 +256,7 @@ func runRecovering(ctx context.Context, c reckon.Check, h *reckon.History) (r ch
 		if x := recover(); x != nil {
 			r = check.Result{Detail: fmt.Sprintf("the check crashed: %v", x)}
 		}
-		r.Name = c.Name
+		r = c.Label(r)
 	}()
 	return c.Run(ctx, h)
 }

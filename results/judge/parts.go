@@ -81,7 +81,7 @@ func (g *globalFacts) decideByKey(
 	}
 	found, err := checkByKey(ctx, rec, undecided, parts)
 	for i, r := range found {
-		verdicts[indexes[i]] = r
+		verdicts[indexes[i]] = undecided[i].Label(r)
 	}
 	return err
 }

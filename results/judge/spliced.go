@@ -8,7 +8,6 @@ import (
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/history"
-	"github.com/reckon-bench/reckon/results/judge/verdict"
 )
 
 // distrustChangeLog makes the checks report only those violations that show without the change log too.
@@ -31,7 +30,7 @@ func distrustChangeLog(checks []reckon.Check) []reckon.Check {
 func runWithoutLog(ctx context.Context, c reckon.Check, h *reckon.History) check.Result {
 	answers := *h
 	answers.Changes, answers.Events = nil, withoutCollection(h.Events)
-	if verdict.CheckName(check.Result{Name: c.Name}) == "durable" {
+	if c.Kind == check.KindDurable {
 		if lost := check.LostUpdate(answers.Unpacked()); lost.Verdict == check.Invalid {
 			return lost
 		}

@@ -10,7 +10,6 @@ import (
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/results"
-	"github.com/reckon-bench/reckon/results/judge/verdict"
 )
 
 // In this record, n2 keeps the keys of revoked leases after a snapshot. No write is lost, and n1 is healthy.
@@ -18,7 +17,7 @@ const splicedRecord = bugRecords + "diverges-while-compacting"
 
 func checkNamed(t *testing.T, checks []check.Result, name string) *check.Result {
 	t.Helper()
-	i := slices.IndexFunc(checks, func(c check.Result) bool { return verdict.CheckName(c) == name })
+	i := slices.IndexFunc(checks, func(c check.Result) bool { return check.KindOf(c) == check.Kind(name) })
 	if i < 0 {
 		t.Fatalf("got no check %s in %v", name, checks)
 	}

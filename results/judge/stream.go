@@ -13,7 +13,6 @@ import (
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/judge/summary"
 	"github.com/reckon-bench/reckon/results/judge/validity"
-	"github.com/reckon-bench/reckon/results/judge/verdict"
 )
 
 // Stream is like Conclude for a record that does not fit in memory. It reads the record several times and keeps only
@@ -62,11 +61,9 @@ func stream(dir *results.Dir, size int64) (r record, all []check.Result, err err
 		checks = distrustChangeLog(checks)
 	}
 	for _, c := range checks {
-		result := s.streamedResult(c, revisions, complete, &sparse)
-		result.Name, result.NotGuaranteed = c.Name, c.NotGuaranteed
-		all = append(all, result)
+		all = append(all, c.Label(s.streamedResult(c, revisions, complete, &sparse)))
 	}
-	listed := slices.ContainsFunc(all, func(r check.Result) bool { return verdict.CheckName(r) == "revisions" })
+	listed := slices.ContainsFunc(all, func(r check.Result) bool { return check.KindOf(r) == check.KindRevisions })
 	if !p.Salvages() {
 		ctx, cancel := context.WithTimeout(context.Background(), checkTimeout(dir))
 		defer cancel()
@@ -79,8 +76,7 @@ func stream(dir *results.Dir, size int64) (r record, all []check.Result, err err
 	switch optional := p.OptionalChecks(); {
 	case len(optional) > 0 && revisions.Verdict != check.Unknown:
 		revisions.Kept = nil // as in memory
-		revisions.NotGuaranteed = optional[0].NotGuaranteed
-		all = append(all, revisions)
+		all = append(all, optional[0].Label(revisions))
 	case !listed && explains:
 		all = append(all, revisions)
 	}
@@ -118,20 +114,20 @@ func Certify(p *plan.Plan, h *history.History) (r check.Result, ops int, err err
 func (s *skimmer) streamedResult(
 	c reckon.Check, revisions check.Result, complete bool, sparse *history.History,
 ) check.Result {
-	switch verdict.CheckName(check.Result{Name: c.Name}) {
-	case "revisions":
+	switch c.Kind {
+	case check.KindRevisions:
 		return revisions
-	case "cycles":
+	case check.KindCycles:
 		return check.AppendsOf(s.Recording)
-	case "replicas", "recovers", "converges", "kibishii":
+	case check.KindReplicas, check.KindRecovers, check.KindConverges, check.KindKibishii:
 		return c.Run(context.Background(), sparse)
-	case "linearizable":
+	case check.KindLinearizable:
 		r := impliedByRevisions(revisions, !s.Plan.Setting.Eventual)
 		if r.Verdict == check.Valid {
 			r.Reads = &check.Reads{Answered: s.reads}
 		}
 		return r
-	case "durable":
+	case check.KindDurable:
 		r := impliedByRevisions(revisions, complete)
 		if r.Verdict == check.Valid {
 			r.Kept = revisions.Kept

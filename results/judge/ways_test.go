@@ -150,7 +150,7 @@ func TestStreamingKeepsWhatWatchesShowed(t *testing.T) {
 	for stored, want := range map[check.Verdict]check.Verdict{check.Invalid: check.Invalid, check.Valid: check.Unknown} {
 		dir := copied(t, "testdata/kinds/etcd")
 		first := summariseDir(t, dir, nil)
-		i := slices.IndexFunc(first.Checks, func(c check.Result) bool { return summary.IsCheck(c, "watch") })
+		i := slices.IndexFunc(first.Checks, func(c check.Result) bool { return check.KindOf(c) == check.KindWatch })
 		first.Checks[i].Verdict = stored
 		if err := dir.WriteSummary(first); err != nil {
 			t.Fatal(err)

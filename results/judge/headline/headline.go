@@ -135,7 +135,7 @@ func lostWritesSlot(s *results.Summary) string {
 		}
 		return slot
 	}
-	if s.Stages.Writes() > 0 && FailedCheck(s, "durable") == nil {
+	if s.Stages.Writes() > 0 && FailedCheck(s, check.KindDurable) == nil {
 		return "Lost writes unknown"
 	}
 	return ""
@@ -166,9 +166,9 @@ func firstViolation(s *results.Summary) *check.Result {
 	return verdict.MostDirectViolation(s.Checks)
 }
 
-// FailedCheck returns the check of that name if it found a violation, or nil.
-func FailedCheck(s *results.Summary, name string) *check.Result {
-	i := slices.IndexFunc(s.Checks, func(c check.Result) bool { return isViolation(c) && verdict.CheckName(c) == name })
+// FailedCheck returns the check of that kind if it found a violation, or nil.
+func FailedCheck(s *results.Summary, kind check.Kind) *check.Result {
+	i := slices.IndexFunc(s.Checks, func(c check.Result) bool { return isViolation(c) && check.KindOf(c) == kind })
 	if i < 0 {
 		return nil
 	}

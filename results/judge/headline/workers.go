@@ -46,7 +46,7 @@ func damagedFilesSlot(s *results.Summary) string {
 		return ""
 	}
 	isUndecided := func(c check.Result) bool {
-		return c.Verdict == check.Unknown && slices.Contains([]string{"kibishii", "filetree"}, verdict.CheckName(c))
+		return c.Verdict == check.Unknown && verdict.IsOfWorkers(c)
 	}
 	if s.Unsettled != nil && k.DamagedFiles() == 0 && slices.ContainsFunc(s.Checks, isUndecided) {
 		return "Damaged files unknown"

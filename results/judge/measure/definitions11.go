@@ -3,14 +3,12 @@ package measure
 import (
 	"math"
 	"slices"
-	"strings"
 
 	"github.com/reckon-bench/reckon/results"
 )
 
 func redefinedIn11(m Measure, o Outcome) bool {
-	isDowntime := strings.HasPrefix(m.Name, Downtime)
-	if isDowntime && lacksFailoverGap(o, m.within.span(o)) {
+	if m.IsDowntime && lacksFailoverGap(o, m.within.span(o)) {
 		return true
 	}
 	whole := allClients(o)
@@ -19,7 +17,7 @@ func redefinedIn11(m Measure, o Outcome) bool {
 		// A single outage that ended stays the longest gap.
 		mayShrink := d.Lasted || len(gapOfKind(whole, d.Kind).Outages) > 1
 		switch {
-		case isDowntime:
+		case m.IsDowntime:
 			return results.Overlap(m.within.span(o), d.Span()) > 0 && addsDowntime(o, d)
 		case m.Name == PartOutage, m.ofListed:
 			return longestClientOutage(o) < comparableLength(d) && decides(m, o, d)

@@ -2,7 +2,6 @@ package measure
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/reckon-bench/reckon/results"
 )
@@ -11,7 +10,7 @@ func redefinedIn12(m Measure, o Outcome) bool {
 	if m.selector.Label == results.ByFault { // older summaries lack these numbers
 		return o.FaultFrom != nil
 	}
-	return strings.HasPrefix(m.Name, Downtime) && mayCountUnfinishedFailover(o, m.within.span(o))
+	return m.IsDowntime && mayCountUnfinishedFailover(o, m.within.span(o))
 }
 
 // mayCountUnfinishedFailover reports whether a short failover in the span may not have ended when the load did.

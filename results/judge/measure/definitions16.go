@@ -2,13 +2,12 @@ package measure
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/reckon-bench/reckon/results"
 )
 
 func redefinedIn16(m Measure, o Outcome) bool {
-	return strings.HasPrefix(m.Name, Downtime) && mayBeginFailoverEarly(o, m.within.span(o))
+	return m.IsDowntime && mayBeginFailoverEarly(o, m.within.span(o))
 }
 
 // mayBeginFailoverEarly reports whether a failover in the span begins with a fault that the leader may have outlasted.

@@ -12,7 +12,7 @@ import (
 
 func downtimes() []Measure {
 	all := byPhase(Measure{
-		Name: Downtime, kind: kindOutage, ofWorstPart: true,
+		Name: Downtime, kind: kindOutage, IsDowntime: true, ofWorstPart: true,
 		Doc: "total time of the listed outages and of shorter failovers, without overlaps",
 	}, downtime)
 	for i, m := range all {

@@ -52,3 +52,15 @@ func (m Measure) ShowsFailover() bool { return m.kind == kindOutage || m.kind ==
 // DependsOnSpeed reports whether the measure is one of time or availability, which a starved machine makes worse.
 // Lost data and the use of memory are not.
 func (m Measure) DependsOnSpeed() bool { return m.kind != kindCount && m.kind != kindSize }
+
+// IsSliced reports whether the measure has a selector.
+func (m Measure) IsSliced() bool { return m.whole != nil }
+
+// IsLatencyOfOps reports whether the measure is a statistic of the operations' latencies.
+func (m Measure) IsLatencyOfOps() bool { return m.ops != nil }
+
+// IsOfOneKind reports whether the measure is a latency of only the reads or only the writes.
+func (m Measure) IsOfOneKind() bool { return m.ops != nil && m.ops.kind != "" }
+
+// ErrorsInPhase returns the name of the share of unanswered operations in the phase of a latency.
+func (m Measure) ErrorsInPhase() string { return Errors + m.ops.phase.name }

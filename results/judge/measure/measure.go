@@ -74,6 +74,8 @@ type Measure struct {
 	OfWatches bool
 	// OfWorkers: it is of the passes of workers.
 	OfWorkers bool
+	// IsDowntime: it is the downtime of the whole load, or of a phase.
+	IsDowntime bool
 	// needs is what a run must have for it; "" for a load of operations.
 	needs string
 	// anyRun: it does not depend on a fault, so a run without one does not keep a threshold on it by default.

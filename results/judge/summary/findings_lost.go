@@ -19,7 +19,7 @@ func addLostWrites(f *results.Findings, s *results.Summary, r reading) {
 	}
 	if l.Unseen > 0 {
 		l.Raced = slices.ContainsFunc(s.Checks, func(c check.Result) bool {
-			return IsCheck(c, "linearizable") && c.Verdict == check.Valid
+			return check.KindOf(c) == check.KindLinearizable && c.Verdict == check.Valid
 		})
 	}
 	if l.N > 0 && l.N == len(l.Keys) {
@@ -82,7 +82,7 @@ func lostWrites(s *results.Summary) (l *results.LostWrites) {
 			if kept.WithQuorum > 0 {
 				l.Allowed = results.QuorumLost
 			}
-		case kept == nil && IsCheck(c, "durable"): // as earlier releases recorded it
+		case kept == nil && check.KindOf(c) == check.KindDurable: // as earlier releases recorded it
 			l = &results.LostWrites{Of: acknowledged}
 		}
 	}

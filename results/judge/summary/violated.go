@@ -1,12 +1,9 @@
 package summary
 
 import (
-	"strings"
-
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/judge/measure"
-	"github.com/reckon-bench/reckon/results/judge/verdict"
 )
 
 // Promise returns the check's name without the workload prefix that it has in a run with several workloads. A threshold
@@ -15,7 +12,7 @@ func Promise(r check.Result) string {
 	if measure.IsThreshold(r.Name) {
 		return r.Name
 	}
-	return verdict.CheckName(r)
+	return string(check.KindOf(r))
 }
 
 // Violated returns the result of the named check, if the run violated it. The name is as Promise returns it.
@@ -26,9 +23,4 @@ func Violated(s results.Summary, name string) (check.Result, bool) {
 		}
 	}
 	return check.Result{}, false
-}
-
-// IsCheck reports whether the check has the name, ignoring any workload prefix.
-func IsCheck(c check.Result, name string) bool {
-	return c.Name == name || strings.HasSuffix(c.Name, " "+name)
 }

@@ -23,12 +23,12 @@ func (r reading) isDrilled() bool {
 // clients send no pings, and so never notice.
 func (r reading) tolerateSilentDrop(s *results.Summary) {
 	dropped := slices.ContainsFunc(s.Strikes, func(k results.Strike) bool { return k.Has(reckon.Silent) })
-	isRules := func(c check.Result) bool { return CheckName(c) == apprecord.RulesCheckName }
+	isRules := func(c check.Result) bool { return check.KindOf(c) == apprecord.RulesCheckName }
 	if !dropped || !r.isDrilled() || slices.ContainsFunc(s.Checks, isRules) {
 		return
 	}
 	for i, c := range s.Checks {
-		if CheckName(c) == apprecord.CheckName && c.Verdict == check.Invalid {
+		if check.KindOf(c) == apprecord.CheckName && c.Verdict == check.Invalid {
 			s.Checks[i].NotGuaranteed = true
 		}
 	}
@@ -39,8 +39,10 @@ func (r reading) tolerateSilentDrop(s *results.Summary) {
 // application undecided. But each fault must have happened, etcd must have recovered, and something must have been
 // checked. If etcd did not recover, drillDefects makes that check and the application's Unknown.
 func (r reading) drillDefects(s *results.Summary, defects []defect) []defect {
-	isUndecided := len(slices.DeleteFunc(CheckNames(s.Checks, check.Unknown), isOfLoad)) > 0
-	hasViolation := slices.ContainsFunc(CheckNames(s.Checks, check.Invalid), isOfLoad)
+	isUndecided := len(CheckNames(withoutLoadChecks(s.Checks), check.Unknown)) > 0
+	hasViolation := slices.ContainsFunc(s.Checks, func(c check.Result) bool {
+		return c.Verdict == check.Invalid && !c.NotGuaranteed && isOfLoad(c)
+	})
 	defects = slices.DeleteFunc(defects, func(d defect) bool {
 		return (d.tooBusy && !isUndecided) || (d.ofLoad && !hasViolation)
 	})
@@ -75,10 +77,13 @@ func (r reading) drillDefects(s *results.Summary, defects []defect) []defect {
 	return defects
 }
 
-// isOfLoad reports whether the check of that name judges the store by reckon's own operations.
-func isOfLoad(name string) bool {
-	name = CheckName(check.Result{Name: name})
-	return name != apprecord.CheckName && name != apprecord.RulesCheckName
+// isOfLoad reports whether the check judges the store by reckon's own operations.
+func isOfLoad(c check.Result) bool {
+	return check.KindOf(c) != apprecord.CheckName && check.KindOf(c) != apprecord.RulesCheckName
+}
+
+func withoutLoadChecks(all []check.Result) []check.Result {
+	return slices.DeleteFunc(slices.Clone(all), isOfLoad)
 }
 
 // loadPremises are the validity checks of these operations.
@@ -96,12 +101,12 @@ func ofLoad(defects []defect) []defect {
 // excuseStoreFailure makes failures to recover Unknown if the store's is among them, and returns its description.
 func excuseStoreFailure(checks []check.Result) (why string, failed bool) {
 	for _, c := range checks {
-		if c.Verdict == check.Invalid && CheckName(c) == "recovers" {
+		if c.Verdict == check.Invalid && check.KindOf(c) == check.KindRecovers {
 			why, failed = c.Detail, true
 		}
 	}
 	for i, c := range checks {
-		if failed && (CheckName(c) == "recovers" || !isOfLoad(c.Name)) && c.Verdict == check.Invalid {
+		if failed && (check.KindOf(c) == check.KindRecovers || !isOfLoad(c)) && c.Verdict == check.Invalid {
 			checks[i].Verdict = check.Unknown
 		}
 	}

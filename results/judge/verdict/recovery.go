@@ -18,7 +18,7 @@ func (r reading) excuseFailedRecovery(checks []check.Result, defects []defect) {
 	// An application cannot keep its rules under a fault that was not healed. Lag does not explain a lost key or watch.
 	unhealed := slices.ContainsFunc(defects, func(d defect) bool { return d.unhealed })
 	for i, c := range checks {
-		brokeRule := c.Verdict == check.Invalid && CheckName(c) == apprecord.RulesCheckName
+		brokeRule := c.Verdict == check.Invalid && check.KindOf(c) == apprecord.RulesCheckName
 		if r.isFailedRecovery(c) || (brokeRule && unhealed) {
 			checks[i].Verdict = check.Unknown
 			checks[i].Detail = fmt.Sprintf("not decided, because %s; %s", defects[cause].why, c.Detail)
@@ -29,8 +29,8 @@ func (r reading) excuseFailedRecovery(checks []check.Result, defects []defect) {
 // isFailedRecovery reports whether the check found only that the store or the application did not serve again. A crash
 // of the store is more than that.
 func (r reading) isFailedRecovery(c check.Result) bool {
-	ofStore := CheckName(c) == "recovers" && !r.processExited()
-	return c.Verdict == check.Invalid && (ofStore || CheckName(c) == apprecord.CheckName)
+	ofStore := check.KindOf(c) == check.KindRecovers && !r.processExited()
+	return c.Verdict == check.Invalid && (ofStore || check.KindOf(c) == apprecord.CheckName)
 }
 
 // settlingDefects returns a defect if the machine stalled while the cluster was to settle.

@@ -66,7 +66,7 @@ func Decide(s *results.Summary, record *numbers.Reading) {
 	invalid := CheckNames(s.Checks, check.Invalid)
 	unknown := CheckNames(s.Checks, check.Unknown)
 	if r.isDrilled() {
-		unknown = slices.DeleteFunc(unknown, isOfLoad)
+		unknown = CheckNames(withoutLoadChecks(s.Checks), check.Unknown)
 	}
 
 	switch {

@@ -14,18 +14,23 @@ import (
 	"github.com/reckon-bench/reckon/results"
 )
 
-// CheckName returns the check's name without that of its workload, which it has in a run with several workloads.
-func CheckName(c check.Result) string { return c.Name[strings.LastIndexByte(c.Name, ' ')+1:] }
-
 // CheckTitle returns the check's name with that of its workload, unless both are the same.
 func CheckTitle(name string) string { return strings.Join(slices.Compact(strings.Fields(name)), " ") }
 
-// guarantees names what a check judges, by the check's name.
-var guarantees = map[string]string{
-	"durable": "Durability", "linearizable": "Linearizability", "replicas": "Agreement of replicas",
-	"recovers": "Recovery", "revisions": "Order of revisions", "watch": "Watch guarantee", "lease": "Lease guarantee",
-	"lock": "Mutual exclusion", "cycles": "Strict serializability", "sessions": "Session guarantee",
-	"converges": "Convergence", answers.CollectionCheckName: "Watch guarantee",
+// guarantees names what a check judges, by its kind.
+var guarantees = map[check.Kind]string{
+	check.KindDurable:           "Durability",
+	check.KindLinearizable:      "Linearizability",
+	check.KindReplicas:          "Agreement of replicas",
+	check.KindRecovers:          "Recovery",
+	check.KindRevisions:         "Order of revisions",
+	check.KindWatch:             "Watch guarantee",
+	check.KindLease:             "Lease guarantee",
+	check.KindLock:              "Mutual exclusion",
+	check.KindCycles:            "Strict serializability",
+	check.KindSessions:          "Session guarantee",
+	check.KindConverges:         "Convergence",
+	answers.CollectionCheckName: "Watch guarantee",
 }
 
 // violations returns a sentence for each guarantee that the run violated. Several checks may find the same.
@@ -48,23 +53,25 @@ func violations(s results.Summary) string {
 // those to be wrong comes before the checks that rely on them.
 func MostDirectViolation(checks []check.Result) *check.Result {
 	failed := func(c check.Result) bool { return c.Verdict == check.Invalid && !c.NotGuaranteed }
-	named := func(name string) func(check.Result) bool {
-		return func(c check.Result) bool { return CheckName(c) == name }
+	ofKind := func(kind check.Kind) func(check.Result) bool {
+		return func(c check.Result) bool { return check.KindOf(c) == kind }
 	}
 	isWrongBranch := func(c check.Result) bool { return c.WrongBranch }
 	// A finding without operations as evidence is one of the history alone.
 	showsDamage := func(c check.Result) bool {
-		return CheckName(c) == "durable" && (c.Missing != nil || len(c.Evidence) == 0)
+		return check.KindOf(c) == check.KindDurable && (c.Missing != nil || len(c.Evidence) == 0)
 	}
 	// The history came through a watch too. If watches are wrong, these checks may fail only because of that.
-	historyChecks := []string{"revisions", "lease", "lock"}
-	watchFailed := slices.ContainsFunc(checks, func(c check.Result) bool { return failed(c) && CheckName(c) == "watch" })
+	historyChecks := []check.Kind{check.KindRevisions, check.KindLease, check.KindLock}
+	watchFailed := slices.ContainsFunc(checks, func(c check.Result) bool {
+		return failed(c) && check.KindOf(c) == check.KindWatch
+	})
 	for _, isDirect := range []func(check.Result) bool{
 		showsDamage,
-		named("replicas"), // the history may be that of a node that has diverged
-		isWrongBranch,     // an acknowledged write may be one that the store never made
-		named("durable"),
-		func(c check.Result) bool { return !watchFailed || !slices.Contains(historyChecks, CheckName(c)) },
+		ofKind(check.KindReplicas), // the history may be that of a node that has diverged
+		isWrongBranch,              // an acknowledged write may be one that the store never made
+		ofKind(check.KindDurable),
+		func(c check.Result) bool { return !watchFailed || !slices.Contains(historyChecks, check.KindOf(c)) },
 	} {
 		for i, c := range checks {
 			if failed(c) && isDirect(c) {
@@ -79,7 +86,8 @@ func MostDirectViolation(checks []check.Result) *check.Result {
 // keep-alive, or "".
 func stuckNodeReason(checks []check.Result) string {
 	for _, c := range checks {
-		if name := CheckName(c); isUndecided(c) && (name == "watch" || name == "lease") && c.Brief != "" {
+		kind := check.KindOf(c)
+		if isUndecided(c) && (kind == check.KindWatch || kind == check.KindLease) && c.Brief != "" {
 			return c.Brief + "."
 		}
 	}
@@ -88,14 +96,14 @@ func stuckNodeReason(checks []check.Result) string {
 
 // Violation returns one sentence that names the damage which an invalid check found.
 func Violation(s results.Summary, c check.Result) string {
-	name := CheckName(c)
-	ofFiles := name == "kibishii" || name == "filetree"
+	kind := check.KindOf(c)
+	name := string(kind)
 	switch {
 	case c.Missing != nil:
 		return "Durability violated: " + lostWrites(c.Missing, s.Stages.Writes()) + "."
-	case ofFiles && s.Kibishii != nil && len(s.Kibishii.Damaged) > 0:
+	case IsOfWorkers(c) && s.Kibishii != nil && len(s.Kibishii.Damaged) > 0:
 		return "Damaged: " + DamagedFiles(s.Kibishii) + "."
-	case name == "recovers" && s.Unsettled != nil:
+	case kind == check.KindRecovers && s.Unsettled != nil:
 		if nodes := s.Unsettled.Crashed; len(nodes) > 0 {
 			return "Recovery violated: " + enumerate(nodes[:min(len(nodes), maxNodes)], len(nodes)) + " crashed."
 		}
@@ -105,14 +113,14 @@ func Violation(s results.Summary, c check.Result) string {
 		}
 		wait := human.Length(1e3 * s.Unsettled.Timeout)
 		return "Recovery violated: " + what + " within " + wait + " (--settle-timeout)."
-	case name == answers.CheckName, c.WrongBranch: // the brief names the guarantee
+	case kind == answers.CheckName, c.WrongBranch: // the brief names the guarantee
 		return c.Brief + "."
 	case c.StaleRead:
 		return "Stale read: " + c.Brief + "."
 	case c.Brief != "":
-		return cmp.Or(guarantees[name], name) + " violated: " + c.Brief + "."
-	case guarantees[name] != "":
-		return guarantees[name] + " violated."
+		return cmp.Or(guarantees[kind], name) + " violated: " + c.Brief + "."
+	case guarantees[kind] != "":
+		return guarantees[kind] + " violated."
 	case c.Detail != "":
 		return "Violated: " + name + ": " + withoutQuotedOutput(c.Detail) + "."
 	}

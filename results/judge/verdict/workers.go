@@ -10,9 +10,9 @@ import (
 	"github.com/reckon-bench/reckon/results"
 )
 
-// isOfWorkers reports whether the check is that of the workers' passes.
-func isOfWorkers(c check.Result) bool {
-	return CheckName(c) == "kibishii" || CheckName(c) == "filetree"
+// IsOfWorkers reports whether the check is that of the workers' passes.
+func IsOfWorkers(c check.Result) bool {
+	return check.KindOf(c) == check.KindKibishii || check.KindOf(c) == check.KindFiletree
 }
 
 func isUndecided(c check.Result) bool { return c.Verdict == check.Unknown && !c.NotGuaranteed }
@@ -25,7 +25,7 @@ func undecidedReason(checks []check.Result, names []string, isUnsettled bool) st
 	}
 	reason := "Not decided: " + checkTitles(names)
 	for _, c := range checks {
-		hasCause := isOfWorkers(c) || (isUnsettled && CheckName(c) == "recovers")
+		hasCause := IsOfWorkers(c) || (isUnsettled && check.KindOf(c) == check.KindRecovers)
 		if isUndecided(c) && hasCause && c.Detail != "" {
 			cause, _, _ := strings.Cut(c.Detail, "; ")
 			return reason + "; " + cause + "."
@@ -37,7 +37,7 @@ func undecidedReason(checks []check.Result, names []string, isUnsettled bool) st
 // dropoutDefects returns a defect if the run is undecided only because workers lost their leases or gave no result, and
 // disturbances cover each of those passes.
 func (r reading) dropoutDefects(s *results.Summary) []defect {
-	isOtherDoubt := func(c check.Result) bool { return isUndecided(c) && !isOfWorkers(c) }
+	isOtherDoubt := func(c check.Result) bool { return isUndecided(c) && !IsOfWorkers(c) }
 	isExit := func(e history.Event) bool { return e.Kind == history.Worked && e.Step == history.WorkerExited }
 	if !slices.ContainsFunc(s.Checks, isUndecided) || slices.ContainsFunc(s.Checks, isOtherDoubt) ||
 		slices.ContainsFunc(r.H.Events, isExit) || s.Interrupted || StarvesItself(s) {

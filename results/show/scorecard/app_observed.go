@@ -12,7 +12,6 @@ import (
 	"github.com/reckon-bench/reckon/reckon/lib/human"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/judge/headline"
-	"github.com/reckon-bench/reckon/results/judge/verdict"
 )
 
 // appObservedRows shows what etcd saw of the application.
@@ -40,7 +39,7 @@ func appObservedRows(r run) []Row {
 func appRuleRows(r run) (rows []Row) {
 	broken := Warning
 	if slices.ContainsFunc(r.Checks, func(c check.Result) bool {
-		return verdict.CheckName(c) == apprecord.RulesCheckName && c.Verdict != check.Valid
+		return check.KindOf(c) == apprecord.RulesCheckName && c.Verdict != check.Valid
 	}) {
 		broken = Failure
 	}

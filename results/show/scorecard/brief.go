@@ -7,7 +7,6 @@ import (
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/judge/headline"
 	"github.com/reckon-bench/reckon/results/judge/measure"
-	"github.com/reckon-bench/reckon/results/judge/verdict"
 )
 
 // Brief returns the scorecard for a terminal. It is that of Of, without the rows that only repeat the headline, the
@@ -33,22 +32,22 @@ func repeatedLabels(r run, c Card) map[string]bool {
 	})
 	hasLostWrites := inHeadline[headline.LostWritesSlot] && r.Findings.Lost != nil
 	hasPasses := inHeadline[headline.PassesSlot]
-	filesAreIntact := checkPassed(r, "kibishii") || checkPassed(r, "filetree")
+	filesAreIntact := checkPassed(r, check.KindKibishii) || checkPassed(r, check.KindFiletree)
 	return map[string]bool{
 		labelOf(measure.Unanswered):    inHeadline[headline.UnansweredSlot] && suspectNode(r) == nil,
 		labelOf(measure.MissedSLO):     inTable && !slices.Contains(r.Findings.Doubts, results.DoubtTrouble),
 		labelOf(measure.LeaderChanges): leaderChangesAreExpected(r),
 		labelOf("lost writes"):         hasLostWrites && lateAcks(r) == 0,
-		labelOf("stale reads"):         checkPassed(r, "linearizable") && !hasStaleReads(r),
+		labelOf("stale reads"):         checkPassed(r, check.KindLinearizable) && !hasStaleReads(r),
 		labelOf("damaged files"):       inHeadline[headline.DamagedFilesSlot] || filesAreIntact,
 		labelOf(measure.PassedPasses):  hasPasses,
 		labelOf(measure.Stall):         hasPasses && stallIsExpected(r),
 	}
 }
 
-// checkPassed reports whether the run has a check of that name, and each such check is valid.
-func checkPassed(r run, name string) bool {
-	named := slices.DeleteFunc(slices.Clone(r.Checks), func(c check.Result) bool { return verdict.CheckName(c) != name })
+// checkPassed reports whether the run has a check of that kind, and each such check is valid.
+func checkPassed(r run, kind check.Kind) bool {
+	named := slices.DeleteFunc(slices.Clone(r.Checks), func(c check.Result) bool { return check.KindOf(c) != kind })
 	return len(named) > 0 && !slices.ContainsFunc(named, func(c check.Result) bool { return c.Verdict != check.Valid })
 }
 

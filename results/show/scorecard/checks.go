@@ -35,12 +35,12 @@ func checkRows(r run) []Row {
 
 // checkName returns the check's name without its workload, unless another workload has the same check.
 func checkName(all []check.Result, c check.Result) string {
-	short := verdict.CheckName(c)
-	ambiguous := func(other check.Result) bool { return other.Name != c.Name && verdict.CheckName(other) == short }
+	kind := check.KindOf(c)
+	ambiguous := func(other check.Result) bool { return other.Name != c.Name && check.KindOf(other) == kind }
 	if slices.ContainsFunc(all, ambiguous) {
 		return c.Name
 	}
-	return short
+	return string(kind)
 }
 
 func checkMark(c check.Result) string {

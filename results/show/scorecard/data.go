@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/lib/human"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/judge/headline"
@@ -19,9 +20,10 @@ func lostWriteRows(r run) []Row {
 	switch {
 	case l == nil && acknowledged > 0:
 		why := "no check could follow the writes"
-		c := cmp.Or(headline.FailedCheck(r.Summary, "durable"), headline.FailedCheck(r.Summary, "revisions"))
+		c := cmp.Or(headline.FailedCheck(r.Summary, check.KindDurable),
+			headline.FailedCheck(r.Summary, check.KindRevisions))
 		if c != nil {
-			why = "not counted, because " + verdict.CheckName(*c) + " failed"
+			why = "not counted, because " + string(check.KindOf(*c)) + " failed"
 		}
 		return []Row{{Label: labelOf("lost writes"), Value: headline.UncertainMark, Detail: why}}
 	case l == nil || l.Of == 0:

@@ -12,7 +12,6 @@ import (
 
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/results"
-	"github.com/reckon-bench/reckon/results/judge/verdict"
 	"github.com/reckon-bench/reckon/results/show/report"
 	"github.com/reckon-bench/reckon/results/study/matrix/index"
 )
@@ -144,7 +143,7 @@ func ReadRun(r *Result, run string) error {
 	}
 	r.App = s.App
 	for _, c := range s.Checks {
-		if c.Name = verdict.CheckName(c); c.Verdict == check.Invalid && !c.NotGuaranteed {
+		if c.Name = string(check.KindOf(c)); c.Verdict == check.Invalid && !c.NotGuaranteed {
 			r.Failed = append(r.Failed, c)
 		}
 	}

@@ -95,7 +95,8 @@ func metricsOf(s results.Summary) *Metrics {
 		r := float64(acknowledged) / float64(sent)
 		m.OKRatio, m.Unavailability = &r, new(s.Unavailability.LongestGap)
 	}
-	if i := slices.IndexFunc(s.Checks, func(r check.Result) bool { return r.Name == "recovers" }); i >= 0 {
+	isRecovers := func(r check.Result) bool { return check.KindOf(r) == check.KindRecovers }
+	if i := slices.IndexFunc(s.Checks, isRecovers); i >= 0 {
 		m.Recovers = new(s.Checks[i].Verdict)
 	}
 	m.parts(s)

@@ -209,7 +209,7 @@ func (ch *chooser) addColumn(m Measure) {
 	}
 	m.Heading = cmp.Or(m.Heading, headingOf(m.Measure))
 	m.isViolation = slices.Contains(violations, m.Name) && ch.anyRunHas(m.Name)
-	if strings.Contains(m.Name, "{") {
+	if m.IsSliced() {
 		m.sliced = map[runMeasure]float64{}
 		for c, outcome := range ch.readOutcomes() {
 			whole, _ := plotspec.WholeRun(m.Measure, c.Words.Fault)
@@ -217,8 +217,7 @@ func (ch *chooser) addColumn(m Measure) {
 			m.sliced[runMeasure{c, whole.Name}], _ = whole.Of(*outcome)
 		}
 	}
-	isOfKind := strings.HasSuffix(m.Name, " reads") || strings.HasSuffix(m.Name, " writes")
-	if m.OmitsUnanswered && (m.sliced != nil || isOfKind) {
+	if m.OmitsUnanswered && (m.IsSliced() || m.IsOfOneKind()) {
 		m.omitted = map[runMeasure]float64{}
 		for c, outcome := range ch.readOutcomes() {
 			if outcome.Answers.All != nil { // else the run could not be read
@@ -233,7 +232,7 @@ func (ch *chooser) addColumn(m Measure) {
 
 // headingOf returns the measure's printed label. Latencies have many columns, and so their short names.
 func headingOf(m measure.Measure) string {
-	if strings.HasPrefix(m.Group, "latency") {
+	if m.IsLatencyOfOps() {
 		return m.Called()
 	}
 	return m.Printed

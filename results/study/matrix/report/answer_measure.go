@@ -114,7 +114,7 @@ func (m Measure) valueOf(c *index.Cell) value {
 		return headlineOutage(c)
 	}
 	v := value{run: c, number: m.Value(c)}
-	if strings.HasPrefix(m.Name, measure.Downtime) {
+	if m.IsDowntime {
 		v.isPartial = isPartialDowntime(c.Findings(), v.number)
 	}
 	if math.IsNaN(v.number) || (m.Name != measure.PartOutage && m.Name != measure.Unavailability) {
@@ -207,7 +207,7 @@ func Passes(g *index.Group) results.PassOutcomes {
 
 // lacksOutage reports whether the value stands for a run without an outage.
 func (m Measure) lacksOutage(v value) bool {
-	return v.isGap || (v.number == 0 && strings.HasPrefix(m.Name, measure.Downtime))
+	return v.isGap || (v.number == 0 && m.IsDowntime)
 }
 
 // withOutages returns the values of the runs that had an outage or a failover, and counts the others with unclear gaps.
@@ -281,16 +281,11 @@ func (m Measure) median(runs []*index.Cell) (e Entry) {
 func (m Measure) marks(runs []*index.Cell) string {
 	var uncertain, omits, wholeRun string
 	for _, c := range runs {
-		shown, errors := m.shownFor(c), measure.Errors
-		for _, phase := range index.Phases()[1:] {
-			if strings.HasSuffix(shown.Name, " "+phase) {
-				errors += " " + phase
-			}
-		}
+		shown := m.shownFor(c)
 		if m.OmitsUnanswered && !lacksMetrics(c) {
 			percent, isOwn := m.omitted[runMeasure{c, shown.Name}]
 			if !isOwn {
-				percent = c.Outcome.Metrics.Value(errors)
+				percent = c.Outcome.Metrics.Value(shown.ErrorsInPhase())
 			}
 			omits = cmp.Or(omits, measure.OmissionMark(percent))
 		}
