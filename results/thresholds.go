@@ -30,6 +30,8 @@ func (f *PlanFile) SetThresholds(held []check.Result) {
 	for _, t := range held {
 		t.Verdict = check.Unknown
 		t.Detail = ""
+		t.Finding = ""
+		t.Remark = ""
 		t.Brief = ""
 		f.Thresholds = append(f.Thresholds, t)
 	}

@@ -2,6 +2,7 @@ package results
 
 import (
 	"maps"
+	"slices"
 	"strings"
 
 	"github.com/reckon-bench/reckon/reckon/link"
@@ -49,6 +50,15 @@ var summaryUpgrades = []func(*Summary){
 		for i, c := range s.Checks {
 			s.Checks[i].WrongBranch = strings.HasPrefix(c.Brief, "Wrong transaction:")
 		}
+		for _, text := range s.Harness { // text that no validity check wrote gives a Check that none has as its name
+			var d Defect
+			d.Check, d.Why, _ = strings.Cut(text, ": ")
+			if slices.Contains(s.StoreFindings, text) {
+				d.Finding, d.Why, _ = strings.Cut(d.Why, ": ")
+			}
+			s.Defects = append(s.Defects, d)
+		}
 	},
 	upgradeThresholds,
+	upgradeFindings,
 }

@@ -2,6 +2,7 @@ package results
 
 import (
 	"fmt"
+	"slices"
 	"testing"
 
 	"github.com/reckon-bench/reckon/reckon/plan"
@@ -56,6 +57,35 @@ func TestOnlyAnOlderSummaryNamesAWrongBranchInItsBrief(t *testing.T) {
 		}
 		if s, err := d.ReadSummary(); err != nil || s.Checks[0].WrongBranch != want {
 			t.Errorf("%s: got %+v and %v, want a wrong branch: %t", text, s.Checks, err, want)
+		}
+	}
+}
+
+func TestOlderSummariesGetTheirFindings(t *testing.T) {
+	d := newDir(t.TempDir())
+	for _, tc := range []struct {
+		definitions  int
+		list, detail string
+		want         string
+	}{
+		{16, "thresholds", "ttr was 1,500 ms, the limit is 1,499.9 ms", "ttr was 1,500 ms|"},
+		{16, "thresholds", "p99 was 4 ms, the limit is 2 ms; it leaves out 3", "p99 was 4 ms|it leaves out 3"},
+		{16, "thresholds", "it was 3, the limit is 4, and 2 more did not end", "it was 3|2 more did not end"},
+		{16, "thresholds", "it was 1 s, but up to 3 s; the limit is 2 s", "it was 1 s, but up to 3 s|"},
+		{16, "checks", "pass 1 did not end; pass 2 did not end", "pass 1 did not end|"},
+		{17, "thresholds", "my own text; the limit is mine", "my own text; the limit is mine|"},
+	} {
+		text := fmt.Appendf(nil, `{"definitions": %d, %q: [{"detail": %q}]}`, tc.definitions, tc.list, tc.detail)
+		if err := d.WriteFile(SummaryFile, text); err != nil {
+			t.Fatal(err)
+		}
+		s, err := d.ReadSummary()
+		if err != nil {
+			t.Fatal(err)
+		}
+		r := slices.Concat(s.Checks, s.Thresholds)[0]
+		if got := r.Found() + "|" + r.Remark; got != tc.want {
+			t.Errorf("%s: got %q, want %q", text, got, tc.want)
 		}
 	}
 }

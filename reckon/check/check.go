@@ -6,6 +6,7 @@
 package check
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"time"
@@ -69,6 +70,11 @@ type Result struct {
 	Verdict  Verdict      `json:"verdict"`
 	Detail   string       `json:"detail"`
 	Evidence []history.Op `json:"evidence,omitempty"`
+	// Finding is the main clause of Detail, for a headline. It has no limit, advice or quoted output. It may be absent
+	// if Detail has nothing else.
+	Finding string `json:"finding,omitempty"`
+	// Remark is what a threshold's Detail says besides Finding and the limit that its name has.
+	Remark string `json:"remark,omitempty"`
 	// Brief says in one clause what the store did, with a node or a key. It is absent if the store did nothing
 	// wrong or suspicious, or if Detail is as short.
 	Brief string `json:"brief,omitempty"`
@@ -168,6 +174,9 @@ func (r Result) Explanation() string {
 	}
 	return r.Detail
 }
+
+// Found returns Finding, or Detail if that is absent.
+func (r Result) Found() string { return cmp.Or(r.Finding, r.Detail) }
 
 func (r Result) String() string { return fmt.Sprintf("%s: %s: %s", r.Name, r.Verdict, r.Detail) }
 

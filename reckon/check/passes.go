@@ -49,7 +49,7 @@ func passes(h *history.History) Result {
 	case len(h.Passes) == 0:
 		return Result{Detail: "no pass was recorded"}
 	case len(p.undecided) > 0:
-		return Result{Detail: joinReasons(p.undecided)}
+		return Result{Detail: joinReasons(p.undecided), Finding: p.firstDoubt()}
 	case p.verified == 0:
 		return Result{Detail: "no tree that had been acknowledged was verified"}
 	}
@@ -105,9 +105,19 @@ func (p *passChecker) addEvent(e history.Event) {
 			p.leaseLost[nodeKey(e.Subject, e.Pass)] = true
 		case history.WorkerExited:
 			p.exits = append(p.exits, e)
-			p.undecided = append(p.undecided, "worker "+e.Subject+" ended by itself: "+e.Detail)
+			p.undecided = append(p.undecided, workerExit(e.Subject, e.Detail))
 		}
 	}
+}
+
+func workerExit(worker, how string) string { return "worker " + worker + " ended by itself: " + how }
+
+// firstDoubt returns the first reason why the verdict is Unknown, without what a worker printed.
+func (p *passChecker) firstDoubt() string {
+	if len(p.exits) > 0 { // events are added before passes
+		return workerExit(p.exits[0].Subject, p.exits[0].FirstClause())
+	}
+	return p.undecided[0]
 }
 
 func (p *passChecker) violationf(format string, args ...any) {

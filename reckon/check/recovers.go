@@ -31,15 +31,16 @@ func Recovers(h *history.History) Result { return recovers(h).withName("recovers
 
 func recovers(h *history.History) Result {
 	if ended := eventOf(h, history.Ended); ended != nil {
-		return judgeExit(h, ended)
+		return withFinding(h, ended, judgeExit)
 	}
 	if lifted := eventOf(h, history.Lifted); lifted != nil && lifted.Detail == "" {
 		first := cmp.Or(eventOf(h, history.Unsettled), lifted)
-		return Result{Detail: StillCatchingUp(*first, lifted.Subject) +
-			", and the cluster settled once loss and rate limits were lifted"}
+		r := StillCatchingUp(*first, lifted.Subject)
+		r.Detail += ", and the cluster settled once loss and rate limits were lifted"
+		return r
 	}
 	if wait := lastVainWait(h); wait != nil {
-		return judgeUnsettled(h, wait)
+		return withFinding(h, wait, judgeUnsettled)
 	}
 	settled := eventOf(h, history.Settled)
 	if missing := missingProbeEvidence(h, settled); missing != "" {
@@ -89,14 +90,33 @@ func startedUnhealed(h *history.History, ended *history.Event) bool {
 	return false
 }
 
-// StillCatchingUp explains an Unsettled event by the backlog on a path, and says what to do.
-func StillCatchingUp(unsettled history.Event, path string) string {
+// StillCatchingUp returns the Unknown result of Recovers for an Unsettled event that the backlog on a path explains.
+func StillCatchingUp(unsettled history.Event, path string) Result {
 	what := "no leader stayed"
 	if nodes := unsettled.Waived(); len(nodes) > 0 {
 		what = strings.Join(nodes, ", ") + " did not serve"
 	}
-	return fmt.Sprintf("%s within %v: raise --settle-timeout; the slow link %s still had a backlog",
-		what, unsettled.Bound(), path)
+	finding := fmt.Sprintf("%s within %v: raise --settle-timeout", what, unsettled.Bound())
+	r := Result{Finding: finding, Detail: finding + "; the slow link " + path + " still had a backlog"}
+	return r.withName("recovers")
+}
+
+// WhyNotRecovered returns what was recorded of the exit or the wait for which Recovers is Invalid, or "".
+func WhyNotRecovered(h *history.History) string {
+	if e := cmp.Or(eventOf(h, history.Ended), lastVainWait(h)); e != nil {
+		return e.Detail
+	}
+	return ""
+}
+
+// withFinding returns what judge makes of the event. Its Finding is the text for only the event's first clause.
+func withFinding(h *history.History, e *history.Event, judge func(*history.History, *history.Event) Result) Result {
+	r, short := judge(h, e), *e
+	short.Detail = e.FirstClause()
+	if short.Detail != e.Detail {
+		r.Finding = judge(h, &short).Detail
+	}
+	return r
 }
 
 // lastVainWait returns the event of the last wait for a cluster that did not settle on its planned links, or nil.

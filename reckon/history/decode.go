@@ -316,3 +316,9 @@ func layersOf(text string) (layers []Layer) {
 	}
 	return layers
 }
+
+// FirstClause returns the first thing that Detail reports. What follows is about further nodes, or is quoted output.
+func (e Event) FirstClause() string {
+	first, _, _ := strings.Cut(e.Detail, "; ")
+	return first
+}

@@ -147,8 +147,8 @@ func withObservedReads(c reckon.Check) reckon.Check {
 		r := run(ctx, rest)
 		if unobserved > 0 && !c.Unobserved && r.Verdict != check.Invalid {
 			r.Verdict = check.Unknown
-			r.Detail = fmt.Sprintf("not decided: the client program did not report what %d reads answered; "+
-				"the rest: %s", unobserved, r.Detail)
+			r.Finding = fmt.Sprintf("not decided: the client program did not report what %d reads answered", unobserved)
+			r.Detail = r.Finding + "; the rest: " + r.Detail
 		}
 		return r
 	}

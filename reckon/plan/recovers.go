@@ -3,7 +3,6 @@ package plan
 import (
 	"context"
 	"slices"
-	"strings"
 
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/check"
@@ -19,10 +18,9 @@ func (p *Plan) checkRecovers(_ context.Context, h *reckon.History) check.Result 
 		return r
 	}
 	if p.Observed {
-		_, missing, _ := strings.Cut(r.Detail, ": ")
 		r.Verdict = check.Unknown
-		r.Detail = "the cluster did not recover after the load; reckon cannot tell whether your fault has ended: " +
-			missing
+		r.Finding = "the cluster did not recover after the load"
+		r.Detail = r.Finding + "; reckon cannot tell whether your fault has ended: " + check.WhyNotRecovered(h)
 		return r
 	}
 	i := slices.IndexFunc(h.Events, func(e history.Event) bool { return e.Kind == history.Unsettled })
@@ -37,7 +35,7 @@ func (p *Plan) checkRecovers(_ context.Context, h *reckon.History) check.Result 
 	wait, notServing := link.ReadWaitSamples(h, h.Events[i]), h.Events[i].Waived()
 	standsStill := slices.ContainsFunc(notServing, func(node string) bool { return link.IsMostOfWait(wait.Unread(node)) })
 	if path, found := p.CatchUpPath(wait, notServing); found && !standsStill {
-		r.Verdict, r.Detail = check.Unknown, check.StillCatchingUp(h.Events[i], path.String())
+		return check.StillCatchingUp(h.Events[i], path.String())
 	}
 	return r
 }

@@ -276,8 +276,10 @@ func (s *searcher) recordRun(t hunt.Try, r series.Run, err error) error {
 	switch {
 	case failure != nil && !suspect:
 		line += ", as is known: " + failure.Explained(s.Known)
+	case o.Summary.Verdict == results.StatusHarness && len(o.Summary.Harness) > 0:
+		line += ": " + o.Summary.Harness[0] + "."
 	case o.Summary.Verdict != results.StatusValid:
-		line += ": " + strings.TrimPrefix(o.Summary.Reason, "Inconclusive: ")
+		line += ": " + o.Summary.Reason
 	}
 	cli.Line(os.Stderr, r.Name+": ", line)
 	printFirstSeen("in this run", fresh)

@@ -61,19 +61,36 @@ func hitsRegion(k results.Strike) bool {
 	return k.Has(reckon.Regional) && k.Did != nil && k.Did.Region != ""
 }
 
-// FaultDetail is faultName, with what the fault did where the name does not say so.
+// FaultDetail names a fault, with what it did where the name does not say so.
 func FaultDetail(s *results.Summary, k results.Strike) string {
-	name := faultName(s, k)
+	name, did := nameAndAction(s, k)
+	if did == "" {
+		return name
+	}
+	return name + ": " + did
+}
+
+// FaultAction is FaultDetail for a list that already names the fault's kind.
+func FaultAction(s *results.Summary, k results.Strike) string {
+	if name, did := nameAndAction(s, k); name == FaultKind(k) && did != "" {
+		return did
+	}
+	return FaultDetail(s, k)
+}
+
+// nameAndAction returns the fault's name, and what it did unless the name says so.
+func nameAndAction(s *results.Summary, k results.Strike) (name, did string) {
+	name = faultName(s, k)
 	if hitsRegion(k) {
-		return name + ": " + targets(s, k, k.Did.Hosts)
+		return name, targets(s, k, k.Did.Hosts)
 	}
 	if impairsOneHost(k) && k.Detail != "" { // the detail names the host, and the impairment too
 		name = FaultKind(k)
 	}
 	if name != FaultKind(k) || k.Detail == "" {
-		return name
+		return name, ""
 	}
-	return name + ": " + trait.MentionLeader(k.Detail, leaderAt(s, k))
+	return name, trait.MentionLeader(k.Detail, leaderAt(s, k))
 }
 
 // leaderAt returns the node that led when the fault acted, or "".

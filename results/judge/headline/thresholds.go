@@ -3,7 +3,6 @@ package headline
 import (
 	"cmp"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/reckon-bench/reckon/reckon/check"
@@ -46,9 +45,7 @@ func thresholdReason(s *results.Summary) string {
 		whose := ShortName(PartName(s, part))
 		return reason + ": " + noun + " of " + human.Length(part.Length) + " for " + whose + "."
 	}
-	finding, _, _ := strings.Cut(t.Detail, ", the limit is ") // its name has the limit
-	finding, _, _ = strings.Cut(finding, "; ")                // its row has the rest
-	return reason + ": " + finding + "."
+	return reason + ": " + t.Found() + "."
 }
 
 // MissedBy returns the part of the load that missed a threshold on a longest outage.

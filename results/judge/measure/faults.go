@@ -45,7 +45,7 @@ func (m Measure) ByFault() string {
 // holdEachFault judges a threshold on the phase "during" by each injection that has enough operations. That phase also
 // has the healthy time between faults. Injections have no slices, but if all their operations together miss a limit, so
 // does their worst region, client or kind.
-func (t Threshold) holdEachFault(o Outcome, election time.Duration) (check.Verdict, string) {
+func (t Threshold) holdEachFault(o Outcome, election time.Duration) check.Result {
 	m := t.Measure
 	if s := m.selector; s.Label != results.ByNode && (s.Label == "" || s.Name == anyName) {
 		if s.Kind == "" || s.Kind == anyName {
@@ -54,7 +54,7 @@ func (t Threshold) holdEachFault(o Outcome, election time.Duration) (check.Verdi
 	}
 	name := m.ByFault()
 	if name == "" {
-		return check.Valid, ""
+		return check.Result{Verdict: check.Valid}
 	}
 	t.Measure, _ = Find(name) // ByFault has found it
 	o.Slices = slices.DeleteFunc(slices.Clone(o.Slices), func(s results.Slice) bool {
@@ -65,7 +65,7 @@ func (t Threshold) holdEachFault(o Outcome, election time.Duration) (check.Verdi
 		return math.IsNaN(v)
 	})
 	if len(t.Measure.slicesOf(o)) == 0 {
-		return check.Valid, ""
+		return check.Result{Verdict: check.Valid}
 	}
 	return t.holdSlices(o, election)
 }

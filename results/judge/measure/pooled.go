@@ -1,7 +1,6 @@
 package measure
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -22,10 +21,10 @@ func (m Measure) concerns(d results.Downtime) bool {
 
 // holdEachClient judges a threshold on a time of all clients together by the outages of some. It leaves out those that
 // another threshold limits. The outage of all clients says in its name what it counts.
-func (t Threshold) holdEachClient(o Outcome, election time.Duration) (verdict check.Verdict, reason string) {
-	verdict = check.Valid
+func (t Threshold) holdEachClient(o Outcome, election time.Duration) check.Result {
+	worst := check.Result{Verdict: check.Valid}
 	if !t.Measure.poolsClients() || t.Measure.Name == Unavailability {
-		return verdict, ""
+		return worst
 	}
 	limit := t.limitFor(election)
 	for _, d := range o.feltOutages() {
@@ -36,14 +35,13 @@ func (t Threshold) holdEachClient(o Outcome, election time.Duration) (verdict ch
 		subject := t.Measure.Title() + " of " + strings.Join(strings.Fields(d.Kind+" "+d.Of), " of ")
 		switch value := human.Beside("ms", ms, limit); {
 		case !t.keeps(ms, limit):
-			return check.Invalid, fmt.Sprintf("%s was %s, the limit is %s; limit outage if that is acceptable",
-				subject, value, human.Beside("ms", limit, ms))
+			missed := result(check.Invalid, subject+" was "+value, "limit outage if that is acceptable")
+			return t.withLimit(missed, ", ", human.Beside("ms", limit, ms))
 		case d.Lasted:
-			verdict = check.Unknown
-			reason = fmt.Sprintf("%s was more than %s, as it had not ended when the load did", subject, value)
+			worst = result(check.Unknown, subject+" was more than "+value+", as it had not ended when the load did")
 		}
 	}
-	return verdict, reason
+	return worst
 }
 
 // hiddenTime returns the measure's value in milliseconds for those who had the outage. isHidden is false if the measure

@@ -14,9 +14,10 @@ type Reading struct {
 	// MinSamples is how many operations or events the measure needs, if the value is missing for lack of them.
 	MinSamples int
 
-	most  float64 // the value if all unclear gaps were outages
-	bound bound
-	why   string // explains bound
+	most    float64 // the value if all unclear gaps were outages
+	bound   bound
+	why     string // explains bound
+	omitted string // counts the operations that the value leaves out; may be ""
 }
 
 // A bound says why a value leaves out that service was still down when the load ended.
@@ -37,12 +38,12 @@ func (m Measure) Read(o Outcome) (r Reading) {
 		r.most = m.atMost(o)
 	}
 	if m.whole == nil {
-		r.bound, r.why = m.boundOf(o, r)
+		r.bound, r.why, r.omitted = m.boundOf(o, r)
 		return r
 	}
 	for _, slice := range m.slicesOf(o) {
 		if one := m.whole.Read(slice); one.HidesEnd() {
-			r.bound, r.why = one.bound, one.why
+			r.bound, r.why, r.omitted = one.bound, one.why, one.omitted
 		}
 	}
 	return r
@@ -56,24 +57,24 @@ func (r Reading) IsUnclear() bool {
 	return r.most > r.Value && (r.most-r.Value >= 1e3*results.JustThen || r.most > 2*r.Value)
 }
 
-func (m Measure) boundOf(o Outcome, r Reading) (_ bound, why string) {
+func (m Measure) boundOf(o Outcome, r Reading) (_ bound, why, omitted string) {
 	endsInUnclearGap := m.atMost != nil && math.IsInf(r.most, 1)
 	switch {
 	case o.slice != nil && m.ops != nil && m.ops.staysDown(o):
-		return omitsUnserved, m.Title() + ": still down when the load ended"
+		return omitsUnserved, m.Title() + ": still down when the load ended", ""
 	case m.ofAnswered != nil && m.ofAnswered.staysDown(o):
-		return omitsUnserved, "the store did not recover; " + m.ofAnswered.unansweredText(o)
+		return omitsUnserved, "the store did not recover", m.ofAnswered.unansweredText(o)
 	case m.OmitsUnanswered && r.MinSamples == 0 && m.ops.heldUpShare(o) > m.tail:
-		return omitsUnserved, "a node or client was still down when the load ended; " + m.ops.unansweredText(o)
+		return omitsUnserved, "a node or client was still down when the load ended", m.ops.unansweredText(o)
 	case m.Name == AfterHeal && slices.Contains(o.Unavailability.Censored, true):
 		return omitsFault,
-			m.Title() + " is not known, as service did not come back from every fault before the load ended"
+			m.Title() + " is not known, as service did not come back from every fault before the load ended", ""
 	case m.needsLeader && endsWithoutLeader(o):
-		return cutShort, "the cluster had no working leader when the load ended"
+		return cutShort, "the cluster had no working leader when the load ended", ""
 	case (m.growsUntilEnd || endsInUnclearGap) && m.waitsAtEnd(o):
-		return cutShort, "service was still down when the load ended"
+		return cutShort, "service was still down when the load ended", ""
 	}
-	return noBound, ""
+	return noBound, "", ""
 }
 
 // waitsAtEnd reports whether those whom the measure describes were waiting for the store when the load ended.

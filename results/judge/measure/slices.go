@@ -161,7 +161,7 @@ func (o Outcome) part() (found *results.Part) {
 }
 
 // holdSlices is Hold for a sliced measure. Every slice must meet the threshold, and the reason names the worst.
-func (t Threshold) holdSlices(o Outcome, election time.Duration) (verdict check.Verdict, reason string) {
+func (t Threshold) holdSlices(o Outcome, election time.Duration) check.Result {
 	m := t.Measure
 	all := m.slicesOf(o)
 	if m.selector.Label == results.ByFault && o.FaultFrom == nil {
@@ -172,6 +172,7 @@ func (t Threshold) holdSlices(o Outcome, election time.Duration) (verdict check.
 		return t.judgeMissing(o)
 	}
 	slices.SortStableFunc(all, func(a, b Outcome) int { return cmp.Compare(m.badness(b), m.badness(a)) })
+	var worst check.Result
 	for i, one := range all {
 		t.Measure = *m.whole
 		t.Measure.Name = m.whole.forSlice(SelectorOf(*one.slice)).Name
@@ -181,11 +182,11 @@ func (t Threshold) holdSlices(o Outcome, election time.Duration) (verdict check.
 		if one.slice.WithReturn {
 			t.Measure.Name += " and its node's return"
 		}
-		if v, why := t.holdWhole(one, election); i == 0 || verdict.Worst(v) != verdict {
-			verdict, reason = v, why
+		if r := t.holdWhole(one, election); i == 0 || worst.Verdict.Worst(r.Verdict) != worst.Verdict {
+			worst = r
 		}
 	}
-	return verdict, reason
+	return worst
 }
 
 // isOfNodes reports whether the outcome is narrowed to a node or a role.

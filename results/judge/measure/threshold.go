@@ -28,6 +28,7 @@ type Threshold struct {
 
 	exact     bool        // the number must equal the limit; Below and Equal are set too
 	valueOnly bool        // see results.ValueOnly
+	noOutage  bool        // see Measure.None
 	beside    []Threshold // the run's other thresholds, which may limit what this one leaves out
 }
 
@@ -100,16 +101,22 @@ func (t *Threshold) scale(unit string) error {
 // Hold judges a run by the threshold, and returns the verdict with its reason. election is the system's election
 // timeout. The verdict is Unknown if the run did not measure enough to decide.
 func (t Threshold) Hold(o Outcome, election time.Duration) (check.Verdict, string) {
-	verdict, reason := t.holdWhole(o, election)
-	if verdict == check.Invalid || t.valueOnly || !t.limitsWorse() || (t.Elections && election <= 0) {
-		return verdict, reason
+	r := t.judge(o, election)
+	return r.Verdict, r.Detail
+}
+
+// judge is Hold with the reason in its parts.
+func (t Threshold) judge(o Outcome, election time.Duration) check.Result {
+	worst := t.holdWhole(o, election)
+	if worst.Verdict == check.Invalid || t.valueOnly || !t.limitsWorse() || (t.Elections && election <= 0) {
+		return worst
 	}
-	for _, rule := range []func(Outcome, time.Duration) (check.Verdict, string){t.holdEachClient, t.holdEachFault} {
-		if v, why := rule(o, election); verdict.Worst(v) != verdict {
-			verdict, reason = v, why
+	for _, rule := range []func(Outcome, time.Duration) check.Result{t.holdEachClient, t.holdEachFault} {
+		if r := rule(o, election); worst.Verdict.Worst(r.Verdict) != worst.Verdict {
+			worst = r
 		}
 	}
-	return verdict, reason
+	return worst
 }
 
 // MissesByValue reports whether the measure's own value misses the threshold.
@@ -125,7 +132,7 @@ func (t Threshold) IsValueOnly() bool { return t.valueOnly }
 func (t Threshold) limitsWorse() bool { return t.Below != t.Measure.Higher }
 
 // holdWhole is Hold without a look at single clients and faults.
-func (t Threshold) holdWhole(o Outcome, election time.Duration) (check.Verdict, string) {
+func (t Threshold) holdWhole(o Outcome, election time.Duration) check.Result {
 	if t.Measure.whole != nil {
 		return t.holdSlices(o, election)
 	}
@@ -133,17 +140,17 @@ func (t Threshold) holdWhole(o Outcome, election time.Duration) (check.Verdict, 
 	r := t.Measure.Read(o)
 	switch {
 	case t.Elections && election <= 0:
-		return check.Unknown, "the election timeout is not known"
+		return result(check.Unknown, "the election timeout is not known")
 	case o.Ops.Offered == 0 && t.Measure.needs == "":
-		return check.Unknown, "no operation was sent"
+		return result(check.Unknown, "no operation was sent")
 	case t.Below && r.bound == omitsUnserved:
-		return check.Invalid, r.why
+		return result(check.Invalid, r.why, r.omitted)
 	case r.MinSamples > 0 && t.Measure.OfWatches:
-		return check.Unknown, fmt.Sprintf("%s needs at least %d events", t.Measure.Title(), r.MinSamples)
+		return result(check.Unknown, fmt.Sprintf("%s needs at least %d events", t.Measure.Title(), r.MinSamples))
 	case r.MinSamples > 0:
-		return check.Unknown, fmt.Sprintf("%s needs at least %d operations", t.Measure.Title(), r.MinSamples)
+		return result(check.Unknown, fmt.Sprintf("%s needs at least %d operations", t.Measure.Title(), r.MinSamples))
 	case r.bound == omitsFault && !(r.Value > limit): // the value may be NaN
-		return check.Unknown, r.why
+		return result(check.Unknown, r.why)
 	case math.IsNaN(r.Value):
 		return t.judgeMissing(o)
 	case math.IsInf(r.Value, 1):
@@ -161,69 +168,76 @@ func (t Threshold) limitFor(election time.Duration) float64 {
 }
 
 // judgeMissing is Hold for a run that has no value for the measure.
-func (t Threshold) judgeMissing(o Outcome) (check.Verdict, string) {
+func (t Threshold) judgeMissing(o Outcome) check.Result {
 	recovered := slices.ContainsFunc(o.Unavailability.TTR, func(ms *float64) bool { return ms != nil })
 	isSliced := o.slice != nil || t.Measure.whole != nil
 	acts := func(k results.Strike) bool { return !k.Control }
 	switch {
 	case o.isOfFault() && o.Answers.All != nil:
-		return check.Unknown, t.Measure.Title() + " was not measured, as that fault was too short"
+		return result(check.Unknown, t.Measure.Title()+" was not measured, as that fault was too short")
 	case isSliced && (o.FaultFrom != nil || !t.Measure.selects.phase.needsFault()):
-		return check.Unknown, t.Measure.Title() + " has no operations"
+		return result(check.Unknown, t.Measure.Title()+" has no operations")
 	case t.Measure.OfWatches:
-		return check.Unknown, "no watch stream was to have an event"
+		return result(check.Unknown, "no watch stream was to have an event")
 	case t.Measure.Name == AfterHeal && recovered:
-		return check.Valid, "no outage of all clients lasted beyond the heal"
+		return result(check.Valid, "no outage of all clients lasted beyond the heal")
 	case o.FaultFrom == nil && !t.Measure.anyRun:
 		if t.Calm {
-			return check.Valid, "no fault was injected"
+			return result(check.Valid, "no fault was injected")
 		}
-		return check.Unknown, "no fault was injected"
+		return result(check.Unknown, "no fault was injected")
 	case t.Measure.Name == rejoin && len(o.Strikes) > 0 && !slices.ContainsFunc(o.Strikes, acts):
-		return check.Valid, "nothing was injected"
+		return result(check.Valid, "nothing was injected")
 	case t.Measure.needs != "":
-		return check.Unknown, t.Measure.Title() + " was not measured; it needs " + t.Measure.needs
+		return result(check.Unknown, t.Measure.Title()+" was not measured", "it needs "+t.Measure.needs)
 	}
-	return check.Unknown, t.Measure.Title() + " was not measured"
+	return result(check.Unknown, t.Measure.Title()+" was not measured")
 }
 
 // judgeUnfinished is Hold for a duration that had not ended when the load did.
-func (t Threshold) judgeUnfinished(o Outcome, limit float64) (check.Verdict, string) {
-	detail := t.Measure.Title() + ": " + cmp.Or(t.Measure.never, "service did not recover")
-	if t.Measure.UnansweredShare(o) > 0 {
-		detail = t.Measure.Title() + ": " + NoAnswer + "; " + t.Measure.ops.unansweredText(o)
+func (t Threshold) judgeUnfinished(o Outcome, limit float64) check.Result {
+	m := t.Measure
+	finding, remark := m.Title()+": "+cmp.Or(m.never, "service did not recover"), ""
+	if m.UnansweredShare(o) > 0 {
+		finding, remark = m.Title()+": "+NoAnswer, m.ops.unansweredText(o)
 	}
 	if !t.Below {
-		return check.Valid, detail
+		return result(check.Valid, finding, remark)
 	}
-	if least, _ := t.Measure.Of(o.cutOff()); least < limit { // the load ended too soon to tell
-		return check.Unknown, fmt.Sprintf("%s was more than %s, as it had not ended when the load did; the limit is %s",
-			t.Measure.Title(), human.Beside(t.Measure.Unit, least, limit), human.Beside(t.Measure.Unit, limit, least))
+	if least, _ := m.Of(o.cutOff()); least < limit { // the load ended too soon to tell
+		finding = t.was("more than "+human.Beside(m.Unit, least, limit)) + ", as it had not ended when the load did"
+		return t.withLimit(result(check.Unknown, finding), "; ", human.Beside(m.Unit, limit, least))
 	}
-	return check.Invalid, detail
+	return result(check.Invalid, finding, remark)
 }
 
 // judgeValue is Hold for a finite value.
-func (t Threshold) judgeValue(o Outcome, r Reading, limit float64) (check.Verdict, string) {
+func (t Threshold) judgeValue(o Outcome, r Reading, limit float64) check.Result {
 	v, unit := r.Value, t.Measure.Unit
-	detail := fmt.Sprintf("%s was %s, the limit is %s%s",
-		t.Measure.Title(), human.Beside(unit, v, limit), human.Beside(unit, limit, v), t.Measure.omittedText(o))
+	finding, limitText := t.was(human.Beside(unit, v, limit)), human.Beside(unit, limit, v)
+	held := t.withLimit(result(check.Unknown, finding, t.Measure.omittedText(o)), ", ", limitText)
 	if open := t.Measure.undecided; open != nil && t.keeps(v, limit) != t.keeps(v+open(o), limit) {
-		return check.Unknown, fmt.Sprintf("%s, and %s more did not end", detail, human.In(unit, open(o)))
+		more := human.In(unit, open(o)) + " more did not end"
+		held.Detail += ", and " + more
+		held.Remark = joinClauses(held.Remark, more)
+		return held
 	}
 	switch hidden := t.hiddenByUnanswered(o, limit); {
 	case t.keeps(v, limit) != t.keeps(r.most, limit):
-		return check.Unknown, fmt.Sprintf("%s was %s, but %s; the limit is %s", t.Measure.Title(),
-			human.Beside(unit, v, limit), upperBoundText(r.most, human.Beside(unit, r.most, limit)),
-			human.Beside(unit, limit, v))
+		finding += ", but " + upperBoundText(r.most, human.Beside(unit, r.most, limit))
+		return t.withLimit(result(check.Unknown, finding), "; ", limitText)
 	case !t.keeps(v, limit):
-		return check.Invalid, detail
+		held.Verdict = check.Invalid
 	case hidden != "":
-		return check.Invalid, hidden
+		return result(check.Invalid, hidden, "limit unanswered if that is acceptable")
 	case t.Below && r.bound == cutShort:
-		return check.Unknown, r.why + "; " + detail
+		held.Detail = joinClauses(r.why, held.Detail)
+		held.Remark = joinClauses(held.Finding, held.Remark)
+		held.Finding = r.why
+	default:
+		held.Verdict = check.Valid
 	}
-	return check.Valid, detail
+	return held
 }
 
 // keeps reports whether the value is on the right side of the limit.
@@ -239,7 +253,7 @@ func (t Threshold) keeps(v, limit float64) bool {
 func Hold(all []Threshold, s results.Summary, election time.Duration) (held []check.Result) {
 	for _, t := range all {
 		t.beside = slices.Concat(t.beside, all)
-		h := check.Result{Name: t.Text}
+		var h check.Result
 		h.Detail = fmt.Sprintf("the run's verdict is %s, so its measurements do not count", s.Verdict.Word())
 		switch {
 		case s.Verdict != results.StatusValid && s.Verdict != results.StatusInvalid:
@@ -248,13 +262,12 @@ func Hold(all []Threshold, s results.Summary, election time.Duration) (held []ch
 		case s.Interrupted && s.Verdict == results.StatusInvalid:
 			h.Detail = "the run was interrupted, so its measurements do not count"
 		case s.Definitions > 0 && !t.Measure.UnchangedSince(s.Definitions, From(s)):
-			h.Verdict, h.Detail = t.storedResult(s)
+			h = t.storedResult(s)
 		default:
-			h.Verdict, h.Detail = t.Hold(From(s), election)
-			if rest, ok := strings.CutPrefix(h.Detail, t.Measure.Title()+" was "); ok && t.Measure.None(s.Findings) {
-				h.Detail = t.Measure.Title() + ": none, and the longest gap was " + rest
-			}
+			t.noOutage = t.Measure.None(s.Findings)
+			h = t.judge(From(s), election)
 		}
+		h.Name = t.Text
 		held = append(held, h)
 	}
 	return held
@@ -262,16 +275,16 @@ func Hold(all []Threshold, s results.Summary, election time.Duration) (held []ch
 
 // storedResult is Hold for a measure that was redefined since the summary was written. A run keeps the result that it
 // got for the same limit. Any other limit is undecided.
-func (t Threshold) storedResult(s results.Summary) (check.Verdict, string) {
+func (t Threshold) storedResult(s results.Summary) check.Result {
 	for _, held := range s.Thresholds {
 		then, err := ParseThreshold(held.Name)
 		isSameSide := then.Below == t.Below && then.Equal == t.Equal && then.exact == t.exact
 		isSameLimit := then.Limit == t.Limit && then.Elections == t.Elections
 		if err == nil && then.Measure.Name == t.Measure.Name && isSameSide && isSameLimit && then.valueOnly == t.valueOnly {
-			return held.Verdict, held.Detail
+			return held
 		}
 	}
-	return check.Unknown, t.Measure.Title() + " was redefined since the run, whose operations are gone"
+	return result(check.Unknown, t.Measure.Title()+" was redefined since the run, whose operations are gone")
 }
 
 // Beside returns the threshold as one of a run that also has these.

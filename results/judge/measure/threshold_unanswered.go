@@ -21,7 +21,7 @@ func (t Threshold) hiddenByUnanswered(o Outcome, limit float64) string {
 	if !m.isQuantile {
 		allowed = NotableShare
 	}
-	const form = "%s of the operations got no answer, %s; limit unanswered if that is acceptable"
+	const form = "%s of the operations got no answer, %s"
 	share, limited := human.Share(a.UnansweredShare()), t.limitedUnanswered(o)
 	if float64(a.Unanswered-limited) > allowed*float64(a.Sent) {
 		return fmt.Sprintf(form, share, "and "+m.Title()+" allows "+human.Share(allowed))

@@ -150,7 +150,7 @@ func (m Measure) omittedText(o Outcome) string {
 	if all == nil || counted == nil || counted.N >= all.Sent {
 		return ""
 	}
-	return fmt.Sprintf("; it leaves out %s of %s operations", human.Count(all.Sent-counted.N), human.Count(all.Sent))
+	return fmt.Sprintf("it leaves out %s of %s operations", human.Count(all.Sent-counted.N), human.Count(all.Sent))
 }
 
 // latenciesOfAll returns the quantiles in which an unanswered operation ranks above all others.

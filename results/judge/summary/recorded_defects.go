@@ -60,30 +60,12 @@ func encodeDefects(defects []validity.Defect) []results.Defect {
 // storedDefects returns what the validity checks found when the summary was made. A defect counts as damage to the
 // record only if it overrode a violation then. The record may have been completed since, and show a real one now.
 func storedDefects(s results.Summary) (all []validity.Defect) {
-	stored := s.Defects
-	if stored == nil {
-		stored = parseOldDefects(s)
-	}
 	// Only a damaged record makes a run with a violation inconclusive.
 	isDamaged := s.Verdict == results.StatusHarness && len(verdict.CheckNames(s.Checks, check.Invalid)) > 0
-	for _, d := range stored {
+	for _, d := range s.Defects {
 		all = append(all, validity.Defect{
 			Premise: validity.Name(d.Check), Why: d.Why, Record: isDamaged, Finding: d.Finding,
 		})
-	}
-	return all
-}
-
-// parseOldDefects reads the defects from the text of a summary of 09fad971 or an earlier release. Text that no
-// validity check wrote gives a defect whose Check is none of validity.Names.
-func parseOldDefects(s results.Summary) (all []results.Defect) {
-	for _, text := range s.Harness {
-		var d results.Defect
-		d.Check, d.Why, _ = strings.Cut(text, ": ")
-		if slices.Contains(s.StoreFindings, text) {
-			d.Finding, d.Why, _ = strings.Cut(d.Why, ": ")
-		}
-		all = append(all, d)
 	}
 	return all
 }

@@ -1,7 +1,7 @@
 package summary
 
 import (
-	"encoding/json"
+	"path/filepath"
 	"slices"
 	"testing"
 	"time"
@@ -22,11 +22,14 @@ import (
 func keptDefects(t *testing.T, s results.Summary) []validity.Defect {
 	t.Helper()
 	r := Record{File: results.PlanFile{Others: []string{"strikes"}}}
-	text, err := json.Marshal(s)
-	if err != nil {
-		t.Fatal(err)
+	dir, err := results.Create(filepath.Join(t.TempDir(), "run"))
+	if err == nil {
+		err = dir.WriteSummary(s)
 	}
-	if err := json.Unmarshal(text, &r.Stored); err != nil {
+	if err == nil {
+		r.Stored, err = dir.ReadSummary()
+	}
+	if err != nil {
 		t.Fatal(err)
 	}
 	all, _ := r.Defects()

@@ -21,7 +21,8 @@ func (r reading) excuseFailedRecovery(checks []check.Result, defects []defect) {
 		brokeRule := c.Verdict == check.Invalid && check.KindOf(c) == apprecord.RulesCheckName
 		if r.isFailedRecovery(c) || (brokeRule && unhealed) {
 			checks[i].Verdict = check.Unknown
-			checks[i].Detail = fmt.Sprintf("not decided, because %s; %s", defects[cause].why, c.Detail)
+			checks[i].Finding = "not decided, because " + defects[cause].why
+			checks[i].Detail = checks[i].Finding + "; " + c.Detail
 		}
 	}
 }

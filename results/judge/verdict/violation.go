@@ -122,7 +122,7 @@ func Violation(s results.Summary, c check.Result) string {
 	case guarantees[kind] != "":
 		return guarantees[kind] + " violated."
 	case c.Detail != "":
-		return "Violated: " + name + ": " + withoutQuotedOutput(c.Detail) + "."
+		return "Violated: " + name + ": " + findingLine(c) + "."
 	}
 	return "Violated: " + name + "."
 }
@@ -173,12 +173,8 @@ func enumerate(first []string, total int) string {
 	return english.WordSeries(first, "and")
 }
 
-// withoutQuotedOutput returns a check's explanation without any process output that it quotes. Quoted output is on
-// separate lines, after a clause that introduces it. That clause is removed too.
-func withoutQuotedOutput(detail string) string {
-	first, _, quotes := strings.Cut(detail, "\n")
-	if i := strings.LastIndex(first, "; "); quotes && i > 0 {
-		first = first[:i]
-	}
+// findingLine returns what a check found, without further lines and without its final punctuation.
+func findingLine(c check.Result) string {
+	first, _, _ := strings.Cut(c.Found(), "\n")
 	return strings.TrimRight(first, ".:?")
 }

@@ -1,6 +1,7 @@
 package verdict
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/reckon-bench/reckon/reckon/check"
@@ -10,14 +11,19 @@ import (
 // A reason is read at a glance: what a process printed is left to the check's own line.
 func TestSentenceQuotesNothing(t *testing.T) {
 	for detail, want := range map[string]string{
-		"n1 does not serve: a read is not answered; it last printed:\n    raft: no leader; giving up": "n1 does not serve: a read is not answered",
-		"n1 ended by itself: panic:\n    out of luck":                                                 "n1 ended by itself: panic",
-		"n1 ended by itself: was the log lost?":                                                       "n1 ended by itself: was the log lost",
-		"3 writes are missing; the first is a=1.":                                                     "3 writes are missing; the first is a=1",
+		"n1 ended by itself: panic:\n    out of luck": "n1 ended by itself: panic",
+		"n1 ended by itself: was the log lost?":       "n1 ended by itself: was the log lost",
+		"3 writes are missing; the first is a=1.":     "3 writes are missing; the first is a=1",
 	} {
-		if got := withoutQuotedOutput(detail); got != want {
+		if got := findingLine(check.Result{Detail: detail}); got != want {
 			t.Errorf("%q: got %q, want %q", detail, got, want)
 		}
+	}
+	const finding = "n1 does not serve: a read is not answered"
+	e := history.Event{Kind: history.Unsettled, Detail: finding + "; it last printed:\n    raft: no leader; giving up"}
+	r := check.Recovers(&history.History{Events: []history.Event{e}})
+	if got := findingLine(r); !strings.HasSuffix(got, finding) || !strings.HasSuffix(r.Detail, "giving up") {
+		t.Errorf("got %q of %q, want the output only in the latter", got, r.Detail)
 	}
 }
 

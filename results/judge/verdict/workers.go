@@ -3,7 +3,6 @@ package verdict
 import (
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/history"
@@ -27,8 +26,7 @@ func undecidedReason(checks []check.Result, names []string, isUnsettled bool) st
 	for _, c := range checks {
 		hasCause := IsOfWorkers(c) || (isUnsettled && check.KindOf(c) == check.KindRecovers)
 		if isUndecided(c) && hasCause && c.Detail != "" {
-			cause, _, _ := strings.Cut(c.Detail, "; ")
-			return reason + "; " + cause + "."
+			return reason + "; " + c.Found() + "."
 		}
 	}
 	return reason + "."

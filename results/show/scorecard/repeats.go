@@ -2,7 +2,6 @@ package scorecard
 
 import (
 	"cmp"
-	"strings"
 
 	"github.com/reckon-bench/reckon/reckon/lib/human"
 	"github.com/reckon-bench/reckon/results/judge/headline"
@@ -29,7 +28,7 @@ func groupRow(r run, g headline.FaultGroup) Row {
 	seen := map[string]bool{}
 	for _, i := range g {
 		k := r.Strikes[i]
-		detail := strings.TrimPrefix(headline.FaultDetail(r.Summary, k), headline.FaultKind(k)+": ")
+		detail := headline.FaultAction(r.Summary, k)
 		leader := r.Leaders.Leading(*cmp.Or(k.Acted, k.Struck))
 		repeatsWithoutRoles := i != g[0] && leader == "" && k.Detail == whole.Detail
 		if !seen[detail] && !repeatsWithoutRoles {
