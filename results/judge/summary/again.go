@@ -54,6 +54,11 @@ func Again(dir *results.Dir) (results.Summary, error) {
 	}
 	r.Lines = stored.RecordLines // the workers' answers may be gone, because only a check needs them
 	s, _ := OfRecord(&r, stored.Checks, nil)
+	// An earlier release found starvation by the mean over the run. Its gates and matrices have set the run aside.
+	if stored.Findings.Starved() && !s.Findings.Starved() {
+		s.Findings.Doubts = append(s.Findings.Doubts, results.DoubtStarved)
+		judgeThresholds(dir, &s, nil)
+	}
 	return s, nil
 }
 

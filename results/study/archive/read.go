@@ -89,8 +89,7 @@ const lastWithShortStalls = 13
 
 var errShortStall = errors.New("its record may have only a part of the workers' stall")
 
-// Read reads a run. Numbers by other definitions are computed anew from its operations, where it still has them, and
-// the verdict stays that of the time.
+// Read reads a run. If its summary is by other definitions, it has the one that summary.Again returns.
 func Read(dir string) (r Record, err error) {
 	d, err := results.Open(dir)
 	if err != nil {
@@ -109,14 +108,15 @@ func Read(dir string) (r Record, err error) {
 	if errors.Is(err, fs.ErrNotExist) {
 		return r, fmt.Errorf("it has no %s: %s", results.SummaryFile, whyNoSummary(dir))
 	}
+	recordedBy := s.Definitions
+	if err == nil && s.Definitions != results.DefinitionsVersion {
+		s, r.Outdated = recompute(d, recordedBy)
+	}
 	r.Summary = Summary{
-		Definitions: s.Definitions, Verdict: s.Verdict, Reason: s.Reason, Interrupted: s.Interrupted,
+		Definitions: recordedBy, Verdict: s.Verdict, Reason: s.Reason, Interrupted: s.Interrupted,
 		Harness: s.Harness, Thresholds: s.Thresholds,
 	}
 	r.Summary.Links.Backend = s.Links.Backend
-	if err == nil && s.Definitions != results.DefinitionsVersion {
-		s = r.recompute(d, s)
-	}
 	r.Summary.Outcome = measure.From(s)
 	r.Summary.Findings = s.Findings
 	r.Summary.Disturbances = s.Disturbances
@@ -124,19 +124,16 @@ func Read(dir string) (r Record, err error) {
 	return r, err
 }
 
-// recompute returns the summary by today's definitions. It sets Outdated if that, or a part of it, is impossible.
-func (r *Record) recompute(dir *results.Dir, stored results.Summary) (s results.Summary) {
-	s, r.Outdated = summary.Again(dir) // if it fails, it returns the stored summary
-	s.Thresholds = stored.Thresholds
-	if stored.Findings.Starved() && !s.Findings.Starved() { // gates have set the run aside before
-		s.Findings.Doubts = append(s.Findings.Doubts, results.DoubtStarved)
-	}
+// recompute returns the summary by today's definitions, and why that or a part of it is impossible. recordedBy is the
+// version of the stored summary's definitions.
+func recompute(dir *results.Dir, recordedBy int) (s results.Summary, outdated error) {
+	s, outdated = summary.Again(dir) // if it fails, it returns the stored summary
 	stall, _ := measure.Find(measure.Stall)
-	hasOldStall := r.Outdated == nil && stored.Definitions <= lastWithShortStalls
+	hasOldStall := outdated == nil && recordedBy <= lastWithShortStalls
 	if hasOldStall && !stall.UnchangedSince(lastWithShortStalls, measure.From(s)) {
-		r.Outdated = errShortStall
+		return s, errShortStall
 	}
-	return s
+	return s, outdated
 }
 
 // whyNoSummary returns the possible reasons why the run in dir has no summary.

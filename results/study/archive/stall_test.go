@@ -5,11 +5,13 @@ import (
 	"encoding/json"
 	"os"
 	"path/filepath"
+	"reflect"
 	"slices"
 	"testing"
 	"time"
 
 	_ "github.com/reckon-bench/reckon/faults"
+	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/judge/measure"
@@ -68,5 +70,46 @@ func TestRecomputingKeepsARunStarved(t *testing.T) {
 	})
 	if r, err := Read(dir.Path()); err != nil || r.Outdated != nil || !r.Summary.Findings.Starved() {
 		t.Errorf("got the warnings %q, %v and %v, want starved", r.Summary.Findings.Doubts, r.Outdated, err)
+	}
+}
+
+// A matrix that is continued reads an older run with summary.Again, and lists and comparisons with Read.
+func TestEveryReaderGetsTheSameSummary(t *testing.T) {
+	const threshold = "stall < 1ms"
+	for name, tc := range map[string]struct {
+		doubts      []results.Doubt
+		stored      check.Verdict
+		wantVerdict results.Status
+		want        check.Verdict
+	}{
+		"missed":               {nil, check.Invalid, results.StatusValid, check.Invalid},
+		"met by an old number": {nil, check.Valid, results.StatusValid, check.Invalid},
+		"starved": {
+			[]results.Doubt{results.DoubtStarved}, check.Unknown, results.StatusHarness, check.Unknown,
+		},
+	} {
+		path := t.TempDir()
+		must(t, os.CopyFS(path, os.DirFS("../../judge/testdata/bugs/etcd/workers")))
+		dir, err := results.Open(path)
+		must(t, err)
+		h, info, err := summary.Read(dir)
+		must(t, err)
+		old := summary.Of(h, info, []check.Result{{Name: "kibishii", Verdict: check.Valid}})
+		old.Definitions, old.Verdict, old.Findings.Doubts = 14, tc.wantVerdict, tc.doubts
+		old.Thresholds = []check.Result{{Name: threshold, Verdict: tc.stored}}
+		must(t, dir.WriteSummary(old))
+
+		s, err := summary.Again(dir)
+		must(t, err)
+		if s.Verdict != tc.wantVerdict || s.Thresholds[0].Verdict != tc.want {
+			t.Errorf("%s: got %s with %v, want %s with %s", name, s.Reason, s.Thresholds, tc.wantVerdict, tc.want)
+		}
+		r, err := Read(dir.Path())
+		must(t, err)
+		got := []any{r.Summary.Verdict, r.Summary.Reason, r.Summary.Thresholds, r.Summary.Findings, r.Summary.Outcome}
+		want := []any{s.Verdict, s.Reason, s.Thresholds, s.Findings, measure.From(s)}
+		if !reflect.DeepEqual(got, want) {
+			t.Errorf("%s: Read got %+v, but Again %+v", name, got[:4], want[:4])
+		}
 	}
 }
