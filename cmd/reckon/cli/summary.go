@@ -65,6 +65,12 @@ var (
 func (p cardPrinter) print(c scorecard.Card) {
 	prefix := len(c.Status) + 2
 	fmt.Fprintf(p.out, "\n%s  %s\n\n", p.paint(statusColours[c.Status], string(c.Status)), p.wrap(c.Headline, prefix))
+	for _, r := range c.Thresholds {
+		p.printRow(r)
+	}
+	if len(c.Thresholds) > 0 {
+		fmt.Fprintln(p.out)
+	}
 	for _, r := range c.Rows {
 		p.printRow(r)
 	}

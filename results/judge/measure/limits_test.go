@@ -135,3 +135,23 @@ func TestStoredThresholdsKeepTheirMeaning(t *testing.T) {
 		}
 	}
 }
+
+func TestAResultHasItsFindingApartFromItsLimit(t *testing.T) {
+	s := results.Summary{Verdict: results.StatusValid}
+	s.Ops.Offered = 1000
+	s.Findings.Gap = &results.LongestGap{Length: 130}
+	s.Unavailability.LongestGap = 130
+	const finding = "outage of all clients: none, and the longest gap was 130 ms"
+	for text, want := range map[string]check.Result{
+		"outage of all clients < 100ms": {Verdict: check.Invalid, Detail: finding + ", the limit is 100 ms"},
+		"outage of all clients < 0.2 elections": {
+			Verdict: check.Valid, Detail: finding + ", the limit is 200 ms", Remark: "the limit is 200 ms",
+		},
+	} {
+		got := measure.HoldTo(text, s, time.Second)
+		isSameText := got.Finding == finding && got.Detail == want.Detail && got.Remark == want.Remark
+		if !isSameText || got.Verdict != want.Verdict {
+			t.Errorf("%s: got %#v, want %#v with the finding %q", text, got, want, finding)
+		}
+	}
+}

@@ -48,6 +48,12 @@ func TestTheVerdictComesFirst(t *testing.T) {
 				t.Fatalf("%s: %q is missing or out of order", status, want)
 			}
 		}
+		top, _, _ := strings.Cut(string(page), `id="figure-overview"`)
+		const row = "<b>✗\u00a0outage &lt; 1s</b> 1.31 s</dd>"
+		inAll := strings.Count(string(page), "outage &lt; 1s</b>") + strings.Count(string(page), "outage &lt; 1s: ")
+		if want := len(c.thresholds); strings.Count(top, row) != want || inAll != want {
+			t.Errorf("%s: got %d thresholds, want %d, all above the overview", status, inAll, want)
+		}
 		if n := strings.Count(string(page), " open><summary><h2>"); n != c.unfolded {
 			t.Errorf("%s: %d details are unfolded, want %d", status, n, c.unfolded)
 		}

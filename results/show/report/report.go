@@ -44,9 +44,6 @@ var reportTemplate = template.Must(template.New("report").Funcs(canvas.PageFunct
 	},
 	"percent": func(x float64) string { return human.ShareCell(x / 100) },
 	"length":  func(s float64) string { return human.Length(1e3 * s) },
-	"threshold": func(v check.Verdict) string {
-		return map[check.Verdict]string{check.Valid: "kept", check.Invalid: "missed", check.Unknown: "unknown"}[v]
-	},
 	"metrics": metricTables, "argument": results.Quote, "printable": history.Printable,
 	"faultKind": headline.FaultKind,
 }).Parse(strings.TrimSpace(logsSource) + reportSource))

@@ -10,7 +10,6 @@ import (
 	"github.com/reckon-bench/reckon/reckon/plan/preview"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/judge/headline"
-	"github.com/reckon-bench/reckon/results/judge/measure"
 	"github.com/reckon-bench/reckon/results/judge/verdict"
 )
 
@@ -85,31 +84,6 @@ func checkRow(name string, c check.Result) Row {
 		row.Level = Warning
 	}
 	return row
-}
-
-func thresholdRows(r run) (rows []Row) {
-	for _, t := range r.Thresholds {
-		row := Row{Label: "threshold", Value: headline.ThresholdWord(t.Verdict), Detail: t.Name + ": " + t.Detail}
-		if part, ok := headline.MissedBy(r.Summary, t); ok && part.Name() != "" {
-			row.Detail += "; it affected " + headline.PartName(r.Summary, part)
-		}
-		switch t.Verdict {
-		case check.Invalid:
-			row.Level = Failure
-		case check.Unknown:
-			row.Level = Warning
-		}
-		rows = append(rows, row)
-	}
-	for _, t := range r.ReplacedThresholds {
-		if t.Verdict == check.Invalid {
-			rows = append(rows, Row{
-				Label: "replaced limit", Value: headline.ThresholdWord(t.Verdict),
-				Detail: t.Name + ": " + t.Detail, Level: Warning,
-			})
-		}
-	}
-	return rows
 }
 
 // inconclusiveRows shows the validity checks that the run failed, or why its verdict is unknown.
@@ -215,17 +189,4 @@ func noteRows(r run) (rows []Row) {
 		}
 	}
 	return rows
-}
-
-// neededPassesOutsideLoad reports whether the run met a threshold on passed passes that those of the load alone miss.
-func neededPassesOutsideLoad(r run, t check.Result) bool {
-	parsed, err := measure.ParseThreshold(t.Name)
-	isMet := err == nil && t.Verdict == check.Valid && parsed.Measure.Name == measure.PassedPasses
-	if !isMet || r.Kibishii == nil || r.Kibishii.LoadOutcomes.Total() == 0 { // older summaries lack these
-		return false
-	}
-	o := measure.From(*r.Summary)
-	o.Kibishii = &results.Kibishii{Outcomes: r.Kibishii.LoadOutcomes}
-	verdict, _ := parsed.Hold(o, 0)
-	return verdict == check.Invalid
 }

@@ -23,9 +23,11 @@ import (
 type Card struct {
 	Status   headline.Status
 	Headline string // without the status
-	Rows     []Row
-	Phases   Table  // throughput, errors and latency before, during and after the faults
-	Legend   string // explains the marks in the card; "" if it has none
+	// Thresholds stand directly below the headline.
+	Thresholds []Row
+	Rows       []Row
+	Phases     Table  // throughput, errors and latency before, during and after the faults
+	Legend     string // explains the marks in the card; "" if it has none
 }
 
 // A Row shows one value.
@@ -105,7 +107,6 @@ var sections = []section{
 	{rows: degradationRows, onlyVerbose: true},
 	{rows: lagRows, onlyVerbose: true},
 	{rows: checkRows},
-	{rows: thresholdRows},
 	{rows: inconclusiveRows},
 	{rows: warningRows},
 	{rows: noteRows},
@@ -126,7 +127,7 @@ func Verbose(s results.Summary) Card { return build(run{Summary: &s, verbose: tr
 
 func build(r run) Card {
 	h := headline.Of(r.Summary)
-	c := Card{Status: h.Status, Headline: h.Text, Phases: phaseTable(r)}
+	c := Card{Status: h.Status, Headline: h.Text, Thresholds: thresholdRows(r), Phases: phaseTable(r)}
 	for _, s := range sections {
 		if r.verbose || !s.onlyVerbose {
 			c.Rows = append(c.Rows, s.rows(r)...)
