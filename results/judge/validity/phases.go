@@ -47,7 +47,11 @@ func (r *validator) checkPhases() {
 			r.loadTime(r.phaseStart["drain"]), r.plan.Options.Duration)
 	}
 	lastPhase := r.done - max(r.phaseStart["collect"], r.phaseStart["settle"])
-	if allowed := r.plan.Bounds.Final + r.plan.SettleTimeout() + r.plan.LiftedTimeout(); lastPhase > allowed {
+	allowed := r.plan.Bounds.Final + max(r.plan.Bounds.Settle, r.plan.SettleTimeout())
+	if len(r.eventsOf(history.Lifted)) > 0 {
+		allowed += r.plan.LiftedTimeout()
+	}
+	if lastPhase > allowed {
 		r.harnessDefect(Phases, "the run ended %v after its last phase began; it has %v",
 			lastPhase, allowed)
 	}
