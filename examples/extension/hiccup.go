@@ -13,8 +13,9 @@ import (
 
 func init() {
 	reckon.Faults.Register(reckon.Word[reckon.Fault]{
-		Name: "hiccup",
-		Doc:  "the leader stands still for a moment, as in a garbage collection",
+		Name:  "hiccup",
+		Group: reckon.CrashFaults,
+		Doc:   "the leader stands still for a moment, as in a garbage collection",
 		New: func(fs *pflag.FlagSet) reckon.Fault {
 			h := &hiccup{}
 			fs.DurationVar(&h.length, "hiccup-length", time.Second, "how long the leader stands still")
