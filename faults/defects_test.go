@@ -25,7 +25,7 @@ var defects = []struct {
 	{"a crashed run exited with status 0", map[string][]string{
 		"results/status_test.go":                {"TestStatus"},
 		"results/judge/summary/summary_test.go": {"TestSummaryOfNothing"},
-		"cmd/reckon/command/main_test.go":               {"TestScripts"},
+		"cmd/reckon/command/main_test.go":       {"TestScripts"},
 	}},
 	{"operations that were still hanging at the end vanished from the results", map[string][]string{
 		"reckon/runner/load/generator_test.go":  {"TestEveryOperationEndsOnce"},
@@ -36,9 +36,9 @@ var defects = []struct {
 		"reckon/runner/load/generator_test.go":  {"TestArrivalsDoNotWaitForAStalledStore"},
 	}},
 	{"no key, value, revision, fault time, leader, seed or version in the results", map[string][]string{
-		"reckon/history/encode_test.go": {"TestOpLinesRoundTrip"},
-		"results/dir_test.go":           {"TestWhatIsRecordedIsRead"},
-		"cmd/reckon/command/words_test.go":      {"TestCommandLineMakesTheSamePlan"},
+		"reckon/history/encode_test.go":    {"TestOpLinesRoundTrip"},
+		"results/dir_test.go":              {"TestWhatIsRecordedIsRead"},
+		"cmd/reckon/command/words_test.go": {"TestCommandLineMakesTheSamePlan"},
 	}},
 	{"packets were dropped in the sender's OUTPUT chain, so that the sender got an error", map[string][]string{
 		"reckon/runner/cluster/links_linux_test.go": {"TestCutWhichTheSenderIsToldOfIsFoundOut"},

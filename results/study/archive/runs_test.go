@@ -323,7 +323,7 @@ func TestFormerDefinitions(t *testing.T) {
 		outage      float64
 	}{
 		"../../../cmd/reckon/command/testdata/recorded/50e335c/leader": {2, "summary.json", 1336.342},
-		"../../judge/testdata/recorded/timeline":               {3, "want.json", 1536.754},
+		"../../judge/testdata/recorded/timeline":                       {3, "want.json", 1536.754},
 	} {
 		dir := t.TempDir()
 		must(t, os.CopyFS(dir, os.DirFS(from)))
