@@ -30,7 +30,7 @@ func (p *Plan) checkRecovers(_ context.Context, h *reckon.History) check.Result 
 	if i < 0 || isDecided {
 		return r
 	}
-	// The run was interrupted in its second wait, or its release made none. TCP keeps delivering to a process that
+	// The run was interrupted, or its release made no second wait. TCP keeps delivering to a process that
 	// stands still, so a backlog alone excuses only nodes that read.
 	wait, notServing := link.ReadWaitSamples(h, h.Events[i]), h.Events[i].Waived()
 	standsStill := slices.ContainsFunc(notServing, func(node string) bool { return link.IsMostOfWait(wait.Unread(node)) })

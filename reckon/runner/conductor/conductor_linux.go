@@ -228,7 +228,7 @@ func (r *Run) settle(ctx, run context.Context) (settled bool, err error) {
 			outcome, wait, err = r.await(ctx, timeout)
 			return wait, err
 		},
-		Lift: func(notServing []string) (string, error) { return r.lift(ctx, notServing) },
+		Lift: func(notServing []string) (string, error) { return r.lift(ctx, run, notServing) },
 	}.Settle()
 	if err != nil {
 		return false, err
@@ -276,9 +276,9 @@ func (r *Run) await(ctx context.Context, timeout time.Duration) (history.Event, 
 	return settled, clusterstate.Wait{Missing: err.Error(), NotServing: r.Monitor.NotServing(begun)}, nil
 }
 
-// lift calls Lift, unless a node has crashed, which no backlog explains.
-func (r *Run) lift(ctx context.Context, notServing []string) (backlogged string, err error) {
-	if r.Lift == nil || r.Aborter.Err() != nil {
+// lift calls Lift, unless the run was interrupted, or a node has crashed, which no backlog explains.
+func (r *Run) lift(ctx, run context.Context, notServing []string) (backlogged string, err error) {
+	if r.Lift == nil || run.Err() != nil || r.Aborter.Err() != nil {
 		return "", nil
 	}
 	if backlogged, err = r.Lift(ctx, notServing); backlogged != "" {

@@ -172,3 +172,19 @@ type fixedMonitor struct{ missing, crashed []string }
 
 func (m fixedMonitor) NotServing(time.Duration) []string { return m.missing }
 func (m fixedMonitor) Crashed() []string                 { return m.crashed }
+
+// An interrupted run has little time to end.
+func TestLinksAreLiftedOnlyInARunThatGoesOn(t *testing.T) {
+	interrupted, interrupt := context.WithCancel(t.Context())
+	interrupt()
+	for run, want := range map[context.Context]string{t.Context(): "n1>n3", interrupted: ""} {
+		r := Run{
+			Journal: NewJournal(&events{}, clock.NewMonotonic(clock.Epoch()), new(capture.Set), func(error) {}),
+			Lift:    func(context.Context, []string) (string, error) { return "n1>n3", nil },
+		}
+		r.Aborter = &Aborter{Journal: r.Journal, Abort: func(error) {}}
+		if got, err := r.lift(t.Context(), run, []string{"n3"}); got != want || err != nil {
+			t.Errorf("the run has ended with %v: got %q and %v, want %q", run.Err(), got, err, want)
+		}
+	}
+}
