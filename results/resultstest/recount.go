@@ -42,6 +42,7 @@ func newRecount(h *history.History, info summary.Info) *recount {
 	c.served = c.servedTo("")
 	c.heldUp = c.findHeldUp()
 	c.cutClients = c.clientCuts()
+	c.passedOn = c.findPassedOn()
 	c.judgesNodes = true // only now, because it must change none of these
 	c.limit = c.goodLimit()
 	return c
@@ -56,6 +57,7 @@ type recount struct {
 	load      []*history.Op        // operations of the load
 	heldUp    map[*history.Op]bool // see findHeldUp
 	misrouted map[*history.Op]bool // see findMisrouted
+	passedOn  map[*history.Op]bool // see findPassedOn
 
 	cutClients map[string][]away     // see clientCuts
 	ownOutages map[partOfKind][]away // see outagesOf

@@ -49,7 +49,43 @@ func (c *recount) metClientCut(o *history.Op) bool {
 
 // missesNode reports whether the operation says nothing about the service of its node.
 func (c *recount) missesNode(o *history.Op) bool {
-	return c.judgesNodes && (o.Verb == history.KeepAlive || c.metClientCut(o))
+	return c.judgesNodes && (c.passedOn[o] || c.metClientCut(o))
+}
+
+// findPassedOn returns the keep-alives that a node answered while it failed other requests. For each, it looks at the
+// requests that became due between the node's answers before and after it.
+func (c *recount) findPassedOn() map[*history.Op]bool {
+	others, found := map[string][]*history.Op{}, map[*history.Op]bool{}
+	for i := range c.h.Ops {
+		if o := &c.h.Ops[i]; o.Verb != history.KeepAlive && o.Lock == "" && counts(o) && !c.metClientCut(o) {
+			others[o.Via] = append(others[o.Via], o)
+		}
+	}
+	for i := range c.h.Ops {
+		k := &c.h.Ops[i]
+		if k.Verb != history.KeepAlive || !replied(k) {
+			continue
+		}
+		before, after := time.Duration(-1), never
+		for _, o := range others[k.Via] {
+			if replied(o) && o.Return <= k.Return {
+				before = max(before, o.Return)
+			} else if replied(o) {
+				after = min(after, o.Return)
+			}
+		}
+		failed, lost, hadBegun, goesOn := 0, false, false, false
+		for _, o := range others[k.Via] {
+			if before <= o.Due && o.Due < after && (!replied(o) || o.Return-o.Due >= time.Second/2) {
+				failed++
+				lost = lost || !replied(o)
+				hadBegun = hadBegun || o.Due < k.Return
+				goesOn = goesOn || o.Return > k.Return
+			}
+		}
+		found[k] = (lost || failed >= 3) && hadBegun && goesOn
+	}
+	return found
 }
 
 // asClientsSaw returns a recount in which all requests count for their nodes. The outages of clients are derived from

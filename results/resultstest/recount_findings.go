@@ -204,9 +204,12 @@ func (c *recount) unsent(d results.Downtime) {
 	if d.Unsent == 0 {
 		return
 	}
-	writes := slices.DeleteFunc(slices.Clone(c.h.Ops), func(o history.Op) bool {
-		return o.Via != d.Of || servedAs(&o) != history.Write
-	})
+	var writes []history.Op
+	for i := range c.h.Ops {
+		if o := &c.h.Ops[i]; o.Via == d.Of && o.Kind == history.Write && !c.passedOn[o] {
+			writes = append(writes, *o)
+		}
+	}
 	quiet := func(from float64) bool {
 		to := from + d.Unsent/1e3 - 1e-5
 		return d.From <= from && to <= d.To() &&
@@ -304,8 +307,7 @@ func (c *recount) failing(d results.Downtime) float64 {
 	}
 	for i := range c.h.Ops {
 		o := &c.h.Ops[i]
-		showsNode := o.Via == d.Of && !o.Serializable && o.Verb != history.KeepAlive
-		if at := c.seconds(turn(o)); inVain(o) && showsNode && at >= from {
+		if at := c.seconds(turn(o)); inVain(o) && o.Via == d.Of && !o.Serializable && at >= from {
 			first = min(first, at+o.Queued.Seconds()+0.5, c.seconds(o.Return)) // it was served before it waited
 		}
 	}

@@ -188,7 +188,7 @@ func (c *recount) pauses(from, to time.Duration, member bool, wanted func(*histo
 		if !member {
 			at = turn(asFelt(o))
 		}
-		isLeftOut := (member && o.Verb == history.KeepAlive) || (!member && c.misrouted[o])
+		isLeftOut := (member && c.passedOn[o]) || (!member && c.misrouted[o])
 		if wanted(o) && counts(o) && !isLeftOut && from < at && at < to {
 			edges = append(edges, at)
 		}

@@ -20,16 +20,15 @@ func (c *recount) unanswered(ops []*history.Op) (all []away, floor time.Duration
 	}
 	for i := range c.h.Ops {
 		o := &c.h.Ops[i]
-		if c.judgesNodes && c.metClientCut(o) {
+		if c.missesNode(o) {
 			continue
 		}
 		sent := o.Kind == history.Read || o.Outcome == history.Unknown
-		if o.Via == "" && sent && !replied(o) && counts(o) && !c.missesNode(o) {
+		if o.Via == "" && sent && !replied(o) && counts(o) {
 			m.nameless = append(m.nameless, turn(o))
 		}
 		if o.Via == ops[0].Via && !mine[o] && counts(o) && replied(o) {
 			m.others = append(m.others, o.Return)
-			m.keptAlive = m.keptAlive || (c.judgesNodes && o.Verb == history.KeepAlive)
 		}
 	}
 	slices.Sort(m.answers)
@@ -83,7 +82,6 @@ type questioned struct {
 	sick            []away
 	explained       func(away) time.Duration
 	ten             time.Duration // in which ten operations become due
-	keptAlive       bool          // it answered keep-alives, which it is not judged by
 }
 
 // due returns how many operations became due from the one instant until before the other.
@@ -155,11 +153,6 @@ func (m *questioned) fails(a *away, due []*history.Op, floor time.Duration) bool
 		}
 		return len(due) > 0
 	}
-	isLost := func(o *history.Op) bool { return !replied(o) }
-	onlyLate := m.keptAlive && !sick && !slices.ContainsFunc(due, isLost)
-	if onlyLate {
-		a.from = first
-	}
 	whole := *a
 	for _, at := range m.others {
 		if at < first {
@@ -188,10 +181,11 @@ func (m *questioned) fails(a *away, due []*history.Op, floor time.Duration) bool
 		a.later = late
 	}
 	sick = slices.ContainsFunc(m.sick, func(s away) bool { return silentIn(s, *a) })
+	isLost := func(o *history.Op) bool { return !replied(o) }
 	if floor > 0 && a.length() >= floor &&
 		(sick || slices.ContainsFunc(due, isLost) || a.length() >= m.explained(*a)) {
 		a.outage = failed >= 5 || failed >= 3 && a.length() >= m.ten || sick
-		a.possibly = !a.outage && (!m.keptAlive || slices.ContainsFunc(due, isLost))
+		a.possibly = !a.outage
 	}
 	return true
 }

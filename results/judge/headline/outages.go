@@ -130,7 +130,7 @@ func MarkedLength(ms float64, unfinished, uncertain bool) string {
 // operations of all clients.
 func Whose(s results.Summary, d results.Downtime) string {
 	kind := d.Kind
-	if kind == "reads" && s.Outages.KeepAlives && !d.IsOfNode() { // a node is judged by the prober's reads
+	if kind == "reads" && s.Outages.KeepAlives {
 		kind = "keep-alives"
 	}
 	switch {

@@ -28,21 +28,19 @@ type availability struct {
 // service returns the service of all clients and members. It caches the result.
 func (av *availability) service() outage.Parts {
 	if av.cachedService == nil {
-		av.cachedService = new(av.judgeService(av.newLoad(), func(*history.Op) bool { return true }))
+		av.cachedService = new(av.judgeService(func(*history.Op) bool { return true }))
 	}
 	return *av.cachedService
 }
 
-// serviceOfNodes returns the service through each node. Keep-alives do not count, nor do requests that met a cut of
-// their client. It caches the result.
+// serviceOfNodes returns the service through each node, by the requests that show it. It caches the result.
 func (av *availability) serviceOfNodes() []outage.Part {
 	switch {
 	case av.cachedNodes != nil:
-	case av.cluster.hadClientCut() || hasKeepAlives(av.rec):
-		load := av.newLoad()
-		load.SkipKeepAlives = true
-		av.cachedNodes = av.judgeService(load, func(o *history.Op) bool {
-			return !av.requests.metClientCut(o.Client, o.Due, o.Return)
+	case av.cluster.hadClientCut() || len(av.requests.stalls()) > 0:
+		av.cachedNodes = av.judgeService(func(o *history.Op) bool {
+			isPassedOn := o.Verb == history.KeepAlive && o.Answered() && av.requests.stalls().contain(o.Via, o.Return)
+			return !isPassedOn && !av.requests.metClientCut(o.Client, o.Due, o.Return)
 		}).Members
 	default:
 		av.cachedNodes = av.service().Members
@@ -50,26 +48,14 @@ func (av *availability) serviceOfNodes() []outage.Part {
 	return av.cachedNodes
 }
 
-func hasKeepAlives(r *record) bool {
-	for i, o := range r.H.Rows() {
-		if r.isKeepAlive(i, o) {
-			return true
-		}
-	}
-	return false
-}
-
-func (av *availability) newLoad() *outage.Load {
+// judgeService returns the service of all parts. admit gets a copy of each operation, which it may change, and reports
+// whether it counts.
+func (av *availability) judgeService(admit func(*history.Op) bool) outage.Parts {
 	info := av.rec.Info
-	return outage.NewLoad(outage.Config{
+	load := outage.NewLoad(outage.Config{
 		Regions: info.Regions, LocalReads: info.LocalReads, Closed: info.InFlight > 0, Fronted: info.Fronted,
 		Transit: av.delays.transit,
 	})
-}
-
-// judgeService fills an empty load, and returns the service of all parts. admit gets a copy of each operation, which it
-// may change, and reports whether it counts.
-func (av *availability) judgeService(load *outage.Load, admit func(*history.Op) bool) outage.Parts {
 	w := outage.Window{Begin: min(av.rec.measuredFrom(), av.rec.LoadEnd), Fault: av.rec.LoadEnd, End: av.rec.LoadEnd}
 	if av.window.FaultFrom >= 0 {
 		w.Fault = av.window.FaultFrom
@@ -93,7 +79,7 @@ func (av *availability) judgeService(load *outage.Load, admit func(*history.Op) 
 
 // WithLockWaits returns the outages of all clients together if waits for locks count as downtime, the longest first.
 func (av *availability) WithLockWaits(s results.Summary) []results.Downtime {
-	service := av.judgeService(av.newLoad(), func(o *history.Op) bool {
+	service := av.judgeService(func(o *history.Op) bool {
 		o.Waited = 0
 		return true
 	})

@@ -49,25 +49,31 @@ func TestKeepAlivesBoundTheSilenceOfAnIdleNode(t *testing.T) {
 	expect(t, "possible outages", gapOf(r.record, r.serviceOfNodes()[0].Service).Possible, spanList{{9.86, 10.86}})
 }
 
-// n1 answers keep-alives until 10.2 s and from 11.9 s on. Its writes are two seconds apart, or come in a burst at 11 s.
-func TestAFewLateWritesAreNoOutageOfANodeWithKeepAlives(t *testing.T) {
+// n1 passes keep-alives on throughout. Its writes are two seconds apart, or come in a burst at 11 s.
+func TestOnlyAStallDiscountsKeepAlives(t *testing.T) {
 	usual := slices.Concat(steady(okWrite, 0, 12, 2, 0.01), steady(okWrite, 14, 20, 2, 0.01),
-		asKeepAlives(steady(okWrite, 0.19, 10.44, 0.25, 0.01)), asKeepAlives(steady(okWrite, 11.89, 19.89, 0.25, 0.01)))
+		asKeepAlives(steady(okWrite, 0.19, 19.94, 0.25, 0.01)))
 	for _, tc := range []struct {
 		name              string
 		writes            []history.Op
-		longest           [2]float64
 		outages, possible spanList
 	}{
-		{"a late write", okWrite(11, 12.5), [2]float64{11, 12.5}, nil, nil},
-		{"a lost write", lostWrite(11, 12.5), [2]float64{10.2, 12.65}, nil, spanList{{10.2, 12.65}}},
-		{"five late writes", steady(okWrite, 11, 11.5, 0.1, 1.5), [2]float64{11, 12.5}, spanList{{11, 12.5}}, nil},
+		{"two late writes", steady(okWrite, 11, 11.2, 0.1, 1.5), nil, nil},
+		{"a lost write", lostWrite(11, 12.5), nil, spanList{{10.95, 12.7}}},
+		{"three late writes", steady(okWrite, 11, 11.25, 0.1, 1.5), nil, spanList{{10.95, 12.5}}},
+		{"five late writes", steady(okWrite, 11, 11.5, 0.1, 1.5), spanList{{10.95, 12.5}}, nil},
 	} {
 		got := readingOf(Info{}, slices.Concat(usual, tc.writes)).Numbers().Outages.Members[0]
-		expect(t, tc.name+": longest gap", got.At, tc.longest)
 		expect(t, tc.name+": outages", got.Outages, tc.outages)
 		expect(t, tc.name+": possible outages", got.Possible, tc.possible)
 	}
+}
+
+// A small load of leases may send a node nothing else while it is cut off.
+func TestLostKeepAlivesAreAnOutageOfTheirNode(t *testing.T) {
+	ops := slices.Concat(okWrite(1, 1.01), okWrite(19, 19.01), asKeepAlives(slices.Concat(
+		steady(okWrite, 0, 10, 0.5, 0.01), steady(lostWrite, 10, 14, 0.5, 0.5), steady(okWrite, 14, 20, 0.5, 0.01))))
+	expect(t, "outages", readingOf(Info{}, ops).Numbers().Outages.Members[0].Outages, spanList{{9.51, 14.01}})
 }
 
 func TestANodeThatOnlyPassesKeepAlivesOnIsSilent(t *testing.T) {

@@ -98,8 +98,7 @@ func (r *record) sloOps(limit time.Duration) iter.Seq2[int, *history.Row] {
 	}
 }
 
-// isKeepAlive reports whether operation i, whose row is o, is a keep-alive. That is no service of its node: a follower
-// only passes it on, and can do so while it answers nothing else.
+// isKeepAlive reports whether operation i, whose row is o, is a keep-alive.
 func (r *record) isKeepAlive(i int, o *history.Row) bool {
 	return !o.Plain() && r.H.At(i).Verb == history.KeepAlive
 }

@@ -11,21 +11,25 @@ import (
 
 // A requestIndex finds the requests that show whether a node served.
 type requestIndex struct {
-	rec         *record
-	cutClients  memberSpans
-	roundTrip   time.Duration             // the longest of any link, as planned
-	opsByMember map[string][]*history.Row // filled by sentTo
+	rec          *record
+	cutClients   memberSpans
+	roundTrip    time.Duration             // the longest of any link, as planned
+	opsByMember  map[string][]*history.Row // filled by sentTo
+	cachedStalls nodeStalls                // the result of stalls
 }
 
 // sentTo returns the operations that were sent to the member and were due in [from, to), in the order of their due
-// times. It leaves out keep-alives, and those that met a cut of their client. The first call for a member indexes its
-// operations.
+// times. It leaves out keep-alives that it passed on in a stall, and those that met a cut of their client. The first
+// call for a member indexes its operations.
 func (q *requestIndex) sentTo(member string, from, to float64) []*history.Row {
 	ops, indexed := q.opsByMember[member]
 	if !indexed {
 		for i, o := range q.rec.H.Rows() {
 			client, via := q.rec.H.Hosts(i)
-			if via == member && !q.rec.isKeepAlive(i, o) && !q.metClientCut(client, o.Due, o.Return) {
+			if via != member || q.metClientCut(client, o.Due, o.Return) {
+				continue
+			}
+			if isPassedOn := q.rec.isKeepAlive(i, o) && o.Answered() && q.stalls().contain(via, o.Return); !isPassedOn {
 				ops = append(ops, o)
 			}
 		}
@@ -48,9 +52,15 @@ func (q *requestIndex) countUnanswered(member string, from, to float64) (n int) 
 }
 
 // isSilent reports whether requests were sent to the node from that time on, and it answered none. Local reads
-// count only if nothing else was sent.
+// count only if nothing else was sent, and keep-alives never.
 func (q *requestIndex) isSilent(node string, from time.Duration) bool {
-	asked := q.sentTo(node, q.rec.Since(from), forever)
+	var asked []*history.Row
+	for i, o := range q.rec.H.Rows() {
+		client, via := q.rec.H.Hosts(i)
+		if via == node && o.Due >= from && !q.rec.isKeepAlive(i, o) && !q.metClientCut(client, o.Due, o.Return) {
+			asked = append(asked, o)
+		}
+	}
 	if others := slices.DeleteFunc(slices.Clone(asked), q.rec.isLocalRead); len(others) > 0 {
 		asked = others
 	}

@@ -150,14 +150,10 @@ func Longer(a, b Stretch) bool {
 // judgeMember returns the service through a member, and that of its reads and writes.
 func (l *Load) judgeMember(name string, k *opsByKind, w Window) Part {
 	reads, writes := k.byKind[history.Read], k.byKind[history.Write]
-	p, keepAlives := Part{Name: name}, l.keepAlives[name]
+	p := Part{Name: name}
 	judge := func(requests opTimes, others marks) (Service, iter.Seq[Stretch]) {
 		explained := func(s Stretch) time.Duration { return l.explainedSilence(name, s) }
-		if keepAlives != nil {
-			others = slices.Concat(others, keepAlives)
-			slices.Sort(others)
-		}
-		return memberRequests{requests, others, k.down, l.unnamed, explained, keepAlives != nil}.service(w)
+		return memberRequests{requests, others, k.down, l.unnamed, explained}.service(w)
 	}
 	p.Reads, _ = judge(reads, writes.acknowledged)
 	p.Writes, p.stretches = judge(writes, reads.acknowledged)
@@ -177,24 +173,12 @@ type memberRequests struct {
 	// unnamed has the operations that failed and name no member, as when a client program did not answer in time.
 	unnamed          opTimes
 	explainedSilence func(Stretch) time.Duration
-	// passedKeepAlives is true if it also answered keep-alives, which are not among the requests. These may then be
-	// seconds apart, so a gap between their answers shows little.
-	passedKeepAlives bool
 }
-
-// answeredAll reports whether the member answered every operation and status request of the silence, however late.
-func (q memberRequests) answeredAll(s Stretch) bool {
-	return q.countLost(s) == 0 && len(q.statusFailures(s)) == 0
-}
-
-// wasOnlySlow reports whether a member that passed keep-alives on left nothing unanswered in the silence. The silence
-// then begins with its first late request, and is no outage unless many requests were late.
-func (q memberRequests) wasOnlySlow(s Stretch) bool { return q.passedKeepAlives && q.answeredAll(s) }
 
 // waitedForLinks reports whether the silence is only latency: the links explain it, and the member answered every
 // operation and status request.
 func (q memberRequests) waitedForLinks(s Stretch) bool {
-	return s.Length() < q.explainedSilence(s) && q.answeredAll(s)
+	return s.Length() < q.explainedSilence(s) && q.countLost(s) == 0 && len(q.statusFailures(s)) == 0
 }
 
 // service judges the member by the gaps between its answers. It also returns all of those gaps.
@@ -223,7 +207,7 @@ func (q memberRequests) service(w Window) (Service, iter.Seq[Stretch]) {
 				failed := len(q.failuresBetween(x.From, x.To))
 				enoughFailed := failed >= minFailures || (failed >= minPossibleOps && x.Length() >= s.Ten)
 				x.Outage = enoughFailed || len(q.statusFailures(x)) > 0
-				x.Possibly = failed > 0 && !x.Outage && !q.wasOnlySlow(x)
+				x.Possibly = failed > 0 && !x.Outage
 			}
 			if !yield(x) {
 				return
@@ -252,9 +236,6 @@ func (q memberRequests) silences(from, to time.Duration) iter.Seq[Stretch] {
 			asked = asked[s.Due:]
 			switch failed, down := q.failuresBetween(s.From, s.To), q.statusFailures(s); {
 			case len(failed) > 0 || len(down) > 0:
-				if q.wasOnlySlow(s) {
-					s.From = failed[0].due
-				}
 				s = q.narrowSilence(s, failed, down)
 			case len(due) > 0:
 				s.From = markTime(due[0])

@@ -165,10 +165,6 @@ type Config struct {
 	// Fronted is true if the load goes to servers in front of the store. Probes of the store then say nothing about
 	// the service.
 	Fronted bool
-	// SkipKeepAlives is true if keep-alives are no service. An answered one then only narrows a silence of its member to
-	// the time in which other requests failed, which matters if those are rare. A few late answers of that member are
-	// latency, and no possible outage.
-	SkipKeepAlives bool
 	// Transit returns the longest silence that the links' round trips explain between two instants, for a member or,
 	// with "", for the load. Such a silence is latency. If Transit is nil, the links explain none.
 	Transit func(member string, from, to time.Duration) time.Duration
@@ -188,8 +184,7 @@ type Load struct {
 	clients       map[string][]request
 	members       map[string]*opsByKind
 	memberNumbers map[string]int32
-	keepAlives    map[string]marks // by member: the answers to those that are skipped
-	unnamed       opTimes          // only the failures, of operations that name no member
+	unnamed       opTimes // only the failures, of operations that name no member
 }
 
 // opsByKind holds the times of reads and of writes. For a member, it also holds when the member did not answer status
@@ -203,7 +198,6 @@ type opsByKind struct {
 func NewLoad(c Config) *Load {
 	return &Load{
 		Config: c, clients: map[string][]request{}, members: map[string]*opsByKind{}, memberNumbers: map[string]int32{},
-		keepAlives: map[string]marks{},
 	}
 }
 
@@ -213,12 +207,6 @@ func NewLoad(c Config) *Load {
 func (l *Load) Add(o *history.Op) {
 	counts := o.Stage == history.Load || (o.Stage == history.Probing && !l.Fronted)
 	if !counts || o.Serializable || timedOutOnLock(o) {
-		return
-	}
-	if l.SkipKeepAlives && o.Verb == history.KeepAlive {
-		if o.Answered() {
-			l.keepAlives[o.Via] = append(l.keepAlives[o.Via], ackMark(o.Return))
-		}
 		return
 	}
 	if o.Stage == history.Load {
