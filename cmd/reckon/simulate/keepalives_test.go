@@ -27,7 +27,7 @@ func TestLeasesAloneBlameNoHealthyNode(t *testing.T) {
 		var down []string
 		for _, m := range s.Findings.Members {
 			// Loss delays a few of the rare requests by seconds, which the summary marks as a possible outage.
-			if len(m.Outages) > 0 || !strings.Contains(tc.flags, "link-loss") {
+			if m.Length > 0 || !strings.Contains(tc.flags, "link-loss") {
 				down = append(down, m.Member)
 			}
 		}
