@@ -7,4 +7,4 @@ flags:
   duration: 10s
   hiccup-length: [500ms, 1500ms, 3s]
 figures:
-  - {name: hiccups, x: hiccup-length, measure: outage}
+  - {name: hiccups, x: hiccup-length, panel: outage}
