@@ -59,7 +59,7 @@ func followRedCell(t *testing.T, night string, e results.Election) {
 	p.Do(chromedp.Click(chromedp.CSS("a.s")))
 	pagetest.Await(p, `!!document.querySelector("button.whole")`)
 	expect(`/FAILED.*outage < 300ms/s.test($(".verdict.invalid").innerText)`)
-	expect(`/detection .*, election .*, catching up /.test($(".scorecard").innerText)`)
+	expect(`/detection .*, election .*, catching up /.test($(".scorecard:not(#thresholds)").innerText)`)
 	expect(`$("figcaption").innerText.includes("zoom")`)
 
 	elected := e.Leader + " became leader"
