@@ -146,6 +146,18 @@ func TestAgainRecomputesNumbersOnlyFromAWholeRecord(t *testing.T) {
 	}
 }
 
+func TestAgainKeepsOnlyAStarvedRunStarved(t *testing.T) {
+	for _, doubts := range [][]results.Doubt{nil, {results.DoubtStarved}} {
+		r := readRecord(t, failoverRecord)
+		stored, _ := OfRecord(r, violated, nil)
+		stored.Findings.Doubts = doubts
+		must(t, r.Dir.WriteSummary(stored))
+		if got, err := Again(r.Dir); err != nil || got.Findings.Starved() != (doubts != nil) {
+			t.Errorf("stored with %v: got %v and %v, want the same starvation", doubts, got.Findings.Doubts, err)
+		}
+	}
+}
+
 func TestOnlyOurOwnRaftClusterIsExpectedToElect(t *testing.T) {
 	for _, tc := range []struct {
 		name, record string
