@@ -85,6 +85,7 @@ var storeBugs = []storeBug{
 	{name: "never-sends-snapshots", cell: "partial-partition"},
 	{name: "drops-forwarded-writes", cell: "partial-partition"},
 	{name: "renews-at-the-former-leader", cell: "leader", suspicion: `n\d acknowledged writes, but failed`},
+	// In about one run of ten, this bug does not act in its cell. The cause is not known.
 	{name: "resends-entries-for-ever", cell: "from-the-log", commands: []string{lossyCut}, provenBy: lossyCut},
 
 	// No other workload shows that the cluster served while the leases should have ended.
