@@ -51,6 +51,8 @@ const (
 	labelWidth = 20
 	valueWidth = 17
 	cellWidth  = 11
+	// maxLimitWidth leaves room for the measured values beside the thresholds.
+	maxLimitWidth = 40
 )
 
 // ANSI graphic rendition codes.
@@ -65,14 +67,18 @@ var (
 func (p cardPrinter) print(c scorecard.Card) {
 	prefix := len(c.Status) + 2
 	fmt.Fprintf(p.out, "\n%s  %s\n\n", p.paint(statusColours[c.Status], string(c.Status)), p.wrap(c.Headline, prefix))
+	limitWidth := valueWidth
 	for _, r := range c.Thresholds {
-		p.printRow(r)
+		limitWidth = max(limitWidth, runewidth.StringWidth(pad(printable(r.Value), 0)))
+	}
+	for _, r := range c.Thresholds {
+		p.printRow(r, min(limitWidth, maxLimitWidth))
 	}
 	if len(c.Thresholds) > 0 {
 		fmt.Fprintln(p.out)
 	}
 	for _, r := range c.Rows {
-		p.printRow(r)
+		p.printRow(r, valueWidth)
 	}
 	if c.Legend != "" {
 		fmt.Fprintf(p.out, "  %s\n", p.wrap(c.Legend, 2))
@@ -86,7 +92,7 @@ func (p cardPrinter) print(c scorecard.Card) {
 	}
 }
 
-func (p cardPrinter) printRow(r scorecard.Row) {
+func (p cardPrinter) printRow(r scorecard.Row, valueWidth int) {
 	line := pad("  "+r.Indent()+strings.TrimSpace(printable(r.Label)), labelWidth)
 	if r.Value != "" && r.Detail != "" {
 		line = pad(line+printable(r.Value), labelWidth+valueWidth)

@@ -36,7 +36,7 @@ func TestMarkStaysWithItsCheck(t *testing.T) {
 	row := scorecard.Row{Label: "checks", Value: "✓ replicas  ✗ durable  ? kibishii  - linearizable  ✓ recovers"}
 	for width := 36; width < 90; width++ {
 		var out strings.Builder
-		cardPrinter{out: &out, width: width}.printRow(row)
+		cardPrinter{out: &out, width: width}.printRow(row, valueWidth)
 		for check := range strings.SplitSeq(row.Value, "  ") {
 			if !strings.Contains(out.String(), check) {
 				t.Fatalf("%q is split at %d columns:\n%s", check, width, &out)
@@ -45,5 +45,18 @@ func TestMarkStaysWithItsCheck(t *testing.T) {
 	}
 	if page := row.UnbrokenValue(); strings.Count(page, "\u00a0") != 5 {
 		t.Errorf("a page gets %q", page)
+	}
+}
+
+func TestMeasuredValuesOfThresholdsAreAligned(t *testing.T) {
+	var out strings.Builder
+	cardPrinter{out: &out}.print(scorecard.Card{Status: headline.Valid, Thresholds: []scorecard.Row{
+		{Label: "threshold", Value: "✓ p50 < 1s", Detail: "42 ms"},
+		{Label: "threshold", Value: "✓ missed SLO during < 20%", Detail: "42 %"},
+	}})
+	const want = "  threshold         ✓ p50 < 1s                 42 ms\n" +
+		"  threshold         ✓ missed SLO during < 20%  42 %\n"
+	if !strings.Contains(out.String(), want) {
+		t.Errorf("got\n%s\nwant\n%s", &out, want)
 	}
 }
