@@ -1,7 +1,9 @@
 package flags
 
 import (
+	"cmp"
 	"errors"
+	"maps"
 	"strconv"
 
 	"github.com/spf13/pflag"
@@ -14,7 +16,7 @@ import (
 //	repeated.go   flags of faults that are typed twice; both values count, or the last one wins with a warning
 //	timeline.go   a timeline that is written as lines, such as "leader at=5s; pause at=20s # a comment"
 
-// An Alias is another name for a flag of a run. Plans and records have only the flag's own name.
+// An Alias is another name for a flag of a run. Only the flag's own name identifies it in plans and records.
 type Alias struct {
 	Name, Flag string
 	Unit       string // of a bare number, if it differs from the flag's
@@ -62,6 +64,32 @@ func IsAlias(f *pflag.Flag) bool {
 	_, ok := f.Value.(aliasValue)
 	return ok
 }
+
+// TypedAliases has the aliases by which the user called flags, by flag. Tables show them.
+type TypedAliases map[string]string
+
+// AliasesIn returns the aliases that were set, or nil if there are none.
+func AliasesIn(fs *pflag.FlagSet) (all TypedAliases) {
+	fs.Visit(func(f *pflag.Flag) {
+		if v, ok := f.Value.(aliasValue); ok {
+			all = all.With(TypedAliases{v.Flag: v.Name})
+		}
+	})
+	return all
+}
+
+// With returns the aliases of both. Where they differ, those of t win.
+func (t TypedAliases) With(other TypedAliases) TypedAliases {
+	if len(other) == 0 {
+		return t
+	}
+	all := maps.Clone(other)
+	maps.Copy(all, t)
+	return all
+}
+
+// Name returns the name that the user typed for the flag.
+func (t TypedAliases) Name(flag string) string { return cmp.Or(t[flag], flag) }
 
 type aliasValue struct {
 	Alias

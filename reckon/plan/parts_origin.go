@@ -1,5 +1,7 @@
 package plan
 
+import "github.com/reckon-bench/reckon/reckon/flags"
+
 // An Origin says how a run was requested. It names the run in lists and figures, and does not change what is run.
 type Origin struct {
 	// Files has the files that flags named, by flag. The plan's flags have their content instead.
@@ -21,6 +23,8 @@ type Origin struct {
 	ReportOnDemand bool `json:"report_on_demand,omitempty"`
 	// Tag is the matrix's --tag.
 	Tag string `json:"tag,omitempty"`
+	// Aliases has the other names by which the command line or the matrix called flags.
+	Aliases flags.TypedAliases `json:"aliases,omitempty"`
 	// Warnings are about how the flags were typed, which their recorded values do not show.
 	Warnings []string `json:"warnings,omitempty"`
 }

@@ -61,7 +61,7 @@ func (c *compareOptions) runBoth(cmd *cobra.Command, args []string) error {
 		if sides[i], err = parseSide(args[i], runFlags(cmd.Flags())); err != nil {
 			return err
 		}
-		sides[i].warnings = append(sides[i].warnings, flags.SyntaxWarnings(cmd.Flags())...)
+		sides[i].noteSyntax(cmd.Flags())
 	}
 	if args[0] == args[1] {
 		fmt.Fprintln(os.Stderr, "note: both sides are the same system")
@@ -112,8 +112,8 @@ func (c *compareOptions) checkBeforeRuns(runs *pairedRuns) error {
 	if _, err := os.ReadDir(c.out); err != nil && !errors.Is(err, os.ErrNotExist) {
 		return fmt.Errorf("--output: %w", err)
 	}
-	a.Origin.Warnings = runs.Sides[0].warnings
-	b.Origin.Warnings = runs.Sides[1].warnings
+	a.Origin.Warnings = runs.Sides[0].origin.Warnings
+	b.Origin.Warnings = runs.Sides[1].origin.Warnings
 	cli.PlanWarnings(os.Stderr, a, b)
 	notes := slices.Concat(preview.InputNotes(a), preview.InputNotes(b))
 	for i, note := range notes {
@@ -142,7 +142,7 @@ func parseSide(text string, both plan.Flags) (s side, err error) {
 		return s, fmt.Errorf("%q: want a system followed by flags, and %s is not a flag", text, fs.Arg(0))
 	}
 	s.Flags = runFlags(fs)
-	s.warnings = flags.SyntaxWarnings(fs)
+	s.noteSyntax(fs)
 	for name := range s.Flags {
 		if _, twice := both[name]; twice || name == "seed" {
 			return s, fmt.Errorf("%q: --%s cannot be set for one side here; give --seed for both sides, "+
@@ -150,6 +150,12 @@ func parseSide(text string, both plan.Flags) (s side, err error) {
 		}
 	}
 	return s, nil
+}
+
+// noteSyntax adds to the side's origin how the flags were typed.
+func (s *side) noteSyntax(fs *pflag.FlagSet) {
+	s.origin.Warnings = append(s.origin.Warnings, flags.SyntaxWarnings(fs)...)
+	s.origin.Aliases = s.origin.Aliases.With(flags.AliasesIn(fs))
 }
 
 // hasWatchers reports whether one of the workloads has watch streams.

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/reckon-bench/reckon/cmd/reckon/cli/launch"
+	"github.com/reckon-bench/reckon/reckon/flags"
 	"github.com/reckon-bench/reckon/reckon/machine/batch"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/results/judge"
@@ -26,6 +27,8 @@ type Runner struct {
 	Secrets  plan.Secrets // of the cells' masked commands; see JoinSecrets
 	tag      string       // of the matrix
 	drafts   *batch.Pool  // if not nil, it runs the cells that are drawn on demand
+
+	aliases flags.TypedAliases // of the matrix
 }
 
 // reportTime is the time allowed for the steps of a cell that have no timeout of their own, such as drawing its report.
@@ -69,7 +72,7 @@ func (r Runner) process(c *matrix.Cell, dir string, log io.Writer, say func(line
 		Files: c.Readings.Files,
 
 		Cell: true, Control: c.IsControl(), Tag: r.tag, Inputs: conditions.NamedInputs(c.Flags),
-		ReportOnDemand: c.ReportOnDemand(), Masks: masks,
+		ReportOnDemand: c.ReportOnDemand(), Masks: masks, Aliases: r.aliases,
 	}))
 	if r.KeepData {
 		args = append(args, "--keep-data")

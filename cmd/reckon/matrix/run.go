@@ -71,6 +71,7 @@ func runMatrix(dir *campaign.Dir, o campaign.Options, runner Runner) error {
 	defer stop()
 	watch := newScreen(os.Stderr, dir, o.Jobs)
 	runner.tag = dir.Index.Tag
+	runner.aliases = dir.Index.Aliases
 	if dir.Index.Simulated {
 		runner.drafts = new(batch.Pool)
 		defer runner.drafts.Close()

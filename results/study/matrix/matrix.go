@@ -29,6 +29,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/reckon-bench/reckon/reckon/flags"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/results/study/plotspec"
 )
@@ -48,7 +49,7 @@ type File struct {
 	// Secrets has the real values of the commands that Masked has masked.
 	Secrets plan.Secrets
 	// Aliases has the other names by which the file calls flags, by flag.
-	Aliases map[string]string
+	Aliases flags.TypedAliases
 
 	unmaskedSum string // of the text before Masked
 

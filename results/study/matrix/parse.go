@@ -123,10 +123,10 @@ type parser struct {
 	err  error
 	// unknownFlags are those that err names.
 	unknownFlags []string
-	aliases      map[string]string // the other names that the file uses, by flag
+	aliases      flags.TypedAliases
 }
 
-func newParser(name string) *parser { return &parser{name: name, aliases: map[string]string{}} }
+func newParser(name string) *parser { return &parser{name: name, aliases: flags.TypedAliases{}} }
 
 func (p *parser) fail(n *yaml.Node, format string, args ...any) {
 	if p.err == nil {

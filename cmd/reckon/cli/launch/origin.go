@@ -58,8 +58,8 @@ func TrackFiles(fs *pflag.FlagSet) {
 	})
 }
 
-// CompleteOrigin adds to the origin the files that the parsed flags named, and those that planning opened. It keeps
-// those that the origin has.
+// CompleteOrigin adds to the origin the files that the parsed flags named, and those that planning opened, and the
+// aliases that were typed. It keeps those that the origin has.
 func CompleteOrigin(o plan.Origin, fs *pflag.FlagSet) plan.Origin {
 	files := map[string]plan.InputFile{}
 	given := plan.Flags{}
@@ -74,6 +74,7 @@ func CompleteOrigin(o plan.Origin, fs *pflag.FlagSet) plan.Origin {
 	if len(files) > 0 && o.Files == nil {
 		o.Files = files
 	}
+	o.Aliases = o.Aliases.With(flags.AliasesIn(fs))
 	public, secret := flags.Opened()
 	for flag, file := range files {
 		if plan.HasSecret(flag, fs.Lookup(flag).Value.String()) {

@@ -13,6 +13,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/reckon-bench/reckon/reckon/flags"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/judge/headline"
 	"github.com/reckon-bench/reckon/results/judge/verdict"
@@ -169,7 +170,7 @@ type Index struct {
 	Dimensions []matrix.Dimension `json:"dimensions"`                 // what tells the cells apart
 	Cells      []*Cell            `json:"cells"`                      // in the order of the file
 	// Aliases has the other names by which the file calls flags, by flag. Tables use them.
-	Aliases map[string]string `json:"aliases,omitempty"`
+	Aliases flags.TypedAliases `json:"aliases,omitempty"`
 	// OtherCells are those of the other shards, so that a merge knows what is missing.
 	OtherCells []*matrix.Cell `json:"other_cells,omitempty"`
 }

@@ -117,7 +117,7 @@ func shownCell(g *index.Group) *index.Cell {
 
 // settingColumn returns the column of an argument or a flag, under the name that the file uses.
 func (t *Table) settingColumn(name string) Column {
-	return t.newColumn(cmp.Or(t.aliases[name], name), func(g *index.Group) Entry {
+	return t.newColumn(t.aliases.Name(name), func(g *index.Group) Entry {
 		value, _ := shownCell(g).Value(name)
 		return Entry{Text: shownSetting(name, value)}
 	})

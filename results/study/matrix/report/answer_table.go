@@ -8,6 +8,7 @@ import (
 
 	"github.com/mattn/go-runewidth"
 
+	"github.com/reckon-bench/reckon/reckon/flags"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/judge/measure"
 	"github.com/reckon-bench/reckon/results/study/matrix/index"
@@ -41,7 +42,7 @@ type Table struct {
 	Configurations []*index.Group
 	Labels         []string
 
-	aliases map[string]string // by flag
+	aliases flags.TypedAliases
 }
 
 // A Column has an entry for each row.
