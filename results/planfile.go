@@ -68,6 +68,12 @@ type PlanFile struct {
 	ExposesSecrets bool `json:"-"`
 }
 
+// SystemVersion decodes a plan's Versions["system"]. It returns the version without the program's origin: "etcd 3.7.5".
+func SystemVersion(recorded string) string {
+	version, _, _ := strings.Cut(recorded, ", ")
+	return version
+}
+
 // Simulated is the Backend of a run that was simulated in virtual time.
 const Simulated = "simulated"
 

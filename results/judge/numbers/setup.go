@@ -17,7 +17,7 @@ import (
 func (i Info) Setup() results.Setup {
 	s := i.Conditions.Setup
 	s.Nodes, s.ElectionTimeout = len(i.Nodes), human.Millis(i.ElectionTimeout)
-	s.Version, _, _ = strings.Cut(i.Fact("Versions", "system"), ", ") // the rest says where its binary is from
+	s.Version = results.SystemVersion(i.Fact("Versions", "system"))
 	s.NoPreVote = len(i.Words) > 0 && strings.HasPrefix(i.Words[0], "etcd-no-pre-vote")
 	var delays []float64
 	impairments := map[string]bool{}

@@ -25,7 +25,7 @@ func runOf(r Record) *Run {
 		Verdict: results.Status(r.Summary.Verdict.String()), Reason: index.Shorten(r.Summary.Reason),
 	}
 	run.Uncounted = r.Summary.Interrupted || len(r.Summary.Harness) > 0
-	run.Version, _, _ = strings.Cut(p.Versions["system"], ", ")
+	run.Version = results.SystemVersion(p.Versions["system"])
 	for _, name := range p.Given {
 		if name != "seed" {
 			run.Flags = append(run.Flags, index.Shorten(name+"="+strings.Join(p.Flags[name], " ")))

@@ -284,7 +284,7 @@ func axesOf(p archive.Plan) map[string]string {
 			axes["--"+name] = recordedNotes.ReplaceAllString(strings.Join(values, " "), "$1")
 		}
 	}
-	if v, _, _ := strings.Cut(p.Versions["system"], ", "); v != "" { // what follows is its path, or that it is built in
+	if v := results.SystemVersion(p.Versions["system"]); v != "" {
 		axes[VersionAxis] = v
 	}
 	return axes
