@@ -109,11 +109,19 @@ func (d Downtime) isOfClients() bool { return d.Scope != OfMember && !d.Possibly
 // NoOutage returns what is said in place of a longest outage where clients had none: "none", or "not clear" where there
 // may have been one.
 func (f Findings) NoOutage() string {
-	possible := slices.ContainsFunc(f.Outages, func(d Downtime) bool { return d.Scope != OfMember && d.Possibly })
-	if possible || (f.Gap != nil && f.Gap.Unclear != "") {
+	if f.MayHideOutage() {
 		return "not clear"
 	}
 	return NoOutageText
+}
+
+// HadNoOutage reports whether operations were sent, and their clients certainly had no outage.
+func (f Findings) HadNoOutage() bool { return f.Away() == nil && f.Gap != nil && !f.MayHideOutage() }
+
+// MayHideOutage reports whether clients had a possible outage, or an unclear gap.
+func (f Findings) MayHideOutage() bool {
+	possible := slices.ContainsFunc(f.Outages, func(d Downtime) bool { return d.Scope != OfMember && d.Possibly })
+	return possible || (f.Gap != nil && f.Gap.Unclear != "")
 }
 
 // NoOutageText is what NoOutage returns if there certainly was no outage.

@@ -25,7 +25,7 @@ func outageSlot(s *results.Summary) string {
 	switch {
 	case s.Ops.Offered == 0:
 		return ""
-	case d == nil && s.Findings.NoOutage() == results.NoOutageText:
+	case d == nil && !s.Findings.MayHideOutage():
 		slot = "No outage"
 	case d == nil:
 		slot = "No clear outage"

@@ -187,7 +187,7 @@ func (m Measure) Of(o Outcome) (v float64, few int) { return m.of(o) }
 // which people must not be shown as an outage.
 func (m Measure) None(f results.Findings) bool {
 	isLongest := m.Name == Outage || m.Name == Unavailability
-	return isLongest && f.Gap != nil && f.Away() == nil && f.NoOutage() == results.NoOutageText
+	return isLongest && f.HadNoOutage()
 }
 
 // Axis returns the unit of an axis up to most, and by what numbers are multiplied for it.

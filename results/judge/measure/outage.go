@@ -97,7 +97,7 @@ func (m Measure) IsGap(f results.Findings, v float64) bool {
 		return false
 	}
 	if f.Away() == nil {
-		return f.Gap != nil && f.NoOutage() == results.NoOutageText
+		return f.Gap != nil && !f.MayHideOutage()
 	}
 	return !slices.ContainsFunc(f.Outages, func(d results.Downtime) bool {
 		if m.ofListed {

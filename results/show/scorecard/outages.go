@@ -19,7 +19,7 @@ func outageRows(r run) (rows []Row) {
 	}
 	if r.Findings.Away() == nil {
 		row := Row{Label: "outage", Value: "none", Detail: "longest gap " + human.Length(longestGap(*r.Summary))}
-		if r.Findings.NoOutage() != results.NoOutageText {
+		if r.Findings.MayHideOutage() {
 			row.Value = headline.UncertainMark
 		}
 		if c := results.Worst(r.Outages.Clients); c != nil && isUnclearForPart(r) && c.Length > longestGap(*r.Summary) {

@@ -24,7 +24,7 @@ type kept struct {
 }
 
 // version rises when the meaning of what is kept changes.
-const version = 12
+const version = 13
 
 func names() (all []string) {
 	for _, m := range measure.All() {

@@ -43,6 +43,7 @@ func runOf(r Record) *Run {
 	run.Outcome = headline.StatusOf(r.Summary.Verdict, r.Summary.Thresholds).Outcome()
 	run.Worse, run.Found = whoseOutage(r.Summary), index.Shorten(briefFindings(r.Summary))
 	run.Longest, run.Doubts = r.Summary.Findings.Listed(), r.Summary.Findings.Doubts
+	run.HadNoOutage = r.Summary.Findings.HadNoOutage()
 	if r.Outdated != nil {
 		run.Outdated = index.Shorten(fmt.Sprintf("numbers by definitions %d, which could not be recomputed: %v", r.Summary.Definitions, r.Outdated))
 	}

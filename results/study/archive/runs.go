@@ -40,6 +40,8 @@ type Run struct {
 	Found   string    // damaged files, what was lost, stale or late, and missed thresholds; "" for nothing
 	Longest string    // the longest outage, or that there was none; "" without findings
 	Doubts  []results.Doubt
+	// HadNoOutage reports that operations were sent, and their clients certainly had no outage.
+	HadNoOutage bool
 	// Outdated says by which definitions the values are, where not by today's, and why they could not be computed anew.
 	Outdated string
 	// Redefined names the measures of an outdated run whose values may differ by today's definitions.

@@ -110,7 +110,7 @@ func (s *sheet) panel(one *archive.Series) panel {
 func (s *sheet) hadNone(pt archive.Point) bool {
 	none := 0
 	for _, r := range pt.Runs {
-		if strings.HasPrefix(r.Longest, results.NoOutageText) {
+		if r.HadNoOutage {
 			none++
 		}
 	}

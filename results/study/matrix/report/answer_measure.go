@@ -140,7 +140,7 @@ func (m Measure) valueOf(c *index.Cell) value {
 
 // isUneventful reports whether the run certainly had no outage, and kept its leader. Its gap then says nothing.
 func (v value) isUneventful() bool {
-	return v.isGap && v.run.Findings().NoOutage() == results.NoOutageText && v.run.Outcome.Metrics.LeaderChanges == 0
+	return v.isGap && !v.run.Findings().MayHideOutage() && v.run.Outcome.Metrics.LeaderChanges == 0
 }
 
 func (m Measure) format(v value) string {

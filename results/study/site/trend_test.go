@@ -1,0 +1,25 @@
+package site
+
+import (
+	"testing"
+
+	"github.com/reckon-bench/reckon/results/judge/measure"
+	"github.com/reckon-bench/reckon/results/study/archive"
+)
+
+func TestTrendCallsAValueAGapIfMostRunsHadNoOutage(t *testing.T) {
+	outage, err := measure.Find(measure.Outage)
+	if err != nil {
+		t.Fatal(err)
+	}
+	served, down := &archive.Run{HadNoOutage: true}, &archive.Run{}
+	for want, runs := range map[string][]*archive.Run{
+		"none (gap 210 ms)": {served, served, down},
+		"210 ms":            {served, down},
+	} {
+		s := sheet{Measure: outage}
+		if got := s.valueText(archive.Point{Runs: runs, Value: 210}); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}
