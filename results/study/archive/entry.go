@@ -32,7 +32,9 @@ func runOf(r Record) *Run {
 		}
 	}
 	slices.Sort(run.Flags)
-	run.Written, run.Tag = writtenFlags(p), p.Origin.Tag
+	run.Written = writtenFlags(p)
+	run.Aliases = p.Origin.Aliases
+	run.Tag = p.Origin.Tag
 	for _, t := range r.Summary.Thresholds {
 		run.Thresholds = append(run.Thresholds, t.Name)
 		if limit, err := measure.ParseThreshold(t.Name); err == nil && indexOf(limit.Measure.Name) < 0 {

@@ -38,9 +38,10 @@ func Parse(field func(name string) string) (q Query, err error) {
 	}
 	for i, f := range q.Flags {
 		name, value, given := strings.Cut(strings.TrimLeft(f, "-"), "=")
-		_, now := plan.Today(nil, []string{name})
+		alias := flags.FindAlias(name)
+		_, now := plan.Today(nil, []string{alias.Flag})
 		if q.Flags[i] = now[0]; given {
-			q.Flags[i] += "=" + value
+			q.Flags[i] += "=" + alias.Value(value)
 		}
 	}
 	verdicts := []string{"valid", "invalid", "harness", "unknown", "failed", "inconclusive"}

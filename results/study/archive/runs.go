@@ -17,6 +17,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/reckon-bench/reckon/reckon/flags"
 	"github.com/reckon-bench/reckon/reckon/lib/human"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/judge/headline"
@@ -56,6 +57,7 @@ type Run struct {
 	// Written is Flags with the names of files in place of their content, and a timeline as it is typed. It is nil
 	// if the run has neither.
 	Written         []string
+	Aliases         flags.TypedAliases
 	Tag             string   // of its matrix
 	Thresholds      []string // as they were given
 	ElectionTimeout time.Duration
@@ -213,7 +215,9 @@ func (r *Run) mark() string {
 // that not all of them have, and the system's version where it varies.
 func Differences(all []*Run) []string {
 	count := map[string]int{}
+	var aliases flags.TypedAliases // one spelling for the list, so that equal flags look alike
 	for _, r := range all {
+		aliases = aliases.With(r.Aliases)
 		for _, f := range append([]string{r.Tag, r.Version}, r.NamedFlags()...) {
 			count[f]++
 		}
@@ -221,9 +225,15 @@ func Differences(all []*Run) []string {
 	out := make([]string, len(all))
 	for i, r := range all {
 		var parts []string
-		for _, f := range append([]string{r.Tag, r.Version}, r.NamedFlags()...) {
+		for _, f := range []string{r.Tag, r.Version} {
 			if f != "" && count[f] < len(all) {
 				parts = append(parts, f)
+			}
+		}
+		for _, f := range r.NamedFlags() {
+			if count[f] < len(all) {
+				name, value, _ := strings.Cut(f, "=")
+				parts = append(parts, aliases.Name(name)+"="+value)
 			}
 		}
 		out[i] = strings.Join(parts, ", ")

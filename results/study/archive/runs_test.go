@@ -353,3 +353,24 @@ func TestWhyARunHasNoSummary(t *testing.T) {
 		t.Errorf("with a record: %v", err)
 	}
 }
+
+func TestFlagsAreListedAndFoundAsTyped(t *testing.T) {
+	aliased := &Run{
+		Path: "aliased", Words: []string{"etcd"}, Flags: []string{"failure-timeout=2s", "number-nodes=5"},
+		Aliases: map[string]string{"failure-timeout": "election-timeout", "number-nodes": "nodes"},
+	}
+	plain := &Run{Path: "plain", Words: []string{"etcd"}, Flags: []string{"failure-timeout=500ms", "number-nodes=5"}}
+	runs := []*Run{aliased, plain}
+	if got, want := Differences(runs), []string{"election-timeout=2s", "election-timeout=500ms"}; !slices.Equal(got, want) {
+		t.Errorf("got the differences %q, want %q", got, want)
+	}
+	for flag, want := range map[string]string{
+		"failure-timeout=2s": "aliased", "election-timeout=2s": "aliased", "election-timeout=500": "plain",
+	} {
+		q, err := Parse(func(field string) string { return map[string]string{"flag": flag}[field] })
+		must(t, err)
+		if got := paths(q.Select(runs)); !slices.Equal(got, []string{want}) {
+			t.Errorf("%s: got %q, want only %s", flag, got, want)
+		}
+	}
+}

@@ -71,6 +71,7 @@ func match(a, b Side, force bool) (*Comparison, error) {
 		return nil, err
 	}
 	c := &Comparison{A: account(a), B: account(b), Differ: slices.Concat(p.compared, p.mixed), Level: stats.Level}
+	c.aliases = p.aliases
 	c.labelSides()
 	var lone []*Cell
 	c.Cells, lone = p.cellsOf(a, b)
@@ -80,7 +81,7 @@ func match(a, b Side, force bool) (*Comparison, error) {
 	}
 	for _, cell := range lone {
 		if len(cell.Runs[0])+len(cell.Runs[1]) > 0 {
-			c.Notes = append(c.Notes, fmt.Sprintf("only one side has runs of %s: left out", cell.Name))
+			c.Notes = append(c.Notes, fmt.Sprintf("only one side has runs of %s: left out", cell.Title()))
 		}
 	}
 	c.Violations = c.violations(lone)
@@ -175,7 +176,7 @@ func (c *Comparison) labelSides() {
 	}
 	x := c.Differ[0]
 	c.A.Label, c.B.Label = x.A[0], x.B[0]
-	if name, isFlag := strings.CutPrefix(x.Name, "--"); isFlag {
+	if name, isFlag := strings.CutPrefix(c.aliases.typed(x.Name), "--"); isFlag {
 		c.A.Label, c.B.Label = name+" "+x.A[0], name+" "+x.B[0]
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"math/rand/v2"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -341,7 +342,7 @@ func TestMediansAndRanksMayDisagree(t *testing.T) {
 // A cell's name leaves out the flags that its words do not have.
 func TestCellNames(t *testing.T) {
 	cell := Cell{Values: []string{"simple", "", "3"}}
-	if got := cell.name([]string{"topology", "--mtbf", "--number-nodes"}); got != "simple, number-nodes 3" {
+	if got := cell.name([]string{"topology", "--mtbf", "--number-nodes"}, nil); got != "simple, number-nodes 3" {
 		t.Errorf("the cell is called %q", got)
 	}
 }
@@ -418,5 +419,23 @@ func TestFindingsGoUp(t *testing.T) {
 		"note: lost, stale or late in B, of 3 runs: in 2, such as "+b.Runs[1].Dir+": 225 writes lost\n")
 	if got := fmt.Sprint(c.Doubts); got != "[busy-machine few-repeats]" {
 		t.Errorf("the doubts are %s", got)
+	}
+}
+
+func TestFlagsAreShownAsTyped(t *testing.T) {
+	side := func(timeout string, aliases map[string]string) (s Side) {
+		for _, nodes := range []string{"3", "5"} {
+			p := archive.Plan{Flags: map[string][]string{"failure-timeout": {timeout}, "number-nodes": {nodes}}}
+			p.Origin.Aliases = aliases
+			s.Runs = append(s.Runs, newRun(timeout+nodes, archive.Record{Plan: p}))
+		}
+		return s
+	}
+	aliases := map[string]string{"failure-timeout": "election-timeout", "number-nodes": "nodes"}
+	c := compared(t, side("1s", nil), side("2s", aliases))
+	got := []string{c.A.Label, c.Cells[0].Title(), differences(c)[0], c.Differ[0].Name, c.Cells[0].Name}
+	want := []string{"election-timeout 1s", "nodes 3", "--election-timeout: 1s, now 2s", "--failure-timeout", "number-nodes 3"}
+	if !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
 	}
 }

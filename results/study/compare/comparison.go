@@ -34,6 +34,8 @@ type Comparison struct {
 	Notes   []string        `json:"notes"`
 	Level   float64         `json:"level"`
 	Figures []string        `json:"figures,omitempty"` // paths of their SVG files
+
+	aliases axisAliases
 }
 
 // An Account says which runs a side has.
@@ -50,6 +52,8 @@ type Cell struct {
 	Name    string    `json:"name"`
 	Values  []string  `json:"values"` // on the comparison's axes
 	Results []*Result `json:"results"`
+
+	typedName string // Name with the aliases of its flags; "" in a gate
 
 	Runs [2][]Run `json:"-"` // of A and B
 	// Only, if not nil, lists the only measures to test in the cell.

@@ -55,7 +55,7 @@ func (c *Comparison) Missable(change Change) string {
 			if r.Differs {
 				continue
 			}
-			name := strings.TrimSpace(cell.Name + " " + r.Title())
+			name := strings.TrimSpace(cell.Title() + " " + r.Title())
 			if r.detectsShift(least, c) {
 				// The power is that for a shift of all runs. A regression of some runs is harder to detect.
 				if shift := float64(r.Shift); r.of.Worse(shift) && math.Abs(shift) > least {

@@ -20,6 +20,7 @@ func Differences(a, b Run) (all []string) {
 		return human.Line(cmp.Or(conditions.WithTypedTimelines(value), "none"), maxValue)
 	}
 	x, y := a.setup(), b.setup()
+	aliases := aliasesOf(b, a)
 	for _, name := range slices.Sorted(maps.Keys(y)) {
 		before, known := x[name]
 		flag := strings.TrimPrefix(name, "--")
@@ -29,14 +30,15 @@ func Differences(a, b Run) (all []string) {
 		if a.hasConfig(flag) && b.hasConfig(flag) && (hashA == "" || hashB == "") {
 			editedFile = a.config().Differs(b.config())
 		}
+		shown := aliases.typed(name)
 		switch {
 		case fileA.Name != "" && fileB.Name != "" && fileA.Name != fileB.Name:
-			all = append(all, fmt.Sprintf("%s: %s, now %s", name, fileA.Name, fileB.Name))
+			all = append(all, fmt.Sprintf("%s: %s, now %s", shown, fileA.Name, fileB.Name))
 		case !known || (before == y[name] && !editedFile):
 		case fileB.Name != "":
-			all = append(all, fmt.Sprintf("the content of %s (%s)", fileB.Name, name))
+			all = append(all, fmt.Sprintf("the content of %s (%s)", fileB.Name, shown))
 		default:
-			all = append(all, fmt.Sprintf("%s: %s, now %s", name, show(before), show(y[name])))
+			all = append(all, fmt.Sprintf("%s: %s, now %s", shown, show(before), show(y[name])))
 		}
 	}
 	return all

@@ -168,5 +168,5 @@ func cellName(c *Comparison, cell *Cell, width float64) string {
 	for _, other := range c.Cells {
 		peers = append(peers, conditions.WithTypedTimelines(other.Name))
 	}
-	return fit(conditions.WithTypedTimelines(cell.Name), width, peers...)
+	return fit(conditions.WithTypedTimelines(cell.Title()), width, peers...)
 }

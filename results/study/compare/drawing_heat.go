@@ -66,7 +66,7 @@ func heat(c *Comparison, measure string) (d drawing, ok bool) {
 		left = max(left, min(0.87*most, 80)) // for what the first leans over the edge
 	}
 	key := []string{
-		axisLabel(c.Axes[across]), title(measure) + " (ms),", "difference of medians",
+		c.axisLabel(across), title(measure) + " (ms),", "difference of medians",
 		"bold: differs, corrected p ≤ 0.05",
 	}
 	if unbounded {
@@ -83,7 +83,7 @@ func heat(c *Comparison, measure string) (d drawing, ok bool) {
 		legend[0].Text, legend[1].Text = b+" longer", b+" shorter"
 	}
 	d.chart = canvas.Chart{Name: "heat-" + fileName(strings.ReplaceAll(measure, " ", "-")), Title: title(measure), Left: left, Panels: []canvas.ChartPanel{{
-		Plot: p, Y: axisLabel(c.Axes[down]), Height: height, Legend: legend,
+		Plot: p, Y: c.axisLabel(down), Height: height, Legend: legend,
 	}}}
 	return d, true
 }
@@ -119,7 +119,9 @@ func crowded(names []string, width float64) bool {
 }
 
 // axisLabel returns the name of an axis without the dashes of a flag.
-func axisLabel(name string) string { return strings.TrimPrefix(name, "--") }
+func (c *Comparison) axisLabel(i int) string {
+	return strings.TrimPrefix(c.aliases.typed(c.Axes[i]), "--")
+}
 
 // reversed returns the strings in reverse order.
 func reversed(s []string) []string {

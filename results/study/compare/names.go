@@ -148,3 +148,25 @@ func contentNames(runs []Run, flag string, contents []string) map[string]string 
 	}
 	return names
 }
+
+// axisAliases has the aliases by which users called the flags of some runs.
+type axisAliases flags.TypedAliases
+
+// aliasesOf returns the aliases of the runs. The first run that has one for a flag decides.
+func aliasesOf(runs ...Run) axisAliases {
+	var all flags.TypedAliases
+	for _, r := range runs {
+		if r.plan != nil {
+			all = all.With(r.plan.Origin.Aliases)
+		}
+	}
+	return axisAliases(all)
+}
+
+// typed returns the axis as its user typed it: "--election-timeout" for "--failure-timeout".
+func (a axisAliases) typed(axis string) string {
+	if flag, isFlag := strings.CutPrefix(axis, "--"); isFlag {
+		return "--" + flags.TypedAliases(a).Name(flag)
+	}
+	return axis
+}

@@ -32,12 +32,13 @@ type pairing struct {
 	compared []Axis // each side has one value, and they differ
 	mixed    []Axis // the sides have different values, and one has several: its runs have different plans
 	// cells are the axes on which the sides have values in common, and one has several.
-	cells []string
+	cells   []string
+	aliases axisAliases
 }
 
 // pair finds the axes on which the runs differ.
 func pair(a, b []Run) pairing {
-	var p pairing
+	p := pairing{aliases: aliasesOf(slices.Concat(a, b)...)}
 	for _, name := range axisNames(a, b) {
 		x := Axis{name, valuesOf(a, name), valuesOf(b, name)}
 		switch {
@@ -112,11 +113,11 @@ func valuesOf(runs []Run, axis string) []string {
 func (p pairing) checkComparable() error {
 	var parts []string
 	for _, x := range p.mixed {
-		parts = append(parts, fmt.Sprintf("%s is %s in A and %s in B", x.Name, strings.Join(x.A, ", "), strings.Join(x.B, ", ")))
+		parts = append(parts, p.describe(x))
 	}
 	if len(p.compared) > 1 || len(p.mixed) > 0 {
 		for _, x := range p.compared {
-			parts = append(parts, fmt.Sprintf("%s is %s in A and %s in B", x.Name, x.A[0], x.B[0]))
+			parts = append(parts, p.describe(x))
 		}
 	}
 	if len(parts) == 0 {
@@ -124,6 +125,10 @@ func (p pairing) checkComparable() error {
 	}
 	return fmt.Errorf("compare: the plans of A and B may differ in only one setting, with one value on each side: "+
 		"%s (--force compares them anyway)", strings.Join(parts, "; "))
+}
+
+func (p pairing) describe(x Axis) string {
+	return fmt.Sprintf("%s is %s in A and %s in B", p.aliases.typed(x.Name), strings.Join(x.A, ", "), strings.Join(x.B, ", "))
 }
 
 // cellsOf returns the runs of both sides in their cells, in order. The lone cells lack conclusive runs on a side.
@@ -153,7 +158,7 @@ func (p *pairing) cellsOf(a, b Side) (cells, lone []*Cell) {
 	all := slices.SortedFunc(maps.Values(by), func(x, y *Cell) int { return slices.CompareFunc(x.Values, y.Values, Natural) })
 	for _, c := range all {
 		if len(c.Runs[0]) == 0 || len(c.Runs[1]) == 0 {
-			c.Name = c.name(p.cells)
+			p.setNames(c)
 			lone = append(lone, c)
 			continue
 		}
@@ -161,10 +166,18 @@ func (p *pairing) cellsOf(a, b Side) (cells, lone []*Cell) {
 	}
 	p.prune(cells)
 	for _, c := range cells {
-		c.Name = c.name(p.cells)
+		p.setNames(c)
 	}
 	return cells, lone
 }
+
+func (p *pairing) setNames(c *Cell) {
+	c.Name = c.name(p.cells, nil)
+	c.typedName = c.name(p.cells, p.aliases)
+}
+
+// Title returns the cell's name for people, with its flags as they were typed.
+func (c *Cell) Title() string { return cmp.Or(c.typedName, c.Name) }
 
 // prune drops the axes on which all remaining cells have the same value.
 func (p *pairing) prune(cells []*Cell) {
@@ -181,10 +194,10 @@ func (p *pairing) prune(cells []*Cell) {
 
 // name returns the cell's values on the axes. It leaves out flags that the cell's words do not
 // have, unless the name would be empty.
-func (c *Cell) name(axes []string) string {
+func (c *Cell) name(axes []string, aliases axisAliases) string {
 	var parts, none []string
 	for i, a := range axes {
-		flag, isFlag := strings.CutPrefix(a, "--")
+		flag, isFlag := strings.CutPrefix(aliases.typed(a), "--")
 		switch {
 		case isFlag && c.Values[i] == "":
 			none = append(none, "no "+flag)

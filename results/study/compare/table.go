@@ -18,7 +18,7 @@ func (c *Comparison) Table(out io.Writer) {
 	w := human.RightColumns(out)
 	longest := 0 // names stand at the left, numbers at the right
 	for _, cell := range c.Cells {
-		longest = max(longest, utf8.RuneCountInString(cell.Name)+1)
+		longest = max(longest, utf8.RuneCountInString(cell.Title())+1)
 		for _, r := range cell.shown() {
 			longest = max(longest, utf8.RuneCountInString(r.name()))
 		}
@@ -26,8 +26,8 @@ func (c *Comparison) Table(out io.Writer) {
 	left := func(s string) string { return fmt.Sprintf("%-*s", longest, s) }
 	fmt.Fprintf(w, "\tA\tB\tshift\t95 %% interval\tp\t \t\n")
 	for _, cell := range c.Cells {
-		if cell.Name != "" {
-			fmt.Fprintf(w, "%s\t\t\t\t\t\t\t\n", left(cell.Name+":"))
+		if cell.Title() != "" {
+			fmt.Fprintf(w, "%s\t\t\t\t\t\t\t\n", left(cell.Title()+":"))
 		}
 		for _, family := range []Family{Primary, Control, Secondary} {
 			for _, r := range cell.shown() {
@@ -43,7 +43,7 @@ func (c *Comparison) Table(out io.Writer) {
 	for _, cell := range c.Cells {
 		for _, r := range cell.shown() {
 			if r.NotComparable != "" {
-				fmt.Fprintf(out, "? %s.\n", strings.TrimSpace(cell.Name+" "+r.notComparableText()))
+				fmt.Fprintf(out, "? %s.\n", strings.TrimSpace(cell.Title()+" "+r.notComparableText()))
 			}
 		}
 	}
@@ -67,7 +67,7 @@ func (c *Comparison) Findable() string {
 		for _, r := range cell.shown() {
 			noDifference := !r.Differs && r.NotComparable == "" && !r.allServed()
 			if r.Family == Primary && noDifference && r.Detectable.Finite() && len(found) < few {
-				found = append(found, strings.TrimSpace(cell.Name+" "+r.Title())+" "+human.In(r.Unit, float64(r.Detectable)))
+				found = append(found, strings.TrimSpace(cell.Title()+" "+r.Title())+" "+human.In(r.Unit, float64(r.Detectable)))
 			}
 		}
 	}

@@ -249,7 +249,8 @@ func (c *Comparison) printHeader(out io.Writer) {
 		fmt.Fprintln(out, "A and B have the same plan")
 	}
 	for _, x := range c.Differ {
-		fmt.Fprintf(out, "A and B differ in: %s: %s and %s\n", x.Name, strings.Join(x.A, ", "), strings.Join(x.B, ", "))
+		fmt.Fprintf(out, "A and B differ in: %s: %s and %s\n",
+			c.aliases.typed(x.Name), strings.Join(x.A, ", "), strings.Join(x.B, ", "))
 	}
 	for side, a := range []Account{c.A, c.B} {
 		for _, d := range a.Invalid {
@@ -273,8 +274,8 @@ func (c *Comparison) printHeader(out io.Writer) {
 // cellText prints the table and the sentences of a cell.
 func (c *Comparison) cellText(out io.Writer, cell *Cell) {
 	fmt.Fprintln(out)
-	if cell.Name != "" {
-		fmt.Fprintf(out, "%s\n", cell.Name)
+	if cell.Title() != "" {
+		fmt.Fprintf(out, "%s\n", cell.Title())
 	}
 	w := human.RightColumns(out)
 	fmt.Fprintf(w, "measure\tA\tB\tshift\t95 %% interval\tp\tcorrected\tdetectable\t\n")

@@ -43,7 +43,7 @@ func (c *Cell) withName(text string) string {
 	if c.Name == "" {
 		return text
 	}
-	return c.Name + ": " + text
+	return c.Title() + ": " + text
 }
 
 // judgedRuns returns the cell's runs, with those that say something about the store although their measurements do
