@@ -42,6 +42,22 @@ func (m Measure) ByFault() string {
 	return name + WorstFault
 }
 
+// WithoutFault returns the measure of the whole load, in place of one during or after the fault, or of the worst fault.
+// For other measures, it returns m and false.
+func (m Measure) WithoutFault() (Measure, bool) {
+	if m.selector.Label == results.ByFault {
+		return m.Whole(), true
+	}
+	for _, p := range phases {
+		if name, ok := strings.CutSuffix(m.Name, p.name); ok && p.needsFault() {
+			if whole, err := Find(name); err == nil {
+				return whole, true
+			}
+		}
+	}
+	return m, false
+}
+
 // holdEachFault judges a threshold on the phase "during" by each injection that has enough operations. That phase also
 // has the healthy time between faults. Injections have no slices, but if all their operations together miss a limit, so
 // does their worst region, client or kind.

@@ -213,3 +213,19 @@ func TestDecisiveInjectionsGiveTheResultsOfAll(t *testing.T) {
 		}
 	}
 }
+
+func TestMeasureOfARunWithoutAFault(t *testing.T) {
+	for name, want := range map[string]string{
+		"p99 during": "p99", "unanswered after": "unanswered", "missed SLO{fault=*}": "missed SLO",
+		"p50{region=tokyo} during": "p50{region=tokyo}", "p99 before": "", "p99": "", "after heal": "", "ttr": "",
+	} {
+		m := mustFind(t, name)
+		got, replaced := m.WithoutFault()
+		if want == "" {
+			want = name
+		}
+		if got.Name != mustFind(t, want).Name || replaced != (want != name) {
+			t.Errorf("%s: got %s (replaced: %v), want %s", name, got.Name, replaced, want)
+		}
+	}
+}

@@ -22,16 +22,10 @@ type Cell struct {
 // WholeRun returns the measure that tables and figures show for a run without a fault, in place of one during or after
 // the fault, or of the worst fault. ok is false for other runs and measures.
 func WholeRun(m measure.Measure, fault string) (whole measure.Measure, ok bool) {
-	name := strings.TrimSuffix(strings.TrimSuffix(m.Name, " during"), " after")
-	name = strings.TrimSuffix(name, measure.WorstFault)
-	if fault != "none" || name == m.Name {
+	if fault != "none" {
 		return m, false
 	}
-	whole, err := measure.Find(name)
-	if err != nil {
-		return m, false
-	}
-	return whole, true
+	return m.WithoutFault()
 }
 
 // WithSLO returns the label of a measure that was judged by another SLO than a run's own, in milliseconds: "missed SLO
