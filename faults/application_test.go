@@ -50,9 +50,9 @@ func TestGraceIsShortenedOnlyIfClientsMayWatch(t *testing.T) {
 	for _, c := range []struct{ watches, workers bool }{{false, false}, {true, false}, {false, true}} {
 		s := setting(3, 30*time.Second)
 		s.HasWatches, s.HasWorkers = c.watches, c.workers
-		name := firstStrike(t, s, "rolling", "--signal=term").Name
-		if strings.Contains(name, "SIGKILL after") != (c.watches || c.workers) {
-			t.Errorf("%+v: %s", c, name)
+		first, want := firstStrike(t, s, "rolling", "--signal=term"), c.watches || c.workers
+		if strings.Contains(first.Name, "SIGKILL after") != want || (first.ShortGrace > 0) != want {
+			t.Errorf("%+v: got %q with a grace period of %v, want a shortened one: %v", c, first.Name, first.ShortGrace, want)
 		}
 	}
 }

@@ -102,7 +102,7 @@ func (r *rolling) restarts(s reckon.Setting, grace time.Duration) (all []reckon.
 		if grace > 0 {
 			name += fmt.Sprintf(" (SIGKILL after %v)", grace)
 		}
-		all = append(all, reckon.Strike{From: at, To: at + slot/2, Name: name, Inject: apply})
+		all = append(all, reckon.Strike{From: at, To: at + slot/2, Name: name, ShortGrace: grace, Inject: apply})
 	}
 	return all
 }

@@ -45,6 +45,8 @@ type Strike struct {
 	// Patient means that Heal waits for the store to finish some work, such as a defragmentation, which may take
 	// minutes.
 	Patient bool
+	// ShortGrace, if above 0, is the time between its SIGTERM and SIGKILL, where the load has no room for [Grace].
+	ShortGrace time.Duration
 	// Once is a condition to wait for when the injection is due. The wait delays the rest of its line.
 	Once   Trigger
 	Within time.Duration // the longest wait for Once or, without one, for a condition within Inject

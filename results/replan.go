@@ -238,6 +238,7 @@ func (f PlanFile) restoreInjections(p *plan.Plan) {
 			Strike: reckon.Strike{
 				From: seconds(s.From), To: seconds(s.To), Name: s.Name, Patient: s.Patient,
 				Prepares: byName[s.Name].Prepares, Continues: byName[s.Name].Continues,
+				ShortGrace: byName[s.Name].ShortGrace,
 			},
 			Fault: s.Fault, Queue: s.Fault, Index: i,
 		})

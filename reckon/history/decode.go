@@ -234,6 +234,9 @@ func (e *Event) parseLegacyDetail() {
 				e.End = end
 			}
 		}
+		if e.Data != nil && strings.Contains(e.Detail, " is gone (signal: killed)") {
+			*e = e.AsKilled()
+		}
 	case Held, Released:
 		if e.State == "" {
 			e.State = State(e.Detail)

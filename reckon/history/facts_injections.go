@@ -79,6 +79,15 @@ func NewVerified(strike int, end End, subject, seen string) Event {
 	return Event{Kind: Verified, Subject: subject, Detail: detail, Data: strikeData(strike), End: end}
 }
 
+// AsKilled returns the Verified event with the fact that SIGKILL ended its node's process.
+func (e Event) AsKilled() Event {
+	e.Data["killed"] = 1
+	return e
+}
+
+// Killed reports whether the event is one of AsKilled.
+func (e Event) Killed() bool { return e.Kind == Verified && e.Data["killed"] == 1 }
+
 // NewTooShort is NewVerified for an injection that ended before its effect could be observed.
 func NewTooShort(strike int, end End, subject, seen string) Event {
 	e := NewVerified(strike, end, subject, seen)

@@ -47,6 +47,7 @@ type bed struct {
 	*Cluster
 	mu     sync.Mutex
 	events []string
+	killed []string // the nodes of the events that say so
 }
 
 func newBed(t *testing.T, names ...string) *bed {
@@ -60,6 +61,9 @@ func newBed(t *testing.T, names ...string) *bed {
 		b.mu.Lock()
 		defer b.mu.Unlock()
 		b.events = append(b.events, fmt.Sprintf("%s %s %s", e.Kind, e.Subject, e.Detail))
+		if e.Killed() {
+			b.killed = append(b.killed, e.Subject)
+		}
 	}
 	b.Cluster = New(Config{
 		Monitor: clusterstate.NewMonitor(reckon.Serving{}, 100*time.Millisecond),

@@ -218,6 +218,18 @@ func TestEndsByItselfAtLast(t *testing.T) {
 	}
 }
 
+func TestOnlyADeathBySIGKILLIsRecordedAsAKill(t *testing.T) {
+	for state, want := range map[reckon.State]int{reckon.Dead: 1, reckon.Terminated: 0, reckon.Paused: 0} {
+		b := newBed(t, "n1")
+		b.hold(t, 0, state)
+		b.mu.Lock()
+		if len(b.killed) != want {
+			t.Errorf("%v: got %d kills, want %d: %q", state, len(b.killed), want, b.events)
+		}
+		b.mu.Unlock()
+	}
+}
+
 // What is claimed of a node is what was seen of its process.
 func TestHoldsSayWhatIs(t *testing.T) {
 	b := newBed(t, "n1")

@@ -129,6 +129,14 @@ func (n *node) hasExited() bool {
 	}
 }
 
+// wasKilled reports whether SIGKILL ended the node's last process. The node must be held dead.
+func (n *node) wasKilled() bool {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	status, _ := n.process.State().Sys().(syscall.WaitStatus)
+	return status.Signal() == syscall.SIGKILL
+}
+
 // shutDown kills the process. If it has just exited by itself and watch has not recorded that yet, shutDown records it.
 // The caller holds mu.
 func (n *node) shutDown() {

@@ -222,7 +222,11 @@ func (v nodeView) Hold(ctx context.Context, s reckon.State) (func(context.Contex
 	}
 	v.view.cluster.Event(clusterstate.Entered(v.view.strike, v.Name(), s))
 	s = s.Held()
-	v.view.Verified(history.EndStruck, v.Name(), seen)
+	verified := history.NewVerified(v.view.strike, history.EndStruck, v.Name(), seen)
+	if s == reckon.Dead && v.node.wasKilled() {
+		verified = verified.AsKilled()
+	}
+	v.view.cluster.Event(verified)
 	return v.view.Enter(v.Name()+" "+s.String(), func(context.Context) error {
 		end := func() (string, int, bool, error) { return v.node.release(v.view.strike, s) }
 		return v.release(history.State(s.String()), end)

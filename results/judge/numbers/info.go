@@ -70,6 +70,8 @@ type Planned struct {
 	Continues   bool   // as in reckon.Strike
 	Queue       string // as in plan.Strike
 	AllNodes    bool   // as in results.Strike
+
+	ShortGrace time.Duration // as in reckon.Strike
 }
 
 // Fact is a named value that the report shows about a run.

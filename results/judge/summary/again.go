@@ -124,7 +124,7 @@ func InfoOfPlan(p *plan.Plan, f results.PlanFile, notes []string) Info {
 	for _, s := range p.Strikes {
 		in.Planned = append(in.Planned, Planned{
 			Fault: s.Fault, Name: s.Name, From: s.From, To: s.To, Entry: s.Entry, Prepares: s.Prepares,
-			Continues: s.Continues, Queue: s.Queue, AllNodes: preview.TargetsAll(p, s),
+			Continues: s.Continues, Queue: s.Queue, AllNodes: preview.TargetsAll(p, s), ShortGrace: s.ShortGrace,
 		})
 	}
 	return in

@@ -3,15 +3,19 @@ package summary
 import (
 	"strings"
 	"testing"
+	"time"
 
-	"github.com/reckon-bench/reckon/results"
+	"github.com/reckon-bench/reckon/reckon/history"
 )
 
 func TestOnlyKillsAfterAShortenedGraceAreNoted(t *testing.T) {
-	notes := shortenedGraceNotes([]results.Strike{
-		{Name: "terminate n1 (SIGKILL after 500ms)", Seen: []string{"process 7 of n1 is gone (signal: killed)"}},
-		{Name: "terminate n2 (SIGKILL after 500ms)", Seen: []string{"process 8 of n2 is gone (signal: terminated)"}},
-		{Name: "kill n3", Seen: []string{"process 9 of n3 is gone (signal: killed)"}},
+	short := Planned{ShortGrace: 500 * time.Millisecond}
+	gone := func(strike int, node string) history.Event {
+		return history.NewVerified(strike, history.EndStruck, node, "it is gone")
+	}
+	notes := shortGraceNotes([]Planned{short, short, {}, short}, []history.Event{
+		gone(0, "n1").AsKilled(), gone(1, "n2"), gone(2, "n3").AsKilled(), gone(3, "n1").AsKilled(),
+		gone(4, "n4").AsKilled(), // the plan lacks it
 	})
 	if len(notes) != 1 || !strings.HasPrefix(notes[0], "n1 got SIGKILL 500ms") ||
 		!strings.Contains(notes[0], "--duration") {

@@ -28,7 +28,7 @@ func Of(h *history.History, info Info, checks []check.Result) results.Summary {
 	s.Defects = encodeDefects(info.Premises)
 	s.Notes = append([]string{}, info.Notes...)
 	s.Notes = append(s.Notes, r.silenceNotes(faultQualifier(&s), s.Outages.LockWait > 0)...)
-	s.Notes = append(s.Notes, shortenedGraceNotes(s.Strikes)...)
+	s.Notes = append(s.Notes, shortGraceNotes(info.Planned, h.Events)...)
 	s.Notes = append(s.Notes, r.limitNotes()...)
 	s.Warnings = slices.Concat(info.Warnings, lateEndWarnings(s.Strikes))
 	if l := lostWrites(&s); l != nil {
