@@ -3,9 +3,9 @@ package summary
 import (
 	"maps"
 	"slices"
-	"strings"
 
 	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/reckon/link"
 )
 
 // Session turns the user's actions into planned faults, so that they are measured and drawn like any others. For a
@@ -102,7 +102,11 @@ func describeAction(e history.Event) (command, did string) {
 		return "pause", "paused " + e.Subject
 	}
 	if len(e.Overlay) > 0 && !slices.ContainsFunc(e.Overlay, func(l history.Layer) bool { return !l.Cut }) {
-		return "cut", "cut " + strings.TrimPrefix(e.Detail, "cut: ")
+		did = "cut"
+		for _, l := range e.Overlay {
+			did += " " + link.Path{From: l.From, To: l.To}.String()
+		}
+		return "cut", did
 	}
 	return "shape", e.Detail
 }
