@@ -75,7 +75,8 @@ func (h *workerHandle) recordExit(e supervisor.Exit) {
 	if e.ByFault {
 		return
 	}
-	h.group.env.Event(history.NewWorkerExited(h.name, fmt.Sprintf("%s; see logs/%s.log", e.Reason, h.logName())))
+	how := fmt.Sprintf("%s; see logs/%s.log", e.Reason, h.logName())
+	h.group.env.Event(history.NewWorkerExited(h.name, how).WithFinding(e.Reason))
 	h.update(func() { h.crashed = true })
 	if len(h.group.survivors()) == 0 {
 		h.group.endPasses(errNoWorkers)

@@ -159,6 +159,9 @@ func TestOnlyAWorkerThatEndsByItselfIsRecorded(t *testing.T) {
 	if want := "exit status 3; see logs/kibishii-c1.log"; e.Step != history.WorkerExited || e.Detail != want {
 		t.Errorf("got %+v, want an exit with %q", e, want)
 	}
+	if want := "exit status 3"; e.Finding != want {
+		t.Errorf("got the finding %q, want %q", e.Finding, want)
+	}
 	<-g.passCtx.Done()
 	// The group has no caller, so a pass would panic.
 	requireNoError(t, g.Run(t.Context()))

@@ -115,7 +115,7 @@ func workerExit(worker, how string) string { return "worker " + worker + " ended
 // firstDoubt returns the first reason why the verdict is Unknown, without what a worker printed.
 func (p *passChecker) firstDoubt() string {
 	if len(p.exits) > 0 { // events are added before passes
-		return workerExit(p.exits[0].Subject, p.exits[0].FirstClause())
+		return workerExit(p.exits[0].Subject, p.exits[0].Found())
 	}
 	return p.undecided[0]
 }

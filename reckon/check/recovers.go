@@ -31,7 +31,7 @@ func Recovers(h *history.History) Result { return recovers(h).withName("recovers
 
 func recovers(h *history.History) Result {
 	if ended := eventOf(h, history.Ended); ended != nil {
-		return withFinding(h, ended, judgeExit)
+		return judgeExit(h, ended)
 	}
 	if lifted := eventOf(h, history.Lifted); lifted != nil && lifted.Detail == "" {
 		first := cmp.Or(eventOf(h, history.Unsettled), lifted)
@@ -40,7 +40,7 @@ func recovers(h *history.History) Result {
 		return r
 	}
 	if wait := lastVainWait(h); wait != nil {
-		return withFinding(h, wait, judgeUnsettled)
+		return judgeVainWait(h, wait)
 	}
 	settled := eventOf(h, history.Settled)
 	if missing := missingProbeEvidence(h, settled); missing != "" {
@@ -109,12 +109,13 @@ func WhyNotRecovered(h *history.History) string {
 	return ""
 }
 
-// withFinding returns what judge makes of the event. Its Finding is the text for only the event's first clause.
-func withFinding(h *history.History, e *history.Event, judge func(*history.History, *history.Event) Result) Result {
-	r, short := judge(h, e), *e
-	short.Detail = e.FirstClause()
-	if short.Detail != e.Detail {
-		r.Finding = judge(h, &short).Detail
+// judgeVainWait is judgeUnsettled, with a Finding that leaves out the output that the event quotes.
+func judgeVainWait(h *history.History, wait *history.Event) Result {
+	r := judgeUnsettled(h, wait)
+	if wait.Finding != "" {
+		unquoted := *wait
+		unquoted.Detail = wait.Finding
+		r.Finding = judgeUnsettled(h, &unquoted).Detail
 	}
 	return r
 }

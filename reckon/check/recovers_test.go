@@ -2,6 +2,7 @@ package check
 
 import (
 	"errors"
+	"strings"
 	"testing"
 	"time"
 
@@ -173,5 +174,14 @@ func TestExitAfterFailedHeal(t *testing.T) {
 		if r := Recovers(&history.History{Events: c.events}); r.Verdict != c.want {
 			t.Errorf("%s: %v, want %v", name, r, c.want)
 		}
+	}
+}
+
+func TestFindingOfRecoversLeavesOutOnlyTheQuotation(t *testing.T) {
+	const missing = "n1 does not serve: get a; put b through it alone is not answered"
+	wait := history.NewUnsettled(time.Second, missing+"; it last printed:\n    oops").WithFinding(missing)
+	r := Recovers(&history.History{Events: []history.Event{wait}})
+	if !strings.HasSuffix(r.Found(), missing) || !strings.Contains(r.Detail, "oops") {
+		t.Errorf("got the finding %q and the detail %q, want the quotation only in the detail", r.Found(), r.Detail)
 	}
 }

@@ -257,6 +257,19 @@ func (e *Event) parseLegacyDetail() {
 			}
 			e.Step, e.Pass = Step(step), pass
 		}
+		if e.Step == WorkerExited {
+			e.parseLegacyFinding("; see logs/")
+		}
+	case Unsettled, Lifted:
+		e.parseLegacyFinding("; it last printed:")
+		e.parseLegacyFinding("; it printed nothing")
+	}
+}
+
+// parseLegacyFinding sets a missing Finding to the part of Detail before the separator, if it has that.
+func (e *Event) parseLegacyFinding(separator string) {
+	if before, _, ok := strings.Cut(e.Detail, separator); ok && e.Finding == "" {
+		e.Finding = before
 	}
 }
 
@@ -318,10 +331,4 @@ func layersOf(text string) (layers []Layer) {
 		}
 	}
 	return layers
-}
-
-// FirstClause returns the first thing that Detail reports. What follows is about further nodes, or is quoted output.
-func (e Event) FirstClause() string {
-	first, _, _ := strings.Cut(e.Detail, "; ")
-	return first
 }

@@ -9,6 +9,8 @@ type Event struct {
 	Kind    EventKind     `json:"kind"`
 	Subject string        `json:"subject,omitempty"` // a host, a fault or a phase, as the kind says
 	Detail  string        `json:"detail,omitempty"`  // for people
+	// Finding is Detail without the output that it quotes or the log that it refers to. It is "" if there is neither.
+	Finding string `json:"finding,omitempty"`
 	// Data holds the event's numbers by name. Events of an injection have its number under "strike".
 	Data map[string]float64 `json:"data,omitempty"`
 

@@ -1,6 +1,7 @@
 package history
 
 import (
+	"cmp"
 	"maps"
 	"math"
 	"time"
@@ -14,6 +15,17 @@ func (e Event) When(at time.Duration) Event {
 	e.At = at
 	return e
 }
+
+// WithFinding returns the event with Finding set, unless that is all of its Detail.
+func (e Event) WithFinding(finding string) Event {
+	if finding != e.Detail {
+		e.Finding = finding
+	}
+	return e
+}
+
+// Found returns Detail without quoted output.
+func (e Event) Found() string { return cmp.Or(e.Finding, e.Detail) }
 
 // NewPhase records that the run entered a phase.
 func NewPhase(name string) Event { return Event{Kind: Phase, Subject: name} }

@@ -64,6 +64,34 @@ func TestFacts(t *testing.T) {
 	}
 }
 
+func TestFindingsOfOldRecords(t *testing.T) {
+	for line, want := range map[string]string{
+		`{"kind":"unsettled","detail":"n1 is not ready; it last printed:\n    a; b"}`:   "n1 is not ready",
+		`{"kind":"unsettled","detail":"n1 is not ready; it printed nothing"}`:           "n1 is not ready",
+		`{"kind":"unsettled","detail":"a; b"}`:                                          "a; b",
+		`{"kind":"unsettled","detail":"a; it printed nothing; b","finding":"recorded"}`: "recorded",
+		`{"kind":"worked","step":"exited","detail":"killed; see logs/c1.log"}`:          "killed",
+		`{"kind":"typed","detail":"true; see logs/c1.log"}`:                             "true; see logs/c1.log",
+	} {
+		var e Event
+		must(t, json.Unmarshal([]byte(line), &e))
+		if got := e.Found(); got != want {
+			t.Errorf("%s: got %q, want %q", line, got, want)
+		}
+	}
+}
+
+func TestKillsOfOldRecords(t *testing.T) {
+	for signal, want := range map[string]bool{"killed": true, "terminated": false} {
+		line := `{"kind":"verified","data":{"strike":0},"detail":"struck: process 7 of n1 is gone (signal: ` + signal + `)"}`
+		var e Event
+		must(t, json.Unmarshal([]byte(line), &e))
+		if got := e.Killed(); got != want {
+			t.Errorf("%s: got killed %v, want %v", line, got, want)
+		}
+	}
+}
+
 // Records of before facts were typed have them in the text, and are read as the same facts.
 func TestFactsOfOldRecords(t *testing.T) {
 	for line, want := range map[string]Event{

@@ -278,6 +278,7 @@ const (
 // harmless are the lies that may stay valid, by class or kind of record and field, and why.
 var harmless = map[string]string{
 	"event Detail":                              proseOnly,
+	"event Finding":                             proseOnly,
 	"event:metrics *":                           "a member's own metrics are for readers; only a start time that several samples keep across a kill changes a verdict",
 	"event:noise *":                             "the activity of the machine is only shown beside the measures",
 	"event:leads Data.term":                     "terms are only compared with each other, so another number for the same term is as good",

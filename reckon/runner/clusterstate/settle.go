@@ -27,6 +27,7 @@ type Settling struct {
 // A Wait is the result of waiting for a cluster to settle.
 type Wait struct {
 	Missing    string // what kept it from settling; "" if it settled
+	Finding    string // Missing without a node's output; "" if it quotes none
 	NotServing []string
 }
 
@@ -47,7 +48,7 @@ func (s Settling) Settle() (Settlement, error) {
 	if wait.Missing == "" {
 		return Settlement{Settled: true, Stable: true, Readable: s.Nodes}, nil
 	}
-	s.Event(history.NewUnsettled(s.Timeout, wait.Missing).Without(wait.NotServing...))
+	s.Event(history.NewUnsettled(s.Timeout, wait.Missing).WithFinding(wait.Finding).Without(wait.NotServing...))
 	path, err := s.Lift(wait.NotServing)
 	if path == "" || err != nil {
 		return s.settlementAfter(wait), err
@@ -55,7 +56,7 @@ func (s Settling) Settle() (Settlement, error) {
 	if wait, err = s.Await(s.LiftedTimeout); err != nil {
 		return Settlement{}, err
 	}
-	s.Event(history.NewLifted(path, s.LiftedTimeout, wait.Missing).Without(wait.NotServing...))
+	s.Event(history.NewLifted(path, s.LiftedTimeout, wait.Missing).WithFinding(wait.Finding).Without(wait.NotServing...))
 	return s.settlementAfter(wait), nil
 }
 

@@ -222,7 +222,7 @@ func (r *Run) settle(ctx, run context.Context) (settled bool, err error) {
 	}
 	var outcome history.Event
 	s, err := clusterstate.Settling{
-		Nodes: r.memberNames(), Serving: reckon.ServingOf(r.Plan.System), Event: r.Journal.Event,
+		Nodes: r.Plan.Setting.Nodes, Serving: reckon.ServingOf(r.Plan.System), Event: r.Journal.Event,
 		Timeout: timeout, LiftedTimeout: r.Plan.LiftedTimeout(),
 		Await: func(timeout time.Duration) (wait clusterstate.Wait, err error) {
 			outcome, wait, err = r.await(ctx, timeout)
@@ -248,13 +248,6 @@ func (r *Run) settle(ctx, run context.Context) (settled bool, err error) {
 	return settled, nil
 }
 
-func (r *Run) memberNames() (names []string) {
-	for _, m := range r.Plan.Members {
-		names = append(names, m.Name)
-	}
-	return names
-}
-
 // await waits until the cluster has settled, and returns the event that says so, or else what is missing.
 func (r *Run) await(ctx context.Context, timeout time.Duration) (history.Event, clusterstate.Wait, error) {
 	begun := r.Journal.Clock.Now()
@@ -273,7 +266,11 @@ func (r *Run) await(ctx context.Context, timeout time.Duration) (history.Event, 
 	case ctx.Err() != nil:
 		return settled, clusterstate.Wait{}, fmt.Errorf("settle: %w", ctx.Err())
 	}
-	return settled, clusterstate.Wait{Missing: err.Error(), NotServing: r.Monitor.NotServing(begun)}, nil
+	wait := clusterstate.Wait{Missing: err.Error(), NotServing: r.Monitor.NotServing(begun)}
+	if notReady, ok := errors.AsType[clusterstate.NotReady](err); ok {
+		wait.Finding = notReady.Error()
+	}
+	return settled, wait, nil
 }
 
 // lift calls Lift, unless the run was interrupted, or a node has crashed, which no backlog explains.

@@ -3,6 +3,7 @@ package conductor
 import (
 	"context"
 	"errors"
+	"fmt"
 	"io"
 	"os"
 	"path/filepath"
@@ -17,6 +18,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon/lib/clock"
 	"github.com/reckon-bench/reckon/reckon/machine/capture"
 	"github.com/reckon-bench/reckon/reckon/plan"
+	"github.com/reckon-bench/reckon/reckon/runner/clusterstate"
 	"github.com/reckon-bench/reckon/reckon/runner/driver"
 )
 
@@ -72,6 +74,7 @@ func TestRunThatDoesNotSettle(t *testing.T) {
 			var collected []string
 			verified := false
 			p.Setting.HasTrees = true
+			p.Setting.Nodes = []string{"n1", "n2", "n3"}
 			r := Run{
 				Plan: p, Drivers: driver.NewPool(driver.PoolConfig{Plan: p}),
 				Journal: NewJournal(rec, clock.NewMonotonic(clock.Epoch()), new(capture.Set), func(error) {}),
@@ -82,7 +85,7 @@ func TestRunThatDoesNotSettle(t *testing.T) {
 					if c.crashed == nil {
 						<-ctx.Done()
 					}
-					return history.Event{}, errors.New("a node does not serve")
+					return history.Event{}, fmt.Errorf("%w; its log", clusterstate.NotReady{Node: "n1"})
 				},
 				Monitor: fixedMonitor{c.missing, c.crashed},
 				Finish:  func(context.Context) error { verified = true; return errors.New("a worker is missing") },
@@ -121,6 +124,9 @@ func TestRunThatDoesNotSettle(t *testing.T) {
 			if e.Kind == history.Unsettled && (e.Bound() != timeout || !slices.Equal(e.Waived(), c.missing)) {
 				t.Errorf("%s: got %v, want the timeout and %v", c.name, e, c.missing)
 			}
+			if want := "n1 is not ready"; e.Kind == history.Unsettled && c.crashed == nil && e.Finding != want {
+				t.Errorf("%s: got the finding %q, want %q", c.name, e.Finding, want)
+			}
 		})
 	}
 }
@@ -128,6 +134,7 @@ func TestRunThatDoesNotSettle(t *testing.T) {
 // A wrong answer of the store may be why the workers failed, and only its history can show that.
 func TestHistoryIsCollectedAfterTheWorkersFail(t *testing.T) {
 	p := &plan.Plan{Members: []reckon.Member{{Name: "n1"}}}
+	p.Setting.Nodes = []string{"n1"}
 	p.System, p.Bounds.Settle, p.Bounds.Final = idleStore{}, time.Minute, time.Minute
 	missing := errors.New("a worker is missing")
 	collected := false

@@ -20,7 +20,7 @@ func TestSentenceQuotesNothing(t *testing.T) {
 		}
 	}
 	const finding = "n1 does not serve: a read is not answered"
-	e := history.Event{Kind: history.Unsettled, Detail: finding + "; it last printed:\n    raft: no leader; giving up"}
+	e := history.NewUnsettled(0, finding+"; it last printed:\n    raft: no leader; giving up").WithFinding(finding)
 	r := check.Recovers(&history.History{Events: []history.Event{e}})
 	if got := findingLine(r); !strings.HasSuffix(got, finding) || !strings.HasSuffix(r.Detail, "giving up") {
 		t.Errorf("got %q of %q, want the output only in the latter", got, r.Detail)
