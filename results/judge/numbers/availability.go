@@ -39,8 +39,8 @@ func (av *availability) serviceOfNodes() []outage.Part {
 	case av.cachedNodes != nil:
 	case av.cluster.hadClientCut() || len(av.requests.stalls()) > 0:
 		av.cachedNodes = av.judgeService(func(o *history.Op) bool {
-			isPassedOn := o.Verb == history.KeepAlive && o.Answered() && av.requests.stalls().contain(o.Via, o.Return)
-			return !isPassedOn && !av.requests.metClientCut(o.Client, o.Due, o.Return)
+			isRenewal := o.Verb == history.KeepAlive && o.Answered()
+			return av.requests.showsService(o.Client, o.Via, history.Span{From: o.Due, To: o.Return}, isRenewal)
 		}).Members
 	default:
 		av.cachedNodes = av.service().Members

@@ -47,9 +47,9 @@ func (q *requestIndex) stalls() nodeStalls {
 	for i, o := range q.rec.H.Rows() {
 		client, via := q.rec.H.Hosts(i)
 		counts := o.Stage == history.Load || o.Stage == history.Probing
-		showsService := counts && !o.Serializable() && !q.rec.isKeepAlive(i, o)
+		needsQuorum := counts && !o.Serializable() && !q.rec.isKeepAlive(i, o)
 		isUnderLock := !o.Plain() && q.rec.H.At(i).Lock != "" // it waits for others, and uses several nodes
-		if requests[via] != nil && showsService && !isUnderLock && !q.metClientCut(client, o.Due, o.Return) {
+		if requests[via] != nil && needsQuorum && !isUnderLock && !q.metClientCut(client, o.Due, o.Return) {
 			requests[via] = append(requests[via], o)
 		}
 	}

@@ -18,18 +18,25 @@ type requestIndex struct {
 	cachedStalls nodeStalls                // the result of stalls
 }
 
-// sentTo returns the operations that were sent to the member and were due in [from, to), in the order of their due
-// times. It leaves out keep-alives that it passed on in a stall, and those that met a cut of their client. The first
-// call for a member indexes its operations.
+// showsService reports whether a request says anything about its node. It does not if it met a cut of its client, or
+// is an answered keep-alive (a renewal) that the node passed on in a stall.
+func (q *requestIndex) showsService(client, node string, during history.Span, isRenewal bool) bool {
+	isPassedOn := isRenewal && q.stalls().contain(node, during.To)
+	return !isPassedOn && !q.metClientCut(client, during.From, during.To)
+}
+
+// sentTo returns the operations that show the member's service and were due in [from, to), in the order of their due
+// times. The first call for a member indexes its operations.
 func (q *requestIndex) sentTo(member string, from, to float64) []*history.Row {
 	ops, indexed := q.opsByMember[member]
 	if !indexed {
 		for i, o := range q.rec.H.Rows() {
 			client, via := q.rec.H.Hosts(i)
-			if via != member || q.metClientCut(client, o.Due, o.Return) {
+			if via != member {
 				continue
 			}
-			if isPassedOn := q.rec.isKeepAlive(i, o) && o.Answered() && q.stalls().contain(via, o.Return); !isPassedOn {
+			isRenewal := q.rec.isKeepAlive(i, o) && o.Answered()
+			if q.showsService(client, via, history.Span{From: o.Due, To: o.Return}, isRenewal) {
 				ops = append(ops, o)
 			}
 		}

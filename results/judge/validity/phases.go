@@ -47,7 +47,7 @@ func (r *validator) checkPhases() {
 			r.loadTime(r.phaseStart["drain"]), r.plan.Options.Duration)
 	}
 	lastPhase := r.done - max(r.phaseStart["collect"], r.phaseStart["settle"])
-	allowed := r.plan.Bounds.Final + max(r.plan.Bounds.Settle, r.plan.SettleTimeout())
+	allowed := r.plan.Bounds.Final + r.plan.LiftedTimeout() // no first wait is longer
 	if len(r.eventsOf(history.Lifted)) > 0 {
 		allowed += r.plan.LiftedTimeout()
 	}
