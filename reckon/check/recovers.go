@@ -3,7 +3,6 @@ package check
 import (
 	"cmp"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -208,7 +207,9 @@ func missingProbeEvidence(h *history.History, settled *history.Event) string {
 		return ""
 	}
 	settleStart, _ := h.PhaseStart("settle")
-	served, refused := map[string]bool{}, map[string]bool{}
+	served := map[string]bool{}
+	acknowledged := map[string]history.Span{} // by member: the latest call and the latest return of such writes
+	var failed []history.Op
 	for _, o := range h.In(history.Probing) {
 		if o.Call < settleStart {
 			continue
@@ -217,16 +218,20 @@ func missingProbeEvidence(h *history.History, settled *history.Event) string {
 		case o.Outcome == history.OK && o.Kind == history.Read:
 			served[o.Via] = true
 		case o.Outcome == history.OK:
-			delete(refused, o.Via)
+			last := acknowledged[o.Via]
+			acknowledged[o.Via] = history.Span{From: max(last.From, o.Call), To: max(last.To, o.Return)}
 		case o.Kind == history.Write:
-			refused[o.Via] = true
+			failed = append(failed, *o)
 		}
 	}
 	if len(served) < settled.Members() {
 		return fmt.Sprintf("only of %d of %d a client was answered", len(served), settled.Members())
 	}
-	if members := slices.Sorted(maps.Keys(refused)); len(members) > 0 {
-		return "no write through " + members[0] + " was acknowledged"
+	// Probes overlap. One that an election has lost is given up long after newer ones were acknowledged.
+	for _, o := range failed {
+		if last, ok := acknowledged[o.Via]; !ok || (o.Call > last.From && o.Return > last.To) {
+			return "the last write through " + o.Via + " was not acknowledged"
+		}
 	}
 	return ""
 }

@@ -80,6 +80,9 @@ func TestRecoversByWhatClientsWereAnswered(t *testing.T) {
 	}
 	const before, after = 9 * time.Second, 11 * time.Second
 	read, write, ok, failed := history.Read, history.Write, history.OK, history.Failed
+	givenUpLate, answeredLate := probe("n1", write, history.Unknown, after), probe("n1", write, ok, after)
+	givenUpLate.Return += 2 * time.Second
+	answeredLate.Return += 2 * time.Second
 	for _, c := range []struct {
 		name    string
 		members int
@@ -96,8 +99,20 @@ func TestRecoversByWhatClientsWereAnswered(t *testing.T) {
 		{"a member was not asked", 2, []history.Op{probe("n1", read, ok, after)},
 			Unknown, "the members are recorded to have settled, but only of 1 of 2 a client was answered"},
 		{"a member answers reads, and acknowledges no write", 2, []history.Op{probe("n1", read, ok, after), probe("n2", read, ok, after), probe("n2", write, failed, after)},
-			Unknown, "the members are recorded to have settled, but no write through n2 was acknowledged"},
+			Unknown, "the members are recorded to have settled, but the last write through n2 was not acknowledged"},
 		{"one at the second try", 1, []history.Op{probe("n1", read, ok, after), probe("n1", write, history.Unknown, after), probe("n1", write, ok, after)},
+			Valid, "after the load every member served, and one leader stayed"},
+		{"a write hangs in an election, and is given up after a newer one was acknowledged", 1,
+			[]history.Op{probe("n1", read, ok, after), probe("n1", write, ok, after+time.Second), givenUpLate},
+			Valid, "after the load every member served, and one leader stayed"},
+		{"a member acknowledges a write, and fails the next", 1,
+			[]history.Op{probe("n1", read, ok, after), probe("n1", write, ok, after-time.Second), givenUpLate},
+			Unknown, "the members are recorded to have settled, but the last write through n1 was not acknowledged"},
+		{"another member's write does not count", 2,
+			[]history.Op{probe("n1", read, ok, after), probe("n2", read, ok, after), probe("n2", write, ok, 2*after), givenUpLate},
+			Unknown, "the members are recorded to have settled, but the last write through n1 was not acknowledged"},
+		{"a slow write is acknowledged after a newer one has failed", 1,
+			[]history.Op{probe("n1", read, ok, after), probe("n1", write, failed, after+time.Second), answeredLate},
 			Valid, "after the load every member served, and one leader stayed"},
 		{"operations of the load show nothing", 1, []history.Op{{Stage: history.Load, Via: "n1", Outcome: ok, Call: after, Return: after}},
 			Unknown, "the members are recorded to have settled, but only of 0 of 1 a client was answered"},
