@@ -6,12 +6,14 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"sync/atomic"
 	"time"
 
 	"golang.org/x/sync/errgroup"
 
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/reckon/lib/clock"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/reckon/runner/load"
 )
@@ -51,20 +53,32 @@ func (c FinalReads) readMember(ctx context.Context, m reckon.Member) error {
 	var g errgroup.Group
 	g.SetLimit(plan.AtOnce)
 	var ps load.Processes
+	var resume atomic.Int64
 	for op := range c.Plan.Finals(c.Plan.Setting) {
 		if errors.Is(ctx.Err(), context.Canceled) { // after a timeout, the remaining reads are recorded as failed
 			return cmp.Or(g.Wait(), ctx.Err())
 		}
 		op.Client = m.Name
-		g.Go(func() error { return c.readWithRetries(ctx, client, &ps, op) })
+		g.Go(func() error { return c.readWithRetries(ctx, client, &ps, op, &resume) })
 	}
 	return g.Wait()
 }
 
 // readWithRetries tries the read until it succeeds, a few times at most. Every attempt is recorded, and a failed read
 // is not an error.
-func (c FinalReads) readWithRetries(ctx context.Context, client reckon.Client, ps *load.Processes, op reckon.Op) error {
-	for range plan.FinalAttempts {
+//
+// A member may refuse reads at once while its leader changes, which would use up all attempts. So its reads share
+// resume, the time before which none is tried again. That is an election timeout after the first failure since the
+// member's last answer, so a member that refuses for good costs this time only once.
+func (c FinalReads) readWithRetries(
+	ctx context.Context, client reckon.Client, ps *load.Processes, op reckon.Op, resume *atomic.Int64,
+) error {
+	for attempt := range plan.FinalAttempts {
+		if attempt > 0 {
+			now := c.Journal.Clock.Now()
+			resume.CompareAndSwap(0, int64(now+c.Plan.Options.FailureTimeout))
+			_ = clock.Rest(ctx, time.Duration(resume.Load())-now) // if ctx ends, the attempt fails
+		}
 		octx, cancel := context.WithTimeout(ctx, c.timeout)
 		op.Due = c.Journal.Clock.Now()
 		slot, _ := ps.Begin(&op, c.Journal.Clock, 0, 1)
@@ -72,6 +86,7 @@ func (c FinalReads) readWithRetries(ctx context.Context, client reckon.Client, p
 		cancel()
 		ps.End(slot, done, c.Journal.Clock, c.Journal.Op)
 		if done.Outcome == history.OK || ctx.Err() != nil {
+			resume.Store(0)
 			break
 		}
 	}
