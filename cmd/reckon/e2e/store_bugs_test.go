@@ -73,7 +73,7 @@ var storeBugs = []storeBug{
 	{name: "watch-skips-a-compaction", cell: "partial-partition"},
 	{name: "compaction-drops-a-deletion", cell: "compacted-deletion"}, // etcd's issue 18089
 	{name: "snapshot-is-not-renamed", cell: "restarts"},
-	{name: "snapshot-precedes-commit", cell: "restarts"},
+	{name: "snapshot-precedes-commit", cell: "rare-commits"},
 	{name: "watch-rewinds-after-snapshot", cell: "uncompacted"}, // etcd's issue 15271
 	{name: "revokes-silently-after-snapshot", cell: "uncompacted"},
 	{name: "watch-ends-with-its-first-batch", cell: "uncompacted"},
@@ -85,7 +85,7 @@ var storeBugs = []storeBug{
 	{name: "never-sends-snapshots", cell: "partial-partition"},
 	{name: "drops-forwarded-writes", cell: "partial-partition"},
 	{name: "renews-at-the-former-leader", cell: "leader", suspicion: `n\d acknowledged writes, but failed`},
-	// In about one run of ten, this bug does not act in its cell. The cause is not known.
+	// On a heavily overloaded machine, this bug may not act in its cell. The cause is not known.
 	{name: "resends-entries-for-ever", cell: "from-the-log", commands: []string{lossyCut}, provenBy: lossyCut},
 
 	// No other workload shows that the cluster served while the leases should have ended.
