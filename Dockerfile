@@ -4,7 +4,7 @@
 #   make image                                          takes the binary that make build has built, and needs no registry
 #
 # image-debug has a shell and tools beside it; the directory that it is made of is the only difference.
-ARG GO_IMAGE=golang:1.26.8
+ARG GO_IMAGE=golang:1.27.5
 
 FROM scratch AS frame
 ARG VERSION=unreleased

@@ -2,7 +2,7 @@
 
 .PHONY: docker-build
 docker-build: ## build bin/reckon in a container, without a local Go
-	$(DOCKER) run --rm -u "$$(stat -c %u:%g .)" -e HOME=/tmp -v "$$PWD":/src -w /src golang:1.26.8 make build
+	$(DOCKER) run --rm -u "$$(stat -c %u:%g .)" -e HOME=/tmp -v "$$PWD":/src -w /src golang:1.27.5 make build
 
 IMAGE ?= reckon
 DOCKER ?= docker

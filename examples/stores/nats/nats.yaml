@@ -1,7 +1,7 @@
 name: NATS
 guarantees: [durable]
 settings:
-  version: v2.15.3 # the newest that Go 1.26 builds
+  version: v2.15.4
   sync_interval: 2m # NATS' default; always: each write is flushed before it is acknowledged
   replicas: "3"
 build:

@@ -1,6 +1,6 @@
 module github.com/reckon-bench/reckon/scripts/studies/applications/holster
 
-go 1.26.8
+go 1.27.0
 
 require (
 	github.com/mailgun/holster/v4 v4.21.0

@@ -1,6 +1,6 @@
 module github.com/reckon-bench/reckon/scripts/studies/applications/valkeyrie
 
-go 1.26.8
+go 1.27.0
 
 require github.com/kvtools/etcdv3 v1.0.3
 

@@ -1,6 +1,6 @@
 module github.com/reckon-bench/reckon/scripts/studies/applications/viper
 
-go 1.26.8
+go 1.27.0
 
 require (
 	github.com/spf13/viper v1.21.0
