@@ -151,8 +151,7 @@ func (x *trial) list() (all []reckon.Strike, err error) {
 				continue
 			}
 			if err := fs.Set(name, strings.Join(values, ",")); err != nil {
-				var invalid *pflag.InvalidValueError
-				if errors.As(err, &invalid) {
+				if invalid, ok := errors.AsType[*pflag.InvalidValueError](err); ok {
 					err = invalid.Unwrap()
 				}
 				return nil, fmt.Errorf("--%s: %w", name, err)

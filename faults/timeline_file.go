@@ -422,8 +422,7 @@ func readDuration(n *yaml.Node, key string) (*time.Duration, string, error) {
 
 // unwrapFlagError returns the error of a flag's value, without what pflag adds to it.
 func unwrapFlagError(err error) error {
-	var invalid *pflag.InvalidValueError
-	if errors.As(err, &invalid) {
+	if invalid, ok := errors.AsType[*pflag.InvalidValueError](err); ok {
 		return invalid.Unwrap()
 	}
 	return err

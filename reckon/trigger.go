@@ -89,8 +89,7 @@ func parseLog(pattern string) (c Trigger, err error) {
 	}
 	c = Trigger{Kind: TriggerLog}
 	if c.Pattern, err = regexp.Compile(pattern); err != nil {
-		var wrong *syntax.Error
-		if errors.As(err, &wrong) {
+		if wrong, ok := errors.AsType[*syntax.Error](err); ok {
 			return Trigger{}, fmt.Errorf("%s: %s", wrong.Code, wrong.Expr)
 		}
 		return Trigger{}, err

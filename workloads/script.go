@@ -101,12 +101,12 @@ func (s *parsedScript) addLine(line string) error {
 	}
 	times := 1
 	if rest, ok := strings.CutSuffix(line, " times"); ok {
-		space := strings.LastIndexByte(rest, ' ')
-		n, err := strconv.Atoi(rest[space+1:])
-		if err != nil || n < 1 || space < 0 {
+		step, count, _ := strings.CutLast(rest, " ")
+		n, err := strconv.Atoi(count)
+		if err != nil || n < 1 {
 			return errors.New("want a number of times, as in put a 5 times")
 		}
-		line, times = rest[:space], n
+		line, times = step, n
 	}
 	if len(s.ops)+len(s.watches)+times > maxScriptSteps {
 		return fmt.Errorf("more than %d operations", maxScriptSteps)

@@ -15,7 +15,7 @@ import (
 // ! is one that failed, ? one of unknown outcome; "a@3-5:x+1" began at 3 and ended at 5.
 func appendTxns(text string) (all []AppendTxn) {
 	at := map[string]int{}
-	for _, word := range strings.Fields(strings.NewReplacer("[]", "[", " ]", "]").Replace(text)) {
+	for word := range strings.FieldsSeq(strings.NewReplacer("[]", "[", " ]", "]").Replace(text)) {
 		name, part, _ := strings.Cut(word, ":")
 		name, times, _ := strings.Cut(name, "@")
 		t := AppendTxn{Name: strings.Trim(name, "!?"), Outcome: history.OK}

@@ -139,8 +139,6 @@ func (l *lockChecker) applyChange(c *history.Change) {
 
 // lockOf returns the name of the lock that the key belongs to.
 func lockOf(key string) string {
-	if i := strings.LastIndexByte(key, '/'); i >= 0 {
-		return key[:i]
-	}
-	return key
+	name, _, _ := strings.CutLast(key, "/")
+	return name
 }

@@ -2,6 +2,7 @@ package check
 
 import (
 	"iter"
+	"slices"
 
 	"github.com/reckon-bench/reckon/reckon/history"
 )
@@ -82,10 +83,8 @@ func writerOf(in Recording, value string) *history.Op {
 		if o.Kind != history.Write || o.Verb != history.Data {
 			continue
 		}
-		for _, v := range putsOf(o) {
-			if v == value {
-				return o
-			}
+		if slices.Contains(putsOf(o), value) {
+			return o
 		}
 	}
 	return nil

@@ -89,7 +89,7 @@ var (
 
 func parse(text string) (*history.History, error) {
 	h := &history.History{}
-	for _, line := range strings.Split(text, "\n") {
+	for line := range strings.SplitSeq(text, "\n") {
 		if err := parseLine(h, strings.TrimSpace(line)); err != nil {
 			return nil, err
 		}

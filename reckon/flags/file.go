@@ -36,8 +36,7 @@ func ReadFile(path string, limit int64) ([]byte, error) {
 }
 
 func withoutPath(err error) error {
-	var p *os.PathError
-	if errors.As(err, &p) {
+	if p, ok := errors.AsType[*os.PathError](err); ok {
 		return p.Err
 	}
 	return err

@@ -20,9 +20,7 @@ type Matrix map[Path]Shape
 // Then returns the composition of m and the overlay, path by path. Neither is changed.
 func (m Matrix) Then(overlay Matrix) (Matrix, error) {
 	out := make(Matrix, len(m)+len(overlay))
-	for p, s := range m {
-		out[p] = s
-	}
+	maps.Copy(out, m)
 	for _, p := range overlay.Paths() { // in order, so that an error always names the same path
 		s, err := out[p].Then(overlay[p])
 		if err != nil {

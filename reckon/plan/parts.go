@@ -218,8 +218,7 @@ func shortValue(v string) string {
 
 // flagError returns a flag value's own error, without the line that pflag wraps it in.
 func flagError(err error) error {
-	var invalid *pflag.InvalidValueError
-	if errors.As(err, &invalid) {
+	if invalid, ok := errors.AsType[*pflag.InvalidValueError](err); ok {
 		err = invalid.Unwrap()
 	}
 	if plain := flags.Plain(err.Error()); plain != err.Error() {

@@ -120,8 +120,7 @@ var ErrSettings = errors.New("cannot start with the given settings")
 // classifyError marks an error as recorded. It also marks it with ErrSettings if a member rejected the user's settings
 // or the user's application did not start.
 func (r *run) classifyError(err error) error {
-	var input reckon.InputError
-	if errors.As(err, &input) {
+	if input, ok := errors.AsType[reckon.InputError](err); ok {
 		return settingsError{recordedError{input}}
 	}
 	var exited cluster.StartError

@@ -2,6 +2,7 @@ package sim_test
 
 import (
 	"context"
+	"maps"
 	"slices"
 	"strings"
 	"testing"
@@ -117,9 +118,7 @@ func TestGossipDefects(t *testing.T) {
 			}
 			for _, built := range []string{d, ""} {
 				flags := plan.Flags{"duration": {"9s"}, "seed": {"1"}, "gossip-defect": {built}}
-				for name, value := range c.flags {
-					flags[name] = value
-				}
+				maps.Copy(flags, c.flags)
 				s, err := sim.New(planOf(t, "gossip "+c.words, flags))
 				if err != nil {
 					t.Fatal(err)

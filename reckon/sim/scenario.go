@@ -60,8 +60,7 @@ func (s *Simulation) Scenario() (scenario.Scenario, error) {
 		out.Lasts = max(out.Lasts, op.Due+1)
 	}
 	cut := time.Duration(math.MaxInt64) // when a violation ended the load, and with it all faults
-	var f *world.Failure
-	if errors.As(s.Loop.Failure(), &f) {
+	if f, ok := errors.AsType[*world.Failure](s.Loop.Failure()); ok {
 		cut = f.At
 	}
 	for _, c := range s.Calls() {
@@ -81,8 +80,7 @@ func (s *Simulation) Scenario() (scenario.Scenario, error) {
 
 // failed returns the invariant or the check that the run violates, "" where there is none.
 func (s *Simulation) failed() string {
-	var f *world.Failure
-	if errors.As(s.Loop.Failure(), &f) {
+	if f, ok := errors.AsType[*world.Failure](s.Loop.Failure()); ok {
 		return f.Name
 	}
 	for _, r := range s.Verdicts(context.Background()) {

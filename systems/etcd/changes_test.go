@@ -32,7 +32,7 @@ func TestABadWatchOfTheHistoryIsTheStoresFailure(t *testing.T) {
 			responses := make(chan clientv3.WatchResponse, 10)
 			for text := range strings.SplitSeq(tc.responses, ",") {
 				var r clientv3.WatchResponse
-				for _, e := range strings.Fields(text) {
+				for e := range strings.FieldsSeq(text) {
 					kv := &mvccpb.KeyValue{ModRevision: int64(e[0] - '0'), Key: []byte(e[1:])}
 					r.Events = append(r.Events, &clientv3.Event{Kv: kv})
 				}

@@ -97,8 +97,7 @@ func checkHeader(f io.ReaderAt) error {
 // copyDatabase writes the database in a file to w, and returns its SHA-256. It verifies the checksum of a snapshot.
 func copyDatabase(ctx context.Context, w io.Writer, path string) (string, error) {
 	f, err := os.OpenFile(path, os.O_RDONLY|unix.O_NONBLOCK, 0) // a FIFO must not block
-	var pathErr *fs.PathError
-	if errors.As(err, &pathErr) {
+	if pathErr, ok := errors.AsType[*fs.PathError](err); ok {
 		return "", pathErr.Err // the caller names the file
 	}
 	defer f.Close()

@@ -230,8 +230,7 @@ func (t *table) run(m measured) time.Duration {
 	arg, err := json.Marshal(m)
 	t.must(err)
 	out, err := reexec.Command(measureRole, string(arg)).Output()
-	var exit *exec.ExitError
-	if errors.As(err, &exit) {
+	if exit, ok := errors.AsType[*exec.ExitError](err); ok {
 		t.b.Fatalf("%s %+v: %s", m.Cmd, m.Spec, exit.Stderr)
 	}
 	t.must(err)

@@ -126,11 +126,11 @@ const noIdentity = "nobody's"
 // identityLine returns the line at the end of a text, which names the owner of the block, or else noIdentity.
 func identityLine(text []byte) string {
 	before, ends := bytes.CutSuffix(text, []byte("\n"))
-	i := bytes.LastIndexByte(before, '\n')
-	if !ends || i < 0 {
+	_, last, begins := bytes.CutLast(before, []byte("\n"))
+	if !ends || !begins {
 		return noIdentity
 	}
-	line := string(before[i+1:])
+	line := string(last)
 	if quoted := strconv.Quote(line); quoted != `"`+line+`"` {
 		return quoted
 	}

@@ -92,8 +92,7 @@ func hasReason(err error, reasons ...string) bool {
 // hadNoEffect reports whether the failed request certainly had no effect: it was never sent, or the server rejected it
 // before it reached the store. After a server error (5xx), the effect is unknown.
 func hadNoEffect(err error) bool {
-	var r *statusError
-	if errors.As(err, &r) {
+	if r, ok := errors.AsType[*statusError](err); ok {
 		clientError := r.Code >= 400 && r.Code < 500
 		return clientError && r.Code != http.StatusRequestTimeout && r.Reason != ""
 	}

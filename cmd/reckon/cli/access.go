@@ -163,8 +163,8 @@ type Endpoint struct {
 
 // redactCredentials returns the endpoint without a user and a password.
 func redactCredentials(endpoint string) string {
-	if at := strings.LastIndexByte(endpoint, '@'); at >= 0 {
-		return "…" + endpoint[at:]
+	if _, address, ok := strings.CutLast(endpoint, "@"); ok {
+		return "…@" + address
 	}
 	return endpoint
 }

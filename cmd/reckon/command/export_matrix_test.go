@@ -113,7 +113,7 @@ func TestExportOfAMatrixGivesItsNumbers(t *testing.T) {
 		if len(own) == 0 {
 			t.Fatalf("%s has no operations", cell["name"])
 		}
-		for _, column := range strings.Fields("system topology workload fault faults rate repeat seed run_verdict") {
+		for column := range strings.FieldsSeq("system topology workload fault faults rate repeat seed run_verdict") {
 			if got, ok := own[0][column]; !ok || got != cell[column] {
 				t.Errorf("%s, %s: got %q, want %q", cell["name"], column, got, cell[column])
 			}

@@ -81,8 +81,7 @@ func keysOf(typ reflect.Type) (names []string) {
 	case reflect.Pointer, reflect.Slice, reflect.Map, reflect.Array:
 		return keysOf(typ.Elem())
 	case reflect.Struct:
-		for i := range typ.NumField() {
-			f := typ.Field(i)
+		for f := range typ.Fields() {
 			name, _, _ := strings.Cut(f.Tag.Get("json"), ",")
 			if name != "" && name != "-" {
 				names = append(append(names, name), keysOf(f.Type)...)

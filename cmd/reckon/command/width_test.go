@@ -77,7 +77,7 @@ func TestListsFitTheTerminal(t *testing.T) {
 		fitted := printedAt(t, 80, args...)
 		expectFit(t, args[0], fitted)
 		_, rows, _ := strings.Cut(printedAt(t, 0, args...), "\n")
-		for _, word := range strings.Fields(rows) {
+		for word := range strings.FieldsSeq(rows) {
 			if word != "-" && !strings.Contains(fitted, word) {
 				t.Errorf("%s leaves out %q:\n%s", args[0], word, fitted)
 			}

@@ -126,8 +126,7 @@ func (o *options) record(system, workload string, runFlags []string) error {
 	cmd.Args[0] = "reckon" // a test binary acts as reckon under this name
 	cmd.Stdin, cmd.Stderr = os.Stdin, os.Stderr
 	err := cmd.Run()
-	var ended *exec.ExitError
-	if errors.As(err, &ended) {
+	if ended, ok := errors.AsType[*exec.ExitError](err); ok {
 		switch ended.ExitCode() {
 		case cli.HarnessStatus: // an inconclusive run, such as one whose generator lagged, is still usable
 			return nil
@@ -146,8 +145,7 @@ func (o *options) judge(dir string) error {
 	cmd := reexec.Command(role, dir, strconv.Itoa(o.images), strconv.Itoa(o.only), strconv.Itoa(o.jobs), strconv.FormatUint(o.seed, 10))
 	cmd.Stdout, cmd.Stderr = os.Stdout, os.Stderr
 	err := host.RunIsolated(cmd)
-	var ended *exec.ExitError
-	if errors.As(err, &ended) {
+	if ended, ok := errors.AsType[*exec.ExitError](err); ok {
 		return cli.ExitStatus(max(1, ended.ExitCode()))
 	}
 	return err

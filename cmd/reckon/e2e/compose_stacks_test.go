@@ -25,7 +25,7 @@ func TestComposeStacks(t *testing.T) {
 	if os.Geteuid() != 0 {
 		testenv.Skip(t, "root, to run as several users")
 	}
-	for _, program := range strings.Fields("busybox gosu redis-server nginx newuidmap etcdctl") {
+	for program := range strings.FieldsSeq("busybox gosu redis-server nginx newuidmap etcdctl") {
 		if _, err := exec.LookPath(program); err != nil {
 			testenv.Skip(t, err)
 		}

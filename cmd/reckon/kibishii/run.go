@@ -177,8 +177,7 @@ func (r *runFlags) call(ctx context.Context, e fleet.Etcd, operation string, out
 		err = c.AwaitRecorded(ctx, r.command, time.Until(deadline), printMissing)
 	}
 	if err != nil {
-		var tooFewErr *fleet.TooFewError
-		if errors.As(err, &tooFewErr) {
+		if _, ok := errors.AsType[*fleet.TooFewError](err); ok {
 			return exitWith(exitTooFewNodes, err)
 		}
 		return exitWith(exitFailed, fmt.Errorf("etcd at %s: %w", strings.Join(e.Endpoints, ", "), err))

@@ -189,8 +189,7 @@ func (y *trialTally) see(out io.Writer, seed uint64, err error, done, want uint6
 	defer y.mu.Unlock()
 	if err != nil {
 		y.failed[seed] = err
-		var f *world.Failure
-		if errors.As(err, &f) {
+		if f, ok := errors.AsType[*world.Failure](err); ok {
 			y.names[f.Name]++
 		} else {
 			y.names["the simulator itself"]++

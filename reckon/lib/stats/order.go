@@ -9,7 +9,7 @@ func MedianRank(n int) int {
 	k := 0
 	below := 0.0
 	logTerm := -math.Ln2 * float64(n) // the term itself underflows for large n
-	for i := 0; i < n; i++ {
+	for i := range n {
 		below += math.Exp(logTerm)
 		if below > 0.025 {
 			break

@@ -32,8 +32,7 @@ func outermost() {
 	cmd := reexec.Command(append(os.Args[1:], "test-runner")[0])
 	cmd.Stdout, cmd.Stderr = os.Stdout, os.Stderr
 	err := host.RunIsolated(cmd)
-	var exit *exec.ExitError
-	if errors.As(err, &exit) {
+	if exit, ok := errors.AsType[*exec.ExitError](err); ok {
 		os.Exit(exit.ExitCode())
 	} else if err != nil {
 		fmt.Fprintln(os.Stderr, err)

@@ -241,8 +241,7 @@ func (v *Volume) Cut(stop, kill func() error) (seen string, err error) {
 
 // bareErrno returns the errno in err, without the file name, or err if it has none.
 func bareErrno(err error) error {
-	var errno syscall.Errno
-	if errors.As(err, &errno) {
+	if errno, ok := errors.AsType[syscall.Errno](err); ok {
 		return errno
 	}
 	return err

@@ -144,8 +144,7 @@ func Await(
 
 // withLogTail appends the last lines of the node's log to a NotReady error. It returns other errors unchanged.
 func (c *Cluster) withLogTail(err error) error {
-	var notReady clusterstate.NotReady
-	if errors.As(err, &notReady) {
+	if notReady, ok := errors.AsType[clusterstate.NotReady](err); ok {
 		if n := c.find(notReady.Node); n != nil {
 			return fmt.Errorf("%w%s", err, n.log.QuoteRunning())
 		}

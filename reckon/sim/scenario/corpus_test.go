@@ -40,8 +40,7 @@ func TestCorpus(t *testing.T) {
 			}
 			w, err := s.Run()
 			found := ""
-			var failure *world.Failure
-			if errors.As(err, &failure) {
+			if failure, ok := errors.AsType[*world.Failure](err); ok {
 				found = failure.Name
 			}
 			if found != s.Finds {

@@ -15,7 +15,7 @@ import (
 func configured(fromFile, typed string) Config {
 	run := results.PlanFile{Flags: plan.Flags{}, Import: &plan.Import{File: "a.yaml", FlagsBefore: plan.Flags{}}}
 	run.Words.System = "etcd"
-	for _, word := range strings.Fields(typed) {
+	for word := range strings.FieldsSeq(typed) {
 		switch name, value, _ := strings.Cut(word, ":"); name {
 		case "system":
 			run.Words.System = value
@@ -28,7 +28,7 @@ func configured(fromFile, typed string) Config {
 		}
 	}
 	own := maps.Clone(run.Flags)
-	for _, word := range strings.Fields(fromFile) {
+	for word := range strings.FieldsSeq(fromFile) {
 		name, value, _ := strings.Cut(word, ":")
 		if name == "system" {
 			run.Import.SystemBefore, run.Words.System = run.Words.System, value

@@ -39,7 +39,7 @@ func OneLine(s string, n int) string {
 
 // Wrap breaks the text into at most so many lines of about so many characters.
 func Wrap(text string, width, lines int) (out []string) {
-	for _, word := range strings.Fields(text) {
+	for word := range strings.FieldsSeq(text) {
 		n := len(out)
 		switch {
 		case n > 0 && len([]rune(out[n-1]))+1+len([]rune(word)) <= width:

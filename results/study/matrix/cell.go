@@ -267,8 +267,7 @@ func (b product) cells() func(yield func(*Cell) bool) {
 			c := &Cell{Flags: plan.Flags{}, Repeat: i%b.repeats + 1, MustFail: b.invalid, Simulated: b.simulated}
 			c.Label = b.label
 			rest := i / b.repeats
-			for k := len(b.axes) - 1; k >= 0; k-- {
-				a := b.axes[k]
+			for _, a := range slices.Backward(b.axes) {
 				c.set(a.name, a.values[rest%len(a.values)])
 				rest /= len(a.values)
 			}

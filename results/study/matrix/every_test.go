@@ -175,9 +175,7 @@ include:
 		must(t, err)
 		trial := w.New(pflag.NewFlagSet("", pflag.ContinueOnError)).(reckon.Trialer).Trial()
 		want := plan.Flags{"number-nodes": {"3"}, "failure-timeout": {"500ms"}, "duration": {"9s"}}
-		for name, values := range trial.Flags {
-			want[name] = values
-		}
+		maps.Copy(want, trial.Flags)
 		if load := cmp.Or(trial.Workload, "uniform"); c.Words.Workload != load || !maps.EqualFunc(c.Flags, want, slices.Equal) || c.MustFail != trial.Invalid {
 			t.Errorf("%s under %s with %v, must fail %t; want %s, %v, %t", c.Words.Fault, c.Words.Workload, c.Flags, c.MustFail, load, want, trial.Invalid)
 		}
@@ -261,7 +259,7 @@ func checkTakesNewFault(t *testing.T, file string, want ...string) {
 func TestAllHasTheFaultsThatTakeItsFlags(t *testing.T) {
 	for flags, fault := range map[string]string{
 		"{fault-target: leader, fault-latency: 50ms}": "shape",
-		"{cut: link-down}":                            "intermittent-full",
+		"{cut: link-down}": "intermittent-full",
 	} {
 		_, cells := parsed(t, "system: etcd\ntopology: simple\nworkload: uniform\nfault: all\nflags: "+flags)
 		if got := faultsOf(cells); !slices.Contains(got, fault) || !slices.Contains(got, "none") {

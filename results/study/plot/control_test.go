@@ -112,7 +112,7 @@ func TestCellsWithoutARunAreNamed(t *testing.T) {
 	spec.Cells = []plotspec.Cell{
 		{Dir: "1", Name: "drawn"}, {Dir: "b", Name: "not selected", Values: map[string]string{"fault": "b"}},
 	}
-	for _, name := range strings.Split("c c d e f g", " ") {
+	for name := range strings.SplitSeq("c c d e f g", " ") {
 		dir := fmt.Sprint("x", len(spec.Cells))
 		spec.Cells = append(spec.Cells, plotspec.Cell{Dir: dir, Name: name, Why: "not run"})
 	}

@@ -106,8 +106,8 @@ func withHitColumn(table [][]string, source string) [][]string {
 	i := slices.Index(table[0], hitAxis)
 	all := [][]string{slices.Concat(table[0][:i], []string{source}, table[0][i+1:], []string{"hit"})}
 	for _, row := range table[1:] {
-		end := strings.LastIndex(row[i], "\n")
-		all = append(all, slices.Concat(row[:i], []string{row[i][:end]}, row[i+1:], []string{row[i][end+1:]}))
+		label, hit, _ := strings.CutLast(row[i], "\n")
+		all = append(all, slices.Concat(row[:i], []string{label}, row[i+1:], []string{hit}))
 	}
 	return all
 }

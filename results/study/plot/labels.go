@@ -102,11 +102,11 @@ func (l *layout) splitLabel(values map[string][]string, given, name string) (lab
 		if !ok {
 			key, ok = l.findRecorded(axes, value)
 		}
-		i := strings.LastIndex(given, "=")
-		if ok || i < 0 {
+		before, after, found := strings.CutLast(given, "=")
+		if ok || !found {
 			return key, name, ok
 		}
-		given, name = given[:i], given[i+1:]+"="+name
+		given, name = before, after+"="+name
 	}
 }
 

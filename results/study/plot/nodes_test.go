@@ -35,7 +35,7 @@ func lineOf(t *testing.T, m nodeMetric, text string) nodeLine {
 	t.Helper()
 	var events []history.Event
 	started := 1.0
-	for _, word := range strings.Fields(text) {
+	for word := range strings.FieldsSeq(text) {
 		at, value, _ := strings.Cut(word, ":")
 		e := history.NewReleased(0, "n1", "")
 		if strings.HasSuffix(value, "*") {

@@ -54,7 +54,7 @@ func TestPanelsOfDifferentKindsShareOneLegend(t *testing.T) {
 		{"--color=system --columns=rate", "verification", "system", "[-passes]"},
 	} {
 		args := strings.Fields(tc.axes)
-		for _, p := range strings.Fields(tc.panels) {
+		for p := range strings.FieldsSeq(tc.panels) {
 			args = append(args, "--panel="+p)
 		}
 		s := sheetWith(t, runs, args...)

@@ -32,7 +32,7 @@ func TestAWeekRunsEveryNightlyTarget(t *testing.T) {
 	want := tiersIn(t, "scripts/make/nightly.mk", `(?m)^([a-z0-9-]+):`)
 	want = slices.DeleteFunc(want, func(target string) bool { return target == "nightly" })
 	var week []string
-	for _, day := range strings.Fields("Mon Tue Wed Thu Fri Sat Sun") {
+	for day := range strings.FieldsSeq("Mon Tue Wed Thu Fri Sat Sun") {
 		week = append(week, nightlyTargets(t, "DAY="+day)...)
 	}
 	if got := slices.Compact(slices.Sorted(slices.Values(week))); !slices.Equal(got, want) {

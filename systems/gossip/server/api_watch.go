@@ -136,12 +136,10 @@ func (t *watchStream) create(q *pb.WatchCreateRequest) error {
 			w.sentSeq = -1 // from another member, whose changes cannot be reconstructed here
 		}
 	}
-	t.wait.Add(1)
-	go func() {
-		defer t.wait.Done()
+	t.wait.Go(func() {
 		defer cancel()
 		t.follow(ctx, id, q, w, info.Index)
-	}()
+	})
 	return nil
 }
 

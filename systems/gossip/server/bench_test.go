@@ -108,16 +108,14 @@ func puts(b *testing.B, endpoints []string, d time.Duration) (rate, cost float64
 			b.Fatal(err)
 		}
 		defer k.Close()
-		wait.Add(1)
-		go func() {
-			defer wait.Done()
+		wait.Go(func() {
 			rng := rand.New(rand.NewPCG(uint64(i), 1))
 			for ctx.Err() == nil {
 				if _, err := k.Put(ctx, fmt.Sprint("key-", rng.IntN(10_000)), "a value of some thirty bytes ..."); err == nil {
 					counts[i]++
 				}
 			}
-		}()
+		})
 	}
 	wait.Wait()
 	total := 0

@@ -5,6 +5,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -113,12 +114,7 @@ func findEntry(t *testing.T, v *tree.View, pick, want func(tree.Entry) bool) (fo
 				return true
 			}
 		}
-		for _, d := range below {
-			if walk(d) {
-				return true
-			}
-		}
-		return false
+		return slices.ContainsFunc(below, walk)
 	}
 	if !walk(0) {
 		t.Fatal("there is no such file")

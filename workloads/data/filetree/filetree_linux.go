@@ -82,7 +82,7 @@ func (f *fileTreeWorkload) Validate(s reckon.Setting) (err error) {
 // parseTree parses NAME=VALUE,NAME=VALUE on top of defaultTree.
 func parseTree(text string) (tree.Spec, error) {
 	var all []config.Setting
-	for _, part := range strings.Split(defaultTree+","+text, ",") {
+	for part := range strings.SplitSeq(defaultTree+","+text, ",") {
 		if part == "" {
 			continue
 		}

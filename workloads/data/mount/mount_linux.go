@@ -220,8 +220,7 @@ func toErrno(err error) syscall.Errno {
 			return e.no
 		}
 	}
-	var no syscall.Errno
-	if errors.As(err, &no) {
+	if no, ok := errors.AsType[syscall.Errno](err); ok {
 		return no // from the spool, e.g. ENOSPC
 	}
 	return syscall.EIO

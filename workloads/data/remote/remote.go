@@ -89,8 +89,8 @@ func (s *Server) resolveWritable(path string) (r *expect.Restore, in *expect.Nod
 		return nil, nil, "", fmt.Errorf("%s: %w", path, expect.ErrInvalid)
 	}
 	dir := ""
-	if i := strings.LastIndexByte(rest, '/'); i >= 0 {
-		dir, rest = rest[:i], rest[i+1:]
+	if parent, name, ok := strings.CutLast(rest, "/"); ok {
+		dir, rest = parent, name
 	}
 	in, err = lookupNode(v.restore, dir)
 	return v.restore, in, rest, pathError(path, err)

@@ -210,8 +210,7 @@ func waitReason(err error, timedOut bool) string {
 // isPermanent reports whether repeating the request cannot help.
 func isPermanent(err error) bool {
 	code := status.Code(err)
-	var e rpctypes.EtcdError
-	if errors.As(err, &e) {
+	if e, ok := errors.AsType[rpctypes.EtcdError](err); ok {
 		code = e.Code()
 	}
 	switch code {

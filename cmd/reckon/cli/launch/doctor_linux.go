@@ -79,8 +79,7 @@ func Examine(only ...string) ([]Finding, error) {
 		first.Mend = "run as root, in a container with --privileged, or where user namespaces are open to ordinary users"
 	}
 	if err != nil {
-		var ended *exec.ExitError
-		if errors.As(err, &ended) {
+		if ended, ok := errors.AsType[*exec.ExitError](err); ok {
 			switch ended.ExitCode() {
 			case interruptedStatus:
 				return nil, cli.ErrInterrupted

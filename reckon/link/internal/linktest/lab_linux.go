@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"net/netip"
+	"slices"
 	"time"
 
 	"github.com/reckon-bench/reckon/reckon/link"
@@ -51,8 +52,8 @@ func (l *Lab) start(seed uint64, n int) {
 
 // close closes everything, in reverse order.
 func (l *Lab) close() {
-	for i := len(l.closes) - 1; i >= 0; i-- {
-		l.closes[i]()
+	for _, closeOne := range slices.Backward(l.closes) {
+		closeOne()
 	}
 	l.closes = nil
 }

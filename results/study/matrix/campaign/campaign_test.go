@@ -27,7 +27,7 @@ import (
 func ran(v results.Status, ok int, ttr *float64) results.Summary {
 	s := results.Summary{Definitions: results.DefinitionsVersion, Verdict: v, Reason: "Said the run.", Ops: results.Ops{Offered: 100, OK: ok}}
 	s.Unavailability.LongestGap = 1500
-	s.Strikes = []results.Strike{{Fault: "leader", Struck: ptr(3.0)}}
+	s.Strikes = []results.Strike{{Fault: "leader", Struck: new(3.0)}}
 	s.Unavailability.TTR, s.Unavailability.Censored = []*float64{ttr}, []bool{ttr == nil}
 	return s
 }
@@ -68,12 +68,12 @@ func run(t *testing.T, text string, o Options, comes func(*index.Cell, int) *res
 // record.
 func TestCrashAndRetry(t *testing.T) {
 	d, s := run(t, small, Options{Jobs: 1, RetryHarness: 1}, func(c *index.Cell, attempt int) *results.Summary {
-		out := ran(results.StatusValid, 100, ptr(1.0))
+		out := ran(results.StatusValid, 100, new(1.0))
 		switch {
 		case c.Number == 1:
 			return nil
 		case c.Number == 2 && attempt == 1:
-			out = ran(results.StatusHarness, 100, ptr(1.0))
+			out = ran(results.StatusHarness, 100, new(1.0))
 		}
 		return &out
 	})
@@ -109,7 +109,7 @@ func TestInterruptedRetry(t *testing.T) {
 		tries := 0
 		must(t, d.Run(ctx, Options{Jobs: 1, RetryHarness: 1, Start: func(_ context.Context, c *index.Cell, _, _ string) Exit {
 			if tries++; tries == 1 {
-				s := ran(results.StatusHarness, 100, ptr(1.0))
+				s := ran(results.StatusHarness, 100, new(1.0))
 				record(t, d, c, s)
 			} else {
 				cancel()
@@ -178,7 +178,7 @@ func TestJobs(t *testing.T) {
 
 func TestFailFast(t *testing.T) {
 	d, s := run(t, small, Options{Jobs: 1, FailFast: true}, func(c *index.Cell, _ int) *results.Summary {
-		out := ran(results.StatusValid, 100, ptr(1.0))
+		out := ran(results.StatusValid, 100, new(1.0))
 		if c.Order == 3 {
 			out.Verdict = results.StatusInvalid
 		}
@@ -260,7 +260,7 @@ func TestTableIsRectangular(t *testing.T) {
 
 func TestJUnit(t *testing.T) {
 	d, _ := run(t, small+"expect: {invalid: [{system: memory-liar, number-nodes: 3}]}\n", Options{Jobs: 1}, func(c *index.Cell, _ int) *results.Summary {
-		s := ran([]results.Status{"", results.StatusValid, results.StatusInvalid, results.StatusHarness, results.StatusUnknown, results.StatusValid, results.StatusValid, results.StatusInvalid, results.StatusInvalid}[c.Number], 100, ptr(1.0))
+		s := ran([]results.Status{"", results.StatusValid, results.StatusInvalid, results.StatusHarness, results.StatusUnknown, results.StatusValid, results.StatusValid, results.StatusInvalid, results.StatusInvalid}[c.Number], 100, new(1.0))
 		if s.Verdict == results.StatusInvalid {
 			s.Checks = []check.Result{{Name: "durable", Verdict: check.Invalid, Detail: "lost a <write> of \x00\x1b[31m ]]> it"}}
 		}
@@ -291,7 +291,7 @@ func TestJUnit(t *testing.T) {
 func TestJUnitRerunsTheRecordOfAnOlderKey(t *testing.T) {
 	const text = "{system: memory, topology: simple, workload: uniform, fault: leader, thresholds: {min_ok_ratio: 0.9}}"
 	d, _ := run(t, text, Options{Jobs: 1}, func(*index.Cell, int) *results.Summary {
-		return new(ran(results.StatusValid, 50, ptr(1.0)))
+		return new(ran(results.StatusValid, 50, new(1.0)))
 	})
 	b, err := os.ReadFile(d.Path(index.JUnitFile))
 	must(t, err)
@@ -373,7 +373,7 @@ func TestMergeReadsTheRuns(t *testing.T) {
 func TestMergeKnowsTheElectionTimeout(t *testing.T) {
 	const text = "{system: memory, topology: simple, workload: uniform, fault: leader, flags: {failure-timeout: [800ms, 300ms]}, thresholds: [ttr < 2 elections]}"
 	d, _ := run(t, text, Options{Jobs: 1}, func(c *index.Cell, _ int) *results.Summary {
-		s := ran(results.StatusValid, 100, ptr(1500.0))
+		s := ran(results.StatusValid, 100, new(1500.0))
 		s.Words, s.Seed = c.Words.List(), c.Seed
 		return &s
 	})

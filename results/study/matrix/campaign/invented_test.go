@@ -50,8 +50,6 @@ func parsed(tb testing.TB, text string) (*matrix.File, []*matrix.Cell) {
 	return f, cells
 }
 
-func ptr[T any](v T) *T { return &v }
-
 // invented returns a summary such as a run of the cell could have; its numbers derive from the
 // cell's seed.
 func invented(c *index.Cell) results.Summary {
@@ -65,7 +63,7 @@ func invented(c *index.Cell) results.Summary {
 	s.Unavailability.LongestGap = 20 + 10*rng.Float64()
 	if c.Words.Fault == "leader" {
 		ttr := 900 + 700*rng.Float64()
-		s.Strikes = []results.Strike{{Fault: "leader", Struck: ptr(3.0), Healed: ptr(6.0), Verified: true}}
+		s.Strikes = []results.Strike{{Fault: "leader", Struck: new(3.0), Healed: new(6.0), Verified: true}}
 		s.Unavailability.LongestGap, s.Unavailability.TTR, s.Unavailability.Censored = ttr, []*float64{&ttr}, []bool{false}
 		if rng.IntN(40) == 0 {
 			s.Unavailability.TTR, s.Unavailability.Censored = []*float64{nil}, []bool{true}

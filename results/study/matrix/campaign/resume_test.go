@@ -53,7 +53,7 @@ func TestResumeReadsFinishedRuns(t *testing.T) {
 	d := finished(t, filepath.Join(t.TempDir(), "m"), small, matrix.Shard{})
 	c := d.Index.Cells[0]
 	want := *c.Outcome.Metrics.Unavailability
-	c.Outcome.Metrics.Unavailability, c.Outcome.Metrics.Censored = ptr(1.0), true
+	c.Outcome.Metrics.Unavailability, c.Outcome.Metrics.Censored = new(1.0), true
 	c.Outcome.Took, c.Outcome.Attempts = 7, []index.Attempt{{Verdict: results.StatusHarness}}
 	must(t, d.writeIndex())
 	again, err := Resume(d.Path())
@@ -204,9 +204,9 @@ func interrupted(t *testing.T) *Dir {
 // session of limited time leaves cells to the next.
 func TestLaterSessionRetriesHarness(t *testing.T) {
 	d, _ := run(t, small, Options{Jobs: 1}, func(c *index.Cell, _ int) *results.Summary {
-		out := ran(results.StatusValid, 100, ptr(1.0))
+		out := ran(results.StatusValid, 100, new(1.0))
 		if c.Number <= 2 {
-			out = ran(results.StatusHarness, 100, ptr(1.0))
+			out = ran(results.StatusHarness, 100, new(1.0))
 		}
 		return &out
 	})

@@ -140,9 +140,8 @@ func (r *session) again(run series.Run, err error, aside string) error {
 
 // outcome returns what came of the cell's run, which has ended.
 func outcome(c *index.Cell, run series.Run, err error) *index.Outcome {
-	var none *series.Error
 	var o *index.Outcome
-	if errors.As(err, &none) {
+	if none, ok := errors.AsType[*series.Error](err); ok {
 		o = index.Crashed("The run "+none.Why+".", none.Last)
 	} else {
 		o = index.Judge(c, run.Summary)

@@ -20,25 +20,23 @@ func must(tb testing.TB, err error) {
 	}
 }
 
-func ptr[T any](v T) *T { return &v }
-
 // ran returns a run of 100 operations, one strike, and the verdict.
 func ran(v results.Status, ok int, ttr *float64) results.Summary {
 	s := results.Summary{Verdict: v, Reason: "Said the run.", Ops: results.Ops{Offered: 100, OK: ok}}
 	s.Unavailability.LongestGap = 1500
-	s.Strikes, s.FaultFrom, s.FaultTo, s.LoadEnd = []results.Strike{{Fault: "leader", Struck: ptr(3.0)}}, ptr(3.0), ptr(6.0), 9
+	s.Strikes, s.FaultFrom, s.FaultTo, s.LoadEnd = []results.Strike{{Fault: "leader", Struck: new(3.0)}}, new(3.0), new(6.0), 9
 	s.Unavailability.TTR, s.Unavailability.Censored = []*float64{ttr}, []bool{ttr == nil}
 	return s
 }
 
 // parted returns a run whose second client and member were down, while the others were served.
 func parted() results.Summary {
-	s := ran(results.StatusValid, 100, ptr(0.0))
+	s := ran(results.StatusValid, 100, new(0.0))
 	down := results.Part{Name: "c2", Gap: results.Gap{Length: 13280, At: [2]float64{4, 17.28}}}
 	s.Outages.Clients = []results.Part{{Name: "c1", Gap: results.Gap{Length: 30}}, down}
 	down.Name = "n2"
 	s.Outages.Members = []results.Part{{Name: "n1", Gap: results.Gap{Length: 30}}, down}
-	s.Degradation = &results.Degradation{Degraded: ptr(10_000.0)}
+	s.Degradation = &results.Degradation{Degraded: new(10_000.0)}
 	s.Degradation.Good.During = &results.Share{Good: 2, Offered: 3, Ratio: 0.666667}
 	return s
 }
@@ -52,9 +50,9 @@ func lagged(s results.Summary) results.Summary {
 // A run that the harness spoiled, or that was interrupted, is invalid where a check found a violation, and its times
 // are none of the store's.
 func TestSpoiledTimesAreInNoMedian(t *testing.T) {
-	cut := ran(results.StatusInvalid, 100, ptr(9000.0))
+	cut := ran(results.StatusInvalid, 100, new(9000.0))
 	cut.Interrupted = true
-	for i, s := range []results.Summary{ran(results.StatusInvalid, 100, ptr(1000.0)), lagged(ran(results.StatusInvalid, 100, ptr(8000.0))), cut} {
+	for i, s := range []results.Summary{ran(results.StatusInvalid, 100, new(1000.0)), lagged(ran(results.StatusInvalid, 100, new(8000.0))), cut} {
 		c := planned(t, "", false)
 		c.State, c.Outcome = Finished, Judge(c, s)
 		if got, want := c.Conclusive(), i == 0; got != want {
@@ -105,31 +103,31 @@ func TestThresholdsAndExpectations(t *testing.T) {
 		kept   Thresholds
 		reason string
 	}{
-		{"no limits", ran(valid, 100, ptr(1500.0)), "", false, valid, "", "Said the run."},
-		{"within", ran(valid, 100, ptr(1000.0)), ttr, false, valid, ThresholdsKept, "Said the run."},
-		{"beyond", ran(valid, 100, ptr(1000.1)), ttr, false, valid, ThresholdMissed, "Threshold: max_ttr_ms 1000: time to recover was 1,000.1 ms, the limit is 1,000 ms."},
+		{"no limits", ran(valid, 100, new(1500.0)), "", false, valid, "", "Said the run."},
+		{"within", ran(valid, 100, new(1000.0)), ttr, false, valid, ThresholdsKept, "Said the run."},
+		{"beyond", ran(valid, 100, new(1000.1)), ttr, false, valid, ThresholdMissed, "Threshold: max_ttr_ms 1000: time to recover was 1,000.1 ms, the limit is 1,000 ms."},
 		{"did not recover", ran(valid, 100, nil), ttr, false, valid, ThresholdMissed, "Threshold: max_ttr_ms 1000: time to recover: service did not recover."},
 		{"no fault was injected", results.Summary{Verdict: valid, Reason: "Said the run.", Ops: results.Ops{Offered: 1, OK: 1}}, ttr, false, valid, ThresholdsKept, "Said the run."}, // others of the file have one
 		{"a fault, and no operations", unasked(valid), ttr, false, valid, ThresholdsUnknown, "Threshold: max_ttr_ms 1000: no operation was sent."},
-		{"unavailable", ran(valid, 100, ptr(1.0)), "{max_unavailability_ms: 1499}", false, valid, ThresholdMissed, "Threshold: max_unavailability_ms 1499: outage of all clients was 1,500 ms, the limit is 1,499 ms."},
-		{"ratio", ran(valid, 94, ptr(1.0)), "{min_ok_ratio: 0.95}", false, valid, ThresholdMissed, "Threshold: min_ok_ratio 0.95: acknowledged operations was 94 %, the limit is 95 %."},
-		{"exactly the ratio", ran(valid, 95, ptr(1.0)), "{min_ok_ratio: 0.95}", false, valid, ThresholdsKept, "Said the run."},
+		{"unavailable", ran(valid, 100, new(1.0)), "{max_unavailability_ms: 1499}", false, valid, ThresholdMissed, "Threshold: max_unavailability_ms 1499: outage of all clients was 1,500 ms, the limit is 1,499 ms."},
+		{"ratio", ran(valid, 94, new(1.0)), "{min_ok_ratio: 0.95}", false, valid, ThresholdMissed, "Threshold: min_ok_ratio 0.95: acknowledged operations was 94 %, the limit is 95 %."},
+		{"exactly the ratio", ran(valid, 95, new(1.0)), "{min_ok_ratio: 0.95}", false, valid, ThresholdsKept, "Said the run."},
 		{"nothing offered", results.Summary{Verdict: valid}, "{min_ok_ratio: 0.95}", false, valid, ThresholdsUnknown, "Threshold: min_ok_ratio 0.95: no operation was sent."},
 		{"a client", parted(), "{max_client_outage_ms: 13000}", false, valid, ThresholdMissed, "Threshold: max_client_outage_ms 13000: longest outage of a client was 13.3 s, the limit is 13.0 s."},
 		{"a member", parted(), "{max_endpoint_outage_ms: 13280}", false, valid, ThresholdsKept, "Said the run."},
 		{"degraded", parted(), "{max_degraded_ms: 9999}", false, valid, ThresholdMissed, "Threshold: max_degraded_ms 9999: degraded was 10,000 ms, the limit is 9,999 ms."},
 		{"good", parted(), "{min_good_ratio_during: 0.7}", false, valid, ThresholdMissed, "Threshold: min_good_ratio_during 0.7: good operations during was 66.7 %, the limit is 70 %."},
-		{"parts not measured", ran(valid, 100, ptr(1.0)), "{max_client_outage_ms: 1}", false, valid, ThresholdsUnknown, "Threshold: max_client_outage_ms 1: longest outage of a client was not measured."},
-		{"both", ran(invalid, 100, ptr(2000.0)), ttr, false, invalid, ThresholdMissed, "Said the run. Threshold: max_ttr_ms 1000: time to recover was 2.00 s, the limit is 1.00 s."},
-		{"harness has no numbers", ran(harness, 100, ptr(2000.0)), ttr, false, harness, ThresholdsUnknown, "Said the run."},
-		{"unknown has none either", ran(unknown, 100, ptr(2000.0)), ttr, false, unknown, ThresholdsUnknown, "Said the run."},
-		{"invalid, and the harness lagged", lagged(ran(invalid, 100, ptr(2000.0))), ttr, false, invalid, ThresholdsUnknown, "Said the run."},
-		{"damage found, and the harness lagged", lagged(ran(invalid, 100, ptr(2000.0))), ttr, true, valid, "", "Invalid, as expected: Said the run."},
-		{"damage found", ran(invalid, 100, ptr(1.0)), "", true, valid, "", "Invalid, as expected: Said the run."},
-		{"damage found by a threshold", ran(valid, 100, ptr(2000.0)), ttr, true, valid, ThresholdsKept, "Invalid, as expected: Threshold: max_ttr_ms 1000: time to recover was 2.00 s, the limit is 1.00 s."},
-		{"damage unseen", ran(valid, 100, ptr(1.0)), "", true, invalid, "", "Expected to be invalid, but the run was valid: the planted damage was not detected."},
-		{"damage and harness", ran(harness, 100, ptr(1.0)), "", true, harness, "", "Said the run."},
-		{"damage not decided", ran(unknown, 100, ptr(1.0)), "", true, unknown, "", "Said the run."},
+		{"parts not measured", ran(valid, 100, new(1.0)), "{max_client_outage_ms: 1}", false, valid, ThresholdsUnknown, "Threshold: max_client_outage_ms 1: longest outage of a client was not measured."},
+		{"both", ran(invalid, 100, new(2000.0)), ttr, false, invalid, ThresholdMissed, "Said the run. Threshold: max_ttr_ms 1000: time to recover was 2.00 s, the limit is 1.00 s."},
+		{"harness has no numbers", ran(harness, 100, new(2000.0)), ttr, false, harness, ThresholdsUnknown, "Said the run."},
+		{"unknown has none either", ran(unknown, 100, new(2000.0)), ttr, false, unknown, ThresholdsUnknown, "Said the run."},
+		{"invalid, and the harness lagged", lagged(ran(invalid, 100, new(2000.0))), ttr, false, invalid, ThresholdsUnknown, "Said the run."},
+		{"damage found, and the harness lagged", lagged(ran(invalid, 100, new(2000.0))), ttr, true, valid, "", "Invalid, as expected: Said the run."},
+		{"damage found", ran(invalid, 100, new(1.0)), "", true, valid, "", "Invalid, as expected: Said the run."},
+		{"damage found by a threshold", ran(valid, 100, new(2000.0)), ttr, true, valid, ThresholdsKept, "Invalid, as expected: Threshold: max_ttr_ms 1000: time to recover was 2.00 s, the limit is 1.00 s."},
+		{"damage unseen", ran(valid, 100, new(1.0)), "", true, invalid, "", "Expected to be invalid, but the run was valid: the planted damage was not detected."},
+		{"damage and harness", ran(harness, 100, new(1.0)), "", true, harness, "", "Said the run."},
+		{"damage not decided", ran(unknown, 100, new(1.0)), "", true, unknown, "", "Said the run."},
 	} {
 		o := Judge(planned(t, tc.limits, tc.fail), tc.run)
 		if o.Verdict != tc.want || o.Thresholds != tc.kept || o.Reason != tc.reason {
@@ -202,10 +200,10 @@ func TestMissedThresholdFailsTheMatrix(t *testing.T) {
 		run  results.Summary
 		exit int
 	}{
-		{ran(results.StatusValid, 100, ptr(2000.0)), 1},
-		{ran(results.StatusValid, 100, ptr(1.0)), 0},
+		{ran(results.StatusValid, 100, new(2000.0)), 1},
+		{ran(results.StatusValid, 100, new(1.0)), 0},
 		{unasked(results.StatusValid), 4},
-		{ran(results.StatusHarness, 100, ptr(2000.0)), 3},
+		{ran(results.StatusHarness, 100, new(2000.0)), 3},
 	} {
 		c := planned(t, "{max_ttr_ms: 1000}", false)
 		c.State, c.Outcome = Finished, Judge(c, tc.run)
@@ -221,7 +219,7 @@ func TestMissedThresholdFailsTheMatrix(t *testing.T) {
 func TestOutageWithoutAnEnd(t *testing.T) {
 	s := ran(results.StatusValid, 60, nil)
 	u := &s.Unavailability
-	u.LongestGap, u.Lasted, u.Usual = 6000, true, ptr(500.0)
+	u.LongestGap, u.Lasted, u.Usual = 6000, true, new(500.0)
 	m := Judge(planned(t, "", false), s).Metrics
 	if !m.Censored || !m.Lasted || !m.PartLasted || *m.Unavailability != 6000 {
 		t.Errorf("got %+v, want outages without an end, of which 6 s lie in the load", m)

@@ -47,7 +47,7 @@ func TestCauseIsNoCheckWithoutAGuarantee(t *testing.T) {
 }
 
 func TestACellKeepsTheExcuseOfItsRun(t *testing.T) {
-	s := ran(results.StatusValid, 100, ptr(5000.0))
+	s := ran(results.StatusValid, 100, new(5000.0))
 	c := planned(t, "[ttr < 1s]", false)
 	starved := []results.Doubt{results.DoubtStarved}
 	for _, tc := range []struct {

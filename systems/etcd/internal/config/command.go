@@ -39,7 +39,7 @@ func joinWords(words []word) string { return strings.Join(texts(words), " ") }
 
 // fields splits a value at its spaces, as a shell does with a variable that is not in quotes.
 func fields(value word) (words []word) {
-	for _, field := range strings.Fields(value.text) {
+	for field := range strings.FieldsSeq(value.text) {
 		words = append(words, word{field, value.place})
 	}
 	return words
