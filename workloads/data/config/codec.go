@@ -166,8 +166,8 @@ func (c Codec) Calibrate(ratio float64) (stream.DrawRate, error) {
 		return 0, nil
 	}
 	measure := c.Measure
-	if c.hasStoredSizes() {
-		measure = lz4Sizes.ratio
+	if sizes := c.storedSizes(); sizes != nil {
+		measure = sizes.ratio
 	}
 	maxRatio, err := measure(2 * stream.DrawOne)
 	if err != nil {
@@ -180,8 +180,16 @@ func (c Codec) Calibrate(ratio float64) (stream.DrawRate, error) {
 	return bisect(ratio, measure)
 }
 
-// hasStoredSizes reports whether the codec is calibrated with lz4Sizes, and not with today's encoder.
-func (c Codec) hasStoredSizes() bool { return c.Name == "lz4" && c.Level > 1 }
+// storedSizes returns the measurements with which the codec is calibrated, or nil if today's encoder still gives them.
+func (c Codec) storedSizes() *sampleSizes {
+	switch {
+	case c.Name == "gzip":
+		return &gzipSizes[c.Level-1]
+	case c.Name == "lz4" && c.Level > 1:
+		return &lz4Sizes
+	}
+	return nil
+}
 
 // calibrateEntropy is Calibrate for an entropy above 0 and at most 8, in bits a byte.
 func calibrateEntropy(bits float64) (stream.DrawRate, error) {
