@@ -41,6 +41,20 @@ func TestBrokenLineOfVariablesIsNotQuoted(t *testing.T) {
 	}
 }
 
+// compose-go 2.18 refuses these, which Compose with an earlier version runs. go.mod therefore keeps that version.
+func TestLooseFilesAreRead(t *testing.T) {
+	for _, c := range []struct{ setting, variables string }{
+		{"command: [gunicorn, --access-logfile, -, app]", ""},
+		{`command: "app"# a comment`, ""},
+		{"mem_limit: -1", ""},
+		{"command: app", "=== Database ===\nA=1\n"},
+	} {
+		if _, _, err := load(t, withEtcd+"  web:\n    image: web\n    "+c.setting, nil, ".env", c.variables); err != nil {
+			t.Errorf("%q: %v", c, err)
+		}
+	}
+}
+
 func TestNamedFilesHaveTheSizeLimit(t *testing.T) {
 	const web = "  web: {image: web}\n"
 	for text, large := range map[string]string{
