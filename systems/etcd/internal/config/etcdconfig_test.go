@@ -239,6 +239,7 @@ func TestEveryFormatGivesTheSameSettings(t *testing.T) {
 func TestErrorsNameTheLine(t *testing.T) {
 	for file, want := range map[string]string{
 		"A=1\nETCD_NAME=\"a\n":                                 "line 2: not valid in a shell script",
+		"\ncat <<END\na\n END\netcd --max-wals 3":              "line 2: a here-document has no end",
 		"a:\n\tb: 1\n":                                         "line 2 is indented with a tab",
 		"name: a\nname: b\n":                                   "line 2: mapping key",
 		"[Service]\nType=notify\nnonsense\nA=1":                "line 3: not valid in a systemd unit",

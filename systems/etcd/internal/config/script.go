@@ -117,7 +117,11 @@ func (s *script) collect(node syntax.Node, at position) {
 			enter(true)
 		}
 	case *syntax.DeclClause:
-		s.addAssigns(n.Args, at)
+		s.addAssigns(append(declaredPrefixes(n), n.Args...), at)
+	case *syntax.Redirect:
+		if n.Hdoc != nil && !n.ClosePos.IsValid() {
+			s.fail(s.next(n, at).place, "a here-document has no end; its last word must stand alone on a line")
+		}
 	case *syntax.ParamExp:
 		if n.Exp != nil && (n.Exp.Op == syntax.AssignUnset || n.Exp.Op == syntax.AssignUnsetOrNull) {
 			whole := &syntax.Word{Parts: []syntax.WordPart{n}}
@@ -147,6 +151,15 @@ func (s *script) collect(node syntax.Node, at position) {
 			s.collect(child, at)
 		}
 		return child == node
+	})
+}
+
+// declaredPrefixes returns the assignments before a declaration that outlast it, such as that of A=1 export A.
+func declaredPrefixes(d *syntax.DeclClause) []*syntax.Assign {
+	return slices.DeleteFunc(slices.Clone(d.Assigns), func(prefix *syntax.Assign) bool {
+		return !slices.ContainsFunc(d.Args, func(a *syntax.Assign) bool {
+			return a.Name != nil && a.Name.Value == prefix.Name.Value
+		})
 	})
 }
 
