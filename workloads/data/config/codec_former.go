@@ -2,14 +2,11 @@ package config
 
 import "github.com/reckon-bench/reckon/workloads/data/stream"
 
-// FormerRedundancy returns what Calibrate returned in the releases up to 9c745110, which had other zstd encoders.
-// ok is false if the result did not depend on those, or if they could not reach the ratio.
+// FormerRedundancy returns what Calibrate returned in earlier releases that had another encoder for the codec.
+// ok is false if there was none, or if it could not reach the ratio.
 func (c Codec) FormerRedundancy(ratio float64) (redundancy stream.DrawRate, ok bool) {
-	if c.Name != "zstd" {
-		return 0, false
-	}
-	sizes := formerSizes(c.Level)
-	if ratio <= 1 || ratio > sample/float64(sizes[steps-1]) {
+	sizes := c.formerSizes()
+	if sizes == nil || ratio <= 1 || ratio > sample/float64(sizes[steps-1]) {
 		return 0, false
 	}
 	redundancy, err := bisect(ratio, sizes.ratio)
@@ -24,9 +21,13 @@ func (s *sampleSizes) ratio(r stream.DrawRate) (float64, error) {
 	return sample / float64(s[r/step-1]), nil
 }
 
-// formerSizes returns the measurements of the encoder that those releases used for a level of zstd.
-func formerSizes(level int) *sampleSizes {
-	switch {
+// formerSizes returns the measurements of that other encoder, or nil.
+func (c Codec) formerSizes() *sampleSizes {
+	switch level := c.Level; {
+	case c.Name == "gzip":
+		return &formerGzip[level-1]
+	case c.Name != "zstd":
+		return nil
 	case level < 3:
 		return &formerFastest
 	case level < 6:

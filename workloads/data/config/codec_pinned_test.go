@@ -86,11 +86,13 @@ func TestStoredSizesCalibrateGzip(t *testing.T) {
 }
 
 func TestFormerRedundanciesAreThoseOfTheRelease(t *testing.T) {
-	checkPinned(t, "former.txt", func(c Codec, ratio float64) (uint64, error) {
-		redundancy, _ := c.FormerRedundancy(ratio)
-		return uint64(redundancy), nil
-	})
-	for _, c := range []Codec{{"gzip", 6}, {"lz4", 1}, entropy} {
+	for _, file := range []string{"former.txt", "former_gzip.txt"} {
+		checkPinned(t, file, func(c Codec, ratio float64) (uint64, error) {
+			redundancy, _ := c.FormerRedundancy(ratio)
+			return uint64(redundancy), nil
+		})
+	}
+	for _, c := range []Codec{{"lz4", 1}, entropy} {
 		if got, ok := c.FormerRedundancy(2); ok {
 			t.Errorf("%v: got the former redundancy %d, want none", c, got)
 		}
