@@ -60,6 +60,9 @@ func TestEncodersAreUnchanged(t *testing.T) {
 
 // The stored sizes must give the release's redundancies, and still fit today's encoder.
 func TestStoredSizesCalibrateLZ4(t *testing.T) {
+	if got, err := (Codec{"lz4", 1}).Calibrate(2); got != 1284179687 || err != nil {
+		t.Errorf("level 1, which has no stored sizes: got the redundancy %d, %v; want 1284179687", got, err)
+	}
 	for level := 2; level <= 9; level++ {
 		c := Codec{"lz4", level}
 		for ratio, want := range map[float64]stream.DrawRate{2: 1184570312, 10: 1881835937} {
