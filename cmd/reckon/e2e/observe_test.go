@@ -161,6 +161,24 @@ func (s *staging) all() []*mvccpb.KeyValue {
 	return got.Kvs
 }
 
+// leases returns the cluster's leases. A member lists them from its own state, so a read first lets it catch up.
+func (s *staging) leases() []*pb.LeaseStatus {
+	s.t.Helper()
+	member, err := s.owner.Dial(s.owner.Endpoints()[s.leader()])
+	if err != nil {
+		s.t.Fatal(err)
+	}
+	defer member.Close()
+	if _, err := pb.NewKVClient(member).Range(s.soon(), &pb.RangeRequest{Key: []byte("/")}); err != nil {
+		s.t.Fatal(err)
+	}
+	got, err := pb.NewLeaseClient(member).LeaseLeases(s.soon(), &pb.LeaseLeasesRequest{})
+	if err != nil {
+		s.t.Fatal(err)
+	}
+	return got.Leases
+}
+
 // leader returns the place of the member that leads.
 func (s *staging) leader() int {
 	s.t.Helper()
@@ -249,9 +267,8 @@ func (s *staging) untouched(run string) {
 	if now := s.all(); fmt.Sprint(now) != fmt.Sprint(s.tenants) {
 		s.t.Errorf("the cluster has\n%v\nand had\n%v", now, s.tenants)
 	}
-	ctx := s.soon()
-	if leases, err := s.owner.Leases(ctx); err != nil || len(leases.Leases) != 1 {
-		s.t.Errorf("the cluster has the leases %v, %v; want the tenants' alone", leases.Leases, err)
+	if leases := s.leases(); len(leases) != 1 {
+		s.t.Errorf("the cluster has the leases %v; want the tenants' alone", leases)
 	}
 	strange := append([]string{"/registry/", "k8s\x00", "PRIVATE KEY"}, s.secrets...)
 	if err := filepath.WalkDir(run, func(path string, d fs.DirEntry, err error) error {
