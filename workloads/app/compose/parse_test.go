@@ -41,7 +41,7 @@ func TestBrokenLineOfVariablesIsNotQuoted(t *testing.T) {
 	}
 }
 
-// compose-go 2.18 refuses these, which Compose with an earlier version runs. go.mod therefore keeps that version.
+// People write such files, and compose-go 2.18 refuses them. go.mod therefore keeps an earlier version.
 func TestLooseFilesAreRead(t *testing.T) {
 	for _, c := range []struct{ setting, variables string }{
 		{"command: [gunicorn, --access-logfile, -, app]", ""},
@@ -49,7 +49,8 @@ func TestLooseFilesAreRead(t *testing.T) {
 		{"mem_limit: -1", ""},
 		{"command: app", "=== Database ===\nA=1\n"},
 	} {
-		if _, _, err := load(t, withEtcd+"  web:\n    image: web\n    "+c.setting, nil, ".env", c.variables); err != nil {
+		text := withEtcd + "  web:\n    image: web\n    " + c.setting
+		if _, _, err := load(t, text, nil, ".env", c.variables); err != nil {
 			t.Errorf("%q: %v", c, err)
 		}
 	}

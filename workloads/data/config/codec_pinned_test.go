@@ -38,8 +38,8 @@ func checkPinned(t *testing.T, file string, compute func(c Codec, input float64)
 	}
 }
 
-// If an update of a compressor fails this test, the same flags would give other trees. Do not change the
-// expected values. Keep the old version, or store its measurements as codec_gzip_sizes.go does and calibrate with those.
+// If an update of a compressor fails this test, the same flags would give other trees. Do not change the expected
+// values. Keep the old version, or store its measurements as codec_gzip_sizes.go does and calibrate with those.
 func TestEncodersAreUnchanged(t *testing.T) {
 	const size = 1 << 20
 	checkPinned(t, "sizes.txt", func(c Codec, redundancy float64) (uint64, error) {
@@ -77,7 +77,7 @@ func TestStoredSizesCalibrateLZ4(t *testing.T) {
 	}
 }
 
-// The stored sizes must give the release's redundancies. Today's encoder differs by up to 6.5 %, at level 1.
+// The stored sizes must give the release's redundancies. At these ratios, today's encoder is within 7 %.
 func TestStoredSizesCalibrateGzip(t *testing.T) {
 	checkPinned(t, "gzip.txt", func(c Codec, ratio float64) (uint64, error) {
 		redundancy, err := c.Calibrate(ratio)
