@@ -18,12 +18,12 @@ import (
 )
 
 // A run whose strikes waited for other conditions than this version would have them wait for is judged by its
-// own plan. Other words for the same strike change nothing.
+// own plan. It has no stored effects, so other words count as another effect.
 func TestStrikesThatWaitedForOtherConditions(t *testing.T) {
 	const name = "once leader-change: pause a follower"
 	for recorded, other := range map[string]bool{
 		name:                                    false,
-		"once leader-change: stop one follower": false,
+		"once leader-change: stop one follower": true,
 		"once ops > 5: " + name:                 true,
 		"pause a follower":                      true,
 	} {
@@ -52,7 +52,7 @@ func TestStrikesThatWaitedForOtherConditions(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if got := slices.Contains(file.Others, "strikes"); got != other {
+		if got := slices.Contains(file.Others, results.OtherFaults); got != other {
 			t.Errorf("%q: this version would plan other strikes: %t, want %t", recorded, got, other)
 		}
 	}

@@ -66,7 +66,10 @@ func TestRecordedRunsAreNotRefused(t *testing.T) {
 	if _, err := plan.New(words, plan.Flags{"payload-size": {"1000000"}}); err == nil {
 		t.Error("a run is planned whose requests are too large")
 	}
-	if _, err := plan.Again(words, p.Flags, p.Given, false); err != nil {
+	if _, err := plan.Again(words, p.Flags, p.Given, false); err == nil {
+		t.Error("a run is repeated whose requests are too large")
+	}
+	if _, err := plan.Stored(words, p.Flags, p.Given, false, nil); err != nil {
 		t.Error(err)
 	}
 }
@@ -97,7 +100,7 @@ func TestRegionsAreAsManyAsNodes(t *testing.T) {
 		}
 	}
 	for _, given := range [][]string{{"number-nodes", "wan-regions"}, {"wan-regions"}} {
-		old, err := plan.Again(words, plan.Flags{"wan-regions": five, "number-nodes": {"3"}}, given, false)
+		old, err := plan.Stored(words, plan.Flags{"wan-regions": five, "number-nodes": {"3"}}, given, false, nil)
 		if err != nil || len(old.Members) != 3 {
 			t.Errorf("a plan with three nodes and five regions: %v", err)
 		}

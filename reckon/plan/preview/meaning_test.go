@@ -5,7 +5,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/link"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/reckon/plan/preview"
@@ -24,8 +23,8 @@ func planOfLine(line string, more ...string) (*plan.Plan, error) {
 }
 
 // meaningOf returns the refusal of the line, or else the link from n1 to n2 and what the faults add to it when.
-func meaningOf(line string, more ...string) string {
-	p, err := planOfLine(line, more...)
+func meaningOf(line string) string {
+	p, err := planOfLine(line)
 	if err == nil {
 		err = preview.CheckOverlaps(p)
 	}
@@ -42,66 +41,55 @@ func meaningOf(line string, more ...string) string {
 	return text
 }
 
-func TestFlagsMeanWhatWasTypedAndStoredPlansKeepTheirMeaning(t *testing.T) {
+func TestFlagsMeanWhatWasTyped(t *testing.T) {
 	const (
 		trace = "simple shape --fault-between=nodes --fault-trace=time,loss;0,1;12,60;17,2"
 		tbf   = "qdisc netem 1: dev eth0 root delay 5ms\nqdisc tbf 2: dev eth0 parent 1:1 rate 1Mbit burst 4Kb lat 50ms"
-		same  = ""
 	)
-	for _, tc := range []struct{ line, want, first string }{
-		{"simple lossy --fault-latency=50ms", "20ms; 20s-40s 50ms, loss 10%", "20ms; 20s-40s 50ms"},
-		{"simple lossy --fault-latency=0", "20ms; 20s-40s loss 10%", "20ms"},
-		{"simple lossy --fault-netem=delay 5ms", "20ms; 20s-40s 5ms, loss 10%", "20ms; 20s-40s 5ms"},
-		{"simple lossy --fault-netem=delay 5ms loss 0%", "20ms; 20s-40s 5ms", same},
-		{"simple lossy --fault-loss=1", "20ms; 20s-40s loss 1%", same},
-		{"simple lossy --fault-loss=0", "20ms", same},
-		{"simple lossy --fault-burst=1,25", "20ms; 20s-40s burst p 1% r 25%", same},
-		{"simple flaky-link --number-nodes=2 --fault-corrupt=1", "20ms; 20s-40s loss 30%, corrupt 1%",
-			"20ms; 20s-40s corrupt 1%"},
-		{"simple slow-link --fault-loss=1", "20ms; 20s-40s 180ms, loss 1%", "20ms; 20s-40s loss 1%"},
-		{"simple slow-link --fault-jitter=10%", "20ms; 20s-40s 180ms ±18ms",
-			"refused: fault slow-link: --fault-latency"},
-		{"simple slow-link --fault-latency=5ms", "20ms; 20s-40s 5ms", same},
-		{"simple slow-link --fault-latency=0", "20ms", same},
+	for _, tc := range []struct{ line, want string }{
+		{"simple lossy --fault-latency=50ms", "20ms; 20s-40s 50ms, loss 10%"},
+		{"simple lossy --fault-latency=0", "20ms; 20s-40s loss 10%"},
+		{"simple lossy --fault-netem=delay 5ms", "20ms; 20s-40s 5ms, loss 10%"},
+		{"simple lossy --fault-netem=delay 5ms loss 0%", "20ms; 20s-40s 5ms"},
+		{"simple lossy --fault-loss=1", "20ms; 20s-40s loss 1%"},
+		{"simple lossy --fault-loss=0", "20ms"},
+		{"simple lossy --fault-burst=1,25", "20ms; 20s-40s burst p 1% r 25%"},
+		{"simple flaky-link --number-nodes=2 --fault-corrupt=1", "20ms; 20s-40s loss 30%, corrupt 1%"},
+		{"simple slow-link --fault-loss=1", "20ms; 20s-40s 180ms, loss 1%"},
+		{"simple slow-link --fault-jitter=10%", "20ms; 20s-40s 180ms ±18ms"},
+		{"simple slow-link --fault-latency=5ms", "20ms; 20s-40s 5ms"},
+		{"simple slow-link --fault-latency=0", "20ms"},
 		{"simple slow-link --fault-loss=1 --link-latency=0", "refused: fault slow-link: the path n1>n2 has no " +
-			"latency to multiply by ten; set --link-latency above 0, or give --fault-latency",
-			"wire; 20s-40s loss 1%"},
-		{"simple timeline --faults=lossy latency=5ms", "20ms; 20s-40s 5ms, loss 10%", "20ms; 20s-40s 5ms"},
+			"latency to multiply by ten; set --link-latency above 0, or give --fault-latency"},
+		{"simple timeline --faults=lossy latency=5ms", "20ms; 20s-40s 5ms, loss 10%"},
 
-		{"simple shape --fault-from=nodes --fault-loss=1", "20ms; 20s-40s loss 1%", "20ms"},
-		{"simple cut --fault-to=n1,n2,n3", "20ms; 20s-40s cut", "20ms"},
-		{"simple cut --fault-from=n1,n2", "20ms", same},
-		{"simple cut --fault-from=nodes --fault-to=clients", "20ms", same},
+		{"simple shape --fault-from=nodes --fault-loss=1", "20ms; 20s-40s loss 1%"},
+		{"simple cut --fault-to=n1,n2,n3", "20ms; 20s-40s cut"},
+		{"simple cut --fault-from=n1,n2", "20ms"},
+		{"simple cut --fault-from=nodes --fault-to=clients", "20ms"},
 
-		{trace + " --duration=33s", "20ms; 11s-23s loss 1%; 23s-28s loss 60%; 28s-33s loss 2%", "20ms; 11s-22s loss 1%"},
+		{trace + " --duration=33s", "20ms; 11s-23s loss 1%; 23s-28s loss 60%; 28s-33s loss 2%"},
 		{trace + " --duration=30s", "refused: fault shape: --fault-trace: its rows last 22s from 10s on, " +
-			"but the load ends at 30s; write --duration 33s", "20ms; 10s-20s loss 1%"},
-		{trace, "20ms; 20s-32s loss 1%; 32s-37s loss 60%; 37s-40s loss 2%", same},
-		{trace + ";20,0 --fault-at=39s", "20ms; 39s-51s loss 1%; 51s-56s loss 60%; 56s-59s loss 2%", same},
-		{trace + " --fault-for=5s", "20ms; 20s-25s loss 1%", same},
-		{trace + ";20,repeat --duration=30s", "20ms; 10s-20s loss 1%", same},
-		{trace + " --fault-at=0 --fault-every=24s", "20ms; 0s-12s loss 1%; 12s-17s loss 60%; 17s-22s loss 2%",
-			"20ms; 0s-12s loss 1%"},
+			"but the load ends at 30s; write --duration 33s"},
+		{trace, "20ms; 20s-32s loss 1%; 32s-37s loss 60%; 37s-40s loss 2%"},
+		{trace + ";20,0 --fault-at=39s", "20ms; 39s-51s loss 1%; 51s-56s loss 60%; 56s-59s loss 2%"},
+		{trace + " --fault-for=5s", "20ms; 20s-25s loss 1%"},
+		{trace + ";20,repeat --duration=30s", "20ms; 10s-20s loss 1%"},
+		{trace + " --fault-at=0 --fault-every=24s", "20ms; 0s-12s loss 1%; 12s-17s loss 60%; 17s-22s loss 2%"},
 
-		{"wan none --wan-regions=us-east-1,eu-west-1", "35.5ms", "20ms"},
-		{"wan none --wan-regions=us-east-1,eu-west-1 --link-latency=20ms", "20ms", same},
-		{"wan none --wan-unit=rtt --link-latency=80ms", "refused: topology wan: --wan-unit rtt", "80ms"},
-		{"simple none --netem=" + tbf, "5ms, rate 1 Mbit/s", "5ms"},
-		{"simple lossy --fault-netem=" + tbf + " --fault-loss=0", "20ms; 20s-40s 5ms, rate 1 Mbit/s",
-			"20ms; 20s-40s 5ms"},
+		{"wan none --wan-regions=us-east-1,eu-west-1", "35.5ms"},
+		{"wan none --wan-regions=us-east-1,eu-west-1 --link-latency=20ms", "20ms"},
+		{"wan none --wan-unit=rtt --link-latency=80ms", "refused: topology wan: --wan-unit rtt"},
+		{"simple none --netem=" + tbf, "5ms, rate 1 Mbit/s"},
+		{"simple lossy --fault-netem=" + tbf + " --fault-loss=0", "20ms; 20s-40s 5ms, rate 1 Mbit/s"},
 
-		{"simple timeline --faults=pause at=1s for=1s; pause at=+5s", "refused: fault timeline: at counts", "20ms"},
-		{"simple leader,pause", "refused: pause tests nothing", "20ms"},
+		{"simple timeline --faults=pause at=1s for=1s; pause at=+5s", "refused: fault timeline: at counts"},
+		{"simple leader,pause", "refused: pause tests nothing"},
 	} {
-		if tc.first == same {
-			tc.first = tc.want
-		}
-		for version, want := range map[int]string{reckon.PlanVersion: tc.want, reckon.FirstPlanVersion: tc.first} {
-			got := meaningOf(tc.line, fmt.Sprint(reckon.PlanVersionFlag, "=", version))
-			isSameRefusal := strings.HasPrefix(want, "refused") && strings.HasPrefix(got, want)
-			if got != want && !isSameRefusal {
-				t.Errorf("%s, in version %d: got %q, want %q", tc.line, version, got, want)
-			}
+		got := meaningOf(tc.line)
+		isSameRefusal := strings.HasPrefix(tc.want, "refused") && strings.HasPrefix(got, tc.want)
+		if got != tc.want && !isSameRefusal {
+			t.Errorf("%s: got %q, want %q", tc.line, got, tc.want)
 		}
 	}
 }

@@ -31,11 +31,11 @@ func Notes(p *plan.Plan) (all []string) {
 // the size of a simulation.
 func InputNotes(p *plan.Plan) []string {
 	var topology, faults, config []string
-	if n, ok := p.Topology.(reckon.Noter); ok {
+	if n, ok := p.Topology.(reckon.Noter); ok && !p.HasOtherLinks {
 		topology = n.Notes()
 	}
 	for _, f := range p.Faults {
-		if n, ok := f.Value.(reckon.Noter); ok {
+		if n, ok := f.Value.(reckon.Noter); ok && !p.HasOtherFaults {
 			faults = append(faults, n.Notes()...)
 		}
 	}

@@ -39,11 +39,11 @@ func isDrawn(p *plan.Plan, s plan.Strike) bool {
 
 // Allow adds to the plan the flag with which its command is not refused for its overlapping faults.
 func Allow(p *plan.Plan) {
-	if !slices.Contains(p.Given, reckon.AllowOverlapFlag) {
-		p.Given = slices.Sorted(slices.Values(append(slices.Clone(p.Given), reckon.AllowOverlapFlag)))
+	if !slices.Contains(p.Given, plan.AllowOverlapFlag) {
+		p.Given = slices.Sorted(slices.Values(append(slices.Clone(p.Given), plan.AllowOverlapFlag)))
 	}
 	p.Options.AllowOverlap = true
-	p.Flags[reckon.AllowOverlapFlag] = []string{"true"}
+	p.Flags[plan.AllowOverlapFlag] = []string{"true"}
 }
 
 // targetOf returns the target that the user gave the injection's fault, or "".

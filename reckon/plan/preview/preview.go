@@ -59,11 +59,20 @@ func replay(p *plan.Plan, strikes []plan.Strike, visit func(m *model, from, to t
 func replayElecting(
 	p *plan.Plan, favourite int, strikes []plan.Strike, visit func(m *model, from, to time.Duration),
 ) *model {
-	m := &model{
+	m := newModel(p, favourite)
+	m.replay(strikes, visit)
+	return m
+}
+
+func newModel(p *plan.Plan, favourite int) *model {
+	return &model{
 		candidates: slices.Concat(p.Members[favourite:], p.Members[:favourite]),
 		plan:       p, lastLeader: p.FirstLeader, holds: map[string]map[reckon.State]int{},
 		healing: map[int]func(context.Context) error{}, details: map[int]string{}, disrupts: map[int]bool{},
 	}
+}
+
+func (m *model) replay(strikes []plan.Strike, visit func(m *model, from, to time.Duration)) {
 	ends := plan.Ends(strikes)
 	for i := 0; i < len(ends); {
 		at := ends[i].At
@@ -72,13 +81,12 @@ func replayElecting(
 		for ; i < len(ends) && ends[i].At == at; i++ {
 			m.applyEnd(ends[i])
 		}
-		to := p.Options.Duration
+		to := m.plan.Options.Duration
 		if i < len(ends) {
 			to = ends[i].At
 		}
 		visit(m, at, to)
 	}
-	return m
 }
 
 // preview returns the current state.
@@ -109,6 +117,9 @@ type model struct {
 	acting       Injection // what the current injection has done
 	injections   []Injection
 	tookLinkDown bool // an injection took an interface down
+
+	effects []string // by index of the injection; nil unless they are collected
+	actions []string // of the current injection, for its effect
 }
 
 var (
@@ -122,6 +133,7 @@ var (
 
 // applyEnd injects or heals a fault on the model.
 func (m *model) applyEnd(e plan.End) {
+	defer m.hashActions(e.Strike)
 	if e.Heal {
 		if heal := m.healing[e.Strike.Index]; heal != nil {
 			m.recordError(e.Strike, heal(context.Background()))
@@ -261,6 +273,7 @@ func (m *model) Leader(context.Context) (reckon.Node, error) {
 }
 
 func (m *model) Degrade(_ context.Context, overlay link.Matrix) (func(context.Context) error, error) {
+	m.noteAction("degrade", overlay)
 	affected := link.Matrix{} // all links would take too long in a large cluster
 	for path := range overlay {
 		affected[path] = m.plan.Links[path]
@@ -281,6 +294,7 @@ func (m *model) Degrade(_ context.Context, overlay link.Matrix) (func(context.Co
 }
 
 func (m *model) Cut(ctx context.Context, paths []link.Path, mode reckon.CutMode) (func(context.Context) error, error) {
+	m.noteAction("cut", mode.String())
 	m.tookLinkDown = m.tookLinkDown || mode == reckon.LinkDown
 	return m.Degrade(ctx, link.CutPaths(paths...))
 }
@@ -316,29 +330,34 @@ func (n modelNode) Ready(context.Context) error { return nil }
 
 // MoveLeader makes the node the leader.
 func (m *model) MoveLeader(_ context.Context, to reckon.Node) (func(context.Context) error, error) {
+	m.noteAction("move leader", to.Name())
 	m.lastLeader = to.Name()
 	return noopHeal, nil
 }
 
 // Administer has no effect on the model.
-func (m *model) Administer(context.Context, reckon.Node, reckon.AdminStep) (func(context.Context) error, error) {
+func (m *model) Administer(_ context.Context, n reckon.Node, s reckon.AdminStep) (func(context.Context) error, error) {
+	m.noteAction("administer", n.Name(), s)
 	return noopHeal, nil
 }
 
 // BreakConnections has no effect on the model, which has no connections.
-func (m *model) BreakConnections(context.Context, reckon.ConnectionFault) (func(context.Context) error, error) {
+func (m *model) BreakConnections(_ context.Context, f reckon.ConnectionFault) (func(context.Context) error, error) {
+	m.noteAction("break connections", f.Subject())
 	return noopHeal, nil
 }
 
 func noopHeal(context.Context) error { return nil }
 
 // Harm only notes its target: the model has no disks or clocks.
-func (n modelNode) Harm(context.Context, reckon.Harm) (func(context.Context) error, error) {
+func (n modelNode) Harm(_ context.Context, h reckon.Harm) (func(context.Context) error, error) {
+	n.m.noteAction("harm", n.name, h.String())
 	n.m.acting.Targets = append(n.m.acting.Targets, []string{n.name})
 	return noopHeal, nil
 }
 
 func (n modelNode) Hold(_ context.Context, s reckon.State) (func(context.Context) error, error) {
+	n.m.noteAction("hold", n.name, s.String())
 	s = s.Held()
 	n.m.isDisrupting = true
 	if acting := &n.m.acting; s == reckon.Dead {

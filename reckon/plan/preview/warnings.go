@@ -31,7 +31,7 @@ func FlagWarnings(p *plan.Plan) []string {
 	if p.Import != nil {
 		all = append(all, p.Import.Warnings...)
 	}
-	if w, ok := p.Topology.(reckon.Warner); ok {
+	if w, ok := p.Topology.(reckon.Warner); ok && !p.HasOtherLinks {
 		all = append(all, w.Warnings(p.Setting)...)
 	}
 	for _, workload := range p.Workloads {
@@ -42,7 +42,7 @@ func FlagWarnings(p *plan.Plan) []string {
 	afterWarmup := p.Setting
 	afterWarmup.Duration -= p.Options.Warmup
 	for _, f := range p.Faults {
-		if w, ok := f.Value.(reckon.Warner); ok {
+		if w, ok := f.Value.(reckon.Warner); ok && !p.HasOtherFaults {
 			all = append(all, w.Warnings(afterWarmup)...)
 		}
 	}

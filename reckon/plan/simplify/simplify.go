@@ -10,7 +10,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/reckon/plan/preview"
 )
@@ -47,7 +46,7 @@ func (c Case) Arguments() []string {
 // newPlan is plan.New or plan.Simulated.
 func (c Case) Accepted(newPlan func(plan.Words, plan.Flags) (*plan.Plan, error)) Case {
 	if p, err := newPlan(c.Words, c.Flags); err == nil && preview.CheckOverlaps(p) != nil {
-		return c.with(reckon.AllowOverlapFlag, "true")
+		return c.with(plan.AllowOverlapFlag, "true")
 	}
 	return c
 }

@@ -9,8 +9,8 @@ import (
 
 // The code in recorded*.go holds a run that is being judged, however its record was read.
 //
-// One rule covers what cannot be checked again: it keeps its stored result. stored.go and defects.go have that
-// rule.
+// One rule covers what cannot be checked again: it keeps its stored result. recorded_stored.go and
+// recorded_defects.go have that rule.
 
 // A Record is what a summary is made of.
 type Record struct {

@@ -21,7 +21,7 @@ import (
 // keptDefects returns the defects of a run that has the summary, and whose validity checks cannot be repeated.
 func keptDefects(t *testing.T, s results.Summary) []validity.Defect {
 	t.Helper()
-	r := Record{File: results.PlanFile{Others: []string{"strikes"}}}
+	r := Record{File: results.PlanFile{Others: []string{results.OtherHosts}}}
 	dir, err := results.Create(filepath.Join(t.TempDir(), "run"))
 	if err == nil {
 		err = dir.WriteSummary(s)

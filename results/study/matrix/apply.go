@@ -8,6 +8,7 @@ import (
 
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/reckon/plan/trait"
+	"github.com/reckon-bench/reckon/results/judge/conditions"
 )
 
 // flagFilter applies each flag of a file only to the cells that take it, such as mtbf to intermittent faults.
@@ -61,7 +62,10 @@ func (f *flagFilter) restoreUntaken() {
 // declaredFlags returns the names of the flags that a run with these arguments takes.
 func declaredFlags(w plan.Words) map[string]bool {
 	names := map[string]bool{}
-	for _, fs := range flagSets(w) {
+	for _, name := range plan.FormerFlags() { // of a stored file
+		names[name] = true
+	}
+	for _, fs := range conditions.FlagSets(w) {
 		fs.VisitAll(func(f *pflag.Flag) { names[f.Name] = true })
 	}
 	return names

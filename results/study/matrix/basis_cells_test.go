@@ -17,7 +17,7 @@ func TestStoredCellsMustBeInTheirPlaces(t *testing.T) {
 		{"the file has more cells", 1, 1, 2, false},
 		{"the file has fewer cells", 3, 4, 4, false},
 	} {
-		cells, _ := begin(t, text, nil)
+		cells, _ := begin(t, text)
 		stored := cells[tc.stored-1]
 		stored.Number = tc.place
 		if got := mustParse(t, text).cellsAround([]*Cell{stored}, tc.total) != nil; got != tc.want {

@@ -5,17 +5,14 @@ import (
 	"slices"
 	"strings"
 	"testing"
-
-	"github.com/reckon-bench/reckon/reckon/plan"
 )
 
 const basisHead = "system: memory\ntopology: simple\nworkload: uniform\n"
 
-// begin returns the cells and the basis of a new matrix, as its index stores them. faults replaces the registered ones.
-func begin(t *testing.T, text string, faults []string) (stored []*Cell, b *Basis) {
+// begin returns the cells and the basis of a new matrix, as its index stores them.
+func begin(t *testing.T, text string) (stored []*Cell, b *Basis) {
 	t.Helper()
 	f := mustParse(t, text)
-	f.basis.Faults = faults
 	cells, err := f.Cells()
 	if err == nil {
 		err = f.Plan(cells)
@@ -43,29 +40,24 @@ func mustParse(t *testing.T, text string) *File {
 }
 
 func TestStoredMatrixKeepsItsCells(t *testing.T) {
-	const all, others = "fault: all\n", "fault: others\ninclude: {fault: pause}\n"
-	few := []string{"lossy", "none", "pause", "slow-link"}
+	const (
+		limit = "\nthresholds: [p50 < 1s]"
+		all   = basisHead + "fault: all" + limit
+		few   = basisHead + "fault: [lossy, none, pause, slow-link]" + limit // what an earlier release made of all
+	)
 	for _, tc := range []struct {
-		name, text     string
-		faults         []string
-		hasBasis       bool
+		name, begun    string
 		shard          Shard
 		listsAllShards bool
 	}{
-		{"all", all, few, true, Shard{}, true},
-		{"a shard of others", others, few, true, Shard{2, 2}, true},
-		{"a shard of the oldest release", all, faultsOfRelease(0, nil), false, Shard{2, 3}, true},
-		{"a shard of the release before load-spike", others, faultsOfRelease(len(earlierFaults)-2, nil), false, Shard{1, 7}, true},
-		{"an unknown version", all, few, false, Shard{}, true},
-		{"a shard of an unknown version", all, few, false, Shard{1, 2}, false},
+		{"the same faults", all, Shard{}, true},
+		{"a shard of the same faults", all, Shard{2, 2}, true},
+		{"fewer faults", few, Shard{}, true},
+		{"a shard of fewer faults", few, Shard{1, 2}, false},
 	} {
-		text := basisHead + tc.text + "thresholds: [p50 < 1s]"
-		whole, b := begin(t, text, tc.faults)
-		if !tc.hasBasis {
-			b = nil
-		}
+		whole, b := begin(t, tc.begun)
 		want := slices.DeleteFunc(slices.Clone(whole), func(c *Cell) bool { return !tc.shard.Has(c) })
-		got, err := mustParse(t, text).Restore(b, want, len(whole))
+		got, err := mustParse(t, all).Restore(b, want, len(whole))
 		if tc.listsAllShards {
 			want = whole
 		}
@@ -77,57 +69,18 @@ func TestStoredMatrixKeepsItsCells(t *testing.T) {
 	}
 }
 
-func TestEditedFileKeepsItsFaults(t *testing.T) {
-	stored, b := begin(t, basisHead+"fault: all", []string{"none", "pause"})
-	f := mustParse(t, basisHead+"fault: all\nrepeats: 2\ninclude: {fault: lossy}")
-	f.Continue(b, stored, len(stored))
-	cells, err := f.Cells()
-	notes := strings.Join(f.Notes(), "\n")
-	if err != nil || len(cells) != 6 || !strings.Contains(notes, "slow-link: the matrix was begun without it") {
-		t.Errorf("got %d cells, %v and the notes %.300q, want 6 cells and a note", len(cells), err, notes)
+func TestOnlyAStoredFileHasTheFormerNameOfAFlag(t *testing.T) {
+	const text = basisHead + "fault: none\nflags: {endpoints: pinned}"
+	if _, err := Parse("m.yaml", []byte(text)); err == nil || !strings.Contains(err.Error(), `now called "balance"`) {
+		t.Errorf("a new file: got %v, want a refusal with the flag's name", err)
 	}
-}
-
-func TestStoredMatrixKeepsItsDefaults(t *testing.T) {
-	defer func(table plan.Flags) { formerDefaults = table }(formerDefaults)
-	formerDefaults = plan.Flags{"op-timeout": {"7s"}}
-	for _, tc := range []struct {
-		name, flags string
-		age         func(b *Basis)
-		want        []string // the arguments beside the seed
-	}{
-		{"nothing has changed", "{}", func(*Basis) {}, nil},
-		{"another default", "{}", func(b *Basis) { b.Defaults["workload uniform"]["rate"] = []string{"37"} },
-			[]string{"--rate=37"}},
-		{"the file sets it", "{rate: 5}", func(b *Basis) { b.Defaults["workload uniform"]["rate"] = []string{"37"} },
-			[]string{"--rate=5"}},
-		{"a new flag", "{}", func(b *Basis) { delete(b.Defaults["run"], "op-timeout") }, []string{"--op-timeout=7s"}},
-		{"a new flag that changes nothing", "{}", func(b *Basis) { delete(b.Defaults["run"], "warmup") }, nil},
-		{"an earlier release", "{}", func(b *Basis) { b.Defaults = nil }, []string{"--op-timeout=7s"}},
-	} {
-		text := basisHead + "fault: none\nflags: " + tc.flags
-		stored, b := begin(t, text, nil)
-		tc.age(b)
-		for session := range 2 { // the second has the basis that the first has stored
-			f := mustParse(t, text)
-			cells, err := f.Restore(b, stored, 1)
-			if err == nil {
-				err = f.Plan(cells)
-			}
-			if err != nil {
-				t.Fatalf("%s: %v", tc.name, err)
-			}
-			args := slices.DeleteFunc(cells[0].Arguments(), func(arg string) bool { return arg == "--block=1.1" })
-			if got := args[len(kinds) : len(args)-1]; !slices.Equal(got, tc.want) {
-				t.Errorf("%s, session %d: got %q, want %q", tc.name, session+1, got, tc.want)
-			}
-			for _, arg := range tc.want {
-				if planned := cells[0].Plan().Flags.Arguments(); !slices.Contains(planned, arg) {
-					t.Errorf("%s: the plan lacks %s", tc.name, arg)
-				}
-			}
-			b = f.Basis()
-		}
+	f, err := ParseStored("m.yaml", []byte(text))
+	must(t, err)
+	cells, err := f.Cells()
+	must(t, err)
+	must(t, f.Plan(cells))
+	if args := cells[0].Arguments(); !cells[0].Plan().Setting.Pinned || !slices.Contains(args, "--balance=pinned") {
+		t.Errorf("a stored file: got %q, want pinned clients", args)
 	}
 }
 
@@ -140,7 +93,7 @@ func TestEditedIndexIsRefused(t *testing.T) {
 		"number":    func(c *Cell) { c.Number, c.Name = 3, "3-x" },
 		"twice":     func(c *Cell) { c.Number, c.Name = 2, "2-x" },
 	} {
-		stored, b := begin(t, text, nil)
+		stored, b := begin(t, text)
 		edit(stored[0])
 		if _, err := mustParse(t, text).Restore(b, stored, 2); err == nil {
 			t.Errorf("%s: the edit was accepted", name)

@@ -16,8 +16,11 @@ import (
 )
 
 // knownFlags returns the names of the flags that some run understands, without those that the matrix gives to each cell.
-func knownFlags() []string {
+func (p *parser) knownFlags() []string {
 	set := map[string]bool{}
+	for _, name := range p.formerFlags {
+		set[name] = true
+	}
 	for _, f := range everyFlag() {
 		set[f.Name] = true
 	}
@@ -30,7 +33,10 @@ func knownFlags() []string {
 // failUnknownFlag reports a key that is no flag. If the first error was of this kind, it adds the key to that error.
 func (p *parser) failUnknownFlag(k *yaml.Node, what string, known []string) {
 	const maxNamed = 20
+	_, today := plan.Today(nil, []string{k.Value})
 	switch named := len(p.unknownFlags); {
+	case today[0] != k.Value:
+		p.fail(k, "%s: %q is now called %q", what, k.Value, today[0])
 	case p.err == nil:
 		p.fail(k, "%s: unknown key %q%s (reckon list --all names every flag)",
 			what, k.Value, flags.DidYouMean(k.Value, known))

@@ -60,10 +60,9 @@ func TestABegunMatrixKeepsItsLeaders(t *testing.T) {
 		stored    string // the leader of the first cell
 		want      string
 	}{
-		{"without a basis", nil, false, "", ","},
-		{"of an earlier release", &Basis{}, false, "", ","},
-		{"simulated by an earlier release", &Basis{}, true, "", "any,any"},
-		{"with a run that a revision kept", &Basis{RotatesLeaders: true}, false, "n3", "n3,n2"},
+		{"without a basis", nil, false, "", "n1,n2"},
+		{"simulated", &Basis{}, true, "", "n1,n2"},
+		{"with a run that a revision kept", &Basis{}, false, "n3", "n3,n2"},
 	} {
 		f := mustParse(t, wanHead+"repeats: 2")
 		f.Simulated = tc.simulated
@@ -131,7 +130,7 @@ func TestOnlyNewMatricesWithoutAGateHaveBlocksByDefault(t *testing.T) {
 			t.Errorf("%q: got the block %q and the notes %q, want %q", text, cells[0].Block, f.Notes(), want)
 		}
 		for _, had := range []bool{false, true} {
-			f.Continue(&Basis{RotatesLeaders: true, Blocks: had}, nil, 0)
+			f.Continue(&Basis{Blocks: had})
 			again, err := f.Cells()
 			must(t, err)
 			must(t, f.Plan(again))

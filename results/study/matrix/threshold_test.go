@@ -61,7 +61,7 @@ func TestWhichLimitsApply(t *testing.T) {
 		if got := limitsOfLeaderKill(f); got != tc.want {
 			t.Errorf("%s: got %q, want %q", tc.thresholds, got, tc.want)
 		}
-		f.Continue(&matrix.Basis{}, nil, 0)
+		f.Continue(&matrix.Basis{})
 		f.ReviseThresholds(fileWithThresholds(t, "["+tc.thresholds+"]"))
 		if got := limitsOfLeaderKill(f); got != tc.stored {
 			t.Errorf("%s in a matrix of an earlier release: got %q, want %q", tc.thresholds, got, tc.stored)
@@ -91,7 +91,7 @@ func TestLimitsThatCheckNothingAreRefused(t *testing.T) {
 		if strings.HasPrefix(got, "refused") != (want != "") || !strings.Contains(got, want) {
 			t.Errorf("%s: got %q, want the refusal %q", thresholds, got, want)
 		}
-		f.Continue(&matrix.Basis{}, nil, 0)
+		f.Continue(&matrix.Basis{})
 		if got := limitsOfLeaderKill(f); strings.HasPrefix(got, "refused") {
 			t.Errorf("%s in a matrix of an earlier release: got %q, want it planned", thresholds, got)
 		}

@@ -67,7 +67,7 @@ func (p *parser) wheres(n *yaml.Node, what string) (all []where) {
 // where reads a partial cell; what names the list that holds it.
 func (p *parser) where(n *yaml.Node, what string) where {
 	w := where{what: what, line: n.Line}
-	for _, e := range p.flagMapping(n, what, slices.Concat(kinds, knownFlags())) {
+	for _, e := range p.flagMapping(n, what, slices.Concat(kinds, p.knownFlags())) {
 		w.terms = append(w.terms, term{e.key, p.texts(e.value, e.key)})
 	}
 	return w

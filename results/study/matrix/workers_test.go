@@ -21,16 +21,13 @@ func TestRowsShareTheNodesOfTheirWorkers(t *testing.T) {
 		{name: "a fixed leader", text: "workload: kibishii\nflags: {leader: n2}", isShared: true},
 		{name: "two sizes", text: "workload: kibishii\nflags: {number-nodes: [3, 5]}", isShared: true},
 		{name: "no blocks", text: "workload: kibishii\nblocks: false"},
-		{name: "begun without", text: "workload: kibishii", begun: &Basis{Blocks: true}},
-		{
-			name: "begun with", text: "workload: kibishii",
-			begun: &Basis{Blocks: true, WorkersInBlocks: true}, isShared: true,
-		},
+		{name: "begun without blocks", text: "workload: kibishii", begun: &Basis{}},
+		{name: "begun with blocks", text: "workload: kibishii", begun: &Basis{Blocks: true}, isShared: true},
 	} {
 		f, err := Parse("m.yaml", []byte(head+tc.text))
 		must(t, err)
 		if tc.begun != nil {
-			f.Continue(tc.begun, nil, 0)
+			f.Continue(tc.begun)
 		}
 		cells, err := f.Cells()
 		must(t, err)

@@ -95,7 +95,7 @@ func CheckSameSecrets(location string, secrets plan.Secrets) error {
 func SetAsideStale(location, pattern string) error {
 	now := conditions.InputSums{}
 	return SetAsideChanged(location, pattern, func(run results.PlanFile) []string {
-		if run.HasFormerMeaning() {
+		if len(run.ChangedParts()) > 0 {
 			return append(now.Stale(run), "the meaning of the command")
 		}
 		return now.Stale(run)

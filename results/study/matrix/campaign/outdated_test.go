@@ -16,7 +16,7 @@ func TestANewReckonOutdatesNoRun(t *testing.T) {
 	must(t, os.WriteFile("etcd", []byte("a new build"), 0o666))
 	var run results.PlanFile
 	run.Origin.Inputs = map[string]string{own: "a former sum", "etcd": "a former sum"}
-	if got, want := outdatedInputs(conditions.InputSums{}, run, nil), []string{"etcd"}; !slices.Equal(got, want) {
+	if got, want := changedInputs(conditions.InputSums{}, run, nil), []string{"etcd"}; !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }

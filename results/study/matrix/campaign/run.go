@@ -173,7 +173,7 @@ func (r *session) finish(c *index.Cell, run series.Run, err error) error {
 	r.Index.Took = r.before + seconds(time.Since(r.began))
 	enough := r.FailFast && c.State == index.Finished && !c.Passed()
 	if enough {
-		r.Index.Note("stopped after %s (--fail-fast)", c.Name)
+		r.Index.Note(stoppedNote+"%s (--fail-fast)", c.Name)
 	}
 	err = r.saveProgress()
 	if r.Watch != nil {

@@ -183,7 +183,7 @@ func TestNothingIsKeptWithoutAFault(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		f.Continue(&matrix.Basis{}, nil, 0)
+		f.Continue(&matrix.Basis{})
 		cells, err := f.Cells()
 		if err != nil {
 			t.Fatal(err)
