@@ -11,8 +11,7 @@ import (
 	"path/filepath"
 	"regexp"
 
-	"github.com/mattn/go-shellwords"
-
+	"github.com/reckon-bench/reckon/reckon/lib/argv"
 	"github.com/reckon-bench/reckon/reckon/lib/atomicfile"
 	"github.com/reckon-bench/reckon/reckon/machine/files"
 	"github.com/reckon-bench/reckon/reckon/plan"
@@ -41,7 +40,7 @@ func (d *Dir) readPrivate(f *PlanFile) {
 	exposed := plan.Secrets{}
 	exposed.MaskFlags(f.Flags)
 	if f.Observed != nil { // only its command line has the commands
-		args, _ := shellwords.Parse(f.Command) // reckon quoted it
+		args, _ := argv.Split(f.Command) // reckon quoted it
 		exposed.MaskArguments(args)
 	}
 	if len(exposed) == 0 {

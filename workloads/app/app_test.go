@@ -2,6 +2,7 @@ package app
 
 import (
 	"net/netip"
+	"os/exec"
 	"slices"
 	"strings"
 	"testing"
@@ -21,6 +22,21 @@ func TestParseCommand(t *testing.T) {
 	} {
 		if _, err := ParseCommand(line); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: %v, want an error with %q", line, err, want)
+		}
+	}
+}
+
+func TestCommandIsSplitAsByAShell(t *testing.T) {
+	for _, line := range []string{
+		`"^\d+\.\d+\sready" 'a\b' c\d`, `"a\"b" "\\" "\$" '' a\ b`, "a \\\n b", `'a|b' "(c)" d#e # a comment`,
+	} {
+		out, err := exec.Command("sh", "-c", `printf '%s\n' `+line).Output()
+		if err != nil {
+			t.Fatal(err)
+		}
+		want := strings.Split("program\n"+strings.TrimSuffix(string(out), "\n"), "\n")
+		if c, err := ParseCommand("program " + line); err != nil || !slices.Equal(c.Args, want) {
+			t.Errorf("%s: got %q and %v, want %q", line, c.Args, err, want)
 		}
 	}
 }

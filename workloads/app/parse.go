@@ -8,7 +8,8 @@ import (
 	"regexp"
 	"strings"
 
-	"github.com/mattn/go-shellwords"
+	"mvdan.cc/sh/v3/shell"
+	"mvdan.cc/sh/v3/syntax"
 
 	"github.com/reckon-bench/reckon/reckon"
 )
@@ -21,13 +22,13 @@ func ParseCommand(line string) (c reckon.Command, err error) {
 	if err := checkPlaceholders(line); err != nil {
 		return c, err
 	}
-	parser := &shellwords.Parser{}
-	args, err := parser.Parse(line)
-	if err != nil {
-		return c, errors.New("a quote is not closed, or a parenthesis is not quoted")
+	args, err := shell.Split(line)
+	if syntax.IsIncomplete(err) {
+		return c, errors.New("a quote or a bracket is not closed")
 	}
-	if parser.Position >= 0 {
-		return c, errors.New("no shell runs it; for pipes, lists and redirections, write sh -c '...'")
+	if err != nil {
+		return c, errors.New("no shell runs it; for pipes, lists and redirections, write sh -c '...', " +
+			"and put other special characters in single quotes")
 	}
 	for len(args) > 0 && assignment.MatchString(args[0]) {
 		c.Env, args = append(c.Env, args[0]), args[1:]

@@ -9,9 +9,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/mattn/go-shellwords"
-
 	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/lib/argv"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/results"
 )
@@ -133,7 +132,7 @@ func namesInArgument(arg string) []string {
 			continue
 		}
 		word := arg[at[0]:at[1]]
-		if unquoted, err := shellwords.Parse(word); err == nil && len(unquoted) == 1 {
+		if unquoted, err := argv.Split(word); err == nil && len(unquoted) == 1 {
 			word = unquoted[0]
 		}
 		if len(word) < len(arg) {
