@@ -3,11 +3,12 @@ package kube
 import (
 	"fmt"
 	"io"
-	"os"
 	"path/filepath"
 	"runtime"
 	"strings"
 	"testing"
+
+	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 )
 
 // answers is a program that says its version, and refuses one flag in the words of Kubernetes' programs.
@@ -33,9 +34,7 @@ func TestWhatCannotRunIsRefusedBeforehand(t *testing.T) {
 			if text == "" {
 				continue
 			}
-			if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o755); err != nil {
-				t.Fatal(err)
-			}
+			testenv.WriteProgram(t, filepath.Join(dir, name), text)
 		}
 		var flags Flags
 		if err := flags.Set(c.flag); err != nil {

@@ -11,6 +11,7 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
+	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 	"github.com/reckon-bench/reckon/results/study/matrix"
 )
 
@@ -45,9 +46,7 @@ func submitted(t *testing.T, file, runs string, shards int) string {
 	t.Helper()
 	bin, asked := t.TempDir(), filepath.Join(t.TempDir(), "asked")
 	for name, script := range slurm {
-		if err := os.WriteFile(filepath.Join(bin, name), []byte(script), 0o777); err != nil {
-			t.Fatal(err)
-		}
+		testenv.WriteProgram(t, filepath.Join(bin, name), script)
 	}
 	var script bytes.Buffer
 	if err := (submission{Scheduler: "slurm", Shards: shards}).write(&script, &matrix.File{Name: file, Text: []byte("x")}, 5000); err != nil {
@@ -127,9 +126,7 @@ func TestSlurmsVariables(t *testing.T) {
 		"sbatch": queueingSbatch, "scontrol": slurm["scontrol"],
 		"squeue": "#!/bin/sh\n[ -z \"$SLURM_CLUSTERS\" ] || printf 'CLUSTER: blue\\n:99\\n'\n",
 	} {
-		if err := os.WriteFile(filepath.Join(bin, name), []byte(text), 0o777); err != nil {
-			t.Fatal(err)
-		}
+		testenv.WriteProgram(t, filepath.Join(bin, name), text)
 	}
 	for _, tc := range []struct {
 		variables  string
