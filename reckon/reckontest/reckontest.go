@@ -351,7 +351,7 @@ func carryOut(p *plan.Plan, location string) (*results.Dir, error) {
 	if err := dir.WritePlan(results.NewPlanFile(p, dir.Path())); err != nil {
 		return nil, err
 	}
-	if err := launch.Run(dir, false); err != nil {
+	if err := launch.Run(dir, false, nil); err != nil {
 		return nil, errors.Join(err, results.RemovePrivate(dir.Path()))
 	}
 	return dir, nil

@@ -5,6 +5,7 @@ import (
 	"os/signal"
 	"syscall"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/reckon-bench/reckon/cmd/reckon/cli/launch"
@@ -15,11 +16,11 @@ import (
 // What was recorded is judged although somebody interrupts that; the second time is meant.
 func TestInterruptWhileJudging(t *testing.T) {
 	ended := make(chan struct{})
-	judging, release := catchInterrupts(func() { close(ended) })
-	defer release()
-	heard := make(chan os.Signal, 1)
-	signal.Notify(heard, os.Interrupt)
-	defer signal.Stop(heard)
+	caught, heard := make(chan os.Signal, 8), make(chan os.Signal, 1)
+	for _, c := range []chan os.Signal{caught, heard} {
+		signal.Notify(c, os.Interrupt)
+		defer signal.Stop(c)
+	}
 	interrupt := func() {
 		if err := syscall.Kill(os.Getpid(), syscall.SIGINT); err != nil {
 			t.Fatal(err)
@@ -28,10 +29,10 @@ func TestInterruptWhileJudging(t *testing.T) {
 		signal.Notify(heard, os.Interrupt) // which waits until everybody who listens has been given the signal
 	}
 	interrupt() // the run's
-	judging()
+	release := quitAtSecondInterrupt(caught, func() { close(ended) })
+	defer release()
 	dir := judgetest.Record(t, 1000)
 	interrupt()
-	interrupt() // as GNU timeout does
 	if s, err := launch.Judge.Conclude(dir); err != nil || s.Verdict != results.StatusValid {
 		t.Errorf("interrupted once: %s: %s, %v", s.Verdict, s.Reason, err)
 	}
@@ -50,4 +51,18 @@ func TestInterruptWhileJudging(t *testing.T) {
 		case <-time.After(10 * time.Millisecond):
 		}
 	}
+}
+
+// GNU timeout sends its signal twice. The clock is virtual, so that no stall makes the copy a second interrupt.
+func TestCopyOfAnInterruptDoesNotEndJudging(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		caught := make(chan os.Signal, 8)
+		caught <- os.Interrupt // the run's
+		release := quitAtSecondInterrupt(caught, func() { t.Error("one interrupt and its copy ended it") })
+		defer release()
+		time.Sleep(time.Second)
+		caught <- os.Interrupt
+		caught <- os.Interrupt
+		synctest.Wait()
+	})
 }

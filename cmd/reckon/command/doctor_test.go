@@ -1,16 +1,10 @@
 package command
 
 import (
-	"bytes"
 	"io"
-	"os"
-	"os/exec"
-	"path/filepath"
 	"slices"
-	"strconv"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/reckon-bench/reckon/cmd/reckon/cli"
 	"github.com/reckon-bench/reckon/cmd/reckon/cli/clitest"
@@ -91,42 +85,4 @@ func TestOnlyWhatIsAskedForIsTried(t *testing.T) {
 	if want := []string{"private process tree", "hosts", "packet sockets", reckon.KernelLinks}; !slices.Equal(tried, want) {
 		t.Errorf("tried are %q, want %q", tried, want)
 	}
-}
-
-// An interrupted look at the machine says nothing about it, and leaves nothing behind.
-func TestInterruptedDoctor(t *testing.T) {
-	t.Parallel()
-	clitest.NeedHosts(t)
-	for _, args := range [][]string{{"doctor"}, {"matrix", filepath.Join("..", "..", "..", "examples", "matrix.yaml"), "--result-location", filepath.Join(t.TempDir(), "m")}} {
-		var out strings.Builder
-		cmd := exec.Command(commandLink(t), args...)
-		cmd.Stdout, cmd.Stderr = &out, &out
-		cmd.Env = append(os.Environ(), "TMPDIR="+t.TempDir())
-		if err := cmd.Start(); err != nil {
-			t.Fatal(err)
-		}
-		for deadline := time.Now().Add(time.Minute); !hasChild(cmd.Process.Pid); time.Sleep(time.Millisecond) {
-			if time.Now().After(deadline) {
-				t.Fatalf("%s tries nothing", args[0])
-			}
-		}
-		if err := cmd.Process.Signal(os.Interrupt); err != nil {
-			t.Fatal(err)
-		}
-		_ = cmd.Wait() // its status is below
-		if got := cmd.ProcessState.ExitCode(); got != 4 || out.String() != "reckon: interrupted\n" {
-			t.Errorf("%s: exit status %d, want 4: %s", args[0], got, out.String())
-		}
-	}
-}
-
-// hasChild reports whether the process has started another (proc_pid_stat(5): the parent comes after the
-// name, which is in brackets, and the state).
-func hasChild(pid int) bool {
-	files, _ := filepath.Glob("/proc/[0-9]*/stat") // the pattern is well-formed
-	return slices.ContainsFunc(files, func(file string) bool {
-		stat, _ := os.ReadFile(file) // it may have ended
-		fields := strings.Fields(string(stat[bytes.LastIndexByte(stat, ')')+1:]))
-		return len(fields) > 1 && fields[1] == strconv.Itoa(pid)
-	})
 }

@@ -44,6 +44,9 @@ func runPlan(_ *cobra.Command, p *plan.Plan, l localFlags) error {
 	if l.debug {
 		return runDebug(p, l)
 	}
+	interrupts := make(chan os.Signal, 8) // once there is a directory, an interrupted run still gets its summary
+	signal.Notify(interrupts, proc.Interrupts()...)
+	defer signal.Stop(interrupts)
 	dir, err := launch.Create(p, l.location)
 	if err != nil {
 		return err
@@ -64,17 +67,17 @@ func runPlan(_ *cobra.Command, p *plan.Plan, l localFlags) error {
 	}
 	fmt.Fprintf(os.Stderr, "seed %d  %s  %s\n", p.Options.Seed, p.Words, dir)
 	printNotes(preview.Notes(p))
-	startJudging, release := catchInterrupts(func() {
+	defer l.finishUserData(dir)
+	follow := !l.record && p.Setting.InFlight == 0 // a closed loop leaves no CPU time for checks
+	runErr := launch.Run(dir, follow, interrupts)
+	if !l.keepData && !p.Setting.HasApp { // an application's data waits for the verdict
+		runErr = errors.Join(runErr, results.RemovePrivate(dir.Path()))
+	}
+	release := quitAtSecondInterrupt(interrupts, func() {
 		l.finishUserData(dir)
 		os.Exit(results.StatusUnknown.Exit())
 	})
 	defer release()
-	defer l.finishUserData(dir)
-	runErr := launch.Run(dir, !l.record && p.Setting.InFlight == 0) // a closed loop leaves no CPU time for checks
-	if !l.keepData && !p.Setting.HasApp {                           // an application's data waits for the verdict
-		runErr = errors.Join(runErr, results.RemovePrivate(dir.Path()))
-	}
-	startJudging()
 	if errors.As(runErr, new(launch.SettingsError)) { // the run made the directory, and has measured nothing
 		if p.Setting.HasApp { // the cause may be in the log of another service
 			fmt.Fprintln(os.Stderr, "the logs are kept in", dir.Path(results.LogsDir))
@@ -195,27 +198,23 @@ func earlyEndError(dir *results.Dir) error {
 	return nil
 }
 
-// catchInterrupts catches interrupts until release is called, so that the record is still checked and drawn. Interrupts
-// before startJudging is called are ignored, because the run receives them itself. After that, the second interrupt
-// calls quit.
-func catchInterrupts(quit func()) (startJudging, release func()) {
-	signals, released := make(chan os.Signal, 8), make(chan struct{})
-	signal.Notify(signals, proc.Interrupts()...)
-	startJudging = func() {
-		for len(signals) > 0 {
-			<-signals
-		}
-		explain := func() {
-			fmt.Fprintln(os.Stderr,
-				"the record is being checked and drawn; interrupt once more to leave that to reckon check")
-		}
-		go func() {
-			if proc.AwaitSecondInterrupt(signals, released, explain) {
-				quit()
-			}
-		}()
+// quitAtSecondInterrupt calls quit at the second interrupt from now on, unless release is called before. After the
+// first, the record is still checked and drawn. Interrupts that wait in the channel were meant for the run.
+func quitAtSecondInterrupt(interrupts <-chan os.Signal, quit func()) (release func()) {
+	for len(interrupts) > 0 {
+		<-interrupts
 	}
-	return startJudging, func() { signal.Stop(signals); close(released) }
+	explain := func() {
+		fmt.Fprintln(os.Stderr,
+			"the record is being checked and drawn; interrupt once more to leave that to reckon check")
+	}
+	released := make(chan struct{})
+	go func() {
+		if proc.AwaitSecondInterrupt(interrupts, released, explain) {
+			quit()
+		}
+	}()
+	return func() { close(released) }
 }
 
 // diskUsage returns the bytes that the files below a directory take on the disk: images of disks are mostly holes.

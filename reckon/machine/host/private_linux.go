@@ -12,6 +12,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 	"syscall"
 
 	"github.com/vishvananda/netlink"
@@ -81,13 +82,21 @@ func socketPair(name string) (ours, theirs *os.File, err error) {
 // RunIsolated isolates the command, runs it to its end, and forwards proc.Interrupts to it. Early signals are held
 // until the command has called Settle, because the kernel drops signals that the first process of a namespace does not
 // handle yet. The error is the command's own *exec.ExitError, or wraps ErrNotPermitted.
-func RunIsolated(cmd *exec.Cmd) error { return runIsolated(cmd, false) }
+func RunIsolated(cmd *exec.Cmd) error { return Isolation{}.Run(cmd) }
 
-// RunIsolatedWithUsers is like RunIsolated, but also gives the tree of an ordinary user that user's subordinate IDs,
-// where the machine allows it. See HasOtherUsers.
-func RunIsolatedWithUsers(cmd *exec.Cmd) error { return runIsolated(cmd, !privileged()) }
+// Isolation has the options of RunIsolated.
+type Isolation struct {
+	// OtherUsers gives the tree of an ordinary user that user's subordinate IDs, where the machine allows it. See
+	// HasOtherUsers.
+	OtherUsers bool
+	// Interrupts is the channel of a caller that already catches proc.Interrupts. Those that wait in it are forwarded
+	// too. If it is nil, Run catches them itself.
+	Interrupts <-chan os.Signal
+}
 
-func runIsolated(cmd *exec.Cmd, subordinateIDs bool) error {
+// Run is RunIsolated with the options.
+func (o Isolation) Run(cmd *exec.Cmd) error {
+	subordinateIDs := o.OtherUsers && !privileged()
 	lifeline, theirs, err := isolate(cmd)
 	if err != nil {
 		return err
@@ -99,9 +108,12 @@ func runIsolated(cmd *exec.Cmd, subordinateIDs bool) error {
 	// The command dies with the thread that forked it.
 	runtime.LockOSThread()
 	defer runtime.UnlockOSThread()
-	signals := make(chan os.Signal, 8)
-	signal.Notify(signals, proc.Interrupts()...)
-	defer signal.Stop(signals)
+	if o.Interrupts == nil {
+		signals := make(chan os.Signal, 8)
+		signal.Notify(signals, proc.Interrupts()...)
+		defer signal.Stop(signals)
+		o.Interrupts = signals
+	}
 	err = cmd.Start()
 	_ = theirs.Close() // the command has its own
 	if err == nil && subordinateIDs {
@@ -118,7 +130,9 @@ func runIsolated(cmd *exec.Cmd, subordinateIDs bool) error {
 			close(settled)
 		}
 	}()
-	go func() {
+	var forwarding sync.WaitGroup
+	defer forwarding.Wait() // later interrupts are the caller's
+	forwarding.Go(func() {
 		select {
 		case <-settled:
 		case <-ended: // it never settled
@@ -126,13 +140,13 @@ func runIsolated(cmd *exec.Cmd, subordinateIDs bool) error {
 		}
 		for {
 			select {
-			case s := <-signals:
+			case s := <-o.Interrupts:
 				cmd.Process.Signal(s) // it may have ended meanwhile
 			case <-ended:
 				return
 			}
 		}
-	}()
+	})
 	stopped := make(chan bool, 1)
 	go func() { stopped <- killIfStopped(cmd.Process.Pid, ended, func() { _ = cmd.Process.Kill() }) }()
 	err = cmd.Wait()

@@ -108,6 +108,16 @@ func TestEarlySignal(t *testing.T) {
 	}
 }
 
+func TestInterruptFromBeforeTheStartIsForwarded(t *testing.T) {
+	hosttest.Need(t)
+	caught := make(chan os.Signal, 1)
+	caught <- os.Interrupt
+	cmd := reexec.Command("test-slow")
+	if err := (host.Isolation{Interrupts: caught}).Run(cmd); cmd.ProcessState.ExitCode() != 7 {
+		t.Errorf("got %v, want exit status 7", err)
+	}
+}
+
 // An isolated process that has ended leaves no open file, also where it never settled.
 func TestNoFilesStay(t *testing.T) {
 	hosttest.Need(t)

@@ -61,14 +61,9 @@ func Examine(only ...string) ([]Finding, error) {
 	var out, complaint bytes.Buffer
 	cmd := reexec.Command(append([]string{DoctorRole}, only...)...)
 	cmd.Stdout, cmd.Stderr = &out, &complaint
-	signals := make(chan os.Signal, 1) // catches a signal that arrives too late to be forwarded to the probe
-	signal.Notify(signals, proc.Interrupts()...)
-	defer signal.Stop(signals)
-	err := host.RunIsolated(cmd)
-	select {
-	case <-signals:
-		return nil, cli.ErrInterrupted
-	default:
+	err := unlessInterrupted(func() error { return host.RunIsolated(cmd) })
+	if errors.Is(err, cli.ErrInterrupted) {
+		return nil, err
 	}
 	first := Finding{
 		What: "private process tree", OK: err == nil, Needed: true, Detail: "PID, mount and network namespaces",

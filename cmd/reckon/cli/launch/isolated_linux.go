@@ -39,8 +39,9 @@ func Refused(err error) bool {
 }
 
 // Run executes the plan in dir in a private process tree, and shows its progress. With follow, the run is checked while
-// it is recorded, and the first violation is shown. The error is nil if the run failed but recorded why.
-func Run(dir *results.Dir, follow bool) error {
+// it is recorded, and the first violation is shown. The error is nil if the run failed but recorded why. If the
+// caller catches interrupts, it passes their channel, so that the run also gets those that came before it started.
+func Run(dir *results.Dir, follow bool, interrupts <-chan os.Signal) error {
 	cmd := reexec.Command(role, dir.Path())
 	cmd.Env = resources.InheritCommand(os.Environ())
 	out, in := io.Pipe()
@@ -60,7 +61,7 @@ func Run(dir *results.Dir, follow bool) error {
 		defer close(shown)
 		showProgress(out, early)
 	}()
-	err := cmp.Or(runIsolated(cmd, dir), giveNodeFolders(dir))
+	err := cmp.Or(runIsolated(cmd, dir, interrupts), giveNodeFolders(dir))
 	stop()
 	in.Close()
 	<-shown
@@ -88,12 +89,10 @@ func Run(dir *results.Dir, follow bool) error {
 
 // runIsolated runs the runner. Only containers get the user's subordinate IDs. They write to memory, while other
 // programs could leave files on the disk that the user cannot remove.
-func runIsolated(cmd *exec.Cmd, dir *results.Dir) error {
+func runIsolated(cmd *exec.Cmd, dir *results.Dir, interrupts <-chan os.Signal) error {
 	p, err := dir.ReadPlan() // the runner reports an error
-	if err == nil && p.Prepared != nil && p.Prepared.Front != nil && p.Prepared.Front.Word == "app" {
-		return host.RunIsolatedWithUsers(cmd)
-	}
-	return host.RunIsolated(cmd)
+	hasContainers := err == nil && p.Prepared != nil && p.Prepared.Front != nil && p.Prepared.Front.Word == "app"
+	return host.Isolation{OtherUsers: hasContainers, Interrupts: interrupts}.Run(cmd)
 }
 
 // showProgress displays the runner's progress, which r has as one JSON object per line, until the runner exits. It adds the

@@ -58,7 +58,8 @@ func ReadyForJobs(p *plan.Plan, lab bool, jobs int) error {
 	return Prepare(p)
 }
 
-// Prepare finds or builds the system's program. A signal ends that and leaves nothing half built.
+// Prepare finds or builds the system's program. An interrupt ends that with [cli.ErrInterrupted], and leaves
+// nothing half built.
 func Prepare(p *plan.Plan) error {
 	if given := os.Getenv(PreparedVariable); given != "" {
 		var found reckon.Prepared
@@ -68,12 +69,26 @@ func Prepare(p *plan.Plan) error {
 		p.Use(&found)
 		return nil
 	}
+	return unlessInterrupted(func() error { return prepare(p) })
+}
+
+// unlessInterrupted catches interrupts while f runs. It returns [cli.ErrInterrupted] if there was one, also if f has
+// missed it or has failed because of it. Otherwise it returns the error of f.
+func unlessInterrupted(f func() error) error {
+	signals := make(chan os.Signal, 1)
+	signal.Notify(signals, proc.Interrupts()...)
+	err := f()
+	signal.Stop(signals) // it waits until a signal that is on its way has been delivered
+	if len(signals) > 0 {
+		return cli.ErrInterrupted
+	}
+	return err
+}
+
+func prepare(p *plan.Plan) error {
 	ctx, stop := signal.NotifyContext(context.Background(), proc.Interrupts()...)
 	defer stop()
 	err := p.Prepare(ctx, os.Stderr)
-	if ctx.Err() != nil {
-		return cli.HarnessError(fmt.Errorf("prepare %s: interrupted; nothing was started", p.Words.System))
-	}
 	if err == nil && p.Prepared != nil && p.Prepared.Root != "" {
 		err = host.TryRoot(p.Prepared.Root)
 	}

@@ -1,0 +1,130 @@
+package command
+
+import (
+	"errors"
+	"io"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"syscall"
+	"testing"
+
+	"golang.org/x/sys/unix"
+
+	"github.com/reckon-bench/reckon/cmd/reckon/cli/clitest"
+	"github.com/reckon-bench/reckon/cmd/reckon/cli/launch"
+	"github.com/reckon-bench/reckon/reckon/machine/testenv"
+	"github.com/reckon-bench/reckon/results"
+)
+
+// holdVariable names a directory. A process that is held there creates the file "held", and then reads the named pipe
+// "release" to its end.
+const holdVariable = "RECKON_TEST_HOLD"
+
+// The test's binary is also the probe of the machine. It can be held before it begins.
+func init() {
+	if dir := os.Getenv(holdVariable); dir != "" && os.Args[0] == launch.DoctorRole {
+		_ = os.WriteFile(filepath.Join(dir, "held"), []byte("\n"), 0o666) // the test fails without it
+		_, _ = os.ReadFile(filepath.Join(dir, "release"))
+	}
+}
+
+// ctrlC signals the command's process group, as a terminal does.
+func ctrlC(t *testing.T, cmd *exec.Cmd) {
+	t.Helper()
+	if err := syscall.Kill(-cmd.Process.Pid, syscall.SIGINT); err != nil {
+		t.Fatal(err)
+	}
+}
+
+// startInGroup starts the command in a process group of its own, and waits until the file has text.
+func startInGroup(t *testing.T, cmd *exec.Cmd, file string) {
+	t.Helper()
+	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
+	if err := cmd.Start(); err != nil {
+		t.Fatal(err)
+	}
+	if err := clitest.AwaitMatch(file, `(?s).`); err != nil {
+		t.Fatal(err)
+	}
+}
+
+// An interrupted look at the machine says nothing about it, and leaves nothing behind.
+func TestInterruptedDoctor(t *testing.T) {
+	t.Parallel()
+	clitest.NeedHosts(t)
+	matrix := []string{"matrix", testenv.Path("examples/matrix.yaml"), "--result-location", "m"}
+	for _, args := range [][]string{{"doctor"}, matrix} {
+		hold, work := t.TempDir(), t.TempDir()
+		release := filepath.Join(hold, "release")
+		if err := unix.Mkfifo(release, 0o666); err != nil {
+			t.Fatal(err)
+		}
+		var out strings.Builder
+		cmd := exec.CommandContext(t.Context(), commandLink(t), args...)
+		cmd.Dir, cmd.Stdout, cmd.Stderr = work, &out, &out
+		cmd.Env = append(os.Environ(), "TMPDIR="+work, holdVariable+"="+hold)
+		startInGroup(t, cmd, filepath.Join(hold, "held"))
+		ctrlC(t, cmd)
+		if err := os.WriteFile(release, nil, 0o666); err != nil {
+			t.Fatal(err)
+		}
+		wantInterrupted(t, cmd, &out)
+		if left, err := os.ReadDir(work); err != nil || len(left) > 0 {
+			t.Errorf("%s: got the files %v and %v, want none", args[0], left, err)
+		}
+	}
+}
+
+func TestInterruptWhileTheStoreIsPrepared(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	etcd := filepath.Join(dir, "etcd")
+	testenv.WriteProgram(t, etcd, "#!/bin/sh\necho >\"$0.asked\"\nexec sleep 600\n")
+	var out strings.Builder
+	cmd := exec.CommandContext(t.Context(), commandLink(t), "etcd@"+etcd, "simple", "uniform", "none")
+	cmd.Dir, cmd.Stdout, cmd.Stderr = dir, &out, &out
+	startInGroup(t, cmd, etcd+".asked")
+	if err := cmd.Process.Signal(os.Interrupt); err != nil {
+		t.Fatal(err)
+	}
+	wantInterrupted(t, cmd, &out)
+}
+
+func wantInterrupted(t *testing.T, cmd *exec.Cmd, out *strings.Builder) {
+	t.Helper()
+	const want = "reckon: interrupted\n"
+	if err := cmd.Wait(); cmd.ProcessState.ExitCode() != 4 || out.String() != want {
+		t.Errorf("%s: got %v and %q, want exit status 4 and %q", cmd.Args[1], err, out, want)
+	}
+}
+
+// A full pipe holds the command at its first line. It has then made the directory, but has not started the runner.
+func TestInterruptBeforeTheRunnerStarts(t *testing.T) {
+	t.Parallel()
+	clitest.NeedHosts(t)
+	output, full, err := os.Pipe()
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer output.Close()
+	size, err := unix.FcntlInt(full.Fd(), unix.F_GETPIPE_SZ, 0)
+	if _, werr := full.Write(make([]byte, max(size, 0))); err != nil || werr != nil {
+		t.Fatal(errors.Join(err, werr))
+	}
+	dir := filepath.Join(t.TempDir(), "run")
+	cmd := exec.CommandContext(t.Context(), commandLink(t), "memory", "simple", "uniform", "none", "--result-location", dir)
+	cmd.Env = append(os.Environ(), "RECKON_TEST_FIGURES=svg")
+	cmd.Stdout, cmd.Stderr = full, full
+	startInGroup(t, cmd, filepath.Join(dir, results.PlanName))
+	full.Close()
+	ctrlC(t, cmd)
+	out, _ := io.ReadAll(output) // until the command ends
+	if err := cmd.Wait(); cmd.ProcessState.ExitCode() != 4 {
+		t.Fatalf("got %v, want exit status 4:\n%s", err, out[size:])
+	}
+	if s := clitest.SummaryIn(t, dir); !s.Interrupted {
+		t.Errorf("got a summary of a whole run, want an interrupted one: %s", s.Answer)
+	}
+}
