@@ -70,10 +70,11 @@ func TestKilled(t *testing.T) {
 			c.there(aggregatorKey)
 			ps["n2"] = c.workerProcess("n2", roots["n2"], leases["n2"])
 			c.worker(Worker{Node: "n3", Roots: []string{c.root("data")}})
-			caller := c.caller()
-			end := background(c, caller, Command{OpID: "5", Cmd: kibishii.CmdGenerate, Spec: long})
+			caller, release := c.caller(), c.hold(roots[victim])
+			end := background(c, caller, Command{OpID: "5", Cmd: kibishii.CmdGenerate, Spec: small})
 			c.there(statusPrefix + "5/" + victim)
 			ps[victim].kill()
+			release()
 			c.workerProcess(victim, roots[victim], longLease) // at once: it waits for its name
 			wantLost(t, <-end, victim)
 			if _, err := caller.Await(t.Context(), 3); err != nil {
@@ -90,13 +91,15 @@ func TestKilled(t *testing.T) {
 // finishes its work when it goes on.
 func TestStopped(t *testing.T) {
 	c := newCluster(t, 1)
-	n1 := c.workerProcess("n1", c.root("data"), shortLease)
+	root := c.root("data")
+	n1 := c.workerProcess("n1", root, shortLease)
 	c.worker(Worker{Node: "n2", Roots: []string{c.root("data")}})
-	caller := c.caller()
-	end := background(c, caller, Command{OpID: "5", Cmd: kibishii.CmdGenerate, Spec: long})
+	caller, release := c.caller(), c.hold(root)
+	end := background(c, caller, Command{OpID: "5", Cmd: kibishii.CmdGenerate, Spec: small})
 	c.there(statusPrefix + "5/n1")
 	n1.signal(stopSignal)
 	wantLost(t, <-end, "n1")
+	release()
 	n1.signal(continueSignal)
 	if _, err := caller.Await(t.Context(), 2); err != nil {
 		t.Fatal(err)
@@ -138,10 +141,18 @@ func TestNobody(t *testing.T) {
 // TestEtcdRestarts: all of etcd is killed in mid-pass and started again; nothing is lost by that.
 func TestEtcdRestarts(t *testing.T) {
 	c := newCluster(t, 1)
-	c.workers(3)
-	end := background(c, c.caller(), Command{OpID: "5", Cmd: kibishii.CmdGenerate, Spec: long})
+	var releases []func()
+	for _, node := range []string{"n1", "n2", "n3"} {
+		root := c.root("data")
+		c.worker(Worker{Node: node, Roots: []string{root}, Content: holdableContent})
+		releases = append(releases, c.hold(root))
+	}
+	end := background(c, c.caller(), Command{OpID: "5", Cmd: kibishii.CmdGenerate, Spec: small})
 	c.there(statusPrefix + "5/n2")
 	c.members[0].kill()
+	for _, release := range releases {
+		release()
+	}
 	c.members[0].start()
 	if op := <-end; op.Status != Success || op.Standing.NodesSuccessful != "n1,n2,n3" {
 		t.Errorf("%s", encode(op))

@@ -347,14 +347,16 @@ func TestNoneIsMissed(t *testing.T) {
 // TestLate: a worker that comes after an operation has started, or ended, has no part in it.
 func TestLate(t *testing.T) {
 	c := newCluster(t, 1)
-	n1 := c.workerProcess("n1", c.root("data"), longLease)
-	caller := c.caller()
-	c.put(controlKey, Command{OpID: "5", Cmd: kibishii.CmdGenerate, Spec: long}.encode())
+	first := c.root("data")
+	c.worker(Worker{Node: "n1", Roots: []string{first}, Content: holdableContent})
+	caller, release := c.caller(), c.hold(first)
+	wide := small
+	wide.Dirs = 10 // only this tree has dir5
+	c.put(controlKey, Command{OpID: "5", Cmd: kibishii.CmdGenerate, Spec: wide}.encode())
 	c.there(statusPrefix + "5/n1")
-	n1.signal(stopSignal) // so that the operation lasts
 	root := c.root("data")
 	c.worker(Worker{Node: "n2", Roots: []string{root}})
-	n1.signal(continueSignal)
+	release()
 	op := c.do(caller, Command{Cmd: kibishii.CmdGenerate, Spec: small}, Success)
 	if len(op.Nodes) != 2 {
 		t.Errorf("%s", encode(op))

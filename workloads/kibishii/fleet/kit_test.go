@@ -37,6 +37,7 @@ func TestMain(m *testing.M) {
 		w := Worker{
 			Node: os.Args[1], Lease: lease, Etcd: Etcd{Endpoints: strings.Split(os.Args[3], ",")}, Roots: os.Args[4:],
 			Options: kibishii.Options{Workers: 1}, Log: slog.New(slog.NewTextHandler(os.Stderr, nil)),
+			Content: holdableContent,
 		}
 		if err := w.Run(context.Background()); err != nil {
 			fmt.Fprintln(os.Stderr, err)
@@ -355,9 +356,25 @@ func (c *cluster) do(caller *Caller, command Command, want string) Operation {
 	return op
 }
 
-// small is a tree of 6 files; long is one that keeps a worker of one thread busy for some hundred
-// times as long as it takes to see that it has begun, and to kill it.
-var (
-	small = kibishii.Spec{Levels: 2, Dirs: 2, Files: 2, Length: 2048, BlockSize: 1024, Pass: 1}
-	long  = kibishii.Spec{Levels: 2, Dirs: 10, Files: 300, Length: 4096, BlockSize: 4096, Pass: 1}
-)
+// small is a tree of 6 files.
+var small = kibishii.Spec{Levels: 2, Dirs: 2, Files: 2, Length: 2048, BlockSize: 1024, Pass: 1}
+
+// hold keeps the worker of the root from ending its work until release is called. The worker needs holdableContent,
+// which those of workerProcess have.
+func (c *cluster) hold(root string) (release func()) {
+	c.must(os.WriteFile(root+".held", nil, 0o666))
+	return func() { c.must(os.Remove(root + ".held")) }
+}
+
+// holdableContent is the default Content, but does not return while the root is held.
+func holdableContent(
+	ctx context.Context, cmd kibishii.Command, root string, s kibishii.Spec, o kibishii.Options,
+) (kibishii.Result, error) {
+	result, err := defaultContent(ctx, cmd, root, s, o)
+	for ; ctx.Err() == nil; time.Sleep(5 * time.Millisecond) {
+		if _, err := os.Stat(root + ".held"); err != nil {
+			break
+		}
+	}
+	return result, err
+}
