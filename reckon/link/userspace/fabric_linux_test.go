@@ -7,6 +7,10 @@ import (
 	"net"
 	"net/netip"
 	"os"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
 	"testing"
 	"time"
 
@@ -267,22 +271,47 @@ func TestClose(t *testing.T) {
 	}
 }
 
-// A context that ends leaves the fabric as it was.
-func TestContext(t *testing.T) {
+// The late reply to an abandoned request must not be taken for that to the next one.
+func TestRequestEndsWithItsContext(t *testing.T) {
 	l := newLab(t, 1, 2)
-	ctx, cancel := context.WithCancel(context.Background())
-	cancel()
-	if err := l.fabric.Apply(ctx, n12(link.Shape{Delay: 1})); err != nil && !errors.Is(err, context.Canceled) {
-		t.Error(err)
+	pid := userspace.PID(l.fabric)
+	var stopped unix.Siginfo
+	err := errors.Join(unix.Kill(pid, unix.SIGSTOP), unix.Waitid(unix.P_PID, pid, &stopped, unix.WSTOPPED|unix.WNOWAIT, nil))
+	if err != nil {
+		t.Fatal(err)
 	}
-	l.apply(n12(link.Shape{}))
+	ctx, cancel := context.WithCancel(t.Context())
+	cancel()
+	if _, err := l.fabric.Lateness(ctx); !errors.Is(err, context.Canceled) {
+		t.Errorf("while the switch is stopped: got %v, want %v", err, context.Canceled)
+	}
+	if err := unix.Kill(pid, unix.SIGCONT); err != nil {
+		t.Fatal(err)
+	}
+	l.echo("n2")
+	l.rtt(l.udp("n1"), l.addr("n2"))
+	if got := l.counters(there).Packets; got != 1 {
+		t.Errorf("afterwards: got %d packets, want 1", got)
+	}
 }
 
-func TestDescribe(t *testing.T) {
-	l := newLab(t, 1, 1)
-	d := l.fabric.Describe()
-	if d.Backend != "userspace" || d.Priority == "" {
-		t.Errorf("%+v", d)
+func TestDescriptionHasThePriorityThatTheKernelReports(t *testing.T) {
+	l := newLab(t, 1, 2)
+	l.apply(n12(link.Shape{Delay: time.Millisecond}))
+	l.echo("n2")
+	l.rtt(l.udp("n1"), l.addr("n2")) // the switch has taken the shape
+	threads, err := os.ReadDir(fmt.Sprintf("/proc/%d/task", userspace.PID(l.fabric)))
+	if err != nil {
+		t.Fatal(err)
 	}
-	t.Log(d)
+	isRealTime := slices.ContainsFunc(threads, func(thread os.DirEntry) bool {
+		id, _ := strconv.Atoi(thread.Name()) // all names are numbers
+		attr, err := unix.SchedGetAttr(id, 0)
+		return err == nil && attr.Policy == unix.SCHED_FIFO
+	})
+	got := l.fabric.Describe().String()
+	form := regexp.MustCompile(`^userspace, packet sockets, (real-time \(SCHED_FIFO\)|nice -\d+|plain) priority$`)
+	if !form.MatchString(got) || strings.Contains(got, "real-time") != isRealTime {
+		t.Errorf("got %q, want the form %s and real-time = %t", got, form, isRealTime)
+	}
 }
