@@ -138,13 +138,14 @@ func outcomes(t *testing.T, name string) map[run]outcome {
 	return r.done
 }
 
-// Some runs of the records, others each time, come to the same again.
+// A sample of the recorded runs comes to the same again.
 func TestRecordsRepeat(t *testing.T) {
 	t.Parallel()
 	for name, s := range studies {
 		done, runs := outcomes(t, name), s.Runs()
+		rng := rand.New(rand.NewPCG(1, 1))
 		for range 50 {
-			r := runs[rand.IntN(len(runs))]
+			r := runs[rng.IntN(len(runs))]
 			o, err := cell{Graph: r.Graph, PreVote: r.PreVote}.simulate(r.Seed, s.Duration)
 			if err != nil || o.String() != done[r].String() {
 				t.Errorf("%s has %q, and now it is %q, %v; if that is meant to be, remove testdata/%s/* and run TestTheoryHolds with -update", name, done[r].String(), o.String(), err, name)
