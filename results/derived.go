@@ -17,8 +17,8 @@ import (
 
 // The code in this file stores what followed from a run's flags, and gives it back to the plan of the stored run.
 
-// planVersion is the form of Derived. Version 3 added Shapes, and the fields of PlannedStrike after Patient.
-const planVersion = 3
+// PlanVersion is the form of Derived. Version 3 added Shapes, and the fields of PlannedStrike after Patient.
+const PlanVersion = 3
 
 // Derived is the part of a PlanFile that follows from words and flags.
 type Derived struct {
@@ -135,7 +135,7 @@ func (f PlanFile) restoreHosts(p *plan.Plan) {
 // restoreInjections replaces the plan's injections with the recorded ones, which cannot be executed.
 func (f PlanFile) restoreInjections(p *plan.Plan) {
 	recorded := f.Strikes
-	if f.PlanVersion < planVersion {
+	if f.PlanVersion < PlanVersion {
 		recorded = completeInjections(recorded, derive(p).Strikes)
 	}
 	seconds := func(s float64) time.Duration { return time.Duration(math.Round(s * 1e9)) }

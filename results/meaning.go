@@ -20,8 +20,11 @@ const (
 	OtherBounds = "bounds" // which only say when a run is inconclusive
 )
 
-// IsOfThisVersion reports whether this version of reckon recorded the run.
-func (f PlanFile) IsOfThisVersion() bool { return f.Versions["reckon"] == ThisVersions()["reckon"] }
+// IsOfThisVersion reports whether this version of reckon recorded the run. All builds without a release have one name,
+// so the form of the plan counts too.
+func (f PlanFile) IsOfThisVersion() bool {
+	return f.Versions["reckon"] == ThisVersions()["reckon"] && f.PlanVersion == PlanVersion
+}
 
 // ChangedParts names the hosts, links or faults, if the run's flags mean other ones today.
 func (f PlanFile) ChangedParts() []string {
@@ -106,7 +109,7 @@ func (f PlanFile) firstOtherInjection(now Derived) string {
 // deriveComparable is derive, with the effects if they are needed to compare the plan with the run.
 func (f PlanFile) deriveComparable(p *plan.Plan) Derived {
 	now := derive(p)
-	if !f.IsOfThisVersion() && f.PlanVersion >= planVersion {
+	if !f.IsOfThisVersion() && f.PlanVersion >= PlanVersion {
 		now.addEffects(p)
 	}
 	return now

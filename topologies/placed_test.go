@@ -39,7 +39,7 @@ func TestRegionsWithALinkLatency(t *testing.T) {
 
 func TestRegionsThatTheirCloudLacksAreRefused(t *testing.T) {
 	for _, regions := range []string{"us-east-1,europe-west1", "office,us-east-1", "us-east-1,ap-northeast-2"} {
-		_, err := parseWAN(t, "--wan-regions="+regions).Layout()
+		err := parseWAN(t, "--wan-regions="+regions).Contradiction()
 		if !strings.Contains(fmt.Sprint(err), "give --link-latency or --wan-matrix") {
 			t.Errorf("%s: got %v, want a refusal", regions, err)
 		}
@@ -60,7 +60,10 @@ func TestRoundTripsWithoutAMatrixAreRefused(t *testing.T) {
 		"--wan-unit=rtt --wan-regions=us-east-1,eu-west-1": accepted,
 		"--link-latency=66ms":                              accepted,
 	} {
-		if _, err := parseWAN(t, line).Layout(); !strings.Contains(fmt.Sprint(err), want) {
+		if _, err := parseWAN(t, line).Layout(); err != nil {
+			t.Errorf("%s: got %v, want the layout of a stored run", line, err)
+		}
+		if err := parseWAN(t, line).Contradiction(); !strings.Contains(fmt.Sprint(err), want) {
 			t.Errorf("%s: got %v, want %s", line, err, want)
 		}
 	}

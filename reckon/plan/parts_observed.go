@@ -18,7 +18,6 @@ const (
 
 // assembleObserved is Assemble for an existing cluster. given names the flags in values that the user set.
 func assembleObserved(w Words, values Flags, given []string) (Parts, error) {
-	values, given = Today(values, given)
 	w.Topology, w.Fault = ObservedTopology, observedFault
 	p := Parts{Words: w, Given: given, Observed: true}
 	a := &assembler{flags: values, given: given, effective: Flags{}}

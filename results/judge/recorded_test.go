@@ -172,6 +172,7 @@ func TestPlanThatDoesNotFollowFromItsWords(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
+		file.PlanVersion = results.PlanVersion // or it is the run of another version
 		was := file.Strikes[0]
 		c.change(&file.Strikes[0])
 		if err := dir.WritePlan(file); err != nil {

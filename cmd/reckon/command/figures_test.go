@@ -142,10 +142,10 @@ func checkOverviewEqualsTable(t *testing.T, dir *campaign.Dir) {
 func TestFigureNamedLikePartOfAnotherHasItsOwnFile(t *testing.T) {
 	t.Parallel()
 	dir := simulateStudy(t, "system: etcd, topology: [star, wan], fault: none, flags: {duration: 1s, max-key: 5, "+
-		"congestion-control: [cubic, bbr], plan-version: 1}, "+
-		"figures: [{name: f, x: time, color: congestion-control, panel: p50}, {name: f-wan, panel: goodput}]")
+		"link-latency: [200us, 5ms]}, "+
+		"figures: [{name: f, x: time, color: link-latency, panel: p50}, {name: f-wan, panel: goodput}]")
 	checkFigureFiles(t, dir, 4)
-	for _, want := range []string{"Goodput", "the simulator has no BBR: 2 of 4 runs"} {
+	for _, want := range []string{"Goodput", "simulated short latency: 2 of 4 runs"} {
 		if got := studyFile(t, dir, "plots/f-wan.caption.txt"); !strings.Contains(got, want) {
 			t.Errorf("got the caption %q, want %q in it", got, want)
 		}

@@ -2,6 +2,7 @@ package command
 
 import (
 	"encoding/json"
+	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -14,7 +15,7 @@ import (
 )
 
 // A release has an archive in testdata/half-finished, with a matrix of `fault: all` and two shards of `fault: others`.
-// Each has one finished cell (--within 1ns). They go on with their own cells and defaults, although this reckon has
+// Each has one finished cell (--within 1ns). They go on with their own cells, although this reckon has
 // more faults. The first release had neither set, so its files list their faults, and it was interrupted.
 func TestHalfFinishedMatricesGoOn(t *testing.T) {
 	if testing.Short() {
@@ -64,33 +65,39 @@ func continueMatrices(t *testing.T, dir string) {
 	const unfinished = 4
 	reckon(unfinished, "merge", "others1", "others2", "--output", "both")
 	wantCells("both", shards, 2)
-	reckon(unfinished, "merge", "others2", "--output", "one")
-	wantCells("one", shards, 1)
+	// The index of an early release lists only its own shard, and this reckon's faults give other cells.
+	if second := readIndex(t, dir, "others2"); second.OtherCells != nil || all.All < 10 {
+		reckon(unfinished, "merge", "others2", "--output", "one")
+		wantCells("one", shards, 1)
+	} else if out := reckon(2, "merge", "others2", "--output", "one"); !strings.Contains(out, "give all shards") {
+		t.Errorf("one shard: got %s, want the advice to give all", out)
+	}
 
+	// Runs from before --congestion-control had the machine's, and are another experiment today.
+	kept := 0
+	if all.Simulated {
+		kept = 2
+	}
 	if all.Simulated {
 		reckon(unfinished, "matrix", "--resume", "all", "--within", "1ns")
 		second := wantCells("all", all.Cells, 2).InOrder()[1]
-		tcp := "host"
-		if all.Basis != nil { // the releases that record their defaults use CUBIC
-			tcp = "cubic"
-		}
 		run, err := results.Open(filepath.Join(dir, "all", index.CellsDir, second.Name))
 		if err != nil {
 			t.Fatal(err)
 		}
-		if plan, err := run.ReadPlan(); err != nil || !slices.Equal(plan.Flags["congestion-control"], []string{tcp}) {
-			t.Errorf("got --congestion-control %q and %v, want %s", plan.Flags["congestion-control"], err, tcp)
+		if plan, err := run.ReadPlan(); err != nil || !slices.Equal(plan.Flags["congestion-control"], []string{"cubic"}) {
+			t.Errorf("got --congestion-control %q and %v, want cubic", plan.Flags["congestion-control"], err)
 		}
 	} else { // the release had no simulated matrices
 		reckon(0, "matrix", "--resume", "all", "--dry-run")
 		wantCells("all", all.Cells, 1)
 	}
 
-	file := filepath.Join(dir, "others1", index.MatrixFile)
+	file := filepath.Join(dir, "both", index.MatrixFile)
 	edit(t, file, "system: ", "thresholds: [errors < 100%]\nsystem: ")
-	out := reckon(0, "matrix", file, "--resume", "others1", "--dry-run")
-	if !strings.Contains(out, "keeps 1 run,") || !strings.Contains(out, "sets aside 0") {
-		t.Errorf("a shard with a new threshold: got %s, want its run kept", out)
+	out := reckon(0, "matrix", file, "--resume", "both", "--dry-run")
+	if want := fmt.Sprintf("sets aside %d\n", 2-kept); !strings.Contains(out, want) {
+		t.Errorf("with a new threshold: got %s, want %q", out, want)
 	}
 }
 

@@ -103,8 +103,9 @@ func TestEarlierRunsAreRead(t *testing.T) {
 		file := filepath.Join(dir, "whole", "matrix.yaml")
 		edit(t, file, "system: ", "repeats: 3\nsystem: ")
 		out = reckon(0, "matrix", file, "--resume", "whole", "--dry-run")
-		if !strings.Contains(out, "keeps 4 runs, adds 8, sets aside 0") || !strings.Contains(out, "runs of reckon") {
-			t.Errorf("%s: with three repeats: got %s, want its runs kept with a warning", release, out)
+		// Those runs had the machine's congestion control, and new ones would have CUBIC.
+		if !strings.Contains(out, "the default of --congestion-control has changed; that sets aside 4 runs") {
+			t.Errorf("%s: with three repeats: got %s, want its runs set aside, with the reason", release, out)
 		}
 	}
 }

@@ -102,11 +102,6 @@ func (c *call) resumeDrill() error {
 	if err != nil {
 		return err
 	}
-	if dir.HasWork(c.options.RetryHarness) {
-		if err := dir.Plan(); err != nil {
-			return err
-		}
-	}
 	matrixcmd.NoteReused(dir, "begin a new drill")
 	return c.runScenarios(dir, d)
 }

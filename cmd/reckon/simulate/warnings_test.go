@@ -18,7 +18,6 @@ func TestSimulatorWarnings(t *testing.T) {
 		{"leader", []string{"duration=9s"}, ""},
 		{"none", []string{"link-loss=2"}, ""},
 		{"none", []string{"congestion-control=host"}, ""},
-		{"none", []string{"congestion-control=bbr", "plan-version=1"}, results.DoubtSimulatedCongestionControl},
 		{"none", []string{"rate=800"}, ""},
 		{"none", []string{"rate=800", "number-nodes=5"}, results.DoubtSimulatedCPU},
 		{"load-spike", []string{"spike-rate=2000"}, results.DoubtSimulatedCPU},
@@ -53,6 +52,16 @@ func TestOldSimulatedRunsLackTheirCongestionControl(t *testing.T) {
 		if slices.Contains(got, results.DoubtSimulatedCongestionControl) != want {
 			t.Errorf("with a loss of %s%%: got the warnings %v", loss, got)
 		}
+	}
+}
+
+// The simulations of tune and twin, and of earlier releases, use CUBIC in place of any other congestion control.
+func TestSimulatedRunsLackOtherCongestionControls(t *testing.T) {
+	h, info, _ := simulated(t, "etcd simple uniform none", 1, "duration=1s")
+	info.OtherCongestionControl = true
+	want := []results.Doubt{results.DoubtSimulatedCongestionControl}
+	if got := summary.Of(h, info, nil).Findings.SimulatorWarnings(); !slices.Equal(got, want) {
+		t.Errorf("got the warnings %v, want %v", got, want)
 	}
 }
 

@@ -179,7 +179,7 @@ func (now InputSums) ChangedFor(run results.PlanFile, p *plan.Plan) []string {
 func OnlyInputs(run results.PlanFile) results.PlanFile {
 	part := results.PlanFile{
 		Versions: run.Versions, Origin: run.Origin, Prepared: run.Prepared, Started: run.Started,
-		Words: run.Words, LoadVersion: run.LoadVersion, Secrets: run.Secrets,
+		Words: run.Words, LoadVersion: run.LoadVersion, PlanVersion: run.PlanVersion, Secrets: run.Secrets,
 		Flags: plan.Flags{"from-snapshot": run.Flags["from-snapshot"]},
 	}
 	if run.Import != nil {

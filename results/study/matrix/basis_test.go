@@ -43,7 +43,7 @@ func TestStoredMatrixKeepsItsCells(t *testing.T) {
 	const (
 		limit = "\nthresholds: [p50 < 1s]"
 		all   = basisHead + "fault: all" + limit
-		few   = basisHead + "fault: [lossy, none, pause, slow-link]" + limit // what an earlier release made of all
+		few   = basisHead + "fault: [leader, none, pause]" + limit // what an earlier release made of all
 	)
 	for _, tc := range []struct {
 		name, begun    string

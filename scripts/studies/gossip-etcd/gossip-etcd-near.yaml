@@ -4,7 +4,7 @@ system: gossip
 topology: simple
 workload: uniform
 fault: none
-flags: {link-latency: 1ms, link-loss: [0, 5], number-clients: 3, endpoints: pinned, duration: 9s, op-timeout: 2s}
+flags: {link-latency: 1ms, link-loss: [0, 5], number-clients: 3, balance: pinned, duration: 9s, op-timeout: 2s}
 seed: 1
 
 include:

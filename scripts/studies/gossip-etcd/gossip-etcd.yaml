@@ -7,7 +7,7 @@ system: gossip
 topology: wan
 workload: uniform
 fault: [none, leader, kill-n, isolate, partial-partition, majority]
-flags: {link-latency: 50ms, endpoints: pinned, duration: 9s, op-timeout: 2s}
+flags: {link-latency: 50ms, balance: pinned, duration: 9s, op-timeout: 2s}
 seed: 1
 
 include:

@@ -17,4 +17,4 @@ include:
   - {topology: wan, fault: [lose-region, cut-region], flags: {number-nodes: 5, wan-regions: "washington-dc,washington-dc,washington-dc,dallas,toronto", leader: washington-dc, fault-for: 8s}, repeats: 3}
 
   # The leader is cut off for half a minute, and the client next to it uses that member. When does the client notice?
-  - {fault: isolate, flags: {leader: n1, endpoints: [sticky, balanced], client-keepalive: [0s, 10s], duration: 75s, fault-at: 5s, fault-for: 30s}, repeats: 1}
+  - {fault: isolate, flags: {leader: n1, balance: [sticky, balanced], client-keepalive: [0s, 10s], duration: 75s, fault-at: 5s, fault-for: 30s}, repeats: 1}

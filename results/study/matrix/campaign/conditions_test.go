@@ -20,6 +20,8 @@ func notesAfter(t *testing.T, d *Dir, edit func(*index.Cell, *results.PlanFile, 
 	must(t, d.Run(t.Context(), Options{Jobs: 1, Start: func(_ context.Context, c *index.Cell, dir, _ string) Exit {
 		s, file := invented(c), results.PlanFile{Words: c.Words, Seed: c.Seed, Flags: c.Plan().Flags}
 		s.Verdict, s.Harness, s.LoadEnd, s.Throughput.Offered = results.StatusValid, nil, 9, 100
+		file.Versions = results.ThisVersions()
+		file.PlanVersion = results.PlanVersion
 		edit(c, &file, &s)
 		run, err := results.Create(dir)
 		must(t, err)
@@ -84,7 +86,7 @@ func TestRevisionSimulatesOlderCellsOfAMixedMatrixAgain(t *testing.T) {
 			return func(c *index.Cell, file *results.PlanFile, s *results.Summary) {
 				file.Backend, s.Links.Backend = results.Simulated, results.Simulated
 				if c.Repeat > n {
-					file.Versions = map[string]string{plan.SimVersionKey: fmt.Sprint(plan.SimVersion)}
+					file.Versions[plan.SimVersionKey] = fmt.Sprint(plan.SimVersion)
 				}
 			}
 		}

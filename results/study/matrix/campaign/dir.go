@@ -47,10 +47,9 @@ type Dir struct {
 	file  *matrix.File
 	Index *index.Index
 
-	isPlanned  bool      // Plan has planned the cells of the stored index
-	isResumed  bool      // the working directory is that of the input files
-	inputNotes *[]string // the notes that noteInputs added last; a pointer, so that a Dir stays comparable
-	nextSave   time.Time // see saveProgress
+	isUnplanned bool      // it was resumed, and its cells have no plans yet
+	inputNotes  *[]string // the notes that noteInputs added last; a pointer, so that a Dir stays comparable
+	nextSave    time.Time // see saveProgress
 }
 
 // Path returns the path of something in the directory; without elements, of the directory itself.

@@ -85,7 +85,8 @@ func record(tb testing.TB, d *Dir, c *index.Cell, s results.Summary) {
 	tb.Helper()
 	run, err := results.Create(d.Path(index.CellsDir, c.Name))
 	must(tb, err)
-	plan := results.PlanFile{Words: c.Words, Seed: c.Seed}
+	plan := results.PlanFile{Words: c.Words, Seed: c.Seed, Versions: results.ThisVersions()}
+	plan.PlanVersion = results.PlanVersion
 	plan.Origin.Inputs = conditions.NamedInputs(c.Flags)
 	if p := c.Plan(); p != nil {
 		plan.Flags = p.Flags

@@ -47,6 +47,7 @@ func runMissing(t *testing.T, path string) (d *Dir, made int) {
 		must(t, os.WriteFile(log, fmt.Append(nil, c.Seed), 0o666))
 		return Exit{}
 	}}))
+	must(t, d.Plan())
 	for _, c := range d.Index.Cells {
 		madeFor, _ := os.ReadFile(d.Path(index.CellsDir, c.Name, markerFile))
 		log, _ := os.ReadFile(d.Path(index.LogsDir, c.Name+".log"))

@@ -39,6 +39,11 @@ type Exit = series.Exit
 // Run runs the cells that are not finished, in their shuffled order or the extension's. When ctx is done, those under
 // way are interrupted in order. Its error is about the directory, not about any run.
 func (d *Dir) Run(ctx context.Context, o Options) error {
+	if d.HasWork(o.RetryHarness) {
+		if err := d.Plan(); err != nil {
+			return err
+		}
+	}
 	r := &session{Dir: d, Options: o, began: time.Now(), before: d.Index.Took}
 	for _, c := range d.Index.InOrder() {
 		if err := d.reopen(c, o.RetryHarness); err != nil {

@@ -1,0 +1,119 @@
+package judge
+
+import (
+	"archive/zip"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/reckon-bench/reckon/results"
+)
+
+// releasedRun returns a copy of a run that efff503f simulated, and its summary.
+//
+//	follower  partial-partition --fault-target follower, which cut two followers apart
+//	pairs     a --wan-matrix with a column of losses, which was dropped
+//	zones     --wan-regions us-east-1a,us-east-1b,eu-west-1a, which were 20 ms apart
+//	first     lossy --fault-latency 5ms, without loss, on regions that are refused today
+func releasedRun(t *testing.T, name string) (*results.Dir, results.Summary) {
+	t.Helper()
+	fail := func(err error) {
+		t.Helper()
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	archive, err := zip.OpenReader("testdata/efff503f/runs.zip")
+	fail(err)
+	defer archive.Close()
+	files, err := fs.Sub(archive, name)
+	fail(err)
+	path := filepath.Join(t.TempDir(), name)
+	fail(os.CopyFS(path, files))
+	dir, err := results.Open(path)
+	fail(err)
+	stored, err := dir.ReadSummary()
+	fail(err)
+	return dir.WithDraft(results.Discard), stored
+}
+
+func TestRunsWhoseFlagsChangedTheirMeaningKeepTheirResults(t *testing.T) {
+	for _, name := range []string{"follower", "pairs", "zones", "first"} {
+		t.Run(name, func(t *testing.T) {
+			dir, stored := releasedRun(t, name)
+			got, err := testJudge.Conclude(dir)
+			if err != nil {
+				t.Fatal(err)
+			}
+			resultsOf := func(s results.Summary) []any {
+				return []any{s.Verdict, s.Harness, verdictsOf(s.Checks), s.Ops, s.Latency, s.Throughput, s.Setup, s.Strikes}
+			}
+			if diff := cmp.Diff(resultsOf(stored), resultsOf(got)); diff != "" {
+				t.Errorf("(-stored, +judged again):\n%s", diff)
+			}
+			p, file, err := dir.Plan()
+			if err != nil {
+				t.Fatal(err)
+			}
+			for path, shape := range p.Links {
+				if want := file.Links[path.String()]; shape.String() != want {
+					t.Errorf("%s: got %s, want the stored %s", path, shape, want)
+				}
+			}
+		})
+	}
+}
+
+func TestChecksOfChangedFaultsKeepTheirResultsOrAreUnknown(t *testing.T) {
+	dir, stored := releasedRun(t, "first")
+	judge := func(s *results.Summary) results.Summary {
+		t.Helper()
+		err := os.RemoveAll(dir.Path(results.SummaryFile))
+		if s != nil && err == nil {
+			err = dir.WithDraft("").WriteSummary(*s)
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+		got, err := testJudge.Conclude(dir)
+		if err != nil {
+			t.Fatal(err)
+		}
+		return got
+	}
+	saysSo := func(note string) bool { return strings.HasSuffix(note, "the faults did keep their stored results") }
+	if got := judge(&stored); got.Verdict != results.StatusValid || !slices.ContainsFunc(got.Notes, saysSo) {
+		t.Errorf("with passed checks: got %s and the notes %q, want valid and a note", got.Verdict, got.Notes)
+	}
+	stored.Defects = []results.Defect{{Check: "effects", Why: "fault 1 did nothing"}}
+	if got := judge(&stored); got.Verdict != results.StatusHarness {
+		t.Errorf("with a failed check: got %s, want inconclusive", got.Verdict)
+	}
+	first := judge(nil)
+	second := judge(&first)
+	if first.Verdict != results.StatusUnknown || second.Verdict != results.StatusUnknown {
+		t.Errorf("without a summary: got %s and then %s, want unknown twice", first.Verdict, second.Verdict)
+	}
+}
+
+func TestOtherValidityChecksStillRunIfTheFaultsHaveChanged(t *testing.T) {
+	dir, _ := releasedRun(t, "first")
+	path := dir.Path("events.jsonl")
+	events, err := os.ReadFile(path)
+	if err == nil {
+		err = os.WriteFile(path, []byte(strings.Replace(string(events), `"subject":"drain"`, `"subject":"load"`, 1)), 0o666)
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	got, err := testJudge.Conclude(dir)
+	isOfPhases := func(d results.Defect) bool { return d.Check == "phases" }
+	if err != nil || !slices.ContainsFunc(got.Defects, isOfPhases) {
+		t.Errorf("with a phase recorded twice: got the defects %v and %v", got.Defects, err)
+	}
+}

@@ -1,0 +1,175 @@
+package results_test
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/reckon-bench/reckon/reckon/link"
+	"github.com/reckon-bench/reckon/reckon/plan"
+	"github.com/reckon-bench/reckon/reckon/plan/preview"
+	"github.com/reckon-bench/reckon/results"
+)
+
+// runOfAnotherVersion stores the plan of a line such as "wan lossy --fault-loss=1", after edit has changed the file.
+func runOfAnotherVersion(t *testing.T, line string, edit func(*results.PlanFile)) (*results.Dir, *plan.Plan) {
+	t.Helper()
+	args := strings.Split(line, " --")
+	flags := plan.Flags{}
+	for _, arg := range args[1:] {
+		name, value, _ := strings.Cut(arg, "=")
+		flags[name] = []string{value}
+	}
+	topology, fault, _ := strings.Cut(args[0], " ")
+	p, err := plan.Simulated(plan.Words{System: "etcd", Topology: topology, Workload: "uniform", Fault: fault}, flags)
+	if err != nil {
+		t.Fatal(err)
+	}
+	dir, err := results.Create(t.TempDir() + "/run")
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { dir.Close() })
+	file := results.NewSimulatedFile(p, dir.Path())
+	file.Versions["reckon"] = "another"
+	edit(&file)
+	if err := dir.WritePlan(file); err != nil {
+		t.Fatal(err)
+	}
+	return dir, p
+}
+
+// withFlag makes the file's flags mean something else than the run had.
+func withFlag(name, value string) func(*results.PlanFile) {
+	return func(f *results.PlanFile) {
+		f.Flags[name] = []string{value}
+		f.Given = slices.Compact(slices.Sorted(slices.Values(append(f.Given, name))))
+	}
+}
+
+// inVersion2 adds to an edit that the file lacks what efff503f did not store.
+func inVersion2(edit func(*results.PlanFile)) func(*results.PlanFile) {
+	return func(f *results.PlanFile) {
+		edit(f)
+		f.PlanVersion = 2
+		f.Shapes = nil
+		for i, s := range f.Strikes {
+			f.Strikes[i] = results.PlannedStrike{Fault: s.Fault, Name: s.Name, From: s.From, To: s.To, Patient: s.Patient}
+		}
+	}
+}
+
+func TestAStoredRunHasItsOwnLinks(t *testing.T) {
+	const line = "simple none --link-latency=30ms --link-jitter=3ms --link-loss=1.23456 --link-rate=1234567"
+	path := link.Path{From: "c1", To: "n1"}
+	edit := withFlag("link-loss", "5")
+
+	dir, ran := runOfAnotherVersion(t, line, edit)
+	if p, f, err := dir.Plan(); err != nil || !maps.Equal(p.Links, ran.Links) || !p.HasOtherLinks || f.Others != nil {
+		t.Errorf("got %#v, other parts %q and %v, want exactly %#v", p.Links[path], f.Others, err, ran.Links[path])
+	}
+
+	dir, _ = runOfAnotherVersion(t, line, inVersion2(edit))
+	p, _, err := dir.Plan()
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got := p.Links[path]; got.String() != ran.Links[path].String() || got.Jitter != 3*time.Millisecond {
+		t.Errorf("from the text: got %s, want %s", got, ran.Links[path])
+	}
+}
+
+func TestAStoredRunHasNoNotesOnOtherLinks(t *testing.T) {
+	const line = "wan none --wan-regions=a,b,london --link-latency=50ms"
+	for latency, wantWarning := range map[string]bool{"50ms": true, "60ms": false} {
+		dir, _ := runOfAnotherVersion(t, line, withFlag("link-latency", latency))
+		p, _, err := dir.Plan()
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := preview.FlagWarnings(p); (len(got) > 0) != wantWarning {
+			t.Errorf("flags that mean %s: got the warnings %q, want one: %t", latency, got, wantWarning)
+		}
+	}
+}
+
+func TestChangedPartsOfAStoredRun(t *testing.T) {
+	const timeline = "simple timeline --faults=leader at=2s for=1s; lossy at=9s for=2s"
+	nothing := func(*results.PlanFile) {}
+	reword := func(f *results.PlanFile) { f.Strikes[0].Name = "stop the leader" }
+	// The name is that of the stored injection, so only the effect differs.
+	otherLoss := func(f *results.PlanFile) {
+		withFlag("fault-loss", "7")(f)
+		f.Strikes[0].Name = strings.Replace(f.Strikes[0].Name, "5%", "7%", 1)
+	}
+	for _, tc := range []struct {
+		name, line string
+		edit       func(*results.PlanFile)
+		want       string
+	}{
+		{"nothing", timeline, nothing, ""},
+		{"nothing, in version 2", timeline, inVersion2(nothing), ""},
+		{"random faults", "simple random --duration=40s", nothing, ""},
+		{"other words", timeline, reword, ""},
+		{"other words, in version 2", timeline, inVersion2(reword), "faults"},
+		{"another effect", "simple lossy --fault-loss=5", otherLoss, "faults"},
+		{"another time", "simple leader", withFlag("fault-at", "3s"), "faults"},
+		{"another latency", "simple none", withFlag("link-latency", "3ms"), "links"},
+		{"a refused fault", "simple kill-n", withFlag("kill-n", "9"), "faults"},
+	} {
+		t.Run(tc.name, func(t *testing.T) {
+			dir, ran := runOfAnotherVersion(t, tc.line, tc.edit)
+			p, f, err := dir.Plan()
+			if err != nil {
+				t.Fatal(err)
+			}
+			if got := strings.Join(f.ChangedParts(), " "); got != tc.want {
+				t.Errorf("got the changed parts %q, want %q", got, tc.want)
+			}
+			isSame := func(a, b plan.Strike) bool {
+				return a.From == b.From && a.To == b.To && a.Entry == b.Entry && a.Queue == b.Queue
+			}
+			if !slices.EqualFunc(p.Strikes, ran.Strikes, isSame) {
+				t.Errorf("got the injections %+v, want %+v", p.Strikes, ran.Strikes)
+			}
+		})
+	}
+}
+
+func TestRefusalsOnlyKeepARunFromBeingRepeated(t *testing.T) {
+	for _, tc := range []struct{ line, flag, value, want string }{
+		{"simple leader", "op-timeout", "10ms", "--op-timeout"},
+		{"simple kill-n", "kill-n", "9", "fault kill-n"},
+		{"simple none", "congestion-control", "bbr", "only CUBIC"},
+		{"wan none --link-latency=80ms", "wan-unit", "rtt", "--wan-unit rtt"},
+		{"wan none --wan-regions=a,b,c", "wan-regions", "us-east-1,b,c", `no times for "b"`},
+	} {
+		dir, _ := runOfAnotherVersion(t, tc.line, withFlag(tc.flag, tc.value))
+		if _, _, err := dir.Plan(); err != nil {
+			t.Errorf("--%s %s: reading the run: %v", tc.flag, tc.value, err)
+		}
+		if _, _, err := dir.PlanAgain(); !strings.Contains(fmt.Sprint(err), tc.want) {
+			t.Errorf("--%s %s: repeating the run: got %v, want a refusal with %q", tc.flag, tc.value, err, tc.want)
+		}
+	}
+}
+
+func TestARepeatedRunNamesItsDifference(t *testing.T) {
+	for _, tc := range []struct{ line, flag, value, want string }{
+		{"simple leader", "link-latency", "20ms", "[]"},
+		{"simple none", "link-latency", "3ms", `other links than another did: c1>n1 was "20ms", and is now "3ms"`},
+		{"simple leader --fault-for=2s", "fault-at", "3s", `from 20 s to 22 s is now "kill the leader" from 3 s to 5 s`},
+	} {
+		dir, _ := runOfAnotherVersion(t, tc.line, withFlag(tc.flag, tc.value))
+		p, f, err := dir.PlanAgain()
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := fmt.Sprint(f.Differences(p)); !strings.Contains(got, tc.want) {
+			t.Errorf("--%s %s: got %s, want %s", tc.flag, tc.value, got, tc.want)
+		}
+	}
+}
