@@ -43,6 +43,8 @@ func TestAppPlantedBugs(t *testing.T) {
 	// Both faults outlast the scheduler's lease of 2 s.
 	pauseEtcd := []string{"pause", "--fault-target", "all", "--fault-at", "1s", "--fault-for", "3s"}
 	isolateLeader := []string{"isolate", "--fault-target", "c1", "--fault-at", "1s", "--fault-for", "5s"}
+	// Two leaders then overlap for about 3 s. TestTwoLeadersForLongMakeARunInvalid has the rule.
+	onlyMeasured := append(slices.Clone(isolateLeader), "--app-ignore", "leader")
 	for _, c := range []struct {
 		name, bug string
 		fault     []string
@@ -52,7 +54,7 @@ func TestAppPlantedBugs(t *testing.T) {
 		{"exits", "exits", pauseEtcd, check.Invalid, []string{"app exits = 0", "app outage < 30s"}},
 		{"never retries", "never-retries", append(pauseEtcd, "--app-recovery-timeout", "3s"), check.Invalid,
 			[]string{"app outage < 30s"}},
-		{"keeps leading", "keeps-leading", isolateLeader, check.Valid, []string{"app two leaders = 0"}},
+		{"keeps leading", "keeps-leading", onlyMeasured, check.Valid, []string{"app two leaders = 0"}},
 		{"exits and is restarted", "exits", append(pauseEtcd, "--app-restart"), check.Valid, []string{"app exits = 0"}},
 		{"corrected, etcd paused", "", pauseEtcd, check.Valid, nil},
 		{"corrected, leader isolated", "", isolateLeader, check.Valid, nil},
@@ -83,6 +85,18 @@ func TestAppPlantedBugs(t *testing.T) {
 			}
 			recountApp(t, dir, s.App)
 		})
+	}
+}
+
+// The old leader steps down when the cut ends, so one instance leads at the end.
+func TestTwoLeadersForLongMakeARunInvalid(t *testing.T) {
+	t.Parallel()
+	needHosts(t)
+	s := recorded(t, appCommand("isolate", "--fault-target", "c1", "--fault-at", "1s", "--fault-for", "10s",
+		"--duration", "13s", "--app", buildScheduler(t)+" --etcd {endpoints} --bug=keeps-leading",
+		"--app-leader", "http://localhost:8080/leader"))
+	if s.Verdict != results.StatusInvalid || !strings.Contains(s.Answer, "did not step down in time") {
+		t.Errorf("got %s, want an invalid run that names the overlap", s.Answer)
 	}
 }
 

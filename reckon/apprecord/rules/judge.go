@@ -70,6 +70,9 @@ func hasOutcome(all []apprecord.Finding, outcomes ...history.Step) bool {
 	return slices.ContainsFunc(all, func(f apprecord.Finding) bool { return slices.Contains(outcomes, f.Outcome) })
 }
 
+// ignoredDetail is the detail of a rule that the user has turned off.
+const ignoredDetail = "--app-ignore turns it off"
+
 // Findings returns how each rule stands now that applies to the run.
 func (j *Judge) Findings() (all []apprecord.Finding) {
 	for _, r := range table {
@@ -78,7 +81,7 @@ func (j *Judge) Findings() (all []apprecord.Finding) {
 		case f.Outcome == "" && j.Gaps[r.name] == nil:
 			continue
 		case j.Config.Ignores(r.name):
-			f = r.name.Unchecked("--app-ignore turns it off")
+			f = r.name.Unchecked(ignoredDetail)
 		case !j.CanJudge():
 			f = r.name.Unchecked("no node answered reckon's queries")
 		case f.Outcome == "":

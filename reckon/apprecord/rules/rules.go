@@ -130,6 +130,7 @@ func (j *Judge) judgeUpdates(rule apprecord.Rule) apprecord.Finding {
 }
 
 // judgeLeader expects one leader in each service that has a leader probe. One slow probe breaks nothing.
+// JudgeOverlaps adds the times before the end.
 func (j *Judge) judgeLeader(rule apprecord.Rule) apprecord.Finding {
 	if len(j.Leaders) == 0 {
 		return rule.Unchecked("it needs --app-leader")
@@ -137,9 +138,9 @@ func (j *Judge) judgeLeader(rule apprecord.Rule) apprecord.Finding {
 	var problems []apprecord.Problem
 	f := rule.Kept()
 	for _, service := range slices.Sorted(maps.Keys(j.Leaders)) {
-		l, what := j.Leaders[service], "had no leader"
+		l, what := j.Leaders[service], noLeader
 		if len(l.Leaders) > 1 {
-			what = "had more than one leader"
+			what = severalLeaders
 		}
 		if length := j.Now - l.Since; len(l.Leaders) != 1 && length <= maxPause {
 			f = wait(rule, "the run ended while the leader changed")

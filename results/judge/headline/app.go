@@ -3,23 +3,29 @@ package headline
 import (
 	"slices"
 
+	"github.com/reckon-bench/reckon/reckon/apprecord"
 	"github.com/reckon-bench/reckon/results"
 )
 
-// appSlot returns the headline's part about the application: the worst that is known of it.
+// appSlot returns the headline's part about the application: how well it served, and a rule that only warns.
 func appSlot(s *results.Summary) string {
 	if s.App == nil {
 		return ""
 	}
+	slot := appAvailability(s.App)
 	if o := s.App.Observed; o != nil {
 		if o.NeverConnected() {
 			return "Application never connected to etcd"
 		}
-		if i := slices.IndexFunc(o.Rules, results.AppRule.IsBroken); i >= 0 && s.Verdict == results.StatusValid {
-			return "Application broke the rule " + o.Rules[i].Name
+		if i := slices.IndexFunc(o.Rules, hasProblem); i >= 0 && s.Verdict == results.StatusValid {
+			slot += ". Warning: it broke the rule " + o.Rules[i].Name
 		}
 	}
-	return appAvailability(s.App)
+	return slot
+}
+
+func hasProblem(r results.AppRule) bool {
+	return r.IsBroken() || r.Outcome == string(apprecord.RuleWarned)
 }
 
 // appAvailability returns how well the application served: "Application down for 4.41 s".

@@ -29,3 +29,23 @@ func TestHeadlineTellsAnInstanceFromTheApplication(t *testing.T) {
 		}
 	}
 }
+
+func TestARuleThatOnlyWarnsIsCalledAWarning(t *testing.T) {
+	const served, warning = "Application passed every probe", ". Warning: it broke the rule leader"
+	for _, c := range []struct {
+		verdict       results.Status
+		outcome, want string
+	}{
+		{results.StatusValid, "kept", served},
+		{results.StatusValid, "not checked", served},
+		{results.StatusValid, "broken", served + warning},
+		{results.StatusValid, "warning", served + warning},
+		{results.StatusInvalid, "broken", served}, // the reason names it
+	} {
+		observed := &results.AppObserved{Rules: []results.AppRule{{Name: "leader", Outcome: c.outcome}}}
+		app := &results.App{Services: []results.AppService{{}}, Observed: observed}
+		if got := appSlot(&results.Summary{Verdict: c.verdict, App: app}); got != c.want {
+			t.Errorf("%s, %s: got %q, want %q", c.verdict, c.outcome, got, c.want)
+		}
+	}
+}

@@ -99,9 +99,9 @@ func appService(r *record, window faultWindow, name string, instances []*appProb
 		probed.Fault = window.FaultFrom
 	}
 	s.Longest = appGap(r, probed, instances...)
-	var claimed, proven []Span
+	var claimed, proven []history.Span
 	for _, in := range instances {
-		claims, proofs := leaderTerms(in.leader, probed.End)
+		claims, proofs := apprecord.LeaderTerms(in.leader, probed.End)
 		claimed, proven = append(claimed, claims...), append(proven, proofs...)
 		s.Instances = append(s.Instances, results.AppInstance{
 			Name: in.instance, Longest: appGap(r, probed, in), Answers: in.answers,
@@ -138,54 +138,31 @@ func appGap(r *record, w outage.Window, instances ...*appProbes) results.AppGap 
 	}
 }
 
-// appLeadership returns how long no instance claimed to lead, and when several provably did. See leaderTerms.
-func appLeadership(r *record, instances []*appProbes, claimed, proven []Span) *results.AppLeadership {
+// appLeadership returns how long no instance claimed to lead, and when several provably did. See apprecord.LeaderTerms.
+func appLeadership(r *record, instances []*appProbes, claimed, proven []history.Span) *results.AppLeadership {
 	// Leadership is known from when every instance has answered a probe, until the last call.
-	known := Span{From: r.loadStart, To: r.loadStart}
+	known := history.Span{From: r.loadStart, To: r.loadStart}
 	for _, in := range instances {
 		if len(in.leader) > 0 {
 			known.From = max(known.From, in.leader[0].Return)
 			known.To = max(known.To, in.leader[len(in.leader)-1].Call)
 		}
 	}
-	overlaps := coveredBy(2, proven, Span{From: r.loadStart, To: known.To})
+	overlaps := apprecord.CoveredBy(2, proven, history.Span{From: r.loadStart, To: known.To})
 	return &results.AppLeadership{
-		None:     human.Millis(max(0, known.To-known.From) - totalLength(coveredBy(1, claimed, known))),
+		None:     human.Millis(max(0, known.To-known.From) - totalLength(apprecord.CoveredBy(1, claimed, known))),
 		Several:  human.Millis(totalLength(overlaps)),
 		Overlaps: periodSeconds(r, overlaps),
 	}
 }
 
-// leaderTerms returns two periods for each series of successful probes. Both begin with the first answer. The claimed
-// one ends with the call of the next probe. The proven one ends with the call of the last successful probe, because an
-// instance may have formed its answer at any time between call and return. A frozen instance answers no probe, and so
-// does not count as a leader.
-func leaderTerms(probes []apprecord.Probe, end time.Duration) (claimed, proven []Span) {
-	for i := 0; i < len(probes); i++ {
-		if !probes[i].OK {
-			continue
-		}
-		from := probes[i].Return
-		for ; i+1 < len(probes) && probes[i+1].OK; i++ {
-			from = min(from, probes[i+1].Return)
-		}
-		next := max(end, probes[i].Return)
-		if i+1 < len(probes) {
-			next = probes[i+1].Call
-		}
-		claimed = append(claimed, Span{From: from, To: next})
-		proven = append(proven, Span{From: from, To: probes[i].Call})
-	}
-	return claimed, proven
-}
-
 // failingPeriods returns the times from the call of a failed probe to that of the next successful one.
-func failingPeriods(probes []apprecord.Probe, end time.Duration) (all []Span) {
+func failingPeriods(probes []apprecord.Probe, end time.Duration) (all []history.Span) {
 	for i, p := range probes {
 		failedBefore := i > 0 && !probes[i-1].OK
 		switch {
 		case !p.OK && !failedBefore:
-			all = append(all, Span{From: p.Call, To: end})
+			all = append(all, history.Span{From: p.Call, To: end})
 		case p.OK && failedBefore:
 			all[len(all)-1].To = p.Call
 		}
@@ -193,32 +170,7 @@ func failingPeriods(probes []apprecord.Probe, end time.Duration) (all []Span) {
 	return all
 }
 
-// coveredBy returns the parts of the window that lie in at least n of the periods.
-func coveredBy(n int, periods []Span, window Span) (covered []Span) {
-	type edge struct {
-		at   time.Duration
-		step int
-	}
-	var edges []edge
-	for _, p := range periods {
-		if from, to := max(p.From, window.From), min(p.To, window.To); from < to {
-			edges = append(edges, edge{from, 1}, edge{to, -1})
-		}
-	}
-	slices.SortFunc(edges, func(a, b edge) int { return cmp.Or(cmp.Compare(a.at, b.at), cmp.Compare(a.step, b.step)) })
-	depth := 0
-	for _, e := range edges {
-		switch depth += e.step; {
-		case e.step > 0 && depth == n:
-			covered = append(covered, Span{From: e.at})
-		case e.step < 0 && depth == n-1:
-			covered[len(covered)-1].To = e.at
-		}
-	}
-	return covered
-}
-
-func totalLength(periods []Span) (total time.Duration) {
+func totalLength(periods []history.Span) (total time.Duration) {
 	for _, p := range periods {
 		total += p.To - p.From
 	}
@@ -226,7 +178,7 @@ func totalLength(periods []Span) (total time.Duration) {
 }
 
 // periodSeconds returns the periods in seconds since the start of the load, without what lies before it.
-func periodSeconds(r *record, periods []Span) [][2]float64 {
+func periodSeconds(r *record, periods []history.Span) [][2]float64 {
 	all := [][2]float64{}
 	for _, p := range periods {
 		if from := max(p.From, r.loadStart); from < p.To {

@@ -2,7 +2,6 @@ package numbers
 
 import (
 	"fmt"
-	"slices"
 	"testing"
 
 	"github.com/reckon-bench/reckon/reckon/apprecord"
@@ -29,22 +28,13 @@ func TestPeriodsOfProbes(t *testing.T) {
 		{"ynyyy", spanList{{1, 2}}, spanList{{0.25, 1}, {2.25, 9}}, spanList{{2.25, 4}}},
 	} {
 		probes := probesOf(tc.answers)
-		claimed, proven := leaderTerms(probes, instant(9))
+		claimed, proven := apprecord.LeaderTerms(probes, instant(9))
 		got := []spanList{periodSeconds(r.record, failingPeriods(probes, instant(9))), periodSeconds(r.record, claimed),
 			periodSeconds(r.record, proven)}
 		expect(t, tc.answers, got, []spanList{tc.failing, tc.claimed, tc.proven})
 	}
-	expect(t, "before the load", periodSeconds(r.record, []Span{{From: 0, To: instant(0)}, {From: 0, To: instant(1)}}),
-		spanList{{0, 1}})
-}
-
-func TestPeriodsCoveredSeveralTimes(t *testing.T) {
-	periods := []Span{{From: 0, To: 4}, {From: 2, To: 6}, {From: 3, To: 5}, {From: 6, To: 8}, {From: 7, To: 12}, {From: 9, To: 10}}
-	for n, want := range map[int][]Span{2: {{From: 2, To: 5}, {From: 7, To: 8}}, 3: {{From: 3, To: 4}}} {
-		if got := coveredBy(n, periods, Span{From: 1, To: 9}); !slices.Equal(got, want) {
-			t.Errorf("%d times: got %v, want %v", n, got, want)
-		}
-	}
+	early := []history.Span{{From: 0, To: instant(0)}, {From: 0, To: instant(1)}}
+	expect(t, "before the load", periodSeconds(r.record, early), spanList{{0, 1}})
 }
 
 func TestLeadershipOfInstances(t *testing.T) {

@@ -5,12 +5,9 @@ import (
 	"slices"
 	"time"
 
-	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/apprecord"
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/history"
-	"github.com/reckon-bench/reckon/reckon/lib/human"
-	"github.com/reckon-bench/reckon/reckon/plan/trait"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/show/report"
 )
@@ -50,7 +47,7 @@ func (r Result) sightings() (all []sighting) {
 		fail(r.Name, "failed", r.Reason)
 	}
 	if r.observed() != nil {
-		for _, p := range slices.Concat(r.stormWarnings(), r.leaderWarnings(), r.nodeWarnings()) {
+		for _, p := range slices.Concat(r.stormWarnings(), r.nodeWarnings()) {
 			all = append(all, sighting{p, true})
 		}
 	}
@@ -83,43 +80,6 @@ func (r Result) stormWarnings() []report.AppProblem {
 	return []report.AppProblem{newProblem(apprecord.Whole, "sent a storm of requests", "wait between retries",
 		report.AppProblemLine{Text: fmt.Sprintf("%.1f requests a second", o.UsualRate)},
 		r.lastLine(fmt.Sprintf("the peak was %.0f requests a second", o.PeakRate)))}
-}
-
-// leaderWarnings returns the long times with two leaders. A correct leader steps down before its lease can expire. But
-// it learns of a revocation only at its next renewal, so within its TTL.
-func (r Result) leaderWarnings() (all []report.AppProblem) {
-	allowed := 2 + r.probeInterval().Seconds()
-	revokes := func(e history.Event) bool { return trait.Has(e.Subject, reckon.RevokesLeases) }
-	if slices.ContainsFunc(r.Events, revokes) {
-		allowed += r.observed().LongestTTL()
-	}
-	for _, s := range r.App.Services {
-		if rule := r.observed().Rule(string(apprecord.Leader)); s.Leadership == nil || !rule.IsKept() {
-			continue
-		}
-		for _, span := range s.Leadership.Overlaps {
-			if length := span[1] - span[0]; length > allowed {
-				at, text := time.Duration(span[0]*float64(time.Second)), "two instances led for "+human.Length(1e3*length)
-				all = append(all, newProblem(s.Name, "did not step down in time",
-					"stop leading as soon as the lease may have expired", report.AppProblemLine{At: at, Text: text}))
-			}
-		}
-	}
-	return all
-}
-
-// probeInterval returns the mean time between the leader probes of the instance that was probed first.
-func (r Result) probeInterval() time.Duration {
-	var probes []history.Event
-	for _, e := range r.Events {
-		if e.Step == apprecord.LeaderProbe && (probes == nil || e.Subject == probes[0].Subject) {
-			probes = append(probes, e)
-		}
-	}
-	if len(probes) < 2 {
-		return 0
-	}
-	return (probes[len(probes)-1].At - probes[0].At) / time.Duration(len(probes)-1)
 }
 
 // nodeWarnings returns a warning for each registration that was missing, and each watch that lacked a change, when the
