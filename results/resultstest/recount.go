@@ -36,7 +36,7 @@ func Recount(h *history.History, info summary.Info, s results.Summary) []string 
 }
 
 func newRecount(h *history.History, info summary.Info) *recount {
-	c := &recount{h: h, info: info, ownOutages: map[partOfKind][]away{}}
+	c := &recount{h: h, info: info, ownOutages: map[partOfKind][]away{}, partStretches: map[string][]away{}}
 	c.instants()
 	c.misrouted = c.findMisrouted()
 	c.served = c.servedTo("")
@@ -59,8 +59,9 @@ type recount struct {
 	misrouted map[*history.Op]bool // see findMisrouted
 	passedOn  map[*history.Op]bool // see findPassedOn
 
-	cutClients map[string][]away     // see clientCuts
-	ownOutages map[partOfKind][]away // see outagesOf
+	cutClients    map[string][]away     // see clientCuts
+	ownOutages    map[partOfKind][]away // see outagesOf
+	partStretches map[string][]away     // see stretchesOf
 
 	judgesNodes bool // see missesNode
 

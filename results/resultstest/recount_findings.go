@@ -232,18 +232,18 @@ func (c *recount) written() (n int) {
 }
 
 // away holds the first outage against the longest of all clients, of any client or region, and of the reads or writes of
-// these: it must be at least 0.9 times as long.
+// these: it must not be shorter by half a second.
 func (c *recount) away(f results.Findings) {
-	who, worst, least := "", away{}, time.Duration(0)
+	who, worst := "", away{}
 	for _, name := range append(append([]string{""}, c.parts("client")...), c.parts("region")...) {
 		mine := func(o *history.Op) bool { return name == "" || c.belongs(o, name) }
 		reads := func(o *history.Op) bool { return servedAs(o) == history.Read }
 		writes := func(o *history.Op) bool { return !reads(o) }
 		for kind, of := range map[string]func(*history.Op) bool{"": c.served, " reads": reads, " writes": writes} {
-			all, floor := c.felt(func(o *history.Op) bool { return mine(o) && of(o) })
+			all, _ := c.felt(func(o *history.Op) bool { return mine(o) && of(o) })
 			for _, a := range all {
 				if a.outage && a.length() > worst.length() {
-					who, worst, least = name+kind, a, floor+c.pauses(a.from, a.to, false, func(o *history.Op) bool { return mine(o) && of(o) })
+					who, worst = name+kind, a
 				}
 			}
 		}
@@ -253,7 +253,7 @@ func (c *recount) away(f results.Findings) {
 		named = d.Length
 	}
 	switch {
-	case named < 0.9*millis(worst.length()) && (named == 0 || millis(worst.length()-least) >= named): // else it is a part of that
+	case worst.outage && (named == 0 || millis(worst.length()) > named+500):
 		c.wrong = append(c.wrong, fmt.Sprintf("the longest outage is %v ms, but%s was down for %v, from %v s on", named, who, worst.length(), c.seconds(worst.from)))
 	case named > 1.1*millis(worst.length())+1:
 		c.wrong = append(c.wrong, fmt.Sprintf("the longest outage is %v ms, recounted %v", named, worst.length()))

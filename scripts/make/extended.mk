@@ -32,7 +32,7 @@ guarantees: ## run every workload under every fault (3 h)
 
 .PHONY: outages
 outages: ## recompute the outages of 1,000 simulated runs
-	RECKON_OUTAGE_RUNS=1000 $(GO) test ./cmd/reckon/simulate -run '^TestOutagesOfRandomRuns$$' -timeout 60m
+	RECKON_OUTAGE_RUNS=1000 $(GO) test ./cmd/reckon/simulate -run '^TestOutages(OfRandomRuns|WithSelectors)' -timeout 60m
 
 # The seeds begin with SEED. The first scenario that fails is reduced in FOUND.
 SEED ?= $(shell date +%s)000000

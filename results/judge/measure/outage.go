@@ -4,23 +4,23 @@ import (
 	"math"
 	"slices"
 
+	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/lib/stats"
 	"github.com/reckon-bench/reckon/results"
 )
 
-// listedOutage returns the longest of the listed outages that affected the outcome's operations. It is unbounded if one
-// of them had not ended when the load did. Without any, it is the longest gap.
+// listedOutage returns the longest of the listed outages. It is unbounded if one of them had not ended when the load
+// did. Without any, it is the longest gap. A slice has its own outages.
 func listedOutage(o Outcome) (float64, int) {
-	if o.Downtimes == nil && o.slice == nil { // the oldest summaries list none
-		return partOutage(o)
-	}
-	switch felt := o.feltOutages(); {
-	case slices.ContainsFunc(felt, func(d results.Downtime) bool { return d.Lasted }):
-		return math.Inf(1), 0
-	case len(felt) > 0:
-		return stats.Round(felt[0].Length, 3), 0
+	switch listed := o.feltOutages(); {
 	case o.slice != nil:
-		return gap(opSet{}.service(o)[0], o.LoadEnd)
+		return sliceOutage(o)
+	case o.Downtimes == nil: // the oldest summaries list none
+		return partOutage(o)
+	case slices.ContainsFunc(listed, func(d results.Downtime) bool { return d.Lasted }):
+		return math.Inf(1), 0
+	case len(listed) > 0:
+		return stats.Round(listed[0].Length, 3), 0
 	case o.Gap != nil:
 		return o.Gap.Length, 0
 	}
@@ -86,7 +86,7 @@ func mostOutage(of func(Outcome) (float64, int)) func(Outcome) float64 {
 		for _, c := range o.ownClients() {
 			most = max(most, min(c.Length, results.Overlap(c.At, o.unclear...)))
 		}
-		return most
+		return max(most, o.unseenOutage())
 	}
 }
 
@@ -100,6 +100,9 @@ func (m Measure) IsGap(f results.Findings, v float64) bool {
 		return f.Gap != nil && !f.MayHideOutage()
 	}
 	return !slices.ContainsFunc(f.Outages, func(d results.Downtime) bool {
+		if m.ofListed && m.IsSliced() { // a wider outage may be listed in its place
+			return v >= history.MinOutageMillis && math.Abs(d.Length-v) < history.MinOutageMillis
+		}
 		if m.ofListed {
 			return stats.Round(d.Length, 3) == v
 		}

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"sync"
 
+	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/lib/stats"
 	"github.com/reckon-bench/reckon/results"
 )
@@ -139,11 +140,17 @@ func withinShortGap(s results.Summary, total results.Gap, p part, d results.Down
 	return p.scope == results.OfMember && onlyShortGaps && d.Length-results.Overlap(d.Span(), total.At) < *p.Usual
 }
 
-// coveredByWider reports whether the outage of the part is the same event as one of a wider part: less than the part's
-// minimum outage length lies outside that one.
+// coveredByWider reports whether the outage of the part is the same event as one of a wider part. For a certain outage
+// of the load, less than half a second may lie outside that one, however few operations the part has. For any other, it
+// is the part's minimum outage length.
 func coveredByWider(p part, d results.Downtime, wider *downtimeIndex) bool {
+	isCertainOfLoad := p.scope != results.OfMember && !d.Possibly
+	margin := *p.Usual
+	if isCertainOfLoad {
+		margin = history.MinOutageMillis
+	}
 	candidates := wider.all
-	if d.Length >= *p.Usual { // else even an outage at another time would do
+	if d.Length >= margin { // else even an outage at another time would do
 		candidates = wider.touching(d.Span())
 	}
 	covered := func(kind string) bool {
@@ -153,8 +160,11 @@ func coveredByWider(p part, d results.Downtime, wider *downtimeIndex) bool {
 			if overlap > 0 {
 				overlap += d.Idle
 			}
+			if isCertainOfLoad { // a pause of the load does not make the wider outage longer
+				overlap = min(overlap, w.Length)
+			}
 			asCertain := d.Possibly || !w.Possibly
-			return asCertain && includesPart(w, narrowed) && d.Length-overlap < *p.Usual
+			return asCertain && includesPart(w, narrowed) && d.Length-overlap < margin
 		})
 	}
 	return covered(p.Kind) || (p.Kind == "" && covered("reads") && covered("writes"))

@@ -48,6 +48,31 @@ func TestDowntimes(t *testing.T) {
 	}
 }
 
+func TestHalfASecondOutsideAWiderOutageIsListed(t *testing.T) {
+	for name, tc := range map[string]struct {
+		to, idle float64 // of the client's outage from 10 s on
+		possibly bool
+		want     int
+	}{
+		"just within":              {to: 12.4, want: 1},
+		"just beyond":              {to: 12.6, want: 2},
+		"with a pause of the load": {to: 14, idle: 2000, want: 2},
+		"only a possible one":      {to: 14, possibly: true, want: 1},
+	} {
+		g := results.Gap{Usual: new(2200.0), Outages: [][2]float64{{10, tc.to}}}
+		g.Pauses = []results.Pause{{From: 10, In: tc.idle}}
+		if tc.possibly {
+			g.Outages, g.Possible = nil, g.Outages
+		}
+		s := results.Summary{LoadEnd: 30, Outages: results.Outages{Clients: []results.Part{{Name: "c1", Gap: g}}}}
+		s.Leaders.List = []results.Leadership{{Node: "n1"}}
+		s.Unavailability = results.Unavailability{Usual: new(500.0), Outages: []results.Outage{{At: [2]float64{10, 12}}}}
+		if got := Downtimes(s); len(got) != tc.want {
+			t.Errorf("%s: got %+v, want %d outages", name, got, tc.want)
+		}
+	}
+}
+
 // TestOutageOfReadsAndOfWrites: all operations together just miss their floor, and reads and writes do not. What clients
 // and members had at that time is still a part of these, but for the member that stays away.
 func TestOutageOfReadsAndOfWrites(t *testing.T) {

@@ -60,7 +60,9 @@ func TestOutageCoveredByAWiderOne(t *testing.T) {
 	}{
 		{"nearly all of it", list{downtime("", 10.25, 13)}, 0, false, true},
 		{"all but a floor", list{downtime("", 10.5, 13)}, 0, false, false},
-		{"all but a pause", list{downtime("", 12, 13)}, 2000, false, true},
+		{"all but a pause", list{downtime("", 12, 15)}, 2000, false, true},
+		{"all but a pause, in a shorter one", list{downtime("", 12, 13)}, 2000, false, false},
+		{"all but a pause of a possible one", list{downtime("", 12, 13)}, 2000, true, true},
 		{"an adjoining one", list{downtime("", 13, 14)}, 3000, false, false},
 		{"a possible one", list{possible}, 0, false, false},
 		{"both are possible", list{possible}, 0, true, true},

@@ -117,7 +117,8 @@ func dropMixedOutages(listed, found []results.Downtime) []results.Downtime {
 		if d.Scope == results.OfAll {
 			spans = foundSpans
 		}
-		return results.Overlap(d.Span(), spans...) >= results.AsGood*d.Length
+		isAsLong := func(at [2]float64) bool { return d.Length-1e3*(at[1]-at[0]) < history.MinOutageMillis }
+		return results.Overlap(d.Span(), spans...) >= results.AsGood*d.Length && slices.ContainsFunc(spans, isAsLong)
 	})
 }
 

@@ -1,0 +1,105 @@
+package measure
+
+import (
+	"math"
+	"slices"
+
+	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/reckon/lib/stats"
+	"github.com/reckon-bench/reckon/results"
+)
+
+// sliceOutage returns the longest outage of the outcome's slice, or else its longest gap. An outage of only some of its
+// clients, or of one kind, counts too if half a second of it lies outside each outage of the whole slice.
+func sliceOutage(o Outcome) (float64, int) {
+	whole := opSet{}.service(o)[0]
+	own, longest := o.outagesIn(whole), 0.0
+	for _, d := range own {
+		longest = max(longest, boundOfLength(d))
+	}
+	for _, d := range o.narrowerOutages() {
+		if boundOfLength(d) > longest && !slices.ContainsFunc(own, isSameEventAs(d)) {
+			longest = boundOfLength(d)
+		}
+	}
+	if longest == 0 {
+		return gap(whole, o.LoadEnd)
+	}
+	return longest, 0
+}
+
+// narrowerOutages returns the outages of the slice's clients and regions, and those of its reads and its writes.
+func (o Outcome) narrowerOutages() (all []results.Downtime) {
+	parts := o.ownClients()
+	if region := o.part(); o.slice.Label == results.ByRegion && region != nil {
+		parts = append(parts, *region) // ownClients has made a copy
+	} else if o.slice.Label == "" {
+		parts = slices.Concat(parts, o.Outages.Regions)
+	}
+	for _, p := range parts {
+		ofKind := p.Writes
+		if o.slice.Kind == "read" {
+			ofKind = p.Reads
+		}
+		switch {
+		case o.slice.Kind == "":
+			all = slices.Concat(all, o.outagesIn(&p.Gap), o.outagesIn(p.Reads), o.outagesIn(p.Writes))
+		case ofKind.Outage():
+			all = append(all, o.outagesIn(ofKind)...)
+		case ofKind != nil && results.Overlap(ofKind.At, p.Outages...) >= history.MinOutageMillis:
+			all = append(all, o.outageAt(ofKind, ofKind.At)) // the kind is too rare, but both together are certain
+		}
+	}
+	return all
+}
+
+// unseenOutage returns the longest listed outage that may have been one of the slice, which sent too little to show it.
+// It returns 0 if there is none.
+func (o Outcome) unseenOutage() (ms float64) {
+	whole := opSet{}.service(o)[0]
+	if o.slice == nil || whole == nil || whole.Usual == nil {
+		return 0
+	}
+	for _, d := range o.feltOutages() {
+		if d.Length < *whole.Usual && results.Overlap(d.Span(), whole.Outages...) == 0 {
+			ms = max(ms, boundOfLength(d))
+		}
+	}
+	return ms
+}
+
+// outagesIn returns the certain outages of g, which may be nil. They have only their times.
+func (o Outcome) outagesIn(g *results.Gap) (all []results.Downtime) {
+	if !g.Outage() {
+		return nil
+	}
+	if g.Outages == nil { // see cutOff
+		return []results.Downtime{{From: g.At[0], Length: g.Length, Lasted: g.Lasted}}
+	}
+	for _, at := range g.Outages {
+		all = append(all, o.outageAt(g, at))
+	}
+	return all
+}
+
+// outageAt returns the outage of g between two seconds of the load.
+func (o Outcome) outageAt(g *results.Gap, at [2]float64) results.Downtime {
+	d := downtimeIn(at)
+	d.Lasted = at[1] >= o.LoadEnd && (g.Lasted || g.Outages != nil) // see cutOff
+	return d
+}
+
+// boundOfLength returns the outage's milliseconds, or +Inf if it had not ended when the load did.
+func boundOfLength(d results.Downtime) float64 {
+	if d.Lasted {
+		return math.Inf(1)
+	}
+	return stats.Round(d.Length, 3)
+}
+
+// isSameEventAs returns a test of whether less than half a second of d lies outside a wider outage.
+func isSameEventAs(d results.Downtime) func(wider results.Downtime) bool {
+	return func(wider results.Downtime) bool {
+		return d.Length-results.Overlap(d.Span(), wider.Span()) < history.MinOutageMillis
+	}
+}

@@ -1,0 +1,92 @@
+package resultstest
+
+import (
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/results"
+	"github.com/reckon-bench/reckon/results/judge/measure"
+	"github.com/reckon-bench/reckon/results/judge/summary"
+)
+
+// RecountOutages is Recount for the headline's outage, and for the measure outage with each selector that the run has.
+func RecountOutages(h *history.History, info summary.Info, s results.Summary) []string {
+	c := newRecount(h, info)
+	c.s = s
+	c.away(s.Findings)
+	for _, slice := range s.Slices {
+		if slices.Contains([]results.SliceLabel{"", results.ByRegion, results.ByClient}, slice.Label) {
+			c.selectedOutage(slice)
+		}
+	}
+	return c.wrong
+}
+
+func (c *recount) selectedOutage(slice results.Slice) {
+	name := "outage" + measure.SelectorOf(slice).String()
+	m, err := measure.Find(name)
+	if err != nil {
+		c.wrong = append(c.wrong, err.Error())
+		return
+	}
+	got, _ := m.Of(measure.From(c.s))
+	whole := c.stretchesOf(slice.Name, slice.Kind)
+	own := slices.DeleteFunc(slices.Clone(whole), func(a away) bool { return !a.outage })
+	counted := slices.Clone(own)
+	for _, a := range c.narrowerOutages(slice) {
+		isSame := func(w away) bool { return a.length()-(min(a.to, w.to)-max(a.from, w.from)) < time.Second/2 }
+		if !slices.ContainsFunc(own, isSame) {
+			counted = append(counted, a)
+		}
+	}
+	switch {
+	case len(whole) == 0: // nothing was due
+	case slices.ContainsFunc(counted, func(a away) bool { return a.open }):
+		c.same(fmt.Sprintf("that %s (%v) has no end", name, got), math.IsInf(got, 1), true)
+	case len(counted) == 0:
+		c.is(name, got, millis(longest(whole).length()))
+	default:
+		c.is(name, got, millis(longest(counted).length()))
+	}
+}
+
+// narrowerOutages returns the outages of the clients and regions within the slice, and of their reads and writes.
+func (c *recount) narrowerOutages(slice results.Slice) (all []away) {
+	for _, part := range slices.Concat(c.parts("client"), c.parts("region")) {
+		if slice.Name != "" && part != slice.Name && c.info.Regions[part] != slice.Name {
+			continue
+		}
+		if slice.Kind == "" {
+			all = slices.Concat(all, c.stretchesOf(part, ""), c.stretchesOf(part, "read"), c.stretchesOf(part, "write"))
+			continue
+		}
+		ofKind := c.stretchesOf(part, slice.Kind)
+		gap, within := longest(ofKind), time.Duration(0)
+		for _, a := range c.stretchesOf(part, "") {
+			if a.outage {
+				within += max(0, min(a.to, gap.to)-max(a.from, gap.from))
+			}
+		}
+		gap.outage = within >= time.Second/2
+		all = append(append(all, ofKind...), gap)
+	}
+	return slices.DeleteFunc(all, func(a away) bool { return !a.outage })
+}
+
+// stretchesOf returns the stretches of a client, a region or, with "", all. kind is "read", "write", or "" for both.
+func (c *recount) stretchesOf(part, kind string) []away {
+	key := strings.TrimSpace(part + " " + kind)
+	if all, known := c.partStretches[key]; known {
+		return all
+	}
+	wanted := c.servedTo(part)
+	if kind != "" {
+		wanted = func(o *history.Op) bool { return servedAs(o).String() == kind && (part == "" || c.belongs(o, part)) }
+	}
+	c.partStretches[key], _ = c.felt(wanted)
+	return c.partStretches[key]
+}
