@@ -60,8 +60,11 @@ func (m Measure) WithoutFault() (Measure, bool) {
 
 // holdEachFault judges a threshold on the phase "during" by each injection that has enough operations. That phase also
 // has the healthy time between faults. Injections have no slices, but if all their operations together miss a limit, so
-// does their worst region, client or kind.
+// does their worst region, client or kind. The phase of a single injection has no healthy time.
 func (t Threshold) holdEachFault(o Outcome, election time.Duration) check.Result {
+	if !o.hasSeveralInjections() {
+		return check.Result{Verdict: check.Valid}
+	}
 	m := t.Measure
 	if s := m.selector; s.Label != results.ByNode && (s.Label == "" || s.Name == anyName) {
 		if s.Kind == "" || s.Kind == anyName {
@@ -84,6 +87,12 @@ func (t Threshold) holdEachFault(o Outcome, election time.Duration) check.Result
 		return check.Result{Verdict: check.Valid}
 	}
 	return t.holdSlices(o, election)
+}
+
+// hasSeveralInjections reports whether the scorecard has a row for each injection. The cuts of an intermittent fault
+// are one injection.
+func (o Outcome) hasSeveralInjections() bool {
+	return slices.ContainsFunc(o.Strikes, func(k results.Strike) bool { return k.Cost != nil })
 }
 
 // isOfFault reports whether the outcome is narrowed to an injection.

@@ -1,6 +1,7 @@
 package measure_test
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -87,6 +88,25 @@ func TestALimitDuringFaultsHoldsForEach(t *testing.T) {
 		"missed SLO during > 1%": met, "downtime during < 9s": met,
 		"p99.9 during < 1m; unanswered < 50%": met, // no injection has a thousand operations
 	})
+}
+
+// The follower's return costs more than its isolation did, but lies after the phase.
+func TestALimitDuringOneFaultIsOnItsOwnNumber(t *testing.T) {
+	s := simulated("etcd simple uniform isolate-follower duration=18s number-clients=2").summarise(t)
+	during, _ := mustFind(t, "p90 during").Of(measure.From(s))
+	withReturn, _ := mustFind(t, "p90{fault=*}").Of(measure.From(s))
+	if withReturn < during+10 {
+		t.Fatalf("got %v ms with the return, want more than the %v ms during the fault", withReturn, during)
+	}
+	for limit, want := range map[string]check.Verdict{
+		fmt.Sprintf("p90 during < %.0fms", during+5):   met,
+		fmt.Sprintf("p90 during < %.0fms", during-5):   missed,
+		fmt.Sprintf("p90{fault=*} < %.0fms", during+5): missed,
+	} {
+		if got := holdAll(t, s, limit+"; unanswered < 50%")[0]; got.Verdict != want {
+			t.Errorf("%s: got %v, want %v: %s", limit, got.Verdict, want, got.Detail)
+		}
+	}
 }
 
 var regionCutOff = simulated("etcd wan uniform cut-region wan-regions=a,a,b fault-region=b duration=24s rate=60")
