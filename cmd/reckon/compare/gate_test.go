@@ -33,6 +33,37 @@ func TestGate(t *testing.T) {
 	}
 }
 
+func TestAnInvalidRunOfBFailsTheCommandThatMadeIt(t *testing.T) {
+	invalid := func(s *results.Summary) { s.Verdict = results.StatusInvalid }
+	uncounted := func(s *results.Summary) { s.Verdict, s.Interrupted = results.StatusInvalid, true }
+	inconclusive := func(s *results.Summary) { s.Verdict, s.Harness = results.StatusHarness, []string{"late timers"} }
+	side := func(edited int, edit func(*results.Summary)) []string {
+		return []string{resultstest.ComparedSide(t, t.TempDir(), "runs", 2, func(i int) resultstest.ComparedRun {
+			run := resultstest.ComparedRun{TTR: []float64{1000 + float64(i)}}
+			if i < edited {
+				run.Edit = edit
+			}
+			return run
+		})}
+	}
+	for name, tc := range map[string]struct {
+		a, b []string
+		want int
+	}{
+		"one of B":                   {side(0, nil), side(1, invalid), 1},
+		"all of both":                {side(2, invalid), side(2, invalid), 1},
+		"only of A":                  {side(2, invalid), side(0, nil), 0},
+		"its numbers do not count":   {side(0, nil), side(2, uncounted), 1},
+		"A has no conclusive run":    {side(2, inconclusive), side(1, invalid), 1},
+		"B only lacks a certain run": {side(0, nil), side(2, inconclusive), 3},
+	} {
+		c := compareOptions{run: true, out: filepath.Join(t.TempDir(), "out"), measures: []string{"ttr"}}
+		if got, _ := cli.ExitCode(c.compare(tc.a, tc.b)); got != tc.want {
+			t.Errorf("%s: got the exit status %d, want %d", name, got, tc.want)
+		}
+	}
+}
+
 func TestGateOnUndecidedRuns(t *testing.T) {
 	side := func(undecided int, findings ...string) []string {
 		return []string{resultstest.ComparedSide(t, t.TempDir(), "runs", 6, func(i int) resultstest.ComparedRun {

@@ -147,3 +147,9 @@ func (a Account) noneInvalid() bool { return len(a.Invalid)+a.excludedInvalid() 
 func (a Account) excludedInvalid() int {
 	return countFunc(a.Left, func(l Left) bool { return l.Verdict == results.StatusInvalid })
 }
+
+// CountInvalid returns how many of the side's runs violated a guarantee, whether or not their measurements count.
+func (s Side) CountInvalid() int {
+	a := account(s)
+	return len(a.Invalid) + a.excludedInvalid()
+}
