@@ -51,7 +51,8 @@ type File struct {
 	// Aliases has the other names by which the file calls flags, by flag.
 	Aliases flags.TypedAliases
 
-	unmaskedSum string // of the text before Masked
+	unmaskedSum   string // of the text before Masked
+	dropsOverlaps bool   // see Basis.OverlapsApply
 
 	basis        Basis
 	products     []product // the file's own product first, then those that it includes

@@ -1,6 +1,7 @@
 package matrix
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strconv"
@@ -27,6 +28,9 @@ func (f *File) limits(c *Cell) (all []measure.Threshold) {
 		if f.basis.StrictThresholds {
 			applying = narrowest(byKey[key])
 		}
+		if last := applying[len(applying)-1].where; f.dropsOverlaps {
+			applying = slices.DeleteFunc(applying, func(t threshold) bool { return !t.where.within(last) })
+		}
 		for _, t := range applying {
 			if !slices.ContainsFunc(all, t.isSame) {
 				all = append(all, t.Threshold)
@@ -38,11 +42,9 @@ func (f *File) limits(c *Cell) (all []measure.Threshold) {
 
 // narrowest returns those of one cell's thresholds on one measure that no other overrides.
 func narrowest(matching []threshold) []threshold {
-	kept := slices.DeleteFunc(slices.Clone(matching), func(t threshold) bool {
+	return slices.DeleteFunc(slices.Clone(matching), func(t threshold) bool {
 		return slices.ContainsFunc(matching, t.isWiderThan)
 	})
-	last := kept[len(kept)-1].where
-	return slices.DeleteFunc(kept, func(t threshold) bool { return !t.where.within(last) })
 }
 
 func (t threshold) isWiderThan(other threshold) bool {
@@ -90,12 +92,8 @@ func (f *File) ReviseThresholds(stored *File) {
 	isSame := func(a, b threshold) bool { return a.Text == b.Text && a.where.String() == b.where.String() }
 	if stored == nil || !slices.EqualFunc(f.thresholds, stored.thresholds, isSame) {
 		f.basis.StrictThresholds = true
+		f.dropsOverlaps = false
 	}
-}
-
-// appliesTo reports whether the threshold selects the cell, and no other limit replaces it there.
-func (t threshold) appliesTo(c *Cell) bool {
-	return t.where.matches(c) && slices.ContainsFunc(c.limits, t.isSame)
 }
 
 // checkCellThresholds returns an error if a threshold selects what the planned cell lacks, or is ambiguous.
@@ -103,7 +101,8 @@ func (f *File) checkCellThresholds(c *Cell) error {
 	if err := measure.CheckThresholds(c.limits, c.plan.Setting); err != nil || !f.basis.StrictThresholds {
 		return err
 	}
-	return measure.CheckUnambiguous(c.limits, c.plan.Options.SLO != nil)
+	hasSLO := c.plan.Options.SLO != nil
+	return cmp.Or(measure.CheckUnambiguous(c.limits, hasSLO), measure.CheckClosedLoop(c.limits, c.plan))
 }
 
 // checkThresholdsHaveFaults refuses a threshold on the effects of a fault that applies only to cells without one. Such a
@@ -125,17 +124,4 @@ func (f *File) checkThresholdsHaveFaults(cells []*Cell) error {
 			f.Name, t.where.line, t.Text, advice)
 	}
 	return nil
-}
-
-// overriddenThresholds returns a warning for each threshold that a later, overlapping one replaces in all its cells.
-func (f *File) overriddenThresholds(cells []*Cell) (warnings []string) {
-	for _, t := range f.thresholds {
-		hasException := func(other threshold) bool { return other.key() == t.key() && t.isWiderThan(other) }
-		isReplaced := slices.ContainsFunc(cells, t.where.matches) && !slices.ContainsFunc(cells, t.appliesTo)
-		if isReplaced && f.basis.StrictThresholds && !slices.ContainsFunc(f.thresholds, hasException) {
-			warnings = append(warnings, fmt.Sprintf("threshold %q on line %d applies to no cell, as a later one "+
-				"selects them too; move it below that one", t.Text, t.where.line))
-		}
-	}
-	return warnings
 }

@@ -27,13 +27,7 @@ func limitsOfLeaderKill(f *matrix.File) string {
 	if err != nil {
 		return "refused: " + err.Error()
 	}
-	limits := strings.ReplaceAll(strings.Join(cells[1].ThresholdArguments(), "; "), "--threshold=", "")
-	for _, w := range f.PlanWarnings() {
-		if strings.HasPrefix(w, "threshold") {
-			limits += " warning: " + w
-		}
-	}
-	return limits
+	return strings.ReplaceAll(strings.Join(cells[1].ThresholdArguments(), "; "), "--threshold=", "")
 }
 
 func TestWhichLimitsApply(t *testing.T) {
@@ -47,12 +41,10 @@ func TestWhichLimitsApply(t *testing.T) {
 		{"p50 < 9ms, " + leader, "p50 < 1s", "p50 < 1s (value only)"},
 		{leader + ", " + on("fault: [leader, pause]", "p50 < 9s"), "p50 < 1s", "p50 < 9s (value only)"},
 		{leader + ", " + on("fault: leader", "p50 < 9s"), "p50 < 1s; p50 < 9s", "p50 < 9s (value only)"},
-		{leader + ", " + star, "p50 < 2s", "p50 < 2s (value only)"},
-		{star + ", " + leader, "p50 < 1s", "p50 < 1s (value only)"},
+		{leader + ", " + star, "p50 < 1s; p50 < 2s", "p50 < 2s (value only)"},
+		{star + ", " + leader, "p50 < 2s; p50 < 1s", "p50 < 1s (value only)"},
 		{on("fault: leader, topology: star", "p50 < 3s") + ", " + leader + ", " + star, "p50 < 3s", "p50 < 2s (value only)"},
-		{leader + ", " + on("system: etcd", "p50 < 2s"),
-			`p50 < 2s warning: threshold "p50 < 1s" on line 1 applies to no cell, as a later one selects them too; ` +
-				"move it below that one", "p50 < 2s (value only)"},
+		{leader + ", " + on("system: etcd", "p50 < 2s"), "p50 < 1s; p50 < 2s", "p50 < 2s (value only)"},
 		{"{max_ttr_ms: 5, max_unavailability_ms: 7, min_good_ratio_during: 0.9}",
 			"good during >= 0.9; outage of all clients <= 7ms; ttr <= 5ms",
 			"good during >= 0.9 (value only); outage of all clients <= 7ms; ttr <= 5ms (value only)"},

@@ -1,6 +1,7 @@
 package launch
 
 import (
+	"cmp"
 	"fmt"
 	"time"
 
@@ -53,7 +54,7 @@ func (l *Thresholds) Check(p *plan.Plan) error {
 	}
 	err = measure.CheckThresholds(all, p.Setting)
 	if err == nil && !l.isStored && !p.Origin.Cell {
-		err = measure.CheckUnambiguous(all, p.Options.SLO != nil)
+		err = cmp.Or(measure.CheckUnambiguous(all, p.Options.SLO != nil), measure.CheckClosedLoop(all, p))
 	}
 	if err != nil {
 		return fmt.Errorf("--%w", err)

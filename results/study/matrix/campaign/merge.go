@@ -95,15 +95,15 @@ func Merge(out string, paths []string) (*Dir, error) {
 // unifyThresholds judges all shards by today's rules for thresholds, if one of them was begun with these. The merged
 // matrix has only one basis, and an older one would turn that shard's misses into passes. lists has each shard's cells.
 func unifyThresholds(shards []*Dir, lists [][]*matrix.Cell) (err error) {
-	isStrict := func(d *Dir) bool { return d.Index.Basis.StrictThresholds }
-	if !slices.ContainsFunc(shards, isStrict) {
-		return nil
-	}
+	isStrict := slices.ContainsFunc(shards, func(d *Dir) bool { return d.Index.Basis.StrictThresholds })
+	overlapsApply := slices.ContainsFunc(shards, func(d *Dir) bool { return d.Index.Basis.OverlapsApply })
 	for i, d := range shards {
-		if isStrict(d) {
+		b := d.Index.Basis
+		if b.StrictThresholds == isStrict && b.OverlapsApply == overlapsApply {
 			continue
 		}
-		d.Index.Basis.StrictThresholds = true
+		b.StrictThresholds = isStrict
+		b.OverlapsApply = overlapsApply
 		if lists[i], err = d.cells(); err != nil {
 			return err
 		}

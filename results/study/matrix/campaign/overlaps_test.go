@@ -1,0 +1,46 @@
+package campaign
+
+import (
+	"os"
+	"path/filepath"
+	"slices"
+	"testing"
+
+	"github.com/reckon-bench/reckon/results"
+	"github.com/reckon-bench/reckon/results/study/matrix"
+	"github.com/reckon-bench/reckon/results/study/matrix/index"
+)
+
+func TestOnlyAFinishedMatrixKeepsADroppedLimit(t *testing.T) {
+	const text = `{system: etcd, topology: simple, workload: uniform, fault: leader, repeats: 8, thresholds: [
+		{where: {fault: leader}, limits: outage < 1ms}, {where: {topology: simple}, limits: outage < 1m}]}`
+	root := t.TempDir()
+	begin := func(name string, shard int, isOlder bool) *Dir {
+		d := finished(t, filepath.Join(root, name), text, matrix.Shard{Index: shard, Of: 2})
+		if isOlder {
+			d.Index.Basis.OverlapsApply = false
+		}
+		must(t, d.Write())
+		return d
+	}
+	expect := func(what string, want index.Thresholds, d *Dir, err error) {
+		t.Helper()
+		must(t, err)
+		isValid := func(c *index.Cell) bool { return c.Outcome != nil && c.Outcome.Verdict == results.StatusValid }
+		if got := d.Index.Cells[slices.IndexFunc(d.Index.Cells, isValid)].Outcome.Thresholds; got != want {
+			t.Errorf("%s: got the thresholds %s, want %s", what, got, want)
+		}
+	}
+	older, olderToo, newer := begin("1", 1, true), begin("2", 2, true), begin("new", 2, false)
+	d, err := Resume(newer.Path())
+	expect("a matrix of this release", index.ThresholdMissed, d, err)
+	d, err = Resume(older.Path())
+	expect("a finished older one", index.ThresholdsKept, d, err)
+	d, err = Merge(filepath.Join(root, "old"), []string{older.Path(), olderToo.Path()})
+	expect("merged older shards", index.ThresholdsKept, d, err)
+	d, err = Merge(filepath.Join(root, "mixed"), []string{older.Path(), newer.Path()})
+	expect("an older shard beside a newer one", index.ThresholdMissed, d, err)
+	must(t, os.RemoveAll(older.Path(index.CellsDir, older.Index.Cells[1].Name)))
+	d, err = Resume(older.Path())
+	expect("an unfinished older one", index.ThresholdMissed, d, err)
+}
