@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"iter"
@@ -12,6 +13,7 @@ import (
 	"runtime/metrics"
 	"slices"
 	"strings"
+	"syscall"
 	"time"
 
 	"github.com/reckon-bench/reckon/reckon"
@@ -40,6 +42,7 @@ type message struct {
 	Draft      *results.Summary `json:"draft,omitempty"`
 	Final      *results.Summary `json:"final,omitempty"`
 	NotWritten string           `json:"not_written,omitempty"` // why
+	Errno      syscall.Errno    `json:"errno,omitempty"`       // of that, if the system refused
 }
 
 // A checkerOutput is what the checking process reported about a run.
@@ -182,6 +185,7 @@ func (j *Judge) checkAndReport(path, draft string, in io.Reader, out io.Writer) 
 	end := message{Final: &s}
 	if err := j.finish(&r, &s, info); err != nil {
 		end.NotWritten = err.Error()
+		end.Errno, _ = errors.AsType[syscall.Errno](err)
 	}
 	return enc.Encode(end)
 }
@@ -278,3 +282,13 @@ func boundMemory() {
 		}
 	}
 }
+
+// A checkerError is an error of the checking process, which tells a full disk from other causes.
+type checkerError struct {
+	text  string
+	errno syscall.Errno
+}
+
+func (e checkerError) Error() string { return e.text }
+
+func (e checkerError) Is(target error) bool { return e.errno != 0 && target == e.errno }

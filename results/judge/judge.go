@@ -64,7 +64,8 @@ func (j *Judge) Conclude(dir *results.Dir, hold ...Hold) (results.Summary, error
 	case output.outOfMemory:
 		return j.Stream(dir, hold...)
 	case output.last.NotWritten != "":
-		return *output.last.Final, fmt.Errorf("%w: %s", ErrNotWritten, output.last.NotWritten)
+		why := checkerError{output.last.NotWritten, output.last.Errno}
+		return *output.last.Final, fmt.Errorf("%w: %w", ErrNotWritten, why)
 	case output.last.Final != nil:
 		return *output.last.Final, nil
 	}

@@ -65,9 +65,10 @@ func UpdateWhole(run *results.Dir, write func(*results.Dir) error) error {
 }
 
 // IsDiskError reports whether the error is that of a full or failing disk.
-func IsDiskError(err error) bool {
-	return errors.Is(err, syscall.ENOSPC) || errors.Is(err, syscall.EDQUOT) || errors.Is(err, syscall.EFBIG) ||
-		errors.Is(err, syscall.EIO)
+func IsDiskError(err error) bool { return isDiskFull(err) || errors.Is(err, syscall.EIO) }
+
+func isDiskFull(err error) bool {
+	return errors.Is(err, syscall.ENOSPC) || errors.Is(err, syscall.EDQUOT) || errors.Is(err, syscall.EFBIG)
 }
 
 // writeAndPublish calls write and then publish with an unused path in dir. No interrupt stops publish. If it returns

@@ -63,7 +63,7 @@ func withStatus(status int, err error) error {
 }
 
 // ExitCode returns the exit status for the error that a command returned, and whether the error still
-// has to be printed. An error without a status of its own is wrong usage.
+// has to be printed. An error without a status of its own is wrong usage, unless the disk is full.
 func ExitCode(err error) (status int, needsPrinting bool) {
 	var silent ExitStatus
 	var own statusError
@@ -74,6 +74,8 @@ func ExitCode(err error) (status int, needsPrinting bool) {
 		return int(silent), false
 	case errors.As(err, &own):
 		return own.status, true
+	case isDiskFull(err):
+		return HarnessStatus, true
 	}
 	return UsageStatus, true
 }

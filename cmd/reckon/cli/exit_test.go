@@ -3,6 +3,7 @@ package cli_test
 import (
 	"errors"
 	"fmt"
+	"syscall"
 	"testing"
 
 	"github.com/reckon-bench/reckon/cmd/reckon/cli"
@@ -17,6 +18,7 @@ func TestCode(t *testing.T) {
 	}{
 		{nil, 0, false},
 		{plain, 2, true},
+		{fmt.Errorf("write plan.json: %w", syscall.ENOSPC), 3, true},
 		{cli.ExitStatus(4), 4, false},
 		{fmt.Errorf("run: %w", cli.ExitStatus(1)), 1, false},
 		{cli.HarnessError(plain), 3, true},

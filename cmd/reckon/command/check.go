@@ -126,6 +126,10 @@ func (c *recordCheck) judge(dir *results.Dir, holds []judge.Hold) error {
 		}
 	}
 	if errors.Is(err, judge.ErrNotWritten) { // a directory that is read-only, for example
+		if cli.IsDiskError(err) {
+			cli.Result(os.Stdout, summary, c.verbose)
+			return cli.HarnessError(err)
+		}
 		status := cli.StatusOf(headline.StatusOf(summary.Verdict, summary.Thresholds).Outcome())
 		if errors.Is(err, results.ErrPruned) {
 			err = fmt.Errorf("nothing was checked, and this is the run's stored result; %w", err)

@@ -123,6 +123,9 @@ func (a *attempts) retryInconclusive(location string, retries int, run func() er
 			fmt.Fprintln(os.Stderr, "not repeated, as its summary has a result:", history.Printable(s.Reason))
 			return cli.StatusOf(headline.StatusOf(s.Verdict, s.Thresholds).Outcome())
 		}
+		if a.dir != "" && series.IsUnjudged(a.dir) { // another attempt would hide what this one has found
+			return cli.ExitStatus(status)
+		}
 		fmt.Fprintln(os.Stderr, "\ninconclusive: running it again")
 		if err := a.setAside(location); err != nil {
 			return cli.HarnessError(err)

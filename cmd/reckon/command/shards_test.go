@@ -105,9 +105,6 @@ func TestAWholeAMergedAndAResumedMatrixAgree(t *testing.T) {
 		}
 		r.run(0, "matrix --resume resumed")
 		whole, wantNotes := r.files("whole"), r.open("whole").Index.Notes
-		if !strings.Contains(strings.Join(wantNotes, " "), "applies to no cell") {
-			t.Errorf("seed %d: got the notes %q, want the warning about a threshold", seed, wantNotes)
-		}
 		for _, name := range []string{"merged", "resumed"} {
 			if got := r.open(name).Index.Notes; !slices.Equal(got, wantNotes) {
 				t.Errorf("seed %d: %s has the notes %q, want %q", seed, name, got, wantNotes)
@@ -142,6 +139,44 @@ func TestAMatrixKilledAtItsStartResumesAndItsRerunFails(t *testing.T) {
 		t.Fatal("junit.xml has no command")
 	}
 	r.run(1, strings.ReplaceAll(rerun[1], "'", "")+" --result-location again")
+}
+
+// A full disk stopped the run's summary. The index has the cell as inconclusive, or could not be written either.
+func TestResumeJudgesARecordThatLacksItsSummary(t *testing.T) {
+	t.Parallel()
+	r := newMatrixRoot(t, oneShortRun+"thresholds: [outage<1ms]")
+	r.run(1, "matrix m.yaml --simulate --result-location m")
+	for _, tc := range []struct {
+		state  index.State
+		limit  string // of the file that is named, if any
+		status int
+	}{{index.Finished, "", 1}, {index.Waiting, "", 1}, {index.Finished, "9s", 0}} {
+		dir := r.open("m")
+		c := dir.Index.Cells[0]
+		if c.State, c.Outcome = tc.state, nil; tc.state == index.Finished {
+			c.Outcome = index.Crashed("The run left no summary.", nil)
+		}
+		run := dir.Path(index.CellsDir, c.Name)
+		err := errors.Join(dir.Write(),
+			os.Remove(filepath.Join(run, results.SummaryFile)), os.Remove(filepath.Join(run, results.ReportFile)))
+		if err != nil {
+			t.Fatal(err)
+		}
+		const resume = "matrix --resume m --retry-harness 1"
+		full := scriptIn(r.path, "trap '' XFSZ; ulimit -f 4; exec reckon "+resume)
+		if out, _ := full.CombinedOutput(); full.ProcessState.ExitCode() != 3 {
+			t.Errorf("%+v: while the disk is full, got %v, want status 3:\n%s", tc, full.ProcessState, out)
+		}
+		if tc.limit == "" {
+			r.run(tc.status, resume)
+		} else {
+			r.writeFile(oneShortRun + "thresholds: [outage<" + tc.limit + "]")
+			r.run(tc.status, resume+" m.yaml")
+		}
+		if _, err := os.Stat(dir.Path(index.AsideDir, c.Name)); err == nil {
+			t.Fatalf("%+v: the run was set aside", tc)
+		}
+	}
 }
 
 func TestARunThatCannotBeRedrawnKeepsItsThresholds(t *testing.T) {

@@ -105,7 +105,7 @@ func TestStoppedCommandsLeaveAllOrNothing(t *testing.T) {
 			full := scriptIn(work, fmt.Sprintf("trap '' XFSZ; ulimit -f %d; exec reckon %s", blocks, command))
 			out, _ := full.CombinedOutput() // its status is below
 			wantAllOrNothing("on a full disk", checksums(t, work))
-			if got := full.ProcessState.ExitCode(); got != 3 && !strings.HasPrefix(command, "check") {
+			if got := full.ProcessState.ExitCode(); got != 3 {
 				t.Errorf("%s, on a full disk: got status %d, want 3\n%s", command, got, out)
 			}
 		}

@@ -1,12 +1,14 @@
 package matrix
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"os"
 	"runtime"
 
 	"github.com/reckon-bench/reckon/cmd/reckon/cli"
+	"github.com/reckon-bench/reckon/cmd/reckon/cli/launch"
 	"github.com/reckon-bench/reckon/reckon/machine/batch"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/study/matrix/campaign"
@@ -28,7 +30,14 @@ func reopen(path string, keepData bool) (*campaign.Dir, error) {
 		return nil, err
 	}
 	enterDirectory(dir.Index)
+	if err := judgeUnjudgedCells(dir); err != nil {
+		return nil, err
+	}
 	return campaign.Resume(dir.Path())
+}
+
+func judgeUnjudgedCells(dir *campaign.Dir) error {
+	return launch.JudgeUnjudged(dir.Path(), index.CellsDir+"/*")
 }
 
 // enterDirectory changes to the directory in which the matrix was begun.
@@ -80,14 +89,15 @@ func runMatrix(dir *campaign.Dir, o campaign.Options, runner Runner) error {
 		return runner.Run(ctx, c.Cell, dir, log, func(line string) { watch.Line(c, line) })
 	}
 	o.Watch = watch.Turn
-	o.Draw = func() []string {
-		names, _ := drawFigures(dir) // it has noted what is missing, and --resume draws that
+	var drawErr error
+	o.Draw = func() (names []string) {
+		names, drawErr = drawFigures(dir) // it has noted what is missing, and --resume draws that
 		return names
 	}
 	err := dir.Run(ctx, o)
 	watch.Close()
 	results.PrintPrivate(os.Stderr, dir.Path())
-	if err != nil {
+	if err = cmp.Or(err, drawErr); err != nil {
 		return cli.HarnessError(err)
 	}
 	if err := compareWithBaseline(dir); err != nil {

@@ -5,7 +5,8 @@
 //	err := series.All(ctx, s, plans, func(i int, r series.Run, err error) error { ... })
 //	r, err := s.One(ctx, plan) // if the next run depends on the last result
 //
-// A run that is inconclusive or left no summary says nothing about the store. It is set aside and repeated.
+// A run that is inconclusive or left no summary says nothing about the store. It is set aside and repeated, unless its
+// record is complete.
 package series
 
 import (
@@ -21,6 +22,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/judge/verdict"
 )
@@ -150,7 +152,7 @@ func (s *Series) One(ctx context.Context, p Plan) (Run, error) {
 	for tried := p.Tried; err == nil; tried++ {
 		var runErr error
 		r, runErr = s.runOnce(ctx, p)
-		if !isInconclusive(r, runErr) || tried >= s.repeats() || ctx.Err() != nil {
+		if !isInconclusive(r, runErr) || IsUnjudged(r.Dir) || tried >= s.repeats() || ctx.Err() != nil {
 			return r, runErr
 		}
 		err = s.prepareRepeat(r, runErr)
@@ -265,6 +267,20 @@ func Summary(path string) (s results.Summary, err error) {
 		return s, err
 	}
 	return dir.ReadSummary()
+}
+
+// IsUnjudged reports whether the run in the directory has recorded its end, but has no summary, as on a full disk.
+// Repeating it would hide what it has found.
+func IsUnjudged(path string) bool {
+	dir, err := results.Open(path)
+	if err != nil || dir.Has(results.SummaryFile) {
+		return false
+	}
+	events, _ := dir.Events() // without them it has no record
+	return slices.ContainsFunc(events, func(e history.Event) bool {
+		_, isDone := e.Done()
+		return isDone
+	})
 }
 
 // SetAside moves the named run, if it exists, into AsideDir, and returns its new path below Location.

@@ -2,6 +2,7 @@ package series
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"os"
@@ -15,6 +16,7 @@ import (
 	"github.com/moby/sys/reexec"
 	"go.uber.org/goleak"
 
+	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/results"
 )
 
@@ -198,5 +200,24 @@ func TestReckonMakesTheRuns(t *testing.T) {
 	var none *Error
 	if !errors.As(err, &none) || none.Status != 2 || !strings.HasSuffix(err.Error(), "b: it left no summary: exit status 2, after: unknown flag") {
 		t.Errorf("refused: %v", err)
+	}
+}
+
+func TestARunWithACompleteRecordIsNotRepeated(t *testing.T) {
+	for phase, want := range map[string]int{"load": 1 + Usual, "done": 1} {
+		s, starts := &Series{Location: t.TempDir(), Repeats: Usual}, 0
+		_, err := s.One(t.Context(), Plan{Name: "run", Start: func(_ context.Context, dir string) Exit {
+			starts++
+			event, err := json.Marshal(history.NewPhase(phase))
+			err = errors.Join(err, os.Mkdir(dir, 0o777), os.WriteFile(filepath.Join(dir, results.PlanName), nil, 0o666),
+				os.WriteFile(filepath.Join(dir, results.EventsFile), append(event, '\n'), 0o666))
+			if err != nil {
+				t.Error(err)
+			}
+			return Exit{Status: 3, Why: "no space left on device"}
+		}})
+		if !errors.As(err, new(*Error)) || starts != want {
+			t.Errorf("a record that ends with %s: got %d runs and %v, want %d and no result", phase, starts, err, want)
+		}
 	}
 }
