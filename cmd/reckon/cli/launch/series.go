@@ -77,6 +77,9 @@ func claimLocked(location string, command []string) error {
 	if err := CheckSameSecrets(location, secrets); err != nil {
 		return err
 	}
+	if err := cmp.Or(JudgeUnjudged(location, "*"), JudgeUnjudged(location, "*/*")); err != nil {
+		return err
+	}
 	return cmp.Or(SetAsideStale(location, "*"), SetAsideStale(location, "*/*"))
 }
 
