@@ -193,10 +193,10 @@ func readTrace(from *input.Table) (t linkTrace, err error) {
 
 // checkBareNumbers refuses rates and latencies that give an absurd link in their default unit.
 func (t linkTrace) checkBareNumbers() error {
-	const absurdRate = 1000 // bit/s, at which a full packet takes 12 s
-	if rates := t.bare["rate"]; len(rates) > 0 && slices.Max(rates) <= absurdRate {
-		return fmt.Errorf(`a bare rate is bits a second, so the link would carry at most %v bit/s: `+
-			`write the unit, as in %[1]vmbit, or call the column "rate (mbit)"`, slices.Max(rates))
+	if rates := t.bare["rate"]; len(rates) > 0 {
+		if err := link.CheckBareRates(slices.Max(rates)); err != nil {
+			return err
+		}
 	}
 	if delays := t.bare["latency"]; len(delays) > 0 && input.LookLikeSeconds(slices.Min(delays), slices.Max(delays)) {
 		return errors.New(`the latencies have no unit, and look like seconds; ` +
@@ -222,6 +222,8 @@ func newTraceColumn(header input.Row, index int) traceColumn {
 		c.name = "latency"
 	case c.name == "one-way":
 		c.name, c.isOneWay = "latency", true
+	case link.ColumnPart(c.name) != "":
+		c.name = link.ColumnPart(c.name)
 	}
 	return c
 }
