@@ -187,18 +187,21 @@ func (v *burstValue) Set(s string) error {
 }
 
 // distributionValue is the distribution of the latency: a name, or a file of measured delays. A file also sets the
-// latency and the jitter.
+// latency, the jitter and the loss.
 type distributionValue struct{ DelayTrace }
 
 func (v *distributionValue) Type() string { return "uniform|normal|pareto|FILE" }
 
 // String never returns a file's name, so that a recorded plan can be made again without the file:
-// "trace:TABLE@20ms±3ms; 100 delays were read ...".
+// "trace:TABLE@20ms±3ms,loss=5; 100 delays were read ...".
 func (v *distributionValue) String() string {
 	if !v.measured {
 		return v.Distribution.String()
 	}
 	trace := fmt.Sprintf("%s@%v±%v", cmp.Or(string(v.Distribution), tracePrefix), v.Mean, v.Jitter)
+	if v.loss > 0 {
+		trace += recordedLoss + inPercent(v.loss)
+	}
 	return strings.Join(append([]string{trace}, v.notes...), "; ")
 }
 
@@ -231,9 +234,14 @@ func (v *distributionValue) SyntaxWarnings() []string { return v.warnings }
 // maxTraceFile bounds a file of delays, in bytes: maxTrace lines of some 16 characters.
 const maxTraceFile = maxTrace * 16
 
+// recordedLoss precedes the loss of a recorded file, if it has one.
+const recordedLoss = ",loss="
+
 // setRecorded parses what String prints for a file.
 func (v *distributionValue) setRecorded(s string) error {
 	s, notes, hasNotes := strings.Cut(s, "; ")
+	s, lost, _ := strings.Cut(s, recordedLoss)
+	loss, isLoss := parsePercent(cmp.Or(lost, "0"))
 	table, rest, _ := strings.Cut(s, "@")
 	mean, jitter, ok := strings.Cut(rest, "±")
 	m, err := time.ParseDuration(mean)
@@ -242,11 +250,11 @@ func (v *distributionValue) setRecorded(s string) error {
 	if table == tracePrefix { // a constant delay has no table
 		d = Uniform
 	}
-	consistent := m >= 0 && j >= 0 && (j == 0) == (d == Uniform)
+	consistent := isLoss && m >= 0 && j >= 0 && (j == 0) == (d == Uniform)
 	if err := errors.Join(err, jerr, d.Validate()); !ok || err != nil || !consistent {
 		return errors.New("not a trace that a plan recorded")
 	}
-	*v = distributionValue{DelayTrace{Distribution: d, Mean: m, Jitter: j, measured: true}}
+	*v = distributionValue{DelayTrace{Distribution: d, Mean: m, Jitter: j, loss: loss, measured: true}}
 	if hasNotes {
 		v.notes = strings.Split(notes, "; ")
 		v.fromProbes = strings.HasPrefix(notes, probesSource)

@@ -50,10 +50,10 @@ rtt min/avg/max/mdev = 30.5/40.0/49.5/9.5 ms
 func TestPingShapesAndNotes(t *testing.T) {
 	reply := func(sequence, ms int) string { return fmt.Sprintf("icmp_seq=%d ttl=60 time=%d ms\n", sequence, ms) }
 	for want, output := range map[string]string{
-		"shape 250µs;":                 strings.Repeat("Reply from 192.0.2.1: bytes=32 time<1ms TTL=64\n", 4),
-		"30% of the pings were lost":   reply(1, 2) + "10 packets transmitted, 7 received, 30% packet loss\n",
-		"--link-loss 50 loses as many": reply(1, 2) + reply(8, 3),
-		"delayed by more than 101ms":   reply(1, 802) + strings.Repeat(reply(1, 2), 511),
+		"shape 250µs;":               strings.Repeat("Reply from 192.0.2.1: bytes=32 time<1ms TTL=64\n", 4),
+		"30% of the pings were lost": reply(1, 2) + "10 packets transmitted, 7 received, 30% packet loss\n",
+		"loses 50%, unless it has another loss, as from --link-loss": reply(1, 2) + reply(8, 3),
+		"delayed by more than 101ms":                                 reply(1, 802) + strings.Repeat(reply(1, 2), 511),
 	} {
 		value := filepath.Join(t.TempDir(), "ping.txt")
 		if err := os.WriteFile(value, []byte(output), 0o666); err != nil {
@@ -66,6 +66,35 @@ func TestPingShapesAndNotes(t *testing.T) {
 			shape, err := f.Shape()
 			if got := fmt.Sprintf("shape %v; %q", shape, f.Notes()); !strings.Contains(got, want) {
 				t.Errorf("%s, %v, %v; expected %s", got, setErr, err, want)
+			}
+			value = fs.Lookup("link-distribution").Value.String()
+		}
+	}
+}
+
+func TestLostPingsBecomeTheLoss(t *testing.T) {
+	file := filepath.Join(t.TempDir(), "ping.txt")
+	const pings = "icmp_seq=1 ttl=60 time=40 ms\n100 packets transmitted, 81 received, 19% packet loss\n"
+	if err := os.WriteFile(file, []byte(pings), 0o666); err != nil {
+		t.Fatal(err)
+	}
+	for args, want := range map[string]string{
+		"":                  "20ms, loss 10%", // 81 % of the round trips survive both directions
+		"--link-loss=2":     "20ms, loss 2%",
+		"--link-loss=0":     "20ms",
+		"--netem=loss 3%":   "20ms, loss 3%",
+		"--link-burst=1,50": link.Shape{Delay: 20 * time.Millisecond, Burst: link.Burst{P: 0.01, R: 0.5, Bad: 1}}.String(),
+	} {
+		value := file
+		for range 2 { // the file, and then what a plan records of it
+			f, fs := link.NewFlags(time.Second), pflag.NewFlagSet("", pflag.ContinueOnError)
+			f.Bind(fs, "link-")
+			f.BindNetem(fs, "netem")
+			if err := fs.Parse([]string{"--link-distribution", value, args}); err != nil {
+				t.Fatal(err)
+			}
+			if got, err := f.Shape(); err != nil || got.String() != want {
+				t.Errorf("%s with %q: got %v and %v, want %s", value, args, got, err, want)
 			}
 			value = fs.Lookup("link-distribution").Value.String()
 		}

@@ -22,6 +22,7 @@ const maxTrace = 1 << 20
 type DelayTrace struct {
 	Distribution
 	Mean, Jitter time.Duration
+	loss         float64  // in each direction, from the pings without a reply
 	notes        []string // what was read, for people
 	warnings     []string // of rows that were left out; a plan does not record them here
 	measured     bool     // false for a distribution that was chosen by name
@@ -88,8 +89,11 @@ func ReadTrace(r io.Reader) (t DelayTrace, err error) {
 			"which is the mean of the slowest 1 in %d delays", longest, traceSize))
 	}
 	if file.lost > 0 {
-		t.notes = append(t.notes, fmt.Sprintf("%.3g%% of the pings were lost, but only their delays are used: "+
-			"%s %.3g loses as many round trips", 100*file.lost, lossFlag, 100*(1-math.Sqrt(1-file.lost))))
+		// A ping must survive both directions. The loss is rounded to the digits that a plan shows.
+		loss := percent(1 - math.Sqrt(1-file.lost))
+		t.loss, _ = parsePercent(loss)
+		t.notes = append(t.notes, fmt.Sprintf("%.3g%% of the pings were lost, so each direction loses %s, "+
+			"unless it has another loss, as from %s", 100*file.lost, loss, lossFlag))
 	}
 	if ascending && t.Jitter > 0 {
 		t.notes = append(t.notes,

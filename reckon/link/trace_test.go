@@ -48,7 +48,7 @@ func TestTraceNotesAndErrors(t *testing.T) {
 		{reply(0) + reply(1), "[]"},
 		{
 			reply(3) + reply(4) + reply(6),
-			"[25% of the pings were lost, but only their delays are used: --loss 13.4 loses",
+			"[25% of the pings were lost, so each direction loses 13.4%",
 		},
 		{reply(1) + reply(9) + "2 packets transmitted, 0% packet loss\n", "[]"},
 		{"icmp_seq=1 time=9999999 ms\n", "must be from 0 to an hour"},
