@@ -12,6 +12,7 @@ func FuzzRegions(f *testing.F) {
 	for _, text := range []string{
 		string(builtInCSV(publicCloud)), "one-way,a,b\na,,0.1\nb,33.3,7\n", "\uFEFF\"from\\to\",a,b\na,-,68.2ms\n", "rtt,a\na,\n", "rtt,a\na,NaN\n", ",\"a;b\"\n\"a;b\",1\n",
 		"Title;;\n\nRTT (s);A;b\nb;0,5;\na;;0,25\nc;1;2\n", "a,b\n,a,a a\na a,1e3,-1\n",
+		"from,to,rtt,jitter,loss_pct,bandwidth (mbit),samples\na,b,40,10%,5,2.5,7\nb,a,,,0\n", "from to rtt loss\na b 9 ms 1 %\n",
 		"a b 90ms\nb c 0.1 s\n", "Title\nfrom,to,one-way (s)\na,b,1\nb,a,\n",
 	} {
 		f.Add([]byte(text))

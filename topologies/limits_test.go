@@ -22,7 +22,7 @@ func parseWAN(t *testing.T, args string) *wan {
 
 func TestNumberOfHosts(t *testing.T) {
 	for clients, ok := range map[int]bool{997: true, 998: false} {
-		if err := parseWAN(t, "").validate(clients); (err == nil) != ok {
+		if err := parseWAN(t, "").validateHosts(clients); (err == nil) != ok {
 			t.Errorf("3 nodes and %d clients: got %v", clients, err)
 		}
 	}

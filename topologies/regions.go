@@ -9,9 +9,13 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dustin/go-humanize/english"
+
 	"github.com/reckon-bench/reckon/reckon/flags"
+	"github.com/reckon-bench/reckon/reckon/lib/human"
 	"github.com/reckon-bench/reckon/reckon/lib/input"
 	"github.com/reckon-bench/reckon/reckon/lib/stats"
+	"github.com/reckon-bench/reckon/reckon/link"
 )
 
 // regions holds the latencies between named regions.
@@ -29,6 +33,11 @@ type regions struct {
 	directionErr error
 	// brokenCell is a spreadsheet's error with which a row began, if a time between two regions is missing.
 	brokenCell string
+
+	// These are empty unless the table is a list of pairs.
+	pairs     []pair
+	overrides map[[2]string]link.Overrides // by pair.key
+	unused    []string                     // the headings of columns that are not read
 }
 
 // The kinds of latency that a matrix may hold.
@@ -76,23 +85,42 @@ func (m regions) delay(from, to int, unit string) (time.Duration, error) {
 	return 0, fmt.Errorf("--wan-matrix has no time from %s to %s", m.names[from], m.names[to])
 }
 
-// text returns the matrix on one line, as Set accepts it.
+// unusedComment precedes the headings of unused columns at the end of a recorded table.
+const unusedComment = ";# unused: "
+
+// text returns the table on one line, as Set accepts it. Only a list of pairs has room for jitter, loss and rate.
 func (m regions) text() string {
+	text := m.matrixText()
+	if len(m.listedParts()) > 0 {
+		text = m.pairsText()
+	}
+	if m.brokenCell != "" {
+		text += ";" + m.brokenCell
+	}
+	if len(m.unused) > 0 {
+		text += unusedComment + strings.Join(m.unused, ", ")
+	}
+	return text
+}
+
+func (m regions) matrixText() string {
 	var b strings.Builder
 	b.WriteString(strings.Join(append([]string{cmp.Or(m.kind, roundTrips)}, m.names...), ","))
 	for i, name := range m.names {
 		b.WriteString(";" + name)
 		for to, ms := range m.millis[i] {
-			b.WriteString("," + m.invalid[[2]int{i, to}])
-			if !math.IsNaN(ms) {
-				b.WriteString(strconv.FormatFloat(ms, 'f', -1, 64))
-			}
+			b.WriteString("," + m.invalid[[2]int{i, to}] + formatMillis(ms))
 		}
 	}
-	if m.brokenCell != "" {
-		b.WriteString(";" + m.brokenCell)
-	}
 	return b.String()
+}
+
+// formatMillis returns "" for NaN.
+func formatMillis(ms float64) string {
+	if math.IsNaN(ms) {
+		return ""
+	}
+	return strconv.FormatFloat(ms, 'f', -1, 64)
 }
 
 // matrixValue is the value of --wan-matrix: a built-in name, a file name, or an inline matrix with ";" between rows.
@@ -125,7 +153,8 @@ func (v *matrixValue) Set(s string) error {
 	if name := strings.ToLower(s); s == publicCloud || (builtInCSV(name) != nil && !isFile) {
 		return v.setBuiltIn(name)
 	}
-	t, err := input.Open(s, maxMatrixBytes)
+	table, unused, hasUnused := strings.Cut(s, unusedComment)
+	t, err := input.Open(table, maxMatrixBytes)
 	if err != nil {
 		return fmt.Errorf("want %s, %s or a CSV or Markdown file of times between regions: %w",
 			publicCloud, strings.Join(clouds, ", "), err)
@@ -133,6 +162,9 @@ func (v *matrixValue) Set(s string) error {
 	read, err := readRegions(t)
 	if err != nil {
 		return t.Explain(err)
+	}
+	if hasUnused {
+		read.unused = strings.Split(unused, ", ")
 	}
 	if len(t.BrokenRows) > 0 && read.lacksTimes() {
 		read.brokenCell = t.BrokenRows[0].Cell(0)
@@ -202,6 +234,9 @@ func (v *matrixValue) setBuiltIn(name string) error {
 	return err
 }
 
+// maxNoteLength bounds what a note quotes from a file, in characters.
+const maxNoteLength = 200
+
 // Notes returns what was read from a file, for people.
 func (v *matrixValue) Notes() []string {
 	if v.names == nil || v.builtInName != "" {
@@ -222,7 +257,13 @@ func (v *matrixValue) Notes() []string {
 		note += fmt.Sprintf(", %s of %v to %v ms", cmp.Or(what[v.kindWith(v.givenUnit())], "round trips"),
 			roundMillis(lowest), roundMillis(highest))
 	}
-	return []string{note}
+	if parts := v.listedParts(); len(parts) > 0 {
+		note += "; links have their own " + english.WordSeries(parts, "and")
+	}
+	if len(v.unused) == 0 {
+		return []string{note}
+	}
+	return []string{note, "wan-matrix: unused columns: " + human.Line(strings.Join(v.unused, ", "), maxNoteLength)}
 }
 
 // roundMillis rounds to a tenth of a millisecond, or to a microsecond below 1 ms.

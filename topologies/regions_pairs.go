@@ -1,6 +1,7 @@
 package topologies
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"math"
@@ -10,22 +11,48 @@ import (
 
 	"github.com/reckon-bench/reckon/reckon/flags"
 	"github.com/reckon-bench/reckon/reckon/lib/input"
+	"github.com/reckon-bench/reckon/reckon/link"
 )
 
 // pairCells returns the cells of each row, which are its words if the table has no other separator.
 func pairCells(rows []input.Row) (all [][]string) {
 	spaced := isSpaced(rows)
+	isWide := spaced && slices.ContainsFunc(rows, isWideHeader)
 	for _, row := range rows {
 		cells := make([]string, max(row.Len(), 3))
 		for i := range cells {
 			cells[i] = row.Cell(i)
 		}
-		if spaced {
+		switch {
+		case isWide:
+			words := wordsWithUnits(row.Cell(0))
+			cells = append(words, cells[min(len(words), len(cells)):]...)
+		case spaced:
 			copy(cells, strings.SplitN(row.Cell(0), " ", 3)) // "90 ms" is one cell
 		}
 		all = append(all, cells)
 	}
 	return all
+}
+
+// isWideHeader reports whether a row of words is a header that has a column of jitter, loss or rate.
+func isWideHeader(row input.Row) bool {
+	words := wordsWithUnits(row.Cell(0))
+	isImpairment := func(word string) bool { return newImpairmentColumn(0, word) != nil }
+	return slices.ContainsFunc(words, sourceHeading.MatchString) && slices.ContainsFunc(words, isImpairment)
+}
+
+// wordsWithUnits splits a line at its spaces, except before the unit of a number or a heading: "90 ms", "loss (%)".
+// The first two words are regions, which may be called "us".
+func wordsWithUnits(line string) (words []string) {
+	for word := range strings.FieldsSeq(line) {
+		if len(words) > 2 && parseUnitCell(word) != "" {
+			words[len(words)-1] += " " + word
+		} else {
+			words = append(words, word)
+		}
+	}
+	return words
 }
 
 // isSpaced reports whether only spaces separate the cells. The table then has a single column.
@@ -91,87 +118,108 @@ func isPairList(rows []input.Row) bool {
 	return len(slices.DeleteFunc(all, isPair)) <= 1 // pairs with more columns, below a header
 }
 
+// A pair is a row of a list of pairs.
+type pair struct {
+	from, to  string
+	millis    float64 // NaN if the row has no time
+	overrides link.Overrides
+}
+
+// key identifies the row's direction of the link.
+func (p pair) key() [2]string { return [2]string{flags.FoldRegion(p.from), flags.FoldRegion(p.to)} }
+
 // readPairs reads a list of pairs. A header above the times says what they are, as the first cell of a matrix does.
-// A round trip that is listed once holds for both directions.
+// A round trip, jitter, loss or rate holds for both directions, unless the reverse is listed.
 func readPairs(t *input.Table) (m regions, err error) {
 	from, to, areNamed := namedRegionColumns(t.Rows)
 	if !areNamed {
 		from, to = 0, 1
 	}
-	start := firstFullRow(t.Rows)
-	rows := t.Rows[start:]
+	rows := t.Rows[firstFullRow(t.Rows):]
+	all := pairCells(rows)
 	header := input.Row{Line: rows[0].Line} // the titles are above it
-	var heading string
-	column, width := 2, 3
-	head := pairCells(rows)[0]
-	if areNamed || (!isPair(head) && !input.Missing(head[2])) {
-		if column, err = pairTimeColumn(head, from, to); err != nil {
-			return m, fmt.Errorf("line %d: %w", rows[0].Line, err)
+	columns := pairColumns{from: from, to: to, time: 2, width: 3}
+	if areNamed || (!isPair(all[0]) && !input.Missing(all[0][2])) {
+		if columns, err = readPairColumns(all[0], from, to); err != nil {
+			return m, fmt.Errorf("line %d: %w", header.Line, err)
 		}
-		width = len(head)
-		heading = head[column]
-		rows = rows[1:]
 	}
-	what, unit := input.Heading(" " + heading)
-	m.kind = latencyKind(strings.TrimSpace(what))
-	spaced := isSpaced(rows)
-	if err := t.Numbers(rows, func(i int) bool { return spaced || i != column }); err != nil {
+	what, _ := input.Heading(" " + columns.timeHeading)
+	m.kind, m.unused = latencyKind(strings.TrimSpace(what)), columns.unused
+	first := 0 // of the rows with data
+	if columns.timeHeading != "" || areNamed {
+		first = 1
+	}
+	spaced := isSpaced(rows[first:])
+	if err := t.Numbers(rows[first:], func(i int) bool { return spaced || !columns.isNumeric(i) }); err != nil {
 		return m, err
 	}
+	if err := m.addPairs(columns, rows[first:], pairCells(rows)[first:]); err != nil {
+		return m, err
+	}
+	if m.names == nil {
+		return m, fmt.Errorf("line %d: this list of pairs has no times: want two regions and one time a line", header.Line)
+	}
+	return m, cmp.Or(m.checkOtherLines(t, header, columns.timeHeading), columns.checkBareNumbers(t, header))
+}
+
+// addPairs reads the rows, which have these cells, and builds the matrix from them.
+func (m *regions) addPairs(columns pairColumns, rows []input.Row, cells [][]string) error {
 	indexByName, times := map[string]int{}, map[[2]int]float64{}
-	for n, cells := range pairCells(rows) {
-		row := rows[n]
-		isMisshapen := len(cells) > width || len(cells) <= max(from, to)
-		if isMisshapen || flags.CleanRegion(cells[from]) == "" || flags.CleanRegion(cells[to]) == "" {
-			return m, fmt.Errorf("line %d: this is a list of pairs: want two regions and one time a line", row.Line)
+	m.overrides = map[[2]string]link.Overrides{}
+	for n, row := range rows {
+		p, err := m.readPair(columns, cells[n])
+		if err != nil {
+			return fmt.Errorf("line %d: %w", row.Line, err)
 		}
-		if column >= len(cells) || input.Missing(cells[column]) ||
-			(cells[from] == cells[to] && upperBound.MatchString(cells[column])) {
+		if math.IsNaN(p.millis) && p.overrides == (link.Overrides{}) {
 			continue
 		}
-		var pair [2]int
-		for i, name := range []string{cells[from], cells[to]} {
+		if before, twice := m.overrides[p.key()]; twice && before != p.overrides {
+			return fmt.Errorf("line %d: a second row from %s to %s: want one", row.Line, p.from, p.to)
+		}
+		m.pairs, m.overrides[p.key()] = append(m.pairs, p), p.overrides
+		if math.IsNaN(p.millis) {
+			continue
+		}
+		var ends [2]int
+		for i, name := range []string{p.from, p.to} {
 			known := false
-			pair[i], known = indexByName[flags.FoldRegion(name)]
-			if !known {
-				pair[i] = m.addRegion(flags.CleanRegion(name), indexByName)
+			if ends[i], known = indexByName[flags.FoldRegion(name)]; !known {
+				ends[i] = m.addRegion(name, indexByName)
 			}
 		}
 		if len(m.names) > maxRegions {
-			return m, fmt.Errorf("line %d: more than %d regions", row.Line, maxRegions)
+			return fmt.Errorf("line %d: more than %d regions", row.Line, maxRegions)
 		}
-		ms, err := parseMillis(m.withUnit(cells[column], unit))
-		if err != nil {
-			return m, fmt.Errorf("line %d: %q in a list of pairs: %w", row.Line, cells[column], err)
+		if before, twice := times[ends]; twice && before != p.millis {
+			return fmt.Errorf("line %d: a second time from %s to %s: want one", row.Line, p.from, p.to)
 		}
-		if before, twice := times[pair]; twice && before != ms {
-			return m, fmt.Errorf("line %d: a second time from %s to %s: want one", row.Line, cells[from], cells[to])
-		}
-		times[pair] = ms
-	}
-	if len(times) == 0 {
-		return m, fmt.Errorf("line %d: this list of pairs has no times: want two regions and one time a line", header.Line)
+		times[ends] = p.millis
 	}
 	m.fill(times)
-	return m, m.checkOtherLines(t, header, heading)
+	return nil
 }
 
-// latencyHeading matches the name of a column of times.
-var latencyHeading = regexp.MustCompile(`(?i)rtt|round.?trip|one.?way|latenc|delay`)
-
-// pairTimeColumn returns the column of the times. If there are several beside the regions' columns from and to, the
-// header must name exactly one.
-func pairTimeColumn(header []string, from, to int) (int, error) {
-	var columns []int
-	for i, heading := range header {
-		if i != from && i != to && (len(header) == 3 || latencyHeading.MatchString(heading)) {
-			columns = append(columns, i)
-		}
+// readPair reads the cells of one row.
+func (m *regions) readPair(c pairColumns, cells []string) (p pair, err error) {
+	isMisshapen := len(cells) > c.width || len(cells) <= max(c.from, c.to)
+	if isMisshapen || flags.CleanRegion(cells[c.from]) == "" || flags.CleanRegion(cells[c.to]) == "" {
+		return p, errors.New("this is a list of pairs: want two regions and one time a line")
 	}
-	if len(columns) != 1 {
-		return 0, errors.New("this is a list of pairs with several columns: want exactly one called rtt or one-way")
+	p = pair{from: flags.CleanRegion(cells[c.from]), to: flags.CleanRegion(cells[c.to]), millis: math.NaN()}
+	if p.overrides, err = c.overrides(cells); err != nil || c.time >= len(cells) {
+		return p, err
 	}
-	return columns[0], nil
+	cell := cells[c.time]
+	if input.Missing(cell) || (p.from == p.to && upperBound.MatchString(cell)) {
+		return p, nil
+	}
+	_, unit := input.Heading(" " + c.timeHeading)
+	if p.millis, err = parseMillis(m.withUnit(cell, unit)); err != nil {
+		return p, fmt.Errorf("%q in a list of pairs: %w", cell, err)
+	}
+	return p, nil
 }
 
 // fill builds the matrix from the latencies of the pairs of regions.
@@ -187,4 +235,36 @@ func (m *regions) fill(times map[[2]int]float64) {
 			m.millis[to][from] = ms
 		}
 	}
+}
+
+// overridesOf returns the jitter, loss and rate that the list gives to the direction from one region to another.
+func (m regions) overridesOf(from, to int) link.Overrides {
+	if m.pairs == nil {
+		return link.Overrides{}
+	}
+	if o, listed := m.overrides[pair{from: m.names[from], to: m.names[to]}.key()]; listed {
+		return o
+	}
+	return m.overrides[pair{from: m.names[to], to: m.names[from]}.key()]
+}
+
+// listedParts returns the impairments that some row has.
+func (m regions) listedParts() []string {
+	return slices.DeleteFunc(slices.Clone(impairmentParts), func(part string) bool {
+		return !slices.ContainsFunc(m.pairs, func(p pair) bool { return p.overrides.Value(part) != "" })
+	})
+}
+
+// pairsText returns the list on one line, as matrixValue.Set accepts it.
+func (m regions) pairsText() string {
+	parts := m.listedParts()
+	rows := []string{strings.Join(append([]string{"from", "to", cmp.Or(m.kind, roundTrips)}, parts...), ",")}
+	for _, p := range m.pairs {
+		cells := []string{p.from, p.to, formatMillis(p.millis)}
+		for _, part := range parts {
+			cells = append(cells, p.overrides.Value(part))
+		}
+		rows = append(rows, strings.Join(cells, ","))
+	}
+	return strings.Join(rows, ";")
 }

@@ -1,6 +1,8 @@
 package topologies
 
 import (
+	"cmp"
+
 	"github.com/spf13/pflag"
 
 	"github.com/reckon-bench/reckon/reckon"
@@ -24,7 +26,7 @@ type simple struct{ commonFlags }
 
 // Layout gives every path the same shape, and assigns the clients to the nodes in turn.
 func (s *simple) Layout() (reckon.Layout, error) {
-	if err := s.validate(s.clients); err != nil {
+	if err := cmp.Or(s.validateHosts(s.clients), asFlagError(s.link.Validate())); err != nil {
 		return reckon.Layout{}, err
 	}
 	shape, err := s.shape()

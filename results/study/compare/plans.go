@@ -23,7 +23,7 @@ func CheckPlans(a, b *plan.Plan) error {
 
 // recordedNotes matches the notes that follow a recorded file of delays or regions. Their text differs between
 // versions of reckon, which is no difference between plans.
-var recordedNotes = regexp.MustCompile(`(; \d+ delays were read [^;]*);.*|;# no unit$`)
+var recordedNotes = regexp.MustCompile(`(; \d+ delays were read [^;]*);.*|;# (no unit|unused: .*)$`)
 
 // foldFileAxes replaces the differences that configuration files caused by one: the file. A single such difference
 // stays, as it says more than the files' names.
