@@ -10,9 +10,10 @@ type Setup struct {
 	// LinkLatency is the shortest and the longest one-way delay between nodes, or between a single node and its
 	// clients. It is absent if reckon did not make the network.
 	LinkLatency *[2]float64 `json:"link_latency_ms,omitempty"`
-	// LinkJitter is the largest jitter of those links.
+	// LinkJitter is the largest jitter of those links. It is absent if Impairments names the link that has it.
 	LinkJitter float64 `json:"link_jitter_ms,omitempty"`
-	// Impairments describes what else those links do, such as "loss 1%, rate 10 Mbit/s". plan.json has the numbers.
+	// Impairments describes what else those links do, such as "loss 1%, rate 10 Mbit/s". If links differ, it
+	// names the worst for each impairment. plan.json has the numbers.
 	Impairments string `json:"impairments,omitempty"`
 	// Balance is "pinned", "sticky", "least-request", "leader" or "follower". It is absent if clients use all nodes in
 	// turn.

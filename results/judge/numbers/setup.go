@@ -35,6 +35,12 @@ func (i Info) Setup() results.Setup {
 		s.LinkLatency = &[2]float64{slices.Min(delays), slices.Max(delays)}
 	}
 	s.Impairments = strings.Join(slices.Sorted(maps.Keys(impairments)), " or ")
+	if links := i.regionLinks(); links.differ() {
+		s.Impairments = links.String()
+		if links.differIn(jitterPart) {
+			s.LinkJitter = 0
+		}
+	}
 	if rate := i.ChangedFlags["host-rate"]; rate != "" {
 		s.Impairments = strings.TrimPrefix(s.Impairments+", host rate "+rate, ", ")
 	}

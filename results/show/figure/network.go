@@ -41,7 +41,7 @@ func (v *view) network() (first, later *canvas.Figure) {
 	}
 	caption := "Circles are nodes, and boxes are clients, which have links to all nodes."
 	if len(layout.delayLabels) > 0 {
-		caption += " A link has two delays if its directions differ."
+		caption += " A link has two values if its directions differ."
 	}
 	if len(all) > 0 {
 		caption += " A fault's panel shows who led at its end. If it affects links, each pair of nodes has a line."
@@ -105,6 +105,9 @@ func (l *networkLayout) description() string {
 	ends := l.info // Setup describes the links between nodes, but those of clients may be the only distant ones
 	for _, v := range l.vertices {
 		ends.Nodes = append(slices.Clip(ends.Nodes), v.host)
+	}
+	if len(l.delayLabels) > 0 {
+		ends.Links = l.unlabelledLinks()
 	}
 	var parts []string
 	setup := ends.Setup()

@@ -180,7 +180,10 @@ func (d diagram) draw(c draw.Canvas) {
 	}
 	for _, l := range d.labels {
 		canvas.FillRect(c, canvas.White, l.box.Min.X, l.box.Min.Y, l.box.Max.X, l.box.Max.Y)
-		drawCentred(c, l.text, canvas.SmallSize, canvas.Black, centre(l.box))
+		for k, line := range strings.Split(l.text, "\n") {
+			at := vg.Point{X: centre(l.box).X, Y: l.box.Max.Y - 4 - lineHeight*vg.Length(k)}
+			drawCentred(c, line, canvas.SmallSize, canvas.Black, at)
+		}
 	}
 	for _, v := range d.vertices {
 		d.drawVertex(c, v)

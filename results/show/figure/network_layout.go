@@ -3,6 +3,7 @@ package figure
 import (
 	"math"
 	"slices"
+	"strings"
 	"time"
 
 	"gonum.org/v1/plot/vg"
@@ -16,6 +17,7 @@ import (
 type networkLayout struct {
 	info                  summary.Info
 	farDelays, nearDelays []time.Duration // see plannedDelays
+	varying               varyingParts
 	sites                 []*site
 	vertices              []*vertex
 	edges                 []edge
@@ -42,6 +44,7 @@ const (
 func newNetworkLayout(info summary.Info, states []reachability) *networkLayout {
 	l := &networkLayout{info: info}
 	l.farDelays, l.nearDelays = plannedDelays(info)
+	l.varying = varyingPartsOf(info)
 	l.sites, l.hidden = groupHosts(info, states)
 	for _, s := range l.sites {
 		l.vertices = append(l.vertices, s.ring...)
@@ -87,7 +90,7 @@ func (l *networkLayout) place(radius vg.Length) bool {
 			hosts = append(hosts, grow(v.box, 5))
 		}
 	}
-	needsLabels := len(l.farDelays) > 1 && len(l.sites) <= maxLabelledSites
+	needsLabels := (len(l.farDelays) > 1 || l.varying != varyingParts{}) && len(l.sites) <= maxLabelledSites
 	return !anyOverlap(sites) && !anyOverlap(hosts) && (!needsLabels || l.placeDelays(radius >= largeRadius))
 }
 
@@ -168,7 +171,7 @@ func (l *networkLayout) bestLabel(a, b *site, taken []vg.Rectangle) (best label,
 		if ends := [2]*site{e.a.site, e.b.site}; ends != [2]*site{a, b} && ends != [2]*site{b, a} {
 			continue
 		}
-		text := delayRange(delaysBetween(l.info, e.a.host, e.b.host))
+		text := l.linkLabel(e.a.host, e.b.host)
 		for _, share := range []float64{0.5, 0.3, 0.7, 0.42, 0.58, 0.22, 0.78} {
 			c := newLabel(text, canvas.Between(centre(e.a.box), centre(e.b.box), share))
 			covers := slices.ContainsFunc(taken, func(r vg.Rectangle) bool { return overlap(r, grow(c.box, 3)) })
@@ -195,6 +198,7 @@ func (l *networkLayout) clearance(box vg.Rectangle, own edge) (least float64) {
 
 func newLabel(text string, at vg.Point) label {
 	half := vg.Point{X: canvas.TextStyle(canvas.Black).Width(text)/2 + 1, Y: 4}
+	half.Y += lineHeight / 2 * vg.Length(strings.Count(text, "\n"))
 	return label{text, vg.Rectangle{Min: at.Sub(half), Max: at.Add(half)}}
 }
 

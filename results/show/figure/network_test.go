@@ -149,3 +149,15 @@ func TestNetworkHasAtMostFourPanels(t *testing.T) {
 		t.Error("the unknown network of an external cluster is drawn")
 	}
 }
+
+func TestALinkIsLabelledWithItsOwnImpairments(t *testing.T) {
+	const pairs = "from,to,rtt,jitter,loss,rate;a,b,40;a,c,40,3,5,10mbit;c,a,40,3,1;b,c,40"
+	l := newNetworkLayout(networkOf(t, "wan link-mtu=1400 wan-matrix="+pairs), nil)
+	got := []string{l.description()}
+	for _, x := range l.delayLabels {
+		got = append(got, x.text)
+	}
+	if want := []string{"one-way delays in ms\nmtu 1400", "20", "20 ±3\nloss 1–5%\n10 Mbit/s", "20"}; !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
