@@ -12,4 +12,7 @@ type Resources struct {
 	// FsyncP99 is the 99th percentile of the fsyncs of the write-ahead log during the load, on the slowest node. It is
 	// interpolated within a bucket of the node's histogram.
 	FsyncP99 *float64 `json:"fsync_p99_ms,omitempty"`
+	// LateHeartbeats is how often a leader warned during the load that it had failed to send a heartbeat on time. It
+	// warns once for each follower. The count runs from a node's last sample before the load to its first after it.
+	LateHeartbeats *float64 `json:"late_heartbeats,omitempty"`
 }

@@ -85,6 +85,7 @@ var controls = slices.Concat(phaseControls(), observedAppControls(), []control{
 	separates("cpu time < 10s", frugalNodes, greedyNodes),
 	separates("database size < 5MB", frugalNodes, greedyNodes),
 	separates("fsync p99 < 5ms", frugalNodes, greedyNodes),
+	separates("late heartbeats = 0", frugalNodes, greedyNodes),
 
 	separates("restarts = 0", calmControlPlane, brokenControlPlane),
 	separates("notready nodes = 0", calmControlPlane, brokenControlPlane),

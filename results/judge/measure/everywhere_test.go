@@ -40,7 +40,7 @@ func fill(s *results.Summary) map[string]float64 {
 		"watch p50": 15, "watch p99": 16, "watch max": 17,
 		"failed passes": 5, "damaged files": 8, "stall": 450, "incomplete passes": 9, "damaged passes": 1, "longest pass": 460,
 		"pass time before": 410, "pass time during": 420, "pass time after": 430, "pass time": 440,
-		"peak memory": 64, "cpu time": 2500, "database size": 3.5, "fsync p99": 7.5,
+		"peak memory": 64, "cpu time": 2500, "database size": 3.5, "fsync p99": 7.5, "late heartbeats": 27,
 		"restarts": 3, "notready nodes": 2, "evictions": 4,
 		"app outage": 2100, "instance outage": 2200, "app exits": 6, "app no leader": 2300, "app two leaders": 2400,
 		"app unregistered": 2600, "app update delay": 2700, "app extra watchers": 19, "app extra leases": 20,
@@ -140,7 +140,9 @@ func fill(s *results.Summary) map[string]float64 {
 		Link: &results.BusiestLink{Used: 0.375}, Backlog: &results.TCPBacklog{Unsent: 3.25e6},
 		Disk: &results.SlowestDisk{Fsync: 39},
 	}
-	s.Resources = &results.Resources{PeakMemory: new(64e6), CPUTime: new(2500.0), Database: new(3.5e6), FsyncP99: new(7.5)}
+	s.Resources = &results.Resources{
+		PeakMemory: new(64e6), CPUTime: new(2500.0), Database: new(3.5e6), FsyncP99: new(7.5), LateHeartbeats: new(27.0),
+	}
 	s.Kubernetes = &results.Kubernetes{
 		Restarts: make([]results.Restart, 3), Evicted: make([]string, 4),
 		NotReady: []results.Unready{{Node: "a"}, {Node: "b"}, {Node: "a"}},

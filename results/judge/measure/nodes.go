@@ -26,6 +26,11 @@ var nodes = needing("real nodes that report this metric, as etcd's do", []Measur
 		Printed: "fsync p99", Doc: "p99 fsync latency of the slowest node's log during the load",
 		of: resource(1, func(r *results.Resources) *float64 { return r.FsyncP99 }),
 	},
+	{
+		Name: "late heartbeats", kind: kindTimeoutCount, anyRun: true,
+		Doc: "how often etcd warned during the load that its leader failed to send out a heartbeat on time",
+		of:  resource(1, func(r *results.Resources) *float64 { return r.LateHeartbeats }),
+	},
 })
 
 // resource returns a number of the summary's resources, divided by the size of the measure's unit.

@@ -183,6 +183,7 @@ func nodesUsing(factor float64) *record {
 				fmt.Sprint(fsyncs, factor/1e3):     100 * s, fsyncs + "+Inf": 100 * s,
 				"etcd_disk_wal_fsync_duration_seconds_count": 100 * s,
 				"etcd_disk_wal_fsync_duration_seconds_sum":   factor * s / 10,
+				"etcd_server_heartbeat_send_failures_total":  (factor - 1) * s,
 			}).When(second(s)))
 		}
 	})

@@ -41,3 +41,36 @@ func TestResources(t *testing.T) {
 		t.Errorf("without metrics: %+v", u)
 	}
 }
+
+func TestLateHeartbeatsCountWholeAcrossRestarts(t *testing.T) {
+	h := &history.History{Events: []history.Event{{At: 2 * time.Second, Kind: history.Phase, Subject: "load"}}}
+	count := func() *float64 {
+		return NewReading(h, Info{Duration: 4 * time.Second}).Numbers().Resources.LateHeartbeats
+	}
+	for _, s := range []struct {
+		node              string
+		at, started, late float64
+	}{
+		{"n1", 0, 1, 0},
+		{"n1", 1, 1, 100}, // before the load
+		{"n2", 2, 1, 0},
+		{"n1", 3, 1, 101},
+		{"n1", 5, 4, 2}, // restarted
+		{"n2", 6.5, 1, 4},
+		{"n1", 6.5, 4, 2},
+		{"n1", 8, 4, 200}, // after the load
+	} {
+		sample := map[string]float64{metricStart: s.started, metricMemory: 1, metricLateHeartbeats: s.late}
+		h.Events = append(h.Events, history.NewMetrics(s.node, sample).When(duration(s.at)))
+	}
+	if got := count(); got == nil || *got != 7 {
+		t.Errorf("got %v, want 1 + 2 of n1 and 4 of n2", got)
+	}
+	h.Events = h.Events[:1]
+	for _, at := range []float64{3, 4} {
+		h.Events = append(h.Events, history.NewMetrics("n1", map[string]float64{metricMemory: 1}).When(duration(at)))
+	}
+	if got := count(); got != nil {
+		t.Errorf("a store without the counter: got %v, want none", *got)
+	}
+}
