@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"iter"
+	"strings"
 
 	"github.com/reckon-bench/reckon/reckon/history"
 )
@@ -86,6 +87,18 @@ func (s AdminStep) Restores() (bump int64, ok bool) {
 	return bump, err == nil || s == AdminRestore
 }
 
+// backUpPrefix precedes the host in the steps that AdminBackUpTo returns.
+const backUpPrefix = "backed up to "
+
+// AdminBackUpTo returns the step in which the member begins to send a snapshot to the host. Taken back, all of it has
+// arrived intact.
+func AdminBackUpTo(host string) AdminStep { return AdminStep(backUpPrefix + host) }
+
+// BacksUp reports whether the step is a backup, and to which host.
+func (s AdminStep) BacksUp() (host string, ok bool) {
+	return strings.CutPrefix(string(s), backUpPrefix)
+}
+
 // A AdminCluster is a reckon.Cluster on which an administrator can act.
 type AdminCluster interface {
 	// Administer returns when the step has been taken on the node. undo takes it back.
@@ -142,6 +155,13 @@ type AdminBumper interface {
 	// Saved yields the changes that a snapshot has, in order. A store that was restored with a bump has forgotten
 	// them.
 	Saved(file string) iter.Seq2[history.Change, error]
+}
+
+// An AdminBackupSource is a System whose members send snapshots to other hosts.
+type AdminBackupSource interface {
+	// BackUp receives a snapshot over a connection of its own, and returns its size. It calls begun when the first part
+	// has arrived. It returns an error unless the snapshot has the size and the hash that the member states.
+	BackUp(ctx context.Context, m Member, dial Dial, begun func()) (bytes int64, err error)
 }
 
 // An AdminUpgrader is a reckon.Fault that has members run another version.

@@ -12,6 +12,7 @@ import (
 
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/plan"
+	"github.com/reckon-bench/reckon/reckon/plan/preview"
 )
 
 func TestEveryFaultThatHealsCanRepeat(t *testing.T) {
@@ -93,6 +94,19 @@ func TestEtcdsAssertionsAreRepeatedFromTheRecord(t *testing.T) {
 		}
 		if got := strings.Join(p.System.Command(p.Members[0], p.Members).Env, " "); got != c.want {
 			t.Errorf("%+v: the environment is %q", c, got)
+		}
+	}
+}
+
+func TestABackupLeavesItsRegion(t *testing.T) {
+	for node, want := range map[string]string{"n1": "backed up n1 to c2", "n2": "backed up n2 to c1"} {
+		words := plan.Words{System: "etcd", Topology: "wan", Workload: "uniform", Fault: "backup"}
+		p, err := plan.New(words, plan.Flags{"fault-target": {node}})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := preview.Of(p)[0].Title(); !strings.Contains(got, want) {
+			t.Errorf("got %s, want %s", got, want)
 		}
 	}
 }

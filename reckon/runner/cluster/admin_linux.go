@@ -103,7 +103,9 @@ func (a *Administrator) Do(ctx context.Context, s Strike, member string, step re
 	s.Begin()
 	seen, undo, err := t.perform(ctx, step)
 	_, administered := a.System.(reckon.AdminSystem)
-	needsMember := administered && slices.Contains([]reckon.AdminStep{reckon.AdminFill, reckon.AdminCompact, reckon.AdminDefragment}, step)
+	_, isBackup := step.BacksUp()
+	isRequest := slices.Contains([]reckon.AdminStep{reckon.AdminFill, reckon.AdminCompact, reckon.AdminDefragment}, step)
+	needsMember := administered && (isRequest || isBackup)
 	switch {
 	case errors.Is(err, syscall.ECONNREFUSED): // as when another fault has made the member exit
 		return nil, fmt.Errorf("%w: %s refuses connections", reckon.ErrNotReady, member)
@@ -123,6 +125,9 @@ func (t task) perform(ctx context.Context, step reckon.AdminStep) (seen string, 
 	}
 	if apprecord.IsRequestFault(string(step)) {
 		return t.interceptRequests(step)
+	}
+	if to, ok := step.BacksUp(); ok {
+		return t.backUp(ctx, to)
 	}
 	switch step {
 	case reckon.AdminExpire:

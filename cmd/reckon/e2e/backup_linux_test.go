@@ -1,0 +1,23 @@
+package e2e_test
+
+import (
+	"strings"
+	"testing"
+)
+
+// The snapshot fills the queue of the path on which the follower also answers the client.
+func TestABackupOnAThinLinkDelaysTheClient(t *testing.T) {
+	t.Parallel()
+	needHosts(t)
+	_, s := validRun(t, nil, strings.Fields("etcd simple uniform backup --duration 9s --rate 40 --max-key 9 "+
+		"--failure-timeout 3s --link-latency 5ms --link-rate 8mbit --database-size 4MiB --balance follower"))
+	const fastest = 4 << 20 * 8 / 8e6 // in seconds
+	if k := s.Strikes[0]; !k.Verified || *k.Healed-*k.Struck < 0.9*fastest {
+		t.Errorf("got a backup from %s to %s (%v), want at least the %.1f s that the link needs",
+			moment(k.Struck), moment(k.Healed), k.Seen, fastest)
+	}
+	const halfQueue = 50 // ms
+	if before, during := s.Latency.Before.P50, s.Latency.During.P50; during < before+halfQueue {
+		t.Errorf("got a median of %v ms before and %v ms during the backup, want %v ms more", before, during, halfQueue)
+	}
+}
