@@ -11,7 +11,7 @@ type Origin struct {
 	// Withheld has the inputs whose hashes plan.json lacks: those that may hold secrets, and those that are too large.
 	// It is nil if there are no inputs at all, and in the files of releases that withheld nothing.
 	Withheld PrivateSums `json:"withheld,omitzero"`
-	// Masks has the arguments whose secrets have numbered masks, because another cell differs only in a secret.
+	// Masks has the cell's masked arguments. The run uses the same masks, whose numbers tell cells apart.
 	Masks []string `json:"masks,omitempty"`
 	// Directory is the working directory, if the absolute path of an input was made relative to it.
 	Directory string `json:"directory,omitempty"`

@@ -58,13 +58,13 @@ func maskWith(number int) replacer {
 
 // Mask returns the flag's value without its secrets, and remembers the real one. Different values stay different.
 func (s Secrets) Mask(flag, value string) string {
-	if !HasSecret(flag, value) {
-		return value
-	}
 	for key, plain := range s {
 		if keyFlag, masked := splitKey(key); plain == value && keyFlag == flag {
 			return masked
 		}
+	}
+	if !HasSecret(flag, value) {
+		return value
 	}
 	for number := 1; ; number++ {
 		masked := replaceInFlag(flag, value, maskWith(number))
@@ -108,16 +108,37 @@ func HasSecret(flag, value string) bool {
 	return slices.ContainsFunc(secretsIn(flag, value), func(s secret) bool { return !s.isMask() })
 }
 
+// HasSecretSetting reports whether a Compose file, given as JSON, has a secret.
+func HasSecretSetting(document string) bool {
+	return slices.ContainsFunc(secretsIn("program", document), func(s secret) bool {
+		return !harmlessSetting.MatchString(s.lead)
+	})
+}
+
+// inheritedFlag stands for a flag in the secrets of an environment.
+const inheritedFlag = "inherited"
+
+// InheritedSecrets returns the variables whose names or URLs mark a secret, for a filter. Each is NAME=VALUE.
+func InheritedSecrets(environment []string) Secrets {
+	s := Secrets{}
+	for _, variable := range environment {
+		if !strings.HasPrefix(variable, "PWD=") { // the working directory
+			s.Mask(inheritedFlag, variable)
+		}
+	}
+	return s
+}
+
 // IsMasked reports whether the flag's value has a mask in place of a secret.
 func IsMasked(flag, value string) bool {
 	return slices.ContainsFunc(secretsIn(flag, value), secret.isMask)
 }
 
-// NumberedMasks returns the masked flags whose masks have numbers, as arguments.
-func NumberedMasks(flags RecordedFlags) (args []string) {
+// MaskedArguments returns the flags that have masks, as arguments.
+func MaskedArguments(flags RecordedFlags) (args []string) {
 	for _, flag := range slices.Sorted(maps.Keys(flags)) {
 		for _, value := range flags[flag] {
-			if IsMasked(flag, value) && strings.Contains(value, mask+"-") {
+			if IsMasked(flag, value) {
 				args = append(args, keyOf(flag, value))
 			}
 		}
@@ -125,19 +146,37 @@ func NumberedMasks(flags RecordedFlags) (args []string) {
 	return args
 }
 
-// WithMaskNumbers returns secrets that give the real flags the masks of the arguments, which are those of Numbered.
+// WithMaskNumbers returns secrets that give the real flags the masks of the arguments from MaskedArguments.
 func WithMaskNumbers(args []string, plain RecordedFlags) Secrets {
-	s := Secrets{}
+	s, rest := Secrets{}, RecordedFlags{}
+	maps.Copy(rest, plain)
 	for _, arg := range args {
 		flag, masked := splitKey(arg)
-		unnumbered := maskPattern.ReplaceAllString(masked, mask)
-		for _, value := range plain[flag] {
-			if HasSecret(flag, value) && replaceInFlag(flag, value, maskWith(1)) == unnumbered {
-				s[arg] = value
-			}
+		if i := slices.IndexFunc(rest[flag], func(value string) bool { return isMaskOf(flag, masked, value) }); i >= 0 {
+			s[arg], rest[flag] = rest[flag][i], rest[flag][i+1:]
 		}
 	}
 	return s
+}
+
+// isMaskOf reports whether masked is the flag's value with masks. An earlier release may have masked more of it.
+func isMaskOf(flag, masked, value string) bool {
+	unnumbered := maskPattern.ReplaceAllString(masked, mask)
+	pattern := `(?s)^` + strings.ReplaceAll(regexp.QuoteMeta(unnumbered), mask, `.+`) + `$`
+	matches, _ := regexp.MatchString(pattern, replaceInFlag(flag, value, maskWith(1))) // else it is not UTF-8
+	return matches
+}
+
+// realValue returns the value of a masked argument. What an earlier release masked in part has been masked twice.
+func (s Secrets) realValue(flag, value string) string {
+	for range len(s) {
+		plain, ok := s[keyOf(flag, value)]
+		if !ok {
+			break
+		}
+		value = plain
+	}
+	return value
 }
 
 // Reveal returns a copy of the flags with their real values. An unknown one stays masked, and the error names it.
@@ -146,11 +185,8 @@ func (s Secrets) Reveal(flags RecordedFlags) (revealed RecordedFlags, err error)
 	for _, flag := range slices.Sorted(maps.Keys(flags)) {
 		revealed[flag] = slices.Clone(flags[flag])
 		for i, value := range flags[flag] {
-			if plain, ok := s[keyOf(flag, value)]; ok {
-				revealed[flag][i] = plain
-				continue
-			}
-			for _, found := range secretsIn(flag, value) {
+			revealed[flag][i] = s.realValue(flag, value)
+			for _, found := range secretsIn(flag, revealed[flag][i]) {
 				if found.isMask() && err == nil {
 					err = fmt.Errorf("--%s: the secret in %s%s is missing", flag, found.lead, found.value)
 				}
@@ -164,9 +200,9 @@ func (s Secrets) Reveal(flags RecordedFlags) (revealed RecordedFlags, err error)
 func (s Secrets) RevealArguments(args []string) []string {
 	revealed := slices.Clone(args)
 	for i, arg := range args {
-		if plain, ok := s[arg]; ok {
-			flag, _ := splitKey(arg)
-			revealed[i] = keyOf(flag, plain)
+		if _, ok := s[arg]; ok {
+			flag, masked := splitKey(arg)
+			revealed[i] = keyOf(flag, s.realValue(flag, masked))
 		}
 	}
 	return revealed
@@ -185,9 +221,9 @@ func (s Secrets) Of(flags ...string) Secrets {
 
 // Changed returns the flags that have the same mask in both, but another secret.
 func (s Secrets) Changed(other Secrets) (flags []string) {
-	for key, plain := range s {
-		if otherPlain, ok := other[key]; ok && otherPlain != plain {
-			flag, _ := splitKey(key)
+	for key := range s {
+		flag, masked := splitKey(key)
+		if _, ok := other[key]; ok && other.realValue(flag, masked) != s.realValue(flag, masked) {
 			flags = append(flags, flag)
 		}
 	}

@@ -9,13 +9,33 @@ import (
 	"strings"
 )
 
-// minBareBytes is the length from which a secret is replaced wherever it occurs. Shorter ones occur by chance.
+// minBareBytes is the length from which a secret is replaced without its name. Shorter ones occur by chance.
 const minBareBytes = 8
+
+var (
+	// plainWord matches a secret that may also be one of reckon's own words, keys or numbers, such as "election".
+	plainWord = regexp.MustCompile(`^(?:[A-Za-z][a-z_ -]{0,19}|[A-Z]{1,20}|[\d.]+)$`)
+
+	// quotation matches the part of reckon's text that a store or its client has printed: its last words, or the error
+	// of an operation.
+	quotation = regexp.MustCompile(`(?:, after: |it last printed:|the given settings: ).*(?:\n    .*)*` +
+		`|"error":"(?:[^"\\]|\\.)*"`)
+)
 
 // A SecretFilter removes known secrets from text that quotes a command, or that a program has printed.
 type SecretFilter struct {
-	named, bare []rule
-	long        [][]byte // the longest first
+	secrets  []Secrets
+	named    []rule
+	bare     []rule    // for long secrets, except plain words
+	words    []rule    // for long secrets that are plain words
+	literals []literal // the longest first
+}
+
+// A literal is a long secret, or a short one with what precedes it, as a log would have them.
+type literal struct{ text, hidden []byte }
+
+func newLiteral(lead, value string) literal {
+	return literal{[]byte(lead + value), []byte(lead + strings.Repeat("*", len(value)))}
 }
 
 // A rule replaces what lies between the two groups of its pattern.
@@ -40,23 +60,49 @@ func NewSecretFilter(all ...Secrets) *SecretFilter {
 	longestFirst := func(a, b secret) int {
 		return cmp.Or(len(b.value)-len(a.value), cmp.Compare(a.value, b.value), cmp.Compare(a.lead, b.lead))
 	}
-	f := new(SecretFilter)
+	f := &SecretFilter{secrets: all}
 	var shortened []rule
 	for _, s := range slices.SortedFunc(maps.Keys(masks), longestFirst) {
-		name := strings.TrimLeft(lastName.FindString(strings.TrimRight(s.lead, " \t=:/\\\"'")), "-")
-		value := escapedPattern(s.value)
-		lead := `(` + escapedPattern(name) + `(?:` + escape + `|[^A-Za-z0-9])+?)`
+		lead, value := `(`+s.leadPattern()+`)`, escapedPattern(s.value)
 		f.named = append(f.named, rule{regexp.MustCompile(lead + value + `($|[^A-Za-z0-9])`), masks[s]})
 		// Summaries shorten a long command, and may cut it in the middle of a secret.
 		beginning := escapedPattern(string([]rune(s.value)[:1])) + `[^\s"<…]*`
 		shortened = append(shortened, rule{regexp.MustCompile(lead + beginning + `(…)`), masks[s]})
-		if len(s.value) >= minBareBytes {
+		if len(s.value) < minBareBytes {
+			f.literals = append(f.literals, newLiteral(s.lead, s.value))
+			continue
+		}
+		f.literals = append(f.literals, newLiteral("", s.value))
+		if plainWord.MatchString(s.value) {
+			word := `(^|\W)` + value + `($|[^\w"]|"[^:]|"$)` // but no key of JSON
+			f.words = append(f.words, rule{regexp.MustCompile(word), masks[s]})
+		} else {
 			f.bare = append(f.bare, rule{regexp.MustCompile(`()` + value + `()`), masks[s]})
-			f.long = append(f.long, []byte(s.value))
 		}
 	}
 	f.named = append(f.named, shortened...)
+	slices.SortStableFunc(f.literals, func(a, b literal) int { return len(b.text) - len(a.text) })
 	return f
+}
+
+// With returns a filter for the secrets too. f may be nil, and stays so if there are none.
+func (f *SecretFilter) With(more Secrets) *SecretFilter {
+	switch {
+	case len(more) == 0:
+		return f
+	case f == nil:
+		return NewSecretFilter(more)
+	}
+	return NewSecretFilter(append(slices.Clone(f.secrets), more)...)
+}
+
+// leadPattern returns a pattern for the secret's name, and for what separates it from the value.
+func (s secret) leadPattern() string {
+	name := strings.TrimRight(s.lead, " \t=:/\\\"'")
+	if name == s.lead { // as in mysql -pSECRET
+		return escapedPattern(name)
+	}
+	return escapedPattern(strings.TrimLeft(lastName.FindString(name), "-")) + `(?:` + escape + `|[^A-Za-z0-9])+?`
 }
 
 var (
@@ -114,23 +160,35 @@ func applyRules(rules []rule, text string) string {
 // RedactNamed masks the secrets that follow their names, as in a quoted command.
 func (f *SecretFilter) RedactNamed(text string) string { return applyRules(f.named, text) }
 
-// Redact is RedactNamed, and also masks the long secrets wherever they occur.
-func (f *SecretFilter) Redact(text string) string { return applyRules(f.bare, f.RedactNamed(text)) }
-
-// Longest returns the length of the longest secret that Hide replaces, or 0 if there is none.
-func (f *SecretFilter) Longest() int {
-	if len(f.long) == 0 {
-		return 0
+// RedactResult is Redact for reckon's own text. It masks a plain word without its name only where the text quotes a
+// program.
+func (f *SecretFilter) RedactResult(text string) string {
+	text = applyRules(f.bare, f.RedactNamed(text))
+	if len(f.words) == 0 {
+		return text
 	}
-	return len(f.long[0])
+	return quotation.ReplaceAllStringFunc(text, func(quoted string) string { return applyRules(f.words, quoted) })
 }
 
-// Hide returns a part of a log with asterisks in place of the long secrets. It keeps the length, because other files
-// refer to offsets in logs.
+// Redact is RedactNamed, and also masks the long secrets without their names. It is for a program's or a user's text.
+func (f *SecretFilter) Redact(text string) string {
+	return applyRules(f.words, applyRules(f.bare, f.RedactNamed(text)))
+}
+
+// Longest returns the length of the longest text that Hide replaces, or 0 if there is none.
+func (f *SecretFilter) Longest() int {
+	if len(f.literals) == 0 {
+		return 0
+	}
+	return len(f.literals[0].text)
+}
+
+// Hide returns a part of a log with asterisks in place of the long secrets, and of the short ones after their names.
+// It keeps the length, because other files refer to offsets in logs.
 func (f *SecretFilter) Hide(log []byte) []byte {
-	for _, value := range f.long {
-		if bytes.Contains(log, value) {
-			log = bytes.ReplaceAll(log, value, bytes.Repeat([]byte{'*'}, len(value)))
+	for _, l := range f.literals {
+		if bytes.Contains(log, l.text) {
+			log = bytes.ReplaceAll(log, l.text, l.hidden)
 		}
 	}
 	return log
@@ -145,5 +203,5 @@ func (f *SecretFilter) HideAll(log string) string {
 			copy(hidden[from:to], bytes.Repeat([]byte{'*'}, to-from))
 		}
 	}
-	return string(hidden)
+	return string(f.Hide(hidden))
 }

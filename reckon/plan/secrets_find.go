@@ -21,13 +21,17 @@ func (s secret) isMask() bool { return maskPattern.FindString(s.value) == s.valu
 // A replacer returns what replaces the secret.
 type replacer func(secret) string
 
-// replaceInFlag replaces the secrets in a flag's value. Only the flags that hold users' commands have any.
+// replaceInFlag replaces the secrets in a flag's value. Only the flags that hold commands or their arguments have any.
 func replaceInFlag(flag, value string, replace replacer) string {
 	switch flag {
 	case "app", "app-change", "app-leader", "app-probe", "app-setup", "app-view", "client-cmd", "fault-cmd", "heal-cmd":
 		return replaceSpans(value, findSpans(value, false), replace)
-	case "program-set":
+	case "program-set", inheritedFlag:
 		return replaceSpans(value, findSpans(value, true), replace)
+	case "etcd-flag":
+		if m := etcdFlagPattern.FindStringIndex(value); m != nil && m[1] < len(value) {
+			return replaceSpans(value, []span{{lead: m[0], from: m[1], to: len(value)}}, replace)
+		}
 	case "program":
 		return replaceInJSON(value, replace)
 	}
@@ -57,15 +61,7 @@ func replaceSpans(text string, spans []span, replace replacer) string {
 	return b.String() + text[done:]
 }
 
-const secretName = `[\w.-]*(?:password|secret|token|key)`
-
 var (
-	// leadPattern matches what precedes a secret: NAME=, the name of a header or of a JSON field, a flag, or a user.
-	leadPattern = regexp.MustCompile(`(?i)` + secretName + `(?:=|:[ \t]+|\\?":[ \t]*)` +
-		`|\B-` + secretName + `[ \t]+` +
-		`|(?:--user[= \t]+|\w+_user=)["']?[^\s:"']*:`)
-	urlPattern = regexp.MustCompile(`\w+://[^\s:/"']*:([^\s/"']+)@`)
-
 	// referencePattern matches a value that only says where the secret is: a variable, the output of a command, a
 	// placeholder or a path.
 	referencePattern = regexp.MustCompile("^(?:" +
@@ -79,8 +75,15 @@ var (
 // findSpans returns the secrets in a line for a shell, or in a single argument, in order.
 func findSpans(text string, isArgument bool) (spans []span) {
 	var found []span
-	for _, m := range urlPattern.FindAllStringSubmatchIndex(text, -1) {
-		found = append(found, span{lead: m[0], from: m[2], to: m[3]})
+	for _, pattern := range addressPatterns {
+		for _, m := range pattern.FindAllStringSubmatchIndex(text, -1) {
+			found = append(found, span{lead: m[0], from: m[2], to: m[3]})
+		}
+	}
+	for _, pattern := range clientPatterns {
+		for _, m := range pattern.FindAllStringSubmatchIndex(text, -1) {
+			found = append(found, valueSpan(text, m[2], m[3]))
+		}
 	}
 	for _, m := range leadPattern.FindAllStringIndex(text, -1) {
 		lead, rest := text[m[0]:m[1]], text[m[1]:]
@@ -93,11 +96,12 @@ func findSpans(text string, isArgument bool) (spans []span) {
 			found = append(found, valueSpan(text, m[0], m[1]))
 		}
 	}
-	slices.SortFunc(found, func(a, b span) int { return cmp.Or(a.from-b.from, b.to-a.to) })
+	slices.SortStableFunc(found, func(a, b span) int { return cmp.Or(a.from-b.from, b.to-a.to) })
 	end := 0
 	for _, s := range found {
 		isReference := referencePattern.MatchString(text[s.from:s.to]) || strings.HasPrefix(text[s.from:], "$(")
-		if s.from >= end && s.from < s.to && !isReference {
+		isHarmless := secret{lead: text[s.lead:s.from], value: text[s.from:s.to]}.isHarmless()
+		if s.from >= end && s.from < s.to && !isReference && !isHarmless {
 			spans = append(spans, s)
 			end = s.to
 		}

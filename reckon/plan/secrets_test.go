@@ -30,7 +30,19 @@ var commands = []struct{ flag, value string }{
 		`"command":["db","--password","«a b»","--key=«c d»","--user","u:«e»"],` +
 		`"environment":{"DB_PASSWORD":"«f\"g»","OPTS":"-Dkey=«h» -Xmx1g","URL":"db://u:«i»@h"},` +
 		`"client":["sh","-c","TOKEN=«j» ./client"],"target":"{addr}:1"}`},
+	{"app", `DB_PASS=«a» MYSQL_PWD=«b» SECRET_KEY_BASE=«c» ./server --pass «d» --db-passwd=«e» --bypass on`},
+	{"app-probe", `curl -u me:«a» -user root:«b» -H "Authorization: Bearer «c»" -H 'authorization: «d e»'`},
+	{"app", `AUTH="Bearer «a»" ./server --dsn "app:«b@c»@tcp(db:3306)/x" mysql://me:«d»@tcp(db)/x me:«e»@/x`},
+	{"app-probe", `sh -c 'mysqladmin ping -uroot -p«a» && redis-cli -h db -a «b» ping'`},
+	{"app", `./server --shard-key «abcdefghij0123456789» --resort-key «a» --signing-key «b» SECRET_CACHE_KEY=«c»`},
+	{"app", `./server --user 1000:«x» --user me:«1000»`},
+	{"program", `{"client":["curl","-u","me:«a»","-H","Authorization: Basic «b»"]}`},
+	{"etcd-flag", `discovery-password=«a b»`},
+	{"etcd-flag", `n3:discovery-password=«a»`},
 
+	{"app", `SORT_KEY=name ./server --shard-key user --election-key=abcdefghij012345678 --db-partition-key id`},
+	{"app", `docker run --user 1000:1000 -u 0:0 -u "$UID:$GID" x -u http://h:1 -driver mysql -port 1`},
+	{"app-probe", `sh -c 'curl -H "Authorization: Bearer $TOKEN" h; mysql -u me -p db'`},
 	{"app", `KEY=/etc/key TOKEN=./t SECRET=~/s PASSWORD=../p ./server --key certs/client.key --password-file=x`},
 	{"app", `sh -c 'KEY=$K TOKEN="${T}" SECRET=$(cat s) PASSWORD=$HOME/p ./server'`},
 	{"app", `./server --user {user}:{password} --password {password} --keys=5 --token= --url http://h:1/`},
@@ -70,7 +82,8 @@ func TestValuesThatDifferOnlyInASecretStayApart(t *testing.T) {
 	if !reflect.DeepEqual(masked, want) {
 		t.Fatalf("got %q, want %q", masked, want)
 	}
-	ofRun := WithMaskNumbers(NumberedMasks(masked), RecordedFlags{"app": {"KEY=b ./x"}})
+	ofCell := RecordedFlags{"app": masked["app"][1:2]}
+	ofRun := WithMaskNumbers(MaskedArguments(ofCell), RecordedFlags{"app": {"KEY=b ./x"}})
 	if got := ofRun.Mask("app", "KEY=b ./x"); got != want["app"][1] {
 		t.Errorf("the cell's own run: got %s, want %s", got, want["app"][1])
 	}

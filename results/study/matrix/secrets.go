@@ -2,6 +2,7 @@ package matrix
 
 import (
 	"bytes"
+	"errors"
 	"slices"
 	"strings"
 
@@ -41,6 +42,21 @@ func (f *File) Masked() (*File, error) {
 // sum of the unmasked text.
 func (f *File) IsFileOf(sum string, secrets plan.Secrets) bool {
 	return (sum == f.Sum() || (sum == f.unmaskedSum && sum != "")) && len(f.Secrets.Changed(secrets)) == 0
+}
+
+// withoutSecrets returns the error of parsing a file, without the secrets of the commands that it quotes.
+func withoutSecrets(err error, name string, content []byte) error {
+	if err == nil {
+		return nil
+	}
+	root, syntaxErr := document(name, content)
+	if syntaxErr != nil { // it quotes no value
+		return err
+	}
+	if masked := plan.NewSecretFilter(maskCommands(root)).RedactResult(err.Error()); masked != err.Error() {
+		return errors.New(masked)
+	}
+	return err
 }
 
 // maskCommands masks the secrets in the commands of a file, and wherever the file repeats them.
@@ -83,5 +99,5 @@ func eachNode(n *yaml.Node, visit func(*yaml.Node)) {
 func (c *Cell) RunArguments(secrets plan.Secrets) (args, masks []string, err error) {
 	revealed := *c
 	revealed.Flags, err = secrets.Reveal(c.Flags)
-	return revealed.Arguments(), plan.NumberedMasks(secrets.MaskFlags(c.Flags)), err
+	return revealed.Arguments(), plan.MaskedArguments(secrets.MaskFlags(c.Flags)), err
 }

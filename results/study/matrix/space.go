@@ -59,7 +59,7 @@ func ReadSpace(path string) (*Space, error) {
 // ParseSpace is to ReadSpace what Parse is to Read.
 func ParseSpace(name string, content []byte) (*Space, error) {
 	s, err := parseSpace(name, content)
-	return s, input.WithSpaces(err, content)
+	return s, input.WithSpaces(withoutSecrets(err, name, content), content)
 }
 
 func parseSpace(name string, content []byte) (*Space, error) {

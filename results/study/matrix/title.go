@@ -106,5 +106,6 @@ var unfit = regexp.MustCompile(`[^A-Za-z0-9._+=@-]+`)
 func directoryName(title string) string {
 	s := strings.NewReplacer(",", "+", " #", "-r", " ", "-", "/", "_").Replace(title)
 	s = unfit.ReplaceAllString(s, "_")
+	s = strings.ReplaceAll(s, ".private", "_private") // uploads exclude *.private*
 	return s[:min(len(s), 150)]
 }
