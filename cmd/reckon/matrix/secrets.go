@@ -1,13 +1,19 @@
 package matrix
 
 import (
+	"bytes"
 	"cmp"
+	"encoding/json"
 	"fmt"
 	"maps"
 	"path/filepath"
 	"slices"
+	"strings"
+
+	"go.yaml.in/yaml/v3"
 
 	"github.com/reckon-bench/reckon/cmd/reckon/cli"
+	"github.com/reckon-bench/reckon/reckon/flags"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/study/matrix"
@@ -64,9 +70,57 @@ func (j submission) checkNoSecretIsEmbedded(f *matrix.File, cells []*matrix.Cell
 			file = cmp.Or(file, names[0])
 		}
 	}
+	for _, name := range embeddedComposeFiles(f, cells) {
+		if hasSecretSetting(name) {
+			file = cmp.Or(file, name)
+		}
+	}
 	if file != "" {
 		return fmt.Errorf("--submit kubernetes: %s has a password, token or key, and the job would embed that file; "+
 			"let the program read the secret from a file in its pod", file)
 	}
 	return nil
+}
+
+// embeddedComposeFiles returns the files of --compose that a job embeds, and the files that these may include.
+func embeddedComposeFiles(f *matrix.File, cells []*matrix.Cell) (names []string) {
+	for _, c := range cells {
+		names = append(names, c.Flags["compose"]...)
+	}
+	if len(names) == 0 {
+		return nil
+	}
+	return slices.DeleteFunc(cleanPaths(append(names, findJobInputs(f, cells).indirect...)), filepath.IsAbs)
+}
+
+// hasSecretSetting reports whether the file is YAML with a secret.
+func hasSecretSetting(name string) bool {
+	content, _ := flags.ReadFile(name, maxEmbeddedBytes) // a job embeds no file that cannot be read
+	decoder := yaml.NewDecoder(bytes.NewReader(content))
+	for {
+		var document yaml.Node
+		if decoder.Decode(&document) != nil {
+			return false
+		}
+		if plan.HasSecretSetting(stringsAsJSON(&document)) {
+			return true
+		}
+	}
+}
+
+// stringsAsJSON returns the node in the form of JSON, in which every scalar is a string. It keeps the order.
+func stringsAsJSON(n *yaml.Node) string {
+	if n.Kind == yaml.ScalarNode {
+		encoded, _ := json.Marshal(n.Value) // it is a string
+		return string(encoded)
+	}
+	var b strings.Builder
+	for i, child := range n.Content {
+		separator := ","
+		if n.Kind == yaml.MappingNode && i%2 == 1 {
+			separator = ":"
+		}
+		b.WriteString(separator + stringsAsJSON(child))
+	}
+	return "[" + b.String() + "]"
 }
