@@ -60,5 +60,5 @@ type AppExit struct {
 	Instance string  `json:"instance"`
 	At       float64 `json:"at_s"`
 	Status   string  `json:"status"`    // "exit status 1"
-	LastLine string  `json:"last_line"` // the last line of its log
+	LastLine string  `json:"last_line"` // names the private log; earlier releases quoted its last line
 }

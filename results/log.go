@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/reckon/plan"
 )
 
 // The code in log*.go merges the logs of a run's processes with its faults, on the time axis of its figures.
@@ -34,13 +35,21 @@ type Logs struct {
 	dir       *Dir
 	events    []history.Event
 	sources   []string
-	loadStart time.Duration // since the epoch
+	files     map[string]logFile // by source
+	private   bool               // Lines includes the private logs
+	loadStart time.Duration      // since the epoch
 	parser    parser
 	err       error
 }
 
+// A logFile is a file in LogsDir.
+type logFile struct {
+	name    string // without the extension
+	private bool
+}
+
 // OpenLogs finds the run's logs. events must be in order of time. With redact, lines lose all text that could hold a key
-// or a value of the store.
+// or a value of the store. Lines leaves out the private logs; see WithPrivate.
 func OpenLogs(dir *Dir, events []history.Event, redact bool) *Logs {
 	l := &Logs{dir: dir, events: events, parser: parser{redact: redact, nodes: map[string]string{}}}
 	l.loadStart, _ = (&history.History{Events: events}).PhaseStart("load")
@@ -49,9 +58,12 @@ func OpenLogs(dir *Dir, events []history.Event, redact bool) *Logs {
 	if !errors.Is(err, fs.ErrNotExist) { // a simulated run has no logs
 		l.err = err
 	}
+	file, _ := dir.ReadPlan() // callers report an unreadable plan
+	l.files = map[string]logFile{}
 	for _, e := range entries {
-		if source, ok := strings.CutSuffix(e.Name(), ".log"); ok && e.Type().IsRegular() {
-			l.sources = append(l.sources, source)
+		if name, ok := strings.CutSuffix(e.Name(), ".log"); ok && e.Type().IsRegular() {
+			source := strings.TrimSuffix(name, plan.PrivateSuffix)
+			l.sources, l.files[source] = append(l.sources, source), logFile{name, file.IsPrivateLog(name)}
 		}
 	}
 	for _, node := range l.nodes() {
@@ -89,7 +101,9 @@ func (l *Logs) Err() error { return l.err }
 func (l *Logs) Lines(from, to time.Duration) iter.Seq[LogLine] {
 	streams := []iter.Seq[LogLine]{l.eventLines}
 	for _, source := range l.sources {
-		streams = append(streams, l.fileLines(source, ""))
+		if l.private || !l.files[source].private {
+			streams = append(streams, l.fileLines(source, ""))
+		}
 	}
 	return func(yield func(LogLine) bool) {
 		for line := range merge(streams) {
@@ -100,7 +114,7 @@ func (l *Logs) Lines(from, to time.Duration) iter.Seq[LogLine] {
 	}
 }
 
-// LinesOf yields all lines of one process's log, or none if it has no log.
+// LinesOf yields all lines of one process's log, or none if it has no log. The log may be private.
 func (l *Logs) LinesOf(source string) iter.Seq[LogLine] {
 	if !slices.Contains(l.sources, source) {
 		return func(func(LogLine) bool) {}

@@ -17,7 +17,7 @@ const MaxLogLineBytes = 16 << 10
 // rawLines yields the lines of a log that are not blank, each with its offset. The bytes are valid until the next line.
 func (l *Logs) rawLines(source string) iter.Seq2[int64, []byte] {
 	return func(yield func(int64, []byte) bool) {
-		f, err := OpenRegular(l.dir.Path(LogsDir, source+".log"))
+		f, err := OpenRegular(l.dir.Path(LogsDir, l.files[source].name+".log"))
 		if err != nil {
 			l.err = cmp.Or(l.err, err)
 			return
@@ -44,7 +44,7 @@ func (l *Logs) rawLines(source string) iter.Seq2[int64, []byte] {
 func (l *Logs) fileLines(source, substring string) iter.Seq[LogLine] {
 	return func(yield func(LogLine) bool) {
 		var times arrivals
-		f, err := OpenRegular(l.dir.Path(LogsDir, source+logTimesSuffix))
+		f, err := OpenRegular(l.dir.Path(LogsDir, l.files[source].name+logTimesSuffix))
 		hasArrivals := err == nil
 		if hasArrivals {
 			defer f.Close()

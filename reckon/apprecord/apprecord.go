@@ -56,15 +56,15 @@ func New(step history.Step, instance, detail string) history.Event {
 	return history.Event{Kind: Kind, Step: step, Subject: instance, Detail: detail}
 }
 
-// NewExit returns the event of an exit with a status such as "exit status 1".
-func NewExit(instance, status, lastLine string) history.Event {
-	return New(Exited, instance, status+"\n"+lastLine)
+// NewExit returns the event of an exit with a status such as "exit status 1". note names the instance's log.
+func NewExit(instance, status, note string) history.Event {
+	return New(Exited, instance, status+"\n"+note)
 }
 
-// Exit returns the status and the last line of the log of an Exited event.
-func Exit(e history.Event) (status, lastLine string) {
-	status, lastLine, _ = strings.Cut(e.Detail, "\n")
-	return status, lastLine
+// Exit returns the status and the note of an Exited event. Earlier releases had the log's last line as the note.
+func Exit(e history.Event) (status, note string) {
+	status, note, _ = strings.Cut(e.Detail, "\n")
+	return status, note
 }
 
 // A Probe is one question to an instance. Its times count from the run's epoch.

@@ -140,7 +140,7 @@ func (c Commands) run(ctx context.Context, s *Stay, start time.Duration) {
 	case errors.Is(err, context.Cause(doing)): // it may be the fault itself
 		s.journal.Event(history.NewFaultCmdRunning(name))
 	default:
-		s.journal.Event(history.NewMissed(number, name, "the command failed: "+err.Error()))
+		s.journal.Event(history.NewMissed(number, name, "the command failed: "+withLog(err)))
 	}
 	_ = clock.WaitUntil(ctx, s.journal.Clock, start+c.At+c.For)
 	if c.Undo == "" { // what nobody undoes lasts until the members are back by themselves
@@ -155,9 +155,12 @@ func (c Commands) run(ctx context.Context, s *Stay, start time.Duration) {
 	undoing, end := context.WithTimeout(context.WithoutCancel(ctx), undoWithin)
 	defer end()
 	if err := s.shell(undoing, c.Undo); err != nil {
-		s.journal.Event(history.NewMissed(number, name, "what should undo it failed: "+err.Error()))
+		s.journal.Event(history.NewMissed(number, name, "what should undo it failed: "+withLog(err)))
 	}
 }
+
+// withLog returns the error of a command, and names its log.
+func withLog(err error) string { return err.Error() + "; " + plan.SeeLog(plan.FaultLog) }
 
 // longestName is how long a command may be in sentences, in characters.
 const longestName = 100

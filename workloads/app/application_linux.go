@@ -121,7 +121,7 @@ func (a *Application) Finish(ctx context.Context) error {
 	}
 	for _, in := range down {
 		why := fmt.Sprintf("did not serve within %v after the cluster had settled", a.config.Recovery)
-		detail := ": " + in.notServingReason() // a probe may quote a secret, and only events are masked
+		detail := ": " + in.notServingReason()
 		if in.supervisor.Finished() {
 			last, _ := in.lastExit()
 			detail = ""

@@ -4,8 +4,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"slices"
-	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -13,6 +13,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/apprecord"
 	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/workloads/internal/supervisor"
 )
 
@@ -32,6 +33,8 @@ type instance struct {
 	env        reckon.Env
 	parameters parameters
 	log        *boundedLog
+	probeLog   func() (*boundedLog, error)
+	crashes    crashWatcher
 	supervisor *supervisor.Supervisor
 	serving    *prober // nil for a job
 	leader     *prober // nil without a leader probe
@@ -53,13 +56,15 @@ type instance struct {
 }
 
 func newInstance(s *Service, host string, env reckon.Env) (*instance, error) {
-	file, err := env.Log(s.Name + "-" + host)
+	name := apprecord.Instance(s.Name, host)
+	log, err := openLog(env, apprecord.LogSource(name))
 	if err != nil {
 		return nil, err
 	}
 	in := &instance{
-		service: s, name: apprecord.Instance(s.Name, host), host: host, env: env,
-		parameters: parametersOf(env, host), log: &boundedLog{file: file, limit: maxLogBytes},
+		service: s, name: name, host: host, env: env, parameters: parametersOf(env, host),
+		log: log, crashes: crashWatcher{clock: env.Clock},
+		probeLog: probeLogOpener(env, name),
 	}
 	config := supervisor.Config{
 		Name: in.name, Start: in.startProcess, Exited: in.recordExit, Backoff: s.backoff,
@@ -125,7 +130,7 @@ func (in *instance) command(c reckon.Command) reckon.Command {
 func (in *instance) startProcess() (reckon.Process, error) {
 	c := in.command(in.ownCommand())
 	c.Daemons = true
-	p, err := in.env.Start(in.host, "", c, in.log)
+	p, err := in.env.Start(in.host, "", c, io.MultiWriter(&in.crashes, in.log))
 	if err != nil || in.replaced.Load() {
 		return p, err
 	}
@@ -137,6 +142,7 @@ func (in *instance) startProcess() (reckon.Process, error) {
 }
 
 func (in *instance) recordExit(e supervisor.Exit) {
+	crashed := in.crashes.takeCrash()
 	if in.replaced.Load() {
 		return
 	}
@@ -147,7 +153,7 @@ func (in *instance) recordExit(e supervisor.Exit) {
 		in.env.Event(apprecord.New(apprecord.Killed, in.name, ""))
 		return
 	}
-	in.env.Event(apprecord.NewExit(in.name, e.Reason, in.log.lastLine()))
+	in.env.Event(apprecord.WithCrash(apprecord.NewExit(in.name, e.Reason, in.seeLog()), crashed))
 	in.mu.Lock()
 	defer in.mu.Unlock()
 	in.exits = append(in.exits, e)
@@ -221,16 +227,15 @@ func (in *instance) notServingReason() string {
 	return "it has only just started"
 }
 
-// quotedLines is how many lines of a log an error quotes.
-const quotedLines = 10
+// seeLog names the instance's log, which results never quote.
+func (in *instance) seeLog() string { return plan.SeeLog(apprecord.LogSource(in.name)) }
 
-// startError returns the error of an instance that is not ready, with the end of its log.
+// startError returns the error of an instance that is not ready.
 func (in *instance) startError(problem string) error {
-	lines := in.log.lastLines(quotedLines)
-	if len(lines) == 0 {
+	if in.log.lastLine() == "" {
 		return inputError(fmt.Sprintf("%s %s; it printed nothing", in.name, problem))
 	}
-	return inputError(fmt.Sprintf("%s %s; its output ends:\n  %s", in.name, problem, strings.Join(lines, "\n  ")))
+	return inputError(fmt.Sprintf("%s %s; %s", in.name, problem, in.seeLog()))
 }
 
 // An inputError says that the user's application cannot start.

@@ -1,18 +1,22 @@
 package app
 
 import (
+	"bytes"
 	"fmt"
 	"io"
 	"strings"
 	"sync"
 	"time"
 	"unicode"
+
+	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/apprecord"
+	"github.com/reckon-bench/reckon/reckon/plan"
 )
 
 const (
-	maxLogBytes  = 32 << 20 // of an instance, over all its processes
-	tailBytes    = 4 << 10
-	maxLineBytes = 200 // of a line that is quoted in the record
+	maxLogBytes = 32 << 20 // of an instance, over all its processes
+	tailBytes   = 4 << 10
 	// floodDelay slows down each write past the limit, so that a flood does not take the CPU from the run.
 	floodDelay = time.Millisecond
 )
@@ -25,6 +29,17 @@ type boundedLog struct {
 	mu    sync.Mutex
 	total int64
 	tail  []byte
+}
+
+// openLog opens the source's private log.
+func openLog(env reckon.Env, source string) (*boundedLog, error) {
+	file, err := env.Log(plan.PrivateLog(source))
+	return &boundedLog{file: file, limit: maxLogBytes}, err
+}
+
+// probeLogOpener returns a function that opens the log of the instance's probes, once. Most probes never need one.
+func probeLogOpener(env reckon.Env, instance string) func() (*boundedLog, error) {
+	return sync.OnceValues(func() (*boundedLog, error) { return openLog(env, apprecord.ProbeLogSource(instance)) })
 }
 
 func (l *boundedLog) Write(p []byte) (int, error) {
@@ -43,20 +58,13 @@ func (l *boundedLog) Write(p []byte) (int, error) {
 	return len(p), nil
 }
 
-// lastLines returns up to n last lines that are not blank. Long lines are cut.
-func (l *boundedLog) lastLines(n int) (lines []string) {
+// lastLine returns the last line that is not blank, or "" if there is none.
+func (l *boundedLog) lastLine() string {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	for line := range strings.Lines(string(l.tail)) {
-		if line = strings.TrimSpace(line); line != "" {
-			lines = append(lines, shorten(line))
-		}
-	}
-	return lines[max(0, len(lines)-n):]
+	text := strings.TrimSpace(string(l.tail))
+	return oneLine(text[strings.LastIndexByte(text, '\n')+1:])
 }
-
-// lastLine returns the last line that is not blank, or "" if there is none.
-func (l *boundedLog) lastLine() string { return strings.Join(l.lastLines(1), "") }
 
 // finish adds the end of the output to a log that was cut.
 func (l *boundedLog) finish() error {
@@ -70,15 +78,48 @@ func (l *boundedLog) finish() error {
 	return err
 }
 
-// shorten cuts the line after maxLineBytes, and replaces control characters with spaces.
-func shorten(line string) string {
-	if len(line) > maxLineBytes {
-		line = line[:maxLineBytes] + "…"
-	}
+// oneLine replaces the control characters of the text with spaces.
+func oneLine(text string) string {
 	return strings.Map(func(r rune) rune {
 		if unicode.IsControl(r) {
 			return ' '
 		}
 		return r
-	}, strings.ToValidUTF8(line, ""))
+	}, strings.TrimSpace(text))
+}
+
+// A crashWatcher looks for the sign of a crash in a process's output, so that the record needs none of its text. It is
+// safe for concurrent use.
+type crashWatcher struct {
+	clock interface{ Now() time.Duration }
+
+	mu     sync.Mutex
+	line   []byte // the beginning of the current line
+	seen   bool
+	seenAt time.Duration
+}
+
+func (w *crashWatcher) Write(p []byte) (int, error) {
+	const maxLineBytes = 512
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	for part := range bytes.Lines(p) {
+		w.line = append(w.line, part[:min(len(part), maxLineBytes-len(w.line))]...)
+		if apprecord.IsCrashSign(string(bytes.TrimSpace(w.line))) {
+			w.seen, w.seenAt = true, w.clock.Now()
+		}
+		if part[len(part)-1] == '\n' {
+			w.line = w.line[:0]
+		}
+	}
+	return len(p), nil
+}
+
+// takeCrash reports whether the process that has just exited crashed, and prepares for the next.
+func (w *crashWatcher) takeCrash() bool {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	crashed := w.seen && w.clock.Now()-w.seenAt <= apprecord.CrashLag
+	w.seen, w.line = false, nil
+	return crashed
 }

@@ -18,6 +18,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/apprecord"
 	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/reckon/plan"
 )
 
 // A prober runs one probe of one instance at a fixed rate, whether or not earlier probes have returned. A serial
@@ -32,6 +33,7 @@ type prober struct {
 	mu     sync.Mutex
 	last   apprecord.Probe    // of those that have returned, the one that was called last
 	answer string             // of that probe, if it failed
+	output string             // of the probe that failed last, until one succeeds
 	cancel context.CancelFunc // makes the probe fail that was called last
 }
 
@@ -90,7 +92,7 @@ func (r *prober) probe(ctx context.Context) {
 	case err != nil && bounded.Err() != nil:
 		answer = fmt.Sprintf("no answer within %v", min(r.timeout, (p.Return-p.Call).Round(10*time.Millisecond)))
 	case err != nil:
-		answer = shorten(err.Error())
+		answer = err.Error() + r.logOutput(err)
 	}
 	env.Event(apprecord.NewProbe(r.step, r.instance.name, p, answer))
 	r.mu.Lock()
@@ -101,6 +103,32 @@ func (r *prober) probe(ctx context.Context) {
 		}
 		r.last, r.answer = p, answer
 	}
+	if p.OK {
+		r.output = ""
+	}
+}
+
+// logOutput writes what a failed probe printed to a private log, unless the probe before it printed the same. It
+// returns the words that name this log, or "" if the probe printed nothing.
+func (r *prober) logOutput(failure error) string {
+	answer, ok := errors.AsType[answerError](failure)
+	if !ok || answer.output == "" {
+		return ""
+	}
+	in := r.instance
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.output != answer.output {
+		r.output = answer.output
+		log, err := in.probeLog()
+		if err == nil {
+			_, err = io.WriteString(log, answer.output+"\n")
+		}
+		if err != nil {
+			in.env.Event(history.NewHarness(fmt.Sprintf("write the log of the probe of %s: %v", in.name, err)))
+		}
+	}
+	return "; " + plan.SeeLog(apprecord.ProbeLogSource(in.name))
 }
 
 // blockingProbe returns a function that fails the probe for which a serial prober now waits, unless it has returned.
@@ -143,7 +171,7 @@ func (in *instance) probeCommand(ctx context.Context, p *Probe) error {
 		return err
 	}
 	if state := process.State(); !state.Success() {
-		return answerError(state.String(), output.lastLine())
+		return answerError{state.String(), output.lastLine()}
 	}
 	return nil
 }
@@ -184,15 +212,19 @@ func (in *instance) probeURL(ctx context.Context, address string) error {
 	}
 	defer transport.CloseIdleConnections()
 	response, err := transport.RoundTrip(request)
-	if err != nil {
+	if _, ofNetwork := errors.AsType[net.Error](err); ofNetwork || errors.Is(err, io.EOF) {
 		return err
+	} else if err != nil { // it may quote the response
+		return answerError{"no valid response", err.Error()}
 	}
 	defer response.Body.Close()
 	if response.StatusCode < http.StatusBadRequest {
 		return nil
 	}
-	body, _ := io.ReadAll(io.LimitReader(response.Body, maxLineBytes)) // the status is the answer
-	return answerError(response.Status, strings.TrimSpace(string(body)))
+	body, _ := io.ReadAll(io.LimitReader(response.Body, tailBytes)) // the status is the answer
+	// The text of response.Status is the server's own.
+	status := fmt.Sprint(response.StatusCode, " ", http.StatusText(response.StatusCode))
+	return answerError{strings.TrimSpace(status), oneLine(string(body))}
 }
 
 // dial connects from the instance's host. It tries both addresses of localhost.
@@ -222,9 +254,7 @@ func (in *instance) dial(ctx context.Context, u *url.URL) (net.Conn, error) {
 	return nil, firstErr
 }
 
-func answerError(status, text string) error {
-	if text == "" {
-		return errors.New(status)
-	}
-	return errors.New(status + ": " + text)
-}
+// An answerError is the answer of a failed probe. Its message has only the status, because the output is private.
+type answerError struct{ status, output string }
+
+func (e answerError) Error() string { return e.status }

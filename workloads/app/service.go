@@ -77,7 +77,7 @@ type Probe struct {
 	Interval, Timeout time.Duration
 	// Serial starts no probe while another runs, as with Docker's health checks.
 	Serial bool
-	// Text describes the probe in a plan. It has no secrets.
+	// Text describes the probe in a plan. It has no values of variables.
 	Text string
 }
 

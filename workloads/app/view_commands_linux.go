@@ -11,6 +11,7 @@ import (
 
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/apprecord"
+	"github.com/reckon-bench/reckon/reckon/plan"
 )
 
 const (
@@ -47,14 +48,14 @@ func (a *Application) takeView(ctx context.Context, in *instance) (_ apprecord.V
 	return apprecord.NewView(text.String(), failure), failure, err
 }
 
-// runCommand runs the command of a flag, and returns its exit status unless that is 0. Its standard error goes to a log
-// with the flag's name.
+// runCommand runs the command of a flag, and returns its exit status unless that is 0. Its standard error goes to a
+// private log with the flag's name.
 func (a *Application) runCommand(
 	ctx context.Context, flag, host string, c reckon.Command, stdout io.Writer,
 ) (failure string, err error) {
 	ctx, cancel := context.WithTimeout(ctx, commandTimeout)
 	defer cancel()
-	p, err := a.env.Start(host, flag, c, stdout)
+	p, err := a.env.Start(host, plan.PrivateLog(flag), c, stdout)
 	if err == nil {
 		err = awaitExit(ctx, p)
 	}
@@ -74,5 +75,5 @@ func failureError(flag, failure string) error {
 	if failure == "" {
 		return nil
 	}
-	return fmt.Errorf("--%s failed (%s); see logs/%[1]s.log", flag, failure)
+	return fmt.Errorf("--%s failed (%s); %s", flag, failure, plan.SeeLog(flag))
 }

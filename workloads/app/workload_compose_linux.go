@@ -167,10 +167,10 @@ func describeProbes(s Service) string {
 	if s.Job {
 		text = "runs once, before the load"
 	} else if s.Serving != nil {
-		text = "probe: " + s.Serving.Text
+		text = "probe: " + plan.MaskLine(s.Serving.Text)
 	}
 	if s.Leader != nil {
-		text += "; leader: " + s.Leader.Text
+		text += "; leader: " + plan.MaskLine(s.Leader.Text)
 	}
 	if s.Group != "" {
 		text += "; group: " + s.Group

@@ -23,7 +23,16 @@ func BindVerbose(fs *pflag.FlagSet, verbose *bool) {
 // Summary prints the result of the run in dir, and where its report is.
 func Summary(out io.Writer, dir *results.Dir, s results.Summary, verbose bool) {
 	Result(out, s, verbose)
+	PrintFailedOutput(out, dir.Path())
 	fmt.Fprintf(history.PrintableWriter(out), "\nreport: %s\n", ReportPath(dir.Path("report.html")))
+	PrivateReport(out, dir.Path(results.PrivateReportFile))
+}
+
+// PrivateReport names the page that has the output of the user's programs, if it exists.
+func PrivateReport(out io.Writer, path string) {
+	if _, err := os.Stat(path); err == nil {
+		fmt.Fprintf(history.PrintableWriter(out), "private report, with your programs' output: %s\n", ReportPath(path))
+	}
 }
 
 // Result prints the scorecard of a run. On a terminal it has colours, unless NO_COLOR is set, and its lines are

@@ -23,7 +23,7 @@ func newLogs() *cobra.Command {
 		Use: "logs DIR", Short: "Print a run's logs and faults on one time axis", GroupID: groupRead,
 		Long: `logs merges the logs of a run's nodes and applications with its faults. Times are seconds since the load
 started, as in the figures. Nodes' names replace their member IDs. A line that repeats within a second is
-printed once, with a count. The unchanged logs are in DIR/logs.`,
+printed once, with a count. The unchanged logs are in DIR/logs. The private ones are printed too.`,
 		Example: `  reckon logs runs/latest --from 10s --to 12s
   reckon logs runs/latest | grep -e fault -e leader`,
 		Args: requireOneDir, RunE: func(_ *cobra.Command, args []string) error {
@@ -66,7 +66,7 @@ func printLogs(path string, from, to time.Duration) error {
 	if err != nil {
 		return cli.HarnessError(err)
 	}
-	logs := results.OpenLogs(dir, events, lacksWord || p.HasUserData())
+	logs := results.OpenLogs(dir, events, lacksWord || p.HasUserData()).WithPrivate()
 	if len(logs.Sources()) == 0 {
 		printNotes([]string{"the run has only events; simulated and observed nodes leave no logs"})
 	}

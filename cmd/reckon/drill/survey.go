@@ -48,7 +48,10 @@ func (c *call) planDrill(config drill.Config, parent string) (*drill.Drill, erro
 	}
 	dir := filepath.Join(parent, fmt.Sprintf("survey-%s-%d", timestamp(), os.Getpid()))
 	seen, err := runSurvey(&config, func(r drill.Run) (drill.Observation, error) { return observe(ctx, r, dir) })
-	if failed := new(startError); errors.As(err, failed) { // it has several lines
+	if err != nil || checkSurveyView(seen.App) != nil {
+		results.PrintFailedOutput(os.Stderr, dir)
+	}
+	if failed := new(startError); errors.As(err, failed) { // it may have several lines
 		fmt.Fprintf(os.Stderr, "reckon: %s\nthe run is in %s\n", failed.message, history.Printable(dir))
 		return nil, cli.ExitStatus(cli.UsageStatus)
 	} else if err != nil {

@@ -107,7 +107,7 @@ func (s stack) wantServed(flags ...string) (output string, summary results.Summa
 // log returns the output of the service's only instance.
 func (s stack) log(service string) string {
 	s.Helper()
-	paths, _ := filepath.Glob(s.home + "/run/logs/" + service + "-c*.log") // the pattern is valid
+	paths, _ := filepath.Glob(s.home + "/run/logs/" + service + "-c*[0-9].private.log") // the pattern is valid
 	if len(paths) != 1 {
 		s.Fatalf("the logs of %s are %q", service, paths)
 	}

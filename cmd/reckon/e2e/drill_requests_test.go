@@ -31,7 +31,7 @@ func TestRequestsFailThroughTheGateway(t *testing.T) {
 			"--app-probe", "sh -c '"+put+"probed v && true'", "--app-probe-interval", "4s", "--app-probe-timeout", "10s",
 			"--faults", "watch-gap at=0s for=28s; drop-replies at=0s for=28s; drop-requests at=0s for=28s")
 	})
-	log, err := os.ReadFile(filepath.Join(dir, "logs", "app-c1.log"))
+	log, err := os.ReadFile(filepath.Join(dir, "logs", "app-c1.private.log"))
 	for _, line := range []string{"put: .*request timed out.*applied: false", "put: .*request timed out.*applied: true",
 		"watch: in changed after the read"} {
 		if n := len(regexp.MustCompile(line).FindAll(log, -1)); n != 1 {

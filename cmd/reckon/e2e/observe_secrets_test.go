@@ -6,6 +6,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/reckon-bench/reckon/results"
 )
 
 func TestObserveWithholdsTheSecretsOfItsCommands(t *testing.T) {
@@ -25,5 +27,23 @@ func TestObserveWithholdsTheSecretsOfItsCommands(t *testing.T) {
 	}
 	if strings.Contains(out.String(), "planted") {
 		t.Errorf("the terminal has a secret:\n%s", out)
+	}
+}
+
+func TestOutputOfAFaultCommandIsPrivate(t *testing.T) {
+	s, _ := onLoopback(t)
+	hook := filepath.Join(t.TempDir(), "hook")
+	if err := os.WriteFile(hook, []byte("made-up-4712\n"), 0o666); err != nil {
+		t.Fatal(err)
+	}
+	run, cmd, out := s.begin("load", "--duration", "3s", "--fault-cmd", "cat "+hook+"; exit 1", "--heal-cmd", "true")
+	_ = cmd.Wait() // the command makes it inconclusive
+	search := exec.Command("grep", "-rl", "--exclude", results.PrivateReportFile, "made-up-4712", ".")
+	search.Dir = run
+	if files, err := search.Output(); string(files) != "./logs/fault.private.log\n" {
+		t.Errorf("got the output in %q and %v, want it only in the private log", files, err)
+	}
+	if !strings.Contains(out.String(), "| made-up-4712") {
+		t.Errorf("the terminal lacks the command's last lines:\n%s", out)
 	}
 }

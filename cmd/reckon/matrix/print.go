@@ -24,6 +24,7 @@ import (
 func Print(out io.Writer, dir *campaign.Dir) error {
 	x := dir.Index
 	out = cli.Printable(out)
+	printFailedOutput(out, dir)
 	fmt.Fprintln(out)
 	resume, status := "reckon matrix --resume", x.Worst()
 	if e := campaign.ExtensionOf(x); e != nil {
@@ -47,12 +48,29 @@ func Print(out io.Writer, dir *campaign.Dir) error {
 		fmt.Fprintf(out, "\nto accept the change: %s\n", b.AcceptCommand)
 	}
 	fmt.Fprintf(out, "\nreport: %s\n", cli.ReportPath(dir.Report()))
+	cli.PrivateReport(out, dir.Path(results.PrivateIndexFile))
 	for _, name := range x.Figures {
 		if !slices.Contains(x.Hidden, name) {
 			fmt.Fprintf(out, "figure: %s\n", dir.Path(name))
 		}
 	}
 	return cli.StatusOf(status)
+}
+
+// printFailedOutput prints the last lines of the applications that failed in the first cells that did not pass. The
+// problems of a drill quote their own lines. out must be standard output, because the action publishes standard error.
+func printFailedOutput(out io.Writer, dir *campaign.Dir) {
+	const maxCells = 3
+	isDrill, printed := campaign.ExtensionOf(dir.Index) != nil, 0
+	for _, c := range dir.Index.Cells {
+		hasApp := c.Flags["app"] != nil || c.Flags["compose"] != nil
+		if !hasApp || c.State != index.Finished || c.Passed() || (isDrill && c.Outcome.Report) {
+			continue
+		}
+		if printed < maxCells && results.PrintFailedOutput(out, dir.Path(index.CellsDir, c.Name)) {
+			printed++
+		}
+	}
 }
 
 func printCells(out io.Writer, x *index.Index) {

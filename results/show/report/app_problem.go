@@ -3,7 +3,6 @@ package report
 import (
 	"cmp"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -11,7 +10,9 @@ import (
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/apprecord"
 	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/reckon/plan/trait"
+	"github.com/reckon-bench/reckon/results"
 )
 
 // The code in app*.go lists what a user's application did wrong in one run. Each problem has a timeline: the faults,
@@ -27,7 +28,7 @@ type AppProblem struct {
 type AppProblemLine struct {
 	At     time.Duration // since the start of the load
 	Text   string
-	Anchor string // of a quoted log line in the run's report; otherwise ""
+	Anchor string // of a quoted log line in the run's private report; otherwise ""
 }
 
 // Time returns text such as "22.4 s".
@@ -51,40 +52,58 @@ func AppProblems(events []history.Event, logs AppProblemLogs) (all []AppProblem)
 	return append(all, r.crashes(faults)...)
 }
 
-// crashSigns matches the first line of a Go or Rust panic, of a Python traceback, and of an uncaught Java exception.
-var crashSigns = regexp.MustCompile(
-	`^(panic: |fatal error: |thread '.*panicked|Traceback \(most recent|Exception in thread "main")`)
+// WithoutOutput returns the lines that quote no log. Only those may be published.
+func WithoutOutput(lines []AppProblemLine) []AppProblemLine {
+	return slices.DeleteFunc(slices.Clone(lines), func(l AppProblemLine) bool { return l.Anchor != "" })
+}
 
 // crashes returns a warning for the first exit of each instance by a signal, a panic or a traceback. An exit by a fault
 // has another event.
 func (r *run) crashes(faults []AppProblemLine) (all []AppProblem) {
 	done := map[string]bool{}
 	for _, e := range r.events {
-		status, last := apprecord.Exit(e)
+		status, note := apprecord.Exit(e)
 		if e.Kind != apprecord.Kind || e.Step != apprecord.Exited || done[e.Subject] || status == "exit status 0" {
 			continue
 		}
-		var quotes []AppProblemLine
-		at, host := e.At-r.loadStart, apprecord.Host(e.Subject)
-		for l := range r.logs(apprecord.Service(e.Subject) + "-" + host) {
-			if l.At > at+evidenceLag {
-				break
-			} else if l.At >= at-evidenceLag && crashSigns.MatchString(l.Message) {
-				quotes = []AppProblemLine{{min(l.At, at), "log of " + host + ": " + l.Text(maxQuoteWidth), appProblemAnchor(l)}}
-			}
+		at := e.At - r.loadStart
+		exit, quotes := e.Subject+" exited: "+status, r.crashLines(e.Subject, at)
+		crashed, isRecorded := apprecord.Crashed(e)
+		if isRecorded {
+			exit += "; " + note
+		} else {
+			crashed = len(quotes) > 0
 		}
-		if len(quotes) > 0 && strings.Contains(quotes[0].Text, "Traceback") { // it ends with the exception
-			quotes[0].Text += " ... " + last
-		}
-		if done[e.Subject] = len(quotes) > 0 || strings.Contains(status, "signal"); done[e.Subject] {
+		if done[e.Subject] = crashed || strings.Contains(status, "signal"); done[e.Subject] {
 			lines := slices.DeleteFunc(slices.Clone(faults), func(l AppProblemLine) bool { return l.At > at })
-			lines = slices.Concat(lines, quotes, []AppProblemLine{{At: at, Text: e.Subject + " exited: " + status}})
+			lines = slices.Concat(lines, quotes, []AppProblemLine{{At: at, Text: exit}})
 			all = append(all, AppProblem{apprecord.Problem{
 				Instance: e.Subject, What: "crashed", Remedy: "handle the error, or exit on purpose", Warning: true,
 			}, lines})
 		}
 	}
 	return all
+}
+
+// crashLines quotes the sign of a crash that the instance logged around its exit, if there is one.
+func (r *run) crashLines(instance string, exitAt time.Duration) (quotes []AppProblemLine) {
+	var last results.LogLine
+	for l := range r.logs(apprecord.LogSource(instance)) {
+		if l.At > exitAt+apprecord.CrashLag {
+			break
+		}
+		if l.At >= exitAt-apprecord.CrashLag && apprecord.IsCrashSign(l.Message) {
+			quotes = []AppProblemLine{quoteLine("log of "+apprecord.Host(instance), l)}
+			quotes[0].At = min(l.At, exitAt)
+		}
+		if l.At <= exitAt {
+			last = l
+		}
+	}
+	if len(quotes) > 0 && strings.Contains(quotes[0].Text, "Traceback") { // it ends with the exception
+		quotes[0].Text += " ... " + last.Text(maxQuoteWidth)
+	}
+	return quotes
 }
 
 // recordedProblems also returns a problem for each failure that the record describes only in a sentence.
@@ -158,14 +177,31 @@ func (r *run) probeLines(p apprecord.Problem) (lines []AppProblemLine) {
 		case e.Step == apprecord.Unprobed:
 			return nil
 		case e.Step == apprecord.GaveUp:
-			return lines
+			return r.withProbeOutput(p.Instance, lines)
 		case e.Step == apprecord.Probed && apprecord.ProbeOf(e).OK:
 			lines = nil
 		case e.Step == apprecord.Probed && lines == nil:
 			lines = []AppProblemLine{{At: e.At - r.loadStart, Text: "its probe began to fail: " + e.Detail}}
 		}
 	}
-	return lines
+	return r.withProbeOutput(p.Instance, lines)
+}
+
+// withProbeOutput adds the last line that the failed probe printed, if the line of probeLines names its log.
+func (r *run) withProbeOutput(instance string, failed []AppProblemLine) []AppProblemLine {
+	if len(failed) == 0 || plan.NamedLogs(failed[0].Text) == nil {
+		return failed
+	}
+	const probeLogLag = 50 * time.Millisecond // the output is logged just after the probe has returned
+	var quotes []AppProblemLine
+	for l := range r.logs(apprecord.ProbeLogSource(instance)) {
+		if l.At > failed[0].At+probeLogLag {
+			break
+		}
+		quotes = []AppProblemLine{quoteLine("its probe printed", l)}
+		quotes[0].At = failed[0].At
+	}
+	return append(failed, quotes...)
 }
 
 // exitLines returns the first and the last exit of the problem's instances.

@@ -30,6 +30,11 @@ func appProblemAnchor(l results.LogLine) string {
 	return fmt.Sprintf("log-%d-%08x", l.At, crc32.ChecksumIEEE([]byte(l.Source+l.Message+l.Fields)))
 }
 
+// quoteLine returns a log's line for a timeline. Its anchor keeps it out of what is published.
+func quoteLine(label string, l results.LogLine) AppProblemLine {
+	return AppProblemLine{At: l.At, Text: label + ": " + l.Text(maxQuoteWidth), Anchor: appProblemAnchor(l)}
+}
+
 // noteTroubledTime notes the time from the first fault or evidence to the last evidence.
 func (r *run) noteTroubledTime(problems []apprecord.Problem, faults []AppProblemLine) {
 	r.troubleBegan, r.waitEnded = results.LogEnd, results.LogBeginning
@@ -104,13 +109,13 @@ func (r *run) unusualLines(instance string) []AppProblemLine {
 		return lines
 	}
 	host, seen := apprecord.Host(instance), map[string]bool{}
-	for l := range r.logs(apprecord.Service(instance) + "-" + host) {
+	for l := range r.logs(apprecord.LogSource(instance)) {
 		if l.At > r.waitEnded || len(seen) == maxShapes {
 			break
 		}
 		shape := lineShape(l)
 		if !seen[shape] && l.At >= r.troubleBegan {
-			lines = append(lines, AppProblemLine{l.At, "log of " + host + ": " + l.Text(maxQuoteWidth), appProblemAnchor(l)})
+			lines = append(lines, quoteLine("log of "+host, l))
 		}
 		seen[shape] = true
 	}

@@ -94,7 +94,7 @@ func TestCrashesWarn(t *testing.T) {
 		want           string
 	}{
 		{"exit status 2", "panic: nil map", 9, "log of c1: panic: nil map"},
-		{"exit status 1", "Traceback (most recent call last):", 9, "... KeyError"},
+		{"exit status 1", "Traceback (most recent call last):\nKeyError", 9, "... KeyError"},
 		{"signal: segmentation fault", "working", 9, "app on c1 exited: signal: segmentation fault"},
 		{"exit status 1", "the lease is lost", 9, ""},
 		{"exit status 1", "Traceback (most recent call last):", 3, ""},
@@ -102,11 +102,15 @@ func TestCrashesWarn(t *testing.T) {
 	} {
 		events := []history.Event{
 			apprecord.New(apprecord.Killed, "app on c1", ""),
-			apprecord.NewExit("app on c1", c.status, "KeyError").When(9 * time.Second),
+			apprecord.NewExit("app on c1", c.status, "").When(9 * time.Second),
 		}
 		got := ""
 		for _, p := range AppProblems(events, func(string) iter.Seq[results.LogLine] {
-			return slices.Values([]results.LogLine{{At: c.at * time.Second, Message: c.logged}})
+			var lines []results.LogLine
+			for text := range strings.SplitSeq(c.logged, "\n") {
+				lines = append(lines, results.LogLine{At: c.at * time.Second, Message: text})
+			}
+			return slices.Values(lines)
 		}) {
 			got += fmt.Sprint(p.Warning, p.Lines)
 		}

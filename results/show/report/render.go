@@ -31,11 +31,10 @@ func Render(d *results.Dir, h *history.History, s results.Summary, info summary.
 	if err := errors.Join(errs...); err != nil {
 		return fmt.Errorf("render report: %w", err)
 	}
-	page, err := renderPage(d, h, s, info, drawn)
-	if err != nil {
+	if err := newPage(d, h, s, info, drawn).write(d, h); err != nil {
 		return fmt.Errorf("render report: %w", err)
 	}
-	return d.WriteFile(results.ReportFile, page)
+	return nil
 }
 
 // A drawing is a figure rendered in every format.

@@ -48,11 +48,9 @@ var reportTemplate = template.Must(template.New("report").Funcs(canvas.PageFunct
 	"faultKind": headline.FaultKind,
 }).Parse(strings.TrimSpace(logsSource) + reportSource))
 
-// renderPage returns the HTML page. It refers to nothing outside the run's directory, and only its links to plots break
-// if it is copied elsewhere.
-func renderPage(
-	d *results.Dir, h *history.History, s results.Summary, info summary.Info, drawn []*drawing,
-) ([]byte, error) {
+// newPage returns the page's data, with the problems' quotes of private logs. The page refers to nothing outside the
+// run's directory, and only its links to plots break if it is copied elsewhere.
+func newPage(d *results.Dir, h *history.History, s results.Summary, info summary.Info, drawn []*drawing) pageData {
 	p := pageData{
 		S: s, Info: info, Title: "reckon " + strings.Join(s.Words, " "), Subtitle: subtitle(s, info),
 		Meaning: verdictMeanings[results.Status(s.Verdict.String())],
@@ -69,9 +67,8 @@ func renderPage(
 	p.Strikes = faultRows(s)
 	p.Observed = slices.ContainsFunc(s.Strikes, func(k results.Strike) bool { return len(k.Seen) > 0 })
 	loadStart, _ := h.PhaseStart("load")
-	logs := results.OpenLogs(d, h.Events, info.UserData)
-	p.Problems = AppProblems(h.Events, logs.LinesOf)
-	p.Logs = newLogExcerpt(logs, h, s, p.Problems)
+	p.logs = results.OpenLogs(d, h.Events, info.UserData)
+	p.Problems = AppProblems(h.Events, p.logs.LinesOf)
 	p.focusOnApplication(h.Events)
 	p.Checks = checkRows(s, loadStart, drawn)
 	p.Latency, p.Watchers = latencyRows(s), watcherRows(s)
@@ -90,11 +87,33 @@ func renderPage(
 	p.Run = runFacts(s, info)
 	p.Facts = groupFacts(info.Facts)
 	p.Files = existingFiles(d)
+	return p
+}
+
+// write writes the report. A run with private logs also gets a private report, which has their lines.
+func (p pageData) write(d *results.Dir, h *history.History) error {
+	if p.logs.HasPrivate() {
+		private := p
+		private.IsPrivate, private.logs = true, p.logs.WithPrivate()
+		if err := private.writeAs(d, h, results.PrivateReportFile); err != nil {
+			return err
+		}
+		p.PrivatePage = results.PrivateReportFile
+	}
+	p.Problems = slices.Clone(p.Problems)
+	for i := range p.Problems {
+		p.Problems[i].Lines = WithoutOutput(p.Problems[i].Lines)
+	}
+	return p.writeAs(d, h, results.ReportFile)
+}
+
+func (p pageData) writeAs(d *results.Dir, h *history.History, name string) error {
+	p.Logs = newLogExcerpt(p.logs, h, p.S, p.Problems)
 	var b bytes.Buffer
 	if err := reportTemplate.Execute(&b, p); err != nil {
-		return nil, err
+		return err
 	}
-	return b.Bytes(), nil
+	return d.WriteFile(name, b.Bytes())
 }
 
 // verdictMeanings explains what a reader may conclude from each verdict.
@@ -150,6 +169,11 @@ type pageData struct {
 	Run            []summary.Fact
 	Facts          []factGroup
 	Files          []string
+
+	IsPrivate   bool   // the page has the lines of private logs
+	PrivatePage string // the file that has them, if this page does not
+
+	logs *results.Logs
 }
 
 // maxListedLeaders is how many leader changes the page lists; summary.json has all of them.

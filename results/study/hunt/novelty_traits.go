@@ -30,7 +30,9 @@ func Traits(dir *results.Dir) ([]string, error) {
 		all[t] = true
 	}
 	for _, path := range files.Glob(dir.Path(results.LogsDir), "*.log") {
-		err = errors.Join(err, ofLog(path, all))
+		if !results.IsPrivateFile(path) { // traits are published
+			err = errors.Join(err, ofLog(path, all))
+		}
 	}
 	return slices.Sorted(maps.Keys(all)), err
 }

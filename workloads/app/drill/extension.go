@@ -26,7 +26,7 @@ func (Extension) CompareCells(a, b *index.Cell) int { return compareTasks(TaskOf
 // Render returns the result of the drill in dir.
 func (Extension) Render(dir string, x *index.Index) report.Rendering {
 	r := ReportOf(dir, x)
-	return report.Rendering{Files: files{r}.all(), Print: r.Print, Verdict: r.Verdict, Resume: r.Resume}
+	return report.Rendering{Files: filesOf(dir, r), Print: r.Print, Verdict: r.Verdict, Resume: r.Resume}
 }
 
 // HasPlan reports whether reckon drill made the directory.

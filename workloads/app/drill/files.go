@@ -2,9 +2,13 @@ package drill
 
 import (
 	"bytes"
+	"cmp"
 	_ "embed"
 	"fmt"
 	"html/template"
+	"os"
+	"path"
+	"path/filepath"
 	"slices"
 	"strings"
 	"sync"
@@ -13,21 +17,61 @@ import (
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/lib/human"
 	"github.com/reckon-bench/reckon/results"
+	runreport "github.com/reckon-bench/reckon/results/show/report"
 	"github.com/reckon-bench/reckon/results/study/matrix/index"
 	"github.com/reckon-bench/reckon/results/study/matrix/report"
 )
 
 // files renders the result of a drill.
-type files struct{ *Report }
+type files struct {
+	*Report
+	// privateReports has the paths of the runs' private reports, by those of their reports. It is nil unless the
+	// problems quote private logs.
+	privateReports map[string]string
+	privatePage    string // the file that has these quotes, if the problems do not
+}
 
-// all returns the renderings of the matrix.
-func (d files) all() []report.File {
-	return []report.File{
-		{Name: index.CSVFile, Render: report.CSV},
-		{Name: index.JUnitFile, Render: d.junit},
-		{Name: index.SummaryFile, Render: d.markdown},
-		{Name: index.PageFile, Render: d.page},
+// filesOf returns the renderings of the drill in dir. Only the private page has the report's quotes of logs.
+func filesOf(dir string, r *Report) []report.File {
+	var all []report.File
+	public, private := files{Report: r.withoutOutput()}, files{Report: r, privateReports: r.privateReports(dir)}
+	quotes := func(p *Problem) bool { return len(runreport.WithoutOutput(p.Lines)) < len(p.Lines) }
+	if len(private.privateReports) > 0 || slices.ContainsFunc(r.Problems, quotes) {
+		public.privatePage = results.PrivateIndexFile
+		all = append(all, report.File{Name: public.privatePage, Render: private.page})
 	}
+	return append(all,
+		report.File{Name: index.CSVFile, Render: report.CSV},
+		report.File{Name: index.JUnitFile, Render: public.junit},
+		report.File{Name: index.SummaryFile, Render: public.markdown},
+		report.File{Name: index.PageFile, Render: public.page},
+	)
+}
+
+// withoutOutput returns the report without the lines that the application printed.
+func (r Report) withoutOutput() *Report {
+	r.Problems = slices.Clone(r.Problems)
+	for i, p := range r.Problems {
+		public := *p
+		public.Lines = runreport.WithoutOutput(p.Lines)
+		r.Problems[i] = &public
+	}
+	return &r
+}
+
+// privateReports returns the private reports that the drill in dir has, by the paths of the public ones.
+func (r *Report) privateReports(dir string) map[string]string {
+	all := map[string]string{}
+	for _, row := range r.Rows {
+		if row.Result == nil || row.Result.Page == "" {
+			continue
+		}
+		page := path.Join(path.Dir(row.Result.Page), results.PrivateReportFile)
+		if _, err := os.Stat(filepath.Join(dir, page)); err == nil {
+			all[row.Result.Page] = page
+		}
+	}
+	return all
 }
 
 // junit returns the test cases of any matrix, with the problems of each scenario as their text.
@@ -69,6 +113,10 @@ func (d files) markdown(x *index.Index) ([]byte, error) {
 	}
 	if more := len(d.Problems) - report.SummaryTroubles; more > 0 {
 		fmt.Fprintf(&b, "\nand %d more, in `%s`\n", more, index.PageFile)
+	}
+	if len(d.Problems) > 0 {
+		fmt.Fprintf(&b, "\nWhat the application printed is in `%s/*/%s/*.private.log`, which is not published.\n",
+			index.CellsDir, results.LogsDir)
 	}
 	table := human.NewMarkdownTable("scenario", "result", "details")
 	for _, row := range d.Rows {
@@ -112,7 +160,16 @@ type sheet struct {
 	Title  string
 	Took   string
 	Images []report.Image
+
+	PrivatePage    string
+	privateReports map[string]string
 }
+
+// IsPrivate reports whether the page quotes private logs.
+func (s sheet) IsPrivate() bool { return s.privateReports != nil }
+
+// PageOf returns the path of the scenario's report. The private page leads to the private one.
+func (s sheet) PageOf(r *Result) string { return cmp.Or(s.privateReports[r.Page], r.Page) }
 
 // ShowsFigure reports whether problem i is the first whose timeline comes from its run, and that run has a figure.
 func (s sheet) ShowsFigure(i int) bool {
@@ -123,7 +180,7 @@ func (s sheet) ShowsFigure(i int) bool {
 func (d files) page(x *index.Index) ([]byte, error) {
 	var b bytes.Buffer
 	took := time.Duration(x.Took * 1e9).Round(time.Second)
-	s := sheet{d.Report, x, "reckon drill", took.String(), report.ShownImages(x)}
+	s := sheet{d.Report, x, "reckon drill", took.String(), report.ShownImages(x), d.privatePage, d.privateReports}
 	err := pageTemplate().ExecuteTemplate(&b, "drill", s)
 	return []byte(history.Printable(b.String())), err
 }

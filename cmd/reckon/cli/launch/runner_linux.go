@@ -11,6 +11,7 @@ import (
 	"runtime/debug"
 	"slices"
 
+	"github.com/reckon-bench/reckon/cmd/reckon/cli"
 	"github.com/reckon-bench/reckon/reckon/link/netem"
 	"github.com/reckon-bench/reckon/reckon/machine/host"
 	"github.com/reckon-bench/reckon/reckon/machine/proc"
@@ -42,16 +43,17 @@ func runnerMain() {
 	// PID 1 of a namespace gets only the signals that it handles, and none of those may end it.
 	interrupts := make(chan os.Signal, 2)
 	signal.Notify(interrupts, proc.Interrupts()...)
-	filter := plan.NewSecretFilter(results.ReadSecrets(os.Args[1])) // messages quote what programs have printed
+	filter := results.SecretFilter(os.Args[1]) // messages quote what programs have printed
 	err := runPlan(os.Args[1], filter, interrupts)
 	if err == nil {
 		return
 	}
-	fmt.Fprintln(os.Stderr, filter.Redact(err.Error()))
+	fmt.Fprintln(os.Stderr, filter.RedactResult(err.Error()))
 	switch {
 	case Forbidden(err):
 		os.Exit(NotPermitted)
 	case errors.Is(err, runner.ErrSettings):
+		cli.PrintFailedOutput(os.Stderr, os.Args[1])
 		os.Exit(badSettings)
 	case errors.Is(err, runner.ErrRecorded):
 		os.Exit(Failed)
@@ -96,7 +98,7 @@ func runPlan(path string, filter *plan.SecretFilter, interrupts <-chan os.Signal
 	err = runner.Run(ctx, plan, Packets{dir}, func(p runner.Progress) {
 		p.Notes = slices.Clone(p.Notes)
 		for i, note := range p.Notes {
-			p.Notes[i] = filter.Redact(note)
+			p.Notes[i] = filter.RedactResult(note)
 		}
 		_ = progress.Encode(p) // a run goes on if nobody watches
 	})
