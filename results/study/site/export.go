@@ -10,7 +10,6 @@ import (
 	"regexp"
 	"strings"
 
-	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/show/scorecard"
 	"github.com/reckon-bench/reckon/results/study/archive"
@@ -18,8 +17,8 @@ import (
 )
 
 // Export writes the site as files into a directory, which it makes, for a web server or GitHub Pages.
-// With records it copies all that was recorded but packets and the data of nodes; else the pages,
-// their figures and summaries.
+// With records it copies all that was recorded but packets, the data of nodes and private files; else the
+// pages, their figures and summaries.
 func (s *Site) Export(out string, records bool) error {
 	x, err := s.Index()
 	if err != nil {
@@ -54,6 +53,9 @@ func (s *Site) Export(out string, records bool) error {
 	if err := s.copy(x, out, records); err != nil {
 		return err
 	}
+	if err := removeOutput(x, out); err != nil {
+		return fmt.Errorf("write the site: %w", err)
+	}
 	if err := redactSecrets(x, out); err != nil {
 		return fmt.Errorf("write the site: %w", err)
 	}
@@ -62,6 +64,9 @@ func (s *Site) Export(out string, records bool) error {
 
 // runsDir is the directory of a site that has the runs and matrices.
 const runsDir = "run"
+
+// matrixFiles are the results of a matrix, without its figures.
+var matrixFiles = []string{index.PageFile, index.IndexFile, index.CSVFile, index.JUnitFile, index.SummaryFile}
 
 // copy copies the files of runs and matrices.
 func (s *Site) copy(x *archive.Index, out string, records bool) error {
@@ -81,9 +86,7 @@ func (s *Site) copy(x *archive.Index, out string, records bool) error {
 		}
 	}
 	for _, m := range x.Matrices {
-		names := []string{
-			index.PageFile, index.MatrixFile, index.IndexFile, index.CSVFile, index.JUnitFile, index.SummaryFile,
-		}
+		names := append([]string{index.MatrixFile}, matrixFiles...)
 		figures, _ := fs.ReadDir(e.from.FS(), path.Join(m.Path, results.PlotsDir)) // a matrix may have none
 		for _, f := range figures {
 			if f.Type().IsRegular() {
@@ -118,10 +121,11 @@ type export struct {
 }
 
 // unpublished are the parts of a run that are never published.
-var unpublished = map[string]bool{results.ScratchDir: true, "pcap": true, plan.PrivateFile: true}
+var unpublished = map[string]bool{results.ScratchDir: true, "pcap": true}
 
 // run copies a run, or its page and what belongs to it.
 func (e export) run(dir string) error {
+	plan := readPlan(filepath.Join(e.from.Name(), dir))
 	return fs.WalkDir(e.from.FS(), dir, func(at string, d fs.DirEntry, err error) error {
 		if err != nil {
 			return err
@@ -135,6 +139,8 @@ func (e export) run(dir string) error {
 				return fs.SkipDir
 			}
 			return nil
+		case results.IsPrivateFile(at):
+		case top == results.LogsDir && plan.IsPrivateLog(strings.TrimSuffix(d.Name(), path.Ext(at))):
 		case d.Type().IsRegular():
 			return e.file(at)
 		}

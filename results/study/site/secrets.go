@@ -67,21 +67,33 @@ func redactSecrets(x *archive.Index, out string) error {
 	// The name of a cell's directory has the flags that vary.
 	for _, path := range slices.Backward(paths) {
 		dir, name := filepath.Split(path)
-		if _, gone := os.Lstat(path); err == nil && gone == nil && filter.Redact(name) != name {
-			err = os.Rename(path, dir+filter.Redact(name))
+		if _, gone := os.Lstat(path); err == nil && gone == nil && filter.RedactResult(name) != name {
+			err = os.Rename(path, dir+filter.RedactResult(name))
 		}
 	}
 	return err
 }
 
+// redactLogRows masks the secrets in those lines of a report's logs that a program printed.
+func redactLogRows(page string, filter *plan.SecretFilter) string {
+	return replaceGroups(logRow, page, func(m []string) string {
+		if m[2] == results.LogReckon {
+			return m[0]
+		}
+		return m[1] + filter.Redact(m[3]) + "</div>"
+	})
+}
+
 // redactFile masks the secrets in a file. A figure that had one loses its PDF and PNG files, which cannot be edited.
 func redactFile(path string, filter *plan.SecretFilter) error {
-	redact := filter.Redact
+	redact := filter.RedactResult
 	switch filepath.Ext(path) {
 	case ".pdf", ".png":
 		return nil
 	case ".log": // it may quote a command, or the name of a cell's directory
 		redact = filter.HideAll
+	case ".html":
+		redact = func(page string) string { return filter.RedactResult(redactLogRows(page, filter)) }
 	}
 	text, err := os.ReadFile(path)
 	redacted := redact(string(text))

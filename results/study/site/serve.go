@@ -13,7 +13,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/judge/measure"
 	"github.com/reckon-bench/reckon/results/study/archive"
@@ -163,7 +162,7 @@ func serveFile(w http.ResponseWriter, r *http.Request, name string, content io.R
 
 // open opens a regular file or directory of a run or matrix.
 func open(x *archive.Index, name string) (*os.File, fs.FileInfo, error) {
-	if !x.Has(name) || !fs.ValidPath(name) || path.Base(name) == plan.PrivateFile {
+	if !x.Has(name) || !fs.ValidPath(name) {
 		return nil, nil, fs.ErrNotExist
 	}
 	root, err := os.OpenRoot(x.Root)
@@ -172,7 +171,7 @@ func open(x *archive.Index, name string) (*os.File, fs.FileInfo, error) {
 	}
 	defer root.Close()
 	info, err := root.Stat(name) // before it is opened: opening a pipe would wait for a writer
-	if err != nil || !info.Mode().IsRegular() && !info.IsDir() {
+	if err != nil || !info.Mode().IsRegular() && !info.IsDir() || !info.IsDir() && results.IsPrivateFile(name) {
 		return nil, nil, fs.ErrNotExist
 	}
 	f, err := root.Open(name)
@@ -187,7 +186,7 @@ func listing(w http.ResponseWriter, r *http.Request, f *os.File, name string) {
 	}
 	var names []string
 	for _, e := range entries {
-		if e.Name() == results.ScratchDir || e.Name() == plan.PrivateFile {
+		if e.Name() == results.ScratchDir || !e.IsDir() && results.IsPrivateFile(e.Name()) {
 			continue
 		}
 		if e.IsDir() {

@@ -1,0 +1,125 @@
+package site
+
+import (
+	"encoding/json"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/reckon-bench/reckon/reckon/plan"
+	"github.com/reckon-bench/reckon/results"
+	"github.com/reckon-bench/reckon/results/study/archive"
+)
+
+// These are parts of the files that efff503f wrote. « and » enclose what a site must leave out.
+var formerFiles = map[string]string{
+	"night/cells/1/events.jsonl": `{"detail":"exit status 1«: \"x\", made-up»","step":"probe"}
+{"detail":"503 Service Unavailable«: made-up»"}
+{"detail":"net/http: HTTP/1.x transport connection broken: malformed HTTP response« \"made-up\"»"}
+{"detail":"signal: killed«\nmade-up»"}
+{"detail":"app-setup on c1 failed (exit status 1)«; its output ends:\n  made-up\n  made-up»"}
+{"detail":"exit status 2\nsee logs/app-c1.private.log"}
+{"detail":"exit status 2, after: panic: the store's own"}
+{"detail":"connect: connection refused"}`,
+	"night/cells/1/summary.json": `{"last_line": "«made-up»", "reason": "its probe answered: exit status 1«: made-up.»",
+"exits": [{"last_line": "see logs/app-c1.private.log"}]}`,
+	"night/cells/1/report.html": `<dd><b>at 2.9 s</b> app on c1, exit status 2«, panic: made-up»</dd>
+<dd>app on c1, exit status 2, see logs/app-c1.private.log</dd><td class="t long">exit status 1«: &#34;made-up»</td>
+<dd>its probe began to fail: 500 Internal Server Error«: made-up»</dd><a href="#log-1">log of c1«: made-up»</a>«
+<div data-at="0.089" data-level="">  0.089  app-c1        &lt;made-up (3 times)</div>
+<div data-at="2.901" data-level="made-up" id="log-1">  2.901  web-c12 made-up  made-up</div>»
+<div data-at="3.000" data-level="info">  3.000  n1     info   elected</div>`,
+	"night/index.json": `{"cells": [{"flags": {"app": ["./x"]}, "outcome": {
+"reason": "The run left no summary: exit status 2«, after: made-up.»", "excerpt": ["ready", "«  made-up too»"]}}]}`,
+	"night/junit.xml": `<error message="It left no summary: exit status 2«, after: &#34;made-up»"><![CDATA[ready
+«  made-up too
+»log of c1«: <made-up> "made-up"»
+record: cells/1]]></error>`,
+	"night/matrix.csv": "name,reason,seed\n1,«\"»its leader probe answered: exit status 1«: a, made-up\"»,7\n",
+	"night/summary.md": "      2.9 s   log of c1«: made-up»\n      3.0 s   app on c1 exited: exit status 2\n",
+}
+
+func TestQuotationsOfEarlierReleasesAreRemoved(t *testing.T) {
+	root, out := t.TempDir(), t.TempDir()
+	write := func(path, text string) {
+		must(t, os.MkdirAll(filepath.Dir(path), 0o777))
+		must(t, os.WriteFile(path, []byte(text), 0o666))
+	}
+	write(filepath.Join(root, "night/cells/1", results.PlanName), `{"words": {"workload": "app"}}`)
+	for name, marked := range formerFiles {
+		text := strings.NewReplacer("«", "", "»", "").Replace(marked)
+		write(filepath.Join(root, name), text)
+		write(filepath.Join(out, runsDir, name), text)
+	}
+	x := &archive.Index{
+		Root: root, Runs: []*archive.Run{{Path: "night/cells/1"}}, Matrices: []*archive.Matrix{{Path: "night"}},
+	}
+	must(t, removeOutput(x, out))
+	for name, marked := range formerFiles {
+		var want string
+		for part := range strings.SplitSeq(marked, "»") {
+			kept, _, _ := strings.Cut(part, "«")
+			want += kept
+		}
+		if got, err := os.ReadFile(filepath.Join(out, runsDir, name)); string(got) != want {
+			t.Errorf("%s: got (%v)\n%s\nwant\n%s", name, err, got, want)
+		}
+	}
+}
+
+func TestSiteHasNoPrivateFileAndKeepsItsKeys(t *testing.T) {
+	root := nights(t, 1)
+	run := filepath.Join(root, "00-leader")
+	dir, err := results.Open(run)
+	must(t, err)
+	f, err := dir.ReadPlan()
+	must(t, err)
+	f.Words.Workload, f.Flags = "uniform,app", plan.Flags{"app": {"DB_PASSWORD=findings ./server"}}
+	must(t, dir.WritePlan(f))
+	must(t, dir.MakeDir(results.LogsDir))
+	published := map[string]bool{
+		"logs/n1.log": true, "logs/app-c1.log": false, "logs/app-c1.times": false, "logs/web-c2.private.log": false,
+		results.PrivateReportFile: false,
+	}
+	for name := range published {
+		must(t, dir.WriteFile(name, []byte("text")))
+	}
+	x, err := archive.Open(root)
+	must(t, err)
+	if _, _, err := open(x, "00-leader/"+results.PrivateReportFile); err == nil {
+		t.Error("the server hands out the private report")
+	}
+	out := filepath.Join(t.TempDir(), "site")
+	s, err := New(root)
+	must(t, err)
+	must(t, s.Export(out, true))
+	copied := filepath.Join(out, runsDir, "00-leader")
+	for name, want := range published {
+		if _, err := os.Stat(filepath.Join(copied, name)); (err == nil) != want {
+			t.Errorf("%s: got %v, want it published: %v", name, err, want)
+		}
+	}
+	var summary map[string]any
+	text, err := os.ReadFile(filepath.Join(copied, results.SummaryFile))
+	must(t, err)
+	must(t, json.Unmarshal(text, &summary))
+	if _, ok := summary["findings"]; !ok || strings.Contains(string(text), "REDACTED") {
+		t.Errorf("got the summary %s, want all its keys", text)
+	}
+	if text, err := os.ReadFile(filepath.Join(copied, results.PlanName)); !strings.Contains(string(text), "=REDACTED") {
+		t.Errorf("got the plan %s and %v, want the password masked", text, err)
+	}
+}
+
+func FuzzEditedJSONStaysValid(f *testing.F) {
+	for _, text := range formerFiles {
+		f.Add(text)
+	}
+	f.Fuzz(func(t *testing.T, text string) {
+		outputRemover{}.editMarkup(text)
+		if edited := (outputRemover{}).editJSON(text); json.Valid([]byte(text)) && !json.Valid([]byte(edited)) {
+			t.Errorf("got %q of %q, want valid JSON", edited, text)
+		}
+	})
+}
