@@ -25,6 +25,10 @@ inputs:
     description: >-
       The name of the artifact, by default reckon. Each job of a workflow needs its own. Workflows that give the same
       name share their history.
+  upload-private:
+    description: >-
+      Set to true to also upload what your application printed, in the files *.private*. It may include secrets, and
+      nothing masks them in an artifact.
   retention-days:
     description: For how many days the artifact is kept.
     default: "30"
@@ -52,6 +56,7 @@ runs:
         MERGE: ${{ inputs.merge }}
         NAME: ${{ inputs.name }}
         SHARD: ${{ inputs.shard }}
+        UPLOAD_PRIVATE: ${{ inputs.upload-private }}
       run: |
         refuse() { echo "::error::$1"; exit 2; }
         [ -n "$MATRIX$MERGE" ] || refuse "set the input matrix to run a matrix file, or merge to join shards"
@@ -62,6 +67,9 @@ runs:
         NAME=${NAME:-reckon}
         [[ $NAME =~ ^[A-Za-z0-9][A-Za-z0-9._-]*$ ]] || refuse "the input name may have letters, digits, '.', '_' and '-'"
         [[ $ACCEPT =~ ^(true|false)?$ ]] || refuse "the input accept must be true or false"
+        [[ $UPLOAD_PRIVATE =~ ^(true|false)?$ ]] || refuse "the input upload-private must be true or false"
+        withheld='*.private*'
+        [ "$UPLOAD_PRIVATE" != true ] || withheld=.private-hashes.json # it has the secrets of commands
 
         cd "$GITHUB_ACTION_PATH"
         if [ -e .git ]; then
@@ -76,6 +84,7 @@ runs:
         {
           echo "name=$NAME"
           echo "series=$series"
+          echo "withheld=$withheld"
           echo "history=$history"
           echo "night=$GITHUB_RUN_ID-$GITHUB_RUN_ATTEMPT"
           echo "release=$release"
@@ -149,6 +158,7 @@ runs:
         MIN_CHANGE: ${{ inputs.min-change }}
         ACCEPT: ${{ inputs.accept }}
       run: |
+        # The summary may copy standard error. reckon prints an application's lines only to standard output.
         exec 2> >(trap '' INT TERM; tee "$ERRORS" >&2)
         status=0 baseline=()
         if [ -n "$HISTORY" ]; then
@@ -207,7 +217,7 @@ runs:
           !${{ steps.prepare.outputs.results }}/cells/*/scratch/**
           !${{ steps.prepare.outputs.results }}/aside/*/*/scratch/**
           ${{ steps.prepare.outputs.results }}/cells/*/scratch/damaged/**
-          !${{ steps.prepare.outputs.results }}/**/.private-hashes.json
+          !${{ steps.prepare.outputs.results }}/**/${{ steps.prepare.outputs.withheld }}
         if-no-files-found: ignore
         retention-days: ${{ inputs.retention-days }}
 

@@ -65,6 +65,7 @@ func TestAction(t *testing.T) {
 	checkHistory(t, hub)
 	checkWorkflows(t, hub)
 	checkSecrets(t, hub)
+	checkPrivateFiles(t, hub)
 	checkSeeds(t, hub)
 	checkTypo(t, hub)
 	checkCancellation(t, hub)
@@ -79,6 +80,7 @@ func TestAction(t *testing.T) {
 		{map[string]string{"matrix": "my nightly.yaml", "name": "a/b"}, 2},
 		{map[string]string{"matrix": "my nightly.yaml", "flags": "--simulate", "shard": "3/2"}, 2},
 		{map[string]string{"matrix": "my nightly.yaml", "accept": "yes"}, 2},
+		{map[string]string{"matrix": "my nightly.yaml", "upload-private": "yes"}, 2},
 		{map[string]string{"merge": "other-*"}, 4},
 	} {
 		if j := hub.run(c.inputs); j.status != c.status {
@@ -177,6 +179,27 @@ func checkSecrets(t *testing.T, h *hub) {
 	}
 	if got, err := os.ReadFile(saved + "/000-1/cells/a/plan.json"); string(got) != fmt.Sprintf(oldPlan, "", "") {
 		t.Errorf("got the old plan %s and %v, want all of it but its inputs", got, err)
+	}
+}
+
+// checkPrivateFiles expects an application's output in the artifact only on request.
+func checkPrivateFiles(t *testing.T, h *hub) {
+	h.run(map[string]string{"matrix": writeMatrix(h, "5ms", 1), "flags": "--simulate", "name": "with-output"})
+	runs, err := filepath.Glob(filepath.Join(h.artifacts, "with-output", "cells", "*"))
+	if err != nil || len(runs) != 1 {
+		t.Fatalf("got the runs %q and %v, want one", runs, err)
+	}
+	const page = "report.private.html"
+	h.check(os.WriteFile(filepath.Join(runs[0], page), nil, 0o666))
+	for input, want := range map[string]bool{"": false, "true": true} {
+		name := "output" + input
+		h.run(map[string]string{"merge": "with-output", "name": name, "upload-private": input})
+		run := filepath.Join(h.artifacts, name, "cells", filepath.Base(runs[0]))
+		_, err := os.Stat(filepath.Join(run, "summary.json"))
+		h.check(err)
+		if _, err := os.Stat(filepath.Join(run, page)); (err == nil) != want {
+			t.Errorf("upload-private %q: got %v, want the page uploaded: %v", input, err, want)
+		}
 	}
 }
 
