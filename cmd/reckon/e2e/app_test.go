@@ -79,7 +79,7 @@ func TestAppPlantedBugs(t *testing.T) {
 				t.Errorf("missed %q, want %q: %v", missed, c.missed, s.Thresholds)
 			}
 			for _, e := range s.App.Exits {
-				if e.Status != "exit status 1" || !strings.HasSuffix(e.LastLine, "lease lost") {
+				if e.Status != "exit status 1" || !loggedLeaseLoss(dir, e) {
 					t.Errorf("exit: %+v", e)
 				}
 			}
@@ -98,6 +98,13 @@ func TestTwoLeadersForLongMakeARunInvalid(t *testing.T) {
 	if s.Verdict != results.StatusInvalid || !strings.Contains(s.Answer, "did not step down in time") {
 		t.Errorf("got %s, want an invalid run that names the overlap", s.Answer)
 	}
+}
+
+// loggedLeaseLoss reports whether the exit names a private log that has the scheduler's last words.
+func loggedLeaseLoss(run string, e results.AppExit) bool {
+	path := strings.TrimPrefix(e.LastLine, "see ")
+	log, _ := os.ReadFile(filepath.Join(run, path)) // a missing log lacks the words
+	return results.IsPrivateFile(path) && strings.Contains(string(log), "lease lost")
 }
 
 // wantAppVerdict expects that verdict of the application's check, and no other check to fail.
@@ -250,7 +257,7 @@ func TestAppThatDoesNotStart(t *testing.T) {
 					t.Errorf("%v; want status 2 and %q in\n%s", run.ProcessState, want, out)
 				}
 			}
-			if log, err := os.Stat(filepath.Join(dir, "logs", "app-c1.log")); err == nil && log.Size() > 33<<20 {
+			if log, err := os.Stat(filepath.Join(dir, "logs", "app-c1.private.log")); err == nil && log.Size() > 33<<20 {
 				t.Errorf("the log has %d bytes", log.Size())
 			}
 		})
