@@ -165,6 +165,9 @@ func Series(s *series.Series, runs func(ctx context.Context) error) error {
 	err := runs(ctx)
 	results.PrintPrivate(os.Stderr, s.Location)
 	var none *series.Error
+	if errors.As(err, &none) {
+		results.PrintFailedOutput(os.Stderr, none.Dir)
+	}
 	switch given := files.GiveToOwner(s.Location, filepath.Dir(s.Location)); {
 	case errors.Is(err, series.ErrInterrupted):
 		fmt.Fprintf(os.Stderr, "interrupted: what was run is kept; the same command with --result-location %s goes on\n", results.Quote(s.Location))
