@@ -39,7 +39,7 @@ while [ $first -lt 4 ]; do
 	shard="\$((SLURM_ARRAY_TASK_ID + $first))"
 	job=$(sbatch --parsable ${cluster:+"--clusters=$cluster"} --job-name=reckon-matrix --array="${SHARDS:-1-$tasks}" \
 		--ntasks=1 --cpus-per-task=2 --exclusive --requeue \
-		--output="$logs/shard-$from%a.log" --open-mode=append ${earlier:+"--dependency=afterany$earlier"} \
+		--output="$logs/shard-$from%a.private.log" --open-mode=append ${earlier:+"--dependency=afterany$earlier"} \
 		--wrap="exec env $submission reckon matrix $file --shard $shard/4 --work-dir \"\${TMPDIR:-/tmp}\" --resume $to/shard-$shard") ||
 		exit "${refused:-$?}"
 	# With SLURM_CLUSTERS, sbatch prints ID;CLUSTER. A job can depend only on jobs of its own cluster.
@@ -51,7 +51,7 @@ while [ $first -lt 4 ]; do
 done
 status=0
 job=$(sbatch --parsable ${cluster:+"--clusters=$cluster"} ${wait:+"$wait"} --job-name=reckon-matrix-merge \
-	--dependency="afterany$jobs" --ntasks=1 --output="$logs/merge.log" \
+	--dependency="afterany$jobs" --ntasks=1 --output="$logs/merge.private.log" \
 	--wrap="env $submission reckon merge $to/shard-*/ --output $to/whole; status=\$?
 		[ \$status -gt 1 ] || echo $submission >$to/.joined; exit \$status") || status=$?
 [ -n "$job" ] || exit "${refused:-$status}"
@@ -62,5 +62,5 @@ if [ $status -le 1 ] && ! grep -qsxF "$submission" "$runs/.joined"; then
 	echo "job ${job%;*} ended before it had joined the shards" >&2
 	exit 4
 fi
-[ $status = 0 ] || echo "job ${job%;*} failed with status $status; see $runs/merge.log" >&2
+[ $status = 0 ] || echo "job ${job%;*} failed with status $status; see $runs/merge.private.log" >&2
 exit $status

@@ -136,7 +136,7 @@ func TestSlurmsVariables(t *testing.T) {
 		{"", `--array=1-4 .*\nwait= --parsable --job-name.*afterany:101 `, `^array job 101, then job 101: .*\n$`, 0},
 		{"SLURM_CLUSTERS=blue,green", `afterany:99 .*\n.*--clusters=blue .*afterany:101 `, `101, then job 101: `, 0},
 		{"SHARDS=2", `--array=2 `, `SHARDS=2 is set, so only that part of the 4 shards`, 0},
-		{"SBATCH_WAIT=1 JOB_STATUS=3", `^wait= --parsable --job-name.*\n.* --wait `, `see .*merge.log`, 3},
+		{"SBATCH_WAIT=1 JOB_STATUS=3", `^wait= --parsable --job-name.*\n.* --wait `, `see .*merge.private.log`, 3},
 		{"SBATCH_WAIT=1", ` --wait `, `ended before it had joined the shards`, 4},
 		{"SBATCH_WAIT=1 JOB_STATUS=1", ` --wait `, `ended before it had joined the shards`, 4},
 		{"SBATCH_WAIT=1 REFUSED=--array", `--array`, `^$`, 2},
