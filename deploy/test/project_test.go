@@ -98,7 +98,8 @@ func newProject(t *testing.T, isInstalled bool) *project {
 	p.write("origin/go.mod", "module go.etcd.io/etcd/v3\n\ngo 1.26.0\n")
 	p.write("origin/go.work", "go 1.26.0\n\nuse .\n")
 	p.write("origin/etcd.txt", "etcd\n")
-	p.write("origin/Makefile", "build:\n\tmkdir -p bin && cp etcd.txt bin/etcd\n")
+	p.write("origin/.go-version", "1.26.12\n")
+	p.write("origin/Makefile", "build:\n\ttest \"$$GOTOOLCHAIN\" = go1.26.12\n\tmkdir -p bin && cp etcd.txt bin/etcd\n")
 	p.write("origin/nightly.sh", block(t, "Keep a history", "sh"))
 	p.git("origin", "init -q")
 	return p

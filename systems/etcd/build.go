@@ -35,6 +35,9 @@ var builtEtcd = gobuild.Product{
 		if _, err := m.Go(ctx, "mod", "edit", "-require="+etcdModule+"@"+version); err != nil {
 			return err
 		}
+		if err := m.UseDefaultsOf(ctx, etcdModule+"/etcdmain"); err != nil {
+			return err
+		}
 		if err := m.Build(ctx, ".", "etcd"); err != nil {
 			return err
 		}

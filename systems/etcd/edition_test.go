@@ -4,12 +4,14 @@ import (
 	"archive/zip"
 	"bytes"
 	"context"
+	"debug/buildinfo"
 	"errors"
 	"fmt"
 	"maps"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"strings"
 	"sync"
@@ -259,6 +261,29 @@ func TestBuildOnce(t *testing.T) {
 	}
 }
 
+// The stand-in for etcd asks for Go 1.21. An earlier recipe has left another program in the cache.
+func TestAReleaseIsBuiltWithTheDefaultsOfItsOwnGo(t *testing.T) {
+	proxy(t, "", "v3.5.1")
+	name := strings.Join([]string{"v3.5.1", runtime.Version(), runtime.GOOS, runtime.GOARCH}, "-")
+	former := filepath.Join(os.Getenv("XDG_CACHE_HOME"), "reckon", "etcd", name)
+	if err := errors.Join(os.MkdirAll(former, 0o755), os.WriteFile(former+"/etcd", nil, 0o755)); err != nil {
+		t.Fatal(err)
+	}
+	_, path, err := buildEtcd(t.Context(), "v3.5.1", new(bytes.Buffer))
+	if err != nil {
+		t.Fatal(err)
+	}
+	info, err := buildinfo.ReadFile(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, want := range []string{"-tags=http2legacy", "multipathtcp=0", "tlsmlkem=0", "containermaxprocs=0"} {
+		if !strings.Contains(info.String(), want) {
+			t.Errorf("got the build\n%s\nwant %s", info, want)
+		}
+	}
+}
+
 // Where nobody can be asked which patch of a minor is the newest, the newest that was built is
 // taken, and that is said.
 func TestBuildWithoutProxy(t *testing.T) {
@@ -309,7 +334,8 @@ func TestBuildNeedsAToolchain(t *testing.T) {
 // half made.
 func TestBuildEndsWithItsContext(t *testing.T) {
 	bin, begun := t.TempDir(), filepath.Join(t.TempDir(), "begun")
-	slow := "#!/bin/sh\ncase $1 in env) echo go1.99;; build) echo half >etcd; sleep 1000 & touch " + begun + "; wait;; esac\n"
+	slow := "#!/bin/sh\ncase $1 in env) echo go1.99;; list) echo /dev/null;; " +
+		"build) echo half >etcd; sleep 1000 & touch " + begun + "; wait;; esac\n"
 	if err := os.WriteFile(filepath.Join(bin, "go"), []byte(slow), 0o755); err != nil {
 		t.Fatal(err)
 	}

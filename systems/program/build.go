@@ -93,7 +93,7 @@ func sourceFingerprint(source string) (string, error) {
 		return "", fmt.Errorf("%s: want {here}/DIRECTORY, or MODULE/PACKAGE@VERSION with a full version, "+
 			"such as @v1.2.3", source)
 	}
-	return source, nil
+	return source + " " + gobuild.Recipe, nil
 }
 
 // sourceFiles returns the files that a build of the program in the directory reads.
@@ -180,9 +180,15 @@ func buildProgram(ctx context.Context, m *gobuild.Module, source, path string) e
 		own.Dir, own.Whole = source, true
 		return own.Build(ctx, ".", path)
 	}
+	if err := m.Reset(); err != nil {
+		return err
+	}
 	if _, err := m.Go(ctx, "get", source); err != nil {
 		return err
 	}
 	what, _, _ := strings.Cut(source, "@")
+	if err := m.UseDefaultsOf(ctx, what); err != nil {
+		return err
+	}
 	return m.Build(ctx, what, path)
 }

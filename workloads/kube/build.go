@@ -57,7 +57,7 @@ func Build(ctx context.Context, version string, progress io.Writer) (exact, dir 
 					return err
 				}
 			}
-			if err := m.Write("go.mod", "module reckon.invalid/kwok\n"); err != nil {
+			if err := m.Reset(); err != nil {
 				return err
 			}
 			if _, err := m.Go(ctx, "get", kwokVersion); err != nil {
@@ -100,9 +100,6 @@ func goMod(text []byte, version string) (string, error) {
 	}
 	var b strings.Builder
 	fmt.Fprintf(&b, "module reckon.invalid/kubernetes\n\ngo %s\n\nrequire %s %s\n", theirs.Go.Version, module, version)
-	for _, g := range theirs.Godebug {
-		fmt.Fprintf(&b, "godebug %s=%s\n", g.Key, g.Value)
-	}
 	published := "v0." + strings.SplitN(version, ".", 2)[1]
 	for _, r := range theirs.Replace {
 		if path, ok := strings.CutPrefix(r.New.Path, stagingDir); ok {
@@ -118,6 +115,9 @@ func compile(
 ) error {
 	if _, err := os.Stat(filepath.Join(dir, name)); err == nil {
 		return nil
+	}
+	if err := m.UseDefaultsOf(ctx, pkg); err != nil {
+		return err
 	}
 	// What an earlier program, or an interrupted build, has compiled is not stale.
 	stale, err := m.Go(ctx, "list", "-trimpath", "-buildvcs=false", "-deps",

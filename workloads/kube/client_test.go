@@ -195,7 +195,7 @@ func TestModuleBuildsKubernetesFromPublishedModules(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, want := range []string{"go 1.26.0\n", "require k8s.io/kubernetes v1.37.2\n", "godebug default=go1.26\n", "replace k8s.io/api => k8s.io/api v0.37.2\n"} {
+	for _, want := range []string{"go 1.26.0\n", "require k8s.io/kubernetes v1.37.2\n", "replace k8s.io/api => k8s.io/api v0.37.2\n"} {
 		if !strings.Contains(got, want) {
 			t.Errorf("go.mod lacks %q:\n%s", want, got)
 		}

@@ -24,6 +24,7 @@ type Module struct {
 	// Compiled is called with each package that was compiled, while Build runs; nil for nobody who wants to know.
 	Compiled func(path string)
 	owner    *keeper
+	tags     string // of UseDefaultsOf
 }
 
 // longestBuild is longer than any build takes.
@@ -59,6 +60,12 @@ func (c Cache) Module(ctx context.Context, name string) (*Module, error) {
 // Close removes the module.
 func (m *Module) Close() { _ = os.RemoveAll(m.Dir) } // else a later build removes it
 
+// Reset drops all that the module requires, so that the next program gets only its own dependencies' versions.
+func (m *Module) Reset() error {
+	m.tags = ""
+	return m.Write("go.mod", "module reckon.invalid/program\n")
+}
+
 // Write writes a file of the module. It belongs to the cache's owner, as whom Go runs: the umask may keep others from
 // reading it.
 func (m *Module) Write(name, text string) error {
@@ -86,7 +93,7 @@ const lastLines = 8
 func (m *Module) Go(ctx context.Context, args ...string) (string, error) {
 	cmd := exec.CommandContext(ctx, "go", args...)
 	cmd.Dir = m.Dir
-	mod := "-mod=mod"
+	mod := "-mod=mod -tags=" + m.tags
 	if m.Whole {
 		mod = ""
 	}

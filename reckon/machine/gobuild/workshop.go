@@ -52,7 +52,8 @@ func (p Product) Make(ctx context.Context, version string, progress io.Writer) (
 	}
 	toolchain = strings.TrimSpace(toolchain)
 	place := func(version string) string {
-		return filepath.Join(cache.Dir, strings.Join([]string{version, toolchain, runtime.GOOS, runtime.GOARCH}, "-"))
+		name := []string{version, toolchain, runtime.GOOS, runtime.GOARCH, Recipe}
+		return filepath.Join(cache.Dir, strings.Join(name, "-"))
 	}
 	if exact, err = p.exact(ctx, m, version); err != nil {
 		if exact = p.newestBuilt(version, place); exact == "" || ctx.Err() != nil {
