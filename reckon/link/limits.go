@@ -31,25 +31,22 @@ func TransmissionTime(bytes int, rate uint64) time.Duration {
 	return time.Duration(float64(bytes) * 8 * float64(time.Second) / float64(rate))
 }
 
-// A Drain speeds up the packets that wait in a queue when its rate rises or ends. Rates are in bits a second, and 0
-// means no limit.
+// A Drain moves the packets that wait in a queue when its rate changes or ends, so that they leave at the new rate.
+// The zero Drain moves none.
 type Drain struct {
-	From     time.Duration // when a packet arrives that does not have to wait; earlier ones have left the queue
-	Old, New uint64
+	From    time.Duration // when a packet arrives that does not have to wait; earlier ones have left the queue
+	backlog time.Duration // how long the old rate would have taken to empty the queue
+	factor  float64       // the old rate over the new one; 0 if that has no limit
 }
 
-// IsFaster reports whether there was a queue, and it now drains faster.
-func (d Drain) IsFaster() bool { return d.Old > 0 && (d.New == 0 || d.New > d.Old) }
+// Moves reports whether the queue had packets, and its rate has changed.
+func (d Drain) Moves() bool { return d.backlog > 0 }
 
-// Arrival returns when a packet arrives that would have arrived at t. No packet overtakes another.
+// Arrival returns when a packet arrives that would have arrived at t. No packet overtakes another. What is beyond the
+// backlog is jitter or an earlier delay, which no rate changes.
 func (d Drain) Arrival(t time.Duration) time.Duration {
-	switch {
-	case t <= d.From:
-		return t
-	case d.New == 0:
-		return d.From
-	}
-	return d.From + time.Duration(float64(t-d.From)*float64(d.Old)/float64(d.New))
+	wait := min(max(t-d.From, 0), d.backlog)
+	return t - wait + time.Duration(float64(wait)*d.factor)
 }
 
 // A RateQueue counts the bytes that wait for a rate. It reads no clock: times are from any fixed origin. The zero Queue is
@@ -77,15 +74,24 @@ func (q *RateQueue) removeSent(now time.Duration) {
 	}
 }
 
-// Drain makes the waiting packets leave at the new rate from now on.
-func (q *RateQueue) Drain(now time.Duration, d Drain) {
-	d.From = now // the queue knows no delay
+// ChangeRate makes the waiting packets leave at the new rate from now on, and returns how that moves their arrivals on
+// a path with the delay. Rates are in bits a second, and 0 means no limit.
+func (q *RateQueue) ChangeRate(now, delay time.Duration, oldRate, newRate uint64) Drain {
+	if oldRate == 0 || oldRate == newRate || len(q.packets) == 0 {
+		return Drain{}
+	}
+	d := Drain{From: now, backlog: max(0, q.packets[len(q.packets)-1].sent-now)}
+	if newRate > 0 {
+		d.factor = float64(oldRate) / float64(newRate)
+	}
 	for i, p := range q.packets {
 		q.packets[i].sent = d.Arrival(p.sent)
 	}
+	d.From += delay
+	return d
 }
 
-// Add queues a packet that arrives now. Packets that already wait keep the rate that they were added with.
+// Add queues a packet that arrives now.
 func (q *RateQueue) Add(now time.Duration, bytes int, rate uint64) {
 	start := now
 	if n := len(q.packets); n > 0 {

@@ -98,7 +98,7 @@ func (s *vswitch) reshapePaths(m link.Matrix) error {
 	for name, shape := range m {
 		p := s.path(s.byName[name.From], s.byName[name.To])
 		before := p.queuesPackets()
-		if drain := p.reshape(shape, s.clock.now()); drain.IsFaster() {
+		if drain := p.reshape(shape, s.clock.now()); drain.Moves() {
 			drains[p] = drain
 		}
 		s.delaying += btoi(p.queuesPackets()) - btoi(before)

@@ -66,7 +66,7 @@ func (q *queue) remove(drop func(*packet) bool) {
 	q.rebuild()
 }
 
-// drain gives the packets of those paths their earlier times.
+// drain gives the packets of those paths their new times.
 func (q *queue) drain(drains map[*path]link.Drain) {
 	for i, e := range q.heap {
 		if d, ok := drains[e.path]; ok {

@@ -8,21 +8,20 @@ import (
 	"github.com/reckon-bench/reckon/reckon/link"
 )
 
-// This file empties a rate's queue faster when the rate rises or ends. A packet's arrival is fixed when it is sent, so
+// This file makes a rate's queue drain at the new rate after a change. A packet's arrival is fixed when it is sent, so
 // every time that follows from it must be moved.
 
-// drainTo returns how the path's queue drains at that rate.
-func (r *route) drainTo(rate uint64) link.Drain {
+// changeRate gives the path's queue that rate, and returns how the arrivals move.
+func (r *route) changeRate(rate uint64) link.Drain {
 	entered := r.loop.Now()
 	if r.card != nil { // packets must not skip their host's queue
 		entered = max(entered, r.card.queue.free)
 	}
-	return link.Drain{From: entered + r.shape.Delay, Old: r.shape.Rate, New: rate}
+	return r.queue.waiting.ChangeRate(entered, r.shape.Delay, r.shape.Rate, rate)
 }
 
 // drain moves the arrivals on the path, and returns the streams that had segments in its queue.
 func (n *Network) drain(r *route, d link.Drain) (drained []*stream) {
-	r.queue.waiting.Drain(n.loop.Now(), d)
 	r.queue.free = d.Arrival(r.queue.free)
 	r.last = d.Arrival(r.last)
 	for i := r.crossing.first; i < r.crossing.end; i++ {
@@ -41,15 +40,15 @@ func (n *Network) drain(r *route, d link.Drain) (drained []*stream) {
 	return drained
 }
 
-// drainFlights replaces each waiting flight by an earlier one. They keep their order.
+// drainFlights replaces each waiting flight by one with the new time. They keep their order.
 func (n *Network) drainFlights(r *route, d link.Drain) {
 	isStaying := func(f *flight) bool { return !f.up || f.cut || f.route != r || f.due <= d.From }
 	waiting := slices.DeleteFunc(slices.Clone(n.all), isStaying)
 	slices.SortFunc(waiting, func(a, b *flight) int { return cmp.Compare(a.number, b.number) })
 	for _, f := range waiting {
-		earlier := n.arrive(r, f.Packet, d.Arrival(f.due))
-		earlier.sent = f.sent
-		earlier.reachesHost = drainedArrival(d, f.reachesHost)
+		moved := n.arrive(r, f.Packet, d.Arrival(f.due))
+		moved.sent = f.sent
+		moved.reachesHost = drainedArrival(d, f.reachesHost)
 		f.Payload, f.up = nil, false
 		r.flying--
 	}
@@ -68,7 +67,7 @@ func (s *stream) drainSegments(d link.Drain) (moved bool) {
 	for i := s.segments.first; i < s.segments.end; i++ {
 		g := s.segments.at(i)
 		arrives := drainedArrival(d, g.arrives)
-		moved = moved || arrives < g.arrives
+		moved = moved || arrives != g.arrives
 		g.arrives = arrives
 	}
 	for i := s.messages.first; i < s.scheduled; i++ {

@@ -19,6 +19,10 @@ var rateRules = []Rule{
 		"a little loss would shorten the queue, and hide its delay", func(l *Lab) { queueBound(l, 0.5) },
 	},
 	{"a full queue stays limited while the rate changes", "a trace would add delay with every row", changingRate},
+	{
+		"a path delivers no more than its changing rates allow", "a trace would be faster than its rows",
+		alternatingRates,
+	},
 	{"a cut drops what waits for the rate", "a node would receive after the partition began", cutDropsBacklog},
 }
 
@@ -101,6 +105,44 @@ func changingRate(l *Lab) {
 	most := room + 2 + int(time.Since(begin)/onTheWire(s, bytes))
 	if got := int(c.Packets - c.Overflow); got < room-1 || got > most {
 		l.fail("%d of %d datagrams were queued, want from %d to %d", got, c.Packets, room-1, most)
+	}
+}
+
+// alternatingRates keeps a queue full, while a fault with a lower rate comes and goes on top of another one.
+func alternatingRates(l *Lab) {
+	const bytes, high, low, cycles = 1000, 4_000_000, 1_000_000, 8
+	l.start(testSeed, 2)
+	ctx, cancel := l.ctx()
+	defer cancel()
+	net, err := link.NewNet(ctx, l.fabric, link.Matrix{there: {}})
+	l.must("apply the baseline", err)
+	f := l.flow(there)
+	f.size = bytes - 28
+	received := 0
+	receive := func(n int) {
+		f.send(round)
+		l.counters() // now the fabric's sockets are empty
+		for range n {
+			f.receive()
+		}
+		received += n
+	}
+	_, err = net.Degrade(ctx, link.Matrix{there: {Rate: high}})
+	l.must("apply the high rate", err)
+	begin, atLowRate := time.Now(), time.Duration(0)
+	for range cycles {
+		receive(10)
+		heal, err := net.Degrade(ctx, link.Matrix{there: {Rate: low}})
+		l.must("apply the low rate", err)
+		lowered := time.Now()
+		receive(20)
+		atLowRate += time.Since(lowered)
+		l.must("heal the low rate", heal(ctx))
+	}
+	// netem's packets keep their time when the rate changes, so it can be ahead by one queue.
+	bits := high*(time.Since(begin)-atLowRate).Seconds() + low*atLowRate.Seconds()
+	if most := int(bits/8) + link.QueueBytes(high); received*bytes > most {
+		l.fail("%d bytes arrived, want at most %d", received*bytes, most)
 	}
 }
 
