@@ -33,10 +33,7 @@ func recovers(h *history.History) Result {
 		return judgeExit(h, ended)
 	}
 	if lifted := eventOf(h, history.Lifted); lifted != nil && lifted.Detail == "" {
-		first := cmp.Or(eventOf(h, history.Unsettled), lifted)
-		r := StillCatchingUp(*first, lifted.Subject)
-		r.Detail += ", and the cluster settled once loss and rate limits were lifted"
-		return r
+		return Result{Detail: "the cluster settled only once the links' limits were lifted"}
 	}
 	if wait := lastVainWait(h); wait != nil {
 		return judgeVainWait(h, wait)
@@ -89,15 +86,27 @@ func startedUnhealed(h *history.History, ended *history.Event) bool {
 	return false
 }
 
-// StillCatchingUp returns the Unknown result of Recovers for an Unsettled event that the backlog on a path explains.
-func StillCatchingUp(unsettled history.Event, path string) Result {
+// RecoversOnLimitedLinks is Recovers for links with loss, a rate limit or an MTU, which can hold a healthy member back.
+// Only a second wait, without those limits, can show that a member is stuck. Otherwise a cluster that did not settle is
+// Unknown, and the finding ends with the advice.
+func RecoversOnLimitedLinks(h *history.History, advice string) Result {
+	r := Recovers(h)
+	unsettled, lifted := eventOf(h, history.Unsettled), eventOf(h, history.Lifted)
+	switch {
+	case unsettled == nil || eventOf(h, history.Ended) != nil:
+		return r
+	case lifted == nil && r.Verdict == Invalid:
+		r = Result{Name: r.Name, Detail: "the run did not wait again without the links' limits"}
+	case lifted == nil || lifted.Detail != "":
+		return r
+	}
 	what := "no leader stayed"
 	if nodes := unsettled.Waived(); len(nodes) > 0 {
 		what = strings.Join(nodes, ", ") + " did not serve"
 	}
-	finding := fmt.Sprintf("%s within %v: raise --settle-timeout", what, unsettled.Bound())
-	r := Result{Finding: finding, Detail: finding + "; the slow link " + path + " still had a backlog"}
-	return r.withName("recovers")
+	r.Finding = fmt.Sprintf("%s within %v: %s", what, unsettled.Bound(), advice)
+	r.Detail = r.Finding + "; " + r.Detail
+	return r
 }
 
 // WhyNotRecovered returns what was recorded of the exit or the wait for which Recovers is Invalid, or "".
@@ -142,7 +151,7 @@ func judgeUnsettled(h *history.History, unsettled *history.Event) Result {
 			formatDuration(stalled), unsettled.Detail)
 	case unsettled.Kind == history.Lifted:
 		r.Verdict = Invalid
-		r.Detail = fmt.Sprintf("%v after the links' loss and rate limits were lifted, with every fault healed: %s",
+		r.Detail = fmt.Sprintf("%v after the links' limits were lifted, with every fault healed: %s",
 			unsettled.Bound(), unsettled.Detail)
 	default:
 		r.Verdict = Invalid

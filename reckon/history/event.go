@@ -113,9 +113,9 @@ const (
 	// Unsettled: that did not happen within Data["bound_s"] seconds, though every process ran and
 	// every fault was healed; Detail says what was missing. Waived returns the members that did not serve.
 	Unsettled EventKind = "unsettled"
-	// Lifted: a backlog on the path Subject could explain the Unsettled event, so the links' loss and rate limits were
-	// lifted at that time. The run then waited until At, for at most Data["bound_s"] seconds. Detail says what was still
-	// missing, and is "" if the cluster settled. Waived returns the members that still did not serve.
+	// Lifted: the links' loss, rate limits and MTU were lifted at the time of the Unsettled event. The run then waited
+	// until At, for at most Data["bound_s"] seconds. Detail says what was still missing, and is "" if the cluster
+	// settled. Waived returns the members that still did not serve.
 	Lifted EventKind = "lifted"
 	// Ended: the process of node Subject ended by itself after all nodes had been ready, and not
 	// because the machine lacked something; Detail says how it ended, and its last output.

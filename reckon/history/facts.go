@@ -88,10 +88,10 @@ func NewUnsettled(bound time.Duration, missing string) Event {
 	return Event{Kind: Unsettled, Detail: missing, Data: data{"bound_s": bound.Seconds()}}
 }
 
-// NewLifted records the end of a second wait for the cluster, on links without loss and rate limits. missing is "" if
-// the cluster settled within the bound.
-func NewLifted(backlogged string, bound time.Duration, missing string) Event {
-	return Event{Kind: Lifted, Subject: backlogged, Detail: missing, Data: data{"bound_s": bound.Seconds()}}
+// NewLifted records the end of a second wait for the cluster, on links without loss, rate limits and MTU. missing is ""
+// if the cluster settled within the bound.
+func NewLifted(bound time.Duration, missing string) Event {
+	return Event{Kind: Lifted, Subject: "links", Detail: missing, Data: data{"bound_s": bound.Seconds()}}
 }
 
 // Bound returns how long the cluster of an Unsettled or Lifted event had to become stable.

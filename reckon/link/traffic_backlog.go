@@ -9,17 +9,14 @@ import (
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
-// BacklogKind is the event of one sample of TCP's state. It has the same At as a sample of the traffic, or is from
-// the wait for the cluster to settle. For each path with unsent bytes,
-// Data has the fields of Sockets, under keys such as "n1>n2 unsent".
+// BacklogKind is the event of one sample of TCP's state. It has the same At as a sample of the traffic. For each path
+// with unsent bytes, Data has the fields of Sockets, under keys such as "n1>n2 unsent".
 const BacklogKind history.EventKind = "backlog"
 
 const (
 	unsentSuffix        = " unsent"
 	segmentsSuffix      = " segments"
 	retransmittedSuffix = " retransmitted"
-
-	unreadSuffix = " unread" // follows a host, and has 1 if any path to it IsUnread
 
 	fullBufferKey = "full_send_buffer" // has the FullBuffer of any path
 )
@@ -30,7 +27,6 @@ type Sockets struct {
 	Segments      uint64 // segments with data that they sent since the previous sample, with retransmissions
 	Retransmitted uint64 // those of Segments that were retransmissions
 	FullBuffer    uint64 // the bytes of a send buffer below root's, if it held one of them back since then
-	IsUnread      bool   // the receiving program has not read all that has arrived
 }
 
 // NewBacklog returns the event for the state of the paths' sockets.
@@ -39,9 +35,6 @@ func NewBacklog(at time.Duration, paths map[Path]Sockets) history.Event {
 	for path, s := range paths {
 		if s.FullBuffer > 0 {
 			e.Data[fullBufferKey] = float64(s.FullBuffer)
-		}
-		if s.IsUnread {
-			e.Data[path.To+unreadSuffix] = 1
 		}
 		if s.Unsent > 0 {
 			name := path.String()

@@ -23,7 +23,7 @@ func (p *Plan) SettleTimeout() time.Duration {
 	return p.Bounds.Settle
 }
 
-// LiftedTimeout returns how long the cluster may take to settle once its links' loss and rate limits are lifted. A
+// LiftedTimeout returns how long the cluster may take to settle once its links' limits are lifted. A
 // short --settle-timeout does not shorten it, because a node that misses it is blamed.
 func (p *Plan) LiftedTimeout() time.Duration { return max(p.Bounds.Settle, p.SettleTimeout()) }
 

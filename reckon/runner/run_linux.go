@@ -49,7 +49,6 @@ import (
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/lib/clock"
 	"github.com/reckon-bench/reckon/reckon/lib/seed"
-	"github.com/reckon-bench/reckon/reckon/link"
 	"github.com/reckon-bench/reckon/reckon/machine/capture"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/reckon/runner/cluster"
@@ -148,8 +147,7 @@ type run struct {
 	collector changeCollector
 	extension extension
 
-	placementTerms uint64           // how many terms it took to transfer leadership before the load
-	waitSamples    link.WaitSamples // of the last wait for the cluster to settle
+	placementTerms uint64 // how many terms it took to transfer leadership before the load
 
 	// Each of these may depend on those above it, but on none below it.
 	monitor       *clusterstate.Monitor

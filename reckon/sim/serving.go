@@ -7,7 +7,6 @@ import (
 
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/history"
-	"github.com/reckon-bench/reckon/reckon/link"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/reckon/runner/clusterstate"
 	"github.com/reckon-bench/reckon/reckon/sim/client"
@@ -22,7 +21,6 @@ type service struct {
 	nodes        map[string]*probedNode
 	leadingSince time.Duration
 	settling     bool
-	waitSamples  link.WaitSamples // of the wait for the cluster to settle
 }
 
 type probedNode struct {
@@ -127,7 +125,6 @@ func (s *Simulation) noteOutcome(op history.Op) {
 func (s *Simulation) settle() error {
 	timeout, serving := s.plan.SettleTimeout(), reckon.ServingOf(s.plan.System)
 	s.service.settling = true
-	s.sampleWait(timeout)
 	var names []string
 	for _, n := range s.Nodes {
 		s.startProbes(n)
@@ -172,13 +169,12 @@ func (s *Simulation) awaitSettled(timeout time.Duration) (clusterstate.Wait, err
 }
 
 // liftLinks is the function Lift of clusterstate.Settling.
-func (s *Simulation) liftLinks(notServing []string) (backlogged string, err error) {
-	path, found := s.plan.CatchUpPath(s.service.waitSamples, notServing)
-	if !found {
-		return "", nil
+func (s *Simulation) liftLinks() (lifted bool, err error) {
+	if !s.plan.HasLimitedLinks() {
+		return false, nil
 	}
 	s.Network.LimitHosts(0)
-	return path.String(), s.Network.Apply(context.Background(), s.plan.LiftedLinks())
+	return true, s.Network.Apply(context.Background(), s.plan.LiftedLinks())
 }
 
 // answersUnderOneLeader waits until a leader has stayed, and every member has answered in its term. It reports whether

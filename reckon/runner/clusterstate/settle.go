@@ -18,9 +18,9 @@ type Settling struct {
 
 	// Await waits until the cluster has settled. An error ends the run.
 	Await func(timeout time.Duration) (Wait, error)
-	// Lift is called if the cluster did not settle. If a backlog can explain that, it lifts the links' loss and rate
-	// limits, and returns the path of the backlog. Otherwise it returns "".
-	Lift  func(notServing []string) (backlogged string, err error)
+	// Lift is called if the cluster did not settle. It lifts the links' loss, rate limits and MTU, and reports whether
+	// there were any.
+	Lift  func() (lifted bool, err error)
 	Event func(history.Event)
 }
 
@@ -38,8 +38,8 @@ type Settlement struct {
 	Readable []string // the nodes whose data can be checked
 }
 
-// Settle waits for the cluster, and records each wait but a successful first one. The second wait tells a node that is
-// catching up over slow links from one that is stuck.
+// Settle waits for the cluster, and records each wait but a successful first one. The second wait tells a node that its
+// links hold back from one that is stuck.
 func (s Settling) Settle() (Settlement, error) {
 	wait, err := s.Await(s.Timeout)
 	if err != nil {
@@ -49,14 +49,14 @@ func (s Settling) Settle() (Settlement, error) {
 		return Settlement{Settled: true, Stable: true, Readable: s.Nodes}, nil
 	}
 	s.Event(history.NewUnsettled(s.Timeout, wait.Missing).WithFinding(wait.Finding).Without(wait.NotServing...))
-	path, err := s.Lift(wait.NotServing)
-	if path == "" || err != nil {
+	lifted, err := s.Lift()
+	if !lifted || err != nil {
 		return s.settlementAfter(wait), err
 	}
 	if wait, err = s.Await(s.LiftedTimeout); err != nil {
 		return Settlement{}, err
 	}
-	s.Event(history.NewLifted(path, s.LiftedTimeout, wait.Missing).WithFinding(wait.Finding).Without(wait.NotServing...))
+	s.Event(history.NewLifted(s.LiftedTimeout, wait.Missing).WithFinding(wait.Finding).Without(wait.NotServing...))
 	return s.settlementAfter(wait), nil
 }
 

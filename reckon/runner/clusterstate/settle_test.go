@@ -15,21 +15,21 @@ func TestWhatFollowsTheLoad(t *testing.T) {
 	stuck := Wait{Missing: "n3 does not serve", NotServing: []string{"n3"}}
 	for name, tc := range map[string]struct {
 		waits   []Wait
-		backlog string
+		limited bool
 		agree   time.Duration
 		want    Settlement
 		events  string
 	}{
-		"it settles":     {waits: []Wait{settled}, backlog: "n1>n3", want: Settlement{true, true, all}},
-		"no backlog":     {waits: []Wait{stuck}, want: Settlement{Readable: all[:2]}, events: "unsettled 1s n3"},
+		"it settles":     {waits: []Wait{settled}, limited: true, want: Settlement{true, true, all}},
+		"clean links":    {waits: []Wait{stuck}, want: Settlement{Readable: all[:2]}, events: "unsettled 1s n3"},
 		"no leader":      {waits: []Wait{{Missing: "no leader"}}, want: Settlement{Readable: all}, events: "unsettled 1s"},
 		"nodes disagree": {waits: []Wait{stuck}, agree: time.Second, events: "unsettled 1s n3"},
 		"it catches up": {
-			waits: []Wait{stuck, settled}, backlog: "n1>n3", agree: time.Second,
+			waits: []Wait{stuck, settled}, limited: true, agree: time.Second,
 			want: Settlement{Stable: true, Readable: all}, events: "unsettled 1s n3 lifted 1m0s",
 		},
 		"it stays stuck": {
-			waits: []Wait{stuck, stuck}, backlog: "n1>n3",
+			waits: []Wait{stuck, stuck}, limited: true,
 			want: Settlement{Readable: all[:2]}, events: "unsettled 1s n3 lifted 1m0s n3",
 		},
 	} {
@@ -40,7 +40,7 @@ func TestWhatFollowsTheLoad(t *testing.T) {
 				next, tc.waits = tc.waits[0], tc.waits[1:]
 				return next, nil
 			},
-			Lift: func([]string) (string, error) { return tc.backlog, nil },
+			Lift: func() (bool, error) { return tc.limited, nil },
 			Event: func(e history.Event) {
 				events = append(append(events, string(e.Kind), e.Bound().String()), e.Waived()...)
 			},

@@ -46,8 +46,8 @@ type Run struct {
 	// Settled waits until the cluster has settled, and returns the event that says so. An error means that it has
 	// not settled, or that the run was aborted.
 	Settled func(context.Context) (history.Event, error)
-	// Lift is that of clusterstate.Settling. It is nil if the links cannot be changed.
-	Lift func(ctx context.Context, notServing []string) (backlogged string, err error)
+	// Lift gives the links the plan's LiftedLinks. It is nil if the links cannot be changed.
+	Lift func(context.Context) error
 	// Finish lets the workers finish before the final reads. It is nil if there are no workers.
 	Finish func(context.Context) error
 	// Reads returns the configuration of the final reads; Final sets its Plan, Journal and Members.
@@ -228,7 +228,7 @@ func (r *Run) settle(ctx, run context.Context) (settled bool, err error) {
 			outcome, wait, err = r.await(ctx, timeout)
 			return wait, err
 		},
-		Lift: func(notServing []string) (string, error) { return r.lift(ctx, run, notServing) },
+		Lift: func() (bool, error) { return r.lift(ctx, run) },
 	}.Settle()
 	if err != nil {
 		return false, err
@@ -273,15 +273,16 @@ func (r *Run) await(ctx context.Context, timeout time.Duration) (history.Event, 
 	return settled, wait, nil
 }
 
-// lift calls Lift, unless the run was interrupted, or a node has crashed, which no backlog explains.
-func (r *Run) lift(ctx, run context.Context, notServing []string) (backlogged string, err error) {
-	if r.Lift == nil || run.Err() != nil || r.Aborter.Err() != nil {
-		return "", nil
+// lift lifts the links' limits, unless the run was interrupted, or a node has crashed, which no link explains.
+func (r *Run) lift(ctx, run context.Context) (lifted bool, err error) {
+	if r.Lift == nil || !r.Plan.HasLimitedLinks() || run.Err() != nil || r.Aborter.Err() != nil {
+		return false, nil
 	}
-	if backlogged, err = r.Lift(ctx, notServing); backlogged != "" {
-		r.Journal.Note("settle: %s has a backlog, so the links' loss and rate limits are lifted", backlogged)
+	r.Journal.Note("settle: waiting again without the links' loss, rate limits and MTU")
+	if err := r.Lift(ctx); err != nil {
+		return false, fmt.Errorf("lift the links' limits: %w", err)
 	}
-	return backlogged, err
+	return true, nil
 }
 
 func (r *Run) isMajority(members int) bool { return 2*members > len(r.Plan.Members) }

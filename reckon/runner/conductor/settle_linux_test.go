@@ -184,14 +184,15 @@ func (m fixedMonitor) Crashed() []string                 { return m.crashed }
 func TestLinksAreLiftedOnlyInARunThatGoesOn(t *testing.T) {
 	interrupted, interrupt := context.WithCancel(t.Context())
 	interrupt()
-	for run, want := range map[context.Context]string{t.Context(): "n1>n3", interrupted: ""} {
+	for run, want := range map[context.Context]bool{t.Context(): true, interrupted: false} {
 		r := Run{
 			Journal: NewJournal(&events{}, clock.NewMonotonic(clock.Epoch()), new(capture.Set), func(error) {}),
-			Lift:    func(context.Context, []string) (string, error) { return "n1>n3", nil },
+			Lift:    func(context.Context) error { return nil },
+			Plan:    &plan.Plan{Parts: plan.Parts{Options: plan.Options{HostRate: 1e6}}},
 		}
 		r.Aborter = &Aborter{Journal: r.Journal, Abort: func(error) {}}
-		if got, err := r.lift(t.Context(), run, []string{"n3"}); got != want || err != nil {
-			t.Errorf("the run has ended with %v: got %q and %v, want %q", run.Err(), got, err, want)
+		if got, err := r.lift(t.Context(), run); got != want || err != nil {
+			t.Errorf("the run has ended with %v: got %t and %v, want %t", run.Err(), got, err, want)
 		}
 	}
 }

@@ -116,11 +116,6 @@ func (s *socketSampler) sumByPath(byHost map[string][]*netlink.InetDiagTCPInfoRe
 				sum.FullBuffer = s.smallBuffer
 			}
 			paths[path] = sum
-			if socket.InetDiagMsg.RQueue > 0 {
-				incoming := paths[path.Back()]
-				incoming.IsUnread = true
-				paths[path.Back()] = incoming
-			}
 		}
 	}
 	s.last = counts

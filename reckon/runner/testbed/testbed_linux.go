@@ -112,7 +112,7 @@ func (t *Testbed) Build(ctx context.Context) (err error) {
 	return t.pinNodes(cpus)
 }
 
-// LiftLinks removes the links' loss and rate limits for the rest of the run. No fault may be in effect.
+// LiftLinks removes the links' loss, rate limits and MTU for the rest of the run. No fault may be in effect.
 func (t *Testbed) LiftLinks(ctx context.Context) error {
 	if t.Plan.Options.HostRate > 0 {
 		if err := t.Fabric.LimitHosts(ctx, 0); err != nil {

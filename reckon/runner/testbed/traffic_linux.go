@@ -2,7 +2,6 @@ package testbed
 
 import (
 	"context"
-	"sync"
 	"time"
 
 	"github.com/reckon-bench/reckon/reckon/lib/clock"
@@ -48,34 +47,4 @@ func (t *Testbed) SampleTraffic(start, end time.Duration) {
 			due = min(end, start+(now.At-start).Round(interval)+interval)
 		}
 	})
-}
-
-// SampleWait records in the background what waits in the paths' TCP sockets, if the kernel tells. It is for the wait
-// until the cluster settles. stop ends it, and returns the samples.
-func (t *Testbed) SampleWait() (stop func() link.WaitSamples) {
-	ctx, cancel := context.WithCancel(t.life)
-	var sampling sync.WaitGroup
-	var samples link.WaitSamples
-	sampling.Go(func() {
-		sockets, err := t.newSocketSampler()
-		if err != nil {
-			return
-		}
-		defer sockets.close()
-		start, interval := t.Clock.Now(), link.WaitSampleInterval(t.Plan.SettleTimeout())
-		for due := start; clock.Rest(ctx, due-t.Clock.Now()) == nil; {
-			// The first sample only reads the counters.
-			if paths, err := sockets.sample(); err == nil && due > start {
-				sample := link.NewBacklog(t.Clock.Now(), paths)
-				samples = append(samples, sample)
-				t.Event(sample)
-			}
-			due = start + (t.Clock.Now() - start).Round(interval) + interval
-		}
-	})
-	return func() link.WaitSamples {
-		cancel()
-		sampling.Wait()
-		return samples
-	}
 }

@@ -5,9 +5,11 @@ import (
 	"fmt"
 	"math"
 	"math/rand/v2"
+	"slices"
 	"strings"
 	"testing"
 
+	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/results"
 )
@@ -65,13 +67,22 @@ func drawHealthy(seed int) (line string, canSimulate bool) {
 	if rng.IntN(5) == 0 {
 		flags += " --write-ratio=0"
 	}
+	// A TLS handshake does not fit a lower MTU, so that run would not start.
+	if rng.IntN(3) == 0 && !strings.Contains(strings.Join(realOnly, " "), "--tls") {
+		flags += fmt.Sprint(" --link-mtu=", between(1280, 1499))
+	}
 	line = strings.Join(append([]string{workload, fault, "simple", flags}, realOnly...), " ")
 	return line, realOnly == nil && workload == "uniform"
 }
 
-// expectHealthy expects a valid run whose killed node returned, and whose rates agree with its operations.
+// expectHealthy expects a valid run whose killed node returned, and whose rates agree with its operations. Only an
+// MTU may keep a node from catching up.
 func expectHealthy(t *testing.T, h *history.History, s results.Summary) {
 	t.Helper()
+	if s.Unsettled != nil && strings.Contains(s.Answer, "above their MTU") {
+		expectOnlyRecoveryUnknown(t, s)
+		return
+	}
 	if s.Verdict != results.StatusValid {
 		t.Fatalf("got %s\n%q\n%v\nwant a valid run", s.Answer, s.Harness, s.Checks)
 	}
@@ -108,6 +119,43 @@ func expectHealthy(t *testing.T, h *history.History, s results.Summary) {
 	expectRate("before", s.Throughput.Before, 0, struck)
 	expectRate("during", s.Throughput.During, struck, healed)
 	expectRate("after", s.Throughput.After, healed, s.LoadEnd)
+}
+
+func expectOnlyRecoveryUnknown(t *testing.T, s results.Summary) {
+	t.Helper()
+	isOpen := func(c check.Result) bool { return c.Verdict != check.Valid && c.Name != "recovers" }
+	if s.Verdict != results.StatusUnknown || slices.ContainsFunc(s.Checks, isOpen) || len(s.Harness) > 0 {
+		t.Errorf("got %s\n%q\n%v\nwant that only recovers is unknown", s.Answer, s.Harness, s.Checks)
+	}
+}
+
+const behindMTU = "uniform detach-follower simple --link-mtu=1400 --balance=pinned --number-clients=2 --max-key=9 " +
+	"--duration=9s --seed="
+
+func TestANodeThatTheMTUHoldsBackIsNotBlamed(t *testing.T) {
+	for seed := range 3 {
+		p, h := simulateLine(t, fmt.Sprint(behindMTU, seed))
+		s := summarise(t, p, h)
+		expectOnlyRecoveryUnknown(t, s)
+		if !strings.Contains(s.Answer, "above their MTU") {
+			t.Errorf("got the headline %q, want the MTU in it", s.Answer)
+		}
+		loseWrite(h)
+		if s := summarise(t, p, h); s.Verdict != results.StatusInvalid {
+			t.Errorf("the store loses a write: got %s", s.Answer)
+		}
+	}
+}
+
+func TestANodeThatIsStuckBehindAnMTUIsInvalid(t *testing.T) {
+	p := simulatedPlan(t, row{behindMTU + "1"})
+	h := simulateFrozen(t, p, 2, func(h *history.History) bool {
+		_, isSettling := h.PhaseStart("settle")
+		return isSettling
+	})
+	if s := summarise(t, p, h); s.Verdict != results.StatusInvalid {
+		t.Errorf("got %s, want an invalid run", s.Answer)
+	}
 }
 
 func TestHealthySimulated(t *testing.T) {
