@@ -1,7 +1,6 @@
 package faults
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -103,7 +102,7 @@ func (f *connectionFault) Validate(s reckon.Setting) error {
 }
 
 func (f *connectionFault) checkLinks(s reckon.Setting) error {
-	if err := cmp.Or(f.checkHostNames(s), f.checkEnds(s)); err != nil {
+	if err := f.validateEnds(s); err != nil {
 		return err
 	}
 	if len(f.from) == 1 && slices.Equal(f.from, f.to) && slices.Contains(allHosts(s), f.from[0]) {

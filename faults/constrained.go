@@ -62,7 +62,7 @@ func (f *constrained) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.Strike 
 	maxWait := (to - from) / 4
 	awaitWrite := func(context.Context, time.Duration) bool { return true } // if the cluster cannot see writes
 	first := func(ctx context.Context, c reckon.Cluster) (reckon.Injection, error) {
-		leader, follower, err := tgt.resolveIn(c).targetAndFollower(ctx)
+		leader, follower, err := tgt.resolveIn(c).leaderAndFollower(ctx)
 		if err != nil {
 			return reckon.Injection{}, err
 		}

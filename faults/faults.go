@@ -7,8 +7,8 @@
 //
 // # Targets
 //
-// In partial-partition, intermittent-partial and flaky-link, the target replaces the leader, so both ends may be
-// followers. A follower is drawn at random, except under --balance follower, where it is the clients' node. Each
+// In partial-partition, intermittent-partial and flaky-link, a target that does not lead is the follower that loses the
+// leader. A follower is drawn at random, except under --balance follower, where it is the clients' node. Each
 // repetition of a fault, and each row of a trace, looks up leader and follower again. To stay on the same links, name
 // the nodes and set --leader. The intermittent faults keep the nodes of their first cut.
 //

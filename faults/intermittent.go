@@ -82,7 +82,7 @@ func (*intermittent) Targets() reckon.Targets { return reckon.OneNode }
 
 func (f *intermittent) Validate(s reckon.Setting) error {
 	minNodes, why := 3, "so that the others are a majority"
-	if f.role == roleLeader && (s.Target == "" || s.Target == roleLeader) {
+	if f.role == roleLeader {
 		minNodes, why = 2, "so that there is a follower"
 	}
 	from, to := middleThird(s)
@@ -169,9 +169,9 @@ func (f *intermittent) Strikes(s reckon.Setting, rng *rand.Rand) (all []reckon.S
 	return all
 }
 
-// linkToFollower returns the link between the target and one follower.
+// linkToFollower returns the link between the leader and one follower, of which one is the target.
 func linkToFollower(ctx context.Context, r *resolver) (string, link.Matrix, error) {
-	a, b, err := r.targetAndFollower(ctx)
+	a, b, err := r.leaderAndFollower(ctx)
 	if err != nil {
 		return "", nil, err
 	}

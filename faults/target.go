@@ -187,11 +187,18 @@ func drawTarget(s reckon.Setting, role string, rng *rand.Rand) target {
 	return target{s, role, order, order}
 }
 
-// describe returns the text with the target in place of WHO. If the target is a follower, "one follower" becomes
-// "another follower".
+// leaderLinkEnds describes the ends of a link of the leader, if that is the target.
+const leaderLinkEnds = "WHO and one follower"
+
+// describe returns the text with the target in place of WHO. Any other target than the leader is the follower of
+// leaderLinkEnds.
 func (tgt target) describe(text string) string {
-	if tgt.role == roleFollower {
-		text = strings.ReplaceAll(text, "one follower", "another follower")
+	switch tgt.role {
+	case roleLeader:
+	case roleFollower:
+		text = strings.ReplaceAll(text, leaderLinkEnds, "WHO and the leader")
+	default:
+		text = strings.ReplaceAll(text, leaderLinkEnds, "WHO and the leader (or a follower, if it leads)")
 	}
 	return strings.ReplaceAll(text, "WHO", describeRole(tgt.role))
 }
@@ -247,15 +254,14 @@ func (r *resolver) liveNodes() []reckon.Node {
 	return slices.DeleteFunc(inOrder(r.Nodes(), r.order), func(n reckon.Node) bool { return n.State() == reckon.Dead })
 }
 
-// followers returns the live nodes other than the leader and those in except. It returns an error if there are fewer
-// than minCount. Under --balance follower, the clients' node is the first.
-func (r *resolver) followers(ctx context.Context, minCount int, except ...reckon.Node) ([]reckon.Node, error) {
+// followers returns the live nodes other than the leader. It returns an error if there are fewer than minCount.
+// Under --balance follower, the clients' node is the first.
+func (r *resolver) followers(ctx context.Context, minCount int) ([]reckon.Node, error) {
 	leader, err := r.liveLeader(ctx)
 	if err != nil {
 		return nil, err
 	}
-	excluded := append(nodeNames(except), leader.Name())
-	found := slices.DeleteFunc(r.liveNodes(), func(n reckon.Node) bool { return slices.Contains(excluded, n.Name()) })
+	found := slices.DeleteFunc(r.liveNodes(), func(n reckon.Node) bool { return n.Name() == leader.Name() })
 	if len(found) < minCount {
 		return nil, fmt.Errorf("%d live followers, want at least %d", len(found), minCount)
 	}

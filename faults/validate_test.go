@@ -185,7 +185,7 @@ func TestValidationLimits(t *testing.T) {
 		"kill-n --nodes=2 --target=follower":               ok,
 		"partial-partition --nodes=2 --target=leader":      ok,
 		"intermittent-partial --nodes=2 --target=leader":   ok,
-		"intermittent-partial --nodes=2 --target=follower": "want at least 3",
+		"intermittent-partial --nodes=2 --target=follower": ok,
 
 		// The last of three nodes is replaced 14 s after the fault's end, and the last of five 28 s.
 		"lose-quorum --at=2s --for=4s --duration=20001ms": ok,

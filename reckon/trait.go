@@ -24,7 +24,7 @@ const (
 	HitsAll                         // it always hits every live node at once
 	TakesTurns                      // it hits the nodes of its target one after another
 	PlainKill                       // it only kills its target, and is named after its default target
-	LeaderLink                      // it hits the link from the leader to a follower, and a target replaces the leader
+	LeaderLink                      // it hits the link from the leader to a follower, of which one is the target
 	TargetOrEnds                    // it takes --fault-target only in place of the ends of links
 )
 

@@ -27,7 +27,7 @@ func InFile(name string, warnings []string) (all []string) {
 }
 
 // Accumulating has the flags of faults whose values all count if they are given more than once.
-var Accumulating = []string{"faults", "fault-target"}
+var Accumulating = []string{"faults", "fault-target", "fault-between", "fault-from", "fault-to"}
 
 // A List is a comma-separated value. Each use of its flag adds the names that earlier ones lack.
 type List string
@@ -131,11 +131,8 @@ const maxShown = 200
 // warning says that the last value of the flag replaces the earlier ones, and how to have them all.
 func warning(flag string, lost []argument, last argument) string {
 	advice := "for several faults, write a timeline such as --faults 'leader at=5s for=5s; pause at=20s for=5s'"
-	switch flag {
-	case "netem", "fault-netem":
+	if flag == "netem" || flag == "fault-netem" {
 		advice = fmt.Sprintf("put all options into one line, such as --%s 'delay 80ms loss 1%%'", flag)
-	case "fault-from", "fault-to":
-		advice = fmt.Sprintf("for several hosts, write a list such as --%s n1,n2", flag)
 	}
 	replaced := fmt.Sprintf("%q", human.Line(lost[0].typed, maxShown))
 	if len(lost) > 1 {

@@ -60,7 +60,7 @@ func targetUsage(faults []Word) string {
 	for _, w := range faults {
 		common &= trait.TargetsOf(w.Name)
 		if trait.Has(w.Name, reckon.LeaderLink) {
-			caveat = ". The target replaces the leader, so " + w.Name + " may hit a link between two followers"
+			caveat = ". In " + w.Name + ", a target that does not lead is the follower"
 		}
 	}
 	if common == 0 {

@@ -46,7 +46,7 @@ func FlagWarnings(p *plan.Plan) []string {
 			all = append(all, w.Warnings(afterWarmup)...)
 		}
 	}
-	all = slices.Concat(all, replacedLeaderWarnings(p), majorityWarnings(p), shortPauseWarnings(p), linkDownWarnings(p))
+	all = slices.Concat(all, majorityWarnings(p), shortPauseWarnings(p), linkDownWarnings(p))
 	all = append(all, opTimeoutWarnings(p)...)
 	seen := map[string]bool{} // faults that share a flag warn alike
 	return slices.DeleteFunc(all, func(warning string) bool {

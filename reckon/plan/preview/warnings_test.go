@@ -41,9 +41,7 @@ func TestWarningsBeforeARun(t *testing.T) {
 		{"majority,leader,pause --number-nodes=5", "give each fault its own at and for"},
 		{"timeline --faults=kill target=n1 at=5 for=9; pause target=n1 at=5 for=1", "give each fault its own"},
 
-		{"partial-partition --fault-target=n2", "unless n2 leads; leave the target out, or write --leader n2"},
-		{"intermittent-partial --fault-target=n2 --leader=n1", "two followers"},
-		{"timeline --faults=flaky-link target=n3", "flaky-link: the target n3"},
+		{"partial-partition --fault-target=n2", ""},
 		{"partial-partition --fault-target=n2 --leader=n2", ""},
 		{"partial-partition --fault-target=follower", ""},
 		{"partial-partition --fault-target=leader", ""},

@@ -67,7 +67,7 @@ func (c Conditions) hitOf(flags plan.Flags, leaders results.Leaders) hit {
 // hasRandomEnd reports whether the fault takes the ends of links, and one of them is a random node.
 func hasRandomEnd(fault string, flag func(name string) string) bool {
 	return slices.ContainsFunc(trait.EndFlags, func(name string) bool {
-		if !slices.Contains(strings.Split(flag(name), ","), "random") {
+		if !slices.Contains(strings.Split(strings.ReplaceAll(flag(name), "+", ","), ","), "random") {
 			return false
 		}
 		w, err := reckon.Faults.Lookup(fault)
