@@ -15,7 +15,7 @@ const (
 	AnyNodes = OneNode | GroupTarget | AllTarget
 )
 
-// A Targeter is a fault that may take a target. Other built-in faults take none.
+// A Targeter is a fault that may take a target. Other faults take none, unless a user's own accepts it in Validate.
 type Targeter interface {
 	Targets() Targets
 }

@@ -90,13 +90,18 @@ func TakesTarget(fault string, flags map[string][]string) bool {
 	return TargetsOf(fault) != 0
 }
 
-// TargetsOf returns the targets that the fault takes. A user's own fault may take any.
+// TargetsOf returns the targets that the fault takes. A user's own fault may take any, if it validates them.
 func TargetsOf(fault string) reckon.Targets {
-	w, _ := registered(fault)
-	if !w.BuiltIn {
-		return reckon.AnyNodes | reckon.ClientTarget
+	const anyTarget = reckon.AnyNodes | reckon.ClientTarget
+	w, ok := registered(fault)
+	if !ok {
+		return anyTarget
 	}
-	if f, ok := w.New(new(pflag.FlagSet)).(reckon.Targeter); ok {
+	f := w.New(new(pflag.FlagSet))
+	if _, validates := f.(reckon.Validator); validates && !w.BuiltIn {
+		return anyTarget
+	}
+	if f, ok := f.(reckon.Targeter); ok {
 		return f.Targets()
 	}
 	return 0
