@@ -46,15 +46,15 @@ func (*lock) pause(s reckon.Setting) time.Duration {
 	return max(2*time.Second, s.LeastLease()) + 1500*time.Millisecond
 }
 
-// Lasts returns how long an operation may take: the pause, and a second for everything else.
-func (l *lock) Lasts(s reckon.Setting) time.Duration { return l.pause(s) + time.Second }
+// Lasts returns how long an operation may take: its own pause, after it has waited for two other holders that pause.
+func (l *lock) Lasts(s reckon.Setting) time.Duration { return 3 * l.pause(s) }
 
 // Needs returns the operations that the workload uses: transactions and leases.
 func (*lock) Needs() []reckon.Power { return []reckon.Power{reckon.Transactions, reckon.Leases} }
 
 // Validate returns an error for a load that cannot be sent.
 func (l *lock) Validate(s reckon.Setting) error {
-	switch minTimeout := l.Lasts(s); {
+	switch minTimeout := l.pause(s) + time.Second; {
 	case s.OpTimeout < minTimeout && !s.Recorded:
 		return fmt.Errorf("--op-timeout %v: must be at least %v, because with --failure-timeout %v some lock holders "+
 			"pause for %v to let their lock expire", s.OpTimeout, minTimeout, s.ElectionTimeout, l.pause(s))

@@ -89,7 +89,7 @@ func TestOperationsGetTheTimeThatTheyNeed(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if want := 7500 * time.Millisecond; p.Options.OpTimeout != want || p.Setting.OpTimeout != want || p.Flags["op-timeout"][0] != "7.5s" {
+	if want := 19500 * time.Millisecond; p.Options.OpTimeout != want || p.Setting.OpTimeout != want || p.Flags["op-timeout"][0] != "19.5s" {
 		t.Errorf("%v, %v and %v, want %v", p.Options.OpTimeout, p.Setting.OpTimeout, p.Flags["op-timeout"], want)
 	}
 	again, err := plan.Again(words, p.Flags, p.Given, false)
