@@ -39,6 +39,8 @@ var fingerprintRuns = []string{
 	"etcd simple uniform isolate seed=12 rate=30 duration=45s fault-at=1s fault-for=35s",
 	"etcd wan watch isolate seed=13 rate=30",
 	"etcd wan watch isolate seed=14 rate=45 duration=15s leader=n1 fault-target=n2 balance=pinned",
+	"etcd simple uniform isolate-follower seed=15 rate=30 duration=15s client-keepalive=0",
+	"etcd simple uniform lossy seed=16 link-rate=1Mbit fault-rate=300kbit payload-size=2000 max-key=9",
 }
 
 // fingerprint simulates a run, and returns a hash of its operations and events. It leaves out text for people.

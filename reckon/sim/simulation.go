@@ -114,6 +114,8 @@ func newSimulation(p *plan.Plan, m Machine) (*Simulation, error) {
 		return nil, errors.New("--balance sticky: cannot be simulated; use balanced or pinned")
 	case p.Options.Pcap:
 		return nil, errors.New("--pcap: simulated hosts have no packets that Wireshark could read")
+	case p.Options.DefragEvery > 0:
+		return nil, errors.New("--defrag-every: simulated stores have no database file")
 	}
 	c := world.Config{
 		Seed: p.Options.Seed, Nodes: p.Setting.Nodes, Clients: p.Setting.Clients, Links: p.Links, Timing: m.timing(), Boot: bootTime,
@@ -145,6 +147,11 @@ func newSimulation(p *plan.Plan, m Machine) (*Simulation, error) {
 	w, err := world.New(c)
 	if err := errors.Join(refused, err); err != nil {
 		return nil, fmt.Errorf("system %s: %w", p.Words.System, err)
+	}
+	if pinger, ok := system.(world.Pinger); ok {
+		for _, c := range w.Clients[:len(p.Setting.Clients)] { // not reckon's own reader
+			c.SetKeepalive(pinger.ClientKeepalive())
+		}
 	}
 	w.Network.Wait = m.Wait
 	w.Network.LimitHosts(p.Options.HostRate, world.ReaderHost) // a real run reads the changes over loopback

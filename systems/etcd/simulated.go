@@ -14,7 +14,15 @@ import (
 	"github.com/reckon-bench/reckon/reckon/sim/world"
 )
 
-var _ world.Simulable = (*etcd)(nil)
+var (
+	_ world.Simulable = (*etcd)(nil)
+	_ world.Pinger    = (*etcd)(nil)
+)
+
+// ClientKeepalive returns --client-keepalive and --client-timeout.
+func (e *etcd) ClientKeepalive() (every, timeout time.Duration) {
+	return e.keepalive.every, e.keepalive.timeout
+}
 
 // isSimulable reports whether Simulate accepts the flag.
 func isSimulable(f flags.Assignment) bool {

@@ -41,7 +41,7 @@ func surfaceOfFiles(t *testing.T) surface {
 		return out
 	}
 	runs := map[string]string{
-		"wan":        "etcd wan mixed isolate --number-clients 2 --duration 10s --defrag-every 3s",
+		"wan":        "etcd wan mixed isolate --number-clients 2 --duration 10s",
 		"kubernetes": "etcd simple kubernetes,watch,lock,append leader --duration 10s",
 		"liar":       "memory-liar simple uniform none --duration 3s --lie-rate 30",
 		"gossip":     "gossip simple uniform lossy --duration 9s",

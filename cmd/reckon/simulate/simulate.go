@@ -83,7 +83,7 @@ func Run(cmd *cobra.Command, p *plan.Plan, o Options) error {
 	case o.Limits.Given() && (o.BreakAt != "" || o.Shrink != ""):
 		return errors.New("--threshold cannot be combined with --break-at or --shrink, which measure nothing")
 	}
-	for _, note := range append(sim.Ignored(p.Options), preview.InputNotes(p)...) {
+	for _, note := range append(sim.Ignored(p), preview.InputNotes(p)...) {
 		fmt.Fprintln(cmd.ErrOrStderr(), "note:", history.Printable(note))
 	}
 	cli.PlanWarnings(cmd.ErrOrStderr(), p)

@@ -17,9 +17,7 @@ import (
 
 // How a client holds its connections: as the real one does, see there.
 const (
-	unacknowledged = 3 * time.Second
-	unanswered     = keepaliveTime + keepaliveTimeout // while the host confirms, and its program says nothing
-	synAgain       = time.Second                      // as TCP does
+	synAgain       = time.Second // as TCP does
 	shortestRetry  = 25 * time.Millisecond
 	longestRetry   = 100 * time.Millisecond
 	connectTimeout = 2 * time.Second
@@ -41,6 +39,8 @@ type Client struct {
 	memory  sightings
 	streams map[uint64]*stream
 	locks   int // operations that wait for a lock, or have one
+
+	keepalive keepalive
 }
 
 // conn is the connection to one member.
@@ -74,6 +74,7 @@ type call struct {
 // operation up after the timeout.
 func New(l *loop.Loop, n *network.Network, host int, members []int, timeout time.Duration) *Client {
 	c := &Client{loop: l, net: n, host: host, timeout: timeout, calls: map[uint64]*call{}, streams: map[uint64]*stream{}, memory: newSightings()}
+	c.keepalive = defaultKeepalive
 	for _, m := range members {
 		c.conns = append(c.conns, &conn{member: m, silent: -1})
 	}
@@ -180,7 +181,7 @@ func (c *Client) write(k *conn, p network.Packet) {
 	}
 	p.From, p.To = c.host, k.member
 	p.Stream = true
-	p.Patience = unacknowledged
+	p.Patience = c.keepalive.timeout
 	c.net.Send(p)
 }
 
@@ -329,7 +330,7 @@ func (c *Client) expire(x *call) {
 	if x.over {
 		return
 	}
-	if k := x.conn; k != nil && k.up && k.silent >= 0 && c.loop.Now()-k.silent >= unanswered {
+	if k := x.conn; k != nil && k.up && k.silent >= 0 && c.keepalive.hasExpired(c.loop.Now()-k.silent) {
 		delete(c.calls, x.id)
 		c.lost(k, "connection timed out")
 		c.calls[x.id] = x

@@ -1,6 +1,7 @@
 package client
 
 import (
+	"cmp"
 	"errors"
 	"time"
 
@@ -23,11 +24,9 @@ type Watch struct {
 
 // How streams are kept (systems/etcd/watch.go, client.go).
 const (
-	reopenAfter      = 100 * time.Millisecond
-	catchUp          = 5 * time.Second
-	askProgress      = 100 * time.Millisecond
-	keepaliveTime    = 10 * time.Second
-	keepaliveTimeout = 3 * time.Second
+	reopenAfter = 100 * time.Millisecond
+	catchUp     = 5 * time.Second
+	askProgress = 100 * time.Millisecond
 )
 
 // stream is a connection of a watch.
@@ -103,7 +102,7 @@ func (s *watcher) connect(over func() bool, last bool) error {
 	s.send(&WatchRequest{Stream: id, What: OpenWatch, Key: s.plan.Key, Prefix: s.plan.Prefix, From: s.next})
 	opened, asked := c.loop.Now(), c.loop.Now()
 	for {
-		wait := keepaliveTime
+		wait := cmp.Or(c.keepalive.every, time.Hour)
 		if every := s.plan.Progress; !last && every > 0 {
 			if c.loop.Now() >= asked+every {
 				asked = c.loop.Now()
@@ -130,7 +129,7 @@ func (s *watcher) connect(over func() bool, last bool) error {
 			s.send(&WatchRequest{Stream: id, What: AskProgress})
 		case !came && s.plan.Move > 0 && c.loop.Now() >= opened+s.plan.Move:
 			return errors.New("moved to another member")
-		case !came && wait < keepaliveTime: // it is time to ask
+		case !came && wait != c.keepalive.every: // it is time to ask, or it never pings
 		case !came && !s.answers(x):
 			return errors.New("keepalive ping failed to receive ACK within timeout")
 		}
@@ -141,7 +140,7 @@ func (s *watcher) connect(over func() bool, last bool) error {
 func (s *watcher) answers(x *stream) bool {
 	asked := s.client.loop.Now()
 	s.client.write(x.conn, network.Packet{Size: Head, Payload: node.Hello{}})
-	return s.task.Await(keepaliveTimeout, func() bool { return x.conn.heard > asked })
+	return s.task.Await(s.client.keepalive.timeout, func() bool { return x.conn.heard > asked })
 }
 
 // take processes the oldest message. ended reports whether the stream has.

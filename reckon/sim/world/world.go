@@ -36,6 +36,11 @@ type Config struct {
 	System func(*invariant.Checker) node.System
 }
 
+// A Pinger is a Simulable whose clients have their own keep-alive settings: see client.Client.SetKeepalive.
+type Pinger interface {
+	ClientKeepalive() (every, timeout time.Duration)
+}
+
 // A Failure is what a simulated run found: a broken invariant, a program that ended by itself, or a
 // check of the history.
 type Failure struct {
