@@ -7,7 +7,6 @@ import (
 	"io"
 	"path/filepath"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/reckon-bench/reckon/cmd/reckon/cli"
@@ -104,7 +103,7 @@ func (t *tuner) confirmWithRealRuns(progress io.Writer, all []Point) (map[Setup]
 						return err
 					case r.Summary.Verdict != results.StatusValid:
 						fmt.Fprintf(progress, "%v: a real run was %s: %s\n",
-							strings.ReplaceAll(s.String(), "\t", " "), r.Summary.Verdict.Word(), r.Summary.Reason)
+							s, r.Summary.Verdict.Word(), r.Summary.Reason)
 					case killLeader:
 						p.Outages = append(p.Outages, r.Summary.Unavailability.LongestGap)
 					default:

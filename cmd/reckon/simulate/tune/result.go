@@ -23,6 +23,8 @@ type Point struct {
 	Outages []float64     // the outage after each kill of the leader, in ms, sorted
 	Changes int           // leader changes in runs without a fault
 	Calm    time.Duration // the total length of those runs
+
+	Leaderless int // runs in which no leader stayed
 }
 
 // Median returns the median outage in milliseconds, and its 95 % interval from order statistics.
@@ -70,9 +72,9 @@ func front(all []Point) (best []Point) {
 	return best
 }
 
-// atOrAboveFloor returns the points whose election timeout is at least the floor.
-func atOrAboveFloor(all []Point, floor time.Duration) []Point {
-	return slices.DeleteFunc(slices.Clone(all), func(p Point) bool { return p.Election < floor })
+// eligible returns the points that kept a leader, and whose election timeout is at least the floor.
+func eligible(all []Point, floor time.Duration) []Point {
+	return slices.DeleteFunc(slices.Clone(all), func(p Point) bool { return p.Leaderless > 0 || p.Election < floor })
 }
 
 // advise returns the setting with the shortest outage among those that never replaced a healthy leader and whose
@@ -81,7 +83,7 @@ func atOrAboveFloor(all []Point, floor time.Duration) []Point {
 // It prefers pre-vote unless the outage without it is shorter by more than chance, because without pre-vote a
 // returning node forces an election.
 func advise(all []Point, floor time.Duration) (best Point, ok bool) {
-	all = atOrAboveFloor(all, floor)
+	all = eligible(all, floor)
 	for _, p := range front(all) {
 		if p.Changes == 0 {
 			best, ok = p, true
@@ -109,16 +111,20 @@ func (t *tuner) points() (all []Point, err error) {
 		by[s] = &Point{Setup: s}
 	}
 	for _, r := range t.trials() {
-		text, done := t.record.Done[r.String()]
+		text, done := t.record.Done[r.key()]
 		if !done {
 			continue
 		}
-		v, err := strconv.ParseFloat(text, 64)
+		number, isLeaderless := strings.CutSuffix(text, leaderlessMark)
+		v, err := strconv.ParseFloat(number, 64)
 		finite := !math.IsNaN(v) && !math.IsInf(v, 0)
 		if err != nil || !finite || v < 0 {
 			return nil, fmt.Errorf("%v came to %q", r, text)
 		}
 		p := by[r.Setup]
+		if isLeaderless {
+			p.Leaderless++
+		}
 		if r.killLeader {
 			p.Outages = append(p.Outages, v)
 		} else {
@@ -178,7 +184,7 @@ func markdownTable(rows [][]string) string {
 
 // tableRows returns a row for each point. confirmed has the results of real runs for some of the setups.
 func tableRows(all []Point, confirmed map[Setup]Point, floor time.Duration) (rows [][]string) {
-	front := front(atOrAboveFloor(all, floor))
+	front := front(eligible(all, floor))
 	advised, ok := advise(all, floor)
 	for _, p := range all {
 		mid, low, high := p.Median()
@@ -188,6 +194,9 @@ func tableRows(all []Point, confirmed map[Setup]Point, floor time.Duration) (row
 			replaced = "0 in " + formatDuration(p.Calm)
 		}
 		var notes []string
+		if p.Leaderless > 0 {
+			notes = append(notes, "kept no leader in "+human.CountOf(p.Leaderless, "run"))
+		}
 		if p.Election < floor {
 			notes = append(notes, "below ten round trips")
 		} else if slices.ContainsFunc(front, func(q Point) bool { return q.Setup == p.Setup }) {
@@ -231,8 +240,8 @@ func (o *Options) describeDisks() string {
 func advice(all []Point, floor time.Duration, disks string) string {
 	p, ok := advise(all, floor)
 	if !ok {
-		return fmt.Sprintf("No setting can be advised: each replaced healthy leaders, or is shorter than ten round "+
-			"trips (%v). Try longer ones (--election-timeouts).\n", floor)
+		return fmt.Sprintf("No setting can be advised: each replaced healthy leaders, kept none, or is shorter than "+
+			"ten round trips (%v). Try longer ones (--election-timeouts).\n", floor)
 	}
 	var b strings.Builder
 	fmt.Fprintf(&b, "Advice: start etcd with --election-timeout=%d --heartbeat-interval=%d --pre-vote=%t\n",

@@ -4,10 +4,12 @@ import (
 	"context"
 	"fmt"
 	"maps"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
 
+	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/lib/seed"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/reckon/sim"
@@ -22,7 +24,7 @@ type Setup struct {
 }
 
 func (s Setup) String() string {
-	return fmt.Sprintf("%d\t%d\t%t", s.Election.Milliseconds(), s.Heartbeat.Milliseconds(), s.PreVote)
+	return fmt.Sprintf("election timeout %v, heartbeat %v, pre-vote %t", s.Election, s.Heartbeat, s.PreVote)
 }
 
 // etcdDefault is what etcd has unless its flags say otherwise.
@@ -41,8 +43,13 @@ type trial struct {
 	seed       uint64
 }
 
-// String returns the trial's key in the study's record.
-func (r trial) String() string { return fmt.Sprintf("%v\t%t\t%d", r.Setup, r.killLeader, r.seed) }
+func (r trial) String() string { return fmt.Sprintf("%v, seed %d", r.Setup, r.seed) }
+
+// key returns the trial's key in the study's record.
+func (r trial) key() string {
+	return fmt.Sprintf("%d\t%d\t%t\t%t\t%d",
+		r.Election.Milliseconds(), r.Heartbeat.Milliseconds(), r.PreVote, r.killLeader, r.seed)
+}
 
 // trials lists the study's runs, shuffled, so that the first of them are a fair sample.
 func (t *tuner) trials() (all []trial) {
@@ -104,7 +111,7 @@ func (t *tuner) simulateTrial(ctx context.Context, r trial) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	return trialResult(sum, r.killLeader), nil
+	return trialResult(sum, r), nil
 }
 
 // warnings returns the reasons why real runs of the setup would differ. They follow from the links and the load, which
@@ -119,7 +126,7 @@ func (t *tuner) warnings(s Setup) (texts []string, err error) {
 	return texts, err
 }
 
-// summarise simulates the trial. It returns an error if the run is not valid.
+// summarise simulates the trial. It returns an error if the run breaks a guarantee other than recovery.
 func (t *tuner) summarise(ctx context.Context, r trial) (sum results.Summary, err error) {
 	duration := calmRunDuration
 	if r.killLeader {
@@ -137,16 +144,26 @@ func (t *tuner) summarise(ctx context.Context, r trial) (sum results.Summary, er
 	defer s.Close()
 	_ = s.Carry() // what it found is in the record
 	sum = judge.Of(p, results.PlanFile{Backend: results.Simulated}, &s.History, s.Verdicts(ctx))
-	if sum.Verdict != results.StatusValid {
+	isViolation := func(c check.Result) bool { return c.Verdict == check.Invalid && c.Name != "recovers" }
+	if slices.ContainsFunc(sum.Checks, isViolation) {
 		return sum, fmt.Errorf("%s: %s", sum.Verdict, sum.Reason)
 	}
 	return sum, nil
 }
 
-// trialResult returns a trial's longest gap in milliseconds if the leader was killed, else its leader changes.
-func trialResult(s results.Summary, killLeader bool) string {
-	if killLeader {
-		return strconv.FormatFloat(s.Unavailability.LongestGap, 'f', 1, 64)
+// leaderlessMark ends the result of a trial that found no leader when it needed one.
+const leaderlessMark = " leaderless"
+
+// trialResult returns a trial's longest gap in milliseconds if the leader was to be killed, else its leader changes.
+// No machine disturbs a simulation, so one that is not valid had no leader to start with, to kill or to end with. Its
+// gap counts as the whole run.
+func trialResult(s results.Summary, r trial) string {
+	gap, mark := s.Unavailability.LongestGap, ""
+	if s.Verdict != results.StatusValid {
+		gap, mark = float64(r.killRunDuration().Milliseconds()), leaderlessMark
 	}
-	return strconv.Itoa(s.Leaders.Changes)
+	if r.killLeader {
+		return strconv.FormatFloat(gap, 'f', 1, 64) + mark
+	}
+	return strconv.Itoa(s.Leaders.Changes) + mark
 }

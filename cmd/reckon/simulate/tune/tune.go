@@ -141,7 +141,7 @@ func (o *Options) Run(out, progress io.Writer, p *plan.Plan, location string) er
 // simulate makes the runs that are missing. A quick study goes on to longer timeouts until it has one to advise, and
 // then gives that one all of --calm: rare elections do not show in the short time that the others get.
 func (t *tuner) simulate(ctx context.Context, trials []trial, shard matrix.Shard, progress io.Writer) error {
-	add := func(r trial, result string) error { return t.record.Add(r.String(), result) }
+	add := func(r trial, result string) error { return t.record.Add(r.key(), result) }
 	for {
 		if err := simulate.SimulateStudy(ctx, t.missingTrials(trials, shard), t.simulateTrial, add, progress); err != nil || ctx.Err() != nil {
 			return err
@@ -291,7 +291,7 @@ func (t *tuner) form() simulate.StudyForm {
 }
 
 func (t *tuner) missingTrials(all []trial, shard matrix.Shard) []trial {
-	return simulate.MissingFromStudy(all, shard, func(r trial) bool { _, done := t.record.Done[r.String()]; return done })
+	return simulate.MissingFromStudy(all, shard, func(r trial) bool { _, done := t.record.Done[r.key()]; return done })
 }
 
 // estimateRuns is how many runs a dry run makes to see how long they take.

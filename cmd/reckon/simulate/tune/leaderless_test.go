@@ -1,0 +1,54 @@
+package tune
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/spf13/pflag"
+
+	"github.com/reckon-bench/reckon/reckon/plan"
+)
+
+func TestASettingThatKeptNoLeaderIsNotAdvised(t *testing.T) {
+	short, long := point(100*time.Millisecond, true, 150, 0), point(time.Second, true, 1300, 0)
+	short.Leaderless = 2
+	if p, ok := advise([]Point{short, long}, 0); !ok || p.Setup != long.Setup {
+		t.Errorf("got %v and %t, want %v", p.Setup, ok, long.Setup)
+	}
+}
+
+func TestTheSearchGoesOnAfterASettingWithoutALeader(t *testing.T) {
+	if testing.Short() {
+		t.Skip("simulates half an hour, and draws a figure")
+	}
+	fsyncs := filepath.Join(t.TempDir(), "fsync.txt")
+	if err := os.WriteFile(fsyncs, []byte("fsync (ms)\n400\n500\n600\n"), 0o644); err != nil {
+		t.Fatal(err)
+	}
+	var o Options
+	fs := pflag.NewFlagSet("tune", pflag.ContinueOnError)
+	o.Bind(fs)
+	err := fs.Parse([]string{
+		"--quick", "--election-timeouts=100ms,5s", "--calm=10m", "--runs=5", "--disk-distribution=" + fsyncs,
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	words := plan.Words{System: "etcd", Topology: "simple", Workload: "uniform", Fault: "leader"}
+	p, err := plan.Approximated(words, plan.Flags{"link-latency": {"1ms"}, "max-key": {"9"}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	var out strings.Builder
+	if err := o.Run(&out, t.Output(), p, filepath.Join(t.TempDir(), "study")); err != nil {
+		t.Fatal(err)
+	}
+	for _, want := range []string{"kept no leader", "--election-timeout=5000"} {
+		if !strings.Contains(out.String(), want) {
+			t.Errorf("got\n%s\nwant %q", &out, want)
+		}
+	}
+}
