@@ -60,13 +60,35 @@ func TestAllFaults(t *testing.T) {
 	}
 }
 
-// A word that some cell of the product can have is in all of its cells: one that cannot be planned
-// is refused, and not left out in silence.
-func TestAllIsPlannedEverywhere(t *testing.T) {
+func TestEachCellGetsTheFaultsThatFit(t *testing.T) {
+	f, cells := parsed(t, "{system: etcd, topology: [simple, wan], workload: uniform, fault: all, "+
+		"flags: {number-nodes: [3, 5], mtbf: [1s, 2s]}}")
+	must(t, f.Plan(cells))
+	got := map[string]int{}
+	for _, c := range cells {
+		got[c.Words.Topology+" "+c.Words.Fault]++
+	}
+	for name, want := range map[string]int{
+		"simple cut-region": 0, "wan cut-region": 2, "simple ring": 1, "wan leader": 2, "wan intermittent-full": 4,
+	} {
+		if got[name] != want {
+			t.Errorf("%s: got %d cells, want %d", name, got[name], want)
+		}
+	}
+	if notes := strings.Join(f.Notes(), "\n"); !strings.Contains(notes, "leaves out cut-region in some cells") {
+		t.Errorf("got the notes %q, want one on cut-region", notes)
+	}
+}
+
+func TestAllHidesNoMistake(t *testing.T) {
 	const nodes = "{system: etcd, topology: simple, workload: uniform, fault: [leader, all], flags: {number-nodes: [5, 7]}"
+	const star = "{system: etcd, topology: simple, workload: uniform, "
 	for text, want := range map[string]string{
-		nodes + "}": "fault no-quorum-leader: 7 nodes",
 		"{system: [etcd, etdc], topology: simple, workload: uniform, fault: all}": `unknown system "etdc"`,
+		"{system: etcd, topology: [simple, wna], workload: uniform, fault: all}":  `unknown topology "wna"`,
+		star + "fault: all, flags: {mtbf: [1s, 1x]}}":                             "--mtbf 1x",
+		star + "fault: all, flags: {rate: [10, 0]}}":                              "--rate 0",
+		star + "fault: [ring, all], flags: {number-nodes: [3, 5]}}":               "fault ring: 3 nodes",
 	} {
 		f, err := Parse("m.yaml", []byte(text))
 		must(t, err)
