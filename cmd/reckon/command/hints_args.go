@@ -70,7 +70,7 @@ func argumentsHint(cmd *cobra.Command, args []string) error {
 	}
 	if len(kindsOf(args[0])) == 0 && describesStore(args[0]) {
 		return fmt.Errorf("%q is a store for the system program; use: %s program %s --program %s",
-			args[0], cmd.CommandPath(), strings.Join(args[1:], " "), results.Quote(args[0]))
+			args[0], cmd.CommandPath(), results.ShellJoin(args[1:]...), results.Quote(args[0]))
 	}
 	return nil
 }

@@ -170,20 +170,9 @@ const defaultSystem = "etcd"
 func repeatCommand(config drill.Config) string {
 	command := []string{"reckon", "drill"}
 	if config.System != defaultSystem {
-		command = append(command, quoteArgument(config.System))
+		command = append(command, config.System)
 	}
-	for _, arg := range (plan.Secrets{}).MaskArguments(config.Flags.Arguments()) {
-		command = append(command, quoteArgument(arg))
-	}
-	return strings.Join(command, " ")
-}
-
-// quoteArgument quotes an argument for a shell. Of a flag, it quotes only the value.
-func quoteArgument(arg string) string {
-	if name, value, ok := strings.Cut(arg, "="); ok && strings.HasPrefix(name, "--") {
-		return name + "=" + results.Quote(value)
-	}
-	return results.Quote(arg)
+	return results.ShellJoin(append(command, plan.Secrets{}.MaskArguments(config.Flags.Arguments())...)...)
 }
 
 func checkAllowed(words plan.Words, given plan.Flags) error {

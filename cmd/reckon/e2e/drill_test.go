@@ -103,7 +103,7 @@ func wantProblem(t *testing.T, args, scenario, pattern string, flags ...string) 
 	wantReplayAgrees(t, onlyRun(t, dir))
 	wantOutput(t, []string{"drill", "--resume", dir}, 1, problem)
 	junit, err := os.ReadFile(filepath.Join(dir, "junit.xml"))
-	if !regexp.MustCompile(problem + `.*rerun: .* '--app=drilled `).Match(junit) {
+	if !regexp.MustCompile(problem + `.*rerun: .* --app='drilled `).Match(junit) {
 		t.Errorf("junit.xml lacks the problem, or does not quote the command: %v\n%s", err, junit)
 	}
 	return dir

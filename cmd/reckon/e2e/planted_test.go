@@ -80,7 +80,7 @@ func (p plantedBug) search(t *testing.T, server string) {
 	if err := errors.Join(err, os.WriteFile(filepath.Join(dir, "s.yaml"), []byte(strings.Replace(string(space), from, to, 1)), 0o666)); err != nil {
 		t.Fatal(err)
 	}
-	ofKind := regexp.MustCompile(`(--faults=|; )(` + p.faults + `) `)
+	ofKind := regexp.MustCompile(`(--faults='|; )(` + p.faults + `) `)
 	for begun := uint64(0); begun < plantedBudget; {
 		cmd := exec.Command(commandLink(t), "search", "s.yaml", "--area", area, "--runs", fmt.Sprint(plantedBudget-begun),
 			"--until", "invalid", "--jobs", "3", "--result-location", fmt.Sprint("from-", begun))

@@ -75,11 +75,12 @@ type huntLog struct {
 
 // openHunt resumes the hunt in the directory, or starts one. It fails if another command started the hunt there.
 func openHunt(location string, args []string, run results.PlanFile) (*huntLog, error) {
-	head := "# reckon " + shellJoin(plan.Secrets{}.MaskArguments(args)) + "\n"
-	unmasked := "# reckon " + shellJoin(args) + "\n" // as earlier releases wrote it
+	head := "# reckon " + results.ShellJoin(plan.Secrets{}.MaskArguments(args)...) + "\n"
+	unmasked := "# reckon " + results.ShellJoin(args...) + "\n" // as earlier releases wrote it
 	if text, err := os.ReadFile(filepath.Join(location, seedsName)); err == nil {
 		first, _, isWhole := strings.Cut(string(text), "\n")
-		if isWhole && strings.HasPrefix(first, "#") && first+"\n" != head && first+"\n" != unmasked {
+		isSame := results.IsSameCommand(first+"\n", head) || results.IsSameCommand(first+"\n", unmasked)
+		if isWhole && strings.HasPrefix(first, "#") && !isSame {
 			return nil, fmt.Errorf("--result-location %s: has another hunt, of %s", location, strings.TrimPrefix(first, "# "))
 		}
 	}

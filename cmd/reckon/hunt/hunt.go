@@ -126,7 +126,7 @@ func (h *Hunt) Run(p *plan.Plan, location string) error {
 			if err != nil {
 				return err
 			}
-			return h.recordRun(c, o, r, shellJoin(s.Command(r.Args)))
+			return h.recordRun(c, o, r, results.ShellJoin(s.Command(r.Args)...))
 		})
 	})
 	if err != nil {

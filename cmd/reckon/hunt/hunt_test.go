@@ -231,12 +231,6 @@ func TestBounds(t *testing.T) {
 	}
 }
 
-func TestQuoted(t *testing.T) {
-	if got, want := shellJoin([]string{"etcd", "--script=put a; it's"}), `etcd '--script=put a; it'\''s'`; got != want {
-		t.Errorf("%s, want %s", got, want)
-	}
-}
-
 func TestOnlyExplanationsAreMarkdown(t *testing.T) {
 	known := []matrix.Known{{Is: "see [the report](a.md)"}}
 	got := markdownTable([][]string{{"cause"}, {known[0].Is}, {"not explained: <nil> | *x*"}}, known).String()

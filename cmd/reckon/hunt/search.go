@@ -253,7 +253,7 @@ func (s *searcher) waitWhilePaused(ctx context.Context) {
 // recordRun counts a run and prints a line about it. It removes the run's directory, unless the run left no summary or
 // is among the first of an unexplained failure.
 func (s *searcher) recordRun(t hunt.Try, r series.Run, err error) error {
-	o := hunt.Outcome{Summary: r.Summary, Command: "reckon " + shellJoin(r.Args), Began: r.Began, Took: r.Took}
+	o := hunt.Outcome{Summary: r.Summary, Command: "reckon " + results.ShellJoin(r.Args...), Began: r.Began, Took: r.Took}
 	var none *series.Error
 	switch {
 	case errors.Is(err, series.ErrInterrupted):

@@ -309,11 +309,11 @@ func (c *observeCall) commandLine(cmd *cobra.Command, args []string, p *plan.Pla
 			if f.Name == "user" {
 				v, _, _ = strings.Cut(v, ":")
 			}
-			line = append(line, "--"+f.Name+"="+results.Quote(secrets.Mask(f.Name, v)))
+			line = append(line, "--"+f.Name+"="+secrets.Mask(f.Name, v))
 		}
 	})
 	if !cmd.Flags().Changed("seed") {
 		line = append(line, fmt.Sprintf("--seed=%d", p.Options.Seed))
 	}
-	return strings.Join(line, " ")
+	return results.ShellJoin(line...)
 }

@@ -8,7 +8,6 @@ import (
 	"path"
 	"path/filepath"
 	"slices"
-	"strings"
 
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/results"
@@ -106,11 +105,7 @@ func newResult(d *Drill, x *index.Index, c *index.Cell) *Result {
 		r.Name = c.Title(x.Dimensions)
 	}
 	if d.Command == "" { // the file may have been edited, so only the run's own command is sure to repeat it
-		words := []string{"reckon"}
-		for _, argument := range slices.Concat(c.Arguments(), c.ThresholdArguments()) {
-			words = append(words, results.Quote(argument))
-		}
-		r.Command = strings.Join(words, " ")
+		r.Command = "reckon " + results.ShellJoin(slices.Concat(c.Arguments(), c.ThresholdArguments())...)
 	}
 	if c.State == index.Finished {
 		if r.Reason = c.Outcome.Reason; c.Outcome.Report {

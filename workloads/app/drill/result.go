@@ -48,11 +48,7 @@ func (r Result) Covered() []apprecord.Coverage {
 }
 
 func (r Result) repeatWith(arguments []string) string {
-	command := r.Command
-	for _, argument := range arguments {
-		command += " " + results.Quote(argument)
-	}
-	return command
+	return strings.TrimSpace(r.Command + " " + results.ShellJoin(arguments...))
 }
 
 // restarts returns how often an instance of a passed scenario exited by itself, after it had been ready.

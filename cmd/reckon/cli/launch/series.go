@@ -62,15 +62,15 @@ func Claim(location string, command []string, shard matrix.Shard) (unlock func()
 
 func claimLocked(location string, command []string) error {
 	secrets := plan.Secrets{}
-	text := "reckon " + strings.Join(secrets.MaskArguments(command), " ") + "\n"
-	unmasked := "reckon " + strings.Join(command, " ") + "\n" // as earlier releases wrote it
+	text := "reckon " + results.ShellJoin(secrets.MaskArguments(command)...) + "\n"
+	unmasked := "reckon " + results.ShellJoin(command...) + "\n" // as earlier releases wrote it
 	path := filepath.Join(location, commandFile)
 	switch there, err := os.ReadFile(path); {
 	case errors.Is(err, os.ErrNotExist):
 		return cli.HarnessError(cmp.Or(results.WriteFile(path, []byte(text)), results.WritePrivate(location, nil, secrets)))
 	case err != nil:
 		return cli.HarnessError(err)
-	case string(there) != text && string(there) != unmasked:
+	case !results.IsSameCommand(string(there), text) && !results.IsSameCommand(string(there), unmasked):
 		return fmt.Errorf("--result-location %s: it holds runs of another plan; choose another directory, "+
 			"or repeat that plan: %s", location, history.Printable(strings.TrimSpace(string(there))))
 	}

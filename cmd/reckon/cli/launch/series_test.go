@@ -46,6 +46,21 @@ func TestClaim(t *testing.T) {
 	}
 }
 
+func TestTheOfferedCommandIsQuoted(t *testing.T) {
+	dir, command := filepath.Join(t.TempDir(), "runs"), []string{"etcd", "--faults=leader at=1s; pause"}
+	if err := claimBriefly(dir, command); err != nil {
+		t.Fatal(err)
+	}
+	const want = "reckon etcd --faults='leader at=1s; pause'"
+	if err := claimBriefly(dir, command[:1]); err == nil || !strings.HasSuffix(err.Error(), want) {
+		t.Errorf("got %v, want %s", err, want)
+	}
+	unquoted := []byte("reckon etcd --faults=leader at=1s; pause\n") // as earlier releases wrote it
+	if err := errors.Join(os.WriteFile(filepath.Join(dir, commandFile), unquoted, 0o666), claimBriefly(dir, command)); err != nil {
+		t.Errorf("the series of an earlier release does not go on: %v", err)
+	}
+}
+
 // What root makes for a series belongs to the owner of the directory that it is made in, the directories above it too.
 func TestSeriesBelongsToTheOwner(t *testing.T) {
 	home := testenv.ForeignHome(t)

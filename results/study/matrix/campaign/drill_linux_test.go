@@ -75,8 +75,8 @@ func TestEveryOutputOfADrillHasItsProblems(t *testing.T) {
 	}{
 		"a drill":              {savedDrill, &drill.Drill{Format: 1, Command: "reckon drill"}, "reckon drill --only cut-off"},
 		"an older drill":       {older, &drill.Drill{Command: "reckon drill"}, "reckon drill --only cut-off"},
-		"a saved drill":        {savedDrill, nil, "reckon etcd simple app timeline '--app=sleep 9'"},
-		"an older saved drill": {older, nil, "reckon etcd simple app timeline '--app=sleep 9'"},
+		"a saved drill":        {savedDrill, nil, "reckon etcd simple app timeline --app='sleep 9'"},
+		"an older saved drill": {older, nil, "reckon etcd simple app timeline --app='sleep 9'"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			whole, order := runDrill(t, c.text, matrix.Shard{}, c.plan)

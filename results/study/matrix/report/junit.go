@@ -110,14 +110,12 @@ func RerunLines(c *index.Cell) (lines []string) {
 	if c.Simulated {
 		command = append(command, c.Command())
 	}
-	for _, argument := range slices.Concat(c.Arguments(), c.ThresholdArguments()) {
-		command = append(command, results.Quote(argument))
-	}
+	command = slices.Concat(command, c.Arguments(), c.ThresholdArguments())
 	record := index.CellsDir + "/" + c.Name
 	if hasAmbiguousThreshold(c) {
-		command = []string{"reckon", "rerun", results.Quote(record)}
+		command = []string{"reckon", "rerun", record}
 	}
-	return append(lines, "record: "+record, "rerun: "+strings.Join(command, " "))
+	return append(lines, "record: "+record, "rerun: "+results.ShellJoin(command...))
 }
 
 // hasAmbiguousThreshold reports whether a command line would refuse one of the cell's thresholds. An older key such as

@@ -35,7 +35,7 @@ func Files(t *Table) []File {
 // title returns the command that made the matrix.
 func title(x *index.Index) string {
 	if x.Simulated {
-		return "reckon matrix --simulate " + x.File
+		return "reckon matrix --simulate " + results.Quote(x.File)
 	}
-	return "reckon matrix " + x.File
+	return "reckon matrix " + results.Quote(x.File)
 }
