@@ -1,10 +1,11 @@
 package etcd
 
 import (
-	"cmp"
 	"errors"
 	"flag"
 	"fmt"
+	"io"
+	"io/fs"
 	"maps"
 	"os"
 	"path/filepath"
@@ -23,7 +24,7 @@ const (
 	configFlag  = "etcd-config"
 	composeFlag = "compose"
 	nodesFlag   = "number-nodes"
-	// maxConfigBytes is far above any manifest of etcd.
+	// maxConfigBytes is far above any manifest of etcd. A log may be longer.
 	maxConfigBytes = 1 << 20
 )
 
@@ -50,7 +51,7 @@ func (e *etcd) ImportFlags(given plan.Flags, into plan.ImportTarget) (string, pl
 	if t.file == "" {
 		return "", nil, nil, nil
 	}
-	content, err := t.read()
+	err := t.read()
 	if err == nil && !hasFlag && !t.hasSetting(t.isTuning) {
 		return "", nil, nil, nil
 	}
@@ -58,15 +59,27 @@ func (e *etcd) ImportFlags(given plan.Flags, into plan.ImportTarget) (string, pl
 		err = t.translate()
 	}
 	if err != nil {
-		return "", nil, nil, fmt.Errorf("--%s %s: %w", source, t.file, input.WithSpaces(err, content))
+		return "", nil, nil, fmt.Errorf("--%s %s: %w", source, t.file, t.explain(err))
 	}
 	return t.word, t.flags, &plan.Import{Flag: source, File: t.file, Notes: t.notes(), Warnings: t.warnings()}, nil
+}
+
+// logOffer ends the refusal of any configuration but a log.
+const logOffer = "or give --etcd-config etcd's log, which has its exact settings: journalctl -u etcd > etcd.log, " +
+	"kubectl logs POD > etcd.log or docker logs NAME > etcd.log 2>&1"
+
+// explain adds to an error what may have caused it, and the way around it.
+func (t *translation) explain(err error) error {
+	if t.content == nil && len(t.services) == 0 { // it is a log, or cannot be read
+		return err
+	}
+	return fmt.Errorf("%w; %s", input.WithSpaces(err, t.content), logOffer)
 }
 
 // A translation turns a configuration file into reckon's flags:
 //
 //   - Tuning, such as snapshot-count, is passed to etcd.
-//   - election-timeout becomes --failure-timeout, and initial-cluster --number-nodes.
+//   - election-timeout becomes --failure-timeout, and the cluster's size --number-nodes.
 //   - https listen URLs and certificates become --tls, with certificates that reckon creates.
 //   - pre-vote: false selects the system etcd-no-pre-vote.
 //   - Names, addresses, paths, discovery and auth-token are replaced with reckon's own.
@@ -76,6 +89,7 @@ type translation struct {
 	known     *flag.FlagSet
 	file      string
 	services  []plan.StoreService // in place of the file's content
+	content   []byte              // nil for a log
 	config    config.Config
 	nodes     int
 	simulated bool
@@ -90,6 +104,7 @@ type translation struct {
 	overridden []string
 	unknown    []string
 	unmodelled []string // by the simulator
+	sizeNotes  []string
 }
 
 // isFile reports whether the path is that of the configuration.
@@ -99,25 +114,53 @@ func (t *translation) isFile(path string) bool {
 	return errA == nil && errB == nil && os.SameFile(a, b)
 }
 
-// read parses the file or the services, and returns the file's content.
-func (t *translation) read() (content []byte, err error) {
-	around := config.Surroundings{Name: filepath.Base(t.file), Environ: os.Environ()}
-	around.ReadFile = func(path string) ([]byte, error) {
-		if !filepath.IsAbs(path) {
-			path = filepath.Join(filepath.Dir(t.file), path)
-		}
-		flags.NoteSecret(path) // only environment files are read
-		return flags.ReadFile(path, maxConfigBytes)
-	}
+// read parses the file or the services.
+func (t *translation) read() (err error) {
 	if t.etcd.configFile != "" {
-		flags.NoteSecret(t.file) // Helm values and Compose files have passwords too
+		flags.NoteSecret(t.file) // logs, Helm values and Compose files have passwords too
 	}
 	if len(t.services) > 0 {
-		t.config, err = config.FromServices(t.services, t.known, around)
-	} else if content, err = flags.ReadFile(t.file, maxConfigBytes); err == nil {
-		t.config, err = config.Parse(content, t.known, around)
+		t.config, err = config.FromServices(t.services, t.known, t.surroundings())
+		return err
 	}
-	return content, err
+	f, err := flags.OpenFile(t.file)
+	if err != nil {
+		return err
+	}
+	defer f.Close()
+	head, err := io.ReadAll(io.LimitReader(f, maxConfigBytes+1))
+	switch isTooLong := len(head) > maxConfigBytes; {
+	case err != nil:
+	case isTooLong:
+		err = fmt.Errorf("longer than %d bytes, and not a log", maxConfigBytes)
+	default:
+		t.content = head
+		t.config, err = config.Parse(head, t.known, t.surroundings())
+	}
+	return err
+}
+
+// surroundings returns what the file may refer to. A relative path starts at its directory.
+func (t *translation) surroundings() config.Surroundings {
+	dir := filepath.Dir(t.file)
+	return config.Surroundings{
+		Name: filepath.Base(t.file), Environ: os.Environ(),
+		ReadFile: func(path string) ([]byte, error) {
+			if !filepath.IsAbs(path) {
+				path = filepath.Join(dir, path)
+			}
+			flags.NoteSecret(path) // only environment files are read
+			return flags.ReadFile(path, maxConfigBytes)
+		},
+		Glob: func(pattern string) (paths []string) { // a bad pattern matches nothing
+			if filepath.IsAbs(pattern) {
+				paths, _ = filepath.Glob(pattern)
+			} else {
+				paths, _ = fs.Glob(os.DirFS(dir), filepath.Clean(pattern))
+			}
+			return paths
+		},
+	}
 }
 
 // hasSetting reports whether any member has a setting whose name is wanted.
@@ -140,28 +183,29 @@ func (t *translation) checkComplete() error {
 	case len(t.config.Absent) > 0 && !t.hasSetting(t.isTuning):
 		return fmt.Errorf("it has no tuning, and %s; write etcd's settings in its place, or remove it",
 			t.config.Absent[0])
-	case !t.hasSetting(isKnown) && t.config.Members[0].Image == "":
-		return errors.New("it has no setting of etcd; " +
-			"want etcd's YAML file, a static pod, a Compose file, ETCD_* variables or flags")
+	case !t.hasSetting(isKnown) && t.config.Members[0].Image == "" && t.config.Replicas == 0:
+		return errors.New("it has no setting of etcd; want " + config.FileKinds)
 	}
 	return nil
 }
 
 func (t *translation) translate() error {
-	if err := cmp.Or(t.checkComplete(), t.chooseTLS()); err != nil {
+	if err := t.checkComplete(); err != nil {
 		return err
 	}
+	refused := configRefusal{tls: t.chooseTLS()}
 	t.chooseNodes()
 	var each []flags.Assignments
-	for i, m := range t.config.Members {
-		tuning, err := t.tuningOf(m)
-		err = cmp.Or(err, t.checkHeartbeat(tuning, nodeName(i)))
-		if err != nil && len(t.config.Members) > 1 {
-			return fmt.Errorf("%s: %w", m.Name, err)
-		} else if err != nil {
-			return err
+	for _, m := range t.config.Members {
+		each = append(each, t.tuningOf(m, &refused))
+	}
+	if err := refused.err(); err != nil {
+		return err
+	}
+	for i, tuning := range each {
+		if err := t.checkHeartbeat(tuning, nodeName(i)); err != nil {
+			return fmt.Errorf("%s%w", t.memberPrefix(t.config.Members[i]), err)
 		}
-		each = append(each, tuning)
 	}
 	if err := t.keep(each); err != nil {
 		return err
@@ -170,6 +214,14 @@ func (t *translation) translate() error {
 		t.flags["etcd-flag"] = append(t.kept.GetSlice(), t.flags["etcd-flag"]...)
 	}
 	return nil
+}
+
+// memberPrefix begins an error about one of several members.
+func (t *translation) memberPrefix(m config.Member) string {
+	if len(t.config.Members) == 1 {
+		return ""
+	}
+	return m.Name + ": "
 }
 
 // nodeName returns the node that gets the member with that index.
@@ -184,33 +236,6 @@ func (t *translation) isGiven(flag string) bool {
 func (t *translation) set(name, value string) {
 	t.flags[name] = []string{value}
 	t.translated = append(t.translated, "--"+name+" "+value)
-}
-
-// chooseNodes gives the run as many nodes as initial-cluster lists. It never lowers their number, since kubeadm lists
-// only the members that had joined by then.
-func (t *translation) chooseNodes() {
-	listed := 0
-	for _, m := range t.config.Members {
-		for _, cluster := range m.Setting("initial-cluster").Values {
-			names := map[string]bool{}
-			for member := range strings.SplitSeq(cluster, ",") {
-				if name, _, ok := strings.Cut(member, "="); ok {
-					names[strings.TrimSpace(name)] = true
-				}
-			}
-			listed = max(listed, len(names))
-		}
-	}
-	switch isGiven := t.isGiven(nodesFlag) || t.isGiven("wan-regions"); {
-	case len(t.services) > 1 && !isGiven: // --compose gives each a node
-		t.nodes = len(t.services)
-	case t.nodes == 0 || listed <= t.nodes:
-	case isGiven:
-		t.overridden = append(t.overridden, fmt.Sprintf("its %d members", listed))
-	default:
-		t.nodes = listed
-		t.set(nodesFlag, strconv.Itoa(listed))
-	}
 }
 
 // keep passes on the tuning of the members: what all have for the run, and the rest for one node each.

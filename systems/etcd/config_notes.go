@@ -13,6 +13,7 @@ import (
 func (t *translation) notes() []string {
 	return t.withFileName(
 		t.config.Notes,
+		t.sizeNotes,
 		listNote("translated to", t.translated),
 		listNote("passed to etcd", t.kept.GetSlice()),
 		listNote("replaced by reckon", t.replaced),
@@ -29,6 +30,7 @@ func (t *translation) warnings() []string {
 		listNote("left out, since the simulator does not model it", t.unmodelled),
 		listNote("left out, as etcd ignores them outside client-transport-security and peer-transport-security",
 			t.config.Ignored),
+		t.config.Warnings,
 		t.versionWarnings(),
 	)
 }
@@ -58,7 +60,7 @@ func (t *translation) withFileName(notes ...[]string) (all []string) {
 	return all
 }
 
-// versionWarnings says that the run has another version than the file's image.
+// versionWarnings says that the run has another version than the file's image or log.
 func (t *translation) versionWarnings() []string {
 	v := imageVersion(t.config.Members[0])
 	if v == "" || !t.etcd.builtIn() || strings.HasPrefix("v"+version.Version+".", v+".") {
@@ -68,6 +70,10 @@ func (t *translation) versionWarnings() []string {
 	if semver.Compare(v, oldestModule) < 0 {
 		advice = t.word + "@PATH runs your binary of that"
 	}
-	return []string{fmt.Sprintf("its image is etcd %s, but this run uses %s; the system %s",
-		v[1:], version.Version, advice)}
+	source := "its image is"
+	if t.config.IsLog {
+		source = "it is the log of"
+	}
+	return []string{fmt.Sprintf("%s etcd %s, but this run uses %s; the system %s",
+		source, v[1:], version.Version, advice)}
 }

@@ -85,7 +85,65 @@ func TestInitialClusterGivesTheNumberOfNodes(t *testing.T) {
 		{five, "--wan-regions=x,y,z", "etcd --wan-regions=x,y,z"},
 		{"initial-cluster: a=u", "", "etcd"},
 		{"etcd --initial-cluster a=u\netcd --initial-cluster a=u,b=u,c=u,d=u", "", "etcd --number-nodes=4"},
+		{"etcd --initial-cluster a=u,b=u,c=u,d=u --initial-cluster-state existing", "", "etcd --number-nodes=4"},
 	})
+}
+
+func TestTwoMembersCountOnlyInANewCluster(t *testing.T) {
+	const two = "etcd --initial-cluster a=http://$A:2380,b=http://$B:2380"
+	checkImports(t, plan.ImportTarget{}, []importCase{
+		{two, "", "etcd --number-nodes=2"},
+		{two + " --initial-cluster-state new", "", "etcd --number-nodes=2"},
+		{two, "--number-nodes=3", "etcd --number-nodes=3"},
+		{two, "--wan-regions=x,y,z", "etcd --wan-regions=x,y,z"},
+		{two + " --initial-cluster-state existing", "", "etcd"},
+		{two + " --initial-cluster-state $(state)", "", "etcd"},
+		{two + ",$OTHERS", "", "etcd"},
+		{two + "$OTHERS", "", "etcd"},
+		{"initial-cluster: 'a=u{% for h in hosts %},{{ h }}=u{% endfor %}'", "", "etcd"},
+		{"x || C=a=u,b=u\netcd --initial-cluster $C", "", "etcd"},
+	})
+}
+
+func TestReplicasOfEtcdGiveTheNumberOfNodes(t *testing.T) {
+	set := func(replicas, container string) string {
+		return "{kind: StatefulSet, spec: {replicas: " + replicas + ", template: {spec: {containers: [" +
+			container + "]}}}}"
+	}
+	const env, member = "\nextraEnvVars: [{name: ETCD_MAX_WALS, value: '3'}]", "{image: etcd}"
+	checkImports(t, plan.ImportTarget{}, []importCase{
+		{set("5", member), "", "etcd --number-nodes=5"},
+		{set("2", member), "", "etcd --number-nodes=2"},
+		{set("1", member), "", "etcd"},
+		{set("5", member), "--number-nodes=3", "etcd --number-nodes=3"},
+		{set("3", "{image: etcd, args: ['--initial-cluster=a=u,b=u']}"), "", "etcd"},
+		{set("5", "{image: own, args: [--max-wals=3]}"), "", "etcd max-wals=3 --number-nodes=5"},
+		{set("5", "{image: app}") + "\n---\n" + set("3", member), "", "etcd"},
+		{"replicaCount: 5" + env, "", "etcd max-wals=3 --number-nodes=5"},
+		{"{replicaCount: 2, image: {repository: example/etcd}}", "", "etcd --number-nodes=2"},
+		{"{replicaCount: 7, etcd: {replicaCount: 5, grpcProxy: {replicas: 9}}}", "", "etcd --number-nodes=5"},
+		{"{replicaCount: 5, etcd: {extraArgs: [max-wals=3], persistence: {size: 8}}}", "", "etcd max-wals=3"},
+		{"replicaCount: 5\nimage: {repository: app}" + env, "", "etcd max-wals=3"},
+		{"replicaCount: 5\nextraEnvVars: [{name: ETCD_ENDPOINTS, value: e}]", "", "error: no setting of etcd"},
+		{"{replicaCount: 2, image: {repository: example/etcd-operator}}", "", "error: no setting of etcd"},
+		{"{kind: EtcdCluster, spec: {size: 5, version: 3.5.9}}", "", "etcd snapshot-count=100000 --number-nodes=5"},
+		{"{kind: KubeadmControlPlane, spec: {replicas: 5, etcd: {extraArgs: [max-wals=3]}}}", "", "etcd max-wals=3"},
+	})
+}
+
+func TestOneRefusalNamesEverySettingAndOffersTheLog(t *testing.T) {
+	const script = "etcd --election-timeout $A --max-wals $B --max-txn-ops many --cert-file c --listen-client-urls $C"
+	var cases []importCase
+	for _, part := range []string{
+		"election-timeout: its value", "max-wals: its value", "max-txn-ops=many: ", "add --tls",
+		"--failure-timeout DURATION", "--etcd-flag max-wals=VALUE",
+	} {
+		cases = append(cases, importCase{script, "", "error: " + part})
+	}
+	for _, file := range []string{script, "", "etcd $(flags)", "etcd:\n  args: {{ a | b }}: c", ". gone\netcd"} {
+		cases = append(cases, importCase{file, "", "error: journalctl -u etcd > etcd.log"})
+	}
+	checkImports(t, plan.ImportTarget{}, cases)
 }
 
 func composeFile(commands ...string) string {

@@ -129,7 +129,7 @@ func overrideAdvice(name string) string {
 
 // tuningOf returns the flags that a member passes to etcd, and notes what becomes of its other settings. Feature gates
 // are joined into one flag.
-func (t *translation) tuningOf(m config.Member) (tuning flags.Assignments, err error) {
+func (t *translation) tuningOf(m config.Member, refused *configRefusal) (tuning flags.Assignments) {
 	for _, s := range t.withDefaults(m) {
 		f := t.flagFor(s.Name, s.Value())
 		isModelled := isSimulable(f) || f.Name == electionSetting || f.Name == preVoteSetting
@@ -143,17 +143,21 @@ func (t *translation) tuningOf(m config.Member) (tuning flags.Assignments, err e
 		case t.simulated && !isModelled:
 			t.unmodelled = append(t.unmodelled, f.Name)
 		case s.Problem != "":
-			return nil, fmt.Errorf("%s: %s; write one value in the file, or %s",
-				s.Name, s.Problem, overrideAdvice(f.Name))
+			refused.add(s.Name, t.memberPrefix(m)+s.Name+": "+s.Problem)
+			refused.advice = append(refused.advice, overrideAdvice(f.Name))
 		default:
-			if tuning, err = t.withValid(tuning, f); err != nil && t.config.Interpolated {
-				return nil, fmt.Errorf("%s: %w", s.Name, err)
-			} else if err != nil {
-				return nil, fmt.Errorf("%s=%s: %w", s.Name, s.Value(), err)
+			valid, err := t.withValid(tuning, f)
+			switch {
+			case err == nil:
+				tuning = valid
+			case t.config.Interpolated:
+				refused.add(s.Name, fmt.Sprintf("%s%s: %v", t.memberPrefix(m), s.Name, err))
+			default:
+				refused.add(s.Name, fmt.Sprintf("%s%s=%s: %v", t.memberPrefix(m), s.Name, s.Value(), err))
 			}
 		}
 	}
-	return tuning, nil
+	return tuning
 }
 
 // withValid returns the tuning with the flag, or an error if its value is not valid.

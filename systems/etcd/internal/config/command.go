@@ -113,7 +113,7 @@ func (r *reader) environmentAfter(outer variables, before []word) variables {
 		passed, isPassed := outer.lookup(value)
 		switch {
 		case option == "--env-file":
-			fromFiles = append(fromFiles, r.readEnvFile(word{value, w.place}, false, nil)...)
+			fromFiles = append(fromFiles, r.readEnvFile(word{value, w.place}, envReading{})...)
 		case option != "-e" && option != "--env":
 		case isPassed:
 			own = append(own, variable{value, word{passed, w.place}})
@@ -213,10 +213,21 @@ func (r *reader) readArguments(all []word, isList bool) (flags []Setting) {
 	return flags
 }
 
+// otherValueFlags take a value, but are not among the known flags. Only etcd's main package declares the first four,
+// and only earlier versions have the rest.
+var otherValueFlags = []string{
+	"config-file", "initial-cluster-state", "discovery-fallback", "v2-deprecation",
+	"discovery", "discovery-proxy", "proxy", "ca-file", "peer-ca-file", "log-output", "log-package-levels",
+}
+
+func (r *reader) takesValue(name string) bool {
+	_, isBool := r.flagValue(name).(bool)
+	return (r.lookup(name) != nil && !isBool) || slices.Contains(otherValueFlags, name)
+}
+
 // isFlagValue reports whether the argument after a flag is its value.
 func (r *reader) isFlagValue(name, next string) bool {
-	known := r.lookup(name) != nil || name == "config-file" // which only etcd's main package declares
-	if _, isBool := r.flagValue(name).(bool); isBool || !known {
+	if !r.takesValue(name) {
 		return next == "true" || next == "false"
 	}
 	return !strings.HasPrefix(next, "--")

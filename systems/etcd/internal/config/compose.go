@@ -51,7 +51,7 @@ type composeFile struct {
 
 // readCompose adds the services that are members of etcd, in order of name.
 func (r *reader) readCompose(services map[string]any) {
-	f := composeFile{reader: r, host: r.readEnvFile(word{text: ".env"}, true, nil)}
+	f := composeFile{reader: r, host: r.readEnvFile(word{text: ".env"}, envReading{isOptional: true})}
 	r.searched, r.config.Absent = "", nil
 	for _, v := range r.around.Environ {
 		name, value, _ := strings.Cut(v, "=")
@@ -60,13 +60,19 @@ func (r *reader) readCompose(services map[string]any) {
 	for _, name := range slices.Sorted(maps.Keys(services)) {
 		service, _ := services[name].(map[string]any)
 		image, command := f.interpolate(scalar(service["image"])), f.command(service)
-		if !r.isMember(name, image, command) {
+		isMember := r.isMember(name, image, command)
+		if !isMember && (len(services) > 1 || !r.hasEtcdSettings(f.environment(service).words(), command)) {
 			continue
 		}
 		if service["extends"] != nil {
 			r.fail(r.locate("extends")[0].place, "%s extends a service; give the output of docker compose config", name)
 		}
-		r.addService(name, image, f.environment(service), command)
+		if isMember {
+			r.addService(name, image, f.environment(service), command)
+		} else {
+			r.addService(name, versionedImage(image), f.environment(service), command)
+			r.noteOnlyContainer(r.config.Members[0])
+		}
 	}
 	if len(r.config.Members) == 0 && r.err == nil {
 		r.err = errors.New("none of its services runs etcd; give the file that has it, or the output of " +
@@ -76,12 +82,11 @@ func (r *reader) readCompose(services map[string]any) {
 
 // isMember reports whether a container runs a member. Its name counts only if it has no image.
 func (r *reader) isMember(name, image string, command []word) bool {
-	trial := newReader(r.known, r.around) // the errors of other programs' commands do not count
 	hasEtcdName := strings.TrimRight(name, "-_0123456789") == "etcd"
 	switch {
 	case !hasEtcdName && !etcdProgram.MatchString(image) && hasEtcdAsValue(command):
 		return false
-	case slices.ContainsFunc(trial.readCommand(nil, command), func(s start) bool { return !s.isImplied }):
+	case r.trial().startsEtcd(command):
 		return true
 	case otherCommand.MatchString(" " + joinWords(command)):
 		return false
@@ -89,6 +94,11 @@ func (r *reader) isMember(name, image string, command []word) bool {
 		return hasEtcdName
 	}
 	return etcdProgram.MatchString(image)
+}
+
+// startsEtcd reports whether a command starts etcd.
+func (r *reader) startsEtcd(command []word) bool {
+	return slices.ContainsFunc(r.readCommand(nil, command), func(s start) bool { return !s.isImplied })
 }
 
 var longOption = regexp.MustCompile(`^--?[a-z][a-z.-]+$`)
@@ -151,7 +161,8 @@ func (f composeFile) environment(service map[string]any) (all variables) {
 		if !isPath {
 			path = scalar(child(file, "path"))
 		}
-		all = append(all, f.readEnvFile(f.words(path)[0], scalar(child(file, "required")) == "false", f.host)...)
+		how := envReading{isOptional: scalar(child(file, "required")) == "false", outer: f.host}
+		all = append(all, f.readEnvFile(f.words(path)[0], how)...)
 	}
 	for _, w := range f.words(service["environment"]) {
 		if value, ok := f.host.lookup(w.text); ok { // it is passed through

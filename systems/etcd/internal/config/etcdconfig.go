@@ -1,6 +1,6 @@
-// Package config reads the files in which people keep the configuration of etcd: etcd's YAML file, a Kubernetes
-// manifest such as kubeadm's static pod, a Compose file, the configuration of a Kubernetes distribution, a systemd
-// unit, a script, a file of ETCD_* variables, or a list of flags.
+// Package config reads the configuration of etcd from its log, or from the files in which people keep it: etcd's YAML
+// file, a Kubernetes manifest such as kubeadm's static pod, a Compose file, the values of a chart, the configuration of
+// a Kubernetes distribution, a systemd unit, a script, a file of ETCD_* variables, or a list of flags.
 //
 // Every format is reduced to starts of etcd, each with variables and flags. settings.go turns those into settings.
 // The package runs nothing and follows no control flow. It does not judge the settings.
@@ -17,23 +17,33 @@ import (
 	"github.com/reckon-bench/reckon/reckon/lib/input"
 )
 
+// FileKinds names the files other than a log that have a configuration.
+const FileKinds = "etcd's YAML file, a static pod, a Compose file, a systemd unit, ETCD_* variables or flags"
+
 // A Config is what one file says.
 type Config struct {
-	// Members has the containers of a Compose file or a manifest. Any other file describes one member.
+	// Members has the containers of a Compose file or a manifest, or the members in a log. Any other file describes one
+	// member.
 	Members []Member
+	IsLog   bool
+	// Replicas is etcd's number of replicas in a StatefulSet, a chart or an operator's resource. Voters is the number
+	// of voting members at the end of a log. Each is 0 if the file does not tell.
+	Replicas, Voters int
 	// Interpolated is set for a Compose file. Its values may come from secret variables, so errors must not show them.
 	Interpolated bool
 	// Absent has a sentence for each optional file that does not exist, and each variable of flags that is undefined.
 	Absent []string
 	// Ignored names keys that etcd itself ignores where the file has them.
 	Ignored []string
-	Notes   []string
+	// Notes say what was read, and Warnings what the file cannot show.
+	Notes, Warnings []string
 }
 
 // Surroundings are what a file may refer to.
 type Surroundings struct {
 	Name     string                            // of the file
 	ReadFile func(path string) ([]byte, error) // the path is absolute, or relative to the file
+	Glob     func(pattern string) []string     // returns paths for ReadFile
 	Environ  []string                          // only a Compose file uses it
 }
 
@@ -41,7 +51,7 @@ type Surroundings struct {
 var yamlStart = regexp.MustCompile(`\A(\s*#.*\n)*\s*(---|\{\s*["\w]|\[\s*"|["']?[\w.-]+\+?["']?[ \t]*:(\s|\z)|` +
 	`(USER-SUPPLIED|COMPUTED) VALUES:)`)
 
-// Parse reads a file of any of these kinds. known has etcd's flags, whose types say how a value is written.
+// Parse reads any file but a log. known has etcd's flags, whose types say how a value is written.
 func Parse(file []byte, known *flag.FlagSet, around Surroundings) (Config, error) {
 	r := newReader(known, around)
 	var err error
@@ -54,7 +64,7 @@ func Parse(file []byte, known *flag.FlagSet, around Surroundings) (Config, error
 	case isUnit(r.text):
 		r.addMember("", r.readUnit(word{r.text, place{line: 1}}))
 	default:
-		starts, ownText := r.readScript(word{r.text, place{line: 1}}, nil)
+		starts, ownText := r.readScript(word{quoteValues(r.text, isValidShell), place{line: 1}}, nil)
 		r.searched = ownText
 		r.addMember("", starts)
 	}
@@ -70,27 +80,45 @@ func decode(file []byte) (string, error) {
 // A reader reads one file, and keeps the first error.
 type reader struct {
 	known  *flag.FlagSet
+	folded map[string]string // the names of known, by foldName
 	around Surroundings
 	text   string
 	config Config
 	err    error
 
-	sourcesAreOptional bool // the files that scripts source are in an image
+	sourcesAreOptional bool    // the files that scripts source are in an image
+	current            *script // the innermost script whose commands are being read
+	lonely             []lonelyContainer
+	uncommented        string // text without its comments, once locate has needed it
 
 	open     map[string]Setting // the variables whose values the file leaves open, by name
 	seen     map[string]bool    // the settings that have been read, by foldName
+	unpassed variables          // those of scripts that a start of etcd does not get
 	searched string             // the text in which a setting that has not been read is an error
 	nested   int                // how many scripts and files have been read
 }
 
 func newReader(known *flag.FlagSet, around Surroundings) *reader {
-	return &reader{known: known, around: around, open: map[string]Setting{}, seen: map[string]bool{}}
+	r := &reader{
+		known: known, around: around,
+		folded: map[string]string{}, open: map[string]Setting{}, seen: map[string]bool{},
+	}
+	known.VisitAll(func(f *flag.Flag) { r.folded[foldName(f.Name)] = f.Name })
+	return r
+}
+
+// trial returns a reader for what may belong to another program, whose errors and settings do not count.
+func (r *reader) trial() *reader {
+	return &reader{
+		known: r.known, folded: r.folded, around: r.around, open: map[string]Setting{}, seen: map[string]bool{},
+	}
 }
 
 func (r *reader) result() (Config, error) {
 	if len(r.config.Members) == 0 {
 		r.config.Members = []Member{{}}
 	}
+	r.addUnpassedSettings()
 	r.addMissedSettings()
 	return r.config, r.err
 }
@@ -108,9 +136,12 @@ func (r *reader) mayNest(at place) bool {
 	return r.err == nil
 }
 
+// proseLine matches a line of a script or a unit that is only for people.
+var proseLine = regexp.MustCompile(`(?m)^[ \t]*(echo [^>|\n]*$|Description=.*)`)
+
 // checkSpaces refuses no-break spaces, which separate no arguments.
 func (r *reader) checkSpaces(w word) {
-	if line, cause := input.NoBreakSpace(w.text); line > 0 {
+	if line, cause := input.NoBreakSpace(proseLine.ReplaceAllString(w.text, "")); line > 0 {
 		r.fail(w.down(line-1), "%s", cause)
 	}
 }
@@ -162,12 +193,15 @@ type word struct {
 
 // locate returns the texts with the first line that has each. It serves formats whose parsers keep no positions.
 func (r *reader) locate(texts ...string) (words []word) {
+	if r.uncommented == "" {
+		r.uncommented = comment.ReplaceAllString(r.text, "$1")
+	}
 	for _, t := range texts {
 		first, _, _ := strings.Cut(t, "\n")
 		name, _, _ := strings.Cut(first, "=")
 		w := word{text: t}
 		for _, part := range []string{name, first} {
-			if before, _, found := strings.Cut(r.text, part); found {
+			if before, _, found := strings.Cut(r.uncommented, part); found {
 				w.line = 1 + strings.Count(before, "\n")
 			}
 		}

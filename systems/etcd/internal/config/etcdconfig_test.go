@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"flag"
 	"fmt"
+	"path"
 	"slices"
 	"strings"
 	"testing"
@@ -20,19 +21,30 @@ func knownFlags() *flag.FlagSet {
 	fs.String("name", "", "")
 	fs.String("data-dir", "", "")
 	fs.Bool("force-new-cluster", false, "")
+	fs.String("auto-compaction-mode", "", "")
 	return fs
 }
 
 var around = Surroundings{
-	Environ: []string{"TIMEOUT=5s"},
-	ReadFile: fstest.MapFS{
-		".env":      {Data: []byte("TIMEOUT=1s\nSUITES=A,B\n")},
-		"etcd.env":  {Data: []byte("ETCD_SNAPSHOT_COUNT=1\nETCD_PEER_AUTO_TLS=true\n")},
-		"three.env": {Data: []byte("\ufeff; tuning\r\nETCD_MAX_WALS=\"3\"\r\n")},
-		"flags.env": {Data: []byte("OPTS=--name=a \\\n  --max-wals=3\n")},
-		"lib.sh":    {Data: []byte("WALS=3\n")},
-		"self.sh":   {Data: []byte(". self.sh\n")},
-	}.ReadFile,
+	Environ:  []string{"TIMEOUT=5s"},
+	ReadFile: func(name string) ([]byte, error) { return files.ReadFile(path.Clean(name)) },
+	Glob:     func(pattern string) []string { paths, _ := files.Glob(pattern); return paths },
+}
+
+var files = fstest.MapFS{
+	".env":         {Data: []byte("TIMEOUT=1s\nSUITES=A,B\n")},
+	"etcd.env":     {Data: []byte("ETCD_SNAPSHOT_COUNT=1\nETCD_PEER_AUTO_TLS=true\n")},
+	"three.env":    {Data: []byte("\ufeff; tuning\r\nETCD_MAX_WALS=\"3\"\r\n")},
+	"flags.env":    {Data: []byte("OPTS=--name=a \\\n  --max-wals=3\n")},
+	"lib.sh":       {Data: []byte("WALS=3\n")},
+	"export.env":   {Data: []byte("# tuning\n\nexport ETCD_MAX_WALS=3\n")},
+	"name.env":     {Data: []byte("export ETCD_NAME=a\n")},
+	"password.env": {Data: []byte("PASSWORD=a${b\nETCD_MAX_WALS=3\n")},
+	"quoted.env":   {Data: []byte("OPTS='--max-wals \"3\"'\n")},
+	"conf.d/a.env": {Data: []byte("ETCD_MAX_WALS=1\n")},
+	"conf.d/b.env": {Data: []byte("ETCD_MAX_WALS=3\n")},
+	"lib/load.sh":  {Data: []byte(". \"${BASH_SOURCE%/*}/../lib.sh\"\n")},
+	"self.sh":      {Data: []byte(". self.sh\n")},
 }
 
 // sameConfig has one configuration as people save it.
@@ -260,7 +272,7 @@ func TestErrorsNameTheLine(t *testing.T) {
 		"$ helm get values a\netcd:\n  args: []":               "line 2: this looks like YAML",
 		"\netcd --name <NAME> --peer-auto-tls":                 "line 2: a shell takes <NAME> for redirections",
 		". self.sh":                                            "line 1 of self.sh: more than 500 scripts",
-		`A='sh -c "$A"'; sh -c "$A"`:                           "line 1: more than 500 scripts",
+		`export A='sh -c "$A"'; sh -c "$A"`:                    "line 1: more than 500 scripts",
 	} {
 		if got := describe(file); !strings.HasPrefix(got, "error: "+want) || strings.Contains(got, "\n") {
 			t.Errorf("%q: got %s, want %s", file, got, want)

@@ -3,6 +3,7 @@ package config
 import (
 	"cmp"
 	"fmt"
+	"path"
 	"slices"
 	"strings"
 )
@@ -24,22 +25,72 @@ func (r *reader) readManifest(object any, name string) {
 	hasNamed := slices.ContainsFunc(containers, func(c any) bool { return child(c, "name") == "etcd" })
 	for _, c := range containers {
 		image, isNamed := scalar(child(c, "image")), child(c, "name") == "etcd"
+		member := cmp.Or(name, scalar(child(c, "name")))
 		command := r.locate(slices.Concat(items(child(c, "command")), items(child(c, "args")))...)
 		if (isNamed && r.isMember("etcd", "", command)) || (!hasNamed && r.isMember("", image, command)) {
-			r.readContainer(cmp.Or(name, scalar(child(c, "name"))), c, command)
+			r.readContainer(member, image, c, command)
+		} else if len(containers) == 1 && r.hasEtcdSettings(items(child(c, "env")), command) {
+			r.lonely = append(r.lonely, lonelyContainer{name: member, value: c, command: command})
 		}
 	}
+	members, lonely := len(r.config.Members), len(r.lonely)
 	for _, key := range []string{"items", "spec", "template"} {
 		r.readManifest(child(object, key), name)
 	}
+	if child(object, "kind") != "StatefulSet" {
+		return
+	}
+	if len(r.config.Members) > members {
+		r.addReplicas(child(object, "spec", "replicas"))
+	}
+	for i := lonely; i < len(r.lonely); i++ {
+		r.lonely[i].replicas = child(object, "spec", "replicas")
+	}
 }
 
-func (r *reader) readContainer(name string, container any, command []word) {
+// A lonelyContainer is the only one of its pod. It has etcd's settings, but not its name, image or command.
+type lonelyContainer struct {
+	name            string
+	value, replicas any
+	command         []word
+}
+
+// hasEtcdSettings reports whether the variables or the command of a container tell of a member.
+func (r *reader) hasEtcdSettings(env []string, command []word) bool {
+	return r.hasDistinctSetting(slices.Concat(env, texts(command))) && !otherCommand.MatchString(" "+joinWords(command))
+}
+
+// addLonelyContainers adds those as the members of a file that has no others.
+func (r *reader) addLonelyContainers() {
+	for _, c := range r.lonely {
+		r.readContainer(c.name, versionedImage(scalar(child(c.value, "image"))), c.value, c.command)
+		r.addReplicas(c.replicas)
+		r.noteOnlyContainer(r.config.Members[len(r.config.Members)-1])
+	}
+}
+
+// versionedImage returns the image if its tag may be a version of etcd, and otherwise "".
+func versionedImage(image string) string {
+	if strings.Contains(path.Base(image), "etcd") {
+		return image
+	}
+	return ""
+}
+
+func (r *reader) noteOnlyContainer(m Member) {
+	var read []string
+	for _, s := range m.Settings {
+		read = append(read, s.Name+" on "+s.Place())
+	}
+	r.config.Notes = append(r.config.Notes, "took the only container for etcd, and read "+strings.Join(read, ", "))
+}
+
+func (r *reader) readContainer(name, image string, container any, command []word) {
 	if len(items(child(container, "envFrom"))) > 0 {
 		r.fail(r.locate("envFrom")[0].place, "envFrom may hold settings of etcd; write its variables under env instead")
 	}
 	env := r.readEnv(nil, child(container, "env"))
-	r.addContainer(name, scalar(child(container, "image")), env, expandInPod(env, command))
+	r.addContainer(name, image, env, expandInPod(env, command))
 }
 
 func expandInPod(env variables, words []word) []word {

@@ -4,19 +4,36 @@ import (
 	"flag"
 	"fmt"
 	"regexp"
+	"slices"
 	"strings"
 )
 
 var (
 	comment = regexp.MustCompile(`(?m)(^|\s)#.*`)
-	// tuningMention matches a name that is given a number or a truth value, in any of the syntaxes.
-	tuningMention = regexp.MustCompile(`([\w-]+)["']?(?:,?\s+value:)?[=: \t\pZ]+["']?(\d|true|false)`)
+	// tuningMention matches a name that is given a number, a truth value or a mode of compaction, in any syntax.
+	tuningMention = regexp.MustCompile(`([\w-]+)["']?(?:,?\s+value:)?[=: \t\pZ]+["']?(\d|true|false|periodic|revision)`)
 	wordJoiners   = strings.NewReplacer("-", "", "_", "")
 )
 
 // foldName returns the same for election-timeout, ETCD_ELECTION_TIMEOUT and electionTimeout.
 func foldName(name string) string {
 	return strings.TrimPrefix(strings.TrimPrefix(wordJoiners.Replace(strings.ToLower(name)), "etcd"), "experimental")
+}
+
+// addUnpassedSettings adds each variable that a script sets for no start of etcd, with that as its problem.
+func (r *reader) addUnpassedSettings() {
+	first := &r.config.Members[0]
+	for _, v := range r.unpassed {
+		name := variableFlag(v.name)
+		isFlag := r.lookup(name) != nil || r.takesValue(name) || strings.HasPrefix(name, "experimental-")
+		if !isSettingVariable(v) || !isFlag || v.text == "" || r.seen[foldName(name)] {
+			continue
+		}
+		s := r.newSetting(name, v.word)
+		s.Values = distinct(append(slices.Clone(s.Values), ""))
+		s.Problem = fmt.Sprintf("%s on %v is not exported, so etcd does not get it", v.name, v.place)
+		first.Settings = append(first.Settings, s)
+	}
 }
 
 // addMissedSettings adds each setting to which the text gives a value that has not been read, with that as its problem.

@@ -17,6 +17,14 @@ type script struct {
 	commands    []command
 	functions   map[string]*scope
 	values      map[*assignment]string // those that have been computed
+	writes      []write
+	piped       map[*syntax.Stmt]bool // the statements that read from a pipe
+	reading     position              // of the command that is being read
+	pathSteps   int
+
+	exported   map[string]bool
+	exportsAll bool // set -a holds at this point of the text
+	hasSetA    bool // at any point
 
 	count int // of positions
 	group int // of the current adjacent top-level assignments, from 1
@@ -29,6 +37,7 @@ type position struct {
 	index         int
 	group         int // 0 unless it is a top-level assignment
 	isConditional bool
+	branches      []syntax.Node // those under which it stands, from the outermost
 	inFunction    bool
 	scopes        []*scope // from the outermost
 }
@@ -51,15 +60,20 @@ func (r *reader) readScript(source word, env variables) (starts []start, ownText
 	s := &script{
 		reader: r, group: 1,
 		assignments: map[string][]*assignment{}, functions: map[string]*scope{},
-		values: map[*assignment]string{},
+		values: map[*assignment]string{}, piped: map[*syntax.Stmt]bool{}, exported: map[string]bool{},
 	}
+	s.setAllExport(allExportShebang.MatchString(source.text))
 	for _, v := range env {
+		s.exported[v.name] = true
 		s.add(v.name, &assignment{position: position{place: v.place, group: s.group}, text: v.text})
 	}
 	if r.mayNest(source.place) {
 		s.collectFile(source, position{}, true)
 	}
 	s.markScopes()
+	outer := r.current
+	r.current = s
+	defer func() { r.current = outer }()
 	return s.readCommands(source)
 }
 
@@ -109,8 +123,13 @@ func (s *script) next(node syntax.Node, at position) position {
 // collect collects the assignments and commands in a node.
 func (s *script) collect(node syntax.Node, at position) {
 	enter := func(isSubshell bool) { at.scopes = append(slices.Clip(at.scopes), &scope{isSubshell: isSubshell}) }
+	branch := func() {
+		at.isConditional = true
+		at.branches = append(slices.Clip(at.branches), node)
+	}
 	switch n := node.(type) {
 	case *syntax.Stmt:
+		s.collectWrites(n, at)
 		if call, ok := n.Cmd.(*syntax.CallExpr); ok {
 			s.collectCall(command{position: s.next(n, at), call: call}, n.Redirs)
 		} else if n.Background {
@@ -118,6 +137,7 @@ func (s *script) collect(node syntax.Node, at position) {
 		}
 	case *syntax.DeclClause:
 		s.addAssigns(append(declaredPrefixes(n), n.Args...), at)
+		s.collectExports(n)
 	case *syntax.Redirect:
 		if n.Hdoc != nil && !n.ClosePos.IsValid() {
 			s.fail(s.next(n, at).place, "a here-document has no end; its last word must stand alone on a line")
@@ -129,12 +149,12 @@ func (s *script) collect(node syntax.Node, at position) {
 		}
 	case *syntax.WordIter:
 		s.add(n.Name.Value, &assignment{position: s.next(n, at), text: "${" + n.Name.Value + "}"})
-	case *syntax.IfClause, *syntax.CaseClause:
-		at.isConditional = true
+	case *syntax.IfClause, *syntax.CaseClause, *syntax.CaseItem:
+		branch()
 	case *syntax.BinaryCmd:
 		if n.Op == syntax.AndStmt || n.Op == syntax.OrStmt {
 			s.collect(n.X, at)
-			at.isConditional = true
+			branch()
 			s.collect(n.Y, at)
 			return
 		}
@@ -179,13 +199,11 @@ func (s *script) collectCall(c command, redirects []*syntax.Redirect) {
 			s.add(name.Lit(), a)
 		}
 	case (program == "." || program == "source") && len(arguments) > 0:
-		path := word{s.expand(arguments[0].Parts, c.position), c.place}
-		if content, ok := s.readFile(path, c.isConditional || s.sourcesAreOptional); ok {
-			s.collectFile(word{content, place{path.text, 1}}, c.position, c.group > 0)
-		}
+		s.collectSource(c, arguments[0])
 	case len(program) > 1 && strings.HasSuffix(program, ":"):
 		s.fail(c.place, "this looks like YAML, but the file does not begin so; remove the lines above the YAML")
 	default:
+		s.collectAllExport(c)
 		for _, r := range redirects {
 			if strings.HasPrefix(r.Word.Lit(), "--") {
 				s.fail(c.place, "a shell takes <NAME> for redirections, which hide %s; write a value", r.Word.Lit())
@@ -208,6 +226,9 @@ func (s *script) markScopes() {
 		if s.functionOf(c) != nil {
 			c.scopes = append(slices.Clip(c.scopes), &scope{isSubshell: true})
 			s.addAssigns(c.call.Assigns, c.position)
+			for _, prefix := range c.call.Assigns {
+				s.exported[prefix.Name.Value] = true
+			}
 		} else if s.etcdIndex(s.arguments(c)) >= 0 {
 			for _, scope := range c.scopes {
 				scope.startsEtcd = true
@@ -255,14 +276,16 @@ var envFile = regexp.MustCompile(`\A(\s*(#.*|(export )?\w+=("[^"]*"|'[^']*'|\S*)
 
 // startsOf returns the starts of a command, and those of a unit or an environment file that it writes.
 func (s *script) startsOf(c command, words []word) (starts []start) {
+	s.reading = c.position
 	for _, heredoc := range c.heredocs {
 		file := word{s.expand(heredoc.Parts, c.position), s.next(heredoc, c.position).place}
 		switch {
-		case !quotesEtcd.MatchString(file.text):
 		case isUnit(file.text):
-			starts = append(starts, s.readUnit(file)...)
-		case envFile.MatchString(file.text): // other text may be a usage message
-			written, _ := s.readScript(file, nil)
+			if s.isEtcdUnit(file, s.targetsOf(heredoc)) {
+				starts = append(starts, s.readUnit(file)...)
+			}
+		case quotesEtcd.MatchString(file.text) && envFile.MatchString(file.text): // other text may be a usage message
+			written, _ := s.readScript(word{quoteValues(file.text, isValidShell), file.place}, nil)
 			starts = append(starts, written...)
 		}
 	}
@@ -272,8 +295,13 @@ func (s *script) startsOf(c command, words []word) (starts []start) {
 	if s.etcdIndex(words) < 0 && scriptIndex(words) < 0 {
 		return starts
 	}
-	own := s.readCommand(append(s.environment(c.position), s.prefixes(c)...), words)
-	return append(starts, slices.DeleteFunc(own, func(s start) bool { return s.isImplied })...)
+	passed, unpassed := s.splitEnvironment(c, words)
+	own := s.readCommand(append(passed, s.prefixes(c)...), words)
+	own = slices.DeleteFunc(own, func(s start) bool { return s.isImplied })
+	if len(own) > 0 {
+		s.unpassed = append(s.unpassed, unpassed...).latest()
+	}
+	return append(starts, own...)
 }
 
 // isFlagLine reports whether a line has flags in place of a command.

@@ -12,7 +12,7 @@ var certainScripts = []string{
 	"ETCD_MAX_WALS=1\nETCD_NAME=a\nexport ETCD_MAX_WALS=3\netcd",
 	"A=3\nB=$A\nA=1\netcd --max-wals $B",
 	"N=${N:-3}\nmkdir d\netcd --max-wals \"$N\"",
-	": \"${ETCD_MAX_WALS:=3}\"\nexec etcd \"$@\"",
+	": \"${ETCD_MAX_WALS:=3}\"\nexport ETCD_MAX_WALS\nexec etcd \"$@\"",
 	"WALS=1\n. lib.sh\netcd --max-wals ${WALS}",
 	"etcd --max-wals 1 --max-wals 3",
 	"if x; then export ETCD_MAX_WALS=1; fi\netcd --max-wals 3",

@@ -10,6 +10,9 @@ import (
 	"mvdan.cc/sh/v3/syntax"
 )
 
+// computed stands for text that only running the script would tell.
+const computed = "$()"
+
 // An assignment gives a variable of a script its value.
 type assignment struct {
 	position
@@ -22,6 +25,7 @@ type assignment struct {
 
 func (s *script) add(name string, a *assignment) {
 	a.name = name
+	s.exported[name] = s.exported[name] || s.exportsAll
 	if len(s.assignments[name]) == 0 {
 		s.names = append(s.names, name)
 	}
@@ -52,11 +56,10 @@ func (s *script) addAssigns(all []*syntax.Assign, at position) {
 
 // valueOf returns the value that an assignment gives.
 func (s *script) valueOf(a *assignment) string {
-	const unknown = "$()"
 	if value, ok := s.values[a]; ok {
 		return value
 	}
-	s.values[a] = unknown // for variables that refer to each other
+	s.values[a] = computed // for variables that refer to each other
 	var parts []string
 	for _, w := range a.words {
 		if w != nil {
@@ -205,10 +208,10 @@ func (s *script) expand(parts []syntax.WordPart, at position) string {
 		case *syntax.ParamExp:
 			b.WriteString(s.expandParameter(p, at))
 		default:
-			b.WriteString("$()")
+			b.WriteString(computed)
 		}
 		if b.Len() > 16*maxValueBytes {
-			return "$()"
+			return computed
 		}
 	}
 	return b.String()
@@ -219,7 +222,7 @@ func (s *script) expandParameter(p *syntax.ParamExp, at position) string {
 	index, _ := p.Index.(*syntax.Word)
 	isWhole := p.Index == nil || (index != nil && (index.Lit() == "@" || index.Lit() == "*"))
 	if p.Param == nil || p.Excl || p.Length || p.Slice != nil || p.Repl != nil || !isWhole {
-		return "$()"
+		return computed
 	}
 	value, isSet := s.lookupAt(p.Param.Value, at)
 	if at.inFunction && strings.Trim(p.Param.Value, "0123456789") == "" { // each call has its own arguments
@@ -233,7 +236,7 @@ func (s *script) expandParameter(p *syntax.ParamExp, at position) string {
 	isSet = isSet && (value.text != "" || !needsText)
 	switch {
 	case !strings.Contains("-=?", operator):
-		return "$()"
+		return computed
 	case isSet:
 		return value.text
 	case operator == "?":

@@ -58,8 +58,8 @@ type start struct {
 func (r *reader) settingsOf(s start) (last []Setting) {
 	var all []Setting
 	for _, v := range s.variables {
-		if name, ok := strings.CutPrefix(v.name, "ETCD_"); ok && !holdsFlags(v.text) {
-			all = append(all, r.newSetting(strings.ToLower(strings.ReplaceAll(name, "_", "-")), v.word))
+		if isSettingVariable(v) {
+			all = append(all, r.newSetting(variableFlag(v.name), v.word))
 		}
 	}
 	index := map[string]int{}
@@ -72,6 +72,15 @@ func (r *reader) settingsOf(s start) (last []Setting) {
 		last = append(last, setting)
 	}
 	return slices.DeleteFunc(last, func(s Setting) bool { return s.Value() == "" })
+}
+
+func isSettingVariable(v variable) bool {
+	return strings.HasPrefix(v.name, "ETCD_") && !holdsFlags(v.text)
+}
+
+// variableFlag returns max-wals for ETCD_MAX_WALS.
+func variableFlag(name string) string {
+	return strings.ToLower(strings.ReplaceAll(strings.TrimPrefix(name, "ETCD_"), "_", "-"))
 }
 
 // unresolved matches a reference or a command substitution that has remained in a value.

@@ -4,12 +4,9 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"maps"
 	"regexp"
 	"slices"
 	"strings"
-
-	"github.com/compose-spec/compose-go/v2/dotenv"
 )
 
 // A variable has a value in which references that cannot be resolved have remained.
@@ -28,6 +25,39 @@ func (all variables) lookup(name string) (value string, ok bool) {
 		}
 	}
 	return "", false
+}
+
+// words returns each variable as NAME=value.
+func (all variables) words() (words []string) {
+	for _, v := range all {
+		words = append(words, v.name+"="+v.text)
+	}
+	return words
+}
+
+// latest returns each variable once, with its last value.
+func (all variables) latest() (last variables) {
+	index := map[string]int{}
+	for _, v := range all {
+		if i, seen := index[v.name]; seen {
+			last[i] = v
+			continue
+		}
+		index[v.name] = len(last)
+		last = append(last, v)
+	}
+	return last
+}
+
+// withProblem returns the variable with an open value, which may be its own or one of the others.
+func (r *reader) withProblem(v variable, problem string, others ...string) variable {
+	reference := "${" + v.name + "}"
+	if v.text == reference && r.open[v.name].Problem != "" {
+		return v
+	}
+	values := distinct(append([]string{v.text}, others...))
+	r.open[v.name] = Setting{Name: v.name, Values: values, Problem: problem, place: v.place}
+	return variable{v.name, word{reference, v.place}}
 }
 
 var variableName = regexp.MustCompile(`^[A-Z_][A-Z0-9_]*$`)
@@ -95,23 +125,4 @@ func (r *reader) readFile(path word, isOptional bool) (string, bool) {
 		r.fail(path.place, "%s: %v", path.text, err)
 	}
 	return decoded, err == nil
-}
-
-// continuedList matches the end of a line whose flags or URLs go on in the next, as systemd allows.
-var continuedList = regexp.MustCompile(`([ \t,])\\\n`)
-
-// readEnvFile returns the variables of an environment file. Its values may refer to those of outer.
-func (r *reader) readEnvFile(path word, isOptional bool, outer variables) (all variables) {
-	content, _ := r.readFile(path, isOptional)
-	content = unitComment.ReplaceAllString(content, "")
-	r.checkSpaces(word{content, place{path.text, 1}})
-	content = continuedList.ReplaceAllString(content, "$1")
-	values, err := dotenv.ParseWithLookup(strings.NewReader(content), outer.lookup)
-	if err != nil { // its text may quote a password
-		r.fail(path.place, "%s: want lines such as NAME=value", path.text)
-	}
-	for _, name := range slices.Sorted(maps.Keys(values)) {
-		all = append(all, variable{name, word{values[name], place{file: path.text}}})
-	}
-	return all
 }

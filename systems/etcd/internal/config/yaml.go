@@ -21,14 +21,23 @@ func (r *reader) readYAML() {
 	decoder := yaml.NewDecoder(strings.NewReader(r.text))
 	var starts []start
 	for r.err == nil {
+		var node yaml.Node
 		var document any
-		if err := decoder.Decode(&document); err == io.EOF {
+		err := decoder.Decode(&node)
+		if err == io.EOF {
 			break
-		} else if err != nil {
+		} else if err == nil {
+			err = node.Decode(&document)
+		}
+		if err != nil {
 			r.err = input.ExplainYAML(r.text, err)
 			return
 		}
-		starts = append(starts, r.readDocument(document)...)
+		starts = append(starts, r.readDocument(document, &node)...)
+	}
+	hasSettings := slices.ContainsFunc(starts, func(s start) bool { return len(r.settingsOf(s)) > 0 })
+	if len(r.config.Members) == 0 && !hasSettings {
+		r.addLonelyContainers()
 	}
 	if len(r.config.Members) == 0 {
 		r.addMember("", starts)
@@ -36,7 +45,7 @@ func (r *reader) readYAML() {
 }
 
 // readDocument adds the members of a document with containers, and returns the starts of any other.
-func (r *reader) readDocument(document any) []start {
+func (r *reader) readDocument(document any, node *yaml.Node) []start {
 	d, isMapping := document.(map[string]any)
 	if !isMapping {
 		return r.readProcess(nil, r.locate(items(document)...))
@@ -53,7 +62,7 @@ func (r *reader) readDocument(document any) []start {
 	if len(r.config.Members) > 0 {
 		return nil
 	}
-	if starts := r.readSettingLists(d); len(starts) > 0 || isManifest {
+	if starts, ok := r.readFindings(d, node); ok || isManifest {
 		return starts
 	}
 	return []start{r.readOwnFile(d)}
