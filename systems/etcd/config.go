@@ -1,6 +1,7 @@
 package etcd
 
 import (
+	"bytes"
 	"errors"
 	"flag"
 	"fmt"
@@ -131,6 +132,8 @@ func (t *translation) read() (err error) {
 	head, err := io.ReadAll(io.LimitReader(f, maxConfigBytes+1))
 	switch isTooLong := len(head) > maxConfigBytes; {
 	case err != nil:
+	case config.IsLog(head, isTooLong):
+		t.config, err = config.ParseLog(io.MultiReader(bytes.NewReader(head), f), t.known)
 	case isTooLong:
 		err = fmt.Errorf("longer than %d bytes, and not a log", maxConfigBytes)
 	default:
