@@ -81,7 +81,7 @@ func newEtcd(fs *pflag.FlagSet, word string, preVote bool, ed edition) *etcd {
 	fs.Var(&e.binary, "etcd-binary", "another etcd to run, instead of the one that is built in")
 	fs.Var(&e.flags, "etcd-flag", "a flag for etcd, as name=value, or as n3:name=value for one member; may be repeated")
 	fs.StringVar(&e.configFile, configFlag, "", "take the tuning, timeouts and TLS settings from this file: "+
-		"etcd's YAML file, a static pod, a Compose file, a systemd unit, ETCD_* variables or a list of flags")
+		"etcd's log or YAML file, a static pod, a Compose file, a systemd unit, ETCD_* variables or a list of flags")
 	plan.BindEtcdVerify(fs, &e.verify)
 	e.data.bind(fs)
 	return e
