@@ -158,7 +158,8 @@ func readPairs(t *input.Table) (m regions, err error) {
 		return m, err
 	}
 	if m.names == nil {
-		return m, fmt.Errorf("line %d: this list of pairs has no times: want two regions and one time a line", header.Line)
+		return m, fmt.Errorf("line %d: this list of pairs has no times: want two regions and one time a line",
+			header.Line)
 	}
 	return m, cmp.Or(m.checkOtherLines(t, header, columns.timeHeading), columns.checkBareNumbers(t, header))
 }

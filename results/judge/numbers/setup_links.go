@@ -95,7 +95,9 @@ func (l regionLinks) String() string {
 
 // describeWorst names the first of the paths on which the part is worst, and counts the other links that have it.
 func (l regionLinks) describeWorst(part *linkPart, paths []link.Path) string {
-	worst := slices.MaxFunc(paths, func(a, b link.Path) int { return cmp.Compare(part.severity(l[a]), part.severity(l[b])) })
+	worst := slices.MaxFunc(paths, func(a, b link.Path) int {
+		return cmp.Compare(part.severity(l[a]), part.severity(l[b]))
+	})
 	format := "%s from %s to %s"
 	switch {
 	case worst.From == worst.To:

@@ -27,15 +27,16 @@ func TestSetupNamesTheWorstLink(t *testing.T) {
 			"rate 1 Mbit/s between north and office (the worst of 2 links) 0"},
 		{link.Shape{}, []link.Matrix{both("n1", "n2", link.Shape{Jitter: 3 * ms})},
 			"jitter 3.00 ms between north and south 0"},
+		{link.Shape{}, []link.Matrix{both("n1", "c2", link.Shape{Loss: 0.02})}, "loss 2% inside north 0"},
 		{link.Shape{Jitter: ms}, []link.Matrix{both("n1", "n2", link.Shape{Delay: 5 * ms})}, " 1"},
 	} {
 		tc.all.Delay = 10 * ms
 		info := Info{
 			Nodes: []string{"n1", "n2", "n3"}, Links: link.Matrix{},
-			Regions: map[string]string{"n1": "north", "n2": "south", "n3": "island", "c1": "office"},
+			Regions: map[string]string{"n1": "north", "n2": "south", "n3": "island", "c1": "office", "c2": "north"},
 		}
 		overlays := []link.Matrix{both("n1", "n2", tc.all), both("n1", "n3", tc.all), both("n2", "n3", tc.all),
-			both("n1", "c1", tc.all)}
+			both("n1", "c1", tc.all), both("n1", "c2", link.Shape{Delay: ms})}
 		for _, overlay := range append(overlays, tc.own...) {
 			var err error
 			if info.Links, err = info.Links.Then(overlay); err != nil {
