@@ -45,6 +45,11 @@ type rolling struct {
 	to     string             // the version that a step switches to; "" is reckon's own
 }
 
+// operatorsRestart returns the recommended procedure, with a step that changes each node.
+func operatorsRestart(step reckon.AdminStep) rolling {
+	return rolling{signal: reckon.Terminated, order: followersFirst, move: true, steps: []reckon.AdminStep{step}}
+}
+
 func (r *rolling) Validate(s reckon.Setting) error {
 	if err := requireNoTarget(s); err != nil || !r.move {
 		return err
@@ -154,7 +159,7 @@ func (r *rolling) stopNode(
 	var others []reckon.Node
 	if !r.noWait {
 		wait := awaitOthers
-		if slices.Contains(r.steps, reckon.AdminSwitch) {
+		if slices.Contains(r.steps, reckon.AdminSwitch) || slices.Contains(r.steps, reckon.AdminReconfigure) {
 			wait = awaitQuorum
 		}
 		var err error

@@ -34,10 +34,7 @@ func init() {
 			Name: row.name, Doc: row.doc, Source: row.source,
 			Summary: row.summary, Group: reckon.AdminFaults, Traits: reckon.Irreversible,
 			New: func(fs *pflag.FlagSet) reckon.Fault {
-				restart := rolling{
-					signal: reckon.Terminated, order: followersFirst, move: true, steps: []reckon.AdminStep{reckon.AdminSwitch},
-				}
-				f := &upgrade{rolling: restart, down: row.down}
+				f := &upgrade{rolling: operatorsRestart(reckon.AdminSwitch), down: row.down}
 				fs.StringVar(&f.to, "to-version", "", "the version to which members are switched, "+
 					"as after the @ of the system (default: the one built into reckon)")
 				return f

@@ -7,6 +7,7 @@ import (
 	"iter"
 	"strings"
 
+	"github.com/reckon-bench/reckon/reckon/flags"
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
@@ -42,6 +43,9 @@ const (
 	// AdminSwitch has the member run the plan's other version from its next start on. Taken back, that it does
 	// is observed.
 	AdminSwitch AdminStep = "switched"
+	// AdminReconfigure gives the member the plan's new settings from its next start on. Taken back, that it runs with
+	// them is observed.
+	AdminReconfigure AdminStep = "reconfigured"
 	// AdminLower allows the members to run the plan's other version, which is an older one. Taken back, that
 	// their data is fit for it is observed.
 	AdminLower AdminStep = "lowered"
@@ -162,6 +166,22 @@ type AdminBackupSource interface {
 	// BackUp receives a snapshot over a connection of its own, and returns its size. It calls begun when the first part
 	// has arrived. It returns an error unless the snapshot has the size and the hash that the member states.
 	BackUp(ctx context.Context, m Member, dial Dial, begun func()) (bytes int64, err error)
+}
+
+// An AdminReconfigurable is a System whose members can be restarted with other settings.
+type AdminReconfigurable interface {
+	// SetNewSettings gives the settings of members that are [Member.Reconfigured]. It is called before the plan asks
+	// the system for its limits and timeouts, which then cover both the old and the new settings.
+	SetNewSettings(flags.Assignments)
+	// LoggedSettings describes the new settings as they appear at the beginning of a process's log. It returns an error
+	// if that does not show them all.
+	LoggedSettings(m Member, log []byte) (seen string, err error)
+}
+
+// An AdminReconfigurer is a reckon.Fault that restarts members with other settings.
+type AdminReconfigurer interface {
+	// NewSettings returns the settings of each reconfiguration.
+	NewSettings() []flags.Assignments
 }
 
 // An AdminUpgrader is a reckon.Fault that has members run another version.

@@ -53,8 +53,9 @@ type etcd struct {
 	electionTimeout time.Duration
 	binary          binaryPath // --etcd-binary: another way to write etcd@PATH
 	flags           flags.Assignments
-	configFile      string // --etcd-config, until ImportFlags has replaced it
-	verify          string // which of etcd's assertions are on; "" leaves that to its environment
+	newSettings     flags.Assignments // of members that a fault has reconfigured
+	configFile      string            // --etcd-config, until ImportFlags has replaced it
+	verify          string            // which of etcd's assertions are on; "" leaves that to its environment
 	data            dataSource
 	reads           string          // how clients read
 	keepalive       keepaliveConfig // of clients' connections
@@ -121,7 +122,7 @@ func (e *etcd) Command(m reckon.Member, peers []reckon.Member) reckon.Command {
 // commandFlags returns reckon's flags and the user's, which override them. Feature gates add up.
 func (e *etcd) commandFlags(m reckon.Member, peers []reckon.Member) (effective flags.Assignments) {
 	var all flags.Assignments
-	for _, f := range append(e.ownFlags(m, peers), e.flagsOf(m.Name)...) {
+	for _, f := range append(e.ownFlags(m, peers), e.flagsOf(configurationOf(m))...) {
 		name, renamed := e.program.Renamed[f.Name]
 		switch {
 		case !renamed:
@@ -204,8 +205,8 @@ func milliseconds(d time.Duration) string { return strconv.FormatInt(d.Milliseco
 func (e *etcd) Validate(s reckon.Setting) error {
 	return cmp.Or(
 		e.keepalive.validate(), e.users.validate(s), e.tls.validate(s), e.checkEdition(), e.checkElectionTimeout(),
-		e.checkMembers(s.Nodes), e.checkFlags(), e.checkCipherSuites(), e.checkDataSource(s),
-		checkEnviron(os.Environ()), e.tls.checkRoundTrips(s),
+		e.checkMembers(s.Nodes), e.checkFlags(), e.checkNewSettings(), e.checkCipherSuites(),
+		e.checkDataSource(s), checkEnviron(os.Environ()), e.tls.checkRoundTrips(s),
 	)
 }
 

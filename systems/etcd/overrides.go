@@ -23,8 +23,12 @@ func splitMember(f flags.Assignment) (member string, plain flags.Assignment) {
 	return member, flags.Assignment{Name: strings.TrimLeft(name, "-"), Value: f.Value}
 }
 
-// flagsOf returns the user's flags for a member: those for all, and then its own, which override them.
+// flagsOf returns the user's flags for a member: those for all, and then its own, which override them. If
+// the name ends with reconfiguredSuffix, the new settings follow.
 func (e *etcd) flagsOf(member string) flags.Assignments {
+	if name, isReconfigured := strings.CutSuffix(member, reconfiguredSuffix); isReconfigured {
+		return append(e.flagsOf(name), e.newSettings...)
+	}
 	var shared, own flags.Assignments
 	for _, f := range e.flags {
 		switch of, plain := splitMember(f); of {
@@ -37,8 +41,20 @@ func (e *etcd) flagsOf(member string) flags.Assignments {
 	return append(shared, own...)
 }
 
-// configurations returns "", which stands for the members without flags of their own, and the names of the others.
+// configurations returns the names for flagsOf of all flags that a member has at some time.
 func (e *etcd) configurations() []string {
+	all := e.initialConfigurations()
+	if len(e.newSettings) > 0 {
+		for _, member := range e.initialConfigurations() {
+			all = append(all, member+reconfiguredSuffix)
+		}
+	}
+	return all
+}
+
+// initialConfigurations returns "", which stands for the members without flags of their own, and the names of the
+// others.
+func (e *etcd) initialConfigurations() []string {
 	members := []string{""}
 	for _, f := range e.flags {
 		if member, _ := splitMember(f); !slices.Contains(members, member) {
@@ -64,6 +80,16 @@ func (e *etcd) electionTimeoutOf(member string) time.Duration {
 	return cmp.Or(time.Duration(ms)*time.Millisecond, e.electionTimeout)
 }
 
+// heartbeatOf returns the member's heartbeat interval, or 0 if its flag is no number.
+func (e *etcd) heartbeatOf(member string) time.Duration {
+	value := e.flagOf(member, "heartbeat-interval")
+	if value == "" {
+		return e.electionTimeout / 10
+	}
+	ms, _ := strconv.ParseUint(value, 10, 32)
+	return time.Duration(ms) * time.Millisecond
+}
+
 var _ reckon.ElectionTimer = (*etcd)(nil)
 
 // SlowestElection returns the longest election timeout of any member.
@@ -87,13 +113,8 @@ func (e *etcd) checkMembers(members []string) error {
 
 // checkTimeouts applies etcd's rules to the timeouts of each member (Validate in embed/config.go).
 func (e *etcd) checkTimeouts() error {
-	for _, member := range e.configurations() {
-		heartbeat := e.electionTimeout / 10
-		if value := e.flagOf(member, "heartbeat-interval"); value != "" {
-			ms, _ := strconv.ParseUint(value, 10, 32) // 0 is refused below
-			heartbeat = time.Duration(ms) * time.Millisecond
-		}
-		election := e.electionTimeoutOf(member)
+	for _, member := range e.initialConfigurations() {
+		heartbeat, election := e.heartbeatOf(member), e.electionTimeoutOf(member)
 		if own := e.flagOf(member, "election-timeout"); own != "" && heartbeat > 0 {
 			if own != milliseconds(election) || election < 5*heartbeat || election > maxElectionTimeout {
 				return fmt.Errorf("--etcd-flag %s:election-timeout=%s: must be from %s to %s milliseconds, "+

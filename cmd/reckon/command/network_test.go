@@ -17,7 +17,7 @@ import (
 
 func TestEveryFaultThatHealsCanRepeat(t *testing.T) {
 	irreversible := strings.Fields(
-		"corrupt-data downgrade lose-quorum lost-flush restore-empty restore-snapshot rotate-ca upgrade")
+		"corrupt-data downgrade lose-quorum lost-flush reconfigure restore-empty restore-snapshot rotate-ca upgrade")
 	for _, w := range reckon.RealFaults() {
 		words, flags := plan.Words{System: "etcd", Topology: "wan", Workload: "uniform", Fault: w.Name}, plan.Flags{}
 		if f, ok := w.New(pflag.NewFlagSet(w.Name, pflag.ContinueOnError)).(reckon.Trialer); ok {
@@ -95,6 +95,33 @@ func TestEtcdsAssertionsAreRepeatedFromTheRecord(t *testing.T) {
 		if got := strings.Join(p.System.Command(p.Members[0], p.Members).Env, " "); got != c.want {
 			t.Errorf("%+v: the environment is %q", c, got)
 		}
+	}
+}
+
+func TestWaitsFollowTheLongerElectionTimeout(t *testing.T) {
+	settle := func(fault string, flags plan.Flags) (time.Duration, error) {
+		p, err := plan.New(plan.Words{System: "etcd", Topology: "simple", Workload: "uniform", Fault: fault}, flags)
+		if err != nil {
+			return 0, err
+		}
+		return p.Bounds.Settle, nil
+	}
+	want, _ := settle("none", plan.Flags{"failure-timeout": {"4s"}})
+	const raise = "reconfigure to-setting='election-timeout=4000 heartbeat-interval=400'"
+	for _, tc := range []struct {
+		fault string
+		flags plan.Flags
+	}{
+		{"reconfigure", plan.Flags{"to-setting": {"heartbeat-interval=400", "election-timeout=4000"}}},
+		{"reconfigure", plan.Flags{"to-setting": {"election-timeout=2000"}, "failure-timeout": {"4s"}}},
+		{"timeline", plan.Flags{"faults": {raise}}},
+	} {
+		if got, err := settle(tc.fault, tc.flags); got != want {
+			t.Errorf("%v: got %v and %v, want %v", tc.flags, got, err, want)
+		}
+	}
+	if _, err := settle("timeline", plan.Flags{"faults": {raise + "; reconfigure to-setting=max-wals=9"}}); err == nil {
+		t.Error("two reconfigurations with different settings are accepted")
 	}
 }
 

@@ -263,6 +263,8 @@ var faultRuns = []faultRun{
 	{words: "etcd none --defrag-every 2s", nodes: 3, want: []effect{defragments}},
 	{words: "etcd defrag --order followers-first", nodes: 3, strikes: 3, want: []effect{inTurn, answers, reclaims}},
 	{words: "etcd backup --tls all --auth --fault-at 1s --fault-every 3s", nodes: 3, strikes: 3, want: []effect{keeps, answers}},
+	{words: "etcd reconfigure --to-setting election-timeout=1000 --to-setting heartbeat-interval=100 --to-setting max-txn-ops=200 --fault-at 1s --fault-for 6s",
+		nodes: 3, strikes: 3, want: []effect{inTurn, answers}},
 	{words: "etcd rotate-ca --tls all --duration 27s --fault-at 1s --fault-for 14s",
 		nodes: 3, strikes: 7, want: []effect{inTurn, answers}},
 	{words: "etcd rotate-ca --tls all --rotation at-once --duration 15s --fault-at 1s --fault-for 8s",

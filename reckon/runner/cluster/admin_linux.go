@@ -142,6 +142,8 @@ func (t task) perform(ctx context.Context, step reckon.AdminStep) (seen string, 
 		return t.renew(ctx)
 	case reckon.AdminSwitch:
 		return t.switchVersion()
+	case reckon.AdminReconfigure:
+		return t.reconfigure()
 	case reckon.AdminErase:
 		return t.erase()
 	case reckon.AdminPromote:

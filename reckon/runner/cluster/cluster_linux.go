@@ -30,6 +30,7 @@ type Config struct {
 	Members         []reckon.Member       // with their directories
 	Clock           clock.Clock
 	ElectionTimeout time.Duration
+	SlowestElection time.Duration // as in reckon.Setting
 	Bound           time.Duration // for a released node to answer again
 	Transfer        time.Duration // the timeout of one attempt to transfer leadership
 	HasUserData     bool          // the members' logs must be redacted

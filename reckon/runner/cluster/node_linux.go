@@ -29,6 +29,7 @@ type node struct {
 
 	mu           sync.Mutex // allows one hold or release at a time
 	process      *host.Process
+	logHead      *headWriter        // of that process
 	holds        clusterstate.Holds // State may be called at any time
 	killed       bool               // the run ended the process, or its end has been recorded
 	activeFaults atomic.Int32       // node and disk faults in effect, which may make the process exit

@@ -31,7 +31,7 @@ func (n *node) start() error {
 		return fmt.Errorf("start %s: %w", n.Name(), err)
 	}
 	cmd := n.system.Command(n.member, c.Members)
-	output := n.output()
+	output := &headWriter{to: n.output()}
 	command := host.Command{
 		Path: cmd.Path, Args: cmd.Args, Env: cmd.Env, User: cmd.User, Root: cmd.Root, Shared: cmd.Shared,
 		Unset: cmd.Unset, Dir: n.member.Dir, Stdout: output, Stderr: output, Main: true,
@@ -54,6 +54,7 @@ func (n *node) start() error {
 		}
 	}
 	n.process, n.killed = p, false
+	n.logHead = output
 	c.Monitor.Ran(n.Name())
 	go n.watch(p)
 	return nil

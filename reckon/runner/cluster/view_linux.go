@@ -17,6 +17,10 @@ import (
 // election with one or two split votes.
 const leaderWaitTimeouts = 20
 
+func (c *Cluster) leaderWait() time.Duration {
+	return leaderWaitTimeouts * max(c.ElectionTimeout, c.SlowestElection)
+}
+
 // ViewFor returns a view whose actions are recorded under the injection's number. The view shows the cluster as in
 // the snapshot, or in its current state if the snapshot is nil.
 func (c *Cluster) ViewFor(strike int, snapshot *clusterstate.Snapshot) *View {
@@ -102,12 +106,12 @@ func (v *View) Leader(ctx context.Context) (reckon.Node, error) {
 	name := v.snapshot.Leader()
 	if name == "" {
 		c := v.cluster
-		ctx, cancel := context.WithTimeout(ctx, leaderWaitTimeouts*c.ElectionTimeout)
+		ctx, cancel := context.WithTimeout(ctx, c.leaderWait())
 		defer cancel()
 		err := c.await(ctx, func(s clusterstate.View) error {
 			name = s.Leading().Node
 			if name == "" {
-				return fmt.Errorf("%w within %v", reckon.ErrNoLeader, leaderWaitTimeouts*c.ElectionTimeout)
+				return fmt.Errorf("%w within %v", reckon.ErrNoLeader, c.leaderWait())
 			}
 			return nil
 		})
@@ -129,7 +133,7 @@ func (v *View) MoveLeader(ctx context.Context, to reckon.Node) (func(context.Con
 	if c.Can.LeadershipMover == nil || leader.Name() == to.Name() {
 		return nil, fmt.Errorf("have %s hand over to %s: it cannot", leader.Name(), to.Name())
 	}
-	timeout := leaderWaitTimeouts * c.ElectionTimeout
+	timeout := c.leaderWait()
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	v.Begin()

@@ -18,12 +18,13 @@ type Info struct {
 	Duration        time.Duration // of the load
 	Warmup          time.Duration // the part of Duration that is not measured
 	ElectionTimeout time.Duration
-	Nodes           []string    // members of the system
-	Clients         []string    // hosts with a load driver; each must record a Driver event
-	Backend         string      // of the links; "" if they are not emulated, and so report nothing
-	Links           link.Matrix // as planned; a path that is not listed has no impairments
-	HostRate        uint64      // the limit of every host, in bits a second; 0: none
-	Raft            bool        // operations go through a leader to a majority
+	SlowestElection time.Duration // as in reckon.Setting
+	Nodes           []string      // members of the system
+	Clients         []string      // hosts with a load driver; each must record a Driver event
+	Backend         string        // of the links; "" if they are not emulated, and so report nothing
+	Links           link.Matrix   // as planned; a path that is not listed has no impairments
+	HostRate        uint64        // the limit of every host, in bits a second; 0: none
+	Raft            bool          // operations go through a leader to a majority
 
 	// LagBound and LateBound bound the p99 of the generator's lag and of the links' lateness; 0: none.
 	LagBound, LateBound time.Duration

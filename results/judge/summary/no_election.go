@@ -18,7 +18,7 @@ func failedToElect(r reading, outages []results.Downtime) bool {
 	if !in.Raft || in.Elsewhere || in.Session || in.ElectionTimeout <= 0 {
 		return false
 	}
-	limit := minLeaderlessTimeouts * in.ElectionTimeout.Seconds()
+	limit := minLeaderlessTimeouts * max(in.ElectionTimeout, in.SlowestElection).Seconds()
 	outages = slices.DeleteFunc(slices.Clone(outages), func(d results.Downtime) bool {
 		return d.Scope == results.OfMember || d.Length/1e3 < limit
 	})

@@ -189,7 +189,7 @@ func (r *validator) injectionDeadline(s plan.Strike, begun time.Duration) time.D
 	if s.Once.None() {
 		begun += s.Within
 	}
-	wait := retryTimeouts * r.plan.Options.FailureTimeout
+	wait := retryTimeouts * max(r.plan.Options.FailureTimeout, r.plan.Setting.SlowestElection)
 	deadline := min(begun+min(wait, s.To-s.From)+wait, r.loadEnd) + r.maxLateness()
 	if slices.ContainsFunc(r.faults[s.Index].held, history.Event.Terminated) {
 		deadline += reckon.Grace

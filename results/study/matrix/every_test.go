@@ -202,7 +202,7 @@ include:
 			t.Errorf("%s under %s with %v, must fail %t; want %s, %v, %t", c.Words.Fault, c.Words.Workload, c.Flags, c.MustFail, load, want, trial.Invalid)
 		}
 	}
-	want := map[string]int{"add-learner": 2, "change-keys": 2, "churn": 2, "constrained": 2, "corrupt-data": 2, "cut": 2, "cut-region": 2, "downgrade": 2, "drop-replies": 2, "drop-requests": 2, "expire-certificate": 2, "kill-worker": 2, "lose-quorum": 2, "lose-region": 2, "no-quorum-leader": 2, "quorum-loss": 2, "replace-member": 2, "revoke-leases": 2, "rewrite-keys": 2, "ring": 2, "rotate-ca": 2, "shape": 2, "timeline": 1, "upgrade": 2, "watch-gap": 2}
+	want := map[string]int{"add-learner": 2, "change-keys": 2, "churn": 2, "constrained": 2, "corrupt-data": 2, "cut": 2, "cut-region": 2, "downgrade": 2, "drop-replies": 2, "drop-requests": 2, "expire-certificate": 2, "kill-worker": 2, "lose-quorum": 2, "lose-region": 2, "no-quorum-leader": 2, "quorum-loss": 2, "reconfigure": 2, "replace-member": 2, "revoke-leases": 2, "rewrite-keys": 2, "ring": 2, "rotate-ca": 2, "shape": 2, "timeline": 1, "upgrade": 2, "watch-gap": 2}
 	if !maps.Equal(tried, want) {
 		t.Errorf("tried are %v, want %v", tried, want)
 	}

@@ -1,0 +1,93 @@
+package faults
+
+import (
+	"cmp"
+	"errors"
+	"math/rand/v2"
+	"strings"
+
+	"github.com/spf13/pflag"
+
+	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/flags"
+)
+
+// The nodes restart as in an upgrade. Meanwhile, they disagree about their settings.
+func init() {
+	register(reckon.Word[reckon.Fault]{
+		Name:    "reconfigure",
+		Summary: "restart one node after another with other settings",
+		Group:   reckon.AdminFaults,
+		Traits:  reckon.Irreversible,
+		Doc:     "as `upgrade`, but the nodes are restarted with the settings of --to-setting",
+		Source:  "etcd's guide to tuning",
+		New: func(fs *pflag.FlagSet) reckon.Fault {
+			f := &reconfigure{rolling: operatorsRestart(reckon.AdminReconfigure)}
+			fs.Var(&f.settings, "to-setting", "a flag of etcd with which the nodes are restarted, such as "+
+				exampleSetting+"; may be repeated, or list several with spaces between them")
+			return f
+		},
+	})
+}
+
+const exampleSetting = "election-timeout=2000"
+
+type reconfigure struct {
+	rolling
+	settings settingList
+}
+
+// settingList accepts several settings in one value, because an entry of a timeline has only one for each flag.
+type settingList struct{ flags.Assignments }
+
+func (l *settingList) Set(s string) error {
+	for setting := range strings.FieldsSeq(s) {
+		if err := l.Assignments.Set(setting); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+var (
+	_ reckon.AdminReconfigurer = (*reconfigure)(nil)
+	_ reckon.AdminReconfigurer = (*timeline)(nil)
+)
+
+func (f *reconfigure) NewSettings() []flags.Assignments {
+	return []flags.Assignments{f.settings.Assignments}
+}
+
+// NewSettings returns those of the entries.
+func (t *timeline) NewSettings() (all []flags.Assignments) {
+	for _, e := range t.entries {
+		if r, ok := e.fault.(reckon.AdminReconfigurer); ok {
+			all = append(all, r.NewSettings()...)
+		}
+	}
+	return all
+}
+
+func (*reconfigure) HealsItself() bool { return false } // unlike rolling, the nodes do not go back
+
+func (*reconfigure) Only() reckon.ClusterKind { return reckon.RealOnly }
+
+func (f *reconfigure) Validate(s reckon.Setting) error {
+	err := cmp.Or(s.Suffers(f), checkAdminSupport(s), f.rolling.Validate(s))
+	if err == nil && len(f.settings.Assignments) == 0 {
+		return errors.New("no setting is given; add one such as --to-setting " + exampleSetting)
+	}
+	return err
+}
+
+func (*reconfigure) Trial() reckon.Trial {
+	return reckon.Trial{Flags: map[string][]string{"to-setting": {exampleSetting}, "duration": {"12s"}}}
+}
+
+func (f *reconfigure) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.Strike {
+	all := f.rolling.Strikes(s, rng)
+	for i := range all {
+		all[i].Name += ", and start it again with " + f.settings.String()
+	}
+	return all
+}
