@@ -10,11 +10,6 @@ import (
 )
 
 // The code in syntax*.go accepts the ways in which people type flags, on the command line and in matrix files.
-//
-//	alias.go      the other names of some flags of a run
-//	region.go     any spelling of a region's name, such as "East US" for eastus
-//	repeated.go   flags of faults that are typed twice; both values count, or the last one wins with a warning
-//	timeline.go   a timeline that is written as lines, such as "leader at=5s; pause at=20s # a comment"
 
 // An Alias is another name for a flag of a run. Only the flag's own name identifies it in plans and records.
 type Alias struct {

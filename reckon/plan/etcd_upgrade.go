@@ -9,11 +9,11 @@ import (
 
 // The code in etcd*.go has what plans and commands must know about etcd without linking it.
 //
-// upgrade.go has the prerequisites from etcd's upgrade guides (etcd.io/docs/v3.7/upgrades). An upgrade that ignores
+// This file has the prerequisites from etcd's upgrade guides (etcd.io/docs/v3.7/upgrades). An upgrade that ignores
 // them may pass a run: it fails with a history that a run of seconds does not have.
 //
-// verify.go decides whether a run switches on etcd's internal assertions. etcd reads that from its environment. reckon
-// makes it a flag, so that it is recorded and repeated.
+// etcd_verify.go decides whether a run switches on etcd's internal assertions. etcd reads that from its environment.
+// reckon makes it a flag, so that it is recorded and repeated.
 
 // minimums has, by minor version, the patch that all members must run before an upgrade to the next minor.
 var minimums = map[string]string{"v3.5": "3.5.32", "v3.6": "3.6.11"}

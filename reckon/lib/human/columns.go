@@ -14,7 +14,7 @@ func LeftColumns(out io.Writer) *tabwriter.Writer {
 	return tabwriter.NewWriter(out, 0, 0, len(ColumnGap), ' ', 0)
 }
 
-// RightColumns is like [Left], for numbers. The last cell of a row is aligned only if a tab ends it.
+// RightColumns is like [LeftColumns], for numbers. The last cell of a row is aligned only if a tab ends it.
 func RightColumns(out io.Writer) *tabwriter.Writer {
 	return tabwriter.NewWriter(out, 0, 0, len(ColumnGap), ' ', tabwriter.AlignRight)
 }

@@ -24,7 +24,7 @@ import (
 )
 
 // The code in external*.go runs a user's client program, which sends the load of a client host in place of reckon's
-// client. See stdio.go for the protocol.
+// client. See external_stdio.go for the protocol.
 
 // externalConfig is what a program needs to know of its client host and of the run.
 type externalConfig struct {
