@@ -21,11 +21,11 @@ jobs:
     env:
       LIMIT: 75
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           fetch-depth: 0 # the version that is built in counts from the last tag
           persist-credentials: false
-      - uses: actions/setup-go@v6
+      - uses: actions/setup-go@v7
         with:
           go-version-file: go.mod
       - name: Allow ordinary programs user namespaces, which this system forbids and the tests as a user need
@@ -34,7 +34,7 @@ jobs:
         run: sudo env "PATH=$PATH" "HOME=$HOME" "LIMIT=$LIMIT" .ci/run test-user test-image race -- lint surface lies judges cross test-arm64 compile-race
       - name: Keep the time of each test
         if: always()
-        uses: actions/upload-artifact@v6
+        uses: actions/upload-artifact@v7
         with:
           name: test-times-${{ github.job }}
           path: bin/test-times.tsv
@@ -46,17 +46,17 @@ jobs:
     env:
       LIMIT: 45
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
-      - uses: actions/setup-go@v6
+      - uses: actions/setup-go@v7
         with:
           go-version-file: go.mod
       - name: Run the real runs, as root
         run: sudo env "PATH=$PATH" "HOME=$HOME" "LIMIT=$LIMIT" .ci/run test-real test-integrations
       - name: Keep the time of each test
         if: always()
-        uses: actions/upload-artifact@v6
+        uses: actions/upload-artifact@v7
         with:
           name: test-times-${{ github.job }}
           path: bin/test-times.tsv
@@ -68,11 +68,11 @@ jobs:
     env:
       LIMIT: 45
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           fetch-depth: 0 # the version that is built in counts from the last tag
           persist-credentials: false
-      - uses: actions/setup-go@v6
+      - uses: actions/setup-go@v7
         with:
           go-version-file: go.mod
       - name: Allow ordinary programs user namespaces, which this system forbids and the test of the package needs
@@ -93,10 +93,10 @@ jobs:
         run: |
           apt-get update -q && apt-get install -qy --no-install-recommends ca-certificates git
           git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
-      - uses: actions/setup-go@v6
+      - uses: actions/setup-go@v7
         with:
           go-version-file: go.mod
       - name: Run each of them under faults
@@ -110,14 +110,14 @@ jobs:
     env:
       LIMIT: 60
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
-      - uses: actions/setup-go@v6
+      - uses: actions/setup-go@v7
         id: go
         with:
           go-version-file: go.mod
-      - uses: actions/cache@v5
+      - uses: actions/cache@v6
         with:
           path: ~/.cache/reckon/kubernetes
           key: kubernetes-${{ runner.arch }}-${{ steps.go.outputs.go-version }}-${{ hashFiles('workloads/kube/build.go') }}
@@ -137,11 +137,11 @@ jobs:
         run: |
           apt-get update -q && apt-get install -qy --no-install-recommends ca-certificates git
           git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           fetch-depth: 0 # the version that is built in counts from the last tag
           persist-credentials: false
-      - uses: actions/setup-go@v6
+      - uses: actions/setup-go@v7
         with:
           go-version-file: go.mod
       - name: Check that the lab repeats a run exactly, and test netem in it

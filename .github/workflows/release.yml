@@ -20,11 +20,11 @@ jobs:
     steps:
       - name: Name the images # in lower case, which a repository's name need not be
         run: echo "IMAGE=ghcr.io/${GITHUB_REPOSITORY,,}" >>"$GITHUB_ENV"
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           fetch-depth: 0
           persist-credentials: false
-      - uses: actions/setup-go@v6
+      - uses: actions/setup-go@v7
         with:
           go-version-file: go.mod
       - name: Build archives, packages, lists of parts and checksums
@@ -56,25 +56,27 @@ jobs:
           done
       - name: Attest who built the archives, and from what
         if: github.event_name == 'push'
-        uses: actions/attest-build-provenance@v3
+        uses: actions/attest-build-provenance@v4
         with:
           subject-path: |
             dist/*.tar.gz
             dist/*.deb
       - name: Attest the same of the image
         if: github.event_name == 'push'
-        uses: actions/attest-build-provenance@v3
+        uses: actions/attest-build-provenance@v4
         with:
           subject-name: ${{ env.IMAGE }}
           subject-digest: ${{ steps.images.outputs.digest }}
           push-to-registry: true
+          create-storage-record: false # it would need one more permission
       - name: Attest the same of Kibishii's image
         if: github.event_name == 'push'
-        uses: actions/attest-build-provenance@v3
+        uses: actions/attest-build-provenance@v4
         with:
           subject-name: ${{ env.IMAGE }}-kibishii
           subject-digest: ${{ steps.images.outputs.digest-kibishii }}
           push-to-registry: true
+          create-storage-record: false # it would need one more permission
       - name: Publish the release
         if: github.event_name == 'push'
         env:
