@@ -1,0 +1,115 @@
+package repository_test
+
+import (
+	"flag"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/reckon-bench/reckon/reckon/lib/argv"
+)
+
+var (
+	// goTest matches a recipe that runs go test on one package. It captures the directory of a nested module, the
+	// variables and the arguments.
+	goTest = regexp.MustCompile(`(?m)^\t(?:cd (\S+) && )?(?:.* && )?(.*)\$\((?:GO\) test|BENCH\))((?:\\\n|.)*)`)
+	// makeCall matches make's innermost variables and functions.
+	makeCall     = regexp.MustCompile(`\$\([^()]*\)`)
+	testFunction = regexp.MustCompile(`(?m)^func ((?:Test|Benchmark)\w*)\(`)
+	testVariable = regexp.MustCompile(`RECKON_\w+`)
+)
+
+// go test passes if -run or -bench selects nothing, and a test that lacks its variable skips. Such a target would
+// stay green after its test was renamed or moved.
+func TestMakeTargetsReachTheirTests(t *testing.T) {
+	t.Parallel()
+	files, _ := filepath.Glob("scripts/make/*.mk") // the pattern is well-formed
+	recipes := 0
+	for _, file := range append(files, "Makefile") {
+		text, err := os.ReadFile(file)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, m := range goTest.FindAllStringSubmatch(string(text), -1) {
+			recipes++
+			for _, missing := range missingInTests(t, m[1], m[2], m[3]) {
+				t.Errorf("%s: the tests lack %s:\n%s", file, missing, m[0])
+			}
+		}
+	}
+	if recipes < 40 {
+		t.Errorf("got %d recipes with go test, want at least 40", recipes)
+	}
+}
+
+func TestStaleRecipesAreFound(t *testing.T) {
+	got := missingInTests(t, "", "RECKON_"+"GONE=1", " ./scripts/ci/longtests -run '^TestGone$$' -count 1 -gone=$(X)")
+	if want := []string{"^TestGone$", "-gone", "RECKON_" + "GONE"}; !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+// missingInTests returns the test names, flags and variables of a recipe that its packages do not have.
+func missingInTests(t *testing.T, module, variables, arguments string) (missing []string) {
+	t.Helper()
+	arguments = strings.ReplaceAll(arguments, "$(OVERHEAD)", "./cmd/reckon/e2e/overhead")
+	for arguments = strings.ReplaceAll(arguments, "$$", "\x01"); makeCall.MatchString(arguments); {
+		arguments = makeCall.ReplaceAllString(arguments, "")
+	}
+	arguments, _, _ = strings.Cut(strings.ReplaceAll(arguments, "\x01", "$"), " && ")
+	args, err := argv.Split(arguments)
+	if err != nil {
+		t.Fatalf("%s: %v", arguments, err)
+	}
+	source := testSource(t, module, args)
+	if source == "" {
+		return nil
+	}
+	for i, arg := range args {
+		name, _, _ := strings.Cut(strings.TrimPrefix(arg, "-"), "=")
+		isGos := flag.Lookup("test."+name) != nil || name == "args" || name == "exec"
+		switch {
+		case arg == "-run" || arg == "-bench":
+			top, _, _ := strings.Cut(args[i+1], "/")
+			isSelected := func(m []string) bool { return regexp.MustCompile(top).MatchString(m[1]) }
+			if !slices.ContainsFunc(testFunction.FindAllStringSubmatch(source, -1), isSelected) {
+				missing = append(missing, top)
+			}
+		case strings.HasPrefix(arg, "-") && !isGos && !strings.Contains(source, `("`+name+`", `):
+			missing = append(missing, "-"+name)
+		}
+	}
+	for _, name := range testVariable.FindAllString(variables, -1) {
+		if !strings.Contains(source, `"`+name+`"`) {
+			missing = append(missing, name)
+		}
+	}
+	return missing
+}
+
+// testSource returns the text of the test files of the packages among the arguments. Patterns such as ./... have none.
+func testSource(t *testing.T, module string, args []string) string {
+	t.Helper()
+	var source strings.Builder
+	for _, arg := range args {
+		isPackage := strings.HasPrefix(arg, "./") || (arg == "." && module != "")
+		if !isPackage || strings.HasSuffix(arg, "...") {
+			continue
+		}
+		files, _ := filepath.Glob(filepath.Join(module, arg, "*_test.go")) // the pattern is well-formed
+		if len(files) == 0 {
+			t.Errorf("a make target tests %s, which has no tests", arg)
+		}
+		for _, file := range files {
+			text, err := os.ReadFile(file)
+			if err != nil {
+				t.Fatal(err)
+			}
+			source.Write(text)
+		}
+	}
+	return source.String()
+}
