@@ -14,6 +14,7 @@ import (
 	"github.com/anishathalye/porcupine"
 
 	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 )
 
 // onDisk is a recording of operations and changes in files, of a run that came to its end.
@@ -186,13 +187,13 @@ func TestRecordingInFiles(t *testing.T) {
 func BenchmarkStream(b *testing.B) {
 	hot, unknown := streamLoad, streamLoad
 	hot.hot, unknown.unknown = true, 20
-	for _, c := range []struct {
+	for _, c := range testenv.Few(1, []struct {
 		name     string
 		load     mixed
 		millions int
-	}{{"uniform", streamLoad, 1}, {"hot", hot, 1}, {"unknown", unknown, 1}, {"uniform", streamLoad, 10}} {
+	}{{"uniform", streamLoad, 1}, {"hot", hot, 1}, {"unknown", unknown, 1}, {"uniform", streamLoad, 10}}) {
 		b.Run(fmt.Sprintf("%s/ops=%d000000", c.name, c.millions), func(b *testing.B) {
-			c.load.ops = 100_000
+			c.load.ops = testenv.Sized(100_000, 1000)
 			d := recordCopies(b, c.load.history(1), 10*c.millions)
 			defer debug.SetGCPercent(debug.SetGCPercent(400)) // as the command does
 			debug.FreeOSMemory()

@@ -1,12 +1,26 @@
 ### Benchmarks
 
+# With QUICK=1, a benchmark measures a few small cases for a moment, and leaves the manual as it is.
+BENCH    = $(GO) test -run '^$$' -benchtime 1x $(if $(QUICK),-short)
+OVERHEAD = ./cmd/reckon/e2e/overhead -doc=$(CURDIR)/docs/performance.md $(if $(BASELINE),-baseline=$(abspath $(BASELINE)))
+
 .PHONY: bench
-bench: ## run all Go benchmarks
-	$(GO) test -run '^$$' -bench . -benchmem -timeout 60m ./...
+bench: build bin/benchmark ## run all Go benchmarks
+	$(GO) test -run '^$$' -bench . -benchmem -timeout 60m $(if $(QUICK),-short -benchtime 1x) ./...
+
+# The commands after the first are those of benchmarks that the manual names without a target.
+.PHONY: bench-quick
+bench-quick: ## start each benchmark behind a figure of the manual for a moment, except that of the lab
+	$(MAKE) -k QUICK=1 bench-overhead bench-peak bench-scale bench-growth bench-shards bench-disks bench-links bench-kibishii bench-data
+	$(BENCH) -short -bench '^Benchmark(NightlyGate.*|PullRequestGate)$$' ./results/study/gate
+	$(BENCH) -short -bench '^BenchmarkStream$$' ./reckon/check
+	$(BENCH) -short -bench '^BenchmarkStrike$$/kill' ./reckon/runner/cluster
+	$(BENCH) -short -bench '^BenchmarkSocketSample$$' ./reckon/runner/testbed
+	$(BENCH) -short -bench '^BenchmarkCosts$$' ./systems/gossip/internal/recon
 
 .PHONY: bench-links
 bench-links: ## compare the emulated links with a plain bridge
-	$(GO) test -run '^$$' -bench '^BenchmarkLinks$$' -benchtime 1x -timeout 15m ./reckon/link/userspace
+	$(BENCH) -bench '^BenchmarkLinks$$$(if $(QUICK),/^bursts$$)' -timeout 15m ./reckon/link/userspace
 
 .PHONY: bench-netem
 bench-netem: build ## count a put's instructions under netem and under the switch, in the lab
@@ -15,41 +29,41 @@ bench-netem: build ## count a put's instructions under netem and under the switc
 .PHONY: bench-switch
 bench-switch: build ## compare the switch's CPU time with that of BASELINE, another reckon
 	$(if $(BASELINE),,$(error set BASELINE to the path of another reckon))
-	$(GO) test -run '^$$' -bench '^BenchmarkSwitchCPU$$' -benchtime 1x -timeout 15m ./cmd/reckon/e2e/overhead -baseline=$(abspath $(BASELINE))
+	$(BENCH) -bench '^BenchmarkSwitchCPU$$' -timeout 15m $(OVERHEAD)
 
 bin/benchmark: scripts/ci/peers/go.mod
-	cd scripts/ci/peers && $(GO) build -o $(CURDIR)/bin/benchmark go.etcd.io/etcd/v3/tools/benchmark
+	cd scripts/ci/peers && $(GO) build -ldflags '-s -w' -o $(CURDIR)/bin/benchmark go.etcd.io/etcd/v3/tools/benchmark
 
 .PHONY: bench-overhead
 bench-overhead: build ## compare latency with plain loopback (15 min)
-	$(GO) test -run '^$$' -bench '^BenchmarkOverhead$$' -benchtime 1x -timeout 30m ./cmd/reckon/e2e/overhead -doc=$(CURDIR)/docs/performance.md
+	$(BENCH) -bench '^BenchmarkOverhead$$' -timeout 30m $(OVERHEAD)
 
 .PHONY: bench-peak
 bench-peak: build bin/benchmark ## compare peak throughput with etcd's benchmark (4 min)
-	$(GO) test -run '^$$' -bench '^BenchmarkPeak$$' -benchtime 1x -timeout 10m ./cmd/reckon/e2e/overhead -seconds=4 -within=285s -doc=$(CURDIR)/docs/performance.md
+	$(BENCH) -bench '^BenchmarkPeak$$' -timeout 10m $(OVERHEAD) -seconds=4 -within=285s
 
 .PHONY: bench-scale
 bench-scale: build ## measure start-up (beside BASELINE, another reckon), large clusters and long records (15 min)
-	$(GO) test -run '^$$' -bench '^BenchmarkStart$$' -benchtime 1x -timeout 15m ./cmd/reckon/e2e/overhead -repeats=5 $(if $(BASELINE),-baseline=$(abspath $(BASELINE))) -doc=$(CURDIR)/docs/performance.md
-	$(GO) test -run '^$$' -bench '^Benchmark(Scale|Records)$$' -benchtime 1x -timeout 30m ./cmd/reckon/e2e/overhead -repeats=1 -links=userspace -doc=$(CURDIR)/docs/performance.md
+	$(BENCH) -bench '^BenchmarkStart$$' -timeout 15m $(OVERHEAD) -repeats=5
+	$(BENCH) -bench '^Benchmark(Scale|Records)$$' -timeout 30m $(OVERHEAD) -repeats=1 -links=userspace
 
 .PHONY: bench-growth
 bench-growth: build ## measure how the CPU time of commands grows with their input (3 min)
-	$(GO) test -run '^$$' -bench '^BenchmarkGrowth$$' -benchtime 1x -timeout 20m ./cmd/reckon/e2e/overhead -repeats=3 -doc=$(CURDIR)/docs/performance.md
+	$(BENCH) -bench '^BenchmarkGrowth$$' -timeout 20m $(OVERHEAD) -repeats=3
 
 .PHONY: bench-shards
 bench-shards: build ## measure a matrix's overhead, its shards, and 10,000 simulated cells (beside BASELINE, another reckon; 10 min, 5 GB of disk)
-	$(GO) test -run '^$$' -bench '^Benchmark(Shards|Drafts)$$' -benchtime 1x -timeout 30m ./cmd/reckon/e2e/overhead -cells=10000 $(if $(BASELINE),-baseline=$(abspath $(BASELINE))) -doc=$(CURDIR)/docs/performance.md
+	$(BENCH) -bench '^Benchmark(Shards|Drafts)$$' -timeout 30m $(OVERHEAD) -cells=10000
 
 .PHONY: bench-disks
 bench-disks: ## measure the cost of each kind of emulated disk
-	$(GO) test -run '^$$' -bench '^BenchmarkDisks$$' -benchtime 1x -timeout 15m ./cmd/reckon/e2e/overhead
+	$(BENCH) -bench '^BenchmarkDisks$$' -timeout 15m $(OVERHEAD)
 
 .PHONY: bench-kibishii
 bench-kibishii: ## measure Kibishii's generate and verify
-	$(GO) test -run '^$$' -bench '^BenchmarkKibishii(Device)?$$' -benchtime 1x -timeout 15m ./workloads/kibishii
-	$(GO) test -run '^$$' -bench '^Benchmark(Fleet|LargeFleet)$$' -benchtime 1x -timeout 15m ./workloads/kibishii/fleet
+	$(BENCH) -bench '^BenchmarkKibishii(Device)?$$' -timeout 15m ./workloads/kibishii
+	$(BENCH) -bench '^Benchmark(Fleet|LargeFleet)$$' -timeout 15m ./workloads/kibishii/fleet
 
 .PHONY: bench-data
 bench-data: ## compare reckon data with cp and fio
-	$(GO) test -run '^$$' -bench '^Benchmark(Aims|Tools)$$' -benchtime 1x -timeout 15m ./workloads/data/disk
+	$(BENCH) -bench '^Benchmark(Aims|Tools)$$' -timeout 15m ./workloads/data/disk

@@ -20,6 +20,8 @@ import (
 
 	"github.com/moby/sys/reexec"
 	"golang.org/x/sys/unix"
+
+	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 )
 
 // BenchmarkKibishii measures generating and verifying beside dd and SHA-1 on the same machine at
@@ -42,8 +44,8 @@ func BenchmarkKibishii(b *testing.B) {
 func BenchmarkKibishiiDevice(b *testing.B) {
 	t := &table{b: b}
 	for b.Loop() {
-		t.fromDevice("64 x 16 MiB", largeSpec)
-		t.fromDevice("20,000 x 4 KiB", smallSpec)
+		t.fromDevice("64 x 16 MiB", largeSpec())
+		t.fromDevice("20,000 x 4 KiB", smallSpec())
 	}
 	b.ReportMetric(0, "ns/op")
 	fmt.Printf("\n%s\n%s\n", t, machine(b.TempDir()))
@@ -55,7 +57,7 @@ func (t *table) fromDevice(what string, s Spec) {
 		root, remove := t.root()
 		t.run(measured{Cmd: CmdGenerate, Root: root, Spec: s, Identity: id})
 		var read, hashing, verify []float64
-		for range rounds {
+		for range rounds() {
 			hashing = append(hashing, hashRate(s))
 			read = append(read, bytes/t.coldRead(root, s).Seconds())
 			verify = append(verify, bytes/t.run(measured{Cmd: CmdVerify, Root: root, Spec: s, Identity: id}).Seconds())
@@ -115,8 +117,8 @@ func (t *table) coldRead(root string, s Spec) time.Duration {
 	return time.Since(begin)
 }
 
-// rounds is how often measurements take turns; medians are reported.
-const rounds = 5
+// rounds returns how often measurements take turns; medians are reported.
+func rounds() int { return testenv.Sized(5, 1) }
 
 type table struct {
 	b       *testing.B
@@ -274,20 +276,22 @@ func (t *table) freshRoot() string {
 	return path
 }
 
-// largeSpec is of 1 GiB.
-var largeSpec = Spec{Levels: 1, Files: 64, Length: 16 << 20, BlockSize: 64 << 10, Pass: 1}
+// largeSpec returns a tree of 1 GiB, or a smaller one with -short.
+func largeSpec() Spec {
+	return Spec{Levels: 1, Files: 64, Length: testenv.Sized[int64](16<<20, 128<<10), BlockSize: 64 << 10, Pass: 1}
+}
 
 // large measures large files beside dd and SHA-1. All take turns, because a disk is not the same
 // from one minute to the next.
 func (t *table) large() {
 	var dd, sum, generate, generateOwn, verify, verifyOwn, synced []float64
-	bytes := float64(largeSpec.Size().Bytes)
-	for range rounds {
-		dd = append(dd, bytes/t.dd(largeSpec.Size().Bytes))
+	bytes := float64(largeSpec().Size().Bytes)
+	for range rounds() {
+		dd = append(dd, bytes/t.dd(largeSpec().Size().Bytes))
 		sum = append(sum, sumRate())
 		for _, id := range []Identity{{}, ours} {
 			root, remove := t.root()
-			m := measured{Cmd: CmdGenerate, Root: root, Spec: largeSpec, Identity: id}
+			m := measured{Cmd: CmdGenerate, Root: root, Spec: largeSpec(), Identity: id}
 			g := bytes / t.run(m).Seconds()
 			m.Cmd, m.Cached = CmdVerify, true
 			t.run(m) // so that all is in memory
@@ -299,7 +303,7 @@ func (t *table) large() {
 			}
 		}
 		root, remove := t.root()
-		few := largeSpec
+		few := largeSpec()
 		few.Files = 4
 		synced = append(synced, float64(few.Size().Bytes)/t.run(measured{Cmd: CmdGenerate, Root: root, Spec: few, SyncBlocks: true}).Seconds())
 		remove()
@@ -341,16 +345,20 @@ func sumRate() float64 {
 	return n * size / time.Since(begin).Seconds()
 }
 
-// smallSpec is of 20,000 files.
-var smallSpec = Spec{Levels: 2, Dirs: 19, Files: 1000, Length: 4 << 10, BlockSize: 4 << 10, Pass: 1}
+// smallSpec returns a tree of 20,000 files, or a smaller one with -short.
+func smallSpec() Spec {
+	s := Spec{Levels: 2, Dirs: 19, Files: 1000, Length: 4 << 10, BlockSize: 4 << 10, Pass: 1}
+	s.Files = testenv.Sized(s.Files, 5)
+	return s
+}
 
 func (t *table) small() {
-	files := float64(smallSpec.Size().Files)
+	files := float64(smallSpec().Size().Files)
 	for _, id := range []Identity{{}, ours} {
 		var generate, again, verify []float64
-		for range rounds {
+		for range rounds() {
 			root := t.freshRoot()
-			m := measured{Cmd: CmdGenerate, Root: root, Spec: smallSpec, Identity: id}
+			m := measured{Cmd: CmdGenerate, Root: root, Spec: smallSpec(), Identity: id}
 			generate = append(generate, files/t.run(m).Seconds())
 			m.Spec.Pass++
 			again = append(again, files/t.run(m).Seconds())
@@ -373,11 +381,11 @@ func (t *table) small() {
 // many takes a tree of many directories and files, and one of a single large file: what they need
 // besides time.
 func (t *table) many() {
-	for _, s := range []Spec{
+	for _, s := range testenv.Sized([]Spec{
 		{Levels: 4, Dirs: 10, Files: 50, Length: 128, BlockSize: 128},
 		{Levels: 1, Files: 1, Length: 2 << 30, BlockSize: 8 << 20},
 		{Levels: 200, Dirs: 1, Files: 2, Length: 1 << 20, BlockSize: 2 << 10},
-	} {
+	}, []Spec{smallSpec()}) {
 		root := t.freshRoot()
 		t.run(measured{Cmd: CmdGenerate, Root: root, Spec: s, Identity: ours})
 		t.run(measured{Cmd: CmdVerify, Root: root, Spec: s, Identity: ours})

@@ -53,7 +53,7 @@ func TestErrorRatesWithUnequalNodes(t *testing.T) {
 }
 
 func BenchmarkNightlyGateWithUnequalNodes(b *testing.B) {
-	good, doubled := errorRates(b, 200, func(rng *rand.Rand, s *settings) { noisyNights(rng, s); unequalLeaders(0, s) })
+	good, doubled := errorRates(b, benchHistories(), func(rng *rand.Rand, s *settings) { noisyNights(rng, s); unequalLeaders(0, s) })
 	b.Logf("%.1f %% of good nights fail, and %.1f %% of those with a doubling", good.percent(), doubled.percent())
 }
 

@@ -238,7 +238,7 @@ func TestANightIsNoDriftWhileTheBaselineStays(t *testing.T) {
 // BenchmarkNightlyGateWithADrift counts the last ten of 61 nights, over which the timeout grows from 1 to 1.6 s.
 func BenchmarkNightlyGateWithADrift(b *testing.B) {
 	var drifted rate
-	for seed := range uint64(200) {
+	for seed := range uint64(benchHistories()) {
 		w := &nightly{TB: b, seed: seed}
 		for night := range 61 {
 			if x := w.next(func(_ int, s *settings) { elections(s); s.timeout += float64(night) / 100 }); night > 50 {

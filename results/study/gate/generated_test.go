@@ -167,7 +167,7 @@ func TestErrorRatesOfTheDefaultGate(t *testing.T) {
 
 func BenchmarkNightlyGateWithoutFault(b *testing.B) {
 	for _, loop := range loops {
-		good, doubled := errorRates(b, 200, withoutFault(loop))
+		good, doubled := errorRates(b, benchHistories(), withoutFault(loop))
 		b.Logf("%s: %.1f %% of good nights fail, and %.1f %% of those with a doubling",
 			loop, good.percent(), doubled.percent())
 	}
@@ -177,7 +177,7 @@ func BenchmarkNightlyGateWithoutFault(b *testing.B) {
 func BenchmarkNightlyGate(b *testing.B) {
 	for _, repeats := range []int{5, 3} {
 		elections := func(_ *rand.Rand, s *settings) { s.draw, s.repeats = drawElection, repeats }
-		good, doubled := errorRates(b, 200, elections)
+		good, doubled := errorRates(b, benchHistories(), elections)
 		b.Logf("%d repeats: %.1f %% of good nights fail, and %.1f %% of those with a doubling",
 			repeats, good.percent(), doubled.percent())
 	}

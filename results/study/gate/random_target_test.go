@@ -164,7 +164,7 @@ func TestFewPlaceboNightsFail(t *testing.T) {
 	checkPlacebos(t, 20)
 }
 
-func BenchmarkNightlyGateOnPlacebos(b *testing.B) { checkPlacebos(b, 200) }
+func BenchmarkNightlyGateOnPlacebos(b *testing.B) { checkPlacebos(b, max(benchHistories(), 20)) }
 
 // checkPlacebos plays histories of 25 unchanged nights, with a minimum change of only 1 %.
 func checkPlacebos(t testing.TB, histories int) {

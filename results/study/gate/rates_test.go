@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/reckon-bench/reckon/reckon/lib/stats"
+	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/reckon/sim"
 	"github.com/reckon-bench/reckon/results"
@@ -14,9 +15,12 @@ import (
 	"github.com/reckon-bench/reckon/results/study/compare"
 )
 
+// benchHistories returns how many histories a benchmark plays.
+func benchHistories() int { return testenv.Sized(200, 1) }
+
 // recoveryTimes returns the times to recover from 500 simulated leader kills, in milliseconds.
 func recoveryTimes(b *testing.B) []float64 {
-	must, all := (&nightly{TB: b}).must, make([]float64, 500)
+	must, all := (&nightly{TB: b}).must, make([]float64, testenv.Sized(500, 5))
 	ttr, err := measure.Find("ttr")
 	must(err)
 	words := plan.Words{System: "etcd", Topology: "simple", Workload: "uniform", Fault: "leader"}
@@ -38,7 +42,8 @@ func recoveryTimes(b *testing.B) []float64 {
 // BenchmarkPullRequestGate measures how often compare finds a slower recovery, with 12 pairs of runs. As in real runs,
 // a pair's elections are independent.
 func BenchmarkPullRequestGate(b *testing.B) {
-	const trials, repeats = 1000, 12
+	const repeats = 12
+	trials := testenv.Sized(1000, 10)
 	pool := recoveryTimes(b)
 	rng := rand.New(rand.NewPCG(1, 1))
 	runs := func(slower float64) (all []compare.Run) {

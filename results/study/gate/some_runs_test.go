@@ -151,7 +151,7 @@ func TestADisturbedNightCanBeAccepted(t *testing.T) {
 // BenchmarkNightlyGateWithSomeBadRuns counts the five nights after twenty good ones.
 func BenchmarkNightlyGateWithSomeBadRuns(b *testing.B) {
 	var bad rate
-	for seed := range uint64(200) {
+	for seed := range uint64(benchHistories()) {
 		w := &nightly{TB: b, seed: seed}
 		for range 20 {
 			w.next(func(_ int, s *settings) { elections(s) })
@@ -166,7 +166,7 @@ func BenchmarkNightlyGateWithSomeBadRuns(b *testing.B) {
 // BenchmarkNightlyGateWithBursts counts the twenty good nights after ten others.
 func BenchmarkNightlyGateWithBursts(b *testing.B) {
 	var blamed, inconclusive, doubled rate
-	for seed := range uint64(200) {
+	for seed := range uint64(benchHistories()) {
 		w, rng := &nightly{TB: b, seed: seed}, rand.New(rand.NewPCG(seed, 1))
 		for night := range 30 {
 			if x := w.next(func(_ int, s *settings) { bursts(rng, s); noisyMedian(w, s) }); night >= goodNights {

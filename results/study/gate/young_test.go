@@ -87,10 +87,10 @@ func firstWeekRates(t testing.TB, seeds, good, repeats int) (healthy, doubled ra
 func BenchmarkNightlyGateInTheFirstWeek(b *testing.B) {
 	for _, repeats := range []int{5, 3} {
 		for good := 1; good <= 3; good++ {
-			healthy, doubled := firstWeekRates(b, 200, good, repeats)
+			healthy, doubled := firstWeekRates(b, benchHistories(), good, repeats)
 			b.Logf("%d repeats, after %d good nights: %.1f %% of good nights fail, and %.1f %% of doubled ones",
 				repeats, good, healthy.percent(), doubled.percent())
-			if healthy.percent() > 1.5 {
+			if healthy.percent() > 1.5 && !testing.Short() { // one history cannot tell
 				b.Error("want at most 1.5 % of good nights")
 			}
 		}

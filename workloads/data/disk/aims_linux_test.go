@@ -13,6 +13,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/reckon-bench/reckon/reckon/lib/human"
+	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 	"github.com/reckon-bench/reckon/workloads/data/stream"
 )
 
@@ -76,7 +77,7 @@ func BenchmarkAims(b *testing.B) {
 	r := rates{}
 	dir := b.TempDir()
 	large, random, mounted := newLargeFile(b, filepath.Join(dir, "large")), newRandomReads(b), newMounted(b)
-	for range benchRounds {
+	for range testenv.Sized(benchRounds, 1) {
 		large.round(b, r)
 		smallFiles(b, r, filepath.Join(dir, "small"))
 		fio(b, r, dir)
@@ -152,6 +153,6 @@ func machine(dir string) string {
 	kind := map[int64]string{unix.EXT4_SUPER_MAGIC: "ext4", unix.TMPFS_MAGIC: "tmpfs", unix.XFS_SUPER_MAGIC: "XFS", unix.BTRFS_SUPER_MAGIC: "btrfs"}[fs.Type]
 	kernel, _, _ := strings.Cut(unix.ByteSliceToString(u.Release[:]), "-")
 	load, _ := os.ReadFile("/proc/loadavg") // without it the line ends earlier
-	return fmt.Sprintf("Medians of %d rounds on %d cores (%s, %s), Linux %s, %s, load %.4s.", benchRounds, runtime.NumCPU(), model,
-		stream.Instructions(), kernel, kind, load)
+	return fmt.Sprintf("Medians of %d rounds on %d cores (%s, %s), Linux %s, %s, load %.4s.", testenv.Sized(benchRounds, 1),
+		runtime.NumCPU(), model, stream.Instructions(), kernel, kind, load)
 }

@@ -11,6 +11,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 	"github.com/reckon-bench/reckon/workloads/data/config"
 	"github.com/reckon-bench/reckon/workloads/data/stream"
 	"github.com/reckon-bench/reckon/workloads/data/tree"
@@ -38,7 +39,8 @@ var tools = []tool{
 // BenchmarkTools compares the size of a compressible tree with duplicates, as tools store it, with the
 // prediction. With RECKON_PLOT it draws that into this file.
 func BenchmarkTools(b *testing.B) {
-	const size, duplication = 128 << 20, 2
+	const duplication = 2
+	size := testenv.Sized[int64](128<<20, 4<<20)
 	redundancy, err := config.Codec{Name: "zstd", Level: 3}.Calibrate(2)
 	if err != nil {
 		b.Fatal(err)
@@ -73,7 +75,7 @@ func BenchmarkTools(b *testing.B) {
 		if text, err := cmd.CombinedOutput(); err != nil {
 			b.Fatalf("%s: %v\n%s", x.name, err, text)
 		}
-		r := ratio{x.name, x.want(compression, duplication), size / float64(bytesBelow(b, out))}
+		r := ratio{x.name, x.want(compression, duplication), float64(size) / float64(bytesBelow(b, out))}
 		rows = append(rows, r)
 		fmt.Printf("%-32s predicted %.2f, measured %.2f\n", r.name, r.want, r.got)
 	}

@@ -14,6 +14,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 	"github.com/reckon-bench/reckon/workloads/kibishii"
 )
 
@@ -65,7 +66,7 @@ var largeFleet = flag.Int("workers", 2000, "the size of the fleet that Benchmark
 // leader of three members is killed in the middle of the tenth pass.
 func BenchmarkLargeFleet(b *testing.B) {
 	var costs []traffic
-	for _, n := range []int{200, *largeFleet} {
+	for _, n := range testenv.Sized([]int{200, *largeFleet}, []int{5}) {
 		b.Run(fmt.Sprintf("workers=%d", n), func(b *testing.B) {
 			var cost traffic
 			var took []float64

@@ -12,6 +12,7 @@ import (
 
 	clientv3 "go.etcd.io/etcd/client/v3"
 
+	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 	"github.com/reckon-bench/reckon/workloads/kibishii"
 )
 
@@ -76,7 +77,7 @@ func TestHundredWorkers(t *testing.T) {
 // BenchmarkFleet is what coordination costs as workers grow: an operation without files, from the
 // command to its end.
 func BenchmarkFleet(b *testing.B) {
-	for _, n := range []int{10, 100, 1000} {
+	for _, n := range testenv.Few(1, []int{10, 100, 1000}) {
 		b.Run(fmt.Sprintf("workers=%d", n), func(b *testing.B) {
 			c := newCluster(b, 1)
 			began := time.Now()

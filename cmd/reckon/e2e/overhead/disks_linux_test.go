@@ -7,7 +7,6 @@ import (
 	"net/netip"
 	"os"
 	"path/filepath"
-	"slices"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -17,6 +16,7 @@ import (
 
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/reckon/lib/stats"
 	"github.com/reckon-bench/reckon/reckon/machine/host"
 	"github.com/reckon-bench/reckon/reckon/machine/hosttest"
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
@@ -43,15 +43,14 @@ func BenchmarkDisks(b *testing.B) {
 	defer h.Close()
 	for range b.N {
 		rates := map[string][]float64{}
-		for i := range 9 {
+		for i := range testenv.Sized(9, 3) {
 			kind := []string{"dir", "fs", "block"}[i%3]
 			rates[kind] = append(rates[kind], puts(b, system, h, kind))
 		}
 		for kind, all := range rates {
-			slices.Sort(all)
-			b.ReportMetric(all[1], kind+"-puts/s")
+			b.ReportMetric(stats.Median(all), kind+"-puts/s")
 		}
-		b.ReportMetric(100*(1-rates["block"][1]/rates["fs"][1]), "%-less-than-fs")
+		b.ReportMetric(100*(1-stats.Median(rates["block"])/stats.Median(rates["fs"])), "%-less-than-fs")
 	}
 }
 
@@ -104,7 +103,7 @@ func puts(b *testing.B, system reckon.System, h *host.Host, kind string) float64
 	begun := time.Now()
 	for i := range 64 {
 		all.Go(func() {
-			for time.Since(begun) < 5*time.Second {
+			for time.Since(begun) < testenv.Sized(5*time.Second, time.Second/4) {
 				if o := client.Do(ctx, reckon.Op{Kind: history.Write, Key: fmt.Sprint(i), Value: "0123456789"}); o.Outcome == history.OK {
 					done.Add(1)
 				}

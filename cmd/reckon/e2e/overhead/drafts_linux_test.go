@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/reckon-bench/reckon/reckon/lib/human"
+	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 )
 
 var draftCells = flag.Int("cells", 1000, "how many cells BenchmarkDrafts runs with reports on demand")
@@ -20,7 +21,7 @@ var draftCells = flag.Int("cells", 1000, "how many cells BenchmarkDrafts runs wi
 // BenchmarkDrafts prints what the cells of examples/failover.yaml cost, with reports on demand and with all reports.
 // The latter is also measured with -baseline, if that is set. Run it with -benchtime 1x.
 func BenchmarkDrafts(b *testing.B) {
-	const drawnCells = 32
+	drawnCells := testenv.Sized(32, 4)
 	head := []string{
 		"reports", "cells", "took, s", "CPU a cell, s", "disk space a cell", "memory of the largest process",
 	}
@@ -29,8 +30,8 @@ func BenchmarkDrafts(b *testing.B) {
 	}
 	rows := [][]string{
 		runDrafts(b, binary(b), "all", drawnCells),
-		runDrafts(b, binary(b), "on-demand", *draftCells/10),
-		runDrafts(b, binary(b), "on-demand", *draftCells),
+		runDrafts(b, binary(b), "on-demand", testenv.Sized(*draftCells/10, 4)),
+		runDrafts(b, binary(b), "on-demand", testenv.Sized(*draftCells, 8)),
 	}
 	b.ReportMetric(0, "ns/op")
 	publish(b, "drafts", table(head, rows)+"\n"+machine())
@@ -39,7 +40,7 @@ func BenchmarkDrafts(b *testing.B) {
 // runDrafts simulates that many cells of the example, and returns their row.
 func runDrafts(b *testing.B, program, reports string, cells int) []string {
 	const configurations = 4
-	text, err := os.ReadFile("../../../../examples/failover.yaml")
+	text, err := os.ReadFile(testenv.Path("examples/failover.yaml"))
 	if err != nil {
 		b.Fatal(err)
 	}

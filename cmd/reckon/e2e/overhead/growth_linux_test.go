@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/reckon-bench/reckon/reckon/lib/human"
+	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 )
 
 // maxGrowth is how many times the CPU time a command may take for an input that is ten times as large.
@@ -51,6 +52,7 @@ func BenchmarkGrowth(b *testing.B) {
 		rows = nil
 		dir := b.TempDir()
 		for _, c := range growthCases {
+			c.large = testenv.Sized(c.large, c.large/20)
 			tenth, large := c.leastCPU(b, dir, c.large/10).Seconds(), c.leastCPU(b, dir, c.large).Seconds()
 			input := human.Count(c.large) + " " + c.unit
 			rows = append(rows, []string{

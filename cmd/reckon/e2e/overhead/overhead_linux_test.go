@@ -5,7 +5,6 @@ import (
 	"flag"
 	"fmt"
 	"os"
-	"path/filepath"
 	"regexp"
 	"runtime"
 	"slices"
@@ -13,13 +12,24 @@ import (
 	"testing"
 	"time"
 
+	"github.com/moby/sys/reexec"
 	"golang.org/x/sys/unix"
 
 	"github.com/reckon-bench/reckon/reckon/lib/stats"
 	"github.com/reckon-bench/reckon/reckon/machine/hosttest"
+	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 )
 
-func TestMain(m *testing.M) { hosttest.Main(m) }
+// TestMain lets -short override the flags that say how much is measured.
+func TestMain(m *testing.M) {
+	if !reexec.Init() {
+		flag.Parse()
+		if testing.Short() {
+			*repeats, *seconds, *warmup = 1, 1, 0
+		}
+		hosttest.Main(m)
+	}
+}
 
 var (
 	repeats = flag.Int("repeats", 10, "how often each side is measured")
@@ -91,11 +101,8 @@ const tenths = 10
 
 // binary returns the path of the reckon that is measured.
 func binary(b *testing.B) string {
-	path, err := filepath.Abs("../../../bin/reckon")
-	if err == nil {
-		_, err = os.Stat(path)
-	}
-	if err != nil {
+	path := testenv.Path("bin/reckon")
+	if _, err := os.Stat(path); err != nil {
 		b.Fatalf("%v: make build makes it", err)
 	}
 	return path
@@ -103,12 +110,12 @@ func binary(b *testing.B) string {
 
 // BenchmarkOverhead prints what reckon costs beside plain loopback. Run it with -benchtime 1x.
 func BenchmarkOverhead(b *testing.B) {
-	rows := measure(b, true, []*row{
+	rows := measure(b, true, testenv.Few(1, []*row{
 		{name: "1,000 puts/s", load: load{Rate: 1000}, most: map[string]ratios{"direct": {1.1, 1.3}, "userspace": {1.3, 1.5}}},
 		{name: "2,000 puts/s", load: load{Rate: 2000}, most: map[string]ratios{"direct": {1.2, 1.3}, "userspace": {1.5, 1.8}}},
 		{name: "4,000 puts/s", load: load{Rate: 4000}, most: map[string]ratios{"direct": {1.5, 2}, "userspace": {2, 2.5}}},
 		{name: "2,000 puts/s, 5 ms each way", load: load{Rate: 2000, delay: 5 * time.Millisecond}, share: 0.6},
-	})
+	}))
 	fmt.Printf("\n%s\n%s\n%s", targets(rows), causes(rows), cpuTable(rows))
 	publish(b, "overhead", latencies(rows)+"\n"+machine())
 }
@@ -124,7 +131,7 @@ func BenchmarkPeak(b *testing.B) {
 func BenchmarkScale(b *testing.B) {
 	const idle = 1 // a run without any operation has nothing to check
 	delay := 5 * time.Millisecond
-	rows := measure(b, false, []*row{
+	rows := measure(b, false, testenv.Few(1, []*row{
 		{name: "memory, 50 hosts, idle", load: load{system: "memory", nodes: 50, Rate: idle, delay: delay}},
 		{name: "memory, 50 hosts, 100/s", load: load{system: "memory", nodes: 50, Rate: 100, delay: delay}},
 		{name: "etcd, 3 nodes, idle", load: load{Rate: idle, delay: delay}},
@@ -136,7 +143,7 @@ func BenchmarkScale(b *testing.B) {
 		{name: "etcd, 3 nodes, 500/s of 1 KiB", load: load{Rate: 500, size: 1 << 10, delay: delay}},
 		{name: "etcd, 3 nodes, 100/s of 64 KiB", load: load{Rate: 100, size: 64 << 10, delay: delay}},
 		{name: longLoad, load: load{Rate: 1000, Seconds: 60, delay: delay}},
-	})
+	}))
 	fmt.Printf("\n%s", memory(rows))
 	publish(b, "scale", growth(rows)+"\n"+machine())
 }
@@ -210,7 +217,7 @@ func (r *row) measurePeak(b *testing.B) {
 }
 
 // publish prints the text, and writes it into the file of the flag -doc between the comments
-// "<!-- NAME -->" and "<!-- end -->".
+// "<!-- NAME -->" and "<!-- end -->". With -short it only looks for the comments.
 func publish(b *testing.B, name, text string) {
 	fmt.Printf("\n%s\n", text)
 	if *doc == "" {
@@ -225,6 +232,9 @@ func publish(b *testing.B, name, text string) {
 	_, after, ended := strings.Cut(rest, ends)
 	if !found || !ended {
 		b.Fatalf("%s has no %s followed by %s", *doc, strings.TrimSpace(begins), ends)
+	}
+	if testing.Short() {
+		return
 	}
 	if err := os.WriteFile(*doc, []byte(before+begins+"\n"+text+"\n"+ends+after), 0o666); err != nil {
 		b.Fatal(err)

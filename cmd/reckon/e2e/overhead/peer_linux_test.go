@@ -2,7 +2,6 @@ package overhead
 
 import (
 	"os/exec"
-	"path/filepath"
 	"regexp"
 	"strconv"
 	"strings"
@@ -11,6 +10,8 @@ import (
 
 	clientv3 "go.etcd.io/etcd/client/v3"
 	"go.uber.org/zap"
+
+	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 )
 
 // peer is the load generator of etcd's own developers, tools/benchmark, which make bench-peak builds.
@@ -25,10 +26,7 @@ var perSecond = regexp.MustCompile(`Requests/sec:\s*([0-9.]+)`)
 // peerPuts has the peer put as fast as its callers get answers from members on loopback addresses. All share
 // one client, as those of reckon's load driver do.
 func peerPuts(b *testing.B, l load) result {
-	path, err := filepath.Abs("../../../bin/" + peer)
-	if err != nil {
-		b.Fatal(err)
-	}
+	path := testenv.Path("bin", peer)
 	members := start(b, l.nodes)
 	defer members.stop()
 	kv, err := clientv3.New(clientv3.Config{Endpoints: members.endpoints, Logger: zap.NewNop()})

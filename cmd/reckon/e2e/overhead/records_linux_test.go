@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/reckon-bench/reckon/reckon/lib/human"
+	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 	"github.com/reckon-bench/reckon/reckon/reckontest/judgetest"
 )
 
@@ -19,14 +20,14 @@ func BenchmarkRecords(b *testing.B) {
 	var rows [][]string
 	for b.Loop() {
 		rows = nil
-		for _, n := range []int{100_000, 1_000_000, 10_000_000} {
+		for _, n := range testenv.Sized([]int{100_000, 1_000_000, 10_000_000}, []int{10_000}) {
 			dir := judgetest.Record(b, n)
 			rows = append(rows, costs(b, "`reckon check`", n, "check", dir.Path()))
 			if err := os.RemoveAll(dir.Path()); err != nil {
 				b.Fatal(err)
 			}
 		}
-		const n = 1_000_000
+		n := testenv.Sized(1_000_000, 2000)
 		rows = append(rows, costs(b, "`reckon simulate --record-only`", n, "simulate", "etcd", "simple", "uniform", "none", "--rate", "1000", "--duration", fmt.Sprint(n/1000, "s"),
 			"--record-only", "--result-location", filepath.Join(b.TempDir(), "run")))
 	}

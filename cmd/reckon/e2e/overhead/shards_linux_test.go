@@ -12,6 +12,7 @@ import (
 
 	"github.com/reckon-bench/reckon/reckon/lib/stats"
 	"github.com/reckon-bench/reckon/reckon/machine/hosttest"
+	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 	"github.com/reckon-bench/reckon/results/study/matrix/campaign"
 	"github.com/reckon-bench/reckon/results/study/matrix/index"
 	_ "github.com/reckon-bench/reckon/systems"
@@ -33,13 +34,13 @@ type shardedRun struct {
 // which there are several at a time leave the cores mostly idle.
 func BenchmarkShards(b *testing.B) {
 	hosttest.Need(b)
-	const cells = 8
+	cells := testenv.Sized(8, 2)
 	var rows [][]string
 	for b.Loop() {
 		rows = nil
-		for _, system := range []string{"memory", "etcd"} {
+		for _, system := range testenv.Few(1, []string{"memory", "etcd"}) {
 			var alone time.Duration
-			for _, shards := range []int{1, 2, 4} {
+			for _, shards := range testenv.Few(2, []int{1, 2, 4}) {
 				if system == "etcd" && shards > 1 {
 					break // two members of different clusters would share a core
 				}
@@ -50,7 +51,7 @@ func BenchmarkShards(b *testing.B) {
 				rows = append(rows, []string{
 					fmt.Sprintf("%d × %s", cells, system), strconv.Itoa(shards), fmt.Sprintf("%.1f", r.took.Seconds()),
 					fmt.Sprintf("%.2f", alone.Seconds()/r.took.Seconds()), fmt.Sprintf("%.1f", r.before), fmt.Sprintf("%.1f", r.after),
-					fmt.Sprintf("%.1f", r.cpu.Seconds()/cells),
+					fmt.Sprintf("%.1f", r.cpu.Seconds()/float64(cells)),
 				})
 			}
 		}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/reckon-bench/reckon/reckon/lib/stats"
 	"github.com/reckon-bench/reckon/reckon/machine/hosttest"
+	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 	"github.com/reckon-bench/reckon/results"
 )
 
@@ -23,7 +24,7 @@ func BenchmarkStart(b *testing.B) {
 		programs = append(programs, *baseline)
 	}
 	cells := make([][][]string, len(programs)) // a table for each
-	for _, nodes := range []int{3, 15} {
+	for _, nodes := range testenv.Few(1, []int{3, 15}) {
 		times := make([][3][]float64, len(programs))
 		for repeat := range *repeats {
 			for i := range programs {
@@ -58,7 +59,7 @@ func timeOutsideLoad(b *testing.B, program string, nodes int) [3]float64 {
 	began := time.Now()
 	out, err := run.CombinedOutput()
 	took := time.Since(began)
-	if err != nil {
+	if err != nil && run.ProcessState.ExitCode() != results.StatusHarness.Exit() { // it has still started and ended
 		b.Fatalf("%v: %v\n%s", run, err, out)
 	}
 	record, err := results.Open(dir)
