@@ -1,6 +1,11 @@
 package testenv
 
-import "testing"
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"testing"
+)
 
 // Sized returns short under go test -short, and full otherwise.
 func Sized[T any](full, short T) T {
@@ -19,4 +24,13 @@ func Long(t testing.TB) {
 	if testing.Short() {
 		t.Skip("make test-real runs it")
 	}
+}
+
+// FewKeys is like Few, for cases in a map. The first are those with the lowest keys.
+func FewKeys[K cmp.Ordered, V any](n int, cases map[K]V) map[K]V {
+	few := map[K]V{}
+	for _, key := range Few(n, slices.Sorted(maps.Keys(cases))) {
+		few[key] = cases[key]
+	}
+	return few
 }
