@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/judge/summary"
 )
@@ -52,7 +53,7 @@ func heldTo(dir *results.Dir, s results.Summary, thresholds ...string) results.S
 func status(s results.Summary) string { return strings.Fields(s.Answer)[0] }
 
 func TestRealBurstsExcuseOnlyWhatTheyCaused(t *testing.T) {
-	for _, tc := range []struct {
+	for _, tc := range testenv.Few(2, []struct {
 		record string
 		burst  [2]float64 // zero if it was harmless
 		want   map[string]string
@@ -65,7 +66,7 @@ func TestRealBurstsExcuseOnlyWhatTheyCaused(t *testing.T) {
 		{"timeout2x-cpu60x4-later", [2]float64{9.2, 13.1}, map[string]string{"part outage < 2s": "FAILED"}},
 		{"slowdisk-disk4-later", [2]float64{9.2, 13.9}, map[string]string{"part outage < 0.5s": "FAILED"}},
 		{"disk-direct4", [2]float64{5.1, 9.1}, map[string]string{"part outage < 0.5s": "FAILED"}},
-	} {
+	}) {
 		t.Run(tc.record, func(t *testing.T) {
 			dir := disturbedRecord(t, tc.record)
 			inMemory := summariseDir(t, dir, nil)

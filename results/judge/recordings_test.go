@@ -14,6 +14,7 @@ import (
 
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 	"github.com/reckon-bench/reckon/reckon/reckontest/judgetest"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/judge/foreign"
@@ -215,6 +216,7 @@ func sameChecks(t *testing.T, dir *results.Dir, h *history.History) {
 
 // TestStreamedSummary: the summary of a recorded run is the same whether memory holds its record or not.
 func TestStreamedSummary(t *testing.T) {
+	testenv.Long(t)
 	decided := 0
 	recordings(t, func(t *testing.T, from *results.Dir, _ *history.History) {
 		dir := copied(t, from.Path())
@@ -306,6 +308,7 @@ func TestStreamedByKey(t *testing.T) {
 
 // TestStreamedDefects: a defect of the harness that is in the events is found without the operations.
 func TestStreamedDefects(t *testing.T) {
+	testenv.Long(t)
 	dir := copied(t, "testdata/kinds/etcd")
 	honest, err := dir.Events()
 	if err != nil {

@@ -16,6 +16,7 @@ import (
 
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/check/answers"
+	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/judge/summary"
 )
@@ -89,7 +90,7 @@ func TestEveryWayGivesTheSameResult(t *testing.T) {
 	lateReturn := replaceIn(results.OpsFile, `("stage":"load".*"return":)`, "${1}1")
 	wrongTrees := replaceIn(results.PassesFile, `"files":`, `"files":1`)
 	otherFinalKeys := replaceIn(results.OpsFile, `("stage":"final".*"key":")`, "${1}x")
-	for i, tc := range []struct {
+	for i, tc := range testenv.Few(3, []struct {
 		name, record string
 		edit         func(*testing.T, *results.Dir)
 		threshold    string
@@ -103,7 +104,7 @@ func TestEveryWayGivesTheSameResult(t *testing.T) {
 		{"late operations", simulated, lateReturn, "p50 < 1m", "INCONCLUSIVE"},
 		{"wrong passes", bugRecords + "workers", wrongTrees, "stall < 1m", "INCONCLUSIVE"},
 		{"a violation in a damaged record", bugRecords + "skips-puts", otherFinalKeys, "p50 < 1m", "INCONCLUSIVE"},
-	} {
+	}) {
 		t.Run(tc.name, func(t *testing.T) {
 			dir := copied(t, tc.record)
 			if tc.edit != nil {

@@ -43,7 +43,7 @@ CONCURRENT = git grep -lE '\bgo (func|[a-z][A-Za-z.]*\()|\.Go\(|synctest|go-fuse
 # These check generated cases, which takes minutes under the race detector.
 GENERATED = ^TestNumbersOf(RepeatedFaults|Followers.*|Rejoined.*|AMinority.*|Downtime.*)$$
 # These judge many more records, through the same goroutines as TestStreamed and TestLies.
-MORE_RECORDS = ^Test(PlantedDefects|PlantedInLongRecord|StreamedDefects|StreamedSummary|EveryWayGivesTheSameResult)$$
+MORE_RECORDS = ^Test(PlantedDefects|PlantedInLongRecord|EveryWayGivesTheSameResult)$$
 
 .PHONY: race compile-race
 race compile-race: export CGO_ENABLED := 1

@@ -4,6 +4,8 @@ import (
 	"bytes"
 	"fmt"
 	"testing"
+
+	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 )
 
 var (
@@ -14,7 +16,7 @@ var (
 // Every file is what the simplest way makes, whichever way it was made: from the cache or not,
 // whole or in parts, in pieces that hold many blocks or one or a part of one.
 func TestContent(t *testing.T) {
-	for _, c := range []Spec{
+	for _, c := range testenv.Few(3, []Spec{
 		{Levels: 3, Dirs: 2, Files: 3, Length: 40 * 7, BlockSize: 40, Pass: 1},
 		{Levels: 1, Files: 2, Length: 0, BlockSize: 40},
 		{Levels: 2, Dirs: 1, Files: 2, Length: 59 * 3, BlockSize: 59, Pass: -7},
@@ -30,7 +32,7 @@ func TestContent(t *testing.T) {
 		{Files: 2, Length: 3 * (2*chunkSize + 11), BlockSize: 2*chunkSize + 11, Pass: 5},
 		{Files: 2, Length: maxCacheBytes + 3<<16, BlockSize: 1 << 16, Pass: 5}, // the cache's end, and parts
 		{Files: 2, Length: maxCacheBytes + 3, BlockSize: maxCacheBytes + 3},    // no cache
-	} {
+	}) {
 		for _, id := range []Identity{{}, ours} {
 			if id.checkBlockSize(c) != nil {
 				continue

@@ -7,10 +7,13 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+
+	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 )
 
 // The walk-through of docs/figures.md runs as it is printed. Its matrix on real clusters is only planned.
 func TestFigureWalkThrough(t *testing.T) {
+	testenv.Long(t)
 	t.Parallel()
 	page := manual(t)["docs/figures.md"]
 	walk := strings.Split(page, "\n## ")[1]

@@ -11,6 +11,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 	"github.com/reckon-bench/reckon/results/study/matrix/campaign"
 	"github.com/reckon-bench/reckon/results/study/matrix/report"
 )
@@ -19,7 +20,7 @@ import (
 func TestFiguresAgreeWithTheTable(t *testing.T) {
 	t.Parallel()
 	const common = "system: etcd, topology: simple, workload: uniform, reports: on-demand"
-	for name, tc := range map[string]struct {
+	for name, tc := range testenv.FewKeys(1, map[string]struct {
 		flags, keys string
 		leftOut     string // the configuration that has no value
 		want        string // in the figure's table
@@ -47,7 +48,7 @@ func TestFiguresAgreeWithTheTable(t *testing.T) {
 				"include: [{name: cut off, fault: isolate}, " +
 				"{name: follower dies, fault: kill-n, flags: {fault-target: follower}}]",
 		},
-	} {
+	}) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			root := t.TempDir()

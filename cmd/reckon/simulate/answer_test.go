@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/judge/summary"
 	"github.com/reckon-bench/reckon/results/resultstest"
@@ -69,6 +70,7 @@ func TestExitsAreRecounted(t *testing.T) {
 
 // Writes wait behind a partition for longer than their clients do, and members that are cut off answer from old state.
 func TestWhatEtcdAllows(t *testing.T) {
+	testenv.Long(t)
 	h, info, s := simulatedAnyLeader(t, "etcd wan watch random", 8217, "duration=24s")
 	if wrong := resultstest.Recount(h, info, s); len(wrong) > 0 || s.Findings.LateWrites == nil || s.Findings.Serializable == nil {
 		t.Fatalf("%q: %s", wrong, s.Answer)

@@ -11,6 +11,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/lib/human"
+	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/reckon/sim"
 	"github.com/reckon-bench/reckon/results"
@@ -71,7 +72,7 @@ func simulatedAnyLeader(
 
 // TestHeadline has runs of each kind in which another number than the right one is easily named.
 func TestHeadline(t *testing.T) {
-	for _, c := range []struct {
+	for _, c := range testenv.Few(2, []struct {
 		what, words string
 		flags       []string
 		want        []string // in the headline
@@ -93,7 +94,7 @@ func TestHeadline(t *testing.T) {
 			[]string{"faults=restart-all at=3s for=5s; kill-n kill-n=2 at=3s", "ack=majority", "duration=12s", "link-latency=1ms"},
 			[]string{"Outage ≥9", "for writes"}},
 		{"clients that wait for each other's locks", "etcd simple lock none", []string{"duration=30s"}, []string{"No outage"}},
-	} {
+	}) {
 		t.Run(c.what, func(t *testing.T) {
 			h, info, s := simulated(t, c.words, 1, c.flags...)
 			say := s.Answer
@@ -118,10 +119,10 @@ func TestHeadline(t *testing.T) {
 
 // TestWasAnythingLost: every workload answers it.
 func TestWasAnythingLost(t *testing.T) {
-	for _, words := range []string{
+	for _, words := range testenv.Few(1, []string{
 		"etcd simple uniform leader", "etcd simple mixed leader", "etcd simple watch leader", "etcd simple kubernetes leader", "etcd simple lease leader",
 		"etcd simple lock leader", "etcd simple append leader", "etcd simple set leader", "etcd simple sessions leader", "gossip simple set isolate",
-	} {
+	}) {
 		t.Run(words, func(t *testing.T) {
 			t.Parallel()
 			_, _, s := simulated(t, words, 1, "duration=15s")

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/judge/summary"
 	"github.com/reckon-bench/reckon/results/resultstest"
@@ -132,7 +133,11 @@ func TestWatchesOutliveNoPowerCut(t *testing.T) {
 
 // TestWrongCircumstancesAreFound plants errors in what is said of a run with overlapping faults.
 func TestWrongCircumstancesAreFound(t *testing.T) {
-	for name, spoil := range map[string]func(f *results.Findings){
+	h, info, right := simulatedAnyLeader(t, "etcd wan uniform random", 3104, "duration=24s")
+	if wrong := resultstest.Recount(h, info, right); len(wrong) > 0 || !slices.Equal(right.Findings.Outages[0].Already, []string{"n2"}) {
+		t.Fatalf("%q: %s", wrong, right.Answer)
+	}
+	for name, spoil := range testenv.FewKeys(2, map[string]func(f *results.Findings){
 		"a member's total":    func(f *results.Findings) { f.Members[0].Length -= 500 },
 		"a member left out":   func(f *results.Findings) { f.Members = f.Members[:2] },
 		"possibly longer":     func(f *results.Findings) { f.Members[0].Possibly += 500 },
@@ -148,11 +153,10 @@ func TestWrongCircumstancesAreFound(t *testing.T) {
 		"already down":        func(f *results.Findings) { f.Outages[0].Already = []string{"n1"} },
 		"no majority":         func(f *results.Findings) { f.Outages[0].NoMajority += 100 },
 		"unlisted outages":    func(f *results.Findings) { f.Outages[1].Unlisted++ },
-	} {
-		h, info, s := simulatedAnyLeader(t, "etcd wan uniform random", 3104, "duration=24s")
-		if wrong := resultstest.Recount(h, info, s); len(wrong) > 0 || !slices.Equal(s.Findings.Outages[0].Already, []string{"n2"}) {
-			t.Fatalf("%q: %s", wrong, s.Answer)
-		}
+	}) {
+		s := right
+		s.Findings.Members = slices.Clone(s.Findings.Members)
+		s.Findings.Outages = slices.Clone(s.Findings.Outages)
 		if spoil(&s.Findings); len(resultstest.Recount(h, info, s)) == 0 {
 			t.Errorf("not found: %s", name)
 		}
@@ -211,7 +215,7 @@ func TestOutagesOfRecordedRuns(t *testing.T) {
 
 // TestOutagesAreWhatClientsMet has runs of kinds whose outages are easily misjudged.
 func TestOutagesAreWhatClientsMet(t *testing.T) {
-	for _, c := range []struct {
+	for _, c := range testenv.Few(2, []struct {
 		what, words string
 		flags       []string
 		want        []string // outages of the load
@@ -224,7 +228,7 @@ func TestOutagesAreWhatClientsMet(t *testing.T) {
 			[]string{"wan-regions=a,b,c", "fault-region=a", "lease-ttl=15s", "duration=60s", "link-latency=1ms", leasesInWaves},
 			[]string{"c1 19.6 s from 21.2 s"}, 5000},
 		{"one event is one outage", "etcd wan uniform lose-region", nil, []string{"2.0 s from 20.0 s"}, 5000},
-	} {
+	}) {
 		t.Run(c.what, func(t *testing.T) {
 			t.Parallel()
 			h, info, s := simulated(t, c.words, 1, c.flags...)

@@ -4,11 +4,12 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 	"github.com/reckon-bench/reckon/results/resultstest"
 )
 
 func TestSlowLinksAreNoOutage(t *testing.T) {
-	for _, tc := range []struct {
+	for _, tc := range testenv.Few(1, []struct {
 		fault, flags string
 		down         bool
 	}{
@@ -21,7 +22,7 @@ func TestSlowLinksAreNoOutage(t *testing.T) {
 		{"leader", "link-latency=300ms", true},
 		{"leader", "link-latency=300ms write-ratio=0", true},
 		{"pause", "link-latency=300ms fault-target=all fault-at=0s fault-for=1s", true},
-	} {
+	}) {
 		t.Run(tc.fault+" "+tc.flags, func(t *testing.T) {
 			t.Parallel()
 			h, info, s := simulated(t, "etcd simple uniform "+tc.fault, 1, strings.Fields("duration=15s "+tc.flags)...)

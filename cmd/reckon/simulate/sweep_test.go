@@ -17,6 +17,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/flags"
 	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/reckon/sim"
 	"github.com/reckon-bench/reckon/results"
@@ -64,7 +65,7 @@ func judgeBothWays(t *testing.T, p *plan.Plan) {
 }
 
 func TestBothWaysAgree(t *testing.T) {
-	for _, line := range []string{
+	for _, line := range testenv.Few(2, []string{
 		"etcd simple uniform isolate cut=reset duration=6s rate=10",
 		"etcd simple uniform isolate cut=link-down duration=6s rate=10",
 		"etcd simple uniform cut fault-between=nodes fault-at=1s fault-for=15s link-latency=1ms duration=20s rate=10",
@@ -72,7 +73,7 @@ func TestBothWaysAgree(t *testing.T) {
 		"etcd simple uniform none payload-size=100 duration=3s rate=20",
 		"etcd simple uniform leader failure-timeout=20s duration=9s rate=20",
 		"etcd simple lock random duration=20s seed=3", // an operation once outlasted its timeout
-	} {
+	}) {
 		t.Run(line, func(t *testing.T) {
 			t.Parallel()
 			p, err := planLine(line)

@@ -4,13 +4,14 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/judge/conditions"
 	"github.com/reckon-bench/reckon/results/judge/summary"
 )
 
 func TestSimulatorWarnings(t *testing.T) {
-	for _, c := range []struct {
+	for _, c := range testenv.Few(3, []struct {
 		fault string
 		flags []string
 		want  results.Doubt
@@ -31,7 +32,7 @@ func TestSimulatorWarnings(t *testing.T) {
 		{"pause", []string{"duration=9s"}, results.DoubtSimulatedPause},
 		{"pause", []string{"fault-for=200ms"}, ""},
 		{"pause", []string{"duration=9s", "fault-target=follower"}, ""},
-	} {
+	}) {
 		_, _, s := simulated(t, "etcd simple uniform "+c.fault, 1, append([]string{"duration=3s"}, c.flags...)...)
 		var want []results.Doubt
 		if c.want != "" {

@@ -14,6 +14,7 @@ import (
 
 	"github.com/reckon-bench/reckon/reckon/apprecord"
 	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 	"github.com/reckon-bench/reckon/workloads/app/drillcases"
 )
 
@@ -158,7 +159,7 @@ func TestSpellingOfKeysChangesNoVerdict(t *testing.T) {
 		}
 		return text
 	}
-	for i, c := range recorded {
+	for i, c := range testenv.Few(3, recorded) {
 		t.Run(c.Name(), func(t *testing.T) {
 			record := readRecord(t, c)
 			want := outcomes(t, record)

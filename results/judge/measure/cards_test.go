@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/judge/headline"
 	"github.com/reckon-bench/reckon/results/judge/measure"
@@ -63,7 +64,7 @@ func TestACutClientBlamesNoNode(t *testing.T) {
 		"cut between=c1,n1 at=2s for=8s; cut between=c1,n2 at=2s for=8s; cut between=c1,n3 at=2s for=8s": "",
 		"cut between=c1,nodes at=2s for=8s; pause target=n3 at=3s for=3s":                                "n3",
 	} {
-		for seed := range 3 {
+		for seed := range testenv.Sized(3, 1) {
 			line := fmt.Sprint("etcd simple number-clients=3 balance=pinned leader=n2 rate=100 op-timeout=5s",
 				" seed=", seed+1)
 			s := runWithFaults(line, faults).summarise(t)

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 )
 
 // A routedLoad is 30 s of one client's reads and writes, mixed at random. Some fail from 10 to 20 s.
@@ -102,7 +103,7 @@ func TestRoutingHidesNoOutage(t *testing.T) {
 		"an election in between":  {failIf(func(o *history.Op) bool { return between(o, 14, 16) }), 2},
 		"an election at the heal": {failIf(func(o *history.Op) bool { return between(o, 20, 22) }), 2},
 	} {
-		for seed := range uint64(20) {
+		for seed := range testenv.Sized[uint64](20, 3) {
 			writes := routedLoad{members: 3, failing: 1, rate: 200, change: c.change}.service(seed).Writes
 			if got := writes.Down().Seconds(); got < 0.9*c.seconds || got > 1.1*c.seconds {
 				t.Errorf("%s, seed %d: down for %.2f s, want %v s", name, seed, got, c.seconds)

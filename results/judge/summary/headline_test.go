@@ -10,6 +10,7 @@ import (
 
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/judge/measure"
 	"github.com/reckon-bench/reckon/results/judge/summary"
@@ -142,6 +143,7 @@ func TestFaultAsTheLoadEnds(t *testing.T) {
 
 // A store that answers about half of the operations may do so until the load ends.
 func TestHalfServedUntilTheEnd(t *testing.T) {
+	testenv.Long(t)
 	rng := rand.New(rand.NewPCG(1, 2))
 	s := scenario{length: at(30), from: at(10), to: at(30), every: 5 * ms, answered: func(o *history.Op) (time.Duration, bool) {
 		return 4 * ms, o.Due < at(10) || o.Due < at(28) && rng.Float64() < 0.47
@@ -350,7 +352,7 @@ func TestGapAcrossTheFault(t *testing.T) {
 
 // The time to recover counts from the outage if that began long after the fault.
 func TestOutageLongAfterTheFault(t *testing.T) {
-	for _, c := range []struct {
+	for _, c := range testenv.Few(1, []struct {
 		away [][2]float64
 		want string
 	}{
@@ -358,7 +360,7 @@ func TestOutageLongAfterTheFault(t *testing.T) {
 		{[][2]float64{{25, 27}}, "2.00 s"},
 		{[][2]float64{{25, 31}}, "6.00 s, only after the heal"},
 		{[][2]float64{{10, 12}}, "2.00 s"},
-	} {
+	}) {
 		s := scenario{length: at(40), from: at(10), to: at(30), every: 10 * ms, answered: except(c.away...)}.run()
 		recounted(t, s)
 		if got := scorecard.RecoveryText(s, 0); got != c.want {

@@ -10,6 +10,7 @@ import (
 
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/judge/summary"
 	"github.com/reckon-bench/reckon/results/resultstest"
@@ -103,7 +104,7 @@ func randomRun(rng *rand.Rand) (*history.History, summary.Info) {
 // A lie in any of the numbers is found.
 func TestLiesAreFound(t *testing.T) {
 	h, info := resultstest.Scene{Ops: 1000, Duration: 30 * time.Second, Seed: 1, Outage: 1300 * ms}.Run()
-	for name, lie := range map[string]func(s *results.Summary){
+	for name, lie := range testenv.FewKeys(6, map[string]func(s *results.Summary){
 		"the outage is shorter":   func(s *results.Summary) { s.Unavailability.LongestGap -= 3 },
 		"the outage is elsewhere": func(s *results.Summary) { s.Unavailability.Gap[0]++; s.Unavailability.Gap[1]++ },
 		"it recovered sooner":     func(s *results.Summary) { *s.Unavailability.TTR[0] /= 2 },
@@ -135,7 +136,7 @@ func TestLiesAreFound(t *testing.T) {
 		"an error came through another":   func(s *results.Summary) { s.Errors[0].Via["n9"]++ },
 		"more were acknowledged a second": func(s *results.Summary) { s.Throughput.OK++ },
 		"the fault began later":           func(s *results.Summary) { *s.FaultFrom += 0.1 },
-	} {
+	}) {
 		s := summary.Of(h, info, nil)
 		if wrong := resultstest.Recount(h, info, s); len(wrong) > 0 {
 			t.Fatalf("without a lie: %q", wrong)

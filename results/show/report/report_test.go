@@ -18,6 +18,7 @@ import (
 
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/judge/summary"
 	"github.com/reckon-bench/reckon/results/resultstest"
@@ -60,6 +61,9 @@ func TestScenes(t *testing.T) {
 		"empty":   {func() (*history.History, summary.Info) { return &history.History{}, summary.Info{} }, nil, []string{"The load never started"}},
 	} {
 		t.Run(name, func(t *testing.T) {
+			if name == "dense" || name == "crowd" {
+				testenv.Long(t)
+			}
 			t.Parallel()
 			dir := t.TempDir()
 			if *pictures != "" {

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/study/matrix/index"
 )
@@ -294,7 +295,7 @@ func (h history) check(w *nightly, last int) {
 }
 
 func TestHistories(t *testing.T) {
-	for _, h := range histories {
+	for _, h := range testenv.Few(2, histories) {
 		t.Run(h.name, func(t *testing.T) {
 			t.Parallel()
 			h.check(&nightly{TB: t, seed: 1}, nights)
@@ -303,7 +304,7 @@ func TestHistories(t *testing.T) {
 }
 
 func TestStarvedRunsAndTheGate(t *testing.T) {
-	for _, tc := range []struct {
+	for _, tc := range testenv.Few(2, []struct {
 		name   string
 		adjust func(*settings)
 		want   results.Status
@@ -318,7 +319,7 @@ func TestStarvedRunsAndTheGate(t *testing.T) {
 			"worse without a gate", func(s *settings) { s.starvedRuns, s.timeout, s.request.Gate = 5, 3, false },
 			results.StatusValid,
 		},
-	} {
+	}) {
 		w := &nightly{TB: t, seed: 1}
 		history{adjust: []adjustment{{1, goodNights, fiveRepeats}}}.check(w, goodNights)
 		x := w.next(func(_ int, s *settings) { fiveRepeats(s); tc.adjust(s) })
@@ -333,6 +334,7 @@ func TestStarvedRunsAndTheGate(t *testing.T) {
 }
 
 func TestAcceptingANightAfterLaterOnesWereFlagged(t *testing.T) {
+	testenv.Long(t)
 	for _, accepted := range []int{11, 12, 13} {
 		t.Run(fmt.Sprint("night ", accepted), func(t *testing.T) {
 			w := &nightly{TB: t, seed: 1}

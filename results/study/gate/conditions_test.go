@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/reckon-bench/reckon/reckon/link"
+	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/study/archive"
 )
@@ -28,7 +29,7 @@ func withTCP(flag, machine string) func(*settings) {
 
 // The target is three times slower from the upgrade on, and again three times slower five nights later.
 func TestOtherConditionsStartANewBaseline(t *testing.T) {
-	for _, tc := range []struct {
+	for _, tc := range testenv.Few(2, []struct {
 		name             string
 		before, after    func(*settings)
 		lossy, simulated bool
@@ -43,7 +44,7 @@ func TestOtherConditionsStartANewBaseline(t *testing.T) {
 		{"clean links", withTCP("", "bbr"), withTCP("cubic", "bbr"), false, false, ""},
 		{"clean simulated links", withTCP("", "bbr"), withTCP("cubic", "bbr"), false, true, "was 1 and is now 2"},
 		{"a simulation moves", withTCP("cubic", "bbr"), withTCP("cubic", "reno"), true, true, ""},
-	} {
+	}) {
 		t.Run(tc.name, func(t *testing.T) {
 			always := func(s *settings) { s.lossy, s.simulated, s.repeats, s.rates = tc.lossy, tc.simulated, 5, "100, 200" }
 			h := history{

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 	"github.com/reckon-bench/reckon/results/judge/measure"
 	"github.com/reckon-bench/reckon/results/study/matrix/index"
 )
@@ -155,6 +156,7 @@ var loops = []string{"closed", "uniform"}
 
 // TestErrorRatesOfTheDefaultGate has few histories, as the rank test is slow with ties. The benchmark has 200.
 func TestErrorRatesOfTheDefaultGate(t *testing.T) {
+	testenv.Long(t)
 	t.Parallel()
 	for _, loop := range loops {
 		good, doubled := errorRates(t, 4, withoutFault(loop))

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/judge/measure"
 	"github.com/reckon-bench/reckon/results/study/archive"
@@ -86,7 +87,7 @@ var (
 func TestRegressionsThatChanceCouldHide(t *testing.T) {
 	t.Parallel()
 	usual := func(nights int) stretch { return stretch{nights, 1, 1, 0} }
-	for _, tc := range []struct {
+	for _, tc := range testenv.Few(1, []struct {
 		name      string
 		cluster   cluster
 		stretches []stretch
@@ -97,7 +98,7 @@ func TestRegressionsThatChanceCouldHide(t *testing.T) {
 		{"two long failovers", cluster{equalSites, true, 6}, []stretch{usual(8), {4, 1, 5, 0}, usual(1)}, "1110"},
 		{"one long failover", cluster{equalSites, true, 3}, []stretch{usual(11), {4, 1, 5, 0}, usual(1)}, "110"},
 		{"slower links", cluster{threeSites, false, 5}, []stretch{usual(8), {3, 1.3, 1, 0}}, "111"},
-	} {
+	}) {
 		// A split vote in the repaired night looks like one more long failover.
 		const seeds, maxWrong = 10, 2
 		var wrong []string
@@ -161,6 +162,7 @@ func TestKillsOfThePinnedNodeHideNoLongerFailover(t *testing.T) {
 
 func TestFewPlaceboNightsFail(t *testing.T) {
 	t.Parallel()
+	testenv.Long(t)
 	checkPlacebos(t, 20)
 }
 

@@ -14,6 +14,7 @@ import (
 
 	_ "github.com/reckon-bench/reckon/faults"
 	"github.com/reckon-bench/reckon/reckon/check"
+	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/study/matrix"
 	_ "github.com/reckon-bench/reckon/systems"
@@ -134,6 +135,7 @@ func TestContinues(t *testing.T) {
 }
 
 func TestPrefersWhatShowedSomethingNew(t *testing.T) {
+	testenv.Long(t)
 	const runs = 400
 	share := func(shows func(Try) Outcome, is func(Try) bool) float64 {
 		return float64(len(slices.DeleteFunc(play(t, parsed(t, nil), runs, shows), func(t Try) bool { return !is(t) }))) / runs
@@ -261,7 +263,7 @@ func TestClock(t *testing.T) {
 // Every fault of the project's own files fits a run, and the state of its search can be read.
 func TestProjectFiles(t *testing.T) {
 	t.Chdir("../../..")
-	for _, file := range []string{"scripts/studies/search/search.yaml", "examples/search.yaml"} {
+	for _, file := range testenv.Few(1, []string{"scripts/studies/search/search.yaml", "examples/search.yaml"}) {
 		s, err := matrix.ReadSpace(file)
 		if err != nil {
 			t.Fatal(err)

@@ -37,6 +37,9 @@ var archives = func() *regexp.Regexp {
 	return regexp.MustCompile(`(?i)\b(?:[a-z0-9-]+\.)*(?:` + strings.Join(names, "|") + `)\b`)
 }()
 
+// archiveDomains has the last label of each of those names. It lets a search pass over most lines quickly.
+var archiveDomains = regexp.MustCompile(`\.(?i:org|com|io)\b`)
+
 // tracked returns the files that git tracks, as paths from the module's root. In a source archive, they are the
 // files that it would not ignore.
 func tracked(t *testing.T) []string {
@@ -103,6 +106,9 @@ func TestNoArchiveIsNamed(t *testing.T) {
 			t.Error(err)
 		}
 		for i, line := range bytes.Split(content, []byte("\n")) {
+			if !archiveDomains.Match(line) {
+				continue
+			}
 			if host := archives.Find(line); host != nil {
 				t.Errorf("%s:%d names the package archive %s: let the package manager say which it uses", name, i+1, host)
 			}

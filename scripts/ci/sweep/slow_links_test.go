@@ -10,6 +10,7 @@ import (
 
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/reckon/sim"
 	"github.com/reckon-bench/reckon/results"
@@ -52,7 +53,7 @@ func TestHealthyOnSlowLinksIsNeverInvalid(t *testing.T) {
 	for i := range *slowCells {
 		seeds = append(seeds, *firstSlowSeed+i)
 	}
-	for _, seed := range seeds {
+	for _, seed := range testenv.Few(2, seeds) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			t.Parallel()
 			line := drawSlowLinks(seed)
@@ -70,7 +71,7 @@ func TestHealthyOnSlowLinksIsNeverInvalid(t *testing.T) {
 
 // A node that stands still for ever is the store's bug, however lossy its links are.
 func TestDeadlockOnLossyLinksIsInvalid(t *testing.T) {
-	for _, loss := range []int{1, 2, 10} {
+	for _, loss := range testenv.Few(1, []int{1, 2, 10}) {
 		for seed, flags := range []string{
 			"", "--payload-size=4000", "--number-nodes=5 --link-rate=2mbit", "--leader=n2",
 			"--leader=n1 --rate=100 --payload-size=10000 --link-latency=100ms", // its backlog outlasts the wait

@@ -13,14 +13,14 @@ import (
 
 // The ratio that was asked for is reached on bytes of another seed than it was calibrated on.
 func TestCalibratedBytesReachTheRatio(t *testing.T) {
-	for _, c := range []struct {
+	for _, c := range testenv.Few(2, []struct {
 		codec            Codec
 		ratio, tolerance float64
 	}{
 		{Codec{"zstd", 3}, 2, 0.05}, {Codec{"zstd", 3}, 10, 0.05}, {entropy, 1.25, 0.05},
 		{Codec{"gzip", 6}, 1.5, 0.05}, {Codec{"gzip", 9}, 4, 0.05},
 		{Codec{"gzip", 1}, 4, 0.1}, // today's encoder is stronger at this level than that of gzipSizes
-	} {
+	}) {
 		redundancy, err := c.codec.Calibrate(c.ratio)
 		if err != nil {
 			t.Fatal(err)

@@ -209,6 +209,7 @@ func TestCopiesOutOfTheMountVerify(t *testing.T) {
 
 // Backups of every generation, and a restore of each.
 func TestBackupsRestore(t *testing.T) {
+	testenv.Long(t)
 	for name, tool := range map[string]struct {
 		setUp, backUp, restore func(s *scene, repository, g string)
 	}{
@@ -236,9 +237,6 @@ func TestBackupsRestore(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			if testing.Short() && name == "borg" {
-				t.Skip("make test-real restores with it")
-			}
 			t.Parallel()
 			s := newScene(t, expect.Options{})
 			repository := filepath.Join(t.TempDir(), "repository")

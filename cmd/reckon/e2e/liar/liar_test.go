@@ -46,16 +46,13 @@ const (
 )
 
 // TestEveryLieIsCaught: no check calls the history of a liar valid, and all do that of an honest
-// store. With -short there is one lie about each of keys, leases and events.
+// store. With -short there is one lie.
 func TestEveryLieIsCaught(t *testing.T) {
 	if *table {
 		t.Skip("the table is being made")
 	}
 	t.Parallel()
-	lies := Lies
-	if testing.Short() {
-		lies = []Lie{DropWrite, KeepRevoked, DropEvent}
-	}
+	lies := testenv.Sized(Lies, []Lie{DropWrite})
 	for _, lie := range append([]Lie{Honest}, lies...) {
 		t.Run(cmpName(lie), func(t *testing.T) {
 			t.Parallel()

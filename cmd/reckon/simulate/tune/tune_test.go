@@ -14,6 +14,7 @@ import (
 	"github.com/spf13/pflag"
 
 	_ "github.com/reckon-bench/reckon/faults"
+	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	_ "github.com/reckon-bench/reckon/systems"
 	_ "github.com/reckon-bench/reckon/topologies"
@@ -133,6 +134,7 @@ func planOf(t *testing.T, latency string) *plan.Plan {
 // A quick study passes over a timeout that slow disks make too short, stops at the first that is long enough, and
 // watches that one for all of --calm, in whole runs.
 func TestQuickStudy(t *testing.T) {
+	testenv.Long(t)
 	o := Options{
 		quick: true, timeouts: []string{"3s", "100ms", "2s"}, runs: 5, calm: quickCalmDuration + calmRunDuration + time.Minute,
 		flush: 50 * time.Millisecond, shard: "all",
@@ -155,6 +157,7 @@ func TestQuickStudy(t *testing.T) {
 // A study makes each of its runs once, comes to the same when it is cut in two, and says that disks whose
 // flushes often take as long as the election timeout cost healthy leaders.
 func TestStudy(t *testing.T) {
+	testenv.Long(t)
 	p := planOf(t, "2ms")
 	o := Options{timeouts: []string{"100ms", "1s"}, runs: 5, calm: calmRunDuration, flush: 50 * time.Millisecond, shard: "all"}
 	said := func(dir string) string {

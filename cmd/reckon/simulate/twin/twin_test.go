@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 	"github.com/reckon-bench/reckon/results"
 )
 
@@ -27,8 +28,8 @@ func runs(n int, least, spread float64, changes int) (all []results.Summary) {
 	return all
 }
 
-func TestCompare(t *testing.T) {
-	for _, tt := range []struct {
+func TestCompareWithRealRuns(t *testing.T) {
+	for _, tt := range testenv.Few(1, []struct {
 		name            string
 		simulated, real []results.Summary
 		want            agreement
@@ -46,7 +47,7 @@ func TestCompare(t *testing.T) {
 		{"another leader more", runs(200, 500, 500, 1), runs(20, 500, 500, 2), differs, "leader changes"},
 		{"both after the heal", runs(200, -1, 0, 1), runs(20, -1, 0, 1), agrees, "time to recover"},
 		{"one after the heal", runs(200, 500, 500, 1), runs(20, -1, 0, 1), differs, "time to recover"},
-	} {
+	}) {
 		t.Run(tt.name, func(t *testing.T) {
 			rows, got := compare(tt.simulated, tt.real, 50)
 			if got != tt.want {

@@ -13,6 +13,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/study/matrix"
 	"github.com/reckon-bench/reckon/results/study/matrix/index"
@@ -83,7 +84,7 @@ func countRuns(t *testing.T, path string) (n int) {
 
 func TestRevisionMakesOnlyMissingRuns(t *testing.T) {
 	const first = "flags: {duration: 2s, rate: [10, 20]}\nrepeats: 2"
-	for edited, want := range map[string][3]int{ // kept, made, set aside
+	for edited, want := range testenv.FewKeys(3, map[string][3]int{ // kept, made, set aside
 		first + " # a comment":                                               {4, 0, 0},
 		first + "\nthresholds: [outage < 1us]":                               {4, 0, 0},
 		first + "\nexclude: {rate: 10}":                                      {2, 0, 2},
@@ -98,7 +99,7 @@ func TestRevisionMakesOnlyMissingRuns(t *testing.T) {
 		"flags: {duration: 2s, rate: [10, 20], nodes: [1, 3]}\nrepeats: 2":   {4, 4, 0},
 		"flags: {duration: 2s, rate: [10, 20], nodes: [1, 3]}\npair: nodes":  {2, 2, 2},
 		"flags: {duration: 2s, rate: [10, 20], link-latency: 7}\nrepeats: 2": {0, 4, 4},
-	} {
+	}) {
 		edited = strings.ReplaceAll(edited, "nodes", "number-nodes")
 		path := newStudy(t, studyHead+first, matrix.Shard{})
 		r := revisionTo(t, path, studyHead+edited)
@@ -133,7 +134,7 @@ func TestRevisionMakesOnlyMissingRuns(t *testing.T) {
 // Whatever the edits are and wherever they are killed, each configuration is run once, and no run is lost.
 func TestKilledRevisionsLoseNothing(t *testing.T) {
 	errKilled := errors.New("killed")
-	for seed := range uint64(4) {
+	for seed := range testenv.Sized[uint64](4, 1) {
 		rng, asked := rand.New(rand.NewPCG(seed, 0)), map[string]bool{}
 		randomFile := func() string {
 			rates := fmt.Sprint(rng.Perm(4)[:1+rng.IntN(4)])

@@ -11,6 +11,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/judge/conditions"
@@ -146,7 +147,7 @@ func (s *randomStudy) check(d *Dir) {
 
 // Whatever is edited and interrupted, no run is lost, and every row and note agrees with the plans of the runs.
 func TestRandomSessionsAgreeWithTheirRuns(t *testing.T) {
-	for seed := range uint64(6) {
+	for seed := range testenv.Sized[uint64](6, 1) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			t.Chdir(t.TempDir())
 			s := &randomStudy{T: t, rng: rand.New(rand.NewPCG(seed, 0)), path: "m"}

@@ -8,6 +8,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 )
 
 // sizes are those of the clusters that TestConvergesAfterAHeal simulates, heals how many of each.
@@ -108,7 +110,7 @@ func (w *world) everywhere(key string) bool {
 // TestConvergesAfterAHeal: once a partition heals, half of all clusters agree within a second, and
 // all of 30 within three.
 func TestConvergesAfterAHeal(t *testing.T) {
-	for _, nodes := range sizes {
+	for _, nodes := range testenv.Few(2, sizes) {
 		var took []time.Duration
 		for seed := range uint64(*heals) {
 			s := usual()

@@ -5,6 +5,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 )
 
 // newJoiner returns a member that is about to join a cluster which has long since collected what is as old as the
@@ -56,10 +58,10 @@ func TestJoinIsInterrupted(t *testing.T) {
 		forgotten, crash, compact bool
 		off                       int64
 	}
-	for _, c := range []how{
+	for _, c := range testenv.Few(1, []how{
 		{false, true, false, 0}, {false, false, false, 0}, {true, true, false, 0}, {true, true, true, 0}, {true, false, false, 0},
 		{true, true, false, 3_600_000}, {true, true, true, 3_600_000}, {true, true, false, -3_600_000},
-	} {
+	}) {
 		interrupted := 0
 		for after := time.Duration(0); ; after += 3 * time.Millisecond {
 			w, h := newJoiner(t, c.forgotten, c.off)

@@ -5,6 +5,8 @@ import (
 	"math/rand/v2"
 	"slices"
 	"testing"
+
+	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 )
 
 // pair fills two indexes with so many common ids and so many of each alone, and returns what brute
@@ -211,7 +213,7 @@ func TestTooLarge(t *testing.T) {
 // times as much where the stale keys are scattered.
 func TestBytesOfStaleKeys(t *testing.T) {
 	const common = 100_000
-	for _, stale := range []int{50, 300, 2000, 20_000} {
+	for _, stale := range testenv.Few(1, []int{50, 300, 2000, 20_000}) {
 		cost := map[string]float64{}
 		for _, method := range Methods {
 			for _, expected := range []int{2 * stale, 0} {
