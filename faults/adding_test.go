@@ -8,6 +8,8 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+
+	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 )
 
 // The guide's files compile as files of this package, pass the tests of every fault, and change no stored run. Its
@@ -102,9 +104,12 @@ func copied(t *testing.T) (dir string) {
 	t.Helper()
 	dir = t.TempDir()
 	for _, part := range []string{"faults/testdata", "docs", "examples"} {
-		if err := os.CopyFS(filepath.Join(dir, part), os.DirFS("../"+part)); err != nil {
+		if err := os.CopyFS(filepath.Join(dir, part), os.DirFS(testenv.Path(part))); err != nil {
 			t.Fatal(err)
 		}
+	}
+	if err := os.WriteFile(filepath.Join(dir, "go.mod"), nil, 0o666); err != nil { // which marks the root
+		t.Fatal(err)
 	}
 	return dir
 }

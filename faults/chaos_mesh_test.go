@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 	"github.com/reckon-bench/reckon/reckon/plan"
 )
 
@@ -43,7 +44,7 @@ func TestChaosMeshManifestsAreRefused(t *testing.T) {
 }
 
 func TestTheManualsEntriesForChaosMeshCanBePlanned(t *testing.T) {
-	page, err := os.ReadFile("../docs/timelines.md")
+	page, err := os.ReadFile(testenv.Path("docs/timelines.md"))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -5,6 +5,8 @@ import (
 	"go/parser"
 	"go/token"
 	"testing"
+
+	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 )
 
 // defects were in earlier harnesses with published results; each is caught by tests here.
@@ -69,7 +71,7 @@ var defects = []struct {
 func TestDefectsHaveTests(t *testing.T) {
 	for _, d := range defects {
 		for file, names := range d.tests {
-			there := testsIn(t, "../"+file)
+			there := testsIn(t, testenv.Path(file))
 			for _, name := range names {
 				if !there[name] {
 					t.Errorf("%s has no %s, which is to catch this: %s", file, name, d.what)

@@ -15,6 +15,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/lib/human"
 	"github.com/reckon-bench/reckon/reckon/link"
+	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 	"github.com/reckon-bench/reckon/reckon/plan/trait"
 )
 
@@ -25,7 +26,7 @@ const (
 
 // The tables in docs/faults.md say what the catalogue says and what the words do, asked of them.
 func TestDocumentation(t *testing.T) {
-	const path = "../docs/faults.md"
+	path := testenv.Path("docs/faults.md")
 	b, err := os.ReadFile(path)
 	if err != nil {
 		t.Fatal(err)

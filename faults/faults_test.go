@@ -19,6 +19,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/lib/seed"
 	"github.com/reckon-bench/reckon/reckon/link"
+	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 	"github.com/reckon-bench/reckon/reckon/plan"
 )
 
@@ -278,7 +279,7 @@ func TestExampleTimeline(t *testing.T) {
 		}
 		return fs.Lookup("faults").Value.String(), strikes
 	}
-	written, strikes := plan("../examples/timeline.yaml")
+	written, strikes := plan(testenv.Path("examples/timeline.yaml"))
 	again, same := plan(written)
 	if again != written || same != strikes {
 		t.Errorf("%s\nwrites itself down as\n%s\nand does\n%s\nnot\n%s", written, again, same, strikes)

@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 )
 
 // newFault is the variable that has this test binary register one more fault, of its name.
@@ -45,7 +46,7 @@ func (idle) Strikes(s reckon.Setting, _ *rand.Rand) []reckon.Strike {
 // A user's own fault needs no other file: the table and the transcript of churn,
 // which draws it, are written anew, and then every test passes that asks something of every word.
 func TestNewFaultNeedsNoOtherFile(t *testing.T) {
-	const table = "../docs/faults.md"
+	const table = "docs/faults.md"
 	dir := copied(t)
 	run := func(tests string, args ...string) string {
 		cmd := exec.Command(os.Args[0], append([]string{"-test.v", "-test.run", "^(" + tests + ")$"}, args...)...)
@@ -72,7 +73,8 @@ func TestNewFaultNeedsNoOtherFile(t *testing.T) {
 		t.Errorf("with a new fault: %s", out)
 	}
 	changed := func(name string) (added, removed []string) {
-		return linesBeyond(t, filepath.Join(dir, "faults", name), name), linesBeyond(t, name, filepath.Join(dir, "faults", name))
+		written, original := filepath.Join(dir, name), testenv.Path(name)
+		return linesBeyond(t, written, original), linesBeyond(t, original, written)
 	}
 	if added, removed := changed(table); len(removed) != 0 || len(added) != 1 || added[0] != "| `brand-new` | strikes, and does nothing |  |" {
 		t.Errorf("the table gains %q and loses %q", added, removed)
@@ -82,7 +84,7 @@ func TestNewFaultNeedsNoOtherFile(t *testing.T) {
 		t.Fatal(names, err)
 	}
 	for _, name := range names {
-		added, _ := changed(name)
+		added, _ := changed("faults/" + name)
 		for _, line := range added { // an error lists every word
 			if name != "testdata/churn.txt" && !(strings.Contains(line, "; known: ") && strings.Contains(line, "brand-new, ")) {
 				t.Errorf("%s gains %q", name, line)

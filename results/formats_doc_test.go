@@ -5,10 +5,12 @@ import (
 	"os"
 	"strings"
 	"testing"
+
+	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 )
 
 func TestWarningsAreDocumented(t *testing.T) {
-	page, err := os.ReadFile("../docs/results.md")
+	page, err := os.ReadFile(testenv.Path("docs/results.md"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -24,7 +26,7 @@ func TestVersionsAreDocumented(t *testing.T) {
 	for page, want := range map[string][]string{
 		"compatibility.md": {fmt.Sprintf("`format`: %d |", CurrentFormat), fmt.Sprintf("`definitions`: %d |", DefinitionsVersion)},
 	} {
-		text, err := os.ReadFile("../docs/" + page)
+		text, err := os.ReadFile(testenv.Path("docs", page))
 		if err != nil {
 			t.Fatal(err)
 		}

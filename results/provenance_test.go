@@ -4,11 +4,13 @@ import (
 	"os"
 	"strings"
 	"testing"
+
+	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 )
 
 // A record names the etcd that is built in by the version of its module.
 func TestBuiltInEtcd(t *testing.T) {
-	mod, err := os.ReadFile("../go.mod")
+	mod, err := os.ReadFile(testenv.Path("go.mod"))
 	if err != nil {
 		t.Fatal(err)
 	}

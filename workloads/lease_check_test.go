@@ -6,11 +6,12 @@ import (
 
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/check"
+	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 	"github.com/reckon-bench/reckon/results"
 )
 
 func TestBothWaysOfCheckingLeasesTakeTheSlowestElection(t *testing.T) {
-	dir, err := results.Open("../results/judge/testdata/kinds/lease")
+	dir, err := results.Open(testenv.Path("results/judge/testdata/kinds/lease"))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -8,13 +8,15 @@ import (
 	"path/filepath"
 	"testing"
 	"time"
+
+	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 )
 
 // BenchmarkManyFaults measures the CPU time of reckon check on simulated runs with 1, 10 and 100 times 100 faults.
 // Ten times the faults may cost at most fifteen times the CPU time.
 func BenchmarkManyFaults(b *testing.B) {
 	reckon := filepath.Join(b.TempDir(), "reckon")
-	command(b, "go", "build", "-o", reckon, "../../cmd/reckon")
+	command(b, "go", "build", "-o", reckon, testenv.Path("cmd/reckon"))
 	var before time.Duration
 	for _, faults := range []int{100, 1000, 10_000} {
 		b.Run(fmt.Sprint("faults=", faults), func(b *testing.B) {

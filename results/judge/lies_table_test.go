@@ -10,12 +10,12 @@ import (
 	"testing"
 
 	"github.com/reckon-bench/reckon/reckon/lib/human"
+	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 )
 
-const (
-	liesTable = "testdata/planted.md"    // has the tables of lies
-	evidence  = "../../docs/evidence.md" // has the totals
-)
+const liesTable = "testdata/planted.md" // has the tables of lies
+
+var evidence = testenv.Path("docs/evidence.md") // has the totals
 
 // compareTable compares the tables and the totals with those of the rows, or writes them with -update.
 func compareTable(t *testing.T, table map[string]*row) {

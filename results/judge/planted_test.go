@@ -10,6 +10,7 @@ import (
 
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/judge/summary"
 	"github.com/reckon-bench/reckon/results/judge/validity"
@@ -244,7 +245,7 @@ func TestPlantedDefects(t *testing.T) {
 			}
 		}
 	}
-	doc, err := os.ReadFile("../../docs/checks.md")
+	doc, err := os.ReadFile(testenv.Path("docs/checks.md"))
 	if err != nil {
 		t.Fatal(err)
 	}

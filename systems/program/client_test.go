@@ -15,6 +15,7 @@ import (
 
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 )
 
 // What is not acknowledged has an error, whether or not the client program gives one.
@@ -48,7 +49,7 @@ func TestExampleClientWaitsForOneMember(t *testing.T) {
 	defer silent.Close()
 	serving := httptest.NewServer(http.NotFoundHandler())
 	defer serving.Close()
-	cmd := exec.Command("python3", "../../examples/program/client.py", silent.Addr().String()+","+serving.Listener.Addr().String())
+	cmd := exec.Command("python3", testenv.Path("examples/program/client.py"), silent.Addr().String()+","+serving.Listener.Addr().String())
 	cmd.Stderr = os.Stderr
 	in, err := cmd.StdinPipe()
 	if err != nil {

@@ -17,6 +17,7 @@ import (
 	"github.com/reckon-bench/reckon/cmd/reckon/cli/launch"
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/lib/human"
+	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/show/scorecard"
@@ -32,7 +33,7 @@ import (
 func TestOneAnswer(t *testing.T) {
 	root := t.TempDir()
 	path := filepath.Join(root, "run")
-	if err := os.CopyFS(path, os.DirFS("../../../results/judge/testdata/recorded/isolate")); err != nil {
+	if err := os.CopyFS(path, os.DirFS(testenv.Path("results/judge/testdata/recorded/isolate"))); err != nil {
 		t.Fatal(err)
 	}
 	dir, err := results.Open(path)

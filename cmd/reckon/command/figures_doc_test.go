@@ -33,7 +33,7 @@ func TestFigureWalkThrough(t *testing.T) {
 		}
 		printed = append(printed, out...)
 	}
-	example, err := os.ReadFile("../../../examples/outage.yaml")
+	example, err := os.ReadFile(testenv.Path("examples/outage.yaml"))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -4,11 +4,14 @@ import (
 	"io"
 	"strings"
 	"testing"
+
+	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 )
 
 // Commands share the values of a run's flags, so no line here sets one.
 func TestMistakesGetAHint(t *testing.T) {
-	const run, redis = "etcd simple uniform leader ", "../../../examples/stores/redis/redis.yaml"
+	t.Chdir(testenv.Path())
+	const run, redis = "etcd simple uniform leader ", "examples/stores/redis/redis.yaml"
 	for _, c := range []struct{ line, want string }{
 		{"matirx x.yaml", `did you mean "matrix"`},
 		{"matirx x.yaml --dry-run", `did you mean "matrix"`},

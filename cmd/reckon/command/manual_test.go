@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/reckon-bench/reckon/cmd/reckon/cli"
+	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 )
 
 // What the manual names is there: the pages and headings that it links to, the files of the
@@ -25,7 +26,7 @@ func TestTheManualNamesWhatThereIs(t *testing.T) {
 			}
 		}
 		for _, m := range regexp.MustCompile("`(scripts/[a-z/_-]+(?:\\.[a-z]+)?|examples/[a-z/-]+\\.yaml)").FindAllStringSubmatch(text, -1) {
-			if _, err := os.Stat(filepath.Join("../../..", m[1])); err != nil {
+			if _, err := os.Stat(testenv.Path(m[1])); err != nil {
 				t.Errorf("%s names %s: %v", path, m[1], err)
 			}
 		}
@@ -55,9 +56,9 @@ func TestBrokenLinksAreFound(t *testing.T) {
 }
 
 func TestTheManualsMakeTargetsExist(t *testing.T) {
-	included, _ := filepath.Glob("../../../scripts/make/*.mk") // the pattern is well-formed
+	included, _ := filepath.Glob(testenv.Path("scripts/make/*.mk")) // the pattern is well-formed
 	var makefile []byte
-	for _, path := range append(included, "../../../Makefile") {
+	for _, path := range append(included, testenv.Path("Makefile")) {
 		text, err := os.ReadFile(path)
 		if err != nil {
 			t.Fatal(err)
@@ -130,7 +131,7 @@ func manual(t *testing.T) map[string]string {
 		"*.md", "docs/*.md", "docs/*/*.md", "faults/*.md", "cmd/reckon/*/*.md", "deploy/*/*.md", "examples/*/*.md",
 		"examples/*/*/*.md", "scripts/*.md",
 	} {
-		found, err := filepath.Glob(filepath.Join("../../..", pattern))
+		found, err := filepath.Glob(testenv.Path(pattern))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -139,7 +140,7 @@ func manual(t *testing.T) map[string]string {
 			if err != nil {
 				t.Fatal(err)
 			}
-			pages[strings.TrimPrefix(path, "../../../")] = string(text)
+			pages[strings.TrimPrefix(path, testenv.Path()+"/")] = string(text)
 		}
 	}
 	if len(pages) < 20 {
@@ -158,7 +159,7 @@ func broken(pages map[string]string, page, link string) string {
 	if file != "" {
 		target = filepath.Join(filepath.Dir(page), file)
 	}
-	if _, err := os.Stat(filepath.Join("../../..", target)); err != nil {
+	if _, err := os.Stat(testenv.Path(target)); err != nil {
 		return "there is no such file"
 	}
 	if text, ok := pages[target]; ok && anchor != "" && !slices.Contains(anchors(text), anchor) {

@@ -16,12 +16,13 @@ import (
 	"golang.org/x/mod/semver"
 
 	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/results/study/matrix"
 )
 
 // The matrix of every night, and that of the older versions of etcd.
-const nightlyFile, olderFile = "../../../scripts/nightly.yaml", "../../../scripts/nightly-older.yaml"
+var nightlyFile, olderFile = testenv.Path("scripts/nightly.yaml"), testenv.Path("scripts/nightly-older.yaml")
 
 // nightlyCells returns the cells of a week, which all tests share: planning them takes seconds.
 func nightlyCells(t *testing.T) []*matrix.Cell {

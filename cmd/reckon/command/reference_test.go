@@ -15,6 +15,7 @@ import (
 	"github.com/reckon-bench/reckon/cmd/reckon/cli"
 	"github.com/reckon-bench/reckon/reckon/flags"
 	"github.com/reckon-bench/reckon/reckon/lib/human"
+	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/results/judge/measure"
 )
@@ -28,7 +29,7 @@ func TestReference(t *testing.T) {
 
 func checkGenerated(t *testing.T, page, part, want string) {
 	t.Helper()
-	path := "../../../docs/" + page
+	path := testenv.Path("docs", page)
 	begin, end := "<!-- make reference writes the "+part+" below from the code. -->\n", "\n<!-- End of the "+part+". -->\n"
 	text, err := os.ReadFile(path)
 	if err != nil {

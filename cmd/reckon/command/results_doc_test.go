@@ -12,13 +12,14 @@ import (
 	"testing"
 
 	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 	"github.com/reckon-bench/reckon/results/show/export"
 )
 
 // docs/files.md names, in the section of each file, every key, event and column that the file
 // has. The keys of summary.json are in its schema, which scripts/ci/schema tests.
 func TestResultsAreDocumented(t *testing.T) {
-	b, err := os.ReadFile("../../../docs/files.md")
+	b, err := os.ReadFile(testenv.Path("docs/files.md"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -36,7 +37,7 @@ func TestResultsAreDocumented(t *testing.T) {
 	for k := range op {
 		ops = append(ops, k)
 	}
-	source, err := os.ReadFile("../../../reckon/history/event.go")
+	source, err := os.ReadFile(testenv.Path("reckon/history/event.go"))
 	if err != nil {
 		t.Fatal(err)
 	}

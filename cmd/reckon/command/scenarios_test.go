@@ -10,10 +10,11 @@ import (
 	"testing"
 
 	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 	"github.com/reckon-bench/reckon/results/study/matrix"
 )
 
-const studies = "../../../scripts/studies/"
+var studies = testenv.Path("scripts/studies") + "/"
 
 // A fault with a published result is measured on each cluster size that it fits. Any other joins the study through
 // `others` if it fits the short runs, so a new fault needs no row.

@@ -9,6 +9,8 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+
+	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 )
 
 // surfaceOfPackages has the exported names of the packages that docs/compatibility.md lists. The manual shows a field
@@ -18,7 +20,7 @@ func surfaceOfPackages(t *testing.T) surface {
 	section, _, _ = strings.Cut(section, "\n## ")
 	s := surface{}
 	for _, m := range regexp.MustCompile("`([a-z/]+)`").FindAllStringSubmatch(section, -1) {
-		files, _ := filepath.Glob(filepath.Join("../../..", m[1], "*.go")) // the pattern is well-formed
+		files, _ := filepath.Glob(testenv.Path(m[1], "*.go")) // the pattern is well-formed
 		for _, name := range files {
 			if strings.HasSuffix(name, "_test.go") {
 				continue

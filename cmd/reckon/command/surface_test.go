@@ -15,6 +15,7 @@ import (
 
 	"github.com/reckon-bench/reckon/cmd/reckon/cli"
 	"github.com/reckon-bench/reckon/reckon/flags"
+	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/results/judge/measure"
 	"github.com/reckon-bench/reckon/results/show/export"
@@ -119,7 +120,7 @@ func codeOfTheManual(t *testing.T) map[string]bool {
 			maps.Copy(words, wordsOfCode(text))
 		}
 	}
-	examples, _ := filepath.Glob("../../../examples/*/*.go") // the pattern is well-formed
+	examples, _ := filepath.Glob(testenv.Path("examples/*/*.go")) // the pattern is well-formed
 	for _, path := range examples {
 		text, err := os.ReadFile(path)
 		if err != nil {

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/resultstest"
 	"github.com/reckon-bench/reckon/results/study/matrix"
@@ -28,7 +29,7 @@ var branchControls = map[string][]string{
 // branchFile writes examples/branch.yaml with the server as its system, as a user would. It returns the path.
 func branchFile(t *testing.T, server string) string {
 	t.Helper()
-	text, err := os.ReadFile("../../../examples/branch.yaml")
+	text, err := os.ReadFile(testenv.Path("examples/branch.yaml"))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -41,7 +41,7 @@ func importImage(t *testing.T, script string, defaults ...string) (name string) 
 // importComposeImage makes an image with examples/scheduler and the machine's shell.
 func importComposeImage(t *testing.T, defaults ...string) string {
 	t.Helper()
-	name := importImage(t, `CGO_ENABLED=0 go build -o "$1/bin/scheduler" ../../../examples/scheduler
+	name := importImage(t, `CGO_ENABLED=0 go build -o "$1/bin/scheduler" github.com/reckon-bench/reckon/examples/scheduler
 		mkdir -m 1777 "$1/tmp"
 		cp -L --parents /bin/sh $(ldd /bin/sh | grep -o '/[^ ]*') "$1"`, defaults...)
 	image, err := rootfs.OpenImage(t.Context(), name, io.Discard)

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 	"github.com/reckon-bench/reckon/results"
 )
 
@@ -32,7 +33,7 @@ func TestControlCharactersAreShown(t *testing.T) {
 		return path
 	}
 	run := filepath.Join(home, "run")
-	if err := os.CopyFS(run, os.DirFS("../../../results/judge/testdata/kinds/etcd")); err != nil {
+	if err := os.CopyFS(run, os.DirFS(testenv.Path("results/judge/testdata/kinds/etcd"))); err != nil {
 		t.Fatal(err)
 	}
 	answerHostile(t, run)

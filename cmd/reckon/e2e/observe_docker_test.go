@@ -109,7 +109,7 @@ func (c *containers) build() {
 		os.Symlink("reckon", filepath.Join(bin, systems.EtcdRole))); err != nil {
 		t.Fatal(err)
 	}
-	docker(t, "build", "-q", "-f", "../../../Dockerfile", "--target", "ready",
+	docker(t, "build", "-q", "-f", testenv.Path("Dockerfile"), "--target", "ready",
 		"--build-arg", "ROOT=root", "-t", c.image, dir)
 	t.Cleanup(func() { docker(t, "rmi", "--no-prune", c.image) }) // the next test finds the layers
 }

@@ -20,6 +20,7 @@ import (
 
 	"github.com/reckon-bench/reckon/cmd/reckon/cli/clitest"
 	"github.com/reckon-bench/reckon/cmd/reckon/matrix"
+	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/resultstest"
 )
@@ -58,10 +59,10 @@ type job struct {
 // perZone returns the Jobs that the loop in the manifest's first lines gives to kubectl: those of zones a and b.
 func perZone(t *testing.T) []job {
 	t.Helper()
-	text, err := os.ReadFile("../../../deploy/observe/job.yaml")
+	text, err := os.ReadFile(testenv.Path("deploy/observe/job.yaml"))
 	loop := regexp.MustCompile(`(?s)for zone in .*?done`).Find(text)
 	cmd := exec.Command("sh", "-c", strings.ReplaceAll(string(loop), "\n#", "\n"))
-	cmd.Dir = "../../.."
+	cmd.Dir = testenv.Path()
 	out, failed := cmd.Output()
 	if err = cmp.Or(err, failed); err != nil {
 		t.Fatal(err)

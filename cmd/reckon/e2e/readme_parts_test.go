@@ -7,11 +7,12 @@ import (
 	"regexp"
 	"testing"
 
+	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 	"github.com/reckon-bench/reckon/results/resultstest"
 )
 
 func TestTheCommandOfEachPartInTheReadmeWorks(t *testing.T) {
-	page, err := os.ReadFile("../../../README.md")
+	page, err := os.ReadFile(testenv.Path("README.md"))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -12,6 +12,7 @@ import (
 
 	"github.com/spf13/pflag"
 
+	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 	"github.com/reckon-bench/reckon/workloads/kibishii"
 	"github.com/reckon-bench/reckon/workloads/kibishii/fleet"
 )
@@ -19,7 +20,7 @@ import (
 func TestDeployedWorkersWriteTheirIdentity(t *testing.T) {
 	const flag = "optional-identity"
 	for _, name := range []string{"base/workers.yaml", "compose.yaml"} {
-		text, err := os.ReadFile("../../../deploy/kibishii/" + name)
+		text, err := os.ReadFile(testenv.Path("deploy/kibishii", name))
 		if !strings.Contains(string(text), " --"+flag) || newWorkerCommand().Flags().Lookup(flag) == nil {
 			t.Errorf("%s: want workers with --%s; %v", name, flag, err)
 		}
@@ -35,7 +36,7 @@ func TestScriptsTakeTheOriginalsArguments(t *testing.T) {
 	}
 	want := fleet.Command{Spec: kibishii.Spec{Levels: 2, Dirs: 10, Files: 11, Length: 2048, BlockSize: 1024, Pass: 7}, Timeout: 24 * time.Hour}
 	for _, word := range []string{"generate", "verify"} {
-		cmd := exec.Command("../../../deploy/kibishii/"+word+".sh", "2", "10", "11", "2048", "1024", "7", "3", "kibishii")
+		cmd := exec.Command(testenv.Path("deploy/kibishii", word+".sh"), "2", "10", "11", "2048", "1024", "7", "3", "kibishii")
 		cmd.Env = append(os.Environ(), "PATH="+bin+":"+os.Getenv("PATH"))
 		out, err := cmd.CombinedOutput()
 		if err != nil {

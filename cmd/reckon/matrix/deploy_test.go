@@ -14,6 +14,7 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"github.com/reckon-bench/reckon/cmd/reckon/simulate"
+	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 	"github.com/reckon-bench/reckon/results/study/matrix"
 )
 
@@ -23,7 +24,7 @@ var update = flag.Bool("update", false, "write deploy/ anew")
 // install.
 func TestDeployedMatrix(t *testing.T) {
 	t.Parallel()
-	f, err := matrix.Read("../../../examples/matrix.yaml")
+	f, err := matrix.Read(testenv.Path("examples/matrix.yaml"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -32,7 +33,7 @@ func TestDeployedMatrix(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for scheduler, file := range map[string]string{"slurm": "../../../deploy/slurm/matrix.sh", "kubernetes": "../../../deploy/kubernetes/matrix.yaml"} {
+	for scheduler, file := range map[string]string{"slurm": testenv.Path("deploy/slurm/matrix.sh"), "kubernetes": testenv.Path("deploy/kubernetes/matrix.yaml")} {
 		var got bytes.Buffer
 		if err := (submission{Scheduler: scheduler, Shards: 4}).write(&got, f, len(cells)); err != nil {
 			t.Fatal(err)
@@ -129,10 +130,7 @@ func TestFilesOfPods(t *testing.T) {
 // Without a scheduler, the script for it ends with one line that says so, and makes nothing.
 func TestNoScheduler(t *testing.T) {
 	t.Parallel()
-	script, err := filepath.Abs("../../../deploy/slurm/matrix.sh")
-	if err != nil {
-		t.Fatal(err)
-	}
+	script := testenv.Path("deploy/slurm/matrix.sh")
 	cmd := exec.Command("/bin/sh", script)
 	cmd.Dir = t.TempDir()
 	cmd.Env = []string{"PATH=" + cmd.Dir}

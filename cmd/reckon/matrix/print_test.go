@@ -8,6 +8,7 @@ import (
 	"github.com/reckon-bench/reckon/cmd/reckon/cli"
 	"github.com/reckon-bench/reckon/cmd/reckon/simulate"
 	"github.com/reckon-bench/reckon/reckon/check"
+	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/study/matrix"
 	"github.com/reckon-bench/reckon/results/study/matrix/campaign"
@@ -73,7 +74,7 @@ func TestDiskSpace(t *testing.T) {
 // exampleMatrix returns examples/matrix.yaml and its planned cells.
 func exampleMatrix(t *testing.T) (*matrix.File, []*matrix.Cell) {
 	t.Helper()
-	return plannedMatrix(t, "../../../examples/matrix.yaml")
+	return plannedMatrix(t, testenv.Path("examples/matrix.yaml"))
 }
 
 // plannedMatrix returns the matrix in the file and its planned cells.

@@ -117,10 +117,7 @@ case " $* " in *" --wait "*) exit "${JOB_STATUS:-0}" ;; esac
 
 // The script is that of deploy/, which TestDeployedMatrix keeps up to date.
 func TestSlurmsVariables(t *testing.T) {
-	script, err := filepath.Abs("../../../deploy/slurm/matrix.sh")
-	if err != nil {
-		t.Fatal(err)
-	}
+	script := testenv.Path("deploy/slurm/matrix.sh")
 	bin := t.TempDir()
 	for name, text := range map[string]string{
 		"sbatch": queueingSbatch, "scontrol": slurm["scontrol"],

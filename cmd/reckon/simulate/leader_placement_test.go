@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/reckon-bench/reckon/reckon/link"
+	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/judge/measure"
@@ -20,7 +21,7 @@ import (
 // TestLeaderPlacementMatchesTheRoundTrips simulates the example's runs. If RECKON_LEADER_STUDY is the absolute path of
 // its results, it checks those instead.
 func TestLeaderPlacementMatchesTheRoundTrips(t *testing.T) {
-	f, err := matrix.Read("../../../examples/leader-placement.yaml")
+	f, err := matrix.Read(testenv.Path("examples/leader-placement.yaml"))
 	if err != nil {
 		t.Fatal(err)
 	}

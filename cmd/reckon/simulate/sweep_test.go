@@ -148,7 +148,7 @@ func TestBothWaysAgreeOnExampleMatrices(t *testing.T) {
 	}
 	plans := map[string]*plan.Plan{} // by command, so that repeats count once
 	for _, name := range []string{"matrix.yaml", "election-timeout.yaml"} {
-		f, err := matrix.Read("../../../examples/" + name)
+		f, err := matrix.Read(testenv.Path("examples", name))
 		if err != nil {
 			t.Fatal(err)
 		}

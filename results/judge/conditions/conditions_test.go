@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	_ "github.com/reckon-bench/reckon/faults"
+	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/judge/conditions"
@@ -109,7 +110,7 @@ func FuzzTimelineText(f *testing.F) {
 }
 
 func TestExamplesVaryOnlyWhatTheySay(t *testing.T) {
-	names, _ := filepath.Glob("../../../examples/*.yaml")
+	names, _ := filepath.Glob(testenv.Path("examples/*.yaml"))
 	var checked []string
 	for _, name := range names {
 		text, err := os.ReadFile(name)

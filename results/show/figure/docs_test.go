@@ -11,6 +11,7 @@ import (
 
 	_ "github.com/reckon-bench/reckon/faults"
 	"github.com/reckon-bench/reckon/reckon/link"
+	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/reckon/plan/preview"
 	"github.com/reckon-bench/reckon/results/judge/summary"
@@ -43,7 +44,7 @@ func planOf(t *testing.T, args string) *plan.Plan {
 
 func checkPicture(t *testing.T, f *canvas.Figure) {
 	t.Helper()
-	path := "../../../docs/" + f.Name + ".svg"
+	path := testenv.Path("docs", f.Name+".svg")
 	// The page around it may be dark.
 	want := strings.Replace(string(f.SVG(canvas.Page)), "<g ", `<rect width="100%" height="100%" fill="white"/><g `, 1)
 	if *update {

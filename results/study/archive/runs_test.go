@@ -13,6 +13,7 @@ import (
 
 	_ "github.com/reckon-bench/reckon/faults"
 	"github.com/reckon-bench/reckon/reckon/check"
+	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/judge/measure"
 	"github.com/reckon-bench/reckon/results/resultstest"
@@ -322,8 +323,8 @@ func TestFormerDefinitions(t *testing.T) {
 		summary     string
 		outage      float64
 	}{
-		"../../../cmd/reckon/command/testdata/recorded/50e335c/leader": {2, "summary.json", 1336.342},
-		"../../judge/testdata/recorded/timeline":                       {3, "want.json", 1536.754},
+		testenv.Path("cmd/reckon/command/testdata/recorded/50e335c/leader"): {2, "summary.json", 1336.342},
+		"../../judge/testdata/recorded/timeline":                            {3, "want.json", 1536.754},
 	} {
 		dir := t.TempDir()
 		must(t, os.CopyFS(dir, os.DirFS(from)))

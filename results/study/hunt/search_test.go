@@ -262,7 +262,7 @@ func TestClock(t *testing.T) {
 
 // Every fault of the project's own files fits a run, and the state of its search can be read.
 func TestProjectFiles(t *testing.T) {
-	t.Chdir("../../..")
+	t.Chdir(testenv.Path())
 	for _, file := range testenv.Few(1, []string{"scripts/studies/search/search.yaml", "examples/search.yaml"}) {
 		s, err := matrix.ReadSpace(file)
 		if err != nil {

@@ -4,11 +4,13 @@ import (
 	"fmt"
 	"maps"
 	"testing"
+
+	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 )
 
 // README shows the example's command above the figure of the longer study.
 func TestMainStudyHasTheConfigurationsOfItsExample(t *testing.T) {
-	t.Chdir("../../..")
+	t.Chdir(testenv.Path())
 	configurations := func(path string) map[string]bool {
 		f, err := Read(path)
 		must(t, err)

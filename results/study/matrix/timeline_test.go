@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/results/judge/conditions"
 )
@@ -151,7 +152,7 @@ func TestPlanWarningsComeOnce(t *testing.T) {
 }
 
 func TestOurMatricesHaveNoPlanWarnings(t *testing.T) {
-	t.Chdir("../../..")
+	t.Chdir(testenv.Path())
 	examples, _ := filepath.Glob("examples/*.yaml")
 	nightly, _ := filepath.Glob("scripts/nightly*.yaml")
 	if len(examples) == 0 || len(nightly) == 0 {

@@ -24,6 +24,7 @@ import (
 	"github.com/reckon-bench/reckon/results/study/plotspec"
 
 	_ "github.com/reckon-bench/reckon/faults"
+	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 	_ "github.com/reckon-bench/reckon/systems"
 	_ "github.com/reckon-bench/reckon/topologies"
 	_ "github.com/reckon-bench/reckon/workloads"
@@ -147,7 +148,7 @@ func realRuns(t *testing.T, releases ...string) []compare.Run {
 	t.Helper()
 	var dirs []string
 	for _, release := range releases {
-		dirs = append(dirs, filepath.Join("../../../cmd/reckon/command/testdata/recorded", release, "leader"))
+		dirs = append(dirs, testenv.Path("cmd/reckon/command/testdata/recorded", release, "leader"))
 	}
 	side, err := compare.Load(dirs)
 	if err != nil || len(side.Runs) != len(releases) {

@@ -7,6 +7,8 @@ import (
 	"strings"
 	"testing"
 	"testing/fstest"
+
+	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 )
 
 func TestSelectsTheTestsThatReachShort(t *testing.T) {
@@ -52,11 +54,11 @@ func TestSelectsTheTestsThatReachShort(t *testing.T) {
 
 // make test-real skips the integrations and the surface in every package, but their own tiers name their packages.
 func TestNoLongTestIsLeftOut(t *testing.T) {
-	all, err := readDeclarations(os.DirFS("../../.."))
+	all, err := readDeclarations(os.DirFS(testenv.Path()))
 	if err != nil {
 		t.Fatal(err)
 	}
-	targets, err := os.ReadFile("../../make/tests.mk")
+	targets, err := os.ReadFile(testenv.Path("scripts/make/tests.mk"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -76,7 +78,7 @@ func TestNoLongTestIsLeftOut(t *testing.T) {
 
 // One -run flag selects the long tests of all packages, so a quick test of the same name would run a second time.
 func TestNoQuickTestIsRepeated(t *testing.T) {
-	all, err := readDeclarations(os.DirFS("../../.."))
+	all, err := readDeclarations(os.DirFS(testenv.Path()))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -14,6 +14,7 @@ import (
 
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 	"github.com/reckon-bench/reckon/results/judge/summary"
 	"github.com/reckon-bench/reckon/results/resultstest"
 )
@@ -23,7 +24,7 @@ var update = flag.Bool("update", false, "write "+schemaFile)
 const schemaFile = "docs/summary.schema.json"
 
 func TestSchemaIsCurrent(t *testing.T) {
-	t.Chdir("../../..")
+	t.Chdir(testenv.Path())
 	want := generate(t, false)
 	if *update {
 		must(t, os.WriteFile(schemaFile, want, 0o666))
@@ -52,7 +53,7 @@ func strictValidator(t *testing.T) func([]byte) error {
 }
 
 func TestSummariesMatchTheSchema(t *testing.T) {
-	t.Chdir("../../..")
+	t.Chdir(testenv.Path())
 	validate := strictValidator(t)
 	scene := resultstest.Scene{Ops: 1000, Duration: 30 * time.Second, Seed: 1, Outage: 1300 * time.Millisecond}
 	for name, run := range map[string]func() (*history.History, summary.Info){
@@ -82,7 +83,7 @@ func TestSummariesMatchTheSchema(t *testing.T) {
 }
 
 func TestManualsExampleMatchesTheSchema(t *testing.T) {
-	t.Chdir("../../..")
+	t.Chdir(testenv.Path())
 	page, err := os.ReadFile("docs/files.md")
 	must(t, err)
 	_, example, found := strings.Cut(string(page), "```jsonc\n")

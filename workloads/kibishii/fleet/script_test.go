@@ -40,7 +40,7 @@ func TestShellCallers(t *testing.T) {
 			t.Errorf("%s %v: exit status %d, want %d\n%s", script, args, got, want, out)
 		}
 	}
-	manifest, err := os.ReadFile("../../../deploy/kibishii/base/workers.yaml")
+	manifest, err := os.ReadFile(testenv.Path("deploy/kibishii/base/workers.yaml"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -73,7 +73,7 @@ func TestShellCallers(t *testing.T) {
 
 // runManualExample sends the manual's command, whose opID is a date and time, and reads its state as the manual does.
 func runManualExample(t *testing.T, c *cluster) {
-	page, err := os.ReadFile("../../../docs/kibishii.md")
+	page, err := os.ReadFile(testenv.Path("docs/kibishii.md"))
 	if err != nil {
 		t.Fatal(err)
 	}

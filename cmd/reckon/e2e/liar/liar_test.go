@@ -38,12 +38,13 @@ var (
 )
 
 const (
-	tableFile = "../../../../docs/evidence.md"
-	lasts     = 2 * time.Second // each load
+	lasts = 2 * time.Second // each load
 	// tries is how many runs a lie has to be caught in: on a slow machine a run may answer so little
 	// that none is told, or that nothing proves it.
 	tries = uint64(10)
 )
+
+var tableFile = testenv.Path("docs/evidence.md")
 
 // TestEveryLieIsCaught: no check calls the history of a liar valid, and all do that of an honest
 // store. With -short there is one lie.

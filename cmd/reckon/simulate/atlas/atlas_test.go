@@ -17,6 +17,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/reckon-bench/reckon/cmd/reckon/simulate"
+	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 	"github.com/reckon-bench/reckon/reckon/sim/digraph"
 	"github.com/reckon-bench/reckon/results/study/matrix"
 )
@@ -220,7 +221,7 @@ func TestTables(t *testing.T) {
 // docs/studies/atlas.md has what the simulator gives today.
 func TestDocumentation(t *testing.T) {
 	t.Parallel()
-	const file = "../../../../docs/studies/atlas.md"
+	file := testenv.Path("docs/studies/atlas.md")
 	page, err := os.ReadFile(file)
 	if err != nil {
 		t.Fatal(err)

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 	"github.com/reckon-bench/reckon/reckon/sim/digraph"
 	"github.com/reckon-bench/reckon/results"
 )
@@ -17,7 +18,7 @@ import (
 var realRuns = flag.String("real", "", "with -update: the --result-location of a sample that was run on real clusters")
 
 // realFile has what a sample of cells came to on real clusters, a line each.
-const realFile = "../../../../docs/studies/atlas-real.tsv"
+var realFile = testenv.Path("docs/studies/atlas-real.tsv")
 
 const realHead = "connections\tverdict\tlongest outage while cut, ms\tit lasted until the heal\tnew leaders while cut\n"
 

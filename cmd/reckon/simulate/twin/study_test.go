@@ -5,13 +5,14 @@ import (
 	"regexp"
 	"testing"
 
+	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 	"github.com/reckon-bench/reckon/results"
 )
 
 // The simulator models the built-in etcd, so a new version needs a new comparison with real runs.
 func TestStudyCoversBuiltInEtcd(t *testing.T) {
 	const study = "docs/studies/twin.md"
-	page, err := os.ReadFile("../../../../" + study)
+	page, err := os.ReadFile(testenv.Path(study))
 	if err != nil {
 		t.Fatal(err)
 	}

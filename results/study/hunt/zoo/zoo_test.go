@@ -15,6 +15,7 @@ import (
 	_ "github.com/reckon-bench/reckon/faults"
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/lib/human"
+	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/results"
 	_ "github.com/reckon-bench/reckon/systems"
@@ -118,7 +119,7 @@ var rewrite = flag.Bool("rewrite", false, "write the table of docs/known-bugs.md
 
 // The table in the manual agrees with the files.
 func TestDocumentation(t *testing.T) {
-	const path, begins, ends = "../../../../docs/known-bugs.md", "-rewrite. -->\n", "<!-- Here it ends. -->\n"
+	path, begins, ends := testenv.Path("docs/known-bugs.md"), "-rewrite. -->\n", "<!-- Here it ends. -->\n"
 	text, err := os.ReadFile(path)
 	if err != nil {
 		t.Fatal(err)

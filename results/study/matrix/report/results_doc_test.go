@@ -7,13 +7,14 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 	"github.com/reckon-bench/reckon/results/judge/measure"
 	"github.com/reckon-bench/reckon/results/study/matrix/index"
 )
 
 // docs/files.md names every column of matrix.csv, except those that are named after a measure.
 func TestColumnsAreDocumented(t *testing.T) {
-	doc, err := os.ReadFile("../../../../docs/files.md")
+	doc, err := os.ReadFile(testenv.Path("docs/files.md"))
 	if err != nil {
 		t.Fatal(err)
 	}
