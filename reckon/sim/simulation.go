@@ -5,30 +5,8 @@
 //
 // # What to read first
 //
-// World.Conduct (world/conduct.go) executes the steps of a run in their order, and Simulation.Carry what each
-// does with a plan. docs/simulator.md shows what users can do with it, and internal/world/faces_test.go every call
-// of the components.
-//
-// # Where things are
-//
-//	client disk network node   what a simulated store stands on. Each has two faces: the calls that stores use
-//	                           (disk.go, network.go, node.go), and those by which faults harm it (face.go)
-//	store                      what a store implements to be simulated; memory is the shortest example,
-//	                           raftkv is etcd's raft, systems/gossip the gossip store
-//	invariant                  what must hold of a replicated log after every event
-//	simulate atlas             the commands
-//	internal/loop              the queue of events, and the only clock
-//	internal/world             hosts, links and clients put together, and the steps of a run
-//	internal/face              those calls as text, for scenarios, faults and the prompt
-//	internal/cluster           the world as faults see it: reckon.Cluster
-//	internal/scenario          scenarios from files, and random trials
-//	internal/shrink            makes a failing scenario smaller
-//	internal/coverage trace    what trials exercised; a picture of the messages
-//	internal/wal kv jitter     parts of simulated etcd
-//
-// A new trouble of disks has its method in disk/face.go, its effect in disk/disk.go, and its name in
-// internal/face/disk.go. A fault word also needs a kind in reckon/disk_trouble.go, a case in internal/cluster/disk.go
-// and a file in faults/; real disks suffer it in reckon/machine/volume and reckon/machine/volume.
+// World.Conduct (world/conduct.go) executes the steps of a run in their order, and Simulation.Carry says what each
+// does with a plan. docs/simulator.md shows what users can do with it. Each package below says what it is for.
 //
 // # How to test only this
 //
@@ -37,10 +15,9 @@
 //
 // # What may change freely
 //
-// Everything below internal: nothing outside imports it. Stores rely on client, disk, network, node and
-// store. A seed must go on giving the run that it gave, so where that changes on purpose, TestFingerprint
-// says what to do. Nothing here reads a clock, starts a goroutine or draws from a random source of its own:
-// time and chance come from the loop.
+// Everything but the packages that docs/compatibility.md lists. A seed must go on giving the run that it gave, so
+// where that changes on purpose, TestFingerprint says what to do. Nothing here reads a clock, starts a goroutine or
+// draws from a random source of its own: time and chance come from the loop.
 package sim
 
 import (
