@@ -97,7 +97,7 @@ runs:
 
     - name: Look for reckon in the cache
       id: cache
-      uses: actions/cache/restore@v5
+      uses: actions/cache/restore@v6
       with:
         key: ${{ steps.prepare.outputs.key }}
         path: ${{ steps.prepare.outputs.reckon }}
@@ -119,21 +119,21 @@ runs:
 
     - name: Cache reckon # now, because a job that fails saves no cache at its end
       if: ${{ steps.cache.outputs.cache-hit != 'true' }}
-      uses: actions/cache/save@v5
+      uses: actions/cache/save@v6
       with:
         key: ${{ steps.prepare.outputs.key }}
         path: ${{ steps.prepare.outputs.reckon }}
 
     - name: Download the shards
       if: ${{ inputs.merge != '' }}
-      uses: actions/download-artifact@v7
+      uses: actions/download-artifact@v8
       with:
         pattern: ${{ inputs.merge }}
         path: ${{ steps.prepare.outputs.shards }}
 
     - name: Restore earlier results
       if: ${{ steps.prepare.outputs.history != '' }}
-      uses: actions/cache/restore@v5
+      uses: actions/cache/restore@v6
       with:
         key: reckon-history-${{ steps.prepare.outputs.series }}@${{ steps.prepare.outputs.night }}
         restore-keys: | # the second finds the history of earlier releases
@@ -209,7 +209,7 @@ runs:
 
     - name: Upload the results
       if: ${{ always() && steps.prepare.outputs.results != '' }}
-      uses: actions/upload-artifact@v6
+      uses: actions/upload-artifact@v7
       with:
         name: ${{ steps.prepare.outputs.name }}
         path: | # without the nodes' data, which may be huge or hold secrets; the last pattern that matches decides
@@ -247,7 +247,7 @@ runs:
 
     - name: Save the history
       if: ${{ steps.prepare.outputs.history != '' }}
-      uses: actions/cache/save@v5
+      uses: actions/cache/save@v6
       with:
         key: reckon-history-${{ steps.prepare.outputs.series }}@${{ steps.prepare.outputs.night }}
         path: ${{ steps.prepare.outputs.history }}
