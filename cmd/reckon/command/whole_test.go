@@ -15,6 +15,8 @@ import (
 	"time"
 
 	"github.com/google/go-cmp/cmp"
+
+	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 )
 
 // scriptIn returns a command that runs the script in dir.
@@ -62,10 +64,10 @@ func TestStoppedCommandsLeaveAllOrNothing(t *testing.T) {
 		stops = 3
 	}
 	random := rand.New(rand.NewPCG(1, 2))
-	for _, command := range []string{
+	for _, command := range testenv.Few(2, []string{
 		"merge runs/s1 runs/s2 --output new/all", "site runs --records --output public", "export recorded -o ops.csv",
 		"check recorded", "report runs/s1/cells/*",
-	} {
+	}) {
 		work := filepath.Join(root, "work")
 		reset := func() { mustRunScript(t, root, "rm -rf work; cp -a given work") }
 		reset()

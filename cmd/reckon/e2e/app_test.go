@@ -13,6 +13,7 @@ import (
 	"github.com/reckon-bench/reckon/cmd/reckon/cli"
 	"github.com/reckon-bench/reckon/reckon/apprecord"
 	"github.com/reckon-bench/reckon/reckon/check"
+	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/judge/summary"
 )
@@ -27,7 +28,7 @@ func appCommand(fault string, flags ...string) []string {
 // buildScheduler returns the path of examples/scheduler. It skips the test with -short.
 func buildScheduler(t *testing.T) string {
 	scheduler := filepath.Join(t.TempDir(), "scheduler")
-	build := exec.Command("go", "build", "-o", scheduler, "../../../examples/scheduler")
+	build := exec.Command("go", "build", "-o", scheduler, testenv.Path("examples/scheduler"))
 	build.Env = append(os.Environ(), "CGO_ENABLED=0") // so that it runs in an empty root
 	if out, err := build.CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, out)

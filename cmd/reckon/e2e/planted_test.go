@@ -17,6 +17,7 @@ import (
 
 	"github.com/rogpeppe/go-internal/txtar"
 
+	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/resultstest"
 	"github.com/reckon-bench/reckon/results/study/hunt"
@@ -76,7 +77,7 @@ func (p plantedBug) search(t *testing.T, server string) {
 	if p.kind == "clock" {
 		area, from, to = "clocks", "\nflags:\n", "\nflags:\n  gossip-defect: "+p.name+"\n"
 	}
-	space, err := os.ReadFile("../../../scripts/studies/search/search.yaml")
+	space, err := os.ReadFile(testenv.Path("scripts/studies/search/search.yaml"))
 	if err := errors.Join(err, os.WriteFile(filepath.Join(dir, "s.yaml"), []byte(strings.Replace(string(space), from, to, 1)), 0o666)); err != nil {
 		t.Fatal(err)
 	}
@@ -157,7 +158,7 @@ func plantedEtcd(t *testing.T) string {
 	dir := t.TempDir()
 	mod := filepath.Join(dir, "go.mod")
 	for _, name := range []string{"go.mod", "go.sum"} {
-		text, err := os.ReadFile(filepath.Join("../../..", name))
+		text, err := os.ReadFile(testenv.Path(name))
 		must(errors.Join(err, os.WriteFile(filepath.Join(dir, name), text, 0o666)))
 	}
 	for name, path := range map[string]string{"etcd.txtar": module, "raft.txtar": "go.etcd.io/raft/v3"} {

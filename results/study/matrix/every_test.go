@@ -13,6 +13,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 	"github.com/reckon-bench/reckon/reckon/plan"
 )
 
@@ -245,7 +246,7 @@ func TestNightlyTakesNewFaults(t *testing.T) {
 
 // checkTakesNewFault checks that the file runs the new fault with the wanted systems, topologies and workloads.
 func checkTakesNewFault(t *testing.T, file string, want ...string) {
-	text, err := os.ReadFile("../../../scripts/" + file)
+	text, err := os.ReadFile(testenv.Path("scripts", file))
 	must(t, err)
 	f, with := parsed(t, string(text))
 	if len(f.Notes()) > 0 {
