@@ -121,6 +121,18 @@ func (d Downtime) To() float64 { return d.From + d.Length/1e3 }
 // Span returns when the outage began and ended.
 func (d Downtime) Span() [2]float64 { return [2]float64{d.From, d.To()} }
 
+// IsSameEvent reports whether the outage of a part only repeats a wider one. Less than floor milliseconds, the part's
+// minimum outage length, may lie outside that. A certain outage of clients must also not be longer by half a second,
+// because floor grows to seconds at a low rate.
+func (d Downtime) IsSameEvent(wider Downtime, floor float64) bool {
+	overlap := Overlap(d.Span(), wider.Span())
+	if overlap > 0 {
+		overlap += d.Idle
+	}
+	isLonger := d.isOfClients() && d.Length-wider.Length >= history.MinOutageMillis
+	return d.Length-overlap < floor && !isLonger
+}
+
 // Overlap returns how many milliseconds of the spans lie in the first one. Each is from, to, in seconds.
 func Overlap(in [2]float64, spans ...[2]float64) (ms float64) {
 	for _, at := range spans {

@@ -18,6 +18,7 @@ type away struct {
 	open             bool
 	outage, possibly bool
 	sooner, later    time.Duration // of a member: how much further off the answers around it were
+	floor            time.Duration // the shortest outage of its part; only stretchesOf sets it
 }
 
 func (a away) length() time.Duration { return a.to - a.from }

@@ -38,7 +38,10 @@ func (c *recount) selectedOutage(slice results.Slice) {
 	own := slices.DeleteFunc(slices.Clone(whole), func(a away) bool { return !a.outage })
 	counted := slices.Clone(own)
 	for _, a := range c.narrowerOutages(slice) {
-		isSame := func(w away) bool { return a.length()-(min(a.to, w.to)-max(a.from, w.from)) < time.Second/2 }
+		isSame := func(w away) bool {
+			outside := a.length() - max(0, min(a.to, w.to)-max(a.from, w.from))
+			return outside < a.floor && a.length()-w.length() < time.Second/2
+		}
 		if !slices.ContainsFunc(own, isSame) {
 			counted = append(counted, a)
 		}
@@ -69,6 +72,7 @@ func (c *recount) narrowerOutages(slice results.Slice) (all []away) {
 		for _, a := range c.stretchesOf(part, "") {
 			if a.outage {
 				within += max(0, min(a.to, gap.to)-max(a.from, gap.from))
+				gap.floor = a.floor
 			}
 		}
 		gap.outage = within >= time.Second/2
@@ -87,6 +91,10 @@ func (c *recount) stretchesOf(part, kind string) []away {
 	if kind != "" {
 		wanted = func(o *history.Op) bool { return servedAs(o).String() == kind && (part == "" || c.belongs(o, part)) }
 	}
-	c.partStretches[key], _ = c.felt(wanted)
-	return c.partStretches[key]
+	all, floor := c.felt(wanted)
+	for i := range all {
+		all[i].floor = floor
+	}
+	c.partStretches[key] = all
+	return all
 }

@@ -32,8 +32,8 @@ func redefinedIn18(m Measure, o Outcome) bool {
 	return o.Downtimes != nil && slices.ContainsFunc(o.unlistedBefore18(), changes)
 }
 
-// unlistedBefore18 returns the certain outages of parts that an older summary does not list, although half a second of
-// them lies outside the listed ones. It allowed as much as the part's minimum outage length, and the load's pauses.
+// unlistedBefore18 returns the certain outages of parts that an older summary does not list, although they are half a
+// second longer than the listed ones. It allowed as much as the part's minimum outage length, and the load's pauses.
 func (o Outcome) unlistedBefore18() (all []results.Downtime) {
 	listed, longest := o.feltOutages(), 0.0
 	for _, d := range listed {
@@ -43,9 +43,9 @@ func (o Outcome) unlistedBefore18() (all []results.Downtime) {
 		for _, d := range o.outagesIn(p.Gap) {
 			wasLenient := *p.Usual > history.MinOutageMillis || len(p.Pauses) > 0
 			exceedsAll := len(listed) > 0 && d.Length >= longest+history.MinOutageMillis
-			covers := func(w results.Downtime) bool { return o.includes(w, p) && isSameEventAs(d)(w) }
+			covers := func(w results.Downtime) bool { return o.includes(w, p) && d.IsSameEvent(w, d.floor) }
 			if exceedsAll || (wasLenient && !slices.ContainsFunc(listed, covers)) {
-				all = append(all, d)
+				all = append(all, d.Downtime)
 			}
 		}
 	}

@@ -9,17 +9,24 @@ import (
 	"github.com/reckon-bench/reckon/results"
 )
 
+// An ownOutage is a certain outage of a part, whether or not it is listed. It has only its times.
+type ownOutage struct {
+	results.Downtime
+	floor float64 // the part's minimum outage length
+}
+
 // sliceOutage returns the longest outage of the outcome's slice, or else its longest gap. An outage of only some of its
-// clients, or of one kind, counts too if half a second of it lies outside each outage of the whole slice.
+// clients, or of one kind, counts too, unless it is the same event as one of the whole slice.
 func sliceOutage(o Outcome) (float64, int) {
 	whole := opSet{}.service(o)[0]
 	own, longest := o.outagesIn(whole), 0.0
 	for _, d := range own {
-		longest = max(longest, boundOfLength(d))
+		longest = max(longest, boundOfLength(d.Downtime))
 	}
 	for _, d := range o.narrowerOutages() {
-		if boundOfLength(d) > longest && !slices.ContainsFunc(own, isSameEventAs(d)) {
-			longest = boundOfLength(d)
+		repeats := func(wider ownOutage) bool { return d.IsSameEvent(wider.Downtime, d.floor) }
+		if ms := boundOfLength(d.Downtime); ms > longest && !slices.ContainsFunc(own, repeats) {
+			longest = ms
 		}
 	}
 	if longest == 0 {
@@ -29,7 +36,7 @@ func sliceOutage(o Outcome) (float64, int) {
 }
 
 // narrowerOutages returns the outages of the slice's clients and regions, and those of its reads and its writes.
-func (o Outcome) narrowerOutages() (all []results.Downtime) {
+func (o Outcome) narrowerOutages() (all []ownOutage) {
 	parts := o.ownClients()
 	if region := o.part(); o.slice.Label == results.ByRegion && region != nil {
 		parts = append(parts, *region) // ownClients has made a copy
@@ -47,7 +54,8 @@ func (o Outcome) narrowerOutages() (all []results.Downtime) {
 		case ofKind.Outage():
 			all = append(all, o.outagesIn(ofKind)...)
 		case ofKind != nil && results.Overlap(ofKind.At, p.Outages...) >= history.MinOutageMillis:
-			all = append(all, o.outageAt(ofKind, ofKind.At)) // the kind is too rare, but both together are certain
+			// The kind is too rare, but both together are certain.
+			all = append(all, ownOutage{o.outageAt(ofKind, ofKind.At), *p.Usual})
 		}
 	}
 	return all
@@ -68,16 +76,16 @@ func (o Outcome) unseenOutage() (ms float64) {
 	return ms
 }
 
-// outagesIn returns the certain outages of g, which may be nil. They have only their times.
-func (o Outcome) outagesIn(g *results.Gap) (all []results.Downtime) {
+// outagesIn returns the certain outages of g, which may be nil.
+func (o Outcome) outagesIn(g *results.Gap) (all []ownOutage) {
 	if !g.Outage() {
 		return nil
 	}
 	if g.Outages == nil { // see cutOff
-		return []results.Downtime{{From: g.At[0], Length: g.Length, Lasted: g.Lasted}}
+		return []ownOutage{{results.Downtime{From: g.At[0], Length: g.Length, Lasted: g.Lasted}, *g.Usual}}
 	}
 	for _, at := range g.Outages {
-		all = append(all, o.outageAt(g, at))
+		all = append(all, ownOutage{o.outageAt(g, at), *g.Usual})
 	}
 	return all
 }
@@ -95,11 +103,4 @@ func boundOfLength(d results.Downtime) float64 {
 		return math.Inf(1)
 	}
 	return stats.Round(d.Length, 3)
-}
-
-// isSameEventAs returns a test of whether less than half a second of d lies outside a wider outage.
-func isSameEventAs(d results.Downtime) func(wider results.Downtime) bool {
-	return func(wider results.Downtime) bool {
-		return d.Length-results.Overlap(d.Span(), wider.Span()) < history.MinOutageMillis
-	}
 }

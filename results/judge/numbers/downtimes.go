@@ -5,7 +5,6 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/lib/stats"
 	"github.com/reckon-bench/reckon/results"
 )
@@ -140,31 +139,17 @@ func withinShortGap(s results.Summary, total results.Gap, p part, d results.Down
 	return p.scope == results.OfMember && onlyShortGaps && d.Length-results.Overlap(d.Span(), total.At) < *p.Usual
 }
 
-// coveredByWider reports whether the outage of the part is the same event as one of a wider part. For a certain outage
-// of the load, less than half a second may lie outside that one, however few operations the part has. For any other, it
-// is the part's minimum outage length.
+// coveredByWider reports whether the outage of the part is the same event as one of a wider part.
 func coveredByWider(p part, d results.Downtime, wider *downtimeIndex) bool {
-	isCertainOfLoad := p.scope != results.OfMember && !d.Possibly
-	margin := *p.Usual
-	if isCertainOfLoad {
-		margin = history.MinOutageMillis
-	}
 	candidates := wider.all
-	if d.Length >= margin { // else even an outage at another time would do
+	if d.Length >= *p.Usual { // else even an outage at another time would do
 		candidates = wider.touching(d.Span())
 	}
 	covered := func(kind string) bool {
 		narrowed := p.restrictedTo(kind, p.Gap)
 		return slices.ContainsFunc(candidates, func(w results.Downtime) bool {
-			overlap := results.Overlap(d.Span(), w.Span())
-			if overlap > 0 {
-				overlap += d.Idle
-			}
-			if isCertainOfLoad { // a pause of the load does not make the wider outage longer
-				overlap = min(overlap, w.Length)
-			}
 			asCertain := d.Possibly || !w.Possibly
-			return asCertain && includesPart(w, narrowed) && d.Length-overlap < margin
+			return asCertain && includesPart(w, narrowed) && d.IsSameEvent(w, *p.Usual)
 		})
 	}
 	return covered(p.Kind) || (p.Kind == "" && covered("reads") && covered("writes"))

@@ -48,7 +48,7 @@ func TestDowntimes(t *testing.T) {
 	}
 }
 
-func TestHalfASecondOutsideAWiderOutageIsListed(t *testing.T) {
+func TestAnOutageThatIsHalfASecondLongerIsListed(t *testing.T) {
 	for name, tc := range map[string]struct {
 		to, idle float64 // of the client's outage from 10 s on
 		possibly bool

@@ -59,6 +59,7 @@ func TestOutageCoveredByAWiderOne(t *testing.T) {
 		want     bool
 	}{
 		{"nearly all of it", list{downtime("", 10.25, 13)}, 0, false, true},
+		{"as long, but a floor later", list{downtime("", 10.5, 13.5)}, 0, false, false},
 		{"all but a floor", list{downtime("", 10.5, 13)}, 0, false, false},
 		{"all but a pause", list{downtime("", 12, 15)}, 2000, false, true},
 		{"all but a pause, in a shorter one", list{downtime("", 12, 13)}, 2000, false, false},

@@ -38,9 +38,10 @@
 // outage. Silence shorter than five round trips of the slowest link is latency, unless the leader or the majority was
 // lost. The warm-up counts in no outage.
 //
-// A summary lists the outage of a client, a region, reads or writes only if half a second of it lies outside every
-// wider outage. Without an outage, a measure is the longest gap. That of the reads can then exceed "outage", which
-// ignores the gaps of parts. The headline says "No clear outage" if there is no certain outage, and one of these holds:
+// A summary lists the outage of a client, a region, reads or writes only if no wider outage covers it. One that is
+// half a second shorter covers none. Without an outage, a measure is the longest gap. That of the reads can then exceed
+// "outage", which ignores the gaps of parts. The headline says "No clear outage" if there is no certain outage, and one
+// of these holds:
 //
 //   - Too few operations became due in a gap to be sure.
 //   - The longest gap lasted half a second, but not three times as long as an earlier one.
