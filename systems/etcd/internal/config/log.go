@@ -208,8 +208,6 @@ func (p *launch) mayContinue(message, variableName string) bool {
 		return true
 	case p.hasFile || p.isPast: // etcd logs its variables first, and together
 		return false
-	case message == fileMessage: // etcd then logs no variables
-		return len(p.variables) == 0
 	}
 	_, isRepeated := p.variables.lookup(variableName)
 	return !isRepeated || variableName == ""
