@@ -355,6 +355,7 @@ func FuzzParse(f *testing.F) {
 	for file := range openScripts {
 		f.Add([]byte(file))
 	}
+	f.Add([]byte("()0")) // the parser accepts this function without a name
 	f.Fuzz(func(t *testing.T, file []byte) {
 		c, _ := Parse(file, knownFlags(), around)
 		for _, m := range c.Members {

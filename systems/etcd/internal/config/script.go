@@ -161,7 +161,9 @@ func (s *script) collect(node syntax.Node, at position) {
 	case *syntax.FuncDecl:
 		at.inFunction = true
 		enter(false)
-		s.functions[n.Name.Value] = at.scopes[len(at.scopes)-1]
+		if n.Name != nil {
+			s.functions[n.Name.Value] = at.scopes[len(at.scopes)-1]
+		}
 	case *syntax.Subshell, *syntax.CmdSubst:
 		at.group = 0
 		enter(true)
