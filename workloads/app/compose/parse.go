@@ -38,7 +38,9 @@ func parse(ctx context.Context, c Config, in *interpolations) (file *types.Proje
 	if err == nil {
 		return file, warnings, nil
 	}
-	err = errors.New(strings.Join(strings.Fields(in.hideInParserError(err.Error())), " "))
+	message := strings.Join(strings.Fields(in.hideInParserError(err.Error())), " ")
+	message = strings.Replace(message, " false schema", " is not a key that Compose knows", 1)
+	err = errors.New(withLine(message, c.Files, contents))
 	for _, content := range contents {
 		err = input.WithSpaces(err, content)
 	}

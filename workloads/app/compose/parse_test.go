@@ -41,17 +41,33 @@ func TestBrokenLineOfVariablesIsNotQuoted(t *testing.T) {
 	}
 }
 
-// People write such files, and compose-go 2.18 refuses them. go.mod therefore keeps an earlier version.
-func TestLooseFilesAreRead(t *testing.T) {
-	for _, c := range []struct{ setting, variables string }{
-		{"command: [gunicorn, --access-logfile, -, app]", ""},
-		{`command: "app"# a comment`, ""},
-		{"mem_limit: -1", ""},
-		{"command: app", "=== Database ===\nA=1\n"},
+// Docker Compose refuses these files too.
+func TestRefusalsHaveTheirLine(t *testing.T) {
+	for _, c := range []struct{ setting, variables, want string }{
+		{"command: [gunicorn, --access-logfile, -, app]", "", "line 5: "},
+		{`command: "app"# a comment`, "", "line 5: "},
+		{"mem_limit: -1", "", "must not be negative (line 5 of "},
+		{"user: a\n    mem_limit: lots", "", "(line 6 of "},
+		{"nonsense: 1", "", "services.web.nonsense is not a key that Compose knows (line 5 of "},
+		{"command: app", "A=1\n=== Database ===\n", ".env: line 2: "},
 	} {
 		text := withEtcd + "  web:\n    image: web\n    " + c.setting
-		if _, _, err := load(t, text, nil, ".env", c.variables); err != nil {
-			t.Errorf("%q: %v", c, err)
+		if _, _, err := load(t, text, nil, ".env", c.variables); err == nil || !strings.Contains(err.Error(), c.want) {
+			t.Errorf("%q: got %v, want an error with %q", c.setting, err, c.want)
+		}
+	}
+}
+
+func TestTheLastFileWithASettingIsNamed(t *testing.T) {
+	files := []string{"a", "b", "c"}
+	contents := [][]byte{
+		[]byte("services: {web: {cpus: 1, user: a}}"), []byte("services:\n web:\n  cpus: x"), []byte("services: {web: {}}"),
+	}
+	for message, want := range map[string]string{
+		"services.web.cpus": " (line 3 of b)", "services[web].user": " (line 1 of a)", "no services": "",
+	} {
+		if got := withLine(message, files, contents); got != message+want {
+			t.Errorf("got %q, want %q", got, message+want)
 		}
 	}
 }
