@@ -15,6 +15,8 @@ import (
 var (
 	// continuedList matches the end of a line whose flags or URLs go on in the next, as systemd allows.
 	continuedList = regexp.MustCompile(`([ \t,])\\\n`)
+	// namelessLine matches a heading such as "=== Tuning ===". systemd ignores it, and the parser would refuse it.
+	namelessLine = regexp.MustCompile(`(?m)^[ \t]*=.*`)
 	// envEntry matches one entry of an environment file: a comment, an empty line, or a name and its value.
 	envEntry = regexp.MustCompile(`(?m)^[ \t]*(?:#.*|((?:export[ \t]+)?(\w+)[ \t]*=[ \t]*)` +
 		`((?:"[^"]*"|'[^']*')?(?:\\\n|.)*))?(?:\n|\z)`)
@@ -81,7 +83,7 @@ func (r *reader) expandWildcards(pattern string) (files []string) {
 }
 
 func (r *reader) parseEnvFile(source word, lookup dotenv.LookupFn, bySystemd bool) (all variables) {
-	content := unitComment.ReplaceAllString(source.text, "")
+	content := namelessLine.ReplaceAllString(unitComment.ReplaceAllString(source.text, ""), "")
 	r.checkSpaces(word{content, source.place})
 	parse := func(text string) (map[string]string, error) {
 		return dotenv.ParseWithLookup(strings.NewReader(continuedList.ReplaceAllString(text, "$1")), lookup)
