@@ -56,7 +56,10 @@ func TestTheOfferedCommandIsQuoted(t *testing.T) {
 		t.Errorf("got %v, want %s", err, want)
 	}
 	unquoted := []byte("reckon etcd --faults=leader at=1s; pause\n") // as earlier releases wrote it
-	if err := errors.Join(os.WriteFile(filepath.Join(dir, commandFile), unquoted, 0o666), claimBriefly(dir, command)); err != nil {
+	if err := os.WriteFile(filepath.Join(dir, commandFile), unquoted, 0o666); err != nil {
+		t.Fatal(err)
+	}
+	if err := claimBriefly(dir, command); err != nil {
 		t.Errorf("the series of an earlier release does not go on: %v", err)
 	}
 }
