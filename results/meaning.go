@@ -28,7 +28,7 @@ func (f PlanFile) IsOfThisVersion() bool {
 
 // ChangedParts names the hosts, links or faults, if the run's flags mean other ones today.
 func (f PlanFile) ChangedParts() []string {
-	if f.IsOfThisVersion() {
+	if f.IsOfThisVersion() || f.Hosts == nil { // what is not recorded is no change
 		return nil
 	}
 	p, err := f.storedPlan()
