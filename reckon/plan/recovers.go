@@ -13,9 +13,8 @@ import (
 // checkRecovers runs check.Recovers. A failure is Unknown if the user's fault on an observed cluster may still be in
 // effect, or if the links may have held a node back.
 func (p *Plan) checkRecovers(_ context.Context, h *reckon.History) check.Result {
-	hasMTU := func(s link.Shape) bool { return s.MTU > 0 }
 	switch {
-	case slices.ContainsFunc(slices.Collect(maps.Values(p.Links)), hasMTU): // no longer wait would help
+	case p.HasMTU(): // no longer wait would help
 		return check.RecoversOnLimitedLinks(h, "the links drop packets above their MTU")
 	case p.HasLimitedLinks():
 		return check.RecoversOnLimitedLinks(h, "raise --settle-timeout")
@@ -27,6 +26,11 @@ func (p *Plan) checkRecovers(_ context.Context, h *reckon.History) check.Result 
 		r.Detail = r.Finding + "; reckon cannot tell whether your fault has ended: " + check.WhyNotRecovered(h)
 	}
 	return r
+}
+
+// HasMTU reports whether a path drops large packets when no fault is in effect.
+func (p *Plan) HasMTU() bool {
+	return slices.ContainsFunc(slices.Collect(maps.Values(p.Links)), func(s link.Shape) bool { return s.MTU > 0 })
 }
 
 // HasLimitedLinks reports whether a path has loss, a rate limit or an MTU when no fault is in effect.

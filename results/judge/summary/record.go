@@ -30,7 +30,7 @@ func OfRecord(r *Record, checks []check.Result, hold Hold) (results.Summary, Inf
 	}
 	maps.Copy(in.Lines, r.Streamed)
 	r.History, in = Session(r.History, in)
-	s := Of(r.History, in, r.withValidityCheck(checks))
+	s := Of(r.History, in, r.withValidityCheck(r.withStoredRecovery(checks)))
 	s.RecordLines = r.Lines
 	if r.Dir != nil {
 		gap, _ := measure.FailoverGap(s)

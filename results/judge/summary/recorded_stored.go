@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/reckon-bench/reckon/reckon/check"
+	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/judge/measure"
 )
@@ -17,6 +18,25 @@ func (r *Record) KeepViolations(checks []check.Result) {
 			checks[i] = stored
 		}
 	}
+}
+
+// firstWithSecondWait is the version of the definitions in efff503f. That release waited again if a backlog could have
+// held a node back, and otherwise blamed the node at once. It overlooked only the MTU.
+const firstWithSecondWait = 17
+
+// withStoredRecovery returns the checks with a stored failure to recover, which a run without a second wait cannot show
+// again.
+func (r *Record) withStoredRecovery(checks []check.Result) []check.Result {
+	isRecovery := func(c check.Result) bool { return c.Name == "recovers" }
+	isLifted := func(e history.Event) bool { return e.Kind == history.Lifted }
+	now, stored := slices.IndexFunc(checks, isRecovery), slices.IndexFunc(r.Stored.Checks, isRecovery)
+	switch {
+	case now < 0 || stored < 0 || checks[now].Verdict != check.Unknown || r.Stored.Checks[stored].Verdict != check.Invalid:
+		return checks
+	case r.Stored.Definitions < firstWithSecondWait || r.Plan.HasMTU() || slices.ContainsFunc(r.History.Events, isLifted):
+		return checks
+	}
+	return slices.Replace(slices.Clone(checks), now, now+1, r.Stored.Checks[stored])
 }
 
 // KeepNumbers copies the stored numbers that could not be computed again to s. Elections come from the nodes' logs,
