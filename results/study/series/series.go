@@ -276,8 +276,9 @@ func IsUnjudged(path string) bool {
 	if err != nil || dir.Has(results.SummaryFile) {
 		return false
 	}
-	events, _ := dir.Events() // without them it has no record
-	return slices.ContainsFunc(events, func(e history.Event) bool {
+	events, _ := dir.Events()                                           // without them it has no record
+	_, hadLoad := (&history.History{Events: events}).PhaseStart("load") // a start that failed records its end too
+	return hadLoad && slices.ContainsFunc(events, func(e history.Event) bool {
 		_, isDone := e.Done()
 		return isDone
 	})

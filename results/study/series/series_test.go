@@ -204,20 +204,24 @@ func TestReckonMakesTheRuns(t *testing.T) {
 }
 
 func TestARunWithACompleteRecordIsNotRepeated(t *testing.T) {
-	for phase, want := range map[string]int{"load": 1 + Usual, "done": 1} {
+	for phases, want := range map[string]int{"load": 1 + Usual, "start done": 1 + Usual, "load done": 1} {
 		s, starts := &Series{Location: t.TempDir(), Repeats: Usual}, 0
 		_, err := s.One(t.Context(), Plan{Name: "run", Start: func(_ context.Context, dir string) Exit {
 			starts++
-			event, err := json.Marshal(history.NewPhase(phase))
-			err = errors.Join(err, os.Mkdir(dir, 0o777), os.WriteFile(filepath.Join(dir, results.PlanName), nil, 0o666),
-				os.WriteFile(filepath.Join(dir, results.EventsFile), append(event, '\n'), 0o666))
+			var events []byte
+			for phase := range strings.FieldsSeq(phases) {
+				event, _ := json.Marshal(history.NewPhase(phase))
+				events = append(append(events, event...), '\n')
+			}
+			err := errors.Join(os.Mkdir(dir, 0o777), os.WriteFile(filepath.Join(dir, results.PlanName), nil, 0o666),
+				os.WriteFile(filepath.Join(dir, results.EventsFile), events, 0o666))
 			if err != nil {
 				t.Error(err)
 			}
 			return Exit{Status: 3, Why: "no space left on device"}
 		}})
 		if !errors.As(err, new(*Error)) || starts != want {
-			t.Errorf("a record that ends with %s: got %d runs and %v, want %d and no result", phase, starts, err, want)
+			t.Errorf("a record of the phases %s: got %d runs and %v, want %d and no result", phases, starts, err, want)
 		}
 	}
 }
