@@ -50,11 +50,20 @@ func (c *recount) selectedOutage(slice results.Slice) {
 	case len(whole) == 0: // nothing was due
 	case slices.ContainsFunc(counted, func(a away) bool { return a.open }):
 		c.same(fmt.Sprintf("that %s (%v) has no end", name, got), math.IsInf(got, 1), true)
+	case len(counted) == 0 && c.isListedWithin(got, longest(whole)): // the rest of the gap shows nothing
 	case len(counted) == 0:
 		c.is(name, got, millis(longest(whole).length()))
 	default:
 		c.is(name, got, millis(longest(counted).length()))
 	}
+}
+
+// isListedWithin reports whether a listed outage of that length overlaps the gap, and is shorter.
+func (c *recount) isListedWithin(ms float64, gap away) bool {
+	at := [2]float64{c.seconds(gap.from), c.seconds(gap.to)}
+	return ms < millis(gap.length()) && slices.ContainsFunc(c.s.Findings.Outages, func(d results.Downtime) bool {
+		return math.Abs(d.Length-ms) < 0.01 && results.Overlap(at, d.Span()) > 0
+	})
 }
 
 // narrowerOutages returns the outages of the clients and regions within the slice, and of their reads and writes.

@@ -30,9 +30,21 @@ func sliceOutage(o Outcome) (float64, int) {
 		}
 	}
 	if longest == 0 {
-		return gap(whole, o.LoadEnd)
+		return o.explainedGap(whole)
 	}
 	return longest, 0
+}
+
+// explainedGap returns the longest gap of a slice without a certain outage, but no more than a listed outage in that
+// gap. The slice may have sent nothing for the rest of it.
+func (o Outcome) explainedGap(g *results.Gap) (float64, int) {
+	ms, n := gap(g, o.LoadEnd)
+	for _, d := range o.feltOutages() { // the longest first
+		if g != nil && results.Overlap(g.At, d.Span()) > 0 {
+			return min(ms, boundOfLength(d)), n
+		}
+	}
+	return ms, n
 }
 
 // narrowerOutages returns the outages of the slice's clients and regions, and those of its reads and its writes.
@@ -61,12 +73,15 @@ func (o Outcome) narrowerOutages() (all []ownOutage) {
 	return all
 }
 
-// unseenOutage returns the longest listed outage that may have been one of the slice, which sent too little to show it.
+// unseenOutage returns the longest outage that the slice may have had, but sent too little to show.
 // It returns 0 if there is none.
 func (o Outcome) unseenOutage() (ms float64) {
 	whole := opSet{}.service(o)[0]
 	if o.slice == nil || whole == nil || whole.Usual == nil {
 		return 0
+	}
+	if !whole.Outage() {
+		ms = whole.Length
 	}
 	for _, d := range o.feltOutages() {
 		if d.Length < *whole.Usual && results.Overlap(d.Span(), whole.Outages...) == 0 {

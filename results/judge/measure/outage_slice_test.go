@@ -73,11 +73,13 @@ func TestALimitOnTheOutageOfAClient(t *testing.T) {
 		limit string
 		want  check.Verdict
 	}{
-		"it was served":              {downFrom10(20, 500), "1s", check.Valid},
-		"it sent too little to tell": {downFrom10(20, 3000), "1s", check.Unknown},
-		"all were served in time":    {downFrom10(20, 3000), "2s", check.Valid},
-		"it stayed down":             {downFrom10(20000, 500), "5s", check.Invalid},
-		"the load ended too soon":    {downFrom10(20000, 500), "25s", check.Unknown},
+		"it was served":               {downFrom10(20, 500), "1s", check.Valid},
+		"it sent too little to tell":  {downFrom10(20, 3000), "1s", check.Unknown},
+		"all were served in time":     {downFrom10(20, 3000), "2s", check.Valid},
+		"it sent too little after it": {downFrom10(2300, 3000), "2s", check.Unknown},
+		"all of its gap is in time":   {downFrom10(2300, 3000), "3s", check.Valid},
+		"it stayed down":              {downFrom10(20000, 500), "5s", check.Invalid},
+		"the load ended too soon":     {downFrom10(20000, 500), "25s", check.Unknown},
 	} {
 		limit, err := measure.ParseThreshold("outage{client=c1} < " + tc.limit)
 		if err != nil {
