@@ -37,7 +37,7 @@ func (t Threshold) allowsSlowOps() bool {
 // limitsStalls reports whether a single long wait under the fault misses the threshold.
 func (t Threshold) limitsStalls() bool {
 	m := t.Measure.Whole()
-	return t.Below && (m.Name == Outage || (m.isMaximum() && m.ops.phase.hasFault()))
+	return t.Below && (m.Name == Outage || m.Name == Downtime || (m.isMaximum() && m.ops.phase.hasFault()))
 }
 
 // isMaximum reports whether the measure is the latency of the slowest operation.

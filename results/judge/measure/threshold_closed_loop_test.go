@@ -26,7 +26,7 @@ func TestAClosedLoopUnderAFaultNeedsALimitOnStalls(t *testing.T) {
 		"p99 < 1s; outage < 5s": false, "p99 < 1s; max < 5s": false, "p99 < 1s; max during < 5s": false,
 		"p99 < 1s; max all < 5s": false, "max < 1s": false, "p99 before < 1s": false, "p99 after < 1s": false,
 		"p99 > 1ms": false, "missed SLO = 0": false, "good >= 100%": false, "throughput > 100": false,
-		"unanswered < 1%": false, "ttr < 5s": false,
+		"unanswered < 1%": false, "ttr < 5s": false, "p99 < 1s; downtime < 5s": false,
 	} {
 		var all []measure.Threshold
 		for text := range strings.SplitSeq(texts, "; ") {
