@@ -87,13 +87,13 @@ func (c *Cell) ThresholdArguments() (args []string) {
 }
 
 // ReviseThresholds gives an edited file today's rules for thresholds, unless it has the thresholds of the stored file.
-// That is nil if it is not known.
+// That is nil if it is not known. Limits that overlap apply after any edit.
 func (f *File) ReviseThresholds(stored *File) {
 	isSame := func(a, b threshold) bool { return a.Text == b.Text && a.where.String() == b.where.String() }
 	if stored == nil || !slices.EqualFunc(f.thresholds, stored.thresholds, isSame) {
 		f.basis.StrictThresholds = true
-		f.dropsOverlaps = false
 	}
+	f.dropsOverlaps = false
 }
 
 // checkCellThresholds returns an error if a threshold selects what the planned cell lacks, or is ambiguous.

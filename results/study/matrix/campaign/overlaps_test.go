@@ -40,6 +40,11 @@ func TestOnlyAFinishedMatrixKeepsADroppedLimit(t *testing.T) {
 	expect("merged older shards", index.ThresholdsKept, d, err)
 	d, err = Merge(filepath.Join(root, "mixed"), []string{older.Path(), newer.Path()})
 	expect("an older shard beside a newer one", index.ThresholdMissed, d, err)
+	edited, _ := parsed(t, text+" # a comment")
+	olderToo.Adapt(edited)
+	if !edited.Basis().OverlapsApply {
+		t.Error("an edited older one: got only the later limit, want both")
+	}
 	must(t, os.RemoveAll(older.Path(index.CellsDir, older.Index.Cells[1].Name)))
 	d, err = Resume(older.Path())
 	expect("an unfinished older one", index.ThresholdMissed, d, err)
