@@ -26,7 +26,7 @@ func (f PlanFile) IsOfThisVersion() bool {
 	return f.Versions["reckon"] == ThisVersions()["reckon"] && f.PlanVersion == PlanVersion
 }
 
-// ChangedParts names the hosts, links or faults, if the run's flags mean other ones today.
+// ChangedParts names the hosts, links, faults or derived flags, if the run's command gives other ones today.
 func (f PlanFile) ChangedParts() []string {
 	if f.IsOfThisVersion() || f.Hosts == nil { // what is not recorded is no change
 		return nil
@@ -37,7 +37,10 @@ func (f PlanFile) ChangedParts() []string {
 	}
 	parts := slices.DeleteFunc(f.differingParts(p), func(part string) bool { return part == OtherBounds })
 	if p.HasOtherLinks {
-		return withName(parts, OtherLinks)
+		parts = withName(parts, OtherLinks)
+	}
+	if today, err := f.todaysPlan(); err == nil && len(f.ChangedFlags(today)) > 0 {
+		parts = withName(parts, "flags")
 	}
 	return parts
 }
@@ -50,7 +53,9 @@ func (f PlanFile) ChangedFlags(p *plan.Plan) (names []string) {
 		return nil
 	}
 	for _, name := range slices.Sorted(maps.Keys(p.Flags)) {
-		hasSecret := slices.ContainsFunc(then.Flags[name], func(v string) bool { return plan.IsMasked(name, v) })
+		hasSecret := slices.ContainsFunc(then.Flags[name], func(v string) bool {
+			return plan.IsMasked(name, v) || plan.HasSecret(name, v)
+		})
 		if name == "seed" || isOutsideExperiment(name) || hasSecret {
 			continue
 		}
@@ -75,6 +80,10 @@ func (f PlanFile) Differences(p *plan.Plan) (sentences []string) {
 			sentence += f.firstOtherInjection(now)
 		}
 		sentences = append(sentences, sentence)
+	}
+	for _, name := range f.ChangedFlags(p) {
+		sentences = append(sentences, fmt.Sprintf("--%s was %s, and is now %s",
+			name, strings.Join(f.Flags[name], ","), strings.Join(p.Flags[name], ",")))
 	}
 	return sentences
 }

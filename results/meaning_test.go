@@ -173,3 +173,23 @@ func TestARepeatedRunNamesItsDifference(t *testing.T) {
 		}
 	}
 }
+
+func TestARunWithAnotherDerivedFlagIsAnotherExperiment(t *testing.T) {
+	p, err := plan.Simulated(plan.Words{System: "etcd", Topology: "simple", Workload: "lock", Fault: "none"}, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	dir, _ := runOfAnotherVersion(t, "simple none", func(f *results.PlanFile) {
+		*f = results.NewSimulatedFile(p, t.TempDir())
+		f.Versions["reckon"] = "another"
+		f.Flags["op-timeout"] = []string{"5s"}
+	})
+	again, f, err := dir.PlanAgain()
+	if err != nil {
+		t.Fatal(err)
+	}
+	const want = "--op-timeout was 5s, and is now 10.5s"
+	if got := f.Differences(again); !slices.Contains(got, want) || !slices.Contains(f.ChangedParts(), "flags") {
+		t.Errorf("got %q and the changed parts %q, want %q and the flags", got, f.ChangedParts(), want)
+	}
+}

@@ -48,6 +48,7 @@ func Merge(out string, paths []string) (*Dir, error) {
 		d.judgeAgain()
 		shards, lists = append(shards, d), append(lists, cells)
 	}
+	dropFormerMeanings(shards)
 	secrets, err := joinSecrets(shards)
 	if err != nil {
 		return nil, err
