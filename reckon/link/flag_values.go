@@ -199,7 +199,9 @@ func (v *distributionValue) String() string {
 		return v.Distribution.String()
 	}
 	trace := fmt.Sprintf("%s@%v±%v", cmp.Or(string(v.Distribution), tracePrefix), v.Mean, v.Jitter)
-	if v.loss > 0 {
+	if v.isLossUnknown {
+		trace += recordedUnknownLoss
+	} else if v.loss > 0 {
 		trace += recordedLoss + inPercent(v.loss)
 	}
 	return strings.Join(append([]string{trace}, v.notes...), "; ")
@@ -234,12 +236,15 @@ func (v *distributionValue) SyntaxWarnings() []string { return v.warnings }
 // maxTraceFile bounds a file of delays, in bytes: maxTrace lines of some 16 characters.
 const maxTraceFile = maxTrace * 16
 
-// recordedLoss precedes the loss of a recorded file, if it has one.
-const recordedLoss = ",loss="
+const (
+	recordedLoss        = ",loss=" // precedes the loss of a recorded file, if it has one
+	recordedUnknownLoss = recordedLoss + "unknown"
+)
 
 // setRecorded parses what String prints for a file.
 func (v *distributionValue) setRecorded(s string) error {
 	s, notes, hasNotes := strings.Cut(s, "; ")
+	s, isLossUnknown := strings.CutSuffix(s, recordedUnknownLoss)
 	s, lost, _ := strings.Cut(s, recordedLoss)
 	loss, isLoss := parsePercent(cmp.Or(lost, "0"))
 	table, rest, _ := strings.Cut(s, "@")
@@ -255,6 +260,7 @@ func (v *distributionValue) setRecorded(s string) error {
 		return errors.New("not a trace that a plan recorded")
 	}
 	*v = distributionValue{DelayTrace{Distribution: d, Mean: m, Jitter: j, loss: loss, measured: true}}
+	v.isLossUnknown = isLossUnknown
 	if hasNotes {
 		v.notes = strings.Split(notes, "; ")
 		v.fromProbes = strings.HasPrefix(notes, probesSource)

@@ -1,7 +1,9 @@
 package link
 
 import (
+	"cmp"
 	"fmt"
+	"regexp"
 	"strings"
 	"time"
 
@@ -31,26 +33,34 @@ func ColumnPart(name string) string {
 	return ""
 }
 
-// CheckBareRates returns an error if the highest of a column's rates without a unit gives an absurd link.
-func CheckBareRates(highest float64) error {
+// CheckBareRates returns an error if a rate that a column has without a unit gives an absurd link.
+func CheckBareRates(rate float64) error {
 	const absurdRate = 1000 // bit/s, at which a full packet takes 12 s
-	if highest > absurdRate {
+	if rate > absurdRate {
 		return nil
 	}
 	return fmt.Errorf(`a bare rate is bits a second, so the link would carry at most %v bit/s: `+
-		`write the unit, as in %[1]vmbit, or call the column "rate (mbit)"`, highest)
+		`write the unit, as in %[1]vmbit, or call the column "rate (mbit)"`, rate)
 }
 
 // Overrides are the jitter, loss and rate of one path, as far as they replace those of the flags. The zero value
 // replaces nothing.
 type Overrides struct {
-	jitter             jitterValue
-	loss               float64
-	rate               rateValue
-	hasJitter, hasLoss bool
+	jitter                      jitterValue
+	loss                        float64
+	rate                        rateValue
+	hasJitter, hasLoss, hasRate bool
 }
 
-// Set sets PartJitter, PartLoss or PartRate to a value as its flag accepts it.
+const unlimited = "unlimited"
+
+var (
+	noLimit       = regexp.MustCompile(`(?i)^(` + unlimited + `|0+(\.0*)?([kmg]?bit)?)$`)
+	bitsPerSecond = regexp.MustCompile(`(?i:bits?/s(?:ec)?)$|([KMG])bps$`) // to tc, mbps is bytes
+)
+
+// Set sets PartJitter, PartLoss or PartRate to a value as its flag accepts it. A rate may also end in
+// Mbps or Mbits/sec, or be "unlimited" or 0 for no limit.
 func (o *Overrides) Set(part, value string) error {
 	switch part {
 	case PartJitter:
@@ -62,8 +72,15 @@ func (o *Overrides) Set(part, value string) error {
 		flags.PercentVar(fs, &o.loss, part, 0, "")
 		return fs.Lookup(part).Value.Set(value)
 	}
+	o.rate, o.hasRate = 0, true
+	if value = bitsPerSecond.ReplaceAllString(value, "${1}bit"); noLimit.MatchString(value) {
+		return nil
+	}
 	return o.rate.Set(value)
 }
+
+// CapJitter lowers a jitter above the latency to the latency.
+func (o *Overrides) CapJitter(latency time.Duration) { o.jitter.time = min(o.jitter.time, latency) }
 
 // Value returns the part as Set accepts it, or "" if it is not set.
 func (o Overrides) Value(part string) string {
@@ -72,8 +89,8 @@ func (o Overrides) Value(part string) string {
 		return o.jitter.String()
 	case part == PartLoss && o.hasLoss:
 		return inPercent(o.loss) + "%"
-	case part == PartRate:
-		return o.rate.String()
+	case part == PartRate && o.hasRate:
+		return cmp.Or(o.rate.String(), unlimited)
 	}
 	return ""
 }
@@ -86,7 +103,7 @@ func (o Overrides) apply(s Shape) Shape {
 	if o.hasLoss {
 		s.Loss = o.loss
 	}
-	if o.rate > 0 {
+	if o.hasRate {
 		s.Rate = uint64(o.rate)
 	}
 	return s
@@ -104,6 +121,9 @@ func (f *Flags) ShapeWith(latency time.Duration, o Overrides) (Shape, error) {
 	}
 	if s.Loss == 1 {
 		return s, errTotalLoss
+	}
+	if err := f.checkLossOfFile(o); err != nil {
+		return s, err
 	}
 	return fitToLatency(s)
 }

@@ -16,9 +16,11 @@ import (
 var (
 	pingReply    = regexp.MustCompile(`(?i)seq=|ttl=|bytes=|^\s*Reply from `)
 	pingTime     = regexp.MustCompile(`\pL ?([=<])(\d+(?:[.,]\d+)?)\pZ?(?:ms\b|мс)`)
-	pingSequence = regexp.MustCompile(`seq=(\d+)`)
+	pingSequence = regexp.MustCompile(`seq=(\d{1,9})`)
 	// pingLoss matches the only percentage in ping's summary: "30% packet loss" or "(perte 30%)".
-	pingLoss  = regexp.MustCompile(`[ (](\d+(?:\.\d+)?)\pZ?%[ )]`)
+	pingLoss = regexp.MustCompile(`[ (](\d+(?:\.\d+)?)\pZ?%[ )]`)
+	// pingsSent matches the first count in a summary: "10 packets transmitted," or "Sent = 10,".
+	pingsSent = regexp.MustCompile(`\b(\d{1,9})[^\d,%]*,`)
 	pingBegin = regexp.MustCompile(`(?m)^(PING6?[ (].*\bbytes|Pinging .* bytes of data)`)
 )
 
@@ -29,15 +31,20 @@ func readPing(file []byte) (m measuredDelays, err error) {
 		return m, nil // the reader of tables says what the file is
 	}
 	m.kind = "rtt"
-	first, last, hasSummary := math.MaxInt, -1, false // first and last are sequence numbers
+	var pings pingCounter
 	isBreak := func(r rune) bool { return r == '\n' || r == '\r' }
 	for line := range strings.FieldsFuncSeq(string(decoded), isBreak) {
 		line, _, _ = strings.Cut(line, "#")
+		if pingBegin.MatchString(line) {
+			pings.endRun()
+		}
 		if !strings.ContainsAny(line, "=<%") {
 			continue
 		}
 		if loss := pingLoss.FindStringSubmatch(line); loss != nil {
-			m.lost, hasSummary = parsePercent(loss[1])
+			if share, ok := parsePercent(loss[1]); ok {
+				pings.addSummary(firstNumber(pingsSent, line), share)
+			}
 		}
 		reply := pingTime.FindStringSubmatch(line)
 		if reply == nil || !pingReply.MatchString(line) || strings.Contains(line, "(DUP!)") {
@@ -54,16 +61,87 @@ func readPing(file []byte) (m measuredDelays, err error) {
 			return m, fmt.Errorf("more than %d replies", maxTrace)
 		}
 		m.delays = append(m.delays, trip/2)
-		if sequence := pingSequence.FindStringSubmatch(line); sequence != nil {
-			n, _ := strconv.Atoi(sequence[1])
-			first, last = min(first, n), max(last, n)
-		}
+		pings.addReply(firstNumber(pingSequence, line))
 	}
 	if len(m.delays) == 0 && pingBegin.Match(decoded) {
 		return m, errors.New("this output of ping has no reply with a time; want that of ping without -q")
 	}
-	if !hasSummary && last > first {
-		m.lost = max(0, 1-float64(len(m.delays))/(float64(last-first)+1))
-	}
+	pings.endRun()
+	m.lost, m.isLossUnknown = pings.loss()
 	return m, nil
+}
+
+// firstNumber returns the number in the pattern's group, or -1 if the line does not match.
+func firstNumber(pattern *regexp.Regexp, line string) int {
+	m := pattern.FindStringSubmatch(line)
+	if m == nil {
+		return -1
+	}
+	n, _ := strconv.Atoi(m[1]) // it has at most nine digits
+	return n
+}
+
+// A pingCounter adds up the pings of the runs in a file.
+type pingCounter struct {
+	run                   pingRun
+	summarised, estimated struct{ sent, lost float64 } // of the runs with a summary, and of the others
+}
+
+// A pingRun holds the replies to one call of ping. Its sequence numbers continue where those of ping wrap.
+type pingRun struct {
+	replies     int
+	sequences   map[int]bool
+	first, last int // the lowest and the highest
+}
+
+// addReply counts a reply. sequence is -1 if it has none. A number that repeats begins another run.
+func (c *pingCounter) addReply(sequence int) {
+	if r := &c.run; sequence >= 0 {
+		n := r.last + int(int16(sequence-r.last)) // the nearest, modulo 65536
+		if r.sequences[n] {
+			c.endRun()
+		}
+		if r.sequences == nil {
+			n, r.first, r.last, r.sequences = sequence, sequence, sequence, map[int]bool{}
+		}
+		r.sequences[n], r.first, r.last = true, min(r.first, n), max(r.last, n)
+	}
+	c.run.replies++
+}
+
+// endRun ends a run that has no summary. The gaps between its replies count as lost.
+func (c *pingCounter) endRun() {
+	gaps := 0
+	if r := c.run; r.sequences != nil {
+		gaps = r.last - r.first + 1 - len(r.sequences)
+	}
+	c.estimated.sent += float64(c.run.replies + gaps)
+	c.estimated.lost += float64(gaps)
+	c.run = pingRun{}
+}
+
+// addSummary ends a run with the share of pings that it lost. sent is -1 if the line does not have that number.
+func (c *pingCounter) addSummary(sent int, share float64) {
+	r, lost := c.run, 0.
+	if sent >= 0 {
+		lost = math.Round(share * float64(sent))
+	} else if share < 1 {
+		lost = float64(r.replies) * share / (1 - share)
+	}
+	// If ping was interrupted, its last request may have been under way. Linux counts from 1, and BSD from 0.
+	if lost >= 1 && r.sequences != nil && r.last-min(r.first, 1)+1 == sent-1 {
+		sent, lost = sent-1, lost-1
+	}
+	c.summarised.sent += max(float64(sent), lost+float64(r.replies))
+	c.summarised.lost += lost
+	c.run = pingRun{}
+}
+
+// loss returns the share of pings without a reply. It is unknown if the gaps outnumber the replies, because lines were
+// then probably removed from the file.
+func (c *pingCounter) loss() (share float64, isUnknown bool) {
+	if c.estimated.lost > c.estimated.sent/2 {
+		return 0, true
+	}
+	return (c.summarised.lost + c.estimated.lost) / max(1, c.summarised.sent+c.estimated.sent), false
 }

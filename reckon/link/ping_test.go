@@ -52,8 +52,8 @@ func TestPingShapesAndNotes(t *testing.T) {
 	for want, output := range map[string]string{
 		"shape 250µs;":               strings.Repeat("Reply from 192.0.2.1: bytes=32 time<1ms TTL=64\n", 4),
 		"30% of the pings were lost": reply(1, 2) + "10 packets transmitted, 7 received, 30% packet loss\n",
-		"loses 50%, unless it has another loss, as from --link-loss": reply(1, 2) + reply(8, 3),
-		"delayed by more than 101ms":                                 reply(1, 802) + strings.Repeat(reply(1, 2), 511),
+		"29.29%, unless it has another loss, as from --link-loss": reply(1, 2) + reply(4, 3),
+		"delayed by more than 101ms":                              reply(1, 802) + strings.Repeat(reply(1, 2), 511),
 	} {
 		value := filepath.Join(t.TempDir(), "ping.txt")
 		if err := os.WriteFile(value, []byte(output), 0o666); err != nil {
@@ -95,6 +95,68 @@ func TestLostPingsBecomeTheLoss(t *testing.T) {
 			}
 			if got, err := f.Shape(); err != nil || got.String() != want {
 				t.Errorf("%s with %q: got %v and %v, want %s", value, args, got, err, want)
+			}
+			value = fs.Lookup("link-distribution").Value.String()
+		}
+	}
+}
+
+func TestLostPingsAreCounted(t *testing.T) {
+	replies := func(first, last, step int) string {
+		var b strings.Builder
+		for n := first; n <= last; n += step {
+			fmt.Fprintf(&b, "icmp_seq=%d ttl=60 time=40 ms\n", n%65536)
+		}
+		return b.String()
+	}
+	summary := func(sent, received int) string {
+		return fmt.Sprintf("%d packets transmitted, %d received, %.6g%% packet loss, time 9ms\n",
+			sent, received, 100*float64(sent-received)/float64(sent))
+	}
+	const (
+		begin   = "PING db (192.0.2.1) 56(84) bytes of data.\n"
+		windows = "Reply from 192.0.2.1: bytes=32 time=40ms TTL=54\n"
+		none    = "loss 0, <nil>"
+		refused = "or --link-loss, which may be 0"
+	)
+	tenth := replies(1, 4, 1) + replies(6, 10, 1) // of the pings is lost
+	for name, tc := range map[string]struct{ output, flag, want string }{
+		"wrap":               {replies(65001, 70000, 1), "", none},
+		"gap at the wrap":    {replies(65531, 65535, 1) + replies(65537, 65540, 1), "", "10% of the pings"},
+		"reordered":          {replies(1, 9, 2) + replies(2, 10, 2), "", none},
+		"two runs":           {begin + tenth + begin + replies(91, 100, 1), "", " 5% of the pings"},
+		"two bare runs":      {tenth + tenth, "", "10% of the pings"},
+		"two summaries":      {tenth + summary(10, 9) + replies(1, 30, 1) + summary(30, 30), "", "2.5% of the pings"},
+		"one summary":        {tenth + summary(10, 9) + replies(1, 10, 1), "", " 5% of the pings"},
+		"dead run":           {replies(1, 97, 1) + summary(97, 97) + begin + summary(3, 0), "", " 3% of the pings"},
+		"interrupted":        {replies(1, 20, 1) + summary(21, 20), "", none},
+		"interrupted BSD":    {replies(0, 19, 1) + summary(21, 20), "", none},
+		"interrupted, lossy": {tenth + summary(11, 9), "", "10% of the pings"},
+		"BSD":                {replies(0, 3, 1) + replies(5, 9, 1) + summary(10, 9), "", "10% of the pings"},
+		"last two lost":      {replies(1, 8, 1) + summary(10, 8), "", "20% of the pings"},
+		"Windows":            {windows + "Packets: Sent = 4, Lost = 3 (75% loss),\n", "", "75% of the pings"},
+		"wrapped summary":    {windows + "Gesendet = 2, Verloren = 1\n (50% Verlust),\n", "", "50% of the pings"},
+		"shortened":          {replies(1, 10, 1) + "...\n" + replies(991, 1000, 1), "", refused},
+		"thinned":            {replies(1, 991, 10), "", refused},
+		"thinned, summary":   {replies(1, 991, 10) + summary(1000, 1000), "", none},
+		"thinned, no loss":   {replies(1, 991, 10), "--link-loss=0", none},
+		"thinned, netem":     {replies(1, 991, 10), "--netem=loss 3%", "loss 0.03, <nil>"},
+	} {
+		value := filepath.Join(t.TempDir(), "ping.txt")
+		if err := os.WriteFile(value, []byte(tc.output), 0o666); err != nil {
+			t.Fatal(err)
+		}
+		for range 2 { // the file, and then what a plan records of it
+			f, fs := link.NewFlags(time.Second), pflag.NewFlagSet("", pflag.ContinueOnError)
+			f.Bind(fs, "link-")
+			f.BindNetem(fs, "netem")
+			if err := fs.Parse([]string{"--link-distribution", value, tc.flag}); err != nil {
+				t.Fatal(err)
+			}
+			shape, err := f.ShapeWith(time.Second, link.Overrides{})
+			got := fmt.Sprintf("loss %v, %v; %v", shape.Loss, f.Validate(), f.Notes())
+			if !strings.Contains(got, tc.want) || (err != nil) != (tc.want == refused) {
+				t.Errorf("%s: got %s and %v, want %s", name, got, err, tc.want)
 			}
 			value = fs.Lookup("link-distribution").Value.String()
 		}

@@ -21,12 +21,13 @@ const maxTrace = 1 << 20
 // DelayTrace is a distribution of measured delays, with their mean and jitter.
 type DelayTrace struct {
 	Distribution
-	Mean, Jitter time.Duration
-	loss         float64  // in each direction, from the pings without a reply
-	notes        []string // what was read, for people
-	warnings     []string // of rows that were left out; a plan does not record them here
-	measured     bool     // false for a distribution that was chosen by name
-	fromProbes   bool     // the delays are those of etcd's probes of its peers
+	Mean, Jitter  time.Duration
+	loss          float64  // in each direction, from the pings without a reply
+	isLossUnknown bool     // too many pings are missing to take them for lost
+	notes         []string // what was read, for people
+	warnings      []string // of rows that were left out; a plan does not record them here
+	measured      bool     // false for a distribution that was chosen by name
+	fromProbes    bool     // the delays are those of etcd's probes of its peers
 }
 
 // probesSource is how the first note names etcd's histograms. Recorded plans have no other sign of them.
@@ -38,6 +39,7 @@ type measuredDelays struct {
 	kind   string    // what the file holds: "one-way" or "rtt"
 	lost   float64   // the share of pings without a reply
 
+	isLossUnknown bool // see DelayTrace
 	fromHistogram bool // the delays are quantiles, not samples
 	warnings      []string
 }
@@ -73,7 +75,7 @@ func ReadTrace(r io.Reader) (t DelayTrace, err error) {
 		return time.Duration(delays[int(q*float64(len(delays)-1))]).Round(time.Microsecond)
 	}
 	t = DelayTrace{Mean: time.Duration(math.Round(m)), measured: true, fromProbes: file.fromHistogram}
-	t.warnings = file.warnings
+	t.warnings, t.isLossUnknown = file.warnings, file.isLossUnknown
 	if unit >= 1 {
 		t.Distribution, t.Jitter = traceDistribution(encode(parts, m, unit)), time.Duration(math.Round(unit))
 	}
