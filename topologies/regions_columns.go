@@ -24,10 +24,10 @@ type pairColumns struct {
 
 // An impairmentColumn holds the jitter, the loss or the rate of each link.
 type impairmentColumn struct {
-	index       int
-	heading     string
-	part, unit  string  // the unit is that of bare numbers; "" if the heading has none
-	highestBare float64 // of the numbers that have no unit, neither in their cell nor in the heading
+	index      int
+	heading    string
+	part, unit string  // the unit is that of bare numbers; "" if the heading has none
+	lowestBare float64 // of the numbers above 0 that have no unit, neither in their cell nor in the heading
 }
 
 // impairmentParts are in the order in which a plan records them.
@@ -46,6 +46,9 @@ func newImpairmentColumn(index int, heading string) *impairmentColumn {
 // latencyHeading matches the name of a column of times.
 var latencyHeading = regexp.MustCompile(`(?i)rtt|round.?trip|one.?way|latenc|delay`)
 
+// bytesPerSecond matches a unit such as MBps, which package input takes for Mbps.
+var bytesPerSecond = regexp.MustCompile(`B(?i:ps)`)
+
 // readPairColumns reads the header of a list whose regions are in the columns from and to. If several columns may hold
 // the times, the header must name exactly one.
 func readPairColumns(header []string, from, to int) (pairColumns, error) {
@@ -54,7 +57,7 @@ func readPairColumns(header []string, from, to int) (pairColumns, error) {
 	for i, heading := range header {
 		switch column := newImpairmentColumn(i, heading); {
 		case i == from || i == to:
-		case column == nil:
+		case column == nil || bytesPerSecond.MatchString(heading):
 			others = append(others, i)
 		case c.has(column.part):
 			return c, fmt.Errorf("two columns of %s: want one", column.part)
@@ -92,8 +95,11 @@ var unclearHeadings = []struct {
 	part, example string
 }{
 	{regexp.MustCompile(`(?i)jitter`), link.PartJitter, "jitter (ms)"},
-	{regexp.MustCompile(`(?i)(^|\PL)loss`), link.PartLoss, "loss (%)"},
-	{regexp.MustCompile(`(?i)^rate(\PL|$)|bitrate|bandwidth`), link.PartRate, "rate (mbit)"},
+	{regexp.MustCompile(`(?i)loss|lost|drop`), link.PartLoss, "loss (%)"},
+	{
+		regexp.MustCompile(`(?i)(^|(link|line|data|bit)\PL?)rate|bandwidth|throughput|[kmg]b(ps|it|/s)`),
+		link.PartRate, "rate (mbit)",
+	},
 }
 
 // checkUnused returns an error for an unused column that seems to be the only one of its impairment. Leaving it out
@@ -116,11 +122,11 @@ func (c pairColumns) overrides(cells []string) (o link.Overrides, err error) {
 		if column.index >= len(cells) || input.Missing(cells[column.index]) {
 			continue
 		}
-		value := strings.Replace(strings.ReplaceAll(cells[column.index], " ", ""), "bit/s", "bit", 1)
+		value := strings.ReplaceAll(cells[column.index], " ", "")
 		if x, err := strconv.ParseFloat(value, 64); err == nil {
 			value += column.unit
-			if column.unit == "" {
-				column.highestBare = max(column.highestBare, x)
+			if column.unit == "" && x > 0 {
+				column.lowestBare = min(cmp.Or(column.lowestBare, x), x)
 			}
 		}
 		if err := o.Set(column.part, value); err != nil {
@@ -134,12 +140,12 @@ func (c pairColumns) overrides(cells []string) (o link.Overrides, err error) {
 func (c pairColumns) checkBareNumbers(t *input.Table, header input.Row) (err error) {
 	for _, column := range c.impairments {
 		switch {
-		case column.highestBare == 0:
+		case column.lowestBare == 0:
 		case column.part == link.PartJitter:
 			err = cmp.Or(err, t.CheckUnit(header, c.timeHeading, column.part, "ms"))
 		case column.part == link.PartRate:
 			err = cmp.Or(err, t.CheckUnit(header, column.heading, column.part, "bit"),
-				link.CheckBareRates(column.highestBare))
+				link.CheckBareRates(column.lowestBare))
 		}
 	}
 	return err

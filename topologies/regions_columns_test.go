@@ -38,6 +38,8 @@ func TestEachPairHasItsOwnImpairments(t *testing.T) {
 	const (
 		losses = "from,to,rtt_ms,loss_pct\n"
 		rest   = "\na,c,60\nb,c,80\n"
+		rates  = "from,to,rtt,bandwidth\n"
+		full   = "a,b,40,0\na,c,60,0.1\nb,c,80,0\n"
 		lossy  = "20ms, loss 5% | 20ms, loss 5% | 30ms | wire |"
 	)
 	for _, tc := range []struct{ file, flags, want string }{
@@ -59,6 +61,32 @@ func TestEachPairHasItsOwnImpairments(t *testing.T) {
 		{"from,to,rtt,Bandwidth\na,b,40,2 Mbit/s" + rest, "", "20ms, rate 2 Mbit/s | 30ms |"},
 		{"from,to,rtt,samples,min_us\na,b,40,9,1" + rest, "", "unused columns: samples, min_us"},
 		{"from,to,rtt,loss,loss_max\na,b,40,5,9" + rest, "", lossy},
+		{"from,to,rtt,sample_rate\na,b,40,9" + rest, "", "unused columns: sample_rate"},
+		{"from,to,rtt,jitter\na,a,0.3,0.2\na,b,40,1" + rest, "", "30ms | 150µs ±150µs |"},
+		{rates + "a,b,40,Unlimited" + rest, "--link-rate=1mbit", "20ms | 20ms | 30ms, rate 1 Mbit/s |"},
+		{rates + "a,b,40,0\na,c,60,10mbit\nb,c,80,0\n", "", "20ms | 20ms | 30ms, rate 10 Mbit/s |"},
+		{"from,to,rtt,rate (Mbps)\na,b,40,0.0\na,c,60,10\nb,c,80\n", "", "20ms | 20ms | 30ms, rate 10 Mbit/s |"},
+		{rates + "a,b,40,941 Mbits/sec" + rest, "", "20ms, rate 941 Mbit/s | 30ms |"},
+		{rates + "a,b,40,1 Gbps" + rest, "", "20ms, rate 1 Gbit/s | 30ms |"},
+		{losses + full, "--link-jitter=1", "20ms ±1ms | 20ms ±1ms | 30ms ±1ms, loss 0.1% |"},
+		{losses + full + "b,a,40,\n", "--link-loss=5", "20ms | 20ms, loss 5% |"},
+		{losses + full + "d,a,2\nd,b,2\nd,c,2\n", "--link-loss=5 --client-regions=d", "| 1ms, loss 5% |"},
+		{losses + full, "--link-loss=5 --wan-regions=a,a,a", "wire | wire | wire | wire |"},
+
+		{losses + full, "--link-loss=5", "--link-loss would have no effect"},
+		{losses + full, "--link-loss=0", "--link-loss would have no effect"},
+		{losses + full + "a,d,9\n", "--link-loss=5 --wan-regions=a,a,c", "--link-loss would have no effect"},
+		{"from,to,rtt,jitter\n" + full, "--link-jitter=1", "--link-jitter would have no effect"},
+		{"from,to,rtt,rate_mbit\n" + full, "--link-rate=1mbit", "--link-rate would have no effect"},
+		{losses + "a,b,40" + rest + "bb,a,,5\n", "", `no row has a time for "bb"`},
+		{rates + "a,b,40,10000\na,c,60,0\nb,c,80,100\n", "", "at most 100 bit/s"},
+		{rates + "a,b,40,100 MBps" + rest, "", "may mean bits or, as in tc, bytes"},
+		{"from,to,rtt,bandwidth (MBps)\na,b,40,5" + rest, "", `call it "rate (mbit)"`},
+		{"from,to,rtt,LinkRate\na,b,40,5" + rest, "", `call it "rate (mbit)"`},
+		{"from,to,rtt,throughput_mbps\na,b,40,5" + rest, "", `call it "rate (mbit)"`},
+		{"from,to,rtt,PacketLossPct\na,b,40,5" + rest, "", `call it "loss (%)"`},
+		{"from,to,rtt,drop_pct\na,b,40,5" + rest, "", `call it "loss (%)"`},
+		{"from,to,rtt,lost\na,b,40,5" + rest, "", `call it "loss (%)"`},
 
 		{losses + "a,b,40,100" + rest, "", "from a to b: loss 100: nothing would ever arrive"},
 		{losses + "a,b,40,5\na,d,9,100" + rest, "--wan-regions=a,b,c", lossy},
@@ -85,5 +113,31 @@ func TestEachPairHasItsOwnImpairments(t *testing.T) {
 		if recorded != "" && again != got {
 			t.Errorf("%q is recorded as %q: got %s, want %s", tc.file, recorded, again, got)
 		}
+	}
+}
+
+const fullPairs = "from,to,rtt,loss,rate;a,b,40,0,1gbit;a,c,60,1,1gbit;b,c,80,0,1gbit"
+
+func TestANetemLineThatEveryLinkOverridesIsRefused(t *testing.T) {
+	for _, line := range []string{"loss 5%", "rate 1mbit"} {
+		got, _ := describeWAN("--wan-matrix", fullPairs, "--netem", line)
+		if !strings.Contains(got, "--netem would have no effect on the "+line[:4]) {
+			t.Errorf("%s: got %s, want a refusal", line, got)
+		}
+	}
+}
+
+// A repeated run sets the recorded defaults without marking them as given. A stored run needs only its layout.
+func TestOnlyAGivenLossContradictsThePairs(t *testing.T) {
+	w, _ := reckon.Topologies.Lookup("wan")
+	fs := pflag.NewFlagSet(w.Name, pflag.ContinueOnError)
+	topology := w.New(fs)
+	err := cmp.Or(fs.Set("wan-matrix", fullPairs), fs.Lookup("link-loss").Value.Set("0"))
+	if err := cmp.Or(err, topology.(reckon.Contradicted).Contradiction()); err != nil {
+		t.Errorf("with a recorded default: %v", err)
+	}
+	err = fs.Set("link-loss", "5")
+	if _, layoutErr := topology.Layout(); cmp.Or(err, layoutErr) != nil {
+		t.Errorf("the layout with a given loss: %v, %v", err, layoutErr)
 	}
 }

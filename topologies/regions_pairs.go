@@ -249,6 +249,24 @@ func (m regions) overridesOf(from, to int) link.Overrides {
 	return m.overrides[pair{from: m.names[to], to: m.names[from]}.key()]
 }
 
+// checkUntimedPairs returns an error for a row whose impairments can reach no link, because no row has a time for one
+// of its regions.
+func (m regions) checkUntimedPairs() error {
+	timed := map[string]bool{}
+	for _, name := range m.names {
+		timed[flags.FoldRegion(name)] = true
+	}
+	for _, p := range m.pairs {
+		for _, name := range []string{p.from, p.to} {
+			if !timed[flags.FoldRegion(name)] {
+				return fmt.Errorf("--wan-matrix: the row from %s to %s applies to no link, because no row has a time "+
+					"for %q; correct the name, or remove the row", p.from, p.to, name)
+			}
+		}
+	}
+	return nil
+}
+
 // listedParts returns the impairments that some row has.
 func (m regions) listedParts() []string {
 	return slices.DeleteFunc(slices.Clone(impairmentParts), func(part string) bool {

@@ -115,5 +115,5 @@ func (w *wan) checkZones() error {
 	trial := *w
 	trial.ignoresZones = false
 	_, err := trial.layout()
-	return err
+	return cmp.Or(err, trial.checkCloud())
 }

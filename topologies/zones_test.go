@@ -62,3 +62,10 @@ func TestZonesThatANewRunRefusesHaveALayout(t *testing.T) {
 		}
 	}
 }
+
+func TestZonesOfAStoredRunKeepTheirNames(t *testing.T) {
+	_, notes := wanWith(t, "--wan-regions us-east-1a,us-east-1b,onprem")
+	if !strings.Contains(notes, "us-east-1a, us-east-1b, onprem are names") || strings.Contains(notes, "assumed") {
+		t.Errorf("got %q, want the typed names and no round trip between zones", notes)
+	}
+}
