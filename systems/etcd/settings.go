@@ -49,6 +49,10 @@ func (e *etcd) checkNewSettings() error {
 			return fmt.Errorf("--to-setting: reckon verifies the settings in etcd's log, which lacks them with "+
 				"log-level=%s; add --to-setting log-level=info", level)
 		}
+		if format := e.flagOf(member, "log-format"); format != "" && format != "json" {
+			return fmt.Errorf("--to-setting: reckon verifies the settings in etcd's log, which it cannot read with "+
+				"log-format=%s; use --to-setting log-format=json", format)
+		}
 	}
 	return nil
 }

@@ -64,6 +64,9 @@ func TestNewSettingsAreChecked(t *testing.T) {
 		{"", "n1:snapshot-count=5", "all nodes get the same"},
 		{"log-level=warn", "snapshot-count=5", "add --to-setting log-level=info"},
 		{"log-level=warn", "log-level=info", "<nil>"},
+		{"n2:log-format=console", "snapshot-count=5", "use --to-setting log-format=json"},
+		{"", "log-format=console", "use --to-setting log-format=json"},
+		{"log-format=console", "log-format=json", "<nil>"},
 	} {
 		if got := fmt.Sprint(reconfigured(t, tc.initial, tc.settings).checkNewSettings()); !strings.Contains(got, tc.want) {
 			t.Errorf("%s: got %s, want %s", tc.settings, got, tc.want)
