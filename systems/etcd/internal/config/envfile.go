@@ -145,7 +145,7 @@ func (s *script) readWrittenEnv(file word, writes []write, how envReading) (all 
 		edit := slices.IndexFunc(edits, func(w word) bool { return strings.Contains(w.text, v.name) })
 		switch values = distinct(values); {
 		case len(values) > 1:
-			v = s.withProblem(v, fmt.Sprintf("%s on %v is not the same in each version of %s that the script writes",
+			v = s.withProblem(v, fmt.Sprintf("%s on %v is not the same in each version of %s, which the script writes",
 				v.name, v.place, file.text), values...)
 		case edit >= 0:
 			v = s.withProblem(v, fmt.Sprintf("%s is edited on %v", v.name, edits[edit].place))
@@ -157,18 +157,22 @@ func (s *script) readWrittenEnv(file word, writes []write, how envReading) (all 
 
 // earlierVersions returns what the file has if the script does not replace it: the machine's own file, or nothing.
 func (s *script) earlierVersions(file word, writes []write, how envReading) []variables {
+	at := s.reading
+	if how.bySystemd { // which reads the file when the unit starts, and not where it is written
+		at.index = s.count + 1
+	}
+	if content, exists := s.existingVersion(file, writes, at); exists {
+		return []variables{s.parseEnvFile(word{content, place{file.text, 1}}, how.outer.lookup, how.bySystemd)}
+	}
 	replacing := slices.DeleteFunc(slices.Clone(writes), func(w write) bool { return w.appends })
 	if slices.ContainsFunc(replacing, func(w write) bool { return w.precedes(s.reading) }) {
 		return nil
 	}
-	absent := s.config.Absent
-	content, exists := s.readFile(file, true)
-	s.config.Absent = absent
 	// etcd does not start without a required file, and several commands are the branches of one choice.
-	if mayBeMissing := how.isOptional && len(replacing) == 1; !exists && !mayBeMissing && len(replacing) > 0 {
+	if mayBeMissing := how.isOptional && len(replacing) == 1; !mayBeMissing && len(replacing) > 0 {
 		return nil
 	}
-	return []variables{s.parseEnvFile(word{content, place{file.text, 1}}, how.outer.lookup, how.bySystemd)}
+	return []variables{nil}
 }
 
 // editsOf returns the arguments of the commands of sed that name a written file.

@@ -39,6 +39,7 @@ type position struct {
 	isConditional bool
 	branches      []syntax.Node // those under which it stands, from the outermost
 	inFunction    bool
+	mayBeReplaced bool     // it is in a sourced file, which the script may write
 	scopes        []*scope // from the outermost
 }
 

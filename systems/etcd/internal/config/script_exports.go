@@ -58,19 +58,40 @@ func (s *script) isExported(name string) bool {
 	return s.exported[name] || (s.hasSetA && slices.ContainsFunc(s.assignments[name], inFunction))
 }
 
-// splitEnvironment returns the variables that a command with these words gets, and those that it seems to get.
+// splitEnvironment returns the variables that a command with these words gets, and those that it seems to get. One
+// that its arguments use is a plain variable of the shell.
 func (s *script) splitEnvironment(c command, words []word) (passed, unpassed variables) {
 	before := texts(words[:max(0, s.etcdIndex(words), scriptIndex(words))])
 	isContainer := containerRun.MatchString(strings.Join(before, " ") + " ")
+	used := map[string]bool{}
+	s.addReferences(used, c.call.Args)
 	for _, v := range s.environment(c.position) {
 		// A program before etcd may pass variables on, as env $(cat FILE) and systemd-run --setenv=NAME=value do.
 		mayPass := func(w string) bool { return w == computed || strings.Contains(w, v.name+"=") }
 		switch {
 		case s.isExported(v.name) || slices.ContainsFunc(before, mayPass):
 			passed = append(passed, v)
+		case used[v.name]:
 		case !isContainer || slices.Contains(before, v.name):
 			unpassed = append(unpassed, v)
 		}
 	}
 	return passed, unpassed
+}
+
+// addReferences adds the variables to which the words refer, also through other variables.
+func (s *script) addReferences(names map[string]bool, words []*syntax.Word) {
+	for _, w := range words {
+		if w == nil {
+			continue
+		}
+		for node := range syntax.Preorder(w) {
+			if p, ok := node.(*syntax.ParamExp); ok && p.Param != nil && !names[p.Param.Value] {
+				names[p.Param.Value] = true
+				for _, a := range s.assignments[p.Param.Value] {
+					s.addReferences(names, a.words)
+				}
+			}
+		}
+	}
 }

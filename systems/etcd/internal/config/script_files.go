@@ -18,7 +18,11 @@ func (s *script) collectSource(c command, argument *syntax.Word) {
 	}
 	file := word{s.sourcedPath(argument.Parts, c.position, 0), c.place}
 	writes := s.writesTo(file.text)
-	if !slices.ContainsFunc(writes, func(w write) bool { return !w.appends && w.precedes(c.position) }) {
+	if content, exists := s.existingVersion(file, writes, c.position); exists {
+		at := c.position
+		at.mayBeReplaced = slices.ContainsFunc(writes, func(w write) bool { return !w.appends && w.isDoubtful })
+		s.collectFile(word{content, place{file.text, 1}}, at, at.group > 0)
+	} else if !slices.ContainsFunc(writes, func(w write) bool { return !w.appends && w.precedes(c.position) }) {
 		s.collectExisting(file, argument, c.position, len(writes) > 0 || c.isConditional || s.sourcesAreOptional)
 	}
 	for _, w := range writes {
@@ -128,6 +132,8 @@ type write struct {
 	content  []*syntax.Word // a here-document, or the arguments of echo or printf; nil for anything else
 	isFormat bool           // the content is that of printf
 	appends  bool
+	// isDoubtful is set if etcd may get the file on this machine without this write.
+	isDoubtful bool
 }
 
 var (
@@ -221,9 +227,30 @@ func heredocOf(stmt *syntax.Stmt) []*syntax.Word {
 	return nil
 }
 
-// precedes reports whether the write stands under no other conditions than the position does.
+// precedes reports whether the write is not doubtful, and stands under no other conditions than the position does.
 func (w write) precedes(at position) bool {
-	return len(w.branches) <= len(at.branches) && slices.Equal(w.branches, at.branches[:len(w.branches)])
+	return !w.isDoubtful && len(w.branches) <= len(at.branches) &&
+		slices.Equal(w.branches, at.branches[:len(w.branches)])
+}
+
+// existingVersion returns the text that a written file has on this machine, and marks the writes that are doubtful
+// beside it. It reports false if there is no such file, or if the script surely replaces it before the position.
+func (s *script) existingVersion(file word, writes []write, at position) (content string, exists bool) {
+	isSure := func(w write) bool {
+		return !w.inFunction && !w.isConditional && w.index < at.index && s.targetOf(w) == path.Clean(file.text)
+	}
+	if len(writes) == 0 || slices.ContainsFunc(writes, func(w write) bool { return !w.appends && isSure(w) }) {
+		return "", false
+	}
+	mayBeEarlier := func(w write) bool { return w.index < at.index || w.inFunction || at.inFunction }
+	absent := s.config.Absent
+	content, exists = s.readFile(file, slices.ContainsFunc(writes, mayBeEarlier))
+	s.config.Absent = absent
+	for i, w := range writes {
+		writes[i].isDoubtful = exists && !isSure(w) &&
+			strings.TrimSpace(s.contentOf(w).text) != strings.TrimSpace(content)
+	}
+	return content, exists
 }
 
 func (s *script) contentOf(w write) word {

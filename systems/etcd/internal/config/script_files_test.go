@@ -103,6 +103,49 @@ func TestAScriptMayWriteTheFilesThatItNames(t *testing.T) {
 	})
 }
 
+func TestOnlyASureWriteHidesAnExistingFile(t *testing.T) {
+	const docker, source = "docker run --env-file conf.d/b.env etcd\n", "set -a\n. ./conf.d/b.env\netcd\n"
+	const replace = "echo ETCD_NAME=a >conf.d/b.env\n"
+	unit := writes("cat >etcd.service", "[Service]\nEnvironmentFile=conf.d/b.env\nExecStart=etcd")
+	checkFiles(t, map[string]string{
+		replace + docker: "", replace + source: "", replace + unit: "", unit + replace: "",
+	})
+	const differs = "max-wals=ETCD_MAX_WALS on line 1 of conf.d/b.env is not the same in each version"
+	for _, write := range []string{
+		"f() { " + replace + "}\n", "x || " + replace, "echo ETCD_NAME=a >$HOME/app/b.env\n",
+	} {
+		checkParts(t, map[string]string{
+			write + docker: differs, write + unit: differs,
+			write + source: "on line 1 of ./conf.d/b.env, a file that the script may replace",
+		})
+	}
+	checkParts(t, map[string]string{
+		docker + replace: differs,
+		"if x; then " + replace + "else " + docker + "fi":         differs,
+		"f() { echo ETCD_MAX_WALS=1 >>conf.d/b.env; }\n" + docker: "is not the same in each version",
+		"docker run --env-file gone etcd\necho A=b >gone":         "error: line 1: gone does not exist",
+	})
+	for _, file := range []string{"conf.d/b.env", "new.env"} { // with the same text, and missing
+		write := "f() { echo ETCD_MAX_WALS=3 >" + file + "; }\nf\n"
+		checkReadsThree(t, write+"docker run --env-file "+file+" etcd", write+"set -a\n. "+file+"\netcd")
+	}
+}
+
+func TestAQuadletHasItsVariablesInItsContainer(t *testing.T) {
+	const container = "[Container]\nImage=example/etcd\n"
+	checkReadsThree(t, container+"EnvironmentFile=three.env",
+		"[Unit]\nDescription=a\n"+container+"Environment=ETCD_MAX_WALS=3\nExec=etcd\n[Service]\nRestart=always")
+}
+
+func TestAVariableInTheArgumentsNeedsNoExport(t *testing.T) {
+	const set = "ETCD_DATA_DIR=/d\nETCD_CIPHER_SUITES=a\n"
+	checkReadsThree(t,
+		set+"etcd --name $ETCD_CIPHER_SUITES --max-wals 3",
+		set+"A=(--name \"${ETCD_CIPHER_SUITES}\")\netcd \"${A[@]}\" --max-wals 3",
+	)
+	checkParts(t, map[string]string{set + "echo $ETCD_CIPHER_SUITES\netcd --name a": "on line 2 is not exported"})
+}
+
 func TestAUnitIsReadWhateverItsDescription(t *testing.T) {
 	for _, description := range []string{"store", "etcd - our store", "etcd server"} {
 		unit := func(lines string) string {

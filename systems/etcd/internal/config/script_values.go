@@ -106,6 +106,8 @@ func (a *assignment) uncertainty(at position) string {
 		return fmt.Sprintf("is unset on %v", a.place)
 	case a.isConditional:
 		return fmt.Sprintf("is assigned under a condition on %v", a.place)
+	case a.mayBeReplaced:
+		return fmt.Sprintf("is assigned on %v, a file that the script may replace", a.place)
 	case inOtherShell:
 		return fmt.Sprintf("is assigned only for some commands on %v", a.place)
 	case a.index > at.index && !a.inFunction && !at.inFunction:

@@ -25,6 +25,9 @@ var (
 	continuation = regexp.MustCompile(`\\[ \t]*\n([ \t]*[#;].*\n)*`)
 )
 
+// quadletSection has the variables of a container in a file of Podman's Quadlet.
+const quadletSection = "Container"
+
 func isUnit(text string) bool { return unitLine.MatchString(text) && !heredoc.MatchString(text) }
 
 // readUnit returns the starts of a systemd unit with its drop-ins.
@@ -39,7 +42,7 @@ func (r *reader) readUnit(source word) (starts []start) {
 			pasted = append(pasted, variable{d.name, word{strings.Trim(d.text, `"'`), d.place}})
 		case strings.HasPrefix(d.name, "-"): // the line above lacks its backslash
 			r.searched += d.name + "=" + d.text + "\n"
-		case d.section != "Service" && strings.HasPrefix(d.name, "Environment"):
+		case strings.HasPrefix(d.name, "Environment") && d.section != "Service" && d.section != quadletSection:
 			misplaced = append(misplaced, d)
 		case d.text == "":
 			delete(directives, d.name)
