@@ -65,7 +65,7 @@ func (e *etcd) ImportFlags(given plan.Flags, into plan.ImportTarget) (string, pl
 	return t.word, t.flags, &plan.Import{Flag: source, File: t.file, Notes: t.notes(), Warnings: t.warnings()}, nil
 }
 
-// logOffer ends the refusal of any configuration but a log.
+// logOffer ends the refusal of any configuration but a log, and the warning that one has no tuning.
 const logOffer = "or give --etcd-config etcd's log, which has its exact settings: journalctl -u etcd > etcd.log, " +
 	"kubectl logs POD > etcd.log or docker logs NAME > etcd.log 2>&1"
 

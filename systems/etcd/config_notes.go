@@ -32,7 +32,16 @@ func (t *translation) warnings() []string {
 			t.config.Ignored),
 		t.config.Warnings,
 		t.versionWarnings(),
+		t.untunedWarnings(),
 	)
+}
+
+// untunedWarnings says that a number of replicas is all that was found in a chart or a resource.
+func (t *translation) untunedWarnings() []string {
+	if t.config.Replicas == 0 || t.config.Members[0].Image != "" || t.hasSetting(t.isTuning) {
+		return nil
+	}
+	return []string{"found no tuning, so etcd's defaults apply; add yours with --etcd-flag, " + logOffer}
 }
 
 // listNote returns one note that lists the items, or none without items.

@@ -18,7 +18,7 @@ func (t *translation) chooseNodes() {
 		t.nodes = len(t.services)
 	case t.nodes == 0 || size == t.nodes:
 	case size == 0 && t.listedMembers() == 2 && !isGiven:
-		t.sizeNotes = []string{fmt.Sprintf("its initial-cluster lists 2 members, but more may have joined; "+
+		t.sizeNotes = []string{fmt.Sprintf("its initial-cluster has 2 names, but there may be more members; "+
 			"for a cluster of two, add --%s 2", nodesFlag)}
 	case size == 0:
 	case isGiven:
@@ -32,10 +32,10 @@ func (t *translation) chooseNodes() {
 // clusterSize returns the number of members, or 0 if the file does not tell. A list of up to three may lack some, since
 // kubeadm lists only those that had joined by then. One member is what every cluster begins with, so it never counts.
 func (t *translation) clusterSize() int {
-	if t.config.Voters > 1 {
+	listed := t.listedMembers()
+	if t.config.Voters > 1 && (t.config.Voters >= listed || !t.config.VotersMayGrow) {
 		return t.config.Voters
 	}
-	listed := t.listedMembers()
 	if t.config.IsLog && len(t.config.Members) > 2 {
 		listed = max(listed, len(t.config.Members))
 	}
@@ -67,11 +67,13 @@ func (t *translation) listedMembers() (listed int) {
 // openMemberList matches an initial-cluster with a loop of a template, or a variable in place of members.
 var openMemberList = regexp.MustCompile(`\{%|\{\{-? *range|<%[^=]|(^|,)[^=,]+(,|$)|:\d+\$`)
 
-// mayHaveMoreMembers reports whether the member may join a running cluster, or its initial-cluster may be longer.
+// mayHaveMoreMembers reports whether the member may join a running cluster, or its initial-cluster may have more than
+// two. Entries whose names are placeholders or computed may look like the URLs of one member.
 func mayHaveMoreMembers(m config.Member) bool {
 	mayJoin := slices.ContainsFunc(m.Setting("initial-cluster-state").Values, func(state string) bool {
 		return state != "" && state != "new"
 	})
 	lists := m.Setting("initial-cluster").Values
-	return mayJoin || len(lists) > 1 || openMemberList.MatchString(strings.TrimSpace(lists[0]))
+	list := strings.Trim(lists[0], ", \t\n")
+	return mayJoin || len(lists) > 1 || strings.Count(list, ",") > 1 || openMemberList.MatchString(list)
 }

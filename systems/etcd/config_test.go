@@ -98,6 +98,8 @@ func TestTwoMembersCountOnlyInANewCluster(t *testing.T) {
 		{two, "--wan-regions=x,y,z", "etcd --wan-regions=x,y,z"},
 		{two + " --initial-cluster-state existing", "", "etcd"},
 		{two + " --initial-cluster-state $(state)", "", "etcd"},
+		{two + ",b=http://$C:2380", "", "etcd"},
+		{`etcd --initial-cluster "$(hostname)=u,$(peer 1)=v,c=w"`, "", "etcd"},
 		{two + ",$OTHERS", "", "etcd"},
 		{two + "$OTHERS", "", "etcd"},
 		{"initial-cluster: 'a=u{% for h in hosts %},{{ h }}=u{% endfor %}'", "", "etcd"},
@@ -129,6 +131,45 @@ func TestReplicasOfEtcdGiveTheNumberOfNodes(t *testing.T) {
 		{"{kind: EtcdCluster, spec: {size: 5, version: 3.5.9}}", "", "etcd snapshot-count=100000 --number-nodes=5"},
 		{"{kind: KubeadmControlPlane, spec: {replicas: 5, etcd: {extraArgs: [max-wals=3]}}}", "", "etcd max-wals=3"},
 	})
+}
+
+func TestAChartDoesNotLoseWhatCannotBeRead(t *testing.T) {
+	chart := func(keys string) string { return "etcd: {replicaCount: 3, " + keys + "}" }
+	checkImports(t, plan.ImportTarget{}, []importCase{
+		{chart("extraEnvVarsCM: a"), "", "error: line 1: etcd.extraEnvVarsCM may hold settings"},
+		{chart("extraEnvVarsSecret: a"), "", "error: etcd.extraEnvVarsSecret may hold settings"},
+		{"{image: {repository: a/etcd}, existingConfigmap: a}", "", "error: existingConfigmap may hold settings"},
+		{chart("existingConfigmap: '', metrics: {extraEnvVarsCM: a}") + "\nextraEnvVarsCM: a", "", "etcd"},
+		{chart("election_timeout_ms: 5000"), "", "error: election-timeout: etcd.election_timeout_ms on line 1"},
+		{chart("electionTimeoutMs: 5000"), "--failure-timeout=5s", "etcd --failure-timeout=5s"},
+		{chart("heartbeat_ms: 500"), "", "error: --etcd-flag heartbeat-interval=VALUE"},
+		{chart("quota: 8Gi"), "", "error: --etcd-flag quota-backend-bytes=VALUE"},
+		{chart("snapshot: {count: 5}"), "", "error: --etcd-flag snapshot-count=VALUE"},
+		{chart("compaction: {retention: 1h}"), "", "error: --etcd-flag auto-compaction-retention=VALUE"},
+		{chart("quota: 8Gi, quotaBackendBytes: 9000000"), "", "etcd quota-backend-bytes=9000000"},
+		{chart("auth: {client: {secureTransport: true}}"), "", "error: cannot read that key; add --tls"},
+		{chart("peerUrlTls: {secretRef: {name: a}}"), "", "error: peer-cert-file: etcd.peerUrlTls.secretRef.name"},
+		{chart("tls: {enabled: true}"), "--tls=all", "etcd --tls=all"},
+		{chart("tls: {enabled: false}, ingress: {tls: true}, backup: {quota: 1Gi}, quota: ''"), "", "etcd"},
+		{"etcd: {tls: true}", "", "error: no setting of etcd"},
+	})
+}
+
+func TestReplicasAloneGiveAWarning(t *testing.T) {
+	for file, want := range map[string]bool{"etcd: {replicas: 3}": true, "etcd: {replicas: 3, maxWals: 3}": false} {
+		e := &etcd{preVote: true, configFile: filepath.Join(t.TempDir(), "values.yaml")}
+		if err := os.WriteFile(e.configFile, []byte(file), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		_, _, imported, err := e.ImportFlags(plan.Flags{configFlag: {e.configFile}}, plan.ImportTarget{Nodes: 3})
+		if err != nil {
+			t.Fatal(err)
+		}
+		got := strings.Join(imported.Warnings, "; ")
+		if warns := strings.Contains(got, "found no tuning") && strings.Contains(got, "kubectl logs"); warns != want {
+			t.Errorf("%q: got the warnings %q, want one that offers the log: %v", file, got, want)
+		}
+	}
 }
 
 func TestOneRefusalNamesEverySettingAndOffersTheLog(t *testing.T) {

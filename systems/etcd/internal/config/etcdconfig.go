@@ -29,6 +29,9 @@ type Config struct {
 	// Replicas is etcd's number of replicas in a StatefulSet, a chart or an operator's resource. Voters is the number
 	// of voting members at the end of a log. Each is 0 if the file does not tell.
 	Replicas, Voters int
+	// VotersMayGrow is set if the voters have only grown from none. Raft adds them one by one, so the log may end
+	// before the last.
+	VotersMayGrow bool
 	// Interpolated is set for a Compose file. Its values may come from secret variables, so errors must not show them.
 	Interpolated bool
 	// Absent has a sentence for each optional file that does not exist, and each variable of flags that is undefined.
@@ -94,6 +97,7 @@ type reader struct {
 	open     map[string]Setting // the variables whose values the file leaves open, by name
 	seen     map[string]bool    // the settings that have been read, by foldName
 	unpassed variables          // those of scripts that a start of etcd does not get
+	unread   []Setting          // those for which keys of a chart may stand
 	searched string             // the text in which a setting that has not been read is an error
 	nested   int                // how many scripts and files have been read
 }
@@ -119,6 +123,7 @@ func (r *reader) result() (Config, error) {
 		r.config.Members = []Member{{}}
 	}
 	r.addUnpassedSettings()
+	r.addUnreadSettings()
 	r.addMissedSettings()
 	return r.config, r.err
 }

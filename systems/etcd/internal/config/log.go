@@ -70,9 +70,12 @@ func logText(log io.Reader) io.Reader {
 }
 
 // IsLog reports whether a file with this beginning is a log. A text that is too long for a configuration can only be
-// one.
+// one, unless it is a script.
 func IsLog(head []byte, isTooLong bool) bool {
 	text, _ := io.ReadAll(logText(bytes.NewReader(head))) // it replaces what it cannot decode
+	if bytes.HasPrefix(text, []byte("#!")) {
+		return false
+	}
 	return logLine.Match(text) || (isTooLong && !bytes.Contains(text, []byte{0}))
 }
 
@@ -84,9 +87,10 @@ type launch struct {
 	isPast    bool     // it has logged something else after its variables
 	cutOff    place    // of a line that cannot be decoded
 
-	fields map[string]any // of startMessage
-	place  place          // of startMessage
-	host   string         // "" unless the log is a journal
+	fields  map[string]any // of startMessage
+	moment                 // of startMessage
+	host    string         // "" unless the log is a journal
+	program string         // as a journal names it
 }
 
 // A logReader keeps the last start of each member.
@@ -94,20 +98,27 @@ type logReader struct {
 	*reader
 	pending      map[string]*launch // by the prefix of their lines, since members that start together mix their lines
 	started      map[string]*launch // by the members' names
-	unfinished   place              // of a launch after the last start
+	joined       map[string]*launch // the last start with an initial-cluster, by its host
+	last         launch             // the last start of all
+	processes    map[string]moment  // the first line of each in a journal, by journalProcess
+	unfinished   moment             // of a launch that may follow the last start
 	variableLine int                // the last one
-	voters       int                // 0 if Raft has not logged them since the last start
+	voted        moment             // of the last start or list of voters
 }
 
 // ParseLog reads the log of one or several members, and returns them as they last started. It holds one line at a time.
 func ParseLog(log io.Reader, known *flag.FlagSet) (Config, error) {
 	l := logReader{
 		reader: newReader(known, Surroundings{}), pending: map[string]*launch{}, started: map[string]*launch{},
+		joined: map[string]*launch{}, processes: map[string]moment{},
 	}
 	lines := bufio.NewScanner(logText(log))
 	lines.Buffer(nil, maxLineBytes)
 	at := place{line: 1}
 	for ; lines.Scan(); at.line++ {
+		if process := journalProcess(lines.Bytes()); process != nil && l.processes[string(process)].line == 0 {
+			l.processes[string(process)] = momentOf(word{lines.Text(), at})
+		}
 		followsVariable := l.variableLine > 0 && at.line-l.variableLine < maxMixedLines
 		if followsVariable || hasMarker(lines.Bytes()) {
 			l.readLine(unwrapLine(lines.Text()), at)
@@ -121,6 +132,8 @@ func ParseLog(log io.Reader, known *flag.FlagSet) (Config, error) {
 			"level info, and before 3.5 only with --logger zap; give a log that reaches back to a member's start, " +
 			"or " + FileKinds)
 	}
+	l.dropFormerMembers()
+	l.noteSilentProcesses()
 	l.addMembers(slices.Sorted(maps.Keys(l.started)))
 	return l.config, l.err
 }
@@ -149,7 +162,7 @@ func (l *logReader) readLine(line string, at place) {
 	case m == nil:
 	case m[1] == votersMessage:
 		if list := voterList.FindStringSubmatch(entry); list != nil {
-			l.voters = len(strings.Fields(list[1]))
+			l.setVoters(len(strings.Fields(list[1])), momentOf(word{entry, at}))
 		}
 	default:
 		l.readMessage(source, m[1], word{entry, at})
@@ -168,7 +181,7 @@ func (l *logReader) readMessage(source, message string, entry word) {
 	if !isWhole {
 		p.cutOff = cmp.Or(p.cutOff, entry.place)
 	}
-	l.unfinished = cmp.Or(l.unfinished, entry.place)
+	l.noteLaunch(momentOf(entry))
 	switch message {
 	case variableMessage:
 		l.variableLine = entry.line
@@ -178,10 +191,9 @@ func (l *logReader) readMessage(source, message string, entry word) {
 	case argumentsMessage:
 		p.arguments = append([]string{}, items(fields["args"])...)
 	case startMessage:
-		p.fields, p.place = fields, entry.place
+		p.fields, p.moment = fields, momentOf(entry)
 		l.addStart(source, p)
 		delete(l.pending, source)
-		l.unfinished, l.voters = place{}, 0
 	}
 }
 
@@ -211,21 +223,4 @@ func (p *launch) mayContinue(message, variableName string) bool {
 	}
 	_, isRepeated := p.variables.lookup(variableName)
 	return !isRepeated || variableName == ""
-}
-
-// addStart replaces the member's earlier start. It also drops that of a member whose host has since joined another
-// cluster, such as the one that a package starts when it is installed.
-func (l *logReader) addStart(source string, p *launch) {
-	origin := processID.ReplaceAllString(source, "")
-	if origin != source {
-		p.host = origin
-	}
-	if cluster := scalar(p.fields["initial-cluster"]); p.host != "" && cluster != "" {
-		maps.DeleteFunc(l.started, func(name string, earlier *launch) bool {
-			return earlier.host == p.host && !strings.Contains(","+cluster, ","+name+"=")
-		})
-	}
-	unnamed := "cut off: " + origin // stands for the name in a line that cannot be decoded
-	delete(l.started, unnamed)
-	l.started[cmp.Or(scalar(p.fields["name"]), unnamed)] = p
 }

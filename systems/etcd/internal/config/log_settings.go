@@ -66,11 +66,11 @@ func (l *logReader) addMembers(names []string) {
 		l.config.Members = append(l.config.Members, m)
 		places = append(places, p.place.String())
 	}
-	l.config.IsLog, l.config.Voters = true, l.voters
+	l.config.IsLog = true
 	l.config.Notes = append(l.config.Notes, "read each member's last start, on "+strings.Join(places, " and "))
-	if l.unfinished.line > 0 {
+	if l.unfinished.isAfter(l.last.moment) {
 		l.config.Warnings = append(l.config.Warnings,
-			fmt.Sprintf("left out a later start on %v, which failed or did not log its settings", l.unfinished))
+			fmt.Sprintf("left out a later start on %v, which failed or did not log its settings", l.unfinished.place))
 	}
 	l.config.Warnings = distinct(l.config.Warnings)
 }

@@ -117,6 +117,45 @@ func TestOnlyTheLastStartCounts(t *testing.T) {
 	checkLog(t, "a quoted start", wholeStart+entry("slow", fmt.Sprintf(`"key":%q`, startEntry("b"))), wholeSettings)
 }
 
+// withTime gives each entry of a log the time, on 2 March.
+func withTime(clock, log string) string {
+	return strings.ReplaceAll(log, `"caller"`, `"ts":"2026-03-02T`+clock+`","caller"`)
+}
+
+func TestTheLastStartIsThatWithTheLatestTime(t *testing.T) {
+	voters := func(ids string) string { return entry("1 "+votersMessage+"("+ids+")", `"a":1`) }
+	newer := withTime("10:00:00.5Z", wholeStart+voters("1 2"))
+	for _, clock := range []string{"09:00:00.000001Z", "10:30:00.000+0100", "10:30:00+01:00"} {
+		older := withTime(clock, argumentsEntry("--name a --max-wals 9")+startEntry("a")+voters("1 2 3"))
+		for _, log := range []string{older + newer, newer + older} {
+			checkLog(t, clock, log, wholeSettings)
+			if c, err := ParseLog(strings.NewReader(log), knownFlags()); err != nil || c.Voters != 2 {
+				t.Errorf("%s: got %d voters, %v, want 2", clock, c.Voters, err)
+			}
+		}
+	}
+	checkLog(t, "a failed start", withTime("11:00:00Z", argumentsEntry("--name a"))+newer,
+		wholeSettings+" | left out a later start on line 1...")
+	joined := withPrefix("h etcd[2]: ", withTime("10:00:00Z",
+		argumentsEntry("--name b")+startEntry("b", `"initial-cluster":"b=u"`)))
+	packaged := withPrefix("h etcd[1]: ", withTime("09:00:00Z",
+		argumentsEntry("")+startEntry("default", `"initial-cluster":"default=u"`)))
+	checkLog(t, "a former member", joined+packaged, "initial-cluster=b=u")
+}
+
+func TestALaterProcessWithoutAStartIsAWarning(t *testing.T) {
+	started := withPrefix("Mar 02 10:00:SS h etcd[41]: ", withTime("10:00:00Z", wholeStart))
+	slow := func(process, clock string) string {
+		return "Mar 02 11:00:00 h " + process + ": " + withTime(clock, entry("slow", `"a":1`))
+	}
+	const warned = wholeSettings + " | left out a later start on line "
+	checkLog(t, "after", started+slow("etcd[99]", "11:00:00Z"), warned+"5...")
+	checkLog(t, "rotated", slow("etcd[99]", "11:00:00Z")+started, warned+"1...")
+	checkLog(t, "others",
+		started+slow("etcd[41]", "11:00:00Z")+slow("etcdctl[99]", "11:00:00Z")+slow("etcd[7]", "09:00:00Z"),
+		wholeSettings)
+}
+
 func TestEachMemberInALogKeepsItsSettings(t *testing.T) {
 	member := func(prefix, name, wals string, fields ...string) []string {
 		log := variableEntry("ETCD_MAX_WALS", wals) + argumentsEntry("--name "+name) + startEntry(name, fields...)
@@ -164,6 +203,7 @@ func TestAConfigurationIsNoLog(t *testing.T) {
 	for _, file := range sameConfig {
 		checkLog(t, file, file+"\n# "+startEntry("a")+"grep 'starting an etcd server' log", "not a log")
 	}
+	checkLog(t, "a script", "#!/bin/sh\necho '2026-03-02 10:00:00.000002 I | starting'\netcd", "not a log")
 	if IsLog(make([]byte, 100), true) || !IsLog([]byte("other lines\n"), true) {
 		t.Error("want a long file to be a log if it is text, and only then")
 	}

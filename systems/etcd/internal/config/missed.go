@@ -36,6 +36,17 @@ func (r *reader) addUnpassedSettings() {
 	}
 }
 
+// addUnreadSettings adds each setting for which a key of a chart may stand, unless the file also gives it plainly.
+func (r *reader) addUnreadSettings() {
+	first := &r.config.Members[0]
+	for _, s := range r.unread {
+		if !r.seen[foldName(s.Name)] {
+			r.seen[foldName(s.Name)] = true
+			first.Settings = append(first.Settings, s)
+		}
+	}
+}
+
 // addMissedSettings adds each setting to which the text gives a value that has not been read, with that as its problem.
 // It keeps a format that this package does not know from losing its tuning silently.
 func (r *reader) addMissedSettings() {

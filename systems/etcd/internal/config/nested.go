@@ -2,6 +2,7 @@ package config
 
 import (
 	"cmp"
+	"fmt"
 	"maps"
 	"regexp"
 	"slices"
@@ -28,6 +29,8 @@ const (
 	ofImage
 	ofKey // such as autoCompactionMode
 	ofReplicas
+	ofReference // to a ConfigMap or a Secret
+	ofLookalike // a key that looks like tuning or TLS, but is named like no flag
 )
 
 // maxDepth bounds the length of a path.
@@ -39,7 +42,8 @@ var (
 	// otherProgramKey matches the sections below etcd that describe jobs and further containers.
 	otherProgramKey = regexp.MustCompile(`(?i)sidecar|(init|extra)containers|job|backup|defrag|exporter|proxy`)
 	// otherProgramPath matches the further sections whose keys may be named like etcd's flags.
-	otherProgramPath = regexp.MustCompile(`(?i)operator|client|external|gateway|metrics|probe|restore`)
+	otherProgramPath = regexp.MustCompile(`(?i)operator|client|external|gateway|ingress|metrics|probe|restore`)
+	referenceKey     = regexp.MustCompile(`(?i)^(extraEnvVars(CM|Secret)|existingConfigMap|(extra)?envFrom)$`)
 	// replicasPath matches the path from etcd's section to its number of members.
 	replicasPath = regexp.MustCompile(`(?i)^((spec|statefulset|cluster|deploy|highAvailability)\.)*replica(s|Count)$|` +
 		`^(spec|cluster)\.size$`)
@@ -48,6 +52,36 @@ var (
 	// topLevelLists need no key etcd above them. They are those of K3s and RKE2, and of a chart of etcd alone.
 	topLevelLists = []string{"etcd-arg", "etcd-arg+", "extraEnvVars", "image"}
 )
+
+// tlsOn matches the end of a path that turns TLS on, with its value.
+const tlsOn = `((secureTransport|tls|tls.?enabled?)=true$|tls[^=]*secret[^=]*=.)`
+
+// lookalikes match path=value where a key may stand for a flag. The first match counts.
+var lookalikes = []struct {
+	flag    string
+	pattern *regexp.Regexp
+}{
+	{"election-timeout", regexp.MustCompile(`(?i)^[^=]*election[^=]*(timeout|ms)[^=]*=[1-9]`)},
+	{"heartbeat-interval", regexp.MustCompile(`(?i)^[^=]*heartbeat[^=]*=[1-9]`)},
+	{"quota-backend-bytes", regexp.MustCompile(`(?i)^[^=]*quota[^.=]*=[1-9]`)},
+	{"snapshot-count", regexp.MustCompile(`(?i)^[^=]*snapshot.?count[^=]*=[1-9]`)},
+	{"auto-compaction-retention", regexp.MustCompile(`(?i)^[^=]*compact[^=]*retention[^=]*=[1-9]`)},
+	{"peer-cert-file", regexp.MustCompile(`(?i)^[^=]*peer[^=]*` + tlsOn)},
+	{"cert-file", regexp.MustCompile(`(?i)^[^=]*` + tlsOn)},
+}
+
+// lookalikeFlag returns the flag for which a path within etcd's section may stand, or "".
+func lookalikeFlag(path, value string) string {
+	if otherProgramPath.MatchString(strings.ReplaceAll(strings.ToLower(path), "client", "")) { // as in auth.client
+		return ""
+	}
+	for _, l := range lookalikes {
+		if l.pattern.MatchString(path + "=" + value) {
+			return l.flag
+		}
+	}
+	return ""
+}
 
 // A section is the part of a document that describes one cluster of etcd.
 type section struct {
@@ -116,6 +150,8 @@ func (r *reader) classify(path []string, value any, in *section) (f finding, ok 
 		f.kind = ofKey
 	case otherProgramKey.MatchString(key) || len(words) == 0:
 		return f, false
+	case isOwn && referenceKey.MatchString(key) && words[0] != "":
+		f.kind = ofReference
 	case (isMapping || isList) && slices.ContainsFunc(words, isEtcdVariable):
 		f.kind = ofVariables
 	case argumentsKey.MatchString(key) && (in.isNamed || isTopLevelList || (isOwn && hasFlags)):
@@ -128,6 +164,8 @@ func (r *reader) classify(path []string, value any, in *section) (f finding, ok 
 		f.kind, f.value = ofImage, "etcd:"+scalar(value)
 	case replicasPath.MatchString(below):
 		f.kind = ofReplicas
+	case !isMapping && !isList && lookalikeFlag(below, words[0]) != "":
+		f.kind, f.value = ofLookalike, lookalikeFlag(below, words[0])
 	default:
 		return f, false
 	}
@@ -219,14 +257,23 @@ func (r *reader) readFindings(document map[string]any, node *yaml.Node) (starts 
 	}
 	byCluster := map[string][]finding{}
 	var read []string
+	var unread []Setting
 	for _, f := range r.find(nil, document, in) {
 		at := place{line: lineOf(node, f.path)}
-		if f.kind == ofReplicas {
+		key := strings.Join(f.path, ".")
+		switch f.kind {
+		case ofReference:
+			r.fail(at, "%s may hold settings of etcd; write them in this file instead", key)
+		case ofLookalike:
+			problem := fmt.Sprintf("%s on %v may set it, but reckon cannot read that key", key, at)
+			unread = append(unread, Setting{Name: scalar(f.value), Values: []string{key, ""}, Problem: problem})
+			continue
+		case ofReplicas:
 			r.addReplicas(f.value)
-		} else {
+		default:
 			byCluster[f.cluster] = append(byCluster[f.cluster], f)
 		}
-		read = append(read, strings.Join(f.path, ".")+" on "+at.String())
+		read = append(read, key+" on "+at.String())
 	}
 	for _, cluster := range slices.Sorted(maps.Keys(byCluster)) {
 		s := r.startOfFindings(byCluster[cluster], node)
@@ -235,6 +282,7 @@ func (r *reader) readFindings(document map[string]any, node *yaml.Node) (starts 
 		starts = append(starts, s)
 	}
 	if len(read) > 0 {
+		r.unread = append(r.unread, unread...)
 		r.config.Notes = append(r.config.Notes, "read "+strings.Join(read, ", ")+"; "+
 			"the settings that your chart or distribution adds are in etcd's log")
 	}
