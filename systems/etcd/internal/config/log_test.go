@@ -141,6 +141,8 @@ func TestTheLastStartIsThatWithTheLatestTime(t *testing.T) {
 	packaged := withPrefix("h etcd[1]: ", withTime("09:00:00Z",
 		argumentsEntry("")+startEntry("default", `"initial-cluster":"default=u"`)))
 	checkLog(t, "a former member", joined+packaged, "initial-cluster=b=u")
+	later := withPrefix("h etcd[3]: ", withTime("11:00:00Z", argumentsEntry("--max-wals 3")+startEntry("c")))
+	checkLog(t, "a later member", later+joined, "initial-cluster=b=u | max-wals=3")
 }
 
 func TestALaterProcessWithoutAStartIsAWarning(t *testing.T) {
