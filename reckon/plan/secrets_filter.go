@@ -12,15 +12,8 @@ import (
 // minBareBytes is the length from which a secret is replaced without its name. Shorter ones occur by chance.
 const minBareBytes = 8
 
-var (
-	// plainWord matches a secret that may also be one of reckon's own words, keys or numbers, such as "election".
-	plainWord = regexp.MustCompile(`^(?:[A-Za-z][a-z_ -]{0,19}|[A-Z]{1,20}|[\d.]+)$`)
-
-	// quotation matches the part of reckon's text that a store or its client has printed: its last words, or the error
-	// of an operation.
-	quotation = regexp.MustCompile(`(?:, after: |it last printed:|the given settings: ).*(?:\n    .*)*` +
-		`|"error":"(?:[^"\\]|\\.)*"`)
-)
+// plainWord matches a secret that may also be one of reckon's own words, keys or numbers, such as "election".
+var plainWord = regexp.MustCompile(`^(?:[A-Za-z][a-z_ -]{0,19}|[A-Z]{1,20}|[\d.]+)$`)
 
 // A SecretFilter removes known secrets from text that quotes a command, or that a program has printed.
 type SecretFilter struct {
@@ -74,7 +67,7 @@ func NewSecretFilter(all ...Secrets) *SecretFilter {
 		}
 		f.literals = append(f.literals, newLiteral("", s.value))
 		if plainWord.MatchString(s.value) {
-			word := `(^|\W)` + value + `($|[^\w"]|"[^:]|"$)` // but no key of JSON
+			word := `(^|\W|\\(?:[abfnrtv]|x\w\w|u\w{4}))` + value + `(\b|\W|$)` // it may follow an escape of Go or JSON
 			f.words = append(f.words, rule{regexp.MustCompile(word), masks[s]})
 		} else {
 			f.bare = append(f.bare, rule{regexp.MustCompile(`()` + value + `()`), masks[s]})
@@ -160,20 +153,14 @@ func applyRules(rules []rule, text string) string {
 // RedactNamed masks the secrets that follow their names, as in a quoted command.
 func (f *SecretFilter) RedactNamed(text string) string { return applyRules(f.named, text) }
 
-// RedactResult is Redact for reckon's own text. It masks a plain word without its name only where the text quotes a
-// program.
+// RedactResult is RedactNamed, and also masks the long secrets without their names, except plain words. It is for
+// reckon's own text.
 func (f *SecretFilter) RedactResult(text string) string {
-	text = applyRules(f.bare, f.RedactNamed(text))
-	if len(f.words) == 0 {
-		return text
-	}
-	return quotation.ReplaceAllStringFunc(text, func(quoted string) string { return applyRules(f.words, quoted) })
+	return applyRules(f.bare, f.RedactNamed(text))
 }
 
-// Redact is RedactNamed, and also masks the long secrets without their names. It is for a program's or a user's text.
-func (f *SecretFilter) Redact(text string) string {
-	return applyRules(f.words, applyRules(f.bare, f.RedactNamed(text)))
-}
+// Redact is RedactResult, and also masks plain words. It is for text that may quote a program or a user.
+func (f *SecretFilter) Redact(text string) string { return applyRules(f.words, f.RedactResult(text)) }
 
 // Longest returns the length of the longest text that Hide replaces, or 0 if there is none.
 func (f *SecretFilter) Longest() int {

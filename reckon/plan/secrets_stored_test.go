@@ -51,9 +51,6 @@ func TestFilterKeepsReckonsOwnWords(t *testing.T) {
 		`"election_ms": 12345678, "election": "no election"`: "",
 		"A_TOKEN=election mysql -pshort":                     "A_TOKEN=REDACTED mysql -pREDACTED",
 		"an election with made-up-4712":                      "an election with REDACTED",
-		`"election, after: election","election":1`:           `"election, after: REDACTED","election":1`,
-		"it last printed:\n    12345678\nelection":           "it last printed:\n    REDACTED\nelection",
-		`{"error":"not election","stage":"election"}`:        `{"error":"not REDACTED","stage":"election"}`,
 	} {
 		if want == "" {
 			want = text
@@ -62,8 +59,19 @@ func TestFilterKeepsReckonsOwnWords(t *testing.T) {
 			t.Errorf("got %s, want %s", got, want)
 		}
 	}
-	if got := NewSecretFilter(s).Redact("bad election"); got != "bad REDACTED" {
-		t.Errorf("a program's text: got %s, want it masked", got)
+}
+
+func TestAProgramsTextLosesAPlainWord(t *testing.T) {
+	s := Secrets{}
+	s.Mask("client-cmd", "A_TOKEN=election ./client")
+	for _, text := range []string{
+		"bad «election»", `its answer is "«election»": want JSON`, `"a\n«election»\x00«election»" elections`,
+		"«election» «election» reelection",
+	} {
+		plain, want := plainAndMasked(" " + text)
+		if got := NewSecretFilter(s).Redact(plain); got != want {
+			t.Errorf("got %s, want %s", got, want)
+		}
 	}
 }
 

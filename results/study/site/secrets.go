@@ -4,6 +4,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -84,19 +85,41 @@ func redactLogRows(page string, filter *plan.SecretFilter) string {
 	})
 }
 
+// quotationStart matches where earlier releases began to quote a store or its client: its last words, the error of an
+// operation, or a string in Go's quotes.
+const quotationStart = `(?:, after: |it last printed:|the given settings: |exit status \d+: |"error":"|printed \x60` +
+	`| \\"| &#34;| &quot;)`
+
+// These match a quotation up to the end of the string, element or lines that have it.
+var (
+	quotedInJSON   = regexp.MustCompile(quotationStart + `(?:[^"\\]|\\.)*`)
+	quotedInMarkup = regexp.MustCompile(quotationStart + `(?:[^"<\\]|\\.)*`)
+	quotedInText   = regexp.MustCompile(`(?:` + quotationStart + `| ").*(?:\n    .*)*`)
+)
+
+// redactText masks the secrets in a file with that extension. A plain word without its name is masked only in
+// quotations, because elsewhere it is reckon's own.
+func redactText(text, extension string, filter *plan.SecretFilter) string {
+	quoted := quotedInText
+	switch extension {
+	case ".log": // it may quote a command, or the name of a cell's directory
+		return filter.HideAll(text)
+	case ".json", ".jsonl":
+		quoted = quotedInJSON
+	case ".html", ".svg":
+		quoted, text = quotedInMarkup, redactLogRows(text, filter)
+	}
+	return quoted.ReplaceAllStringFunc(filter.RedactResult(text), filter.Redact)
+}
+
 // redactFile masks the secrets in a file. A figure that had one loses its PDF and PNG files, which cannot be edited.
 func redactFile(path string, filter *plan.SecretFilter) error {
-	redact := filter.RedactResult
-	switch filepath.Ext(path) {
-	case ".pdf", ".png":
+	extension := filepath.Ext(path)
+	if extension == ".pdf" || extension == ".png" {
 		return nil
-	case ".log": // it may quote a command, or the name of a cell's directory
-		redact = filter.HideAll
-	case ".html":
-		redact = func(page string) string { return filter.RedactResult(redactLogRows(page, filter)) }
 	}
 	text, err := os.ReadFile(path)
-	redacted := redact(string(text))
+	redacted := redactText(string(text), extension, filter)
 	if err != nil || redacted == string(text) {
 		return err
 	}

@@ -48,7 +48,7 @@ func runnerMain() {
 	if err == nil {
 		return
 	}
-	fmt.Fprintln(os.Stderr, filter.RedactResult(err.Error()))
+	fmt.Fprintln(os.Stderr, filter.Redact(err.Error()))
 	switch {
 	case Forbidden(err):
 		os.Exit(NotPermitted)
@@ -98,7 +98,7 @@ func runPlan(path string, filter *plan.SecretFilter, interrupts <-chan os.Signal
 	err = runner.Run(ctx, plan, Packets{dir}, func(p runner.Progress) {
 		p.Notes = slices.Clone(p.Notes)
 		for i, note := range p.Notes {
-			p.Notes[i] = filter.RedactResult(note)
+			p.Notes[i] = filter.Redact(note)
 		}
 		_ = progress.Encode(p) // a run goes on if nobody watches
 	})

@@ -1,0 +1,39 @@
+package results
+
+import (
+	"errors"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/reckon-bench/reckon/reckon/apprecord"
+	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/reckon/plan"
+)
+
+func TestEventsLoseAPlainWordUnlessItIsReckons(t *testing.T) {
+	secrets := plan.Secrets{}
+	secrets.Mask("client-cmd", "DB_PASSWORD=election ./client")
+	for _, c := range []struct {
+		event history.Event
+		keeps bool
+	}{
+		{history.NewHarness(`what it prints is no frame: "login with election\n"`), false},
+		{history.Event{Kind: history.Unsettled, Finding: "./status: exit status 1: bad election"}, false},
+		{apprecord.New(apprecord.ProblemFound, "c1", `{"rule":"election"}`), true},
+		{history.Event{Kind: history.Struck, Detail: "killed n1 in an election"}, true},
+	} {
+		dir, err := Create(filepath.Join(t.TempDir(), "run"))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if err := errors.Join(dir.WritePlan(PlanFile{Secrets: secrets}), dir.Event(c.event), dir.Close()); err != nil {
+			t.Fatal(err)
+		}
+		got, err := os.ReadFile(dir.Path(EventsFile))
+		if err != nil || strings.Contains(string(got), "election") != c.keeps {
+			t.Errorf("got %s and %v, want the word kept: %v", got, err, c.keeps)
+		}
+	}
+}
