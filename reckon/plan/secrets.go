@@ -108,11 +108,15 @@ func HasSecret(flag, value string) bool {
 	return slices.ContainsFunc(secretsIn(flag, value), func(s secret) bool { return !s.isMask() })
 }
 
-// HasSecretSetting reports whether a Compose file, given as JSON, has a secret.
-func HasSecretSetting(document string) bool {
-	return slices.ContainsFunc(secretsIn("program", document), func(s secret) bool {
-		return !harmlessSetting.MatchString(s.lead)
-	})
+// SecretSetting returns the first setting of a Compose file that has a secret, with a mask in its place, or "". The
+// file is given as JSON.
+func SecretSetting(document string) string {
+	for _, s := range secretsIn("program", document) {
+		if !harmlessSetting.MatchString(s.lead + s.value) {
+			return s.lead + mask
+		}
+	}
+	return ""
 }
 
 // inheritedFlag stands for a flag in the secrets of an environment.

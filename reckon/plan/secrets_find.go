@@ -183,10 +183,11 @@ var (
 )
 
 // replaceInJSON replaces the secrets in the strings of a store's description. Each string is one argument, which the
-// key or the flag before it may name.
+// key, the flag or the database's client before it may name.
 func replaceInJSON(text string, replace replacer) string {
+	const mysql, redis = "mysqladmin ", "redis-cli -a " // what precedes the argument with their password
 	var b bytes.Buffer
-	done, previous := 0, ""
+	done, previous, client := 0, "", ""
 	for _, m := range jsonString.FindAllStringIndex(text, -1) {
 		literal, separator := text[m[0]:m[1]], strings.TrimSpace(text[done:m[0]])
 		var value, name string
@@ -195,6 +196,17 @@ func replaceInJSON(text string, replace replacer) string {
 		isScript := followsFlag && scriptFlag.MatchString(previous)
 		if (separator == ":" || followsFlag) && !isScript && plainName.MatchString(previous) {
 			name = previous + "="
+		}
+		switch m := clientName.FindStringSubmatch(value); {
+		case m != nil && separator != ":" && !followsFlag:
+			client = redis
+			if m[1] != "" {
+				client = mysql
+			}
+		case separator != ",": // the list has ended
+			client = ""
+		case client == redis && previous == "-a", client == mysql && strings.HasPrefix(value, "-p"):
+			name = client
 		}
 		argument := name + value
 		if replaced := replaceSpans(argument, findSpans(argument, !isScript), replace); replaced != argument {

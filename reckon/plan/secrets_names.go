@@ -16,7 +16,10 @@ const (
 	minKeyBytes  = 20
 
 	// Common Compose files have these settings, which only look like secrets.
-	harmlessSettings = `initial.cluster.token|allow.empty.password|random.root.password`
+	harmlessSettings = `initial.cluster.token|allow.empty.(?:root.)?password|random.root.password`
+
+	// commandStart precedes the name of a program: anything but a flag, whose value that name would be.
+	commandStart = `(?:^(?:\w+=)?|[;|&("']|(?:^|\s)(?:--|[^\s-]\S*)\s)\s*(?:[\w./-]*/)?`
 
 	secretName = `(?:[\w.-]*(?:` + secretEnds + `)|(?:[\w.-]*[_.-]|\b)(?:` + secretWords + `))`
 )
@@ -26,14 +29,19 @@ var (
 	leadPattern = regexp.MustCompile(`(?i)` + secretName + `(?:=|:[ \t]+|\\?":[ \t]*)` +
 		`|\B-` + secretName + `[ \t]+` +
 		`|(?:\B--?u(?:ser)?[= \t]+|\w+_user=)["']?[^\s:"']*:` +
-		`|[\w-]*authorization(?:[\\"']*[=:][ \t\\"']*(?:` + authSchemes + `)[ \t]+|:[ \t]*)` +
+		`|[\w-]*authorization(?:[\\"']*[=:][ \t\\"']*(?:` + authSchemes + `)[ \t]+` +
+		`|[\\"']*:[ \t\\"']+[a-z][\w-]*[ \t]+|:[ \t]*)` + // in a header, any word may be the scheme
 		`|(?-i:\bBearer +)`)
 
 	// clientPatterns match a database's client up to its password. The group is the flag.
 	clientPatterns = []*regexp.Regexp{
-		regexp.MustCompile(`\b(?:mysql|mariadb)(?:-?admin|-?dump| +-[hu])[^;|&]*?\s(-p)`),
+		regexp.MustCompile(`(?:\b(?:mysql|mariadb)-?(?:admin|dump)|` + commandStart + `(?:mysql|mariadb) +-[hu])` +
+			`[^;|&]*?\s(-p)`),
 		regexp.MustCompile(`\b(?:redis|valkey)-cli\b[^;|&]*?\s(-a[ \t]+)`),
 	}
+
+	// clientName matches these clients in a list of arguments. The group is empty for those of Redis.
+	clientName = regexp.MustCompile(`^(?:\S*/)?(?:(mysql|mariadb)(?:-?admin|-?dump)?|(?:redis|valkey)-cli)$`)
 
 	// addressPatterns match a URL, and a data source of Go's MySQL driver. The group is the password.
 	addressPatterns = []*regexp.Regexp{
@@ -44,10 +52,18 @@ var (
 	// etcdFlagPattern matches what precedes the secret in --etcd-flag. etcd's tokens and keys are names and files.
 	etcdFlagPattern = regexp.MustCompile(`[\w-]*password=`)
 
-	harmlessKey     = regexp.MustCompile(`(?i)^(?:(.*)[^a-z])?(?:` + harmlessKeys + `)[_.-]?key\W*$`)
-	secretPart      = regexp.MustCompile(`(?i)private|` + secretEnds)
-	numericUser     = regexp.MustCompile(`(?i)(?:-u|user)[= \t]+["']?\d+:\d+$`)
-	harmlessSetting = regexp.MustCompile(`(?i)(?:` + harmlessSettings + `)\W*$`)
+	harmlessKey = regexp.MustCompile(`(?i)^(?:(.*)[^a-z])?(?:` + harmlessKeys + `)[_.-]?key\W*$`)
+	secretPart  = regexp.MustCompile(`(?i)private|` + secretEnds)
+
+	// harmlessArgument matches a lead with its value: a user of two numbers, an address after -u, and a "pass" that is
+	// a switch or an address.
+	harmlessArgument = regexp.MustCompile(`(?i)(?:-u|user)[= \t]+["']?\d+:\d+$` +
+		`|^-u[= \t]+["']?(?:localhost|\d+(?:\.\d+){3}|\{(?:ip|host|addr)\}):\d+(?:[/,].*)?$` +
+		`|^(?:[\w.-]*[_.-])?pass\W+(?:true|false|https?://.*)$|^[\w.-]*proxy.pass\W+[\w.-]+:\d+$`)
+
+	// harmlessSetting is the same for Compose files. It also matches any switch, and the kinds of etcd's tokens.
+	harmlessSetting = regexp.MustCompile(`(?i)^[\w.-]*(?:(?:` + harmlessSettings + `)\W.*` +
+		`|[= ]\W*(?:true|false|yes|no)|auth.token\W+(?:simple|jwt,.*))$`)
 )
 
 // isHarmless reports whether the value is no secret, despite what precedes it. A mask stays one, because a stored
@@ -60,5 +76,5 @@ func (s secret) isHarmless() bool {
 		return len(s.value) < minKeyBytes && !secretPart.MatchString(m[1])
 	}
 	isURL := strings.HasSuffix(s.lead, ":") && strings.HasPrefix(s.value, "//") // as in -u http://host
-	return isURL || numericUser.MatchString(s.lead+s.value)
+	return isURL || harmlessArgument.MatchString(s.lead+s.value)
 }

@@ -31,7 +31,11 @@ var commands = []struct{ flag, value string }{
 		`"environment":{"DB_PASSWORD":"«f\"g»","OPTS":"-Dkey=«h» -Xmx1g","URL":"db://u:«i»@h"},` +
 		`"client":["sh","-c","TOKEN=«j» ./client"],"target":"{addr}:1"}`},
 	{"app", `DB_PASS=«a» MYSQL_PWD=«b» SECRET_KEY_BASE=«c» ./server --pass «d» --db-passwd=«e» --bypass on`},
-	{"app-probe", `curl -u me:«a» -user root:«b» -H "Authorization: Bearer «c»" -H 'authorization: «d e»'`},
+	{"app-probe", `curl -u me:«a» -user root:«b» -H "Authorization: Bearer «c»" -H 'authorization: «d»'`},
+	{"app-probe", `curl -H 'Authorization: ApiKey «a b»' -H Authorization:«c» h -u admin:«1234»`},
+	{"app", `mysql -h db -p«a»; docker exec db /bin/mysql -u me -p«b»; sh -c "mariadb -uroot -p«c»"`},
+	{"app", `./server --proxy-pass http://me:«a»@backend --proxy-pass «b» --db-pass=«true1»`},
+	{"program", `{"a":["mysql","-uroot","-p«a»"],"b":["/bin/redis-cli","-p","1","-a","«b»"],"c":["x","-a","1"]}`},
 	{"app", `AUTH="Bearer «a»" ./server --dsn "app:«b@c»@tcp(db:3306)/x" mysql://me:«d»@tcp(db)/x me:«e»@/x`},
 	{"app-probe", `sh -c 'mysqladmin ping -uroot -p«a» && redis-cli -h db -a «b» ping'`},
 	{"app", `./server --shard-key «abcdefghij0123456789» --resort-key «a» --signing-key «b» SECRET_CACHE_KEY=«c»`},
@@ -47,6 +51,10 @@ var commands = []struct{ flag, value string }{
 	{"app", `sh -c 'KEY=$K TOKEN="${T}" SECRET=$(cat s) PASSWORD=$HOME/p ./server'`},
 	{"app", `./server --user {user}:{password} --password {password} --keys=5 --token= --url http://h:1/`},
 	{"program", `{"command":["db","--key","--fast"],"environment":{"KEY":"{dir}/key","TOKEN":"{token}"}}`},
+	{"app", `./server -db mysql -host db -port 8080 --db=mysql -host db -port 1 -u localhost:8080 -u 10.0.0.1:80/a`},
+	{"app", `./server --proxy-pass http://backend:80 --proxy_pass=backend:80 --first-pass=true`},
+	{"app-probe", `sh -c 'curl -H "Authorization: ApiKey $T" h'`},
+	{"program", `{"command":["db","-driver","mysql","-port","1"]}`},
 	{"etcd-flag", `initial-cluster-token=x`},
 	{"max-key", `5`},
 }

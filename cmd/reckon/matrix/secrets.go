@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"maps"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -59,7 +60,7 @@ func (j submission) checkNoSecretIsEmbedded(f *matrix.File, cells []*matrix.Cell
 	if j.Scheduler != "kubernetes" { // Slurm's machines read the files themselves
 		return nil
 	}
-	var file string
+	var file, where string
 	if len(f.Secrets) > 0 {
 		file = f.Name
 	}
@@ -71,13 +72,13 @@ func (j submission) checkNoSecretIsEmbedded(f *matrix.File, cells []*matrix.Cell
 		}
 	}
 	for _, name := range embeddedComposeFiles(f, cells) {
-		if hasSecretSetting(name) {
-			file = cmp.Or(file, name)
+		if setting := secretSetting(name); setting != "" && file == "" {
+			file, where = name, " ("+setting+")"
 		}
 	}
 	if file != "" {
-		return fmt.Errorf("--submit kubernetes: %s has a password, token or key, and the job would embed that file; "+
-			"let the program read the secret from a file in its pod", file)
+		return fmt.Errorf("--submit kubernetes: %s has a password, token or key%s, and the job would embed that file; "+
+			"let the program read the secret from a file in its pod", file, where)
 	}
 	return nil
 }
@@ -93,25 +94,43 @@ func embeddedComposeFiles(f *matrix.File, cells []*matrix.Cell) (names []string)
 	return slices.DeleteFunc(cleanPaths(append(names, findJobInputs(f, cells).indirect...)), filepath.IsAbs)
 }
 
-// hasSecretSetting reports whether the file is YAML with a secret.
-func hasSecretSetting(name string) bool {
+// secretSetting returns the first setting with a secret in a Compose file, masked, or "".
+func secretSetting(name string) string {
 	content, _ := flags.ReadFile(name, maxEmbeddedBytes) // a job embeds no file that cannot be read
 	decoder := yaml.NewDecoder(bytes.NewReader(content))
 	for {
 		var document yaml.Node
 		if decoder.Decode(&document) != nil {
-			return false
+			return ""
 		}
-		if plan.HasSecretSetting(stringsAsJSON(&document)) {
-			return true
+		if setting := plan.SecretSetting(stringsAsJSON(&document)); setting != "" {
+			return setting
 		}
 	}
 }
 
+// variableDefault matches ${NAME:-default} and ${NAME-default}.
+var variableDefault = regexp.MustCompile(`\$\{\w+:?-([^{}]*)\}`)
+
+// composeValue returns a scalar as a container gets it, with the defaults of its variables.
+func composeValue(n *yaml.Node) string {
+	if n.ShortTag() == "!!null" {
+		return ""
+	}
+	value := strings.ReplaceAll(n.Value, "$$", "$")
+	for variableDefault.MatchString(value) { // they nest
+		value = variableDefault.ReplaceAllString(value, "$1")
+	}
+	return value
+}
+
 // stringsAsJSON returns the node in the form of JSON, in which every scalar is a string. It keeps the order.
 func stringsAsJSON(n *yaml.Node) string {
+	if n.Kind == yaml.AliasNode && n.Alias.Kind == yaml.ScalarNode {
+		n = n.Alias
+	}
 	if n.Kind == yaml.ScalarNode {
-		encoded, _ := json.Marshal(n.Value) // it is a string
+		encoded, _ := json.Marshal(composeValue(n)) // it is a string
 		return string(encoded)
 	}
 	var b strings.Builder
