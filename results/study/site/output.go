@@ -6,10 +6,12 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/reckon-bench/reckon/reckon/machine/files"
@@ -57,13 +59,13 @@ func removeOutput(x *archive.Index, out string) error {
 	var errs []error
 	hasApp := false
 	for _, r := range x.Runs {
-		f := readPlan(filepath.Join(x.Root, r.Path))
-		if !f.HasApp() && f.Observed == nil {
+		remover, ok := removerOfRun(filepath.Join(x.Root, r.Path))
+		if !ok {
 			continue
 		}
 		hasApp = true
-		for _, name := range []string{results.ReportFile, results.SummaryFile, results.EventsFile} {
-			errs = append(errs, outputRemover{run: f}.editFile(filepath.Join(out, runsDir, r.Path, name)))
+		for _, name := range runFiles {
+			errs = append(errs, remover.editFile(filepath.Join(out, runsDir, r.Path, name)))
 		}
 	}
 	for _, m := range x.Matrices {
@@ -84,10 +86,40 @@ func removeOutput(x *archive.Index, out string) error {
 	return errors.Join(errs...)
 }
 
+// withoutOutput returns the content of the file at the path, without what an application printed.
+func withoutOutput(path string, content io.ReadSeeker) (io.ReadSeeker, error) {
+	var remover outputRemover
+	var hasApp bool
+	switch dir, name := filepath.Split(path); {
+	case slices.Contains(runFiles, name):
+		remover, hasApp = removerOfRun(dir)
+	case slices.Contains(matrixFiles, name):
+		remover, hasApp = removerOfMatrix(dir)
+	}
+	if !hasApp {
+		return content, nil
+	}
+	text, err := io.ReadAll(content)
+	if err != nil {
+		return nil, err
+	}
+	edited, err := remover.editContent(path, string(text))
+	return strings.NewReader(edited), err
+}
+
+// runFiles are the files of a run that may have quotations.
+var runFiles = []string{results.ReportFile, results.SummaryFile, results.EventsFile}
+
 // An outputRemover edits the files of one run or matrix.
 type outputRemover struct {
 	run   results.PlanFile
 	lines map[string]bool // that an application printed before a cell failed to start
+}
+
+// removerOfRun reports false if the run in the directory has neither an application nor a user's fault command.
+func removerOfRun(dir string) (r outputRemover, hasApp bool) {
+	r.run = readPlan(dir)
+	return r, r.run.HasApp() || r.run.Observed != nil
 }
 
 // removerOfMatrix reports false if no cell of the matrix in the directory has an application.
@@ -127,7 +159,15 @@ func (r outputRemover) editFile(path string) error {
 	} else if err != nil {
 		return err
 	}
-	text := string(content)
+	text, err := r.editContent(path, string(content))
+	if err != nil || text == string(content) {
+		return err
+	}
+	return os.WriteFile(path, []byte(text), 0o666)
+}
+
+// editContent returns the text of the file at the path without its quotations.
+func (r outputRemover) editContent(path, text string) (_ string, err error) {
 	switch filepath.Ext(path) {
 	case ".json", ".jsonl":
 		text = r.editJSON(text)
@@ -135,15 +175,12 @@ func (r outputRemover) editFile(path string) error {
 		text = r.editMarkup(text)
 	case ".csv":
 		if text, err = r.editCSV(text); err != nil {
-			return fmt.Errorf("%s: %w", path, err)
+			return "", fmt.Errorf("%s: %w", path, err)
 		}
 	default:
 		text = r.edit(text)
 	}
-	if text == string(content) {
-		return nil
-	}
-	return os.WriteFile(path, []byte(text), 0o666)
+	return text, nil
 }
 
 // edit returns a text without its quotations. What names a private log is none.

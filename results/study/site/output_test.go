@@ -2,6 +2,8 @@ package site
 
 import (
 	"encoding/json"
+	"net/http"
+	"net/http/httptest"
 	"os"
 	"path/filepath"
 	"strings"
@@ -85,14 +87,24 @@ func TestSiteHasNoPrivateFileAndKeepsItsKeys(t *testing.T) {
 	for name := range published {
 		must(t, dir.WriteFile(name, []byte("text")))
 	}
-	x, err := archive.Open(root)
-	must(t, err)
-	if _, _, err := open(x, "00-leader/"+results.PrivateReportFile); err == nil {
-		t.Error("the server hands out the private report")
-	}
-	out := filepath.Join(t.TempDir(), "site")
+	must(t, dir.WriteFile(results.EventsFile, []byte(`{"detail":"exit status 1: made-up"}`)))
 	s, err := New(root)
 	must(t, err)
+	get := func(name string) *httptest.ResponseRecorder {
+		w := httptest.NewRecorder()
+		s.Handler().ServeHTTP(w, httptest.NewRequest(http.MethodGet, "/run/00-leader/"+name, nil))
+		return w
+	}
+	listed := get("").Body.String() + get("logs/").Body.String()
+	for name, want := range published {
+		if got := get(name).Code; (got == http.StatusOK) != want || strings.Contains(listed, filepath.Base(name)) != want {
+			t.Errorf("%s: got status %d and the lists %s, want it served and listed: %v", name, got, listed, want)
+		}
+	}
+	if got, want := get(results.EventsFile).Body.String(), `{"detail":"exit status 1"}`; got != want {
+		t.Errorf("the server: got the events %s, want %s", got, want)
+	}
+	out := filepath.Join(t.TempDir(), "site")
 	must(t, s.Export(out, true))
 	copied := filepath.Join(out, runsDir, "00-leader")
 	for name, want := range published {

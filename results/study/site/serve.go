@@ -136,10 +136,13 @@ func (s *Site) file(w http.ResponseWriter, r *http.Request) {
 	}
 	defer f.Close()
 	if info.IsDir() {
-		listing(w, r, f, name)
+		listing(w, r, f, name, privateIn(x, name))
 		return
 	}
 	content, err := withoutSecretHashes(filepath.Join(x.Root, name), f)
+	if err == nil {
+		content, err = withoutOutput(filepath.Join(x.Root, name), content)
+	}
 	if err != nil {
 		http.Error(w, err.Error(), http.StatusInternalServerError)
 		return
@@ -171,14 +174,27 @@ func open(x *archive.Index, name string) (*os.File, fs.FileInfo, error) {
 	}
 	defer root.Close()
 	info, err := root.Stat(name) // before it is opened: opening a pipe would wait for a writer
-	if err != nil || !info.Mode().IsRegular() && !info.IsDir() || !info.IsDir() && results.IsPrivateFile(name) {
+	if err != nil || !info.Mode().IsRegular() && !info.IsDir() ||
+		!info.IsDir() && privateIn(x, path.Dir(name))(path.Base(name)) {
 		return nil, nil, fs.ErrNotExist
 	}
 	f, err := root.Open(name)
 	return f, info, err
 }
 
-func listing(w http.ResponseWriter, r *http.Request, f *os.File, name string) {
+// privateIn returns what reports whether a file of that directory is private. The logs of earlier releases do not say so
+// in their names.
+func privateIn(x *archive.Index, dir string) func(file string) bool {
+	if path.Base(dir) != results.LogsDir {
+		return results.IsPrivateFile
+	}
+	run := readPlan(filepath.Join(x.Root, path.Dir(dir)))
+	return func(file string) bool {
+		return results.IsPrivateFile(file) || run.IsPrivateLog(strings.TrimSuffix(file, path.Ext(file)))
+	}
+}
+
+func listing(w http.ResponseWriter, r *http.Request, f *os.File, name string, isPrivate func(string) bool) {
 	entries, err := f.ReadDir(-1)
 	if err != nil {
 		http.Error(w, err.Error(), http.StatusInternalServerError)
@@ -186,7 +202,7 @@ func listing(w http.ResponseWriter, r *http.Request, f *os.File, name string) {
 	}
 	var names []string
 	for _, e := range entries {
-		if e.Name() == results.ScratchDir || !e.IsDir() && results.IsPrivateFile(e.Name()) {
+		if e.Name() == results.ScratchDir || !e.IsDir() && isPrivate(e.Name()) {
 			continue
 		}
 		if e.IsDir() {
