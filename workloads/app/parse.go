@@ -16,19 +16,29 @@ import (
 
 var assignment = regexp.MustCompile(`^[A-Za-z_]\w*=`)
 
+// hideExpansions replaces $ and the backtick, unless they are escaped, by noncharacters of Unicode. A shell's parser
+// then takes them for plain text. showExpansions undoes that.
+var (
+	hideExpansions = strings.NewReplacer(`\\`, `\\`, `\$`, `\$`, "\\`", "\\`", "$", "\uFDD0", "`", "\uFDD1")
+	showExpansions = strings.NewReplacer("\uFDD0", "$", "\uFDD1", "`")
+)
+
 // ParseCommand splits a command line as a shell does, without expanding anything. Leading NAME=value arguments become
 // the environment. The caller sets Path.
 func ParseCommand(line string) (c reckon.Command, err error) {
 	if err := checkPlaceholders(line); err != nil {
 		return c, err
 	}
-	args, err := shell.Split(line)
+	args, err := shell.Split(hideExpansions.Replace(line))
 	if syntax.IsIncomplete(err) {
 		return c, errors.New("a quote or a bracket is not closed")
 	}
 	if err != nil {
 		return c, errors.New("no shell runs it; for pipes, lists and redirections, write sh -c '...', " +
 			"and put other special characters in single quotes")
+	}
+	for i, arg := range args {
+		args[i] = showExpansions.Replace(arg)
 	}
 	for len(args) > 0 && assignment.MatchString(args[0]) {
 		c.Env, args = append(c.Env, args[0]), args[1:]
