@@ -97,7 +97,8 @@ func TestSiteHasNoPrivateFileAndKeepsItsKeys(t *testing.T) {
 	}
 	listed := get("").Body.String() + get("logs/").Body.String()
 	for name, want := range published {
-		if got := get(name).Code; (got == http.StatusOK) != want || strings.Contains(listed, filepath.Base(name)) != want {
+		got := get(name).Code
+		if (got == http.StatusOK) != want || strings.Contains(listed, filepath.Base(name)) != want {
 			t.Errorf("%s: got status %d and the lists %s, want it served and listed: %v", name, got, listed, want)
 		}
 	}

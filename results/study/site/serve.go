@@ -182,8 +182,8 @@ func open(x *archive.Index, name string) (*os.File, fs.FileInfo, error) {
 	return f, info, err
 }
 
-// privateIn returns what reports whether a file of that directory is private. The logs of earlier releases do not say so
-// in their names.
+// privateIn returns what reports whether a file of that directory is private. The logs of earlier releases do not say
+// so in their names.
 func privateIn(x *archive.Index, dir string) func(file string) bool {
 	if path.Base(dir) != results.LogsDir {
 		return results.IsPrivateFile
