@@ -47,7 +47,7 @@ var withoutControl = map[string]string{
 }
 
 // textTypes are the types of flags that take no single number, besides lists of choices.
-var textTypes = []string{"bool", "string", "FILE", "HOSTS", "LINE"}
+var textTypes = []string{"bool", "string", "FILE", "HOSTS", "LINE", "name=value"}
 
 func TestEveryNumericFlagSweepsFromZero(t *testing.T) {
 	for _, w := range reckon.Faults.Words() {
