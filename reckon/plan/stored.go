@@ -34,7 +34,9 @@ func Again(w Words, effective Flags, given []string, simulated bool) (*Plan, err
 
 // Stored is Again for a run that is only read. What would keep it from starting today is no error, but its Refusal.
 // links returns the links that the run had, given those that its flags mean today. If it is nil, they are the same.
-func Stored(w Words, effective Flags, given []string, simulated bool, links func(link.Matrix) link.Matrix) (*Plan, error) {
+func Stored(
+	w Words, effective Flags, given []string, simulated bool, links func(link.Matrix) link.Matrix,
+) (*Plan, error) {
 	assembled, err := assemble(w, withUnrecordedFlags(w, effective, simulated), given)
 	if err != nil {
 		return nil, err
