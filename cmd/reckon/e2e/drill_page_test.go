@@ -5,12 +5,14 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/show/pagetest"
 )
 
-// wantPageLeadsToLog follows a problem's link from the drill's page to a line of an instance's log that has the text.
+// wantPageLeadsToLog follows a problem's link from the drill's private page to a line of an instance's log that has the
+// text.
 func wantPageLeadsToLog(t *testing.T, dir, text string) {
-	p := pagetest.Start(t).Open(t, "file://"+filepath.Join(dir, "index.html"), pagetest.Windows()["narrow dark"])
+	p := pagetest.Start(t).Open(t, "file://"+filepath.Join(dir, results.PrivateIndexFile), pagetest.Windows()["narrow dark"])
 	p.Check()
 	wantNoneOf(t, p, "cell", "planted damage", "guarantee")
 	if !pagetest.Get[bool](p, `document.querySelector(".problem img")?.naturalWidth > 0`) {
@@ -18,7 +20,7 @@ func wantPageLeadsToLog(t *testing.T, dir, text string) {
 	}
 	pagetest.Get[bool](p, `[...document.querySelectorAll(".problem .timeline a")].`+
 		`find(a => a.textContent.includes("`+text+`")).click(), true`)
-	pagetest.Await(p, `location.pathname.endsWith("report.html") && document.readyState == "complete"`)
+	pagetest.Await(p, `location.pathname.endsWith("report.private.html") && document.readyState == "complete"`)
 	line := pagetest.Get[string](p, `document.querySelector("#logs[open] :target")?.textContent ?? ""`)
 	if !strings.Contains(line, "app-c") || !strings.Contains(line, text) {
 		t.Errorf("the link leads to %q", line)
