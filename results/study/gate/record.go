@@ -28,10 +28,12 @@ func (c *comparer) record(all []*series, comparison *compare.Comparison) {
 	c.AlwaysStarved = countConfigurations(all, (*series).isAlwaysStarved)
 	var regressed, advised []*series
 	moreErrors := withMoreErrors(all)
+	shortNames := c.current.ShortNames()
 	for _, r := range comparison.Ranked() {
 		s := byCell[r.Cell]
 		r.Result = cmp.Or(s.drift, r.Result)
 		change := c.newChange(s, r, comparison, !moreErrors[s.now.Group] && s.isGain(r.Result))
+		change.ShortName = shortNames[change.Configuration]
 		c.Changes = append(c.Changes, change)
 		if change.Regression {
 			c.Regressions++

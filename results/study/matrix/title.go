@@ -63,6 +63,9 @@ func (d Dimension) Label(c *Cell) string {
 	return d.ShownName() + "=" + v
 }
 
+// IsArgument reports whether the dimension is one of the four arguments, and not a flag.
+func (d Dimension) IsArgument() bool { return isWord(d.Name) }
+
 // ShownName returns the alias, or else the name.
 func (d Dimension) ShownName() string { return cmp.Or(d.Alias, d.Name) }
 

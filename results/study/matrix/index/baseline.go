@@ -75,6 +75,8 @@ type Change struct {
 	Difference    string    `json:"difference"`
 	Conclusion    string    `json:"conclusion"`
 
+	// ShortName is what people read in place of Configuration. Older releases did not write it.
+	ShortName string `json:"short_name,omitempty"`
 	// Label is what people read in place of Measure, if they differ.
 	Label string `json:"label,omitempty"`
 	// MeasureName is the measure's stable name, whereas Measure is its title. Older releases did not write it.
@@ -123,6 +125,14 @@ type TrendPoint struct {
 
 // Title names the measure for people.
 func (c Change) Title() string { return cmp.Or(c.Label, c.Measure) }
+
+// Name names the configuration for people.
+func (c Change) Name() string { return cmp.Or(c.ShortName, c.Configuration) }
+
+// IsUndecided reports whether a gated measure neither passes, nor is shown to be worse.
+func (c Change) IsUndecided() bool { return !c.Advisory && (c.Unknown || c.State == ChangeStarved) }
+
+func (c Change) isAccepted() bool { return c.State == ChangeAccepted }
 
 // IsWorse reports whether the measure got worse, even if that fails nothing.
 func (c Change) IsWorse() bool { return c.Regression || c.State == ChangeWorse }
@@ -273,6 +283,16 @@ func (b *Baseline) gatedCount() (n int) {
 		}
 	}
 	return n
+}
+
+// WorseOrUndecided returns the changes that keep a gate from passing, the regressions first.
+func (b *Baseline) WorseOrUndecided() []Change {
+	return slices.DeleteFunc(slices.Clone(b.Changes), func(c Change) bool { return !c.Regression && !c.IsUndecided() })
+}
+
+// Compared reports whether any gated measure was compared with earlier results.
+func (b *Baseline) Compared() bool {
+	return slices.ContainsFunc(b.Changes, func(c Change) bool { return !c.Advisory })
 }
 
 // AnyWorse reports whether any measure got worse, even if that fails nothing.

@@ -1,0 +1,110 @@
+package index
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/reckon-bench/reckon/reckon/lib/human"
+)
+
+// headlineItems is how many measures or changed settings a headline lists.
+const headlineItems = 3
+
+// HeadlineLines returns the night's conclusion in one line. If a measure is worse or undecided, a second line says
+// what has changed in the setup. A nil Baseline has no lines.
+func (b *Baseline) HeadlineLines() []string {
+	if b == nil {
+		return nil
+	}
+	if open := b.WorseOrUndecided(); len(open) > 0 {
+		return []string{describeFirst(open), b.changedLine()}
+	}
+	if cause := b.uncomparedCause(); cause != "" {
+		return []string{"Undecided: " + cause + "."}
+	}
+	return []string{b.passingLine()}
+}
+
+// describeFirst gives the first change with its values, and counts the other configurations that share its conclusion.
+func describeFirst(open []Change) string {
+	first := open[0]
+	conclusion := "Undecided"
+	if first.Regression {
+		conclusion = "Worse"
+	}
+	others := map[string]bool{}
+	for _, c := range open {
+		isAlike := c.Regression == first.Regression && c.MeasureName == first.MeasureName
+		if isAlike && c.Configuration != first.Configuration {
+			others[c.Configuration] = true
+		}
+	}
+	place := first.Name()
+	if len(others) > 0 {
+		place += " and " + human.CountOf(len(others), "other configuration")
+	}
+	return fmt.Sprintf("%s: %s %s, now %s, in %s.", conclusion, first.Title(), first.Medians[0], first.Medians[1], place)
+}
+
+func (b *Baseline) changedLine() string {
+	if len(b.Differences) == 0 {
+		return "Changed: nothing in the setup."
+	}
+	var shown []string
+	for _, d := range b.Differences[:min(len(b.Differences), headlineItems)] {
+		shown = append(shown, strings.Replace(d, ": ", " ", 1))
+	}
+	if more := len(b.Differences) - len(shown); more > 0 {
+		shown = append(shown, fmt.Sprintf("and %d more", more))
+	}
+	return "Changed: " + strings.Join(shown, "; ") + "."
+}
+
+// uncomparedCause says why something that is gated could not be compared with its history, or returns "".
+func (b *Baseline) uncomparedCause() string {
+	list := func(items []string) string { return human.JoinFirst(items, headlineItems) }
+	switch {
+	case b.AlwaysStarved > 0:
+		return "all earlier runs of " + human.CountOf(b.AlwaysStarved, "configuration") +
+			" were disturbed; use a quieter runner"
+	case len(b.Unpaired) > 0:
+		return "it is unclear which earlier version to compare with " + human.JoinFirst(b.Unpaired, 1) +
+			"; replace versions one for one, or use --accept"
+	case len(b.Unmeasured) > 0:
+		return "gated, but not measured: " + list(b.Unmeasured)
+	case len(b.NeedSLO) > 0:
+		return "each run had its own SLO for " + list(b.NeedSLO) + "; set slo in the file"
+	}
+	return ""
+}
+
+// passingLine is the headline of a night in which no gated measure is worse or undecided.
+func (b *Baseline) passingLine() string {
+	sentences := []string{"Nothing was compared."}
+	if b.Compared() {
+		sentences[0] = "Same as " + human.CountOf(b.Matrices, "earlier night") + "."
+	}
+	list := func(heading string, matches func(Change) bool) {
+		var titles []string
+		for _, c := range b.Changes {
+			if matches(c) && !slices.Contains(titles, c.Title()) {
+				titles = append(titles, c.Title())
+			}
+		}
+		if len(titles) > 0 {
+			sentences = append(sentences, heading+": "+human.JoinFirst(titles, headlineItems)+".")
+		}
+	}
+	if slices.ContainsFunc(b.Changes, Change.isAccepted) {
+		sentences = nil
+		list("Accepted as the new normal", Change.isAccepted)
+	}
+	list("Better", func(c Change) bool { return c.BetterFor > 0 && c.BetterFor < LastingGain })
+	list("A lasting gain is the new normal", func(c Change) bool { return c.BetterFor >= LastingGain })
+	list("Worse, but not gated", Change.IsWorse)
+	if b.WithoutHistory > 0 {
+		sentences = append(sentences, "No history for "+human.CountOf(b.WithoutHistory, "configuration")+".")
+	}
+	return strings.Join(sentences, " ")
+}

@@ -1,0 +1,73 @@
+package index
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/reckon-bench/reckon/reckon/plan"
+	"github.com/reckon-bench/reckon/results/study/matrix"
+)
+
+// ShortNames returns what people read in place of each configuration's name, which is the key. A short name has the
+// arguments that vary, and the flags that tell it from the configurations with the same arguments. It changes when
+// the file gains a configuration, so it identifies nothing.
+func (x *Index) ShortNames() map[string]string {
+	siblings := map[plan.Words][]*matrix.Cell{} // one cell of each configuration, in all shards
+	names := map[string]string{}
+	for _, c := range x.allCells() {
+		name := c.Configuration(x.Dimensions)
+		if names[name] == "" {
+			names[name] = name
+			siblings[c.Words] = append(siblings[c.Words], c)
+		}
+	}
+	arguments := slices.DeleteFunc(slices.Clone(x.Dimensions), func(d matrix.Dimension) bool { return !d.IsArgument() })
+	for _, cells := range siblings {
+		dims := slices.Concat(arguments, x.distinguishingFlags(cells))
+		for _, c := range cells {
+			names[c.Configuration(x.Dimensions)] = cmp.Or(c.Label, joinLabels(c, dims), c.Words.String())
+		}
+	}
+	return names
+}
+
+// distinguishingFlags returns flags that are enough to tell the cells apart. Of flags that vary together, the one with
+// the shortest values stays.
+func (x *Index) distinguishingFlags(cells []*matrix.Cell) []matrix.Dimension {
+	dims := matrix.Dimensions(cells)
+	for i, d := range dims {
+		dims[i].Usual = ""
+		dims[i].Alias = x.Aliases[d.Name]
+	}
+	width := func(d matrix.Dimension) int { return len(d.ShownName()) + len(slices.MaxFunc(d.Values, byLength)) }
+	longestFirst := slices.Clone(dims)
+	slices.SortStableFunc(longestFirst, func(a, b matrix.Dimension) int { return width(b) - width(a) })
+	for _, flag := range longestFirst {
+		others := slices.DeleteFunc(slices.Clone(dims), func(d matrix.Dimension) bool { return d.Name == flag.Name })
+		if haveDistinctLabels(cells, others) {
+			dims = others
+		}
+	}
+	return dims
+}
+
+func byLength(a, b string) int { return len(a) - len(b) }
+
+func haveDistinctLabels(cells []*matrix.Cell, dims []matrix.Dimension) bool {
+	seen := map[string]bool{}
+	for _, c := range cells {
+		seen[joinLabels(c, dims)] = true
+	}
+	return len(seen) == len(cells)
+}
+
+func joinLabels(c *matrix.Cell, dims []matrix.Dimension) string {
+	var labels []string
+	for _, d := range dims {
+		if label := d.Label(c); label != "" {
+			labels = append(labels, label)
+		}
+	}
+	return strings.Join(labels, " ")
+}
