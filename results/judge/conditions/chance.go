@@ -82,15 +82,36 @@ func (c Conditions) HitLeader() (isHit, ok bool) {
 	return c.hit.isLeader, c.hit.isRandom && c.targetRole() != ""
 }
 
+// What a fault with a random target hit.
+const (
+	LeaderHit   = "leader"
+	FollowerHit = "follower"
+)
+
+// RandomHit returns LeaderHit or FollowerHit. It returns "" if the target was not random, or if there were several,
+// which one role does not describe.
+func (c Conditions) RandomHit() string {
+	faults := 0
+	for _, k := range c.Strikes {
+		if k.TookEffect() && !k.Continues {
+			faults++
+		}
+	}
+	if !c.hit.isRandom || faults > 1 {
+		return ""
+	}
+	return c.targetRole()
+}
+
 // targetRole says whether the leader was hit. It returns "" if no host was hit, or if none led.
 func (c Conditions) targetRole() string {
 	switch {
 	case len(c.hit.hosts) == 0 || c.FirstLeader == "":
 		return ""
 	case c.hit.isLeader:
-		return "leader"
+		return LeaderHit
 	}
-	return "follower"
+	return FollowerHit
 }
 
 // askedRole is the same for rows that should hit the leader equally often. In a block, more victims include the fewer,

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/reckon-bench/reckon/reckon/lib/human"
+	"github.com/reckon-bench/reckon/results/judge/conditions"
 	"github.com/reckon-bench/reckon/results/study/compare"
 	"github.com/reckon-bench/reckon/results/study/plotspec"
 )
@@ -14,29 +15,8 @@ import (
 // hitAxis replaces the axis that names the faults. Its values also say whom a fault hit.
 const hitAxis = "fault and hit"
 
-// What a fault with a random target hit.
-const (
-	leaderHit   = "leader"
-	followerHit = "follower"
-)
-
-// hitOf returns what the run's fault hit by chance. It returns "" if the target was not random, or if there were
-// several, which one role does not describe.
-func hitOf(r compare.Run) string {
-	faults := 0
-	for _, k := range r.Conditions().Strikes {
-		if k.TookEffect() && !k.Continues {
-			faults++
-		}
-	}
-	switch isLeader, isRandom := r.Conditions().HitLeader(); {
-	case !isRandom || faults > 1:
-		return ""
-	case isLeader:
-		return leaderHit
-	}
-	return followerHit
-}
+// hitOf returns what the run's fault hit by chance, or "".
+func hitOf(r compare.Run) string { return r.Conditions().RandomHit() }
 
 // axisToSplit returns the field of the axis that can tell hits apart, or nil: the one that names the faults, or else
 // the colours if they are unused. A line over time is not split, because its band shows all runs.
@@ -74,7 +54,7 @@ func (l *layout) splitByHit(runs []compare.Run) (_ []compare.Run, isSplit bool) 
 	var values []string
 	labels := map[labelKey]string{}
 	for _, name := range names {
-		for _, hit := range []string{"", leaderHit, followerHit} {
+		for _, hit := range []string{"", conditions.LeaderHit, conditions.FollowerHit} {
 			if value := valueFor(name, hit); len(runsWith(split, hitAxis, value)) > 0 {
 				values = append(values, value)
 				labels[labelKey{hitAxis, value}] = withHit(l.seriesLabel(source, name), hit)

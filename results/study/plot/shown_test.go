@@ -127,7 +127,7 @@ func TestHitsAreDrawnApart(t *testing.T) {
 		if len(s.tables) != 1 || isSplit != (tc.sentence == apart) {
 			t.Fatalf("%s: got the tables %v, want one, with hits if they are drawn apart", tc.name, s.tables)
 		}
-		want := map[string]string{"": "100 500 900", leaderHit: "900", followerHit: "100 500"}
+		want := map[string]string{"": "100 500 900", "leader": "900", "follower": "100 500"}
 		for i, numbers := range cells(table, "numbers") {
 			hit := ""
 			if isSplit {
