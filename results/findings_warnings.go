@@ -53,9 +53,7 @@ var warningTexts = []struct {
 	{DoubtAppUnused, "the application never connected to etcd"},
 	{DoubtAppRule, "the application broke a rule; --app-rules makes that a failure"},
 	{DoubtAppUsage, "the application leaked watchers or leases, or flooded etcd with requests"},
-	{DoubtStarved, "other work starved the nodes"},
 	{DoubtDisturbed, "the run was disturbed"},
-	{DoubtBusy, "the machine was busy"},
 	{DoubtGenerator, "the load generator lagged"},
 	{DoubtSimulatedCongestionControl, "this congestion control was not simulated; make real runs"},
 	{DoubtSimulatedCPU, "real CPUs would limit this load, but simulated ones take no time; make real runs"},
@@ -72,10 +70,28 @@ var warningTexts = []struct {
 	{DoubtRepeats, "too few repeats to tell a difference from chance"},
 }
 
-// Words returns the warning's text: "the machine was busy".
+// shown returns the warning that people read. Only the rules tell the three kinds of a disturbed run apart.
+func (d Doubt) shown() Doubt {
+	if d == DoubtStarved || d == DoubtBusy {
+		return DoubtDisturbed
+	}
+	return d
+}
+
+// ShownWarnings returns a run's warnings as people read them: a disturbed run has DoubtDisturbed, once.
+func ShownWarnings(stored []Doubt) (shown []Doubt) {
+	for _, d := range stored {
+		if !slices.Contains(shown, d.shown()) {
+			shown = append(shown, d.shown())
+		}
+	}
+	return shown
+}
+
+// Words returns the warning's text: "the run was disturbed".
 func (d Doubt) Words() string {
 	for _, w := range warningTexts {
-		if w.Doubt == d {
+		if w.Doubt == d.shown() {
 			return w.words
 		}
 	}
@@ -85,14 +101,14 @@ func (d Doubt) Words() string {
 // Doubts counts the runs that have each warning.
 type Doubts map[Doubt]int
 
-// Add counts the warnings of one more run.
+// Add counts the shown warnings of one more run.
 func (runs Doubts) Add(of []Doubt) {
-	for _, d := range of {
+	for _, d := range ShownWarnings(of) {
 		runs[d]++
 	}
 }
 
-// String lists the warnings, the most severe first: "the machine was busy (6 runs)". It returns "" if there are none.
+// String lists the warnings, the most severe first: "the run was disturbed (6 runs)". It returns "" if there are none.
 // It omits DoubtHarness, which the verdicts already show.
 func (runs Doubts) String() string {
 	var items []string
@@ -107,7 +123,7 @@ func (runs Doubts) String() string {
 // Measured reports whether the run's latencies and lengths are those of the store, as far as is known.
 func (f Findings) Measured() bool {
 	return !slices.ContainsFunc(f.Doubts, func(d Doubt) bool {
-		return d == DoubtStarved || d == DoubtDisturbed || d == DoubtBusy || d == DoubtGenerator || d == DoubtTrouble
+		return d.shown() == DoubtDisturbed || d == DoubtGenerator || d == DoubtTrouble
 	})
 }
 

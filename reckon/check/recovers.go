@@ -147,7 +147,7 @@ func judgeUnsettled(h *history.History, unsettled *history.Event) Result {
 		r.Detail = fmt.Sprintf("%s, but a fault was not injected or healed as planned: %s",
 			unsettled.Detail, missed.Detail)
 	case stalled > 0:
-		r.Detail = fmt.Sprintf("the machine was so busy that the harness itself stood still for %s while it waited: %s",
+		r.Detail = fmt.Sprintf("the run was so disturbed that the harness itself stood still for %s while it waited: %s",
 			formatDuration(stalled), unsettled.Detail)
 	case unsettled.Kind == history.Lifted:
 		r.Verdict = Invalid

@@ -50,7 +50,7 @@ func TestOneAnswer(t *testing.T) {
 	if err != nil || s.Findings.Away() == nil || s.Verdict != results.StatusValid {
 		t.Fatalf("%v: %s, with %+v", err, s.Reason, s.Findings)
 	}
-	const found, doubt = "225 writes lost, 113 reads stale", "the machine was busy"
+	const found, doubt = "225 writes lost, 113 reads stale", "the run was disturbed"
 	outage, shown := human.Length(s.Findings.Away().Length), placesOf(t, root, dir, s)
 	headline := scorecard.Of(s).Headline
 	whole, listed := []string{headline, "225 of 951", "113 of 700", outage, doubt}, []string{found, outage, doubt}

@@ -316,7 +316,7 @@ func overview(root *cobra.Command, all bool) string {
 
 const exitStatuses = `Exit status: 0 valid; 1 invalid (a violated guarantee) or a --threshold missed;
 2 wrong usage, an unfit machine, or a node or application that did not start;
-3 inconclusive (reckon misbehaved, or the machine was busy); 4 unknown. compare
+3 inconclusive (reckon misbehaved, or the run was disturbed); 4 unknown. compare
 fails only with --fail-on, or if it makes an invalid run; kibishii has its own.
 `
 

@@ -124,7 +124,7 @@ func repeatIfDisturbed(
 		problem := fmt.Sprintf("etcd did not answer for %.1f s, without a fault", o.Stall.Seconds())
 		if attempt == maxAttempts {
 			return drill.Observation{}, cli.HarnessError(fmt.Errorf(
-				"watch the application: %s; %d runs were disturbed, so the machine may be too busy", problem, attempt))
+				"watch the application: %s; %d runs were disturbed; stop other work", problem, attempt))
 		}
 		fmt.Fprintln(os.Stderr, problem+"; repeating the run")
 	}

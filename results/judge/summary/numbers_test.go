@@ -389,7 +389,7 @@ func TestOverloadIsStatedOnce(t *testing.T) {
 		h.Ops[i].Call += min(12*ms, h.Ops[i].Return-h.Ops[i].Call)
 	}
 	expect("on a busy machine", map[string]int{
-		"machine": 1, "its CPUs were busy 98 % of the time": 1, "generator": 1, "lagged: 12": 1, "remedy": 0,
+		"disturbed": 1, "the CPUs were busy 98 % of the time": 1, "generator": 1, "lagged: 12": 1, "remedy": 0,
 	})
 	info.LagBound = ms
 	expect("beyond the bound", map[string]int{"generator": 1, "remedy": 1})

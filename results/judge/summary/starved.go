@@ -54,11 +54,12 @@ func excuseStarved(dir *results.Dir, s *results.Summary) {
 	if failed || first == "" {
 		return
 	}
-	why := first + " was missed only while " + results.DoubtDisturbed.Words() // the warning says when
+	disturbed := results.DoubtDisturbed.Words()
+	why := first + " was missed only while " + disturbed // the warning says when
 	if starved {
-		why = results.DoubtStarved.Words() + ", so missing " + first + " says nothing about the store"
+		why = disturbed + " for most of its load, so missing " + first + " says nothing about the store"
 	} else if isFull {
-		why = "other work filled the CPUs, so missing " + first + " says nothing about the store"
+		why = disturbed + " by work that filled the CPUs, so missing " + first + " says nothing about the store"
 	}
 	s.Harness, s.TooBusy = []string{why}, true
 	s.Verdict, s.Reason = results.StatusHarness, "Inconclusive: "+why+"."

@@ -101,8 +101,8 @@ func besideSteadyWork(t *testing.T) *Record {
 func TestSteadyWorkExcusesLatencyButNoOutage(t *testing.T) {
 	r := besideSteadyWork(t)
 	for limit, want := range map[string]string{
-		"p99 < 200ms":       "INCONCLUSIVE  Reason: other work filled the CPUs",
-		"throughput > 1000": "INCONCLUSIVE  Reason: other work filled the CPUs",
+		"p99 < 200ms":       "INCONCLUSIVE  Reason: the run was disturbed by work that filled the CPUs",
+		"throughput > 1000": "INCONCLUSIVE  Reason: the run was disturbed by work that filled the CPUs",
 		"outage < 500ms":    "FAILED",
 		"p50 < 1ms":         "FAILED", // the links rule it out
 		"p50 < 1m":          "VALID",

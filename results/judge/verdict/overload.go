@@ -18,7 +18,8 @@ func Overload(s *results.Summary) map[results.Doubt]string {
 	case numbers.DisturbanceCover(s.Disturbances, history.SpanSeconds{To: s.LoadEnd}):
 		evidence[results.DoubtStarved] = numbers.DisturbanceDescribe(s.Disturbances)
 	case s.Findings.Starved(): // an earlier release judged it by the mean
-		evidence[results.DoubtStarved] = fmt.Sprintf("it took %.0f %% of the CPU time", s.Host["other_cpu_pct"].Mean)
+		evidence[results.DoubtStarved] = fmt.Sprintf("other work took %.0f %% of the CPU time",
+			s.Host["other_cpu_pct"].Mean)
 	case len(s.Disturbances) > 0:
 		evidence[results.DoubtDisturbed] = numbers.DisturbanceDescribe(s.Disturbances)
 	}
@@ -50,7 +51,7 @@ func overloadSigns(s *results.Summary) (why []string) {
 		name, what string
 		from       float64
 	}{
-		{"busy_pct", "its CPUs were busy %.0f %% of the time", numbers.MinDisturbanceBusyPercent},
+		{"busy_pct", "the CPUs were busy %.0f %% of the time", numbers.MinDisturbanceBusyPercent},
 		{"steal_pct", "the hypervisor took %.0f %% of the time", minStealPercent},
 		{"psi_cpu_pct", "some task waited for a CPU %.0f %% of the time", minPressurePercent},
 	} {

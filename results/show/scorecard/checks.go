@@ -112,10 +112,10 @@ func inconclusiveRows(r run) (rows []Row) {
 func warningRows(r run) (rows []Row) {
 	warn := func(text string) { rows = append(rows, Row{Label: "warning", Detail: text, Level: Warning}) }
 	evidence := verdict.Overload(r.Summary)
-	for _, d := range r.Findings.Doubts {
+	evidence[results.DoubtDisturbed] = disturbanceDetails(r, evidence)
+	for _, d := range results.ShownWarnings(r.Findings.Doubts) {
 		switch {
 		case d == results.DoubtHarness, d == results.DoubtGenerator && r.TooBusy: // the status and its reason say so
-		case d == results.DoubtBusy && r.brief && repeatsDisturbance(r):
 		case evidence[d] != "":
 			warn(d.Words() + ": " + evidence[d])
 		default:

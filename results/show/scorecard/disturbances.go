@@ -1,6 +1,7 @@
 package scorecard
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/reckon-bench/reckon/results"
@@ -17,9 +18,14 @@ func disturbanceMark(r run, at [2]float64) string {
 	return ""
 }
 
-// repeatsDisturbance reports whether the warning of a busy machine adds nothing to that of other work. An exhausted CPU
-// quota is a cause of its own.
-func repeatsDisturbance(r run) bool {
-	isDisturbed := r.Findings.Starved() || slices.Contains(r.Findings.Doubts, results.DoubtDisturbed)
-	return isDisturbed && verdict.ExhaustedQuota(r.Summary) == ""
+// disturbanceDetails joins the evidence that the run was disturbed. Beside a disturbance, a brief card leaves out the
+// machine's mean load, which adds nothing. An exhausted CPU quota is a cause of its own.
+func disturbanceDetails(r run, evidence map[results.Doubt]string) string {
+	disturbances := cmp.Or(evidence[results.DoubtStarved], evidence[results.DoubtDisturbed])
+	load := evidence[results.DoubtBusy]
+	omitsLoad := r.brief && verdict.ExhaustedQuota(r.Summary) == ""
+	if disturbances == "" || load == "" || omitsLoad {
+		return cmp.Or(disturbances, load)
+	}
+	return disturbances + "; " + load
 }

@@ -40,3 +40,22 @@ func TestRowsThatOverlapADisturbanceAreMarked(t *testing.T) {
 		}
 	}
 }
+
+func TestADisturbedRunHasOneWarningWithItsDetails(t *testing.T) {
+	const burst, load = "other work took 85 % of the CPU time from 2.0 to 4.0 s", "the CPUs were busy 98 % of the time"
+	s := resultstest.MainJob()
+	s.Disturbances = []results.Disturbance{{Cause: results.DisturbedByCPU, Span: [2]float64{2, 4}, Percent: 85}}
+	s.Host = map[string]results.Level{"busy_pct": {Mean: 98}}
+	s.Findings.Doubts = []results.Doubt{results.DoubtDisturbed, results.DoubtBusy}
+	for details, card := range map[string]Card{burst: Brief(s), burst + "; " + load: Of(s)} {
+		var got []string
+		for _, row := range card.Rows {
+			if row.Label == "warning" {
+				got = append(got, row.Detail)
+			}
+		}
+		if want := []string{"the run was disturbed: " + details}; !slices.Equal(got, want) {
+			t.Errorf("got the warnings %q, want %q", got, want)
+		}
+	}
+}

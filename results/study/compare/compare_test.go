@@ -415,7 +415,7 @@ func TestFindingsGoUp(t *testing.T) {
 	}
 	b := side("b", results.Findings{Lost: &results.LostWrites{N: 225, Of: 951, Allowed: results.QuorumLost}})
 	c := compared(t, side("a", results.Findings{Doubts: []results.Doubt{results.DoubtBusy}}), b)
-	wantText(t, textOf(c), "note: warning for A, of 3 runs: the machine was busy (2 runs)\n",
+	wantText(t, textOf(c), "note: warning for A, of 3 runs: the run was disturbed (2 runs)\n",
 		"note: lost, stale or late in B, of 3 runs: in 2, such as "+b.Runs[1].Dir+": 225 writes lost\n")
 	if got := fmt.Sprint(c.Doubts); got != "[busy-machine few-repeats]" {
 		t.Errorf("the doubts are %s", got)

@@ -29,11 +29,11 @@ func FigureNotes(runs []Run) (notes []string) {
 	note("Older summaries, without redefined measures", func(r Run) bool { return len(r.redefined) > 0 })
 	var warnings []results.Doubt
 	for _, r := range runs {
-		warnings = append(warnings, r.Findings.Doubts...)
+		warnings = append(warnings, results.ShownWarnings(r.Findings.Doubts)...)
 	}
 	slices.Sort(warnings)
 	for _, w := range slices.Compact(warnings) {
-		has := func(r Run) bool { return slices.Contains(r.Findings.Doubts, w) }
+		has := func(r Run) bool { return slices.Contains(results.ShownWarnings(r.Findings.Doubts), w) }
 		text := strings.ReplaceAll(string(w), "-", " ")
 		if w == results.DoubtSimulatedCongestionControl { // a legend may name one that never ran
 			text = unsimulatedText(runs, has)

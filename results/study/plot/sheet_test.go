@@ -63,7 +63,7 @@ func TestWarningsReachTheFigure(t *testing.T) {
 		t.Errorf("runs without warnings have the notes %q", notes)
 	}
 	all[0].Findings.Doubts, all[1].Verdict = []results.Doubt{results.DoubtBusy}, results.StatusInvalid
-	want := []string{"Invalid: 1 of 48 runs.", "Warning, busy machine: 1 of 48 runs."}
+	want := []string{"Invalid: 1 of 48 runs.", "Warning, disturbed: 1 of 48 runs."}
 	if notes := sheetOf(t, all, "ttr").chart.Notes; !slices.Equal(notes, want) {
 		t.Errorf("notes %q, want %q", notes, want)
 	}
@@ -126,10 +126,10 @@ func TestOnlyWarningsStandInTheFigure(t *testing.T) {
 	}
 	all[0].Findings.Doubts = []results.Doubt{results.DoubtBusy}
 	s := sheetWith(t, all, "--panel=ttr", "--y-limits=600:900")
-	if want := []string{"Simulated.", "Warning, busy machine: 1 of 48 runs."}; !slices.Equal(s.chart.Notes, want) {
+	if want := []string{"Simulated.", "Warning, disturbed: 1 of 48 runs."}; !slices.Equal(s.chart.Notes, want) {
 		t.Errorf("got the notes %q, want %q", s.chart.Notes, want)
 	}
-	for _, want := range []string{"closed loop hides latency", belowAxisNote, "busy machine"} {
+	for _, want := range []string{"closed loop hides latency", belowAxisNote, "disturbed"} {
 		if !strings.Contains(s.caption(), want) {
 			t.Errorf("the caption lacks %q: %s", want, s.caption())
 		}

@@ -81,15 +81,14 @@ func ReportOf(dir string, x *index.Index) *Report {
 	return report
 }
 
-// machineWarnings lists the runs' warnings about a busy machine, on which a drill may miss a bug. The drill's rows
+// machineWarnings warns of disturbed runs, in which a drill may miss a bug. The drill's rows
 // already have the warnings about the application.
 func machineWarnings(x *index.Index) string {
 	all := results.Doubts{}
 	for _, c := range x.Cells {
 		all.Add(c.Findings().Doubts)
 	}
-	const starved, disturbed, busy = results.DoubtStarved, results.DoubtDisturbed, results.DoubtBusy
-	return results.Doubts{starved: all[starved], disturbed: all[disturbed], busy: all[busy]}.String()
+	return results.Doubts{results.DoubtDisturbed: all[results.DoubtDisturbed]}.String()
 }
 
 // newResult returns what the index knows of the cell.

@@ -12,8 +12,8 @@ import (
 
 func TestHeadlineWarnsOfABusyMachine(t *testing.T) {
 	for warning, want := range map[results.Doubt]string{
-		results.DoubtStarved: "other work starved the nodes (1 run).",
-		results.DoubtBusy:    "the machine was busy (1 run).",
+		results.DoubtStarved: "the run was disturbed (1 run).",
+		results.DoubtBusy:    "the run was disturbed (1 run).",
 		results.DoubtAppRule: "",
 	} {
 		c := index.Cells([]*matrix.Cell{{Name: "c", Label: "cut-off", Flags: plan.Flags{"app-drill": {"survey"}}}})[0]

@@ -298,10 +298,14 @@ func (x *Index) Settle() {
 		x.Reason += b.remarks()
 	}
 	x.Doubts = results.Doubts{}
+	shown := results.Doubts{}
 	for _, c := range x.Cells {
-		x.Doubts.Add(c.Findings().Doubts)
+		shown.Add(c.Findings().Doubts)
+		for _, stored := range c.Findings().Doubts {
+			x.Doubts[stored]++
+		}
 	}
-	if doubts := x.Doubts.String(); doubts != "" {
+	if doubts := shown.String(); doubts != "" {
 		x.Reason += " Warning: " + doubts + "."
 	}
 	x.Reason += attemptWarnings(x.Cells)

@@ -184,7 +184,7 @@ func (c Column) exceptions() int {
 func warningsOf(g *index.Group) Entry {
 	names := map[string]bool{}
 	for _, c := range g.Cells {
-		for _, d := range c.Findings().Doubts {
+		for _, d := range results.ShownWarnings(c.Findings().Doubts) {
 			if d != results.DoubtHarness {
 				names[strings.ReplaceAll(string(d), "-", " ")] = true
 			}

@@ -161,7 +161,7 @@ func TestColumnsAnswerTheQuestion(t *testing.T) {
 				"none | 0 ms | 0 | 0 % | " + first + " | 0 of 1 | 2 in total"},
 		{"a warning", "fault: none, " + rates,
 			func(n int, s *results.Summary) { s.Findings.Doubts = []results.Doubt{results.DoubtBusy}[:n] }, nil,
-			plain + after("warnings", "-", "busy machine")},
+			plain + after("warnings", "-", "disturbed")},
 		{"regions", "fault: none, figures: [{name: f, color: region, panel: p50}], " + rates, withSlices, nil,
 			plain + before("rate | p50, frankfurt | p50, tokyo", "10 | 100 ms | 200 ms", "20 | 101 ms | 201 ms")},
 		{"nodes", "fault: none, figures: [{name: f, x: node, panel: p50}], " + rates, withSlices, nil,

@@ -81,7 +81,7 @@ func newTestCase(c *index.Cell, dims []matrix.Dimension) JUnitCase {
 
 // withWarnings returns a run's headline, followed by a line for each of its warnings.
 func withWarnings(headline string, f results.Findings) string {
-	for _, d := range f.Doubts {
+	for _, d := range results.ShownWarnings(f.Doubts) {
 		if d != results.DoubtHarness { // the headline says so
 			headline += "\nwarning: " + d.Words()
 		}

@@ -189,7 +189,10 @@ func TestDoubtGoesUp(t *testing.T) {
 	}
 	x.Cells[0].Outcome.Thresholds = index.ThresholdMissed
 	x.Settle()
-	const want = "3 cells: 1 failed, 2 valid. Thresholds missed: 1. Warning: the machine was busy (2 runs)."
+	if got := x.Doubts[results.DoubtBusy]; got != 2 {
+		t.Errorf("the index counts %d runs by the stored name, want 2", got)
+	}
+	const want = "3 cells: 1 failed, 2 valid. Thresholds missed: 1. Warning: the run was disturbed (2 runs)."
 	if x.Reason != want {
 		t.Errorf("%q, want %q", x.Reason, want)
 	}

@@ -12,7 +12,7 @@ import (
 )
 
 func TestJUnitHasTheWarnings(t *testing.T) {
-	const warning = "warning: other work starved the nodes"
+	const warning = "warning: the run was disturbed"
 	for _, verdict := range []results.Status{results.StatusValid, results.StatusHarness, results.StatusInvalid} {
 		for want, doubts := range [][]results.Doubt{nil, {results.DoubtStarved}} {
 			s := results.Summary{Verdict: verdict, Answer: "A headline.", Findings: results.Findings{Doubts: doubts}}
