@@ -118,10 +118,15 @@ func (c *Comparison) Conclusion(r *Result) string {
 		return "below the minimum change"
 	case c.CanDiffer(r):
 		return "not significant"
-	case r.A.Median == r.B.Median:
-		return "too few runs"
 	}
-	return "looks " + direction + "; too few runs"
+	tooFew := "too few runs"
+	if r.RunsNeeded > 0 {
+		tooFew = r.runsNeededText()
+	}
+	if r.A.Median == r.B.Median {
+		return tooFew
+	}
+	return "looks " + direction + "; " + tooFew
 }
 
 // CanDiffer reports whether the result has enough runs to be significant.

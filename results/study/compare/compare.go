@@ -42,7 +42,7 @@ func Compare(a, b Side, force bool, primary ...measure.Measure) (*Comparison, er
 		c.computeResults(primary)
 		c.noteRedefined()
 		c.hideOutages(primary)
-		if c.repeatsNeededText() != "" {
+		if c.mostRunsNeeded(Primary) > 0 {
 			c.Doubts = append(c.Doubts, results.DoubtRepeats)
 		}
 	}
@@ -145,8 +145,12 @@ func (e ErrNoResult) Error() string {
 
 // checkDisjoint returns an error if a run is on both sides.
 func checkDisjoint(a, b Side) error {
+	isInA := map[string]bool{}
+	for _, r := range a.Runs {
+		isInA[r.Dir] = true
+	}
 	for _, r := range b.Runs {
-		if slices.ContainsFunc(a.Runs, func(q Run) bool { return q.Dir == r.Dir }) {
+		if isInA[r.Dir] {
 			return fmt.Errorf("compare: %s is on both sides", r.Dir)
 		}
 	}
@@ -229,6 +233,7 @@ func (c *Comparison) computeResults(primary []measure.Measure) {
 		c.correctPValues(slices.DeleteFunc(slices.Clone(tested), func(r *Result) bool { return r.Family != family }))
 	}
 	forEachParallel(tested, func(r *Result) { r.setDetectable(c.level(r)) })
+	c.setRunsNeeded(tested)
 	c.countNone()
 	for _, r := range all {
 		r.Sentence = c.sentence(r)

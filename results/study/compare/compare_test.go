@@ -105,7 +105,7 @@ func TestWhatIsLeftOut(t *testing.T) {
 	}
 	wantText(t, textOf(c), "A and B have the same plan", "001: inconclusive: the generator lagged",
 		"002: it was interrupted", "004: it has no summary.json",
-		"invalid, but included", "too few repeats for an interval: 3 and 6", "3 and 6 runs cannot show any difference, however large, in 11 tests.", "To show any difference, use at least 6 runs on each side; 4 with a single primary measure")
+		"invalid, but included", "too few repeats for an interval: 3 and 6", "3 and 6 runs cannot show any difference, however large, in 11 tests.", "To test every measure, use at least 6 runs on each side; 4 with a single primary measure")
 	if r := c.Cells[0].Result(measure.TimeToRecover); r.Interval != nil {
 		t.Errorf("an interval of three runs: %v", r.Interval)
 	}

@@ -98,6 +98,9 @@ type Result struct {
 	ShiftInterval []Number `json:"shift_interval_95"`
 	// Detectable is the smallest shift that would have been found in four of five such comparisons.
 	Detectable Number `json:"could_show"`
+	// RunsNeeded is set if no difference, however large, could be significant with these runs. It is the fewest runs on
+	// each side with which one could. A gate has none.
+	RunsNeeded int    `json:"runs_needed,omitempty"`
 	Differs    bool   `json:"differs"`
 	Family     Family `json:"family"`
 	Better     string `json:"better"`     // which is the better number: "higher" or "lower"

@@ -69,7 +69,7 @@ func drawings(c *Comparison) (all []drawing) {
 	}
 	for _, m := range []string{measure.TimeToRecover, measure.Outage} {
 		if d, ok := heat(c, m); ok {
-			d.chart.Notes = notes(c.Cells, m)
+			d.chart.Notes = append(notes(c.Cells, m), c.runsNeededNotes(m)...)
 			all = append(all, d)
 		}
 	}

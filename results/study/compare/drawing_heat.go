@@ -18,7 +18,7 @@ import (
 // heat draws the difference of the medians over the two axes of the cells; ok is false for any
 // other number of axes. The axis with more values runs down, where there is room for its names.
 func heat(c *Comparison, measure string) (d drawing, ok bool) {
-	d.head = append(slices.Clone(c.Axes), "a_median_ms", "b_median_ms", "difference_ms", "p_holm", "differs")
+	d.head = append(slices.Clone(c.Axes), "a_median_ms", "b_median_ms", "difference_ms", "p_holm", "differs", "runs_needed")
 	if len(c.Axes) != 2 {
 		return d, false
 	}
@@ -41,7 +41,7 @@ func heat(c *Comparison, measure string) (d drawing, ok bool) {
 			unbounded = true
 		}
 		d.rows = append(d.rows, append(append([]string{}, cell.Values...), Decimal(float64(r.A.Median)), Decimal(float64(r.B.Median)),
-			Decimal(float64(r.Difference)), Decimal(float64(r.Corrected)), fmt.Sprint(r.Differs)))
+			Decimal(float64(r.Difference)), Decimal(float64(r.Corrected)), fmt.Sprint(r.Differs), r.runsNeededField()))
 	}
 	if len(h.tiles) == 0 {
 		return d, false

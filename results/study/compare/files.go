@@ -112,7 +112,7 @@ func (c *Comparison) runRows() (head []string, rows [][]string) {
 func (c *Comparison) resultRows() (head []string, rows [][]string) {
 	head = append(append([]string{}, c.Axes...), "measure", "unit", "a_n", "a_never", "a_median", "b_n", "b_never", "b_median",
 		"difference", "interval_from", "interval_to", "p", "p_holm", "could_show", "differs",
-		"test", "test_p", "test_p_holm", "shift", "shift_from", "shift_to")
+		"test", "test_p", "test_p_holm", "shift", "shift_from", "shift_to", "runs_needed")
 	for _, cell := range c.Cells {
 		for _, r := range cell.Results {
 			low, high := intervalEnds(r.Interval)
@@ -122,10 +122,18 @@ func (c *Comparison) resultRows() (head []string, rows [][]string) {
 			rows = append(rows, append(append([]string{}, cell.Values...), r.Measure, r.Unit,
 				n(r.A.N), n(r.A.Never), x(r.A.Median), n(r.B.N), n(r.B.Never), x(r.B.Median),
 				x(r.Difference), low, high, x(r.P), x(r.Corrected), x(r.Detectable), strconv.FormatBool(r.Differs),
-				r.Test, x(r.TestP), x(r.TestCorrected), x(r.Shift), shiftLow, shiftHigh))
+				r.Test, x(r.TestP), x(r.TestCorrected), x(r.Shift), shiftLow, shiftHigh, r.runsNeededField()))
 		}
 	}
 	return head, rows
+}
+
+// runsNeededField formats RunsNeeded for a table. It is empty if the runs are enough.
+func (r *Result) runsNeededField() string {
+	if r.RunsNeeded == 0 {
+		return ""
+	}
+	return strconv.Itoa(r.RunsNeeded)
 }
 
 // intervalEnds formats the ends of an interval. Both are empty if there is none.

@@ -33,6 +33,7 @@ type pageData struct {
 	Sides       [2]PageSide
 	Home        string
 	Headline    string
+	RunsNeeded  string
 	Differences []string
 	Drawn, Rows []row
 }
@@ -58,7 +59,7 @@ func PageRender(c *Comparison, sides [2]PageSide, home string) ([]byte, error) {
 		sides[i].Name = conditions.WithTypedTimelines(side.Name)
 	}
 	p := pageData{Comparison: c, Sides: sides, Home: home, Differences: differences(c)}
-	worse, better, testable := 0, 0, false
+	worse, better, tooFew, testable := 0, 0, 0, false
 	for _, r := range c.Ranked() {
 		w := row{CellResult: r, Conclusion: c.Conclusion(r.Result)}
 		switch {
@@ -66,6 +67,9 @@ func PageRender(c *Comparison, sides [2]PageSide, home string) ([]byte, error) {
 			w.Class, worse = "invalid", worse+1
 		case r.Differs:
 			w.Class, better = "valid", better+1
+		}
+		if r.RunsNeeded > 0 {
+			tooFew++
 		}
 		testable = testable || c.CanDiffer(r.Result)
 		isLargest := worse+better == 0 && r.A.Median != r.B.Median
@@ -83,6 +87,10 @@ func PageRender(c *Comparison, sides [2]PageSide, home string) ([]byte, error) {
 	default:
 		p.Headline = "There are too few runs to tell a change from chance. Repeat both sides before you conclude."
 	}
+	if testable && tooFew > 0 {
+		p.Headline += fmt.Sprintf(" There are too few runs for %d of %d comparisons.", tooFew, len(p.Rows))
+	}
+	p.RunsNeeded = c.repeatsNeededText()
 	for _, cell := range c.Cells {
 		for _, r := range cell.Results {
 			if (r.A.N == 0) != (r.B.N == 0) {

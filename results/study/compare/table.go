@@ -95,6 +95,8 @@ func (r *Result) line() string {
 		word = "worse"
 	case r.Differs:
 		word = "better"
+	case r.RunsNeeded > 0:
+		word = r.runsNeededText()
 	}
 	return fmt.Sprintf("\t%s\t%s\t%s\t%s\t%s\t%s\t",
 		r.medianText(0), r.medianText(1), r.signedText(r.Shift), r.intervalText(), formatPValue(r.TestCorrected), word)

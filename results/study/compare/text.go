@@ -5,12 +5,10 @@ import (
 	"io"
 	"math"
 	"slices"
-	"sort"
 	"strings"
 
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/lib/human"
-	"github.com/reckon-bench/reckon/reckon/lib/stats"
 	"github.com/reckon-bench/reckon/results/judge/measure"
 )
 
@@ -35,6 +33,9 @@ func (c *Comparison) sentence(r *Result) string {
 			r.Title(), human.In(r.Unit, r.leastChange()))
 	case r.Differs:
 		return fmt.Sprintf("%s: differs: %s (%s).", r.Title(), r.claim(a, b), r.evidence())
+	case r.RunsNeeded > 0:
+		return fmt.Sprintf("%s: too few runs (%s). %s It needs %d runs on each side.",
+			r.Title(), r.evidence(), c.cannotDifferText(r), r.RunsNeeded)
 	}
 	return fmt.Sprintf("%s: no difference shown (%s). %s", r.Title(), r.evidence(), r.detectableText(c))
 }
@@ -99,30 +100,7 @@ func (r *Result) detectableText(c *Comparison) string {
 	case r.A.Never+r.B.Never > 0 && canBeSignificant(r.A.N, r.B.N, c.Families[r.Family]): // no shift changes an unbounded value
 		return "Many values are unbounded" + open
 	}
-	return fmt.Sprintf("%d and %d runs cannot show any difference, however large, in %d tests.", r.A.N, r.B.N, c.Families[r.Family])
-}
-
-// Repeats returns the fewest runs per side with which a difference can be significant, given the number of tests and
-// sides that do not overlap. It returns 0 if a thousand are not enough.
-func Repeats(tests int) int {
-	n := 1 + sort.Search(1000, func(i int) bool { return canBeSignificant(i+1, i+1, tests) })
-	if n > 1000 {
-		return 0
-	}
-	return n
-}
-
-// canBeSignificant reports whether samples of sizes a and b can differ significantly, given the number of tests. It
-// assumes the best case, in which the sides do not overlap.
-func canBeSignificant(a, b, tests int) bool {
-	var x, y []float64
-	for i := range a {
-		x = append(x, float64(i))
-	}
-	for i := range b {
-		y = append(y, float64(a+i))
-	}
-	return a > 0 && b > 0 && stats.MannWhitney(x, y).P <= stats.Level/float64(max(1, tests))
+	return c.cannotDifferText(r)
 }
 
 // Blind explains why finding no regression proves nothing: some cell has too few runs to show any difference, however
@@ -221,25 +199,6 @@ func (c *Comparison) Counts() string {
 		}
 	}
 	return s
-}
-
-// repeatsNeededText says how many repeats are needed, if there are too few.
-func (c *Comparison) repeatsNeededText() string {
-	least, need := math.MaxInt, Repeats(c.Families[Primary])
-	for _, cell := range c.Cells {
-		for _, r := range cell.Results {
-			if r.Family == Primary && r.A.N > 0 && r.B.N > 0 {
-				least = min(least, r.A.N, r.B.N)
-			}
-		}
-	}
-	switch {
-	case need == 0 || least >= need || least == math.MaxInt:
-		return ""
-	case c.Families[Primary] > 1 && c.Families[Secondary] == 0:
-		return fmt.Sprintf(" To show any difference, use at least %d runs on each side; %d with a single primary measure (--measure).", need, Repeats(len(c.Cells)))
-	}
-	return fmt.Sprintf(" To show any difference, use at least %d runs on each side.", need)
 }
 
 // printHeader prints which runs are compared.
