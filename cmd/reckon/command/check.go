@@ -17,7 +17,6 @@ import (
 	"github.com/reckon-bench/reckon/results/judge"
 	"github.com/reckon-bench/reckon/results/judge/headline"
 	"github.com/reckon-bench/reckon/results/show/canvas"
-	"github.com/reckon-bench/reckon/results/show/scorecard"
 	"github.com/reckon-bench/reckon/results/study/plotspec"
 )
 
@@ -185,7 +184,7 @@ func newReport() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			if err := cli.UpdateWhole(dir, writeReport); err != nil {
+			if err := cli.UpdateWhole(dir, launch.WriteReport); err != nil {
 				return cli.HarnessError(err)
 			}
 			fmt.Println(dir.Path("report.html"))
@@ -194,30 +193,6 @@ func newReport() *cobra.Command {
 	}
 	look.Bind(cmd.Flags())
 	return cmd
-}
-
-// writeReport summarises and draws the run again. A pruned run keeps its summary, and its report if it has one.
-func writeReport(dir *results.Dir) error {
-	if err := results.CheckRecord(dir); err != nil {
-		fmt.Fprintf(os.Stderr, "note: the run keeps its stored result: %v\n", err)
-		return scorecard.WriteStored(dir)
-	}
-	if err := scorecard.DemandReport(dir); err != nil {
-		return err
-	}
-	old, err := dir.ReadSummary()
-	if errors.Is(err, os.ErrNotExist) {
-		_, err = launch.Judge.Conclude(dir)
-		return err
-	}
-	if err == nil {
-		err = launch.Judge.Redraw(dir, old.Checks)
-	}
-	if err != nil {
-		return err
-	}
-	s, err := dir.ReadSummary()
-	return cmp.Or(err, launch.WriteJUnit(dir, s))
 }
 
 func requireOneDir(cmd *cobra.Command, args []string) error {

@@ -155,6 +155,9 @@ func compareDraft(dir *campaign.Dir, final string) error {
 	if err == nil {
 		err = gate.CompareDraft(dir.Path(), final, dir.Index, cells)
 	}
+	if err == nil {
+		err = drawLinkedRuns(dir)
+	}
 	return cli.HarnessError(errors.Join(err, gate.MarkReports(dir.Path(), dir.Index), dir.Write()))
 }
 
