@@ -24,7 +24,7 @@ type kept struct {
 }
 
 // version rises when the meaning of what is kept changes.
-const version = 13
+const version = 14
 
 func names() (all []string) {
 	for _, m := range measure.All() {

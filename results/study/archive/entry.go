@@ -35,6 +35,7 @@ func runOf(r Record) *Run {
 	run.Written = writtenFlags(p)
 	run.Aliases = p.Origin.Aliases
 	run.Tag = p.Origin.Tag
+	run.Hit = r.Conditions().RandomHit()
 	for _, t := range r.Summary.Thresholds {
 		run.Thresholds = append(run.Thresholds, t.Name)
 		if limit, err := measure.ParseThreshold(t.Name); err == nil && indexOf(limit.Measure.Name) < 0 {

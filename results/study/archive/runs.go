@@ -22,6 +22,7 @@ import (
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/judge/headline"
 	"github.com/reckon-bench/reckon/results/judge/measure"
+	"github.com/reckon-bench/reckon/results/study/matrix/index"
 )
 
 // A Run is what a list says of a recorded run.
@@ -61,6 +62,8 @@ type Run struct {
 	Tag             string   // of its matrix
 	Thresholds      []string // as they were given
 	ElectionTimeout time.Duration
+	// Hit is what a fault with a random target hit, as conditions.Conditions.RandomHit returns it.
+	Hit string
 	// Sliced has the values of measures with a selector, by name: those of its thresholds, and those of Index.With.
 	Sliced map[string]float64
 }
@@ -94,6 +97,8 @@ type Matrix struct {
 	File    Stamp          // of its index
 	Outcome results.Status // the verdict with the thresholds
 	Gated   string         // the main measure of its comparison with earlier matrices; "" for none
+	// Baseline is that comparison, or nil.
+	Baseline *index.Baseline
 }
 
 // A Left is a directory that was left out.

@@ -100,7 +100,10 @@ func (s *scan) matrix(path string) {
 		s.leave(path, err.Error())
 		return
 	}
-	m := &Matrix{path, x.File, x.Started, x.Verdict, x.Reason, len(x.Cells), stamp, x.Verdict, gatedMeasure(x.Baseline)}
+	m := &Matrix{
+		Path: path, Name: x.File, Started: x.Started, Verdict: x.Verdict, Reason: x.Reason, Cells: len(x.Cells),
+		File: stamp, Outcome: x.Verdict, Gated: gatedMeasure(x.Baseline), Baseline: x.Baseline,
+	}
 	if x.Missed > 0 {
 		m.Outcome = results.StatusInvalid
 	}

@@ -12,9 +12,11 @@ import (
 	"github.com/reckon-bench/reckon/results/judge/measure"
 )
 
-// A Series is one measure of one configuration over time.
+// A Series is one measure of one configuration over time. Hits on the leader and on followers are two series, because
+// the median of both hides a longer failover.
 type Series struct {
 	Configuration string
+	Hit           string  // as in Run
 	Points        []Point // in order of time
 	Changes       []Change
 }
@@ -41,7 +43,8 @@ type Change struct {
 // first, the last change first. It leaves out inconclusive runs, measurements that do not count, and stored values of a
 // measure that was redefined since.
 func SeriesOf(all []*Run, m measure.Measure) []*Series {
-	by := map[string]*Series{}
+	type key struct{ configuration, hit string }
+	by := map[key]*Series{}
 	var series []*Series
 	for _, r := range slices.Backward(all) { // the oldest first
 		// An undecided run may be one that did not recover. Leaving it out would flatter the system.
@@ -50,11 +53,12 @@ func SeriesOf(all []*Run, m measure.Measure) []*Series {
 		if math.IsNaN(r.Value(m.Name)) || r.Uncounted || slices.Contains(r.Redefined, m.Name) || !isDrawn {
 			continue
 		}
-		name := r.Configuration()
-		s := by[name]
+		k := key{r.Configuration(), r.Hit}
+		s := by[k]
 		if s == nil {
-			s = &Series{Configuration: name}
-			by[name], series = s, append(series, s)
+			s = &Series{Configuration: k.configuration, Hit: k.hit}
+			by[k] = s
+			series = append(series, s)
 		}
 		s.add(r)
 	}
@@ -69,7 +73,8 @@ func SeriesOf(all []*Run, m measure.Measure) []*Series {
 		return time.Time{}
 	}
 	slices.SortStableFunc(series, func(a, b *Series) int {
-		return cmp.Or(last(b).Compare(last(a)), cmp.Compare(a.Configuration, b.Configuration))
+		return cmp.Or(last(b).Compare(last(a)), cmp.Compare(a.Configuration, b.Configuration),
+			cmp.Compare(b.Hit, a.Hit)) // the leader first
 	})
 	return series
 }
