@@ -38,6 +38,15 @@ func MarkReports(dir string, x *index.Index) error {
 	return nil
 }
 
+// MarkStoredReports is MarkReports with the index in the directory. It does nothing if that cannot be read.
+func MarkStoredReports(dir string) error {
+	x, err := readIndex(dir)
+	if err != nil {
+		return nil
+	}
+	return MarkReports(dir, x)
+}
+
 // setNotice puts the paragraphs after the report's first section, which is its verdict.
 func setNotice(path, paragraphs string) error {
 	content, err := results.ReadRegular(path)

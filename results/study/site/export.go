@@ -13,6 +13,7 @@ import (
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/show/scorecard"
 	"github.com/reckon-bench/reckon/results/study/archive"
+	"github.com/reckon-bench/reckon/results/study/gate"
 	"github.com/reckon-bench/reckon/results/study/matrix/index"
 )
 
@@ -30,15 +31,17 @@ func (s *Site) Export(out string, records bool) error {
 	for _, m := range x.Matrices {
 		x, _ = x.With(m.Gated) // a slice that no run has just gets no page
 	}
+	x = withGatedMeasures(x)
+	h := historiesOf(x)
 	list := newSheet("Runs", "runs", true)
 	list.list(x, archive.Query{}, 0)
+	list.gatedTrends(x, h)
 	matrices := newSheet("Matrices", "matrices", true)
 	matrices.Matrices, matrices.Measure = wholeMatrices(x), list.Measure
 	all := map[string]*sheet{list.Links.Runs: list, list.Links.Matrices: matrices}
-	h := historiesOf(x)
 	for _, m := range followed(x.Runs) {
 		p := newSheet("Over time", "trends", true)
-		p.trends(x, h, archive.Query{}, m)
+		p.trends(x, h, archive.Query{}, m, trendsShown)
 		all[p.Links.Trends(m)] = p
 	}
 	for name, p := range all {
@@ -95,6 +98,11 @@ func (s *Site) copy(x *archive.Index, out string, records bool) error {
 		}
 		for _, name := range names {
 			if err := e.file(path.Join(m.Path, name)); err != nil {
+				return fmt.Errorf("write the site: %w", err)
+			}
+		}
+		if m.Baseline != nil && m.Baseline.AnyWorse() { // fillInScorecard has replaced pages that said so
+			if err := gate.MarkStoredReports(filepath.Join(e.to, m.Path)); err != nil {
 				return fmt.Errorf("write the site: %w", err)
 			}
 		}

@@ -25,6 +25,10 @@ func (s *Site) Handler() http.Handler {
 	mux.HandleFunc("GET /{$}", s.shown("Runs", "runs", func(p *sheet, x *archive.Index, q archive.Query) error {
 		part, _ := strconv.Atoi(p.Query.Get("part"))
 		p.list(x, q, part)
+		if len(p.Query) == 0 { // whoever filters the list expects to see it
+			x = withGatedMeasures(x)
+			p.gatedTrends(x, historiesOf(x))
+		}
 		return nil
 	}))
 	mux.HandleFunc("GET /matrices", s.shown("Matrices", "matrices", func(p *sheet, x *archive.Index, _ archive.Query) error {
@@ -41,7 +45,7 @@ func (s *Site) Handler() http.Handler {
 			x, err = x.With(m.Name)
 		}
 		if err == nil {
-			p.trends(x, historiesOf(x), q, m)
+			p.trends(x, historiesOf(x), q, m, trendsShown)
 		}
 		return err
 	}))

@@ -63,6 +63,7 @@ var static string
 var templates = template.Must(template.New("").Funcs(canvas.PageFunctions).Funcs(template.FuncMap{
 	"static": func() template.JS { return template.JS(static) },
 	"join":   strings.Join,
+	"cell":   cellPath,
 	"day":    func(t time.Time) string { return local(t, "2006-01-02 15:04") },
 }).Parse(pages))
 
@@ -95,6 +96,9 @@ type sheet struct {
 	Trends  []panel
 	Usual   string // the flags that their titles leave out
 	More    int
+	tests   gateTests // of Measure
+
+	Gated []*sheet // the first trends of each measure that the latest nights gated
 
 	comparison []byte // a whole page, which takes the place of the sheet
 
@@ -249,24 +253,23 @@ func numbers(values []float64) string {
 // trendsShown is how many configurations one page shows.
 const trendsShown = 60
 
-func (s *sheet) trends(x *archive.Index, h histories, q archive.Query, m measure.Measure) {
+// trends fills in at most limit trends of the measure.
+func (s *sheet) trends(x *archive.Index, h histories, q archive.Query, m measure.Measure, limit int) {
 	s.Measure, s.Measures = m, followed(x.Runs)
 	chosen := h.follow(q.Select(x.Runs))
 	slices.SortStableFunc(chosen, func(a, b *archive.Run) int { return b.Started.Compare(a.Started) })
 	series := archive.SeriesOf(chosen, m)
-	s.All, s.More = len(series), max(0, len(series)-trendsShown)
-	var names []string
-	for _, one := range series[:len(series)-s.More] {
+	s.tests = testsOf(x, m)
+	s.tests.sort(series)
+	s.All, s.More = len(series), max(0, len(series)-limit)
+	series = series[:len(series)-s.More]
+	var titles []string
+	titles, s.Usual = titlesOf(series, shortNames(x, h))
+	for i, one := range series {
 		p := s.panel(one)
-		p.Edits = h.edits(one)
+		p.Title, p.Edits = titles[i], h.edits(one)
 		s.Trends = append(s.Trends, p)
-		names = append(names, one.Configuration)
 	}
-	common, short := usual(names)
-	for i, title := range short {
-		s.Trends[i].Title = title
-	}
-	s.Usual = strings.Join(common, " ")
 }
 
 // errUnknown reports an address that is no run.

@@ -22,10 +22,11 @@ import (
 
 // A panel shows one configuration over time.
 type panel struct {
-	Title, Said string
-	Changes     []change
-	Edits       []change // of the flags
-	SVG         template.HTML
+	Title, Said   string
+	Configuration string // in full
+	Changes       []change
+	Edits         []change // of the flags
+	SVG           template.HTML
 }
 
 // A change is a change point in words.
@@ -37,7 +38,7 @@ type change struct {
 // panel draws a series: a dot for each point that links to its run, a line at the median between
 // changes, and a vertical one where something changed.
 func (s *sheet) panel(one *archive.Series) panel {
-	p := panel{Title: one.Configuration}
+	p := panel{Title: one.Configuration, Configuration: one.Configuration}
 	n, most, never := len(one.Points), 0.0, false
 	for _, pt := range one.Points {
 		if math.IsInf(pt.Value, 0) {
@@ -92,7 +93,7 @@ func (s *sheet) panel(one *archive.Series) panel {
 	}
 	chart.Add(canvas.Grid(), line, changes, levels, dots)
 	figure := canvas.Chart{
-		Title:  s.Measure.Title() + " of " + one.Configuration,
+		Title:  s.Measure.Title() + " of " + one.Configuration + hitTexts[one.Hit],
 		Panels: []canvas.ChartPanel{{Plot: chart, Y: unit, Height: 115}},
 	}
 	if slices.ContainsFunc(one.Points, s.hadNone) {
@@ -100,6 +101,9 @@ func (s *sheet) panel(one *archive.Series) panel {
 	}
 	p.SVG = template.HTML(figure.Inline())
 	p.Said = fmt.Sprintf("%d results, the latest %s", n, s.valueText(one.Points[n-1]))
+	if one.Points[0].Runs[0].Simulated() {
+		p.Said = "Simulated, " + p.Said
+	}
 	for _, t := range limits {
 		p.Said += "; threshold " + t.Text
 	}
@@ -149,6 +153,9 @@ func (s *sheet) dot(pt archive.Point, x, y float64) canvas.Dot {
 		if r.Outcome.Worst(other.Outcome) != r.Outcome {
 			r = other
 		}
+	}
+	if test, linked := s.tests.at(pt); test.isOpen() && linked.Outcome == r.Outcome {
+		r = linked // it has its figures
 	}
 	text := fmt.Sprintf("%s: %s, %s", local(pt.Started, "2 January 2006 15:04"), s.valueText(pt), r.Status())
 	if r.Tag != "" {

@@ -1,9 +1,35 @@
 package site
 
 import (
+	"cmp"
 	"slices"
 	"strings"
+
+	"github.com/reckon-bench/reckon/results/judge/conditions"
+	"github.com/reckon-bench/reckon/results/study/archive"
 )
+
+// titlesOf returns the title of each series, and the flags that all titles leave out. A configuration has its short
+// name, if there is one.
+func titlesOf(series []*archive.Series, shortNames map[string]string) (titles []string, usualFlags string) {
+	hasShortName := false
+	for _, one := range series {
+		titles = append(titles, cmp.Or(shortNames[one.Configuration], one.Configuration))
+		hasShortName = hasShortName || shortNames[one.Configuration] != ""
+	}
+	var common []string
+	if !hasShortName {
+		common, titles = usual(titles)
+	}
+	for i, one := range series {
+		titles[i] += hitTexts[one.Hit]
+	}
+	return titles, strings.Join(common, " ")
+}
+
+var hitTexts = map[string]string{
+	conditions.LeaderHit: ": hits on the leader", conditions.FollowerHit: ": hits on a follower",
+}
 
 // usual returns the flags that more than half of the configurations have, and the configurations without
 // them. A title keeps such a flag if its value differs, and has "by default" if it is not given.

@@ -1,0 +1,94 @@
+package site
+
+import (
+	"fmt"
+	"path"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/reckon-bench/reckon/results"
+	"github.com/reckon-bench/reckon/results/judge/conditions"
+	"github.com/reckon-bench/reckon/results/judge/measure"
+	"github.com/reckon-bench/reckon/results/study/archive"
+	"github.com/reckon-bench/reckon/results/study/matrix/index"
+)
+
+// twoNights returns an index with two repeats of the faults a to e. The second night has these changes.
+func twoNights(t *testing.T, changes ...index.Change) *archive.Index {
+	x := &archive.Index{Root: t.TempDir()}
+	for _, night := range []int{2, 1} {
+		m := &archive.Matrix{Path: fmt.Sprint(night), Name: "nightly.yaml", Gated: "p50"}
+		m.Started = time.Date(2027, 1, night, 2, 17, 0, 0, time.UTC)
+		x.Matrices = append(x.Matrices, m)
+		for _, cell := range strings.Fields("a1 a2 b1 b2 c1 c2 d1 d2 e1 e2") {
+			x.Runs = append(x.Runs, &archive.Run{
+				Path: path.Join(m.Path, index.CellsDir, cell), Matrix: m.Path, Started: m.Started,
+				Seed: uint64(len(x.Runs)), Words: []string{"etcd", cell[:1]},
+				Verdict: results.StatusValid, Outcome: results.StatusValid,
+				Values: slices.Repeat([]float64{100}, len(measure.All())),
+			})
+		}
+	}
+	x.Matrices[0].Baseline = &index.Baseline{Gate: true, Changes: changes}
+	return x
+}
+
+// firstPage returns the site's first page up to the list of runs.
+func firstPage(t *testing.T, x *archive.Index) string {
+	s := newSheet("Runs", "runs", true)
+	s.list(x, archive.Query{}, 0)
+	s.gatedTrends(x, historiesOf(x))
+	content, err := s.render()
+	must(t, err)
+	above, _, _ := strings.Cut(string(content), "<form")
+	return above
+}
+
+// matches returns the first group of each match.
+func matches(pattern, text string) (all []string) {
+	for _, m := range regexp.MustCompile(pattern).FindAllStringSubmatch(text, -1) {
+		all = append(all, m[1])
+	}
+	return all
+}
+
+func TestTheFirstPageBeginsWithWhatRegressed(t *testing.T) {
+	page := firstPage(t, twoNights(t,
+		index.Change{Cell: "e1", ShortName: "E", MeasureName: "p99", State: index.ChangeWorse, Regression: true},
+		index.Change{Cell: "a1", ShortName: "A", MeasureName: "max", State: index.ChangeWorse, Advisory: true},
+		index.Change{Cell: "c2", ShortName: "C", MeasureName: "p50", State: index.ChangePassed},
+		index.Change{Cell: "d2", ShortName: "D", MeasureName: "p50", State: index.ChangeUndecided, Unknown: true},
+	))
+	for pattern, want := range map[string][]string{
+		`<li><a href="run/2/cells/(..)/`:            {"e1", "d2"},
+		`"gated"><h2>[^<]*<small><a href="([^"]*)"`: {"trends-p99.html", "trends-p50.html"},
+		`<h2 title[^>]*>([^<]*)`:                    {"E", "A", "etcd b", "D", "C", "A"},
+		`>(all \d+ trends)<`:                        {"all 5 trends", "all 5 trends"},
+		// A worse or undecided point links to the run that was drawn, and others to their oldest.
+		`<a (?:xlink:)?href="run/2/cells/(..)/report.html"[^>]*>\s*<title`: {"e1", "a2", "b2", "d2", "c2", "a2"},
+	} {
+		if got := matches(pattern, page); !slices.Equal(got, want) {
+			t.Errorf("%s: got %q, want %q", pattern, got, want)
+		}
+	}
+}
+
+func TestTitlesSayWhatWasHit(t *testing.T) {
+	series := []*archive.Series{
+		{Configuration: "etcd kill-n rate=5", Hit: conditions.LeaderHit},
+		{Configuration: "etcd kill-n rate=5", Hit: conditions.FollowerHit},
+		{Configuration: "etcd none rate=5"},
+	}
+	for want, shortNames := range map[string]map[string]string{
+		"[etcd kill-n: hits on the leader etcd kill-n: hits on a follower etcd none] rate=5": nil,
+		"[kill-n: hits on the leader kill-n: hits on a follower etcd none rate=5] ":          {"etcd kill-n rate=5": "kill-n"},
+	} {
+		titles, usualFlags := titlesOf(series, shortNames)
+		if got := fmt.Sprintf("%v %s", titles, usualFlags); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}
