@@ -40,6 +40,10 @@ exec "$BUILT_RECKON" "$@"`,
 	"tools/sudo":     `exec "$@"`,
 	"tools/scontrol": "",
 	"tools/squeue":   "",
+	// docker skips its options and the image's name.
+	"tools/docker": `while [ "$1" != reckon ]; do shift; done
+shift
+exec "$PROJECT/simulated" "$@"`,
 	// sbatch only queues its job, unless it must wait. Like Slurm's, it then exits with 0 if the job was cancelled.
 	"tools/sbatch": `wait=$SBATCH_WAIT
 for a; do

@@ -52,6 +52,7 @@ func TestEveryRecipeFailsOnItsSecondNight(t *testing.T) {
 		buildsReckon bool
 	}{
 		{"cron", runCron, "", gated, false},
+		{"Docker and cron", runDocker, "", gated, false},
 		{"Jenkins", runJenkins, "", gated, false},
 		{"GitLab", runGitLab, "", gated, true},
 		{"GitHub", runGitHub, "", gated, true},
@@ -259,11 +260,31 @@ func TestTheWalkThroughPrintsItsSamples(t *testing.T) {
 	}
 }
 
-func runCron(p *project) int {
-	lines := strings.Split(strings.TrimSpace(block(p.t, "cron", "crontab")), "\n")
+// cronCommand returns the command of the section's crontab.
+func cronCommand(p *project, heading string) string {
+	lines := strings.Split(strings.TrimSpace(block(p.t, heading, "crontab")), "\n")
 	const timeFields = 5
-	command := strings.SplitN(lines[len(lines)-1], " ", timeFields+1)[timeFields]
-	return p.shell("cd " + p.root + "\n" + strings.ReplaceAll(command, "$HOME", p.root))
+	return strings.SplitN(lines[len(lines)-1], " ", timeFields+1)[timeFields]
+}
+
+func runCron(p *project) int {
+	return p.shell("cd " + p.root + "\n" + strings.ReplaceAll(cronCommand(p, "cron"), "$HOME", p.root))
+}
+
+// runDocker runs outside the clone, on a host on which git and reckon fail. scripts/ci/test-image-nightly has the real
+// engine.
+func runDocker(p *project) int {
+	const heading = "Docker and cron"
+	p.write("nightly/docker.sh", block(p.t, heading, "sh"))
+	for _, name := range []string{"nightly.sh", "nightly.yaml"} {
+		p.write("nightly/"+name, p.read("etcd", name))
+	}
+	for _, name := range []string{"git", "reckon"} {
+		p.write("missing/"+name, "#!/bin/sh\nexit 127\n")
+	}
+	status := p.shell(fmt.Sprintf("cd %s\nPATH=$PWD/missing:$PATH\n%s", p.root, cronCommand(p, heading)))
+	p.read("nightly", "reckon-site", "index.html")
+	return status
 }
 
 func runJenkins(p *project) int {
