@@ -16,9 +16,14 @@ const gatedTrendsShown = 3
 
 // gatedTrends fills in the first trends of each gated measure.
 func (s *sheet) gatedTrends(x *archive.Index, h histories) {
-	for _, m := range gatedMeasures(x) {
+	measures := followed(x.Runs)
+	for _, name := range gatedMeasures(x) {
+		i := slices.IndexFunc(measures, func(m measure.Measure) bool { return m.Name == name })
+		if i < 0 { // no run has it
+			continue
+		}
 		part := &sheet{Links: s.Links}
-		part.trends(x, h, archive.Query{}, m, gatedTrendsShown)
+		part.trends(x, h, archive.Query{}, measures[i], gatedTrendsShown)
 		if len(part.Trends) > 0 {
 			s.Gated = append(s.Gated, part)
 		}
@@ -30,31 +35,31 @@ func latestNights(x *archive.Index) []*archive.Matrix {
 	return slices.DeleteFunc(latestMatrices(wholeMatrices(x)), func(m *archive.Matrix) bool { return m.Baseline == nil })
 }
 
-// gatedMeasures returns the measures that the latest nights gated, beginning with that of the largest regression.
-func gatedMeasures(x *archive.Index) (all []measure.Measure) {
+// gatedMeasures names the measures that the latest nights gated, beginning with that of the largest regression.
+func gatedMeasures(x *archive.Index) (names []string) {
 	for _, night := range latestNights(x) {
 		for _, c := range slices.Concat(night.Baseline.WorseOrUndecided(), night.Baseline.Changes) {
-			m, err := measureOf(c)
-			isListed := slices.ContainsFunc(all, func(other measure.Measure) bool { return other.Name == m.Name })
-			if err == nil && !c.Advisory && !isListed {
-				all = append(all, m)
+			if name := measureName(c); !c.Advisory && !slices.Contains(names, name) {
+				names = append(names, name)
 			}
 		}
 	}
-	return all
+	return names
 }
 
 // withGatedMeasures returns an index whose runs also have the gated measures that have a selector.
 func withGatedMeasures(x *archive.Index) *archive.Index {
-	for _, m := range gatedMeasures(x) {
-		x, _ = x.With(m.Name) // a slice that no run has gets no trend
+	for _, name := range gatedMeasures(x) {
+		x, _ = x.With(name) // a slice that no run has gets no trend
 	}
 	return x
 }
 
-// measureOf returns the measure that was tested. Older releases stored only its title.
-func measureOf(c index.Change) (measure.Measure, error) {
-	return measure.Find(cmp.Or(c.MeasureName, c.Measure))
+// measureName returns the name of the measure that was tested, or "" if this version does not know it. Older releases
+// stored only its title.
+func measureName(c index.Change) string {
+	m, _ := measure.Find(cmp.Or(c.MeasureName, c.Measure))
+	return m.Name
 }
 
 // cellPath returns the path of the run to which a change of the night links.
@@ -102,7 +107,7 @@ func testsOf(x *archive.Index, m measure.Measure) gateTests {
 			continue
 		}
 		for rank, c := range slices.Backward(night.Baseline.Changes) {
-			if tested, err := measureOf(c); err == nil && tested.Name == m.Name {
+			if measureName(c) == m.Name {
 				tests[cellPath(night, c)] = gateTest{c, rank}
 			}
 		}

@@ -65,7 +65,8 @@ func TestTheFirstPageBeginsWithWhatRegressed(t *testing.T) {
 	for pattern, want := range map[string][]string{
 		`<li><a href="run/2/cells/(..)/`:            {"e1", "d2"},
 		`"gated"><h2>[^<]*<small><a href="([^"]*)"`: {"trends-p99.html", "trends-p50.html"},
-		`<h2 title[^>]*>([^<]*)`:                    {"E", "A", "etcd b", "D", "C", "A"},
+		`<h2 title[^>]*>([^<]*)`:                    {"E ", "A", "etcd b", "D ", "C", "A"},
+		`"tag \w+">(\w+)`:                           {"worse", "undecided"},
 		`>(all \d+ trends)<`:                        {"all 5 trends", "all 5 trends"},
 		// A worse or undecided point links to the run that was drawn, and others to their oldest.
 		`<a (?:xlink:)?href="run/2/cells/(..)/report.html"[^>]*>\s*<title`: {"e1", "a2", "b2", "d2", "c2", "a2"},
@@ -73,6 +74,21 @@ func TestTheFirstPageBeginsWithWhatRegressed(t *testing.T) {
 		if got := matches(pattern, page); !slices.Equal(got, want) {
 			t.Errorf("%s: got %q, want %q", pattern, got, want)
 		}
+	}
+}
+
+func TestTheFirstPageHasTheTitlesOfTheTrendPages(t *testing.T) {
+	page := firstPage(t, twoNights(t, index.Change{Cell: "a1", MeasureName: measure.Errors}))
+	if got := matches(`"gated"><h2>(\w+)`, page); !slices.Equal(got, []string{"unanswered"}) {
+		t.Errorf("got the measures %q, want unanswered", got)
+	}
+}
+
+func TestABannerCountsTheRowsThatItLeavesOut(t *testing.T) {
+	worse := index.Change{Cell: "a1", MeasureName: "p50", Regression: true}
+	page := firstPage(t, twoNights(t, slices.Repeat([]index.Change{worse}, bannerRows+2)...))
+	if got := strings.Count(page, `<li><a href="run/`); got != bannerRows || !strings.Contains(page, "and 2 more") {
+		t.Errorf("got %d rows, want %d and a count of the other two", got, bannerRows)
 	}
 }
 

@@ -5,6 +5,7 @@ import (
 
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/study/archive"
+	"github.com/reckon-bench/reckon/results/study/matrix/index"
 )
 
 // latestMatrices returns the matrices whose verdicts stand above the list of runs: the newest, and the newest of each
@@ -19,6 +20,27 @@ func latestMatrices(newestFirst []*archive.Matrix) (shown []*archive.Matrix) {
 		}
 	}
 	return shown
+}
+
+// bannerRows is how many worse or undecided measures a banner lists. The night's own page has all.
+const bannerRows = 6
+
+// A banner is the verdict of a matrix at the top of the first page.
+type banner struct {
+	*archive.Matrix
+	Lines []string       // of its reason
+	Open  []index.Change // those that are worse or undecided
+	More  int            // that Open leaves out
+}
+
+func bannerOf(m *archive.Matrix) banner {
+	b := banner{Matrix: m, Lines: []string{m.Reason}}
+	if m.Baseline != nil {
+		open := m.Baseline.WorseOrUndecided()
+		b.Open = open[:min(len(open), bannerRows)]
+		b.More = len(open) - len(b.Open)
+	}
+	return b
 }
 
 // wholeMatrices returns the matrices without those whose runs are all in another, as those of merged shards are. A

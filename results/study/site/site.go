@@ -90,6 +90,7 @@ type sheet struct {
 	Newer    string
 	Left     []archive.Left
 
+	Banners  []banner
 	Matrices []*archive.Matrix
 
 	Measure measure.Measure
@@ -194,7 +195,9 @@ func (s *sheet) list(x *archive.Index, q archive.Query, part int) {
 	all := q.Select(x.Runs)
 	s.Measures, s.Measure = followed(x.Runs), defaultTrend(x)
 	s.All, s.Found, s.Left = len(archive.Query{}.Select(x.Runs)), len(all), x.Left
-	s.Matrices = latestMatrices(wholeMatrices(x))
+	for _, m := range latestMatrices(wholeMatrices(x)) {
+		s.Banners = append(s.Banners, bannerOf(m))
+	}
 	if !s.Static {
 		parts := (len(all) + perPage - 1) / perPage
 		part = max(1, min(part, parts))

@@ -23,7 +23,8 @@ import (
 // A panel shows one configuration over time.
 type panel struct {
 	Title, Said   string
-	Configuration string // in full
+	Configuration string   // in full
+	Latest        gateTest // of the latest point
 	Changes       []change
 	Edits         []change // of the flags
 	SVG           template.HTML
@@ -40,6 +41,7 @@ type change struct {
 func (s *sheet) panel(one *archive.Series) panel {
 	p := panel{Title: one.Configuration, Configuration: one.Configuration}
 	n, most, never := len(one.Points), 0.0, false
+	p.Latest, _ = s.tests.at(one.Points[n-1])
 	for _, pt := range one.Points {
 		if math.IsInf(pt.Value, 0) {
 			never = true
@@ -51,11 +53,12 @@ func (s *sheet) panel(one *archive.Series) panel {
 	for _, t := range limits {
 		most = max(most, min(t.Limit, maxLimitRatio*most))
 	}
+	most = cmp.Or(most, 1) // an axis needs a length
 	unit, scale := s.Measure.Axis(most)
 	chart := canvas.NewPlot()
 	margin := max(0.5, 0.1*float64(n)) // for half of the last label
 	chart.X.Min, chart.X.Max, chart.X.Tick.Marker = -0.5, float64(n-1)+margin, dateTicks(one.Points)
-	canvas.LinearAxis(&chart.Y, 0, max(most*scale*1.05, 1e-9), 4)
+	canvas.LinearAxis(&chart.Y, 0, most*scale*1.05, 4)
 	top := chart.Y.Max
 	if never {
 		top = canvas.Never(&chart.Y)
