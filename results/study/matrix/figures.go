@@ -68,7 +68,7 @@ func (p *parser) figure(f *File, n *yaml.Node) (s plotspec.Spec) {
 			w := p.where(e.value, "figures")
 			f.selections, s.Where = append(f.selections, w), plotspec.Where{}
 			for _, t := range w.terms {
-				s.Where[t.name] = t.any
+				s.Where[t.name] = plotspec.Selection{Any: t.any}
 			}
 		case "panel", "y-label", "y-limits":
 			for _, text := range p.texts(e.value, e.key) {

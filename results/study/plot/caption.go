@@ -64,7 +64,7 @@ func (s *sheet) axesText() string {
 	text := strings.Join(parts, "; ")
 	selection := conditions.WithTypedTimelines(s.group.name)
 	for _, name := range slices.Sorted(maps.Keys(s.Where)) {
-		selection += ", " + name + " " + strings.Join(s.Where[name], " or ")
+		selection += ", " + name + " " + s.Where[name].String()
 	}
 	if selection != "" {
 		text += ", for " + strings.TrimPrefix(selection, ", ")

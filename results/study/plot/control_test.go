@@ -108,7 +108,7 @@ func TestNoRunVanishes(t *testing.T) {
 
 func TestCellsWithoutARunAreNamed(t *testing.T) {
 	runs := sweepRuns("a --rate=1", "a --rate=2", "b --rate=1")
-	spec := specOf(t, plotspec.Spec{Name: "f", X: "rate", Where: plotspec.Where{"fault": {"a"}}}, "p99")
+	spec := specOf(t, plotspec.Spec{Name: "f", X: "rate", Where: plotspec.Where{"fault": {Any: []string{"a"}}}}, "p99")
 	spec.Cells = []plotspec.Cell{
 		{Dir: "1", Name: "drawn"}, {Dir: "b", Name: "not selected", Values: map[string]string{"fault": "b"}},
 	}

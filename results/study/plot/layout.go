@@ -34,6 +34,10 @@ type layout struct {
 	xUnit    plotspec.Unit // zero unless the values of X are times, sizes or rates
 	// isBesideTime marks the layout of a panel that has no time on x, in a figure over time.
 	isBesideTime bool
+	// isColorGiven is true if the user chose Color.
+	isColorGiven bool
+	// layoutWarnings are about all figures of the layout.
+	layoutWarnings []string
 }
 
 func newLayout(runs []compare.Run, s plotspec.Spec) (*layout, error) {
@@ -49,6 +53,7 @@ func newLayout(runs []compare.Run, s plotspec.Spec) (*layout, error) {
 		runs, nameOrder = withNames(runs, s.Cells)
 	}
 	runs, copies := withoutIdentical(runs)
+	warnings := idleExclusions(runs, s.Where)
 	runs, err := selectRuns(runs, s.Where)
 	if err == nil {
 		runs, err = sliceRuns(runs, s)
@@ -57,6 +62,7 @@ func newLayout(runs []compare.Run, s plotspec.Spec) (*layout, error) {
 		return nil, err
 	}
 	l := &layout{Spec: s, varying: varying(runs), faulted: hasFaults(runs), runs: runs, absent: absent, copies: copies}
+	l.layoutWarnings = warnings
 	slices.SortStableFunc(l.varying[plotspec.NameAxis], func(a, b string) int { return nameOrder[a] - nameOrder[b] })
 	if len(runs) == 0 || (len(l.varying) == 0 && !l.OverTime() && !l.OnlyCDF()) {
 		return nil, ErrNothing

@@ -140,7 +140,7 @@ func (s *sheet) wouldShow(c plotspec.Cell) bool {
 			value, isSet = c.Name, true
 		}
 		matches := func(v string) bool { return recordedValue(like, axis, v) == recordedValue(like, axis, value) }
-		if isSet && !slices.ContainsFunc(wanted, matches) {
+		if isSet && !wanted.Admits(matches) {
 			return false
 		}
 	}

@@ -10,7 +10,8 @@ import (
 
 // usesNames reports whether the figure has the names of cells on an axis, or selects runs by them.
 func usesNames(s plotspec.Spec) bool {
-	return slices.Contains([]string{s.X, s.Color, s.Columns}, plotspec.NameAxis) || s.Where[plotspec.NameAxis] != nil
+	_, selects := s.Where[plotspec.NameAxis]
+	return selects || slices.Contains([]string{s.X, s.Color, s.Columns}, plotspec.NameAxis)
 }
 
 // prefersNames reports whether names belong on x: the user chose neither axes nor a name for the files, and at least

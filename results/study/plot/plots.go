@@ -116,7 +116,7 @@ func (d *Drawn) add(runs []compare.Run, spec plotspec.Spec, out string, safeCell
 	if err := results.MkdirAll(out); err != nil {
 		return fmt.Errorf("plot: %w", err)
 	}
-	d.Warnings = slices.Concat(d.Warnings, spec.Warnings(), l.resolveLabels())
+	d.Warnings = slices.Concat(d.Warnings, spec.Warnings(), l.layoutWarnings, l.resolveLabels())
 	d.Undrawn = max(d.Undrawn, len(l.groups)-mostFigures)
 	for _, g := range l.groups[:min(len(l.groups), mostFigures)] {
 		s, err := l.newSheet(g)

@@ -14,20 +14,20 @@ import (
 	"github.com/reckon-bench/reckon/results/study/plotspec"
 )
 
-// selectRuns returns the runs that match. It is an error if none does.
-func selectRuns(runs []compare.Run, where plotspec.Where) ([]compare.Run, error) {
+// selectRuns returns the runs that match. It is an error if none does, or if no run has an argument or flag at all.
+func selectRuns(all []compare.Run, where plotspec.Where) ([]compare.Run, error) {
+	runs := all
 	for _, axis := range slices.Sorted(maps.Keys(where)) {
 		var matching []compare.Run
 		found := map[string]bool{}
 		for _, r := range runs {
-			value := valueOf(r, axis)
-			found[value] = true
-			matches := func(given string) bool { return given == value || recordedValue(r, axis, given) == value }
-			if slices.ContainsFunc(where[axis], matches) {
+			found[valueOf(r, axis)] = true
+			if where[axis].Admits(func(given string) bool { return hasValue(r, axis, given) }) {
 				matching = append(matching, r)
 			}
 		}
-		if runs = matching; len(runs) > 0 {
+		isMistyped := len(where[axis].Not) > 0 && len(runsWith(all, axis, "")) == len(all)
+		if runs = matching; len(runs) > 0 && !isMistyped {
 			continue
 		}
 		if delete(found, ""); len(found) == 0 {
@@ -38,6 +38,24 @@ func selectRuns(runs []compare.Run, where plotspec.Where) ([]compare.Run, error)
 			&where, axis, conditions.WithTypedTimelines(values))
 	}
 	return runs, nil
+}
+
+// idleExclusions returns a warning for each excluded value that no run has.
+func idleExclusions(runs []compare.Run, where plotspec.Where) (warnings []string) {
+	for axis, selection := range where {
+		for _, given := range selection.Not {
+			if !slices.ContainsFunc(runs, func(r compare.Run) bool { return hasValue(r, axis, given) }) {
+				warnings = append(warnings, fmt.Sprintf("%s!=%s leaves out no conclusive run", axis, given))
+			}
+		}
+	}
+	return warnings
+}
+
+// hasValue reports whether the run has the value that the user gave, in any spelling.
+func hasValue(r compare.Run, axis, given string) bool {
+	value := valueOf(r, axis)
+	return given == value || recordedValue(r, axis, given) == value
 }
 
 // recordedValue returns a value as a run like r would record it, such as 1m0s for a duration of 60. It returns a value

@@ -51,7 +51,8 @@ func (s *Spec) Bind(fs *pflag.FlagSet) {
 	fs.StringVar(&s.X, "x", "",
 		"what is on x: an argument or flag such as rate, a measure, time, name, region, client or node "+
 			"(default: the numbers that vary most)")
-	fs.Var(&s.Where, "where", "draw only the runs with this argument or flag, such as fault=leader; repeatable")
+	fs.Var(&s.Where, "where",
+		"draw only the runs with this argument or flag, such as fault=leader, or without it: 'fault!=none'; repeatable")
 	fs.StringVar(&s.Color, "colour", "",
 		"the argument or flag that colours stand for, or region, client or node (default: system, if it varies)")
 	fs.StringVar(&s.Color, "color", "", "the same as --colour")
@@ -71,7 +72,7 @@ func (s *Spec) Bind(fs *pflag.FlagSet) {
 		"the figure's width, such as 7in, 84mm or 240pt (default 3.3in, a column of a paper, or what its columns need)")
 	fs.Var(&s.Height, "height", "the figure's height, such as 2in (default: by its panels)")
 	fs.IntVar(&s.PanelsPerRow, "panels-per-row", 1, "how many panels stand side by side")
-	fs.BoolVar(&s.NoLegend, "no-legend", false, "leave out the legend; warnings about the runs stay")
+	fs.BoolVar(&s.NoLegend, "no-legend", false, "leave out the legend; the line that points to warnings stays")
 }
 
 var fileName = regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9._-]{0,79}$`)
@@ -138,7 +139,7 @@ func (s Spec) CDFOf(m measure.Measure) Spec {
 	return s
 }
 
-// OnlyCDF reports whether the figure is a CDF and nothing else. Its colours then stand for the values of X.
+// OnlyCDF reports whether the figure is a CDF and nothing else.
 func (s Spec) OnlyCDF() bool { return len(s.Panels) == 1 && s.Has(CDF) }
 
 // Has reports whether the figure has a panel of the kind.
