@@ -28,6 +28,7 @@ func drawPDF(w, h vg.Length, drawing func(draw.Canvas)) (document []byte, err er
 	}()
 	doc := fpdf.NewCustom(&fpdf.InitType{UnitStr: "pt", Size: fpdf.SizeType{Wd: w.Points(), Ht: h.Points()}})
 	doc.SetCatalogSort(true)
+	doc.SetCreator(creator, false)
 	doc.AddPage()
 	c := &canvas{doc: doc, height: h, widths: []vg.Length{0}, fonts: map[string]bool{}}
 	c.Push() // fpdf allows transformations only in a saved state

@@ -38,7 +38,7 @@ func (e *pngEncoder) encode(img *image.RGBA) ([]byte, error) {
 	}
 	header := binary.BigEndian.AppendUint32(nil, uint32(img.Rect.Dx()))
 	header = append(binary.BigEndian.AppendUint32(header, uint32(img.Rect.Dy())), bitsPerSample, trueColor, 0, 0, 0)
-	file := appendChunk([]byte("\x89PNG\r\n\x1a\n"), "IHDR", header)
+	file := appendCreator(appendChunk([]byte("\x89PNG\r\n\x1a\n"), "IHDR", header))
 	return appendChunk(appendChunk(file, "IDAT", e.data.Bytes()), "IEND", nil), nil
 }
 

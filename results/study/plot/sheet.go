@@ -3,11 +3,8 @@ package plot
 import (
 	"cmp"
 	"crypto/sha256"
-	"errors"
 	"fmt"
 	"maps"
-	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 	"time"
@@ -15,7 +12,6 @@ import (
 	"gonum.org/v1/plot"
 
 	"github.com/reckon-bench/reckon/reckon/lib/human"
-	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/judge/conditions"
 	"github.com/reckon-bench/reckon/results/judge/measure"
 	"github.com/reckon-bench/reckon/results/show/canvas"
@@ -252,57 +248,3 @@ func (s *sheet) addRows(suffix string, column *group, n int, head []string, rows
 	}
 }
 
-// write writes the chart as SVG, PDF and PNG, its tables as CSV, and its caption. It returns the path of the SVG file.
-func (s *sheet) write(dir string, safeCells bool) (string, error) {
-	path := filepath.Join(dir, s.chart.Name)
-	if err := s.checkReplaceable(path); err != nil {
-		return "", err
-	}
-	for _, kind := range []string{"svg", "pdf", "png"} {
-		b, err := s.chart.Draw(kind)
-		if err == nil {
-			err = results.WriteFile(path+"."+kind, b)
-		}
-		if err != nil {
-			return "", fmt.Errorf("plot: %w", err)
-		}
-	}
-	if err := results.WriteFile(path+captionSuffix, []byte(s.caption())); err != nil {
-		return "", fmt.Errorf("plot: %w", err)
-	}
-	for suffix, table := range s.tables {
-		if safeCells {
-			for i, row := range table {
-				table[i] = human.Cells(row)
-			}
-		}
-		if err := compare.WriteTable(path+suffix+".csv", table[0], table[1:]); err != nil {
-			return "", fmt.Errorf("plot: %w", err)
-		}
-		if s.tables[suffix+drawnSuffix] == nil { // an earlier figure of this name may have had one
-			if err := os.Remove(path + suffix + drawnSuffix + ".csv"); err != nil && !errors.Is(err, os.ErrNotExist) {
-				return "", fmt.Errorf("plot: %w", err)
-			}
-		}
-	}
-	return path + ".svg", nil
-}
-
-// checkReplaceable returns an error if writing the figure would replace a file that belongs to no figure of reckon.
-// path has no extension.
-func (s *sheet) checkReplaceable(path string) error {
-	if svg, _ := results.ReadRegular(path + ".svg"); canvas.IsOwnSVG(svg) {
-		return nil
-	}
-	suffixes := []string{".svg", ".pdf", ".png", captionSuffix}
-	for _, table := range slices.Sorted(maps.Keys(s.tables)) {
-		suffixes = append(suffixes, table+".csv", table+drawnSuffix+".csv")
-	}
-	for _, suffix := range suffixes {
-		if _, err := os.Lstat(path + suffix); err == nil {
-			return fmt.Errorf("plot: %s exists, and belongs to no figure of reckon; "+
-				"remove it, or choose another --name or --output", path+suffix)
-		}
-	}
-	return nil
-}

@@ -1,0 +1,86 @@
+package plot
+
+import (
+	"errors"
+	"fmt"
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+
+	"github.com/reckon-bench/reckon/reckon/lib/human"
+	"github.com/reckon-bench/reckon/results"
+	"github.com/reckon-bench/reckon/results/show/canvas"
+	"github.com/reckon-bench/reckon/results/study/compare"
+)
+
+// write writes the chart as SVG, PDF and PNG, its tables as CSV, and its caption. It returns the path of the SVG file.
+func (s *sheet) write(dir string, safeCells bool) (string, error) {
+	path := filepath.Join(dir, s.chart.Name)
+	if err := s.checkReplaceable(path); err != nil {
+		return "", err
+	}
+	for _, kind := range []string{"svg", "pdf", "png"} {
+		b, err := s.chart.Draw(kind)
+		if err == nil {
+			err = results.WriteFile(path+"."+kind, b)
+		}
+		if err != nil {
+			return "", fmt.Errorf("plot: %w", err)
+		}
+	}
+	if err := results.WriteFile(path+captionSuffix, []byte(s.caption())); err != nil {
+		return "", fmt.Errorf("plot: %w", err)
+	}
+	for suffix, table := range s.tables {
+		if safeCells {
+			for i, row := range table {
+				table[i] = human.Cells(row)
+			}
+		}
+		if err := compare.WriteTable(path+suffix+".csv", table[0], table[1:]); err != nil {
+			return "", fmt.Errorf("plot: %w", err)
+		}
+		if s.tables[suffix+drawnSuffix] == nil { // an earlier figure of this name may have had one
+			if err := os.Remove(path + suffix + drawnSuffix + ".csv"); err != nil && !errors.Is(err, os.ErrNotExist) {
+				return "", fmt.Errorf("plot: %w", err)
+			}
+		}
+	}
+	return path + ".svg", nil
+}
+
+// checkReplaceable returns an error if writing the figure would replace a file that belongs to no figure of reckon.
+// path has no extension. Its SVG file vouches for all others, because the pictures of earlier releases have no mark. Its
+// PDF or PNG file vouches for the caption and the CSV files, which never have one.
+func (s *sheet) checkReplaceable(path string) error {
+	isOwn := func(suffix string, recognise func([]byte) bool) bool {
+		file, _ := results.ReadRegular(path + suffix) // a file that cannot be read is not reckon's
+		return recognise(file)
+	}
+	if isOwn(".svg", canvas.IsOwnSVG) {
+		return nil
+	}
+	unknown := []string{".svg"}
+	hasPDF := isOwn(".pdf", canvas.IsOwnPDF)
+	hasPNG := isOwn(".png", canvas.IsOwnPNG)
+	if !hasPDF {
+		unknown = append(unknown, ".pdf")
+	}
+	if !hasPNG {
+		unknown = append(unknown, ".png")
+	}
+	if !hasPDF && !hasPNG {
+		unknown = append(unknown, captionSuffix)
+		for _, table := range slices.Sorted(maps.Keys(s.tables)) {
+			unknown = append(unknown, table+".csv", table+drawnSuffix+".csv")
+		}
+	}
+	for _, suffix := range unknown {
+		if _, err := os.Lstat(path + suffix); err == nil {
+			return fmt.Errorf("plot: %s exists, and belongs to no figure of reckon; "+
+				"remove it, or choose another --name or --output", path+suffix)
+		}
+	}
+	return nil
+}
