@@ -10,7 +10,6 @@ import (
 	"gonum.org/v1/plot/vg/draw"
 
 	"github.com/reckon-bench/reckon/reckon/lib/stats"
-	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/show/canvas"
 	"github.com/reckon-bench/reckon/results/study/compare"
 	"github.com/reckon-bench/reckon/results/study/plotspec"
@@ -37,7 +36,6 @@ func (l *layout) xScale(runs []compare.Run) xScale {
 	if x.numeric {
 		x.unit = l.xUnit
 	}
-	isInvalid := func(r compare.Run) bool { return r.Verdict == results.StatusInvalid }
 	working := present(slices.DeleteFunc(slices.Clone(runs), isInvalid), l.X, values)
 	if len(working) < len(values) && !x.numeric && !allNumbers(values) {
 		invalid := slices.DeleteFunc(values, func(v string) bool { return slices.Contains(working, v) })

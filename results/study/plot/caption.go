@@ -39,7 +39,7 @@ func (s *sheet) caption() string {
 			lines = append(lines, "A window begins at each injection, so some are shorter or longer.")
 		}
 	}
-	for _, note := range slices.Concat(s.explanations, s.chart.Notes) {
+	for _, note := range slices.Concat(s.explanations, s.notes) {
 		if !slices.Contains(lines, note) {
 			lines = append(lines, note)
 		}

@@ -52,14 +52,14 @@ func (s *sheet) distributionOf(p plotspec.Panel) distribution {
 	m := p.Measures[0]
 	omits := func(r compare.Run) bool { return r.Unanswered[m.Name] > measure.NotableShare }
 	if m.OmitsUnanswered && slices.ContainsFunc(s.group.runs, omits) {
-		s.chart.Notes = append(s.chart.Notes, "A curve "+omissionKey+".")
+		s.notes = append(s.notes, "A curve "+omissionKey+".")
 	}
 	isGap := func(r compare.Run) bool {
 		v, ok := r.Values[m.Name]
 		return ok && m.IsGap(r.Findings, v)
 	}
 	if slices.ContainsFunc(s.group.runs, isGap) {
-		s.chart.Notes = append(s.chart.Notes, "A run without such an outage counts with its longest gap.")
+		s.explain("A run without such an outage counts with its longest gap.")
 	}
 	d := distribution{
 		of: m, population: "runs", label: s.yLabel(p.Measures), column: m.Column(), missing: m.Called(),

@@ -63,7 +63,10 @@ func describeSheets(t *testing.T, runs []compare.Run, spec plotspec.Spec) string
 			for _, row := range table[1:] {
 				parts = append(parts, row[slices.Index(table[0], "median")])
 			}
-			lines = append(lines, strings.Join(append(parts, s.chart.Notes...), " "))
+			if slices.Contains(s.explanations, wholeRunSentence) {
+				parts = append(parts, wholeRunSentence)
+			}
+			lines = append(lines, strings.Join(append(parts, s.notes...), " "))
 		}
 	}
 	return strings.Join(lines, "\n")

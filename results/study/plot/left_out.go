@@ -32,7 +32,9 @@ type omission struct {
 	names   []string // the configuration of each run
 }
 
-// maxNamed is the number of configurations that a note in a figure names. The caption has all.
+const wholeRunSentence = "Without a fault, the value is that of the whole run."
+
+// maxNamed is the number of configurations that a note names. The caption also lists all.
 const maxNamed = 4
 
 // noteOmissions says which runs the figure leaves out, and for which it shows the whole run in place of a phase.
@@ -52,13 +54,13 @@ func (s *sheet) noteOmissions() {
 		if len(names) > maxNamed {
 			s.explain(note(strings.Join(names, "; ")))
 		}
-		s.chart.Notes = append(s.chart.Notes, note(listSome(names)))
+		s.notes = append(s.notes, note(listSome(names)))
 	}
 	showsWholeRun := func(r compare.Run) bool {
 		return slices.ContainsFunc(s.measures(), func(m measure.Measure) bool { return isWholeRun(r, m) })
 	}
 	if slices.ContainsFunc(s.group.runs, showsWholeRun) {
-		s.chart.Notes = append(s.chart.Notes, "Without a fault, the value is that of the whole run.")
+		s.explain(wholeRunSentence)
 	}
 	s.notePooling()
 }
@@ -67,7 +69,7 @@ func (s *sheet) noteOmissions() {
 func (s *sheet) notePooling() {
 	for _, m := range s.measures() {
 		if worst := m.ByFault(); worst != "" && slices.ContainsFunc(s.group.runs, compare.Run.PoolsFaults) {
-			s.chart.Notes = append(s.chart.Notes,
+			s.notes = append(s.notes,
 				"This pools all faults and the time between them; "+worst+" shows the worst fault.")
 			return
 		}

@@ -237,7 +237,7 @@ func TestNoteSaysThatAQuantileIsTheMaximum(t *testing.T) {
 		{"max", []numbers.Window{sparse}, false},
 	} {
 		s := plantedSheet(t, sweepRuns("none"), tc.panel, [][]numbers.Window{tc.windows})
-		if got := strings.Contains(fmt.Sprint(s.chart.Notes), "it is their maximum"); got != tc.want {
+		if got := strings.Contains(fmt.Sprint(s.notes), "it is their maximum"); got != tc.want {
 			t.Errorf("%s in %d windows: has a note: got %t, want %t", tc.panel, len(tc.windows), got, tc.want)
 		}
 	}

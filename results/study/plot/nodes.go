@@ -29,7 +29,7 @@ func (s *sheet) addNodeMetric(kind plotspec.Kind) {
 		return
 	}
 	if len(lacking) > 0 {
-		s.chart.Notes = append(s.chart.Notes, fmt.Sprintf("No %s in %d of %d runs: %s.",
+		s.notes = append(s.notes, fmt.Sprintf("No %s in %d of %d runs: %s.",
 			nodeMetrics[kind].label, len(lacking), len(runs), s.whyMissing(lacking[0], kind)))
 	}
 	s.explain("Nodes report every one or two seconds, and not while they are dead or paused.")

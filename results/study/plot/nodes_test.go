@@ -228,8 +228,8 @@ func TestFiguresSayWhatRunsLack(t *testing.T) {
 	s.group.runs = append(s.group.runs, other)
 	s.traces[other.Dir] = trace{simulated: true}
 	s.addNodeMetric(plotspec.CPU)
-	if want := "No CPU in 1 of 2 runs: simulated nodes report no metrics."; !slices.Contains(s.chart.Notes, want) {
-		t.Errorf("got the notes %q, want %q", s.chart.Notes, want)
+	if want := "No CPU in 1 of 2 runs: simulated nodes report no metrics."; !slices.Contains(s.notes, want) {
+		t.Errorf("got the notes %q, want %q", s.notes, want)
 	}
 }
 

@@ -59,7 +59,7 @@ func DrawOverview(t *report.Table, runs []compare.Run, out string, safeCells boo
 	}
 	all := sheet{layout: &layout{Spec: plotspec.WithPanels("p50"), varying: varying(runs)}, group: &group{runs: runs}}
 	all.chart = canvas.Chart{Name: plotspec.Overview, Width: plotspec.FullWidth, Across: 1}
-	all.chart.Notes = compare.FigureNotes(runs)
+	all.notes = compare.FigureNotes(runs)
 	all.isOverview = true
 	all.noteConditions()
 	all.explainRuns()
@@ -105,11 +105,11 @@ func (o *overview) layOut() {
 	if n := len(o.table.Configurations); o.end-o.first < n {
 		o.chart.Title += fmt.Sprintf(": %d to %d of %s", o.first+1, o.end, human.Count(n))
 	}
-	notes := slices.Concat(timingNotes(o.group.runs), o.runNotes(), report.MarkLegends(o.remarks),
-		o.explanations, o.chart.Notes)
-	o.explanations = nil
-	o.chart.Notes = []string{strings.Join(notes, " ")}
-	o.chart.Caption = o.chart.Title + ". " + o.chart.Notes[0]
+	legend := strings.Join(
+		slices.Concat(timingNotes(o.group.runs), o.runNotes(), report.MarkLegends(o.remarks), o.explanations), " ")
+	o.explanations = []string{legend}
+	o.chart.Notes = []string{strings.TrimSpace(legend + " " + o.noticeLine())}
+	o.chart.Caption = strings.Join(slices.Concat([]string{o.chart.Title + ".", legend}, o.notes), " ")
 }
 
 // addLanes selects the part's rows, and puts a heading before each section.

@@ -140,7 +140,7 @@ func (d *Drawn) add(runs []compare.Run, spec plotspec.Spec, out string, safeCell
 			d.Warnings = append(d.Warnings,
 				fmt.Sprintf("a 95%% interval needs %d runs; points with fewer show their range", intervalRuns))
 		}
-		for _, w := range s.chart.Warnings() {
+		for _, w := range slices.Concat(s.warningNotes(), s.chart.Warnings()) {
 			d.Warnings = append(d.Warnings, "figure "+s.chart.Name+": "+w)
 		}
 		path, err := s.write(out, safeCells)

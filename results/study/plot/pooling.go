@@ -48,7 +48,7 @@ func (s *sheet) noteIdentical() {
 // machine. The caption names it.
 const fabricKey = "links' backend"
 
-// noteMachines warns if the runs differ in their machine or software. The picture names no machine, because a paper may
+// noteMachines warns if the runs differ in their machine or software. The caption names no machine, because a paper may
 // have to be anonymous.
 func (s *sheet) noteMachines() {
 	counts := map[string]map[string]int{} // by property and value

@@ -48,7 +48,7 @@ func TestFigureWarnsOfDifferentMachines(t *testing.T) {
 			runs[i].Where = map[string]string{"kernel": "6.1", property: value}
 		}
 		s := sheetOf(t, runs, "p99")
-		if got := slices.Concat(s.chart.Notes, s.warnings); !slices.Equal(got, want) {
+		if got := slices.Concat(s.notes, s.warnings); !slices.Equal(got, want) {
 			t.Errorf("%s: got %q, want %q", property, got, want)
 		}
 	}

@@ -39,8 +39,8 @@ type sheet struct {
 	overruled   []float64      // the other SLOs that the user set, in milliseconds
 	y           plotspec.YAxis // the settings of the panel that is added next
 
-	// explanations are sentences for the caption. Only warnings, which are the chart's notes, stand inside the figure.
-	explanations []string
+	explanations []string // sentences for the caption
+	notes        []string // sentences for the caption that a reader must not miss, so the picture points to them
 
 	// With time on x:
 	traces map[string]trace // by the run's directory
@@ -70,7 +70,7 @@ func (l *layout) newSheet(g *group) (*sheet, error) {
 	s.setRuns(s.group.runs)
 	s.chart = l.newChart()
 	s.chart.Name = l.fileName(g)
-	s.chart.Notes = compare.FigureNotes(s.group.runs)
+	s.notes = compare.FigureNotes(s.group.runs)
 	s.noteConditions()
 	s.noteSLO()
 	s.noteUncertainValues()
@@ -93,8 +93,11 @@ func (l *layout) newSheet(g *group) (*sheet, error) {
 	if s.NoLegend {
 		s.chart.Keys = nil
 	}
+	if line := s.noticeLine(); line != "" {
+		s.chart.Notes = []string{line}
+	}
 	s.chart.Caption = strings.Join(
-		slices.Concat([]string{s.chart.Title + s.byX() + "."}, s.explanations, s.chart.Notes), " ")
+		slices.Concat([]string{s.chart.Title + s.byX() + "."}, s.explanations, s.notes), " ")
 	return s, nil
 }
 
@@ -106,13 +109,6 @@ func (s *sheet) setRuns(runs []compare.Run) {
 		if own := runsWith(runs, s.Columns, v); len(own) > 0 {
 			s.columns = append(s.columns, &group{v, own})
 		}
-	}
-}
-
-// note adds a warning to the picture, once.
-func (s *sheet) note(sentence string) {
-	if !slices.Contains(s.chart.Notes, sentence) {
-		s.chart.Notes = append(s.chart.Notes, sentence)
 	}
 }
 
@@ -155,7 +151,7 @@ func (s *sheet) noteConditions() {
 		rows = append(rows, g.runs)
 	}
 	if warning := conditions.Caveat(rows); warning != "" {
-		s.chart.Notes = append(s.chart.Notes, "Warning: "+warning+".")
+		s.notes = append(s.notes, "Warning: "+warning+".")
 	}
 	s.noteMachines()
 }
@@ -164,7 +160,7 @@ func (s *sheet) noteConditions() {
 func (s *sheet) noteUncertainValues() {
 	for _, m := range s.measures() {
 		if slices.ContainsFunc(s.group.runs, func(r compare.Run) bool { return slices.Contains(r.Uncertain, m.Name) }) {
-			s.chart.Notes = append(s.chart.Notes, "Warning: unclear gaps may make some runs' downtime longer.")
+			s.notes = append(s.notes, "Warning: unclear gaps may make some runs' downtime longer.")
 			return
 		}
 	}

@@ -59,12 +59,12 @@ func TestTicksStandAtTheirValues(t *testing.T) {
 
 func TestWarningsReachTheFigure(t *testing.T) {
 	all := runs(t)
-	if notes := sheetOf(t, all, "ttr").chart.Notes; len(notes) > 0 {
+	if notes := sheetOf(t, all, "ttr").notes; len(notes) > 0 {
 		t.Errorf("runs without warnings have the notes %q", notes)
 	}
 	all[0].Findings.Doubts, all[1].Verdict = []results.Doubt{results.DoubtBusy}, results.StatusInvalid
 	want := []string{"Invalid: 1 of 48 runs.", "Warning, disturbed: 1 of 48 runs."}
-	if notes := sheetOf(t, all, "ttr").chart.Notes; !slices.Equal(notes, want) {
+	if notes := sheetOf(t, all, "ttr").notes; !slices.Equal(notes, want) {
 		t.Errorf("notes %q, want %q", notes, want)
 	}
 }
@@ -118,7 +118,7 @@ func TestGapsAreMarked(t *testing.T) {
 	}
 }
 
-func TestOnlyWarningsStandInTheFigure(t *testing.T) {
+func TestOneLineStandsForTheNotes(t *testing.T) {
 	all := runs(t)
 	for i, r := range all {
 		r.Axes["--arrival-process"], r.Axes[compare.VersionAxis] = "closed", results.Simulated
@@ -126,7 +126,7 @@ func TestOnlyWarningsStandInTheFigure(t *testing.T) {
 	}
 	all[0].Findings.Doubts = []results.Doubt{results.DoubtBusy}
 	s := sheetWith(t, all, "--panel=ttr", "--y-limits=600:900")
-	if want := []string{"Simulated.", "Warning, disturbed: 1 of 48 runs."}; !slices.Equal(s.chart.Notes, want) {
+	if want := []string{"Simulated. 1 warning in the caption."}; !slices.Equal(s.chart.Notes, want) {
 		t.Errorf("got the notes %q, want %q", s.chart.Notes, want)
 	}
 	for _, want := range []string{"closed loop hides latency", belowAxisNote, "disturbed"} {

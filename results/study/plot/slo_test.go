@@ -40,7 +40,7 @@ func TestSheetWithoutOperationsKeepsItsSLO(t *testing.T) {
 			t.Fatalf("sheet %d: got the table %q, want an SLO of %s ms", i, s.tables[""], want)
 		}
 		keepsOwn := i == 1
-		if got := strings.Join(s.chart.Notes, " "); strings.Contains(got, "have 1.00 s") != keepsOwn {
+		if got := strings.Join(s.notes, " "); strings.Contains(got, "have 1.00 s") != keepsOwn {
 			t.Errorf("sheet %d: got the notes %q, want the other sheet's SLO in them: %t", i, got, keepsOwn)
 		}
 	}

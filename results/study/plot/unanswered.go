@@ -39,7 +39,7 @@ func (o *latencyPoints) areCommon() bool { return 2*o.omitting > o.points }
 func (s *sheet) explainUnanswered() {
 	o := s.latencies
 	if o.areCommon() {
-		s.chart.Notes = append(s.chart.Notes, fmt.Sprintf(
+		s.notes = append(s.notes, fmt.Sprintf(
 			"Latency leaves out unanswered operations at %d of %d points, up to %s of a run.",
 			o.omitting, o.points, human.Share(o.largestShare)))
 	} else if o.omitting > 0 {
