@@ -82,10 +82,11 @@ func eachRecovery(runs []compare.Run) ([]sample, error) {
 	return []sample{{values: ms}}, nil
 }
 
-// curveAxes returns what the colours and the dashes of a CDF stand for. Beside other panels, it has their colours.
+// curveAxes returns what the colours and the dashes of a CDF stand for. Alone, it has colours for x, unless the user
+// chose them.
 func (l *layout) curveAxes() (colour, dash string) {
 	switch {
-	case l.OnlyCDF():
+	case l.OnlyCDF() && !l.isColorGiven:
 		return l.X, l.Color
 	case l.X == plotspec.Time || l.X == l.Color:
 		return l.Color, ""
@@ -93,14 +94,36 @@ func (l *layout) curveAxes() (colour, dash string) {
 	return l.Color, l.X
 }
 
+// dashedValues returns the values that the dashes of a CDF tell apart. The runs without a fault need no dash if they have
+// a colour of their own, and one value alone needs none either.
+func (s *sheet) dashedValues() []string {
+	colourAxis, dashAxis := s.curveAxes()
+	isColouredBaseline := func(value string) bool {
+		runs := runsWith(s.group.runs, dashAxis, value)
+		if len(runs) == 0 || hasFaults(runs) || !hasFaults(s.group.runs) {
+			return false
+		}
+		colour := valueOf(runs[0], colourAxis)
+		return len(runsWith(runs, colourAxis, colour)) == len(runs) &&
+			len(runsWith(s.group.runs, colourAxis, colour)) == len(runs)
+	}
+	values := slices.DeleteFunc(slices.Clone(s.varying[dashAxis]), isColouredBaseline)
+	if len(values) < 2 {
+		return nil
+	}
+	return values
+}
+
 // addCDF adds a panel with the distribution of each configuration over all its runs.
 func (s *sheet) addCDF(d distribution) error {
 	plots := s.newPlots()
 	colourAxis, dashAxis := s.curveAxes()
+	dashed := s.dashedValues()
 	var all plotter.XYs
 	curves := make([][]plot.Plotter, len(plots))
 	for i, colour := range s.valuesOr(colourAxis) {
-		for k, dash := range s.valuesOr(dashAxis) {
+		for _, dash := range s.valuesOr(dashAxis) {
+			look := s.curveStyle(i, max(0, slices.Index(dashed, dash)))
 			for c, column := range s.columns {
 				samples, err := d.samples(runsWith(runsWith(column.runs, colourAxis, colour), dashAxis, dash))
 				if err != nil {
@@ -116,10 +139,10 @@ func (s *sheet) addCDF(d distribution) error {
 				}
 				all = append(all, points...)
 				s.addLatency(d.of, points[len(points)-1].X)
-				curves[c] = append(curves[c], curve{points, s.curveStyle(i, k)})
+				curves[c] = append(curves[c], curve{points, look})
 				steps := rangeOfSamples(samples, points)
 				if len(samples) > 1 {
-					plots[c].Add(band{steps, s.curveStyle(i, k)})
+					plots[c].Add(band{steps, look})
 					s.explainCDFBand()
 				}
 				s.addCDFRows(column, colour, dash, d.column, points, steps)
@@ -162,7 +185,7 @@ func (s *sheet) cdfKeys() (keys []canvas.Key) {
 		keys = s.curveKeys()
 	}
 	_, axis := s.curveAxes()
-	for k, value := range s.varying[axis] {
+	for k, value := range s.dashedValues() {
 		keys = append(keys, style{color: canvas.Dark, dash: k}.lineKey(s.seriesLabel(axis, value)))
 	}
 	return keys
@@ -192,7 +215,7 @@ func (s *sheet) curveStyle(colour, dash int) style {
 	switch {
 	case s.X == plotspec.Time:
 		return s.seriesStyle(colour)
-	case s.OnlyCDF() && s.Color == "":
+	case s.OnlyCDF() && s.dashedValues() == nil:
 		return style{color: colours[colour], dash: colour, pattern: colour, plain: true}
 	case s.Color == "":
 		return style{color: s.seriesStyle(0).color, dash: dash, pattern: dash, plain: true}
@@ -209,6 +232,10 @@ func (s *sheet) addCDFRows(column *group, colour, dash, name string, points plot
 	}
 	if dashAxis != "" {
 		head, first = append(head, dashAxis), append(first, dash)
+	}
+	if s.OnlyCDF() && s.isColorGiven { // x comes first, whatever the colours stand for
+		slices.Reverse(head)
+		slices.Reverse(first)
 	}
 	var rows [][]string
 	for i, p := range points {

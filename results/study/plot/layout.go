@@ -209,6 +209,7 @@ func (l *layout) chooseAxes(names []string) {
 		return found
 	}
 	bars := l.Has(plotspec.Verification)
+	l.isColorGiven = l.Color != ""
 	if l.X == "" {
 		l.X = best(math.MaxInt, func(name string) bool {
 			if bars {
@@ -229,12 +230,18 @@ func (l *layout) chooseAxes(names []string) {
 		l.X = l.Color
 	case l.OnlyCDF() || plotspec.IsSliceAxis(l.Color):
 		l.X, l.Color = l.Color, ""
+		l.isColorGiven = false
 	}
 }
 
-// canColourX reports whether x and the colours may stand for the same, because not all panels have points along x.
+// canColourX reports whether x and the colours may stand for the same: if not all panels have points along x, or if
+// the user wants a colour for each of a few slices.
 func (l *layout) canColourX() bool {
-	return l.Has(plotspec.Verification) || (l.Has(plotspec.CDF) && !l.OnlyCDF())
+	if l.OnlyCDF() {
+		return false
+	}
+	hasFewSlices := plotspec.IsSliceAxis(l.Color) && len(l.varying[l.Color]) <= mostColours
+	return l.Has(plotspec.Verification) || l.Has(plotspec.CDF) || (l.isColorGiven && hasFewSlices)
 }
 
 func (l *layout) checkAxes() error {
