@@ -12,6 +12,7 @@ import (
 	"gonum.org/v1/plot/vg/draw"
 
 	"github.com/reckon-bench/reckon/reckon/lib/human"
+	"github.com/reckon-bench/reckon/reckon/lib/stats"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/judge/measure"
 	"github.com/reckon-bench/reckon/results/judge/numbers"
@@ -21,8 +22,10 @@ import (
 	"github.com/reckon-bench/reckon/results/study/plotspec"
 )
 
-// cdfSteps is how many quantiles a curve has.
-const cdfSteps = 1000
+const (
+	cdfSteps  = 1000 // how many quantiles a curve has
+	tailSteps = 300  // how many a tail has in each decade
+)
 
 // A distribution is what a CDF shows.
 type distribution struct {
@@ -46,7 +49,8 @@ func (s *sheet) distributionOf(p plotspec.Panel) distribution {
 	if len(p.Measures) == 0 {
 		return distribution{
 			population: "operations", label: "latency (ms)", column: "latency_ms",
-			missing: "acknowledged operations", samples: readLatencies, of: measure.Measure{Quantity: latencyQuantity},
+			missing: "acknowledged operations", samples: readLatencies,
+			of: measure.Measure{Quantity: latencyQuantity, Unit: "ms"},
 		}
 	}
 	m := p.Measures[0]
@@ -131,16 +135,19 @@ func (s *sheet) addCDF(d distribution) error {
 				}
 				pooled := poolSamples(samples)
 				if pooled.unanswered > 0 {
-					s.explain("A curve ends below 100% by the share of operations that were unanswered.")
+					s.explainCurveEnd("operations that were unanswered")
 				}
-				points := cdfPoints(pooled)
+				points := cdfPoints(pooled, s.y.Log)
 				if len(points) == 0 {
 					continue
 				}
 				all = append(all, points...)
 				s.addLatency(d.of, points[len(points)-1].X)
-				curves[c] = append(curves[c], curve{points, look})
+				curves[c] = append(curves[c], curve{points, look, s.y.Log})
 				steps := rangeOfSamples(samples, points)
+				if s.y.Log {
+					points, steps = tailOf(points, steps)
+				}
 				if len(samples) > 1 {
 					plots[c].Add(band{steps, look})
 					s.explainCDFBand()
@@ -158,10 +165,36 @@ func (s *sheet) addCDF(d distribution) error {
 	}
 	s.setCDFAxes(plots, all, d.label)
 	if slices.ContainsFunc(all, func(p plotter.XY) bool { return math.IsInf(p.X, 1) }) {
-		s.explain("A curve that ends below 100% has unbounded " + d.population + ".")
+		s.explainCurveEnd(d.population + " that are unbounded")
 	}
-	s.addPanel(plots, d.population+" (%)", s.cdfKeys())
+	label := d.population + " (%)"
+	if s.y.Log {
+		label = "slower " + label
+		if d.of.Unit != "ms" {
+			label = d.population + " above x (%)"
+		}
+	}
+	s.addPanel(plots, label, s.cdfKeys())
 	return nil
+}
+
+// explainCurveEnd says why a curve does not cover all of its population.
+func (s *sheet) explainCurveEnd(rest string) {
+	if s.y.Log {
+		s.explain("A curve levels off at the share of " + rest + ".")
+	} else {
+		s.explain("A curve ends below 100% by the share of " + rest + ".")
+	}
+}
+
+// tailOf returns a curve and its band with the percentage that is above x, in place of that which is at most x.
+func tailOf(points plotter.XYs, steps []rangeStep) (plotter.XYs, []rangeStep) {
+	points, steps = slices.Clone(points), slices.Clone(steps)
+	for i, step := range steps {
+		points[i].Y = 100 - points[i].Y
+		steps[i].lowest, steps[i].highest = 100-step.highest, 100-step.lowest
+	}
+	return points, steps
 }
 
 func (s *sheet) explainCDFBand() {
@@ -194,8 +227,12 @@ func (s *sheet) cdfKeys() (keys []canvas.Key) {
 // setCDFAxes makes the axes cover the finite points.
 func (s *sheet) setCDFAxes(plots []*plot.Plot, points plotter.XYs, label string) {
 	least, leastPositive, high := math.Inf(1), math.Inf(1), 0.0
+	rarest := 10.0 // the smallest percentage of a tail, but at least one decade is shown
 	for _, p := range points {
 		least = min(least, p.X)
+		if p.Y < 100 {
+			rarest = min(rarest, 100-p.Y)
+		}
 		if p.X > 0 && !math.IsInf(p.X, 1) {
 			leastPositive, high = min(leastPositive, p.X), max(high, p.X)
 		}
@@ -205,6 +242,13 @@ func (s *sheet) setCDFAxes(plots []*plot.Plot, points plotter.XYs, label string)
 	}
 	for _, p := range plots {
 		canvas.LinearAxis(&p.Y, 0, 102, 6)
+		if s.y.Log {
+			canvas.LogAxis(&p.Y, rarest/1.5, 100)
+			p.Y.Max *= 1.1 // keeps the curves' start off the frame
+		}
+		if s.y.Limits.Given() {
+			p.Y.Min, p.Y.Max = s.y.Limits.Low, s.y.Limits.High
+		}
 		s.setContinuousX(&p.X, leastPositive, high*1.03, label)
 	}
 }
@@ -237,12 +281,17 @@ func (s *sheet) addCDFRows(column *group, colour, dash, name string, points plot
 		slices.Reverse(head)
 		slices.Reverse(first)
 	}
+	share, format := "percent", decimal
+	if s.y.Log {
+		share = "percent_above"
+		format = func(percent float64) string { return compare.Decimal(stats.Round(percent, 7)) }
+	}
 	var rows [][]string
 	for i, p := range points {
-		cells := []string{decimal(p.X), decimal(p.Y), decimal(steps[i].lowest), decimal(steps[i].highest)}
+		cells := []string{decimal(p.X), format(p.Y), format(steps[i].lowest), format(steps[i].highest)}
 		rows = append(rows, slices.Concat(first, cells))
 	}
-	head = append(head, name, "percent")
+	head = append(head, name, share)
 	table := "-cdf"
 	if s.OnlyCDF() {
 		table = ""
@@ -264,10 +313,16 @@ func poolSamples(samples []sample) (all sample) {
 // percent returns the share of n values in the sample.
 func (s sample) percent(n int) float64 { return 100 * float64(n) / float64(len(s.values)+s.unanswered) }
 
-// cdfPoints returns the percentage of a sorted sample, on y, that is at most x.
-func cdfPoints(s sample) (points plotter.XYs) {
+// cdfPoints returns the percentage of a sorted sample, on y, that is at most x. For a tail, the points get denser
+// towards the largest value.
+func cdfPoints(s sample, isTail bool) (points plotter.XYs) {
+	n := len(s.values)
+	step := func(count int) int { return count * cdfSteps / n }
+	if isTail {
+		step = func(count int) int { return int(tailSteps * math.Log10(float64(n-count+1))) }
+	}
 	for i, v := range s.values {
-		if i == 0 || (i+1)*cdfSteps/len(s.values) > i*cdfSteps/len(s.values) {
+		if i == 0 || step(i+1) != step(i) {
 			points = append(points, plotter.XY{X: v, Y: s.percent(i + 1)})
 		}
 	}
@@ -336,6 +391,7 @@ func readRun(path string) (*numbers.Reading, error) {
 type curve struct {
 	points plotter.XYs
 	style  style
+	isTail bool // it shows the percentage that is above x
 }
 
 func (v curve) Plot(c draw.Canvas, p *plot.Plot) {
@@ -352,7 +408,13 @@ func (v curve) Plot(c draw.Canvas, p *plot.Plot) {
 	if steps[1].Y > 0 {
 		steps[0].X = steps[1].X // it begins at its first value
 	}
-	x, y := p.Transforms(&c)
+	x, toY := p.Transforms(&c)
+	y := func(percent float64) vg.Length {
+		if v.isTail {
+			percent = 100 - percent
+		}
+		return toY(clampY(p, percent))
+	}
 	var line []vg.Point
 	for i, pt := range steps {
 		if i > 0 {

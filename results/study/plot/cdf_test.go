@@ -16,7 +16,7 @@ func TestBandOfACDFCoversTheRunsAndNoMore(t *testing.T) {
 				samples[i].values = append(samples[i].values, float64(i)+5*rng.Float64())
 			}
 		}
-		points := cdfPoints(poolSamples(samples))
+		points := cdfPoints(poolSamples(samples), false)
 		for i, step := range rangeOfSamples(samples, points) {
 			var percents []float64
 			for _, s := range samples {
@@ -40,7 +40,7 @@ func TestBandOfACDFCoversTheRunsAndNoMore(t *testing.T) {
 
 func TestBandIncludesTheCurveAtEqualValues(t *testing.T) {
 	samples := []sample{{values: []float64{1, 1, 1}}, {values: []float64{1, 1, 2}}}
-	points := cdfPoints(poolSamples(samples))
+	points := cdfPoints(poolSamples(samples), false)
 	for i, step := range rangeOfSamples(samples, points) {
 		if y := points[i].Y; y < step.lowest || y > step.highest {
 			t.Errorf("the curve is at %v, outside %+v", y, step)

@@ -31,7 +31,8 @@ func (y *YAxes) bind(fs *pflag.FlagSet) {
 		"the range of a y axis, such as 0:500, with times in milliseconds; "+
 			"repeat it for the next panel, and give '' to skip one")
 	fs.VarPF(funcValue{"bool", "false", y.setLog}, "log-y", "",
-		"make the first panel's y axis logarithmic; --log-y=2,3 names other panels").NoOptDefVal = "true"
+		"make the first panel's y axis logarithmic, which shows the tail of a cdf; --log-y=2,3 names other panels",
+	).NoOptDefVal = "true"
 }
 
 // funcValue is a flag that calls set each time it is given.
@@ -119,12 +120,12 @@ func (s Spec) checkY() error {
 		return fmt.Errorf("log-y names panel %d, which the figure does not have", n+slices.Index(s.Y.log[n:], true)+1)
 	}
 	for i := range n {
-		hasValues := i >= len(s.Panels) || s.Panels[i].Kind == Measures || s.Panels[i].Kind.OfNodes()
+		hasValues := i >= len(s.Panels) || (s.Panels[i].Kind != Verification && s.Panels[i].Kind != Traffic)
 		switch y := s.Y.Of(i, n); {
 		case y.Log && y.Limits.Given() && y.Limits.Low <= 0:
 			return errLogLimits
 		case (y.Log || y.Limits.Given()) && !hasValues:
-			return fmt.Errorf("log-y and y-limits need measures, but panel %d is %s", i+1, s.Panels[i].Kind)
+			return fmt.Errorf("log-y and y-limits need measures or a cdf, but panel %d is %s", i+1, s.Panels[i].Kind)
 		}
 	}
 	return nil
