@@ -142,7 +142,6 @@ func (s *sheet) addCDF(d distribution) error {
 					continue
 				}
 				all = append(all, points...)
-				s.addLatency(d.of, points[len(points)-1].X)
 				curves[c] = append(curves[c], curve{points, look, s.y.Log})
 				steps := rangeOfSamples(samples, points)
 				if s.y.Log {
@@ -163,7 +162,8 @@ func (s *sheet) addCDF(d distribution) error {
 	for c, p := range plots {
 		p.Add(curves[c]...) // above all bands
 	}
-	s.setCDFAxes(plots, all, d.label)
+	s.setCDFAxes(plots, all, d)
+	s.markTimeouts(plots, &plots[0].X, d.of)
 	if slices.ContainsFunc(all, func(p plotter.XY) bool { return math.IsInf(p.X, 1) }) {
 		s.explainCurveEnd(d.population + " that are unbounded")
 	}
@@ -225,7 +225,7 @@ func (s *sheet) cdfKeys() (keys []canvas.Key) {
 }
 
 // setCDFAxes makes the axes cover the finite points.
-func (s *sheet) setCDFAxes(plots []*plot.Plot, points plotter.XYs, label string) {
+func (s *sheet) setCDFAxes(plots []*plot.Plot, points plotter.XYs, d distribution) {
 	least, leastPositive, high := math.Inf(1), math.Inf(1), 0.0
 	rarest := 10.0 // the smallest percentage of a tail, but at least one decade is shown
 	for _, p := range points {
@@ -249,7 +249,7 @@ func (s *sheet) setCDFAxes(plots []*plot.Plot, points plotter.XYs, label string)
 		if s.y.Limits.Given() {
 			p.Y.Min, p.Y.Max = s.y.Limits.Low, s.y.Limits.High
 		}
-		s.setContinuousX(&p.X, leastPositive, high*1.03, label)
+		s.setContinuousX(&p.X, leastPositive, 1.03*s.upToTimeout(d.of, high), d.label)
 	}
 }
 

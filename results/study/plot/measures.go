@@ -67,6 +67,7 @@ func (s *sheet) addMeasures(measures []measure.Measure) {
 		s.emptyPanels++
 	}
 	s.noteMarks(all, plots[0], s.yLabel(measures))
+	s.markTimeouts(plots, &plots[0].Y, measures...)
 	s.addPanel(plots, s.yLabel(measures), s.measureKeys(measures))
 }
 
@@ -240,7 +241,6 @@ func (s *sheet) noteMarks(all []*figure, in *plot.Plot, label string) {
 			if f.measure.OmitsUnanswered {
 				s.latencies.add(p)
 			}
-			s.addLatency(f.measure, p.values[n-1])
 			if most := p.values[n-1]; f.measure.Format(most) == measure.NoAnswer {
 				s.latencies.anyNoAnswer = true
 				s.latencies.anyOwnLabel = s.latencies.anyOwnLabel || !p.omits()

@@ -127,7 +127,6 @@ func (s *sheet) addOverTime(measures []measure.Measure) {
 					for _, v := range []float64{w.lowest, w.median, w.highest} {
 						all = append(all, plotter.XY{X: line.points[k].X, Y: v})
 					}
-					s.addLatency(m, w.highest)
 				}
 				if len(runs) > 1 {
 					plots[c].Add(spread)
@@ -150,6 +149,7 @@ func (s *sheet) addOverTime(measures []measure.Measure) {
 	s.hasWindows = true
 	s.fitRevisions(plotspec.Kind(measures[0].Name), all)
 	s.addTimePanel(plots, all, math.Inf(1), s.yLabel(measures), s.measureKeys(measures))
+	s.markTimeouts(plots, &plots[0].Y, measures...)
 }
 
 // explainLine adds the keys, sentences and notes that the line of these runs needs.

@@ -125,19 +125,23 @@ func (s *sheet) setXAxes(panel canvas.ChartPanel, kind plotspec.Kind) string {
 		return string(kind)
 	}
 	x := s.xScale(s.group.runs)
-	for _, p := range append([]*plot.Plot{panel.Plot}, panel.Beside...) {
+	plots := append([]*plot.Plot{panel.Plot}, panel.Beside...)
+	for _, p := range plots {
 		switch {
 		case s.X == plotspec.Time:
 			s.setContinuousX(&p.X, 0, s.xEnd, "time (s)")
 		case s.xMeasure != nil:
 			low, high := s.measuredRange()
-			s.setContinuousX(&p.X, low, 1.05*high, s.yLabel([]measure.Measure{*s.xMeasure}))
+			s.setContinuousX(&p.X, low, 1.05*s.upToTimeout(*s.xMeasure, high), s.yLabel([]measure.Measure{*s.xMeasure}))
 		default:
 			s.setX(&p.X, x)
 			if x.firstInvalid > 0 {
 				p.Add(divider(float64(x.firstInvalid) - 0.5))
 			}
 		}
+	}
+	if s.xMeasure != nil {
+		s.markTimeouts(plots, &plots[0].X, *s.xMeasure)
 	}
 	return s.X
 }

@@ -30,7 +30,6 @@ type sheet struct {
 	warnings    []string
 	isOverview  bool
 	latencies   latencyPoints
-	slowest     float64        // the largest latency that is drawn, in milliseconds
 	fewRuns     bool           // some point has too few runs for an interval
 	emptyPanels int            // how many panels have no point within the limits of the axes
 	commonSLO   float64        // in milliseconds; 0 if each run keeps its own
@@ -88,7 +87,6 @@ func (l *layout) newSheet(g *group) (*sheet, error) {
 		return nil, err
 	}
 	s.explainUnanswered()
-	s.explainTimeout()
 	s.chart.Across = min(s.chart.Across, len(s.chart.Panels))
 	if s.NoLegend {
 		s.chart.Keys = nil

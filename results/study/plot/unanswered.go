@@ -2,7 +2,6 @@ package plot
 
 import (
 	"fmt"
-	"slices"
 
 	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/draw"
@@ -10,7 +9,6 @@ import (
 	"github.com/reckon-bench/reckon/reckon/lib/human"
 	"github.com/reckon-bench/reckon/results/judge/measure"
 	"github.com/reckon-bench/reckon/results/show/canvas"
-	"github.com/reckon-bench/reckon/results/study/compare"
 )
 
 // omissionKey describes a latency that leaves out more than measure.NotableShare of the operations.
@@ -57,30 +55,3 @@ func (s *sheet) explainUnanswered() {
 	s.addKey(key, func(c draw.Canvas, at vg.Point) { drawArrow(c, canvas.Dark, at) })
 }
 
-// latencyQuantity is the Quantity of the latencies of operations.
-const latencyQuantity = "latency"
-
-// nearTimeout is the share of the operation timeout from which a latency has reached it.
-// Slower operations were cut off.
-const nearTimeout = 0.9
-
-// addLatency records a value that is drawn, if the measure is a latency of operations.
-func (s *sheet) addLatency(m measure.Measure, ms float64) {
-	if m.Quantity == latencyQuantity && ms > s.slowest {
-		s.slowest = ms
-	}
-}
-
-// explainTimeout names the operation timeout if a latency of the figure reaches it.
-func (s *sheet) explainTimeout() {
-	var timeouts []float64
-	for _, r := range s.group.runs {
-		if seconds, ok := compare.Size(valueOf(r, "op-timeout")); ok {
-			timeouts = append(timeouts, 1e3*seconds)
-		}
-	}
-	if len(timeouts) > 0 && s.slowest >= nearTimeout*slices.Min(timeouts) {
-		s.explain("Clients give up after the operation timeout of " + rangeText(timeouts, human.Length) +
-			", which limits the latencies.")
-	}
-}
