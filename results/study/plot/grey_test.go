@@ -49,7 +49,7 @@ func TestOutcomesDifferInGrey(t *testing.T) {
 		var patches [][]float64
 		for outcome := range passOutcomes {
 			patches = append(patches, inGrey(func(c draw.Canvas, square []vg.Point) {
-				drawOutcome(c, outcome, series, square)
+				drawOutcome(c, outcome, style{color: series}, square)
 			}))
 		}
 		checkDifferInGrey(t, "outcomes", patches)

@@ -252,7 +252,7 @@ func (o *overview) addOutcomes() {
 		room = max(room, font.Width(t.String())+3)
 		for k, name := range t.names {
 			if t.passCounts[k] > 0 {
-				o.addKey(name, outcomeSwatch(k, nil))
+				o.addKey(name, outcomeSwatch(k, style{}))
 			}
 		}
 	}
@@ -264,7 +264,7 @@ func (o *overview) addOutcomes() {
 			if n > 0 {
 				share := vg.Length(n) / vg.Length(t.total())
 				left := max(c.Min.X, right-max(share*width, 1.5)) // one pass among thousands stays visible
-				drawOutcome(c, k, nil, rectangle(left, y-3, right, y+3))
+				drawOutcome(c, k, style{}, rectangle(left, y-3, right, y+3))
 				right = left
 			}
 		}

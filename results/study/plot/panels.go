@@ -168,9 +168,17 @@ func (s *sheet) keysOf(axis string, styleOf func(int) style) (keys []canvas.Key)
 		}
 		st := styleOf(i)
 		key := st.key(s.seriesLabel(axis, value))
-		if mark := key.Swatch; s.hasBands {
+		switch mark, bar := key.Swatch, outcomeSwatch(passed, st); {
+		case s.hasBands:
 			key.Swatch = swatch(func(c draw.Canvas, at vg.Point) {
 				st.drawBandKey(c, at)
+				mark.DrawSwatch(c, at)
+			})
+		case s.hasBars && len(s.chart.Panels) == 1:
+			key.Swatch = bar
+		case s.hasBars:
+			key.Swatch = swatch(func(c draw.Canvas, at vg.Point) {
+				bar(c, at)
 				mark.DrawSwatch(c, at)
 			})
 		}

@@ -48,6 +48,7 @@ type sheet struct {
 
 	hasWindows  bool // a panel has a value for each window
 	hasBands    bool // a panel shows the range of the runs as a band
+	hasBars     bool // a panel shows passes in the colours of the series
 	hasNodeKeys bool // a panel's legend names the nodes
 }
 

@@ -86,10 +86,11 @@ func TestPassesAreCountedByOutcome(t *testing.T) {
 		},
 	}, "verification").tables["-passes"]
 	want := [][]string{
-		{"fault", "passed", "failed", "damaged", "unfinished", "incomplete", "runs", "damaged_runs"},
-		{"corrupt-data", "3", "0", "1", "0", "0", "1", "1"},
-		{"leader", "9", "3", "0", "1", "1", "2", "0"},
-		{"pause", "5", "3", "2", "0", "4", "1", "1"},
+		{"fault", "passed", "failed", "damaged", "unfinished", "incomplete", "runs", "damaged_runs",
+			"passed_per_run", "failed_per_run", "damaged_per_run", "incomplete_per_run", "passed_min", "passed_max"},
+		{"corrupt-data", "3", "0", "1", "0", "0", "1", "1", "3", "0", "1", "0", "3", "3"},
+		{"leader", "9", "3", "0", "1", "1", "2", "0", "4.5", "1.5", "0", "0.5", "2", "7"},
+		{"pause", "5", "3", "2", "0", "4", "1", "1", "5", "3", "2", "4", "5", "5"},
 	}
 	if !slices.EqualFunc(got, want, slices.Equal) {
 		t.Errorf("got %v, want %v", got, want)

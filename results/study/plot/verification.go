@@ -24,15 +24,15 @@ var passOutcomes = [...]struct {
 }{{"passed", canvas.Green}, {"failed", canvas.Orange}, {"damaged", canvas.Red}, {"incomplete", canvas.Dark}}
 
 // drawOutcome draws a part of a bar, so that the outcomes differ in grey too: pale, hatched, dark and hollow. series is
-// the colour of the bar's series, or nil. Damage is always red.
-func drawOutcome(c draw.Canvas, outcome int, series color.Color, polygon []vg.Point) {
+// zero in a figure without colours. Damage is always red.
+func drawOutcome(c draw.Canvas, outcome int, series style, polygon []vg.Point) {
 	ink := passOutcomes[outcome].color
-	if series != nil && outcome != damaged {
-		ink = series
+	if series.color != nil && outcome != damaged {
+		ink = series.color
 	}
 	switch outcome {
 	case passed:
-		c.FillPolygon(canvas.Mix(ink, 0.4), polygon)
+		style{color: canvas.Mix(ink, 0.45), pattern: series.pattern}.fillBar(c, polygon)
 	case failed:
 		c.FillPolygon(canvas.White, polygon)
 		canvas.Hatch(c, ink, 45, polygon)
@@ -45,9 +45,9 @@ func drawOutcome(c draw.Canvas, outcome int, series color.Color, polygon []vg.Po
 	strokeOutline(c, draw.LineStyle{Color: ink, Width: 0.4}, polygon)
 }
 
-func outcomeSwatch(outcome int, series color.Color) swatch {
+func outcomeSwatch(outcome int, series style) swatch {
 	return func(c draw.Canvas, at vg.Point) {
-		drawOutcome(c, outcome, series, rectangle(at.X-4, at.Y-2.5, at.X+4, at.Y+2.5))
+		drawOutcome(c, outcome, series, rectangle(at.X-5, at.Y-3, at.X+5, at.Y+3))
 	}
 }
 
@@ -118,13 +118,17 @@ func (s *sheet) addVerification() {
 		s.missing = append(s.missing, "verification passes")
 		return
 	}
-	plots, x, most := s.newPlots(), s.xScale(s.group.runs), 0
+	s.explain("A bar has the mean number of passes per run, and the legend counts those of all runs.")
+	plots, x, most := s.newPlots(), s.xScale(s.group.runs), 0.0
 	for i, column := range s.columns {
 		for place, v := range x.values {
 			g := s.newBarGroup(column, v)
 			g.place = float64(place)
 			for _, b := range g.bars {
-				most = max(most, b.counts.total())
+				most = max(most, b.perRun(b.counts.total()), float64(b.mostPassed))
+				if b.runs > 1 {
+					s.explainPassRange()
+				}
 			}
 			plots[i].Add(g)
 		}
@@ -133,27 +137,43 @@ func (s *sheet) addVerification() {
 	if damageLabel(s.group.runs) != "" {
 		headroom += 0.22
 	}
+	for _, n := range total[failed:] {
+		if n > 0 {
+			headroom += minPartHeight / lowBarsHeight
+			s.explain("A rare outcome is drawn higher than its number, so that it stays visible.")
+		}
+	}
 	if s.hasBarPerColour() {
-		headroom += 0.1
 		s.explain("At each value of x, the series stand in the order of the legend.")
 	}
 	for _, p := range plots {
-		canvas.LinearAxis(&p.Y, 0, float64(most)*headroom, 4)
+		canvas.LinearAxis(&p.Y, 0, most*headroom, 4)
 	}
-	var keyColor color.Color
+	var keyStyle style
 	if s.Color != "" {
-		keyColor = canvas.Dark
+		keyStyle.color = canvas.Dark
+		s.hasBars = true
 	}
 	var keys []canvas.Key
 	for i, o := range passOutcomes {
 		text := o.name + " (" + strconv.Itoa(total[i]) + ")"
-		keys = append(keys, canvas.Key{Text: text, Swatch: outcomeSwatch(i, keyColor)})
+		keys = append(keys, canvas.Key{Text: text, Swatch: outcomeSwatch(i, keyStyle)})
 	}
-	s.addPanel(plots, "passes", keys)
+	s.addPanel(plots, "passes per run", keys)
 	if s.isBesideTime {
 		s.chart.Panels[len(s.chart.Panels)-1].Height = lowBarsHeight
 	}
 }
+
+func (s *sheet) explainPassRange() {
+	s.explain("The line on a bar reaches from the fewest to the most passes that passed in one run.")
+	s.addKey("passed: range of the runs", func(c draw.Canvas, at vg.Point) {
+		drawBar(c, canvas.Black, at.X, at.Y-4, at.Y+4, false)
+	})
+}
+
+// minPartHeight keeps one bad pass among thousands visible. It is in points.
+const minPartHeight = 2.5
 
 // lowBarsHeight is the height of the panel in a figure over time, in points. Its few bars need less than the lines.
 const lowBarsHeight = 48
@@ -164,13 +184,13 @@ func (l *layout) hasBarPerColour() bool { return l.Color != "" && l.Color != l.X
 // newBarGroup returns the bars of a column at one value of x, and adds them to the table.
 func (s *sheet) newBarGroup(column *group, x string) barGroup {
 	all := runsWith(column.runs, s.X, x)
-	g := barGroup{damage: damageLabel(all), hasSymbols: s.hasBarPerColour()}
+	g := barGroup{damage: damageLabel(all)}
 	for i, colour := range s.valuesOr(s.Color) {
 		if s.Color == s.X && colour != x {
 			continue
 		}
 		runs := runsWith(all, s.Color, colour)
-		b := bar{counts: countPasses(runs)}
+		b := newBar(runs)
 		if s.Color != "" {
 			b.style = s.seriesStyle(i)
 		}
@@ -189,6 +209,8 @@ func (s *sheet) newBarGroup(column *group, x string) barGroup {
 			head = append(head, s.Color)
 			row = append(row, colour)
 		}
+		head = append(head, perRunColumns...)
+		row = append(row, b.perRunCells()...)
 		s.addRows("-passes", column, beforeColumn, head, row)
 	}
 	return g
@@ -216,17 +238,48 @@ func damageLabel(runs []compare.Run) string {
 	return fmt.Sprintf("in %d of\n%s", n, human.CountOf(len(runs), "run"))
 }
 
+// A bar is the passes of one configuration.
 type bar struct {
-	counts passCounts
-	style  style // zero in a figure without colours
+	counts                   passCounts // of all runs
+	runs                     int
+	fewestPassed, mostPassed int   // in one run
+	style                    style // zero in a figure without colours
+}
+
+func newBar(runs []compare.Run) bar {
+	b := bar{counts: countPasses(runs), runs: len(runs)}
+	b.fewestPassed = b.counts[passed]
+	for i := range runs {
+		n := countPasses(runs[i : i+1])[passed]
+		b.fewestPassed = min(b.fewestPassed, n)
+		b.mostPassed = max(b.mostPassed, n)
+	}
+	return b
+}
+
+func (b bar) perRun(passes int) float64 { return float64(passes) / float64(max(b.runs, 1)) }
+
+// perRunColumns are the headings of perRunCells.
+var perRunColumns = []string{
+	"passed_per_run", "failed_per_run", "damaged_per_run", "incomplete_per_run", "passed_min", "passed_max",
+}
+
+// perRunCells returns what is drawn of the bar. The cells are empty if it has no runs.
+func (b bar) perRunCells() (cells []string) {
+	if b.runs == 0 {
+		return make([]string, len(perRunColumns))
+	}
+	for _, n := range b.counts {
+		cells = append(cells, decimal(b.perRun(n)))
+	}
+	return append(cells, strconv.Itoa(b.fewestPassed), strconv.Itoa(b.mostPassed))
 }
 
 // A barGroup draws the stacked bars of one value of x side by side.
 type barGroup struct {
-	place      float64
-	bars       []bar
-	hasSymbols bool   // each bar has the symbol of its series above it
-	damage     string // written above them
+	place  float64
+	bars   []bar
+	damage string // written above them
 }
 
 func (g barGroup) Plot(c draw.Canvas, p *plot.Plot) {
@@ -238,17 +291,21 @@ func (g barGroup) Plot(c draw.Canvas, p *plot.Plot) {
 		from := g.place - groupWidth/2 + width*float64(i)
 		left, right, bottom := x(from), x(from+width), y(0)
 		for k, n := range b.counts {
-			if n > 0 {
-				top := bottom + max(y(float64(n))-y(0), 0.8) // one pass among thousands stays visible
-				drawOutcome(c, k, b.style.color, rectangle(left, bottom, right, top))
-				bottom = top
+			if n == 0 {
+				continue
 			}
+			height := y(b.perRun(n)) - y(0)
+			if k != passed {
+				height = max(height, minPartHeight)
+			}
+			drawOutcome(c, k, b.style, rectangle(left, bottom, right, bottom+height))
+			bottom += height
 		}
-		if g.hasSymbols && b.counts.total() > 0 {
-			b.style.mark(c, vg.Point{X: (left + right) / 2, Y: bottom + 3.5}, false)
-			bottom += 6
+		top := y(float64(b.mostPassed))
+		if b.runs > 1 {
+			drawBar(c, canvas.Black, (left+right)/2, y(float64(b.fewestPassed)), top, false)
 		}
-		highest = max(highest, bottom)
+		highest = max(highest, bottom, top)
 	}
 	font := canvas.TextStyle(canvas.Red)
 	font.XAlign, font.YAlign = draw.XCenter, draw.YBottom
