@@ -12,9 +12,11 @@ import (
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/show/canvas"
 	"github.com/reckon-bench/reckon/results/study/compare"
+	"github.com/reckon-bench/reckon/results/study/plotspec"
 )
 
-// write writes the chart as SVG, PDF and PNG, its tables as CSV, and its caption. It returns the path of the SVG file.
+// write writes the chart as SVG, PDF and PNG, its tables as CSV and LaTeX, and its caption. It returns the path of the
+// SVG file.
 func (s *sheet) write(dir string, safeCells bool) (string, error) {
 	path := filepath.Join(dir, s.chart.Name)
 	if err := s.checkReplaceable(path); err != nil {
@@ -47,7 +49,27 @@ func (s *sheet) write(dir string, safeCells bool) (string, error) {
 			}
 		}
 	}
+	if err := s.writeTable(path + plotspec.TableSuffix); err != nil {
+		return "", fmt.Errorf("plot: %w", err)
+	}
 	return path + ".svg", nil
+}
+
+// writeTable writes the LaTeX table, or removes that of an earlier figure if this one has none. It keeps a file that is
+// the user's, and records that.
+func (s *sheet) writeTable(path string) error {
+	file, err := results.ReadRegular(path)
+	isUsers := !errors.Is(err, os.ErrNotExist) && !plotspec.IsOwnTable(file)
+	hasTable := len(s.medians.headings) > 0
+	switch {
+	case hasTable && isUsers:
+		s.keptTable = path
+	case hasTable:
+		return results.WriteFile(path, []byte(s.medians.latex(s.noticeLine())))
+	case plotspec.IsOwnTable(file):
+		return os.Remove(path)
+	}
+	return nil
 }
 
 // checkReplaceable returns an error if writing the figure would replace a file that belongs to no figure of reckon.

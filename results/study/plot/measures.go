@@ -67,6 +67,7 @@ func (s *sheet) addMeasures(measures []measure.Measure) {
 		s.emptyPanels++
 	}
 	s.noteMarks(all, plots[0], s.yLabel(measures))
+	s.addToTable(measures, plots[0].Y.Max)
 	s.markTimeouts(plots, &plots[0].Y, measures...)
 	s.addPanel(plots, s.yLabel(measures), s.measureKeys(measures))
 }

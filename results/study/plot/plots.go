@@ -147,6 +147,9 @@ func (d *Drawn) add(runs []compare.Run, spec plotspec.Spec, out string, safeCell
 		if err != nil {
 			return err
 		}
+		if s.keptTable != "" {
+			d.Warnings = append(d.Warnings, s.keptTable+" is not replaced, because its first line is not reckon's comment")
+		}
 		valuesOnX := len(present(g.runs, l.X, l.varying[l.X]))
 		lacksCurve := spec.OnlyCurves && valuesOnX < 2
 		if valuesOnX == 1 {

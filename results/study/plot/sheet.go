@@ -26,6 +26,8 @@ type sheet struct {
 	columns     []*group // named by their values
 	chart       canvas.Chart
 	tables      map[string][][]string // by the suffix of the file's name; the first row is the header
+	medians     medianTable
+	keptTable   string // the path of a user's table that was not replaced
 	missing     []string              // what was asked for, and no run has
 	warnings    []string
 	isOverview  bool

@@ -1,0 +1,153 @@
+package plot
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"unicode"
+
+	"golang.org/x/text/unicode/norm"
+
+	"github.com/reckon-bench/reckon/reckon/lib/human"
+	"github.com/reckon-bench/reckon/results/study/plotspec"
+)
+
+// tableMarks are the footnotes of a table, which stand for the marks of the figure's points.
+var tableMarks = []struct {
+	symbol, text string
+	applies      func(point) bool
+}{
+	{`$^\ast$`, "Has a warning.", func(p point) bool { return p.doubtful }},
+	{`$^\dagger$`, "Leaves out unanswered operations (over 1%).", point.omits},
+	{`$^\circ$`, "No outage: the longest gap.", point.isGap},
+	{`$^\ddagger$`, "No fault: the whole run.", func(p point) bool { return p.wholeRun }},
+}
+
+// latex returns the table as a tabular that needs only the package booktabs. notice is its last line, unless it is "".
+func (t medianTable) latex(notice string) string {
+	var b strings.Builder
+	writeRow := func(cells ...string) { b.WriteString(strings.Join(cells, " & ") + ` \\` + "\n") }
+	fmt.Fprintf(&b, "%s\n\\begin{tabular}{%sr%s}\n\\toprule\n", plotspec.TableComment,
+		strings.Repeat("l", len(t.axes)), strings.Repeat(`r@{~}l`, len(t.headings)))
+	head := append(escapeAll(t.axes), "runs")
+	for _, h := range t.headings {
+		head = append(head, `\multicolumn{2}{c}{`+escapeLaTeX(withUnit(h.name, h.unit))+"}")
+	}
+	writeRow(head...)
+	b.WriteString("\\midrule\n")
+	var all []point
+	for _, row := range t.rows {
+		var cells []string
+		var counts []int
+		for _, h := range t.headings {
+			p, ok := pointOf("", row.runs, h.measure)
+			if !ok {
+				cells = append(cells, "--", "")
+				continue
+			}
+			all = append(all, p)
+			counts = append(counts, len(p.values))
+			cells = append(cells, h.format(p.median), h.spread(p))
+		}
+		if len(counts) > 0 {
+			writeRow(slices.Concat(escapeAll(row.labels), []string{rangeText(counts, human.Count)}, cells)...)
+		}
+	}
+	b.WriteString("\\bottomrule\n")
+	for _, note := range footnotes(all, notice) {
+		writeRow(fmt.Sprintf(`\multicolumn{%d}{l}{\footnotesize %s}`, len(t.axes)+1+2*len(t.headings), note))
+	}
+	b.WriteString("\\end{tabular}\n")
+	return b.String()
+}
+
+// spread returns what follows a median: its interval in brackets or its range in parentheses, and its marks.
+func (h tableHeading) spread(p point) (text string) {
+	if p.hasInterval() {
+		text = "[" + h.format(p.low) + "--" + h.format(p.high) + "]"
+	} else if p.hasRange() {
+		text = "(" + h.format(p.values[0]) + "--" + h.format(p.values[len(p.values)-1]) + ")"
+	}
+	for _, mark := range tableMarks {
+		if mark.applies(p) {
+			text += mark.symbol
+		}
+	}
+	return text
+}
+
+// hasRange reports whether the point has several runs, but too few for an interval.
+func (p point) hasRange() bool { return len(p.values) > 1 && !p.hasInterval() }
+
+// footnotes returns the lines that explain the points.
+func footnotes(points []point, notice string) (lines []string) {
+	if slices.ContainsFunc(points, point.hasInterval) {
+		lines = append(lines, `Median [95\% interval].`)
+	}
+	if slices.ContainsFunc(points, point.hasRange) {
+		lines = append(lines, "Median (range of the runs).")
+	}
+	for _, mark := range tableMarks {
+		if slices.ContainsFunc(points, mark.applies) {
+			lines = append(lines, mark.symbol+escapeLaTeX(mark.text))
+		}
+	}
+	if notice != "" {
+		lines = append(lines, notice)
+	}
+	return lines
+}
+
+// latexSymbols has the commands for characters that are special in LaTeX, or that its default font encoding lacks.
+// Braces keep [ and * from becoming arguments of the line break before them, and keep ` out of ligatures.
+var latexSymbols = map[rune]string{
+	'\\': `\textbackslash{}`, '{': `\{`, '}': `\}`, '$': `\$`, '&': `\&`, '#': `\#`, '%': `\%`, '_': `\_`,
+	'^': `\^{}`, '~': `\~{}`, '<': `$<$`, '>': `$>$`, '|': `$|$`, '"': `\texttt{\char34}`,
+	'[': `{[}`, '*': `{*}`, '`': "{`}",
+	'–': `\textendash{}`, '—': `\textemdash{}`, '…': `\dots{}`, '‘': "{`}", '’': `'`, '“': "{``}", '”': `{''}`,
+	'ß': `\ss{}`, 'æ': `\ae{}`, 'Æ': `\AE{}`, 'ø': `\o{}`, 'Ø': `\O{}`, 'ł': `\l{}`, 'Ł': `\L{}`,
+	'×': `$\times$`, '±': `$\pm$`, '−': `$-$`, '·': `$\cdot$`, '≤': `$\le$`, '≥': `$\ge$`, '≈': `$\approx$`,
+	'≠': `$\ne$`, '→': `$\to$`, '↔': `$\leftrightarrow$`, '∞': `$\infty$`,
+	'α': `$\alpha$`, 'β': `$\beta$`, 'γ': `$\gamma$`, 'δ': `$\delta$`, 'ε': `$\epsilon$`, 'θ': `$\theta$`,
+	'λ': `$\lambda$`, 'μ': `$\mu$`, 'µ': `$\mu$`, 'π': `$\pi$`, 'ρ': `$\rho$`, 'σ': `$\sigma$`, 'τ': `$\tau$`,
+	'Δ': `$\Delta$`, 'Σ': `$\Sigma$`, 'Ω': `$\Omega$`,
+}
+
+// latexAccents has the commands for combining marks.
+var latexAccents = map[rune]string{
+	'\u0300': "\\`", '\u0301': `\'`, '\u0302': `\^`, '\u0303': `\~`, '\u0304': `\=`, '\u0306': `\u`, '\u0307': `\.`,
+	'\u0308': `\"`, '\u030a': `\r`, '\u030b': `\H`, '\u030c': `\v`, '\u0327': `\c`,
+}
+
+// escapeLaTeX returns ASCII that pdflatex prints as the text, without any package. A character that would stop pdflatex
+// becomes its code point, such as U+9045.
+func escapeLaTeX(text string) string {
+	var b strings.Builder
+	var previous rune
+	for _, r := range norm.NFC.String(text) {
+		parts := []rune(norm.NFD.String(string(r)))
+		switch {
+		case latexSymbols[r] != "":
+			b.WriteString(latexSymbols[r])
+		case unicode.IsSpace(r):
+			b.WriteByte(' ')
+		case r == '-' && previous == '-': // two would become a dash
+			b.WriteString("{}-")
+		case r > ' ' && r < unicode.MaxASCII:
+			b.WriteRune(r)
+		case len(parts) == 2 && parts[0] < unicode.MaxASCII && latexAccents[parts[1]] != "":
+			fmt.Fprintf(&b, "%s{%c}", latexAccents[parts[1]], parts[0])
+		default:
+			fmt.Fprintf(&b, "%U", r)
+		}
+		previous = r
+	}
+	return b.String()
+}
+
+func escapeAll(texts []string) (escaped []string) {
+	for _, text := range texts {
+		escaped = append(escaped, escapeLaTeX(text))
+	}
+	return escaped
+}

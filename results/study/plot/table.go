@@ -1,0 +1,130 @@
+package plot
+
+import (
+	"cmp"
+	"math"
+	"slices"
+	"strings"
+
+	"github.com/reckon-bench/reckon/reckon/lib/human"
+	"github.com/reckon-bench/reckon/reckon/lib/stats"
+	"github.com/reckon-bench/reckon/results/judge/measure"
+	"github.com/reckon-bench/reckon/results/study/compare"
+	"github.com/reckon-bench/reckon/results/study/plotspec"
+)
+
+// A medianTable has the points of a figure's measures: a row for each configuration, and a column for each measure.
+type medianTable struct {
+	axes     []string // the headings of the rows' labels
+	headings []tableHeading
+	rows     []tableRow
+}
+
+// A tableHeading describes the column of one measure.
+type tableHeading struct {
+	measure    measure.Measure
+	name, unit string
+	perUnit    float64 // how many of the measure's values make one unit
+}
+
+// A tableRow is one configuration.
+type tableRow struct {
+	labels []string
+	runs   []compare.Run
+}
+
+// addToTable adds the measures of the next panel to the table, in the unit of its y axis, which ends at most.
+func (s *sheet) addToTable(measures []measure.Measure, most float64) {
+	if s.medians.rows == nil {
+		s.addTableRows()
+		if s.xMeasure != nil {
+			_, high := s.measuredRange()
+			_, perUnit := shownLabel(s.yLabel([]measure.Measure{*s.xMeasure}), s.XLabel, high)
+			s.addTableColumn(*s.xMeasure, perUnit)
+		}
+	}
+	_, perUnit := shownLabel(s.yLabel(measures), s.y.Label, most)
+	for _, m := range measures {
+		s.addTableColumn(m, perUnit)
+	}
+}
+
+// unitNames has the units of time by their length in milliseconds.
+var unitNames = map[float64]string{1e-3: "µs", 1e3: "s", 60e3: "min", 3600e3: "h"}
+
+func (s *sheet) addTableColumn(m measure.Measure, perUnit float64) {
+	isSame := func(h tableHeading) bool { return h.measure.Name == m.Name }
+	if len(measuredValues(s.group.runs, m)) == 0 || slices.ContainsFunc(s.medians.headings, isSame) {
+		return
+	}
+	unit, _ := m.Axis(0)
+	s.medians.headings = append(s.medians.headings, tableHeading{
+		measure: m, name: s.withSLO(s.measureLabel(m), []measure.Measure{m}),
+		unit: cmp.Or(unitNames[stats.Round(perUnit, 6)], unit), perUnit: perUnit,
+	})
+}
+
+// addTableRows divides the runs by the figure's columns, then by x, and then by colour.
+func (s *sheet) addTableRows() {
+	rows := []tableRow{{runs: s.group.runs}}
+	for _, axis := range slices.Compact([]string{s.Columns, s.X, s.Color}) {
+		if axis == "" {
+			continue
+		}
+		values := s.varying[axis]
+		if axis == s.X { // runs that do not take the flag on x are a horizontal line
+			values = withBlank(values)
+		}
+		var divided []tableRow
+		for _, row := range rows {
+			byValue := runsByValue(row.runs, axis)
+			for _, v := range values {
+				if len(byValue[v]) > 0 {
+					divided = append(divided, tableRow{append(slices.Clip(row.labels), s.valueLabel(axis, v)), byValue[v]})
+				}
+			}
+		}
+		rows = divided
+		s.medians.axes = append(s.medians.axes, s.axisHeading(axis))
+	}
+	s.medians.rows = rows
+}
+
+// axisHeading returns the heading of an axis's values. It has their unit, unless they have their own.
+func (l *layout) axisHeading(axis string) string {
+	q := quantityOf(axis)
+	if axis == l.X {
+		q = l.xQuantity()
+	}
+	hasOwnUnit := func(v string) bool { _, units := plotspec.ParseQuantity(v); return units != nil }
+	if slices.ContainsFunc(l.varying[axis], hasOwnUnit) {
+		return q.name
+	}
+	return withUnit(q.name, q.unit)
+}
+
+// valueLabel returns what the table calls a value below its axisHeading.
+func (l *layout) valueLabel(axis, value string) string {
+	if _, isLabelled := l.labels[labelKey{axis, value}]; isLabelled || value == "" {
+		return l.seriesLabel(axis, value)
+	}
+	text := compare.Legend(l.varying[axis], slices.Index(l.varying[axis], value))
+	if quantityOf(axis).unit == "%" {
+		return strings.TrimSuffix(text, "%")
+	}
+	return text
+}
+
+// format returns a value in the unit of the heading: a time with three significant digits, or a share with one decimal.
+func (h tableHeading) format(v float64) string {
+	switch {
+	case math.IsInf(v, 0) || math.IsNaN(v):
+		return h.measure.Format(v)
+	case h.unit == "%":
+		return strings.TrimSuffix(human.ShareCell(v/100), " %")
+	case h.measure.Unit != "ms" || v == 0:
+		return human.Number(v)
+	}
+	v /= h.perUnit
+	return human.Fixed(v, max(0, 2-int(math.Floor(math.Log10(math.Abs(v))))))
+}
