@@ -252,6 +252,7 @@ func (s *sheet) addTimePanel(plots []*plot.Plot, points plotter.XYs, top float64
 	}
 	if hasNoAnswer {
 		s.explain(`At "no answer", the window's quantile falls on an unanswered operation.`)
+		s.explainTimeout()
 	}
 	if high > plots[0].Y.Max {
 		s.addKey("above the axis", func(c draw.Canvas, at vg.Point) { drawArrow(c, canvas.Dark, at) })

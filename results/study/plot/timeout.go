@@ -73,11 +73,19 @@ func (s *sheet) markTimeouts(plots []*plot.Plot, axis *plot.Axis, measures ...me
 				continue
 			}
 			p.Add(timeoutLine{ms: ms, onX: axis == &plots[0].X})
-			s.explain("Clients give up after the operation timeout of " +
-				rangeText(timeoutsOf(s.group.runs), human.Length) + ", which limits the latencies. A dotted line marks it.")
+			s.explainTimeout()
+			s.explain("A dotted line marks the operation timeout.")
 			s.addKey("operation timeout", func(c draw.Canvas, at vg.Point) {
 				c.StrokeLine2(timeoutStyle, at.X-6, at.Y, at.X+6, at.Y)
 			})
 		}
+	}
+}
+
+// explainTimeout names the operation timeout in the caption.
+func (s *sheet) explainTimeout() {
+	if timeouts := timeoutsOf(s.group.runs); len(timeouts) > 0 {
+		s.explain("Clients give up after the operation timeout of " + rangeText(timeouts, human.Length) +
+			", which limits the latencies.")
 	}
 }

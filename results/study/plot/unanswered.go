@@ -48,10 +48,10 @@ func (s *sheet) explainUnanswered() {
 		return
 	}
 	s.explain("A triangle at the top marks a quantile that falls on an unanswered operation.")
+	s.explainTimeout()
 	key := measure.NoAnswer
 	if o.anyOwnLabel || !o.areCommon() {
 		key += " (% unanswered)"
 	}
 	s.addKey(key, func(c draw.Canvas, at vg.Point) { drawArrow(c, canvas.Dark, at) })
 }
-
