@@ -21,7 +21,9 @@ var ownPDF = regexp.MustCompile(`/Creator \(` + creator + `\)\n +\n +\n>>`)
 func IsOwnPDF(file []byte) bool { return ownPDF.Match(file) }
 
 // appendCreator appends the chunk of a PNG file that names the creator.
-func appendCreator(file []byte) []byte { return appendChunk(file, "tEXt", []byte("Software\x00"+creator)) }
+func appendCreator(file []byte) []byte {
+	return appendChunk(file, "tEXt", []byte("Software\x00"+creator))
+}
 
 // IsOwnPNG reports whether the file is a figure that reckon has drawn.
 func IsOwnPNG(file []byte) bool {

@@ -1,9 +1,15 @@
 package plot
 
 import (
+	"math"
 	"math/rand/v2"
 	"slices"
+	"strconv"
+	"strings"
 	"testing"
+
+	"github.com/reckon-bench/reckon/results/study/compare"
+	"github.com/reckon-bench/reckon/results/study/plotspec"
 )
 
 func TestBandOfACDFCoversTheRunsAndNoMore(t *testing.T) {
@@ -55,6 +61,69 @@ func TestOnlyRepeatsGiveACDFABand(t *testing.T) {
 		got := slices.ContainsFunc(drawn, func(s shape) bool { return s.color == bandTint(colours[0]) })
 		if want := n > 1; got != want {
 			t.Errorf("%d runs: has a band: got %t, want %t", n, got, want)
+		}
+	}
+}
+
+func TestCDFHasTheUsersColours(t *testing.T) {
+	const one = "none,shape --fault-latency=10ms,shape --fault-latency=30ms"
+	const two = one + ",lossy --fault-latency=10ms,lossy --fault-latency=30ms"
+	const latencies = "fault latency 10ms, fault latency 30ms"
+	for _, tc := range []struct{ runs, args, wantLegend, wantHead string }{
+		{one, "--color=fault-latency", latencies + ", no fault", "fault fault-latency"},
+		{one, "", latencies + ", no fault", "fault-latency fault"},
+		{one, "--color=fault", "none, shape, " + latencies, "fault-latency fault"},
+		{two, "--color=fault-latency", latencies + ", no fault, lossy, shape", "fault fault-latency"},
+		{"none,a,none system=b,a system=b", "--x=fault --color=system", "b, etcd, none, a", "fault system"},
+		{"none system=b,a,c system=b", "--x=fault --color=system", "b, etcd, none, a, c", "fault system"},
+	} {
+		spec := specOf(t, specFrom(t, strings.Fields(tc.args)...), "p99")
+		spec.Panels[0].Kind = plotspec.CDF
+		s := firstSheet(t, sweepRuns(strings.Split(tc.runs, ",")...), spec)
+		var legend []string
+		for _, k := range s.chart.Panels[0].Legend {
+			legend = append(legend, k.Text)
+		}
+		head := strings.Join(s.tables[""][0][:2], " ")
+		if got := strings.Join(legend, ", "); got != tc.wantLegend || head != tc.wantHead {
+			t.Errorf("%+v: got the legend %q and the columns %q", tc, got, head)
+		}
+	}
+}
+
+func TestTailHasTheShareOfSlowerOperations(t *testing.T) {
+	const answered = 50_000
+	for _, unanswered := range []int{0, 500} {
+		operations := sample{unanswered: unanswered}
+		for i := range answered {
+			operations.values = append(operations.values, float64(i+1))
+		}
+		s := sheetOf(t, sweepRuns("a", "b"), "p99")
+		s.Panels, s.tables, s.y.Log = plotspec.Panels{{Kind: plotspec.CDF}}, map[string][][]string{}, true
+		s.setRuns(s.group.runs[:1])
+		s.chart.Panels = nil
+		err := s.addCDF(distribution{column: "ms", samples: func(runs []compare.Run) ([]sample, error) {
+			return slices.Repeat([]sample{operations}, len(runs)), nil
+		}})
+		if err != nil {
+			t.Fatal(err)
+		}
+		table, total := s.tables[""], float64(answered+unanswered)
+		latencies, shares := cells(table, "ms"), cells(table, "percent_above")
+		for i := range latencies {
+			ms, _ := strconv.ParseFloat(latencies[i], 64)
+			got, _ := strconv.ParseFloat(shares[i], 64)
+			if want := 100 * (total - ms) / total; math.Abs(got-want) > 1e-6 {
+				t.Fatalf("%d unanswered: at %v ms got %v %%, want %v", unanswered, ms, got, want)
+			}
+		}
+		last := latencies[len(latencies)-3:]
+		if want := []string{"49998", "49999", "50000"}; !slices.Equal(last, want) || len(latencies) > 2000 {
+			t.Errorf("%d unanswered: got %d points that end with %v, want %v", unanswered, len(latencies), last, want)
+		}
+		y := s.chart.Panels[0].Plot.Y
+		if floor := 100 * float64(max(1, unanswered)) / total; y.Min >= floor || y.Min < floor/10 {
+			t.Errorf("%d unanswered: the axis begins at %v, want just below %v", unanswered, y.Min, floor)
 		}
 	}
 }

@@ -7,6 +7,7 @@
 // seed and values count once. A note names the runs that are left out. A point is the median of its runs, and its
 // interval comes from order statistics. For a measure during or after the fault, a run without a fault shows its whole
 // run. If most points would need a cross for unanswered operations, one note replaces the crosses.
+// Notes stand in the caption, and the picture has one line that counts them.
 //
 // The picture has names in the order of the matrix file, and numbers by size. If a single fault had a random target, it
 // draws hits on the leader and on followers apart: on the axis that names the faults, or else in colours. Where neither
@@ -39,7 +40,8 @@
 // verification also has the inconclusive runs that have passes, but its other panels leave them out.
 //
 // A CDF of latencies pools the operations of a configuration's runs. Its band reaches from the lowest to the highest
-// share that a single run has at each latency.
+// share that a single run has at each latency. Alone, it has colours for x and dashes for a second axis, unless the user
+// chooses the colours. Runs without a fault get no dash if they have a colour of their own.
 //
 // # Nodes and traffic
 //

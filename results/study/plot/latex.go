@@ -101,7 +101,7 @@ func footnotes(points []point, notice string) (lines []string) {
 // latexSymbols has the commands for characters that are special in LaTeX, or that its default font encoding lacks.
 // Braces keep [ and * from becoming arguments of the line break before them, and keep ` out of ligatures.
 var latexSymbols = map[rune]string{
-	'\\': `\textbackslash{}`, '{': `\{`, '}': `\}`, '$': `\$`, '&': `\&`, '#': `\#`, '%': `\%`, '_': `\_`,
+	'\\': `\textbackslash{}`, '{': `\{`, '}': `\}`, '$': `$\$$`, '&': `\&`, '#': `\#`, '%': `\%`, '_': `\_`,
 	'^': `\^{}`, '~': `\~{}`, '<': `$<$`, '>': `$>$`, '|': `$|$`, '"': `\texttt{\char34}`,
 	'[': `{[}`, '*': `{*}`, '`': "{`}",
 	'–': `\textendash{}`, '—': `\textemdash{}`, '…': `\dots{}`, '‘': "{`}", '’': `'`, '“': "{``}", '”': `{''}`,
@@ -135,7 +135,7 @@ func escapeLaTeX(text string) string {
 			b.WriteString("{}-")
 		case r > ' ' && r < unicode.MaxASCII:
 			b.WriteRune(r)
-		case len(parts) == 2 && parts[0] < unicode.MaxASCII && latexAccents[parts[1]] != "":
+		case len(parts) == 2 && parts[0] < unicode.MaxASCII && unicode.IsLetter(parts[0]) && latexAccents[parts[1]] != "":
 			fmt.Fprintf(&b, "%s{%c}", latexAccents[parts[1]], parts[0])
 		default:
 			fmt.Fprintf(&b, "%U", r)

@@ -304,7 +304,8 @@ func TestLinesDifferInMoreThanColour(t *testing.T) {
 		check(panel, styles)
 	}
 	for second, values := range map[string]int{"": 1, "topology": mostColours} {
-		s := &sheet{layout: &layout{Spec: specOf(t, plotspec.Spec{X: "fault", Color: second}, "cdf")}}
+		s := &sheet{layout: &layout{Spec: specOf(t, plotspec.Spec{X: "fault", Color: second}, "cdf")}, group: &group{}}
+		s.varying = map[string][]string{"topology": strings.Fields("a b c d e f")}
 		var styles []style
 		for i := range mostColours * values {
 			styles = append(styles, s.curveStyle(i%mostColours, i/mostColours))

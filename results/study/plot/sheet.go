@@ -27,8 +27,8 @@ type sheet struct {
 	chart       canvas.Chart
 	tables      map[string][][]string // by the suffix of the file's name; the first row is the header
 	medians     medianTable
-	keptTable   string // the path of a user's table that was not replaced
-	missing     []string              // what was asked for, and no run has
+	keptTable   string   // the path of a user's table that was not replaced
+	missing     []string // what was asked for, and no run has
 	warnings    []string
 	isOverview  bool
 	latencies   latencyPoints
@@ -244,4 +244,3 @@ func (s *sheet) addRows(suffix string, column *group, n int, head []string, rows
 		s.tables[suffix] = append(s.tables[suffix], insert(row, column.name))
 	}
 }
-

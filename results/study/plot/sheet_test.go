@@ -26,7 +26,12 @@ func sheetOf(t *testing.T, runs []compare.Run, panel string) *sheet {
 // sheetWith returns the first sheet of the figure that the flags describe.
 func sheetWith(t *testing.T, runs []compare.Run, args ...string) *sheet {
 	t.Helper()
-	var spec plotspec.Spec
+	return firstSheet(t, runs, specFrom(t, args...))
+}
+
+// specFrom returns the figure that the flags describe.
+func specFrom(t *testing.T, args ...string) (spec plotspec.Spec) {
+	t.Helper()
 	fs := pflag.NewFlagSet("", pflag.ContinueOnError)
 	spec.Bind(fs)
 	labels := fs.StringToString("label", nil, "")
@@ -34,6 +39,11 @@ func sheetWith(t *testing.T, runs []compare.Run, args ...string) *sheet {
 		t.Fatal(err)
 	}
 	spec.Labels = *labels
+	return spec
+}
+
+func firstSheet(t *testing.T, runs []compare.Run, spec plotspec.Spec) *sheet {
+	t.Helper()
 	l, err := newLayout(runs, spec)
 	if err != nil {
 		t.Fatal(err)

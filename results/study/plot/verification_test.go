@@ -1,13 +1,17 @@
 package plot
 
 import (
+	"image/color"
+	"math"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/resultstest"
+	"github.com/reckon-bench/reckon/results/show/canvas"
 	"github.com/reckon-bench/reckon/results/study/compare"
 	"github.com/reckon-bench/reckon/results/study/plotspec"
 )
@@ -49,5 +53,57 @@ func TestPassesOfInconclusiveRunsAreDrawn(t *testing.T) {
 				t.Errorf("%s: the figure lacks %q (%v)", panels, want, err)
 			}
 		}
+	}
+}
+
+// passRuns returns a run of the fault for each count of passes.
+func passRuns(fault string, counts ...results.PassOutcomes) (all []compare.Run) {
+	for _, n := range counts {
+		all = append(all, compare.Run{Axes: map[string]string{"fault": fault}, Kibishii: &results.Kibishii{Outcomes: n}})
+	}
+	return all
+}
+
+// extentsOf returns the lowest and the highest y of what the first panel draws in the colour.
+func extentsOf(s *sheet, ink color.Color, isLine bool) (all []canvas.Span) {
+	for _, one := range shapesOf(s) {
+		if one.color == ink && one.isLine == isLine {
+			extent := canvas.Span{From: math.Inf(1)}
+			for _, at := range one.corners {
+				y := math.Round(at.Y.Points())
+				extent = canvas.Span{From: min(extent.From, y), To: max(extent.To, y)}
+			}
+			all = append(all, extent)
+		}
+	}
+	return all
+}
+
+func TestBarsShowPassesPerRun(t *testing.T) {
+	s := sheetOf(t, slices.Concat(
+		passRuns("a", results.PassOutcomes{Passed: 20}),
+		passRuns("b", results.PassOutcomes{Passed: 7}, results.PassOutcomes{Passed: 8}, results.PassOutcomes{Passed: 30}),
+	), "verification")
+	want := []canvas.Span{{To: 20}, {To: 15}}
+	if got := extentsOf(s, canvas.Mix(canvas.Green, 0.45), false); !slices.Equal(got, want) {
+		t.Errorf("got the bars %v, want %v", got, want)
+	}
+	if got := extentsOf(s, canvas.Black, true); !slices.Contains(got, canvas.Span{From: 7, To: 30}) {
+		t.Errorf("got the lines %v, want one from 7 to 30", got)
+	}
+	if top := s.chart.Panels[0].Plot.Y.Max; top < 30 || top > 40 {
+		t.Errorf("the axis ends at %v, want just above the best run's 30", top)
+	}
+}
+
+func TestOneDamagedPassStaysVisible(t *testing.T) {
+	clean := results.PassOutcomes{Passed: 5000}
+	s := sheetOf(t, slices.Concat(
+		passRuns("a", clean), passRuns("b", clean, clean, results.PassOutcomes{Passed: 5000, Damaged: 1}),
+	), "verification")
+	top := s.chart.Panels[0].Plot.Y.Max
+	got := extentsOf(s, canvas.Red, false)
+	if len(got) != 1 || got[0].To-got[0].From < 0.02*top || got[0].To > top {
+		t.Errorf("got the red parts %v, want one of at least 2%% of the axis up to %v", got, top)
 	}
 }
