@@ -54,7 +54,10 @@ func (t medianTable) latex(notice string) string {
 		}
 	}
 	b.WriteString("\\bottomrule\n")
-	for _, note := range footnotes(all, notice) {
+	for i, note := range footnotes(all, notice) {
+		if i == 0 {
+			b.WriteString("\\addlinespace[2pt]\n")
+		}
 		writeRow(fmt.Sprintf(`\multicolumn{%d}{l}{\footnotesize %s}`, len(t.axes)+1+2*len(t.headings), note))
 	}
 	b.WriteString("\\end{tabular}\n")

@@ -20,7 +20,7 @@ func TestNotesGoToTheTerminal(t *testing.T) {
 		t.Errorf("got the lines %q, want %q", got, wantLine)
 	}
 	drawn, err := DrawFigures(runs, []plotspec.Spec{spec}, t.TempDir())
-	for _, want := range []string{"figure f: busy machine: 1 of 3 runs", "figure f: invalid: 1 of 3 runs"} {
+	for _, want := range []string{"figure f: disturbed: 1 of 3 runs", "figure f: invalid: 1 of 3 runs"} {
 		if err != nil || !slices.Contains(drawn.Warnings, want) {
 			t.Errorf("got %q and %v, want %q", drawn.Warnings, err, want)
 		}

@@ -118,3 +118,14 @@ func TestAnInconclusiveRunGivesOnlyItsPasses(t *testing.T) {
 		}
 	}
 }
+
+func TestSlicesKeepTheUsersColours(t *testing.T) {
+	for clients, want := range map[string]string{"c1 c2": "client", "c1 c2 c3 c4 c5 c6 c7": ""} {
+		l := &layout{Spec: specFrom(t, "--color=client", "--panel=p50")}
+		l.varying = map[string][]string{"client": strings.Fields(clients)}
+		l.chooseAxes([]string{"client"})
+		if err := l.checkAxes(); err != nil || l.X != "client" || l.Color != want {
+			t.Errorf("%s: got x %q, the colours %q and %v; want client and %q", clients, l.X, l.Color, err, want)
+		}
+	}
+}

@@ -39,6 +39,7 @@ packet loss (\%) & runs & \multicolumn{2}{c}{p99 latency (s)} & \multicolumn{2}{
 1 & 3 & 2.50 & (1.50--no answer) & -- &  \\
 a\_b & 1 & 0.00400 & $^\ast$$^\dagger$ & 1,235 & $^\ast$ \\
 \bottomrule
+\addlinespace[2pt]
 \multicolumn{6}{l}{\footnotesize Median [95\% interval].} \\
 \multicolumn{6}{l}{\footnotesize Median (range of the runs).} \\
 \multicolumn{6}{l}{\footnotesize $^\ast$Has a warning.} \\

@@ -147,7 +147,7 @@ func (s *sheet) addVerification() {
 		s.explain("At each value of x, the series stand in the order of the legend.")
 	}
 	for _, p := range plots {
-		canvas.LinearAxis(&p.Y, 0, most*headroom, 4)
+		canvas.LinearAxis(&p.Y, 0, most*headroom, 5)
 	}
 	var keyStyle style
 	if s.Color != "" {

@@ -11,7 +11,7 @@ import (
 // Whatever a flag accepts is within its stated limits, and reads back from its own text.
 func FuzzFlags(f *testing.F) {
 	for _, seed := range []string{
-		"0:500", "5:1", "0:Inf", "84mm", "7in", "1e9in", "p50,p99", "cdf", "p50,", "", "2", "f,t",
+		"0:500", "5:1", "0:Inf", "84mm", "7in", "1e9in", "p50,p99", "cdf", "p50,", "", "2", "f,t", "a!=b", "!=",
 	} {
 		f.Add(seed)
 	}
@@ -23,6 +23,10 @@ func FuzzFlags(f *testing.F) {
 		var w Width
 		if w.Set(text) == nil && !(w >= 144 && w <= 1440) {
 			t.Errorf("width %q: %v", text, w)
+		}
+		var where, whereAgain Where
+		if where.Set(text) == nil && (len(where) != 1 || whereAgain.Set("--"+where.String()) != nil) {
+			t.Errorf("where %q: %v, then %v", text, where, whereAgain)
 		}
 		var y YAxes
 		if y.setLog(text) == nil && strings.Count(text, ",") == 0 && slices.Contains(y.log[1:], true) && y.log[0] {
@@ -60,6 +64,8 @@ func TestYFlagsGoToThePanelsInOrder(t *testing.T) {
 		two + "--log-y=2 --y-limits= --y-limits=0:1": "refused",
 		two + "--y-label=A --y-label=B --y-label=C":  "A|B|warning",
 		"--panel=p50 --panel=verification --log-y=2": "refused",
+		"--panel=cdf --log-y":                        "log",
+		"--panel=traffic --log-y":                    "refused",
 		"--panel=verification --panel=p50 --log-y=2": "|log",
 	} {
 		var s Spec
