@@ -12,6 +12,7 @@ import (
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/study/archive"
 	"github.com/reckon-bench/reckon/results/study/matrix/index"
+	"github.com/reckon-bench/reckon/results/study/plotspec"
 )
 
 // exposedSecrets returns the secrets that earlier releases recorded, and the paths of the runs and matrices that have
@@ -112,7 +113,8 @@ func redactText(text, extension string, filter *plan.SecretFilter) string {
 	return quoted.ReplaceAllStringFunc(filter.RedactResult(text), filter.Redact)
 }
 
-// redactFile masks the secrets in a file. A figure that had one loses its PDF and PNG files, which cannot be edited.
+// redactFile masks the secrets in a file. A figure that had one loses its PDF and PNG files, which cannot be edited,
+// and its LaTeX table, whose escapes hide the secret from the filter.
 func redactFile(path string, filter *plan.SecretFilter) error {
 	extension := filepath.Ext(path)
 	if extension == ".pdf" || extension == ".png" {
@@ -124,8 +126,8 @@ func redactFile(path string, filter *plan.SecretFilter) error {
 		return err
 	}
 	if figure, ok := strings.CutSuffix(path, ".svg"); ok {
-		for _, picture := range []string{figure + ".pdf", figure + ".png"} {
-			if err := os.RemoveAll(picture); err != nil {
+		for _, suffix := range []string{".pdf", ".png", plotspec.TableSuffix} {
+			if err := os.RemoveAll(figure + suffix); err != nil {
 				return err
 			}
 		}

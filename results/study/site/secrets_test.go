@@ -1,6 +1,8 @@
 package site
 
 import (
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 
@@ -26,5 +28,21 @@ func TestAPlainWordIsMaskedOnlyInQuotations(t *testing.T) {
 		if want := strings.ReplaceAll(c.text, "§", "REDACTED"); got != want {
 			t.Errorf("%s: got %s, want %s", c.extension, got, want)
 		}
+	}
+}
+
+func TestAFigureWithASecretLosesItsTable(t *testing.T) {
+	secrets := plan.Secrets{}
+	secrets.Mask("client-cmd", "DB_PASSWORD=top_secret_7 ./client")
+	figure := filepath.Join(t.TempDir(), "f")
+	files := map[string]string{".svg": "DB_PASSWORD=top_secret_7", "-table.tex": `DB\_PASSWORD=top\_secret\_7`}
+	for suffix, text := range files {
+		if err := os.WriteFile(figure+suffix, []byte(text), 0o666); err != nil {
+			t.Fatal(err)
+		}
+	}
+	err := redactFile(figure+".svg", plan.NewSecretFilter(secrets))
+	if left, _ := filepath.Glob(figure + "*"); err != nil || len(left) != 1 {
+		t.Errorf("got the files %v and %v, want only the SVG", left, err)
 	}
 }
