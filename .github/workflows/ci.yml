@@ -78,7 +78,7 @@ jobs:
       - name: Allow ordinary programs user namespaces, which this system forbids and the test of the package needs
         run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
       - name: Run what examples/ and deploy/ have, and the packages, as root
-        run: sudo env "PATH=$PATH" "HOME=$HOME" "LIMIT=$LIMIT" .ci/run test-examples test-kibishii test-packages test-slurm -- test-manifests
+        run: sudo env "PATH=$PATH" "HOME=$HOME" "LIMIT=$LIMIT" .ci/run test-examples test-kibishii test-packages test-slurm -- test-manifests test-paper
 
   stores: # ZooKeeper, NATS, Redis and PostgreSQL, as Debian has them
     runs-on: ubuntu-24.04

@@ -78,6 +78,10 @@ test-examples: build ## build and run the example store, and a reckon with the e
 	bin/reckon program check examples/program/raftkv.yaml
 	scripts/run bin/reckon program simple uniform leader --program examples/program/raftkv.yaml --duration 12s --rate 50 --link-latency 1ms
 
+.PHONY: test-paper
+test-paper: build ## compile an example's figures and table with pdflatex
+	scripts/ci/test-paper
+
 .PHONY: test-stores
 test-stores: build ## run ZooKeeper, NATS, Redis and PostgreSQL under faults
 	cd examples/stores && $(GO) vet ./... && $(GO) test ./...
