@@ -98,8 +98,8 @@ func (l *layout) curveAxes() (colour, dash string) {
 	return l.Color, l.X
 }
 
-// dashedValues returns the values that the dashes of a CDF tell apart. The runs without a fault need no dash if they have
-// a colour of their own, and one value alone needs none either.
+// dashedValues returns the values that the dashes of a CDF tell apart. The runs without a fault need no dash if they
+// have a colour of their own, and one value alone needs none either.
 func (s *sheet) dashedValues() []string {
 	colourAxis, dashAxis := s.curveAxes()
 	isColouredBaseline := func(value string) bool {

@@ -40,8 +40,8 @@
 // verification also has the inconclusive runs that have passes, but its other panels leave them out.
 //
 // A CDF of latencies pools the operations of a configuration's runs. Its band reaches from the lowest to the highest
-// share that a single run has at each latency. Alone, it has colours for x and dashes for a second axis, unless the user
-// chooses the colours. Runs without a fault get no dash if they have a colour of their own.
+// share that a single run has at each latency. Alone, it has colours for x and dashes for a second axis, unless the
+// user chooses the colours. Runs without a fault get no dash if they have a colour of their own.
 //
 // # Nodes and traffic
 //

@@ -73,8 +73,8 @@ func (s *sheet) writeTable(path string) error {
 }
 
 // checkReplaceable returns an error if writing the figure would replace a file that belongs to no figure of reckon.
-// path has no extension. Its SVG file vouches for all others, because the pictures of earlier releases have no mark. Its
-// PDF or PNG file vouches for the caption and the CSV files, which never have one.
+// path has no extension. Its SVG file vouches for all others, because the pictures of earlier releases have no mark.
+// Its PDF or PNG file vouches for the caption and the CSV files, which never have one.
 func (s *sheet) checkReplaceable(path string) error {
 	isOwn := func(suffix string, recognise func([]byte) bool) bool {
 		file, _ := results.ReadRegular(path + suffix) // a file that cannot be read is not reckon's

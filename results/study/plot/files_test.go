@@ -55,7 +55,10 @@ func TestOnlyAnOwnTableIsReplaced(t *testing.T) {
 		isCDF   bool
 		want    string // a part of the file; "" if it is gone
 		warning bool
-	}{{own, false, `\toprule`, false}, {users, false, users, true}, {own, true, "", false}, {users, true, users, false}} {
+	}{
+		{own, false, `\toprule`, false}, {users, false, users, true},
+		{own, true, "", false}, {users, true, users, false},
+	} {
 		dir := t.TempDir()
 		path := filepath.Join(dir, "f"+plotspec.TableSuffix)
 		if err := os.WriteFile(path, []byte(tc.before), 0o666); err != nil {

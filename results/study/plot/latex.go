@@ -129,6 +129,7 @@ func escapeLaTeX(text string) string {
 	var previous rune
 	for _, r := range norm.NFC.String(text) {
 		parts := []rune(norm.NFD.String(string(r)))
+		isOnLatinLetter := len(parts) == 2 && parts[0] < unicode.MaxASCII && unicode.IsLetter(parts[0])
 		switch {
 		case latexSymbols[r] != "":
 			b.WriteString(latexSymbols[r])
@@ -138,7 +139,7 @@ func escapeLaTeX(text string) string {
 			b.WriteString("{}-")
 		case r > ' ' && r < unicode.MaxASCII:
 			b.WriteRune(r)
-		case len(parts) == 2 && parts[0] < unicode.MaxASCII && unicode.IsLetter(parts[0]) && latexAccents[parts[1]] != "":
+		case isOnLatinLetter && latexAccents[parts[1]] != "":
 			fmt.Fprintf(&b, "%s{%c}", latexAccents[parts[1]], parts[0])
 		default:
 			fmt.Fprintf(&b, "%U", r)

@@ -148,7 +148,8 @@ func (d *Drawn) add(runs []compare.Run, spec plotspec.Spec, out string, safeCell
 			return err
 		}
 		if s.keptTable != "" {
-			d.Warnings = append(d.Warnings, s.keptTable+" is not replaced, because its first line is not reckon's comment")
+			d.Warnings = append(d.Warnings,
+				s.keptTable+" is not replaced, because its first line is not reckon's comment")
 		}
 		valuesOnX := len(present(g.runs, l.X, l.varying[l.X]))
 		lacksCurve := spec.OnlyCurves && valuesOnX < 2

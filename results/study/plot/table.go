@@ -80,7 +80,8 @@ func (s *sheet) addTableRows() {
 			byValue := runsByValue(row.runs, axis)
 			for _, v := range values {
 				if len(byValue[v]) > 0 {
-					divided = append(divided, tableRow{append(slices.Clip(row.labels), s.valueLabel(axis, v)), byValue[v]})
+					labels := append(slices.Clip(row.labels), s.valueLabel(axis, v))
+					divided = append(divided, tableRow{labels, byValue[v]})
 				}
 			}
 		}

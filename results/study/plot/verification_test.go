@@ -82,7 +82,8 @@ func extentsOf(s *sheet, ink color.Color, isLine bool) (all []canvas.Span) {
 func TestBarsShowPassesPerRun(t *testing.T) {
 	s := sheetOf(t, slices.Concat(
 		passRuns("a", results.PassOutcomes{Passed: 20}),
-		passRuns("b", results.PassOutcomes{Passed: 7}, results.PassOutcomes{Passed: 8}, results.PassOutcomes{Passed: 30}),
+		passRuns("b",
+			results.PassOutcomes{Passed: 7}, results.PassOutcomes{Passed: 8}, results.PassOutcomes{Passed: 30}),
 	), "verification")
 	want := []canvas.Span{{To: 20}, {To: 15}}
 	if got := extentsOf(s, canvas.Mix(canvas.Green, 0.45), false); !slices.Equal(got, want) {
