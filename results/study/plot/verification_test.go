@@ -107,4 +107,14 @@ func TestOneDamagedPassStaysVisible(t *testing.T) {
 	if len(got) != 1 || got[0].To-got[0].From < 0.02*top || got[0].To > top {
 		t.Errorf("got the red parts %v, want one of at least 2%% of the axis up to %v", got, top)
 	}
+	if got := s.caption(); !strings.Contains(got, "A rare outcome is drawn higher") {
+		t.Errorf("the caption does not say that the part is enlarged: %s", got)
+	}
+}
+
+func TestLabelOfPassesFitsBesideTime(t *testing.T) {
+	s := sheetWith(t, twoSystems(t), "--x=time", "--columns=rate", "--panel=p99", "--panel=verification")
+	if got := s.chart.Warnings(); len(got) > 0 {
+		t.Errorf("got the warnings %q, want none", got)
+	}
 }
