@@ -1,8 +1,14 @@
 package site
 
 import (
+	"encoding/json"
 	"fmt"
+	"maps"
+	"net/http"
+	"net/http/httptest"
+	"os"
 	"path"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -12,7 +18,9 @@ import (
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/judge/conditions"
 	"github.com/reckon-bench/reckon/results/judge/measure"
+	"github.com/reckon-bench/reckon/results/resultstest"
 	"github.com/reckon-bench/reckon/results/study/archive"
+	"github.com/reckon-bench/reckon/results/study/matrix"
 	"github.com/reckon-bench/reckon/results/study/matrix/index"
 )
 
@@ -89,6 +97,49 @@ func TestABannerCountsTheRowsThatItLeavesOut(t *testing.T) {
 	page := firstPage(t, twoNights(t, slices.Repeat([]index.Change{worse}, bannerRows+2)...))
 	if got := strings.Count(page, `<li><a href="run/`); got != bannerRows || !strings.Contains(page, "and 2 more") {
 		t.Errorf("got %d rows, want %d and a count of the other two", got, bannerRows)
+	}
+}
+
+func TestShortNamesOfSeveralFilesBeginWithTheFile(t *testing.T) {
+	x := twoNights(t, index.Change{Cell: "a1", ShortName: "A", MeasureName: "p50"})
+	x.Matrices[1].Name = "other.yaml"
+	x.Matrices[1].Baseline = &index.Baseline{Changes: []index.Change{{Cell: "b1", ShortName: "A", MeasureName: "p50"}}}
+	want := map[string]string{"etcd a": "nightly.yaml: A", "etcd b": "other.yaml: A"}
+	if got := shortNames(x, historiesOf(x)); !maps.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+func TestOnlyAnUnfilteredListIsServedWithTrends(t *testing.T) {
+	x := twoNights(t, index.Change{Cell: "a1", MeasureName: "p50"})
+	s := &Site{index: x, read: time.Now().Add(time.Hour)} // it is never read again
+	for address, want := range map[string]bool{"/": true, "/?word=a": false} {
+		w := httptest.NewRecorder()
+		s.Handler().ServeHTTP(w, httptest.NewRequest(http.MethodGet, address, nil))
+		if got := strings.Contains(w.Body.String(), `<section class="gated">`); got != want {
+			t.Errorf("%s: got trends: %t, want %t", address, got, want)
+		}
+	}
+}
+
+func TestAPublishedRunWithoutFiguresSaysThatItRegressed(t *testing.T) {
+	t.Setenv("XDG_CACHE_HOME", t.TempDir())
+	root, out := t.TempDir(), filepath.Join(t.TempDir(), "public")
+	resultstest.ComparedRun{}.Write(t, filepath.Join(root, "1", index.CellsDir, "c"))
+	x := &index.Index{Version: index.Version, Cells: index.Cells([]*matrix.Cell{{Name: "c"}})}
+	worse := index.Change{Configuration: x.Cells[0].Configuration(nil), Cell: "c", Regression: true}
+	x.Baseline = &index.Baseline{Changes: []index.Change{worse}}
+	content, err := json.Marshal(x)
+	must(t, err)
+	must(t, os.WriteFile(filepath.Join(root, "1", index.IndexFile), content, 0o666))
+	must(t, os.WriteFile(filepath.Join(root, "1", index.MatrixFile), nil, 0o666))
+	s, err := New(root)
+	must(t, err)
+	must(t, s.Export(out, false))
+	page, err := os.ReadFile(filepath.Join(out, runsDir, "1", index.CellsDir, "c", results.ReportFile))
+	must(t, err)
+	if !strings.Contains(string(page), `aria-label="Regression"`) {
+		t.Error("the run's page has no notice of the regression")
 	}
 }
 
