@@ -16,15 +16,7 @@ import (
 // "reports: on-demand" has left it undrawn. A run that cannot be drawn gets a warning, and the night keeps its status.
 func drawLinkedRuns(dir *campaign.Dir) error {
 	for _, c := range dir.Index.Baseline.Changes {
-		path := dir.Path(index.CellsDir, c.Cell)
-		isOpen := c.IsWorse() || c.IsUndecided()
-		if !isOpen || !scorecard.HasPlaceholder(path) {
-			continue
-		}
-		run, err := results.Open(path)
-		if err == nil {
-			err = cli.UpdateWhole(run, launch.WriteReport)
-		}
+		err := drawLinkedRun(dir.Path(index.CellsDir, c.Cell), c)
 		if errors.Is(err, cli.ErrInterrupted) {
 			return err
 		}
@@ -33,4 +25,17 @@ func drawLinkedRuns(dir *campaign.Dir) error {
 		}
 	}
 	return nil
+}
+
+// drawLinkedRun draws the change's run at the path, if it needs that.
+func drawLinkedRun(path string, c index.Change) error {
+	isOpen := c.IsWorse() || c.IsUndecided()
+	if !isOpen || !scorecard.HasPlaceholder(path) {
+		return nil
+	}
+	run, err := results.Open(path)
+	if err != nil {
+		return err
+	}
+	return cli.UpdateWhole(run, launch.WriteReport)
 }

@@ -1,0 +1,43 @@
+package matrix
+
+import (
+	"bytes"
+	"os"
+	"path/filepath"
+	"testing"
+
+	"github.com/reckon-bench/reckon/results"
+	"github.com/reckon-bench/reckon/results/resultstest"
+	"github.com/reckon-bench/reckon/results/show/scorecard"
+	"github.com/reckon-bench/reckon/results/study/matrix/index"
+)
+
+// These runs have no record, so each gets its stored result in place of figures.
+func TestOnlyWorseAndUndecidedRunsLoseTheirStubs(t *testing.T) {
+	cells := t.TempDir()
+	for _, tc := range []struct {
+		change index.Change
+		want   bool
+	}{
+		{index.Change{Cell: "worse", Regression: true}, true},
+		{index.Change{Cell: "undecided", State: index.ChangeUndecided, Unknown: true}, true},
+		{index.Change{Cell: "same", State: index.ChangePassed}, false},
+	} {
+		path := filepath.Join(cells, tc.change.Cell)
+		resultstest.ComparedRun{}.Write(t, path)
+		run, err := results.Open(path)
+		if err == nil {
+			err = scorecard.WritePlaceholder(run, results.Summary{})
+		}
+		if err == nil {
+			err = drawLinkedRun(path, tc.change)
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+		page, err := os.ReadFile(run.Path(results.ReportFile))
+		if got := bytes.Contains(page, []byte(`aria-label="Scorecard"`)); got != tc.want || err != nil {
+			t.Errorf("%s: got a scorecard: %t and the error %v, want %t", tc.change.Cell, got, err, tc.want)
+		}
+	}
+}
