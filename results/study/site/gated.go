@@ -126,15 +126,23 @@ func (tests gateTests) at(pt archive.Point) (first gateTest, run *archive.Run) {
 	return first, run
 }
 
-// sort puts the series first whose latest point is worse or undecided, then those with a change point in their order,
-// and then the rest in the order of the gate.
+// largeRatio is the ratio of the medians from which a change point comes before the gate's order. Ranks also find
+// changes of a fraction of a percent.
+const largeRatio = 1.1
+
+func isLarge(c archive.Change) bool {
+	return max(c.Before, c.After) > largeRatio*min(c.Before, c.After)
+}
+
+// sort puts the series first whose latest point is worse or undecided, then those with a large change point in their
+// order, and then the rest in the order of the gate.
 func (tests gateTests) sort(series []*archive.Series) {
 	const isOpen, hasChanged, isSame = 0, 1, 2
 	key := func(one *archive.Series) []int {
 		switch t, _ := tests.at(one.Points[len(one.Points)-1]); {
 		case t.isOpen():
 			return []int{isOpen, t.rank}
-		case len(one.Changes) > 0:
+		case slices.ContainsFunc(one.Changes, isLarge):
 			return []int{hasChanged}
 		default:
 			return []int{isSame, t.rank}

@@ -143,6 +143,21 @@ func TestAPublishedRunWithoutFiguresSaysThatItRegressed(t *testing.T) {
 	}
 }
 
+func TestOnlyALargeChangePointComesBeforeTheOrderOfTheGate(t *testing.T) {
+	var series []*archive.Series
+	for i, after := range []float64{101, 100, 50} {
+		series = append(series, &archive.Series{
+			Points:  []archive.Point{{Runs: []*archive.Run{{Path: fmt.Sprint(i)}}}},
+			Changes: []archive.Change{{Before: 100, After: after}},
+		})
+	}
+	want := []*archive.Series{series[2], series[1], series[0]}
+	gateTests{"1": {rank: 0}, "0": {rank: 1}, "2": {rank: 2}}.sort(series)
+	if !slices.Equal(series, want) {
+		t.Errorf("got %v, want %v", series, want)
+	}
+}
+
 func TestTitlesSayWhatWasHit(t *testing.T) {
 	series := []*archive.Series{
 		{Configuration: "etcd kill-n rate=5", Hit: conditions.LeaderHit},
