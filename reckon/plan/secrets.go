@@ -56,43 +56,67 @@ func maskWith(number int) replacer {
 	}
 }
 
-// Mask returns the flag's value without its secrets, and remembers the real one. Different values stay different.
-func (s Secrets) Mask(flag, value string) string {
+// A Masker adds to Secrets. It masks many values in linear time, but must be the only one to change them meanwhile.
+type Masker struct {
+	secrets Secrets
+	masks   map[string]string // by the real argument
+	taken   map[string]int    // by an argument with the first mask: up to which number its masks are taken
+}
+
+// Masker returns a Masker that adds to s.
+func (s Secrets) Masker() *Masker {
+	m := &Masker{secrets: s, masks: map[string]string{}, taken: map[string]int{}}
 	for key, plain := range s {
-		if keyFlag, masked := splitKey(key); plain == value && keyFlag == flag {
-			return masked
-		}
+		flag, masked := splitKey(key)
+		m.masks[keyOf(flag, plain)] = masked
+	}
+	return m
+}
+
+// Mask returns the flag's value without its secrets, and remembers the real one. Different values stay different.
+func (m *Masker) Mask(flag, value string) string {
+	if masked, ok := m.masks[keyOf(flag, value)]; ok {
+		return masked
 	}
 	if !HasSecret(flag, value) {
 		return value
 	}
-	for number := 1; ; number++ {
-		masked := replaceInFlag(flag, value, maskWith(number))
-		if _, isTaken := s[keyOf(flag, masked)]; !isTaken {
-			s[keyOf(flag, masked)] = value
+	first := keyOf(flag, replaceInFlag(flag, value, maskWith(1)))
+	for {
+		m.taken[first]++
+		masked := replaceInFlag(flag, value, maskWith(m.taken[first]))
+		if _, isTaken := m.secrets[keyOf(flag, masked)]; !isTaken {
+			m.secrets[keyOf(flag, masked)] = value
+			m.masks[keyOf(flag, value)] = masked
 			return masked
 		}
 	}
 }
 
 // MaskFlags returns a copy of the flags with Mask applied to each value.
-func (s Secrets) MaskFlags(flags RecordedFlags) RecordedFlags {
+func (m *Masker) MaskFlags(flags RecordedFlags) RecordedFlags {
 	masked := maps.Clone(flags)
 	for flag, values := range flags {
 		masked[flag] = slices.Clone(values)
 		for i, value := range values {
-			masked[flag][i] = s.Mask(flag, value)
+			masked[flag][i] = m.Mask(flag, value)
 		}
 	}
 	return masked
 }
 
+// Mask is Masker.Mask for a single value.
+func (s Secrets) Mask(flag, value string) string { return s.Masker().Mask(flag, value) }
+
+// MaskFlags is Masker.MaskFlags for a single run.
+func (s Secrets) MaskFlags(flags RecordedFlags) RecordedFlags { return s.Masker().MaskFlags(flags) }
+
 // MaskArguments returns a copy of the arguments with Mask applied to each --flag=value.
 func (s Secrets) MaskArguments(args []string) []string {
-	masked := slices.Clone(args)
+	masked, masker := slices.Clone(args), s.Masker()
 	for i, arg := range args {
 		if flag, value := splitKey(arg); arg == keyOf(flag, value) {
-			masked[i] = keyOf(flag, s.Mask(flag, value))
+			masked[i] = keyOf(flag, masker.Mask(flag, value))
 		}
 	}
 	return masked
@@ -125,9 +149,10 @@ const inheritedFlag = "inherited"
 // InheritedSecrets returns the variables whose names or URLs mark a secret, for a filter. Each is NAME=VALUE.
 func InheritedSecrets(environment []string) Secrets {
 	s := Secrets{}
+	masker := s.Masker()
 	for _, variable := range environment {
 		if !strings.HasPrefix(variable, "PWD=") { // the working directory
-			s.Mask(inheritedFlag, variable)
+			masker.Mask(inheritedFlag, variable)
 		}
 	}
 	return s
@@ -250,8 +275,9 @@ func SecretsInIndex(text []byte) Secrets {
 	cells := append(index.Cells, index.Others...)
 	slices.SortStableFunc(cells, func(a, b cell) int { return a.Number - b.Number })
 	s := Secrets{}
+	masker := s.Masker()
 	for _, c := range cells {
-		s.MaskFlags(c.Flags)
+		masker.MaskFlags(c.Flags)
 	}
 	return s
 }

@@ -17,11 +17,12 @@ var plainWord = regexp.MustCompile(`^(?:[A-Za-z][a-z_ -]{0,19}|[A-Z]{1,20}|[\d.]
 
 // A SecretFilter removes known secrets from text that quotes a command, or that a program has printed.
 type SecretFilter struct {
-	secrets  []Secrets
-	named    []rule
-	bare     []rule    // for long secrets, except plain words
-	words    []rule    // for long secrets that are plain words
-	literals []literal // the longest first
+	secrets   []Secrets
+	named     ruleSet
+	shortened []rule    // for the beginnings of named secrets
+	bare      ruleSet   // for long secrets, except plain words
+	words     ruleSet   // for long secrets that are plain words
+	literals  []literal // the longest first
 }
 
 // A literal is a long secret, or a short one with what precedes it, as a log would have them.
@@ -29,12 +30,6 @@ type literal struct{ text, hidden []byte }
 
 func newLiteral(lead, value string) literal {
 	return literal{[]byte(lead + value), []byte(lead + strings.Repeat("*", len(value)))}
-}
-
-// A rule replaces what lies between the two groups of its pattern.
-type rule struct {
-	pattern *regexp.Regexp
-	mask    string
 }
 
 // NewSecretFilter returns a filter for all the secrets.
@@ -54,13 +49,16 @@ func NewSecretFilter(all ...Secrets) *SecretFilter {
 		return cmp.Or(len(b.value)-len(a.value), cmp.Compare(a.value, b.value), cmp.Compare(a.lead, b.lead))
 	}
 	f := &SecretFilter{secrets: all}
-	var shortened []rule
+	beginnings := map[string]bool{}
 	for _, s := range slices.SortedFunc(maps.Keys(masks), longestFirst) {
 		lead, value := `(`+s.leadPattern()+`)`, escapedPattern(s.value)
-		f.named = append(f.named, rule{regexp.MustCompile(lead + value + `($|[^A-Za-z0-9])`), masks[s]})
+		f.named.add(rule{regexp.MustCompile(lead + value + `($|[^A-Za-z0-9])`), masks[s]}, s.value)
 		// Summaries shorten a long command, and may cut it in the middle of a secret.
-		beginning := escapedPattern(string([]rune(s.value)[:1])) + `[^\s"<…]*`
-		shortened = append(shortened, rule{regexp.MustCompile(lead + beginning + `(…)`), masks[s]})
+		beginning := lead + escapedPattern(string([]rune(s.value)[:1])) + `[^\s"<…]*(…)`
+		if !beginnings[beginning] {
+			beginnings[beginning] = true
+			f.shortened = append(f.shortened, rule{regexp.MustCompile(beginning), masks[s]})
+		}
 		if len(s.value) < minBareBytes {
 			f.literals = append(f.literals, newLiteral(s.lead, s.value))
 			continue
@@ -68,12 +66,11 @@ func NewSecretFilter(all ...Secrets) *SecretFilter {
 		f.literals = append(f.literals, newLiteral("", s.value))
 		if plainWord.MatchString(s.value) {
 			word := `(^|\W|\\(?:[abfnrtv]|x\w\w|u\w{4}))` + value + `(\b|\W|$)` // it may follow an escape of Go or JSON
-			f.words = append(f.words, rule{regexp.MustCompile(word), masks[s]})
+			f.words.add(rule{regexp.MustCompile(word), masks[s]}, s.value)
 		} else {
-			f.bare = append(f.bare, rule{regexp.MustCompile(`()` + value + `()`), masks[s]})
+			f.bare.add(rule{regexp.MustCompile(`()` + value + `()`), masks[s]}, s.value)
 		}
 	}
-	f.named = append(f.named, shortened...)
 	slices.SortStableFunc(f.literals, func(a, b literal) int { return len(b.text) - len(a.text) })
 	return f
 }
@@ -125,8 +122,7 @@ func escapedPattern(text string) string {
 	followsSymbol := false
 	for _, r := range text {
 		literal := regexp.QuoteMeta(string(r))
-		isSymbol := !('a' <= r && r <= 'z') && !('A' <= r && r <= 'Z') && !('0' <= r && r <= '9')
-		if !isSymbol {
+		if !isSymbol(r) {
 			b.WriteString(literal)
 		} else {
 			one := `(?:` + escape + `|\\*` + literal + `)`
@@ -135,32 +131,37 @@ func escapedPattern(text string) string {
 			}
 			b.WriteString(`(?:` + one + `|[_+-])`)
 		}
-		if isSymbol && followsSymbol { // a directory's name has one underscore for several symbols
+		if isSymbol(r) && followsSymbol { // a directory's name has one underscore for several symbols
 			b.WriteString("?")
 		}
-		followsSymbol = isSymbol
+		followsSymbol = isSymbol(r)
 	}
 	return b.String()
 }
 
-func applyRules(rules []rule, text string) string {
-	for _, r := range rules {
-		text = r.pattern.ReplaceAllString(text, "${1}"+r.mask+"${2}")
+// namedRules returns the rules for secrets after their names that may match the text.
+func (f *SecretFilter) namedRules(text string) []rule {
+	if !strings.Contains(text, "…") {
+		return f.named.candidates(text)
 	}
-	return text
+	return append(f.named.candidates(text), f.shortened...)
 }
 
 // RedactNamed masks the secrets that follow their names, as in a quoted command.
-func (f *SecretFilter) RedactNamed(text string) string { return applyRules(f.named, text) }
+func (f *SecretFilter) RedactNamed(text string) string { return applyRules(f.namedRules(text), text) }
 
 // RedactResult is RedactNamed, and also masks the long secrets without their names, except plain words. It is for
 // reckon's own text.
 func (f *SecretFilter) RedactResult(text string) string {
-	return applyRules(f.bare, f.RedactNamed(text))
+	text = f.RedactNamed(text)
+	return applyRules(f.bare.candidates(text), text)
 }
 
 // Redact is RedactResult, and also masks plain words. It is for text that may quote a program or a user.
-func (f *SecretFilter) Redact(text string) string { return applyRules(f.words, f.RedactResult(text)) }
+func (f *SecretFilter) Redact(text string) string {
+	text = f.RedactResult(text)
+	return applyRules(f.words.candidates(text), text)
+}
 
 // Longest returns the length of the longest text that Hide replaces, or 0 if there is none.
 func (f *SecretFilter) Longest() int {
@@ -184,7 +185,7 @@ func (f *SecretFilter) Hide(log []byte) []byte {
 // HideAll is Redact with asterisks that keep the length. It is much slower than Hide.
 func (f *SecretFilter) HideAll(log string) string {
 	hidden := []byte(log)
-	for _, r := range slices.Concat(f.named, f.bare) {
+	for _, r := range slices.Concat(f.namedRules(log), f.bare.candidates(log)) {
 		for _, m := range r.pattern.FindAllSubmatchIndex(hidden, -1) {
 			from, to := m[3], m[4]
 			copy(hidden[from:to], bytes.Repeat([]byte{'*'}, to-from))

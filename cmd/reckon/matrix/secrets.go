@@ -44,8 +44,9 @@ func (r *Runner) JoinSecrets(dir *campaign.Dir) error {
 			return cli.HarnessError(err)
 		}
 	}
+	masker := secrets.Masker()
 	for _, c := range slices.Concat(dir.Index.Cells, index.Cells(dir.Index.OtherCells)) {
-		secrets.MaskFlags(c.Flags) // an earlier release stored them unmasked
+		masker.MaskFlags(c.Flags) // an earlier release stored them unmasked
 		if _, err := secrets.Reveal(c.Flags); err != nil && c.Pending() && dir.Index.Shard.Has(c.Cell) {
 			return fmt.Errorf("cell %d: %w: the matrix has no %s with it; "+
 				"name your original matrix file beside --resume", c.Number, err, plan.PrivateFile)

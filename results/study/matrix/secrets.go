@@ -62,13 +62,14 @@ func withoutSecrets(err error, name string, content []byte) error {
 // maskCommands masks the secrets in the commands of a file, and wherever the file repeats them.
 func maskCommands(root *yaml.Node) plan.Secrets {
 	secrets := plan.Secrets{}
+	masker := secrets.Masker()
 	masks := map[string]string{} // by the command
 	eachNode(root, func(n *yaml.Node) {
 		for i := 0; n.Kind == yaml.MappingNode && i+1 < len(n.Content); i += 2 {
 			flag := n.Content[i].Value
 			eachNode(follow(n.Content[i+1]), func(v *yaml.Node) {
 				if command := follow(v).Value; plan.HasSecret(flag, command) {
-					masks[command] = secrets.Mask(flag, command)
+					masks[command] = masker.Mask(flag, command)
 				}
 			})
 		}

@@ -20,8 +20,9 @@ func (x *Index) allCells() []*matrix.Cell {
 // ExposesSecrets reports whether an earlier release has stored secrets in the cells' flags.
 func (x *Index) ExposesSecrets() bool {
 	secrets := plan.Secrets{}
+	masker := secrets.Masker()
 	for _, c := range x.Cells {
-		secrets.MaskFlags(c.Flags)
+		masker.MaskFlags(c.Flags)
 	}
 	return len(secrets) > 0
 }
@@ -32,8 +33,9 @@ func (x *Index) MaskSecrets() {
 		return
 	}
 	secrets, cells := plan.Secrets{}, x.allCells()
+	masker := secrets.Masker()
 	for _, c := range cells {
-		c.Flags = secrets.MaskFlags(c.Flags)
+		c.Flags = masker.MaskFlags(c.Flags)
 	}
 	x.Dimensions = matrix.Dimensions(cells)
 	if x.Baseline != nil {
