@@ -102,7 +102,7 @@ func (r *reader) readCommand(env variables, command []word) []start {
 // environmentAfter returns the variables that a program gets from the command before it, such as env or docker run.
 func (r *reader) environmentAfter(outer variables, before []word) variables {
 	if !containerRun.MatchString(joinWords(before) + " ") {
-		return outer.with(before...)
+		return slices.Clip(outer).with(before...)
 	}
 	var fromFiles, own variables
 	for i, w := range before {

@@ -92,7 +92,7 @@ type reader struct {
 	sourcesAreOptional bool    // the files that scripts source are in an image
 	current            *script // the innermost script whose commands are being read
 	lonely             []lonelyContainer
-	uncommented        string // text without its comments, once locate has needed it
+	uncommented        *lineIndex // of text without its comments, once locate has needed it
 
 	open     map[string]Setting // the variables whose values the file leaves open, by name
 	seen     map[string]bool    // the settings that have been read, by foldName
@@ -198,18 +198,14 @@ type word struct {
 
 // locate returns the texts with the first line that has each. It serves formats whose parsers keep no positions.
 func (r *reader) locate(texts ...string) (words []word) {
-	if r.uncommented == "" {
-		r.uncommented = comment.ReplaceAllString(r.text, "$1")
+	if r.uncommented == nil {
+		r.uncommented = newLineIndex(comment.ReplaceAllString(r.text, "$1"))
 	}
 	for _, t := range texts {
 		first, _, _ := strings.Cut(t, "\n")
 		name, _, _ := strings.Cut(first, "=")
 		w := word{text: t}
-		for _, part := range []string{name, first} {
-			if before, _, found := strings.Cut(r.uncommented, part); found {
-				w.line = 1 + strings.Count(before, "\n")
-			}
-		}
+		w.line = cmp.Or(r.uncommented.firstLine(first), r.uncommented.firstLine(name))
 		words = append(words, w)
 	}
 	return words

@@ -17,6 +17,8 @@ type script struct {
 	commands    []command
 	functions   map[string]*scope
 	values      map[*assignment]string // those that have been computed
+	assigned    map[assignmentKey]bool
+	overused    map[string]Setting // see overusedVariable
 	writes      []write
 	piped       map[*syntax.Stmt]bool // the statements that read from a pipe
 	reading     position              // of the command that is being read
@@ -62,6 +64,7 @@ func (r *reader) readScript(source word, env variables) (starts []start, ownText
 		reader: r, group: 1,
 		assignments: map[string][]*assignment{}, functions: map[string]*scope{},
 		values: map[*assignment]string{}, piped: map[*syntax.Stmt]bool{}, exported: map[string]bool{},
+		assigned: map[assignmentKey]bool{}, overused: map[string]Setting{},
 	}
 	s.setAllExport(allExportShebang.MatchString(source.text))
 	for _, v := range env {
@@ -239,6 +242,7 @@ func (s *script) markScopes() {
 		}
 	}
 	clear(s.values)
+	clear(s.overused)
 }
 
 // readCommands returns what readScript does.

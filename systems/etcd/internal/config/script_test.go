@@ -107,6 +107,25 @@ func TestASettingThatDependsOnWhatRunsHasAProblem(t *testing.T) {
 	}
 }
 
+func TestAVariableWithManyAssignmentsIsOpen(t *testing.T) {
+	const overused = "N is assigned in more than 100 places, from line 1 on"
+	for file, want := range map[string]string{
+		strings.Repeat("N=3\nx $N\n", 100) + "etcd --max-wals $N":              "",
+		strings.Repeat("N=3\n", 200) + "etcd --max-wals $N":                    "",
+		strings.Repeat("N=$M\nM=$N\nx\n", 101) + "etcd --max-wals 3":           "",
+		strings.Repeat("N=3\nx $N\n", 101) + "etcd --max-wals $N":              overused,
+		strings.Repeat("N=\nx $N\n", 101) + "N=--max-wals=3\netcd --name a $N": overused,
+	} {
+		c, err := Parse([]byte(file), knownFlags(), around)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := c.Members[0].Setting("max-wals"); got.Value() != "3" || got.Problem != want {
+			t.Errorf("%.20q: got %+v, want the value 3 and the problem %q", file, got, want)
+		}
+	}
+}
+
 func TestAServiceMaySourceAFileOfItsImage(t *testing.T) {
 	service := plan.StoreService{Name: "etcd", Command: []string{"sh", "-c", ". /scripts/env.sh; exec etcd --name a"}}
 	if c, err := FromServices([]plan.StoreService{service}, knownFlags(), around); err != nil || len(c.Absent) != 1 {

@@ -23,8 +23,16 @@ type assignment struct {
 	unsets  bool
 }
 
+// An assignmentKey is the name of a variable, with the index of a position that assigns it.
+type assignmentKey struct {
+	name  string
+	index int
+}
+
 func (s *script) add(name string, a *assignment) {
 	a.name = name
+	s.assigned[assignmentKey{name, a.index}] = true
+	delete(s.overused, name)
 	s.exported[name] = s.exported[name] || s.exportsAll
 	if len(s.assignments[name]) == 0 {
 		s.names = append(s.names, name)
@@ -119,9 +127,16 @@ func (a *assignment) uncertainty(at position) string {
 // lookupAt returns the value of a variable at a position. If the script leaves it open, the value is a reference to the
 // variable, and open has the reason.
 func (s *script) lookupAt(name string, at position) (value word, ok bool) {
+	refersToItself := s.assigned[assignmentKey{name, at.index}]
+	if v, ok := s.overused[name]; ok && !refersToItself {
+		return s.leaveOpen(v), true
+	}
+	candidates := s.candidates(name, at)
+	if len(candidates) > maxCandidates {
+		return s.leaveOpen(s.overusedVariable(name)), true
+	}
 	var each []Setting
 	var uncertainty string
-	candidates := s.candidates(name, at)
 	for _, a := range candidates {
 		each = append(each, Setting{Name: name, Values: []string{s.valueOf(a)}, place: a.place})
 		uncertainty = cmp.Or(a.uncertainty(at), uncertainty)
@@ -129,7 +144,7 @@ func (s *script) lookupAt(name string, at position) (value word, ok bool) {
 	switch {
 	case len(each) == 0:
 		return word{}, false
-	case slices.ContainsFunc(s.assignments[name], func(a *assignment) bool { return a.index == at.index }):
+	case refersToItself:
 		return word{each[0].Value(), each[0].place}, true
 	}
 	problem := name + " has different values on " + listPlaces(each)
@@ -145,8 +160,30 @@ func (s *script) lookupAt(name string, at position) (value word, ok bool) {
 	if v.Problem == "" {
 		return word{v.Value(), v.place}, true
 	}
-	s.open[name] = v
-	return word{"${" + name + "}", v.place}, true
+	return s.leaveOpen(v), true
+}
+
+// leaveOpen notes why a variable has no certain value, and returns a reference to it.
+func (s *script) leaveOpen(v Setting) word {
+	s.open[v.Name] = v
+	return word{"${" + v.Name + "}", v.place}
+}
+
+// maxCandidates bounds the work for each use of a variable, which would grow with the script.
+const maxCandidates = 100
+
+// overusedVariable returns a variable with more than maxCandidates. It may have any of its values at every position.
+func (s *script) overusedVariable(name string) Setting {
+	all := s.assignments[name]
+	v := Setting{Name: name, Values: []string{""}, place: all[0].place}
+	v.Problem = fmt.Sprintf("%s is assigned in more than %d places, from %v on", name, maxCandidates, v.place)
+	s.overused[name] = v // for variables that refer to each other
+	for _, a := range all {
+		v.Values = append(v.Values, s.valueOf(a))
+	}
+	v.Values = distinct(v.Values)
+	s.overused[name] = v
+	return v
 }
 
 // environment returns all variables at a position.

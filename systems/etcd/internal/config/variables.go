@@ -67,9 +67,8 @@ func isAssignment(text string) bool {
 	return assigned && variableName.MatchString(name)
 }
 
-// with returns a copy that also has those of the words that are assignments.
+// with appends those of the words that are assignments, as append does.
 func (all variables) with(words ...word) variables {
-	all = slices.Clone(all)
 	for _, w := range words {
 		if name, value, _ := strings.Cut(w.text, "="); isAssignment(w.text) {
 			all = append(all, variable{name, word{value, w.place}})
