@@ -184,6 +184,7 @@ func newReport() *cobra.Command {
 			if err != nil {
 				return err
 			}
+			proc.PaceHeap(judge.Garbage)
 			if err := cli.UpdateWhole(dir, launch.WriteReport); err != nil {
 				return cli.HarnessError(err)
 			}
