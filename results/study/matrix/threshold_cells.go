@@ -12,17 +12,27 @@ import (
 	"github.com/reckon-bench/reckon/results/study/plotspec"
 )
 
-// limits returns the thresholds that apply to the cell, in order of measure.
-func (f *File) limits(c *Cell) (all []measure.Threshold) {
-	byKey := map[string][]threshold{}
+// thresholdsByCell returns the thresholds that match each cell, in the order of the file.
+func (f *File) thresholdsByCell(cells cellIndex) map[*Cell][]*threshold {
+	byCell := map[*Cell][]*threshold{}
 	for _, t := range f.thresholds {
 		if !f.basis.StrictThresholds {
 			t.Threshold = withFormerMeaning(t.Threshold)
 		}
-		if t.where.matches(c) {
-			byKey[t.key()] = append(byKey[t.key()], t)
+		for _, c := range cells.matching(t.where) {
+			byCell[c] = append(byCell[c], &t)
 		}
 	}
+	return byCell
+}
+
+// limits returns those of a cell's matching thresholds that apply, in order of measure.
+func (f *File) limits(matching []*threshold) (all []measure.Threshold) {
+	byKey := map[string][]threshold{}
+	for _, t := range matching {
+		byKey[t.key()] = append(byKey[t.key()], *t)
+	}
+	seen := map[string]bool{} // by text
 	for _, key := range sortedKeys(byKey) {
 		applying := byKey[key][len(byKey[key])-1:]
 		if f.basis.StrictThresholds {
@@ -32,7 +42,8 @@ func (f *File) limits(c *Cell) (all []measure.Threshold) {
 			applying = slices.DeleteFunc(applying, func(t threshold) bool { return !t.where.within(last) })
 		}
 		for _, t := range applying {
-			if !slices.ContainsFunc(all, t.isSame) {
+			if !seen[t.Text] {
+				seen[t.Text] = true
 				all = append(all, t.Threshold)
 			}
 		}
@@ -42,16 +53,22 @@ func (f *File) limits(c *Cell) (all []measure.Threshold) {
 
 // narrowest returns those of one cell's thresholds on one measure that no other overrides.
 func narrowest(matching []threshold) []threshold {
+	var distinct []threshold // one for each where
+	seen := map[string]bool{}
+	for _, t := range matching {
+		if key := fmt.Sprintf("%q", t.where.terms); !seen[key] {
+			seen[key] = true
+			distinct = append(distinct, t)
+		}
+	}
 	return slices.DeleteFunc(slices.Clone(matching), func(t threshold) bool {
-		return slices.ContainsFunc(matching, t.isWiderThan)
+		return slices.ContainsFunc(distinct, t.isWiderThan)
 	})
 }
 
 func (t threshold) isWiderThan(other threshold) bool {
 	return other.where.within(t.where) && !t.where.within(other.where)
 }
-
-func (t threshold) isSame(limit measure.Threshold) bool { return limit.Text == t.Text }
 
 // withFormerMeaning returns the threshold as an earlier release judged it. An older key keeps its text.
 func withFormerMeaning(t measure.Threshold) measure.Threshold {
@@ -107,12 +124,12 @@ func (f *File) checkCellThresholds(c *Cell) error {
 
 // checkThresholdsHaveFaults refuses a threshold on the effects of a fault that applies only to cells without one. Such a
 // cell is a control, and meets any limit on a phase that it lacks.
-func (f *File) checkThresholdsHaveFaults(cells []*Cell) error {
+func (f *File) checkThresholdsHaveFaults(cells cellIndex) error {
 	for _, t := range f.thresholds {
 		whole, isOfPhase := plotspec.WholeRun(t.Measure, "none")
 		needsFault := isOfPhase || slices.Contains([]string{"ttr", "after heal", "rejoin"}, t.Measure.Called())
-		selectsFault := func(c *Cell) bool { return c.Words.Fault != "none" && t.where.matches(c) }
-		isIdle := slices.ContainsFunc(cells, t.where.matches) && !slices.ContainsFunc(cells, selectsFault)
+		selected := cells.matching(t.where)
+		isIdle := len(selected) > 0 && !slices.ContainsFunc(selected, (*Cell).hasFault)
 		if !needsFault || !isIdle || !f.basis.StrictThresholds {
 			continue
 		}

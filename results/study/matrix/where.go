@@ -32,6 +32,45 @@ func (w where) matches(c *Cell) bool {
 	return true
 }
 
+// A cellIndex finds the cells that a where matches, without trying all.
+type cellIndex struct {
+	all     []*Cell
+	byValue map[string]map[string][]*Cell // by name, filled on demand
+}
+
+func newCellIndex(all []*Cell) cellIndex { return cellIndex{all, map[string]map[string][]*Cell{}} }
+
+// matching returns the cells that w matches, in no order. It tries those of the term that has the fewest.
+func (x cellIndex) matching(w where) []*Cell {
+	fewest, count := [][]*Cell{x.all}, len(x.all)
+	for _, t := range w.terms {
+		var groups [][]*Cell
+		n := 0
+		for _, v := range slices.Compact(slices.Sorted(slices.Values(t.any))) {
+			group := x.cellsWith(t.name, v)
+			groups = append(groups, group)
+			n += len(group)
+		}
+		if n < count {
+			fewest, count = groups, n
+		}
+	}
+	return slices.DeleteFunc(slices.Concat(fewest...), func(c *Cell) bool { return !w.matches(c) })
+}
+
+// cellsWith returns the cells that have that value of the word or flag.
+func (x cellIndex) cellsWith(name, value string) []*Cell {
+	if x.byValue[name] == nil {
+		x.byValue[name] = map[string][]*Cell{}
+		for _, c := range x.all {
+			if v, ok := c.Value(name); ok {
+				x.byValue[name][v] = append(x.byValue[name][v], c)
+			}
+		}
+	}
+	return x.byValue[name][value]
+}
+
 // within reports whether other matches every cell that w can match.
 func (w where) within(other where) bool {
 	for _, o := range other.terms {
@@ -85,14 +124,22 @@ func (f *File) wheres() []where {
 // checkWheres refuses partial cells that name words, flags or values that the file does not have.
 func (f *File) checkWheres() error {
 	names := f.names()
+	known := map[string]map[string]bool{} // the values of each name
 	for _, w := range slices.Concat(f.exclude, f.wheres()) {
 		for _, t := range w.terms {
 			if !slices.Contains(names, t.name) {
 				return fmt.Errorf("%s:%d: %s: this file sets no %s; it sets %s", f.Name, w.line, w.what, t.name, strings.Join(names, ", "))
 			}
+			if known[t.name] == nil {
+				known[t.name] = map[string]bool{}
+				for _, v := range f.values(t.name) {
+					known[t.name][v] = true
+				}
+			}
 			for _, v := range t.any {
-				if known := f.values(t.name); !slices.Contains(known, v) {
-					return fmt.Errorf("%s:%d: %s: in this file: %w", f.Name, w.line, w.what, flags.Suggest("value of "+t.name, v, known))
+				if !known[t.name][v] {
+					err := flags.Suggest("value of "+t.name, v, f.values(t.name))
+					return fmt.Errorf("%s:%d: %s: in this file: %w", f.Name, w.line, w.what, err)
 				}
 			}
 		}
