@@ -65,6 +65,9 @@ func newDecoder[T any]() lineDecoder[T] {
 // chunkBytes is how many bytes one decoder gets at a time: enough that the hand-over costs nothing.
 const chunkBytes = 1 << 20
 
+// firstChunkBytes is the size from which chunks double, as a matrix reads thousands of small files.
+const firstChunkBytes = 32 << 10
+
 // readLines decodes all lines. If the reader can seek, it counts the objects first and decodes them in place, so that a
 // long record is not in memory twice.
 func readLines[T any](r io.Reader, newDecoder func() lineDecoder[T]) (all []T, cut bool, err error) {
@@ -107,7 +110,7 @@ func countObjects(r io.Reader) (n int, err error) {
 	if err != nil {
 		return 0, nil // a pipe
 	}
-	block := make([]byte, chunkBytes)
+	block := make([]byte, firstChunkBytes)
 	endedWithBrace := false // "}\n" may straddle two blocks
 	for err == nil {
 		var m int
@@ -149,8 +152,8 @@ func decodeBlocks[T any](
 		spare = p.lines
 		return do(p.out)
 	}
-	for err == nil {
-		block := slices.Grow(spare[:0], len(rest)+chunkBytes)[:len(rest)+chunkBytes]
+	for size := firstChunkBytes; err == nil; size = min(2*size, chunkBytes) {
+		block := slices.Grow(spare[:0], len(rest)+size)[:len(rest)+size]
 		spare = nil
 		n := copy(block, rest)
 		var m int

@@ -7,6 +7,8 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/reckon-bench/reckon/reckon/link"
+	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/judge/measure"
 )
@@ -30,7 +32,7 @@ func LoadForFigures(paths []string, labels []results.SliceLabel, drawn []measure
 		}
 	}
 	var firstRuns sync.Map // by a hash of what repeats share
-	return loadAndShrink(paths, func(r *Run) {
+	side, err := loadAndShrink(paths, func(r *Run) {
 		r.trim = trim
 		trim(r)
 		r.Values = withoutKeys(r.Values, unused)
@@ -44,6 +46,19 @@ func LoadForFigures(paths []string, labels []results.SliceLabel, drawn []measure
 			r.plan.Versions = first.plan.Versions // NameFiles derives an axis from them
 		}
 	})
+	dropRecordedFlags(side.Runs)
+	return side, err
+}
+
+// dropRecordedFlags frees the flags of the runs' plans, which their axes repeat. NameFiles needs them again only if a
+// run has files, and for the congestion control.
+func dropRecordedFlags(runs []Run) {
+	if slices.ContainsFunc(runs, func(r Run) bool { return len(r.plan.Origin.Files) > 0 }) {
+		return
+	}
+	for _, r := range runs {
+		r.plan.Flags = plan.Flags{link.CongestionFlag: r.plan.Flags[link.CongestionFlag]}
+	}
 }
 
 // withoutKeys returns a new map, because a map keeps its size if entries are deleted.

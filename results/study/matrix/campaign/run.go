@@ -61,12 +61,23 @@ func (d *Dir) Run(ctx context.Context, o Options) error {
 	d.noteInputs()
 	d.noteConditions()
 	if o.Draw != nil {
+		d.dropFinishedPlans()
 		if err := d.writeIndex(); err != nil { // drawing may take long
 			return err
 		}
 		d.Index.Figures = o.Draw()
 	}
 	return d.Write()
+}
+
+// dropFinishedPlans makes room for the figures. A plan takes about as much memory as they need of its run.
+func (d *Dir) dropFinishedPlans() {
+	for _, c := range d.Index.Cells {
+		if c.State == index.Finished {
+			c.DropPlan()
+			d.isUnplanned = true
+		}
+	}
 }
 
 // series returns the runs of the cells.
