@@ -119,7 +119,7 @@ func findValue(values map[string][]string, axes []string, value string) (labelKe
 			recorded = m.Called()
 		}
 		if axis == "fault" || axis == conditions.TimelineFlag {
-			recorded = recordedValue(compare.Run{Axes: map[string]string{"fault": "timeline"}}, axis, value)
+			recorded = compare.Run{Axes: map[string]string{"fault": "timeline"}}.RecordedValue(axis, value)
 		}
 		for i, short := range compare.Legends(values[axis]) {
 			full := values[axis][i]
@@ -136,7 +136,7 @@ func (l *layout) findRecorded(axes []string, value string) (labelKey, bool) {
 	for _, axis := range axes {
 		for _, recorded := range l.varying[axis] {
 			runs := runsWith(l.runs, axis, recorded)
-			if len(runs) > 0 && recordedValue(runs[0], axis, value) == recorded {
+			if len(runs) > 0 && runs[0].RecordedValue(axis, value) == recorded {
 				return labelKey{axis, recorded}, true
 			}
 		}

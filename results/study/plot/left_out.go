@@ -141,13 +141,13 @@ func (s *sheet) wouldShow(c plotspec.Cell) bool {
 		if axis == plotspec.NameAxis {
 			value, isSet = c.Name, true
 		}
-		matches := func(v string) bool { return recordedValue(like, axis, v) == recordedValue(like, axis, value) }
+		matches := func(v string) bool { return like.RecordedValue(axis, v) == like.RecordedValue(axis, value) }
 		if isSet && !wanted.Admits(matches) {
 			return false
 		}
 	}
 	return !slices.ContainsFunc(s.groupAxes, func(axis string) bool {
-		value := recordedValue(like, axis, c.Values[axis])
+		value := like.RecordedValue(axis, c.Values[axis])
 		return c.Values[axis] != "" && value != valueOf(like, axis) && slices.Contains(s.varying[axis], value)
 	})
 }

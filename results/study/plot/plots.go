@@ -239,10 +239,8 @@ func isWord(axis string) bool {
 }
 
 func valueOf(r compare.Run, axis string) string {
-	if v, ok := r.Axes["--"+axis]; ok {
-		return v
-	}
-	return r.Axes[axis]
+	value, _ := r.Axis(axis)
+	return value
 }
 
 // runsWith returns the runs that have the value on the axis; all of them for the axis "".

@@ -6,9 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/reckon-bench/reckon/reckon"
-	"github.com/reckon-bench/reckon/reckon/plan"
-	"github.com/reckon-bench/reckon/reckon/plan/trait"
 	"github.com/reckon-bench/reckon/results/judge/conditions"
 	"github.com/reckon-bench/reckon/results/study/compare"
 	"github.com/reckon-bench/reckon/results/study/plotspec"
@@ -55,32 +52,5 @@ func idleExclusions(runs []compare.Run, where plotspec.Where) (warnings []string
 // hasValue reports whether the run has the value that the user gave, in any spelling.
 func hasValue(r compare.Run, axis, given string) bool {
 	value := valueOf(r, axis)
-	return given == value || recordedValue(r, axis, given) == value
-}
-
-// recordedValue returns a value as a run like r would record it, such as 1m0s for a duration of 60. It returns a value
-// that it cannot parse unchanged.
-func recordedValue(r compare.Run, axis, given string) string {
-	if axis == "fault" {
-		return trait.CanonicalNames(given)
-	}
-	if axis == "system" {
-		system, err := reckon.Systems.Lookup(given)
-		if err != nil {
-			return given
-		}
-		if recorded := r.Axes[axis]; strings.HasPrefix(recorded, system.Name+".") { // etcd@v3.5 is recorded with its patch
-			return recorded
-		}
-		return system.Name
-	}
-	words := plan.Words{
-		System: r.Axes["system"], Topology: r.Axes["topology"], Workload: r.Axes["workload"], Fault: r.Axes["fault"],
-	}
-	for _, fs := range conditions.FlagSets(words) {
-		if f := fs.Lookup(axis); f != nil && f.Value.Set(given) == nil {
-			return strings.Join(plan.FlagValues(f), " ")
-		}
-	}
-	return given
+	return given == value || r.RecordedValue(axis, given) == value
 }
