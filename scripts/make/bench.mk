@@ -48,7 +48,7 @@ bench-scale: build ## measure start-up (beside BASELINE, another reckon), large 
 	$(BENCH) -bench '^Benchmark(Scale|Records)$$' -timeout 30m $(OVERHEAD) -repeats=1 -links=userspace
 
 .PHONY: bench-growth
-bench-growth: build ## measure how the CPU time of commands grows with their input (3 min)
+bench-growth: build ## measure how the CPU time of commands grows with their input (5 min)
 	$(BENCH) -bench '^BenchmarkGrowth$$' -timeout 20m $(OVERHEAD) -repeats=3
 
 .PHONY: bench-shards

@@ -30,8 +30,8 @@ var growthCases = []growthCase{
 	{"merge", "cells", 400, withSweep("merge SWEEP --output merged")},
 	{"matrix --resume", "cells", 400, withSweep("matrix --resume SWEEP")},
 	{"plot", "cells", 400, withSweep("plot SWEEP --output plots")},
-	{"compare --by", "cells", 100, func(b *testing.B, dir string, n int) string {
-		return "compare --by system --output plots " + simulatedSweep(b, dir, "[etcd, etcd-no-pre-vote]", n/2)
+	{"compare --by", "cells", 200, func(b *testing.B, dir string, n int) string {
+		return "compare --by system --output plots " + simulatedSweep(b, dir, "[etcd, etcd-no-pre-vote]", max(1, n/2))
 	}},
 	{"matrix --dry-run", "thresholds with `where`", 1000, withFile(dryRun, func(n int) string {
 		return matrixHead + "flags:\n  link-latency:\n" + numbered(n, "  - 1NUMBERus\n") +
