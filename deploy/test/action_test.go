@@ -123,7 +123,7 @@ func checkHistory(t *testing.T, h *hub) {
 	}
 	night("40ms", "false", 1, "5ms, now 40ms")
 	night("40ms", "true", 0, "Accepted")
-	night("42ms", "", 0, "No regression")
+	night("42ms", "", 0, "Same as")
 }
 
 // checkWorkflows expects workflows to share a history only if they give its name.

@@ -43,7 +43,7 @@ func block(t *testing.T, heading, language string) string {
 type recipe func(p *project) int
 
 func TestEveryRecipeFailsOnItsSecondNight(t *testing.T) {
-	const gated = "Worse than 1 earlier matrix"
+	const gated = "FAILED  Worse: "
 	for _, tc := range []struct {
 		name         string
 		night        recipe

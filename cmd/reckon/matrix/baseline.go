@@ -161,20 +161,43 @@ func compareDraft(dir *campaign.Dir, final string) error {
 	return cli.HarnessError(errors.Join(err, gate.MarkReports(dir.Path(), dir.Index), dir.Write()))
 }
 
-// printBaseline prints the largest changes, and what differs.
-func printBaseline(out io.Writer, b *index.Baseline) {
+// changeRows is how many changes the terminal shows. With the headline and two more lines, they fill 12 lines.
+const changeRows = 6
+
+// printChanges prints what is worse or undecided, or else what is better, accepted or not gated.
+func printChanges(out io.Writer, dir *campaign.Dir) {
+	b := dir.Index.Baseline
 	if b == nil {
 		return
 	}
-	fmt.Fprintln(out)
-	cli.Line(out, "", b.Headline())
-	for _, c := range b.Largest() {
-		cli.Line(out, "  ", c.Configuration+": "+c.Summary())
+	stopping := b.WorseOrUndecided()
+	rows, total := stopping, len(stopping)
+	if total == 0 {
+		rows, total = b.Notable(), len(b.Changes)-len(b.Folded())
 	}
-	for _, d := range b.Differences {
-		cli.Line(out, "  differs: ", d)
+	w := cli.Table(out)
+	for _, c := range rows[:min(total, changeRows)] {
+		w.AddRow("  "+cli.OneLine(c.Name()), c.Title(), c.Medians[0]+", now "+c.Medians[1], c.Conclusion)
+	}
+	w.Flush()
+	if total > changeRows {
+		fmt.Fprintf(out, "  and %d more, in the report\n", total-changeRows)
+	}
+	if len(stopping) > 0 {
+		fmt.Fprintf(out, "  worst run: %s\n", dir.Path(index.CellsDir, stopping[0].Cell))
+	}
+}
+
+// printGateNotes prints the gate's notes, and the differences that the headline lacks.
+func printGateNotes(out io.Writer, b *index.Baseline) {
+	if b == nil || len(b.OtherDifferences())+len(b.Notes) == 0 {
+		return
+	}
+	fmt.Fprintln(out)
+	for _, d := range b.OtherDifferences() {
+		cli.Line(out, "differs: ", d)
 	}
 	for _, n := range b.Notes {
-		cli.Line(out, "  note: ", n)
+		cli.Line(out, "note: ", n)
 	}
 }

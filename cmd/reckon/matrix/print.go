@@ -30,11 +30,12 @@ func Print(out io.Writer, dir *campaign.Dir) error {
 	if e := campaign.ExtensionOf(x); e != nil {
 		r := e.Render(dir.Path(), x)
 		r.Print(out)
-		printBaseline(out, x.Baseline)
+		printChanges(out, dir)
+		printGateNotes(out, x.Baseline)
 		resume, status = r.Resume, r.Verdict
 	} else {
-		printCells(out, x)
-		printBaseline(out, x.Baseline)
+		printVerdict(out, dir)
+		printGateNotes(out, x.Baseline)
 		printTable(out, report.NewTable(x, dir.File().Figures(), dir.Path()))
 	}
 	resume += " " + results.Quote(dir.Path())
@@ -73,8 +74,32 @@ func printFailedOutput(out io.Writer, dir *campaign.Dir) {
 	}
 }
 
+// printVerdict prints the headline, and then first the rows that explain it.
+func printVerdict(out io.Writer, dir *campaign.Dir) {
+	x := dir.Index
+	prefix := string(headline.StatusWith(x.Verdict, x.Worst())) + "  "
+	for _, line := range x.ReasonLines() {
+		cli.Line(out, prefix, line)
+		prefix = strings.Repeat(" ", len(prefix))
+	}
+	switch {
+	case x.GateLeads():
+		printChanges(out, dir)
+		if len(x.Notes)+len(x.Troubles()) > 0 {
+			fmt.Fprintln(out)
+		}
+		printCells(out, x)
+	case len(x.Troubles()) > 0:
+		printCells(out, x)
+		printChanges(out, dir)
+	default:
+		printChanges(out, dir)
+		printCells(out, x)
+	}
+}
+
+// printCells prints the matrix's notes, and the cells that did not pass.
 func printCells(out io.Writer, x *index.Index) {
-	cli.Line(out, string(headline.StatusWith(x.Verdict, x.Worst()))+"  ", x.Reason)
 	w := cli.Table(out)
 	for _, n := range x.Notes {
 		fmt.Fprintf(w, "  note\t%s\n", n)

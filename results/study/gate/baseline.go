@@ -29,9 +29,9 @@ type comparer struct {
 	*index.Baseline
 	current *night
 	earlier []*night // the oldest first
-	// skippedNights is set if the directory has earlier matrices that cannot be compared with the current one.
-	skippedNights bool
-	remarks       []remark
+	// lostNights is set if the directory has matrices that are unreadable, or that ended before their comparison.
+	lostNights bool
+	remarks    []remark
 }
 
 // newComparer returns the comparer for what the night's index asks for, and clears the index's previous results.
@@ -51,7 +51,9 @@ func (c *comparer) compare(cells []*matrix.Cell) error {
 	}
 	var all []*series
 	c.noteRemoved()
+	shortNames := c.current.ShortNames()
 	for _, now := range c.current.resultsInOrder() {
+		now.shortName = shortNames[now.Name]
 		first := now.Cells[0]
 		if first.State == index.NotRun {
 			continue

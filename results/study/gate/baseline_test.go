@@ -80,11 +80,11 @@ func outageRuns(nights int) string {
 
 var histories = []history{
 	{"unchanged", nil, nil, map[int][]string{
-		1: {"Nothing was compared"}, 2: {"cannot tell in 36 of 36"}, 11: {outageRuns(10)},
-		60: {"No regression shown against 30 earlier matrices", outageRuns(30), "tag: c59, now c60"},
+		1: {"Nothing was compared"}, 2: {"Same as 1 earlier night.", "With 3 runs and this history"}, 11: {outageRuns(10)},
+		60: {"Same as 30 earlier nights.", outageRuns(30), "tag: c59, now c60"},
 	}},
 	{"a regression that stays", []adjustment{{11, 60, tripleTimeout}}, [][2]int{{11, 60}}, map[int][]string{
-		11: {"in 1 of 36", "since c11 of 2027-01-11"},
+		11: {"1 regressions", "in leader rate=200. Changed: --failure-timeout 1s, now 3s; tag", "since c11 of"},
 		60: {outageRuns(10), "since c11 of 2027-01-11", "--failure-timeout: 1s, now 3s", "tag: c10, now c60"},
 	}},
 	{"one bad night", []adjustment{{11, 11, tripleTimeout}}, [][2]int{{11, 11}}, map[int][]string{
@@ -103,7 +103,7 @@ var histories = []history{
 	{
 		"a partial repair is accepted",
 		[]adjustment{{11, 60, tripleTimeout}, {11, 14, func(s *settings) { s.timeout = 9 }}, {15, 15, accept}},
-		[][2]int{{11, 14}}, map[int][]string{16: {outageRuns(1), "cannot tell in 1 of 36"}},
+		[][2]int{{11, 14}}, map[int][]string{16: {outageRuns(1), "as far as these runs show"}},
 	},
 	{
 		"nights without a verdict do not end a regression",
@@ -119,29 +119,29 @@ var histories = []history{
 	{
 		"one lucky run does not end a regression",
 		[]adjustment{{11, 60, tripleTimeout}, {14, 14, luckyFirstRun}}, [][2]int{{11, 13}, {15, 60}},
-		map[int][]string{14: {"Cannot compare", "2 of 3 runs of this matrix were far worse"}, 15: {outageRuns(10)}},
+		map[int][]string{14: {"Undecided: outage", "2 of 3 runs of this matrix were far worse"}, 15: {outageRuns(10)}},
 	},
 	{
 		"nor does it end a smaller one",
 		[]adjustment{{11, 20, func(s *settings) { s.timeout, s.noise = 1.45, 0.01 }}, {14, 14, luckyFirstRun}},
 		[][2]int{{11, 13}, {15, 20}},
-		map[int][]string{14: {"cannot tell in 1 of 36", "still looks worse since c11"}, 15: {outageRuns(10)}},
+		map[int][]string{14: {"Undecided: outage", "not recovered since c11"}, 15: {outageRuns(10)}},
 	},
 	{
 		"a night is missing", []adjustment{{11, 11, func(s *settings) { s.missing = true }}},
-		nil, map[int][]string{12: {"against 10 earlier", "tag: c10, now c12"}},
+		nil, map[int][]string{12: {"Same as 10 earlier", "tag: c10, now c12"}},
 	},
 	{
 		"cells are added", []adjustment{{11, 60, func(s *settings) { s.rates = "800, 100, 200, 400" }}}, nil,
 		map[int][]string{
-			11: {"No history for 4 configurations.", "No earlier results: etcd simple uniform none rate=800"},
-			12: {"tell in 12 of 48"},
+			11: {"No history for 4 configurations.", "No earlier results: none rate=800"},
+			12: {"With 3 runs and this history"},
 		},
 	},
-	{"a slow disk", []adjustment{{11, 60, slowDisk}}, [][2]int{{11, 60}}, map[int][]string{60: {"in 2 of 36"}}},
+	{"a slow disk", []adjustment{{11, 60, slowDisk}}, [][2]int{{11, 60}}, map[int][]string{60: {"2 regressions"}}},
 	{
 		"a slow disk that nothing gates", []adjustment{{1, 60, gating("outage")}, {11, 60, slowDisk}}, nil,
-		map[int][]string{11: {"36 valid. Worse, but not gated: p99, unanswered."}, 60: {"not gated: p99, unanswered."}},
+		map[int][]string{11: {"36 valid. Same as 10 earlier nights. Worse, but not gated: p99, unanswered."}, 60: {"not gated: p99, unanswered."}},
 	},
 	{
 		"a slow disk is repaired",
@@ -164,7 +164,7 @@ var histories = []history{
 	{
 		"simulations with one seed",
 		[]adjustment{{1, 60, func(s *settings) { s.simulated, s.seed = true, 1 }}, {11, 60, tripleTimeout}},
-		nil, map[int][]string{11: {"cannot tell", outageRuns(1), "its own --seed"}},
+		nil, map[int][]string{11: {"Undecided: outage", outageRuns(1), "its own --seed"}},
 	},
 	{
 		"simulations with their own seeds",
@@ -207,11 +207,11 @@ var histories = []history{
 	},
 	{
 		"a regression on the second night", []adjustment{{1, 60, fiveRepeats}, {2, 60, tripleTimeout}},
-		[][2]int{{3, 60}}, map[int][]string{2: {"the next result decides"}, 3: {"5 runs: outage", "since c2"}},
+		[][2]int{{3, 60}}, map[int][]string{2: {"undecided: a large change"}, 3: {"5 runs: outage", "since c2"}},
 	},
 	{
 		"a result that missed a threshold is no baseline", []adjustment{{5, 10, missThreshold}}, nil,
-		map[int][]string{11: {outageRuns(4), "missed a threshold: earlier results of " + target}},
+		map[int][]string{11: {outageRuns(4), "missed a threshold: earlier results of " + shortTarget}},
 	},
 	{
 		"nor is one that failed a check",
@@ -245,7 +245,7 @@ var histories = []history{
 	{
 		"starved nights are no baseline",
 		[]adjustment{{1, 10, starve}, {1, 10, tripleTimeout}, {21, 60, tripleTimeout}}, [][2]int{{21, 60}},
-		map[int][]string{21: {outageRuns(10), "starved them: earlier runs of " + target}},
+		map[int][]string{21: {outageRuns(10), "disturbed: earlier runs of " + shortTarget}},
 	},
 	upgrade,
 }
@@ -257,13 +257,13 @@ var upgrade = history{
 		{11, 60, tripleTimeout},
 	},
 	[][2]int{{11, 60}},
-	map[int][]string{11: {"in 1 of 45", "Warning: the earlier results cannot be used for outage."}},
+	map[int][]string{11: {"1 regressions", "have another definition of outage", "no earlier result can be used"}},
 }
 
 // describe returns what a night's pages say, with the rows of the target alone.
 func describe(x *index.Index) string {
 	b := x.Baseline
-	lines := slices.Concat([]string{x.Reason, b.Headline()}, b.Differences, b.Notes)
+	lines := slices.Concat([]string{x.Reason, fmt.Sprint(b.Regressions, " regressions")}, b.Differences, b.Notes)
 	for _, c := range b.Changes {
 		if c.Configuration == target {
 			lines = append(lines, fmt.Sprintf("%d runs: %s", c.Runs[0], c.Summary()))
@@ -364,18 +364,21 @@ func TestStoredSummariesSurviveAnUpgrade(t *testing.T) {
 func TestRealAndSimulatedNightsAreNotCompared(t *testing.T) {
 	history{
 		adjust: []adjustment{{2, 3, func(s *settings) { s.simulated = true }}},
-		says:   map[int][]string{2: {"Nothing was compared", "Warning:"}, 3: {outageRuns(1)}, 4: {outageRuns(1)}},
+		says:   map[int][]string{2: {"Nothing was compared", "never compared"}, 3: {outageRuns(1)}, 4: {outageRuns(1)}},
 	}.check(&nightly{TB: t, root: t.TempDir()}, 4)
 }
 
-func TestADamagedHistoryIsAWarning(t *testing.T) {
+func TestADamagedHistoryIsUndecided(t *testing.T) {
 	for _, name := range []string{index.IndexFile, index.CellsDir} {
 		w := &nightly{TB: t, root: t.TempDir()}
-		h := history{says: map[int][]string{2: {"Nothing was compared with earlier results. Warning:"}}}
+		h := history{says: map[int][]string{2: {"Undecided: no earlier result can be used"}, 3: {"Same as 1 earlier"}}}
 		h.check(w, 1)
 		w.must(os.RemoveAll(filepath.Join(w.root, "c1", name)))
 		w.write(filepath.Join(w.root, "c1"), name, "damaged")
-		h.check(w, 2)
+		h.check(w, 3)
+		if got := w.kept[1].Worst(); got != results.StatusUnknown {
+			t.Errorf("after damage to %s: got %s, want unknown", name, got)
+		}
 	}
 }
 

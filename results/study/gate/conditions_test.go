@@ -56,7 +56,7 @@ func TestOtherConditionsStartANewBaseline(t *testing.T) {
 			}
 			if tc.note != "" {
 				h.fails = [][2]int{{11, 11}}
-				h.says = map[int][]string{6: {tc.note + ": " + target + ".", "5 earlier matrices. No history for 1"}}
+				h.says = map[int][]string{6: {tc.note + ": " + shortTarget + ".", "5 earlier nights. No history for 1"}}
 				if tc.simulated { // all configurations begin again
 					h.says = map[int][]string{6: {"New baseline, as the simulator's version " + tc.note}}
 				}
@@ -74,7 +74,7 @@ func TestOtherWatchStreamsRestartOnlyTheirMeasures(t *testing.T) {
 	for _, tc := range []struct {
 		clients int
 		want    string
-	}{{1, "Worse: p99, watch max."}, {3, "Worse: p99 "}} {
+	}{{1, "2 regressions"}, {3, "1 regressions"}} {
 		w := &nightly{TB: t, seed: 1}
 		var says string
 		for _, version := range []int{1, 1, 2} {

@@ -125,7 +125,7 @@ func TestWhatIsGatedByDefault(t *testing.T) {
 		{"a gap becomes an outage", gapsOf(200), "gggw", worse(tripleTimeout), "0001", "outage none (gap "},
 		{
 			"the worst comes first", nil, "gggw", worse(errorsAt(4), func(s *settings) { s.timeout = 9 }), "0001",
-			"Worse: outage, unanswered. Worst: outage ",
+			"Worse: outage ",
 		},
 	} {
 		st.check(&nightly{TB: t, seed: 1})
@@ -266,12 +266,14 @@ func TestARunnerThatIsAlwaysBusyDoesNotPass(t *testing.T) {
 		's': starve, 'h': func(s *settings) { s.starvedRuns = 4 }, 'n': together(starve, func(s *settings) {
 			s.request.Gate = false
 		}),
-		'c': together(starve, withTCP("host", "reno")),
+		'a': accept, 'A': together(starve, accept), 'c': together(starve, withTCP("host", "reno")),
 	}
 	for _, st := range []story{
-		{name: "always", nights: "ssss", want: "0333", says: "No baseline for 1 configuration, as other work starved"},
-		{name: "one quiet night", nights: "ssgss", want: "03000"},
-		{name: "one quiet run", nights: "shs", want: "000"},
+		{name: "always", nights: "ssss", want: "0333", says: "all earlier runs of 1 configuration were disturbed"},
+		{name: "one quiet night", nights: "ssgss", want: "03300"},
+		{name: "one quiet run", nights: "shs", want: "030"},
+		{name: "a quiet night is accepted", nights: "sag", want: "000"},
+		{name: "a starved one cannot be", nights: "sA", want: "03"},
 		{name: "without a gate", nights: "nnn", want: "000"},
 		{
 			name: "under new conditions", nights: "ggccc", want: "00033",
@@ -304,7 +306,7 @@ func TestSummariesWithTheirOwnSLODoNotPass(t *testing.T) {
 		'g': missesOwnSLO(4), 's': together(setSLO, missesOwnSLO(4)), 'w': together(setSLO, missesOwnSLO(24)),
 	}
 	for _, st := range []story{
-		{"--measure", gating("missed SLO"), "ggg", nights, "044", "Cannot compare missed SLO, as each run had its own"},
+		{"--measure", gating("missed SLO"), "ggg", nights, "044", "each run had its own SLO for missed SLO"},
 		{"a threshold", limits("good > 1%"), "ggg", nights, "044", "set slo in the file"},
 		{"slo is set", gating("missed SLO"), "gggssw", nights, "044001", "New baseline, as the file now sets slo"},
 		{"no gated measure needs it", nil, "gggs", nights, "0000", ""},
@@ -338,7 +340,7 @@ func TestAKilledNightStaysOut(t *testing.T) {
 	}
 	for _, st := range []story{
 		{name: "killed", nights: "ggkkww", want: "000011", says: "--resume finishes them: c4"},
-		{name: "the only night", nights: "kg", want: "00", says: "Warning: the earlier results cannot be used"},
+		{name: "the only night", nights: "kg", want: "04", says: "no earlier result can be used"},
 		{name: "a release without baseline.needed", nights: "uuw", want: "001"},
 	} {
 		st.letters = nights
@@ -393,7 +395,7 @@ func TestAStoreThatStaysDownPassesNoGate(t *testing.T) {
 		's': together(leaveStoreDown(5), starveRuns(1)), 'S': together(leaveStoreDown(3), starveRuns(3)),
 	}
 	for _, st := range []story{
-		{name: "it dies", nights: "gggddg", want: "000440", says: "Cannot compare watch p99: service was still down"},
+		{name: "it dies", nights: "gggddg", want: "000440", says: "undecided: service was still down"},
 		{name: "that is accepted", nights: "gggdadd", want: "0004000"},
 		{name: "it dies every night", nights: "dddd", want: "0000"},
 		{name: "in a few runs", nights: "gggf", want: "0000"},

@@ -1,7 +1,8 @@
 // Package gate compares each configuration of a matrix with its results in earlier matrices, which it calls nights.
 //
 // Each measure of each configuration is a series of its own. A night's index records which series were worse or
-// better, and series.go decides from that which results are the baseline. wait.go joins nights that have too few runs.
+// better, and recent.go and series.go decide from that which results are the baseline. wait.go joins nights that have
+// too few runs.
 //
 // # Tests
 //
@@ -26,19 +27,26 @@
 //
 // # States
 //
-// Each night gives each series one of these states:
+// Each night gives each series one of these states, which decide.go chooses. People read only "same" for those that
+// pass, and "better" for a gain.
 //
-//   - First: there is no history. The night passes, and begins the baseline.
-//   - Good: no other state applies. The night passes, and joins the baseline.
-//   - Waiting: it is far worse, but has too few runs or a young baseline. It passes, and is tested with the next
-//     nights. It joins the baseline if a good night follows, unless the baseline is young.
-//   - Suspect: it would be failed or unknown without the correction. It passes, and stays out of the baseline.
-//   - Failed: it is significantly worse. The exit status is 1, and it stays out.
-//   - Starved: it would be failed or unknown, but only with runs that other work starved. The status is 3, and it stays
-//     out. The same holds if all runs of all nights were starved, or if disturbances may explain its far worse runs.
-//     For a latency, steady work that fills the CPUs counts too.
-//   - Unknown: it cannot be compared. The status is 4, and it stays out.
+//   - Same: no other state applies. The night passes, and joins the baseline.
+//   - Too few runs: it passes. It joins the baseline, unless it may continue a regression or a wait.
+//   - Gain: it is better. It passes, and becomes the baseline if the gain lasts.
+//   - Held back: it passes, and stays out of the baseline. Either it is suspect: it would stop the gate without the
+//     correction. Or it waits: its median is far worse, but it has too few runs or a young baseline. A waiting night is
+//     tested with the next ones, and joins the baseline if a good night follows, unless the baseline is young.
+//   - Undecided: the change is large but not significant, as large.go defines it. Or it is nearer to the nights that
+//     stopped the gate than to the baseline, or it cannot be compared. The status is 4, and it stays out.
+//   - Undecided and disturbed: as the first two of those, but other work may be the cause. The status is 3.
+//   - Worse: it is significantly worse. The status is 1, and it stays out.
+//   - Worse and disturbed: it would be worse or not comparable, but only with runs that other work starved, or bursts
+//     may explain its far worse runs. For a latency, steady work that fills the CPUs counts too. The status is 3, and
+//     later nights ignore it.
 //   - Accepted: --accept begins a new baseline with this night, and with the similar nights before it.
+//
+// A series without a baseline has no state, and its usable runs begin one. The night passes if the series is new, its
+// conditions have changed, or it lacks hits on the leader. Otherwise it is undecided; untested.go has the reasons.
 //
 // # The baseline
 //
@@ -55,5 +63,5 @@
 //
 // A history may keep only summaries. Shares within the SLO can then be compared only between runs with the same limit,
 // so the gate is unknown if too few have it. The first night that sets slo begins a new baseline. If a version
-// redefines a measure, the affected values are left out, and the headline warns if too few remain.
+// redefines a measure, the affected results are left out.
 package gate

@@ -24,7 +24,7 @@ func (c *comparer) selectReference(s *series, now *result, earlier []*result) {
 		if r := c.usableResult(s, now, earlier, started); r != nil {
 			s.reference = append(s.reference, r)
 		} else {
-			c.note("The test for a slow drift begins again, as its first nights are gone or redefined", now.Name)
+			c.note("The test for a slow drift begins again, as its first nights are gone or redefined", now.shortName)
 		}
 	}
 	for _, r := range s.good {

@@ -87,7 +87,9 @@ func TestASlowDriftFails(t *testing.T) {
 	h.expectReference(1, 10)
 	h.expectText("a slow drift from the good nights since c1 of", true)
 	h.expectText("tag: c10, now c60", true)
-	h.expectText("Worse than 10 earlier matrices", true)
+	if got := h.last.Baseline.Matrices; got != referenceSize {
+		t.Errorf("got %d nights in the comparison, want %d", got, referenceSize)
+	}
 	h.expect(61, 70, 0)
 }
 

@@ -154,7 +154,7 @@ func withoutFault(loop string) func(*rand.Rand, *settings) {
 
 var loops = []string{"closed", "uniform"}
 
-// TestErrorRatesOfTheDefaultGate has few histories, as the rank test is slow with ties. The benchmark has 200.
+// TestErrorRatesOfTheDefaultGate has few histories, as the rank test is slow with ties. The benchmark has more.
 func TestErrorRatesOfTheDefaultGate(t *testing.T) {
 	testenv.Long(t)
 	t.Parallel()
@@ -172,15 +172,5 @@ func BenchmarkNightlyGateWithoutFault(b *testing.B) {
 		good, doubled := errorRates(b, benchHistories(), withoutFault(loop))
 		b.Logf("%s: %.1f %% of good nights fail, and %.1f %% of those with a doubling",
 			loop, good.percent(), doubled.percent())
-	}
-}
-
-// BenchmarkNightlyGate measures the rates of TestErrorRates for the wider spread of elections.
-func BenchmarkNightlyGate(b *testing.B) {
-	for _, repeats := range []int{5, 3} {
-		elections := func(_ *rand.Rand, s *settings) { s.draw, s.repeats = drawElection, repeats }
-		good, doubled := errorRates(b, benchHistories(), elections)
-		b.Logf("%d repeats: %.1f %% of good nights fail, and %.1f %% of those with a doubling",
-			repeats, good.percent(), doubled.percent())
 	}
 }

@@ -85,49 +85,79 @@ func isOfAnyClients(m measure.Measure) bool {
 
 func clientPolicy(run compare.Run) plan.Options { return plan.Options{Balance: run.Setup().Balance} }
 
+// An origin is why a measure is tested.
+type origin int
+
+const (
+	originNamed origin = iota // by --measure or a threshold
+	originDefault
+	originReported
+)
+
 // testsOf returns the tests of a cell with runs like these. Gated are the measures of --measure, or else those with
 // thresholds and the default ones. A gate on the outage of pinned clients also has that of all clients.
 func (c *comparer) testsOf(cell *matrix.Cell, runs []compare.Run, limits []measure.Threshold) (all []test, _ error) {
-	named, hasDefaults := c.Measures, len(c.Measures) == 0
-	var defaults []string
-	if hasDefaults {
+	named, defaults := c.gatedMeasures(cell, runs, limits)
+	for from, names := range [][]string{originNamed: named, originDefault: defaults, originReported: reported} {
+		for _, name := range names {
+			if name == measure.Errors && origin(from) != originNamed {
+				name = measure.Unanswered // only a user's own "errors" is shown as such
+			}
+			m, err := measure.Find(name)
+			if err != nil {
+				return nil, err
+			}
+			if !slices.ContainsFunc(all, func(t test) bool { return t.measure.Name == m.Name }) {
+				all = append(all, c.newTest(m, origin(from), defaults, cell))
+			}
+		}
+	}
+	return all, nil
+}
+
+// gatedMeasures returns the measures that something names, and those that are gated anyway.
+func (c *comparer) gatedMeasures(
+	cell *matrix.Cell, runs []compare.Run, limits []measure.Threshold,
+) (named, defaults []string) {
+	named = c.Measures
+	if len(named) == 0 {
 		defaults = defaultMeasures(cell, runs)
 		for _, t := range limits {
 			named = append(named, t.Measure.Title())
 		}
 	}
 	// A pinned client is down for as long as its node, which hides a longer failover.
-	isPinned := cell.Words.Fault != "none" && len(runs) > 0 && clientPolicy(runs[0]).Pinned()
-	if isPinned && slices.ContainsFunc(slices.Concat(named, defaults), isOutage) {
+	isPinned := len(runs) > 0 && clientPolicy(runs[0]).Pinned()
+	gatesOutage := slices.ContainsFunc(slices.Concat(named, defaults), isOutage)
+	if isPinned && gatesOutage && hasFault(cell) {
 		defaults = append(defaults, measure.Unavailability)
 	}
-	for i, name := range slices.Concat(named, defaults, reported) {
-		if name == measure.Errors && i >= len(named) {
-			name = measure.Unanswered // only a user's own "errors" is shown as such
-		}
-		m, err := measure.Find(name)
-		if err != nil {
-			return nil, err
-		}
-		t := test{measure: m, minChange: c.MinChange, named: i < len(named)}
-		t.isDefault = slices.Contains(defaults, m.Name)
-		t.advisory = !t.named && !t.isDefault
-		t.ignoresGaps = hasDefaults && isOfAnyClients(m) && cell.Words.Fault == "none"
-		if hasDefaults || m.ByLimit { // a few operations miss the SLO in any run
-			t.minAmount = m.LeastChange
-		}
-		if m.Name == medianLatency && t.isDefault && !t.named && !c.current.Simulated {
-			t.minAmount = medianLatencyMargin
-		}
-		t.besideUnanswered = slices.Contains(defaults, measure.Errors) && !t.named
-		if m.IsThroughput() && !t.named && !c.MinChangeGiven {
-			t.minChange = max(t.minChange, minThroughputChange)
-		}
-		if !slices.ContainsFunc(all, func(other test) bool { return other.measure.Name == m.Name }) {
-			all = append(all, t)
-		}
+	return named, defaults
+}
+
+func hasFault(cell *matrix.Cell) bool { return cell.Words.Fault != "none" }
+
+// newTest returns the test of a measure, with its margins.
+func (c *comparer) newTest(m measure.Measure, from origin, defaults []string, cell *matrix.Cell) test {
+	hasDefaults := len(c.Measures) == 0
+	t := test{measure: m, minChange: c.MinChange, named: from == originNamed}
+	t.isDefault = slices.Contains(defaults, m.Name)
+	t.advisory = !t.named && !t.isDefault
+	t.ignoresGaps = hasDefaults && isOfAnyClients(m) && !hasFault(cell)
+	if hasDefaults || m.ByLimit { // a few operations miss the SLO in any run
+		t.minAmount = m.LeastChange
 	}
-	return all, nil
+	if t.named {
+		return t
+	}
+	t.besideUnanswered = slices.Contains(defaults, measure.Errors)
+	if m.Name == medianLatency && t.isDefault && !c.current.Simulated {
+		t.minAmount = medianLatencyMargin
+	}
+	if m.IsThroughput() && !c.MinChangeGiven {
+		t.minChange = max(t.minChange, minThroughputChange)
+	}
+	return t
 }
 
 // view returns the result with the values that the test compares.

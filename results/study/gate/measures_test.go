@@ -18,7 +18,7 @@ func TestDefaultGate(t *testing.T) {
 		says          string
 	}{
 		{"gaps are no outages", "uniform", unchanged, unchanged, results.StatusValid, "outage none, now none"},
-		{"nor if they are starved", "uniform", unchanged, starve, results.StatusValid, "No regression"},
+		{"nor if they are starved", "uniform", unchanged, starve, results.StatusValid, "Same as"},
 		{"nor for part outage", "uniform", limits("part outage < 5s"), unchanged, results.StatusValid, "any part none"},
 		{"outages count", "uniform", unchanged, slower(2), results.StatusInvalid, "outage none, now 2."},
 		{"a named measure keeps its gaps", "uniform", gating("outage"), unchanged, results.StatusInvalid, "now 5"},
@@ -27,7 +27,7 @@ func TestDefaultGate(t *testing.T) {
 		{"5 % less", "closed", unchanged, slower(1.05), results.StatusValid, "below the minimum change"},
 		{"5 % less with --min-change", "closed", given, slower(1.05), results.StatusInvalid, "/s: worse"},
 		{"5 % less of a named one", "closed", gating("throughput"), slower(1.05), results.StatusInvalid, "/s: worse"},
-		{"another measure is named", "closed", gating("p99"), slower(2), results.StatusValid, "No regression"},
+		{"another measure is named", "closed", gating("p99"), slower(2), results.StatusValid, "Same as"},
 	} {
 		w := &nightly{TB: t, seed: 1}
 		usual := func(n int, s *settings) {

@@ -93,7 +93,7 @@ func (c *comparer) readEarlier() error {
 	for _, l := range left {
 		c.note("Left out", l.Path+": "+l.Why)
 		if _, err := os.Stat(filepath.Join(c.Dir, l.Path, index.IndexFile)); err == nil {
-			c.skippedNights = true
+			c.lostNights = true
 		}
 	}
 	for _, m := range matrices {
@@ -104,10 +104,10 @@ func (c *comparer) readEarlier() error {
 		switch x, err := readIndex(dir); {
 		case err != nil:
 			c.note("Left out", m.Path+": "+err.Error())
-			c.skippedNights = true
+			c.lostNights = true
 		case lacksItsComparison(x):
 			c.note("Left out, as they ended before their comparison; --resume finishes them", m.Path)
-			c.skippedNights = true
+			c.lostNights = true
 		case x.Simulated == c.current.Simulated:
 			if !c.current.ExposesSecrets() { // else an earlier release began it too
 				x.MaskSecrets()
@@ -117,7 +117,6 @@ func (c *comparer) readEarlier() error {
 			c.earlier = append(c.earlier, n)
 		default:
 			c.note("Left out, as real and simulated runs are never compared", m.Path)
-			c.skippedNights = true
 		}
 	}
 	slices.SortStableFunc(c.earlier, func(a, b *night) int {

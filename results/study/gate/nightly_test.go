@@ -29,8 +29,9 @@ import (
 const (
 	nights, goodNights = 60, 10
 	// target is the configuration in which the tests plant changes. It has neither axis' first value.
-	target     = "etcd simple uniform leader rate=200"
-	matrixText = `{system: etcd, topology: simple, workload: uniform, fault: [none, leader, partial-partition, kill-n],
+	target      = "etcd simple uniform leader rate=200"
+	shortTarget = "leader rate=200"
+	matrixText  = `{system: etcd, topology: simple, workload: uniform, fault: [none, leader, partial-partition, kill-n],
 flags: {rate: [%s]}, repeats: %d, thresholds: [%s]}`
 	targetText = `{system: etcd, topology: simple, workload: uniform, fault: leader, flags: {rate: 200, %s},
 repeats: %d, thresholds: [%s]}`

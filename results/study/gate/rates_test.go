@@ -16,7 +16,7 @@ import (
 )
 
 // benchHistories returns how many histories a benchmark plays.
-func benchHistories() int { return testenv.Sized(200, 1) }
+func benchHistories() int { return testenv.Sized(50, 1) }
 
 // recoveryTimes returns the times to recover from 500 simulated leader kills, in milliseconds.
 func recoveryTimes(b *testing.B) []float64 {

@@ -63,7 +63,7 @@ func setNotice(path, paragraphs string) error {
 	}
 	if paragraphs != "" {
 		rest = noticeStart + `<p><b>Regression: this configuration's medians are ` +
-			`<a href="../../index.html#baseline">worse than in earlier matrices</a>.</b></p>` +
+			`<a href="../../index.html#baseline">worse than in earlier nights</a>.</b></p>` +
 			paragraphs + sectionEnd + rest
 	}
 	return results.WriteFile(path, []byte(head+sectionEnd+rest))

@@ -18,10 +18,11 @@ import (
 // A result is the runs of one configuration in one night.
 type result struct {
 	*index.Group
-	night   *night
-	axes    []matrix.Dimension // what varies among the night's cells with the same four arguments
-	changes []index.Change
-	flags   plan.Flags // see recordedFlags
+	night     *night
+	shortName string             // for people; set only in the current night
+	axes      []matrix.Dimension // what varies among the night's cells with the same four arguments
+	changes   []index.Change
+	flags     plan.Flags // see recordedFlags
 	// failed is set if a run failed a check or missed a threshold, and that was neither expected nor accepted.
 	failed  bool
 	starved bool // see dropStarved

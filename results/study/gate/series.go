@@ -27,7 +27,7 @@ type series struct {
 	isNew      bool // no earlier night has the configuration
 	leftOut    bool // earlier results could not be used
 	restarted  bool // earlier results were left out because their conditions were different
-	wasStarved bool // earlier runs were left out because they were starved
+	wasStarved bool // earlier results were left out because they were starved
 	starved    bool // starvation may explain it if now is worse
 	waits      bool // now is far worse, but has too few runs
 	sporadic   bool // some earlier runs lack the measure, and the gate allowed that
@@ -64,7 +64,7 @@ func (c *comparer) newSeries(t test, now *result, earlier []*result) *series {
 	}
 	if c.current.Simulated {
 		if s.hasRepeats(slices.Concat(s.good, s.waitingOrWorse(), []*result{s.now})) {
-			c.note("Identical simulated runs count once, so give each night its own --seed", now.Name)
+			c.note("Identical simulated runs count once, so give each night its own --seed", now.shortName)
 		}
 		s.good = s.withoutRepeats(s.good, nil)
 	}
@@ -78,63 +78,6 @@ func (r *result) addValuesOf(m measure.Measure) {
 	if m.Selector() != (measure.Selector{}) {
 		r.runs = compare.WithSlices(r.runs, m)
 	}
-}
-
-// selectRecent sets s.recent to the latest results that have the measure, as far back as a full baseline needs.
-func (c *comparer) selectRecent(s *series, now *result, earlier []*result) {
-	ordinary := 0
-	stillRegressed := true
-	var change index.Change
-	for _, r := range slices.Backward(earlier) {
-		isContinued := change.WorseFor > 1 // the result after r was worse than the same baseline
-		change = r.change(s.test)
-		stillRegressed = stillRegressed && r.hasRegression()
-		wasRegressed := stillRegressed || (r.hasRegression() && r.leftUngated(s.test))
-		if wasRegressed && change.State == "" { // the measure was gated later, and may have been worse too
-			continue
-		}
-		c.load(r)
-		reason := s.restartReason(r, now)
-		if reason != "" {
-			c.note("New baseline, as "+reason, s.now.Name)
-			s.restarted = true
-			continue
-		}
-		r.addValuesOf(s.measure)
-		if r.dropStarved() {
-			s.wasStarved = true
-			c.note("Left out, as other work starved them", "earlier runs of "+s.now.Name)
-		}
-		r = s.view(r)
-		if s.leaderHits && len(r.runs) == 0 && change.State == index.ChangeAccepted { // earlier hits have the old level
-			s.witnesses = append(s.witnesses, r)
-			break
-		}
-		n := len(valuesOf(r.runs, s.measure))
-		s.sporadic = s.sporadic || (n < len(r.runs) && !r.outdated && !r.failed && !r.night.lacksMeasure(s.measure))
-		// The runs that a new definition leaves unchanged are no random sample, so a result counts whole or not at all.
-		switch {
-		case r.outdated && n < len(r.runs), r.unreadable && n == 0:
-			s.leftOut = true
-		case n > 0 && change.State != index.ChangeStarved:
-			s.recent = append(s.recent, r)
-			if r.failed {
-				c.note("Left out, as they failed a check or missed a threshold", "earlier results of "+s.now.Name)
-			} else if !isPending(change) && change.BetterFor == 0 {
-				ordinary++
-			}
-		}
-		if (n > 0 || s.leaderHits) && r.leftUngated(s.test) && !r.failed && !wasRegressed && !isContinued {
-			s.first = r
-			s.witnesses = append(s.witnesses, r)
-			break
-		}
-		// Older results are needed to tell whether one of an older release missed a regression.
-		if ordinary >= 2*maxResults || (ordinary >= maxResults && change.MeasureName != "") {
-			break
-		}
-	}
-	slices.Reverse(s.recent)
 }
 
 // restartReason says why an earlier result is no baseline for the current one, or returns "".

@@ -79,33 +79,33 @@ func TestAGateThatCannotCompareDoesNotPass(t *testing.T) {
 		// nights has a letter for each night: g is good, w worse, and a worse but accepted. want has their statuses.
 		nights, want, says string
 	}{
-		{"a client is cut off", p99, cutClient, "gggwwwwwwgw", "00044444404", "p99: this matrix left 2"},
-		{"that is accepted", p99, cutClient, "gggwwaww", "00044000", "If that is intended, use --accept."},
-		{"without a gate", together(p99, noGate), cutClient, "gggw", "0000", "Cannot compare p99"},
+		{"a client is cut off", p99, cutClient, "gggwwwwwwgw", "00044444404", "undecided: this matrix left 2"},
+		{"that is accepted", p99, cutClient, "gggwwaww", "00044000", "Accepted as the new normal: p99"},
+		{"without a gate", together(p99, noGate), cutClient, "gggw", "0000", "Undecided: p99"},
 		{"p99 is not gated", gating("outage of all clients"), cutClient, "gggww", "00000", "Worse, but not gated"},
-		{"weak evidence", together(p99, manyCells), cutClient, "gww", "004", "cannot tell"},
+		{"weak evidence", together(p99, manyCells), cutClient, "gww", "004", "left out of the baseline"},
 		{"some slow failovers", byDefault, slowFailovers(2), "gggggwwaw", "000004400", "2 of 5 runs of this matrix"},
-		{"one slow failover", byDefault, slowFailovers(1), "gggggw", "000000", "No regression"},
-		{"they were starved", byDefault, together(slowFailovers(2), starveTwo), "gggggw", "000003", "starved"},
+		{"one slow failover", byDefault, slowFailovers(1), "gggggw", "000000", "Same as"},
+		{"they were starved", byDefault, together(slowFailovers(2), starveTwo), "gggggw", "000003", "disturbed"},
 		{"no run has the measure", gating("watch p99"), unchanged, "gga", "444", "not measured: watch p99"},
 		{"no measure", together(byDefault, dropLoad), unchanged, "gga", "444", "not measured: errors, outage"},
-		{"no measure, without a gate", together(byDefault, dropLoad, noGate), unchanged, "gg", "00", "results.\n"},
+		{"no measure, without a gate", together(byDefault, dropLoad, noGate), unchanged, "gg", "00", "compared.\n"},
 		{"no measure, with thresholds", dropLoad, unchanged, "gg", "00", "Nothing was compared"},
-		{"no measure in one cell", twoCellsByDefault, noLoadInTarget, "ggww", "0000", "No regression"},
+		{"no measure in one cell", twoCellsByDefault, noLoadInTarget, "ggww", "0000", "Same as"},
 		{"only some cells have it", gating("member outage"), unchanged, "ggg", "000", "No history for 4"},
-		{"a cell loses it", p99, fewOperations, "ggwwaw", "004400", "Gated, but not measured: p99"},
+		{"a cell loses it", p99, fewOperations, "ggwwaw", "004400", "gated, but not measured: p99"},
 		{
 			"service no longer returns before the heal",
 			together(gating("after heal"), recovery(results.Recovery{Kind: results.RecoveredInFault})),
 			recovery(results.Recovery{Kind: results.RecoveredAfterHeal, AfterHeal: new(900.0)}),
 			"gggw", "0001", "Worse: recovery after the heal",
 		},
-		{"errors rise", together(byDefault, errorsAt(0.2)), errorsAt(22), "gggwwaw", "0001100", "in 1 of 2"},
-		{"by 1.5 points", together(byDefault, errorsAt(0.2)), errorsAt(1.7), "gggw", "0001", "in 1 of 2"},
+		{"errors rise", together(byDefault, errorsAt(0.2)), errorsAt(22), "gggwwaw", "0001100", "1 regressions"},
+		{"by 1.5 points", together(byDefault, errorsAt(0.2)), errorsAt(1.7), "gggw", "0001", "1 regressions"},
 		{"by half a point", together(byDefault, errorsAt(0.2)), errorsAt(0.7), "gggww", "00000", "below the minimum"},
-		{"but are named", together(gating("errors"), errorsAt(0.2)), errorsAt(0.7), "gggw", "0001", "in 1 of 4"},
+		{"but are named", together(gating("errors"), errorsAt(0.2)), errorsAt(0.7), "gggw", "0001", "1 regressions"},
 		{"a few miss the SLO", missedSLO, missesSLO(0.9), "gggww", "00000", "below the minimum"},
-		{"more miss it", missedSLO, missesSLO(1.1), "gggw", "0001", "in 1 of 1"},
+		{"more miss it", missedSLO, missesSLO(1.1), "gggw", "0001", "1 regressions"},
 	} {
 		w := &nightly{TB: t, seed: 1}
 		var got, said string
@@ -118,8 +118,8 @@ func TestAGateThatCannotCompareDoesNotPass(t *testing.T) {
 				}
 			})
 			got += fmt.Sprint(x.Worst().Exit())
-			said += x.Baseline.Headline() + "\n"
-			for _, c := range x.Baseline.Largest() {
+			said += fmt.Sprintf("%s\n%d regressions\n", x.Baseline.Headline(), x.Baseline.Regressions)
+			for _, c := range x.Baseline.Changes {
 				said += "  " + c.Summary() + "\n"
 			}
 		}

@@ -30,13 +30,11 @@ func (c *comparer) recordUnmeasured(all []*series) {
 		case !inAnyRun[name] && c.current.Shard.Of <= 1:
 			c.note("No run has this measure, so change --measure or the matrix", s.title())
 		case len(s.good) > 0 && !s.sporadic && !c.Accept:
-			c.note("All earlier runs have "+s.title()+", so repair its loss or use --accept", s.now.Name)
+			c.note("All earlier runs have "+s.title()+", so repair its loss or use --accept", s.now.shortName)
 		default:
 			continue
 		}
-		if !slices.Contains(c.Unmeasured, name) {
-			c.Unmeasured = append(c.Unmeasured, name)
-		}
+		c.Unmeasured = appendNew(c.Unmeasured, name)
 	}
 }
 
@@ -58,9 +56,11 @@ func (s *series) beginsBaseline() bool {
 	return s.isNew || (s.restarted && len(s.recent) == 0 && !s.isAlwaysStarved())
 }
 
-// isAlwaysStarved reports whether starvation has kept a baseline from forming, and does so tonight too.
+// isAlwaysStarved reports whether starvation has kept a baseline from forming. An accepted night with usable runs needs
+// none.
 func (s *series) isAlwaysStarved() bool {
-	return s.wasStarved && len(s.good) == 0 && s.isMeasured() && !s.hasUnstarvedRuns()
+	isAccepted := s.now.night.isAccepted() && s.hasUnstarvedRuns()
+	return s.wasStarved && len(s.good) == 0 && s.isMeasured() && !isAccepted
 }
 
 func (s *series) hasUnstarvedRuns() bool {

@@ -31,8 +31,7 @@ func (s *series) decideWait(comparison *compare.Comparison) bool {
 	if comparison.CanDiffer(r) && (r.Differs || !s.isYoung()) {
 		return false
 	}
-	usual, now := float64(r.A.Median), float64(r.B.Median)
-	s.waits = s.measure.Worse(now-usual) && areFarApart(usual, now) && s.exceedsMinChange(usual, now)
+	s.waits = s.isFarWorse(float64(r.A.Median), float64(r.B.Median))
 	if !s.waits {
 		return false
 	}
@@ -42,6 +41,10 @@ func (s *series) decideWait(comparison *compare.Comparison) bool {
 	}
 	s.sides[1] = slices.Concat(s.now.runs, runsOf(s.pooled))
 	return len(s.pooled) > 0
+}
+
+func (s *series) isFarWorse(usual, now float64) bool {
+	return s.measure.Worse(now-usual) && areFarApart(usual, now) && s.exceedsMinChange(usual, now)
 }
 
 func (s *series) exceedsMinChange(usual, now float64) bool {
@@ -78,7 +81,7 @@ func (s *series) waitingOrWorse() []*result {
 }
 
 // endWait adds the latest waiting results to the baseline, unless it is young or they were part of a regression. A
-// suspect one stays out too: it is significant by itself, and would blind the test.
+// suspect or undecided one stays out too, as it would blind the test.
 func (s *series) endWait() {
 	waiting := s.pendingWith(isWaiting)
 	worse := s.pendingWith(index.Change.IsWorse)
@@ -87,17 +90,10 @@ func (s *series) endWait() {
 	case len(worse) > 0:
 		s.witnesses = append(s.witnesses, latest(worse, 1)...)
 	case !s.isYoung():
-		waiting = slices.DeleteFunc(waiting, func(r *result) bool { return r.failed || r.change(s.test).Suspect })
+		waiting = slices.DeleteFunc(waiting, func(r *result) bool {
+			change := r.change(s.test)
+			return r.failed || change.Suspect || change.Unknown
+		})
 		s.good = append(s.good, latest(waiting, maxWaiting)...)
 	}
-}
-
-// canEverDecide reports whether the longest wait could end in a regression, with further results like the current one.
-// The test has no correction, as after a suspect result.
-func (s *series) canEverDecide() bool {
-	cell := s.newCell()
-	cell.Runs[1] = slices.Repeat(s.now.runs, maxWaiting+1)
-	comparison := compare.CompareCells([]*compare.Cell{cell})
-	r := cell.Result(s.measure.Name)
-	return r != nil && comparison.RepeatsNeeded(r) == r.B.N // CanDiffer would count the ties among the copies
 }

@@ -76,9 +76,9 @@ func leaderHitsOf(x *index.Index) (found index.Change) {
 func TestWaitingNights(t *testing.T) {
 	t.Parallel()
 	const (
-		waits  = "waits for more runs: outage (leader hit)."
+		waits  = "same; left out of the baseline"
 		fails  = "Worse: "
-		passes = "No regression"
+		passes = "Same as"
 	)
 	month := strings.Repeat("- ", 32)
 	for _, tc := range []struct {
@@ -97,7 +97,7 @@ func TestWaitingNights(t *testing.T) {
 		{"at most five are tested", 12, "L L L L L L L", [2]int{12, 5}, fails},
 		{"a repair", 12, "L L u", [2]int{12, 1}, passes},
 		{"a regression stays out", 12, "L L u u", [2]int{13, 1}, passes},
-		{"a lucky run is no repair", 12, "L L n", [2]int{12, 1}, "still looks worse"},
+		{"a lucky run is no repair", 12, "L L n", [2]int{12, 1}, waits},
 		{"so the regression goes on", 12, "L L n n L", [2]int{12, 3}, fails},
 		{"a wait ends", 12, "L u L", [2]int{14, 1}, waits},
 		{"also if the next night is a little worse", 12, "W n u", [2]int{14, 1}, passes},
@@ -108,11 +108,15 @@ func TestWaitingNights(t *testing.T) {
 		{"no hit ends no wait", 12, "L - L", [2]int{12, 2}, fails},
 		{"nor does a night that was not compared", 12, "L L? L", [2]int{12, 2}, fails},
 		{"the cache keeps a wait", 12, "L " + month + "ui L", [2]int{12, 2}, fails},
-		{"a starved night fails nothing", 12, "L L Ls", [2]int{12, 3}, "but starved"},
+		{"a starved night fails nothing", 12, "L L Ls", [2]int{12, 3}, "undecided: the runs were disturbed"},
 		{"nor is it accepted", 12, "Lsa", [2]int{12, 1}, waits},
 		{"identical simulations", 12, "L= L= L=", [2]int{12, 1}, "Identical simulated runs count once"},
 		{"join once", 12, "L= L= L= u u=", [2]int{14, 1}, passes},
-		{"a tiny baseline", 2, "L", [2]int{2, 1}, "too small ever to decide"},
+		{"a tiny baseline", 2, "L", [2]int{2, 1}, waits},
+		{"a ninefold failover", 2, "X", [2]int{2, 1}, "undecided: a large change"},
+		{"it stays out", 12, "X u u", [2]int{13, 1}, passes},
+		{"it was starved", 12, "Xs", [2]int{12, 1}, "undecided: the runs were disturbed"},
+		{"so it cannot be accepted", 12, "Xsa", [2]int{12, 1}, "undecided: the runs were disturbed"},
 		{"a small baseline", 4, "L L L L L", [2]int{4, 5}, fails},
 		{"at most four join", 1, "L L L L L L u u", [2]int{6, 1}, passes},
 		{"an accepted wait", 12, "La", [2]int{12, 1}, "Accepted as the new normal"},
@@ -129,13 +133,11 @@ func TestWaitingNights(t *testing.T) {
 		var x *index.Index
 		for name := range strings.FieldsSeq(strings.Repeat("u ", tc.usual) + tc.nights) {
 			x = failoverNight(w, name)
-			if tc.usual > 2 && x.Baseline != nil && strings.Contains(describe(x), "ever to decide") {
-				t.Errorf("%s: the baseline is large enough, but got\n%s", tc.name, describe(x))
-			}
 		}
 		change := leaderHitsOf(x)
 		says := describe(x) + "\n" + change.Summary()
-		if change.Runs != tc.runs || !strings.Contains(says, tc.says) {
+		waitsUnasked := tc.says == passes && change.Waiting
+		if change.Runs != tc.runs || !strings.Contains(says, tc.says) || waitsUnasked {
 			t.Errorf("%s: got %v runs, want %v and %q in\n%s", tc.name, change.Runs, tc.runs, tc.says, says)
 		}
 	}

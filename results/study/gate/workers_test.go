@@ -39,9 +39,9 @@ func TestOtherNodesOfWorkersRestartOnlyTheirMeasures(t *testing.T) {
 				}
 			}))
 		}
-		want := "Worse: longest pass, p99."
+		want := "2 regressions"
 		if tc.restarts {
-			want = "Worse: p99 "
+			want = "1 regressions"
 		}
 		hasNote := strings.Contains(says, "New baseline, as the workers")
 		if !strings.Contains(says, want) || hasNote != tc.restarts {

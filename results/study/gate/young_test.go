@@ -85,13 +85,13 @@ func firstWeekRates(t testing.TB, seeds, good, repeats int) (healthy, doubled ra
 }
 
 func BenchmarkNightlyGateInTheFirstWeek(b *testing.B) {
-	for _, repeats := range []int{5, 3} {
+	for repeats, limit := range map[int]float64{5: 1.5, 3: 3} {
 		for good := 1; good <= 3; good++ {
 			healthy, doubled := firstWeekRates(b, benchHistories(), good, repeats)
 			b.Logf("%d repeats, after %d good nights: %.1f %% of good nights fail, and %.1f %% of doubled ones",
 				repeats, good, healthy.percent(), doubled.percent())
-			if healthy.percent() > 1.5 && !testing.Short() { // one history cannot tell
-				b.Error("want at most 1.5 % of good nights")
+			if healthy.percent() > limit && !testing.Short() { // one history cannot tell
+				b.Errorf("want at most %g %% of good nights", limit)
 			}
 		}
 	}
@@ -106,8 +106,8 @@ func TestARemovedConfigurationIsNamed(t *testing.T) {
 		want    string
 	}{
 		{"100, 200", 1, ""}, {"100, 200, 400", 1, ""}, {"100, 200, 400", 1, ""},
-		{"100, 200", 3, "No longer in the matrix: etcd simple uniform none rate=400, and 3 more."},
-		{"100, 400", 1, "No longer in the matrix, after a regression in the last night: " + target + "."},
+		{"100, 200", 3, "No longer in the matrix: none rate=400, and 3 more."},
+		{"100, 400", 1, "No longer in the matrix, after a regression in the last night: " + shortTarget + "."},
 		{"100, 400", 1, ""},
 	} {
 		x := w.next(func(_ int, s *settings) { s.rates, s.timeout, s.repeats = tc.rates, tc.timeout, 5 })

@@ -34,7 +34,7 @@ type banner struct {
 }
 
 func bannerOf(m *archive.Matrix) banner {
-	b := banner{Matrix: m, Lines: []string{m.Reason}}
+	b := banner{Matrix: m, Lines: m.Baseline.SplitReason(m.Reason)}
 	if m.Baseline != nil {
 		open := m.Baseline.WorseOrUndecided()
 		b.Open = open[:min(len(open), bannerRows)]

@@ -74,6 +74,8 @@ func ReportOf(dir string, x *index.Index) *Report {
 	}
 	if x.Baseline.Status() != results.StatusValid {
 		report.Headline = x.Baseline.Headline() + " " + report.Status() + ": " + report.Headline
+	} else if x.Baseline != nil {
+		report.Headline += " " + x.Baseline.Headline()
 	}
 	notes = slices.DeleteFunc(notes, func(n string) bool { return slices.Contains(d.Notes(), n) })
 	report.Verdict = report.Verdict.Worst(x.Worst())

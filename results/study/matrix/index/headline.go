@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/reckon-bench/reckon/reckon/lib/human"
+	"github.com/reckon-bench/reckon/results"
 )
 
 // headlineItems is how many measures or changed settings a headline lists.
@@ -24,6 +25,46 @@ func (b *Baseline) HeadlineLines() []string {
 		return []string{"Undecided: " + cause + "."}
 	}
 	return []string{b.passingLine()}
+}
+
+// Headline returns HeadlineLines as one line.
+func (b *Baseline) Headline() string { return strings.Join(b.HeadlineLines(), " ") }
+
+// GateLeads reports whether the gate's headline begins the matrix's reason. It does if the gate stops the matrix, and no
+// cell has a worse status. A violated guarantee always comes first.
+func (x *Index) GateLeads() bool {
+	status := x.Baseline.Status()
+	return status != results.StatusValid && status == x.Worst() && x.Verdict != results.StatusInvalid
+}
+
+// addHeadline adds the gate's headline to the reason.
+func (x *Index) addHeadline() {
+	if x.GateLeads() {
+		x.Reason = x.Baseline.Headline() + " " + x.Reason
+	} else if x.Baseline != nil {
+		x.Reason += " " + x.Baseline.Headline()
+	}
+}
+
+// ReasonLines returns the reason as banners show it.
+func (x *Index) ReasonLines() []string { return x.Baseline.SplitReason(x.Reason) }
+
+// SplitReason divides a matrix's reason into lines. A headline that stops the gate has lines of its own.
+func (b *Baseline) SplitReason(reason string) []string {
+	before, after, found := strings.Cut(reason, b.Headline())
+	if !found || b.Status() == results.StatusValid {
+		return []string{reason}
+	}
+	lines := slices.Concat([]string{strings.TrimSpace(before)}, b.HeadlineLines(), []string{strings.TrimSpace(after)})
+	return slices.DeleteFunc(lines, func(line string) bool { return line == "" })
+}
+
+// OtherDifferences returns those of Differences that the headline does not list.
+func (b *Baseline) OtherDifferences() []string {
+	if len(b.WorseOrUndecided()) == 0 {
+		return b.Differences
+	}
+	return b.Differences[min(len(b.Differences), headlineItems):]
 }
 
 // describeFirst gives the first change with its values, and counts the other configurations that share its conclusion.
@@ -71,8 +112,10 @@ func (b *Baseline) uncomparedCause() string {
 	case len(b.Unpaired) > 0:
 		return "it is unclear which earlier version to compare with " + human.JoinFirst(b.Unpaired, 1) +
 			"; replace versions one for one, or use --accept"
+	case len(b.Unusable) > 0:
+		return "no earlier result can be used for " + list(b.Unusable) + ", so this night begins a new baseline"
 	case len(b.Unmeasured) > 0:
-		return "gated, but not measured: " + list(b.Unmeasured)
+		return "gated, but not measured: " + list(slices.Sorted(slices.Values(b.Unmeasured)))
 	case len(b.NeedSLO) > 0:
 		return "each run had its own SLO for " + list(b.NeedSLO) + "; set slo in the file"
 	}
@@ -100,7 +143,7 @@ func (b *Baseline) passingLine() string {
 		sentences = nil
 		list("Accepted as the new normal", Change.isAccepted)
 	}
-	list("Better", func(c Change) bool { return c.BetterFor > 0 && c.BetterFor < LastingGain })
+	list("Better", func(c Change) bool { return c.Better && c.BetterFor < LastingGain })
 	list("A lasting gain is the new normal", func(c Change) bool { return c.BetterFor >= LastingGain })
 	list("Worse, but not gated", Change.IsWorse)
 	if b.WithoutHistory > 0 {

@@ -291,12 +291,6 @@ func (x *Index) Settle() {
 	if undecided > 0 {
 		x.Reason += fmt.Sprintf(" Thresholds not measured: %d.", undecided)
 	}
-	if b := x.Baseline; b != nil {
-		if b.Regressions > 0 {
-			x.Reason += fmt.Sprintf(" Regressions: %d.", b.Regressions)
-		}
-		x.Reason += b.remarks()
-	}
 	x.Doubts = results.Doubts{}
 	shown := results.Doubts{}
 	for _, c := range x.Cells {
@@ -309,6 +303,7 @@ func (x *Index) Settle() {
 		x.Reason += " Warning: " + doubts + "."
 	}
 	x.Reason += attemptWarnings(x.Cells)
+	x.addHeadline()
 }
 
 // maxAttemptWarnings is how many attempts the reason of a matrix names.

@@ -225,20 +225,3 @@ func TestOutageWithoutAnEnd(t *testing.T) {
 		t.Errorf("got %+v, want outages without an end, of which 6 s lie in the load", m)
 	}
 }
-
-func TestReasonNamesTheRegression(t *testing.T) {
-	x := &Index{Baseline: &Baseline{Regressions: 1, Changes: []Change{
-		{
-			Configuration: "etcd wan", Measure: "p50", Medians: [2]string{"4 ms", "9 ms"},
-			State: ChangeWorse, Regression: true,
-		},
-		{Measure: "p99", State: ChangeWorse, Advisory: true},
-	}}}
-	x.Settle()
-	for _, got := range []string{x.Reason, x.Baseline.Headline()} {
-		want := " Worse: p50 4 ms, now 9 ms, in etcd wan. Worse, but not gated: p99."
-		if !strings.HasSuffix(got, want) {
-			t.Errorf("got %q, want it to end with %q", got, want)
-		}
-	}
-}

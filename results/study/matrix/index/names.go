@@ -2,6 +2,7 @@ package index
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"strings"
 
@@ -30,6 +31,12 @@ func (x *Index) ShortNames() map[string]string {
 		}
 	}
 	return names
+}
+
+// ShortTitles returns a function that names a cell for people: its configuration's short name, and its repeat.
+func (x *Index) ShortTitles() func(*Cell) string {
+	names := x.ShortNames()
+	return func(c *Cell) string { return fmt.Sprintf("%s #%d", names[c.Configuration(x.Dimensions)], c.Repeat) }
 }
 
 // distinguishingFlags returns flags that are enough to tell the cells apart. Of flags that vary together, the one with

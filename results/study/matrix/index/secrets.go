@@ -42,6 +42,7 @@ func (x *Index) MaskSecrets() {
 		filter := plan.NewSecretFilter(secrets)
 		for i, c := range x.Baseline.Changes {
 			x.Baseline.Changes[i].Configuration = filter.RedactNamed(c.Configuration)
+			x.Baseline.Changes[i].ShortName = filter.RedactNamed(c.ShortName)
 		}
 	}
 }

@@ -34,6 +34,10 @@ func NewSuite(x *index.Index) JUnitSuite {
 			t.Failure = &JUnitTrouble{Message: b.Headline(), Type: "regression", Text: details.String()}
 		case results.StatusHarness, results.StatusUnknown:
 			t.Error = &JUnitTrouble{Message: b.Headline(), Type: string(status), Text: details.String()}
+		case results.StatusValid:
+			if !b.Compared() {
+				t.Skipped = &JUnitTrouble{Message: b.Headline()}
+			}
 		}
 		s.Cases = append(s.Cases, t)
 	}

@@ -21,12 +21,17 @@ const (
 func markdownWith(x *index.Index, t *Table) []byte {
 	var b bytes.Buffer
 	fmt.Fprintf(&b, "## reckon matrix: %s\n\n%s %s, seed %d, %v.\n",
-		headline.StatusWith(x.Verdict, x.Worst()), x.Reason, human.MarkdownCode(x.File), x.Seed, took(x.Took))
+		headline.StatusWith(x.Verdict, x.Worst()), markdownReason(x), human.MarkdownCode(x.File), x.Seed, took(x.Took))
 	if x.Interrupted {
 		b.WriteString("\nIt was interrupted.\n")
 	}
-	troubles(&b, x)
-	WriteBaseline(&b, x.Baseline)
+	if x.GateLeads() {
+		WriteBaseline(&b, x.Baseline)
+		troubles(&b, x)
+	} else {
+		troubles(&b, x)
+		WriteBaseline(&b, x.Baseline)
+	}
 	for _, n := range x.Notes {
 		fmt.Fprintf(&b, "\n> %s\n", human.MarkdownText(n))
 	}
@@ -35,22 +40,28 @@ func markdownWith(x *index.Index, t *Table) []byte {
 	return b.Bytes()
 }
 
-// WriteBaseline writes the largest changes since earlier matrices, and what differs.
+// markdownReason returns the matrix's reason, with a line break after each of its lines but the last.
+func markdownReason(x *index.Index) string {
+	return strings.Join(human.MarkdownTexts(x.ReasonLines()...), "  \n")
+}
+
+// WriteBaseline writes what follows the gate's headline: the notable changes, the other differences, and the notes.
 func WriteBaseline(b *bytes.Buffer, base *index.Baseline) {
 	if base == nil {
 		return
 	}
-	fmt.Fprintf(b, "\n**%s**\n", base.Headline())
-	if len(base.Largest()) > 0 {
+	if notable := base.Notable(); len(notable) > 0 {
 		table := human.NewMarkdownTable("configuration", "measure", "earlier", "now", "change", "result")
 		table.AlignRight(2, 3, 4)
-		for _, c := range base.Largest() {
-			row := human.MarkdownTexts(c.Configuration, c.Title(), c.Medians[0], c.Medians[1], c.Difference, c.Conclusion)
-			table.AddRow(row...)
+		for _, c := range notable {
+			table.AddRow(human.MarkdownTexts(c.Name(), c.Title(), c.Medians[0], c.Medians[1], c.Difference, c.Conclusion)...)
 		}
 		fmt.Fprintf(b, "\n%s", table)
+		if more := len(base.Changes) - len(notable); more > 0 {
+			fmt.Fprintf(b, "\n`%s` has %s.\n", index.IndexFile, human.CountOf(more, "other comparison"))
+		}
 	}
-	if len(base.Differences) > 0 {
+	if len(base.OtherDifferences()) > 0 {
 		list := strings.Join(human.MarkdownTexts(base.Differences...), "\n- ")
 		fmt.Fprintf(b, "\n%s:\n\n- %s\n", base.DifferencesTitle(), list)
 	}
@@ -98,8 +109,9 @@ func troubles(b *bytes.Buffer, x *index.Index) {
 		return
 	}
 	table := human.NewMarkdownTable("cell", "verdict", "why")
+	title := x.ShortTitles()
 	for _, c := range all[:min(len(all), SummaryTroubles)] {
-		table.AddRow(human.MarkdownText(c.Title(x.Dimensions)), "**"+c.Word()+"**", human.MarkdownText(c.Outcome.Cause()))
+		table.AddRow(human.MarkdownText(title(c)), "**"+c.Word()+"**", human.MarkdownText(c.Outcome.Cause()))
 	}
 	fmt.Fprintf(b, "\n### Not passed\n\n%s", table)
 	if more := len(all) - SummaryTroubles; more > 0 {
@@ -110,6 +122,7 @@ func troubles(b *bytes.Buffer, x *index.Index) {
 // found writes the table of cells that passed, and in which something was lost, stale or late.
 func found(b *bytes.Buffer, x *index.Index) {
 	table, n := human.NewMarkdownTable("cell", "found"), 0
+	title := x.ShortTitles()
 	for _, c := range x.Cells {
 		what := c.Findings().Brief()
 		if what == "" || !c.Passed() {
@@ -117,7 +130,7 @@ func found(b *bytes.Buffer, x *index.Index) {
 		}
 		n++
 		if n <= SummaryTroubles {
-			table.AddRow(human.MarkdownTexts(c.Title(x.Dimensions), what)...)
+			table.AddRow(human.MarkdownTexts(title(c), what)...)
 		}
 	}
 	if n > 0 {

@@ -16,7 +16,6 @@ import (
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/judge/headline"
 	"github.com/reckon-bench/reckon/results/show/canvas"
-	"github.com/reckon-bench/reckon/results/study/matrix"
 	"github.com/reckon-bench/reckon/results/study/matrix/index"
 	"github.com/reckon-bench/reckon/results/study/plotspec"
 )
@@ -137,20 +136,23 @@ func pageWith(x *index.Index, t *Table) ([]byte, error) {
 		X: x, Usual: x.Usual(), Title: title(x), Meaning: pageMeanings[x.Worst()], Tiles: pageTiles(x),
 		Status: headline.StatusWith(x.Verdict, x.Worst()), Table: t, Facts: pageFacts(x),
 	}
-	if s.Status == headline.Failed {
+	if x.GateLeads() { // its headline says why
+		s.Meaning = ""
+	} else if s.Status == headline.Failed {
 		s.Meaning = "No guarantee was violated, but a measure missed its threshold or got worse."
 	}
 	s.addImages()
 	s.Images, s.Folded = splitAt(s.Images, imagesShown)
 	s.TableRows, _ = splitAt(t.Rows, maxListed)
+	titleOf := x.ShortTitles()
 	troubles, unlisted := splitAt(x.Troubles(), maxListed)
-	s.Troubles, s.More = splitAt(newLines(troubles, x.Dimensions), troublesShown)
+	s.Troubles, s.More = splitAt(newLines(troubles, titleOf), troublesShown)
 	s.Unlisted = len(unlisted)
 	if n := len(x.Cells); n > 0 && n <= maxListed {
 		ps := panels(x, t.Configurations)
 		s.Rows = rowDimension(x, t.Configurations)
-		s.Walls = walls(ps, x.Dimensions)
-		s.Runs = newLines(x.Cells, x.Dimensions)
+		s.Walls = walls(ps, titleOf)
+		s.Runs = newLines(x.Cells, titleOf)
 	}
 	var b bytes.Buffer
 	err := pageTemplate().Execute(&b, s)
@@ -185,13 +187,13 @@ func pageTiles(x *index.Index) []tile {
 var signs = map[string]string{"valid": "", "missed": "–", "invalid": "✕", "harness": "!", "unknown": "?", "open": "·"}
 
 // walls returns the panels of verdicts.
-func walls(ps []*panel, dims []matrix.Dimension) (all []wall) {
+func walls(ps []*panel, titleOf func(*index.Cell) string) (all []wall) {
 	for _, p := range ps {
 		w := wall{Title: p.Title}
 		for _, r := range p.rows {
 			row := wallRow{Label: r.label}
 			for _, c := range r.group.Cells {
-				row.Squares = append(row.Squares, newSquare(c, dims))
+				row.Squares = append(row.Squares, newSquare(c, titleOf))
 			}
 			w.Rows = append(w.Rows, row)
 		}
@@ -200,8 +202,8 @@ func walls(ps []*panel, dims []matrix.Dimension) (all []wall) {
 	return all
 }
 
-func newSquare(c *index.Cell, dims []matrix.Dimension) square {
-	l := newLine(c, dims)
+func newSquare(c *index.Cell, titleOf func(*index.Cell) string) square {
+	l := newLine(c, titleOf)
 	q := square{Class: l.Class, Link: l.Link, Title: l.Title + ": " + l.Word, Sign: signs[l.Class]}
 	if l.Why != "" && l.Class != "valid" {
 		q.Title += ": " + index.Shorten(l.Why)
@@ -209,16 +211,16 @@ func newSquare(c *index.Cell, dims []matrix.Dimension) square {
 	return q
 }
 
-func newLines(cells []*index.Cell, dims []matrix.Dimension) (all []line) {
+func newLines(cells []*index.Cell, titleOf func(*index.Cell) string) (all []line) {
 	for _, c := range cells {
-		all = append(all, newLine(c, dims))
+		all = append(all, newLine(c, titleOf))
 	}
 	return all
 }
 
 // newLine returns the cell as a line of a list.
-func newLine(c *index.Cell, dims []matrix.Dimension) line {
-	l := line{Title: c.Title(dims), Cell: c}
+func newLine(c *index.Cell, titleOf func(*index.Cell) string) line {
+	l := line{Title: titleOf(c), Cell: c}
 	if c.State != index.Finished {
 		l.Class, l.Word = "open", "not run yet"
 		if c.State == index.Interrupted {

@@ -151,7 +151,7 @@ func TestMissedThresholdIsNotInvalid(t *testing.T) {
 		{results.StatusValid, index.ThresholdsKept, "valid"}, {results.StatusValid, index.ThresholdMissed, "missed"}, {results.StatusInvalid, index.ThresholdMissed, "invalid"},
 	} {
 		c.Outcome = &index.Outcome{Verdict: tc.verdict, Thresholds: tc.thresholds, Reason: "=1+1"}
-		if q := newSquare(c, nil); q.Class != tc.class || q.Sign != signs[tc.class] {
+		if q := newSquare(c, func(*index.Cell) string { return "" }); q.Class != tc.class || q.Sign != signs[tc.class] {
 			t.Errorf("%s, thresholds %s: the mark is %q %q, want %q", tc.verdict, tc.thresholds, q.Class, q.Sign, tc.class)
 		}
 	}
@@ -222,7 +222,7 @@ func TestStatusOfCells(t *testing.T) {
 			Cell: &matrix.Cell{Name: "a"}, State: index.Finished,
 			Outcome: &index.Outcome{Run: c.verdict, Verdict: c.verdict, Thresholds: c.thresholds},
 		}
-		if l := newLine(cell, nil); l.Word != c.word || l.Class != c.class {
+		if l := newLine(cell, func(*index.Cell) string { return "" }); l.Word != c.word || l.Class != c.class {
 			t.Errorf("%s, thresholds %q: %q in class %q, want %q in %q",
 				c.verdict, c.thresholds, l.Word, l.Class, c.word, c.class)
 		}

@@ -48,6 +48,23 @@ func TestJUnitGate(t *testing.T) {
 	}
 }
 
+func TestJUnitSkipsAGateThatComparedNothing(t *testing.T) {
+	for name, tc := range map[string]struct {
+		baseline index.Baseline
+		skipped  bool
+	}{
+		"a first night":              {index.Baseline{WithoutHistory: 1}, true},
+		"only reported measures":     {index.Baseline{Changes: []index.Change{{Advisory: true}}}, true},
+		"a comparison":               {index.Baseline{Changes: []index.Change{{}}}, false},
+		"a history that is unusable": {index.Baseline{Unusable: []string{"outage"}}, false},
+	} {
+		tc.baseline.Gate = true
+		if got := NewSuite(&index.Index{Baseline: &tc.baseline}).Cases[0].Skipped != nil; got != tc.skipped {
+			t.Errorf("%s: got skipped %t, want %t", name, got, tc.skipped)
+		}
+	}
+}
+
 func TestCellsThatDidNotPassComeFirst(t *testing.T) {
 	x := varied()
 	x.Notes = []string{"a note of the matrix"}
