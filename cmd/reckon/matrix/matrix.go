@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"math/rand/v2"
 	"os"
 	"regexp"
 	"runtime"
@@ -104,7 +105,8 @@ The exit status is that of the worst cell: invalid 1, inconclusive 3, unknown or
 		"a Kubernetes Indexed Job, or an array of jobs of Slurm, AWS Batch or Google (default auto, "+
 		"but all in an array of jobs)")
 	call.earlier.bind(fs)
-	fs.Func("seed", "use this `number` in place of the file's seed; all shards need the same", func(s string) error {
+	fs.Func("seed", "use this `number` in place of the file's seed; all shards need the same. "+
+		"With --baseline and no seed, an unsharded matrix draws one", func(s string) error {
 		seed, err := strconv.ParseUint(s, 10, 64)
 		call.seed = &seed
 		return err
@@ -220,6 +222,10 @@ func (m *matrixCall) run(args []string) error {
 	if err != nil {
 		return err
 	}
+	drawsSeed := m.drawsSeed(f)
+	if drawsSeed {
+		f.Seed = uint64(rand.Uint32()) // JSON tools round larger numbers
+	}
 	cells, err := planCells(f, m.simulator)
 	if err == nil {
 		x := &index.Index{Cells: index.Cells(cells)}
@@ -272,6 +278,9 @@ func (m *matrixCall) run(args []string) error {
 		return err
 	}
 	defer unlock()
+	if drawsSeed {
+		fmt.Fprintf(os.Stderr, "drew --seed %d, so that this night differs from the earlier ones\n", f.Seed)
+	}
 	dir.Index.SafeCells = m.safeCells
 	dir.Index.Tag, dir.Index.Baseline, dir.Index.FailOnWarning = m.tag, m.request, m.earlier.failOn == "warning"
 	return runMatrix(dir, m.Options, m.runner)
@@ -288,6 +297,16 @@ func (m *matrixCall) readFile(path string) (*matrix.File, error) {
 		f.Seed = *m.seed
 	}
 	return f, nil
+}
+
+// drawsSeed reports whether a new matrix gets a random seed. A gate needs that, as it counts identical
+// simulated runs once. Shards must agree on their seed, so they draw none.
+func (m *matrixCall) drawsSeed(f *matrix.File) bool {
+	if m.request == nil || m.seed != nil || f.StatesSeed {
+		return false
+	}
+	shard, err := matrix.AskedShard(m.shard, os.Getenv, io.Discard)
+	return err == nil && shard.Of <= 1
 }
 
 // planCells lists and plans the file's cells. It prints a notice if that is slow.

@@ -44,6 +44,8 @@ type File struct {
 	Name string // the path as it was given
 	Text []byte
 	Seed uint64
+	// StatesSeed is set if the text has the key seed.
+	StatesSeed bool
 	// Simulated has the cells run in virtual time. It is set before Cells is called.
 	Simulated bool
 	// Secrets has the real values of the commands that Masked has masked.
