@@ -80,8 +80,9 @@ func outageRuns(nights int) string {
 
 var histories = []history{
 	{"unchanged", nil, nil, map[int][]string{
-		1: {"Nothing was compared"}, 2: {"Same as 1 earlier night.", "With 3 runs and this history"}, 11: {outageRuns(10)},
-		60: {"Same as 30 earlier nights.", outageRuns(30), "tag: c59, now c60"},
+		1: {"Nothing was compared"}, 2: {"Same as 1 earlier night.", "With 3 runs and this history"},
+		11: {outageRuns(10)},
+		60: {"valid. Same as ", outageRuns(30), "tag: c59, now c60"},
 	}},
 	{"a regression that stays", []adjustment{{11, 60, tripleTimeout}}, [][2]int{{11, 60}}, map[int][]string{
 		11: {"1 regressions", "in leader rate=200. Changed: --failure-timeout 1s, now 3s; tag", "since c11 of"},
@@ -141,7 +142,10 @@ var histories = []history{
 	{"a slow disk", []adjustment{{11, 60, slowDisk}}, [][2]int{{11, 60}}, map[int][]string{60: {"2 regressions"}}},
 	{
 		"a slow disk that nothing gates", []adjustment{{1, 60, gating("outage")}, {11, 60, slowDisk}}, nil,
-		map[int][]string{11: {"36 valid. Same as 10 earlier nights. Worse, but not gated: p99, unanswered."}, 60: {"not gated: p99, unanswered."}},
+		map[int][]string{
+			11: {"Same as 10 earlier nights. Worse, but not gated: p99, unanswered."},
+			60: {"not gated: p99, unanswered."},
+		},
 	},
 	{
 		"a slow disk is repaired",

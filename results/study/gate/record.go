@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/reckon-bench/reckon/results"
+	"github.com/reckon-bench/reckon/results/judge/measure"
 	"github.com/reckon-bench/reckon/results/study/compare"
 	"github.com/reckon-bench/reckon/results/study/matrix/index"
 )
@@ -41,11 +42,7 @@ func (c *comparer) record(all []*series, comparison *compare.Comparison) {
 			advised = append(advised, s)
 		}
 	}
-	rank := func(c index.Change) int {
-		order := []bool{c.Regression, c.IsUndecided() && !c.IsDisturbed(), c.IsUndecided(), c.IsWorse(), !c.Advisory, true}
-		return slices.Index(order, true)
-	}
-	slices.SortStableFunc(c.Changes, func(a, b index.Change) int { return rank(a) - rank(b) })
+	slices.SortStableFunc(c.Changes, byUrgency)
 	stopping := slices.Concat(regressed, disturbed)
 	if len(stopping) > 0 { // an advisory measure may have been worse for months, and would bury their cause
 		c.recordDifferences(stopping, all)
@@ -57,6 +54,20 @@ func (c *comparer) record(all []*series, comparison *compare.Comparison) {
 	if c.Gate && len(regressed)+len(c.Unpaired) > 0 {
 		c.AcceptCommand = c.acceptCommand()
 	}
+}
+
+// byUrgency puts regressions first, then what is undecided, and what is only reported last. Among equals, unanswered
+// follows the other measures, as it mostly results from an outage.
+func byUrgency(a, b index.Change) int {
+	rank := func(c index.Change) int {
+		blamesStore := c.IsUndecided() && !c.IsDisturbed()
+		group := slices.Index([]bool{c.Regression, blamesStore, c.IsUndecided(), c.IsWorse(), !c.Advisory, true}, true)
+		if c.MeasureName == measure.Errors {
+			return 2*group + 1
+		}
+		return 2 * group
+	}
+	return rank(a) - rank(b)
 }
 
 // acceptCommand returns the command that repeats the comparison with --accept.

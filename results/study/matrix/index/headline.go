@@ -30,8 +30,8 @@ func (b *Baseline) HeadlineLines() []string {
 // Headline returns HeadlineLines as one line.
 func (b *Baseline) Headline() string { return strings.Join(b.HeadlineLines(), " ") }
 
-// GateLeads reports whether the gate's headline begins the matrix's reason. It does if the gate stops the matrix, and no
-// cell has a worse status. A violated guarantee always comes first.
+// GateLeads reports whether the gate's headline begins the matrix's reason. It does if the gate stops the matrix, and
+// no cell has a worse status. A violated guarantee always comes first.
 func (x *Index) GateLeads() bool {
 	status := x.Baseline.Status()
 	return status != results.StatusValid && status == x.Worst() && x.Verdict != results.StatusInvalid

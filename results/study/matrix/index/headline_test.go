@@ -28,7 +28,9 @@ func TestHeadlineLines(t *testing.T) {
 		want        []string
 	}{
 		"nothing": {nil, nil, []string{"Nothing was compared."}},
-		"a wait":  {[]Change{changeOf("p50", "wan", Change{State: ChangeUndecided, Waiting: true})}, nil, []string{same}},
+		"a wait": {
+			[]Change{changeOf("p50", "wan", Change{State: ChangeUndecided, Waiting: true})}, nil, []string{same},
+		},
 		"only configurations that are worse in the same measure count": {
 			[]Change{
 				changeOf("outage", "wan", worse), changeOf("outage", "lan", worse), changeOf("p50", "ring", worse),
@@ -36,7 +38,8 @@ func TestHeadlineLines(t *testing.T) {
 			},
 			[]string{"--failure-timeout: 1s, now 2s"},
 			[]string{
-				"Worse: outage 1 s, now 2 s, in wan and 1 other configuration.", "Changed: --failure-timeout 1s, now 2s.",
+				"Worse: outage 1 s, now 2 s, in wan and 1 other configuration.",
+				"Changed: --failure-timeout 1s, now 2s.",
 			},
 		},
 		"many differences": {

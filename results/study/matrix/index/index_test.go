@@ -2,7 +2,6 @@ package index
 
 import (
 	"slices"
-	"strings"
 	"testing"
 
 	_ "github.com/reckon-bench/reckon/faults"

@@ -54,7 +54,8 @@ func WriteBaseline(b *bytes.Buffer, base *index.Baseline) {
 		table := human.NewMarkdownTable("configuration", "measure", "earlier", "now", "change", "result")
 		table.AlignRight(2, 3, 4)
 		for _, c := range notable {
-			table.AddRow(human.MarkdownTexts(c.Name(), c.Title(), c.Medians[0], c.Medians[1], c.Difference, c.Conclusion)...)
+			row := human.MarkdownTexts(c.Name(), c.Title(), c.Medians[0], c.Medians[1], c.Difference, c.Conclusion)
+			table.AddRow(row...)
 		}
 		fmt.Fprintf(b, "\n%s", table)
 		if more := len(base.Changes) - len(notable); more > 0 {
