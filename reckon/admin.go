@@ -164,9 +164,16 @@ type AdminBumper interface {
 // An AdminBackupSource is a System whose members send snapshots to other hosts.
 type AdminBackupSource interface {
 	// BackUp receives a snapshot over a connection of its own, and returns its size. It calls begun when the first part
-	// has arrived. It returns an error unless the snapshot has the size and the hash that the member states.
+	// has arrived. It returns a [DamagedSnapshotError] if the member ends a snapshot without an error, but not with the
+	// size and the hash that it states.
 	BackUp(ctx context.Context, m Member, dial Dial, begun func()) (bytes int64, err error)
 }
+
+// A DamagedSnapshotError says what is wrong with a snapshot, as in "has another hash than stated". It is the store's
+// fault, unlike a broken connection.
+type DamagedSnapshotError string
+
+func (e DamagedSnapshotError) Error() string { return "the snapshot " + string(e) }
 
 // An AdminReconfigurable is a System whose members can be restarted with other settings.
 type AdminReconfigurable interface {

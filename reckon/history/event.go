@@ -91,7 +91,8 @@ const (
 	Healed EventKind = "healed"
 	// Verified: something other than the injector observed an end of injection Data["strike"]. With End "struck", the
 	// process is gone or probes do not arrive. With End "healed", the process answers again or probes pass. Detail is
-	// the observation. Data["killed"] is 1 if SIGKILL ended a node's process.
+	// the observation. Data["killed"] is 1 if SIGKILL ended a node's process. A backup that has arrived has
+	// Data["backup_damaged"], which is 1 unless it has the size and the hash that its node stated.
 	Verified EventKind = "verified"
 	// Missed: injection Data["strike"] of fault Subject did not take effect, or was not observed to; Detail is the
 	// reason. The run is inconclusive.

@@ -85,6 +85,21 @@ func (e Event) AsKilled() Event {
 	return e
 }
 
+// WithBackup returns the Verified event with the fact that a snapshot of its node has arrived.
+func (e Event) WithBackup(isDamaged bool) Event {
+	e.Data["backup_damaged"] = 0
+	if isDamaged {
+		e.Data["backup_damaged"] = 1
+	}
+	return e
+}
+
+// Backup reports whether the event is one of WithBackup, and whether its snapshot is damaged.
+func (e Event) Backup() (hasArrived, isDamaged bool) {
+	damaged, ok := e.Data["backup_damaged"]
+	return ok, damaged == 1
+}
+
 // Killed reports whether the event is one of AsKilled.
 func (e Event) Killed() bool { return e.Kind == Verified && e.Data["killed"] == 1 }
 

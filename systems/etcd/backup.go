@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"context"
 	"crypto/sha256"
-	"errors"
 	"fmt"
 	"io"
 
@@ -34,26 +33,29 @@ func (e *etcd) BackUp(ctx context.Context, m reckon.Member, dial reckon.Dial, be
 // the part after the last of them is their SHA-256.
 func verifySnapshot(receive func() (*pb.SnapshotResponse, error), begun func()) (size int64, err error) {
 	part, err := receive()
-	if err != nil {
+	if err != nil && err != io.EOF {
 		return 0, err
 	}
 	begun()
-	stated := int64(len(part.Blob)) + int64(part.RemainingBytes)
+	stated := int64(len(part.GetBlob())) + int64(part.GetRemainingBytes())
+	if stated == 0 {
+		return 0, reckon.DamagedSnapshotError("is empty")
+	}
 	hash := sha256.New()
 	for size < stated {
 		hash.Write(part.Blob)
 		size += int64(len(part.Blob))
 		if part, err = receive(); err == io.EOF {
-			return size, fmt.Errorf("the snapshot ends after %d of %d bytes, without its hash", size, stated)
+			return size, reckon.DamagedSnapshotError(fmt.Sprintf("ends after %d of %d bytes, without its hash", size, stated))
 		} else if err != nil {
 			return size, err
 		}
 	}
 	switch {
-	case size != stated || size == 0:
-		return size, fmt.Errorf("the snapshot has %d bytes, and its member stated %d", size, stated)
+	case size != stated:
+		return size, reckon.DamagedSnapshotError(fmt.Sprintf("has %d bytes, and not the %d that were stated", size, stated))
 	case !bytes.Equal(hash.Sum(nil), part.Blob):
-		return size, errors.New("the snapshot does not have the hash that its member stated")
+		return size, reckon.DamagedSnapshotError("does not have the hash that was stated")
 	}
 	return size, nil
 }

@@ -1,8 +1,11 @@
 package e2e_test
 
 import (
+	"slices"
 	"strings"
 	"testing"
+
+	"github.com/reckon-bench/reckon/reckon/check"
 )
 
 // The snapshot fills the queue of the path on which the follower also answers the client.
@@ -15,6 +18,9 @@ func TestABackupOnAThinLinkDelaysTheClient(t *testing.T) {
 	if k := s.Strikes[0]; !k.Verified || *k.Healed-*k.Struck < 0.9*fastest {
 		t.Errorf("got a backup from %s to %s (%v), want at least the %.1f s that the link needs",
 			moment(k.Struck), moment(k.Healed), k.Seen, fastest)
+	}
+	if !slices.ContainsFunc(s.Checks, func(c check.Result) bool { return c.Kind == check.KindBackups }) {
+		t.Errorf("got the checks %v, want backups among them", s.Checks)
 	}
 	const halfQueue = 50 // ms
 	if before, during := s.Latency.Before.P50, s.Latency.During.P50; during < before+halfQueue {

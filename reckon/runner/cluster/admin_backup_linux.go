@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/lib/human"
 )
 
@@ -22,17 +23,13 @@ func (t task) backUp(ctx context.Context, to string) (string, undoFunc, error) {
 	streamCtx, cancel := context.WithCancel(context.WithoutCancel(ctx))
 	begun, ended := make(chan struct{}), make(chan struct{})
 	start := t.Clock.Now()
-	var seen string
+	var arrival history.Event
 	var streamErr error
 	go func() {
 		defer close(ended)
 		defer cancel()
 		bytes, err := source.BackUp(streamCtx, t.m, t.Hosts[to].Dial, func() { close(begun) })
-		if err != nil {
-			streamErr = fmt.Errorf("back up %s to %s: %w", t.m.Name, to, err)
-		}
-		seen = fmt.Sprintf("%s has received %s in %s, with the size and the hash that %s stated",
-			to, human.Size(float64(bytes)), human.Length(human.Millis(t.Clock.Now()-start)), t.m.Name)
+		arrival, streamErr = t.backupArrival(to, bytes, t.Clock.Now()-start, err)
 	}()
 	select {
 	case <-begun:
@@ -56,8 +53,24 @@ func (t task) backUp(ctx context.Context, to string) (string, undoFunc, error) {
 			return fmt.Errorf("back up %s to %s: it has not ended after %v",
 				t.m.Name, to, (t.Clock.Now() - start).Round(time.Second))
 		case streamErr == nil:
-			t.recordHeal(seen)
+			t.Event(arrival)
 		}
 		return streamErr
 	}, nil
+}
+
+// backupArrival returns the event of a snapshot that has arrived, whole or damaged. It returns an error if the stream
+// broke.
+func (t task) backupArrival(to string, bytes int64, took time.Duration, err error) (history.Event, error) {
+	damage, isDamaged := errors.AsType[reckon.DamagedSnapshotError](err)
+	if err != nil && !isDamaged {
+		return history.Event{}, fmt.Errorf("back up %s to %s: %w", t.m.Name, to, err)
+	}
+	seen := fmt.Sprintf("%s has received %s in %s", to, human.Size(float64(bytes)), human.Length(human.Millis(took)))
+	if isDamaged {
+		seen += ", but " + damage.Error()
+	} else {
+		seen += ", with the size and the hash that " + t.m.Name + " stated"
+	}
+	return history.NewVerified(t.injection.Number(), history.EndHealed, t.m.Name, seen).WithBackup(isDamaged), nil
 }

@@ -1,0 +1,66 @@
+package cluster
+
+import (
+	"context"
+	"errors"
+	"testing"
+
+	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/check"
+	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/reckon/lib/clock"
+)
+
+// A backupSource is a store whose snapshots end with the errors, in turn.
+type backupSource struct {
+	dead
+	ends *[]error
+}
+
+var _ reckon.AdminBackupSource = backupSource{}
+
+func (s backupSource) BackUp(_ context.Context, _ reckon.Member, _ reckon.Dial, begun func()) (int64, error) {
+	begun()
+	end := (*s.ends)[0]
+	*s.ends = (*s.ends)[1:]
+	return 1 << 20, end
+}
+
+func TestOnlyADamagedBackupIsAViolation(t *testing.T) {
+	damaged, broken := reckon.DamagedSnapshotError("is empty"), errors.New("connection reset")
+	for name, tc := range map[string]struct {
+		ends       []error
+		want       check.Verdict
+		wantMissed bool
+	}{
+		"whole":              {[]error{nil, nil}, check.Valid, false},
+		"damaged":            {[]error{damaged}, check.Invalid, false},
+		"one of three":       {[]error{nil, damaged, nil}, check.Invalid, false},
+		"broken stream":      {[]error{broken}, check.Unknown, true},
+		"broken and damaged": {[]error{broken, damaged}, check.Invalid, true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			var h history.History
+			missed := false
+			a := operate(t, "n1", "n2")
+			a.System = backupSource{ends: new(tc.ends)}
+			a.Clock = clock.NewMonotonic(0)
+			a.Event = func(e history.Event) {
+				h.Events = append(h.Events, e)
+				missed = missed || e.Kind == history.Missed
+			}
+			for _, end := range tc.ends {
+				heal, err := a.Do(t.Context(), unseen{}, "n1", reckon.AdminBackUpTo("n2"))
+				if err != nil {
+					t.Fatal(err)
+				}
+				if err := heal(t.Context()); (err != nil) != (end == broken) {
+					t.Errorf("a stream that ends with %v: the heal returned %v", end, err)
+				}
+			}
+			if got := check.Backups(&h); got.Verdict != tc.want || missed != tc.wantMissed {
+				t.Errorf("got %v (%s) and missed = %t, want %v and %t", got.Verdict, got.Detail, missed, tc.want, tc.wantMissed)
+			}
+		})
+	}
+}
