@@ -5,7 +5,7 @@
 //	host n1             hub (a namespace)                         host n2
 //	eth0 ======= n1 -> socket -> [ n1>n2: shape, queue ] -> socket -> n2 ======= eth0
 //
-// The switch is a process of its own, so that a pause of the runner delays no packet. One thread
+// The switch is a process of its own, so that a pause of the runner delays no packet. One goroutine
 // does everything. It waits on the sockets and a timer, and holds every packet in one queue ordered
 // by due time. It wakes early, by as much as the timer has been late so far, and spins until the
 // packet is due. The delay of a packet counts from when the kernel received it, not from when the

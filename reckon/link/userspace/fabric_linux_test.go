@@ -8,7 +8,6 @@ import (
 	"net/netip"
 	"os"
 	"regexp"
-	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -304,11 +303,21 @@ func TestDescriptionHasThePriorityThatTheKernelReports(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	isRealTime := slices.ContainsFunc(threads, func(thread os.DirEntry) bool {
+	// The switch's goroutine may run on any thread.
+	priorities := map[unix.SchedAttr]bool{}
+	isRealTime := false
+	for _, thread := range threads {
 		id, _ := strconv.Atoi(thread.Name()) // all names are numbers
 		attr, err := unix.SchedGetAttr(id, 0)
-		return err == nil && attr.Policy == unix.SCHED_FIFO
-	})
+		if err != nil {
+			t.Fatal(err)
+		}
+		priorities[unix.SchedAttr{Policy: attr.Policy, Priority: attr.Priority, Nice: attr.Nice}] = true
+		isRealTime = attr.Policy == unix.SCHED_FIFO
+	}
+	if len(priorities) != 1 {
+		t.Errorf("got the priorities %+v, want one for all threads", priorities)
+	}
 	got := l.fabric.Describe().String()
 	form := regexp.MustCompile(`^userspace, packet sockets, (real-time \(SCHED_FIFO\)|nice -\d+|plain) priority$`)
 	if !form.MatchString(got) || strings.Contains(got, "real-time") != isRealTime {

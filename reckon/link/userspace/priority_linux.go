@@ -4,47 +4,34 @@ import (
 	"fmt"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/reckon-bench/reckon/reckon/machine/proc"
 )
 
-// setRealtime turns real-time priority on or off for the calling thread, if permitted. It is on only while some path
-// has a delay, because it adds tens of microseconds to packets that are not delayed.
+// Every thread of the switch has the same priority, so its goroutine needs no thread of its own. The Go runtime preempts
+// that goroutine every 20 ms, and its thread then goes on with it at once. A locked thread would sleep until another
+// one had woken it, which takes milliseconds on a busy machine.
+
+// setRealtime turns real-time priority on or off, if permitted. It is on only while some path has a delay, because it
+// adds tens of microseconds to packets that are not delayed.
 func (s *vswitch) setRealtime(realtime bool) {
-	if realtime != s.realtime && setFIFO(realtime) == nil {
+	if realtime != s.realtime && proc.SetRealtime(realtime) == nil {
 		s.realtime = realtime
 	}
 }
 
-func setFIFO(on bool) error {
-	attr := unix.SchedAttr{
-		Size: unix.SizeofSchedAttr, Policy: unix.SCHED_NORMAL, Nice: niceness(), Flags: unix.SCHED_FLAG_RESET_ON_FORK,
-	}
-	if on {
-		attr.Policy, attr.Priority, attr.Nice = unix.SCHED_FIFO, 1, 0
-	}
-	return unix.SchedSetAttr(0, &attr, 0)
-}
-
-// niceness returns the calling thread's nice value, which it keeps when it is not real-time.
-func niceness() int32 {
-	n, err := unix.Getpriority(unix.PRIO_PROCESS, 0)
-	if err != nil {
-		return 0
-	}
-	return int32(20 - n) // the system call counts from 40 down
-}
-
-// takePriority gives the calling thread the best priority it may have short of real-time, and
-// returns a description of the priority it will have while some path delays.
+// takePriority gives the process the best priority it may have short of real-time, and returns a description of the
+// priority it will have while some path delays.
 func takePriority() string {
 	nice := 0
 	for _, n := range []int{-20, -10} { // what RLIMIT_NICE allows differs
 		if unix.Setpriority(unix.PRIO_PROCESS, 0, n) == nil {
 			nice = n
+			proc.Nice(n)
 			break
 		}
 	}
-	if setFIFO(true) == nil && setFIFO(false) == nil {
-		unix.Setpriority(unix.PRIO_PROCESS, 0, nice)
+	if proc.SetRealtime(true) == nil && proc.SetRealtime(false) == nil {
 		return "real-time (SCHED_FIFO)"
 	}
 	if nice != 0 {

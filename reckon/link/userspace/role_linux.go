@@ -29,8 +29,7 @@ func runRole() {
 	}
 }
 
-// serveRole is the switch process: one thread for the packets, and a goroutine for the runner's
-// requests.
+// serveRole is the switch process: one goroutine for the packets, and one for the runner's requests.
 func serveRole() error {
 	debug.SetGCPercent(-1)
 	debug.SetMemoryLimit(memoryLimit)
@@ -48,14 +47,10 @@ func serveRole() error {
 	}
 	control := os.NewFile(3, "control")
 	var packets sync.WaitGroup
-	ready := make(chan string)
-	packets.Go(func() {
-		runtime.LockOSThread()
-		ready <- takePriority()
-		s.run()
-	})
+	priority := takePriority()
+	packets.Go(s.run)
 	out := json.NewEncoder(control)
-	if err := out.Encode(reply{Priority: <-ready}); err != nil {
+	if err := out.Encode(reply{Priority: priority}); err != nil {
 		return fmt.Errorf("report that the switch is ready: %w", err)
 	}
 	err = s.handleRequests(json.NewDecoder(control), out)
@@ -82,7 +77,7 @@ func (s *vswitch) handleRequests(in *json.Decoder, out *json.Encoder) error {
 	}
 }
 
-// answer executes the request and fills in the reply. It runs on the switch's thread.
+// answer executes the request and fills in the reply. It runs in the switch's goroutine.
 func (s *vswitch) answer(q request, a *reply) {
 	var err error
 	switch {
