@@ -10,10 +10,10 @@ func (s *vswitch) receive(p *port) int {
 	}
 	now := s.clock.now()
 	if n > 0 {
-		if now-s.arrived < s.readDelay { // the next one will come as soon
-			s.batchUntil = now + s.readDelay
-		}
 		s.arrived = now
+	}
+	if n == batch {
+		s.polled = 0
 	}
 	for i := range n {
 		if f := s.reader.frame(i); f != nil {

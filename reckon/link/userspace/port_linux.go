@@ -119,6 +119,9 @@ func (s *vswitch) reshapePaths(m link.Matrix) error {
 func (s *vswitch) minReadDelay() int64 {
 	least := readDelayLimit
 	for _, from := range s.ports {
+		if !from.socket.hasFullBuffer {
+			least = min(least, smallReadDelayLimit)
+		}
 		for _, to := range s.ports {
 			switch {
 			case from == to:

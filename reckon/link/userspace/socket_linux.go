@@ -11,7 +11,10 @@ import (
 )
 
 // A socket is a packet socket on the hub's end of a host's cable.
-type socket struct{ fd int }
+type socket struct {
+	fd            int
+	hasFullBuffer bool // it can keep bufferSize of unread frames
+}
 
 // bufferSize is the size of a socket's queues where the kernel allows it; an ordinary user gets
 // net.core.rmem_max.
@@ -24,7 +27,7 @@ func openSocket(p host.Port) (*socket, error) {
 	if err != nil {
 		return nil, fmt.Errorf("open a packet socket: %w", err)
 	}
-	s := &socket{fd}
+	s := &socket{fd: fd}
 	if err := s.prepare(p.Interface); err != nil {
 		s.close()
 		return nil, err
@@ -47,7 +50,7 @@ func (s *socket) prepare(name string) error {
 			return fmt.Errorf("set %s: %w", o.name, err)
 		}
 	}
-	s.enlarge(unix.SO_RCVBUFFORCE, unix.SO_RCVBUF)
+	s.hasFullBuffer = s.enlarge(unix.SO_RCVBUFFORCE, unix.SO_RCVBUF)
 	s.enlarge(unix.SO_SNDBUFFORCE, unix.SO_SNDBUF)
 	index, err := s.interfaceIndex(name)
 	if err != nil {
@@ -84,11 +87,14 @@ func (s *socket) interfaceIndex(name string) (int, error) {
 	return int(r.Uint32()), nil
 }
 
-// enlarge requests the largest buffer that is allowed; what does not fit is counted as Overflow.
-func (s *socket) enlarge(forceOption, plainOption int) {
-	if unix.SetsockoptInt(s.fd, unix.SOL_SOCKET, forceOption, bufferSize) != nil {
-		unix.SetsockoptInt(s.fd, unix.SOL_SOCKET, plainOption, bufferSize)
+// enlarge requests the largest buffer that is allowed, and reports whether that is certain to be bufferSize. What does
+// not fit is counted as Overflow.
+func (s *socket) enlarge(forceOption, plainOption int) bool {
+	if unix.SetsockoptInt(s.fd, unix.SOL_SOCKET, forceOption, bufferSize) == nil {
+		return true
 	}
+	unix.SetsockoptInt(s.fd, unix.SOL_SOCKET, plainOption, bufferSize)
+	return false
 }
 
 func htons(v uint16) uint16 { return v<<8 | v>>8 } // amd64 and arm64 are little-endian

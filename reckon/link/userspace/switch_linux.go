@@ -12,7 +12,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon/link"
 )
 
-// A vswitch is the state of the switch's one thread. Nothing else touches it: other goroutines pass
+// A vswitch is the state of the switch's one goroutine. Nothing else touches it: other goroutines pass
 // functions to call.
 type vswitch struct {
 	seed  uint64
@@ -36,8 +36,8 @@ type vswitch struct {
 
 	warmup *warmup
 
-	readDelay  int64 // how long any packet may remain unread
-	batchUntil int64 // until when arrivals do not wake the switch
+	readDelay int64 // how long any packet may remain unread
+	polled    int64 // every packet that arrived before then has been read; 0 if some are known to wait
 
 	reader       *reader
 	epoll        int
@@ -104,7 +104,7 @@ func watch(epoll, fd, data int, events uint32) error {
 	return nil
 }
 
-// call runs f on the switch's thread and waits for it.
+// call runs f in the switch's goroutine and waits for it.
 func (s *vswitch) call(f func()) {
 	done := make(chan struct{})
 	s.calls <- func() { f(); close(done) }
@@ -115,9 +115,8 @@ func (s *vswitch) call(f func()) {
 // one is the value that is written to an eventfd to signal it.
 var one = binary.NativeEndian.AppendUint64(nil, 1)
 
-// run is the switch's thread. It returns once a call has set ended.
+// run is the switch's goroutine. It returns once a call has set ended.
 func (s *vswitch) run() {
-	runtime.LockOSThread()
 	events := make([]unix.EpollEvent, 128)
 	for !s.ended {
 		now := s.clock.now()
@@ -142,12 +141,13 @@ func (s *vswitch) run() {
 }
 
 // runCalls makes the pending calls. Packets that entered a path before it is reshaped meet the old
-// shape, so everything in the sockets is read first.
+// shape, so all that have arrived by now are read first.
 func (s *vswitch) runCalls() {
+	now := s.clock.now()
 	for _, p := range s.ports {
-		for range 64 { // bounded, so that a host that never stops sending cannot block a call
-			if s.receive(p) < batch {
-				break
+		for s.receive(p) == batch {
+			if s.clock.arrival(s.reader.stamp(batch-1), now) == now {
+				break // a host that never stops sending must not block the call
 			}
 		}
 	}

@@ -3,13 +3,14 @@ package userspace
 import (
 	"fmt"
 	"math"
+	"time"
 	"unsafe"
 
 	"golang.org/x/sys/unix"
 )
 
-// wait returns when there may be work: a packet arrived, a packet is due, or a call was made. If packets are frequent
-// and every path delays them, it ignores arrivals for a while, so that one wake-up serves many.
+// wait returns when there may be work: a packet arrived, a packet is due, or a call was made. It ignores the ports if
+// the switch will be awake again before any packet must be read, so that one wake-up serves many.
 func (s *vswitch) wait(events []unix.EpollEvent) int {
 	now := s.clock.now()
 	s.spinner.earn(now)
@@ -17,10 +18,18 @@ func (s *vswitch) wait(events []unix.EpollEvent) int {
 		s.spinner.recordSample(now, s.load.cpusContended())
 	}
 	alarm, cold := s.wakeTime(now)
-	epoll := s.epoll
-	if now < s.batchUntil {
-		epoll = s.epollNoPorts
+	if readBy := s.polled + s.readDelay; max(alarm, now) < readBy {
+		return s.waitOn(s.epollNoPorts, events, now, alarm, cold)
 	}
+	n := s.waitOn(s.epoll, events, now, alarm, cold)
+	if n < len(events) {
+		s.polled = s.clock.now()
+	}
+	return n
+}
+
+// waitOn sleeps until the epoll instance has an event or the alarm rings. Shortly before a packet is due it only polls.
+func (s *vswitch) waitOn(epoll int, events []unix.EpollEvent, now, alarm int64, cold bool) int {
 	if alarm <= now || (s.readDelay == 0 && s.spinner.staysAwake(now, s.arrived)) {
 		n := epollWait(epoll, events, 0)
 		if n == 0 {
@@ -28,20 +37,20 @@ func (s *vswitch) wait(events []unix.EpollEvent) int {
 		}
 		return n
 	}
-	if epoll == s.epollNoPorts && s.batchUntil < alarm {
-		alarm, cold = s.batchUntil, false
-	}
 	if alarm < never {
 		s.arm(alarm)
 	}
 	n := epollWait(epoll, events, -1)
-	for _, e := range events[:max(n, 0)] {
+	for _, e := range events[:n] {
 		if e.Fd == timerEvent && s.armed == alarm && s.clock.now() >= alarm { // each epoll tells of each expiry
 			s.onTimer(alarm, cold && n == 1)
 		}
 	}
 	return n
 }
+
+// maxCoalescing is how late a packet may leave so that it leaves with others.
+const maxCoalescing = int64(100 * time.Microsecond)
 
 const never = int64(math.MaxInt64)
 
@@ -52,7 +61,7 @@ func (s *vswitch) wakeTime(now int64) (at int64, cold bool) {
 	}
 	at = s.queue.next() - s.spinner.lead()
 	if s.spinner.cpuIsContended() { // one wake-up for all that are due within 1/40 of the shortest delay
-		at += s.readDelay / 10
+		at += min(s.readDelay/20, maxCoalescing)
 	}
 	cold = now-s.sent > coldAfter && s.spinner.canSpend()
 	if cold {
