@@ -10,13 +10,8 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// The runtime's timers count in whole milliseconds while it is idle (golang/go#53824), so they
-// serve only for the first part of a wait. A timerfd covers the part up to coarse before the end,
-// and the last fine is spent yielding to other goroutines, since no sleep is that short.
-const (
-	coarse = 2 * time.Millisecond
-	fine   = 20 * time.Microsecond
-)
+// fine is the end of a wait, which is spent yielding to other goroutines, since no sleep is that short.
+const fine = 20 * time.Microsecond
 
 // Waiter returns a function that waits until an instant of the clock, or until ctx ends. The
 // function is not safe for concurrent use.
@@ -42,24 +37,15 @@ func sleep(ctx context.Context, clock *Monotonic, timer timer, until time.Durati
 			return
 		case left < fine:
 			runtime.Gosched()
-		case left < coarse:
-			timer.sleep(clock.Epoch() + until)
 		default:
-			t := time.NewTimer(left - coarse)
-			select {
-			case <-t.C:
-			case <-ctx.Done():
-				t.Stop()
-			}
+			timer.sleep(ctx, clock.Epoch()+until)
 		}
 	}
 }
 
-// A timer is a timerfd that the runtime polls like a connection. Its goroutine gives up thread and
-// core while it waits, and is woken by the thread that then goes on with what it does. A sleep
-// in clock_nanosleep(2) would keep a P of the runtime from the operations just begun, until
-// the runtime takes it away: with a wait for every operation that costs more CPU than the
-// operations.
+// A timer is a timerfd that the runtime polls like a connection. The runtime's own timers count in whole milliseconds
+// while it is idle (golang/go#53824). A sleep in clock_nanosleep(2) would keep a P of the runtime from the operations
+// just begun, until the runtime takes it away: with a wait for every operation, that costs more CPU than the operations.
 type timer struct {
 	file *os.File
 	conn syscall.RawConn // of the file
@@ -81,23 +67,35 @@ func newTimer() timer {
 	return timer{file, conn}
 }
 
-// sleep returns at that instant of CLOCK_MONOTONIC, or earlier. One system call sets the timer; nobody reads
-// it once it has expired, since setting it again makes it wait anew.
-func (t timer) sleep(until time.Duration) {
-	armed := false
+// sleep returns at that instant of CLOCK_MONOTONIC, when ctx ends, or earlier. Nobody reads the timer once it has
+// expired, since setting it again makes it wait again.
+func (t timer) sleep(ctx context.Context, until time.Duration) {
+	var stopWatching func() bool
 	if t.file != nil {
 		_ = t.conn.Read(func(fd uintptr) (over bool) { // an error only wakes the caller early
-			if armed {
+			if stopWatching != nil || setTimer(fd, until) != nil {
 				return true
 			}
-			spec := unix.ItimerSpec{Value: unix.NsecToTimespec(int64(until))}
-			armed = unix.TimerfdSettime(int(fd), unix.TFD_TIMER_ABSTIME, &spec, nil) == nil
-			return !armed
+			stopWatching = context.AfterFunc(ctx, t.expire)
+			return false
 		})
 	}
-	if !armed {
-		time.Sleep(fine)
+	if stopWatching == nil {
+		_ = Rest(ctx, until-clockMonotonic()) // the caller checks ctx
+		return
 	}
+	stopWatching()
+}
+
+// expire ends the current sleep.
+func (t timer) expire() {
+	const past = 1                                                  // 0 would stop the timer
+	_ = t.conn.Control(func(fd uintptr) { _ = setTimer(fd, past) }) // it fails only if the timer is closed
+}
+
+func setTimer(fd uintptr, until time.Duration) error {
+	spec := unix.ItimerSpec{Value: unix.NsecToTimespec(int64(until))}
+	return unix.TimerfdSettime(int(fd), unix.TFD_TIMER_ABSTIME, &spec, nil)
 }
 
 func (t timer) close() { _ = t.file.Close() } // of nil, an error
