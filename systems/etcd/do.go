@@ -26,26 +26,28 @@ func (*etcd) Powers() []reckon.Power {
 type sightings struct {
 	first  int64        // the store's revision when the run began; what is older may be compacted
 	newest atomic.Int64 // revision of the store
-	keys   sync.Map     // by key: its history.Sighting
+
+	mu   sync.Mutex
+	keys map[string]history.Sighting
 }
 
 // pastReadLag is how many revisions a historical read lies behind the newest that the client saw.
 const pastReadLag = 50
 
 func (m *sightings) record(key, value string, modified, store int64) {
-	m.keys.Store(key, history.Sighting{Modified: modified, Value: value})
-	for {
-		if old := m.newest.Load(); old >= store || m.newest.CompareAndSwap(old, store) {
-			return
-		}
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if m.keys == nil {
+		m.keys = map[string]history.Sighting{}
 	}
+	m.keys[key] = history.Sighting{Modified: modified, Value: value}
+	m.newest.Store(max(m.newest.Load(), store))
 }
 
 func (m *sightings) lookUp(key string) history.Sighting {
-	if s, ok := m.keys.Load(key); ok {
-		return s.(history.Sighting)
-	}
-	return history.Sighting{}
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return m.keys[key]
 }
 
 // transact carries out a transaction, or a range.
