@@ -6,8 +6,8 @@ import (
 	"fmt"
 	"math"
 	"net"
+	"slices"
 	"sync"
-	"sync/atomic"
 	"time"
 
 	clientv3 "go.etcd.io/etcd/client/v3"
@@ -16,7 +16,6 @@ import (
 	"google.golang.org/grpc/backoff"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/keepalive"
-	"google.golang.org/grpc/stats"
 	"google.golang.org/grpc/status"
 
 	"github.com/reckon-bench/reckon/reckon"
@@ -87,8 +86,12 @@ func newEtcdClient(
 		Endpoints: endpoints,
 		TLS:       secure,
 		Logger:    zap.NewNop(), // every error is recorded with its operation
-		DialOptions: append(append(dialOptions(dial, reconnectDelay),
-			grpc.WithStatsHandler(names), grpc.WithChainUnaryInterceptor(preventWriteRetry, noteQueued)), options...),
+		DialOptions: slices.Concat(
+			dialOptions(dial, reconnectDelay),
+			[]grpc.DialOption{grpc.WithChainUnaryInterceptor(preventWriteRetry, noteQueued)},
+			options,
+			names.dialOptions(),
+		),
 	})
 }
 
@@ -246,43 +249,3 @@ func (c *etcdClient) get(ctx context.Context, op *reckon.Op) error {
 	c.seen.record(op.Key, op.Value, op.Revision, op.Store)
 	return nil
 }
-
-// callTrace records the members to which one operation was sent.
-type callTrace struct{ last atomic.Pointer[string] }
-
-type traceKey struct{}
-
-// member returns the member to whose connection the operation was last handed. If it returns "", no byte was sent, and
-// the operation cannot have taken effect.
-func (t *callTrace) member() string {
-	if s := t.last.Load(); s != nil {
-		return *s
-	}
-	return ""
-}
-
-// tracer is a stats.Handler that fills in the trace of each operation. It maps addresses to members' names.
-//
-// The error of a timeout is not enough: its text says neither whether the request was sent nor to which member, and
-// gRPC may change it. gRPC reports OutHeader in the goroutine of the call, before it hands the request itself to the
-// connection.
-type tracer map[string]string
-
-func (t tracer) HandleRPC(ctx context.Context, s stats.RPCStats) {
-	head, ok := s.(*stats.OutHeader)
-	if !ok {
-		return
-	}
-	if tr, ok := ctx.Value(traceKey{}).(*callTrace); ok {
-		address := head.RemoteAddr.String()
-		name, ok := t[address]
-		if !ok {
-			name = address
-		}
-		tr.last.Store(&name)
-	}
-}
-
-func (t tracer) TagRPC(ctx context.Context, _ *stats.RPCTagInfo) context.Context   { return ctx }
-func (t tracer) TagConn(ctx context.Context, _ *stats.ConnTagInfo) context.Context { return ctx }
-func (t tracer) HandleConn(context.Context, stats.ConnStats)                       {}

@@ -1,0 +1,76 @@
+package etcd
+
+import (
+	"context"
+	"strings"
+	"testing"
+
+	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
+	"google.golang.org/grpc"
+
+	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/history"
+)
+
+// mute is a server that reports each write that it receives, and never answers.
+type mute struct {
+	pb.UnimplementedKVServer
+	pb.UnimplementedLeaseServer
+	received func()
+}
+
+func (m *mute) Put(ctx context.Context, _ *pb.PutRequest) (*pb.PutResponse, error) {
+	m.received()
+	<-ctx.Done()
+	return nil, ctx.Err()
+}
+
+func (m *mute) LeaseKeepAlive(s pb.Lease_LeaseKeepAliveServer) error {
+	if _, err := s.Recv(); err != nil {
+		return err
+	}
+	m.received()
+	<-s.Context().Done()
+	return s.Context().Err()
+}
+
+// A put is one call, and a keep-alive a stream.
+var tracedWrites = map[string]reckon.Op{
+	"put":        {Kind: history.Write, Key: "a", Value: "b"},
+	"keep-alive": {Kind: history.Write, Verb: history.KeepAlive, Lease: 1},
+}
+
+func TestAWriteThatWasSentNeverCountsAsFailed(t *testing.T) {
+	for what, op := range tracedWrites {
+		for _, end := range []string{"the caller gives up", "the server stops"} {
+			t.Run(what+"/"+end, func(t *testing.T) {
+				ctx, cancel := context.WithCancel(t.Context())
+				defer cancel()
+				c := serve(t, func(g *grpc.Server) {
+					m := &mute{received: cancel}
+					if end == "the server stops" {
+						m.received = func() { go func() { g.Stop(); cancel() }() }
+					}
+					pb.RegisterKVServer(g, m)
+					pb.RegisterLeaseServer(g, m)
+				})
+				if got := c.Do(ctx, op); got.Outcome != history.Unknown || !strings.HasPrefix(got.Error, "through ") {
+					t.Errorf("got %v (%s), want unknown, through a member", got.Outcome, got.Error)
+				}
+			})
+		}
+	}
+}
+
+func TestAWriteThatWasNeverSentHasFailed(t *testing.T) {
+	for what, op := range tracedWrites {
+		t.Run(what, func(t *testing.T) {
+			c := serve(t, (*grpc.Server).Stop)
+			ctx, cancel := context.WithTimeout(t.Context(), 2*reconnectDelay)
+			defer cancel()
+			if got := c.Do(ctx, op); got.Outcome != history.Failed || !strings.HasPrefix(got.Error, "never sent: ") {
+				t.Errorf("got %v (%s), want failed, and never sent", got.Outcome, got.Error)
+			}
+		})
+	}
+}
