@@ -27,15 +27,16 @@ bench-netem: build ## count a put's instructions under netem and under the switc
 	scripts/ci/netem-cost bin/reckon
 
 .PHONY: bench-switch
-bench-switch: build ## compare the switch's CPU time with that of BASELINE, another reckon
+bench-switch: build ## compare the switch's CPU time and lateness with those of BASELINE, another reckon
 	$(if $(BASELINE),,$(error set BASELINE to the path of another reckon))
-	$(BENCH) -bench '^BenchmarkSwitchCPU$$' -timeout 15m $(OVERHEAD)
+	$(BENCH) -bench '^BenchmarkSwitch$$' -timeout 15m $(OVERHEAD)
 
 bin/benchmark: scripts/ci/peers/go.mod
 	cd scripts/ci/peers && $(GO) build -ldflags '-s -w' -o $(CURDIR)/bin/benchmark go.etcd.io/etcd/v3/tools/benchmark
 
 .PHONY: bench-overhead
-bench-overhead: build ## compare latency with plain loopback (15 min)
+bench-overhead: build ## measure the default links, and compare latency with plain loopback (18 min)
+	$(BENCH) -bench '^BenchmarkDefaultLinks$$' -timeout 10m $(OVERHEAD) -links=userspace -repeats=5 -seconds=5
 	$(BENCH) -bench '^BenchmarkOverhead$$' -timeout 30m $(OVERHEAD)
 
 .PHONY: bench-peak

@@ -68,6 +68,7 @@ func recorded(dir string, l load) (o offered, err error) {
 		switch e.Kind {
 		case history.Links:
 			o.packets = e.Data["packets"]
+			o.late = lateness{p50: e.Data["late_p50_us"], p99: e.Data["late_p99_us"]}
 		case history.Driver:
 			o.lag = e.Data["lag_p99_us"] / 1000
 		}

@@ -45,6 +45,7 @@ type offered struct {
 	answered  int // before the load ended
 	packets   float64
 	lag       float64 // 99th percentile, in milliseconds
+	late      lateness
 }
 
 // A cluster is members on loopback addresses.

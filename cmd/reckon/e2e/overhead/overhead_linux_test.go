@@ -67,6 +67,7 @@ func (l load) duration() time.Duration { return time.Duration(l.Seconds * float6
 type result struct {
 	p50, p99     time.Duration
 	lag          float64 // 99th percentile of how late reckon's driver dispatched, in milliseconds
+	late         lateness
 	acknowledged float64 // share
 	rate         float64 // operations that were acknowledged in a second of the load
 	offered      int
@@ -76,10 +77,13 @@ type result struct {
 	memory       []map[string]float64 // by process, at the end of each tenth of the load
 }
 
+// lateness is how long after it was due the switch delivered a packet, in microseconds.
+type lateness struct{ p50, p99 float64 }
+
 func newResult(o offered, m *meter, l load) result {
 	end := o.Start.Add(l.duration())
 	r := result{
-		offered: o.Offered, used: m.between(o.Start, end), lag: o.lag,
+		offered: o.Offered, used: m.between(o.Start, end), lag: o.lag, late: o.late,
 		acknowledged: float64(len(o.Latencies)) / float64(o.Offered), packets: o.packets / float64(o.Offered+o.warming),
 		rate: float64(o.answered) / l.Seconds, seconds: l.Seconds,
 	}
@@ -106,6 +110,19 @@ func binary(b *testing.B) string {
 		b.Fatalf("%v: make build makes it", err)
 	}
 	return path
+}
+
+// defaultDelay is the default of --link-latency.
+const defaultDelay = 20 * time.Millisecond
+
+// BenchmarkDefaultLinks prints what reckon costs on the links that most runs have. Run it with -benchtime 1x.
+func BenchmarkDefaultLinks(b *testing.B) {
+	rows := measure(b, false, testenv.Few(1, []*row{
+		{name: "100", load: load{Rate: 100, delay: defaultDelay}},
+		{name: "1,000", load: load{Rate: 1000, delay: defaultDelay}},
+		{name: "4,000", load: load{Rate: 4000, delay: defaultDelay}},
+	}))
+	publish(b, "defaults", punctuality(rows))
 }
 
 // BenchmarkOverhead prints what reckon costs beside plain loopback. Run it with -benchtime 1x.

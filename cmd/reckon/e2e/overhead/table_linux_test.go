@@ -159,6 +159,29 @@ func latencies(rows []*row) string {
 	}, cells)
 }
 
+// punctuality returns the table of how late reckon sends operations and packets, and of what that costs.
+func punctuality(rows []*row) string {
+	var cells [][]string
+	for _, r := range rows {
+		for _, s := range r.sides {
+			ms := func(us func(result) float64) string { return fmt.Sprintf("%.2f", s.over(us)/1000) }
+			line := []string{
+				r.name, fmt.Sprintf("%.1f", s.over(p50)),
+				ms(func(x result) float64 { return x.late.p50 }), ms(func(x result) float64 { return x.late.p99 }),
+				ms(func(x result) float64 { return 1000 * x.lag }),
+			}
+			for _, names := range [][]string{store, client, carrier, runner} {
+				line = append(line, percent(s.cpu(names)))
+			}
+			cells = append(cells, line)
+		}
+	}
+	return table([]string{
+		"puts a second", "latency p50, ms", "packets late, p50, ms", "packets late, p99, ms", "puts sent late, p99, ms",
+		"etcd", "client", "switch", "runner",
+	}, cells)
+}
+
 // causes returns the table of what loopback's latency becomes with as little CPU time as reckon leaves, and
 // of how long threads wait for a core.
 func causes(rows []*row) string {
