@@ -205,7 +205,7 @@ func (m *matrixCall) run(args []string) error {
 	if err := m.validateFlags(); err != nil {
 		return err
 	}
-	proc.PaceHeap(judge.Garbage) // otherwise a large index would take twice its size
+	proc.PaceHeap(judge.Garbage / 4) // otherwise a large index would take twice its size
 	if err := m.joinSubmission(args); err != nil {
 		return err
 	}

@@ -136,8 +136,10 @@ func (f *File) names() []string {
 
 // values returns all values that the word or flag may take in the file.
 func (f *File) values(name string) (all []string) {
+	seen := map[string]bool{}
 	add := func(v string) {
-		if !slices.Contains(all, v) {
+		if !seen[v] {
+			seen[v] = true
 			all = append(all, v)
 		}
 	}
