@@ -56,7 +56,8 @@ func (s *sheet) distributionOf(p plotspec.Panel) distribution {
 	m := p.Measures[0]
 	omits := func(r compare.Run) bool { return r.Unanswered[m.Name] > measure.NotableShare }
 	if m.OmitsUnanswered && slices.ContainsFunc(s.group.runs, omits) {
-		s.notes = append(s.notes, "A curve "+omissionKey+".")
+		s.omitsUnmarked = true
+		s.note("A curve " + omissionKey + ".")
 	}
 	isGap := func(r compare.Run) bool {
 		v, ok := r.Values[m.Name]

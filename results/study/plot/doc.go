@@ -7,7 +7,8 @@
 // seed and values count once. A note names the runs that are left out. A point is the median of its runs, and its
 // interval comes from order statistics. For a measure during or after the fault, a run without a fault shows its whole
 // run. If most points would need a cross for unanswered operations, one note replaces the crosses.
-// Notes stand in the caption, and the picture has one line that counts them.
+// Notes stand in the caption. The picture has one line that counts them, and that names simulated runs, invalid runs
+// and unanswered operations without a cross.
 //
 // The picture has names in the order of the matrix file, and numbers by size. If a single fault had a random target, it
 // draws hits on the leader and on followers apart: on the axis that names the faults, or else in colours. Where neither

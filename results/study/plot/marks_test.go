@@ -27,12 +27,28 @@ func TestOneNoteReplacesManyCrosses(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		texts := map[string]bool{"of 4 points, up to 60 %": wantNote, omissionKey: !wantNote, ">60 %<": !wantNote}
+		texts := map[string]bool{
+			"of 4 points, up to 60 %": wantNote, ">" + omissionNotice: wantNote,
+			omissionKey: !wantNote, ">60 %<": !wantNote,
+		}
 		for text, want := range texts {
 			if got := bytes.Contains(svg, []byte(text)); got != want {
 				t.Errorf("%d of 4 points leave out operations: has %q: got %t, want %t", omitting, text, got, want)
 			}
 		}
+	}
+}
+
+func TestCDFOfALatencySaysThatItLeavesOutOperations(t *testing.T) {
+	all := sweepOf("1 2")
+	all[0].Unanswered["p50"] = 0.6
+	p50, err := measure.Find("p50")
+	if err != nil {
+		t.Fatal(err)
+	}
+	s := firstSheet(t, all, specFrom(t, "--panel=cdf").CDFOf(p50))
+	if got := strings.Join(s.chart.Notes, " "); !strings.Contains(got, omissionNotice) {
+		t.Errorf("got the line %q, want %q in it", got, omissionNotice)
 	}
 }
 

@@ -40,6 +40,9 @@ func (s *sheet) noticeLine() string {
 	if slices.ContainsFunc(s.group.runs, isInvalid) {
 		parts = append(parts, "Invalid runs.")
 	}
+	if s.omitsUnmarked {
+		parts = append(parts, omissionNotice)
+	}
 	if n := len(s.warningNotes()); n > 0 {
 		parts = append(parts, human.CountOf(n, "warning")+" in the caption.")
 	}

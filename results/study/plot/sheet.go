@@ -43,6 +43,8 @@ type sheet struct {
 	explanations []string // sentences for the caption
 	notes        []string // sentences for the caption that a reader must not miss, so the picture points to them
 
+	omitsUnmarked bool // latencies leave out unanswered operations, and have no mark for that
+
 	// With time on x:
 	traces map[string]trace // by the run's directory
 	window time.Duration

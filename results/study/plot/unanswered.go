@@ -14,6 +14,9 @@ import (
 // omissionKey describes a latency that leaves out more than measure.NotableShare of the operations.
 const omissionKey = "leaves out unanswered operations (over 1%)"
 
+// omissionNotice stands in the picture if no crosses mark such latencies.
+const omissionNotice = "Unanswered operations left out."
+
 // latencyPoints counts the points of a figure's latencies, and those that leave out unanswered operations.
 type latencyPoints struct {
 	points, omitting int
@@ -37,6 +40,7 @@ func (o *latencyPoints) areCommon() bool { return 2*o.omitting > o.points }
 func (s *sheet) explainUnanswered() {
 	o := s.latencies
 	if o.areCommon() {
+		s.omitsUnmarked = true
 		s.notes = append(s.notes, fmt.Sprintf(
 			"Latency leaves out unanswered operations at %d of %d points, up to %s of a run.",
 			o.omitting, o.points, human.Share(o.largestShare)))
