@@ -59,6 +59,7 @@ func pointOf(x string, runs []compare.Run, m measure.Measure) (p point, ok bool)
 		return p, false
 	}
 	p = newPoint(x, values)
+	p.invalid = slices.ContainsFunc(runs, isInvalid)
 	for _, r := range medianNodes(runs, m) {
 		v, ok := r.Values[m.Name]
 		if !ok {

@@ -17,6 +17,7 @@ var tableMarks = []struct {
 	symbol, text string
 	applies      func(point) bool
 }{
+	{`$^{\S}$`, "Has an invalid run.", func(p point) bool { return p.invalid }},
 	{`$^\ast$`, "Has a warning.", func(p point) bool { return p.doubtful }},
 	{`$^\dagger$`, "Leaves out unanswered operations (over 1%).", point.omits},
 	{`$^\circ$`, "No outage: the longest gap.", point.isGap},

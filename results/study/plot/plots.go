@@ -261,6 +261,7 @@ type point struct {
 	median    float64
 	low, high float64   // of the median's interval; NaN where there are too few runs for one
 	doubtful  bool      // the measurements of some run are
+	invalid   bool      // some run is
 	wholeRun  bool      // its runs had no fault, so their values are of the whole run and not of the measure's phase
 	omitted   float64   // of a latency: the largest share of a run's operations that it leaves out
 	gaps      int       // how many runs had no such outage, so that their value is only a gap

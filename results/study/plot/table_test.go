@@ -52,6 +52,21 @@ a\_b & 1 & 0.00400 & $^\ast$$^\dagger$ & 1,235 & $^\ast$ \\
 	}
 }
 
+func TestTableMarksTheRowOfAnInvalidRun(t *testing.T) {
+	runs := sweepRuns("a", "b")
+	runs[1].Verdict = results.StatusInvalid
+	table := sheetWith(t, runs, "--panel=p99").medians.latex("")
+	var marked []string
+	for line := range strings.Lines(table) {
+		if label, cells, _ := strings.Cut(line, " & "); strings.Contains(cells, `\S`) {
+			marked = append(marked, label)
+		}
+	}
+	if fmt.Sprint(marked) != "[b]" || !strings.Contains(table, "Has an invalid run.") {
+		t.Errorf("got marks in the rows %q, want one in b, and its footnote:\n%s", marked, table)
+	}
+}
+
 func TestTableHasARowForEachPoint(t *testing.T) {
 	runs := sweepRuns("lossy --fault-loss=10", "lossy --fault-loss=50 system=b", "none")
 	for args, want := range map[string]string{
