@@ -3,6 +3,7 @@ package plot
 import (
 	"image/color"
 	"math"
+	"slices"
 	"testing"
 
 	"gonum.org/v1/plot/vg"
@@ -53,6 +54,18 @@ func TestOutcomesDifferInGrey(t *testing.T) {
 			}))
 		}
 		checkDifferInGrey(t, "outcomes", patches)
+	}
+}
+
+func TestFailedPassesLookLikeTheirKey(t *testing.T) {
+	failedIn := func(series style) []float64 {
+		return inGrey(func(c draw.Canvas, square []vg.Point) { drawOutcome(c, failed, series, square) })
+	}
+	key := failedIn(style{color: canvas.Dark})
+	for i := range mostColours {
+		if !slices.Equal(failedIn(barStyle(i)), key) {
+			t.Errorf("the failed passes of series %d differ from their key", i)
+		}
 	}
 }
 

@@ -24,10 +24,15 @@ var passOutcomes = [...]struct {
 }{{"passed", canvas.Green}, {"failed", canvas.Orange}, {"damaged", canvas.Red}, {"incomplete", canvas.Dark}}
 
 // drawOutcome draws a part of a bar, so that the outcomes differ in grey too: pale, hatched, dark and hollow. series is
-// zero in a figure without colours. Damage is always red.
+// zero in a figure without colours. Damage is always red. Failures have no series' colour, because its passed part may
+// be hatched too.
 func drawOutcome(c draw.Canvas, outcome int, series style, polygon []vg.Point) {
 	ink := passOutcomes[outcome].color
-	if series.color != nil && outcome != damaged {
+	switch {
+	case series.color == nil || outcome == damaged:
+	case outcome == failed:
+		ink = canvas.Dark
+	default:
 		ink = series.color
 	}
 	switch outcome {

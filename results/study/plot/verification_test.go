@@ -48,7 +48,8 @@ func TestPassesOfInconclusiveRunsAreDrawn(t *testing.T) {
 			t.Fatalf("%s: got %v, %v; want one figure", panels, drawn.Paths, err)
 		}
 		svg, err := os.ReadFile(drawn.Paths[0])
-		for _, want := range wanted {
+		// The notes themselves are only in the description.
+		for _, want := range append(wanted, " in the caption.</text>") {
 			if !strings.Contains(string(svg), want) {
 				t.Errorf("%s: the figure lacks %q (%v)", panels, want, err)
 			}
