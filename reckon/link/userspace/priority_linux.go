@@ -20,6 +20,14 @@ func (s *vswitch) setRealtime(realtime bool) {
 	}
 }
 
+// yieldToOwnThreads lets the thread that reads requests run. On one CPU, a real-time switch that is too busy to sleep
+// would starve it. Ordinary threads do not get the CPU.
+func (s *vswitch) yieldToOwnThreads() {
+	if s.realtime {
+		unix.RawSyscall(unix.SYS_SCHED_YIELD, 0, 0, 0) // cannot fail
+	}
+}
+
 // takePriority gives the process the best priority it may have short of real-time, and returns a description of the
 // priority it will have while some path delays.
 func takePriority() string {

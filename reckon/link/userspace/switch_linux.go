@@ -122,6 +122,7 @@ func (s *vswitch) run() {
 		now := s.clock.now()
 		if now-s.clock.checked > measureEvery {
 			s.clock.measure(now)
+			s.yieldToOwnThreads()
 		}
 		s.deliver(now)
 		n := s.wait(events)
