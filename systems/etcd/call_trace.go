@@ -12,13 +12,19 @@ import (
 )
 
 // callTrace records the members to which one operation was sent.
-type callTrace struct{ last atomic.Pointer[string] }
+type callTrace struct {
+	last       atomic.Pointer[string]
+	noteStream atomic.Pointer[func()] // sets last, if the operation is a stream
+}
 
 type traceKey struct{}
 
 // member returns the member to whose connection the operation was last handed. If it returns "", no byte was sent, and
-// the operation cannot have taken effect.
+// the operation cannot have taken effect. Call it only when the operation has ended.
 func (t *callTrace) member() string {
+	if note := t.noteStream.Load(); note != nil {
+		(*note)()
+	}
 	if s := t.last.Load(); s != nil {
 		return *s
 	}
@@ -58,9 +64,11 @@ func (t tracer) stream(
 ) (grpc.ClientStream, error) {
 	s, err := open(ctx, desc, cc, method, options...)
 	if trace, isTraced := ctx.Value(traceKey{}).(*callTrace); isTraced && err == nil {
-		// Context also keeps gRPC from moving the stream to another connection.
-		p, _ := peer.FromContext(s.Context()) // an open stream has one
-		t.note(trace, p.Addr)
+		// Not yet: after a call of Context, gRPC no longer moves a refused stream to another connection.
+		trace.noteStream.Store(new(func() {
+			p, _ := peer.FromContext(s.Context()) // a stream that was opened has one
+			t.note(trace, p.Addr)
+		}))
 	}
 	return s, err
 }

@@ -2,10 +2,13 @@ package etcd
 
 import (
 	"context"
+	"io"
+	"net"
 	"strings"
 	"testing"
 
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
+	"golang.org/x/net/http2"
 	"google.golang.org/grpc"
 
 	"github.com/reckon-bench/reckon/reckon"
@@ -70,6 +73,65 @@ func TestAWriteThatWasNeverSentHasFailed(t *testing.T) {
 			defer cancel()
 			if got := c.Do(ctx, op); got.Outcome != history.Failed || !strings.HasPrefix(got.Error, "never sent: ") {
 				t.Errorf("got %v (%s), want failed, and never sent", got.Outcome, got.Error)
+			}
+		})
+	}
+}
+
+// goingAway is a listener whose first connection refuses a request unprocessed, as a stopping member with TLS does.
+type goingAway struct {
+	net.Listener
+	hasRefused bool
+}
+
+func (l *goingAway) Accept() (net.Conn, error) {
+	c, err := l.Listener.Accept()
+	if err != nil || l.hasRefused {
+		return c, err
+	}
+	l.hasRefused = true
+	defer c.Close()
+	// After an error, the client does not get its answer, and the test fails.
+	_, _ = io.CopyN(io.Discard, c, int64(len(http2.ClientPreface)))
+	frames := http2.NewFramer(c, c)
+	_ = frames.WriteSettings()
+	for {
+		f, err := frames.ReadFrame()
+		if err != nil { // the client has closed the connection
+			return l.Listener.Accept()
+		}
+		if f.Header().Type == http2.FrameData {
+			_ = frames.WriteGoAway(0, http2.ErrCodeNo, nil)
+		}
+	}
+}
+
+// obliging is a server that accepts every write.
+type obliging struct {
+	pb.UnimplementedKVServer
+	pb.UnimplementedLeaseServer
+}
+
+func (obliging) Put(context.Context, *pb.PutRequest) (*pb.PutResponse, error) {
+	return &pb.PutResponse{Header: &pb.ResponseHeader{}}, nil
+}
+
+func (obliging) LeaseKeepAlive(s pb.Lease_LeaseKeepAliveServer) error {
+	if _, err := s.Recv(); err != nil {
+		return err
+	}
+	return s.Send(&pb.LeaseKeepAliveResponse{Header: &pb.ResponseHeader{}, TTL: 1})
+}
+
+func TestAWriteThatWasRefusedUnprocessedMovesToAnotherConnection(t *testing.T) {
+	for what, op := range tracedWrites {
+		t.Run(what, func(t *testing.T) {
+			c := serveOn(t, &goingAway{Listener: listenLocally(t)}, func(g *grpc.Server) {
+				pb.RegisterKVServer(g, obliging{})
+				pb.RegisterLeaseServer(g, obliging{})
+			})
+			if got := c.Do(t.Context(), op); got.Outcome != history.OK || got.Member == "" {
+				t.Errorf("got %v (%s) from %q, want ok from a member", got.Outcome, got.Error, got.Member)
 			}
 		})
 	}

@@ -57,10 +57,20 @@ func (f *flaky) Range(context.Context, *pb.RangeRequest) (*pb.RangeResponse, err
 // serve has the services on a loopback port, and returns a client of them.
 func serve(t *testing.T, register func(*grpc.Server)) reckon.Client {
 	t.Helper()
+	return serveOn(t, listenLocally(t), register)
+}
+
+func listenLocally(t *testing.T) net.Listener {
+	t.Helper()
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
 	}
+	return l
+}
+
+func serveOn(t *testing.T, l net.Listener, register func(*grpc.Server)) reckon.Client {
+	t.Helper()
 	g := grpc.NewServer()
 	register(g)
 	go func() { _ = g.Serve(l) }()
