@@ -145,3 +145,17 @@ func TestAMajorityThatElectsNobodyGetsAWarning(t *testing.T) {
 		}
 	}
 }
+
+// A user's own fault can take a backup without the trait that puts the check into the plan.
+func TestADamagedBackupIsAViolationWithAnyFault(t *testing.T) {
+	for isDamaged, want := range map[bool]string{false: "VALID", true: "INVALID  Integrity of backups violated"} {
+		s := summariseDir(t, copied(t, bugRecords+"workers"), func(h *history.History) {
+			isHeal := func(e history.Event) bool { return e.Kind == history.Verified && e.End == history.EndHealed }
+			heal := &h.Events[slices.IndexFunc(h.Events, isHeal)]
+			*heal = heal.WithBackup(isDamaged)
+		})
+		if !strings.HasPrefix(s.Answer, want) {
+			t.Errorf("damaged = %t: got %q, want %s", isDamaged, s.Answer, want)
+		}
+	}
+}
