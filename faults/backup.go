@@ -16,7 +16,6 @@ func init() {
 		Name:    "backup",
 		Summary: "stream a snapshot from a follower to a client",
 		Group:   reckon.AdminFaults,
-		Traits:  reckon.BacksUp,
 		Doc: "a follower streams a snapshot over the links to a client host (etcdctl snapshot save), which verifies " +
 			"its size and hash. The fault lasts until the snapshot has arrived",
 		Source: "etcd's guide to maintenance",

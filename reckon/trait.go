@@ -26,7 +26,6 @@ const (
 	PlainKill                       // it only kills its target, and is named after its default target
 	LeaderLink                      // it hits the link from the leader to a follower, of which one is the target
 	TargetOrEnds                    // it takes --fault-target only in place of the ends of links
-	BacksUp                         // it receives snapshots, which the check "backups" judges
 )
 
 // A FaultGroup is a heading under which faults are listed, and its argument of reckon list.

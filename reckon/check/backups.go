@@ -6,10 +6,10 @@ import (
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
-// Backups checks that each snapshot which arrived has the size and the hash that its member stated. It is Unknown if
-// none arrived.
-func Backups(h *history.History) Result {
-	r := Result{Name: "backups", Detail: "no snapshot has arrived"}
+// Backups checks that each snapshot which arrived has the size and the hash that its member stated. It does not apply
+// if none arrived.
+func Backups(h *history.History) (r Result, applies bool) {
+	r = Result{Name: string(KindBackups), Kind: KindBackups}
 	arrived := 0
 	for _, e := range h.Events {
 		hasArrived, isDamaged := e.Backup()
@@ -17,15 +17,16 @@ func Backups(h *history.History) Result {
 			r.Verdict = Invalid
 			r.Brief = e.Subject + " sent a damaged snapshot"
 			r.Detail = r.Brief + ": " + strings.TrimPrefix(e.Detail, string(e.End)+": ")
-			return r
+			return r, true
 		}
 		if hasArrived {
 			arrived++
 		}
 	}
-	if arrived > 0 {
-		r.Verdict = Valid
-		r.Detail = count(arrived, "snapshot") + " had the stated size and hash"
+	if arrived == 0 {
+		return Result{}, false
 	}
-	return r
+	r.Verdict = Valid
+	r.Detail = count(arrived, "snapshot") + " had the stated size and hash"
+	return r, true
 }

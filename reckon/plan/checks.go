@@ -8,12 +8,11 @@ import (
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/history"
-	"github.com/reckon-bench/reckon/reckon/plan/trait"
 )
 
-// Checks returns the checks of the plan's workloads, and the checks that members agree, send whole backups and recover.
-// With several workloads, a check's name is prefixed with its workload's. A check of the whole history has no prefix
-// and appears once.
+// Checks returns the checks of the plan's workloads, and the checks that members agree and recover. With several
+// workloads, a check's name is prefixed with its workload's. A check of the whole history has no prefix and appears
+// once.
 func (p *Plan) Checks() (all []reckon.Check) {
 	for _, w := range p.Workloads {
 		for _, c := range w.Value.Checks(p.Setting) {
@@ -44,10 +43,6 @@ func (p *Plan) Checks() (all []reckon.Check) {
 				return check.Replicas(h, p.Setting.Nodes)
 			},
 		}))
-	}
-	if slices.ContainsFunc(p.Strikes, func(s Strike) bool { return trait.Has(s.Fault, reckon.BacksUp) }) {
-		run := func(_ context.Context, h *reckon.History) check.Result { return check.Backups(h) }
-		all = append(all, reckon.Check{Name: "backups", Kind: check.KindBackups, Packed: true, Run: run})
 	}
 	return append(all, reckon.Check{Name: "recovers", Kind: check.KindRecovers, Packed: true, Run: p.checkRecovers})
 }

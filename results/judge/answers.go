@@ -4,9 +4,7 @@ import (
 	"errors"
 	"io/fs"
 	"os"
-	"slices"
 
-	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/check/answers"
 	"github.com/reckon-bench/reckon/results"
@@ -19,12 +17,8 @@ func (r *record) answerChecks() (all []check.Result) {
 	if result, violated := answers.CheckCollection(r.History.Events); violated {
 		all = append(all, result)
 	}
-	// A user's own fault may take a backup without the trait that puts this check into the plan.
-	isBackups := func(c reckon.Check) bool { return c.Kind == check.KindBackups }
-	backups := check.Backups(r.History)
-	if backups.Verdict == check.Invalid && !slices.ContainsFunc(r.Plan.Checks(), isBackups) {
-		backups.Kind = check.KindBackups
-		all = append(all, backups)
+	if result, applies := check.Backups(r.History); applies {
+		all = append(all, result)
 	}
 	if result, applies := r.checkWorkerAnswers(); applies {
 		// The check compares the answers with the change log.

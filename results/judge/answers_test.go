@@ -146,7 +146,7 @@ func TestAMajorityThatElectsNobodyGetsAWarning(t *testing.T) {
 	}
 }
 
-// A user's own fault can take a backup without the trait that puts the check into the plan.
+// A user's own fault can take a backup too.
 func TestADamagedBackupIsAViolationWithAnyFault(t *testing.T) {
 	for isDamaged, want := range map[bool]string{false: "VALID", true: "INVALID  Integrity of backups violated"} {
 		s := summariseDir(t, copied(t, bugRecords+"workers"), func(h *history.History) {

@@ -119,7 +119,7 @@ func (s *skimmer) streamedResult(
 		return revisions
 	case check.KindCycles:
 		return check.AppendsOf(s.Recording)
-	case check.KindReplicas, check.KindRecovers, check.KindConverges, check.KindKibishii, check.KindBackups:
+	case check.KindReplicas, check.KindRecovers, check.KindConverges, check.KindKibishii:
 		return c.Run(context.Background(), sparse)
 	case check.KindLinearizable:
 		r := impliedByRevisions(revisions, !s.Plan.Setting.Eventual)

@@ -58,7 +58,7 @@ func TestOnlyADamagedBackupIsAViolation(t *testing.T) {
 					t.Errorf("a stream that ends with %v: the heal returned %v", end, err)
 				}
 			}
-			if got := check.Backups(&h); got.Verdict != tc.want || missed != tc.wantMissed {
+			if got, _ := check.Backups(&h); got.Verdict != tc.want || missed != tc.wantMissed {
 				t.Errorf("got %v (%s) and missed = %t, want %v and %t", got.Verdict, got.Detail, missed, tc.want, tc.wantMissed)
 			}
 		})
