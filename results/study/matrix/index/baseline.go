@@ -21,7 +21,7 @@ type Baseline struct {
 	// MinChangeGiven is set if MinChange is not the default, but the user's.
 	MinChangeGiven bool `json:"min_change_given,omitempty"`
 
-	Matrices    int      `json:"matrices"` // how many are the baseline of the regressions, or else of any measure
+	Matrices    int      `json:"matrices"` // how many good ones are the baseline of the regressions, or else of any measure
 	Regressions int      `json:"regressions"`
 	Changes     []Change `json:"changes"`     // regressions first, then what else is worse, improvements, and the rest
 	Differences []string `json:"differences"` // in the setup; see DifferencesTitle
@@ -32,8 +32,9 @@ type Baseline struct {
 	AlwaysStarved int `json:"always_starved,omitempty"`
 	// NeedSLO lists the gated measures of which too few runs have the same SLO, because the file does not set slo.
 	NeedSLO []string `json:"need_slo,omitempty"`
-	// Unusable lists the gated measures that have a history, of which no result can be used.
-	Unusable []string `json:"unusable,omitempty"`
+	// Unusable lists the gated measures that have a history, of which no result can be used. The key "unusable" of older
+	// releases was only a warning, so it is not read.
+	Unusable []string `json:"unusable_history,omitempty"`
 	// Unmeasured lists the gated measures that no run has, or that a configuration had in all earlier runs only.
 	Unmeasured []string `json:"unmeasured,omitempty"`
 	// Unpaired lists the configurations whose version of the system is new, while more or fewer versions have vanished.
@@ -96,7 +97,7 @@ type Change struct {
 	// LeaderHits is set if only the runs count in which the leader was hit. For the outage of all clients, those
 	// that hit a pinned client's node are left out too.
 	LeaderHits bool `json:"leader_hits,omitempty"`
-	// Better is set for an improvement, even if it cannot become the baseline.
+	// Better is set for an improvement that is significant, even if it cannot become the baseline, or that has lasted.
 	Better bool `json:"better,omitempty"`
 	// BetterFor counts the results in a row that were better, up to this one.
 	BetterFor int `json:"better_for,omitempty"`
