@@ -29,7 +29,7 @@ type comparer struct {
 	*index.Baseline
 	current *night
 	earlier []*night // the oldest first
-	// lostNights is set if the directory has matrices that are unreadable, or that ended before their comparison.
+	// lostNights is set if the directory has unreadable matrices, or own ones that ended before their comparison.
 	lostNights bool
 	remarks    []remark
 }

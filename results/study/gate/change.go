@@ -38,7 +38,6 @@ func (c *comparer) newChange(s *series, r *compare.Result, comparison *compare.C
 // storeState sets the fields from which later nights select their baseline.
 func (s *series) storeState(change *index.Change, state state, e evidence) {
 	change.State = index.ChangePassed
-	change.Better = state == stateGain || (state == stateSame && e.differs)
 	switch state {
 	case stateWorseDisturbed:
 		change.State = index.ChangeStarved
@@ -58,6 +57,10 @@ func (s *series) storeState(change *index.Change, state state, e evidence) {
 		s.countAsWorse(change)
 	case stateGain:
 		change.BetterFor = len(s.gains) + 1
+		// A gain begins on evidence that chance gives in most large matrices.
+		change.Better = e.differs || change.BetterFor >= index.LastingGain
+	case stateSame:
+		change.Better = e.differs
 	case stateTooFewRuns:
 		change.State = index.ChangeUndecided
 		change.Ordinary = !e.unresolved
@@ -91,6 +94,8 @@ func (s *series) conclusion(
 		return "undecided: a large change, but not significant"
 	case state == stateUndecided:
 		return "undecided: it has not recovered since " + change.Since
+	case state == stateGain && !change.Better:
+		return fmt.Sprintf("same; may be gain %d of %d", change.BetterFor, index.LastingGain)
 	case state == stateGain:
 		return fmt.Sprintf("%s; gain %d of %d", better, change.BetterFor, index.LastingGain)
 	case change.Better:

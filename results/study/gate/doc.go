@@ -28,7 +28,7 @@
 // # States
 //
 // Each night gives each series one of these states, which decide.go chooses. People read only "same" for those that
-// pass, and "better" for a gain.
+// pass, and "better" for a gain that is significant or has lasted.
 //
 //   - Same: no other state applies. The night passes, and joins the baseline.
 //   - Too few runs: it passes. It joins the baseline, unless it may continue a regression or a wait.

@@ -9,6 +9,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/study/archive"
+	"github.com/reckon-bench/reckon/results/study/matrix"
 	"github.com/reckon-bench/reckon/results/study/matrix/index"
 )
 
@@ -141,6 +142,57 @@ func TestAHistoryThatCannotBeUsedIsUndecidedOnce(t *testing.T) {
 	} {
 		st.letters = nights
 		st.check(&nightly{TB: t, seed: 1})
+	}
+}
+
+// On the first night, other jobs may have begun in the same directory.
+func TestOnlyOwnUnfinishedNightsAreAHistory(t *testing.T) {
+	t.Parallel()
+	killed := func(s *settings) { s.killed = true }
+	nights := letters{
+		'k': killed,
+		'f': together(killed, func(s *settings) { s.file = "weekly.yaml" }),
+		's': together(killed, func(s *settings) { s.simulated = true }),
+		'h': together(killed, func(s *settings) { s.shard = matrix.Shard{Index: 1, Of: 2} }),
+	}
+	for played, want := range map[string]string{"kgg": "040", "fg": "00", "sg": "00", "hg": "00"} {
+		story{name: played, nights: played, letters: nights, want: want}.check(&nightly{TB: t, root: t.TempDir()})
+	}
+}
+
+// A red night is still in the baselines of its other measures.
+func TestTheHeadlineCountsNoRedNight(t *testing.T) {
+	t.Parallel()
+	nights := letters{'w': tripleTimeout, 'u': outagesOf(7), 't': missThreshold}
+	w := &nightly{TB: t, seed: 1}
+	story{nights: "gggwgugtg", letters: nights, want: "000104010"}.check(w)
+	if got, want := w.kept[8].Reason, "Same as 5 earlier nights."; !strings.Contains(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+func TestOnlyASignificantOrLastingGainIsBetter(t *testing.T) {
+	t.Parallel()
+	for repeats, want := range map[int]string{5: "BBBBB", 2: "----B"} {
+		w, got := &nightly{TB: t, seed: 1}, ""
+		for night := range goodNights + index.LastingGain {
+			x := w.next(func(_ int, s *settings) {
+				s.repeats = repeats
+				if night >= goodNights {
+					halveTimeout(s)
+				}
+			})
+			switch {
+			case night < goodNights:
+			case slices.ContainsFunc(x.Baseline.Changes, func(c index.Change) bool { return c.Better }):
+				got += "B"
+			default:
+				got += "-"
+			}
+		}
+		if got != want {
+			t.Errorf("%d repeats: got the better nights %s, want %s", repeats, got, want)
+		}
 	}
 }
 

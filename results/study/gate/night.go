@@ -39,9 +39,19 @@ func newNight(dir string, x *index.Index) *night {
 
 func (n *night) isAccepted() bool { return n.Baseline != nil && n.Baseline.Accept }
 
+// isRed reports whether the night failed, or had a measure that was worse or undecided.
+func (n *night) isRed() bool {
+	return n.Worst() == results.StatusInvalid || (n.Baseline != nil && len(n.Baseline.WorseOrUndecided()) > 0)
+}
+
 // hasSameFile reports whether both nights ran a matrix file of the same name.
 func (n *night) hasSameFile(other *night) bool {
 	return filepath.Base(n.File) == filepath.Base(other.File)
+}
+
+// hasSameJob reports whether both nights ran the same shard of the same file, and are both real or both simulated.
+func (n *night) hasSameJob(other *night) bool {
+	return n.hasSameFile(other) && n.Simulated == other.Simulated && n.Shard.String() == other.Shard.String()
 }
 
 // changes returns what the night's own comparison found.
@@ -107,7 +117,7 @@ func (c *comparer) readEarlier() error {
 			c.lostNights = true
 		case lacksItsComparison(x):
 			c.note("Left out, as they ended before their comparison; --resume finishes them", m.Path)
-			c.lostNights = true
+			c.lostNights = c.lostNights || c.current.hasSameJob(&night{Index: x}) // others may still be running
 		case x.Simulated == c.current.Simulated:
 			if !c.current.ExposesSecrets() { // else an earlier release began it too
 				x.MaskSecrets()

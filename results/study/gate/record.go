@@ -132,6 +132,8 @@ func (c *comparer) recordNights(all, regressed []*series) {
 	}
 }
 
+// countComparedNights counts the nights in the series' baselines. It leaves out those that failed in another series,
+// unless there are no others.
 func countComparedNights(all []*series) int {
 	nights := map[*night]bool{}
 	for _, s := range all {
@@ -139,5 +141,11 @@ func countComparedNights(all []*series) int {
 			nights[r.night] = true
 		}
 	}
-	return len(nights)
+	good := 0
+	for n := range nights {
+		if !n.isRed() {
+			good++
+		}
+	}
+	return cmp.Or(good, len(nights))
 }
