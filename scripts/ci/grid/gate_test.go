@@ -141,22 +141,24 @@ const (
 func TestEditsOfTheManualsFilesStopWithinTwoNights(t *testing.T) {
 	needBinary(t)
 	for name, file := range map[string]struct {
-		text  string
-		edits [][]string // pairs of a text and its replacement
+		text   string
+		nights int        // of the good history
+		edits  [][]string // pairs of a text and its replacement
 	}{
-		"study": {study, [][]string{
+		// With three repeats, a few good nights in a hundred do not pass; see docs/gate.md. Here the twelfth is one.
+		"study": {study, 10, [][]string{
 			{"slo:", "failure-timeout: 3s, slo:"}, {"link-loss: 1", "link-loss: 8"}, {"slo:", "kill-n: 2, slo:"},
 		}},
-		"one threshold": {oneThreshold, [][]string{{"slo:", "failure-timeout: 3s, slo:"}}},
-		"pinned":        {pinned, [][]string{{"slo:", "failure-timeout: 3s, slo:"}}},
-		"nightly": {nightly, [][]string{
+		"one threshold": {oneThreshold, 15, [][]string{{"slo:", "failure-timeout: 3s, slo:"}}},
+		"pinned":        {pinned, 15, [][]string{{"slo:", "failure-timeout: 3s, slo:"}}},
+		"nightly": {nightly, 15, [][]string{
 			{"slo:", "failure-timeout: 2s, slo:"}, {"slo:", "link-latency: 30ms, slo:"},
 			{"slo:", "link-latency: 30ms, slo:", "simple", "star"},
 		}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			history := goodHistory(t, file.text, 15)
+			history := goodHistory(t, file.text, file.nights)
 			for _, edit := range file.edits {
 				text := strings.NewReplacer(edit...).Replace(file.text)
 				if passed, output := runNights(t, copyOf(t, history), text, 16, 17, "default"); passed {
