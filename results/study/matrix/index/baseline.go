@@ -21,7 +21,7 @@ type Baseline struct {
 	// MinChangeGiven is set if MinChange is not the default, but the user's.
 	MinChangeGiven bool `json:"min_change_given,omitempty"`
 
-	Matrices    int      `json:"matrices"` // how many good ones are the baseline of the regressions, or else of any measure
+	Matrices    int      `json:"matrices"` // the good nights that the regressions, or else all, were compared with
 	Regressions int      `json:"regressions"`
 	Changes     []Change `json:"changes"`     // regressions first, then what else is worse, improvements, and the rest
 	Differences []string `json:"differences"` // in the setup; see DifferencesTitle
