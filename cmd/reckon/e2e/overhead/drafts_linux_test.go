@@ -34,7 +34,7 @@ func BenchmarkDrafts(b *testing.B) {
 		runDrafts(b, binary(b), "on-demand", testenv.Sized(*draftCells, 8)),
 	}
 	b.ReportMetric(0, "ns/op")
-	publish(b, "drafts", table(head, rows)+"\n"+machine())
+	publish(b, "drafts", table(head, rows))
 }
 
 // runDrafts simulates that many cells of the example, and returns their row.

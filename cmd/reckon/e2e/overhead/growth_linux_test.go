@@ -98,7 +98,7 @@ func BenchmarkGrowth(b *testing.B) {
 	}
 	b.ReportMetric(0, "ns/op")
 	head := []string{"command", "input", "CPU, s", "CPU for a tenth, s", "ratio"}
-	publish(b, "growth", table(head, rows)+"\n"+machine())
+	publish(b, "growth", table(head, rows))
 }
 
 // leastCPU returns the least CPU time of -repeats runs of the command, for an input of size n.

@@ -6,14 +6,12 @@ import (
 	"fmt"
 	"os"
 	"regexp"
-	"runtime"
 	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/moby/sys/reexec"
-	"golang.org/x/sys/unix"
 
 	"github.com/reckon-bench/reckon/reckon/lib/stats"
 	"github.com/reckon-bench/reckon/reckon/machine/hosttest"
@@ -134,14 +132,14 @@ func BenchmarkOverhead(b *testing.B) {
 		{name: "2,000 puts/s, 5 ms each way", load: load{Rate: 2000, delay: 5 * time.Millisecond}, share: 0.6},
 	}))
 	fmt.Printf("\n%s\n%s\n%s", targets(rows), causes(rows), cpuTable(rows))
-	publish(b, "overhead", latencies(rows)+"\n"+machine())
+	publish(b, "overhead", latencies(rows))
 }
 
 // BenchmarkPeak prints reckon's peak throughput beside that of etcd's benchmark. Run it with -benchtime 1x.
 func BenchmarkPeak(b *testing.B) {
 	rows := measure(b, true, []*row{{name: "256 puts in flight", load: load{callers: 256}, least: 1}})
 	fmt.Printf("\nwanted: a ratio of at least %.2f\n", rows[0].least)
-	publish(b, "peak", peaks(rows)+"\n"+machine())
+	publish(b, "peak", peaks(rows))
 }
 
 // BenchmarkScale prints what runs of growing size cost. Run it with -benchtime 1x.
@@ -162,7 +160,7 @@ func BenchmarkScale(b *testing.B) {
 		{name: longLoad, load: load{Rate: 1000, Seconds: 60, delay: delay}},
 	}))
 	fmt.Printf("\n%s", memory(rows))
-	publish(b, "scale", growth(rows)+"\n"+machine())
+	publish(b, "scale", growth(rows))
 }
 
 // longLoad is the row whose memory is shown over time. It has as many operations as ten minutes at
@@ -256,12 +254,4 @@ func publish(b *testing.B, name, text string) {
 	if err := os.WriteFile(*doc, []byte(before+begins+"\n"+text+"\n"+ends+after), 0o666); err != nil {
 		b.Fatal(err)
 	}
-}
-
-// machine describes the machine.
-func machine() string {
-	var u unix.Utsname
-	_ = unix.Uname(&u) // cannot fail
-	kernel, _, _ := strings.Cut(unix.ByteSliceToString(u.Release[:]), "-")
-	return fmt.Sprintf("Measured on %s: %d cores, Linux %s.\n", time.Now().Format(time.DateOnly), runtime.NumCPU(), kernel)
 }

@@ -32,7 +32,7 @@ func BenchmarkRecords(b *testing.B) {
 			"--record-only", "--result-location", filepath.Join(b.TempDir(), "run")))
 	}
 	b.ReportMetric(0, "ns/op")
-	publish(b, "records", table([]string{"command", "operations", "s", "CPU, s", "most memory, MB"}, rows)+"\n"+machine())
+	publish(b, "records", table([]string{"command", "operations", "s", "CPU, s", "most memory, MB"}, rows))
 }
 
 // costs runs the command, and returns a row with what that took. Its processes hold a record one after the

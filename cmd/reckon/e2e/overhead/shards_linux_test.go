@@ -59,7 +59,7 @@ func BenchmarkShards(b *testing.B) {
 	b.ReportMetric(0, "ns/op")
 	publish(b, "shards", table([]string{
 		"cells", "shards", "until joined, s", "speed-up", "a cell before its load, s", "after it, s", "CPU a cell, s",
-	}, rows)+fmt.Sprintf("\nEach cell has %v s of load. ", *seconds)+machine())
+	}, rows)+fmt.Sprintf("\nEach cell has %v s of load.\n", *seconds))
 }
 
 // runShards runs the cells in shards side by side, and joins them.

@@ -47,7 +47,7 @@ func BenchmarkStart(b *testing.B) {
 	if *baseline != "" {
 		fmt.Printf("\n%s:\n\n%s", *baseline, table(head, cells[1]))
 	}
-	publish(b, "start", table(head, cells[0])+"\n"+machine())
+	publish(b, "start", table(head, cells[0]))
 }
 
 // timeOutsideLoad makes a run, and returns the seconds of the phase ready, of start and ready, and of all but the load.
