@@ -35,9 +35,9 @@ bin/benchmark: scripts/ci/peers/go.mod
 	cd scripts/ci/peers && $(GO) build -ldflags '-s -w' -o $(CURDIR)/bin/benchmark go.etcd.io/etcd/v3/tools/benchmark
 
 .PHONY: bench-overhead
-bench-overhead: build ## measure the default links, and compare latency with plain loopback (18 min)
+bench-overhead: build ## measure the default links, and compare latency with plain loopback (11 min)
 	$(BENCH) -bench '^BenchmarkDefaultLinks$$' -timeout 10m $(OVERHEAD) -links=userspace -repeats=5 -seconds=5
-	$(BENCH) -bench '^BenchmarkOverhead$$' -timeout 30m $(OVERHEAD)
+	$(BENCH) -bench '^BenchmarkOverhead$$' -timeout 30m $(OVERHEAD) -repeats=6
 
 .PHONY: bench-peak
 bench-peak: build bin/benchmark ## compare peak throughput with etcd's benchmark (4 min)
@@ -53,8 +53,8 @@ bench-growth: build ## measure how the CPU time of commands grows with their inp
 	$(BENCH) -bench '^BenchmarkGrowth$$' -timeout 20m $(OVERHEAD) -repeats=3
 
 .PHONY: bench-shards
-bench-shards: build ## measure a matrix's overhead, its shards, and 10,000 simulated cells (beside BASELINE, another reckon; 10 min, 5 GB of disk)
-	$(BENCH) -bench '^Benchmark(Shards|Drafts)$$' -timeout 30m $(OVERHEAD) -cells=10000
+bench-shards: build ## measure a matrix's overhead, its shards, and 3,000 simulated cells (beside BASELINE, another reckon; 4 min, 1.5 GB of disk)
+	$(BENCH) -bench '^Benchmark(Shards|Drafts)$$' -timeout 30m $(OVERHEAD) -cells=3000
 
 .PHONY: bench-disks
 bench-disks: ## measure the cost of each kind of emulated disk
