@@ -17,54 +17,86 @@ import (
 // may share a revision, as those of a transaction do.
 func (r *validator) checkChangeLog() {
 	collected := r.eventsOf(history.Collected)
-	streamed := r.plan.CollectsDuringLoad() || r.plan.Observed || r.plan.Salvages() // also collected during the load
+	mayBeUnfinished := r.partial || r.badWatch
+	if mayBeUnfinished && len(collected) == 0 { // the checks treat the changes as an unfinished copy
+		return
+	}
+	if !r.expectsChangeLog() {
+		r.checkNoChangeLog(collected)
+		return
+	}
+	member := r.collectingMember(collected)
+	r.checkExactlyOnce(Account, "the account", subjects(collected), []string{member})
+	newest := r.checkChanges(member)
+	r.checkCollectedTotals(collected, newest)
+	if r.plan.Setting.Revisions == reckon.GlobalRevisions && !SplicedLog(r.plan, r.history) {
+		r.checkRevisionOrder()
+		r.checkVersions()
+		r.checkMaxRevision(revisionAfterBump(r.eventsOf(history.Salvaged), max(newest, r.initialRevision())))
+	}
+}
 
-	if (r.partial || r.badWatch) && len(collected) == 0 { // the checks treat the changes as an unfinished copy
-		return
+// expectsChangeLog reports whether the store keeps a change log, and the run got far enough to collect it.
+func (r *validator) expectsChangeLog() bool {
+	couldCollect := r.settled || r.partial || r.plan.Observed
+	return r.plan.Setting.Historian && couldCollect
+}
+
+// checkNoChangeLog checks that a run that collects no change log has only the changes that it streamed during the load.
+func (r *validator) checkNoChangeLog(collected []history.Event) {
+	isStreamed := r.plan.CollectsDuringLoad() || r.plan.Observed || r.plan.Salvages()
+	hasStrayChanges := len(r.history.Changes) > 0 && !isStreamed
+	if len(collected) > 0 || hasStrayChanges {
+		r.harnessDefect(Account, "%d changes are on record, of a run that collects none", len(r.history.Changes))
 	}
-	if !r.plan.Setting.Historian || (!r.settled && !r.partial && !r.plan.Observed) {
-		if len(collected) > 0 || (len(r.history.Changes) > 0 && !streamed) {
-			r.harnessDefect(Account, "%d changes are on record, of a run that collects none", len(r.history.Changes))
-		}
-		return
+}
+
+// collectingMember returns the node that the change log must come from.
+func (r *validator) collectingMember(collected []history.Event) string {
+	firstMayBeDown := r.plan.Observed || r.partial
+	isFromOneNode := len(collected) == 1 && r.isMember(collected[0].Subject)
+	if firstMayBeDown && isFromOneNode {
+		return collected[0].Subject
 	}
-	first := r.plan.Members[0].Name
-	anyMember := r.plan.Observed || r.partial // the first may have been down
-	if anyMember && len(collected) == 1 && r.isMember(collected[0].Subject) {
-		first = collected[0].Subject
-	}
-	r.checkExactlyOnce(Account, "the account", subjects(collected), []string{first})
-	var newest int64
+	return r.plan.Members[0].Name
+}
+
+// checkChanges checks that each change is from the node and does not contradict itself. It returns their highest
+// revision, or 0.
+func (r *validator) checkChanges(member string) (newest int64) {
 	for i := range r.history.Changes {
 		c := &r.history.Changes[i]
 		newest = max(newest, c.Revision)
-		if c.Member != first {
+		if c.Member != member {
 			r.recordDefect(Account, "the change of %s at revision %d is of %s; the account is that of %s",
-				c.Key, c.Revision, c.Member, first)
+				c.Key, c.Revision, c.Member, member)
 		}
 		hasContent := c.Value != "" || c.Version != 0
-		if c.Version < 0 || (c.Deleted && hasContent) {
+		isDeletionWithContent := c.Deleted && hasContent
+		if c.Version < 0 || isDeletionWithContent {
 			r.logDefect(c, "the change of %s at revision %d deletes it, and has version %d and value %q",
 				c.Key, c.Revision, c.Version, c.Value)
 		}
 	}
+	return newest
+}
+
+// checkCollectedTotals compares the count and the revision that each collection reported with the recorded changes.
+func (r *validator) checkCollectedTotals(collected []history.Event, newest int64) {
+	const mismatch = "%s's account has %d changes up to revision %d; on record are %d, up to %d"
 	for _, e := range collected {
-		const mismatch = "%s's account has %d changes up to revision %d; on record are %d, up to %d"
 		at := int64(e.Data["revision"])
-		switch complete := e.Changes() == len(r.history.Changes); {
-		case complete && at == newest:
-		case complete && newest == 0 && at == r.initialRevision(): // nobody wrote to the store
-		case complete && r.plan.Simulated: // there the revision is the member's own
+		hasAllChanges := e.Changes() == len(r.history.Changes)
+		wasNeverWritten := newest == 0 && at == r.initialRevision()
+		endsAtRevision := at == newest || wasNeverWritten
+		switch {
+		case hasAllChanges && endsAtRevision:
+		case hasAllChanges && r.plan.Simulated: // there the revision is the node's own
 			r.storeDefect(Account, e.Subject+"'s history does not end at its revision", mismatch,
 				e.Subject, e.Changes(), at, len(r.history.Changes), newest)
 		default:
 			r.recordDefect(Account, mismatch, e.Subject, e.Changes(), at, len(r.history.Changes), newest)
 		}
-	}
-	if r.plan.Setting.Revisions == reckon.GlobalRevisions && !SplicedLog(r.plan, r.history) {
-		r.checkRevisionOrder()
-		r.checkVersions()
-		r.checkMaxRevision(revisionAfterBump(r.eventsOf(history.Salvaged), max(newest, r.initialRevision())))
 	}
 }
 
