@@ -228,41 +228,107 @@ func (r *validator) isFaultTarget(name string) bool {
 
 // hasValidSubject reports whether the event is of a known kind and has a subject that is valid for that kind.
 func (r *validator) hasValidSubject(e history.Event) bool {
-	switch e.Kind {
-	case history.Held, history.Released:
-		realState := e.State == history.Dead || e.State == history.Paused || isNodeFault(e.State)
-		simulatedState := r.plan.Simulated && e.State != ""
-		return r.isFaultTarget(e.Subject) && (realState || simulatedState)
-	case history.Settled:
-		return r.isMember(e.Subject) || (e.Subject == "" && r.plan.Setting.Leaderless)
-	case history.Up, history.Down, history.Metrics, history.Hash, history.Collected, history.Served,
-		history.Defragmented, history.Salvaged, flushtime.Kind, resources.UnreachedKind, history.RejoinProbeKind,
-		answers.WatchDisorderedKind, answers.WatchStalledKind:
-		return r.isMember(e.Subject)
-	case history.Leads:
-		return e.Subject == "" || r.isMember(e.Subject)
-	case history.Verified:
-		knownEnd := e.End == history.EndStruck || e.End == history.EndHealed
-		ofNetwork := e.Subject == "" || e.Subject == "links"
-		return knownEnd && (ofNetwork || r.isFaultTarget(e.Subject) || r.isClient(e.Subject))
-	case history.Worked, history.Driver:
-		return r.isClient(e.Subject)
-	case history.Captured:
-		return slices.ContainsFunc(r.plan.Hosts, func(h plan.Host) bool { return h.Name == e.Subject })
-	case apprecord.Kind:
-		return r.plan.Setting.HasApp && e.Subject != ""
-	case history.Links, history.Felt, history.Lifted:
-		return e.Subject != ""
-	case history.Phase, history.Struck, history.Triggered, history.Healed, history.Path, history.Probe,
-		plan.RepeatSkippedKind:
-		return e.Subject != "" // other checks compare each subject with the plan
-	case history.HashFailedKind:
-		return r.isMember(e.Subject) && r.plan.Options.HashEvery > 0
-	case history.Compacted:
-		return r.isMember(e.Subject) && r.plan.Options.CompactEvery > 0
-	case history.Noise, history.Probed, history.Degraded, history.Restored, history.Unsettled, link.TrafficKind,
-		link.BacklogKind:
-		return e.Subject == ""
+	isValid, isKnown := subjectRules[e.Kind]
+	return isKnown && isValid(r, e)
+}
+
+// subjectRules has, for each known kind of event, the rule that its subject must meet.
+var subjectRules = map[history.EventKind]func(*validator, history.Event) bool{
+	history.Up:                  namesNode,
+	history.Down:                namesNode,
+	history.Metrics:             namesNode,
+	history.Hash:                namesNode,
+	history.Collected:           namesNode,
+	history.Served:              namesNode,
+	history.Defragmented:        namesNode,
+	history.Salvaged:            namesNode,
+	history.RejoinProbeKind:     namesNode,
+	flushtime.Kind:              namesNode,
+	resources.UnreachedKind:     namesNode,
+	answers.WatchDisorderedKind: namesNode,
+	answers.WatchStalledKind:    namesNode,
+
+	history.Held:           namesHeldTarget,
+	history.Released:       namesHeldTarget,
+	history.Settled:        namesSettledLeader,
+	history.Leads:          namesNodeOrNothing,
+	history.Verified:       namesVerifiedTarget,
+	history.Worked:         namesClient,
+	history.Driver:         namesClient,
+	history.Captured:       namesHost,
+	history.HashFailedKind: namesHashedNode,
+	history.Compacted:      namesCompactedNode,
+	apprecord.Kind:         namesPartOfApp,
+
+	history.Links:  namesAnything,
+	history.Felt:   namesAnything,
+	history.Lifted: namesAnything,
+
+	// Other checks compare these subjects with the plan.
+	history.Phase:          namesAnything,
+	history.Struck:         namesAnything,
+	history.Triggered:      namesAnything,
+	history.Healed:         namesAnything,
+	history.Path:           namesAnything,
+	history.Probe:          namesAnything,
+	plan.RepeatSkippedKind: namesAnything,
+
+	history.Noise:     namesNothing,
+	history.Probed:    namesNothing,
+	history.Degraded:  namesNothing,
+	history.Restored:  namesNothing,
+	history.Unsettled: namesNothing,
+	link.TrafficKind:  namesNothing,
+	link.BacklogKind:  namesNothing,
+}
+
+func namesAnything(_ *validator, e history.Event) bool { return e.Subject != "" }
+
+func namesNothing(_ *validator, e history.Event) bool { return e.Subject == "" }
+
+func namesNode(r *validator, e history.Event) bool { return r.isMember(e.Subject) }
+
+func namesNodeOrNothing(r *validator, e history.Event) bool {
+	return e.Subject == "" || r.isMember(e.Subject)
+}
+
+func namesClient(r *validator, e history.Event) bool { return r.isClient(e.Subject) }
+
+func namesHost(r *validator, e history.Event) bool {
+	return slices.ContainsFunc(r.plan.Hosts, func(h plan.Host) bool { return h.Name == e.Subject })
+}
+
+// namesHeldTarget also requires a state that the cluster supports. A simulated one supports any.
+func namesHeldTarget(r *validator, e history.Event) bool {
+	isRealState := e.State == history.Dead || e.State == history.Paused || isNodeFault(e.State)
+	isSimulatedState := r.plan.Simulated && e.State != ""
+	isSupported := isRealState || isSimulatedState
+	return isSupported && r.isFaultTarget(e.Subject)
+}
+
+func namesSettledLeader(r *validator, e history.Event) bool {
+	hasNoLeader := e.Subject == "" && r.plan.Setting.Leaderless
+	return hasNoLeader || r.isMember(e.Subject)
+}
+
+// namesVerifiedTarget also requires that the event says which end of the injection was verified.
+func namesVerifiedTarget(r *validator, e history.Event) bool {
+	isKnownEnd := e.End == history.EndStruck || e.End == history.EndHealed
+	if !isKnownEnd {
+		return false
 	}
-	return false
+	isNetwork := e.Subject == "" || e.Subject == "links"
+	return isNetwork || r.isFaultTarget(e.Subject) || r.isClient(e.Subject)
+}
+
+func namesHashedNode(r *validator, e history.Event) bool {
+	return r.plan.Options.HashEvery > 0 && r.isMember(e.Subject)
+}
+
+func namesCompactedNode(r *validator, e history.Event) bool {
+	return r.plan.Options.CompactEvery > 0 && r.isMember(e.Subject)
+}
+
+func namesPartOfApp(r *validator, e history.Event) bool {
+	return r.plan.Setting.HasApp && e.Subject != ""
 }
