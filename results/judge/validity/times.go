@@ -126,29 +126,55 @@ func (r *validator) checkOpMembers(o *history.Op) bool {
 // checkOpResult checks that the operation has a value, a revision and a version exactly where it should.
 // hasStoreRevisions says whether the recording has the store's revision and the key's creation revision.
 func (r *validator) checkOpResult(o *history.Op, hasStoreRevisions bool) {
-	answered := o.Outcome == history.OK
-	needsRevision := r.reportsRevisions() && isSingleKeyOp(o) && (o.Kind == history.Write || o.Value != "")
-	lacksRevision := o.Revision < reckon.FirstRevision || (o.Kind == history.Read && o.Version == 0)
-	hasResult := (o.Kind == history.Read && o.Value != "") || o.Revision != 0 || o.Version != 0
-	hasStoreFields := r.reportsRevisions() && (o.Store != 0 || o.Created != 0)
-	noSingleValue := o.Txn != nil || (o.Version == 0 && o.Value == "")
+	if o.Outcome != history.OK {
+		if r.hasAnswerFields(o) {
+			r.recordDefect(Times, "%s was not answered, and has an answer", o)
+		}
+		return
+	}
 	switch {
-	case !answered && (hasResult || hasStoreFields):
-		r.recordDefect(Times, "%s was not answered, and has an answer", o)
-	case !answered:
 	case o.Kind == history.Write && o.Version != 0:
 		r.recordDefect(Times, "%s has revision %d and version %d", o, o.Revision, o.Version)
-	case needsRevision && lacksRevision:
+	case lacksRevisionOrVersion(o) && r.needsRevision(o):
 		r.answerDefect(Times, o.Member, "%s was answered without a revision or version, which the store reports", o)
 	case min(o.Revision, o.Version) < 0:
 		r.answerDefect(Times, o.Member, "%s has revision %d and version %d", o, o.Revision, o.Version)
-	case o.Kind == history.Read && noSingleValue && o.Revision != 0:
+	case readsNoSingleValue(o) && o.Revision != 0:
 		r.answerDefect(Times, o.Member, "%s has the revision of a value, and read none", o)
 	case r.reportsRevisions():
 		if why := storeRevisionError(o, hasStoreRevisions); why != "" {
 			r.answerDefect(Times, o.Member, "%s %s", o, why)
 		}
 	}
+}
+
+// hasAnswerFields reports whether the operation has a field that only the store's answer sets.
+func (r *validator) hasAnswerFields(o *history.Op) bool {
+	hasReadValue := o.Kind == history.Read && o.Value != ""
+	hasKeyFields := o.Revision != 0 || o.Version != 0
+	hasStoreFields := o.Store != 0 || o.Created != 0
+	return hasReadValue || hasKeyFields || (hasStoreFields && r.reportsRevisions())
+}
+
+// needsRevision reports whether the answer to the operation must have the revision of a value.
+func (r *validator) needsRevision(o *history.Op) bool {
+	hasValue := o.Kind == history.Write || o.Value != ""
+	return hasValue && isSingleKeyOp(o) && r.reportsRevisions()
+}
+
+// lacksRevisionOrVersion reports whether the operation has no revision, or is a read without a version.
+func lacksRevisionOrVersion(o *history.Op) bool {
+	lacksVersion := o.Kind == history.Read && o.Version == 0
+	return o.Revision < reckon.FirstRevision || lacksVersion
+}
+
+// readsNoSingleValue reports whether the operation is a read that is a transaction, or that found no key.
+func readsNoSingleValue(o *history.Op) bool {
+	if o.Kind != history.Read {
+		return false
+	}
+	foundNoKey := o.Version == 0 && o.Value == ""
+	return o.Txn != nil || foundNoKey
 }
 
 // isSingleKeyOp reports whether the operation reads or puts one key.
