@@ -25,44 +25,73 @@ func (t Threshold) Unattainable(o Outcome, election time.Duration) bool {
 
 // bestPossible returns the value that the links and the faults leave to a perfect store, or NaN if they set no bound.
 func (m Measure) bestPossible(o Outcome, kind string, evenLoad bool) float64 {
-	ops := opSet{phase: wholeLoad}
-	if m.selects != nil {
-		ops = *m.selects
-	} else if m.within != nil {
-		ops.phase = *m.within
-	}
-	isOutage := m.kind == kindOutage || m.kind == kindDegraded
-	needsMajority := !o.Outages.LocalReads || kind == "write" || (isOutage && !m.ofReads)
-	var gaps []float64 // the milliseconds for which each loss of the majority lasted
-	if needsMajority && (evenLoad || isOutage) {
-		for _, at := range o.Outages.NoMajority {
-			gaps = append(gaps, results.Overlap(ops.phase.span(o), at))
-		}
-	}
-	longestGap, length := slices.Max(append(gaps, 0)), 1e3*ops.phase.seconds(o)
+	ops := m.selectedOps()
+	gaps := m.majorityGaps(o, ops.phase, kind, evenLoad)
+	longestGap := slices.Max(append(gaps, 0))
 	switch {
 	case m.kind == kindLinksAlone:
 		return ops.linksAlone(o)
-	case isOutage:
+	case m.isOutageLength():
 		return longestGap
 	case m.ops != nil:
-		return m.leastLatency(ops.linksAlone(o), longestGap, length)
-	case m.kind != kindShare && m.kind != kindThroughput:
-		return math.NaN()
+		return m.leastLatency(ops.linksAlone(o), longestGap, 1e3*ops.phase.seconds(o))
+	case m.kind == kindShare, m.kind == kindThroughput:
+		return m.valueAfterLoss(o, m.lostShare(o, ops, gaps))
 	}
+	return math.NaN()
+}
+
+// selectedOps returns the operations that the measure is about.
+func (m Measure) selectedOps() opSet {
+	switch {
+	case m.selects != nil:
+		return *m.selects
+	case m.within != nil:
+		return opSet{phase: *m.within}
+	}
+	return opSet{phase: wholeLoad}
+}
+
+func (m Measure) isOutageLength() bool { return m.kind == kindOutage || m.kind == kindDegraded }
+
+// majorityGaps returns the milliseconds of the phase for which each loss of the majority lasted. It returns nil if such
+// a loss sets no bound on the measure.
+func (m Measure) majorityGaps(o Outcome, p phase, kind string, evenLoad bool) (gaps []float64) {
+	isOutageWithWrites := m.isOutageLength() && !m.ofReads
+	needsMajority := !o.Outages.LocalReads || kind == "write" || isOutageWithWrites
+	followsFromTime := evenLoad || m.isOutageLength()
+	if !needsMajority || !followsFromTime {
+		return nil
+	}
+	for _, at := range o.Outages.NoMajority {
+		gaps = append(gaps, results.Overlap(p.span(o), at))
+	}
+	return gaps
+}
+
+// lostShare returns the smallest share of the operations that the gaps and the links cost. It is NaN if the phase is
+// empty and has a gap.
+func (m Measure) lostShare(o Outcome, ops opSet, gaps []float64) (lost float64) {
 	var patience float64 // operations that are due this long before the majority returns can still count
 	if m.ByLimit && o.Degradation != nil {
 		patience = o.Degradation.Limit
 	} else if o.Latency.All != nil {
 		patience = o.Latency.All.Max
 	}
-	var lost float64
+	length := 1e3 * ops.phase.seconds(o)
 	for _, gap := range gaps {
 		lost += max(0, gap-patience) / length
 	}
-	if m.ByLimit && ops.linksAlone(o) > patience {
+	medianMissesLimit := m.ByLimit && ops.linksAlone(o) > patience
+	if medianMissesLimit {
 		lost = max(lost, 0.5)
 	}
+	return lost
+}
+
+// valueAfterLoss returns the value of a share or a throughput if that share of the operations is lost, or NaN if none
+// is.
+func (m Measure) valueAfterLoss(o Outcome, lost float64) float64 {
 	switch {
 	case !(lost > 0):
 		return math.NaN()
