@@ -95,35 +95,69 @@ const simultaneous = 0.01
 
 // hasAmbiguousCause reports whether several faults were active when the outage began, and none stands out as its cause.
 func hasAmbiguousCause(s results.Summary, d results.Downtime) bool {
-	otherCause := d.Heal || d.Typed != nil || d.Defragmenting != ""
-	if d.Strike == nil || otherCause || len(d.Others) == 0 {
+	hasOtherCause := d.Heal || d.Typed != nil || d.Defragmenting != ""
+	hasSeveralFaults := d.Strike != nil && len(d.Others) > 0
+	if hasOtherCause || !hasSeveralFaults {
 		return false
 	}
-	k, began := s.Strikes[*d.Strike], outageOnset(s, d)
-	near := func(at float64) bool { return math.Abs(at-began) <= results.JustThen }
-	rival := func(i int) bool { return near(*s.Strikes[i].Acted) && !s.Strikes[i].Clock && !s.Strikes[i].Redundant }
-	earlierRival := func(i int) bool { return rival(i) && *s.Strikes[i].Acted < *k.Acted-simultaneous }
-	stopped := len(k.Stops())
-	stoppedMajority := 2*stopped > len(s.Outages.Members) && stopped > 1
-	tookQuorum := k.TookLeader || k.TookMajority
+	k := suspect{injection: s.Strikes[*d.Strike], onset: outageOnset(s, d)}
+	anyOther := func(matches func(results.Strike) bool) bool {
+		return slices.ContainsFunc(d.Others, func(i int) bool { return matches(s.Strikes[i]) })
+	}
+	isOfClients := d.Scope != results.OfMember
 	switch {
-	case d.Late > 0 || *k.Acted > began+results.JustThen:
+	case d.Late > 0, k.actedAfterOnset(): // the times do not match
 		return true
-	case stoppedMajority && *k.Acted <= began+inFlightMargin:
+	case k.stoppedMajorityInTime(len(s.Outages.Members)): // that is enough, whatever else was active
 		return false
 	case s.Outages.LocalReads: // the loss of a leader explains nothing
 		return true
-	case k.TookLeader && stopped > 0:
-		return slices.ContainsFunc(d.Others, earlierRival)
-	case d.Scope != results.OfMember && !tookQuorum && followsOutage(s, d.From):
+	case k.stoppedLeader(): // that is enough, unless another fault came first
+		return anyOther(k.isEarlierRival)
+	case isOfClients && !k.tookQuorum() && followsOutage(s, d.From): // the earlier outage may have continued
 		return true
 	}
-	lostQuorumAtOnce := k.TookMajority
-	if k.Felled != nil {
-		lostQuorumAtOnce = near(*k.Felled)
+	return !k.isSevere() || anyOther(k.isRival)
+}
+
+// A suspect is the injection to which an outage is attributed.
+type suspect struct {
+	injection results.Strike
+	onset     float64 // when the outage began, in seconds
+}
+
+func (k suspect) isNearOnset(at float64) bool { return math.Abs(at-k.onset) <= results.JustThen }
+
+func (k suspect) actedAfterOnset() bool { return *k.injection.Acted > k.onset+results.JustThen }
+
+// stoppedMajorityInTime reports whether it had stopped several nodes, and most of all nodes, when the outage began.
+func (k suspect) stoppedMajorityInTime(nodes int) bool {
+	stopped := len(k.injection.Stops())
+	isMajority := stopped > 1 && 2*stopped > nodes
+	return isMajority && *k.injection.Acted <= k.onset+inFlightMargin
+}
+
+func (k suspect) stoppedLeader() bool { return k.injection.TookLeader && len(k.injection.Stops()) > 0 }
+
+func (k suspect) tookQuorum() bool { return k.injection.TookLeader || k.injection.TookMajority }
+
+// isSevere reports whether it took or impaired the leader, or cost the quorum as the outage began.
+func (k suspect) isSevere() bool {
+	lostQuorumAtOnce := k.injection.TookMajority
+	if k.injection.Felled != nil {
+		lostQuorumAtOnce = k.isNearOnset(*k.injection.Felled)
 	}
-	severe := k.TookLeader || k.HarmedLeader || lostQuorumAtOnce
-	return !severe || slices.ContainsFunc(d.Others, rival)
+	return k.injection.TookLeader || k.injection.HarmedLeader || lostQuorumAtOnce
+}
+
+// isRival reports whether the other injection acted as the outage began, and could have caused it.
+func (k suspect) isRival(other results.Strike) bool {
+	canCauseOutage := !other.Clock && !other.Redundant
+	return canCauseOutage && k.isNearOnset(*other.Acted)
+}
+
+func (k suspect) isEarlierRival(other results.Strike) bool {
+	return k.isRival(other) && *other.Acted < *k.injection.Acted-simultaneous
 }
 
 // followsOutage reports whether an outage of all clients had ended just before that time.
