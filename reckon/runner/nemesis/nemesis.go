@@ -115,62 +115,118 @@ var ErrLoadEnded = errors.New("the load ended before it could be injected")
 //
 // Run calls it for every queue. Callers that run the queues themselves, as the simulator does, cancel ctx with
 // ErrLoadEnded at the end.
-func (n *Nemesis) RunQueue(ctx context.Context, end time.Duration, strikes []plan.Strike) {
-	var shift, waited time.Duration // the queue's delay, and the part of it that was spent waiting for conditions
-	var cutDelay time.Duration      // of the latest injection, if it continued an intermittent fault
-	hasBegun := false               // an injection of the current series has taken effect
-	isPastEnd := false              // the latest step was left to the end of the load
-	ends := plan.Ends(strikes)
+func (n *Nemesis) RunQueue(ctx context.Context, end time.Duration, injections []plan.Strike) {
+	var queue queueState
+	ends := plan.Ends(injections)
 	rows := &succession{nemesis: n}
 	defer rows.finish(ctx)
 	for i, e := range ends {
-		if !e.Heal && e.Strike.Punctual {
-			shift = waited
-		}
-		due := n.Start + e.At + shift
-		if e.Heal {
-			due += cutDelay
-		}
-		if due < end && n.Wait(ctx, due) != nil && context.Cause(ctx) != ErrLoadEnded {
-			return
-		}
-		isLaterCut := e.Strike.Continues && hasBegun
-		maySkip := isLaterCut && e.Strike.Index == strikes[len(strikes)-1].Index
-		// The load may have ended during a long heal. A cut cannot follow one that lasts until the end.
-		isPastEnd = due >= end || context.Cause(ctx) == ErrLoadEnded || (isPastEnd && isLaterCut)
-		if isPastEnd {
-			switch {
-			case e.Heal:
-			case maySkip:
-				n.Event(plan.NewRepeatSkipped(e.Strike.Index, e.Strike.Fault))
-			default:
-				n.recordMissed(e.Strike, ErrLoadEnded.Error())
-			}
-			continue
-		}
-		if !e.Heal && !e.Strike.Once.None() {
-			at, ok := n.awaitTrigger(ctx, e.Strike, due)
-			if !ok {
+		queue.beginStep(e)
+		due := n.Start + queue.dueTime(e)
+		if due < end {
+			err := n.Wait(ctx, due)
+			isCutShort := err != nil && context.Cause(ctx) != ErrLoadEnded
+			if isCutShort {
 				return
 			}
-			shift += at - due
-			waited += at - due
-			due = at
+		}
+		isLast := e.Strike.Index == injections[len(injections)-1].Index
+		maySkip := isLast && queue.isLaterCut
+		hasLoadEnded := due >= end || context.Cause(ctx) == ErrLoadEnded // it may have ended during a long heal
+		if queue.skipsAtEnd(hasLoadEnded) {
+			n.recordPastEnd(e, maySkip)
+			continue
 		}
 		if e.Heal {
 			rows.heal(ctx, e, ends[i+1:])
 			continue
 		}
+		if !e.Strike.Once.None() {
+			at, ok := n.awaitTrigger(ctx, e.Strike, due)
+			if !ok {
+				return
+			}
+			queue.noteWaited(at - due)
+			due = at
+		}
 		at, ok := n.inject(ctx, rows.finishing(e.Strike), due, maySkip)
-		cutDelay = 0
-		hasBegun = ok || isLaterCut
-		switch {
-		case ok && isLaterCut:
-			cutDelay = max(0, at-due)
-		case ok:
-			shift += max(0, at-due)
+		if ok {
+			queue.noteInjected(max(0, at-due))
+		} else {
+			queue.noteFailed()
 		}
 	}
+}
+
+// recordPastEnd records a step that the load ended before. A heal needs no record, as Release does it.
+func (n *Nemesis) recordPastEnd(e plan.End, maySkip bool) {
+	switch {
+	case e.Heal:
+	case maySkip:
+		n.Event(plan.NewRepeatSkipped(e.Strike.Index, e.Strike.Fault))
+	default:
+		n.recordMissed(e.Strike, ErrLoadEnded.Error())
+	}
+}
+
+// A queueState is what the earlier steps of a queue mean for the current one. A step is an injection or a heal.
+//
+// Invariant: delay is waited plus the lateness of the injections since the last punctual one, that one included. The
+// lateness of a later cut is never part of it, and is in cutDelay until the next injection has been tried.
+type queueState struct {
+	delay    time.Duration // of every step
+	waited   time.Duration // the time spent waiting for conditions
+	cutDelay time.Duration // the further delay of a heal
+
+	hasBegun   bool // an injection of the current series has taken effect
+	isLaterCut bool // the current step continues such a series
+	isPastEnd  bool // the latest step was left to the end of the load
+}
+
+// beginStep makes e the current step.
+func (q *queueState) beginStep(e plan.End) {
+	q.isLaterCut = e.Strike.Continues && q.hasBegun
+	if !e.Heal && e.Strike.Punctual {
+		q.delay = q.waited
+	}
+}
+
+// dueTime returns when the step is due, since the start of the load.
+func (q *queueState) dueTime(e plan.End) time.Duration {
+	if e.Heal {
+		return e.At + q.delay + q.cutDelay
+	}
+	return e.At + q.delay
+}
+
+// skipsAtEnd reports whether the current step is left to the end of the load, and remembers that for the next one.
+func (q *queueState) skipsAtEnd(hasLoadEnded bool) bool {
+	followsUnhealedCut := q.isPastEnd && q.isLaterCut // a cut cannot follow one that lasts until the end
+	q.isPastEnd = hasLoadEnded || followsUnhealedCut
+	return q.isPastEnd
+}
+
+// noteWaited notes how long after it was due the condition of the current injection held.
+func (q *queueState) noteWaited(d time.Duration) {
+	q.delay += d
+	q.waited += d
+}
+
+// noteInjected notes that the current injection took effect, and how late.
+func (q *queueState) noteInjected(lateness time.Duration) {
+	q.hasBegun = true
+	if q.isLaterCut {
+		q.cutDelay = lateness
+		return
+	}
+	q.cutDelay = 0
+	q.delay += lateness
+}
+
+// noteFailed notes that the current injection did not take effect. A series that has begun continues.
+func (q *queueState) noteFailed() {
+	q.hasBegun = q.isLaterCut
+	q.cutDelay = 0
 }
 
 // awaitTrigger waits for the injection's condition and returns when it held. If it does not hold in time, the injection
