@@ -38,45 +38,73 @@ func (r *validator) checkWatchStream(client string, planned reckon.Watch, notice
 		r.recordDefect(Watches, "%v is the first of its stream", notices[0])
 		return
 	}
-	var last, opened *history.Notice
-	next := int64(0) // the next revision that the stream needs; 0 if not yet known
+	s := watchState{client: client, planned: planned}
 	for _, n := range notices {
-		why, answerError := "", "" // what is wrong with the record, and with what the store sent
-		if n.Kind == history.WatchOpened {
-			opened = n
-		}
-		switch {
-		case last != nil && last.Kind == history.WatchClosed:
-			why = "follows the end of its stream"
-		case last != nil && n.At < last.At, n.At < r.loadStart+planned.Open, n.At > r.done:
-			why = "is out of time, at " + r.loadTime(n.At)
-		case n.Kind == history.WatchClosed:
-			if n.Member != "" || hasResponseFields(n) || hasRequestFields(n) {
-				why = "says more than that the client closed it"
-			}
-		case !r.mayUseMember(&history.Op{Client: client}, n.Member):
-			why = fmt.Sprintf("goes through %q, which is no member that %s uses", n.Member, client)
-		case n.Kind == history.WatchOpened:
-			why = openingError(planned, n, last, next)
-		case n.Member != opened.Member:
-			why = fmt.Sprintf("comes from %s; the stream was opened through %s", n.Member, opened.Member)
-		case last.Kind == history.WatchOpened && (n.Kind == history.WatchEvents || n.Kind == history.WatchProgress):
-			answerError = "comes before the store confirmed the stream"
-		case n.Compacted > 0 && !r.mayCompact():
-			answerError = "is spared what was compacted, and nobody compacts the store"
-		default:
-			why, answerError = noticeFieldError(n), noticeAnswerError(n)
-		}
+		why, answerError := r.noticeErrors(&s, n)
 		if why != "" {
 			r.recordDefect(Watches, "%v %s", n, why)
 		} else if answerError != "" {
 			r.answerDefect(Watches, n.Member, "%v %s", n, answerError)
 		}
-		last, next = n, nextRevision(n, next)
+		s.advance(n)
 	}
-	if r.settled && last.Kind != history.WatchClosed {
-		r.recordDefect(Watches, "stream %s was not closed", last.Stream)
+	if r.settled && !s.isClosed() {
+		r.recordDefect(Watches, "stream %s was not closed", s.last.Stream)
 	}
+}
+
+// A watchState is what a stream's earlier notices imply for the next one. A stream's first notice opens it, so last and
+// opened are set for every notice of another kind.
+type watchState struct {
+	client  string
+	planned reckon.Watch
+	last    *history.Notice
+	opened  *history.Notice // the latest that opened the stream
+	next    int64           // the next revision that the stream needs; 0 if not yet known
+}
+
+func (s *watchState) advance(n *history.Notice) {
+	if n.Kind == history.WatchOpened {
+		s.opened = n
+	}
+	s.last = n
+	s.next = nextRevision(n, s.next)
+}
+
+func (s *watchState) isClosed() bool { return s.last != nil && s.last.Kind == history.WatchClosed }
+
+// noticeErrors returns what is wrong with the record of the stream's next notice, and with what the store sent in it.
+func (r *validator) noticeErrors(s *watchState, n *history.Notice) (why, answerError string) {
+	precedesLast := s.last != nil && n.At < s.last.At
+	isOutsideRun := n.At < r.loadStart+s.planned.Open || n.At > r.done
+	needsConfirmation := n.Kind == history.WatchEvents || n.Kind == history.WatchProgress
+	switch {
+	case s.isClosed():
+		return "follows the end of its stream", ""
+	case precedesLast, isOutsideRun:
+		return "is out of time, at " + r.loadTime(n.At), ""
+	case n.Kind == history.WatchClosed:
+		return closingError(n), ""
+	case !r.mayUseMember(&history.Op{Client: s.client}, n.Member):
+		return fmt.Sprintf("goes through %q, which is no member that %s uses", n.Member, s.client), ""
+	case n.Kind == history.WatchOpened:
+		return openingError(s.planned, n, s.last, s.next), ""
+	case n.Member != s.opened.Member:
+		return fmt.Sprintf("comes from %s; the stream was opened through %s", n.Member, s.opened.Member), ""
+	case needsConfirmation && s.last.Kind == history.WatchOpened:
+		return "", "comes before the store confirmed the stream"
+	case n.Compacted > 0 && !r.mayCompact():
+		return "", "is spared what was compacted, and nobody compacts the store"
+	}
+	return noticeFieldError(n), noticeAnswerError(n)
+}
+
+// closingError returns what is wrong with the notice that closes a stream, or "".
+func closingError(n *history.Notice) string {
+	if n.Member != "" || hasResponseFields(n) || hasRequestFields(n) {
+		return "says more than that the client closed it"
+	}
+	return ""
 }
 
 // mayCompact reports whether anything may discard old revisions: the run, a rebuild of the cluster, an application,
