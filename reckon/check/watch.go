@@ -199,60 +199,94 @@ func (s *stream) advance(revision int64) *history.Change {
 
 // checkEvents is checkNotice for a notice with events.
 func (s *stream) checkEvents(n *history.Notice) (problem string) {
+	// Invariant: s.last is the revision of the previous event. Up to the horizon, the stream has received every change
+	// of its keys before s.next.
 	for i := range n.Changes {
 		c := &n.Changes[i]
 		s.w.events++
 		s.setUnexpected(c)
-		switch {
-		case !s.confirmed:
-			return fmt.Sprintf("got %v before the store confirmed it", c)
-		case !s.watches(c.Key):
-			return fmt.Sprintf("got %v, which is none of its keys", c)
-		case c.Revision <= s.createdAt && s.firstRevision == s.createdAt+1:
-			return fmt.Sprintf("got %v, though it was to begin after revision %d, at which it was created",
-				c, s.createdAt)
-		case c.Revision < s.firstRevision:
-			return fmt.Sprintf("got %v, and asked for revision %d on", c, s.firstRevision)
-		case c.Revision <= s.bookmark:
-			return fmt.Sprintf("got %v after the store had reported that it had everything up to revision %d",
-				c, s.bookmark)
-		case c.Revision < s.last:
-			return fmt.Sprintf("got %v after revision %d", c, s.last)
-		case c.Revision == s.last && i == 0:
-			return fmt.Sprintf("got %v again, or apart from the rest of its revision", c)
+		if problem = s.checkEventOrder(c, i == 0); problem != "" {
+			return problem
 		}
-		if c.Revision > s.horizon() {
-			s.last = c.Revision
-			continue // beyond the change log
-		}
-		if missing := s.advance(c.Revision); missing != nil {
-			s.setMissed(missing, c.Value)
-			return fmt.Sprintf("got %v, but %v never came", c, missing)
-		}
-		log := s.w.log
-		for s.next < len(log) && !s.watches(log[s.next].Key) && log[s.next].Revision == c.Revision {
-			s.next++
-		}
-		if s.next == len(log) || !sameChange(&log[s.next], c) {
-			counts := ""
-			if s.next < len(log) && log[s.next].String() == c.String() {
-				counts = differingCounts(c, &log[s.next])
+		if c.Revision <= s.horizon() { // later events are beyond the change log
+			if problem = s.matchLoggedChange(c); problem != "" {
+				return problem
 			}
-			if c.Deleted && !slices.ContainsFunc(log, func(logged history.Change) bool { return sameChange(&logged, c) }) {
-				s.wrong = "got a deletion of key " + c.Key + " that the store's history lacks"
-			}
-			return fmt.Sprintf("got %v%s, which is not in the store's own account there", c, counts)
 		}
-		s.next++
 		s.last = c.Revision
 	}
-	if len(n.Changes) > 0 && s.last <= s.horizon() {
-		if missing := s.advance(s.last + 1); missing != nil {
-			s.setMissed(missing)
-			return fmt.Sprintf("got a part of revision %d without %v", s.last, missing)
-		}
+	endsWithinLog := len(n.Changes) > 0 && s.last <= s.horizon()
+	if !endsWithinLog {
+		return ""
+	}
+	if missing := s.advance(s.last + 1); missing != nil {
+		s.setMissed(missing)
+		return fmt.Sprintf("got a part of revision %d without %v", s.last, missing)
 	}
 	return ""
+}
+
+// checkEventOrder describes how the event contradicts the stream's request or its earlier notices, or returns "".
+// isFirst says whether the event is the first of its notice.
+func (s *stream) checkEventOrder(c *history.Change, isFirst bool) (problem string) {
+	beginsAfterCreation := s.firstRevision == s.createdAt+1
+	switch {
+	case !s.confirmed:
+		return fmt.Sprintf("got %v before the store confirmed it", c)
+	case !s.watches(c.Key):
+		return fmt.Sprintf("got %v, which is none of its keys", c)
+	case beginsAfterCreation && c.Revision <= s.createdAt:
+		return fmt.Sprintf("got %v, though it was to begin after revision %d, at which it was created",
+			c, s.createdAt)
+	case c.Revision < s.firstRevision:
+		return fmt.Sprintf("got %v, and asked for revision %d on", c, s.firstRevision)
+	case c.Revision <= s.bookmark:
+		return fmt.Sprintf("got %v after the store had reported that it had everything up to revision %d",
+			c, s.bookmark)
+	case c.Revision < s.last:
+		return fmt.Sprintf("got %v after revision %d", c, s.last)
+	case isFirst && c.Revision == s.last:
+		return fmt.Sprintf("got %v again, or apart from the rest of its revision", c)
+	}
+	return ""
+}
+
+// matchLoggedChange moves past the event in the change log. It describes the violation if the event is not the next
+// change of the stream's keys there.
+func (s *stream) matchLoggedChange(c *history.Change) (problem string) {
+	if missing := s.advance(c.Revision); missing != nil {
+		s.setMissed(missing, c.Value)
+		return fmt.Sprintf("got %v, but %v never came", c, missing)
+	}
+	log := s.w.log
+	for ; s.next < len(log); s.next++ {
+		logged := &log[s.next]
+		isOtherKeyOfRevision := logged.Revision == c.Revision && !s.watches(logged.Key)
+		if !isOtherKeyOfRevision {
+			break
+		}
+	}
+	isLogged := s.next < len(log) && sameChange(&log[s.next], c)
+	if !isLogged {
+		return s.describeUnlogged(c)
+	}
+	s.next++
+	return ""
+}
+
+// describeUnlogged prepares and describes the finding that the change log does not have the event at s.next.
+func (s *stream) describeUnlogged(c *history.Change) string {
+	log := s.w.log
+	counts := ""
+	printsAlike := s.next < len(log) && log[s.next].String() == c.String()
+	if printsAlike {
+		counts = differingCounts(c, &log[s.next])
+	}
+	isEvent := func(logged history.Change) bool { return sameChange(&logged, c) }
+	if c.Deleted && !slices.ContainsFunc(log, isEvent) {
+		s.wrong = "got a deletion of key " + c.Key + " that the store's history lacks"
+	}
+	return fmt.Sprintf("got %v%s, which is not in the store's own account there", c, counts)
 }
 
 // sameChange reports whether logged change a matches watch event b.
