@@ -45,65 +45,140 @@ func Decide(s *results.Summary, record *numbers.Reading) {
 	if r.isDrilled() {
 		defects = r.drillDefects(s, defects)
 	}
-	findings, defects := splitFindings(defects)
-	if len(findings) == 0 && len(CheckNames(s.Checks, check.Invalid)) == 0 { // a retry must not hide those
-		defects = append(defects, r.dropoutDefects(s)...)
+	e := r.evidenceOf(s, defects)
+	listDefects(s, e)
+
+	basis := e.basis()
+	s.Verdict = basis.status()
+	s.Reason = r.reasonFor(basis, s, e)
+	if basis != basisDefect {
+		return
 	}
+	s.TooBusy = !slices.ContainsFunc(e.defects, func(d defect) bool { return !d.tooBusy })
+	if cause := r.interruptionCause(); cause != "" {
+		s.Notes = append(s.Notes, "the run was cut short"+cause)
+	}
+}
+
+// evidence is what a verdict is decided from.
+type evidence struct {
+	defects  []defect // those that make a run inconclusive
+	findings []defect // those that only the store can cause
+	invalid  []string // the names of the checks that found a violation
+	unknown  []string // the names of the undecided checks
+
+	hasChecks    bool
+	isIncomplete bool // operations or events may be missing
+	isCutShort   bool // interrupted, other than a session whose record is whole
+}
+
+func (r reading) evidenceOf(s *results.Summary, defects []defect) evidence {
+	e := evidence{
+		invalid:   CheckNames(s.Checks, check.Invalid),
+		unknown:   CheckNames(s.Checks, check.Unknown),
+		hasChecks: len(s.Checks) > 0,
+	}
+	if r.isDrilled() {
+		e.unknown = CheckNames(withoutLoadChecks(s.Checks), check.Unknown)
+	}
+	e.findings, e.defects = splitFindings(defects)
+	blamesStore := len(e.findings) > 0 || len(e.invalid) > 0
+	if !blamesStore { // a retry must not hide that
+		e.defects = append(e.defects, r.dropoutDefects(s)...)
+	}
+	e.isIncomplete = r.isTruncated() || slices.ContainsFunc(e.defects, func(d defect) bool { return d.inRecord })
+	isWholeSession := r.Info.Session && !r.isTruncated()
+	e.isCutShort = s.Interrupted && !isWholeSession
+	return e
+}
+
+// listDefects writes the defects and then the findings into the summary.
+func listDefects(s *results.Summary, e evidence) {
 	s.Harness = []string{}
-	incomplete := r.isTruncated()
-	for _, d := range defects {
+	for _, d := range e.defects {
 		if quota := ExhaustedQuota(s); d.tooBusy && quota != "" {
 			d.why = quota + " was used up, and " + d.why
 		}
 		s.Harness = append(s.Harness, d.why)
-		incomplete = incomplete || d.inRecord
 	}
 	s.StoreFindings = nil
-	for _, d := range findings {
+	for _, d := range e.findings {
 		s.StoreFindings = append(s.StoreFindings, d.why)
 	}
 	s.Harness = append(s.Harness, s.StoreFindings...)
-	invalid := CheckNames(s.Checks, check.Invalid)
-	unknown := CheckNames(s.Checks, check.Unknown)
-	if r.isDrilled() {
-		unknown = CheckNames(withoutLoadChecks(s.Checks), check.Unknown)
-	}
+}
 
+// A basis is the part of the evidence that decides a verdict.
+type basis int
+
+const (
+	basisNoChecks basis = iota
+	basisViolation
+	basisDefect
+	basisViolationInIncompleteRecord
+	basisCutShort
+	basisFinding
+	basisUndecidedCheck
+	basisChecksPassed
+)
+
+func (e evidence) basis() basis {
+	hasViolation := len(e.invalid) > 0
 	switch {
-	case len(invalid) > 0 && !incomplete:
-		s.Verdict = results.StatusInvalid
-		s.Reason = violations(*s)
-	case len(defects) > 0:
-		s.Verdict = results.StatusHarness
-		s.Reason = "Inconclusive: " + s.Harness[0] + "."
-		s.TooBusy = !slices.ContainsFunc(defects, func(d defect) bool { return !d.tooBusy })
-		if len(defects) > 1 {
-			s.Reason = fmt.Sprintf("Inconclusive: %s, and %d more.", s.Harness[0], len(defects)-1)
+	case hasViolation && !e.isIncomplete:
+		return basisViolation
+	case len(e.defects) > 0:
+		return basisDefect
+	case hasViolation:
+		return basisViolationInIncompleteRecord
+	case e.isCutShort:
+		return basisCutShort
+	case len(e.findings) > 0:
+		return basisFinding
+	case !e.hasChecks:
+		return basisNoChecks
+	case len(e.unknown) > 0:
+		return basisUndecidedCheck
+	}
+	return basisChecksPassed
+}
+
+func (b basis) status() results.Status {
+	switch b {
+	case basisViolation:
+		return results.StatusInvalid
+	case basisDefect:
+		return results.StatusHarness
+	case basisChecksPassed:
+		return results.StatusValid
+	}
+	return results.StatusUnknown
+}
+
+// reasonFor returns the sentence that explains a verdict. The summary must list the defects already.
+func (r reading) reasonFor(b basis, s *results.Summary, e evidence) string {
+	switch b {
+	case basisViolation:
+		return violations(*s)
+	case basisDefect:
+		if more := len(e.defects) - 1; more > 0 {
+			return fmt.Sprintf("Inconclusive: %s, and %d more.", s.Harness[0], more)
 		}
-	case len(invalid) > 0: // and the record is incomplete
-		s.Verdict = results.StatusUnknown
-		s.Reason = fmt.Sprintf("The run was cut short%s, and its record with it: "+
+		return "Inconclusive: " + s.Harness[0] + "."
+	case basisViolationInIncompleteRecord:
+		return fmt.Sprintf("The run was cut short%s, and its record with it: "+
 			"what %s found may come of operations that are missing from it.",
-			r.interruptionCause(), checkTitles(invalid))
-	case s.Interrupted && (!r.Info.Session || r.isTruncated()):
-		s.Verdict = results.StatusUnknown
-		s.Reason = "The run was cut short" + r.interruptionCause() + "; no violation was found up to then."
-	case len(findings) > 0:
-		s.Verdict = results.StatusUnknown
-		s.Reason = findings[0].finding + ". No check failed."
-	case len(s.Checks) == 0:
-		s.Verdict = results.StatusUnknown
-		s.Reason = "Nothing was checked."
-	case len(unknown) > 0:
-		s.Verdict = results.StatusUnknown
-		s.Reason = undecidedReason(s.Checks, unknown, s.Unsettled != nil)
-	default:
-		s.Verdict = results.StatusValid
-		s.Reason = r.validReason(s)
+			r.interruptionCause(), checkTitles(e.invalid))
+	case basisCutShort:
+		return "The run was cut short" + r.interruptionCause() + "; no violation was found up to then."
+	case basisFinding:
+		return e.findings[0].finding + ". No check failed."
+	case basisUndecidedCheck:
+		return undecidedReason(s.Checks, e.unknown, s.Unsettled != nil)
+	case basisChecksPassed:
+		return r.validReason(s)
 	}
-	if cause := r.interruptionCause(); cause != "" && s.Verdict == results.StatusHarness {
-		s.Notes = append(s.Notes, "the run was cut short"+cause)
-	}
+	return "Nothing was checked."
 }
 
 // validReason returns the reason of a valid run.
