@@ -18,52 +18,91 @@ import (
 // unless the time without it misses them. One that the links or the faults rule out is never excused. An excused
 // threshold is unknown, also if another one fails the run.
 func excuseStarved(dir *results.Dir, s *results.Summary) {
-	excusing, starved := numbers.DisturbanceExcusing(s.Disturbances), s.Findings.Starved()
-	isFull := numbers.DisturbanceFillsMachine(s.Host)
-	hasRest := excusing != nil
-	hasEvidence := starved || isFull || hasRest
-	if s.Verdict != results.StatusValid || !hasEvidence || s.Setup == nil || verdict.StarvesItself(s) {
+	x := excuses{
+		isStarved: s.Findings.Starved(),
+		isFull:    numbers.DisturbanceFillsMachine(s.Host),
+		hasRest:   numbers.DisturbanceExcusing(s.Disturbances) != nil,
+	}
+	hasEvidence := x.isStarved || x.isFull || x.hasRest
+	isCandidate := s.Verdict == results.StatusValid && s.Setup != nil
+	if !isCandidate || !hasEvidence || verdict.StarvesItself(s) {
 		return
 	}
-	election := time.Duration(s.Setup.ElectionTimeout * float64(time.Millisecond))
-	judge := judgeRest(dir, *s, election)
-	restMeets := func(t measure.Threshold) bool { return hasRest && judge(t, false) == check.Valid }
-	isSlowed := func(t measure.Threshold) bool {
-		return isFull && suffersFromSteadyWork(t.Measure) && judge(t, true) != check.Invalid
-	}
-	excused, first, failed := slices.Clone(s.Thresholds), "", false
-	for i, held := range excused {
-		if held.Verdict == check.Unknown { // it may have been excused before, and the run is now summarised again
-			held = measure.HoldTo(held.Name, *s, election)
+	x.election = time.Duration(s.Setup.ElectionTimeout * float64(time.Millisecond))
+	x.judgeRest = judgeRest(dir, *s, x.election)
+
+	thresholds := slices.Clone(s.Thresholds)
+	firstExcused := ""
+	hasFailed := false
+	for i, result := range thresholds {
+		if result.Verdict == check.Unknown { // it may have been excused before, and the run is now summarised again
+			result = measure.HoldTo(result.Name, *s, x.election)
 		}
-		if held.Verdict != check.Invalid {
+		if result.Verdict != check.Invalid {
 			continue
 		}
-		t, err := measure.ParseThreshold(held.Name)
-		t = t.Beside(s.Thresholds)
-		mayBeExcused := err == nil && t.Measure.DependsOnSpeed() && !t.Unattainable(measure.From(*s), election)
-		if mayBeExcused && (starved || isSlowed(t) || restMeets(t)) {
-			held.Verdict = check.Unknown
-			first = cmp.Or(first, held.Name)
+		if x.cover(result.Name, s) {
+			result.Verdict = check.Unknown
+			firstExcused = cmp.Or(firstExcused, result.Name)
 		} else {
-			failed = true
+			hasFailed = true
 		}
-		excused[i] = held
+		thresholds[i] = result
 	}
-	s.Thresholds = excused
-	if failed || first == "" {
+	s.Thresholds = thresholds
+	if hasFailed || firstExcused == "" {
 		return
 	}
-	disturbed := results.DoubtDisturbed.Words()
-	why := first + " was missed only while " + disturbed // the warning says when
-	if starved {
-		why = disturbed + " for most of its load, so missing " + first + " says nothing about the store"
-	} else if isFull {
-		why = disturbed + " by work that filled the CPUs, so missing " + first + " says nothing about the store"
-	}
-	s.Harness, s.TooBusy = []string{why}, true
-	s.Verdict, s.Reason = results.StatusHarness, "Inconclusive: "+why+"."
+	why := x.describe(firstExcused)
+	s.Harness = []string{why}
+	s.TooBusy = true
+	s.Verdict = results.StatusHarness
+	s.Reason = "Inconclusive: " + why + "."
 	s.Findings.Doubts = slices.Concat([]results.Doubt{results.DoubtHarness}, s.Findings.Doubts)
+}
+
+// excuses are the disturbances of a run that may explain a missed threshold.
+type excuses struct {
+	isStarved bool // it was disturbed for most of its load
+	isFull    bool // other work filled the CPUs
+	hasRest   bool // it can be judged outside its disturbances
+
+	election  time.Duration
+	judgeRest func(t measure.Threshold, withoutSteadyWork bool) check.Verdict
+}
+
+// cover reports whether the disturbances excuse the missed threshold.
+func (x excuses) cover(threshold string, s *results.Summary) bool {
+	t, err := measure.ParseThreshold(threshold)
+	if err != nil {
+		return false
+	}
+	t = t.Beside(s.Thresholds)
+	if !t.Measure.DependsOnSpeed() || t.Unattainable(measure.From(*s), x.election) {
+		return false
+	}
+	return x.isStarved || x.isSlowedBySteadyWork(t) || x.isMetByRest(t)
+}
+
+func (x excuses) isSlowedBySteadyWork(t measure.Threshold) bool {
+	mayBeSlowed := x.isFull && suffersFromSteadyWork(t.Measure)
+	return mayBeSlowed && x.judgeRest(t, true) != check.Invalid
+}
+
+func (x excuses) isMetByRest(t measure.Threshold) bool {
+	return x.hasRest && x.judgeRest(t, false) == check.Valid
+}
+
+// describe returns why a run that missed the threshold is inconclusive.
+func (x excuses) describe(threshold string) string {
+	disturbed := results.DoubtDisturbed.Words()
+	switch {
+	case x.isStarved:
+		return disturbed + " for most of its load, so missing " + threshold + " says nothing about the store"
+	case x.isFull:
+		return disturbed + " by work that filled the CPUs, so missing " + threshold + " says nothing about the store"
+	}
+	return threshold + " was missed only while " + disturbed // the warning says when
 }
 
 // suffersFromSteadyWork reports whether the measure is a latency, a share within the SLO's latency, or a throughput.
