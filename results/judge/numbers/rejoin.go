@@ -113,52 +113,76 @@ func healsOf(r *record, node string) []nodeHeal {
 // which a node may have returned long before it was asked.
 func nodeServices(r *record, state *faultState, requests *requestIndex) map[string]*history.NodeService {
 	all := map[string]*history.NodeService{}
-	probed := false
 	for _, node := range state.members {
 		all[node] = &history.NodeService{}
 		if r.Info.LocalReads {
 			all[node].Writes = &history.NodeService{}
 		}
 	}
-	for i, o := range r.H.Rows() {
-		client, via := r.H.Hosts(i)
-		s := all[via]
-		counts := o.Stage == history.Load || o.Stage == history.Probing
-		if s == nil || !counts || o.Serializable() || r.isKeepAlive(i, o) {
-			continue
-		}
-		probed = probed || o.Stage == history.Probing
-		mayStall := (o.Plain() || r.H.At(i).Lock == "") && !requests.metClientCut(client, o.Due, o.Return)
-		add := func(s *history.NodeService) {
-			if mayStall { // waiting for a lock, or for the client's links, is no stall
-				s.Requests = append(s.Requests, o.Call)
-			}
-			if o.Answered() {
-				s.Answers = append(s.Answers, o.Return)
-			}
-		}
-		add(s)
-		if s.Writes != nil && !r.isLocalRead(o) {
-			add(s.Writes)
-		}
-	}
-	for _, e := range r.H.Events {
-		switch s := all[e.Subject]; {
-		case s != nil && e.Kind == history.RejoinProbeKind:
-			s.AddProbe(e)
-			probed = true
-		case s != nil && e.Kind == history.Served: // older simulators recorded nothing else of their probes
-			s.Answers = append(s.Answers, e.At)
-			probed = true
-		}
-	}
-	if !probed {
+	hasProbeOps := addServiceOps(all, r, requests)
+	hasProbeEvents := addServiceEvents(all, r.H.Events)
+	if !hasProbeOps && !hasProbeEvents {
 		return nil
 	}
 	for _, s := range all {
 		s.Sort()
 	}
 	return all
+}
+
+// addServiceOps adds the operations that show whether a node serves. It reports whether one of them is a probe.
+func addServiceOps(all map[string]*history.NodeService, r *record, requests *requestIndex) (hasProbes bool) {
+	for i, o := range r.H.Rows() {
+		client, via := r.H.Hosts(i)
+		s := all[via]
+		isProbe := o.Stage == history.Probing
+		isLoadOrProbe := o.Stage == history.Load || isProbe
+		if s == nil || !isLoadOrProbe {
+			continue
+		}
+		if o.Serializable() || r.isKeepAlive(i, o) {
+			continue
+		}
+		if isProbe {
+			hasProbes = true
+		}
+		// Waiting for a lock, or for the client's links, is no stall.
+		needsNoLock := o.Plain() || r.H.At(i).Lock == ""
+		mayStall := needsNoLock && !requests.metClientCut(client, o.Due, o.Return)
+		addServiceOp(s, o, mayStall)
+		if s.Writes != nil && !r.isLocalRead(o) {
+			addServiceOp(s.Writes, o, mayStall)
+		}
+	}
+	return hasProbes
+}
+
+func addServiceOp(s *history.NodeService, o *history.Row, mayStall bool) {
+	if mayStall {
+		s.Requests = append(s.Requests, o.Call)
+	}
+	if o.Answered() {
+		s.Answers = append(s.Answers, o.Return)
+	}
+}
+
+// addServiceEvents adds the probes that are recorded as events, and reports whether there are any.
+func addServiceEvents(all map[string]*history.NodeService, events []history.Event) (hasProbes bool) {
+	for _, e := range events {
+		s := all[e.Subject]
+		if s == nil {
+			continue
+		}
+		switch e.Kind {
+		case history.RejoinProbeKind:
+			s.AddProbe(e)
+			hasProbes = true
+		case history.Served: // older simulators recorded nothing else of their probes
+			s.Answers = append(s.Answers, e.At)
+			hasProbes = true
+		}
+	}
+	return hasProbes
 }
 
 // gaveUpOn returns when the run stopped waiting for the node, and reports whether that had not returned by then.
