@@ -258,16 +258,9 @@ func (n *Nemesis) inject(
 		planned = due // it sees the cluster as it was when its condition held
 	}
 	snapshot := n.agenda.snapshotFor(planned, due)
-	var noticedAt time.Duration // start of the first attempt that the store may have noticed
-	missed := func(why string) {
-		e := history.NewMissed(s.Index, s.Fault, why)
-		if noticedAt > 0 {
-			now := n.Clock.Now()
-			e = e.Attempted(now - noticedAt).When(now)
-		}
-		n.Event(e)
-	}
-	for tries := 1; ; tries++ {
+	var failed failedAttempts
+	// Invariant: nothing of an earlier attempt is in effect.
+	for {
 		c := n.Target.ViewFor(s.Index, snapshot)
 		begun := n.Clock.Now()
 		if s.Rate > 0 {
@@ -275,36 +268,69 @@ func (n *Nemesis) inject(
 		}
 		injection, err := s.Inject(ctx, c)
 		if err == nil {
-			return n.recordInjected(s, injection, firstActionTime(c, begun), tries), true
+			return n.recordInjected(s, injection, firstActionTime(c, begun), failed.count+1), true
 		}
 		now := n.Clock.Now()
-		if noticedAt == 0 && now-firstActionTime(c, now) >= minNoticeableAttempt {
-			noticedAt = firstActionTime(c, now)
-		}
+		failed.add(err, firstActionTime(c, now), now)
 		left := n.undoLeftovers(ctx, s.Index)
 		if left != "" { // a mistake in the fault, which a retry does not fix
-			missed(fmt.Sprintf("%v, and it left %s", err, left))
+			n.recordAttempted(s, failed, fmt.Sprintf("%v, and it left %s", err, left))
 			return 0, false
 		}
 		snapshot = n.agenda.snapshotAfter(snapshot, err)
 		next := n.agenda.nextTry(n.Clock.Now())
-		if next < deadline && n.Wait(ctx, next) == nil {
-			continue
+		if next >= deadline || n.Wait(ctx, next) != nil {
+			n.recordGivenUp(ctx, s, failed, maySkip)
+			return 0, false
 		}
-		cause := context.Cause(ctx)
-		loadEnded := cause == ErrLoadEnded && (errors.Is(err, context.Canceled) || errors.Is(err, cause))
-		switch {
-		case loadEnded && maySkip && noticedAt == 0:
-			n.Event(plan.NewRepeatSkipped(s.Index, s.Fault))
-		case loadEnded:
-			missed(ErrLoadEnded.Error())
-		case errors.Is(err, reckon.ErrNotReady) && (cause == nil || cause == ErrLoadEnded):
-			n.Event(history.NewStopped(s.Index, s.Fault, err.Error()+timesTried(tries)))
-		case cause == nil || cause == ErrLoadEnded:
-			missed(err.Error() + timesTried(tries))
-		}
-		return 0, false
 	}
+}
+
+// failedAttempts sums up the attempts at an injection that did not take effect.
+type failedAttempts struct {
+	count     int
+	lastErr   error
+	noticedAt time.Duration // start of the first attempt that the store may have noticed; 0 if there is none
+}
+
+// add adds an attempt that acted on the cluster between from and to.
+func (f *failedAttempts) add(err error, from, to time.Duration) {
+	f.count++
+	f.lastErr = err
+	isNoticeable := to-from >= minNoticeableAttempt
+	if isNoticeable && f.noticedAt == 0 {
+		f.noticedAt = from
+	}
+}
+
+// recordGivenUp records why an injection is not tried again.
+func (n *Nemesis) recordGivenUp(ctx context.Context, s plan.Strike, failed failedAttempts, maySkip bool) {
+	cause, err := context.Cause(ctx), failed.lastErr
+	isRunCutShort := cause != nil && cause != ErrLoadEnded
+	wasCanceled := errors.Is(err, context.Canceled) || errors.Is(err, ErrLoadEnded)
+	wasEndedByLoad := wasCanceled && cause == ErrLoadEnded
+	isSkippable := maySkip && failed.noticedAt == 0
+	switch {
+	case isRunCutShort: // that is no miss
+	case wasEndedByLoad && isSkippable:
+		n.Event(plan.NewRepeatSkipped(s.Index, s.Fault))
+	case wasEndedByLoad:
+		n.recordAttempted(s, failed, ErrLoadEnded.Error())
+	case errors.Is(err, reckon.ErrNotReady):
+		n.Event(history.NewStopped(s.Index, s.Fault, err.Error()+timesTried(failed.count)))
+	default:
+		n.recordAttempted(s, failed, err.Error()+timesTried(failed.count))
+	}
+}
+
+// recordAttempted records a miss, with the time for which the store may have noticed the attempts.
+func (n *Nemesis) recordAttempted(s plan.Strike, failed failedAttempts, why string) {
+	e := history.NewMissed(s.Index, s.Fault, why)
+	if failed.noticedAt > 0 {
+		now := n.Clock.Now()
+		e = e.Attempted(now - failed.noticedAt).When(now)
+	}
+	n.Event(e)
 }
 
 // firstActionTime returns when the injection first acted on c, or fallback if c has no such time.
