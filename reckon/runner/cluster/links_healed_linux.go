@@ -64,34 +64,23 @@ func (v *Verifier) probeHealed(paths []link.Path, s *Observation) (seen string, 
 	if err != nil {
 		return "", nil, err
 	}
-	unchanged := v.unchangedFor(m, all)
+	round := healRound{overlay: overlay, before: before, after: after, unchanged: v.unchangedFor(m, all)}
 	s.markProbed()
-	for _, t := range trains {
-		if n := after[t.Path].Cut - before[t.Path].Cut; n > 0 && unchanged[t] && overlay[t.Path].Cut {
-			return "", nil, fmt.Errorf("%d packets were cut on %s, which is no longer cut", n, t.Path)
-		}
-	}
-	entered := func(t *Train) bool { // the probes entered the link uncut, although it may be cut now
-		x, y := before[t.Path], after[t.Path]
-		return unchanged[t] && y.Cut == x.Cut && y.Packets > x.Packets
-	}
-	timeout := func(t *Train) time.Duration { return v.trainTimeout(m, t) }
-	done := func(t *Train) bool {
-		oneSuffices := overlay[t.Path].Cut || t.Size > 0
-		return t.Whole() || (oneSuffices && t.Reached())
-	}
-	err = v.Prober.Await(v.RunCtx, all, timeout, done)
-	if err != nil {
+	if err := round.checkNothingCut(trains); err != nil {
 		return "", nil, err
 	}
-	largeSeen, err := v.checkLargePass(m, large, unchanged)
+	timeout := func(t *Train) time.Duration { return v.trainTimeout(m, t) }
+	if err := v.Prober.Await(v.RunCtx, all, timeout, round.hasEnoughProbes); err != nil {
+		return "", nil, err
+	}
+	largeSeen, err := v.checkLargePass(m, large, round.unchanged)
 	if err != nil {
 		return "", nil, err
 	}
 	var passed, maybeCut []*Train
 	for _, t := range trains {
 		_, delays := v.Prober.Account(t)
-		switch ok, err := v.isHealed(m, t, overlay[t.Path].Cut, entered(t), unchanged); {
+		switch ok, err := v.isHealed(m, t, overlay[t.Path].Cut, round.enteredUncut(t), round.unchanged); {
 		case err != nil:
 			return "", nil, err
 		case !ok:
@@ -103,6 +92,38 @@ func (v *Verifier) probeHealed(paths []link.Path, s *Observation) (seen string, 
 		}
 	}
 	return healedText(passed, maybeCut, stillCut, largeSeen), unseen, nil
+}
+
+// A healRound is what the links counted while one round of probes entered them.
+type healRound struct {
+	overlay       link.Matrix // the one that was healed
+	before, after map[link.Path]link.Counters
+	unchanged     map[*Train]bool // no injection changed the train's path in between
+}
+
+// checkNothingCut returns an error if a path whose cut was healed still dropped packets.
+func (r healRound) checkNothingCut(trains []*Train) error {
+	for _, t := range trains {
+		mustPass := r.overlay[t.Path].Cut && r.unchanged[t]
+		dropped := r.after[t.Path].Cut - r.before[t.Path].Cut
+		if mustPass && dropped > 0 {
+			return fmt.Errorf("%d packets were cut on %s, which is no longer cut", dropped, t.Path)
+		}
+	}
+	return nil
+}
+
+// enteredUncut reports whether the train's probes entered the link uncut, although it may be cut now.
+func (r healRound) enteredUncut(t *Train) bool {
+	before, after := r.before[t.Path], r.after[t.Path]
+	onlyPassed := after.Cut == before.Cut && after.Packets > before.Packets
+	return r.unchanged[t] && onlyPassed
+}
+
+// hasEnoughProbes reports whether enough of the train has arrived to judge its path.
+func (r healRound) hasEnoughProbes(t *Train) bool {
+	oneSuffices := r.overlay[t.Path].Cut || t.Size > 0
+	return t.Whole() || (oneSuffices && t.Reached())
 }
 
 // isHealed reports whether the train shows that its path is as planned again; false means that this
