@@ -93,22 +93,25 @@ func faultOnMember(s results.Summary, d results.Downtime, within float64) int {
 	if d.Scope != results.OfMember {
 		return -1
 	}
+	// Invariant: among the earlier injections, partition is the first partition near the outage's start, and nodeFault
+	// is the last node fault that lasted until its end.
 	partition, nodeFault := -1, -1
 	for i, k := range s.Strikes {
 		if k.Struck == nil {
 			continue
 		}
-		near := math.Abs(*k.Acted-d.From) <= within
-		if !d.Kept && slices.Contains(k.Troubled, d.Of) {
-			if near && exitedAtOnce(s, k, d.Of) {
+		isNear := math.Abs(*k.Acted-d.From) <= within
+		if impairedNode := !d.Kept && slices.Contains(k.Troubled, d.Of); impairedNode {
+			if isNear && exitedAtOnce(s, k, d.Of) {
 				return i
 			}
-			if k.Healed == nil || (math.Abs(*k.Healed-d.To()) < within && *k.Healed > d.From) {
+			if lastedUntilEnd(k, d, within) {
 				nodeFault = i
 			}
 		}
+		hitNodeAtStart := isNear && !k.Redundant && actedOnMember(s, k, d.Of)
 		switch {
-		case !near || k.Redundant || !actedOnMember(s, k, d.Of):
+		case !hitNodeAtStart:
 		case k.Did.Did != results.Partitioned:
 			return i
 		case partition < 0:
@@ -118,15 +121,31 @@ func faultOnMember(s results.Summary, d results.Downtime, within float64) int {
 	if partition < 0 {
 		return nodeFault
 	}
-	for i, k := range s.Strikes { // a partition only prolongs an outage that began with the loss of the leader
-		if !k.TookLeader || k.Struck == nil {
-			continue
-		}
-		if math.Abs(*k.Acted-d.From) <= inFlightMargin && *k.Acted+inFlightMargin < *s.Strikes[partition].Acted {
-			return i
-		}
+	if i := leaderLossBefore(s.Strikes, d.From, *s.Strikes[partition].Acted); i >= 0 {
+		return i // the partition only prolonged the outage
 	}
 	return partition
+}
+
+// lastedUntilEnd reports whether the injection was never healed, or was healed after the outage's start and less than
+// within seconds from its end.
+func lastedUntilEnd(k results.Strike, d results.Downtime, within float64) bool {
+	if k.Healed == nil {
+		return true
+	}
+	return *k.Healed > d.From && math.Abs(*k.Healed-d.To()) < within
+}
+
+// leaderLossBefore returns the index of the first injection that took the leader as an outage began, and clearly before
+// a partition acted. It returns -1 if there is none.
+func leaderLossBefore(injections []results.Strike, began, partitioned float64) int {
+	return slices.IndexFunc(injections, func(k results.Strike) bool {
+		if !k.TookLeader || k.Struck == nil {
+			return false
+		}
+		isAtStart := math.Abs(*k.Acted-began) <= inFlightMargin
+		return isAtStart && *k.Acted+inFlightMargin < partitioned
+	})
 }
 
 // exitedAtOnce reports whether the member exited while the fault was being injected, or just after.
