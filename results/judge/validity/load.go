@@ -347,49 +347,75 @@ const finalTries = 3
 // checkFinalReads checks that, once the cluster had settled, every key was read through every member from that member's
 // host. A read is retried until it succeeds or has been tried finalTries times.
 func (r *validator) checkFinalReads() {
-	type finalRead struct{ member, key string }
+	recorded, planned := r.recordedFinalReads(), r.plannedFinalReads()
+	for _, read := range slices.SortedFunc(maps.Keys(planned), compareFinalReads) {
+		r.checkFinalTries(read, recorded[read])
+	}
+	for _, read := range slices.SortedFunc(maps.Keys(recorded), compareFinalReads) {
+		if !planned[read] {
+			r.recordDefect(Final, "key %s was read through %s at the end, which the plan does not have",
+				read.key, read.member)
+		}
+	}
+}
+
+// A finalRead is the read of one key through one node after the load.
+type finalRead struct{ member, key string }
+
+func compareFinalReads(a, b finalRead) int {
+	return cmp.Or(cmp.Compare(a.key, b.key), cmp.Compare(a.member, b.member))
+}
+
+// recordedFinalReads returns the attempts at each final read. It records a defect for each that is no read through the
+// node on its own host.
+func (r *validator) recordedFinalReads() map[finalRead][]history.Op {
 	reads := map[finalRead][]history.Op{}
 	for _, o := range r.history.Each() {
 		if o.Stage != history.Final {
 			continue
 		}
-		if o.Kind != history.Read || (o.Member != "" && o.Member != o.Client) {
+		isFromOtherHost := o.Member != "" && o.Member != o.Client
+		if o.Kind != history.Read || isFromOtherHost {
 			r.recordDefect(Final, "%s is a %s through %q; final reads ask the member on their own host",
 				o.Client, o.Kind, o.Member)
 		}
 		read := finalRead{o.Client, o.Key}
 		reads[read] = append(reads[read], *o)
 	}
+	return reads
+}
+
+// plannedFinalReads returns the final reads that the run must have made.
+func (r *validator) plannedFinalReads() map[finalRead]bool {
+	if !r.settled && !r.partial {
+		return nil
+	}
 	planned := map[finalRead]bool{}
-	if r.settled || r.partial {
-		for op := range r.plan.Finals(r.plan.Setting) {
-			for _, m := range r.plan.Setting.Nodes {
-				if !slices.Contains(r.waived, m) {
-					planned[finalRead{m, op.Key}] = true
-				}
+	for op := range r.plan.Finals(r.plan.Setting) {
+		for _, m := range r.plan.Setting.Nodes {
+			if !slices.Contains(r.waived, m) {
+				planned[finalRead{m, op.Key}] = true
 			}
 		}
 	}
-	byKey := func(a, b finalRead) int { return cmp.Or(cmp.Compare(a.key, b.key), cmp.Compare(a.member, b.member)) }
-	for _, read := range slices.SortedFunc(maps.Keys(planned), byKey) {
-		tries := reads[read]
-		slices.SortFunc(tries, func(x, y history.Op) int { return cmp.Compare(x.Call, y.Call) })
-		answered := slices.IndexFunc(tries, func(o history.Op) bool { return o.Outcome == history.OK })
-		switch n := len(tries); {
-		case answered < 0 && r.partial: // the member may have stopped serving again, until the time was up
-		case n == 0:
-			r.recordDefect(Final, "key %s was not read through %s at the end", read.key, read.member)
-		case answered >= 0 && answered < n-1, n > finalTries:
-			r.recordDefect(Final, "key %s was read %d times through %s at the end", read.key, n, read.member)
-		case answered < 0 && n < finalTries:
-			r.recordDefect(Final, "key %s was not answered by %s at the end, and asked %d times only",
-				read.key, read.member, n)
-		}
-	}
-	for _, read := range slices.SortedFunc(maps.Keys(reads), byKey) {
-		if !planned[read] {
-			r.recordDefect(Final, "key %s was read through %s at the end, which the plan does not have",
-				read.key, read.member)
-		}
+	return planned
+}
+
+// checkFinalTries checks that a planned read was tried until it was answered, or finalTries times.
+func (r *validator) checkFinalTries(read finalRead, tries []history.Op) {
+	slices.SortFunc(tries, func(x, y history.Op) int { return cmp.Compare(x.Call, y.Call) })
+	n := len(tries)
+	firstAnswer := slices.IndexFunc(tries, func(o history.Op) bool { return o.Outcome == history.OK })
+	isAnswered := firstAnswer >= 0
+	isRetriedAfterAnswer := isAnswered && firstAnswer < n-1
+	switch {
+	case !isAnswered && r.partial: // the node may have stopped serving again, until the time was up
+	case n == 0:
+		r.recordDefect(Final, "key %s was not read through %s at the end", read.key, read.member)
+	case isRetriedAfterAnswer, n > finalTries:
+		r.recordDefect(Final, "key %s was read %d times through %s at the end", read.key, n, read.member)
+	case !isAnswered && n < finalTries:
+		r.recordDefect(Final, "key %s was not answered by %s at the end, and asked %d times only",
+			read.key, read.member, n)
 	}
 }
