@@ -19,46 +19,31 @@ func slowestRejoin(
 	r *record, window faultWindow, injected *injections, cluster *clusterState, delays *linkDelays,
 	requests *requestIndex,
 ) (slowest *results.Rejoin) {
-	patience := max(time.Second, roundTripsPerAnswer*delays.trips[0].length)
-	limits := newLinkLimits(r, window, cluster.state, patience)
-	faults := injected.injectionTimes(limits.mildInjections(r.H.Events))
-	keptOut := cluster.keptOutSpans(func(*replay.State, string) bool { return false })
-	isUnreachable := cluster.askersAreCutOff()
-	hindered := cluster.keptOutSpans(func(s *replay.State, node string) bool {
-		return limits.hinders(s, node) || isUnreachable(node, s.Event.At)
-	})
-	services := sync.OnceValue(func() map[string]*history.NodeService {
-		return nodeServices(r, cluster.state, requests)
-	})
+	timer := newRejoinTimer(r, window, injected, cluster, delays, requests)
 	anyOut := false
 	for _, node := range cluster.state.members {
 		heals := healsOf(r, node)
 		for i, h := range heals {
-			until := time.Duration(0)
+			var gaveUpAt time.Duration
 			censored := false
 			if i == len(heals)-1 {
-				until, censored = gaveUpOn(r, requests, node, h.at)
+				gaveUpAt, censored = gaveUpOn(r, requests, node, h.at)
 			}
-			const rounding = time.Millisecond
-			wasKeptOut := keptOut.totalWithin(node, h.at-rounding, h.at) > 0
-			mayHaveFailed := h.mayEndOutage || censored || r.Info.LocalReads // local reads go on while writes fail
-			failedUnseen := censored && cluster.hadClientCut()               // its only client may have been cut off
-			wasOut := wasKeptOut || failedUnseen ||
-				(mayHaveFailed && leftUnanswered(r, injected.strikes, requests, node, h))
-			if !wasOut {
+			if !timer.wasOut(node, h, censored) {
 				continue
 			}
 			anyOut = true
-			known := censored
-			if service := services()[node]; !censored && service != nil {
-				until, known = service.Steady(h.from, patience, faults)
+			var rejoin *results.Rejoin
+			if censored {
+				rejoin = timer.censoredRejoin(node, h, gaveUpAt)
+			} else {
+				rejoin = timer.observedRejoin(node, h)
 			}
-			j := &results.Rejoin{Node: node, Took: human.Millis(hindered.longestGap(node, h.at, until)), Censored: censored}
-			j.Crashed = censored && slices.ContainsFunc(r.H.Events, func(e history.Event) bool {
-				return e.Kind == history.Ended && e.Subject == node
-			})
-			if known && (slowest == nil || isSlower(j, slowest)) {
-				slowest = j
+			if rejoin == nil {
+				continue
+			}
+			if slowest == nil || isSlower(rejoin, slowest) {
+				slowest = rejoin
 			}
 		}
 	}
@@ -66,6 +51,75 @@ func slowestRejoin(
 		return &results.Rejoin{}
 	}
 	return slowest
+}
+
+// A rejoinTimer measures how long nodes took to return after their heals.
+type rejoinTimer struct {
+	record   *record
+	injected *injections
+	cluster  *clusterState
+	requests *requestIndex
+
+	patience time.Duration   // how long a node that serves may take to answer
+	faults   []time.Duration // the times of the injections that are not mild
+	keptOut  memberSpans     // when faults kept each node out
+	hindered memberSpans     // those, and when its links hindered it or nobody could ask it
+	services func() map[string]*history.NodeService
+}
+
+func newRejoinTimer(
+	r *record, window faultWindow, injected *injections, cluster *clusterState, delays *linkDelays,
+	requests *requestIndex,
+) *rejoinTimer {
+	t := &rejoinTimer{record: r, injected: injected, cluster: cluster, requests: requests}
+	t.patience = max(time.Second, roundTripsPerAnswer*delays.trips[0].length)
+	limits := newLinkLimits(r, window, cluster.state, t.patience)
+	t.faults = injected.injectionTimes(limits.mildInjections(r.H.Events))
+	t.keptOut = cluster.keptOutSpans(func(*replay.State, string) bool { return false })
+	isUnreachable := cluster.askersAreCutOff()
+	t.hindered = cluster.keptOutSpans(func(s *replay.State, node string) bool {
+		return limits.hinders(s, node) || isUnreachable(node, s.Event.At)
+	})
+	t.services = sync.OnceValue(func() map[string]*history.NodeService {
+		return nodeServices(r, cluster.state, requests)
+	})
+	return t
+}
+
+// wasOut reports whether the node was out of service before the heal. censored says that it never returned.
+func (t *rejoinTimer) wasOut(node string, h nodeHeal, censored bool) bool {
+	const rounding = time.Millisecond
+	wasKeptOut := t.keptOut.totalWithin(node, h.at-rounding, h.at) > 0
+	failedUnseen := censored && t.cluster.hadClientCut() // its only client may have been cut off
+	if wasKeptOut || failedUnseen {
+		return true
+	}
+	mayHaveFailed := h.mayEndOutage || censored || t.record.Info.LocalReads // local reads go on while writes fail
+	return mayHaveFailed && leftUnanswered(t.record, t.injected.strikes, t.requests, node, h)
+}
+
+// observedRejoin returns the node's return after the heal, or nil if the record does not show when that was.
+func (t *rejoinTimer) observedRejoin(node string, h nodeHeal) *results.Rejoin {
+	service := t.services()[node]
+	if service == nil {
+		return nil
+	}
+	steadyAt, known := service.Steady(h.from, t.patience, t.faults)
+	if !known {
+		return nil
+	}
+	return &results.Rejoin{Node: node, Took: human.Millis(t.hindered.longestGap(node, h.at, steadyAt))}
+}
+
+// censoredRejoin returns how long the run waited for a node that never returned.
+func (t *rejoinTimer) censoredRejoin(node string, h nodeHeal, gaveUpAt time.Duration) *results.Rejoin {
+	isCrash := func(e history.Event) bool { return e.Kind == history.Ended && e.Subject == node }
+	return &results.Rejoin{
+		Node:     node,
+		Took:     human.Millis(t.hindered.longestGap(node, h.at, gaveUpAt)),
+		Censored: true,
+		Crashed:  slices.ContainsFunc(t.record.H.Events, isCrash),
+	}
 }
 
 func isSlower(a, b *results.Rejoin) bool {
