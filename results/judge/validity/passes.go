@@ -106,8 +106,9 @@ func (r *validator) checkPassLists(pass *history.Pass) {
 	parts := map[string]*history.PassNode{}
 	for i := range pass.Nodes {
 		n := &pass.Nodes[i]
-		onOtherHost := n.Host != n.Node && n.Host != ""
-		if parts[n.Node] != nil || !r.isClient(n.Node) || onOtherHost {
+		isDuplicate := parts[n.Node] != nil
+		isOnOtherHost := n.Host != n.Node && n.Host != ""
+		if isDuplicate || isOnOtherHost || !r.isClient(n.Node) {
 			r.harnessDefect(Passes,
 				"pass %s has a part of %q on %q; workers are on the plan's client hosts, one on each",
 				pass.ID, n.Node, n.Host)
@@ -115,7 +116,7 @@ func (r *validator) checkPassLists(pass *history.Pass) {
 		parts[n.Node] = n
 		r.checkWorkerPart(pass, n)
 	}
-	if c := pass.Counts; c != nil && (c.Starting < 0 || c.Completed < 0) {
+	if c := pass.Counts; c != nil && min(c.Starting, c.Completed) < 0 {
 		r.harnessDefect(Passes, "pass %s says that %d started and %d completed", pass.ID, c.Starting, c.Completed)
 	}
 	for _, name := range slices.Concat(pass.Starting, pass.Completed, pass.Successful, pass.Failing) {
@@ -123,20 +124,33 @@ func (r *validator) checkPassLists(pass *history.Pass) {
 			r.harnessDefect(Passes, "pass %s lists %s, and has no part of it", pass.ID, name)
 		}
 	}
-	for name, n := range inOrder(parts) {
-		successful, completed := slices.Contains(pass.Successful, name), slices.Contains(pass.Completed, name)
-		switch {
-		case pass.Outcome == history.OK && (n.State != "success" || slices.Contains(pass.Failing, name)):
-			r.harnessDefect(Passes, "pass %s is ok, and its worker %s is %q", pass.ID, name, n.State)
-		case pass.Outcome == history.OK && !slices.Contains(pass.Starting, name):
-			r.harnessDefect(Passes, "pass %s has a part of %s, which it does not list as started", pass.ID, name)
-		case (n.State == "success") != successful && pass.Outcome != history.Unknown && completed:
-			r.harnessDefect(Passes, "pass %s has worker %s as %q, and lists it as successful: %v",
-				pass.ID, name, n.State, successful)
-		case completed != (n.Completed != 0):
-			r.harnessDefect(Passes, "pass %s lists %s as completed: %v; its part was completed at %s",
-				pass.ID, name, completed, r.loadTime(n.Completed))
-		}
+	for _, n := range inOrder(parts) {
+		r.checkWorkerListing(pass, n)
+	}
+}
+
+// checkWorkerListing checks that the pass lists the worker as its result says.
+func (r *validator) checkWorkerListing(pass *history.Pass, n *history.PassNode) {
+	listedStarted := slices.Contains(pass.Starting, n.Node)
+	listedCompleted := slices.Contains(pass.Completed, n.Node)
+	listedSuccessful := slices.Contains(pass.Successful, n.Node)
+	listedFailing := slices.Contains(pass.Failing, n.Node)
+
+	isPassOK := pass.Outcome == history.OK
+	succeeded := n.State == "success"
+	hasFailed := !succeeded || listedFailing
+	isResultKnown := listedCompleted && pass.Outcome != history.Unknown
+	switch {
+	case isPassOK && hasFailed:
+		r.harnessDefect(Passes, "pass %s is ok, and its worker %s is %q", pass.ID, n.Node, n.State)
+	case isPassOK && !listedStarted:
+		r.harnessDefect(Passes, "pass %s has a part of %s, which it does not list as started", pass.ID, n.Node)
+	case isResultKnown && succeeded != listedSuccessful:
+		r.harnessDefect(Passes, "pass %s has worker %s as %q, and lists it as successful: %v",
+			pass.ID, n.Node, n.State, listedSuccessful)
+	case listedCompleted != (n.Completed != 0):
+		r.harnessDefect(Passes, "pass %s lists %s as completed: %v; its part was completed at %s",
+			pass.ID, n.Node, listedCompleted, r.loadTime(n.Completed))
 	}
 }
 
