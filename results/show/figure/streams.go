@@ -97,15 +97,8 @@ func (v *view) watchLanes() (lanes []spanLane, hidden int) {
 
 // leaseLanes returns the lanes of the first leases, and how many more there are.
 func (v *view) leaseLanes() (lanes []spanLane, hidden int) {
-	deleted := map[string]time.Duration{} // by key, as the first stream saw it
-	for _, n := range v.H.Notices {
-		for _, c := range n.Changes {
-			if at, known := deleted[c.Key]; c.Deleted && (!known || n.At < at) {
-				deleted[c.Key] = n.At
-			}
-		}
-	}
-	at := map[int64]int{}
+	deleted := firstDeletions(v.H.Notices)
+	indexes := map[int64]int{}
 	for i, row := range v.H.Rows() {
 		if row.Plain() {
 			continue
@@ -114,27 +107,56 @@ func (v *view) leaseLanes() (lanes []spanLane, hidden int) {
 		if o.Lease == 0 {
 			continue
 		}
-		k, ok := at[o.Lease]
+		k, ok := indexes[o.Lease]
 		if !ok {
 			k = len(lanes)
-			at[o.Lease] = k
+			indexes[o.Lease] = k
 			lanes = append(lanes, spanLane{name: fmt.Sprintf("%x", o.Lease), color: canvas.Orange})
 		}
-		l := &lanes[k]
-		end, known := deleted[o.Key]
-		switch {
-		case o.Verb == history.Grant && o.Outcome == history.OK:
-			l.spans = append(l.spans, labelledSpan{from: v.Since(o.Return), to: v.end})
-		case o.Verb == history.KeepAlive && o.Outcome != history.OK:
-			l.marks = append(l.marks, v.Since(o.Call))
-		case o.Verb == history.Data && known && len(l.spans) > 0:
-			l.spans[0].to = min(v.end, v.Since(end))
-		case o.Verb == history.Revoke && o.Outcome == history.OK && len(l.spans) > 0:
-			l.spans[0].to = min(l.spans[0].to, v.Since(o.Return))
-		}
+		v.addLeaseOp(&lanes[k], &o, deleted)
 	}
 	shown := min(len(lanes), maxStreamLanes)
 	return lanes[:shown], len(lanes) - shown
+}
+
+// firstDeletions returns when a watch stream first saw each key deleted.
+func firstDeletions(notices []history.Notice) map[string]time.Duration {
+	deleted := map[string]time.Duration{}
+	for _, n := range notices {
+		for _, c := range n.Changes {
+			if !c.Deleted {
+				continue
+			}
+			if at, known := deleted[c.Key]; !known || n.At < at {
+				deleted[c.Key] = n.At
+			}
+		}
+	}
+	return deleted
+}
+
+// addLeaseOp adds an operation to the lane of its lease. deleted is the result of firstDeletions.
+func (v *view) addLeaseOp(l *spanLane, o *history.Op, deleted map[string]time.Duration) {
+	isAcknowledged := o.Outcome == history.OK
+	isGranted := len(l.spans) > 0
+	switch o.Verb {
+	case history.Grant:
+		if isAcknowledged {
+			l.spans = append(l.spans, labelledSpan{from: v.Since(o.Return), to: v.end})
+		}
+	case history.KeepAlive:
+		if !isAcknowledged {
+			l.marks = append(l.marks, v.Since(o.Call))
+		}
+	case history.Data:
+		if at, isDeleted := deleted[o.Key]; isGranted && isDeleted {
+			l.spans[0].to = min(v.end, v.Since(at))
+		}
+	case history.Revoke:
+		if isGranted && isAcknowledged {
+			l.spans[0].to = min(l.spans[0].to, v.Since(o.Return))
+		}
+	}
 }
 
 // spanLanes draws the lanes from top to bottom.
