@@ -209,54 +209,83 @@ func (r *validator) checkTreeSize(pass *history.Pass, n *history.PassNode) {
 
 // checkWorkerReports compares the passes with what workers reported by themselves.
 func (r *validator) checkWorkerReports(byID map[string]*history.Pass) {
-	type part struct{ node, pass string }
-	began, finished := map[part]int{}, map[part]int{}
-	killed := map[part]bool{}    // a fault killed the worker, so it may have finished without reporting it
-	current := map[string]part{} // by worker: the part it reported last
-	exited := map[string]bool{}  // by worker: it ended by itself, with the same effect
-	for _, e := range r.history.Events {
-		if e.Kind == history.Verified && e.End == history.EndStruck {
-			killed[current[e.Subject]] = true
-		}
-		if e.Kind != history.Worked {
-			continue
-		}
-		if e.Step == history.WorkerExited {
-			exited[e.Subject] = true
-			continue
-		}
-		pass, key := byID[e.Pass], part{e.Subject, e.Pass}
-		current[e.Subject] = key
-		switch {
-		case pass == nil:
-			r.harnessDefect(Passes, "worker %s reports a part in pass %q, which is not on record", e.Subject, e.Pass)
-			continue
-		case e.At < pass.Call-wallClockSlack:
-			r.harnessDefect(Passes, "worker %s reports at %s that it %s pass %s, which was called at %s",
-				e.Subject, r.loadTime(e.At), e.Step, e.Pass, r.loadTime(pass.Call))
-		}
-		switch e.Step {
-		case history.Started:
-			began[key]++
-		case history.Finished, history.Lost, history.GaveUp:
-			finished[key]++
-			if began[key] == 0 {
-				r.harnessDefect(Passes, "worker %s reports that it %s pass %s, which it had not begun",
-					e.Subject, e.Step, e.Pass)
-			}
-		default:
-			r.harnessDefect(Passes, "worker %s reports %q of pass %s", e.Subject, e.Step, e.Pass)
-		}
-	}
+	reports := r.countWorkerReports(byID)
 	for id, pass := range inOrder(byID) {
 		for _, n := range pass.Nodes {
-			key := part{n.Node, id}
-			ended := finished[key] == 1 || (finished[key] == 0 && (killed[key] || exited[n.Node]))
-			if n.State == "success" && (began[key] != 1 || !ended) {
+			part := workerPart{n.Node, id}
+			if n.State == "success" && !reports.ranOnce(part) {
 				r.harnessDefect(Passes,
 					"worker %s succeeded in pass %s, and reported %d times that it began and %d times that it ended",
-					n.Node, id, began[key], finished[key])
+					n.Node, id, reports.began[part], reports.finished[part])
 			}
 		}
+	}
+}
+
+// A workerPart is one worker's part in one pass.
+type workerPart struct{ node, pass string }
+
+// workerReports sums up what workers reported by themselves.
+type workerReports struct {
+	began, finished map[workerPart]int
+	killed          map[workerPart]bool // a fault killed the worker, so it may have finished without reporting it
+	exited          map[string]bool     // by worker: it ended by itself, with the same effect
+}
+
+// ranOnce reports whether the part was begun once, and ended once as far as its worker could report that.
+func (w workerReports) ranOnce(part workerPart) bool {
+	if w.began[part] != 1 {
+		return false
+	}
+	mayLackReport := w.killed[part] || w.exited[part.node]
+	endedUnreported := w.finished[part] == 0 && mayLackReport
+	return w.finished[part] == 1 || endedUnreported
+}
+
+// countWorkerReports sums up the workers' reports, and records a defect for each that does not fit its pass.
+func (r *validator) countWorkerReports(byID map[string]*history.Pass) workerReports {
+	reports := workerReports{
+		began: map[workerPart]int{}, finished: map[workerPart]int{},
+		killed: map[workerPart]bool{}, exited: map[string]bool{},
+	}
+	current := map[string]workerPart{} // by worker: the part it reported last
+	for _, e := range r.history.Events {
+		isInjection := e.Kind == history.Verified && e.End == history.EndStruck
+		switch {
+		case isInjection:
+			reports.killed[current[e.Subject]] = true
+		case e.Kind != history.Worked:
+		case e.Step == history.WorkerExited:
+			reports.exited[e.Subject] = true
+		default:
+			current[e.Subject] = workerPart{e.Subject, e.Pass}
+			r.countWorkerStep(reports, e, byID[e.Pass])
+		}
+	}
+	return reports
+}
+
+// countWorkerStep counts a report that a worker began or ended its part. pass is nil if it is not on record.
+func (r *validator) countWorkerStep(reports workerReports, e history.Event, pass *history.Pass) {
+	if pass == nil {
+		r.harnessDefect(Passes, "worker %s reports a part in pass %q, which is not on record", e.Subject, e.Pass)
+		return
+	}
+	if e.At < pass.Call-wallClockSlack {
+		r.harnessDefect(Passes, "worker %s reports at %s that it %s pass %s, which was called at %s",
+			e.Subject, r.loadTime(e.At), e.Step, e.Pass, r.loadTime(pass.Call))
+	}
+	part := workerPart{e.Subject, e.Pass}
+	switch e.Step {
+	case history.Started:
+		reports.began[part]++
+	case history.Finished, history.Lost, history.GaveUp:
+		reports.finished[part]++
+		if reports.began[part] == 0 {
+			r.harnessDefect(Passes, "worker %s reports that it %s pass %s, which it had not begun",
+				e.Subject, e.Step, e.Pass)
+		}
+	default:
+		r.harnessDefect(Passes, "worker %s reports %q of pass %s", e.Subject, e.Step, e.Pass)
 	}
 }
