@@ -3,6 +3,7 @@ package check
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -45,43 +46,56 @@ func (w *watchChecker) judge() Result {
 		return nothingToJudge("the store's own account of its changes is not on record")
 	}
 	notices := map[string][]*history.Notice{}
-	var names []string
 	for i := range w.h.Notices {
 		n := &w.h.Notices[i]
-		if notices[n.Stream] == nil {
-			names = append(names, n.Stream)
-		}
 		notices[n.Stream] = append(notices[n.Stream], n)
 	}
-	if len(names) == 0 {
+	if len(notices) == 0 {
 		return nothingToJudge("no stream was opened")
 	}
-	slices.Sort(names)
 	loadRevision := int64(0) // streams are closed after the load, so they must reach its last revision
 	for _, o := range w.h.In(history.Load) {
 		loadRevision = max(loadRevision, o.Store)
 	}
-	for _, name := range names {
+	for _, name := range slices.Sorted(maps.Keys(notices)) {
 		s := stream{w: w, name: name, salvages: w.salvages}
 		for _, n := range notices[name] {
 			if w.silent == nil {
 				w.silent = s.checkSilence(n)
 			}
 			if problem := s.checkNotice(n); problem != "" {
-				detail := fmt.Sprintf("stream %s, %s: %s", name, formatDuration(n.At), problem)
-				brief := fmt.Sprintf("a watch of %q through %s %s",
-					s.key, n.Member, cmp.Or(s.wrong, "did not resume where it had ended"))
-				return Result{Verdict: Invalid, Detail: detail, Brief: brief, Evidence: w.writers(s.values)}
+				return s.violation(n, problem)
 			}
 		}
 		w.streams++
 		w.noticed.add(&s)
-		startsAfterLog := s.confirmed && s.firstRevision > w.last
-		reached := s.caughtUp || startsAfterLog
-		if !reached || !s.closed || s.advance(loadRevision+1) != nil {
+		if !s.endedCaughtUp(loadRevision) {
 			w.behind = append(w.behind, name)
 		}
 	}
+	return w.resultWithoutViolation()
+}
+
+// violation returns the result for the problem that checkNotice found in the notice.
+func (s *stream) violation(n *history.Notice, problem string) Result {
+	detail := fmt.Sprintf("stream %s, %s: %s", s.name, formatDuration(n.At), problem)
+	brief := fmt.Sprintf("a watch of %q through %s %s",
+		s.key, n.Member, cmp.Or(s.wrong, "did not resume where it had ended"))
+	return Result{Verdict: Invalid, Detail: detail, Brief: brief, Evidence: s.w.writers(s.values)}
+}
+
+// endedCaughtUp reports whether the stream was closed after it had received every change up to the revision.
+func (s *stream) endedCaughtUp(revision int64) bool {
+	startsAfterLog := s.confirmed && s.firstRevision > s.w.last
+	isCaughtUp := s.caughtUp || startsAfterLog
+	if !isCaughtUp || !s.closed {
+		return false
+	}
+	return s.advance(revision+1) == nil
+}
+
+// resultWithoutViolation returns the result once every notice has passed checkNotice.
+func (w *watchChecker) resultWithoutViolation() Result {
 	detail := fmt.Sprintf("%s got %s", count(w.streams, "stream"), count(w.events, "event"))
 	switch {
 	case w.silent != nil:
