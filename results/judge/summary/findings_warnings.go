@@ -19,16 +19,18 @@ func warnings(s *results.Summary, r reading, f results.Findings) []results.Doubt
 			all = append(all, d)
 		}
 	}
-	incomplete := verdict.LacksDriverReport(r.Reading) || (len(f.Violated) > 0 && s.Verdict != results.StatusInvalid)
-	add(results.DoubtHarness, s.Verdict == results.StatusHarness)
-	add(results.DoubtRecord, s.Verdict != results.StatusHarness && incomplete)
-	cutShort := s.Ops.Offered > 0 && s.LoadEnd < s.Duration-history.MinOutageMillis/1e3
-	add(results.DoubtShort, cutShort && !slices.Contains(all, results.DoubtRecord))
+	isInconclusive := s.Verdict == results.StatusHarness
+	warnsOfRecord := !isInconclusive && isRecordIncomplete(s, r, f)
+	add(results.DoubtHarness, isInconclusive)
+	add(results.DoubtRecord, warnsOfRecord)
+	add(results.DoubtShort, !warnsOfRecord && loadEndedEarly(s))
 	if s.App != nil && s.App.Observed != nil {
 		o := s.App.Observed
+		brokeRule := slices.ContainsFunc(o.Rules, results.AppRule.IsBroken)
+		misusesStore := o.Watchers.Leaks || o.Leases.Leaks || o.Storm
 		add(results.DoubtAppUnused, o.NeverConnected())
-		add(results.DoubtAppRule, s.Verdict == results.StatusValid && slices.ContainsFunc(o.Rules, results.AppRule.IsBroken))
-		add(results.DoubtAppUsage, o.Watchers.Leaks || o.Leases.Leaks || o.Storm)
+		add(results.DoubtAppRule, brokeRule && s.Verdict == results.StatusValid)
+		add(results.DoubtAppUsage, misusesStore)
 	}
 	overload := verdict.Overload(s)
 	for _, d := range []results.Doubt{
@@ -37,20 +39,44 @@ func warnings(s *results.Summary, r reading, f results.Findings) []results.Doubt
 		add(d, overload[d] != "")
 	}
 	all = append(all, simulatorWarnings(s, r)...)
-	add(results.DoubtNoEffect, slices.ContainsFunc(s.Strikes, func(k results.Strike) bool { return k.Ineffective }))
-	add(results.DoubtFaultCmd, slices.ContainsFunc(r.H.Events, func(e history.Event) bool {
-		return e.Kind == history.FaultCmdRunningKind
-	}))
+	isIneffective := func(k results.Strike) bool { return k.Ineffective }
+	isFaultCmdRunning := func(e history.Event) bool { return e.Kind == history.FaultCmdRunningKind }
+	add(results.DoubtNoEffect, slices.ContainsFunc(s.Strikes, isIneffective))
+	add(results.DoubtFaultCmd, slices.ContainsFunc(r.H.Events, isFaultCmdRunning))
 	add(results.DoubtRare, f.Gap != nil && f.Gap.Unclear == results.UnclearRare)
-	if s.FaultFrom != nil && s.Ops.Offered > 0 {
-		add(results.DoubtTrouble, slices.ContainsFunc(f.Outages, func(d results.Downtime) bool {
-			return d.Scope != results.OfMember && d.Strike == nil && d.From < *s.FaultFrom
-		}))
+	hasFaultUnderLoad := s.FaultFrom != nil && s.Ops.Offered > 0
+	if hasFaultUnderLoad {
+		add(results.DoubtTrouble, hasOutageBefore(f.Outages, *s.FaultFrom))
 		add(results.DoubtNoElection, failedToElect(r, f.Outages))
-		noBaseline := s.Latency.Before == nil || s.Latency.Before.N < minBaselineOps
-		add(results.DoubtNoBefore, noBaseline && !plansNoBaseline(s))
+		add(results.DoubtNoBefore, lacksBaseline(s))
 	}
 	return all
+}
+
+// isRecordIncomplete reports whether a load driver's report is missing, or a violation did not make the run invalid.
+func isRecordIncomplete(s *results.Summary, r reading, f results.Findings) bool {
+	hasUncountedViolation := len(f.Violated) > 0 && s.Verdict != results.StatusInvalid
+	return verdict.LacksDriverReport(r.Reading) || hasUncountedViolation
+}
+
+// loadEndedEarly reports whether there was load, and it ended early enough to hide an outage.
+func loadEndedEarly(s *results.Summary) bool {
+	return s.Ops.Offered > 0 && s.LoadEnd < s.Duration-history.MinOutageMillis/1e3
+}
+
+// hasOutageBefore reports whether clients had an outage that began before that time, and that no fault explains.
+func hasOutageBefore(outages []results.Downtime, at float64) bool {
+	return slices.ContainsFunc(outages, func(d results.Downtime) bool {
+		isOfClients := d.Scope != results.OfMember
+		isUnexplained := d.Strike == nil
+		return isOfClients && isUnexplained && d.From < at
+	})
+}
+
+// lacksBaseline reports whether too few operations preceded the fault, although the plan has a healthy phase.
+func lacksBaseline(s *results.Summary) bool {
+	hasTooFewOps := s.Latency.Before == nil || s.Latency.Before.N < minBaselineOps
+	return hasTooFewOps && !plansNoBaseline(s)
 }
 
 // plansNoBaseline reports whether the run is meant to have no healthy phase: a fault is planned to begin with the load.
