@@ -83,32 +83,56 @@ func (r *validator) checkObservedEnd(
 // must alternate, a term has one leader, and a dead member neither answers nor leads. The cluster must settle under the
 // last leader seen, after it has led for two election timeouts.
 func (r *validator) checkLeaders() {
-	up, exited, leaderOfTerm := map[string]bool{}, map[string]bool{}, map[uint64]string{}
-	var last history.Event
-	started, hadLeader := map[string]bool{}, false
 	deadline := r.phaseStart["preload"]
 	if r.plan.Simulated { // members are polled, and the load may begin between two polls
 		deadline += r.detectionDelay()
 	}
+	lastStatus := map[string]history.Event{} // by node: its latest Up or Down
+	var lastLeads history.Event
+	leaderOfTerm := map[uint64]string{}
+	started := map[string]bool{} // by node: it answered before the deadline
+	hadLeader := false           // some node led before the deadline
 	for _, e := range r.history.Events {
+		isInTime := e.At <= deadline
 		switch e.Kind {
 		case history.Up, history.Down:
-			repeated := up[e.Subject] == (e.Kind == history.Up)
-			// An exit and a failed poll are recorded separately. So is the end of a simulated member's program.
-			mayRepeat := e.Exited() || (e.Kind == history.Down && (exited[e.Subject] || r.plan.Simulated))
-			exited[e.Subject] = e.Exited()
-			if repeated && !mayRepeat {
-				r.harnessDefect(Leaders, "%s is recorded as %q twice in a row, at %s",
-					e.Subject, e.Kind, r.loadTime(e.At))
+			r.checkStatusChange(e, lastStatus[e.Subject])
+			lastStatus[e.Subject] = e
+			if isInTime && e.Kind == history.Up {
+				started[e.Subject] = true
 			}
-			up[e.Subject] = e.Kind == history.Up
-			started[e.Subject] = started[e.Subject] || (e.Kind == history.Up && e.At <= deadline)
 		case history.Leads:
-			r.checkLeaderChange(e, last, leaderOfTerm)
-			hadLeader = hadLeader || (e.Subject != "" && e.At <= deadline)
-			last = e
+			r.checkLeaderChange(e, lastLeads, leaderOfTerm)
+			lastLeads = e
+			if isInTime && e.Subject != "" {
+				hadLeader = true
+			}
 		}
 	}
+	r.checkReadyForLoad(started, hadLeader)
+	r.checkDeadStaySilent()
+	r.checkKilledLeaders()
+	r.checkSettledLeader()
+}
+
+// checkStatusChange checks that an Up or Down event changes its node's status. previous is the node's last such event.
+// It is zero at first, when the node counts as down.
+func (r *validator) checkStatusChange(e, previous history.Event) {
+	wasUp := previous.Kind == history.Up
+	isUp := e.Kind == history.Up
+	if isUp != wasUp {
+		return
+	}
+	// An exit and a failed poll are recorded separately. So is the end of a simulated node's program.
+	mayBeDownAgain := previous.Exited() || r.plan.Simulated
+	mayRepeat := e.Exited() || (!isUp && mayBeDownAgain)
+	if !mayRepeat {
+		r.harnessDefect(Leaders, "%s is recorded as %q twice in a row, at %s", e.Subject, e.Kind, r.loadTime(e.At))
+	}
+}
+
+// checkReadyForLoad checks that every node had started, and that the planned leader or any other led.
+func (r *validator) checkReadyForLoad(started map[string]bool, hadLeader bool) {
 	for _, m := range r.plan.Setting.Nodes {
 		if !started[m] {
 			r.harnessDefect(Leaders, "%s was not seen to answer before the load", m)
@@ -120,9 +144,6 @@ func (r *validator) checkLeaders() {
 	if !hadLeader && !r.plan.Setting.Leaderless {
 		r.harnessDefect(Leaders, "no node was seen to lead before the load")
 	}
-	r.checkDeadStaySilent()
-	r.checkKilledLeaders()
-	r.checkSettledLeader()
 }
 
 // simulatedPolls is how often the simulator polls its members in one election timeout.
