@@ -217,19 +217,44 @@ func isWellFormedTxnOp(o *history.Op) bool {
 
 // durationFieldError returns what is wrong with the durations that concern locks and leases, or "".
 func durationFieldError(o *history.Op) string {
-	impossibleWait := min(o.Waited, o.Queued) < 0 || o.Queued+o.Waited > max(0, o.Return-o.Call)
-	needsTTL := o.Verb == history.Grant || (o.Verb == history.KeepAlive && o.Outcome == history.OK)
-	granted := o.Verb == history.Grant && o.Outcome == history.OK // the TTL is the store's; see checkClientOps
+	if why := lockFieldError(o); why != "" {
+		return why
+	}
+	return leaseFieldError(o)
+}
+
+// lockFieldError returns what is wrong with the fields that concern a lock, or "".
+func lockFieldError(o *history.Op) string {
+	hasLock := o.Lock != ""
+	mayMissLock := hasLock && o.Outcome == history.Failed
+	waitedWithoutLock := o.Waited != 0 && !hasLock
+	isWaitNegative := min(o.Waited, o.Queued) < 0
+	isWaitTooLong := o.Queued+o.Waited > max(0, o.Return-o.Call)
 	switch {
-	case o.Paused != 0 && o.Lock == "":
+	case o.Paused != 0 && !hasLock:
 		return "stood still with a lock, and has none"
-	case o.LockMissed && (o.Lock == "" || o.Outcome != history.Failed):
+	case o.LockMissed && !mayMissLock:
 		return "missed a lock that it did not ask for, or was sent without it"
-	case (o.Waited != 0 && o.Lock == "") || impossibleWait:
+	case waitedWithoutLock, isWaitNegative, isWaitTooLong:
 		return "waited for a lock that it did not ask for, or for longer than it took"
-	case o.Lapsed < 0 || (o.Lapsed != 0 && o.Verb != history.Revoke):
+	}
+	return ""
+}
+
+// leaseFieldError returns what is wrong with the durations that concern a lease, or "".
+func leaseFieldError(o *history.Op) string {
+	lapsedWithoutRevoking := o.Lapsed != 0 && o.Verb != history.Revoke
+	if o.Lapsed < 0 || lapsedWithoutRevoking {
 		return "says that a session had lapsed, and revokes none"
-	case !granted && (o.TTL < 0 || (o.TTL != 0) != needsTTL):
+	}
+	isAnswered := o.Outcome == history.OK
+	if isAnswered && o.Verb == history.Grant { // the TTL is the store's; see checkClientOps
+		return ""
+	}
+	isRenewal := isAnswered && o.Verb == history.KeepAlive
+	needsTTL := isRenewal || o.Verb == history.Grant
+	hasTTL := o.TTL != 0
+	if o.TTL < 0 || hasTTL != needsTTL {
 		return "has a time to live without a lease, or the other way round"
 	}
 	return ""
