@@ -78,7 +78,6 @@ func withoutLostWrites(h *history.History, rebuilds []history.Event) (rest *hist
 		c := &h.Changes[i]
 		logged[changeID(c.Key, c.Value, c.Deleted, c.Revision)] = true
 	}
-	valueLogged := func(o *history.Op) bool { return logged[changeID(o.Key, o.Value, false, 0)] }
 	lastRebuild := rebuilds[len(rebuilds)-1].At
 	kept := *h
 	kept.Notices = nil
@@ -87,29 +86,67 @@ func withoutLostWrites(h *history.History, rebuilds []history.Event) (rest *hist
 	})
 	kept.Ops = make([]history.Op, 0, len(h.Ops))
 	for _, o := range h.Ops {
-		unknownRevision := lacksRevision(&o) && o.Return <= lastRebuild
-		atLostRevision := o.Outcome == history.OK && slices.ContainsFunc(rebuilds, func(e history.Event) bool {
-			return e.Saved() <= o.Return && o.Return <= e.At && max(o.Store, o.Revision) > e.Salvaged()
-		})
-		switch {
-		case unknownRevision && len(logged) > 0 && !valueLogged(&o):
+		switch rebuildEffectOn(&o, rebuilds, logged) {
+		case opUnaffected:
+			kept.Ops = append(kept.Ops, o)
+		case opUnplaced:
 			unplaced++
-			continue
-		case !atLostRevision, o.Unobserved, o.Kind == history.Write && writeSurvived(&o, logged):
-			// The operation stays as it is.
-		case o.Kind == history.Write:
+		case writeLost:
 			if o.Revision > 0 && o.Stage != history.Probing {
 				lost++
 			}
-			continue
-		case o.Txn != nil, foundAbsent(&o), o.Revision > salvagedRevision(rebuilds, &o) && !valueLogged(&o):
-			continue // the read may have seen a lost write
-		default: // the read saw a surviving value, so it moves to a surviving revision
+		case readMoved:
 			o.Store = max(o.Revision, min(o.Store, salvagedRevision(rebuilds, &o)))
+			kept.Ops = append(kept.Ops, o)
+		case readDropped:
 		}
-		kept.Ops = append(kept.Ops, o)
 	}
 	return &kept, lost, unplaced
+}
+
+// A rebuildEffect is what the rebuilds of a cluster mean for an operation.
+type rebuildEffect int
+
+const (
+	opUnaffected rebuildEffect = iota
+	opUnplaced                 // its value is gone, but its revision is unknown
+	writeLost
+	readDropped // it may have seen a lost write
+	readMoved   // it saw a surviving value, so it moves to a surviving revision
+)
+
+// rebuildEffectOn classifies the operation. logged has the IDs of the changes in the store's change log.
+func rebuildEffectOn(o *history.Op, rebuilds []history.Event, logged map[string]bool) rebuildEffect {
+	isValueGone := func() bool { return !logged[changeID(o.Key, o.Value, false, 0)] }
+	mayBeLostUnseen := lacksRevision(o) && o.Return <= rebuilds[len(rebuilds)-1].At
+	hasChangeLog := len(logged) > 0
+	isWrite := o.Kind == history.Write
+	switch {
+	case mayBeLostUnseen && hasChangeLog && isValueGone():
+		return opUnplaced
+	case !isAtLostRevision(o, rebuilds), o.Unobserved:
+		return opUnaffected
+	case isWrite && writeSurvived(o, logged):
+		return opUnaffected
+	case isWrite:
+		return writeLost
+	case o.Txn != nil, foundAbsent(o):
+		return readDropped
+	case o.Revision > salvagedRevision(rebuilds, o) && isValueGone():
+		return readDropped
+	}
+	return readMoved
+}
+
+// isAtLostRevision reports whether the operation was answered at a revision that a later rebuild discarded.
+func isAtLostRevision(o *history.Op, rebuilds []history.Event) bool {
+	if o.Outcome != history.OK {
+		return false
+	}
+	return slices.ContainsFunc(rebuilds, func(e history.Event) bool {
+		isBetweenSaveAndRebuild := e.Saved() <= o.Return && o.Return <= e.At
+		return isBetweenSaveAndRebuild && max(o.Store, o.Revision) > e.Salvaged()
+	})
 }
 
 // lacksRevision reports whether the operation wrote or read a value but its response has no revision. Client programs
