@@ -35,22 +35,25 @@ func undecidedReason(checks []check.Result, names []string, isUnsettled bool) st
 // dropoutDefects returns a defect if the run is undecided only because workers lost their leases or gave no result, and
 // disturbances cover each of those passes.
 func (r reading) dropoutDefects(s *results.Summary) []defect {
-	isOtherDoubt := func(c check.Result) bool { return isUndecided(c) && !IsOfWorkers(c) }
-	isExit := func(e history.Event) bool { return e.Kind == history.Worked && e.Step == history.WorkerExited }
-	if !slices.ContainsFunc(s.Checks, isUndecided) || slices.ContainsFunc(s.Checks, isOtherDoubt) ||
-		slices.ContainsFunc(r.H.Events, isExit) || s.Interrupted || StarvesItself(s) {
+	if !isUndecidedOnlyByWorkers(s.Checks) || s.Interrupted {
+		return nil
+	}
+	if slices.ContainsFunc(r.H.Events, isWorkerExit) || StarvesItself(s) {
 		return nil
 	}
 	causes, all := check.PassCausesOf(r.H), r.AllDisturbances()
-	var d []defect
+	var first []defect // of the first dropout; disturbances cover every dropout so far
 	for _, pass := range check.PassOutcomeOf(r.H) {
 		p := pass.Record
 		for i := range p.Nodes {
-			n, what := &p.Nodes[i], ""
+			n := &p.Nodes[i]
+			hasFailed := n.State == "failed" && pass.Parts[i] == check.Failed
+			isLostAfterLoad := n.State == "lost" && p.Stage == history.Final.String()
+			var what string
 			switch {
-			case n.State == "failed" && pass.Parts[i] == check.Failed && p.Command == "verify":
+			case hasFailed && p.Command == "verify":
 				return nil // it could not read its tree, which no delay explains
-			case causes.LostLease(p, n), n.State == "lost" && p.Stage == history.Final.String():
+			case causes.LostLease(p, n), isLostAfterLoad:
 				what = "lost its lease"
 			case causes.MissedDeadline(p, n):
 				what = "gave no result"
@@ -61,11 +64,21 @@ func (r reading) dropoutDefects(s *results.Summary) []defect {
 			if during == "" {
 				return nil
 			}
-			if d == nil {
+			if first == nil {
 				why := fmt.Sprintf("worker %s %s in %s %d, while %s", n.Node, what, p.Command, p.Number, during)
-				d = []defect{{why: why, tooBusy: true}}
+				first = []defect{{why: why, tooBusy: true}}
 			}
 		}
 	}
-	return d
+	return first
+}
+
+// isUndecidedOnlyByWorkers reports whether a check of the workers is undecided, and no other check is.
+func isUndecidedOnlyByWorkers(checks []check.Result) bool {
+	isOtherUndecided := func(c check.Result) bool { return isUndecided(c) && !IsOfWorkers(c) }
+	return slices.ContainsFunc(checks, isUndecided) && !slices.ContainsFunc(checks, isOtherUndecided)
+}
+
+func isWorkerExit(e history.Event) bool {
+	return e.Kind == history.Worked && e.Step == history.WorkerExited
 }
