@@ -245,33 +245,68 @@ func (l *layout) canColourX() bool {
 }
 
 func (l *layout) checkAxes() error {
-	cdf := l.Has(plotspec.CDF)
-	notPositive := func(v string) bool { return amountOf(v) <= 0 }
+	if err := l.checkAxisRoles(); err != nil {
+		return err
+	}
+	if err := l.checkPanelsFit(); err != nil {
+		return err
+	}
+	return l.checkXValues()
+}
+
+// checkAxisRoles checks what is on x, in the colours and in the columns.
+func (l *layout) checkAxisRoles() error {
+	showsOnlyMeasures := !l.Has(plotspec.CDF) && !l.Has(plotspec.Verification)
+	xIsColour := l.X != "" && l.X == l.Color
+	columnsAreTaken := l.Columns == l.X || l.Columns == l.Color
 	switch {
-	case l.xMeasure != nil && (cdf || l.Has(plotspec.Verification)):
+	case l.xMeasure != nil && !showsOnlyMeasures:
 		return fmt.Errorf("plot: with the measure %s on x, all panels must show measures", l.xMeasure.Called())
 	case l.X == "" && !l.OnlyCDF():
 		return errors.New("plot: no varying argument or flag is left for the x axis; leave out colour or columns")
 	case len(l.varying[l.Color]) > mostColours:
 		return fmt.Errorf("plot: %s has %d values, and at most %d colours can be told apart: put it on x",
 			l.Color, len(l.varying[l.Color]), mostColours)
-	case l.X != "" && l.X == l.Color && !l.canColourX():
+	case xIsColour && !l.canColourX():
 		return fmt.Errorf("plot: %s is both x and colour", l.X)
-	case l.Columns != "" && (l.Columns == l.X || l.Columns == l.Color):
+	case l.Columns != "" && columnsAreTaken:
 		return fmt.Errorf("plot: %s is both columns and x or colour", l.Columns)
-	case l.newChart().Across > 1 && l.newChart().ColumnWidth(1) < minColumnWidth:
+	}
+	return nil
+}
+
+// checkPanelsFit checks that the panels of a row, and the columns, fit into the figure's width.
+func (l *layout) checkPanelsFit() error {
+	chart := l.newChart()
+	switch {
+	case chart.Across > 1 && chart.ColumnWidth(1) < minColumnWidth:
 		return fmt.Errorf("plot: %d panels do not fit in a row; give a larger width", l.PanelsPerRow)
 	case !l.columnsFit():
 		return fmt.Errorf("plot: the %d columns of %s do not fit; give a larger width",
 			len(l.varying[l.Columns]), l.Columns)
-	case cdf && len(l.varying[l.X]) > mostColours:
+	}
+	return nil
+}
+
+// checkXValues checks that the panels and the scale can show the values of X.
+func (l *layout) checkXValues() error {
+	hasCDF := l.Has(plotspec.CDF)
+	if hasCDF && len(l.varying[l.X]) > mostColours {
 		return fmt.Errorf("plot: %s has %d values, and a cdf can tell at most %d apart: name fewer runs",
 			l.X, len(l.varying[l.X]), mostColours)
-	case l.OnlyCDF() || l.xMeasure != nil:
+	}
+	if l.OnlyCDF() || l.xMeasure != nil {
 		return nil
-	case ((l.LogX && !cdf) || l.XLimits.Given()) && !l.numericX():
-		return fmt.Errorf("plot: log-x and x-limits need numbers on x and no bars; x is %s", l.X)
-	case l.LogX && l.numericX() && slices.ContainsFunc(l.varying[l.X], notPositive):
+	}
+	if !l.numericX() {
+		needsLogScale := l.LogX && !hasCDF // else it may be meant for the cdf
+		if needsLogScale || l.XLimits.Given() {
+			return fmt.Errorf("plot: log-x and x-limits need numbers on x and no bars; x is %s", l.X)
+		}
+		return nil
+	}
+	notPositive := func(v string) bool { return amountOf(v) <= 0 }
+	if l.LogX && slices.ContainsFunc(l.varying[l.X], notPositive) {
 		return fmt.Errorf("plot: a logarithmic axis cannot show %s 0; leave out log-x", l.X)
 	}
 	return nil
