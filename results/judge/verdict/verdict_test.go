@@ -91,3 +91,34 @@ func TestAnInconclusiveRunSaysWhyItWasCutShort(t *testing.T) {
 		t.Errorf("got %s with the notes %q, want an inconclusive run that names the quota", s.Verdict, s.Notes)
 	}
 }
+
+func TestPrecedenceOfEvidence(t *testing.T) {
+	one, name := []defect{{}}, []string{"linearizable"}
+	for _, tc := range []struct {
+		name       string
+		evidence   evidence
+		want       basis
+		wantStatus results.Status
+	}{
+		{"a violation before a defect", evidence{invalid: name, defects: one}, basisViolation, results.StatusInvalid},
+		{
+			"a defect of the record before a violation", evidence{invalid: name, defects: one, isIncomplete: true},
+			basisDefect, results.StatusHarness,
+		},
+		{
+			"a violation in a truncated record", evidence{invalid: name, isIncomplete: true, isCutShort: true},
+			basisViolationInIncompleteRecord, results.StatusUnknown,
+		},
+		{"cut short before a finding", evidence{isCutShort: true, findings: one}, basisCutShort, results.StatusUnknown},
+		{"a finding", evidence{findings: one, hasChecks: true}, basisFinding, results.StatusUnknown},
+		{"no checks", evidence{}, basisNoChecks, results.StatusUnknown},
+		{"an undecided check", evidence{unknown: name, hasChecks: true}, basisUndecidedCheck, results.StatusUnknown},
+		{"all checks passed", evidence{hasChecks: true}, basisChecksPassed, results.StatusValid},
+	} {
+		t.Run(tc.name, func(t *testing.T) {
+			if got := tc.evidence.basis(); got != tc.want || got.status() != tc.wantStatus {
+				t.Errorf("got basis %d and %s, want %d and %s", got, got.status(), tc.want, tc.wantStatus)
+			}
+		})
+	}
+}
