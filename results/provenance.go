@@ -15,28 +15,74 @@ import (
 	"github.com/reckon-bench/reckon/reckon/link"
 )
 
-// Release is the release of this reckon. The linker sets it: git describe --tags --always --dirty.
+// Release is the release of this reckon. The linker sets it: git describe --tags --always --dirty. Otherwise it comes
+// from what Go recorded of the build.
 var Release = unreleased
 
-const unreleased = "unreleased"
+const (
+	unreleased = "unreleased"
+	modulePath = "github.com/reckon-bench/reckon"
+)
+
+// extension has the path and the version of the user's module that this program was built from; "" for reckon's own.
+var extension string
+
+func init() {
+	if info, ok := debug.ReadBuildInfo(); ok {
+		Release, extension = buildVersions(info, Release)
+	}
+}
+
+// buildVersions returns the version of reckon in a build, and the user's module if that is the main one. linked is the
+// release that the linker set.
+func buildVersions(info *debug.BuildInfo, linked string) (release, extension string) {
+	release = mainVersion(info)
+	if info.Main.Path != modulePath {
+		extension = cmp.Or(info.Main.Path, info.Path) + " " + release
+		release = dependencyVersion(info)
+	}
+	if linked != unreleased {
+		release = linked
+	}
+	return release, extension
+}
+
+// mainVersion returns the commit of the main module, or else its version.
+func mainVersion(info *debug.BuildInfo) string {
+	settings := map[string]string{}
+	for _, s := range info.Settings {
+		settings[s.Key] = s.Value
+	}
+	v := cmp.Or(settings["vcs.revision"], moduleVersion(&info.Main))
+	if settings["vcs.modified"] == "true" {
+		v += "-dirty"
+	}
+	return v
+}
+
+// dependencyVersion returns the version of reckon on which the main module depends.
+func dependencyVersion(info *debug.BuildInfo) string {
+	for _, m := range info.Deps {
+		if m.Path == modulePath {
+			return moduleVersion(cmp.Or(m.Replace, m))
+		}
+	}
+	return unreleased
+}
+
+// moduleVersion returns the module's version. One that was built from a directory has none.
+func moduleVersion(m *debug.Module) string {
+	if strings.HasPrefix(m.Version, "v") {
+		return m.Version
+	}
+	return unreleased
+}
 
 // ThisVersions returns the versions of everything that a result depends on.
 func ThisVersions() map[string]string {
 	v := map[string]string{"reckon": Release, "go": runtime.Version(), "kernel": kernel(), "etcd_built_in": version.Version}
-	info, ok := debug.ReadBuildInfo()
-	if !ok {
-		return v
-	}
-	if Release == unreleased && strings.HasPrefix(info.Main.Version, "v") { // by go install ...@VERSION
-		v["reckon"] = info.Main.Version
-	}
-	for _, s := range info.Settings {
-		switch {
-		case s.Key == "vcs.revision" && Release == unreleased:
-			v["reckon"] = s.Value
-		case s.Key == "vcs.modified" && s.Value == "true" && Release == unreleased:
-			v["reckon"] += "-dirty"
-		}
+	if extension != "" {
+		v["extension"] = extension
 	}
 	return v
 }
