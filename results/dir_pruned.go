@@ -69,10 +69,10 @@ func CheckRecord(dir *Dir, unneeded ...string) error {
 	if unknown, ok := errors.AsType[*reckon.UnknownWordError](err); ok {
 		return missingWordError{unknown.Kind, unknown.Name}
 	}
-	return nil
+	return checkLimitedMeasures(&s)
 }
 
-// A missingWordError says that a run was made by a reckon with an argument that this one lacks.
+// A missingWordError says that a run was made by a reckon with an argument or a measure that this one lacks.
 type missingWordError struct{ kind, name string }
 
 func (e missingWordError) Error() string {

@@ -122,6 +122,9 @@ type Summary struct {
 	// of time. Strike.Cost has the counts of all.
 	FaultSlices []Slice `json:"fault_slices,omitempty"`
 
+	// WorkloadValues has the measures that a program registered for the run's workloads. It is absent if there are none.
+	WorkloadValues []WorkloadValue `json:"workload_measures,omitempty"`
+
 	// RecordLines has the number of lines that each file of the record had when this summary was made. It is absent in
 	// the summaries of earlier releases.
 	RecordLines map[string]int `json:"record_lines,omitempty"`

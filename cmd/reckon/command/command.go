@@ -21,6 +21,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/machine/batch"
 	"github.com/reckon-bench/reckon/reckon/machine/host"
+	"github.com/reckon-bench/reckon/results/judge/measure"
 	_ "github.com/reckon-bench/reckon/systems"
 	_ "github.com/reckon-bench/reckon/systems/etcdserver"
 	_ "github.com/reckon-bench/reckon/topologies"
@@ -68,6 +69,7 @@ func Main() {
 
 // execute runs the command and returns its exit status: 0 valid, 1 invalid, 2 usage, 3 inconclusive, 4 unknown.
 func execute(args []string) int {
+	measure.CheckRegistered()
 	cobra.EnableCommandSorting = false // help lists them in the order of use
 	flags.ForgetOpened()
 	root := newRoot()

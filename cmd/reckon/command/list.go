@@ -140,8 +140,8 @@ var newerMeasureNames = strings.NewReplacer(measure.Errors, measure.Unanswered, 
 // measureEntry returns the name under which a measure is listed, and its meaning.
 func measureEntry(m measure.Measure) (name, meaning string) {
 	name = newerMeasureNames.Replace(m.Called())
-	if name == m.Called() {
-		return name, m.Doc
+	if name == m.Called() || m.IsRegistered() {
+		return m.Called(), m.Doc
 	}
 	return name, fmt.Sprintf("%s; also %q", m.Doc, m.Called())
 }

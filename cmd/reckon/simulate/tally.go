@@ -44,15 +44,17 @@ func newTally(out io.Writer, want uint64) *tally {
 }
 
 // tallied are the measures whose distribution over the runs is printed.
-var tallied = slices.DeleteFunc(measure.All(), func(m measure.Measure) bool {
+var tallied = sync.OnceValue(func() []measure.Measure {
 	names := []string{measure.TimeToRecover, measure.Outage, measure.Errors}
-	return !slices.Contains(names, m.Name)
+	return slices.DeleteFunc(measure.All(), func(m measure.Measure) bool {
+		return !slices.Contains(names, m.Name) && !m.IsRegistered()
+	})
 })
 
 // talliedValues returns the tallied measures that the run has, by name.
 func talliedValues(s results.Summary) map[string]float64 {
 	values, o := map[string]float64{}, measure.From(s)
-	for _, m := range tallied {
+	for _, m := range tallied() {
 		if v, _ := m.Of(o); !math.IsNaN(v) {
 			values[m.Name] = v
 		}
@@ -136,7 +138,7 @@ func (t *tally) print(out io.Writer, p *plan.Plan) {
 	if t.limits.Given() {
 		fmt.Fprintf(out, tallyRow, "thresholds", t.thresholds())
 	}
-	for _, m := range tallied {
+	for _, m := range tallied() {
 		if values := t.values[m.Name]; len(values) > 0 {
 			fmt.Fprintf(out, tallyRow, m.Title(), quantiles(values, m.Format))
 		}

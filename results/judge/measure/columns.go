@@ -17,5 +17,5 @@ var columnOrder string
 func InColumnOrder() []Measure {
 	columns := strings.Fields(columnOrder)
 	position := func(m Measure) int { return cmp.Or(slices.Index(columns, m.Column())+1, len(columns)+1) }
-	return slices.SortedStableFunc(slices.Values(all), func(a, b Measure) int { return position(a) - position(b) })
+	return slices.SortedStableFunc(slices.Values(All()), func(a, b Measure) int { return position(a) - position(b) })
 }

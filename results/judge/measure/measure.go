@@ -76,6 +76,8 @@ type Measure struct {
 	OfWorkers bool
 	// IsDowntime: it is the downtime of the whole load, or of a phase.
 	IsDowntime bool
+	// workload is the one for which a program registered the measure; "" for a built-in measure.
+	workload string
 	// needs is what a run must have for it; "" for a load of operations.
 	needs string
 	// anyRun: it does not depend on a fault, so a run without one does not keep a threshold on it by default.
@@ -151,8 +153,9 @@ const (
 // EachRecovery names the time to recover from each injection. It is no measure, as a run may have many.
 const EachRecovery = "ttr each"
 
-// All returns every measure, in the order in which they are shown.
-func All() []Measure { return slices.Clone(all) }
+// All returns every measure, in the order in which they are shown. The registered ones come last. Do not call it in the
+// initialiser of a package variable, which runs before a program registers its own.
+func All() []Measure { return slices.Concat(all, registered()) }
 
 // Compared returns those that every comparison tests.
 func Compared() []Measure {
@@ -167,12 +170,19 @@ func (m Measure) Format(v float64) string {
 	if m.ops != nil && math.IsInf(v, 1) {
 		return NoAnswer
 	}
+	if m.IsRegistered() && math.IsInf(v, 1) {
+		return m.never
+	}
 	return human.In(m.Unit, v)
 }
 
-// Column returns the name of the measure's column in CSV files, with its unit: "p99_during_ms".
+// Column returns the name of the measure's column in CSV files, with its unit: "p99_during_ms". That of a
+// registered measure begins with its workload, as these files also have columns for flags and other facts.
 func (m Measure) Column() string {
 	name := strings.NewReplacer(" ", "_", ".", "").Replace(m.Name)
+	if m.IsRegistered() {
+		name = m.workload + "_" + name
+	}
 	if m.Unit != "" {
 		name += "_" + strings.ToLower(strings.Replace(m.Unit, "/", "per_", 1))
 	}
@@ -248,6 +258,8 @@ type Outcome struct {
 	Excess      results.ByPhase[*float64] `json:"excess_ms,omitzero"`
 	Bottlenecks results.Bottlenecks       `json:"bottlenecks,omitzero"`
 
+	WorkloadValues []results.WorkloadValue `json:"workload_measures,omitempty"`
+
 	slice   *results.Slice // the one of Slices that the outcome is narrowed to; nil for the whole load
 	unclear [][2]float64   // see unclearGaps
 
@@ -261,6 +273,7 @@ func From(s results.Summary) Outcome {
 		Writes: s.Writes, Reads: s.Reads, Watch: s.Watch, Outages: s.Outages, Degradation: s.Degradation, FaultFrom: s.FaultFrom, FaultTo: s.FaultTo, LoadEnd: s.LoadEnd,
 		Warmup: s.Warmup, Kibishii: s.Kibishii, Kubernetes: s.Kubernetes, Resources: s.Resources, App: s.App,
 		Rejoin: s.Rejoin, LinksAlone: s.LinksAlone, Excess: s.Excess, Bottlenecks: s.Bottlenecks,
+		WorkloadValues: s.WorkloadValues,
 	}
 	o.Leaders.Changes, o.Leases, o.Strikes, o.Setup = s.Leaders.Changes, s.Findings.Leases, s.Strikes, s.Setup
 	o.Slices = slices.Concat(s.Slices, s.FaultSlices)

@@ -12,7 +12,7 @@ import (
 
 // Find returns the measure of that name or label, or of the name that stored thresholds have. It may have a Selector.
 func Find(name string) (Measure, error) {
-	name = strings.Replace(normalName(name), formerUnavailability, Unavailability, 1)
+	name = currentName(name)
 	if name == EachRecovery {
 		return Measure{}, fmt.Errorf("%q only works as the measure of a cdf; use ttr, the slowest of a run", name)
 	}
@@ -21,6 +21,9 @@ func Find(name string) (Measure, error) {
 	}
 	if i, ok := indexByName[name]; ok {
 		return all[i].spelledAs(name), nil
+	}
+	if i := slices.IndexFunc(registered(), func(m Measure) bool { return m.Name == name }); i >= 0 {
+		return registered()[i], nil
 	}
 	if nearest, ok := nearestMeasures[strings.TrimRight(name, " 0123456789")]; ok { // some rows are numbered
 		return Measure{}, fmt.Errorf("the row %q is not a measure; the nearest is %q", name, nearest)
@@ -38,11 +41,16 @@ func Find(name string) (Measure, error) {
 		}
 	}
 	var known []string
-	for _, m := range all {
+	for _, m := range All() {
 		known = append(known, m.Called(), normalName(m.Printed))
 	}
 	hint := cmp.Or(flags.DidYouMean(name, known), ";")
 	return Measure{}, fmt.Errorf("unknown measure %q%s reckon list measures prints all", name, hint)
+}
+
+// currentName is normalName with today's name in place of a former one.
+func currentName(name string) string {
+	return strings.Replace(normalName(name), formerUnavailability, Unavailability, 1)
 }
 
 // normalName returns the spelling by which names are compared: "missed slo during" for "missed SLO during the fault".
@@ -122,7 +130,9 @@ func (m Measure) spelledAs(typed string) Measure {
 	return m
 }
 
-func (m Measure) isSpelledUnanswered() bool { return strings.HasPrefix(m.Label, Unanswered) }
+func (m Measure) isSpelledUnanswered() bool {
+	return !m.IsRegistered() && strings.HasPrefix(m.Label, Unanswered)
+}
 
 // Called returns the shorter name.
 func (m Measure) Called() string {

@@ -143,7 +143,7 @@ func (t Threshold) holdWhole(o Outcome, election time.Duration) check.Result {
 		return result(check.Unknown, "the election timeout is not known")
 	case o.Ops.Offered == 0 && t.Measure.needs == "":
 		return result(check.Unknown, "no operation was sent")
-	case t.Below && r.bound == omitsUnserved:
+	case (t.limitsWorse() || t.exact) && r.bound == omitsUnserved:
 		return result(check.Invalid, r.why, r.omitted)
 	case r.MinSamples > 0 && t.Measure.OfWatches:
 		return result(check.Unknown, fmt.Sprintf("%s needs at least %d events", t.Measure.Title(), r.MinSamples))
@@ -172,7 +172,10 @@ func (t Threshold) judgeMissing(o Outcome) check.Result {
 	recovered := slices.ContainsFunc(o.Unavailability.TTR, func(ms *float64) bool { return ms != nil })
 	isSliced := o.slice != nil || t.Measure.whole != nil
 	acts := func(k results.Strike) bool { return !k.Control }
+	remark := o.workloadValue(t.Measure.Name).Remark
 	switch {
+	case remark != "":
+		return result(check.Unknown, t.Measure.Title()+" was not measured", remark)
 	case o.isOfFault() && o.Answers.All != nil:
 		return result(check.Unknown, t.Measure.Title()+" was not measured, as that fault was too short")
 	case isSliced && (o.FaultFrom != nil || !t.Measure.selects.phase.needsFault()):
@@ -197,7 +200,7 @@ func (t Threshold) judgeMissing(o Outcome) check.Result {
 // judgeUnfinished is Hold for a duration that had not ended when the load did.
 func (t Threshold) judgeUnfinished(o Outcome, limit float64) check.Result {
 	m := t.Measure
-	finding, remark := m.Title()+": "+cmp.Or(m.never, "service did not recover"), ""
+	finding, remark := m.Title()+": "+cmp.Or(m.never, "service did not recover"), o.workloadValue(m.Name).Remark
 	if m.UnansweredShare(o) > 0 {
 		finding, remark = m.Title()+": "+NoAnswer, m.ops.unansweredText(o)
 	}

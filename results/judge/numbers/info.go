@@ -60,6 +60,9 @@ type Info struct {
 	Premises []validity.Defect
 	// Lines has the line count, by file name, of each file of the record that the history holds only in part.
 	Lines map[string]int
+	// ReadFullOps is set if the history has only a brief form of the operations. It passes each to yield with all its
+	// fields, until that returns false.
+	ReadFullOps func(yield func(*history.Op) bool) error
 }
 
 // Planned is a fault injection as planned. Its times are since the start of the load.

@@ -85,6 +85,7 @@ func (r *Reading) Numbers() results.Summary {
 	if s.Degradation != nil {
 		s.Degradation.Late = slowMedian(rec, window, outcomes, service.All.Service)
 	}
+	s.WorkloadValues = workloadValues(rec, s.Answers.All)
 	return s
 }
 

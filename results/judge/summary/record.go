@@ -6,6 +6,7 @@ import (
 
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/check/answers"
+	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/judge/headline"
 	"github.com/reckon-bench/reckon/results/judge/measure"
@@ -29,6 +30,9 @@ func OfRecord(r *Record, checks []check.Result, hold Hold) (results.Summary, Inf
 		in.Lines[answers.File] = n
 	}
 	maps.Copy(in.Lines, r.Streamed)
+	if r.Streamed != nil {
+		in.ReadFullOps = r.readOps
+	}
 	r.History, in = Session(r.History, in)
 	s := Of(r.History, in, r.withValidityCheck(r.withStoredRecovery(checks)))
 	s.RecordLines = r.Lines
@@ -43,6 +47,16 @@ func OfRecord(r *Record, checks []check.Result, hold Hold) (results.Summary, Inf
 	s.ReplacedThresholds = r.Stored.ReplacedThresholds
 	judgeThresholds(r.Dir, &s, hold)
 	return s, in
+}
+
+// readOps reads the operations from the run's directory, and passes each to yield until that returns false.
+func (r *Record) readOps(yield func(*history.Op) bool) error {
+	rec, err := results.OpenRecording(r.Dir)
+	if err != nil {
+		return err
+	}
+	rec.Ops()(func(_ int32, o *history.Op) bool { return yield(o) })
+	return rec.Err()
 }
 
 // judgeThresholds finishes a summary: it judges the thresholds, and updates the warnings, the verdict and the headline.

@@ -41,6 +41,7 @@ func (r *Record) withStoredRecovery(checks []check.Result) []check.Result {
 
 // KeepNumbers copies the stored numbers that could not be computed again to s. Elections come from the nodes' logs,
 // which may have been deleted or truncated since. The delays of watches need the whole record in memory.
+// A workload's measure needs the program that registered it.
 func (r *Record) KeepNumbers(s *results.Summary) {
 	stored := &r.Stored
 	hasAll := stored.Definitions == s.Definitions && len(stored.Elections) >= len(s.Elections)
@@ -49,6 +50,11 @@ func (r *Record) KeepNumbers(s *results.Summary) {
 	}
 	if r.Streamed != nil {
 		s.Watch = stored.Watch
+	}
+	for _, v := range stored.WorkloadValues {
+		if !v.IsRegistered() {
+			s.WorkloadValues = append(s.WorkloadValues, v)
+		}
 	}
 }
 

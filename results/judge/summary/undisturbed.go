@@ -48,7 +48,12 @@ func undisturbedOutcome(dir *results.Dir, s results.Summary, kind restKind) (o m
 		}
 	}
 	cuts := newCuts(excusing, load)
-	rest := Of(cuts.history(h, rec.Ops()), cuts.info(in, load), s.Checks)
+	in = cuts.info(in, load)
+	in.ReadFullOps = func(yield func(*history.Op) bool) error {
+		cuts.ops(rec.Ops())(yield)
+		return rec.Err()
+	}
+	rest := Of(cuts.history(h, rec.Ops()), in, s.Checks)
 	for _, d := range excusing { // the record cannot do without these events
 		rest.Leaders.Changes -= s.Leaders.ChangesBetween(d.Span[0], d.Span[1])
 	}
@@ -115,11 +120,8 @@ func (c cuts) history(h *history.History, ops iter.Seq2[int32, *history.Op]) *hi
 	if len(rest.Notices) > 0 { // watch events are matched with the writes
 		add = rest.Log.Add
 	}
-	for _, each := range ops {
-		if o := *each; o.Due >= c.latest(o.Due).To {
-			c.shift(&o.Due, &o.Call, &o.Return)
-			add(&o)
-		}
+	for o := range c.ops(ops) {
+		add(o)
 	}
 	for _, p := range h.Passes {
 		if p.Return <= c.latest(p.Call).To {
@@ -134,6 +136,23 @@ func (c cuts) history(h *history.History, ops iter.Seq2[int32, *history.Op]) *hi
 		rest.Passes = append(rest.Passes, p)
 	}
 	return rest
+}
+
+// ops yields the operations that were not due in a cut, on the clock of shift. Each is valid until the next.
+func (c cuts) ops(all iter.Seq2[int32, *history.Op]) iter.Seq[*history.Op] {
+	return func(yield func(*history.Op) bool) {
+		var o history.Op
+		for _, each := range all {
+			if each.Due < c.latest(each.Due).To {
+				continue
+			}
+			o = *each
+			c.shift(&o.Due, &o.Call, &o.Return)
+			if !yield(&o) {
+				return
+			}
+		}
+	}
 }
 
 // info returns the plan's times on the clock of shift.

@@ -102,6 +102,7 @@ var sections = []section{
 	{rows: workerRows},
 	{rows: kubernetesRows},
 	{rows: appRows},
+	{rows: workloadMeasureRows},
 	{rows: operationRows, onlyVerbose: true},
 	{rows: errorRows, onlyVerbose: true},
 	{rows: degradationRows, onlyVerbose: true},

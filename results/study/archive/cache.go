@@ -28,7 +28,7 @@ const version = 14
 
 func names() (all []string) {
 	for _, m := range measure.All() {
-		all = append(all, m.Name)
+		all = append(all, m.Column()) // it has the unit, which a program can change for its own measure
 	}
 	return all
 }

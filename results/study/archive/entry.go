@@ -50,7 +50,7 @@ func runOf(r Record) *Run {
 	if r.Outdated != nil {
 		run.Outdated = index.Shorten(fmt.Sprintf("numbers by definitions %d, which could not be recomputed: %v", r.Summary.Definitions, r.Outdated))
 	}
-	for _, m := range measures {
+	for _, m := range measures() {
 		v, _ := r.Value(m)
 		run.Values = append(run.Values, v)
 		if r.IsRedefined(m) {

@@ -15,6 +15,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/reckon-bench/reckon/reckon/flags"
@@ -175,7 +176,7 @@ func (x *Index) same(y *Index) bool {
 }
 
 // measures are those of Run.Values.
-var measures = measure.All()
+var measures = sync.OnceValue(measure.All)
 
 // Value returns the run's number by the measure's name; NaN where it has none.
 func (r *Run) Value(name string) float64 {

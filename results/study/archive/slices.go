@@ -11,7 +11,7 @@ import (
 
 // indexOf returns the index of the named measure in Run.Values, or -1 if it has a selector.
 func indexOf(name string) int {
-	return slices.IndexFunc(measures, func(m measure.Measure) bool { return m.Name == name })
+	return slices.IndexFunc(measures(), func(m measure.Measure) bool { return m.Name == name })
 }
 
 // addSliced sets the value of a measure that Run.Values lacks. Copies of the run keep their values.

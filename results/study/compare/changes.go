@@ -15,7 +15,7 @@ import (
 func CompareCells(cells []*Cell) *Comparison {
 	c := &Comparison{Cells: cells, Level: stats.Level}
 	c.labelSides()
-	c.computeResults(measures)
+	c.computeResults(measures())
 	return c
 }
 

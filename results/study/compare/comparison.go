@@ -5,13 +5,14 @@ import (
 	"math"
 	"slices"
 	"strconv"
+	"sync"
 
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/judge/measure"
 )
 
 // measures are all measures, in the order in which they are compared.
-var measures = measure.All()
+var measures = sync.OnceValue(measure.All)
 
 // A Comparison is the result of comparing two sides. Its JSON is comparison.json.
 type Comparison struct {

@@ -55,7 +55,7 @@ func FuzzSummary(f *testing.F) {
 		if r.Verdict == results.StatusHarness {
 			t.Fatal("an inconclusive run counts")
 		}
-		for _, m := range measures {
+		for _, m := range measures() {
 			v, has := r.Values[m.Name]
 			if few := r.Few[m.Name]; math.IsNaN(v) || has && few != 0 || few < 0 {
 				t.Fatalf("%s: %v, of at least %d operations", m.Name, v, few)

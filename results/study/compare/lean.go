@@ -17,7 +17,7 @@ import (
 // and only the latencies that are drawn. Repeats share their Axes and Where, so the caller must not change these.
 func LoadForFigures(paths []string, labels []results.SliceLabel, drawn []measure.Measure) (Side, error) {
 	unused := map[string]bool{}
-	for _, m := range measures {
+	for _, m := range measures() {
 		unused[m.Name] = strings.HasPrefix(m.Group, "latency")
 	}
 	for _, m := range drawn {

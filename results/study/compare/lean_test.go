@@ -27,7 +27,7 @@ func TestLoadForFiguresKeepsWhatIsAskedFor(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	lean, err := LoadForFigures(dirs, []results.SliceLabel{results.ByClient}, measures)
+	lean, err := LoadForFigures(dirs, []results.SliceLabel{results.ByClient}, measures())
 	if err != nil || len(lean.Runs) != 4 {
 		t.Fatalf("got %d runs and %v, want 4", len(lean.Runs), err)
 	}
@@ -63,7 +63,7 @@ func TestLoadForFiguresChangesNoValue(t *testing.T) {
 		dirs = append(dirs, dir)
 	}
 	var ofReads []measure.Measure
-	for _, m := range measures {
+	for _, m := range measures() {
 		if m, err := m.Select(measure.Selector{Kind: "read"}); err == nil {
 			ofReads = append(ofReads, m)
 		}
@@ -73,7 +73,7 @@ func TestLoadForFiguresChangesNoValue(t *testing.T) {
 		t.Fatalf("got %d runs and %v, want 2 with different SLOs", len(whole.Runs), err)
 	}
 	for _, label := range []results.SliceLabel{"", results.ByClient, results.ByNode} {
-		lean, err := LoadForFigures(dirs, []results.SliceLabel{label}, measures)
+		lean, err := LoadForFigures(dirs, []results.SliceLabel{label}, measures())
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -102,7 +102,7 @@ func TestLoadForFiguresKeepsTheNodesOfOutdatedRuns(t *testing.T) {
 			s.Definitions, s.Outages.Members = results.DefinitionsVersion-1, []results.Part{{Name: "n1"}}
 		}}
 	})
-	lean, err := LoadForFigures([]string{dir}, nil, measures)
+	lean, err := LoadForFigures([]string{dir}, nil, measures())
 	if err != nil || len(lean.Runs) != 1 {
 		t.Fatalf("got %d runs and %v, want 1", len(lean.Runs), err)
 	}

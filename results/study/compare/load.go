@@ -192,7 +192,7 @@ func runOf(dir string, from archive.Record, err error) (r Run, why string) {
 		r.redefined = map[string]bool{}
 		r.outdated = from.Outdated
 	}
-	r.setValues(measures...)
+	r.setValues(measures()...)
 	return r, ""
 }
 
@@ -236,7 +236,7 @@ func (r Run) Value(name string) (float64, bool) {
 }
 
 // measures returns all measures that the run may have a value of.
-func (r *Run) measures() []measure.Measure { return slices.Concat(measures, r.sliced) }
+func (r *Run) measures() []measure.Measure { return slices.Concat(measures(), r.sliced) }
 
 // setValues computes the measures from the run's outcome. Copies of r keep their values.
 func (r *Run) setValues(all ...measure.Measure) {

@@ -39,7 +39,7 @@ func dropRedefinedTogether(runs []Run) {
 		if byPlan[plan] == nil {
 			byPlan[plan] = map[string]bool{}
 		}
-		for _, m := range measures {
+		for _, m := range measures() {
 			if r.isRedefined(m) {
 				byPlan[plan][m.Name] = true
 			}
@@ -48,7 +48,7 @@ func dropRedefinedTogether(runs []Run) {
 	}
 	for i := range runs {
 		if runs[i].redefined != nil {
-			runs[i].setValues(measures...)
+			runs[i].setValues(measures()...)
 		}
 	}
 }

@@ -35,7 +35,7 @@ func TestPrunedRunsLackOnlyRedefinedMeasures(t *testing.T) {
 			t.Errorf("definitions %d: left out %v with %d values, %v", definitions, side.Left, len(gated.Values), err)
 		}
 		for _, run := range append(side.Runs, gated) {
-			for _, m := range measures {
+			for _, m := range measures() {
 				_, isMeasured := today.Values[m.Name]
 				want := isMeasured && m.UnchangedSince(definitions, record.Summary.Outcome)
 				if _, got := run.Values[m.Name]; got != want {

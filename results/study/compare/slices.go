@@ -16,7 +16,7 @@ func WithSlices(runs []Run, all ...measure.Measure) []Run {
 		r := &runs[i]
 		for _, m := range all {
 			has := func(other measure.Measure) bool { return other.Name == m.Name }
-			if r.outcome == nil || m.Selector() == (measure.Selector{}) || slices.ContainsFunc(measures, has) ||
+			if r.outcome == nil || m.Selector() == (measure.Selector{}) || slices.ContainsFunc(measures(), has) ||
 				slices.ContainsFunc(r.sliced, has) {
 				continue
 			}
