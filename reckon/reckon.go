@@ -51,8 +51,9 @@
 //   - Ops yields the operations of one client host. Each [Op] has a Kind, a Key, a Due time and, for a write, a Value.
 //   - Checks returns a [Check] for each guarantee to verify after the run. Package check has the implementations.
 //
-// [WorkloadAbilities] lists the optional interfaces, such as [Preloader] and [FinalReader]. workloads/set.go is a short
-// example.
+// [WorkloadAbilities] lists the optional interfaces, such as [Preloader] and [FinalReader].
+// examples/extension/journal.go is a short workload in a module of its own. It adds a measure with
+// results.RegisterMeasure.
 //
 // # Adding a system
 //

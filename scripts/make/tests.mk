@@ -71,7 +71,7 @@ test-kubernetes: build ## run a Kubernetes control plane while its etcd fails
 	scripts/ci/test-kubernetes $(KUBERNETES)
 
 .PHONY: test-examples
-test-examples: build ## build and run the example store, and a reckon with the example fault
+test-examples: build ## build and run the example store, and a reckon with the example fault and workload
 	scripts/ci/test-extension
 	cd examples/extension && $(GO) vet .
 	cd examples/raftkv && $(GO) vet ./... && $(GO) test ./... && $(GO) build -o raftkv .
