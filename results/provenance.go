@@ -80,7 +80,9 @@ func moduleVersion(m *debug.Module) string {
 
 // ThisVersions returns the versions of everything that a result depends on.
 func ThisVersions() map[string]string {
-	v := map[string]string{"reckon": Release, "go": runtime.Version(), "kernel": kernel(), "etcd_built_in": version.Version}
+	v := map[string]string{
+		"reckon": Release, "go": runtime.Version(), "kernel": kernel(), "etcd_built_in": version.Version,
+	}
 	if extension != "" {
 		v["extension"] = extension
 	}

@@ -51,7 +51,8 @@ func TestBuildVersions(t *testing.T) {
 		{"replaced by a fork", users(fork, commit), unreleased, "v1.2.1", "example.com/my abc123"},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
-			if release, extension := buildVersions(&tc.info, tc.linked); release != tc.release || extension != tc.extension {
+			release, extension := buildVersions(&tc.info, tc.linked)
+			if release != tc.release || extension != tc.extension {
 				t.Errorf("got %q and %q, want %q and %q", release, extension, tc.release, tc.extension)
 			}
 		})

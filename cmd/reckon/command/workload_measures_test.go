@@ -10,8 +10,8 @@ import (
 	"github.com/reckon-bench/reckon/results"
 )
 
-// With RECKON_TEST_MEASURE, the command of a script is a user's program. It has the workload ledger, and three measures.
-// The variable has the name of the one that panics.
+// With RECKON_TEST_MEASURE, the command of a script is a user's program. It adds the workload ledger and three
+// measures. The variable has the name of the one that panics.
 func init() {
 	name := os.Getenv("RECKON_TEST_MEASURE")
 	if name == "" {

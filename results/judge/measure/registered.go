@@ -12,7 +12,7 @@ import (
 	"github.com/reckon-bench/reckon/results"
 )
 
-// registered returns the measures of [results.RegisterMeasure]. It must not be called until all init functions have run.
+// registered returns the measures of [results.RegisterMeasure]. Call it only after all init functions have run.
 var registered = sync.OnceValue(func() []Measure {
 	rows, err := workloadRows(results.WorkloadMeasures())
 	if err != nil {

@@ -2,7 +2,7 @@ package scorecard
 
 import "github.com/reckon-bench/reckon/reckon/lib/human"
 
-// workloadMeasureRows shows the measures that a program registered. It reads only the summary, so any reckon shows them.
+// workloadMeasureRows shows the registered measures. It reads only the summary, so any reckon shows them.
 func workloadMeasureRows(r run) (rows []Row) {
 	for _, v := range r.WorkloadValues {
 		row := Row{Label: v.Name, Value: "not measured", Detail: v.Remark, Level: levelIf(v.Remark != "", Warning)}
