@@ -23,8 +23,7 @@ const (
 // IsOfThisVersion reports whether this version of reckon recorded the run. All builds without a release have one name,
 // so the form of the plan counts too. So does a user's module, which can change how its own arguments are planned.
 func (f PlanFile) IsOfThisVersion() bool {
-	isSameProgram := f.Versions["reckon"] == Release && f.Versions["extension"] == extension
-	return isSameProgram && f.PlanVersion == PlanVersion
+	return ProgramVersion(f.Versions) == ProgramVersion(ThisVersions()) && f.PlanVersion == PlanVersion
 }
 
 // ChangedParts names the hosts, links, faults or derived flags, if the run's command gives other ones today.

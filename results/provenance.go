@@ -89,6 +89,14 @@ func ThisVersions() map[string]string {
 	return v
 }
 
+// ProgramVersion returns the version of reckon among a run's versions, with that of the user's module if there is one.
+func ProgramVersion(versions map[string]string) string {
+	if module := versions["extension"]; module != "" {
+		return versions["reckon"] + " in " + module
+	}
+	return versions["reckon"]
+}
+
 // thisMachine describes this machine, with the file system that holds dir.
 func thisMachine(dir string) map[string]string {
 	m := map[string]string{

@@ -75,7 +75,7 @@ func createDirectory(location string, d *drill.Drill, shard matrix.Shard) (*camp
 	if err := f.Plan(cells); err != nil {
 		return nil, err
 	}
-	dir, err := campaign.Create(location, f, cells, shard, results.ThisVersions()["reckon"])
+	dir, err := campaign.Create(location, f, cells, shard, results.ProgramVersion(results.ThisVersions()))
 	if err != nil {
 		return nil, err
 	}

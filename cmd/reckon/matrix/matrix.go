@@ -269,7 +269,7 @@ func (m *matrixCall) run(args []string) error {
 	if location == m.resume && isAbortedStart(location) {
 		create = campaign.CreateIn
 	}
-	dir, err := create(location, f, cells, shard, results.ThisVersions()["reckon"])
+	dir, err := create(location, f, cells, shard, results.ProgramVersion(results.ThisVersions()))
 	if err != nil {
 		return err
 	}

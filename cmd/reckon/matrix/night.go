@@ -174,7 +174,7 @@ func (r nightRequest) difference(shard *campaign.Dir, now conditions.InputSums) 
 		return "had another file"
 	case x.Seed != r.file.Seed || x.Simulated != r.file.Simulated || max(1, x.Shard.Of) != r.shards:
 		return "had another --seed, --simulate or --shards"
-	case x.Reckon != results.ThisVersions()["reckon"]:
+	case x.Reckon != results.ProgramVersion(results.ThisVersions()):
 		return "had another version of reckon"
 	}
 	for _, c := range shard.Index.Cells {

@@ -204,7 +204,7 @@ func MixedInputs(runs []results.PlanFile) (notes []string) {
 	secret := InputSums{}
 	for _, run := range runs {
 		maps.Copy(secret, run.Origin.Withheld)
-		add("reckon", run.Versions["reckon"])
+		add("reckon", results.ProgramVersion(run.Versions))
 		sums := RecordedInputs(run)
 		if p := run.Prepared; p != nil && p.Data != nil && p.Data.SHA256 != "" {
 			snapshot := strings.Join(run.Flags["from-snapshot"], " ")

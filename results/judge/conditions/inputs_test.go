@@ -95,3 +95,13 @@ func TestSettingsShowAnEditedConfiguration(t *testing.T) {
 		}
 	}
 }
+
+func TestMixedInputsNamesTheVersionsOfAnExtension(t *testing.T) {
+	run := func(module string) results.PlanFile {
+		return results.PlanFile{Versions: map[string]string{"reckon": "v1", "extension": module}}
+	}
+	want := []string{"The runs had different versions of reckon: 1 with v1 in my a, 1 with v1 in my b."}
+	if got := MixedInputs([]results.PlanFile{run("my a"), run("my b")}); !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}

@@ -294,7 +294,9 @@ func axesOf(p archive.Plan) map[string]string {
 const VersionAxis = "version of the system"
 
 func whereOf(p archive.Plan, o archive.Summary) map[string]string {
-	w := map[string]string{"reckon": p.Versions["reckon"], "kernel": p.Versions["kernel"], "links' backend": o.Links.Backend}
+	w := map[string]string{
+		"reckon": results.ProgramVersion(p.Versions), "kernel": p.Versions["kernel"], "links' backend": o.Links.Backend,
+	}
 	for _, name := range []string{"name", "processors", "processor", "file_system"} {
 		w["machine's "+strings.ReplaceAll(name, "_", " ")] = p.Machine[name]
 	}
