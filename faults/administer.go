@@ -111,11 +111,9 @@ func init() {
 	}
 }
 
-func (*adminFault) Only() reckon.ClusterKind { return reckon.RealOnly }
-
-// Compacts reports whether the fault compacts the store.
-func (f *adminFault) Compacts() bool {
-	return slices.Contains(f.steps, reckon.AdminFill) || slices.Contains(f.steps, reckon.AdminCompact)
+func (f *adminFault) Info() reckon.FaultInfo {
+	compacts := slices.Contains(f.steps, reckon.AdminFill) || slices.Contains(f.steps, reckon.AdminCompact)
+	return reckon.FaultInfo{Only: reckon.RealOnly, Compacts: compacts}
 }
 
 // replacesMember reports whether the member is replaced. An administrator does that only while all others serve: a

@@ -54,7 +54,7 @@ type appDataFault struct {
 	trialApp     string
 }
 
-func (*appDataFault) Only() reckon.ClusterKind { return reckon.RealOnly }
+func (*appDataFault) Info() reckon.FaultInfo { return reckon.FaultInfo{Only: reckon.RealOnly} }
 
 func (f *appDataFault) Targets() reckon.Targets {
 	if f.step == apprecord.RevokeLeases {

@@ -25,7 +25,7 @@ func init() {
 
 type backup struct{}
 
-func (backup) Only() reckon.ClusterKind { return reckon.RealOnly }
+func (backup) Info() reckon.FaultInfo { return reckon.FaultInfo{Only: reckon.RealOnly} }
 
 func (backup) Targets() reckon.Targets { return reckon.OneNode }
 

@@ -69,7 +69,7 @@ func init() {
 	}
 }
 
-func (*connectionFault) Only() reckon.ClusterKind { return reckon.RealOnly }
+func (*connectionFault) Info() reckon.FaultInfo { return reckon.FaultInfo{Only: reckon.RealOnly} }
 
 func (f *connectionFault) Requires() []reckon.Requirement {
 	return []reckon.Requirement{{Name: f.requires, By: "fault " + f.name}}

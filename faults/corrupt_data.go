@@ -43,7 +43,7 @@ const drawnKind = "drawn"
 
 var damages = []string{"flip", "truncate", "delete", "swap", "add", "misplace", "lose"}
 
-func (*corruptData) Only() reckon.ClusterKind { return reckon.RealOnly }
+func (*corruptData) Info() reckon.FaultInfo { return reckon.FaultInfo{Only: reckon.RealOnly} }
 
 func (f *corruptData) Validate(s reckon.Setting) error { return requireWorkers(s, f) }
 

@@ -33,7 +33,7 @@ func init() {
 
 type defrag struct{ order string }
 
-func (*defrag) Only() reckon.ClusterKind { return reckon.RealOnly }
+func (*defrag) Info() reckon.FaultInfo { return reckon.FaultInfo{Only: reckon.RealOnly} }
 
 func (*defrag) Targets() reckon.Targets { return reckon.OneNode | reckon.AllTarget }
 

@@ -95,8 +95,8 @@ func rows(t *testing.T) map[string][]string {
 		nodes, target := nodesAndTargets(w)
 		takes := slices.DeleteFunc([]string{needsApp(w), nodes, target, strings.Join(flags, ", ")},
 			func(s string) bool { return s == "" })
-		if c, ok := w.New(pflag.NewFlagSet(w.Name, pflag.ContinueOnError)).(reckon.Confined); ok {
-			w.Doc += fmt.Sprintf(" *(%s only)*", c.Only())
+		if only := reckon.FaultInfoOf(w.New(pflag.NewFlagSet(w.Name, pflag.ContinueOnError))).Only; only != "" {
+			w.Doc += fmt.Sprintf(" *(%s only)*", only)
 		}
 		if trait.Has(w.Name, reckon.Instant) {
 			w.Doc += " *(instant)*"

@@ -42,7 +42,9 @@ const (
 
 type expireCertificate struct{ of string }
 
-func (*expireCertificate) Only() reckon.ClusterKind { return reckon.RealOnly }
+func (*expireCertificate) Info() reckon.FaultInfo {
+	return reckon.FaultInfo{Only: reckon.RealOnly}
+}
 
 func (*expireCertificate) Targets() reckon.Targets { return reckon.AnyNodes }
 

@@ -172,10 +172,7 @@ func (x *trial) list() (all []reckon.Strike, err error) {
 	return all, nil
 }
 
-func onlySimulated(f reckon.Fault) bool {
-	c, ok := f.(reckon.Confined)
-	return ok && c.Only() == reckon.SimulatedOnly
-}
+func onlySimulated(f reckon.Fault) bool { return reckon.FaultInfoOf(f).Only == reckon.SimulatedOnly }
 
 // moment is one end of a strike.
 type moment struct {

@@ -32,7 +32,7 @@ func newNodeFault(h nodeFault) func(*pflag.FlagSet) reckon.Fault {
 	}
 }
 
-func (*nodeFault) Only() reckon.ClusterKind { return reckon.SimulatedOnly }
+func (*nodeFault) Info() reckon.FaultInfo { return reckon.FaultInfo{Only: reckon.SimulatedOnly} }
 
 func (*nodeFault) Targets() reckon.Targets { return reckon.AnyNodes }
 

@@ -101,7 +101,7 @@ func (f *intermittent) Validate(s reckon.Setting) error {
 	return cmp.Or(errs...)
 }
 
-func (f *intermittent) Isolates() bool { return f.isolates }
+func (f *intermittent) Info() reckon.FaultInfo { return reckon.FaultInfo{Isolates: f.isolates} }
 
 func (f *intermittent) Requires() []reckon.Requirement { return cutRequirements(f.mode) }
 

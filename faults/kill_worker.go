@@ -29,7 +29,7 @@ type killWorker struct{}
 // workerDowntime is how long the worker stays dead.
 const workerDowntime = time.Second
 
-func (killWorker) Only() reckon.ClusterKind { return reckon.RealOnly }
+func (killWorker) Info() reckon.FaultInfo { return reckon.FaultInfo{Only: reckon.RealOnly} }
 
 func (f killWorker) Validate(s reckon.Setting) error { return requireWorkers(s, f) }
 

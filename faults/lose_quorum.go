@@ -32,9 +32,9 @@ func init() {
 
 type loseQuorum struct{}
 
-func (loseQuorum) Only() reckon.ClusterKind { return reckon.RealOnly }
-
-func (loseQuorum) Salvages() bool { return true }
+func (loseQuorum) Info() reckon.FaultInfo {
+	return reckon.FaultInfo{Only: reckon.RealOnly, Rebuilds: true}
+}
 
 func (loseQuorum) Targets() reckon.Targets { return reckon.OneNode }
 

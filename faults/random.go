@@ -105,9 +105,13 @@ func (v *weightsValue) Set(s string) error {
 	return nil
 }
 
-// Only restricts the fault to simulated clusters. Overlapping faults may leave no target for the next one, which would
+// Info restricts the fault to simulated clusters. Overlapping faults may leave no target for the next one, which would
 // make a real run inconclusive.
-func (*random) Only() reckon.ClusterKind { return reckon.SimulatedOnly }
+func (f *random) Info() reckon.FaultInfo {
+	info := f.churn.Info()
+	info.Only = reckon.SimulatedOnly
+	return info
+}
 
 func (f *random) Validate(s reckon.Setting) error {
 	if minLoad := minRandomLoadTimeouts * s.ElectionTimeout; s.Duration < minLoad {

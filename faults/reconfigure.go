@@ -49,28 +49,11 @@ func (l *settingList) Set(s string) error {
 	return nil
 }
 
-var (
-	_ reckon.AdminReconfigurer = (*reconfigure)(nil)
-	_ reckon.AdminReconfigurer = (*timeline)(nil)
-)
-
-func (f *reconfigure) NewSettings() []flags.Assignments {
-	return []flags.Assignments{f.settings.Assignments}
-}
-
-// NewSettings returns those of the entries.
-func (t *timeline) NewSettings() (all []flags.Assignments) {
-	for _, e := range t.entries {
-		if r, ok := e.fault.(reckon.AdminReconfigurer); ok {
-			all = append(all, r.NewSettings()...)
-		}
-	}
-	return all
-}
-
 func (*reconfigure) HealsItself() bool { return false } // unlike rolling, the nodes do not go back
 
-func (*reconfigure) Only() reckon.ClusterKind { return reckon.RealOnly }
+func (f *reconfigure) Info() reckon.FaultInfo {
+	return reckon.FaultInfo{Only: reckon.RealOnly, NewSettings: []flags.Assignments{f.settings.Assignments}}
+}
 
 func (f *reconfigure) Validate(s reckon.Setting) error {
 	err := cmp.Or(s.Suffers(f), checkAdminSupport(s), f.rolling.Validate(s))

@@ -56,7 +56,7 @@ func init() {
 	}
 }
 
-func (requestFault) Only() reckon.ClusterKind { return reckon.RealOnly }
+func (requestFault) Info() reckon.FaultInfo { return reckon.FaultInfo{Only: reckon.RealOnly} }
 
 func (f requestFault) Validate(s reckon.Setting) error {
 	if err := cmp.Or(s.Suffers(f), requireNoTarget(s), checkAdminSupport(s), requireApp(s)); err != nil {

@@ -45,9 +45,9 @@ const maxBump = 1_000_000_000_000
 // minTimeToSnapshot is the earliest time at which nodes can be lost. A snapshot must be saved before then.
 const minTimeToSnapshot = time.Second
 
-func (*restoreSnapshot) Only() reckon.ClusterKind { return reckon.RealOnly }
-
-func (*restoreSnapshot) Salvages() bool { return true }
+func (*restoreSnapshot) Info() reckon.FaultInfo {
+	return reckon.FaultInfo{Only: reckon.RealOnly, Rebuilds: true}
+}
 
 func (f *restoreSnapshot) Validate(s reckon.Setting) error {
 	errs := []error{s.Suffers(f), requireNoTarget(s), checkAdminSupport(s)}

@@ -42,7 +42,7 @@ const (
 
 type rotateCA struct{ how string }
 
-func (*rotateCA) Only() reckon.ClusterKind { return reckon.RealOnly }
+func (*rotateCA) Info() reckon.FaultInfo { return reckon.FaultInfo{Only: reckon.RealOnly} }
 
 func (f *rotateCA) Validate(s reckon.Setting) error {
 	errs := []error{s.Suffers(f), requireNoTarget(s)}

@@ -40,7 +40,7 @@ type starve struct{ reckon.Limits }
 
 func (*starve) HealsItself() bool { return true }
 
-func (*starve) Only() reckon.ClusterKind { return reckon.RealOnly }
+func (*starve) Info() reckon.FaultInfo { return reckon.FaultInfo{Only: reckon.RealOnly} }
 
 func (f *starve) Requires() []reckon.Requirement {
 	all := []reckon.Requirement{{Name: reckon.ControlGroups, By: "fault " + starveName}}

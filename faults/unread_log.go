@@ -27,7 +27,7 @@ func init() {
 
 type unreadLog struct{ nodeFault }
 
-func (*unreadLog) Only() reckon.ClusterKind { return reckon.RealOnly }
+func (*unreadLog) Info() reckon.FaultInfo { return reckon.FaultInfo{Only: reckon.RealOnly} }
 
 // Validate overrides nodeFault.Validate, which accepts only simulated clusters.
 func (f *unreadLog) Validate(s reckon.Setting) error {

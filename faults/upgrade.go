@@ -48,15 +48,11 @@ type upgrade struct {
 	down bool
 }
 
-var _ reckon.AdminUpgrader = (*upgrade)(nil)
-
 func (*upgrade) HealsItself() bool { return false } // unlike rolling, the members do not go back
 
-func (f *upgrade) To() (string, bool) { return f.to, true }
-
-func (f *upgrade) Lowers() bool { return f.down }
-
-func (*upgrade) Only() reckon.ClusterKind { return reckon.RealOnly }
+func (f *upgrade) Info() reckon.FaultInfo {
+	return reckon.FaultInfo{Only: reckon.RealOnly, Upgrade: &reckon.Upgrade{To: f.to, Lowers: f.down}}
+}
 
 func (f *upgrade) Validate(s reckon.Setting) error {
 	errs := []error{s.Suffers(f)}

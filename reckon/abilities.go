@@ -15,16 +15,11 @@ type SystemAbilities struct {
 	Guest       Guest
 
 	// How clients and people use it.
-	Server         Server
-	StickyDialer   StickyDialer
-	RequestLimiter RequestLimiter
-	Powered        Powered
-	Endpointer     Endpointer
-	Tooler         Tooler
+	PolicyDialer PolicyDialer
+	Tooler       Tooler
 
 	// Its guarantees, change history and state.
 	Guarantor     Guarantor
-	Reviser       Reviser
 	Historian     Historian
 	Forgetter     Forgetter
 	Teller        Teller
@@ -44,10 +39,9 @@ func AbilitiesOf(s System) SystemAbilities {
 		Placer: as[Placer](s), Initializer: as[Initializer](s), Prefiller: as[Prefiller](s),
 		Certified: as[Certified](s), Guest: as[Guest](s),
 
-		Server: as[Server](s), StickyDialer: as[StickyDialer](s), RequestLimiter: as[RequestLimiter](s),
-		Powered: as[Powered](s), Endpointer: as[Endpointer](s), Tooler: as[Tooler](s),
+		PolicyDialer: as[PolicyDialer](s), Tooler: as[Tooler](s),
 
-		Guarantor: as[Guarantor](s), Reviser: as[Reviser](s), Historian: as[Historian](s), Forgetter: as[Forgetter](s),
+		Guarantor: as[Guarantor](s), Historian: as[Historian](s), Forgetter: as[Forgetter](s),
 		Teller: as[Teller](s), Hasher: as[Hasher](s), MetricsReader: as[MetricsReader](s), Measurer: as[Measurer](s),
 
 		Maintained: as[Maintained](s), LeadershipMover: as[LeadershipMover](s),
@@ -58,7 +52,6 @@ func AbilitiesOf(s System) SystemAbilities {
 type WorkloadAbilities struct {
 	Preparer  Preparer
 	Validator Validator
-	Needer    Needer
 
 	// Beside the load.
 	Preloader    Preloader
@@ -68,20 +61,15 @@ type WorkloadAbilities struct {
 	TreeSizer    TreeSizer
 	Fronted      Fronted
 	Shield       Shield
-
-	// How its operations are timed.
-	ClosedLoop ClosedLoop
-	Lasting    Lasting
 }
 
 // AbilitiesOfWorkload returns the optional interfaces that the workload implements.
 func AbilitiesOfWorkload(w Workload) WorkloadAbilities {
 	return WorkloadAbilities{
-		Preparer: as[Preparer](w), Validator: as[Validator](w), Needer: as[Needer](w),
+		Preparer: as[Preparer](w), Validator: as[Validator](w),
 		Preloader: as[Preloader](w), FinalReader: as[FinalReader](w), WatchStarter: as[WatchStarter](w),
 		Launcher: as[Launcher](w), TreeSizer: as[TreeSizer](w),
 		Fronted: as[Fronted](w), Shield: as[Shield](w),
-		ClosedLoop: as[ClosedLoop](w), Lasting: as[Lasting](w),
 	}
 }
 

@@ -6,24 +6,6 @@ import (
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
-// Customizable is a system whose flags or initial data the user can choose.
-type Customizable interface {
-	// Customized reports whether the user did. A member that cannot start is then a usage error.
-	Customized() bool
-}
-
-// ElectionTimer is a system whose members can have different election timeouts.
-type ElectionTimer interface {
-	// SlowestElection returns the longest election timeout of any member.
-	SlowestElection() time.Duration
-}
-
-// Authenticator is a system that can require clients to log in.
-type Authenticator interface {
-	// Login returns an application's credentials, or empty strings if it needs none.
-	Login() (user, password string)
-}
-
 // UpgradeAdvisor is a system that knows which upgrades its maintainers support.
 type UpgradeAdvisor interface {
 	// UpgradeWarnings returns a line for each reason against a rolling upgrade to the other version.
@@ -41,11 +23,6 @@ type Noter interface {
 	Notes() []string
 }
 
-// Assumer is a topology that fills in values that the user did not give. A run's summary lists them.
-type Assumer interface {
-	Assumptions() []string
-}
-
 // InjectionCounter is a fault that can count its injections without building them.
 type InjectionCounter interface {
 	Injections(Setting) int
@@ -59,12 +36,6 @@ type Application interface {
 // SlowStarter is a workload whose workers may take longer to start than a cluster does.
 type SlowStarter interface {
 	StartTime() time.Duration
-}
-
-// InputError is an error of a workload that the user's input caused. It ends the run with status 2.
-type InputError interface {
-	error
-	BadInput()
 }
 
 // ServiceLister is a workload that starts services, which reckon plan lists.

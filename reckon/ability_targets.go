@@ -19,8 +19,3 @@ const (
 type Targeter interface {
 	Targets() Targets
 }
-
-// An Isolator is a fault that may cut hosts off from all others. Only then can it use --cut link-down.
-type Isolator interface {
-	Isolates() bool
-}

@@ -10,5 +10,5 @@ type Timeline interface {
 type TimelineEntry struct {
 	Target    string // "" for the fault's own
 	HasLength bool
-	Draws     bool // its fault is a Drawer
+	Draws     bool // its fault draws other faults at random
 }

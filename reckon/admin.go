@@ -184,26 +184,3 @@ type AdminReconfigurable interface {
 	// if that does not show them all.
 	LoggedSettings(m Member, log []byte) (seen string, err error)
 }
-
-// An AdminReconfigurer is a reckon.Fault that restarts members with other settings.
-type AdminReconfigurer interface {
-	// NewSettings returns the settings of each reconfiguration.
-	NewSettings() []flags.Assignments
-}
-
-// An AdminUpgrader is a reckon.Fault that has members run another version.
-type AdminUpgrader interface {
-	// To is that version, as the system's word takes it after an @; "" for the one built into reckon.
-	// ok is false where there is none.
-	To() (version string, ok bool)
-	// Lowers reports whether that is an older one.
-	Lowers() bool
-}
-
-// A AdminSalvager is a reckon.Fault after which a cluster is made anew from older data, so that the store gives out
-// revisions again.
-type AdminSalvager interface{ Salvages() bool }
-
-// A AdminCompacter is a reckon.Fault that compacts the store, so that its past must be collected while the
-// load lasts.
-type AdminCompacter interface{ Compacts() bool }

@@ -135,12 +135,6 @@ type SelfHealing interface {
 	HealsItself() bool
 }
 
-// Confined is a Fault that works on only one kind of cluster.
-type Confined interface {
-	// Only returns RealOnly or SimulatedOnly.
-	Only() ClusterKind
-}
-
 // ClusterKind is a kind of cluster.
 type ClusterKind string
 
@@ -152,11 +146,11 @@ const (
 
 // Suffers returns an error if the fault does not work on the setting's kind of cluster.
 func (s Setting) Suffers(f Fault) error {
-	c, ok := f.(Confined)
+	only := FaultInfoOf(f).Only
 	switch {
-	case ok && c.Only() == SimulatedOnly && !s.Simulated:
+	case only == SimulatedOnly && !s.Simulated:
 		return errors.New("it only works in the simulator: reckon simulate takes the same arguments")
-	case ok && c.Only() == RealOnly && s.Simulated:
+	case only == RealOnly && s.Simulated:
 		return errors.New("it cannot be simulated")
 	}
 	return nil
@@ -165,7 +159,7 @@ func (s Setting) Suffers(f Fault) error {
 // RealFaults returns the registered faults that work on real clusters.
 func RealFaults() (all []Word[Fault]) {
 	for _, w := range Faults.Words() {
-		if c, ok := w.New(pflag.NewFlagSet(w.Name, pflag.ContinueOnError)).(Confined); !ok || c.Only() != SimulatedOnly {
+		if FaultInfoOf(w.New(pflag.NewFlagSet(w.Name, pflag.ContinueOnError))).Only != SimulatedOnly {
 			all = append(all, w)
 		}
 	}

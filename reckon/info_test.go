@@ -79,70 +79,30 @@ func fact(name string, value any) string {
 var oneMember = []reckon.Member{{Name: "n1", Addr: netip.MustParseAddr("10.1.0.1")}}
 
 func systemFacts(s reckon.System) string {
-	facts := fact("Serving", reckon.ServingOf(s))
-	if x, ok := s.(reckon.Reviser); ok {
-		facts += fact("Revisions", x.Revisions())
-	}
-	if x, ok := s.(reckon.Powered); ok {
-		facts += fact("Features", x.Powers())
-	}
-	if x, ok := s.(reckon.RequestLimiter); ok {
-		facts += fact("MaxRequestBytes", x.LargestRequest())
-	}
-	if x, ok := s.(reckon.ElectionTimer); ok {
-		facts += fact("MaxElectionTimeout", x.SlowestElection())
-	}
-	_, usesRaft := s.(reckon.RaftStore)
-	facts += fact("UsesRaft", usesRaft)
-	if x, ok := s.(reckon.Customizable); ok {
-		facts += fact("Customized", x.Customized())
-	}
-	if x, ok := s.(reckon.Authenticator); ok {
-		user, password := x.Login()
-		facts += fact("User", user) + fact("Password", password != "")
-	}
-	if x, ok := s.(reckon.Endpointer); ok {
-		facts += fact("Endpoints", x.Endpoints(oneMember))
+	info := reckon.SystemInfoOf(s)
+	facts := fact("Serving", info.Serving) + fact("Revisions", info.Revisions) + fact("Features", info.Features) +
+		fact("MaxRequestBytes", info.MaxRequestBytes) + fact("MaxElectionTimeout", info.MaxElectionTimeout) +
+		fact("UsesRaft", info.UsesRaft) + fact("Customized", info.Customized) +
+		fact("User", info.User) + fact("Password", info.Password != "")
+	if info.Endpoints != nil {
+		facts += fact("Endpoints", info.Endpoints(oneMember))
 	}
 	return facts
 }
 
-func workloadFacts(w reckon.Workload) (facts string) {
-	if x, ok := w.(reckon.Needer); ok {
-		facts += fact("Needs", x.Needs()) + fact("RefusesClientCmd", true)
-	}
-	if x, ok := w.(reckon.ClosedLoop); ok {
-		facts += fact("InFlight", x.InFlight())
-	}
-	if x, ok := w.(reckon.Lasting); ok {
-		facts += fact("MinOpTimeout", x.Lasts(reckon.Setting{ElectionTimeout: time.Second}))
+func workloadFacts(w reckon.Workload) string {
+	info := reckon.WorkloadInfoOf(w)
+	refusesClientCmd := info.NeedsOwnClient || len(info.Needs) > 0
+	facts := fact("Needs", info.Needs) + fact("RefusesClientCmd", refusesClientCmd) + fact("InFlight", info.InFlight)
+	if info.MinOpTimeout != nil {
+		facts += fact("MinOpTimeout", info.MinOpTimeout(reckon.Setting{ElectionTimeout: time.Second}))
 	}
 	return facts
 }
 
-func faultFacts(f reckon.Fault) (facts string) {
-	if x, ok := f.(reckon.Confined); ok {
-		facts += fact("Only", x.Only())
-	}
-	if x, ok := f.(reckon.Isolator); ok {
-		facts += fact("Isolates", x.Isolates())
-	}
-	if x, ok := f.(reckon.AdminCompacter); ok {
-		facts += fact("Compacts", x.Compacts())
-	}
-	if x, ok := f.(reckon.AdminSalvager); ok {
-		facts += fact("Rebuilds", x.Salvages())
-	}
-	if x, ok := f.(reckon.Drawer); ok {
-		facts += fact("Candidates", x.Candidates())
-	}
-	if x, ok := f.(reckon.AdminUpgrader); ok {
-		if to, ok := x.To(); ok {
-			facts += fmt.Sprintf(" Upgrade=&{To:%s Lowers:%v}", to, x.Lowers())
-		}
-	}
-	if x, ok := f.(reckon.AdminReconfigurer); ok {
-		facts += fact("NewSettings", x.NewSettings())
-	}
-	return facts
+func faultFacts(f reckon.Fault) string {
+	info := reckon.FaultInfoOf(f)
+	return fact("Only", info.Only) + fact("Isolates", info.Isolates) + fact("Compacts", info.Compacts) +
+		fact("Rebuilds", info.Rebuilds) + fact("Candidates", info.Candidates) + fact("Upgrade", info.Upgrade) +
+		fact("NewSettings", info.NewSettings)
 }

@@ -14,6 +14,8 @@ type Layout struct {
 	Links   link.Matrix
 	Nearest map[string]string // the node nearest to each client
 	Regions map[string]string // where each host is; nil where the topology has no regions
+	// Assumptions names the values that the user did not give and the topology filled in. A run's summary lists them.
+	Assumptions []string
 }
 
 // Contradicted is a Topology whose flags can conflict. A new run with a conflict is rejected, but a recorded run keeps

@@ -4,7 +4,6 @@ import (
 	"context"
 	"iter"
 	"math/rand/v2"
-	"time"
 
 	"github.com/reckon-bench/reckon/reckon/check"
 )
@@ -50,20 +49,6 @@ func (c Check) Label(r check.Result) check.Result {
 	return r
 }
 
-// ClosedLoop is a Workload that supports closed-loop load: each caller waits for a response before it sends its next
-// operation.
-type ClosedLoop interface {
-	// InFlight returns the number of callers, summed over all clients, or 0 for an open-loop load. Closed-loop
-	// operations have no Due.
-	InFlight() int
-}
-
-// Lasting is a Workload with operations that take long by design.
-type Lasting interface {
-	// Lasts returns how long an operation must be allowed to take.
-	Lasts(s Setting) time.Duration
-}
-
 // Preloader is a Workload with keys that must be in the store before the load.
 type Preloader interface {
 	// Preload returns the client's share of the writes. They are not paced and must succeed. The next attempt writes
@@ -79,3 +64,8 @@ const PreloadAttempts = 10
 type FinalReader interface {
 	Final(s Setting) iter.Seq[Op]
 }
+
+// An InputError is an error of a workload that the user's input caused. It ends the run with status 2.
+type InputError struct{ Err error }
+
+func (e InputError) Error() string { return e.Err.Error() }

@@ -28,7 +28,7 @@ func TestListsOfPairs(t *testing.T) {
 		l, err := topology.Layout()
 		there := link.Path{From: "n1", To: "n2"}
 		got = fmt.Sprint(l.Links[there].Delay, l.Links[there.Back()].Delay, err)
-		got += fmt.Sprint(topology.(reckon.Assumer).Assumptions())
+		got += fmt.Sprint(l.Assumptions)
 		return got, fs.Lookup("wan-matrix").Value.String()
 	}
 	for text, want := range map[string]string{

@@ -38,8 +38,9 @@ const (
 	maxAppendTxns = 36 * 36 * 36 * 36 * 36 / 2
 )
 
-// Needs returns the operations that the workload uses: transactions.
-func (*appendWorkload) Needs() []reckon.Power { return []reckon.Power{reckon.Transactions} }
+func (*appendWorkload) Info() reckon.WorkloadInfo {
+	return reckon.WorkloadInfo{Needs: []reckon.Power{reckon.Transactions}}
+}
 
 // Validate returns an error for a load that cannot be sent or whose history could not be checked.
 func (a *appendWorkload) Validate(s reckon.Setting) error {

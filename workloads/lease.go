@@ -51,8 +51,10 @@ const (
 	maxSharedTTL = 2 * time.Minute
 )
 
-// Needs returns the operations that the workload uses: leases, and watches to observe them.
-func (*lease) Needs() []reckon.Power { return []reckon.Power{reckon.Leases, reckon.Watches} }
+// Info asks for leases, and for watches to observe them.
+func (*lease) Info() reckon.WorkloadInfo {
+	return reckon.WorkloadInfo{Needs: []reckon.Power{reckon.Leases, reckon.Watches}}
+}
 
 // Validate returns an error for a load that cannot be sent.
 func (l *lease) Validate(s reckon.Setting) error {

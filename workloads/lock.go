@@ -46,11 +46,15 @@ func (*lock) pause(s reckon.Setting) time.Duration {
 	return max(2*time.Second, s.LeastLease()) + 1500*time.Millisecond
 }
 
-// Lasts returns how long an operation may take: its own pause, after it has waited for two other holders that pause.
-func (l *lock) Lasts(s reckon.Setting) time.Duration { return 3 * l.pause(s) }
+// minOpTimeout allows for an operation's own pause, after it has waited for two other holders that pause.
+func (l *lock) minOpTimeout(s reckon.Setting) time.Duration { return 3 * l.pause(s) }
 
-// Needs returns the operations that the workload uses: transactions and leases.
-func (*lock) Needs() []reckon.Power { return []reckon.Power{reckon.Transactions, reckon.Leases} }
+func (l *lock) Info() reckon.WorkloadInfo {
+	return reckon.WorkloadInfo{
+		Needs:        []reckon.Power{reckon.Transactions, reckon.Leases},
+		MinOpTimeout: l.minOpTimeout,
+	}
+}
 
 // Validate returns an error for a load that cannot be sent.
 func (l *lock) Validate(s reckon.Setting) error {

@@ -46,8 +46,11 @@ func (m *mixed) keyName(key int) string {
 }
 func (m *mixed) groupPrefix(key int) string { return fmt.Sprintf("%s%d/", m.prefix, key/groupSize) }
 
-// Needs returns the operations that the workload uses: transactions.
-func (*mixed) Needs() []reckon.Power { return []reckon.Power{reckon.Transactions} }
+func (m *mixed) Info() reckon.WorkloadInfo {
+	info := m.Uniform.Info()
+	info.Needs = []reckon.Power{reckon.Transactions}
+	return info
+}
 
 // Validate returns an error if the store lacks global revisions, or if the workload's settings are invalid.
 func (m *mixed) Validate(s reckon.Setting) error {

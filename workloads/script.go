@@ -231,16 +231,17 @@ func (s *parsedScript) parseAction(fields []string) (a history.Action, err error
 	return a, nil
 }
 
-// Needs returns the operations that the script uses.
-func (w *script) Needs() (all []reckon.Power) {
+// Info asks for the features that the script uses.
+func (w *script) Info() reckon.WorkloadInfo {
+	info := reckon.WorkloadInfo{NeedsOwnClient: true}
 	s, _ := w.parse() // Validate returns the error
 	if slices.ContainsFunc(s.ops, func(op reckon.Op) bool { return op.Txn != nil }) {
-		all = append(all, reckon.Transactions)
+		info.Needs = append(info.Needs, reckon.Transactions)
 	}
 	if len(s.watches) > 0 {
-		all = append(all, reckon.Watches)
+		info.Needs = append(info.Needs, reckon.Watches)
 	}
-	return all
+	return info
 }
 
 // Validate returns an error if the script is invalid, does not suit the cluster, or outlasts the load.

@@ -67,12 +67,12 @@ const maxRate = 1e6
 // maxCallers limits a closed-loop load, because each caller takes about 10 KiB.
 const maxCallers = 100_000
 
-// InFlight returns the number of callers of a closed-loop load, or 0 for an open-loop one.
-func (u *Uniform) InFlight() int {
+// Info has the number of callers of a closed-loop load.
+func (u *Uniform) Info() reckon.WorkloadInfo {
 	if u.arrivalProcess != closedLoop {
-		return 0
+		return reckon.WorkloadInfo{}
 	}
-	return int(u.callers)
+	return reckon.WorkloadInfo{InFlight: int(u.callers)}
 }
 
 // Validate returns an error for a load that cannot be sent or whose history could not be checked.

@@ -57,8 +57,11 @@ func (w *watch) UseLoadVersion(version int) {
 // maxWatchers bounds the streams of a run.
 const maxWatchers = 10_000
 
-// Needs returns the operations that the workload uses: transactions and watches.
-func (*watch) Needs() []reckon.Power { return []reckon.Power{reckon.Transactions, reckon.Watches} }
+func (w *watch) Info() reckon.WorkloadInfo {
+	info := w.Uniform.Info()
+	info.Needs = []reckon.Power{reckon.Transactions, reckon.Watches}
+	return info
+}
 
 // Validate returns an error for a load that cannot be sent.
 func (w *watch) Validate(s reckon.Setting) error {

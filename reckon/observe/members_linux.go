@@ -246,7 +246,7 @@ const metricsTries = 3
 // newMonitor returns a monitor of the plan's members, which run. Where others may lead, nobody waits for one
 // of these to.
 func (s *Stay) newMonitor() *clusterstate.Monitor {
-	serving := reckon.ServingOf(s.guest)
+	serving := reckon.SystemInfoOf(s.guest).Serving
 	serving.Leaderless = serving.Leaderless || len(s.others) > 0 || len(s.names) == 0
 	m := clusterstate.NewMonitor(serving, s.Plan.Options.FailureTimeout)
 	for _, member := range s.Plan.Members {

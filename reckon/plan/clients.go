@@ -18,8 +18,8 @@ func (p *Plan) checkClientPolicy() error {
 		return nil
 	}
 	const subject = "only reckon's etcd client has this setting"
-	switch _, isEtcd := p.System.(reckon.PolicyDialer); {
-	case !isEtcd:
+	switch {
+	case p.Can().PolicyDialer == nil:
 		return fmt.Errorf("%s: %s, and system %s has another; leave the flag out, or use etcd",
 			flag, subject, p.Words.System)
 	case p.Options.ClientCmd != "":

@@ -79,12 +79,8 @@ func (p *Parts) checkVersionSwitch() error {
 		return nil
 	}
 	for _, f := range p.Faults {
-		u, ok := f.Value.(reckon.AdminUpgrader)
-		if !ok {
-			continue
-		}
-		if _, ok := u.To(); ok {
-			if err := s.CanBecome(p.Next, u.Lowers()); err != nil {
+		if u := reckon.FaultInfoOf(f.Value).Upgrade; u != nil {
+			if err := s.CanBecome(p.Next, u.Lowers); err != nil {
 				return fmt.Errorf("fault %s: %w", f.Name, err)
 			}
 		}

@@ -12,9 +12,7 @@ import (
 func (p *Parts) setUpNewSettings() error {
 	var all []flags.Assignments
 	for _, f := range p.Faults {
-		if r, ok := f.Value.(reckon.AdminReconfigurer); ok {
-			all = append(all, r.NewSettings()...)
-		}
+		all = append(all, reckon.FaultInfoOf(f.Value).NewSettings...)
 	}
 	if all = slices.CompactFunc(all, slices.Equal); len(all) > 1 {
 		return errors.New("faults restart the nodes with different settings, and a run can change them only once")

@@ -123,7 +123,7 @@ func (r *run) classifyError(err error) error {
 		return settingsError{recordedError{input}}
 	}
 	var exited cluster.StartError
-	if s, ok := r.plan.System.(reckon.Customizable); ok && s.Customized() && errors.As(err, &exited) {
+	if reckon.SystemInfoOf(r.plan.System).Customized && errors.As(err, &exited) {
 		return settingsError{recordedError{fmt.Errorf("%s %w: %s", exited.Member, ErrSettings, exited.Reason)}}
 	}
 	return recordedError{err}
@@ -181,7 +181,7 @@ func newRun(ctx context.Context, p *plan.Plan, rec reckon.Recorder, watch func(P
 		Plan: p, Clock: mono, Packets: &packets, Event: r.journal.Event, Fatal: r.aborter.Fatal, Log: rec.Log,
 		DataDirs: dataDirs,
 	})
-	r.monitor = clusterstate.NewMonitor(reckon.ServingOf(p.System), p.Options.FailureTimeout)
+	r.monitor = clusterstate.NewMonitor(reckon.SystemInfoOf(p.System).Serving, p.Options.FailureTimeout)
 	r.drivers = driver.NewPool(driver.PoolConfig{
 		Plan: p, Epoch: mono.Epoch(), Hosts: r.bed.Hosts, Log: rec.Log,
 		Sink: conductor.Sink{Journal: r.journal, Monitor: r.monitor},

@@ -91,9 +91,9 @@ func (r *run) workerEnv() reckon.Env {
 	for _, h := range r.plan.Hosts {
 		e.Addrs[h.Name] = h.Addr
 	}
-	if s, ok := r.plan.System.(reckon.Authenticator); ok {
-		e.User, e.Password = s.Login()
-	}
+	info := reckon.SystemInfoOf(r.plan.System)
+	e.User = info.User
+	e.Password = info.Password
 	return e
 }
 

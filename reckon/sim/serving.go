@@ -123,7 +123,7 @@ func (s *Simulation) noteOutcome(op history.Op) {
 // settle waits until the cluster has settled; then the watch streams catch up, and end. If it does not settle, the run
 // goes on with the nodes whose data can be read.
 func (s *Simulation) settle() error {
-	timeout, serving := s.plan.SettleTimeout(), reckon.ServingOf(s.plan.System)
+	timeout, serving := s.plan.SettleTimeout(), reckon.SystemInfoOf(s.plan.System).Serving
 	s.service.settling = true
 	var names []string
 	for _, n := range s.Nodes {

@@ -178,7 +178,7 @@ func (s *Simulation) start() error {
 	for _, n := range s.Nodes { // not at one instant: their heartbeats would tick together
 		n.Start(s.Boot + s.StartDelay(n.Name, s.plan.FirstLeader) + time.Duration(rng.Int64N(int64(s.Boot))))
 	}
-	s.look = s.Watch(reckon.ServingOf(s.plan.System).Leaderless)
+	s.look = s.Watch(reckon.SystemInfoOf(s.plan.System).Serving.Leaderless)
 	return nil
 }
 

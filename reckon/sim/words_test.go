@@ -47,7 +47,7 @@ func TestEveryFaultWordStrikes(t *testing.T) {
 	for _, w := range reckon.Faults.Words() {
 		t.Run(w.Name, func(t *testing.T) {
 			t.Parallel()
-			if c, ok := w.New(pflag.NewFlagSet(w.Name, pflag.ContinueOnError)).(reckon.Confined); ok && c.Only() == reckon.RealOnly {
+			if reckon.FaultInfoOf(w.New(pflag.NewFlagSet(w.Name, pflag.ContinueOnError))).Only == reckon.RealOnly {
 				t.Skip("only real clusters can suffer it")
 			}
 			topology, nodes, short := "simple", "5", "9s"

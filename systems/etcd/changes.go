@@ -26,9 +26,6 @@ const (
 	watchBudget = 64 << 20
 )
 
-// Revisions are global: etcd counts the changes of all keys (mvcc).
-func (*etcd) Revisions() reckon.Revisions { return reckon.GlobalRevisions }
-
 // Changes yields the changes of all keys through the member, from the first revision to the newest acknowledged write.
 // The member may have to catch up first. Compacted history is an error. If a watch stalls or is out of order, the error
 // is an *answers.WatchError.

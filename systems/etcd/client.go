@@ -47,12 +47,6 @@ func (e *etcd) Dial(_ context.Context, members []reckon.Member, dial reckon.Dial
 	return e.client(members, dial)
 }
 
-// DialSticky returns a client that uses the first member that it reaches, until that connection is closed. This is
-// gRPC's pick_first policy, which clients without a balancer have.
-func (e *etcd) DialSticky(ctx context.Context, members []reckon.Member, dial reckon.Dial) (reckon.Client, error) {
-	return e.DialWithPolicy(ctx, members, dial, reckon.ClientPolicy{Balance: "sticky"})
-}
-
 func (e *etcd) client(members []reckon.Member, dial reckon.Dial, options ...grpc.DialOption) (reckon.Client, error) {
 	options = append(options, e.keepalive.option())
 	options = append(options, e.users.dialOptions(clientUser)...)

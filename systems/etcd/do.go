@@ -16,11 +16,6 @@ import (
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
-// Powers returns the optional features that etcd supports: transactions, leases and watches.
-func (*etcd) Powers() []reckon.Power {
-	return []reckon.Power{reckon.Transactions, reckon.Leases, reckon.Watches}
-}
-
 // sightings holds what a client last saw of the store. It supplies the expected values of compare-and-swaps, the base
 // values of appends, and the revisions of historical reads.
 type sightings struct {

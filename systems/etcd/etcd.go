@@ -190,8 +190,8 @@ func (e *etcd) initialCluster(members []reckon.Member) string {
 	return strings.Join(all, ",")
 }
 
-// Endpoints returns the members' client URLs.
-func (e *etcd) Endpoints(members []reckon.Member) (urls []string) {
+// endpoints returns the members' client URLs.
+func (e *etcd) endpoints(members []reckon.Member) (urls []string) {
 	for _, m := range members {
 		urls = append(urls, e.clientURL(m))
 	}

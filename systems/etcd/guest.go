@@ -49,14 +49,10 @@ type externalCluster struct {
 // guestMethods is the subset of etcd's methods that an externalCluster exposes.
 type guestMethods interface {
 	reckon.System
-	reckon.StickyDialer
 	reckon.PolicyDialer
 	reckon.MetricsReader
 	reckon.Measurer
-	reckon.Powered
-	reckon.Reviser
 	reckon.Guarantor
-	reckon.Server
 }
 
 // Command returns an empty command, because the members are already running.
@@ -64,7 +60,14 @@ func (*externalCluster) Command(reckon.Member, []reckon.Member) reckon.Command {
 	return reckon.Command{}
 }
 
-func (v *externalCluster) LargestRequest() int             { return defaultMaxRequestBytes }
+// Info has only those of etcd's facts that do not depend on how the nodes were started.
+func (v *externalCluster) Info() reckon.SystemInfo {
+	own := v.etcd.Info()
+	return reckon.SystemInfo{
+		Serving: own.Serving, Revisions: own.Revisions, Features: own.Features, MaxRequestBytes: defaultMaxRequestBytes,
+	}
+}
+
 func (v *externalCluster) Validate(_ reckon.Setting) error { return v.etcd.keepalive.validate() }
 
 // Enter sets the key prefix and the user.

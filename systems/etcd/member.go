@@ -71,20 +71,34 @@ func (e *etcd) conn(m reckon.Member, dial reckon.Dial) (*memberConn, error) {
 	return e.conns.connTo(m, dial, e.tls, e.users.dialOptions(rootUser)...)
 }
 
-// Serving describes the read that shows that a member serves. A linearizable read proves a leader with a quorum. A
+// Info returns etcd's facts. Its revisions count the changes of all keys (mvcc).
+func (e *etcd) Info() reckon.SystemInfo {
+	info := reckon.SystemInfo{
+		Serving:            e.serving(),
+		Revisions:          reckon.GlobalRevisions,
+		Features:           []reckon.Power{reckon.Transactions, reckon.Leases, reckon.Watches},
+		MaxRequestBytes:    e.maxRequestBytes(),
+		MaxElectionTimeout: e.maxElectionTimeout(),
+		UsesRaft:           true,
+		Customized:         len(e.flags) > 0 || e.HasUserData(),
+		Endpoints:          e.endpoints,
+	}
+	if e.users.on {
+		info.User = clientUser
+		info.Password = clientPassword
+	}
+	return info
+}
+
+// serving describes the read that shows that a member serves. A linearizable read proves a leader with a quorum. A
 // serializable read may be stale until the follower catches up, for which an election timeout is allowed.
-func (e *etcd) Serving() reckon.Serving {
+func (e *etcd) serving() reckon.Serving {
 	s := reckon.Serving{Read: "a " + e.reads + " get"}
 	if e.reads == serializable {
 		s.Agree = e.electionTimeout
 	}
 	return s
 }
-
-var _ reckon.RaftStore = (*etcd)(nil)
-
-// UsesRaft implements reckon.RaftStore.
-func (*etcd) UsesRaft() {}
 
 // Guarantees returns true for every check, except for linearizable if reads are serializable.
 func (e *etcd) Guarantees(check string) bool { return check != linearizable || e.reads == linearizable }

@@ -8,7 +8,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/flags"
 )
 
@@ -90,10 +89,8 @@ func (e *etcd) heartbeatOf(member string) time.Duration {
 	return time.Duration(ms) * time.Millisecond
 }
 
-var _ reckon.ElectionTimer = (*etcd)(nil)
-
-// SlowestElection returns the longest election timeout of any member.
-func (e *etcd) SlowestElection() (longest time.Duration) {
+// maxElectionTimeout returns the longest election timeout of any member.
+func (e *etcd) maxElectionTimeout() (longest time.Duration) {
 	for _, member := range e.configurations() {
 		longest = max(longest, e.electionTimeoutOf(member))
 	}
@@ -129,8 +126,3 @@ func (e *etcd) checkTimeouts() error {
 	}
 	return nil
 }
-
-var _ reckon.Customizable = (*etcd)(nil)
-
-// Customized reports whether the user chose flags or data, with which a member may be unable to start.
-func (e *etcd) Customized() bool { return len(e.flags) > 0 || e.HasUserData() }

@@ -91,8 +91,8 @@ const (
 	maxSendBytes = 2 << 20
 )
 
-// LargestRequest returns the smallest request limit of the members and the client, in bytes.
-func (e *etcd) LargestRequest() int {
+// maxRequestBytes returns the smallest request limit of the members and the client, in bytes.
+func (e *etcd) maxRequestBytes() int {
 	limit := maxSendBytes
 	for _, member := range e.configurations() {
 		n, err := strconv.Atoi(e.flagOf(member, "max-request-bytes"))

@@ -41,11 +41,11 @@ func TestOnlyAReconfiguredMemberHasTheNewSettings(t *testing.T) {
 
 func TestLimitsCoverOldAndNewSettings(t *testing.T) {
 	e := reconfigured(t, "", "election-timeout=3000 max-request-bytes=5000 auto-compaction-retention=1s")
-	if e.SlowestElection() != 3*time.Second || e.LargestRequest() != 5000 || !e.autoCompacts() {
+	if e.maxElectionTimeout() != 3*time.Second || e.maxRequestBytes() != 5000 || !e.autoCompacts() {
 		t.Errorf("got %v, %d bytes and compaction %t, want 3s, 5000 and true",
-			e.SlowestElection(), e.LargestRequest(), e.autoCompacts())
+			e.maxElectionTimeout(), e.maxRequestBytes(), e.autoCompacts())
 	}
-	if got := reconfigured(t, "", "election-timeout=500").SlowestElection(); got != time.Second {
+	if got := reconfigured(t, "", "election-timeout=500").maxElectionTimeout(); got != time.Second {
 		t.Errorf("with a shorter new timeout: got %v, want 1s", got)
 	}
 }

@@ -11,6 +11,6 @@ const CtlRole, UtlRole = "etcdctl", "etcdutl"
 
 // Tools has etcdctl find all members, and log in.
 func (e *etcd) Tools(members []reckon.Member) reckon.Tools {
-	env := append(e.tls.environ(), "ETCDCTL_ENDPOINTS="+strings.Join(e.Endpoints(members), ","))
+	env := append(e.tls.environ(), "ETCDCTL_ENDPOINTS="+strings.Join(e.endpoints(members), ","))
 	return reckon.Tools{Env: append(env, e.users.environ()...), Names: []string{CtlRole, UtlRole}}
 }

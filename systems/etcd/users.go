@@ -132,16 +132,6 @@ func (u users) validate(s reckon.Setting) error {
 // clientPassword is for applications, which cannot make tokens. It is no secret: only the run reaches the cluster.
 const clientPassword = "reckon"
 
-var _ reckon.Authenticator = (*etcd)(nil)
-
-// Login returns how an application logs in; "" without --auth.
-func (e *etcd) Login() (user, password string) {
-	if !e.users.on {
-		return "", ""
-	}
-	return clientUser, clientPassword
-}
-
 // Initialize creates the users and enables authentication, if --auth is set.
 func (e *etcd) Initialize(ctx context.Context, through reckon.Member, dial reckon.Dial) error {
 	if !e.users.on {

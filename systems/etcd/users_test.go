@@ -39,7 +39,7 @@ func TestUsers(t *testing.T) {
 		t.Errorf("%d changes, want 1", changes)
 	}
 	_, token, _ := strings.Cut(strings.Join(s.Tools(c.Members).Env, "\n"), "ETCDCTL_AUTH_JWT_TOKEN=")
-	program, err := clientv3.New(clientv3.Config{Endpoints: s.Endpoints(c.Members), Token: token, Logger: zap.NewNop()})
+	program, err := clientv3.New(clientv3.Config{Endpoints: s.endpoints(c.Members), Token: token, Logger: zap.NewNop()})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -75,13 +75,16 @@ func (g *gossipStore) Validate(s reckon.Setting) error {
 // bound on the 99th percentile after a heal.
 const roundsToAgree = 12
 
-// Serving reports that a member serves reads from its own state, without a quorum.
-func (g *gossipStore) Serving() reckon.Serving {
-	return reckon.Serving{Read: "a get of its own state", Leaderless: true, Agree: roundsToAgree * g.tuning.Interval}
+// Info reports that a node serves reads from its own state, without a quorum, and counts what it applied.
+func (g *gossipStore) Info() reckon.SystemInfo {
+	return reckon.SystemInfo{
+		Serving: reckon.Serving{
+			Read: "a get of its own state", Leaderless: true, Agree: roundsToAgree * g.tuning.Interval,
+		},
+		Revisions: reckon.LocalRevisions,
+		Endpoints: g.endpoints,
+	}
 }
-
-// Revisions returns each member's own count of what it applied.
-func (g *gossipStore) Revisions() reckon.Revisions { return reckon.LocalRevisions }
 
 // Guarantees returns false for the checks that need a total order of operations or a full change log. The store
 // promises only that connected members converge, and that only a later write replaces an acknowledged one.
@@ -92,9 +95,9 @@ func (g *gossipStore) Guarantees(check string) bool {
 // Version returns the version to record with the run.
 func (g *gossipStore) Version() (string, error) { return "gossip, built in", nil }
 
-// Endpoints returns the members' URLs for clients: they speak etcd's v3 API, without leases and
+// endpoints returns the members' URLs for clients: they speak etcd's v3 API, without leases and
 // transactions.
-func (g *gossipStore) Endpoints(members []reckon.Member) (urls []string) {
+func (g *gossipStore) endpoints(members []reckon.Member) (urls []string) {
 	for _, m := range members {
 		urls = append(urls, connection.ClientURL(m))
 	}
@@ -104,7 +107,7 @@ func (g *gossipStore) Endpoints(members []reckon.Member) (urls []string) {
 // Tools has etcdctl find all members.
 func (g *gossipStore) Tools(members []reckon.Member) reckon.Tools {
 	return reckon.Tools{
-		Env: []string{"ETCDCTL_ENDPOINTS=" + strings.Join(g.Endpoints(members), ",")}, Names: []string{etcd.CtlRole},
+		Env: []string{"ETCDCTL_ENDPOINTS=" + strings.Join(g.endpoints(members), ",")}, Names: []string{etcd.CtlRole},
 	}
 }
 

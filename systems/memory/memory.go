@@ -80,8 +80,10 @@ func (s *memory) Command(m reckon.Member, _ []reckon.Member) reckon.Command {
 	return reckon.Command{Args: args}
 }
 
-// Serving reports that the single member serves reads by itself.
-func (s *memory) Serving() reckon.Serving { return reckon.Serving{Read: "a read"} }
+// Info reports that the single node serves reads by itself, and counts the changes of all keys.
+func (*memory) Info() reckon.SystemInfo {
+	return reckon.SystemInfo{Serving: reckon.Serving{Read: "a read"}, Revisions: reckon.GlobalRevisions}
+}
 
 // Status reports a member that answers as ready and leading.
 func (s *memory) Status(ctx context.Context, m reckon.Member, dial reckon.Dial) (reckon.Status, error) {
@@ -130,9 +132,6 @@ func (s *memory) Changes(ctx context.Context, m reckon.Member, dial reckon.Dial)
 		}
 	}
 }
-
-// Revisions are global, as etcd's: the server counts the changes of all keys.
-func (*memory) Revisions() reckon.Revisions { return reckon.GlobalRevisions }
 
 // Hash returns a checksum of the changes up to the revision.
 func (s *memory) Hash(

@@ -268,14 +268,14 @@ func (p *program) memberReplacer(m reckon.Member) *strings.Replacer {
 		"{dir}", m.Dir, "{election_ms}", strconv.FormatInt(p.electionTimeout.Milliseconds(), 10))
 }
 
-// Serving reports a leaderless store if the description has no status.leader. Members of a store that is not
+// Info reports a leaderless store if the description has no status.leader. Members of a store that is not
 // linearizable may disagree for an election timeout.
-func (p *program) Serving() reckon.Serving {
+func (p *program) Info() reckon.SystemInfo {
 	s := reckon.Serving{Leaderless: p.description.Status.Leader == ""}
 	if !p.Guarantees(linearizable) {
 		s.Agree = p.electionTimeout
 	}
-	return s
+	return reckon.SystemInfo{Serving: s}
 }
 
 // Guarantees returns true for the checks that the description promises. It is also true for those that every store must

@@ -2,7 +2,6 @@ package app
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"io"
 	"slices"
@@ -233,21 +232,7 @@ func (in *instance) seeLog() string { return plan.SeeLog(apprecord.LogSource(in.
 // startError returns the error of an instance that is not ready.
 func (in *instance) startError(problem string) error {
 	if in.log.lastLine() == "" {
-		return inputError(fmt.Sprintf("%s %s; it printed nothing", in.name, problem))
+		return reckon.InputError{Err: fmt.Errorf("%s %s; it printed nothing", in.name, problem)}
 	}
-	return inputError(fmt.Sprintf("%s %s; %s", in.name, problem, in.seeLog()))
+	return reckon.InputError{Err: fmt.Errorf("%s %s; %s", in.name, problem, in.seeLog())}
 }
-
-// An inputError says that the user's application cannot start.
-type inputError string
-
-var _ reckon.InputError = inputError("")
-
-// InputError marks an error as one that ends the run with status 2.
-func InputError(err error) error { return inputError(err.Error()) }
-
-// IsInputError reports whether the error says that the application cannot start.
-func IsInputError(err error) bool { return errors.As(err, new(inputError)) }
-
-func (e inputError) Error() string { return string(e) }
-func (inputError) BadInput()       {}

@@ -19,14 +19,14 @@ func (a *Application) serveLocalhost() error {
 	}
 	node, err := netip.ParseAddrPort(addressOf(leaderEndpoint(a.env)))
 	if err != nil {
-		return InputError(fmt.Errorf("--app-localhost: the system's endpoints must have IP addresses: %w", err))
+		return reckon.InputError{Err: fmt.Errorf("--app-localhost: the system's endpoints must have IP addresses: %w", err)}
 	}
 	for _, host := range a.env.Setting.Clients {
 		if slices.ContainsFunc(a.instances, func(in *instance) bool { return in.host == host && in.service.Verbatim }) {
 			continue
 		}
 		if err := a.env.Redirect(host, []reckon.Redirect{{From: defaultAddress, To: node}}); err != nil {
-			return InputError(fmt.Errorf("--app-localhost: %w", err))
+			return reckon.InputError{Err: fmt.Errorf("--app-localhost: %w", err)}
 		}
 	}
 	return nil

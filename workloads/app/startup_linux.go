@@ -9,6 +9,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/apprecord"
 )
 
@@ -31,7 +32,7 @@ func (a *Application) startUnblocked(probes context.Context) error {
 		if a.awaitsFirst(in) || slices.ContainsFunc(a.instances, blocks) {
 			waiting = in.service
 		} else if err := in.launch(probes, &a.probing); err != nil {
-			return InputError(err)
+			return reckon.InputError{Err: err}
 		}
 	}
 	return nil
@@ -79,7 +80,7 @@ func (a *Application) noteUnconnected(failed *instance, err error) error {
 	if !traced {
 		return err
 	}
-	return InputError(fmt.Errorf("the application never connected to etcd: %w", err))
+	return reckon.InputError{Err: fmt.Errorf("the application never connected to etcd: %w", err)}
 }
 
 // mayHaveConnected reports whether a trace has a request of one of the instances, or cannot be read.

@@ -34,7 +34,7 @@ func (a *workload) launchInContainers(ctx context.Context, env reckon.Env, c con
 	}
 	for _, client := range env.Setting.Clients {
 		if err := env.Redirect(client, c.placement.Redirects(client, env.Addrs)); err != nil {
-			return nil, InputError(err)
+			return nil, reckon.InputError{Err: err}
 		}
 	}
 	dir, err := env.Scratch("containers")
@@ -43,14 +43,14 @@ func (a *workload) launchInContainers(ctx context.Context, env reckon.Env, c con
 	}
 	containers, err := compose.NewContainers(c.placement, env.Addrs, dir)
 	if err != nil {
-		return nil, InputError(err)
+		return nil, reckon.InputError{Err: err}
 	}
 	if err := a.createContainers(containers, c, env.Certificates); err != nil {
-		return nil, InputError(errors.Join(err, containers.Close()))
+		return nil, reckon.InputError{Err: errors.Join(err, containers.Close())}
 	}
 	running, err := a.launch(ctx, env, c.services)
-	if IsInputError(err) && len(c.Services) > 0 && !host.HasOtherUsers() {
-		err = InputError(fmt.Errorf("%w\n%s", err, onlyRootHint))
+	if errors.As(err, new(reckon.InputError)) && len(c.Services) > 0 && !host.HasOtherUsers() {
+		err = reckon.InputError{Err: fmt.Errorf("%w\n%s", err, onlyRootHint)}
 	}
 	return containedApp{running, containers}, err
 }

@@ -51,9 +51,8 @@ func eventTTL(s reckon.Setting) time.Duration { return max(4*time.Second, s.Leas
 
 func podKey(n int) string { return fmt.Sprintf("%sdefault/pod-%05d", podPrefix, n) }
 
-// Needs returns the operations that the workload uses: all kinds.
-func (*kubernetes) Needs() []reckon.Power {
-	return []reckon.Power{reckon.Transactions, reckon.Leases, reckon.Watches}
+func (*kubernetes) Info() reckon.WorkloadInfo {
+	return reckon.WorkloadInfo{Needs: []reckon.Power{reckon.Transactions, reckon.Leases, reckon.Watches}}
 }
 
 // Validate returns an error for a load that cannot be sent.

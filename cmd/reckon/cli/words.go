@@ -34,12 +34,12 @@ func wordsOf[T any](c *reckon.Catalogue[T]) (all []Word) {
 		fs := pflag.NewFlagSet(w.Name, pflag.ContinueOnError)
 		word := Word{Kind: c.Kind, Name: w.Name, Aliases: w.Aliases, Forms: w.Forms(), Doc: w.Doc, Flags: fs}
 		word.Source = w.Source
-		part := any(w.New(fs))
-		if x, ok := part.(reckon.Drawer); ok {
-			word.Draws = x.Candidates()
-		}
-		if x, ok := part.(reckon.Confined); ok {
-			word.Doc += fmt.Sprintf(" (%s clusters only)", x.Only())
+		if fault, ok := any(w.New(fs)).(reckon.Fault); ok {
+			info := reckon.FaultInfoOf(fault)
+			word.Draws = info.Candidates
+			if info.Only != "" {
+				word.Doc += fmt.Sprintf(" (%s clusters only)", info.Only)
+			}
 		}
 		all = append(all, word)
 	}

@@ -82,7 +82,7 @@ func refusesLinkDown(fault Word) bool {
 		return false
 	}
 	fs := new(pflag.FlagSet)
-	if f, ok := w.New(fs).(reckon.Isolator); ok && f.Isolates() {
+	if reckon.FaultInfoOf(w.New(fs)).Isolates {
 		return false
 	}
 	return fs.Lookup("cut") != nil

@@ -41,7 +41,7 @@ func TestNumbersOfEveryFault(t *testing.T) {
 			}
 			flags := plan.Flags{"number-nodes": {nodes}, "duration": {"15s"}, "rate": {"60"}, "number-clients": {"2"}}
 			topology := "simple"
-			if c, ok := w.New(pflag.NewFlagSet(w.Name, pflag.ContinueOnError)).(reckon.Confined); ok && c.Only() == reckon.RealOnly {
+			if reckon.FaultInfoOf(w.New(pflag.NewFlagSet(w.Name, pflag.ContinueOnError))).Only == reckon.RealOnly {
 				t.Skip("only real clusters can suffer it: TestFaults has it")
 			}
 			if w.Name == "starve" {

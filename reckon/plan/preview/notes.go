@@ -152,7 +152,7 @@ func bandwidthNotes(p *plan.Plan) []string {
 			consider(link.Path{From: m, To: c}, t.read/float64(len(used)), "what "+c+" reads through "+m)
 		}
 	}
-	if !reckon.ServingOf(p.System).Leaderless {
+	if !reckon.SystemInfoOf(p.System).Serving.Leaderless {
 		for _, a := range p.Setting.Nodes {
 			for _, b := range p.Setting.Nodes {
 				consider(link.Path{From: a, To: b}, written, "what a leader there sends to each follower")

@@ -171,7 +171,7 @@ func (c *Cluster) Settle(ctx context.Context) (since time.Duration, leader strin
 	if err != nil {
 		c.gaveUp.Store(int64(c.Clock.Now()))
 	}
-	if !reckon.ServingOf(c.System).Leaderless {
+	if !reckon.SystemInfoOf(c.System).Serving.Leaderless {
 		leader = c.Monitor.Leading().Node
 	}
 	return c.Monitor.Steady(), leader, err

@@ -245,7 +245,7 @@ func (n *node) describe() NodeStatus {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	o := n.cluster.Monitor.Node(n.Name())
-	if reckon.ServingOf(n.cluster.System).Leaderless {
+	if reckon.SystemInfoOf(n.cluster.System).Serving.Leaderless {
 		o.Status = reckon.Status{Ready: o.Status.Ready}
 	}
 	return NodeStatus{

@@ -222,7 +222,7 @@ func (r *Run) settle(ctx, run context.Context) (settled bool, err error) {
 	}
 	var outcome history.Event
 	s, err := clusterstate.Settling{
-		Nodes: r.Plan.Setting.Nodes, Serving: reckon.ServingOf(r.Plan.System), Event: r.Journal.Event,
+		Nodes: r.Plan.Setting.Nodes, Serving: reckon.SystemInfoOf(r.Plan.System).Serving, Event: r.Journal.Event,
 		Timeout: timeout, LiftedTimeout: r.Plan.LiftedTimeout(),
 		Await: func(timeout time.Duration) (wait clusterstate.Wait, err error) {
 			outcome, wait, err = r.await(ctx, timeout)

@@ -32,7 +32,9 @@ type idleClient struct{ reckon.Client }
 
 func (idleClient) Close() error { return nil }
 
-func (s idleStore) Serving() reckon.Serving { return reckon.Serving{Agree: s.agree} }
+func (s idleStore) Info() reckon.SystemInfo {
+	return reckon.SystemInfo{Serving: reckon.Serving{Agree: s.agree}}
+}
 
 func (idleStore) Dial(context.Context, []reckon.Member, reckon.Dial) (reckon.Client, error) {
 	return idleClient{}, nil

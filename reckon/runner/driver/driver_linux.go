@@ -126,24 +126,23 @@ func serveCommands(
 // connect returns the job's client, and the members that it uses as --balance says.
 func connect(ctx context.Context, j job, p plan.Parts, dial reckon.Dial) (reckon.Client, []reckon.Member, error) {
 	members := slices.Clone(j.Members)
-	newClient := p.DialLoad()
 	if p.Options.Pinned() {
 		pinned := j.Setting.NodeOf(j.name())
 		members = slices.DeleteFunc(members, func(m reckon.Member) bool { return m.Name != pinned })
 	}
-	if s := p.Can().StickyDialer; s != nil && p.Options.Sticky() && p.Front() == nil {
+	dialer := p.Can().PolicyDialer
+	if dialer == nil || p.Front() != nil {
+		client, err := p.DialLoad()(ctx, members, dial)
+		return client, members, err
+	}
+	if p.Options.Sticky() {
 		nearest := j.Setting.NodeOf(j.name())
 		slices.SortStableFunc(members, func(a, b reckon.Member) int {
 			return cmp.Compare(distanceRank(a, nearest), distanceRank(b, nearest))
 		})
-		newClient = s.DialSticky
 	}
-	if s, ok := p.System.(reckon.PolicyDialer); ok && p.Front() == nil {
-		policy := reckon.ClientPolicy{Balance: p.Options.Balance, RequireLeader: p.Options.RequireLeader}
-		client, err := s.DialWithPolicy(ctx, members, dial, policy)
-		return client, members, err
-	}
-	client, err := newClient(ctx, members, dial)
+	policy := reckon.ClientPolicy{Balance: p.Options.Balance, RequireLeader: p.Options.RequireLeader}
+	client, err := dialer.DialWithPolicy(ctx, members, dial, policy)
 	return client, members, err
 }
 

@@ -96,7 +96,7 @@ type bench struct {
 }
 
 func newBench(t *testing.T, store liars, members ...string) *bench {
-	b := &bench{clock: since{time.Now()}, monitor: clusterstate.NewMonitor(reckon.ServingOf(store), time.Second)}
+	b := &bench{clock: since{time.Now()}, monitor: clusterstate.NewMonitor(reckon.SystemInfoOf(store).Serving, time.Second)}
 	c := proberConfig{
 		Client: "c1", Clients: 1, Clock: b.clock, ElectionTimeout: time.Second, Answer: b.answered,
 		Timeout: cmp.Or(store.timeout, 2*time.Second),

@@ -13,7 +13,7 @@ import (
 func (d *driver) proberConfig() proberConfig {
 	c := proberConfig{
 		Index: d.job.Client, Clients: len(d.job.Setting.Clients), Clock: d.clock, Timeout: d.timeouts.Probe,
-		ElectionTimeout: d.job.Setting.ElectionTimeout, Serving: reckon.ServingOf(d.parts.System),
+		ElectionTimeout: d.job.Setting.ElectionTimeout, Serving: reckon.SystemInfoOf(d.parts.System).Serving,
 		Members: probesMember(d.job.Setting, d.job.Members, d.job.Client),
 		Dial: func(ctx context.Context, m reckon.Member) (reckon.Client, error) {
 			return d.parts.System.Dial(ctx, []reckon.Member{m}, d.dial)

@@ -91,7 +91,7 @@ func (w *player) settle() error {
 	if !w.Settled(settleBound + 20*w.ElectionTimeout) {
 		return w.unsettled("no leader stayed, or not every member served, though all had healed")
 	}
-	w.Agree(reckon.ServingOf(w.named))
+	w.Agree(reckon.SystemInfoOf(w.named).Serving)
 	return nil
 }
 

@@ -89,7 +89,7 @@ func (r *validator) checkFinalProbes(answered map[string]map[history.Kind]bool) 
 		}
 		for _, m := range r.plan.Setting.Nodes {
 			got := answered[m]
-			if !got[history.Read] || (!got[history.Write] && !reckon.ServingOf(r.plan.System).ReadOnly) {
+			if !got[history.Read] || (!got[history.Write] && !reckon.SystemInfoOf(r.plan.System).Serving.ReadOnly) {
 				r.harnessDefect(Serving, "%s is recorded as serving when the cluster had settled, "+
 					"and no client was answered a read and a write through it alone", m)
 			}

@@ -38,7 +38,9 @@ type planted struct {
 	defect etcdmodel.Defect
 }
 
-func (p planted) Serving() reckon.Serving { return reckon.ServingOf(p.System) }
+func (p planted) Info() reckon.SystemInfo {
+	return reckon.SystemInfo{Serving: reckon.SystemInfoOf(p.System).Serving}
+}
 
 func (p planted) Simulate(s reckon.Setting, _ *invariant.Checker) (node.System, error) {
 	honest, err := p.System.(world.Simulable).Simulate(s, nil)

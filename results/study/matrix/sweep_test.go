@@ -64,9 +64,9 @@ func TestEveryNumericFlagSweepsFromZero(t *testing.T) {
 			if w.Name == "shape" {
 				sizes += ", fault-between: nodes"
 			}
-			confined, _ := w.New(pflag.NewFlagSet("", pflag.ContinueOnError)).(reckon.Confined)
+			only := reckon.FaultInfoOf(w.New(pflag.NewFlagSet("", pflag.ContinueOnError))).Only
 			keys := fmt.Sprintf("workload: uniform, fault: [none, %s], flags: {%s: [0, %s}", w.Name, f.Name, sizes)
-			cells, err := planFile(keys, confined != nil && confined.Only() == reckon.SimulatedOnly)
+			cells, err := planFile(keys, only == reckon.SimulatedOnly)
 			if err != nil {
 				t.Errorf("--%s of %s: %v", f.Name, w.Name, err)
 				return
