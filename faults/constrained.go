@@ -60,7 +60,7 @@ func (f *constrained) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.Strike 
 	tgt := drawTarget(s, roleLeader, rng)
 	var hub string // empty until the first injection chooses it
 	maxWait := (to - from) / 4
-	awaitWrite := func(context.Context, time.Duration) bool { return true } // if the cluster cannot see writes
+	awaitWrite := func(context.Context, time.Duration) bool { return true } // if the store has no global revisions
 	first := func(ctx context.Context, c reckon.Cluster) (reckon.Injection, error) {
 		leader, follower, err := tgt.resolveIn(c).leaderAndFollower(ctx)
 		if err != nil {
@@ -69,8 +69,8 @@ func (f *constrained) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.Strike 
 		hub = follower
 		detail := fmt.Sprintf("cut %s from %s", hub, leader)
 		in, err := inject(ctx, detail, cut(c, link.Cut([]string{hub}, []string{leader}).Paths(), f.mode))
-		if w, ok := c.(reckon.WriteWatcher); ok && s.Revisions == reckon.GlobalRevisions {
-			awaitWrite = w.WatchWrites(longestRoundTrip(s)) // an earlier write may have reached the follower
+		if s.Revisions == reckon.GlobalRevisions {
+			awaitWrite = c.WatchWrites(longestRoundTrip(s)) // an earlier write may have reached the follower
 		}
 		return in, err
 	}

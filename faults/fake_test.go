@@ -9,10 +9,13 @@ import (
 
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/link"
+	"github.com/reckon-bench/reckon/reckon/plan"
 )
 
 // cluster is one that takes notes, and fails where it is told to.
 type cluster struct {
+	plan.ModelCluster
+
 	names  []string
 	leader string         // "" for none
 	dead   map[string]int // how often each is held so

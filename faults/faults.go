@@ -122,15 +122,9 @@ func inject(ctx context.Context, detail string, acts ...action) (reckon.Injectio
 	return reckon.Injection{Detail: detail, Heal: heal}, err
 }
 
-// holdAll returns the actions that hold the nodes in the state, simultaneously if the cluster supports that.
-func holdAll(c reckon.Cluster, nodes []reckon.Node, s reckon.State) (acts []action) {
-	if holder, ok := c.(reckon.GroupHolder); ok {
-		return []action{func(ctx context.Context) (undo, error) { return holder.HoldAll(ctx, nodes, s) }}
-	}
-	for _, n := range nodes {
-		acts = append(acts, func(ctx context.Context) (undo, error) { return n.Hold(ctx, s) })
-	}
-	return acts
+// holdAll returns the actions that hold the nodes in the state, all at once.
+func holdAll(c reckon.Cluster, nodes []reckon.Node, s reckon.State) []action {
+	return []action{func(ctx context.Context) (undo, error) { return c.HoldAll(ctx, nodes, s) }}
 }
 
 // cut returns the action that cuts the paths.

@@ -66,11 +66,5 @@ func (leaderTransfer) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.Strike 
 
 // moveLeader returns the action that transfers leadership to the node.
 func moveLeader(c reckon.Cluster, to reckon.Node) action {
-	return func(ctx context.Context) (undo, error) {
-		m, ok := c.(reckon.LeaderMovingCluster)
-		if !ok {
-			return nil, errors.New("this cluster's leader cannot hand over")
-		}
-		return m.MoveLeader(ctx, to)
-	}
+	return func(ctx context.Context) (undo, error) { return c.MoveLeader(ctx, to) }
 }

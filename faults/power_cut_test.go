@@ -7,11 +7,13 @@ import (
 	"time"
 
 	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/plan"
 )
 
 // idleWorker is a cluster and its only worker, which never writes.
 type idleWorker struct {
 	reckon.Cluster
+	reckon.Node
 	reckon.GenerateWatcher
 	waited      time.Duration
 	waits, cuts int
@@ -46,4 +48,8 @@ func TestPowerCutsWaitForAWorkersWritesWithinTheLoad(t *testing.T) {
 			}
 		}
 	}
+}
+
+func (*idleWorker) HoldAll(ctx context.Context, nodes []reckon.Node, s reckon.State) (undo, error) {
+	return plan.ModelCluster{}.HoldAll(ctx, nodes, s)
 }

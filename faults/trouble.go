@@ -91,13 +91,7 @@ func (f *diskFault) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.Strike {
 // nodeFaultActions returns the actions that inject h into each node.
 func nodeFaultActions(nodes []reckon.Node, h reckon.Harm) (acts []action) {
 	for _, n := range nodes {
-		acts = append(acts, func(ctx context.Context) (undo, error) {
-			x, ok := n.(reckon.Harmable)
-			if !ok {
-				return nil, errors.New("this cluster cannot suffer it")
-			}
-			return x.Harm(ctx, h)
-		})
+		acts = append(acts, func(ctx context.Context) (undo, error) { return n.Harm(ctx, h) })
 	}
 	return acts
 }

@@ -1,16 +1,6 @@
 package reckon
 
-import (
-	"context"
-	"time"
-)
-
-// WriteWatcher is a reckon.Cluster that sees when its store commits a write. The store must have global revisions.
-type WriteWatcher interface {
-	// WatchWrites begins to watch for writes after the delay. await returns once one has been committed since then, or
-	// at the limit, and reports whether there was one.
-	WatchWrites(delay time.Duration) (await func(ctx context.Context, limit time.Duration) bool)
-}
+import "context"
 
 // SpaceReporter is a reckon.System whose members report the space that they use.
 type SpaceReporter interface {

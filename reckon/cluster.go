@@ -12,7 +12,7 @@ import (
 // A Cluster is the running system as faults see it and act on it. It records when each hold and overlay took effect,
 // and verifies them in the same way for every fault.
 //
-// Optional interfaces: WorkerCluster, GroupHolder, LeaderMovingCluster.
+// Packages admin and worker have its optional interfaces. It can gain methods, so a fake should embed it.
 type Cluster interface {
 	Nodes() []Node
 	// Leader returns the current leader; if several nodes claim to lead, the one with the highest term. It waits a
@@ -24,6 +24,14 @@ type Cluster interface {
 	// Cut cuts the paths until heal is called. LinkDown needs all paths from and to one host.
 	Cut(ctx context.Context, paths []link.Path, mode CutMode) (heal func(context.Context) error, err error)
 	Links() link.Matrix
+	// HoldAll holds several nodes at once. If one of them cannot be held, none is.
+	HoldAll(ctx context.Context, nodes []Node, s State) (release func(context.Context) error, err error)
+	// MoveLeader makes the leader hand over, as operators do before they stop it. It returns when the node leads. heal
+	// has nothing to undo, and records that.
+	MoveLeader(ctx context.Context, to Node) (heal func(context.Context) error, err error)
+	// WatchWrites begins to watch for writes after the delay. await returns once one has been committed since then, or
+	// at the limit, and reports whether there was one. The store must have [GlobalRevisions].
+	WatchWrites(delay time.Duration) (await func(ctx context.Context, limit time.Duration) bool)
 }
 
 var (
@@ -36,19 +44,6 @@ var (
 // WorkerCluster is a Cluster of a run that has workers.
 type WorkerCluster interface{ Workers() []Worker }
 
-// A GroupHolder is a Cluster that holds several nodes at once. Where one of them cannot be held,
-// none is.
-type GroupHolder interface {
-	HoldAll(ctx context.Context, nodes []Node, s State) (release func(context.Context) error, err error)
-}
-
-// A LeaderMovingCluster is a Cluster whose leader can hand over to another node, as operators do
-// before they stop it.
-type LeaderMovingCluster interface {
-	// MoveLeader returns when the node is the leader. heal has nothing to undo, and records that.
-	MoveLeader(ctx context.Context, to Node) (heal func(context.Context) error, err error)
-}
-
 // A Node is a member's process. It is dead or paused while any injection holds it in that state. Releasing the last
 // hold restarts or resumes it, so overlapping holds can heal in any order.
 type Node interface {
@@ -59,11 +54,7 @@ type Node interface {
 	Ready(ctx context.Context) error
 	// Hold returns when the node is in the state. Pausing a dead node takes effect when it restarts.
 	Hold(ctx context.Context, s State) (release func(context.Context) error, err error)
-}
-
-// A Harmable is a Node that supports faults other than killing and pausing its process.
-type Harmable interface {
-	// Harm returns when the fault is in effect, and heal undoes it. The node's process may exit meanwhile.
+	// Harm returns when the node fault is in effect, and heal undoes it. The node's process may exit meanwhile.
 	Harm(ctx context.Context, h Harm) (heal func(context.Context) error, err error)
 }
 

@@ -151,10 +151,8 @@ type view struct {
 }
 
 var (
-	_ reckon.Cluster             = (*view)(nil)
-	_ reckon.GroupHolder         = (*view)(nil)
-	_ reckon.LeaderMovingCluster = (*view)(nil)
-	_ nemesis.Actor              = (*view)(nil)
+	_ reckon.Cluster = (*view)(nil)
+	_ nemesis.Actor  = (*view)(nil)
 )
 
 // FirstActionTime returns when the injection first acted. In virtual time, only a handover takes time.

@@ -18,8 +18,6 @@ import (
 // This file has what faults do to simulated nodes beyond holding them: it lets them use the test
 // faces of the components.
 
-var _ reckon.Harmable = nodeView{}
-
 // A harm is what a node suffers.
 type harm struct {
 	mend  func()

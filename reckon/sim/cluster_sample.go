@@ -6,7 +6,6 @@ import (
 	"math"
 	"time"
 
-	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/sim/loop"
 	"github.com/reckon-bench/reckon/reckon/sim/node"
@@ -70,8 +69,6 @@ func (s *Cluster) seenLeader() *node.Node {
 	}
 	return s.Leader()
 }
-
-var _ reckon.WriteWatcher = (*view)(nil)
 
 // WatchWrites compares the members' revisions with those after the delay.
 func (v *view) WatchWrites(delay time.Duration) func(context.Context, time.Duration) bool {

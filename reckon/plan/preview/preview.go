@@ -100,6 +100,8 @@ func (m *model) preview(from, to time.Duration) Preview {
 
 // A model is a Cluster without processes, hosts and links.
 type model struct {
+	plan.ModelCluster
+
 	plan         *plan.Plan
 	holds        map[string]map[reckon.State]int
 	overlays     []*link.Matrix
@@ -123,12 +125,10 @@ type model struct {
 }
 
 var (
-	_ reckon.Cluster             = (*model)(nil)
-	_ reckon.WorkerCluster       = (*model)(nil)
-	_ reckon.LeaderMovingCluster = (*model)(nil)
-	_ reckon.InstanceCluster     = (*model)(nil)
-	_ reckon.ConnectionCluster   = (*model)(nil)
-	_ reckon.Harmable            = modelNode{}
+	_ reckon.Cluster           = (*model)(nil)
+	_ reckon.WorkerCluster     = (*model)(nil)
+	_ reckon.InstanceCluster   = (*model)(nil)
+	_ reckon.ConnectionCluster = (*model)(nil)
 )
 
 // applyEnd injects or heals a fault on the model.

@@ -300,7 +300,7 @@ func TestAHarmedNodeStaysPaused(t *testing.T) {
 		return func() (string, error) { return "", p.Stop() }, "", p.Stop()
 	})
 	resume := b.hold(t, 0, reckon.Paused)
-	end, err := b.ViewFor(1, nil).Nodes()[0].(reckon.Harmable).Harm(t.Context(), reckon.Harm{Kind: reckon.DiskTrouble})
+	end, err := b.ViewFor(1, nil).Nodes()[0].Harm(t.Context(), reckon.Harm{Kind: reckon.DiskTrouble})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -30,8 +30,6 @@ type Process interface {
 	SetCgroups(files []string, keepRunning bool) (pid int, err error)
 }
 
-var _ reckon.Harmable = nodeView{}
-
 // Harm applies a node or disk fault, and records it as a hold together with what was observed.
 func (v nodeView) Harm(ctx context.Context, h reckon.Harm) (func(context.Context) error, error) {
 	if err := ctx.Err(); err != nil {

@@ -24,7 +24,7 @@ func (b *bed) harm(t *testing.T, trouble reckon.DiskFault, fails error) (func(co
 		return func() (string, error) { return "mended", nil }, "harmed", fails
 	})
 	fault := reckon.Harm{Kind: reckon.DiskTrouble, Disk: trouble}
-	return b.ViewFor(0, nil).Nodes()[0].(reckon.Harmable).Harm(t.Context(), fault)
+	return b.ViewFor(0, nil).Nodes()[0].Harm(t.Context(), fault)
 }
 
 // A store that exits under a disk fault is not blamed for it, but it is once the fault has ended or has failed.

@@ -13,7 +13,6 @@ import (
 var (
 	_ reckon.InstanceCluster = (*View)(nil)
 	_ reckon.GenerateWatcher = (*View)(nil)
-	_ reckon.Harmable        = instanceView{}
 )
 
 // NextGenerate asks the workers: see reckon.GenerateWatcher.

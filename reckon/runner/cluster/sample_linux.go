@@ -81,8 +81,6 @@ func (c *Cluster) sampleInterval() time.Duration {
 	return max(c.ElectionTimeout/samplesPerTimeout, minSampleInterval)
 }
 
-var _ reckon.WriteWatcher = (*View)(nil)
-
 // WatchWrites compares the revisions in the status samples with those after the delay.
 func (v *View) WatchWrites(delay time.Duration) func(context.Context, time.Duration) bool {
 	c := v.cluster

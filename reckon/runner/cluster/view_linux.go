@@ -40,12 +40,10 @@ type View struct {
 }
 
 var (
-	_ reckon.Cluster             = (*View)(nil)
-	_ reckon.GroupHolder         = (*View)(nil)
-	_ reckon.LeaderMovingCluster = (*View)(nil)
-	_ reckon.WorkerCluster       = (*View)(nil)
-	_ nemesis.Actor              = (*View)(nil)
-	_ Strike                     = (*View)(nil)
+	_ reckon.Cluster       = (*View)(nil)
+	_ reckon.WorkerCluster = (*View)(nil)
+	_ nemesis.Actor        = (*View)(nil)
+	_ Strike               = (*View)(nil)
 )
 
 // Number returns the number of the view's injection.

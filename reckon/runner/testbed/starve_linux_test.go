@@ -98,7 +98,7 @@ func starved(t *testing.T) (n reckon.Node, starve func() (end func(context.Conte
 		t.Helper()
 		strikes++
 		h := reckon.Harm{Kind: reckon.Starved, Only: reckon.Limits{CPU: 0.5}}
-		end, err := c.ViewFor(strikes, nil).Nodes()[0].(reckon.Harmable).Harm(t.Context(), h)
+		end, err := c.ViewFor(strikes, nil).Nodes()[0].Harm(t.Context(), h)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -68,7 +68,8 @@ func newFake(t *testing.T) *fake {
 			role = "client"
 		} else {
 			st := reckon.Status{Ready: true, Leader: name == "n2", Term: 2}
-			f.nodes = append(f.nodes, &fakeNode{runner.NodeStatus{Name: name, PID: 20 + i, Up: true, Status: st}})
+			status := runner.NodeStatus{Name: name, PID: 20 + i, Up: true, Status: st}
+			f.nodes = append(f.nodes, &fakeNode{NodeStatus: status})
 		}
 		for _, h := range f.hosts {
 			baseline[link.Path{From: name, To: h.Name}] = link.Shape{Delay: 20e6}
@@ -98,7 +99,7 @@ func (f *fake) find(name string) *fakeNode {
 	return nil
 }
 
-func (f *fake) Cluster() reckon.Cluster { return fakeCluster{f} }
+func (f *fake) Cluster() reckon.Cluster { return fakeCluster{fake: f} }
 
 func (f *fake) Status() (all []runner.NodeStatus) {
 	for _, n := range f.nodes {
@@ -124,7 +125,10 @@ func (f *fake) Capture(host, path string) (func() (string, error), error) {
 	return func() (string, error) { return "7 packets, 1 KiB", nil }, nil
 }
 
-type fakeCluster struct{ *fake }
+type fakeCluster struct {
+	*fake
+	plan.ModelCluster
+}
 
 func (f fakeCluster) Nodes() (all []reckon.Node) {
 	for _, n := range f.nodes {
@@ -153,9 +157,16 @@ func (f fakeCluster) Cut(ctx context.Context, paths []link.Path, mode reckon.Cut
 	return f.net.Degrade(ctx, link.CutPaths(paths...))
 }
 
+func (fakeCluster) MoveLeader(context.Context, reckon.Node) (func(context.Context) error, error) {
+	return nil, errors.New("this cluster's leader cannot hand over")
+}
+
 func (f fakeCluster) Links() link.Matrix { return f.net.Links() }
 
-type fakeNode struct{ runner.NodeStatus }
+type fakeNode struct {
+	reckon.Node
+	runner.NodeStatus
+}
 
 func (n *fakeNode) Name() string { return n.NodeStatus.Name }
 
